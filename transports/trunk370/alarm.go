@@ -9,11 +9,11 @@ import (
 	"github.com/guantong-net/guantong/transports/trunk370/dmr"
 )
 
-// Alarm is an emergency of a radio: an emergency call, or the signal that many makes send when the red key is
-// pressed.
+// Alarm is an emergency of a radio: an emergency call, or the signal that many models send when the red key
+// is pressed.
 type Alarm struct {
 	Gateway string
-	Unit    fusion.Number // the slot's own number; 0: none
+	Unit    fusion.Number // the unit number of the DMR time slot; 0: none
 	Group   fusion.Number // the group that the radio called; 0: it has no talk group here
 	Radio   uint32        // the radio's own number, which nobody has verified
 }
@@ -31,8 +31,8 @@ const (
 // alarms tells new alarms from repetitions.
 type alarms map[uint32]time.Time // by radio: when its last alarm came
 
-// fresh reports whether a radio's alarm is a new one: more than minGap has passed since its last. If too many
-// radios are remembered, each alarm of another one counts as new.
+// fresh records a radio's alarm, and reports whether more than minGap has passed since its last. When the
+// table is full, every alarm of a radio that isn't in it counts as new.
 func (a alarms) fresh(from uint32, now time.Time, minGap time.Duration) bool {
 	maps.DeleteFunc(a, func(_ uint32, last time.Time) bool { return now.Sub(last) > newEmergencyAfter })
 	last, known := a[from]
@@ -67,7 +67,8 @@ func (s *slot) raise(from uint32, group fusion.Number, now time.Time, minGap tim
 	}
 	a := Alarm{Gateway: s.gateway.cfg.Name, Unit: s.cfg.Unit, Group: group, Radio: from}
 	samePress := now.Sub(s.alarms[from]) < newPressAfter
-	if deps := s.gateway.deps; s.alarms.fresh(from, now, minGap) {
+	isNew := s.alarms.fresh(from, now, minGap)
+	if deps := s.gateway.deps; isNew {
 		deps.Alarm(a)
 	} else if !samePress && deps.AlarmAgain != nil {
 		deps.AlarmAgain(a)

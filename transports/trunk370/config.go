@@ -31,7 +31,7 @@ type Config struct {
 	Modem bool
 }
 
-// Slot is one of the two time slots, which is a leg of talk groups.
+// Slot is one of the two time slots of a DMR channel. It takes part in talk groups as one leg.
 type Slot struct {
 	Number    byte          // 1 or 2
 	Unit      fusion.Number // the leg's own number; 0: none
@@ -76,7 +76,7 @@ func (c Config) Check() error {
 	}
 	var seen [3]bool
 	for _, s := range c.Slots {
-		if s.Number != 1 && s.Number != 2 || seen[s.Number] {
+		if (s.Number != 1 && s.Number != 2) || seen[s.Number] {
 			return fmt.Errorf("DMR gateway %q: slot %d: there are 1 and 2", c.Name, s.Number)
 		}
 		seen[s.Number] = true
@@ -102,8 +102,10 @@ func (c Config) channel(s Slot) radio.Config {
 		name = fmt.Sprintf("%s/%d", c.Name, s.Number)
 	}
 	return radio.Config{
-		Name: name, Gateway: c.Name, Unit: s.Unit, Routes: s.Routes, Format: codec.AMBE2, OwnKind: c.OwnKind, Frame: burstTime, Hang: s.Hang, Duplex: true, MayEmergency: s.Emergency,
-		Wait: time.Second + hostDelay*burstTime, // includes the time for the end of the last call
+		Name: name, Gateway: c.Name, Unit: s.Unit, Routes: s.Routes, Format: codec.AMBE2, OwnKind: c.OwnKind,
+		Frame: burstTime, Hang: s.Hang, Duplex: true, MayEmergency: s.Emergency,
+		// Speech may have to wait for the end of the last call, which a repeater delays by hostDelay bursts.
+		Wait: time.Second + hostDelay*burstTime,
 	}
 }
 

@@ -16,7 +16,7 @@ import (
 	"github.com/guantong-net/guantong/transports/trunk370/vocoder"
 )
 
-// Bank creates the external vocoders. The voice switch uses their coders; their gateways run them.
+// Bank creates the external vocoders. They convert DMR speech for the voice switch. The caller runs them.
 func (c Settings) Bank(log *slog.Logger) *vocoder.Bank {
 	var ports []*vocoder.Port
 	for _, v := range c.Vocoders {
@@ -74,7 +74,7 @@ func NewConnector(s Settings, node string, log *slog.Logger) (*Connector, error)
 func (c *Connector) Gateway(s SystemSettings, d Deps) (*Gateway, error) {
 	cfg := s.Config(c.settings)
 	switch s.By {
-	case "repeater":
+	case "repeater": // a repeater logs in at our master (a server of the Homebrew protocol)
 		hooks := c.repeaters[s.ID]
 		gw, err := New(cfg, d, func(onBurst func(*dmr.Traffic)) System {
 			hooks.onBurst = onBurst
@@ -82,7 +82,7 @@ func (c *Connector) Gateway(s SystemSettings, d Deps) (*Gateway, error) {
 		})
 		hooks.onNotice = gw.Told
 		return gw, err
-	case "master":
+	case "master": // we log in at somebody else's master
 		password, err := transports.PasswordIn(s.PasswordFile)
 		if err != nil {
 			return nil, fmt.Errorf("DMR system %q: %w", s.Name, err)
@@ -97,10 +97,14 @@ func (c *Connector) Gateway(s SystemSettings, d Deps) (*Gateway, error) {
 			}), s.Address)
 		})
 	}
+	// Otherwise the system is a modem at this node.
 	return New(cfg, d, func(onBurst func(*dmr.Traffic)) System {
 		m := s.Modem.Config
-		m.Open, m.Heard, m.Log, m.Colour = s.port().Open, onBurst, c.log, s.Colour
-		m.ReceiveLevel, m.TransmitLevel, m.Power = cmp.Or(m.ReceiveLevel, 50), cmp.Or(m.TransmitLevel, 50), cmp.Or(m.Power, 100)
+		m.Open, m.Heard = s.port().Open, onBurst
+		m.Log, m.Colour = c.log, s.Colour
+		m.ReceiveLevel = cmp.Or(m.ReceiveLevel, 50)
+		m.TransmitLevel = cmp.Or(m.TransmitLevel, 50)
+		m.Power = cmp.Or(m.Power, 100)
 		return Modem(mmdvm.New(m), s.Address)
 	})
 }

@@ -14,7 +14,7 @@ import (
 )
 
 // System is the connection to a radio system. It passes the bursts that it receives to the function it was
-// made with.
+// made with. A burst here is DMR's: one packet of a time slot, with 60 ms of speech or a block of data.
 type System interface {
 	// Run serves until ctx ends, even if the far end fails.
 	Run(ctx context.Context) error
@@ -93,7 +93,7 @@ func (g *Gateway) Run(ctx context.Context) error {
 	for _, s := range g.slots {
 		if s != nil {
 			running.Go(func() { _ = s.channel.Run(ctx) }) // it returns when ctx ends
-			running.Go(func() { s.write(ctx) })
+			running.Go(func() { s.write(ctx) })           // sends the queued texts
 		}
 	}
 	tick := time.NewTicker(pollEvery)
@@ -116,7 +116,7 @@ func (g *Gateway) Run(ctx context.Context) error {
 
 // heard handles a burst from the system.
 func (g *Gateway) heard(t *dmr.Traffic) {
-	if t.Slot != 1 && t.Slot != 2 || g.slots[t.Slot-1] == nil {
+	if (t.Slot != 1 && t.Slot != 2) || g.slots[t.Slot-1] == nil {
 		g.count("other_slot")
 		return
 	}

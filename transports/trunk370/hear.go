@@ -8,6 +8,9 @@ import (
 	"github.com/guantong-net/guantong/transports/trunk370/dmr"
 )
 
+// A burst here is DMR's: one packet of a time slot, every 60 ms. A call consists of a header, superframes of
+// six speech bursts each, and a terminator. Any of them may be lost.
+
 // slot is a time slot. It passes radios' speech to its channel, and the channel's speech to the radios.
 type slot struct {
 	gateway *Gateway
@@ -24,22 +27,22 @@ type slot struct {
 	seq           byte // of the call's last burst
 	index         byte // that burst's place in its superframe
 	encrypted     bool
-	encryptedRun  int  // bursts in a row that claim to be encrypted
-	colour        byte // the colour code of the last of them
-	parts         dmr.Collector
-	names         dmr.Namer
-	positionAt    time.Time // when the caller's position was last passed on
+	encryptedRun  int           // bursts in a row that claim to be encrypted
+	colour        byte          // the colour code of the last of them
+	parts         dmr.Collector // joins the fragments of signalling that come embedded in speech
+	names         dmr.Namer     // joins the pieces of the talker's alias
+	positionAt    time.Time     // when the caller's position was last passed on
 	data          dmr.Assembler
 	caller        uint32 // the last radio that made a unit call here
 	text          lastText
 	alarms        alarms
 
-	air   air
+	air   air // what we transmit
 	texts chan dmr.Packet
 }
 
 // callTimeout is how long a call without a terminator lasts after its last burst. It is longer than a fade,
-// and than a busy machine may pause.
+// and longer than a pause of a busy machine.
 const callTimeout = 900 * time.Millisecond
 
 // encryptedAfter is how many bursts in a row must claim to be encrypted if the header was lost. In a weak
@@ -61,6 +64,8 @@ func (s *slot) handleBurst(t *dmr.Traffic, now time.Time) {
 	case !t.Data:
 		s.speech(t, now)
 	case t.Type == dmr.VoiceHeader:
+		// Take the call's options (emergency, privacy) from the header's link control, if that names this
+		// call.
 		if lc, ok := t.Burst.VoiceLC(t.Type); ok {
 			if call, isCall := lc.Call(); isCall && call.Source == t.Call.Source && call.Destination == t.Call.Destination {
 				t.Call.Options = call.Options
@@ -90,7 +95,9 @@ func (s *slot) begin(t *dmr.Traffic, now time.Time) {
 	if s.talking {
 		return
 	}
-	s.talking, s.call, s.stream, s.seq, s.index = true, t.Call, t.Stream, t.Seq, dmr.Superframe-1
+	s.talking = true
+	s.call, s.stream, s.seq = t.Call, t.Stream, t.Seq
+	s.index = dmr.Superframe - 1 // so that the burst with index 0 is expected next
 	s.encrypted, s.encryptedRun = false, 0
 	s.name = s.gateway.deps.Talkers.profileOf(t.Call.Source, now).name // from its last call
 	s.parts, s.names, s.positionAt = dmr.Collector{}, dmr.Namer{}, time.Time{}
@@ -98,7 +105,7 @@ func (s *slot) begin(t *dmr.Traffic, now time.Time) {
 		s.muteEncrypted()
 		return
 	}
-	if t.Call.Unit {
+	if t.Call.Unit { // a call to one radio, not to a group
 		s.caller = t.Call.Source
 	}
 	s.reportTalker()
@@ -123,7 +130,7 @@ func (s *slot) muteEncrypted() {
 		if s.call.Options&dmr.Emergency != 0 { // its speech is lost, but not its call for help
 			s.raise(s.call.Source, s.groupAt(s.call.Destination), s.lastCallBurst, newEmergencyAfter)
 		}
-		s.channel.Gone()
+		s.channel.Gone() // for the channel, the talker has stopped
 	}
 }
 
@@ -142,7 +149,7 @@ func (s *slot) speech(t *dmr.Traffic, now time.Time) {
 		missing = s.missing(t)
 	}
 	s.seq, s.index = t.Seq, t.Index
-	s.embedded(t, missing, now)
+	s.embedded(t, missing, now) // reads the embedded signalling, which may reveal encryption
 	if s.encrypted {
 		return
 	}
@@ -156,8 +163,8 @@ func (s *slot) speech(t *dmr.Traffic, now time.Time) {
 // missing returns how many bursts were lost before this one. It compares the sequence numbers of the stream,
 // or the positions in the superframe if the sender doesn't count.
 func (s *slot) missing(t *dmr.Traffic) int {
-	if n := int(t.Seq - s.seq - 1); t.Seq != s.seq {
-		return min(n, maxLostBursts)
+	if t.Seq != s.seq {
+		return min(int(t.Seq-s.seq-1), maxLostBursts)
 	}
 	return int(t.Index+dmr.Superframe-s.index-1) % dmr.Superframe
 }

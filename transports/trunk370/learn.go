@@ -18,7 +18,8 @@ type Fix struct {
 const placeEvery = 10 * time.Second
 
 // embedded reads the link control embedded in speech: the call itself, if its header was lost, and the
-// talker's alias and position.
+// talker's alias and position. Each burst brings one fragment. s.parts joins them, and is told of a gap by
+// Lose.
 func (s *slot) embedded(t *dmr.Traffic, missing int, now time.Time) {
 	if missing > 0 {
 		s.parts.Lose()
@@ -32,10 +33,13 @@ func (s *slot) embedded(t *dmr.Traffic, missing int, now time.Time) {
 		return
 	}
 	if emb.Privacy {
+		// A bit error can set this flag, so it counts only in several bursts in a row with the same colour
+		// code.
 		if s.encryptedRun == 0 || emb.Colour != s.colour {
 			s.encryptedRun, s.colour = 0, emb.Colour
 		}
-		if s.encryptedRun++; s.encryptedRun >= encryptedAfter {
+		s.encryptedRun++
+		if s.encryptedRun >= encryptedAfter {
 			s.muteEncrypted()
 		}
 		s.parts.Lose()
@@ -71,7 +75,7 @@ func (s *slot) handleLinkControl(lc dmr.LC, now time.Time) {
 // Told handles a repeater's notice. Those about a radio count only if it is the slot's current or last
 // talker.
 func (g *Gateway) Told(n homebrew.Notice) {
-	if n.Radio == 0 {
+	if n.Radio == 0 { // the repeater's own position
 		g.located(Fix{g.cfg.Name, 0, n.Place})
 		return
 	}

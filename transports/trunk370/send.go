@@ -14,8 +14,8 @@ type air struct {
 	mu     sync.Mutex
 	writer *dmr.Writer // the call on the air; nil: none
 	stream outStream
-	// drainedAt is when a repeater has sent all of the last call. If a new call begins earlier, MMDVMHost drops
-	// the rest.
+	// drainedAt is when a repeater has sent all of the last call. If a new call begins earlier, MMDVMHost
+	// (the repeater's software) drops the rest.
 	drainedAt time.Time
 
 	name string // the talker's name from Transmission
@@ -69,7 +69,9 @@ func (s *slot) Key(t radio.Transmission) error {
 	s.air.name = t.Name
 	alias := t.Name
 	var fromRadio bool
-	if s.air.channel, s.air.caller, fromRadio = radio.Caller(t.Name); fromRadio {
+	// The name of a talker on a radio contains its channel and the radio's number.
+	s.air.channel, s.air.caller, fromRadio = radio.Caller(t.Name)
+	if fromRadio {
 		alias = radio.Alias(s.air.channel, s.air.caller)
 	}
 	s.air.announced = profile{}
@@ -83,16 +85,17 @@ func (s *slot) Key(t radio.Transmission) error {
 	return nil
 }
 
-// upgradeToEmergency continues the current call if its talker has only raised an emergency, since a new call
-// would cut off their last words, and reports whether it did. Talkers without a number all use the gateway's,
-// so these are told apart by name.
+// upgradeToEmergency turns the current call into an emergency call if next differs from it in nothing else,
+// and reports whether it did. Starting a new call would cut off the talker's last words.
 func (a *air) upgradeToEmergency(next dmr.Call, name string, gateway uint32) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	upgraded := a.stream.call
 	upgraded.Options |= dmr.Emergency
 	raised := upgraded == next && a.stream.call != next
-	if a.writer == nil || !raised || next.Source == gateway && name != a.name {
+	// Talkers without a number all use the gateway's, so they are told apart by name.
+	otherTalker := next.Source == gateway && name != a.name
+	if a.writer == nil || !raised || otherTalker {
 		return false
 	}
 	a.stream.call = next
@@ -103,7 +106,7 @@ func (a *air) upgradeToEmergency(next dmr.Call, name string, gateway uint32) boo
 // updateTalkerInfo embeds the calling radio's latest alias and position in the call. It allocates only if they
 // have changed, because speech waits for it.
 func (a *air) updateTalkerInfo(w *dmr.Writer, known *Talkers) {
-	if a.caller.Unit == 0 {
+	if a.caller.Unit == 0 { // the talker isn't on a radio
 		return
 	}
 	info := known.profileOf(a.caller.Unit, time.Now())
@@ -134,7 +137,7 @@ func (s *slot) callFor(t radio.Transmission) (call dmr.Call, err error) {
 	if t.Emergency {
 		call.Options = dmr.Emergency
 	}
-	if t.Route.Address&UnitCall != 0 {
+	if t.Route.Address&UnitCall != 0 { // a one-to-one route: answer the radio that called last
 		s.mu.Lock()
 		call.Unit, call.Destination = true, s.caller
 		s.mu.Unlock()
@@ -160,7 +163,7 @@ func (s *slot) voice(frames [3]dmr.Frame) {
 	if s.air.writer == nil {
 		return
 	}
-	if s.air.writer.Whole() {
+	if s.air.writer.Whole() { // between two superframes (six bursts of 60 ms each)
 		s.air.updateTalkerInfo(s.air.writer, s.gateway.deps.Talkers)
 	}
 	b, index := s.air.writer.Voice(frames)

@@ -57,7 +57,7 @@ type slotSettings struct {
 type groupSettings struct {
 	Group    fusion.Number `yaml:"group"`
 	Radios   uint32        `yaml:"radios"` // the group's number in the radio system
-	Calls    uint32        `yaml:"calls"`  // or a radio's number: see UnitCall
+	Calls    uint32        `yaml:"calls"`  // or else a number that radios call one-to-one to reach the group
 	Net      string        `yaml:"net"`
 	Priority uint8         `yaml:"priority"`
 }
@@ -93,10 +93,9 @@ func (c Settings) Check() (errs []error) {
 		ids[s.ID] = s.By == "repeater"
 	}
 	for i, v := range c.Vocoders {
-		// A vocoder on the network needs no serial port.
-		if _, _, err := net.SplitHostPort(strings.TrimPrefix(v.Address, udpScheme)); strings.HasPrefix(v.Address, udpScheme) &&
-			err == nil && v.Name != "" {
-			continue
+		hostPort, isUDP := strings.CutPrefix(v.Address, udpScheme)
+		if _, _, err := net.SplitHostPort(hostPort); isUDP && err == nil && v.Name != "" {
+			continue // a vocoder on the network needs no serial port
 		}
 		if err := v.port().Check(); err != nil || v.Name == "" {
 			errs = append(errs, fmt.Errorf("dmr.vocoders[%d]: it needs a name, and the address of a serial port, or udp://host:port: %w", i, err))
@@ -152,13 +151,17 @@ func (v vocoderSettings) port() serial.Config {
 // Config returns the system's Config. A group without a net gets one that no
 // other system has.
 func (s SystemSettings) Config(c Settings) Config {
-	out := Config{Name: s.Name, Colour: s.Colour, Radio: cmp.Or(s.Radio, s.ID&0xFFFFFF), OwnKind: len(c.Vocoders) == 0, Modem: s.By == "modem"}
+	out := Config{
+		Name: s.Name, Colour: s.Colour, Modem: s.By == "modem",
+		Radio:   cmp.Or(s.Radio, s.ID&0xFFFFFF), // radio numbers have 24 bits
+		OwnKind: len(c.Vocoders) == 0,           // without a vocoder, speech passes only between DMR systems
+	}
 	out.Dialect, _ = dialect(s.Texts)
 	for _, slot := range s.Slots {
 		t := Slot{Number: slot.Slot, Unit: slot.Unit, Hang: slot.Hang, Emergency: slot.Emergency}
 		for _, g := range slot.Groups {
 			r := radio.Route{Group: g.Group, Address: g.Radios, Priority: g.Priority}
-			kind := "g"
+			kind := "g" // in the name of the net: g for group calls, u for one-to-one (unit) calls
 			if g.Calls != 0 {
 				r.Address, kind = g.Calls|UnitCall, "u"
 			}

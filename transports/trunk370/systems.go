@@ -12,6 +12,9 @@ import (
 	"github.com/guantong-net/guantong/transports/trunk370/vocoder"
 )
 
+// In the Homebrew protocol, DMR repeaters log in to a server called the master. We can take either role, or
+// drive a modem directly.
+
 // barsUnknown is GatewayState.Bars for a gateway without a signal strength.
 const barsUnknown = -1
 
@@ -38,10 +41,11 @@ func (r repeater) State() transports.GatewayState {
 	case homebrew.Doubled:
 		st.Fault, st.Why = transports.FaultDoubled, "another repeater claims its number; the first one stays"
 	}
-	if desc := s.Is; desc.Call != "" {
+	if desc := s.Is; desc.Call != "" { // the repeater has described itself; Call is its call sign
 		st.Device = fmt.Sprintf("%s %s %s", desc.Call, desc.Package, desc.Software)
 		st.Facts = []transports.Fact{
-			{Name: "receives", Value: hertz(desc.Receives)}, {Name: "transmits", Value: hertz(desc.Transmits)}, {Name: "power", Value: fmt.Sprintf("%d W", desc.Power)},
+			{Name: "receives", Value: hertz(desc.Receives)}, {Name: "transmits", Value: hertz(desc.Transmits)},
+			{Name: "power", Value: fmt.Sprintf("%d W", desc.Power)},
 			{Name: "colour_code", Value: fmt.Sprint(desc.Colour)}, {Name: "location", Value: desc.Location},
 		}
 	}
@@ -117,6 +121,7 @@ func (d *Door) State() transports.GatewayState {
 	if !st.Up {
 		st.Fault, st.Why = transports.FaultNoAnswer, "its port cannot be opened: perhaps another program has it"
 	}
+	// The index is the protocol that a refused repeater has used; the name tells the console what is wrong.
 	for protocol, name := range []string{
 		homebrew.ByLogin: "unknown_repeater", homebrew.ByHost: "without_dmrgateway", homebrew.ByTrunking: "trunking_enabled",
 	} {

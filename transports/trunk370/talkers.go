@@ -7,9 +7,9 @@ import (
 	"github.com/guantong-net/guantong/transports/trunk370/dmr"
 )
 
-// Talkers keeps what radios say about themselves during calls. Names and positions come in several parts
-// within a call, and this is where the radios of other systems get them from. All gateways of a node share
-// one Talkers.
+// Talkers keeps what radios say about themselves during calls. A name or a position is complete only some
+// time after its call began. All gateways of a node share one Talkers, so a gateway that retransmits the call
+// can look them up here.
 type Talkers struct {
 	mu    sync.Mutex
 	known map[uint32]talker

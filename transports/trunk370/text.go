@@ -16,14 +16,14 @@ import (
 // Limits of texts.
 const (
 	preambles = 6 // they wake radios that sleep between two looks at the channel
-	// Bursts that MMDVMHost adds to a text: it makes 15 preambles out of one, and adds two pauses.
+	// Bursts that the repeater's software (MMDVMHost) adds to a text: 14 more preambles and two pauses.
 	hostExtraBursts = 16
 	maxQueuedTexts  = 16
 	textRepeats     = 2                // how often an unacknowledged text is sent; radios show it once
 	duplicateWindow = 10 * time.Second // after this time, the same text again is a new one
 	maxSlotWait     = 2 * time.Minute  // how long a text waits for a busy slot
-	// How long the slot must have been quiet before a text. hblink3 drops what begins within 0.36 s of
-	// another transmission, and with it all that follows in the next 5 s.
+	// How long the slot must have been quiet before a text. The DMR server hblink3 drops what begins within
+	// 0.36 s of another transmission, and with it all that follows in the next 5 s.
 	quietBefore = 500 * time.Millisecond
 )
 
@@ -42,19 +42,21 @@ func (l *lastText) repeatedBy(p *dmr.Packet) bool {
 	return p.Address == l.Address && p.Sequence == l.Sequence && bytes.Equal(p.Body, l.Body) && time.Since(l.at) < duplicateWindow
 }
 
-// Write sends a text to the radios of a group on a slot, or only to the radio numbered to if that isn't 0. It
-// returns when the text is queued.
+// Write sends a text to the radios of a group on a slot, or to a single radio: to is its number, or 0 for
+// all. It returns when the text is queued.
 func (g *Gateway) Write(slot byte, group fusion.Number, to uint32, from fusion.Number, body string) error {
+	toOneRadio := to != 0
 	for _, s := range g.slots {
 		if s == nil || s.cfg.Number != slot {
 			continue
 		}
 		for _, r := range s.cfg.Routes {
-			if r.Group != group || to == 0 && r.Address&UnitCall != 0 {
+			needsRecipient := r.Address&UnitCall != 0 // a one-to-one route has no group address
+			if r.Group != group || (needsRecipient && !toOneRadio) {
 				continue
 			}
 			t := dmr.Text{Address: dmr.Address{Source: uint32(from), Destination: r.Address, Group: true}, Dialect: g.cfg.Dialect, Body: body}
-			if to != 0 {
+			if toOneRadio {
 				t.Destination, t.Group = to, false
 			}
 			if from == 0 || from > maxNumber {
@@ -87,7 +89,8 @@ func (s *slot) packet(t *dmr.Traffic) {
 	}
 	if p.Format == dmr.Confirmed && !p.Group && p.Destination == s.gateway.cfg.Radio {
 		answer := dmr.Packet{
-			Address: dmr.Address{Source: p.Destination, Destination: p.Source}, Format: dmr.Response, Service: p.Service, Sequence: p.Sequence, Answer: dmr.Acknowledged,
+			Address: dmr.Address{Source: p.Destination, Destination: p.Source},
+			Format:  dmr.Response, Service: p.Service, Sequence: p.Sequence, Answer: dmr.Acknowledged,
 		}
 		if s.queue(answer) != nil {
 			s.gateway.count("not_acknowledged")
@@ -113,8 +116,10 @@ func (s *slot) packet(t *dmr.Traffic) {
 			out.Group = r.Group
 		}
 	}
-	// A text is for us if it has a route here, or is addressed to the gateway's own number.
-	if s.gateway.deps.Text == nil || out.Group == 0 && (text.Group || text.Destination != s.gateway.cfg.Radio) {
+	hasRoute := out.Group != 0
+	toGateway := !text.Group && text.Destination == s.gateway.cfg.Radio
+	forUs := hasRoute || toGateway
+	if s.gateway.deps.Text == nil || !forUs {
 		s.gateway.count("other_text")
 		return
 	}
@@ -146,7 +151,7 @@ func (s *slot) transmit(ctx context.Context, p dmr.Packet) {
 	if p.Format == dmr.Response {
 		preambleCount = 0 // the receiver is awake, since it waits for the answer
 	} else if !s.gateway.cfg.Modem {
-		preambleCount = 1
+		preambleCount = 1 // the repeater adds more
 	}
 	bursts, err := p.Bursts(dmr.Base.Data(), s.gateway.cfg.Colour, preambleCount)
 	if err != nil {
@@ -167,11 +172,12 @@ func (s *slot) transmit(ctx context.Context, p dmr.Packet) {
 			s.gateway.count("not_sent")
 			return
 		}
-		if i == 0 && preambleCount > 0 && !s.quiet() {
+		if i == 0 && preambleCount > 0 && !s.quiet() { // a text waits for a quiet slot; an answer doesn't
 			continue
 		}
 		if !s.sendDataBurst(&out, &bursts[i]) {
-			i, out.stream, out.seq = 0, rand.Uint32(), 0
+			i = 0 // start again, as a new stream
+			out.stream, out.seq = rand.Uint32(), 0
 			continue
 		}
 		i++

@@ -25,18 +25,19 @@ const (
 // Alias makes the link controls that carry a name. It cuts the name to 31 characters of ASCII, or 13 of
 // others.
 func Alias(name string) []LC {
-	name = plain(name)
-	coding, text := alias7bit, []byte(nil)
-	if runes := []rune(name); strings.IndexFunc(name, func(r rune) bool { return r >= utf8.RuneSelf }) >= 0 {
-		units := utf16.Encode(runes)
-		coding, units = aliasUTF16, units[:min(len(units), 13)]
+	name = plain(name) // in ASCII, as far as possible
+	var text []byte
+	hasNonASCII := strings.ContainsFunc(name, func(r rune) bool { return r >= utf8.RuneSelf })
+	if hasNonASCII {
+		units := utf16.Encode([]rune(name))
+		units = units[:min(len(units), 13)]
 		if n := len(units); n > 0 && utf16.IsSurrogate(rune(units[n-1])) && units[n-1] < 0xDC00 {
 			units = units[:n-1] // don't send half of a surrogate pair
 		}
-		text = putUnits([]byte{byte(coding<<6 | len(units)<<1)}, binary.BigEndian, units)
+		text = putUnits([]byte{byte(aliasUTF16<<6 | len(units)<<1)}, binary.BigEndian, units)
 	} else {
 		name = name[:min(len(name), 31)]
-		bits := fec.Unpack([]byte{byte(coding<<6 | len(name)<<1)})[:7]
+		bits := fec.Unpack([]byte{byte(alias7bit<<6 | len(name)<<1)})[:7]
 		for _, c := range []byte(name) {
 			bits = append(bits, fec.Unpack([]byte{c << 1})[:7]...)
 		}
@@ -45,7 +46,8 @@ func Alias(name string) []LC {
 	var out []LC
 	for op := Alias0; len(text) > 0; op++ {
 		lc := LC{0: byte(op)}
-		text = text[copy(lc[2:], text):]
+		copied := copy(lc[2:], text)
+		text = text[copied:]
 		out = append(out, lc)
 	}
 	return out
@@ -64,14 +66,15 @@ func (n *Namer) Add(lc LC) (name string, ok bool) {
 		return "", false
 	}
 	at := op - Alias0
-	if n.have>>at&1 == 1 && n.blocks[at] != [aliasOctets]byte(lc[2:]) {
+	seenBefore := (n.have>>at)&1 == 1
+	if seenBefore && n.blocks[at] != [aliasOctets]byte(lc[2:]) {
 		n.have = 0 // a different name begins
 	}
 	n.blocks[at] = [aliasOctets]byte(lc[2:])
 	n.have |= 1 << at
 	var all []byte
 	for i, block := range n.blocks {
-		if n.have>>i&1 == 0 {
+		if (n.have>>i)&1 == 0 {
 			break
 		}
 		all = append(all, block[:]...)
@@ -96,7 +99,7 @@ func readAlias(b []byte) (name string, ok bool) {
 			return "", false
 		}
 		name, _ = readCoded(codeLatin1, b[1:1+length])
-	case aliasUTF8: // some radios count characters and some octets, so we take all text
+	case aliasUTF8: // some radios count characters and some octets; we count octets, and drop a cut character
 		if len(b) <= length {
 			return "", false
 		}

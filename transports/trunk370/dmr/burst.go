@@ -7,7 +7,7 @@ import (
 )
 
 // Burst is the content of one 30 ms slot, sent every 60 ms: two halves of 108 bits around a centre of 48 bits
-// (clause 4.2.2).
+// (ETSI TS 102 361-1 clause 4.2.2).
 type Burst [33]byte
 
 // Sync is the word in the centre of a burst that tells what the burst carries (clause 9.1.1).
@@ -48,8 +48,10 @@ func (s Sync) Voice() bool {
 // SetSync writes a sync word into the burst.
 func (b *Burst) SetSync(word Sync) { b.setCentre(uint64(word)) }
 
+// centre returns bits 108 to 155: from the low half of octet 13 to the high half of octet 19.
 func (b *Burst) centre() uint64 {
-	return uint64(b[13]&0xF)<<44 | uint64(b[14])<<36 | uint64(b[15])<<28 | uint64(b[16])<<20 | uint64(b[17])<<12 | uint64(b[18])<<4 | uint64(b[19]>>4)
+	return uint64(b[13]&0xF)<<44 | uint64(b[14])<<36 | uint64(b[15])<<28 | uint64(b[16])<<20 |
+		uint64(b[17])<<12 | uint64(b[18])<<4 | uint64(b[19]>>4)
 }
 
 func (b *Burst) setCentre(centre uint64) {
@@ -68,14 +70,14 @@ const (
 	PrivacyHeader DataType = iota
 	VoiceHeader
 	Terminator
-	Control // CSBK
+	Control // a control signalling block (CSBK)
 	BlocksHeader
 	BlocksContinued
 	DataHeader
-	Rate12
-	Rate34
+	Rate12 // data, coded at rate 1/2
+	Rate34 // at rate 3/4
 	Idle
-	Rate1
+	Rate1 // without error correction
 )
 
 // SlotType is part of every burst with a data sync word (clause 9.1.3).
@@ -86,6 +88,7 @@ type SlotType struct {
 
 // SlotType reads the slot type. ok is false if more than 3 of its 20 bits are wrong.
 func (b *Burst) SlotType() (t SlotType, ok bool) {
+	// Ten bits lie on each side of the centre.
 	word := uint32(b[12]&0x3F)<<14 | uint32(b[13]&0xF0)<<6 | uint32(b[19]&0x0F)<<6 | uint32(b[20]>>2)
 	data, _, ok := fec.Golay20.Decode(word)
 	return SlotType{Colour: byte(data >> 4), Type: DataType(data & 0xF)}, ok

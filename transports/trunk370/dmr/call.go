@@ -2,6 +2,10 @@ package dmr
 
 import "github.com/guantong-net/guantong/transports/trunk370/dmr/fec"
 
+// A link control (LC) says who calls whom, or carries a part of the talker's name or position. Each
+// superframe of speech has room for one: burst A has the sync word in its centre, bursts B to E have a
+// fragment of four octets each, and burst F has none.
+
 // Side says whether a repeater (base) or a radio (mobile) sends. Each has its own sync words.
 type Side bool
 
@@ -98,11 +102,13 @@ func (w *Writer) Mark(b *Burst, index int) {
 	emb, fragment := EMB{Colour: w.colour, Privacy: w.privacy}, [4]byte{}
 	if index < Superframe-1 {
 		emb.Part = [...]Part{First, Continued, Continued, Last}[index-1]
-		fragment = w.embedded[(w.voiceBursts/Superframe-w.cycleStart)%len(w.embedded)][index-1]
+		turn := (w.voiceBursts/Superframe - w.cycleStart) % len(w.embedded)
+		fragment = w.embedded[turn][index-1]
 	}
 	b.SetEmbedded(emb, fragment)
 }
 
+// change replaces every copy of the call's link control.
 func (w *Writer) change(call LC) {
 	old, updated := w.embedded[0], fec.EncodeEmbedded(call)
 	for i, part := range w.embedded {

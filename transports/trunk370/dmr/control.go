@@ -2,7 +2,8 @@ package dmr
 
 import "github.com/guantong-net/guantong/transports/trunk370/dmr/fec"
 
-// CSBK is a control signalling block without its checksum (clause 9.1.7).
+// CSBK is a control signalling block without its checksum (TS 102 361-1 clause 9.1.7). Its octets are: 0 the
+// opcode, 1 the manufacturer's ID, 2 and 3 data for that opcode, 4 to 6 the receiver, 7 to 9 the sender.
 type CSBK [10]byte
 
 // Opcodes of control blocks (TS 102 361-2 clause 7.1.2). OpEmergency is one manufacturer's, but other makes
@@ -26,7 +27,7 @@ func (c CSBK) Opcode() byte { return c[0] & 0x3F }
 // Parties returns the numbers of the receiver and the sender.
 func (c CSBK) Parties() (destination, source uint32) { return get24(c[4:]), get24(c[7:]) }
 
-// Preamble announces that more bursts follow, and that the last of them are data.
+// Preamble announces that more bursts follow, and that the last of them are data. follow is their number.
 func Preamble(to Address, follow byte) CSBK {
 	c := CSBK{0: csbkLastBlock | OpPreamble, 2: preambleForData, 3: follow}
 	if to.Group {
@@ -78,5 +79,6 @@ func Parties(t DataType, block [10]byte) (destination, source uint32, group bool
 		return p.Destination, p.Source, p.Group
 	}
 	destination, source = CSBK(block).Parties()
-	return destination, source, CSBK(block).Opcode() == OpPreamble && block[2]&preambleToGroup != 0
+	group = CSBK(block).Opcode() == OpPreamble && block[2]&preambleToGroup != 0
+	return destination, source, group
 }

@@ -2,6 +2,10 @@ package dmr
 
 import "github.com/guantong-net/guantong/transports/trunk370/dmr/fec"
 
+// Speech comes in groups of six bursts, A to F. In B to F, the 48 bits in the centre hold 8 bits of EMB, a
+// fragment of 32 bits, and the other 8 bits of EMB. The fragments of B to E make up one link control (LC),
+// which says, for example, who calls whom.
+
 // EMB is the frame around the embedded signalling of the voice bursts B to F (clause 9.1.2).
 type EMB struct {
 	Colour  byte
@@ -58,13 +62,15 @@ func (c *Collector) Add(emb EMB, fragment [4]byte) (lc LC, ok bool) {
 	switch {
 	case emb.Part == First:
 		c.have = 0
-	case emb.Part == Continued && (c.have == 1 || c.have == 2), emb.Part == Last && c.have == 3:
-	default:
+	case emb.Part == Continued && (c.have == 1 || c.have == 2): // in order
+	case emb.Part == Last && c.have == 3: // in order
+	default: // out of order, or no part of a link control
 		c.have = 0
 		return lc, false
 	}
 	c.parts[c.have] = fragment
-	if c.have++; c.have < len(c.parts) {
+	c.have++
+	if c.have < len(c.parts) {
 		return lc, false
 	}
 	c.have = 0

@@ -50,7 +50,8 @@ func (c Call) LC() LC {
 // Opcode returns the kind, or 0xFF for a manufacturer's own formats, which we can't read.
 func (l LC) Opcode() Opcode {
 	const protectFlag = 0x80
-	if l[0]&protectFlag != 0 || l[1] != 0 && l[1] != motorola { // l[1] is the feature set; 0 is the standard one
+	knownFeatures := l[1] == 0 || l[1] == motorola // l[1] is the feature set; 0 is the standard one
+	if l[0]&protectFlag != 0 || !knownFeatures {
 		return 0xFF
 	}
 	return Opcode(l[0] & 0x3F)
@@ -62,7 +63,8 @@ const motorola = 0x10
 // Call reads the call. ok is false if the link control is of another kind.
 func (l LC) Call() (c Call, ok bool) {
 	op := l.Opcode()
-	return Call{Source: get24(l[6:]), Destination: get24(l[3:]), Unit: op == UnitVoice, Options: l[2]}, op == GroupVoice || op == UnitVoice
+	c = Call{Source: get24(l[6:]), Destination: get24(l[3:]), Unit: op == UnitVoice, Options: l[2]}
+	return c, op == GroupVoice || op == UnitVoice
 }
 
 // NewVoiceLC makes the burst that begins (VoiceHeader) or ends (Terminator) a call.

@@ -67,7 +67,7 @@ func (p Packet) Bursts(sync Sync, colour byte, preambles int) ([]Burst, error) {
 	if p.Format != Response {
 		blocks = (len(p.Body) + checkOctets + size - 1) / size
 	}
-	if blocks > maxBlocks || p.Format == ShortData && blocks >= 64 { // short data counts its blocks in 6 bits
+	if blocks > maxBlocks || (p.Format == ShortData && blocks >= 64) { // short data counts its blocks in 6 bits
 		return nil, ErrTooLong
 	}
 	out := make([]Burst, 0, preambles+1+blocks)
@@ -75,7 +75,8 @@ func (p Packet) Bursts(sync Sync, colour byte, preambles int) ([]Burst, error) {
 		out = append(out, NewControl(sync, SlotType{colour, Control}, Preamble(p.Address, byte(min(n+blocks, 255)))))
 	}
 	whole := make([]byte, blocks*size)
-	out = append(out, NewControl(sync, SlotType{colour, DataHeader}, p.header(blocks, len(whole)-checkOctets-len(p.Body))))
+	pad := len(whole) - checkOctets - len(p.Body)
+	out = append(out, NewControl(sync, SlotType{colour, DataHeader}, p.header(blocks, pad)))
 	if blocks == 0 {
 		return out, nil
 	}
@@ -101,7 +102,7 @@ func (p Packet) block(part []byte, serial byte) (info [12]byte) {
 func (p Packet) blockSize(t DataType) int {
 	size := map[DataType]int{Rate12: 12, Rate34: 18, Rate1: 24}[t]
 	if p.Format == Confirmed {
-		size -= 2
+		size -= 2 // for the serial number and checksum
 	}
 	return size
 }
@@ -130,7 +131,7 @@ func (p Packet) header(blocks, pad int) (h [10]byte) {
 	case ShortData:
 		h[0] |= byte(blocks) & 0x30
 		h[1] |= byte(blocks) & 0x0F
-		h[8], h[9] = p.Coding<<2|1, byte(8*pad)
+		h[8], h[9] = p.Coding<<2|1, byte(8*pad) // here the padding is counted in bits
 	case Response:
 		h[9] = p.Answer&0xF8 | p.Sequence&7
 	default:
@@ -138,7 +139,7 @@ func (p Packet) header(blocks, pad int) (h [10]byte) {
 		h[1] |= byte(pad) & 0x0F
 		h[8] = headerFullMessage | byte(blocks)
 		if p.Format == Confirmed {
-			h[9] = p.Sequence & 7 << 4
+			h[9] = (p.Sequence & 7) << 4
 		}
 	}
 	return h
@@ -172,7 +173,7 @@ type Assembler struct {
 	packet      Packet
 	blocks, pad int
 	parts       [][]byte // by serial number; nil: not received yet
-	next        int
+	next        int      // how many blocks have come since the header
 }
 
 // Add takes the next burst with a data sync word. It returns a packet after the last burst if the checksum is
@@ -199,7 +200,7 @@ func (a *Assembler) begin(h [10]byte) (Packet, bool) {
 	p, blocks, pad := readHeader(h)
 	if blocks == 0 {
 		a.Drop()
-		return p, p.Format == Response || p.Format == RawData
+		return p, p.Format == Response || p.Format == RawData // only these are complete without blocks
 	}
 	retransmitted := p.Format == Confirmed && p.Address == a.packet.Address && p.Sequence == a.packet.Sequence &&
 		p.Format == a.packet.Format && blocks == a.blocks
@@ -216,7 +217,8 @@ func (a *Assembler) add(t DataType, b *Burst) (p Packet, ok bool) {
 	}
 	part, serial, ok := a.part(t, b)
 	last := a.next == a.blocks-1
-	if a.next++; ok && serial < a.blocks {
+	a.next++
+	if ok && serial < a.blocks {
 		a.parts[serial] = part
 		last = last || serial == a.blocks-1
 	}
@@ -234,7 +236,9 @@ func (a *Assembler) part(t DataType, b *Burst) (part []byte, serial int, ok bool
 	}
 	head := binary.BigEndian.Uint16(whole) // 7 bits of serial number, 9 of checksum
 	mask := map[DataType]uint16{Rate12: fec.MaskRate12, Rate34: fec.MaskRate34, Rate1: fec.MaskRate1}[t]
-	return whole[2:], int(head >> 9), ok && fec.CRC9(whole[2:], byte(head>>9))^mask == head&0x1FF
+	part, serial = whole[2:], int(head>>9)
+	checksum := head & 0x1FF
+	return part, serial, ok && fec.CRC9(part, byte(serial))^mask == checksum
 }
 
 // dataBlock returns the octets of a burst of one of the three rates.

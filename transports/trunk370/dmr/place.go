@@ -18,14 +18,16 @@ const (
 // Place reads a position (TS 102 361-2 clause 7.1.1.3). ok is false if there is none: radios without a fix
 // send zeros.
 func (l LC) Place() (p Place, ok bool) {
+	// Octet 2 ends with 3 bits of accuracy and the longitude's highest bit.
 	accuracy := l[2] >> 1 & 7
 	// The shifts extend the signs of a 25-bit longitude and a 24-bit latitude.
 	longitude := int32(uint32(l[2]&1)<<31|uint32(get24(l[3:]))<<7) >> 7
 	latitude := int32(get24(l[6:])<<8) >> 8
-	if l.Opcode() != Position || accuracy == accuracyUseless || longitude == 0 && latitude == 0 {
+	noFix := longitude == 0 && latitude == 0
+	if l.Opcode() != Position || accuracy == accuracyUseless || noFix {
 		return p, false
 	}
-	metres := [8]float64{2, 20, 200, 2e3, 2e4, 2e5}
+	metres := [8]float64{2, 20, 200, 2e3, 2e4, 2e5} // by accuracy code; 7 means unknown, and gives 0
 	return Place{Latitude: float64(latitude) * latitudeStep, Longitude: float64(longitude) * longitudeStep, Accuracy: metres[accuracy]}, true
 }
 
@@ -38,7 +40,8 @@ func (p Place) LC() LC {
 			break
 		}
 	}
-	longitude, latitude := uint32(int32(math.Round(p.Longitude/longitudeStep))), uint32(int32(math.Round(p.Latitude/latitudeStep)))
+	longitude := uint32(int32(math.Round(p.Longitude / longitudeStep)))
+	latitude := uint32(int32(math.Round(p.Latitude / latitudeStep)))
 	lc := LC{0: byte(Position), 2: accuracy<<1 | byte(longitude>>24&1)}
 	put24(lc[3:], longitude)
 	put24(lc[6:], latitude)

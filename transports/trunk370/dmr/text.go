@@ -84,19 +84,20 @@ func putUnits(b []byte, order binary.AppendByteOrder, units []uint16) []byte {
 func (t Text) datagram(port uint16, body []byte, sequence byte) []byte {
 	d := make([]byte, ipHeader+udpHeader, ipHeader+udpHeader+len(body))
 	d[0], d[5], d[8], d[9] = ipv4NoOptions, sequence, 1, protocolUDP // version, identification, TTL, protocol
-	binary.BigEndian.PutUint16(d[2:], uint16(cap(d)))
+	binary.BigEndian.PutUint16(d[2:], uint16(cap(d)))                // total length
 	binary.BigEndian.PutUint32(d[12:], airNetwork<<24|t.Source)
 	network := uint32(airNetwork)
 	if t.Group {
 		network = 225 // multicast
 	}
 	binary.BigEndian.PutUint32(d[16:], network<<24|t.Destination)
-	binary.BigEndian.PutUint16(d[10:], ^sum16(d[:ipHeader], 0))
+	binary.BigEndian.PutUint16(d[10:], ^sum16(d[:ipHeader], 0)) // header checksum
 	udp := d[ipHeader:]
 	binary.BigEndian.PutUint16(udp, port)
 	binary.BigEndian.PutUint16(udp[2:], port)
 	binary.BigEndian.PutUint16(udp[4:], uint16(udpHeader+len(body)))
 	d = append(d, body...)
+	// The UDP checksum also covers a pseudo header: protocol, length and both addresses (RFC 768).
 	pseudo := protocolUDP + uint32(udpHeader+len(body)) + uint32(sum16(d[12:ipHeader], 0))
 	binary.BigEndian.PutUint16(d[ipHeader+6:], ^sum16(d[ipHeader:], pseudo))
 	return d
@@ -155,7 +156,8 @@ func readTMS(b []byte) (text string, ok bool) {
 	if len(b) < 4 || b[2]&0x10 != 0 {
 		return "", false
 	}
-	more, at := b[2]&0x80 != 0, 4+int(b[3])
+	more := b[2]&0x80 != 0
+	at := 4 + int(b[3]) // after the address, whose length is in b[3]
 	for more && at < len(b) {
 		more = b[at]&0x80 != 0
 		at++
@@ -207,7 +209,10 @@ func readEither(b []byte) string {
 // countCommonChars counts ASCII, Chinese punctuation, Chinese characters and full-width forms.
 func countCommonChars(text string) (n int) {
 	for _, r := range text {
-		if r < utf8.RuneSelf || r >= 0x3000 && r < 0x3020 || r >= 0x4E00 && r < 0xA000 || r >= 0xFF00 && r < 0xFFF0 {
+		punctuation := r >= 0x3000 && r < 0x3020
+		chinese := r >= 0x4E00 && r < 0xA000
+		fullWidth := r >= 0xFF00 && r < 0xFFF0
+		if r < utf8.RuneSelf || punctuation || chinese || fullWidth {
 			n++
 		}
 	}

@@ -7,7 +7,8 @@ type Frame [9]byte
 // and no noise.
 func Silence() Frame { return Frame{0xB9, 0xE8, 0x81, 0x52, 0x61, 0x73, 0x00, 0x2A, 0x6B} }
 
-// Frames returns the three vocoder frames of a voice burst.
+// Frames returns the three vocoder frames of a voice burst. The second is split by the burst's centre: 48
+// bits of signalling, from the middle of octet 13 to the middle of octet 19.
 func (b *Burst) Frames() (frames [3]Frame) {
 	copy(frames[0][:], b[:9])
 	copy(frames[1][:], b[9:13])

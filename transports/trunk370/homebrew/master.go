@@ -22,6 +22,9 @@ import (
 	"github.com/guantong-net/guantong/transports/trunk370/dmr"
 )
 
+// The master is the server that DMR repeaters log in to. A log-in has three steps: the repeater asks for a
+// salt (cmdLogin), sends a hash of salt and password (cmdProof), and describes itself (cmdDescribe).
+
 // Limits of the master.
 const (
 	Away         = 35 * time.Second // log-out after so long without a ping; repeaters send one every 5 to 10 s
@@ -140,6 +143,7 @@ func (m *Master) Run(ctx context.Context) error {
 	conn := m.conn.Load()
 	defer m.shutDown()
 	buf, swept := make([]byte, maxPacket+1), time.Time{}
+	// A deadline in the past interrupts the read when ctx ends.
 	stop := context.AfterFunc(ctx, func() { _ = conn.SetReadDeadline(time.Unix(1, 0)) })
 	defer stop()
 	for ctx.Err() == nil {
@@ -148,7 +152,7 @@ func (m *Master) Run(ctx context.Context) error {
 			m.sweep(now)
 			// If the socket is closed, the next read reports it.
 			_ = conn.SetReadDeadline(time.Now().Add(sweepEvery))
-			if ctx.Err() != nil {
+			if ctx.Err() != nil { // the new deadline may have replaced the interrupting one
 				return nil
 			}
 		}
@@ -157,7 +161,7 @@ func (m *Master) Run(ctx context.Context) error {
 		case errors.Is(err, net.ErrClosed):
 			return fmt.Errorf("read from DMR repeaters: %w", err)
 		case err != nil: // the deadline, or an ICMP error caused by a packet of ours
-			swept = time.Time{}
+			swept = time.Time{} // sweep now, which also sets a new deadline
 			continue
 		case n > maxPacket:
 			m.countStranger("too_long")
@@ -215,21 +219,24 @@ func (m *Master) handlePacket(b []byte, from netip.AddrPort) {
 	}
 	word, id := m.word(b)
 	h := m.hosts[id]
-	if loggedIn != nil && (loggedIn == h || word == "") && m.handleLoggedIn(loggedIn, word, b, from) {
-		return
+	isCommand := word != ""
+	if loggedIn != nil && (loggedIn == h || !isCommand) {
+		if handled := m.handleLoggedIn(loggedIn, word, b, from); handled {
+			return
+		}
 	}
 	if !m.strangerLimit.allow(m.cfg.Now()) {
 		m.countStranger("flood")
 		return
 	}
-	if h != nil && word != "" && !h.allowedFrom(from) {
+	if h != nil && isCommand && !h.allowedFrom(from) {
 		m.countStranger("wrong_address")
 		m.reply(cmdNak, id, from)
 		return
 	}
-	if h == nil || word == "" {
+	if h == nil || !isCommand {
 		m.countStranger("not_listed")
-		m.remember(b, from)
+		m.remember(b, from) // for the list of refused repeaters
 		m.reply(cmdNak, id, from)
 		return
 	}
@@ -241,7 +248,8 @@ func (m *Master) handlePacket(b []byte, from netip.AddrPort) {
 func (m *Master) word(b []byte) (word string, id uint32) {
 	for _, word := range []string{cmdLogout, cmdPing, cmdLogin, cmdProof, cmdDescribe, cmdOptions} {
 		id, ok := idAfter(b, word)
-		// A longer one is a description (RPTC) whose number begins with the letter L.
+		// A description ("RPTC") looks like a log-out ("RPTCL") if the first octet of its number is an L, but
+		// it is longer.
 		if ok && (word != cmdLogout || len(b) == len(cmdLogout)+4) {
 			return word, id
 		}
@@ -266,7 +274,8 @@ func (h *host) touch(from netip.AddrPort) bool {
 }
 
 func (h *host) allowedFrom(from netip.AddrPort) bool {
-	return len(h.account.From) == 0 || slices.ContainsFunc(h.account.From, func(p netip.Prefix) bool { return p.Contains(from.Addr().WithZone("")) })
+	return len(h.account.From) == 0 ||
+		slices.ContainsFunc(h.account.From, func(p netip.Prefix) bool { return p.Contains(from.Addr().WithZone("")) })
 }
 
 // handleLoggedIn handles a packet from a repeater that is logged in. It returns false for a new log-in.
@@ -374,11 +383,12 @@ func (m *Master) admit(h *host, desc Description, from netip.AddrPort, now time.
 		}
 		h.moves, h.movedAt = h.moves+1, now
 	}
-	m.forget(h.id)
+	m.forget(h.id) // takes it off the list of refused repeaters
 	maps.DeleteFunc(m.byAddress, func(_ netip.AddrPort, other *host) bool { return other == h })
 	m.byAddress[from] = h
 	h.provedFrom = netip.AddrPort{}
-	h.state.Address, h.state.Is, h.lastPacket = from, desc, now
+	h.state.Address, h.state.Is = from, desc
+	h.lastPacket = now
 	h.setState(true, NoFault)
 	m.cfg.Log.Info("a DMR repeater has logged in", "repeater", h.id, "address", from,
 		"call", desc.Call, "software", desc.Software)

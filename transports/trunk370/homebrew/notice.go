@@ -33,17 +33,19 @@ func isNotice(b []byte) bool {
 	return len(b) >= 8 && (string(b[:4]) == aliasNotice || string(b[:4]) == placeNotice || string(b[:4]) == repeaterMove)
 }
 
-// parseNotice reads a Notice from the repeater with a given number. ok is false if DMRGateway has cut it four
-// octets short. That loses nothing, since the same link controls come with the speech.
+// parseNotice reads a Notice from the repeater with a given number. ok is false if it is malformed.
+// DMRGateway, a program on many repeaters, may cut four octets off; that loses nothing, since the same data
+// come with speech.
 func parseNotice(b []byte, repeater uint32) (n Notice, ok bool) {
 	word, rest := string(b[:4]), b[4:]
-	if binary.BigEndian.Uint32(rest) == repeater { // MMDVMHost without DMRGateway leaves its number out
+	if binary.BigEndian.Uint32(rest) == repeater { // the repeater's number is optional: MMDVMHost omits it
 		rest = rest[4:]
 	}
 	if word == repeaterMove {
 		n.Place, ok = parsePlace(rest)
 		return n, ok
 	}
+	// Next come the radio's number, a block number (only in an alias), and the link control.
 	block := byte(0)
 	if word == aliasNotice && len(rest) > numberOctets {
 		block = rest[numberOctets]
@@ -72,5 +74,6 @@ func parsePlace(b []byte) (p dmr.Place, ok bool) {
 	longitude, err2 := strconv.ParseFloat(string(b[at:]), 64)
 	p = dmr.Place{Latitude: latitude, Longitude: longitude}
 	inside := latitude >= -90 && latitude <= 90 && longitude >= -180 && longitude <= 180 // false for NaN
-	return p, err1 == nil && err2 == nil && inside && (latitude != 0 || longitude != 0)
+	hasFix := latitude != 0 || longitude != 0
+	return p, err1 == nil && err2 == nil && inside && hasFix
 }

@@ -31,14 +31,14 @@ type PeerConfig struct {
 	Master   string // host:port; the port is mostly 62031
 	ID       uint32
 	Password string
-	Options  string // options for the master, in its own syntax; may be empty
-	Is       Description
+	Options  string             // options for the master, in its own syntax; may be empty
+	Is       Description        // how we describe ourselves to the master
 	Heard    func(*dmr.Traffic) // gets the master's bursts and may keep them; it must not block
 	Again    time.Duration      // pause between two log-ins; 0: 10 s
 	Log      *slog.Logger
 }
 
-// Peer logs in to a foreign master as a repeater.
+// Peer logs in to a foreign master (the server of a DMR network) as a repeater.
 type Peer struct {
 	*Station
 	cfg    PeerConfig
@@ -80,7 +80,8 @@ func (p *Peer) Run(ctx context.Context) error {
 			return nil
 		}
 		p.mu.Lock()
-		alreadyLogged, wait := p.state.Fault == fault && !p.state.Up, p.pause(p.now())
+		alreadyLogged := p.state.Fault == fault && !p.state.Up
+		wait := p.pause(p.now())
 		p.setState(false, fault)
 		p.mu.Unlock()
 		if !alreadyLogged {
@@ -118,7 +119,9 @@ func (p *Peer) session(ctx context.Context) (Fault, error) {
 		p.conn.Store(nil)
 		_ = conn.Close()
 	}()
-	defer context.AfterFunc(ctx, func() { _ = conn.SetReadDeadline(time.Unix(1, 0)) })()
+	// A deadline in the past interrupts the read when ctx ends.
+	stop := context.AfterFunc(ctx, func() { _ = conn.SetReadDeadline(time.Unix(1, 0)) })
+	defer stop()
 	if fault, err := p.logIn(ctx, conn); err != nil {
 		return fault, err
 	}
@@ -215,7 +218,7 @@ func (p *Peer) listen(ctx context.Context, conn *net.UDPConn) (Fault, error) {
 		}
 		n, err := p.read(ctx, conn, buf, nextPing)
 		switch packet := buf[:n]; {
-		case errors.Is(err, os.ErrDeadlineExceeded) && ctx.Err() == nil:
+		case errors.Is(err, os.ErrDeadlineExceeded) && ctx.Err() == nil: // time for the next ping
 		case err != nil:
 			return faultOf(err, Refused), err
 		case strings.HasPrefix(string(packet), cmdPong):
@@ -223,8 +226,9 @@ func (p *Peer) listen(ctx context.Context, conn *net.UDPConn) (Fault, error) {
 		case strings.HasPrefix(string(packet), cmdTraffic):
 			lastHeard = time.Now()
 			p.handleTraffic(packet)
-		// Nothing to do: the transmitter itself sends its call sign.
 		case strings.HasPrefix(string(packet), cmdBeacon), strings.HasPrefix(string(packet), cmdAck):
+			// Ignore a late acknowledgement, and a request to send our call sign, which is a transmitter's
+			// job.
 		default:
 			p.notice(packet)
 		}

@@ -66,7 +66,7 @@ func newStation(id uint32, onBurst func(*dmr.Traffic), send func([]byte, netip.A
 	return s
 }
 
-// stationRate limits the bursts a second. Two slots send 33.
+// stationRate limits the bursts a second. Two slots with one every 60 ms each make 33.
 const stationRate = 50
 
 // State returns the station's state.
@@ -109,7 +109,7 @@ func (s *Station) bad(reason string) {
 }
 
 // handleTraffic handles a burst from the station's address. It ignores the repeater's number in the packet,
-// since XLXD and DMR+ masters send a different one.
+// since some master programs (XLXD, DMR+) send a different one.
 func (s *Station) handleTraffic(b []byte) {
 	_, t, err := ParseTraffic(b)
 	if err != nil {
@@ -145,7 +145,7 @@ func (s *Station) fresh(t *dmr.Traffic) bool {
 	track := &s.slots[t.Slot-1]
 	if track.begun && track.stream == t.Stream {
 		switch ahead := int8(t.Seq - track.seq); {
-		case ahead == 0 && t.Burst == track.burst: // some senders don't count, so only the burst itself tells
+		case ahead == 0 && t.Burst == track.burst: // compare the content too: some senders never raise Seq
 			s.state.Bad["doubled"]++
 			return false
 		case ahead < 0:

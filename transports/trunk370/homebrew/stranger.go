@@ -15,7 +15,7 @@ type Stranger struct {
 // Way is the protocol of a log-in.
 type Way byte
 
-// The ways.
+// The protocols. MMDVMHost is the software of a repeater, and DMRGateway the program that connects it to us.
 const (
 	ByLogin    Way = iota // our protocol: only the number isn't listed
 	ByHost                // MMDVMHost without DMRGateway
@@ -42,7 +42,8 @@ func (m *Master) remember(b []byte, from netip.AddrPort) {
 	for way, word := range []string{ByLogin: cmdLogin, ByHost: hostLogin, ByTrunking: trunkingLogin} {
 		id, ok := idAfter(b, word)
 		// A log-in ends after the number; only MMDVMHost's has more.
-		if !ok || len(b) != len(word)+4 && Way(way) != ByHost {
+		lengthOK := len(b) == len(word)+4 || Way(way) == ByHost
+		if !ok || !lengthOK {
 			continue
 		}
 		s := Stranger{id, from.Addr(), Way(way)}

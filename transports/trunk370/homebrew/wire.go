@@ -55,7 +55,7 @@ const (
 // The flags. The low four bits are the data type, or the position in the superframe.
 const (
 	bitSlot2 = 0x80
-	bitUnit  = 0x40 // some documents have this the other way round, but repeaters do it like this
+	bitUnit  = 0x40 // set for a one-to-one call, as repeaters do it; some documents say the opposite
 	bitData  = 0x20
 	bitSync  = 0x10
 )
@@ -87,7 +87,8 @@ func AppendTraffic(b []byte, repeater uint32, t *dmr.Traffic) []byte {
 
 // ParseTraffic decodes a burst. It fails with ErrMalformed.
 func ParseTraffic(b []byte) (repeater uint32, t dmr.Traffic, err error) {
-	if n := len(b); n != shortTraffic && n != fullTraffic && n != trunkTraffic || string(b[:4]) != cmdTraffic {
+	knownLength := len(b) == shortTraffic || len(b) == fullTraffic || len(b) == trunkTraffic
+	if !knownLength || string(b[:4]) != cmdTraffic {
 		return 0, t, ErrMalformed
 	}
 	bits := b[flagsAt]
@@ -103,7 +104,7 @@ func ParseTraffic(b []byte) (repeater uint32, t dmr.Traffic, err error) {
 	switch low := bits & 0xF; {
 	case bits&bitData != 0:
 		t.Data, t.Type = true, dmr.DataType(low)
-	case bits&bitSync != 0:
+	case bits&bitSync != 0: // the first speech burst of a superframe: Index stays 0
 	case low >= dmr.Superframe:
 		return 0, t, ErrMalformed
 	default:

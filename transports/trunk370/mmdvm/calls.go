@@ -13,7 +13,7 @@ type callTracker struct {
 	call    dmr.Call
 	stream  uint32
 	seq     byte
-	parts   dmr.Collector
+	parts   dmr.Collector // joins the fragments of a link control
 	kept    []dmr.Traffic // speech of a call whose parties aren't known yet
 	packet  dmr.Address   // the parties of the last data packet
 }
@@ -23,7 +23,9 @@ type callTracker struct {
 const maxKept = 2 * dmr.Superframe
 
 func (c *callTracker) begin(call dmr.Call) {
-	c.known, c.call, c.stream, c.seq, c.parts = true, call, rand.Uint32(), 0, dmr.Collector{}
+	c.known, c.call = true, call
+	c.stream, c.seq = rand.Uint32(), 0
+	c.parts = dmr.Collector{}
 }
 
 func (c *callTracker) pass(t dmr.Traffic) {
@@ -32,8 +34,8 @@ func (c *callTracker) pass(t dmr.Traffic) {
 	c.onBurst(&t)
 }
 
-// lost ends the call because the carrier is gone.
-func (c *callTracker) lost(slot byte) {
+// endCall ends the current call, if there is one, by passing on an empty terminator.
+func (c *callTracker) endCall(slot byte) {
 	if c.known {
 		c.pass(dmr.Traffic{Slot: slot, Data: true, Type: dmr.Terminator})
 	}
@@ -49,21 +51,23 @@ func (c *callTracker) handleBurst(t dmr.Traffic) {
 		lc, ok := t.Burst.VoiceLC(t.Type)
 		call, isCall := lc.Call()
 		if !ok || !isCall {
-			return // the header is repeated
+			return // unreadable, but radios repeat the header
 		}
 		if !c.known || c.call != call {
-			c.lost(t.Slot)
+			c.endCall(t.Slot)
 			c.begin(call)
 		}
 		c.pass(t)
 	case t.Type == dmr.Terminator:
-		c.lost(t.Slot)
+		c.endCall(t.Slot)
 	case t.Type == dmr.Idle:
 	default:
 		c.data(t)
 	}
 }
 
+// speech passes a speech burst on. If the header was lost, it keeps the bursts until their embedded fragments
+// make up a link control, which names the parties.
 func (c *callTracker) speech(t dmr.Traffic) {
 	if c.known {
 		c.pass(t)
@@ -73,7 +77,7 @@ func (c *callTracker) speech(t dmr.Traffic) {
 		c.kept = append(c.kept[:0], c.kept[1:]...)
 	}
 	c.kept = append(c.kept, t)
-	if t.Index == 0 {
+	if t.Index == 0 { // the first burst of a superframe has no fragment
 		return
 	}
 	emb, fragment, ok := t.Burst.Embedded()
@@ -102,7 +106,7 @@ func (c *callTracker) data(t dmr.Traffic) {
 		if address := (dmr.Address{Source: from, Destination: to, Group: group}); address != c.packet || c.known {
 			c.packet = address
 			c.begin(dmr.Call{Source: from, Destination: to, Unit: !group})
-			c.known = false
+			c.known = false // a new stream, but no voice call
 		}
 	}
 	c.pass(t)

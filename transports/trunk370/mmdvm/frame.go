@@ -53,7 +53,7 @@ func appendFrame(b []byte, command byte, payload ...byte) []byte {
 	if n := 3 + len(payload); n <= extended {
 		b = append(b, start, byte(n), command)
 	} else {
-		b = append(b, start, 0, byte(n+1-extended), command)
+		b = append(b, start, 0, byte(n+1-extended), command) // +1 for the second length octet
 	}
 	return append(b, payload...)
 }
@@ -68,7 +68,7 @@ func readFrame(r *bufio.Reader, buf []byte) (command byte, payload []byte, err e
 		if b != start {
 			continue
 		}
-		head, length := 2, 0
+		head, length := 2, 0 // head counts the octets before the command
 		if b, err = r.ReadByte(); err == nil && b == 0 {
 			head, length = 3, extended
 			b, err = r.ReadByte()
@@ -76,7 +76,8 @@ func readFrame(r *bufio.Reader, buf []byte) (command byte, payload []byte, err e
 		if err != nil {
 			return 0, nil, fmt.Errorf("read from the modem: %w", err)
 		}
-		if length += int(b); length <= head {
+		length += int(b)
+		if length <= head { // no room for a command: noise
 			continue
 		}
 		body := buf[:length-head]
@@ -115,7 +116,7 @@ func parseBurst(command byte, payload []byte) (t dmr.Traffic, err error) {
 	switch control := payload[0]; {
 	case control&syncData != 0:
 		t.Data, t.Type = true, dmr.DataType(control&0xF)
-	case control&syncVoice != 0:
+	case control&syncVoice != 0: // the first speech burst of a superframe: Index stays 0
 	case control&0xF < dmr.Superframe:
 		t.Index = control & 0xF
 	default:
@@ -146,7 +147,8 @@ func parseVersion(p []byte) (v version, err error) {
 		if len(p) < text2 {
 			return v, errBroken
 		}
-		v.dmr, at = p[capabilities]&canDMR != 0, text2
+		v.dmr = p[capabilities]&canDMR != 0
+		at = text2
 	}
 	for _, c := range p[at:] {
 		if c >= ' ' && c < 0x7F {

@@ -62,8 +62,8 @@ type State struct {
 	Device  string
 	Why     string // why it isn't up
 	Open    bool   // its port is open
-	Sends   bool
-	Waiting int // bursts that wait to be sent
+	Sends   bool   // it is transmitting
+	Waiting int    // bursts that wait to be sent
 	Bad     map[string]uint64
 }
 
@@ -86,12 +86,12 @@ type Modem struct {
 	mu    sync.Mutex
 	state State
 	queue [2][]dmr.Traffic
-	slots [2]slotArbiter
+	slots [2]slotArbiter // each decides whether its time slot sends our call or repeats a radio's
 
 	// Only the session's goroutine uses what follows.
-	trackers [2]callTracker
-	space    [2]int    // the bursts that the modem has room for, by slot
-	sentAt   time.Time // when something was last sent
+	trackers [2]callTracker // each finds the parties of the calls that its slot receives
+	space    [2]int         // the bursts that the modem has room for, by slot
+	sentAt   time.Time      // when something was last sent
 }
 
 // New makes a modem.
@@ -125,11 +125,13 @@ func (m *Modem) Send(t *dmr.Traffic) error {
 	defer m.mu.Unlock()
 	q := &m.queue[t.Slot-1]
 	switch {
-	case !m.state.Up || !m.cfg.Duplex && t.Slot == 1:
+	case !m.state.Up || (!m.cfg.Duplex && t.Slot == 1):
 		return ErrAway
 	case len(*q)+len(m.slots[t.Slot-1].held) >= maxQueued:
 		return ErrFull
 	}
+	// The arbiter may hold the burst back, or first end a radio's call with a terminator that m.boundary
+	// makes.
 	*q = append(*q, m.slots[t.Slot-1].send(*t, time.Now(), m.boundary)...)
 	return nil
 }
@@ -139,7 +141,7 @@ func (m *Modem) Run(ctx context.Context) error {
 	for {
 		err := m.session(ctx)
 		for i := range m.trackers {
-			m.trackers[i].lost(byte(i + 1)) // end the call of whoever was talking
+			m.trackers[i].endCall(byte(i + 1))
 		}
 		m.mu.Lock()
 		if m.state.Up || m.state.Since.IsZero() {
@@ -149,7 +151,8 @@ func (m *Modem) Run(ctx context.Context) error {
 			m.cfg.Log.Warn("an MMDVM modem is away", "error", err)
 			m.state.Why = err.Error()
 		}
-		m.state.Up, m.state.Open, m.state.Sends, m.queue = false, false, false, [2][]dmr.Traffic{}
+		m.state.Up, m.state.Open, m.state.Sends = false, false, false
+		m.queue = [2][]dmr.Traffic{}
 		m.mu.Unlock()
 		if !jobs.Pause(ctx, m.cfg.Again) {
 			return nil
@@ -193,7 +196,8 @@ func (m *Modem) session(ctx context.Context) error {
 		return err
 	}
 	m.mu.Lock()
-	m.state.Up, m.state.Since, m.state.Device, m.state.Why = true, time.Now(), v.text, ""
+	m.state.Up, m.state.Since = true, time.Now()
+	m.state.Device, m.state.Why = v.text, ""
 	m.mu.Unlock()
 	m.cfg.Log.Info("an MMDVM modem is there", "modem", v.text)
 	return m.serve(ctx, port, frames, v.protocol)
@@ -253,13 +257,13 @@ func ask(ctx context.Context, port io.Writer, f []byte, frames <-chan frame) ([]
 	}
 	timer := time.NewTimer(answerTimeout)
 	defer timer.Stop()
-	command := f[2]
+	command := f[2] // after the start octet and the length
 	for {
 		select {
 		case got := <-frames:
 			forCommand := len(got.payload) > 0 && got.payload[0] == command
 			switch {
-			case got.command == command && command <= getStatus: // getVersion and getStatus are answered with data
+			case got.command == command && (command == getVersion || command == getStatus): // answered with data
 				return got.payload, nil
 			case got.command == ack && forCommand:
 				return nil, nil

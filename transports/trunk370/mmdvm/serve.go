@@ -75,7 +75,7 @@ func (m *Modem) next(now time.Time, keyed *bool) (out []byte) {
 	defer m.mu.Unlock()
 	for i := range m.queue {
 		q := &m.queue[i]
-		if len(*q) == 0 || m.space[i] <= 1 {
+		if len(*q) == 0 || m.space[i] <= 1 { // the last place in the modem's buffer stays free
 			continue
 		}
 		if m.cfg.Duplex && !*keyed {
@@ -96,7 +96,8 @@ func (m *Modem) next(now time.Time, keyed *bool) (out []byte) {
 	return out
 }
 
-// setSync writes the sync word of the modem's side. A hot spot uses the one of a radio.
+// setSync writes the sync word of the modem's side. A repeater (Duplex) is a base station; a hot spot, which
+// has only one frequency, uses a radio's sync words.
 func (m *Modem) setSync(t *dmr.Traffic) {
 	side := dmr.Base
 	if !m.cfg.Duplex {
@@ -105,7 +106,7 @@ func (m *Modem) setSync(t *dmr.Traffic) {
 	switch {
 	case t.Data:
 		t.Burst.SetSync(side.Data())
-	case t.Index == 0:
+	case t.Index == 0: // speech has a sync word only in the first burst of six
 		t.Burst.SetSync(side.Voice())
 	}
 }
@@ -123,10 +124,10 @@ func (m *Modem) handleFrame(f frame) {
 			return
 		}
 		m.trackers[t.Slot-1].handleBurst(t)
-	case lost1:
-		m.trackers[0].lost(1)
+	case lost1: // the carrier on slot 1 is gone
+		m.trackers[0].endCall(1)
 	case lost2:
-		m.trackers[1].lost(2)
+		m.trackers[1].endCall(2)
 	case nak:
 		m.count("refused")
 	case ack, getVersion:
@@ -138,7 +139,7 @@ func (m *Modem) handleFrame(f frame) {
 }
 
 // handleActivation keys the repeater if a radio asks for it. Radios talk only while they hear a repeater's
-// carrier.
+// carrier. It reports whether the burst was such a request.
 func (m *Modem) handleActivation(t *dmr.Traffic) bool {
 	block, ok := t.Burst.ControlBlock(dmr.Control)
 	if !ok || dmr.CSBK(block).Opcode() != dmr.OpActivate {
@@ -146,6 +147,7 @@ func (m *Modem) handleActivation(t *dmr.Traffic) bool {
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	// Any queued burst switches the transmitter on, so queue an idle one.
 	if m.cfg.Duplex && len(m.queue[1]) == 0 {
 		m.queue[1] = append(m.queue[1], dmr.Traffic{Slot: 2, Data: true, Type: dmr.Idle, Burst: dmr.NewIdle(m.cfg.Colour)})
 	}
@@ -163,7 +165,7 @@ func (m *Modem) boundary(t dmr.Traffic, kind dmr.DataType) dmr.Traffic {
 func (m *Modem) repeat(t *dmr.Traffic) {
 	if m.cfg.Duplex {
 		out := *t
-		if out.Burst == (dmr.Burst{}) { // the call was lost, so its terminator has no content
+		if out.Burst == (dmr.Burst{}) { // callTracker ends a call with an empty terminator: fill it in
 			out = m.boundary(out, dmr.Terminator)
 		}
 		m.mu.Lock()

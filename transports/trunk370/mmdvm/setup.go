@@ -43,17 +43,24 @@ func (m *Modem) configuration(protocol byte) []byte {
 	for _, f := range []struct {
 		set  bool
 		flag byte
-	}{{m.cfg.InvertReceive, flagInvertReceive}, {m.cfg.InvertTransmit, flagInvertTransmit}, {m.cfg.InvertPTT, flagInvertPTT}, {!m.cfg.Duplex, flagSimplex}} {
+	}{
+		{m.cfg.InvertReceive, flagInvertReceive}, {m.cfg.InvertTransmit, flagInvertTransmit},
+		{m.cfg.InvertPTT, flagInvertPTT}, {!m.cfg.Duplex, flagSimplex},
+	} {
 		if f.set {
 			flags |= f.flag
 		}
 	}
-	delay, receive, transmit := byte(min(m.cfg.Delay, MostDelay)/(10*time.Millisecond)), level(m.cfg.ReceiveLevel), level(m.cfg.TransmitLevel)
+	delay := byte(min(m.cfg.Delay, MostDelay) / (10 * time.Millisecond))
+	receive, transmit := level(m.cfg.ReceiveLevel), level(m.cfg.TransmitLevel)
+	// The indexes are the octets at which the modem's firmware expects each setting. All others stay 0.
 	if protocol < 2 {
-		p := [23]byte{0: flags, 1: canDMR, 2: delay, 4: receive, 5: transmit, 6: m.cfg.Colour, 8: zeroOffset, 10: transmit, 13: zeroOffset, 14: zeroOffset}
+		p := [23]byte{0: flags, 1: canDMR, 2: delay, 4: receive, 5: transmit, 6: m.cfg.Colour,
+			8: zeroOffset, 10: transmit, 13: zeroOffset, 14: zeroOffset}
 		return appendFrame(nil, setConfig, p[:]...)
 	}
-	p := [37]byte{0: flags, 1: canDMR, 3: delay, 5: zeroOffset, 6: zeroOffset, 7: receive, 8: transmit, 10: transmit, 26: m.cfg.Colour, 28: zeroOffset}
+	p := [37]byte{0: flags, 1: canDMR, 3: delay, 5: zeroOffset, 6: zeroOffset, 7: receive, 8: transmit,
+		10: transmit, 26: m.cfg.Colour, 28: zeroOffset}
 	return appendFrame(nil, setConfig, p[:]...)
 }
 

@@ -28,9 +28,10 @@ func (r *Texts) redirect(v *state.View, m state.Message, t trunk370.Text) (state
 	if err != nil || version < state.OutsideSince { // older nodes don't know texts from outside
 		return m, err
 	}
+	// Mark it as a text from outside, with the radio's number as its sender.
 	m.Outside = &state.Outside{Number: strconv.FormatUint(uint64(t.Radio), 10)}
 	site, err := v.Site()
-	if site.Exercise != "" && r.admits(t.Gateway, site.Exercise) {
+	if site.Exercise != "" && r.admits(t.Gateway, site.Exercise) { // the gateway takes part in an exercise
 		m.CameInExercise(site.Exercise)
 	}
 	return m, err

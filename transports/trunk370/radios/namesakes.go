@@ -18,7 +18,7 @@ import (
 // node.
 type Namesakes struct {
 	record state.Record
-	began  state.Millis                // the source of older fixes is unknown
+	began  state.Millis                // when this node started; the source of older fixes is unknown
 	shared *gossip.Table[state.Millis] // by unit: when a radio last reported its location here
 
 	mu         sync.Mutex
@@ -56,7 +56,7 @@ func (n *Namesakes) add(unit fusion.Number, at state.Millis) {
 	list := append(n.radioFixes[unit], at)
 	slices.Sort(list)
 	if len(list) > maxFixesKept {
-		list = slices.Delete(list, 1, 2) // the first one may be the last that the record accepted
+		list = slices.Delete(list, 1, 2) // keep the oldest: it may still be the unit's fix in the record
 	}
 	n.radioFixes[unit] = list
 }
@@ -72,6 +72,7 @@ func (n *Namesakes) carries(unit fusion.Number, groups []fusion.Number, now time
 	if !known || last.At <= n.began || now.Sub(time.UnixMilli(int64(last.At))) > otherSourceHold {
 		return true
 	}
+	// The unit has a recent fix. It counts as carrying the radio only if that fix came from a radio, too.
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	// The record accepts only newer fixes, so older ones don't matter any more.

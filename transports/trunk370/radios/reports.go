@@ -17,7 +17,7 @@ import (
 // Deps are what Reports need.
 type Deps struct {
 	Record    Record
-	Namesakes *Namesakes
+	Namesakes *Namesakes                                 // decides whether a radio belongs to the unit with its number
 	Raise     func(key string, alert func() state.Alert) // raises the alert of an alarm: escalation.Alarms.Raise
 	Log       *slog.Logger
 }
@@ -77,9 +77,12 @@ func (r *Reports) Run(ctx context.Context) {
 	}
 }
 
-// unitsAt returns the units that share a radio's location. Radio 0 is the repeater, with its slots' units.
+// theRepeater takes the place of a radio's number for the repeater itself.
+const theRepeater = 0
+
+// unitsAt returns the units that share a radio's location. For theRepeater, they are its slots' units.
 func (r *Reports) unitsAt(radio uint32) (units []fusion.Number) {
-	if radio != 0 {
+	if radio != theRepeater {
 		if unit := r.unitCarrying(radio); unit != 0 {
 			return []fusion.Number{unit}
 		}
@@ -131,7 +134,8 @@ func (r *Reports) AlarmedAgain(a trunk370.Alarm) {
 	}
 }
 
-// hasOpenAlert doesn't count the alert of an exercise that has ended. It is false if the record can't be read.
+// hasOpenAlert reports whether the radio has an open alert, apart from those of exercises that have ended.
+// It is false if the record can't be read.
 func (r *Reports) hasOpenAlert(a trunk370.Alarm) bool {
 	site, _ := state.Look(r.deps.Record, (*state.View).Site)
 	open, _ := state.Look(r.deps.Record, (*state.View).OpenAlerts)
@@ -144,14 +148,16 @@ func (r *Reports) hasOpenAlert(a trunk370.Alarm) bool {
 // alert returns the alert for the unit that carries the radio, or else for the unit of the slot. If the record
 // knows neither, another slot's unit stands for the radio.
 func (r *Reports) alert(a trunk370.Alarm) state.Alert {
+	// In English: "[gateway] radio N has raised an emergency alarm (number not verified)".
 	out := state.Alert{Group: a.Group, Text: fmt.Sprintf("【%s】电台 %d 发出紧急告警（号码未鉴权）", a.Gateway, a.Radio)}
 	out.Device = state.RadioDevice(a.Radio, a.Gateway)
-	for _, unit := range append([]fusion.Number{r.unitCarrying(a.Radio), a.Unit}, r.unitsAt(0)...) {
+	candidates := append([]fusion.Number{r.unitCarrying(a.Radio), a.Unit}, r.unitsAt(theRepeater)...)
+	for _, unit := range candidates {
 		if _, exists := state.Find(r.deps.Record, (*state.View).Unit, unit); exists {
 			out.Unit = unit
 			return out
 		}
-		out.Unit = cmp.Or(out.Unit, unit)
+		out.Unit = cmp.Or(out.Unit, unit) // if the record knows none of them, the first is used
 	}
 	return out
 }

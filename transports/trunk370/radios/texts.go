@@ -109,7 +109,9 @@ func (r *Texts) post(ctx context.Context, t trunk370.Text) error {
 	r.mu.Lock()
 	r.lastAuthor[rt.unit] = author{rt, t.Radio}
 	r.mu.Unlock()
-	m := state.Message{From: rt.unit, To: []fusion.Number{rt.group}, Text: fmt.Sprintf("电台 %d：%s", t.Radio, t.Body), Precedence: fusion.Routine}
+	text := fmt.Sprintf("电台 %d：%s", t.Radio, t.Body) // "Radio N: …"
+	m := state.Message{From: rt.unit, To: []fusion.Number{rt.group}, Text: text, Precedence: fusion.Routine}
+	// If the group or the unit is gone, the message goes to the dispatchers instead.
 	m, err := state.Look(r.record, func(v *state.View) (state.Message, error) { return r.redirect(v, m, t) })
 	if err != nil {
 		return err
@@ -139,12 +141,12 @@ func (r *Texts) follow(ctx context.Context) {
 		if fusion.FaultOf(err) != fusion.Conflict {
 			return
 		}
-		// Events were missed: old messages aren't worth air time.
+		// Conflict means that events were missed. Go on from now: old messages aren't worth air time.
 	}
 }
 
-// isNew is false for a further event about a known message: it has expired, was read or got its files. Sent
-// again, it would look like a new instruction.
+// isNew is false for a further event about a known message: it has expired, was flagged to be kept, was read
+// or got its files. Sent again, it would look like a new instruction.
 func (r *Texts) isNew(m state.Message) bool {
 	fresh := m.Seq > r.newest && !m.Expired && !m.Keep && !m.ReadAtDesk()
 	r.newest = max(r.newest, m.Seq)
@@ -159,14 +161,15 @@ func (r *Texts) send(m state.Message) {
 	}
 	for _, rt := range r.routes {
 		if m.From != rt.unit && slices.Contains(m.To, rt.group) {
-			r.write(rt, 0, m)
+			const allRadios = 0
+			r.write(rt, allRadios, m)
 		}
 	}
 	for _, to := range m.To {
 		r.mu.Lock()
 		rt, ok := r.lastAuthor[to]
 		r.mu.Unlock()
-		if ok && m.From != to && !slices.Contains(m.To, rt.group) {
+		if ok && m.From != to && !slices.Contains(m.To, rt.group) { // a message to its group was sent above
 			r.write(rt.route, rt.radio, m)
 		}
 	}

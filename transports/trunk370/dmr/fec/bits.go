@@ -4,7 +4,7 @@ package fec
 func Unpack(octets []byte) []byte {
 	bits := make([]byte, 8*len(octets))
 	for i := range bits {
-		bits[i] = octets[i/8] >> (7 - i%8) & 1
+		bits[i] = (octets[i/8] >> (7 - i%8)) & 1
 	}
 	return bits
 }
@@ -13,7 +13,7 @@ func Unpack(octets []byte) []byte {
 func Pack(bits []byte) []byte {
 	octets := make([]byte, (len(bits)+7)/8)
 	for i, bit := range bits {
-		octets[i/8] |= bit & 1 << (7 - i%8)
+		octets[i/8] |= (bit & 1) << (7 - i%8)
 	}
 	return octets
 }

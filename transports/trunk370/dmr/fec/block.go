@@ -10,12 +10,12 @@ type Block struct {
 	rows []uint32
 }
 
-// The codes of annex B.3. Their distance decides how many wrong bits each can correct; a test checks the
-// distances.
+// The codes of ETSI TS 102 361-1 annex B.3, each with (word bits, data bits, distance). The distance decides
+// how many wrong bits a code can correct; a test checks the distances.
 var (
 	// Golay (20,8,7): the slot type.
 	Golay20 = Block{8, 12, 3, []uint32{0x3DA, 0xD99, 0x6CD, 0x367, 0xDC6, 0xA97, 0x93E, 0x8EB}}
-	// Quadratic residue (16,7,6): EMB.
+	// Quadratic residue (16,7,6): the header of signalling that is embedded in speech (EMB).
 	QR16 = Block{7, 9, 2, []uint32{0x04F, 0x11E, 0x1B7, 0x1E2, 0x1C9, 0x0E5, 0x073}}
 	// Hamming (15,11,3)
 	hamming15 = Block{11, 4, 1, []uint32{0x9, 0xD, 0xF, 0xE, 0x7, 0xA, 0x5, 0xB, 0xC, 0x6, 0x3}}
@@ -40,7 +40,8 @@ func (c Block) parityOf(data uint32) (parity uint32) {
 // Decode returns the data of the nearest code word and the number of wrong bits. ok is false if no word is
 // near enough.
 func (c Block) Decode(word uint32) (data uint32, wrong int, ok bool) {
-	syndrome := c.parityOf(word>>c.parity) ^ word&(1<<c.parity-1)
+	receivedParity := word & (1<<c.parity - 1)
+	syndrome := c.parityOf(word>>c.parity) ^ receivedParity // depends only on which bits are wrong
 	for wrong = 0; wrong <= c.correctable; wrong++ {
 		if errors, ok := c.locate(syndrome, wrong, 0); ok {
 			return (word ^ errors) >> c.parity, wrong, true

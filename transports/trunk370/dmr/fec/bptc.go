@@ -1,7 +1,7 @@
 package fec
 
-// The block product turbo codes of annex B.1 and B.2 put the bits into a matrix. Its rows and columns are
-// words of Hamming codes.
+// The block product turbo codes (BPTC) of ETSI TS 102 361-1 annex B.1 and B.2 put the bits into a matrix. Its
+// rows and columns are words of Hamming codes.
 
 // BurstBits is the number of bits in a data burst that carry control or data, without sync word and slot
 // type.
@@ -36,6 +36,7 @@ func EncodeBPTC(info [12]byte) (burst [BurstBits]byte) {
 			m[r][c] = column[r]
 		}
 	}
+	// Interleave. The matrix has 195 bits; they count from 1, because bit 0 is unused.
 	for i := range bptcRows * bptcColumns {
 		burst[(i+1)*bptcStep%BurstBits] = m[i/bptcColumns][i%bptcColumns]
 	}
@@ -52,7 +53,8 @@ func DecodeBPTC(burst [BurstBits]byte) (info [12]byte, wrong int, ok bool) {
 	for range bptcPasses {
 		n, clean := repair(&m)
 		wrong += n
-		if ok = clean; ok || n == 0 {
+		ok = clean
+		if clean || n == 0 {
 			break
 		}
 	}
@@ -71,14 +73,16 @@ func repair(m *[bptcRows][bptcColumns]byte) (wrong int, clean bool) {
 	for c := range bptcColumns {
 		column := columnOf(m[:], c)
 		n, ok := correct(hamming13, column)
-		wrong, clean = wrong+n, clean && ok
+		wrong += n
+		clean = clean && ok
 		for r := range column {
 			m[r][c] = column[r]
 		}
 	}
 	for r := range m { // the parity rows too, since sums of code words are code words
 		n, ok := correct(hamming15, m[r][:])
-		wrong, clean = wrong+n, clean && ok && n == 0
+		wrong += n
+		clean = clean && ok && n == 0
 	}
 	return wrong, clean
 }
@@ -120,7 +124,7 @@ func EncodeEmbedded(lc [9]byte) (fragments [4][4]byte) {
 		bits = bits[n:]
 		fill(hamming16, m[r][:])
 		for c := range embeddedColumns {
-			m[embeddedRows-1][c] ^= m[r][c]
+			m[embeddedRows-1][c] ^= m[r][c] // the last row is the parity of the columns
 		}
 	}
 	var out [4 * 32]byte
@@ -146,8 +150,10 @@ func DecodeEmbedded(fragments [4][4]byte) (lc [9]byte, wrong int, ok bool) {
 	lost, lostRows := 0, 0
 	for r := range embeddedRows - 1 {
 		n, ok := correct(hamming16, m[r][:])
-		if wrong += n; !ok {
-			lost, lostRows = r, lostRows+1
+		wrong += n
+		if !ok {
+			lost = r
+			lostRows++
 		}
 	}
 	if lostRows > 1 {

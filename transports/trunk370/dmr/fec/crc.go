@@ -41,11 +41,14 @@ func CRC32(octets []byte) uint32 {
 	return remainder(0x04C11DB7, 32, swapped, 8*len(swapped))
 }
 
-// remainder divides bits times x^width by the polynomial and returns the remainder.
+// remainder returns the CRC with a polynomial of the given width. bits says how many bits of octets it
+// covers.
 func remainder(poly uint32, width int, octets []byte, bits int) (crc uint32) {
 	top := uint32(1) << (width - 1)
 	for i := range bits {
-		carry := crc&top != 0 != (octets[i/8]>>(7-i%8)&1 == 1)
+		topSet := crc&top != 0
+		inputSet := (octets[i/8]>>(7-i%8))&1 == 1
+		carry := topSet != inputSet
 		crc <<= 1
 		if carry {
 			crc ^= poly

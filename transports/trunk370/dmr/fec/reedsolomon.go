@@ -9,7 +9,8 @@ func multiply(a, b byte) (product byte) {
 		if b&1 == 1 {
 			product ^= byte(x)
 		}
-		if x <<= 1; x > 0xFF {
+		x <<= 1
+		if x > 0xFF {
 			x ^= field
 		}
 	}
@@ -18,6 +19,7 @@ func multiply(a, b byte) (product byte) {
 
 // EncodeRS appends three octets of parity to nine of link control, each combined with the mask.
 func EncodeRS(lc [9]byte, mask byte) (word [12]byte) {
+	// The parity is the remainder of a division by the generator, x^3 + 0x0E x^2 + 0x38 x + 0x40.
 	var parity [3]byte
 	for _, octet := range lc {
 		feedback := octet ^ parity[0]
@@ -45,7 +47,8 @@ func DecodeRS(word [12]byte, mask byte) (lc [9]byte, wrong int, ok bool) {
 	if syndromes == [3]byte{} {
 		return [9]byte(word[:9]), 0, true
 	}
-	// 2 to the power of the position, counted from the end; each syndrome is the one before times this.
+	// If only one octet is wrong, each syndrome is the one before times that octet's locator: 2 to the power
+	// of its position, counted from the end. Try each position.
 	locator := byte(1)
 	for place := len(word) - 1; place >= 0; place-- {
 		if multiply(syndromes[0], locator) == syndromes[1] && multiply(syndromes[1], locator) == syndromes[2] &&

@@ -30,7 +30,7 @@ var trellisSymbols = [16]byte{0x2, 0xA, 0x7, 0xF, 0xE, 0x6, 0xB, 0x3, 0xD, 0x5, 
 func trellisPlace(i int) int {
 	turn, pair := i%8/2, i/8
 	// 98 symbols are twelve groups of eight, and two that belong to the first turn.
-	before := [4]int{0, 26, 50, 74}[turn]
+	before := [4]int{0, 26, 50, 74}[turn] // symbols sent in earlier turns
 	return before + 2*pair + i%2
 }
 
@@ -51,8 +51,9 @@ func EncodeTrellis(data [18]byte) (burst [BurstBits]byte) {
 // differs.
 func DecodeTrellis(burst [BurstBits]byte) (data [18]byte, wrong int) {
 	const unreachable = 1 << 20
+	// cost counts the wrong bits on the best path to each state. Every path begins in state 0.
 	cost := [states]int{1: unreachable, unreachable, unreachable, unreachable, unreachable, unreachable, unreachable}
-	var from [trellisSteps][states]byte
+	var from [trellisSteps][states]byte // the previous state on that path
 	for step := range trellisSteps {
 		a, b := 2*trellisPlace(2*step), 2*trellisPlace(2*step+1)
 		received := byte(bitsToWord([]byte{burst[a], burst[a+1], burst[b], burst[b+1]}))
@@ -68,6 +69,7 @@ func DecodeTrellis(burst [BurstBits]byte) (data [18]byte, wrong int) {
 		}
 		cost = next
 	}
+	// Walk back from state 0, where the code ends. The states on the way are the data.
 	out, state := make([]byte, 3*trellisSteps), byte(0)
 	for step := trellisSteps - 1; step >= 0; step-- {
 		copy(out[3*step:], wordToBits(uint32(state), 3))
