@@ -47,8 +47,8 @@ func (b *eventLog) reset(last uint64) {
 	b.changed = make(chan struct{})
 }
 
-// since returns the events after a sequence number. behind means that they are only in the store. If there
-// are none yet, changed is closed when the next one comes.
+// since returns the events after a sequence number. behind means that they are only in the store. If none
+// are returned, changed is closed at the next one. A watcher may be ahead of the log: the store gets events first.
 func (b *eventLog) since(after uint64, limit int) (events []state.Event, behind bool, changed <-chan struct{}) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -56,7 +56,7 @@ func (b *eventLog) since(after uint64, limit int) (events []state.Event, behind 
 		return nil, false, b.changed
 	}
 	if len(b.ring) == 0 || after+1 < b.ring[0].Seq || after > b.last {
-		return nil, true, nil
+		return nil, true, b.changed
 	}
 	rest := b.ring[after+1-b.ring[0].Seq:]
 	return append([]state.Event(nil), rest[:min(limit, len(rest))]...), false, nil
