@@ -6,10 +6,13 @@ import (
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 )
 
-// samples converts a duration to samples at codec.PCMRate.
-func samples(d time.Duration) int64 { return int64(d) * codec.PCMRate / int64(time.Second) }
+// sampleTime is a whole number of nanoseconds. Multiplying a duration by the rate would overflow after a week.
+const sampleTime = time.Second / codec.PCMRate
 
-func duration(n int64) time.Duration { return time.Duration(n * int64(time.Second) / codec.PCMRate) }
+// samples converts a duration to samples at codec.PCMRate.
+func samples(d time.Duration) int64 { return int64(d / sampleTime) }
+
+func duration(n int64) time.Duration { return time.Duration(n) * sampleTime }
 
 const (
 	// maxTimeJump is the greatest difference between a timestamp and the packet's arrival: 1 s. Beyond it the
