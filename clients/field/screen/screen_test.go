@@ -402,3 +402,12 @@ func TestATeammateDoesNotSignForAReport(t *testing.T) {
 	f.send(screen.Changed{})
 	f.wantShown("站点已收 · 小王 已签收")
 }
+
+func TestTheStartOfAMessageThatIsTallerThanTheScreenIsShown(t *testing.T) {
+	f := newFixture(t, "zh")
+	f.send(tea.WindowSizeMsg{Width: 40, Height: 12})
+	long := state.Message{Text: "桥断了" + strings.Repeat("水", 300), Precedence: fusion.Routine}
+	f.device.messages = []field.Entry{{Message: long, Where: field.Received}}
+	f.send(screen.Changed{})
+	f.wantShown("桥断了", "……")
+}

@@ -43,6 +43,9 @@ func (m *Model) Text() string {
 	var list []string
 	for _, e := range m.messages {
 		lines := m.lines(e)
+		if len(list) == 0 && len(lines) > room { // the newest message is shown, if only in part
+			lines = append(lines[:room-1], "……")
+		}
 		if len(list)+len(lines) > room {
 			break
 		}
