@@ -99,6 +99,13 @@ func TestThreeAdministrationsExcludeOneAnother(t *testing.T) {
 	s.refused("trial_over", command.SiteSet, trial)
 }
 
+func TestANewRealmDoesNotBringTheTrialBack(t *testing.T) {
+	s := federated(t, 1)
+	site := must[state.Site](t)(s.view().Site())
+	site.Trial, site.Realm = true, "another"
+	s.refused("trial_over", command.SiteSet, site)
+}
+
 func TestATrialSiteMayJoinThem(t *testing.T) {
 	s := newSite(t)
 	s.do(command.SiteSet, state.Site{Number: 1, Name: "试用", Realm: "guantong", Incarnation: 1, Trial: true})
