@@ -170,5 +170,6 @@ func (c *change) hastenAnswer(m *Message) {
 	isTheirs := func(a Alert) bool { return a.Unit == m.To[0] }
 	if fusion.Flash.Above(m.Precedence) && slices.ContainsFunc(openAlerts(c), isTheirs) {
 		m.Precedence = fusion.Flash
+		m.Lifetime = min(m.Lifetime, maxUrgentLife) // or the terminal would refuse it
 	}
 }
