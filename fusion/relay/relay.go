@@ -364,11 +364,8 @@ func (r *Relay) sync() error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	out, err := r.letters.Sync(r.cfg.Now())
-	if err != nil {
-		return err
-	}
 	r.carryOut(out)
-	return nil
+	return err
 }
 
 // propose brings into the record what is due, one command at a time for each neighbour.

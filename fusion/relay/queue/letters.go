@@ -156,14 +156,15 @@ func (q *Letters) feed(in Input) {
 }
 
 // Sync reads what has changed in the record: new ops, acknowledgements, and sites that were removed.
+// Its outputs must be carried out even if it fails.
 func (q *Letters) Sync(now time.Time) ([]Output, error) {
 	q.begin(now)
 	inputs, err := state.Look(q.cfg.Record, q.read)
-	if err != nil {
-		return nil, err
-	}
-	for _, in := range inputs {
+	for _, in := range inputs { // even after an error, since no letter is read twice
 		q.feed(in)
+	}
+	if err != nil {
+		return q.out, err
 	}
 	for s, p := range q.peers {
 		if isCutOut(p) {
@@ -201,7 +202,7 @@ func (q *Letters) read(v *state.View) ([]Input, error) {
 		inputs = append(inputs, Routes{To: q.routes()})
 	}
 	if q.unblocked, err = v.Unblocked(); err != nil {
-		return nil, err
+		return inputs, err
 	}
 	for _, p := range peers {
 		if isCutOut(p) {
@@ -209,18 +210,18 @@ func (q *Letters) read(v *state.View) ([]Input, error) {
 		}
 		streams, err := v.Streams(p.Site)
 		if err != nil {
-			return nil, err
+			return inputs, err
 		}
 		for _, s := range streams {
 			more, err := q.readStream(v, s)
 			if err != nil {
-				return nil, err
+				return inputs, err
 			}
 			inputs = append(inputs, more...)
 		}
 		more, err := q.readTransits(v, p.Site)
 		if err != nil {
-			return nil, err
+			return inputs, err
 		}
 		inputs = append(inputs, more...)
 	}
