@@ -264,6 +264,14 @@ func ignoreEOF(err error) error {
 
 var errNoFilm = errors.New("record: this is no film")
 
+// noFilmIfShort tells a file that ends too soon, which may be deleted, from one that the disk failed to read.
+func noFilmIfShort(err error) error {
+	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
+		return errors.Join(errNoFilm, err)
+	}
+	return err
+}
+
 // readHead reads ftyp and moov.
 func readHead(f io.ReadSeeker) ([]byte, error) {
 	if _, err := f.Seek(0, io.SeekStart); err != nil {
@@ -273,7 +281,7 @@ func readHead(f io.ReadSeeker) ([]byte, error) {
 	for _, kind := range []string{"ftyp", "moov"} {
 		var b [8]byte
 		if _, err := io.ReadFull(f, b[:]); err != nil {
-			return nil, errors.Join(errNoFilm, err)
+			return nil, noFilmIfShort(err)
 		}
 		n := binary.BigEndian.Uint32(b[:])
 		if string(b[4:]) != kind || n < 8 || n > maxHead {
@@ -281,7 +289,7 @@ func readHead(f io.ReadSeeker) ([]byte, error) {
 		}
 		rest := make([]byte, n-8)
 		if _, err := io.ReadFull(f, rest); err != nil {
-			return nil, errors.Join(errNoFilm, err)
+			return nil, noFilmIfShort(err)
 		}
 		head = append(append(head, b[:]...), rest...)
 	}
