@@ -31,7 +31,9 @@ func initCommand(ctx context.Context, args []string, out io.Writer) error {
 	}
 	s := &server{cfg: c, siteSource: siteSource{invitation: invitation}, log: slog.New(slog.DiscardHandler)}
 	if invitation != "" {
-		err = errors.Join(s.openData(ctx), s.joinSite(ctx))
+		if err = s.openData(ctx); err == nil {
+			err = s.joinSite(ctx)
+		}
 	} else {
 		err = s.initSite(ctx, trial, out)
 	}
