@@ -229,8 +229,11 @@ func (t *deathDrill) endHold(ctx context.Context, fault death, sc *scene, hold *
 		sdk.Press{Talks: []fusion.Talk{fusion.GroupTalk(harness.Local(1))}, Request: rivalID}); err != nil {
 		t.drill.Say("  the rival: %v", err)
 	}
+	var h *linear.Hold // the rival's
 	if stillHolds {
-		harness.Sleep(ctx, 400*time.Millisecond) // time for a wrong grant to appear
+		if _, err := sc.rival.Await(ctx, 400*time.Millisecond, talk.Granted); err == nil {
+			h = granted() // too early: the history now has two holders
+		}
 		hold.Releasing()
 	}
 	err := sc.talker.Roamer.Release(ctx)
@@ -239,12 +242,14 @@ func (t *deathDrill) endHold(ctx context.Context, fault death, sc *scene, hold *
 	} else {
 		hold.Lost() // the history doesn't know when the hold ended
 	}
-	if _, err := sc.rival.Await(ctx, 3*time.Second, talk.Granted); err != nil {
-		t.drill.Say("  the rival was not granted the floor: %v", err)
-		return
+	if h == nil {
+		if _, err := sc.rival.Await(ctx, 3*time.Second, talk.Granted); err != nil {
+			t.drill.Say("  the rival was not granted the floor: %v", err)
+			return
+		}
+		h = granted()
 	}
 	t.grants++
-	h := granted()
 	h.Releasing()
 	if sc.rival.Roamer.Release(ctx) == nil {
 		h.Ended()
