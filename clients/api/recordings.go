@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/guantong-net/guantong/clients/wire"
@@ -158,7 +159,7 @@ func (s *Server) recordingFile(w http.ResponseWriter, r *http.Request) error {
 		return nil
 	}
 	// Audit each replay once, not each of its range requests.
-	if rg := r.Header.Get("Range"); rg == "" || rg == "bytes=0-" {
+	if rg := r.Header.Get("Range"); rg == "" || strings.HasPrefix(rg, "bytes=0-") {
 		s.audit.action(callerOf(r), "replay", info.Name, clip.From.UTC().Format(time.RFC3339))
 	}
 	h := w.Header()
