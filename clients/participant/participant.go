@@ -90,10 +90,10 @@ var errEnded = fusion.E(fusion.NotAllowed, "login", "log in first")
 func (p *Participant) Join(ctx context.Context, t fusion.Talk, opt talk.JoinOptions, duplex bool) (fresh bool, err error) {
 	p.changeMu.Lock()
 	defer p.changeMu.Unlock()
-	if n := len(*p.legList.Load()); n >= MaxTalks {
+	old := p.find(t)
+	if n := len(*p.legList.Load()); n >= MaxTalks && old == nil {
 		return false, fusion.E(fusion.Busy, "too_many_talks", "you are in %d conversations already", n)
 	}
-	old := p.find(t)
 	if old != nil && old.opt.Monitor == opt.Monitor {
 		return false, nil
 	}
