@@ -165,7 +165,7 @@ func (s *Switchboard) Release() (calls []Call) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, c := range s.calls {
-		if !c.Call.endsWithNode() {
+		if !c.pickup && !c.Call.endsWithNode() {
 			calls = append(calls, c.Call)
 			s.forget(c, Moved)
 		}
