@@ -60,7 +60,8 @@ func ReviewRun(v *state.View, id fusion.ID, now state.Millis) (Review, error) {
 		return Review{}, err
 	}
 	out := Review{Name: r.Name, Exercise: r.Exercise, Began: r.Started, Ended: r.Ended, Lines: []ReviewLine{}}
-	return out, out.addRun(v, r, now)
+	err = out.addRun(v, r, now)
+	return out, err
 }
 
 // ReviewExercise reviews an exercise. If withInjects is set, it also lists the injects that were played.
