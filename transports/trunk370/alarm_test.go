@@ -70,3 +70,26 @@ func TestAnEmergencyCallJustAfterTheLogInRaisesAnAlarm(t *testing.T) {
 		}
 	})
 }
+
+func TestAnEncryptedEmergencyCallWithoutItsHeaderRaisesAnAlarm(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newSite(t)
+		defer s.close()
+		g, a := s.radio("a", nil, 10001)
+		alarms := make(chan Alarm, 8)
+		g.slots[0].mu.Lock()
+		g.deps.Alarm = func(a Alarm) { alarms <- a }
+		g.slots[0].mu.Unlock()
+		call := dmr.Call{Source: 2001, Destination: 11001, Options: dmr.Emergency | dmr.Privacy}
+		for _, x := range (trunked.Speech{Slot: 1, Call: call, Frames: frames(1, 54)}).Bursts(1) {
+			if !x.Data {
+				x.Call.Options = 0 // a repeater's packets don't carry them
+				a.heard(&x)
+			}
+			time.Sleep(burstTime)
+		}
+		if time.Sleep(time.Second); len(alarms) != 1 {
+			t.Errorf("%d alarms", len(alarms))
+		}
+	})
+}

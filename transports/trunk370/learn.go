@@ -42,12 +42,24 @@ func (s *slot) embedded(t *dmr.Traffic, missing int, now time.Time) {
 		if s.encryptedRun >= encryptedAfter {
 			s.muteEncrypted()
 		}
-		s.parts.Lose()
-		return
+	} else {
+		s.encryptedRun = 0
 	}
-	s.encryptedRun = 0
-	if lc, ok := s.parts.Add(emb, fragment); ok {
+	switch lc, ok := s.parts.Add(emb, fragment); {
+	case ok && emb.Privacy && s.encrypted:
+		s.raiseIfEmergency(lc, now)
+	case ok:
 		s.handleLinkControl(lc, now)
+	}
+}
+
+// raiseIfEmergency raises the alarm of an encrypted call, whose link control is still readable.
+func (s *slot) raiseIfEmergency(lc dmr.LC, now time.Time) {
+	call, isCall := lc.Call()
+	newOptions := call.Options &^ s.call.Options
+	if isCall && call.Source == s.call.Source && newOptions&dmr.Emergency != 0 {
+		s.call.Options = call.Options
+		s.raise(s.call.Source, s.groupAt(s.call.Destination), now, newEmergencyAfter)
 	}
 }
 
