@@ -57,7 +57,9 @@ func (d *device) handleAlarm(m message) {
 		a.Lat, a.Lon = &lat, &lon
 	}
 	// A device repeats an unconfirmed alarm with another serial number (SN), so the ID leaves out the SN.
-	sum := sha256.Sum256(fmt.Appendf(nil, "gb28181 alarm/1\x00%s\x00%s\x00%s\x00%s", d.id, m.DeviceID, m.AlarmTime, m.AlarmMethod))
+	// Without the device's time a repetition looks like a new alarm, and two alerts are better than none.
+	at := cmp.Or(m.AlarmTime, now.Format(time.RFC3339))
+	sum := sha256.Sum256(fmt.Appendf(nil, "gb28181 alarm/1\x00%s\x00%s\x00%s\x00%s", d.id, m.DeviceID, at, m.AlarmMethod))
 	a.ID = fusion.ID(sum[:16])
 	if d.server.deps.Alarm != nil {
 		d.server.deps.Alarm(a)

@@ -110,3 +110,14 @@ func TestAnAlarmOfWhatNobodyCarries(t *testing.T) {
 		t.Error("the recorder's alarms wouldn't be subscribed to")
 	}
 }
+
+func TestAlarmsWithoutATimeAreNotTakenForRepetitions(t *testing.T) {
+	x := newFixture(t, Config{Alarms: 2, Devices: []Device{{ID: deviceID, Unit: 10801}}})
+	for range 2 {
+		x.device.handleAlarm(message{DeviceID: deviceID, AlarmPriority: "1", AlarmMethod: "2"})
+		x.now = x.now.Add(time.Hour)
+	}
+	if len(x.alarms) != 2 || x.alarms[0].ID == x.alarms[1].ID {
+		t.Errorf("%+v", x.alarms)
+	}
+}
