@@ -426,6 +426,10 @@ func (c *call) progress(res *sip.Response, d *dialog, secure bool) {
 	if res.StatusCode < 180 {
 		return
 	}
+	if !sipstack.Complete(res) {
+		c.server.counters.Malformed.Add(1)
+		return
+	}
 	c.mu.Lock()
 	rings := c.state == ringing
 	c.mu.Unlock()
