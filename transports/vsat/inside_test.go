@@ -288,3 +288,24 @@ func FuzzHello(f *testing.F) {
 		_, _ = readParameters(h.body)
 	})
 }
+
+func TestPaddingIsNotTakenForStreamData(t *testing.T) {
+	now := time.Now()
+	a, b := sessionPair(t, now)
+	a.build(now, nil) // this ping is lost, so the link stalls
+	now = now.Add(10 * time.Second)
+	a.rate.current, a.ping = 32_000, true
+	frame := bytes.Repeat([]byte{'x'}, a.packetLength())
+	a.out[4].add(frame)
+	for range 2 {
+		p, _ := a.build(now, nil)
+		b.receive(now, p, addrA)
+		now, a.ping = now.Add(time.Second), true
+	}
+	if hasEnded(b) {
+		t.Fatal(b.reason)
+	}
+	if got := b.in[4].take(); !bytes.Equal(got, frame) {
+		t.Errorf("received %q", got)
+	}
+}

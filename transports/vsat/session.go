@@ -4,6 +4,7 @@ import (
 	"crypto/subtle"
 	"encoding/binary"
 	"net/netip"
+	"slices"
 	"sync"
 	"time"
 
@@ -470,7 +471,8 @@ func (s *session) build(now time.Time, buf []byte) ([]byte, netip.AddrPort) {
 		long := s.ping && s.isSearching(now)
 		b, pieces, wantsAck, to = s.fill(now, b)
 		if room := s.searchLength(now) - headerSize - tagSize; long && len(b) < room {
-			b = append(b, make([]byte, room-len(b))...) // filled with chunkPadding
+			// The chunkPadding goes in front, because a chunkDataEnd runs to the end of the packet.
+			b = slices.Insert(b, 0, make([]byte, room-len(b))...)
 		}
 	}
 	if len(b) == 0 {
