@@ -1,10 +1,14 @@
 package dmr
 
 import (
+	"cmp"
 	"encoding/binary"
 	"strings"
+	"unicode"
 	"unicode/utf16"
 	"unicode/utf8"
+
+	"golang.org/x/text/encoding/simplifiedchinese"
 
 	"github.com/guantong-net/guantong/transports/trunk370/dmr/fec"
 )
@@ -200,10 +204,25 @@ func readEither(b []byte) string {
 		b = b[4:]
 	}
 	big, little := readUnits(binary.BigEndian, b), readUnits(binary.LittleEndian, b)
-	if countCommonChars(little) > countCommonChars(big) {
+	if cmp.Or(countCommonChars(little)-countCommonChars(big), frequencyScore(little)-frequencyScore(big)) > 0 {
 		return little
 	}
 	return big
+}
+
+// frequencyScore decides between two plausible readings, such as "SOS" and "匀伀匀". An ASCII letter counts 2,
+// and one of the 3755 most frequent Chinese characters (level 1 of GB 2312) counts 1.
+func frequencyScore(text string) (score int) {
+	encoder := simplifiedchinese.GBK.NewEncoder()
+	for _, r := range text {
+		switch gb, err := encoder.String(string(r)); {
+		case r < utf8.RuneSelf && unicode.IsLetter(r):
+			score += 2
+		case err == nil && len(gb) == 2 && gb[0] >= 0xB0 && gb[0] <= 0xD7 && gb[1] >= 0xA1:
+			score++
+		}
+	}
+	return score
 }
 
 // countCommonChars counts ASCII, Chinese punctuation, Chinese characters and full-width forms.
