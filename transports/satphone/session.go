@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/guantong-net/guantong/fusion/jobs"
 )
 
 const (
@@ -17,6 +19,7 @@ const (
 	pollEvery         = 30 * time.Second // for signal and network
 	listEvery         = 5 * time.Minute  // for messages on the card, in case one wasn't announced
 	bootLimit         = 40 * time.Second
+	notReadyPause     = 250 * time.Millisecond
 	restartAfterTries = 3 // after so many unanswered commands the modem is told to restart
 )
 
@@ -125,6 +128,10 @@ func (s *session) awaitModem(ctx context.Context) error {
 		case err == nil:
 			return nil
 		case errors.Is(err, errRestart), errors.As(err, &r):
+			if time.Now().After(until) {
+				return fmt.Errorf("%w with OK: %w", errHung, err)
+			}
+			jobs.Pause(ctx, notReadyPause)
 			continue // the modem is alive, but not ready yet
 		case !errors.Is(err, errHung) || time.Now().After(until):
 			return err
