@@ -42,3 +42,18 @@ func TestPartsOfATextAreShownSoonAndCompletedLater(t *testing.T) {
 		}
 	})
 }
+
+func TestAnIncompleteTextIsShownOnceByAModemWithOneMemory(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newStation(t, peer.ATQuirks{OneMemory: true})
+		defer s.stop()
+		time.Sleep(time.Minute)
+		if err := s.modem.Text("139", strings.Repeat("水", 100), 1); err != nil { // the second part is lost
+			t.Fatal(err)
+		}
+		time.Sleep(15 * time.Minute)
+		if texts, _ := s.got(); strings.Count(texts, "139: ") != 1 {
+			t.Errorf("%q came", texts)
+		}
+	})
+}

@@ -61,7 +61,8 @@ func (s *session) readAll(ctx context.Context) error {
 	}
 	for i := range s.stored {
 		x := &s.stored[i]
-		same := func(o stored) bool { return o.slot == x.slot && o.pdu == x.pdu }
+		// The modem may have announced the message under another memory's name.
+		same := func(o stored) bool { return o.index == x.index && o.pdu == x.pdu }
 		if j := slices.IndexFunc(before, same); j >= 0 {
 			x.receivedAt, x.shown = before[j].receivedAt, before[j].shown
 		}
