@@ -181,6 +181,9 @@ func (p *Pull) Run(ctx context.Context) error {
 		}
 		pause := probeInterval
 		if err != nil {
+			if p.isStable() {
+				failures = 0
+			}
 			failures++
 			pause = min(minBackoff<<min(failures-1, 10), maxBackoff)
 			// Jitter, so that a hundred cameras behind one link don't reconnect at the same moment.
@@ -194,6 +197,14 @@ func (p *Pull) Run(ctx context.Context) error {
 		p.sleep(ctx, pause, interruptible)
 	}
 	return nil
+}
+
+// isStable reports whether the camera has worked for so long that its earlier failures no longer count.
+func (p *Pull) isStable() bool {
+	now := p.cfg.Now()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.up && now.Sub(p.since) > maxBackoff
 }
 
 func (p *Pull) isWatched() bool {
