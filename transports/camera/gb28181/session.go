@@ -211,6 +211,7 @@ func (n *session) receive(ctx context.Context, conn *rtpConn, answer description
 		n.endSound()
 	}()
 	began := s.deps.Now()
+	var lastPaused time.Time // the silence of a paused replay doesn't count
 	tick := time.NewTicker(time.Second)
 	defer tick.Stop()
 	for {
@@ -230,9 +231,12 @@ func (n *session) receive(ctx context.Context, conn *rtpConn, answer description
 				n.end("recording_over")
 				return nil
 			}
+			if n.isPaused() {
+				lastPaused = s.deps.Now()
+			}
 			neverBegan := last == 0 && s.deps.Now().Sub(began) > firstPacketTimeout
 			stalled := last != 0 && s.deps.Now().Sub(time.Unix(0, last)) > packetTimeout
-			if neverBegan || (stalled && !n.isPaused()) {
+			if neverBegan || (stalled && s.deps.Now().Sub(lastPaused) > packetTimeout) {
 				s.bad.noPictures.Add(1)
 				return errSilent
 			}
