@@ -157,8 +157,11 @@ func (c Config) Check() error {
 	}
 	names := make(map[string]bool)
 	for _, p := range c.Upwards {
-		if err := p.check(); err != nil || names[p.Name] {
-			bad("higher platform %q: a name of its own, and: %w", p.Name, err)
+		if err := p.check(); err != nil {
+			bad("higher platform %q: %w", p.Name, err)
+		}
+		if names[p.Name] {
+			bad("two higher platforms have the name %q", p.Name)
 		}
 		names[p.Name] = true
 	}

@@ -292,3 +292,10 @@ func countFrames(t *testing.T, file string) int {
 	}
 	return n
 }
+
+func TestTwoPlatformsWithOneNameAreReportedPlainly(t *testing.T) {
+	err := Config{Upwards: []Platform{{Name: "city"}, {Name: "city"}}}.Check()
+	if err == nil || !strings.Contains(err.Error(), `two higher platforms have the name "city"`) {
+		t.Error(err)
+	}
+}
