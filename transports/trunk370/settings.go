@@ -90,7 +90,7 @@ func (c Settings) Check() (errs []error) {
 		if s.By == "repeater" && ids[s.ID] {
 			errs = append(errs, fmt.Errorf("dmr.systems[%d]: two repeaters have the number %d", i, s.ID))
 		}
-		ids[s.ID] = s.By == "repeater"
+		ids[s.ID] = ids[s.ID] || s.By == "repeater"
 	}
 	for i, v := range c.Vocoders {
 		hostPort, isUDP := strings.CutPrefix(v.Address, udpScheme)
