@@ -32,7 +32,7 @@ func (t *Tuner) At(now time.Time) (Slot, time.Duration) {
 	zone := cmp.Or(t.Zone, time.UTC)
 	now = now.In(zone)
 	sinceMidnight := now.Sub(time.Date(now.Year(), now.Month(), now.Day(), 0, 0, 0, 0, zone))
-	plan := slices.SortedFunc(slices.Values(t.Plan), func(a, b Slot) int { return int(a.From - b.From) })
+	plan := slices.SortedFunc(slices.Values(t.Plan), func(a, b Slot) int { return cmp.Compare(a.From, b.From) })
 	next := slices.IndexFunc(plan, func(s Slot) bool { return s.From > sinceMidnight })
 	if next < 0 {
 		return plan[len(plan)-1], plan[0].From + 24*time.Hour - sinceMidnight
