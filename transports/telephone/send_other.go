@@ -5,7 +5,6 @@ package telephone
 import (
 	"net"
 	"net/netip"
-	"syscall"
 )
 
 // sender sends datagrams of one socket.
