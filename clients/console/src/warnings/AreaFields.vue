@@ -56,11 +56,12 @@ function enter(e: KeyboardEvent): void {
     <div class="row">
       <input
         v-model="text" class="grow" :placeholder="$t('warnings.form.find_area')" :aria-label="$t('warnings.form.find_area')" data-testid="area-find"
-        @keydown.enter.prevent="enter" @blur="offered.length || addTypedCodes()"
+        @keydown.enter.prevent="enter" @blur="addTypedCodes"
       />
       <button data-testid="area-draw" @click="drawing = true">{{ $t('warnings.form.draw') }}</button>
     </div>
-    <div class="row offered">
+    <!-- The field keeps the focus, so that a click adds the offered division and not the typed code. -->
+    <div class="row offered" @mousedown.prevent>
       <button v-for="c in offered" :key="c" class="small" :data-testid="`area-${c}`" @click="add([c])">{{ warnings.nameOf(c) }}</button>
     </div>
     <small v-if="typed.wrong.length && !offered.length" class="bad">{{ $t('warnings.form.no_area', { text: typed.wrong[0] }) }}</small>
