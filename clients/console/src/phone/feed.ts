@@ -205,15 +205,20 @@ export const useFeed = defineStore('feed', () => {
   function saveNow(): void { void save().catch(() => undefined) }
   // A hidden page may be ended before its timer fires.
   document.addEventListener('visibilitychange', () => { if (saveTimer && document.visibilityState === 'hidden') saveNow() })
-  /** An urgent or personal message stays until it is read, however much is written after it. */
-  function mustStay(key: string | number): boolean {
-    const m = messages.get(String(key))
+  /** Open orders, open alerts and unread urgent or personal messages stay, however much follows them. */
+  function mustStay(kind: string, id: ID): boolean {
+    if (kind === 'alert') return alerts.get(id)?.state !== 'cleared'
+    if (kind === 'roll_call') {
+      const r = orders.get(id)
+      return !!r?.order && (!r.end || now.value - r.start < STANDS_MS) // an ended order may still be unconfirmed
+    }
+    const m = messages.get(id)
     return !!m && m.from !== unit && (m.precedence !== 'routine' || !!m.sign || m.to.includes(unit))
       && now.value - m.at < STANDS_MS && !['read', 'signed'].includes(receipts.get(m.id)?.state ?? '')
   }
   async function save(): Promise<void> {
     if (!loaded.value || !user) return
-    for (const [kind, max] of Object.entries(KEEP)) trim(tables[kind], max, mustStay)
+    for (const [kind, max] of Object.entries(KEEP)) trim(tables[kind], max, (key) => mustStay(kind, String(key)))
     const saved: Saved = {
       user, seq: resume.seq, incarnation: nodes.incarnation, since: since.value, heard: [...heard].slice(-300),
       exercise: exercise.value, ended: ended.value,
