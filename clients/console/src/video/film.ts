@@ -70,11 +70,13 @@ export const useFilm = defineStore('film', () => {
     const f = films.get('camera')
     if (!f || asking.has('camera')) return
     const which = await otherCamera(f.track)
+    if (!isCurrent(f)) return
     f.track.onended = null
     f.track.stop()
     try {
       const track = await open('camera', which)
-      if (track) await show({ ...f, track })
+      if (track && isCurrent(f)) await show({ ...f, track })
+      else track?.stop() // the user pressed Stop while the camera was opening
     } catch (err) { stop('camera'); throw err }
   }
   async function open(what: What, which: Which): Promise<MediaStreamTrack | undefined> {

@@ -44,3 +44,17 @@ it("uses a desk's camera, which reports no side", async () => {
   await film.start('camera', [])
   expect([openCameras, film.several]).toEqual([['desk'], false])
 })
+
+it.each(['before', 'while'])('stays off if Stop is pressed %s the other camera opens', async (when) => {
+  sides = ['user', 'environment']
+  const film = useFilm()
+  await film.start('camera', [1])
+  vi.spyOn(navigator.mediaDevices, 'getUserMedia').mockImplementation(async () => {
+    if (when === 'while') film.stop('camera')
+    return camera('user')
+  })
+  const turning = film.turn()
+  if (when === 'before') film.stop('camera')
+  await turning
+  expect([openCameras, film.films.size]).toEqual([[], 0])
+})
