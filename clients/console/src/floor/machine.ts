@@ -123,6 +123,7 @@ export class Ptt {
     const moveTimedOut = request === `move ${this.request}`
     const grantedByLostNode = this.state === 'granted' && this.requestToResume === this.request
     if (moveTimedOut && grantedByLostNode) return this.refuse('link_lost', 'revoked')
+    if (moveTimedOut && this.state === 'queued') return this.refuse('link_lost')
     if (request !== this.request || this.state !== 'requesting') return []
     const talks = [...this.answers.keys()]
     return [{ do: 'release', talks }, ...this.refuse('no_answer')]

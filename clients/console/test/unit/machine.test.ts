@@ -124,6 +124,14 @@ describe('the talk key', () => {
     expect(p.expire('move r1')).toEqual([])
     expect(names(p.release())).toEqual(['mic off', 'release'])
   })
+  it('refuses a queued request if no other node is found in time', () => {
+    const p = new Ptt()
+    p.press('r1', ['10001'], true)
+    p.indicate(indication('10001', 'queued'))
+    p.move()
+    expect(names(p.expire('move r1'))).toEqual(['tone deny'])
+    expect([p.state, p.cause]).toEqual(['denied', 'link_lost'])
+  })
   it('notices a request that was lost with its arbiter', () => {
     const p = new Ptt()
     p.press('r1', ['10001'], true)
