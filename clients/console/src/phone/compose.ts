@@ -56,8 +56,10 @@ export const useCompose = defineStore('compose', () => {
     if (stored && text.value.trim() === what) note('') // the user may have typed on meanwhile
   }
   async function report(kind: string, place?: Place): Promise<void> {
-    const what = [`【${kind}】${text.value.trim()}`, place ? words.value.write.place(spoken(place)) : ''].filter(Boolean).join('\n')
-    if (await keep(recipients(), what, [], false)) note('')
+    const draft = text.value.trim()
+    const what = [`【${kind}】${draft}`, place ? words.value.write.place(spoken(place)) : ''].filter(Boolean).join('\n')
+    const stored = await keep(recipients(), what, [], false)
+    if (stored && text.value.trim() === draft) note('')
   }
   async function photos(files: Iterable<File>): Promise<void> {
     for (const f of files) {

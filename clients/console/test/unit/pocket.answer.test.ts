@@ -39,3 +39,16 @@ it.each([
   await useCompose().photo({ name: 'photo.jpg', type: 'image/jpeg', data: new ArrayBuffer(1) })
   expect(write.mock.calls[0][0]).toMatchObject({ to: [asker, 10000] })
 })
+
+it('keeps text that is typed while a report is being stored', async () => {
+  setActivePinia(createPinia())
+  vi.spyOn(useOutbox(), 'write').mockResolvedValue('id')
+  const compose = useCompose()
+  compose.note('桥断了')
+  const storing = compose.report('灾情')
+  compose.note('两人受伤')
+  await storing
+  expect(compose.text).toBe('两人受伤')
+  await compose.report('灾情')
+  expect(compose.text).toBe('')
+})
