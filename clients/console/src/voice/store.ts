@@ -103,6 +103,10 @@ export const useVoice = defineStore('voice', () => {
     else if (unplugged.value && list.some((d) => d.label === unplugged.value)) unplugged.value = ''
     outputs.value = list.filter((d) => d.kind === 'audiooutput')
     inputs.value = list.filter((d) => d.kind === 'audioinput')
+  }
+
+  async function onDeviceChange(): Promise<void> {
+    await refreshDevices()
     if ((mic.value === 'lost' || mic.value === 'missing') && inputs.value.length) await openMic()
   }
 
@@ -158,7 +162,7 @@ export const useVoice = defineStore('voice', () => {
     hearing = hearingOf
     reportLoss = onLost
     void openMic()
-    if (secure) navigator.mediaDevices.ondevicechange = () => void refreshDevices()
+    if (secure) navigator.mediaDevices.ondevicechange = () => void onDeviceChange()
     void applySinks()
   }
 
