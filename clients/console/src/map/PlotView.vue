@@ -75,8 +75,9 @@ function open(c: { of: Point[] }): void {
     const near = framing(c.of.map((p) => p.at))
     if (near.scale < frame.value.scale * 0.8) { moveTo(near); return }
   }
-  const at = c.of.findIndex((p) => p.id === plot.selected)
-  emit('select', c.of[(at + 1) % c.of.length])
+  const points = [...c.of].sort((a, b) => a.id.localeCompare(b.id)) // a mark's own order changes with the selection
+  const at = points.findIndex((p) => p.id === plot.selected)
+  emit('select', at < 0 ? c.of[0] : points[(at + 1) % points.length])
 }
 const pointerSpot = (e: MouseEvent): Spot => { const b = box.value!.getBoundingClientRect(); return { x: e.clientX - b.left, y: e.clientY - b.top } }
 let dragFrom: Spot | undefined
