@@ -5,7 +5,7 @@ import { distance, way, wind as compassPoint } from '../map/geo'
 import FromBackup from '../status/FromBackup.vue'
 import { clock } from '../ui/time'
 import { useVoice } from '../voice/store'
-import { lifts } from '../warnings/own'
+import { lifts as isAllClear } from '../warnings/own'
 import { useAccount } from './account'
 import { useAsked } from './asked'
 import { useFeed } from './feed'
@@ -23,17 +23,18 @@ import DrillMark from './DrillMark.vue'
 // Fills the screen with the first order, alert, warning or message that the user has yet to confirm.
 const RING_EVERY_MS = 5000
 /** A longer text gets smaller letters, so that more of it fits. */
-const LARGE_UP_TO = 40
+const MAX_LARGE_TEXT_LENGTH = 40
 const asked = useAsked()
 const account = useAccount()
 const feed = useFeed()
 const place = usePlace()
 const item = computed(() => asked.list[0])
-/** An order's message has its whole text, even if the list has only the beginning. */
+/** Prefers the message's text, since an order's own text may be cut short. */
 const wholeText = computed(() => feed.messages.get(item.value.message ?? '')?.text ?? item.value.text)
 const text = computed(() =>
   (item.value.kind === 'alert' ? words.value.urgent.alarm(feed.senderOf(item.value.from)) : readable(wholeText.value, feed.nameOf)))
-const where = computed(() => {
+/** Direction and distance to the item's location, or its coordinates if the phone doesn't know its own. */
+const locationText = computed(() => {
   const at = item.value.place
   if (!at) return item.value.kind === 'alert' ? words.value.urgent.no_place : ''
   if (!place.here) return `${at.lat.toFixed(5)}, ${at.lon.toFixed(5)}`
@@ -43,7 +44,7 @@ const where = computed(() => {
 const from = computed(() => item.value.from ?? feed.messages.get(item.value.message ?? '')?.from)
 const files = computed(() => feed.messages.get(item.value.message ?? '')?.attachments ?? [])
 /** Later urgent messages to the same recipients. They may correct the one shown. */
-const newer = computed(() => laterMessages(item.value, feed.messages.values(), account.unit))
+const newerMessages = computed(() => laterMessages(item.value, feed.messages.values(), account.unit))
 /**
  * Reasons why the message may not apply to this user. It is shown anyway, because its sender may have used a
  * group that is open to all in order to reach everybody.
@@ -51,16 +52,17 @@ const newer = computed(() => laterMessages(item.value, feed.messages.values(), a
 const doubts = computed(() => {
   const { kind, groups, at } = item.value
   if (kind !== 'message') return []
+  // `scanned` lists the groups that the user listens to. `feed.since` is when this phone first connected.
   const overheard = groups.every((n) => feed.groups.get(n)?.open && !useRadio().scanned.includes(n))
   const beforeJoining = at < feed.since || groups.some((n) => at < (feed.joinedAt.get(n) ?? 0))
   return [
-    ...(newer.value.length ? [words.value.urgent.later_count(newer.value.length)] : []),
+    ...(newerMessages.value.length ? [words.value.urgent.later_count(newerMessages.value.length)] : []),
     ...(overheard ? [words.value.urgent.other_group(groups.map(feed.nameOf).join('、'))] : []),
     ...(beforeJoining ? [words.value.urgent.before_joining] : []),
   ]
 })
 /** A later order, which may say the opposite of the one shown. */
-const later = computed(() => laterOrder(item.value, feed.orders.values(), account.unit))
+const newerOrder = computed(() => laterOrder(item.value, feed.orders.values(), account.unit))
 const unconfirmedNames = computed(() => asked.lists.find((l) => l.order.id === item.value.id)?.away.join('、'))
 const buttonLabel = computed(() => {
   const w = words.value.urgent
@@ -75,7 +77,7 @@ watch(() => asked.list[0]?.id, (id, _, onCleanup) => {
   const ring = () => { useVoice().tones.sound('ring'); navigator.vibrate?.([400, 150, 400]) }
   ring()
   void useNotices().show(id, (item.value.drill ? `${words.value.urgent.drill} ` : '') + title.value, text.value).catch(() => undefined)
-  if (item.value.notice && lifts(item.value.notice)) return // an all-clear rings only once
+  if (item.value.notice && isAllClear(item.value.notice)) return // one ring is enough
   const timer = setInterval(ring, RING_EVERY_MS)
   onCleanup(() => clearInterval(timer))
 }, { immediate: true })
@@ -89,20 +91,20 @@ watch(() => asked.list[0]?.id, (id, _, onCleanup) => {
         <DrillMark :drill="item.drill" /><b>{{ title }}</b>
         <span v-if="asked.list.length > 1">{{ words.urgent.more(asked.list.length - 1) }}</span>
       </p>
-      <p v-if="later" data-testid="later-order">
-        <b>{{ words.urgent.later(clock(later.start).slice(0, 5), later.order ?? '') }}</b>
+      <p v-if="newerOrder" data-testid="later-order">
+        <b>{{ words.urgent.later(clock(newerOrder.start).slice(0, 5), newerOrder.order ?? '') }}</b>
       </p>
       <FromBackup v-if="item.kind !== 'alert'" :at="item.at" :text="words.from_backup" />
       <p v-for="doubt in doubts" :key="doubt" data-testid="doubt"><b>{{ doubt }}</b></p>
-      <p class="text" :class="{ long: text.length > LARGE_UP_TO }">{{ text }}</p>
+      <p class="text" :class="{ long: text.length > MAX_LARGE_TEXT_LENGTH }">{{ text }}</p>
       <p v-for="f in files" :key="f.hash" class="file"><FileLink :file="f" /></p>
       <p v-if="item.kind === 'alert' && item.text">{{ item.text }}</p>
-      <p v-if="where">{{ where }}</p>
+      <p v-if="locationText">{{ locationText }}</p>
       <p>
         {{ words.urgent.by(from ? feed.senderOf(from) : item.by, clock(item.at).slice(0, 5)) }} ·
         {{ words.urgent.to(item.groups.map(feed.nameOf).join('、')) }}
       </p>
-      <p v-for="m in newer" :key="m.id">{{ words.urgent.later_message(clock(m.at), m.text) }}</p>
+      <p v-for="m in newerMessages" :key="m.id">{{ words.urgent.later_message(clock(m.at), m.text) }}</p>
       <p v-if="unconfirmedNames" data-testid="missing">{{ words.urgent.who }}{{ unconfirmedNames }}</p>
       <MoreBelow />
     </div>

@@ -24,25 +24,27 @@ export const useAsked = defineStore('asked', () => {
   const account = useAccount()
   /** The IDs of the items that were confirmed on this phone. */
   const done = reactive(new Set<ID>(JSON.parse(localStorage.getItem(STORAGE_KEY) ?? '[]') as ID[]))
-  const minute = computed(() => Math.floor(now.value / 60e3) * 60e3)
+  const startOfMinute = computed(() => Math.floor(now.value / 60e3) * 60e3)
   const [floor, radio, emergency] = [useFloor(), useRadio(), useEmergency()]
   /**
    * An exercise's orders and warnings wait while the user calls for help. Messages don't, since the dispatcher's
    * answer is marked as exercise too. The value doesn't change while a key is held, so that the screen stays put.
    */
   const deferExercise = ref(false)
-  watch(() => [emergency.mayBeReal, emergency.part > 0 || floor.view.state !== 'idle'], ([needsHelp, keyHeld]) => {
+  const emergencyKeyHeld = () => emergency.part > 0
+  const talkKeyHeld = () => floor.view.state !== 'idle'
+  watch(() => [emergency.mayBeReal, emergencyKeyHeld() || talkKeyHeld()], ([needsHelp, keyHeld]) => {
     if (!keyHeld) deferExercise.value = needsHelp
   }, { immediate: true })
   const isDeferred = (u: Urgent) => deferExercise.value && u.drill && (u.kind === 'order' || u.kind === 'notice')
   const unconfirmed = computed(() => urgent({
     orders: feed.orders.values(), alerts: feed.alerts.values(), messages: feed.messages.values(), receipts: feed.receipts, done, since: feed.since,
     notices: feed.notices.values(), exerciseOver: feed.exerciseOver,
-  }, account.unit, minute.value).filter((u) => !isDeferred(u)))
+  }, account.unit, startOfMinute.value).filter((u) => !isDeferred(u)))
 
   /** Pressing the talk key confirms an order. Its screen stays until the release, since the key is on it. */
   const orderAtPress = shallowRef<Urgent>()
-  watch(() => floor.view.state !== 'idle', (pressed) => {
+  watch(talkKeyHeld, (pressed) => {
     orderAtPress.value = pressed && unconfirmed.value[0]?.kind === 'order' ? unconfirmed.value[0] : undefined
   }, { flush: 'sync' })
   /** The items to show. The first one fills the screen. */
@@ -55,18 +57,20 @@ export const useAsked = defineStore('asked', () => {
   const orderGroup = computed(() => {
     const u = list.value[0]
     if (u?.kind !== 'order' || u.groups.includes(radio.group) || floor.emergencyTalks.size) return undefined
-    const mine = u.groups.filter((n) => feed.groups.has(n))
-    return mine.find((n) => radio.scanned.includes(n)) ?? mine[0]
+    const knownGroups = u.groups.filter((n) => feed.groups.has(n))
+    // Prefer a group that the phone already listens to (`scanned`).
+    return knownGroups.find((n) => radio.scanned.includes(n)) ?? knownGroups[0]
   })
   watch([orderGroup, () => floor.view.state], ([group, state]) => {
     if (state !== 'idle') return // a press stays in the group where it began
-    floor.answering = group ? String(group) : undefined
+    floor.answering = group ? String(group) : undefined // redirects the talk keys
     if (group && !radio.scanned.includes(group)) radio.listen(group, true)
   }, { immediate: true })
 
-  /** For each order, the names of those who haven't confirmed it. */
+  /** Each order's progress. `away` holds the names of the people who haven't confirmed it. */
   const lists = computed(() => listsOf(feed.orders.values()).map((l) => ({ ...l, away: [...l.missing.map(feed.nameOf), ...l.names] })))
 
+  /** Confirms an item. Somebody else's alert is only dismissed here: the server isn't told. */
   async function confirm(u: Urgent): Promise<void> {
     if (u.kind === 'notice') await outbox.write({ kind: 'notice', notice: u.id, state: 'confirmed' })
     else if (u.kind !== 'alert') await outbox.write({ kind: 'receipt', message: u.message, state: 'signed', ...(u.kind === 'order' ? { order: u.id } : {}) })
@@ -78,14 +82,14 @@ export const useAsked = defineStore('asked', () => {
   // late, the page sends the confirmation itself.
   let shownAt = 0
   watch(() => list.value[0]?.id, () => { shownAt = Date.now() }, { immediate: true })
-  let answered: Urgent | undefined
+  let orderToConfirm: Urgent | undefined
   let seenBeforePress = false
   watch(() => floor.view.state, (state, before) => {
     if (before === 'idle') seenBeforePress = document.visibilityState === 'visible' && Date.now() - shownAt >= REACTION_MS
-    if (state === 'granted' && seenBeforePress && !floor.emergencyTalks.size) answered = orderAtPress.value
+    if (state === 'granted' && seenBeforePress && !floor.emergencyTalks.size) orderToConfirm = orderAtPress.value
     if (state !== 'idle') return
-    const u = unconfirmed.value.find((x) => x.id === answered?.id)
-    answered = undefined
+    const u = unconfirmed.value.find((x) => x.id === orderToConfirm?.id)
+    orderToConfirm = undefined
     if (u) void confirm(u).catch(() => undefined) // after a failure the screen stays, with its button
   })
 

@@ -12,7 +12,7 @@ import { useOutbox } from './outbox/store'
 import { useRadio } from './radio'
 import { words } from './words'
 
-const DRAFT = 'guantong.draft'
+const DRAFT_KEY = 'guantong.draft'
 /** Coordinates as text, such as "30.12345, 104.12345". The console recognises this form in a message. */
 export const spoken = (p: Place): string => `${p.lat.toFixed(5)}, ${p.lon.toFixed(5)}`
 
@@ -20,13 +20,15 @@ export const spoken = (p: Place): string => `${p.lat.toFixed(5)}, ${p.lon.toFixe
 export const useCompose = defineStore('compose', () => {
   const outbox = useOutbox()
   const radio = useRadio()
-  const text = ref(localStorage.getItem(DRAFT) ?? '')
+  const text = ref(localStorage.getItem(DRAFT_KEY) ?? '')
   /** Whether each photo is also sent in full size, after everything else. */
   const original = ref(false)
   /** The phone had no room for the last message. */
   const full = ref(false)
+  /** The voice note that is being recorded. `Kept` is a file as the outbox stores it. */
   const recording = ref<{ stop: () => Promise<Kept | undefined> }>()
   // `answered`: the personal message being replied to. `alone`: the reply goes to its sender only.
+  // `decline` leaves the reply, so that the message goes to the selected group.
   const { answered, alone, decline } = useAnswer(() => !!text.value || !!recording.value)
   function recipients(): Num[] {
     if (!answered.value) return radio.group ? [radio.group] : [] // without recipients the duty room gets it
@@ -34,31 +36,32 @@ export const useCompose = defineStore('compose', () => {
     return alone.value ? [asker] : [asker, radio.group || dutyRoom(useAccount().unit)]
   }
   /** Sets the draft and saves it. */
-  function note(value: string): void { text.value = value; localStorage.setItem(DRAFT, value) }
+  function note(value: string): void { text.value = value; localStorage.setItem(DRAFT_KEY, value) }
 
   /**
    * Puts a message into the outbox, and returns whether the phone could store it. `fit`: shrink its pictures
    * for the link. `later`: send it last.
    */
-  async function keep(to: Num[], what: string, files: Kept[], fit: boolean, later = false): Promise<boolean> {
+  async function enqueue(to: Num[], body: string, files: Kept[], { fit = false, later = false } = {}): Promise<boolean> {
     try {
       await outbox.write({
-        kind: 'message', to, text: what, precedence: 'routine', files: files.length, fit, ...(later ? { later } : {}),
+        kind: 'message', to, text: body, precedence: 'routine', files: files.length, fit, ...(later ? { later } : {}),
       }, files.length ? files : undefined)
       full.value = false
       return true
     } catch { full.value = true; return false }
   }
   async function send(): Promise<void> {
-    const what = text.value.trim()
-    if (!what) return
-    const stored = await keep(recipients(), what, [], false)
-    if (stored && text.value.trim() === what) note('') // the user may have typed on meanwhile
+    const body = text.value.trim()
+    if (!body) return
+    const stored = await enqueue(recipients(), body, [])
+    if (stored && text.value.trim() === body) note('') // the user may have typed on meanwhile
   }
+  /** Sends the draft as an ordinary message, headed by `kind` and followed by the user's coordinates. */
   async function report(kind: string, place?: Place): Promise<void> {
     const draft = text.value.trim()
-    const what = [`【${kind}】${draft}`, place ? words.value.write.place(spoken(place)) : ''].filter(Boolean).join('\n')
-    const stored = await keep(recipients(), what, [], false)
+    const body = [`【${kind}】${draft}`, place ? words.value.write.place(spoken(place)) : ''].filter(Boolean).join('\n')
+    const stored = await enqueue(recipients(), body, [])
     if (stored && text.value.trim() === draft) note('')
   }
   async function photos(files: Iterable<File>): Promise<void> {
@@ -70,9 +73,9 @@ export const useCompose = defineStore('compose', () => {
   }
   async function photo(file: Kept): Promise<boolean> {
     const to = recipients()
-    const kept = await keep(to, words.value.write.photo_text, [file], true)
-    if (kept && original.value) await keep(to, words.value.write.original_text, [file], false, true)
-    return kept
+    const stored = await enqueue(to, words.value.write.photo_text, [file], { fit: true })
+    if (stored && original.value) await enqueue(to, words.value.write.original_text, [file], { later: true })
+    return stored
   }
 
   /** Starts recording a voice note. */
@@ -82,10 +85,10 @@ export const useCompose = defineStore('compose', () => {
   }
   /** Ends the voice note and sends it. */
   async function spoke(): Promise<void> {
-    const [mine, to] = [recording.value, recipients()]
+    const [recorder, to] = [recording.value, recipients()]
     recording.value = undefined
-    const file = await mine?.stop()
-    if (file) await keep(to, words.value.write.voice_text, [file], false)
+    const file = await recorder?.stop()
+    if (file) await enqueue(to, words.value.write.voice_text, [file])
   }
   return { text, original, full, recording, answered, alone, decline, note, send, report, photos, photo, speak, spoke }
 })

@@ -32,11 +32,12 @@ export const useEmergency = defineStore('emergency', () => {
   const undoneAt = ref(0)
   /** True for a moment after an undo, so that the page can say so. */
   const undone = computed(() => local.value - undoneAt.value < UNDONE_SHOWN_MS)
+  /** A recall, which asks the site to withdraw the alert, is still in the outbox. */
   const undoing = computed(() => outbox.items.some((i) => i.task.kind === 'recall' && i.state === 'waiting'))
   /** This user's newest open alert at the site. */
   const openAlert = computed((): Alert | undefined => [...feed.alerts.values()]
     .filter((a) => a.unit === account.unit && a.state !== 'cleared').sort((a, b) => b.raised - a.raised)[0])
-  /** The delivery state of the call for help. Undefined if there is none. */
+  /** The delivery state of the call for help. 'confirmed' means that a dispatcher has taken it. */
   const progress = computed(() => progressOf(outbox.items, openAlert.value))
   /**
    * During an exercise even a real alert is marked as exercise. So an alert counts as real until a dispatcher
@@ -46,49 +47,55 @@ export const useEmergency = defineStore('emergency', () => {
   const overdue = computed(() => !!progress.value?.at && progress.value.state !== 'confirmed' && now.value - progress.value.at > OVERDUE_MS)
   /** The alert that a dispatcher has cleared, until the user has seen that. */
   const cleared = ref<Alert>()
-  watch(openAlert, (a, before) => {
-    if (a?.state === 'acknowledged' || (!a && !progress.value)) closeUndoWindow()
-    const last = before && feed.alerts.get(before.id)
-    if (a || last?.state !== 'cleared' || last.into) return // `into`: another alert continues it
-    if (last.cleared_by !== account.phone?.user) cleared.value = last
+  watch(openAlert, (current, before) => {
+    const takenByDispatcher = current?.state === 'acknowledged'
+    const nothingToUndo = !current && !progress.value
+    if (takenByDispatcher || nothingToUndo) closeUndoWindow()
+
+    // When the user's last open alert is cleared, tell the user and end the emergency call.
+    const previous = before && feed.alerts.get(before.id)
+    if (current || previous?.state !== 'cleared') return
+    if (previous.into) return // it was merged into another alert, which continues it
+    if (previous.cleared_by !== account.phone?.user) cleared.value = previous
     if (!progress.value) void end()
   })
-  let frame = 0
+  let animationFrame = 0
   let talking = false
 
+  /** The key was pressed. The alert is raised once the key has been held long enough. */
   function down(): void {
     alarm.down(performance.now())
     undoneAt.value = 0
-    tick()
+    advanceHold()
   }
-  function tick(): void {
+  function advanceHold(): void {
     part.value = alarm.part(performance.now())
     if (alarm.fires(performance.now())) void raise()
-    if (part.value < 1) frame = requestAnimationFrame(tick)
+    if (part.value < 1) animationFrame = requestAnimationFrame(advanceHold)
   }
   async function raise(): Promise<void> {
     navigator.vibrate?.([200, 80, 200, 80, 200])
     useVoice().tones.sound('revoked')
-    const at = place.fresh
-    const talk = radio.main
+    const fix = place.fresh
+    const talk = radio.main // the talk of the selected group
     if (talk) {
       floor.emergencyTalks.add(talk)
       floor.pressOnly([talk], 'emergency') // the user can speak at once by keeping the key held
       talking = true
     }
     const refused = outbox.stuck.filter((i) => i.task.kind === 'alert' || i.task.kind === 'recall')
-    const first = !progress.value || progress.value.state === 'unreachable'
+    const isFirstAlert = !progress.value || progress.value.state === 'unreachable'
     cleared.value = undefined
     const id = await outbox.write({
-      kind: 'alert', ...(radio.group ? { group: radio.group } : {}), ...(at ? { lat: at.lat, lon: at.lon } : {}),
+      kind: 'alert', ...(radio.group ? { group: radio.group } : {}), ...(fix ? { lat: fix.lat, lon: fix.lon } : {}),
     })
-    if (first) raised.value = id
+    if (isFirstAlert) raised.value = id
     else closeUndoWindow() // a further alert is merged into the first, and can't be undone alone
     for (const i of refused) await outbox.forget(i.id) // the new alert replaces them
   }
   function closeUndoWindow(): void { alarm.settle(); raised.value = undefined }
   function up(): void {
-    cancelAnimationFrame(frame)
+    cancelAnimationFrame(animationFrame)
     alarm.up()
     part.value = 0
     if (talking) floor.releaseOnly('emergency')

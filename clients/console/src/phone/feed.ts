@@ -12,7 +12,7 @@ import type {
   SiteName, Status, Unit,
 } from '../wire/types'
 import { otherSite } from './origin'
-import { note } from './outbox/shelf'
+import { note as storage } from './outbox/shelf'
 import { words } from './words'
 
 /** How many of the newest objects of each kind the phone stores. */
@@ -53,7 +53,7 @@ export const useFeed = defineStore('feed', () => {
   /** The name of the site's running exercise, or empty. */
   const exercise = ref('')
   /** When the site's last exercise ended. The next one may have the same name. */
-  const ended = ref(0)
+  const exerciseEndedAt = ref(0)
   /** Whether the site is able to record speech. */
   const recording = ref(true)
   /** The site's incarnation, which a restore changes. */
@@ -67,7 +67,7 @@ export const useFeed = defineStore('feed', () => {
   /** When the user became a member of a group, if this phone saw that. */
   const joinedAt = shallowReactive(new Map<Num, number>())
   /** Puts events in order by their sequence numbers, and finds gaps. */
-  const resume = new Resume()
+  const sequencer = new Resume()
   const tables = {
     group: groups, unit: units, fix: fixes, message: messages, alert: alerts, roll_call: orders, burst: bursts, conference: conferences, receipt: receipts,
     own_notice: notices, site_name: siteNames, joined_at: joinedAt,
@@ -80,13 +80,13 @@ export const useFeed = defineStore('feed', () => {
 
   function updateExercise(site: Site | SiteInfo | undefined, at: number): void {
     const name = site?.exercise ?? ''
-    if (exercise.value && !name) ended.value = Math.max(ended.value, at)
+    if (exercise.value && !name) exerciseEndedAt.value = Math.max(exerciseEndedAt.value, at)
     exercise.value = name
     saveSoon()
   }
   /** Whether a thing belongs to an exercise of this site that has ended. The end of another site's isn't known. */
   const exerciseOver = (x: { exercise?: string; at: number; from?: Num }): boolean =>
-    !!x.exercise && !otherSite(x.from ?? 0, unit) && (x.exercise !== exercise.value || x.at < ended.value)
+    !!x.exercise && !otherSite(x.from ?? 0, unit) && (x.exercise !== exercise.value || x.at < exerciseEndedAt.value)
 
   function apply(ev: Event): void {
     if (ev.type === 'site') updateExercise(ev.data, ev.at)
@@ -95,6 +95,7 @@ export const useFeed = defineStore('feed', () => {
     if (ev.type === 'report' || ev.type === 'member') for (const w of watchers) w(ev) // these aren't kept here
     if (!table) return
     const key = keyedByNumber.includes(ev.type) ? Number(ev.key) : ev.key
+    // An all-clear that this notice may have made obsolete is dropped, and the warnings are reloaded below.
     const droppedAllClear = ev.type === 'own_notice' && !!ev.data && dropAllClears(notices, ev.data)
     if (ev.type === 'receipt') keepOwnReceipt(ev.data)
     else if (ev.gone) table.delete(key)
@@ -105,13 +106,14 @@ export const useFeed = defineStore('feed', () => {
   }
   const keepOwnReceipt = (r?: Receipt): void => { if (r?.recipient === unit) receipts.set(r.message, r) }
 
+  /** Applies the events that are in order. If some are missing after number `gap`, it fetches them. */
   async function applyAndFillGaps(step: { apply: Event[]; gap?: number }): Promise<void> {
     step.apply.forEach(apply)
     while (step.gap !== undefined) {
       try {
         const items = (await get<List<Event>>('/events' + query({ after: step.gap, limit: 500 }))).items ?? []
-        step = resume.fill(items, items.length < 500)
-      } catch { setTimeout(() => void applyAndFillGaps(resume.ready()), 1000); return }
+        step = sequencer.fill(items, items.length < 500)
+      } catch { setTimeout(() => void applyAndFillGaps(sequencer.ready()), 1000); return }
       step.apply.forEach(apply)
     }
   }
@@ -130,32 +132,35 @@ export const useFeed = defineStore('feed', () => {
   let groupLoads = 0
   /** Reloads the user's groups. Returns false if a later load has superseded this one. */
   async function loadGroups(): Promise<boolean> {
-    const [thisLoad, loadsAtStart] = [++groupLoads, loads]
+    const [thisLoad, generationAtStart] = [++groupLoads, loadGeneration]
     const fresh = new Map((await all<Group>('/groups')).map((g) => [g.number, g]))
-    if (thisLoad !== groupLoads || loadsAtStart !== loads) return false
+    if (thisLoad !== groupLoads || generationAtStart !== loadGeneration) return false
     for (const n of [...groups.keys()]) if (!fresh.has(n)) groups.delete(n)
     for (const [n, g] of fresh) groups.set(n, g)
     saveSoon()
     return true
   }
   /** Counts full loads and clears, so that a load can tell that it has been superseded. */
-  let loads = 0
+  let loadGeneration = 0
   async function load(): Promise<void> {
-    const thisLoad = ++loads
-    const list = async <T>(path: string, key: (v: T) => Num, into: Map<Num, T>) => { for (const v of await all<T>(path)) into.set(key(v), v) }
-    // First what fills the screen, then what talking needs.
-    const done = await Promise.allSettled([
-      ...loadRecent(), list<Group>('/groups', (g) => g.number, groups), loadPage('/bursts' + query({ limit: INITIAL_LIMIT }), bursts),
-      loadPage('/conferences?limit=100', conferences), list<Fix>('/fixes', (f) => f.unit, fixes), list<Unit>('/units', (u) => u.number, units),
+    const thisLoad = ++loadGeneration
+    const loadAll = async <T>(path: string, key: (v: T) => Num, into: Map<Num, T>) => {
+      for (const v of await all<T>(path)) into.set(key(v), v)
+    }
+    // Orders, alerts and messages are requested first, then the lists that talking needs.
+    const results = await Promise.allSettled([
+      ...loadRecent(), loadAll<Group>('/groups', (g) => g.number, groups), loadPage('/bursts' + query({ limit: INITIAL_LIMIT }), bursts),
+      loadPage('/conferences?limit=100', conferences), loadAll<Fix>('/fixes', (f) => f.unit, fixes),
+      loadAll<Unit>('/units', (u) => u.number, units),
     ])
-    if (thisLoad !== loads) return
+    if (thisLoad !== loadGeneration) return
     // The first four are essential: orders, alerts, messages and groups.
-    loaded.value ||= done.slice(0, 4).every((r) => r.status === 'fulfilled')
-    await applyAndFillGaps(resume.ready())
+    loaded.value ||= results.slice(0, 4).every((r) => r.status === 'fulfilled')
+    await applyAndFillGaps(sequencer.ready())
     saveSoon()
     // On a thin link a list may run into its time limit.
-    if (done.some((r) => r.status === 'rejected' && r.reason instanceof WireError && r.reason.transient)) {
-      setTimeout(() => { if (thisLoad === loads) void load() }, RETRY_MS)
+    if (results.some((r) => r.status === 'rejected' && r.reason instanceof WireError && r.reason.transient)) {
+      setTimeout(() => { if (thisLoad === loadGeneration) void load() }, RETRY_MS)
     }
   }
 
@@ -169,13 +174,13 @@ export const useFeed = defineStore('feed', () => {
 
   link.on('welcome', (m) => {
     incarnation.value = (m.site as SiteInfo | undefined)?.incarnation ?? 0
-    dropped.value = { alerts: [], messages: [] } // the watchers of `incarnation` have seen it
+    dropped.value = { alerts: [], messages: [] } // restored.ts has just read it if `incarnation` changed
     since.value ||= Number(m.time ?? Date.now())
     updateExercise(m.site as SiteInfo | undefined, Number(m.time ?? 0))
     sitesAsked.clear()
     void loadNotices()
     if (loaded.value) return
-    resume.begin(Number(m.seq ?? 0))
+    sequencer.begin(Number(m.seq ?? 0))
     void load()
   })
   // The site can't resume the events where this phone left off, so everything is loaded again.
@@ -188,14 +193,14 @@ export const useFeed = defineStore('feed', () => {
   link.on('status', (m) => {
     recording.value = !((m.status ?? m) as unknown as Status).degraded?.some((d) => NO_RECORDING.includes(d))
   })
-  link.on('event', (m) => { void applyAndFillGaps(resume.take(m as unknown as Event)) })
+  link.on('event', (m) => { void applyAndFillGaps(sequencer.take(m as unknown as Event)) })
   /** The sequence number after which events resume, or -1 if nothing is loaded. */
-  const after = (): number => (loaded.value ? resume.seq : -1)
+  const after = (): number => (loaded.value ? sequencer.seq : -1)
 
   function clear(): void {
     for (const t of Object.values(tables)) t.clear()
     loaded.value = false
-    loads++
+    loadGeneration++
   }
 
   // ——— local storage ———
@@ -213,34 +218,36 @@ export const useFeed = defineStore('feed', () => {
       return !!r?.order && (!r.end || now.value - r.start < STANDS_MS) // an ended order may still be unconfirmed
     }
     const m = messages.get(id)
-    return !!m && m.from !== unit && (m.precedence !== 'routine' || !!m.sign || m.to.includes(unit))
+    if (!m || m.from === unit) return false
+    const urgentOrPersonal = m.precedence !== 'routine' || !!m.sign || m.to.includes(unit)
+    return urgentOrPersonal
       && now.value - m.at < STANDS_MS && !['read', 'signed'].includes(receipts.get(m.id)?.state ?? '')
   }
   async function save(): Promise<void> {
     if (!loaded.value || !user) return
     for (const [kind, max] of Object.entries(KEEP)) trim(tables[kind], max, (key) => mustStay(kind, String(key)))
     const saved: Saved = {
-      user, seq: resume.seq, incarnation: nodes.incarnation, since: since.value, heard: [...heard].slice(-300),
-      exercise: exercise.value, ended: ended.value,
+      user, seq: sequencer.seq, incarnation: nodes.incarnation, since: since.value, heard: [...heard].slice(-300),
+      exercise: exercise.value, ended: exerciseEndedAt.value,
       tables: Object.fromEntries(Object.entries(tables).map(([kind, t]) => [kind, [...t]])),
     }
-    await note.write(STORAGE_KEY, saved)
+    await storage.write(STORAGE_KEY, saved)
   }
   /** Restores the state that was saved for this user. */
   async function open(name: string, number: Num): Promise<void> {
     if (user === name) return
     ;[user, unit] = [name, number]
     since.value = 0
-    const saved = await note.read<Saved>(STORAGE_KEY).catch(() => undefined)
+    const saved = await storage.read<Saved>(STORAGE_KEY).catch(() => undefined)
     if (saved?.user !== name || loaded.value) return
     for (const [kind, rows] of Object.entries(saved.tables)) for (const [k, v] of rows) tables[kind]?.set(k, v)
     for (const id of saved.heard) heard.add(id)
     since.value = saved.since
-    if (!link.up) [exercise.value, ended.value] = [saved.exercise ?? '', saved.ended ?? 0]
+    if (!link.up) [exercise.value, exerciseEndedAt.value] = [saved.exercise ?? '', saved.ended ?? 0]
     nodes.incarnation ||= saved.incarnation
     incarnation.value ||= saved.incarnation
-    resume.begin(saved.seq)
-    resume.ready()
+    sequencer.begin(saved.seq)
+    sequencer.ready()
     loaded.value = true
   }
   /** A phone that was revoked may be in a stranger's hands, so it keeps nothing of the site. */
@@ -248,7 +255,7 @@ export const useFeed = defineStore('feed', () => {
     clear()
     heard.clear()
     user = ''
-    await note.write(STORAGE_KEY, undefined).catch(() => undefined)
+    await storage.write(STORAGE_KEY, undefined).catch(() => undefined)
   }
   function hear(id: ID): void { heard.add(id); saveSoon() }
 

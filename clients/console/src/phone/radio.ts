@@ -11,7 +11,7 @@ import { useAccount } from './account'
 import { useFeed } from './feed'
 import type { Thrift } from './pace'
 import { LEAST_PACKET_MS, paceFor, packetFor, thrifts } from './pace'
-import { Listened, last, missed, scan } from './scan'
+import { Listened, last, missed, scan as pickAudible } from './scan'
 import { width } from './width'
 
 /**
@@ -36,10 +36,12 @@ export const useRadio = defineStore('radio', () => {
   /** The chosen group as the floor store names it: its number as a string. */
   const main = computed<Talk | undefined>(() => floor.selected[0])
   const group = computed<Num>(() => Number(main.value ?? 0))
+  /** The groups that the phone listens to. `floor.uses` holds the user's settings for each talk. */
   const scanned = computed<Num[]>(() => Object.entries(floor.uses).filter(([, u]) => u.listen).map(([t]) => Number(t)).filter(Boolean))
 
   /** Makes this the only group to talk in. Does nothing while the talk key is held. */
   function choose(n: Num): void { if (floor.view.state === 'idle') floor.select(String(n), true, true) }
+  /** Starts or stops scanning a group. The chosen group can't be turned off. */
   function listen(n: Num, on: boolean): void { if (on || n !== group.value) void floor.listen(String(n), on) }
   /** Keeps the talk key on a group that the user is in. On first use it also starts scanning the groups. */
   function keepGroup(): void {
@@ -50,41 +52,42 @@ export const useRadio = defineStore('radio', () => {
       floor.emergencyTalks.delete(String(n))
       void floor.listen(String(n), false)
     }
-    const all = feed.list.filter((g) => g.kind !== 'broadcast')
-    if (main.value || !all.length) return
-    // The list also has open groups, in which the user's team may not be listening.
-    const ownFirst = [...all.filter((g) => g.number === account.phone?.group), ...all]
+    const talkable = feed.list.filter((g) => g.kind !== 'broadcast')
+    if (main.value || !talkable.length) return
+    // Prefer the group of the phone's invitation: in an open group the user's team may not be listening.
+    const ownFirst = [...talkable.filter((g) => g.number === account.phone?.group), ...talkable]
     choose((ownFirst.find((g) => scanned.value.includes(g.number)) ?? ownFirst[0]).number)
-    const toScan = [feed.list, feed.list.filter((g) => !g.open)].find((list) => list.length <= MAX_AUTO_SCANNED)
-    if (firstUse) for (const g of toScan ?? []) listen(g.number, true)
+    const autoScanned = [feed.list, feed.list.filter((g) => !g.open)].find((list) => list.length <= MAX_AUTO_SCANNED)
+    if (firstUse) for (const g of autoScanned ?? []) listen(g.number, true)
   }
   watch(() => [feed.loaded, feed.list, main.value, floor.view.state], keepGroup)
 
   /** The stream that is audible. All others are muted. */
-  const stream = ref<Stream>()
+  const audible = ref<Stream>()
   /** The scanned group that was heard last, as long as it may be answered. */
   const answer = ref<{ group: Num; name: string; at: number }>()
   watch(() => [...voice.slots], (slots) => {
-    const before = stream.value
-    const next = scan(slots, main.value, before?.burst)
+    const before = audible.value
+    const next = pickAudible(slots, main.value, before?.burst)
     for (const s of slots) if (s && floor.uses[s.talk]) {
       const volume = s.burst === next?.burst ? 1 : 0
       if (floor.use(s.talk).volume !== volume) floor.change(s.talk, { volume })
     }
-    stream.value = next
+    audible.value = next
     if (before?.burst === next?.burst) return
     if (before) onStreamEnd(before)
-    if (next) listened.begin(performance.now())
+    if (next) listeningTimes.begin(performance.now())
   }, { flush: 'sync' })
-  const listened = new Listened()
-  /** A burst's length comes with its event, before or after the end of its stream. */
+  /** Measures how long each burst was audible, to tell whether the user heard all of it. */
+  const listeningTimes = new Listened()
+  /** Needs both the stream's end and the burst's event, which has its length. Either may come first. */
   function markIfHeard(id: ID): void {
     const burst = feed.bursts.get(id)
-    if (burst && listened.whole(burst)) feed.hear(id)
+    if (burst && listeningTimes.whole(burst)) feed.hear(id)
   }
   feed.watch((ev) => { if (ev.type === 'burst') markIfHeard(ev.key) })
   function onStreamEnd(s: Stream): void {
-    if (voice.connected && document.visibilityState === 'visible' && !voice.autoplayBlocked) listened.end(s.burst, performance.now())
+    if (voice.connected && document.visibilityState === 'visible' && !voice.autoplayBlocked) listeningTimes.end(s.burst, performance.now())
     markIfHeard(s.burst)
     if (s.talk !== main.value && !s.talk.startsWith('call:')) answer.value = { group: Number(s.talk), name: s.name, at: Date.now() }
   }
@@ -92,7 +95,7 @@ export const useRadio = defineStore('radio', () => {
 
   /** Who talks in the chosen group, or is heard in another one. */
   const talker = computed(() => {
-    const s = stream.value
+    const s = audible.value
     if (s) return { name: s.name, group: Number(s.talk), emergency: !!s.emergency, drill: !!s.exercise }
     const t = floor.states.get(main.value ?? '')
     if (!t?.talker || t.talker === session.unit) return undefined
@@ -103,29 +106,30 @@ export const useRadio = defineStore('radio', () => {
   /** The latest burst of somebody else, for the replay button. */
   const again = computed(() => last(feed.bursts.values(), scanned.value, session.unit))
   // A recording would drown live speech, or go on the air by the microphone.
-  watch(() => !!stream.value || floor.view.state !== 'idle', (live) => { if (live && replay.playing) stop() })
+  watch(() => !!audible.value || floor.view.state !== 'idle', (live) => { if (live && replay.playing) stop() })
 
   // ——— saving battery and data ———
   voice.slotCount = SLOTS
   let lastSpeechAt = 0
   const hidden = ref(false)
   document.addEventListener('visibilitychange', () => { hidden.value = document.visibilityState === 'hidden'; setPace() })
-  /** The data-saving mode. */
+  /** The data-saving mode. 'auto' goes by `width`, the estimate of the link's bandwidth. */
   const thrift = ref<Thrift>(thrifts.find((t) => t === localStorage.getItem(THRIFT_KEY)) ?? 'auto')
-  const packet = ref(packetFor(thrift.value, width))
+  const packetMs = ref(packetFor(thrift.value, width))
   /** Adapts the length of speech packets and the heartbeat interval. */
   function setPace(): void {
     const keyPressed = floor.view.state !== 'idle'
-    if (!keyPressed && !talker.value) packet.value = packetFor(thrift.value, width) // a change interrupts speech
+    if (!keyPressed && !talker.value) packetMs.value = packetFor(thrift.value, width) // a change interrupts speech
     // With the longest packets, fast heartbeats would add a quarter to a listener's traffic.
-    const talking = keyPressed || (!!talker.value && packet.value < LEAST_PACKET_MS)
+    const longestPackets = packetMs.value >= LEAST_PACKET_MS // 'least' is the mode that uses the least data
+    const talking = keyPressed || (!!talker.value && !longestPackets)
     if (talking) lastSpeechAt = Date.now()
     link.pace(paceFor({ talking, hidden: hidden.value, spokeAgo: Date.now() - lastSpeechAt }))
   }
   watch(() => [floor.view.state, talker.value], setPace, { flush: 'sync' })
   watch(now, setPace)
   watch(thrift, (t) => { localStorage.setItem(THRIFT_KEY, t); setPace() })
-  watch(packet, (ms) => { voice.packet = ms }, { immediate: true })
+  watch(packetMs, (ms) => { voice.packet = ms }, { immediate: true })
 
   return { main, group, scanned, choose, listen, talker, answer, lost, again, thrift }
 })

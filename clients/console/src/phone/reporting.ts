@@ -15,7 +15,7 @@ import { useOutbox } from './outbox/store'
 import { usePlace } from './place'
 
 const DRAFT_KEY = 'guantong.report'
-const SHOWN = 20
+const MAX_SENT_SHOWN = 20
 export const MOST_PHOTOS = 9
 /** The only kind offered until the phone has loaded the site's kinds. */
 const fallbackKind: Kind = { code: 'OTHER', name: '其他事件', counts: ['dead', 'missing', 'injured', 'trapped'], details: [] }
@@ -26,9 +26,9 @@ interface Draft {
   thread?: ID; stage: ReportStage; kind: string; place: string; occurred: string; text: string; here: boolean
   counts: Texts; supplies: Texts; details: Texts
 }
-const empty = (): Draft => ({ stage: 'first', kind: '', place: '', occurred: '', text: '', here: true, counts: {}, supplies: {}, details: {} })
+const emptyDraft = (): Draft => ({ stage: 'first', kind: '', place: '', occurred: '', text: '', here: true, counts: {}, supplies: {}, details: {} })
 function savedDraft(): Draft {
-  try { return { ...empty(), ...JSON.parse(localStorage.getItem(DRAFT_KEY) ?? '{}') as Partial<Draft> } } catch { return empty() }
+  try { return { ...emptyDraft(), ...JSON.parse(localStorage.getItem(DRAFT_KEY) ?? '{}') as Partial<Draft> } } catch { return emptyDraft() }
 }
 
 /**
@@ -45,28 +45,33 @@ export const useReporting = defineStore('reporting', () => {
   const full = ref(false)
   const kind = computed(() => kinds.value.find((k) => k.code === draft.kind) ?? fallbackKind)
   const pickFilled = (keys: string[], texts: Texts) => filled(Object.fromEntries(keys.map((k) => [k, texts[k] ?? ''])))
+  /** The typed figures as numbers (`counts`), and the keys of those that are invalid (`bad`). */
   const counted = computed(() => countsOf(pickFilled(kind.value.counts, draft.counts)))
   const hasPlace = () => !!(draft.place.trim() || (draft.here && place.fresh))
   const ready = computed(() => !!draft.kind && !counted.value.bad.length && hasPlace())
   watch(draft, () => localStorage.setItem(DRAFT_KEY, JSON.stringify(draft)), { flush: 'sync' })
 
+  // `note` is the phone's key-value store.
   const persist = () => note.write('reports', { kinds: kinds.value, sent: sent.value }).catch(() => undefined)
-  const restored = Promise.all([note.read<{ kinds: Kind[]; sent: Report[] }>('reports'), note.read<Kept[]>('report photos')]).then(([known, taken]) => {
+  const storageRead = Promise.all([note.read<{ kinds: Kind[]; sent: Report[] }>('reports'), note.read<Kept[]>('report photos')]).then(([known, taken]) => {
     if (known) [kinds.value, sent.value] = [known.kinds, known.sent]
     photos.value = taken ?? []
   }).catch(() => undefined)
   /** Loads the kinds and our reports. To save data, it runs only for the report tab or while kinds are missing. */
   async function refresh(): Promise<void> {
-    await restored
-    try { [kinds.value, sent.value] = await Promise.all([all<Kind>('/report-kinds'), all<Report>(`/field-reports?limit=${SHOWN}`, 1)]) } catch { return }
+    await storageRead
+    try {
+      [kinds.value, sent.value] = await Promise.all([all<Kind>('/report-kinds'), all<Report>(`/field-reports?limit=${MAX_SENT_SHOWN}`, 1)])
+    } catch { return }
     await persist()
   }
   const kindsLoaded = () => kinds.value.length > 1 // more than the fallback
-  link.on('up', () => void restored.then(() => (kindsLoaded() ? undefined : refresh())))
+  link.on('up', () => void storageRead.then(() => (kindsLoaded() ? undefined : refresh())))
+  // Follow the events of our own reports. Once a report has photos, its held photos leave the outbox.
   useFeed().watch((ev) => {
     const r = ev.type === 'report' ? ev.data : undefined
     if (!r?.unit || r.unit !== useAccount().unit) return
-    sent.value = [r, ...sent.value.filter((x) => x.id !== r.id)].sort((a, b) => b.at - a.at).slice(0, SHOWN)
+    sent.value = [r, ...sent.value.filter((x) => x.id !== r.id)].sort((a, b) => b.at - a.at).slice(0, MAX_SENT_SHOWN)
     for (const i of outbox.items) if (i.task.kind === 'report_photo' && i.task.report === r.id && r.form.photos) void outbox.arrived(i.id)
     void persist()
   })
@@ -76,26 +81,30 @@ export const useReporting = defineStore('reporting', () => {
     try { await note.write('report photos', photos.value) } catch { /* they stay in memory, and sending says if there is no room */ }
   }
   async function addPhotos(files: File[]): Promise<void> {
-    await restored
+    await storageRead
     for (const f of files) {
       const data = await f.arrayBuffer().catch(() => undefined) // the phone may have taken the file away
       if (data) await setPhotos([...photos.value, { name: f.name || 'photo.jpg', type: f.type || 'image/jpeg', data }])
     }
   }
 
-  /** Begins a follow-up with the last figures, so that only changes are typed. The writer may have left the place by now. */
+  /**
+   * Begins a follow-up with the last figures, so that only changes are typed. If the report names its place,
+   * the phone's location is left out, since the writer may have moved on.
+   */
   function follow(thread: ID, f: ReportForm): void {
     const counts = Object.fromEntries(Object.entries(f.counts ?? {}).map(([k, n]) => [k, String(n)]))
-    Object.assign(draft, empty(), {
+    Object.assign(draft, emptyDraft(), {
       thread, stage: 'follow_up', kind: f.kind, place: f.place ?? '', here: !f.place, counts, supplies: { ...f.supplies }, details: { ...f.details },
     })
   }
-  async function clear(): Promise<void> { Object.assign(draft, empty(), { thread: undefined }); await setPhotos([]) }
+  async function clear(): Promise<void> { Object.assign(draft, emptyDraft(), { thread: undefined }); await setPhotos([]) }
 
   function form(): ReportForm {
-    const [where, here] = [visible(draft.place), draft.here ? place.fresh : undefined]
+    const where = visible(draft.place)
+    const fix = draft.here ? place.fresh : undefined
     return {
-      kind: draft.kind, title: [...where].slice(0, 30).join('') + kind.value.name, place: where || undefined, lat: here?.lat, lon: here?.lon,
+      kind: draft.kind, title: [...where].slice(0, 30).join('') + kind.value.name, place: where || undefined, lat: fix?.lat, lon: fix?.lon,
       occurred: fromField(draft.occurred), text: draft.text.trim(), counts: counted.value.counts,
       supplies: kind.value.supplies ? filled(draft.supplies) : {}, details: pickFilled(kind.value.details, draft.details),
     }

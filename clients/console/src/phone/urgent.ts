@@ -1,5 +1,5 @@
 import { STANDS_MS, entryOf, missing, realThenNewest } from '../groups/orders'
-import { lifts, standing } from '../warnings/own'
+import { lifts, standing as currentNotices } from '../warnings/own'
 import type { Alert, ID, Message, Num, OwnNotice, Receipt, RollCall } from '../wire/types'
 
 /** What fills the screen until its reader has confirmed it. */
@@ -34,15 +34,15 @@ function rank(u: Urgent): number {
 /** What this unit has still to confirm: orders, alerts, warnings and messages. Warnings go by urgency, the rest by time. */
 export function urgent(known: Known, unit: Num, now: number): Urgent[] {
   const { orders, alerts, messages, receipts, notices = [], done, since, exerciseOver } = known
-  const fresh = (at: number) => at > now - STANDS_MS
+  const isRecent = (at: number) => at > now - STANDS_MS
   const signed = (id: ID | undefined) => !!id && receipts.get(id)?.state === 'signed'
   const out: Urgent[] = []
   const orderMessages = new Set<ID>()
   for (const o of orders) {
     if (!o.order) continue // a plain roll-call
     if (o.message) orderMessages.add(o.message)
-    const mine = entryOf(o, unit)
-    if (!mine || mine.state === 'answered' || signed(o.message) || !fresh(o.start)) continue
+    const ownEntry = entryOf(o, unit)
+    if (!ownEntry || ownEntry.state === 'answered' || signed(o.message) || !isRecent(o.start)) continue
     // For an order from another site (`o.site`), the order's own end stands for the end of its exercise.
     const exerciseEnded = o.site ? o.exercise && o.end : exerciseOver?.({ exercise: o.exercise, at: o.start })
     if (exerciseEnded) continue
@@ -52,7 +52,7 @@ export function urgent(known: Known, unit: Num, now: number): Urgent[] {
     })
   }
   for (const a of alerts) {
-    if (a.state === 'cleared' || a.unit === unit || !fresh(a.raised)) continue
+    if (a.state === 'cleared' || a.unit === unit || !isRecent(a.raised)) continue
     const place = a.lat !== undefined && a.lon !== undefined ? { lat: a.lat, lon: a.lon } : undefined
     out.push({
       id: a.id, kind: 'alert', text: a.text ?? '', by: a.by ?? '', from: a.unit, at: a.raised, groups: a.group ? [a.group] : [], place, drill: !!a.exercise,
@@ -60,20 +60,21 @@ export function urgent(known: Known, unit: Num, now: number): Urgent[] {
   }
   for (const m of messages) {
     if (orderMessages.has(m.id) || m.from === unit || m.expired) continue
-    if (signed(m.id) || !fresh(m.at) || exerciseOver?.(m)) continue
+    if (signed(m.id) || !isRecent(m.at) || exerciseOver?.(m)) continue
     if (m.at < since - LOOKBACK_MS && !m.to.includes(unit)) continue
     const read = receipts.get(m.id)?.state === 'read'
     if (m.sign || (flash.includes(m.precedence) && !read)) {
       out.push({ id: m.id, kind: 'message', text: m.text, by: m.by ?? '', from: m.from, at: m.at, groups: m.to, message: m.id, drill: !!m.exercise })
     }
   }
-  for (const n of standing(notices)) {
+  for (const n of currentNotices(notices)) {
     if (!n.confirmed) out.push({ id: n.id, kind: 'notice', text: n.title, by: n.issuer ?? '', at: n.at, groups: [], drill: !!n.exercise, notice: n })
   }
+  // Warnings of equal rank keep the order of urgency in which they were added. Otherwise the newest is first.
   return out.filter((u) => !done.has(u.id)).sort((a, b) => rank(a) - rank(b) || (a.notice ? 0 : b.at - a.at))
 }
 
-/** The newest order that this unit got after the one that is shown. It may say the opposite, and was confirmed first. */
+/** The newest order that this unit got after the one that is shown. It may contradict the shown one. */
 export const laterOrder = (shown: Urgent, orders: Iterable<RollCall>, unit: Num): RollCall | undefined =>
   [...orders].filter((o) => shown.kind === 'order' && o.order && o.start > shown.at && !!o.exercise === shown.drill && entryOf(o, unit))
     .sort(realThenNewest)[0]
@@ -84,7 +85,10 @@ export const laterMessages = (shown: Urgent, messages: Iterable<Message>, unit: 
     && !!m.exercise === shown.drill && m.to.some((n) => n === unit || shown.groups.includes(n)))
     .sort((a, b) => a.at - b.at)
 
-/** Orders of which this person sees the whole list, with those who have not confirmed. */
+/**
+ * The open orders of which this person sees more than their own entry. `missing` and `names` are the people
+ * who haven't confirmed, by number and by name. `of` counts everybody on the list.
+ */
 export const lists = (orders: Iterable<RollCall>): { order: RollCall; missing: Num[]; names: string[]; of: number }[] =>
   [...orders].filter((o) => o.order && !o.end && o.called.length > 1).sort(realThenNewest).map((order) => {
     const pending = missing(order)

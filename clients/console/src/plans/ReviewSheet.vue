@@ -19,29 +19,31 @@ const review = ref<Review>()
 keepReading(async () => { review.value = await get<Review>(`${props.path}/review`) })
 /** What people did themselves, outside a plan's steps and the scenario. */
 const byHand = computed(() => review.value?.by_hand ?? [])
+/** The server's order is kept, unless actions by hand have to be merged in by time. */
 const lines = computed(() => [...review.value?.lines ?? [], ...byHand.value].sort((a, b) => (byHand.value.length ? a.due - b.due : 0)))
 function origin(l: ReviewLine): string {
   if (l.run) return `${levelName(l.level)} · ${t(`plans.kind.${l.kind}`)}`
   return byHand.value.includes(l) ? t(`exercise.by_hand.${l.kind}`) : t('plans.inject')
 }
-const failed = computed(() => lines.value.filter((l) => l.reason).length)
-const late = computed(() => new Set(lines.value.flatMap((l) => l.late?.map((a) => a.name) ?? [])).size)
-const missed = computed(() => lines.value.filter((l) => l.delivery?.state === 'unreachable').length)
+const failedSteps = computed(() => lines.value.filter((l) => l.reason).length)
+const latePeople = computed(() => new Set(lines.value.flatMap((l) => l.late?.map((a) => a.name) ?? [])).size)
+const unreachableSteps = computed(() => lines.value.filter((l) => l.delivery?.state === 'unreachable').length)
 /** The step has run, but not every recipient has acknowledged it. */
-const incomplete = (l: ReviewLine) => l.state === 'done' && l.delivery?.done === false
-const unfinished = (l: ReviewLine) => l.state === 'asked' || incomplete(l)
-const took = (ms: number) => (ms < 10000 ? `${(Math.max(ms, 0) / 1000).toFixed(1)} s` : span(ms))
-const lateIn = (l: ReviewLine) =>
+const partlyDelivered = (l: ReviewLine) => l.state === 'done' && l.delivery?.done === false
+/** A step in state 'asked' still waits for answers. */
+const awaitsPeople = (l: ReviewLine) => l.state === 'asked' || partlyDelivered(l)
+const durationText = (ms: number) => (ms < 10000 ? `${(Math.max(ms, 0) / 1000).toFixed(1)} s` : span(ms))
+const latePeopleText = (l: ReviewLine) =>
   l.late?.map((a) => (a.answered ? t('plans.was_late', { who: a.name, time: span(a.answered - l.deadline!) }) : t('plans.never', { who: a.name }))).join('、')
 const verdictColour = computed(() => {
-  if (failed.value || missed.value) return 'bad'
-  return late.value || lines.value.some(unfinished) ? 'warn' : 'good'
+  if (failedSteps.value || unreachableSteps.value) return 'bad'
+  return latePeople.value || lines.value.some(awaitsPeople) ? 'warn' : 'good'
 })
 function stateKey(l: ReviewLine): string {
   if (l.state === 'asked') return 'plans.not_all'
-  return incomplete(l) ? 'plans.unreached' : `plans.state.${l.state}`
+  return partlyDelivered(l) ? 'plans.unreached' : `plans.state.${l.state}`
 }
-const file = `${props.path}/review/file`
+const exportPath = `${props.path}/review/file`
 const print = () => { window.print() }
 </script>
 
@@ -51,10 +53,10 @@ const print = () => { window.print() }
       <b>{{ review.exercise ? $t('exercise.mark', { name: review.name }) : review.name }}</b>
       <span>{{ day(review.began) }} {{ clock(review.began) }} – {{ review.ended ? stamp(review.ended) : '' }}</span>
       <span class="grow">
-        {{ $t('plans.verdict', { n: lines.length, failed, late }) }}
-        <b v-if="missed">{{ $t('plans.missed_steps', { n: missed }) }}</b>
+        {{ $t('plans.verdict', { n: lines.length, failed: failedSteps, late: latePeople }) }}
+        <b v-if="unreachableSteps">{{ $t('plans.missed_steps', { n: unreachableSteps }) }}</b>
       </span>
-      <a v-if="session.has('export')" class="noprint" :href="base + file" download @click="follow($event, file, `${review.name}.csv`)">
+      <a v-if="session.has('export')" class="noprint" :href="base + exportPath" download @click="follow($event, exportPath, `${review.name}.csv`)">
         {{ $t('plans.export_table') }}
       </a>
       <button class="small noprint" @click="print">{{ $t('ui.print') }}</button>
@@ -70,15 +72,15 @@ const print = () => { window.print() }
         <tr v-for="l in lines" :key="`${l.run ?? origin(l)}/${l.n}`">
           <td>{{ stamp(l.due) }}</td>
           <td><b>{{ l.title }}</b> <small class="dim">{{ origin(l) }}</small></td>
-          <td :class="{ bad: l.state === 'failed', warn: unfinished(l) }">
+          <td :class="{ bad: l.state === 'failed', warn: awaitsPeople(l) }">
             {{ $t(stateKey(l)) }}
             <small v-if="l.state === 'skipped' || !l.run" class="dim">{{ record.personOf(l.by) }}</small>
           </td>
-          <td>{{ l.state === 'done' && l.ended && !incomplete(l) ? took(l.ended - l.due) : '' }}</td>
+          <td>{{ l.state === 'done' && l.ended && !partlyDelivered(l) ? durationText(l.ended - l.due) : '' }}</td>
           <td>{{ l.asked ? `${l.answered ?? 0} / ${l.asked}` : '' }}</td>
           <td class="problems">
             <div v-if="l.reason" class="bad">{{ failure(l.reason, l.detail) }}</div>
-            <div v-if="l.late" class="warn">{{ lateIn(l) }}</div>
+            <div v-if="l.late" class="warn">{{ latePeopleText(l) }}</div>
             <div v-if="l.delivery?.ended">{{ $t(`plans.warning_${l.delivery.ended}`) }}</div>
             <ReachSummary v-if="l.delivery && !l.delivery.done" :summary="l.delivery" />
             <div v-else-if="l.missing" class="warn">{{ $t('plans.missed', { names: l.missing.join('、') }) }}</div>

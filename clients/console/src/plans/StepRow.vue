@@ -19,7 +19,10 @@ import NoticeTally from './NoticeTally.vue'
 import { usePlans } from './store'
 import { failure, levelName } from './words'
 
-/** One step on a run's board: its state, whom it has reached, and the dispatcher's actions. */
+/**
+ * One step on a run's board: its state, whom it has reached, and the dispatcher's actions. A step in state
+ * 'asked' waits for answers. `trouble`: it needs a dispatcher. `store.writes`: the user may act on steps.
+ */
 const props = defineProps<{ step: RunStep; run: PlanRun; trouble?: boolean }>()
 defineEmits<{ amend: [] }>()
 const { t } = useI18n()
@@ -29,6 +32,7 @@ const conference = useConference()
 const messages = useMessages()
 const warnings = useWarnings()
 const deliveries = useStepDeliveries()
+/** The person whose answer the dispatcher is entering. */
 const answering = ref<Asked>()
 /** `props.step` is the step's state in this run, and `props.step.step` its definition in the plan. */
 const kind = computed(() => props.step.step.kind)
@@ -37,25 +41,29 @@ const result = computed(() => props.step.result)
 const canRepeat = computed(() => repeatable(props.step, props.run, store.stepsOf(props.run.id)))
 const late = computed(() => overdue(props.step, now.value))
 const msLeft = computed(() => (deadline(props.step) ?? 0) - now.value)
-const asked = computed(() => (kind.value === 'task' ? result.value.asked ?? [] : []))
-const answered = computed(() => asked.value.filter((a) => a.answered))
-const unanswered = computed(() => (props.step.state === 'asked' ? asked.value.filter((a) => !a.answered) : []))
-const liveConference = computed(() => [record.conferences.get(result.value.objects?.[0] ?? '')].find((c) => c && !c.end))
+const assignees = computed(() => (kind.value === 'task' ? result.value.asked ?? [] : []))
+const answered = computed(() => assignees.value.filter((a) => a.answered))
+const unanswered = computed(() => (props.step.state === 'asked' ? assignees.value.filter((a) => !a.answered) : []))
+const liveConference = computed(() => {
+  const c = record.conferences.get(result.value.objects?.[0] ?? '')
+  return c?.end ? undefined : c
+})
 const message = computed(() => (kind.value === 'message' ? record.messages.get(result.value.objects?.[0] ?? '') : undefined))
 const notice = computed(() => (kind.value === 'call' || kind.value === 'warning' ? result.value.objects?.[0] : result.value.notice))
 const cameras = computed(() => (kind.value === 'cameras' && props.step.state === 'done' && !props.step.closed ? result.value.objects ?? [] : []))
-const sign = { waiting: '○', running: '◔', asked: '◑', done: '✔', failed: '✖', skipped: '–', cancelled: '–' }
+const stateSymbols = { waiting: '○', running: '◔', asked: '◑', done: '✔', failed: '✖', skipped: '–', cancelled: '–' }
+/** Whom the step has reached. `ended` says why its warning has ended, if it has. */
 const delivery = computed(() => deliveries.of(props.step))
 /** The step has run, but not every recipient has acknowledged it. */
-const begun = computed(() => props.step.state === 'done' && !deliveries.complete(props.step))
+const awaitsRecipients = computed(() => props.step.state === 'done' && !deliveries.complete(props.step))
 const verdict = computed(() => {
   const { state } = props.step
   if (delivery.value?.ended) return { sign: '–', word: `plans.warning_${delivery.value.ended}`, colour: 'dim' }
   if (late.value) return { sign: '✖', word: 'plans.overdue', colour: 'bad' }
-  if (begun.value && delivery.value?.state === 'unreachable') return { sign: '✖', word: 'plans.unreached', colour: 'bad' }
-  if (begun.value) return { sign: '◑', word: 'plans.begun', colour: 'warn' }
+  if (awaitsRecipients.value && delivery.value?.state === 'unreachable') return { sign: '✖', word: 'plans.unreached', colour: 'bad' }
+  if (awaitsRecipients.value) return { sign: '◑', word: 'plans.begun', colour: 'warn' }
   const colour = { done: 'good', asked: 'warn', failed: 'bad' }[state as string] ?? 'dim'
-  return { sign: sign[state], word: `plans.state.${state}`, colour }
+  return { sign: stateSymbols[state], word: `plans.state.${state}`, colour }
 })
 
 const act = (action: 'skip' | 'repeat') => attempt(() => store.act(props.step, action))
@@ -64,8 +72,8 @@ async function repeat() { if (await ask(t('plans.repeat_ask', { title: props.ste
 async function joinConference() { if (await attempt(() => conference.enter(liveConference.value!))) go('conference') }
 function openMessage() { messages.open(message.value!.to[0]); go('messages') }
 /** The call board has only the lists that are still being called. */
-const onBoard = (id: string) => kind.value !== 'warning' && warnings.open.some((n) => n.id === id)
-const openNotice = (id: string) => attempt(() => warnings.show(id, onBoard(id) ? 'callboard' : 'warnings'))
+const onCallBoard = (id: string) => kind.value !== 'warning' && warnings.open.some((n) => n.id === id)
+const openNotice = (id: string) => attempt(() => warnings.show(id, onCallBoard(id) ? 'callboard' : 'warnings'))
 </script>
 
 <template>
@@ -89,7 +97,7 @@ const openNotice = (id: string) => attempt(() => warnings.show(id, onBoard(id) ?
         </button>
       </div>
       <details v-if="answered.length" class="dim">
-        <summary>{{ $t('plans.answered', { n: answered.length, all: asked.length }) }}</summary>
+        <summary>{{ $t('plans.answered', { n: answered.length, all: assignees.length }) }}</summary>
         <div v-for="a in answered" :key="a.number">✔ {{ a.name }} {{ clock(a.answered!) }} {{ a.text }}</div>
       </details>
       <div v-if="cameras.length" class="cameras"><div v-for="id in cameras" :key="id"><Picture :source="id" /></div></div>

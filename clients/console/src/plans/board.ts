@@ -1,6 +1,12 @@
 import type { PlanRun, RunStep, Step, StepKind, Summary } from '../wire/types'
 import { END } from './levels'
 
+// Sorts a run's steps for the dispatcher's board. A RunStep is a step's state in a run: `step` is its
+// definition, `n` its number, and the state 'asked' means that it waits for answers. END is the level of the
+// steps that run when the response ends.
+
+const wasRepeated = (s: RunStep, all: RunStep[]): boolean => all.some((other) => other.repeats === s.n)
+
 export const deadline = (s: RunStep): number | undefined => (s.step.within && s.began ? s.began + s.step.within * 1000 : undefined)
 export const overdue = (s: RunStep, now: number): boolean => s.state === 'asked' && now > (deadline(s) ?? Infinity)
 /** Whether a step belongs to a response level. Higher levels have lower numbers, and include the lower ones. */
@@ -9,7 +15,7 @@ export const inForce = (s: Step, level: number): boolean => s.level !== END && s
 /** Whether the server would repeat a step. Each is repeated once; its repetition can be repeated in turn. */
 export function repeatable(s: RunStep, run: PlanRun, all: RunStep[]): boolean {
   const applies = run.ended ? s.step.level === END && !run.exercise : inForce(s.step, run.level)
-  return applies && s.state !== 'waiting' && s.state !== 'running' && !all.some((o) => o.repeats === s.n)
+  return applies && s.state !== 'waiting' && s.state !== 'running' && !wasRepeated(s, all)
 }
 
 /** Tells whom a step has reached, if that is known. */
@@ -19,9 +25,10 @@ type Reach = (s: RunStep) => Summary | null | undefined
 export function needsSomebody(s: RunStep, run: PlanRun, all: RunStep[], now: number, reach?: Reach): boolean {
   const unreachable = (s.state === 'done' || s.state === 'asked') && reach?.(s)?.state === 'unreachable'
   // A warning stays in force when the response is lowered.
-  const stillWarns = unreachable && s.step.kind === 'warning' && !run.ended && !all.some((o) => o.repeats === s.n)
+  const stillWarns = unreachable && s.step.kind === 'warning' && !run.ended && !wasRepeated(s, all)
   if (reach?.(s)?.ended) return false // the step's warning has ended
-  return stillWarns || overdue(s, now) || ((s.state === 'failed' || unreachable) && repeatable(s, run, all))
+  if (stillWarns || overdue(s, now)) return true
+  return (s.state === 'failed' || unreachable) && repeatable(s, run, all)
 }
 
 /** Whether a finished step still needs watching: it missed somebody, or it started calls, a conference or cameras. */
@@ -39,8 +46,8 @@ function rank(s: RunStep): number {
 export function sections(
   run: PlanRun, all: RunStep[], now: number, reach?: Reach,
 ): Record<'trouble' | 'open' | 'over', RunStep[]> {
-  const unfinished = (s: RunStep) => s.state === 'done' && repeatable(s, run, all) && reach?.(s)?.done === false
-  const open = (s: RunStep) => ['waiting', 'running', 'asked'].includes(s.state) || stillRelevant(s, run, all) || unfinished(s)
+  const stillDelivering = (s: RunStep) => s.state === 'done' && repeatable(s, run, all) && reach?.(s)?.done === false
+  const open = (s: RunStep) => ['waiting', 'running', 'asked'].includes(s.state) || stillRelevant(s, run, all) || stillDelivering(s)
   const sectionOf = (s: RunStep) => {
     if (needsSomebody(s, run, all, now, reach)) return 'trouble'
     return open(s) && !reach?.(s)?.ended ? 'open' : 'over'

@@ -45,36 +45,40 @@ const checking = ref(true)
 const orders = computed(() => openOrders(record.watched))
 const patches = computed(() => [...record.patches.values()])
 /** The messages that need signatures, and the position's own urgent ones. */
-const signing = ref<Message[]>([])
+const messagesToCheck = ref<Message[]>([])
 /** Messages that this position has yet to sign for. */
-const unsigned = computed(() => toSign(signing.value, props.position))
+const incomingUnsigned = computed(() => toSign(messagesToCheck.value, props.position))
 /** Messages from this position that somebody lacks, or hasn't signed for. */
-const awaited = computed(() => unsignedOf(signing.value, props.position))
-const failed = ref<string[]>([])
-const unread = ref<string[]>([])
+const outgoingUnconfirmed = computed(() => unsignedOf(messagesToCheck.value, props.position))
+const faultTitles = ref<string[]>([])
+const unreadThreads = ref<string[]>([])
 const waitingCalls = computed(() => [...calls.waiting, ...calls.list.filter((c) => c.state === 'held')])
 const previousNotes = ref<Handover[]>([])
 /** The positions whose missed calls are listed. Vacant ones count, since nobody else would call back. */
-const covered = computed(() => [props.position, ...record.positionList.filter((p) => !p.occupant)])
-const missed = computed(() => [...record.calls.values()]
-  .filter((c) => !c.returned && covered.value.some((p) => isMissedAt(c, p.number))).sort((a, b) => a.start - b.start))
-const unconfirmed = (m: Message) =>
+const coveredPositions = computed(() => [props.position, ...record.positionList.filter((p) => !p.occupant)])
+const missedCalls = computed(() => [...record.calls.values()]
+  .filter((c) => !c.returned && coveredPositions.value.some((p) => isMissedAt(c, p.number))).sort((a, b) => a.start - b.start))
+const unconfirmedText = (m: Message) =>
   t('duty.unconfirmed', { n: awaitedNames(m).length, names: awaitedNames(m).join('、') })
-function confirmations(r: RollCall): string {
+function orderProgressText(r: RollCall): string {
   const pending = missing(r)
   const { confirmed } = totalsOf(r, useDeliveries().summaries.get(r.id)?.people)
   if (!pending.length) return t('order.confirmed', { n: confirmed }) // other sites may still lack it
   return t('log.unconfirmed', { n: pending.length, names: pending.map((e) => nameWithSite(e.unit, e.name)).join('、') })
 }
-// Messages to be signed for may be older than those loaded.
+// Ask the server for open items: the page's copy of the record lacks older messages.
 onMounted(async () => {
   await attempt(async () => {
     previousNotes.value = notes((await get<List<Handover>>(`/positions/${props.position.number}/handovers`)).items ?? [])
-    failed.value = await failures()
-    signing.value = await loadSigning(props.position)
-    unread.value = await unopened()
+    faultTitles.value = await failures()
+    messagesToCheck.value = await loadSigning(props.position)
+    unreadThreads.value = await unopened()
   })
   checking.value = false
+})
+const confirmLabel = computed(() => {
+  if (props.doing === 'note') return t('ui.save')
+  return props.doing === 'take' ? t('handover.confirm_take') : t('handover.confirm_leave')
 })
 const print = () => window.print()
 async function confirm() {
@@ -117,8 +121,8 @@ async function confirm() {
       </HandoverPart>
       <HandoverNotices />
       <HandoverPart
-        v-if="unread.length" v-slot="{ row }" icon="pen" level="warn" :rows="unread" none=""
-        :title="$t('handover.unopened', { n: unread.length })" data-testid="handover-unopened"
+        v-if="unreadThreads.length" v-slot="{ row }" icon="pen" level="warn" :rows="unreadThreads" none=""
+        :title="$t('handover.unopened', { n: unreadThreads.length })" data-testid="handover-unopened"
       >
         {{ row }}
       </HandoverPart>
@@ -128,7 +132,7 @@ async function confirm() {
         v-slot="{ row: r }" icon="siren" level="bad" :title="$t('handover.orders', { n: orders.length })" :rows="orders" :none="$t('handover.no_orders')"
         data-testid="handover-orders"
       >
-        {{ r.order }} · {{ record.personOf(r.by) }} {{ stamp(r.start) }} · {{ confirmations(r) }}
+        {{ r.order }} · {{ record.personOf(r.by) }} {{ stamp(r.start) }} · {{ orderProgressText(r) }}
         <LiveDelivery :id="r.id" />
       </HandoverPart>
       <HandoverPart
@@ -137,16 +141,17 @@ async function confirm() {
         {{ p.name }}：{{ p.groups.map(record.nameOf).join(' + ') }} · {{ record.personOf(p.by) }} {{ stamp(p.at) }}
       </HandoverPart>
       <HandoverPart
-        v-slot="{ row: m }" icon="pen" level="warn" :title="$t('handover.unsigned', { n: unsigned.length })" :rows="unsigned"
+        v-slot="{ row: m }" icon="pen" level="warn" :title="$t('handover.unsigned', { n: incomingUnsigned.length })" :rows="incomingUnsigned"
         :none="checking ? '…' : $t('handover.no_unsigned')"
       >
         {{ stamp(m.at) }} · {{ record.nameOf(m.from) }}：{{ textOf(m) || $t('messages.files') }}
       </HandoverPart>
       <HandoverPart
-        v-if="awaited.length" v-slot="{ row: m }" icon="pen" level="warn" :title="$t('duty.awaited', { n: awaited.length })" :rows="awaited" none=""
+        v-if="outgoingUnconfirmed.length" v-slot="{ row: m }" icon="pen" level="warn"
+        :title="$t('duty.awaited', { n: outgoingUnconfirmed.length })" :rows="outgoingUnconfirmed" none=""
         data-testid="handover-awaited"
       >
-        {{ stamp(m.at) }} → {{ m.to.map(record.nameOf).join('、') }}：{{ textOf(m) || $t('messages.files') }} · {{ unconfirmed(m) }}
+        {{ stamp(m.at) }} → {{ m.to.map(record.nameOf).join('、') }}：{{ textOf(m) || $t('messages.files') }} · {{ unconfirmedText(m) }}
       </HandoverPart>
       <HandoverPart
         v-slot="{ row: c }" icon="phone" level="warn" :title="$t('duty.waiting', { n: waitingCalls.length })" :rows="waitingCalls"
@@ -155,13 +160,14 @@ async function confirm() {
         {{ calls.partyOf(c) }} · {{ $t(`calls.state.${c.state}`) }} {{ span(now - c.since) }}
       </HandoverPart>
       <HandoverPart
-        v-slot="{ row: c }" icon="phone" level="warn" :title="$t('calls.missed_n', { n: missed.length })" :rows="missed" :none="$t('handover.no_missed')"
+        v-slot="{ row: c }" icon="phone" level="warn" :title="$t('calls.missed_n', { n: missedCalls.length })"
+        :rows="missedCalls" :none="$t('handover.no_missed')"
         data-testid="handover-missed"
       >
         {{ stamp(c.start) }} · {{ c.from_name }}
       </HandoverPart>
       <HandoverPart
-        v-slot="{ row: f }" icon="warn" level="warn" :title="$t('duty.failures', { n: failed.length })" :rows="failed" :none="$t('duty.no_failures')"
+        v-slot="{ row: f }" icon="warn" level="warn" :title="$t('duty.failures', { n: faultTitles.length })" :rows="faultTitles" :none="$t('duty.no_failures')"
         data-testid="handover-failures"
       >
         {{ f }}
@@ -177,7 +183,7 @@ async function confirm() {
       </label>
       <button @click="print"><Icon name="print" /> {{ $t('ui.print') }}</button>
       <button class="primary" data-testid="handover-confirm" :disabled="doing === 'note' ? !note.trim() : !acknowledged || checking" @click="confirm">
-        {{ doing === 'note' ? $t('ui.save') : doing === 'take' ? $t('handover.confirm_take') : $t('handover.confirm_leave') }}
+        {{ confirmLabel }}
       </button>
     </template>
   </Modal>

@@ -12,7 +12,7 @@ import { waitsForReader } from '../messages/message'
 import { useSession } from '../session/store'
 import { useLink } from '../session/link'
 import { inBook } from './find'
-import { LOAD_AGAIN_MS, failures, mayPass, type Failure, type Job } from './jobs'
+import { LOAD_AGAIN_MS, failures as runJobs, mayPass as isTransient, type Failure, type Job } from './jobs'
 import { Resume } from './resume'
 
 /** For how long a missed call can be returned. */
@@ -53,10 +53,11 @@ export const useRecord = defineStore('record', () => {
   const lost = shallowReactive(new Map<number, Lost>())
   /** Files from other sites that are still arriving, by hash. */
   const contents = shallowReactive(new Map<string, Content>())
-  /** Changes to groups of other sites made here, and changes to our groups requested by others. */
+  /** Changes made here to groups of other sites. */
   const overlays = shallowReactive(new Map<Num, Overlay>())
   /** The other sites that share each group. */
   const shared = shallowReactive(new Map<Num, number[]>())
+  /** Changes to our groups that other sites have requested. */
   const requests = shallowReactive(new Map<string, GroupRequest>())
   /** The progress of this site's messages and bursts towards other sites. */
   const carriages = shallowReactive(new Map<string, Carriage[]>())
@@ -64,7 +65,8 @@ export const useRecord = defineStore('record', () => {
   const people = shallowReactive(new Map<string, Num>())
   const loaded = ref(false)
   const failed = ref<unknown>()
-  const resume = new Resume()
+  /** Puts events in order by their sequence numbers, and finds gaps. */
+  const sequencer = new Resume()
   const watchers: ((ev: Event) => void)[] = []
 
   const tables: Record<string, Map<string | number, unknown>> = {
@@ -119,76 +121,77 @@ export const useRecord = defineStore('record', () => {
     else if (session.me.position?.number === p.number) session.me.position = undefined
   }
 
+  /** Applies the events that are in order. If some are missing after number `gap`, it fetches them. */
   async function applyAndFillGaps(step: { apply: Event[]; gap?: number }): Promise<void> {
     step.apply.forEach(apply)
     while (step.gap !== undefined) {
       try {
         const page = await get<List<Event>>('/events' + query({ after: step.gap, limit: 500 }))
         const items = page.items ?? []
-        step = resume.fill(items, items.length < 500)
-      } catch { setTimeout(() => void applyAndFillGaps(resume.ready()), 1000); return }
+        step = sequencer.fill(items, items.length < 500)
+      } catch { setTimeout(() => void applyAndFillGaps(sequencer.ready()), 1000); return }
       step.apply.forEach(apply)
     }
   }
 
-  const loadPeople = () => list<Person>('/people', (p) => people.set(p.user, p.unit)).catch(() => undefined)
+  const loadPeople = () => loadList<Person>('/people', (p) => people.set(p.user, p.unit)).catch(() => undefined)
   let peopleTimer: ReturnType<typeof setTimeout> | undefined
   /** Waits a moment, because new users often come by the hundred. */
   function loadPeopleSoon(): void { clearTimeout(peopleTimer); peopleTimer = setTimeout(() => void loadPeople(), 2000) }
 
-  const list = async <T>(path: string, put: (v: T) => void, max?: number) => { for (const v of await all<T>(path, max)) put(v) }
+  const loadList = async <T>(path: string, put: (v: T) => void, max?: number) => { for (const v of await all<T>(path, max)) put(v) }
 
   /** Numbers the loads, so that the result of an older one is ignored. */
-  let loads = 0
+  let loadGeneration = 0
   async function load(): Promise<void> {
-    const thisLoad = ++loads
+    const thisLoad = ++loadGeneration
     failed.value = undefined
     const session = useSession()
     const admin = session.has('admin_objects') || session.has('admin_users')
-    // A needed list must load. A wanted one may be refused, for example for lack of a right.
-    const needed = (readPages: Job['read']): Job => ({ read: readPages, needed: true })
-    const wanted = (readPages: Job['read']): Job => ({ read: readPages })
+    // A needed list must load. A refusable one may be denied, for example for lack of a right.
+    const needed = (read: Job['read']): Job => ({ read, needed: true })
+    const refusable = (read: Job['read']): Job => ({ read })
     // Browsers make six requests at a time, in this order: first what talking needs, large lists later.
     const jobs = [
-      needed(() => list<Group>('/groups', (v) => groups.set(v.number, v))),
-      needed(() => list<Patch>('/patches', (v) => patches.set(v.id, v))),
-      needed(() => list<Position>('/positions', (v) => positions.set(v.number, v))),
-      wanted(() => list<Conference>('/conferences?limit=1000', (v) => conferences.set(v.id, v))),
-      wanted(() => list<Alert>('/alerts?open=1', (v) => alerts.set(v.id, v))),
+      needed(() => loadList<Group>('/groups', (v) => groups.set(v.number, v))),
+      needed(() => loadList<Patch>('/patches', (v) => patches.set(v.id, v))),
+      needed(() => loadList<Position>('/positions', (v) => positions.set(v.number, v))),
+      refusable(() => loadList<Conference>('/conferences?limit=1000', (v) => conferences.set(v.id, v))),
+      refusable(() => loadList<Alert>('/alerts?open=1', (v) => alerts.set(v.id, v))),
       // Orders stay valid, however many roll-calls there were since.
-      wanted(() => list<RollCall>('/roll-calls' + query({ from: Date.now() - STANDS_MS, limit: 200 }), (v) => rollcalls.set(v.id, v), 200)),
-      wanted(() => loadMessages({ limit: 200 }, 200)),
+      refusable(() => loadList<RollCall>('/roll-calls' + query({ from: Date.now() - STANDS_MS, limit: 200 }), (v) => rollcalls.set(v.id, v), 200)),
+      refusable(() => loadMessages({ limit: 200 }, 200)),
       // A call for help stays on the screen until somebody reads it, however many messages came since.
-      wanted(() => list<Message>('/messages?unread_texts=1&limit=1000', (v) => messages.set(v.id, v))),
-      wanted(() => loadBursts({ limit: 200 }, 200)),
-      wanted(() => list<CallRecord>('/calls/log?limit=200', (v) => calls.set(v.id, v), 200)),
+      refusable(() => loadList<Message>('/messages?unread_texts=1&limit=1000', (v) => messages.set(v.id, v))),
+      refusable(() => loadBursts({ limit: 200 }, 200)),
+      refusable(() => loadList<CallRecord>('/calls/log?limit=200', (v) => calls.set(v.id, v), 200)),
       // A missed caller stays listed, however many calls came since.
-      wanted(() => list<CallRecord>('/calls/log' + query({ unreturned: 1, from: Date.now() - CALL_BACK_MS, limit: 1000 }),
+      refusable(() => loadList<CallRecord>('/calls/log' + query({ unreturned: 1, from: Date.now() - CALL_BACK_MS, limit: 1000 }),
         (v) => calls.set(v.id, v))),
-      wanted(() => list<RollCall>('/roll-calls?limit=20', (v) => rollcalls.set(v.id, v), 20)),
-      wanted(() => list<Content>('/contents', (v) => contents.set(v.hash, v))),
-      wanted(() => list<Layer>('/layers', (v) => layers.set(v.id, v))),
-      needed(() => list<Unit>('/units', (v) => units.set(v.number, v))),
-      wanted(() => list<Fix>('/fixes', (v) => fixes.set(v.unit, v))),
+      refusable(() => loadList<RollCall>('/roll-calls?limit=20', (v) => rollcalls.set(v.id, v), 20)),
+      refusable(() => loadList<Content>('/contents', (v) => contents.set(v.hash, v))),
+      refusable(() => loadList<Layer>('/layers', (v) => layers.set(v.id, v))),
+      needed(() => loadList<Unit>('/units', (v) => units.set(v.number, v))),
+      refusable(() => loadList<Fix>('/fixes', (v) => fixes.set(v.unit, v))),
     ]
-    const reading = failures(jobs)
+    const jobsRunning = runJobs(jobs)
     const optional: Promise<void>[] = admin ? [
-      list<User>('/users', (v) => users.set(v.name, v)), list<Extension>('/extensions', (v) => extensions.set(v.unit, v)),
+      loadList<User>('/users', (v) => users.set(v.name, v)), loadList<Extension>('/extensions', (v) => extensions.set(v.unit, v)),
     ] : []
-    if (session.has('see_status')) optional.push(loadEdits(), list<SiteState>('/sites', (s) => { if (s.lost) lost.set(s.site, s.lost) }))
-    const [missing] = await Promise.all([reading, Promise.allSettled([loadPeople(), ...optional])])
-    if (thisLoad !== loads) return
-    finishLoad(thisLoad, missing)
-    await applyAndFillGaps(resume.ready())
+    if (session.has('see_status')) optional.push(loadEdits(), loadList<SiteState>('/sites', (s) => { if (s.lost) lost.set(s.site, s.lost) }))
+    const [failedJobs] = await Promise.all([jobsRunning, Promise.allSettled([loadPeople(), ...optional])])
+    if (thisLoad !== loadGeneration) return
+    finishLoad(thisLoad, failedJobs)
+    await applyAndFillGaps(sequencer.ready())
   }
 
-  /** Retries the lists that failed transiently. Until all are loaded, no page says who wasn't reached. */
-  function finishLoad(thisLoad: number, missing: Failure[]): void {
-    if (thisLoad !== loads) return
-    failed.value = missing[0]?.error
-    loaded.value = !missing.length
-    if (!missing.some(mayPass)) return
-    const retry = async () => { if (thisLoad === loads) finishLoad(thisLoad, await failures(missing.map((f) => f.job))) }
+  /** Retries the lists that failed transiently. `loaded` stays false until no list is missing. */
+  function finishLoad(thisLoad: number, failedJobs: Failure[]): void {
+    if (thisLoad !== loadGeneration) return
+    failed.value = failedJobs[0]?.error
+    loaded.value = !failedJobs.length
+    if (!failedJobs.some(isTransient)) return
+    const retry = async () => { if (thisLoad === loadGeneration) finishLoad(thisLoad, await runJobs(failedJobs.map((f) => f.job))) }
     setTimeout(() => void retry(), LOAD_AGAIN_MS)
   }
 
@@ -203,14 +206,14 @@ export const useRecord = defineStore('record', () => {
     for (const r of e.requests) requests.set(`${r.group}/${r.site}`, r)
   }
   async function loadMembers(group: Num): Promise<void> {
-    await list<Member>(`/groups/${group}/members`, (m) => members.set(`${m.group}/${m.unit}`, m))
+    await loadList<Member>(`/groups/${group}/members`, (m) => members.set(`${m.group}/${m.unit}`, m))
   }
-  const withMembers = new Set<Num>()
+  const groupsWithMembers = new Set<Num>()
   /** Loads a group's members once. Later changes arrive as events. */
   async function needMembers(group: Num): Promise<void> {
-    if (withMembers.has(group)) return
-    withMembers.add(group)
-    try { await loadMembers(group) } catch { withMembers.delete(group) }
+    if (groupsWithMembers.has(group)) return
+    groupsWithMembers.add(group)
+    try { await loadMembers(group) } catch { groupsWithMembers.delete(group) }
   }
   /** Reads a list page by page, newest first, up to max, with the receipts and carriages of its items. */
   async function readPages<T>(path: string, q: Parameters<typeof query>[0], max: number, keep: (v: T) => void): Promise<T[]> {
@@ -230,15 +233,15 @@ export const useRecord = defineStore('record', () => {
   const loadBursts = (q: { group?: Num; talker?: Num; from?: number; to?: number; before?: string; limit: number }, max: number): Promise<Burst[]> =>
     readPages<Burst>('/bursts', { ...q, carriages: 1 }, max, (b) => { if (!q.from) bursts.set(b.id, b) })
   async function loadReceipts(message: string): Promise<void> {
-    await list<Receipt>(`/messages/${message}/receipts`, storeReceipt)
+    await loadList<Receipt>(`/messages/${message}/receipts`, storeReceipt)
   }
 
   function connect(): void {
     const link = useLink()
     link.on('welcome', (m) => {
       if (loaded.value) return
-      if (loads) clear() // a load failed in part, and its lists may be outdated
-      resume.begin(Number(m.seq ?? 0))
+      if (loadGeneration) clear() // a load failed in part, and its lists may be outdated
+      sequencer.begin(Number(m.seq ?? 0))
       void load()
     })
     // The server has deleted the missing events, or was restored from a backup. Everything is loaded again.
@@ -248,16 +251,16 @@ export const useRecord = defineStore('record', () => {
       clear() // the lists don't contain deletions
       link.start(after)
     })
-    link.on('event', (m) => { void applyAndFillGaps(resume.take(m as unknown as Event)) })
+    link.on('event', (m) => { void applyAndFillGaps(sequencer.take(m as unknown as Event)) })
   }
   /** The sequence number after which events resume, or -1 if nothing is loaded. */
-  const after = () => (loaded.value ? resume.seq : -1)
+  const after = () => (loaded.value ? sequencer.seq : -1)
   const watch = (f: (ev: Event) => void) => { watchers.push(f) }
 
   function clear(): void {
-    for (const t of [...Object.values(tables), people, receipts, carriages, shared, withMembers]) t.clear()
+    for (const t of [...Object.values(tables), people, receipts, carriages, shared, groupsWithMembers]) t.clear()
     loaded.value = false
-    loads++
+    loadGeneration++
   }
 
   /** The groups of conferences aren't talk groups. */
@@ -301,7 +304,7 @@ export const useRecord = defineStore('record', () => {
 
 /** Deletes the oldest entries above the limit, except those that must stay, and returns their keys. */
 function trim<T extends { seq: number }>(map: Map<string, T>, keep: number, stays?: (v: T) => boolean): string[] {
-  if (map.size <= keep * 1.1) return []
+  if (map.size <= keep * 1.1) return [] // the slack avoids sorting at every event
   const old = [...map].filter(([, v]) => !stays?.(v)).sort((a, b) => b[1].seq - a[1].seq).slice(keep).map(([k]) => k)
   for (const k of old) map.delete(k)
   return old

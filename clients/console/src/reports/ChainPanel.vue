@@ -24,16 +24,19 @@ const { t } = useI18n()
 const reports = useReports()
 const duty = useDuty()
 const incident = computed(() => props.of.incident)
+/** `sent` counts the reports sent upwards, and `learned` is when this site learned of the incident. */
 const chain = computed(() => props.of.chain)
 const due = computed(() => chain.value && dueOf(chain.value))
 const unarrived = useUnarrived()
 /** A signed report that hasn't reached the parent site yet. */
-const pending = computed(() => unarrived.of(incident.value.id))
-const pendingDue = computed(() => pending.value && deadlineOf(pending.value))
+const inTransit = computed(() => unarrived.of(incident.value.id))
+const inTransitDue = computed(() => inTransit.value && deadlineOf(inTransit.value))
 const verdictColour = computed(() => {
-  const deadlines = [pendingDue.value, due.value].map((d) => d && urgency(d, now.value))
-  if (pending.value) return isCutOff(pending.value) || deadlines.includes('bad') ? 'bad' : 'warn'
-  return deadlines[1] ?? (unarrived.known ? 'good' : 'dim')
+  const [inTransitColour, dueColour] = [inTransitDue.value, due.value].map((d) => d && urgency(d, now.value))
+  const deadlineCritical = inTransitColour === 'bad' || dueColour === 'bad'
+  if (inTransit.value) return isCutOff(inTransit.value) || deadlineCritical ? 'bad' : 'warn'
+  // Without a deadline, show green only once it is known that every report has arrived.
+  return dueColour ?? (unarrived.known ? 'good' : 'dim')
 })
 /** Levels 1 and 2 are the gravest. 0 means not rated. */
 const isGrave = computed(() => !!incident.value.level && incident.value.level < 3)
@@ -44,12 +47,13 @@ const duplicates = computed(() => (chain.value && open.value ? doubles(chain.val
 /** A higher level shortens the deadline, so it is proposed before anybody opens the form. */
 const suggestedLevel = computed(() => (open.value ? higherLevel(prefilled(props.of).counts, incident.value.level) : 0))
 /** Reports that wait for somebody here come first. */
-const waits = (r: Report) => Number(r.state === 'draft' || (!!r.incoming && r.state !== 'received'))
-const listed = computed(() => inSequence(props.of.reports).reverse().sort((a, b) => waits(b) - waits(a)))
+const attentionRank = (r: Report) => Number(r.state === 'draft' || (!!r.incoming && r.state !== 'received'))
+const listed = computed(() => inSequence(props.of.reports).reverse().sort((a, b) => attentionRank(b) - attentionRank(a)))
 /** 'phoned' records a report by telephone, 'waive' that no report is needed; 'times' schedules follow-ups. */
 const dialog = ref<'phoned' | 'waive' | 'times' | 'merge'>()
+const hasOtherIncidents = computed(() => reports.active.length > (chain.value ? 1 : 0))
 const editing = ref<{ draft?: Report; final?: boolean }>()
-const note = (text: string) => post(`/incidents/${incident.value.id}/${dialog.value}`, { text })
+const saveDialogText = (text: string) => post(`/incidents/${incident.value.id}/${dialog.value}`, { text })
 
 /** Merges into the incident that was already reported upwards, or else into the earlier one. */
 async function merge(other: ReportChain): Promise<void> {
@@ -70,18 +74,18 @@ async function merge(other: ReportChain): Promise<void> {
       <button class="small" @click="duty.shown = incident.id">{{ $t('duty.log') }}</button>
       <template v-if="duty.writes && open">
         <button class="small" data-testid="report-times" @click="dialog = 'times'">{{ $t('reports.times') }}</button>
-        <button v-if="reports.active.length > (chain ? 1 : 0)" class="small" @click="dialog = 'merge'">{{ $t('reports.merge_into') }}</button>
+        <button v-if="hasOtherIncidents" class="small" @click="dialog = 'merge'">{{ $t('reports.merge_into') }}</button>
         <button v-if="due && !chain?.sent && chain?.learned" class="small" @click="dialog = 'waive'">{{ $t('reports.waive') }}</button>
       </template>
     </div>
     <div class="verdict" :class="verdictColour" data-testid="chain-due">
       <div class="grow">
-        <div v-if="pending" class="left" data-testid="chain-unarrived"><b>{{ notArrived(pending) }}</b></div>
-        <div v-if="pendingDue"><b class="left">{{ countdown(pendingDue, now) }}</b></div>
+        <div v-if="inTransit" class="left" data-testid="chain-unarrived"><b>{{ notArrived(inTransit) }}</b></div>
+        <div v-if="inTransitDue"><b class="left">{{ countdown(inTransitDue, now) }}</b></div>
         <b v-if="due" class="left">{{ countdown(due, now) }}</b>
-        <b v-else-if="!pending">{{ open ? progress(chain) : $t('duty.state_closed') }}</b>
+        <b v-else-if="!inTransit">{{ open ? progress(chain) : $t('duty.state_closed') }}</b>
         <small>
-          <span v-if="pendingDue">{{ $t('reports.written_by', { at: stamp(pendingDue.at) }) }}</span>
+          <span v-if="inTransitDue">{{ $t('reports.written_by', { at: stamp(inTransitDue.at) }) }}</span>
           <span v-else-if="chain?.due">{{ $t('reports.written_by', { at: stamp(chain.due) }) }}</span>
           <span v-if="chain?.phoned" :class="{ bad: chain.phoned.late }">
             {{ $t('reports.phoned_at', { at: stamp(chain.phoned.at), whom: chain.phoned.whom }) }}{{ chain.phoned.late ? ` · ${$t('reports.late')}` : '' }}
@@ -95,7 +99,7 @@ async function merge(other: ReportChain): Promise<void> {
       </div>
       <template v-if="duty.writes && !chain?.merged_into">
         <button
-          v-if="open" :class="{ primary: due?.what === 'phone' || (pending && isCutOff(pending)) }"
+          v-if="open" :class="{ primary: due?.what === 'phone' || (inTransit && isCutOff(inTransit)) }"
           data-testid="report-phoned" @click="dialog = 'phoned'"
         >
           {{ $t('reports.phoned') }}
@@ -128,7 +132,7 @@ async function merge(other: ReportChain): Promise<void> {
     <ReportEditor v-if="editing" :of="of" v-bind="editing" @close="editing = undefined" />
     <LineDialog
       v-if="dialog === 'phoned' || dialog === 'waive'" :title="$t(`reports.${dialog}`)" :label="$t(`reports.${dialog}_label`)"
-      :start="dialog === 'phoned' ? reports.rules?.to : ''" :save="note" @close="dialog = undefined"
+      :start="dialog === 'phoned' ? reports.rules?.to : ''" :save="saveDialogText" @close="dialog = undefined"
     />
     <TimesDialog v-if="dialog === 'times'" :incident="incident.id" :times="chain?.times" @close="dialog = undefined" />
     <MergeDialog v-if="dialog === 'merge'" :incident="incident" @close="dialog = undefined" />

@@ -29,34 +29,40 @@ const record = useRecord()
 const initial: ReportForm = props.draft?.form
   ?? (props.of ? prefilled(props.of) : { kind: 'OTHER', title: '', learned: now.value })
 /** The form's fields, as the inputs hold them. */
-const f = reactive({
+const fields = reactive({
   ...initial, level: initial.level ?? 0, final: props.final ?? props.draft?.stage === 'final', details: { ...initial.details },
   supplies: Object.fromEntries(supplies.map((k) => [k, initial.supplies?.[k] ?? ''])),
   counts: Object.fromEntries(Object.entries(initial.counts ?? {}).map(([k, n]) => [k, String(n)])),
   occurred: initial.occurred ? toField(initial.occurred) : '', learned: initial.learned ? toField(initial.learned) : '',
   position: initial.lat === undefined ? '' : `${initial.lat.toFixed(5)}, ${initial.lon?.toFixed(5)}`,
-  photos: (initial.photos ?? []).filter((a) => !record.contents.has(a.hash)), // a photo that hasn't come can't be passed on
+  // `record.contents` lists the files that are still arriving. Those photos can't be passed on yet.
+  photos: (initial.photos ?? []).filter((a) => !record.contents.has(a.hash)),
 })
+/** The time of the newest information that the form began with. */
 const filledAt = props.draft?.at ?? Math.max(0, ...(props.of?.reports ?? []).map((r) => r.at))
-const untouched = JSON.stringify(f)
-const kind = computed(() => reports.kinds.find((k) => k.code === f.kind))
+const initialJSON = JSON.stringify(fields)
+const kind = computed(() => reports.kinds.find((k) => k.code === fields.kind))
 /** The fields that the kind asks for, plus any that have a value, so that no hidden figure is sent. */
 const visibleKeys = (keys: string[] | undefined, values: Record<string, string>) => [...new Set([...(keys ?? []), ...Object.keys(filled(values))])]
-const counted = computed(() => countsOf(f.counts))
-const suggested = computed(() => higherLevel(counted.value.counts, f.level))
-const position = computed(() => parsePlace(f.position))
+const counted = computed(() => countsOf(fields.counts))
+const suggestedLevel = computed(() => higherLevel(counted.value.counts, fields.level))
+const position = computed(() => parsePlace(fields.position))
 /** The first invalid field, or ''. */
-const wrong = computed(() => {
-  if (!f.title.trim()) return 'title'
+const invalidField = computed(() => {
+  if (!fields.title.trim()) return 'title'
   if (counted.value.bad.length) return 'count'
-  return f.position.trim() && !position.value ? 'position' : ''
+  return fields.position.trim() && !position.value ? 'position' : ''
 })
+/** The deadline of the written report. That of the report by telephone is left out. */
 const due = computed(() => props.of?.chain && dueOf({ ...props.of.chain, phone_due: undefined }))
+/** A missing title isn't pointed out until the user has typed something. */
+const showInvalid = computed(() =>
+  !!invalidField.value && (invalidField.value !== 'title' || JSON.stringify(fields) !== initialJSON))
 const texts = ['text', 'measures', 'trend', 'requests'] as const
 /** Final and follow-up reports each have another label for one of the texts. */
 function labelKey(field: string): string {
-  if (field === 'trend' && f.final) return 'assessment'
-  return field === 'text' && props.of?.chain?.sent && !f.final ? 'news' : field
+  if (field === 'trend' && fields.final) return 'assessment'
+  return field === 'text' && props.of?.chain?.sent && !fields.final ? 'news' : field
 }
 const MAX_PHOTOS = 16
 const busy = ref(false)
@@ -66,31 +72,32 @@ function form(): ReportForm {
   // The input has no seconds. Keep the original time if it is unchanged, or the deadline would move earlier.
   const time = (text: string, was?: number) => (was && text === toField(was) ? was : fromField(text))
   return {
-    kind: f.kind, title: visible(f.title), level: f.level || undefined, place: line(f.place), division: f.division, ...position.value,
-    occurred: time(f.occurred, initial.occurred), learned: time(f.learned, initial.learned), source: line(f.source), contact: line(f.contact),
-    counts: counted.value.counts, supplies: filled(f.supplies), details: filled(f.details), photos: f.photos,
-    text: f.text?.trim(), measures: f.measures?.trim(), trend: f.trend?.trim(), requests: f.requests?.trim(),
+    kind: fields.kind, title: visible(fields.title), level: fields.level || undefined, place: line(fields.place), division: fields.division, ...position.value,
+    occurred: time(fields.occurred, initial.occurred), learned: time(fields.learned, initial.learned),
+    source: line(fields.source), contact: line(fields.contact),
+    counts: counted.value.counts, supplies: filled(fields.supplies), details: filled(fields.details), photos: fields.photos,
+    text: fields.text?.trim(), measures: fields.measures?.trim(), trend: fields.trend?.trim(), requests: fields.requests?.trim(),
   }
 }
-let id = newID()
+let requestID = newID()
 /** The stored draft that saving replaces, if any. */
-let base = props.draft
+let storedDraft = props.draft
 /** On a conflict with somebody else's draft the form stays open, and saving again replaces that draft. */
 async function saveDraft(): Promise<void> {
-  const body = { final: f.final, form: form() }
+  const body = { final: fields.final, form: form() }
   try {
-    const r = base
-      ? await put<Report>(`/reports/${base.id}`, { ...body, revision: base.revision })
-      : await post<Report>('/reports', { ...body, incident: props.of?.incident.id }, id)
+    const r = storedDraft
+      ? await put<Report>(`/reports/${storedDraft.id}`, { ...body, revision: storedDraft.revision })
+      : await post<Report>('/reports', { ...body, incident: props.of?.incident.id }, requestID)
     reports.chosen = r.incident
     await reports.reload() // the sheet must open with this revision
     reports.reviewing = reports.signs ? r.id : undefined
   } catch (err) {
     if (!(err instanceof WireError) || err.transient) throw err
-    id = newID() // a refused ID is used up
+    requestID = newID() // a refused request can't be repeated under the same ID
     if (!['revision_conflict', 'draft_exists', 'report_signed', 'report_unknown'].includes(err.reason) || !props.of) throw err
-    base = (await get<IncidentReports>(`/incidents/${props.of.incident.id}/reports`)).reports.find((r) => r.state === 'draft')
-    throw new WireError('conflict', base ? 'draft_changed' : 'draft_gone')
+    storedDraft = (await get<IncidentReports>(`/incidents/${props.of.incident.id}/reports`)).reports.find((r) => r.state === 'draft')
+    throw new WireError('conflict', storedDraft ? 'draft_changed' : 'draft_gone')
   }
 }
 async function runExclusive(work: () => Promise<void>): Promise<boolean> {
@@ -98,75 +105,77 @@ async function runExclusive(work: () => Promise<void>): Promise<boolean> {
   busy.value = true
   try { return await attempt(work) } finally { busy.value = false }
 }
-async function save() { if (!wrong.value && await runExclusive(saveDraft)) emit('close') }
+async function save() { if (!invalidField.value && await runExclusive(saveDraft)) emit('close') }
 async function attach(e: Event) {
   const field = e.target as HTMLInputElement
   await runExclusive(async () => {
-    for (const file of [...field.files ?? []].slice(0, MAX_PHOTOS - f.photos.length)) {
+    for (const file of [...field.files ?? []].slice(0, MAX_PHOTOS - fields.photos.length)) {
       const photo = await upload(file, () => undefined)
-      if (!f.photos.some((a) => a.hash === photo.hash)) f.photos.push(photo)
+      if (!fields.photos.some((a) => a.hash === photo.hash)) fields.photos.push(photo)
     }
   })
   field.value = ''
 }
-async function close() { if (JSON.stringify(f) === untouched || await ask(t('reports.leave_sure'), t('reports.leave'), true)) emit('close') }
+async function close() { if (JSON.stringify(fields) === initialJSON || await ask(t('reports.leave_sure'), t('reports.leave'), true)) emit('close') }
 </script>
 
 <template>
-  <Modal :title="$t('reports.write', { stage: stageWord(nextStage(of?.chain, f.final)) })" wide long @close="close">
+  <Modal :title="$t('reports.write', { stage: stageWord(nextStage(of?.chain, fields.final)) })" wide long @close="close">
     <FieldNews v-if="of" :reports="of.reports" :counts="counted.counts" :filled-at="filledAt" />
     <div class="sheet-form" data-testid="report-form">
       <label class="field two">
-        <span>{{ word('field', 'title') }}</span><input v-model="f.title" maxlength="40" data-testid="report-title" :placeholder="$t('duty.title_hint')" />
+        <span>{{ word('field', 'title') }}</span><input v-model="fields.title" maxlength="40" data-testid="report-title" :placeholder="$t('duty.title_hint')" />
       </label>
       <label class="field">
         <span>{{ word('field', 'kind') }}</span>
-        <select v-model="f.kind" data-testid="report-kind">
-          <option v-if="!kind" :value="f.kind">{{ f.kind }}</option>
+        <select v-model="fields.kind" data-testid="report-kind">
+          <option v-if="!kind" :value="fields.kind">{{ fields.kind }}</option>
           <option v-for="k in reports.kinds" :key="k.code" :value="k.code">{{ reports.kindName(k.code) }}</option>
         </select>
       </label>
       <label class="field">
-        <span>{{ $t('duty.level') }} <b v-if="suggested" class="bad">{{ $t('reports.suggested', { level: $t(`duty.level_${suggested}`) }) }}</b></span>
-        <select v-model.number="f.level">
+        <span>{{ $t('duty.level') }} <b v-if="suggestedLevel" class="bad">{{ $t('reports.suggested', {
+          level: $t(`duty.level_${suggestedLevel}`),
+        }) }}</b></span>
+        <select v-model.number="fields.level">
           <option v-for="n in [0, 4, 3, 2, 1]" :key="n" :value="n">{{ $t(`duty.level_${n}`) }}</option>
         </select>
       </label>
-      <label class="field"><span>{{ word('field', 'place') }}</span><input v-model="f.place" maxlength="40" /></label>
-      <label class="field"><span>{{ word('field', 'position') }}</span><input v-model="f.position" :aria-invalid="wrong === 'position'" /></label>
-      <label class="field"><span>{{ word('field', 'occurred') }}</span><input v-model="f.occurred" type="datetime-local" /></label>
-      <label class="field"><span>{{ word('field', 'learned') }}</span><input v-model="f.learned" type="datetime-local" /></label>
+      <label class="field"><span>{{ word('field', 'place') }}</span><input v-model="fields.place" maxlength="40" /></label>
+      <label class="field"><span>{{ word('field', 'position') }}</span><input v-model="fields.position" :aria-invalid="invalidField === 'position'" /></label>
+      <label class="field"><span>{{ word('field', 'occurred') }}</span><input v-model="fields.occurred" type="datetime-local" /></label>
+      <label class="field"><span>{{ word('field', 'learned') }}</span><input v-model="fields.learned" type="datetime-local" /></label>
       <div class="all figures">
-        <label v-for="k in visibleKeys(kind?.counts, f.counts)" :key="k" class="field">
+        <label v-for="k in visibleKeys(kind?.counts, fields.counts)" :key="k" class="field">
           <span>{{ word('count', k) }}</span>
           <input
-            v-model="f.counts[k]" inputmode="numeric" :placeholder="word('field', 'unknown')" :aria-invalid="counted.bad.includes(k)"
+            v-model="fields.counts[k]" inputmode="numeric" :placeholder="word('field', 'unknown')" :aria-invalid="counted.bad.includes(k)"
             :data-testid="`count-${k}`"
           />
         </label>
-        <label v-for="k in visibleKeys(kind?.supplies ? [...supplies] : [], f.supplies)" :key="k" class="field">
+        <label v-for="k in visibleKeys(kind?.supplies ? [...supplies] : [], fields.supplies)" :key="k" class="field">
           <span>{{ word('supply', k) }}</span>
-          <select v-model="f.supplies[k]">
+          <select v-model="fields.supplies[k]">
             <option value="">{{ word('field', 'unknown') }}</option><option v-for="s in supplyStates" :key="s" :value="s">{{ word('supply_state', s) }}</option>
           </select>
         </label>
       </div>
       <label v-for="k in texts" :key="k" class="field two">
         <span>{{ word('field', labelKey(k)) }}</span>
-        <textarea v-model="f[k]" :rows="k === 'text' || k === 'measures' ? 3 : 1" maxlength="2700" :data-testid="`report-${k}`"></textarea>
+        <textarea v-model="fields[k]" :rows="k === 'text' || k === 'measures' ? 3 : 1" maxlength="2700" :data-testid="`report-${k}`"></textarea>
       </label>
       <div class="all details">
-        <label v-for="k in visibleKeys(kind?.details, f.details)" :key="k" class="field">
-          <span>{{ word('detail', k) }}</span><input v-model="f.details[k]" maxlength="40" />
+        <label v-for="k in visibleKeys(kind?.details, fields.details)" :key="k" class="field">
+          <span>{{ word('detail', k) }}</span><input v-model="fields.details[k]" maxlength="40" />
         </label>
-        <label class="field"><span>{{ word('field', 'source') }}</span><input v-model="f.source" maxlength="40" /></label>
-        <label class="field"><span>{{ word('field', 'contact') }}</span><input v-model="f.contact" maxlength="40" /></label>
+        <label class="field"><span>{{ word('field', 'source') }}</span><input v-model="fields.source" maxlength="40" /></label>
+        <label class="field"><span>{{ word('field', 'contact') }}</span><input v-model="fields.contact" maxlength="40" /></label>
       </div>
       <div class="all row photos">
-        <span v-for="(a, i) in f.photos" :key="a.hash" class="row">
-          <ReportPhoto :photo="a" /><button class="plain small" :aria-label="$t('ui.remove')" @click="f.photos.splice(i, 1)">✕</button>
+        <span v-for="(a, i) in fields.photos" :key="a.hash" class="row">
+          <ReportPhoto :photo="a" /><button class="plain small" :aria-label="$t('ui.remove')" @click="fields.photos.splice(i, 1)">✕</button>
         </span>
-        <button class="small" :disabled="busy || f.photos.length >= MAX_PHOTOS" @click="($refs.files as HTMLElement).click()">
+        <button class="small" :disabled="busy || fields.photos.length >= MAX_PHOTOS" @click="($refs.files as HTMLElement).click()">
           {{ $t('reports.add_photos') }}
         </button>
         <input ref="files" type="file" accept="image/*" multiple hidden @change="attach" />
@@ -174,9 +183,9 @@ async function close() { if (JSON.stringify(f) === untouched || await ask(t('rep
     </div>
     <template #actions>
       <b v-if="due" :class="urgency(due, now)">{{ countdown(due, now) }}</b>
-      <label class="inline"><input v-model="f.final" type="checkbox" />{{ $t('reports.is_final') }}</label>
-      <span class="grow bad" role="status">{{ wrong && (wrong !== 'title' || JSON.stringify(f) !== untouched) ? $t(`reports.wrong_${wrong}`) : '' }}</span>
-      <button class="primary" data-testid="report-save" :disabled="busy || !!wrong" @click="save">
+      <label class="inline"><input v-model="fields.final" type="checkbox" />{{ $t('reports.is_final') }}</label>
+      <span class="grow bad" role="status">{{ showInvalid ? $t(`reports.wrong_${invalidField}`) : '' }}</span>
+      <button class="primary" data-testid="report-save" :disabled="busy || !!invalidField" @click="save">
         {{ $t(reports.signs ? 'reports.save_review' : 'reports.save_draft') }}
       </button>
     </template>

@@ -4,7 +4,7 @@ import type { Level } from '../ui/level'
 import type { IncidentReports, Report, ReportChain, ReportForm } from '../wire/types'
 import { inSequence, latestValues } from './sequence'
 
-/** The next deadline of a chain. */
+/** The next deadline of a chain: for the report by telephone (`phone_due`), or a written one (`due`). */
 export interface Due { what: 'phone' | 'first' | 'follow_up'; at: number }
 export function dueOf(c: ReportChain): Due | undefined {
   if (c.phone_due && (!c.due || c.phone_due <= c.due)) return { what: 'phone', at: c.phone_due }
@@ -25,7 +25,10 @@ export const urgency = (due: Due, now: number): Level => {
 export const asks = (c: ReportChain, now: number): boolean =>
   c.waiting > 0 || !!c.draft || (dueOf(c)?.at ?? Infinity) - now <= NEAR_MS
 
-/** The chain with the earliest deadline comes first. A report that waits counts as due at once, since nobody knows yet what it says. */
+/**
+ * Sorts by deadline, but chains with incoming reports that nobody has taken over (`waiting`) come first:
+ * nobody knows yet what those reports say.
+ */
 export function byUrgency(a: ReportChain, b: ReportChain): number {
   const at = (c: ReportChain) => dueOf(c)?.at ?? Number.MAX_SAFE_INTEGER
   return Number(b.waiting > 0) - Number(a.waiting > 0) || at(a) - at(b) || b.began - a.began
@@ -38,7 +41,10 @@ export const nextStage = (c: ReportChain | undefined, final = false): Pick<Repor
 
 const SAME_PLACE_M = 2000
 const SAME_TIME_MS = 6 * 3600e3
-/** The open incidents that may be the same as this one: close in time, and close in place. Witnesses often disagree about the kind. */
+/**
+ * The open incidents that may be the same as this one: close in time and in place. The kind isn't compared,
+ * because witnesses often disagree about it.
+ */
 export function doubles(c: ReportChain, all: ReportChain[]): ReportChain[] {
   const namesOverlap = (a = '', b = '') => Math.min(a.length, b.length) > 2 && (a.includes(b) || b.includes(a))
   const near = (o: ReportChain) => (c.lat !== undefined && o.lat !== undefined
@@ -57,9 +63,10 @@ export function levelBy(counts: Record<string, number> = {}): number {
 }
 
 /** The level to propose, if the casualties reach a higher one than was chosen; otherwise 0. */
-export function higherLevel(counts: Record<string, number> | undefined, chosen = 0): number {
+export function higherLevel(counts: Record<string, number> | undefined, currentLevel = 0): number {
   const level = levelBy(counts)
-  return level && (!chosen || level < chosen) ? level : 0
+  const isHigher = !currentLevel || level < currentLevel // 0 means not rated, and 1 is the highest
+  return level && isHigher ? level : 0
 }
 
 /**
@@ -68,13 +75,13 @@ export function higherLevel(counts: Record<string, number> | undefined, chosen =
  * doesn't tell the beginning again. Photos come late, so all are offered that we haven't sent.
  */
 export function prefilled({ incident, chain, reports }: IncidentReports): ReportForm {
-  // Our own report knows only what had come when it was begun, however late it was signed.
   const known = inSequence(reports.filter((r) => r.state !== 'draft'))
   const lastSent = known.filter((r) => !r.incoming).at(-1)
-  const fresh = known.filter((r) => r.incoming && r.at >= (lastSent?.at ?? 0))
+  // Compare with the time our last report was begun, not signed: it lacks what arrived in between.
+  const newIncoming = known.filter((r) => r.incoming && r.at >= (lastSent?.at ?? 0))
   const latest = <K extends keyof ReportForm>(key: K) =>
     known.map((r) => r.form[key]).filter((v) => v !== undefined).at(-1)
-  const newTexts = (key: 'text' | 'measures' | 'trend' | 'requests') => [...new Set(fresh.map((r) => r.form[key]).filter(Boolean))].join('\n')
+  const newTexts = (key: 'text' | 'measures' | 'trend' | 'requests') => [...new Set(newIncoming.map((r) => r.form[key]).filter(Boolean))].join('\n')
   const photos = new Map(known.flatMap((r) => r.form.photos ?? []).map((a) => [a.hash, a]))
   for (const r of known) if (!r.incoming) r.form.photos?.forEach((a) => photos.delete(a.hash))
   // `shift` is how far the clock has jumped while the first report's deadline ran.
@@ -83,7 +90,7 @@ export function prefilled({ incident, chain, reports }: IncidentReports): Report
     kind: lastSent?.form.kind ?? known[0]?.form.kind ?? 'OTHER', title: lastSent?.form.title ?? incident.title, level: incident.level,
     place: lastSent?.form.place ?? incident.place ?? latest('place'), division: latest('division'), lat: latest('lat'), lon: latest('lon'),
     occurred: lastSent?.form.occurred ?? latest('occurred'), learned: lastSent?.form.learned ?? learnedAt,
-    source: [...new Set(fresh.map((r) => r.office))].join('、').slice(0, 40) || lastSent?.form.source, contact: latest('contact'),
+    source: [...new Set(newIncoming.map((r) => r.office))].join('、').slice(0, 40) || lastSent?.form.source, contact: latest('contact'),
     counts: latestValues(known, 'counts'), supplies: latestValues(known, 'supplies'),
     details: latestValues(known, 'details'),
     text: newTexts('text'), measures: newTexts('measures'), trend: newTexts('trend'), requests: newTexts('requests'),

@@ -42,7 +42,8 @@ export const useLink = defineStore('link', () => {
     bye.value = ''
     if (!ever.value) since.value = Date.now() // the time spent on logging in is no outage
     socket.value = new Socket({
-      // By this name the server knows that we raise the alert for an emergency press ourselves.
+      // The client name tells the server that this page raises the alert for an emergency press itself.
+      // The incarnation goes only with a request to resume events, since a restore changes their numbers.
       hello: () => ({
         after: after(), client: 'guantong-page',
         ...(nodes.incarnation && after() >= 0 ? { incarnation: nodes.incarnation } : {}),
@@ -66,9 +67,9 @@ export const useLink = defineStore('link', () => {
       const site = msg.site as SiteInfo
       session.site = site
       noteNode(site)
-      const seat = session.position
+      const positionBefore = session.position
       if (msg.me) session.me = msg.me as Me
-      if (seat && !session.position) emit({ t: 'unseated', position: seat, away: Date.now() - since.value })
+      if (positionBefore && !session.position) emit({ t: 'unseated', position: positionBefore, away: Date.now() - since.value })
       if (typeof msg.time === 'number') setServerTime(msg.time)
       bye.value = ''
     }
@@ -85,7 +86,8 @@ export const useLink = defineStore('link', () => {
     nodes.learn(site.nodes)
     nodes.incarnation = site.incarnation ?? 0
     if (node.value && node.value !== site.node) moved.value = { from: node.value, to: site.node, at: Date.now() }
-    // Back at the node that served the page, the cookie may date from before the session was extended.
+    // The node that served the page is reached by cookie, the others by token. After a move back to it,
+    // the cookie may date from before the session was extended, so it is renewed.
     const justMoved = moved.value?.to === site.node && node.value !== site.node
     if (justMoved && !nodes.byToken) void useSession().fetchToken()
     node.value = site.node
@@ -94,6 +96,7 @@ export const useLink = defineStore('link', () => {
   function stop(): void { socket.value?.stop(); socket.value = undefined; up.value = ever.value = false }
   /** Sets the heartbeat interval. */
   const pace = (ms: number): void => socket.value?.pace(ms)
+  /** `tell` sends a message without expecting a reply. `ask` waits for one. */
   const tell = (t: string, fields?: Record<string, unknown>): boolean => socket.value?.tell(t, fields) ?? false
   const ask = (t: string, fields?: Record<string, unknown>): Promise<Incoming> =>
     socket.value ? socket.value.ask(t, fields) : Promise.reject(new Error('no link'))

@@ -21,10 +21,11 @@ const { t, te } = useI18n()
 const sites = useSites()
 const s = computed(() => props.site)
 const severity = computed(() => level(s.value))
-const bearer = (l: SiteLink) => (te(`sites.bearer.${l.bearer}`) ? t(`sites.bearer.${l.bearer}`) : l.bearer)
-const up = computed(() => s.value.links.filter((l) => linkState(l) === 'up'))
+const bearerName = (l: SiteLink) => (te(`sites.bearer.${l.bearer}`) ? t(`sites.bearer.${l.bearer}`) : l.bearer)
+const upLinks = computed(() => s.value.links.filter((l) => linkState(l) === 'up'))
+/** The neighbours that forward to a site in state 'forwarded'. */
 const via = computed(() => (s.value.via ?? []).map((v) => sites.nameOf(v)).join('、'))
-const backlog = computed(() => s.value.queue.map((q, i) => ({ ...q, i })).filter((q) => q.count))
+const nonEmptyQueues = computed(() => s.value.queue.map((q, i) => ({ ...q, i })).filter((q) => q.count))
 /** What the site has received, but its older release may not display. */
 const unshown = computed(() => unshownOf(s.value).map(([kind, n]) => t(`lineage.${kind}`, { n })).join('、'))
 const release = computed(() => {
@@ -40,10 +41,11 @@ function queueSummary(l: SiteLink): string {
     n: q.reduce((n, x) => n + x.count, 0), size: octets(q.reduce((n, x) => n + x.octets, 0)), t: span(Math.max(...q.map((x) => x.drain))),
   })
 }
-function since(l: SiteLink): string {
+function linkStateText(l: SiteLink): string {
   if (linkState(l) === 'down') return t('sites.link_down', { t: span(now.value - l.down!) })
   return linkState(l) === 'up' ? t('sites.link_up', { t: span(now.value - l.since) }) : t('sites.link_opening')
 }
+// A link's flags in the template: `clear` means unencrypted, and `one_way` that no receipts come back.
 const linkMarks = { down: '✖', up: '●', opening: '○' }
 const linkColours = { down: 'bad', up: 'good', opening: '' }
 /** Queues are ordered by precedence. The first two are flash-override and flash. */
@@ -56,10 +58,10 @@ const URGENT_QUEUES = 2
       <div v-for="l in s.links" :key="l.node + l.bearer + l.remote" class="wire" :class="linkState(l)" :data-bearer="l.bearer" :data-bearing="linkState(l)">
         <span class="line" aria-hidden="true"></span>
         <span class="tag">
-          <b>{{ linkMarks[linkState(l)] }} {{ bearer(l) }}</b> <template v-if="linkState(l) === 'up'">{{ rate(l.rate) }}</template>
+          <b>{{ linkMarks[linkState(l)] }} {{ bearerName(l) }}</b> <template v-if="linkState(l) === 'up'">{{ rate(l.rate) }}</template>
         </span>
         <small :class="{ warn: l.clear }">
-          {{ since(l) }}<template v-if="l.others">{{ $t('sites.others') }}</template>
+          {{ linkStateText(l) }}<template v-if="l.others">{{ $t('sites.others') }}</template>
           <template v-if="l.one_way">{{ $t('sites.one_way') }}</template>
           <b v-if="l.trouble" class="bad"> · {{ $t(te(`sites.trouble.${l.trouble}`) ? `sites.trouble.${l.trouble}` : 'sites.trouble.unwritable') }}</b>
           <template v-if="l.clear">{{ $t('sites.clear') }}</template>
@@ -91,7 +93,7 @@ const URGENT_QUEUES = 2
         <span v-if="s.state === 'expelled'" class="dim">{{ $t('sites.expelled', { at: stamp(s.expelled ?? 0) }) }}</span>
         <template v-else-if="s.waiting">
           <b :class="urgent(s) ? 'warn' : ''">{{ $t('sites.waiting', { n: s.waiting, size: octets(s.octets) }) }}</b>
-          <span v-for="q in backlog" :key="q.i" class="chip" :class="{ bad: q.i < URGENT_QUEUES }">
+          <span v-for="q in nonEmptyQueues" :key="q.i" class="chip" :class="{ bad: q.i < URGENT_QUEUES }">
             {{ $t(`precedence.${precedences[q.i]}`) }} {{ q.count }}
           </span>
         </template>
@@ -111,7 +113,7 @@ const URGENT_QUEUES = 2
         </thead>
         <tbody>
           <tr v-for="l in s.links" :key="l.node + l.bearer + l.remote">
-            <td><b :class="linkColours[linkState(l)]">{{ bearer(l) }}</b> <small>{{ since(l) }}</small></td>
+            <td><b :class="linkColours[linkState(l)]">{{ bearerName(l) }}</b> <small>{{ linkStateText(l) }}</small></td>
             <td>{{ l.node }}</td><td class="num">{{ l.remote }}</td><td class="num">{{ rate(l.rate) }}</td>
             <td v-for="(p, i) in precedences" :key="p">
               <template v-if="l.queue[i]?.count || l.queue[i]?.octets">
@@ -122,7 +124,7 @@ const URGENT_QUEUES = 2
               <span v-else class="dim">—</span>
             </td>
           </tr>
-          <tr v-if="!up.length">
+          <tr v-if="!upLinks.length">
             <td colspan="4">{{ $t('sites.stored') }}</td>
             <td v-for="(p, i) in precedences" :key="p">
               <template v-if="s.queue[i]?.count">{{ $t('sites.pieces', { n: s.queue[i]!.count, size: octets(s.queue[i]!.octets) }) }}</template>

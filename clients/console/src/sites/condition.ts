@@ -16,7 +16,7 @@ export function level(s: SiteState): Level {
 /** 失联: a person has declared the site lost, and it wasn't heard since. */
 export const isLost = (s: SiteState): boolean => s.state === 'cut_off' && !!s.lost && !s.lost.heard
 
-/** The number of waiting items of flash precedence and above. */
+/** The number of waiting items of flash precedence and above. `queue` is indexed by precedence. */
 export function urgent(s: SiteState): number {
   return (s.queue[0]?.count ?? 0) + (s.queue[1]?.count ?? 0)
 }
@@ -53,7 +53,7 @@ export function verdict(list: SiteState[]): { id: 'none' | 'all_well' | 'some_cu
 }
 
 /** A division's code (GB/T 2260) without the trailing zeros that mean "all of it": 510100 becomes 5101. */
-function stem(code: string): string {
+function significantDigits(code: string): string {
   if (code.length === 12 && code.endsWith('000')) return code.slice(0, 9)
   if (code.length !== 6) return code
   if (code.endsWith('0000')) return code.slice(0, 2)
@@ -63,19 +63,26 @@ function stem(code: string): string {
 function parentOf(s: SiteState, list: SiteState[]): number | undefined {
   if (s.parent) return s.parent
   if (!s.code) return undefined
-  const mine = stem(s.code)
-  const ancestors = list.filter((x) => x.code && x.state !== 'expelled' && stem(x.code).length < mine.length && mine.startsWith(stem(x.code)))
-  return ancestors.sort((a, b) => stem(b.code!).length - stem(a.code!).length || a.site - b.site)[0]?.site
+  const ownDigits = significantDigits(s.code)
+  const ancestors = list.filter((x) => x.code && x.state !== 'expelled'
+    && significantDigits(x.code).length < ownDigits.length && ownDigits.startsWith(significantDigits(x.code)))
+  return ancestors.sort((a, b) => significantDigits(b.code!).length - significantDigits(a.code!).length || a.site - b.site)[0]?.site
 }
 
 /** A site, and its depth in the tree. */
 export interface Leaf { site: SiteState; depth: number }
 
-/** The sites as a tree, by code and number, expelled ones last. Each appears once in any case. */
+/** The sites as a tree, by code and number, expelled ones last. Each appears exactly once. */
 export function tree(list: SiteState[]): Leaf[] {
   // Compared as text: sites with a division code, then those without, then expelled ones.
-  const rank = (s: SiteState) => (s.state === 'expelled' ? '2' : s.code ? '0' + s.code : '1')
-  const order = (a: SiteState, b: SiteState) => (rank(a) < rank(b) ? -1 : rank(a) > rank(b) ? 1 : a.site - b.site)
+  const sortKey = (s: SiteState) => {
+    if (s.state === 'expelled') return '2'
+    return s.code ? '0' + s.code : '1'
+  }
+  const order = (a: SiteState, b: SiteState) => {
+    if (sortKey(a) === sortKey(b)) return a.site - b.site
+    return sortKey(a) < sortKey(b) ? -1 : 1
+  }
   const parents = new Map(list.map((s) => [s.site, parentOf(s, list)]))
   const known = new Map(list.map((s) => [s.site, s]))
   const out: Leaf[] = []
@@ -125,7 +132,8 @@ export const isLong = (text: string): boolean => new TextEncoder().encode(text).
  * upgrade. A receipt by a person there proves that it is shown.
  */
 export function mayHide(site: number, text: string, receipts: Iterable<number>): boolean {
-  return isLong(text) && ![...receipts].some((n) => Math.floor(n / 10000) === site)
+  const siteOf = (recipient: number) => Math.floor(recipient / 10000)
+  return isLong(text) && ![...receipts].some((recipient) => siteOf(recipient) === site)
 }
 
 export const carriageLevel: Record<CarriageWord, Level> = {

@@ -5,6 +5,9 @@ import { nodes } from '../wire/nodes'
 import { now, setServerTime } from '../ui/time'
 import type { Situation } from '../wire/types'
 
+// Polls the data of the situation screen, which has no login. Its "link" is a URL with a secret that grants
+// access, not a network connection.
+
 const POLL_MS = 2000
 /** A node that hasn't answered by then is left for the next one. */
 const TIMEOUT_MS = 4000
@@ -41,8 +44,8 @@ export function follow(secret: string, reload: () => void = () => location.reloa
   const heard = ref(performance.now())
   /** Why the link is no longer valid. */
   const dark = ref('')
-  /** The page's version, and the nodes that its content policy allows. */
-  let loaded = ''
+  /** The page's version and the URLs of the nodes that its content policy allows, joined by spaces. */
+  let versionAndNodesAtLoad = ''
   let reloadTriedAt = performance.now()
   /** -1 once stopped. */
   let timer = 0
@@ -58,14 +61,15 @@ export function follow(secret: string, reload: () => void = () => location.reloa
       news.value = s
       heard.value = performance.now()
       dark.value = ''
-      const current = [s.version, ...s.nodes.map((n) => n.url).sort()].join(' ')
-      loaded ||= current
-      const nodeAdded = s.nodes.some((n) => !loaded.split(' ').includes(n.url))
-      await reloadIfNeeded(current !== loaded, nodeAdded ? NEW_NODE_RELOAD_MS : MIN_RELOAD_MS)
+      const versionAndNodes = [s.version, ...s.nodes.map((n) => n.url).sort()].join(' ')
+      versionAndNodesAtLoad ||= versionAndNodes
+      const nodeAdded = s.nodes.some((n) => !versionAndNodesAtLoad.split(' ').includes(n.url))
+      await reloadIfNeeded(versionAndNodes !== versionAndNodesAtLoad, nodeAdded ? NEW_NODE_RELOAD_MS : MIN_RELOAD_MS)
     } catch (err) {
       const reason = err instanceof WireError ? err.reason : ''
       if (reason === 'behind') nodes.leave(polledNode) // this node's record lags, so try the next one
-      if (!reason.startsWith('link_')) return POLL_MS
+      const linkInvalid = reason.startsWith('link_')
+      if (!linkInvalid) return POLL_MS
       dark.value = reason
       news.value = undefined
       return INVALID_LINK_RETRY_MS
@@ -73,8 +77,8 @@ export function follow(secret: string, reload: () => void = () => location.reloa
     return POLL_MS
   }
   /** Reloads the page if it is outdated or uses another node, but only if its own node answers. */
-  async function reloadIfNeeded(newer: boolean, interval: number): Promise<void> {
-    if ((!newer && !nodes.away) || performance.now() - reloadTriedAt < interval) return
+  async function reloadIfNeeded(outdated: boolean, interval: number): Promise<void> {
+    if ((!outdated && !nodes.away) || performance.now() - reloadTriedAt < interval) return
     reloadTriedAt = performance.now()
     const reachable = await fetch(location.pathname, { cache: 'no-store', signal: deadline(TIMEOUT_MS) }).then((r) => r.ok, () => false)
     if (reachable) reload()

@@ -5,15 +5,15 @@ import type { SituationItem } from '../wire/types'
 type Say = (key: string, args?: Record<string, unknown>) => string
 const { t, te } = i18n.global as unknown as { t: Say; te: (key: string) => boolean }
 const say: Say = (key, args = {}) => t(`situation.${key}`, args)
-const known = (key: string, otherwise = ''): string => (te(key) ? t(key) : otherwise)
+const translatedOr = (key: string, otherwise = ''): string => (te(key) ? t(key) : otherwise)
 
 /** The headline of an item, in the words that a commander needs first. */
 export function title(x: SituationItem): string {
   switch (x.kind) {
     case 'site': return say(x.state === 'lost' || x.state === 'stalled' ? `site_${x.state}` : 'site', { ...x })
-    case 'node': return say('node', { who: x.who, state: known(`nodes.state.${x.state}`, x.state) })
-    case 'gateway': return say(x.state === 'down' ? 'gateway_down' : 'gateway', { who: x.who, what: known(`gateways.fault.${x.what}`, x.what) })
-    case 'trouble': return say('trouble', { where: x.where, state: known(`degraded.${x.state}`, x.state) })
+    case 'node': return say('node', { who: x.who, state: translatedOr(`nodes.state.${x.state}`, x.state) })
+    case 'gateway': return say(x.state === 'down' ? 'gateway_down' : 'gateway', { who: x.who, what: translatedOr(`gateways.fault.${x.what}`, x.what) })
+    case 'trouble': return say('trouble', { where: x.where, state: translatedOr(`degraded.${x.state}`, x.state) })
     case 'text': return say(x.state === 'plea' ? 'plea' : 'text', { who: x.who || t('warnings.outside.stranger') })
     case 'step': return say('step', { what: x.what, n: x.count, names: x.names?.join('、') })
     case 'warning': return x.what ?? ''
@@ -25,6 +25,12 @@ export function title(x: SituationItem): string {
   }
 }
 
+/** `of`: the people on the list. `count`: those yet to confirm. Without any, the order waits for sites. */
+function orderProgress(x: SituationItem): string {
+  if (x.state === 'confirmed') return say('order_confirmed', { of: x.of })
+  return x.count ? say('order_missing', { n: x.count, of: x.of }) : say('order_sites')
+}
+
 /** The state of an item: who handles it, and who is missing. */
 export function detail(x: SituationItem): string {
   const listed = x.names?.join('、') ?? ''
@@ -34,9 +40,7 @@ export function detail(x: SituationItem): string {
     alert: [say(`alert_${x.state}`, { by: x.by }), x.where, x.what],
     incident: [x.state && say(`level_${x.state}`), x.where, x.by],
     order: [
-      x.state === 'confirmed'
-        ? say('order_confirmed', { of: x.of })
-        : x.count ? say('order_missing', { n: x.count, of: x.of }) : say('order_sites'),
+      orderProgress(x),
       names, x.signal_only && say('signal_only', { names: x.signal_only.join('、') }), x.where,
     ],
     warning: [

@@ -8,7 +8,7 @@ import { useVoice } from '../voice/store'
 import { get } from '../wire/http'
 import { nodes } from '../wire/nodes'
 import type { Num, Presence, Status } from '../wire/types'
-import { local, now } from '../ui/time'
+import { local as localNow, now } from '../ui/time'
 import { faultLine, ownTroubles } from './faults'
 import { useRestore } from './restore'
 
@@ -27,6 +27,11 @@ const MOVED_NOTICE_MS = 20000
 /** The user is warned this long before the session expires, which leaves time to finish a call. */
 const EXPIRY_WARNING_MS = 30 * 60000
 
+/** How long the first connection may take before it counts as lost. */
+const FIRST_CONNECT_MS = 1500
+/** How long audio may take to connect after the link has come up. */
+const AUDIO_CONNECT_MS = 3000
+
 /** The state of the server and this desk, and the notices for the banner. */
 export const useStatus = defineStore('status', () => {
   const link = useLink()
@@ -34,7 +39,7 @@ export const useStatus = defineStore('status', () => {
   const record = useRecord()
   const voice = useVoice()
   const status = ref<Status>()
-  const nextNode = useNext()
+  const failover = useNext()
   const restore = useRestore()
   const presence = reactive(new Map<Num, Presence>())
 
@@ -62,26 +67,25 @@ export const useStatus = defineStore('status', () => {
     if (!voice.secure) out.push({ id: 'insecure', level: 'bad', certificate: true })
     // Moving to another node needs the token, because the cookie is valid only at the page's own node.
     const canMove = nodes.others > 0 && nodes.token !== ''
-    const linkLost = !link.up && link.ever
-    if (linkLost && canMove && local.value - link.since < MOVE_TIMEOUT_MS) {
+    const linkLost = !link.up && link.ever // `ever`: it has been up before
+    if (linkLost && canMove && localNow.value - link.since < MOVE_TIMEOUT_MS) {
       out.push({ id: 'moving', level: 'warn', args: { node: link.node } })
     } else if (!link.up) {
-      // The first connection gets 1.5 s before it counts as lost.
-      out.push(link.ever || local.value - link.since > 1500
+      out.push(link.ever || localNow.value - link.since > FIRST_CONNECT_MS
         ? {
-          id: 'link_lost', level: 'bad', args: { seconds: Math.max(0, Math.round((local.value - link.since) / 1000)) },
+          id: 'link_lost', level: 'bad', args: { seconds: Math.max(0, Math.round((localNow.value - link.since) / 1000)) },
         }
         : { id: 'connecting', level: 'warn' })
-    } else if (link.moved && local.value - link.moved.at < MOVED_NOTICE_MS) {
+    } else if (link.moved && localNow.value - link.moved.at < MOVED_NOTICE_MS) {
       out.push({ id: 'moved', level: 'info', args: { ...link.moved }, action: 'nodes' })
     }
-    if (link.up && voice.absent) {
+    if (link.up && voice.absent) { // this node has no speech service
       out.push({ id: 'media_absent', level: 'bad' })
-    } else if (link.up && !voice.connected && voice.secure && local.value - link.since > 3000) {
-      // Audio gets 3 s to connect after the link has come up.
+    } else if (link.up && !voice.connected && voice.secure && localNow.value - link.since > AUDIO_CONNECT_MS) {
       out.push({ id: 'media_down', level: 'bad' })
     }
     for (const d of ownTroubles(status.value)) out.push({ id: `degraded_${d}`, level: 'bad' })
+    // `news`: the site was restored from a backup, and the user hasn't dismissed that yet.
     if (restore.news && !status.value?.degraded?.includes('rehearsal')) {
       out.push({ id: 'restored', level: 'warn', args: restore.news, action: 'seen' })
     }
@@ -95,9 +99,9 @@ export const useStatus = defineStore('status', () => {
     if (voice.silent) out.push({ id: 'mic_silent', level: 'bad', action: 'settings' })
     if (voice.autoplayBlocked) out.push({ id: 'autoplay', level: 'bad', action: 'unblock' })
     // Warn if the page couldn't fail over to another node.
-    if (link.up && nextNode.obstacle) out.push({
-      id: `alone_${nextNode.obstacle}`, level: 'warn', args: { nodes: nextNode.shut.map((n) => n.node || n.url).join('、') },
-      ...(nextNode.obstacle === 'trust' ? { action: 'trust' as const, certificate: true } : {}),
+    if (link.up && failover.obstacle) out.push({
+      id: `alone_${failover.obstacle}`, level: 'warn', args: { nodes: failover.shut.map((n) => n.node || n.url).join('、') },
+      ...(failover.obstacle === 'trust' ? { action: 'trust' as const, certificate: true } : {}),
     })
     if (minutesLeft.value) out.push({
       id: 'session_ends', level: minutesLeft.value > 5 ? 'warn' : 'bad',

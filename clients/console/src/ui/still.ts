@@ -18,39 +18,40 @@ interface Spot { x: number; y: number }
  * doesn't count as movement.
  */
 export function keepStill(root: HTMLElement): () => void {
-  let spots = new Map<Element, Spot | undefined>()
+  let lastSpots = new Map<Element, Spot | undefined>()
   const pauseButton = makePauser()
   let pointer: Spot | undefined
-  let frame = 0
+  let pendingScan = 0
   const scanButtons = (pauseMoved: boolean) => {
-    cancelAnimationFrame(frame)
-    frame = 0
-    const seen: typeof spots = new Map()
+    cancelAnimationFrame(pendingScan)
+    pendingScan = 0
+    const currentSpots: typeof lastSpots = new Map()
     for (const b of root.querySelectorAll('button:not([data-hold]), summary, a[href]')) {
       const r = b.getBoundingClientRect()
-      const was = spots.get(b)
-      seen.set(b, r.width ? { x: r.left, y: r.top } : undefined) // a button that shows only under the pointer hasn't moved
+      const was = lastSpots.get(b)
+      // A hidden button is listed without a spot, so it doesn't count as new or moved when hovering shows it.
+      currentSpots.set(b, r.width ? { x: r.left, y: r.top } : undefined)
       const visibleNearPointer = r.width > 0 && !!pointer && near(r, pointer)
       if (!pauseMoved || !visibleNearPointer) continue
-      const newOrMoved = !spots.has(b) || (!!was && shifted(was, r))
+      const newOrMoved = !lastSpots.has(b) || (!!was && shifted(was, r))
       if (newOrMoved) pauseButton(b)
     }
-    spots = seen
+    lastSpots = currentSpots
   }
   const trackPointer = (e: PointerEvent) => { pointer = { x: e.clientX, y: e.clientY } }
-  const press = (e: PointerEvent) => {
+  const onPointerDown = (e: PointerEvent) => {
     trackPointer(e)
-    if (frame) scanButtons(true) // the page has changed, but that isn't drawn yet
+    if (pendingScan) scanButtons(true) // the page has changed, but that isn't drawn yet
   }
-  const scrolled = () => scanButtons(false)
-  const watcher = new MutationObserver(() => { frame ||= requestAnimationFrame(() => scanButtons(true)) })
+  const rescanWithoutPausing = () => scanButtons(false)
+  const watcher = new MutationObserver(() => { pendingScan ||= requestAnimationFrame(() => scanButtons(true)) })
   watcher.observe(root, { childList: true, characterData: true, attributes: true, attributeFilter: ['class', 'style', 'open'], subtree: true })
   const listeners = new Listeners({ capture: true, passive: true })
   listeners.add(window, 'pointermove', trackPointer)
-  listeners.add(window, 'pointerdown', press)
-  listeners.add(window, 'scroll', scrolled)
-  listeners.add(window, 'resize', scrolled)
-  return () => { watcher.disconnect(); listeners.remove(); cancelAnimationFrame(frame) }
+  listeners.add(window, 'pointerdown', onPointerDown)
+  listeners.add(window, 'scroll', rescanWithoutPausing)
+  listeners.add(window, 'resize', rescanWithoutPausing)
+  return () => { watcher.disconnect(); listeners.remove(); cancelAnimationFrame(pendingScan) }
 }
 
 const shifted = (was: Spot, r: DOMRect) => Math.abs(was.x - r.left) > SHIFT_PX || Math.abs(was.y - r.top) > SHIFT_PX
@@ -58,16 +59,17 @@ const near = (r: DOMRect, p: Spot) => p.x > r.left - NEAR_PX && p.x < r.right + 
 
 /** Returns a function that makes a button ignore clicks for a while, by an attribute and base.css. */
 function makePauser(): (b: Element) => void {
-  const last = new WeakMap<Element, { from: number; until: number }>()
+  const lastPause = new WeakMap<Element, { from: number; until: number }>()
   return (b) => {
     const now = performance.now()
-    const before = last.get(b)
+    const before = lastPause.get(b)
     // After a pause the button stays usable for STILL_MS.
     if (before && now >= before.until && now < before.until + STILL_MS) return
+    // A running pause is extended, but keeps its start.
     const from = before && now < before.until ? before.from : now
     const pause = { from, until: Math.min(now + STILL_MS, from + MAX_PAUSE_MS) }
-    last.set(b, pause)
+    lastPause.set(b, pause)
     b.setAttribute(PAUSED_ATTRIBUTE, '')
-    setTimeout(() => { if (last.get(b) === pause) b.removeAttribute(PAUSED_ATTRIBUTE) }, pause.until - now)
+    setTimeout(() => { if (lastPause.get(b) === pause) b.removeAttribute(PAUSED_ATTRIBUTE) }, pause.until - now)
   }
 }

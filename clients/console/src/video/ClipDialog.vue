@@ -21,7 +21,7 @@ const nodeRecordings = ref<VideoRecording[]>()
 /** The nodes that didn't answer. Their recordings are missing from the list. */
 const unreached = ref<string[]>([])
 /** The cursor of the next page, if there are older recordings. */
-const next = ref<string>()
+const olderCursor = ref<string>()
 const deviceClips = ref<VideoClip[]>()
 const busy = ref(false)
 const shown = ref<{ recording: VideoRecording; url: string }>()
@@ -32,23 +32,23 @@ const path = `/video/sources/${props.source.id}`
 const showDeviceClips = computed(() => props.source.powers?.includes('records') && session.has('replay_all'))
 const showNodes = computed(() => nodeRecordings.value?.some((r) => r.node) && (session.site?.nodes?.length ?? 0) > 1)
 
-async function list(times: { from?: number; to?: number }, cursor?: string): Promise<void> {
+async function loadNodeRecordings(times: { from?: number; to?: number }, cursor?: string): Promise<void> {
   const page = await get<List<VideoRecording> & {
     unreached?: string[]
   }>(`/video/recordings${query({ source: props.source.id, ...times, cursor, limit: 500 })}`)
   nodeRecordings.value = [...(cursor ? nodeRecordings.value ?? [] : []), ...(page.items ?? [])]
   unreached.value = page.unreached ?? []
-  next.value = page.next
+  olderCursor.value = page.next
 }
 /** The period of the current list. The fields may have been changed since. */
-let listed: { from?: number; to?: number } = {}
-async function loadOlder(): Promise<void> { busy.value = true; await attempt(() => list(listed, next.value)); busy.value = false }
+let listedPeriod: { from?: number; to?: number } = {}
+async function loadOlder(): Promise<void> { busy.value = true; await attempt(() => loadNodeRecordings(listedPeriod, olderCursor.value)); busy.value = false }
 async function search(): Promise<void> {
   busy.value = true
   const times = { from: fromField(from.value), to: fromField(to.value) }
-  listed = times
+  listedPeriod = times
   await Promise.all([
-    attempt(() => list(times)),
+    attempt(() => loadNodeRecordings(times)),
     showDeviceClips.value
       ? attempt(async () => {
         deviceClips.value = (await get<List<VideoClip>>(`${path}/recordings${query(times)}`)).items ?? []
@@ -58,7 +58,7 @@ async function search(): Promise<void> {
   busy.value = false
 }
 /** Has the device replay a clip, as a new source on the wall. */
-async function play(c: VideoClip): Promise<void> {
+async function replayOnWall(c: VideoClip): Promise<void> {
   busy.value = true
   const opened = await attempt(async () => {
     const { source } = await post<VideoReplay>(`${path}/replay`, c)
@@ -68,14 +68,14 @@ async function play(c: VideoClip): Promise<void> {
   busy.value = false
 }
 /** Has the server copy the parts of a device's recording that our nodes lack. */
-async function download(c: VideoClip): Promise<void> {
+async function copyToNodes(c: VideoClip): Promise<void> {
   if (await attempt(() => post(`${path}/download`, c))) setTimeout(() => void search(), 4000)
 }
 const key = (r: VideoRecording): string => `${r.node}/${r.from}`
-/** A growing recording has no end yet, so the server finds one. */
+/** A `live` recording is still growing, so its end is left for the server to choose. */
 const filePath = (r: VideoRecording): string =>
   `/video/recordings/${r.source}/file${query({ from: r.from, to: r.live ? undefined : r.to, node: r.node })}`
-async function show(r: VideoRecording): Promise<void> {
+async function playInDialog(r: VideoRecording): Promise<void> {
   await attempt(async () => {
     const url = await mediaURL(filePath(r))
     if (unmounted) { release(url); return } // the dialog was closed while the file loaded
@@ -139,10 +139,10 @@ onMounted(() => { void loadRecordState(); void search() })
           <button v-if="session.has('export')" class="small" data-testid="keep" @click="toggleKeep(r)">
             {{ $t(r.kept ? 'video.rec.let_go' : 'video.rec.keep') }}
           </button>
-          <button class="small" data-testid="show" @click="show(r)">{{ $t('video.clips_play') }}</button>
+          <button class="small" data-testid="show" @click="playInDialog(r)">{{ $t('video.clips_play') }}</button>
         </td>
       </tr></tbody></table>
-    <button v-if="next" :disabled="busy" data-testid="clips-older" @click="loadOlder">{{ $t('journal.older') }}</button>
+    <button v-if="olderCursor" :disabled="busy" data-testid="clips-older" @click="loadOlder">{{ $t('journal.older') }}</button>
     <template v-if="showDeviceClips">
       <h3>{{ $t('video.clips') }}</h3>
       <p v-if="deviceClips && !deviceClips.length" class="empty">{{ $t('video.clips_none') }}</p>
@@ -152,8 +152,8 @@ onMounted(() => { void loadRecordState(); void search() })
             <td>{{ stamp(c.from) }}</td><td>{{ span(c.to - c.from) }}</td>
             <td class="dim">{{ c.size ? octets(c.size) : '' }}</td><td class="ellipsis dim">{{ c.name }}</td>
             <td class="does">
-              <button class="small" data-testid="download-clip" @click="download(c)">{{ $t('video.rec.download') }}</button>
-              <button class="small" data-testid="replay-clip" @click="play(c)">{{ $t('video.rec.on_wall') }}</button>
+              <button class="small" data-testid="download-clip" @click="copyToNodes(c)">{{ $t('video.rec.download') }}</button>
+              <button class="small" data-testid="replay-clip" @click="replayOnWall(c)">{{ $t('video.rec.on_wall') }}</button>
             </td>
           </tr>
         </tbody>

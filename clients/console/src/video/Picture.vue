@@ -33,8 +33,10 @@ const width = ref(0)
 const visible = ref(false)
 /** Whether the video element shows the current source. Until then the last picture stays in sight. */
 const fresh = ref(false)
-// When the latest frame and the one before it were painted, and when the source was requested.
-let [last, before, asked] = [0, 0, now.value]
+// The frame times are 0 until such a frame has been painted.
+let lastFrameAt = 0
+let previousFrameAt = 0
+let requestedAt = now.value
 
 /** A source that disappeared keeps its title. */
 const title = ref('')
@@ -43,26 +45,28 @@ watch(() => [props.source, video.nameOf(props.source), props.name], ([, current,
 }, { immediate: true })
 const slotIndex = computed(() => video.slots.of(props.source))
 /** The slot's assignment to this source. `now` is the server's latest report; `ended` says why it ended. */
-const seat = computed(() => video.slots.seats[slotIndex.value])
+const assignment = computed(() => video.slots.seats[slotIndex.value])
 /** The picture's state (live, still, stopped, waiting or none), since when, and why. */
 const how = computed<Condition>(() => condition({
-  slot: seat.value?.now, ended: seat.value?.ended, link: link.up, media: video.connected, last, before, asked,
+  slot: assignment.value?.now, ended: assignment.value?.ended, link: link.up, media: video.connected,
+  last: lastFrameAt, before: previousFrameAt, asked: requestedAt,
 }, now.value))
 const hasSound = computed(() => video.sources.get(props.source)?.powers?.includes('sounds') === true)
 /**
  * The ID of the source if it replays a recording (capability 'plays'). A replay is never marked as live, and
  * may be paused. The ID is remembered because the source disappears when the replay ends.
  */
-const recording = ref<ID>('')
-watch(() => video.sources.get(props.source), (s) => { if (s?.powers?.includes('plays')) recording.value = s.id }, { immediate: true })
-const replayed = computed(() => recording.value === props.source)
-const heard = computed(() => ear.source === props.source)
+const replaySourceID = ref<ID>('')
+watch(() => video.sources.get(props.source), (s) => { if (s?.powers?.includes('plays')) replaySourceID.value = s.id }, { immediate: true })
+const replayed = computed(() => replaySourceID.value === props.source)
+const soundOn = computed(() => ear.source === props.source)
 /** The simulcast layer (resolution) that fits the width shown. */
 const layer = computed(() => layerFor(width.value * devicePixelRatio))
 
 function painted(): void {
-  before = fresh.value ? last : 0 // the first picture of a stream may be old, so it proves no movement
-  last = now.value
+  // The first picture of a stream may be old, so it proves no movement.
+  previousFrameAt = fresh.value ? lastFrameAt : 0
+  lastFrameAt = now.value
   fresh.value = true
 }
 /** Keeps the last picture while a new connection is made. */
@@ -81,7 +85,8 @@ watch(() => props.source, () => {
   title.value = video.nameOf(props.source) || props.name || ''
   clearLastFrame()
   fresh.value = false
-  ;[last, before, asked] = [0, 0, now.value]
+  lastFrameAt = previousFrameAt = 0
+  requestedAt = now.value
   if (el.value) el.value.srcObject = null
 })
 watch([() => props.source, visible, layer], () => {
@@ -90,12 +95,12 @@ watch([() => props.source, visible, layer], () => {
 })
 // The stream is replaced when the connection (generation) or the slot's assignment (serial number n) changes.
 // The previous source must never appear under this name.
-watch([el, () => seat.value && `${video.generation}/${seat.value.n}`], ([v, key]) => {
+watch([el, () => assignment.value && `${video.generation}/${assignment.value.n}`], ([v, key]) => {
   const track = key ? video.track(slotIndex.value) : undefined
   if (!v || !track) return
   saveLastFrame()
   fresh.value = false
-  before = 0
+  previousFrameAt = 0
   v.srcObject = new MediaStream([track])
   void v.play().catch(() => undefined) // the element is muted, so autoplay rules don't block it
 }, { flush: 'post' })
@@ -125,7 +130,7 @@ let releaseVideo = (): void => undefined
 let stopWatching = (): void => undefined
 let observer: IntersectionObserver | undefined
 onMounted(() => {
-  releaseVideo = video.hold()
+  releaseVideo = video.hold() // keeps the video connection open
   observer = new IntersectionObserver(([e]) => { visible.value = e.isIntersecting })
   observer.observe(box.value!)
   stopWatching = watchFrames(el.value!, { painted, fresh: () => fresh.value, counted: () => video.counted(slotIndex.value) })
@@ -146,15 +151,15 @@ defineExpose({ element: el, how, replayed })
       <slot :how="how"></slot>
     </div>
     <figcaption>
-      <Figures v-if="figures && slotIndex >= 0" :slot-number="slotIndex" :shown="showReason ? undefined : seat?.now" />
+      <Figures v-if="figures && slotIndex >= 0" :slot-number="slotIndex" :shown="showReason ? undefined : assignment?.now" />
       <small v-if="showReason" class="why">{{ reason }}</small>
       <span class="line">
         <button
-          v-if="hasSound" class="ear" :class="{ on: heard }" :aria-pressed="heard" :title="$t(heard ? 'video.sound_off' : 'video.sound_on')"
-          :aria-label="$t(heard ? 'video.sound_off' : 'video.sound_on')" data-testid="listen" @click.stop="ear.toggle(source)" @dblclick.stop
+          v-if="hasSound" class="ear" :class="{ on: soundOn }" :aria-pressed="soundOn" :title="$t(soundOn ? 'video.sound_off' : 'video.sound_on')"
+          :aria-label="$t(soundOn ? 'video.sound_off' : 'video.sound_on')" data-testid="listen" @click.stop="ear.toggle(source)" @dblclick.stop
         >
-          <Icon :name="heard ? 'speak' : 'muted'" />
-          <template v-if="heard">{{ $t(ear.volume ? 'video.sound' : 'video.sound_held') }}</template>
+          <Icon :name="soundOn ? 'speak' : 'muted'" />
+          <template v-if="soundOn">{{ $t(ear.volume ? 'video.sound' : 'video.sound_held') }}</template>
         </button>
         <b class="ellipsis">{{ title }}</b>
         <span class="says">

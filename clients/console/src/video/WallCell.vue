@@ -29,18 +29,20 @@ const session = useSession()
 const record = useRecord()
 const link = useLink()
 const { t } = useI18n()
+/** `how`: whether the picture is live or has stopped, and since when. `replayed`: it shows a recording. */
 const picture = ref<{ element?: HTMLVideoElement; how: Condition; replayed: boolean }>()
 const steering = ref(false)
 /**
  * The picture at the time of the click. The patrol, which shows sources in turn in the unpinned cells, may
  * change the cell while a dialog is open.
  */
-interface Chosen { source: ID; name: string; site?: number }
-const sharing = ref<Chosen>()
-const clips = shallowRef<VideoSource>()
-const fetching = ref<Chosen & { since: number; still: boolean }>()
+interface DialogSource { source: ID; name: string; site?: number }
+const sharing = ref<DialogSource>()
+const clipDialogSource = shallowRef<VideoSource>()
+const fetching = ref<DialogSource & { since: number; still: boolean }>()
+/** The replay bar. `time` is when the visible frame was recorded. */
 const bar = ref<{ time?: number }>()
-const shot = ref<{ file: File; text: string; name: string }>()
+const snapshotToSend = ref<{ file: File; text: string; name: string }>()
 const draggedOver = ref(false)
 const cell = computed(() => walls.wall.cells[props.at])
 const info = computed(() => video.sources.get(cell.value.source))
@@ -50,18 +52,19 @@ watch(name, (n) => { if (n) cell.value.name = n }, { immediate: true })
 watch(info, (s) => { if (s) cell.value.site = s.site }, { immediate: true })
 /** steers: the camera can pan, tilt and zoom. plays: the source is the replay of a recording. */
 const can = (power: 'steers' | 'plays') => info.value?.powers?.includes(power) === true
+/** `walls.large` is the index of the enlarged cell, or -1. */
 const large = computed(() => walls.large === props.at)
-const steerer = computed(() => {
+const steererText = computed(() => {
   const by = info.value?.steered_by
   if (!by || steering.value) return ''
   return by === session.name ? t('video.steering') : t('video.steered', { who: record.personOf(by) })
 })
 
-const chosen = (): Chosen => ({ source: cell.value.source, name: name.value, site: cell.value.site })
+const currentSource = (): DialogSource => ({ source: cell.value.source, name: name.value, site: cell.value.site })
 watch(() => cell.value.source, () => { steering.value = false }) // the pad belonged to another camera
 
-function enlarge(): void { walls.large = large.value ? -1 : props.at }
-function steer(): void {
+function toggleEnlarged(): void { walls.large = large.value ? -1 : props.at }
+function toggleSteering(): void {
   steering.value = !steering.value
   if (steering.value) cell.value.pinned = true // otherwise the patrol would replace the picture
 }
@@ -74,7 +77,7 @@ async function takeSnapshot(): Promise<void> {
   const takenAt = p.replayed ? bar.value?.time : receivedAt
   const c = captions(n, takenAt, p.replayed && t('video.replay.taken'))
   await attempt(async () => {
-    shot.value = {
+    snapshotToSend.value = {
       file: await snapshot(p.element!, c.under, c.file), text: t('video.snap_text', { name: n, at: c.at }), name: n,
     }
   })
@@ -83,7 +86,7 @@ async function requestStill(): Promise<void> {
   if (await attempt(() => link.ask('still', { slot: video.slots.of(cell.value.source) }))) toast(t('video.still_asked'))
 }
 /** Opens the dialog for pictures that come by message. since: where the clip starts; 0: the last seconds. */
-function openFetchDialog(since: number, still = false): void { fetching.value = { ...chosen(), since, still } }
+function openFetchDialog(since: number, still = false): void { fetching.value = { ...currentSource(), since, still } }
 /** A remedy replaces missing video: a still on the slot, or a still or a clip ('fetch-cut') by message. */
 async function applyRemedy(remedy: string, how: Condition): Promise<void> {
   if (remedy === 'still') await requestStill()
@@ -104,11 +107,11 @@ const drag = (e: DragEvent): void => { e.dataTransfer?.setData('text/x-source', 
   >
     <Picture
       v-if="cell.source" ref="picture" :source="cell.source" :name="cell.name" :message="cell.message" :figures="figures" :draggable="!steering"
-      @dragstart="drag" @dblclick="enlarge"
+      @dragstart="drag" @dblclick="toggleEnlarged"
     >
       <template #default="{ how }">
         <SteerPad v-if="steering && info" :key="cell.source" :source="cell.source" />
-        <span v-else-if="steerer" class="chip warn steerer">{{ steerer }}</span>
+        <span v-else-if="steererText" class="chip warn steerer">{{ steererText }}</span>
         <div class="remedies" @dblclick.stop>
           <button
             v-for="r in remedies(how, cell.site)" :key="r" class="small" :data-testid="r"
@@ -128,17 +131,18 @@ const drag = (e: DragEvent): void => { e.dataTransfer?.setData('text/x-source', 
             <Icon name="pin" />
           </button>
           <button
-            v-if="can('steers') && session.has('steer')" class="small" :class="{ on: steering }" data-testid="steer" :aria-pressed="steering" @click="steer"
+            v-if="can('steers') && session.has('steer')" class="small" :class="{ on: steering }" data-testid="steer"
+            :aria-pressed="steering" @click="toggleSteering"
           >
             {{ $t('video.steer') }}
           </button>
           <button class="small" data-testid="snap" @click="takeSnapshot">{{ $t('video.snap') }}</button>
-          <button v-if="info" class="small" data-testid="push" @click="sharing = chosen()">{{ $t('video.push') }}</button>
+          <button v-if="info" class="small" data-testid="push" @click="sharing = currentSource()">{{ $t('video.push') }}</button>
           <button class="small" data-testid="fetch" @click="openFetchDialog(0)">{{ $t('video.fetch.button') }}</button>
-          <button v-if="info && !can('plays')" class="small" data-testid="clips" @click="clips = info">{{ $t('video.rec.button') }}</button>
+          <button v-if="info && !can('plays')" class="small" data-testid="clips" @click="clipDialogSource = info">{{ $t('video.rec.button') }}</button>
           <button
             class="small" data-testid="enlarge" :title="large ? $t('video.shrink') : $t('video.enlarge')"
-            :aria-label="large ? $t('video.shrink') : $t('video.enlarge')" @click="enlarge"
+            :aria-label="large ? $t('video.shrink') : $t('video.enlarge')" @click="toggleEnlarged"
           >
             <Icon :name="large ? 'shrink' : 'enlarge'" />
           </button>
@@ -151,9 +155,12 @@ const drag = (e: DragEvent): void => { e.dataTransfer?.setData('text/x-source', 
       v-if="sharing" :title="$t('video.push_title', { name: sharing.name })" :text="$t('video.push_text', { name: sharing.name })" :source="sharing.source"
       @close="sharing = undefined"
     />
-    <SendDialog v-if="shot" :title="$t('video.snap_title', { name: shot.name })" :text="shot.text" :file="shot.file" @close="shot = undefined" />
+    <SendDialog
+      v-if="snapshotToSend" :title="$t('video.snap_title', { name: snapshotToSend.name })"
+      :text="snapshotToSend.text" :file="snapshotToSend.file" @close="snapshotToSend = undefined"
+    />
     <FetchDialog v-if="fetching" v-bind="fetching" @close="fetching = undefined" />
-    <ClipDialog v-if="clips" :source="clips" @close="clips = undefined" />
+    <ClipDialog v-if="clipDialogSource" :source="clipDialogSource" @close="clipDialogSource = undefined" />
   </article>
 </template>
 

@@ -12,7 +12,7 @@ const RETRY_MS = [1000, 2000, 5000, 10000, 20000]
 /** After these reasons the source doesn't exist any more. */
 const FINAL_REASONS = ['recording_over']
 
-/** One source on one slot, shared by all frames (Picture components) that show it. */
+/** One source on one slot, shared by all viewers (Picture components) that show it. */
 export interface Seat {
   /** A serial number, by which late callbacks notice that the slot was reused. */
   n: number
@@ -29,13 +29,13 @@ export interface Seat {
   /** The number of requests since the last picture. */
   tries: number
 }
-/** What one frame wants to show. */
+/** What one viewer wants to show. */
 interface Wish { source: ID; layer: number; message?: ID }
 type Ask = (t: 'watch' | 'unwatch', fields: Record<string, unknown>) => Promise<unknown>
 const reasonOf = (err: unknown): string => String((err as { reason?: string }).reason ?? 'unreachable')
 
 /**
- * Gives each requested source a slot, and requests pictures for the largest frame that shows it. The wishes
+ * Gives each requested source a slot, and requests pictures for the largest viewer that shows it. The wishes
  * are kept, so that everything can be requested again after a lost link.
  */
 export class Slots {
@@ -50,14 +50,14 @@ export class Slots {
 
   constructor(private ask: Ask) {}
 
-  /** A frame wants to show a source, at most in this layer. message: the message that shared it. */
-  want(frame: number, source: ID, layer: number, message?: ID): void {
-    const now = this.wishes.get(frame)
-    if (now?.source === source && now.layer === layer) return
-    this.wishes.set(frame, { source, layer, message })
+  /** A viewer wants to show a source, at most in this layer. message: the message that shared it. */
+  want(viewer: number, source: ID, layer: number, message?: ID): void {
+    const previous = this.wishes.get(viewer)
+    if (previous?.source === source && previous.layer === layer) return
+    this.wishes.set(viewer, { source, layer, message })
     this.settle()
   }
-  drop(frame: number): void { if (this.wishes.delete(frame)) this.settle() }
+  drop(viewer: number): void { if (this.wishes.delete(viewer)) this.settle() }
   get idle(): boolean { return this.wishes.size === 0 }
 
   /** The slot of a source. -1: it has none, because all are taken. */
@@ -69,7 +69,7 @@ export class Slots {
     if (!seat || seat.leaving) return
     if (!isNone(m.source)) {
       if (m.source !== seat.source) return
-      // Keep counting tries until pictures arrive: a camera that is still being called may refuse.
+      // Step 'nothing' means no pictures yet. Keep counting tries: a camera being called may still refuse.
       Object.assign(seat, { now: m, ended: undefined, tries: m.step === 'nothing' ? seat.tries : 0 })
       this.cancelRetry(seat.n)
     } else if (m.why !== 'closed') this.markEnded(m.slot, m.why || 'ended')
@@ -99,13 +99,14 @@ export class Slots {
     for (const w of this.wishes.values()) wanted.set(w.source, Math.max(wanted.get(w.source) ?? 0, w.layer))
     this.seats.forEach((s, i) => { if (s && !s.leaving && !wanted.has(s.source)) void this.leave(i) })
     for (const [source, layer] of wanted) {
-      const at = this.of(source)
-      const target = at < 0 ? this.seats.indexOf(undefined) : at
+      const currentSlot = this.of(source)
+      const needsSlot = currentSlot < 0
+      const target = needsSlot ? this.seats.indexOf(undefined) : currentSlot
       if (target < 0) continue // no slot is free; settle runs again when one has been freed
-      if (at < 0) {
+      if (needsSlot) {
         const message = [...this.wishes.values()].find((w) => w.source === source && w.message)?.message
         this.seats[target] = { n: ++this.lastSerial, source, layer, message, leaving: false, tries: 0 }
-      } else if (this.seats[at]!.layer === layer) continue
+      } else if (this.seats[currentSlot]!.layer === layer) continue
       this.seats[target]!.layer = layer
       void this.watch(target)
     }

@@ -43,15 +43,15 @@ export const useVideo = defineStore('video', () => {
     return s.kind === 'console' || s.kind === 'screen' ? `${s.name} · ${i18n.global.t(`video.${s.kind}`)}` : s.name
   }
   let session: PictureSession | undefined
-  let holders = 0 // users of the connection: see hold
-  let followers = 0 // users of the list of sources: see follow
-  let stale = true
+  let connectionUsers = 0
+  let listUsers = 0
+  let listStale = true
   let idleTimer: ReturnType<typeof setTimeout> | undefined
   let lastFrameID = 0
   const readyCallbacks: (() => void)[] = []
 
   async function load(): Promise<void> {
-    stale = false
+    listStale = false
     listRetry.stop()
     try {
       const before = sources.value
@@ -61,31 +61,31 @@ export const useVideo = defineStore('video', () => {
       listRetry.done()
       slots.revive((id) => sources.value.get(id)?.online === true && !before.get(id)?.online)
     } catch {
-      stale = true
+      listStale = true
       failed.value = true
       listRetry.after(LIST_RETRY_MS)
     }
   }
-  const refresh = (): void => { stale = true; if (followers && link.up) void load() }
+  const refresh = (): void => { listStale = true; if (listUsers && link.up) void load() }
   // Again is a retry timer with backoff: after() arms it, and done() cancels it and resets the backoff.
   const listRetry = new Again(refresh)
   /** Keeps the list of sources fresh until the returned function is called. */
   function follow(): () => void {
-    followers++
-    if (stale && link.up) void load()
-    return () => { followers-- }
+    listUsers++
+    if (listStale && link.up) void load()
+    return () => { listUsers-- }
   }
 
   /** Keeps the connection open until the returned function is called. */
   function hold(): () => void {
-    holders++
+    connectionUsers++
     clearTimeout(idleTimer)
     if (!session && link.up) void negotiate()
     return () => {
-      holders--
-      if (holders) return
+      connectionUsers--
+      if (connectionUsers) return
       clearTimeout(idleTimer)
-      idleTimer = setTimeout(() => { if (!holders) close() }, IDLE_MS)
+      idleTimer = setTimeout(() => { if (!connectionUsers) close() }, IDLE_MS)
     }
   }
   function close(): void {
@@ -115,7 +115,7 @@ export const useVideo = defineStore('video', () => {
       const reply = await link.ask('video_offer', { sdp })
       if (session !== created) return
       await created.answer(String(reply.sdp))
-      slots.renew()
+      slots.renew() // requests all watched sources again
       for (const f of readyCallbacks) f()
       if (!connected.value) reconnect.after(CONNECT_MS)
       // Start again if the browser finds no ICE candidate in time.
@@ -126,31 +126,33 @@ export const useVideo = defineStore('video', () => {
   link.on('up', () => {
     reconnect.done()
     refresh()
-    if (holders) void negotiate()
+    if (connectionUsers) void negotiate()
     else close()
   })
   link.on('sources', refresh)
   link.on('video_slot', (m) => slots.take(m as unknown as VideoSlot))
 
   /** Tells the person who requested pictures by message that they arrive, or why not. */
-  function fetched(r: PictureRequest): void {
+  function announceFetchResult(r: PictureRequest): void {
     const { t, te } = i18n.global
     if (r.unit !== useSession().unit || r.state === 'asked') return
     const why = `video.fetch.why.${r.reason}`
     if (r.state === 'sent') toast(t('video.fetch.came', { name: r.text }))
     else toast(t('video.fetch.refused', { name: r.text, why: te(why) ? t(why) : r.reason ?? '' }), 'warn')
   }
-  useRecord().watch((ev) => { if (ev.type === 'picture' && ev.data) fetched(ev.data) })
+  useRecord().watch((ev) => { if (ev.type === 'picture' && ev.data) announceFetchResult(ev.data) })
 
   /** Returns a unique number for a Picture component, with which it requests a slot. */
   const frame = (): number => ++lastFrameID
   const track = (slot: number): MediaStreamTrack | undefined => session?.receivers[slot]?.track
   /** The track with the sound of a watched source. */
   const ear = (): MediaStreamTrack | undefined => session?.ear?.track
+  /** The browser's reception statistics for a slot. */
   async function counted(slot: number): Promise<Counted | undefined> {
     const receiver = session?.receivers[slot]
     return receiver && count((await receiver.getStats()).values())
   }
+  /** Sends this page's camera or screen. A null track stops it. */
   const send = (what: What, t: MediaStreamTrack | null): Promise<void> => session?.send(what, t) ?? Promise.resolve()
   const limit = (what: What, layer: number, bps: number): void => { void session?.limit(what, layer, bps) }
   /** Calls f after each new connection. */

@@ -2,7 +2,7 @@ import type { ID } from '../wire/types'
 
 export type Size = 1 | 4 | 9 | 16
 export const sizes: Size[] = [1, 4, 9, 16]
-/** A cell of the wall. A person's choice is pinned, and the patrol leaves it alone. */
+/** A cell of the wall. A source that the user chose is pinned: the patrol (see below) doesn't replace it. */
 export interface Cell { source: ID; pinned: boolean; name?: string; message?: ID; site?: number; replay?: { from: number; to: number } }
 /** The wall. Only its first `size` cells are visible. */
 export interface Wall { size: Size; cells: Cell[] }
@@ -14,17 +14,25 @@ export interface Patrol { dwell: number; rounds: Round[] }
 /** The number of cells of the largest wall. */
 export const MOST = 16
 export const dwells = [5, 10, 20, 30, 60]
-const empty = (): Cell => ({ source: '', pinned: false })
-export const newWall = (): Wall => ({ size: 4, cells: Array.from({ length: MOST }, empty) })
+const emptyCell = (): Cell => ({ source: '', pinned: false })
+export const newWall = (): Wall => ({ size: 4, cells: Array.from({ length: MOST }, emptyCell) })
 
 /** Repairs a stored wall, whichever version wrote it. */
 export function mended(w: Partial<Wall> | undefined): Wall {
   const cells = Array.isArray(w?.cells) ? w.cells : []
-  return { size: sizes.includes(w?.size as Size) ? w!.size! : 4, cells: Array.from({ length: MOST }, (_, i) => ({
-    source: typeof cells[i]?.source === 'string' ? cells[i].source : '', pinned: cells[i]?.pinned === true,
-    ...(cells[i]?.name ? { name: String(cells[i].name) } : {}), ...(cells[i]?.message ? { message: String(cells[i].message) } : {}),
-    ...(cells[i]?.site ? { site: Number(cells[i].site) } : {}),
-  })) }
+  return {
+    size: sizes.includes(w?.size as Size) ? w!.size! : 4,
+    cells: Array.from({ length: MOST }, (_, i) => mendedCell(cells[i])),
+  }
+}
+function mendedCell(c: Partial<Cell> | undefined): Cell {
+  return {
+    source: typeof c?.source === 'string' ? c.source : '',
+    pinned: c?.pinned === true,
+    ...(c?.name ? { name: String(c.name) } : {}),
+    ...(c?.message ? { message: String(c.message) } : {}),
+    ...(c?.site ? { site: Number(c.site) } : {}),
+  }
 }
 export function mendedPatrol(p: Partial<Patrol> | undefined): Patrol {
   const rounds = (Array.isArray(p?.rounds) ? p.rounds : []).filter((r) => Array.isArray(r?.sources) && r.sources.length > 0)
@@ -63,8 +71,8 @@ export function resize(w: Wall, size: Size): void {
     if (w.cells.slice(size, w.size).some((c) => c.source)) {
       // The sources that don't fit are stored behind the visible cells, and return when the wall grows.
       const rest = occupied.filter((c) => !kept.includes(c))
-      w.cells = [...occupied.filter((c) => kept.includes(c)), ...Array.from({ length: size - kept.length }, empty), ...rest]
-      while (w.cells.length < MOST) w.cells.push(empty())
+      w.cells = [...occupied.filter((c) => kept.includes(c)), ...Array.from({ length: size - kept.length }, emptyCell), ...rest]
+      while (w.cells.length < MOST) w.cells.push(emptyCell())
     }
   }
   w.size = size
@@ -95,12 +103,12 @@ export function turns(p: Patrol, free: number, visible: (source: ID) => boolean)
 
 /** Shows one step in the cells that aren't pinned. Sources that stay keep their cells. */
 export function show(w: Wall, sources: ID[]): void {
-  const places = w.cells.slice(0, w.size).flatMap((c, i) => (c.pinned ? [] : [i]))
-  const stay = new Set(places.map((i) => w.cells[i].source).filter((s) => s && sources.includes(s)))
-  const fresh = sources.filter((s) => !stay.has(s))
-  for (const i of places) {
-    if (stay.has(w.cells[i].source)) continue
-    const source = fresh.shift() ?? ''
+  const unpinnedIndexes = w.cells.slice(0, w.size).flatMap((c, i) => (c.pinned ? [] : [i]))
+  const staying = new Set(unpinnedIndexes.map((i) => w.cells[i].source).filter((s) => s && sources.includes(s)))
+  const arriving = sources.filter((s) => !staying.has(s))
+  for (const i of unpinnedIndexes) {
+    if (staying.has(w.cells[i].source)) continue
+    const source = arriving.shift() ?? ''
     if (w.cells[i].source !== source) w.cells[i] = { source, pinned: false }
   }
 }

@@ -36,6 +36,7 @@ export const useVoice = defineStore('voice', () => {
   const unplugged = ref('')
   const outputs = ref<MediaDeviceInfo[]>([])
   const inputs = ref<MediaDeviceInfo[]>([])
+  /** The speech that each of the connection's fixed audio streams carries now, or null. */
   const slots = ref<(Stream | null)[]>(Array<Stream | null>(SLOTS).fill(null))
   /** The microphone is on the air but delivers nothing. */
   const silent = ref(false)
@@ -56,7 +57,7 @@ export const useVoice = defineStore('voice', () => {
     player ??= new Player((b) => { autoplayBlocked.value = b })
     player.attach(slot, t)
   }))
-  let track: MediaStreamTrack | undefined
+  let micTrack: MediaStreamTrack | undefined
   let onAir = false
   let reportLoss: (cause: string) => void = () => undefined
 
@@ -71,20 +72,20 @@ export const useVoice = defineStore('voice', () => {
 
   async function openMic(): Promise<void> {
     if (!secure) { mic.value = 'insecure'; return }
-    track?.stop()
-    track = undefined
+    micTrack?.stop()
+    micTrack = undefined
     const audio: MediaTrackConstraints = {
       channelCount: 1, echoCancellation: settings.echo, noiseSuppression: settings.noise, autoGainControl: settings.gain,
       ...(settings.mic ? { deviceId: { ideal: settings.mic } } : {}),
     }
     try {
-      const fresh = (await navigator.mediaDevices.getUserMedia({ audio })).getAudioTracks()[0]
-      fresh.onended = () => { mic.value = 'lost'; void session?.air(null); reportLoss('mic_lost') }
-      track = fresh
+      const newTrack = (await navigator.mediaDevices.getUserMedia({ audio })).getAudioTracks()[0]
+      newTrack.onended = () => { mic.value = 'lost'; void session?.air(null); reportLoss('mic_lost') }
+      micTrack = newTrack
       mic.value = 'ready'
       unplugged.value = ''
       tones.prepare() // a page with an open microphone may sound without a click
-      if (onAir) void session?.air(fresh)
+      if (onAir) void session?.air(newTrack)
     } catch (err) {
       const name = (err as DOMException).name
       if (name === 'NotFoundError' || name === 'OverconstrainedError') mic.value = 'missing'
@@ -96,9 +97,9 @@ export const useVoice = defineStore('voice', () => {
   async function refreshDevices(): Promise<void> {
     if (!secure) return
     const list = await navigator.mediaDevices.enumerateDevices()
-    const gone = (before: MediaDeviceInfo[], kind: string) =>
+    const findRemoved = (before: MediaDeviceInfo[], kind: string) =>
       before.find((d) => d.deviceId && d.label && !list.some((n) => n.kind === kind && n.deviceId === d.deviceId))
-    const missing = gone(outputs.value, 'audiooutput') ?? gone(inputs.value, 'audioinput')
+    const missing = findRemoved(outputs.value, 'audiooutput') ?? findRemoved(inputs.value, 'audioinput')
     if (missing) unplugged.value = missing.label
     else if (unplugged.value && list.some((d) => d.label === unplugged.value)) unplugged.value = ''
     outputs.value = list.filter((d) => d.kind === 'audiooutput')
@@ -110,18 +111,18 @@ export const useVoice = defineStore('voice', () => {
     if ((mic.value === 'lost' || mic.value === 'missing') && inputs.value.length) await openMic()
   }
 
-  let stopWatching: () => void = () => undefined
-  /** Switches the microphone. byKey: the person is about to speak, so a silent one is reported. */
+  let stopSilenceWatch: () => void = () => undefined
+  /** Starts or stops sending the microphone. `byKey`: the user means to speak, so silence is reported. */
   function air(on: boolean, byKey = false): void {
     onAir = speaking.value = on
-    void session?.air(on && track ? track : null)
-    stopWatching()
-    stopWatching = on
-      ? watchSilence(async () => ({ muted: !!track?.muted, level: byKey ? await session?.level().catch(() => undefined) : undefined }), setSilent)
+    void session?.air(on && micTrack ? micTrack : null)
+    stopSilenceWatch()
+    stopSilenceWatch = on
+      ? watchSilence(async () => ({ muted: !!micTrack?.muted, level: byKey ? await session?.level().catch(() => undefined) : undefined }), setSilent)
       : () => undefined
   }
   function setSilent(isSilent: boolean): void {
-    if (isSilent && !silent.value) tones.sound('nobody')
+    if (isSilent && !silent.value) tones.sound('nobody') // the "nobody hears you" tone
     silent.value = isSilent
   }
 
@@ -140,7 +141,7 @@ export const useVoice = defineStore('voice', () => {
       const reply = await link.ask('offer', { sdp: await offer, ...(packet.value ? { ptime: packet.value } : {}) })
       if (session !== created) return
       await created.answer(String(reply.sdp))
-      if (onAir && track) void created.air(track)
+      if (onAir && micTrack) void created.air(micTrack)
       if (!connected.value) reconnect.after(CONNECT_MS)
       // Start again if the browser finds no ICE candidate in time.
       whenBlind(created.pc, () => { if (link.up) void negotiate() })
@@ -189,6 +190,7 @@ export const useVoice = defineStore('voice', () => {
     apply()
   })
 
+  /** Routes speech, tones and the alarm to the chosen output devices. */
   async function applySinks(): Promise<void> {
     player ??= new Player((b) => { autoplayBlocked.value = b })
     await player.setSink(settings.speaker)
@@ -200,7 +202,7 @@ export const useVoice = defineStore('voice', () => {
   watch(ducking, apply)
   watch(packet, () => { if (session && link.up) void negotiate() })
   /** The open microphone. On an iPhone a second one would silence it, so recordings use this one, too. */
-  const microphone = (): MediaStreamTrack | undefined => track
+  const microphone = (): MediaStreamTrack | undefined => micTrack
 
   async function unblock(): Promise<void> {
     await tones.unblock()
@@ -214,8 +216,8 @@ export const useVoice = defineStore('voice', () => {
     session?.close()
     session = undefined
     spare.drop()
-    track?.stop()
-    track = undefined
+    micTrack?.stop()
+    micTrack = undefined
     mic.value = 'unknown'
     connected.value = false
     player?.stop()

@@ -14,23 +14,23 @@ import { useReading } from './reading'
 import { extent } from './shapes'
 import { useWarnings } from './store'
 
-/** Coverage by place, as a list with the worst first, and on the map. */
+/** How many people a notice has reached in each division: as a list, worst first, and on the map. */
 const props = defineProps<{ notice: Notice }>()
 const emit = defineEmits<{ list: [division: string] }>()
 const [warnings, plot] = [useWarnings(), usePlot()]
 const stopRefreshingMap = plot.follow()
 onUnmounted(stopRefreshingMap)
 /** The divisions that were opened, the largest first. */
-const trail = ref<string[]>([])
+const openedDivisions = ref<string[]>([])
 /**
  * The level of the places shown, as an index in `levels`: one below the opened division, or below the site's.
  */
 const level = computed(() => {
-  const within = trail.value.at(-1) ?? warnings.own
+  const within = openedDivisions.value.at(-1) ?? warnings.own
   return within ? Math.min(levelOf(within) + 1, levels.length - 1) : levels.indexOf('township')
 })
 const { value: answer, failed } = useReading<List<Tally & { division: string }>>(() =>
-  `/notices/${props.notice.id}/places` + query({ level: levels[level.value], division: trail.value.at(-1) }))
+  `/notices/${props.notice.id}/places` + query({ level: levels[level.value], division: openedDivisions.value.at(-1) }))
 const places = computed(() => (answer.value?.items ?? []).map((p) => ({ ...p, name: p.division && warnings.nameOf(p.division) })).sort(worstFirst))
 /** People whose division is larger than the places shown have a row, but no spot on the map. */
 const isAtLevel = (code: string) => levelOf(code) === level.value
@@ -40,6 +40,7 @@ const canDrillDown = (code: string) => isAtLevel(code) && level.value < levels.l
 const locationByName = shallowRef<Record<string, Place>>({})
 watch([() => places.value.map((p) => p.name).sort().join(), () => plot.drawings.size], async () => {
   if (plot.drawings.size) {
+    // The map's worker searches the drawings for these names.
     locationByName.value = await plot
       .work<Record<string, Place>>({ do: 'find', names: places.value.map((p) => p.name) })
       .catch(() => ({}))
@@ -49,15 +50,16 @@ const located = computed(() => places.value.flatMap((p) => {
   const at = locationByName.value[p.name] ?? warnings.divisions.get(p.division)?.centre
   return at && isAtLevel(p.division) ? [{ ...p, at }] : []
 }))
-const unlocated = computed(() => places.value.filter((p) => isAtLevel(p.division)).length - located.value.length)
+const unlocatedCount = computed(() => places.value.filter((p) => isAtLevel(p.division)).length - located.value.length)
 const shapes = computed(() => areaOf(props.notice))
+/** The points that the map must fit into view. */
 const around = computed(() => [...located.value.map((p) => p.at), ...extent(shapes.value)])
 </script>
 
 <template>
   <div class="coverage">
     <div class="scroll">
-      <button v-if="trail.length" class="small" @click="trail.pop()">← {{ warnings.nameOf(trail.at(-1)!) }}</button>
+      <button v-if="openedDivisions.length" class="small" @click="openedDivisions.pop()">← {{ warnings.nameOf(openedDivisions.at(-1)!) }}</button>
       <p v-if="failed" class="bad" role="alert">{{ failed }}</p>
       <table data-testid="places">
         <thead>
@@ -69,7 +71,7 @@ const around = computed(() => [...located.value.map((p) => p.at), ...extent(shap
         <tbody>
           <tr v-for="p in places" :key="p.division">
             <td>
-              <button v-if="canDrillDown(p.division)" class="plain name" @click="trail.push(p.division)">{{ p.name }} ›</button>
+              <button v-if="canDrillDown(p.division)" class="plain name" @click="openedDivisions.push(p.division)">{{ p.name }} ›</button>
               <template v-else-if="p.name">{{ p.name }}{{ isAtLevel(p.division) ? '' : $t('warnings.undivided') }}</template>
               <template v-else>{{ $t('warnings.no_place') }}</template>
             </td>
@@ -90,7 +92,7 @@ const around = computed(() => [...located.value.map((p) => p.at), ...extent(shap
           {{ marks[condition(p)] }} {{ p.name }} {{ percent(p) }}%
         </button>
       </PlotView>
-      <small v-if="unlocated" class="dim">{{ $t('warnings.off_map', { n: unlocated }) }}</small>
+      <small v-if="unlocatedCount" class="dim">{{ $t('warnings.off_map', { n: unlocatedCount }) }}</small>
     </div>
   </div>
 </template>

@@ -30,6 +30,7 @@ const filters: Filter[] = [
   { state: 'unreachable', only: (r) => !withheld(r) && !waitsForLine(r) }, { state: 'unreachable', only: waitsForLine },
 ]
 const pages = filters.map((filter) => useRecipients(props.notice.id, () => filter, 50).page)
+/** More people are unreachable than the loaded pages name. */
 const namesOnlySome = computed(() => pages.some((page) => page.value?.next))
 
 /** Uses the fuller tally. Events can lag, and the panel would then show delivered sites without their people. */
@@ -47,44 +48,45 @@ function rank(r: Recipient): number {
 }
 const people = computed(() => pages.flatMap((page) => [...(page.value?.rows ?? [])].sort((a, b) => rank(a) - rank(b))))
 const silentSites = computed(() => info.value?.silent ?? [])
-const uncounted = computed(() => silentSites.value.filter((s) => !endedThere(s)).length)
+/** The number of silent sites whose people are missing from the tally. */
+const uncountedSites = computed(() => silentSites.value.filter((s) => !endedThere(s)).length)
 const outlets = computed(() => info.value?.outlets ?? [])
 const isRespondingSite = (site: number) => site !== session.site?.number && !silentSites.value.some((s) => s.site === site)
-const sites = computed(() => [
+const siteStates = computed(() => [
   ...(info.value?.sites ?? []).filter((s) => isRespondingSite(s.site)).map(() => 'delivered' as const),
   ...silentSites.value.map(stateOfSite),
 ])
 const unreachedSites = computed(() => silentSites.value.filter((s) => s.reason).map(unreachedSite))
 /** Members of the addressed groups who belong to other sites. The notice doesn't reach them. */
-const foreign = computed(() => (info.value?.foreign ?? []).map(foreignMember))
+const foreignMembers = computed(() => (info.value?.foreign ?? []).map(foreignMember))
 /** Sites that have the notice, but have stopped sending it. */
 const stalled = computed(() => info.value?.stalled ?? [])
-const everybody = computed(() => {
+const peopleTally = computed(() => {
   const listed = deliveryOf(tally.value, stalled.value)
-  return { ...listed, unreachable: (listed.unreachable ?? 0) + foreign.value.length }
+  return { ...listed, unreachable: (listed.unreachable ?? 0) + foreignMembers.value.length }
 })
 /** Sites that have reported how many people they didn't reach, but not yet their names. */
 const unlistedSites = computed(() =>
   (info.value?.unlisted ?? []).filter((u) => !stalled.value.some((s) => s.site === u.site)))
 const unreachedPeople = computed(() => [
-  ...foreign.value, ...unlistedSites.value.map(unlistedSite), ...stalled.value.map(stalledSite),
+  ...foreignMembers.value, ...unlistedSites.value.map(unlistedSite), ...stalled.value.map(stalledSite),
   ...people.value.map((r) => unreachedPerson(r, props.notice.id)),
 ])
 const unreachedOutlets = computed(() => outlets.value.filter((o) => stateOfOutlet(o) === 'unreachable').map(unreachedOutlet))
 /** If this notice is an all-clear: a later warning that is still in force, and so has overtaken it. */
-const newer = computed(() => info.value?.newer?.[0])
-/** Sites withhold an overtaken all-clear from this cluster version on. */
+const newerWarningID = computed(() => info.value?.newer?.[0])
+/** Sites with an older cluster version send an all-clear even if a newer warning has overtaken it. */
 const WITHHOLDS_SINCE_VERSION = 10
 const olderSites = computed(() => useSites().list
   .filter((s) => props.notice.below?.includes(s.site) && (s.cluster_version ?? 0) < WITHHOLDS_SINCE_VERSION)
   .map((s) => s.name).join('、'))
-watch(newer, (id) => { if (id && !useSites().loaded) void useSites().load() }, { immediate: true })
+watch(newerWarningID, (id) => { if (id && !useSites().loaded) void useSites().load() }, { immediate: true })
 /** The usual advice is to pass a notice on, which may be fatal for an all-clear that a newer warning has overtaken. */
 const withAdvice = (lines: UnreachedLine[]) =>
-  (newer.value ? lines.map((x) => ({ ...x, advice: word('advice', 'overtaken') })) : lines)
+  (newerWarningID.value ? lines.map((x) => ({ ...x, advice: word('advice', 'overtaken') })) : lines)
 /** The wait for SMS delivery reports. A mobile that is off or has no network causes neither report nor refusal. */
 const REPORT_WITHIN_MS = 45_000
-const reportsDue = computed(() => {
+const smsReportsDue = computed(() => {
   const hasEnded = !!props.notice.cause
   const isAllClear = lifts(props.notice)
   return !hasEnded && !isAllClear && now.value - props.notice.at > REPORT_WITHIN_MS
@@ -96,25 +98,25 @@ const ownRecipient = (who: UnreachedLine) => people.value.find((r) => keyOf(r) =
 <template>
   <div class="parts" data-testid="notice-delivery">
     <p v-if="failed" class="bad" role="alert">{{ failed }}</p>
-    <p v-if="newer" class="bad" data-testid="notice-overtaken">
+    <p v-if="newerWarningID" class="bad" data-testid="notice-overtaken">
       <b>{{ $t('warnings.overtaken') }}</b>
       <b v-if="olderSites">{{ $t('warnings.older_all_clear', { sites: olderSites }) }}</b>
-      <button class="small" @click="attempt(() => warnings.show(newer!))">{{ $t('warnings.show_newer') }}</button>
+      <button class="small" @click="attempt(() => warnings.show(newerWarningID!))">{{ $t('warnings.show_newer') }}</button>
     </p>
     <p v-if="listMissing" class="warn" :data-delivery-worst="info?.cause ? 'unreachable' : 'waiting'">
       {{ $t(info?.cause ? 'warnings.never_listed' : 'warnings.listing') }}
     </p>
-    <section v-if="sites.length" data-testid="delivery-sites">
+    <section v-if="siteStates.length" data-testid="delivery-sites">
       <h3>{{ $t('warnings.part.sites') }}</h3>
-      <DeliverySummary :tally="tallyOf(sites)" :unreached="withAdvice(unreachedSites)" />
+      <DeliverySummary :tally="tallyOf(siteStates)" :unreached="withAdvice(unreachedSites)" />
     </section>
     <section v-if="outlets.length" data-testid="delivery-outlets">
       <h3>{{ $t('warnings.part.outlets') }}</h3>
       <DeliverySummary :tally="tallyOf(outlets.map(stateOfOutlet))" :unreached="withAdvice(unreachedOutlets)" />
     </section>
-    <section v-if="tally.listed || foreign.length" data-testid="delivery-people">
+    <section v-if="tally.listed || foreignMembers.length" data-testid="delivery-people">
       <h3>{{ $t('warnings.tab.people') }}</h3>
-      <DeliverySummary :tally="everybody" :unreached="withAdvice(unreachedPeople)" :needs-confirmation="tally.to_call > 0">
+      <DeliverySummary :tally="peopleTally" :unreached="withAdvice(unreachedPeople)" :needs-confirmation="tally.to_call > 0">
         <template #action="{ who }">
           <button v-if="warnings.writes && ownRecipient(who)" class="small" @click="emit('open', ownRecipient(who)!)">
             {{ $t('warnings.contact') }}
@@ -122,12 +124,12 @@ const ownRecipient = (who: UnreachedLine) => people.value.find((r) => keyOf(r) =
         </template>
       </DeliverySummary>
       <b v-if="namesOnlySome" class="bad" data-testid="names-only-some">{{ $t('warnings.only_some', { n: people.length }) }}</b>
-      <UnreportedLine v-if="reportsDue && everybody.sent" :notice="notice.id" :count="everybody.sent" />
-      <b v-if="uncheckedGateways.length && everybody.sent" class="warn" data-testid="texts-unchecked">
+      <UnreportedLine v-if="smsReportsDue && peopleTally.sent" :notice="notice.id" :count="peopleTally.sent" />
+      <b v-if="uncheckedGateways.length && peopleTally.sent" class="warn" data-testid="texts-unchecked">
         {{ $t('warnings.unchecked', { names: uncheckedGateways.join('、') }) }}
       </b>
       <b v-if="tally.withheld" class="dim">{{ $t('warnings.withheld', { n: tally.withheld }) }}</b>
-      <b v-if="uncounted" class="warn">{{ $t('warnings.without_silent', { n: uncounted }) }}</b>
+      <b v-if="uncountedSites" class="warn">{{ $t('warnings.without_silent', { n: uncountedSites }) }}</b>
     </section>
   </div>
 </template>

@@ -40,14 +40,16 @@ onMounted(async () => {
 /**
  * What the form still lacks. There is no preview without a hazard, complete shapes, or the named recipients.
  */
-const missing = computed(() => lacks(form.value))
-const { preview, fresh, failed } = usePreview(() => (missing.value === 'hazard' || missing.value === 'shape' || missing.value === 'named'
+const missingField = computed(() => lacks(form.value))
+// The server makes the preview. `fresh`: it matches the form as it is now.
+const { preview, fresh, failed } = usePreview(() => (missingField.value === 'hazard' || missingField.value === 'shape' || missingField.value === 'named'
   ? undefined
   : draftOf(form.value, warnings.nameOf)))
 const part = computed(() => preview.value?.warning.parts?.[0])
+/** The exercise that marks the warning, if any. An update keeps the mark of the earlier warning. */
 const exercise = computed(() => (form.value.earlier ? form.value.earlier.exercise : !form.value.actual && session.site?.exercise))
 const sendLabel = computed(() => t(form.value.earlier ? 'warnings.form.send_update' : 'warnings.form.send'))
-const unreachable = computed(() => preview.value?.unreachable ?? 0)
+const unreachableCount = computed(() => preview.value?.unreachable ?? 0)
 const unreachableLines = computed(() => (preview.value?.unreached ?? []).map((r) => unreachedPerson({ ...r, site: session.site?.number ?? 0 })))
 /** Calls would be silent: the server can't read texts out, and nothing was recorded. */
 const noSpeech = computed(() => !!preview.value?.no_speech && !form.value.recording)
@@ -59,11 +61,11 @@ async function issue(): Promise<void> {
   const f = form.value
   const summary = {
     title: (exercise.value ? t('warnings.drill') : '') + textOf(part.value).headline, place: textOf(part.value).places?.join('、'),
-    at: minute(endOfPart(part.value!)), n: preview.value!.people - unreachable.value,
+    at: minute(endOfPart(part.value!)), n: preview.value!.people - unreachableCount.value,
   }
   const question = [
     t('warnings.form.ask', summary), t(`warnings.form.${form.value.reach === 'named' ? 'only_here' : 'sites_below'}`),
-    unreachable.value && t('warnings.form.unreachable', { n: unreachable.value }),
+    unreachableCount.value && t('warnings.form.unreachable', { n: unreachableCount.value }),
     noSpeech.value && t('warnings.voice.mute'),
   ].filter(Boolean).join('\n')
   if (!await ask(question, sendLabel.value, true)) return
@@ -75,7 +77,8 @@ async function issue(): Promise<void> {
     warnings.form = undefined
   } catch (err) {
     const refused = err instanceof WireError && !err.transient
-    if (refused) f.key = newID() // a refused ID is used up
+    // `key` is the request's ID. It stays while the outcome is unknown, so that a retry can't warn twice.
+    if (refused) f.key = newID()
     refusal.value = refused ? explain(err) : t('warnings.form.unanswered')
   } finally { sending.value = false }
 }
@@ -125,7 +128,7 @@ async function discard(): Promise<void> {
       <section class="panel scroll col"><TextFields v-model="form.texts" :preview="preview" /></section>
       <section class="panel scroll col">
         <AudienceFields v-model="form" />
-        <DeliverySummary v-if="!missing && unreachable" :tally="{}" :unreached="unreachableLines" data-testid="warning-unreached" />
+        <DeliverySummary v-if="!missingField && unreachableCount" :tally="{}" :unreached="unreachableLines" data-testid="warning-unreached" />
         <VoiceField v-model="form.recording" v-model:busy="isRecording" :mute="preview?.no_speech" />
         <label class="field"><span>{{ $t('warnings.form.issuer') }}</span><input v-model="form.issuer" :placeholder="session.site?.name" /></label>
       </section>
@@ -138,18 +141,21 @@ async function discard(): Promise<void> {
         <input v-model="form.actual" type="checkbox" />{{ $t('warnings.form.actual') }}
       </label>
       <p class="grow" role="status" data-testid="warning-count">
-        <b v-if="missing" class="warn">{{ $t(`warnings.lacks.${missing}`) }}</b>
+        <b v-if="missingField" class="warn">{{ $t(`warnings.lacks.${missingField}`) }}</b>
         <b v-else-if="failed || refusal" class="bad">{{ failed || refusal }}</b>
         <template v-else-if="preview">
           <b v-if="contradicts(form)" class="bad">{{ $t('warnings.form.contradicts') }} </b>
-          <b :class="{ bad: preview.people === unreachable, dim: !fresh }">
-            {{ $t('warnings.form.people', { n: preview.people - unreachable }) }}
+          <b :class="{ bad: preview.people === unreachableCount, dim: !fresh }">
+            {{ $t('warnings.form.people', { n: preview.people - unreachableCount }) }}
           </b>
-          <b v-if="unreachable" class="bad">{{ ' ' + $t('warnings.form.unreachable', { n: unreachable }) }}</b>
+          <b v-if="unreachableCount" class="bad">{{ ' ' + $t('warnings.form.unreachable', { n: unreachableCount }) }}</b>
           <small v-if="preview.unknown" class="dim">{{ $t('warnings.form.unknown', { n: preview.unknown }) }}</small>
         </template>
       </p>
-      <button class="primary send" :disabled="!!missing || !fresh || sending || isRecording" data-testid="warning-send" @click="issue">{{ sendLabel }}</button>
+      <button
+        class="primary send" :disabled="!!missingField || !fresh || sending || isRecording"
+        data-testid="warning-send" @click="issue"
+      >{{ sendLabel }}</button>
     </footer>
   </div>
 </template>

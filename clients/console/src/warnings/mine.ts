@@ -21,29 +21,31 @@ export const useMine = defineStore('mine', () => {
   const [record, session, link, warnings] = [useRecord(), useSession(), useLink(), useWarnings()]
   const notices = shallowReactive(new Map<ID, OwnNotice>())
   /** The furthest step of each notice on this page. It counts at once, so that a broken link never locks the page. */
-  const reached = reactive(new Map<ID, OwnStep>())
-  const unsent = reactive(new Set<ID>())
+  const localStep = reactive(new Map<ID, OwnStep>())
+  const receiptPending = reactive(new Set<ID>())
   /** The notices that have neither ended nor been replaced, the most urgent first. */
   const current = computed(() => standing(notices.values()))
-  const open = computed(() => current.value.filter((n) => !n.confirmed && reached.get(n.id) !== 'confirmed'))
+  const open = computed(() => current.value.filter((n) => !n.confirmed && localStep.get(n.id) !== 'confirmed'))
 
   /** Sends a receipt for a step, unless the notice has already got that far. */
   function tell(n: OwnNotice, step: OwnStep): void {
-    if (n[step] || steps.indexOf(reached.get(n.id)!) >= steps.indexOf(step)) return
-    reached.set(n.id, step)
-    unsent.add(n.id)
+    if (n[step]) return // the server has it already
+    const furthestIndex = steps.indexOf(localStep.get(n.id)!) // -1 before the first step
+    if (furthestIndex >= steps.indexOf(step)) return
+    localStep.set(n.id, step)
+    receiptPending.add(n.id)
     void send(n.id)
   }
   async function send(id: ID): Promise<void> {
-    const state = reached.get(id)
-    if (!state || !unsent.has(id)) return
+    const state = localStep.get(id)
+    if (!state || !receiptPending.has(id)) return
     try { await post(`/notices/${id}/receipts`, { state }) } catch (err) {
       if (!(err instanceof WireError) || err.transient || err.status === 401) {
         setTimeout(() => void send(id), RETRY_MS)
         return
       }
     }
-    if (reached.get(id) === state) unsent.delete(id)
+    if (localStep.get(id) === state) receiptPending.delete(id) // otherwise a later step is still to be sent
   }
   let lastClickAt = -Infinity
   window.addEventListener('click', () => { lastClickAt = performance.now() }, true)
@@ -53,7 +55,7 @@ export const useMine = defineStore('mine', () => {
    */
   function justWrote(n: OwnNotice): boolean {
     const notice = warnings.notices.get(n.id)
-    if (reached.has(n.id)) return false
+    if (localStep.has(n.id)) return false // only checked when the notice first arrives
     // A notice with a `source` came by an intake, and one with `above` reports to a higher site.
     const writtenHereByUser = notice?.by === session.name && !notice.source && !notice.above
     return writtenHereByUser && Math.max(performance.now() - lastClickAt, now.value - n.at) < AT_DESK_MS
@@ -63,9 +65,9 @@ export const useMine = defineStore('mine', () => {
   record.watch((ev) => {
     if (ev.type !== 'own_notice' || !ev.data) return
     // A new warning may make all-clears obsolete. They are dropped, and the reload restores the valid ones.
-    const overtakes = dropAllClears(notices, ev.data)
+    const droppedAllClear = dropAllClears(notices, ev.data)
     notices.set(ev.key, ev.data)
-    if (overtakes) void load()
+    if (droppedAllClear) void load()
   })
   async function load(): Promise<void> {
     if (!record.loaded || !link.up) return
@@ -75,7 +77,7 @@ export const useMine = defineStore('mine', () => {
   }
   watch(() => record.loaded && link.up, () => void load(), { immediate: true })
   // Forget everything before a different user logs in.
-  session.whenOther(() => { for (const kept of [notices, reached, unsent]) kept.clear() })
+  session.whenOther(() => { for (const kept of [notices, localStep, receiptPending]) kept.clear() })
   ringWhile(() => session.phase === 'ready' && open.value.some((n) => !isAllClear(n)))
 
   return { open, tell }

@@ -7,7 +7,7 @@ import { explain } from '../ui/fault'
 import { gather } from '../ui/gather'
 import { toast } from '../ui/toast'
 import { go } from '../ui/view'
-import { divisions as names, readDivisions } from '../video/places'
+import { divisions as divisionNames, readDivisions } from '../video/places'
 import { all, get, query } from '../wire/http'
 import type { Event, ID, KnownDivision, List, Notice, NoticeInfo, NoticeProgress, Tally } from '../wire/types'
 import { deliveryOf, endedThere } from './delivery'
@@ -50,8 +50,8 @@ export const useWarnings = defineStore('warnings', () => {
   // elsewhere: the warning concerns nobody here. watched: a site below distributes it, and only shows it to
   // us.
   const inForce = computed(() => open.value.filter((n) => warns(n) && !n.elsewhere && !n.watched))
-  const sum = (count: 'to_call' | 'overdue') => computed(() => open.value.reduce((n, x) => n + tallyOf(x.id)[count], 0))
-  const [toCall, overdue] = [sum('to_call'), sum('overdue')]
+  const totalOf = (count: 'to_call' | 'overdue') => computed(() => open.value.reduce((n, x) => n + tallyOf(x.id)[count], 0))
+  const [toCall, overdue] = [totalOf('to_call'), totalOf('overdue')]
   watch(overdue, (now, before) => { if (now && !before && writes.value) toast(i18n.global.t('warnings.board.late'), 'error') })
 
   /**
@@ -70,15 +70,16 @@ export const useWarnings = defineStore('warnings', () => {
     const people = (deliveryOf(tallyOf(id), stalledOf(id)).unreachable ?? 0) + foreignOf(id)
     return people + silentOf(id).length + (gaps.value.get(id)?.outlets?.length ?? 0)
   }
-  const unreachedIn = (callLists: boolean) => computed(() =>
+  const unreachedIn = ({ callLists }: { callLists: boolean }) => computed(() =>
     open.value.filter((n) => (n.kind === 'call_list') === callLists).reduce((sum, n) => sum + unreachedOf(n), 0))
-  const [unreached, unreachedByLists] = [unreachedIn(false), unreachedIn(true)]
-  /** Shows a toast when a site becomes silent about a notice or, if `ended`, has ended it early. */
-  function announceSites(text: string, ended: boolean): void {
-    const sites = () => open.value.flatMap((n) => silentOf(n.id)).filter((s) => endedThere(s) === ended)
+  const unreached = unreachedIn({ callLists: false })
+  const unreachedByLists = unreachedIn({ callLists: true })
+  /** Shows a toast when a site becomes silent about a notice or, if `endedEarly`, has ended it early. */
+  function announceSites(textKey: string, endedEarly: boolean): void {
+    const sites = () => open.value.flatMap((n) => silentOf(n.id)).filter((s) => endedThere(s) === endedEarly)
     watch(() => [...new Set(sites().map((s) => s.name))], (now, before) => {
       const names = now.filter((name) => !before.includes(name)).join('、')
-      if (names && writes.value) toast(i18n.global.t(text, { names }), 'error')
+      if (names && writes.value) toast(i18n.global.t(textKey, { names }), 'error')
     })
   }
   announceSites('warnings.sites_silent', false)
@@ -96,6 +97,7 @@ export const useWarnings = defineStore('warnings', () => {
     const worthToast = newAndOpen && n.kind !== 'expiry' && !writtenByUser
     notices.set(n.id, n)
     if (worthToast && writes.value) toast(i18n.global.t('warnings.came', { title: (n.exercise ? i18n.global.t('warnings.drill') : '') + n.title }), 'warn')
+    // When the chosen notice is replaced, show its successor, unless the user is writing a warning.
     if (!n.cause || n.id !== chosen.value) return
     if (n.replaced_by && !form.value) chosen.value = n.replaced_by
   }
@@ -162,7 +164,7 @@ export const useWarnings = defineStore('warnings', () => {
     const known = all<KnownDivision>('/divisions', Infinity).then((list) => { divisions.value = new Map(list.map((d) => [d.code, d])) })
     await Promise.allSettled([known, readDivisions()])
   }
-  const nameOf = (code: string): string => names.value.get(shortCode(code)) ?? divisions.value.get(code)?.name ?? shortCode(code)
+  const nameOf = (code: string): string => divisionNames.value.get(shortCode(code)) ?? divisions.value.get(code)?.name ?? shortCode(code)
 
   return {
     reads, writes, notices, loads, loaded, failed, older, chosen, form, open, ended, inForce, toCall, overdue, divisions, own,

@@ -1,8 +1,8 @@
 import { BEAT_MS, Heartbeat, LOOK_MS, Lapses } from './heartbeat'
 import { WireError, base } from './http'
 import type { Nodes } from './nodes'
-import { nodes as site } from './nodes'
-import { answers, reach } from './reach'
+import { nodes as siteNodes } from './nodes'
+import { answers as answersByHTTP, reach } from './reach'
 
 /** A message from the server. t: its type. re: the ID of the request that it answers. */
 export interface Incoming { t: string; re?: number; error?: { fault: string; reason: string; detail?: string }; [k: string]: unknown }
@@ -21,7 +21,7 @@ export interface Hooks {
 const BACKOFF = [0, 100, 250, 500, 1000, 2000]
 const REQUEST_MS = 5000
 /** The minimum time between answers to pings. */
-const PONG_MS = 1500
+const MIN_PONG_GAP_MS = 1500
 /** An attempt without a welcome by then is given up. */
 const WELCOME_MS = 4000
 /** The same, if there is another node to try. */
@@ -37,7 +37,7 @@ export function backoff(attempt: number, random = Math.random()): number {
 
 /**
  * The timeout of a connection attempt. It doubles after each round in which no node has answered, because four
- * round trips over a satellite take longer than FAILOVER_WELCOME_MS.
+ * round trips over a satellite take longer than FAILOVER_WELCOME_MS. `others` counts the other nodes.
  */
 export function patience(attempt: number, others: number): number {
   return Math.min((others ? FAILOVER_WELCOME_MS : WELCOME_MS) * 2 ** Math.floor(attempt / (others + 1)), MAX_WELCOME_MS)
@@ -62,12 +62,12 @@ export class Socket {
   private beat?: Heartbeat
   private lapses = new Lapses()
   /** The ping interval requested with `pace`, or 0. */
-  private slow = 0
+  private requestedPingMs = 0
 
   /** The current node, or the one being tried. */
   origin = ''
 
-  constructor(private hooks: Hooks, private nodes: Nodes = site) {}
+  constructor(private hooks: Hooks, private nodes: Nodes = siteNodes) {}
 
   start(): void { this.running = true; this.attempt = 0; this.connect() }
 
@@ -92,16 +92,16 @@ export class Socket {
    * notices a dead link later.
    */
   pace(ms: number): void {
-    if (ms === this.slow) return
-    this.slow = ms
+    if (ms === this.requestedPingMs) return
+    this.requestedPingMs = ms
     this.sendPace()
   }
   private sendPace(): void {
-    if (this.tell('pace', { ms: this.slow || BEAT_MS })) this.beat?.follow(this.slow, performance.now())
+    if (this.tell('pace', { ms: this.requestedPingMs || BEAT_MS })) this.beat?.follow(this.requestedPingMs, performance.now())
   }
 
   /**
-   * Sends without waiting for an answer. Returns false without a link. An offer may directly follow the
+   * Sends without waiting for an answer. Returns false without a link. An SDP offer may directly follow the
    * hello, so that speech is back sooner.
    */
   tell(t: string, fields: Record<string, unknown> = {}): boolean {
@@ -129,7 +129,7 @@ export class Socket {
     this.pendingProbe = probe
     this.origin = this.nodes.at
     const firstRound = this.attempt <= this.nodes.others + 1
-    const worthTrying = firstRound || await answers(this.origin, patience(this.attempt, this.nodes.others))
+    const worthTrying = firstRound || await answersByHTTP(this.origin, patience(this.attempt, this.nodes.others))
     if (this.pendingProbe !== probe) return
     if (worthTrying) this.connect()
     else this.tryNext('no_answer')
@@ -139,6 +139,7 @@ export class Socket {
     const to = this.nodes.socket(base + '/ws?gather=1') // the server then combines thousands of locations into one message a second
     this.origin = this.nodes.at
     let ws: WebSocket
+    // reach() is the window or frame whose content policy allows the site's nodes.
     // Firefox throws if the content policy doesn't name the node; other browsers close the WebSocket.
     try {
       ws = new (reach().WebSocket)(to.url, to.protocols)
@@ -178,12 +179,13 @@ export class Socket {
   private receive(ws: WebSocket, text: string, beat: Heartbeat): void {
     let msg: Incoming
     try { msg = JSON.parse(text) as Incoming } catch { return }
+    // A ping's `next` announces the time until the next ping.
     if (msg.t === 'ping') { beat.promise(msg.next); this.pong(ws); return }
     if (msg.t === 'welcome') {
       this.welcomed = true
       this.attempt = 0
       this.nodes.anchor = this.origin // from now on a failed HTTP request can't make the page leave this node
-      if (this.slow) this.sendPace()
+      if (this.requestedPingMs) this.sendPace()
       this.hooks.message(msg)
       this.hooks.up()
       return
@@ -195,11 +197,12 @@ export class Socket {
   /** The server only needs an answer now and then, so not every ping is answered. */
   private pong(ws: WebSocket): void {
     const now = performance.now()
-    if (now - this.lastPongAt < PONG_MS) return
+    if (now - this.lastPongAt < MIN_PONG_GAP_MS) return
     this.lastPongAt = now
     ws.send('{"t":"pong"}')
   }
 
+  /** Completes the request that this message answers. Returns false if none waits for it. */
   private settle(msg: Incoming): boolean {
     const w = this.waiting.get(msg.re!)
     if (!w) return false
@@ -228,9 +231,9 @@ export class Socket {
     if (this.nodes.anchor === this.origin) this.nodes.anchor = ''
     // leave() switches to the next node. That needs the token, since the cookie is valid only at the page's
     // own node.
-    const moves = this.running && this.nodes.token !== '' && this.nodes.leave(this.origin)
+    const switchedNode = this.running && this.nodes.token !== '' && this.nodes.leave(this.origin)
     // Each other node is tried at once. There is a pause only if none has answered.
-    const pause = moves && this.attempt < this.nodes.others ? 0 : backoff(Math.max(0, this.attempt - this.nodes.others))
+    const pause = switchedNode && this.attempt < this.nodes.others ? 0 : backoff(Math.max(0, this.attempt - this.nodes.others))
     this.attempt++
     const immediately = this.running && pause === 0
     if (immediately) void this.reconnect() // before the page spends time on drawing the lost link

@@ -15,14 +15,14 @@ const LATE_MS = 2 * 60000
 /** A younger item is sent without its age. */
 const FRESH_MS = 500
 
-type Part = (part: number) => void
-type Keep = (files: Kept[]) => Promise<void>
+type OnProgress = (fraction: number) => void
+type SaveFiles = (files: Kept[]) => Promise<void>
 
 /**
  * Sends one outbox item under its own ID, so that retries create no duplicates. Returns 'gone' if the site has
  * accepted it, or 'held' if only one node has stored it so far.
  */
-export async function carry(item: Item, files: Kept[], onProgress: Part, save: Keep): Promise<'gone' | 'held'> {
+export async function carry(item: Item, files: Kept[], onProgress: OnProgress, save: SaveFiles): Promise<'gone' | 'held'> {
   const { task, id } = item
   const unit = useSession().unit
   switch (task.kind) {
@@ -30,6 +30,7 @@ export async function carry(item: Item, files: Kept[], onProgress: Part, save: K
     case 'recall': return storeAlert(await post<Alert>(`/alerts/${task.alert}/clear`, { result: words.value.alarm.mistake }, id))
     case 'receipt': return outcomeOf(await sendReceipt(task, unit, id))
     case 'notice': return outcomeOf(await post(`/notices/${task.notice}/receipts`, { state: task.state }, id))
+    // The fix's time is converted from the phone's clock to the server's (`now`).
     case 'fix': return outcomeOf(await put(`/units/${unit}/fix`, {
       unit, lat: task.lat, lon: task.lon, accuracy_m: task.accuracy_m, at: now.value - (Date.now() - task.at),
     }, id))
@@ -41,7 +42,7 @@ export async function carry(item: Item, files: Kept[], onProgress: Part, save: K
     }, id))
     case 'message': {
       const attachments = await uploadFiles(task, files, onProgress, save)
-      const late = (item.started ?? item.at) - item.at > LATE_MS
+      const late = (item.started ?? item.at) - item.at > LATE_MS // `started`: the first attempt to send
       const text = late ? `${task.text}\n${words.value.write.late(clock(item.at).slice(0, 5))}`.trim() : task.text
       const message = { to: task.to, text, precedence: task.precedence, lifetime: 0, sign: false, attachments }
       return outcomeOf(await postAged('/messages', message, item))
@@ -93,20 +94,23 @@ async function sendReceipt(task: Extract<Task, { kind: 'receipt' }>, unit: numbe
 }
 
 /** Shrinks pictures to suit the link and uploads them. The shrunk files are saved, so that an upload can resume. */
-async function uploadFiles(task: { fit: boolean }, files: Kept[], onProgress: Part, save: Keep): Promise<Attachment[]> {
+async function uploadFiles(task: { fit: boolean }, files: Kept[], onProgress: OnProgress, save: SaveFiles): Promise<Attachment[]> {
   if (task.fit) {
     files = await Promise.all(files.map((f) => shrink(f, budget(width.bps))))
-    task.fit = false
+    task.fit = false // a retry mustn't shrink them again
     await save(files)
   }
   const totalBytes = files.reduce((n, f) => n + f.data.byteLength, 0) || 1
   const out: Attachment[] = []
   let doneBytes = 0
   for (const f of files) {
-    let [sent, at] = [0, performance.now()]
+    let lastSent = 0
+    let lastAt = performance.now()
     out.push(await upload(new File([f.data], f.name, { type: f.type }), (p) => {
-      if (!p.retrying && p.sent > sent) width.took(p.sent - sent, performance.now() - at)
-      ;[sent, at] = [p.sent, performance.now()]
+      // Each chunk's duration updates `width`, the bandwidth estimate, which sets the next chunk's size.
+      if (!p.retrying && p.sent > lastSent) width.took(p.sent - lastSent, performance.now() - lastAt)
+      lastSent = p.sent
+      lastAt = performance.now()
       onProgress((doneBytes + p.sent) / totalBytes)
     }, undefined, undefined, undefined, () => chunk(width.bps)))
     doneBytes += f.data.byteLength

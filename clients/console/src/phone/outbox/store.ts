@@ -19,7 +19,7 @@ const lanes: Lane[] = ['quick', 'files']
 const RETRY_MS = 1000
 
 /** went: an item was dealt with. none: nothing is due. failed: sending failed, and is retried later. */
-type Step = 'went' | 'none' | 'failed'
+type SendOutcome = 'went' | 'none' | 'failed'
 
 /** Fixes, and delivery or read receipts. The page sends these itself, and the user doesn't wait for them. */
 const isAutomatic = ({ task }: Item): boolean =>
@@ -38,16 +38,17 @@ export const useOutbox = defineStore('outbox', () => {
   const loaded = ref(false)
   /** The upload progress of each item, 0 to 1. */
   const parts = ref<Record<ID, number>>({})
-  let store = spilling(shelf)
-  let carrier = carry
-  const busy = new Set<Lane>()
+  let storage = spilling(shelf)
+  let sendItem = carry
+  const busyLanes = new Set<Lane>()
   const inFlight = new Set<ID>()
   const failures: Record<Lane, number> = { quick: 0, files: 0 }
-  const retries: Partial<Record<Lane, ReturnType<typeof setTimeout>>> = {}
+  const retryTimers: Partial<Record<Lane, ReturnType<typeof setTimeout>>> = {}
 
   /** The items that the user wrote, without the automatic ones. */
   const written = computed(() => items.value.filter((i) => !isAutomatic(i)))
   const waiting = computed(() => written.value.filter((i) => i.state === 'waiting'))
+  /** The items that the server has refused, or has no disk space for. */
   const stuck = computed(() => written.value.filter((i) => i.state === 'refused' || lacksRoom(i)))
   /** Whether an item won't go by itself: it was refused, or written under another name. */
   const stays = (i: Item): boolean => i.state === 'refused' || (!!session.name && i.by !== session.name)
@@ -55,7 +56,7 @@ export const useOutbox = defineStore('outbox', () => {
   /** False if this browser keeps nothing once the page is closed. */
   const lasting = ref(true)
   async function load(): Promise<void> {
-    try { items.value = await store.all() } catch { lasting.value = false; store = memory() }
+    try { items.value = await storage.all() } catch { lasting.value = false; storage = memory() }
     loaded.value = true
     kick()
   }
@@ -66,7 +67,7 @@ export const useOutbox = defineStore('outbox', () => {
     const item: Item = {
       id, at, atServer: atServer && atServer - ageMs, by: session.name || owner, task, state: 'waiting',
     }
-    await store.put(item, files)
+    await storage.put(item, files)
     // A new fix replaces the older ones that still wait.
     for (const old of overtaken(items.value, item)) if (!inFlight.has(old.id)) await forget(old.id)
     items.value = [...items.value.filter((i) => i.id !== id), item]
@@ -78,14 +79,14 @@ export const useOutbox = defineStore('outbox', () => {
   const own = (user: string): void => { owner = user }
 
   async function forget(id: ID): Promise<void> {
-    await store.drop(id)
+    await storage.drop(id)
     items.value = items.value.filter((i) => i.id !== id)
     delete parts.value[id]
   }
-  async function update(item: Item, part: Partial<Item>): Promise<void> {
-    const updated = { ...item, ...part }
+  async function update(item: Item, changes: Partial<Item>): Promise<void> {
+    const updated = { ...item, ...changes }
     items.value = items.value.map((i) => (i.id === item.id ? updated : i))
-    await store.put(updated)
+    await storage.put(updated)
   }
 
   /** Withdraws an unsent item. Returns false if sending has already begun. */
@@ -94,15 +95,16 @@ export const useOutbox = defineStore('outbox', () => {
     await forget(id)
     return true
   }
-  /** Sends again what was refused, or written under another name. A refused ID is used up. */
+  /** Queues an item again that was refused or written by another user. A refused item needs a new ID. */
   async function retry(item: Item): Promise<void> {
-    const files = await store.files(item)
+    const files = await storage.files(item)
     const fresh: Item = {
       ...item, id: item.state === 'refused' ? newID() : item.id, by: session.name || owner, state: 'waiting', reason: undefined, started: undefined,
     }
-    await store.put(fresh, files)
-    if (fresh.id !== item.id) await store.drop(item.id)
+    await storage.put(fresh, files)
+    if (fresh.id !== item.id) await storage.drop(item.id)
     items.value = items.value.map((i) => (i.id === item.id ? fresh : i))
+    // A report's photos refer to it by ID.
     for (const i of items.value) if (i.task.kind === 'report_photo' && i.task.report === item.id) await update(i, { task: { ...i.task, report: fresh.id } })
     kick()
   }
@@ -114,37 +116,38 @@ export const useOutbox = defineStore('outbox', () => {
     return item?.task.kind === 'alert' && session.phase === 'ready' && navigator.onLine ? item : undefined
   }
   /** Starts sending in each idle lane. */
-  const kick = (): void => { for (const lane of lanes) void run(lane) }
-  async function run(lane: Lane): Promise<void> {
-    if (busy.has(lane) || (!link.up && !nextDue(lane))) return
-    busy.add(lane)
-    clearTimeout(retries[lane])
-    let outcome: Step = 'went'
+  const kick = (): void => { for (const lane of lanes) void drainLane(lane) }
+  async function drainLane(lane: Lane): Promise<void> {
+    if (busyLanes.has(lane) || (!link.up && !nextDue(lane))) return
+    busyLanes.add(lane)
+    clearTimeout(retryTimers[lane])
+    let outcome: SendOutcome = 'went'
     const skipped = new Set<ID>()
     try {
       await withLaneLock(lane, async () => {
-        items.value = await store.all() // another page may have sent some
-        while (outcome === 'went') outcome = await step(lane, skipped)
+        items.value = await storage.all() // another page may have sent some
+        while (outcome === 'went') outcome = await sendNext(lane, skipped)
       })
-    } catch { outcome = 'failed' } finally { busy.delete(lane) }
+    } catch { outcome = 'failed' } finally { busyLanes.delete(lane) }
     if (!nextDue(lane)) return
-    if (outcome !== 'failed' && nextDue(lane, skipped)) void run(lane) // an item was added meanwhile
-    else retries[lane] = setTimeout(() => void run(lane), backoff(RETRY_MS, failures[lane]++))
+    if (outcome !== 'failed' && nextDue(lane, skipped)) void drainLane(lane) // an item was added meanwhile
+    else retryTimers[lane] = setTimeout(() => void drainLane(lane), backoff(RETRY_MS, failures[lane]++))
   }
   /** Sends one item. If the server's disk is full, the item is skipped, so that it can't block an alert. */
-  async function step(lane: Lane, skipped: Set<ID>): Promise<Step> {
+  async function sendNext(lane: Lane, skipped: Set<ID>): Promise<SendOutcome> {
     const item = nextDue(lane, skipped)
     if (!item) return 'none'
     inFlight.add(item.id)
     try {
       if (!item.started) await update(item, { started: Date.now() })
       const current = items.value.find((i) => i.id === item.id)!
-      const files = lane === 'files' ? await store.files(current) : []
-      const outcome = await carrier(current, files, (part) => { parts.value[current.id] = part }, (smaller) => store.put(current, smaller))
+      const files = lane === 'files' ? await storage.files(current) : []
+      const delivery = await sendItem(current, files, (part) => { parts.value[current.id] = part }, (smaller) => storage.put(current, smaller))
       failures[lane] = 0
-      if (outcome === 'held') await update(current, { state: 'held' })
+      // 'held': only one node has stored the item, so the phone keeps it until the site has accepted it.
+      if (delivery === 'held') await update(current, { state: 'held' })
       else await forget(current.id)
-      if (current.task.kind === 'report') void run('files') // its photos have waited for it
+      if (current.task.kind === 'report') void drainLane('files') // its photos have waited for it
       return 'went'
     } catch (err) {
       if (err instanceof WireError && err.fault === 'full') {
@@ -166,7 +169,7 @@ export const useOutbox = defineStore('outbox', () => {
   /** After a reconnect the node may be another one, without the held items. Their IDs prevent duplicates. */
   function resendHeld(): void { for (const i of items.value) if (i.state === 'held') void update(i, { state: 'waiting' }).then(kick) }
 
-  /** The site has shut this phone out, so a waiting alert won't go, and mustn't go by itself days later. */
+  /** Marks waiting alerts as refused when the enrolment ends. Otherwise they might be sent days later. */
   async function refuseAlerts(reason: string): Promise<void> {
     for (const i of waiting.value) if (i.task.kind === 'alert') await update(i, { state: 'refused', reason })
   }
@@ -174,7 +177,7 @@ export const useOutbox = defineStore('outbox', () => {
   watch(() => session.phase, kick)
   link.on('up', () => { failures.quick = failures.files = 0; resendHeld(); kick() })
   /** For tests. */
-  function use(other: Shelf, by: typeof carry): void { store = spilling(other); carrier = by }
+  function use(other: Shelf, by: typeof carry): void { storage = spilling(other); sendItem = by }
   return {
     items, loaded, lasting, parts, written, waiting, stuck, stays,
     load, write, own, recall, retry, forget, arrived, refuseAlerts, kick, laneOf, use,
