@@ -54,28 +54,29 @@ type Talk struct {
 
 // press is one press of the key to talk.
 type press struct {
-	group    fusion.Number
-	request  fusion.ID
-	live     bool // live speech was possible, so the floor was requested
-	session  *sdk.Session
-	granted  bool
-	denied   string        // why the floor was denied or revoked
-	ended    chan struct{} // closed when recording has stopped
-	stop     context.CancelFunc
-	released bool // the key was released; guards against a second Release
+	group       fusion.Number
+	request     fusion.ID
+	live        bool         // live speech was possible, so the floor was requested
+	session     *sdk.Session // at the press; another one at the release means that the node was lost
+	granted     bool
+	denialCause string        // why the floor was denied or revoked
+	ended       chan struct{} // closed when recording has stopped
+	stop        context.CancelFunc
+	released    bool // the key was released; guards against a second Release
 
-	held   [][]byte // the last 200 ms before the floor was granted
-	unsent int      // frames that weren't sent live
-	frames int
-	file   bytes.Buffer
-	ogg    *ogg.Writer
+	awaitingGrant [][]byte // the last 200 ms before the floor was granted
+	unsentFrames  int      // frames that weren't sent live
+	frames        int
+	file          bytes.Buffer
+	ogg           *ogg.Writer
 }
 
 const (
-	heldFrames      = 10  // 200 ms
-	maxUnsentFrames = 25  // frames not sent live before the burst goes as a file: half a second
-	opusSamples     = 960 // in a frame: 20 ms at 48 kHz
-	framesPerSecond = 50
+	maxFramesAwaitingGrant = 10                     // 200 ms
+	minStoredFrames        = maxFramesAwaitingGrant // a shorter press isn't sent as a file
+	maxUnsentFrames        = 25                     // frames not sent live before the burst goes as a file: half a second
+	opusSamples            = 960                    // in a frame: 20 ms at 48 kHz
+	framesPerSecond        = 50
 
 	releaseTimeout = 4 * time.Second // for the answer of a node that may have died
 )
@@ -138,8 +139,8 @@ func (t *Talk) State() TalkState {
 		s.Floors = append(s.Floors, i)
 	}
 	if p := t.press; p != nil {
-		s.Pressed, s.Granted, s.Denied = p.group, p.granted, p.denied
-		s.Asks = p.live && !p.granted && p.denied == ""
+		s.Pressed, s.Granted, s.Denied = p.group, p.granted, p.denialCause
+		s.Asks = p.live && !p.granted && p.denialCause == ""
 		select {
 		case <-p.ended:
 			s.Over = true
@@ -220,7 +221,7 @@ func (t *Talk) runSession(ctx context.Context) error {
 	t.mu.Lock()
 	t.roamer, t.line = roamer, line
 	t.mu.Unlock()
-	running.Go(func() { t.join(ctx, roamer) })
+	running.Go(func() { t.stayInGroups(ctx, roamer) })
 	return roamer.Run(ctx)
 }
 
@@ -230,8 +231,8 @@ func (t *Talk) setMediaUp(up bool) {
 	t.mediaUp = up
 }
 
-// join keeps the terminal in all its groups.
-func (t *Talk) join(ctx context.Context, r *sdk.Roamer) {
+// stayInGroups keeps the terminal in all its groups.
+func (t *Talk) stayInGroups(ctx context.Context, r *sdk.Roamer) {
 	joined := make(map[fusion.Number]bool)
 	for ctx.Err() == nil {
 		groups, err := t.cfg.Groups()
@@ -274,9 +275,9 @@ func (t *Talk) onFloor(i talk.Indication) {
 	}
 	switch i.Kind {
 	case talk.Granted:
-		p.granted, p.denied = true, ""
+		p.granted, p.denialCause = true, ""
 	case talk.Denied, talk.Revoked:
-		p.granted, p.denied = false, i.Cause
+		p.granted, p.denialCause = false, i.Cause
 		p.stop()
 	}
 }
@@ -325,14 +326,14 @@ func (t *Talk) Press(group fusion.Number, emergency bool) (TalkState, error) {
 // speak records until the key is released or the press is too long.
 func (t *Talk) speak(ctx context.Context, p *press, encoder codec.Encoder) {
 	defer close(p.ended)
-	err := capture(ctx, t.cfg.Record, func(pcm []int16) error { return t.frame(p, encoder, pcm) })
+	err := capture(ctx, t.cfg.Record, func(pcm []int16) error { return t.handleFrame(p, encoder, pcm) })
 	if err != nil {
 		t.cfg.Log.Warn("the microphone failed", "error", err)
 	}
 }
 
-// frame sends 20 ms of speech, if the floor was granted, and records them.
-func (t *Talk) frame(p *press, encoder codec.Encoder, pcm []int16) error {
+// handleFrame sends 20 ms of speech, if the floor was granted, and records them.
+func (t *Talk) handleFrame(p *press, encoder codec.Encoder, pcm []int16) error {
 	packet, err := encoder.Encode(nil, pcm)
 	if err != nil {
 		return err
@@ -346,23 +347,24 @@ func (t *Talk) frame(p *press, encoder codec.Encoder, pcm []int16) error {
 	first := p.frames == 0
 	p.frames++
 	if !p.live {
-		p.unsent++
+		p.unsentFrames++
 		return nil
 	}
-	p.held = append(p.held, packet)
+	p.awaitingGrant = append(p.awaitingGrant, packet)
 	if !granted || line == nil {
-		if len(p.held) > heldFrames {
-			p.held = p.held[1:]
-			p.unsent++
+		if len(p.awaitingGrant) > maxFramesAwaitingGrant {
+			p.awaitingGrant = p.awaitingGrant[1:]
+			p.unsentFrames++
 		}
 		return nil
 	}
-	for _, x := range p.held {
+	// Send the frames that waited for the grant, followed by this one.
+	for _, x := range p.awaitingGrant {
 		if line.Send(x, opusSamples, first) != nil {
-			p.unsent++
+			p.unsentFrames++
 		}
 	}
-	p.held = p.held[:0]
+	p.awaitingGrant = p.awaitingGrant[:0]
 	return nil
 }
 
@@ -391,7 +393,7 @@ func (t *Talk) Release(ctx context.Context) (out Spoken, err error) {
 	<-p.ended
 	t.mu.Lock()
 	t.press = nil
-	roamer, denied := t.roamer, p.denied
+	roamer, denied := t.roamer, p.denialCause
 	nodeLost := t.nodeSession() != p.session
 	t.mu.Unlock()
 	if p.live && roamer != nil {
@@ -401,10 +403,10 @@ func (t *Talk) Release(ctx context.Context) (out Spoken, err error) {
 		}
 		cancel()
 	}
-	p.unsent += len(p.held)
-	out = Spoken{Seconds: float64(p.frames) / framesPerSecond, Unsent: float64(p.unsent) / framesPerSecond, Denied: denied}
-	tooShort := p.frames < heldFrames
-	heardLive := p.live && !nodeLost && p.unsent <= maxUnsentFrames
+	p.unsentFrames += len(p.awaitingGrant)
+	out = Spoken{Seconds: float64(p.frames) / framesPerSecond, Unsent: float64(p.unsentFrames) / framesPerSecond, Denied: denied}
+	tooShort := p.frames < minStoredFrames
+	heardLive := p.live && !nodeLost && p.unsentFrames <= maxUnsentFrames
 	if denied != "" || tooShort || heardLive {
 		return out, nil
 	}

@@ -35,11 +35,11 @@ type packager struct {
 	codec        video.Codec
 	packets      chan video.Packet
 	soundPackets chan video.Sound
-	watched      chan struct{} // closed when it is known whether the source can be watched
-	err          error         // why it can't be watched
+	watchDecided chan struct{} // closed when it is known whether the source can be watched
+	watchErr     error         // why it can't be watched
 	ready        chan struct{} // closed when mux is ready
 	done         chan struct{} // closed when the packager ends
-	once         sync.Once
+	endOnce      sync.Once
 	lastRequest  atomic.Int64 // Unix ns
 
 	// Only run's goroutine uses these, except mux once ready is closed.
@@ -53,11 +53,11 @@ type packager struct {
 func newPackager(log *slog.Logger) *packager {
 	return &packager{
 		log: log, packets: make(chan video.Packet, maxWaiting), soundPackets: make(chan video.Sound, maxWaiting),
-		watched: make(chan struct{}), ready: make(chan struct{}), done: make(chan struct{}),
+		watchDecided: make(chan struct{}), ready: make(chan struct{}), done: make(chan struct{}),
 	}
 }
 
-func (pk *packager) end() { pk.once.Do(func() { close(pk.done) }) }
+func (pk *packager) end() { pk.endOnce.Do(func() { close(pk.done) }) }
 
 // Outlet implements video.Sink.
 func (pk *packager) Outlet() video.Outlet { return pk }
@@ -98,8 +98,8 @@ func (pk *packager) Hear(_ int, s *video.Sound) {
 // watch packs a source while somebody asks for it. It may block while a camera begins or ends.
 func (pk *packager) watch(sw *video.Switch, source fusion.ID) {
 	view, err := sw.Watch(source, pk)
-	pk.err = err
-	close(pk.watched)
+	pk.watchErr = err
+	close(pk.watchDecided)
 	if err != nil {
 		return
 	}
@@ -134,7 +134,7 @@ func (pk *packager) run(view *video.View) {
 				pk.codec = p.Codec
 				joiner = frame.NewJoiner(pk.codec)
 			}
-			// The codec has changed: players ask again and get a new packager.
+			// Stop if the codec is VP8, or has changed. After a change, players ask again and get a new packager.
 			if p.Codec != pk.codec || pk.codec == video.VP8 {
 				return
 			}
@@ -142,7 +142,7 @@ func (pk *packager) run(view *video.View) {
 			if !ok {
 				continue
 			}
-			if err := pk.show(pic); err != nil {
+			if err := pk.packOrHold(pic); err != nil {
 				pk.log.Warn("a source cannot be shown by HLS", "source", view.Info().Name, "error", err)
 				return
 			}
@@ -150,8 +150,8 @@ func (pk *packager) run(view *video.View) {
 	}
 }
 
-// show packs a picture, or holds it until it is known whether there is sound.
-func (pk *packager) show(pic frame.Picture) error {
+// packOrHold packs a picture, or holds it until it is known whether there is sound.
+func (pk *packager) packOrHold(pic frame.Picture) error {
 	if pk.mux != nil {
 		return pk.pack(pic)
 	}
@@ -181,7 +181,7 @@ func (pk *packager) pack(pic frame.Picture) error {
 		pk.lastRTPTime = pic.Time
 		close(pk.ready)
 	}
-	pk.pts += int64(int32(pic.Time - pk.lastRTPTime))
+	pk.pts += int64(int32(pic.Time - pk.lastRTPTime)) // int32 handles the wrap-around of RTP time
 	pk.lastRTPTime = pic.Time
 	// An error means that the picture doesn't fit after a loss or a jump in time. The next key frame repairs
 	// that.

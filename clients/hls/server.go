@@ -48,12 +48,12 @@ func (s *Server) Serve(w http.ResponseWriter, r *http.Request, source fusion.ID)
 	wait, cancel := context.WithTimeout(r.Context(), startTimeout)
 	defer cancel()
 	select {
-	case <-p.watched: // the switch has accepted or refused the packager as a viewer
+	case <-p.watchDecided: // the switch has accepted or refused the packager as a viewer
 	case <-wait.Done():
 		return errSilent
 	}
-	if p.err != nil {
-		return p.err
+	if p.watchErr != nil {
+		return p.watchErr
 	}
 	select {
 	case <-p.ready: // the first key frame has come

@@ -39,24 +39,25 @@ func (m *Model) View() tea.View {
 func (m *Model) Text() string {
 	top := m.top()
 	bottom := m.bottom()
-	room := max(m.height-len(top)-len(bottom), 1)
+	freeRows := max(m.height-len(top)-len(bottom), 1)
 	var list []string
-	for _, e := range m.messages {
-		lines := m.lines(e)
-		if len(list) == 0 && len(lines) > room { // the newest message is shown, if only in part
-			lines = append(lines[:room-1], "……")
+	for _, e := range m.messages { // newest first, so the list is built from the bottom up
+		lines := m.messageLines(e)
+		if len(list) == 0 && len(lines) > freeRows { // the newest message is shown, if only in part
+			lines = append(lines[:freeRows-1], "……")
 		}
-		if len(list)+len(lines) > room {
+		if len(list)+len(lines) > freeRows {
 			break
 		}
 		list = append(lines, list...)
 	}
-	for len(list) < room {
+	for len(list) < freeRows {
 		list = append([]string{""}, list...)
 	}
 	return strings.Join(append(append(top, list...), bottom...), "\n")
 }
 
+// fit cuts or pads a line to the screen's width.
 func (m *Model) fit(s string) string {
 	return runewidth.FillRight(runewidth.Truncate(s, m.width, "…"), m.width)
 }
@@ -226,8 +227,8 @@ func (m *Model) formatTime(at state.Millis) string {
 	return t.Format("15:04")
 }
 
-// lines returns a message as lines of the screen.
-func (m *Model) lines(e field.Entry) []string {
+// messageLines returns a message as lines of the screen.
+func (m *Model) messageLines(e field.Entry) []string {
 	from := sanitize(e.FromName)
 	if from == "" || e.From == m.status.Unit {
 		from = m.name(e.From)
@@ -270,7 +271,7 @@ func (m *Model) lines(e field.Entry) []string {
 // bottom returns the state of speech, the result of the last action, and the line to write on.
 func (m *Model) bottom() []string {
 	talk := ""
-	if m.talk.Pressed != 0 {
+	if m.talk.Pressed != 0 { // the group in which the user holds the talk key
 		label := "● " + m.texts.talking
 		switch {
 		case m.talk.Denied != "":
@@ -298,6 +299,7 @@ func (m *Model) bottom() []string {
 	}
 	prompt += " > "
 	text := string(m.input)
+	// If the input is too long for the line, show its end.
 	for runewidth.StringWidth(prompt)+runewidth.StringWidth(text) > m.width-1 && text != "" {
 		text = string([]rune(text)[1:])
 	}
