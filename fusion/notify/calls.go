@@ -10,11 +10,15 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
+// A notice's rule says when a person is first called, and for how many rounds; a round rings each of their
+// telephones once. The site makes at most cfg.Lines calls at once, and a call to a mobile also needs an
+// outside line. So only the most urgent of the calls that are due are claimed and made.
+
 const (
 	unsentWait      = 10 * time.Second // somebody whom no page or text has reached by then is called early
 	nextNumberPause = 2 * time.Second  // between a person's telephones
 	callRetryPause  = 10 * time.Second // after a call that didn't get through, or whose node failed
-	maxPostponed    = 3                // the next one counts as a try, so that the deputy is called
+	maxPostponed    = 3                // postponed calls in a row; further ones count as failed
 	maxTalkTime     = 6 * time.Minute  // a call's length after the ringing
 )
 
@@ -33,9 +37,11 @@ func (s *Sender) telephones(exercise string, p *person) (numbers []string) {
 	return append(numbers, p.contact.Mobiles...)
 }
 
+// noSpeech reports whether texts can't be read out at present.
 func (s *Sender) noSpeech() bool { return s.deps.Means.NoSpeech != nil && s.deps.Means.NoSpeech() }
 
-// callsMade counts a person's calls. A request to stand in, or a change of numbers, begins the rounds anew.
+// callsMade counts the calls to a person since they were last asked to stand in, or got new numbers. Both
+// events begin the rounds anew, and store the count of calls at that moment.
 func (p *person) callsMade() int { return max(0, p.Calls-max(p.StandIn.Calls, p.Renumbered.Calls)) }
 
 // firstCall returns when a person is called for the first time.
@@ -48,7 +54,7 @@ func (l *openNotice) firstCall(p *person) time.Time {
 		return p.listedAt.Add(min(wait, unsentWait))
 	case p.Read.At != 0:
 		return p.listedAt.Add(duration(rule.Read))
-	case p.Sent.At == 0 && !p.text.UnderWay():
+	case p.Sent.At == 0 && !p.text.UnderWay(): // nothing has been sent to them
 		return p.listedAt.Add(min(wait, unsentWait))
 	default:
 		return p.listedAt.Add(wait)
@@ -67,7 +73,7 @@ func (l *openNotice) callDue(p *person, telephones int) (time.Time, bool) {
 	// Since the last call the person was asked to stand in, or got new numbers.
 	case p.StandIn.Open && !last.StandIn, last.OldNumbers:
 		return last.ended.Add(nextNumberPause), true
-	// The person pressed the key, but the request to stand in couldn't be read out. Another call is no use.
+	// The person confirmed, but the request to stand in couldn't be read out. Another call is no use.
 	case last.Outcome == state.AttemptConfirmed && p.Reached():
 		return time.Time{}, false
 	case last.Outcome == state.AttemptPostponed || last.Outcome == state.AttemptInterrupted:
@@ -83,8 +89,8 @@ type plannedCall struct {
 	notice  *openNotice
 	person  *person
 	due     time.Time
-	digits  string
-	starved bool // its notice is urgent, and has no call under way
+	digits  string // the number to dial, or ownExtension
+	starved bool   // its notice is urgent, and has no call under way
 }
 
 // placeCalls fills the site's free lines.
@@ -132,6 +138,7 @@ type shortlist struct {
 	lines int
 }
 
+// hasRoomFor reports whether a line is left, or the call is more urgent than the last one on the list.
 func (s *shortlist) hasRoomFor(c plannedCall) bool {
 	return len(s.calls) < s.lines || c.compare(s.calls[len(s.calls)-1]) < 0
 }
@@ -151,16 +158,16 @@ func (s *shortlist) add(c plannedCall) {
 
 // planCalls returns the calls for the free lines.
 func (s *Sender) planCalls(v *state.View, now time.Time) ([]plannedCall, error) {
-	busy, err := v.NoticeCalls()
-	best := shortlist{lines: min(s.cfg.Lines-len(busy), state.MaxFindings)}
+	underWay, err := v.NoticeCalls()
+	best := shortlist{lines: min(s.cfg.Lines-len(underWay), state.MaxFindings)}
 	if err != nil || best.lines <= 0 {
 		s.waitsForLine.Store(false)
 		return nil, err
 	}
-	outside, lacksLine := s.freeOutsideLines(), false
+	outsideLines, realCallLacksLine := s.freeOutsideLines(), false
 	for _, notice := range s.notices {
 		starved := notice.Level() == fusion.Flash && notice.Kind != state.WarningCancelled &&
-			!slices.ContainsFunc(busy, func(b state.NoticeCall) bool { return b.Notice == notice.ID })
+			!slices.ContainsFunc(underWay, func(b state.NoticeCall) bool { return b.Notice == notice.ID })
 		for _, p := range notice.people {
 			if notice.expired || !p.OnCallList() || now.Before(p.noTelephoneUntil) || notice.hasNewerWarningFor(p) {
 				continue
@@ -170,7 +177,8 @@ func (s *Sender) planCalls(v *state.View, now time.Time) ([]plannedCall, error) 
 			if p.call.ID.IsZero() {
 				c.due = notice.firstCall(p)
 			}
-			if now.Before(c.due) || !best.hasRoomFor(c) || slices.ContainsFunc(busy, func(b state.NoticeCall) bool { return b.Unit == p.Unit }) {
+			toSamePerson := func(b state.NoticeCall) bool { return b.Unit == p.Unit }
+			if now.Before(c.due) || !best.hasRoomFor(c) || slices.ContainsFunc(underWay, toSamePerson) {
 				continue
 			}
 			if err := p.loadContact(v); err != nil {
@@ -181,23 +189,23 @@ func (s *Sender) planCalls(v *state.View, now time.Time) ([]plannedCall, error) 
 				p.noTelephoneUntil = time.Now().Add(callRetryPause)
 			}
 			if at, wanted := notice.callDue(p, len(numbers)); wanted && !now.Before(at) {
-				if digits := numbers[p.callsMade()%len(numbers)]; digits == ownExtension || outside > 0 {
+				if digits := numbers[p.callsMade()%len(numbers)]; digits == ownExtension || outsideLines > 0 {
 					best.add(plannedCall{notice, p, at, digits, starved})
 				} else {
-					lacksLine = lacksLine || notice.Exercise == ""
+					realCallLacksLine = realCallLacksLine || notice.Exercise == ""
 				}
 			}
 		}
 	}
-	s.waitsForLine.Store(lacksLine)
-	return best.within(outside), nil
+	s.waitsForLine.Store(realCallLacksLine)
+	return best.limitToOutsideLines(outsideLines), nil
 }
 
 // WaitsForLine reports whether a real notice's call is due, and no outside line is free.
 func (s *Sender) WaitsForLine() bool { return s.waitsForLine.Load() }
 
-// within leaves out the calls to mobiles for which there is no outside line.
-func (s *shortlist) within(outside int) (calls []plannedCall) {
+// limitToOutsideLines leaves out the calls to mobiles for which there is no outside line.
+func (s *shortlist) limitToOutsideLines(outside int) (calls []plannedCall) {
 	for _, c := range s.calls {
 		if c.digits != ownExtension {
 			outside--
@@ -264,16 +272,18 @@ func (s *Sender) recording(n state.Notice) (string, error) {
 	return n.Recording.Hash, err
 }
 
+// call makes a claimed call in the background. Its callbacks collect what the person has heard.
 func (s *Sender) call(ctx context.Context, a *attempt, c plannedCall, recording string) {
 	n, p := a.notice, c.person
 	p.postponed++
 	if p.call.Outcome != state.AttemptPostponed {
 		p.postponed = 0
 	}
-	countsAsTry := p.postponed >= maxPostponed
+	countsAsTry := p.postponed >= maxPostponed // or the deputy would never be called
 	call := Call{ID: a.id, Unit: a.unit, Digits: c.digits, Ring: s.cfg.Ring,
 		Speech: Speech{Text: SpokenText(n, p.Part), Recording: recording, Level: n.Level(), Exercise: n.Exercise}}
 	var unspoken bool // the call's text can't be read out
+	// A deputy first hears the names of the people whom they are asked to stand in for.
 	if names := c.notice.standsFor(p); names != "" {
 		call.Text = StandInText(names) + "。" + call.Text
 		// A recording lacks the request to stand in, so it is played only if the text can't be read out.
@@ -282,13 +292,13 @@ func (s *Sender) call(ctx context.Context, a *attempt, c plannedCall, recording 
 			call.Recording = ""
 		}
 	}
-	delivers := true // false if only the built-in sentence is played, which lacks the notice's content
-	call.Unspoken = func() { unspoken, delivers = true, false }
+	playsContent := true // false if only the built-in sentence is played, which lacks the notice's content
+	call.Unspoken = func() { unspoken, playsContent = true, false }
 	call.Answered = func() { a.answered.Store(true) }
 	heard := false
 	call.Heard = func() {
 		heard = true
-		if delivers {
+		if playsContent {
 			s.commitAsync(ctx, state.Finding{Notice: n.ID, Unit: a.unit, What: state.FoundDelivered, Means: state.ByCall, Via: a.via})
 		}
 	}

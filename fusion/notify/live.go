@@ -17,14 +17,15 @@ type openNotice struct {
 	arrived    time.Time
 	lastCalled time.Time // when this node last began a call for it
 	expired    bool      // the leader is about to end it
-	lastChange uint64    // the last change that was read
+	lastChange uint64    // the number of the last change to its recipients that was read
 	catchingUp bool      // there are more changes to read
 	byUnit     map[fusion.Number]*person
 	tally      state.Tally
 	people     []*person // those who must confirm come first
-	// owing says when the deadlines began of people who have yet to confirm a message that this one replaces.
-	owing map[fusion.Number]time.Time
-	newer []*openNotice // for a cancellation or an expiry: the warnings that have overtaken it
+	// inheritedStarts has the people who have yet to confirm a message that this one replaces, each with the
+	// time at which their deadline began.
+	inheritedStarts map[fusion.Number]time.Time
+	newer           []*openNotice // for a cancellation or an expiry: the warnings that have overtaken it
 
 	outlets   map[string]seenAttempt // by medium and name
 	published bool                   // this node has nothing more to announce or publish
@@ -35,12 +36,12 @@ type person struct {
 	state.Recipient
 	listedAt, takenAt time.Time
 	deadlineBegan     time.Time   // since when they have had to confirm this message, or one that it replaces
-	text, call        seenAttempt // the latest ones
+	text, call        seenAttempt // the latest attempt of each kind
 
 	contact           state.Contact
 	contactReadAt     time.Time
 	gateways          []string  // this node's gateways that reach the contact; nil: not known yet
-	noTelephoneUntil  time.Time // until then, this node needn't look for one again
+	noTelephoneUntil  time.Time // no telephone was found; this node doesn't look again until then
 	postponed         int       // calls in a row that didn't get through
 	obstacleCheckedAt time.Time // by the leader; zero after each change
 }
@@ -92,7 +93,7 @@ const maxChangesPerRound = 5000
 
 // refresh reads what has changed in the record.
 func (s *Sender) refresh() error {
-	stale := s.stale.Swap(false)
+	stale := s.stale.Swap(false) // a notice itself or the set of field terminals has changed
 	err := s.deps.Record.View(func(v *state.View) error {
 		if stale {
 			if err := s.terminals.refresh(v); err != nil {
@@ -121,7 +122,7 @@ func (s *Sender) refresh() error {
 		return nil
 	})
 	if err != nil && stale {
-		s.stale.Store(true)
+		s.stale.Store(true) // the next refresh tries again
 	}
 	return err
 }
@@ -151,8 +152,8 @@ func (s *Sender) readNotices(v *state.View, ids []fusion.ID, stale bool) error {
 				// withdrawn.
 				notice.published = notice.published && n.Elsewhere == was.Elsewhere && len(n.Replaces) == 0
 			}
-			if notice.At != was.At {
-				notice.arrived, notice.owing = s.toMonotonic(notice.At), owing(known, notice.Replaces)
+			if notice.At != was.At { // its time of arrival is new to this node
+				notice.arrived, notice.inheritedStarts = s.toMonotonic(notice.At), deadlineStarts(known, notice.Replaces)
 			}
 		}
 	}
@@ -168,6 +169,7 @@ func (s *Sender) readNotices(v *state.View, ids []fusion.ID, stale bool) error {
 	return err
 }
 
+// readNewer links each cancellation or expiry to the open warnings that have overtaken it.
 func readNewer(v *state.View, notices []*openNotice) error {
 	for _, l := range notices {
 		ids, err := v.NewerWarnings(l.Notice)
@@ -190,9 +192,9 @@ func (l *openNotice) hasNewerWarningHere() bool {
 	return slices.ContainsFunc(l.newer, func(w *openNotice) bool { return !w.Elsewhere })
 }
 
-// owing returns when the deadline began for each person who has yet to confirm one of the given notices. An
-// update must not restart these deadlines.
-func owing(known map[fusion.ID]*openNotice, ids []fusion.ID) map[fusion.Number]time.Time {
+// deadlineStarts returns when the deadline began for each person who has yet to confirm one of the given
+// notices. An update must not restart these deadlines. A mere deputy has no deadline.
+func deadlineStarts(known map[fusion.ID]*openNotice, ids []fusion.ID) map[fusion.Number]time.Time {
 	since := make(map[fusion.Number]time.Time)
 	for _, id := range ids {
 		for _, p := range cmp.Or(known[id], &openNotice{}).people {
@@ -221,6 +223,7 @@ func firstIf(a, b bool) int {
 	return 1
 }
 
+// readChanges applies the record's latest changes of this site's recipients to the copy of a notice.
 func (s *Sender) readChanges(v *state.View, notice *openNotice) error {
 	changes, err := v.RecipientChanges(notice.ID, notice.lastChange, maxChangesPerRound)
 	if err != nil {
@@ -239,7 +242,7 @@ func (s *Sender) readChanges(v *state.View, notice *openNotice) error {
 		}
 		if r.Listed != p.Listed { // a new person, or a new duty
 			p.listedAt, unsorted = s.toMonotonic(r.Listed), true
-			p.deadlineBegan = cmp.Or(notice.owing[r.Unit], p.listedAt)
+			p.deadlineBegan = cmp.Or(notice.inheritedStarts[r.Unit], p.listedAt)
 		}
 		if r.Taken != p.Taken {
 			p.takenAt = s.toMonotonic(r.Taken.At)
@@ -247,6 +250,7 @@ func (s *Sender) readChanges(v *state.View, notice *openNotice) error {
 		if r.Renumbered != p.Renumbered { // the person's telephone numbers have changed
 			p.contactReadAt, p.noTelephoneUntil = time.Time{}, time.Time{}
 		}
+		// Replace the person's old share of the tally by the new one.
 		notice.tally.Add(p.Tally(), -1)
 		notice.tally.Add(r.Tally(), 1)
 		p.Recipient, p.obstacleCheckedAt = r, time.Time{}
@@ -294,6 +298,7 @@ func (l *openNotice) hasExpired(wall time.Time) bool {
 	return !wall.Before(end) && age >= min(left, longestLife)
 }
 
+// rule returns the rule by which a person is called. Rules count from 1; 0 means no call.
 func (l *openNotice) rule(p *person) state.CallRule {
 	if p.Rule < 1 || p.Rule > len(l.Rules) {
 		return state.CallRule{}

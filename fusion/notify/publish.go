@@ -29,7 +29,8 @@ type target struct {
 	group  fusion.Number
 }
 
-func (t target) means() (state.Medium, string) {
+// mediumAndName returns the two values by which the record identifies a target.
+func (t target) mediumAndName() (state.Medium, string) {
 	if t.outlet != nil {
 		return state.ByOutlet, t.outlet.Name()
 	}
@@ -37,7 +38,7 @@ func (t target) means() (state.Medium, string) {
 }
 
 func (t target) findIn(list []state.NoticeOutlet) state.NoticeOutlet {
-	means, via := t.means()
+	means, via := t.mediumAndName()
 	if i := slices.IndexFunc(list, func(o state.NoticeOutlet) bool { return o.Means == means && o.Via == via }); i >= 0 {
 		return list[i]
 	}
@@ -48,26 +49,27 @@ func (t target) findIn(list []state.NoticeOutlet) state.NoticeOutlet {
 type history struct {
 	received   bool     // the target may have one of the messages
 	underWay   bool     // one of them is still being sent
-	references []string // of the messages that no later one has withdrawn at the target
-	// unnamed are those of these messages that the notice does not refer to.
-	unnamed []warning.ID
-	// lastCame is when the last of the messages came. A late one may link the notice to further ones.
-	lastCame state.Millis
+	references []string // the target's own IDs for the messages that haven't been withdrawn there
+	// alsoReplaced are messages that the target may still hold, but that the notice doesn't list as replaced.
+	alsoReplaced []warning.ID
+	// lastArrival is when the last of the earlier messages arrived at this site.
+	lastArrival state.Millis
 }
 
 func (s *Sender) historyAt(v *state.View, t target, n state.Notice) (h history, err error) {
 	err = eachEarlier(v, n, func(old state.Notice) (bool, error) {
 		outlets, err1 := v.NoticeOutlets(old.ID)
-		lost, err2 := v.ListWasLost(old)
+		lost, err2 := v.ListWasLost(old) // a restore from a backup has lost what was sent
 		o := t.findIn(outlets)
-		sentBeforeRestore := lost && s.wants(t, old, history{})
+		sentBeforeRestore := lost && s.goesTo(t, old, history{})
 		notRefused := o.Tries > 0 && o.Outcome != state.AttemptFailed && o.Outcome != state.AttemptPostponed
 		h.received = h.received || len(o.References) > 0 || notRefused || sentBeforeRestore
-		h.underWay, h.references = h.underWay || o.UnderWay(), append(h.references, o.References...)
-		h.lastCame = max(h.lastCame, old.At)
+		h.underWay = h.underWay || o.UnderWay()
+		h.references = append(h.references, o.References...)
+		h.lastArrival = max(h.lastArrival, old.At)
 		tried := o.Tries > 0 || sentBeforeRestore
 		if tried && n.Warning != nil && old.Warning != nil && !n.Warning.Replaces(old.Warning.Warning) {
-			h.unnamed = append(h.unnamed, old.Warning.ID)
+			h.alsoReplaced = append(h.alsoReplaced, old.Warning.ID)
 		}
 		lookFurther := o.Outcome != state.AttemptSent // a message that was sent has withdrawn its predecessors
 		return lookFurther, cmp.Or(err1, err2)
@@ -78,9 +80,9 @@ func (s *Sender) historyAt(v *state.View, t target, n state.Notice) (h history, 
 // grewAfter reports whether a late message has shown, since an attempt, that the outlet has more to withdraw.
 // A time in the future doesn't count, or a clock that was set back would repeat the attempt without end.
 func (h history) grewAfter(o state.NoticeOutlet, now time.Time) bool {
-	hasMore := len(h.references) > 0 && len(h.unnamed) > 0
-	inFuture := int64(h.lastCame) > now.UnixMilli()
-	cameAfter := o.Began <= h.lastCame
+	hasMore := len(h.references) > 0 && len(h.alsoReplaced) > 0
+	inFuture := int64(h.lastArrival) > now.UnixMilli()
+	cameAfter := o.Began <= h.lastArrival
 	// A first attempt also misses a message that came between its planning and its claim.
 	firstFoundNothing := o.Reason == NothingSent && o.Tries == 1
 	return hasMore && !inFuture && (cameAfter || firstFoundNothing)
@@ -89,8 +91,8 @@ func (h history) grewAfter(o state.NoticeOutlet, now time.Time) bool {
 // NothingSent is the reason of an outlet that found nothing to send or to withdraw.
 const NothingSent = "nothing_sent"
 
-// wants reports whether a notice goes to a target. An update or a cancellation follows the earlier messages.
-func (s *Sender) wants(t target, n state.Notice, h history) bool {
+// goesTo reports whether a notice goes to a target. An update or a cancellation follows the earlier messages.
+func (s *Sender) goesTo(t target, n state.Notice, h history) bool {
 	public := n.Warning != nil && !n.Audience.NamedOnly && !n.Elsewhere // Elsewhere: it concerns nobody here
 	switch {
 	case n.Kind == state.WarningExpired:
@@ -137,7 +139,7 @@ type plannedOutlet struct {
 }
 
 // publish announces and publishes the notices, as soon as it is known whether they concern this site.
-func (s *Sender) publish(ctx context.Context, now time.Time) (failed error) {
+func (s *Sender) publish(ctx context.Context, now time.Time) (firstErr error) {
 	for _, notice := range s.notices {
 		concernUnknown := !listComplete(notice.Notice) && len(notice.people) == 0
 		if notice.published || notice.expired || concernUnknown || now.Before(notice.arrived) {
@@ -152,11 +154,12 @@ func (s *Sender) publish(ctx context.Context, now time.Time) (failed error) {
 				err = s.stepOutlet(ctx, notice.Notice, planned)
 			}
 		}
-		failed = cmp.Or(failed, err)
+		firstErr = cmp.Or(firstErr, err)
 	}
-	return failed
+	return firstErr
 }
 
+// planOutlets returns the steps that are due for a notice. It sets notice.published if no target needs more.
 func (s *Sender) planOutlets(v *state.View, notice *openNotice, now time.Time) (steps []plannedOutlet, err error) {
 	targets, err1 := s.targets(v, notice.Notice)
 	outlets, err2 := v.NoticeOutlets(notice.ID)
@@ -169,30 +172,32 @@ func (s *Sender) planOutlets(v *state.View, notice *openNotice, now time.Time) (
 		if err != nil {
 			return nil, err
 		}
-		o := t.findIn(outlets)
+		stored := t.findIn(outlets)
 		// After a failure an outlet isn't tried again, but a group is, a few times.
-		givenUp := o.Outcome == state.AttemptFailed && (t.outlet != nil || o.Tries >= maxAnnounceTries)
-		done := o.Outcome == state.AttemptSent || givenUp
-		if !s.wants(t, notice.Notice, h) || (done && !h.grewAfter(o, s.deps.Now())) {
+		givenUp := stored.Outcome == state.AttemptFailed && (t.outlet != nil || stored.Tries >= maxAnnounceTries)
+		done := stored.Outcome == state.AttemptSent || givenUp
+		if !s.goesTo(t, notice.Notice, h) || (done && !h.grewAfter(stored, s.deps.Now())) {
 			continue
 		}
-		if t.outlet == nil && !o.UnderWay() && notice.hasNewerWarningHere() {
+		if t.outlet == nil && !stored.UnderWay() && notice.hasNewerWarningHere() {
 			// A group would hear the all-clear after the newer warning. An outlet is told which warning it ends.
 			continue
 		}
 		notice.published = false
-		means, via := t.means()
+		means, via := t.mediumAndName()
 		last := notice.outlets[string(means)+via]
-		s.updateAttempt(&last, o.Attempt)
+		s.updateAttempt(&last, stored.Attempt)
 		notice.outlets[string(means)+via] = last
-		planned := plannedOutlet{t, state.OutletStep{Notice: notice.ID, After: o.ID,
+		planned := plannedOutlet{t, state.OutletStep{Notice: notice.ID, After: stored.ID,
 			Attempt: state.Attempt{ID: s.deps.NewID(), Means: means, Via: via, Node: s.deps.Node}}, h}
 		switch {
-		case o.UnderWay() && s.orphaned(o.ID, o.Node):
-			planned.step.Attempt.ID, planned.step.Attempt.Outcome = o.ID, state.AttemptInterrupted
-		case o.UnderWay(), o.Tries > 0 && now.Before(last.ended.Add(publishRetryPause)), s.busyWith(means, via):
+		// The node that made the attempt has died or forgotten it. End it, so that it is tried again.
+		case stored.UnderWay() && s.orphaned(stored.ID, stored.Node):
+			planned.step.Attempt.ID, planned.step.Attempt.Outcome = stored.ID, state.AttemptInterrupted
+		case stored.UnderWay(), stored.Tries > 0 && now.Before(last.ended.Add(publishRetryPause)), s.busyWith(means, via):
 			continue
-		// Wait for the references of the earlier message, which is still being published.
+		// Wait for the references of the earlier message, which is still being published: at most until that
+		// attempt must have timed out, or its node counts as dead.
 		case h.underWay && now.Before(notice.arrived.Add(publishTimeout+deadAfter)):
 			continue
 		}
@@ -220,9 +225,10 @@ func (s *Sender) stepOutlet(ctx context.Context, n state.Notice, planned planned
 		return err
 	}
 	a := &attempt{id: claim.ID, means: claim.Means, via: claim.Via, notice: n}
-	id := n.ID.Derive(string(a.means) + a.via)
-	if n.Kind == state.WarningCancelled && planned.earlier.lastCame > n.At {
-		id = id.Derive("completed") // it withdraws more now, so a receiver must not drop it as a repetition
+	publicationID := n.ID.Derive(string(a.means) + a.via)
+	if n.Kind == state.WarningCancelled && planned.earlier.lastArrival > n.At {
+		// It withdraws more now, so a receiver must not drop it as a repetition.
+		publicationID = publicationID.Derive("completed")
 	}
 	if planned.outlet == nil {
 		speech := Speech{Text: SpokenText(n, s.partHere(n)), Recording: recording, Level: n.Level(), Exercise: n.Exercise}
@@ -236,8 +242,8 @@ func (s *Sender) stepOutlet(ctx context.Context, n state.Notice, planned planned
 		return nil
 	}
 	s.start(ctx, a, publishTimeout, func(ctx context.Context) result {
-		references, err := planned.outlet.Publish(ctx, Publication{ID: id, Warning: n.Warning.Warning,
-			Earlier: planned.earlier.references, AlsoReplaces: planned.earlier.unnamed,
+		references, err := planned.outlet.Publish(ctx, Publication{ID: publicationID, Warning: n.Warning.Warning,
+			Earlier: planned.earlier.references, AlsoReplaces: planned.earlier.alsoReplaced,
 			Exercise: n.Exercise, Recording: recording})
 		r := resultOf(state.AttemptSent, err)
 		r.references = references

@@ -8,6 +8,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
+// A list collects the progress of each person (note) and each site (noteSite). Its countedOnly has figures
+// for people without such an entry, and its others names further people, sites and outlets that weren't
+// reached. keepError and found save a read error, which summary returns.
+
 // Notice summarises a warning or a call list by its tally, which includes the sites below.
 func (r *Reader) Notice(n state.Notice) (Summary, error) {
 	l := r.newList()
@@ -35,27 +39,28 @@ func (l *list) addNotice(id fusion.ID) {
 		l.addWarning(n)
 		return
 	}
-	desks := make(map[fusion.Number][]fusion.Number) // positions, by the units through which they are reached
+	positions := make(map[fusion.Number][]fusion.Number) // positions, by the units through which they are reached
 	for listed := range l.people {
 		for _, unit := range l.person(listed).reachedVia {
-			desks[unit] = append(desks[unit], listed)
+			positions[unit] = append(positions[unit], listed)
 		}
 	}
 	for _, unit := range n.Audience.Units {
 		x, _, err := l.view.Recipient(id, l.self, unit)
 		l.keepError(err)
-		p := l.recipient(n, unit, x)
-		for _, desk := range desks[unit] {
-			l.note(desk, p)
+		p := l.progressOf(n, unit, x)
+		for _, position := range positions[unit] {
+			l.note(position, p)
 		}
-		if _, listed := l.people[unit]; listed || len(desks[unit]) == 0 {
+		// A unit that is called only for a position gets no entry of its own.
+		if _, listed := l.people[unit]; listed || len(positions[unit]) == 0 {
 			l.note(unit, p)
 		}
 	}
 }
 
-// recipient is the progress of a person on a notice's list. x is zero if the list isn't made yet.
-func (l *list) recipient(n state.Notice, unit fusion.Number, x state.Recipient) progress {
+// progressOf returns the progress of a person on a notice's list. x is zero if the list isn't made yet.
+func (l *list) progressOf(n state.Notice, unit fusion.Number, x state.Recipient) progress {
 	underWay := n.Open() && x.Unreachable == ""
 	late := l.live.Now-n.At > receiptTimeout
 	switch {
@@ -65,7 +70,7 @@ func (l *list) recipient(n state.Notice, unit fusion.Number, x state.Recipient) 
 		return progress{state: Delivered}
 	case underWay && late && x.Sent.At != 0:
 		return unreachable(NoReport)
-	case underWay && late: // for example, the call is queued behind others to them
+	case underWay && late: // for example, the call is queued behind other calls to the same person
 		return unreachable(NoAnswer)
 	case underWay && x.Sent.At != 0:
 		return progress{state: Sent}
@@ -82,8 +87,8 @@ func (l *list) recipient(n state.Notice, unit fusion.Number, x state.Recipient) 
 func (l *list) addWarning(n state.Notice) {
 	t, err := l.view.NoticeTally(n.ID)
 	l.keepError(err)
-	// Each figure of a tally includes those who got further. Bounced people count as both sent and
-	// unreachable.
+	// Each figure of a tally includes those who got further. Bounced counts the people who are in both
+	// Sent and Unreachable.
 	l.countedOnly = Counts{Unreachable: t.Unreachable, Waiting: t.Waiting(),
 		Sent: t.Sent - t.Delivered - t.Bounced, Delivered: t.Delivered - t.Confirmed, Confirmed: t.Confirmed}
 	stalled, err := l.view.StalledSites(n, l.live.Now)
@@ -91,17 +96,19 @@ func (l *list) addWarning(n state.Notice) {
 	l.addStalled(stalled)
 	l.addForeignMembers(n)
 	l.addFailedOutlets(n)
-	l.unnamed = t.Unreachable
+	l.unnamed = t.Unreachable // counted down for each person who is named
 	if t.Unreachable > 0 && t.Listed <= state.MaxNamed {
-		namesMore := func() bool { return l.unnamed > 0 && (l.Names == 0 || len(l.others) < l.Names) }
+		unlimited := l.Names == 0 // Names is the most names that a summary may have
+		mayNameMore := func() bool { return l.unnamed > 0 && (unlimited || len(l.others) < l.Names) }
 		// Two passes: first the people whom no call will reach, then those who only wait for a free line.
-		for _, queued := range []bool{false, true} {
+		for _, secondPass := range []bool{false, true} {
 			l.keepError(l.view.EachRecipient(n.ID, 0, 0, func(x state.Recipient) bool {
-				if x.Unreachable != "" && (x.Unreachable == state.LinesBusy) == queued && namesMore() {
+				waitsForLine := x.Unreachable == state.LinesBusy
+				if x.Unreachable != "" && waitsForLine == secondPass && mayNameMore() {
 					l.noteUnwarned(x)
 					l.unnamed--
 				}
-				return namesMore()
+				return mayNameMore()
 			}))
 		}
 	}
@@ -110,7 +117,7 @@ func (l *list) addWarning(n state.Notice) {
 	}
 	answered, err := l.view.NoticeSites(n.ID)
 	l.keepError(err)
-	for _, s := range n.Below {
+	for _, s := range n.Below { // the sites to which this site has sent the notice
 		if slices.ContainsFunc(answered, func(t state.SiteTally) bool { return t.Site == s }) {
 			l.noteSite(s, progress{state: Delivered})
 		} else {
@@ -143,8 +150,8 @@ func (l *list) outletName(o state.NoticeOutlet) string {
 
 // addUnwarnedSites names the sites at any depth that don't have a notice. Until their answers are due, only known
 // obstacles count.
-func (l *list) addUnwarnedSites(n state.Notice, due bool) {
-	silent, err := SilentSites(l.view, n, l.live.Now, due)
+func (l *list) addUnwarnedSites(n state.Notice, answersDue bool) {
+	silent, err := SilentSites(l.view, n, l.live.Now, answersDue)
 	l.keepError(err)
 	for _, s := range silent {
 		// A site whose release may not show warnings also gets a flash message, whose receipt counts as its

@@ -41,7 +41,7 @@ func (g *Giver) Recorded(ctx context.Context, id fusion.ID) bool {
 	ctx, cancel := context.WithTimeout(ctx, recordTimeout)
 	defer cancel()
 	select {
-	case <-o.tried:
+	case <-o.storeTried:
 	case <-ctx.Done():
 	}
 	return o.isRecorded()
@@ -67,11 +67,11 @@ func (o *order) noteAttempt(err error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.recorded = o.recorded || err == nil
-	o.refused = err != nil
+	o.storeFailed = err != nil
 	select {
-	case <-o.tried:
+	case <-o.storeTried:
 	default:
-		close(o.tried)
+		close(o.storeTried)
 	}
 }
 
@@ -84,5 +84,5 @@ func (o *order) isRecorded() bool {
 func (o *order) isBehind() bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return !o.recorded || o.refused
+	return !o.recorded || o.storeFailed
 }

@@ -13,6 +13,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/switchboard"
 )
 
+// People confirm an order, for example, by a press of the talk key. One node (RollCall.Node) keeps the order's
+// list in memory and stores each change in the record. If that node fails, another one takes the list over.
+
 // reactionTime is how long after the beginning of an order a press doesn't count as an answer: it comes from
 // somebody who was about to talk.
 const reactionTime = 700 * time.Millisecond
@@ -26,21 +29,22 @@ type order struct {
 	previousNode string    // the node that kept the list before, if any
 	answersFrom  time.Time // presses before this time don't confirm
 	changed      chan struct{}
-	tried        chan struct{} // closed after the first attempt to store the list
-	by           switchboard.User
+	storeTried   chan struct{}    // closed after the first attempt to store the list
+	by           switchboard.User // who gave the order
 
 	posting       atomic.Bool  // its message is still to be written
 	talkedOver    atomic.Int64 // counts the sounds that a radio net has missed
 	fromOtherSite bool
-	// exercise is the order's mark. Its sounds keep it, whatever exercise this site has by then.
+	// exercise names the exercise in which the order was given, or is "". The signal and the reminders carry
+	// this name, even if the site's exercise changes meanwhile.
 	exercise string
 
-	mu       sync.Mutex
-	roll     state.RollCall                       // the list: who must confirm, and who has
-	recorded bool                                 // the record has the order, though maybe not its latest confirmations
-	refused  bool                                 // the last attempt to store the list has failed
-	reminded map[listener]time.Time               // for those who heard a reminder: from when their press counts
-	sounding map[fusion.Number]context.CancelFunc // stops the current reminder of a group; nil: none
+	mu           sync.Mutex
+	roll         state.RollCall                       // the list: who must confirm, and who has
+	recorded     bool                                 // the record has the order, though maybe not its latest confirmations
+	storeFailed  bool                                 // the last attempt to store the list has failed
+	reminded     map[listener]time.Time               // for those who heard a reminder: from when their press counts
+	stopReminder map[fusion.Number]context.CancelFunc // stops the current reminder of a group; nil: none
 
 	lastReminder map[fusion.Number]state.Millis // when each group heard its latest reminder
 	latecomers   map[fusion.Number]bool         // units whose telephone came after the signal
@@ -48,9 +52,9 @@ type order struct {
 
 func newOrder(r state.RollCall, groups ...fusion.Number) *order {
 	return &order{
-		roll: r, groups: groups, changed: make(chan struct{}, 1), tried: make(chan struct{}),
+		roll: r, groups: groups, changed: make(chan struct{}, 1), storeTried: make(chan struct{}),
 		fromOtherSite: r.Site != 0, exercise: r.Exercise, answersFrom: time.UnixMilli(int64(r.Start)).Add(reactionTime),
-		reminded: make(map[listener]time.Time), sounding: make(map[fusion.Number]context.CancelFunc),
+		reminded: make(map[listener]time.Time), stopReminder: make(map[fusion.Number]context.CancelFunc),
 		lastReminder: make(map[fusion.Number]state.Millis), latecomers: make(map[fusion.Number]bool),
 	}
 }
@@ -72,6 +76,7 @@ func (o *order) update(change func(*state.RollCall)) {
 
 // confirm marks the matching entries as confirmed.
 func (o *order) confirm(now time.Time, matches func(state.RollEntry) bool, how string) {
+	// Check first, because every update makes storeChanges write to the record.
 	if !slices.ContainsFunc(o.snapshot().Called, func(e state.RollEntry) bool {
 		return e.State != state.RollAnswered && matches(e)
 	}) {
@@ -89,37 +94,37 @@ func (o *order) confirm(now time.Time, matches func(state.RollEntry) bool, how s
 // storeChanges stores each change of the list, until the order ends or another node keeps the list.
 func (g *Giver) storeChanges(ctx context.Context, o *order) {
 	start := time.UnixMilli(int64(o.roll.Start))
-	confirm := time.NewTimer(start.Add(g.cfg.Confirm).Sub(g.deps.Now()))
-	end := time.NewTimer(start.Add(g.cfg.Open).Sub(g.deps.Now()))
-	defer confirm.Stop()
-	defer end.Stop()
+	confirmDeadline := time.NewTimer(start.Add(g.cfg.Confirm).Sub(g.deps.Now()))
+	expiry := time.NewTimer(start.Add(g.cfg.Open).Sub(g.deps.Now()))
+	defer confirmDeadline.Stop()
+	defer expiry.Stop()
 	retry := time.NewTimer(0)
 	defer retry.Stop()
 	poll := time.NewTicker(adoptEvery)
 	defer poll.Stop()
-	members := g.accountedFor(o)
+	knownMembers := g.accountedFor(o)
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case <-confirm.C:
+		case <-confirmDeadline.C:
 			o.update(g.markUnconfirmed)
 			continue
-		case <-end.C:
+		case <-expiry.C:
 			o.update(g.end(state.RollDone))
 			continue
 		case <-poll.C:
 			r, _, err := g.deps.Find(o.roll.ID)
 			if err == nil && r.End != 0 {
-				return // another node or site has ended it, or the end of its exercise
+				return // another node or site has ended it, or its exercise is over
 			}
-			o.absorb(r) // so that nobody is reminded who has confirmed at another site
-			g.listNewcomers(o, g.newMembers(o, members))
+			o.absorb(r) // people who have confirmed at another site need no reminder
+			g.listNewcomers(o, g.newMembers(o, knownMembers))
 			continue
 		case <-o.changed:
 		case <-retry.C:
 		}
-		posting := o.posting.Load() // read first: once it is false, the list has the message
+		posting := o.posting.Load() // read before the list, so that a posted message's ID isn't missed
 		r, unsaved := g.merge(ctx, o)
 		if movedAway := r.Node != g.cfg.Node; movedAway && !unsaved {
 			return
@@ -128,7 +133,8 @@ func (g *Giver) storeChanges(ctx context.Context, o *order) {
 			retry.Reset(storeRetryAfter)
 			continue
 		}
-		err := g.deps.Record(ctx, r, !o.isRecorded())
+		isNew := !o.isRecorded()
+		err := g.deps.Record(ctx, r, isNew)
 		o.noteAttempt(err)
 		if err != nil && fusion.FaultOf(err) == fusion.Conflict {
 			return // it was ended at another node
@@ -168,7 +174,7 @@ func (g *Giver) merge(ctx context.Context, o *order) (r state.RollCall, unsaved 
 	return r, unsaved
 }
 
-// absorb copies the confirmations of the record's list, and reports whether that lacks one of ours.
+// absorb copies the confirmations of the record's list, and reports whether that list lacks one of ours.
 func (o *order) absorb(stored state.RollCall) (unsaved bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()

@@ -144,7 +144,7 @@ func (o *order) setReminder(groups []fusion.Number, stop context.CancelFunc, sea
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	for _, n := range groups {
-		o.sounding[n] = stop
+		o.stopReminder[n] = stop
 		if len(seats) > 0 {
 			o.lastReminder[n] = state.MillisOf(answersFrom)
 		}
@@ -162,7 +162,7 @@ func (o *order) setReminder(groups []fusion.Number, stop context.CancelFunc, sea
 func (o *order) interruptReminder(group fusion.Number, at time.Time) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	stop := o.sounding[group]
+	stop := o.stopReminder[group]
 	if stop == nil {
 		return
 	}
