@@ -76,8 +76,9 @@ func readCache(v *state.View) (*cache, error) {
 		if err != nil && fusion.FaultOf(err) != fusion.NotFound {
 			return nil, err
 		}
+		isConference := err == nil
 		c.groups[g.Number] = talk.GroupConfig{
-			Duplex: err == nil, // the group is a conference
+			Duplex: isConference,
 			Name:   g.Name, Broadcast: g.Kind == state.BroadcastGroup, Temporary: g.Kind == state.TemporaryGroup,
 			Priority: g.Priority, Prec: g.Precedence, TalkLimit: time.Duration(g.TalkLimit) * time.Second,
 		}
@@ -104,7 +105,7 @@ func readCache(v *state.View) (*cache, error) {
 // addConferenceSites adds the other sites that take part in each conference, except those that were cut out.
 func (c *cache) addConferenceSites(v *state.View, active map[fusion.Site]bool) error {
 	for n, g := range c.groups {
-		if !g.Duplex {
+		if !g.Duplex { // not a conference
 			continue
 		}
 		sites, err := v.Sharers(n)
@@ -113,7 +114,7 @@ func (c *cache) addConferenceSites(v *state.View, active map[fusion.Site]bool) e
 		}
 		c.conferenceSites[n] = slices.DeleteFunc(sites, func(s fusion.Site) bool {
 			enrolled, known := active[s]
-			return known && !enrolled
+			return known && !enrolled // a site that is not our peer stays
 		})
 	}
 	return nil
@@ -167,8 +168,8 @@ type Joiner interface {
 	Join(ctx context.Context, t fusion.Talk, leg talk.Leg, opt talk.JoinOptions) (talk.Seat, error)
 }
 
-// Join lets users join a group that they have just created, even if the Directory hasn't heard of it yet. Only
-// this first attempt may wait for the record; live speech must not.
+// Join joins a conversation. If the group is unknown, it refreshes the cache and tries again, since the user
+// may have just created the group. Joining may wait for the record like this; live speech must not.
 func (d *Directory) Join(ctx context.Context, joiner Joiner, t fusion.Talk, leg talk.Leg, opt talk.JoinOptions) (talk.Seat, error) {
 	seat, err := joiner.Join(ctx, t, leg, opt)
 	if fusion.ReasonOf(err) == "group_unknown" && d.Refresh() == nil {
@@ -177,7 +178,7 @@ func (d *Directory) Join(ctx context.Context, joiner Joiner, t fusion.Talk, leg 
 	return seat, err
 }
 
-// Resolve implements switchboard.Directory.
+// Resolve implements switchboard.Directory. It finds the group, position or unit that was dialled.
 func (d *Directory) Resolve(digits string) (switchboard.DestKind, fusion.Number, bool) {
 	n, err := fusion.ParseNumber(digits, d.cfg.Site)
 	if err != nil {
@@ -195,7 +196,7 @@ func (d *Directory) Resolve(digits string) (switchboard.DestKind, fusion.Number,
 	return 0, 0, false
 }
 
-// TrunkEntry implements switchboard.Directory.
+// TrunkEntry implements switchboard.Directory. It returns the number that gets a trunk's incoming calls.
 func (d *Directory) TrunkEntry(trunk, _ string) (fusion.Number, bool) {
 	if entry := cmp.Or(d.cfg.Entries[trunk], d.cfg.Entry); entry != 0 {
 		return entry, true
@@ -207,7 +208,7 @@ func (d *Directory) TrunkEntry(trunk, _ string) (fusion.Number, bool) {
 	return slices.MinFunc(list, func(a, b state.Position) int { return cmp.Compare(a.Number, b.Number) }).Number, true
 }
 
-// Membership implements switchboard.Directory.
+// Membership implements switchboard.Directory. It returns a unit's rights in a group, if it may join.
 func (d *Directory) Membership(unit, group fusion.Number) (opt talk.JoinOptions, err error) {
 	err = d.record.View(func(v *state.View) error {
 		u, err := v.Unit(unit)
@@ -239,13 +240,13 @@ func (d *Directory) Everywhere(unit fusion.Number) bool {
 	})
 }
 
-// Duplex implements switchboard.Directory.
+// Duplex implements switchboard.Directory. It reports whether a group is a conference.
 func (d *Directory) Duplex(group fusion.Number) bool {
 	g, ok := d.Group(group)
 	return ok && g.Duplex
 }
 
-// Class implements switchboard.Directory.
+// Class implements switchboard.Directory. It returns an extension's class of service.
 func (d *Directory) Class(unit fusion.Number) switchboard.Class {
 	e, ok := state.Find(d.record, (*state.View).Extension, unit)
 	if !ok {
@@ -307,7 +308,7 @@ func (d *Directory) Overflow(position fusion.Number) fusion.Number {
 	return d.position(position).Overflow
 }
 
-// Staffed implements switchboard.Directory.
+// Staffed implements switchboard.Directory. It lists the positions whose occupant is at a console.
 func (d *Directory) Staffed() (list []fusion.Number) {
 	positions, _ := state.Look(d.record, (*state.View).Positions)
 	for _, p := range positions {
@@ -341,7 +342,7 @@ func (d *Directory) Colleagues(extension, called fusion.Number) bool {
 	return shared
 }
 
-// Extension implements switchboard.Directory.
+// Extension implements switchboard.Directory. It reports whether a unit has an extension.
 func (d *Directory) Extension(unit fusion.Number) bool {
 	_, ok := state.Find(d.record, (*state.View).Extension, unit)
 	return ok
