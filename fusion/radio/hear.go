@@ -12,6 +12,10 @@ import (
 // (rxMaybeEcho), or speech that we have already (rxOwn). Otherwise it is a new talker, who needs the floor.
 // Inputs end with chooseBurst, because they may have freed the channel for our own transmitter.
 
+// A route connects a radio net with a talk group. Each input returns actions for the caller: Ask requests the
+// group's floor, LetGo releases it, Flush passes the buffered speech to the group, and Shut tells the radio
+// side that its talker isn't heard.
+
 const (
 	// After a talker has stopped, the floor has this long to answer their request.
 	floorAnswerTimeout = 2 * time.Second
@@ -31,7 +35,7 @@ const (
 // call.
 func (m *Machine) Carrier(now time.Time, c Call) []Action {
 	m.beginInput(now)
-	if !m.up {
+	if !m.up { // out of service
 		return m.actions
 	}
 	if m.rx != rxIdle && !m.talkerStopped {
@@ -42,9 +46,9 @@ func (m *Machine) Carrier(now time.Time, c Call) []Action {
 	if m.rx == rxIdle {
 		m.route = m.routeOf(c)
 		m.rx, m.refusal = rxMaybeEcho, ""
-		m.carrierSince, m.continued = now, false
+		m.carrierSince, m.beganDuringOtherSpeech = now, false
 		if m.route < 0 {
-			m.route = 0
+			m.route = 0 // it must stay a valid index
 			m.refuse(NoGroup)
 		}
 		m.classifyCarrier()
@@ -76,7 +80,7 @@ func (m *Machine) routeOf(c Call) int {
 	for i, r := range m.cfg.Routes {
 		switch {
 		case c.Address != 0 && r.Address != 0 && r.Address != c.Address: // the route is for another address
-		case i == m.hangRoute && m.hangUntil.After(m.now):
+		case i == m.hangRoute && m.hangUntil.After(m.now): // reserved for an answer: see startHang
 			return i
 		case best < 0 || r.Priority > m.cfg.Routes[best].Priority:
 			best = i
@@ -103,6 +107,8 @@ func (m *Machine) classifyCarrier() {
 		m.rx, m.rxDeadline = rxOwn, time.Time{}
 		return
 	}
+	// Shortly after the net was last used, or our transmitter went off (unkeyedAt), a carrier may be an echo.
+	// Wait for the configured or the measured echo delay, whichever is longer.
 	silentSince := m.lastUsed[net]
 	if !m.cfg.Duplex && m.unkeyedAt.After(silentSince) {
 		silentSince = m.unkeyedAt
@@ -120,6 +126,7 @@ func (m *Machine) alreadyHeard(net string) bool {
 		return true
 	}
 	for i := range m.streams {
+		// A stream is a group's burst. This looks for one that comes from this net and still goes on.
 		if s := &m.streams[i]; s.info.Net == net && s.ended.IsZero() {
 			return true
 		}
@@ -129,15 +136,15 @@ func (m *Machine) alreadyHeard(net string) bool {
 
 func (m *Machine) requestFloor() {
 	if !m.cfg.Duplex && m.carrierSince.Before(m.unkeyedAt.Add(quickestAnswer)) {
-		m.continued = true // the talker began while we were sending and couldn't receive
+		m.beganDuringOtherSpeech = true // the talker began while we were sending and couldn't receive
 	}
-	m.rx, m.rxDeadline, m.burst = rxRequesting, time.Time{}, m.newID()
-	m.emit(Action{Act: Ask, Route: m.route, Burst: m.burst, Emergency: m.call.Emergency && m.cfg.MayEmergency})
+	m.rx, m.rxDeadline, m.floorRequestID = rxRequesting, time.Time{}, m.newID()
+	m.emit(Action{Act: Ask, Route: m.route, Burst: m.floorRequestID, Emergency: m.call.Emergency && m.cfg.MayEmergency})
 }
 
 func (m *Machine) refuse(cause string) {
 	m.rx, m.rxDeadline, m.refusal = rxRefused, time.Time{}, cause
-	m.awaitsIdle = false
+	m.awaitsFreeFloor = false
 	m.count.refused++
 	m.emit(Action{Act: Shut, Route: m.route, Cause: cause})
 	if m.talkerStopped {
@@ -201,7 +208,7 @@ func (m *Machine) startHang(route int) { m.hangRoute, m.hangUntil = route, m.now
 // Told handles an indication from the floor of a route's group.
 func (m *Machine) Told(now time.Time, route int, i talk.Indication) []Action {
 	m.beginInput(now)
-	ourRequest := route == m.route && (i.Request == m.burst || i.Burst == m.burst) && !m.burst.IsZero()
+	ourRequest := route == m.route && (i.Request == m.floorRequestID || i.Burst == m.floorRequestID) && !m.floorRequestID.IsZero()
 	switch i.Kind {
 	case talk.Granted:
 		m.handleGranted(route, ourRequest)
@@ -218,18 +225,18 @@ func (m *Machine) Told(now time.Time, route int, i talk.Indication) []Action {
 			break
 		}
 		m.refuse(i.Cause)
-		m.awaitsIdle = i.Cause != NoGroup
+		m.awaitsFreeFloor = i.Cause != NoGroup
 	case talk.Idle:
-		if m.rx == rxRefused && m.awaitsIdle && route == m.route {
+		if m.rx == rxRefused && m.awaitsFreeFloor && route == m.route {
 			// The floor is free: ask again if the carrier outlasts any echo. The speech is kept meanwhile.
 			m.rx, m.rxDeadline, m.refusal = rxMaybeEcho, now.Add(maxEchoDelay), ""
-			m.continued = true
+			m.beganDuringOtherSpeech = true
 		}
 	case talk.Revoked, talk.Ended:
 		conversationEnded := i.Kind == talk.Ended && route == m.route
 		if (ourRequest || conversationEnded) && m.wantsOrHasFloor() {
 			m.refuse(i.Cause)
-			m.awaitsIdle = i.Revoked == floor.BurstPreempted
+			m.awaitsFreeFloor = i.Revoked == floor.BurstPreempted
 		}
 	}
 	m.chooseBurst()
@@ -257,7 +264,7 @@ func (m *Machine) handleGranted(route int, ourRequest bool) {
 // Sending says that another of our gateways starts or stops sending a burst to a net.
 func (m *Machine) Sending(now time.Time, net string, burst fusion.ID, on bool) []Action {
 	m.beginInput(now)
-	m.markServed(net, burst, on)
+	m.markSentElsewhere(net, burst, on)
 	if on {
 		m.sentByOthers[net] = true
 	} else if m.sentByOthers[net] {

@@ -70,14 +70,14 @@ const (
 
 // stream is one burst of a group that reaches the channel.
 type stream struct {
-	id        int
-	info      voice.Info
-	route     int
-	hasSpeech bool      // speech has come in a codec that the channel takes
-	since     time.Time // when its first speech came
-	ended     time.Time // when the burst ended; zero: it continues
-	retryAt   time.Time // when the transmitter may be tried for it again after a failure
-	served    bool      // another of our gateways sends it to the net
+	id            int
+	info          voice.Info
+	route         int
+	hasSpeech     bool      // speech has come in a codec that the channel takes
+	since         time.Time // when its first speech came
+	ended         time.Time // when the burst ended; zero: it continues
+	retryAt       time.Time // when the transmitter may be tried for it again after a failure
+	sentElsewhere bool      // another of our gateways sends it to the net
 }
 
 // Machine decides for one channel. The caller passes the time in. Each method returns the actions to take,
@@ -89,22 +89,22 @@ type Machine struct {
 	up      bool
 	count   counts
 
-	rx            rxState
-	call          Call
-	route         int       // the route of the current or last talker
-	burst         fusion.ID // the ID of the floor request
-	talkerStopped bool      // the talker stopped before the floor answered
-	rxDeadline    time.Time // when the state changes by itself; zero: never
-	carrierSince  time.Time
-	refusal       string // the cause why the talker isn't heard
-	awaitsIdle    bool   // the refused or interrupted talker gets the floor when it is free
-	continued     bool   // the talker began during the speech of somebody else
-	newID         func() fusion.ID
+	rx                     rxState
+	call                   Call
+	route                  int       // the route of the current or last talker
+	floorRequestID         fusion.ID // the ID of the floor request
+	talkerStopped          bool      // the talker stopped before the floor answered
+	rxDeadline             time.Time // when the state changes by itself; zero: never
+	carrierSince           time.Time
+	refusal                string // the cause why the talker isn't heard
+	awaitsFreeFloor        bool   // the refused or interrupted talker gets the floor when it is free
+	beganDuringOtherSpeech bool   // the talker began during the speech of somebody else
+	newID                  func() fusion.ID
 
 	tx           txState
 	streams      []stream
 	newestStream int       // the ID of the latest stream
-	stream       int       // the stream that is sent
+	txStreamID   int       // the stream that is sent
 	alreadyKeyed bool      // the transmitter was already on the air when keyed for this stream
 	leadEnds     time.Time // when speech gets through after keying
 	txDeadline   time.Time // like rxDeadline, for tx

@@ -12,6 +12,9 @@ import (
 // transmitter is to put it on the air. A transmission passes through txKeying, txLead (speech doesn't get
 // through yet), txSending, txDraining (the rest of an ended burst), txTail (carrier only) and txUnkeying.
 
+// A route connects a talk group with a radio net. Each input returns actions for the transmitter: KeyUp (go on
+// the air), SpeakNow (send the speech), LetOut (send the rest of it) and KeyDown (go off the air).
+
 // keyRetryAfter is how long a failed transmitter rests before the next attempt for the same burst.
 const keyRetryAfter = 2 * time.Second
 
@@ -47,9 +50,9 @@ func (m *Machine) End(now time.Time, id int) []Action {
 		return m.actions
 	}
 	s.ended = now
-	if s.info.Net != "" {
+	if s.info.Net != "" { // the burst came from a radio net
 		m.noteSilent(s.info.Net)
-		if m.rx == rxOwn {
+		if m.rx == rxOwn { // a carrier that outlasts the burst may be a new talker
 			m.classifyCarrier()
 		}
 	}
@@ -100,7 +103,7 @@ func (m *Machine) KeyLater(now, until time.Time) []Action {
 // until it is free. Otherwise the transmitter isn't tried again at once.
 func (m *Machine) KeyFailed(now time.Time, failure keyFailure) []Action {
 	m.beginInput(now)
-	if s := m.find(m.stream); failure != netTaken && m.tx == txKeying {
+	if s := m.find(m.txStreamID); failure != netTaken && m.tx == txKeying {
 		if failure == transmitterBroken {
 			m.count.failed++
 		}
@@ -116,6 +119,7 @@ func (m *Machine) KeyFailed(now time.Time, failure keyFailure) []Action {
 // noteUnkeyed notes that we aren't on the air.
 func (m *Machine) noteUnkeyed() {
 	m.tx, m.txDeadline, m.unkeyedAt = txOff, time.Time{}, m.now
+	// A received carrier that we took for our own signal or its echo must be judged again.
 	if m.rx == rxOwn || m.rx == rxMaybeEcho {
 		m.classifyCarrier()
 	}
@@ -125,7 +129,7 @@ func (m *Machine) noteUnkeyed() {
 func (m *Machine) Yield(now time.Time) []Action {
 	m.beginInput(now)
 	if m.keyedOrKeying() {
-		if s := m.find(m.stream); s != nil {
+		if s := m.find(m.txStreamID); s != nil {
 			s.retryAt = now.Add(keyRetryAfter)
 		}
 		m.unkey()
@@ -137,7 +141,7 @@ func (m *Machine) Yield(now time.Time) []Action {
 // when speech comes.
 func (m *Machine) Starved(now time.Time, id int) []Action {
 	m.beginInput(now)
-	if m.keyedOrKeying() && m.stream == id {
+	if m.keyedOrKeying() && m.txStreamID == id {
 		if s := m.find(id); s != nil {
 			s.hasSpeech = false
 		}
@@ -149,9 +153,9 @@ func (m *Machine) Starved(now time.Time, id int) []Action {
 // Drained says, after LetOut, that all of a burst has been sent.
 func (m *Machine) Drained(now time.Time, id int) []Action {
 	m.beginInput(now)
-	if m.tx == txDraining && m.stream == id {
+	if m.tx == txDraining && m.txStreamID == id {
 		if s := m.find(id); s != nil {
-			m.startHang(s.route)
+			m.startHang(s.route) // reserve the channel for an answer in this group
 		}
 		m.remove(id)
 		m.tx, m.txDeadline = txTail, now.Add(m.cfg.Tail)
@@ -177,7 +181,7 @@ func (m *Machine) Unkeyed(now time.Time) []Action {
 func (m *Machine) handleTxTimer() {
 	switch m.tx {
 	case txKeying: // the time given to KeyLater has come
-		if s := m.find(m.stream); s != nil {
+		if s := m.find(m.txStreamID); s != nil {
 			m.key(s, m.alreadyKeyed)
 		} else {
 			m.unkey()
@@ -200,15 +204,15 @@ func (m *Machine) unkey() {
 // startSpeech starts the speech once it gets through.
 func (m *Machine) startSpeech() {
 	m.tx, m.txDeadline = txSending, time.Time{}
-	m.emit(Action{Act: SpeakNow, Stream: m.stream})
-	if s := m.find(m.stream); s == nil || !s.ended.IsZero() {
+	m.emit(Action{Act: SpeakNow, Stream: m.txStreamID})
+	if s := m.find(m.txStreamID); s == nil || !s.ended.IsZero() {
 		m.drain()
 	}
 }
 
 func (m *Machine) drain() {
 	m.tx = txDraining
-	m.emit(Action{Act: LetOut, Stream: m.stream})
+	m.emit(Action{Act: LetOut, Stream: m.txStreamID})
 }
 
 // chooseBurst keys the transmitter for the most important burst, unless that is being sent already.
@@ -227,17 +231,17 @@ func (m *Machine) chooseBurst() {
 	switch m.tx {
 	case txOff:
 		if m.canKey(best) {
-			m.key(best, false)
+			m.key(best, false) // not on the air yet
 		}
 	case txTail:
 		if m.hangAllows(best) {
-			m.key(best, true)
+			m.key(best, true) // still on the air
 		}
 	case txKeying, txLead, txSending, txDraining:
 		if m.tx == txKeying && m.txDeadline.IsZero() {
-			return // the transmitter's answer is due any moment
+			return // wait for Keyed, KeyLater or KeyFailed, which is due any moment
 		}
-		if current := m.find(m.stream); current == nil || (m.outranks(best, current) && !sameTalker(current, best)) {
+		if current := m.find(m.txStreamID); current == nil || (m.outranks(best, current) && !sameTalker(current, best)) {
 			onAir := m.tx != txKeying || m.alreadyKeyed
 			m.key(best, onAir)
 		}
@@ -253,8 +257,9 @@ func sameTalker(before, after *stream) bool {
 	return before.route == after.route && (sameNet || sameUnit)
 }
 
+// key orders the transmitter to take a stream. If it is on the air already, no new lead time begins.
 func (m *Machine) key(s *stream, alreadyKeyed bool) {
-	m.stream, m.alreadyKeyed = s.id, alreadyKeyed
+	m.txStreamID, m.alreadyKeyed = s.id, alreadyKeyed
 	m.tx, m.txDeadline = txKeying, time.Time{}
 	m.emit(Action{Act: KeyUp, Stream: s.id, Route: s.route, Emergency: s.info.Emergency})
 }
@@ -262,16 +267,20 @@ func (m *Machine) key(s *stream, alreadyKeyed bool) {
 // shouldSend reports whether a burst should go to the radio side now. A burst that came from there never
 // does.
 func (m *Machine) shouldSend(s *stream) bool {
-	return m.up && s.hasSpeech && !s.served && s.info.Net != m.cfg.Routes[s.route].Net && !s.retryAt.After(m.now)
+	if !m.up || !s.hasSpeech || s.sentElsewhere {
+		return false
+	}
+	cameFromThisNet := s.info.Net == m.cfg.Routes[s.route].Net
+	return !cameFromThisNet && !s.retryAt.After(m.now)
 }
 
-// markServed marks a burst that another gateway sends to the net of its route. If that gateway stops before
-// the burst ends, any gateway may take over.
-func (m *Machine) markServed(net string, burst fusion.ID, on bool) {
+// markSentElsewhere marks a burst that another gateway sends to the net of its route. If that gateway stops
+// before the burst ends, any gateway may take over.
+func (m *Machine) markSentElsewhere(net string, burst fusion.ID, on bool) {
 	for i := range m.streams {
 		// A burst that has ended stays marked, so that it isn't sent a second time.
 		if s := &m.streams[i]; s.info.Burst == burst && m.cfg.Routes[s.route].Net == net && (on || s.ended.IsZero()) {
-			s.served = on
+			s.sentElsewhere = on
 		}
 	}
 }
@@ -319,7 +328,7 @@ func (m *Machine) keyedOrKeying() bool { return m.tx != txOff && m.tx != txUnkey
 
 // isSending reports whether the transmitter is sending a burst or about to.
 func (m *Machine) isSending(id int) bool {
-	return m.tx != txOff && m.tx != txTail && m.tx != txUnkeying && m.stream == id
+	return m.tx != txOff && m.tx != txTail && m.tx != txUnkeying && m.txStreamID == id
 }
 
 func (m *Machine) find(id int) *stream {

@@ -159,7 +159,7 @@ func (c *Channel) requestFloor(a Action) {
 		return
 	}
 	c.firstOfBurst = true
-	s.Request(talk.Request{ID: a.Burst, Ordinary: true, Emergency: a.Emergency, Continued: c.machine.continued,
+	s.Request(talk.Request{ID: a.Burst, Ordinary: true, Emergency: a.Emergency, Continued: c.machine.beganDuringOtherSpeech,
 		Name: callerName(c.cfg.Name, c.machine.call)})
 }
 
@@ -275,7 +275,7 @@ func (c *Channel) updateState(e *event) {
 		st.Heard, st.Group, st.Last = m.call.Who(), c.cfg.Routes[m.route].Group, e.at
 		st.Heard = cmp.Or(st.Heard, c.cfg.Name)
 	}
-	if s := m.find(m.stream); s != nil && m.keyedOrKeying() {
+	if s := m.find(m.txStreamID); s != nil && m.keyedOrKeying() {
 		st.Sends, st.Group = s.info.Name, c.cfg.Routes[s.route].Group
 	}
 	st.Bursts, st.Refused, st.Echoes = m.count.bursts, m.count.refused, m.count.echoes
