@@ -21,6 +21,7 @@ import (
 
 // A content is an attachment or a recording: a file beside the record, named by its hash. An op only names
 // it; the site that lacks it requests it (queue.Want), for itself or to forward it to a neighbour.
+// The queue is the state machine that runs the links: r.handle gives it inputs, onContent gets its outputs.
 
 // Files stores contents.
 type Files interface {
@@ -61,17 +62,17 @@ const (
 type fetchState struct {
 	wake chan struct{}
 
-	pieces    []queue.Piece          // guarded by Relay.mu
+	pieces    []queue.Piece          // received, not yet written; guarded by Relay.mu
 	octets    int                    // their octets; guarded by Relay.mu
-	forward   map[queue.Hash]forward // guarded by Relay.mu
+	forward   map[queue.Hash]forward // contents that we fetch for neighbours; guarded by Relay.mu
 	proposing map[string]bool        // contents whose arrival is being proposed; guarded by Relay.mu
 	// What sites lack, according to files that were carried by hand; guarded by Relay.mu.
 	lackedByPeers map[fusion.Site][]missingContent
 
 	parts      map[queue.Hash]Part
 	retryAt    map[queue.Hash]time.Time // contents that couldn't be stored: not requested before this time
-	recorded   map[queue.Hash]int64     // octets that the record was told of
-	recordedAt time.Time                // when the record was last told
+	recorded   map[queue.Hash]int64     // the progress, in octets, that was last proposed to the record
+	recordedAt time.Time                // when that progress was proposed
 	stalls     map[fusion.Site]stall    // sites whose contents another node fetches
 	nextScan   time.Time                // the list of missing contents isn't read before this time
 }
@@ -105,36 +106,37 @@ func hashOf(name string) (h queue.Hash, ok bool) {
 func (r *Relay) onContent(x queue.Output) {
 	switch x := x.(type) {
 	case queue.Read:
-		r.running.Go(func() { r.read(x) })
+		r.running.Go(func() { r.serveRead(x) })
 	case queue.Piece:
 		x.Data = bytes.Clone(x.Data)
 		r.fetch.pieces = append(r.fetch.pieces, x)
 		r.fetch.octets += len(x.Data)
 		r.noteProgress(x.Want.Hash)
 		jobs.Poke(r.fetch.wake)
-	case queue.Asked:
+	case queue.Asked: // a neighbour wants a content that we must fetch first
 		r.fetchForNeighbour(x.Want)
 	case queue.Lost:
 		r.running.Go(func() { r.noteGone(x.Want) })
 	}
 }
 
-// read gives a link the octets that a neighbour has requested.
-func (r *Relay) read(x queue.Read) {
-	in := queue.Octets{Link: x.Link, Ask: x.Ask}
+// serveRead gives a link the octets that a neighbour has requested.
+func (r *Relay) serveRead(x queue.Read) {
+	reply := queue.Octets{Link: x.Link, Ask: x.Ask}
 	ctx, cancel := context.WithTimeout(r.runCtx(), readTimeout)
 	defer cancel()
 	data, err := r.readAt(ctx, nameOf(x.Hash), x.Offset, x.Length)
-	in.Recording = err == nil && r.isRecording(nameOf(x.Hash))
-	in.Data = data
+	reply.Recording = err == nil && r.isRecording(nameOf(x.Hash))
+	reply.Data = data
 	switch {
 	case err != nil && fusion.FaultOf(err) == fusion.NotFound:
-		in.NotHere = true
-		in.Gone = x.From == r.cfg.Self && !r.expected(nameOf(x.Hash))
+		reply.NotHere = true
+		// Only the site that a content comes from can say that it is gone for good.
+		reply.Gone = x.From == r.cfg.Self && !r.expected(nameOf(x.Hash))
 	case err != nil && ctx.Err() == nil:
 		r.log.Warn("a content for another site cannot be read", "content", nameOf(x.Hash), "error", err)
 	}
-	r.handle(in)
+	r.handle(reply)
 }
 
 func (r *Relay) readAt(ctx context.Context, name string, at int64, n int) ([]byte, error) {
@@ -193,8 +195,8 @@ func (r *Relay) fetchAll(ctx context.Context) {
 	if r.cfg.Files == nil {
 		return
 	}
-	var proposing sync.WaitGroup
-	defer proposing.Wait()
+	var proposers sync.WaitGroup
+	defer proposers.Wait()
 	tick := time.NewTicker(syncEvery)
 	defer tick.Stop()
 	for {
@@ -209,7 +211,7 @@ func (r *Relay) fetchAll(ctx context.Context) {
 			continue
 		case <-tick.C:
 		}
-		if err := r.requestMissing(ctx, &proposing); err != nil && ctx.Err() == nil {
+		if err := r.requestMissing(ctx, &proposers); err != nil && ctx.Err() == nil {
 			r.log.WarnContext(ctx, "contents of other sites wait", "error", err)
 		}
 	}
@@ -232,7 +234,7 @@ func (r *Relay) writePieces() {
 				r.postpone(p.Want.Hash, err)
 			}
 		}
-		jobs.Poke(r.room)
+		jobs.Poke(r.spaceFreed)
 	}
 }
 
@@ -285,7 +287,7 @@ func (r *Relay) stopFetching(h queue.Hash) {
 }
 
 // requestMissing finds the contents that can be fetched now, and requests them.
-func (r *Relay) requestMissing(ctx context.Context, proposing *sync.WaitGroup) error {
+func (r *Relay) requestMissing(ctx context.Context, proposers *sync.WaitGroup) error {
 	now := r.cfg.Now()
 	if now.Before(r.fetch.nextScan) {
 		return nil
@@ -297,17 +299,17 @@ func (r *Relay) requestMissing(ctx context.Context, proposing *sync.WaitGroup) e
 	}
 	for _, name := range unrecorded {
 		r.mu.Lock()
-		busy := r.fetch.proposing[name]
+		alreadyProposing := r.fetch.proposing[name]
 		r.fetch.proposing[name] = true
 		r.mu.Unlock()
-		if !busy {
-			proposing.Go(func() { r.proposeHere(ctx, name) })
+		if !alreadyProposing {
+			proposers.Go(func() { r.proposeHere(ctx, name) })
 		}
 	}
-	open := r.openSome(ctx, list)
+	open := r.openParts(ctx, list)
 	r.handle(queue.Wants{List: open})
 	if x := r.progress(open); len(x.Items) > 0 {
-		proposing.Go(func() {
+		proposers.Go(func() {
 			if err := r.commit(ctx, &queue.Proposal{Type: command.ContentAt, Payload: x}); err != nil && ctx.Err() == nil {
 				r.log.DebugContext(ctx, "how much has come is not noted", "error", err)
 			}
@@ -316,25 +318,25 @@ func (r *Relay) requestMissing(ctx context.Context, proposing *sync.WaitGroup) e
 	return nil
 }
 
-// openSome opens the files of what is fetched now: the first contents that can be stored, and those for
-// neighbours. It closes all others.
-func (r *Relay) openSome(ctx context.Context, list []queue.Want) (open []queue.Want) {
-	ours, wanted := 0, make(map[queue.Hash]bool)
+// openParts opens the files of the contents to fetch now: up to maxFetched for this site, and all those for
+// neighbours. It closes all other files.
+func (r *Relay) openParts(ctx context.Context, list []queue.Want) (open []queue.Want) {
+	ownCount, opened := 0, make(map[queue.Hash]bool)
 	for _, w := range list {
-		if wanted[w.Hash] || (forOwnSite(w) && ours == maxFetched) {
+		if opened[w.Hash] || (forOwnSite(w) && ownCount == maxFetched) {
 			continue
 		}
-		if !r.open(ctx, &w) {
+		if !r.openPart(ctx, &w) {
 			continue
 		}
-		wanted[w.Hash] = true
+		opened[w.Hash] = true
 		open = append(open, w)
 		if forOwnSite(w) {
-			ours++
+			ownCount++
 		}
 	}
 	for h := range r.fetch.parts {
-		if !wanted[h] {
+		if !opened[h] {
 			r.stopFetching(h)
 		}
 	}
@@ -344,9 +346,9 @@ func (r *Relay) openSome(ctx context.Context, list []queue.Want) (open []queue.W
 // forOwnSite reports whether this site wants a content itself, rather than for a neighbour.
 func forOwnSite(w queue.Want) bool { return w.For == 0 }
 
-// open prepares a content's file, and sets how much of it is here. It returns false if the content isn't
+// openPart prepares a content's file, and sets how much of it is here. It returns false if the content isn't
 // to be requested now.
-func (r *Relay) open(ctx context.Context, w *queue.Want) bool {
+func (r *Relay) openPart(ctx context.Context, w *queue.Want) bool {
 	if !r.fetch.retryAt[w.Hash].IsZero() {
 		return false
 	}
@@ -376,7 +378,7 @@ func (r *Relay) open(ctx context.Context, w *queue.Want) bool {
 // fetchable lists what this node can fetch now: the most urgent first, then what has waited longest, then
 // what neighbours have requested. unrecorded lists contents that are on the disk, but not in the record yet.
 func (r *Relay) fetchable() (list []queue.Want, unrecorded []string, err error) {
-	a, err := r.awaited()
+	a, err := r.awaited() // the contents that the record is waiting for
 	if err != nil {
 		return nil, nil, err
 	}
@@ -411,7 +413,7 @@ func (r *Relay) leftToOthers(missing map[fusion.Site]int64) map[fusion.Site]bool
 		return nil
 	}
 	delegated, now := make(map[fusion.Site]bool), r.cfg.Now()
-	for _, s := range r.cfg.Fetched() {
+	for _, s := range r.cfg.Fetched() { // the sites whose contents another node fetches
 		if missing[s] == 0 {
 			continue
 		}

@@ -20,6 +20,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
+// The queues (queue.Letters) decide what is sent on which link, but never wait. Relay runs the goroutines
+// around them: handle gives them each event as an input, and carryOut executes their outputs.
+
 // anyLink is what all kinds of links have in common.
 type anyLink interface {
 	Neighbour() fusion.Site
@@ -36,7 +39,8 @@ type Link interface {
 	Receive(ctx context.Context) ([]byte, error)
 }
 
-// wideLink is a Link or a BundleLink.
+// wideLink is a link that isn't thin: a Link, which carries our frames, or a BundleLink, which carries whole
+// bundles.
 type wideLink interface {
 	anyLink
 	send(queue.Send) error
@@ -76,13 +80,14 @@ type Config struct {
 	// Fetched lists the sites whose contents another node of this site fetches, so that each comes only once.
 	// It is nil if there are no other nodes.
 	Fetched func() []fusion.Site
-	// Pass offers what a site behind a foreign node says about a content to the other nodes of this site,
-	// which give it to Passed. It must not block. It is nil if there are no other nodes.
+	// Pass gets each message about a content that this node can't use. It sends the message to the site's
+	// other nodes, which call Passed. It must not block. It is nil if there are no other nodes.
 	Pass  func(queue.FileMessageIn)
 	Texts *Texts // shared by all thin bearers; nil: New makes one
 	// Borders are the rules for bundles that go through foreign nodes, by bearer.ForeignNeighbour.
 	Borders map[fusion.Site]queue.Border
-	// Sound announces another site's alert that the record doesn't take, again each second. It may be nil.
+	// Sound is called each second for another site's alert that has arrived but isn't in the record yet. It
+	// may be nil.
 	Sound func(state.Alert)
 	// RefusedPlea gets each typed call for help that the disk has refused. It may be nil.
 	RefusedPlea func(fusion.ID, state.Message)
@@ -100,12 +105,12 @@ const (
 // openLink is a link that is up.
 type openLink struct {
 	anyLink
-	id      queue.LinkID
-	frame   chan queue.Send
-	profile bearer.Profile // the properties that the relay was last told
-	carries []fusion.Site  // the sites that a foreign node brings bundles to, as the relay was last told
-	drop    chan struct{}  // signals that drops has new entries
-	drops   []uint64       // transfers on a thin link that need not go on; guarded by Relay.mu
+	id         queue.LinkID
+	toSend     chan queue.Send
+	profile    bearer.Profile // the properties that the queues were last told
+	carries    []fusion.Site  // the sites that a foreign node brings bundles to, as the queues were last told
+	dropsAdded chan struct{}  // signals that drops has new entries
+	drops      []uint64       // transfers on a thin link that need not go on; guarded by Relay.mu
 }
 
 // Relay is the relay of one node. Safe for concurrent use.
@@ -113,17 +118,17 @@ type Relay struct {
 	cfg          Config
 	log          *slog.Logger
 	wakeProposer chan struct{} // there may be something to propose
-	room         chan struct{} // signals that fewer received octets wait
+	spaceFreed   chan struct{} // signals that fewer received octets wait
 	running      sync.WaitGroup
 	fetch        fetchState
 	reported     reports // status reports of foreign nodes on our bundles
 
-	mu       sync.Mutex
-	letters  *queue.Letters
-	links    map[queue.LinkID]*openLink
-	lastLink queue.LinkID
-	ctx      context.Context // the context of Run; nil before
-	stopped  bool
+	mu         sync.Mutex
+	letters    *queue.Letters
+	links      map[queue.LinkID]*openLink
+	lastLinkID queue.LinkID
+	ctx        context.Context // the context of Run; nil before
+	stopped    bool
 }
 
 // New makes a node's relay.
@@ -133,7 +138,7 @@ func New(cfg Config) *Relay {
 	}
 	cfg.Texts, cfg.Log = cmp.Or(cfg.Texts, new(Texts)), cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
 	return &Relay{
-		cfg: cfg, log: cfg.Log, wakeProposer: make(chan struct{}, 1), room: make(chan struct{}, 1),
+		cfg: cfg, log: cfg.Log, wakeProposer: make(chan struct{}, 1), spaceFreed: make(chan struct{}, 1),
 		links: make(map[queue.LinkID]*openLink), fetch: newFetchState(),
 		letters: queue.NewLetters(queue.LettersConfig{Self: cfg.Self, Key: cfg.Key, Record: cfg.Record, Borders: cfg.Borders}),
 	}
@@ -175,7 +180,8 @@ func (r *Relay) upWide(l wideLink, carries []fusion.Site) {
 	})
 }
 
-// up takes over a link and starts run for it.
+// up takes over a link and starts run for it. p is the profile that the queues get, which differs from the
+// link's own for a thin link.
 func (r *Relay) up(l anyLink, p bearer.Profile, carries []fusion.Site, run func(context.Context, *openLink)) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -183,9 +189,9 @@ func (r *Relay) up(l anyLink, p bearer.Profile, carries []fusion.Site, run func(
 		l.Close("this node does not carry")
 		return
 	}
-	r.lastLink++
-	c := &openLink{anyLink: l, id: r.lastLink, frame: make(chan queue.Send, 4), profile: l.Profile(), carries: carries,
-		drop: make(chan struct{}, 1)}
+	r.lastLinkID++
+	c := &openLink{anyLink: l, id: r.lastLinkID, toSend: make(chan queue.Send, 4), profile: l.Profile(), carries: carries,
+		dropsAdded: make(chan struct{}, 1)}
 	r.links[c.id] = c
 	r.log.Info("a link to another site is up", "site", l.Neighbour(), "bearer", l.Profile().Name, "remote", l.Remote())
 	r.handleLocked(queue.LinkUp{Link: c.id, Neighbour: l.Neighbour(), Profile: p, Carries: carries})
@@ -223,7 +229,7 @@ func (r *Relay) handleLocked(in queue.Input) { r.carryOut(r.letters.Handle(r.cfg
 
 // Passed takes what another node of this site has offered with Config.Pass.
 func (r *Relay) Passed(x queue.FileMessageIn) {
-	x.Passed = true
+	x.Passed = true // so that it isn't passed on again
 	r.handle(queue.Heard{Site: x.From})
 	r.handle(x)
 }
@@ -235,12 +241,12 @@ func (r *Relay) carryOut(out []queue.Output) {
 		switch x := x.(type) {
 		case queue.Send:
 			if c := r.links[x.Link]; c != nil {
-				c.frame <- x
+				c.toSend <- x
 			}
 		case queue.Drop:
 			if c := r.links[x.Link]; c != nil {
 				c.drops = append(c.drops, x.Transfer)
-				jobs.Poke(c.drop)
+				jobs.Poke(c.dropsAdded)
 			}
 		case queue.Break:
 			if c := r.links[x.Link]; c != nil {
@@ -268,7 +274,7 @@ func (r *Relay) send(c *openLink, l wideLink) {
 	for {
 		r.handle(queue.Room{Link: c.id})
 		select {
-		case x := <-c.frame:
+		case x := <-c.toSend:
 			if err := l.send(x); err != nil {
 				c.Close("it cannot be sent on")
 				return
@@ -298,10 +304,10 @@ func (r *Relay) receive(ctx context.Context, c *openLink, l wideLink) {
 // waitForRoom waits while too many received octets aren't in the record yet. It returns false if the link has
 // ended.
 func (r *Relay) waitForRoom(c *openLink) bool {
-	for r.held() > maxHeldOctets {
+	for r.unstoredOctets() > maxHeldOctets {
 		select {
-		case <-r.room:
-			jobs.Poke(r.room) // other links may wait too
+		case <-r.spaceFreed:
+			jobs.Poke(r.spaceFreed) // other links may wait too
 		case <-c.Done():
 			return false
 		case <-time.After(syncPause):
@@ -310,7 +316,7 @@ func (r *Relay) waitForRoom(c *openLink) bool {
 	return true
 }
 
-func (r *Relay) held() int {
+func (r *Relay) unstoredOctets() int {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.letters.Held() + r.fetch.octets
@@ -339,7 +345,7 @@ func (r *Relay) followRecord(ctx context.Context) {
 	}
 }
 
-// updateProfiles tells the relay when a link's properties have changed. A satellite modem gets slower in the
+// updateProfiles tells the queues when a link's properties have changed. A satellite modem gets slower in the
 // rain.
 func (r *Relay) updateProfiles() {
 	r.mu.Lock()
@@ -373,14 +379,14 @@ func (r *Relay) propose(ctx context.Context) {
 	var inFlight sync.WaitGroup
 	defer inFlight.Wait()
 	for {
-		p, next := r.next()
+		p, wakeAt := r.nextProposal()
 		if p != nil {
 			inFlight.Go(func() { r.settle(ctx, p) })
 			continue
 		}
 		wait := syncEvery
-		if !next.IsZero() {
-			wait = min(max(next.Sub(r.cfg.Now()), time.Millisecond), syncEvery)
+		if !wakeAt.IsZero() {
+			wait = min(max(wakeAt.Sub(r.cfg.Now()), time.Millisecond), syncEvery)
 		}
 		timer := time.NewTimer(wait)
 		select {
@@ -395,7 +401,8 @@ func (r *Relay) propose(ctx context.Context) {
 	}
 }
 
-// tickInput returns the input for time that has passed. queue.Elsewhere serves as a tick too.
+// tickInput returns the input for time that has passed. Any input lets time pass, so with other nodes we
+// use the occasion to report which sites they reach.
 func (r *Relay) tickInput() queue.Input {
 	if r.cfg.Elsewhere == nil {
 		return queue.Tick{}
@@ -403,7 +410,7 @@ func (r *Relay) tickInput() queue.Input {
 	return queue.Elsewhere{Sites: r.cfg.Elsewhere()}
 }
 
-func (r *Relay) next() (*queue.Proposal, time.Time) {
+func (r *Relay) nextProposal() (*queue.Proposal, time.Time) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.letters.Next(r.cfg.Now())
@@ -418,7 +425,7 @@ func (r *Relay) settle(ctx context.Context, p *queue.Proposal) {
 	r.mu.Lock()
 	r.carryOut(r.letters.Settled(r.cfg.Now(), p, err))
 	r.mu.Unlock()
-	jobs.Poke(r.room)
+	jobs.Poke(r.spaceFreed)
 	if err := r.sync(); err != nil && ctx.Err() == nil {
 		r.log.WarnContext(ctx, "what other sites are owed cannot be read", "error", err)
 	}

@@ -130,11 +130,11 @@ func (s *thinSession) run(ctx context.Context) {
 		wait := s.step(ctx)
 		timer := time.NewTimer(wait)
 		select {
-		case x := <-s.open.frame:
+		case x := <-s.open.toSend:
 			s.enqueue(x)
 		case p := <-packets:
 			s.handlePacket(p)
-		case <-s.open.drop:
+		case <-s.open.dropsAdded:
 			s.dropTransfers()
 		case err := <-s.result:
 			s.handleResult(err)
@@ -152,7 +152,7 @@ func (s *thinSession) step(ctx context.Context) time.Duration {
 	// The Machine may answer a report of room with a frame at once. Take frames until it has no more.
 	for s.reportRoom() {
 		select {
-		case x := <-s.open.frame:
+		case x := <-s.open.toSend:
 			s.enqueue(x)
 			continue
 		default:

@@ -159,7 +159,7 @@ func (c *Content) canonicalize(ctx *Context, level fusion.Precedence) (err error
 
 func expandMessage(ctx *Context, coder Coder, now time.Time, ackedTo uint64, r rule, level fusion.Precedence, rest []byte) (*op.Op, error) {
 	p := opCodec{Context: ctx, Packer: bits.Read(rest), now: now.Unix(), ackedTo: ackedTo}
-	p.message(r)
+	p.messageFields(r)
 	code := p.Rest()
 	if p.Bad || len(code) == 0 {
 		return nil, fmt.Errorf("fields of rule %d", r)

@@ -13,7 +13,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// ruleRecorded shortens any op from the record for a thin bearer.
+// A rule is a way to shorten an op for a thin bearer, by leaving out what both ends know. This file has
+// ruleRecorded, which takes any op from the record. The op goes from the site p.From to the site p.To.
+
 // The same functions read and write: a bits.Packer writes the value that it is given or, if p.Reading,
 // overwrites it. p.Bad says that a field was missing or didn't fit.
 
@@ -53,7 +55,8 @@ func (p *opCodec) recordedFields(format *payloadFormat) {
 	bits.Field(p.Packer, format, 2)
 	p.sequence()
 	p.timestamps()
-	// The mask turns the -1 of an unlisted value into escapeCode; the value then follows in full.
+	// A usual lifetime is sent as its index in lifetimes. For any other, the mask turns the index -1 into
+	// escapeCode (3), and the value follows in full.
 	code := uint64(slices.Index(lifetimes[:], p.op.Lifetime)) & escapeCode
 	p.Bits(&code, 2)
 	if code == escapeCode {
@@ -61,7 +64,7 @@ func (p *opCodec) recordedFields(format *payloadFormat) {
 	} else if p.Reading {
 		p.op.Lifetime = lifetimes[code]
 	}
-	noTime := p.op.Flags&op.NoTime != 0
+	noTime := p.op.Flags&op.NoTime != 0 // the origin has no trusted clock
 	p.Flag(&noTime)
 	if p.Reading && noTime {
 		p.op.Flags = op.NoTime
@@ -83,7 +86,7 @@ func (p *opCodec) timestamps() {
 	at := uint64(p.op.At) & (1<<milliBits - 1)
 	p.Bits(&at, milliBits)
 	if p.Reading {
-		p.op.At = nearest(p.now*1000, at, milliBits)
+		p.op.At = nearest(p.now*1000, at, milliBits) // the time closest to now with these low bits
 	}
 	hlcOffset := p.op.HLC - uint64(clock.At(p.op.At))
 	// The offset takes the smallest of 0, 8, 16 and 64 bits that holds it. Two bits say which.
@@ -112,12 +115,12 @@ func (p *opCodec) stringWithDefault(s *string, usual string) {
 	p.Octets(s)
 }
 
-// audience reads or writes the op's numbers at sites other than the destination.
+// audience reads or writes the op's sequence numbers at sites other than the destination.
 func (p *opCodec) audience() {
 	others := slices.DeleteFunc(slices.Clone(p.op.Audience), func(x op.Sequence) bool { return x.Site == p.To })
-	more := len(others) > 0
-	p.Flag(&more)
-	if more {
+	hasOthers := len(others) > 0
+	p.Flag(&hasOthers)
+	if hasOthers {
 		n := uint64(len(others))
 		p.Bits(&n, 6)
 		if p.Reading {
@@ -141,9 +144,9 @@ func (p *opCodec) messageHeader(format payloadFormat) {
 	}
 	p.Flag(&p.msg.Sign)
 	p.number(&p.msg.From)
-	position := p.msg.Position != 0
-	p.Flag(&position)
-	if position {
+	hasPosition := p.msg.Position != 0
+	p.Flag(&hasPosition)
+	if hasPosition {
 		p.number(&p.msg.Position)
 	}
 	single := len(p.msg.To) == 1
@@ -161,7 +164,8 @@ func (p *opCodec) messageHeader(format payloadFormat) {
 	}
 }
 
-// number reads or writes a number. Those of the two sites are shortened.
+// number reads or writes a unit's, group's or position's number. If it belongs to either end's home site, a
+// code names that site and only the local digits follow.
 func (p *opCodec) number(n *fusion.Number) {
 	sites := []fusion.Site{p.To.Home(), p.From.Home()}
 	code := uint64(slices.Index(sites, n.Site())) & escapeCode
@@ -172,7 +176,7 @@ func (p *opCodec) number(n *fusion.Number) {
 	case code > 1: // code 2 is unused
 		p.Bad = true
 	default:
-		p.local(n, sites[code])
+		p.localNumber(n, sites[code])
 	}
 }
 
@@ -182,9 +186,9 @@ func (p *opCodec) opID(format payloadFormat) {
 	if format == mailPayload {
 		computed = mailID(p.messageID, p.To)
 	}
-	same := p.op.ID == computed
-	p.Flag(&same)
-	if same {
+	isComputed := p.op.ID == computed
+	p.Flag(&isComputed)
+	if isComputed {
 		p.op.ID = computed
 		return
 	}
@@ -259,7 +263,7 @@ func (s *Sealer) writeRecorded(now time.Time, o *op.Op, format payloadFormat, ms
 		var err error
 		rest, err = encodeText(s.coder, r, msg.Text)
 		if err != nil && fusion.FaultOf(err) == fusion.BadRequest {
-			return nil, nil
+			return nil, nil // the text doesn't fit this format
 		}
 		if err != nil {
 			return nil, err

@@ -12,6 +12,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
+// A frame is a letter or bundle, shortened for a thin bearer by leaving out what both ends know.
 // The same functions read and write: a bits.Packer writes the value that it is given or, if p.Reading,
 // overwrites it. p.Bad says that a field was missing or didn't fit.
 
@@ -21,9 +22,9 @@ type rule uint8
 const (
 	ruleWholeOp     rule = 0 // any op, in its canonical form
 	ruleDuty        rule = 1 // a message from Context.Station to Context.Desk
-	ruleText        rule = 2 // a message from one site's number to one of the other site
+	ruleText        rule = 2 // a message from a number at the sending site to one at the receiving site
 	ruleWide        rule = 3 // any message without attachments
-	ruleDutyForm    rule = 4 // ruleDuty, with a form of package report instead of its text
+	ruleDutyForm    rule = 4 // ruleDuty, with a coded report (a "form") instead of its text
 	ruleTextForm    rule = 5 // ruleText, with such a form
 	ruleAck         rule = 6 // an acknowledgement
 	ruleVoid        rule = 7 // numbers that will never come
@@ -34,7 +35,8 @@ const (
 	// 14 marks queue.Thin's header before a frame, and 15 a packet of package post.
 )
 
-// Fields that are sent in part. The rest is completed with the value closest to what the other end knows.
+// Only the low bits of an op's sequence number and time are sent. The receiver restores the high bits from
+// its clock and from ackedTo, the sequence number up to which it has all ops.
 const (
 	seqBits = 12 // of an op's number
 	// The receiver's window begins this far before ackedTo, so that repeated ops decode too.
@@ -65,8 +67,8 @@ type Context struct {
 	From, To    fusion.Site
 	Incarnation uint64 // From's incarnation
 	Key         Key
-	ShortTag    bool          // use tags of 4 octets, if 2³² attempts would take years
-	Station     fusion.Number // sender of the messages in duty frames, such as the terminal's own number
+	ShortTag    bool          // authentication tags have 4 octets: for links where 2³² guesses take years
+	Station     fusion.Number // sender of the messages of ruleDuty, such as the terminal's own number
 	Desk        fusion.Number // their recipient
 	By          string        // the user in whose name they are sent
 }
@@ -109,7 +111,7 @@ func (p *opCodec) shortFields() {
 	code := uint64(slices.Index(lifetimes[:], p.op.Lifetime)) & escapeCode
 	p.Bits(&code, 2)
 	p.Flag(&p.msg.Sign)
-	noTime := p.op.Flags&op.NoTime != 0
+	noTime := p.op.Flags&op.NoTime != 0 // the origin has no trusted clock
 	p.Flag(&noTime)
 	if !p.Reading {
 		return
@@ -133,8 +135,8 @@ func (p *opCodec) sequence() {
 	p.Bits(&low, seqBits)
 	if p.Reading {
 		// Take the first number with these low bits, counting from the start of the receiver's window.
-		from := p.ackedTo + 1 - min(p.ackedTo, seqBehind)
-		p.seq = from + (low-from)&(1<<seqBits-1)
+		windowStart := p.ackedTo + 1 - min(p.ackedTo, seqBehind)
+		p.seq = windowStart + (low-windowStart)&(1<<seqBits-1)
 	}
 }
 
@@ -148,18 +150,19 @@ func nearest(now int64, low uint64, width int) int64 {
 	return now + d
 }
 
-// local reads or writes a number of a known site.
-func (p *opCodec) local(n *fusion.Number, s fusion.Site) {
+// localNumber reads or writes the four local digits of a number whose site both ends know.
+func (p *opCodec) localNumber(n *fusion.Number, s fusion.Site) {
 	l := uint64(n.Local())
-	s = s.Home()
+	s = s.Home() // a field terminal uses its home site's numbers
 	p.Bad = p.Bad || (!p.Reading && n.Site() != s)
 	p.Bits(&l, 14)
 	p.Bad = p.Bad || l >= fusion.LocalNumbers
 	*n = fusion.NewNumber(s, uint16(l))
 }
 
-// numbers reads or writes sender and recipient for ruleDuty and ruleText, and for their forms.
-func (p *opCodec) numbers(r rule) {
+// addresses reads or writes sender and recipient for ruleText and ruleTextForm. The duty rules send neither,
+// and take them from the Context.
+func (p *opCodec) addresses(r rule) {
 	if p.Reading {
 		p.msg.From, p.msg.To = p.Station, []fusion.Number{p.Desk}
 	}
@@ -168,8 +171,8 @@ func (p *opCodec) numbers(r rule) {
 		return
 	}
 	if r == ruleText || r == ruleTextForm {
-		p.local(&p.msg.From, p.From)
-		p.local(&p.msg.To[0], p.To)
+		p.localNumber(&p.msg.From, p.From)
+		p.localNumber(&p.msg.To[0], p.To)
 	}
 }
 
@@ -207,13 +210,13 @@ func (p *opCodec) wideFields() {
 	}
 }
 
-// message reads or writes the fields of a message by its rule.
-func (p *opCodec) message(r rule) {
+// messageFields reads or writes the fields of a message by its rule.
+func (p *opCodec) messageFields(r rule) {
 	if r == ruleWide {
 		p.wideFields()
 		return
 	}
-	p.numbers(r)
+	p.addresses(r)
 	p.shortFields()
 }
 

@@ -133,7 +133,7 @@ func (s *Sealer) byRule(now time.Time, r rule, o *op.Op, ackedTo uint64) ([]byte
 	if command.Unmarshal(o.Payload, &p.msg) != nil {
 		return nil, nil // for example, a message with attachments
 	}
-	p.message(r)
+	p.messageFields(r)
 	if p.Bad {
 		return nil, nil
 	}

@@ -49,7 +49,7 @@ type Inspected struct {
 
 // Inspect verifies bundles that didn't come by a link, and says which are already in the record.
 func (q *Letters) Inspect(bundles [][]byte) ([]Inspected, error) {
-	clear(q.taken) // a cache of the record, which may have changed
+	clear(q.recordedCache) // a cache of the record, which may have changed
 	out := make([]Inspected, 0, len(bundles))
 	for _, data := range bundles {
 		var x arrival

@@ -124,7 +124,7 @@ func (m *Machine) Explain(k Key) (Decision, bool) {
 	d := e.decision
 	d.Handed = e.confirmedBy()
 	sentUnconfirmed := e.lastUnconfirmed.Bearer != "" // it went by a link that gives no answers
-	if sentUnconfirmed && len(e.queued)+len(e.active) == 0 {
+	if sentUnconfirmed && len(e.queuedOn)+len(e.activeOn) == 0 {
 		d.Sent, d.Again = e.lastUnconfirmed.Bearer, max(e.retryAt.Sub(m.now), 0)
 	}
 	return d, true

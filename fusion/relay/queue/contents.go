@@ -116,8 +116,8 @@ func (in Wants) apply(m *Machine) {
 		listed[w.Hash] = true
 		old := m.wants[w.Hash]
 		if old == nil {
-			m.order++
-			m.wants[w.Hash] = &download{Want: w, order: m.order, retryAt: make(map[LinkID]time.Time)}
+			m.lastOrder++
+			m.wants[w.Hash] = &download{Want: w, order: m.lastOrder, retryAt: make(map[LinkID]time.Time)}
 		} else if w.Precedence.Above(old.Precedence) && old.link == nil {
 			old.Precedence = w.Precedence
 		}
@@ -435,8 +435,8 @@ func (m *Machine) handleUnavailable(l *link, f frame) {
 func (m *Machine) postponeDownload(d *download, gone bool, wait time.Duration) {
 	l := d.link
 	d.endRequest()
-	m.order++
-	d.order = m.order
+	m.lastOrder++
+	d.order = m.lastOrder
 	d.retryAt[l.id] = m.now.Add(wait)
 	if gone {
 		d.retryAt[l.id] = m.now.Add(maxRetry)

@@ -14,14 +14,14 @@ func (m *Machine) Expect(k Key) (Decision, bool) {
 		return Decision{}, false
 	}
 	d := Decision{Key: k, Precedence: e.Precedence, Size: e.Size, Handed: e.confirmedBy()}
-	for _, l := range e.active {
+	for _, l := range e.activeOn {
 		remaining := e.Size
 		if t := l.current[e.Precedence]; t != nil && t.letter == e {
 			remaining = len(t.data) - t.offset
 		}
 		d.Chosen = append(d.Chosen, l.choice(m.moreUrgentOctets(l, e), remaining))
 	}
-	for _, l := range e.queued {
+	for _, l := range e.queuedOn {
 		d.Chosen = append(d.Chosen, l.choice(m.moreUrgentOctets(l, e)+l.octetsOfLevelBefore(e), e.Size))
 	}
 	if len(d.Chosen) == 0 && e.lastUnconfirmed.Bearer != "" { // it went by a link that gives no answers

@@ -23,13 +23,13 @@ import (
 
 // arrival is a letter that came by a link and is not in the record yet.
 type arrival struct {
-	link       LinkID
-	transfer   uint64
-	letter     state.RelayLetter
-	content    op.Content
-	unrecorded uint64 // for an acknowledgement: how many of its numbers the record lacks
-	tries      int    // proposals of which the record took nothing
-	arrivedAt  time.Time
+	link            LinkID
+	transfer        uint64
+	letter          state.RelayLetter
+	content         op.Content // the decoded letter: an op, a void or an acknowledgement
+	unrecordedCount uint64     // for an acknowledgement: how many of its numbers the record lacks
+	tries           int        // proposals of which the record took nothing
+	arrivedAt       time.Time
 }
 
 // batch holds the letters from one neighbour that are proposed to the record together.
@@ -59,7 +59,7 @@ func (q *Letters) handleArrived(a Arrived) {
 	data, fragmented := q.reassemble(a)
 	if fragmented {
 		x.link, x.transfer = 0, 0 // the fragments were answered already
-		if data == nil {
+		if data == nil {          // there is no whole bundle yet
 			return
 		}
 	}
@@ -68,13 +68,13 @@ func (q *Letters) handleArrived(a Arrived) {
 		q.takeFileMessage(x, b)
 		return
 	}
-	later := false
+	mayRetry := false
 	if reason == "" {
-		reason, later = q.openLetter(b, &x)
+		reason, mayRetry = q.openLetter(b, &x)
 	}
 	if reason != "" {
 		q.rejected[reason]++
-		q.feed(Reject{Link: a.Link, Transfer: a.Transfer, Later: later})
+		q.feed(Reject{Link: a.Link, Transfer: a.Transfer, Later: mayRetry})
 		return
 	}
 	if bearer.IsForeign(a.Neighbour) {
@@ -87,9 +87,11 @@ func (q *Letters) handleArrived(a Arrived) {
 	}
 	if recorded {
 		q.confirmTaken(x)
-		q.acknowledgeContent(x.content, true)
+		const resend = true // the author may have missed our acknowledgement
+		q.acknowledgeContent(x.content, resend)
 		return
 	}
+	// Each site may send only a limited amount.
 	if !q.chargeAllowance(x.content, len(x.letter.Data)) {
 		q.rejected["more_than_allowed"]++
 		q.feed(Reject{Link: a.Link, Transfer: a.Transfer, Later: true})
@@ -108,7 +110,8 @@ func (q *Letters) batchOf(neighbour fusion.Site) *batch {
 	return b
 }
 
-// takeFileMessage passes on a FileMessage. It is answered at once, because lost octets are requested again.
+// takeFileMessage passes on a message about an attachment or a recording. It is answered at once, because
+// lost octets are requested again.
 func (q *Letters) takeFileMessage(x arrival, b *bundle.Bundle) {
 	q.confirmTaken(x)
 	in, err := q.openFileMessage(b)
@@ -150,6 +153,7 @@ func (q *Letters) unwrap(neighbour fusion.Site, data []byte) (b *bundle.Bundle, 
 	return b, ""
 }
 
+// openLetter verifies a decoded bundle's letter and stores it in x. Its results are those of open.
 func (q *Letters) openLetter(b *bundle.Bundle, x *arrival) (reason string, later bool) {
 	dest := b.Primary.Destination
 	forLetterService := dest.IsIPN() && dest.Allocator() == 0 && dest.Service() == letterService
@@ -185,6 +189,7 @@ func (q *Letters) verify(data []byte) (op.Content, error) {
 	if p := q.peers[op.Author(c)]; !isAdmitted(p) {
 		return nil, op.ErrNoKey
 	}
+	// The letter names us as the site that vouches for it, so signing it again must give the same octets.
 	if own, err := op.Vouch(c, q.cfg.Self, q.cfg.Key); err != nil || !bytes.Equal(own, data) {
 		return nil, errors.Join(op.ErrForged, err)
 	}
@@ -253,6 +258,7 @@ func (q *Letters) keyOf(s fusion.Site) ed25519.PublicKey {
 // inRecord reports whether a letter is already in the record.
 func (q *Letters) inRecord(x *arrival) (recorded bool, err error) {
 	err = q.cfg.Record.View(func(v *state.View) error {
+		// A letter for another site is stored whole, to be forwarded.
 		if x.letter.Dest != q.cfg.Self {
 			k, _ := ledger.TransitOf(x.letter.Dest, x.content)
 			data, _, err := v.TransitLetter(k)
@@ -285,12 +291,12 @@ func (q *Letters) inRecord(x *arrival) (recorded bool, err error) {
 // thousands of ranges after an outage. A letter that another node took meanwhile is proposed once more, which
 // changes nothing.
 func (q *Letters) recordedNumbers(v *state.View, s stream) (op.Ranges, error) {
-	if taken, known := q.taken[s]; known {
+	if taken, known := q.recordedCache[s]; known {
 		return taken, nil
 	}
 	in, err := v.Inbox(s.site, s.incarnation)
 	if err == nil {
-		q.taken[s] = in.Taken
+		q.recordedCache[s] = in.Taken
 	}
 	return in.Taken, err
 }
@@ -307,7 +313,8 @@ func (q *Letters) acknowledgeContent(c op.Content, resend bool) {
 	}
 	in, err := state.Look(q.cfg.Record, func(v *state.View) (ledger.Inbox, error) { return v.Inbox(s.site, s.incarnation) })
 	if err == nil { // otherwise it is acknowledged when it is sent again
-		q.acknowledge(in, resend, min(fusion.Precedence(levelOf(c)), fusion.Immediate))
+		atLeastImmediate := min(fusion.Precedence(levelOf(c)), fusion.Immediate)
+		q.acknowledge(in, resend, atLeastImmediate)
 	}
 }
 
@@ -368,15 +375,15 @@ func (q *Letters) Next(now time.Time) (p *Proposal, wake time.Time) {
 		q.unblocked = false
 		return &Proposal{Type: command.RelayTake, Payload: state.RelayTaking{From: q.cfg.Self}, from: q.cfg.Self}, time.Time{}
 	}
-	if len(q.forwarded) > 0 { // the record may forget letters that we have forwarded
+	if len(q.removable) > 0 { // the record may forget letters that we have forwarded
 		if due := q.removalProposedAt.Add(batchInterval); now.Before(due) {
 			wakeBy(due)
 			return nil, wake
 		}
-		n := min(len(q.forwarded), pageSize)
-		p = &Proposal{Type: command.RelayForwarded, keys: slices.Clone(q.forwarded[:n])}
+		n := min(len(q.removable), pageSize)
+		p = &Proposal{Type: command.RelayForwarded, keys: slices.Clone(q.removable[:n])}
 		p.Payload = state.RelayForwarding{Keys: p.keys}
-		q.forwarded, q.removalProposedAt = slices.Clone(q.forwarded[n:]), now
+		q.removable, q.removalProposedAt = slices.Clone(q.removable[n:]), now
 		return p, time.Time{}
 	}
 	return nil, wake
@@ -422,7 +429,7 @@ func (q *Letters) Settled(now time.Time, p *Proposal, proposeErr error) []Output
 	q.begin(now)
 	if p.Type == command.RelayForwarded {
 		if proposeErr != nil {
-			q.forwarded = append(q.forwarded, p.keys...)
+			q.removable = append(q.removable, p.keys...)
 			return q.out
 		}
 		for _, k := range p.keys {
@@ -435,7 +442,7 @@ func (q *Letters) Settled(now time.Time, p *Proposal, proposeErr error) []Output
 		return q.out // the proposal had no letters
 	}
 	b.inFlight = nil
-	clear(q.taken)                               // the record has changed
+	clear(q.recordedCache)                       // the record has changed
 	toAcknowledge := make(map[stream]op.Content) // the most urgent recorded letter of each stream
 	var remaining []arrival
 	progressed := 0
@@ -444,17 +451,17 @@ func (q *Letters) Settled(now time.Time, p *Proposal, proposeErr error) []Output
 		if err == nil && recorded {
 			q.confirmTaken(x)
 			progressed++
-			if s, ok := streamOf(x.content); ok &&
-				(toAcknowledge[s] == nil || levelOf(x.content) < levelOf(toAcknowledge[s])) {
+			s, ok := streamOf(x.content)
+			if ok && (toAcknowledge[s] == nil || levelOf(x.content) < levelOf(toAcknowledge[s])) {
 				toAcknowledge[s] = x.content
 			}
 			continue
 		}
 		unrecorded := q.unrecordedNumbers(x.content)
-		if unrecorded != x.unrecorded {
+		if unrecorded != x.unrecordedCount { // a long acknowledgement is recorded in parts
 			progressed++
 		}
-		x.unrecorded = unrecorded
+		x.unrecordedCount = unrecorded
 		remaining = append(remaining, x)
 	}
 	if fusion.FaultOf(proposeErr) == fusion.Full && q.keepVital(b, remaining) {
@@ -474,7 +481,8 @@ func (q *Letters) Settled(now time.Time, p *Proposal, proposeErr error) []Output
 		b.urgent = proposeErr == nil // after an error, wait for the interval
 	}
 	for _, c := range toAcknowledge {
-		q.acknowledgeContent(c, false)
+		const resend = false
+		q.acknowledgeContent(c, resend)
 	}
 	return q.out
 }
@@ -510,9 +518,9 @@ func (b *batch) adjustLimit(letters, progressed, remaining int, proposeErr error
 		b.limit = max(letters/2, 1)
 		return letters == 1
 	case proposeErr == nil && remaining > 0:
-		b.limit = progressed + progressed/4 + 1
+		b.limit = progressed + progressed/4 + 1 // a little more than fitted this time
 	case proposeErr == nil && b.limit < state.MaxLetters:
-		b.limit *= 2
+		b.limit *= 2 // 0, no limit, stays 0
 	case proposeErr == nil:
 		b.limit = 0
 	}

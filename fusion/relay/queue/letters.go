@@ -44,7 +44,7 @@ type cursor struct {
 	offered uint64 // the highest number that was offered to the Machine
 	acked   op.Ranges
 	voids   op.Ranges
-	mark    uint64 // the Letter.Mark of the latest void
+	mark    uint64 // counts the voids: a letter with a higher Mark replaces the queued one
 }
 
 // Letters connects a Machine with the record. It returns the Machine's outputs, except Arrived and Handed,
@@ -58,14 +58,14 @@ type Letters struct {
 	cursors           map[stream]cursor
 	transits          map[Key]ledger.TransitKey // queued letters that we forward for other sites
 	batches           map[fusion.Site]*batch
-	forwarded         []ledger.TransitKey        // forwarded letters that the record may forget
-	awaitingRemoval   map[ledger.TransitKey]bool // forwarded letters that the record still has
+	removable         []ledger.TransitKey        // forwarded or expired transits that the record may forget
+	awaitingRemoval   map[ledger.TransitKey]bool // such transits, until the record has removed them
 	removalProposedAt time.Time                  // when the record was last asked to forget some
 	unblocked         bool                       // the record has ops that waited for others and can be applied now
 	rejected          map[string]uint64          // refused bundles, by reason
-	taken             map[stream]op.Ranges       // an origin's numbers in the record, kept until the record changes
+	recordedCache     map[stream]op.Ranges       // an origin's numbers in the record, kept until the record changes
 	letterFragments   *bundle.Reassembler        // joins fragments of letters
-	allowances        map[fusion.Site]allowance  // for each site that has sent something
+	allowances        map[fusion.Site]allowance  // how much each site may still send
 	// For destinations with more than maxTransitLetters: when their letters are next read from the record.
 	rereadAt         map[fusion.Site]time.Time
 	fileFragments    *bundle.Reassembler // joins fragments of contents, so that they take no room from letters
@@ -84,7 +84,7 @@ func NewLetters(cfg LettersConfig) *Letters {
 		awaitingRemoval: make(map[ledger.TransitKey]bool),
 		batches:         make(map[fusion.Site]*batch),
 		rejected:        make(map[string]uint64),
-		taken:           make(map[stream]op.Ranges),
+		recordedCache:   make(map[stream]op.Ranges),
 		letterFragments: bundle.NewReassembler(letterFragmentLimits()),
 		allowances:      make(map[fusion.Site]allowance),
 		rereadAt:        make(map[fusion.Site]time.Time),
@@ -117,19 +117,21 @@ func (q *Letters) Handle(now time.Time, in Input) []Output {
 	return q.out
 }
 
-// handleLinkUp handles a new link without a Hello, or whose Hello says nothing of the sites behind it.
+// handleLinkUp handles a new thin link, or a new link to a foreign node. On other links the neighbour's first
+// frame, its Hello, starts the exchange of acknowledgements: see Met in feed.
 func (q *Letters) handleLinkUp(up LinkUp) {
 	switch {
 	case up.Profile.Packet > 0: // a thin link
 		q.acknowledgeAfterRestore(up.Neighbour)
 	case bearer.IsForeign(up.Neighbour):
 		q.loadLastHeard(up.Carries)
-		if up.Profile.OneWay { // tells the sites behind it that this one is back
+		if up.Profile.OneWay { // acknowledgements tell the sites behind it that we are back
 			q.acknowledgeAll(up.Neighbour)
 		}
 	}
 }
 
+// begin starts a call: it advances the clock, and clears the previous call's outputs.
 func (q *Letters) begin(now time.Time) {
 	if now.After(q.now) {
 		q.now = now
@@ -148,7 +150,7 @@ func (q *Letters) feed(in Input) {
 		case Met:
 			q.out = append(q.out, x)
 			q.acknowledgeAll(x.Neighbour)
-			q.metSuccessor(x.Neighbour)
+			q.metSuccessor(x.Neighbour) // a new incarnation gets its letters again
 		default:
 			q.out = append(q.out, x)
 		}
@@ -182,14 +184,15 @@ func (q *Letters) Sync(now time.Time) ([]Output, error) {
 // forget drops what came from a removed site and isn't in the record yet. The record itself refuses what is
 // being proposed.
 func (q *Letters) forget(s fusion.Site) {
-	delete(q.machine.partials, s)
+	delete(q.machine.partials, s) // its incomplete transfers
 	if b := q.batches[s]; b != nil {
 		b.letters, b.octets = nil, 0
 	}
 }
 
+// read turns the record's changes into inputs for the Machine.
 func (q *Letters) read(v *state.View) ([]Input, error) {
-	clear(q.taken) // the record has changed
+	clear(q.recordedCache) // the record has changed
 	peers, err := v.Peers()
 	if err != nil {
 		return nil, err
@@ -273,7 +276,7 @@ func (q *Letters) readStream(v *state.View, st ledger.Stream) ([]Input, error) {
 	s := stream{st.Dest, st.Incarnation}
 	c, known := q.cursors[s]
 	if !known {
-		c.acked, c.offered = st.Acked, st.Acked.Whole()
+		c.acked, c.offered = st.Acked, st.Acked.Whole() // Whole: the last number before the first gap
 	}
 	var inputs []Input
 	for _, r := range append(st.Acked.Minus(c.acked), st.Voids.Minus(c.voids)...) {
@@ -349,7 +352,7 @@ func (q *Letters) readTransits(v *state.View, dest fusion.Site) ([]Input, error)
 			continue
 		}
 		if t.Ends > 0 && int64(t.Ends) <= q.now.UnixMilli() { // expired: its origin sends a void instead
-			q.forwarded = append(q.forwarded, t.TransitKey)
+			q.removable = append(q.removable, t.TransitKey)
 			q.awaitingRemoval[t.TransitKey] = true
 			delete(q.transits, k)
 			inputs = append(inputs, Withdraw{k})
@@ -360,7 +363,7 @@ func (q *Letters) readTransits(v *state.View, dest fusion.Site) ([]Input, error)
 		}
 		q.transits[k] = t.TransitKey
 		letter := Letter{Key: k, Precedence: t.Precedence, Size: t.Size, From: t.From, Mark: t.HLC}
-		if k.Kind != op.OpLetter { // it replaces the queued one, whatever their marks
+		if k.Kind != op.OpLetter { // a void or an acknowledgement always replaces the queued one
 			inputs = append(inputs, Withdraw{k})
 		}
 		inputs = append(inputs, Offer{letter})
@@ -383,7 +386,7 @@ func (q *Letters) handleHanded(h Handed) {
 	}
 	if t, ok := q.transits[h.Key]; ok && h.Key.Author != q.cfg.Self {
 		delete(q.transits, h.Key)
-		q.forwarded = append(q.forwarded, t)
+		q.removable = append(q.removable, t)
 		q.awaitingRemoval[t] = true
 		q.feed(Withdraw{h.Key})
 	}
@@ -403,8 +406,9 @@ func (q *Letters) acknowledgeAll(neighbour fusion.Site) {
 		// Errors are ignored: the origin repeats its ops, and they are acknowledged then.
 		_ = q.cfg.Record.View(func(v *state.View) error {
 			inboxes, err := v.Inboxes(s)
+			const resend = true
 			for _, b := range inboxes {
-				q.acknowledge(b, true, fusion.Immediate)
+				q.acknowledge(b, resend, fusion.Immediate)
 			}
 			// Send an empty acknowledgement: the origin may remember us from before we were restored from a
 			// backup.
@@ -425,7 +429,7 @@ func (q *Letters) acknowledgeAfterRestore(neighbour fusion.Site) {
 	// Errors are ignored: the neighbour's next letter causes an acknowledgement too.
 	_ = q.cfg.Record.View(func(v *state.View) error {
 		self, err := v.Site()
-		if err != nil || self.Incarnation>>32 <= 1 { // never restored: the upper half counts from 1
+		if err != nil || self.Incarnation>>32 <= 1 { // never restored: the upper 32 bits count the set-ups
 			return err
 		}
 		streams, err := v.Streams(neighbour)
@@ -435,8 +439,9 @@ func (q *Letters) acknowledgeAfterRestore(neighbour fusion.Site) {
 			}
 		}
 		inboxes, err2 := v.Inboxes(neighbour)
+		const resend = true
 		for _, b := range inboxes {
-			q.acknowledge(b, true, fusion.Immediate)
+			q.acknowledge(b, resend, fusion.Immediate)
 		}
 		return errors.Join(err, err2)
 	})

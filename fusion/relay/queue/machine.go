@@ -9,6 +9,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/op"
 )
 
+// A letter waits in the queues of the links that would deliver it first. A transfer is one sending of it on
+// one link. The neighbour answers that it has taken the letter, which is then "handed" to it, or refuses it,
+// perhaps only until "later". Unless it is withdrawn by then, the letter is queued again at its retryAt.
+
 // Config configures a Machine.
 type Config struct {
 	Self fusion.Site
@@ -41,15 +45,15 @@ type queuedLetter struct {
 	Letter
 	order           uint64      // its place in the queue: lower goes first
 	generation      uint64      // counts how often it left the queues: its older queue entries are stale
-	queued          []*link     // links that have it in a queue
-	active          []*link     // links that are sending it, or wait for the answer
+	queuedOn        []*link     // links that have it in a queue
+	activeOn        []*link     // links that are sending it, or wait for the answer
 	handedTo        fusion.Site // the neighbour that it was handed to; 0: none
 	lastUnconfirmed Choice      // the link that last sent it without a confirmation; Bearer is empty: none
 	retryAt         time.Time   // when it is queued again; zero: it isn't waiting
-	waitsForThin    bool        // it waits only because a thin link is slow or didn't take it: see addFastLink
+	waitsForThin    bool        // only a thin link has caused the wait, so a fast link may send it at once
 	tries           int
 	withdrawn       bool
-	decision        Decision
+	decision        Decision  // the links that were chosen for it
 	sentAt          time.Time // when a link of bundles last sent it without a confirmation; zero: never
 
 	refusals int    // consecutive answers of "later"
@@ -96,7 +100,7 @@ type link struct {
 	betterSince          time.Time     // since when profile is clearly better than routingProfile; zero: it isn't
 	carries              []fusion.Site // for a foreign node: the sites that it reaches
 	since                time.Time
-	ready                bool      // the neighbour has said Hello
+	ready                bool      // the neighbour's first frame (Hello) has come, or none is expected
 	hasRoom              bool      // it can take a frame
 	fullLevels           int       // how many of the least urgent levels have no room even so
 	ackPausedUntil       time.Time // thin: no separate acknowledgement before this time
@@ -104,8 +108,8 @@ type link struct {
 	ackOverdue           bool      // thin: an acknowledgement is overdue since heardAt
 	controlFrames        []*frame
 	queue                [levels][]queueEntry
-	queuedOctets         [levels]int64 // octets in queue
-	current              [levels]*outgoing
+	queuedOctets         [levels]int64        // octets in queue
+	current              [levels]*outgoing    // the transfer that is being sent at each level
 	sent                 map[uint64]*outgoing // sent completely, and not answered
 	peerPartials         map[Digest]uint64    // partial transfers that the neighbour had when the link came up
 	lastNumber           uint64               // of our latest transfer or request
@@ -126,15 +130,15 @@ type Machine struct {
 	out              []Output
 	letters          map[Key]*queuedLetter
 	wants            map[Hash]*download
-	order            uint64  // the last order given to a letter or a content
+	lastOrder        uint64  // the last order given to a letter or a content
 	links            []*link // sorted by ID
 	routes           map[fusion.Site][]fusion.Site
 	contacts         []Contact
-	reachedElsewhere map[fusion.Site]bool // see Elsewhere
-	partials         map[fusion.Site][]*incoming
-	lastHeard        map[fusion.Site]time.Time // when a neighbour, or a site behind a foreign node, was last heard
-	silences         map[fusion.Site]*silence  // for sites behind foreign nodes
-	checkedForLoss   map[fusion.Site]time.Time // when lost letters to them were last looked for
+	reachedElsewhere map[fusion.Site]bool        // sites to which another node of ours has a fast link
+	partials         map[fusion.Site][]*incoming // incoming transfers that broke off, and can be resumed
+	lastHeard        map[fusion.Site]time.Time   // when a neighbour, or a site behind a foreign node, was last heard
+	silences         map[fusion.Site]*silence    // for sites behind foreign nodes
+	checkedForLoss   map[fusion.Site]time.Time   // when lost letters to them were last looked for
 	scannedAt        time.Time
 	brokenLinks      uint64
 }
@@ -191,8 +195,8 @@ func (in Offer) apply(m *Machine) {
 	if ok {
 		m.withdraw(old)
 	}
-	m.order++
-	e := &queuedLetter{Letter: in.Letter, order: m.order}
+	m.lastOrder++
+	e := &queuedLetter{Letter: in.Letter, order: m.lastOrder}
 	m.letters[e.Key] = e
 	m.enqueue(e)
 }
@@ -212,10 +216,10 @@ func (m *Machine) withdraw(e *queuedLetter) {
 
 // unqueue removes a letter from all queues. Transfers that have begun go on.
 func (m *Machine) unqueue(e *queuedLetter) {
-	for _, l := range e.queued {
+	for _, l := range e.queuedOn {
 		l.queuedOctets[e.Precedence] -= l.size(e)
 	}
-	e.queued = nil
+	e.queuedOn = nil
 	e.generation++
 }
 
@@ -225,8 +229,9 @@ func (m *Machine) enqueue(e *queuedLetter) {
 	e.retryAt, e.lastUnconfirmed, e.waitsForThin = time.Time{}, Choice{}, false
 	e.decision = m.decide(e)
 	for _, c := range e.decision.Chosen {
-		if l := m.link(c.Link); c.Link != 0 && l != nil && !slices.Contains(e.active, l) {
+		if l := m.link(c.Link); c.Link != 0 && l != nil && !slices.Contains(e.activeOn, l) { // link 0: only planned
 			if l.delaysAck(e, m.now) {
+				// A thin link pauses between acknowledgements, to save air time.
 				e.retryAt, e.waitsForThin = l.ackPausedUntil, true
 				continue
 			}
@@ -239,7 +244,7 @@ func (m *Machine) enqueue(e *queuedLetter) {
 func (l *link) enqueue(e *queuedLetter) {
 	l.queue[e.Precedence] = append(l.queue[e.Precedence], queueEntry{e, e.generation})
 	l.queuedOctets[e.Precedence] += l.size(e)
-	e.queued = append(e.queued, l)
+	e.queuedOn = append(e.queuedOn, l)
 }
 
 // requeue chooses bearers again, in the original order, for everything that is neither being sent nor with a
@@ -249,7 +254,7 @@ func (m *Machine) requeue() {
 	var all []*queuedLetter
 	for _, e := range m.letters {
 		m.unqueue(e)
-		idle := len(e.active) == 0 && e.retryAt.IsZero()
+		idle := len(e.activeOn) == 0 && e.retryAt.IsZero()
 		if e.onlyThin() || idle {
 			all = append(all, e)
 		}
@@ -292,7 +297,7 @@ func (in LinkUp) apply(m *Machine) {
 	m.links = append(m.links, l)
 	slices.SortFunc(m.links, func(a, b *link) int { return cmp.Compare(a.id, b.id) })
 	switch {
-	case p.dataOnly(): // such links have no Hello
+	case p.dataOnly(): // thin and one-way links have no Hello
 	case p.Bundles: // the neighbour doesn't know our frames, so it can't say Hello
 		m.noteHeard(l.neighbour)
 		l.heardAt = m.now
@@ -350,7 +355,7 @@ func (in LinkDown) apply(m *Machine) {
 		m.keepPartial(l.neighbour, p)
 	}
 	l.releaseDownloads()
-	if l.profile.blind() { // nobody confirmed what it carried
+	if l.profile.blind() { // a one-way link of bundles: nobody confirmed what it carried
 		m.releaseBlindLetters(l.neighbour)
 	}
 	m.requeue()
@@ -358,7 +363,7 @@ func (in LinkDown) apply(m *Machine) {
 
 // endTransfer notes that a link no longer carries a letter.
 func (l *link) endTransfer(t *outgoing) {
-	t.letter.active = without(t.letter.active, l)
+	t.letter.activeOn = without(t.letter.activeOn, l)
 	delete(l.sent, t.number)
 	if l.current[t.letter.Precedence] == t {
 		l.current[t.letter.Precedence] = nil
@@ -402,9 +407,11 @@ func (m *Machine) scan() {
 		case !e.Ends.IsZero() && !m.now.Before(e.Ends):
 			m.withdraw(e) // the record gives it up, and tells its sender
 		case !e.retryAt.IsZero() && !m.now.Before(e.retryAt):
+			// If a thin link has sent the letter, no acknowledgement has come in time.
 			if l := m.link(e.lastUnconfirmed.Link); l != nil {
 				l.ackOverdue = true
-				if l.profile.Period > 0 { // unlike a modem, a Beidou card can't tell whether its packets arrive
+				// Unlike a modem, a Beidou card can't tell whether its packets arrive.
+				if isBeidouCard := l.profile.Period > 0; isBeidouCard {
 					e.lostOn = l.id
 				}
 			}
@@ -449,7 +456,7 @@ func (m *Machine) detour() {
 	var unanswered []*queuedLetter
 	for _, l := range m.links {
 		for _, t := range l.sent {
-			onlyHere := len(t.letter.queued) == 0 && len(t.letter.active) == 1
+			onlyHere := len(t.letter.queuedOn) == 0 && len(t.letter.activeOn) == 1
 			if l.profile.isFast() && !t.letter.withdrawn && onlyHere && m.now.Sub(t.sentAt) >= answerTimeout {
 				unanswered = append(unanswered, t.letter)
 			}
@@ -459,7 +466,7 @@ func (m *Machine) detour() {
 	for _, e := range unanswered {
 		for _, c := range m.choices(e) {
 			l := m.link(c.Link)
-			if l == nil || slices.Contains(e.active, l) || !m.reachable(l) || l.delaysAck(e, m.now) {
+			if l == nil || slices.Contains(e.activeOn, l) || !m.reachable(l) || l.delaysAck(e, m.now) {
 				continue
 			}
 			l.enqueue(e)

@@ -220,8 +220,8 @@ func (m *Machine) takeFileRequest(from fusion.Site, x FileMessage) bool {
 			return true
 		}
 	}
-	m.order++
-	u := &upload{request: m.order, want: w, offset: x.Offset, end: x.Offset + x.Length, inBundles: true}
+	m.lastOrder++
+	u := &upload{request: m.lastOrder, want: w, offset: x.Offset, end: x.Offset + x.Length, inBundles: true}
 	l.uploads = append(l.uploads, u)
 	if x.Hops >= maxHops || len(l.uploads) > maxUploads {
 		m.sendUnavailable(l, u, false) // the requester may ask again later

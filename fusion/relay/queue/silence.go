@@ -65,7 +65,7 @@ func (m *Machine) seemsLost(e *queuedLetter, heardBefore time.Time) bool {
 // waits to be sent again.
 func (e *queuedLetter) awaitsForeignAck() bool {
 	sentUnconfirmed := bearer.IsForeign(e.handedTo) && !e.sentAt.IsZero()
-	waitsForRetry := !e.retryAt.IsZero() && len(e.active)+len(e.queued) == 0
+	waitsForRetry := !e.retryAt.IsZero() && len(e.activeOn)+len(e.queuedOn) == 0
 	return sentUnconfirmed && waitsForRetry
 }
 

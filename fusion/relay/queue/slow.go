@@ -111,7 +111,7 @@ func (m *Machine) scheduleAcks(l *link, e *queuedLetter) {
 			continue
 		}
 		delayed := !x.retryAt.IsZero()
-		unsent := x.lastUnconfirmed.Bearer == "" && x.handedTo == 0 && len(x.active) == 0
+		unsent := x.lastUnconfirmed.Bearer == "" && x.handedTo == 0 && len(x.activeOn) == 0
 		if delayed && unsent {
 			waiting = append(waiting, x)
 		}
@@ -182,15 +182,15 @@ func (in Left) apply(m *Machine) {
 
 // onlyThin reports whether only thin links have carried a letter so far, without a confirmation.
 func (e *queuedLetter) onlyThin() bool {
-	onFastLink := slices.ContainsFunc(e.active, func(l *link) bool { return l.profile.isFast() })
-	return e.handedTo == 0 && !onFastLink && (len(e.active) > 0 || e.waitsForThin)
+	onFastLink := slices.ContainsFunc(e.activeOn, func(l *link) bool { return l.profile.isFast() })
+	return e.handedTo == 0 && !onFastLink && (len(e.activeOn) > 0 || e.waitsForThin)
 }
 
 // addFastLink sends a letter that only thin links have carried by the best fast link too. The thin link goes
 // on, because the fast one may fail. The receiver recognises duplicates by their ID.
 func (m *Machine) addFastLink(e *queuedLetter) {
 	chosen := slices.DeleteFunc(slices.Clone(e.decision.Chosen), func(c Choice) bool {
-		return !slices.Contains(e.active, m.link(c.Link))
+		return !slices.Contains(e.activeOn, m.link(c.Link))
 	})
 	for _, c := range m.choices(e) {
 		if l := m.link(c.Link); l != nil && l.profile.isFast() {
@@ -205,7 +205,7 @@ func (m *Machine) addFastLink(e *queuedLetter) {
 // cancelThinTransfers tells thin links to abandon an op that was withdrawn. An acknowledgement is still
 // finished, because the newer one that replaces it has to wait.
 func (m *Machine) cancelThinTransfers(e *queuedLetter) {
-	for _, l := range e.active {
+	for _, l := range e.activeOn {
 		for _, t := range l.sent {
 			if t.letter == e && e.Kind == op.OpLetter && l.profile.isThin() {
 				m.emit(Drop{Link: l.id, Transfer: t.number})

@@ -32,8 +32,8 @@ func (l *link) updateStall(now time.Time) bool {
 // stuck reports whether only stalled links have a letter, and nothing else is going to send it.
 func (e *queuedLetter) stuck() bool {
 	works := func(l *link) bool { return l.stall == 0 }
-	allStalled := len(e.active) > 0 && !slices.ContainsFunc(e.active, works)
-	return allStalled && len(e.queued) == 0 && e.retryAt.IsZero()
+	allStalled := len(e.activeOn) > 0 && !slices.ContainsFunc(e.activeOn, works)
+	return allStalled && len(e.queuedOn) == 0 && e.retryAt.IsZero()
 }
 
 // penalty returns the time that is added to a link's estimate for a letter: its stall, and the wait for an

@@ -13,6 +13,7 @@ import (
 
 // A transfer is one letter's bundle on one link. The neighbour answers it with "taken" or "refused"; the
 // destination acknowledges the letter later. A level is a precedence as an index, the most urgent first.
+// A link that isn't thin is fast. Handed tells the caller that a letter now counts as with the neighbour.
 
 func (in Room) apply(m *Machine) {
 	if l := m.link(in.Link); l != nil {
@@ -32,10 +33,11 @@ func (m *Machine) sendNext(l *link) {
 		l.controlFrames = l.controlFrames[1:]
 		return
 	}
-	if !l.ready {
+	if !l.ready { // the neighbour's first frame, its Hello, hasn't come
 		return
 	}
-	for level := range levels - min(l.fullLevels, levels) {
+	levelsWithRoom := levels - min(l.fullLevels, levels) // the least urgent levels fill up first
+	for level := range levelsWithRoom {
 		t := l.current[level]
 		if t == nil {
 			t = m.startTransfer(l, level)
@@ -81,43 +83,44 @@ func (m *Machine) startTransfer(l *link, level int) *outgoing {
 		window = min(window, foreignWindow)
 	}
 	for len(l.queue[level]) > 0 && (urgent || len(l.sent) < window) {
-		s := l.queue[level][0]
+		entry := l.queue[level][0]
 		l.queue[level] = l.queue[level][1:]
-		e := s.letter
-		if !s.stillQueued() {
+		letter := entry.letter
+		if !entry.stillQueued() {
 			continue
 		}
-		e.queued = without(e.queued, l)
-		l.queuedOctets[level] -= l.size(e)
-		if !e.Ends.IsZero() && !m.now.Before(e.Ends) {
-			m.withdraw(e)
+		letter.queuedOn = without(letter.queuedOn, l)
+		l.queuedOctets[level] -= l.size(letter)
+		if !letter.Ends.IsZero() && !m.now.Before(letter.Ends) {
+			m.withdraw(letter)
 			continue
 		}
-		data, err := m.cfg.Load(e.Key)
+		data, err := m.cfg.Load(letter.Key)
 		if err != nil {
-			m.unqueue(e)
-			e.retryAt = m.now.Add(shortRetry)
+			m.unqueue(letter)
+			letter.retryAt = m.now.Add(shortRetry)
 			continue
 		}
-		if data == nil {
-			m.withdraw(e)
+		if data == nil { // the letter no longer exists
+			m.withdraw(letter)
 			continue
 		}
 		l.lastNumber++
-		t := &outgoing{number: l.lastNumber, letter: e, data: data, digest: digestOf(data)}
+		t := &outgoing{number: l.lastNumber, letter: letter, data: data, digest: digestOf(data)}
 		if have := l.peerPartials[t.digest]; have < uint64(len(data)) {
 			t.offset = int(have) // resume where an earlier link broke off
 		}
-		e.active = append(e.active, l)
+		letter.activeOn = append(letter.activeOn, l)
 		l.current[level] = t
-		m.scheduleAcks(l, e)
+		m.scheduleAcks(l, letter) // on a thin link, waiting acknowledgements go along with other letters
 		return t
 	}
 	return nil
 }
 
 // foreignWindow limits the unanswered bundles at a foreign node, except flash and above. Such nodes handle
-// bundles one by one, and HDTN reads nothing meanwhile, so the next flash waits for all of them.
+// bundles one by one, and one such program (HDTN) reads nothing meanwhile. So the next flash waits for all
+// of them.
 const foreignWindow = 16
 
 func without(list []*link, l *link) []*link {
@@ -148,16 +151,16 @@ func (l *link) nextDataFrame(t *outgoing) *frame {
 func (m *Machine) sentCompletely(l *link, t *outgoing) {
 	l.current[t.letter.Precedence] = nil
 	if !l.profile.OneWay || l.profile.isThin() {
-		if len(l.sent) == 0 {
+		if len(l.sent) == 0 { // idle time doesn't count as a stall
 			l.progressAt = m.now
 		}
 		t.sentAt = m.now
 		l.sent[t.number] = t
 		return
 	}
-	t.letter.active = without(t.letter.active, l)
+	t.letter.activeOn = without(t.letter.activeOn, l)
 	m.sentUnconfirmed(l, t.letter)
-	if l.profile.blind() {
+	if l.profile.blind() { // it carries whole bundles, and nobody confirms them
 		m.sentBlind(l, t.letter)
 	}
 }
@@ -185,7 +188,8 @@ func (m *Machine) awaitAck(l *link, e *queuedLetter) {
 	if e.withdrawn {
 		return
 	}
-	if l.profile.isFast() { // nobody confirms thin transfers, so other links may carry the letter too
+	// After a thin link the letter stays in the other links' queues, because nobody confirms thin transfers.
+	if l.profile.isFast() {
 		m.unqueue(e)
 	}
 	wait := max(m.retryAfter(l, e), l.profile.ackTimeout(e))
@@ -252,8 +256,8 @@ func (in Received) apply(m *Machine) {
 			l.endTransfer(t)
 			m.awaitAck(l, t.letter)
 			t.letter.sentAt = time.Time{} // sentAt is only for unconfirmed letters
-			m.startSilenceTimer(t.letter)
-			if !t.letter.withdrawn { // else a newer one replaced it, which the neighbour doesn't have
+			m.startSilenceTimer(t.letter) // a site behind a foreign node now owes us an acknowledgement
+			if !t.letter.withdrawn {      // else a newer one replaced it, which the neighbour doesn't have
 				m.emit(Handed{Key: t.letter.Key, Neighbour: l.neighbour})
 			}
 		}
@@ -334,39 +338,39 @@ func (m *Machine) delayAfterRefusal(e *queuedLetter) time.Duration {
 
 // handleData handles a piece of a transfer.
 func (m *Machine) handleData(l *link, f frame) {
-	p := l.incoming[f.transfer]
+	transfer := l.incoming[f.transfer]
 	if f.first {
 		badSize := f.total > maxBundle || f.total == 0 || f.offset >= f.total
-		if p != nil || l.countIncomplete() >= maxInbound || badSize {
+		if transfer != nil || l.countIncomplete() >= maxInbound || badSize {
 			m.breakLink(l, "a transfer that is too large, or one too many")
 			return
 		}
-		p = m.openIncoming(l, f)
-		if p == nil {
+		transfer = m.openIncoming(l, f)
+		if transfer == nil {
 			l.refuse(f.transfer)
 			return
 		}
-		l.incoming[f.transfer] = p
+		l.incoming[f.transfer] = transfer
 	}
 	switch {
-	case p == nil:
+	case transfer == nil:
 		return // the transfer was dropped or refused while this was on its way
-	case p.complete || f.offset != uint64(len(p.data)) || len(p.data)+len(f.data) > p.total:
+	case transfer.complete || f.offset != uint64(len(transfer.data)) || len(transfer.data)+len(f.data) > transfer.total:
 		m.breakLink(l, "a piece that does not fit")
 		return
 	}
-	p.data = append(p.data, f.data...)
-	if len(p.data) < p.total {
+	transfer.data = append(transfer.data, f.data...)
+	if len(transfer.data) < transfer.total {
 		return
 	}
-	if digestOf(p.data) != p.digest {
+	if digestOf(transfer.data) != transfer.digest {
 		delete(l.incoming, f.transfer)
 		l.refuse(f.transfer)
 		return
 	}
-	p.complete = true
-	m.emit(Arrived{Link: l.id, Transfer: f.transfer, Neighbour: l.neighbour, Bundle: p.data})
-	p.data = nil
+	transfer.complete = true
+	m.emit(Arrived{Link: l.id, Transfer: f.transfer, Neighbour: l.neighbour, Bundle: transfer.data})
+	transfer.data = nil
 }
 
 // refuse tells the neighbour that a transfer failed, if the link carries answers.

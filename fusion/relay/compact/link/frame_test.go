@@ -108,7 +108,7 @@ func TestOfWhatCanBeSentTheMostUrgentGoes(t *testing.T) {
 			}
 			best := levels
 			for _, o := range m.active {
-				if _, ok := o.ready(m.maxInFlight); ok {
+				if _, ok := o.nextIndex(m.maxInFlight); ok {
 					best = min(best, int(o.level))
 				}
 			}
@@ -131,7 +131,7 @@ func TestOfWhatCanBeSentTheMostUrgentGoes(t *testing.T) {
 				o := m.active[rapid.IntRange(0, len(m.active)-1).Draw(t, "of")]
 				f := frame{kind: report,
 					entries: []entry{{transferID: o.transfer,
-						base: uint8(rapid.IntRange(o.base, o.next).Draw(t, "base"))}}}
+						base: uint8(rapid.IntRange(o.firstUnconfirmed, o.firstUnsent).Draw(t, "base"))}}}
 				m.Receive(now, f.append(nil, checksumContext{own: 9, other: 7}))
 			}
 		}

@@ -200,7 +200,7 @@ func (m *Machine) Next(now time.Time, room int) []byte {
 	if size > room {
 		return nil
 	}
-	s.sent(now.Add(m.airTime(size)))
+	s.onSent(now.Add(m.airTime(size)))
 	m.handOver(now, &f, size)
 	return f.append(make([]byte, 0, size), checksumContext{caller: m.cfg.Caller, own: m.cfg.Epoch, other: m.peerEpoch})
 }

@@ -10,28 +10,28 @@ type model struct {
 	squash  [4096]int16 // converts a stretched probability + 2048 to a probability of 12 bits
 	stretch [4096]int16 // the inverse of squash
 	table   []slot
-	used    int
+	used    int // occupied slots of the table
 
 	learnt
 	undoLog []undo // table entries to restore after a text
 
 	// The position in the text.
-	chars       [6]uint32 // the last characters, the latest first
-	partialChar uint32    // octets so far of the current character, after a leading 1; 1: none
-	bits        uint32    // bits so far of the current octet, after a leading 1
-	hash        [contexts]uint32
+	chars        [6]uint32 // the last characters, the latest first
+	partialChar  uint32    // octets so far of the current character, after a leading 1; 1: none
+	partialOctet uint32    // bits so far of the current octet, after a leading 1
+	hash         [contexts]uint32
 
 	// The current prediction.
-	slots     [contexts]int32 // slots of the contexts; -1: none
-	in        [inputs]int32
-	weightSet [mixers]int
-	out       [mixers]int32
+	slots        [contexts]int32 // slots of the contexts; -1: none
+	mixerInputs  [inputs]int32   // two stretched predictions for each context, then the bias
+	weightSet    [mixers]int     // which set of weights each mixer uses
+	mixerOutputs [mixers]int32
 }
 
 // learnt is what a text changes besides the table.
 type learnt struct {
-	maps    [contexts][states]uint16 // probability of a 1 in each state of a context, 16 bits
-	weights [mixers][sets * inputs]int32
+	probabilities [contexts][states]uint16 // probability of a 1 in each state of a context, 16 bits
+	weights       [mixers][sets * inputs]int32
 }
 
 const (
@@ -39,15 +39,15 @@ const (
 	tableFull = 1 << tableBits * 3 / 4 // the table learns no new contexts beyond this
 	contexts  = 12
 	inputs    = 2*contexts + 1
-	mixers    = 2
+	mixers    = 2  // their outputs are averaged
 	sets      = 28 // sets of weights in a mixer
 	countMax  = 15
 	states    = (countMax + 1) * (countMax + 1)
 
 	firstWeight    = 1 << 13 // 1 << 16 is 1.0
-	mixerRate      = 4
-	mapRate        = 7
-	decayThreshold = 3 // an opposite count above this is halved after each bit
+	mixerRate      = 4       // how fast the weights learn
+	mapRate        = 7       // each bit moves a probability by 1/2⁷ of its error
+	decayThreshold = 3       // after each bit, the other bit's count loses half of its excess over this
 )
 
 // slot counts how often a 0 and a 1 followed a context. Old counts fade.
@@ -61,19 +61,20 @@ type undo struct {
 	old slot
 }
 
-// newModel makes a model and trains it twice: first to learn how far to trust contexts, then with an empty
-// table, as if it hadn't seen the text.
+// newModel makes a model and trains it twice: the first pass learns how far to trust each context. The
+// second keeps that, but counts into an empty table again.
 func newModel(lines [][]byte) *model {
 	m := &model{table: make([]slot, 1<<tableBits)}
 	m.buildTables()
-	for i := range m.maps {
+	for i := range m.probabilities {
 		for s := range states {
 			n0, n1 := s>>4, s&15
-			m.maps[i][s] = uint16((2*n1 + 1) * 65535 / (2*(n0+n1) + 2)) // (n1 + ½) / (n0 + n1 + 1)
+			m.probabilities[i][s] = uint16((2*n1 + 1) * 65535 / (2*(n0+n1) + 2)) // (n1 + ½) / (n0 + n1 + 1)
 		}
 	}
 	for k := range m.weights {
 		for i := range m.weights[k] {
+			// The last input of each set is the bias, whose weight starts at 0.
 			if i%inputs < 2*contexts {
 				m.weights[k][i] = firstWeight
 			}
@@ -94,12 +95,12 @@ func newModel(lines [][]byte) *model {
 func (m *model) learn(gb []byte) {
 	m.begin()
 	for _, o := range gb {
-		m.octet(o)
+		m.learnOctet(o)
 	}
-	m.octet(endOfText)
+	m.learnOctet(endOfText)
 }
 
-func (m *model) octet(o byte) {
+func (m *model) learnOctet(o byte) {
 	for i := 7; i >= 0; i-- {
 		m.predict()
 		m.update(int32(o>>i) & 1)
@@ -121,11 +122,11 @@ func (m *model) restore(l *learnt) {
 // buildTables computes squash by interpolation, and its inverse.
 func (m *model) buildTables() {
 	// The logistic function at every 128th value from -2048 to 2048.
-	t := [33]int32{1, 2, 3, 6, 10, 16, 27, 45, 73, 120, 194, 310, 488, 747, 1101, 1546, 2047, 2549, 2994, 3348, 3607, 3785, 3901, 3975, 4022, 4050, 4068, 4079, 4085, 4089, 4092, 4093, 4094}
+	samples := [33]int32{1, 2, 3, 6, 10, 16, 27, 45, 73, 120, 194, 310, 488, 747, 1101, 1546, 2047, 2549, 2994, 3348, 3607, 3785, 3901, 3975, 4022, 4050, 4068, 4079, 4085, 4089, 4092, 4093, 4094}
 	for i := range m.squash {
 		d := int32(i) - 2048
-		w, k := d&127, d>>7+16
-		m.squash[i] = int16((t[k]*(128-w) + t[min(k+1, 32)]*w + 64) >> 7)
+		fraction, k := d&127, d>>7+16
+		m.squash[i] = int16((samples[k]*(128-fraction) + samples[min(k+1, 32)]*fraction + 64) >> 7)
 	}
 	next := 0
 	for i := range m.squash {
@@ -140,7 +141,7 @@ func (m *model) buildTables() {
 
 // begin prepares the model for a new text.
 func (m *model) begin() {
-	m.chars, m.partialChar, m.bits = [6]uint32{}, 1, 1
+	m.chars, m.partialChar, m.partialOctet = [6]uint32{}, 1, 1
 	m.rehash()
 }
 
@@ -181,9 +182,9 @@ func (m *model) rehash() {
 	for i := range 6 {
 		kinds = kinds<<3 | class(c[i])
 	}
-	n := [6]uint32{}
-	for i := range n {
-		n[i] = foldDigits(c[i])
+	folded := [6]uint32{}
+	for i := range folded {
+		folded[i] = foldDigits(c[i])
 	}
 	for i, h := range [contexts][]uint32{
 		{m.partialChar},
@@ -195,8 +196,8 @@ func (m *model) rehash() {
 		{m.partialChar, c[1], c[2]},
 		{m.partialChar, c[1]},
 		{m.partialChar, kinds},
-		{m.partialChar, n[0], n[1], n[2]},
-		{m.partialChar, n[0], n[1], n[2], n[3], n[4], n[5]},
+		{m.partialChar, folded[0], folded[1], folded[2]},
+		{m.partialChar, folded[0], folded[1], folded[2], folded[3], folded[4], folded[5]},
 		{uint32(octets(m.partialChar)), class(c[0])},
 	} {
 		x := uint32(i) + 1
@@ -223,8 +224,8 @@ func (m *model) find(key uint32) (at int32, found bool) {
 func (m *model) predict() int32 {
 	known := 0
 	for i := range contexts {
-		m.in[2*i], m.in[2*i+1] = 0, 0
-		at, found := m.find(hashMix(m.hash[i], m.bits))
+		m.mixerInputs[2*i], m.mixerInputs[2*i+1] = 0, 0
+		at, found := m.find(hashMix(m.hash[i], m.partialOctet))
 		if !found {
 			m.slots[i] = -1
 			continue
@@ -234,36 +235,36 @@ func (m *model) predict() int32 {
 			known++
 		}
 		s := m.table[at].state
-		m.in[2*i] = int32(m.stretch[m.maps[i][s]>>4])
-		if s>>4 == 0 || s&15 == 0 { // only one value so far
-			m.in[2*i+1] = m.in[2*i]
+		m.mixerInputs[2*i] = int32(m.stretch[m.probabilities[i][s]>>4])
+		if s>>4 == 0 || s&15 == 0 { // only 0s or only 1s have followed: that gets a second weight
+			m.mixerInputs[2*i+1] = m.mixerInputs[2*i]
 		}
 	}
-	m.in[2*contexts] = 256 // the bias
+	m.mixerInputs[2*contexts] = 256 // the bias
 	return m.mixPredictions(known)
 }
 
 // mixPredictions combines the predictions of the contexts. known is how many contexts of 1 to 6 characters
 // have occurred before.
 func (m *model) mixPredictions(known int) int32 {
-	trail, begun := 0, 0
+	midChar, midOctet := 0, 0
 	if m.partialChar > 1 {
-		trail = 1
+		midChar = 1
 	}
-	if m.bits > 1 {
-		begun = 1
+	if m.partialOctet > 1 {
+		midOctet = 1
 	}
 	// One mixer chooses its weights by the known contexts, the other by the last character's class.
-	m.weightSet = [mixers]int{known*2 + trail, int(class(m.chars[0]))*4 + trail*2 + begun}
+	m.weightSet = [mixers]int{known*2 + midChar, int(class(m.chars[0]))*4 + midChar*2 + midOctet}
 	sum := int32(0)
 	for k := range m.weights {
 		w := m.weights[k][m.weightSet[k]*inputs:][:inputs]
 		dot := int64(0)
-		for i, x := range m.in {
+		for i, x := range m.mixerInputs {
 			dot += int64(x) * int64(w[i])
 		}
-		m.out[k] = int32(max(-2047, min(2047, dot>>16)))
-		sum += m.out[k]
+		m.mixerOutputs[k] = int32(max(-2047, min(2047, dot>>16)))
+		sum += m.mixerOutputs[k]
 	}
 	return min(max(int32(m.squash[sum/2+2048]), 1), 4095)
 }
@@ -271,10 +272,10 @@ func (m *model) mixPredictions(known int) int32 {
 // update trains the model with the bit that actually came.
 func (m *model) update(bit int32) {
 	for k := range m.weights {
-		err := (bit<<12 - int32(m.squash[m.out[k]+2048])) * mixerRate
+		scaledError := (bit<<12 - int32(m.squash[m.mixerOutputs[k]+2048])) * mixerRate
 		w := m.weights[k][m.weightSet[k]*inputs:][:inputs]
-		for i, x := range m.in {
-			step := (x*err + 1<<13) >> 14 // x*err / 2¹⁴, rounded
+		for i, x := range m.mixerInputs {
+			step := (x*scaledError + 1<<13) >> 14 // the product / 2¹⁴, rounded
 			w[i] = max(-1<<20, min(1<<20, w[i]+step))
 		}
 	}
@@ -286,9 +287,9 @@ func (m *model) update(bit int32) {
 
 // count records the bit in a context.
 func (m *model) count(i int, bit int32) {
-	key, at := hashMix(m.hash[i], m.bits), m.slots[i]
+	key, at := hashMix(m.hash[i], m.partialOctet), m.slots[i]
 	if at >= 0 {
-		p := &m.maps[i][m.table[at].state]
+		p := &m.probabilities[i][m.table[at].state]
 		*p = uint16(int32(*p) + (bit*65535-int32(*p))>>mapRate)
 	} else {
 		var found bool
@@ -301,29 +302,29 @@ func (m *model) count(i int, bit int32) {
 	if old.state == 0 {
 		m.used++
 	}
-	// this counts the bit that came, other the opposite bit.
-	this, other := old.state&15, old.state>>4
+	// seen counts the bit that came, and other the opposite bit. The second swap restores the stored order.
+	seen, other := old.state&15, old.state>>4
 	if bit == 0 {
-		this, other = other, this
+		seen, other = other, seen
 	}
-	this = min(this+1, countMax)
+	seen = min(seen+1, countMax)
 	if other > decayThreshold {
 		other = (other + decayThreshold) / 2
 	}
 	if bit == 0 {
-		this, other = other, this
+		seen, other = other, seen
 	}
-	m.table[at] = slot{key, other<<4 | this}
+	m.table[at] = slot{key, other<<4 | seen}
 }
 
 // advance moves on by a bit.
 func (m *model) advance(bit int32) {
-	m.bits = m.bits<<1 | uint32(bit)
-	if m.bits < 256 {
+	m.partialOctet = m.partialOctet<<1 | uint32(bit)
+	if m.partialOctet < 256 {
 		return
 	}
-	octet := m.bits & 0xff
-	m.bits = 1
+	octet := m.partialOctet & 0xff
+	m.partialOctet = 1
 	m.partialChar = m.partialChar<<8 | octet
 	if isWholeChar(m.partialChar) {
 		copy(m.chars[1:], m.chars[:])
@@ -333,7 +334,8 @@ func (m *model) advance(bit int32) {
 	m.rehash()
 }
 
-// octets returns how many octets the current character has so far.
+// octets returns how many octets the current character has so far, by the place of its leading 1. It returns
+// 4 in all other cases, also before the first octet.
 func octets(partialChar uint32) int {
 	switch {
 	case partialChar>>8 == 1:
@@ -346,7 +348,8 @@ func octets(partialChar uint32) int {
 	return 4
 }
 
-// isWholeChar reports whether the octets are a complete character.
+// isWholeChar reports whether the octets are a complete character. In GB 18030 an octet from 0x81 to 0xfe
+// begins a longer character: of four octets if the second one is a digit, otherwise of two.
 func isWholeChar(partialChar uint32) bool {
 	n := octets(partialChar)
 	first := partialChar >> (8 * (n - 1)) & 0xff
