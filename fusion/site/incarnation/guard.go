@@ -18,7 +18,8 @@ import (
 )
 
 // A copy restored from a backup has a site's keys, and can speak for the site while that still lives.
-// So the record follows one incarnation of each site, and keeps the standing of the others in state.Lineage.
+// So the record accepts ("follows") only one incarnation of each site; state.Lineage says which, and what the
+// others count as. A caller is an incarnation that opens a connection to us.
 
 // The other end reads these texts, so they must not change.
 var (
@@ -60,10 +61,10 @@ type Guard struct {
 
 type connection struct {
 	bearer.Connection
-	admitted time.Time // zero: it was refused
-	// suspect is set once the record follows another incarnation; received is the count of packets at that time.
-	suspect  bool
-	received uint64
+	admittedAt time.Time // zero: it was refused
+	// suspect is set once the record follows another incarnation. packetsWhenSuspected was the count then.
+	suspect              bool
+	packetsWhenSuspected uint64
 }
 
 type caller struct {
@@ -73,8 +74,8 @@ type caller struct {
 
 // waitingCaller is a caller that was refused while the followed incarnation may be alive.
 type waitingCaller struct {
-	first, last time.Time
-	received    map[*connection]uint64 // packet counts of the followed incarnation's links when first compared
+	first, last   time.Time              // its first and its latest attempt
+	packetsBefore map[*connection]uint64 // packet counts of the followed incarnation's links when first compared
 }
 
 // NewGuard returns a Guard. Run must run beside it.
@@ -90,7 +91,7 @@ func (g *Guard) Admit(c bearer.Connection) error {
 	err := g.judge(c)
 	x := &connection{Connection: c}
 	if err == nil {
-		x.admitted = g.cfg.Now()
+		x.admittedAt = g.cfg.Now()
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -129,7 +130,7 @@ func (g *Guard) othersHeard(c bearer.Connection) (linked, alive bool) {
 	defer g.mu.Unlock()
 	w := g.callers[caller{c.Site, c.Incarnation}]
 	if w == nil {
-		w = &waitingCaller{first: now, received: make(map[*connection]uint64)}
+		w = &waitingCaller{first: now, packetsBefore: make(map[*connection]uint64)}
 		g.callers[caller{c.Site, c.Incarnation}] = w
 	}
 	w.last = now
@@ -138,11 +139,11 @@ func (g *Guard) othersHeard(c bearer.Connection) (linked, alive bool) {
 		if !x.isRivalOf(c) || x.Address == c.Address {
 			continue
 		}
-		if _, met := w.received[x]; !met {
-			w.received[x] = x.Received()
+		if _, met := w.packetsBefore[x]; !met {
+			w.packetsBefore[x] = x.Received()
 		}
 		linked = true
-		alive = alive || x.Received() > w.received[x]
+		alive = alive || x.Received() > w.packetsBefore[x]
 	}
 	aliveElsewhere := elsewhere && now.Sub(w.first) >= elsewhereLimit
 	return linked || elsewhere, alive || aliveElsewhere
@@ -150,8 +151,10 @@ func (g *Guard) othersHeard(c bearer.Connection) (linked, alive bool) {
 
 // isRivalOf reports whether this is a link of another incarnation of the same site.
 func (x *connection) isRivalOf(c bearer.Connection) bool {
-	return x.Site == c.Site && x.Incarnation != c.Incarnation && !x.admitted.IsZero() && !x.ended()
+	return x.Site == c.Site && x.Incarnation != c.Incarnation && x.wasAdmitted() && !x.ended()
 }
+
+func (x *connection) wasAdmitted() bool { return !x.admittedAt.IsZero() }
 
 func (x *connection) ended() bool {
 	select {
@@ -195,7 +198,8 @@ func (g *Guard) recordTracksLineage() bool {
 	return version >= state.LineageSince
 }
 
-// Run keeps the links in line with the record until ctx ends. Letters, other nodes and administrators change it too.
+// Run keeps the links in line with the record until ctx ends. Letters, other nodes and administrators can
+// change which incarnation is followed.
 func (g *Guard) Run(ctx context.Context) {
 	for range jobs.Every(ctx, sweepEvery) {
 		g.Sweep()
@@ -212,15 +216,16 @@ func (g *Guard) Sweep() {
 	for _, x := range g.all() {
 		lineage, found := state.Find(g.cfg.Record, (*state.View).Lineage, x.Site)
 		switch standing := lineage.Standing(x.Incarnation); {
-		case !found || x.admitted.IsZero() || x.Incarnation == lineage.Followed:
+		case !found || !x.wasAdmitted() || x.Incarnation == lineage.Followed:
 			x.suspect = false
 		case standing == state.Rival || standing == state.Dismissed:
 			x.Close(errNotFollowed.Error())
 		case !x.suspect: // it isn't followed: watch whether it still sends
-			x.suspect, x.received = true, x.Received()
-		case x.Received() > x.received: // it still sends, so it is alive
+			x.suspect, x.packetsWhenSuspected = true, x.Received()
+		case x.Received() > x.packetsWhenSuspected: // it still sends, so it is alive
 			x.suspect = false
-			g.recordAlive(x.Connection, standing == state.Replaced)
+			alsoFollowed := standing == state.Replaced
+			g.recordAlive(x.Connection, alsoFollowed)
 		}
 	}
 }
@@ -233,13 +238,14 @@ func (g *Guard) forgetEnded() {
 	g.connections = slices.DeleteFunc(g.connections, func(x *connection) bool {
 		if !x.ended() {
 			// A newer link has lasted longer than the other end needs to refuse it, so the refusal is over.
-			if !x.admitted.IsZero() && now.Sub(x.admitted) > 2*writeTimeout && x.admitted.After(g.refusedBy[x.Site]) {
+			if x.wasAdmitted() && now.Sub(x.admittedAt) > 2*writeTimeout && x.admittedAt.After(g.refusedBy[x.Site]) {
 				delete(g.refusedBy, x.Site)
 			}
 			return false
 		}
 		if strings.HasSuffix(x.Reason(), bearer.OtherEnd+errNotFollowed.Error()) {
-			g.refusedBy[x.Site] = cmp.Or(x.admitted, now) // the next link may be up already
+			// Date the refusal to this link's beginning, so that a link that has come up since counts as newer.
+			g.refusedBy[x.Site] = cmp.Or(x.admittedAt, now)
 		}
 		return true
 	})
@@ -250,7 +256,7 @@ func (g *Guard) forgetEnded() {
 	}
 }
 
-// forgetRefusals ends the alarm for sites that were cut out, or that have kept a link with another node.
+// forgetRefusals removes from RefusedBy the sites that were cut out, or have a link with another of our nodes.
 func (g *Guard) forgetRefusals() {
 	for _, s := range g.RefusedBy() {
 		if p, _ := state.Find(g.cfg.Record, (*state.View).Peer, s); p.Cut != 0 || g.linkedElsewhere(s) {
