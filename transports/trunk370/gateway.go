@@ -93,7 +93,7 @@ func (g *Gateway) Run(ctx context.Context) error {
 	for _, s := range g.slots {
 		if s != nil {
 			running.Go(func() { _ = s.channel.Run(ctx) }) // it returns when ctx ends
-			running.Go(func() { s.write(ctx) })           // sends the queued texts
+			running.Go(func() { s.sendQueued(ctx) })      // sends the queued texts
 		}
 	}
 	tick := time.NewTicker(pollEvery)

@@ -82,7 +82,7 @@ func (s *slot) handleBurst(t *dmr.Traffic, now time.Time) {
 	case t.Type == dmr.Control:
 		s.control(t, now)
 	default:
-		s.packet(t)
+		s.receiveData(t)
 	}
 }
 

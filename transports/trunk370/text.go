@@ -13,13 +13,16 @@ import (
 	"github.com/guantong-net/guantong/transports/trunk370/dmr"
 )
 
+// A DMR channel has two time slots. A text is one packet, which takes several bursts of 60 ms on its slot.
+// A route connects a talk group with a DMR address; the flag UnitCall marks an address for one-to-one calls.
+
 // Limits of texts.
 const (
-	preambles = 6 // they wake radios that sleep between two looks at the channel
+	preambles = 6 // bursts before a text, which wake radios that are saving power
 	// Bursts that the repeater's software (MMDVMHost) adds to a text: 14 more preambles and two pauses.
 	hostExtraBursts = 16
 	maxQueuedTexts  = 16
-	textRepeats     = 2                // how often an unacknowledged text is sent; radios show it once
+	textRepeats     = 2                // each text is sent twice, as none is acknowledged; radios show it once
 	duplicateWindow = 10 * time.Second // after this time, the same text again is a new one
 	maxSlotWait     = 2 * time.Minute  // how long a text waits for a busy slot
 	// How long the slot must have been quiet before a text. The DMR server hblink3 drops what begins within
@@ -59,10 +62,11 @@ func (g *Gateway) Write(slot byte, group fusion.Number, to uint32, from fusion.N
 			if toOneRadio {
 				t.Destination, t.Group = to, false
 			}
-			if from == 0 || from > maxNumber {
+			if from == 0 || from > maxNumber { // radios can't show this sender, so use the gateway's number
 				t.Source = g.cfg.Radio
 			}
-			p, err := t.Packet(byte(rand.Uint32()))
+			sequence := byte(rand.Uint32())
+			p, err := t.Packet(sequence)
 			if err != nil {
 				return fmt.Errorf("%w: %w", ErrTexts, err)
 			}
@@ -81,8 +85,9 @@ func (s *slot) queue(p dmr.Packet) error {
 	}
 }
 
-// packet handles a burst of data. s.mu is held.
-func (s *slot) packet(t *dmr.Traffic) {
+// receiveData handles a burst of data. When a packet is complete, it acknowledges it if the sender asks for
+// that, and passes on its text. s.mu is held.
+func (s *slot) receiveData(t *dmr.Traffic) {
 	p, ok := s.data.Add(t.Type, &t.Burst)
 	if !ok {
 		return
@@ -126,8 +131,8 @@ func (s *slot) packet(t *dmr.Traffic) {
 	s.gateway.deps.Text(out)
 }
 
-// write sends queued packets, one burst every 60 ms, while nobody talks on the slot.
-func (s *slot) write(ctx context.Context) {
+// sendQueued sends queued packets, one burst every 60 ms, while nobody talks on the slot.
+func (s *slot) sendQueued(ctx context.Context) {
 	for {
 		select {
 		case <-ctx.Done():
@@ -191,8 +196,8 @@ func (s *slot) quiet() bool {
 	return time.Since(s.lastAnyBurst) >= quietBefore
 }
 
-// awaitRepeater waits while a repeater sends what it has added to a text. The repeater's queue holds about 8
-// s, and anything beyond that is lost.
+// awaitRepeater waits while a repeater sends what it has added to a text. The repeater's queue holds about
+// 8 s, and anything beyond that is lost.
 func (s *slot) awaitRepeater(ctx context.Context, p dmr.Packet) {
 	if s.gateway.cfg.Modem || p.Format == dmr.Response {
 		return
@@ -200,14 +205,15 @@ func (s *slot) awaitRepeater(ctx context.Context, p dmr.Packet) {
 	jobs.Pause(ctx, hostExtraBursts*burstTime)
 }
 
-// sendDataBurst sends a burst of data. It returns false if somebody talks on the slot or the system is away.
+// sendDataBurst sends a burst of data. It returns false if somebody talks on the slot or the repeater,
+// master or modem doesn't take it.
 func (s *slot) sendDataBurst(out *outStream, b *dmr.Burst) bool {
 	s.mu.Lock()
 	busy := s.talking
 	s.mu.Unlock()
 	s.air.mu.Lock()
 	defer s.air.mu.Unlock()
-	if busy || s.air.writer != nil {
+	if busy || s.air.writer != nil { // a radio talks, or we are sending speech
 		return false
 	}
 	typ, _ := b.SlotType()

@@ -7,6 +7,9 @@ import (
 	"github.com/guantong-net/guantong/transports/trunk370/dmr/fec"
 )
 
+// A packet is a header burst, and then one burst for each block. Rate12, Rate34 and Rate1 are the code rates
+// 1/2, 3/4 and 1: more data in a block, with less error correction. Clauses are those of ETSI TS 102 361-1.
+
 // Address names the sender and the receiver of a packet.
 type Address struct {
 	Source, Destination uint32
@@ -18,7 +21,7 @@ type Format byte
 
 // The formats.
 const (
-	UDT         Format = 0
+	UDT         Format = 0 // unified data transport
 	Response    Format = 1
 	Unconfirmed Format = 2
 	Confirmed   Format = 3 // the receiver acknowledges
@@ -43,7 +46,7 @@ type Packet struct {
 	Format   Format
 	Service  Service
 	Coding   byte // for short data: how its text is written (DD format, clause 9.3.38)
-	Sequence byte // for confirmed data: N(S); for a response: the number that it answers
+	Sequence byte // for confirmed data: its number, N(S); for a response: the number that it answers
 	Answer   byte // for a response: class and type (clause 9.3.34), such as Acknowledged
 	Wanted   bool // the sender wants an answer
 	Body     []byte
@@ -71,6 +74,7 @@ func (p Packet) Bursts(sync Sync, colour byte, preambles int) ([]Burst, error) {
 		return nil, ErrTooLong
 	}
 	out := make([]Burst, 0, preambles+1+blocks)
+	// A preamble wakes the radios, and says how many bursts follow it.
 	for n := preambles; n > 0; n-- {
 		out = append(out, NewControl(sync, SlotType{colour, Control}, Preamble(p.Address, byte(min(n+blocks, 255)))))
 	}
@@ -91,7 +95,8 @@ func (p Packet) Bursts(sync Sync, colour byte, preambles int) ([]Burst, error) {
 // block encodes one block. A confirmed one begins with its serial number and checksum.
 func (p Packet) block(part []byte, serial byte) (info [12]byte) {
 	if p.Format == Confirmed {
-		binary.BigEndian.PutUint16(info[:], uint16(serial)<<9|fec.CRC9(part, serial)^fec.MaskRate12)
+		// 7 bits of serial number, then 9 bits of masked checksum.
+		binary.BigEndian.PutUint16(info[:], (uint16(serial)<<9|fec.CRC9(part, serial))^fec.MaskRate12)
 		copy(info[2:], part)
 		return info
 	}
@@ -131,7 +136,7 @@ func (p Packet) header(blocks, pad int) (h [10]byte) {
 	case ShortData:
 		h[0] |= byte(blocks) & 0x30
 		h[1] |= byte(blocks) & 0x0F
-		h[8], h[9] = p.Coding<<2|1, byte(8*pad) // here the padding is counted in bits
+		h[8], h[9] = p.Coding<<2|1, byte(8*pad) // 1: a full message; the padding is counted in bits
 	case Response:
 		h[9] = p.Answer&0xF8 | p.Sequence&7
 	default:
@@ -162,7 +167,7 @@ func readHeader(h [10]byte) (p Packet, blocks, pad int) {
 	case Confirmed:
 		p.Sequence = h[9] >> 4 & 7
 	case Unconfirmed:
-	default:
+	default: // we don't read the blocks of other formats
 		return p, 0, 0
 	}
 	return p, int(h[8] & 0x7F), int(h[0]&0x10 | h[1]&0x0F)
@@ -173,7 +178,7 @@ type Assembler struct {
 	packet      Packet
 	blocks, pad int
 	parts       [][]byte // by serial number; nil: not received yet
-	next        int      // how many blocks have come since the header
+	blocksSeen  int      // how many blocks have come since the header
 }
 
 // Add takes the next burst with a data sync word. It returns a packet after the last burst if the checksum is
@@ -188,7 +193,7 @@ func (a *Assembler) Add(t DataType, b *Burst) (p Packet, ok bool) {
 		}
 		return a.begin(h)
 	case Rate12, Rate34, Rate1:
-		return a.add(t, b)
+		return a.addBlock(t, b)
 	}
 	return p, false
 }
@@ -207,17 +212,18 @@ func (a *Assembler) begin(h [10]byte) (Packet, bool) {
 	if !retransmitted {
 		*a = Assembler{packet: p, blocks: blocks, pad: pad, parts: make([][]byte, blocks)}
 	}
-	a.next = 0
+	a.blocksSeen = 0
 	return p, false
 }
 
-func (a *Assembler) add(t DataType, b *Burst) (p Packet, ok bool) {
-	if a.next >= a.blocks {
+// addBlock stores a block, and tries to finish the packet after the last one.
+func (a *Assembler) addBlock(t DataType, b *Burst) (p Packet, ok bool) {
+	if a.blocksSeen >= a.blocks {
 		return p, false
 	}
-	part, serial, ok := a.part(t, b)
-	last := a.next == a.blocks-1
-	a.next++
+	part, serial, ok := a.readBlock(t, b)
+	last := a.blocksSeen == a.blocks-1
+	a.blocksSeen++
 	if ok && serial < a.blocks {
 		a.parts[serial] = part
 		last = last || serial == a.blocks-1
@@ -228,13 +234,14 @@ func (a *Assembler) add(t DataType, b *Burst) (p Packet, ok bool) {
 	return a.finish()
 }
 
-// part reads a block. Only confirmed blocks carry a serial number; others are counted from the header.
-func (a *Assembler) part(t DataType, b *Burst) (part []byte, serial int, ok bool) {
+// readBlock reads a block. Only confirmed blocks carry a serial number; others are counted from the header.
+func (a *Assembler) readBlock(t DataType, b *Burst) (part []byte, serial int, ok bool) {
 	whole, ok := b.dataBlock(t)
 	if a.packet.Format != Confirmed {
-		return whole, a.next, ok
+		return whole, a.blocksSeen, ok
 	}
 	head := binary.BigEndian.Uint16(whole) // 7 bits of serial number, 9 of checksum
+	// Each rate XORs the checksum with a mask of its own.
 	mask := map[DataType]uint16{Rate12: fec.MaskRate12, Rate34: fec.MaskRate34, Rate1: fec.MaskRate1}[t]
 	part, serial = whole[2:], int(head>>9)
 	checksum := head & 0x1FF
@@ -255,6 +262,7 @@ func (b *Burst) dataBlock(t DataType) (octets []byte, ok bool) {
 	return info[:], ok
 }
 
+// finish joins the blocks and checks the message. If a block is missing, it keeps the others for a repetition.
 func (a *Assembler) finish() (p Packet, ok bool) {
 	var whole []byte
 	for _, part := range a.parts {

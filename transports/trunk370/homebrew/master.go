@@ -60,11 +60,11 @@ type Master struct {
 	byAddress     map[netip.AddrPort]*host // by the address where each last logged in; used only by Run's goroutine
 
 	mu        sync.Mutex
-	strangers map[string]uint64
-	unknown   []Stranger
+	strangers map[string]uint64 // refused packets, by reason
+	unknown   []Stranger        // repeaters that were refused because they aren't listed
 }
 
-// host is a listed repeater.
+// host is a repeater that has an Account. Its Station holds its state and handles its bursts.
 type host struct {
 	*Station
 	account Account
@@ -142,13 +142,13 @@ func (m *Master) send(b []byte, to netip.AddrPort) error {
 func (m *Master) Run(ctx context.Context) error {
 	conn := m.conn.Load()
 	defer m.shutDown()
-	buf, swept := make([]byte, maxPacket+1), time.Time{}
+	buf, sweptAt := make([]byte, maxPacket+1), time.Time{}
 	// A deadline in the past interrupts the read when ctx ends.
 	stop := context.AfterFunc(ctx, func() { _ = conn.SetReadDeadline(time.Unix(1, 0)) })
 	defer stop()
 	for ctx.Err() == nil {
-		if now := m.cfg.Now(); now.Sub(swept) >= sweepEvery || now.Before(swept) {
-			swept = now
+		if now := m.cfg.Now(); now.Sub(sweptAt) >= sweepEvery || now.Before(sweptAt) {
+			sweptAt = now
 			m.sweep(now)
 			// If the socket is closed, the next read reports it.
 			_ = conn.SetReadDeadline(time.Now().Add(sweepEvery))
@@ -161,7 +161,7 @@ func (m *Master) Run(ctx context.Context) error {
 		case errors.Is(err, net.ErrClosed):
 			return fmt.Errorf("read from DMR repeaters: %w", err)
 		case err != nil: // the deadline, or an ICMP error caused by a packet of ours
-			swept = time.Time{} // sweep now, which also sets a new deadline
+			sweptAt = time.Time{} // sweep now, which also sets a new deadline
 			continue
 		case n > maxPacket:
 			m.countStranger("too_long")
@@ -193,6 +193,7 @@ func (m *Master) sweep(now time.Time) {
 			h.setState(false, Silent)
 			m.cfg.Log.Warn("a DMR repeater is silent", "repeater", id, "address", h.state.Address)
 		}
+		// Doubled means that two repeaters claim the number. It ends when the second one has given up.
 		if h.state.Fault == Doubled && now.Sub(h.claimedAt) > movesWithin {
 			h.state.Fault = NoFault
 		}
@@ -206,7 +207,7 @@ func (m *Master) countStranger(why string) {
 	m.strangers[why]++
 }
 
-// handlePacket handles a packet. Packets from the address of a repeater that is logged in belong to that
+// handlePacket handles a packet. Bursts from the address of a repeater that is logged in belong to that
 // repeater, whatever number they contain.
 func (m *Master) handlePacket(b []byte, from netip.AddrPort) {
 	loggedIn := m.byAddress[from]
@@ -217,10 +218,11 @@ func (m *Master) handlePacket(b []byte, from netip.AddrPort) {
 		loggedIn.handleTraffic(b)
 		return
 	}
-	word, id := m.word(b)
-	h := m.hosts[id]
+	word, id := m.parseCommand(b)
+	named := m.hosts[id]
 	isCommand := word != ""
-	if loggedIn != nil && (loggedIn == h || !isCommand) {
+	// A command with another repeater's number is treated below, like a stranger's.
+	if loggedIn != nil && (loggedIn == named || !isCommand) {
 		if handled := m.handleLoggedIn(loggedIn, word, b, from); handled {
 			return
 		}
@@ -229,23 +231,23 @@ func (m *Master) handlePacket(b []byte, from netip.AddrPort) {
 		m.countStranger("flood")
 		return
 	}
-	if h != nil && isCommand && !h.allowedFrom(from) {
+	if named != nil && isCommand && !named.allowedFrom(from) {
 		m.countStranger("wrong_address")
 		m.reply(cmdNak, id, from)
 		return
 	}
-	if h == nil || !isCommand {
+	if named == nil || !isCommand {
 		m.countStranger("not_listed")
 		m.remember(b, from) // for the list of refused repeaters
 		m.reply(cmdNak, id, from)
 		return
 	}
-	m.loginStep(h, word, b, from)
+	m.loginStep(named, word, b, from)
 }
 
-// word returns a packet's command and its repeater's number. Bursts from unknown addresses have a number too,
+// parseCommand returns a packet's command word and its repeater's number, or "" and 0. It also reads bursts,
 // so that the sender can be told that it isn't logged in.
-func (m *Master) word(b []byte) (word string, id uint32) {
+func (m *Master) parseCommand(b []byte) (word string, id uint32) {
 	for _, word := range []string{cmdLogout, cmdPing, cmdLogin, cmdProof, cmdDescribe, cmdOptions} {
 		id, ok := idAfter(b, word)
 		// A description ("RPTC") looks like a log-out ("RPTCL") if the first octet of its number is an L, but
@@ -291,7 +293,7 @@ func (m *Master) handleLoggedIn(h *host, word string, b []byte, from netip.AddrP
 	case cmdDescribe:
 		if desc, err := parseDescription(b); err == nil {
 			h.mu.Lock()
-			h.state.Is = desc
+			h.state.Is = desc // what the repeater says about itself
 			h.mu.Unlock()
 		}
 		m.reply(cmdAck, h.id, from) // the first answer may have been lost
@@ -300,7 +302,7 @@ func (m *Master) handleLoggedIn(h *host, word string, b []byte, from netip.AddrP
 	case cmdLogin, cmdProof:
 		return false
 	default: // the repeater stays logged in, whatever it sends
-		h.notice(b)
+		h.notice(b) // it may be a Notice for Account.Told
 	}
 	return true
 }
@@ -340,6 +342,7 @@ func (m *Master) validProof(h *host, b []byte, from netip.AddrPort, now time.Tim
 	if len(b) != len(cmdProof)+4+sha256.Size {
 		return false
 	}
+	// The salt may have been made in the previous period.
 	for _, at := range []time.Time{now, now.Add(-saltLife)} {
 		want := passwordHash(m.salt(h.id, from, at), h.account.Password)
 		if subtle.ConstantTimeCompare(want[:], b[len(b)-sha256.Size:]) == 1 {
