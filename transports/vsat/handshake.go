@@ -204,7 +204,7 @@ func (hs *handshake) session() (*session, error) {
 		local: tlsState.local, remote: tlsState.remote, peer: name, outgoing: hs.outgoing(), to: hs.to,
 		tx: tlsState.appTx, rx: tlsState.appRx, packet: min(hs.bearer.cfg.Packet, tlsState.theirs.packet),
 		rate: rate, ours: tlsState.ours, theirs: tlsState.theirs,
-		silence: hs.bearer.cfg.Silence, token: random8, wake: hs.bearer.transmit.wake,
+		silence: hs.bearer.cfg.Silence, newToken: random8, wake: hs.bearer.transmit.wake,
 	}, hs.bearer.now())
 	return s, hs.bearer.register(hs, s)
 }

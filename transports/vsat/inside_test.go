@@ -26,7 +26,7 @@ func sessionPair(t *testing.T, now time.Time) (a, b *session) {
 	c := sessionConfig{
 		local: 1, remote: 2, outgoing: true, to: addrB, tx: key(0), rx: key(1), packet: 1350, rate: 10_000_000,
 		ours:   parameters{window: minWindow, packet: maxPacket},
-		theirs: parameters{window: minWindow, packet: maxPacket}, silence: 15 * time.Second, token: random8,
+		theirs: parameters{window: minWindow, packet: maxPacket}, silence: 15 * time.Second, newToken: random8,
 		wake: func() {},
 	}
 	a = newSession(c, now)

@@ -79,7 +79,7 @@ func (l *link) Send(level fusion.Precedence, frame []byte) error {
 	for l.pending() > max(len(frame), l.packet) && !l.isEnded {
 		l.mu.Unlock()
 		select {
-		case <-l.room:
+		case <-l.writable:
 		case <-l.done:
 		}
 		l.mu.Lock()

@@ -36,12 +36,12 @@ type rate struct {
 	max     int64 // bit/s
 	current int64
 
-	begun         time.Time
+	begun         time.Time        // our sending times are counted from here
 	shortest      [2]time.Duration // shortest delays of this and the last period, by unsynchronised clocks
 	fastest       [2]fastPacket    // for the same periods
 	periodStart   time.Time
 	checkpoint    checkpoint
-	queue         time.Duration // shortest queue since the checkpoint
+	minQueueTime  time.Duration // shortest wait in the modem's queue since the checkpoint
 	changedAt     time.Time     // packets sent earlier aren't judged
 	climbedAt     time.Time
 	nextClimbAt   time.Time // no increase before this time
@@ -64,12 +64,12 @@ type rate struct {
 
 // checkpoint is the start of a judgement, with what the other end had reported by then.
 type checkpoint struct {
-	set     bool
-	arrived time.Duration // by the other end's clock
-	octets  uint64
-	sentAt  time.Time
-	sent    uint64
-	number  uint64
+	set            bool
+	arrived        time.Duration // by the other end's clock
+	receivedOctets uint64        // in all, by the other end
+	sentAt         time.Time     // when we sent the acknowledged packet
+	sentOctets     uint64        // in all, up to that packet
+	number         uint64        // of that packet
 }
 
 func newRate(maxRate int64, now time.Time) rate {
@@ -83,8 +83,9 @@ func airTime(octets int, rate int64) time.Duration {
 }
 
 // sample handles an acknowledgement. It returns for how long only live data may be sent, so that a queue
-// drains.
+// drains. packet is the newest one acknowledged, and srtt the smoothed round trip time.
 func (r *rate) sample(now time.Time, packet sentPacket, a *ack, srtt time.Duration) (drainTime time.Duration) {
+	// The one-way delay includes the offset between the two ends' clocks, so only its changes mean anything.
 	delay := time.Duration(a.arrived)*tick - packet.at.Sub(r.begun)
 	transmitTime := airTime(packet.size, r.current)
 	if now.Sub(r.periodStart) > baseTime {
@@ -98,57 +99,59 @@ func (r *rate) sample(now time.Time, packet sentPacket, a *ack, srtt time.Durati
 		r.fastest = [2]fastPacket{{delay, transmitTime}, {delay, transmitTime}}
 	}
 	r.shortest[0] = min(r.shortest[0], delay)
-	proof := r.fastest[0].faster(r.fastest[1]).provenFactor(delay, transmitTime)
+	provenSpeedUp := r.fastest[0].faster(r.fastest[1]).provenFactor(delay, transmitTime)
 	r.fastest[0] = r.fastest[0].faster(fastPacket{delay, transmitTime})
-	// At a lower rate a packet takes longer to transmit.
+	// The time spent in a queue is the delay beyond the shortest one, less the packet's own transmission.
 	queue := delay - min(r.shortest[0], r.shortest[1]) - transmitTime
 	// An early arrival proves a faster link even if the packet queued behind speech, or was sent before the
 	// rate last rose.
-	proved := 0.0
-	if proof >= leapProof && !now.Before(r.leap.blockedUntil) {
-		proved = leapGain * proof
+	earlyArrivalFactor := 0.0 // an estimate is a factor for the present rate; 0: none
+	if provenSpeedUp >= leapProof && !now.Before(r.leap.blockedUntil) {
+		earlyArrivalFactor = leapGain * provenSpeedUp
 	}
 	if packet.at.Before(r.changedAt) {
 		if r.changedAt.Equal(r.climbedAt) { // the last change was an increase
-			r.applyEstimate(now, proved, srtt)
+			r.applyEstimate(now, earlyArrivalFactor, srtt)
 		}
 		return 0
 	}
 	if r.applyEstimate(now, r.model.sample(now, queue+transmitTime, packet.model), srtt) {
 		return 0
 	}
-	factor := proved
-	// Only a packet that didn't wait for the previous one counts.
+	factor := earlyArrivalFactor
+	// A packet counts only if it met no queue, and followed the previous one by more than 1.5 times that
+	// one's transmission time.
 	if queue < max(shortQueue, 2*transmitTime) && 2*packet.gap > 3*airTime(packet.previousSize, r.current) {
 		factor = max(factor, r.leap.sample(now, queue+transmitTime, transmitTime))
 	}
 	if r.applyEstimate(now, factor, srtt) {
 		return 0
 	}
-	latest := checkpoint{set: true, arrived: time.Duration(a.arrived+a.held) * tick, octets: a.octets,
-		sentAt: packet.at, sent: packet.total, number: a.largest()}
+	// No estimate was taken, so judge by the arrivals. a.held is how long the other end held back its ack.
+	latest := checkpoint{set: true, arrived: time.Duration(a.arrived+a.held) * tick, receivedOctets: a.octets,
+		sentAt: packet.at, sentOctets: packet.total, number: a.largest()}
 	if !r.checkpoint.set {
-		r.checkpoint, r.queue = latest, queue
+		r.checkpoint, r.minQueueTime = latest, queue
 		return 0
 	}
-	r.queue = min(r.queue, queue)
+	r.minQueueTime = min(r.minQueueTime, queue)
 	tooEarly := latest.arrived-r.checkpoint.arrived < judgeEvery || latest.number < r.checkpoint.number+minJudgedPackets
-	olderThanCheckpoint := !latest.sentAt.After(r.checkpoint.sentAt) || latest.octets < r.checkpoint.octets
+	olderThanCheckpoint := !latest.sentAt.After(r.checkpoint.sentAt) || latest.receivedOctets < r.checkpoint.receivedOctets
 	if tooEarly || olderThanCheckpoint {
 		return 0
 	}
-	r.utilisation = float64(latest.sent-r.checkpoint.sent) * 8 /
+	r.utilisation = float64(latest.sentOctets-r.checkpoint.sentOctets) * 8 /
 		latest.sentAt.Sub(r.checkpoint.sentAt).Seconds() / float64(r.current)
-	receiving := (latest.arrived - r.checkpoint.arrived).Seconds()
-	sending := latest.sentAt.Sub(r.checkpoint.sentAt).Seconds()
-	receivedBits := float64(latest.octets-r.checkpoint.octets) * 8
-	sentBits := float64(latest.sent-r.checkpoint.sent) * 8
+	receivingSeconds := (latest.arrived - r.checkpoint.arrived).Seconds()
+	sendingSeconds := latest.sentAt.Sub(r.checkpoint.sentAt).Seconds()
+	receivedBits := float64(latest.receivedOctets-r.checkpoint.receivedOctets) * 8
+	sentBits := float64(latest.sentOctets-r.checkpoint.sentOctets) * 8
 	r.receivedBits += receivedBits
 	r.sentBits += sentBits
 	r.packets += latest.number - r.checkpoint.number
-	drainTime = r.judge(now, receivedBits/receiving, sentBits/sending, srtt)
-	r.checkpoint, r.queue = latest, time.Hour // longer than any queue, so the next sample replaces it
-	if r.changedAt.Equal(now) {               // judge has changed the rate
+	drainTime = r.judge(now, receivedBits/receivingSeconds, sentBits/sendingSeconds, srtt)
+	r.checkpoint, r.minQueueTime = latest, time.Hour // longer than any queue, so the next sample replaces it
+	if r.changedAt.Equal(now) {                      // judge has changed the rate
 		r.restartJudgement()
 	}
 	return drainTime
@@ -181,7 +184,8 @@ func (r *rate) resume(now time.Time) {
 }
 
 // applyEstimate changes the rate to a multiple of itself, as estimated by leap or model. An estimate that the
-// link is slower counts only while little is sent. Otherwise the arrivals show that.
+// link is slower counts only while little is sent. Otherwise judge sees it in the arrivals. It reports whether
+// it took the estimate.
 func (r *rate) applyEstimate(now time.Time, factor float64, srtt time.Duration) bool {
 	switch {
 	case factor == 0, // no estimate
@@ -204,8 +208,8 @@ func (r *rate) applyEstimate(now time.Time, factor float64, srtt time.Duration) 
 
 // judge decides by the rates at which packets arrive and were sent, in bit/s.
 func (r *rate) judge(now time.Time, arrivalRate, sendRate float64, srtt time.Duration) (drainTime time.Duration) {
-	queueGrows := r.queue > realQueue && arrivalRate < 0.95*sendRate
-	longQueueStays := r.queue > longQueue && arrivalRate < 1.05*float64(r.current)
+	queueGrows := r.minQueueTime > realQueue && arrivalRate < 0.95*sendRate
+	longQueueStays := r.minQueueTime > longQueue && arrivalRate < 1.05*float64(r.current)
 	if queueGrows || longQueueStays {
 		r.congestedRuns++
 		if r.congestedRuns < 2 {
@@ -220,10 +224,10 @@ func (r *rate) judge(now time.Time, arrivalRate, sendRate float64, srtt time.Dur
 			to = max(to, r.current/4)
 		}
 		r.lower(now, to, srtt)
-		return min(r.queue+extraQueue, maxDrainTime)
+		return min(r.minQueueTime+extraQueue, maxDrainTime)
 	}
 	r.congestedRuns = 0
-	if r.packets >= lossPackets && r.queue < realQueue {
+	if r.packets >= lossPackets && r.minQueueTime < realQueue {
 		arrivedShare := r.receivedBits / max(r.sentBits, 1)
 		r.receivedBits, r.sentBits, r.packets = 0, 0, 0
 		r.arrivedShare = arrivedShare
@@ -231,7 +235,7 @@ func (r *rate) judge(now time.Time, arrivalRate, sendRate float64, srtt time.Dur
 			return 0
 		}
 	}
-	if r.queue < shortQueue {
+	if r.minQueueTime < shortQueue {
 		r.climb(now, sendRate, srtt)
 	}
 	return 0
@@ -276,7 +280,8 @@ func (r *rate) climb(now time.Time, sendRate float64, srtt time.Duration) {
 		return
 	}
 	// A rate that is little used is raised only rarely.
-	if sendRate < 0.7*float64(r.current) && (now.Sub(r.climbedAt) < climbIdle || now.Sub(r.leap.confirmedAt) < climbIdle) {
+	littleUsed := sendRate < 0.7*float64(r.current)
+	if littleUsed && (now.Sub(r.climbedAt) < climbIdle || now.Sub(r.leap.confirmedAt) < climbIdle) {
 		return
 	}
 	if r.policed && !r.lossJudged {

@@ -14,12 +14,16 @@ import (
 	"github.com/guantong-net/guantong/fusion/site/pki"
 )
 
+// A packet holds chunks of three sorts: control (such as acknowledgements and pings), live data that is never
+// sent again, and pieces of reliable streams. There is one stream for each precedence, here called a level.
+// A link is stalled while no acknowledgements come back.
+
 // parameters are an end's parameters, sent in the handshake.
 type parameters struct {
-	window uint64 // octets of each level that it accepts before they are read
-	rate   int64  // bit/s that it can receive; 0 if it doesn't say
-	packet int    // largest UDP payload that it accepts
-	reset  [resetTokenSize]byte
+	window uint64               // octets of each level that it accepts before they are read
+	rate   int64                // bit/s that it can receive; 0 if it doesn't say
+	packet int                  // largest UDP payload that it accepts
+	reset  [resetTokenSize]byte // the token by which it ends the session after a restart
 }
 
 // sessionConfig holds the results of the handshake.
@@ -28,12 +32,12 @@ type sessionConfig struct {
 	peer          pki.NodeName
 	outgoing      bool
 	to            netip.AddrPort
-	tx, rx        *direction
-	packet        int   // octets of UDP payload
-	rate          int64 // bit/s
+	tx, rx        *direction // the keys for sending and receiving
+	packet        int        // octets of UDP payload
+	rate          int64      // bit/s
 	ours, theirs  parameters
-	silence       time.Duration
-	token         func() [8]byte // random
+	silence       time.Duration  // the session ends after this time without a packet
+	newToken      func() [8]byte // random
 	wake          func()         // wakes the transmitter
 }
 
@@ -43,15 +47,15 @@ type session struct {
 	sessionConfig
 	overhead int // octets of IP and UDP headers
 
-	room, readable, liveReadable chan struct{} // wake senders and readers
-	done, confirmed              chan struct{} // closed at the end, and at the first authentic packet
+	writable, readable, liveReadable chan struct{} // wake senders and readers
+	done, confirmed                  chan struct{} // closed at the end, and at the first authentic packet
 
 	mu                sync.Mutex
 	sentPackets       sentPackets
 	arrivals          arrivals
 	out               [levels]outStream // a reliable stream for each precedence, the most urgent first
 	in                [levels]inStream
-	sentLimits        [levels]uint64 // limits that were sent to the other end
+	sentLimits        [levels]uint64 // how far the other end was told that it may send
 	live              live
 	pictures          [][]byte // waiting to be sent
 	rate              rate
@@ -64,15 +68,15 @@ type session struct {
 	rateTests         int       // number of these tests
 	resumedAt         time.Time // when something came back after an interruption
 	testWithLive      bool      // the next live datagram asks for an acknowledgement
-	ping              bool
+	ping              bool      // the next packet asks for an acknowledgement
 	challengeResponse []byte
 	migration         migration
 	reason            string // why the session ended
 	closesLeft        int    // how often the other end still has to be told of the end
 	isEnded           bool
 	stats             Stats
-	plain             []byte // buffer of build
-	lostNow           []*piece
+	plain             []byte   // buffer of build
+	lostNow           []*piece // buffer of requeueLost
 }
 
 // migration is an address to which the other end may have moved.
@@ -104,7 +108,7 @@ func newSession(c sessionConfig, now time.Time) *session {
 	s := &session{
 		sessionConfig: c, overhead: ipv4Overhead, sentPackets: newSentPackets(now), arrivals: newArrivals(now, c.rate),
 		rate: newRate(c.rate, now), heardAt: now, sentAt: now, nextSendAt: now, ping: true,
-		room: make(chan struct{}, 1), readable: make(chan struct{}, 1), liveReadable: make(chan struct{}, 1),
+		writable: make(chan struct{}, 1), readable: make(chan struct{}, 1), liveReadable: make(chan struct{}, 1),
 		done: make(chan struct{}), confirmed: make(chan struct{}),
 	}
 	if !c.to.Addr().Unmap().Is4() {
@@ -150,6 +154,7 @@ func (s *session) receive(now time.Time, packet []byte, from netip.AddrPort) {
 		s.stats.Forged++
 		return
 	}
+	// The header has only the low 24 bits of the packet's number.
 	low := uint64(packet[afterSessionNumber])<<16 | uint64(binary.BigEndian.Uint16(packet[afterSessionNumber+1:]))
 	number := expand(low, s.arrivals.expected())
 	if s.arrivals.has(number) {
@@ -184,10 +189,11 @@ func (s *session) receive(now time.Time, packet []byte, from netip.AddrPort) {
 	s.wake()
 }
 
-// challenge challenges a new address from which the other end seems to send.
+// challenge schedules a random token for a new address from which the other end seems to send. The session
+// moves there only when the token comes back.
 func (s *session) challenge(now time.Time, from netip.AddrPort) {
 	if s.migration.to != from || now.Sub(s.migration.challengedAt) > time.Second {
-		s.migration = migration{to: from, token: s.token(), challengeDue: true, challengedAt: now}
+		s.migration = migration{to: from, token: s.newToken(), challengeDue: true, challengedAt: now}
 	}
 }
 
@@ -257,7 +263,7 @@ func printable(b []byte) string {
 // handleAck handles an acknowledgement.
 func (s *session) handleAck(now time.Time, a *ack) error {
 	wasStalled := s.sentPackets.stalled(now)
-	f, known, err := s.sentPackets.ack(now, a)
+	newestAcked, known, err := s.sentPackets.ack(now, a)
 	if err != nil {
 		return err
 	}
@@ -266,7 +272,7 @@ func (s *session) handleAck(now time.Time, a *ack) error {
 		s.resumedAt = now
 	}
 	if known {
-		if drainTime := s.rate.sample(now, f, a, s.sentPackets.srtt); drainTime > 0 {
+		if drainTime := s.rate.sample(now, newestAcked, a, s.sentPackets.srtt); drainTime > 0 {
 			s.drainUntil = now.Add(drainTime)
 		}
 	}
@@ -306,8 +312,8 @@ const minPacketLength = 400
 // delay them.
 func (s *session) liveGoesAlone() bool { return airTime(s.packet, s.rate.current) > maxPacketTime/4 }
 
-// The urgency of what a session has to send. Lower is more urgent. The levels of precedence start at
-// urgencyLevels.
+// The urgency of what a session has to send. Except for urgencyNone, lower is more urgent. The levels of
+// precedence start at urgencyLevels.
 const (
 	urgencyNone = iota
 	urgencyControl
@@ -334,6 +340,7 @@ func (s *session) urgency(now time.Time) (urgency int, at time.Time) {
 		return urgencyControl, now
 	}
 	urgency, at = s.next(now)
+	// If a timer runs out before the data may go, the transmitter must ask again then.
 	if due := s.wakeAt(now); urgency == urgencyNone || (at.After(now) && due.Before(at)) {
 		return urgencyNone, due
 	}
@@ -401,7 +408,7 @@ func (s *session) runTimers(now time.Time) {
 	}
 	if isDue(s.sentPackets.timer(), now) {
 		s.requeueLost(now)
-		if isDue(s.sentPackets.timer(), now) {
+		if isDue(s.sentPackets.timer(), now) { // still due: an acknowledgement is overdue, so ask for one
 			if p := s.sentPackets.probe(); p != nil {
 				s.out[p.level].requeue(p)
 			}
@@ -413,7 +420,7 @@ func (s *session) runTimers(now time.Time) {
 		s.ping = true
 	}
 	// Rate tests alternate between a short packet with only a ping, and a ping added to the next live
-	// datagram. A search uses only pings, which build pads.
+	// datagram. A search (see isSearching) uses only pings, padded to full length.
 	if s.testsRate(now) && now.Sub(s.rateTestAt) >= s.rateTestInterval(now) {
 		s.rateTestAt, s.rateTests = now, s.rateTests+1
 		s.testWithLive = s.rateTests%2 == 0 && !s.isSearching(now)
@@ -436,7 +443,7 @@ func (s *session) isSearching(now time.Time) bool {
 	return s.rate.current < s.rate.max && (s.sentPackets.stalled(now) || now.Sub(s.resumedAt) < searchFor)
 }
 
-// searchLength is the length of a search's packets. The longer they are, the less unsteady delays hide, so
+// searchLength is the length of a search's packets. Jitter distorts the timing of a long packet less, so
 // they are twice as long as usual while nothing comes back.
 func (s *session) searchLength(now time.Time) int {
 	if s.sentPackets.stalled(now) {
@@ -468,10 +475,10 @@ func (s *session) build(now time.Time, buf []byte) ([]byte, netip.AddrPort) {
 		s.closesLeft--
 		b = append(append(b, chunkClose), fusion.Shorten(s.reason, maxReason)...)
 	} else {
-		long := s.ping && s.isSearching(now)
+		padForSearch := s.ping && s.isSearching(now)
 		b, pieces, wantsAck, to = s.fill(now, b)
-		if room := s.searchLength(now) - headerSize - tagSize; long && len(b) < room {
-			// The chunkPadding goes in front, because a chunkDataEnd runs to the end of the packet.
+		if room := s.searchLength(now) - headerSize - tagSize; padForSearch && len(b) < room {
+			// The padding (zeros) goes in front, because the last chunk may run to the end of the packet.
 			b = slices.Insert(b, 0, make([]byte, room-len(b))...)
 		}
 	}
@@ -488,7 +495,9 @@ func (s *session) build(now time.Time, buf []byte) ([]byte, netip.AddrPort) {
 	}
 	size := len(packet) + s.overhead
 	s.sentPackets.sent(now, size, wantsAck, pieces)
+	// Note how long the packet would take on slower links, to compare that with its real delay later.
 	s.sentPackets.list[len(s.sentPackets.list)-1].model = s.rate.model.add(now, size, s.rate.current)
+	// Pacing: the next packet waits for this one's transmission time.
 	if earliest := now.Add(-pacingCredit); s.nextSendAt.Before(earliest) {
 		s.nextSendAt = earliest
 	}
@@ -552,7 +561,7 @@ func (s *session) fill(now time.Time, b []byte) (out []byte, pieces []*piece, wa
 		}
 	}
 	if len(pieces) > 0 {
-		signal(s.room)
+		signal(s.writable)
 	}
 	return b, pieces, wantsAck, to
 }
@@ -560,19 +569,20 @@ func (s *session) fill(now time.Time, b []byte) (out []byte, pieces []*piece, wa
 // minPiece is the least room for which another piece is worth while.
 const minPiece = 24
 
+// writePiece appends the next piece of a level's stream, a lost one first. room is the limit for len(b).
 func (s *session) writePiece(b []byte, level, room int) ([]byte, *piece) {
 	o := &s.out[level]
 	offset := o.offset
 	if len(o.lost) > 0 {
 		offset = o.lost[0].offset
 	}
-	left := room - len(b) - 1 - uvarintSize(offset)
+	left := room - len(b) - 1 - uvarintSize(offset) // after the chunk's kind and offset
 	p := o.cut(level, left)
 	if p == nil {
 		return b, nil
 	}
-	length := uvarintSize(uint64(len(p.data)))
-	if len(p.data)+length > left { // no room for the length, so the chunk runs to the end of the packet
+	lengthFieldSize := uvarintSize(uint64(len(p.data)))
+	if len(p.data)+lengthFieldSize > left { // no room for the length, so the chunk runs to the end of the packet
 		b = binary.AppendUvarint(append(b, chunkDataEnd|byte(level)), p.offset)
 		return append(b, p.data...), p
 	}
