@@ -14,7 +14,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-const maxContents = 32
+// A packet is a tar file. Its members are an XML data file (<EBD>), that file's signature, and attachments.
+// A data file of type EBM has a message to play or cancel; an EBRID names the sending or receiving system.
+
+const maxContents = 32 // texts (<MsgContent>) in one message
 
 // Packet is a packet that was read. Nothing in it can be trusted before Verify has succeeded.
 type Packet struct {
@@ -45,7 +48,7 @@ func Read(data []byte) (*Packet, error) {
 	return p, nil
 }
 
-// readAny reads what packets of all types have.
+// readAny reads what packets of all types have: the data file, with the packet's ID, sender and receiver.
 func readAny(data []byte) (p *Packet, root *xmlfile.Element, members []member, err error) {
 	p = &Packet{data: data}
 	if IsPacket(data) {
@@ -89,6 +92,7 @@ func number(e *xmlfile.Element, name string) int {
 	return n
 }
 
+// readMessage reads the warning's ID, kind and status, and the message that it refers to.
 func (p *Packet) readMessage(e *xmlfile.Element) error {
 	basics := e.Child("MsgBasicInfo")
 	w := warning.Warning{Kind: warning.Alert, Status: warning.Actual, Scope: warning.Public}
@@ -141,7 +145,7 @@ func (p *Packet) readContents(e *xmlfile.Element, members []member) error {
 			Language: language.Make(cmp.Or(code(content, "LanguageCode"), chinese)).String(), Event: part.Hazard.Name(),
 			Issuer: basics.Text("SenderName"), Headline: content.Text("MsgTitle"), Description: content.Text("MsgDesc"),
 		}
-		fullText := text.For()
+		fullText := text.For() // the general wording, for no particular medium
 		if fullText == "" && w.Kind != warning.Cancel {
 			return refuse("warning_empty", "a <MsgContent> has neither a title nor a text")
 		}
@@ -163,12 +167,14 @@ func (p *Packet) readContents(e *xmlfile.Element, members []member) error {
 	return nil
 }
 
+// part reads the hazard, colour and period, which all texts of a message share.
 func (p *Packet) part(basics *xmlfile.Element) warning.Part {
 	var part warning.Part
 	var ok bool
 	if part.Hazard, ok = warning.ParseHazard(code(basics, "EventType")); !ok {
 		p.Notes.Add("<EventType> %.40q is not a national event code such as 11B03; it was left out", basics.Text("EventType"))
 	}
+	// The severities 1 to 4 are the colours red to blue, and 0 is unknown.
 	if severity := number(basics, "Severity"); severity >= 0 && severity <= int(warning.Blue) {
 		part.Colour = warning.Colour(severity)
 	} else if severity != severityTest {
@@ -183,8 +189,8 @@ func (p *Packet) part(basics *xmlfile.Element) warning.Part {
 
 func (p *Packet) area(list string) warning.Area {
 	divisions, unreadable := warning.ParseDivisions(input.Plain(list))
-	for _, code := range unreadable {
-		p.Notes.Add("%.40q is not a division code of 6, 9 or 12 digits; the area may be larger than shown", code)
+	for _, entry := range unreadable {
+		p.Notes.Add("%.40q is not a division code of 6, 9 or 12 digits; the area may be larger than shown", entry)
 	}
 	if len(divisions)+len(unreadable) == 0 {
 		p.Notes.Add("there is no area; a person must decide whom the warning concerns")
