@@ -11,7 +11,8 @@ import (
 )
 
 // An alert that nobody takes climbs the tree of sites: see Alerts in DESIGN.md. In this file a call is an
-// AlertCall, not a telephone call.
+// AlertCall, not a telephone call. A sharer is a site that shares the alert's group, and so gets the alert
+// without being asked.
 
 const (
 	maxAbove = 8  // levels of the tree above a site
@@ -74,17 +75,16 @@ func climbOf(r kv.Source, a Alert) Climb {
 	}
 	for _, s := range sitesAbove(r, self.Number) {
 		p, _ := kv.Get[Peer](r, tPeer.OfSite(s))
-		asked := bestCallTo(r, a, s)
+		call := bestCallTo(r, a, s)
 		switch {
-		case asked.Had: // s has the alert, so only sites above s remain to be asked
-			x.Next, x.Asked, x.Silent = 0, asked.At, false
-		case x.Next != 0 || !p.enrolled(): // a nearer site is next, or this one isn't enrolled
-		case asked.From != self.Number: // we haven't asked s yet
-			x.Next = s
-			fallthrough
-		default:
-			if asked.At != 0 { // s was asked, and hasn't confirmed
-				x.Asked, x.Silent = asked.At, true
+		case call.Had: // s has the alert, so only sites above s remain to be asked
+			x.Next, x.Asked, x.Silent = 0, call.At, false
+		case x.Next == 0 && p.enrolled(): // no nearer site is next, and s can be asked
+			if call.From != self.Number { // we haven't asked s yet
+				x.Next = s
+			}
+			if call.At != 0 { // s was asked, and hasn't confirmed
+				x.Asked, x.Silent = call.At, true
 			}
 		}
 	}
@@ -120,7 +120,7 @@ func bestCallTo(r kv.Source, a Alert, s fusion.Site) (best AlertCall) {
 // site can tell: it sends to each sharer itself, and may not have enrolled that one, or be cut off from it.
 func gotThroughGroup(r kv.Source, a Alert, self, s fusion.Site) bool {
 	if !sharedBy(r, a.Group, s) || ledger.Waits(r, s, alertRef(a.ID)) {
-		return false
+		return false // s is no sharer, or we still owe it the alert
 	}
 	p, _ := kv.Get[Peer](r, tPeer.OfSite(s))
 	return clusterVersion(r) < GatherSince || (a.Unit.Site() == self && p.enrolled())
@@ -167,7 +167,7 @@ func (a Alert) callsInvolve(s fusion.Site) bool {
 }
 
 // climb asks the next site above to take an alert. If a site above already has it through the alert's group,
-// nobody is asked at parentStage, so that site has time to take it.
+// the first step upwards (parentStage) asks nobody, so that that site has time to take the alert.
 func (c *change) climb(a Alert) Alert {
 	x := climbOf(c, a)
 	aboveHasIt := a.Stage == parentStage && x.Asked != 0 && !x.Silent
@@ -176,7 +176,7 @@ func (c *change) climb(a Alert) Alert {
 	}
 	a.Calls, _ = addCall(a.Calls, AlertCall{From: c.self().Number, To: x.Next, At: c.at()})
 	c.sendToAsked(a, x.Next)
-	if len(a.Calls) > 1 {
+	if len(a.Calls) > 1 { // the new site also learns who was asked before
 		c.sendCalls(a, []fusion.Site{x.Next})
 	}
 	return a
@@ -205,21 +205,24 @@ func (c *change) confirmCall(a Alert, from fusion.Site) Alert {
 // sendToAsked sends an alert to a site that was asked to take it. The group is left out, since that site may
 // not share it.
 func (c *change) sendToAsked(a Alert, s fusion.Site) {
-	above := []fusion.Site{s}
+	to := []fusion.Site{s}
+	// s must know the unit before it can show the alert.
 	if a.Unit.Site() != s {
-		c.tellAnyUnit(a.Unit, uint8(fusion.Flash), above)
-		c.sendPlaceholderUnit(a.Unit, above)
+		c.tellAnyUnit(a.Unit, uint8(fusion.Flash), to)
+		c.sendPlaceholderUnit(a.Unit, to)
 	}
+	// An op replaces a waiting op that is about the same subject.
 	about := alertRef(a.ID)
 	if c.clusterReached(GatherSince) && c.sharedWith(a.Group, s) {
 		about += "/up" // the op that names the group may still be waiting, and must not be replaced
 	}
 	a.Group = 0
-	c.sendAlertAbout(a, c.opID(alertRef(a.ID)+" up"), about, above)
+	c.sendAlertAbout(a, c.opID(alertRef(a.ID)+" up"), about, to)
 }
 
 // spreadAlert sends an alert's new state to the sites that asked this site or were asked by it. It also goes
-// to the sites that share the alert's group, unless byGroup says that they have it already.
+// to the sharers, unless byGroup says that it came through the group, so they have it already. from is the
+// site that told us, or 0 if the change was made here.
 func (c *change) spreadAlert(a Alert, from fusion.Site, byGroup bool) {
 	self, sharers := c.self().Number, c.sharers(a.Group)
 	if others := without(sharers, from); !byGroup && len(others) > 0 {
@@ -237,8 +240,8 @@ func (c *change) spreadAlert(a Alert, from fusion.Site, byGroup bool) {
 			involved = append(involved, x.From)
 		}
 	}
-	// If the news came by the group, sharers stay on the list: one that we asked may not hear from the
-	// sender.
+	// Leave out the sharers, which were told above. But if the news came through the group, keep them: a
+	// sharer that we asked may not hear from the sender.
 	if !byGroup || !c.clusterReached(GatherSince) {
 		involved = without(involved, sharers...)
 	}
@@ -283,7 +286,7 @@ func (c *change) sendCalls(a Alert, to []fusion.Site) {
 func (c *change) takeCalls(x callsOp, o *op.Op, _ uint64) error {
 	a, there := kv.Get[Alert](c, tAlert.OfID(x.Alert))
 	if !there {
-		return errWaits{alertRef(x.Alert)}
+		return errWaits{alertRef(x.Alert)} // apply the op once the alert has come
 	}
 	if !c.aboveOrBelow(o.Origin) && !a.callsInvolve(o.Origin) && a.Unit.Site() != o.Origin {
 		return fusion.E(fusion.NotAllowed, "not_concerned", "site %d has nothing to do with alert %s", o.Origin, a.ID)
@@ -325,4 +328,5 @@ func addCall(all []AlertCall, x AlertCall) ([]AlertCall, bool) {
 	return all, true
 }
 
+// callsAgain repeats an alert's calls when a site has lost them. They go to all sites concerned.
 func (c *change) callsAgain(a Alert, _ fusion.Site) { c.tellCalls(a, 0) }

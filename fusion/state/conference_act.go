@@ -9,6 +9,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
+// Several sites may act in one conference, even while they are cut off from one another. So each setting (a
+// Mark) has a time, and setMark keeps the later one.
+
 // Act is an action in a conference. Whether the user may do it is checked where the request comes in.
 type Act string
 
@@ -63,15 +66,18 @@ func (c *change) actInConference(a ConferenceActing) error {
 		}
 	}
 	at := c.commandTime()
-	// Other sites aren't told of ActAway: it says only what this site can reach.
-	if err := c.act(x, a, actOrigin{at: at}); err != nil || a.Act == ActAway {
+	if err := c.act(x, a, actOrigin{at: at}); err != nil {
 		return err
+	}
+	if a.Act == ActAway {
+		return nil // other sites aren't told: it says only what this site can reach
 	}
 	c.tellConference(x, op.ConferenceActed, actOp{Conference: a.Conference, Act: a.Act, On: a.On, Who: a.Who, Units: a.Units, Names: a.Names,
 		Source: a.Source, Text: a.Text})
 	return nil
 }
 
+// act applies an action of this site or another one, and notes it in the minutes.
 func (c *change) act(x Conference, a ConferenceActing, by actOrigin) error {
 	at := by.at
 	m := Minute{Kind: string(a.Act), On: a.On, Who: a.Who, Text: a.Text, At: at}
@@ -95,10 +101,12 @@ func (c *change) act(x Conference, a ConferenceActing, by actOrigin) error {
 		m.Who = siteName(a.Site)
 		changed = x.setAway(a.Site, a.On)
 		if changed {
+			// A cut-off site may have ended its part; the home site must not take that for everybody's end.
 			c.ignoreEndsBefore(&x, at)
 		}
 	case ActDecide, ActNote:
-		m.ID, changed = c.cmd.ID, false
+		m.ID = c.cmd.ID
+		changed = false // these acts change only the minutes
 		if err = checkText(a.Text); err == nil && a.Text == "" {
 			err = bad("bad_text", "a line of the minutes has a text")
 		}
@@ -145,7 +153,7 @@ func (c *change) callToConference(x Conference, a ConferenceActing, m Minute, by
 	return c.callPeople(x, a.Units, by)
 }
 
-// actOnPerson sets one of a person's switches.
+// actOnPerson sets whether a person is muted, is removed, or has a hand raised.
 func (c *change) actOnPerson(x Conference, a ConferenceActing, at Millis) (changed bool, err error) {
 	p, known, err := c.attendee(x, a.Who)
 	if err != nil || !known {
@@ -156,7 +164,7 @@ func (c *change) actOnPerson(x Conference, a ConferenceActing, at Millis) (chang
 		return false, nil
 	}
 	unmuted := a.Act == ActMute && !a.On
-	if unmuted || a.Act == ActRemove { // a person who may speak needn't ask any more
+	if unmuted || a.Act == ActRemove { // the person's request to speak is over
 		c.setMark(&p.Hand, false, at)
 	}
 	if a.Act == ActRemove && a.On && p.There() {
@@ -166,13 +174,14 @@ func (c *change) actOnPerson(x Conference, a ConferenceActing, at Millis) (chang
 	return true, nil
 }
 
-// preferAsChair puts a unit first among those who may chair.
+// preferAsChair puts a unit first in x.Line, the list of those who may chair.
 func (c *change) preferAsChair(x Conference, units []fusion.Number, at Millis) error {
 	if len(units) != 1 || units[0] == 0 {
 		return bad("bad_chair", "a conference is led by one unit")
 	}
-	if wrong := c.fromWrongClock(x.LineAt); at < x.LineAt && !wrong {
-		return nil
+	setByWrongClock := c.fromWrongClock(x.LineAt)
+	if at < x.LineAt && !setByWrongClock {
+		return nil // a later choice has arrived first
 	}
 	others := slices.DeleteFunc(slices.Clone(x.Line), func(n fusion.Number) bool { return n == units[0] })
 	x.Line = append([]fusion.Number{units[0]}, others...)
@@ -206,7 +215,8 @@ func (x *Conference) show(source fusion.ID, on bool) error {
 	return nil
 }
 
-// updateChair finds the current chair, and saves the conference if that or anything else has changed.
+// updateChair finds the current chair, and saves the conference if the chair is new. It also saves it if
+// changed says that the caller has changed x.
 func (c *change) updateChair(x Conference, changed bool) {
 	was := x.Chair
 	people := kv.List[Attendee](c, tAttendee.OfID(x.ID))
@@ -316,5 +326,5 @@ func (c *change) dropSiteFromConference(group fusion.Number, from fusion.Site) {
 			c.saveAttendee(a)
 		}
 	}
-	c.updateChair(x, x.setAway(from, false))
+	c.updateChair(x, x.setAway(from, false)) // the site no longer counts as cut off
 }

@@ -108,16 +108,17 @@ func (c *change) deleteGroup(k NumberKey) error {
 	return nil
 }
 
+// dropGroup deletes a group and what depends on it. The group must not be in a patch.
 func (c *change) dropGroup(n fusion.Number) {
 	c.unshare(n)
-	c.dropOverlay(n)
-	c.dropRequests(n, nil)
-	c.forgetMemberSets(n)
+	c.dropOverlay(n)       // our edit of it, if it is another site's group
+	c.dropRequests(n, nil) // all other sites' requests to edit it
+	c.forgetMemberSets(n)  // the additions and removals of members that sites have exchanged
 	c.noteEndOfGroup(n)
 	for _, m := range kv.List[Member](c, tMember.Of(n)) {
 		c.dropMember(m.Group, m.Unit)
 	}
-	c.keepGroupName(n)
+	c.keepGroupName(n) // messages to it may still be on their way
 	c.Delete(tGroup.Of(n))
 	c.dropPositionGroup(n)
 	c.emitDeleted("group", n.String())
@@ -143,7 +144,7 @@ func (c *change) setMember(m Member) error {
 		return bad("too_many_members", "a group has at most %d members", MaxMembers)
 	}
 	c.saveMember(m, there)
-	c.shareMember(m)
+	c.shareMember(m) // tells the sites that share the group
 	return nil
 }
 
@@ -199,7 +200,8 @@ func (c *change) setPatch(p Patch) error {
 		return err
 	}
 	old, there := kv.Get[Patch](c, tPatch.OfID(p.ID))
-	if !there && p.ID != c.cmd.ID {
+	isNew := p.ID == c.cmd.ID // a new patch has its command's ID
+	if !there && !isNew {
 		return missing("patch_unknown", "no patch %s", p.ID)
 	}
 	p.Groups = slices.Compact(slices.Sorted(slices.Values(p.Groups)))
@@ -213,7 +215,7 @@ func (c *change) setPatch(p Patch) error {
 		}
 	}
 	p.By, p.At = c.cmd.By, c.at()
-	c.madeObject = p.ID == c.cmd.ID
+	c.madeObject = isNew
 	c.Save(tPatch.OfID(p.ID), p)
 	c.logPatch(PatchedEntry, p)
 	c.emit("patch", p.ID.String(), p)
@@ -255,9 +257,12 @@ func (c *change) dropPatch(p Patch) {
 	c.emitDeleted("patch", p.ID.String())
 }
 
+// dropExpiredGroups deletes temporary groups that have ended, and counts limit down. A group is left for a
+// later command if this one may not write enough records for all its members.
 func (c *change) dropExpiredGroups(now Millis, limit *int) {
 	for _, g := range kv.List[Group](c, tGroup.Key()) {
-		if g.Kind == TemporaryGroup && g.Ends <= now && *limit != 0 && c.hasRoomForEndOf(g.Number) {
+		expired := g.Kind == TemporaryGroup && g.Ends <= now
+		if expired && *limit != 0 && c.hasRoomForEndOf(g.Number) {
 			c.leavePatch(g.Number)
 			c.dropGroup(g.Number)
 			*limit--

@@ -41,14 +41,14 @@ const LineageSince = 10
 
 // Lineage lists the incarnations of another site that were heard here.
 type Lineage struct {
-	Followed uint64             `cbor:"1,keyasint"` // only its links and acknowledgements count; 0: none was heard
-	Since    Millis             `cbor:"2,keyasint,omitempty"`
+	Followed uint64             `cbor:"1,keyasint"`           // only its links and acknowledgements count; 0: none was heard
+	Since    Millis             `cbor:"2,keyasint,omitempty"` // since when it is followed; 0: not recorded
 	Others   []OtherIncarnation `cbor:"3,keyasint,omitempty"`
 	// Mark is our last op before an incarnation was replaced. An incarnation that acknowledges a later op is
 	// therefore still alive.
 	Mark Described `cbor:"4,keyasint"`
-	// Original says that the followed incarnation worked with us earlier than the incarnation that it has
-	// replaced, which is thus taken for a copy.
+	// Original says that we take the followed incarnation for the original, and the one that it has replaced
+	// for a copy, because the followed one worked with us first.
 	Original bool `cbor:"5,keyasint,omitempty"`
 }
 
@@ -88,22 +88,25 @@ const settledAfter = Millis(24 * time.Hour / time.Millisecond)
 // maxOthers limits the incarnations that are remembered of one site.
 const maxOthers = 16
 
-// Judge decides on an incarnation that is alive. alsoFollowed says that the followed one is alive too.
-func (l Lineage) Judge(incarnation uint64, alsoFollowed bool, now Millis) Verdict {
+// Judge decides on an incarnation that is alive. followedAlive says that the followed one is alive too.
+func (l Lineage) Judge(incarnation uint64, followedAlive bool, now Millis) Verdict {
 	switch standing := l.Standing(incarnation); {
 	case incarnation == l.Followed:
 		return Accept
 	case standing == Rival || standing == Dismissed:
 		return Refuse
 	case standing == Replaced && l.Original: // a copy takes over only while the original is silent
-		if !alsoFollowed {
+		if !followedAlive {
 			return ChangeOver
 		}
+		return Contest
 	case l.lostOnlyByNumber(incarnation, now):
 		return ChangeOver
-	case standing == Replaced && (!alsoFollowed || now-l.Since < settledAfter):
+	// A predecessor returns if its successor is silent, or hasn't served for long.
+	case standing == Replaced && (!followedAlive || now-l.Since < settledAfter):
 		return Return
-	case standing == "" && (!alsoFollowed || recovers(incarnation, l.Followed)):
+	// An unknown incarnation takes over if the followed one is silent, or if it is a recovery of that one.
+	case standing == "" && (!followedAlive || recovers(incarnation, l.Followed)):
 		return ChangeOver
 	}
 	return Contest
@@ -112,7 +115,8 @@ func (l Lineage) Judge(incarnation uint64, alsoFollowed bool, now Millis) Verdic
 // lostOnlyByNumber reports whether an incarnation was recently marked as replaced only because another one
 // has a higher number, which was the rule before LineageSince. The followed one may then be a copy.
 func (l Lineage) lostOnlyByNumber(incarnation uint64, now Millis) bool {
-	return l.Since == 0 && slices.ContainsFunc(l.Others, func(o OtherIncarnation) bool {
+	followedByOldRule := l.Since == 0
+	return followedByOldRule && slices.ContainsFunc(l.Others, func(o OtherIncarnation) bool {
 		return o.Incarnation == incarnation && o.Standing == Replaced && now-o.At < settledAfter
 	})
 }
@@ -171,7 +175,8 @@ func lineageOf(r kv.Source, s fusion.Site) Lineage {
 	return l
 }
 
-// beginLineages notes at the upgrade which earlier incarnations have worked with us, so that they may return.
+// beginLineages runs at the upgrade to LineageSince. It notes which earlier incarnations have worked with us,
+// so that they may return.
 func (c *change) beginLineages() {
 	for _, p := range kv.List[Peer](c, tPeer.Key()) {
 		l := lineageOf(c, p.Site)

@@ -11,7 +11,7 @@ import (
 
 // Of a site's incarnations we follow one: we treat it as the site. When another is heard, Lineage.Judge
 // decides whether to change over to it, return to it, or contest it as a rival that lives beside the followed
-// one.
+// one. The standing of any other incarnation is Replaced (it may return), Rival, Dismissed, or "" if unknown.
 
 // IncarnationHearing says that an incarnation of another site is alive.
 type IncarnationHearing struct {
@@ -37,29 +37,30 @@ func (c *change) applyHearing(h IncarnationHearing) {
 	l := lineageOf(c, h.Site)
 	previous, action := l.Followed, "peer.rival"
 	// Nobody at a terminal could decide, so it keeps no rivals and goes with the incarnation that it hears.
-	standing := Rival
+	loserStanding := Rival
 	if c.isTerminal() {
-		standing = Replaced
+		loserStanding = Replaced
 	}
 	switch l.Judge(h.Incarnation, h.AlsoFollowed, c.at()) {
 	case Accept, Refuse:
 		return
 	case Contest:
-		l.note(OtherIncarnation{Incarnation: h.Incarnation, Standing: standing, At: c.at(), Address: h.Address})
+		l.note(OtherIncarnation{Incarnation: h.Incarnation, Standing: loserStanding, At: c.at(), Address: h.Address})
 	case Return:
-		c.follow(h.Site, &l, h.Incarnation, standing)
+		c.follow(h.Site, &l, h.Incarnation, loserStanding)
 		c.probe(h.Site)
 	case ChangeOver:
 		action = "peer.incarnation"
+		// If it was displaced only by a higher number, it is the original, and the previous one a copy.
 		original := l.lostOnlyByNumber(h.Incarnation, c.at())
 		c.follow(h.Site, &l, h.Incarnation, Replaced)
 		l.Original = original
-		if recovers(h.Incarnation, previous) {
+		if recovers(h.Incarnation, previous) { // an administrator has recovered the site
 			l.dismissOthers(c.at())
 		}
 	}
 	c.saveLineage(h.Site, l)
-	if previous != 0 {
+	if previous != 0 { // a site's first incarnation isn't audited
 		detail := fmt.Sprintf("heard %s beside or after %s; follows %s",
 			IncarnationText(h.Incarnation), IncarnationText(previous), IncarnationText(l.Followed))
 		c.appendAudit(Audit{By: "system", Action: action, Target: siteName(h.Site), Result: "ok", From: h.Address, Detail: detail})
@@ -67,10 +68,10 @@ func (c *change) applyHearing(h IncarnationHearing) {
 }
 
 // follow changes over to an incarnation, and gives the previous one a standing. The caller saves the lineage.
-func (c *change) follow(s fusion.Site, l *Lineage, incarnation uint64, previous Standing) {
+func (c *change) follow(s fusion.Site, l *Lineage, incarnation uint64, previousStanding Standing) {
 	l.forget(incarnation)
 	if l.Followed != 0 {
-		l.note(OtherIncarnation{Incarnation: l.Followed, Standing: previous, At: c.at()})
+		l.note(OtherIncarnation{Incarnation: l.Followed, Standing: previousStanding, At: c.at()})
 		c.notePeerIncarnation(s, incarnation)
 	}
 	l.Followed, l.Since = incarnation, c.at()
@@ -84,13 +85,14 @@ func (c *change) notePeerIncarnation(s fusion.Site, incarnation uint64) {
 	}
 }
 
+// lastOp identifies the last op that we have written for a site.
 func (c *change) lastOp(s fusion.Site) Described {
 	own := c.self().Incarnation
 	return Described{Incarnation: own, Seq: ledger.LastNumber(c, s, own)}
 }
 
 // probe sends a site an op that every release knows. Its acknowledgement shows which incarnation is alive, and
-// what that one lacks.
+// which ops that incarnation lacks. The op just says our site's name and place.
 func (c *change) probe(s fusion.Site) {
 	if !c.isTerminal() {
 		c.tellSite([]fusion.Site{s})
@@ -116,16 +118,18 @@ const (
 	ackFollowed ackMeaning = iota // from the followed incarnation
 	ackAlive                      // from another one, which is alive
 	ackDoubtful                   // from an earlier one; it may have been on its way for long
-	ackIgnored
+	ackIgnored                    // it changes nothing
 )
 
+// meaningOf judges an acknowledgement. Its author is incarnation a.ByIncarnation of site a.By; a.Incarnation
+// is the incarnation of our site whose ops it acknowledges.
 func meaningOf(r kv.Source, a *op.Ack) ackMeaning {
 	l := lineageOf(r, a.By)
 	self, _ := kv.Get[Site](r, tSite.Key())
 	// l.Mark is our last op before an incarnation was replaced. An acknowledgement of a later op is fresh:
 	// only a living incarnation can have seen that op.
-	fresh := a.Incarnation == self.Incarnation && len(a.Numbers) > 0 &&
-		(a.Incarnation != l.Mark.Incarnation || a.Numbers.Highest() > l.Mark.Seq)
+	acksOurPresentOps := a.Incarnation == self.Incarnation && len(a.Numbers) > 0
+	fresh := acksOurPresentOps && (a.Incarnation != l.Mark.Incarnation || a.Numbers.Highest() > l.Mark.Seq)
 	switch standing := l.Standing(a.ByIncarnation); {
 	case a.ByIncarnation == l.Followed:
 		return ackFollowed
@@ -133,8 +137,8 @@ func meaningOf(r kv.Source, a *op.Ack) ackMeaning {
 		return ackDoubtful
 	case standing == "" || (standing == Replaced && fresh):
 		return ackAlive
-	// A doubtful acknowledgement leads to a probe. Terminals send none, and one (siteRef) may be waiting
-	// already.
+	// A doubtful acknowledgement leads to a probe, which is an op about siteRef. So ignore the acknowledgement
+	// if we are a terminal, which sends no probes, or if a probe is waiting already.
 	case standing == Replaced && !self.Number.Terminal() && !ledger.Waits(r, a.By, siteRef):
 		return ackDoubtful
 	}
@@ -181,19 +185,20 @@ func (c *change) fromCopy(o *op.Op) bool {
 
 // isLaterOp reports whether an op comes after the one that last described something.
 func (c *change) isLaterOp(o *op.Op, seq uint64, last Described) bool {
-	later := c.supersedes(o, last.Incarnation) || (!ledger.Newer(last.Incarnation, o.Incarnation) && last.Seq <= seq)
+	laterInSequence := !ledger.Newer(last.Incarnation, o.Incarnation) && last.Seq <= seq
+	later := c.supersedes(o, last.Incarnation) || laterInSequence
 	return later && !c.fromCopy(o)
 }
 
 // AckIsNews reports whether an acknowledgement would change the record.
 func (v *View) AckIsNews(a *op.Ack) (bool, error) {
 	return kv.Ask(v.r, func(r kv.Source) bool {
-		chooses := tracksLineage(r, a.By)
-		if chooses {
+		tracked := tracksLineage(r, a.By)
+		if tracked {
 			if meaning := meaningOf(r, a); meaning != ackFollowed {
 				return meaning != ackIgnored
 			}
 		}
-		return ledger.AckIsNews(r, a, chooses)
+		return ledger.AckIsNews(r, a, tracked)
 	})
 }

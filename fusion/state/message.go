@@ -51,8 +51,9 @@ func (c *change) acceptMessage(m Message, checkFiles func(Message) error) error 
 	if err := c.checkMessage(&m); err != nil {
 		return err
 	}
+	// A text from outside may be added to an earlier message instead of becoming a new one.
 	if m.Outside != nil {
-		if gathered, err := c.acceptOutside(&m); gathered || err != nil {
+		if addedToEarlier, err := c.acceptOutside(&m); addedToEarlier || err != nil {
 			return err
 		}
 	}
@@ -63,14 +64,15 @@ func (c *change) acceptMessage(m Message, checkFiles func(Message) error) error 
 	if err := checkFiles(m); err != nil {
 		return err
 	}
-	c.hastenAnswer(&m)
-	c.stampMessage(&m)
+	c.hastenAnswer(&m) // flash, if a dispatcher writes to a terminal with an open alert
+	c.markAndNumber(&m)
 	c.madeObject = true
 	c.awaitReader(&m) // notes whether it waits for a dispatcher
 	c.indexMessage(m)
 	c.saveMessage(m)
 	c.createReceipts(m, kinds)
-	c.index().Fill()
+	c.index().Fill() // writes a block of the search index, if one is due
+	// File it under the incident that its position works on.
 	c.fileFromPosition(m.Position, MessageItem, m.ID)
 	if m.Outside == nil || m.From.Valid() { // other sites can't be told of a sender without a number
 		c.relayMessage(m)
@@ -78,6 +80,8 @@ func (c *change) acceptMessage(m Message, checkFiles func(Message) error) error 
 	return c.takeCoded(m) // files a report if the text is a coded one
 }
 
+// checkMessage validates a message. It also sorts the recipients, and gives a flash message its default
+// lifetime.
 func (c *change) checkMessage(m *Message) error {
 	if err := c.checkMessageText(m.Text); err != nil {
 		return err
@@ -122,7 +126,7 @@ func (c *change) checkParties(m Message) (kinds []string, err error) {
 	}
 	terminal := c.isTerminal()
 	for _, to := range m.To {
-		kind := kindOf(c, to)
+		kind := kindOf(c, to) // "group", "unit", "position", or "" if the number is unknown
 		switch {
 		case terminal && to == DutyRoom(m.From): // always a valid recipient
 		case terminal && kind == "":
@@ -150,6 +154,7 @@ func (c *change) unknownRecipient(to fusion.Number) error {
 	return missing("recipient_not_told", "number %s is of site %d, which has not told this site of it yet", to, p.Site)
 }
 
+// checkFiles checks that a message's attachments are stored, and adds the references that keep them.
 func (c *change) checkFiles(m Message) error {
 	if len(m.Attachments) > MaxFiles {
 		return bad("too_many_files", "a message carries at most %d files", MaxFiles)
@@ -166,14 +171,14 @@ func (c *change) checkFiles(m Message) error {
 	return nil
 }
 
-// stampMessage sets a message's exercise mark and its number. It appends a note if the text may or may not
-// belong to an exercise. A text from the field that says "this is no exercise" makes its sender's alerts
+// markAndNumber sets a message's exercise mark and its Seq. If it is doubtful whether the text belongs to an
+// exercise, a note says so. A text from the field that says "this is no exercise" makes its sender's alerts
 // real.
-func (c *change) stampMessage(m *Message) {
+func (c *change) markAndNumber(m *Message) {
 	if exercise := c.self().Exercise; exercise != "" && !c.staysReal(*m) {
 		m.Exercise = cmp.Or(m.Exercise, exercise)
 	}
-	if _, coded := report.Parse(strings.TrimSpace(m.Text)); !coded { // takeCoded puts the note into the report
+	if _, coded := report.Parse(strings.TrimSpace(m.Text)); !coded { // a coded report gets its note in takeCoded
 		m.Text = c.withLateNote(m.Text, m.Exercise, c.writtenAt(*m))
 		if m.Exercise != "" && c.mayBeReal(*m) {
 			m.Text = withMayBeRealNote(m.Text)
@@ -263,7 +268,7 @@ func (c *change) addReceipt(x ReceiptChange) error {
 		c.Delete(tUnsigned.Of(x.Recipient).U64(m.Seq))
 	}
 	c.relayReceipt(m, c.saveReceipt(r, x.State))
-	c.readAtDesk(m, x.State)
+	c.readAtDesk(m, x.State) // once a dispatcher has read it, the other desks stop announcing it
 	return nil
 }
 
@@ -274,7 +279,7 @@ func (c *change) checkRecipient(m Message, n fusion.Number) error {
 	}
 	for _, to := range m.To {
 		if c.clusterReached(GatherSince) && isEndedGroup(c, to) && kindOf(c, n) != "" {
-			return nil // or the message would stay unread for good
+			return nil // the group is gone, so any known number may: otherwise the message would stay unread
 		}
 		g, isGroup := kv.Get[Group](c, tGroup.Of(to))
 		if !isGroup {
@@ -310,7 +315,7 @@ func (c *change) dropMessage(m Message) {
 		keys = append(keys, tFileRef.Named(a.Hash).ID(m.ID))
 	}
 	for _, a := range m.Attachments {
-		c.watchFile(a.Hash)
+		c.watchFile(a.Hash) // retention checks whether the file is still needed
 		c.stopAwaiting(a.Hash, m.ID)
 	}
 	receipts := kv.Keys(c, tReceipt.OfID(m.ID), noLimit)

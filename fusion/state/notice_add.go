@@ -17,8 +17,8 @@ import (
 func noticeKey(id fusion.ID) kv.Key     { return tNotice.Named("n").ID(id) }
 func openNoticeKey(id fusion.ID) kv.Key { return tNotice.Named(openNoticeTag).ID(id) }
 
-// identifierKey returns the prefix under which the messages that have an identifier, or refer to it, are
-// indexed.
+// identifierKey returns the prefix under which the messages that have an identifier, or refer to it,
+// are indexed. An identifier is the issuer's name for a message.
 func identifierKey(identifier string) kv.Key {
 	sum := sha256.Sum256([]byte(identifier))
 	return tNotice.Named("w").ID(fusion.ID(sum[:16]))
@@ -55,7 +55,8 @@ func (c *change) addNotice(x Notice) error {
 		return err
 	}
 	old, there := kv.Get[Notice](c, noticeKey(n.ID))
-	if there && old.Watched == 0 {
+	distributedHere := there && old.Watched == 0
+	if distributedHere {
 		return nil
 	}
 	for _, a := range n.Files() {
@@ -75,12 +76,12 @@ func (n Notice) Files() (list []Attachment) {
 	return list
 }
 
-// beginNotice stores a new notice and sends it to the sites below. watched is what we knew of it as a notice
-// of a site below, if anything.
-func (c *change) beginNotice(n, watched Notice) {
+// beginNotice stores a new notice and sends it to the sites below. If we have only watched the notice so
+// far, old is that version; otherwise it is zero.
+func (c *change) beginNotice(n, old Notice) {
 	n.By, n.At = c.cmd.By, c.at()
-	if watched.Watched != 0 {
-		c.Delete(tNoticeTime.At(int64(watched.At), n.ID))
+	if old.Watched != 0 {
+		c.Delete(tNoticeTime.At(int64(old.At), n.ID))
 	}
 	c.Set(tNoticeTime.At(int64(n.At), n.ID), kv.Present)
 	var earlier []Notice
@@ -92,7 +93,7 @@ func (c *change) beginNotice(n, watched Notice) {
 		c.sendDown(&n, earlier)
 	}
 	c.saveNotice(n)
-	c.followEscalated(n, earlier)
+	c.followEscalated(n, earlier) // tells the parent site, if it watches an earlier message
 }
 
 func (c *change) saveNotice(n Notice) {
@@ -113,26 +114,29 @@ func (c *change) linkRelated(n *Notice) (earlier []Notice) {
 	for _, other := range c.relatedWarnings(w) {
 		switch {
 		case other.Replaces(w) && n.Open():
-			n.replaceBy(c.linkOrphan(NoticeID(other), n.ID), c.at())
+			successor := c.linkOrphan(NoticeID(other), n.ID)
+			n.replaceBy(successor, c.at())
 		case w.Replaces(other) && len(earlier) < maxReplaced && c.Roomy():
 			old, _ := kv.Get[Notice](c, noticeKey(NoticeID(other)))
 			earlier = append(earlier, c.replaceNotice(old, n))
 		}
 	}
 	if n.Kind == WarningCancelled {
+		// It also ends the updates that our dispatchers have made to the issuer's warning.
 		earlier = append(c.endLocalChanges(n), earlier...)
 		if len(earlier) == 0 && refersToOwn(w) && c.clusterReached(ObstaclesSince) {
 			n.Title = cmp.Or(n.Title, "原预警不详") // "original warning unknown"; our IDs mean nothing to people
 		}
 		n.titleCancellation(earlier)
 	} else if isLocalChange(w) { // an update by one of our dispatchers, not by the issuer
-		c.endLateChange(n, earlier)
+		c.endLateChange(n, earlier) // ends it if the issuer has cancelled the warning already
 	}
-	n.Orphan = w.Kind != warning.Alert && len(earlier) == 0
+	n.Orphan = w.Kind != warning.Alert && len(earlier) == 0 // it updates or cancels something that we never got
 	c.completeCancellation(*n)
 	return earlier
 }
 
+// refersToOwn reports whether a message updates or cancels a warning that a Guantong site wrote.
 func refersToOwn(w warning.Warning) bool {
 	return len(w.Refers) > 0 && strings.HasPrefix(w.Refers[0].Sender, ownSender)
 }
@@ -144,16 +148,17 @@ func (c *change) completeCancellation(late Notice) {
 	if late.Cause != NoticeCancelled || !c.clusterReached(ObstaclesSince) {
 		return
 	}
-	n, _ := kv.Get[Notice](c, noticeKey(late.ReplacedBy))
-	if !slices.Equal(n.Replaces, []fusion.ID{late.ID}) {
-		return
+	cancellation, _ := kv.Get[Notice](c, noticeKey(late.ReplacedBy))
+	if !slices.Equal(cancellation.Replaces, []fusion.ID{late.ID}) {
+		return // the cancellation has its title from another message
 	}
-	n.fillFromWarning()
-	n.titleCancellation([]Notice{late})
-	if n.Open() && (len(late.Replaces) > 0 || listWasLost(c, late)) {
-		n.Listed = 0 // its list of recipients counts as incomplete again
+	cancellation.fillFromWarning()
+	cancellation.titleCancellation([]Notice{late})
+	// listWasLost: people may have got the late warning before this site was restored from a backup.
+	if cancellation.Open() && (len(late.Replaces) > 0 || listWasLost(c, late)) {
+		cancellation.Listed = 0 // its list of recipients counts as incomplete again
 	}
-	c.saveNotice(n)
+	c.saveNotice(cancellation)
 }
 
 // replaceNotice makes a new message follow an old one, and returns the old one, which has ended.
@@ -251,10 +256,10 @@ const ExtendedMark = "（延长至" // "(extended until"
 func (c *change) closeNotice(n Notice) {
 	c.saveNotice(n)
 	l := c.openList(n)
-	l.progress.Changes++
+	l.progress.Changes++ // counts the end as a change, so that close reports it
 	l.close()
 	c.emit("own_notice", n.ID.String(), Concerned{Notice: n.ID})
-	if l.progress.StandIns {
+	if l.progress.StandIns { // deputies were asked to stand in; their requests end too
 		c.emit("own_notice", n.ID.String(), Concerned{Notice: n.ID, StandIn: true})
 	}
 }

@@ -18,15 +18,19 @@ import (
 // uplink says how far a site above knows a notice's list.
 type uplink struct {
 	Site fusion.Site `cbor:"1,keyasint"`
-	Told uint64      `cbor:"2,keyasint,omitempty"` // the last change that was sent
+	Told uint64      `cbor:"2,keyasint,omitempty"` // the last change whose recipient was sent
 
 	Tallied   uint64 `cbor:"3,keyasint,omitempty"` // the last change that the sent tallies include
 	TalliedAt Millis `cbor:"4,keyasint,omitempty"`
 	Overdue   bool   `cbor:"5,keyasint,omitempty"` // those tallies have somebody overdue
 }
 
-// lacks returns at most how many changes the site lacks. Tallies that are held back count as one.
-func (u uplink) lacks(changes uint64) uint64 { return max(changes-u.Told, min(changes-u.Tallied, 1)) }
+// lacks returns an upper bound on the changes that the site lacks. Outdated tallies count as one change.
+func (u uplink) lacks(lastChange uint64) uint64 {
+	unsentRecipients := lastChange - u.Told
+	unsentTallies := min(lastChange-u.Tallied, 1)
+	return max(unsentRecipients, unsentTallies)
+}
 
 // tallyAckTimeout is how long tallies may be on their way before newer ones replace them.
 const tallyAckTimeout = Millis(10 * time.Minute / time.Millisecond)
@@ -54,7 +58,8 @@ func (l *recipientList) reportTo(s fusion.Site) {
 	}
 }
 
-// reportEvidence sends the next changes of a notice's list to the sites above, as far as there is room.
+// reportEvidence sends the next changes of a notice's list to the sites above. If this command may
+// write no more (Roomy), the notice stays marked as unreported.
 func (c *change) reportEvidence(k IDKey) error {
 	c.Delete(unreportedKey(k.ID))
 	n, there := kv.Get[Notice](c, noticeKey(k.ID))
@@ -106,7 +111,7 @@ func (c *change) sendTallies(n Notice, dest fusion.Site, total Tally) {
 // Overdue people get a higher precedence; the others must not keep messages off a thin link.
 func (c *change) sendRecipients(n Notice, u uplink, last uint64) uint64 {
 	changed := recipientChanges(c, n.ID, u.Told, MaxReported)
-	if len(changed) == MaxReported {
+	if len(changed) == MaxReported { // more changes may follow
 		last = changed[MaxReported-1].Change
 	}
 	for _, level := range []fusion.Precedence{fusion.Immediate, fusion.Routine} {
@@ -167,7 +172,8 @@ func (c *change) takeEvidence(x evidenceOp, o *op.Op, _ uint64) error {
 			err = l.takeTally(t)
 		}
 	}
-	// An earlier release counts a deputy's own confirmation for the person, although nobody asked the deputy.
+	// Covered says that a deputy has confirmed for the person. Earlier releases set it even if the deputy was
+	// never asked to stand in, so their Covered is ignored.
 	ignoreCovered := c.tracksReleases() && releaseOf(c, o.Origin).Version < ObstaclesSince
 	for _, r := range x.Recipients {
 		if ignoreCovered {
@@ -189,13 +195,14 @@ func (c *change) takeEvidence(x evidenceOp, o *op.Op, _ uint64) error {
 	return nil
 }
 
+// takeTally stores the tally of a site below, unless we have a newer one.
 func (l *recipientList) takeTally(t SiteTally) error {
 	const maxCount = 10_000_000 // people in an address book
 	if slices.ContainsFunc(t.counts(), func(n *int) bool { return *n < 0 || *n > maxCount }) {
 		return bad("bad_evidence", "site %d has an impossible number of recipients", t.Site)
 	}
-	t.Tally = t.withoutObstacles()
-	if t.Version == 0 { // a silent site: see talliesForSitesAbove
+	t.Tally = t.withoutObstacles() // unreachable people are counted here, from the recipients that arrive
+	if t.Version == 0 {            // no real tally: the site was sent the notice, and hasn't said that it has it
 		l.takeSilent(SentSite{Site: t.Site, Name: t.Name})
 	}
 	k := siteTallyKey(l.notice.ID, t.Site)
@@ -211,6 +218,7 @@ func (l *recipientList) takeTally(t SiteTally) error {
 	return checkLabel("site's name", t.Name)
 }
 
+// takeRecipient stores a recipient of a site below, unless we have a newer version.
 func (l *recipientList) takeRecipient(r Recipient) error {
 	if err := r.check(); err != nil {
 		return err
@@ -218,7 +226,7 @@ func (l *recipientList) takeRecipient(r Recipient) error {
 	if old, _ := kv.Get[Recipient](l.change, recipientKey(l.notice.ID, r.Site, r.Unit)); r.Version > old.Version {
 		r.Unreachable, r.StandIn = "", StandIn{}
 		if l.change.clusterReached(ObstaclesSince) && !r.Reached() {
-			r.Unreachable = r.sentObstacle()
+			r.Unreachable = r.sentObstacle() // between sites, the obstacle travels among the attempts
 		}
 		r.Attempts = nil
 		l.put(old, r)
@@ -228,7 +236,7 @@ func (l *recipientList) takeRecipient(r Recipient) error {
 
 // evidenceAgain sends the whole list again to a site that was restored from a backup.
 func (c *change) evidenceAgain(n Notice, dest fusion.Site) {
-	c.returnNotice(n, dest)
+	c.returnNotice(n, dest) // it may have lost the notice too
 	l := c.openList(n)
 	l.reportTo(dest)
 	l.close()

@@ -9,6 +9,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
+// The record only keeps the state of a run's steps. The runner (fusion/plan) carries them out, and reports
+// its progress by commands.
+
 // StepChange names a step of a run. The command says which other fields count.
 type StepChange struct {
 	Run     fusion.ID     `json:"run"`
@@ -63,7 +66,7 @@ func (c *change) addStep(x StepChange) error {
 	s, after := RunStep{Added: true}, 0
 	if x.Step != nil {
 		s.Step, after = *x.Step, x.Step.After
-		s.Step.Level, s.Step.Again = r.Level, false
+		s.Step.Level, s.Step.Again = r.Level, false // it runs once, at the present level
 	} else if s, err = c.repetition(x); err != nil {
 		return err
 	}
@@ -85,8 +88,8 @@ func (c *change) addStep(x StepChange) error {
 	return nil
 }
 
-// repetition makes a step that repeats an earlier one. Each step is repeated once, so that two dispatchers who
-// both see a failure don't call everybody twice; the repetition can be repeated in turn.
+// repetition makes a step that repeats an earlier one. A step is repeated only once, so that two dispatchers
+// who both see a failure don't call everybody twice; the repetition can be repeated in turn.
 func (c *change) repetition(x StepChange) (RunStep, error) {
 	old, err := c.runStep(x)
 	if err != nil {
@@ -118,30 +121,31 @@ func (c *change) skipStep(x StepChange) error {
 	return nil
 }
 
-// progressStep notes that the runner begins a step, or has done it. Once begun it can't be skipped, so nothing
-// happens that the console shows as skipped.
+// progressStep notes that the runner begins a step, or has done it. A running step can't be skipped, so a step
+// that was skipped before it began is never carried out.
 func (c *change) progressStep(x StepChange) error {
 	s, err := c.runStep(x)
+	begins := x.Outcome == nil
 	switch {
 	case err != nil:
 		return err
-	case x.Outcome == nil && s.State == StepWaiting && c.stepStale(s):
+	case begins && s.State == StepWaiting && c.stepStale(s): // it is too late to begin
 		s.State, s.Ended = StepCancelled, c.at()
 		c.saveStep(s)
 		return nil
-	case x.Outcome == nil && s.State == StepWaiting:
+	case begins && s.State == StepWaiting:
 		s.State, s.Began = StepRunning, c.at()
 		c.saveStep(s)
 		return nil
-	case x.Outcome == nil || s.State != StepRunning:
+	case begins || s.State != StepRunning:
 		return conflict("step_state", "the step is %s", s.State)
 	}
 	if err := x.Outcome.check(); err != nil {
 		return err
 	}
 	s.Result, s.State, s.Ended = *x.Outcome, StepDone, c.at()
-	c.linkCallList(s.Result)
-	if s.Result.Reason != "" {
+	c.linkCallList(s.Result) // confirming the step's call now signs for its messages
+	if failed := s.Result.Reason != ""; failed {
 		s.State = StepFailed
 	} else if s.Step.Kind == TaskStep && len(s.Result.Asked) > 0 {
 		s.State, s.Ended = StepAsked, 0
@@ -197,6 +201,7 @@ func pendingRunSteps(r kv.Source) (out []RunStep) {
 	return out
 }
 
+// version returns the cluster version that the command needs.
 func (x StepChange) version() uint32 {
 	return needs(DeliverySince, x.Outcome != nil && x.Outcome.namesPeople())
 }

@@ -41,9 +41,9 @@ const (
 	FoundEnded     FindingKind = "ended"    // an attempt has its outcome
 	FoundDeputy    FindingKind = "deputy"   // the person's deputy is called
 	FoundStandIn   FindingKind = "stand_in" // the person is a deputy, and must confirm under the rule of Other
-	FoundCovered   FindingKind = "covered"
+	FoundCovered   FindingKind = "covered"  // the deputy has confirmed for the person
 	FoundOverdue   FindingKind = "overdue"
-	FoundTaken     FindingKind = "taken"
+	FoundTaken     FindingKind = "taken"    // a dispatcher calls the person instead of the system
 	FoundReleased  FindingKind = "released" // the system may call again
 	FoundObstacle  FindingKind = "obstacle" // the person can't be reached; without a Reason: they can again
 	FoundAgreed    FindingKind = "agreed"   // a deputy's page confirms the request whose StandInID is in Attempt
@@ -97,7 +97,7 @@ func (c *change) noteFindings(x Findings) error {
 			c.releaseCall(f.Unit, f.Attempt)
 		}
 		if l := ls.of(f.Notice); l != nil {
-			if unconfirmed := l.note(f); unconfirmed {
+			if takenBack := l.note(f); takenBack {
 				ls.undoConfirmation(l, f.Unit)
 			}
 		}
@@ -114,7 +114,7 @@ func (l *recipientList) note(f Finding) (unconfirmed bool) {
 	if !there || !l.apply(&r, f) {
 		return false
 	}
-	if r.Settled() {
+	if r.Settled() { // nothing is left to do, so no dispatcher needs to call
 		r.Taken = Taking{}
 	}
 	if r.Reached() {
@@ -122,8 +122,10 @@ func (l *recipientList) note(f Finding) (unconfirmed bool) {
 	}
 	l.put(old, r)
 	if r.Confirmed.At > old.Confirmed.At && l.notice.Kind == CallList {
+		// If a plan's step made the call list, confirming also signs for that step's messages.
 		l.change.signStepMessages(l.notice.ID, r.Unit)
 	}
+	// When the list is closed, the pages of l.deputies and l.concerned are told.
 	if r.StandIn != old.StandIn {
 		l.deputies = append(l.deputies, r.Unit)
 	}
@@ -145,21 +147,27 @@ func (l *recipientList) apply(r *Recipient, f Finding) bool {
 	case FoundConfirmed:
 		return r.confirm(proof, r.answersStandIn(f.Means))
 	case FoundAgreed:
-		return r.StandIn.Open && f.Attempt == StandInID(l.notice.ID, r.StandIn.Round) && r.confirm(proof, true)
+		answersOpenRequest := r.StandIn.Open && f.Attempt == StandInID(l.notice.ID, r.StandIn.Round)
+		if !answersOpenRequest {
+			return false
+		}
+		return r.confirm(proof, answersOpenRequest)
 	case FoundRelieved:
 		return setIf(&r.StandIn.Open, false, r.StandIn.Open)
 	case FoundObstacle:
 		return setIf(&r.Unreachable, Obstacle(f.Reason), !r.Reached() && r.Unreachable != Obstacle(f.Reason))
 	case FoundEnded:
-		ended := r.endAttempt(f, at)
-		lastCallFailed := f.Outcome == AttemptFailed && r.Last(ByCall).ID == f.Attempt
-		if ended && lastCallFailed && l.change.clusterReached(ObstaclesSince) {
-			r.Unplaced++
+		if ended := r.endAttempt(f, at); !ended {
+			return false
 		}
-		if ended && l.change.clusterReached(ObstaclesSince) && r.repliedToAnotherText() {
+		lastCallFailed := f.Outcome == AttemptFailed && r.Last(ByCall).ID == f.Attempt
+		if lastCallFailed && l.change.clusterReached(ObstaclesSince) {
+			r.Unplaced++ // counts the calls that failed
+		}
+		if l.change.clusterReached(ObstaclesSince) && r.repliedToAnotherText() {
 			r.Delivered, r.Read, r.Confirmed = Proof{}, Proof{}, Proof{}
 		}
-		return ended
+		return true
 	case FoundReleased:
 		return setIf(&r.Taken, Taking{}, r.Taken.By != "")
 	case FoundStandIn:
@@ -172,7 +180,7 @@ func (l *recipientList) apply(r *Recipient, f Finding) bool {
 	case FoundOverdue:
 		late := setIf(&r.Overdue, at, r.Overdue == 0 && !r.Answered())
 		if late {
-			l.escalate()
+			l.escalate() // shows the notice to the parent site
 		}
 		return late
 	case FoundTaken:
@@ -233,7 +241,7 @@ func (r *Recipient) endAttempt(f Finding, at Millis) bool {
 	proof := Proof{At: at, Means: a.Means, Via: a.Via}
 	switch f.Outcome {
 	case AttemptPostponed:
-		*r.tries(a.Means)--
+		*r.tries(a.Means)-- // a postponed attempt doesn't count
 	case AttemptSent:
 		recordProof(proof, &r.Sent)
 	case AttemptAnswered:
@@ -242,13 +250,15 @@ func (r *Recipient) endAttempt(f Finding, at Millis) bool {
 		}
 	case AttemptConfirmed:
 		if a.Reason != NoSpeech || r.Reached() { // nobody can confirm what they were never told
-			r.confirm(proof, a.StandIn && a.Reason != NoSpeech)
+			heardRequestToStandIn := a.StandIn && a.Reason != NoSpeech
+			r.confirm(proof, heardRequestToStandIn)
 		}
 	}
 	r.Calling = r.Last(ByCall).UnderWay()
 	return true
 }
 
+// tries returns the recipient's counter of attempts by a medium.
 func (r *Recipient) tries(m Medium) *int {
 	if m == ByCall {
 		return &r.Calls
@@ -306,8 +316,10 @@ func (c *change) claimAttempts(x Claims) error {
 		if !there || old.Settled() || overtaken || claim.Attempt.IsZero() {
 			continue
 		}
-		if callKey := noticeCallsKey().Number(claim.Unit); x.Means == ByCall {
-			if freeLines <= 0 || old.Taken.By != "" || kv.Has(c, callKey) {
+		if x.Means == ByCall {
+			callKey := noticeCallsKey().Number(claim.Unit)
+			dispatcherCalls := old.Taken.By != ""
+			if freeLines <= 0 || dispatcherCalls || kv.Has(c, callKey) {
 				continue
 			}
 			freeLines--

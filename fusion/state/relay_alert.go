@@ -11,7 +11,8 @@ import (
 )
 
 // An alert reaches another site through a shared group, or it "climbs": a site asks a site above to take it,
-// and leaves the group out. Alert.Calls lists these requests; they are no telephone calls.
+// and leaves the group out. Alert.Calls lists these requests; they are no telephone calls. So an op
+// with Group 0 is treated as having climbed. The error errWaits keeps an op until the object named has come.
 
 type alertOp struct {
 	Alert     fusion.ID     `cbor:"1,keyasint"`
@@ -38,15 +39,17 @@ func (c *change) relayAlert(a Alert) {
 		return
 	}
 	c.alertToTerminals(a)
-	c.spreadAlert(a, 0, false)
+	const fromNoOtherSite, cameByGroup = 0, false
+	c.spreadAlert(a, fromNoOtherSite, cameByGroup)
 }
 
-// tellAlert sends an alert to other sites, and the unit that raised it.
+// tellAlert sends other sites an alert, preceded by the definition of the unit that raised it.
 func (c *change) tellAlert(a Alert, self fusion.Site, sites []fusion.Site) {
 	c.tellUnit(a.Unit, uint8(fusion.Flash), sites)
 	c.sendPlaceholderUnit(a.Unit, sites)
 	id := c.opID(alertRef(a.ID))
-	if a.State == AlertRaised && a.Unit.Site() == self && a.Presses == 0 {
+	firstPress := a.Presses == 0
+	if a.State == AlertRaised && a.Unit.Site() == self && firstPress {
 		id = a.ID // the op that raises our own alert has the alert's ID
 	}
 	c.sendAlert(a, id, sites)
@@ -63,9 +66,10 @@ func (c *change) sendAlertAbout(a Alert, id fusion.ID, about string, to []fusion
 	level := fusion.Flash
 	toTerminal := len(to) == 1 && to[0].Terminal()
 	toBystander := toTerminal && to[0].Unit() != a.Unit
+	toRaiser := toTerminal && !toBystander
 	if a.State == AlertCleared && toBystander && c.clusterReached(GatherSince) {
 		level = fusion.Immediate // on a thin link it must not delay an order, or the answer to the terminal's own alert
-	} else if toTerminal && !toBystander && c.clusterReached(GatherSince) {
+	} else if toRaiser && c.clusterReached(GatherSince) {
 		level = fusion.FlashOverride // the person who raised the alert waits for this answer
 	}
 	c.send(ledger.Letter{Op: op.Op{ID: id, Type: op.AlertChanged, Precedence: uint8(level), Lifetime: maxUrgentLife,
@@ -77,7 +81,7 @@ func (c *change) sendAlertAbout(a Alert, id fusion.ID, about string, to []fusion
 // whatever order the ops arrive.
 func (c *change) takeAlert(x alertOp, o *op.Op, _ uint64) error {
 	if c.clusterReached(GatherSince) && x.Group != 0 && c.groupLost(x.Group, o.Origin) {
-		x.Group = 0
+		x.Group = 0 // the loss of its group must not hold an alert up
 	}
 	if err := c.checkAlertSender(x, o.Origin); err != nil {
 		return err
@@ -125,8 +129,8 @@ func (c *change) checkAlertSender(x alertOp, from fusion.Site) error {
 	return fusion.E(fusion.NotAllowed, "not_shared", "group %s is not shared with site %d", x.Group, from)
 }
 
-// newForeignAlert makes the alert of another site's unit: as that site raised it, or as a site that it has
-// asked passes it on.
+// newForeignAlert makes the alert of another site's unit. The op comes from that site or, if the alert is
+// climbing, from a site above it.
 func (c *change) newForeignAlert(x alertOp, o *op.Op) (Alert, error) {
 	by := foreignName(x.By, o.Origin)
 	if x.Unit.Site() != o.Origin {
@@ -142,7 +146,7 @@ func (c *change) newForeignAlert(x alertOp, o *op.Op) (Alert, error) {
 	a := Alert{ID: x.Alert, Unit: x.Unit, By: by, Group: x.Group, Text: x.Text, Lat: x.Lat, Lon: x.Lon, State: AlertRaised, Raised: x.Raised,
 		Exercise: o.Exercise, Came: c.at()}
 	if c.clusterReached(GatherSince) {
-		a = a.Mended()
+		a = a.Mended() // repair bad fields instead of refusing an emergency
 	} else if err := c.checkAlert(a); err != nil {
 		return a, err
 	}
@@ -170,16 +174,16 @@ func (c *change) checkAlertLimit(from fusion.Site, unit fusion.Number) error {
 	if len(found) < maxAlerts {
 		return nil
 	}
-	n, firstOfUnit := 0, c.clusterReached(GatherSince)
+	openFromSite, firstOfUnit := 0, c.clusterReached(GatherSince)
 	for _, k := range found {
 		a, _ := kv.Get[Alert](c, tAlert.OfID(k.LastID()))
 		if a.Unit.Site() == from || slices.ContainsFunc(a.Calls, func(x AlertCall) bool { return x.From == from }) {
-			n++
+			openFromSite++
 		}
 		firstOfUnit = firstOfUnit && a.Unit != unit
 	}
-	if n >= maxFirstAlerts || (n >= maxAlerts && !firstOfUnit) {
-		return fusion.E(fusion.Full, "too_many_alerts", "%d alerts that site %d told of are open", n, from)
+	if openFromSite >= maxFirstAlerts || (openFromSite >= maxAlerts && !firstOfUnit) {
+		return fusion.E(fusion.Full, "too_many_alerts", "%d alerts that site %d told of are open", openFromSite, from)
 	}
 	return nil
 }
@@ -188,6 +192,7 @@ func (c *change) checkAlertLimit(from fusion.Site, unit fusion.Number) error {
 func (c *change) mergeAlert(a Alert, known bool, x alertOp, from fusion.Site) {
 	before := a
 	self := c.self()
+	// If people at two sites have taken or cleared the alert, the earlier one counts.
 	if actedFirst(x.AckedAt, qualifiedName(x.AckedBy, from), a.AckedAt, qualifiedName(a.AckedBy, self.Number)) {
 		a.AckedAt, a.AckedBy, a.AckedPos = x.AckedAt, qualifiedName(x.AckedBy, from), x.AckedPos
 		if a.State == AlertRaised {
@@ -198,30 +203,31 @@ func (c *change) mergeAlert(a Alert, known bool, x alertOp, from fusion.Site) {
 		a.State, a.ClearedAt, a.ClearedBy = AlertCleared, x.ClearedAt, qualifiedName(x.ClearedBy, from)
 		c.Delete(tAlertOpen.OfID(a.ID))
 	}
-	terminal := c.isTerminal()
-	if !terminal && x.Group == 0 {
+	atTerminal := c.isTerminal()
+	cameByGroup := x.Group != 0
+	if !atTerminal && !cameByGroup {
 		a = c.confirmCall(a, from)
 	}
-	if !terminal && c.clusterReached(GatherSince) {
-		a = a.updatedBy(x, from)
+	if !atTerminal && c.clusterReached(GatherSince) {
+		a = a.updatedBy(x, from) // takes a newer text and location
 	}
 	if c.clusterReached(GatherSince) && a.Group == 0 && a.Unit.Site() == from {
 		a.Group = x.Group // the alert has climbed here before the op that names its group came
 	}
-	changed := !known || a.outcome() != before.outcome()
-	if !changed && !terminal && a.Group != before.Group {
+	outcomeChanged := !known || a.outcome() != before.outcome()
+	if !outcomeChanged && !atTerminal && a.Group != before.Group {
 		c.alertToTerminals(a)
 	}
-	if changed && !terminal {
+	if outcomeChanged && !atTerminal {
 		c.alertToTerminals(a)
 		if known {
-			c.spreadAlert(a, from, x.Group != 0)
+			c.spreadAlert(a, from, cameByGroup)
 		}
 	}
-	if changed || a.Group != before.Group || !slices.Equal(a.Calls, before.Calls) || !a.sameTextAndPlace(before) {
+	if outcomeChanged || a.Group != before.Group || !slices.Equal(a.Calls, before.Calls) || !a.sameTextAndPlace(before) {
 		c.saveAlert(a)
 	}
-	if !known && !terminal && c.clusterReached(GatherSince) && a.State == AlertRaised {
+	if !known && !atTerminal && c.clusterReached(GatherSince) && a.State == AlertRaised {
 		c.repeatCalls(a, c.predecessorOf(a)) // tell the sites above that had the unit's previous alert
 	}
 	c.keepLaterPress(before, a) // raises it anew if its key was pressed after it was taken

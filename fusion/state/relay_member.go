@@ -12,6 +12,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
+// Any site may change a shared group's members, even while it is cut off. So each addition has a unique tag,
+// and a removal names tags (an observed-remove set). A unit is a member while it has an addition left.
+
 // memberAdd is one addition of a unit to a shared group. A removal lists the additions that it saw, so an
 // addition that it didn't see remains: add wins.
 type memberAdd struct {
@@ -24,12 +27,15 @@ type memberAdd struct {
 	From stamp `cbor:"5,keyasint"`
 }
 
-// stamp orders the home site's ops about a group's members.
+// stamp orders the home site's ops about a group's members. It is a position in their sequence, not a time.
 type stamp struct {
 	_           struct{} `cbor:",toarray"`
 	Incarnation uint64
 	Revision    uint64
 }
+
+// fromHomeSite reports whether a change came in an op of the group's home site. At the home site none does.
+func (s stamp) fromHomeSite() bool { return s != stamp{} }
 
 // before puts the zero stamp first, then orders by the incarnation's counter (its upper 32 bits), then by
 // revision.
@@ -121,6 +127,7 @@ func (c *change) unshareMember(group, unit fusion.Number) {
 	c.tellMembers(x, group.Site())
 }
 
+// replaceMember replaces a unit's additions, and returns an op that removes the old ones.
 func (c *change) replaceMember(group, unit fusion.Number, adds []memberAdd) membersOp {
 	x := membersOp{Group: group}
 	k := memberSetKey(group, unit)
@@ -158,17 +165,17 @@ func (c *change) tellMembers(x membersOp, home fusion.Site) {
 
 func (c *change) sendMembers(x membersOp, sites []fusion.Site) {
 	// The op's ID is derived from this text, so it must differ between the ops of one command.
-	about := "members " + x.Group.String()
+	idSeed := "members " + x.Group.String()
 	for _, s := range sites {
-		about += " " + siteName(s)
+		idSeed += " " + siteName(s)
 	}
 	for i, a := range x.Adds {
-		about += memberName(fusion.Number(i), a.Unit)
+		idSeed += memberName(fusion.Number(i), a.Unit)
 	}
 	for _, g := range x.Gone {
-		about += g.Tag.String()
+		idSeed += g.Tag.String()
 	}
-	c.send(ledger.Letter{Op: op.Op{ID: c.opID(about), Type: op.MembersChanged, Precedence: uint8(fusion.Immediate)}, Stays: true}, x, sites)
+	c.send(ledger.Letter{Op: op.Op{ID: c.opID(idSeed), Type: op.MembersChanged, Precedence: uint8(fusion.Immediate)}, Stays: true}, x, sites)
 }
 
 // takeMembers applies another site's additions and removals in a shared group. An addition may arrive before
@@ -199,6 +206,7 @@ func (c *change) takeMembers(x membersOp, o *op.Op, _ uint64) error {
 	if fromHome {
 		return nil
 	}
+	// We are the home site, and pass the change on to all sites that share the group.
 	x.Whole = false
 	c.tellMembers(x, self.Number)
 	return nil
@@ -254,11 +262,12 @@ func (c *change) mergeMembers(x membersOp, from stamp) error {
 	return nil
 }
 
+// addTag stores an addition, unless its removal has come first.
 func (c *change) addTag(group fusion.Number, a addOp, from stamp) {
 	k := memberSetKey(group, a.Unit)
 	set, _ := kv.Get[memberSet](c, k)
 	if i := slices.IndexFunc(set.Gone, func(g memberRemoval) bool { return g.Tag == a.Tag }); i >= 0 {
-		if from != (stamp{}) { // not at the home site: the addition may come again, so keep its removal
+		if from.fromHomeSite() { // a full list may bring the addition again, so keep its removal
 			return
 		}
 		set.Gone = slices.Delete(set.Gone, i, i+1)
@@ -281,11 +290,10 @@ func (c *change) addTag(group fusion.Number, a addOp, from stamp) {
 func (c *change) removeTag(group fusion.Number, g goneOp, from stamp) {
 	k := memberSetKey(group, g.Unit)
 	set, _ := kv.Get[memberSet](c, k)
-	n := len(set.Adds)
+	addsBefore := len(set.Adds)
 	set.Adds = slices.DeleteFunc(set.Adds, func(a memberAdd) bool { return a.Tag == g.Tag })
-	// Away from the home site an addition may come twice. At the home site it is still to come if it wasn't
-	// found.
-	mayStillArrive := from != (stamp{}) || len(set.Adds) == n
+	notArrivedYet := len(set.Adds) == addsBefore
+	mayStillArrive := notArrivedYet || from.fromHomeSite() // the home site's full list may bring it again
 	if mayStillArrive && !slices.ContainsFunc(set.Gone, func(x memberRemoval) bool { return x.Tag == g.Tag }) {
 		set.Gone = append(set.Gone, memberRemoval{Tag: g.Tag, From: from})
 		if len(set.Gone) > maxTags {
@@ -315,6 +323,7 @@ func (c *change) settleMember(group, unit fusion.Number) {
 		c.Set(memberWaitKey(unit, group), kv.Present)
 		return
 	}
+	// The latest addition decides the member's rights.
 	a := slices.MaxFunc(set.Adds, func(a, b memberAdd) int { return cmp.Or(cmp.Compare(a.HLC, b.HLC), bytes.Compare(a.Tag[:], b.Tag[:])) })
 	m := Member{Group: group, Unit: unit, Talk: a.Talk, Priority: a.Priority}
 	if wasMember && old == m {

@@ -38,9 +38,13 @@ func OrderMessageID(order fusion.ID) fusion.ID { return order.Derive("message") 
 
 func orderRef(id fusion.ID) string { return "order " + id.String() }
 
-// orderSites lists the other sites that are told of an order. They need its message.
+// givenHere reports whether this site gave the order.
+func (r RollCall) givenHere() bool { return r.Site == 0 }
+
+// orderSites lists the sites that we tell of an order. For another site's order, that is the giver. For ours,
+// they are the sites that got its message, if their release understands an orderOp.
 func (c *change) orderSites(r RollCall) []fusion.Site {
-	if r.Site != 0 {
+	if !r.givenHere() {
 		return []fusion.Site{r.Site}
 	}
 	m, _ := kv.Get[Message](c, tMessage.OfID(r.Message))
@@ -53,8 +57,9 @@ func (c *change) orderSites(r RollCall) []fusion.Site {
 
 // orderFor returns what a site is told of an order. Signatures are left out, since they travel as receipts.
 func (c *change) orderFor(r RollCall, dest fusion.Site) orderOp {
+	// The op names the people of the site that didn't give the order.
 	x, peopleSite := orderOp{ID: r.ID}, c.self().Number
-	if r.Site == 0 && !r.Message.IsZero() {
+	if r.givenHere() && !r.Message.IsZero() {
 		x.Start, x.Cause, peopleSite = r.Start, r.Cause, dest
 	}
 	for _, e := range r.Called {
@@ -73,7 +78,8 @@ func (c *change) orderFor(r RollCall, dest fusion.Site) orderOp {
 
 // shareOrder tells each other site of an order what has changed for it.
 func (c *change) shareOrder(old, r RollCall) {
-	if r.Order == "" || clusterVersion(c) < DeliverySince {
+	plainRollCall := r.Order == ""
+	if plainRollCall || clusterVersion(c) < DeliverySince {
 		return
 	}
 	for _, s := range c.orderSites(r) {
@@ -88,7 +94,7 @@ func (c *change) shareOrder(old, r RollCall) {
 
 func (c *change) sendOrder(r RollCall, dest fusion.Site) {
 	x, level := c.orderFor(r, dest), fusion.Immediate
-	if opens := r.Site == 0 && x.Cause == "" && len(x.Confirmed) == 0; opens {
+	if opens := r.givenHere() && x.Cause == "" && len(x.Confirmed) == 0; opens {
 		level = fusion.Flash // until it comes, that site's desks have only a message, and its telephones hear nothing
 	}
 	o := op.Op{ID: c.ownOpID(orderRef(r.ID), dest), Type: op.OrderChanged, Precedence: uint8(level),
@@ -110,11 +116,11 @@ func (c *change) takeOrder(x orderOp, o *op.Op, _ uint64) error {
 	}
 	r, known := findRollCall(c, x.ID)
 	switch giver := m.From.Site(); {
-	case giver == o.Origin && !known:
+	case giver == o.Origin && !known: // the sender's order, new to us
 		return c.openOrder(x, m)
-	case giver == o.Origin && r.Site == giver:
+	case giver == o.Origin && r.Site == giver: // news of the sender's order
 		c.changeOrder(r, x, c.self().Number, o.Origin)
-	case giver != c.self().Number || r.Site != 0:
+	case giver != c.self().Number || !r.givenHere():
 		return fusion.E(fusion.NotAllowed, "not_its_own", "order %s isn't between site %d and this one", x.ID, o.Origin)
 	case known: // our own order
 		offline := Missed{}
@@ -166,15 +172,15 @@ func (c *change) openOrder(x orderOp, m Message) error {
 	return nil
 }
 
-// changeOrder adds the confirmations of one site's people, and ends a list with the order. A confirmation counts
-// even after the end, since a cut link may have held it back.
+// changeOrder adds the confirmations of peopleSite's people, and ends the list if the order has ended. A
+// confirmation counts even after the end, since a cut link may have held it back.
 func (c *change) changeOrder(r RollCall, x orderOp, peopleSite, from fusion.Site) {
 	for _, a := range x.Confirmed {
 		i := slices.IndexFunc(r.Called, func(e RollEntry) bool { return e.Unit == a.Unit && e.Net == "" })
 		if i < 0 || a.Unit.Site() != peopleSite || r.Called[i].State == RollAnswered {
 			continue
 		}
-		if strings.HasPrefix(a.How, RollByWord) {
+		if strings.HasPrefix(a.How, RollByWord) { // How ends with the user who spoke with the person: add their site
 			a.How = fusion.Label(foreignName(a.How, from), MaxName)
 		}
 		r.Called[i].State, r.Called[i].At, r.Called[i].How = RollAnswered, a.At, a.How
@@ -185,11 +191,11 @@ func (c *change) changeOrder(r RollCall, x orderOp, peopleSite, from fusion.Site
 	c.saveRollCall(r)
 }
 
-// keepConfirmations carries over the confirmations that may have come from another site after the node that keeps
-// the list has read it.
+// keepConfirmations copies confirmations from the stored list (old) into a node's update of it (r). Another
+// site may have sent them after that node read the list.
 func (r *RollCall) keepConfirmations(old RollCall, self fusion.Site) {
 	for _, e := range old.Called {
-		onlyConfirmedHere := r.Site == 0 && e.Unit.Site() == self
+		onlyConfirmedHere := r.givenHere() && e.Unit.Site() == self
 		if e.State != RollAnswered || onlyConfirmedHere {
 			continue
 		}
@@ -199,6 +205,7 @@ func (r *RollCall) keepConfirmations(old RollCall, self fusion.Site) {
 	}
 }
 
+// orderAgain repeats an order's op for a site that has lost it. name holds the order's ID.
 func (c *change) orderAgain(dest fusion.Site, name string) {
 	if id, err := idIn(name); err == nil {
 		if r, there := findRollCall(c, id); there {

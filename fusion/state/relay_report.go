@@ -12,6 +12,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
+// A report goes to the site above twice: as a short brief, and in full ("the text"). Receipts come back: one
+// when the text has arrived, and one, with a name, when a dispatcher has taken the brief or the text over.
+
 type reportOp struct {
 	Report fusion.ID   `cbor:"1,keyasint"`
 	Thread fusion.ID   `cbor:"2,keyasint"`
@@ -26,7 +29,7 @@ type reportOp struct {
 	ToName string      `cbor:"11,keyasint,omitempty"`
 }
 
-// briefOp has the ID of its report, which saves 16 octets.
+// briefOp is a report's title and figures. The op's own ID is that of the report, which saves 16 octets.
 type briefOp struct {
 	Coded  []byte     `cbor:"1,keyasint"` // the binary form of package report
 	Title  string     `cbor:"2,keyasint"`
@@ -75,10 +78,12 @@ func (c *change) sendReport(r Report) {
 }
 
 func (c *change) sendReportReceipt(r Report) {
-	c.answerReport(r, c.knowsDeliveries(r.Site))
+	knowsBriefs := c.knowsDeliveries(r.Site)
+	c.answerReport(r, knowsBriefs)
 }
 
-// briefSuffix tells the letter with a brief's receipt from the one with the text's, which must not replace it.
+// briefSuffix gives a brief's receipt a subject of its own. Otherwise the text's receipt would replace it
+// while it waits for a link.
 const briefSuffix = "/brief"
 
 // reportReceiptAgain repeats a receipt for a site that was restored.
@@ -90,7 +95,8 @@ func (c *change) reportReceiptAgain(_ fusion.Site, name string) {
 			return
 		}
 		r.Brief, r.Receipt = true, cmp.Or(r.BriefReceipt, r.Receipt)
-		c.answerReport(r, true)
+		const knowsBriefs = true // it was sent a brief's receipt before
+		c.answerReport(r, knowsBriefs)
 	})
 }
 
@@ -108,6 +114,7 @@ func (c *change) answerReport(r Report, knowsBriefs bool) {
 	if x.Note != "" && knowsBriefs {
 		x.Title = fusion.Shorten(r.Form.Title, maxBriefTitle)
 	}
+	// An older release would take this for the text's receipt, so the name says what it is for.
 	if r.Brief && !knowsBriefs && x.Name != "" && clusterVersion(c) >= DeliverySince {
 		x.Name = fusion.Shorten("（仅要点，正文未到）"+x.Name, MaxName) // "(brief only, text not here yet)"
 	}
@@ -152,7 +159,7 @@ func (c *change) takeSiteReport(r Report, o *op.Op) error {
 	switch {
 	case there && old.Site != o.Origin:
 		return fusion.E(fusion.NotAllowed, "not_its_own", "report %s is not of site %d", r.ID, o.Origin)
-	case there && (r.Brief || !old.Brief):
+	case there && (r.Brief || !old.Brief): // we have at least as much already
 		return nil
 	case there:
 		return c.completeBrief(old, r)
@@ -168,6 +175,7 @@ func (c *change) takeSiteReport(r Report, o *op.Op) error {
 	return c.fileReport(r, kv.IDAt(c, r.threadKey()))
 }
 
+// completeBrief replaces a stored brief by the full report r.
 func (c *change) completeBrief(brief, r Report) error {
 	if err := cmp.Or(r.Stage.Check(), r.Form.Check(), c.checkAttachments(r.Form.Photos)); err != nil {
 		return err
@@ -209,13 +217,13 @@ func (c *change) awaitSecondReceipt(r *Report) {
 // takeReportReceipt applies what the site above says of our report. Its receipt replaces one by telephone.
 func (c *change) takeReportReceipt(x reportReceiptOp, o *op.Op, _ uint64) error {
 	receipt := ReportReceipt{At: x.At, By: c.cmd.By, Name: x.Name, Note: x.Note}
-	r, unknown := c.report(x.Report)
+	r, lookupErr := c.report(x.Report)
 	err := cmp.Or(checkLabel("name", x.Name), checkLabel("title", x.Title), checkText(x.Note))
 	// We may have lost the report in a restore. The receipt's note must still reach our dispatchers.
-	if unknown != nil && err == nil && c.instructWithoutReport(x, receipt, o) {
+	if lookupErr != nil && err == nil && c.instructWithoutReport(x, receipt, o) {
 		return nil
 	}
-	if err = cmp.Or(unknown, err); err != nil {
+	if err = cmp.Or(lookupErr, err); err != nil {
 		return err
 	}
 	if r.Incoming || r.To != o.Origin {
@@ -224,9 +232,10 @@ func (c *change) takeReportReceipt(x reportReceiptOp, o *op.Op, _ uint64) error 
 	if slices.ContainsFunc([]Millis{x.Arrived, x.At}, func(t Millis) bool { return t < 0 || t > maxReportTime }) {
 		return bad("bad_time", "a receipt's times are milliseconds since 1970")
 	}
-	c.instructDutyRoom(r, receipt)
+	c.instructDutyRoom(r, receipt) // passes the receipt's note, an instruction from above, to our dispatchers
+	takenOver := x.Name != ""
 	if x.Brief {
-		if x.Name != "" {
+		if takenOver {
 			r.BriefReceipt = &receipt
 			c.logReport(ReportReceivedEntry, r.Incident, x.Name+" "+r.heading()+"（仅要点）") // "(brief only)"
 			c.saveReport(r)
@@ -237,8 +246,9 @@ func (c *change) takeReportReceipt(x reportReceiptOp, o *op.Op, _ uint64) error 
 	if r.State == ReportSigned {
 		r.State = ReportArrived
 	}
+	noWrittenReceipt := r.Receipt == nil || r.Receipt.Phoned
 	// A restored site takes the report over a second time, perhaps with another note.
-	if x.Name != "" && (r.Receipt == nil || r.Receipt.Phoned || (c.hasNoteToSend(receipt) && x.At > r.Receipt.At)) {
+	if takenOver && (noWrittenReceipt || (c.hasNoteToSend(receipt) && x.At > r.Receipt.At)) {
 		r.State, r.Receipt = ReportReceived, &receipt
 		c.logReport(ReportReceivedEntry, r.Incident, x.Name+" "+r.heading())
 	}

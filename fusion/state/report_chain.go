@@ -26,23 +26,25 @@ type ReportChain struct {
 	Draft   fusion.ID `json:"draft,omitzero"`
 	Waiting int       `json:"waiting"` // incoming reports that nobody has taken over
 
-	// Learned is when the time for the first report began; 0: no first report is asked for.
+	// Learned is when the site learned of the incident. The first report's deadlines count from then; 0: no
+	// first report is asked for.
 	Learned Millis       `json:"learned,omitempty"`
 	Phoned  *ReportCall  `json:"phoned,omitempty"`
-	Waived  string       `json:"waived,omitempty"` // why no first report is needed
-	Times   *ReportTimes `json:"times,omitempty"`
+	Waived  string       `json:"waived,omitempty"`  // why no first report is needed
+	Times   *ReportTimes `json:"times,omitempty"`   // the schedule of regular reports
 	Regular Millis       `json:"regular,omitempty"` // when the next of Times is due
-	Raised  Millis       `json:"raised,omitempty"`  // when the report of a higher level is due
+	Raised  Millis       `json:"raised,omitempty"`  // when a rise in the incident's level must be reported
 	// Shift is how far the clock has jumped while the time for the first report ran.
 	Shift    Millis `json:"shift,omitempty"`
-	PhoneDue Millis `json:"phone_due,omitempty"`
-	Due      Millis `json:"due,omitempty"` // the earliest deadline of a written report
+	PhoneDue Millis `json:"phone_due,omitempty"` // the deadline of the report by telephone
+	Due      Millis `json:"due,omitempty"`       // the earliest deadline of a written report
 	// Untold says that the first report was signed, and no report has arrived above yet.
 	Untold bool `json:"-" cbor:"untold,omitempty"`
 
 	MergedInto fusion.ID `json:"merged_into,omitzero"`
 	Exercise   string    `json:"exercise,omitempty"`
-	// Started is the last event before the chain was made. It tells on which side of a clock's jump that was.
+	// Started is the number of the last event before the chain was made. It shows whether the chain was made
+	// before or after a jump of the clock.
 	Started uint64 `json:"-" cbor:"started"`
 }
 
@@ -90,7 +92,8 @@ func (c *change) reportChain(incident fusion.ID) (ReportChain, error) {
 func (c *change) saveChain(ch ReportChain) {
 	ch.updateDeadlines(reportRules(c))
 	c.Save(chainKey(ch.Incident), ch)
-	if k := activeKey().ID(ch.Incident); !ch.Closed || ch.Waiting > 0 {
+	k := activeKey().ID(ch.Incident)
+	if active := !ch.Closed || ch.Waiting > 0; active {
 		c.Set(k, kv.Present)
 	} else {
 		c.Delete(k)
@@ -107,12 +110,14 @@ func (c *change) followIncident(x Incident, levelBefore uint8) {
 	ch := c.chainOf(x)
 	if moreSevere(x.Level, levelBefore) {
 		ch.Learned, ch.Waived = cmp.Or(ch.Learned, x.Began), ""
-		if limit := reportRules(c).Limits[x.Level].Written; ch.Sent > 0 && limit > 0 && !ch.Final {
+		limit := reportRules(c).Limits[x.Level].Written // minutes; 0: none
+		reportingUnderWay := ch.Sent > 0 && !ch.Final
+		if reportingUnderWay && limit > 0 {
 			ch.Raised = earliest(ch.Raised, c.at()+minutes(limit))
 		}
 	}
 	if !ch.Closed {
-		ch.MergedInto = fusion.ID{} // it was opened again, and goes its own way
+		ch.MergedInto = fusion.ID{} // a merged incident that is opened again is separate again
 	}
 	c.saveChain(ch)
 }

@@ -76,7 +76,7 @@ func (c *change) checkIncoming(r Report) error {
 		return err
 	}
 	limit := maxWaitingOfUnit
-	if r.Site != 0 {
+	if fromSite := r.Site != 0; fromSite {
 		limit = maxWaitingOfSite
 	}
 	if len(kv.Keys(c, r.senderKey(waitingReportTag), limit)) == limit {
@@ -85,12 +85,12 @@ func (c *change) checkIncoming(r Report) error {
 	return nil
 }
 
-// fileReport stores an incoming report with the incident of its thread. It opens an incident if there is none
-// with room, whichever report of the thread comes first.
+// fileReport stores an incoming report with the incident of its thread. It opens a new incident if there is
+// none yet, or if that one is full or has another exercise mark.
 func (c *change) fileReport(r Report, incident fusion.ID) error {
 	r.Incoming, r.State, r.At, r.Incident = true, ReportArrived, c.at(), incident
-	known, there := kv.Get[Incident](c, tIncident.OfID(incident))
-	if !there || known.Exercise != r.Exercise || len(kv.Keys(c, reportsKey(incident), maxReports)) == maxReports {
+	existing, there := kv.Get[Incident](c, tIncident.OfID(incident))
+	if !there || existing.Exercise != r.Exercise || len(kv.Keys(c, reportsKey(incident), maxReports)) == maxReports {
 		r.Incident = c.opID("incident")
 		if err := c.openIncidentFor(r.Incident, r.Form, r.Exercise); err != nil {
 			return err
@@ -110,7 +110,8 @@ func (c *change) fileReport(r Report, incident fusion.ID) error {
 		c.Set(r.unitKey(), kv.Present)
 	}
 	c.saveReport(r)
-	ch.Waiting, ch.Learned = ch.Waiting+1, cmp.Or(ch.Learned, c.firstLearned(r))
+	ch.Waiting++
+	ch.Learned = cmp.Or(ch.Learned, c.firstLearned(r))
 	ch.noteKindAndPlace(r.Form)
 	c.saveChain(ch)
 	c.logReport(ReportInEntry, r.Incident, r.Office+" "+r.heading())
@@ -121,6 +122,8 @@ func (c *change) fileReport(r Report, incident fusion.ID) error {
 // along. It says: "Please verify: follow-up received after the exercise; earlier reports were marked".
 const afterExerciseNote = "（请核实：演练结束后收到的续报，此前的报告标为演练）"
 
+// takeFieldReport files a unit's report. During an exercise it gets the exercise's mark, unless something
+// shows that it is real: a real emergency must not be taken for part of the exercise.
 func (c *change) takeFieldReport(x FieldReport) error {
 	c.target = c.cmd.ID.String()
 	unit, there := kv.Get[Unit](c, tUnit.Of(x.Unit))
@@ -140,7 +143,7 @@ func (c *change) takeFieldReport(x FieldReport) error {
 	if r.Exercise != "" && (saysReal || c.hasRealAlert(x.Unit)) {
 		r.Exercise = ""
 	}
-	if r.Exercise != "" && c.self().Exercise == "" && c.clusterReached(GatherSince) {
+	if r.Exercise != "" && c.self().Exercise == "" && c.clusterReached(GatherSince) { // the thread's exercise is over
 		r.Exercise, r.Form.Text = "", fusion.Shorten(afterExerciseNote+r.Form.Text, MaxText)
 	}
 	r.Form.Text = c.withLateNote(r.Form.Text, r.Exercise, x.Written)
@@ -163,7 +166,7 @@ func (c *change) takeFieldReport(x FieldReport) error {
 	if saysReal {
 		c.believeDenial(x.Unit) // makes the unit's marked alerts real
 	}
-	c.announcePlea(r, x.Written)
+	c.announcePlea(r, x.Written) // tells the desks if it reads like a call for help
 	return nil
 }
 
@@ -193,7 +196,7 @@ func (c *change) takeCoded(m Message) error {
 	if same, there := c.findRepeated(m); there {
 		c.addCodedPhotos(same, m)
 		if same.State == ReportReceived && len(m.Attachments) == 0 {
-			c.signAsDutyRoom(m.ID)
+			c.signAsDutyRoom(m.ID) // tells a terminal that the report was taken over already
 		}
 		return nil
 	}
@@ -203,6 +206,7 @@ func (c *change) takeCoded(m Message) error {
 		Stage: reportStages()[coded.Stage], Number: coded.Number, Form: formOf(coded), Unit: m.From, Message: m.ID, Office: unit.Name,
 		By: m.By, Exercise: m.Exercise}
 	r.Form.Text = c.withLateNote(r.Form.Text, r.Exercise, c.writtenAt(m))
+	// Continue the incident of the thread's newest report. With a zero ID, fileReport opens a new one.
 	var incident fusion.ID
 	for i, e := range c.thread(r) {
 		if i == 0 {
@@ -256,6 +260,7 @@ func (c *change) takeCodedFrom(m Message, origin fusion.Site) error {
 	return c.takeCoded(m)
 }
 
+// receiveReport notes that a report was taken over: by our dispatcher, or by telephone at the site above.
 func (c *change) receiveReport(x ReportReceiving) error {
 	r, err := c.report(x.ID)
 	if err = cmp.Or(err, checkLabel("name", x.Name), checkText(x.Note)); err != nil {
@@ -272,7 +277,7 @@ func (c *change) receiveReport(x ReportReceiving) error {
 	r.State, r.Receipt = ReportReceived, &ReportReceipt{At: c.at(), By: c.cmd.By, Name: x.Name, Note: x.Note, Phoned: !r.Incoming}
 	if r.Incoming {
 		r.Receipt.Name = c.personName()
-		r.Receipt.Message = c.instructUnit(r)
+		r.Receipt.Message = c.instructUnit(r) // sends the dispatcher's note to the unit
 		c.endWaiting(r)
 	}
 	c.target = r.ID.String()
@@ -289,12 +294,14 @@ func (c *change) endWaiting(r Report) {
 	ch.Waiting--
 	c.saveChain(ch)
 	c.sendReportReceipt(r)
+	// A report may have a message: the one that carried it in coded form, or the plea that announced it.
 	message := cmp.Or(r.Message, r.pleaID())
 	if r.Message.IsZero() && !kv.Has(c, tMessage.OfID(message)) {
 		return
 	}
 	c.signAsDutyRoom(message)
-	// A terminal or a radio knows only its message, so that is signed for, if it went to this dispatcher.
+	// A terminal or a radio sees only its message's receipts. So sign for the message as this dispatcher's
+	// position or else as their unit; addReceipt refuses a number that the message didn't go to.
 	user, _ := kv.Get[User](c, tUser.Named(c.cmd.By))
 	for _, n := range []fusion.Number{c.deskOf(c.cmd.By).Number, user.Unit} {
 		if n != 0 && c.addReceipt(ReceiptChange{Message: message, Recipient: n, State: Signed}) == nil {

@@ -11,6 +11,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
+// A message from the field may be a call for help, so it must not just be refused. If a recipient can't get
+// it, the duty room stands in: the message goes to the site's dispatchers instead.
+
 // DutyRoomSince is the cluster version since which the duty room gets stray messages of terminals and phones.
 const DutyRoomSince = 10
 
@@ -25,12 +28,12 @@ func DutyRoom(terminal fusion.Number) fusion.Number { return fusion.NewNumber(te
 func (r SendRefusal) PassedOn() bool { return strings.HasPrefix(r.Detail, passedOnPrefix) }
 
 // postOrPassOn accepts a terminal's message, and tells the terminal if the duty room has stood in.
-func (c *change) postOrPassOn(m Message, o *op.Op, files func(Message) error) error {
+func (c *change) postOrPassOn(m Message, o *op.Op, checkFiles func(Message) error) error {
 	m, refusal, err := c.readdress(m)
 	if err != nil {
 		return err
 	}
-	if err := c.acceptMessage(m, files); err != nil || refusal == nil {
+	if err := c.acceptMessage(m, checkFiles); err != nil || refusal == nil {
 		return err
 	}
 	c.tellRefused(o, fusion.E(fusion.FaultOf(refusal), fusion.ReasonOf(refusal), "%s%v", passedOnPrefix, refusal))
@@ -54,9 +57,10 @@ func (c *change) postForPhone(m Message) error {
 // readdress replaces the recipients that can't get a message by the duty room, and returns the refusal for
 // the first of them. The message may be a call for help whose group has ended while it waited for a link.
 func (c *change) readdress(m Message) (_ Message, refusal, err error) {
-	mayNeedHelp := m.HasHelpWords() || !slices.ContainsFunc(m.To, c.mayReadText)
-	if mayNeedHelp && len(c.deskRecipients(m)) == 0 && len(c.dutyReaders(m.From)) > 0 {
-		m.To = append(m.To, DutyRoom(m.From)) // no desk would see a message to another member
+	// Add the duty room if the text asks for help or no recipient can read it, and no desk would see it.
+	needsDesk := m.HasHelpWords() || !slices.ContainsFunc(m.To, c.mayReadText)
+	if needsDesk && len(c.deskRecipients(m)) == 0 && len(c.dutyReaders(m.From)) > 0 {
+		m.To = append(m.To, DutyRoom(m.From))
 	}
 	var reached, missed []fusion.Number
 	for _, to := range m.To {
@@ -69,7 +73,7 @@ func (c *change) readdress(m Message) (_ Message, refusal, err error) {
 			reached = append(reached, to)
 		}
 	}
-	m.DutyRoom = len(reached) < len(m.To) // it was addressed, or stands in for somebody
+	m.DutyRoom = len(reached) < len(m.To) // the duty room was addressed, or stands in for somebody
 	m.PassedOn = len(missed) > 0
 	if !m.DutyRoom {
 		return m, nil, nil
@@ -79,8 +83,8 @@ func (c *change) readdress(m Message) (_ Message, refusal, err error) {
 		noReader := missing("no_position", "the site has no position or dispatcher to read the message")
 		return m, refusal, cmp.Or(refusal, noReader)
 	}
-	room := max(MaxRecipients-len(reached), 1)
-	m.To = append(reached, readers[:min(len(readers), room)]...)
+	maxReaders := max(MaxRecipients-len(reached), 1)
+	m.To = append(reached, readers[:min(len(readers), maxReaders)]...)
 	return c.forDutyRoom(m, missed), refusal, nil
 }
 
@@ -101,6 +105,7 @@ func (c *change) signAsDutyRoom(message fusion.ID) {
 	c.receiptToTerminal(m, Receipt{Message: m.ID, Recipient: DutyRoom(m.From), State: Signed, Steps: steps})
 }
 
+// checkTerminalRecipient returns why a recipient can't get the message of a terminal or a phone, or nil.
 func (c *change) checkTerminalRecipient(from, to fusion.Number) error {
 	if kindOf(c, to) == "" {
 		return c.unknownRecipient(to)
@@ -151,8 +156,8 @@ func (c *change) forDutyRoom(m Message, missed []fusion.Number) Message {
 	if len(missed) == 0 {
 		return m
 	}
-	// A group that still exists is named by number: its name may be hidden from the sender, and the desk
-	// knows it.
+	// Only a group that has ended is called by its name. Other recipients are given by number: their name may
+	// be hidden from the sender, and the desk knows it.
 	name := cmp.Or(c.endedGroupName(missed[0]), missed[0].String())
 	// "[Couldn't be delivered to <name>; passed on to the duty room]"
 	if text := "【发往 " + name + " 未能送达，转值班室】" + m.Text; len(text) <= MaxText {

@@ -27,6 +27,7 @@ func (v *View) Messages(f MessageFilter) ([]Message, error) {
 	if f.With != 0 {
 		prefix = tMailbox.Of(f.With)
 	}
+	// The scan runs backwards, from the highest possible key below the filter's upper bound.
 	var from kv.Key
 	switch {
 	case f.BeforeHLC != 0 && f.BeforeSeq != 0:
@@ -38,8 +39,13 @@ func (v *View) Messages(f MessageFilter) ([]Message, error) {
 	}
 	return kv.Ask(v.r, func(r kv.Source) (out []Message) {
 		kv.Scan(r, prefix, from, descending, func(k kv.Key, id []byte) bool {
+			if len(out) == clampLimit(f.Limit) {
+				return false
+			}
 			// The key ends with the message's HLC and its Seq.
-			if len(out) == clampLimit(f.Limit) || k[:len(k)-u64Octets].LastU64()>>hlcCounterBits < uint64(max(f.Since, 0)) {
+			hlc := k[:len(k)-u64Octets].LastU64()
+			tooOld := hlc>>hlcCounterBits < uint64(max(f.Since, 0))
+			if tooOld {
 				return false
 			}
 			m, _ := kv.Get[Message](r, tMessage.OfID(fusion.ID(id)))
@@ -161,20 +167,20 @@ func (v *View) Call(id fusion.ID) (CallRecord, error) {
 // behind that handover.
 func (v *View) Handovers(position fusion.Number, before fusion.ID, limit int) ([]Handover, error) {
 	return kv.Ask(v.r, func(r kv.Source) (out []Handover) {
-		found := before.IsZero()
+		pastCursor := before.IsZero()
 		kv.Each(r, tHandover.Of(position), nil, descending, func(_ kv.Key, h Handover) bool {
-			if found {
+			if pastCursor {
 				out = append(out, h)
 			}
-			found = found || h.ID == before
+			pastCursor = pastCursor || h.ID == before
 			return len(out) < clampLimit(limit)
 		})
 		return out
 	})
 }
 
-// Displaced returns the user who lost a position to a command that meant to replace somebody else: its sender
-// didn't know yet that the occupant had changed. It is empty if there was none.
+// Displaced returns the user whom a command has just replaced at a position, if that isn't the occupant whom
+// the command's sender expected. Otherwise it returns "".
 func (v *View) Displaced(position fusion.Number, command fusion.ID, expected string) (string, error) {
 	last, err := v.Handovers(position, fusion.ID{}, 1)
 	if err != nil || len(last) == 0 || last[0].ID != command || last[0].From == expected {
@@ -190,15 +196,16 @@ type span struct {
 	limit    int
 }
 
-// newest lists the objects of a time index, the newest first. keep filters them, and may be nil.
-func newest[T any](v *View, index kv.Key, s span, object func(fusion.ID) (T, error), at func(T) Millis, keep func(T) bool) ([]T, error) {
+// newest lists the objects of a time index, the newest first. load reads an object, and timeOf returns its
+// time in the index. keep filters the objects, and may be nil.
+func newest[T any](v *View, index kv.Key, s span, load func(fusion.ID) (T, error), timeOf func(T) Millis, keep func(T) bool) ([]T, error) {
 	var start kv.Key
 	if !s.before.IsZero() {
-		last, err := object(s.before)
+		last, err := load(s.before)
 		if err != nil {
 			return nil, err
 		}
-		start = slices.Clone(index).Time(int64(at(last))).ID(s.before)
+		start = slices.Clone(index).Time(int64(timeOf(last))).ID(s.before)
 	} else if s.to > 0 {
 		start = slices.Clone(index).Time(int64(s.to))
 	}
@@ -206,13 +213,13 @@ func newest[T any](v *View, index kv.Key, s span, object func(fusion.ID) (T, err
 	err := v.try(func(r kv.Source) {
 		kv.Scan(r, index, start, descending, func(k kv.Key, _ []byte) bool {
 			if string(k) == string(start) && !s.before.IsZero() {
-				return true
+				return true // skip the object that the caller has already
 			}
 			// The object's time follows the index's prefix in the key.
 			if Millis(k[len(index):len(index)+u64Octets].LastU64()) < s.from {
 				return false
 			}
-			x, err := object(k.LastID())
+			x, err := load(k.LastID())
 			r.Fail(err)
 			if err == nil && (keep == nil || keep(x)) {
 				out = append(out, x)
