@@ -44,11 +44,11 @@ type upload struct {
 	Owner string    `json:"owner"`
 	Promise
 
-	ensureFiles  func() error // writes its files, once; everybody else waits for that
-	appendMu     sync.Mutex
-	offset       int64     // guarded by Store.mu
-	lastProgress time.Time // guarded by Store.mu
-	dropped      bool      // guarded by Store.mu
+	ensureFiles  func() error // the first call writes the files; other calls wait for it
+	appendMu     sync.Mutex   // held while the upload is written or finished
+	offset       int64        // guarded by Store.mu
+	lastProgress time.Time    // guarded by Store.mu
+	dropped      bool         // guarded by Store.mu
 }
 
 func (u *upload) status() Upload {
@@ -68,7 +68,7 @@ func (s *Store) Begin(id fusion.ID, owner string, p Promise) (Upload, error) {
 		}
 		return Upload{ID: id, Owner: owner, Offset: size, Done: true, Promise: p}, nil
 	}
-	u, status, err := s.begin(id, owner, p)
+	u, status, err := s.openUpload(id, owner, p)
 	if err != nil || status.Offset < u.Size {
 		return status, err
 	}
@@ -79,8 +79,8 @@ func (s *Store) Begin(id fusion.ID, owner string, p Promise) (Upload, error) {
 	return s.finish(u)
 }
 
-// begin returns the existing upload, or opens a new one.
-func (s *Store) begin(id fusion.ID, owner string, p Promise) (*upload, Upload, error) {
+// openUpload returns the existing upload, or opens a new one.
+func (s *Store) openUpload(id fusion.ID, owner string, p Promise) (*upload, Upload, error) {
 	u, err := s.findOrAdd(id, owner, p)
 	if err != nil {
 		return nil, Upload{}, err
@@ -161,23 +161,24 @@ func (s *Store) existing(id fusion.ID, owner string, p Promise) (*upload, error)
 
 // checkQuota checks the quotas and the disk's reserve. s.mu is held.
 func (s *Store) checkQuota(owner string, size int64) error {
-	n, ownerSize, totalSize := 0, size, size
+	ownerUploads, ownerSize, stillToCome := 0, size, size
 	for _, u := range s.uploads {
-		totalSize += u.Size - u.offset
+		stillToCome += u.Size - u.offset
 		if u.Owner == owner {
-			n++
+			ownerUploads++
 			ownerSize += u.Size
 		}
 	}
 	switch {
-	case n >= s.cfg.Uploads || ownerSize > s.cfg.PerOwner:
-		return fusion.E(fusion.Busy, "upload_quota", "you have %d open uploads of %d octets; finish them first", n, ownerSize-size)
-	case totalSize > s.cfg.Total:
+	case ownerUploads >= s.cfg.Uploads || ownerSize > s.cfg.PerOwner:
+		return fusion.E(fusion.Busy, "upload_quota", "you have %d open uploads of %d octets; finish them first", ownerUploads, ownerSize-size)
+	case stillToCome > s.cfg.Total:
 		return fusion.E(fusion.Busy, "upload_quota", "too many uploads at once on this node")
 	}
-	return s.uploadRoom(totalSize)
+	return s.uploadRoom(stillToCome)
 }
 
+// uploadRoom returns an error if the disk has no room for so many more octets of uploads.
 func (s *Store) uploadRoom(octets int64) error {
 	return cmp.Or(s.cfg.Room(octets), s.cfg.UploadRoom(octets))
 }
@@ -191,7 +192,7 @@ func (s *Store) uploadPath(id fusion.ID, ext string) string {
 func (s *Store) create(u *upload) error {
 	data, err := json.Marshal(u)
 	if err == nil {
-		data, err = s.cfg.Vault.Seal(uploadDir, data)
+		data, err = s.cfg.Vault.Seal(uploadDir, data) // uploadDir is a label here, not a path
 	}
 	if err != nil {
 		return err
@@ -279,7 +280,7 @@ func (s *Store) Append(ctx context.Context, id fusion.ID, owner string, offset i
 	if err := s.uploadRoom(u.Size - confirmed); err != nil {
 		return Upload{}, err
 	}
-	n, readErr, err := s.append(ctx, u, confirmed, r)
+	n, readErr, err := s.writeData(ctx, u, confirmed, r)
 	if err != nil {
 		return Upload{}, err
 	}
@@ -293,9 +294,9 @@ func (s *Store) Append(ctx context.Context, id fusion.ID, owner string, offset i
 	return status, readErr
 }
 
-// append writes and syncs the octets from r. readErr means that the sender broke off; what came before is
+// writeData writes and syncs the octets from r. readErr means that the sender broke off; what came before is
 // kept.
-func (s *Store) append(ctx context.Context, u *upload, offset int64, r io.Reader) (n int64, readErr, err error) {
+func (s *Store) writeData(ctx context.Context, u *upload, offset int64, r io.Reader) (n int64, readErr, err error) {
 	f, err := s.cfg.Vault.Resume(s.uploadPath(u.ID, ".part"))
 	if err == nil {
 		_, err = f.Seek(offset, io.SeekStart)
@@ -306,17 +307,18 @@ func (s *Store) append(ctx context.Context, u *upload, offset int64, r io.Reader
 	defer func() { _ = f.Close() }()
 	buf := make([]byte, 64<<10)
 	for readErr == nil && ctx.Err() == nil {
-		var k int
-		if k, readErr = r.Read(buf); k == 0 {
+		var got int
+		got, readErr = r.Read(buf)
+		if got == 0 {
 			continue
 		}
-		if offset+n+int64(k) > u.Size {
+		if offset+n+int64(got) > u.Size {
 			return 0, nil, fusion.E(fusion.BadRequest, "too_long", "more octets came than the %d that were promised", u.Size)
 		}
-		if _, err := f.Write(buf[:k]); err != nil {
+		if _, err := f.Write(buf[:got]); err != nil {
 			return 0, nil, fmt.Errorf("append to upload: %w", err)
 		}
-		n += int64(k)
+		n += int64(got)
 	}
 	if err := s.sync(f); err != nil {
 		return 0, nil, fmt.Errorf("append to upload: %w", err)
@@ -393,7 +395,8 @@ func (s *Store) storeUpload(u *upload) error {
 	return nil
 }
 
-// finishPart finishes the data of a complete upload and returns its hash. It may be repeated.
+// finishPart returns the hash of a complete upload's data. If the file is encrypted, it also appends the
+// authentication tags. It may be repeated.
 func (s *Store) finishPart(part string, size int64) (name string, err error) {
 	f, err := s.cfg.Vault.Resume(part)
 	if err != nil {
@@ -434,7 +437,10 @@ func (s *Store) Sweep() int {
 	s.mu.Lock()
 	var stale []*upload
 	for _, u := range s.uploads {
-		if s.cfg.Now().Sub(u.lastProgress) > s.cfg.StaleAfter && u.appendMu.TryLock() {
+		if s.cfg.Now().Sub(u.lastProgress) <= s.cfg.StaleAfter {
+			continue
+		}
+		if u.appendMu.TryLock() { // spares an upload that is being written; unlocked below
 			stale = append(stale, u)
 		}
 	}
