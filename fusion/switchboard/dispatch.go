@@ -8,6 +8,9 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 )
 
+// These are a console's actions on calls. A call's fields calling, called and ringing are its telephone
+// lines; a console has no line. By and ByUnit name the user who serves the call.
+
 // User is the dispatcher or unit that acts on a call. The caller of this package has checked the user's
 // rights.
 type User struct {
@@ -54,7 +57,7 @@ func (s *Switchboard) Place(by User, req CallRequest) (call Call, err error) {
 			return
 		}
 		c := s.newConsoleCall(by, req)
-		defer func() { call = c.Call }()
+		defer func() { call = c.Call }() // return the call as it is after routing
 		switch d.kind {
 		case ToEmergency:
 			s.callEmergency(c, d, req.Trunk)
@@ -142,7 +145,8 @@ func (s *Switchboard) answerFor(id fusion.ID, by User, pickUp bool) (call Call, 
 			call = c.Call
 			return nil
 		}
-		if pickUp && c.Status == StatusHeld && c.calling != nil && c.called == nil {
+		callerHeldByConsole := c.Status == StatusHeld && c.calling != nil && c.called == nil
+		if pickUp && callerHeldByConsole {
 			s.takeHeldCaller(c, by)
 			call = c.Call
 			return nil
@@ -150,8 +154,8 @@ func (s *Switchboard) answerFor(id fusion.ID, by User, pickUp bool) (call Call, 
 		if err := checkAnswerable(c, by, pickUp); err != nil {
 			return err
 		}
-		// The user now serves the call, unless a console or a robot does. At a position the user always does:
-		// a calling console is still known from c.From.
+		// The answering user now serves the call, unless the console or robot that made it does. In a call with
+		// a position, the answering user replaces that console, which c.From still names.
 		unserved := c.By == "" && c.robot == nil
 		if unserved || c.Position != 0 {
 			c.By, c.ByUnit = by.Name, by.Unit
@@ -162,7 +166,8 @@ func (s *Switchboard) answerFor(id fusion.ID, by User, pickUp bool) (call Call, 
 			}
 		}
 		c.called, c.ringing = nil, nil
-		s.leaveEmergencyQueue(c, false)
+		const gotThrough = false
+		s.leaveEmergencyQueue(c, gotThrough)
 		c.emergency = nil // the dispatcher takes care of it
 		if c.Status == StatusDialling && c.Group != 0 {
 			s.finishInvitation(c)
@@ -217,7 +222,8 @@ func checkAnswerable(c *liveCall, by User, pickUp bool) error {
 	return nil
 }
 
-// Hang ends a call. Only its caller may end an emergency call, unless the console that made it is gone.
+// Hang ends a call. Only its caller or the user who serves it may end an emergency call, unless that user's
+// console is gone.
 func (s *Switchboard) Hang(id fusion.ID, by User) error {
 	return s.withCall(id, func(c *liveCall) error {
 		if c.emergency != nil && !s.mayEnd(c, by) {
@@ -231,7 +237,8 @@ func (s *Switchboard) Hang(id fusion.ID, by User) error {
 		}
 		byDispatcher := !byCaller || by.Unit == c.ByUnit
 		if c.Status == StatusHeld && byDispatcher {
-			c.Status = StatusAnswered // the dispatcher is done with the caller, so nobody has to call back
+			// A call that ends on hold is logged as missed. But the dispatcher is done, so nobody need call back.
+			c.Status = StatusAnswered
 		}
 		s.finish(c, cause)
 		return nil
@@ -267,7 +274,7 @@ func (s *Switchboard) Hold(id fusion.ID) error {
 // holdLine puts a line on hold.
 func (s *Switchboard) holdLine(p *party) {
 	p.seat.Hold(true)
-	p.line.Sit(nil, false)
+	p.line.Sit(nil, false) // the line's speech goes to no seat
 	p.line.Play(OnHold)
 }
 
@@ -280,7 +287,7 @@ func (s *Switchboard) Resume(id fusion.ID) error {
 		for _, p := range c.parties() {
 			if p.seat != nil {
 				p.line.Play(Silence)
-				p.line.Sit(p.seat, !c.Floor)
+				p.line.Sit(p.seat, !c.Floor) // full duplex, unless the call has a floor
 				p.seat.Hold(false)
 			}
 		}
@@ -304,7 +311,7 @@ func (s *Switchboard) Admit(id fusion.ID, by User, group fusion.Number) error {
 		s.setStatus(c, StatusAnswered) // so nobody else answers it meanwhile
 		phase := c.phase
 		s.background(func(ctx context.Context) {
-			if !s.answer(ctx, p) {
+			if !s.ensureAnswered(ctx, p) {
 				return
 			}
 			s.locked(func() {
@@ -320,7 +327,7 @@ func (s *Switchboard) Admit(id fusion.ID, by User, group fusion.Number) error {
 // keepOnlyLine takes a line out of its conversation, and removes all others from the call.
 func (s *Switchboard) keepOnlyLine(c *liveCall, p *party, cause string) {
 	s.nextPhase(c)
-	s.releaseReferrer(c)
+	s.releaseReferrer(c) // hangs up a telephone that was transferring the call
 	c.dismissRobot()
 	c.emergency = nil // the call is no longer for an emergency number
 	s.unseat(p)
@@ -334,20 +341,20 @@ func (s *Switchboard) keepOnlyLine(c *liveCall, p *party, cause string) {
 		}
 	}
 	if p.line.Caller().Unit != 0 { // only an extension remains, so the call uses no outside line
-		s.releaseClassSlot(c)
+		s.releaseClassSlot(c) // it no longer counts against the limit on outside calls
 	}
-	c.calling = p
+	c.calling = p // from now on it counts as the caller
 	c.called, c.ringing = nil, nil
 	c.Group, c.returnTo = 0, 0
 	s.closeTalk(c, cause)
 }
 
-// answer answers a line if necessary. It returns false if the line has gone.
-func (s *Switchboard) answer(ctx context.Context, p *party) bool {
+// ensureAnswered answers a line if necessary. It returns false if the line has gone.
+func (s *Switchboard) ensureAnswered(ctx context.Context, p *party) bool {
 	s.mu.Lock()
-	up := p.answered
+	answered := p.answered
 	s.mu.Unlock()
-	if up {
+	if answered {
 		return true
 	}
 	if p.line.Answer(ctx) != nil {

@@ -24,7 +24,7 @@ func (s *Switchboard) Incoming(line Line, digits string) {
 		}
 		c := s.newCall(from, StatusRinging)
 		c.calling = s.addLine(c, line)
-		if from.Unit == 0 {
+		if fromOutside := from.Unit == 0; fromOutside {
 			s.handleOutside(c, digits)
 			return
 		}
@@ -122,7 +122,7 @@ func (s *Switchboard) intoGroup(c *liveCall, p *party, group fusion.Number, opt 
 		tone = ConferenceJoined
 	}
 	if c.emergency == nil {
-		opt.Gateway = p.line.Caller().Trunk
+		opt.Gateway = p.line.Caller().Trunk // keeps an exercise's speech off a trunk that takes no part
 	}
 	if err := s.seat(p, fusion.GroupTalk(group), opt, duplex); err != nil {
 		s.turnAway(c, p, err)
@@ -146,15 +146,15 @@ func (s *Switchboard) toUnit(c *liveCall, unit fusion.Number) {
 		s.finish(c, BusyHere)
 		return
 	}
-	phone := s.deps.Directory.Extension(unit) && s.deps.Dialler.Registered(unit)
-	if !phone && !s.deps.Directory.Online(unit) {
+	hasTelephone := s.deps.Directory.Extension(unit) && s.deps.Dialler.Registered(unit)
+	if !hasTelephone && !s.deps.Directory.Online(unit) {
 		s.finish(c, NoAnswer)
 		return
 	}
 	c.calling.line.Ringing()
 	s.setStatus(c, StatusRinging)
 	s.setTimeout(c, s.cfg.Unanswered, func() { s.handleUnanswered(c, NoAnswer) })
-	if phone {
+	if hasTelephone {
 		s.ring(c, Target{Unit: unit, From: s.callerID(c)}, func(p *party) { c.called = p })
 	}
 }
@@ -259,12 +259,13 @@ func (s *Switchboard) earlyEventsOf(line Line) *earlyEvents {
 	return e
 }
 
-// handleRingFailure ends a call if only the failed line could have answered it.
+// handleRingFailure handles a dialled line that has failed. An emergency call tries its next trunk. Any
+// other call counts as unanswered, unless it can still be answered elsewhere.
 func (s *Switchboard) handleRingFailure(c *liveCall, cause Cause) {
 	switch {
 	case c.emergency != nil && c.waits():
 		if c.foundNoLine || cause == Overloaded {
-			s.preempt(c)
+			s.preempt(c) // frees a line of the full trunk by ending an automatic call
 		}
 		s.nextTrunk(c)
 	case c.Status != StatusRinging && c.Status != StatusDialling: // e.g. a queued call goes on waiting
@@ -276,10 +277,10 @@ func (s *Switchboard) handleRingFailure(c *liveCall, cause Cause) {
 
 // handleUnanswered ends a call that nobody took. A transferred call returns to where it came from.
 func (s *Switchboard) handleUnanswered(c *liveCall, cause Cause) {
-	if s.returnToReferrer(c, cause) {
+	if s.returnToReferrer(c, cause) { // to the telephone that transferred it
 		return
 	}
-	if c.returnTo == 0 {
+	if c.returnTo == 0 { // no position to return to
 		s.finish(c, cause)
 		return
 	}
@@ -344,7 +345,7 @@ func (s *Switchboard) enqueue(c *liveCall, pos fusion.Number) {
 		phones = append(phones, s.deps.Directory.DutyPhone(pos))
 	}
 	s.ringAll(c, phones)
-	s.watchQueuedCall(c, s.cfg.DutyAfter)
+	s.watchQueuedCall(c, s.cfg.DutyAfter) // calls escalate after that time
 }
 
 // ringAll rings telephones for a waiting call. Those that ring already continue.
@@ -366,15 +367,16 @@ func (s *Switchboard) ringAll(c *liveCall, units []fusion.Number) {
 // escalate rings the duty phone too, again and again until somebody answers. Later the call moves to the
 // overflow position. If there is none, it goes on waiting, because nobody who calls for help is cut off.
 func (s *Switchboard) escalate(c *liveCall) {
+	overflowAfter := s.cfg.DutyAfter + s.cfg.Overflow
 	next := s.deps.Directory.Overflow(c.Position)
-	if next != 0 && next != c.Position && time.Since(c.Since) >= s.cfg.DutyAfter+s.cfg.Overflow {
+	if next != 0 && next != c.Position && time.Since(c.Since) >= overflowAfter {
 		s.moveToPosition(c, next)
 		return
 	}
 	c.forwardCount = 0 // telephones may be forwarded again in each round
 	s.ringAll(c, append(s.deps.Directory.Phones(c.Position), s.deps.Directory.DutyPhone(c.Position)))
 	wait := s.cfg.DutyAfter
-	if left := s.cfg.DutyAfter + s.cfg.Overflow - time.Since(c.Since); left > 0 {
+	if left := overflowAfter - time.Since(c.Since); left > 0 {
 		wait = min(wait, left)
 	}
 	s.watchQueuedCall(c, wait)
@@ -408,16 +410,16 @@ func (s *Switchboard) callOutside(c *liveCall, digits string) {
 	s.ring(c, Target{Digits: rest, Trunk: prefix.Trunk, From: s.callerID(c)}, func(p *party) { c.called = p })
 }
 
-// Answered implements LineEvents. With early set, the line only rings so far.
-func (s *Switchboard) Answered(line Line, early bool) {
+// Answered implements LineEvents. With onlyRinging set, the line only rings so far.
+func (s *Switchboard) Answered(line Line, onlyRinging bool) {
 	s.locked(func() {
 		p := s.lines[line]
 		switch {
-		case p == nil && early:
+		case p == nil && onlyRinging:
 			s.earlyEventsOf(line).rang = true
 		case p == nil:
 			s.earlyEventsOf(line).answered = true
-		case early:
+		case onlyRinging:
 			s.handleRinging(p)
 		case !p.answered:
 			p.answered = true
@@ -438,7 +440,8 @@ func (s *Switchboard) connect(p *party) {
 		}
 	}
 	c.called, c.ringing = p, nil
-	s.leaveEmergencyQueue(c, true)
+	const gotThrough = true
+	s.leaveEmergencyQueue(c, gotThrough)
 	if c.To == 0 {
 		c.To = p.dialledUnit() // the telephone that answered a waiting call
 	}
@@ -574,6 +577,7 @@ func (s *Switchboard) handleLineEnded(p *party, cause Cause) {
 	if p == c.calling && !p.answered && cause == Failed { // our answer didn't set the call up, so nobody has spoken
 		c.Answered = time.Time{}
 	}
+	// If the dispatcher's page had gone, the caller may not have been heard; the call's log entry shows that.
 	c.unheard = s.lacksConsole(c)
 	s.finish(c, cause)
 }

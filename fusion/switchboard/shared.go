@@ -8,7 +8,7 @@ import (
 )
 
 // Messages in which nodes share their calls. Each node sends every change of its calls to all others, and all
-// of its calls to a new node.
+// of its calls to a new node. An orphan is a call whose node is gone or stopping; another node takes it over.
 
 // callVersion is a call as its owner, the node that serves it, describes it.
 type callVersion struct {
@@ -20,8 +20,8 @@ type callVersion struct {
 
 func (v callVersion) ended() bool { return v.Call.Status == StatusEnded }
 
-// hasLine reports whether the other node had the call's line. It didn't if it gave the call up as lost with
-// its node.
+// hasLine reports whether the version's owner has the call's telephone line. An ended call counts as having
+// had it, unless it was ended because its previous node was lost.
 func (v callVersion) hasLine() bool {
 	if v.ended() {
 		return v.Call.Cause != NodeLost
@@ -40,7 +40,7 @@ func (v callVersion) supersedes(other callVersion) bool {
 	case v.ended() != other.ended():
 		return v.ended()
 	}
-	return v.Owner < other.Owner
+	return v.Owner < other.Owner // an arbitrary order, on which all nodes agree
 }
 
 // nodeMessage is one message. A new node gets all calls, including ended ones, and then the list of live calls.
@@ -48,7 +48,7 @@ type nodeMessage struct {
 	Call   *callVersion `json:"call,omitempty"`
 	All    []fusion.ID  `json:"all,omitempty"`    // the sender's live calls
 	Listed bool         `json:"listed,omitempty"` // All is valid, even if it is empty
-	Ask    *callAction  `json:"ask,omitempty"`
+	Ask    *callAction  `json:"ask,omitempty"`    // asks the call's owner to act on it
 	Reply  bool         `json:"reply,omitempty"`
 	Number uint64       `json:"number,omitempty"` // matches a reply with its Ask
 	Fault  *wireError   `json:"fault,omitempty"`  // in a reply: why the action failed
@@ -119,7 +119,7 @@ func (s *Site) handleLocalChange(c Call) {
 	watchers := s.watchers()
 	s.mu.Unlock()
 	if version.ended() {
-		// Another switchboard opened the conversation of a call that was taken over.
+		// If we took the call over, our switchboard didn't open its conversation, so close that here.
 		s.cfg.Talks.CloseCall(fusion.CallTalk(c.ID), string(c.Cause))
 	}
 	for _, f := range watchers {
@@ -158,10 +158,11 @@ func (s *Site) Down(node string) {
 			delete(s.requests, n)
 		}
 	}
-	s.detectOwnStall(time.Now())
-	// Telephone lines are taken over first, because somebody hears nothing. The other calls follow.
-	time.AfterFunc(s.cfg.Grace/lineGraceDivisor, func() { s.markOrphans(node, true) })
-	time.AfterFunc(s.cfg.Grace, func() { s.markOrphans(node, false) })
+	s.detectOwnStall(time.Now()) // if all others went at once, the fault is probably ours
+	// Calls with a telephone line are taken over first, because the person on the line hears nothing meanwhile.
+	const linesOnly, allCalls = true, false
+	time.AfterFunc(s.cfg.Grace/lineGraceDivisor, func() { s.markOrphans(node, linesOnly) })
+	time.AfterFunc(s.cfg.Grace, func() { s.markOrphans(node, allCalls) })
 }
 
 // Hear implements gossip.Handler.
@@ -220,6 +221,7 @@ func (s *Site) handleRemoteCall(node string, version callVersion) {
 	if !changed {
 		return
 	}
+	// Each node opens and closes the call's conversation too, so that consoles can join it there.
 	t := fusion.CallTalk(version.Call.ID)
 	switch {
 	case !version.Call.Talk.IsZero():
@@ -231,7 +233,8 @@ func (s *Site) handleRemoteCall(node string, version callVersion) {
 		f(version.Call)
 	}
 	if version.Orphan {
-		go s.resolveOrphans(false)
+		const overdue = false
+		go s.resolveOrphans(overdue)
 	}
 }
 
@@ -244,32 +247,32 @@ func (s *Site) accept(node string, version callVersion) (previous Call, changed 
 		}
 		return previous, false
 	}
-	c := s.remoteCalls[id]
-	if own, ok := s.board.Call(id); ok && c == nil { // this node serves the call too, and one of the two must yield
-		mine := s.versionOf(own)
-		if version.supersedes(mine) && own.Lined && !version.hasLine() {
+	known := s.remoteCalls[id]
+	if localCall, ok := s.board.Call(id); ok && known == nil { // this node serves the call too, and one of the two must yield
+		localVersion := s.versionOf(localCall)
+		if version.supersedes(localVersion) && localCall.Lined && !version.hasLine() {
 			s.generations[id] = version.Gen + 1 // we have the line, so our version must win
-			mine = s.versionOf(own)
+			localVersion = s.versionOf(localCall)
 		}
-		if !version.supersedes(mine) {
-			s.send(node, nodeMessage{Call: &mine})
+		if !version.supersedes(localVersion) {
+			s.send(node, nodeMessage{Call: &localVersion})
 			return previous, false
 		}
-		previous = own
+		previous = localCall
 		cause := Normal
 		if version.Call.Lined && !version.ended() {
-			cause = Moved
+			cause = Moved // the other node has the line now, so the far end isn't told
 		}
 		s.board.Yield(id, cause)
 		delete(s.generations, id)
-	} else if c != nil {
-		previous = c.Call
-		sameVersion := c.Owner == version.Owner && c.Gen == version.Gen && c.Call.Rev == version.Call.Rev
+	} else if known != nil {
+		previous = known.Call
+		sameVersion := known.Owner == version.Owner && known.Gen == version.Gen && known.Call.Rev == version.Call.Rev
 		if sameVersion { // it is news only if the owner now gives the call up
-			c.orphan = version.Orphan
+			known.orphan = version.Orphan
 			return previous, version.Orphan
 		}
-		if !version.supersedes(c.callVersion) {
+		if !version.supersedes(known.callVersion) {
 			return previous, false
 		}
 	}
@@ -278,7 +281,7 @@ func (s *Site) accept(node string, version callVersion) (previous Call, changed 
 		s.ended.add(version)
 		return previous, true
 	}
-	if c == nil && len(s.remoteCalls) >= maxRemoteCalls {
+	if known == nil && len(s.remoteCalls) >= maxRemoteCalls {
 		s.rejected.Add(1)
 		return previous, false
 	}

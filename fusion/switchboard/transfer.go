@@ -6,6 +6,9 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 )
 
+// The referrer is the telephone that asks for a transfer (SIP REFER). It stays connected, as c.referrer,
+// until somebody takes the call. If it hangs up earlier, c.recall keeps its number.
+
 // Referrer is implemented by a Line whose far end can request a transfer.
 type Referrer interface {
 	// Transferred reports the result of a requested transfer: Normal if somebody else has the other party
@@ -140,13 +143,14 @@ func (s *Switchboard) Join(line, with Line) {
 	})
 }
 
-// join takes the telephone's two lines. The other party of p's call moves into q's call, and replaces q.
+// join connects two calls; p and q are the requesting telephone's lines in them. The other party of p's call
+// moves into q's call, and replaces q.
 func (s *Switchboard) join(p, q *party) error {
 	if q == nil || q.call == p.call {
 		return fusion.E(fusion.NotFound, "call_unknown", "the other call is over")
 	}
 	requester := p
-	if p.call.otherParty(p) == nil { // that call's other party is a console, so the other call's line moves there
+	if p.call.otherParty(p) == nil { // no line can move (a console has none), so move the other way
 		p, q = q, p
 	}
 	moving, target := p.call.otherParty(p), q.call
@@ -155,7 +159,7 @@ func (s *Switchboard) join(p, q *party) error {
 	switch {
 	case moving == nil || !replaceable || transferUnderWay:
 		return fusion.E(fusion.NotAllowed, "transfer", "there are no two parties that could be joined")
-	case requester.line.Caller().Unit == 0 || (moving.isOutside() && s.outsideOnly(target, q)):
+	case requester.line.Caller().Unit == 0 || (moving.isOutside() && s.hasOutsideParty(target, q)):
 		return fusion.E(fusion.NotAllowed, "transfer", "only a dispatcher joins two lines from outside")
 	}
 	tellReferrer(requester, Normal)
@@ -176,8 +180,9 @@ func (s *Switchboard) TakeOver(line, old Line) {
 		if !replaced.answered && !replaced.connected() && line.Caller().Unit != 0 {
 			c := s.newCall(line.Caller(), StatusRinging)
 			c.calling = s.addLine(c, line)
+			const atAnyNumber = 0
 			s.answerPickup(c, func() *liveCall {
-				if ringing := replaced.call; !replaced.gone && s.mayPickUp(c.From.Unit, 0, ringing) {
+				if ringing := replaced.call; !replaced.gone && s.mayPickUp(c.From.Unit, atAnyNumber, ringing) {
 					return ringing
 				}
 				return nil
@@ -211,13 +216,13 @@ func (p *party) connected() bool {
 	return callAnswered && isEnd
 }
 
-// outsideOnly reports whether everybody in a call, apart from one line, is outside. Emergency numbers don't
+// hasOutsideParty reports whether a call has an outside party, not counting one line. Emergency numbers don't
 // count, because anybody may be connected to them.
-func (s *Switchboard) outsideOnly(c *liveCall, except *party) bool {
+func (s *Switchboard) hasOutsideParty(c *liveCall, except *party) bool {
 	if c.Digits != "" && s.isEmergency(c.Digits) {
 		return false
 	}
-	if c.Digits != "" && c.To == 0 {
+	if c.Digits != "" && c.To == 0 { // an outside number was dialled
 		return true
 	}
 	return slices.ContainsFunc(c.parties(), func(p *party) bool { return p != except && p.isOutside() })
@@ -232,8 +237,8 @@ func (s *Switchboard) replace(to *liveCall, leaving, moving *party) {
 	} else {
 		from.called = nil
 	}
-	outside := from.class != "" && to.class == "" && moving.isOutside()
-	if outside { // the outside line still counts against its class
+	classMoves := from.class != "" && to.class == "" && moving.isOutside()
+	if classMoves { // the outside line still counts against the limit of its class of service
 		to.class, from.class = from.class, ""
 	}
 	moving.call = to
@@ -247,11 +252,11 @@ func (s *Switchboard) replace(to *liveCall, leaving, moving *party) {
 	switch to.Status {
 	case StatusAnswered, StatusHeld:
 		s.seatInCall(to, moving)
-		if outside {
+		if classMoves {
 			s.limitDuration(to)
 		}
 	default:
-		moving.line.Play(to.tone())
+		moving.line.Play(to.tone()) // nobody has answered yet
 	}
 	s.publish(to)
 }
