@@ -59,7 +59,7 @@ func (s *seat) describe() seatInfo {
 // handleAsArbiter handles a message from another node to the arbiter. x.mu is held.
 func (x *Exchange) handleAsArbiter(node string, msg nodeMessage) {
 	if x.nodes.arbiter.Node != x.deps.Self || msg.Epoch != x.nodes.arbiter.epoch() {
-		x.send(node, nodeMessage{Refuse: true})
+		x.send(node, nodeMessage{Refuse: true}) // we aren't that epoch's arbiter; the node will try again
 		return
 	}
 	if msg.Input != nil {
@@ -87,8 +87,8 @@ func (x *Exchange) handleAsArbiter(node string, msg nodeMessage) {
 				r.dismiss(s)
 			}
 		}
-		h, talks := r.holder()
-		talksAtNode := talks && r.seats[h.Seat] != nil && r.seats[h.Seat].node == node
+		h, floorTaken := r.holder()
+		talksAtNode := floorTaken && r.seats[h.Seat] != nil && r.seats[h.Seat].node == node
 		if talksAtNode && !reportedBursts[h.Burst] {
 			// The holder has released the floor, but that message was lost.
 			r.handle(floor.Input{Kind: floor.Release, Seat: h.Seat})
@@ -96,6 +96,7 @@ func (x *Exchange) handleAsArbiter(node string, msg nodeMessage) {
 		r.closeIfUnused()
 		r.mu.Unlock()
 	}
+	// A new arbiter's floors wait for the inventories of all nodes. This one has now come.
 	x.nodes.reported[node] = true
 	delete(x.nodes.awaited, node)
 	delete(x.nodes.awaitedSince, node)
@@ -171,14 +172,14 @@ func (x *Exchange) resendHolder(node string, info seatInfo) {
 	if s == nil || s.node != node {
 		return
 	}
-	if h, talks := r.floor.Holder(); talks && h.Seat == s.id {
+	if h, floorTaken := r.floor.Holder(); floorTaken && h.Seat == s.id {
 		return
 	}
 	// The floor answers a Join by saying who talks.
 	r.handle(floor.Input{Kind: floor.Join, Seat: s.id, Who: s.participant()})
 }
 
-// adoptBurst takes over a burst that another node has on the air. Its talker was granted the floor before.
+// adoptBurst takes over a burst that another node has on the air. Its talker needs no second grant.
 func (r *room) adoptBurst(s *seat, in floorRequest) {
 	outs := slices.Clone(r.floor.Handle(time.Now(), in.toInput(time.Now())))
 	outs = slices.DeleteFunc(outs, func(o floor.Output) bool { return o.Type == floor.FloorGranted && o.To == s.id })
@@ -192,17 +193,19 @@ func (r *room) becomeArbiter(a Arbiter) {
 	if r.duplex {
 		return
 	}
-	now, alarms := time.Now(), r.floor.Emergencies()
+	// Open emergencies carry over: those of our old floor, and those that the previous arbiter told us of.
+	now, emergencies := time.Now(), r.floor.Emergencies()
 	if r.follows {
-		alarms = nil // a follower knew only its own seats
+		emergencies = nil // a follower knew only its own seats
 	}
 	r.follows, r.arbiter = false, a
 	r.floor = floor.Resume(r.floor.Config(), a.epoch(), now)
-	r.floor.Alarm(alarms...)
+	r.floor.Alarm(emergencies...)
 	for _, t := range r.talks {
 		r.floor.Alarm(r.exchange.nodes.states[t].State.Alarms...)
 	}
-	switch b := r.onAir; { // a talker whose node was lost, or is about to be found lost, may come back
+	// Tell the floor of a talker whose node is lost, or may be: they may resume before anybody else talks.
+	switch b := r.onAir; {
 	case b != nil && !b.local:
 		r.floor.Missing(b.info.Burst, b.info.Talker)
 	case b == nil:
@@ -213,7 +216,7 @@ func (r *room) becomeArbiter(a Arbiter) {
 	for _, s := range r.joined {
 		feed(floor.Input{Kind: floor.Join, Seat: s.id, Who: s.participant()})
 	}
-	outs = outs[:0] // the seats know who talks, and are told when that changes
+	outs = outs[:0] // drop the answers to these Joins: the seats already know who talks
 	// This node's bursts stay on the air, and their talkers need no second grant.
 	for _, b := range r.carryRequests() {
 		feed(b.toInput(now))
@@ -237,8 +240,9 @@ func (r *room) settle() {
 		return
 	}
 	nodes := &r.exchange.nodes
-	if burst := r.onAir; burst != nil && !burst.local && !nodes.reported[burst.origin] &&
-		slices.Contains(nodes.up, burst.origin) {
+	burst := r.onAir
+	talkerIsRemote := burst != nil && !burst.local
+	if talkerIsRemote && !nodes.reported[burst.origin] && slices.Contains(nodes.up, burst.origin) {
 		return
 	}
 	r.applyOutputs(slices.Clone(r.floor.Settle(time.Now())))
@@ -266,6 +270,7 @@ func (r *room) sendOutputs(outs []floor.Output) {
 	byNode := make(map[string][]floorMessage)
 	for _, o := range outs {
 		s := r.seats[seatOf(o)]
+		// speechNodes lists the other nodes that are up.
 		if s == nil || s.node == thisNode || !slices.Contains(*r.exchange.speechNodes.Load(), s.node) {
 			continue // a node that comes back must not get messages for the seats that it had before
 		}

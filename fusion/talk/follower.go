@@ -8,7 +8,8 @@ import (
 )
 
 // A room follows when another node, the arbiter, decides who gets the floor. Its own floor then only keeps
-// track of this node's seats, and decides nothing.
+// track of this node's seats, and decides nothing. r.tails are bursts that have ended or were replaced, whose
+// last packets may still come. r.lost is the burst that was on the air when its node was lost.
 
 // follow puts a room under another node's floor. r.mu and x.mu are held.
 func (r *room) follow(a Arbiter) {
@@ -32,7 +33,8 @@ func (r *room) follow(a Arbiter) {
 
 // localFloor makes a floor for the seats of this node.
 func (r *room) localFloor(c floor.Config) *floor.Machine {
-	m := floor.New(c, 0)
+	const noEpoch = 0 // this floor grants nothing
+	m := floor.New(c, noEpoch)
 	for _, s := range r.joined {
 		if s.node == thisNode {
 			m.Handle(time.Now(), floor.Input{Kind: floor.Join, Seat: s.id, Who: s.participant()})
@@ -63,7 +65,7 @@ func (r *room) passToArbiter(in floor.Input) {
 		info := s.describe()
 		request.Info = &info
 	case floor.Request, floor.BreakIn, floor.EmergencyRaise:
-		if s.talkerName != "" {
+		if s.talkerName != "" { // the arbiter needs the present talker's name
 			info := s.describe()
 			request.Info = &info
 		}
@@ -80,15 +82,15 @@ func (r *room) passToArbiter(in floor.Input) {
 	r.toArbiter(request)
 }
 
-// stopTalking ends the burst of a seat that releases the floor or leaves. The arbiter would say so, too, but
-// it may be gone, and it has nobody to tell once the seat has left.
+// stopTalking ends the burst of a seat that releases the floor or leaves. We don't wait for the arbiter's
+// BurstEnd: the arbiter may be gone, and its message wouldn't reach a seat that has left.
 func (r *room) stopTalking(s *seat, in floor.Input) {
 	if burst := s.outgoing.Load(); burst != nil {
 		o := floor.Output{Type: floor.BurstEnd, Burst: burst.info.Burst, Ended: floor.Released}
 		if in.Kind == floor.Leave {
 			o.Ended = floor.Left
 		}
-		if in.Ended != 0 {
+		if in.Ended != 0 { // the input names its own cause
 			o.Ended = in.Ended
 		}
 		r.finishBurst(o)
@@ -112,10 +114,10 @@ func (r *room) pushLatePacket(s *seat) bool {
 // nobody else can have been granted the floor. The next arbiter is told that the burst is on the air here.
 func (r *room) resumeLostBurst(s *seat, request floorRequest) bool {
 	lost, previous := r.lost, r.onAir
-	// The burst was already resumed here, and now moves to another leg: a browser's media has come up.
+	// A burst that was resumed here may move on to another leg, for example when a browser's media connects.
 	changesLeg := previous != nil && previous.local && !previous.resumedFrom.IsZero()
 	if previous != nil && (changesLeg || !previous.local) {
-		// The burst to resume still counts as on the air.
+		// The burst to resume isn't in r.lost, since it still counts as on the air.
 		lost = lostBurst{burst: previous.info.Burst, talker: previous.info.Talker, origin: previous.origin,
 			grantNumber: previous.grantNumber, precedence: previous.info.Precedence, emergency: previous.info.Emergency}
 	}
@@ -127,6 +129,7 @@ func (r *room) resumeLostBurst(s *seat, request floorRequest) bool {
 	if hasOtherArbiter && !changesLeg {
 		return false // that arbiter decides
 	}
+	// The higher grant number makes the new burst replace the lost one at every node.
 	r.startBurst(floor.Output{Type: floor.BurstStart, Burst: request.Burst, Talker: s.id, Unit: lost.talker,
 		Precedence: lost.precedence, Emergency: lost.emergency}, lost.grantNumber+1)
 	if changesLeg {
@@ -179,6 +182,7 @@ func (r *room) reportHearing() {
 		if canHear := s.canHear(); s.node == thisNode && canHear != s.reportedHearing {
 			s.reportedHearing = canHear
 			info := s.describe()
+			// A repeated Join updates what the arbiter knows of the seat.
 			r.toArbiter(floorRequest{Kind: floor.Join, Seat: s.id, Talk: s.talk, Info: &info})
 		}
 	}
@@ -202,6 +206,8 @@ func (x *Exchange) applyFloorMessages(messages []floorMessage) {
 	}
 }
 
+// applyFloorMessage carries out one message for a seat; indicate passes it on to the seat's leg. msg.Turn is
+// the grant number, which decides between competing bursts.
 func (r *room) applyFloorMessage(s *seat, msg *floorMessage) {
 	out := msg.output(s.id)
 	switch msg.Type {
@@ -215,7 +221,8 @@ func (r *room) applyFloorMessage(s *seat, msg *floorMessage) {
 		stillTalks := burst != nil && burst.info.Burst == msg.Burst
 		toldToStop := s.lastIndication == lastIndication{Revoked, msg.Burst}
 		if stillTalks && msg.Ended != floor.Released && !toldToStop {
-			// The talker has neither released the floor nor been told to stop: the arbiter took it for lost.
+			// The talker has neither released the floor nor been told to stop: the arbiter thought it was gone.
+			// So tell the talker now.
 			out.Type, out.Revoked = floor.FloorRevoke, floor.RevokeOther
 			r.indicate(out, "", 0)
 			out.Type = floor.BurstEnd
@@ -245,7 +252,8 @@ func (r *room) applyFloorMessage(s *seat, msg *floorMessage) {
 	}
 }
 
-// indicateDeferred tells a seat whose burst had to give way who has the floor.
+// indicateDeferred tells a seat who has the floor, after its own burst was replaced. That message was held
+// back while the seat talked.
 func (r *room) indicateDeferred(s *seat) {
 	if msg := s.deferredMessage; msg != nil {
 		s.deferredMessage = nil

@@ -29,7 +29,7 @@ func (x *Exchange) Patch(id fusion.ID, groups []fusion.Number) error {
 		x.closeUnusedRooms(groups)
 		return err
 	}
-	for _, r := range rooms { // in the order of their numbers
+	for _, r := range rooms { // locked in the order of their groups' numbers
 		r.mu.Lock()
 		defer r.mu.Unlock()
 	}
@@ -127,13 +127,15 @@ func (r *room) reconfigure(c floor.Config) {
 		return
 	}
 	var outs []floor.Output
+	// Merging a single floor gives it the new settings, and keeps its talker and its queue.
 	r.floor, outs = floor.Merge(c, r.exchange.epoch(), time.Now(), r.floor)
 	bursts := []*liveBurst{r.onAir}
 	r.onAir = nil
 	r.applyNewFloor(bursts, outs)
 }
 
-// applyNewFloor continues the burst that the new floor has kept, and carries out what the floor says.
+// applyNewFloor continues the burst that the new floor has kept, and carries out what the floor says. bursts
+// were on the air under the old floors; entries may be nil.
 func (r *room) applyNewFloor(bursts []*liveBurst, outs []floor.Output) {
 	r.onAir = r.survivingBurst(bursts)
 	for _, burst := range bursts {
@@ -160,7 +162,7 @@ func (r *room) applyNewFloor(bursts []*liveBurst, outs []floor.Output) {
 		r.updateListeners()
 	}
 	r.resetTimer()
-	r.notifySiteLegs(noEndCause)
+	r.notifySiteLegs(noEndCause) // tells other sites what is on the air
 	r.publishSoon()
 }
 
@@ -251,14 +253,10 @@ func (x *Exchange) split(patched *room, rooms []*room, outs []floor.Output) {
 	patched.onAir = nil
 	patched.close()
 	for _, o := range outs {
-		seatID := o.To
-		// These have no recipient: the talker's group gets them.
-		if o.Type == floor.BurstStart || o.Type == floor.BurstEnd {
-			seatID = o.Talker
-		}
+		seatID := seatOf(o) // the recipient or, for a burst's start and end, the talker
 		for _, r := range rooms {
 			switch {
-			case r.seats[seatID] == nil || r.follows:
+			case r.seats[seatID] == nil || r.follows: // not this room's seat, or another node's floor decides
 			case o.Type == floor.BurstEnd && !r.isOnAir(o.Burst):
 				r.dropBurst(bursts, o)
 				r.sendOutputs([]floor.Output{o})
@@ -291,6 +289,7 @@ func (r *room) moveSeats(to *room, belongs func(*seat) bool) {
 // burstAfterPatch finds the burst that continues in one of the groups of an ended patch.
 func (r *room) burstAfterPatch(bursts []*liveBurst) *liveBurst {
 	burst := r.survivingBurst(bursts)
+	// A follower's floor knows no holder, so the talker's group decides.
 	if burst != nil && r.follows && burst.talker.talk != r.talks[0] {
 		return nil
 	}
@@ -318,8 +317,9 @@ func (r *room) dropBurst(bursts []*liveBurst, o floor.Output) {
 		burst.talker.outgoing.Store(nil)
 		burst.cause = o.Ended.String()
 		r.logEvent(burst.talker, "ended", burst.info.Burst, burst.cause)
-		r.broadcastEnd(burst, true)
-		r.releasePresses(burst)
+		const cut = true // don't wait for its last packets
+		r.broadcastEnd(burst, cut)
+		r.releasePresses(burst) // devices may hear the same key press in another conversation
 		burst.close()
 	}
 }

@@ -15,7 +15,7 @@ import (
 // recording survives the loss of the talker's node.
 
 // If two bursts compete, the higher grant number (Turn in a message) stays on the air. A burst that was
-// replaced or has ended becomes a tail: it stays open for its last packets.
+// replaced or has ended becomes a tail: it stays open for its last packets. A burst that is cut closes at once.
 
 const (
 	maxEarlyBursts = 64              // bursts whose frames came before their announcement
@@ -75,7 +75,7 @@ func (burst *liveBurst) startMessage() *burstStart {
 func (x *Exchange) handleBurstStart(node string, b burstStart) {
 	r := x.rooms[b.Talk]
 	if r == nil {
-		if b.Talk.Group == 0 {
+		if isCall(b.Talk) {
 			return // the call isn't known here yet; OpenCall queries the other nodes later
 		}
 		var err error
@@ -93,8 +93,8 @@ func (x *Exchange) handleBurstStart(node string, b burstStart) {
 		if b.Turn <= burst.grantNumber || x.rooms[burst.talker.talk] != r {
 			return
 		}
-		// Another site's burst continues over another link: the end of the old stream must not end the new
-		// one.
+		// A known burst with a higher grant number is another site's, which now comes over another link. Close
+		// the old stream now, so that its end can't end the new one.
 		r.endRemoteBurst(burst, burstEnd{Burst: b.Burst, Cause: floor.LinkLost.String(), Cut: true})
 	}
 	r.startRemoteBurst(node, b)
@@ -103,6 +103,7 @@ func (x *Exchange) handleBurstStart(node string, b burstStart) {
 func (r *room) startRemoteBurst(node string, b burstStart) {
 	s := r.seats[b.Seat]
 	if s == nil || s.node != node {
+		// The talker has no seat here, so make one that stands in for it.
 		s = r.exchange.proxySeat(node, seatInfo{ID: b.Seat, Talk: b.Talk, Unit: b.Talker, Name: b.Name,
 			Terminal: b.Terminal, Via: b.Via, Site: b.Site, Net: b.Net})
 	}
@@ -127,10 +128,11 @@ func (r *room) startRemoteBurst(node string, b burstStart) {
 	listeners := r.floor.Hears()
 	for _, l := range r.joined {
 		if slices.Contains(listeners, l.id) {
-			r.attach(burst, l, true)
+			const fromStart = true
+			r.attach(burst, l, fromStart)
 		}
 	}
-	r.notifySiteLegs(noEndCause)
+	r.notifySiteLegs(noEndCause) // tells other sites what is on the air
 	r.publishSoon()
 }
 
@@ -198,11 +200,12 @@ func (x *Exchange) closeTail(burst *liveBurst) {
 		return // it is on the air again
 	}
 	r.tails = slices.DeleteFunc(r.tails, func(t *liveBurst) bool { return t == burst })
-	if burst.local && !burst.finished {
+	if burst.local && !burst.finished { // it was replaced, and nobody has ended it
 		burst.cause = floor.Superseded.String()
 		burst.talker.outgoing.CompareAndSwap(burst, nil)
-		r.indicateDeferred(burst.talker)
-		r.broadcastEnd(burst, true)
+		r.indicateDeferred(burst.talker) // tells the talker who has the floor now
+		const cut = true
+		r.broadcastEnd(burst, cut)
 	}
 	if !burst.finished {
 		r.releasePresses(burst)
@@ -224,7 +227,7 @@ func (x *Exchange) handleBurstEnd(node string, e burstEnd) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.endRemoteBurst(burst, e)
-	r.settle()
+	r.settle() // a new arbiter's floor may have waited for this burst
 	r.closeIfUnused()
 }
 
@@ -235,13 +238,14 @@ func (r *room) endRemoteBurst(burst *liveBurst, e burstEnd) {
 	if r.onAir == burst {
 		r.onAir = nil
 		if e.Cause == nodeLost {
-			r.lost = lostBurst{burst.info.Burst, burst.info.Talker, burst.origin, burst.grantNumber, burst.info.Precedence,
-				burst.info.Emergency}
+			r.lost = lostBurst{burst: burst.info.Burst, talker: burst.info.Talker, origin: burst.origin,
+				grantNumber: burst.grantNumber, precedence: burst.info.Precedence, emergency: burst.info.Emergency}
 		}
 		r.tails = append(r.tails, burst)
 		r.publishSoon()
 	}
-	r.releasePresses(burst) // a device that heard the press here may hear the rest in another conversation
+	// One press of the talk key may go to several conversations; devices may hear its rest in another one.
+	r.releasePresses(burst)
 	if burst.timer != nil {
 		burst.timer.Stop()
 	}
@@ -332,11 +336,11 @@ func (r *room) openBurst(s *seat, info voice.Info, source codec.ID, origin strin
 	burst := &liveBurst{info: info, talker: s, start: start, origin: origin, local: origin == thisNode}
 	burst.recording = r.exchange.deps.Recorder.Begin(BurstInfo{Info: info, Groups: r.groups(), Start: start,
 		Codec: source.String(), Origin: origin})
-	var self voice.Sink
+	var talkerSink voice.Sink
 	if burst.local {
-		self = s.sink()
+		talkerSink = s.sink()
 	}
-	burst.stream = r.exchange.deps.Switch.Open(info, source, burst.recording, self)
+	burst.stream = r.exchange.deps.Switch.Open(info, source, burst.recording, talkerSink)
 	return burst
 }
 

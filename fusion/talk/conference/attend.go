@@ -13,6 +13,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/talk"
 )
 
+// A meeting is one conference as this node sees it. Its participants are the people with a leg at this node;
+// its attendees are what the record says. Run compares the two, and writes the differences to the record.
+
 const viaConsole = "console" // the value of Via for a leg at a console
 
 const (
@@ -40,16 +43,17 @@ func (k *Keeper) Run(ctx context.Context, talks Talks) error {
 	groups := slices.Collect(maps.Keys(k.meetings))
 	k.mu.Unlock()
 	for _, g := range groups {
-		talks.Rules(g)
+		talks.Rules(g) // applies who is muted or removed
 	}
-	defer talks.Subscribe(func(s talk.State) {
+	unsubscribe := talks.Subscribe(func(s talk.State) {
 		k.mu.RLock()
 		isConference := k.meetings[s.Talk.Group] != nil
 		k.mu.RUnlock()
 		if isConference {
 			k.poke()
 		}
-	})()
+	})
+	defer unsubscribe()
 	tick := time.NewTicker(checkEvery)
 	defer tick.Stop()
 	for {
@@ -105,7 +109,7 @@ func (k *Keeper) reconcile(ctx context.Context, talks Talks) {
 				m.rung[a.Who] = a.Rings
 			}
 		}
-		if id := k.deserted(m); !id.IsZero() {
+		if id := k.desertedID(m); !id.IsZero() {
 			k.write(ctx, "a conference that everybody has left goes on", func(ctx context.Context) error {
 				return k.deps.Act(ctx, state.ConferenceActing{Conference: id, Act: state.ActEnd})
 			})
@@ -128,8 +132,8 @@ func (k *Keeper) recordEnded(ctx context.Context) {
 		k.noteParticipants(e.meeting, e.sitting)
 		var people []state.Presence
 		for _, p := range e.meeting.participants {
-			if s := int((p.Talked - p.recordedTalk).Round(time.Second) / time.Second); s > 0 {
-				people = append(people, state.Presence{Unit: p.Unit, Name: p.Name, Via: p.Via, Gone: true, Talked: s})
+			if seconds := int((p.Talked - p.recordedTalk).Round(time.Second) / time.Second); seconds > 0 {
+				people = append(people, state.Presence{Unit: p.Unit, Name: p.Name, Via: p.Via, Gone: true, Talked: seconds})
 			}
 		}
 		for _, attendance := range k.attendances(e.meeting, people) {
@@ -168,7 +172,8 @@ func (k *Keeper) noteParticipants(m *meeting, sitting []talk.Sitting) {
 			m.participants[who] = p
 		}
 		// Of two legs the console counts, since only there can one be the chair.
-		if p.seenAt != now || s.Via == viaConsole {
+		firstLeg := p.seenAt != now
+		if firstLeg || s.Via == viaConsole {
 			p.Sitting = s
 		}
 		p.seenAt = now
@@ -194,12 +199,13 @@ func (k *Keeper) attendanceChanges(m *meeting) []state.Attendance {
 		recordedHere := recordedAtThisSite(attendee) && attendee.Node == k.cfg.Node
 		p := state.Presence{Unit: local.Unit, Name: local.Name, Via: local.Via,
 			Talked: int((local.Talked - local.recordedTalk) / time.Second)}
-		present := now.Sub(local.seenAt) < k.cfg.Grace
+		present := now.Sub(local.seenAt) < k.cfg.Grace // a short gap, as for a reconnection, isn't leaving
 		mayRepeat := now.Sub(local.recordedAt) >= repeatAfter
 		arrivalIsDue := !local.recorded || (!attendee.There() && mayRepeat)
 		changedDevice := recordedAtThisSite(attendee) && attendee.Via != local.Via
 		// A console wins over a leg at another node, since a chair needs one.
 		thisLegCounts := recordedHere || local.Via == viaConsole
+		talkTimeIsDue := local.Talked-local.recordedTalk >= recordTalkTimeEvery
 		switch { // a case without continue adds p to the list
 		case attendee.Removed.On && !recordedHere && p.Talked == 0:
 			continue
@@ -207,7 +213,7 @@ func (k *Keeper) attendanceChanges(m *meeting) []state.Attendance {
 			p.Gone = true
 		case present && !recordedHere && arrivalIsDue:
 			// They have just joined, or the record still shows them as absent.
-		case present && local.Talked-local.recordedTalk >= recordTalkTimeEvery && recordedHere:
+		case present && talkTimeIsDue && recordedHere:
 			// Their speaking time is due to be recorded.
 		case present && changedDevice && thisLegCounts && mayRepeat:
 			// The record must learn their new device.
@@ -266,10 +272,10 @@ func (k *Keeper) calledByOtherSite(m *meeting) (conf state.Conference, out []sta
 	return m.Conference, out
 }
 
-// deserted returns the ID of a conference of this site that must end because nobody has been there for a long
-// time, or zero. While another site is cut off, and for a while after that, people there may still be in the
-// conference.
-func (k *Keeper) deserted(m *meeting) (id fusion.ID) {
+// desertedID returns the ID of a conference of this site that must end because nobody has been there for a
+// long time, or zero. While another site is cut off, and for a while after that, people there may still be
+// in the conference.
+func (k *Keeper) desertedID(m *meeting) (id fusion.ID) {
 	if !k.deps.Leads() {
 		return id
 	}
@@ -278,21 +284,21 @@ func (k *Keeper) deserted(m *meeting) (id fusion.ID) {
 	if m.Group.Site() != k.cfg.Site || m.End != 0 || len(m.Away) > 0 {
 		return id
 	}
-	last := max(m.Start, m.GoesOn)
+	lastActivity := max(m.Start, m.GoesOn) // GoesOn moves on when another site is cut off or returns
 	for _, a := range m.attendees {
 		if a.There() {
 			return id
 		}
-		last = max(last, a.Called, a.Seen)
+		lastActivity = max(lastActivity, a.Called, a.Seen)
 	}
-	if k.deps.Now().Sub(time.UnixMilli(int64(last))) >= endWhenEmptyFor {
+	if k.deps.Now().Sub(time.UnixMilli(int64(lastActivity))) >= endWhenEmptyFor {
 		id = m.ID
 	}
 	return id
 }
 
 // siteChanges returns the other sites whose connection has changed for longer than the grace period. The
-// people at a site can lead a conference only while the site is connected.
+// people at a site can chair a conference only while the site is connected.
 func (k *Keeper) siteChanges(group fusion.Number, m *meeting) (out []state.ConferenceActing) {
 	if !k.deps.Leads() {
 		return nil
@@ -316,7 +322,7 @@ func (k *Keeper) siteChanges(group fusion.Number, m *meeting) (out []state.Confe
 	return out
 }
 
-// noteRecorded notes what has been recorded.
+// noteRecorded notes at each participant that x was written to the record.
 func (m *meeting) noteRecorded(x state.Attendance, now time.Time) {
 	for _, p := range x.People {
 		s := m.participants[state.Person(p.Unit, p.Name)]
