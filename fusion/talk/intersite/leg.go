@@ -12,7 +12,11 @@ import (
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 )
 
-// noRoom is the cause when a neighbour no longer hears a burst, because a more urgent one needs the room.
+// Each site grants the floor by itself, and sends the other its state of the group: who talks, and how many
+// listen. A leg turns bursts here into such states, and the neighbour's states into calls of its seat:
+// seat.Meet asks the floor here for the neighbour's talker, and seat.Over releases it.
+
+// noRoom is the cause when a neighbour stops hearing a burst because a more urgent one needs the bandwidth.
 const noRoom = "no_room"
 
 // leg represents the neighbour in one group. Fields without a comment about locking belong to the session's
@@ -23,7 +27,7 @@ type leg struct {
 	lane    uint8 // in a conference the neighbour has a leg for each speaker; otherwise 0
 	seat    talk.SiteSeat
 	gone    bool         // the group has ended
-	rung    atomic.Int32 // index in ladder of the coding that it gets; atomic, as the voice path reads it
+	rung    atomic.Int32 // its coding, as an index into ladder; atomic, as the voice path reads it
 
 	// Speech from here.
 	current   voice.Info    // the burst on the air, if it goes to the neighbour
@@ -33,11 +37,11 @@ type leg struct {
 	ours      stateRepeater // the group's state here, which is repeated until the neighbour acknowledges it
 
 	// Speech from the neighbour.
-	theirs     remoteState
-	rateWindow time.Time // when the count of its bursts began
-	bursts     int
-	guest      floor.Guest // tracks the neighbour's burst; says when to ask the floor here for it (seat.Meet)
-	speaker    talk.Speaker
+	theirs     remoteState  // the group's latest state there
+	rateWindow time.Time    // when the count of its bursts began
+	bursts     int          // begun since rateWindow
+	guest      floor.Guest  // tracks the neighbour's burst; says when to ask the floor here for it (seat.Meet)
+	speaker    talk.Speaker // who talks there; zero if nobody does
 }
 
 // Unit implements voice.Sink and talk.Leg.
@@ -68,7 +72,7 @@ func (g *leg) Begin(info voice.Info) (handle int, ok bool) {
 // End implements voice.Sink.
 func (g *leg) End(_ voice.Info, handle int) {
 	g.session.out.end(uint16(handle))
-	g.session.post(event{restate: true})
+	g.session.post(event{restate: true}) // other bursts may fit into the link now
 }
 
 // Indicate implements talk.Leg.
@@ -97,11 +101,11 @@ func (g *leg) carries(info voice.Info) bool {
 	return info.Talk.Group == g.group || !g.session.shares(info.Talk.Group)
 }
 
-// onAir updates which burst is on the air here.
-func (g *leg) onAir(info voice.Info, cause string) {
+// handleOnAir notes which burst is on the air here. A burst that this leg doesn't carry counts as silence.
+func (g *leg) handleOnAir(info voice.Info, cause string) {
 	if !g.carries(info) {
 		if cause == "" && !info.Burst.IsZero() {
-			cause = floor.Outranked.String()
+			cause = floor.Outranked.String() // the new burst has displaced the one that we were sending
 		}
 		info = voice.Info{}
 	}
@@ -115,7 +119,8 @@ func (g *leg) onAir(info voice.Info, cause string) {
 	g.updateState(cause)
 }
 
-// updateState updates the group's state, which is what we tell the neighbour about the group.
+// updateState updates the group's state, which is what we tell the neighbour about the group. It names
+// the current burst if the link admits it, and otherwise the last burst and the cause of its end.
 func (g *leg) updateState(cause string) {
 	st := groupState{Hearing: g.listeners, Cause: cmp.Or(cause, g.cause), Away: g.away}
 	if t := g.ours.state.Talk; t != nil {
@@ -145,7 +150,7 @@ func (g *leg) handleIndication(i talk.Indication) {
 		messageType = floor.FloorGranted
 	case talk.Denied:
 		messageType = floor.FloorDeny
-		i.Burst = i.Request
+		i.Burst = i.Request // the burst that was refused
 	case talk.Revoked:
 		messageType = floor.FloorRevoke
 	case talk.Idle:
@@ -167,7 +172,7 @@ func (g *leg) handleIndication(i talk.Indication) {
 	}
 	switch {
 	case messageType == floor.FloorGranted && g.guest.Heard():
-		g.session.in.release(g)
+		g.session.in.release(g) // play the packets that waited for the floor
 	case messageType == floor.FloorDeny:
 		g.session.in.discard(g)
 	}
@@ -204,32 +209,32 @@ func (g *leg) withinRate(st groupState, now time.Time) bool {
 func (g *leg) handleState(st groupState) {
 	g.seat.Hearing(st.Hearing)
 	if st.Rev >= g.theirs.rev {
-		g.handleAbsent(st)
+		g.handleAbsent(st) // notes the sites that aren't heard in the neighbour's conference
 	}
 	isNew, ended, cause := g.theirs.update(st)
 	if !ended.IsZero() {
 		g.session.in.ended(g, ended)
 		g.speaker = talk.Speaker{}
-		if g.guest.Ends(ended) {
+		if mustRelease := g.guest.Ends(ended); mustRelease {
 			g.seat.Over(ended, parseEndCause(cause))
 		}
 	}
-	t := st.Talk
-	if !isNew || t == nil {
+	burst := st.Talk
+	if !isNew || burst == nil {
 		return
 	}
-	site := t.Site
+	site := burst.Site // where the burst was granted; 0: at the neighbour
 	if site == g.session.bridge.cfg.Self || g.group.Site() != g.session.site {
 		site = 0 // only the home site forwards other sites' speech, and nobody speaks in our name
 	}
-	if t.Unit.Site() != cmp.Or(site, g.session.site) {
-		t.Unit = 0 // a site may name only its own units. Forwarded talkers are shown by name and site
+	if burst.Unit.Site() != cmp.Or(site, g.session.site) {
+		burst.Unit = 0 // a site may name only its own units. Forwarded talkers are shown by name and site
 	}
-	g.speaker = talk.Speaker{Burst: t.Burst, Unit: t.Unit, Name: t.Name, Precedence: t.Precedence,
-		Emergency: t.Emergency, Exercise: t.Exercise, Site: site, Net: t.Net}
-	mustRequest := g.guest.Says(floor.Holding{Burst: t.Burst, Unit: t.Unit, Precedence: t.Precedence,
-		Emergency: t.Emergency, Site: site})
-	g.session.in.begin(g, t.Stream, t.Burst)
+	g.speaker = talk.Speaker{Burst: burst.Burst, Unit: burst.Unit, Name: burst.Name, Precedence: burst.Precedence,
+		Emergency: burst.Emergency, Exercise: burst.Exercise, Site: site, Net: burst.Net}
+	mustRequest := g.guest.Says(floor.Holding{Burst: burst.Burst, Unit: burst.Unit, Precedence: burst.Precedence,
+		Emergency: burst.Emergency, Site: site})
+	g.session.in.begin(g, burst.Stream, burst.Burst)
 	if mustRequest {
 		g.seat.Meet(g.speaker)
 	}

@@ -16,7 +16,7 @@ import (
 // which uses the bandwidth that speech leaves.
 
 const (
-	maxUndecided = 50               // packets of a burst that wait until its first state is written
+	maxUndecided = 50               // packets of a burst that may wait for the decision of admit
 	riseAfter    = 3 * time.Second  // how long there must have been more room before a burst uses it
 	maxRiseAfter = 60 * time.Second // the upper limit, as that wait doubles after each failed step up
 	flapWindow   = 10 * time.Second // a step up has failed if it is undone within this time
@@ -51,22 +51,23 @@ type outbound struct {
 
 // stream is one burst on its way out.
 type stream struct {
-	demand          // its rung is what there is room for
+	demand          // demand.rung is the rung that fits the link; currentRung follows it
 	id              uint16
 	burst           fusion.ID
-	begun           bool // the conversation sends its packets
-	onAir           bool // the group's state names the burst
-	decided         bool // admit or leave was called, so packets no longer wait
-	wasSent         bool // it has been sent before
-	currentRung     int  // notLive while it isn't sent
-	betterRungSince time.Time
-	leg             *leg // the leg whose state names it
+	begun           bool      // the conversation sends its packets
+	onAir           bool      // the group's state names the burst
+	decided         bool      // admit or leave was called, so packets no longer wait
+	wasSent         bool      // it has been sent before
+	currentRung     int       // notLive while it isn't sent
+	betterRungSince time.Time // since when a better rung has fitted
+	leg             *leg      // the leg whose state names it
 	numbers         numbering
 	pack            packer
 	waiting         []voice.Packet
 	meter           meter
 }
 
+// carried reports whether the burst is being sent. notLive is the index after the last rung.
 func (st *stream) carried() bool { return st.currentRung < notLive }
 
 func (s *outbound) init(l *session) {
@@ -109,7 +110,7 @@ func (s *outbound) begin(info voice.Info, rung int) uint16 {
 	st := s.streamOf(info)
 	st.begun = true
 	if rung != passThrough {
-		st.best = passThrough + 1 // a burst that begins coded stays coded
+		st.best = passThrough + 1 // a burst that begins transcoded never rises to passThrough
 	}
 	return st.id
 }
@@ -170,7 +171,7 @@ func (s *outbound) limit(l bearer.Live, now time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.budget.setLimits(l, now)
-	s.settledAt = time.Time{}
+	s.settledAt = time.Time{} // makes the next settle reassign the rungs
 	for _, st := range s.byID {
 		st.pack.size, st.pack.maxHeld = l.Size, s.packTime(st)
 	}
@@ -235,8 +236,8 @@ const (
 // packTime returns how much speech of a stream a datagram holds. A single stream gathers no more than
 // necessary. s.mu is held.
 func (s *outbound) packTime(st *stream) time.Duration {
-	l := s.budget.live
-	longest, d := packTime(l, st.currentRung), shortPackTime
+	limits := s.budget.live
+	longest, d := packTime(limits, st.currentRung), shortPackTime
 	for _, other := range s.byID {
 		if other != st && other.carried() {
 			return longest
@@ -247,8 +248,8 @@ func (s *outbound) packTime(st *stream) time.Duration {
 	}
 	rate := max(st.rate, usualOpusRate)
 	for d < longest {
-		spare := l.Rate - controlRate(l) - peakRate(streamRate(l, d, rate), d)
-		if spare >= l.Rate/spareShare {
+		spare := limits.Rate - controlRate(limits) - peakRate(streamRate(limits, d, rate), d)
+		if spare >= limits.Rate/spareShare {
 			break
 		}
 		d += voice.FrameTime
@@ -277,7 +278,7 @@ func (s *outbound) step(st *stream, now time.Time) {
 	}
 	if st.carried() {
 		st.wasSent, st.pack.maxHeld = true, s.packTime(st)
-		// A coded burst stays coded, because switching back would lose what waits for the encoder.
+		// A transcoded burst stays so, because switching back would lose what waits for the encoder.
 		st.best = min(st.currentRung, passThrough+1)
 		s.recoded = append(s.recoded, st.leg)
 	}
@@ -323,7 +324,7 @@ func (s *outbound) takeRecoded() (legs map[*leg]int) {
 func (s *outbound) Deliver(p *voice.Packet, to []voice.Target) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if p.Arrived.After(s.now) { // a latecomer's first packets are older
+	if p.Arrived.After(s.now) { // never go back: a leg that joins in mid-burst gets older packets first
 		s.now = p.Arrived
 	}
 	for _, t := range to {
@@ -352,7 +353,8 @@ func (s *outbound) put(st *stream, p *voice.Packet) {
 
 // sendSpeech sends a datagram of speech, if the budget allows it. s.mu is held.
 func (s *outbound) sendSpeech(d []byte) {
-	if s.emit(d, s.now, false) {
+	const isControl = false
+	if s.emit(d, s.now, isControl) {
 		s.speechSentAt = s.now
 	}
 }
@@ -411,6 +413,7 @@ func (s *outbound) hasPartialDatagram() bool {
 	return false
 }
 
+// count returns how many bursts are being sent.
 func (s *outbound) count() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -208,15 +208,15 @@ func (t *usageWindow) leftForRider(now time.Time, rate int64, speech float64) fl
 func (l *session) updateRider() {
 	r := l.bridge.cfg.Beside
 	carriesSpeech := l.seated
-	riderUsesLink := l.lane != nil
+	riderUsesLink := l.riderLane != nil
 	switch {
 	case r == nil || carriesSpeech == riderUsesLink: // nothing to tell
 	case carriesSpeech:
-		l.lane = &Lane{session: l, out: &l.out}
-		r.Up(l.site, l.lane)
+		l.riderLane = &Lane{session: l, out: &l.out}
+		r.Up(l.site, l.riderLane)
 	default:
-		lane := l.lane
-		l.lane = nil
+		lane := l.riderLane
+		l.riderLane = nil
 		r.Down(l.site, lane)
 	}
 }

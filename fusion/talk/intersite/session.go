@@ -42,10 +42,10 @@ type event struct {
 	onAir      *voice.Info
 	cause      string
 	indication *talk.Indication
-	hearing    int
-	hasHearing bool // hearing is set
-	restate    bool // write the states again, because the available room has changed
-	sound      *decodedSound
+	hearing    int           // how many hear the group here
+	hasHearing bool          // hearing is set
+	restate    bool          // write the states again, because the available bandwidth has changed
+	sound      *decodedSound // the neighbour's speech, back from the decoder
 }
 
 // session is the live speech of one link. Fields that aren't shared belong to the goroutine of run.
@@ -54,24 +54,24 @@ type session struct {
 	link   Link
 	site   fusion.Site
 	bearer string
-	live   bearer.Live
-	delay  time.Duration
+	live   bearer.Live   // the link's limits for speech
+	delay  time.Duration // one way
 	wake   chan struct{}
 
 	eventsMu sync.Mutex
 	events   []event
-	shared   atomic.Pointer[map[fusion.Number]bool]
-	away     atomic.Pointer[[]absentSites] // what the neighbour says about its conferences
+	shared   atomic.Pointer[map[fusion.Number]bool] // the groups that are shared with the neighbour
+	away     atomic.Pointer[[]absentSites]          // sites that aren't heard in the neighbour's conferences
 
-	number           uint64
+	number           uint64 // serial number among this node's sessions
 	up               bool   // the neighbour answers
 	seated           bool   // the neighbour has seats in the groups through this link
 	weSaidStandby    bool   // we have said that speech uses another link
 	theySaidStandby  bool   // the neighbour has said so
 	life             uint32 // increases whenever we start afresh with the neighbour
-	theirLife        uint32
+	theirLife        uint32 // the neighbour's life; 0 while it is disconnected
 	heardAt          time.Time
-	nextBeat         time.Time
+	nextBeat         time.Time // when the next keepalive is due
 	nextSharingCheck time.Time
 	legs             map[groupLane]*leg
 	in               inbound
@@ -79,10 +79,10 @@ type session struct {
 	rateWindow       time.Time // when the count of datagrams began
 	datagrams        int
 
-	out  outbound
-	lane *Lane // nil: the rider hasn't been told of this link
+	out       outbound
+	riderLane *Lane // nil: the rider hasn't been told of this link
 
-	answers atomic.Bool // atomic, as Status reads it too
+	answers atomic.Bool // a copy of up for other goroutines
 	// The neighbour hasn't answered for a while: another link takes over, if there is one.
 	suspect                     atomic.Bool
 	groups                      atomic.Int32
@@ -101,9 +101,9 @@ func newSession(b *Bridge, link Link, p bearer.Profile) *session {
 	return l
 }
 
-// standby reports whether speech uses another link to the neighbour. The site with the lower number chooses
-// among the links of all its nodes, and the other site follows.
-func (l *session) standby() bool {
+// decideStandby reports whether speech uses another link to the neighbour. The site with the lower number
+// chooses among the links of all its nodes, and the other site follows.
+func (l *session) decideStandby() bool {
 	if l.bridge.cfg.Self > l.site {
 		return l.theySaidStandby
 	}
@@ -210,7 +210,7 @@ func (l *session) checkLink(ctx context.Context, now time.Time) {
 		l.bridge.linkChanged(l)
 	}
 	// A link that goes on standby keeps its seats until nobody talks on it.
-	l.seated = l.up && (!l.standby() || (l.seated && l.busy()))
+	l.seated = l.up && (!l.decideStandby() || (l.seated && l.busy()))
 	switch {
 	case !l.seated && len(l.legs) > 0:
 		l.unseatAll(floor.LinkLost)
@@ -383,7 +383,7 @@ func (l *session) handleEvents() {
 			g.listeners = ev.hearing
 			g.updateState(g.cause)
 		case ev.onAir != nil:
-			g.onAir(*ev.onAir, ev.cause)
+			g.handleOnAir(*ev.onAir, ev.cause)
 		case ev.indication != nil:
 			g.handleIndication(*ev.indication)
 		}
@@ -431,13 +431,14 @@ func (l *session) handleDatagram(ctx context.Context, d []byte) {
 }
 
 func (l *session) handleControl(ctx context.Context, msg controlMessage, now time.Time) {
-	if msg.Life != l.theirLife && l.up { // it has forgotten what we said, and numbers its states from the beginning
+	if msg.Life != l.theirLife && l.up {
+		// The neighbour has forgotten what we said, and numbers its states from the beginning.
 		for _, g := range l.legs {
 			g.ours.resend()
 			g.theirs.rev = 0
 		}
 	}
-	last := lowestOpusRung
+	last := lowestOpusRung // the lowest rung that both sites can decode
 	if msg.Codec2 && l.bridge.cfg.Codec2 != nil {
 		last = lowestRung
 	}
@@ -450,7 +451,7 @@ func (l *session) handleControl(ctx context.Context, msg controlMessage, now tim
 	} else if standbyChanged {
 		l.checkLink(ctx, now) // seats must exist before its group states are handled
 	}
-	if msg.PeerLife == l.life {
+	if msg.PeerLife == l.life { // otherwise it acknowledges states of an earlier life of ours
 		for _, a := range msg.Acks {
 			if g := l.legs[groupLane{a.Group, a.Lane}]; g != nil {
 				g.ours.ack(a.Rev, now)
@@ -503,10 +504,11 @@ func (l *session) sendControl(msg controlMessage, now time.Time) {
 		return
 	}
 	if len(b) <= l.live.Size && len(msg.Groups) <= maxGroups && len(msg.Acks) <= maxGroups {
-		l.out.send(b, now, true)
+		const isControl = true
+		l.out.send(b, now, isControl)
 		return
 	}
-	if len(msg.Groups)+len(msg.Acks) < 2 {
+	if len(msg.Groups)+len(msg.Acks) < 2 { // it can't be split any further
 		l.dropped.Add(1)
 		return
 	}
@@ -517,12 +519,12 @@ func (l *session) sendControl(msg controlMessage, now time.Time) {
 
 // split divides a control message that doesn't fit into a datagram. Both parts say the same about the sender.
 func split(msg controlMessage) (first, rest controlMessage) {
-	half, acks := len(msg.Groups)/2, len(msg.Acks)/2
+	groups, acks := len(msg.Groups)/2, len(msg.Acks)/2
 	if len(msg.Groups) == 1 { // it is too large only with the acknowledgements
-		half, acks = 1, 0
+		groups, acks = 1, 0
 	}
 	first, rest = msg, msg
-	first.Groups, rest.Groups = msg.Groups[:half], msg.Groups[half:]
+	first.Groups, rest.Groups = msg.Groups[:groups], msg.Groups[groups:]
 	first.Acks, rest.Acks = msg.Acks[:acks], msg.Acks[acks:]
 	return first, rest
 }

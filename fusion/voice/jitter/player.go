@@ -40,9 +40,9 @@ type Stats struct {
 	Received   uint64
 	Late       uint64        // arrived too late to be played
 	Duplicate  uint64        // arrived a second time
-	Lost       uint64        // never arrived in time, and were hidden
+	Lost       uint64        // never arrived in time, and were concealed
 	Recovered  uint64        // lost packets restored from in-band FEC
-	Malformed  uint64        // couldn't be decoded, and were hidden
+	Malformed  uint64        // couldn't be decoded, and were concealed
 	Overflow   uint64        // dropped because the buffer was full
 	Skipped    uint64        // dropped because the lag was greater than Config.Lag
 	Resyncs    uint64        // jumps of the timestamps
@@ -57,28 +57,28 @@ type Kind uint8
 // The kinds of frames.
 const (
 	Silent Kind = iota // the talker sends nothing, and the frame is zeros
-	Speech             // speech, including hidden losses
+	Speech             // speech, including concealed losses
 )
 
 // Player turns packets into frames. It plays each packet a target delay later than the fastest one would have
 // arrived, and the target follows the jitter. Positions, lengths and lags are in samples at codec.PCMRate.
 type Player struct {
-	cfg      Config
-	id       codec.ID
-	dec      codec.Decoder
-	epoch    time.Time // when the first packet came; position 0
-	timeline timeline
-	seen     history
-	queue    queue
+	cfg          Config
+	codecID      codec.ID
+	dec          codec.Decoder
+	firstArrival time.Time // when the first packet came; position 0
+	timeline     timeline  // maps timestamps to positions; its base is the fastest packet's delay
+	seen         history   // recent sequence numbers, to detect duplicates
+	queue        queue     // waiting packets, sorted by position (at); it holds up to slots packets
 
-	playing      bool
+	playing      bool    // false in the talker's pauses
 	begun        bool    // something has been played already
 	pos          int64   // position of the next sample to decode
 	seq          uint16  // sequence number of the last decoded packet
-	gapConcealed int64   // samples already hidden of the gap before the first packet
-	concealed    int64   // samples hidden since the last packet
+	gapConcealed int64   // samples already concealed of the gap before the first waiting packet
+	concealed    int64   // samples concealed since the last packet
 	fifo         []int16 // decoded samples that haven't been played
-	pace         int64   // minimum number of samples to remove from a frame
+	pace         int64   // minimum number of samples to remove from a frame while catching up
 	draining     bool
 	lagging      bool // more than slack behind the target
 	stats        Stats
@@ -94,7 +94,7 @@ func New(id codec.ID, cfg Config) (*Player, error) {
 	if err != nil {
 		return nil, fmt.Errorf("new jitter player: %w", err)
 	}
-	p := &Player{cfg: cfg, id: id, dec: dec, timeline: timeline{clock: int64(id.Clock())}}
+	p := &Player{cfg: cfg, codecID: id, dec: dec, timeline: timeline{clock: int64(id.Clock())}}
 	p.fifo = make([]int16, 0, 3*codec.MaxPacketSamples)
 	p.queue.init()
 	return p, nil
@@ -103,15 +103,15 @@ func New(id codec.ID, cfg Config) (*Player, error) {
 // Put adds a packet with its arrival time, and copies its payload. It counts packets that can't be used.
 func (p *Player) Put(seq uint16, stamp uint32, payload []byte, arrived time.Time) {
 	p.stats.Received++
-	d, err := codec.Duration(p.id, payload)
+	d, err := codec.Duration(p.codecID, payload)
 	if err != nil || len(payload) > codec.MaxPayload {
 		p.stats.Malformed++
 		return
 	}
-	if p.epoch.IsZero() {
-		p.epoch = arrived
+	if p.firstArrival.IsZero() {
+		p.firstArrival = arrived
 	}
-	arrival, length := samples(arrived.Sub(p.epoch)), samples(d)
+	arrival, length := samples(arrived.Sub(p.firstArrival)), samples(d)
 	at, resync := p.timeline.place(stamp, length, arrival)
 	if resync {
 		p.stats.Resyncs++
@@ -160,20 +160,21 @@ func (p *Player) Stats() Stats {
 
 // Delay returns how far the next sample to play is behind the fastest packet.
 func (p *Player) Delay(now time.Time) time.Duration {
-	return duration(samples(now.Sub(p.epoch)) - p.timeline.base() - (p.pos - int64(len(p.fifo))))
+	return duration(samples(now.Sub(p.firstArrival)) - p.timeline.base() - (p.pos - int64(len(p.fifo))))
 }
 
+// target returns the delay that covers the jitter of 96 % of the packets, within the configured limits.
 func (p *Player) target() int64 {
 	return max(samples(p.cfg.Floor), min(p.timeline.percentile96(), samples(p.cfg.Max)))
 }
 
 // Frame fills dst with the next 20 ms. Call it once every 20 ms.
 func (p *Player) Frame(now time.Time, dst *[codec.FrameSamples]int16) Kind {
-	if p.epoch.IsZero() {
+	if p.firstArrival.IsZero() {
 		clear(dst[:])
 		return Silent
 	}
-	due := samples(now.Sub(p.epoch)) - p.timeline.base() - p.target() // the position that should be playing now
+	due := samples(now.Sub(p.firstArrival)) - p.timeline.base() - p.target() // the position that should be playing now
 	playing := p.playing || p.resume(due)
 	if !playing && len(p.fifo) == 0 {
 		clear(dst[:])
@@ -192,7 +193,7 @@ func (p *Player) Frame(now time.Time, dst *[codec.FrameSamples]int16) Kind {
 	return Speech
 }
 
-// resume starts to play when the first waiting packet is due.
+// resume starts to play when the first waiting packet is due, or the buffer is full.
 func (p *Player) resume(due int64) bool {
 	if p.queue.count == 0 || (p.queue.first().at > due && !p.full()) {
 		return false
@@ -238,7 +239,7 @@ func (p *Player) fill(n int) {
 	}
 }
 
-// step plays the first packet, or hides a part of the gap before it.
+// step plays the first packet, or conceals a part of the gap before it.
 func (p *Player) step() {
 	first := p.queue.first()
 	gap := first.at - p.pos
@@ -255,10 +256,10 @@ func (p *Player) step() {
 	}
 }
 
-// concealGap hides the gap before the first waiting packet, 20 ms at a time. For the last lost packet it uses
-// the FEC copy in the waiting one, if the codec has that.
+// concealGap conceals the gap before the first waiting packet, 20 ms at a time. For the last lost packet it
+// uses the FEC copy in the waiting one, if the codec has that.
 func (p *Player) concealGap(first *slot, gap int64) {
-	if rest := gap - first.length; rest > 0 {
+	if rest := gap - first.length; rest > 0 { // more than one packet is missing
 		n := min(rest, codec.FrameSamples)
 		p.conceal(n)
 		p.pos += n
@@ -269,13 +270,13 @@ func (p *Player) concealGap(first *slot, gap int64) {
 	p.gapConcealed = 0
 	p.pos, p.seq = first.at, first.seq-1
 	if r, ok := p.dec.(codec.Recoverer); ok && gap == first.length {
-		at := len(p.fifo)
+		fifoLen := len(p.fifo)
 		if pcm, err := r.Recover(p.fifo, first.payload, int(gap)); err == nil {
 			p.fifo = pcm
 			p.stats.Recovered++
 			return
 		}
-		p.fifo = p.fifo[:at]
+		p.fifo = p.fifo[:fifoLen]
 	}
 	p.conceal(gap)
 }
@@ -293,11 +294,11 @@ func (p *Player) conceal(n int64) {
 }
 
 func (p *Player) play(first *slot) {
-	at := len(p.fifo)
+	fifoLen := len(p.fifo)
 	pcm, err := p.dec.Decode(p.fifo, first.payload)
 	if err != nil {
 		p.stats.Malformed++
-		p.fifo = p.fifo[:at]
+		p.fifo = p.fifo[:fifoLen]
 		p.conceal(first.length)
 	} else {
 		p.fifo, p.concealed = pcm, 0
@@ -329,8 +330,8 @@ const (
 	catchUpPCM     = 2 * codec.FrameSamples // samples that Shorten needs
 )
 
-// catchUp shortens speech while playing lags. The greatest lag sets the pace, so that the lag is gone in time
-// and doesn't shrink ever more slowly. Each cut may be longer than the pace by up to one pitch period.
+// catchUp shortens speech while playing lags. The pace is set by the greatest lag so far: if it followed the
+// present lag, catching up would get ever slower. A cut may exceed the pace by up to one pitch period.
 func (p *Player) catchUp(due int64) {
 	lag := due - (p.pos - int64(len(p.fifo)))
 	p.lagging = lag >= slack

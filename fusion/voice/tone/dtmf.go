@@ -40,9 +40,9 @@ func indexDigit(d rune) int {
 	return -1
 }
 
-// The requirements for a signal (ITU-T Q.24, table 1, with the values of most administrations). Frequencies
-// within 1.5 % are accepted, and refused beyond 3.5 %. Signals of 40 ms are accepted, and refused if they
-// have 23 ms. A pause of 40 ms separates two signals, while a dropout of 10 ms doesn't.
+// The requirements for a signal (ITU-T Q.24, table 1, with the values of most administrations). A frequency
+// may be off by 1.5 %, but not by 3.5 %. A signal of 40 ms is accepted, and one of 23 ms is refused.
+// A pause of 40 ms separates two signals, while a dropout of 10 ms doesn't.
 const (
 	block  = codec.PCMRate / 100 // the step of the analysis: 10 ms
 	window = 2 * block           // 20 ms, which gives a bandwidth of 50 Hz
@@ -59,18 +59,18 @@ const (
 // Detector detects DTMF signals with Goertzel filters. It requires two pure tones and hardly anything else
 // for three windows in a row, which speech doesn't produce.
 type Detector struct {
-	ring        [window]float64
-	filled      int // samples since the last step
+	samples     [window]float64 // the current window, oldest first
+	filled      int             // samples since the last step
 	hann        [window]float64
-	omega       [8]float64 // the four rows, then the four columns
+	omega       [8]float64 // radians per sample: the four rows, then the four columns
 	coeff       [8]float64
 	outputs     [8]complex128 // the filters' outputs for this window
 	prevOutputs [8]complex128
-	last        byte // the digit that the previous window looked like
+	prevDigit   byte // the digit that the previous window looked like
 	current     byte // the digit being signalled, or 0
-	candidate   byte // the digit in the last count windows
-	count       int
-	gap         int // windows in a row without the current digit
+	candidate   byte // the digit that may be beginning
+	count       int  // windows in a row with the candidate
+	gap         int  // windows in a row without the current digit
 }
 
 // NewDetector makes a detector.
@@ -100,13 +100,13 @@ func (d *Detector) Feed(pcm []int16, events []Event) []Event {
 		n := min(len(pcm), block-d.filled)
 		at := window - block + d.filled
 		for i, s := range pcm[:n] {
-			d.ring[at+i] = float64(s)
+			d.samples[at+i] = float64(s)
 		}
 		d.filled += n
 		pcm = pcm[n:]
 		if d.filled == block {
 			events = d.debounce(d.digitInWindow(), events)
-			copy(d.ring[:], d.ring[block:])
+			copy(d.samples[:], d.samples[block:])
 			d.filled = 0
 		}
 	}
@@ -142,13 +142,13 @@ func (d *Detector) debounce(seen byte, events []Event) []Event {
 	return events
 }
 
-// digitInWindow returns the window's digit, or 0. Between two successive windows the phases show the
-// frequencies to a few Hz. Other frequencies are refused, such as the gliding harmonics of a voice.
+// digitInWindow returns the window's digit, or 0. If the previous window had the same digit, the change of
+// phase gives the frequencies to a few Hz. This refuses near misses, such as a voice's gliding harmonics.
 func (d *Detector) digitInWindow() byte {
 	d.prevOutputs = d.outputs
 	digit, row, column := d.digitByPower()
-	same := digit != 0 && digit == d.last
-	d.last = digit
+	same := digit != 0 && digit == d.prevDigit
+	d.prevDigit = digit
 	if same && !(d.onFrequency(row) && d.onFrequency(4+column)) {
 		return 0
 	}
@@ -164,7 +164,7 @@ func (d *Detector) digitByPower() (digit byte, row, column int) {
 		power[i] = re*re + im*im
 	}
 	total := 0.0
-	for i, s := range d.ring {
+	for i, s := range d.samples {
 		v := s * d.hann[i]
 		total += v * v
 	}
@@ -186,7 +186,7 @@ func (d *Detector) digitByPower() (digit byte, row, column int) {
 // window.
 func (d *Detector) goertzel(i int) complex128 {
 	var s1, s2 float64
-	for k, x := range d.ring {
+	for k, x := range d.samples {
 		s1, s2 = x*d.hann[k]+d.coeff[i]*s1-s2, s1
 	}
 	const norm = math.Sqrt2 / (window * 0.5) // the mean of the Hann window is 0.5
@@ -226,29 +226,29 @@ const lookAhead = 6 * block
 // Muter removes DTMF from speech. Everything else passes unchanged with a delay of 60 ms, so that a signal is
 // detected before its first sample leaves.
 type Muter struct {
-	det   *Detector
-	delay [lookAhead]int16
-	mute  [lookAhead / block]bool // for each block in delay, oldest first
-	part  []int16                 // input that doesn't fill a block yet
-	tail  int                     // blocks still to mute after the signal
+	det     *Detector
+	delay   [lookAhead]int16
+	mute    [lookAhead / block]bool // for each block in delay, oldest first
+	pending []int16                 // input that doesn't fill a block yet
+	tail    int                     // blocks still to mute after the signal
 }
 
 // NewMuter makes a Muter.
-func NewMuter() *Muter { return &Muter{det: NewDetector(), part: make([]int16, 0, block)} }
+func NewMuter() *Muter { return &Muter{det: NewDetector(), pending: make([]int16, 0, block)} }
 
 // Feed appends PCM to dst with a delay of 60 ms and without DTMF, and appends the detected digits to events.
 // Output comes in blocks of 10 ms.
 func (m *Muter) Feed(dst, pcm []int16, events []Event) ([]int16, []Event) {
 	for len(pcm) > 0 {
-		n := min(len(pcm), block-len(m.part))
-		m.part = append(m.part, pcm[:n]...)
+		n := min(len(pcm), block-len(m.pending))
+		m.pending = append(m.pending, pcm[:n]...)
 		pcm = pcm[n:]
-		if len(m.part) < block {
+		if len(m.pending) < block {
 			break
 		}
-		events = m.det.Feed(m.part, events)
+		events = m.det.Feed(m.pending, events)
 		dst = m.shift(dst)
-		m.part = m.part[:0]
+		m.pending = m.pending[:0]
 	}
 	return dst, events
 }
@@ -263,7 +263,7 @@ func (m *Muter) shift(dst []int16) []int16 {
 		clear(dst[at:])
 	}
 	copy(m.delay[:], m.delay[block:])
-	copy(m.delay[lookAhead-block:], m.part)
+	copy(m.delay[lookAhead-block:], m.pending)
 	copy(m.mute[:], m.mute[1:])
 	m.mute[last] = false
 	switch {
