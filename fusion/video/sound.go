@@ -49,7 +49,7 @@ func (s *Source) updateListeners() {
 	for _, v := range s.views {
 		heard = heard || v.listens
 	}
-	wasHeard := s.heard.Swap(heard)
+	wasHeard := s.hasListeners.Swap(heard)
 	if wasHeard == heard {
 		return
 	}
@@ -59,11 +59,11 @@ func (s *Source) updateListeners() {
 }
 
 // Heard reports whether anybody listens. Otherwise sound needn't be encoded.
-func (s *Source) Heard() bool { return s.heard.Load() }
+func (s *Source) Heard() bool { return s.hasListeners.Load() }
 
 // Hear passes a packet of sound to the viewers who listen.
 func (s *Source) Hear(p *Sound) {
-	if !s.heard.Load() || len(p.Payload) == 0 || len(p.Payload) > MaxSound {
+	if !s.hasListeners.Load() || len(p.Payload) == 0 || len(p.Payload) > MaxSound {
 		return
 	}
 	s.mu.Lock()

@@ -11,7 +11,7 @@ import (
 
 // A source gets its packets from an Origin, the gateway's side, in several sizes called layers; layer 0 is
 // the smallest. Each viewer is on a step that its link can carry: moving pictures of one layer, stills, or
-// nothing.
+// nothing. A viewer with a fixedLayer is another switch, which chooses the steps of its own viewers.
 
 // Times and limits of a source.
 const (
@@ -32,12 +32,12 @@ const Unlimited = 1 << 40
 
 // Source is one camera, screen or drone in the switch. Its methods may be called from any goroutine.
 type Source struct {
-	videoSwitch *Switch
-	id          fusion.ID
-	origin      Origin
-	alwaysOn    bool // the Origin is a Brought: it sends even without viewers
-	stats       *counters
-	heard       atomic.Bool // somebody listens; changed with mu held
+	videoSwitch  *Switch
+	id           fusion.ID
+	origin       Origin
+	alwaysOn     bool // the Origin sends even without viewers (interface Brought)
+	stats        *counters
+	hasListeners atomic.Bool // somebody listens to its sound; changed with mu held
 
 	mu             sync.Mutex // also held while an Outlet delivers
 	info           Info
@@ -54,6 +54,7 @@ type Source struct {
 	reservation    reservation // who steers the camera
 }
 
+// batch holds the viewers that get a packet through the same outlet.
 type batch struct {
 	outlet Outlet
 	to     []Target
@@ -164,7 +165,7 @@ func (s *Source) RemoveFor(reason string) {
 	s.videoSwitch.changed()
 }
 
-// Push passes on a packet of the source. Without viewers it is dropped, except that a Brought source keeps
+// Push passes on a packet of the source. Without viewers it is dropped, except that an alwaysOn source keeps
 // its last ones.
 func (s *Source) Push(p *Packet) {
 	now := s.now()
@@ -184,10 +185,10 @@ func (s *Source) Push(p *Packet) {
 		return // kept for the next viewer
 	}
 	switch verdict {
-	case stray:
+	case stray: // its sequence number doesn't fit the layer's stream
 		s.stats.dropped.Add(1)
 		return
-	case restarted:
+	case restarted: // the origin numbers its packets anew
 		for _, v := range s.views {
 			if v.layer == p.Layer {
 				v.needsKey, v.still = true, nil
@@ -231,7 +232,7 @@ func (s *Source) batch(o Outlet) *batch {
 	return &s.batches[len(s.batches)-1]
 }
 
-// watch adds a viewer after its Begin.
+// watch adds a viewer whose sink has accepted the source (Sink.Begin).
 func (s *Source) watch(v *View) error {
 	now := s.now()
 	s.mu.Lock()
@@ -322,7 +323,7 @@ func (s *Source) offer() (o offer) {
 		}
 	}
 	for i := range s.layers {
-		o.reduced[i] = s.layers[i].gop.minRate(o.bps[i])
+		o.reduced[i] = s.layers[i].gop.minRate(o.bps[i]) // the lowest rate with pictures left out
 	}
 	for i := range s.layers {
 		if k := s.layers[i].key; k != nil {
@@ -333,8 +334,8 @@ func (s *Source) offer() (o offer) {
 	return o
 }
 
-// step chooses a viewer's step. A viewer of one fixed layer gets it as soon as it is sent.
-func (s *Source) step(v *View, now time.Time) (to Shown) {
+// chooseStep chooses a viewer's step. A viewer of one fixed layer gets it as soon as it is sent.
+func (s *Source) chooseStep(v *View, now time.Time) (to Shown) {
 	if v.fixedLayer == noFixedLayer {
 		return v.ladder.step(now, s.offer(), s.topLayer(v.maxLayer), v.limit)
 	}
@@ -361,52 +362,53 @@ func (s *Source) adapt(v *View, now time.Time) {
 	if v.ended {
 		return
 	}
-	to := s.step(v, now)
-	if to.Step == Moving && v.needsKey && now.Sub(v.sentAt) > keyWaitNotice && now.Sub(v.since) > keyWaitNotice {
-		to.Why = NoKeyFrame
+	next := s.chooseStep(v, now)
+	waitedLong := now.Sub(v.sentAt) > keyWaitNotice && now.Sub(v.watchingSince) > keyWaitNotice
+	if next.Step == Moving && v.needsKey && waitedLong {
+		next.Why = NoKeyFrame
 	}
-	if to != v.step {
-		if to.Step == Moving && v.step.Step != Moving {
+	if next != v.step {
+		if next.Step == Moving && v.step.Step != Moving {
 			v.needsKey, v.stillRequestedAt = true, time.Time{}
 		}
-		v.step = to
+		v.step = next
 	}
-	effective := to.cappedBy(s.upstream)
+	effective := next.cappedBy(s.upstream)
 	if v.fixedLayer != noFixedLayer {
 		effective = s.upstream // the viewers behind it have steps of their own
 	}
-	if effective != v.shown || !v.begun {
-		v.shown, v.begun = effective, true
+	if effective != v.shown || !v.showCalled {
+		v.shown, v.showCalled = effective, true
 		s.pendingCalls = append(s.pendingCalls, func() { v.sink.Show(v.handle, effective) })
 	}
-	k := s.layers[to.Layer].key
-	switch to.Step {
+	keptKey := s.layers[next.Layer].key
+	switch next.Step {
 	case Moving:
-		if v.needsKey && k != nil && v.still == nil {
-			v.sendKeyFrame(to.Layer, k, now)
+		if v.needsKey && keptKey != nil && v.still == nil { // show the kept key frame until a new one comes
+			v.sendKeyFrame(next.Layer, keptKey, now)
 		}
 		// After a reference picture was left out, full motion can resume only at a key frame.
-		resumesFullMotion := v.dropper.cut && !to.Slower
-		if v.needsKey || v.layer != to.Layer || resumesFullMotion {
-			s.requestKeyFrame(to.Layer, now)
+		resumesFullMotion := v.dropper.cut && !next.Slower
+		if v.needsKey || v.layer != next.Layer || resumesFullMotion {
+			s.requestKeyFrame(next.Layer, now)
 		}
 	case Stills, Nothing:
 		stillRequested := !v.stillRequestedAt.IsZero()
 		// Send the kept key frame if it is newer than the viewer's request, or if the next still is due.
-		unsent := k != nil && k != v.still
-		answersRequest := unsent && stillRequested && k.at.After(v.stillRequestedAt)
-		stillIsDue := unsent && to.Step == Stills && now.Sub(v.stillAt) >= to.Every
+		newToViewer := keptKey != nil && keptKey != v.still
+		answersRequest := newToViewer && stillRequested && keptKey.at.After(v.stillRequestedAt)
+		stillIsDue := newToViewer && next.Step == Stills && now.Sub(v.stillAt) >= next.Every
 		if answersRequest || stillIsDue {
-			v.sendKeyFrame(to.Layer, k, now)
+			v.sendKeyFrame(next.Layer, keptKey, now)
 		} else if stillRequested {
-			s.requestKeyFrame(to.Layer, now)
+			s.requestKeyFrame(next.Layer, now)
 		}
-		if to.Step == Nothing {
+		if next.Step == Nothing {
 			return
 		}
 		// Shortly before the next still is due, make sure that a recent key frame exists.
-		if now.Sub(v.stillAt) >= to.Every-minKeyRequestEvery && (k == nil || now.Sub(k.at) > maxKeyAge) {
-			s.requestKeyFrame(to.Layer, now)
+		if now.Sub(v.stillAt) >= next.Every-minKeyRequestEvery && (keptKey == nil || now.Sub(keptKey.at) > maxKeyAge) {
+			s.requestKeyFrame(next.Layer, now)
 		}
 	}
 }
@@ -471,7 +473,8 @@ func (s *Source) requestRates(now time.Time) {
 			need[v.step.Layer] = max(need[v.step.Layer], bps)
 		}
 		// A smaller layer may exist that nobody has wanted so far.
-		if (v.step.Why == LinkTooThin && v.limit > 0) || v.step.Layer > v.maxLayer {
+		limitedByLink := v.step.Why == LinkTooThin && v.limit > 0
+		if limitedByLink || v.step.Layer > v.maxLayer {
 			tryBelow := int(v.step.Layer)
 			if v.step.Step == Nothing {
 				tryBelow = min(int(v.maxLayer)+1, MaxLayers)
@@ -491,6 +494,7 @@ func (s *Source) requestRates(now time.Time) {
 			}
 		}
 	}
+	// If the pictures come from another switch, tell it the largest layer that is wanted here.
 	if b, ok := s.origin.(Borrowed); ok && layerCount != 0 && layerCount != s.upstreamLayers {
 		s.upstreamLayers = layerCount
 		s.pendingCalls = append(s.pendingCalls, func() { b.Most(uint8(layerCount - 1)) })
@@ -502,7 +506,7 @@ func (s *Source) requestRates(now time.Time) {
 		}
 		if l.requestedRate == 0 {
 			l.resumedAt = now
-			l.rate.discardSpan(now)
+			l.rate.discardSpan(now) // the pause must not lower the measured rate
 		}
 		layer, bps := uint8(i), need[i]
 		l.requestedRate = bps

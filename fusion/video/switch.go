@@ -195,7 +195,7 @@ func (sw *Switch) addView(id fusion.ID, v *View) (*View, error) {
 	v.source = s
 	v.outlet = v.sink.Outlet()
 	v.needsKey = true
-	v.since = s.now()
+	v.watchingSince = s.now()
 	info := s.Info()
 	if !v.accepts(info.Codec) {
 		if o, can := s.origin.(Versatile); can && o.Recode() { // the source switches to a codec that all can show

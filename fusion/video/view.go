@@ -12,21 +12,21 @@ type View struct {
 
 	// Guarded by source.mu.
 	ended              bool
-	listens            bool      // it also gets the source's sound
-	limit              uint64    // bit/s
-	maxLayer           uint8     // the largest layer that it wants
-	fixedLayer         uint8     // the only layer that it gets, plus 1; or noFixedLayer
-	ladder             ladder    // chooses a layer (size of picture), stills or nothing, to fit limit
-	step               Shown     // the result of its own ladder
-	shown              Shown     // what the sink was told: step, limited by Source.upstream
-	begun              bool      // the sink's Show has been called
-	layer              uint8     // the layer that it gets
-	needsKey           bool      // it needs a key frame before anything can be shown
-	since              time.Time // when it began to watch
-	numbers            numbering
-	dropper            frameDropper
-	sentAt             time.Time // when the last packet was sent
-	still              *keyFrame // the last key frame that was sent as a still
+	listens            bool         // it also gets the source's sound
+	limit              uint64       // bit/s
+	maxLayer           uint8        // the largest layer that it wants
+	fixedLayer         uint8        // the only layer that it gets, plus 1; or noFixedLayer
+	ladder             ladder       // chooses a layer (size of picture), stills or nothing, to fit limit
+	step               Shown        // the result of its own ladder
+	shown              Shown        // what the sink was told: step, limited by Source.upstream
+	showCalled         bool         // the sink's Show has been called
+	layer              uint8        // the layer that it gets
+	needsKey           bool         // it needs a key frame before anything can be shown
+	watchingSince      time.Time    // when it began to watch
+	numbers            numbering    // maps the source's sequence numbers and timestamps to the viewer's
+	dropper            frameDropper // leaves out pictures to fit limit
+	sentAt             time.Time    // when the last packet was sent
+	still              *keyFrame    // the last key frame that was sent as a still
 	stillAt            time.Time
 	stillRequestedAt   time.Time // since when a requested still has been missing
 	keyBudgetUsedUntil time.Time // until when it has used up its requests for key frames
@@ -52,7 +52,7 @@ func (v *View) Limit(bps uint64) {
 	now := v.source.now()
 	v.source.adapt(v, now)
 	if v.fixedLayer != noFixedLayer {
-		v.source.requestRates(now) // other viewers depend on it
+		v.source.requestRates(now) // at once, since the sink has viewers of its own
 	}
 }
 
@@ -132,32 +132,35 @@ func (v *View) Close() {
 	v.source.endView(v, "closed")
 }
 
-// findSent finds a packet that the viewer was sent, with the viewer's timestamp.
+// findSent finds a packet that the viewer was sent, with the viewer's timestamp. mapping says how the
+// packet was renumbered; its time is the offset from the source's timestamps to the viewer's.
 func (v *View) findSent(viewerSeq uint16) (Packet, bool) {
-	s, seq, ok := v.numbers.find(viewerSeq)
+	mapping, seq, ok := v.numbers.find(viewerSeq)
 	if !ok {
 		return Packet{}, false
 	}
-	if s.kept { // it was part of a key frame sent from memory
-		if s.key == nil {
+	if mapping.kept { // it was part of a key frame sent from memory
+		if mapping.key == nil {
 			return Packet{}, false
 		}
-		i := int(seq - s.key.packets[0].seq)
-		if i >= len(s.key.packets) {
+		i := int(seq - mapping.key.packets[0].seq)
+		if i >= len(mapping.key.packets) {
 			return Packet{}, false
 		}
-		p := s.key.packet(i)
-		p.Time += s.time
+		p := mapping.key.packet(i)
+		p.Time += mapping.time
 		return p, true
 	}
-	kept := v.source.layers[s.layer].findRecent(seq)
-	if kept == nil {
+	recent := v.source.layers[mapping.layer].findRecent(seq)
+	if recent == nil {
 		return Packet{}, false
 	}
-	return Packet{Layer: s.layer, Marker: kept.marker, Seq: seq, Time: kept.time + s.time, Codec: kept.codec, Payload: kept.payload}, true
+	return Packet{Layer: mapping.layer, Marker: recent.marker, Seq: seq, Time: recent.time + mapping.time,
+		Codec: recent.codec, Payload: recent.payload}, true
 }
 
-// target returns the viewer's numbers for a packet. ok is false if the viewer doesn't get it.
+// target returns the viewer's numbers for a packet. ok is false if the viewer doesn't get it. late says
+// that the packet came out of order.
 func (v *View) target(p *Packet, flags payloadFlags, late bool, now time.Time) (t Target, ok bool) {
 	t = Target{Sink: v.sink, Handle: v.handle}
 	if v.step.Step != Moving {
@@ -170,6 +173,7 @@ func (v *View) target(p *Packet, flags payloadFlags, late bool, now time.Time) (
 		return t, ok
 	}
 	if v.needsKey || p.Layer != v.layer {
+		// The viewer can begin, or change layers, only at a key frame of the layer that its step names.
 		if p.Layer != v.step.Layer || flags&startsKey == 0 {
 			return t, false
 		}
@@ -185,7 +189,7 @@ func (v *View) target(p *Packet, flags payloadFlags, late bool, now time.Time) (
 	}
 	if v.dropper.dropped {
 		v.dropper.dropped = false
-		v.numbers.closeGap(p.Seq)
+		v.numbers.closeGap(p.Seq) // the viewer must not take the dropped packets for losses
 	}
 	t.Seq, t.Time = v.numbers.pass(p.Seq, p.Time)
 	v.sentAt = now

@@ -17,6 +17,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/video/recorder"
 )
 
+// A picture request asks for a still (Seconds is 0) or a clip of a source. Any node that has a recording of
+// that time answers it. If none does, the leader films the source: it records it just for this request.
+
 // Times of a Runner.
 const (
 	pollEvery = 2 * time.Second
@@ -32,7 +35,7 @@ const (
 // Recordings are this node's recordings (recorder.Recorder).
 type Recordings interface {
 	Source(fusion.ID) (video.Info, bool)
-	Recording(source fusion.ID) (now, asked bool)
+	Recording(source fusion.ID) (running, switchedOn bool)
 	Spans(source fusion.ID, from, to time.Time) []recorder.Span
 	Open(source fusion.ID, from, to time.Time) (*recorder.Clip, error)
 }
@@ -96,7 +99,7 @@ func (r *Runner) Run(ctx context.Context) error {
 	tick := time.NewTicker(pollEvery)
 	defer tick.Stop()
 	for {
-		for r.Serve(ctx) {
+		for r.Serve(ctx) { // until no request can be answered
 		}
 		select {
 		case <-ctx.Done():
@@ -124,7 +127,7 @@ func (r *Runner) Serve(ctx context.Context) bool {
 		}
 		err := r.deps.Reply(ctx, q, reply)
 		if err == nil || fusion.FaultOf(err) == fusion.Conflict { // a conflict means that another node was faster
-			r.forget(q.ID)
+			r.stopFilming(q.ID)
 			return true
 		}
 		r.deps.Log.Warn("pictures are not sent", "request", q.ID.String(), "error", err)
@@ -178,7 +181,7 @@ func (r *Runner) postpone(id fusion.ID, wait time.Duration) {
 	r.retryAt[id] = r.deps.Now().Add(wait)
 }
 
-func (r *Runner) forget(id fusion.ID) {
+func (r *Runner) stopFilming(id fusion.ID) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	delete(r.films, id)
@@ -198,12 +201,12 @@ func (r *Runner) fetch(ctx context.Context, q state.PictureRequest) (reply state
 	if sourceKnown && fromOtherSite && !slices.Contains(info.Groups, q.Group) {
 		return state.PictureReply{Reason: "source_not_shown"}, true
 	}
-	from, to, wait := r.span(q, online)
+	from, to, wait := r.findOrFilm(q, online)
 	if wait {
 		return reply, false
 	}
 	reason := "nothing_recorded"
-	if !from.IsZero() {
+	if hasPictures := !from.IsZero(); hasPictures {
 		a, err := r.cut(ctx, q, info, from, to)
 		switch {
 		case err == nil:
@@ -233,9 +236,9 @@ func (r *Runner) age(q state.PictureRequest) time.Duration {
 	return r.deps.Now().Sub(time.UnixMilli(int64(q.At)))
 }
 
-// span returns the part of the recordings that a request asks for, or zero times if there is none here. wait
-// says that it is being filmed.
-func (r *Runner) span(q state.PictureRequest, online bool) (from, to time.Time, wait bool) {
+// findOrFilm returns the recorded period that answers a request; from is zero if this node has none. The
+// leader may then start filming. wait says that the pictures are still being recorded.
+func (r *Runner) findOrFilm(q state.PictureRequest, online bool) (from, to time.Time, wait bool) {
 	now := r.deps.Now()
 	r.mu.Lock()
 	f, filming := r.films[q.ID]
@@ -254,7 +257,7 @@ func (r *Runner) span(q state.PictureRequest, online bool) (from, to time.Time, 
 	if wantsStill && (recording || !online) { // filming couldn't give a newer picture
 		from, to = r.newest(q.Source, now)
 	} else if q.Seconds > 0 {
-		from = time.UnixMilli(int64(min(q.From, q.At)))
+		from = time.UnixMilli(int64(min(q.From, q.At))) // a clip begins no later than it was requested
 		to = from.Add(time.Duration(q.Seconds) * time.Second)
 		if recording && now.Before(to.Add(flushDelay)) {
 			return from, to, true
@@ -263,7 +266,8 @@ func (r *Runner) span(q state.PictureRequest, online bool) (from, to time.Time, 
 			from = time.Time{}
 		}
 	}
-	if from.IsZero() && online && r.deps.Leads() && r.age(q) >= leaderGrace {
+	nothingRecorded := from.IsZero()
+	if nothingRecorded && online && r.deps.Leads() && r.age(q) >= leaderGrace {
 		r.startFilming(q, now)
 		return from, to, true
 	}

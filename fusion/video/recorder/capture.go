@@ -124,7 +124,7 @@ func (c *capture) run() {
 			c.spare = b
 		}
 		if ended {
-			c.cutter.end()
+			c.cutter.endFilm()
 			return
 		}
 		if c.fetch == nil { // the times of a replay aren't comparable with now
@@ -171,7 +171,7 @@ func (c *capture) drain(b []byte) {
 
 // begin makes a new joiner and cutter. It is called for the first packet, and whenever the codec changes.
 func (c *capture) begin(codec video.Codec) {
-	c.cutter.end()
+	c.cutter.endFilm()
 	if src := c.recorder.cfg.Switch.Source(c.id); src != nil {
 		c.info = src.Info()
 	}
@@ -180,8 +180,8 @@ func (c *capture) begin(codec video.Codec) {
 	}
 	c.info.Codec = codec
 	c.joiner = frame.NewJoiner(codec)
-	hasSound := c.cutter.sound || c.info.Powers&video.Sounds != 0
+	hasSound := c.cutter.hasMicrophone || c.info.Powers&video.Sounds != 0
 	c.cutter = cutter{recorder: c.recorder, lastFilmEnd: c.cutter.lastFilmEnd, info: c.info, requestKeyFrame: c.view.KeyFrame,
-		sound: hasSound, fetched: c.fetch != nil}
+		hasMicrophone: hasSound, fetched: c.fetch != nil}
 	c.recorder.catalogue.describe(c.info)
 }

@@ -210,7 +210,7 @@ func TestOurClockMayBeSetWhileACameraIsRecorded(t *testing.T) {
 			sink.drain(sink.pending)
 			sink.pending = nil
 		}
-		sink.cutter.end()
+		sink.cutter.endFilm()
 		spans := r.Spans(id, at(-1e6), at(1e6))
 		slices.SortFunc(spans, func(a, b Span) int { return cmp.Compare(a.Octets, b.Octets) })
 		if len(spans) != 2 {

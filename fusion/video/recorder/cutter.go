@@ -37,7 +37,7 @@ const followsLastFilm, freshStart = true, false
 type sample struct {
 	at   int64 // ticks since the start of the film
 	key  bool
-	data []byte // as in MP4: each unit with its length in front
+	data []byte // as in MP4: each NAL unit with its length in front
 }
 
 // cutter makes MP4 fragments from pictures, and films (files) from fragments. It is for one goroutine.
@@ -48,54 +48,54 @@ type cutter struct {
 	// An older recording from the camera's device: it gets its original times and is protected from deletion.
 	fetched bool
 
-	sets        []byte // the parameter sets in the film's head
-	head        []byte
-	film        *film
-	samples     []sample
-	size        int    // octets of samples
-	fragmentEnd int64  // end of the last fragment
-	stamp       uint32 // RTP timestamp of the last picture
-	at          int64  // time of the last picture in the film
-	arrivedAt   int64  // when the last picture came, by the steady clock, in ms
-	keyFrameAt  int64  // when the last key frame came, in ms
-	retryAt     int64  // after a failure: when to try again, in ms
+	sets          []byte // the codec's parameter sets (SPS, PPS) in the film's head
+	head          []byte // the MP4 header of each new film
+	film          *film
+	samples       []sample // the pictures that aren't written yet
+	size          int      // octets of samples
+	fragmentEnd   int64    // end of the last fragment, in ticks
+	stamp         uint32   // RTP timestamp of the last picture
+	lastPictureAt int64    // time of the last picture in the film, in ticks
+	arrivedAt     int64    // when the last picture came, by the steady clock, in ms
+	keyFrameAt    int64    // when the last key frame came or was requested, in ms
+	retryAt       int64    // after a failure: when to try again, in ms
 	// End of the last film by our clock, in ms; the next film doesn't begin earlier, unless the clock was set
 	// back.
 	lastFilmEnd int64
 	startOffset int64 // clockOffset at the start of the film, in ms
 	steadyStart int64 // start of the film by the steady clock, in ms
-	minDelay    int64 // smallest delay of the film's pictures after their time in the film, in ms
+	minDelay    int64 // smallest lag of a picture's arrival behind its time in the film, in ms
 
-	sound        bool // the source has a microphone
-	headSound    bool // the film's head has a track for sound
-	soundSamples []soundSample
-	soundAt      int64 // time of the last packet of sound
-	soundStamp   uint32
-	soundEnd     int64 // end of the last packet of sound
+	hasMicrophone bool
+	headHasSound  bool // the film's head has a track for sound
+	soundSamples  []soundSample
+	soundAt       int64 // time of the last packet of sound
+	soundStamp    uint32
+	soundEnd      int64 // end of the last packet of sound
 }
 
 // add takes the next picture. arrival is its time by Recorder.steady.
 func (c *cutter) add(pic frame.Picture, arrival int64) {
 	if c.film != nil && arrival-c.arrivedAt > maxGapMS {
-		c.end()
+		c.endFilm()
 	}
 	if pic.Key {
 		c.keyFrameAt = arrival
 		if c.film != nil && abs(c.clockOffset()-c.startOffset) > slackMS {
-			c.end() // our clock was set: the next film gets the new time
+			c.endFilm() // our clock was set: the next film gets the new time
 		}
 		// New parameter sets or a new sound track need a new MP4 header, and so a new film.
 		sets := setsOf(c.info.Codec, pic.Data)
-		headOutdated := !bytes.Equal(sets, c.sets) || c.sound != c.headSound
+		headOutdated := !bytes.Equal(sets, c.sets) || c.hasMicrophone != c.headHasSound
 		if len(sets) > 0 && headOutdated {
-			c.end()
-			head, err := headOf(c.info.Codec, pic.Data, c.sound)
+			c.endFilm()
+			head, err := headOf(c.info.Codec, pic.Data, c.hasMicrophone)
 			if err != nil {
 				c.sets = nil
-				c.recorder.stats.holes.Add(1)
+				c.recorder.stats.holes.Add(1) // counted as an incomplete picture
 				return
 			}
-			c.sets, c.head, c.headSound = sets, head, c.sound
+			c.sets, c.head, c.headHasSound = sets, head, c.hasMicrophone
 		}
 	} else if c.keyFrameAt != 0 && arrival-c.keyFrameAt > maxKeyIntervalMS {
 		c.keyFrameAt = arrival
@@ -110,15 +110,15 @@ func (c *cutter) add(pic frame.Picture, arrival int64) {
 			return
 		}
 	}
-	at := c.timeOf(pic.Time, arrival)
+	at := c.place(pic.Time, arrival)
 	if len(c.samples) > 0 {
 		span := at - c.samples[0].at
 		fragmentFull := span >= maxFragment || c.size >= maxFragmentOctets
 		if fragmentFull || (pic.Key && span >= minFragment) {
-			c.write(at)
+			c.writeFragment(at)
 			filmFull := at >= msToTicks(int64(c.recorder.cfg.Film/time.Millisecond))
 			if pic.Key && c.film != nil && filmFull {
-				c.end()
+				c.endFilm()
 				if !c.begin(pic.Time, arrival, followsLastFilm) {
 					return
 				}
@@ -142,7 +142,7 @@ func (c *cutter) begin(stamp uint32, arrival int64, follows bool) bool {
 	switch {
 	case follows:
 		start = c.lastFilmEnd + max(0, c.minDelay)
-	case start < c.lastFilmEnd && start >= c.lastFilmEnd-slackMS:
+	case start < c.lastFilmEnd && start >= c.lastFilmEnd-slackMS: // avoid a small overlap
 		start = c.lastFilmEnd
 	}
 	f, err := c.recorder.newFilm(c.info, start, c.head, c.fetched)
@@ -155,7 +155,7 @@ func (c *cutter) begin(stamp uint32, arrival int64, follows bool) bool {
 	c.steadyStart = start - offset
 	c.minDelay = arrival - c.steadyStart
 	c.stamp, c.arrivedAt = stamp, arrival
-	c.at, c.fragmentEnd = 0, 0
+	c.lastPictureAt, c.fragmentEnd = 0, 0
 	c.soundSamples, c.soundAt, c.soundEnd = c.soundSamples[:0], 0, 0
 	return true
 }
@@ -170,20 +170,21 @@ func (c *cutter) clockOffset() int64 {
 
 func abs(ms int64) int64 { return max(ms, -ms) }
 
+// fail reports a failed write and pauses the recording.
 func (c *cutter) fail(err error, now int64) {
 	c.recorder.noteError(err)
 	c.retryAt = now + retryAfterMS
 }
 
-// timeOf returns a picture's time in the film. It follows the camera's clock as long as that is close to
-// ours.
-func (c *cutter) timeOf(stamp uint32, arrival int64) int64 {
-	at := c.at + int64(int32(stamp-c.stamp))
+// place returns a picture's time in the film. It follows the camera's clock as long as that is close to
+// the steady clock. It also notes the picture as the last one.
+func (c *cutter) place(stamp uint32, arrival int64) int64 {
+	at := c.lastPictureAt + int64(int32(stamp-c.stamp))
 	if elapsed := msToTicks(arrival - c.steadyStart); at < elapsed-slack || at > elapsed+slack {
-		at = max(elapsed, c.at+1)
+		at = max(elapsed, c.lastPictureAt+1)
 	}
 	at = max(at, 0)
-	c.stamp, c.at, c.arrivedAt = stamp, at, arrival
+	c.stamp, c.lastPictureAt, c.arrivedAt = stamp, at, arrival
 	c.minDelay = min(c.minDelay, arrival-c.steadyStart-ticksToMS(at))
 	return at
 }
@@ -191,17 +192,17 @@ func (c *cutter) timeOf(stamp uint32, arrival int64) int64 {
 // flushIdle writes the current fragment if no picture has come for a while.
 func (c *cutter) flushIdle(now int64) {
 	if len(c.samples) > 0 && now-c.arrivedAt > flushAfterMS {
-		c.write(c.samples[len(c.samples)-1].at + frameTicks)
+		c.writeFragment(c.samples[len(c.samples)-1].at + frameTicks)
 	}
 }
 
-// end closes the film.
-func (c *cutter) end() {
+// endFilm closes the film.
+func (c *cutter) endFilm() {
 	if c.film == nil {
 		return
 	}
 	if n := len(c.samples); n > 0 {
-		c.write(c.samples[n-1].at + frameTicks)
+		c.writeFragment(c.samples[n-1].at + frameTicks)
 	}
 	if c.film != nil { // a failed write has closed the film already
 		if err := c.film.finish(); err != nil {
@@ -211,8 +212,8 @@ func (c *cutter) end() {
 	c.film = nil
 }
 
-// write makes a fragment of the pictures up to a time, and writes it to disk.
-func (c *cutter) write(until int64) {
+// writeFragment makes a fragment of the pictures up to a time, and writes it to disk.
+func (c *cutter) writeFragment(until int64) {
 	p, data := c.assemble(c.fragmentEnd, until, uint32(len(c.film.fragments)+1))
 	n := uint64(len(c.samples))
 	c.samples, c.size = c.samples[:0], 0
@@ -230,7 +231,7 @@ func (c *cutter) write(until int64) {
 	}
 	c.fragmentEnd = p.time + int64(p.span)
 	c.lastFilmEnd = c.film.start + ticksToMS(c.fragmentEnd)
-	c.recorder.noteError(nil)
+	c.recorder.noteError(nil) // clears an earlier failure
 	c.recorder.stats.pictures.Add(n)
 	c.recorder.stats.octets.Add(uint64(len(data)))
 }

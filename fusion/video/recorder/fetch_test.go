@@ -65,9 +65,9 @@ func TestAGapIsFilledByTheCamerasOwnRecorder(t *testing.T) {
 	r.cfg.Always = nil
 	c := &cutter{recorder: r, info: video.Info{ID: id, Name: "坝顶", Codec: video.H264}, requestKeyFrame: func() {}}
 	c.record(dvr.list, 0, 20)
-	c.end()
+	c.endFilm()
 	c.record(dvr.list, 60, 20)
-	c.end()
+	c.endFilm()
 	clip := video.Clip{From: time.UnixMilli(began), To: time.UnixMilli(began + 90_000)}
 	for _, want := range [][2]int64{{20, 60}, {80, 90}} { // the gaps, in seconds
 		got, err := r.Fetch(t.Context(), src, clip)

@@ -164,7 +164,7 @@ func TestWhatWasRecordedPlays(t *testing.T) {
 			if p := probeClip(t, clip); p.frames() < 160 {
 				t.Errorf("while it is recorded, there are %+v", p)
 			}
-			cut.end()
+			cut.endFilm()
 			if clip, err = r.Open(id, at(0), at(1000)); err != nil {
 				t.Fatal(err)
 			}
@@ -187,7 +187,7 @@ func TestAnyStretchPlays(t *testing.T) {
 	list := tenSecondsOfVideo(t, video.H264, "-bf", "0")
 	cut.record(list, 0, 50)
 	cut.record(list, 100, 10) // after a gap
-	cut.end()
+	cut.endFilm()
 	if n := len(r.catalogue.films[id]); n != 4 {
 		t.Errorf("there are %d films", n)
 	}
@@ -242,7 +242,7 @@ func TestAPictureThatIsHeldUpMakesNoGap(t *testing.T) {
 			pic.Time = uint32(n) * second / 10
 			cut.add(pic, arrival)
 		}
-		cut.end()
+		cut.endFilm()
 		films := r.catalogue.films[id]
 		if len(films) != 6 {
 			t.Fatalf("there are %d films", len(films))
@@ -272,7 +272,7 @@ func TestAnotherSizeIsAnotherStretch(t *testing.T) {
 		nonKey[i] = frame.Picture{Time: small[i].Time, Data: small[1+i%19].Data}
 	}
 	cut.record(nonKey, 20, 60) // no key frame for a minute
-	cut.end()
+	cut.endFilm()
 	spans := r.Spans(id, at(0), at(1e6))
 	if len(spans) != 2 || !spans[1].From.Equal(at(10)) {
 		t.Fatalf("the stretches are %+v", spans)
@@ -329,7 +329,7 @@ func TestWhatIsBeingRecordedCanBeKept(t *testing.T) {
 	if err := os.CopyFS(crash, os.DirFS(r.cfg.Dir)); err != nil {
 		t.Fatal(err)
 	}
-	cut.end()
+	cut.endFilm()
 	for name, dir := range map[string]string{"closed": r.cfg.Dir, "left by a crash": crash} {
 		reopened := open(t, Config{Dir: dir})
 		if s := reopened.Spans(id, at(0), at(1e6)); len(s) != 1 || !s[0].Kept || s[0].To.Sub(s[0].From) < 18*time.Second {
@@ -352,7 +352,7 @@ func TestTheOldestGoesFirstAndWhatIsKeptStays(t *testing.T) {
 	cut := cutter{recorder: r, info: video.Info{ID: id, Codec: video.H264}, requestKeyFrame: func() {}}
 	list := tenSecondsOfVideo(t, video.H264, "-bf", "0")
 	cut.record(list, 0, 100)
-	cut.end()
+	cut.endFilm()
 	filmSize := r.catalogue.films[id][0].size
 	if err := r.Keep(id, at(0), at(10), true); err != nil {
 		t.Fatal(err)
@@ -374,7 +374,7 @@ func TestTheOldestGoesFirstAndWhatIsKeptStays(t *testing.T) {
 	}
 	limit = used() - 1
 	cut.record(list, 100, 20)
-	cut.end()
+	cut.endFilm()
 	if got := fmt.Sprint(starts()); got != "[0 100]" {
 		t.Errorf("on a full disk: %s are left", got)
 	}
@@ -413,7 +413,7 @@ func TestACameraWhoseClockJumpsIsRecordedByOurs(t *testing.T) {
 		pic.Time = uint32(n)*second/10 + []uint32{0, 3600 * second, 4_000_000_000}[n/100]
 		cut.add(pic, began+int64(n)*100)
 	}
-	cut.end()
+	cut.endFilm()
 	spans := r.Spans(id, at(-1e6), at(1e6))
 	if len(spans) != 1 || spans[0].From.Sub(at(0)).Abs() > time.Second || spans[0].To.Sub(at(30)).Abs() > 3*time.Second {
 		t.Fatalf("spans are %+v, want one of about 30 s", spans)

@@ -32,8 +32,8 @@ func (c *cutter) addSound(data []byte, stamp uint32, arrival int64) {
 	if err != nil {
 		return
 	}
-	c.sound = true
-	if c.film == nil || !c.headSound || len(c.soundSamples) >= maxSoundSamples {
+	c.hasMicrophone = true
+	if c.film == nil || !c.headHasSound || len(c.soundSamples) >= maxSoundSamples {
 		return
 	}
 	// Follow the microphone's clock while it is close to ours, and never overlap the previous packet.

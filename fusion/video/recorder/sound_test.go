@@ -13,7 +13,7 @@ import (
 // and spans two films.
 func TestSoundIsRecordedWithThePictures(t *testing.T) {
 	r := open(t, Config{Film: 20 * time.Second})
-	cut := cutter{recorder: r, info: video.Info{ID: id, Codec: video.H264}, requestKeyFrame: func() {}, sound: true}
+	cut := cutter{recorder: r, info: video.Info{ID: id, Codec: video.H264}, requestKeyFrame: func() {}, hasMicrophone: true}
 	enc, err := codec.NewEncoder(codec.Params{ID: codec.Opus})
 	if err != nil {
 		t.Fatal(err)
@@ -33,7 +33,7 @@ func TestSoundIsRecordedWithThePictures(t *testing.T) {
 			}
 		}
 	}
-	cut.end()
+	cut.endFilm()
 	for _, q := range []struct{ from, to, seconds float64 }{{0, 1000, 40}, {15, 25, 12}} {
 		clip, err := r.Open(id, at(q.from), at(q.to))
 		if err != nil {

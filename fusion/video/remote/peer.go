@@ -45,19 +45,22 @@ type peer struct {
 	confirmedLife uint32 // our Config.Life, once the neighbour has confirmed it
 	controlSentAt time.Time
 	owesAck       bool
-	nextListAt    time.Time
-	ourSources    syncedList
-	ourStreams    syncedList
-	theirSources  replica
-	theirStreams  replica
+	nextListAt    time.Time // when the next page of ourSources may be sent
+
+	// A list numbers its changes: head is the latest, and sent and acked say how far they have got. An entry
+	// with a nil body is deleted. A replica is our copy of a list of the neighbour.
+	ourSources   syncedList
+	ourStreams   syncedList
+	theirSources replica
+	theirStreams replica
 
 	outbound        []*outbound // in the order of their turns
 	inbound         []*inbound
 	lastStream      uint16            // the last stream number that we requested
 	lastNumbers     map[uint16]uint32 // last datagram numbers of streams that ended with their link
 	retransmissions []retransmission
-	nacks           []nack // datagrams to request again
-	allocatedAt     time.Time
+	nacks           []nack    // datagrams to request again
+	allocatedAt     time.Time // when the link's rate was last divided among the outbound streams
 
 	sound       [soundQueueSize][]byte // waiting packets of sound, as a ring
 	soundQueued uint32                 // number of these packets so far
@@ -75,11 +78,12 @@ type retransmission struct {
 }
 
 func newPeer(x *Exchange, neighbour Neighbour) *peer {
-	limit := maxEntryToNode
+	maxEntrySize := maxEntryToNode
 	if neighbour.Site != ownSite {
-		limit = maxEntryToSite
+		maxEntrySize = maxEntryToSite
 	}
-	return &peer{exchange: x, neighbour: neighbour, ourSources: newSyncedList(limit), ourStreams: newSyncedList(limit),
+	return &peer{exchange: x, neighbour: neighbour,
+		ourSources: newSyncedList(maxEntrySize), ourStreams: newSyncedList(maxEntrySize),
 		theirSources: newReplica(video.MaxSources), theirStreams: newReplica(2 * maxStreams),
 		lastNumbers: make(map[uint16]uint32)}
 }
@@ -330,7 +334,7 @@ func (p *peer) flush() bool {
 	}
 	for idleStreams := 0; idleStreams < len(p.outbound); {
 		o := p.outbound[0]
-		if o.sent != o.finished {
+		if hasQueued := o.sent != o.finished; hasQueued {
 			b := o.buffer(o.sent).data
 			if p.oversized(b) {
 				o.dropBacklog()
@@ -347,7 +351,7 @@ func (p *peer) flush() bool {
 		} else {
 			idleStreams++
 		}
-		if len(p.outbound) > 1 {
+		if len(p.outbound) > 1 { // move this stream to the end of the line
 			copy(p.outbound, p.outbound[1:])
 			p.outbound[len(p.outbound)-1] = o
 		}
@@ -358,7 +362,8 @@ func (p *peer) flush() bool {
 // oversized reports whether a datagram was made for a much faster link: it is too long now, and would take
 // over a quarter of a second. The link might never have room for it, and all else would wait behind it.
 func (p *peer) oversized(b []byte) bool {
-	return len(b) > p.room.Size && int64(len(b)+p.room.Overhead)*8*4 > p.room.Rate
+	bits := int64(len(b)+p.room.Overhead) * 8
+	return len(b) > p.room.Size && bits*4 > p.room.Rate
 }
 
 // receive handles a datagram.
@@ -451,7 +456,7 @@ func (p *peer) applyControl(msg controlMessage) (sources, streams []item, restar
 			p.handleNack(a)
 		}
 	} else {
-		p.owesAck = true
+		p.owesAck = true // the neighbour doesn't know our life yet
 	}
 	if msg.Sources != nil {
 		sources, p.owesAck = p.theirSources.apply(msg.Sources), true
@@ -502,7 +507,7 @@ func (p *peer) handleRequest(id fusion.ID, request *streamRequest) {
 	if index >= 0 {
 		o = p.outbound[index]
 	}
-	if o != nil && (request == nil || request.Stream != o.stream) {
+	if o != nil && (request == nil || request.Stream != o.stream) { // cancelled, or replaced by a new stream
 		o.ended = true
 		p.outbound = slices.Delete(p.outbound, index, index+1)
 		p.ourStreams.set(id, nil)
@@ -520,7 +525,7 @@ func (p *peer) handleRequest(id fusion.ID, request *streamRequest) {
 		o.request = *request
 		p.mu.Unlock()
 		o.applyRequest(&was, request)
-		if request.Steering.Count != was.Steering.Count {
+		if request.Steering.Count != was.Steering.Count { // a new command for the camera
 			p.steer(id, request.Steering)
 		}
 		return
@@ -528,6 +533,7 @@ func (p *peer) handleRequest(id fusion.ID, request *streamRequest) {
 	o = &outbound{peer: p, sourceID: id, stream: request.Stream, request: *request,
 		perLayer: request.PerLayer && p.neighbour.Site == ownSite, spanBegun: p.exchange.cfg.Now(),
 		minBacklog: unmeasuredBacklog}
+	// A stream that ended with its link continues its datagram numbers. Nothing is queued yet.
 	o.finished = p.lastNumbers[request.Stream] + 1
 	o.sent, o.blockStart, o.keyEnd = o.finished, o.finished, o.finished
 	o.fresh = true // the receiver must not wait for earlier datagrams

@@ -27,13 +27,13 @@ type remoteSource struct {
 	site     fusion.Site // the site it belongs to, or ownSite; offers that name another site are ignored
 	// The neighbour that sends the pictures if they are wanted; nil if no offering neighbour is reachable.
 	sender     *peer
-	lastSender *peer     // the last non-nil sender
-	lostAt     time.Time // when sender became nil
-	wanted     bool
-	request    streamRequest
-	layers     layerRequests // what is wanted of each layer, if the neighbour can send them separately
-	upstream   video.Shown   // the quality at which the neighbour says it sends
-	in         atomic.Pointer[inbound]
+	lastSender *peer                   // the last non-nil sender
+	lostAt     time.Time               // when sender became nil
+	wanted     bool                    // our switch has started the source, because it has viewers
+	request    streamRequest           // what we ask of sender; raising Keys or Stills asks for one more
+	layers     layerRequests           // what is wanted of each layer, if the neighbour can send them separately
+	upstream   video.Shown             // the quality at which the neighbour says it sends
+	in         atomic.Pointer[inbound] // the present stream, if any
 
 	updateMu   sync.Mutex                   // held while updating the switch; taken before a source's locks
 	source     *video.Source                // guarded by updateMu; nil: the switch has a source of its own with this ID
@@ -75,9 +75,9 @@ func (r *remoteSource) Still() { r.change(func() { r.request.Stills++ }, keepStr
 // Most implements video.Borrowed. It sets the largest layer (picture size) that anybody wants.
 func (r *remoteSource) Most(layer uint8) { r.change(func() { r.request.MaxLayer = layer }, keepStream) }
 
-// Rate implements video.Origin. Small changes aren't reported. If the neighbour sends a single layer, that is
-// layer 0 here, whichever it is there. Its rate is never set to 0, since that would ask for all that the link
-// can carry.
+// Rate implements video.Origin. Small changes aren't reported. A neighbour that sends a single layer
+// delivers it as layer 0, and follows request.Rate. That field is never set to 0 here, because 0 would ask
+// for all that the link can carry.
 func (r *remoteSource) Rate(layer uint8, bps uint64) {
 	r.change(func() {
 		if p := &r.layers[layer]; rateChanged(p.Rate, bps) {
@@ -157,7 +157,7 @@ func (r *remoteSource) push(i *inbound, p *video.Packet) {
 	}
 	now := r.exchange.cfg.Now()
 	last, offset := &r.progress[p.Layer], &i.offsets[p.Layer]
-	if !offset.set {
+	if !offset.set { // the stream's first packet of this layer
 		*offset = rtpOffset{set: true, seq: last.seq - p.Seq, time: last.time - p.Time}
 		if !last.at.IsZero() {
 			offset.time += uint32(max(now.Sub(last.at), time.Millisecond) * video.ClockRate / time.Second)
@@ -172,7 +172,7 @@ func (r *remoteSource) push(i *inbound, p *video.Packet) {
 	}
 	p.Seq += offset.seq
 	p.Time += offset.time
-	if int16(p.Seq-last.seq) >= 0 {
+	if int16(p.Seq-last.seq) >= 0 { // not a late packet
 		*last = layerProgress{p.Seq + 1, p.Time, now}
 	}
 	s.Push(p)
@@ -210,7 +210,8 @@ func (r *remoteSource) chooseSite() {
 	for _, info := range r.offers {
 		sites = append(sites, info.Site)
 	}
-	if len(sites) > 0 && (!slices.Contains(sites, r.site) || slices.Contains(sites, ownSite)) {
+	stillOffered := slices.Contains(sites, r.site)
+	if len(sites) > 0 && (!stillOffered || slices.Contains(sites, ownSite)) {
 		r.site = slices.Min(sites) // ownSite is 0, so it wins if it is there
 	}
 }
@@ -238,18 +239,18 @@ func (r *remoteSource) rank(p *peer) int {
 // handleOffers takes changes of a neighbour's list of sources. p.controlMu is held.
 func (x *Exchange) handleOffers(p *peer, list []item) {
 	for _, i := range list {
-		info, ok := x.acceptOffer(p, i)
+		info, offered := x.acceptOffer(p, i)
 		x.mu.Lock()
 		r := x.sources[i.Key]
 		switch {
-		case r == nil && !ok:
+		case r == nil && !offered:
 			x.mu.Unlock()
 			continue
 		case r == nil:
 			r = &remoteSource{exchange: x, id: i.Key, site: info.Site, offers: make(map[*peer]video.Info)}
 			x.sources[i.Key] = r
 		}
-		if ok {
+		if offered {
 			r.offers[p] = info
 		} else {
 			delete(r.offers, p)
@@ -261,8 +262,8 @@ func (x *Exchange) handleOffers(p *peer, list []item) {
 }
 
 // acceptOffer reads a neighbour's description of a source, and whether to accept it. Another site may offer
-// sources only in groups shared with it. For a third site's source these must be its own groups, since only a
-// group's home site passes such sources on.
+// sources only in groups shared with it. For a third site's source, the neighbour must be the groups' home,
+// since only a group's home site passes such sources on.
 func (x *Exchange) acceptOffer(p *peer, i item) (video.Info, bool) {
 	var s sourceInfo
 	if len(i.Body) == 0 || command.UnmarshalLoose(i.Body, &s) != nil {
@@ -317,7 +318,8 @@ func (x *Exchange) updateSource(r *remoteSource) {
 	// Use the last sender's description, or else any offer that names the source's site.
 	info, known := r.offers[r.lastSender]
 	for _, other := range r.offers {
-		if other.Site == r.site && (!known || info.Site != r.site) {
+		found := known && info.Site == r.site
+		if other.Site == r.site && !found {
 			info, known = other, true
 		}
 	}
@@ -347,7 +349,7 @@ func (r *remoteSource) updateSwitch(info video.Info, upstream video.Shown) {
 	if r.source == nil {
 		s, err := sw.Add(info, r)
 		if err != nil {
-			return
+			return // this node has a source with that ID, or too many sources
 		}
 		r.source = s
 		r.pushTarget.Store(s)
