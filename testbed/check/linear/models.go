@@ -10,6 +10,10 @@ import (
 	"github.com/anishathalye/porcupine"
 )
 
+// Each type here records clients' requests and answers, and has a model against which porcupine checks that
+// they are linearizable. History.ask records a request; its answer or lost records the outcome. A model's
+// Step says whether an outcome is possible in a state, and gives the next state.
+
 // partitionBy splits a history by object, so that each object is checked separately.
 func partitionBy(objectOf func(input any) string) func([]porcupine.Operation) [][]porcupine.Operation {
 	return func(all []porcupine.Operation) [][]porcupine.Operation {
@@ -35,7 +39,7 @@ func NewLog() Log {
 	})}
 }
 
-// Append records that a client requests a number. The function must be called with the number in the answer.
+// Append records that a client requests a number. Call the result with the number in the answer.
 func (l Log) Append(client int) func(number uint64) {
 	p := l.ask(client, nil)
 	return func(number uint64) { p.answer(number) }
@@ -44,7 +48,8 @@ func (l Log) Append(client int) func(number uint64) {
 // Register is a history of objects that may only be changed by a client that saw their last version.
 type Register struct{ *History }
 
-type swap struct{ object, from, to string }
+// swapInput asks to change an object from one value to another.
+type swapInput struct{ object, from, to string }
 
 // outcome is the result of an operation.
 type outcome uint8
@@ -58,27 +63,28 @@ const (
 // NewRegister returns an empty history. Every object starts as "".
 func NewRegister() Register {
 	m := porcupine.NondeterministicModel{
-		Partition: partitionBy(func(in any) string { return in.(swap).object }),
+		Partition: partitionBy(func(in any) string { return in.(swapInput).object }),
 		Init:      func() []any { return []any{""} },
+		// Step returns all possible next states; nil means that the outcome is impossible.
 		Step: func(state, input, output any) []any {
-			s, now := input.(swap), state.(string)
+			s, current := input.(swapInput), state.(string)
 			switch output.(outcome) {
 			case done:
-				if now == s.from {
+				if current == s.from {
 					return []any{s.to}
 				}
 				return nil
 			case refused:
-				if now != s.from {
-					return []any{now}
+				if current != s.from {
+					return []any{current}
 				}
 				return nil
 			}
 			// The outcome is unknown: the change may or may not have happened.
-			if now == s.from {
-				return []any{now, s.to}
+			if current == s.from {
+				return []any{current, s.to}
 			}
-			return []any{now}
+			return []any{current}
 		},
 	}
 	return Register{newHistory(m.ToModel())}
@@ -89,7 +95,7 @@ type Swap struct{ pending *Pending }
 
 // Swap records that a client asks to change an object that it saw as from. Each value may be used only once.
 func (r Register) Swap(client int, object, from, to string) Swap {
-	return Swap{r.ask(client, swap{object, from, to})}
+	return Swap{r.ask(client, swapInput{object, from, to})}
 }
 
 // Done records the answer: the object was changed, or somebody else had changed it before.
@@ -107,7 +113,7 @@ func (s Swap) Lost() { s.pending.lost(unknown) }
 // Ratchet is a history of objects that only move forward.
 type Ratchet struct{ *History }
 
-type push struct {
+type pushInput struct {
 	object string
 	to     int
 }
@@ -115,19 +121,19 @@ type push struct {
 // NewRatchet returns an empty history. Every object starts at 0.
 func NewRatchet() Ratchet {
 	return Ratchet{newHistory(porcupine.Model{
-		Partition: partitionBy(func(in any) string { return in.(push).object }),
+		Partition: partitionBy(func(in any) string { return in.(pushInput).object }),
 		Init:      func() any { return 0 },
 		Step: func(state, input, output any) (bool, any) {
-			at := max(state.(int), input.(push).to)
+			at := max(state.(int), input.(pushInput).to)
 			return output.(int) < 0 || output.(int) == at, at // a negative output means no answer
 		},
 	})}
 }
 
-// Push records that a client asks to move an object forward. The function must be called with the position in
+// Push records that a client asks to move an object forward. Call the returned function with the position in
 // the answer, or with a negative number if there was no answer.
 func (r Ratchet) Push(client int, object string, to int) func(at int) {
-	p := r.ask(client, push{object, to})
+	p := r.ask(client, pushInput{object, to})
 	return func(at int) {
 		if at < 0 {
 			p.lost(at)
@@ -163,10 +169,10 @@ func NewLock() Lock {
 // Hold is the time during which a client holds an object.
 type Hold struct {
 	lock Lock
-	end  *Pending
+	end  *Pending // the release
 }
 
-// Take records that a client asks for an object. The function must be called when that is granted. A refusal
+// Take records that a client asks for an object. Call the returned function when that is granted. A refusal
 // isn't recorded. Each holder's name may be used only once.
 func (l Lock) Take(client int, object, holder string) (granted func() *Hold) {
 	p := l.ask(client, hold{object: object, holder: holder, take: true})
@@ -204,7 +210,7 @@ func (l Lock) Doubles() []Double {
 	type span struct {
 		hold
 		client   int
-		from, to int64
+		from, to int64 // from the answer to the take until the request to release
 	}
 	l.mu.Lock()
 	taken := make(map[string]*span)

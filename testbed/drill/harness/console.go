@@ -25,20 +25,20 @@ import (
 // Console is a console built on the Go client. It moves to another node when its own dies, and records when
 // it heard which packet.
 type Console struct {
-	Home   *site.Node
+	Home   *site.Node // where it was opened
 	group  fusion.Talk
-	Roamer *sdk.Roamer
-	line   *media.Line
+	Roamer *sdk.Roamer // keeps a session open, at another node if necessary
+	line   *media.Line // its WebRTC connection
 	floor  chan talk.Indication
 	moves  chan sdk.Move
 	stop   context.CancelFunc
 	done   chan struct{}
 
-	mu     sync.Mutex
-	events []string       // floor events and moves, for debugging
-	known  map[string]int // the talker's packets: payload to index
-	heard  []arrival
-	kept   [][]byte // payloads that were heard; nil: not recorded
+	mu             sync.Mutex
+	events         []string       // floor events and moves, for debugging
+	indexByPayload map[string]int // the talker's packets: payload to index
+	heard          []arrival
+	recorded       [][]byte // payloads that were heard; nil: not recorded
 }
 
 // Arguments for the Go client.
@@ -93,7 +93,7 @@ func (d *Drill) OpenConsoleAt(ctx context.Context, n *site.Node, group fusion.Nu
 	return nil, fmt.Errorf("console at %s: other nodes are faster each time", n.ID)
 }
 
-// openConsole opens a console, and returns the address of its node.
+// openConsole opens a console, and returns the address of its node. The console runs until life ends.
 func openConsole(ctx, life context.Context, n *site.Node, group fusion.Number,
 	a peer.Account) (c *Console, at string, err error) {
 	c = &Console{Home: n, group: fusion.GroupTalk(group), floor: make(chan talk.Indication, 256),
@@ -110,14 +110,14 @@ func openConsole(ctx, life context.Context, n *site.Node, group fusion.Number,
 	if _, err := client.Login(ctx, a.User, a.Password, noSecondFactor); err != nil {
 		return nil, "", fmt.Errorf("console at %s: %w", n.ID, err)
 	}
-	up := make(chan bool, 16)
+	mediaUp := make(chan bool, 16)
 	c.Roamer = client.Roam(sdk.RoamConfig{After: onlyNewEvents,
 		Moved: func(m sdk.Move) {
 			c.note("at %s after %v (%v)", m.Node, m.Took.Round(time.Millisecond), m.Why)
 			Offer(c.moves, m)
 		},
 		Attach: func(ctx context.Context, s *sdk.Session) error { return c.line.Attach(ctx, s.Offer) },
-		Handler: sdk.Handler{Media: func(connected bool) { Offer(up, connected) }, Floor: func(i talk.Indication) {
+		Handler: sdk.Handler{Media: func(connected bool) { Offer(mediaUp, connected) }, Floor: func(i talk.Indication) {
 			c.note("%s %s %.8s", i.Kind, i.Cause, i.Request.String())
 			Offer(c.floor, i)
 		}},
@@ -125,10 +125,10 @@ func openConsole(ctx, life context.Context, n *site.Node, group fusion.Number,
 	life, c.stop = context.WithCancel(life)
 	go func() {
 		defer close(c.done)
-		// It ends with life; a console that no node accepts hears nothing, and that is measured.
+		// The error is ignored: a console that no node accepts hears nothing, which the drill measures.
 		_ = c.Roamer.Run(life)
 	}()
-	if err := c.awaitReady(ctx, client, group, up); err != nil {
+	if err := c.awaitReady(ctx, client, group, mediaUp); err != nil {
 		c.Close()
 		return nil, "", fmt.Errorf("console at %s: %w", n.ID, err)
 	}
@@ -158,11 +158,11 @@ func Offer[T any](ch chan<- T, v T) {
 
 // awaitReady waits until the console has connected, joined its group and got media, and knows its site's
 // nodes, or at least three of them.
-func (c *Console) awaitReady(ctx context.Context, client *sdk.Client, group fusion.Number, up <-chan bool) error {
+func (c *Console) awaitReady(ctx context.Context, client *sdk.Client, group fusion.Number, mediaUp <-chan bool) error {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
 	select {
-	case <-c.moves:
+	case <-c.moves: // the first connection counts as a move
 	case <-ctx.Done():
 		return ctx.Err()
 	}
@@ -171,7 +171,7 @@ func (c *Console) awaitReady(ctx context.Context, client *sdk.Client, group fusi
 	}
 	for connected := false; !connected; {
 		select {
-		case connected = <-up:
+		case connected = <-mediaUp:
 		case <-ctx.Done():
 			return errors.Join(errors.New("no media"), ctx.Err())
 		}
@@ -188,13 +188,13 @@ func (c *Console) hear(p media.Packet) {
 	now := time.Now()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	n, ok := c.known[string(p.Payload)]
+	n, ok := c.indexByPayload[string(p.Payload)]
 	if !ok {
 		n = -1
 	}
 	c.heard = append(c.heard, arrival{n, now, p.Time})
-	if c.kept != nil {
-		c.kept = append(c.kept, bytes.Clone(p.Payload))
+	if c.recorded != nil {
+		c.recorded = append(c.recorded, bytes.Clone(p.Payload))
 	}
 }
 
@@ -202,20 +202,20 @@ func (c *Console) hear(p media.Packet) {
 func (c *Console) ListenFor(known map[string]int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.known, c.heard, c.kept = known, nil, nil
+	c.indexByPayload, c.heard, c.recorded = known, nil, nil
 }
 
 // Record starts to keep the sound that is heard, from any talker.
 func (c *Console) Record() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.known, c.heard, c.kept = nil, nil, [][]byte{}
+	c.indexByPayload, c.heard, c.recorded = nil, nil, [][]byte{}
 }
 
 // Sound returns the sound that was heard since Record, without pauses.
 func (c *Console) Sound() (speech.Sound, error) {
 	c.mu.Lock()
-	kept := c.kept
+	kept := c.recorded
 	c.mu.Unlock()
 	return DecodeOpus(kept)
 }
@@ -306,7 +306,8 @@ func (c *Console) Speak(packets [][]byte, n int, stop func(k int) bool) (sent []
 	defer tick.Stop()
 	for k := 0; k < n && (stop == nil || !stop(k)); k++ {
 		sent = append(sent, time.Now())
-		_ = c.line.Send(packets[k%len(packets)], frameTicks, k == 0) // listeners miss a packet that can't be sent
+		marker := k == 0
+		_ = c.line.Send(packets[k%len(packets)], frameTicks, marker) // listeners miss a packet that can't be sent
 		<-tick.C
 	}
 	return sent
@@ -357,16 +358,16 @@ func (c *Console) First(from time.Time) (time.Duration, bool) {
 
 // Lateness returns by how much each packet was slower than the fastest one. Each delay counts from the
 // packet's sending, so that a talker with a busy processor isn't blamed on the link. Packets are matched by
-// their timestamps, since they may be transcoded on their way. Missing counts packets that were not heard.
+// their timestamps, since they may be transcoded on their way. out is in ms; missing counts unheard packets.
 func (c *Console) Lateness(sent []time.Time) (out []float64, missing int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	// Find the timestamp of the first packet sent, by counting back from the first one that is recognised. If
 	// none is, assume that the first packet heard was the first one sent.
-	first := uint32(0)
+	firstStamp := uint32(0)
 	for i, h := range c.heard {
 		if i == 0 || h.index >= 0 {
-			first = h.stamp - uint32(max(h.index, 0))*frameTicks
+			firstStamp = h.stamp - uint32(max(h.index, 0))*frameTicks
 		}
 		if h.index >= 0 {
 			break
@@ -374,7 +375,7 @@ func (c *Console) Lateness(sent []time.Time) (out []float64, missing int) {
 	}
 	received := make(map[int]bool)
 	for _, h := range c.heard {
-		if k := int(int32(h.stamp-first)) / frameTicks; k >= 0 && k < len(sent) {
+		if k := int(int32(h.stamp-firstStamp)) / frameTicks; k >= 0 && k < len(sent) {
 			received[k] = true
 			out = append(out, h.at.Sub(sent[k]).Seconds()*1000)
 		}

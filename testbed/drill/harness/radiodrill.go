@@ -37,7 +37,7 @@ type RadioDrill struct {
 	Trunked map[string]*trunked.Radios // the DMR radios, by the names of their gateways
 }
 
-// These are the accounts of the DMR systems, by their names in the configuration.
+// The DMR accounts: the repeater named yantan logs in at our server, and our server logs in at the master.
 const (
 	yantanID, yantanSecret = 4600101, "yantan-secret"
 	masterID, masterSecret = 4600202, "master-secret"
@@ -61,12 +61,12 @@ func NewRadioDrill(d *Drill, command fusion.Number) *RadioDrill {
 }
 
 // Start starts the server with its gateways. The returned function starts the radios that log in there.
-func (b *RadioDrill) Start(ctx context.Context, d *Drill) (radios func(context.Context) ([]*Party, error), err error) {
+func (b *RadioDrill) Start(ctx context.Context, d *Drill) (startRadios func(context.Context) ([]*Party, error), err error) {
 	dir := filepath.Join(d.Dir, "radios")
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
 	}
-	config, radios, err := b.radios(d, dir, &trunked.Codebook{})
+	config, startRadios, err := b.startSystems(d, dir, &trunked.Codebook{})
 	if err != nil {
 		return nil, err
 	}
@@ -79,14 +79,14 @@ func (b *RadioDrill) Start(ctx context.Context, d *Drill) (radios func(context.C
 			return nil, err
 		}
 	}
-	return radios, nil
+	return startRadios, nil
 }
 
 // Join starts the radios and waits until all gateways are up.
-func (b *RadioDrill) Join(ctx context.Context, d *Drill, radios func(context.Context) ([]*Party, error)) error {
+func (b *RadioDrill) Join(ctx context.Context, d *Drill, startRadios func(context.Context) ([]*Party, error)) error {
 	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
 	defer cancel()
-	more, err := radios(ctx)
+	more, err := startRadios(ctx)
 	b.All = append(b.All, more...)
 	if err != nil {
 		return err
@@ -117,9 +117,10 @@ func (b *RadioDrill) People(ctx context.Context) error {
 	return nil
 }
 
-// radios starts the systems that the server connects to, and returns the server's configuration for them. The
-// returned function must run once the server is up, since a repeater logs in there.
-func (b *RadioDrill) radios(d *Drill, dir string, book *trunked.Codebook) (config string,
+// startSystems starts the systems that the server connects to, and returns its configuration for them. The
+// returned function must run once the server is up, since a repeater logs in there. book stands in for DMR's
+// speech codec.
+func (b *RadioDrill) startSystems(d *Drill, dir string, book *trunked.Codebook) (config string,
 	startRadios func(context.Context) ([]*Party, error), err error) {
 	ports, err := peer.FreePorts(1)
 	if err != nil {
@@ -156,6 +157,7 @@ func (b *RadioDrill) radios(d *Drill, dir string, book *trunked.Codebook) (confi
 		b.Faults["vocoder "+v.Addr()] = v.Faults
 		vocoders = append(vocoders, fmt.Sprintf("\n    - {name: %q, address: %q}", v.Addr(), "udp://"+v.Addr()))
 	}
+	// slot returns the YAML that connects our group g to the radios' DMR group 1001.
 	slot := func(g fusion.Number) string {
 		if b.Texting {
 			return fmt.Sprintf("[{slot: 1, unit: %d, groups: [{group: %d, radios: 1001}]}], texts: standard",

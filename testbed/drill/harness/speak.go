@@ -15,7 +15,7 @@ import (
 
 // A Station is a person at a browser (Page is set) or at a telephone (Phone is set). A browser's microphone
 // repeats one sentence for ever, so a talker presses the key just before the sentence comes round again.
-// Moments are in ms of the monotonic clock.
+// Station.Says is that sentence, and Period the loop's length. Moments are in ms of the monotonic clock.
 
 // Timing collects the measurements of the drill "one-site".
 type Timing struct {
@@ -24,7 +24,7 @@ type Timing struct {
 	farEnd         []float64
 	clipped        float64 // the most ms that were cut from either end of a sentence
 	STOI, spectral float64 // the lowest intelligibility and spectral similarity; 1 is best
-	heard          int     // recordings that were checked
+	checked        int     // recordings that were checked
 }
 
 // These are the limits for a listener's recording.
@@ -32,8 +32,8 @@ const (
 	wantSpectral = 0.8
 	// According to Taal's fit to listening tests, 0.75 means that more than 95 % of words in sentences are
 	// understood.
-	WantSTOI    = 0.75
-	wantClipped = 20.0 // in ms
+	WantSTOI   = 0.75
+	maxClipped = 20.0 // in ms
 )
 
 // LeadTime is the usual time from the press to the first sound of a sentence.
@@ -120,7 +120,7 @@ func (s *Station) playFile(file string) error {
 
 // SayTo has one station talk. It checks that the hearers understand it and that the others hear nothing.
 func (d *Drill) SayTo(ctx context.Context, where string, talker *Station, hearers, others []*Station, t *Timing) error {
-	marks := map[*Station]Mark{}
+	marks := map[*Station]Mark{} // where each station's recording stood before the sentence
 	for _, s := range append(append([]*Station(nil), hearers...), others...) {
 		marks[s] = s.Mark()
 	}
@@ -139,7 +139,7 @@ func (d *Drill) SayTo(ctx context.Context, where string, talker *Station, hearer
 			return err
 		}
 		spoken.verdict = hearing.Compare(talker.Says, spoken.mic.Sound, hearing.Wide())
-		if pressed > 0 && spoken.verdict.Heard() {
+		if granted := pressed > 0; granted && spoken.verdict.Heard() {
 			mustBeHeardFrom := pressed + min(talker.Lead, AccessLimit)
 			spoken.early = max(0, mustBeHeardFrom-spoken.mic.At(spoken.verdict.Start))
 		}
@@ -160,42 +160,42 @@ func (d *Drill) SayTo(ctx context.Context, where string, talker *Station, hearer
 // utterance is a sentence as the talker's microphone captured it.
 type utterance struct {
 	mic     peer.Capture
-	verdict hearing.Verdict
-	// Ms of the sentence before AccessLimit was over, because the browser was slow to press; listeners may
-	// miss these.
+	verdict hearing.Verdict // mic compared with the original sentence
+	// If the browser pressed late, the sentence began before the floor had to be granted. early is by how
+	// many ms; listeners may miss that much.
 	early float64
 }
 
 // checkHeard compares a listener's recording with the spoken file.
-func (d *Drill) checkHeard(ctx context.Context, where string, talker, s *Station, m Mark, spoken utterance, t *Timing) error {
-	got, err := s.Heard(ctx, m)
+func (d *Drill) checkHeard(ctx context.Context, where string, talker, listener *Station, m Mark, spoken utterance, t *Timing) error {
+	got, err := listener.Heard(ctx, m)
 	if err != nil {
-		return fmt.Errorf("what %s heard: %w", s.Name, err)
+		return fmt.Errorf("what %s heard: %w", listener.Name, err)
 	}
-	band := s.Band
+	band := listener.Band
 	if talker.Phone != nil {
 		band = hearing.Telephone()
 	}
-	d.SaveSound(strings.ReplaceAll(fmt.Sprintf("%s-%s-to-%s", where, talker.Name, s.Name), " ", "_"), got.Sound)
-	if len(got.Sound.Samples) == 0 && s.Page != nil {
-		d.Say("%s heard nothing: %s", s.Name, s.Page.Describe(ctx))
+	d.SaveSound(strings.ReplaceAll(fmt.Sprintf("%s-%s-to-%s", where, talker.Name, listener.Name), " ", "_"), got.Sound)
+	if len(got.Sound.Samples) == 0 && listener.Page != nil {
+		d.Say("%s heard nothing: %s", listener.Name, listener.Page.Describe(ctx))
 	}
 	v := hearing.Compare(talker.Says, got.Sound, band)
-	clipped := max(v.Head-spoken.early, v.Tail)
+	clipped := max(v.Head-spoken.early, v.Tail) // Head and Tail are the ms missing at each end
 	intelligible := v.Spectral >= wantSpectral && v.STOI >= WantSTOI
-	complete := len(v.Missing) == 0 && clipped <= wantClipped
-	d.Check(fmt.Sprintf("%s: %s hears %s", where, s.Name, talker.Name),
+	complete := len(v.Missing) == 0 && clipped <= maxClipped
+	d.Check(fmt.Sprintf("%s: %s hears %s", where, listener.Name, talker.Name),
 		fmt.Sprintf("spectral ≥ %g, STOI ≥ %g, every syllable, clipped ≤ %g ms of what is said from %s on",
-			wantSpectral, WantSTOI, wantClipped, talker.describeStart()), v.String(), intelligible && complete)
-	if t.heard == 0 || v.STOI < t.STOI {
+			wantSpectral, WantSTOI, maxClipped, talker.describeStart()), v.String(), intelligible && complete)
+	if t.checked == 0 || v.STOI < t.STOI {
 		t.STOI = v.STOI
 	}
-	if t.heard == 0 || v.Spectral < t.spectral {
+	if t.checked == 0 || v.Spectral < t.spectral {
 		t.spectral = v.Spectral
 	}
-	t.heard++
+	t.checked++
 	t.clipped = max(t.clipped, clipped)
-	if talker.Page != nil && s.Page != nil {
+	if talker.Page != nil && listener.Page != nil {
 		t.Mouth = append(t.Mouth, mouthToEar(spoken, got, v)...)
 	}
 	return nil
@@ -208,6 +208,7 @@ func mouthToEar(spoken utterance, ear peer.Capture, heard hearing.Verdict) []flo
 	if !spoken.verdict.Heard() || !heard.Heard() {
 		return nil
 	}
+	// A lag says that the sound at l.At in the sentence was found at l.At+l.Start in a recording.
 	at := map[float64]float64{} // when each moment of the sentence reached the microphone
 	for _, l := range spoken.verdict.Lags {
 		at[l.At] = spoken.mic.At(l.At + l.Start)
@@ -228,9 +229,10 @@ func (d *Drill) Deaf(ctx context.Context, where string, talker, s *Station, m Ma
 		return err
 	}
 	v := hearing.Compare(talker.Says, got.Sound, hearing.Telephone())
+	quietEnough := s.Phone != nil || got.Loud < 30 // Loud is the ms of sound; only consoles have this limit
 	d.Check(fmt.Sprintf("%s: %s does not hear %s", where, s.Name, talker.Name), "silence",
 		fmt.Sprintf("%.0f ms of sound, spectral %.2f, STOI %.2f", got.Loud, v.Spectral, v.STOI),
-		!v.Heard() && (s.Phone != nil || got.Loud < 30))
+		!v.Heard() && quietEnough)
 	return nil
 }
 
@@ -310,7 +312,7 @@ func (t *Timing) Report(d *Drill) {
 	d.Figure("mouth_to_ear_ms_p50", P50(t.Mouth))
 	d.AtMost("late_entry_ms_p95", P95(t.Late), 150)
 	d.Figure("late_entry_ms_p50", P50(t.Late))
-	d.AtMost("clipped_ms_max", t.clipped, wantClipped)
+	d.AtMost("clipped_ms_max", t.clipped, maxClipped)
 	d.AtLeast("stoi_min", t.STOI, WantSTOI)
 	d.AtLeast("spectral_min", t.spectral, wantSpectral)
 	d.Check("enough was measured", "access, mouth to ear and late entry at least 3 times",

@@ -13,6 +13,9 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/site"
 )
 
+// The drill plays one night at four sites, by a script of actions and faults. This file has its cast:
+// the sites (places), their people and their groups.
+
 // role says what device a person has, and how the person behaves. It is the end of the person's name.
 type role string
 
@@ -50,7 +53,8 @@ func (r role) hasPhone() bool {
 	return slices.Contains([]role{warden, driver, shepherd, student, sleeper, volunteer, guest}, r)
 }
 
-// duty returns the duty of those who must confirm warnings.
+// duty returns the duty of those who must confirm warnings: grid warden, village head, flood officer or
+// deputy. It is empty for the other roles.
 func (r role) duty() string {
 	return map[role]string{warden: "网格长", office: "村主任", head: "防汛责任人", deputy: "副职"}[r]
 }
@@ -72,12 +76,14 @@ type person struct {
 	enrolment wire.PhoneReply // of a guest's phone
 
 	calling   sync.Mutex             // held during a call for help
-	callTag   atomic.Pointer[string] // of that call
+	callTag   atomic.Pointer[string] // the tag of that call
 	alertOpen atomic.Bool            // a dispatcher is dealing with that call's alert
 }
 
+// party identifies the person in the log of events, by name and site.
 func (p *person) party() Party { return Party{p.name, p.place.name} }
 
+// user returns the person's login name.
 func (p *person) user() string { return "p" + p.unit.String() }
 
 // group is a talk group as the script has left it.
@@ -91,7 +97,7 @@ type group struct {
 // place is a site with its people.
 type place struct {
 	number         fusion.Site
-	name, code     string
+	name, code     string // code is that of its division
 	parent         *place
 	runsOldRelease bool      // its people only receive
 	hasPlan        bool      // it has started a plan
@@ -100,13 +106,13 @@ type place struct {
 	everybody      *group
 	patrol         *group // its members can all be reached, so that there is a complete delivery to check
 
-	site         *site.Site
-	initialNodes []*site.Node              // its nodes at the start; site.Nodes grows in the script's goroutine
-	node         *site.Node                // the one that the devices use; it never dies
-	callback     atomic.Pointer[site.Node] // the one that takes replies by SMS
-	cuts, shapes holds                     // count the events that now cut, or impair, the link to its parent
-	endOutage    func()                    // logs the end of that link's outage
-	shiftChanges holds                     // counts the events that now keep the dispatcher away from the position
+	site              *site.Site
+	initialNodes      []*site.Node              // its nodes at the start; site.Nodes grows in the script's goroutine
+	node              *site.Node                // the one that the devices use; it never dies
+	smsReplyNode      atomic.Pointer[site.Node] // the one that takes replies by SMS
+	cuts, impairments holds                     // count the events that now cut, or impair, the link to its parent
+	endOutage         func()                    // logs the end of that link's outage
+	shiftChanges      holds                     // counts the events that now keep the dispatcher away from the position
 }
 
 func (s *place) party() Party { return Party{s.name, s.name} }
@@ -123,7 +129,7 @@ func (s *place) present(roles ...role) []*person {
 	})
 }
 
-// withMobile returns the entries of the book that have a mobile number.
+// withMobile returns the entries of the book that have this mobile number.
 func (n *night) withMobile(number string) []*person {
 	return slices.DeleteFunc(slices.Clone(n.people), func(p *person) bool { return p.mobile != number })
 }
@@ -154,9 +160,9 @@ func (n *night) castPeople() {
 	county := &place{number: 2, name: "松阳县", code: "331124", parent: city}
 	n.places = []*place{city, county,
 		{number: 3, name: "古市镇", code: "331124101", parent: county},
-		{number: 4, name: "象溪镇", code: "331124102", parent: county, runsOldRelease: n.From != ""},
+		{number: 4, name: "象溪镇", code: "331124102", parent: county, runsOldRelease: n.From != ""}, // From: an older program
 	}
-	n.shared = &group{number: fusion.NewNumber(county.number, 20), name: "联动组"}
+	n.shared = &group{number: fusion.NewNumber(county.number, 20), name: "联动组"} // the joint group of all sites
 	for _, s := range n.places {
 		roles := []role{dispatcher, clerk, warden, driver, shepherd, student, sleeper, office, head, keeper, deputy,
 			villager, farmer, fisher, stranger, owner, guest}

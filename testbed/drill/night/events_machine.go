@@ -36,7 +36,7 @@ func (n *night) addNode() error {
 	if err := s.site.Grow(n.ctx, 1); err != nil {
 		return err
 	}
-	s.callback.Store(s.site.Nodes[1])
+	s.smsReplyNode.Store(s.site.Nodes[1])
 	n.textForHelp(s.withRole(villager), "救命 桥塌了", false)
 	return nil
 }

@@ -115,7 +115,7 @@ func (n *night) oneWayLink() error {
 // reshape changes the link between a site and its parent for a while, unless it is changed already.
 func (n *night) reshape(s *place, d time.Duration, how string, up, down link.Shape) {
 	l := n.sites.Links[s.name]
-	n.endAfter(d, s.shapes.acquire(func() {
+	n.endAfter(d, s.impairments.acquire(func() {
 		n.Say("the link between %s and %s is %s", s.name, s.parent.name, how)
 		l.Reshape(up, down)
 	}, func() { l.Reshape(link.Shape{}, link.Shape{}) }))

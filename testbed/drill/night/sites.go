@@ -44,7 +44,7 @@ func (n *night) startSites() error {
 		s.site = n.sites.Sites[s.number]
 		s.initialNodes = slices.Clone(s.site.Nodes)
 		s.node = s.initialNodes[len(s.initialNodes)/2] // the middle node, which killNode spares
-		s.callback.Store(s.node)                       // takes the replies by SMS
+		s.smsReplyNode.Store(s.node)                   // takes the replies by SMS
 	}
 	return n.county().site.Await(ctx, "its links", func() bool {
 		list, _ := federation.States(ctx, n.county().node) // an error gives an empty list

@@ -91,7 +91,7 @@ func (o *operator) copies() int {
 
 // reply sends a person's text to the site. A confirmation has no tag, so it counts for every text received.
 func (o *operator) reply(p *person, text string, confirms bool) error {
-	callback := o.callback(p.place.callback.Load())
+	callback := o.callback(p.place.smsReplyNode.Load())
 	send := callback.Reply
 	if p.role == stranger { // a visitor's text comes by an older gateway
 		send = callback.ReplyInGBK

@@ -40,17 +40,17 @@ var limitsByKind = map[string]limits{
 	"phone":   {toBare: 1.3, idle: 0.1, memory: 100, join: 10},
 }
 
-// bench measures one server.
+// bench measures one server. A child process plays the legs, so that their CPU time stays apart.
 type bench struct {
-	drill  *harness.Drill
-	server *peer.Server
-	admin  *peer.API
-	legs   *child // the process that makes the load
+	drill       *harness.Drill
+	server      *peer.Server
+	admin       *peer.API
+	loadProcess *child // the process that makes the load
 
 	kind               string // of legs
 	sources, listeners int
 	seconds            int
-	profile            string
+	profile            string // file for a CPU profile; empty: none
 
 	limit              limits
 	baselineMillicores float64 // the idle server's millicores without legs
@@ -81,11 +81,11 @@ func (b *bench) start(ctx context.Context) (err error) {
 
 // startLoad starts the child process that makes the load, and waits until it is ready.
 func (b *bench) startLoad(command string, config any) (err error) {
-	if b.legs, err = spawn(b.drill.Life, command, config); err != nil {
+	if b.loadProcess, err = spawn(b.drill.Life, command, config); err != nil {
 		return err
 	}
-	b.drill.AtEnd(b.legs.close)
-	_, err = b.legs.do(childRequest{Do: "reset"}) // the child answers only when it is ready
+	b.drill.AtEnd(b.loadProcess.close)
+	_, err = b.loadProcess.do(childRequest{Do: "reset"}) // the child answers only when it is ready
 	return err
 }
 
@@ -96,7 +96,7 @@ func (b *bench) prepareLegs(ctx context.Context) (err error) {
 		Group: harness.Local(1).String(), Seed: b.drill.Seed}
 	if b.kind == "phone" {
 		c.Talker = b.server.Phones[0]
-	} else if c.Talker, err = b.console(ctx, "talker", harness.Local(120)); err != nil {
+	} else if c.Talker, err = b.addConsoleUser(ctx, "talker", harness.Local(120)); err != nil {
 		return err
 	}
 	var a peer.Account
@@ -104,7 +104,7 @@ func (b *bench) prepareLegs(ctx context.Context) (err error) {
 		if b.kind == "phone" {
 			a, err = harness.AddPhone(ctx, b.admin, fmt.Sprintf("phone %d", i), harness.Local(uint16(2000+i)))
 		} else if i%16 == 0 {
-			a, err = b.console(ctx, fmt.Sprintf("listener%d", i/16), harness.Local(uint16(200+i/16)))
+			a, err = b.addConsoleUser(ctx, fmt.Sprintf("listener%d", i/16), harness.Local(uint16(200+i/16)))
 		}
 		if err != nil {
 			return err
@@ -114,25 +114,25 @@ func (b *bench) prepareLegs(ctx context.Context) (err error) {
 	return b.startLoad("legs", c)
 }
 
-// console adds a user and logs it in. The account that it returns has the session's token as its password.
-func (b *bench) console(ctx context.Context, name string, n fusion.Number) (peer.Account, error) {
+// addConsoleUser adds a user and logs it in. The account has the session's token as its password.
+func (b *bench) addConsoleUser(ctx context.Context, name string, n fusion.Number) (peer.Account, error) {
 	token, err := harness.AddSession(ctx, b.server, b.admin, name, n, fusion.UnitRole)
 	return peer.Account{User: name, Password: token}, err
 }
 
 func (b *bench) measureBaseline(ctx context.Context) (err error) {
 	b.drill.Say("%d %s legs are ready", b.listeners, b.kind)
-	b.baselineMillicores, err = b.idle(ctx, "server_idle_millicores", 1)
+	b.baselineMillicores, err = b.measureIdle(ctx, "server_idle_millicores", 1)
 	return err
 }
 
-// idle returns the server's millicores while nothing happens. The figure that it reports is divided by
-// legs.
-func (b *bench) idle(ctx context.Context, name string, legs float64) (float64, error) {
+// measureIdle returns the server's millicores while nothing happens. It also reports them as a figure,
+// divided by divisor.
+func (b *bench) measureIdle(ctx context.Context, name string, divisor float64) (float64, error) {
 	harness.Sleep(ctx, idleBeforeMeasuring)
 	cpu, took, err := cpuDuring(b.server, func() error { return harness.Pause(ctx, time.Duration(b.seconds)*time.Second) })
 	v := cpu.Seconds() / took.Seconds() * 1000
-	b.drill.Figure(name, v/legs)
+	b.drill.Figure(name, v/divisor)
 	return v, err
 }
 
@@ -148,13 +148,14 @@ func cpuDuring(s *peer.Server, work func() error) (cpu, took time.Duration, err 
 
 // forwarding is what the load counted while it sent, and what that cost the server.
 type forwarding struct {
-	answer
+	answer    // the load process's reply
 	cpu, took time.Duration
 }
 
-// forward has the load talk or film for the bench's seconds, and takes a CPU profile if -profile is given.
-func (b *bench) forward(ctx context.Context, do string) (f forwarding, err error) {
-	if _, err := b.legs.do(childRequest{Do: "reset"}); err != nil {
+// forward has the load process send speech or pictures for the bench's seconds, while the server forwards
+// them. It takes a CPU profile if -profile is given.
+func (b *bench) forward(ctx context.Context, command string) (f forwarding, err error) {
+	if _, err := b.loadProcess.do(childRequest{Do: "reset"}); err != nil {
 		return f, err
 	}
 	var profile errgroup.Group
@@ -163,13 +164,13 @@ func (b *bench) forward(ctx context.Context, do string) (f forwarding, err error
 	}
 	var sent answer
 	f.cpu, f.took, err = cpuDuring(b.server, func() (err error) {
-		sent, err = b.legs.do(childRequest{Do: do, Seconds: float64(b.seconds)})
+		sent, err = b.loadProcess.do(childRequest{Do: command, Seconds: float64(b.seconds)})
 		return err
 	})
 	if err := errors.Join(err, profile.Wait(), harness.Pause(ctx, 500*time.Millisecond)); err != nil {
 		return f, err
 	}
-	f.answer, err = b.legs.do(childRequest{Do: "count"})
+	f.answer, err = b.loadProcess.do(childRequest{Do: "count"})
 	f.Sent = sent.Sent
 	return f, err
 }
@@ -179,7 +180,7 @@ func (b *bench) measureJoin(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	cpu, took, err := cpuDuring(b.server, func() error { _, err := b.legs.do(childRequest{Do: "join"}); return err })
+	cpu, took, err := cpuDuring(b.server, func() error { _, err := b.loadProcess.do(childRequest{Do: "join"}); return err })
 	if err != nil {
 		return err
 	}
@@ -196,10 +197,10 @@ func (b *bench) measureJoin(ctx context.Context) error {
 // measureSilence measures what one silent listener costs: the server's idle load without listeners is
 // subtracted.
 func (b *bench) measureSilence(ctx context.Context) error {
-	if _, err := b.legs.do(childRequest{Do: "talker"}); err != nil {
+	if _, err := b.loadProcess.do(childRequest{Do: "talker"}); err != nil { // the talker joins, but stays silent
 		return err
 	}
-	all, err := b.idle(ctx, "idle_millicores_per_leg_all", float64(b.listeners))
+	all, err := b.measureIdle(ctx, "idle_millicores_per_leg_all", float64(b.listeners))
 	b.drill.AtMost("idle_millicores_per_leg", (all-b.baselineMillicores)/float64(b.listeners), b.limit.idle)
 	return err
 }
@@ -221,7 +222,7 @@ func (b *bench) measureTalk(ctx context.Context) error {
 	d.AtMost("lost", float64(h.Lost(f.Sent)), 0)
 	d.AtMost("extra", float64(h.Received+h.Lost(f.Sent)-f.Sent*h.Legs), 0) // a duplicate would hide a lost packet
 	d.AtMost("heard_twice", float64(h.Twice), 0)
-	bare, batched, err := b.bare(ctx, 1, h.Octets)
+	bare, batched, err := b.measureBare(ctx, 1, h.Octets)
 	d.Figure("bare_mmsg_cpu_s_per_mpkt", batched)
 	d.Figure("cpu_ratio_to_bare_mmsg", cpuPerMillion/batched)
 	d.Figure("bare_cpu_s_per_mpkt", bare)
@@ -238,9 +239,9 @@ func (b *bench) report(name string, v, limit float64) {
 	}
 }
 
-// bare sends the server's packet load to one socket per listener, in ticks of 20 ms, from a process that does
-// nothing else. It returns the CPU seconds for a million packets, sent one by one, and with sendmmsg.
-func (b *bench) bare(ctx context.Context, packetsPerTick, octets int) (single, batched float64, err error) {
+// measureBare has the bare sender send the server's packet load to one socket per listener, in ticks of
+// 20 ms. It returns the CPU seconds for a million packets, sent one by one, and with sendmmsg.
+func (b *bench) measureBare(ctx context.Context, packetsPerTick, octets int) (single, batched float64, err error) {
 	to, err := receivers(b.drill, b.listeners)
 	if err != nil {
 		return 0, 0, err

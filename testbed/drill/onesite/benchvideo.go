@@ -82,12 +82,12 @@ func (b *bench) measureViewerJoin(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	cpu, _, err := cpuDuring(b.server, func() error { _, err := b.legs.do(childRequest{Do: "watch"}); return err })
+	cpu, _, err := cpuDuring(b.server, func() error { _, err := b.loadProcess.do(childRequest{Do: "watch"}); return err })
 	if err != nil {
 		return err
 	}
 	b.drill.Figure("join_cpu_ms", cpu.Seconds()*1000/float64(b.listeners))
-	if _, err := b.legs.do(childRequest{Do: "film", Seconds: 3}); err != nil {
+	if _, err := b.loadProcess.do(childRequest{Do: "film", Seconds: 3}); err != nil {
 		return err
 	}
 	after, err := b.memory(ctx)
@@ -100,7 +100,7 @@ func (b *bench) measureViewerJoin(ctx context.Context) error {
 // packets.
 func (b *bench) measureVideo(ctx context.Context) error {
 	d := b.drill
-	if _, err := b.legs.do(childRequest{Do: "film", Seconds: 1}); err != nil {
+	if _, err := b.loadProcess.do(childRequest{Do: "film", Seconds: 1}); err != nil {
 		return err
 	}
 	f, err := b.forward(ctx, "film")
@@ -120,7 +120,7 @@ func (b *bench) measureVideo(ctx context.Context) error {
 	d.Check("all see all", fmt.Sprint(b.sources*b.listeners), fmt.Sprint(seen.Streams),
 		seen.Streams == b.sources*b.listeners)
 	packetsPerTick := max(1, seen.Packets/(b.seconds*ticksPerSecond)/b.listeners) // to each viewer
-	bare, batched, err := b.bare(ctx, packetsPerTick, seen.Octets)
+	bare, batched, err := b.measureBare(ctx, packetsPerTick, seen.Octets)
 	d.Figure("bare_cpu_s_per_mpkt", bare)
 	d.Figure("bare_mmsg_cpu_s_per_mpkt", batched)
 	d.Figure("cpu_ratio_to_bare", cpuPerMillion/bare)

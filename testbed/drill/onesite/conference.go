@@ -28,6 +28,9 @@ import (
 // are numbered by pitch: the consoles 0 to 2, the telephones 3 and 4. An [8]float64 holds ms for each
 // pitch.
 
+// notAsMonitor is the argument of Join for an ordinary participant.
+const notAsMonitor = false
+
 // participant is a person at a console that is built on the Go client.
 type participant struct {
 	name  string
@@ -35,7 +38,7 @@ type participant struct {
 	unit  fusion.Number
 	api   *peer.API
 	desk  *federation.Desk
-	ear   *harness.Crowd
+	ear   *harness.Crowd // measures for how long it hears each pitch
 }
 
 // oneSiteConference is a conference at one site, with its participants.
@@ -96,12 +99,12 @@ func (m *oneSiteConference) setUp(ctx context.Context) (err error) {
 }
 
 // newParticipant adds a user and opens its console.
-func (m *oneSiteConference) newParticipant(ctx context.Context, name string, n int, unit fusion.Number, role fusion.Role) (*participant, error) {
+func (m *oneSiteConference) newParticipant(ctx context.Context, name string, pitch int, unit fusion.Number, role fusion.Role) (*participant, error) {
 	a, err := harness.AddUser(ctx, m.server, m.admin, name, unit, role)
 	if err != nil {
 		return nil, err
 	}
-	p := &participant{name: name, pitch: n, unit: unit, ear: &harness.Crowd{}}
+	p := &participant{name: name, pitch: pitch, unit: unit, ear: &harness.Crowd{}}
 	if p.desk, err = harness.OpenDesk(ctx, m.server, a, harness.DecodeFor(p.ear.Take), sdk.Handler{}); err != nil {
 		return nil, err
 	}
@@ -149,7 +152,7 @@ func (m *oneSiteConference) open(ctx context.Context) error {
 		return err
 	}
 	for _, p := range m.people {
-		if _, err := p.desk.Session.Join(ctx, fusion.GroupTalk(m.conf.Group), false); err != nil {
+		if _, err := p.desk.Session.Join(ctx, fusion.GroupTalk(m.conf.Group), notAsMonitor); err != nil {
 			return fmt.Errorf("%s joins: %w", p.name, err)
 		}
 	}
@@ -220,7 +223,7 @@ func (m *oneSiteConference) allHear(ctx context.Context, what string, count int,
 	if err != nil {
 		return err
 	}
-	want := float64(count) * harness.BeepOn.Seconds() * 1000
+	want := float64(count) * harness.BeepOn.Seconds() * 1000 // ms of sound
 	var wrong []string
 	for _, n := range talkers {
 		m.spoken[n] += want
@@ -254,7 +257,8 @@ func (m *oneSiteConference) severalAtOnce(ctx context.Context) error {
 
 // checkUnheard checks that nobody hears participant n.
 func (m *oneSiteConference) checkUnheard(ctx context.Context, what string, n int) error {
-	heard, err := m.heardDuring(ctx, 8, n)
+	const beeps = 8
+	heard, err := m.heardDuring(ctx, beeps, n)
 	if err != nil {
 		return err
 	}
@@ -338,16 +342,18 @@ func (m *oneSiteConference) checkRemoval(ctx context.Context) error {
 		return err
 	}
 	defer m.drill.Part()() // closes the late participant's console
-	late, err := m.newParticipant(ctx, "late", 6, harness.Local(120), fusion.Dispatcher)
+	const unusedPitch = 6
+	late, err := m.newParticipant(ctx, "late", unusedPitch, harness.Local(120), fusion.Dispatcher)
 	if err != nil {
 		return err
 	}
-	_, err = late.desk.Session.Join(ctx, fusion.GroupTalk(m.conf.Group), false)
+	_, err = late.desk.Session.Join(ctx, fusion.GroupTalk(m.conf.Group), notAsMonitor)
 	m.drill.Check("a locked conference lets nobody new in", "conference_locked", fusion.ReasonOf(err),
 		fusion.ReasonOf(err) == "conference_locked")
 	return nil
 }
 
+// nextChair has the chief leave. The deputy must take the chair, and then records a decision.
 func (m *oneSiteConference) nextChair(ctx context.Context) error {
 	chief, deputy := m.people[0], m.people[1]
 	if err := chief.desk.Session.Leave(ctx, fusion.GroupTalk(m.conf.Group)); err != nil {
@@ -385,16 +391,16 @@ func (m *oneSiteConference) endAndCheck(ctx context.Context) error {
 // checkTalkTimes checks that the attendance says how long each participant has spoken.
 func (m *oneSiteConference) checkTalkTimes(ctx context.Context) error {
 	x, err := m.info(ctx)
-	units := make(map[fusion.Number]int)
+	pitchOf := make(map[fusion.Number]int)
 	for n, p := range m.people {
-		units[p.unit] = n
+		pitchOf[p.unit] = n
 	}
 	for n, p := range m.phones {
-		units[p.Unit] = len(m.people) + n
+		pitchOf[p.Unit] = len(m.people) + n
 	}
 	var wrong []string
 	for _, a := range x.Attendees {
-		if n, ok := units[a.Unit]; ok && float64(a.Talked) < m.spoken[n]/1000-1 { // in seconds, one to spare
+		if n, ok := pitchOf[a.Unit]; ok && float64(a.Talked) < m.spoken[n]/1000-1 { // in seconds, one to spare
 			wrong = append(wrong, fmt.Sprintf("%s has %d s of %.0f", m.name(n), a.Talked, m.spoken[n]/1000))
 		}
 	}

@@ -35,10 +35,10 @@ type twoSiteConference struct {
 	phones        [2]*harness.Beeper
 	conf          state.Conference
 	stoi          []float64 // intelligibility (STOI, 0 to 1) of the hearings outside the rain fade
-	sentences     int
+	sentences     int       // said so far, including repetitions
 	captured      []capturedSentence
 	repeated      int          // sentences that were repeated
-	heard         int          // how often a participant listened to a sentence
+	hearings      int          // how often a participant listened to a sentence
 	misheard      int          // how often not every syllable was understood
 	badlyCaptured int          // sentences that the talker's microphone had not captured whole
 	apis          [2]*peer.API // of the first console's user at each site
@@ -71,12 +71,13 @@ func acrossSites(ctx context.Context, d *harness.Drill) (err error) {
 	}
 	d.Figure("said_again", float64(s.repeated))
 	d.Figure("badly_captured", float64(s.badlyCaptured))
-	d.AtMost("misheard_share", float64(s.misheard)/float64(s.heard), maxMisheardShare)
+	d.AtMost("misheard_share", float64(s.misheard)/float64(s.hearings), maxMisheardShare)
 	d.AtLeast("sites_stoi_min", hearing.Percentile(s.stoi, 0), harness.WantSTOI)
 	return nil
 }
 
 func (s *twoSiteConference) setUp(ctx context.Context) error {
+	// Each console's microphone plays another of the recorded sentences, which have these names.
 	for i, sentence := range []string{"dispatcher", "commander", "brigade", "pilot"} {
 		n := s.pair.Sites[i/2].Nodes[0]
 		unit := fusion.NewNumber(fusion.Site(i/2+1), uint16(141+i%2))
@@ -86,7 +87,7 @@ func (s *twoSiteConference) setUp(ctx context.Context) error {
 			return err
 		}
 		st, err := s.drill.NewConsole(ctx, n.Server, name, sentence, unit, a)
-		if err == nil && i%2 == 0 {
+		if firstAtSite := i%2 == 0; err == nil && firstAtSite {
 			s.apis[i/2], _, err = n.API().Login(ctx, a.User, a.Password)
 		}
 		if err != nil {
@@ -116,10 +117,11 @@ func (s *twoSiteConference) act(ctx context.Context, site int, q wire.Conference
 // enter opens the conference for both sites and brings everybody in: consoles by their page, telephones by
 // number.
 func (s *twoSiteConference) enter(ctx context.Context) error {
-	chief := s.apis[0]
+	chief := s.apis[provinceSite]
 	began := time.Now()
+	chairs := []fusion.Number{s.consoles[provinceFirst].Unit, s.consoles[countyFirst].Unit} // in order of succession
 	if err := chief.Call(ctx, http.MethodPost, "/conferences",
-		wire.ConferenceRequest{Name: "省县联合会商", Line: []fusion.Number{s.consoles[0].Unit, s.consoles[2].Unit},
+		wire.ConferenceRequest{Name: "省县联合会商", Line: chairs,
 			Sites: []fusion.Site{2}}, &s.conf); err != nil {
 		return err
 	}
@@ -141,11 +143,11 @@ func (s *twoSiteConference) enter(ctx context.Context) error {
 	}
 	if err := s.awaitBoth(ctx, "both sites know everybody", 30*time.Second, func(x wire.ConferenceInfo) bool {
 		return allPresent(x, s.consoles[0].Unit, s.consoles[1].Unit, s.consoles[2].Unit, s.consoles[3].Unit, s.phones[0].Unit,
-			s.phones[1].Unit) && x.Conference.Chair == s.consoles[0].Unit
+			s.phones[1].Unit) && x.Conference.Chair == s.consoles[provinceFirst].Unit
 	}); err != nil {
 		return err
 	}
-	// Each telephone hears a prompt first.
+	// A telephone beeps until it is hushed. The pause lets each one hear its prompt.
 	return errors.Join(s.phones[0].Hush(true), s.phones[1].Hush(true), harness.Pause(ctx, 7*time.Second))
 }
 
@@ -190,7 +192,7 @@ func (s *twoSiteConference) say(ctx context.Context, what string, minSTOI float6
 }
 
 // sayOnce returns the hearers who did not understand. If whole is false, the microphone itself missed a
-// syllable, since a busy machine also has gaps in capturing. If last is true, a failure fails the drill.
+// syllable, since a busy machine also has gaps in capturing. At the last try, a failure fails the drill.
 func (s *twoSiteConference) sayOnce(ctx context.Context, what string, minSTOI float64, last bool, talker int, hearers []int) (failed []int, whole bool, err error) {
 	who := s.consoles[talker]
 	marks := make([]harness.Mark, len(hearers))
@@ -226,12 +228,12 @@ func (s *twoSiteConference) sayOnce(ctx context.Context, what string, minSTOI fl
 	}
 	s.captured = append(s.captured, capturedSentence{talker, began, time.Now()})
 	for i, h := range hearers {
-		good, err := s.understood(ctx, what, minSTOI, last, who, s.consoles[h], marks[i])
+		settled, err := s.judgeHearer(ctx, what, minSTOI, last, who, s.consoles[h], marks[i])
 		if err != nil {
 			return nil, true, err
 		}
-		s.heard++
-		if !good {
+		s.hearings++
+		if !settled {
 			s.misheard++
 			failed = append(failed, h)
 		}
@@ -249,24 +251,24 @@ const (
 	maxMisheardShare = 0.1
 )
 
-// understood judges what console h has heard. At the last try it reports a failure as a failed check, and
-// returns true, so that the sentence is not repeated.
-func (s *twoSiteConference) understood(ctx context.Context, what string, minSTOI float64, last bool, talker,
-	h *harness.Station, since harness.Mark) (good bool, err error) {
-	slots, err := h.Slots(ctx, since)
+// judgeHearer judges what a console has heard. It returns false if the sentence must be repeated for it. At
+// the last try it never does, and reports a failure as a failed check.
+func (s *twoSiteConference) judgeHearer(ctx context.Context, what string, minSTOI float64, last bool, talker,
+	hearer *harness.Station, since harness.Mark) (settled bool, err error) {
+	slots, err := hearer.Slots(ctx, since)
 	if err != nil {
 		return false, err
 	}
 	// Speech after a pause within a sentence is a new burst, perhaps in another of the console's receive slots.
 	got := peer.Together(slots...)
-	s.drill.SaveSound(fmt.Sprintf("summit-%d-%s-to-%s", s.sentences, talker.Name, h.Name), got.Sound)
-	v := hearing.ComparePatiently(talker.Says, got.Sound, h.Band)
-	good = v.STOI >= minSTOI && len(v.Missing) == 0
+	s.drill.SaveSound(fmt.Sprintf("summit-%d-%s-to-%s", s.sentences, talker.Name, hearer.Name), got.Sound)
+	v := hearing.ComparePatiently(talker.Says, got.Sound, hearer.Band)
+	good := v.STOI >= minSTOI && len(v.Missing) == 0
 	if !good && !last {
-		s.drill.Say("%s: %s did not understand %s: %s; slots played %s", what, h.Name, talker.Name, v, loudness(slots))
+		s.drill.Say("%s: %s did not understand %s: %s; slots played %s", what, hearer.Name, talker.Name, v, loudness(slots))
 		return false, nil
 	}
-	s.drill.Check(fmt.Sprintf("%s: %s hears %s", what, h.Name, talker.Name),
+	s.drill.Check(fmt.Sprintf("%s: %s hears %s", what, hearer.Name, talker.Name),
 		fmt.Sprintf("every syllable, STOI ≥ %g", minSTOI), v.String(), good)
 	if minSTOI == harness.WantSTOI { // the rain fade has a lower limit, and stays out of the figure
 		s.stoi = append(s.stoi, v.STOI)
@@ -288,6 +290,7 @@ func (s *twoSiteConference) everybodyIsHeard(ctx context.Context) error {
 // conference again when the link returns.
 func (s *twoSiteConference) checkLinkCut(ctx context.Context) error {
 	s.pair.Wire.Cut()
+	// Away lists the sites that a site doesn't hear.
 	alone := func(x wire.ConferenceInfo) bool { return len(x.Conference.Away) == 1 && x.Conference.Chair != 0 }
 	if err := s.awaitBoth(ctx, "the link is cut: each site has a chair and says that it is alone", 20*time.Second, alone); err != nil {
 		return err
@@ -309,7 +312,7 @@ func (s *twoSiteConference) checkLinkCut(ctx context.Context) error {
 				decided++
 			}
 		}
-		return len(x.Conference.Away) == 0 && x.Conference.Chair == s.consoles[0].Unit && decided == 2
+		return len(x.Conference.Away) == 0 && x.Conference.Chair == s.consoles[provinceFirst].Unit && decided == 2
 	}
 	if err := s.awaitBoth(ctx, "the link is back: one conference, one chair, all decisions", 40*time.Second, merged); err != nil {
 		return err
@@ -376,10 +379,10 @@ func (s *twoSiteConference) checkRecordings(ctx context.Context) error {
 }
 
 // recording joins a site's recorded bursts of a talker from the time of one sentence.
-func (s *twoSiteConference) recording(ctx context.Context, site int, bursts map[fusion.ID]state.Burst, unit fusion.Number, w capturedSentence) (speech.Sound, error) {
+func (s *twoSiteConference) recording(ctx context.Context, site int, bursts map[fusion.ID]state.Burst, unit fusion.Number, sentence capturedSentence) (speech.Sound, error) {
 	var turns []peer.Capture
 	for id, b := range bursts {
-		overlaps := int64(b.Start) <= w.to.UnixMilli() && int64(b.Start)+int64(b.Duration) >= w.from.UnixMilli()
+		overlaps := int64(b.Start) <= sentence.to.UnixMilli() && int64(b.Start)+int64(b.Duration) >= sentence.from.UnixMilli()
 		if b.Talker != unit || !overlaps {
 			continue
 		}

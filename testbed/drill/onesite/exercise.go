@@ -23,16 +23,17 @@ import (
 type exerciseDrill struct {
 	*harness.RadioDrill
 	*outsideWorld
-	chief *sdk.Client
-	plan  fusion.ID
-	heard []int64 // frames of speech that a telephone hears on joining a group: in an exercise, and for real
+	chief        *sdk.Client
+	plan         fusion.ID
+	promptFrames []int64 // frames of speech that a telephone hears on joining a group: in an exercise, and for real
 }
 
 // watchFor is how long the exits are watched in each round. An exit is one kind of traffic through a
 // gateway, named like "sms texts". Real traffic must use them all sooner.
 const watchFor = 25 * time.Second
 
-// exercisePlan uses each kind of step that can lead outside.
+// exercisePlan uses each kind of step that can lead outside. 0812 and 0813 are handsets, 0011 to 0013 are
+// radio groups, and 乡镇长 is the duty of township head.
 const exercisePlan = `name: 防汛
 steps:
   - {level: IV, do: message, title: 通报, to: [0001, 0812, 0813], text: 洪峰将至, urgent: true}
@@ -58,7 +59,7 @@ func (v *exerciseDrill) assemble(ctx context.Context, d *harness.Drill) (err err
 	if v.Config, err = v.open(ctx, d); err != nil {
 		return err
 	}
-	v.Texting = true
+	v.Texting = true // the radios get the groups' messages too
 	radios, err := v.Start(ctx, d)
 	if err != nil {
 		return err
@@ -70,7 +71,7 @@ func (v *exerciseDrill) assemble(ctx context.Context, d *harness.Drill) (err err
 		return err
 	}
 	v.addRadios(v.RadioDrill)
-	v.chief = v.Post.Client
+	v.chief = v.Post.Client // of the command post's console
 	p, err := v.chief.ImportPlan(ctx, sdk.NewID(), []byte(exercisePlan))
 	v.plan = p.ID
 	return err
@@ -83,12 +84,13 @@ func (v *exerciseDrill) traffic(ctx context.Context,
 	before, began := v.counts(), time.Now()
 	run, err := v.chief.StartPlan(ctx, sdk.NewID(), wire.RunRequest{Plan: v.plan, Level: 4})
 	// The chief (All[0]) talks in the group, and the body camera raises an alarm.
-	if err := errors.Join(err, v.All[0].Say(ctx, harness.BeepsSaid, false), v.body.Alarm(ctx, "落水")); err != nil {
+	const emergency = false
+	if err := errors.Join(err, v.All[0].Say(ctx, harness.BeepsSaid, emergency), v.body.Alarm(ctx, "落水")); err != nil {
 		return nil, 0, err
 	}
 	for _, trunk := range []string{"pstn", "sat"} {
-		_, err := v.chief.Place(ctx, sdk.Place{Digits: "13900000001", Trunk: trunk})
-		if err != nil && fusion.ReasonOf(err) != "exercise_fence" { // an exercise may refuse the call
+		_, err := v.chief.Place(ctx, sdk.Place{Digits: "13900000001", Trunk: trunk}) // places a call
+		if err != nil && fusion.ReasonOf(err) != "exercise_fence" {                  // an exercise may refuse the call
 			return nil, 0, err
 		}
 	}
@@ -127,8 +129,8 @@ func (v *exerciseDrill) exercise(ctx context.Context, q wire.ExerciseRequest, du
 	return leaving, nil
 }
 
-// sum adds up what left by the included exits, and lists them.
-func sum(leaving map[string]int, include func(name string) bool) (n int, names []string) {
+// sumExits adds up what left by the included exits, and lists them.
+func sumExits(leaving map[string]int, include func(name string) bool) (n int, names []string) {
 	for name, count := range leaving {
 		if include(name) && count > 0 {
 			n, names = n+count, append(names, fmt.Sprintf("%s: %d", name, count))
@@ -148,7 +150,7 @@ func (v *exerciseDrill) withoutGateways(ctx context.Context, d *harness.Drill) e
 	if err != nil {
 		return err
 	}
-	n, names := sum(leaving, func(string) bool { return true })
+	n, names := sumExits(leaving, func(string) bool { return true })
 	d.Check("no exit carries the exercise", "none", harness.OrNone(names), n == 0)
 	d.AtMost("leaked", float64(n), 0)
 	review, err := v.Deputy.Client.ReviewExercise(ctx, id)
@@ -161,7 +163,7 @@ func (v *exerciseDrill) withoutGateways(ctx context.Context, d *harness.Drill) e
 	return err
 }
 
-// checkMarks checks that the exercise really took place inside, with its mark on everything.
+// checkMarks checks that the exercise took place within the site, with its mark on everything.
 func (v *exerciseDrill) checkMarks(ctx context.Context, d *harness.Drill, x state.Exercise) error {
 	const chiefsPitch = 0 // the chief "speaks" in beeps of this pitch
 	telephone := v.All[2]
@@ -214,7 +216,7 @@ func (v *exerciseDrill) emergencyCall(ctx context.Context, d *harness.Drill) err
 func (v *exerciseDrill) dialIn(ctx context.Context) error {
 	var frames atomic.Int64
 	// The telephone is new, so that no warning calls it meanwhile.
-	a, err := harness.AddPhone(ctx, v.Admin, "新话机", harness.Local(uint16(821+len(v.heard))))
+	a, err := harness.AddPhone(ctx, v.Admin, "新话机", harness.Local(uint16(821+len(v.promptFrames))))
 	if err != nil {
 		return err
 	}
@@ -230,7 +232,7 @@ func (v *exerciseDrill) dialIn(ctx context.Context) error {
 	}
 	defer phone.Close()
 	harness.Sleep(ctx, 12*time.Second)
-	v.heard = append(v.heard, frames.Load())
+	v.promptFrames = append(v.promptFrames, frames.Load())
 	return phone.Hang(ctx)
 }
 
@@ -242,13 +244,14 @@ func (v *exerciseDrill) withTwoGateways(ctx context.Context, d *harness.Drill) e
 		return err
 	}
 	takesPart := func(exit string) bool { return slices.Contains(gateways, strings.Fields(exit)[0]) }
-	n, names := sum(leaving, func(exit string) bool { return !takesPart(exit) })
+	n, names := sumExits(leaving, func(exit string) bool { return !takesPart(exit) })
 	d.Check("no other exit carries an exercise in which two gateways take part", "none", harness.OrNone(names), n == 0)
 	d.AtMost("leaked_beside_those_that_take_part", float64(n), 0)
-	_, names = sum(leaving, takesPart)
+	_, names = sumExits(leaving, takesPart)
 	d.Check("those that take part carry it", "yantan's speech and texts, and sms", harness.OrNone(names),
 		len(names) == 3)
 	texts := v.texts(v.RadioDrill)
+	// The mark is 演练 (exercise).
 	unmarked := slices.DeleteFunc(slices.Clone(texts), func(t string) bool { return strings.Contains(t, "演练") })
 	d.Check("their texts say 演练", "all", fmt.Sprintf("%d texts; unmarked: %s", len(texts), harness.OrNone(unmarked)),
 		len(texts) > 0 && len(unmarked) == 0)
@@ -277,8 +280,9 @@ func (v *exerciseDrill) withoutExercise(ctx context.Context, d *harness.Drill) e
 	marked := slices.DeleteFunc(v.texts(v.RadioDrill), func(t string) bool { return !strings.Contains(t, "演练") })
 	d.Check("nothing of the exercises leaves later", fmt.Sprint(earlier, " marked texts"), fmt.Sprint(len(marked)),
 		len(marked) == earlier)
-	more := v.heard[0] - v.heard[1]
+	framesInExercise, framesForReal := v.promptFrames[0], v.promptFrames[1]
+	more := framesInExercise - framesForReal // the words "this is an exercise"
 	d.Check("a telephone hears 这是演练 besides the usual prompt", "30 to 100 frames more than for real",
-		fmt.Sprint(v.heard), more >= 30 && more <= 100 && v.heard[1] > 0)
+		fmt.Sprint(v.promptFrames), more >= 30 && more <= 100 && framesForReal > 0)
 	return nil
 }

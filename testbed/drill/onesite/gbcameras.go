@@ -51,9 +51,10 @@ type gbCameras struct {
 	ear         *harness.Ear // what the body camera's speaker plays
 	body        *gbcamera.Device
 	recorder    *gbcamera.Device
-	devices     []*gbcamera.Device // devices that report faults of the server
+	devices     []*gbcamera.Device // asked at the end for protocol errors of the server
 }
 
+// config starts the higher platform, and returns the server's configuration for GB/T 28181.
 func (g *gbCameras) config(ctx context.Context, c *cameraDrill) (string, error) {
 	ports, err := peer.FreePorts(1)
 	if err != nil {
@@ -102,7 +103,7 @@ func (g *gbCameras) capture(ctx context.Context, c *cameraDrill, port int) {
 
 func (g *gbCameras) run(ctx context.Context, c *cameraDrill) error {
 	c.drill.Say("--- gb28181")
-	if err := harness.InTurnWith(ctx, c, g.register, g.live, g.steer, g.people, g.playback, g.download, g.talkBack,
+	if err := harness.InTurnWith(ctx, c, g.register, g.live, g.steer, g.locateAndAlarm, g.playback, g.download, g.talkBack,
 		g.liars, g.quirks, g.sipp, g.signalling); err != nil {
 		return err
 	}
@@ -114,7 +115,7 @@ func (g *gbCameras) run(ctx context.Context, c *cameraDrill) error {
 	return nil
 }
 
-func (g *gbCameras) device(c *cameraDrill, cfg gbcamera.Config) (*gbcamera.Device, error) {
+func (g *gbCameras) startDevice(c *cameraDrill, cfg gbcamera.Config) (*gbcamera.Device, error) {
 	cfg.Server, cfg.Platform, cfg.Clip = g.listen, gbOurs, g.clip
 	if cfg.Password == "" {
 		cfg.Password = gbSecret
@@ -126,7 +127,7 @@ func (g *gbCameras) device(c *cameraDrill, cfg gbcamera.Config) (*gbcamera.Devic
 	return x, err
 }
 
-// fact returns a line of the gateway's state.
+// fact returns a named value of the gateway's state, or the text of the error in reading it.
 func (g *gbCameras) fact(ctx context.Context, c *cameraDrill, name string) string {
 	st, err := c.gateway(ctx, "gb28181")
 	if err != nil {
@@ -140,6 +141,7 @@ func (g *gbCameras) fact(ctx context.Context, c *cameraDrill, name string) strin
 	return ""
 }
 
+// register has the body camera and the recorder register, and waits until the server knows their cameras.
 func (g *gbCameras) register(ctx context.Context, c *cameraDrill) error {
 	dec, err := codec.NewDecoder(codec.PCMA)
 	if err != nil {
@@ -150,7 +152,7 @@ func (g *gbCameras) register(ctx context.Context, c *cameraDrill) error {
 		state.Unit{Number: harness.Local(871), Name: "张三", Kind: state.PersonUnit}); err != nil {
 		return err
 	}
-	g.body, err = g.device(c, gbcamera.Config{ID: gbBody, Name: "执法记录仪", TCP: true, Heard: func(pcma []byte) {
+	g.body, err = g.startDevice(c, gbcamera.Config{ID: gbBody, Name: "执法记录仪", TCP: true, Heard: func(pcma []byte) {
 		if pcm, err := dec.Decode(nil, pcma); err == nil {
 			g.ear.Take(pcm, codec.PCMRate)
 		}
@@ -158,7 +160,7 @@ func (g *gbCameras) register(ctx context.Context, c *cameraDrill) error {
 	if err != nil {
 		return err
 	}
-	g.recorder, err = g.device(c, gbcamera.Config{ID: gbRecorder, Name: "大坝", Cameras: []string{"33032400001310000001", "33032400001310000002", "33032400001310000003"}})
+	g.recorder, err = g.startDevice(c, gbcamera.Config{ID: gbRecorder, Name: "大坝", Cameras: []string{"33032400001310000001", "33032400001310000002", "33032400001310000003"}})
 	if err != nil {
 		return err
 	}
@@ -175,7 +177,7 @@ func (g *gbCameras) register(ctx context.Context, c *cameraDrill) error {
 	took, ok := harness.Await(ctx, func() bool { return g.fact(ctx, c, "cameras") == "4" })
 	c.drill.Check("cameras of a recorder and a body camera", "4", g.fact(ctx, c, "cameras"), ok)
 	c.drill.Figure("gb28181_catalogue_ms", float64(took.Milliseconds()))
-	_, ok = harness.Await(ctx, func() bool { return g.city.Alive() > 0 })
+	_, ok = harness.Await(ctx, func() bool { return g.city.Alive() > 0 }) // counts our keep-alives
 	c.drill.Check("the higher platform knows us", "signs of life", fmt.Sprint(g.city.Alive()), ok)
 	return nil
 }
@@ -227,6 +229,7 @@ func picturesIn(ctx context.Context, file string) (n int, bad string) {
 	return n, bad
 }
 
+// steer checks that the higher platform's pan and tilt commands reach the recorder.
 func (g *gbCameras) steer(ctx context.Context, c *cameraDrill) error {
 	var took []float64
 	const move, stop = "<PTZCmd>A50F01021F0000D6</PTZCmd>", "<PTZCmd>A50F0100000000B5</PTZCmd>"
@@ -245,8 +248,8 @@ func (g *gbCameras) steer(ctx context.Context, c *cameraDrill) error {
 	return nil
 }
 
-// people checks that a body camera's location and alarm key count for its unit.
-func (g *gbCameras) people(ctx context.Context, c *cameraDrill) error {
+// locateAndAlarm checks that a body camera's location and alarm key count for its unit.
+func (g *gbCameras) locateAndAlarm(ctx context.Context, c *cameraDrill) error {
 	if err := errors.Join(g.body.Locate(ctx, gbBody, 27.9987, 120.6543), g.body.Alarm(ctx, "落水")); err != nil {
 		return err
 	}
@@ -275,7 +278,8 @@ func (g *gbCameras) playback(ctx context.Context, c *cameraDrill) error {
 	c.drill.Check("recordings of the recorder", "1", fmt.Sprintf("%d %v", len(list), err),
 		err == nil && len(list) == 1 && strings.Contains(list[0], "录像"))
 	file := filepath.Join(c.dir, "recorded.ps")
-	v, err := g.city.Watch(ctx, gbOffered, "", file, from, to)
+	const overUDP = ""
+	v, err := g.city.Watch(ctx, gbOffered, overUDP, file, from, to)
 	if err != nil {
 		return err
 	}
@@ -334,14 +338,15 @@ func (g *gbCameras) download(ctx context.Context, c *cameraDrill) error {
 	if ok {
 		x := list.Items[0]
 		got = fmt.Sprintf("%d ms from %d, kept %t", x.To-x.From, x.From-from, x.Kept)
-		ok = x.From == from && x.Kept && x.To-x.From >= 3900 && x.To-x.From <= 4100
+		hasClipLength := x.To-x.From >= 3900 && x.To-x.From <= 4100 // gbClipSeconds, in ms
+		ok = x.From == from && x.Kept && hasClipLength
 	}
 	c.drill.Check("a recording of the recorder's is fetched", "4000 ms from 0, kept", got, ok)
 	c.drill.Figure("gb28181_download_ms", float64(time.Since(began).Milliseconds()))
 	return nil
 }
 
-// talkBack has the body camera and a telephone talk in a group.
+// talkBack has the body camera and a telephone talk in a group. Each beeps at a pitch of its own.
 func (g *gbCameras) talkBack(ctx context.Context, c *cameraDrill) error {
 	_, ok := harness.Await(ctx, g.body.Talks)
 	c.drill.Check("the body camera calls for speech", "true", fmt.Sprint(ok), ok)
@@ -351,7 +356,8 @@ func (g *gbCameras) talkBack(ctx context.Context, c *cameraDrill) error {
 		return err
 	}
 	since := time.Now()
-	if err := errors.Join(phone.Say(ctx, harness.BeepsSaid, false), harness.Pause(ctx, 2*time.Second)); err != nil {
+	const emergency = false
+	if err := errors.Join(phone.Say(ctx, harness.BeepsSaid, emergency), harness.Pause(ctx, 2*time.Second)); err != nil {
 		return err
 	}
 	n, _ := g.ear.Count(telephonePitch, since)
@@ -380,8 +386,8 @@ func (g *gbCameras) talkBack(ctx context.Context, c *cameraDrill) error {
 	return nil
 }
 
-// signalling has tshark check the captured SIP. A missing capture is a failure only as root, since others may
-// not capture.
+// signalling has tshark check the captured SIP. A missing capture is a failure only as root, since other
+// users may lack the permission.
 func (g *gbCameras) signalling(ctx context.Context, c *cameraDrill) error {
 	noCapture := func(why string) error {
 		c.drill.Say("nobody could look at the signalling: %s", why)

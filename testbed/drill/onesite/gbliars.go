@@ -31,6 +31,12 @@ var gbQuirks = []struct {
 	{"空诺", "33032400001320000073", "33032400001310000173", gbcamera.Quirks{Promises: true}, "pictures_missing", false},
 }
 
+// watchLive has the higher platform watch a camera live over UDP, and save the stream in a file.
+func (g *gbCameras) watchLive(ctx context.Context, id, file string) (*gbcamera.View, error) {
+	const overUDP = ""
+	return g.city.Watch(ctx, id, overUDP, file, time.Time{}, time.Time{})
+}
+
 // offeredQuirks returns the configuration that offers gbQuirks and sipp's camera to the higher platform.
 func offeredQuirks() (list string) {
 	for _, q := range gbQuirks {
@@ -39,10 +45,10 @@ func offeredQuirks() (list string) {
 	return list + fmt.Sprintf(", {source: sipp, id: %q}", gbSippSeen)
 }
 
-// quirks has the higher platform watch each of these cameras.
+// quirks has the higher platform watch each camera of gbQuirks.
 func (g *gbCameras) quirks(ctx context.Context, c *cameraDrill) error {
 	for _, q := range gbQuirks {
-		x, err := g.device(c, gbcamera.Config{ID: q.id, Name: q.name, Quirks: q.quirk})
+		x, err := g.startDevice(c, gbcamera.Config{ID: q.id, Name: q.name, Quirks: q.quirk})
 		if err != nil {
 			return err
 		}
@@ -84,7 +90,7 @@ func (g *gbCameras) quirks(ctx context.Context, c *cameraDrill) error {
 // catalogue has arrived.
 func (g *gbCameras) watchSoon(ctx context.Context, id, file string) (v *gbcamera.View, err error) {
 	harness.Await(ctx, func() bool {
-		v, err = g.city.Watch(ctx, id, "", file, time.Time{}, time.Time{})
+		v, err = g.watchLive(ctx, id, file)
 		return !errors.Is(err, gbcamera.ErrRefused)
 	})
 	return v, err
@@ -111,6 +117,7 @@ func (g *gbCameras) sipp(ctx context.Context, c *cameraDrill) error {
 	if err != nil {
 		return err
 	}
+	// sipp's camera belongs to no unit, so its alarm is only counted.
 	alarms := after.Bad["alarms_of_nobody"] - before.Bad["alarms_of_nobody"]
 	c.drill.Check("sipp registers, raises an alarm, says what it has, is called and hung up", "as its scenarios say",
 		fmt.Sprintf("%d alarms, %v", alarms, hangUpErr), hangUpErr == nil && alarms == 1)
@@ -119,23 +126,24 @@ func (g *gbCameras) sipp(ctx context.Context, c *cameraDrill) error {
 
 // liars has devices make false claims while another camera is watched and a hundred more register.
 func (g *gbCameras) liars(ctx context.Context, c *cameraDrill) error {
-	v, err := g.city.Watch(ctx, gbOffered, "", filepath.Join(c.dir, "beside.ps"), time.Time{}, time.Time{})
+	v, err := g.watchLive(ctx, gbOffered, filepath.Join(c.dir, "beside.ps"))
 	if err != nil {
 		return err
 	}
-	impostor, err := g.device(c, gbcamera.Config{ID: gbRecorder, Password: "guess"})
+	impostor, err := g.startDevice(c, gbcamera.Config{ID: gbRecorder, Password: "guess"})
 	if err != nil {
 		return err
 	}
-	refused := impostor.Register(ctx, time.Hour)
-	c.drill.Check("a device that claims to be another one", "refused", fmt.Sprint(refused),
-		errors.Is(refused, gbcamera.ErrRefused))
+	registerErr := impostor.Register(ctx, time.Hour)
+	c.drill.Check("a device that claims to be another one", "refused", fmt.Sprint(registerErr),
+		errors.Is(registerErr, gbcamera.ErrRefused))
 	before, err := c.server.Usage()
 	if err != nil {
 		return err
 	}
 	const million = 1_000_000
-	liar, err := g.device(c, gbcamera.Config{ID: "33032400001180000066", Name: "说谎", Quirks: gbcamera.Quirks{Claims: million, Charset: true}})
+	// The liar announces a million cameras, and reports a location in the name of the body camera.
+	liar, err := g.startDevice(c, gbcamera.Config{ID: "33032400001180000066", Name: "说谎", Quirks: gbcamera.Quirks{Claims: million, Charset: true}})
 	if err != nil {
 		return err
 	}
@@ -148,7 +156,7 @@ func (g *gbCameras) liars(ctx context.Context, c *cameraDrill) error {
 		harness.Pause(ctx, 100*time.Millisecond) == nil {
 	}
 	liar.Close() // it would continue for minutes and disturb later measurements
-	use, err := c.server.Usage()
+	after, err := c.server.Usage()
 	if err != nil {
 		return err
 	}
@@ -159,13 +167,13 @@ func (g *gbCameras) liars(ctx context.Context, c *cameraDrill) error {
 	c.drill.Check("a catalogue of a million cameras", "cut off", fmt.Sprintf("%d came, %v", liar.Claimed.Load(), st.Bad),
 		st.Bad["catalogue_cut_off"] > 0)
 	c.drill.Figure("gb28181_claimed", float64(liar.Claimed.Load()))
-	c.drill.Figure("gb28181_memory_mb", float64(use.RSS)/(1<<20))
-	c.drill.AtMost("gb28181_liar_memory_mb", float64(use.RSS-before.RSS)/(1<<20), gbLiarMemory)
+	c.drill.Figure("gb28181_memory_mb", float64(after.RSS)/(1<<20))
+	c.drill.AtMost("gb28181_liar_memory_mb", float64(after.RSS-before.RSS)/(1<<20), gbLiarMemory)
 	fixes, err := harness.FirstPage[state.Fix](ctx, c.admin, "/fixes")
 	if err != nil {
 		return err
 	}
-	// The body camera's unit must still be where the step people put it, not where the liar said.
+	// The body camera's unit must still be where locateAndAlarm put it, not where the liar said.
 	stayed := len(fixes) == 1 && fixes[0].Unit == harness.Local(871) && fixes[0].Lat == 27.9987
 	c.drill.Check("a device that says where somebody else is", "not believed, and counted",
 		fmt.Sprintf("%+v, counted %d", fixes, st.Bad["claim_of_another"]), stayed && st.Bad["claim_of_another"] > 0)
@@ -183,7 +191,7 @@ func (g *gbCameras) registerMany(ctx context.Context, c *cameraDrill) error {
 	list := make([]*gbcamera.Device, gbBulkDevices)
 	for i := range list {
 		var err error
-		if list[i], err = g.device(c, gbcamera.Config{ID: fmt.Sprintf("3303240000132%07d", 1000+i), Name: "井口", TCP: i%2 == 0}); err != nil {
+		if list[i], err = g.startDevice(c, gbcamera.Config{ID: fmt.Sprintf("3303240000132%07d", 1000+i), Name: "井口", TCP: i%2 == 0}); err != nil {
 			return err
 		}
 	}
@@ -203,6 +211,6 @@ func (g *gbCameras) registerMany(ctx context.Context, c *cameraDrill) error {
 		fmt.Sprintf("%d failed, devices %s", failed.Load(), g.fact(ctx, c, "devices")), ok && failed.Load() == 0)
 	c.drill.Figure("gb28181_register_100_ms", float64(took.Milliseconds()))
 	c.drill.Say("all are shown %v later", shown.Round(time.Millisecond))
-	g.devices = append(g.devices, list[0], list[1]) // one by TCP and one by UDP are asked for our faults later
+	g.devices = append(g.devices, list[0], list[1]) // one by TCP and one by UDP are later asked for the server's errors
 	return nil
 }

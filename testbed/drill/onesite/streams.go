@@ -25,17 +25,18 @@ import (
 // the dam's camera, which is GStreamer's RTSP server. Two drones, played by ffmpeg, send to our server.
 type streams struct {
 	camera  peer.RTSPCamera
-	process *peer.Process
-	rtsp    int // the server's ports
+	process *peer.Process // of camera
+	rtsp    int           // the server's ports
 	srt     int
 }
 
 const (
-	damName      = "大坝北侧"
-	droneName    = "无人机一号"
+	damName      = "大坝北侧"  // "north side of the dam"
+	droneName    = "无人机一号" // "drone 1", which sends over SRT
 	cameraSecret = "quite-a-long-one"
 )
 
+// config starts the dam's camera and returns the server's configuration, with two cameras that must fail.
 func (s *streams) config(ctx context.Context, c *cameraDrill) (string, error) {
 	ports, err := peer.FreePorts(4)
 	if err != nil {
@@ -63,8 +64,8 @@ func (s *streams) config(ctx context.Context, c *cameraDrill) (string, error) {
 `, damName, droneName, ports[0], secret, wrong, ports[3], s.rtsp, s.srt), nil
 }
 
-// film has ffmpeg send a test picture to an address.
-func (s *streams) film(d *harness.Drill, format, to string, options ...string) (*peer.Process, error) {
+// startDrone has ffmpeg send a test picture to an address.
+func (s *streams) startDrone(d *harness.Drill, format, to string, options ...string) (*peer.Process, error) {
 	args := []string{"-hide_banner", "-loglevel", "error", "-nostdin", "-re", "-f", "lavfi", "-i", "testsrc=size=640x360:rate=25", "-f", "lavfi", "-i", "sine=frequency=600", "-c:a", "aac", "-c:v", "libx264", "-preset", "ultrafast", "-tune", "zerolatency", "-g", "50", "-f", format}
 	return peer.StartProcess(d.Life, "", nil, "ffmpeg", append(append(args, options...), to)...)
 }
@@ -75,13 +76,13 @@ func (s *streams) run(ctx context.Context, c *cameraDrill) error {
 	c.drill.Say("--- RTSP and SRT, recorded")
 	phone := c.server.Phones[0] // the RTSP drone logs in with a telephone's account
 	rtspURL := fmt.Sprintf("rtsp://%s@127.0.0.1:%d/", url.UserPassword(phone.User, phone.Password), s.rtsp)
-	if _, err := s.film(c.drill, "mpegts", fmt.Sprintf("srt://127.0.0.1:%d?pkt_size=1316", s.srt), "-srt_streamid", "uav-1", "-passphrase", cameraSecret); err != nil {
+	if _, err := s.startDrone(c.drill, "mpegts", fmt.Sprintf("srt://127.0.0.1:%d?pkt_size=1316", s.srt), "-srt_streamid", "uav-1", "-passphrase", cameraSecret); err != nil {
 		return err
 	}
-	if _, err := s.film(c.drill, "rtsp", rtspURL+"drone/north", "-rtsp_transport", "tcp"); err != nil {
+	if _, err := s.startDrone(c.drill, "rtsp", rtspURL+"drone/north", "-rtsp_transport", "tcp"); err != nil {
 		return err
 	}
-	if err := s.states(ctx, c.drill, c.admin); err != nil {
+	if err := s.awaitStates(ctx, c.drill, c.admin); err != nil {
 		return err
 	}
 	list, err := awaitRecordings(ctx, c.admin, 3, 12*time.Second)
@@ -103,13 +104,14 @@ func (s *streams) run(ctx context.Context, c *cameraDrill) error {
 	return harness.InTurnWith(ctx, c, s.restartCamera, s.export)
 }
 
-// states waits until the gateways page shows the expected state for each camera: a fault, or up ("").
-func (s *streams) states(ctx context.Context, d *harness.Drill, api *peer.API) error {
+// awaitStates waits until the gateways page shows each camera as expected: a fault, or up ("").
+func (s *streams) awaitStates(ctx context.Context, d *harness.Drill, api *peer.API) error {
 	for name, want := range map[string]string{damName: "", "wrong-password": "refused", "nobody-there": "no_answer", droneName: ""} {
 		g, err := gatewayUntil(ctx, api, name, func(g wire.GatewayState) bool { return g.Fault == want && g.Up == (want == "") })
 		if err != nil {
 			return err
 		}
+		// The wait has succeeded, so this check only records the result.
 		d.Check("state of "+name, fmt.Sprintf("up %t, fault %q", want == "", want),
 			fmt.Sprintf("up %t, fault %q (%s)", g.Up, g.Fault, g.Why), true)
 	}
@@ -149,7 +151,7 @@ func (s *streams) checkRecording(ctx context.Context, c *cameraDrill, r wire.Vid
 	}
 	frames := p.Streams[0].Frames
 	seconds := float64(r.To-r.From) / 1000
-	rate := 25.0
+	rate := 25.0 // pictures a second
 	if r.Name == damName {
 		rate = 10
 	}
@@ -159,8 +161,8 @@ func (s *streams) checkRecording(ctx context.Context, c *cameraDrill, r wire.Vid
 	}
 	want, stillFrames := seconds*rate, 0.0
 	if r.Name != damName {
-		// A camera that connects by itself is recorded from its last key frame, which stands still for up to
-		// 2 s.
+		// A drone's recording begins with the key frame that the server had kept. No pictures follow until
+		// the next key frame, up to 2 s later.
 		stillFrames = 50
 	}
 	c.drill.Check("pictures in the recording of "+r.Name, fmt.Sprintf("%.0f in %.1f s", want, seconds),

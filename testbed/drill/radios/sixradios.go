@@ -11,12 +11,18 @@ import (
 	"github.com/guantong-net/guantong/testbed/drill/harness"
 )
 
-// sixRadioDrill is one run of six-radios. All[0] is the chief at the command post, All[1] the deputy,
-// All[2] a telephone, and All[3:] are the radios. Each party "speaks" in beeps of its own pitch, which the
+// sixRadioDrill is one run of six-radios. All lists its parties: the chief at the command post, the deputy,
+// a telephone, three DMR radios and an analogue one. Each party "speaks" in beeps of its own pitch, which the
 // others' ears count: Say(ctx, beeps, emergency).
 type sixRadioDrill struct{ *harness.RadioDrill }
 
 const chiefsPitch = 0
+
+// Indexes in All.
+const chiefIndex, deputyIndex, firstRadioIndex = 0, 1, 3
+
+// Values of the argument emergency of Say.
+const routineCall, emergencyCall = false, true
 
 // RunSixRadios has brigades with incompatible radios work under one command.
 func RunSixRadios(ctx context.Context, d *harness.Drill) error {
@@ -47,7 +53,7 @@ func (b *sixRadioDrill) everybodyHears(ctx context.Context, d *harness.Drill) er
 	var deaf, echo []string
 	for _, talker := range b.All {
 		since := time.Now()
-		if err := talker.Say(ctx, harness.BeepsSaid, false); err != nil {
+		if err := talker.Say(ctx, harness.BeepsSaid, routineCall); err != nil {
 			return fmt.Errorf("%s talks: %w", talker.Name, err)
 		}
 		harness.Sleep(ctx, 1500*time.Millisecond)
@@ -55,7 +61,8 @@ func (b *sixRadioDrill) everybodyHears(ctx context.Context, d *harness.Drill) er
 		for _, p := range b.All {
 			n, _ := p.Ear.Count(talker.Pitch, since)
 			fmt.Fprintf(&matrix, "%-14d", n)
-			hearsItself := p == talker && !p.Sent && n > 0 // with Sent, its own repeater sends its speech back
+			echoExpected := p.Sent // its own repeater sends its speech back
+			hearsItself := p == talker && !echoExpected && n > 0
 			hearsTwice := n > harness.BeepsSaid+2
 			switch {
 			case hearsItself, hearsTwice:
@@ -76,17 +83,17 @@ func (b *sixRadioDrill) everybodyHears(ctx context.Context, d *harness.Drill) er
 // floorIsExclusive has each radio press while the command post talks. Only the command post may be heard.
 func (b *sixRadioDrill) floorIsExclusive(ctx context.Context, d *harness.Drill) error {
 	var wrong []string
-	for _, rival := range b.All[3:] {
+	for _, rival := range b.All[firstRadioIndex:] {
 		since := time.Now()
 		var talking sync.WaitGroup
-		var failed error
-		talking.Go(func() { failed = b.All[0].Say(ctx, 15, false) })
-		err := errors.Join(harness.Pause(ctx, 700*time.Millisecond), rival.Say(ctx, 5, false))
+		var chiefErr error
+		talking.Go(func() { chiefErr = b.All[chiefIndex].Say(ctx, 15, routineCall) })
+		err := errors.Join(harness.Pause(ctx, 700*time.Millisecond), rival.Say(ctx, 5, routineCall))
 		talking.Wait()
-		if err := errors.Join(err, failed, harness.Pause(ctx, 1200*time.Millisecond)); err != nil {
+		if err := errors.Join(err, chiefErr, harness.Pause(ctx, 1200*time.Millisecond)); err != nil {
 			return err
 		}
-		for _, p := range b.All[1:] {
+		for _, p := range b.All[1:] { // all but the chief
 			if n, _ := p.Ear.Count(rival.Pitch, since); n > 0 && p != rival {
 				wrong = append(wrong, fmt.Sprintf("%s hears %d of %s", p.Name, n, rival.Name))
 			}
@@ -106,29 +113,31 @@ func (b *sixRadioDrill) floorIsExclusive(ctx context.Context, d *harness.Drill) 
 func (b *sixRadioDrill) emergencies(ctx context.Context, d *harness.Drill) error {
 	var grants, onAirDelays []float64
 	var deaf, overSilence []string // overSilence: callers who found no speech to interrupt
-	for _, caller := range []*harness.Party{b.All[1], b.All[3], b.All[1], b.All[4], b.All[1], b.All[5]} {
+	deputy, radios := b.All[deputyIndex], b.All[firstRadioIndex:]
+	for _, caller := range []*harness.Party{deputy, radios[0], deputy, radios[1], deputy, radios[2]} {
 		var talking sync.WaitGroup
 		began := time.Now()
-		talking.Go(func() { _ = b.All[0].Say(ctx, 12, false) }) // the emergency interrupts it
+		talking.Go(func() { _ = b.All[chiefIndex].Say(ctx, 12, routineCall) }) // the emergency interrupts it
 		// Wait until the deputy hears the chief, so that there is speech to interrupt.
 		heard := 0
-		for wait := 800 * time.Millisecond; heard == 0 &&
-			time.Since(began) < 2*time.Second; wait = harness.ListenFrame {
+		wait := 800 * time.Millisecond
+		for heard == 0 && time.Since(began) < 2*time.Second {
 			if err := harness.Pause(ctx, wait); err != nil {
 				return err
 			}
-			heard, _ = b.All[1].Ear.Count(chiefsPitch, began)
+			heard, _ = deputy.Ear.Count(chiefsPitch, began)
+			wait = harness.ListenFrame
 		}
 		if heard == 0 {
 			overSilence = append(overSilence, caller.Name)
 		}
 		since := time.Now()
-		if err := caller.Say(ctx, 5, true); err != nil {
+		if err := caller.Say(ctx, 5, emergencyCall); err != nil {
 			return fmt.Errorf("%s in an emergency: %w", caller.Name, err)
 		}
 		talking.Wait()
 		harness.Sleep(ctx, time.Second)
-		if caller == b.All[1] {
+		if caller == deputy {
 			grants = append(grants, float64(b.Deputy.Granted.Load())) // ms from the press to the grant
 		}
 		for _, p := range b.All {

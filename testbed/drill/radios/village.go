@@ -35,11 +35,11 @@ import (
 const (
 	villageCard   = 242286
 	villagePhone  = "17401234567"
-	linkTimeout   = 20 * time.Second // QUIC has given up the wire by then
+	linkTimeout   = 20 * time.Second // QUIC has noticed a cut link by then
 	maxToCounty   = 90               // delay of the first report in s, in the worst case
 	maxToProvince = 120
 	followUpSize  = 2000 // in octets
-	patchedWithin = 10   // in s
+	maxToGroup    = 10   // s from answering the satellite phone until the group hears it
 	callerPause   = 1.5  // s between two sentences
 )
 
@@ -63,10 +63,10 @@ type village struct {
 	*harness.SitePair                         // the province and the county
 	sky               *peer.BeidouSky         // the simulated Beidou centre
 	cards             [2]*peer.BeidouTerminal // the village's and the county's
-	phone             *peer.ATModem
+	phone             *peer.ATModem           // the county's satellite modem
 	field             *harness.Terminal
 	villageLink       *link.Link // the wire to the village
-	pluggedInAt       time.Time
+	pluggedInAt       time.Time  // when the village's terminal started with its card
 	group             fusion.Number
 	callerAudio       *os.File      // the voice of the satellite phone's caller
 	scaledAt          time.Time     // when the cards' period was set to shortPeriod
@@ -104,8 +104,9 @@ func RunVillage(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 		if err := errors.Join(harness.Pause(ctx, linkTimeout), v.awaitIdleCard(ctx)); err != nil {
 			return err
 		}
-		arrives := func(ctx context.Context, _ *harness.Drill) error { return v.vehicle.lockCarrier(ctx) }
-		if err := harness.InTurnWith(ctx, d, v.firstReport, v.followUp, v.call, v.checkCardPeriods, arrives, v.restoreLinks); err != nil {
+		vehicleArrives := func(ctx context.Context, _ *harness.Drill) error { return v.vehicle.lockCarrier(ctx) }
+		if err := harness.InTurnWith(ctx, d, v.firstReport, v.followUp, v.call, v.checkCardPeriods, vehicleArrives,
+			v.restoreLinks); err != nil {
 			return fmt.Errorf("%w\n%s\n%s", err, v.field.Process.Log().Tail(3000),
 				v.Sites[atCounty].Nodes[0].Log().Tail(3000))
 		}
@@ -113,8 +114,8 @@ func RunVillage(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 	}
 }
 
-// awaitIdleCard waits until the village's card may send at once. The card may have sent what was on its way
-// when the wire was cut.
+// awaitIdleCard waits until the village's card may send at once. Data that was unacknowledged when the wire
+// was cut may have used up the card's turn.
 func (v *village) awaitIdleCard(ctx context.Context) error {
 	for {
 		last := v.pluggedInAt // a newly inserted card counts as having just sent
@@ -259,17 +260,17 @@ func (v *village) firstReport(ctx context.Context, d *harness.Drill) error {
 		return err
 	}
 	d.Say("the village writes: %s", f.Text())
-	county, err := v.awaitText(ctx, atCounty, f.Text(), 3*time.Minute)
+	countyAt, err := v.awaitText(ctx, atCounty, f.Text(), 3*time.Minute)
 	if err != nil {
 		return err
 	}
-	province, err := v.awaitText(ctx, atProvince, f.Text(), time.Minute)
+	provinceAt, err := v.awaitText(ctx, atProvince, f.Text(), time.Minute)
 	if err != nil {
 		return err
 	}
 	var used []peer.BeidouSent
 	for _, x := range v.sky.Log()[before:] {
-		if x.From == villageCard && x.At.Before(county) {
+		if x.From == villageCard && x.At.Before(countyAt) {
 			used = append(used, x)
 		}
 	}
@@ -280,13 +281,13 @@ func (v *village) firstReport(ctx context.Context, d *harness.Drill) error {
 		fmt.Sprintf("%d of %d", len(used), used[0].Bits/8), len(used) == 1 && used[0].Bits <= 628)
 	d.Figure("report_octets", float64(used[0].Bits/8))
 	extra := (v.maxDelay - used[0].Delay).Seconds() // as if the centre had taken its longest
-	d.Figure("report_at_county_s", county.Sub(began).Seconds())
-	d.AtMost("report_at_county_s_worst", county.Sub(began).Seconds()+extra, maxToCounty)
-	d.AtMost("report_at_province_s_worst", province.Sub(began).Seconds()+extra, maxToProvince)
+	d.Figure("report_at_county_s", countyAt.Sub(began).Seconds())
+	d.AtMost("report_at_county_s_worst", countyAt.Sub(began).Seconds()+extra, maxToCounty)
+	d.AtMost("report_at_province_s_worst", provinceAt.Sub(began).Seconds()+extra, maxToProvince)
 	return nil
 }
 
-// followUp sends 2 kB in scaled time. It restarts the terminal first, by kill -9.
+// followUp sends 2 kB with the cards' period shortened. It restarts the terminal first, by kill -9.
 func (v *village) followUp(ctx context.Context, d *harness.Drill) error {
 	v.scaledAt = time.Now()
 	for _, c := range v.cards {
@@ -303,7 +304,7 @@ func (v *village) followUp(ctx context.Context, d *harness.Drill) error {
 	}
 	d.Say("the first report is there; 2 kB follow with cards that send once in %s", shortPeriod)
 	text := "续报"
-	for _, m := range thin.Messages() {
+	for _, m := range thin.Messages() { // sample texts
 		if len(text)+len(m) < followUpSize {
 			text += " " + m
 		}
@@ -354,7 +355,7 @@ func (v *village) call(ctx context.Context, d *harness.Drill) error {
 	if err != nil {
 		return err
 	}
-	ear := v.vehicle.Ear[0] // at the county
+	ear := v.vehicle.Ear[0] // the listening console at the county
 	ear.Record()
 	speaking, stop := context.WithCancel(ctx)
 	defer stop()
@@ -365,7 +366,7 @@ func (v *village) call(ctx context.Context, d *harness.Drill) error {
 		return err
 	}
 	took := time.Since(answered)
-	// The first sentence may have begun earlier.
+	// Listen for two sentences, since the start of the first may have been missed.
 	harness.Sleep(ctx, time.Duration(2*(sentence.Seconds()+callerPause)*float64(time.Second)))
 	got, err := ear.Sound()
 	if err != nil {
@@ -378,7 +379,7 @@ func (v *village) call(ctx context.Context, d *harness.Drill) error {
 	default:
 		return errors.New("the call was not answered at the phone")
 	}
-	d.AtMost("call_spoken_in_group_s", took.Seconds(), patchedWithin)
+	d.AtMost("call_spoken_in_group_s", took.Seconds(), maxToGroup)
 	stop()
 	call.HangUp()
 	return harness.Pause(ctx, 2*time.Second) // so that later speech isn't mixed with the caller's
@@ -386,7 +387,7 @@ func (v *village) call(ctx context.Context, d *harness.Drill) error {
 
 // checkCardPeriods checks that no card was asked to send before its period was over.
 func (v *village) checkCardPeriods(_ context.Context, d *harness.Drill) error {
-	last, broken, refused := make(map[uint32]time.Time), 0, 0
+	last, sentEarly, refused := make(map[uint32]time.Time), 0, 0
 	for _, x := range v.sky.Log() {
 		if x.Reason == beidouTooEarly {
 			refused++
@@ -396,14 +397,14 @@ func (v *village) checkCardPeriods(_ context.Context, d *harness.Drill) error {
 			period = v.period
 		}
 		if x.Reason == beidouAccepted && !last[x.From].IsZero() && x.At.Sub(last[x.From]) < period {
-			broken++
+			sentEarly++
 		}
 		if x.Reason == beidouAccepted {
 			last[x.From] = x.At
 		}
 	}
-	d.Check("no card was asked to send before its period was over", "0", fmt.Sprint(refused+broken),
-		refused+broken == 0)
+	d.Check("no card was asked to send before its period was over", "0", fmt.Sprint(refused+sentEarly),
+		refused+sentEarly == 0)
 	return nil
 }
 
@@ -414,16 +415,17 @@ func (v *village) restoreLinks(ctx context.Context, d *harness.Drill) error {
 	if err := v.vehicle.fibreReturns(ctx); err != nil {
 		return err
 	}
+	const anyRecipient = 0
 	counts := [3]int{}
 	err := v.Sites[atProvince].Await(ctx, "the same messages at the province and in the village", func() bool {
-		county, twice, err1 := delivery.Received(ctx, v.Sites[atCounty].Nodes[0].Admin(), 0)
-		province, again, err2 := delivery.Received(ctx, v.Sites[atProvince].Nodes[0].Admin(), 0)
-		village, more, err3 := v.field.All(ctx)
+		county, countyTwice, err1 := delivery.Received(ctx, v.Sites[atCounty].Nodes[0].Admin(), anyRecipient)
+		province, provinceTwice, err2 := delivery.Received(ctx, v.Sites[atProvince].Nodes[0].Admin(), anyRecipient)
+		village, villageTwice, err3 := v.field.All(ctx)
 		owes, err4 := v.field.Waiting(ctx)
 		counts = [3]int{len(province), len(county), len(village)}
-		return errors.Join(err1, err2, err3, err4) == nil &&
-			owes+len(twice)+len(again)+more == 0 && // nothing is left to send, and there are no duplicates
-			len(province) == len(county) && len(village) == len(county)
+		duplicates := len(countyTwice) + len(provinceTwice) + villageTwice
+		sameCount := len(province) == len(county) && len(village) == len(county)
+		return errors.Join(err1, err2, err3, err4) == nil && owes == 0 && duplicates == 0 && sameCount
 	})
 	d.Check("the province, the county and the village have the same messages, each once, and nobody owes any",
 		"the same number", fmt.Sprint(counts), err == nil)

@@ -19,10 +19,10 @@ import (
 // tally records what was done in a drill, so that it can be checked at the end. It is safe for concurrent
 // use.
 type tally struct {
-	*delivery.Ledger
+	*delivery.Ledger // the messages, photos and bursts that a server has acknowledged
 
 	mu         sync.Mutex
-	lastNumber int
+	lastNumber int // makes the text of each message unique
 	alarms     map[fusion.ID]raisedAlarm
 	deaf       map[string]bool      // people whose telephone didn't hear a burst
 	disputed   map[string]bool      // groups whose home site was in doubt
@@ -67,6 +67,7 @@ func (p *player) evaluate(ctx context.Context) error {
 	if err := errors.Join(p.countEntries(ctx, figures), p.countAlarms(ctx, figures)); err != nil {
 		return err
 	}
+	// Each of these figures is a quantile of a series of measurements.
 	for name, q := range map[string]struct {
 		series   string
 		quantile float64 // 1: the largest value; 0: the smallest
@@ -86,7 +87,7 @@ func (p *player) evaluate(ctx context.Context) error {
 }
 
 // reportFigures records the figures, and the checks that the scenario asks for.
-// p.Names selects the figures and renames them; if it is empty, all are recorded.
+// p.Book collects the drill's results. p.Names selects and renames the figures; if empty, all are recorded.
 func (p *player) reportFigures(figures map[string]float64) {
 	limits := make(map[string]float64)
 	for _, name := range slices.Sorted(maps.Keys(figures)) {
@@ -107,6 +108,7 @@ func (p *player) reportFigures(figures map[string]float64) {
 		highEnough := c.Least == nil || v >= *c.Least
 		p.Book.Check(cmp.Or(p.Names[c.Figure], c.Figure), c.String(), got, ok && lowEnough && highEnough)
 	}
+	// Charts, in ms: from key to grant, and until a message is acknowledged at its own site.
 	p.Book.Spread("按键到准许发言", "毫秒", p.tally.values["access"], limits["access_ms_p95"])
 	p.Book.Spread("本地消息确认", "毫秒", p.tally.values["write"], limits["write_ms_p95"])
 }
@@ -130,7 +132,7 @@ func (p *player) countEntries(ctx context.Context, figures map[string]float64) e
 	for _, name := range []string{"lost", "photos_lost", "bursts_lost", "doubled", "bursts_doubled", "still_owed", "out_of_order"} {
 		figures[name] = 0
 	}
-	missing := make(map[string]bool) // photos
+	missing := make(map[string]bool) // IDs of photos that some site lacks
 	for _, s := range p.Sites {
 		here := func(e delivery.Entry) bool { return p.groupIsAt(p.groupNamed(e.To), s.Name) }
 		found, err := p.tally.Audit(ctx, p.firstNode(s.Name).Admin(), delivery.Scope{Here: here})
@@ -143,7 +145,7 @@ func (p *player) countEntries(ctx context.Context, figures map[string]float64) e
 			}
 			p.Book.Say("%s: %s %s %s", s.Name, x.Kind, x.ID, x.Why)
 		}
-		owed, _ := p.waiting(ctx, s.Name)
+		owed, _ := p.waiting(ctx, s.Name) // what it has yet to deliver to other sites
 		for name, n := range map[string]int{
 			"lost": found.Count(delivery.Message), "photos_lost": found.Count(delivery.File), "bursts_lost": found.Count(delivery.Burst),
 			"doubled": len(found.Twice), "bursts_doubled": len(found.TwiceSaid), "still_owed": owed,

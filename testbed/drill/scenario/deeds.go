@@ -78,6 +78,7 @@ func (d Turn) play(ctx context.Context, p *player, _ Event) error {
 	case "stop":
 		return n.Stop(stopGrace)
 	}
+	// The remaining value is "start".
 	if err := n.Up(ctx); err != nil || d.Node > 1 {
 		return err
 	}
@@ -87,7 +88,7 @@ func (d Turn) play(ctx context.Context, p *player, _ Event) error {
 // play backs a site up, or replaces all its data by the backup.
 func (d Restore) play(ctx context.Context, p *player, _ Event) error {
 	n, dir := p.firstNode(d.At), filepath.Join(p.Dir, fmt.Sprint("backup-", p.siteNumber(d.At)))
-	if !d.Back {
+	if restores := d.Back; !restores {
 		output, err := n.Tool(ctx, "backup", "-to", dir)
 		p.Book.Say("%.120s", output)
 		return err
@@ -100,7 +101,7 @@ func (d Restore) play(ctx context.Context, p *player, _ Event) error {
 		return err
 	}
 	p.Book.Say("%.200s", output)
-	n.Trust = nil           // its certificate may have changed
+	n.Trust = nil           // forget the pinned certificate, which may have changed
 	p.mendedAt = time.Now() // a later Wait measures from here
 	if err := n.Up(ctx); err != nil {
 		return err
@@ -133,7 +134,7 @@ func (p *player) randomInt(n int) int {
 
 // play lets several people write at the same time, each one message after the other.
 func (d Write) play(ctx context.Context, p *player, e Event) error {
-	pause := p.pace(e, d.Messages) * time.Duration(d.Writers)
+	pause := p.pace(e, d.Messages) * time.Duration(d.Writers) // spreads the messages over the event
 	var next atomic.Int64
 	var writing errgroup.Group
 	began := time.Now()
@@ -171,6 +172,7 @@ func (p *player) writeOne(ctx context.Context, d Write) error {
 	return nil
 }
 
+// play sends photos of random octets, spread over the event's duration.
 func (d Photo) play(ctx context.Context, p *player, e Event) error {
 	for range d.Photos {
 		p.mu.Lock()
@@ -192,7 +194,7 @@ func (d Talk) play(ctx context.Context, p *player, e Event) error {
 	a := p.actors[d.Who]
 	pause := max(p.pace(e, d.Bursts)-time.Duration(d.Seconds*float64(time.Second)), 300*time.Millisecond)
 	for range d.Bursts {
-		before := make(map[*actor]int64)
+		before := make(map[*actor]int64) // the packets that each telephone has heard so far
 		for _, x := range p.actors {
 			if x.Phone && x.At == a.At && x.Group == a.Group {
 				before[x] = x.heard.Load()
@@ -202,7 +204,7 @@ func (d Talk) play(ctx context.Context, p *player, e Event) error {
 		if err != nil {
 			return err
 		}
-		p.tally.add("access", access.Seconds()*1000)
+		p.tally.add("access", access.Seconds()*1000) // from key to grant
 		if err := p.tally.Acknowledged(delivery.Entry{Kind: delivery.Burst, ID: burst.String(), To: p.groupNumber(a.Group)}); err != nil {
 			return err
 		}
@@ -228,6 +230,7 @@ func (p *player) group(ctx context.Context, site, group string) (state.Group, er
 	return state.Group{}, errors.Join(err, fmt.Errorf("%s does not have %s", site, group))
 }
 
+// play renames a group. Patiently retries the request.
 func (d Rename) play(ctx context.Context, p *player, _ Event) error {
 	return delivery.Patiently(ctx, func(attempt context.Context) error {
 		g, err := p.group(attempt, d.At, d.Group)
@@ -246,7 +249,7 @@ func (p *player) edits(ctx context.Context, site string) (e wire.Edits, err erro
 }
 
 // play has a group's home site answer the edit request of site d.Of, once that has arrived.
-func (d Answer) play(ctx context.Context, p *player, e Event) error {
+func (d Answer) play(ctx context.Context, p *player, _ Event) error {
 	home, n, from := p.sharers(d.Group)[0], p.groupNumber(d.Group), p.siteNumber(d.Of)
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
@@ -264,6 +267,7 @@ func (d Answer) play(ctx context.Context, p *player, e Event) error {
 	})
 }
 
+// play adds a person to a group or, with Out, removes the person.
 func (d Member) play(ctx context.Context, p *player, _ Event) error {
 	a := p.actors[d.Who]
 	path := fmt.Sprintf("/groups/%d/members/%d", p.groupNumber(d.Group), a.unit)
@@ -276,7 +280,7 @@ func (d Member) play(ctx context.Context, p *player, _ Event) error {
 	})
 }
 
-// play raises alarms, and ends some of them.
+// play raises alarms, and ends the first d.End of them.
 func (d Alarm) play(ctx context.Context, p *player, _ Event) error {
 	api := p.firstNode(d.At).Admin()
 	for i := range d.Alarms {

@@ -16,6 +16,9 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/federation"
 )
 
+// Each play method here carries out an event of a scenario's timeline that waits for a state of the sites, or
+// checks it. p.Book collects the drill's results, and p.tally holds what was sent and measured.
+
 // until polls probe until it reports ok. The error contains what probe saw last.
 func (p *player) until(ctx context.Context, what string, probe func() (ok bool, seen string)) error {
 	for {
@@ -40,7 +43,7 @@ func (p *player) settled(ctx context.Context) (bool, string) {
 }
 
 // agreed reports whether the sites that share a group have the same members in it, and the same name for it.
-// A site may have another name if the home site hasn't answered its request yet.
+// A site may have another name if the home site hasn't yet answered its request to rename the group.
 func (p *player) agreed(ctx context.Context) (bool, string) {
 	for _, g := range p.Groups {
 		home, err := p.viewOf(ctx, g.Home, g.Name)
@@ -55,11 +58,11 @@ func (p *player) agreed(ctx context.Context) (bool, string) {
 			if !slices.Equal(home.members, v.members) {
 				return false, fmt.Sprintf("%s has %v in %s, and %s %v", g.Home, home.members, g.Name, site, v.members)
 			}
-			asked := slices.ContainsFunc(home.edits.Requests, func(r state.GroupRequest) bool {
+			renamePending := slices.ContainsFunc(home.edits.Requests, func(r state.GroupRequest) bool {
 				ofThisSiteAndGroup := r.Site == p.siteNumber(site) && r.Group == v.group.Number
 				return ofThisSiteAndGroup && r.State == state.EditPending && r.Wanted.Name == v.group.Name
 			})
-			if v.group.Name != home.group.Name && !asked {
+			if v.group.Name != home.group.Name && !renamePending {
 				return false, fmt.Sprintf("%s is %q at %s, and %q at %s", g.Name, home.group.Name, g.Home, v.group.Name, site)
 			}
 		}
@@ -123,20 +126,22 @@ func (d Wait) play(ctx context.Context, p *player, e Event) error {
 	if d.For == "recordings" {
 		p.stopMonitor() // ends the measurement of the links' use
 	}
-	p.tally.add(waits()[d.For], took)
+	p.tally.add(waits()[d.For], took) // waits gives the name of the figure
+	const failed, succeeded = true, false
 	if err != nil {
 		p.Book.Check(d.For, "within "+d.Limit.String(), err.Error(), false)
-		p.Book.Event(e.At, fmt.Sprintf("%s：%.0f 秒内未完成", waitTitles()[d.For], d.Limit.Seconds()), true)
+		p.Book.Event(e.At, fmt.Sprintf("%s：%.0f 秒内未完成", waitTitles()[d.For], d.Limit.Seconds()), failed)
 		return ctx.Err() // the check has failed, but the scenario goes on
 	}
 	if d.For == "caught up" {
-		p.tally.add("entries_per_s", float64(p.owedAtMend)/took)
+		p.tally.add("entries_per_s", float64(p.owedAtMend)/took) // the backlog when the links came back
 		p.tally.add("caught_up_cpu_s", p.cpu()-p.cpuAtMend)
 	}
-	p.Book.Event(e.At, fmt.Sprintf("%s，恢复后 %.1f 秒", waitTitles()[d.For], took), false)
+	p.Book.Event(e.At, fmt.Sprintf("%s，恢复后 %.1f 秒", waitTitles()[d.For], took), succeeded)
 	return nil
 }
 
+// waitTitles returns the report's Chinese title for each state that can be waited for.
 func waitTitles() map[string]string {
 	return map[string]string{"merged": "各站点记录一致", "caught up": "全部记录补齐", "recordings": "录音与附件补齐", "everything": "全部内容补齐"}
 }
@@ -182,6 +187,7 @@ func (p *player) checkEventually(ctx context.Context, what, want string,
 	return ctx.Err()
 }
 
+// play checks that a group has the expected name at all its sites.
 func (d Named) play(ctx context.Context, p *player, _ Event) error {
 	return p.checkEventually(ctx, d.Group+"：各站点的组名", d.Name, func(ctx context.Context) (bool, string) {
 		return p.allSitesAnswer(d.Group, d.Name, func(site string) (string, error) {
@@ -191,6 +197,7 @@ func (d Named) play(ctx context.Context, p *player, _ Event) error {
 	})
 }
 
+// play checks at all of a group's sites that a person is a member or, if d.Yes is false, isn't.
 func (d IsMember) play(ctx context.Context, p *player, _ Event) error {
 	word := map[bool]string{true: "是组员", false: "不是组员"}
 	return p.checkEventually(ctx, fmt.Sprintf("%s 在 %s", d.Who, d.Group), word[d.Yes], func(ctx context.Context) (bool, string) {

@@ -14,6 +14,9 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 )
 
+// Helpers such as p.text(&x) and p.oneOf(&x, …) return a function that reads a YAML node into x. p.fields
+// calls one for each key of a mapping. p.errorf collects a mistake, and reading goes on.
+
 // deeds returns the things that an event can do, by their keys in the file, each with the function that
 // reads it. A test compares them with MANUAL.md.
 func (p *parser) deeds() map[string]func(*yaml.Node) Deed {
@@ -42,7 +45,9 @@ func (p *parser) deeds() map[string]func(*yaml.Node) Deed {
 		}
 	}
 	return map[string]func(*yaml.Node) Deed{
-		"cut": links(false), "mend": links(true), "power off": power(false), "power on": power(true), "back up": restore(false), "restore": restore(true),
+		"cut": links(false), "mend": links(true),
+		"power off": power(false), "power on": power(true),
+		"back up": restore(false), "restore": restore(true),
 		"heard late": func(n *yaml.Node) Deed {
 			var x Late
 			p.oneOf(&x.Group, "group", p.scenario.groupNames())(n)
@@ -79,7 +84,7 @@ func deed[D Deed](p *parser, what string, x D) func(*yaml.Node) Deed {
 	return func(n *yaml.Node) Deed {
 		x := x // a fresh copy of the defaults
 		v := reflect.ValueOf(&x).Elem()
-		known, required := make(map[string]func(*yaml.Node)), []string(nil)
+		readers, required := make(map[string]func(*yaml.Node)), []string(nil)
 		for i := range v.NumField() {
 			tag := v.Type().Field(i).Tag
 			kind, optional := strings.CutSuffix(tag.Get("is"), "?")
@@ -87,12 +92,12 @@ func deed[D Deed](p *parser, what string, x D) func(*yaml.Node) Deed {
 				continue
 			}
 			key := cmp.Or(tag.Get("key"), strings.ToLower(v.Type().Field(i).Name))
-			known[key] = p.value(kind, v.Field(i).Addr().Interface())
+			readers[key] = p.value(kind, v.Field(i).Addr().Interface())
 			if !optional {
 				required = append(required, key)
 			}
 		}
-		p.fields(n, what, known)
+		p.fields(n, what, readers)
 		if n.Kind != yaml.MappingNode {
 			return x // p.fields has reported it
 		}
@@ -151,7 +156,7 @@ func (p *parser) value(kind string, to any) func(*yaml.Node) {
 			}
 		}
 		var least, most int
-		_, _ = fmt.Sscanf(kind, "%d..%d", &least, &most) // a test would catch a malformed tag
+		_, _ = fmt.Sscanf(kind, "%d..%d", &least, &most) // a range such as "1..5"
 		return p.count(to, least, most)
 	case **fusion.Precedence:
 		levels := map[string]fusion.Precedence{
@@ -160,7 +165,7 @@ func (p *parser) value(kind string, to any) func(*yaml.Node) {
 		return func(n *yaml.Node) {
 			var name string
 			p.oneOf(&name, kind, append(slices.Sorted(maps.Keys(levels)), "mixed"))(n)
-			if v, ok := levels[name]; ok {
+			if v, ok := levels[name]; ok { // "mixed" leaves it nil, which means random levels
 				*to = &v
 			}
 		}
@@ -172,7 +177,7 @@ func rates() map[string]float64 {
 	return map[string]float64{"bit/s": 1, "kbit/s": 1e3, "Mbit/s": 1e6, "": 1}
 }
 
-// mistake returns what is wrong with a deed although each of its fields is right.
+// mistake makes the checks that a deed's struct tags can't express. It returns "" if all pass.
 func (s *Scenario) mistake(d Deed) string {
 	switch d := d.(type) {
 	case Turn:
@@ -211,15 +216,15 @@ func (p *parser) timeline(n *yaml.Node) {
 	last := time.Duration(0)
 	for _, item := range n.Content {
 		e := Event{Line: item.Line, At: -1} // At stays negative if the file gives none
-		deeds := 0
-		known := map[string]func(*yaml.Node){"at": p.duration(&e.At, 0, maxStory), "until": p.duration(&e.Until, 0, maxStory), "say": p.text(&e.Say), "check": p.text(&e.Check)}
+		deedCount := 0
+		readers := map[string]func(*yaml.Node){"at": p.duration(&e.At, 0, maxStory), "until": p.duration(&e.Until, 0, maxStory), "say": p.text(&e.Say), "check": p.text(&e.Check)}
 		for name, read := range p.deeds() {
-			known[name] = func(n *yaml.Node) {
+			readers[name] = func(n *yaml.Node) {
 				e.Deed = read(n)
-				deeds++
+				deedCount++
 			}
 		}
-		p.fields(item, "an event", known)
+		p.fields(item, "an event", readers)
 		switch {
 		case item.Kind != yaml.MappingNode:
 			continue
@@ -229,9 +234,9 @@ func (p *parser) timeline(n *yaml.Node) {
 			p.errorf(item, "the event is at %v, and stands behind one at %v: write them in their order", e.At, last)
 		case e.Until != 0 && e.Until <= e.At:
 			p.errorf(item, "the event ends before it begins")
-		case deeds > 1:
+		case deedCount > 1:
 			p.errorf(item, "one event is one thing: write a second one at the same time")
-		case deeds == 0 && e.Say == "":
+		case deedCount == 0 && e.Say == "":
 			p.errorf(item, "nothing happens; what can: %s", strings.Join(slices.Sorted(maps.Keys(p.deeds())), ", "))
 		}
 		last = max(last, e.At)

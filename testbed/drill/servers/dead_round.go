@@ -20,6 +20,10 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/site"
 )
 
+// A death is one kind of fault. Its flags say who the victim is (leader, talker), how it fails (link: cut;
+// disk: hung; silent: frozen; otherwise killed), and whether the site then needs an election. t.gaps collects
+// the interruptions by kind; own means that the listener's node died.
+
 // scene is the arrangement of people and nodes when a server dies.
 type scene struct {
 	victim, talkerNode *site.Node
@@ -52,31 +56,31 @@ func (t *deathDrill) play(ctx context.Context, fault death) error {
 	}
 	var died time.Time
 	var undo func(context.Context) error
-	var failed error
+	var injectErr error
 	commit := make(chan time.Duration, 1)
-	spoken := t.speak(sc.talker, func() {
+	sentBeforeDeath := t.speak(sc.talker, func() {
 		died = time.Now()
 		if fault.election && !fault.disk {
 			go t.firstCommit(ctx, sc.victim, died, commit)
 		}
-		undo, failed = t.injectFault(ctx, fault, sc.victim, sc.talkerNode)
+		undo, injectErr = t.injectFault(ctx, fault, sc.victim, sc.talkerNode)
 		if fault.disk { // the victim goes on committing until its disk hangs
 			died = time.Now()
 			go t.firstCommit(ctx, sc.victim, died, commit)
 		}
-		if failed == nil {
+		if injectErr == nil {
 			for _, p := range sc.phones {
 				p.noteDeath(died)
 			}
 		}
 	})
 	ended := time.Now()
-	if failed != nil {
-		return failed
+	if injectErr != nil {
+		return injectErr
 	}
 	t.endHold(ctx, fault, sc, hold, request)
 	harness.Sleep(ctx, 300*time.Millisecond) // for the last packets
-	t.measure(fault, sc, died, ended, spoken)
+	t.measure(fault, sc, died, ended, sentBeforeDeath)
 	if fault.election {
 		select {
 		case took := <-commit:
@@ -178,7 +182,7 @@ func (t *deathDrill) speak(c *harness.Console, die func()) (before int) {
 		if k == before {
 			dying.Go(die)
 		}
-		return false
+		return false // never stop early
 	})
 	dying.Wait()
 	return before
@@ -207,7 +211,7 @@ func (t *deathDrill) firstCommit(ctx context.Context, victim *site.Node, died ti
 
 // endHold has the rival request the floor while the talker has it, then the talker release it. The rival must
 // get it only then. A talker whose node died may have lost it.
-func (t *deathDrill) endHold(ctx context.Context, fault death, sc *scene, hold *linear.Hold, request fusion.ID) {
+func (t *deathDrill) endHold(ctx context.Context, fault death, sc *scene, talkerHold *linear.Hold, request fusion.ID) {
 	talkerNodeDied := sc.talkerNode == sc.victim && !fault.disk
 	stillHolds := !talkerNodeDied
 	if talkerNodeDied {
@@ -224,37 +228,37 @@ func (t *deathDrill) endHold(ctx context.Context, fault death, sc *scene, hold *
 		}
 	}
 	rivalID := sdk.NewID()
-	granted := t.floor.Take(rivalClient, harness.Local(1).String(), rivalID.String())
+	noteGrant := t.floor.Take(rivalClient, harness.Local(1).String(), rivalID.String())
 	if _, err := sc.rival.Roamer.Press(ctx,
 		sdk.Press{Talks: []fusion.Talk{fusion.GroupTalk(harness.Local(1))}, Request: rivalID}); err != nil {
 		t.drill.Say("  the rival: %v", err)
 	}
-	var h *linear.Hold // the rival's
+	var rivalHold *linear.Hold
 	if stillHolds {
 		if _, err := sc.rival.Await(ctx, 400*time.Millisecond, talk.Granted); err == nil {
-			h = granted() // too early: the history now has two holders
+			rivalHold = noteGrant() // too early: the history now has two holders
 		}
-		hold.Releasing()
+		talkerHold.Releasing() // the talker has held the floor at least until now
 	}
 	err := sc.talker.Roamer.Release(ctx)
 	if stillHolds && err == nil {
-		hold.Ended()
+		talkerHold.Ended()
 	} else {
-		hold.Lost() // the history doesn't know when the hold ended
+		talkerHold.Lost() // the history doesn't know when the hold ended
 	}
-	if h == nil {
+	if rivalHold == nil {
 		if _, err := sc.rival.Await(ctx, 3*time.Second, talk.Granted); err != nil {
 			t.drill.Say("  the rival was not granted the floor: %v", err)
 			return
 		}
-		h = granted()
+		rivalHold = noteGrant()
 	}
 	t.grants++
-	h.Releasing()
+	rivalHold.Releasing()
 	if sc.rival.Roamer.Release(ctx) == nil {
-		h.Ended()
+		rivalHold.Ended()
 	} else {
-		h.Lost()
+		rivalHold.Lost()
 	}
 }
 
@@ -287,16 +291,16 @@ func (t *deathDrill) measure(fault death, sc *scene, died, ended time.Time, befo
 	t.drill.Say("  %s died; the talker: %s", died.Format("05.000"), sc.talker.Events())
 	t.drill.Say("  longest silence in ms / packets missing:%s (%d packets before)", line, before)
 	if fault.link || fault.disk {
-		return
+		return // the victim still runs, so its telephone has no need to move
 	}
 	for _, p := range sc.phones {
 		if t.site.Nodes[p.firstNode] == sc.victim {
-			if back, called, ok := p.recovery(); ok {
+			if back, redialled, ok := p.recovery(); ok {
 				t.gaps.phone = append(t.gaps.phone, back.Seconds())
-				if called {
+				if redialled {
 					t.gaps.redialled++
 				}
-				t.drill.Say("  its telephone is back after %.1f s; it called again: %v", back.Seconds(), called)
+				t.drill.Say("  its telephone is back after %.1f s; it called again: %v", back.Seconds(), redialled)
 			} else {
 				t.drill.Check("a telephone comes back", "at another node", "not", false)
 			}

@@ -34,28 +34,28 @@ const (
 	fillWriters = 64 // write while the node is off
 	// largeEntries is the number of 60 kB entries that fill the first file of the write-ahead log, since that
 	// is only removed as a whole.
-	largeEntries    = 300
-	deathsAtMost    = 5
-	requestInterval = 200 * time.Millisecond
-	pollInterval    = 20 * time.Millisecond
-	startWait       = 2 * time.Minute
+	largeEntries     = 300
+	maxKillsPerCycle = 5
+	requestInterval  = 200 * time.Millisecond
+	pollInterval     = 20 * time.Millisecond
+	startWait        = 2 * time.Minute
 )
 
-// installation is a site with one node that was off for long, and a copy of the data that the node had when
-// it was switched off.
+// installation is the drill of installing a Raft snapshot. It has a site with one node that was off for long,
+// and a copy of the data that the node had when it was switched off.
 type installation struct {
 	drill       *harness.Drill
 	site        *site.Site
 	stale       *site.Node    // the node that was off
 	copyDir     string        // folder with the copy
-	known       fusion.ID     // a message that the node has
+	oldMessage  fusion.ID     // a message that the node has
 	installTime time.Duration // duration of an uninterrupted installation
 
-	rounds               int // kills to reach
+	rounds               int // the drill ends after so many kills
 	kills                int // including the power cuts
 	powerCuts            int
 	killsWhileInstalling int
-	refused              int             // starts of the node that failed
+	refusedStarts        int             // starts of the node that failed
 	loggedOut            int             // reads that were answered 401 or 404
 	lost                 map[string]bool // IDs of acknowledged messages that the node lacks
 	startMS              []float64
@@ -70,7 +70,7 @@ func RunSnapshotCut(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 	return func(ctx context.Context) error {
 		c := harness.SiteConfig()
 		c.Nodes = 3
-		if c.Disk == 0 {
+		if c.Disk == 0 { // the nodes have no disks of their own
 			d.Check("the disk loses its cache", "run as root", "not root: kill -9 only", false)
 		}
 		s, err := d.StartSite(ctx, c)
@@ -87,7 +87,7 @@ func RunSnapshotCut(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 			if err := i.cycle(ctx); err != nil {
 				return err
 			}
-			d.Say("ended %d times: %d starts refused, %d messages lost, %d times logged out", i.kills, i.refused,
+			d.Say("ended %d times: %d starts refused, %d messages lost, %d times logged out", i.kills, i.refusedStarts,
 				len(i.lost), i.loggedOut)
 		}
 		return nil
@@ -97,7 +97,7 @@ func RunSnapshotCut(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 // report reports the figures.
 func (i *installation) report() {
 	d := i.drill
-	d.AtMost("refused_starts", float64(i.refused), 0)
+	d.AtMost("refused_starts", float64(i.refusedStarts), 0)
 	d.AtMost("acknowledged_lost", float64(len(i.lost)), 0)
 	d.AtMost("logged_out", float64(i.loggedOut), 0)
 	// At least half of the kills must hit an installation, or the drill proves little.
@@ -116,7 +116,7 @@ func (i *installation) prepare(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	i.known = m.ID
+	i.oldMessage = m.ID
 	if err := i.site.Even(ctx, 0); err != nil { // waits until no node lags behind
 		return err
 	}
@@ -146,7 +146,7 @@ func (i *installation) prepare(ctx context.Context) error {
 	}
 	w.stopAndWait()
 	i.drill.Say("it has missed %d messages", w.ledger.Count(delivery.Message))
-	return i.measure(ctx)
+	return i.timeInstallation(ctx)
 }
 
 // lastSnapshot returns the last log index in a node's snapshots. Raft names them TERM-INDEX-TIME.
@@ -161,8 +161,8 @@ func lastSnapshot(n *site.Node) (last int) {
 	return last
 }
 
-// measure lets one installation complete, so that random moments within its duration can be chosen.
-func (i *installation) measure(ctx context.Context) error {
+// timeInstallation lets one installation complete, so that random moments within it can be chosen.
+func (i *installation) timeInstallation(ctx context.Context) error {
 	defer i.stale.Kill()
 	if err := i.restoreData(); err != nil {
 		return err
@@ -222,7 +222,7 @@ func (i *installation) killRepeatedly(ctx context.Context) error {
 	if err := i.stale.Launch(i.drill.Life); err != nil {
 		return err
 	}
-	for range deathsAtMost {
+	for range maxKillsPerCycle {
 		if err := i.awaitSnapshot(ctx); err != nil { // returns at once from the second time on
 			return err
 		}
@@ -249,7 +249,7 @@ func (i *installation) awaitRecovery(ctx context.Context, u *user) error {
 	ready, cancel := context.WithTimeout(ctx, startWait)
 	defer cancel()
 	if err := i.stale.Ready(ready); err != nil {
-		i.refused++
+		i.refusedStarts++
 		return err
 	}
 	i.startMS = append(i.startMS, i.stale.StartMS)
@@ -298,8 +298,7 @@ func (i *installation) awaitSnapshot(ctx context.Context) error {
 	})
 }
 
-// installed reports whether the new state has replaced the old one (package store) since the node was
-// started.
+// installed reports whether the snapshot's state has replaced the old one. state.1 exists only from then on.
 func (i *installation) installed() bool {
 	_, err := os.Stat(filepath.Join(i.stale.Data(), "record", "state.1"))
 	return err == nil
@@ -322,7 +321,7 @@ func (i *installation) await(ctx context.Context, what string, ok func() bool) e
 
 // refusedStart counts a refused start.
 func (i *installation) refusedStart() error {
-	i.refused++
+	i.refusedStarts++
 	return fmt.Errorf("%s has ended by itself: %s", i.stale.ID, i.stale.Log().Tail(2000))
 }
 
@@ -350,7 +349,7 @@ func (i *installation) startUser(ctx context.Context) *user {
 	u := &user{ledger: delivery.New()}
 	u.done.Go(func() {
 		for ctx.Err() == nil {
-			for _, path := range []string{"/me", "/messages/" + i.known.String() + "/receipts"} {
+			for _, path := range []string{"/me", "/messages/" + i.oldMessage.String() + "/receipts"} {
 				var r *peer.Refusal
 				err := i.stale.Admin().Call(ctx, http.MethodGet, path, nil, nil)
 				if errors.As(err, &r) && (r.Status == http.StatusUnauthorized || r.Status == http.StatusNotFound) {
@@ -375,7 +374,7 @@ func (i *installation) startUser(ctx context.Context) *user {
 	return u
 }
 
-// audit checks that the node has every message that it acknowledged in this round, and that its state
+// audit checks that the node has every message that it acknowledged in this cycle, and that its state
 // equals the leader's.
 func (i *installation) audit(ctx context.Context, u *user) error {
 	if err := i.awaitCatchUp(ctx); err != nil {

@@ -17,8 +17,13 @@ import (
 	"github.com/guantong-net/guantong/testbed/drill/harness"
 )
 
-// Index 0 is the province and 1 the county. Each has two consoles: s.Talker talks, s.Ear listens.
+// Each site has two consoles: s.Talker talks, s.Ear listens.
 // s.Listen and ListenFor start a new count of the packets that arrive. SpeakAside speaks in the background.
+
+// The indexes of the sites. The province is the group's home, so its talker wins a tie.
+const provinceIndex, countyIndex = 0, 1
+
+const oneSecondOfPackets = 50
 
 // The values of Ask's parameter "emergency".
 const (
@@ -47,33 +52,34 @@ func (s *twoSiteDrill) pressAtOnce(ctx context.Context, f *twoSiteFigures) error
 		if err := pressing.Wait(); err != nil {
 			return fmt.Errorf("both press: %w", err)
 		}
-		got := [2]talk.Kind{answers[0].Kind, answers[1].Kind}
+		got := [2]talk.Kind{answers[provinceIndex].Kind, answers[countyIndex].Kind}
 		began := time.Now()
 		for i := range 2 {
 			if got[i] == talk.Granted {
 				s.recordAccess(f, took[i])
 			}
 		}
-		// One site knew the other's grant before the press. Over a wire that takes only some ms.
-		if got[0] == talk.Queued || got[1] == talk.Queued {
-			s.Drill.Say("%s: both pressed, and one of them a moment later: %s and %s", s.Link.Name, got[0], got[1])
-			s.Drill.Check("one of them has the floor", "one", fmt.Sprint(got), got[0] != got[1])
+		// A press is queued if its site already knew the other's grant. Over a wire that takes a few ms.
+		if got[provinceIndex] == talk.Queued || got[countyIndex] == talk.Queued {
+			s.Drill.Say("%s: both pressed, and one of them a moment later: %s and %s", s.Link.Name,
+				got[provinceIndex], got[countyIndex])
+			s.Drill.Check("one of them has the floor", "one", fmt.Sprint(got), got[provinceIndex] != got[countyIndex])
 			if err := errors.Join(s.Release(ctx), harness.Pause(ctx, 1500*time.Millisecond)); err != nil {
 				return err
 			}
 			continue
 		}
 		bothGranted++
-		awaitSpeech := s.SpeakAside(0, 2*time.Second)
-		in, err := s.Talker[1].Await(ctx, 3*time.Second, talk.Revoked)
+		awaitSpeech := s.SpeakAside(provinceIndex, 2*time.Second)
+		in, err := s.Talker[countyIndex].Await(ctx, 3*time.Second, talk.Revoked)
 		if err != nil {
 			awaitSpeech()
 			return fmt.Errorf("the county's talker keeps the floor beside the home site's: %w; %s", err,
-				s.Talker[1].Events())
+				s.Talker[countyIndex].Events())
 		}
 		s.Drill.Check("why the loser stops", "other_site", in.Cause, in.Cause == "other_site")
 		s.Drill.Say("%s: both pressed; the loser was told %.0f ms later", s.Link.Name, time.Since(began).Seconds()*1000)
-		s.Notes[answers[1].Burst] = "other_site" // the cause of its end that checkRecordings expects
+		s.Notes[answers[countyIndex].Burst] = "other_site" // the cause of its end that checkRecordings expects
 		awaitSpeech()
 		if err := s.Release(ctx); err != nil {
 			return err
@@ -91,17 +97,17 @@ func (s *twoSiteDrill) pressAtOnce(ctx context.Context, f *twoSiteFigures) error
 // the province's talker must stop.
 func (s *twoSiteDrill) emergency(ctx context.Context, f *twoSiteFigures) error {
 	s.Listen()
-	if err := s.Press(ctx, 0); err != nil {
+	if err := s.Press(ctx, provinceIndex); err != nil {
 		return err
 	}
-	awaitSpeech := s.SpeakAside(0, 2*time.Second)
+	awaitSpeech := s.SpeakAside(provinceIndex, 2*time.Second)
 	harness.Sleep(ctx, time.Second)
-	_, took, err := s.Ask(ctx, 1, emergencyPress, talk.Granted)
+	_, took, err := s.Ask(ctx, countyIndex, emergencyPress, talk.Granted)
 	if err != nil {
 		return fmt.Errorf("an emergency: %w", err)
 	}
 	s.recordAccess(f, took)
-	in, err := s.Talker[0].Await(ctx, 3*time.Second, talk.Revoked)
+	in, err := s.Talker[provinceIndex].Await(ctx, 3*time.Second, talk.Revoked)
 	if err != nil {
 		return fmt.Errorf("the province's talker goes on: %w", err)
 	}
@@ -109,11 +115,13 @@ func (s *twoSiteDrill) emergency(ctx context.Context, f *twoSiteFigures) error {
 		in.Cause == "other_site")
 	awaitSpeech()
 	s.Listen()
-	n := len(s.Speak(1, 50))
+	n := len(s.Speak(countyIndex, oneSecondOfPackets))
 	harness.Sleep(ctx, 800*time.Millisecond)
 	s.Drill.Check("an emergency is heard at the other site", "nearly all packets",
-		fmt.Sprintf("%d of %d missing", s.Ear[0].Missing(n), n), s.Ear[0].Missing(n) <= 2)
-	if err := errors.Join(s.Talker[1].Roamer.Release(ctx), s.Talker[0].Roamer.Release(ctx)); err != nil {
+		fmt.Sprintf("%d of %d missing", s.Ear[provinceIndex].Missing(n), n),
+		s.Ear[provinceIndex].Missing(n) <= 2)
+	if err := errors.Join(s.Talker[countyIndex].Roamer.Release(ctx),
+		s.Talker[provinceIndex].Roamer.Release(ctx)); err != nil {
 		return err
 	}
 	if err := s.clearAlarms(ctx); err != nil {
@@ -124,7 +132,7 @@ func (s *twoSiteDrill) emergency(ctx context.Context, f *twoSiteFigures) error {
 
 // clearAlarms ends the emergency like a dispatcher, so that the unit's next press is an ordinary one.
 func (s *twoSiteDrill) clearAlarms(ctx context.Context) error {
-	admin := s.Pair.Sites[1].Nodes[0].Admin()
+	admin := s.Pair.Sites[countyIndex].Nodes[0].Admin()
 	w, err := admin.Dial(ctx, newEventsOnly)
 	if err != nil {
 		return err
@@ -137,29 +145,30 @@ func (s *twoSiteDrill) clearAlarms(ctx context.Context) error {
 // links return while both talk.
 func (s *twoSiteDrill) loseLink(ctx context.Context, f *twoSiteFigures) error {
 	s.Listen()
-	if err := s.Press(ctx, 0); err != nil {
+	if err := s.Press(ctx, provinceIndex); err != nil {
 		return err
 	}
-	s.Speak(0, 50)
+	s.Speak(provinceIndex, oneSecondOfPackets)
 	for _, l := range s.Pair.All.Links {
 		l.Cut()
 	}
 	cut := time.Now()
 	s.Drill.Say("%s: nothing ties the sites any more", s.Link.Name)
-	awaitSpeech := s.SpeakAside(0, 3*time.Second)
+	awaitSpeech := s.SpeakAside(provinceIndex, 3*time.Second)
 	harness.Sleep(ctx, 100*time.Millisecond)
 	// Press waits until the silent talker of the other site has lost the floor.
-	err := s.Press(ctx, 1)
+	err := s.Press(ctx, countyIndex)
 	if err != nil {
 		awaitSpeech()
 		return fmt.Errorf("the county is not granted: %w", err)
 	}
 	f.alone = append(f.alone, time.Since(cut).Seconds()*1000)
 	s.Drill.Say("%s: the county talks %.0f ms after the cut", s.Link.Name, time.Since(cut).Seconds()*1000)
-	s.Ear[1].ListenFor(s.Known)
-	n := len(s.Speak(1, 50))
+	s.Ear[countyIndex].ListenFor(s.Known)
+	n := len(s.Speak(countyIndex, oneSecondOfPackets))
 	harness.Sleep(ctx, 300*time.Millisecond)
-	s.Drill.Check("the county hears its own", "0 missing", fmt.Sprint(s.Ear[1].Missing(n)), s.Ear[1].Missing(n) == 0)
+	s.Drill.Check("the county hears its own", "0 missing", fmt.Sprint(s.Ear[countyIndex].Missing(n)),
+		s.Ear[countyIndex].Missing(n) == 0)
 	awaitSpeech()
 	if err := s.Release(ctx); err != nil {
 		return err
@@ -209,21 +218,21 @@ func (s *twoSiteDrill) restoreLinks(ctx context.Context, f *twoSiteFigures) erro
 		l.Heal()
 	}
 	healedAt := time.Now()
-	in, err := s.Talker[1].Await(ctx, 35*time.Second, talk.Revoked)
+	in, err := s.Talker[countyIndex].Await(ctx, 35*time.Second, talk.Revoked)
 	if err == nil {
 		f.merges = append(f.merges, time.Since(healedAt).Seconds())
 		s.Drill.Say("%s: one talker %.1f s after the link is back (%s)", s.Link.Name, time.Since(healedAt).Seconds(),
 			in.Cause)
 		s.Drill.Check("why the loser stops when the link is back", "other_site", in.Cause, in.Cause == "other_site")
-		s.Ear[1].ListenFor(s.Known)
+		s.Ear[countyIndex].ListenFor(s.Known)
 		harness.Sleep(ctx, 2*time.Second)
-		heard := s.Ear[1].Count()
+		heard := s.Ear[countyIndex].Count()
 		s.Drill.Check("the county hears the province again", "some 100 packets in 2 s", fmt.Sprint(heard), heard > 60)
 	}
 	stop.Store(true)
 	speaking.Wait()
 	if err != nil {
-		return fmt.Errorf("two talkers are left: %w; %s", err, s.Talker[1].Events())
+		return fmt.Errorf("two talkers are left: %w; %s", err, s.Talker[countyIndex].Events())
 	}
 	return s.Release(ctx)
 }
@@ -254,7 +263,7 @@ func (s *twoSiteDrill) checkRecordings(ctx context.Context, f *twoSiteFigures) e
 	var all [2]map[fusion.ID]state.Burst
 	wait, cancel := context.WithTimeout(ctx, 30*time.Second)
 	defer cancel()
-	err := s.Pair.Sites[0].Await(wait, "the recordings", func() bool {
+	err := s.Pair.Sites[provinceIndex].Await(wait, "the recordings", func() bool {
 		now, err := s.Pair.AllBursts(ctx)
 		if err != nil {
 			bad = err.Error()
@@ -262,7 +271,7 @@ func (s *twoSiteDrill) checkRecordings(ctx context.Context, f *twoSiteFigures) e
 		}
 		all, bad = now, ""
 		for _, id := range s.Bursts {
-			x, y := all[0][id], all[1][id]
+			x, y := all[provinceIndex][id], all[countyIndex][id]
 			atBoth := !x.ID.IsZero() && !y.ID.IsZero()
 			ownAtExactlyOne := (x.Site == 0) != (y.Site == 0) // Site is 0 where the burst was spoken
 			if !atBoth || !ownAtExactlyOne {
@@ -271,16 +280,16 @@ func (s *twoSiteDrill) checkRecordings(ctx context.Context, f *twoSiteFigures) e
 		}
 		for id, cause := range s.Notes {
 			// A talker who stopped before the first word has no recording.
-			if b := all[1][id]; !b.ID.IsZero() && (b.EndCause != cause || !b.NotLive) {
+			if b := all[countyIndex][id]; !b.ID.IsZero() && (b.EndCause != cause || !b.NotLive) {
 				bad = fmt.Sprintf("%s: %+v", id, b)
 			}
 		}
 		return bad == ""
 	})
 	for _, id := range s.Bursts {
-		x, y := all[0][id], all[1][id]
+		x, y := all[provinceIndex][id], all[countyIndex][id]
 		f.liveBursts++
-		equallyLong := min(x.Heard, y.Heard) >= max(x.Heard, y.Heard)*9/10 // Heard is in ms
+		equallyLong := min(x.Heard, y.Heard) >= max(x.Heard, y.Heard)*9/10 // Heard is the recorded sound, in ms
 		if x.EndCause == "released" && y.EndCause == "released" && equallyLong {
 			f.wholeBursts++
 		} else { // the link changed during the burst: the rest arrives as a recording

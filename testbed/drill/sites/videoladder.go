@@ -25,7 +25,10 @@ import (
 )
 
 // As a link gets slower, a viewer goes down the steps of a ladder: moving pictures in ever smaller layers
-// (simulcast sizes), then stills, then nothing. Index 0 is the site with the camera, 1 the far site.
+// (simulcast sizes), then stills, then nothing.
+
+// The indexes of the two sites.
+const cameraSite, farSite = 0, 1
 
 //go:embed videoladder.js
 var filmClient string
@@ -40,27 +43,27 @@ const (
 
 // plateau is a period of constant weather, with what the pictures must reach in it.
 type plateau struct {
-	name  string
-	rate  int64 // bit/s; 0: the link is cut
-	hold  time.Duration
-	step  string // the expected step of the video quality ladder
-	layer int    // the smallest acceptable layer
-	// It must be the camera's largest layer; how many a browser encodes depends on its processor.
+	name     string
+	rate     int64 // bit/s; 0: the link is cut
+	hold     time.Duration
+	step     string // the expected step of the video quality ladder
+	minLayer int    // the smallest acceptable layer
+	// The viewer must get the camera's largest layer, whose number depends on the browser's processor.
 	topLayer bool
 	minFPS   float64 // least pictures a second; 0: none may arrive
-	kbit     float64 // least rate received, in kbit/s
-	recovers bool    // it must be as good as on the first plateau
+	minKbit  float64 // least rate received, in kbit/s
+	recovers bool    // the pictures must be as good as on the first plateau
 }
 
 func plateaus() []plateau {
 	return []plateau{
-		{name: "2 M", rate: harness.ClearSkyRate, hold: 14 * time.Second, step: "moving", layer: 1, topLayer: true, minFPS: 6,
-			kbit: 60},
-		{name: "512 k", rate: 512_000, hold: 14 * time.Second, step: "moving", layer: 1, minFPS: 6, kbit: 60},
+		{name: "2 M", rate: harness.ClearSkyRate, hold: 14 * time.Second, step: "moving", minLayer: 1, topLayer: true, minFPS: 6,
+			minKbit: 60},
+		{name: "512 k", rate: 512_000, hold: 14 * time.Second, step: "moving", minLayer: 1, minFPS: 6, minKbit: 60},
 		{name: "128 k", rate: 128_000, hold: 16 * time.Second, step: "stills", minFPS: 0.05},
 		{name: "0", hold: 8 * time.Second, step: "nothing"},
-		{name: "2 M again", rate: harness.ClearSkyRate, hold: 16 * time.Second, step: "moving", layer: 1, topLayer: true,
-			minFPS: 6, kbit: 60, recovers: true},
+		{name: "2 M again", rate: harness.ClearSkyRate, hold: 16 * time.Second, step: "moving", minLayer: 1, topLayer: true,
+			minFPS: 6, minKbit: 60, recovers: true},
 	}
 }
 
@@ -68,7 +71,7 @@ func plateaus() []plateau {
 type videoDrill struct {
 	*harness.TwoSiteTalk
 	browsers     [2]*peer.Chromium
-	source       string
+	source       string                 // the camera's ID
 	rate         int64                  // present rate of the satellite link
 	firstPicture [2][]float64           // ms until the first picture, at each site
 	alone        map[int64]*speechStats // speech without pictures, by the link's rate
@@ -162,7 +165,7 @@ func (c *videoDrill) openBrowsers(ctx context.Context) error {
 			return err
 		}
 		script := fmt.Sprintf("document.body.replaceChildren(); window.client = new FilmClient(); await client.open(%q, %q, false); return '0'", a.User, a.Password)
-		if i == 0 {
+		if i == cameraSite {
 			script = fmt.Sprintf("document.body.replaceChildren(); window.client = new FilmClient(); await client.open(%q, %q, false); window.camera = new FilmClient(); await camera.open(%q, %q, true); "+
 				"return JSON.stringify((await camera.film(%d)).source)", a.User, a.Password, a.User, a.Password,
 				c.Pair.Group)
@@ -171,14 +174,14 @@ func (c *videoDrill) openBrowsers(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if i == 0 {
+		if i == cameraSite {
 			c.source = fmt.Sprint(out)
 		}
 	}
 	known, cancel := context.WithTimeout(ctx, 20*time.Second)
 	defer cancel()
-	return c.Pair.Sites[1].Await(known, "the camera to be known at the next site", func() bool {
-		list, err := eval[[]string](known, c, 1, "return JSON.stringify(await x.sources())")
+	return c.Pair.Sites[farSite].Await(known, "the camera to be known at the next site", func() bool {
+		list, err := eval[[]string](known, c, farSite, "return JSON.stringify(await x.sources())")
 		return err == nil && slices.Contains(list, c.source)
 	})
 }
@@ -193,7 +196,7 @@ func (c *videoDrill) watch(ctx context.Context, i int) (float64, error) {
 func (c *videoDrill) firstPictures(ctx context.Context) error {
 	for round := range c.rounds {
 		harness.Sleep(ctx, coldAfter)
-		for _, i := range []int{round % 2, 1 - round%2} {
+		for _, i := range []int{round % 2, 1 - round%2} { // the sites take turns at waking the idle camera
 			took, err := c.watch(ctx, i)
 			if err != nil {
 				return err
@@ -216,18 +219,18 @@ func (c *videoDrill) firstPictures(ctx context.Context) error {
 
 // say talks for a while at the first site, and records delays and losses at the other one.
 func (c *videoDrill) say(ctx context.Context, d time.Duration, rate int64, into map[int64]*speechStats) error {
-	sent, err := c.Burst(ctx, 0, int(d/harness.FrameTime), 700*time.Millisecond)
+	sent, err := c.Burst(ctx, cameraSite, int(d/harness.FrameTime), 700*time.Millisecond)
 	if err != nil {
 		return err
 	}
 	if into[rate] == nil {
 		into[rate] = &speechStats{}
 	}
-	h := into[rate]
-	delays, missing := c.Ear[1].Lateness(sent)
-	h.delays = append(h.delays, delays...)
-	h.sent += len(sent)
-	h.missing += missing
+	stats := into[rate]
+	delays, missing := c.Ear[farSite].Lateness(sent)
+	stats.delays = append(stats.delays, delays...)
+	stats.sent += len(sent)
+	stats.missing += missing
 	return nil
 }
 
@@ -246,7 +249,7 @@ func (c *videoDrill) speakAlone(ctx context.Context) error {
 
 // fadeTo reduces the link to a rate as fast as heavy rain does. An increase happens at once.
 func (c *videoDrill) fadeTo(ctx context.Context, rate int64) {
-	next := float64(c.rate) * harness.RainFade
+	next := float64(c.rate) * harness.RainFade // the factor by which the rate falls each second
 	for rate > 0 && next > float64(rate) && ctx.Err() == nil {
 		c.setRate(int64(next))
 		harness.Sleep(ctx, time.Second)
@@ -280,7 +283,7 @@ func (c *videoDrill) rain(ctx context.Context) error {
 	for _, p := range plateaus() {
 		began := time.Now()
 		var talkErr error
-		if p.rate > 0 && p.rate < c.rate { // also measured while the rain begins
+		if p.rate > 0 && p.rate < c.rate { // speech is measured during the fade too
 			var talking errgroup.Group
 			talking.Go(func() error { return c.say(ctx, 10*time.Second, p.rate, c.withVideo) })
 			c.fadeTo(ctx, p.rate)
@@ -297,7 +300,7 @@ func (c *videoDrill) rain(ctx context.Context) error {
 		if talkErr != nil {
 			return fmt.Errorf("%s: %w", p.name, talkErr)
 		}
-		s, err := eval[viewerLog](ctx, c, 1,
+		s, err := eval[viewerLog](ctx, c, farSite,
 			"return JSON.stringify({ steps: x.steps, pictures: x.pictures, received: x.received })")
 		if err != nil {
 			return err
@@ -339,10 +342,10 @@ type viewerLog struct {
 func (c *videoDrill) checkPlateau(p plateau, s viewerLog, began, from, to float64) {
 	reachedAfter, last, history := -1.0, step{}, ""
 	if p.recovers {
-		p.layer, p.kbit = max(p.layer, c.baseline.layer), max(p.kbit, c.baseline.kbit/2)
+		p.minLayer, p.minKbit = max(p.minLayer, c.baseline.layer), max(p.minKbit, c.baseline.kbit/2)
 	}
 	fits := func(x step) bool {
-		largeEnough := p.step != "moving" || x.Layer >= p.layer
+		largeEnough := p.step != "moving" || x.Layer >= p.minLayer
 		reduced := x.Why != "" // the page was told why it doesn't get the top layer
 		return x.Step == p.step && largeEnough && !(p.topLayer && reduced)
 	}
@@ -366,15 +369,15 @@ func (c *videoDrill) checkPlateau(p plateau, s viewerLog, began, from, to float6
 			ages = append(ages, age)
 		}
 	}
-	rate, kbit := float64(shown)/max((to-from)/1000, 1), received(s.Received, from, to)
+	fps, kbit := float64(shown)/max((to-from)/1000, 1), receivedKbit(s.Received, from, to)
 	c.Drill.Say("%s: %s %d after %.1f s;%s; then %.1f pictures a second, %.0f kbit/s, %.0f ms old (median)", p.name,
-		last.Step, last.Layer, reachedAfter, history, rate, kbit, harness.P50(append(ages, 0)))
+		last.Step, last.Layer, reachedAfter, history, fps, kbit, harness.P50(append(ages, 0)))
 	if c.baseline.kbit == 0 { // the first plateau
 		c.baseline = baseline{last.Layer, kbit}
 	}
 	want := p.step
 	if p.step == "moving" {
-		want += fmt.Sprintf(" of layer %d", p.layer)
+		want += fmt.Sprintf(" of layer %d", p.minLayer)
 	}
 	c.Drill.Check(fmt.Sprintf("at %s the next site is on the step %s", p.name, want),
 		fmt.Sprintf("within %g s", stepLimit), fmt.Sprintf("%s %d after %.1f s", last.Step, last.Layer, reachedAfter),
@@ -384,12 +387,12 @@ func (c *videoDrill) checkPlateau(p plateau, s viewerLog, began, from, to float6
 		return
 	}
 	c.Drill.Check(fmt.Sprintf("at %s pictures come", p.name),
-		fmt.Sprintf("≥ %g a second, ≥ %g kbit/s", p.minFPS, p.kbit), fmt.Sprintf("%.2f, %.0f kbit/s", rate, kbit),
-		rate >= p.minFPS && kbit >= p.kbit)
+		fmt.Sprintf("≥ %g a second, ≥ %g kbit/s", p.minFPS, p.minKbit), fmt.Sprintf("%.2f, %.0f kbit/s", fps, kbit),
+		fps >= p.minFPS && kbit >= p.minKbit)
 }
 
-// received returns the kbit/s between two moments. Each sample is a time in ms and the octets until then.
-func received(list [][2]float64, from, to float64) float64 {
+// receivedKbit returns the kbit/s between two moments. Each sample is a time in ms and the octets so far.
+func receivedKbit(list [][2]float64, from, to float64) float64 {
 	var first, last [2]float64
 	for _, x := range list {
 		if x[0] >= from && x[0] <= to {
@@ -406,16 +409,16 @@ func received(list [][2]float64, from, to float64) float64 {
 }
 
 func (c *videoDrill) figures(ctx context.Context) error {
-	near, err := eval[[][2]float64](ctx, c, 0, "return JSON.stringify(x.pictures)")
+	near, err := eval[[][2]float64](ctx, c, cameraSite, "return JSON.stringify(x.pictures)")
 	if err != nil {
 		return err
 	}
 	var glassToGlass []float64
 	for _, p := range near {
-		glassToGlass = append(glassToGlass, p[1])
+		glassToGlass = append(glassToGlass, p[1]) // the picture's age when it was shown
 	}
-	c.Drill.AtMost("same_site_first_picture_ms_p95", harness.P95(c.firstPicture[0]), 300)
-	c.Drill.AtMost("first_picture_ms_p95", harness.P95(c.firstPicture[1]), 1000)
+	c.Drill.AtMost("same_site_first_picture_ms_p95", harness.P95(c.firstPicture[cameraSite]), 300)
+	c.Drill.AtMost("first_picture_ms_p95", harness.P95(c.firstPicture[farSite]), 1000)
 	c.Drill.AtMost("glass_to_glass_ms_p95", harness.P95(glassToGlass), 300)
 	c.Drill.Figure("glass_to_glass_ms_p50", harness.P50(glassToGlass))
 	c.checkSpeech()
@@ -448,5 +451,5 @@ func (c *videoDrill) checkSpeech() {
 
 // metric returns a metric of the sending site.
 func (c *videoDrill) metric(ctx context.Context, name string) (float64, error) {
-	return harness.Metric(ctx, c.Pair.Sites[0].Nodes[0].Admin(), name)
+	return harness.Metric(ctx, c.Pair.Sites[cameraSite].Nodes[0].Admin(), name)
 }

@@ -24,10 +24,10 @@ import (
 const (
 	townships        = 20
 	pagesEach        = 9    // villagers of a township who have the phone page
-	refusedShare     = 0.1  // of the texts, by the operator's gateway
+	refusedShare     = 0.1  // share of the texts that the operator's gateway refuses
 	switchedOffShare = 0.02 // of the mobile telephones
 	textDelay        = 300 * time.Millisecond
-	keyDelay         = 3 * time.Second // a person presses the key after so long
+	keyDelay         = 3 * time.Second // a person confirms a call with the key 1 after so long
 	firstCitizen     = 2000            // local number of citizens[0]
 )
 
@@ -36,15 +36,15 @@ type citizen struct {
 	name, duty, mobile string
 	township           int
 	unit               fusion.Number // 0: only in the address book
-	page               bool
+	page               bool          // has a smartphone with the phone page
 	confirmsOnPage     bool
 	telephone          telephoneKind
 	deputy             *citizen
 	account            peer.Account // of the extension
-	off                bool         // the mobile telephone is switched off
+	mobileOff          bool         // the mobile telephone is switched off
 
 	// The drill's mutex guards these.
-	shown, texted, heard time.Time
+	shown, texted, heard time.Time // when the warning first came by page, by SMS and by telephone
 	texts                int
 	rang                 []time.Time
 }
@@ -79,7 +79,7 @@ func (w *warningDrill) populate() {
 	for t := range townships {
 		head := add(citizen{township: t, duty: "镇长", page: true, confirmsOnPage: t%2 == 0, telephone: answering},
 			withUnit)
-		if t%10 == 1 {
+		if t%10 == 1 { // one head in ten doesn't answer, so that the deputy is called
 			head.telephone = unanswered
 			head.deputy = add(citizen{township: t, telephone: answering}, withUnit)
 		}
@@ -95,7 +95,7 @@ func (w *warningDrill) populate() {
 		}
 	}
 	for len(w.citizens) < w.people {
-		add(citizen{township: len(w.citizens) % townships, off: w.rand.Float64() < switchedOffShare}, addressBookOnly)
+		add(citizen{township: len(w.citizens) % townships, mobileOff: w.rand.Float64() < switchedOffShare}, addressBookOnly)
 	}
 }
 
@@ -142,7 +142,7 @@ func (w *warningDrill) enterPeople(ctx context.Context) error {
 	awaitState := func(want string) error {
 		return harness.Poll(ctx, 200*time.Millisecond, func() (_ bool, err error) {
 			if job, err = admin.GetImport(ctx, job.ID); err == nil && (job.Errors > 0 || job.Error != "" || job.State == "stopped") {
-				rows, _ := admin.ImportRows(ctx, job.ID, true) // only for the message
+				rows, _ := admin.ImportRows(ctx, job.ID, true) // only for the error text
 				err = fmt.Errorf("the import has failed: %+v, %+v", job, rows[:min(len(rows), 3)])
 			}
 			return job.State == want, err
@@ -170,6 +170,7 @@ func (w *warningDrill) enterPeople(ctx context.Context) error {
 
 // connectPeople opens the pages and registers the telephones.
 func (w *warningDrill) connectPeople(ctx context.Context) (err error) {
+	// Telephones register at followers, since the drill kills the leader.
 	admin, followers := w.admin(), w.county.Others(w.county.Leader())
 	var pages []*sdk.Roamer
 	for i, c := range w.citizens {
@@ -247,13 +248,13 @@ func (w *warningDrill) stampOnce(at *time.Time) bool {
 }
 
 func (w *warningDrill) answerOnPage(client *sdk.Client, c *citizen, id fusion.ID) {
-	sendReceipt := func(step state.FindingKind) {
+	sendReceipt := func(step state.FindingKind) { // tries every second until it succeeds
 		for client.NoticeReceipt(w.life, id, step) != nil && harness.Pause(w.life, time.Second) == nil {
 		}
 	}
 	sendReceipt(state.FoundDelivered)
 	if c.confirmsOnPage {
-		harness.Sleep(w.life, time.Duration(c.township)*2*time.Second)
+		harness.Sleep(w.life, time.Duration(c.township)*2*time.Second) // spreads the confirmations over time
 		sendReceipt(state.FoundConfirmed)
 	}
 }
@@ -325,7 +326,8 @@ func (w *warningDrill) onRing(c *citizen, press func() error) {
 	})
 }
 
-// carryText is the operator's network. It sends its report to every node, since only the sending one takes it.
+// carryText plays the SMS operator, and returns its answer to a text. The delivery report goes to every node,
+// because only the node that sent the text accepts it.
 func (w *warningDrill) carryText(t outside.Text) string {
 	time.Sleep(textDelay * 2000 / time.Duration(max(w.people, 2000))) // faster beyond 2,000 people
 	w.mu.Lock()
@@ -334,7 +336,7 @@ func (w *warningDrill) carryText(t outside.Text) string {
 	if c == nil || w.rand.Float64() < refusedShare {
 		return "refused"
 	}
-	if !c.off {
+	if !c.mobileOff {
 		c.texts++
 		if c.texted.IsZero() {
 			c.texted = time.Now()
@@ -342,7 +344,7 @@ func (w *warningDrill) carryText(t outside.Text) string {
 	}
 	w.background.Go(func() {
 		for _, n := range w.county.Nodes {
-			_ = outside.Callback{Client: w.reports, URL: "https://" + n.HTTP + "/gateways/" + smsGateway}.Report(w.life, t, !c.off) // a node may be dead
+			_ = outside.Callback{Client: w.reports, URL: "https://" + n.HTTP + "/gateways/" + smsGateway}.Report(w.life, t, !c.mobileOff) // a node may be dead
 		}
 	})
 	return "ok"
