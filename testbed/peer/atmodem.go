@@ -20,23 +20,23 @@ import (
 // ATModem emulates a satellite phone with AT commands (3GPP 27.005, 27.007) and the network behind it. It is
 // strict: a command before the PIN, a PDU of the wrong length, or a second call is an ERROR.
 type ATModem struct {
-	mu        sync.Mutex
-	quirks    ATQuirks
-	port      io.Writer
-	echo      bool
-	pduMode   bool
-	notify    bool                      // it announces new messages (AT+CNMI)
-	locked    bool                      // it waits for the PIN
-	storage   map[string]map[int]string // PDUs in hexadecimal, by memory and index
-	memory    string                    // the memory that commands refer to: SM (the card) or ME (the phone)
-	ref       byte                      // reference number of the last message sent
-	wrongPINs int
-	sent      []ATText
-	partial   map[string][]*tpdu.TPDU // the parts of unfinished texts, by recipient
-	call      *ATCall
-	dialled   chan *ATCall
-	network   *ATNetwork // nil: there are no other phones
-	number    string
+	mu             sync.Mutex
+	quirks         ATQuirks
+	port           io.Writer
+	echo           bool
+	pduMode        bool
+	announcesTexts bool                      // it announces new messages (AT+CNMI)
+	locked         bool                      // it waits for the PIN
+	storage        map[string]map[int]string // PDUs in hexadecimal, by memory and index
+	memory         string                    // the memory that commands refer to: SM (the card) or ME (the phone)
+	ref            byte                      // reference number of the last message sent
+	wrongPINs      int
+	sent           []ATText
+	partial        map[string][]*tpdu.TPDU // the parts of unfinished texts, by recipient
+	call           *ATCall
+	dialled        chan *ATCall
+	network        *ATNetwork // nil: there are no other phones
+	number         string
 
 	submitted int // messages that the host has given it
 }
@@ -112,7 +112,7 @@ func (m *ATModem) Restart() {
 
 func (m *ATModem) restart() {
 	m.echo = true
-	m.pduMode, m.notify = false, false
+	m.pduMode, m.announcesTexts = false, false
 	m.locked = m.quirks.PIN != ""
 	m.quirks.Hung = false
 	m.memory = "SM"
@@ -174,7 +174,7 @@ func (m *ATModem) store(pdu string) {
 		index++
 	}
 	m.storage[memory][index] = pdu
-	if m.notify {
+	if m.announcesTexts {
 		m.respond(fmt.Sprintf(`+CMTI: "%s",%d`, memory, index))
 	}
 }
@@ -255,19 +255,19 @@ func (m *ATModem) Serve(port io.ReadWriter) error {
 		m.mu.Unlock()
 	}()
 	var line []byte
-	want := noPDU // octets of the expected PDU
+	pduOctets := noPDU // octets of the expected PDU
 	buf := make([]byte, 1024)
 	for {
 		n, err := port.Read(buf)
 		for _, c := range buf[:n] {
 			switch {
 			case c == escape:
-				line, want = line[:0], noPDU
-			case want != noPDU && c == ctrlZ:
-				m.submit(string(line), want)
-				line, want = line[:0], noPDU
-			case want == noPDU && c == '\r':
-				want = m.command(string(line))
+				line, pduOctets = line[:0], noPDU
+			case pduOctets != noPDU && c == ctrlZ:
+				m.submit(string(line), pduOctets)
+				line, pduOctets = line[:0], noPDU
+			case pduOctets == noPDU && c == '\r':
+				pduOctets = m.command(string(line))
 				line = line[:0]
 			case c != '\n':
 				line = append(line, c)
@@ -297,8 +297,9 @@ func (m *ATModem) command(line string) int {
 	if m.echo || m.quirks.Echo {
 		_, _ = io.WriteString(m.port, line+"\r\n")
 	}
-	name, rest, _ := strings.Cut(line, "=")
-	if m.locked && !slices.Contains([]string{"AT", "ATE0", "AT+CMEE", "AT+CPIN?", "AT+CPIN", "AT+CFUN"}, name) {
+	name, args, _ := strings.Cut(line, "=")
+	allowedWithoutPIN := []string{"AT", "ATE0", "AT+CMEE", "AT+CPIN?", "AT+CPIN", "AT+CFUN"}
+	if m.locked && !slices.Contains(allowedWithoutPIN, name) {
 		m.respond("+CME ERROR: 11") // SIM PIN required
 		return noPDU
 	}
@@ -315,7 +316,7 @@ func (m *ATModem) command(line string) int {
 	case "AT+CPIN?":
 		m.respond("+CPIN: "+map[bool]string{true: "SIM PIN", false: "READY"}[m.locked], "OK")
 	case "AT+CPIN":
-		m.locked = rest != `"`+m.quirks.PIN+`"`
+		m.locked = args != `"`+m.quirks.PIN+`"`
 		if m.locked {
 			m.wrongPINs++
 			m.respond("+CME ERROR: 16") // incorrect password
@@ -324,30 +325,30 @@ func (m *ATModem) command(line string) int {
 		}
 	case "AT+CREG?", "AT+CEREG?", "AT+CGREG?":
 		m.reportRegistration(strings.Trim(name, "AT+?"))
-	case "AT+CSQ":
+	case "AT+CSQ": // signal quality
 		m.respond("+CSQ: 17,99", "OK")
 	case "AT+CMGF":
-		m.pduMode = rest == "0"
+		m.pduMode = args == "0"
 		m.respond("OK")
 	case "AT+CNMI":
-		m.notify = true
+		m.announcesTexts = true
 		m.respond("OK")
 	case "AT+CFUN":
 		m.restart()
-	case "AT+CMGS":
-		if n, err := strconv.Atoi(rest); err == nil && m.pduMode && n > 0 {
+	case "AT+CMGS": // send a message
+		if n, err := strconv.Atoi(args); err == nil && m.pduMode && n > 0 {
 			_, _ = io.WriteString(m.port, "\r\n> ")
 			return n
 		}
 		m.respond("+CMS ERROR: 304") // invalid PDU mode parameter
 	case "AT+CMGL", "AT+CMGR", "AT+CMGD":
-		m.storageCommand(name, rest)
-	case "AT+CPMS":
-		if m.quirks.OneMemory || m.storage[strings.Trim(rest, `"`)] == nil {
+		m.storageCommand(name, args)
+	case "AT+CPMS": // select a memory
+		if m.quirks.OneMemory || m.storage[strings.Trim(args, `"`)] == nil {
 			m.respond("+CMS ERROR: 302") // operation not allowed
 			break
 		}
-		m.memory = strings.Trim(rest, `"`)
+		m.memory = strings.Trim(args, `"`)
 		m.respond("+CPMS: 0,20,0,20,0,20", "OK")
 	case "AT+CLCC", "ATA", "ATH", "AT+CHUP":
 		m.callCommand(name)
@@ -376,7 +377,7 @@ func (m *ATModem) storageCommand(name, rest string) {
 		m.respond("+CMS ERROR: 302") // operation not allowed
 		return
 	}
-	n, _ := strconv.Atoi(rest)
+	index, _ := strconv.Atoi(rest)
 	messages := m.storage[m.memory]
 	if m.quirks.OneMemory && m.quirks.Memory != "" {
 		messages = m.storage[m.quirks.Memory]
@@ -389,17 +390,18 @@ func (m *ATModem) storageCommand(name, rest string) {
 			}
 		}
 	case "AT+CMGR":
-		if messages[n] == "" {
+		if messages[index] == "" {
 			m.respond("+CMS ERROR: 321") // invalid memory index
 			return
 		}
-		m.respond(fmt.Sprintf("+CMGR: 0,,%d", len(messages[n])/2-1), messages[n])
+		m.respond(fmt.Sprintf("+CMGR: 0,,%d", len(messages[index])/2-1), messages[index])
 	case "AT+CMGD":
-		delete(messages, n)
+		delete(messages, index)
 	}
 	m.respond("OK")
 }
 
+// callCommand lists (AT+CLCC), answers (ATA) or ends the call.
 func (m *ATModem) callCommand(name string) {
 	c := m.call
 	switch {
@@ -439,7 +441,7 @@ func (m *ATModem) dial(number string) {
 		m.respond("OK")
 		return
 	}
-	go func() { // such a modem says OK when the call is answered
+	go func() { // a modem without AT+CLCC says OK only when the call is answered
 		select {
 		case <-c.Up:
 			m.mu.Lock()
@@ -450,16 +452,17 @@ func (m *ATModem) dial(number string) {
 	}()
 }
 
-// submit gives a PDU to the network.
+// submit gives a PDU, one encoded SMS in hexadecimal, to the network. octets is the length that the host
+// has announced.
 func (m *ATModem) submit(pdu string, octets int) {
 	m.mu.Lock()
-	wait, refuse := m.quirks.Network, m.quirks.Refuse
+	wait, cmsError := m.quirks.Network, m.quirks.Refuse // an error code of 0 accepts the message
 	m.submitted++
 	if m.quirks.RefuseHalf && m.submitted%2 == 0 {
-		refuse = 0
+		cmsError = 0
 	}
 	if m.quirks.NoNetwork {
-		refuse = 331 // no network service
+		cmsError = 331 // no network service
 	}
 	m.mu.Unlock()
 	time.Sleep(wait)
@@ -473,42 +476,42 @@ func (m *ATModem) submit(pdu string, octets int) {
 		m.respond("+CMS ERROR: 304") // invalid PDU mode parameter
 		return
 	}
-	t, err := sms.Unmarshal(p.TPDU, sms.AsMO)
-	if err == nil && m.quirks.Swallow != "" && t.DA.Number() == m.quirks.Swallow {
+	message, err := sms.Unmarshal(p.TPDU, sms.AsMO) // mobile-originated; its field DA is the destination
+	if err == nil && m.quirks.Swallow != "" && message.DA.Number() == m.quirks.Swallow {
 		return
 	}
-	if refuse == 0 && (err != nil || t.SmsType() != tpdu.SmsSubmit) {
-		refuse = 304 // invalid PDU mode parameter
+	if cmsError == 0 && (err != nil || message.SmsType() != tpdu.SmsSubmit) {
+		cmsError = 304 // invalid PDU mode parameter
 	}
-	if refuse != 0 {
-		m.respond(fmt.Sprintf("+CMS ERROR: %d", refuse))
+	if cmsError != 0 {
+		m.respond(fmt.Sprintf("+CMS ERROR: %d", cmsError))
 		return
 	}
 	m.ref++
 	m.respond(fmt.Sprintf("+CMGS: %d", m.ref), "OK")
-	if m.network != nil && m.network.carry(m.number, t) {
+	if m.network != nil && m.network.carry(m.number, message) {
 		return // it was for another emulated phone
 	}
-	to, parts := t.DA.Number(), []*tpdu.TPDU{t}
-	if all, part, _, ok := t.ConcatInfo(); ok {
-		parts = append(m.partial[to], t)
+	to, parts := message.DA.Number(), []*tpdu.TPDU{message}
+	if total, part, _, ok := message.ConcatInfo(); ok {
+		parts = append(m.partial[to], message)
 		m.partial[to] = parts
-		if part < all {
-			m.report(t, m.ref)
+		if part < total {
+			m.reportDelivery(message, m.ref)
 			return
 		}
 		delete(m.partial, to)
 	}
-	words, err := sms.Decode(parts)
+	text, err := sms.Decode(parts)
 	if err != nil {
-		words = []byte("?" + err.Error())
+		text = []byte("?" + err.Error())
 	}
-	m.sent = append(m.sent, ATText{to, string(words), len(parts)})
-	m.report(t, m.ref)
+	m.sent = append(m.sent, ATText{to, string(text), len(parts)})
+	m.reportDelivery(message, m.ref)
 }
 
-// report sends a status report: the message was delivered.
-func (m *ATModem) report(t *tpdu.TPDU, ref byte) {
+// reportDelivery sends a status report: the message was delivered.
+func (m *ATModem) reportDelivery(t *tpdu.TPDU, ref byte) {
 	if t.FirstOctet&tpdu.FoSRR == 0 { // the sender has requested none
 		return
 	}

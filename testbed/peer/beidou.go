@@ -56,13 +56,14 @@ const (
 	reasonNoPermission = 6
 )
 
-// BeidouCard is a terminal with its card and its quirks.
+// BeidouCard describes a terminal's subscriber card, which is like a SIM card, and the terminal's quirks. The
+// host is the computer at the terminal's serial port; a sentence is one line on that port.
 type BeidouCard struct {
 	Number     uint32
-	Generation int // 2 or 3
-	Period     time.Duration
-	Level      int
-	Bits       int // limit for one message
+	Generation int           // of the satellite system: 2 or 3 (BDS-2, BDS-3)
+	Period     time.Duration // the least time between two messages
+	Level      int           // class of the card, as it reports it
+	Bits       int           // limit for one message
 
 	Missing     bool // there is no card in the terminal
 	Mute        bool // it answers nothing
@@ -197,31 +198,38 @@ func (t *BeidouTerminal) answer(x beidou.Sentence) (out []beidou.Sentence) {
 	case x.Name == "CCRMO" && c.Generation == 2:
 		return append(out, beidou.NewSentence("BDBSI", "03", "05", "0", "0", "4", "0", "3", "0", "0", "0", "0", "0"))
 	case x.Name == "CCTXA" && c.Generation == 2 && len(x.Fields) == 4:
-		return append(out, t.request(x.Name[2:], x.Fields[0], string(x.Fields[2]), x.Fields[3])...)
+		return append(out, t.handleSendRequest(x.Name[2:], x.Fields[0], string(x.Fields[2]), x.Fields[3])...)
 	case x.Name == "CCTCQ" && c.Generation == 3 && len(x.Fields) == 6:
 		coding, _ := strconv.Atoi(string(x.Fields[3])) // generation 3 counts the codings from 1
-		return append(out, t.request(x.Name[2:], x.Fields[0], strconv.Itoa(coding-1), x.Fields[4])...)
+		return append(out, t.handleSendRequest(x.Name[2:], x.Fields[0], strconv.Itoa(coding-1), x.Fields[4])...)
 	}
 	return out
 }
 
-// request handles a request to send. Coding is 0 for Chinese, 1 for code, 2 for mixed. The caller holds mu.
-func (t *BeidouTerminal) request(command string, dest []byte, coding string, payload []byte) []beidou.Sentence {
+// Codings of a payload, as generation 2 numbers them. Generation 3 adds 1.
+const (
+	codingChinese = "0"
+	codingBinary  = "1"
+	codingMixed   = "2"
+)
+
+// handleSendRequest accepts or refuses a message, and returns the feedback (BDFKI). The caller holds mu.
+func (t *BeidouTerminal) handleSendRequest(command string, dest []byte, coding string, payload []byte) []beidou.Sentence {
 	now, c := time.Now(), t.card
 	to, err := strconv.ParseUint(string(dest), 10, 32)
 	// An octet of Chinese counts as 7 bits, a hexadecimal digit as 4.
-	bits := map[string]int{"0": 7, "1": 4, "2": 4}[coding] * len(payload)
-	left := time.Duration(0)
+	bits := map[string]int{codingChinese: 7, codingBinary: 4, codingMixed: 4}[coding] * len(payload)
+	periodLeft := time.Duration(0)
 	if !t.lastSent.IsZero() {
-		left = c.Period + c.Slower - now.Sub(t.lastSent)
+		periodLeft = c.Period + c.Slower - now.Sub(t.lastSent)
 	}
-	badHex := coding != "0" && strings.Trim(string(payload), "0123456789ABCDEF") != "" // all but Chinese is hex
+	badHex := coding != codingChinese && strings.Trim(string(payload), "0123456789ABCDEF") != "" // all but Chinese is hex
 	reason := c.Refusal
 	switch {
 	case c.Missing:
 		reason = reasonNoCard
 	case reason != reasonSent: // the card's own Refusal stands
-	case left > 0:
+	case periodLeft > 0:
 		reason = reasonTooEarly
 	case err != nil, len(payload) == 0, bits > c.Bits, badHex:
 		reason = reasonNoPermission
@@ -231,9 +239,9 @@ func (t *BeidouTerminal) request(command string, dest []byte, coding string, pay
 	}
 	if reason == reasonTooEarly && c.Keeps {
 		t.sky.running.Go(func() {
-			time.Sleep(left)
+			time.Sleep(periodLeft)
 			t.mu.Lock()
-			feedback := t.request(command, dest, coding, payload)
+			feedback := t.handleSendRequest(command, dest, coding, payload)
 			t.mu.Unlock()
 			for _, x := range feedback {
 				t.write(x)
@@ -244,16 +252,17 @@ func (t *BeidouTerminal) request(command string, dest []byte, coding string, pay
 	if reason == reasonSent && c.NoFeedback {
 		return nil
 	}
-	wait := int(max(left, 0).Seconds())
+	waitSeconds := int(max(periodLeft, 0).Seconds())
 	accepted := "Y"
 	if reason != reasonSent {
 		accepted = "N"
 	}
 	if c.Generation == 3 {
-		return []beidou.Sentence{beidou.NewSentence("BDFKI", now.UTC().Format("150405"), command, accepted, strconv.Itoa(reason), strconv.Itoa(wait))}
+		return []beidou.Sentence{beidou.NewSentence("BDFKI", now.UTC().Format("150405"), command, accepted, strconv.Itoa(reason), strconv.Itoa(waitSeconds))}
 	}
+	// Generation 2 has its own codes for the reasons, and gives the wait as minutes and seconds.
 	inhibited := cmp.Or(map[int]string{reasonInhibited: "1", reasonSilence: "3", reasonNoSignal: "4"}[reason], "0")
-	return []beidou.Sentence{beidou.NewSentence("BDFKI", command, accepted, "Y", inhibited, fmt.Sprintf("%02d%02d", wait/60, wait%60))}
+	return []beidou.Sentence{beidou.NewSentence("BDFKI", command, accepted, "Y", inhibited, fmt.Sprintf("%02d%02d", waitSeconds/60, waitSeconds%60))}
 }
 
 // send logs a request, and delivers an accepted message after its delay.
@@ -304,13 +313,13 @@ func (t *BeidouTerminal) receive(from uint32, coding string, payload []byte) {
 func (t *BeidouTerminal) Type(to uint32, words []byte) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	// Coding 2 is mixed; its payload begins with A4.
-	t.request("TXA", []byte(strconv.FormatUint(uint64(to), 10)), "2", fmt.Appendf(nil, "A4%X", words))
+	// A mixed payload begins with A4.
+	t.handleSendRequest("TXA", []byte(strconv.FormatUint(uint64(to), 10)), codingMixed, fmt.Appendf(nil, "A4%X", words))
 }
 
 // Report reports the position of another card to the host, as a commander's terminal does.
 func (t *BeidouTerminal) Report(from uint32, at time.Time, lat, lon float64) {
-	angle := func(v float64, width int) string {
+	angle := func(v float64, width int) string { // whole degrees, then minutes
 		whole := int(v)
 		return fmt.Sprintf("%0*d%07.4f", width, whole, (v-float64(whole))*60)
 	}

@@ -31,11 +31,11 @@ type Server struct {
 	Phones  []Account // extensions that the first start created
 	StartMS float64   // ms from exec to the first 200 of /readyz
 
-	cfg      ServerConfig
-	launched time.Time
-	media    string
-	rtpLow   int
-	earlier  []*Log
+	cfg          ServerConfig
+	launched     time.Time
+	mediaAddr    string
+	rtpLow       int // first port of its RTP range
+	previousLogs []*Log
 }
 
 // ServerConfig configures a Server.
@@ -50,7 +50,7 @@ type ServerConfig struct {
 
 	Telephone string // additional lines of its section telephone, indented
 	SecureSIP string // address for SIP over TLS; empty: none
-	Earlier   bool   // Binary is an earlier release, which would refuse newer keys
+	Earlier   bool   // Binary is an earlier release, which would refuse newer configuration keys
 }
 
 // Account is a telephone's account as the first start prints it, or a user's.
@@ -82,9 +82,9 @@ func NewServerAt(c ServerConfig) (*Server, error) {
 		return nil, err
 	}
 	s := &Server{cfg: c}
-	s.HTTP, s.SIP, s.media = s.address(ports[0]), s.address(ports[1]), s.address(ports[3])
+	s.HTTP, s.SIP, s.mediaAddr = s.address(ports[0]), s.address(ports[1]), s.address(ports[3])
 	s.Profile = fmt.Sprintf("127.0.0.1:%d", ports[2])
-	// Two servers on one machine rarely share a range.
+	// The free HTTP port selects the range of RTP ports, so that two servers on one machine rarely share one.
 	s.rtpLow = firstRTPPort + ports[0]%rtpRanges*rtpRangeSize
 	if err := os.MkdirAll(c.Dir, 0o700); err != nil {
 		return nil, fmt.Errorf("peer: server: %w", err)
@@ -123,7 +123,7 @@ func (s *Server) Launch(life context.Context, args ...string) error {
 		return err
 	}
 	if s.Process != nil {
-		s.earlier = append(s.earlier, s.Log())
+		s.previousLogs = append(s.previousLogs, s.Log())
 	}
 	s.Process = p
 	return nil
@@ -131,7 +131,7 @@ func (s *Server) Launch(life context.Context, args ...string) error {
 
 // Ready waits until a launched process is ready. If that fails, it kills the process.
 func (s *Server) Ready(ctx context.Context) error {
-	if err := s.ready(ctx); err != nil {
+	if err := s.pollReadyz(ctx); err != nil {
 		s.Kill()
 		return fmt.Errorf("peer: server did not get ready: %w; its log ends: %s", err, s.Log().Tail(2000))
 	}
@@ -142,13 +142,13 @@ func (s *Server) Ready(ctx context.Context) error {
 			return err
 		}
 	}
-	return s.credentials(ctx)
+	return s.readCredentials(ctx)
 }
 
 // Earlier returns the output of the server's previous processes, oldest first.
 func (s *Server) Earlier() string {
 	var all strings.Builder
-	for _, l := range s.earlier {
+	for _, l := range s.previousLogs {
 		all.WriteString(l.String())
 		all.WriteString("--- the process has ended; what follows is another one\n")
 	}
@@ -166,7 +166,7 @@ func (s *Server) Tool(ctx context.Context, name string, args ...string) (string,
 	return string(output), nil
 }
 
-func (s *Server) ready(ctx context.Context) error {
+func (s *Server) pollReadyz(ctx context.Context) error {
 	for {
 		if cert, err := Certificate(ctx, s.HTTP); err == nil {
 			if _, err := NewAPI(s.HTTP, cert).Raw(ctx, http.MethodGet, "/readyz", nil, nil); err == nil {
@@ -207,12 +207,12 @@ var (
 	firstPhone = regexp.MustCompile(`^\s+telephone\s+(\S+)\s+password (\S+)`)
 )
 
-// credentials reads the accounts from the output of the first start. Later starts print none.
-func (s *Server) credentials(ctx context.Context) error {
+// readCredentials reads the accounts from the output of the first start. Later starts print none.
+func (s *Server) readCredentials(ctx context.Context) error {
 	if s.User != "" {
 		return nil
 	}
-	found := func(text string) bool {
+	adminPrinted := func(text string) bool {
 		for line := range strings.Lines(text) {
 			if firstAdmin.MatchString(line) {
 				return strings.HasSuffix(text, "\n") // otherwise the last line isn't complete yet
@@ -220,10 +220,11 @@ func (s *Server) credentials(ctx context.Context) error {
 		}
 		return false
 	}
-	if err := s.Log().Wait(ctx, found); err != nil {
+	if err := s.Log().Wait(ctx, adminPrinted); err != nil {
 		return fmt.Errorf("peer: the first start printed no administrator: %w", err)
 	}
-	// A site whose founding wasn't committed is founded again, and only the last password counts.
+	// The log may list an account twice: the server creates the site again if its first attempt wasn't
+	// committed. Only the last password is valid.
 	for line := range strings.Lines(s.Log().String()) {
 		if m := firstPhone.FindStringSubmatch(line); m != nil {
 			s.Phones = slices.DeleteFunc(s.Phones, func(a Account) bool { return a.User == m[1] })

@@ -37,7 +37,7 @@ desk:
   flash_hour: 0 # a load of messages is of all precedences
 profile: %q
 %s`,
-		s.Data(), s.HTTP, names, s.media,
+		s.Data(), s.HTTP, names, s.mediaAddr,
 		s.SIP, s.SIP, s.cfg.SecureSIP, s.rtpLow, s.rtpLow+rtpRangeSize-1, s.cfg.Telephone,
 		s.Profile, more)
 }

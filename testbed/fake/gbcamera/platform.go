@@ -30,7 +30,8 @@ type PlatformConfig struct {
 }
 
 // Platform is a higher GB/T 28181 platform. The server under test registers with it as a user, and the
-// platform watches, steers and replays that user's cameras. fault notes its violations of the standard.
+// platform watches, steers and replays that user's cameras. Its method fault notes the server's violations
+// of the standard. A document is an XML body; a query and its answers have the same serial number (SN).
 type Platform struct {
 	*endpoint
 	cfg   PlatformConfig
@@ -41,7 +42,7 @@ type Platform struct {
 	keepAlives    int
 	registrations int
 	answers       map[string][]string // received documents, by SN
-	notes         map[string][]string // documents from subscriptions, by CmdType
+	notifications map[string][]string // documents from subscriptions, by CmdType
 	subscriptions map[string]bool     // by Call-ID
 	views         map[string]*View
 	newDocument   chan struct{} // closed and replaced at each document
@@ -55,13 +56,13 @@ type View struct {
 	file     *os.File
 	done     chan struct{}
 
-	mu      sync.Mutex
-	first   time.Time // when the first packet came
-	frames  int       // packets with the RTP marker
-	part    []byte    // since the last marker; the file gets only whole pictures, since a call may end within one
-	lost    int
-	nextSeq uint16
-	hungUp  bool
+	mu             sync.Mutex
+	first          time.Time // when the first packet came
+	frames         int       // packets with the RTP marker
+	partialPicture []byte    // since the last marker; the file gets only whole pictures, since a call may end within one
+	lost           int       // missing packets
+	nextSeq        uint16
+	hungUp         bool
 }
 
 // StartPlatform starts a platform that waits for a registration.
@@ -70,7 +71,7 @@ func StartPlatform(cfg PlatformConfig) (*Platform, error) {
 		cfg:           cfg,
 		nonce:         fmt.Sprintf("%016x", rand.Uint64()),
 		answers:       make(map[string][]string),
-		notes:         make(map[string][]string),
+		notifications: make(map[string][]string),
 		subscriptions: make(map[string]bool),
 		views:         make(map[string]*View),
 		newDocument:   make(chan struct{}),
@@ -123,7 +124,7 @@ func (p *Platform) handle(req *sip.Request, from netip.AddrPort) reply {
 		p.storeDocument(req, text)
 		return reply{code: 200, reason: "OK"}
 	case sip.NOTIFY:
-		return p.notified(req)
+		return p.handleNotify(req)
 	case sip.BYE:
 		p.stateMu.Lock()
 		v := p.views[req.CallID().Value()]
@@ -217,7 +218,8 @@ func (p *Platform) Ask(ctx context.Context, root, kind, id, rest string) ([]stri
 		p.stateMu.Unlock()
 		if len(list) > 0 {
 			total, err := strconv.Atoi(xmlValue(list[0], "SumNum"))
-			if n := strings.Count(strings.Join(list, ""), "<Item>"); err != nil || n >= total {
+			singleAnswer := err != nil // only a list announces a total
+			if received := strings.Count(strings.Join(list, ""), "<Item>"); singleAnswer || received >= total {
 				return list, nil
 			}
 		}
@@ -241,7 +243,7 @@ func (p *Platform) Follow(ctx context.Context, subscription any, event, kind, re
 	p.stateMu.Unlock()
 	text := fmt.Sprintf("<?xml version=\"1.0\" encoding=\"GB2312\"?>\r\n<Query>\r\n<CmdType>%s</CmdType>\r\n<SN>%d</SN>\r\n<DeviceID>%s</DeviceID>\r\n%s</Query>\r\n", kind, 1+rand.IntN(1e8), p.cfg.User, rest)
 	res, err := p.requestOK(ctx, c, "SUBSCRIBE", fmt.Sprintf("Event: %s\r\nExpires: %d\r\n", event, expires),
-		"Application/MANSCDP+xml", text, p.server())
+		"Application/MANSCDP+xml", text, p.registeredAddr())
 	if err == nil && res.GetHeader("Expires") == nil {
 		p.fault("a subscription is taken without Expires")
 	}
@@ -252,10 +254,10 @@ func (p *Platform) Follow(ctx context.Context, subscription any, event, kind, re
 func (p *Platform) Notes(kind string) []string {
 	p.stateMu.Lock()
 	defer p.stateMu.Unlock()
-	return append([]string(nil), p.notes[kind]...)
+	return append([]string(nil), p.notifications[kind]...)
 }
 
-func (p *Platform) notified(req *sip.Request) reply {
+func (p *Platform) handleNotify(req *sip.Request) reply {
 	p.stateMu.Lock()
 	defer p.stateMu.Unlock()
 	if !p.subscriptions[req.CallID().Value()] {
@@ -268,7 +270,7 @@ func (p *Platform) notified(req *sip.Request) reply {
 	if plain, err := simplifiedchinese.GB18030.NewDecoder().String(text); err == nil {
 		text = plain
 	}
-	p.notes[xmlValue(text, "CmdType")] = append(p.notes[xmlValue(text, "CmdType")], text)
+	p.notifications[xmlValue(text, "CmdType")] = append(p.notifications[xmlValue(text, "CmdType")], text)
 	return reply{code: 200, reason: "OK"}
 }
 
@@ -278,7 +280,7 @@ func (p *Platform) Order(ctx context.Context, id, rest string) error {
 	return err
 }
 
-func (p *Platform) server() netip.AddrPort {
+func (p *Platform) registeredAddr() netip.AddrPort {
 	p.stateMu.Lock()
 	defer p.stateMu.Unlock()
 	return p.userAddr
@@ -287,7 +289,7 @@ func (p *Platform) server() netip.AddrPort {
 func (p *Platform) sendDocument(ctx context.Context, root, kind, id, rest string) (sn string, err error) {
 	sn = fmt.Sprint(1 + rand.IntN(1e8))
 	text := fmt.Sprintf("<?xml version=\"1.0\" encoding=\"GB2312\"?>\r\n<%s>\r\n<CmdType>%s</CmdType>\r\n<SN>%s</SN>\r\n<DeviceID>%s</DeviceID>\r\n%s</%s>\r\n", root, kind, sn, id, rest, root)
-	_, err = p.requestOK(ctx, p.newCall(id), "MESSAGE", "", "Application/MANSCDP+xml", text, p.server())
+	_, err = p.requestOK(ctx, p.newCall(id), "MESSAGE", "", "Application/MANSCDP+xml", text, p.registeredAddr())
 	return sn, err
 }
 
@@ -298,27 +300,28 @@ func (p *Platform) Watch(ctx context.Context, id, tcpRole, file string, from, to
 	if err != nil {
 		return nil, err
 	}
-	// y, t and u are for the SDP lines of those names. y is the SSRC: 0 (live) or 1 (a recording), five
-	// digits of the platform's ID, and a serial number.
-	kind, y, t, u := "Play", "0"+p.cfg.ID[3:8]+"0001", "0 0", ""
-	if !from.IsZero() {
+	// The SSRC is 0 (live) or 1 (a recording), five digits of the platform's ID, and a serial number.
+	ssrcDigits := "0" + p.cfg.ID[3:8] + "0001"
+	kind, period, uriLine := "Play", "0 0", ""
+	isRecording := !from.IsZero()
+	if isRecording {
 		kind = "Playback"
-		y = "1" + y[1:]
-		t = fmt.Sprintf("%d %d", from.Unix(), to.Unix())
-		u = "u=" + id + ":0\r\n"
+		ssrcDigits = "1" + ssrcDigits[1:]
+		period = fmt.Sprintf("%d %d", from.Unix(), to.Unix())
+		uriLine = "u=" + id + ":0\r\n"
 	}
-	transport, setup := "RTP/AVP", ""
-	if !from.IsZero() && p.cfg.Speed > 0 {
-		kind, setup = "Download", fmt.Sprintf("a=downloadspeed:%d\r\n", p.cfg.Speed)
+	transport, attributes := "RTP/AVP", ""
+	if isRecording && p.cfg.Speed > 0 {
+		kind, attributes = "Download", fmt.Sprintf("a=downloadspeed:%d\r\n", p.cfg.Speed)
 	}
 	if tcpRole != "" {
 		transport = "TCP/RTP/AVP"
-		setup += "a=setup:" + tcpRole + "\r\na=connection:new\r\n"
+		attributes += "a=setup:" + tcpRole + "\r\na=connection:new\r\n"
 	}
 	offer := fmt.Sprintf("v=0\r\no=%s 0 0 IN IP4 127.0.0.1\r\ns=%s\r\n%sc=IN IP4 127.0.0.1\r\nt=%s\r\nm=video %d %s 96 98\r\na=rtpmap:96 PS/90000\r\na=rtpmap:98 H264/90000\r\n%sa=recvonly\r\n",
-		p.cfg.ID, kind, u, t, port, transport, setup)
+		p.cfg.ID, kind, uriLine, period, port, transport, attributes)
 	if !p.cfg.NoSSRC {
-		offer += "y=" + y + "\r\n"
+		offer += "y=" + ssrcDigits + "\r\n"
 	}
 	callee := id
 	if p.cfg.Subject {
@@ -331,21 +334,21 @@ func (p *Platform) Watch(ctx context.Context, id, tcpRole, file string, from, to
 	p.stateMu.Lock()
 	p.views[v.call.id] = v
 	p.stateMu.Unlock()
-	res, err := p.requestOK(ctx, v.call, "INVITE", fmt.Sprintf("Subject: %s:%s,%s:0\r\n", id, y, p.cfg.ID),
-		"APPLICATION/SDP", offer, p.server())
+	res, err := p.requestOK(ctx, v.call, "INVITE", fmt.Sprintf("Subject: %s:%s,%s:0\r\n", id, ssrcDigits, p.cfg.ID),
+		"APPLICATION/SDP", offer, p.registeredAddr())
 	if err != nil {
 		return nil, err
 	}
 	host, remotePort, media := hostPort(string(res.Body()))
-	agreed := sdpValue(string(res.Body()), "y=")
+	answeredSSRC := sdpValue(string(res.Body()), "y=")
 	if p.cfg.NoSSRC {
-		y = agreed
+		ssrcDigits = answeredSSRC
 	}
-	validSSRC := agreed == y && len(y) == 10 && y != "0000000000"
+	validSSRC := answeredSSRC == ssrcDigits && len(ssrcDigits) == 10 && ssrcDigits != "0000000000"
 	if media != "video" || !validSSRC || !strings.Contains(string(res.Body()), "PS/90000") {
 		p.fault("an answer that does not fit: %q", res.Body())
 	}
-	ssrc, _ := strconv.ParseUint(y, 10, 32)
+	ssrc, _ := strconv.ParseUint(ssrcDigits, 10, 32)
 	go func() {
 		defer close(v.done)
 		defer func() { _ = v.file.Close() }()
@@ -372,11 +375,11 @@ func (v *View) addPacket(r *rtp.Packet, ssrc uint32) {
 		v.lost += int(r.SequenceNumber - v.nextSeq)
 	}
 	v.nextSeq = r.SequenceNumber + 1
-	v.part = append(v.part, r.Payload...)
+	v.partialPicture = append(v.partialPicture, r.Payload...)
 	if r.Marker {
 		v.frames++
-		_, _ = v.file.Write(v.part)
-		v.part = v.part[:0]
+		_, _ = v.file.Write(v.partialPicture)
+		v.partialPicture = v.partialPicture[:0]
 	}
 }
 
@@ -396,7 +399,7 @@ func (v *View) Over() bool {
 
 // Play sends playback control (MANSRTSP).
 func (v *View) Play(ctx context.Context, text string) error {
-	_, err := v.platform.requestOK(ctx, v.call, "INFO", "", "Application/MANSRTSP", text, v.platform.server())
+	_, err := v.platform.requestOK(ctx, v.call, "INFO", "", "Application/MANSRTSP", text, v.platform.registeredAddr())
 	return err
 }
 
@@ -404,7 +407,7 @@ func (v *View) Play(ctx context.Context, text string) error {
 func (v *View) Hang(ctx context.Context) error {
 	var err error
 	if !v.Over() {
-		_, err = v.platform.requestOK(ctx, v.call, "BYE", "", "", "", v.platform.server())
+		_, err = v.platform.requestOK(ctx, v.call, "BYE", "", "", "", v.platform.registeredAddr())
 	}
 	v.stream.close()
 	<-v.done

@@ -12,32 +12,32 @@ import (
 	"github.com/guantong-net/guantong/testbed/fake/sip"
 )
 
-// Call is an established call.
+// Call is one call of a simulated telephone. phone.cfg holds the quirks of the make (brand) that it imitates.
 type Call struct {
-	phone         *Phone
-	id            string
-	invited       *sip.Message // the incoming INVITE; nil for an outgoing call
-	local, remote string       // as in From and To of this telephone's requests
-	target        string
-	hop           netip.AddrPort // where requests go since the other end has moved
-	done          chan struct{}  // closed when the call has ended
-	endOnce       sync.Once
-	transferred   chan string // result of a transfer, such as "200 OK"
-	acked         chan struct{}
-	ackOnce       sync.Once
-	rang          chan *sip.Message // the provisional answer that reports ringing
+	phone          *Phone
+	id             string
+	incomingInvite *sip.Message   // the incoming INVITE; nil for an outgoing call
+	local, remote  string         // as in From and To of this telephone's requests
+	target         string         // Request-URI of those requests
+	hop            netip.AddrPort // where requests go if the other end has moved; otherwise zero
+	done           chan struct{}  // closed when the call has ended
+	endOnce        sync.Once
+	transferred    chan string // result of a transfer, such as "200 OK"
+	acked          chan struct{}
+	ackOnce        sync.Once
+	rang           chan *sip.Message // the provisional answer that reports ringing
 
 	mu         sync.Mutex
-	seq        int
+	seq        int // the last CSeq number
 	sdpVersion int
 	rtp        *net.UDPConn
 	speech     media
 	answer     *sip.Message // this telephone's answer to an INVITE, until it is acknowledged
 }
 
-// newCall adds a call. Invited is the incoming INVITE, or nil for an outgoing call.
-func (p *Phone) newCall(id string, invited *sip.Message) (*Call, error) {
-	c := &Call{phone: p, id: id, invited: invited, done: make(chan struct{}), transferred: make(chan string, 16),
+// newCall adds a call. incomingInvite is nil for an outgoing call.
+func (p *Phone) newCall(id string, incomingInvite *sip.Message) (*Call, error) {
+	c := &Call{phone: p, id: id, incomingInvite: incomingInvite, done: make(chan struct{}), transferred: make(chan string, 16),
 		acked: make(chan struct{}), rang: make(chan *sip.Message, 1)}
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -46,15 +46,15 @@ func (p *Phone) newCall(id string, invited *sip.Message) (*Call, error) {
 		return nil, net.ErrClosed
 	default:
 	}
-	if err := c.relocate(); err != nil {
+	if err := c.openRTPSocket(); err != nil {
 		return nil, err
 	}
 	p.calls[id] = c
 	return c, nil
 }
 
-// relocate opens a new socket for speech and closes the old one.
-func (c *Call) relocate() error {
+// openRTPSocket opens a new socket for speech and closes the old one.
+func (c *Call) openRTPSocket() error {
 	conn, err := net.ListenUDP("udp", &net.UDPAddr{IP: c.phone.cfg.Local.AsSlice()})
 	if err != nil {
 		return fmt.Errorf("telephones: speech: %w", err)
@@ -91,8 +91,8 @@ func (c *Call) ended() bool {
 	}
 }
 
-// describe returns the next session description.
-func (c *Call) describe(list []format, direction string, isAnswer bool) string {
+// describe returns the next session description, and notes its formats as ours.
+func (c *Call) describe(formats []format, direction string, isAnswer bool) string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.sdpVersion++
@@ -100,19 +100,19 @@ func (c *Call) describe(list []format, direction string, isAnswer bool) string {
 	if direction == "" { // the old form of hold, by the address 0.0.0.0
 		at, direction = netip.AddrPortFrom(netip.IPv4Unspecified(), at.Port()), "sendrecv"
 	}
-	c.speech.ours = list
-	return c.phone.cfg.describe(at, c.sdpVersion, list, direction, isAnswer)
+	c.speech.ours = formats
+	return c.phone.cfg.describe(at, c.sdpVersion, formats, direction, isAnswer)
 }
 
 // applySDP applies the server's session description.
 func (c *Call) applySDP(text string) error {
-	to, list, err := parseSDP(text)
+	to, formats, err := parseSDP(text)
 	if err != nil {
 		return err
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.speech.negotiate(to, list, c.phone.cfg.Several)
+	return c.speech.negotiate(to, formats, c.phone.cfg.Several)
 }
 
 // Dial calls a number, and returns the call once it is answered.
@@ -120,7 +120,8 @@ func (p *Phone) Dial(ctx context.Context, number string) (*Call, error) {
 	return p.dial(ctx, number, "")
 }
 
-// dial calls a number with a session description of any content. An empty one means the telephone's own.
+// dial calls a number and offers the given SDP. If description is empty, it makes the telephone's usual
+// offer.
 func (p *Phone) dial(ctx context.Context, number, description string) (*Call, error) {
 	c, err := p.newCall(token(), nil)
 	if err != nil {
@@ -164,7 +165,9 @@ func (c *Call) invite(ctx context.Context, m *sip.Message, hasOffer bool) error 
 		return fmt.Errorf("%d %s", res.Status, res.Reason)
 	}
 	c.mu.Lock()
-	c.remote, c.target, c.hop = res.Get("to"), sip.Angled(res.Get("contact")), netip.AddrPort{}
+	c.remote = res.Get("to")
+	c.target = sip.Angled(res.Get("contact")) // the URI between < and >
+	c.hop = netip.AddrPort{}
 	c.mu.Unlock()
 	ack := relatedRequest(sent, res, "ACK", c.phone.via())
 	if !hasOffer {
@@ -204,21 +207,22 @@ func (p *Phone) attachSDP(m *sip.Message, description string) {
 }
 
 // reinvite sends a new session description.
-func (c *Call) reinvite(ctx context.Context, direction string, list []format) error {
+func (c *Call) reinvite(ctx context.Context, direction string, formats []format) error {
 	m := c.request("INVITE")
-	c.phone.attachSDP(m, c.describe(list, direction, false))
+	c.phone.attachSDP(m, c.describe(formats, direction, false))
 	return c.invite(ctx, m, true)
 }
 
 // Hold puts the other end on hold. A make that holds by the address 0.0.0.0 gets the empty direction.
 func (c *Call) Hold(ctx context.Context) error {
-	return c.reinvite(ctx, map[Hold]string{SendOnly: "sendonly", Inactive: "inactive"}[c.phone.cfg.Hold], c.chosen())
+	direction := map[Hold]string{SendOnly: "sendonly", Inactive: "inactive"}[c.phone.cfg.Hold]
+	return c.reinvite(ctx, direction, c.chosen())
 }
 
 // Resume ends the hold.
 func (c *Call) Resume(ctx context.Context) error {
-	if c.phone.cfg.Relocate {
-		if err := c.relocate(); err != nil {
+	if c.phone.cfg.Relocate { // this make resumes on a new RTP port
+		if err := c.openRTPSocket(); err != nil {
 			return err
 		}
 	}

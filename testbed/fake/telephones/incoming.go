@@ -75,7 +75,7 @@ func (p *Phone) serve(m *sip.Message, c *Call) {
 		}
 	case m.Method == "CANCEL":
 		p.reply(m, 200, "OK", "")
-		p.reply(c.invited, 487, "Request Terminated", "")
+		p.reply(c.incomingInvite, 487, "Request Terminated", "")
 		c.end()
 	case m.Method == "BYE":
 		p.reply(m, 200, "OK", "")

@@ -35,15 +35,15 @@ type Radios struct {
 }
 
 type slot struct {
-	current     *Heard
-	lc          dmr.LC // the call's link control
-	stream      uint32
-	seq         byte
-	voiceBursts int // since the header
-	parts       dmr.Collector
-	name        dmr.Namer
-	data        dmr.Assembler
-	colour      int // colour code of the call + 1; 0: not known yet
+	current       *Heard
+	lc            dmr.LC // the call's link control
+	stream        uint32
+	seq           byte
+	voiceBursts   int // since the header
+	lcFragments   dmr.Collector
+	talkerAlias   dmr.Namer
+	dataBlocks    dmr.Assembler
+	colourPlusOne int // the call's colour code (its network's ID) + 1; 0: not known yet
 }
 
 // NewRadios returns radios that have heard nothing yet.
@@ -102,16 +102,18 @@ func (r *Radios) Hear(t dmr.Traffic, numbered bool) {
 		s.stream, s.seq = t.Stream, t.Seq
 	}
 	if t.Data {
-		r.control(s, &t)
+		r.hearData(s, &t)
 		return
 	}
-	r.speech(s, &t)
+	r.hearVoice(s, &t)
 }
 
-func (r *Radios) control(s *slot, t *dmr.Traffic) {
+func (r *Radios) hearData(s *slot, t *dmr.Traffic) {
 	sync, synced := t.Burst.Sync()
 	typ, ok := t.Burst.SlotType()
-	if !synced || sync.Voice() || !ok || typ.Type != t.Type {
+	hasDataSync := synced && !sync.Voice()
+	typeAgrees := ok && typ.Type == t.Type
+	if !hasDataSync || !typeAgrees {
 		r.fault("slot %d: a burst of type %d says %d (sync %v, readable %v)", t.Slot, t.Type, typ.Type, synced, ok)
 		return
 	}
@@ -123,7 +125,7 @@ func (r *Radios) control(s *slot, t *dmr.Traffic) {
 		case !ok || !isCall:
 			r.fault("slot %d: a header without link control", t.Slot)
 		case s.current == nil:
-			r.begin(s, t, call, false)
+			r.begin(s, t, call, headerHeard)
 		case s.lc != call.LC():
 			r.fault("slot %d: another header in a call", t.Slot)
 		}
@@ -133,7 +135,7 @@ func (r *Radios) control(s *slot, t *dmr.Traffic) {
 		if s.current != nil {
 			r.fault("slot %d: data (type %d) in a call", t.Slot, t.Type)
 		}
-		if p, ok := s.data.Add(t.Type, &t.Burst); ok {
+		if p, ok := s.dataBlocks.Add(t.Type, &t.Burst); ok {
 			if text, ok := dmr.ReadText(p); ok {
 				r.texts = append(r.texts, text)
 			}
@@ -141,11 +143,14 @@ func (r *Radios) control(s *slot, t *dmr.Traffic) {
 	}
 }
 
+// Values of begin's parameter late.
+const headerHeard, headerMissed = false, true
+
 func (r *Radios) begin(s *slot, t *dmr.Traffic, call dmr.Call, late bool) {
 	s.current = &Heard{Slot: t.Slot, Call: call, Began: time.Now(), Late: late}
 	s.lc = call.LC()
-	s.voiceBursts, s.colour = 0, 0
-	s.parts, s.name = dmr.Collector{}, dmr.Namer{}
+	s.voiceBursts, s.colourPlusOne = 0, 0
+	s.lcFragments, s.talkerAlias = dmr.Collector{}, dmr.Namer{}
 	r.calls = append(r.calls, s.current)
 }
 
@@ -166,10 +171,10 @@ func (r *Radios) end(s *slot, t *dmr.Traffic) {
 // maxBuffered is how much speech a radio can buffer.
 const maxBuffered = 10 * 60 * time.Millisecond
 
-func (r *Radios) speech(s *slot, t *dmr.Traffic) {
+func (r *Radios) hearVoice(s *slot, t *dmr.Traffic) {
 	if s.current == nil {
 		r.fault("slot %d: speech without a header", t.Slot)
-		r.begin(s, t, t.Call, true)
+		r.begin(s, t, t.Call, headerMissed)
 	}
 	if int(t.Index) != s.voiceBursts%dmr.Superframe {
 		r.fault("slot %d: burst %d where %d belongs", t.Slot, t.Index, s.voiceBursts%dmr.Superframe)
@@ -181,25 +186,26 @@ func (r *Radios) speech(s *slot, t *dmr.Traffic) {
 	if synced != wantsSync || (synced && !sync.Voice()) {
 		r.fault("slot %d: burst %d and its sync word %x", t.Slot, t.Index, uint64(sync))
 	}
-	if time.Since(s.current.Began)+maxBuffered < time.Duration(s.voiceBursts)*60*time.Millisecond {
+	speechReceived := time.Duration(s.voiceBursts) * 60 * time.Millisecond
+	if time.Since(s.current.Began)+maxBuffered < speechReceived {
 		r.fault("slot %d: speech faster than it is said", t.Slot)
 	}
 	frames := t.Burst.Frames()
 	s.current.Frames = append(s.current.Frames, frames[:]...)
 	if t.Index != 0 {
-		r.embedded(s, t)
+		r.readEmbedded(s, t)
 	}
 }
 
-func (r *Radios) embedded(s *slot, t *dmr.Traffic) {
+func (r *Radios) readEmbedded(s *slot, t *dmr.Traffic) {
 	emb, fragment, ok := t.Burst.Embedded()
-	colourChanged := s.colour != 0 && s.colour != 1+int(emb.Colour)
+	colourChanged := s.colourPlusOne != 0 && s.colourPlusOne != 1+int(emb.Colour)
 	if !ok || colourChanged {
 		r.fault("slot %d: embedded signalling is broken or of another colour", t.Slot)
 		return
 	}
-	s.colour = 1 + int(emb.Colour)
-	lc, ok := s.parts.Add(emb, fragment)
+	s.colourPlusOne = 1 + int(emb.Colour)
+	lc, ok := s.lcFragments.Add(emb, fragment)
 	if !ok {
 		// Bursts 1 to 4 of a superframe carry the link control, so it must be complete after burst 4.
 		if t.Index == 4 && s.voiceBursts > 4 {
@@ -208,9 +214,9 @@ func (r *Radios) embedded(s *slot, t *dmr.Traffic) {
 		return
 	}
 	if call, isCall := lc.Call(); isCall && call.LC() != s.lc {
-		r.change(s, t, call)
+		r.changeLC(s, t, call)
 	}
-	if name, ok := s.name.Add(lc); ok {
+	if name, ok := s.talkerAlias.Add(lc); ok {
 		s.current.Name = name
 	}
 	if place, ok := lc.Place(); ok {
@@ -218,8 +224,8 @@ func (r *Radios) embedded(s *slot, t *dmr.Traffic) {
 	}
 }
 
-// change handles link control that changes during a call. The only allowed change is to an emergency.
-func (r *Radios) change(s *slot, t *dmr.Traffic, call dmr.Call) {
+// changeLC handles link control that changes during a call. The only allowed change is to an emergency.
+func (r *Radios) changeLC(s *slot, t *dmr.Traffic, call dmr.Call) {
 	escalated := s.current.Call
 	escalated.Options |= dmr.Emergency
 	if call != escalated {

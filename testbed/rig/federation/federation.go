@@ -31,8 +31,7 @@ type Place struct {
 	Binary string      // its own program, such as an earlier release; empty: the Config's
 }
 
-// Tie is a link between two sites. Any node of the first site dials. The link leads to one node of the
-// second.
+// Tie is a link between two sites. Any node of From dials, and the link leads to one node of To.
 type Tie struct {
 	Name     string
 	From, To fusion.Site
@@ -56,16 +55,16 @@ type Federation struct {
 	Sites map[fusion.Site]*site.Site
 	Links map[string]*link.Link
 
-	cfg    Config
-	modems map[fusion.Site]string
+	cfg            Config
+	modemAddresses map[fusion.Site]string
 }
 
-// Start starts all sites and connects them. The processes live as long as life. After an error, the returned
-// Federation must be closed too.
+// Start starts all sites and connects them. The processes run until the context life ends. After an error,
+// the returned Federation must be closed too.
 func Start(ctx, life context.Context, c Config) (*Federation, error) {
-	f := &Federation{cfg: c, Sites: make(map[fusion.Site]*site.Site), Links: make(map[string]*link.Link), modems: make(map[fusion.Site]string)}
+	f := &Federation{cfg: c, Sites: make(map[fusion.Site]*site.Site), Links: make(map[string]*link.Link), modemAddresses: make(map[fusion.Site]string)}
 	for _, p := range c.Places {
-		more, err := f.configure(p)
+		more, err := f.siteSettings(p)
 		if err != nil {
 			return f, err
 		}
@@ -90,19 +89,20 @@ func Start(ctx, life context.Context, c Config) (*Federation, error) {
 
 const diskSize = 1 << 30
 
-// configure returns the settings that make a site one of several.
-func (f *Federation) configure(p Place) (string, error) {
-	more := fmt.Sprintf("site:\n  number: %d\n  name: %q\n%s", p.Number, p.Name, p.More)
+// siteSettings returns the YAML lines with a site's number, name and satellite modem. It notes the
+// modem's address for openLink.
+func (f *Federation) siteSettings(p Place) (string, error) {
+	settings := fmt.Sprintf("site:\n  number: %d\n  name: %q\n%s", p.Number, p.Name, p.More)
 	itsSatelliteLink := func(t Tie) bool { return t.Bearer == vsat.Name && (t.From == p.Number || t.To == p.Number) }
 	if !slices.ContainsFunc(f.cfg.Ties, itsSatelliteLink) {
-		return more, nil
+		return settings, nil
 	}
 	address, err := modemAddress(p.Nodes)
 	if err != nil {
 		return "", err
 	}
-	f.modems[p.Number] = address
-	return more + fmt.Sprintf("vsat:\n  listen: %s\n  up: %d\n  down: %d\n", address, modemRate(p.Up), modemRate(p.Down)), nil
+	f.modemAddresses[p.Number] = address
+	return settings + fmt.Sprintf("vsat:\n  listen: %s\n  up: %d\n  down: %d\n", address, modemRate(p.Up), modemRate(p.Down)), nil
 }
 
 // modemAddress returns the address on which a site's nodes listen for satellite links. If there are several
@@ -118,14 +118,14 @@ func modemAddress(nodes int) (string, error) {
 	return c.LocalAddr().String(), c.Close()
 }
 
-// modemRate returns the modem's setting for a rate, where 0 means no limit.
+// modemRate returns the modem's setting for a rate in bit/s. An unset rate becomes 100 Mbit/s.
 func modemRate(rate int64) int64 { return cmp.Or(rate, 100_000_000) }
 
-// openLink opens a link to the address on which its second site listens.
+// openLink opens a link to the address on which the site t.To listens.
 func (f *Federation) openLink(t Tie) (err error) {
-	to := f.modems[t.To]
+	to := f.modemAddresses[t.To]
 	if t.Bearer != vsat.Name {
-		to = f.Sites[t.To].Leader().Port()
+		to = f.Sites[t.To].Leader().Port() // host:port
 	}
 	f.Links[t.Name], err = link.New(link.Config{To: to, Up: t.Up, Down: t.Down, Seed: f.cfg.Seed})
 	return err
@@ -138,10 +138,11 @@ func (f *Federation) enrol(ctx context.Context) error {
 	for _, p := range f.cfg.Places {
 		s := f.Sites[p.Number]
 		if p.Code != "" {
-			if err := Insist(ctx, s, fmt.Sprintf("site place %s%s", p.Code, under(p.Under))); err != nil {
+			if err := Insist(ctx, s, fmt.Sprintf("site place %s%s", p.Code, parentArgument(p.Under))); err != nil {
 				return err
 			}
 		}
+		// A new site has no card until its nodes have agreed on a cluster version.
 		if err := s.Await(ctx, "its cluster version", func() bool {
 			card, err := s.Nodes[0].Command(ctx, "site card")
 			cards[p.Number] = card
@@ -168,7 +169,7 @@ func (f *Federation) enrol(ctx context.Context) error {
 // route returns the arguments of "site admit" that say how one site reaches another: by dialling addresses,
 // by waiting for the other one to dial, or through common neighbours. It is empty if there is no route.
 func (f *Federation) route(from, to fusion.Site) string {
-	var words, via []string
+	var args, via []string
 	neighbours := make(map[[2]fusion.Site]bool) // pairs of connected sites
 	for _, t := range f.cfg.Ties {
 		scheme := ""
@@ -177,9 +178,9 @@ func (f *Federation) route(from, to fusion.Site) string {
 		}
 		switch {
 		case t.From == from && t.To == to:
-			words = append(words, scheme+f.Links[t.Name].Address())
+			args = append(args, scheme+f.Links[t.Name].Address())
 		case t.From == to && t.To == from:
-			words = append(words, "wait")
+			args = append(args, "wait")
 		}
 		neighbours[[2]fusion.Site{t.From, t.To}] = true
 		neighbours[[2]fusion.Site{t.To, t.From}] = true
@@ -189,13 +190,13 @@ func (f *Federation) route(from, to fusion.Site) string {
 			via = append(via, fmt.Sprint(p.Number))
 		}
 	}
-	if len(words) == 0 && len(via) > 0 && !f.cfg.OnlyNeighbours {
-		words = []string{"via=" + strings.Join(via, ","), "wait"}
+	if len(args) == 0 && len(via) > 0 && !f.cfg.OnlyNeighbours {
+		args = []string{"via=" + strings.Join(via, ","), "wait"}
 	}
-	return strings.Join(words, " ")
+	return strings.Join(args, " ")
 }
 
-func under(s fusion.Site) string {
+func parentArgument(s fusion.Site) string {
 	if s == 0 {
 		return ""
 	}
@@ -206,7 +207,8 @@ func under(s fusion.Site) string {
 // reported what they support.
 func Insist(ctx context.Context, s *site.Site, line string) error {
 	var last error
-	err := s.Await(ctx, line[:min(len(line), 20)], func() bool {
+	label := line[:min(len(line), 20)] // names the command in an error
+	err := s.Await(ctx, label, func() bool {
 		_, last = s.Nodes[0].Command(ctx, line)
 		return last == nil
 	})

@@ -30,7 +30,7 @@ type PicturesConfig struct {
 
 // Seen is what all viewers together have seen since the last Reset.
 type Seen struct {
-	Streams  int `json:"streams"`  // sources on slots
+	Streams  int `json:"streams"`  // pairs of viewer and camera with at least one complete picture
 	Packets  int `json:"packets"`  // that arrived
 	Again    int `json:"again"`    // of Packets, those that were sent a second time
 	Missing  int `json:"missing"`  // that never arrived
@@ -68,8 +68,8 @@ type camera struct {
 	media          *media.Video
 	source         fusion.ID
 	keyFrameWanted atomic.Bool
-	picture        uint32 // number of the last picture
-	lastAtReset    uint32
+	lastPicture    uint32 // number of the last picture
+	lastAtReset    uint32 // lastPicture at the last Reset
 	seq            uint16
 }
 
@@ -78,18 +78,18 @@ type viewer struct {
 	session *sdk.Session
 	media   *media.Video
 
-	mu     sync.Mutex
-	slots  []stream
-	octets int
-	count  int
+	mu      sync.Mutex
+	slots   []stream // one for each camera, in the order of Pictures.cameras
+	octets  int
+	packets int
 }
 
 // stream counts the packets that a viewer received of each recent picture of one camera.
 type stream struct {
-	packets     [256]uint16 // received so far, indexed by picture number modulo 256
-	pictures    [256]uint32 // the picture that each entry of packets counts
-	lastAtReset uint32      // pictures up to this one don't count
-	complete    int
+	packetsReceived  [256]uint16 // received so far, indexed by picture number modulo 256
+	pictureNumbers   [256]uint32 // the picture that each entry of packetsReceived counts
+	lastAtReset      uint32      // pictures up to this one don't count
+	completePictures int
 }
 
 // NewPictures opens all sessions. Nobody watches yet.
@@ -110,18 +110,18 @@ func NewPictures(ctx context.Context, c PicturesConfig) (*Pictures, error) {
 		return client.Open(ctx, newEventsOnly, h)
 	}
 	for _, token := range c.Cameras {
-		k := &camera{}
-		k.keyFrameWanted.Store(true)
-		if k.session, err = open(token, sdk.Handler{}); err != nil {
+		cam := &camera{}
+		cam.keyFrameWanted.Store(true)
+		if cam.session, err = open(token, sdk.Handler{}); err != nil {
 			return nil, errors.Join(fmt.Errorf("load: camera: %w", err), p.Close())
 		}
-		p.cameras = append(p.cameras, k)
+		p.cameras = append(p.cameras, cam)
 		config := media.VideoConfig{Layers: 1, Certificate: certificate,
-			KeyFrame: func(uint8) { k.keyFrameWanted.Store(true) }}
-		if k.media, err = media.DialVideo(ctx, config, k.session.OfferVideo); err != nil {
+			KeyFrame: func(uint8) { cam.keyFrameWanted.Store(true) }}
+		if cam.media, err = media.DialVideo(ctx, config, cam.session.OfferVideo); err != nil {
 			return nil, errors.Join(fmt.Errorf("load: camera: %w", err), p.Close())
 		}
-		if k.source, err = k.session.Film(ctx, "camera"); err != nil {
+		if cam.source, err = cam.session.Film(ctx, "camera"); err != nil {
 			return nil, errors.Join(fmt.Errorf("load: film: %w", err), p.Close())
 		}
 	}
@@ -142,12 +142,12 @@ func (p *Pictures) Watch(ctx context.Context) error {
 		return fmt.Errorf("load: pictures: %w", err)
 	}
 	for _, v := range p.viewers {
-		if v.media, err = media.DialVideo(ctx, media.VideoConfig{Screens: len(p.cameras), Certificate: certificate, Receive: v.see}, v.session.OfferVideo); err != nil {
+		if v.media, err = media.DialVideo(ctx, media.VideoConfig{Screens: len(p.cameras), Certificate: certificate, Receive: v.countPacket}, v.session.OfferVideo); err != nil {
 			return fmt.Errorf("load: viewer: %w", err)
 		}
-		for slot, k := range p.cameras {
+		for slot, cam := range p.cameras {
 			const onlyLayer = 0
-			if err := v.session.Watch(ctx, slot, k.source, onlyLayer); err != nil {
+			if err := v.session.Watch(ctx, slot, cam.source, onlyLayer); err != nil {
 				return fmt.Errorf("load: watch: %w", err)
 			}
 		}
@@ -165,8 +165,8 @@ func (p *Pictures) Film(ctx context.Context, d time.Duration) (sent int, err err
 		case <-ctx.Done():
 			return sent, ctx.Err()
 		}
-		for _, k := range p.cameras {
-			n, err := k.film(p.cfg.Octets, uint32(video.ClockRate/p.cfg.Rate))
+		for _, cam := range p.cameras {
+			n, err := cam.sendPicture(p.cfg.Octets, uint32(video.ClockRate/p.cfg.Rate))
 			sent += n
 			if err != nil {
 				return sent, err
@@ -176,85 +176,85 @@ func (p *Pictures) Film(ctx context.Context, d time.Duration) (sent int, err err
 	return sent, nil
 }
 
-// film sends one picture, and returns the number of packets. It is a key frame if one was requested. ticks is
-// the RTP time between two pictures.
-func (k *camera) film(octets int, ticks uint32) (int, error) {
-	k.picture++
+// sendPicture sends one picture, and returns the number of packets. It is a key frame if one was requested.
+// ticks is the RTP time between two pictures.
+func (cam *camera) sendPicture(octets int, ticks uint32) (int, error) {
+	cam.lastPicture++
 	kind := byte(nalSlice)
-	if k.keyFrameWanted.Swap(false) {
+	if cam.keyFrameWanted.Swap(false) {
 		kind = nalIDRSlice
 	}
-	n := max(1, octets/packetOctets)
+	packetCount := max(1, octets/packetOctets)
 	payload := make([]byte, packetOctets)
-	for i := range n {
+	for i := range packetCount {
 		payload[0] = kind
-		binary.BigEndian.PutUint32(payload[pictureNumberAt:], k.picture)
+		binary.BigEndian.PutUint32(payload[pictureNumberAt:], cam.lastPicture)
 		binary.BigEndian.PutUint16(payload[packetIndexAt:], uint16(i))
-		binary.BigEndian.PutUint16(payload[packetCountAt:], uint16(n))
-		k.seq++
-		if err := k.media.Send(&video.Packet{Marker: i == n-1, Seq: k.seq, Time: k.picture * ticks, Payload: payload}); err != nil {
+		binary.BigEndian.PutUint16(payload[packetCountAt:], uint16(packetCount))
+		cam.seq++
+		if err := cam.media.Send(&video.Packet{Marker: i == packetCount-1, Seq: cam.seq, Time: cam.lastPicture * ticks, Payload: payload}); err != nil {
 			return i, err
 		}
 	}
-	return n, nil
+	return packetCount, nil
 }
 
-// see counts a packet.
-func (v *viewer) see(slot int, p *video.Packet) {
+// countPacket counts a packet, and its picture once all packets of that have arrived.
+func (v *viewer) countPacket(slot int, p *video.Packet) {
 	if len(p.Payload) < pictureHead || slot >= len(v.slots) {
 		return
 	}
 	picture, total := binary.BigEndian.Uint32(p.Payload[pictureNumberAt:]), binary.BigEndian.Uint16(p.Payload[packetCountAt:])
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	v.count++
+	v.packets++
 	v.octets += len(p.Payload) + packetOverhead
 	s := &v.slots[slot]
 	if picture <= s.lastAtReset {
 		return
 	}
-	i := picture % uint32(len(s.packets))
-	if s.pictures[i] != picture {
-		s.pictures[i], s.packets[i] = picture, 0
+	i := picture % uint32(len(s.packetsReceived))
+	if s.pictureNumbers[i] != picture {
+		s.pictureNumbers[i], s.packetsReceived[i] = picture, 0
 	}
-	s.packets[i]++
-	if s.packets[i] == total {
-		s.complete++
+	s.packetsReceived[i]++
+	if s.packetsReceived[i] == total {
+		s.completePictures++
 	}
 }
 
 // Reset sets all counters to zero. Pictures that were filmed before don't count any more.
 func (p *Pictures) Reset() {
-	for _, k := range p.cameras {
-		k.lastAtReset = k.picture
+	for _, cam := range p.cameras {
+		cam.lastAtReset = cam.lastPicture
 	}
 	for _, v := range p.viewers {
 		v.mu.Lock()
 		clear(v.slots)
-		for i, k := range p.cameras {
-			v.slots[i].lastAtReset = k.lastAtReset
+		for i, cam := range p.cameras {
+			v.slots[i].lastAtReset = cam.lastAtReset
 		}
-		v.count, v.octets = 0, 0
+		v.packets, v.octets = 0, 0
 		v.mu.Unlock()
 	}
 }
 
 // Count returns the sums of all viewers.
 func (p *Pictures) Count() (out Seen) {
-	for _, k := range p.cameras {
-		out.Filmed += int(k.picture - k.lastAtReset)
+	for _, cam := range p.cameras {
+		out.Filmed += int(cam.lastPicture - cam.lastAtReset)
 	}
 	for _, v := range p.viewers {
 		v.mu.Lock()
-		out.Packets += v.count
+		out.Packets += v.packets
 		out.Octets += v.octets
-		for i, k := range p.cameras {
-			complete := v.slots[i].complete
+		for i, cam := range p.cameras {
+			complete := v.slots[i].completePictures
 			if complete > 0 {
 				out.Streams++
 			}
 			out.Pictures += complete
-			out.Lost += int(k.picture-k.lastAtReset) - complete
+			out.Lost += int(cam.lastPicture-cam.lastAtReset) - complete
 		}
 		v.mu.Unlock()
 		if v.media != nil {
@@ -276,8 +276,8 @@ func (p *Pictures) Close() error {
 		}
 		_ = s.Close() // nothing depends on it any more
 	}
-	for _, k := range p.cameras {
-		closeClient(k.session, k.media)
+	for _, cam := range p.cameras {
+		closeClient(cam.session, cam.media)
 	}
 	for _, v := range p.viewers {
 		closeClient(v.session, v.media)
