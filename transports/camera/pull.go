@@ -66,7 +66,7 @@ type PullConfig struct {
 	Name string        // name of the gateway, and of the source if Info has none
 	Kind string        // kind of the gateway: rtsp or srt
 	Port string        // the camera's address without a password
-	Info video.Info    // with its ID; Online, Codec and whether it has sound are detected
+	Info video.Info    // must have the ID; Pull finds out Online, Codec and whether there is sound
 	Ears *sound.Helper // external decoder for the camera's sound
 	Log  *slog.Logger
 	Now  func() time.Time // nil: time.Now
@@ -74,24 +74,24 @@ type PullConfig struct {
 
 // Pull is a camera that we call while somebody watches it, and check regularly otherwise. It is a
 // transports.Gateway and the video.Origin of its source. After failures it tries again with growing pauses.
-// Viewers are told that the camera is offline after the second failure.
+// A watched camera goes offline after the second failure, an unwatched one after the first.
 type Pull struct {
-	cfg    PullConfig
-	caller Caller
-	source *video.Source
-	wake   chan struct{}
-	second *Second // the camera's smaller stream; nil if it has only one
+	cfg         PullConfig
+	caller      Caller
+	source      *video.Source
+	wake        chan struct{}
+	smallStream *Second // the camera's smaller stream; nil if it has only one
 
 	mu           sync.Mutex
 	watched      bool
 	hangUp       context.CancelFunc // ends the running stream
 	up           bool
-	since        time.Time
+	since        time.Time // when up last changed
 	trouble      *Trouble
 	found        Found
 	streaming    bool
 	lastKeyFrame time.Time // when the last key frame came, or the stream began
-	counts       map[string]uint64
+	badInput     map[string]uint64
 }
 
 // NewPull makes a camera's gateway and adds its source to the switch.
@@ -100,7 +100,7 @@ func NewPull(cfg PullConfig, sw *video.Switch, newCaller func(*Pull) Caller) (*P
 		cfg.Now = time.Now
 	}
 	cfg.Info.Name, cfg.Info.Online = cmp.Or(cfg.Info.Name, cfg.Name), false
-	p := &Pull{cfg: cfg, wake: newWake(), counts: map[string]uint64{}}
+	p := &Pull{cfg: cfg, wake: newWake(), badInput: map[string]uint64{}}
 	var err error
 	if p.source, err = sw.Add(cfg.Info, p); err != nil {
 		return nil, err
@@ -127,8 +127,8 @@ func (p *Pull) Stop() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.watched = false
-	if p.second != nil {
-		p.second.Rate(0) // the next viewers report their need again
+	if p.smallStream != nil {
+		p.smallStream.Rate(0) // the next viewers report their need again
 	}
 	if p.hangUp != nil {
 		p.hangUp()
@@ -145,8 +145,8 @@ func (p *Pull) Timed() {}
 // Rate implements video.Origin. It only decides whether the smaller stream is called, since no camera here
 // changes its bit rate.
 func (p *Pull) Rate(layer uint8, bps uint64) {
-	if p.second != nil && layer == SmallLayer {
-		p.second.Rate(bps)
+	if p.smallStream != nil && layer == SmallLayer {
+		p.smallStream.Rate(bps)
 	}
 }
 
@@ -154,7 +154,7 @@ func (p *Pull) Rate(layer uint8, bps uint64) {
 func (p *Pull) Count(reason string, n uint64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.counts[reason] += n
+	p.badInput[reason] += n
 }
 
 // KeySeen notes that a key frame came.
@@ -169,10 +169,10 @@ func (p *Pull) KeySeen() {
 func (p *Pull) Run(ctx context.Context) error {
 	const offlineAtOnce = true
 	defer p.setState(&Trouble{Fault: transports.FaultNoAnswer, Why: "the server is stopping"}, offlineAtOnce)
-	if p.second != nil {
-		var small sync.WaitGroup
-		small.Go(func() { p.second.Run(ctx) })
-		defer small.Wait()
+	if p.smallStream != nil {
+		var smallRunning sync.WaitGroup
+		smallRunning.Go(func() { p.smallStream.Run(ctx) })
+		defer smallRunning.Wait()
 	}
 	for failures := 0; ctx.Err() == nil; {
 		err := p.streamOrProbe(ctx)
@@ -238,52 +238,54 @@ func (p *Pull) streamOrProbe(ctx context.Context) error {
 		p.hangUp = cancel
 	}
 	p.mu.Unlock()
+	const probing, streaming = false, true
 	if !watched {
 		found, err := p.caller.Look(ctx)
 		if err == nil {
-			err = p.begin(found, false)
+			err = p.applyFound(found, probing)
 		}
 		return err
 	}
 	err := p.caller.Stream(ctx, func(f Found) error {
-		err := p.begin(f, true)
-		if p.second != nil {
-			p.second.Beside(err == nil) // tells the smaller stream whether the main one runs
+		err := p.applyFound(f, streaming)
+		if p.smallStream != nil {
+			p.smallStream.Beside(err == nil) // tells the smaller stream whether the main one runs
 		}
 		return err
 	})
-	if p.second != nil {
-		p.second.Beside(false)
+	if p.smallStream != nil {
+		p.smallStream.Beside(false)
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.hangUp, p.streaming = nil, false
 	if ctx.Err() != nil || errors.Is(err, errCodecChanged) {
-		return nil // nobody watches any more
+		return nil // no failure: the viewers have left, or applyFound has ended their views
 	}
 	return cmp.Or(err, error(&Trouble{Fault: transports.FaultNoAnswer, Why: "the camera ended the stream"}))
 }
 
 var errCodecChanged = errors.New("camera: it is coded otherwise than before")
 
-// begin takes what a camera reports about itself. If its codec isn't the one that viewers were told, their
-// views end and they must watch again.
-func (p *Pull) begin(f Found, streaming bool) error {
+// applyFound updates the source's codec and powers (its abilities, here sound) from what the camera reports.
+// If the codec isn't the one that viewers were told, their views end and they must watch again.
+func (p *Pull) applyFound(f Found, streaming bool) error {
 	f.Facts = SoundFacts(f.Facts, f.Sound, p.cfg.Ears)
 	p.mu.Lock()
 	p.found, p.streaming, p.lastKeyFrame = f, streaming, p.cfg.Now()
 	p.mu.Unlock()
 	info := p.source.Info()
-	announced, powers := info.Codec, info.Powers
+	oldCodec, oldPowers := info.Codec, info.Powers
 	info.Codec, info.Powers = f.Codec, WithSound(info.Powers, f.Sound, p.cfg.Ears)
-	if info.Codec != announced || info.Powers != powers {
+	if info.Codec != oldCodec || info.Powers != oldPowers {
 		p.source.Change(info)
 	}
-	p.setState(nil, false) // after setting the codec: a viewer may join as soon as the camera is online
-	if announced == f.Codec {
+	const markOffline = false
+	p.setState(nil, markOffline) // after setting the codec: a viewer may join as soon as the camera is online
+	if oldCodec == f.Codec {
 		return nil
 	}
-	if announced == 0 || !streaming { // no codec had been announced yet, or nobody watches
+	if oldCodec == 0 || !streaming { // no codec had been announced yet, or nobody watches
 		return nil
 	}
 	p.mu.Lock()
@@ -326,9 +328,9 @@ func (p *Pull) State() transports.GatewayState {
 	defer p.mu.Unlock()
 	st := transports.GatewayState{
 		Name: p.cfg.Name, Kind: p.cfg.Kind, Port: p.cfg.Port, Device: p.found.Device, Up: p.up, Since: p.since,
-		Bars: unknownBars, Bad: make(map[string]uint64, len(p.counts)),
+		Bars: unknownBars, Bad: make(map[string]uint64, len(p.badInput)),
 	}
-	for k, n := range p.counts {
+	for k, n := range p.badInput {
 		st.Bad[k] = n
 	}
 	if p.found.Codec != 0 {

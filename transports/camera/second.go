@@ -95,7 +95,7 @@ func (s *Second) Run(ctx context.Context) {
 
 // Double gives the camera a second, smaller stream. The main stream then is LargeLayer. Call it before Run.
 func (p *Pull) Double(small Caller) {
-	p.second = NewSecond(func(ctx context.Context) error {
+	p.smallStream = NewSecond(func(ctx context.Context) error {
 		err := small.Stream(ctx, func(f Found) error {
 			p.mu.Lock()
 			codec := p.found.Codec
@@ -115,7 +115,7 @@ func (p *Pull) Double(small Caller) {
 
 // Push passes on a packet of the camera's main stream.
 func (p *Pull) Push(k *video.Packet) {
-	if p.second != nil {
+	if p.smallStream != nil {
 		k.Layer = LargeLayer
 	}
 	p.source.Push(k)

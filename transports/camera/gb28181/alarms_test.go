@@ -89,8 +89,8 @@ func TestARedKeyIsNotHeldBack(t *testing.T) {
 func TestAnAlarmOfWhatNobodyCarries(t *testing.T) {
 	const box, input, foreign = "34020000001340000001", "34020000001340000002", "34020000001340000003"
 	x := newFixture(t, Config{Alarms: 4, Devices: []Device{{ID: deviceID, Name: "大坝录像机"}, {ID: input, Name: "闸门", AlertUnit: 10810, AlertGroup: group}, {ID: foreign, AlertUnit: 10811}}})
-	x.device.addEntry(&catalogue{named: make(map[ID]bool)}, deviceItem{DeviceID: box})
-	x.device.addEntry(&catalogue{named: make(map[ID]bool)}, deviceItem{DeviceID: input})
+	x.device.addEntry(&catalogue{listedCameras: make(map[ID]bool)}, deviceItem{DeviceID: box})
+	x.device.addEntry(&catalogue{listedCameras: make(map[ID]bool)}, deviceItem{DeviceID: input})
 	x.alarm(box, 1, deviceAlarm, "水位超限")
 	if len(x.alarms) != 0 || x.server.bad.unitless.Load() != 1 {
 		t.Errorf("%+v, %d counted", x.alarms, x.server.bad.unitless.Load())

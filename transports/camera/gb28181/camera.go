@@ -170,7 +170,7 @@ func (c *camera) Start() {
 	if c.source != nil {
 		c.endSecond()
 		c.prepareSecond()
-		purpose := callPurpose{kind: "Play", ended: c.ended}
+		purpose := callPurpose{kind: "Play", onEnded: c.ended}
 		if c.second != nil {
 			purpose.layer, purpose.onFirstPicture = cameras.LargeLayer, c.noteMainStream
 		}

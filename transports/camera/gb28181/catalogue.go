@@ -15,13 +15,13 @@ import (
 // folder is a catalogue entry that contains others.
 type folder struct{ name, parent string }
 
-// catalogue is the state of a device's list of cameras and folders, which arrives in several messages. Each
-// message gives the total number of entries in SumNum. Cameras appear as soon as they are named. Those that
-// are missing are removed once the catalogue is complete.
+// catalogue is the state of a device's list of cameras and folders, which arrives in several messages
+// (pieces). Each gives the total number of entries in SumNum. Cameras appear as soon as they are listed.
+// Unlisted ones are removed once the catalogue is complete.
 type catalogue struct {
-	named    map[ID]bool
-	received int
-	extra    int // entries beyond the limit
+	listedCameras map[ID]bool
+	received      int // entries so far
+	extra         int // entries beyond the limit of one device, Config.Cameras
 }
 
 // maxDepth limits the depth of folders. Deeper levels and loops are cut off.
@@ -29,20 +29,20 @@ const maxDepth = 8
 
 // askCatalogue asks a device for its catalogue.
 func (d *device) askCatalogue(ctx context.Context) {
-	c := &catalogue{named: make(map[ID]bool)}
+	c := &catalogue{listedCameras: make(map[ID]bool)}
 	d.server.mu.Lock()
 	d.catalogueAskedAt = d.server.deps.Now()
 	d.server.mu.Unlock()
 	d.ask(ctx, message{CmdType: "Catalog", DeviceID: d.id}, func(m message, err error) bool {
-		if err != nil {
+		if err != nil { // the query has failed or timed out
 			d.server.mu.Lock()
-			d.lateCatalogue = c
+			d.lateCatalogue = c    // addLateEntries may still complete it
 			received := c.received // a piece may be arriving at this moment
 			d.server.mu.Unlock()
-			const whole = false
-			d.finishCatalogue(c, whole)
+			const complete = false
+			d.finishCatalogue(c, complete)
 			d.server.deps.Log.Info("GB/T 28181: a catalogue is not whole", "id", d.id, "entries", received, "error", err)
-			return true
+			return true // ends the query
 		}
 		return d.addEntries(c, m)
 	})
@@ -54,7 +54,7 @@ func (d *device) addLateEntries(m message) {
 	d.server.mu.Lock()
 	c := d.lateCatalogue
 	if c == nil {
-		c = &catalogue{named: make(map[ID]bool)}
+		c = &catalogue{listedCameras: make(map[ID]bool)}
 		m.SumNum = "" // no catalogue is pending, so these entries must not count as a whole one
 	}
 	d.server.mu.Unlock()
@@ -75,12 +75,12 @@ func (d *device) addEntries(c *catalogue, m message) bool {
 	d.server.mu.Lock()
 	c.received += len(m.items())
 	total, err := strconv.Atoi(m.SumNum)
-	whole := err != nil || c.received >= total
+	complete := err != nil || c.received >= total // without a total, one piece is the whole list
 	d.server.mu.Unlock()
-	if whole {
-		d.finishCatalogue(c, whole)
+	if complete {
+		d.finishCatalogue(c, complete)
 	}
-	return whole
+	return complete
 }
 
 func (m *message) items() []deviceItem {
@@ -91,34 +91,35 @@ func (m *message) items() []deviceItem {
 }
 
 // addEntry adds one entry of a catalogue.
-func (d *device) addEntry(c *catalogue, it deviceItem) {
+func (d *device) addEntry(c *catalogue, entry deviceItem) {
 	full := func() bool { return len(d.cameras)+len(d.folders)+len(d.alarmBoxes) >= d.server.cfg.Cameras }
 	d.server.mu.Lock()
 	switch {
-	case it.DeviceID == d.id && !it.DeviceID.isCamera(): // the recorder or platform lists itself
-	case it.DeviceID.isFolder():
-		if _, exists := d.folders[it.DeviceID]; exists || !full() {
-			d.folders[it.DeviceID] = folder{clipText(it.Name), clipText(cmp.Or(it.ParentID, it.CivilCode))}
+	case entry.DeviceID == d.id && !entry.DeviceID.isCamera(): // the recorder or platform lists itself
+	case entry.DeviceID.isFolder():
+		if _, exists := d.folders[entry.DeviceID]; exists || !full() {
+			// Without a parent, a folder belongs under its administrative division (CivilCode).
+			d.folders[entry.DeviceID] = folder{clipText(entry.Name), clipText(cmp.Or(entry.ParentID, entry.CivilCode))}
 		} else {
 			c.extra++
 			d.server.bad.catalogue.Add(1)
 		}
-	case it.DeviceID.isCamera():
-		if d.cameras[it.DeviceID] == nil && full() {
+	case entry.DeviceID.isCamera():
+		if d.cameras[entry.DeviceID] == nil && full() {
 			c.extra++
 			d.server.bad.catalogue.Add(1)
 			break
 		}
-		c.named[it.DeviceID] = true
-		cam := d.cameraLocked(it.DeviceID) // under the lock, since several pieces may arrive at the same time
+		c.listedCameras[entry.DeviceID] = true
+		cam := d.cameraLocked(entry.DeviceID) // under the lock, since several pieces may arrive at the same time
 		d.server.mu.Unlock()
-		cam.update(it)
+		cam.update(entry)
 		return
-	case it.DeviceID.Valid() && !full(): // other entries are alarm inputs and outputs
+	case entry.DeviceID.Valid() && !full(): // other entries are alarm inputs and outputs
 		if d.alarmBoxes == nil {
 			d.alarmBoxes = make(map[ID]bool)
 		}
-		d.alarmBoxes[it.DeviceID] = true
+		d.alarmBoxes[entry.DeviceID] = true
 	}
 	d.server.mu.Unlock()
 }
@@ -151,10 +152,11 @@ func (d *device) cameraLocked(id ID) *camera {
 
 // finishCatalogue applies a catalogue after its last piece or a timeout. Only a whole one removes the cameras
 // that it doesn't list. If a device lists no camera, the device itself is one.
-func (d *device) finishCatalogue(c *catalogue, whole bool) {
+func (d *device) finishCatalogue(c *catalogue, complete bool) {
 	d.server.mu.Lock()
-	deviceIsCamera := len(c.named) == 0 && (len(d.cameras) == 0 || d.cameras[d.id] != nil)
-	if whole {
+	hadSeparateCameras := len(d.cameras) > 0 && d.cameras[d.id] == nil
+	deviceIsCamera := len(c.listedCameras) == 0 && !hadSeparateCameras
+	if complete {
 		d.lateCatalogue = nil
 	}
 	d.server.mu.Unlock()
@@ -163,10 +165,10 @@ func (d *device) finishCatalogue(c *catalogue, whole bool) {
 	}
 	var gone []*camera
 	d.server.mu.Lock()
-	if whole {
+	if complete {
 		for id, cam := range d.cameras {
 			isDeviceItself := deviceIsCamera && id == d.id
-			if !c.named[id] && !isDeviceItself {
+			if !c.listedCameras[id] && !isDeviceItself {
 				gone = append(gone, cam)
 				delete(d.cameras, id)
 			}
@@ -177,7 +179,7 @@ func (d *device) finishCatalogue(c *catalogue, whole bool) {
 		cam.remove()
 	}
 	d.eachCamera(func(c *camera) { c.publish() }) // their folders are known now
-	d.refreshSubscriptions()                      // it may now be known which units carry them
+	d.refreshSubscriptions()                      // these depend on whether a unit carries one of the cameras
 	if t := d.server.talkbackOf(d.id); t != nil {
 		t.requestCall() // asks the device to open its call for speech
 	}
@@ -202,8 +204,8 @@ func (d *device) handleCatalogueChange(m message) {
 			if c != nil {
 				c.setOn(!isOff(event))
 			}
-		default:
-			d.addEntry(&catalogue{named: make(map[ID]bool)}, it)
+		default: // ADD or UPDATE
+			d.addEntry(&catalogue{listedCameras: make(map[ID]bool)}, it)
 		}
 	}
 }

@@ -25,7 +25,7 @@ type device struct {
 
 	// Guarded by Server.mu.
 	online           bool
-	since            time.Time
+	since            time.Time // when online last changed
 	addr             netip.AddrPort
 	transport        string // UDP or TCP
 	registration     sipstack.Registration
@@ -36,15 +36,15 @@ type device struct {
 	alarmBoxes       map[ID]bool // other entries of its catalogue: alarm inputs and outputs
 	catalogueAskedAt time.Time   // when its catalogue was last requested
 	lateCatalogue    *catalogue  // a catalogue that didn't complete in time; nil: none
-	limit            sipstack.Bucket
-	lastAllowed      map[string]time.Time // when something about a unit was last accepted, for rateAllows
+	messageLimit     sipstack.Bucket
+	lastAllowed      map[string]time.Time // for rateAllows, which limits reports about units
 	subscriptions    map[string]*subscription
 }
 
-// onRegister registers devices (GB/T 28181 §9.1).
+// onRegister registers devices (GB/T 28181 §9.1). s.bad counts the refusals by their reason.
 func (s *Server) onRegister(req *sip.Request, tx sip.ServerTransaction) {
 	id, src := ID(sipstack.User(req.From().Address)), sourceOf(req)
-	c, ok := sipstack.CredentialsFor(req, s.cfg.ID.Domain())
+	credentials, ok := sipstack.CredentialsFor(req, s.cfg.ID.Domain())
 	const firstChallenge, staleNonce = false, true
 	if !ok {
 		s.send(tx, s.challenge(req, src.Addr(), firstChallenge))
@@ -52,19 +52,20 @@ func (s *Server) onRegister(req *sip.Request, tx sip.ServerTransaction) {
 	}
 	cfg, ok := s.configFor(id)
 	if !ok {
-		s.refuse(&s.bad.unknown, id, src)
+		s.noteRefusal(&s.bad.unknown, id, src)
 		s.answer(tx, req, 403, "Forbidden")
 		return
 	}
-	state, issuedAt := s.nonces.Check(s.deps.Now(), c.Nonce, src.Addr())
-	if state != sipstack.Good {
+	nonceState, issuedAt := s.nonces.Check(s.deps.Now(), credentials.Nonce, src.Addr())
+	if nonceState != sipstack.Good {
 		s.bad.stale.Add(1)
-		s.send(tx, s.challenge(req, src.Addr(), state == sipstack.Stale))
+		s.send(tx, s.challenge(req, src.Addr(), nonceState == sipstack.Stale))
 		return
 	}
-	digestOK := s.checkDigest(c, id, s.passwordOf(cfg))
+	digestOK := s.checkDigest(credentials, id, s.passwordOf(cfg))
 	usesCommonPassword := cfg.Password == ""
 	s.mu.Lock()
+	// After too many wrong passwords, even the right one is refused for a while.
 	allowed := s.lockouts.check(s.deps.Now(), src.Addr(), id, usesCommonPassword, digestOK)
 	s.mu.Unlock()
 	if !allowed {
@@ -73,40 +74,40 @@ func (s *Server) onRegister(req *sip.Request, tx sip.ServerTransaction) {
 		return
 	}
 	if !digestOK {
-		s.refuse(&s.bad.password, id, src)
+		s.noteRefusal(&s.bad.password, id, src)
 		s.answer(tx, req, 403, "Forbidden")
 		return
 	}
 	// Each nonce works once, so an overheard digest is useless.
-	if s.nonces.Use(c.Nonce, issuedAt, c.Count()) != sipstack.Good {
+	if s.nonces.Use(credentials.Nonce, issuedAt, credentials.Count()) != sipstack.Good {
 		s.bad.stale.Add(1)
 		s.send(tx, s.challenge(req, src.Addr(), staleNonce))
 		return
 	}
-	life := expiresOf(req) // 0: the device unregisters
-	d, fresh, restarted := s.admit(id, cfg, req, life)
+	lifetime := expiresOf(req) // 0: the device unregisters
+	d, fresh, restarted := s.admit(id, cfg, req, lifetime)
 	if d == nil {
 		s.answer(tx, req, 503, "Full")
 		return
 	}
 	headers := []sip.Header{
 		sip.NewHeader("Date", s.deps.Now().In(fusion.Beijing()).Format("2006-01-02T15:04:05.000")),
-		sip.NewHeader("Expires", seconds(life)),
+		sip.NewHeader("Expires", seconds(lifetime)),
 	}
-	if c := req.Contact(); c != nil && life > 0 {
+	if c := req.Contact(); c != nil && lifetime > 0 {
 		headers = append(headers, sip.HeaderClone(c))
 	}
 	s.answer(tx, req, 200, "OK", headers...)
 	// A visit is a registration that is stored, so that it survives our restart.
 	s.mu.Lock()
-	if life == 0 {
+	if lifetime == 0 {
 		delete(s.visits, id)
 	} else {
 		s.recordVisit(id, src.Addr(), s.passwordOf(cfg), s.deps.Now())
 	}
 	s.mu.Unlock()
 	switch {
-	case life == 0:
+	case lifetime == 0:
 		d.goOffline("it has signed off")
 	case restarted:
 		d.handleRestart()
@@ -133,7 +134,7 @@ func refusalLogRate() sipstack.Rate { return sipstack.Rate{Second: 0.1, Burst: r
 // messageRate limits the messages of one device. It is high because catalogues arrive one entry at a time.
 func messageRate() sipstack.Rate { return sipstack.Rate{Second: 500, Burst: 5000} }
 
-func (s *Server) refuse(counter interface{ Add(uint64) uint64 }, id ID, src netip.AddrPort) {
+func (s *Server) noteRefusal(counter interface{ Add(uint64) uint64 }, id ID, src netip.AddrPort) {
 	counter.Add(1)
 	who := string(id[:min(len(id), 20)]) + " at " + src.String()
 	s.mu.Lock()
@@ -155,7 +156,7 @@ func seconds(d time.Duration) string { return strconv.Itoa(int(d / time.Second))
 
 // admit records a registration. fresh is true if the device was offline or has a new address, and restarted
 // if it has rebooted while it counted as online. It returns nil if there are too many devices.
-func (s *Server) admit(id ID, cfg Device, req *sip.Request, life time.Duration) (d *device, fresh, restarted bool) {
+func (s *Server) admit(id ID, cfg Device, req *sip.Request, lifetime time.Duration) (d *device, fresh, restarted bool) {
 	now, src := s.deps.Now(), sourceOf(req)
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -169,7 +170,7 @@ func (s *Server) admit(id ID, cfg Device, req *sip.Request, life time.Duration) 
 		s.devices[id] = d
 	}
 	s.lockouts.rememberPlace(id, src.Addr()) // wrong passwords from other networks won't lock the device out
-	if life == 0 {
+	if lifetime == 0 {
 		return d, false, false
 	}
 	registration := sipstack.RegistrationOf(req, s.cfg.ID.Domain())
@@ -191,9 +192,9 @@ func (d *device) handleRestart() {
 	d.server.mu.Lock()
 	clear(d.subscriptions)
 	d.server.mu.Unlock()
-	// Some devices change their Call-ID each time without restarting, so a call that still brings sound
-	// stays.
-	if t := d.server.talkbackOf(d.id); t != nil && !t.speaks() {
+	// A new Call-ID in a registration suggests a restart, but some devices change it each time. So a call
+	// that still brings sound stays.
+	if t := d.server.talkbackOf(d.id); t != nil && !t.receivesSound() {
 		t.hangUp()
 	}
 }
@@ -205,7 +206,8 @@ func (d *device) queryAll() {
 	d.refreshSubscriptions()
 	d.eachCamera(func(c *camera) { c.publish() })
 	d.server.spawn(func(ctx context.Context) { d.query(ctx, message{CmdType: "DeviceInfo", DeviceID: d.id}) })
-	if t := d.server.talkbackOf(d.id); t != nil && d.id.isCamera() { // otherwise this waits until its cameras are known
+	// A camera is asked at once to open its call for speech; a recorder only when its cameras are known.
+	if t := d.server.talkbackOf(d.id); t != nil && d.id.isCamera() {
 		t.requestCall()
 	}
 }
@@ -224,15 +226,15 @@ func (d *device) speaker() ID {
 // goOffline takes a device and its cameras offline.
 func (d *device) goOffline(why string) {
 	d.server.mu.Lock()
-	was := d.online
+	wasOnline := d.online
 	d.online = false
-	if was {
+	if wasOnline {
 		d.since = d.server.deps.Now()
 		d.server.guard.ReleaseHost(d.addr.Addr())
 	}
 	clear(d.subscriptions)
 	d.server.mu.Unlock()
-	if !was {
+	if !wasOnline {
 		return
 	}
 	d.tasks.forget()
@@ -264,7 +266,7 @@ func (d *device) eachCamera(f func(*camera)) {
 // sweep runs once a second. It checks for signs of life, overdue catalogues and subscriptions. A registration
 // lasts as long as there are signs of life.
 func (s *Server) sweep(now time.Time) {
-	var gone, due []*device
+	var silent, alive []*device
 	s.guard.Sweep()
 	s.nonces.Expire(now)
 	s.mu.Lock()
@@ -273,21 +275,21 @@ func (s *Server) sweep(now time.Time) {
 		switch {
 		case !d.online:
 		case now.Sub(d.lastHeard) > s.cfg.Silence:
-			gone = append(gone, d)
+			silent = append(silent, d)
 		default:
-			due = append(due, d)
+			alive = append(alive, d)
 		}
 	}
 	s.mu.Unlock()
-	s.savePlaces()
+	s.savePlaces() // the networks that devices have registered from
 	s.saveVisits(now)
-	for _, d := range gone {
+	for _, d := range silent {
 		d.goOffline("it gives no sign of life")
 	}
-	for _, u := range s.platforms {
-		u.tick(now)
+	for _, platform := range s.platforms {
+		platform.tick(now)
 	}
-	for _, d := range due {
+	for _, d := range alive {
 		d.tick(now)
 	}
 	s.expireQuestions(now)
@@ -296,20 +298,20 @@ func (s *Server) sweep(now time.Time) {
 // unitOf returns the unit that carries a device or one of its cameras. The camera's own settings come first.
 // For another device's ID it returns zero values, since a device may only report about itself.
 func (d *device) unitOf(id ID) (unit fusion.Number, cfg Device) {
-	own, known := d.server.configured[id]
+	cameraCfg, configured := d.server.configured[id]
 	d.server.mu.Lock()
 	inCatalogue := d.cameras[id] != nil || d.alarmBoxes[id]
 	_, registered := d.server.devices[id]
 	d.server.mu.Unlock()
-	madeUpID := !inCatalogue && !known && !registered // some devices write an arbitrary ID instead of their own
+	madeUpID := !inCatalogue && !configured && !registered // some devices write an arbitrary ID instead of their own
 	switch {
 	case id == d.id || madeUpID:
 		return d.cfg.Unit, d.cfg
-	case !inCatalogue:
+	case !inCatalogue: // another device's ID
 		d.server.bad.wrongDevice.Add(1)
 		return 0, Device{}
-	case own.Unit != 0:
-		return own.Unit, own
+	case cameraCfg.Unit != 0:
+		return cameraCfg.Unit, cameraCfg
 	}
 	return d.cfg.Unit, d.cfg
 }

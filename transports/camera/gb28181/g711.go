@@ -89,7 +89,7 @@ func (t *programStream) hasSound() bool { return t.writer.Sound != 0 }
 
 // addSound puts a piece of sound into the stream.
 func (t *programStream) addSound(opus []byte) error {
-	if !t.hasSound() || !t.begun { // sound begins after the first picture
+	if !t.hasSound() || !t.keyFrameSent { // sound begins after the first picture
 		return nil
 	}
 	t.soundAt = time.Now()
@@ -113,5 +113,5 @@ func (t *programStream) writeSound(pcma []byte, at uint32) error {
 	}
 	t.buf = t.writer.Speech(t.buf[:0], pcma, uint64(at))
 	const isPicture = false
-	return t.call.sendPackets(&t.head, t.buf, at, isPicture)
+	return t.call.sendPackets(&t.rtpHeader, t.buf, at, isPicture)
 }

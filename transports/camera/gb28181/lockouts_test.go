@@ -70,7 +70,7 @@ func TestRefusalsDoNotFillTheLog(t *testing.T) {
 		t.Fatal(err)
 	}
 	for i := range 1000 {
-		s.refuse(&s.bad.unknown, ID(fmt.Sprint(i)), netip.AddrPort{})
+		s.noteRefusal(&s.bad.unknown, ID(fmt.Sprint(i)), netip.AddrPort{})
 	}
 	if n := bytes.Count(log.Bytes(), []byte("\n")); n != refusalLogBurst || s.bad.unknown.Load() != 1000 {
 		t.Errorf("%d lines", n)

@@ -82,7 +82,7 @@ func TestAnswersWithoutTheirHeaders(t *testing.T) {
 			d := x.server.devices[deviceID]
 			x.server.mu.Unlock()
 			ended := make(chan string, 1)
-			d.startSession(deviceID, src, nil, callPurpose{kind: "Play", ended: func(_ *session, why string) { ended <- why }})
+			d.startSession(deviceID, src, nil, callPurpose{kind: "Play", onEnded: func(_ *session, why string) { ended <- why }})
 			if why := <-ended; why != "device_silent" {
 				t.Errorf("%q", why)
 			}

@@ -24,25 +24,25 @@ import (
 type platformCall struct {
 	platform *platformClient
 	source   *video.Source
-	camera   ID // the platform's ID for it
+	camera   ID // the platform's ID for the source
 	conn     *rtpConn
 	dialog   *dialog
 	ssrc     uint32
 	speed    int // of a download; 0: real time
-	queue    chan video.Packet
+	pictures chan video.Packet
 	sounds   chan []byte // Opus
 	cancel   context.CancelFunc
 
 	mu        sync.Mutex
 	view      *video.View
-	endReason string
+	endReason string // set when the switch ends the view
 }
 
 const (
 	// Packets that may wait for the network; further ones are dropped, and a key frame is requested.
-	platformQueue  = 2048
-	platformPacket = 1300 // octets of the stream in each RTP packet
-	noSeek         = -1   // as an offset in a replay: continue where it is
+	maxQueuedPackets   = 2048
+	maxPlatformPayload = 1300 // octets of the stream in each RTP packet
+	noSeek             = -1   // as an offset in a replay: continue where it is
 )
 
 // fastDownload reports whether a recording is sent faster than real time. It then has no sound.
@@ -51,7 +51,7 @@ func (w *platformCall) fastDownload() bool { return w.speed > 1 }
 // Outlet implements video.Sink.
 func (w *platformCall) Outlet() video.Outlet { return w }
 
-// Begin implements video.Sink.
+// Begin implements video.Sink. It accepts the source on slot 0, the only one.
 func (w *platformCall) Begin(video.Info) (int, bool) { return 0, true }
 
 // Show implements video.Sink.
@@ -69,7 +69,7 @@ func (w *platformCall) End(_ int, reason string) {
 func (w *platformCall) Deliver(p *video.Packet, to []video.Target) {
 	c := video.Packet{Marker: p.Marker, Seq: to[0].Seq, Time: to[0].Time, Payload: append([]byte(nil), p.Payload...)}
 	select {
-	case w.queue <- c:
+	case w.pictures <- c:
 	default: // the gap in the numbers makes the stream wait for the next key frame
 	}
 }
@@ -97,7 +97,7 @@ func (u *platformClient) onInvite(req *sip.Request, tx sip.ServerTransaction) {
 		u.server.answer(tx, req, 486, "Busy Here")
 		return
 	case offer.session == "Play": // live pictures; all other sessions ask for a recording
-		u.answer(req, tx, offer, src)
+		u.acceptCall(req, tx, offer, src)
 		return
 	}
 	archive, ok := u.server.deps.Video.Origin(src.Info().ID).(video.Archive)
@@ -110,7 +110,7 @@ func (u *platformClient) onInvite(req *sip.Request, tx sip.ServerTransaction) {
 			u.server.answer(tx, req, 480, "Temporarily Unavailable")
 			return
 		}
-		u.answer(req, tx, offer, u.server.deps.Video.Source(id))
+		u.acceptCall(req, tx, offer, u.server.deps.Video.Source(id))
 	})
 }
 
@@ -130,7 +130,7 @@ func (u *platformClient) requestedCamera(req *sip.Request) ID {
 	return id
 }
 
-func (u *platformClient) answer(req *sip.Request, tx sip.ServerTransaction, offer description, src *video.Source) {
+func (u *platformClient) acceptCall(req *sip.Request, tx sip.ServerTransaction, offer description, src *video.Source) {
 	s, media := u.server, mediaForOffer(offer)
 	if src == nil {
 		s.answer(tx, req, 480, "Temporarily Unavailable")
@@ -146,7 +146,7 @@ func (u *platformClient) answer(req *sip.Request, tx sip.ServerTransaction, offe
 		offer.ssrc = s.ssrc(recorded)
 	}
 	w := &platformCall{platform: u, source: src, camera: u.requestedCamera(req), conn: conn, ssrc: offer.ssrc, speed: offer.speed,
-		queue: make(chan video.Packet, platformQueue), sounds: make(chan []byte, soundQueue)}
+		pictures: make(chan video.Packet, maxQueuedPackets), sounds: make(chan []byte, soundQueue)}
 	answer := description{
 		session: offer.session, addr: s.localAddr(sourceOf(req).Addr()), port: conn.port, media: "video",
 		tcp: media != UDP, setup: media.setup(), payloads: []int{payloadPS},
@@ -243,30 +243,30 @@ type programStream struct {
 	writer           ps.Writer
 	converter        *g711Converter
 	soundAt          time.Time // when sound last came
-	head             rtp.Header
+	rtpHeader        rtp.Header
 	buf              []byte
-	begun            bool
+	keyFrameSent     bool
 	pictureTimestamp uint32 // of the last picture
 	pictureAt        time.Time
 }
 
 // send turns what the switch delivers into a program stream.
 func (w *platformCall) send(ctx context.Context, v *video.View) error {
-	h, err := newG711Converter()
+	converter, err := newG711Converter()
 	if err != nil {
 		return err
 	}
-	t := &programStream{call: w, view: v, converter: h, soundAt: time.Now(),
-		head: rtp.Header{Version: 2, PayloadType: payloadPS, SSRC: w.ssrc, SequenceNumber: uint16(sipstack.Random())}}
-	v.Listen(!w.fastDownload())
+	stream := &programStream{call: w, view: v, converter: converter, soundAt: time.Now(),
+		rtpHeader: rtp.Header{Version: 2, PayloadType: payloadPS, SSRC: w.ssrc, SequenceNumber: uint16(sipstack.Random())}}
+	v.Listen(!w.fastDownload()) // asks for the sound too
 	for {
 		select {
 		case <-ctx.Done():
 			return nil
-		case p := <-w.queue:
-			err = t.addPicture(&p)
+		case p := <-w.pictures:
+			err = stream.addPicture(&p)
 		case b := <-w.sounds:
-			err = t.addSound(b)
+			err = stream.addSound(b)
 		}
 		if err != nil {
 			return err
@@ -282,45 +282,45 @@ func (t *programStream) addPicture(p *video.Packet) error {
 		t.codec, t.joiner = c, frame.NewJoiner(c)
 		t.writer = ps.Writer{Video: map[video.Codec]byte{video.H264: ps.H264, video.H265: ps.H265}[c], Sound: ps.G711A}
 		if w.fastDownload() {
-			t.writer.Sound = 0
+			t.writer.Sound = 0 // no sound track
 		}
-		if t.writer.Video == 0 {
+		if t.writer.Video == 0 { // neither H.264 nor H.265
 			return fmt.Errorf("pictures in %q do not go into a program stream", c)
 		}
 	}
 	pic, ok := t.joiner.Push(p)
 	if !ok && p.Marker {
-		t.view.KeyFrame() // something is missing
+		t.view.KeyFrame() // the picture has ended incomplete, so request a key frame
 	}
-	if !ok || (!t.begun && !pic.Key) {
+	if !ok || (!t.keyFrameSent && !pic.Key) {
 		return nil
 	}
-	if !t.begun && w.fastDownload() {
+	if !t.keyFrameSent && w.fastDownload() {
 		_ = w.source.Play(float64(w.speed), noSeek) // if this fails, the download only takes longer
 	}
-	t.begun, t.pictureTimestamp, t.pictureAt = true, pic.Time, time.Now()
+	t.keyFrameSent, t.pictureTimestamp, t.pictureAt = true, pic.Time, time.Now()
 	t.buf = t.writer.Picture(t.buf[:0], pic.Data, uint64(pic.Time), pic.Key)
 	const isPicture = true
-	if err := w.sendPackets(&t.head, t.buf, pic.Time, isPicture); err != nil {
+	if err := w.sendPackets(&t.rtpHeader, t.buf, pic.Time, isPicture); err != nil {
 		return err
 	}
-	return t.silence()
+	return t.silence() // fills the sound track while the source sends no sound
 }
 
 // sendPackets sends a part of the stream in RTP packets. The last one of a picture has the marker.
-func (w *platformCall) sendPackets(head *rtp.Header, b []byte, at uint32, picture bool) error {
-	var out [platformPacket + 64]byte
-	head.Timestamp = at
+func (w *platformCall) sendPackets(head *rtp.Header, b []byte, timestamp uint32, isPicture bool) error {
+	var out [maxPlatformPayload + 64]byte
+	head.Timestamp = timestamp
 	for len(b) > 0 {
-		n := min(len(b), platformPacket)
-		head.Marker = picture && n == len(b)
-		m, err := head.MarshalTo(out[:])
+		n := min(len(b), maxPlatformPayload)
+		head.Marker = isPicture && n == len(b)
+		headerSize, err := head.MarshalTo(out[:])
 		if err != nil {
 			return err
 		}
 		head.SequenceNumber++
-		if err := w.conn.send(append(out[:m], b[:n]...)); err != nil && w.conn.media != UDP {
-			return err
+		if err := w.conn.send(append(out[:headerSize], b[:n]...)); err != nil && w.conn.media != UDP {
+			return err // a TCP connection is unusable now; over UDP only this packet is lost
 		}
 		b = b[n:]
 	}
@@ -329,28 +329,29 @@ func (w *platformCall) sendPackets(head *rtp.Header, b []byte, at uint32, pictur
 
 // handleInfo passes a platform's control of a replay to its source (GB/T 28181 annex B).
 func (w *platformCall) handleInfo(req *sip.Request) int {
-	speed, at, ok := parsePlayControl(string(req.Body()))
+	speed, offset, ok := parsePlayControl(string(req.Body()))
 	if !ok {
 		w.platform.server.bad.commands.Add(1)
 		return sip.StatusBadRequest
 	}
-	if w.source.Play(speed, at) != nil {
+	if w.source.Play(speed, offset) != nil {
 		return sip.StatusTemporarilyUnavailable
 	}
 	return sip.StatusOK
 }
 
-// parsePlayControl reads a MANSRTSP request. It returns the speed (0: pause) and the offset, or noSeek.
-func parsePlayControl(text string) (speed float64, at time.Duration, ok bool) {
+// parsePlayControl reads a MANSRTSP request, such as PLAY with "Scale: 2" and "Range: npt=60-".
+// It returns the speed (0: pause) and the offset, or noSeek.
+func parsePlayControl(text string) (speed float64, offset time.Duration, ok bool) {
 	first, rest, _ := strings.Cut(text, "\n")
 	method, _, _ := strings.Cut(strings.TrimSpace(first), " ")
-	speed, at = 1, noSeek
+	speed, offset = 1, noSeek
 	switch strings.ToUpper(method) {
 	case "PAUSE":
-		return 0, at, true
+		return 0, offset, true
 	case "PLAY":
 	default:
-		return 0, at, false
+		return 0, offset, false
 	}
 	for line := range strings.Lines(rest) {
 		name, value, _ := strings.Cut(strings.TrimSpace(line), ":")
@@ -358,15 +359,15 @@ func parsePlayControl(text string) (speed float64, at time.Duration, ok bool) {
 		switch strings.ToLower(strings.TrimSpace(name)) {
 		case "scale":
 			if speed, ok = parseNumber(value); !ok || speed <= 0 {
-				return 0, at, false
+				return 0, offset, false
 			}
 		case "range":
 			from, found := strings.CutPrefix(strings.ReplaceAll(value, " ", ""), "npt=")
 			from, _, _ = strings.Cut(from, "-")
 			if n, err := strconv.ParseFloat(from, 64); found && err == nil && n >= 0 && n < 1e7 {
-				at = time.Duration(n * float64(time.Second))
+				offset = time.Duration(n * float64(time.Second))
 			}
 		}
 	}
-	return speed, at, true
+	return speed, offset, true
 }

@@ -132,7 +132,7 @@ func (r *replay) Start() {
 	}
 	r.call = r.camera.device.startSession(r.camera.id, r.source, r.call, callPurpose{
 		kind: kind, speed: speed, from: r.clip.From, to: r.clip.To,
-		ended: func(_ *session, why string) { r.source.RemoveFor(why) },
+		onEnded: func(_ *session, why string) { r.source.RemoveFor(why) },
 		paused: func() bool {
 			r.mu.Lock()
 			defer r.mu.Unlock()

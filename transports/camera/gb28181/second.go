@@ -28,7 +28,7 @@ func (c *camera) prepareSecond() {
 		return
 	}
 	second := cameras.NewSecond(func(ctx context.Context) error {
-		n := &session{device: c.device, id: c.id, source: src, purpose: callPurpose{kind: "Play", second: attribute},
+		n := &session{device: c.device, cameraID: c.id, source: src, purpose: callPurpose{kind: "Play", smallStreamAttribute: attribute},
 			done: make(chan struct{})}
 		ctx, n.stop = context.WithCancel(ctx)
 		defer n.stop()

@@ -30,32 +30,32 @@ type callPurpose struct {
 	speed    int         // of a download
 	paused   func() bool // a paused replay sends nothing
 	// Called when the call has ended by itself, so that viewers can be told.
-	ended          func(n *session, why string)
+	onEnded        func(n *session, why string)
 	layer          uint8  // the layer of its pictures
 	onFirstPicture func() // called with the first picture; may be nil
-	// Requests the smaller stream, which has no sound and doesn't affect the camera's state; empty: the
-	// camera's main stream.
-	second string
+	// SDP attribute that requests the camera's smaller stream, which has no sound and doesn't affect the
+	// camera's state; empty: the main stream.
+	smallStreamAttribute string
 }
 
 // session is one call to a camera, from the INVITE to its end.
 type session struct {
 	device         *device
-	id             ID
+	cameraID       ID
 	source         *video.Source
 	purpose        callPurpose
 	stop           context.CancelFunc
 	done           chan struct{}
 	dialog         atomic.Pointer[dialog] // set once the call is answered
-	why            atomic.Pointer[string] // why it ended by itself
+	endReason      atomic.Pointer[string] // set by end; nil if the call was merely stopped
 	recordingEnded atomic.Bool            // the recorder has reported the end of the recording
-	once           sync.Once
+	endOnce        sync.Once
 	soundFeed      *sound.Feed // only for the receiving goroutine
 }
 
 // startSession calls a camera once the previous call is over.
-func (d *device) startSession(id ID, source *video.Source, previous *session, v callPurpose) *session {
-	n := &session{device: d, id: id, source: source, purpose: v, done: make(chan struct{})}
+func (d *device) startSession(id ID, source *video.Source, previous *session, purpose callPurpose) *session {
+	n := &session{device: d, cameraID: id, source: source, purpose: purpose, done: make(chan struct{})}
 	ctx, stop := context.WithCancel(context.Background())
 	n.stop = stop
 	started := d.server.spawn(func(serverCtx context.Context) {
@@ -82,8 +82,8 @@ func (n *session) isPaused() bool { return n.purpose.paused != nil && n.purpose.
 
 // end ends the call and gives viewers the reason.
 func (n *session) end(why string) {
-	n.once.Do(func() {
-		n.why.Store(&why)
+	n.endOnce.Do(func() {
+		n.endReason.Store(&why)
 		n.stop()
 	})
 }
@@ -91,7 +91,7 @@ func (n *session) end(why string) {
 // run calls, receives the pictures and hangs up. If the call ends by itself, viewers are told.
 func (n *session) run(ctx context.Context) {
 	err := n.serve(ctx)
-	why := n.why.Load()
+	why := n.endReason.Load()
 	switch {
 	case why == nil && ctx.Err() != nil:
 		return // nobody watches any more
@@ -99,13 +99,13 @@ func (n *session) run(ctx context.Context) {
 		text := reasonOf(err)
 		why = &text
 	}
-	n.device.server.deps.Log.Info("GB/T 28181: a camera gives no pictures", "id", n.id, "why", *why, "error", err)
+	n.device.server.deps.Log.Info("GB/T 28181: a camera gives no pictures", "id", n.cameraID, "why", *why, "error", err)
 	if *why != codecChanged { // viewers know this already
-		n.purpose.ended(n, *why)
+		n.purpose.onEnded(n, *why)
 	}
 }
 
-// codecChanged is the reason if camera.Feed has already ended the stream.
+// codecChanged is the reason when the camera switches to another codec. cameras.Feed then tells the viewers.
 const codecChanged = "codec_changed"
 
 // reasonOf returns in snake_case why there are no pictures.
@@ -123,8 +123,8 @@ func reasonOf(err error) string {
 	return "device_silent"
 }
 
-// ssrc makes the SSRC of a stream: 0 for live or 1 for recorded, five digits of our domain, and four new ones
-// (GB/T 28181-2022 §C.2.3).
+// ssrc makes the SSRC of a stream: 0 for live or 1 for recorded, five digits of our domain, and four random
+// digits (GB/T 28181-2022 §C.2.3).
 func (s *Server) ssrc(recorded bool) uint32 {
 	n := uint32(sipstack.Random() % 10000)
 	domain := uint32(0)
@@ -140,7 +140,7 @@ func (s *Server) ssrc(recorded bool) uint32 {
 
 // serve sends the INVITE, receives until the call ends, and hangs up.
 func (n *session) serve(ctx context.Context) error {
-	s, h := n.device.server, n.device.hop()
+	s, deviceHop := n.device.server, n.device.hop()
 	media := cmp.Or(n.device.cfg.Media, s.cfg.Media)
 	conn, err := openRTPConn(&s.ports, media)
 	if err != nil {
@@ -151,15 +151,15 @@ func (n *session) serve(ctx context.Context) error {
 	ssrc := s.ssrc(recorded)
 	payloads, formats := picturesOffer()
 	offer := description{
-		session: n.purpose.kind, addr: s.localAddr(h.to.Addr()), port: conn.port, media: "video",
+		session: n.purpose.kind, addr: s.localAddr(deviceHop.to.Addr()), port: conn.port, media: "video",
 		tcp: media != UDP, setup: media.setup(), payloads: payloads, formats: formats,
 		direction: "recvonly", ssrc: ssrc,
-		from: n.purpose.from, to: n.purpose.to, speed: n.purpose.speed, secondStream: n.purpose.second,
+		from: n.purpose.from, to: n.purpose.to, speed: n.purpose.speed, secondStream: n.purpose.smallStreamAttribute,
 	}
 	if recorded {
-		offer.user = n.id
+		offer.user = n.cameraID
 	}
-	d := s.newDialog(h, s.cfg.ID, n.id, "")
+	d := s.newDialog(deviceHop, s.cfg.ID, n.cameraID, "")
 	d.onBye = func() { n.end("device_hung_up") }
 	if recorded {
 		d.onBye = func() { n.end("recording_over") }            // many recorders report the end only by hanging up
@@ -167,7 +167,7 @@ func (n *session) serve(ctx context.Context) error {
 	}
 	d.register()
 	defer d.unregister()
-	text, err := d.invite(ctx, offer.write(s.cfg.ID), sip.NewHeader("Subject", fmt.Sprintf("%s:%010d,%s:0", n.id, ssrc, s.cfg.ID)))
+	text, err := d.invite(ctx, offer.write(s.cfg.ID), sip.NewHeader("Subject", fmt.Sprintf("%s:%010d,%s:0", n.cameraID, ssrc, s.cfg.ID)))
 	if err != nil {
 		return err
 	}
@@ -181,7 +181,7 @@ func (n *session) serve(ctx context.Context) error {
 	if answer.ssrc != 0 {
 		ssrc = answer.ssrc // some devices choose another SSRC and announce it
 	}
-	return n.receive(ctx, conn, answer, ssrc, h.to.Addr())
+	return n.receive(ctx, conn, answer, ssrc, deviceHop.to.Addr())
 }
 
 const (
@@ -200,7 +200,7 @@ func (n *session) receive(ctx context.Context, conn *rtpConn, answer description
 	if !slices.Contains(from, answer.addr) {
 		from = append(from, answer.addr)
 	}
-	buffer := &reorderBuffer{ssrc: ssrc, bad: &s.bad, now: s.deps.Now, onPacket: n.reader(answer),
+	buffer := &reorderBuffer{ssrc: ssrc, bad: &s.bad, now: s.deps.Now, onPacket: n.newPacketHandler(answer),
 		reception: s.newReception(videoClock)}
 	conn.onRTCP = func(b []byte) { buffer.reception.handleRTCP(b, s.deps.Now()) }
 	receiveErr := make(chan error, 1)
@@ -226,16 +226,16 @@ func (n *session) receive(ctx context.Context, conn *rtpConn, answer description
 			return err
 		case <-tick.C:
 			buffer.reception.sendReport(conn, s.deps.Now())
-			last := buffer.last.Load() // when the last packet came, in Unix ns; 0: none has come
-			if n.recordingEnded.Load() && s.deps.Now().Sub(time.Unix(0, last)) > drainTimeout {
+			lastPacketNs := buffer.last.Load() // when the last packet came, in Unix ns; 0: none has come
+			if n.recordingEnded.Load() && s.deps.Now().Sub(time.Unix(0, lastPacketNs)) > drainTimeout {
 				n.end("recording_over")
 				return nil
 			}
 			if n.isPaused() {
 				lastPaused = s.deps.Now()
 			}
-			neverBegan := last == 0 && s.deps.Now().Sub(began) > firstPacketTimeout
-			stalled := last != 0 && s.deps.Now().Sub(time.Unix(0, last)) > packetTimeout
+			neverBegan := lastPacketNs == 0 && s.deps.Now().Sub(began) > firstPacketTimeout
+			stalled := lastPacketNs != 0 && s.deps.Now().Sub(time.Unix(0, lastPacketNs)) > packetTimeout
 			if neverBegan || (stalled && s.deps.Now().Sub(lastPaused) > packetTimeout) {
 				s.bad.noPictures.Add(1)
 				return errSilent
@@ -244,9 +244,9 @@ func (n *session) receive(ctx context.Context, conn *rtpConn, answer description
 	}
 }
 
-// microphone returns the handler for the sound that comes with the pictures. Viewers can hear it, and so do
-// the device's talk groups if its speech comes no other way.
-func (n *session) microphone() func(kind byte, b []byte) {
+// newSoundHandler returns the handler for the sound that comes with the pictures. Viewers can hear it. So can
+// the device's talk groups (talkback), unless its separate call for speech brings the sound.
+func (n *session) newSoundHandler() func(kind byte, b []byte) {
 	s := n.device.server
 	var t *talkback
 	if n.purpose.kind == "Play" {
@@ -278,8 +278,8 @@ func (n *session) endSound() {
 
 // newSoundFeed makes the feed that brings a device's sound to its viewers, or returns nil if it can't be
 // decoded. It also records that the device has a microphone, which wasn't known before.
-func (s *Server) newSoundFeed(src *video.Source, kind byte) *sound.Feed {
-	coding := map[byte]sound.Coding{ps.G711A: sound.PCMA, ps.G711U: sound.PCMU, ps.AAC: sound.AAC}[kind]
+func (s *Server) newSoundFeed(src *video.Source, streamType byte) *sound.Feed {
+	coding := map[byte]sound.Coding{ps.G711A: sound.PCMA, ps.G711U: sound.PCMU, ps.AAC: sound.AAC}[streamType]
 	if coding != 0 && !coding.Heard(s.deps.Ears) { // a known codec, but its external decoder (Ears) is missing
 		s.bad.undecodable.Add(1)
 	}
@@ -298,13 +298,13 @@ func (s *Server) newSoundFeed(src *video.Source, kind byte) *sound.Feed {
 	return feed
 }
 
-// reader returns the handler for RTP packets. Pictures go to the source, and sound to viewers and talk
-// groups.
-func (n *session) reader(answer description) func(*rtp.Packet, bool) {
+// newPacketHandler returns the handler for RTP packets. Pictures go to the source, and sound to viewers and
+// talk groups. The handler's second argument says that packets before this one were lost.
+func (n *session) newPacketHandler(answer description) func(*rtp.Packet, bool) {
 	s := n.device.server
 	feed := cameras.NewFeed(n.source)
 	onFirst := n.purpose.onFirstPicture
-	feed.Layer, feed.Second = n.purpose.layer, n.purpose.second != ""
+	feed.Layer, feed.Second = n.purpose.layer, n.purpose.smallStreamAttribute != ""
 	show := func(c video.Codec, pic frame.Picture) {
 		if !feed.Push(c, pic) {
 			n.end(codecChanged)
@@ -313,20 +313,20 @@ func (n *session) reader(answer description) func(*rtp.Packet, bool) {
 			onFirst = nil
 		}
 	}
-	missing := func() {
+	onLoss := func() {
 		s.bad.incomplete.Add(1)
 		feed.Lost()
 	}
-	var speech func(byte, []byte)
+	var onSound func(byte, []byte)
 	if !feed.Second {
-		speech = n.microphone()
+		onSound = n.newSoundHandler()
 	}
-	program := newAssembler(show, speech, missing)
+	program := newAssembler(show, onSound, onLoss)
 	var joiners [128]*frame.Joiner // by payload type, for plain H.264 and H.265
-	var isProgramStream [128]bool  // by payload type; some devices send one whatever their answer says
+	var isProgramStream [128]bool  // by payload type; some devices send MPEG-PS whatever their SDP says
 	return func(p *rtp.Packet, gap bool) {
 		codec := map[string]video.Codec{"H264/90000": video.H264, "H265/90000": video.H265}[answer.formats[int(p.PayloadType)]]
-		// A program stream shows by its start code, 00 00 01, with which no plain payload begins.
+		// An MPEG program stream begins with the start code 00 00 01; plain H.264 or H.265 never does.
 		if codec == 0 || isProgramStream[p.PayloadType] || bytes.HasPrefix(p.Payload, []byte{0, 0, 1}) {
 			isProgramStream[p.PayloadType] = true
 			program.push(p.Payload, p.Timestamp, p.Marker, gap)
@@ -340,7 +340,7 @@ func (n *session) reader(answer description) func(*rtp.Packet, bool) {
 		if pic, ok := j.Push(&video.Packet{Seq: p.SequenceNumber, Time: p.Timestamp, Marker: p.Marker, Payload: p.Payload}); ok {
 			show(codec, pic)
 		} else if gap {
-			missing()
+			onLoss()
 		}
 	}
 }

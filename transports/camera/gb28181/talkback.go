@@ -28,22 +28,22 @@ import (
 type talkback struct {
 	server  *Server
 	cfg     Device
-	channel *radio.Channel
+	channel *radio.Channel // connects the device to its groups, as if it were a radio
 
 	mu          sync.Mutex
 	call        *speechCall
 	asking      bool          // askLoop is running
 	poke        chan struct{} // wakes askLoop at once
-	invited     time.Time     // when it was last asked to call us
+	askedAt     time.Time     // when the device was last asked to call us
 	silentCalls int           // consecutive calls that were given up for silence soon after they began
 
-	micMu    sync.Mutex
-	decoder  codec.Decoder
-	voice    *tone.Voice
-	pcm      []int16
-	talking  bool         // the channel was told that the device talks
-	soundAt  time.Time    // when sound last came from the microphone
-	lastSent atomic.Int64 // when speech was last sent, in Unix ns
+	micMu         sync.Mutex
+	decoder       codec.Decoder
+	voiceDetector *tone.Voice
+	pcm           []int16
+	talking       bool         // the channel was told that the device talks
+	soundAt       time.Time    // when sound last came from the microphone
+	lastSent      atomic.Int64 // when speech was last sent, in Unix ns
 }
 
 // speechCall is the device's call for speech.
@@ -54,10 +54,10 @@ type speechCall struct {
 	twoWay bool // the device's speech comes on this call, too
 	cancel context.CancelFunc
 
-	seq     uint16
-	time    uint32
-	encoder codec.Encoder
-	buf     []byte
+	seq       uint16
+	timestamp uint32
+	encoder   codec.Encoder
+	buf       []byte
 }
 
 var _ radio.Air = (*talkback)(nil)
@@ -72,7 +72,7 @@ const (
 )
 
 func newTalkback(s *Server, cfg Device) (*talkback, error) {
-	t := &talkback{server: s, cfg: cfg, poke: make(chan struct{}, 1), voice: tone.NewVoice(tone.VoiceConfig{})}
+	t := &talkback{server: s, cfg: cfg, poke: make(chan struct{}, 1), voiceDetector: tone.NewVoice(tone.VoiceConfig{})}
 	var err error
 	if t.decoder, err = codec.NewDecoder(codec.PCMA); err != nil {
 		return nil, err
@@ -88,10 +88,10 @@ func newTalkback(s *Server, cfg Device) (*talkback, error) {
 // requestCall asks the device to call us, repeatedly while it is online and hasn't called.
 func (t *talkback) requestCall() {
 	t.mu.Lock()
-	begin := !t.asking
+	startLoop := !t.asking
 	t.asking = true
 	t.mu.Unlock()
-	if !begin {
+	if !startLoop {
 		jobs.Poke(t.poke)
 		return
 	}
@@ -117,15 +117,15 @@ func (t *talkback) askLoop(ctx context.Context) {
 			return
 		}
 		t.mu.Lock()
-		idle := t.call == nil && t.server.deps.Now().Sub(t.invited) > callBackTimeout
-		if idle {
-			t.invited = t.server.deps.Now()
+		shouldAsk := t.call == nil && t.server.deps.Now().Sub(t.askedAt) > callBackTimeout
+		if shouldAsk {
+			t.askedAt = t.server.deps.Now()
 		}
 		t.mu.Unlock()
-		if idle {
+		if shouldAsk {
 			d.enqueue(func(ctx context.Context) {
 				t.mu.Lock()
-				t.invited = t.server.deps.Now() // it may have waited behind other tasks
+				t.askedAt = t.server.deps.Now() // it may have waited behind other tasks
 				t.mu.Unlock()
 				m := message{XMLName: element("Notify"), CmdType: "Broadcast", SN: t.server.nextSN(),
 					SourceID: t.server.cfg.ID, TargetID: d.speaker()}
@@ -150,7 +150,7 @@ func (t *talkback) logRefusal(why string) {
 func (t *talkback) expectsCall() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.call == nil && !t.invited.IsZero() && t.server.deps.Now().Sub(t.invited) < callBackTimeout
+	return t.call == nil && !t.askedAt.IsZero() && t.server.deps.Now().Sub(t.askedAt) < callBackTimeout
 }
 
 // onInvite handles calls: of devices for speech, and of higher platforms for pictures.
@@ -194,8 +194,8 @@ func (t *talkback) answerCall(req *sip.Request, tx sip.ServerTransaction) error 
 		return err
 	}
 	call := &speechCall{conn: conn, ssrc: offer.ssrc, twoWay: offer.direction != "recvonly", encoder: enc,
-		seq:  uint16(sipstack.Random()),
-		time: uint32(sipstack.Random())}
+		seq:       uint16(sipstack.Random()),
+		timestamp: uint32(sipstack.Random())}
 	if call.ssrc == 0 {
 		const recorded = false
 		call.ssrc = s.ssrc(recorded)
@@ -227,7 +227,7 @@ func (t *talkback) answerCall(req *sip.Request, tx sip.ServerTransaction) error 
 // serve runs the call until it is hung up.
 func (t *talkback) serve(ctx context.Context, call *speechCall, to netip.AddrPort, device netip.Addr) {
 	defer call.cancel()
-	silent := false
+	gaveUpOnSilence := false
 	err := call.conn.setPeer(ctx, to)
 	if err == nil {
 		t.mu.Lock()
@@ -250,8 +250,8 @@ func (t *talkback) serve(ctx context.Context, call *speechCall, to netip.AddrPor
 		began := t.server.deps.Now()
 		t.watchSound(ctx, func(now time.Time) {
 			buffer.reception.sendReport(call.conn, now)
-			silent = call.twoWay && t.giveUpOnSilence(began, time.Unix(0, buffer.last.Load()), now)
-			if silent {
+			gaveUpOnSilence = call.twoWay && t.giveUpOnSilence(began, time.Unix(0, buffer.last.Load()), now)
+			if gaveUpOnSilence {
 				call.cancel()
 			}
 		})
@@ -262,50 +262,50 @@ func (t *talkback) serve(ctx context.Context, call *speechCall, to netip.AddrPor
 	t.drop(call)
 	call.dialog.unregister()
 	call.dialog.hangUp()
-	if silent { // ask only after hanging up, since the device may have room for just one call
+	if gaveUpOnSilence { // ask only after hanging up, since the device may have room for just one call
 		t.requestCall()
 	}
-	t.server.deps.Log.Info("GB/T 28181: a device's call for speech is over", "id", t.cfg.ID, "silent", silent,
+	t.server.deps.Log.Info("GB/T 28181: a device's call for speech is over", "id", t.cfg.ID, "silent", gaveUpOnSilence,
 		"error", err)
 }
 
-// A restarted device has forgotten its call, so a call without any packets is made again. Some devices send
-// only while somebody speaks and look the same, so this happens only a few times.
+// A restarted device has forgotten its call, so we hang up a call without packets and ask for a new one.
+// But some healthy devices send only while somebody speaks, so we do that only maxSilentCalls times in a row.
 const (
 	callSilenceTimeout  = 10 * time.Second // without a packet, for a device that sends and receives
 	maxSilentCalls      = 2
 	healthyCallDuration = time.Minute // after this long with sound, silentCalls begins again at 0
 )
 
-// giveUpOnSilence reports whether to give up a call because nothing arrives.
-func (t *talkback) giveUpOnSilence(began, last, now time.Time) bool {
-	if last.Before(began) {
-		last = began
+// giveUpOnSilence reports whether to give up a call because nothing arrives, and counts such calls.
+func (t *talkback) giveUpOnSilence(began, lastPacketAt, now time.Time) bool {
+	if lastPacketAt.Before(began) { // no packet has come yet
+		lastPacketAt = began
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if now.Sub(last) <= callSilenceTimeout || t.silentCalls >= maxSilentCalls {
+	if now.Sub(lastPacketAt) <= callSilenceTimeout || t.silentCalls >= maxSilentCalls {
 		return false
 	}
 	t.silentCalls++
-	if last.Sub(began) > healthyCallDuration {
+	if lastPacketAt.Sub(began) > healthyCallDuration {
 		t.silentCalls = 0
 	}
-	t.invited = time.Time{} // the device may be asked at once to call again
+	t.askedAt = time.Time{} // the device may be asked at once to call again
 	return true
 }
 
 // drop ends a call if it is still the current one.
-func (t *talkback) drop(n *speechCall) {
+func (t *talkback) drop(call *speechCall) {
 	t.mu.Lock()
-	current := n != nil && t.call == n
+	current := call != nil && t.call == call
 	if current {
 		t.call = nil
 		t.channel.Up(false)
 	}
 	t.mu.Unlock()
 	if current {
-		n.cancel()
+		call.cancel()
 		t.endTalk()
 	}
 }
@@ -323,8 +323,8 @@ func (t *talkback) watchSound(ctx context.Context, onTick func(time.Time)) {
 	}
 }
 
-// speaks reports whether sound arrives from the device's microphone.
-func (t *talkback) speaks() bool {
+// receivesSound reports whether sound arrives from the device's microphone.
+func (t *talkback) receivesSound() bool {
 	t.micMu.Lock()
 	defer t.micMu.Unlock()
 	return time.Since(t.soundAt) < talkTimeout
@@ -333,17 +333,17 @@ func (t *talkback) speaks() bool {
 // hangUp ends the call. The device may be asked at once to call again.
 func (t *talkback) hangUp() {
 	t.mu.Lock()
-	n := t.call
-	if n != nil {
-		t.invited = time.Time{}
+	call := t.call
+	if call != nil {
+		t.askedAt = time.Time{}
 	}
 	t.mu.Unlock()
-	t.drop(n)
+	t.drop(call)
 }
 
 var errNoCall = errors.New("the device has not called for speech")
 
-// Key implements radio.Air.
+// Key implements radio.Air. There is no transmitter to switch on; speech only needs the call.
 func (t *talkback) Key(radio.Transmission) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -356,7 +356,7 @@ func (t *talkback) Key(radio.Transmission) error {
 // Unkey implements radio.Air.
 func (t *talkback) Unkey() {}
 
-// Send implements radio.Air. It takes 20 ms of L16.
+// Send implements radio.Air. It takes 20 ms of 16-bit PCM (L16).
 func (t *talkback) Send(payload []byte) {
 	if len(payload) != 2*codec.FrameSamples {
 		return
@@ -364,26 +364,26 @@ func (t *talkback) Send(payload []byte) {
 	t.lastSent.Store(time.Now().UnixNano())
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	n := t.call
-	if n == nil {
+	call := t.call
+	if call == nil {
 		return
 	}
 	var pcm [codec.FrameSamples]int16
 	for i := range pcm {
 		pcm[i] = int16(binary.NativeEndian.Uint16(payload[2*i:]))
 	}
-	p := rtp.Header{Version: 2, PayloadType: payloadPCMA, SequenceNumber: n.seq, Timestamp: n.time, SSRC: n.ssrc}
-	n.seq++
-	n.time += pcmaPacket
+	p := rtp.Header{Version: 2, PayloadType: payloadPCMA, SequenceNumber: call.seq, Timestamp: call.timestamp, SSRC: call.ssrc}
+	call.seq++
+	call.timestamp += pcmaPacket
 	head, err := p.Marshal()
 	if err != nil {
 		return
 	}
-	if n.buf, err = n.encoder.Encode(append(n.buf[:0], head...), pcm[:]); err != nil {
+	if call.buf, err = call.encoder.Encode(append(call.buf[:0], head...), pcm[:]); err != nil {
 		return
 	}
-	if n.conn.send(n.buf) != nil && n.conn.media != UDP {
-		n.cancel() // the device calls again
+	if call.conn.send(call.buf) != nil && call.conn.media != UDP {
+		call.cancel() // the TCP connection is broken; askLoop will ask for a new call
 	}
 }
 
@@ -417,10 +417,10 @@ func (t *talkback) handleFrame(pcm *[codec.FrameSamples]int16) {
 		t.endTalkLocked()
 		return
 	}
-	speech := t.voice.Feed(nil, pcm) // empty unless a voice is detected
+	speech := t.voiceDetector.Feed(nil, pcm) // empty unless a voice is detected
 	if len(speech) > 0 && !t.talking {
 		t.talking = true
-		t.channel.Carrier(radio.Call{})
+		t.channel.Carrier(radio.Call{}) // a talker begins
 	}
 	var raw [2 * codec.FrameSamples]byte
 	for ; len(speech) >= codec.FrameSamples; speech = speech[codec.FrameSamples:] {
@@ -429,7 +429,7 @@ func (t *talkback) handleFrame(pcm *[codec.FrameSamples]int16) {
 		}
 		t.channel.Speech(raw[:], 0) // 0: no frames were lost
 	}
-	if !t.voice.Active() {
+	if !t.voiceDetector.Active() {
 		t.endTalkLocked()
 	}
 }
@@ -437,7 +437,7 @@ func (t *talkback) handleFrame(pcm *[codec.FrameSamples]int16) {
 func (t *talkback) endTalkLocked() {
 	if t.talking {
 		t.talking = false
-		t.channel.Gone()
+		t.channel.Gone() // the talker has stopped
 	}
 }
 

@@ -5,6 +5,9 @@ import (
 	"encoding/binary"
 )
 
+// A program stream interleaves video and sound (the elementary streams) in PES packets. Between them stand
+// pack headers, which we skip, and a map with the type of each stream. Each begins with a start code.
+
 // Types of elementary streams (ISO/IEC 13818-1 table 2-34, GB/T 28181-2022 §C.2.4).
 const (
 	AAC   = 0x0f
@@ -18,20 +21,20 @@ const (
 
 // Start codes of the system layer: 00 00 01 and one of these.
 const (
-	codeEnd    = 0xb9
-	codePack   = 0xba
-	codeSystem = 0xbb
-	codeMap    = 0xbc
-	codeSound  = 0xc0 // … 0xdf
-	codeVideo  = 0xe0 // … 0xef
-	codeLast   = 0xef
+	codeEnd       = 0xb9
+	codePack      = 0xba
+	codeSystem    = 0xbb
+	codeMap       = 0xbc
+	codeSound     = 0xc0 // … 0xdf
+	codeVideo     = 0xe0 // … 0xef
+	codeLastVideo = 0xef
 )
 
 // Piece is a part of an elementary stream.
 type Piece struct {
 	Type   byte   // stream type in the map; 0: unknown
 	Video  bool   // video, otherwise sound
-	Starts bool   // the first piece of its packet; PTS and HasPTS are set only here
+	Starts bool   // the first piece of its packet; PTS and HasPTS apply to this piece
 	HasPTS bool   // the packet has a presentation time
 	PTS    uint64 // in units of 90 kHz, 33 bits
 	Data   []byte // valid only during the call; empty only for an empty packet
@@ -75,7 +78,7 @@ type Reader struct {
 
 	onPiece   func(Piece)
 	types     [256]byte // by stream ID
-	held      []byte    // an incomplete header
+	unparsed  []byte    // an incomplete header
 	skip      int       // octets to skip
 	remaining int       // remaining octets of the current packet
 	unbounded bool      // the current packet has no length and ends at the next start code
@@ -88,21 +91,21 @@ func NewReader(onPiece func(Piece)) *Reader { return &Reader{onPiece: onPiece} }
 
 // Lost says that data before the next Write is missing.
 func (r *Reader) Lost() {
-	r.held = r.held[:0]
+	r.unparsed = r.unparsed[:0]
 	r.skip, r.remaining = 0, 0
 	r.unbounded, r.resyncing = false, true
 }
 
 // Middle reports whether the stream is inside a packet or a header, so that more data must follow.
 func (r *Reader) Middle() bool {
-	return r.skip > 0 || r.remaining > 0 || len(r.held) > 0 || r.resyncing
+	return r.skip > 0 || r.remaining > 0 || len(r.unparsed) > 0 || r.resyncing
 }
 
 // Write takes the next octets of the stream.
 func (r *Reader) Write(b []byte) {
-	if len(r.held) > 0 {
-		r.held = append(r.held, b...)
-		b = r.held
+	if len(r.unparsed) > 0 {
+		r.unparsed = append(r.unparsed, b...)
+		b = r.unparsed
 	}
 	for len(b) > 0 {
 		n := r.next(b)
@@ -111,7 +114,7 @@ func (r *Reader) Write(b []byte) {
 		}
 		b = b[n:]
 	}
-	r.held = append(r.held[:0], b...)
+	r.unparsed = append(r.unparsed[:0], b...)
 }
 
 // next uses some octets of b and returns how many. It returns 0 if it needs more.
@@ -129,7 +132,7 @@ func (r *Reader) next(b []byte) int {
 	case r.unbounded || r.resyncing:
 		return r.scanToStartCode(b)
 	}
-	n := r.header(b)
+	n := r.readHeader(b)
 	tooLong := n == incomplete && len(b) > maxHeader
 	if tooLong || n == invalid {
 		r.Bad.Headers++
@@ -147,7 +150,7 @@ func (r *Reader) emit(b []byte) {
 
 // scanToStartCode finds the next start code, and emits the data before it if that belongs to a packet.
 func (r *Reader) scanToStartCode(b []byte) int {
-	at, found := startCode(b)
+	at, found := findStartCode(b)
 	if !found {
 		at = max(len(b)-3, 0) // a start code may begin there
 	}
@@ -157,53 +160,54 @@ func (r *Reader) scanToStartCode(b []byte) int {
 	if found {
 		r.unbounded, r.resyncing = false, false
 		if at == 0 {
-			return r.next(b)
+			return r.next(b) // returning 0 would ask for more data
 		}
 	}
 	return at
 }
 
-// startCode finds the next start code of the system layer.
-func startCode(b []byte) (int, bool) {
+// findStartCode finds the next start code of the system layer.
+func findStartCode(b []byte) (int, bool) {
 	for from := 0; ; {
 		i := bytes.Index(b[from:], []byte{0, 0, 1})
 		if i < 0 || from+i+3 >= len(b) {
 			return 0, false
 		}
-		if c := b[from+i+3]; c >= codeEnd && c <= codeLast {
+		if c := b[from+i+3]; c >= codeEnd && c <= codeLastVideo {
 			return from + i, true
 		}
 		from += i + 3
 	}
 }
 
-// header reads the header that begins with the start code at b[0].
-func (r *Reader) header(b []byte) int {
+// readHeader reads the header that begins with the start code at b[0].
+func (r *Reader) readHeader(b []byte) int {
 	if len(b) < startCodeSize {
 		return incomplete
 	}
 	if b[0] != 0 || b[1] != 0 || b[2] != 1 || b[3] < codeEnd {
 		r.Bad.Garbage++
 		r.resyncing = true
-		return 1
+		return 1 // skip one octet, then search for a start code
 	}
 	switch c := b[3]; {
 	case c == codeEnd:
 		return startCodeSize
 	case c == codePack:
-		return packHeader(b)
+		return readPackHeader(b)
 	case len(b) < prefixSize:
 		return incomplete
 	case c == codeMap:
-		return r.programMap(b)
-	case c >= codeSound && c <= codeLast:
-		return r.packet(b)
+		return r.readProgramMap(b)
+	case c >= codeSound && c <= codeLastVideo:
+		return r.readPESHeader(b)
 	}
+	// Skip everything else, such as system headers and padding.
 	r.skip = int(binary.BigEndian.Uint16(b[startCodeSize:]))
 	return prefixSize
 }
 
-func packHeader(b []byte) int {
+func readPackHeader(b []byte) int {
 	switch {
 	case len(b) < 5:
 		return incomplete
@@ -224,37 +228,41 @@ func lengthIfComplete(b []byte, n int) int {
 	return n
 }
 
-// programMap reads the type of each stream (ISO/IEC 13818-1 §2.5.4). It ignores the checksum, which devices
-// get wrong.
-func (r *Reader) programMap(b []byte) int {
-	n := prefixSize + int(binary.BigEndian.Uint16(b[startCodeSize:]))
-	if n < minMapSize || n > maxHeader {
+// readProgramMap reads the type of each stream (ISO/IEC 13818-1 §2.5.4). It ignores the checksum, which
+// devices get wrong.
+func (r *Reader) readProgramMap(b []byte) int {
+	size := prefixSize + int(binary.BigEndian.Uint16(b[startCodeSize:]))
+	if size < minMapSize || size > maxHeader {
 		return invalid
 	}
-	if len(b) < n {
+	if len(b) < size {
 		return incomplete
 	}
 	at := 10 + int(binary.BigEndian.Uint16(b[8:])) // skip the program's descriptors, whose length is at 8
-	if at+2 > n-crcSize {
+	// The 16-bit length of the list of entries comes next.
+	if at+2 > size-crcSize {
 		return invalid
 	}
-	end := min(at+2+int(binary.BigEndian.Uint16(b[at:])), n-crcSize)
+	end := min(at+2+int(binary.BigEndian.Uint16(b[at:])), size-crcSize)
 	// Each entry has a type, a stream ID, a 16-bit length and descriptors of that length.
 	for at += 2; at+4 <= end; at += 4 + int(binary.BigEndian.Uint16(b[at+2:])) {
-		r.types[b[at+1]] = b[at]
+		streamType, streamID := b[at], b[at+1]
+		r.types[streamID] = streamType
 	}
-	return n
+	return size
 }
 
-// packet reads the header of a PES packet (ISO/IEC 13818-1 §2.4.3.6).
-func (r *Reader) packet(b []byte) int {
+// readPESHeader reads the header of a PES packet (ISO/IEC 13818-1 §2.4.3.6).
+func (r *Reader) readPESHeader(b []byte) int {
 	if len(b) < pesHeaderSize {
 		return incomplete
 	}
 	length, optionalSize := int(binary.BigEndian.Uint16(b[startCodeSize:])), int(b[pesHeaderSize-1])
 	// The flags begin with the bits 10. The length is 0 (unbounded), or includes the header's last 3 fixed
 	// octets and its optional fields.
-	if b[6]>>6 != 2 || (length > 0 && length < 3+optionalSize) {
+	badFlags := b[6]>>6 != 0b10
+	tooShort := length > 0 && length < 3+optionalSize
+	if badFlags || tooShort {
 		return invalid
 	}
 	if len(b) < pesHeaderSize+optionalSize {
