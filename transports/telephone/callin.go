@@ -25,12 +25,12 @@ const notRefused = 0
 // onInvite takes a new call or a change of an existing one. The stack ends the transaction when this returns,
 // so for a new call it stays here until the call is answered and acknowledged, or over.
 func (s *Server) onInvite(req *sip.Request, tx sip.ServerTransaction) {
-	if req.To().Params.Has("tag") {
+	if req.To().Params.Has("tag") { // it belongs to an existing dialog
 		s.onReinvite(req, tx)
 		return
 	}
 	if req.GetHeader("Require") != nil && !supportsRequired(req) {
-		s.missed(req, Account{}, s.trunkOf(req), 420)
+		s.missed(req, Account{}, s.trunkOf(req), 420) // notes a missed call
 		res := sip.NewResponseFromRequest(req, 420, "Bad Extension", nil)
 		res.AppendHeader(sip.NewHeader("Unsupported", req.GetHeader("Require").Value()))
 		s.respond(tx, res)
@@ -40,10 +40,10 @@ func (s *Server) onInvite(req *sip.Request, tx sip.ServerTransaction) {
 	if !ok {
 		return
 	}
-	old, code, reason := s.replaced(req, acc, t)
+	old, code, reason := s.findReplaced(req, acc, t)
 	var c *call
 	if code == notRefused {
-		if c, code, reason = s.incoming(req, tx, acc, t); c == nil {
+		if c, code, reason = s.newIncomingCall(req, tx, acc, t); c == nil {
 			s.missed(req, acc, t, code)
 		}
 	}
@@ -74,28 +74,28 @@ func (s *Server) onInvite(req *sip.Request, tx sip.ServerTransaction) {
 	if old != nil {
 		s.deps.Events.TakeOver(c, old)
 	} else {
-		s.deps.Incoming.Incoming(c, t.called(req))
+		s.deps.Incoming.Incoming(c, t.called(req)) // the dialled number; t is nil for an extension
 	}
-	c.await()
+	c.awaitSetup()
 }
 
-// replaced finds the call that a new one replaces (RFC 3891 §3). It must belong to the same extension or
+// findReplaced finds the call that a new one replaces (RFC 3891 §3). It must belong to the same extension or
 // trunk. A ringing call may be a colleague's; the switchboard decides about that. The code says whether the
 // new call is refused.
-func (s *Server) replaced(req *sip.Request, acc Account, t *trunk) (old *call, code int, reason string) {
-	name := sipstack.Value(req, "Replaces")
-	if name == "" {
+func (s *Server) findReplaced(req *sip.Request, acc Account, t *trunk) (old *call, code int, reason string) {
+	replaces := sipstack.Value(req, "Replaces")
+	if replaces == "" {
 		return nil, notRefused, ""
 	}
-	old = s.calls.byReplaces(name)
+	old = s.calls.byReplaces(replaces)
 	switch {
 	case old == nil:
 		return nil, 481, "Call/Transaction Does Not Exist"
-	case old.isRinging() && t == nil:
+	case old.isRinging() && t == nil: // an extension picks up a ringing call
 		return old, notRefused, ""
 	case old.trunk != t || old.account.Unit != acc.Unit:
 		return nil, 403, "Forbidden"
-	case strings.Contains(strings.ToLower(name), "early-only"):
+	case strings.Contains(strings.ToLower(replaces), "early-only"):
 		return nil, 486, "Busy Here"
 	}
 	return old, notRefused, ""
@@ -150,8 +150,8 @@ func (s *Server) fromTelephone(req *sip.Request, t *trunk) bool {
 
 func (t *trunk) hasHostAt(a netip.AddrPort) bool { return t.hostAt(a) != "" }
 
-// incoming makes the call, or returns the status to refuse it with.
-func (s *Server) incoming(req *sip.Request, tx sip.ServerTransaction, acc Account, t *trunk) (*call, int, string) {
+// newIncomingCall makes the call, or returns the status to refuse it with.
+func (s *Server) newIncomingCall(req *sip.Request, tx sip.ServerTransaction, acc Account, t *trunk) (*call, int, string) {
 	transport := sip.NetworkToUpper(req.Transport())
 	timer, ok := readTimer(req, s.cfg.Timers)
 	if !ok {
@@ -199,7 +199,7 @@ func contentType(req *sip.Request) string {
 	return ""
 }
 
-// clean removes control characters from a caller's claim and limits its length, since it is shown on screens.
+// clean removes control characters from a caller's name or number and limits its length, for screens.
 func clean(s string) string {
 	s = strings.Map(func(r rune) rune {
 		if unicode.IsControl(r) || r == unicode.ReplacementChar {
@@ -222,18 +222,19 @@ func (c *call) takeOffer(req *sip.Request) (int, string) {
 	if body == nil {
 		return notRefused, ""
 	}
-	d, err := parseSDP(body)
+	offer, err := parseSDP(body)
 	if err != nil {
 		return refusalOf(err)
 	}
-	sess, err := c.agree(d)
+	sess, err := c.agree(offer)
 	if err != nil {
 		return refusalOf(err)
 	}
 	if c.applySession(sess) != nil {
 		return 500, "Server Internal Error"
 	}
-	c.offered, c.held = true, !sess.send
+	c.offered = true
+	c.held = !sess.send // a caller that wants no speech has us on hold
 	return notRefused, ""
 }
 
@@ -249,8 +250,8 @@ func refusalOf(err error) (int, string) {
 }
 
 // agree settles on a peer's description. If that uses SRTP, it adds our key.
-func (c *call) agree(d description) (session, error) {
-	sess, err := agree(d, c.codecs(), c.secure)
+func (c *call) agree(offer description) (session, error) {
+	sess, err := agree(offer, c.codecs(), c.secure)
 	if err != nil || sess.in == nil { // in is the peer's SRTP key, out is ours
 		return sess, err
 	}
@@ -270,9 +271,9 @@ func (c *call) codecs() []codec.ID {
 	return c.server.cfg.Codecs
 }
 
-// await returns when the call is answered and acknowledged, or over. It ends a call that isn't answered in
-// time.
-func (c *call) await() {
+// awaitSetup returns when the call is answered and acknowledged, or over. It ends a call that isn't answered
+// in time.
+func (c *call) awaitSetup() {
 	setup := time.NewTimer(c.server.cfg.Timers.Setup)
 	defer setup.Stop()
 	select {
@@ -322,7 +323,7 @@ func (c *call) Answer(ctx context.Context) error {
 	d := c.dialog
 	c.mu.Unlock()
 	c.server.updateLamps(c.account.Unit)
-	res := c.accept(d)
+	res := c.buildOK(d)
 	if err := c.tx.Respond(res); err != nil {
 		c.finish(switchboard.Normal, locallyOnly)
 		return errGone
@@ -343,8 +344,8 @@ func (c *call) awaitAck(ctx context.Context) error {
 	}
 }
 
-// accept builds the 200 OK.
-func (c *call) accept(d *dialog) *sip.Response {
+// buildOK builds the 200 OK.
+func (c *call) buildOK(d *dialog) *sip.Response {
 	res := c.response(d, 200, "OK")
 	res.AppendHeader(sip.NewHeader("Allow", allowed))
 	res.AppendHeader(sip.NewHeader("Supported", supported))
@@ -364,7 +365,7 @@ func (c *call) accept(d *dialog) *sip.Response {
 func (c *call) makeOffer(d *dialog, secure bool) []byte {
 	l := c.local(d)
 	c.mu.Lock()
-	previous := c.keys.offered
+	previous := c.keys.offered // the SRTP keys of our earlier offer
 	c.mu.Unlock()
 	if secure && len(previous) > 0 {
 		l.keys = previous
@@ -378,22 +379,22 @@ func (c *call) makeOffer(d *dialog, secure bool) []byte {
 		c.keys.offered = l.keys
 		c.mu.Unlock()
 	}
-	return l.offer(c.codecs(), session{})
+	return l.offer(c.codecs(), session{}) // nothing is agreed yet
 }
 
 // takeAnswer settles on the peer's answer to our offer.
 func (c *call) takeAnswer(body []byte, secure bool) error {
-	d, err := parseSDP(body)
+	answer, err := parseSDP(body)
 	if err != nil {
 		c.server.counters.BadSDP.Add(1)
 		return err
 	}
-	sess, err := agree(d, c.codecs(), secure)
+	sess, err := agree(answer, c.codecs(), secure)
 	if err != nil {
 		return err
 	}
 	sess.acceptOurTypes(offerFormats(c.codecs(), session{}))
-	if sess.in != nil {
+	if sess.in != nil { // SRTP: find the key of ours that the answer has chosen
 		c.mu.Lock()
 		for i, k := range c.keys.offered {
 			if k.suite == sess.in.suite && k.tag == sess.in.tag {
@@ -443,25 +444,25 @@ func (s *Server) onAck(req *sip.Request, _ sip.ServerTransaction) {
 	c.mu.Lock()
 	// The ACK of the call's first INVITE makes the audio format final, so formatFixed tells it from later
 	// ones.
-	first := c.isIncoming() && c.state == up && !c.formatFixed
-	late := c.lateAnswerSeq != 0 && c.lateAnswerSeq == seq // the ACK of a re-INVITE that had no offer
-	if first && c.offered {
+	isFirstAck := c.isIncoming() && c.state == up && !c.formatFixed
+	bringsLateAnswer := c.lateAnswerSeq != 0 && c.lateAnswerSeq == seq // the ACK of a re-INVITE that had no offer
+	if isFirstAck && c.offered {
 		c.formatFixed = true
 	}
-	if late {
+	if bringsLateAnswer {
 		c.lateAnswerSeq = 0
 	}
 	c.mu.Unlock()
 	switch {
-	case first:
-		s.firstAck(c, req)
-	case late:
-		c.answeredLate(req)
+	case isFirstAck:
+		s.handleFirstAck(c, req)
+	case bringsLateAnswer:
+		c.takeAnswerFromAck(req)
 	}
 }
 
-// firstAck completes the setup of a call. If the caller sent no offer, this ACK answers ours.
-func (s *Server) firstAck(c *call, req *sip.Request) {
+// handleFirstAck completes the setup of a call. If the caller sent no offer, this ACK answers ours.
+func (s *Server) handleFirstAck(c *call, req *sip.Request) {
 	if !c.offered {
 		body, err := sdpOf(req)
 		if err == nil {

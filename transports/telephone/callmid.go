@@ -42,8 +42,8 @@ func (s *Server) inCall(req *sip.Request, tx sip.ServerTransaction) (*call, *dia
 }
 
 // mayChange reports whether the sender of a request may change the call. If not, it has answered the request.
-// At the call's own source the dialog's tags are proof enough. They can be read on the way, so from another
-// source a telephone must be registered there or log in.
+// From the call's current address (d.hop), or in a trunk's call, the dialog's tags are proof enough. Tags can
+// be overheard, so a telephone at another address must be registered there or log in.
 func (s *Server) mayChange(c *call, d *dialog, req *sip.Request, tx sip.ServerTransaction) bool {
 	if sourceOf(req) == d.hop() || c.trunk != nil ||
 		s.registrar.registeredAt(c.account.Unit, sip.NetworkToUpper(req.Transport()), sourceOf(req)) {
@@ -68,7 +68,7 @@ func (c *call) followSource(d *dialog, req *sip.Request) {
 		return
 	}
 	d.move(src, c.server.guard)
-	c.media.signalled(src.Addr())
+	c.media.setSignalAddr(src.Addr())
 }
 
 func (s *Server) onBye(req *sip.Request, tx sip.ServerTransaction) {
@@ -116,7 +116,7 @@ func (s *Server) onInfo(req *sip.Request, tx sip.ServerTransaction) {
 		return
 	}
 	s.respond(tx, sip.NewResponseFromRequest(req, 200, "OK", nil))
-	c.key(key, byInfo)
+	c.key(key, byInfo) // a key press (DTMF)
 }
 
 // onReinvite changes a call: hold, resume, a new media address or a refresh (RFC 3261 §14.2).
@@ -125,7 +125,7 @@ func (s *Server) onReinvite(req *sip.Request, tx sip.ServerTransaction) {
 	if c == nil {
 		return
 	}
-	res := s.change(c, d, req, tx)
+	res := s.applyChange(c, d, req, tx)
 	if res == nil {
 		return
 	}
@@ -138,9 +138,9 @@ func (s *Server) onReinvite(req *sip.Request, tx sip.ServerTransaction) {
 // onUpdate does the same for an UPDATE (RFC 3311).
 func (s *Server) onUpdate(req *sip.Request, tx sip.ServerTransaction) { s.onReinvite(req, tx) }
 
-// change does what a re-INVITE or UPDATE asks for and returns the answer, or nil if it has refused the
+// applyChange does what a re-INVITE or UPDATE asks for and returns the answer, or nil if it has refused the
 // request.
-func (s *Server) change(c *call, d *dialog, req *sip.Request, tx sip.ServerTransaction) *sip.Response {
+func (s *Server) applyChange(c *call, d *dialog, req *sip.Request, tx sip.ServerTransaction) *sip.Response {
 	timer, ok := readTimer(req, s.cfg.Timers)
 	if !ok {
 		res := sip.NewResponseFromRequest(req, 422, "Session Interval Too Small", nil)
@@ -157,7 +157,7 @@ func (s *Server) change(c *call, d *dialog, req *sip.Request, tx sip.ServerTrans
 	body, err := sdpOf(req)
 	var sess session
 	if body != nil && err == nil {
-		sess, err = c.renegotiate(body, nil)
+		sess, err = c.renegotiate(body, nil) // nil: body is an offer, not an answer to ours
 	}
 	if err != nil {
 		s.refuseSDP(req, tx, err)
@@ -172,7 +172,7 @@ func (s *Server) change(c *call, d *dialog, req *sip.Request, tx sip.ServerTrans
 	case body != nil:
 		setSDP(res, c.local(d).answer(sess))
 	case req.Method == sip.INVITE: // without an offer: we offer, and the ACK brings the answer
-		setSDP(res, c.offerAgain(d))
+		setSDP(res, c.offerAllCodecs(d))
 		c.mu.Lock()
 		c.lateAnswerSeq = req.CSeq().SeqNo
 		c.mu.Unlock()
@@ -199,13 +199,13 @@ func setSDP(m interface {
 	m.SetBody(body)
 }
 
-// answeredLate takes the answer to our offer from an ACK. Exchanges do this when they join two calls.
-func (c *call) answeredLate(ack *sip.Request) {
+// takeAnswerFromAck takes the answer to our offer from an ACK. Exchanges do this when they join two calls.
+func (c *call) takeAnswerFromAck(ack *sip.Request) {
 	body, err := sdpOf(ack)
 	if body == nil || err != nil {
 		return // the call stays unchanged
 	}
-	sess, err := c.takeLaterAnswer(body)
+	sess, err := c.takeMidCallAnswer(body)
 	if err != nil {
 		c.server.counters.BadSDP.Add(1)
 		c.server.deps.Log.Info("telephone: answer in an ACK", "call", c.id, "error", err)
@@ -221,10 +221,10 @@ func (c *call) setHeld(held bool) {
 	c.held = held
 	c.mu.Unlock()
 	if changed {
-		c.hold(held)
+		c.announceHold(held)
 		return
 	}
-	c.server.deps.Events.Held(c, held)
+	c.server.deps.Events.Held(c, held) // even if unchanged, so that other nodes learn of a new address
 }
 
 func (c *call) isOver() bool {
@@ -286,28 +286,28 @@ func (c *call) renegotiate(body []byte, ours []format) (session, error) {
 	if ours != nil {
 		sess.acceptOurTypes(ours)
 	}
-	// The peer gave a host name: keep the known address until media comes from the new port.
+	// The address 0.0.0.0 is the old way to put a call on hold, so keep the known address.
 	if sess.addr.Addr().IsUnspecified() {
 		sess.addr, sess.rtcp = old.addr, old.rtcp
 	}
 	return sess, c.applySession(sess)
 }
 
-// takeLaterAnswer takes the answer to an offer that we made during the call.
-func (c *call) takeLaterAnswer(body []byte) (session, error) {
+// takeMidCallAnswer takes the answer to an offer that we made during the call.
+func (c *call) takeMidCallAnswer(body []byte) (session, error) {
 	return c.renegotiate(body, offerFormats(c.codecs(), c.media.session()))
 }
 
-// repeatOffer offers only what is agreed already.
-func (c *call) repeatOffer(d *dialog) []byte {
+// offerAgreedCodec offers only what is agreed already.
+func (c *call) offerAgreedCodec(d *dialog) []byte {
 	s := c.media.session()
 	s.send, s.recv = true, true
-	return c.local(d).answer(s)
+	return c.local(d).answer(s) // an answer has the same form, and lists just one codec
 }
 
-// offerAgain offers all our codecs, for an INVITE without an offer: the far end may be another telephone now
-// (RFC 6337 §5.1).
-func (c *call) offerAgain(d *dialog) []byte {
+// offerAllCodecs offers all our codecs, for an INVITE without an offer: the far end may be another telephone
+// now (RFC 6337 §5.1).
+func (c *call) offerAllCodecs(d *dialog) []byte {
 	s, l := c.media.session(), c.local(d)
 	if s.out != nil {
 		l.keys = []crypto{*s.out}
@@ -315,8 +315,8 @@ func (c *call) offerAgain(d *dialog) []byte {
 	return l.offer(c.codecs(), s)
 }
 
-// hold tells the seat and the switchboard.
-func (c *call) hold(held bool) {
+// announceHold tells the seat and the switchboard.
+func (c *call) announceHold(held bool) {
 	c.mu.Lock()
 	seat := c.seat
 	if held {
@@ -350,18 +350,19 @@ func (c *call) tick(now time.Time) {
 	if refresh {
 		c.server.background.Go(c.refresh)
 	}
-	c.media.loosen(now)   // accept another port from a quiet peer: a NAT may have changed it
-	at := c.media.at(now) // in ns, like the times below
-	if heard := max(c.media.lastReceived.Load(), c.lastSIP.Load()); at-heard > int64(c.server.cfg.Timers.PeerSilence) {
+	c.media.loosen(now) // accept another port from a quiet peer: a NAT may have changed it
+	nowNs := c.media.at(now)
+	if heard := max(c.media.lastReceived.Load(), c.lastSIP.Load()); nowNs-heard > int64(c.server.cfg.Timers.PeerSilence) {
 		c.server.background.Go(c.ping)
 	}
-	if last := c.lastReport.Load(); at-last > int64(5*time.Second) {
-		c.lastReport.Store(at)
-		c.media.report(now)
+	if last := c.lastReport.Load(); nowNs-last > int64(5*time.Second) {
+		c.lastReport.Store(nowNs)
+		c.media.report(now) // RTCP
 	}
-	if !playing && at-c.media.lastSent.Load() > int64(c.server.cfg.Timers.KeepAlive) {
+	if !playing && nowNs-c.media.lastSent.Load() > int64(c.server.cfg.Timers.KeepAlive) {
 		if f, err := c.server.library.silence(params); err == nil {
-			c.media.frame(new(scratch), f, true, now)
+			const firstFrame = true
+			c.media.frame(new(scratch), f, firstFrame, now)
 		}
 	}
 }
@@ -401,7 +402,7 @@ func (c *call) refresh() {
 	}
 	defer c.changing.Store(false)
 	c.mu.Lock()
-	d, st, over := c.dialog, c.timer, c.state != up
+	d, timer, over := c.dialog, c.timer, c.state != up
 	c.mu.Unlock()
 	if over {
 		return
@@ -409,10 +410,10 @@ func (c *call) refresh() {
 	ctx, cancel := context.WithTimeout(context.Background(), c.server.cfg.Timers.PingTimeout)
 	defer cancel()
 	method := sip.INVITE
-	if st.useUpdate {
+	if timer.useUpdate {
 		method = sip.UPDATE
 	}
-	res, err := c.renew(ctx, d, method)
+	res, err := c.sendRefresh(ctx, d, method)
 	if err != nil {
 		return // the next tick tries again until the session expires
 	}
@@ -424,14 +425,14 @@ func (c *call) refresh() {
 	}
 }
 
-// renew sends a renewal of the call and takes the session timer from its answer. It asks again if the far end
-// wants a longer interval.
-func (c *call) renew(ctx context.Context, d *dialog, method sip.RequestMethod) (*sip.Response, error) {
+// sendRefresh sends a session refresh and takes the session timer from its answer. It asks again if the far
+// end wants a longer interval.
+func (c *call) sendRefresh(ctx context.Context, d *dialog, method sip.RequestMethod) (*sip.Response, error) {
 	for try := 1; ; try++ {
 		c.mu.Lock()
-		st := c.timer
+		timer := c.timer
 		c.mu.Unlock()
-		res, err := c.server.ask(ctx, d, func() *sip.Request { return c.renewal(d, method, st) })
+		res, err := c.server.ask(ctx, d, func() *sip.Request { return c.buildRefresh(d, method, timer) })
 		if err != nil {
 			return nil, err
 		}
@@ -440,14 +441,14 @@ func (c *call) renew(ctx context.Context, d *dialog, method sip.RequestMethod) (
 			c.timer.confirmed(res, c.server.now())
 			c.mu.Unlock()
 		}
-		if !c.tooShort(res) || try == maxAttempts {
+		if !c.intervalTooShort(res) || try == maxAttempts {
 			return res, nil
 		}
 	}
 }
 
-// tooShort reports whether to ask again since the far end wants a longer session interval.
-func (c *call) tooShort(res *sip.Response) bool {
+// intervalTooShort reports whether to ask again since the far end wants a longer session interval.
+func (c *call) intervalTooShort(res *sip.Response) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.timer.tooShort(res)
@@ -456,19 +457,19 @@ func (c *call) tooShort(res *sip.Response) bool {
 // takeRefreshAnswer takes a new media address from the answer to our re-INVITE.
 func (c *call) takeRefreshAnswer(res *sip.Response) {
 	if body, err := sdpOf(res); err == nil && body != nil {
-		if _, err := c.takeLaterAnswer(body); err != nil {
+		if _, err := c.takeMidCallAnswer(body); err != nil {
 			c.server.deps.Log.Info("telephone: answer to a refresh", "call", c.id, "error", err)
 		}
 	}
 }
 
-// renewal builds the request that renews the call as agreed.
-func (c *call) renewal(d *dialog, method sip.RequestMethod, st sessionTimer) *sip.Request {
+// buildRefresh builds the request that refreshes the session as agreed.
+func (c *call) buildRefresh(d *dialog, method sip.RequestMethod, timer sessionTimer) *sip.Request {
 	req := c.server.inDialog(d, method, nextCSeq)
 	req.AppendHeader(sip.NewHeader("Supported", supported))
-	st.ask(req)
+	timer.ask(req) // adds the session timer's headers
 	if method == sip.INVITE {
-		setSDP(req, c.repeatOffer(d))
+		setSDP(req, c.offerAgreedCodec(d))
 	}
 	return req
 }

@@ -53,12 +53,12 @@ func (s *Server) dialUnit(to switchboard.Target) (switchboard.Line, error) {
 			to:   party{"", sip.Uri{Scheme: "sip", User: acc.User, Host: host}},
 		})
 	}
-	c, err := s.outgoing(acc, nil, branches[0].dest.Addr(), switchboard.Target{})
+	c, err := s.newOutgoingCall(acc, nil, branches[0].dest.Addr(), switchboard.Target{})
 	if err != nil {
 		return nil, err
 	}
 	c.caller = switchboard.Caller{Unit: acc.Unit, Name: acc.Name, Digits: acc.User, Addr: branches[0].dest.String()}
-	c.launch(func(ctx context.Context) int { return c.fork(ctx, branches) })
+	c.launch(func(ctx context.Context) int { return c.ringAll(ctx, branches) })
 	return c, nil
 }
 
@@ -83,7 +83,7 @@ func (s *Server) dialTrunk(ctx context.Context, to switchboard.Target) (switchbo
 		}
 		branches = append(branches, b)
 	}
-	c, err := s.outgoing(Account{}, t, hosts[0].Addr(), to)
+	c, err := s.newOutgoingCall(Account{}, t, hosts[0].Addr(), to)
 	if err != nil {
 		return nil, err
 	}
@@ -92,15 +92,15 @@ func (s *Server) dialTrunk(ctx context.Context, to switchboard.Target) (switchbo
 	return c, nil
 }
 
-// outgoing makes the call and counts it. An urgent call may use the capacity that is kept free, and it has no
-// time limit for ringing.
-func (s *Server) outgoing(acc Account, t *trunk, peer netip.Addr, to switchboard.Target) (*call, error) {
+// newOutgoingCall makes the call and counts it. An urgent call may use the capacity that is kept free, and it
+// has no time limit for ringing.
+func (s *Server) newOutgoingCall(acc Account, t *trunk, peer netip.Addr, to switchboard.Target) (*call, error) {
 	c, err := s.newCall(acc, t)
 	if err != nil {
 		return nil, err
 	}
 	c.media.signalAddr = peer
-	c.urgent = to.Patient // a call that may ring without a limit counts as urgent
+	c.urgent = to.Patient // Patient lets a call ring without a limit, and such a call counts as urgent
 	c.automatic = to.Automatic
 	if c.urgent {
 		c.ringCtx, c.cancel = context.WithCancel(context.Background())
@@ -117,28 +117,31 @@ func (s *Server) outgoing(acc Account, t *trunk, peer netip.Addr, to switchboard
 	return c, nil
 }
 
-// launch starts to ring. try returns the status that ended the attempt, or 0 if the call was answered.
+// callAnswered takes the place of a SIP status code when a call was answered.
+const callAnswered = 0
+
+// launch starts to ring. try returns the status that ended the attempt, or callAnswered.
 func (c *call) launch(try func(context.Context) int) {
 	c.server.background.Go(func() {
 		defer c.cancel()
-		if code := try(c.ringCtx); code != 0 {
+		if code := try(c.ringCtx); code != callAnswered {
 			c.finish(causeOf(code), locallyOnly)
 		}
 	})
 }
 
-// fork calls all branches at once and returns 0 or the most telling refusal (RFC 3261 §16.7).
-func (c *call) fork(ctx context.Context, branches []branch) int {
+// ringAll calls all branches at once and returns callAnswered or the most telling refusal (RFC 3261 §16.7).
+func (c *call) ringAll(ctx context.Context, branches []branch) int {
 	var wg sync.WaitGroup
 	codes := make([]int, len(branches))
 	for i, b := range branches {
 		wg.Go(func() { codes[i] = c.ring(ctx, b) })
 	}
 	wg.Wait()
-	best := 0
+	best := 0 // no refusal yet
 	for _, code := range codes {
-		if code == 0 {
-			return 0
+		if code == callAnswered {
+			return callAnswered
 		}
 		if best == 0 || refusalRank(code) < refusalRank(best) {
 			best = code
@@ -147,7 +150,8 @@ func (c *call) fork(ctx context.Context, branches []branch) int {
 	return best
 }
 
-// refusalRank orders refusals: those about the person come before those about a telephone or its connection.
+// refusalRank orders refusals: a lower rank tells the caller more. Refusals about the person come before
+// those about a telephone or its connection.
 func refusalRank(code int) int {
 	switch {
 	case code >= 600: // declined everywhere
@@ -170,17 +174,18 @@ func (c *call) tryInOrder(ctx context.Context, branches []branch) int {
 	for _, b := range branches {
 		code = c.ring(ctx, b)
 		// Only a time-out or a server failure is worth trying the next host.
-		if code != 408 && code != 500 && code != 502 && code != 503 && code != 504 {
+		serverFailed := code == 500 || code == 502 || code == 503 || code == 504
+		if code != sip.StatusRequestTimeout && !serverFailed {
 			return code
 		}
 		if ctx.Err() != nil {
-			return 487
+			return sip.StatusRequestTerminated
 		}
 	}
 	return code
 }
 
-// ring sends one INVITE and follows it to its end. It returns 0 if this branch got the call, or else the
+// ring sends one INVITE and follows it to its end. It returns callAnswered, or else the
 // status that refused it.
 func (c *call) ring(ctx context.Context, b branch) int {
 	d := &dialog{
@@ -189,21 +194,21 @@ func (c *call) ring(ctx context.Context, b branch) int {
 	}
 	c.server.calls.addDialog(d, c)
 	c.server.guard.Hold(b.dest) // exempts the address from strangers' rate limits
-	code := c.attempt(ctx, b, d)
+	code := c.sendInvite(ctx, b, d)
 	c.server.guard.Release(b.dest)
-	if code != 0 {
+	if code != callAnswered {
 		c.server.calls.removeDialog(d)
 	}
 	return code
 }
 
-// attempt sends the INVITE. It sends it again with credentials when challenged, to a new number when
+// sendInvite sends the INVITE. It sends it again with credentials when challenged, to a new number when
 // redirected, with a longer session interval when asked for one, and without SRTP when that was refused.
-func (c *call) attempt(ctx context.Context, b branch, d *dialog) int {
-	secure, proof := d.transport == "TLS", b.trunk.proof()
+func (c *call) sendInvite(ctx context.Context, b branch, d *dialog) int {
+	secure, credentials := d.transport == "TLS", b.trunk.proof()
 	for range maxAttempts {
 		req := c.buildInvite(d, b, secure)
-		proof.Add(req)
+		credentials.Add(req)
 		d.keepCredentials(req)
 		res, tryUDP := c.awaitFinal(ctx, req, d, secure, b)
 		if res != nil {
@@ -214,19 +219,19 @@ func (c *call) attempt(ctx context.Context, b branch, d *dialog) int {
 		switch {
 		case res == nil && tryUDP && ctx.Err() == nil: // TCP has failed: repeat over UDP
 		case res == nil:
-			return 408
+			return sip.StatusRequestTimeout
 		case res.IsSuccess():
-			return 0
-		case c.tooShort(res): // repeat with the longer session interval
+			return callAnswered
+		case c.intervalTooShort(res): // repeat with the longer session interval
 		case sipstack.Challenged(res):
-			if proof.Take(res) != nil {
+			if credentials.Take(res) != nil {
 				return res.StatusCode
 			}
 		case res.IsRedirection():
-			if !c.redirected(res, d, b) {
+			if !c.followRedirect(res, d, b) {
 				return res.StatusCode
 			}
-			proof = b.trunk.proof() // credentials are valid for one number only
+			credentials = b.trunk.proof() // credentials are valid for one number only
 		case res.StatusCode == 488 && secure: // repeat without SRTP
 			secure = false
 		default:
@@ -236,10 +241,10 @@ func (c *call) attempt(ctx context.Context, b branch, d *dialog) int {
 	return 403
 }
 
-// redirected takes the new number from a redirection (RFC 3261 §8.1.3.4) and reports whether to send the
+// followRedirect takes the new number from a redirection (RFC 3261 §8.1.3.4) and reports whether to send the
 // INVITE again. For a trunk the new number is called through the same trunk, whatever host the answer names.
 // For a telephone the switchboard decides.
-func (c *call) redirected(res *sip.Response, d *dialog, b branch) bool {
+func (c *call) followRedirect(res *sip.Response, d *dialog, b branch) bool {
 	to := res.Contact()
 	if to == nil {
 		return false
@@ -324,7 +329,7 @@ func (c *call) awaitFinal(
 					c.sendCancel(req)
 				}
 				gotProvisional = true
-				c.progress(res, d, secure)
+				c.handleProvisional(res, d, secure)
 				continue
 			}
 			overUDP.acknowledge(res)
@@ -343,7 +348,10 @@ func (c *call) awaitFinal(
 			req = overUDP.start("UDP", req, d)
 			firstAnswerDue = afterOrNever(b.answerTimeout)
 		case <-probe.tick:
-			if gotProvisional && !cancelled && !probe.resend(req) {
+			if !gotProvisional || cancelled {
+				continue
+			}
+			if stillThere := probe.resend(req); !stillThere {
 				c.sendCancel(req) // the far end may still be ringing, though it doesn't answer probes
 				tx.Terminate()
 				return nil, false
@@ -380,8 +388,8 @@ func (c *call) handleFinal(tx sip.ClientTransaction, res *sip.Response, d *dialo
 	}
 	if res.IsSuccess() {
 		c.handleSuccess(res, d, secure)
-	} // the stack acknowledges refusals and their repetitions
-	return res
+	}
+	return res // a refusal needs no ACK from us: the SIP stack sends it
 }
 
 // ackAgain acknowledges each repetition of the 200, since our ACK was lost (RFC 3261 §13.2.2.4). The
@@ -392,7 +400,7 @@ func (s *Server) ackAgain(tx sip.ClientTransaction, d *dialog) {
 		if !res.IsSuccess() || !sipstack.Complete(res) {
 			return
 		}
-		answered, hangUp := d.fork(res)
+		answered, hangUp := d.fork(res) // the dialog of the telephone that sent this 200
 		if answered == nil {
 			return
 		}
@@ -421,8 +429,8 @@ func (c *call) sendCancel(invite *sip.Request) {
 	})
 }
 
-// progress reports that the far end rings. A 183 may bring early media.
-func (c *call) progress(res *sip.Response, d *dialog, secure bool) {
+// handleProvisional reports that the far end rings. A 183 may bring early media.
+func (c *call) handleProvisional(res *sip.Response, d *dialog, secure bool) {
 	if res.StatusCode < 180 {
 		return
 	}

@@ -332,7 +332,7 @@ func TestATrunkKeepsToTheHostThatAnswers(t *testing.T) {
 	if got := x.targets(t.Context()); !slices.Equal(got, []netip.AddrPort{second, first}) {
 		t.Errorf("calls go to %v", got)
 	}
-	if got := x.inOrder(); !slices.Equal(got, []netip.AddrPort{first, second}) {
+	if got := x.addrsInConfigOrder(); !slices.Equal(got, []netip.AddrPort{first, second}) {
 		t.Errorf("checks go to %v, want the configured order", got)
 	}
 }

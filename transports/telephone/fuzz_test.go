@@ -25,7 +25,7 @@ func FuzzSDP(f *testing.F) {
 		if s.in != nil {
 			s.out = s.in
 		}
-		_ = new(media).protect(s)
+		_ = new(media).useSRTPKeys(s)
 		_ = local{addr: netip.MustParseAddrPort("192.0.2.1:30000")}.answer(s)
 	})
 }

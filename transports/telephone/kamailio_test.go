@@ -128,7 +128,7 @@ func (o *kamailioTest) callIn() {
 	o.change(c, "hold", "held")
 	o.change(c, "resume", "resumed")
 	res, err := o.server.ask(o.ctx, c.dialog, func() *sip.Request {
-		return c.renewal(c.dialog, sip.INVITE, sessionTimer{})
+		return c.buildRefresh(c.dialog, sip.INVITE, sessionTimer{})
 	})
 	if err != nil || !res.IsSuccess() {
 		o.Errorf("our re-INVITE: %v, %v", res, err)

@@ -31,32 +31,32 @@ type media struct {
 	signalAddr netip.Addr
 	sink       receiver
 
-	splicer voice.Splicer // belongs to the goroutine that reads RTP
+	splicer voice.Splicer // keeps the numbering continuous; only for the goroutine that reads RTP
 
 	epoch        time.Time
 	lastReceived atomic.Int64 // time of the last RTP or RTCP, in ns since epoch
 	lastSent     atomic.Int64 // time of the last RTP sent, in ns since epoch
 
-	mu     sync.Mutex // guards everything below, and keeps the socket open while it sends
-	closed bool
-	ready  bool
-	agreed session
-	out    sender
+	mu         sync.Mutex // guards everything below, and keeps the socket open while it sends
+	closed     bool
+	negotiated bool // agreed is set
+	agreed     session
+	sender     sender
 	// Where packets go: the latched source, or before that the described address.
 	peer            netip.AddrPort
 	peerSentAt      int64 // time of the last RTP from peer, in ns since epoch
 	latched         bool
-	locked          bool // the kernel drops packets from other sources
-	loose           bool // nothing has come for a while, so another port of the same address may continue
-	ssrc            uint32
+	kernelFilters   bool   // the kernel drops packets from other sources
+	loose           bool   // nothing has come for a while, so another port of the same address may continue
+	ssrc            uint32 // with seq and ts, for the RTP packets that we send
 	seq             uint16
 	ts              uint32
-	src             stream
+	forwarded       stream
 	srtpIn, srtpOut *srtpPair
 	speechType      uint8    // payload type of the last speech
 	recoder         *recoder // set while the speech to send comes in another codec
 	stats           mediaStats
-	nonSpeech       uint16 // received packets without speech, which took numbers of its sequence
+	nonSpeech       uint16 // count of received key presses and comfort noise, which use up sequence numbers
 }
 
 // stream is the position in the stream that is being forwarded.
@@ -71,7 +71,7 @@ type mediaStats struct {
 	peerSSRC        uint32
 	highest         uint32 // highest sequence number received, counting wrap-arounds
 	received        uint32
-	base            uint32 // first sequence number received
+	firstSeq        uint32 // first sequence number received
 }
 
 // receiver gets what the far end sends. A packet is valid only until the method returns.
@@ -94,7 +94,7 @@ func newMedia(p *ports, c *Counters, now func() time.Time, rnd func() uint64) (*
 	r := rnd()
 	return &media{
 		epoch:    now().Add(-time.Hour), // so that 0 means long ago
-		counters: c, now: now, ports: p, rtp: rtp, rtcp: rtcp, out: out,
+		counters: c, now: now, ports: p, rtp: rtp, rtcp: rtcp, sender: out,
 		port: rtp.LocalAddr().(*net.UDPAddr).AddrPort().Port(), ssrc: uint32(r), seq: uint16(r>>32) & 0x7fff, ts: uint32(rnd()),
 	}, nil
 }
@@ -117,17 +117,17 @@ func (m *media) apply(s session) error {
 	if m.closed {
 		return net.ErrClosed
 	}
-	if err := m.protect(s); err != nil {
+	if err := m.useSRTPKeys(s); err != nil {
 		return err
 	}
 	s.addr, s.rtcp = m.withHost(s.addr), m.withHost(s.rtcp)
-	if !m.ready || s.addr != m.agreed.addr {
+	if !m.negotiated || s.addr != m.agreed.addr {
 		m.unlatch(s.addr)
 	}
 	if m.agreed.codec != s.codec {
-		m.src.running = false
+		m.forwarded.running = false
 	}
-	m.agreed, m.ready = s, true
+	m.agreed, m.negotiated = s, true
 	return nil
 }
 
@@ -143,34 +143,35 @@ func (m *media) withHost(a netip.AddrPort) netip.AddrPort {
 // unlatch accepts speech from every permitted source again, and sends to the described address until some
 // comes. The caller holds the lock.
 func (m *media) unlatch(to netip.AddrPort) {
-	if m.locked {
-		m.out.unlock()
+	if m.kernelFilters {
+		m.sender.unlock()
 	}
-	m.latched, m.loose, m.locked = false, false, false
+	m.latched, m.loose, m.kernelFilters = false, false, false
 	m.peer = to
-	m.out.aim(to)
+	m.sender.aim(to) // sets the destination
 }
 
-// signalled says that signalling, and so speech, comes from another address now.
-func (m *media) signalled(from netip.Addr) {
+// setSignalAddr says that signalling, and so speech, comes from another address now.
+func (m *media) setSignalAddr(from netip.Addr) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.signalAddr != from && m.ready && !m.closed {
+	if m.signalAddr != from && m.negotiated && !m.closed {
 		m.unlatch(m.agreed.addr)
 	}
 	m.signalAddr = from
 }
 
-// protect starts to use a session's SRTP keys, if it has any. The caller holds the lock.
-func (m *media) protect(s session) error {
+// useSRTPKeys starts to use a session's SRTP keys, if it has any. The caller holds the lock.
+func (m *media) useSRTPKeys(s session) error {
 	if s.in == nil || s.out == nil {
 		return nil
 	}
-	in, err := m.srtpIn.rekey(*s.in, true)
+	const inbound, outbound = true, false
+	in, err := m.srtpIn.rekey(*s.in, inbound)
 	if err != nil {
 		return err
 	}
-	out, err := m.srtpOut.rekey(*s.out, false)
+	out, err := m.srtpOut.rekey(*s.out, outbound)
 	if err != nil {
 		return err
 	}
@@ -237,40 +238,40 @@ func (m *media) handleDatagram(b []byte, src netip.AddrPort, p *voice.Packet) {
 			return
 		}
 	}
-	r, ok := parseRTP(b)
-	f, agreed := m.agreed.format(r.pt)
-	knownType := agreed || r.pt == comfortNoise
-	if !ok || len(r.payload) > codec.MaxPayload || !knownType {
+	packet, ok := parseRTP(b)
+	f, isAgreedType := m.agreed.format(packet.pt)
+	knownType := isAgreedType || packet.pt == comfortNoise
+	if !ok || len(packet.payload) > codec.MaxPayload || !knownType {
 		m.mu.Unlock()
 		m.counters.BadRTP.Add(1)
 		return
 	}
 	now := m.now()
 	m.latchTo(src, m.at(now))
-	speech := agreed && !f.event
-	if newest := m.stats.take(r); newest && !speech {
+	isSpeech := isAgreedType && !f.event
+	if newest := m.stats.countReceived(packet); newest && !isSpeech {
 		m.nonSpeech++
 	}
-	if speech && r.pt != m.speechType {
-		m.speechType, r.marker = r.pt, true // another codec may have another clock
+	if isSpeech && packet.pt != m.speechType {
+		m.speechType, packet.marker = packet.pt, true // another codec may have another clock
 	}
 	// Close the gaps in the sequence, or listeners would take a key press for lost speech and conceal it.
-	recv, seq := m.agreed.recv, r.seq-m.nonSpeech
+	recv, seq := m.agreed.recv, packet.seq-m.nonSpeech
 	m.mu.Unlock()
 
 	m.lastReceived.Store(m.at(now))
 	m.counters.PacketsIn.Add(1)
 	switch {
-	case f.event:
-		e, ok := parseEvent(r.payload)
+	case f.event: // a key press (RFC 4733)
+		e, ok := parseEvent(packet.payload)
 		if !ok {
 			m.counters.BadEvent.Add(1)
 			return
 		}
-		m.sink.event(e, r.time)
-	case recv && speech && len(r.payload) > 0:
-		*p = voice.Packet{Codec: f.id, Marker: r.marker, Seq: seq, Time: r.time, Payload: r.payload, Arrived: now}
-		if m.splicer.Splice(p, r.ssrc) {
+		m.sink.event(e, packet.time)
+	case recv && isSpeech && len(packet.payload) > 0:
+		*p = voice.Packet{Codec: f.id, Marker: packet.marker, Seq: seq, Time: packet.time, Payload: packet.payload, Arrived: now}
+		if m.splicer.Splice(p, packet.ssrc) {
 			m.sink.audio(p)
 		}
 	}
@@ -286,7 +287,7 @@ const quietTime = 2 * time.Second
 // accepts reports whether to accept media from src. Once latched, that is only the latched source; before, it
 // is the described address or the one that signalling comes from. The caller holds the lock.
 func (m *media) accepts(src netip.AddrPort) bool {
-	if !m.ready || m.closed {
+	if !m.negotiated || m.closed {
 		return false
 	}
 	if m.latched {
@@ -308,7 +309,8 @@ func (m *media) latchTo(src netip.AddrPort, at int64) {
 		return
 	}
 	m.latched, m.loose, m.peer = true, false, src
-	m.locked = m.out.lock(src) == nil
+	err := m.sender.lock(src) // connects the socket to src
+	m.kernelFilters = err == nil
 }
 
 // loosen opens the socket to other ports again once the peer has been quiet for a while.
@@ -318,18 +320,20 @@ func (m *media) loosen(now time.Time) {
 	if !m.latched || m.loose || m.closed || !m.quiet(now) {
 		return
 	}
-	if m.locked {
-		m.out.unlock()
-		m.out.aim(m.peer)
+	if m.kernelFilters {
+		m.sender.unlock()
+		m.sender.aim(m.peer)
 	}
-	m.loose, m.locked = true, false
+	m.loose, m.kernelFilters = true, false
 }
 
-// take counts a packet and reports whether it is the newest.
-func (s *mediaStats) take(r rtpPacket) (newest bool) {
-	restarted := int16(r.seq-uint16(s.highest)) < 0 && !voice.Late(r.seq, uint16(s.highest))
+// countReceived counts a packet and reports whether it is the newest.
+func (s *mediaStats) countReceived(r rtpPacket) (newest bool) {
+	// A number too far back for a late packet means that the peer has restarted its numbering.
+	behind := int16(r.seq-uint16(s.highest)) < 0
+	restarted := behind && !voice.Late(r.seq, uint16(s.highest))
 	if s.received == 0 || s.peerSSRC != r.ssrc || restarted {
-		*s = mediaStats{packets: s.packets, octets: s.octets, peerSSRC: r.ssrc, base: uint32(r.seq), highest: uint32(r.seq)}
+		*s = mediaStats{packets: s.packets, octets: s.octets, peerSSRC: r.ssrc, firstSeq: uint32(r.seq), highest: uint32(r.seq)}
 		newest = true
 	}
 	if d := int16(r.seq - uint16(s.highest)); d > 0 {
@@ -355,7 +359,7 @@ func (m *media) readRTCP() {
 		src = sipstack.Canonical(src)
 		m.mu.Lock()
 		fromLatched := m.latched && src.Addr() == m.peer.Addr()
-		ok := m.ready && (src.Addr() == m.agreed.rtcp.Addr() || src.Addr() == m.signalAddr || fromLatched)
+		ok := m.negotiated && (src.Addr() == m.agreed.rtcp.Addr() || src.Addr() == m.signalAddr || fromLatched)
 		m.mu.Unlock()
 		if !ok {
 			m.counters.ForeignRTP.Add(1)

@@ -30,7 +30,7 @@ func TestAKeyIsNoGapInTheSpeech(t *testing.T) {
 	const speech, keys = 8, 101
 	from := netip.MustParseAddrPort("127.0.0.2:4000")
 	rec := &seqRecorder{}
-	m := &media{counters: &Counters{}, now: time.Now, sink: rec, ready: true, latched: true, peer: from,
+	m := &media{counters: &Counters{}, now: time.Now, sink: rec, negotiated: true, latched: true, peer: from,
 		agreed: session{codec: codec.PCMA, pt: speech, event: keys, hasEvent: true, recv: true}}
 	var p voice.Packet
 	for _, x := range []struct {

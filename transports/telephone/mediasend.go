@@ -27,7 +27,7 @@ type scratch struct {
 func (m *media) forward(p *voice.Packet, buf *scratch, n int, now time.Time) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if !m.ready || m.closed || !m.agreed.send {
+	if !m.negotiated || m.closed || !m.agreed.send {
 		return
 	}
 	if p.Codec != m.agreed.codec {
@@ -35,18 +35,18 @@ func (m *media) forward(p *voice.Packet, buf *scratch, n int, now time.Time) {
 		return
 	}
 	step, advance := uint16(1), uint32(0) // of our sequence number and our timestamp
-	marker := !m.src.running || p.Marker
+	marker := !m.forwarded.running || p.Marker
 	if !marker {
-		if voice.Late(p.Seq, m.src.seq) { // newer packets have been sent
+		if voice.Late(p.Seq, m.forwarded.seq) { // newer packets have been sent
 			return
 		}
-		step, advance = p.Seq-m.src.seq, p.Time-m.src.time
+		step, advance = p.Seq-m.forwarded.seq, p.Time-m.forwarded.time
 		marker = step > maxSeqJump || advance > maxTimeJump
 	}
 	if marker {
 		step, advance = 1, m.elapsed(now)
 	}
-	m.src = stream{running: true, seq: p.Seq, time: p.Time}
+	m.forwarded = stream{running: true, seq: p.Seq, time: p.Time}
 	m.emit(buf, n, marker, step, advance, now)
 }
 
@@ -73,7 +73,7 @@ func (m *media) emit(buf *scratch, n int, marker bool, step uint16, advance uint
 			return
 		}
 	}
-	if !m.out.send(b) {
+	if !m.sender.send(b) {
 		m.counters.SendFailed.Add(1)
 	}
 	m.lastSent.Store(m.at(now))
@@ -86,10 +86,10 @@ func (m *media) emit(buf *scratch, n int, marker bool, step uint16, advance uint
 func (m *media) frame(buf *scratch, payload []byte, first bool, now time.Time) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if !m.ready || m.closed || !m.agreed.send {
+	if !m.negotiated || m.closed || !m.agreed.send {
 		return
 	}
-	m.src.running = false
+	m.forwarded.running = false
 	n := copy(buf.plain[rtpHeader:], payload)
 	advance := uint32(m.agreed.codec.Clock() / framesPerSecond)
 	if first {
@@ -101,7 +101,7 @@ func (m *media) frame(buf *scratch, payload []byte, first bool, now time.Time) {
 // resetStream makes the next forwarded packet start a new stream.
 func (m *media) resetStream() {
 	m.mu.Lock()
-	m.src.running = false
+	m.forwarded.running = false
 	m.mu.Unlock()
 }
 
@@ -109,7 +109,7 @@ func (m *media) resetStream() {
 func (m *media) report(now time.Time) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if !m.ready || m.closed {
+	if !m.negotiated || m.closed {
 		return
 	}
 	sinceSent := m.at(now) - m.lastSent.Load()
@@ -118,7 +118,7 @@ func (m *media) report(now time.Time) {
 		rtpTime: m.ts + uint32(sinceSent*int64(m.agreed.codec.Clock())/int64(time.Second)),
 		highest: m.stats.highest, sent: m.stats.packets > 0, heard: m.stats.received > 0,
 	}
-	if expected := m.stats.highest - m.stats.base + 1; r.heard && expected > m.stats.received {
+	if expected := m.stats.highest - m.stats.firstSeq + 1; r.heard && expected > m.stats.received {
 		r.lost = expected - m.stats.received
 	}
 	b := r.append(make([]byte, 0, 128))
@@ -129,7 +129,7 @@ func (m *media) report(now time.Time) {
 		}
 	}
 	if m.agreed.mux { // RTCP shares the RTP port
-		m.out.send(b)
+		m.sender.send(b)
 		return
 	}
 	to := m.agreed.rtcp

@@ -246,7 +246,7 @@ func TestATelephoneThatStillRingsDoesNotTakeSpeechAway(t *testing.T) {
 	late := sip.NewResponse(183, "Session Progress")
 	setSDP(late, []byte(sdpWith(5000, "8")))
 	c := line.(*call)
-	c.progress(late, &dialog{}, false)
+	c.handleProvisional(late, &dialog{}, false)
 	if port := c.media.session().addr.Port(); port != 4000 {
 		t.Errorf("speech goes to port %d", port)
 	}

@@ -186,7 +186,7 @@ func FuzzRequest(f *testing.F) {
 
 func TestRingingWithoutAToHeaderIsIgnored(t *testing.T) {
 	c := &call{server: &Server{}, state: ringing}
-	c.progress(sip.NewResponse(180, "Ringing"), &dialog{}, false)
+	c.handleProvisional(sip.NewResponse(180, "Ringing"), &dialog{}, false)
 	if n := c.server.counters.Malformed.Load(); c.early || n != 1 {
 		t.Errorf("early: %v; %d answers are counted as malformed", c.early, n)
 	}

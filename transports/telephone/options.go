@@ -19,8 +19,8 @@ func (t *trunk) sendOptions(ctx context.Context, d *dialog) (err error) {
 		t.options.due = true
 		return nil
 	}
-	for _, a := range t.inOrder() {
-		t.address(d, a) // directs the dialog to this one of the exchange's addresses
+	for _, a := range t.addrsInConfigOrder() {
+		t.directTo(d, a) // directs the dialog to this one of the exchange's addresses
 		try, cancel := context.WithTimeout(ctx, t.server.cfg.Timers.PingTimeout)
 		_, err = t.server.roundTrip(try, t.server.inDialog(d, sip.OPTIONS, nextCSeq))
 		cancel()

@@ -45,12 +45,12 @@ func (m *media) recode(p *voice.Packet, now time.Time) {
 		}
 		m.recoder = r
 	}
-	startsStream := !m.src.running || p.Marker
-	if !startsStream && voice.Late(p.Seq, m.src.seq) {
+	startsStream := !m.forwarded.running || p.Marker
+	if !startsStream && voice.Late(p.Seq, m.forwarded.seq) {
 		return
 	}
-	startsStream = startsStream || p.Seq-m.src.seq > maxSeqJump
-	m.src = stream{running: true, seq: p.Seq, time: p.Time}
+	startsStream = startsStream || p.Seq-m.forwarded.seq > maxSeqJump
+	m.forwarded = stream{running: true, seq: p.Seq, time: p.Time}
 	if !r.decode(p, startsStream) {
 		m.counters.SendFailed.Add(1)
 		return

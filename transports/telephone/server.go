@@ -203,7 +203,7 @@ func (s *Server) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	for _, t := range s.trunks {
-		if !t.needsNames() { // its hosts are IP addresses, so this doesn't wait for DNS
+		if !t.needsDNS() { // its hosts are IP addresses, so this doesn't wait for DNS
 			t.resolve(ctx) // otherwise its first call could be taken for a stranger's
 		}
 	}

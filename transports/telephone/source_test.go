@@ -26,7 +26,7 @@ func TestSpeechGoesOnAfterItsSourceChanges(t *testing.T) {
 	}{"a new SSRC": {2, 8000}, "a new SSRC with near numbers": {2, 30}, "one source counts anew": {1, 500}} {
 		for _, talker := range []session{{codec: codec.PCMA, pt: 8, recv: true}, {codec: codec.PCMU, pt: 0, recv: true}} {
 			o, to := legs(t, farEnds(t, 1), false)
-			m := &media{counters: &Counters{}, now: time.Now, ready: true, latched: true, peer: from, agreed: talker}
+			m := &media{counters: &Counters{}, now: time.Now, negotiated: true, latched: true, peer: from, agreed: talker}
 			m.sink = &forwarder{outlet: o, to: to}
 			send50 := func(ssrc uint32, first uint16) {
 				for seq := first; seq != first+50; seq++ {

@@ -34,7 +34,7 @@ type carriedCall struct {
 	Target    string         `json:"target"`
 	Routes    []string       `json:"routes,omitempty"`
 	Transport string         `json:"transport"`
-	Hop       netip.AddrPort `json:"hop"`
+	Hop       netip.AddrPort `json:"hop"` // where our requests go
 	Contact   string         `json:"contact"`
 	LocalSeq  uint32         `json:"local_seq"`
 	RemoteSeq uint32         `json:"remote_seq"`
@@ -44,8 +44,8 @@ type carriedCall struct {
 	Payload  uint8          `json:"payload"`
 	Events   *uint8         `json:"events,omitempty"` // payload type of telephone-events
 	Clock    int            `json:"clock,omitempty"`  // clock of telephone-events
-	Media    netip.AddrPort `json:"media"`
-	Control  netip.AddrPort `json:"control"`
+	Media    netip.AddrPort `json:"media"`            // the telephone's RTP address
+	Control  netip.AddrPort `json:"control"`          // the telephone's RTCP address
 	Mux      bool           `json:"mux,omitempty"`
 	Lines    []string       `json:"lines,omitempty"`    // the SDP's media lines, each in refused form (port 0)
 	Line     int            `json:"line,omitempty"`     // which of them is the speech
@@ -58,7 +58,8 @@ type carriedParty struct {
 	URI  string `json:"uri"`
 }
 
-// carryParty leaves out a name in GBK, which JSON can't carry. Only tags identify a dialog, not names.
+// carryParty leaves out a name that isn't UTF-8, such as Chinese in GBK, since JSON can't carry it. That is
+// harmless: tags identify a dialog, not names.
 func carryParty(p party) carriedParty {
 	if !utf8.ValidString(p.name) {
 		p.name = ""
@@ -75,37 +76,38 @@ const (
 	maxCarried    = 8192 // octets
 )
 
-// Carry implements switchboard.Carrier. It returns "" for calls that no other node can continue: those of a trunk,
-// whose far end knows only this node's address, and those over TLS or through a NAT, where the telephone
-// answers only the connection that it opened itself.
+// Carry implements switchboard.Carrier. It returns the call as JSON for TakeUp, or "" if no other node can
+// continue it: a trunk knows only this node's address, and a telephone over TLS or behind a NAT answers only
+// the connection that it opened itself.
 func (c *call) Carry() string {
 	c.mu.Lock()
-	d, st := c.dialog, carriedCall{Unit: c.account.Unit, Addr: c.caller.Addr, Origin: c.origin,
+	d := c.dialog
+	state := carriedCall{Unit: c.account.Unit, Addr: c.caller.Addr, Origin: c.origin,
 		Interval: int64(c.timer.interval / time.Second)}
-	st.Login = c.login
+	state.Login = c.login
 	portable := c.state == up && c.trunk == nil && !c.secure && d != nil
 	c.mu.Unlock()
 	if !portable {
 		return ""
 	}
 	s := c.media.session()
-	st.Codec, st.Payload = s.codec, s.pt
-	st.Media, st.Control, st.Mux = s.addr, s.rtcp, s.mux
-	st.Lines, st.Line = s.media, s.index
+	state.Codec, state.Payload = s.codec, s.pt
+	state.Media, state.Control, state.Mux = s.addr, s.rtcp, s.mux
+	state.Lines, state.Line = s.media, s.index
 	if f, ok := s.format(s.event); ok && s.hasEvent {
-		st.Events, st.Clock = &f.pt, f.clock
+		state.Events, state.Clock = &f.pt, f.clock
 	}
 	d.mu.Lock()
-	st.CallID, st.LocalTag, st.RemoteTag, st.Contact = d.callID, d.localTag, d.remoteTag, d.contact
-	st.Local, st.Remote = carryParty(d.local), carryParty(d.remote)
-	st.Target, st.Routes = d.target.String(), d.routes
-	st.Transport, st.Hop = d.transport, d.dest
-	st.LocalSeq, st.RemoteSeq = d.localSeq, d.remoteSeq
+	state.CallID, state.LocalTag, state.RemoteTag, state.Contact = d.callID, d.localTag, d.remoteTag, d.contact
+	state.Local, state.Remote = carryParty(d.local), carryParty(d.remote)
+	state.Target, state.Routes = d.target.String(), d.routes
+	state.Transport, state.Hop = d.transport, d.dest
+	state.LocalSeq, state.RemoteSeq = d.localSeq, d.remoteSeq
 	d.mu.Unlock()
-	if _, err := c.server.restoreDialog(st); err != nil { // a trial of what the other node would do
+	if _, err := c.server.restoreDialog(state); err != nil { // a trial of what the other node would do
 		return ""
 	}
-	data, err := json.Marshal(st)
+	data, err := json.Marshal(state)
 	if err != nil || len(data) > maxCarried {
 		return ""
 	}
@@ -113,29 +115,29 @@ func (c *call) Carry() string {
 }
 
 // restoreDialog rebuilds the dialog if the telephone can be reached from here.
-func (s *Server) restoreDialog(st carriedCall) (*dialog, error) {
-	d := &dialog{callID: st.CallID, localTag: st.LocalTag, remoteTag: st.RemoteTag, routes: st.Routes,
-		transport: st.Transport, dest: st.Hop, contact: st.Contact,
-		localSeq: st.LocalSeq + seqMargin, remoteSeq: st.RemoteSeq}
-	d.local.name, d.remote.name = st.Local.Name, st.Remote.Name
+func (s *Server) restoreDialog(state carriedCall) (*dialog, error) {
+	d := &dialog{callID: state.CallID, localTag: state.LocalTag, remoteTag: state.RemoteTag, routes: state.Routes,
+		transport: state.Transport, dest: state.Hop, contact: state.Contact,
+		localSeq: state.LocalSeq + seqMargin, remoteSeq: state.RemoteSeq}
+	d.local.name, d.remote.name = state.Local.Name, state.Remote.Name
 	for _, u := range []struct {
 		text string
 		into *sip.Uri
-	}{{st.Local.URI, &d.local.uri}, {st.Remote.URI, &d.remote.uri}, {st.Target, &d.target}} {
+	}{{state.Local.URI, &d.local.uri}, {state.Remote.URI, &d.remote.uri}, {state.Target, &d.target}} {
 		if err := sip.ParseUri(u.text, u.into); err != nil {
 			return nil, fusion.E(fusion.BadRequest, "bad_dialog", "%q: %v", u.text, err)
 		}
 	}
 	identified := d.callID != "" && d.localTag != "" && d.remoteTag != ""
-	hasMedia := st.Media.IsValid() && st.Control.IsValid()
-	if !identified || !hasMedia || st.LocalSeq > 1<<30 { // CSeq needs room to grow below 2^31
+	hasMedia := state.Media.IsValid() && state.Control.IsValid()
+	if !identified || !hasMedia || state.LocalSeq > 1<<30 { // CSeq needs room to grow below 2^31
 		return nil, fusion.E(fusion.BadRequest, "bad_dialog", "it is not whole")
 	}
-	viaProxy := len(st.Routes) > 0 && st.Hop.IsValid() // then we send to that proxy, too
-	if viaProxy && st.Transport == "UDP" && s.udp != nil {
+	viaProxy := len(state.Routes) > 0 && state.Hop.IsValid() // then we send to that proxy, too
+	if viaProxy && state.Transport == "UDP" && s.udp != nil {
 		return d, nil
 	}
-	b, ok := s.remoteBinding(st.Unit, Contact{URI: st.Target, Transport: st.Transport, Flow: st.Hop})
+	b, ok := s.remoteBinding(state.Unit, Contact{URI: state.Target, Transport: state.Transport, Flow: state.Hop})
 	if !ok {
 		return nil, fusion.E(fusion.CutOff, "not_reachable", "the telephone answers its own server only")
 	}
@@ -143,12 +145,12 @@ func (s *Server) restoreDialog(st carriedCall) (*dialog, error) {
 	return d, nil
 }
 
-func (st carriedCall) session() session {
-	s := session{codec: st.Codec, pt: st.Payload, addr: st.Media, rtcp: st.Control, mux: st.Mux,
-		send: true, recv: true, media: st.Lines, index: st.Line}
-	if st.Events != nil {
-		s.event, s.hasEvent = *st.Events, true
-		s.inbound = []format{{pt: s.event, event: true, clock: cmp.Or(st.Clock, 8000)}}
+func (state carriedCall) session() session {
+	s := session{codec: state.Codec, pt: state.Payload, addr: state.Media, rtcp: state.Control, mux: state.Mux,
+		send: true, recv: true, media: state.Lines, index: state.Line}
+	if state.Events != nil {
+		s.event, s.hasEvent = *state.Events, true
+		s.inbound = []format{{pt: s.event, event: true, clock: cmp.Or(state.Clock, 8000)}}
 	}
 	return s
 }
@@ -156,18 +158,18 @@ func (st carriedCall) session() session {
 // TakeUp continues a line of another node (switchboard.Carrier). It returns when the telephone has agreed. After an
 // error the call is over.
 func (s *Server) TakeUp(ctx context.Context, carried string) (switchboard.Line, error) {
-	var st carriedCall
+	var state carriedCall
 	if len(carried) > maxCarried {
 		return nil, fusion.E(fusion.BadRequest, "bad_dialog", "%d octets", len(carried))
 	}
-	if err := json.Unmarshal([]byte(carried), &st); err != nil {
+	if err := json.Unmarshal([]byte(carried), &state); err != nil {
 		return nil, fusion.E(fusion.BadRequest, "bad_dialog", "%v", err)
 	}
-	acc, ok := s.deps.Accounts.ByUnit(st.Unit)
-	if !ok || (st.Login != "" && st.Login != loginOf(acc)) { // deleted, or its password has changed
+	acc, ok := s.deps.Accounts.ByUnit(state.Unit)
+	if !ok || (state.Login != "" && state.Login != loginOf(acc)) { // deleted, or its password has changed
 		return nil, fusion.E(fusion.NotFound, "extension_unknown", "")
 	}
-	d, err := s.restoreDialog(st)
+	d, err := s.restoreDialog(state)
 	if err != nil {
 		return nil, err
 	}
@@ -175,22 +177,22 @@ func (s *Server) TakeUp(ctx context.Context, carried string) (switchboard.Line, 
 	if err != nil {
 		return nil, err
 	}
-	c.caller = switchboard.Caller{Unit: acc.Unit, Name: acc.Name, Digits: acc.User, Addr: st.Addr}
+	c.caller = switchboard.Caller{Unit: acc.Unit, Name: acc.Name, Digits: acc.User, Addr: state.Addr}
 	c.media.signalAddr = d.dest.Addr()
 	c.state, c.adopted = up, true
-	c.dialog, c.origin = d, st.Origin
-	c.timer.interval, c.timer.weRefresh = time.Duration(st.Interval)*time.Second, true
+	c.dialog, c.origin = d, state.Origin
+	c.timer.interval, c.timer.weRefresh = time.Duration(state.Interval)*time.Second, true
 	c.timer.refreshed(s.now())
 	if !s.calls.admit(c, s.cfg.Limits, s.registrar.isDuty(acc.Unit)) {
 		c.media.close()
 		return nil, fusion.E(fusion.Busy, "calls_full", "")
 	}
-	s.guard.Hold(d.dest)
+	s.guard.Hold(d.dest) // exempts the address from strangers' rate limits
 	s.calls.addDialog(d, c)
 	c.lastSIP.Store(c.media.at(s.now()))
 	c.media.start(c)
-	if err = c.applySession(st.session()); err == nil {
-		err = c.claim(ctx, d)
+	if err = c.applySession(state.session()); err == nil {
+		err = c.redirectHere(ctx, d)
 	}
 	if err != nil {
 		c.finish(switchboard.Moved, locallyOnly)
@@ -200,9 +202,9 @@ func (s *Server) TakeUp(ctx context.Context, carried string) (switchboard.Line, 
 	return c, nil
 }
 
-// claim makes the telephone send to this node from now on. If the telephone is changing the call at the same
-// moment, it waits a random time and tries again (RFC 3261 §14.1).
-func (c *call) claim(ctx context.Context, d *dialog) error {
+// redirectHere makes the telephone send to this node from now on. If the telephone is changing the call at
+// the same moment, it waits a random time and tries again (RFC 3261 §14.1).
+func (c *call) redirectHere(ctx context.Context, d *dialog) error {
 	c.changing.Store(true)
 	defer c.changing.Store(false)
 	for range takeUpTries {
@@ -211,7 +213,7 @@ func (c *call) claim(ctx context.Context, d *dialog) error {
 		case err != nil:
 			return fusion.E(fusion.CutOff, "no_answer", "%v", err)
 		case res.IsSuccess():
-			return c.takeClaimAnswer(res)
+			return c.takeRedirectAnswer(res)
 		case res.StatusCode != sip.StatusRequestPending:
 			return fusion.E(fusion.Conflict, "call_over", "%d %s", res.StatusCode, res.Reason)
 		}
@@ -230,16 +232,16 @@ func (c *call) claim(ctx context.Context, d *dialog) error {
 func (c *call) sendReinvite(ctx context.Context, d *dialog) (*sip.Response, error) {
 	ctx, cancel := context.WithTimeout(ctx, takeUpTimeout)
 	defer cancel()
-	return c.renew(ctx, d, sip.INVITE)
+	return c.sendRefresh(ctx, d, sip.INVITE)
 }
 
-// takeClaimAnswer takes the answer to our re-INVITE. If the telephone had us on hold, that continues.
-func (c *call) takeClaimAnswer(res *sip.Response) error {
+// takeRedirectAnswer takes the answer to our re-INVITE. If the telephone had us on hold, that continues.
+func (c *call) takeRedirectAnswer(res *sip.Response) error {
 	body, err := sdpOf(res)
 	if err != nil {
 		return err
 	}
-	sess, err := c.takeLaterAnswer(body)
+	sess, err := c.takeMidCallAnswer(body)
 	if err != nil {
 		return err
 	}

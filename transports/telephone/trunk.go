@@ -27,12 +27,12 @@ type trunk struct {
 	cfg        Trunk
 	registered atomic.Bool
 
-	mu         sync.Mutex
-	addrs      []netip.AddrPort             // addresses of all hosts, the one in use first
-	found      map[string][]netip.AddrPort  // the last known addresses of each host
-	refusedTCP map[netip.AddrPort]time.Time // addresses that refused TCP for long requests, and when
-	fault      fault
-	lastOutage outage
+	mu          sync.Mutex
+	addrs       []netip.AddrPort             // addresses of all hosts, the one in use first
+	addrsByHost map[string][]netip.AddrPort  // the last known addresses of each host
+	refusedTCP  map[netip.AddrPort]time.Time // addresses that refused TCP for long requests, and when
+	fault       fault
+	lastOutage  outage
 
 	lastMissed transports.MissedCall
 
@@ -40,7 +40,7 @@ type trunk struct {
 }
 
 func newTrunk(s *Server, cfg Trunk) *trunk {
-	return &trunk{server: s, cfg: cfg, found: make(map[string][]netip.AddrPort),
+	return &trunk{server: s, cfg: cfg, addrsByHost: make(map[string][]netip.AddrPort),
 		refusedTCP: make(map[netip.AddrPort]time.Time)}
 }
 
@@ -100,33 +100,33 @@ func (t *trunk) resolve(ctx context.Context) {
 		host, port := splitHost(h, sip.DefaultPort(t.cfg.Transport))
 		list, err := t.lookUp(ctx, host)
 		t.mu.Lock()
-		last, triedBefore := t.found[h]
+		hostAddrs, triedBefore := t.addrsByHost[h]
 		if err == nil && len(list) > 0 {
-			last = nil
+			hostAddrs = nil
 			for _, a := range list {
-				last = append(last, netip.AddrPortFrom(a.Unmap(), port))
+				hostAddrs = append(hostAddrs, netip.AddrPortFrom(a.Unmap(), port))
 			}
 		}
-		t.found[h] = last
+		t.addrsByHost[h] = hostAddrs
 		t.mu.Unlock()
 		// A host that was never found is logged only once.
-		worthLogging := !triedBefore || len(last) > 0
+		worthLogging := !triedBefore || len(hostAddrs) > 0
 		if err != nil && ctx.Err() == nil && worthLogging {
 			t.server.deps.Log.Warn("telephone: trunk host", "trunk", t.cfg.Name, "host", host, "error", err)
 		}
-		addrs = append(addrs, last...)
+		addrs = append(addrs, hostAddrs...)
 	}
 	t.mu.Lock()
 	if len(t.addrs) > 0 {
-		toFront(addrs, t.addrs[0])
+		toFront(addrs, t.addrs[0]) // the address in use stays first
 	}
 	t.addrs = addrs
 	t.mu.Unlock()
 	t.server.expectTrunks()
 }
 
-// needsNames reports whether one of the hosts is a name, which may take long to look up.
-func (t *trunk) needsNames() bool {
+// needsDNS reports whether one of the hosts is a name, which may take long to look up.
+func (t *trunk) needsDNS() bool {
 	return slices.ContainsFunc(t.cfg.Hosts, func(h string) bool {
 		host, _ := splitHost(h, 0)
 		_, err := netip.ParseAddr(host)
@@ -149,7 +149,7 @@ func (t *trunk) hostAt(a netip.AddrPort) string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for _, h := range t.cfg.Hosts {
-		if slices.Contains(t.found[h], a) {
+		if slices.Contains(t.addrsByHost[h], a) {
 			host, _ := splitHost(h, 0)
 			return host
 		}
@@ -198,12 +198,12 @@ func toFront(list []netip.AddrPort, a netip.AddrPort) {
 	}
 }
 
-// inOrder returns the addresses in the configured order, since a preferred host may be back.
-func (t *trunk) inOrder() (list []netip.AddrPort) {
+// addrsInConfigOrder returns the addresses in the configured order, since a preferred host may be back.
+func (t *trunk) addrsInConfigOrder() (list []netip.AddrPort) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for _, h := range t.cfg.Hosts {
-		list = append(list, t.found[h]...)
+		list = append(list, t.addrsByHost[h]...)
 	}
 	return list
 }
@@ -249,10 +249,10 @@ const maxResolvePause = 10 * time.Second
 // round it waits twice as long, up to a minute.
 func (t *trunk) run(ctx context.Context) {
 	backoff, lastLogged := time.Second, ""
-	d := t.registration()
+	d := t.newCheckDialog()
 	for {
 		t.resolve(ctx)
-		next, err := t.check(ctx, d)
+		wait, err := t.check(ctx, d)
 		if ctx.Err() == nil {
 			t.recordCheck(err)
 		}
@@ -263,16 +263,16 @@ func (t *trunk) run(ctx context.Context) {
 				lastLogged = err.Error()
 				t.server.deps.Log.Warn("telephone: trunk is not up", "trunk", t.cfg.Name, "error", err)
 			}
-			next = backoff
+			wait = backoff
 			backoff = min(2*backoff, time.Minute)
 			if !t.hasAddress() {
-				next = min(next, maxResolvePause)
+				wait = min(wait, maxResolvePause)
 			}
 		}
 		// Shorten the wait by up to a fifth at random, so that a thousand sites don't register at the same
 		// moment.
-		next -= time.Duration(sipstack.Random() % uint64(next/5+1))
-		timer := time.NewTimer(next)
+		wait -= time.Duration(sipstack.Random() % uint64(wait/5+1))
+		timer := time.NewTimer(wait)
 		select {
 		case <-ctx.Done():
 			timer.Stop()
@@ -283,8 +283,8 @@ func (t *trunk) run(ctx context.Context) {
 	}
 }
 
-// check registers with the trunk if configured, or else asks whether the exchange is up. It returns when to
-// check again. That is soon, since a restarted exchange has often forgotten its registrations.
+// check registers with the trunk if configured, or else asks whether the exchange is up. It returns the pause
+// until the next check: at most TrunkCheck, since a restarted exchange has often forgotten its registrations.
 func (t *trunk) check(ctx context.Context, d *dialog) (time.Duration, error) {
 	if t.cfg.Register {
 		granted, err := t.registerAny(ctx, d, t.cfg.Expires)
@@ -301,7 +301,8 @@ func (t *trunk) noAddress() error {
 	return fmt.Errorf("telephone: trunk %s: %w", t.cfg.Name, errNoName)
 }
 
-func (t *trunk) registration() *dialog {
+// newCheckDialog makes the dialog for all REGISTER or OPTIONS requests of check.
+func (t *trunk) newCheckDialog() *dialog {
 	return &dialog{callID: sipstack.Tag() + sipstack.Tag(), localTag: sipstack.Tag(), contact: t.cfg.User,
 		transport: sip.NetworkToUpper(t.cfg.Transport)}
 }
@@ -316,9 +317,10 @@ func (t *trunk) unregister(d *dialog) {
 	_, _ = t.registerAny(ctx, d, 0) // a lifetime of 0 removes the registration
 }
 
+// registerAny registers at the first address that accepts us, and makes calls prefer that address.
 func (t *trunk) registerAny(ctx context.Context, d *dialog, expires time.Duration) (granted time.Duration, err error) {
 	err = t.noAddress()
-	for _, a := range t.inOrder() {
+	for _, a := range t.addrsInConfigOrder() {
 		tryCtx, cancel := context.WithTimeout(ctx, t.server.cfg.Timers.PingTimeout)
 		granted, err = t.register(tryCtx, d, a, expires)
 		cancel()
@@ -333,8 +335,8 @@ func (t *trunk) registerAny(ctx context.Context, d *dialog, expires time.Duratio
 	return 0, err
 }
 
-// address directs a dialog's requests to one host.
-func (t *trunk) address(d *dialog, host netip.AddrPort) {
+// directTo directs a dialog's requests to one host.
+func (t *trunk) directTo(d *dialog, host netip.AddrPort) {
 	d.dest = host
 	d.local = party{"", sip.Uri{Scheme: "sip", User: t.cfg.User, Host: t.domain(host)}}
 	d.remote = d.local
@@ -343,12 +345,12 @@ func (t *trunk) address(d *dialog, host netip.AddrPort) {
 
 // register registers with one host (RFC 3261 §10.2).
 func (t *trunk) register(ctx context.Context, d *dialog, host netip.AddrPort, expires time.Duration) (time.Duration, error) {
-	t.address(d, host)
-	proof := t.proof()
+	t.directTo(d, host)
+	credentials := t.proof()
 	for range maxAttempts {
 		req := t.server.inDialog(d, sip.REGISTER, nextCSeq)
 		req.AppendHeader(sip.NewHeader("Expires", seconds(expires)))
-		proof.Add(req)
+		credentials.Add(req)
 		res, err := t.server.roundTrip(ctx, req)
 		if err != nil && t.fallBackToUDP(req) && ctx.Err() == nil {
 			continue // a long request has failed over TCP
@@ -360,10 +362,10 @@ func (t *trunk) register(ctx context.Context, d *dialog, host netip.AddrPort, ex
 		case res.IsSuccess():
 			return granted(res, req.Contact(), expires), nil
 		case sipstack.Challenged(res):
-			if err := proof.Take(res); err != nil {
+			if err := credentials.Take(res); err != nil {
 				return 0, fmt.Errorf("telephone: trunk %s: %w", t.cfg.Name, challengeError(err))
 			}
-		case res.StatusCode == 423 && res.GetHeader("Min-Expires") != nil:
+		case res.StatusCode == sip.StatusIntervalToBrief && res.GetHeader("Min-Expires") != nil:
 			n, err := strconv.ParseUint(res.GetHeader("Min-Expires").Value(), 10, 20)
 			if err != nil {
 				return 0, fmt.Errorf("telephone: trunk %s: Min-Expires: %w", t.cfg.Name, err)
@@ -376,9 +378,9 @@ func (t *trunk) register(ctx context.Context, d *dialog, host netip.AddrPort, ex
 	return 0, fmt.Errorf("telephone: trunk %s: %w", t.cfg.Name, errDenied)
 }
 
-// granted returns how long our contact is registered (RFC 3261 §10.2.4). Our contact's time counts first,
-// then the Expires header. Other contacts are other devices of the account. But if ours isn't listed, the
-// exchange has rewritten our address, and the longest time is the one that it has just granted.
+// granted returns how long our contact is registered (RFC 3261 §10.2.4). It takes our contact's time, or else
+// the Expires header. If that is missing and our contact isn't listed, the exchange has rewritten our
+// address: then it takes the longest time of any contact, which is the one just granted.
 func granted(res *sip.Response, ours *sip.ContactHeader, asked time.Duration) time.Duration {
 	var longest time.Duration
 	for _, h := range res.GetHeaders("Contact") {
@@ -387,18 +389,18 @@ func granted(res *sip.Response, ours *sip.ContactHeader, asked time.Duration) ti
 			continue
 		}
 		value, _ := c.Params.Get("expires")
-		life := lifeOf(value)
+		life := parseSeconds(value)
 		if ours != nil && sameContact(c.Address, ours.Address) {
 			if life > 0 {
 				return min(life, asked)
 			}
-			longest = 0
-			break // use the Expires header
+			longest = 0 // the other contacts are other devices of the account
+			break       // use the Expires header
 		}
 		longest = max(longest, life)
 	}
 	if h := res.GetHeader("Expires"); h != nil {
-		if life := lifeOf(h.Value()); life > 0 {
+		if life := parseSeconds(h.Value()); life > 0 {
 			return min(life, asked)
 		}
 	}
@@ -408,7 +410,7 @@ func granted(res *sip.Response, ours *sip.ContactHeader, asked time.Duration) ti
 	return asked
 }
 
-func lifeOf(text string) time.Duration {
+func parseSeconds(text string) time.Duration {
 	n, err := strconv.ParseUint(strings.TrimSpace(text), 10, 31)
 	if err != nil {
 		return 0
