@@ -33,7 +33,7 @@ const (
 
 // GapDeps are what a Gap needs.
 type GapDeps struct {
-	Party Party
+	Party Party // this site, as the signer and reader of courier files
 	// Export calls add for each selected bundle that a site is owed.
 	Export func(ctx context.Context, to fusion.Site, part relay.Selection, add func(bundle []byte) error) error
 	// Box returns the key for which files for a site are encrypted.
@@ -43,34 +43,34 @@ type GapDeps struct {
 	Log     *slog.Logger
 }
 
-// Gap runs this node's one-way directory: a device (网闸) carries its files into another network, and reports
-// nothing back. The methods Contacts and Amend may be called on a nil Gap.
+// Gap runs this node's one-way directory: an air-gap device (网闸) carries its files into another network,
+// and reports nothing back. The methods Contacts and Amend may be called on a nil Gap.
 type Gap struct {
 	deps  GapDeps
 	began time.Time
-	out   Outlet
-	in    *Inlet
+	out   Outlet // the directory for outgoing files
+	in    *Inlet // the directory for incoming files
 	sites []fusion.Site
 
-	mu          sync.Mutex // guards the fields below
-	turns       map[fusion.Site]*Turns
-	trouble     map[fusion.Site]string // why nothing can be written, as a reason code for the console
-	importError string                 // the last error of an incoming file
+	mu           sync.Mutex             // guards the fields below
+	turns        map[fusion.Site]*Turns // selects the bundles that are due to be written, or written again
+	writeTrouble map[fusion.Site]string // why nothing can be written, as a reason code for the console
+	importError  string                 // the last error of an incoming file
 }
 
 // NewGap makes a Gap. turns has the schedule for each site that it writes files for. For a Gap that only
 // reads, out.Dir is empty; for one that only writes, in is nil.
 func NewGap(out Outlet, in *Inlet, turns map[fusion.Site]*Turns, d GapDeps) *Gap {
 	g := &Gap{deps: d, began: time.Now(), out: out, in: in, sites: slices.Sorted(maps.Keys(turns)), turns: turns}
-	g.out.Begin, g.trouble = g.begin, make(map[fusion.Site]string)
+	g.out.Begin, g.writeTrouble = g.beginFile, make(map[fusion.Site]string)
 	if in != nil {
 		in.Patience = gapIncompleteTimeout
 	}
 	return g
 }
 
-// begin starts a file for a site.
-func (g *Gap) begin(b *bufio.Writer, to fusion.Site) (*Writer, error) {
+// beginFile starts a file for a site.
+func (g *Gap) beginFile(b *bufio.Writer, to fusion.Site) (*Writer, error) {
 	box, err := g.deps.Box(to)
 	if err != nil {
 		return nil, err
@@ -87,20 +87,20 @@ func (g *Gap) Run(ctx context.Context) error {
 	var running sync.WaitGroup
 	defer running.Wait()
 	if g.in != nil {
-		running.Go(func() { g.watch(ctx) })
+		running.Go(func() { g.importLoop(ctx) })
 	}
 	if g.out.Dir != "" {
 		if err := g.out.Clear(); err != nil {
 			g.deps.Log.WarnContext(ctx, "the one-way directory cannot be tidied up", "error", err)
 		}
-		g.write(ctx)
+		g.writeLoop(ctx)
 	}
 	return nil
 }
 
-// write puts owed bundles into the directory. It rests between rounds, so that most of the time is left to
-// the node's other work, however much is owed.
-func (g *Gap) write(ctx context.Context) {
+// writeLoop puts owed bundles into the directory. It rests between rounds, so that most of the time is left
+// to the node's other work, however much is owed.
+func (g *Gap) writeLoop(ctx context.Context) {
 	wait := time.NewTimer(0)
 	defer wait.Stop()
 	for {
@@ -121,14 +121,14 @@ func (g *Gap) write(ctx context.Context) {
 var errNotFetched = fusion.E(fusion.Full, "not_fetched", "too much waits in the directory: nobody takes the files away")
 
 func (g *Gap) writeFor(ctx context.Context, to fusion.Site, now time.Time) error {
-	if _, err := g.deps.Box(to); err != nil {
+	if _, err := g.deps.Box(to); err != nil { // reports a missing key even if no bundle is due
 		return err
 	}
-	waiting, _, err := g.out.Waiting()
+	waitingOctets, _, err := g.out.Waiting()
 	if err != nil {
 		return err
 	}
-	if waiting > g.out.Most {
+	if waitingOctets > g.out.Most {
 		return errNotFetched
 	}
 	g.mu.Lock()
@@ -160,14 +160,14 @@ func (g *Gap) noteWriteError(ctx context.Context, to fusion.Site, err error) {
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if reason != g.trouble[to] && reason != "" {
+	if reason != g.writeTrouble[to] && reason != "" {
 		g.deps.Log.WarnContext(ctx, "nothing can be written into the one-way directory", "site", to, "error", err)
 	}
-	g.trouble[to] = reason
+	g.writeTrouble[to] = reason
 }
 
-// watch imports incoming files.
-func (g *Gap) watch(ctx context.Context) {
+// importLoop imports incoming files.
+func (g *Gap) importLoop(ctx context.Context) {
 	g.in.Take = func(path string) (Verdict, error) { return g.importFile(ctx, path) }
 	trimmed := time.Time{}
 	for now := range jobs.Every(ctx, gapEvery) {
@@ -203,7 +203,7 @@ func (g *Gap) importFile(ctx context.Context, path string) (Verdict, error) {
 	case err == nil:
 		g.deps.Log.InfoContext(ctx, "taken from the one-way directory", "file", filepath.Base(path), "what", summary)
 		return Taken, nil
-	case errors.Is(err, ErrCut), errors.Is(err, ErrBad), errors.Is(err, ErrNoFile) && lacksMagic(path):
+	case errors.Is(err, ErrCut), errors.Is(err, ErrBad), errors.Is(err, ErrNoFile) && shorterThanMagic(path):
 		// A damaged file counts as incomplete too: some programs create it at full size, then copy into it.
 		return Cut, err
 	case ctx.Err() != nil, fault == fusion.Full, fault == fusion.Busy, fault == fusion.CutOff, fault == fusion.Broken:
@@ -213,8 +213,8 @@ func (g *Gap) importFile(ctx context.Context, path string) (Verdict, error) {
 	return Refused, err
 }
 
-// lacksMagic reports whether a file is shorter than its first line.
-func lacksMagic(path string) bool {
+// shorterThanMagic reports whether a file is shorter than Magic, the first line of a courier file.
+func shorterThanMagic(path string) bool {
 	info, err := os.Stat(path)
 	return err == nil && info.Size() < int64(len(Magic))
 }
@@ -228,7 +228,7 @@ func (g *Gap) Contacts(list []relay.Contact) []relay.Contact {
 	defer g.mu.Unlock()
 	for _, to := range g.sites {
 		const precedences = int(fusion.Routine) + 1
-		trouble := g.trouble[to]
+		trouble := g.writeTrouble[to]
 		link := relay.LinkStatus{Bearer: GapBearer, Remote: g.out.Dir, Since: state.Millis(g.began.UnixMilli()),
 			Ready: trouble == "", OneWay: true, Trouble: trouble,
 			Queue: make([]queue.Queue, precedences), Drains: make([]int64, precedences)}
@@ -242,9 +242,10 @@ func (g *Gap) Contacts(list []relay.Contact) []relay.Contact {
 	return list
 }
 
-// Amend adds the directory to a message's route if the message was written there.
+// Amend adds the directory to a message's route if the message was written there, and no neighbour has
+// taken it over yet (w.Handed is that neighbour's number).
 func (g *Gap) Amend(to fusion.Site, w *relay.Way) {
-	if g == nil || g.turns[to] == nil || w.Handed != 0 { // Handed: the neighbour that has the message already
+	if g == nil || g.turns[to] == nil || w.Handed != 0 {
 		return
 	}
 	g.mu.Lock()

@@ -10,8 +10,8 @@ import (
 // is full and the round trip grows, the gauge paces sending below the arrival rate until the queue has drained.
 const (
 	sampleEvery = 50 * time.Millisecond // interval for recording how much was sent
-	gaugeEvery  = 5 * sampleEvery
-	// Delay that a queue may cause; more on a path with a longer round trip.
+	gaugeEvery  = 5 * sampleEvery       // interval between two calls of tick
+	// Delay that a queue may cause. On a path with a longer round trip, that round trip is the limit.
 	maxQueueDelay   = 60 * time.Millisecond
 	maxDrainPart    = 0.8 // the largest part of the path's rate that is sent to empty a queue
 	minDrainPart    = 0.3
@@ -19,7 +19,7 @@ const (
 	firstIncrease   = 0.01 // the first increase while there is no queue
 	increaseGrowth  = 1.4  // the next increases grow by this factor
 	maxIncrease     = 0.25
-	maxCuts         = 4           // after so many rate cuts without an effect, the longer round trip becomes baseRTT
+	maxFutileCuts   = 4           // after so many rate cuts without an effect, the longer round trip becomes baseRTT
 	quietAfter      = time.Minute // how long an estimate is trusted while the path isn't full
 	minQueueingRate = 64_000      // bit/s; a lower rate makes no queue
 	minPace         = 16_000      // bit/s
@@ -35,7 +35,8 @@ type reading struct {
 	busy        time.Duration // time during which something waited to be sent
 }
 
-// gauge estimates how much a path carries.
+// gauge estimates how much a path carries. The path is "full" while our senders mostly wait for it. A "cut"
+// lowers the pace to drain a queue.
 type gauge struct {
 	capacity      float64 // estimate, bit/s; 0: the path was never full
 	pace          float64 // limit for sending, bit/s; 0: only QUIC's own
@@ -46,7 +47,7 @@ type gauge struct {
 	arrivalRate   float64        // arrival rate of the last interval, bit/s
 	lastAt        time.Time
 	baseRTT       time.Duration // round trip time without a queue
-	cuts          int           // cuts in a row without an effect
+	futileCuts    int           // cuts in a row without an effect
 	rttAtCut      time.Duration // round trip time at the last cut, or the shortest since
 	cutEffectAt   time.Time     // when the last cut's effect shows
 	increase      float64       // relative size of the next increase
@@ -68,63 +69,66 @@ func (g *gauge) sample(now time.Time, sent uint64) {
 // sentBy returns how much had been sent at a time. It goes back from the newest sample, and interpolates
 // between the two samples around t.
 func (g *gauge) sentBy(t time.Time) float64 {
-	after := sentSample{}
+	newer := sentSample{}
 	for i := 1; i <= len(g.samples); i++ {
 		p := g.samples[(g.next+len(g.samples)-i)%len(g.samples)]
 		switch {
 		case p.at.IsZero():
 			return 0
 		case !p.at.After(t):
-			if after.at.IsZero() {
+			if newer.at.IsZero() {
 				return p.sent
 			}
-			return p.sent + (after.sent-p.sent)*float64(t.Sub(p.at))/float64(after.at.Sub(p.at))
+			return p.sent + (newer.sent-p.sent)*float64(t.Sub(p.at))/float64(newer.at.Sub(p.at))
 		}
-		after = p
+		newer = p
 	}
-	return after.sent
+	return newer.sent
 }
 
 // measureArrivals returns the arrival rate since the last reading, in bit/s. It counts what was sent up to
 // the packet that was acknowledged last, without lost packets. Later packets may still be in a queue.
 func (g *gauge) measureArrivals(now time.Time, r reading, dt time.Duration) float64 {
-	was := g.arrivedOctets
+	previousOctets := g.arrivedOctets
 	g.arrivedOctets = g.sentBy(now.Add(-r.latestRTT)) - float64(r.lost)
-	return max(g.arrivedOctets-was, 0) * 8 / dt.Seconds()
+	return max(g.arrivedOctets-previousOctets, 0) * 8 / dt.Seconds()
 }
 
 // tick evaluates a reading. It must follow a call of sample.
 func (g *gauge) tick(now time.Time, r reading) {
-	was, dt := g.last, now.Sub(g.lastAt)
+	previous, dt := g.last, now.Sub(g.lastAt)
 	first := g.lastAt.IsZero()
 	g.last, g.lastAt = r, now
 	if first {
 		g.baseRTT = r.minRTT
 	}
 	g.baseRTT = min(g.baseRTT, r.smoothedRTT)
-	arrived := g.measureArrivals(now, r, dt)
+	arrivalRate := g.measureArrivals(now, r, dt)
 	if first || dt <= 0 {
 		return
 	}
-	// A busy machine reads packets in bursts, so one interval may show too much.
-	confirmedRate := min(arrived, g.arrivalRate)
-	g.arrivalRate = arrived
+	// A busy machine reads packets in bursts, so a rate counts only if two intervals in a row show it.
+	confirmedRate := min(arrivalRate, g.arrivalRate)
+	g.arrivalRate = arrivalRate
 	// The path counts as full if senders waited for three quarters of the interval.
-	full := r.busy-was.busy >= dt*3/4
+	full := r.busy-previous.busy >= dt*3/4
 	queueDelay := r.smoothedRTT - g.baseRTT
 	queueing := queueDelay > max(maxQueueDelay, g.baseRTT)
 	paced, estimated := g.pace != 0, g.capacity != 0
+	enoughToCauseQueue := full || arrivalRate >= minQueueingRate
+	// This threshold lies below the share that live speech and pictures may take (livePart), so that they
+	// alone can make the path count as well used.
+	const wellUsedPart = 0.6
+	underused := !full && (!estimated || arrivalRate < g.capacity*wellUsedPart)
 	switch {
-	// A queue has built up, and we send enough to be its cause.
-	case queueing && (full || arrived >= minQueueingRate) && arrived < maxPace:
+	case queueing && enoughToCauseQueue && arrivalRate < maxPace:
 		g.capacity = max(g.capacity, confirmedRate)
-		g.decrease(now, r.smoothedRTT, arrived)
-	// The path is underused. The threshold lies below the share that live speech and pictures may take
-	// (livePart), so that they alone can make the path count as used.
-	case !full && (!estimated || arrived < g.capacity*0.6):
-		g.age(now, confirmedRate)
+		g.cutPace(now, r.smoothedRTT, arrivalRate)
+	case underused:
+		g.ageEstimate(now, confirmedRate)
 		return
-	// More is sent than the estimate, and a queue begins. On a long path it would be noticed late.
+	// The pace exceeds the estimate, and a queue begins. Slow down now: on a long path, queueing turns true
+	// late.
 	case g.pace > g.capacity && full && queueDelay > maxQueueDelay:
 		g.capacity, g.increase = max(confirmedRate, g.capacity), firstIncrease
 		g.pace = g.capacity * maxDrainPart
@@ -132,29 +136,29 @@ func (g *gauge) tick(now time.Time, r reading) {
 	case paced || !full:
 		g.probeUp(confirmedRate, full, r.smoothedRTT)
 	case estimated: // full, and limited only by QUIC
-		g.capacity = (g.capacity + arrived) / 2
-	case r.lost > was.lost: // the path drops the excess, and QUIC has adapted
-		g.capacity = arrived
+		g.capacity = (g.capacity + arrivalRate) / 2
+	case r.lost > previous.lost: // the path drops the excess, and QUIC has adapted
+		g.capacity = arrivalRate
 	}
 	g.quietSince = time.Time{}
 }
 
-// decrease lowers the rate because of a queue. Its effect shows after a round trip. While less is sent than
-// the path carries, the path's rate can't be measured.
-func (g *gauge) decrease(now time.Time, rtt time.Duration, arrived float64) {
+// cutPace lowers the rate because of a queue. Its effect shows after a round trip. Only the first cut takes
+// the arrival rate as the capacity: afterwards we send less than the path carries.
+func (g *gauge) cutPace(now time.Time, rtt time.Duration, arrivalRate float64) {
 	g.increase = firstIncrease
 	switch {
 	case g.pace == 0 || g.pace > g.capacity*steadyPart: // the first cut
-		g.capacity, g.cuts = max(arrived, minPace), 0
+		g.capacity, g.futileCuts = max(arrivalRate, minPace), 0
 	case now.Before(g.cutEffectAt):
 		return
 	case rtt < g.rttAtCut:
 		g.rttAtCut = rtt
 		return // the last cut has an effect
 	default:
-		g.cuts++
-		if g.cuts > maxCuts { // the delay is no queue of ours: the path has become longer
-			g.baseRTT, g.cuts = rtt, 0
+		g.futileCuts++
+		if g.futileCuts > maxFutileCuts { // the delay is no queue of ours: the path has become longer
+			g.baseRTT, g.futileCuts = rtt, 0
 			return
 		}
 		g.capacity = max(g.capacity*maxDrainPart, minPace)
@@ -167,10 +171,10 @@ func (g *gauge) decrease(now time.Time, rtt time.Duration, arrived float64) {
 	g.rttAtCut, g.cutEffectAt = rtt, now.Add(rtt+2*gaugeEvery)
 }
 
-// probeUp raises the rate while there is no queue, although the path is full, or live speech and pictures use
-// all they may.
+// probeUp raises the pace to find out whether the path carries more. It is called while the path is well
+// used and has no queue of ours.
 func (g *gauge) probeUp(confirmedRate float64, full bool, rtt time.Duration) {
-	g.cuts, g.increase = 0, max(g.increase, firstIncrease)
+	g.futileCuts, g.increase = 0, max(g.increase, firstIncrease)
 	factor := 1 + g.increase*min(gaugeEvery.Seconds()/rtt.Seconds(), 1) // the effect shows after a round trip
 	g.pace = max(g.pace*factor, g.capacity*steadyPart)
 	if !full {
@@ -183,10 +187,10 @@ func (g *gauge) probeUp(confirmedRate float64, full bool, rtt time.Duration) {
 	}
 }
 
-// age handles a path that isn't full. Only sending more would show that it carries more than estimated, so
-// an old estimate grows.
-func (g *gauge) age(now time.Time, confirmedRate float64) {
-	g.cuts = 0
+// ageEstimate handles a path that isn't full. Only sending more would show that it carries more than
+// estimated, so an old estimate grows.
+func (g *gauge) ageEstimate(now time.Time, confirmedRate float64) {
+	g.futileCuts = 0
 	if g.capacity == 0 {
 		return
 	}

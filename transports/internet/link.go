@@ -25,16 +25,16 @@ const levels = int(fusion.Routine) + 1
 
 // link is a QUIC connection with a neighbour. Each precedence (level) has a stream in each direction, which
 // starts with an octet for the level. A frame's header has its length and, for each more urgent level, how many
-// frames were sent there since this stream's previous frame. Receive returns those first.
+// frames were sent there since this stream's previous frame. Receive waits for those frames.
 type link struct {
 	conn     *quic.Conn
 	peer     pki.NodeName
 	profile  transports.Profile // assumed; Profile returns what was measured
 	outgoing bool
 
-	waiting   busyTimer // how long senders have waited for the path
+	sendWait  busyTimer // how long senders have waited for the path
 	mu        sync.Mutex
-	gauge     gauge     // estimates the path's capacity and sets the pace, in bit/s; each is 0 until it is needed
+	gauge     gauge     // has the path's capacity (0: unknown) and our pace (0: unlimited), in bit/s
 	drainedAt time.Time // for Send: when the path will have carried what was sent
 
 	streams   [levels]*quic.SendStream // for Send
@@ -46,7 +46,7 @@ type link struct {
 	heads    [levels]*arrival  // for Receive: the next frame of each level
 	returned counts            // for Receive: number of returned frames by level
 	readable chan struct{}     // signals that a frame has arrived
-	live     chan liveDatagram // speech datagrams that wait for QUIC
+	speech   chan liveDatagram // speech datagrams that wait for QUIC
 	pictures chan []byte       // picture datagrams, sent while no speech waits
 	workers  sync.WaitGroup
 }
@@ -64,21 +64,21 @@ type arrival struct {
 const readAhead = 4
 
 const (
-	liveWaiting     = 64                     // speech datagrams that may wait for QUIC
-	maxLiveDelay    = 200 * time.Millisecond // speech that has waited longer is dropped
-	picturesWaiting = 2                      // few, so that the sender can choose the next picture late
-	livePart        = 0.8                    // the part of the path's rate for live speech and pictures
-	paceSlack       = 50 * time.Millisecond  // how much idle time a sender may make up for
+	maxQueuedSpeech   = 64                     // speech datagrams that may wait for QUIC
+	maxLiveDelay      = 200 * time.Millisecond // speech that has waited longer is dropped
+	maxQueuedPictures = 2                      // few, so that the backlog stays with the caller, who chooses what goes next
+	livePart          = 0.8                    // the part of the path's rate for live speech and pictures
+	paceSlack         = 50 * time.Millisecond  // how much idle time a sender may make up for
 )
 
 func newLink(conn *quic.Conn, peer pki.NodeName, p transports.Profile, outgoing bool) *link {
 	l := &link{conn: conn, peer: peer, profile: p, outgoing: outgoing, readable: make(chan struct{}, 1),
-		live: make(chan liveDatagram, liveWaiting), pictures: make(chan []byte, picturesWaiting)}
+		speech: make(chan liveDatagram, maxQueuedSpeech), pictures: make(chan []byte, maxQueuedPictures)}
 	for i := range l.received {
 		l.received[i] = make(chan arrival, readAhead)
 	}
 	l.workers.Go(l.accept)
-	l.workers.Go(l.sendLive)
+	l.workers.Go(l.sendDatagrams)
 	l.workers.Go(l.measure)
 	return l
 }
@@ -112,15 +112,15 @@ func (l *link) measure() {
 		l.gauge.sample(now, s.BytesSent)
 		if n%int(gaugeEvery/sampleEvery) == 0 {
 			l.gauge.tick(now, reading{sent: s.BytesSent, lost: s.BytesLost, smoothedRTT: s.SmoothedRTT,
-				latestRTT: s.LatestRTT, minRTT: s.MinRTT, busy: l.waiting.busy(now)})
+				latestRTT: s.LatestRTT, minRTT: s.MinRTT, busy: l.sendWait.busy(now)})
 		}
 		l.mu.Unlock()
 	}
 }
 
-// pace waits until the path has carried a frame, so that no queue builds up. The caller chooses the next
-// frame after that, so an urgent one waits for one frame at most.
-func (l *link) pace(octets int) {
+// waitForPace waits until the path has carried a frame, so that no queue builds up. The caller chooses the
+// next frame after that, so an urgent one waits for one frame at most.
+func (l *link) waitForPace(octets int) {
 	now := time.Now()
 	l.mu.Lock()
 	if earliest := now.Add(-paceSlack); l.drainedAt.Before(earliest) {
@@ -176,12 +176,12 @@ func (l *link) Send(level fusion.Precedence, frame []byte) error {
 	}
 	l.sent[level]++
 	l.buf = append(l.buf, frame...)
-	l.waiting.begin(time.Now())
-	defer func() { l.waiting.end(time.Now()) }()
+	l.sendWait.begin(time.Now())
+	defer func() { l.sendWait.end(time.Now()) }()
 	if _, err := s.Write(l.buf); err != nil {
 		return l.closedError(err)
 	}
-	l.pace(len(l.buf))
+	l.waitForPace(len(l.buf))
 	return nil
 }
 
@@ -192,7 +192,7 @@ func (l *link) closedError(err error) error {
 // Receive implements transports.Link.
 func (l *link) Receive(ctx context.Context) ([]byte, error) {
 	for {
-		if f := l.next(); f != nil {
+		if f := l.nextFrame(); f != nil {
 			return f, nil
 		}
 		select {
@@ -205,9 +205,9 @@ func (l *link) Receive(ctx context.Context) ([]byte, error) {
 	}
 }
 
-// next returns the most urgent frame that doesn't have to wait for another one, or nil. The frame that was
-// sent first never has to wait, so there is always one in the end.
-func (l *link) next() []byte {
+// nextFrame returns the most urgent frame that doesn't have to wait for another one, or nil. The frame that
+// was sent first never has to wait, so the levels can't block each other for ever.
+func (l *link) nextFrame() []byte {
 	for level := range levels {
 		if l.heads[level] == nil {
 			select {
@@ -226,6 +226,7 @@ func (l *link) next() []byte {
 	return nil
 }
 
+// covers reports whether c has reached other at every level.
 func (c counts) covers(other counts) bool {
 	for i := range c {
 		if c[i] < other[i] {
@@ -311,21 +312,21 @@ func (l *link) SendLive(datagram []byte) error {
 	d := liveDatagram{time.Now(), bytes.Clone(datagram)}
 	for {
 		select {
-		case l.live <- d:
+		case l.speech <- d:
 			return nil
 		default:
 		}
 		select {
-		case <-l.live: // drop the oldest
+		case <-l.speech: // drop the oldest
 		default:
 		}
 	}
 }
 
-// SendPictures implements transports.Pictures.
+// SendPictures implements transports.Pictures. It returns false if the queue is full for now.
 func (l *link) SendPictures(datagram []byte) bool {
 	if len(datagram) > l.profile.Live.Size || len(datagram) == 0 {
-		return true // dropped
+		return true // dropped: offering it again would not help
 	}
 	if len(l.pictures) == cap(l.pictures) { // saves the copy below
 		return false
@@ -344,17 +345,17 @@ type liveDatagram struct {
 	data []byte
 }
 
-// sendLive hands datagrams to QUIC when they can leave at once, so that speech which has become old meanwhile
-// is dropped.
-func (l *link) sendLive() {
+// sendDatagrams hands datagrams to QUIC when they can leave at once, so that speech which has become old
+// meanwhile is dropped.
+func (l *link) sendDatagrams() {
 	for {
-		l.waiting.begin(time.Now())
+		l.sendWait.begin(time.Now())
 		err := quicnet.Ready(l.conn)
-		l.waiting.end(time.Now())
+		l.sendWait.end(time.Now())
 		if err != nil {
 			return
 		}
-		d := l.nextLive()
+		d := l.nextDatagram()
 		if d == nil {
 			return
 		}
@@ -362,15 +363,15 @@ func (l *link) sendLive() {
 	}
 }
 
-// nextLive waits for a datagram: recent speech, or else pictures. It returns nil when the link is over.
-func (l *link) nextLive() []byte {
+// nextDatagram waits for a datagram: recent speech, or else pictures. It returns nil when the link is over.
+func (l *link) nextDatagram() []byte {
 	for {
 		var s liveDatagram
 		select {
-		case s = <-l.live:
+		case s = <-l.speech:
 		default:
 			select {
-			case s = <-l.live:
+			case s = <-l.speech:
 			case d := <-l.pictures:
 				return d
 			case <-l.Done():

@@ -255,13 +255,13 @@ func (b *Bearer) handshake(ctx context.Context, conn net.Conn, candidates []*Pee
 func (b *Bearer) register(s *session) bool {
 	key := linkKey{neighbour: s.Neighbour()}
 	if s.peer.Site == foreignNode {
-		key.outgoing = s.outgoing
+		key.outgoing = s.weDialled
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if old := b.links[key]; old != nil {
-		bothDialled := old.outgoing != s.outgoing
-		oldDialledByLower := old.outgoing == (b.cfg.Self < old.peer.Site)
+		bothDialled := old.weDialled != s.weDialled
+		oldDialledByLower := old.weDialled == (b.cfg.Self < old.peer.Site)
 		if !old.closing() && bothDialled && oldDialledByLower {
 			go refuseSession(s)
 			return false
@@ -278,7 +278,7 @@ func (b *Bearer) register(s *session) bool {
 			delete(b.links, key)
 		}
 	})
-	if s.peer.Site == foreignNode && !s.outgoing {
+	if s.peer.Site == foreignNode && !s.weDialled {
 		jobs.Poke(b.redial[s.peer]) // the node is up, so dial it now for our own direction
 	}
 	s.start()

@@ -202,7 +202,7 @@ const minSegment = 256
 func (c *contact) session(peer *Peer, mine, theirs Init, rest []byte) *session {
 	s := newSession(c.conn, peer, mine, theirs)
 	s.early = rest
-	s.outgoing = c.active
+	s.weDialled = c.active
 	s.count, s.log, s.now = &c.bearer.count, c.bearer.cfg.Log, c.bearer.cfg.Now
 	s.sends = true
 	if !c.active && peer.Address != "" && peer.Site == foreignNode {

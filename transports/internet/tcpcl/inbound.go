@@ -11,15 +11,15 @@ import (
 	"github.com/guantong-net/guantong/fusion/jobs"
 )
 
-// Each received segment gets an answer, and s.answers keeps them in order. The answer to a bundle's last
-// segment becomes ready only when the relay has taken or refused the bundle (settle); later answers wait
-// behind it.
+// A transfer brings one bundle in segments; s.in is the current one. Each segment gets an answer, and
+// s.answers keeps them in order. The answer to the last segment becomes ready only when the relay has taken
+// or refused the bundle (settle); later answers wait behind it.
 
 // read handles messages until the session ends.
 func (s *session) read() {
 	buf := make([]byte, max(4096, len(s.early)))
-	filled := copy(buf, s.early)
-	var partialSince time.Time // when the incomplete message began
+	filled := copy(buf, s.early) // the octets that the handshake has read ahead
+	var partialSince time.Time   // when the incomplete message began
 	for {
 		used := 0
 		for {
@@ -31,7 +31,7 @@ func (s *session) read() {
 				err = s.handleMessage(m)
 			}
 			if err != nil {
-				s.refuseMessage(err, buf[used])
+				s.rejectAndEnd(err, buf[used])
 				return
 			}
 			used += n
@@ -70,8 +70,8 @@ func (s *session) readSome(b []byte, now, partialSince time.Time) (int, error) {
 	return s.conn.Read(b)
 }
 
-// refuseMessage rejects an unreadable message (RFC 9174 §5.1.2) and ends the session.
-func (s *session) refuseMessage(err error, header byte) {
+// rejectAndEnd rejects an unreadable message (RFC 9174 §5.1.2) and ends the session.
+func (s *session) rejectAndEnd(err error, header byte) {
 	reason := RejectUnsupported
 	if errors.Is(err, ErrType) {
 		reason = RejectUnknown
@@ -82,7 +82,7 @@ func (s *session) refuseMessage(err error, header byte) {
 		s.queueControl(Reject{Reason: reason, Header: Type(header)})
 		s.mu.Unlock()
 	}
-	s.endFor(err)
+	s.endWithError(err)
 }
 
 func (s *session) handleReadError(err error) {
@@ -94,7 +94,7 @@ func (s *session) handleReadError(err error) {
 	} else if errors.Is(err, io.EOF) {
 		err = errors.New("the peer has closed the connection")
 	}
-	s.endFor(err)
+	s.endWithError(err)
 }
 
 func (s *session) handleMessage(m Message) error {
@@ -156,7 +156,7 @@ func (s *session) handleSegment(m Segment) error {
 			s.count.RefusedHere.Add(1)
 			in.refused, in.reason, in.data = true, reason, nil
 		}
-		s.refuse(in.id, in.reason)
+		s.queueRefusal(in.id, in.reason)
 	} else {
 		in.add(m.Data)
 	}
@@ -176,7 +176,7 @@ func (s *session) handleSegment(m Segment) error {
 		return nil
 	}
 	s.arrived++
-	number := s.arrived
+	number := s.arrived // the relay gives this number back to settle
 	s.waiting[number] = a
 	s.mu.Unlock()
 	s.count.Received.Add(1)
@@ -184,14 +184,15 @@ func (s *session) handleSegment(m Segment) error {
 	return nil
 }
 
-// assignSegment adds a segment to its transfer, and reports whether that is refused. The caller holds mu.
+// assignSegment finds or begins a segment's transfer, and reports whether to refuse that transfer. An error
+// is a protocol violation (offence), which ends the session. The caller holds mu.
 func (s *session) assignSegment(m Segment) (reason RefuseReason, refuse bool, err error) {
 	if m.Flags&Start != 0 {
 		if s.in != nil && !s.in.refused {
 			return 0, false, offence("a transfer begins within another one")
 		}
 		s.in = &incoming{id: m.Transfer}
-		if s.pending(m.Transfer) {
+		if s.awaitsAnswer(m.Transfer) {
 			return 0, false, offence("transfer %d is there twice", m.Transfer)
 		}
 		if s.termSent {
@@ -207,25 +208,26 @@ func (s *session) assignSegment(m Segment) (reason RefuseReason, refuse bool, er
 	size := in.length + uint64(len(m.Data))
 	announced := in.total > 0 // the first segment gave the length
 	tooShort := size == 0 || (announced && size < in.total)
+	withinOurLimit := max(size, in.total) <= s.mine.TransferMRU
 	switch {
 	case in.refused:
-		return RefuseUnknown, true, nil
+		return RefuseUnknown, true, nil // the caller keeps the first reason
 	case announced && size > in.total:
 		return RefuseNotAcceptable, true, nil
 	case m.Flags&End != 0 && tooShort:
 		return RefuseNotAcceptable, true, nil
-	case max(size, in.total) <= s.mine.TransferMRU || in.dropped:
+	case withinOurLimit || in.dropped:
 		return 0, false, nil
 	case s.peer.Site != foreignNode: // too large; only our own sites get a refusal
 		return RefuseNotAcceptable, true, nil
 	}
-	s.drop(in)
+	s.discardOversized(in)
 	return 0, false, nil
 }
 
-// drop stops keeping a bundle that is too large. NASA's bundle node HDTN sends such bundles whatever our
-// limit is, and can't handle acknowledgements after a refusal.
-func (s *session) drop(in *incoming) {
+// discardOversized stops keeping a bundle that is too large. NASA's bundle node HDTN sends such bundles
+// whatever our limit is, and can't handle acknowledgements after a refusal.
+func (s *session) discardOversized(in *incoming) {
 	in.dropped, in.data = true, nil
 	s.count.RefusedHere.Add(1)
 	s.log.Warn("a peer sends a bundle that is too large, which is dropped", "peer", s.peer.Name, "limit", s.mine.TransferMRU)
@@ -239,22 +241,22 @@ func (in *incoming) add(data []byte) {
 	}
 }
 
-// pending reports whether a transfer with this ID still waits for its answer. It checks only the last few,
-// since a peer that reuses an older ID harms only itself. The caller holds mu.
-func (s *session) pending(id uint64) bool {
+// awaitsAnswer reports whether a transfer with this ID still waits for its answer. It checks only the last
+// few, since a peer that reuses an older ID harms only itself. The caller holds mu.
+func (s *session) awaitsAnswer(id uint64) bool {
 	last := s.answers[max(0, len(s.answers)-16):]
 	return slices.ContainsFunc(last, func(a *answer) bool { return a.ack.Transfer == id })
 }
 
 // checkExtensions checks the extension items of a transfer (RFC 9174 §5.2.5).
 func (in *incoming) checkExtensions(items []Item) (reason RefuseReason, refuse bool) {
-	lengths := 0
+	lengthItems := 0
 	for _, x := range items {
 		switch {
 		case x.Type == TransferLength && len(x.Value) == 8:
-			lengths++
+			lengthItems++
 			in.total = binary.BigEndian.Uint64(x.Value)
-			if in.total == 0 || lengths > 1 {
+			if in.total == 0 || lengthItems > 1 {
 				return RefuseNotAcceptable, true
 			}
 		case x.Type == TransferLength || x.Flags&Critical != 0:
@@ -264,9 +266,9 @@ func (in *incoming) checkExtensions(items []Item) (reason RefuseReason, refuse b
 	return 0, false
 }
 
-// refuse queues a refusal after the earlier answers. Successive segments of one transfer share a refusal. The
-// caller holds mu.
-func (s *session) refuse(id uint64, reason RefuseReason) {
+// queueRefusal queues a refusal after the earlier answers. Successive segments of one transfer share a
+// refusal. The caller holds mu.
+func (s *session) queueRefusal(id uint64, reason RefuseReason) {
 	if n := len(s.answers); n > 0 && s.answers[n-1].refuse && s.answers[n-1].ack.Transfer == id {
 		return
 	}
@@ -292,21 +294,22 @@ func (s *session) flushAnswers() {
 }
 
 // settle queues the answer for a bundle after the relay has decided about it.
-func (s *session) settle(p bearer.Bundle) {
+func (s *session) settle(decision bearer.Bundle) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	a := s.waiting[p.Transfer]
+	a := s.waiting[decision.Transfer]
 	if a == nil {
 		return
 	}
-	delete(s.waiting, p.Transfer)
+	delete(s.waiting, decision.Transfer)
 	a.ready = true
-	if p.Answer != bearer.Taken {
+	if decision.Answer != bearer.Taken {
 		s.count.RefusedHere.Add(1)
 		// Foreign nodes get an acknowledgement anyway: after a refusal HDTN can't handle any more of them.
-		a.refuse, a.reason = s.peer.Site != foreignNode, RefuseNotAcceptable
+		a.refuse = s.peer.Site != foreignNode
+		a.reason = RefuseNotAcceptable
 	}
-	if p.Answer == bearer.Later {
+	if decision.Answer == bearer.Later {
 		a.reason = RefuseNoResources
 	}
 	s.flushAnswers()

@@ -29,7 +29,7 @@ func (s *session) SendBundle(p bearer.Bundle) error {
 			return nil // the peer has refused it in the meantime
 		}
 		if err := s.write(segmentOf(id, p.Data, offset, n)); err != nil {
-			s.endFor(err)
+			s.endWithError(err)
 			return s.closedError()
 		}
 		offset += n
@@ -44,10 +44,10 @@ func (s *session) register(p bearer.Bundle) (uint64, error) {
 	if s.ended || s.termSent {
 		return 0, transports.ErrClosed
 	}
-	id := s.next
-	s.next++
-	s.sent[id] = &outgoing{callerID: p.Transfer, total: len(p.Data), since: s.now()}
-	s.unacked = append(s.unacked, id)
+	id := s.nextTransferID
+	s.nextTransferID++
+	s.sent[id] = &outgoing{relayNumber: p.Transfer, total: len(p.Data), since: s.now()}
+	s.sentOrder = append(s.sentOrder, id)
 	return id, nil
 }
 
@@ -106,7 +106,7 @@ func (s *session) handleAck(m Ack) error {
 	defer s.mu.Unlock()
 	o := s.sent[m.Transfer]
 	switch {
-	case o == nil && m.Transfer >= s.next:
+	case o == nil && m.Transfer >= s.nextTransferID:
 		return s.unexpected(AckType, "it acknowledges transfer %d, which was never sent", m.Transfer)
 	case o == nil: // it was acknowledged or refused before
 		s.count.Rejected.Add(1)
@@ -129,7 +129,7 @@ func (s *session) handleRefuse(m Refuse) error {
 	defer s.mu.Unlock()
 	o := s.sent[m.Transfer]
 	if o == nil {
-		if m.Transfer >= s.next {
+		if m.Transfer >= s.nextTransferID {
 			return s.unexpected(RefuseType, "it refuses transfer %d, which was never sent", m.Transfer)
 		}
 		return nil // the peer refuses each segment that was on its way
@@ -154,5 +154,5 @@ func (s *session) finish(id uint64, o *outgoing, result bearer.Answer) {
 	}
 	s.mu.Unlock()
 	defer s.mu.Lock()
-	s.emit(bearer.Bundle{Answer: result, Transfer: o.callerID})
+	s.emit(bearer.Bundle{Answer: result, Transfer: o.relayNumber})
 }

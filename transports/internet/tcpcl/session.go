@@ -40,11 +40,11 @@ func offence(format string, args ...any) error {
 
 // outgoing is a bundle that we are sending.
 type outgoing struct {
-	callerID uint64 // the caller's number for it
-	total    int
-	written  int // its octets in segments sent so far
-	acked    uint64
-	since    time.Time
+	relayNumber uint64 // the relay's number for it
+	total       int
+	written     int    // its octets in segments sent so far
+	acked       uint64 // octets that the peer has acknowledged
+	since       time.Time
 }
 
 // incoming is a bundle that we are receiving.
@@ -63,18 +63,18 @@ type answer struct {
 	ack    Ack
 	refuse bool
 	reason RefuseReason
-	ready  bool
+	ready  bool // false until the relay has decided about a complete bundle
 }
 
 // session is an established session. It implements transports.BundleLink.
 type session struct {
-	conn     net.Conn
-	peer     *Peer
-	mine     Init
-	theirs   Init
-	early    []byte // octets that arrived after the SESS_INIT
-	outgoing bool
-	sends    bool // we may send bundles on it
+	conn      net.Conn
+	peer      *Peer
+	mine      Init // the parameters in our SESS_INIT
+	theirs    Init
+	early     []byte // octets that arrived after the SESS_INIT
+	weDialled bool
+	sends     bool // we may send bundles on it
 	// fallback is set if a foreign node dialled this session and we dial that node too. It reports whether
 	// our dialling fails; only then does this session carry our bundles.
 	fallback func() bool
@@ -92,20 +92,20 @@ type session struct {
 	writeLock chan struct{} // a semaphore of one
 	buf       []byte        // used only by the goroutine that writes
 
-	mu           sync.Mutex
-	control      []byte // messages to write before the next segment
-	lastWrite    time.Time
-	in           *incoming
-	answers      []*answer
-	waiting      map[uint64]*answer // by the number that the relay knows the bundle by
-	arrived      uint64             // number of bundles passed to the relay
-	sent         map[uint64]*outgoing
-	unacked      []uint64 // the IDs in sent, in order; some may be finished
-	next         uint64   // the ID of the next transfer
-	termSent     bool     // SESS_TERM
-	ended        bool
-	endCause     error
-	termReceived bool
+	mu             sync.Mutex
+	control        []byte // messages to write before the next segment
+	lastWrite      time.Time
+	in             *incoming
+	answers        []*answer
+	waiting        map[uint64]*answer   // answers that aren't ready, by the relay's number for the bundle
+	arrived        uint64               // number of bundles passed to the relay
+	sent           map[uint64]*outgoing // our unfinished transfers, by ID
+	sentOrder      []uint64             // the IDs in sent, in order; some may be finished
+	nextTransferID uint64               // the ID of the next transfer
+	termSent       bool                 // SESS_TERM
+	ended          bool
+	endCause       error
+	termReceived   bool
 }
 
 func newSession(conn net.Conn, peer *Peer, mine, theirs Init) *session {
@@ -128,8 +128,11 @@ func (s *session) Neighbour() fusion.Site { return s.peer.Neighbour() }
 
 // Carries implements transports.BundleLink.
 func (s *session) Carries() []fusion.Site {
-	if !s.sends || (s.fallback != nil && !s.fallback()) {
+	if !s.sends {
 		return nil
+	}
+	if s.fallback != nil && !s.fallback() {
+		return nil // the session that we dial carries our bundles
 	}
 	return s.peer.Carries
 }
@@ -140,11 +143,11 @@ func (s *session) Profile() transports.Profile { return s.profile }
 // Remote implements transports.BundleLink.
 func (s *session) Remote() string { return s.remote }
 
-// Clear implements transports.BundleLink.
+// Clear implements transports.BundleLink. It reports whether the peer is configured to work without TLS.
 func (s *session) Clear() bool { return s.peer.Plain }
 
 // Outgoing implements transports.BundleLink.
-func (s *session) Outgoing() bool { return s.outgoing }
+func (s *session) Outgoing() bool { return s.weDialled }
 
 // Done implements transports.BundleLink.
 func (s *session) Done() <-chan struct{} { return s.done }
@@ -220,8 +223,8 @@ func (s *session) end(why error) {
 	_ = s.conn.Close()
 }
 
-// endFor ends the session because of an error, and counts who caused it.
-func (s *session) endFor(err error) {
+// endWithError ends the session because of an error, and counts who caused it.
+func (s *session) endWithError(err error) {
 	var timeout net.Error
 	switch {
 	case errors.Is(err, errOffence), fusion.FaultOf(err) == fusion.BadRequest:
@@ -263,7 +266,7 @@ func (s *session) upkeep() {
 
 // flush writes the queued messages.
 func (s *session) flush() {
-	if err := s.write(nil); err != nil {
+	if err := s.write(nil); err != nil { // nil: no segment follows them
 		s.end(err)
 		return
 	}
@@ -290,10 +293,10 @@ func (s *session) checkTimers() {
 	if every := s.keepalive(); every > 0 && now.Sub(s.lastWrite) >= every && len(s.control) == 0 {
 		s.queueControl(Keepalive{})
 	}
-	for len(s.unacked) > 0 && s.sent[s.unacked[0]] == nil {
-		s.unacked = s.unacked[1:]
+	for len(s.sentOrder) > 0 && s.sent[s.sentOrder[0]] == nil {
+		s.sentOrder = s.sentOrder[1:]
 	}
-	late := len(s.unacked) > 0 && now.Sub(s.sent[s.unacked[0]].since) > ackLimit
+	late := len(s.sentOrder) > 0 && now.Sub(s.sent[s.sentOrder[0]].since) > ackLimit
 	stalled := !s.termSent && (late || len(s.control) > maxControl)
 	s.mu.Unlock()
 	if stalled {
