@@ -97,7 +97,7 @@ func (e *exchange) Deliver(p *voice.Packet, _ []voice.Target) {
 func beep(n int) []byte {
 	var b []byte
 	for i := range codec.FrameSamples {
-		b = binary.LittleEndian.AppendUint16(b, uint16(int16(8000*math.Sin(2*math.Pi*trialTone*float64(n*codec.FrameSamples+i)/codec.PCMRate))))
+		b = binary.LittleEndian.AppendUint16(b, uint16(int16(8000*math.Sin(2*math.Pi*trialToneHz*float64(n*codec.FrameSamples+i)/codec.PCMRate))))
 	}
 	return b
 }

@@ -210,7 +210,7 @@ func (g *Gateway) measure(pcm *frame, clipped int, heard bool) {
 	g.meter.update(level, clipped)
 	if g.trial != nil {
 		select {
-		case g.trial <- sample{at: time.Now(), level: level, clipped: clipped, heard: heard, tone: tonality(pcm)}:
+		case g.trial <- sample{at: time.Now(), level: level, clipped: clipped, squelchOpen: heard, toneShare: tonality(pcm)}:
 		default:
 		}
 	}

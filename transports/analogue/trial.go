@@ -14,20 +14,23 @@ import (
 	"github.com/guantong-net/guantong/transports"
 )
 
+// A trial checks a radio's set-up: it listens, transmits a tone if asked to, and advises better settings. The
+// squelch detects a received signal; cfg.Level is its threshold in dBm0. The key switches the transmitter.
+
 // sample describes 20 ms of received sound for a trial.
 type sample struct {
-	at      time.Time
-	level   float64 // dBm0
-	clipped int
-	heard   bool    // the squelch is open
-	tone    float64 // share of the sound's power that is the trial's tone, 0 to 1
+	at          time.Time
+	level       float64 // dBm0
+	clipped     int     // number of clipped PCM values
+	squelchOpen bool    // the squelch is open
+	toneShare   float64 // share of the sound's power that is the trial's tone, 0 to 1
 }
 
 const (
-	trialTone     = 1000.0 // Hz
-	trialLevel    = 8000   // amplitude: -9 dBm0
-	wantLevel     = -15.0  // dBm0 of speech
-	trialToneTime = 1500 * time.Millisecond
+	trialToneHz    = 1000.0 // Hz
+	trialAmplitude = 8000   // amplitude: -9 dBm0
+	wantLevel      = -15.0  // dBm0 of speech
+	trialToneTime  = 1500 * time.Millisecond
 )
 
 // errBusy means that the transmitter can't be tested now.
@@ -37,30 +40,30 @@ var errBusy = errors.New("somebody is heard on the frequency: try when it is fre
 func (g *Gateway) Test(ctx context.Context, t transports.Trial, progress func(string)) ([]transports.Finding, error) {
 	samples := make(chan sample, 64)
 	g.mu.Lock()
-	s := g.devices
-	if s == nil || g.trial != nil {
+	devs := g.devices
+	if devs == nil || g.trial != nil {
 		defer g.mu.Unlock()
-		if s != nil {
+		if devs != nil {
 			return nil, errors.New("it is being tested already")
 		}
 		return nil, fmt.Errorf("the radio is not there: %s", g.why)
 	}
-	g.trial = samples
+	g.trial = samples // the receiving loop now reports each frame here
 	g.mu.Unlock()
 	defer func() {
 		g.mu.Lock()
 		g.trial = nil
 		g.mu.Unlock()
 	}()
-	heard, err := g.listenFor(ctx, samples, t.Listen, progress)
+	received, err := g.listenFor(ctx, samples, t.Listen, progress)
 	if err != nil {
 		return nil, err
 	}
-	found := g.judge(heard, t.Listen)
+	found := g.judge(received, t.Listen)
 	if !t.Transmit {
 		return found, nil
 	}
-	more, err := g.tryTransmitter(ctx, s, samples, progress)
+	more, err := g.tryTransmitter(ctx, devs, samples, progress)
 	return append(found, more...), err
 }
 
@@ -88,7 +91,7 @@ func (g *Gateway) listenFor(ctx context.Context, samples <-chan sample, d time.D
 func levelBar(x sample) string {
 	n := int(max(0, min(x.level+60, 60))) / 2
 	state := "closed"
-	if x.heard {
+	if x.squelchOpen {
 		state = "OPEN"
 	}
 	return fmt.Sprintf("%-30s %4.0f dBm0  squelch %s", strings.Repeat("#", n), x.level, state)
@@ -96,8 +99,8 @@ func levelBar(x sample) string {
 
 // judge checks the set-up by the received sound.
 func (g *Gateway) judge(list []sample, d time.Duration) []transports.Finding {
-	rate := float64(len(list)) * float64(frameTime) / float64(d)
-	found := []transports.Finding{{Name: "sound comes in", Value: fmt.Sprintf("%.0f %% of real time", 100*rate), Good: rate > 0.9 && rate < 1.1}}
+	realTimeShare := float64(len(list)) * float64(frameTime) / float64(d)
+	found := []transports.Finding{{Name: "sound comes in", Value: fmt.Sprintf("%.0f %% of real time", 100*realTimeShare), Good: realTimeShare > 0.9 && realTimeShare < 1.1}}
 	if !found[0].Good {
 		found[0].Advice = "record must give 16 kHz, mono, signed 16 bit, little-endian, as it is heard"
 	}
@@ -105,29 +108,29 @@ func (g *Gateway) judge(list []sample, d time.Duration) []transports.Finding {
 		return found
 	}
 	levels := make([]float64, len(list))
-	open, clipped := 0, 0
+	openFrames, clippedFrames := 0, 0
 	for i, x := range list {
 		levels[i] = x.level
-		if x.heard {
-			open++
+		if x.squelchOpen {
+			openFrames++
 		}
 		if x.clipped > 0 {
-			clipped++
+			clippedFrames++
 		}
 	}
 	slices.Sort(levels)
 	quiet, loud := levels[len(levels)/10], levels[len(levels)*95/100] // 10th and 95th percentile
-	return append(found, g.judgeLevel(quiet, loud, clipped), g.judgeSquelch(quiet, loud, float64(open)/float64(len(list))))
+	return append(found, g.judgeLevel(quiet, loud, clippedFrames), g.judgeSquelch(quiet, loud, float64(openFrames)/float64(len(list))))
 }
 
 func (g *Gateway) judgeLevel(quiet, loud float64, clipped int) transports.Finding {
 	f := transports.Finding{Name: "level in", Value: fmt.Sprintf("%.0f to %.0f dBm0, %d frames clipped", quiet, loud, clipped), Good: true}
 	// The gain is wrong if sound was clipped, or if there was a signal and it is more than 6 dB off.
-	off := wantLevel - loud
+	correction := wantLevel - loud
 	hadSignal := loud > g.cfg.Level
-	if (hadSignal && math.Abs(off) > 6) || clipped > 0 {
+	if (hadSignal && math.Abs(correction) > 6) || clipped > 0 {
 		f.Good = false
-		f.Advice = fmt.Sprintf("when that was speech: receive_gain: %.0f", math.Round(g.cfg.ReceiveGain+off))
+		f.Advice = fmt.Sprintf("when that was speech: receive_gain: %.0f", math.Round(g.cfg.ReceiveGain+correction))
 	}
 	return f
 }
@@ -153,56 +156,56 @@ func (g *Gateway) judgeSquelch(quiet, loud, openShare float64) transports.Findin
 
 // tryTransmitter transmits a tone. If the radio, a second receiver or a cable brings the tone back, it also
 // measures the delays.
-func (g *Gateway) tryTransmitter(ctx context.Context, s *devices, samples <-chan sample,
+func (g *Gateway) tryTransmitter(ctx context.Context, devs *devices, samples <-chan sample,
 	progress func(string)) ([]transports.Finding, error) {
 	if g.cfg.receiveOnly() {
 		return []transports.Finding{{Name: "transmitter", Value: "none: the radio only hears", Good: true}}, nil
 	}
 	if st := g.channel.State(); st.Sends != "" || st.Heard != "" {
-		return nil, errBusy
+		return nil, errBusy // somebody's speech is being sent or received
 	}
 	g.channel.Up(false) // the radio carries no speech during the test
 	defer func() {
 		g.key.Release()
 		g.mu.Lock()
 		defer g.mu.Unlock()
-		g.channel.Up(g.devices == s) // the devices may be gone
+		g.channel.Up(g.devices == devs) // the devices may be gone
 	}()
 	progress("transmits a tone of 1 kHz")
 	began := time.Now()
 	if err := g.key.Press(); err != nil {
 		return []transports.Finding{{Name: "transmitter", Value: err.Error(), Advice: "key: is it the right line, and does the radio let itself be keyed by it?"}}, nil
 	}
-	keyed := time.Since(began)
-	found := []transports.Finding{{Name: "transmitter", Value: fmt.Sprintf("on after %d ms", keyed.Milliseconds()), Good: keyed < 300*time.Millisecond}}
+	keyingTime := time.Since(began)
+	found := []transports.Finding{{Name: "transmitter", Value: fmt.Sprintf("on after %d ms", keyingTime.Milliseconds()), Good: keyingTime < 300*time.Millisecond}}
 	if !found[0].Good {
 		found[0].Advice = "it answers slowly: a line of a serial port keys at once"
 	}
 	const withTone, silent = true, false
-	firstHeard, _, err := g.sendTone(ctx, s, samples, began, trialToneTime, withTone)
+	firstHeard, _, err := g.sendTone(ctx, devs, samples, began, trialToneTime, withTone)
 	if err != nil {
 		return found, err
 	}
 	stopped := time.Now()
-	_, last, err := g.sendTone(ctx, s, samples, stopped, trialToneTime, silent)
-	return append(found, g.judgeDelays(firstHeard, last)), err
+	_, lastHeard, err := g.sendTone(ctx, devs, samples, stopped, trialToneTime, silent)
+	return append(found, g.judgeDelays(firstHeard, lastHeard)), err
 }
 
 // sendTone sends the tone, or silence, for a while. It returns when the tone was first and last received,
 // relative to start, or -1 if it wasn't.
-func (g *Gateway) sendTone(ctx context.Context, s *devices, samples <-chan sample, start time.Time, d time.Duration,
+func (g *Gateway) sendTone(ctx context.Context, devs *devices, samples <-chan sample, start time.Time, d time.Duration,
 	withTone bool) (first, last time.Duration, err error) {
 	first, last = -1, -1
 	tick := time.NewTicker(frameTime)
 	defer tick.Stop()
 	var payload [frameOctets]byte
-	phase, end := 0, time.Now().Add(d)
+	sampleIndex, end := 0, time.Now().Add(d)
 	for time.Now().Before(end) {
 		select {
 		case <-ctx.Done():
 			return first, last, ctx.Err()
 		case x := <-samples:
-			toneHeard := x.tone > 0.5 && x.level > -50
+			toneHeard := x.toneShare > 0.5 && x.level > -50
 			if toneHeard {
 				last = x.at.Sub(start)
 				if first < 0 {
@@ -213,9 +216,9 @@ func (g *Gateway) sendTone(ctx context.Context, s *devices, samples <-chan sampl
 			for i := range codec.FrameSamples {
 				v := int16(0)
 				if withTone {
-					v = int16(trialLevel * math.Sin(2*math.Pi*trialTone*float64(phase)/codec.PCMRate))
+					v = int16(trialAmplitude * math.Sin(2*math.Pi*trialToneHz*float64(sampleIndex)/codec.PCMRate))
 				}
-				phase++
+				sampleIndex++
 				binary.NativeEndian.PutUint16(payload[2*i:], uint16(v))
 			}
 			g.Send(payload[:])
@@ -224,8 +227,8 @@ func (g *Gateway) sendTone(ctx context.Context, s *devices, samples <-chan sampl
 	return first, last, nil
 }
 
-// judgeDelays checks the settings Lead and Tail. first is the time from keying until the tone was heard back,
-// and last is how long it was still heard after it had ended.
+// judgeDelays checks Lead and Tail: how long the transmitter is on before and after speech. first is the time
+// from keying until the tone was heard back, and last is how long it was still heard after it had ended.
 func (g *Gateway) judgeDelays(first, last time.Duration) transports.Finding {
 	f := transports.Finding{Name: "way round", Good: true}
 	if first < 0 {
@@ -252,7 +255,7 @@ func (g *Gateway) judgeDelays(first, last time.Duration) transports.Finding {
 
 // tonality returns the share of a frame's power that is the trial's tone (Goertzel algorithm).
 func tonality(pcm *frame) float64 {
-	w := 2 * math.Cos(2*math.Pi*trialTone/codec.PCMRate)
+	w := 2 * math.Cos(2*math.Pi*trialToneHz/codec.PCMRate)
 	var a, b, power float64
 	for _, s := range pcm {
 		v := float64(s)

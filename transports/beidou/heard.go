@@ -23,8 +23,8 @@ func (s *session) handleReport(x any) {
 			s.handleFeedback(x)
 		case aboutSend && x.Reason == Sent && s.status.Condition.works():
 			// The terminal sent a message that it had first refused.
-			s.handleSent(s.late, s.status.Card)
-			s.late = nil
+			s.handleSent(s.refusedAsEarly, s.status.Card)
+			s.refusedAsEarly = nil
 		}
 	case Received:
 		s.handleMessage(x)
@@ -65,7 +65,7 @@ func (s *session) handleCard(now time.Time, c Card) {
 	if s.status.Condition != was {
 		s.log.Info("a Beidou terminal speaks", "condition", string(s.status.Condition), "card", c.Number.String(), "period", c.Period, "bits", c.Bits)
 		if s.status.Condition == Ready {
-			s.nextCardQuery = now.Add(checkEvery)
+			s.nextCardQuery = now.Add(knownCardInterval)
 		}
 	}
 	s.signalChange()
@@ -99,7 +99,7 @@ func (s *session) handleSent(q *queued, card Card) {
 	}
 	q.parts, q.tries = q.parts[1:], 0
 	if len(q.parts) == 0 {
-		s.done(q, nil)
+		s.complete(q, nil)
 	}
 }
 
@@ -115,14 +115,14 @@ func (s *session) handleFeedback(f Feedback) {
 	s.status.Refused++
 	s.log.Info("a Beidou terminal did not send", "reason", f.Reason, "wait", f.Wait)
 	if q.cancelled {
-		s.done(q, ErrTakenBack)
+		s.complete(q, ErrTakenBack)
 	}
 	wait := card.Period
 	switch f.Reason {
 	case PeriodNotOver:
 		wait = f.Wait + time.Second // the terminal reports whole seconds
 		if card.Generation == 3 {
-			s.late, wait = q, f.Wait+lateSendWindow
+			s.refusedAsEarly, wait = q, f.Wait+lateSendWindow
 		}
 	case Garbled:
 		q.tries++
@@ -130,7 +130,7 @@ func (s *session) handleFeedback(f Feedback) {
 			wait = time.Second
 		}
 	case NoPermission:
-		s.done(q, ErrForbidden)
+		s.complete(q, ErrForbidden)
 		wait = 0
 	case NoCard:
 		s.setCondition(Cardless)

@@ -7,14 +7,17 @@ import (
 	"time"
 )
 
+// A terminal sends with a subscriber card, like a SIM card. The card's period is the least time between two
+// messages. A sentence is one line of the serial protocol, which has two generations: BDS-2 and BDS-3.
+
 const (
-	askEvery        = 5 * time.Second  // until the card has been reported
-	checkEvery      = time.Minute      // to notice a changed card
-	silenceTimeout  = 3 * time.Minute  // after this time without data the port is reopened
-	feedbackTimeout = 15 * time.Second // limit for the answer to a request to send
-	maxGarbled      = 3                // quick attempts if the terminal reports a wrong checksum
-	heldPause       = time.Minute      // pause for a card that may not send
-	noSignalPause   = 10 * time.Second
+	unknownCardInterval = 5 * time.Second  // between queries, until the card has been reported
+	knownCardInterval   = time.Minute      // between later queries, to notice a changed card
+	silenceTimeout      = 3 * time.Minute  // after this time without data the port is reopened
+	feedbackTimeout     = 15 * time.Second // limit for the answer to a request to send
+	maxGarbled          = 3                // quick attempts if the terminal reports a wrong checksum
+	heldPause           = time.Minute      // pause for a card that may not send
+	noSignalPause       = 10 * time.Second
 	// Time after the period in which the terminal may send a refused message itself.
 	lateSendWindow = 10 * time.Second
 )
@@ -25,27 +28,27 @@ const (
 type session struct {
 	*Terminal
 	port    io.ReadWriteCloser
-	reports chan any
+	reports chan any // decoded sentences; see Read
 	readErr chan error
 
 	nextCardQuery    time.Time
 	inFlightCard     Card      // the card that is sending inFlight
 	feedbackDeadline time.Time // for inFlight
-	late             *queued   // refused because the period wasn't over; the terminal may still send it
+	refusedAsEarly   *queued   // refused because the period wasn't over; the terminal may still send it
 	deferred         []func()  // actions that run does without the lock: writing and callbacks
 	portErr          error
 }
 
 // read passes the terminal's reports to run.
 func (s *session) read(ctx context.Context) error {
-	var split Splitter
+	var splitter Splitter
 	buf := make([]byte, 1024)
 	for {
 		n, err := s.port.Read(buf)
-		split.Feed(buf[:n], func(x Sentence) {
+		splitter.Feed(buf[:n], func(x Sentence) {
 			report, decodeErr := Read(x)
 			if decodeErr != nil {
-				split.Bad++
+				splitter.Bad++
 				return
 			}
 			select {
@@ -54,9 +57,9 @@ func (s *session) read(ctx context.Context) error {
 			}
 		})
 		s.mu.Lock()
-		s.status.Bad += uint64(split.Bad)
+		s.status.Bad += uint64(splitter.Bad)
 		s.mu.Unlock()
-		split.Bad = 0
+		splitter.Bad = 0
 		if err != nil {
 			return err
 		}
@@ -84,7 +87,7 @@ func (s *session) run(ctx context.Context) error {
 		case x := <-s.reports:
 			s.handleReport(x)
 			s.runDeferred()
-		case <-s.poke:
+		case <-s.poke: // a message was queued
 		case <-timer.C:
 		}
 		timer.Stop()
@@ -98,7 +101,7 @@ func (s *session) runDeferred() {
 	s.deferred = s.deferred[:0]
 }
 
-func (s *session) write(sentences ...Sentence) {
+func (s *session) deferWrite(sentences ...Sentence) {
 	var b []byte
 	for _, x := range sentences {
 		b = x.Append(b)
@@ -110,14 +113,14 @@ func (s *session) write(sentences ...Sentence) {
 	})
 }
 
-// done removes a message and tells its sender, unless that was done before.
-func (s *session) done(q *queued, err error) {
+// complete removes a message and tells its sender, unless that was done before.
+func (s *session) complete(q *queued, err error) {
 	if s.outbox.remove(q) {
 		s.deferred = append(s.deferred, func() { q.done(err) })
 	}
 }
 
-// doDueWork handles timeouts, queries the card and sends. It returns when it has to be called again.
+// doDueWork handles timeouts, queries the card and sends. It returns the time at which it is due again.
 func (s *session) doDueWork() (next time.Time) {
 	now := s.cfg.Now()
 	s.mu.Lock()
@@ -144,13 +147,13 @@ func (s *session) doDueWork() (next time.Time) {
 		s.handleFeedback(Feedback{Reason: Unexplained})
 		return now
 	}
-	if !s.status.Condition.works() {
+	if !s.status.Condition.works() { // there is no usable card
 		return next
 	}
-	at := s.cfg.Cards.next(s.status.Card.Number, s.status.Card.Period)
+	maySendAt := s.cfg.Cards.next(s.status.Card.Number, s.status.Card.Period)
 	switch {
-	case now.Before(at):
-		return earlier(next, at)
+	case now.Before(maySendAt):
+		return earlier(next, maySendAt)
 	case s.outbox.first() != nil:
 		s.send(now)
 		return now
@@ -171,19 +174,19 @@ func earlier(a, b time.Time) time.Time {
 // askCard asks for the card, and for the beams if the terminal doesn't report them itself. Until the card is
 // known, it asks in the sentences of both generations.
 func (s *session) askCard(now time.Time) {
-	g, known := s.status.Card.Generation, s.status.Card.Number != 0
-	s.nextCardQuery = now.Add(askEvery)
+	generation, known := s.status.Card.Generation, s.status.Card.Number != 0
+	s.nextCardQuery = now.Add(unknownCardInterval)
 	if s.status.Condition.works() {
-		s.nextCardQuery = now.Add(checkEvery)
+		s.nextCardQuery = now.Add(knownCardInterval)
 	}
-	if g != 3 || !known {
-		s.write(NewSentence("CCICA", "0", "00")) // BDS-2: query the card
+	if generation != 3 || !known {
+		s.deferWrite(NewSentence("CCICA", "0", "00")) // BDS-2: query the card
 	}
-	if g != 2 || !known {
-		s.write(NewSentence("CCICR", "0", "00")) // BDS-3: query the card
+	if generation != 2 || !known {
+		s.deferWrite(NewSentence("CCICR", "0", "00")) // BDS-3: query the card
 	}
-	if g == 2 {
-		s.write(NewSentence("CCRMO", "BSI", "2", "0")) // request the beams
+	if generation == 2 {
+		s.deferWrite(NewSentence("CCRMO", "BSI", "2", "0")) // request the beams
 	}
 }
 
@@ -192,20 +195,20 @@ func (s *session) send(now time.Time) {
 	q, card := s.outbox.first(), s.status.Card
 	if q.parts == nil || q.splitFor != card {
 		if err := s.split(q, card); err != nil {
-			s.done(q, err)
+			s.complete(q, err)
 			return
 		}
 	}
 	s.inFlight, s.inFlightCard = q, card
 	s.feedbackDeadline = now.Add(feedbackTimeout)
-	s.late = nil
+	s.refusedAsEarly = nil
 	coding := Code // binary
 	if q.Text != "" {
 		coding = s.cfg.Dialect.textCoding()
 	}
 	// Before writing: if the process dies in between, the card waits instead of sending too early.
 	s.recordSend(card)
-	s.write(s.cfg.Dialect.request(card.Generation, q.To, coding, q.parts[0]))
+	s.deferWrite(s.cfg.Dialect.request(card.Generation, q.To, coding, q.parts[0]))
 }
 
 // recordSend records that the card sends now.
@@ -221,13 +224,13 @@ func (s *session) logSaveError(err error) {
 
 // textCoding returns the coding of texts for people.
 func (d Dialect) textCoding() Coding {
-	if d.Text == 0 {
+	if d.Text == 0 { // not configured
 		return Mixed
 	}
 	return d.Text
 }
 
-// split splits a message into parts that fit the card.
+// split cuts a text into parts that fit the card. A binary packet must fit as a whole.
 func (s *session) split(q *queued, card Card) (err error) {
 	q.splitFor = card
 	if q.Text != "" {

@@ -31,7 +31,14 @@ const (
 	modeVoice      = "0"
 )
 
-// Dial implements switchboard.Dialler. A phone has one line.
+// Values for the last arguments of newLine and of Events.Answered.
+const (
+	outgoingCall, incomingCall = true, false
+	onlyRinging, pickedUp      = true, false
+)
+
+// Dial implements switchboard.Dialler. A phone has one line. Dial only notes the call: the session, the
+// goroutine that talks to the modem, dials it in serveCall.
 func (p *Phone) Dial(_ context.Context, to switchboard.Target) (switchboard.Line, error) {
 	digits := strings.NewReplacer(" ", "", "-", "").Replace(to.Digits)
 	if !Dialable(digits) {
@@ -47,7 +54,7 @@ func (p *Phone) Dial(_ context.Context, to switchboard.Target) (switchboard.Line
 	case p.call != nil:
 		return nil, fusion.E(fusion.Busy, "calls_full", "")
 	}
-	p.call = p.newLine(switchboard.Caller{Digits: digits, Trunk: p.cfg.Name}, true) // outgoing
+	p.call = p.newLine(switchboard.Caller{Digits: digits, Trunk: p.cfg.Name}, outgoingCall)
 	p.call.noRingLimit = to.Patient
 	p.wake()
 	return p.call, nil
@@ -74,21 +81,22 @@ func (p *Phone) endCall(l *line, cause switchboard.Cause) {
 	}
 }
 
-// ringing handles RING and +CLIP (the caller's number), which the modem repeats in turn while a call rings.
-func (s *session) ringing(ctx context.Context, kind, rest string) error {
+// handleRing handles RING and +CLIP (the caller's number), which the modem repeats in turn while a call
+// rings.
+func (s *session) handleRing(ctx context.Context, kind, rest string) error {
 	s.lastRingAt = time.Now()
 	number := ""
 	if kind == "+CLIP" {
 		number = fields(rest)[0]
 	}
 	if l := s.currentCall(); l != nil {
-		return nil
+		return nil // a repetition, or the line is in use
 	}
 	if kind != "+CLIP" && len(s.unsolicited) > 0 && strings.HasPrefix(s.unsolicited[0], "+CLIP:") {
-		return nil // the next line has the caller's number
+		return nil // the modem's next queued message has the caller's number
 	}
 	if number == "" {
-		a, err := s.optional(ctx, "AT+CLCC")
+		a, err := s.optional(ctx, "AT+CLCC") // optional ignores a modem's refusal
 		if err != nil {
 			return err
 		}
@@ -100,10 +108,10 @@ func (s *session) ringing(ctx context.Context, kind, rest string) error {
 	}
 	from := switchboard.Caller{Digits: number, Trunk: s.cfg.Name}
 	if s.cfg.Sound == nil {
-		s.missed(from)
+		s.reportMissed(from)
 		return s.hangUp(ctx)
 	}
-	l := s.newLine(from, false) // incoming
+	l := s.newLine(from, incomingCall)
 	s.mu.Lock()
 	taken := s.call != nil // a call was dialled in the meantime
 	if !taken {
@@ -117,8 +125,8 @@ func (s *session) ringing(ctx context.Context, kind, rest string) error {
 	return nil
 }
 
-// missed reports a call to a phone without sound, so that dispatchers can call back in another way.
-func (s *session) missed(from switchboard.Caller) {
+// reportMissed reports a call to a phone without sound, so that dispatchers can call back in another way.
+func (s *session) reportMissed(from switchboard.Caller) {
 	m := transports.MissedCall{At: time.Now(), Number: from.Digits, Cause: transports.MissedNoSound}
 	s.updateStatus(func(x *Status) { x.Missed = m })
 	if board, ok := s.cfg.Incoming.(switchboard.MissedCalls); ok {
@@ -127,13 +135,13 @@ func (s *session) missed(from switchboard.Caller) {
 }
 
 // endStaleCall ends a call that was left over from a crash or a disconnected port, because it would cost
-// money. A call that is still ringing goes on.
+// money. An incoming call that is still ringing goes on.
 func (s *session) endStaleCall(ctx context.Context) error {
-	a, err := s.optional(ctx, "AT+CLCC")
+	listedCalls, err := s.optional(ctx, "AT+CLCC")
 	if err != nil {
 		return err
 	}
-	for _, x := range a {
+	for _, x := range listedCalls {
 		if f := fields(x); len(f) > clccMode && f[clccMode] == modeVoice && f[clccStatus] <= statusAlerting {
 			return s.hangUp(ctx)
 		}
@@ -157,7 +165,7 @@ func (s *session) remoteHungUp() {
 	}
 }
 
-// serveCall does what is due for the current call, and returns when it has to run again.
+// serveCall does what is due for the current call, and returns the time at which it is due again.
 func (s *session) serveCall(ctx context.Context) (next time.Time, err error) {
 	l := s.currentCall()
 	if l == nil {
@@ -166,13 +174,13 @@ func (s *session) serveCall(ctx context.Context) (next time.Time, err error) {
 	now := time.Now()
 	state, hangCause, answer := l.pending()
 	switch {
-	case hangCause != "": // Hang was called
+	case hangCause != "": // the switchboard wants to hang up
 		err := s.hangUp(ctx)
 		s.endCall(l, hangCause)
 		return now, err
-	case state == dialling:
+	case state == dialling: // the modem hasn't been told to dial yet
 		return now, s.dial(ctx, l)
-	case answer != nil: // Answer was called
+	case answer != nil: // the switchboard wants to answer
 		_, err := s.do(ctx, "ATA", "", answerLimit)
 		if _, ok := errors.AsType[refusal](err); ok {
 			s.endCall(l, switchboard.NoAnswer)
@@ -228,13 +236,13 @@ func (s *session) pollCall(ctx context.Context, l *line, state callState) error 
 	if state == connected {
 		s.callPollAt = time.Now().Add(pollCallEvery)
 	}
-	a, err := s.do(ctx, "AT+CLCC", "", localTimeout)
+	listedCalls, err := s.do(ctx, "AT+CLCC", "", localTimeout)
 	if _, ok := errors.AsType[refusal](err); ok {
 		// This modem lacks AT+CLCC, so polling is useless. Its OK after dialling meant that the call was
 		// answered.
 		s.callPollAt = time.Now().Add(time.Hour)
 		if state == ringingOut {
-			return s.answered(ctx, l)
+			return s.handleAnswered(ctx, l)
 		}
 		return nil
 	}
@@ -242,7 +250,7 @@ func (s *session) pollCall(ctx context.Context, l *line, state callState) error 
 		return err
 	}
 	callStatus := ""
-	for _, x := range a {
+	for _, x := range listedCalls {
 		if f := fields(x); len(f) > clccMode && f[clccMode] == modeVoice {
 			callStatus = f[clccStatus]
 		}
@@ -253,9 +261,9 @@ func (s *session) pollCall(ctx context.Context, l *line, state callState) error 
 			s.endCall(l, l.endCause())
 		}
 	case callStatus == statusActive && state == ringingOut:
-		return s.answered(ctx, l)
+		return s.handleAnswered(ctx, l)
 	case callStatus == statusAlerting && l.noteAlerting(): // only the first time
-		s.cfg.Events.Answered(l, true) // true: it only rings so far
+		s.cfg.Events.Answered(l, onlyRinging)
 	case l.noRingLimit && callStatus == statusAlerting: // let it ring
 	case state == ringingOut && time.Since(l.began) > setupLimit:
 		l.Hang(switchboard.NoAnswer)
@@ -263,14 +271,14 @@ func (s *session) pollCall(ctx context.Context, l *line, state callState) error 
 	return nil
 }
 
-// answered starts the sound of an outgoing call that was answered.
-func (s *session) answered(ctx context.Context, l *line) error {
+// handleAnswered starts the sound of an outgoing call that was answered.
+func (s *session) handleAnswered(ctx context.Context, l *line) error {
 	if err := s.startSound(ctx, l); err != nil {
 		s.log.WarnContext(ctx, "a call has no sound", "error", err)
 		l.Hang(switchboard.Failed)
 		return nil
 	}
-	s.cfg.Events.Answered(l, false) // false: answered, not merely ringing
+	s.cfg.Events.Answered(l, pickedUp)
 	return nil
 }
 

@@ -219,7 +219,7 @@ func (s *session) handleUnsolicited(ctx context.Context, line string) error {
 	kind, rest, _ := strings.Cut(line, ":")
 	switch kind {
 	case "RING", "+CRING", "+CLIP":
-		return s.ringing(ctx, kind, rest)
+		return s.handleRing(ctx, kind, rest)
 	case "NO CARRIER", "BUSY", "NO ANSWER":
 		s.remoteHungUp()
 	case "+CMTI", "+CDSI": // a message or a status report was stored

@@ -14,10 +14,14 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 )
 
+// A text consists of one or more messages (SMS), each encoded as a PDU. A received message lies in a slot of
+// the modem's memory, usually on the SIM card, and s.stored has a copy. It is deleted only after its text was
+// passed on (shown), so that a crash loses nothing.
+
 const (
-	maxStored      = 256
-	validFor       = 24 * time.Hour
-	deliverTimeout = 10 * time.Second
+	maxStored       = 256
+	defaultValidity = 24 * time.Hour
+	deliverTimeout  = 10 * time.Second
 )
 
 // readOne reads a message that the modem has announced.
@@ -25,17 +29,17 @@ func (s *session) readOne(ctx context.Context, at slot) error {
 	if err := s.selectMemory(ctx, at.memory); err != nil || s.wrongMemorySelected(at) {
 		return err // readAll reads it later
 	}
-	a, err := s.do(ctx, "AT+CMGR="+strconv.Itoa(at.index), "", localTimeout)
+	lines, err := s.do(ctx, "AT+CMGR="+strconv.Itoa(at.index), "", localTimeout)
 	if _, ok := errors.AsType[refusal](err); ok {
-		return nil
+		return nil // the modem answered with an error, which need not end the session
 	}
 	if err != nil {
 		return err
 	}
-	if len(a) < 2 { // a message has two lines: its header and its PDU
+	if len(lines) < 2 { // a message has two lines: its header and its PDU
 		return nil
 	}
-	return s.keep(ctx, at, a[1])
+	return s.handleStoredPDU(ctx, at, lines[1])
 }
 
 // readAll reads all stored messages, including those that came while no session was running.
@@ -59,6 +63,7 @@ func (s *session) readAll(ctx context.Context) error {
 			return err
 		}
 	}
+	// Messages that were known before keep their state.
 	for i := range s.stored {
 		x := &s.stored[i]
 		// The modem may have announced the message under another memory's name.
@@ -71,27 +76,28 @@ func (s *session) readAll(ctx context.Context) error {
 }
 
 func (s *session) readMemory(ctx context.Context, memory string) error {
-	a, err := s.do(ctx, "AT+CMGL=4", "", 60*time.Second) // 4 lists all messages
+	lines, err := s.do(ctx, "AT+CMGL=4", "", 60*time.Second) // 4 lists all messages
 	var r refusal
 	if err != nil && !errors.As(err, &r) {
 		return err
 	}
-	for i := 0; i+1 < len(a); i += 2 { // each message has a line "index,status,…" and a line with its PDU
-		f := fields(a[i])
+	for i := 0; i+1 < len(lines); i += 2 { // each message has a line "index,status,…" and a line with its PDU
+		f := fields(lines[i])
 		index, err := strconv.Atoi(f[0])
 		isOutgoing := len(f) > 1 && f[1] != "0" && f[1] != "1" // received messages are 0 (unread) or 1 (read)
 		if err != nil || isOutgoing {
 			continue
 		}
-		if err := s.keep(ctx, slot{memory, index}, a[i+1]); err != nil {
+		if err := s.handleStoredPDU(ctx, slot{memory, index}, lines[i+1]); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// keep stores a text until deliver passes it on. It handles status reports and relay packets at once.
-func (s *session) keep(ctx context.Context, at slot, pdu string) error {
+// handleStoredPDU stores a text until deliver passes it on. It handles status reports and relay packets at
+// once.
+func (s *session) handleStoredPDU(ctx context.Context, at slot, pdu string) error {
 	t, err := decode(pdu)
 	if err == nil && len(s.stored) >= maxStored {
 		return nil // it stays on the card, and readAll reads it again
@@ -99,15 +105,15 @@ func (s *session) keep(ctx context.Context, at slot, pdu string) error {
 	if err != nil {
 		s.updateStatus(func(x *Status) { x.Bad++ })
 		s.log.WarnContext(ctx, "a short message cannot be read", "error", err)
-		return s.remove(ctx, at)
+		return s.deleteFromModem(ctx, at)
 	}
 	if t.SmsType() == tpdu.SmsStatusReport {
 		s.handleStatusReport(t)
-		return s.remove(ctx, at)
+		return s.deleteFromModem(ctx, at)
 	}
 	if packet, isPacket := packetIn(t); isPacket {
-		s.handlePacket(t.OA.Number(), packet)
-		return s.remove(ctx, at)
+		s.handlePacket(t.OA.Number(), packet) // OA is the sender's address
+		return s.deleteFromModem(ctx, at)
 	}
 	// Some modems have two names for one memory.
 	same := func(o stored) bool { return o.index == at.index && o.pdu == pdu }
@@ -117,7 +123,7 @@ func (s *session) keep(ctx context.Context, at slot, pdu string) error {
 	return nil
 }
 
-func (s *session) remove(ctx context.Context, at slot) error {
+func (s *session) deleteFromModem(ctx context.Context, at slot) error {
 	if err := s.selectMemory(ctx, at.memory); err != nil || s.wrongMemorySelected(at) {
 		return err // the message is delivered again, which does no harm
 	}
@@ -148,7 +154,7 @@ func (s *session) deliver(ctx context.Context) error {
 			continue
 		}
 		for _, at := range x.parts {
-			if err := s.remove(ctx, at); err != nil {
+			if err := s.deleteFromModem(ctx, at); err != nil {
 				return err
 			}
 		}
@@ -192,7 +198,7 @@ func isPermanent(err error) bool {
 	return false
 }
 
-// send sends one message of the most urgent text that is due, and returns when it has to run again.
+// send sends one message of the most urgent text that is due, and returns the time of its next run.
 func (s *session) send(ctx context.Context) (next time.Time, err error) {
 	now := time.Now()
 	s.expire(now)
@@ -210,18 +216,18 @@ func (s *session) send(ctx context.Context) (next time.Time, err error) {
 		return time.Time{}, nil // the next poll looks again
 	}
 	if m.segments == nil {
-		valid := validFor
+		validity := defaultValidity
 		if !m.Expires.IsZero() {
-			valid = max(m.Expires.Sub(now), 5*time.Minute)
+			validity = max(m.Expires.Sub(now), 5*time.Minute)
 		}
-		if m.segments, err = m.encode(s.encoder, valid); err != nil {
+		if m.segments, err = m.encode(s.encoder, validity); err != nil {
 			s.settle(m, err)
 			return now, nil
 		}
 		m.segmentsLeft = true
 	}
-	x := m.segments[0]
-	a, err := s.do(ctx, "AT+CMGS="+strconv.Itoa(x.octets), x.pdu, networkTimeout)
+	nextSegment := m.segments[0]
+	lines, err := s.do(ctx, "AT+CMGS="+strconv.Itoa(nextSegment.octets), nextSegment.pdu, networkTimeout)
 	if err != nil {
 		return now, s.sendFailed(ctx, m, err)
 	}
@@ -230,11 +236,11 @@ func (s *session) send(ctx context.Context) (next time.Time, err error) {
 	m.tries, m.retryAt = 0, time.Time{}
 	m.segmentsLeft = len(m.segments) > 0
 	// The modem answers with the reference that the segment's delivery report will carry.
-	if ref, err := strconv.Atoi(strings.TrimSpace(strings.Join(a, ""))); err == nil {
+	if ref, err := strconv.Atoi(strings.TrimSpace(strings.Join(lines, ""))); err == nil {
 		m.refs = append(m.refs, ref)
 	}
 	s.status.Sent++
-	if len(m.refs) == 1 { // the first report that is awaited
+	if len(m.refs) == 1 { // no earlier segment still awaits its report
 		s.outbox.awaitReports(m)
 	}
 	s.mu.Unlock()
@@ -293,9 +299,9 @@ func (s *session) handleStatusPDU(pdu string) {
 
 func (s *session) handleStatusReport(t *tpdu.TPDU) {
 	s.mu.Lock()
-	callback, ok := s.outbox.applyStatusReport(t)
+	callback, delivered := s.outbox.applyStatusReport(t)
 	s.mu.Unlock()
 	if callback != nil {
-		callback(ok)
+		callback(delivered)
 	}
 }

@@ -47,26 +47,26 @@ func (s backoff) longer(limit time.Duration, waitsLonger bool) backoff {
 	return s
 }
 
-// modem is a session with a modem that has a link state.
+// modem is a session with an ARQ modem.
 type modem struct {
 	radio    *Radio
 	data     serial.Port
 	commands serial.Port
 	stations *stations
 
-	mu          sync.Mutex
-	linkedWith  callSign // the station that we are linked with; zero if there is none
-	calling     bool     // a call was made, and the modem hasn't reported the result
-	unsent      int      // octets that the modem has yet to send
-	lastTraffic time.Time
-	changed     chan struct{} // closed when any of these fields has changed
-	answers     int           // number of OK and WRONG answers
-	gone        bool          // the modem is gone
-	pause       map[callSign]backoff
-	urgentPause map[callSign]backoff // for flash and above, so that less urgent calls don't delay them
+	mu             sync.Mutex
+	linkedWith     callSign // the station that we are linked with; zero if there is none
+	calling        bool     // a call was made, and the modem hasn't reported the result
+	unsent         int      // octets that the modem has yet to send
+	lastTraffic    time.Time
+	changed        chan struct{} // closed when any of these fields has changed
+	answerCount    int           // number of OK and WRONG answers
+	gone           bool          // the modem is gone
+	backoffs       map[callSign]backoff
+	urgentBackoffs map[callSign]backoff // for flash and above, so that less urgent calls don't delay them
 }
 
-// useModem uses a modem with a link state until one of its ports fails.
+// useModem uses an ARQ modem until one of its ports fails.
 func (r *Radio) useModem(ctx context.Context, p serial.Port) error {
 	commands, err := r.cfg.Commands(ctx)
 	if err != nil {
@@ -74,7 +74,7 @@ func (r *Radio) useModem(ctx context.Context, p serial.Port) error {
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	m := &modem{radio: r, data: p, commands: commands, stations: newStations(), changed: make(chan struct{}),
-		pause: make(map[callSign]backoff), urgentPause: make(map[callSign]backoff)}
+		backoffs: make(map[callSign]backoff), urgentBackoffs: make(map[callSign]backoff)}
 	failed := make(chan error, 3)
 	var running sync.WaitGroup
 	running.Go(func() { failed <- m.readReports() })
@@ -92,7 +92,7 @@ func (r *Radio) useModem(ctx context.Context, p serial.Port) error {
 	}
 	cancel()
 	r.key.Release() // the modem can't send PTT OFF any more
-	m.change(func() { m.gone = true })
+	m.updateState(func() { m.gone = true })
 	r.air.busy(false)
 	r.air.end()
 	err = errors.Join(err, p.Close(), commands.Close())
@@ -108,7 +108,7 @@ func (m *modem) setUp(ctx context.Context) error {
 	if err := m.sendCommand("P2P SESSION"); err != nil {
 		return err
 	}
-	m.wait(ctx, answerWithin, func() bool { return m.answers > 0 })
+	m.wait(ctx, answerWithin, func() bool { return m.answerCount > 0 })
 	return errors.Join(m.sendCommand("MYCALL "+m.radio.cfg.Call), m.sendCommand("LISTEN ON"))
 }
 
@@ -119,8 +119,8 @@ func (m *modem) sendCommand(command string) error {
 	return nil
 }
 
-// change changes the state and wakes everybody who waits for that.
-func (m *modem) change(f func()) {
+// updateState changes the state and wakes everybody who waits for that.
+func (m *modem) updateState(f func()) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	f()
@@ -134,7 +134,7 @@ func (m *modem) readReports() error {
 	for {
 		line, err := r.ReadSlice('\r')
 		if errors.Is(err, bufio.ErrBufferFull) {
-			continue
+			continue // skip the start of an overlong line
 		}
 		if err != nil {
 			return fmt.Errorf("read what the modem says: %w", err)
@@ -145,22 +145,22 @@ func (m *modem) readReports() error {
 		}
 		switch words[0] {
 		case "CONNECTED":
-			m.connected(words[1:])
+			m.handleConnected(words[1:])
 		case "DISCONNECTED":
-			m.change(func() { m.linkedWith, m.unsent, m.calling = callSign{}, 0, false })
+			m.updateState(func() { m.linkedWith, m.unsent, m.calling = callSign{}, 0, false })
 			m.radio.air.end()
-		case "BUSY":
+		case "BUSY": // whether the modem hears a signal on the frequency
 			m.radio.air.busy(len(words) > 1 && words[1] == "ON")
 		case "OK":
-			m.change(func() { m.answers++ })
+			m.updateState(func() { m.answerCount++ })
 		case "WRONG":
-			m.refused()
-			m.change(func() { m.answers++ })
+			m.handleRefusal()
+			m.updateState(func() { m.answerCount++ })
 		case "BUFFER":
 			if n, err := strconv.Atoi(strings.Join(words[1:], "")); err == nil {
-				m.change(func() { m.unsent = n })
+				m.updateState(func() { m.unsent = n })
 			}
-		case "PTT":
+		case "PTT": // the modem wants the transmitter on or off
 			if on := len(words) > 1 && words[1] == "ON"; !on {
 				m.radio.key.Release()
 			} else if err := m.radio.key.Press(); err != nil && m.radio.keysTransmitter() {
@@ -170,20 +170,21 @@ func (m *modem) readReports() error {
 	}
 }
 
-// refused ends a call that the modem rejects. The modem does so while it has a link that this program missed,
-// so that link is closed.
-func (m *modem) refused() {
+// handleRefusal ends a call that the modem rejects. The modem rejects calls while it has a link that we
+// don't know of, so we disconnect that link.
+func (m *modem) handleRefusal() {
 	m.mu.Lock()
 	calling := m.calling
 	m.mu.Unlock()
 	if calling {
 		_ = m.sendCommand("DISCONNECT") // if the modem is gone, reading from it fails
-		m.change(func() { m.calling = false })
+		m.updateState(func() { m.calling = false })
 	}
 }
 
-// connected handles a new link, whichever end has requested it. A link with an unlisted station is closed.
-func (m *modem) connected(words []string) {
+// handleConnected handles a new link, whichever end has requested it. A link with an unlisted station is
+// closed.
+func (m *modem) handleConnected(words []string) {
 	for _, w := range words[:min(2, len(words))] { // the call signs of both ends
 		c, err := parseCall(w)
 		if err != nil || c == m.radio.self {
@@ -195,10 +196,10 @@ func (m *modem) connected(words []string) {
 			return
 		}
 		m.radio.air.linked()
-		m.change(func() {
+		m.updateState(func() {
 			m.linkedWith, m.lastTraffic, m.calling = c, time.Now(), false
-			delete(m.pause, c)
-			delete(m.urgentPause, c)
+			delete(m.backoffs, c)
+			delete(m.urgentBackoffs, c)
 		})
 		return
 	}
@@ -207,7 +208,7 @@ func (m *modem) connected(words []string) {
 func (m *modem) readData() error {
 	r := bufio.NewReader(m.data)
 	for {
-		p, err := readKISS(r)
+		p, err := readKISS(r) // KISS framing separates the packets in the stream
 		if err != nil {
 			return fmt.Errorf("read from the modem: %w", err)
 		}
@@ -253,9 +254,9 @@ func isUrgent(level fusion.Precedence) bool { return !fusion.Flash.Above(level) 
 // when the modem has at most one packet left to send.
 func (m *modem) transmit(ctx context.Context, to *link, level fusion.Precedence, packet []byte) error {
 	m.mu.Lock()
-	remaining := time.Until(m.pause[to.call].until)
+	remaining := time.Until(m.backoffs[to.call].until)
 	if isUrgent(level) {
-		remaining = time.Until(m.urgentPause[to.call].until)
+		remaining = time.Until(m.urgentBackoffs[to.call].until)
 	}
 	m.mu.Unlock()
 	if remaining > 0 { // sit out the pause after an unanswered call, unless the link comes up meanwhile
@@ -268,11 +269,11 @@ func (m *modem) transmit(ctx context.Context, to *link, level fusion.Precedence,
 		return err
 	}
 	defer m.radio.gate.leave()
-	if err := m.call(ctx, to, level); err != nil {
+	if err := m.ensureLinked(ctx, to, level); err != nil {
 		return err
 	}
 	octets := appendKISS(nil, packet)
-	m.change(func() { m.unsent, m.lastTraffic = m.unsent+len(octets), time.Now() })
+	m.updateState(func() { m.unsent, m.lastTraffic = m.unsent+len(octets), time.Now() })
 	if _, err := m.data.Write(octets); err != nil {
 		to.Close("the modem takes nothing")
 		return fmt.Errorf("write to the modem: %w", err)
@@ -284,31 +285,32 @@ func (m *modem) transmit(ctx context.Context, to *link, level fusion.Precedence,
 	return nil
 }
 
-// call requests a link with a station, after closing one with another station.
-func (m *modem) call(ctx context.Context, to *link, level fusion.Precedence) error {
+// ensureLinked requests a link with a station, after closing one with another station.
+func (m *modem) ensureLinked(ctx context.Context, to *link, level fusion.Precedence) error {
 	m.mu.Lock()
-	linked := m.linkedWith
+	current := m.linkedWith
 	m.mu.Unlock()
-	if linked == to.call {
+	if current == to.call {
 		return nil
 	}
-	if linked != (callSign{}) {
+	if current != (callSign{}) {
 		if err := m.sendCommand("DISCONNECT"); err != nil {
 			return err
 		}
 		m.wait(ctx, callLimit, func() bool { return m.linkedWith == callSign{} })
 	}
-	// Allow preemption only now: a more urgent sender would have to wait for the end of that link, too.
+	// From here on a more urgent sender may cancel ctx. Earlier it would gain nothing, since it too would
+	// have to wait for the old link to close.
 	ctx, done := m.radio.gate.preemptible(ctx)
 	defer done()
 	if err := m.awaitTurn(ctx, level); err != nil {
 		return err
 	}
 	m.mu.Lock()
-	linked = m.linkedWith
+	current = m.linkedWith
 	m.mu.Unlock()
-	switch linked {
-	case to.call: // it has called us
+	switch current {
+	case to.call: // the wanted station has called us meanwhile
 		return nil
 	case callSign{}: // still no link
 		if ctx.Err() != nil {
@@ -319,7 +321,7 @@ func (m *modem) call(ctx context.Context, to *link, level fusion.Precedence) err
 		return transports.ErrNotSent
 	}
 	m.radio.counters.Calls.Add(1)
-	m.change(func() { m.calling = true })
+	m.updateState(func() { m.calling = true })
 	if err := m.sendCommand("CONNECT " + m.radio.cfg.Call + " " + to.station.Call); err != nil {
 		return err
 	}
@@ -331,21 +333,21 @@ func (m *modem) call(ctx context.Context, to *link, level fusion.Precedence) err
 	if connected {
 		return nil
 	}
-	if !errors.Is(context.Cause(ctx), errPreempted) { // if it was cancelled, the station may be there
-		m.unanswered(to, level)
+	if !errors.Is(context.Cause(ctx), errPreempted) { // a preempted call doesn't show that the station is absent
+		m.noteUnanswered(to, level)
 	}
 	m.abort()
 	return transports.ErrNotSent
 }
 
-// unanswered lengthens the pause before the station is called again.
-func (m *modem) unanswered(to *link, level fusion.Precedence) {
+// noteUnanswered lengthens the pause before the station is called again.
+func (m *modem) noteUnanswered(to *link, level fusion.Precedence) {
 	m.radio.counters.Unanswered.Add(1)
-	m.change(func() {
+	m.updateState(func() {
 		waitsLonger := m.radio.cfg.Call > to.station.Call // true at exactly one of the two stations
-		m.pause[to.call] = m.pause[to.call].longer(maxBackoff, waitsLonger)
+		m.backoffs[to.call] = m.backoffs[to.call].longer(maxBackoff, waitsLonger)
 		if isUrgent(level) {
-			m.urgentPause[to.call] = m.urgentPause[to.call].longer(maxBackoff, waitsLonger)
+			m.urgentBackoffs[to.call] = m.urgentBackoffs[to.call].longer(maxBackoff, waitsLonger)
 		}
 	})
 }
@@ -361,20 +363,20 @@ func (m *modem) abort() {
 	}
 	m.radio.air.end()
 	m.wait(context.Background(), callAttemptGap, func() bool { return !m.calling })
-	m.change(func() { m.calling = false })
+	m.updateState(func() { m.calling = false })
 }
 
 // awaitTurn waits for data's turn on the frequency, or for a link that another station has requested.
 func (m *modem) awaitTurn(ctx context.Context, level fusion.Precedence) error {
 	waitCtx, stop := context.WithCancel(ctx)
-	called := make(chan bool, 1)
+	linkCameUp := make(chan bool, 1)
 	go func() {
-		called <- m.wait(waitCtx, time.Hour, func() bool { return m.linkedWith != callSign{} })
+		linkCameUp <- m.wait(waitCtx, time.Hour, func() bool { return m.linkedWith != callSign{} })
 		stop()
 	}()
 	err := m.radio.air.begin(waitCtx, level)
 	stop()
-	if <-called {
+	if <-linkCameUp {
 		return nil
 	}
 	return err
