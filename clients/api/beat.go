@@ -38,7 +38,7 @@ func (h *hub) beat(ctx context.Context) {
 	var ping []byte
 	var current pace
 	for range jobs.Every(ctx, every) {
-		if p := paceOf(every, h.lone.Load()); p != current {
+		if p := paceOf(every, h.onlyNode.Load()); p != current {
 			var err error
 			if ping, err = encodeFrame(pingFrame{"ping", p.promise.Milliseconds()}); err != nil {
 				h.server.deps.Log.Error("no heartbeat", "error", err)

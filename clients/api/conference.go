@@ -76,12 +76,14 @@ func (s *Server) conference(c *caller, id fusion.ID) (wire.ConferenceInfo, error
 func (s *Server) openConference(r *http.Request, id fusion.ID, q wire.ConferenceRequest) (state.Conference, error) {
 	c := callerOf(r)
 	// q.Line is the chair, followed by the units that take over from it.
-	own, err := s.knownUnits(q.Line) // chairs at other sites may be unknown here
+	knownChairs, err := s.knownUnits(q.Line) // chairs at other sites may be unknown here
 	if err != nil {
 		return state.Conference{}, err
 	}
+	invited := append(slices.Clone(q.Units), knownChairs...)
+	// planTemporary works out a temporary group and its members. A repeated request has made it already.
 	g, units, repeated, err := s.planTemporary(c, id,
-		Temporary{Name: q.Name, Units: append(slices.Clone(q.Units), own...), Groups: q.Groups, Minutes: maxGroupMinutes})
+		Temporary{Name: q.Name, Units: invited, Groups: q.Groups, Minutes: maxGroupMinutes})
 	if err != nil {
 		return state.Conference{}, err
 	}
@@ -90,6 +92,7 @@ func (s *Server) openConference(r *http.Request, id fusion.ID, q wire.Conference
 			return state.Conference{}, err
 		}
 	}
+	// The conference has the ID of the command that opened it, which proposeConference labels "conference".
 	return view(s, func(v *state.View) (state.Conference, error) { return v.Conference(id.Derive("conference")) })
 }
 
@@ -117,7 +120,7 @@ func (s *Server) proposeConference(r *http.Request, id fusion.ID, q wire.Confere
 	if len(q.Sites) > 0 {
 		b.add("share", command.GroupShare, state.GroupSharing{Group: g.Number, Sites: q.Sites})
 	}
-	if len(q.Line) == 0 && c.unit.Number != 0 {
+	if len(q.Line) == 0 && c.unit.Number != 0 { // by default, the caller is the chair
 		q.Line = []fusion.Number{c.unit.Number}
 	}
 	b.add("conference", command.ConferenceOpen, state.ConferenceOpening{Group: g.Number, Name: q.Name, Opener: c.unit.Number, Line: q.Line, Called: units})
@@ -133,7 +136,7 @@ func (s *Server) actInConference(r *http.Request, id fusion.ID, q wire.Conferenc
 	if q.Act == state.ActHand && q.Who == "" {
 		q.Who = c.person()
 	}
-	if err := mayLead(c, x.Conference, q); err != nil {
+	if err := mayActInConference(c, x.Conference, q); err != nil {
 		return state.Conference{}, err
 	}
 	if q.Act == state.ActEnd {
@@ -142,7 +145,7 @@ func (s *Server) actInConference(r *http.Request, id fusion.ID, q wire.Conferenc
 		}
 	}
 	switch q.Act {
-	case state.ActShow: // only what the chair may watch itself
+	case state.ActShow: // show a camera to everybody (q.On), or stop that. The caller must be allowed to watch it.
 		vis, err := s.visibilityFor(c)
 		if err != nil {
 			return state.Conference{}, err
@@ -179,23 +182,29 @@ func (s *Server) actInConference(r *http.Request, id fusion.ID, q wire.Conferenc
 // record refuses it too, but only once all nodes of the site know that rule.
 func (s *Server) mayEnd(x state.Conference) error {
 	site, err := view(s, (*state.View).Site)
-	if err != nil || len(x.Away) == 0 || x.Group.Site() == site.Number {
+	if err != nil {
 		return err
+	}
+	noneCutOff := len(x.Away) == 0
+	isHomeSite := x.Group.Site() == site.Number
+	if noneCutOff || isHomeSite {
+		return nil
 	}
 	return state.SitesAway(x)
 }
 
-// mayLead checks the right to an act. Everybody may raise their own hand. Anything else is for the chair and
-// whoever opened the conference, and for dispatchers while it has no chair.
-func mayLead(c *caller, x state.Conference, q wire.ConferenceDeed) error {
-	switch {
-	case q.Act == state.ActHand && q.Who == c.person():
-	case x.Chair != 0 && x.Chair == c.unit.Number, x.By == c.user.Name:
-	case x.Chair == 0 && c.may(identity.AdmitCall):
-	default:
+// mayActInConference checks the right to an act. Everybody may raise their own hand. Anything else is for
+// the chair and whoever opened the conference, and for dispatchers while it has no chair.
+func mayActInConference(c *caller, x state.Conference, q wire.ConferenceDeed) error {
+	ownHand := q.Act == state.ActHand && q.Who == c.person()
+	hasChair := x.Chair != 0
+	isChair := hasChair && x.Chair == c.unit.Number
+	isOpener := x.By == c.user.Name
+	mayChair := isChair || isOpener || (!hasChair && c.may(identity.AdmitCall))
+	if !ownHand && !mayChair {
 		return fusion.E(fusion.NotAllowed, "not_the_chair", "the chair does that")
 	}
-	if q.Digits != "" {
+	if q.Digits != "" { // the act calls an outside telephone
 		return c.need(identity.DialOut)
 	}
 	return nil

@@ -21,64 +21,67 @@ func (s *Server) callToConference(r *http.Request, id fusion.ID, x state.Confere
 	if err != nil {
 		return err
 	}
-	local, err := s.knownUnits(q.Units) // other sites add their members themselves
+	known, err := s.knownUnits(q.Units) // other sites add their members themselves
 	if err != nil {
 		return err
 	}
 	b := &batch{server: s, caller: c, id: id}
-	b.addMembers(x.Group, local)
+	b.addMembers(x.Group, known)
 	if len(q.Units) > 0 {
 		b.add("call", command.ConferenceAct, state.ConferenceActing{Conference: x.ID, Act: state.ActCall, Units: q.Units})
 	}
 	if q.Digits != "" {
-		// This is the name under which the telephone will join. A lock or an earlier removal must not keep it out.
+		// An outside telephone has no unit (0), so it joins under a name made of its digits. Noting that name as
+		// called lets it in, even if the conference is locked or the chair has removed it before.
 		b.add("outside", command.ConferenceAct, state.ConferenceActing{Conference: x.ID, Act: state.ActCall, Names: []string{state.Person(0, q.Digits)}})
 	}
-	for _, i := range cameras {
-		if !slices.Contains(x.Sources, i.ID) {
-			b.add("show"+i.ID.String(), command.ConferenceAct, state.ConferenceActing{Conference: x.ID, Act: state.ActShow, On: true, Source: i.ID, Text: i.Name})
+	for _, camera := range cameras {
+		if !slices.Contains(x.Sources, camera.ID) {
+			b.add("show"+camera.ID.String(), command.ConferenceAct, state.ConferenceActing{
+				Conference: x.ID, Act: state.ActShow, On: true, Source: camera.ID, Text: camera.Name})
 		}
 	}
 	if err := b.commit(r.Context()); err != nil {
 		return err
 	}
-	failed := s.ringFor(r, id, x, q)
+	ringErr := s.ringFor(r, id, x, q)
 	// If the person's camera is online, a failed telephone call is no error.
 	if len(cameras) == 0 {
-		return failed
+		return ringErr
 	}
 	return nil
 }
 
-// ringFor rings the called people who are at no console. It reports a failure only if one person was called;
-// with several, the console shows who hasn't come.
-func (s *Server) ringFor(r *http.Request, id fusion.ID, x state.Conference, q wire.ConferenceDeed) (failed error) {
+// ringFor rings the called people who are at no console. It reports the failure to ring an outside number,
+// or the only unit called. With several units, the console shows who hasn't come.
+func (s *Server) ringFor(r *http.Request, id fusion.ID, x state.Conference, q wire.ConferenceDeed) (failure error) {
 	c := callerOf(r)
-	place := func(what string, p wire.Placing) {
+	place := func(number string, p wire.Placing) {
 		p.Group = x.Group
-		if _, err := s.deps.Desk.Place(r.Context(), id.Derive("ring"+what), c.actor(), p); err != nil {
-			failed = err
+		if _, err := s.deps.Desk.Place(r.Context(), id.Derive("ring"+number), c.actor(), p); err != nil {
+			failure = err
 			return
 		}
-		s.audit.action(c, "call.place", what, x.ID.String())
+		s.audit.action(c, "call.place", number, x.ID.String())
 	}
-	sites, failed := s.otherSites(x)
+	sites, failure := s.otherSites(x)
 	for _, u := range q.Units {
-		switch takesPart := slices.Contains(sites, u.Site()); {
-		case takesPart && slices.Contains(x.Away, u.Site()): // Away lists the sites that are cut off
-			failed = fusion.E(fusion.Busy, "not_reachable", "the site of %s is not heard now", u)
-		case takesPart || s.deps.Presence.There(u, "console"): // its own site rings it, or it is at a console
+		siteTakesPart := slices.Contains(sites, u.Site())
+		switch {
+		case siteTakesPart && slices.Contains(x.Away, u.Site()): // Away lists the sites that are cut off
+			failure = fusion.E(fusion.Busy, "not_reachable", "the site of %s is not heard now", u)
+		case siteTakesPart || s.deps.Presence.There(u, "console"): // its own site rings it, or it is at a console
 		default:
 			place(u.String(), wire.Placing{To: u})
 		}
 	}
 	if len(q.Units) != 1 {
-		failed = nil
+		failure = nil
 	}
 	if q.Digits != "" {
 		place(q.Digits, wire.Placing{Digits: q.Digits, Trunk: q.Trunk})
 	}
-	return failed
+	return failure
 }
 
 // otherSites lists the other sites that take part in a conference.
@@ -94,8 +97,8 @@ func (s *Server) otherSites(x state.Conference) ([]fusion.Site, error) {
 }
 
 const (
-	gbDigits   = 20 // length of a GB/T 28181 ID
-	maxCameras = 4  // for one number; with more, as on a recorder, the caller must choose
+	gbDigits   = 20 // length of a camera's ID in GB/T 28181
+	maxCameras = 4  // cameras shown for one number; if it has more, as a video recorder may, the caller must choose
 )
 
 // resolveNumber interprets q.Number as it was typed. It adds a unit or outside digits to q, and returns the
@@ -127,7 +130,7 @@ func (s *Server) resolveNumber(c *caller, q *wire.ConferenceDeed) (cameras []vid
 	switch {
 	case unit != 0:
 		q.Units = append(q.Units, unit)
-	case len(cameras) > 0:
+	case len(cameras) > 0: // the number means only cameras: nobody is rung
 	case len(text) == gbDigits:
 		return nil, fusion.E(fusion.NotFound, "camera_unknown", "no camera %s is known here", text)
 	default:
@@ -137,8 +140,8 @@ func (s *Server) resolveNumber(c *caller, q *wire.ConferenceDeed) (cameras []vid
 	return cameras, nil
 }
 
-// unitForNumber gives the unit behind a number of this federation, or 0 if nobody has it. For a position that
-// is the unit of whoever sits there, else its first telephone.
+// unitForNumber gives the unit that a number of any site stands for, or 0 if nobody has the number.
+// A position stands for whoever sits there, or else for its first telephone.
 func (s *Server) unitForNumber(text string) (unit fusion.Number, err error) {
 	return view(s, func(v *state.View) (fusion.Number, error) {
 		site, err := v.Site()
@@ -151,7 +154,7 @@ func (s *Server) unitForNumber(text string) (unit fusion.Number, err error) {
 		}
 		kind, err := v.KindOf(n)
 		switch {
-		case err != nil || kind == "":
+		case err != nil || kind == "": // an empty kind: nobody has the number
 			return 0, err
 		case kind == "unit":
 			return n, nil
@@ -173,19 +176,20 @@ func (s *Server) unitForNumber(text string) (unit fusion.Number, err error) {
 }
 
 // camerasBy finds the cameras that a number means: a camera's own number, or that of the unit that carries
-// it. Consoles are left out, since people there show themselves.
+// it. Consoles are left out, since their users switch on their own cameras.
 func (s *Server) camerasBy(vis *visibility, text string, unit fusion.Number) ([]video.Info, error) {
-	shown := s.shownTo(vis)
+	shownInConferences := s.shownTo(vis)
 	found := filter(s.deps.Video.List(), func(i video.Info) bool {
 		ofUnit := unit != 0 && i.Unit == unit && i.Kind != video.Console && i.Kind != video.Screen
 		meant := ofUnit || slices.Contains(i.Numbers, text)
-		return meant && (vis.mayWatch(i) || shown[i.ID])
+		return meant && (vis.mayWatch(i) || shownInConferences[i.ID])
 	})
 	online := filter(found, func(i video.Info) bool { return i.Online })
+	allOffline := len(online) == 0 && len(found) > 0
 	switch {
 	case len(online) > maxCameras:
 		return nil, fusion.E(fusion.Conflict, "many_cameras", "%s has %d cameras: choose from the list", text, len(online))
-	case len(online) == 0 && len(found) > 0 && unit == 0:
+	case allOffline && unit == 0: // a unit could still be rung without its camera
 		return nil, fusion.E(fusion.Busy, "source_offline", "%s is not online", found[0].Name)
 	}
 	return online, nil

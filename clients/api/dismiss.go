@@ -23,7 +23,7 @@ type turn[C any] struct {
 
 // dismiss disconnects clients. Each is served until its turn.
 func (h *hub) dismiss(all []*conn, why string) {
-	for _, t := range turns(all, func(c *conn) bool { return c.speech.Busy() }, h.lone.Load()) {
+	for _, t := range turns(all, func(c *conn) bool { return c.speech.Busy() }, h.onlyNode.Load()) {
 		time.Sleep(t.pause)
 		for _, c := range t.clients {
 			c.close(why)

@@ -92,7 +92,7 @@ func (f *eventFeed) next(s *Server, vis *visibility) (frames [][]byte, more bool
 	f.mu.Lock()
 	after := f.after
 	f.mu.Unlock()
-	list, inMemory := s.hub.after(after, feedBatch)
+	list, inMemory := s.hub.eventsAfter(after, feedBatch)
 	err = s.deps.Record.View(func(v *state.View) error {
 		if !inMemory {
 			if list, err = fromRecord(v, after); err != nil {

@@ -55,11 +55,11 @@ func (s *Server) beginUpload(r *http.Request, id fusion.ID, p files.Promise) (wi
 		undo()
 		return wire.Upload{}, err
 	}
-	return s.uploaded(r, u)
+	return s.uploadReply(r, u)
 }
 
-// uploaded gives an upload's state. It notes a complete file in the record first.
-func (s *Server) uploaded(r *http.Request, u files.Upload) (wire.Upload, error) {
+// uploadReply gives an upload's state. It notes a complete file in the record first.
+func (s *Server) uploadReply(r *http.Request, u files.Upload) (wire.Upload, error) {
 	out := wire.Upload{ID: u.ID, Offset: u.Offset, Size: u.Size, Done: u.Done}
 	if u.Done {
 		a := state.Attachment{Hash: u.Hash, Name: u.Name, Type: u.Type, Size: u.Size}
@@ -68,7 +68,7 @@ func (s *Server) uploaded(r *http.Request, u files.Upload) (wire.Upload, error) 
 			return wire.Upload{}, err
 		}
 		out.File = &a
-		s.owners.add(u.Owner, u.Hash)
+		s.owners.add(u.Owner, u.Hash) // the uploader may download it, even before a message names it
 	}
 	return out, nil
 }
@@ -82,7 +82,7 @@ func (s *Server) appendUpload(r *http.Request, id fusion.ID) (wire.Upload, error
 	if err != nil {
 		return wire.Upload{}, err
 	}
-	return s.uploaded(r, u)
+	return s.uploadReply(r, u)
 }
 
 func (s *Server) uploadState(r *http.Request, id fusion.ID) (wire.Upload, error) {
@@ -104,6 +104,7 @@ func (s *Server) maySeeFile(v *state.View, vis *visibility, hash string) error {
 		return err
 	}
 	for _, id := range ids {
+		// Each rule knows one kind of object that can contain files, such as messages or bursts.
 		if slices.ContainsFunc(s.fileRules, func(seen fileRule) bool { return seen(vis, v, id) }) {
 			return nil
 		}
@@ -114,7 +115,9 @@ func (s *Server) maySeeFile(v *state.View, vis *visibility, hash string) error {
 func (s *Server) getFile(w http.ResponseWriter, r *http.Request) error {
 	hash := r.PathValue("hash")
 	q := query{r: r}
-	name, kind := q.text("name"), q.text("type")
+	name, askedType := q.text("name"), q.text("type")
+	// Check that the caller may have the file, and that it isn't still coming from another site. Only the error
+	// matters: the boolean is there because viewAs needs a result.
 	_, err := viewAs(s, callerOf(r), func(v *state.View, vis *visibility) (bool, error) {
 		x, inTransfer, err := v.Content(hash)
 		if err != nil {
@@ -136,11 +139,11 @@ func (s *Server) getFile(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	defer func() { _ = f.Close() }()
-	disposition, kind := dispositionFor(kind)
+	disposition, contentType := dispositionFor(askedType)
 	h := w.Header()
-	h.Set("Content-Type", kind)
+	h.Set("Content-Type", contentType)
 	withName := mime.FormatMediaType(disposition, map[string]string{"filename": input.FileName(name, state.MaxFileName)})
-	if name != "" && withName != "" {
+	if name != "" && withName != "" { // FormatMediaType gives "" when it fails
 		disposition = withName
 	}
 	h.Set("Content-Disposition", disposition)
@@ -152,8 +155,8 @@ func (s *Server) getFile(w http.ResponseWriter, r *http.Request) error {
 }
 
 // dispositionFor lets a browser show file types that can't run anything. It must save all others.
-func dispositionFor(kind string) (disposition, shown string) {
-	base, _, err := mime.ParseMediaType(kind)
+func dispositionFor(askedType string) (disposition, contentType string) {
+	base, _, err := mime.ParseMediaType(askedType)
 	if err != nil {
 		return "attachment", "application/octet-stream"
 	}
@@ -210,7 +213,7 @@ func (s *visibility) seesContent(v *state.View, x state.Content) (bool, error) {
 	if s.seesAll() {
 		return true, nil
 	}
-	for _, id := range x.Of {
+	for _, id := range x.Of { // the messages and bursts that name the file
 		seen, err := s.seesMessageOrBurst(v, id)
 		if err != nil || seen {
 			return seen, err

@@ -42,22 +42,22 @@ func (e encodedEvent) frame() []byte {
 // changes.
 type hub struct {
 	server  *Server
-	sockets *tally // per source
-	users   *tally // per user
+	sockets *tally // counts connections per client address
+	users   *tally // counts connections per user
 
 	mu          sync.Mutex
 	conns       map[*conn]bool
 	closeReason string // why new connections are refused; empty while serving
-	away        away
+	away        away   // sends clients to another node while this one is behind
 
-	lone atomic.Bool // clients have no other node to go to
+	onlyNode atomic.Bool // clients have no other node to go to
 
 	ringMu         sync.RWMutex
 	ring           []encodedEvent // the latest events, consecutive; nil until follow has begun
 	last           uint64         // the last event that was read
 	lastUnitChange uint64         // the last event that may have changed the list of units
 
-	removed map[string]state.Mark // only for react: people removed from conferences, by the event's key
+	removed map[string]state.Mark // people removed from conferences, by the event's key; only changesRemoval uses it
 }
 
 func newHub(s *Server) *hub {
@@ -110,6 +110,7 @@ func (h *hub) remove(c *conn) {
 // session has ended don't count, though they stay connected for a moment.
 func (h *hub) hasOtherPage(user string, except *identity.Session) bool {
 	return slices.ContainsFunc(h.all(), func(c *conn) bool {
+		// Why gives the reason for a session's end; it is empty while the session lasts.
 		return c.caller.user.Name == user && c.caller.session != except && c.caller.session.Why() == ""
 	})
 }
@@ -148,7 +149,7 @@ func (h *hub) run(ctx context.Context) {
 	}
 	var wg sync.WaitGroup
 	wg.Go(func() { h.broadcastStatus(ctx) })
-	wg.Go(func() { h.beat(ctx) })
+	wg.Go(func() { h.beat(ctx) }) // pings the clients
 	wg.Go(func() { h.sendAway(ctx) })
 	defer wg.Wait()
 	for ctx.Err() == nil {
@@ -167,7 +168,8 @@ func (h *hub) each(f func(*conn)) {
 	}
 }
 
-// follow waits for new events and passes them on.
+// follow waits for new events and passes them on: poke wakes a connection to read them from the ring.
+// If the new events are only fixes, the connection may wait a little, to send several together.
 func (h *hub) follow(ctx context.Context) error {
 	h.ringMu.RLock()
 	last, begun := h.last, h.ring != nil
@@ -180,7 +182,8 @@ func (h *hub) follow(ctx context.Context) error {
 		h.ringMu.Lock()
 		h.last, h.lastUnitChange, h.ring = last, last, []encodedEvent{}
 		h.ringMu.Unlock()
-		h.each(func(c *conn) { c.events.poke(false) }) // false: at once, without the delay for fixes
+		const onlyFixes = false
+		h.each(func(c *conn) { c.events.poke(onlyFixes) })
 	}
 	fresh, err := h.server.deps.Record.Next(ctx, last)
 	if err != nil {
@@ -209,20 +212,21 @@ func (h *hub) append(fresh []state.Event) {
 }
 
 // sameUnits reports whether the list of units surely didn't change between two events.
-func (h *hub) sameUnits(before, after uint64) bool {
+func (h *hub) sameUnits(fromSeq, toSeq uint64) bool {
 	h.ringMu.RLock()
 	defer h.ringMu.RUnlock()
-	return h.ring != nil && h.lastUnitChange <= before && before <= after && after <= h.last
+	readBoth := h.ring != nil && fromSeq <= toSeq && toSeq <= h.last
+	return readBoth && h.lastUnitChange <= fromSeq
 }
 
-// after gives the kept events that follow seq. ok is false if some of them are no longer kept.
-func (h *hub) after(seq uint64, limit int) (list []encodedEvent, ok bool) {
+// eventsAfter gives the kept events that follow seq. ok is false if some of them are no longer kept.
+func (h *hub) eventsAfter(seq uint64, limit int) (list []encodedEvent, ok bool) {
 	h.ringMu.RLock()
 	defer h.ringMu.RUnlock()
-	if h.ring == nil || seq > h.last {
-		return nil, h.ring != nil // a client that is ahead of the hub has missed nothing
+	if h.ring == nil {
+		return nil, false
 	}
-	if seq == h.last {
+	if seq >= h.last { // a client that is level with the hub, or ahead of it, has missed nothing
 		return nil, true
 	}
 	if len(h.ring) == 0 || h.ring[0].Seq > seq+1 {
@@ -270,18 +274,18 @@ func (h *hub) react(fresh []state.Event) {
 // broadcastStatus sends the node's status regularly, and at once when something has become better or worse.
 func (h *hub) broadcastStatus(ctx context.Context) {
 	var sentAt time.Time
-	degraded := ""
+	sentTroubles := ""
 	for range jobs.Every(ctx, 500*time.Millisecond) {
 		if h.len() == 0 {
 			continue
 		}
 		st := h.server.status()
-		h.lone.Store(len(st.Nodes) <= 1)
-		current := strings.Join(st.Degraded, "\n")
-		if time.Since(sentAt) < statusPeriod && current == degraded {
+		h.onlyNode.Store(len(st.Nodes) <= 1)
+		troubles := strings.Join(st.Degraded, "\n")
+		if time.Since(sentAt) < statusPeriod && troubles == sentTroubles {
 			continue
 		}
-		sentAt, degraded = time.Now(), current
+		sentAt, sentTroubles = time.Now(), troubles
 		encoded := h.server.encodeStatus(st)
 		h.each(func(c *conn) { c.live.status(encoded) })
 	}

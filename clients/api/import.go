@@ -25,7 +25,7 @@ const (
 	exportTimeout   = time.Hour
 )
 
-// importNow imports a list and answers when it is in the record. beginImport imports larger ones in the
+// importNow imports a list and answers when it is in the record. startImport imports larger ones in the
 // background.
 func (s *Server) importNow(r *http.Request) (wire.ImportReply, error) {
 	c := callerOf(r)

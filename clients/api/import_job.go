@@ -14,8 +14,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// importJob is a list in this node's memory. It is read and checked, and imported when its user asks for
-// that.
+// importJob is an uploaded list of people in this node's memory. Its info.State goes from "reading" to
+// "checked" and, when its user starts the import, through "running" (or "waiting" for a retry) to "done".
+// It ends as "refused" if the list can't be used, or as "stopped" if the import breaks off.
 type importJob struct {
 	server *Server
 	caller *caller // the list's user, with the rights that apply
@@ -25,8 +26,8 @@ type importJob struct {
 	mu       sync.Mutex
 	info     wire.Import
 	list     *roster.List
-	rows     []verdict
-	outcomes map[string]*wire.ImportRow // shared by all rows with the same result; see verdict
+	rows     []rowResult
+	outcomes map[string]*wire.ImportRow // shared by all rows with the same result; see rowResult
 	lastUsed time.Time                  // when somebody last asked for the list
 }
 
@@ -51,7 +52,7 @@ func (j *importJob) finished() bool {
 // refuse ends the job because the whole list can't be used.
 func (j *importJob) refuse(err error) {
 	f := wireFault(err)
-	if f.Reason == "internal" {
+	if f.Reason == "internal" { // our own fault, not the list's
 		j.server.deps.Log.Error("import", "error", err)
 	}
 	j.change(func(i *wire.Import) { i.State, i.Error, i.Detail = "refused", f.Reason, f.Detail })
@@ -64,7 +65,8 @@ func (j *importJob) newImport() roster.Import {
 	return im
 }
 
-// check reads the file and finds out what an import would do with each row.
+// check reads the file and finds out what an import would do with each row. The sheets here are the
+// worksheets of a spreadsheet, not account sheets.
 func (j *importJob) check(file []byte) {
 	defer j.server.imports.lowerGCPercent()()
 	list, err := roster.Read(file, maxPeople, func(rows int) { j.change(func(i *wire.Import) { i.Rows = rows }) })
@@ -77,7 +79,7 @@ func (j *importJob) check(file []byte) {
 		if len(list.Sheets) > 0 {
 			i.Sheet = list.Sheets[0]
 		}
-		j.list, j.rows = list, make([]verdict, 0, list.Len())
+		j.list, j.rows = list, make([]rowResult, 0, list.Len())
 	})
 	if err := j.newImport().Check(j.ctx, j.addResults); err != nil {
 		j.refuse(err)
@@ -86,20 +88,20 @@ func (j *importJob) check(file []byte) {
 	j.change(func(i *wire.Import) { i.State = "checked" })
 }
 
-// verdict is the result for a row. Rows with the same result share its text, which saves memory.
-type verdict struct {
+// rowResult is the result for a row. Rows with the same result share its text, which saves memory.
+type rowResult struct {
 	number  fusion.Number
 	outcome *wire.ImportRow
 }
 
-func (j *importJob) verdict(r *wire.ImportRow) verdict {
+func (j *importJob) resultOf(r *wire.ImportRow) rowResult {
 	outcome := wire.ImportRow{Action: r.Action, Error: r.Error, Detail: r.Detail, Warning: r.Warning,
 		Warnings: r.Warnings, Left: r.Left}
 	key := fmt.Sprint(outcome)
 	if j.outcomes[key] == nil {
 		j.outcomes[key] = &outcome
 	}
-	return verdict{r.Number, j.outcomes[key]}
+	return rowResult{r.Number, j.outcomes[key]}
 }
 
 // row gives a row with its result.
@@ -116,13 +118,13 @@ func (j *importJob) addResults(results []roster.Result) {
 	j.change(func(i *wire.Import) {
 		for _, x := range results {
 			r := &x.Row
-			j.rows = append(j.rows, j.verdict(r))
+			j.rows = append(j.rows, j.resultOf(r))
 			i.Done++
 			countIf(&i.New, r.Action == "create")
 			countIf(&i.Changed, r.Action == "change")
 			countIf(&i.Errors, r.Error != "")
 			countIf(&i.Warned, len(r.Warnings) > 0)
-			countIf(&i.Left, len(r.Left) > 0)
+			countIf(&i.Left, len(r.Left) > 0) // rows with parts that are left to another administrator
 		}
 	})
 }
@@ -160,19 +162,20 @@ func (j *importJob) run() {
 	defer j.stop()
 	defer j.server.imports.lowerGCPercent()()
 	defer j.change(func(*wire.Import) { j.lastUsed = j.server.deps.Now() })
+	const atBeginning, atEnd = false, true
 	err := j.makeRoom() // the record keeps only a limited number of imports
 	if err == nil {
-		err = j.commitProgress(false)
+		err = j.commitProgress(atBeginning)
 	}
-	if err != nil && j.ctx.Err() == nil {
+	if err != nil && j.ctx.Err() == nil { // a cancelled import isn't refused: it ends as "stopped" below
 		j.refuse(err)
 		return
 	}
 	if err == nil {
-		err = j.newImport().Apply(j.ctx, j.step, j.addResults)
+		err = j.newImport().Apply(j.ctx, j.stepCommand, j.addResults)
 	}
 	if err == nil {
-		err = j.commitProgress(true)
+		err = j.commitProgress(atEnd)
 	}
 	j.server.audit.action(j.caller, "import", j.info.Name, "")
 	if err != nil {
@@ -200,25 +203,27 @@ func (j *importJob) commitProgress(ended bool) error {
 	}
 }
 
+// progress describes the import for the record. extraRows are rows that addResults hasn't counted yet.
 func (j *importJob) progress(extraRows int, ended bool) state.PeopleImport {
 	i := j.state()
 	return state.PeopleImport{ID: i.ID, Name: i.Name, Rows: i.Rows, Done: i.Done + extraRows, Failed: i.Errors, Ended: ended}
 }
 
-// step gives the command that notes some rows and the sheets of their new accounts.
-func (j *importJob) step(results []roster.Result) (command.Command, error) {
+// stepCommand gives the command that records the progress after some more rows, and their account sheets.
+func (j *importJob) stepCommand(results []roster.Result) (command.Command, error) {
 	x := state.ImportStep{Import: j.progress(len(results), false)}
 	for _, r := range results {
 		if r.Sheet.User != "" || r.Sheet.Username != "" { // a new log-in, or a new telephone account
 			x.Sheets = append(x.Sheets, r.Sheet)
 		}
 	}
-	return j.server.newCommand(j.caller, results[0].Sheet.Request.Derive(fmt.Sprint("step", len(results))),
-		command.PeopleImport, x)
+	// The ID depends on the first row and the number of rows, so a retry is the same command.
+	id := results[0].Sheet.Request.Derive(fmt.Sprint("step", len(results)))
+	return j.server.newCommand(j.caller, id, command.PeopleImport, x)
 }
 
 // waitToRetry reports whether to try again after an error, and waits a second first. It tries again while the
-// site has no quorum.
+// site has no quorum, is busy, or doesn't answer in time.
 func (j *importJob) waitToRetry(err error) bool {
 	fault := fusion.FaultOf(err)
 	if fault != fusion.CutOff && fault != fusion.Busy && !errors.Is(err, context.DeadlineExceeded) {

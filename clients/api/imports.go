@@ -24,7 +24,7 @@ func (s *Server) importSubject() subject {
 		routes: []route{
 			{pattern: "GET /imports", handler: answer(s.listImports),
 				summary: "The imports that are under way, and those whose account sheets aren't printed yet."},
-			{pattern: "POST /imports", handler: upload(mediaOctets, answer(s.beginImport)),
+			{pattern: "POST /imports", handler: upload(mediaOctets, answer(s.uploadList)),
 				limit: maxList, timeout: uploadTimeout, query: "name",
 				summary: "Upload a list of people: CSV or .xlsx, with up to 100,000 rows. It is checked in the " +
 					"background, but not imported yet."},
@@ -62,12 +62,12 @@ const (
 	importStallTimeout = 30 * time.Second // another node's import counts as stopped after so long without progress
 )
 
-// imports holds the lists that this node has in memory.
+// imports holds the uploaded lists of people that this node has in memory, one job for each list.
 type imports struct {
 	mu             sync.Mutex
 	jobs           map[fusion.ID]*importJob
-	sheets         map[fusion.ID]sheetCount
-	busy           int // lists being read or imported
+	sheets         map[fusion.ID]sheetCount // a cache of how many account sheets of each import are unprinted
+	activeLists    int                      // lists being read or imported
 	usualGCPercent int
 }
 
@@ -79,15 +79,15 @@ const importGCPercent = 50
 func (m *imports) lowerGCPercent() (restore func()) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.busy++
-	if m.busy == 1 {
+	m.activeLists++
+	if m.activeLists == 1 {
 		m.usualGCPercent = debug.SetGCPercent(importGCPercent)
 	}
 	return func() {
 		m.mu.Lock()
 		defer m.mu.Unlock()
-		m.busy--
-		if m.busy == 0 {
+		m.activeLists--
+		if m.activeLists == 0 {
 			debug.SetGCPercent(m.usualGCPercent)
 		}
 	}
@@ -115,8 +115,9 @@ func (m *imports) states() map[fusion.ID]wire.Import {
 func (m *imports) add(j *importJob) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.forget(func(old *importJob) bool {
-		return old.info.By == j.info.By || old.finished() || j.lastUsed.Sub(old.lastUsed) > idleListTTL
+	m.dropMatching(func(old *importJob) bool {
+		now := j.lastUsed // the new job was made just now
+		return old.info.By == j.info.By || old.finished() || now.Sub(old.lastUsed) > idleListTTL
 	})
 	if len(m.jobs) >= maxLists {
 		return fusion.E(fusion.Busy, "imports_busy", "%d lists are being imported: try again later", maxLists)
@@ -125,13 +126,13 @@ func (m *imports) add(j *importJob) error {
 	return nil
 }
 
-// forget drops the matching lists, unless they are being imported. m.mu is held.
-func (m *imports) forget(match func(*importJob) bool) {
+// dropMatching drops the matching lists, unless they are being imported. m.mu is held.
+func (m *imports) dropMatching(match func(*importJob) bool) {
 	for id, j := range m.jobs {
 		j.mu.Lock()
-		idle := !isImporting(j.info) && match(j)
+		droppable := !isImporting(j.info) && match(j)
 		j.mu.Unlock()
-		if idle {
+		if droppable {
 			j.stop()
 			delete(m.jobs, id)
 		}
@@ -142,7 +143,7 @@ func (m *imports) forget(match func(*importJob) bool) {
 func (m *imports) sweep(now time.Time) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.forget(func(j *importJob) bool {
+	m.dropMatching(func(j *importJob) bool {
 		age := now.Sub(j.lastUsed)
 		return age > idleListTTL || (age > finishedListTTL && j.finished())
 	})
@@ -175,8 +176,8 @@ func (m *imports) stopAll() {
 	}
 }
 
-// beginImport receives a list and checks it in the background. Only startImport imports it.
-func (s *Server) beginImport(r *http.Request) (wire.Import, error) {
+// uploadList receives a list and checks it in the background. Only startImport imports it.
+func (s *Server) uploadList(r *http.Request) (wire.Import, error) {
 	c := callerOf(r)
 	if err := mayImport(c); err != nil {
 		return wire.Import{}, err
@@ -185,7 +186,7 @@ func (s *Server) beginImport(r *http.Request) (wire.Import, error) {
 	if err != nil {
 		return wire.Import{}, err
 	}
-	if j := s.imports.find(id); j != nil {
+	if j := s.imports.find(id); j != nil { // a repeated request
 		return j.state(), nil
 	}
 	var file bytes.Buffer
@@ -214,7 +215,7 @@ func fileName(r *http.Request) string {
 	return string(name[max(0, len(name)-40):])
 }
 
-// findImport finds an import at this node or in the record.
+// findImport finds an import at this node or in the record. The job is nil unless this node has the list.
 func (s *Server) findImport(r *http.Request) (*importJob, wire.Import, error) {
 	if err := mayImport(callerOf(r)); err != nil {
 		return nil, wire.Import{}, err
@@ -239,9 +240,11 @@ func (s *Server) findImport(r *http.Request) (*importJob, wire.Import, error) {
 }
 
 // allImports lists the imports in the record and this node's lists, the newest first. If onlyID isn't zero,
-// the record's other imports are skipped, and the sheets are counted afresh.
+// the record's other imports are skipped, and its account sheets are counted without the cache.
 func (s *Server) allImports(c *caller, onlyID fusion.ID) ([]wire.Import, error) {
-	local := s.imports.states() // read first: then the record has the sheets of all that have ended
+	onlyOne := !onlyID.IsZero()
+	// Read the jobs before the record: if a job has ended by now, the record has all its account sheets.
+	local := s.imports.states()
 	known := make(map[fusion.ID]wire.Import)
 	err := s.deps.Record.View(func(v *state.View) error {
 		all, err := v.PeopleImports()
@@ -249,18 +252,18 @@ func (s *Server) allImports(c *caller, onlyID fusion.ID) ([]wire.Import, error) 
 			if err != nil {
 				return err
 			}
-			if x.ID != onlyID && !onlyID.IsZero() {
+			if onlyOne && x.ID != onlyID {
 				continue
 			}
 			i := s.importOf(x)
 			if !isImporting(i) { // sheets can be printed only after the import
-				i.Sheets, err = s.sheetsFor(v, c, x.ID, !onlyID.IsZero())
+				i.Sheets, err = s.sheetsFor(v, c, x.ID, onlyOne)
 			}
 			known[x.ID] = i
 		}
 		return err
 	})
-	for id, i := range local {
+	for id, i := range local { // a job's own state replaces the record's, but lacks the count of sheets
 		i.Sheets = known[id].Sheets
 		known[id] = i
 	}
@@ -272,7 +275,8 @@ func (s *Server) importOf(x state.PeopleImport) wire.Import {
 	i := wire.Import{ID: x.ID, Name: x.Name, By: x.By, At: x.At, State: "done", Rows: x.Rows, Done: x.Done, Errors: x.Failed}
 	if !x.Ended {
 		i.State = "running"
-		if s.deps.Now().UnixMilli()-int64(x.Last) > importStallTimeout.Milliseconds() {
+		sinceProgress := s.deps.Now().UnixMilli() - int64(x.Last)
+		if sinceProgress > importStallTimeout.Milliseconds() {
 			i.State = "stopped"
 		}
 	}

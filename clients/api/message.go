@@ -54,32 +54,35 @@ func (s *Server) postMessage(r *http.Request, read bodyReader[wire.MessageReques
 		return holdable[state.Message]{}, err
 	}
 	c := callerOf(r)
-	if q.Precedence.Above(fusion.Immediate) && !c.may(identity.TalkAnywhere) {
+	isFlash := q.Precedence.Above(fusion.Immediate)
+	if isFlash && !c.may(identity.TalkAnywhere) {
 		return holdable[state.Message]{}, fusion.E(fusion.NotAllowed, "precedence",
 			"only dispatchers send %s messages; raise an alert in an emergency", q.Precedence)
 	}
-	// Real exempts the message from a running exercise.
+	// Real exempts the message from a running exercise. Only dispatchers may set it.
 	if err := c.need(identity.TalkAnywhere); q.Real && err != nil {
 		return holdable[state.Message]{}, err
 	}
 	m := state.Message{From: c.unit.Number, To: q.To, Text: q.Text, Attachments: q.Attachments, Precedence: q.Precedence,
 		Lifetime: q.Lifetime, Sign: q.Sign, Written: s.writtenAt(q.Age), Real: q.Real}
 	// The duty room is the site's dispatchers. It gets a phone's message if that has no valid recipient.
-	m.DutyRoom = !c.session.Phone.IsZero() && s.hasClusterVersion(state.DutyRoomSince)
+	fromPhone := !c.session.Phone.IsZero()
+	m.DutyRoom = fromPhone && s.hasClusterVersion(state.DutyRoomSince)
 	if m.DutyRoom {
 		if len(m.To) == 0 {
 			m.To = []fusion.Number{state.DutyRoom(m.From)}
 		}
-		q.To = nil // the state checks a phone's recipients, and lets the duty room stand in
+		// Keep maySend from refusing a recipient. The record checks m.To instead, and falls back on the duty room.
+		q.To = nil
 	}
-	if err := s.mayWriteTo(c, q); err != nil {
+	if err := s.maySend(c, q); err != nil {
 		return holdable[state.Message]{}, err
 	}
 	if c.position != nil {
 		m.Position = c.position.Number
 	}
 	id, err := s.requestID(r)
-	if err == nil && q.Precedence.Above(fusion.Immediate) {
+	if err == nil && isFlash {
 		err = s.flash.take(c.user.Name, id, s.deps.Now()) // each user has an hourly quota of flash messages
 	}
 	if err != nil {
@@ -103,7 +106,8 @@ func (s *Server) postMessage(r *http.Request, read bodyReader[wire.MessageReques
 	return holdable[state.Message]{recorded: got}, nil
 }
 
-// alertIfPlea turns a typed call for help into an alert if the disk has refused it.
+// alertIfPlea turns a typed call for help into an alert if the disk is too full for the message.
+// A dispatcher's message from a console raises no alert.
 func (s *Server) alertIfPlea(c *caller, id fusion.ID, m state.Message, refusal error) {
 	atDesk := c.session.Phone.IsZero() && c.may(identity.TalkAnywhere)
 	if fusion.FaultOf(refusal) == fusion.Full && m.CallsForHelp() && !atDesk && s.deps.RefusedPlea != nil {
@@ -111,7 +115,8 @@ func (s *Server) alertIfPlea(c *caller, id fusion.ID, m state.Message, refusal e
 	}
 }
 
-// writtenAt returns when something of this age was written. It is 0 without an age, or if the site can't store it.
+// writtenAt returns when a message was written that has waited at its client for age milliseconds. It is 0
+// without an age, or if the site's cluster version can't store that time.
 func (s *Server) writtenAt(age int64) state.Millis {
 	if age <= 0 || !s.hasClusterVersion(state.WrittenSince) {
 		return 0
@@ -125,12 +130,12 @@ func (s *Server) hasClusterVersion(version uint32) bool {
 	return err == nil && current >= version
 }
 
-// mayWriteTo checks that the caller may write to each group and may see each attached file. It runs for every
+// maySend checks that the caller may write to each group and may see each attached file. It runs for every
 // message, so it reads only what the message names.
-func (s *Server) mayWriteTo(c *caller, q wire.MessageRequest) error {
+func (s *Server) maySend(c *caller, q wire.MessageRequest) error {
 	return s.deps.Record.View(func(v *state.View) error {
 		for _, to := range q.To {
-			if err := mayWrite(v, c, to); err != nil {
+			if err := mayAddress(v, c, to); err != nil {
 				return err
 			}
 		}
@@ -150,9 +155,9 @@ func (s *Server) mayWriteTo(c *caller, q wire.MessageRequest) error {
 	})
 }
 
-// mayWrite checks one recipient. Everybody may write to units and positions. The state refuses missing
+// mayAddress checks one recipient. Everybody may write to units and positions. The record refuses missing
 // numbers.
-func mayWrite(v *state.View, c *caller, to fusion.Number) error {
+func mayAddress(v *state.View, c *caller, to fusion.Number) error {
 	if c.may(identity.TalkAnywhere) {
 		return nil
 	}
@@ -229,6 +234,7 @@ func (s *Server) keepObject(r *http.Request, id fusion.ID, q keepBody) (empty, e
 	return s.do(r, command.ObjectKeep, state.KeepChange{ID: id, Keep: q.Keep})
 }
 
+// seesMessage reports whether the caller may see a message. s.former is its ended memberships of groups.
 func (s *visibility) seesMessage(m state.Message) bool {
 	return s.seesAll() || s.isOwn(m.From) || m.By == s.user.Name || slices.ContainsFunc(m.To, s.isOwn) ||
 		s.hearsAny(m.To) || slices.ContainsFunc(s.former, m.IsFor)

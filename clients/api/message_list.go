@@ -19,8 +19,9 @@ func messageCursor(m state.Message) string {
 	return strconv.FormatUint(m.HLC, 10) + "." + strconv.FormatUint(m.Seq, 10)
 }
 
-// before reads where a list continues: a cursor, a message's ID, an HLC, or a time in milliseconds.
-func (q *query) before(v *state.View, f *state.MessageFilter) error {
+// readPageStart notes in f where a list continues. The query has a cursor, a message's ID, an HLC, or a
+// time in milliseconds.
+func (q *query) readPageStart(v *state.View, f *state.MessageFilter) error {
 	text := cmp.Or(q.text("cursor"), q.text("before"))
 	if text == "" {
 		return nil
@@ -51,26 +52,26 @@ func (q *query) before(v *state.View, f *state.MessageFilter) error {
 
 func (s *Server) listMessages(r *http.Request) (wire.MessagePage, error) {
 	q := query{r: r}
-	limit, receipts := q.limit(), q.flag("receipts")
+	limit, withReceipts := q.limit(), q.flag("receipts")
 	party := q.number(s, "to")
 	if q.err != nil {
 		return wire.MessagePage{}, q.err
 	}
 	return viewAs(s, callerOf(r), func(v *state.View, vis *visibility) (wire.MessagePage, error) {
-		some, err := q.messages(v, vis, party, limit)
+		some, err := q.messagePage(v, vis, party, limit)
 		out := wire.MessagePage{Items: some.Items, Next: some.Next}
-		if err == nil && receipts {
+		if err == nil && withReceipts {
 			out.Receipts, err = receiptsFor(v, vis, some.Items)
 		}
-		if err == nil && receipts {
+		if err == nil && withReceipts {
 			out.Carriages, err = carriagesFor(v, some.Items)
 		}
 		return out, err
 	})
 }
 
-// messages gives a page of search results or of a list. party, unless 0, is the sender or a recipient.
-func (q *query) messages(v *state.View, vis *visibility, party fusion.Number, limit int) (page[state.Message], error) {
+// messagePage gives a page of search results or of a list. party, unless 0, is the sender or a recipient.
+func (q *query) messagePage(v *state.View, vis *visibility, party fusion.Number, limit int) (page[state.Message], error) {
 	if text := q.text("q"); text != "" {
 		return q.search(v, vis, state.Query{Text: text, Limit: limit, Before: uint64(q.integer("cursor"))}, party)
 	}
@@ -78,12 +79,13 @@ func (q *query) messages(v *state.View, vis *visibility, party fusion.Number, li
 		return q.unreadTexts(v, vis, limit)
 	}
 	f := state.MessageFilter{With: party, Limit: limit}
-	if err := q.before(v, &f); err != nil {
+	if err := q.readPageStart(v, &f); err != nil {
 		return page[state.Message]{}, err
 	}
-	return messages(v, vis, f)
+	return visibleMessages(v, vis, f)
 }
 
+// unreadTexts gives a page of the pleas and texts from outside that no dispatcher has read, the oldest first.
 func (q *query) unreadTexts(v *state.View, vis *visibility, limit int) (page[state.Message], error) {
 	after := uint64(q.integer("cursor"))
 	if q.err != nil {
@@ -137,8 +139,9 @@ func carriagesFor(v *state.View, list []state.Message) (out []state.Carriage, er
 	return out, nil
 }
 
-// messages lists what the caller may see, the newest first.
-func messages(v *state.View, vis *visibility, f state.MessageFilter) (page[state.Message], error) {
+// visibleMessages lists what the caller may see, the newest first. A mailbox is the messages from or to one
+// number. Without a number in f.With, a caller who doesn't see everything gets its own mailboxes, merged.
+func visibleMessages(v *state.View, vis *visibility, f state.MessageFilter) (page[state.Message], error) {
 	mailboxes := []fusion.Number{f.With} // the number 0 stands for all messages
 	if f.With == 0 && !vis.seesAll() {
 		mailboxes = vis.mailboxes()
@@ -147,7 +150,7 @@ func messages(v *state.View, vis *visibility, f state.MessageFilter) (page[state
 	seen := make(map[fusion.ID]bool)
 	for _, n := range mailboxes {
 		f.With = n
-		some, err := mailbox(v, vis, f)
+		some, err := readMailbox(v, vis, f)
 		if err != nil {
 			return page[state.Message]{}, err
 		}
@@ -183,10 +186,10 @@ func (s *visibility) mailboxes() []fusion.Number {
 	return out
 }
 
-// mailbox reads the messages from or to f.With, until it has f.Limit that the caller may see.
-func mailbox(v *state.View, vis *visibility, f state.MessageFilter) ([]state.Message, error) {
+// readMailbox reads the messages from or to f.With, until it has f.Limit that the caller may see.
+func readMailbox(v *state.View, vis *visibility, f state.MessageFilter) ([]state.Message, error) {
 	var out []state.Message
-	for range maxPages {
+	for range maxPages { // limits the work when the caller may see only few of the messages
 		some, err := v.Messages(f)
 		if err != nil {
 			return nil, err
@@ -200,7 +203,8 @@ func mailbox(v *state.View, vis *visibility, f state.MessageFilter) ([]state.Mes
 			break
 		}
 		last := some[len(some)-1]
-		f.BeforeHLC, f.BeforeSeq, f.Before = last.HLC, last.Seq, 0
+		f.BeforeHLC, f.BeforeSeq = last.HLC, last.Seq
+		f.Before = 0 // the cursor replaces a limit by time
 	}
 	return out, nil
 }

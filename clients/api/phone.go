@@ -71,8 +71,11 @@ func lookupSiteWide[T any](s *Server, r *http.Request, throttleKey string, f fun
 		return out, err
 	}
 	// The miss counts as a wrong guess for now. That is undone below, unless the site confirms the miss.
-	if busy := s.countWrongGuess(r, throttleKey); busy != nil || s.deps.Current == nil {
-		return out, cmp.Or(busy, err)
+	if throttleErr := s.countWrongGuess(r, throttleKey); throttleErr != nil {
+		return out, throttleErr
+	}
+	if s.deps.Current == nil { // this is the site's only node, so it can't be behind
+		return out, err
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), 3*time.Second)
 	defer cancel()
@@ -86,8 +89,8 @@ func lookupSiteWide[T any](s *Server, r *http.Request, throttleKey string, f fun
 	return out, lookupErr
 }
 
-// countWrongGuess counts a wrong code or secret, and returns an error for a while after many. Correct ones
-// are never throttled: they are too long to be guessed, and a whole team may come from one address.
+// countWrongGuess counts a wrong code or secret, and returns an error if the address has sent too many.
+// Correct ones are never throttled: they are too long to be guessed, and a whole team may share one address.
 func (s *Server) countWrongGuess(r *http.Request, throttleKey string) error {
 	if wait := s.guesses.Allow(sourceOf(r.RemoteAddr), throttleKey); wait > 0 {
 		return waitError{identity.ErrWait(wait), int(wait.Seconds()) + 1}
@@ -111,7 +114,7 @@ func (s *Server) enrolPhone(r *http.Request, read bodyReader[wire.PhoneRequest])
 	}
 	id = id.Derive("phone") // lists show the phone's ID, so it must not reveal the request ID, which yields the secret
 	hash := hashOfCode(q.Code)
-	i, err := lookupSiteWide(s, r, "invitation", func(v *state.View) (state.PhoneInvitation, error) {
+	invitation, err := lookupSiteWide(s, r, "invitation", func(v *state.View) (state.PhoneInvitation, error) {
 		return v.PhoneInvitation(hash)
 	})
 	if err != nil {
@@ -119,12 +122,12 @@ func (s *Server) enrolPhone(r *http.Request, read bodyReader[wire.PhoneRequest])
 	}
 	p, err := view(s, func(v *state.View) (state.EnrolledPhone, error) { return v.EnrolledPhone(id) })
 	if err != nil && fusion.FaultOf(err) == fusion.NotFound {
-		p, err = s.addPhone(r, id, i, q)
+		p, err = s.addPhone(r, id, invitation, q)
 	}
 	if err != nil {
 		return wire.PhoneReply{}, err
 	}
-	if p.Invitation != i.ID {
+	if p.Invitation != invitation.ID {
 		return wire.PhoneReply{}, fusion.E(fusion.Conflict, "id_taken", "this request ID belongs to an earlier request")
 	}
 	secret, err := s.phoneSecret(id)
@@ -137,7 +140,7 @@ func (s *Server) enrolPhone(r *http.Request, read bodyReader[wire.PhoneRequest])
 			return wire.PhoneReply{}, err
 		}
 		reply := wire.PhoneReply{ID: p.ID, Secret: secret, User: p.User, Unit: p.Unit, Name: unit.Name, Ends: p.Ends}
-		reply.Group, err = firstGroup(v, i, p.Unit)
+		reply.Group, err = firstGroup(v, invitation, p.Unit)
 		return reply, err
 	})
 }
@@ -159,14 +162,14 @@ func (s *Server) addPhone(r *http.Request, id fusion.ID, i state.PhoneInvitation
 		return p, err
 	}
 	x := state.PhoneEnrolling{Code: hashOfCode(q.Code), Name: strings.TrimSpace(q.Name)}
-	switch {
-	case x.Name != "":
-	case i.User == "": // an invitation without a user is for a team, whose members get new units
-		return p, bad("name_missing", "say your name: the others in the group see it")
-	default:
+	forTeam := i.User == "" // each member of a team gets a new unit
+	if x.Name == "" {
+		if forTeam {
+			return p, bad("name_missing", "say your name: the others in the group see it")
+		}
 		x.Name = "手机" // "phone"
 	}
-	if i.User == "" {
+	if forTeam {
 		if x.Numbers, err = s.teamNumbers(); err != nil {
 			return p, err
 		}
@@ -178,7 +181,7 @@ func (s *Server) addPhone(r *http.Request, id fusion.ID, i state.PhoneInvitation
 	sum := sha256.Sum256([]byte(secret))
 	x.Secret = sum[:]
 	hlc, at := s.deps.Stamp()
-	cmd, err := command.New(command.PhoneEnrol, id, hlc, at, "", x)
+	cmd, err := command.New(command.PhoneEnrol, id, hlc, at, "", x) // by no user: nobody is logged in yet
 	if err != nil {
 		return p, err
 	}
@@ -188,6 +191,7 @@ func (s *Server) addPhone(r *http.Request, id fusion.ID, i state.PhoneInvitation
 	}
 	p, err = view(s, func(v *state.View) (state.EnrolledPhone, error) { return v.EnrolledPhone(id) })
 	if err != nil && fusion.FaultOf(err) == fusion.NotFound {
+		// The record took the command for a repetition of another one with this ID, and added no phone.
 		err = fusion.E(fusion.Conflict, "id_taken", "this request ID belongs to an earlier request")
 	}
 	return p, err
@@ -198,11 +202,12 @@ func (s *Server) teamNumbers() (list []fusion.Number, err error) {
 	f, err := view(s, func(v *state.View) (*roster.FreeNumbers, error) {
 		return roster.NewFreeNumbers(v, s.cfg.Emergency, "unit")
 	})
-	for range 100 {
-		if err != nil {
-			return nil, err
-		}
-		if n := f.Next(); n != 0 {
+	if err != nil {
+		return nil, err
+	}
+	const candidates = 100
+	for range candidates {
+		if n := f.Next(); n != 0 { // 0: no number is left
 			list = append(list, n)
 		}
 	}
@@ -260,7 +265,7 @@ func (s *Server) authenticatePhone(r *http.Request, q wire.PhoneLogin) (*caller,
 	if sum := sha256.Sum256([]byte(q.Secret)); subtle.ConstantTimeCompare(sum[:], secret) != 1 {
 		return nil, cmp.Or(s.countWrongGuess(r, "phone"), error(errPhoneUnknown))
 	}
-	if p.Ended(msOf(s.deps.Now())) != 0 {
+	if s.enrolmentEnded(p) {
 		return nil, errPhoneRevoked
 	}
 	c := &caller{source: sourceOf(r.RemoteAddr), address: addressOf(r.RemoteAddr)}
@@ -279,20 +284,22 @@ var (
 	errPhoneUnknown = fusion.E(fusion.NotAllowed, "phone_unknown", "this phone isn't enrolled here")
 )
 
+func (s *Server) enrolmentEnded(p state.EnrolledPhone) bool { return p.Ended(msOf(s.deps.Now())) != 0 }
+
 // checkPhone refuses a session whose phone is no longer enrolled.
 func (s *Server) checkPhone(v *state.View, phone fusion.ID) error {
-	if phone.IsZero() {
+	if phone.IsZero() { // the session isn't a phone's
 		return nil
 	}
 	p, err := v.EnrolledPhone(phone)
-	if err == nil && p.Ended(msOf(s.deps.Now())) != 0 {
+	if err == nil && s.enrolmentEnded(p) {
 		err = errPhoneRevoked
 	}
 	return err
 }
 
-// checkPhones ends the sessions of phones that are no longer enrolled, at every node.
-func (s *Server) checkPhones() {
+// endRevokedPhoneSessions ends the sessions of phones that are no longer enrolled, at every node.
+func (s *Server) endRevokedPhoneSessions() {
 	for _, id := range s.deps.Sessions.Phones() {
 		if err := s.deps.Record.View(func(v *state.View) error { return s.checkPhone(v, id) }); err == error(errPhoneRevoked) {
 			s.deps.Sessions.EndPhone(id, "revoked")

@@ -50,7 +50,7 @@ func (s *Server) fetchPictures(r *http.Request, read bodyReader[wire.PictureAsk]
 		return state.PictureRequest{}, err
 	}
 	c := callerOf(r)
-	if err := s.deps.Record.View(func(v *state.View) error { return mayWrite(v, c, q.Group) }); err != nil {
+	if err := s.deps.Record.View(func(v *state.View) error { return mayAddress(v, c, q.Group) }); err != nil {
 		return state.PictureRequest{}, err
 	}
 	if q.Site, err = s.siteOfSource(c, source, q); err != nil {

@@ -33,11 +33,12 @@ func (s *Server) getRun(_ *http.Request, id fusion.ID) (wire.RunInfo, error) {
 }
 
 func (s *Server) startPlan(r *http.Request, id fusion.ID, q wire.RunRequest) (wire.RunInfo, error) {
-	return s.decide(r, id, id, command.PlanStart, state.RunChange{ID: q.Plan, Level: q.Level, Note: q.Note, Exercise: q.Exercise})
+	run := id // a new run gets the ID of the request that starts it
+	return s.commitLevel(r, id, run, command.PlanStart, state.RunChange{ID: q.Plan, Level: q.Level, Note: q.Note, Exercise: q.Exercise})
 }
 
 func (s *Server) setRunLevel(r *http.Request, run fusion.ID, q wire.RunRequest) (wire.RunInfo, error) {
-	if q.Level == state.AtEnd { // a request that omits the level must not end the run
+	if q.Level == state.AtEnd { // AtEnd is 0, and a request that omits the level must not end the run
 		return wire.RunInfo{}, bad("bad_level", "a response level is 1 to 4")
 	}
 	return s.changeRun(r, state.RunChange{ID: run, Level: q.Level, Note: q.Note})
@@ -52,11 +53,11 @@ func (s *Server) changeRun(r *http.Request, x state.RunChange) (wire.RunInfo, er
 	if err != nil {
 		return wire.RunInfo{}, err
 	}
-	return s.decide(r, id, x.ID, command.RunLevel, x)
+	return s.commitLevel(r, id, x.ID, command.RunLevel, x)
 }
 
-// decide commits a decision on a run's level, and writes it into the duty log.
-func (s *Server) decide(r *http.Request, id, run fusion.ID, t command.Type, x state.RunChange) (wire.RunInfo, error) {
+// commitLevel commits a decision on a run's level, and writes it into the duty log.
+func (s *Server) commitLevel(r *http.Request, id, run fusion.ID, t command.Type, x state.RunChange) (wire.RunInfo, error) {
 	c := callerOf(r)
 	if _, err := s.propose(r.Context(), c, id, t, x); err != nil {
 		return wire.RunInfo{}, err
@@ -83,7 +84,7 @@ func (s *Server) decide(r *http.Request, id, run fusion.ID, t command.Type, x st
 }
 
 func (s *Server) addStep(r *http.Request, run fusion.ID, step state.Step) (empty, error) {
-	step.Level = 4 // any level passes the check; the record gives it the run's
+	step.Level = 4 // a placeholder that passes CheckStep; the record sets the run's present level
 	if err := plan.CheckStep(step); err != nil {
 		return empty{}, err
 	}
@@ -115,18 +116,19 @@ func (s *Server) repeatStep(r *http.Request, run fusion.ID) (empty, error) {
 	return s.changeStep(r, command.StepAdd, state.StepChange{Run: run})
 }
 
-// answerStep reports a task as done. People answer for themselves, dispatchers also for those who have told them.
+// answerStep reports a task as done. People answer for themselves. A dispatcher may also enter the answer
+// of somebody else, named in q.Who.
 func (s *Server) answerStep(r *http.Request, run fusion.ID, q wire.TaskAnswer) (empty, error) {
 	vis := &visibility{caller: callerOf(r)}
 	n, err := pathIndex(r, "step")
 	if err != nil {
 		return empty{}, err
 	}
-	if q.Who == 0 {
+	if q.Who == 0 { // the caller answers for its own unit or position
 		step, _ := view(s, func(v *state.View) (state.RunStep, error) { return v.RunStep(run, n) })
-		q.Who = vis.owedBy(step)
+		q.Who = vis.awaitedNumber(step)
 		if q.Who == 0 {
-			q.Who = vis.unit.Number // the record tells why that is refused
+			q.Who = vis.unit.Number // no answer is due: let the record refuse it with the exact reason
 		}
 	}
 	if !vis.isOwn(q.Who) {
@@ -137,16 +139,16 @@ func (s *Server) answerStep(r *http.Request, run fusion.ID, q wire.TaskAnswer) (
 	return s.do(r, command.StepAnswer, state.StepChange{Run: run, N: n, Who: q.Who, Text: q.Text})
 }
 
-func (s *visibility) seesStep(x state.RunStep) bool { return s.seesAll() || s.askedBy(x) }
+func (s *visibility) seesStep(x state.RunStep) bool { return s.seesAll() || s.isOwnTask(x) }
 
-// askedBy reports whether a step is a task for the caller or its position.
-func (s *visibility) askedBy(step state.RunStep) bool {
+// isOwnTask reports whether a step is a task for the caller or its position.
+func (s *visibility) isOwnTask(step state.RunStep) bool {
 	return step.Step.Kind == state.TaskStep &&
 		slices.ContainsFunc(step.Result.Asked, func(a state.Asked) bool { return s.isOwn(a.Number) })
 }
 
-// owedBy returns the caller's unit or position if a task still waits for its answer, or 0.
-func (s *visibility) owedBy(step state.RunStep) fusion.Number {
+// awaitedNumber returns the caller's unit or position if a task still waits for its answer, or 0.
+func (s *visibility) awaitedNumber(step state.RunStep) fusion.Number {
 	for _, a := range step.Result.Asked {
 		if step.State == state.StepAsked && a.Answered == 0 && s.isOwn(a.Number) {
 			return a.Number
@@ -165,7 +167,7 @@ func (s *Server) listTasks(r *http.Request) (page[state.RunStep], error) {
 			if err != nil {
 				return nil, err
 			}
-			tasks = append(tasks, filter(steps, func(x state.RunStep) bool { return vis.owedBy(x) != 0 })...)
+			tasks = append(tasks, filter(steps, func(x state.RunStep) bool { return vis.awaitedNumber(x) != 0 })...)
 		}
 		return tasks, err
 	})
@@ -209,8 +211,8 @@ func (s *Server) reviewAsFile(review reviewer) handler {
 			return err
 		}
 		s.audit.action(callerOf(r), "review.export", id.String(), "")
-		asDownload(w, "text/csv", x.Name+"-复盘.csv")
-		_ = x.WriteCSV(w) // an error means that the client has gone
+		asDownload(w, "text/csv", x.Name+"-复盘.csv") // 复盘: review
+		_ = x.WriteCSV(w)                           // an error means that the client has gone
 		return nil
 	})
 }

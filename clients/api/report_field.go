@@ -58,7 +58,7 @@ func (s *Server) mayAttach(r *http.Request, photos []state.Attachment) error {
 	if len(photos) > state.MaxFiles {
 		return bad("too_many_files", "a report carries at most %d files", state.MaxFiles)
 	}
-	return s.mayWriteTo(callerOf(r), wire.MessageRequest{Attachments: photos})
+	return s.maySend(callerOf(r), wire.MessageRequest{Attachments: photos})
 }
 
 // ownReport answers a request that may be held. A request ID of somebody else doesn't show their report.

@@ -138,7 +138,7 @@ func (s *Server) housekeep(ctx context.Context) {
 // users end at this node only.
 // A user's epoch is a counter that is raised to end the earlier sessions, as after a new password.
 func (s *Server) checkSessions() {
-	s.checkPhones()
+	s.endRevokedPhoneSessions()
 	for _, name := range s.deps.Sessions.Users() {
 		epoch := uint64(0)
 		err := s.deps.Record.View(func(v *state.View) error {

@@ -16,6 +16,7 @@ import (
 // shiftLog lists what happened at a position, by default in the last twelve hours.
 func (s *Server) shiftLog(r *http.Request, n fusion.Number) (wire.ShiftLog, error) {
 	q := query{r: r}
+	const defaultSpan = 12 * 3600 * 1000 // milliseconds
 	l := wire.ShiftLog{From: q.millis("from"), To: q.millis("to")}
 	if q.err != nil {
 		return wire.ShiftLog{}, q.err
@@ -33,10 +34,10 @@ func (s *Server) shiftLog(r *http.Request, n fusion.Number) (wire.ShiftLog, erro
 			if err != nil {
 				return err
 			}
-			const hlcCounterBits = 16 // below the milliseconds
-			l.To = max(msOf(s.deps.Now()), state.Millis(last>>hlcCounterBits)) + 1
+			const hlcCounterBits = 16                                              // below the milliseconds
+			l.To = max(msOf(s.deps.Now()), state.Millis(last>>hlcCounterBits)) + 1 // To is exclusive
 		}
-		l.From = cmp.Or(l.From, l.To-12*3600*1000)
+		l.From = cmp.Or(l.From, l.To-defaultSpan)
 		x := &shift{view: v, position: n, log: &l, live: live, emergency: s.cfg.Emergency}
 		x.showAddresses = callerOf(r).may(identity.ReadAudit)
 		return x.gather()
@@ -50,16 +51,16 @@ type shift struct {
 	view          *state.View
 	position      fusion.Number
 	log           *wire.ShiftLog
-	occupants     []string // users who had the position during that time
-	live          delivery.Live
-	emergency     emergency.Plan
-	showAddresses bool // the caller may see from where people logged in
+	occupants     []string       // users who had the position during the log's period
+	live          delivery.Live  // who and what can be reached right now
+	emergency     emergency.Plan // the emergency numbers
+	showAddresses bool           // the caller may see from where people logged in
 }
 
 func (x *shift) gather() error {
-	steps := []func() error{x.handovers, x.messages, x.calls, x.site, x.deliveries, x.signals, x.exercises, x.logins}
-	for _, step := range steps {
-		if err := step(); err != nil {
+	sections := []func() error{x.handovers, x.messages, x.calls, x.siteWide, x.deliveries, x.signals, x.exercises, x.logins}
+	for _, fill := range sections {
+		if err := fill(); err != nil {
 			return err
 		}
 	}
@@ -73,7 +74,7 @@ func (x *shift) gather() error {
 
 func (x *shift) within(at state.Millis) bool { return at >= x.log.From && at < x.log.To }
 
-// handovers also finds out who had the position, including the user who took it last before that time.
+// handovers lists the position's handovers, and fills in x.occupants, which calls and logins need.
 func (x *shift) handovers() error {
 	all, err := readAllPages(handoverID, func(before fusion.ID) ([]state.Handover, error) {
 		return x.view.Handovers(x.position, before, state.MaxLimit)
@@ -85,6 +86,7 @@ func (x *shift) handovers() error {
 	for _, h := range x.log.Handovers {
 		x.occupants = append(x.occupants, h.From, h.To)
 	}
+	// The list has the newest first, so this finds who had the position when the period began.
 	if i := slices.IndexFunc(all, func(h state.Handover) bool { return h.At < x.log.From }); i >= 0 {
 		x.occupants = append(x.occupants, all[i].To)
 	}
@@ -123,8 +125,8 @@ func (x *shift) calls() (err error) {
 	return err
 }
 
-// site lists what concerns every position.
-func (x *shift) site() error {
+// siteWide lists what concerns every position. Notes in the duty log count only if written at this one.
+func (x *shift) siteWide() error {
 	l := x.log
 	var errs [4]error
 	l.Alerts, errs[0] = alertsIn(x.view, l.From, l.To, matchAll)
@@ -139,7 +141,8 @@ func (x *shift) site() error {
 // namesInLog limits the names in one line of the log.
 const namesInLog = 100
 
-// deliveries lists the warnings and call lists, and the people and sites that they and the orders haven't reached.
+// deliveries lists the notices, and the shortfalls: the people and sites that a notice, an order or a plan's
+// step hasn't reached.
 func (x *shift) deliveries() error {
 	l := x.log
 	notices, err := spanOf(x.view, (*state.View).Notices, l.From, l.To, func(n state.Notice) fusion.ID { return n.ID }, matchAll)
@@ -169,7 +172,7 @@ func (x *shift) deliveries() error {
 	return cmp.Or(err, shortfallErr)
 }
 
-// steps lists the steps of plans that began during that time. Their run may have begun long before.
+// steps lists the steps of plans that began in the period. Their run may have begun long before.
 func (x *shift) steps() (began []state.RunStep, _ error) {
 	runs, err := x.view.PlanRuns(0, x.log.To, fusion.ID{}, state.MaxLimit)
 	for _, run := range runs {
@@ -185,7 +188,8 @@ func (x *shift) steps() (began []state.RunStep, _ error) {
 	return began, err
 }
 
-// signals names the telephones and radios that have confirmed only an order's signal.
+// signals names the telephones and radios that have confirmed an order's signal by a key, but gave no
+// receipt for its text.
 func (x *shift) signals() error {
 	reader := delivery.NewReader(x.view, x.live)
 	for _, o := range x.log.RollCalls {
@@ -203,7 +207,8 @@ func (x *shift) signals() error {
 	return nil
 }
 
-// exercises lists when exercises began and ended. One that ended during that time may have begun long before.
+// exercises lists when exercises began and ended. An exercise that ended in the period may have begun long
+// before. At is 0 for the end of a running exercise.
 func (x *shift) exercises() error {
 	all, err := x.view.Exercises(0, x.log.To, fusion.ID{}, state.MaxLimit)
 	for _, e := range all {

@@ -37,20 +37,20 @@ type conn struct {
 	ws         *websocket.Conn
 	id         fusion.ID // identifies the device in conversations
 	out        chan []byte
-	live       *live
+	live       *live // changes of live state that wait to be sent
 	events     *eventFeed
 	speech     *participant.Participant
 	wall       *pictures.Wall
 	done       chan struct{} // closed when the connection has ended
-	socket     rawSocket
+	socket     rawSocket     // the TCP connection below ws
 	lastSent   atomic.Int64  // when something was last sent, in Unix ns
 	pinged     time.Time     // the last ping; only the heartbeat uses pinged and promised
-	promised   time.Duration // what the last ping said about the next
-	stays      bool          // it was sent away but found no other node; guarded by the hub
-	pace       clientPace
-	sentDigest string // the status that an idle client knows; only the writer uses it
+	promised   time.Duration // the time until the next ping, as the last ping announced it
+	stays      bool          // the client was sent to another node but found none; guarded by the hub
+	pace       clientPace    // an idle client asks for rarer pings and less live state
+	sentDigest string        // the status that an idle client knows; only the writer uses it
 
-	pressAlerts pressAlerts
+	pressAlerts pressAlerts // for the alerts that emergency presses of the talk key raise
 
 	writeMu sync.Mutex // held while something is sent
 	ended   bool       // the goodbye was sent, and nothing may follow
@@ -68,7 +68,8 @@ type conn struct {
 func (s *Server) socket(w http.ResponseWriter, r *http.Request) error {
 	c := callerOf(r)
 	// A page of another node of this site may connect with a token. Any other page must be this node's own.
-	if origin := r.Header.Get("Origin"); c.cookie || (origin != "" && !s.isSiteOrigin(origin)) {
+	origin := r.Header.Get("Origin")
+	if c.cookie || (origin != "" && !s.isSiteOrigin(origin)) {
 		if err := s.checkOrigin(r); err != nil {
 			return err
 		}
@@ -91,18 +92,19 @@ func (s *Server) socket(w http.ResponseWriter, r *http.Request) error {
 		return nil // Upgrade has answered
 	}
 	q := query{r: r}
-	s.serveSocket(context.WithoutCancel(r.Context()), ws, c, q.flag("gather"))
+	batchFixes := q.flag("gather") // fixes may wait a little, to be sent together
+	s.serveSocket(context.WithoutCancel(r.Context()), ws, c, batchFixes)
 	return nil
 }
 
 func (s *Server) serveSocket(ctx context.Context, ws *websocket.Conn, who *caller, batchFixes bool) {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	id, wait := s.deps.NewID(), time.Duration(0)
+	id, fixDelay := s.deps.NewID(), time.Duration(0)
 	if batchFixes {
-		wait = fixDelayFor(id)
+		fixDelay = fixDelayFor(id)
 	}
-	c := &conn{server: s, ws: ws, id: id, out: make(chan []byte, queueSize), live: newLive(), events: newEventFeed(wait),
+	c := &conn{server: s, ws: ws, id: id, out: make(chan []byte, queueSize), live: newLive(), events: newEventFeed(fixDelay),
 		done:   make(chan struct{}),
 		socket: rawSocketOf(ws.NetConn()), caller: who, rightsStale: true, stop: stop}
 	c.speech, c.wall = participant.New(&s.speech, c, who.unit.Number), pictures.New(&s.pictures, c, nil)
@@ -178,6 +180,7 @@ func (c *conn) send(v any) {
 	}
 }
 
+// reply answers a message. Success is confirmed only if the message had an ID.
 func (c *conn) reply(id *int64, err error) {
 	if err != nil {
 		f := wireFault(err)
@@ -269,7 +272,7 @@ func (c *conn) read(ctx context.Context) {
 			}
 			return
 		}
-		if !rate.allow("") {
+		if !rate.allow("") { // the limiter is this connection's own, so it needs no key
 			c.server.counters.frames.WithLabelValues("bad").Inc()
 			c.close("too_many_messages")
 			return
@@ -302,7 +305,8 @@ func withVisibility(
 	}
 }
 
-// handlers are the functions for the messages of clients, by type.
+// handlers are the functions for the messages of clients, by type. "film" and "unfilm" begin and end sending
+// the client's own pictures; "still" asks for a single picture.
 var handlers = map[string]func(*conn, context.Context, clientFrame) error{
 	"hello": (*conn).hello, "offer": (*conn).offer, "join": withVisibility((*conn).join), "press": withVisibility((*conn).press),
 	"pace": (*conn).changePace, "force_clear": withVisibility((*conn).forceClear),
@@ -365,18 +369,20 @@ func (c *conn) hello(_ context.Context, f clientFrame) error {
 	if err != nil {
 		return err
 	}
-	last, err := view(c.server, func(v *state.View) (uint64, error) {
+	isOwnPage := f.Client == pageClientName // the console or a phone's page, not another program
+	startAfter, err := view(c.server, func(v *state.View) (uint64, error) {
 		last, err := v.LastEvent()
-		if err != nil || f.After == nil || *f.After < 0 {
+		if err != nil || f.After == nil || *f.After < 0 { // without After, the client wants only new events
 			return last, err
 		}
 		after := uint64(*f.After)
 		slightlyAhead := after > last && after-last <= maxAhead
-		sameIncarnation := f.Incarnation != 0 && f.Incarnation == info.Incarnation
+		sameIncarnation := f.Incarnation != 0 && f.Incarnation == info.Incarnation // 0: the client names none
 		if slightlyAhead && sameIncarnation {
 			return after, nil // another node told the client events that this one doesn't have yet
 		}
-		if f.Client == pageClientName && f.Incarnation != 0 && f.Incarnation != info.Incarnation {
+		otherIncarnation := f.Incarnation != 0 && f.Incarnation != info.Incarnation
+		if isOwnPage && otherIncarnation {
 			return 0, fusion.E(fusion.Conflict, "events_ahead", "the site was restored, and numbers its events anew")
 		}
 		// Find out now, not in the middle of the stream, if the events are too old or belong to another
@@ -387,21 +393,22 @@ func (c *conn) hello(_ context.Context, f clientFrame) error {
 	if err != nil {
 		return err
 	}
-	c.pressAlerts.byClient = f.Client == pageClientName // our own pages raise an emergency's alert themselves
+	c.pressAlerts.byClient = isOwnPage // our own pages raise an emergency's alert themselves
 	if f.Pace > 0 {
 		c.pace.set(f.Pace)
 		c.applyPace()
 	}
-	c.send(welcomeFrame{"welcome", f.ID, wire.Welcome{Seq: last, Site: info, Me: vis.me(), Time: msOf(c.server.deps.Now())}})
+	c.send(welcomeFrame{"welcome", f.ID, wire.Welcome{Seq: startAfter, Site: info, Me: vis.me(), Time: msOf(c.server.deps.Now())}})
 	c.sendInitialState()
-	c.events.begin(last)
+	c.events.begin(startAfter)
 	c.live.set(func() {}) // wake the writer, which sends no live state before hello
 	return nil
 }
 
 // sendInitialState queues the whole live state, the held messages, and the alerts that nobody has taken.
 func (c *conn) sendInitialState() {
-	c.sendLiveState(false)
+	const includeEnded = false
+	c.sendLiveState(includeEnded)
 	c.sendHeld()
 	c.soundUnrecorded()
 	open, err := view(c.server, (*state.View).OpenAlerts)
@@ -468,7 +475,7 @@ func (c *conn) endEmergency(_ context.Context, f clientFrame, vis *visibility) e
 // write sends answers and floor messages first, then live state, then events. The hub sends pings in between.
 func (c *conn) write(ctx context.Context) {
 	defer c.stop()
-	retry := time.NewTimer(time.Hour)
+	retry := time.NewTimer(time.Hour) // putLive sets it when some live state has to wait
 	defer retry.Stop()
 	for {
 		select { // the queue comes first
@@ -538,42 +545,42 @@ func (c *conn) putLive(retry *time.Timer) bool {
 		c.expel("revoked")
 		return true
 	}
-	d, err := c.trimForIdle(vis, c.live.take(time.Now()))
+	changes, err := c.trimForIdle(vis, c.live.take(time.Now()))
 	if err != nil {
 		c.server.deps.Log.Warn("live state cannot be sent", "error", err)
 		return true
 	}
-	if d.retryIn > 0 {
-		retry.Reset(d.retryIn)
+	if changes.retryIn > 0 {
+		retry.Reset(changes.retryIn)
 	}
-	for _, x := range d.talks {
+	for _, x := range changes.talks {
 		if c.mayHearOf(vis, x.Talk) && !c.putFrame(talkFrame{"talk", talkState(x)}) {
 			return false
 		}
 	}
-	for _, i := range d.calls {
+	for _, i := range changes.calls {
 		if vis.seesLiveCall(i) && !c.putFrame(callFrame{"call", i}) {
 			return false
 		}
 	}
-	for _, f := range d.held {
+	for _, f := range changes.held {
 		if vis.seesMessage(f.Message) && !c.putFrame(f) {
 			return false
 		}
 	}
-	if d.sourcesChanged && !c.putFrame(bareFrame{"sources"}) {
+	if changes.sourcesChanged && !c.putFrame(bareFrame{"sources"}) {
 		return false
 	}
-	if len(d.units) > 0 {
+	if len(changes.units) > 0 {
 		f := presenceFrame{T: "presence"}
-		for _, e := range d.units {
+		for _, e := range changes.units {
 			f.Presence = append(f.Presence, presenceOf(e))
 		}
 		if !c.putFrame(f) {
 			return false
 		}
 	}
-	return d.status == nil || c.put(d.status.frame(vis.caller))
+	return changes.status == nil || c.put(changes.status.frame(vis.caller))
 }
 
 func (c *conn) mayHearOf(vis *visibility, t fusion.Talk) bool {
