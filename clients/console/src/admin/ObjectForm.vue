@@ -8,23 +8,30 @@ import UnitField from '../ui/UnitField.vue'
 import ShadowNote from '../calls/ShadowNote.vue'
 import FreeNumber from './FreeNumber.vue'
 import type { Field, Kind, Row } from './kinds'
-import { dialled } from './kinds'
+import { dialled } from './kinds' // gives the number under which an object is called
 
-/** The form that creates or changes one object. Its fields come from the object's kind (see kinds.ts). */
+/**
+ * The form that creates or changes one object. Its kind (see kinds.ts) gives the fields, and the defaults
+ * (`fresh`). A field with `key` identifies the object; one with `book` may name people of the address book.
+ */
 const props = defineProps<{ kind: Kind; object: Row; isNew: boolean }>()
 const emit = defineEmits<{ save: [object: Row, password: string]; remove: []; close: [] }>()
 const record = useRecord()
 const session = useSession()
 const draft = reactive<Record<string, unknown>>({ ...props.kind.fresh(), ...props.object })
 const password = ref('')
+/** Set by FreeNumber, which suggests a number for a new object and checks the one that was typed. */
 const badNumber = ref(false)
 const singularKind = computed(() => props.kind.id.slice(0, -1) as 'unit' | 'group' | 'position')
-function toggle(f: Field, option: string) {
+function submit() {
+  if (!badNumber.value) emit('save', draft as Row, password.value)
+}
+function toggleRole(f: Field, option: string) {
   const list = (draft[f.name] as string[] | undefined) ?? []
   draft[f.name] = list.includes(option) ? list.filter((r) => r !== option) : [...list, option]
 }
 /** All telephones, and deleted ones that are still selected, so that they can be deselected. */
-function phones(f: Field) {
+function telephoneChoices(f: Field) {
   const selected = (props.object as Record<string, unknown>)[f.name] as number[] | undefined
   return [...new Set([...record.extensions.keys(), ...(selected ?? [])])].sort((a, b) => a - b)
 }
@@ -33,12 +40,12 @@ function phones(f: Field) {
  * reach an emergency number instead.
  */
 const number = computed(() => fullNumber(String(dialled(draft)), session.site?.number ?? 0))
-const optionText = (f: Field, v: string) => `${f.name === 'precedence' ? 'precedence' : 'kind'}.${v}`
+const optionKey = (f: Field, v: string) => `${f.name === 'precedence' ? 'precedence' : 'kind'}.${v}`
 </script>
 
 <template>
   <Modal :title="$t(isNew ? 'admin.new' : 'admin.change', { what: $t(`admin.one_${kind.id}`) })" @close="emit('close')">
-    <form id="object" class="form" @submit.prevent="badNumber || emit('save', draft as Row, password)">
+    <form id="object" class="form" @submit.prevent="submit">
       <template v-for="f in kind.fields" :key="f.name">
         <label v-if="f.type === 'check'" class="inline">
           <input v-model="draft[f.name]" type="checkbox" :data-testid="`field-${f.name}`" />{{ $t(`field.${f.name}`) }}
@@ -48,7 +55,7 @@ const optionText = (f: Field, v: string) => `${f.name === 'precedence' ? 'preced
           <legend>{{ $t('field.roles') }}</legend>
           <label v-for="r in f.options" :key="r" class="inline">
             <input
-              type="checkbox" :checked="((draft[f.name] as string[]) ?? []).includes(r)" :data-testid="`role-${r}`" @change="toggle(f, r)"
+              type="checkbox" :checked="((draft[f.name] as string[]) ?? []).includes(r)" :data-testid="`role-${r}`" @change="toggleRole(f, r)"
             />{{ $t(`role.${r}`) }}
           </label>
         </fieldset>
@@ -58,14 +65,14 @@ const optionText = (f: Field, v: string) => `${f.name === 'precedence' ? 'preced
             :required="f.required" :data-testid="`field-${f.name}`"
           />
           <select v-else-if="f.type === 'select'" v-model="draft[f.name]" :data-testid="`field-${f.name}`">
-            <option v-for="v in f.options" :key="v" :value="v">{{ $t(optionText(f, v)) }}</option>
+            <option v-for="v in f.options" :key="v" :value="v">{{ $t(optionKey(f, v)) }}</option>
           </select>
           <UnitField
             v-else-if="f.type === 'unit'" :model-value="draft[f.name] as number | undefined" :disabled="f.key && !isNew" :required="f.required"
             :book="f.book" :placeholder="$t('ui.find')" :data-testid="`field-${f.name}`" @update:model-value="draft[f.name] = $event"
           />
           <select v-else-if="f.type === 'phones'" v-model="draft[f.name]" multiple size="5" :data-testid="`field-${f.name}`">
-            <option v-for="n in phones(f)" :key="n" :value="n">{{ record.nameOf(n) }} {{ n }}</option>
+            <option v-for="n in telephoneChoices(f)" :key="n" :value="n">{{ record.nameOf(n) }} {{ n }}</option>
           </select>
           <select v-else-if="f.type === 'position'" v-model="draft[f.name]">
             <option :value="undefined"></option>

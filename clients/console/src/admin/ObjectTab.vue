@@ -16,7 +16,7 @@ import ShadowNote from '../calls/ShadowNote.vue' // warns if an emergency number
 import PhoneState from '../telephones/PhoneState.vue'
 import StrangePhones from '../telephones/StrangePhones.vue' // lists failed registrations of unknown telephones
 import type { Kind, Row } from './kinds'
-import { dialled } from './kinds'
+import { dialled } from './kinds' // gives the number under which an object is called
 import ObjectForm from './ObjectForm.vue'
 import type { Credential } from './sheets'
 import InviteDialog from '../phone/invite/InviteDialog.vue'
@@ -31,23 +31,25 @@ if (props.kind.id === 'units') void attempt(people.load)
 const session = useSession()
 const editing = ref<Row>()
 const isNew = ref(false)
-const find = ref('')
+/** The number of the address-book entry that the new unit replaces, or 0. */
+const replacedEntry = ref(0)
+const searchText = ref('')
 /** The user whose phones are invited. */
 const inviting = ref('')
 const table = computed(() => record[props.kind.id] as unknown as Map<string | number, Row>)
-/** The searchable text of each row: everything that the row shows. */
+/** The searchable text of each row: everything that the row shows, normalised by `folded`. */
 const texts = computed(() => [...table.value.values()].map(withContact)
-  .sort((a, b) => String(key(a)).localeCompare(String(key(b)), 'zh', { numeric: true }))
-  .map((row) => ({ row, text: folded([...props.kind.columns.map((c) => show(row, c)), ...Object.values(row)].join('|')) })))
+  .sort((a, b) => String(keyOf(a)).localeCompare(String(keyOf(b)), 'zh', { numeric: true }))
+  .map((row) => ({ row, text: folded([...props.kind.columns.map((c) => cellText(row, c)), ...Object.values(row)].join('|')) })))
 const rows = computed(() => {
-  const words = plain(find.value).toLowerCase().split(/[ ()]+/)
+  const words = plain(searchText.value).toLowerCase().split(/[ ()]+/)
   return texts.value.filter((r) => words.every((w) => r.text.includes(w))).map((r) => r.row)
 })
 /** A unit together with its entry in the address book. */
 const withContact = (r: Row): Row => (props.kind.id === 'units' ? { ...r, ...fieldsOf(people.contacts.get(r.number as number)) } : r)
-const key = (r: Row) => r[props.kind.key as keyof Row] as string | number
+const keyOf = (r: Row) => r[props.kind.key as keyof Row] as string | number
 /** The text of the cell in row r and column c. */
-function show(r: Row, c: string): string {
+function cellText(r: Row, c: string): string {
   const v = r[c as keyof Row]
   if (v === true) return '✓'
   if (v === undefined || v === null || v === false || v === '') return ''
@@ -60,35 +62,35 @@ function show(r: Row, c: string): string {
   return String(v)
 }
 /** In the users table, the column "name" is the log-in name. */
-const head = (column: string) => (props.kind.id === 'users' && column === 'name' ? 'user_name' : column)
-function add() { instead.value = 0; editing.value = props.kind.fresh(); isNew.value = true }
+const headingKey = (column: string) => (props.kind.id === 'users' && column === 'name' ? 'user_name' : column)
+function add() { replacedEntry.value = 0; editing.value = props.kind.fresh(); isNew.value = true }
 function edit(r: Row) { editing.value = { ...r }; isNew.value = false }
-/** The address-book entry that the new unit replaces, or 0. */
-const instead = ref(0)
 /** Gives a number to a person who is only in the address book. */
 function giveNumber(r: Row) {
   add()
-  instead.value = r.number as number
+  replacedEntry.value = r.number as number
   editing.value = { ...r, number: undefined, revision: 0 }
 }
 
+/** Saves the object. A unit's form also has its address-book details, which a second request saves. */
 async function save(form: Row, password: string) {
   const { mobiles = '', duty = '', division = '', deputy, superior, ...object } = form
   const contact = { mobiles, duty, division, deputy, superior }
   if (isNew.value && object.number) object.number = fullNumber(String(object.number), session.site?.number ?? 0)
-  const singular = props.kind.id.slice(0, -1)
+  const singular = props.kind.id.slice(0, -1) // 'users' gives 'user'
   // Objects with a password travel in a wrapper, such as { user: {…}, password: '…' }.
   const wrapped = props.kind.id === 'users' || props.kind.id === 'extensions'
-  const replaced = isNew.value ? instead.value : 0
+  const replaced = isNew.value ? replacedEntry.value : 0
   const done = await attempt(async () => {
     if (replaced) await saveContact(replaced, contact) // the server moves these details to the new unit
-    const reply = await put<Record<string, unknown>>(
-      `/${props.kind.id}/${encodeURIComponent(String(key(object)))}${replaced ? `?instead=${replaced}` : ''}`,
-      wrapped ? { [singular]: object, ...(password ? { password } : {}) } : object,
-    )
+    const query = replaced ? `?instead=${replaced}` : ''
+    const path = `/${props.kind.id}/${encodeURIComponent(String(keyOf(object)))}${query}`
+    const newPassword = password ? { password } : {}
+    const body = wrapped ? { [singular]: object, ...newPassword } : object
+    const reply = await put<Record<string, unknown>>(path, body)
     const saved = (reply?.[singular] as Row | undefined) ?? reply
-    table.value.delete(replaced)
-    if (saved) table.value.set(key(saved) ?? key(object), saved)
+    table.value.delete(replaced) // no row has the key 0
+    if (saved) table.value.set(keyOf(saved) ?? keyOf(object), saved)
     isNew.value = false // the unit exists even if saving its contact details fails
     editing.value = { ...saved, ...contact }
     if (props.kind.id === 'units' && !replaced) await saveContact(saved.number as number, contact)
@@ -100,15 +102,16 @@ async function save(form: Row, password: string) {
 function issueSheet(saved: Row, password?: string) {
   if (!password) return
   const number = saved.unit ?? 0
-  emit('credentials', [
-    { number, name: record.nameOf(number), ...(props.kind.id === 'users' ? { user: saved.name, password } : { username: saved.username, secret: password }) },
-  ])
+  const account = props.kind.id === 'users'
+    ? { user: saved.name, password }
+    : { username: saved.username, secret: password } // an extension's SIP account
+  emit('credentials', [{ number, name: record.nameOf(number), ...account }])
   toast(t('sheets.made'), 'warn')
 }
 async function remove(r: Row) {
-  if (!(await ask(t('admin.confirm_delete', { what: String(r.name ?? key(r)) }), t('ui.delete'), true))) return
-  if (await attempt(() => del(`/${props.kind.id}/${encodeURIComponent(String(key(r)))}?revision=${r.revision ?? 0}`))) {
-    table.value.delete(key(r))
+  if (!(await ask(t('admin.confirm_delete', { what: String(r.name ?? keyOf(r)) }), t('ui.delete'), true))) return
+  if (await attempt(() => del(`/${props.kind.id}/${encodeURIComponent(String(keyOf(r)))}?revision=${r.revision ?? 0}`))) {
+    table.value.delete(keyOf(r))
     editing.value = undefined
   }
 }
@@ -117,21 +120,21 @@ async function remove(r: Row) {
 <template>
   <div class="panel col grow body">
     <div class="row">
-      <input v-model="find" :placeholder="$t('ui.find')" /><span class="grow dim">{{ rows.length }}</span>
+      <input v-model="searchText" :placeholder="$t('ui.find')" /><span class="grow dim">{{ rows.length }}</span>
       <button class="primary" :data-testid="`${kind.id}-add`" @click="add">＋ {{ $t('ui.add') }}</button>
     </div>
     <div class="scroll">
       <table>
         <thead>
           <tr>
-            <th v-for="c in kind.columns" :key="c">{{ $t(`field.${head(c)}`) }}</th>
+            <th v-for="c in kind.columns" :key="c">{{ $t(`field.${headingKey(c)}`) }}</th>
             <th v-if="kind.id === 'extensions'">{{ $t('phones.title') }}</th><th></th>
           </tr>
         </thead>
-        <LongList v-slot="{ row: r }" :rows="rows" :by="key" tag="tbody">
-          <tr :data-testid="`${kind.id}-${key(r)}`">
-            <td v-for="c in kind.columns" :key="c" :class="{ bad: (c === 'disabled' || c === 'revoked') && show(r, c) }">
-              {{ show(r, c) }} <ShadowNote v-if="c === kind.key" :number="dialled(r)" />
+        <LongList v-slot="{ row: r }" :rows="rows" :by="keyOf" tag="tbody">
+          <tr :data-testid="`${kind.id}-${keyOf(r)}`">
+            <td v-for="c in kind.columns" :key="c" :class="{ bad: (c === 'disabled' || c === 'revoked') && cellText(r, c) }">
+              {{ cellText(r, c) }} <ShadowNote v-if="c === kind.key" :number="dialled(r)" />
             </td>
             <td v-if="kind.id === 'extensions'"><PhoneState :unit="r.unit!" /></td>
             <td>

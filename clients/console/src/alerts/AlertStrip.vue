@@ -28,6 +28,9 @@ import DeclareReal from '../plans/DeclareReal.vue'
 import EndExercise from '../plans/EndExercise.vue'
 import RealMark from '../plans/RealMark.vue'
 
+// The open alerts, on every page. An alert is 'raised' until a dispatcher takes it ('acknowledged').
+// "Real" means that it is no part of an exercise.
+
 const alerts = useAlerts()
 const { t } = useI18n()
 const record = useRecord()
@@ -40,6 +43,7 @@ const sites = useSites()
 onMounted(() => { if (!sites.loaded) void sites.load() }) // for the names of other sites
 /** Untaken alerts come first. Among equals, a real alert comes before an exercise's. */
 const urgency = (a: Alert): number => (a.state === 'raised' ? 2 : 0) + (a.exercise ? 0 : 1)
+// Rows keep their order while the user works in the strip, so that a click doesn't hit another alert.
 const { placed: sortedAlerts, hold: holdOrderWhileInUse } = usePlaces(toRef(alerts, 'open'), urgency)
 const siteOf = (unit: number): number => Math.floor(unit / 10000)
 /** An alert whose sender has no number carries the site's own, which ends in 0000. */
@@ -48,12 +52,12 @@ const FIT_IN_STRIP = 3
 /** An alert's stage rises while nobody takes it. These are the first and last stages that have a text. */
 const FIRST_SHOWN_STAGE = 2
 const LAST_SHOWN_STAGE = 3
-const untaken = computed(() => alerts.open.filter((a) => a.state === 'raised').length)
+const untakenCount = computed(() => alerts.open.filter((a) => a.state === 'raised').length)
 /** A unit sees its group's alerts and who handles them, but only dispatchers can take or close them. */
 const mayHandle = computed(() => session.has('talk_anywhere'))
 const realInExercise = computed(() => mayHandle.value && !!session.site?.exercise && alerts.open.some((a) => !a.exercise))
 /** The alert's location as text, or the unit's last known location if the alert has none. */
-function place(a: Alert): string {
+function locationText(a: Alert): string {
   const p = plot.placeOf(a)
   if (!p) return ''
   const at = `${p.lat.toFixed(5)}, ${p.lon.toFixed(5)}`
@@ -62,6 +66,7 @@ function place(a: Alert): string {
 const siteName = (n: number): string => (n === session.site?.number ? session.site.name : sites.nameOf(n))
 /** The alert's site of origin, and the higher-level sites that were asked to take it. */
 function escalationText(a: Alert): string {
+  // `had` is set once that site has confirmed that it has the alert.
   const asked = askedSites(a).map((x) => `${siteName(x.site)} ${stamp(x.at)}${x.had ? '' : t('alerts.no_answer')}`)
   return asked.length ? t('alerts.way', { sites: [siteName(siteOf(a.unit)), ...asked].join(' → ') }) : ''
 }
@@ -71,19 +76,20 @@ function takerName(a: Alert): string {
 }
 /** An alert that was delayed this long may have an outdated location. */
 const LATE_MS = 60e3
-const late = (a: Alert): boolean => (a.came ?? 0) - (a.pressed ?? a.raised) > LATE_MS
+/** `came` is when the alert reached this site, and `pressed` when the emergency key was last pressed. */
+const cameLate = (a: Alert): boolean => (a.came ?? 0) - (a.pressed ?? a.raised) > LATE_MS
 /**
  * A call to a sender at another site may not ring: we can't tell if they use a phone's page, which takes no
- * calls.
+ * calls. `people.rings` tells whether a call to a unit is known to ring.
  */
 const mayNotRing = ({ unit }: Alert): boolean =>
   !!unit && !!session.site && siteOf(unit) !== session.site.number && !people.rings(unit)
 const terminalOffline = (a: Alert): boolean => fromTerminal(a) && link.up && !people.isOnline(a.unit)
-/** The map's key for an alert is "a" and its ID. */
+/** Resets the map's origin of measurements, and selects the alert's marker: "a" and the alert's ID. */
 function showOnMap(a: Alert) { plot.chosen = undefined; plot.selected = `a${a.id}`; go('plot') }
 function write(a: Alert) { useMessages().writeTo(a.unit); go('messages') }
 /** Makes the alert's group the only one that is selected for talking. */
-const join = (a: Alert) => floor.select(String(a.group), true, true)
+const selectGroup = (a: Alert) => floor.select(String(a.group), true, true)
 /** Closing goes through a dialog: "Close" replaces "Take", so a double click would otherwise close the alert. */
 const alertToClose = ref<Alert>()
 // The dialog ends with its alert, wherever that was closed. Otherwise the next alert would bring it back.
@@ -96,7 +102,7 @@ watch(() => alerts.open.some((a) => a.id === alertToClose.value?.id), (open) => 
       <b>{{ $t('exercise.answer_marked') }}</b> <EndExercise class="small primary" />
     </p>
     <p v-if="alerts.open.length > FIT_IN_STRIP" class="marked count">
-      <b>{{ $t('alerts.count', { all: alerts.open.length, untaken }) }}</b>
+      <b>{{ $t('alerts.count', { all: alerts.open.length, untaken: untakenCount }) }}</b>
     </p>
     <LongList v-slot="{ row: a }" :rows="sortedAlerts" :by="(a) => a.id" :step="8" :height="48">
       <div class="alert" :class="[a.state, { night: a.state === 'raised' }]" :data-testid="`alert-${a.id}`" :data-state="a.state">
@@ -106,7 +112,7 @@ watch(() => alerts.open.some((a) => a.id === alertToClose.value?.id), (open) => 
         <RealMark :mark="a.exercise" />
         <span class="grow what">
           {{ $t('alerts.raised', { at: stamp(firstPress(a)) }) }} · <b>{{ span(now - firstPress(a)) }}</b>
-          <b v-if="late(a)" :data-testid="`alert-${a.id}-late`"> · {{ alertWords.late(stamp(a.came ?? 0)) }}</b>
+          <b v-if="cameLate(a)" :data-testid="`alert-${a.id}-late`"> · {{ alertWords.late(stamp(a.came ?? 0)) }}</b>
           <b v-if="a.presses" :data-testid="`alert-${a.id}-presses`">
             · {{ alertWords.presses(a.presses) }} · {{ alertWords.latest(stamp(a.pressed ?? a.raised)) }}
           </b>
@@ -114,9 +120,9 @@ watch(() => alerts.open.some((a) => a.id === alertToClose.value?.id), (open) => 
           <template v-if="a.text"> · {{ a.text }}</template>
           <b v-if="terminalOffline(a)" :data-testid="`alert-${a.id}-unlinked`"> · {{ alertWords.unlinked }}</b>
           · <button
-            v-if="place(a)" class="place" :title="$t('alerts.show_place')"
+            v-if="locationText(a)" class="place" :title="$t('alerts.show_place')"
             :data-testid="`alert-${a.id}-place`" @click="showOnMap(a)"
-          >{{ place(a) }}</button>
+          >{{ locationText(a) }}</button>
           <span v-else class="dim">{{ $t('alerts.no_place') }}</span>
           <span
             v-if="a.state === 'acknowledged'"
@@ -126,7 +132,7 @@ watch(() => alerts.open.some((a) => a.id === alertToClose.value?.id), (open) => 
           <span v-else-if="a.stage >= FIRST_SHOWN_STAGE" class="warn"> · {{ $t(`alerts.stage${Math.min(a.stage, LAST_SHOWN_STAGE)}`) }}</span>
           <span v-if="escalationText(a)" :data-testid="`alert-${a.id}-way`"> · {{ escalationText(a) }}</span>
         </span>
-        <button v-if="a.group && record.groups.has(a.group)" @click="join(a)">{{ $t('alerts.talk') }}</button>
+        <button v-if="a.group && record.groups.has(a.group)" @click="selectGroup(a)">{{ $t('alerts.talk') }}</button>
         <small v-if="mayNotRing(a)" class="advice">{{ $t('people.elsewhere') }}</small>
         <CallButton
           v-else-if="hasSender(a) && a.unit !== session.unit" :unit="a.unit" :on-mobile="fromPhone(a)"

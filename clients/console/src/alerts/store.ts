@@ -12,7 +12,7 @@ import type { Alert, ID, Num } from '../wire/types'
 import { refusedForGood, sendAlert } from './send'
 import { alertWords, helpNumbers } from './words'
 
-/** An emergency raised here that the server hasn't accepted yet. */
+/** An emergency raised here that the server hasn't accepted yet. `failed` is why the last try failed. */
 export interface Raising { id: ID; group?: Num; tries: number; failed?: string }
 const RETRY_MS = 1000
 const LOCATE_TIMEOUT_MS = 1500
@@ -20,6 +20,7 @@ const LOCATE_TIMEOUT_MS = 1500
 const TRIES_BEFORE_WARNING = 5
 const WARNING_TOAST_MS = 3600e3
 
+/** An alert is 'raised', then 'acknowledged' (taken), then 'cleared' (closed). Untaken ones sort first. */
 const rank = (a: Alert): number => (a.state === 'raised' ? 0 : 1)
 /** An alert's stage begins at 0, and rises while nobody takes the alert. */
 const isEscalated = (a: Alert): boolean => a.stage >= 1
@@ -34,16 +35,16 @@ export const useAlerts = defineStore('alerts', () => {
   const voice = useVoice()
   const link = useLink()
   /** The alerts for which the server has told this desk to sound the alarm. */
-  const sounding = reactive(new Set<ID>())
+  const alarmRequested = reactive(new Set<ID>())
   /** The urgency at which each alert was silenced here. The next stage or press sounds again. */
   const silenced = reactive(new Map<ID, number>())
   const raising = ref<Raising>()
 
   const open = computed(() => [...record.alerts.values()].filter((a) => a.state !== 'cleared').sort((a, b) => rank(a) - rank(b) || b.raised - a.raised))
   const unacknowledged = computed(() => open.value.filter((a) => a.state === 'raised'))
-  const callsForAlarm = (a: Alert): boolean => sounding.has(a.id) || isEscalated(a)
+  const callsForAlarm = (a: Alert): boolean => alarmRequested.has(a.id) || isEscalated(a)
   const isUnsilenced = (a: Alert): boolean => urgency(a) > (silenced.get(a.id) ?? -1)
-  /** Sounds only for people who may acknowledge, because nobody else could silence it. */
+  /** Whether the alarm sounds. Only dispatchers hear it, because nobody else could silence it. */
   const sounds = computed(() => session.has('talk_anywhere')
     && unacknowledged.value.some((a) => callsForAlarm(a) && isUnsilenced(a)))
 
@@ -62,17 +63,17 @@ export const useAlerts = defineStore('alerts', () => {
   function listenToGroup({ group }: { group?: Num }): void {
     if (group && record.groups.has(group) && !floor.use(String(group)).listen) void floor.listen(String(group), true)
   }
-  // The next shift at a position hears the callers whose alerts are still open.
+  // The next shift at a position hears the senders whose alerts are still open.
   watch(() => record.loaded && session.position?.number, (seated) => {
     if (seated) open.value.filter((a) => a.state === 'acknowledged').forEach(listenToGroup)
   }, { immediate: true })
   const takenHere = (a: Alert) => a.acked_by === session.name || (!!a.acked_position && a.acked_position === session.position?.number)
   /** The groups in which the senders of this desk's alerts are talking. A phone may have changed its group. */
-  const callersTalks = computed(() => {
-    const callers = new Set(open.value.filter(takenHere).map((a) => a.unit))
-    return callers.size ? [...floor.states.values()].filter((s) => s.talker && callers.has(s.talker)).map((s) => s.talk) : []
+  const sendersTalks = computed(() => {
+    const senders = new Set(open.value.filter(takenHere).map((a) => a.unit))
+    return senders.size ? [...floor.states.values()].filter((s) => s.talker && senders.has(s.talker)).map((s) => s.talk) : []
   })
-  watch(callersTalks, (talks, before) => {
+  watch(sendersTalks, (talks, before) => {
     for (const talk of talks) if (!before.includes(talk)) listenToGroup({ group: Number(talk) })
   })
   const clear = (a: Alert, result: string) => post(`/alerts/${a.id}/clear`, { result })
@@ -84,10 +85,10 @@ export const useAlerts = defineStore('alerts', () => {
     const pressed = Date.now()
     const dutyNumber = session.site?.duty_number
     raising.value = pending
-    if (group) floor.emergencyTalks.add(String(group))
+    if (group) floor.emergencyTalks.add(String(group)) // the talk key now makes emergency calls there
     const place = await locate()
     let warningText = ''
-    // After another user has logged in, this isn't their emergency.
+    // Keep trying even after a log-out. Stop if another user logs in: this isn't their emergency.
     while (!session.name || session.name === raisedBy) {
       try {
         const a = await sendAlert({ group, ...place }, pending.id, pressed)
@@ -95,7 +96,8 @@ export const useAlerts = defineStore('alerts', () => {
         for (const t of toasts.filter((x) => x.text === warningText)) dismiss(t.id)
         break
       } catch (err) {
-        raising.value = { ...pending, tries: ++pending.tries, failed: err instanceof WireError ? err.reason : 'internal' }
+        pending.tries++
+        raising.value = { ...pending, failed: err instanceof WireError ? err.reason : 'internal' }
         const refused = refusedForGood(err)
         const loggedOut = raising.value.failed === 'login'
         if (!warningText && (refused || loggedOut || pending.tries >= TRIES_BEFORE_WARNING)) {
@@ -112,18 +114,19 @@ export const useAlerts = defineStore('alerts', () => {
   link.on('sound', (m) => {
     const a = typeof m.alert === 'string' ? undefined : m.alert as Alert | undefined
     if (a && !record.alerts.has(a.id)) record.alerts.set(a.id, a) // held by this node without a quorum: its event comes later
-    sounding.add(a?.id ?? String(m.alert ?? ''))
+    alarmRequested.add(a?.id ?? String(m.alert ?? ''))
   })
   record.watch((ev) => {
     if (ev.type !== 'alert' || !ev.data) return
     const a = ev.data
     // A new alert is announced by a short tone, the same as for a revoked floor.
     if (a.state === 'raised' && a.stage === 0) voice.tones.sound('revoked')
-    if (a.state !== 'raised') sounding.delete(a.id)
+    if (a.state !== 'raised') alarmRequested.delete(a.id)
     // Repeated presses that were merged into this alert may have sounded here under IDs of their own.
     for (const press of a.gathered ?? []) record.alerts.delete(press)
     // Emergency mode ends when this person's own alert is closed, but not when it is merged into another.
-    const ownAlertClosed = a.state === 'cleared' && a.unit === session.unit && !a.into
+    const mergedIntoOther = !!a.into
+    const ownAlertClosed = a.state === 'cleared' && a.unit === session.unit && !mergedIntoOther
     if (!ownAlertClosed) return
     if (a.group) floor.emergencyTalks.delete(String(a.group))
     else if (!open.value.some((x) => x.unit === a.unit)) floor.emergencyTalks.clear()

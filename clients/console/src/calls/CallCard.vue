@@ -24,7 +24,9 @@ const session = useSession()
 const dialog = ref<'transfer' | 'admit'>()
 const target = ref<Num[]>([])
 
+/** This user is a party to the call. */
 const mine = computed(() => calls.mine(props.call))
+/** The call waits for an answer, here or at another desk. */
 const waits = computed(() => calls.waiting.some((c) => c.id === props.call.id))
 const ringsHere = computed(() => calls.ringing.some((c) => c.id === props.call.id))
 const outgoing = computed(() => !!session.unit && props.call.from === session.unit)
@@ -32,11 +34,14 @@ const outgoing = computed(() => !!session.unit && props.call.from === session.un
  * `by` is the user who handles the call. If that user's unit is the caller, they placed the call themselves.
  */
 const placedByHandler = computed(() => !!props.call.from && props.call.from === record.people.get(props.call.by ?? ''))
+/** A colleague has put an incoming call on hold, so this user may pick it up. */
 const heldByColleague = computed(() => props.call.state === 'held' && !mine.value && !placedByHandler.value)
 const connectedHere = computed(() => mine.value && ['answered', 'held'].includes(props.call.state))
+/** An emergency call that waits for a free trunk. Meanwhile a dispatcher may answer it. */
 const waitsForTrunk = computed(() => calls.waitsOutside(props.call))
 const mayRefuse = computed(() => ringsHere.value && !waitsForTrunk.value)
 const who = computed(() => calls.partyOf(props.call))
+/** The emergency number that was dialled, if any. */
 const emergency = computed(() => emergencyNumber(props.call.digits ?? '', session.site?.emergency))
 /** A call with `floor` is half-duplex, and uses the talk button instead. */
 const openMic = computed(() => props.call.state === 'answered' && !props.call.floor && mine.value)
@@ -57,10 +62,11 @@ async function hang() {
     await act('hang')
   }
 }
-async function confirm() {
+async function transferOrAdmit() {
   const n = target.value[0]
   if (!n || !dialog.value) return
-  if (await act(dialog.value, dialog.value === 'admit' ? { group: n } : { to: n })) { dialog.value = undefined; target.value = [] }
+  const body = dialog.value === 'admit' ? { group: n } : { to: n }
+  if (await act(dialog.value, body)) { dialog.value = undefined; target.value = [] }
 }
 </script>
 
@@ -118,7 +124,7 @@ async function confirm() {
       <NumberPicker v-model="target" single :calls="dialog === 'transfer'" :kinds="dialog === 'admit' ? ['group'] : ['position', 'unit']" />
       <p v-if="dialog === 'admit' && call.outside" class="warn"><Icon name="warn" /> {{ $t('calls.admit_warning') }}</p>
       <template #actions>
-        <button class="primary" :disabled="!target.length" data-testid="call-confirm" @click="confirm">{{ $t(`calls.${dialog}`) }}</button>
+        <button class="primary" :disabled="!target.length" data-testid="call-confirm" @click="transferOrAdmit">{{ $t(`calls.${dialog}`) }}</button>
       </template>
     </Modal>
   </article>

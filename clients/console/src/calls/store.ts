@@ -16,7 +16,8 @@ export const callerID = (from: string): string => (/<([^<>]*)>$/.exec(from)?.[1]
 
 /**
  * The live calls: telephone calls and private calls. A call's `by` is the user who placed or took it,
- * `by_unit` is that user's unit, and `talk` names the conversation that carries its speech.
+ * `by_unit` is that user's unit, and `talk` names the conversation that carries its speech. With `floor`,
+ * people press a key to talk. `owner` is the person whose mobile the system has dialled.
  */
 export const useCalls = defineStore('calls', () => {
   const link = useLink()
@@ -25,13 +26,14 @@ export const useCalls = defineStore('calls', () => {
   const record = useRecord()
   const live = reactive(new Map<ID, CallInfo>())
   const muted = ref(false)
+  /** The calls whose conversation this page has joined, to hear them. */
   const joined = new Set<ID>()
   /** The calls that were joined since `muted` was last reset for a new caller. */
   const callsSharingMute = new Set<ID>()
 
   /** In order of arrival. `since` can't serve for sorting: it changes with the call's state. */
   const list = computed(() => [...live.values()])
-  /** An emergency call that waits for a free trunk. */
+  /** An emergency call that waits for a free trunk. Every other queued call waits at a position. */
   const waitsOutside = (c: CallInfo): boolean => c.state === 'queued' && !c.position
   const isByThisUser = (c: CallInfo): boolean => !!c.by && c.by === session.name
   const isMyOutgoing = (c: CallInfo): boolean => c.from === session.unit && !!session.unit
@@ -39,14 +41,17 @@ export const useCalls = defineStore('calls', () => {
   /** A call from one console to another. It rings there while the caller's state is "dialling". */
   const isPrivate = (c: CallInfo): boolean => !!c.to && !c.group && isFromConsole(c)
   /** A call from a console to this person, privately or into a group. */
-  const forMe = (c: CallInfo): boolean => !!session.unit && c.to === session.unit && isFromConsole(c)
+  const isConsoleCallToMe = (c: CallInfo): boolean => !!session.unit && c.to === session.unit && isFromConsole(c)
   /** This person is a party: they placed or took the call, or it is a private call with them. */
-  const mine = (c: CallInfo): boolean => c.by === session.name || isMyOutgoing(c) || (forMe(c) && isPrivate(c))
+  const mine = (c: CallInfo): boolean => c.by === session.name || isMyOutgoing(c) || (isConsoleCallToMe(c) && isPrivate(c))
   /** This person's own outgoing calls don't count: a caller can't take or refuse their own call. */
   function waitsForAnswer(c: CallInfo): boolean {
-    if (c.state === 'queued') return !isByThisUser(c) && !(isMyOutgoing(c) && waitsOutside(c))
+    if (c.state === 'queued') {
+      const myEmergencyCall = isMyOutgoing(c) && waitsOutside(c)
+      return !isByThisUser(c) && !myEmergencyCall
+    }
     if (c.state === 'ringing') return !isMyOutgoing(c)
-    return c.state === 'dialling' && forMe(c)
+    return c.state === 'dialling' && isConsoleCallToMe(c)
   }
   function ringsHere(c: CallInfo): boolean {
     const inMyQueue = !!c.position && c.position === session.position?.number
@@ -90,20 +95,26 @@ export const useCalls = defineStore('calls', () => {
       floor.uses[c.talk!] = { listen: true, selected: false, volume: 1, side: 'both' }
       void floor.join(c.talk!)
     }
-    if ((c.state === 'ended' || c.state === 'in_group') && joined.delete(c.id)) {
+    const ownTalkOver = c.state === 'ended' || c.state === 'in_group' // 'in_group': let into a talk group
+    if (ownTalkOver && joined.has(c.id)) {
+      joined.delete(c.id)
       const talk = c.talk ?? `call:${c.id}`
       floor.leave(talk)
       delete floor.uses[talk]
     }
     syncMicrophone()
   }
-  /** Unmutes for a new caller. A call that is joined again after a move to another node stays muted. */
+  /**
+   * Unmutes for a new caller, unless an earlier call is still connected or on hold. A call that is joined again
+   * after a move to another node isn't new.
+   */
   function unmuteIfNew(c: CallInfo): void {
     const keepMute = callsSharingMute.has(c.id)
       || list.value.some((o) => callsSharingMute.has(o.id) && mine(o) && (o.state === 'answered' || o.state === 'held'))
     if (!keepMute) { callsSharingMute.clear(); muted.value = false }
     callsSharingMute.add(c.id)
   }
+  /** Keeps the microphone open without the talk key (an "open line") during an unmuted full-duplex call. */
   function syncMicrophone(): void {
     const isMyFullDuplexCall = (c: CallInfo) => mine(c) && c.state === 'answered' && !c.floor && !!c.talk
     floor.setOpenLine(!muted.value && list.value.some(isMyFullDuplexCall))
@@ -116,12 +127,13 @@ export const useCalls = defineStore('calls', () => {
   ): Promise<CallInfo | undefined> {
     const call = live.get(id)
     const reply = await post<CallInfo | undefined>(`/calls/${id}/${verb}`, body)
-    if (verb === 'answer' && call?.group && forMe(call)) selectRollCallGroup(call.group)
+    if (verb === 'answer' && call?.group && isConsoleCallToMe(call)) selectRollCallGroup(call.group)
     return reply
   }
-  /** After answering a roll-call, this person speaks in its group, if they may listen there. */
+  /** After answering a roll-call, this person speaks in its group, if this page knows the group. */
   function selectRollCallGroup(group: Num): void {
-    if (record.groups.has(group)) floor.select(String(group), true, true)
+    const deselectOthers = true
+    if (record.groups.has(group)) floor.select(String(group), true, deselectOthers)
     toast(i18n.global.t(record.groups.has(group) ? 'people.report' : 'people.reported'))
   }
   const hasRealAlert = (unit?: Num) =>

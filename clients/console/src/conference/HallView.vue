@@ -18,7 +18,11 @@ import ShowDialog from './ShowDialog.vue'
 import StageView from './StageView.vue'
 import { useConference } from './store'
 
-/** A running conference as a participant sees it: video, controls, people and minutes. */
+/**
+ * A running conference as a participant sees it: video, controls, people and minutes. `store.leads` says that
+ * this user has the chair's rights, and `me.silent` that the chair has muted them. A conference is `quiet`
+ * when everybody is muted, and `away` lists its sites that are cut off.
+ */
 const props = defineProps<{ conference: Conference }>()
 const store = useConference()
 const record = useRecord()
@@ -26,7 +30,7 @@ const film = useFilm() // this console's own camera and screen
 const sites = useSites()
 const { t } = useI18n()
 const callDialogOpen = ref(false)
-const showDialogOpen = ref(false)
+const cameraDialogOpen = ref(false)
 const decision = ref('')
 const c = computed(() => props.conference)
 const presentCount = computed(() => store.persons.filter((p) => p.there).length)
@@ -38,16 +42,25 @@ const micLabel = computed(() => {
   if (store.me?.silent) return t('conference.muted_you')
   return store.mic ? t('conference.mic_on') : t('conference.mic_off')
 })
-const act = (act: Act, more: object = {}) => attempt(() => store.act(c.value, { act, ...more }))
+const act = (kind: Act, more: object = {}) => attempt(() => store.act(c.value, { act: kind, ...more }))
 async function end() { if (await ask(t('conference.end_sure', { name: c.value.name }), t('conference.end'), true)) await act('end') }
-async function decide() { const text = decision.value.trim(); if (text && await act('decide', { text })) decision.value = '' }
+/** Writes the typed decision into the minutes. */
+async function decide() {
+  const text = decision.value.trim()
+  if (text && await act('decide', { text })) decision.value = ''
+}
 /**
  * Whether our camera or screen is shared with this conference. It may be shared with other groups as well.
  */
 const isShared = (what: What) => film.films.get(what)?.groups.includes(c.value.group) === true
 async function toggleSharing(what: What) {
   if (isShared(what)) { film.withdraw(c.value.group, what); return }
-  try { await film.share(what, c.value.group) } catch (err) { const why = filmFault(what, err); if (why) toast(why, 'error') }
+  try {
+    await film.share(what, c.value.group)
+  } catch (err) {
+    const message = filmFault(what, err)
+    if (message) toast(message, 'error')
+  }
 }
 </script>
 
@@ -73,7 +86,7 @@ async function toggleSharing(what: What) {
         >
           {{ c.locked.on ? $t('conference.locked') : $t('conference.lock') }}
         </button>
-        <button class="small" data-testid="conference-show" @click="showDialogOpen = true">{{ $t('conference.show') }}</button>
+        <button class="small" data-testid="conference-show" @click="cameraDialogOpen = true">{{ $t('conference.show') }}</button>
       </template>
       <button class="small" data-testid="conference-leave" @click="store.leave(c)">{{ $t('conference.leave') }}</button>
       <button v-if="store.leads" class="small danger" data-testid="conference-end" @click="end">{{ $t('conference.end') }}</button>
@@ -119,7 +132,7 @@ async function toggleSharing(what: What) {
       </aside>
     </div>
     <CallDialog v-if="callDialogOpen" :conference="c" @close="callDialogOpen = false" />
-    <ShowDialog v-if="showDialogOpen" :conference="c" @close="showDialogOpen = false" />
+    <ShowDialog v-if="cameraDialogOpen" :conference="c" @close="cameraDialogOpen = false" />
   </div>
 </template>
 

@@ -27,36 +27,39 @@ export const useConference = defineStore('conference', () => {
   const link = useLink()
   const video = useVideo()
   const film = useFilm() // this console's own camera and screen
-  /** The conference on the page; it may be over. */
-  const shown = ref<ID>('')
+  /** The ID of the conference on the screen; it may be over, or not joined. */
+  const shownID = ref<ID>('')
   const mic = ref(false)
   const entering = ref(false)
 
   const all = computed(() => [...record.conferences.values()].sort((a, b) => b.start - a.start))
-  /** The running conferences. */
-  const held = computed(() => all.value.filter((c) => !c.end))
+  const running = computed(() => all.value.filter((c) => !c.end))
   const talkOf = (c: Conference) => floor.numberTalk(c.group)
   const isIn = (c: Conference) => !c.end && floor.use(talkOf(c)).listen
   /** The conference that this page has joined. */
-  const now = computed(() => held.value.find(isIn))
-  const current = computed(() => record.conferences.get(shown.value))
+  const joined = computed(() => running.value.find(isIn))
+  const shownConference = computed(() => record.conferences.get(shownID.value))
   const attendees = (c: Conference): Attendee[] => [...record.attendees.values()].filter((a) => a.conference === c.id)
   const minutes = (c: Conference): Minute[] => [...record.minutes.values()].filter((m) => m.conference === c.id)
-  const state = computed(() => (current.value ? floor.states.get(talkOf(current.value)) : undefined))
-  const persons = computed(() => (current.value ? people(current.value, attendees(current.value), state.value?.seats ?? []) : []))
+  const state = computed(() => (shownConference.value ? floor.states.get(talkOf(shownConference.value)) : undefined))
+  const persons = computed(() => (shownConference.value
+    ? people(shownConference.value, attendees(shownConference.value), state.value?.seats ?? [])
+    : []))
   const isMe = (a: Attendee): boolean => a.who === personOf(session.unit, session.name)
   const me = computed(() => persons.value.find(isMe))
-  const leads = computed(() => !!current.value && !current.value.end && mayLead(current.value, session.unit, session.name, session.has('admit_call')))
+  const leads = computed(() => !!shownConference.value && !shownConference.value.end
+    && mayLead(shownConference.value, session.unit, session.name, session.has('admit_call')))
   /** The current or last speaker. The large picture doesn't change during short pauses. */
   const speaker = ref<Num>(0)
   const speakerName = computed(() => state.value?.name ?? '')
   watch(() => state.value?.talker, (n) => { if (n) speaker.value = n })
+  const presentUnits = () => persons.value.filter((p) => p.there).map((p) => p.unit ?? 0)
   /** The video sources on the stage. */
-  const shots = computed(() => (current.value && isIn(current.value)
-    ? pictures(current.value, [...video.sources.values()], persons.value.filter((p) => p.there).map((p) => p.unit ?? 0), speaker.value)
+  const shots = computed(() => (shownConference.value && isIn(shownConference.value)
+    ? pictures(shownConference.value, [...video.sources.values()], presentUnits(), speaker.value)
     : []))
   /** The conferences to which this person was called and hasn't come. */
-  const calling = computed(() => held.value.filter((c) => !isIn(c)
+  const calling = computed(() => running.value.filter((c) => !isIn(c)
     && attendees(c).some((a) => a.unit === session.unit && hasUnansweredCall(a))))
 
   /** The sequence number of each object's last event. A reply that was requested before that event is stale. */
@@ -71,11 +74,11 @@ export const useConference = defineStore('conference', () => {
     for (const a of info.attendees) if (!isStale(`${a.conference}/${a.who}`)) record.attendees.set(`${a.conference}/${a.who}`, a)
     for (const m of info.minutes) record.minutes.set(m.id, m)
   }
-  function show(c: Conference): void { shown.value = c.id; void load(c).catch(() => undefined) }
+  function show(c: Conference): void { shownID.value = c.id; void load(c).catch(() => undefined) }
 
   /** The microphone starts closed: open microphones of several consoles in one room would howl. */
   async function enter(c: Conference): Promise<void> {
-    if (now.value && now.value.id !== c.id) leave(now.value)
+    if (joined.value && joined.value.id !== c.id) leave(joined.value)
     mic.value = false
     show(c)
     entering.value = true
@@ -85,32 +88,34 @@ export const useConference = defineStore('conference', () => {
       void floor.listen(talkOf(c), false)
       throw new WireError('not_allowed', refused)
     }
-    openMic(false)
+    openMic(false) // now that the page has joined, this tells the server too
   }
   function leave(c: Conference): void {
     openMic(false)
     film.withdraw(c.group)
     void floor.listen(talkOf(c), false)
   }
+  /** Opens or closes the microphone. An open one needs no talk key. */
   function openMic(on: boolean): void {
     mic.value = on
     floor.setOpenLine(on, 'conference')
-    if (now.value) link.tell('mic', { talk: talkOf(now.value), on })
+    if (joined.value) link.tell('mic', { talk: talkOf(joined.value), on })
   }
   const act = (c: Conference, d: ConferenceDeed) => post<Conference>(`/conferences/${c.id}/acts`, d)
 
   // Tells this person when the chair lets them speak, and closes the microphone when the chair mutes them.
-  const turnNotifier = new Word((a) => a.conference === now.value?.id && isMe(a), () => openMic(false))
+  const turnNotifier = new Word((a) => a.conference === joined.value?.id && isMe(a), () => openMic(false))
   watch(() => me.value?.silent, (silent) => { if (silent && mic.value) openMic(false) }) // muted while this page was away
 
-  session.whenOther(() => { shown.value = ''; mic.value = false; turnNotifier.forget() }) // another user logs in
+  session.whenOther(() => { shownID.value = ''; mic.value = false; turnNotifier.forget() }) // another user logs in
   // The server doesn't expect an open microphone after the next log-in.
   watch(() => session.phase, (p) => { if (p !== 'ready') openMic(false) })
   /** At another node the page joins again and restores the microphone. */
-  link.on('up', () => { if (now.value) { openMic(mic.value); show(now.value) } })
+  link.on('up', () => { if (joined.value) { openMic(mic.value); show(joined.value) } })
   link.on('floor', (m) => {
-    const i = m as unknown as Indication
-    const c = held.value.find((x) => talkOf(x) === i.talk) ?? (current.value && talkOf(current.value) === i.talk ? current.value : undefined)
+    const i = m as unknown as Indication // the server's message about a floor
+    // The shown conference counts too, since it may just have ended.
+    const c = [...running.value, shownConference.value].find((x) => x && talkOf(x) === i.talk)
     if (!c) return
     turnNotifier.take(i)
     if (i.kind === 'ended') handleEjection(c, i.cause)
@@ -126,12 +131,13 @@ export const useConference = defineStore('conference', () => {
    * After a removal that this page missed, joining again is refused and the page must leave. Other refusals
    * are ignored: a node that is behind may wrongly report a conference as over.
    */
-  watch(() => (now.value && !entering.value ? floor.refused.get(talkOf(now.value)) : undefined), (why) => {
-    if (now.value && (why === 'removed' || why === 'conference_locked' || why === 'not_a_member')) handleEjection(now.value, why)
+  watch(() => (joined.value && !entering.value ? floor.refused.get(talkOf(joined.value)) : undefined), (why) => {
+    if (joined.value && (why === 'removed' || why === 'conference_locked' || why === 'not_a_member')) handleEjection(joined.value, why)
   })
   // Runs when the set of running conferences changes.
-  watch(() => held.value.map((c) => c.id).join(), () => {
-    for (const c of held.value) if (c.id !== shown.value) void load(c).catch(() => undefined) // to learn who takes part, and whether this person is called
+  watch(() => running.value.map((c) => c.id).join(), () => {
+    // Load them to learn who takes part, and whether this person is called.
+    for (const c of running.value) if (c.id !== shownID.value) void load(c).catch(() => undefined)
     // Leave the conferences that ended while this page was disconnected.
     for (const c of all.value) {
       if (c.end && floor.use(talkOf(c)).listen) {
@@ -139,12 +145,12 @@ export const useConference = defineStore('conference', () => {
         film.withdraw(c.group)
       }
     }
-    const c = now.value
-    if (c && !shown.value) { show(c); openMic(false) } // the page was reloaded
+    const c = joined.value
+    if (c && !shownID.value) { show(c); openMic(false) } // the page was reloaded
   })
 
   return {
-    all, held, now, shown, current, mic, state, persons, me, leads, speaker, speakerName, shots, calling, isIn, attendees, minutes, load, show, enter, leave,
-    openMic, act,
+    all, held: running, now: joined, shown: shownID, current: shownConference, mic, state, persons, me, leads,
+    speaker, speakerName, shots, calling, isIn, attendees, minutes, load, show, enter, leave, openMic, act,
   }
 })

@@ -15,6 +15,9 @@ import { useMine } from '../warnings/mine'
 import type { Notice } from './desktop'
 import { Desktop, front } from './desktop'
 
+// Here a Notice is the content of one desktop notification, not a warning's notice. `Desktop` is told all
+// current ones, and shows the new ones unless a page of the console is in front (see `front`).
+
 /**
  * After a reconnect the lists are loaded again. For this long, a notice that is missing from them is kept.
  */
@@ -44,12 +47,15 @@ export const useNotify = defineStore('notify', () => {
   const link = useLink()
   const alerts = useAlerts()
   const calls = useCalls()
-  const ordered = useOrdered()
+  const ordered = useOrdered() // the orders that this person must confirm
   const ownWarnings = useMine()
-  const outside = useOutside()
+  const outside = useOutside() // texts from outside
   const { t } = i18n.global
   const obstacle = ref(obstacleOf())
-  /** The first notice that would have been shown before the person was asked about notifications. */
+  /**
+   * The title of the first notice that wasn't shown because permission was never asked for. It brings up a hint
+   * that offers notifications. `settings.notify_hinted` remembers that the hint was answered.
+   */
   const missed = ref('')
 
   /** Everything that waits for this person. `marked` adds an exercise's mark to a title. */
@@ -88,6 +94,7 @@ export const useNotify = defineStore('notify', () => {
 
   const channel = typeof BroadcastChannel === 'undefined' ? undefined : new BroadcastChannel('guantong.front')
   const desktop = new Desktop({ show, front: front(channel) })
+  /** Whether the link has been up for SETTLE_MS. */
   const settled = ref(false)
   let timer = 0
   watch(() => link.up, (up) => {
@@ -95,12 +102,14 @@ export const useNotify = defineStore('notify', () => {
     settled.value = false
     if (up) timer = window.setTimeout(() => { settled.value = true }, SETTLE_MS)
   }, { immediate: true })
-  let last: Notice[] = []
+  let active: Notice[] = []
   watch([notices, settled, () => session.phase], () => {
-    const now = notices.value
-    if (session.phase !== 'ready') last = [] // nothing stays on the screen after a log-out
-    else last = settled.value ? now : [...now, ...last.filter((n) => !now.some((x) => x.tag === n.tag))]
-    desktop.tell(last)
+    const current = notices.value
+    const isMissing = (n: Notice) => !current.some((x) => x.tag === n.tag)
+    if (session.phase !== 'ready') active = [] // nothing stays on the screen after a log-out
+    else if (settled.value) active = current
+    else active = [...current, ...active.filter(isMissing)]
+    desktop.tell(active)
   }, { immediate: true })
   window.addEventListener('focus', () => { obstacle.value = obstacleOf(); desktop.seen() })
 

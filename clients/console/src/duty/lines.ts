@@ -31,9 +31,9 @@ export interface Line {
 export function linesOf(h: Happenings): Line[] {
   const { t } = i18n.global
   const record = useRecord()
-  /** `thing` is the kind under which the line can be filed in an incident, if it can. */
-  const line = (kind: string, at: number, id: string, by: string | undefined, text: string, thing?: ItemKind): Line =>
-    ({ kind, at, id: kind + id, by: writerOf(by ?? ''), text: text.replace(/\s+/g, ' ').trim(), thing: thing && { kind: thing, key: id } })
+  /** Makes a line. Only a line with an `itemKind` can be filed under an incident. */
+  const line = (kind: string, at: number, id: string, by: string | undefined, text: string, itemKind?: ItemKind): Line =>
+    ({ kind, at, id: kind + id, by: writerOf(by ?? ''), text: text.replace(/\s+/g, ' ').trim(), thing: itemKind && { kind: itemKind, key: id } })
   const entries = h.entries ?? []
   const lines = [
     ...(h.messages ?? []).map((m) => (m.outside
@@ -57,7 +57,7 @@ export function linesOf(h: Happenings): Line[] {
   ]
   const things = [...h.messages ?? [], ...h.alerts ?? [], ...h.calls ?? [], ...h.roll_calls ?? [], ...h.bursts ?? [], ...entries]
   const exerciseIDs = new Set(things.filter((x) => x.exercise).map((x) => x.id))
-  // The mark is part of the text, so that no print or table can lose it.
+  // The exercise's mark is part of the text, so that no print or table can lose it.
   for (const l of lines) if (l.thing && exerciseIDs.has(l.thing.key)) l.text = t('warnings.drill') + l.text
   const entryByID = new Map(entries.map((e) => [e.id, e]))
   /** A correction is sorted by the time of the original entry. */
@@ -74,13 +74,13 @@ function messageText(m: Message, receipts: Receipt[]): string {
   const nameOf = useRecord().nameOf
   const words = `${nameOf(m.from)} → ${m.to.map(nameOf).join('、')}：${textOf(m) || t('messages.files')}`
   const summary = m.plea ? `${words} · ${readerText(m.plea.read_by)}` : words
-  if (!m.sign) return summary
+  if (!m.sign) return summary // nobody has to sign for it
   const signed = receipts.filter((r) => r.message === m.id && r.state === 'signed')
   const names = signed.map((r) => `${nameOf(r.recipient)} ${clock(r.steps.find((s) => s.state === 'signed')?.at ?? m.at)}`).join('、')
   return `${summary} · ${signed.length ? t('duty.signed', { n: signed.length, names }) : t('duty.unsigned')}`
 }
 
-/** A text by SMS, satellite telephone or Beidou. Its label has the sender's number. */
+/** A text by SMS, satellite telephone or Beidou. The text itself carries a label with the sender's number. */
 function outsideText({ outside, text }: Message): string {
   const { t } = i18n.global
   return `${outside?.name || t('warnings.outside.stranger')}：${text} · ${readerText(outside?.read_by)}`
@@ -106,10 +106,14 @@ function alertText(a: Alert): string {
 function callText(c: CallRecord): string {
   const nameOf = useRecord().nameOf
   const length = c.answered ? ` ${span(c.end - c.answered)}` : ''
-  return `${c.from_name || nameOf(c.from)} → ${c.to_digits || nameOf(isOutgoing(c) ? c.to : c.position ?? c.to)} ${resultOf(c)}${length}`
+  const called = isOutgoing(c) ? c.to : (c.position ?? c.to)
+  return `${c.from_name || nameOf(c.from)} → ${c.to_digits || nameOf(called)} ${resultOf(c)}${length}`
 }
 
-/** A roll-call or an order with its whole list, because the log is printed and signed. */
+/**
+ * A roll-call or an order with its whole list, because the log is printed and signed. `r.order` is the
+ * order's text; a roll-call has none.
+ */
 function rollText(r: RollCall, h: Happenings): string {
   const { t } = i18n.global
   const record = useRecord()
@@ -119,6 +123,7 @@ function rollText(r: RollCall, h: Happenings): string {
   const notCalled = (x: RollEntry) => (x.absent && !r.order ? `（${t('roll.not_called')}）` : '')
   // These people confirmed the order's signal by a key, but gave no receipt for its text.
   const signalOnly = h.signal_only?.find((x) => x.order === r.id)?.names.join('、')
+  // How a person confirmed an order, and which user noted it.
   const means = (x: RollEntry) => (r.order ? `（${t(`duty.by_${how(x).by}`, { who: record.personOf(how(x).user) })}）` : '')
   return [
     [r.order, groupsOf(r).map(record.nameOf).join('、')].filter(Boolean).join(' · '),
@@ -145,12 +150,13 @@ function noticeText(x: LoggedNotice): string {
 function shortfallText(x: Shortfall): string {
   const words = reachWords.value.log
   const names = x.unreached.map((u) => `${inWords(u).name}（${u.obstacle ? word('unreached', u.obstacle) : inWords(u).reason}）`)
-  if (x.more) names.push(words.more(x.more))
+  if (x.more) names.push(words.more(x.more)) // how many the server left out
   return `${x.exercise ? i18n.global.t('warnings.drill') : ''}${words.of[x.kind] ?? x.kind} ${x.title}：${names.join('、')}`
 }
 
 /**
- * `from` is the user who left the position, and `to` the user who took it. The same user in both left a note.
+ * `from` is the user who left the position, and `to` the user who took it. If both are the same user,
+ * that user only left a note.
  */
 function handoverText(h: Handover): string {
   const { t } = i18n.global
@@ -165,6 +171,7 @@ function entryText(e: Entry): string {
   const nameOf = useRecord().nameOf
   const c: Partial<IncidentChange> = e.change ?? {}
   switch (e.kind) {
+    // A patch of groups began or ended.
     case 'patched': case 'parted': return `${e.text}：${(e.groups ?? []).map(nameOf).join(' + ')}`
     case 'incident': {
       const what = [

@@ -4,6 +4,7 @@ import type { ID, Indication, Talk } from '../wire/types'
 // node dies during a press, the page moves to another node and asks again: see `move` and `arrive`.
 
 export type PttState = 'idle' | 'requesting' | 'granted' | 'queued' | 'denied'
+/** 'nobody': granted, but nobody listens. 'overruled': a talker at another site has won the floor. */
 export type Tone = 'grant' | 'deny' | 'queued' | 'nobody' | 'revoked' | 'overruled'
 export type TalkAnswer = 'requesting' | 'granted' | 'queued' | 'denied'
 
@@ -13,7 +14,7 @@ export type Effect =
   | { do: 'release'; talks: Talk[] }
   | { do: 'mic'; on: boolean }
   | { do: 'tone'; tone: Tone }
-  /** After `ms`, the page calls Ptt.expire with `of`, or with the current request's ID if `of` is unset. */
+  /** After `ms`, the page calls Ptt.expire with the timer's name: `of`, or else the current request's ID. */
   | { do: 'timer'; ms: number; of?: string }
 
 /** How long a talker may be without the floor after their node died before the page says so. */
@@ -33,6 +34,7 @@ export class Ptt {
   held = false
   request: ID = ''
   answers = new Map<Talk, TalkAnswer>()
+  /** Why the floor was denied or lost. */
   cause = ''
   /** The place in the floor's queue. */
   place = 0
@@ -102,12 +104,12 @@ export class Ptt {
     if (!this.held || !this.answers.has(ind.talk) || forOtherRequest) return []
     const was = this.answers.get(ind.talk)
     switch (ind.kind) {
-      case 'granted': return this.granted(ind)
+      case 'granted': return this.takeGrant(ind)
       case 'queued':
         if (was === 'granted') return []
         this.answers.set(ind.talk, 'queued')
         this.place = ind.place ?? 0
-        return this.settle(was === 'queued' ? undefined : 'queued')
+        return this.updateState(was === 'queued' ? undefined : 'queued') // no tone if only the place has changed
       case 'denied':
       case 'unqueued':
       case 'ended':
@@ -117,14 +119,14 @@ export class Ptt {
     }
   }
 
-  /** The timer of `request` ran out. */
-  expire(request: string): Effect[] {
+  /** A timer ran out. Its name is a request's ID, or "move <ID>". Timers of earlier requests do nothing. */
+  expire(timerName: string): Effect[] {
     if (!this.held) return []
-    const moveTimedOut = request === `move ${this.request}`
+    const moveTimedOut = timerName === `move ${this.request}`
     const grantedByLostNode = this.state === 'granted' && this.requestToResume === this.request
     if (moveTimedOut && grantedByLostNode) return this.refuse('link_lost', 'revoked')
     if (moveTimedOut && this.state === 'queued') return this.refuse('link_lost')
-    if (request !== this.request || this.state !== 'requesting') return []
+    if (timerName !== this.request || this.state !== 'requesting') return []
     const talks = [...this.answers.keys()]
     return [{ do: 'release', talks }, ...this.refuse('no_answer')]
   }
@@ -135,30 +137,32 @@ export class Ptt {
     return this.refuse(cause, this.state === 'granted' ? 'revoked' : 'deny')
   }
 
-  private granted(ind: Indication): Effect[] {
+  private takeGrant(ind: Indication): Effect[] {
     if (this.answers.get(ind.talk) === 'granted') return []
     const first = this.state !== 'granted'
     const resumed = this.requestToResume !== ''
     this.requestToResume = ''
     this.answers.set(ind.talk, 'granted')
     this.hearing = first ? ind.hearing : Math.max(this.hearing, ind.hearing)
-    this.limit = ind.limit && this.limit ? Math.min(ind.limit, this.limit) : (ind.limit ?? this.limit)
-    if (!first || resumed) return this.settle() // no tone: the person is already talking
-    return this.settle(ind.hearing > 0 ? 'grant' : 'nobody')
+    if (ind.limit && this.limit) this.limit = Math.min(ind.limit, this.limit)
+    else this.limit = ind.limit ?? this.limit
+    if (!first || resumed) return this.updateState() // no tone: the person is already talking
+    return this.updateState(ind.hearing > 0 ? 'grant' : 'nobody')
   }
 
   private loseTalk(ind: Indication, tone: Tone): Effect[] {
     this.answers.set(ind.talk, 'denied')
     this.cause = ind.cause ?? ind.kind
-    return this.settle(this.requestToResume ? 'revoked' : tone)
+    // Somebody who was talking before a move hears a refusal as the loss of the floor.
+    return this.updateState(this.requestToResume ? 'revoked' : tone)
   }
 
   /** One press can get different answers from several talks. The best one becomes the state. */
-  private settle(tone?: Tone): Effect[] {
+  private updateState(tone?: Tone): Effect[] {
     const all = [...this.answers.values()]
     this.state = (['granted', 'requesting', 'queued', 'denied'] as const).find((s) => all.includes(s)) ?? 'denied'
-    const open = this.state === 'granted' || this.state === 'requesting'
-    return [...this.setMic(open), ...(tone ? [{ do: 'tone', tone } as Effect] : [])]
+    const micOpen = this.state === 'granted' || this.state === 'requesting'
+    return [...this.setMic(micOpen), ...(tone ? [{ do: 'tone', tone } as Effect] : [])]
   }
 
   private refuse(cause: string, tone: Tone = 'deny'): Effect[] {

@@ -15,9 +15,9 @@ import { Held } from './keys'
 // A talk is a group, named by its number, or a call, named "call:<ID>". The state machine `Ptt` decides what
 // the talk key does, and `run` carries out its effects. `voice.air` switches the microphone on and off.
 
-/** How this desk uses a talk. This browser remembers it for each user. */
+/** How this desk uses a talk: volume, ear, listening, and `selected` for talking. Saved for each user. */
 export interface Use extends Hearing { listen: boolean; selected: boolean }
-/** How long the microphone stays open after the key is released, so that the last syllable gets through. */
+/** How long the microphone stays open after the key is released (the tail), for the last syllable. */
 export const TAIL_MS = 60
 /** After connecting to a node: how often, and how many times, to check whether the floor request was lost. */
 const RETRY_MS = 150
@@ -34,16 +34,18 @@ export const useFloor = defineStore('floor', () => {
   const monitored = reactive(new Set<Talk>())
   /** Why a talk couldn't be joined, or has ended. */
   const refused = reactive(new Map<Talk, string>())
+  /** The talks in which this person has an emergency. A press there is an emergency call. */
   const emergencyTalks = reactive(new Set<Talk>())
   const precedence = ref<Precedence>('routine')
   const breakIn = ref(false)
   const ptt = new Ptt()
   const idle: { state: PttState; answers: Record<Talk, TalkAnswer> } = { state: 'idle', answers: {} }
-  /** A reactive copy of the state of `ptt`, for display. */
+  /** A reactive copy of the state of `ptt`, for display. `since` is `grantedAt` on the wall clock. */
   const view = reactive({ ...idle, cause: '', place: 0, hearing: 0, limit: 0, pressedAt: 0, grantedAt: 0, since: 0 })
   let tailTimer: ReturnType<typeof setTimeout> | undefined
   /** A full-duplex call keeps the microphone open without a key. */
   const openLine = ref(false)
+  /** Whether the talk key keeps the microphone open, including the tail. */
   let keyTransmitting = false
   /** Set by pressOnly: replaces the selected talks for one press. */
   let overrideTalks: Talk[] | undefined
@@ -113,7 +115,7 @@ export const useFloor = defineStore('floor', () => {
       state: ptt.state, cause: ptt.cause, place: ptt.place, hearing: ptt.hearing, limit: ptt.limit, answers: Object.fromEntries(ptt.answers),
     })
     if (ptt.state === 'granted' && before !== 'granted') { view.grantedAt = performance.now(); view.since = Date.now() }
-    voice.ducking = settings.duck && ptt.state === 'granted'
+    voice.ducking = settings.duck && ptt.state === 'granted' // turns other speech down while we talk
   }
 
   function run(effects: Effect[]): void {
@@ -128,15 +130,18 @@ export const useFloor = defineStore('floor', () => {
   }
 
   function sendRelease(talks: Talk[]): void {
-    if (ptt.held) link.tell('release', { talks }) // the request timed out, so no last syllable is to come
+    // With the key still down (`ptt.held`), the request has timed out, so there is no last syllable to wait for.
+    if (ptt.held) link.tell('release', { talks })
     else releaseAfterTail(talks)
   }
 
   function sendPress(request: string, talks: Talk[], resume?: string): void {
     const emergency = talks.some((t) => emergencyTalks.has(t))
     // Without a precedence the server uses the group's own, which may be higher than routine.
-    const above = precedence.value === 'routine' ? {} : { precedence: precedence.value }
-    link.ask('press', { talks, request, ...above, emergency, ...(resume ? { resume } : { break_in: breakIn.value }) }).catch((err: { reason?: string }) => {
+    const precedenceField = precedence.value === 'routine' ? {} : { precedence: precedence.value }
+    const resumeOrBreakIn = resume ? { resume } : { break_in: breakIn.value }
+    const press = { talks, request, ...precedenceField, emergency, ...resumeOrBreakIn }
+    link.ask('press', press).catch((err: { reason?: string }) => {
       for (const talk of talks) run(ptt.indicate({ talk, kind: 'denied', request, precedence: 'routine', hearing: 0, cause: err.reason ?? 'internal' }))
     })
   }
@@ -150,9 +155,10 @@ export const useFloor = defineStore('floor', () => {
     }, RETRY_MS)
   }
 
-  /** Turning off has no effect once the key is up: `finishTail` or `up` closes the microphone then. */
+  /** Turning off has no effect once the key is up: `finishTail` or `keyUp` closes the microphone then. */
   function setTransmitting(on: boolean): void {
-    if (on) { finishTail(); keyTransmitting = true; voice.air(true, true) }
+    const byKey = true // the user means to speak, so a silent microphone is reported
+    if (on) { finishTail(); keyTransmitting = true; voice.air(true, byKey) }
     else if (ptt.held) { keyTransmitting = false; voice.air(openLine.value) }
   }
 
@@ -170,25 +176,27 @@ export const useFloor = defineStore('floor', () => {
     link.tell('release', { talks: pendingRelease })
   }
 
-  function down(): void {
+  function keyDown(): void {
     finishTail()
     view.pressedAt = performance.now()
     const talks = overrideTalks ?? (answering.value ? [answering.value] : selected.value)
     run(ptt.press(newID(), talks, voice.canTalk))
   }
-  function up(now: boolean): void {
+  function keyUp(skipTail: boolean): void {
     const wasTransmitting = keyTransmitting
     run(ptt.release())
-    if (now) finishTail()
+    if (skipTail) finishTail()
+    // Without a tail running, nothing else would close the microphone.
     if (wasTransmitting && tailTimer === undefined) { keyTransmitting = false; voice.air(openLine.value) }
     breakIn.value = false
     overrideTalks = undefined // the next press is for the selected talks again
   }
-  const held = markRaw(new Held(down, up))
+  /** Combines keyboard, pointer, pedal and headset into one talk key. */
+  const talkKey = markRaw(new Held(keyDown, keyUp))
 
-  /** Presses the key for one talk only, whatever is selected: for a half-duplex call or an emergency. */
-  function pressOnly(talks: Talk[], source: 'call' | 'emergency'): void { overrideTalks = talks; held.press(source) }
-  function releaseOnly(source: 'call' | 'emergency'): void { held.release(source); overrideTalks = undefined }
+  /** Presses the key for these talks only, whatever is selected: for a half-duplex call or an emergency. */
+  function pressOnly(talks: Talk[], source: 'call' | 'emergency'): void { overrideTalks = talks; talkKey.press(source) }
+  function releaseOnly(source: 'call' | 'emergency'): void { talkKey.release(source); overrideTalks = undefined }
 
   const forceClear = (talk: Talk) => link.ask('force_clear', { talk })
   /** Ends an emergency call: this person's own, or everybody's with the right to clear a floor. */
@@ -243,7 +251,8 @@ export const useFloor = defineStore('floor', () => {
 
   const numberTalk = (n: Num): Talk => String(n)
   return {
-    states, uses, monitored, refused, emergencyTalks, precedence, breakIn, view, selected, held, openLine, use, change, listen, monitor, join, leave, select,
+    states, uses, monitored, refused, emergencyTalks, precedence, breakIn, view, selected, held: talkKey, openLine,
+    use, change, listen, monitor, join, leave, select,
     pressOnly, releaseOnly, forceClear, endEmergency, setOpenLine, start, numberTalk, answering,
   }
 })

@@ -30,13 +30,16 @@ const sites = useSites()
 const folders = useFolders()
 const { t } = useI18n()
 onMounted(() => { if (!sites.loaded) void sites.load() })
-/** The purpose for which groups are being selected by clicks. */
+/**
+ * While this is set, a click on a card ticks its group: for a patch, or for an action on several groups.
+ * Otherwise a click selects the group for talking.
+ */
 const choosing = ref<'' | 'patch' | 'several'>('')
-const temporary = ref(false)
+const temporaryDialogOpen = ref(false)
 const inviting = ref(false)
-const chosen = ref(new Set<Num>())
-const name = ref('')
-const text = ref('')
+const ticked = ref(new Set<Num>())
+const patchName = ref('')
+const searchText = ref('')
 const orderGroups = ref<Num[]>([])
 const heard = computed(() => record.groupList.map((g) => g.number).filter((n) => floor.use(String(n)).listen || floor.monitored.has(String(n))))
 /**
@@ -44,16 +47,18 @@ const heard = computed(() => record.groupList.map((g) => g.number).filter((n) =>
  * that it doesn't move away from the pointer or lose the focus.
  */
 const above = shallowRef(new Set<Num>())
-const { busy, hold } = useHold()
-watch([() => heard.value.join(), busy], () => { if (!busy.value) above.value = new Set(heard.value) }, { immediate: true })
-/** No search or folder hides a group that is selected, or in which somebody talks or calls for help. */
+const { busy: listInUse, hold: trackUse } = useHold()
+watch([() => heard.value.join(), listInUse], () => {
+  if (!listInUse.value) above.value = new Set(heard.value)
+}, { immediate: true })
+/** No search or folder hides a group that is selected or ticked, or in which somebody talks or calls for help. */
 const alwaysShown = (n: Num) => {
   const state = floor.states.get(String(n))
-  return floor.use(String(n)).selected || !!state?.talker || !!state?.alarms?.length || chosen.value.has(n)
+  return floor.use(String(n)).selected || !!state?.talker || !!state?.alarms?.length || ticked.value.has(n)
 }
 /** `shelf` is the filter: '' for all, 'heard', 'favourites', or "/" and a folder's name. */
 const list = computed(() => shown(record.groupList, {
-  text: text.value, site: session.site?.number ?? 0, shelf: folders.shelf, favourites: folders.favourites, folders: folders.folders,
+  text: searchText.value, site: session.site?.number ?? 0, shelf: folders.shelf, favourites: folders.favourites, folders: folders.folders,
   heard: (n) => above.value.has(n), alwaysShown,
 }))
 const all = computed(() => [...list.value.heard, ...list.value.others])
@@ -63,41 +68,46 @@ const emptyText = computed(() => {
 })
 const patches = computed(() => [...record.patches.values()].sort((a, b) => a.at - b.at))
 
-function choose(n: Num) {
-  const next = new Set(chosen.value)
-  if (!next.delete(n)) next.add(n)
-  chosen.value = next
+function toggleTick(n: Num) {
+  const next = new Set(ticked.value)
+  if (next.has(n)) next.delete(n)
+  else next.add(n)
+  ticked.value = next
 }
-/** The other sites that share some of the chosen groups but not all. A patch would let them hear the rest, too. */
+/** The other sites that share some of the ticked groups but not all. A patch would let them hear the rest, too. */
 const newlyHearingSites = computed(() => {
-  const sitesPerGroup = [...chosen.value].map((n) => record.shared.get(n) ?? [])
+  const sitesPerGroup = [...ticked.value].map((n) => record.shared.get(n) ?? [])
   const sharingAny = new Set(sitesPerGroup.flat())
   return [...sharingAny].filter((s) => sitesPerGroup.some((sites) => !sites.includes(s)))
 })
-function toggleMode(what: typeof choosing.value) { choosing.value = choosing.value === what ? '' : what; chosen.value = new Set(); name.value = '' }
+function toggleMode(what: typeof choosing.value) {
+  choosing.value = choosing.value === what ? '' : what
+  ticked.value = new Set()
+  patchName.value = ''
+}
 const stopChoosing = () => toggleMode('')
-/** The groups of the open folder are selected already, so that the folder can be edited. */
+/** The groups of the open folder are ticked already, so that the folder can be edited. */
 function chooseSeveral() {
   toggleMode('several')
-  if (choosing.value) chosen.value = new Set(folders.folders.find((f) => `/${f.name}` === folders.shelf)?.groups)
+  if (choosing.value) ticked.value = new Set(folders.folders.find((f) => `/${f.name}` === folders.shelf)?.groups)
 }
-/** Enter takes the first group found. */
-function enter() {
-  const first = all.value.find((g) => !chosen.value.has(g.number))
-  if (text.value.trim() && first) {
-    if (choosing.value) choose(first.number)
+/** Enter in the search field ticks or selects the first group found. */
+function takeFirstFound() {
+  const first = all.value.find((g) => !ticked.value.has(g.number))
+  if (searchText.value.trim() && first) {
+    if (choosing.value) toggleTick(first.number)
     else floor.select(String(first.number), true)
-    text.value = ''
+    searchText.value = ''
   }
 }
 watch(() => folders.shelf, () => { if (choosing.value === 'several') stopChoosing() })
 async function createPatch() {
-  const groups = [...chosen.value]
+  const groups = [...ticked.value]
   if (newlyHearingSites.value.length) {
     const siteNames = newlyHearingSites.value.map((s) => sites.nameOf(s)).join('、')
     if (!(await ask(t('patch.partners', { sites: siteNames }), t('patch.begin')))) return
   }
-  const title = name.value.trim() || groups.map(record.nameOf).join('＋')
+  const title = patchName.value.trim() || groups.map(record.nameOf).join('＋')
   const created = await attempt(async () => {
     const p = await post<Patch>('/patches', { name: title, groups })
     if (p?.id) record.patches.set(p.id, p)
@@ -126,26 +136,26 @@ async function dissolve(p: Patch) { if (await attempt(() => del(`/patches/${p.id
         <button v-if="session.has('patch')" :class="{ on: choosing === 'patch' }" data-testid="patch-begin" @click="toggleMode('patch')">
           <Icon name="patch" /> {{ choosing === 'patch' ? $t('ui.cancel') : $t('patch.begin') }}
         </button>
-        <button v-if="session.has('patch')" data-testid="temporary-open" @click="temporary = true">＋ {{ $t('temporary.begin') }}</button>
+        <button v-if="session.has('patch')" data-testid="temporary-open" @click="temporaryDialogOpen = true">＋ {{ $t('temporary.begin') }}</button>
         <button v-if="session.has('patch')" data-testid="invite-open" @click="inviting = true">{{ $t('invite.open_dialog') }}</button>
       </div>
-      <GroupFilter v-model="text" :count="all.length" @enter="enter" />
+      <GroupFilter v-model="searchText" :count="all.length" @enter="takeFirstFound" />
       <ChooseBar
-        v-if="choosing === 'several'" :chosen="[...chosen]" @all="chosen = new Set(all.map((g) => g.number))" @order="orderGroups = [...chosen]; stopChoosing()"
+        v-if="choosing === 'several'" :chosen="[...ticked]" @all="ticked = new Set(all.map((g) => g.number))" @order="orderGroups = [...ticked]; stopChoosing()"
         @done="stopChoosing()"
       />
       <form v-if="choosing === 'patch'" class="row patchbar" @submit.prevent="createPatch">
         <b>{{ $t('patch.choose') }}</b><span class="dim">{{ $t('patch.what') }}</span><span class="grow"></span>
-        <input v-model="name" :placeholder="$t('patch.name_hint')" :aria-label="$t('patch.name_hint')" />
-        <button class="primary" data-testid="patch-create" :disabled="chosen.size < 2">{{ $t('patch.create', { n: chosen.size }) }}</button>
+        <input v-model="patchName" :placeholder="$t('patch.name_hint')" :aria-label="$t('patch.name_hint')" />
+        <button class="primary" data-testid="patch-create" :disabled="ticked.size < 2">{{ $t('patch.create', { n: ticked.size }) }}</button>
       </form>
       <p v-if="!all.length" class="empty">{{ emptyText }}</p>
-      <div class="scroll" v-bind="hold">
+      <div class="scroll" v-bind="trackUse">
         <CardWall
           v-for="part in [list.heard, list.others]" :key="Number(part === list.heard)" v-slot="{ group: g }" :class="{ others: part === list.others }"
           :groups="part" :height="part === list.heard ? 150 : 80"
         >
-          <GroupCard :group="g" :patching="!!choosing" :chosen="chosen.has(g.number)" @choose="choose(g.number)" />
+          <GroupCard :group="g" :patching="!!choosing" :chosen="ticked.has(g.number)" @choose="toggleTick(g.number)" />
         </CardWall>
       </div>
     </section>
@@ -154,7 +164,7 @@ async function dissolve(p: Patch) { if (await attempt(() => del(`/patches/${p.id
       <OrderPanel :to="orderGroups" />
       <RecentBursts />
     </aside>
-    <TemporaryDialog v-if="temporary" @close="temporary = false" />
+    <TemporaryDialog v-if="temporaryDialogOpen" @close="temporaryDialogOpen = false" />
     <InviteDialog v-if="inviting" :groups="floor.selected.map(Number).filter((n) => record.groups.has(n))" @close="inviting = false" />
   </div>
 </template>

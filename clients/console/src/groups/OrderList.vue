@@ -26,7 +26,8 @@ const MAX_ENTRIES = 500
 /**
  * Shows who has confirmed an order. People who haven't can be called here and ticked off. `order.order` is
  * the order's text, and `order.site` is set if another site gave it. An `unrecorded` order is only in a
- * node's memory.
+ * node's memory. An order is `unheard` if its signal didn't sound in full, and `unwritten` if its message
+ * reached nobody.
  */
 const props = defineProps<{ order: RollCall; unrecorded?: boolean }>()
 const { t } = useI18n()
@@ -39,8 +40,9 @@ onMounted(() => { if (props.order.site && !sites.names.has(props.order.site)) vo
 
 const missingEntries = computed(() => missing(props.order))
 const confirmedEntries = computed(() => confirmed(props.order))
-/** The list has only the people who are known here, so it alone doesn't tell that everybody has confirmed. */
-const done = computed(() => !!deliveries.summaries.get(props.order.id)?.done)
+/** This comes from the delivery's summary, because the order's list has only the people who are known here. */
+const everybodyConfirmed = computed(() => !!deliveries.summaries.get(props.order.id)?.done)
+/** How many people are meant (`all`), have `confirmed`, and still haven't (`open`). */
 const totals = computed(() => totalsOf(props.order, deliveries.summaries.get(props.order.id)?.people))
 /** The people who confirmed the order's signal by a key, but gave no receipt for its text. */
 const signalOnly = computed(() => deliveries.summaries.get(props.order.id)?.signal_only?.join('、'))
@@ -49,10 +51,12 @@ const sumColour = computed(() => {
   if (!missingEntries.value.length) return 'good'
   return overdue.value ? 'bad' : 'warn'
 })
-const groups = computed(() => reached(groupsOf(props.order), record.patchOf).map(record.nameOf).join('、'))
+/** The names of the order's groups, and of the groups that are patched to them. */
+const groupNames = computed(() => reached(groupsOf(props.order), record.patchOf).map(record.nameOf).join('、'))
 const nameOf = (e: RollEntry) => nameWithSite(e.unit, e.name)
-const markReached = (e: RollEntry) => attempt(() => post(`/orders/${props.order.id}/reached`, { unit: e.unit || undefined, name: e.name, net: e.net }))
-/** Ends the order for everybody. Nobody is searched for any more. */
+/** Notes that a person has confirmed by voice. A radio without a unit is known by its name and radio net. */
+const tickOff = (e: RollEntry) => attempt(() => post(`/orders/${props.order.id}/reached`, { unit: e.unit || undefined, name: e.name, net: e.net }))
+/** Closes the order's list, after a question. For another site's order, only this site's list is closed. */
 async function end() {
   const summary = deliveries.summaries.get(props.order.id)
   const n = totals.value.open
@@ -72,8 +76,8 @@ async function end() {
     </div>
     <b v-if="unrecorded" class="bad" role="alert" data-testid="order-unrecorded">{{ reachWords.order.unrecorded }}</b>
     <b v-if="order.site" class="warn" data-testid="order-from">{{ reachWords.order.from(sites.nameOf(order.site)) }}</b>
-    <FileButton v-if="!unrecorded" :thing="{ kind: 'order', key: order.id }" :title="`${order.order} ${groups}`" />
-    <small class="dim">{{ groups }} · {{ record.personOf(order.by) }} {{ stamp(order.start) }} · <b>{{ span(now - order.start) }}</b></small>
+    <FileButton v-if="!unrecorded" :thing="{ kind: 'order', key: order.id }" :title="`${order.order} ${groupNames}`" />
+    <small class="dim">{{ groupNames }} · {{ record.personOf(order.by) }} {{ stamp(order.start) }} · <b>{{ span(now - order.start) }}</b></small>
     <b v-if="order.unheard" class="bad" role="alert" data-testid="order-unheard">{{ $t('order.unheard') }}</b>
     <b v-if="order.unwritten" class="bad" role="alert">{{ $t('order.unwritten') }}</b>
     <b v-if="order.called.length >= MAX_ENTRIES" class="bad">{{ $t('folders.list_full', { n: MAX_ENTRIES }) }}</b>
@@ -81,7 +85,7 @@ async function end() {
     <OrderCalls v-if="session.has('admit_call')" :order="order" :signal-only="deliveries.summaries.get(order.id)?.signal_only" />
     <LiveDelivery :id="order.id" />
     <b
-      v-if="missingEntries.length || done" role="status" class="sum"
+      v-if="missingEntries.length || everybodyConfirmed" role="status" class="sum"
       :class="sumColour" data-testid="order-sum"
     >
       {{ missingEntries.length
@@ -95,7 +99,7 @@ async function end() {
           <CallButton v-if="e.unit && e.unit !== session.unit" :unit="e.unit" :real="!order.exercise" small>
             {{ $t('order.call') }}
           </CallButton>
-          <button v-if="session.has('talk_anywhere')" class="small" :title="$t('order.reached_hint')" data-testid="order-reached" @click="markReached(e)">
+          <button v-if="session.has('talk_anywhere')" class="small" :title="$t('order.reached_hint')" data-testid="order-reached" @click="tickOff(e)">
             {{ $t('order.reached') }}
           </button>
         </template>

@@ -17,45 +17,47 @@ import { reached } from './orders'
 import { useOpenOrders } from './unrecorded'
 import EndExercise from '../plans/EndExercise.vue'
 
-/** Gives an order (撤离) that everybody hears and confirms. to: the groups selected for the next order. */
+/** Gives an order (撤离) that everybody hears and confirms. Setting `to` opens the form for those groups. */
 const props = defineProps<{ to?: Num[] }>()
 const record = useRecord()
 const session = useSession()
 const floor = useFloor()
 const { t } = useI18n()
-const choosing = ref(false)
+const formOpen = ref(false)
 const receivers = ref<Num[]>([])
 const text = ref('')
 const busy = ref(false)
 const refusal = ref('')
 let requestID = ''
 
+// An unrecorded order has sounded, but is only in a node's memory so far.
 const { isUnrecorded, refresh } = useOpenOrders()
-const { open } = storeToRefs(useOpenOrders())
-const groups = computed(() => reached(receivers.value, record.patchOf))
-const names = computed(() => groups.value.map(record.nameOf).join('、'))
+const { open: openOrders } = storeToRefs(useOpenOrders())
+/** The receivers, and the groups that are patched to them, which hear the order too. */
+const reachedGroups = computed(() => reached(receivers.value, record.patchOf))
+const names = computed(() => reachedGroups.value.map(record.nameOf).join('、'))
 
-/** By default the order goes to the selected groups. */
+/** By default the order goes to the groups that are selected for talking. */
 function begin(groups = floor.selected.map(Number).filter((n) => record.groups.has(n))) {
   receivers.value = groups
   text.value = t('order.text')
   refusal.value = ''
   requestID = newID()
-  choosing.value = true
+  formOpen.value = true
 }
 watch(() => props.to, (groups) => { if (groups?.length) begin(groups) })
-/** Scrolls to the top when the form closes. Otherwise an older order's answers could be mistaken for the new one's. */
 const panel = ref<HTMLElement>()
-watch(choosing, (on) => { if (!on && panel.value) panel.value.scrollTop = 0 }, { flush: 'post' })
-/** A retry after a failure is the same order, so it doesn't sound twice. */
+/** Scrolls to the top when the form closes. Otherwise an older order's answers could be mistaken for the new one's. */
+watch(formOpen, (on) => { if (!on && panel.value) panel.value.scrollTop = 0 }, { flush: 'post' })
+/** Gives the order. A retry has the same requestID, so the order doesn't sound twice. */
 async function give() {
   const words = text.value.trim()
   if (!(await ask(t('order.sure', { groups: names.value, text: words }), t('order.give'), true))) return
   busy.value = true
   const send = () => post('/orders', { groups: receivers.value, text: words }, requestID)
   if (await attempt(send, (err) => (refusal.value = explain(err)))) {
-    choosing.value = false
-    // People answer an order by voice, and one of them may need help.
+    formOpen.value = false
+    // Listen to these groups: people answer an order by voice, and one of them may need help.
     for (const talk of receivers.value.map(String)) if (!floor.use(talk).listen) void floor.listen(talk, true)
   }
   busy.value = false
@@ -64,26 +66,27 @@ async function give() {
 </script>
 
 <template>
-  <section v-if="session.has('talk_anywhere') || open.length" ref="panel" class="col order" data-testid="order">
-    <OrderList v-for="r in open" :key="r.id" :order="r" :unrecorded="isUnrecorded(r.id)" />
-    <form v-if="choosing" class="panel col" @submit.prevent="give">
+  <section v-if="session.has('talk_anywhere') || openOrders.length" ref="panel" class="col order" data-testid="order">
+    <OrderList v-for="r in openOrders" :key="r.id" :order="r" :unrecorded="isUnrecorded(r.id)" />
+    <form v-if="formOpen" class="panel col" @submit.prevent="give">
       <h2><Icon name="siren" /> {{ $t('order.begin') }}</h2>
       <p v-if="session.site?.exercise" class="warn" data-testid="order-marked">
         {{ $t('exercise.order_marked') }} <EndExercise class="small" />
       </p>
       <NumberPicker v-model="receivers" :kinds="['group']" data-testid="order-groups" />
       <input v-model="text" maxlength="100" required data-testid="order-text" :aria-label="$t('order.words')" />
-      <small class="dim">{{ groups.length > receivers.length ? $t('order.patched', { groups: names }) : $t('order.what') }}</small>
+      <small class="dim">{{ reachedGroups.length > receivers.length ? $t('order.patched', { groups: names }) : $t('order.what') }}</small>
       <b v-if="refusal" class="bad" data-testid="order-refused">{{ refusal }}</b>
       <div class="row acts">
-        <button type="button" class="grow" @click="choosing = false">{{ $t('ui.cancel') }}</button>
+        <button type="button" class="grow" @click="formOpen = false">{{ $t('ui.cancel') }}</button>
         <button class="danger grow" data-testid="order-give" :disabled="!receivers.length || !text.trim() || busy">{{ $t('order.give') }}</button>
       </div>
     </form>
     <button
-      v-else-if="session.has('talk_anywhere')" :class="open.length ? 'small' : 'danger'" data-testid="order-begin" :title="$t('order.what')" @click="begin()"
+      v-else-if="session.has('talk_anywhere')" :class="openOrders.length ? 'small' : 'danger'"
+      data-testid="order-begin" :title="$t('order.what')" @click="begin()"
     >
-      {{ $t(open.length ? 'order.another' : 'order.begin') }}
+      {{ $t(openOrders.length ? 'order.another' : 'order.begin') }}
     </button>
   </section>
 </template>

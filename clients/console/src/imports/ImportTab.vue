@@ -12,14 +12,19 @@ import { useImports } from './store'
 import { columns, say, template } from './words'
 
 const { t } = useI18n()
-const lists = useImports()
+/**
+ * The store of imports. `wrong` is the filter that shows only rows with errors or warnings. `turn` shows the
+ * page of rows at a cursor, and `follow` keeps the imports' states fresh.
+ */
+const imports = useImports()
 const session = useSession()
 /**
  * The import on the page. Its `sheet` is the file's worksheet; its `sheets` counts account sheets to print.
+ * `left` counts the rows with parts that are left to another administrator.
  */
-const current = computed(() => lists.current)
+const current = computed(() => imports.current)
 /** The part of the list that this administrator may import, if not all of it. */
-const step = computed(() => {
+const ownPart = computed(() => {
   if (!session.has('admin_objects')) return 'users'
   return session.has('admin_users') ? undefined : 'objects'
 })
@@ -27,10 +32,11 @@ const ready = computed(() => current.value?.state === 'checked' && !current.valu
 const inProgress = computed(() => current.value?.state === 'running' || current.value?.state === 'waiting')
 const flaggedRows = computed(() => (current.value ? current.value.errors + current.value.warned : 0))
 /** The columns with content. */
-const used = computed(() => Object.entries(columns).filter(([k]) => k === 'number' || k === 'name' || lists.rows.some((r) => r.cells[k])))
+const usedColumns = computed(() => Object.entries(columns).filter(([k]) => k === 'number' || k === 'name' || imports.rows.some((r) => r.cells[k])))
 const severity = computed(() => {
   if (!current.value || ['refused', 'stopped'].includes(current.value.state) || current.value.errors) return 'bad'
-  return lists.busy || current.value.warned || current.value.omitted?.length ? 'warn' : 'good'
+  const hasWarnings = current.value.warned || current.value.omitted?.length
+  return imports.busy || hasWarnings ? 'warn' : 'good'
 })
 
 function stateKey(i: Import): string {
@@ -46,41 +52,41 @@ const figures = (i: Import) => ({
   good: i.done - i.errors,
   why: i.error ? say('why', i.error, i.detail) : '',
 })
-const toggleOnlyFlagged = () => lists.turn(0, !lists.wrong)
+const toggleOnlyFlagged = () => imports.turn(0, !imports.wrong)
 function choose(e: Event): void {
   const input = e.target as HTMLInputElement
-  if (input.files?.[0]) void lists.choose(input.files[0])
-  input.value = ''
+  if (input.files?.[0]) void imports.choose(input.files[0])
+  input.value = '' // so that the same file can be chosen again
 }
-async function stop(): Promise<void> { if (await ask(t('imports.stopping'), t('imports.stop'), true)) await lists.stop() }
-onMounted(() => void lists.follow())
+async function stop(): Promise<void> { if (await ask(t('imports.stopping'), t('imports.stop'), true)) await imports.stop() }
+onMounted(() => void imports.follow())
 </script>
 
 <template>
   <div class="panel col grow body">
     <div class="row">
       <label class="choose">
-        <input type="file" class="sr" accept=".xlsx,.csv,.txt,.xls" data-testid="import-file" :disabled="lists.busy" @change="choose" />
+        <input type="file" class="sr" accept=".xlsx,.csv,.txt,.xls" data-testid="import-file" :disabled="imports.busy" @change="choose" />
         <span class="chip on" aria-hidden="true">{{ current?.name || $t('imports.file') }}</span>
         <span class="sr">{{ $t('imports.file') }}</span>
       </label>
       <a :href="template" download="guantong.csv"><Icon name="down" /> {{ $t('imports.template') }}</a>
       <span class="grow dim">{{ $t('imports.columns', { list: Object.values(columns).join('、') }) }}</span>
       <button v-if="inProgress" class="danger" data-testid="import-stop" @click="stop">{{ $t('imports.stop') }}</button>
-      <button v-else class="primary" data-testid="import-apply" :disabled="!ready" @click="lists.start()">
+      <button v-else class="primary" data-testid="import-apply" :disabled="!ready" @click="imports.start()">
         {{ $t('imports.apply', { n: current?.rows ?? 0 }) }}
       </button>
     </div>
-    <p v-if="step" class="warn" data-testid="import-step"><Icon name="people" /> {{ $t(`people.step.${step}`) }}</p>
-    <p v-if="lists.sending" class="warn">{{ $t('imports.sending') }}</p>
+    <p v-if="ownPart" class="warn" data-testid="import-step"><Icon name="people" /> {{ $t(`people.step.${ownPart}`) }}</p>
+    <p v-if="imports.sending" class="warn">{{ $t('imports.sending') }}</p>
     <template v-if="current">
       <p :class="severity" :role="severity === 'bad' ? 'alert' : 'status'" data-testid="import-state" :data-state="current.state">
         {{ $t(`imports.state.${stateKey(current)}`, figures(current)) }}
       </p>
-      <progress v-if="lists.busy" :max="current.rows || 1" :value="current.done" :aria-label="$t('imports.verdict')"></progress>
-      <p v-if="current.sheets && !lists.busy" class="warn"><Icon name="print" /> {{ $t('imports.print', { n: current.sheets }) }}</p>
-      <p v-if="current.left && step" class="warn" data-testid="import-left">
-        {{ $t(`people.step.left_${step === 'objects' ? 'user' : 'unit'}`, { n: current.left }) }}
+      <progress v-if="imports.busy" :max="current.rows || 1" :value="current.done" :aria-label="$t('imports.verdict')"></progress>
+      <p v-if="current.sheets && !imports.busy" class="warn"><Icon name="print" /> {{ $t('imports.print', { n: current.sheets }) }}</p>
+      <p v-if="current.left && ownPart" class="warn" data-testid="import-left">
+        {{ $t(`people.step.left_${ownPart === 'objects' ? 'user' : 'unit'}`, { n: current.left }) }}
       </p>
       <OmittedList v-if="current.omitted?.length" :omitted="current.omitted" />
       <p v-if="current.sheet || current.ignored?.length" class="dim">
@@ -88,19 +94,24 @@ onMounted(() => void lists.follow())
           v-if="current.ignored?.length"
         >{{ $t('imports.ignored', { list: current.ignored.join('、') }) }}</span>
       </p>
-      <div v-if="lists.rows.length || lists.wrong" class="row">
-        <button v-if="flaggedRows || lists.wrong" class="ghost" :aria-pressed="lists.wrong" data-testid="import-wrong" @click="toggleOnlyFlagged">
-          {{ lists.wrong ? $t('imports.all') : $t('imports.only_wrong', { n: flaggedRows }) }}
+      <div v-if="imports.rows.length || imports.wrong" class="row">
+        <button v-if="flaggedRows || imports.wrong" class="ghost" :aria-pressed="imports.wrong" data-testid="import-wrong" @click="toggleOnlyFlagged">
+          {{ imports.wrong ? $t('imports.all') : $t('imports.only_wrong', { n: flaggedRows }) }}
         </button>
         <span class="grow"></span>
-        <template v-if="lists.pages.length > 1 || lists.next">
-          <button class="ghost" :disabled="lists.pages.length < 2" @click="lists.turn(lists.pages.at(-2)!)">{{ $t('imports.before') }}</button>
-          <button class="ghost" :disabled="!lists.next" @click="lists.turn(lists.next)">{{ $t('imports.after') }}</button>
+        <template v-if="imports.pages.length > 1 || imports.next">
+          <button class="ghost" :disabled="imports.pages.length < 2" @click="imports.turn(imports.pages.at(-2)!)">{{ $t('imports.before') }}</button>
+          <button class="ghost" :disabled="!imports.next" @click="imports.turn(imports.next)">{{ $t('imports.after') }}</button>
         </template>
       </div>
-      <div v-if="lists.rows.length" class="scroll"><table data-testid="import-preview">
-        <thead><tr><th>{{ $t('imports.line') }}</th><th>{{ $t('imports.verdict') }}</th><th v-for="[k, head] in used" :key="k">{{ head }}</th></tr></thead>
-        <tbody><tr v-for="(r, i) in lists.rows" :key="i">
+      <div v-if="imports.rows.length" class="scroll"><table data-testid="import-preview">
+        <thead>
+          <tr>
+            <th>{{ $t('imports.line') }}</th><th>{{ $t('imports.verdict') }}</th>
+            <th v-for="[k, head] in usedColumns" :key="k">{{ head }}</th>
+          </tr>
+        </thead>
+        <tbody><tr v-for="(r, i) in imports.rows" :key="i">
           <td class="num">{{ r.sheet }} {{ r.line }}</td>
           <td>
             <span v-if="r.error" class="bad">✖ {{ say('why', r.error, r.detail) }}</span>
@@ -110,7 +121,7 @@ onMounted(() => void lists.follow())
               <span v-else class="warn"><Icon name="warn" /> {{ say('warn', w.warning, w.detail) }}</span>
             </template>
           </td>
-          <td v-for="[k] in used" :key="k">{{ r.cells[k] || (k === 'number' && !inBook(r.number) ? r.number : '') }}</td>
+          <td v-for="[k] in usedColumns" :key="k">{{ r.cells[k] || (k === 'number' && !inBook(r.number) ? r.number : '') }}</td>
         </tr></tbody></table></div>
     </template>
     <p v-else class="empty">{{ $t('imports.hint') }}</p>

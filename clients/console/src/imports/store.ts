@@ -8,8 +8,9 @@ import { newID } from '../wire/id'
 import type { AccountSheet, Import, ImportLine, List } from '../wire/types'
 import { explainImport } from './words'
 
+/** The states in which the server works on an import. A 'checked' one waits for its user to start it. */
 const BUSY = ['reading', 'running', 'waiting']
-/** The value of `shown` after a failed upload. With '', an older list would reappear and might be imported instead. */
+/** The value of `shownID` after a failed upload. With '', an older list would reappear and might be imported instead. */
 const NONE = 'none'
 const POLL_MS = 700
 const UPLOAD_TIMEOUT_MS = 900000
@@ -20,33 +21,34 @@ export const PAGE = 200
 export const useImports = defineStore('imports', () => {
   const session = useSession()
   const all = ref<Import[]>([])
-  /** The import on the page, one of this user's own. */
-  const shown = ref('')
+  /** The ID of the import on the page, one of this user's own. */
+  const shownID = ref('')
   const rows = ref<ImportLine[]>([])
   /** Whether only rows with errors or warnings are listed. */
   const wrong = ref(false)
-  /** The start of each page visited, the current one last. */
+  /** The cursor of each page of rows visited, the current one last. */
   const pages = ref([0])
+  /** The cursor of the next page, or 0 if there is none. */
   const next = ref(0)
   const sending = ref(false)
-  const current = computed(() => all.value.find((i) => i.id === shown.value))
+  const current = computed(() => all.value.find((i) => i.id === shownID.value))
   const busy = computed(() => sending.value || BUSY.includes(current.value?.state ?? ''))
   /** The number of account sheets that wait to be printed. */
   const waiting = computed(() => all.value.reduce((n, i) => n + (BUSY.includes(i.state) ? 0 : i.sheets), 0))
   let timer = 0
-  /** The import and its state at the time when the rows were read. */
+  /** A stage is the shown import's ID and state. The rows are read again when it differs from `loadedStage`. */
   let loadedStage = ''
   const stage = () => (current.value ? `${current.value.id} ${current.value.state}` : '')
-  watch(() => session.phase, (p) => { if (p !== 'ready') { all.value = []; shown.value = ''; rows.value = []; clearTimeout(timer) } })
+  watch(() => session.phase, (p) => { if (p !== 'ready') { all.value = []; shownID.value = ''; rows.value = []; clearTimeout(timer) } })
 
   /** Reads the state of the imports, repeatedly while one is in progress. */
   async function follow(): Promise<void> {
     clearTimeout(timer)
     try { all.value = (await get<List<Import>>('/imports')).items ?? [] } catch (err) {
-      if (!(err instanceof WireError) || !err.transient) return
+      if (!(err instanceof WireError) || !err.transient) return // after a transient error, the old list serves
     }
     // If no import is shown, return to an unfinished one of this user.
-    shown.value ||= all.value.find((i) => i.by === session.name && (BUSY.includes(i.state) || i.state === 'checked'))?.id ?? ''
+    shownID.value ||= all.value.find((i) => i.by === session.name && (BUSY.includes(i.state) || i.state === 'checked'))?.id ?? ''
     if (!current.value) loadedStage = ''
     else if (stage() !== loadedStage) await turn(0)
     const again = all.value.some((i) => BUSY.includes(i.state)) || stage() !== loadedStage
@@ -58,11 +60,11 @@ export const useImports = defineStore('imports', () => {
    */
   async function turn(to: number, onlyWrong = wrong.value): Promise<void> {
     wrong.value = onlyWrong
-    const back = pages.value.indexOf(to)
-    pages.value = back >= 0 ? pages.value.slice(0, back + 1) : [...pages.value, to]
+    const visitedAt = pages.value.indexOf(to)
+    pages.value = visitedAt >= 0 ? pages.value.slice(0, visitedAt + 1) : [...pages.value, to]
     loadedStage = stage()
     try {
-      const list = await get<List<ImportLine>>(`/imports/${shown.value}/rows?limit=${PAGE}&cursor=${to}${onlyWrong ? '&wrong=1' : ''}`)
+      const list = await get<List<ImportLine>>(`/imports/${shownID.value}/rows?limit=${PAGE}&cursor=${to}${onlyWrong ? '&wrong=1' : ''}`)
       rows.value = list.items ?? []
       next.value = Number(list.next ?? 0)
     } catch (err) {
@@ -72,33 +74,34 @@ export const useImports = defineStore('imports', () => {
     }
   }
 
+  /** Uploads a file for the server to check. Nothing is imported before `start`. */
   async function choose(file: File): Promise<void> {
     sending.value = true
     rows.value = []
-    shown.value = ''
+    shownID.value = ''
     const sent = await attempt(async () => {
       const res = await send('POST', `/imports?name=${encodeURIComponent(file.name)}`, file, {
         'Content-Type': 'application/octet-stream', 'Idempotency-Key': newID(),
       }, UPLOAD_TIMEOUT_MS)
-      const list = (await res.json()) as Import
-      all.value = [list, ...all.value]
-      shown.value = list.id
+      const created = (await res.json()) as Import
+      all.value = [created, ...all.value]
+      shownID.value = created.id
       wrong.value = false
     }, explainImport)
     sending.value = false
-    if (!sent) shown.value = NONE
+    if (!sent) shownID.value = NONE
     await follow()
   }
 
   const act = async (work: () => Promise<unknown>) => { await attempt(work, explainImport); await follow() }
-  const start = () => act(() => post(`/imports/${shown.value}/start`))
-  const stop = () => act(() => del(`/imports/${shown.value}`))
+  const start = () => act(() => post(`/imports/${shownID.value}/start`))
+  const stop = () => act(() => del(`/imports/${shownID.value}`))
 
   /** Fetches the waiting sheets of all imports. */
   async function sheets(): Promise<Credential[]> {
     const out: Credential[] = []
     for (const i of all.value.filter((x) => x.sheets && !BUSY.includes(x.state))) {
-      for (let cursor = '0'; cursor;) {
+      for (let cursor = '0'; cursor;) { // the cursor is '' after the last page
         const list = await get<List<AccountSheet>>(`/imports/${i.id}/sheets?limit=1000&cursor=${cursor}`)
         out.push(...(list.items ?? []).map((s) => ({ ...s, imported: i.id })))
         cursor = list.next ?? ''

@@ -25,23 +25,28 @@ import PlotView from './PlotView.vue'
 import type { Point } from './store'
 import { ageOf, usePlot } from './store'
 
-/** The map page: the map, and a list of units and alerts with their distances from a chosen origin. */
+/**
+ * The map page: the map, and a list of points (units and alerts) with their distances from an origin.
+ * `plot.from` is the origin in use, `plot.chosen` the one that the user set, and `plot.selected` the ID of
+ * the highlighted point.
+ */
 const plot = usePlot()
 const record = useRecord()
 const session = useSession()
 const messages = useMessages()
 const { t } = useI18n()
-const layers = ref(false)
+const layerDialogOpen = ref(false)
 const typed = ref('')
 const site = computed(() => session.site?.number ?? 0)
 const error = ref('')
 const list = ref<HTMLElement>()
-const rows = ref<{ draw: (id: string) => void }>()
-const now = computed(() => plot.minute)
-onUnmounted(plot.follow())
+const longList = ref<{ draw: (id: string) => void }>()
+const now = computed(() => plot.minute) // the time in ms, in steps of 10 s
+const stopUpdates = plot.follow()
+onUnmounted(stopUpdates)
 
 const coordinates = (p: Place) => `${p.lat.toFixed(5)}, ${p.lon.toFixed(5)}`
-/** Spelled out for comparison with coordinates that were read out. */
+/** Names the hemispheres, so that the user can check the coordinates against what a caller has said. */
 const inWords = (p: Place) => t('plot.place', {
   lat: `${t(p.lat < 0 ? 'plot.south' : 'plot.northern')} ${Math.abs(p.lat).toFixed(5)}°`,
   lon: `${t(p.lon < 0 ? 'plot.west' : 'plot.east')} ${Math.abs(p.lon).toFixed(5)}°`,
@@ -52,13 +57,13 @@ function setOrigin(at: Place): void { plot.chosen = { at, name: inWords(at) } }
 function swap(): void { const at = swapped.value!; swapped.value = plot.chosen?.at; setOrigin(at) }
 const named = computed(() => plot.points.map((p) => ({ number: p.unit, name: p.name, p })))
 /** Sets the origin from the typed text: coordinates, or the name or number of something on the map. */
-function measure(): void {
+function setTypedOrigin(): void {
   const [at, other] = places(typed.value)
   const matches = at ? [] : find(named.value, typed.value, site.value)
-  const units = new Set(matches.map((f) => f.number)).size // a unit with an alert has two points: the alert comes first
-  const found = units === 1 ? matches[0].p : undefined
+  const unitCount = new Set(matches.map((f) => f.number)).size // a unit with an alert has two points: the alert comes first
+  const found = unitCount === 1 ? matches[0].p : undefined
   if (!typed.value.trim() || at || found) error.value = ''
-  else error.value = units ? t('journal.several', { n: units }) : t('plot.not_found')
+  else error.value = unitCount ? t('journal.several', { n: unitCount }) : t('plot.not_found')
   swapped.value = other
   if (at) setOrigin(at)
   else if (found) plot.chosen = { id: found.id, at: found.at, name: found.name }
@@ -70,7 +75,7 @@ const unit = ref<Num>()
  * there.
  */
 const pickedPlace = computed(() => (plot.chosen && !plot.chosen.id && session.has('talk_anywhere') ? plot.chosen.at : undefined))
-/** Records a location that a unit has reported by radio. */
+/** Records a location that a unit has reported by radio. With `at: 0`, the server sets the time. */
 async function saveFix(): Promise<void> {
   const at = pickedPlace.value
   const n = unit.value
@@ -112,7 +117,7 @@ function moveFocus(e: KeyboardEvent): void {
 function write(p: Point): void { messages.writeTo(p.unit); go('messages') }
 watch(() => plot.selected, async (id) => {
   await nextTick()
-  rows.value?.draw(id) // the list draws only the rows in view
+  longList.value?.draw(id) // the list draws only the rows in view
   await nextTick()
   list.value?.querySelector(`[data-point="${id}"]`)?.scrollIntoView({ block: 'nearest' })
 }, { immediate: true })
@@ -124,11 +129,11 @@ watch(() => plot.selected, async (id) => {
     <aside class="panel side">
       <header class="row">
         <h2 class="grow">{{ $t('plot.title') }} <small class="num">{{ plot.points.length }}</small></h2>
-        <button class="small" data-testid="layers-open" @click="layers = true">
+        <button class="small" data-testid="layers-open" @click="layerDialogOpen = true">
           {{ $t('layers.title') }}<template v-if="record.layers.size"> {{ record.layers.size }}</template>
         </button>
       </header>
-      <form class="from" @submit.prevent="measure">
+      <form class="from" @submit.prevent="setTypedOrigin">
         <p>
           <span class="dim">{{ $t('plot.from') }}</span> <b data-testid="plot-from">{{ plot.from?.name
             ?? $t('plot.nowhere') }}</b> <button
@@ -153,7 +158,7 @@ watch(() => plot.selected, async (id) => {
         <button data-testid="plot-enter" :disabled="!unit">{{ $t('plot.enter') }}</button>
       </form>
       <div ref="list" class="scroll grow" @keydown="moveFocus">
-        <LongList ref="rows" v-slot="{ row: p }" :rows="plot.points" :by="(p) => p.id" :height="52">
+        <LongList ref="longList" v-slot="{ row: p }" :rows="plot.points" :by="(p) => p.id" :height="52">
           <article :class="{ on: plot.selected === p.id, alert: p.alert }" :data-point="p.id" :data-testid="`point-${p.id}`">
             <button class="line plain" :aria-expanded="plot.selected === p.id" @click="plot.selected = plot.selected === p.id ? '' : p.id">
               <b class="ellipsis"><Icon v-if="p.alert" name="siren" /> {{ p.name }} <HomeSite :number="p.unit" /></b>
@@ -182,7 +187,7 @@ watch(() => plot.selected, async (id) => {
         <p v-if="!plot.points.length" class="empty">{{ $t('plot.none') }}</p>
       </div>
     </aside>
-    <LayerDialog v-if="layers" @close="layers = false" />
+    <LayerDialog v-if="layerDialogOpen" @close="layerDialogOpen = false" />
   </div>
 </template>
 

@@ -5,7 +5,7 @@ import Icon from '../ui/Icon.vue'
 import { useFrame } from './frame'
 import type { Place, Spot } from './geo'
 import { clusters, distance, grid, place, round125, spot } from './geo'
-import { names } from './labels'
+import { names as layOutLabels } from './labels'
 import { usePainter } from './painter'
 import type { Age, Point } from './store'
 import { ageOf, usePlot } from './store'
@@ -18,10 +18,14 @@ const props = defineProps<{
   around?: Place[]
 }>()
 const emit = defineEmits<{ select: [Point]; measure: [Place]; pick: [Place] }>()
-const plot = usePlot()
+const plot = usePlot() // `plot.minute` is the present time in ms, in steps of 10 s
+const isBackdrop = computed(() => !!props.units)
 const box = ref<HTMLElement>()
 const canvas = ref<HTMLCanvasElement>()
+/** The page's font size in pixels. */
 const em = ref(16)
+// The frame is the visible part of the ground. `spot` turns a Place on the ground into a Spot on the screen,
+// and `place` does the reverse. `framing` gives the frame that shows some places.
 const { frame, framing, move: moveTo, fit, resize, zoom, shift } = useFrame(() => props.around)
 usePainter(canvas, frame, em)
 const MARK_SPACING_EM = 2.3
@@ -37,9 +41,12 @@ const EDGE_PX = 40
  */
 const marks = computed(() => {
   if (props.units === 'hidden') return []
-  const [selected, minute, f] = [plot.selected, plot.minute, frame.value]
+  const selected = plot.selected
+  const now = plot.minute
+  const f = frame.value
+  // The selected point weighs most, then alerts, then fresh locations.
   // The last term only breaks ties, in favour of the lower unit number.
-  const weigh = (p: Point) => (p.id === selected ? 4 : 0) + (p.alert ? 2 : 0) + ageWeights[ageOf(minute - p.time)] - p.unit / 1e11
+  const weigh = (p: Point) => (p.id === selected ? 4 : 0) + (p.alert ? 2 : 0) + ageWeights[ageOf(now - p.time)] - p.unit / 1e11
   const inView = ({ x, y }: Spot) => x > -EDGE_PX && y > -EDGE_PX && x < f.width + EDGE_PX && y < f.height + EDGE_PX
   const weighted = plot.points.map((p) => ({ at: spot(f, p.at), weight: weigh(p), of: p }))
   return clusters(weighted, MARK_SPACING_EM * em.value).filter((c) => inView(c.at))
@@ -51,18 +58,19 @@ const MAX_NAMES = 12
 const tooltip = (c: { of: Point[] }) => c.of.slice(0, MAX_NAMES).map((p) => p.name).join('、') + (c.of.length > MAX_NAMES ? '…' : '')
 /** Estimates a label's width in pixels: 1 em for a Chinese character, 0.58 em for a Latin one. */
 const labelWidth = (s: string) => [...s].reduce((n, ch) => n + (ch.charCodeAt(0) > 255 ? 1 : 0.58), 0.3) * em.value
+/** The box of each mark's label, or none where there is no room. */
 const labels = computed(() =>
-  names(marks.value.map((c) => ({ at: c.at, w: labelWidth(title(c)) })), em.value * 0.95, em.value * 1.3))
+  layOutLabels(marks.value.map((c) => ({ at: c.at, w: labelWidth(title(c)) })), em.value * 0.95, em.value * 1.3))
 const lines = computed(() => grid(frame.value, 7 * em.value))
 /** The scale bar. `frame.scale` is in metres per pixel, and round125 rounds down to 1, 2 or 5 × 10ⁿ. */
 const bar = computed(() => { const m = round125(frame.value.scale * 9 * em.value); return { w: m / frame.value.scale, text: distance(m) } })
 /** Rings of equal distance around `plot.from`, the origin of measurements. */
 const rings = computed(() => {
-  if (!plot.from || props.units) return []
+  if (!plot.from || isBackdrop.value) return []
   const step = round125((frame.value.scale * Math.min(frame.value.width, frame.value.height)) / 3)
   return [1, 2, 3].map((i) => ({ r: (i * step) / frame.value.scale, text: distance(i * step) }))
 })
-const middle = computed(() => !props.units && plot.from && spot(frame.value, plot.from.at))
+const originSpot = computed(() => !isBackdrop.value && plot.from && spot(frame.value, plot.from.at))
 /** The SVG path of crosshairs with an open centre. */
 function cross({ x, y }: Spot): string {
   const [far, stroke, gap] = [1.6 * em.value, 0.9 * em.value, 1.4 * em.value]
@@ -81,13 +89,13 @@ function open(c: { of: Point[] }): void {
 }
 const pointerSpot = (e: MouseEvent): Spot => { const b = box.value!.getBoundingClientRect(); return { x: e.clientX - b.left, y: e.clientY - b.top } }
 let dragFrom: Spot | undefined
-let pressed: Spot = { x: 0, y: 0 }
+let pressSpot: Spot = { x: 0, y: 0 }
 /** A press that moves farther than so many pixels drags the map. */
 const DRAG_THRESHOLD = 5
 function down(e: PointerEvent): void {
-  if (e.button === 0 && !(e.target as Element).closest('button')) { dragFrom = pressed = pointerSpot(e); box.value!.setPointerCapture(e.pointerId) }
+  if (e.button === 0 && !(e.target as Element).closest('button')) { dragFrom = pressSpot = pointerSpot(e); box.value!.setPointerCapture(e.pointerId) }
 }
-function move(e: PointerEvent): void {
+function drag(e: PointerEvent): void {
   if (!dragFrom) return
   const at = pointerSpot(e)
   shift(at.x - dragFrom.x, at.y - dragFrom.y)
@@ -95,13 +103,13 @@ function move(e: PointerEvent): void {
 }
 function up(e: PointerEvent): void {
   const at = pointerSpot(e)
-  if (dragFrom && props.units && Math.hypot(at.x - pressed.x, at.y - pressed.y) < DRAG_THRESHOLD) {
-    moveTo(frame.value) // the map must not follow the units while somebody draws
+  if (dragFrom && isBackdrop.value && Math.hypot(at.x - pressSpot.x, at.y - pressSpot.y) < DRAG_THRESHOLD) {
+    moveTo(frame.value) // a frame that was moved stops following the units, as it must during drawing
     emit('pick', place(frame.value, at))
   }
   dragFrom = undefined
 }
-function key(e: KeyboardEvent): void {
+function onKeydown(e: KeyboardEvent): void {
   const step = 4 * em.value
   const actions: Record<string, () => void> = {
     '+': () => zoom(ZOOM_IN), '=': () => zoom(ZOOM_IN), '-': () => zoom(1 / ZOOM_IN), 0: fit,
@@ -120,9 +128,9 @@ defineExpose({ fit })
 
 <template>
   <div
-    ref="box" class="plot" tabindex="0" role="application" :aria-label="$t('plot.picture')" data-testid="plot" @pointerdown="down" @pointermove="move"
+    ref="box" class="plot" tabindex="0" role="application" :aria-label="$t('plot.picture')" data-testid="plot" @pointerdown="down" @pointermove="drag"
     @pointerup="up" @pointercancel="dragFrom = undefined" @wheel.prevent="zoom($event.deltaY > 0 ? 1.25 : 0.8, pointerSpot($event))"
-    @dblclick="emit('measure', place(frame, pointerSpot($event)))" @keydown="key"
+    @dblclick="emit('measure', place(frame, pointerSpot($event)))" @keydown="onKeydown"
   >
     <canvas ref="canvas"></canvas>
     <svg :width="frame.width" :height="frame.height" aria-hidden="true">
@@ -136,12 +144,12 @@ defineExpose({ fit })
           <text :x="spot(frame, { lat: 0, lon: l }).x + 4" :y="frame.height - 6">{{ l.toFixed(lines.digits) }}°E</text>
         </template>
       </g>
-      <g v-if="middle" class="rings">
+      <g v-if="originSpot" class="rings">
         <template v-for="r in rings" :key="r.r">
-          <circle :cx="middle.x" :cy="middle.y" :r="r.r" />
-          <text :x="middle.x" :y="middle.y - r.r - 4">{{ r.text }}</text>
+          <circle :cx="originSpot.x" :cy="originSpot.y" :r="r.r" />
+          <text :x="originSpot.x" :y="originSpot.y - r.r - 4">{{ r.text }}</text>
         </template>
-        <path class="cross" :d="cross(middle)" />
+        <path class="cross" :d="cross(originSpot)" />
       </g>
       <template v-for="(b, i) in labels" :key="i">
         <text v-if="b" class="name" :class="{ alert: marks[i]!.of[0]!.alert, on: marks[i]!.of[0]!.id === plot.selected }" :x="b.x" :y="b.y + b.h * 0.78">

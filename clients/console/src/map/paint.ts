@@ -3,12 +3,18 @@ import { boundsOf } from './drawing'
 import type { Frame, Spot } from './geo'
 import { place, spot } from './geo'
 
-/** Values from the page's styles, which a worker can't read. */
+/**
+ * Values from the page's styles, which a worker can't read. `ratio` is device pixels per CSS pixel, and `size`
+ * the font size. `area`, `line` and `name` are colours.
+ */
 export interface Look { ratio: number; size: number; font: string; area: string; line: string; name: string }
 export type Canvas = OffscreenCanvas | HTMLCanvasElement
 /** Long paths are split, because the time for one stroke grows faster than its number of points. */
 const POINTS_PER_STROKE = 5000
 const DOT = 3 // pixels
+const METRES_PER_DEGREE = 111e3 // of latitude
+/** The room that each label reserves, in pixels. */
+const LABEL = { width: 70, height: 20 }
 
 /**
  * Paints the drawings as a quiet background: dim outlines for areas, lines for roads and rivers. Anything out
@@ -20,11 +26,12 @@ export function paint(canvas: Canvas, f: Frame, drawings: Drawing[], look: Look)
   const ctx = canvas.getContext('2d') as CanvasRenderingContext2D | null
   if (!ctx) return
   ctx.scale(look.ratio, look.ratio)
-  const [low, high] = [place(f, { x: 0, y: f.height }), place(f, { x: f.width, y: 0 })]
-  const pixelDegrees = f.scale / 111e3 // a pixel in degrees, slightly underestimated
+  // `place` gives the location under a point on the screen, and `spot` does the reverse.
+  const [southWest, northEast] = [place(f, { x: 0, y: f.height }), place(f, { x: f.width, y: 0 })]
+  const pixelDegrees = f.scale / METRES_PER_DEGREE // f.scale is in metres per pixel
   const isVisible = (l: Float64Array) => {
     const b = boundsOf(l)
-    const inFrame = b.w <= high.lon && b.e >= low.lon && b.s <= high.lat && b.n >= low.lat
+    const inFrame = b.w <= northEast.lon && b.e >= southWest.lon && b.s <= northEast.lat && b.n >= southWest.lat
     return inFrame && (b.e - b.w > pixelDegrees || b.n - b.s > pixelDegrees)
   }
   // The projection is linear: kx and ky are pixels per degree. ky is negative, since y grows southwards.
@@ -54,7 +61,7 @@ export function paint(canvas: Canvas, f: Frame, drawings: Drawing[], look: Look)
     ctx.strokeStyle = colour
     ctx.lineWidth = width
     ctx.beginPath()
-    for (const l of lines) if (l.length >= 4 && isVisible(l)) trace(l)
+    for (const l of lines) if (l.length >= 4 && isVisible(l)) trace(l) // 4 numbers are two points
     ctx.stroke()
   }
   ctx.lineJoin = 'round'
@@ -75,15 +82,16 @@ export function paint(canvas: Canvas, f: Frame, drawings: Drawing[], look: Look)
   }
   ctx.font = `${look.size * 0.85}px ${look.font}`
   ctx.textAlign = 'center'
-  const reserve = labelSpace(f, 70, 20)
-  const lines = new Set<string>() // a road repeats its name in each of its pieces
+  const reserve = labelSpace(f, LABEL.width, LABEL.height)
+  const namedLines = new Set<string>() // each piece of a road has its name, which is painted only once
   for (const n of drawings.flatMap((d) => d.names)) {
-    const narrowerThanName = n.of !== 'dot' && n.wide * -ky < look.size * (n.text.length + 1)
-    if (narrowerThanName || lines.has(n.text)) continue
+    const shapePixels = n.wide * -ky // n.wide is the extent of the named shape in degrees
+    const narrowerThanName = n.of !== 'dot' && shapePixels < look.size * (n.text.length + 1)
+    if (narrowerThanName || namedLines.has(n.text)) continue
     const s = spot(f, n.at)
     if (!reserve(s)) continue
-    if (n.of === 'line') lines.add(n.text)
-    ctx.fillText(n.text, s.x, s.y + (n.of === 'dot' ? 18 : 5))
+    if (n.of === 'line') namedLines.add(n.text)
+    ctx.fillText(n.text, s.x, s.y + (n.of === 'dot' ? 18 : 5)) // below a dot, centred on other shapes
   }
 }
 
@@ -97,7 +105,11 @@ function labelSpace(f: Frame, wide: number, high: number): (s: Spot) => boolean 
   return (s) => {
     if (!(s.x >= 0 && s.y >= 0 && s.x <= f.width && s.y <= f.height)) return false
     const at = (Math.floor(s.y / high) + 1) * columns + Math.floor(s.x / wide) + 1
-    if (around.some((by) => { const t = taken[at + by]; return !!t && Math.abs(t.x - s.x) < wide && Math.abs(t.y - s.y) < high })) return false
+    const collides = around.some((offset) => {
+      const other = taken[at + offset]
+      return !!other && Math.abs(other.x - s.x) < wide && Math.abs(other.y - s.y) < high
+    })
+    if (collides) return false
     taken[at] = s
     return true
   }

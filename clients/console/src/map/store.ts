@@ -9,7 +9,7 @@ import { send } from '../wire/http'
 import type { Alert, Fix, ID, Num } from '../wire/types'
 import type { Place } from './geo'
 import { way } from './geo'
-import { hand } from './hand'
+import { hand as layerWorker } from './hand'
 
 /** A unit's location (id "u<number>"), or an alert at the place where it was raised (id "a<ID>"). */
 export interface Point { id: string; at: Place; time: number; unit: Num; name: string; fix?: Fix; alert?: Alert; way?: { metres: number; bearing: number } }
@@ -32,16 +32,17 @@ export const usePlot = defineStore('plot', () => {
   /** The ID of the highlighted point. */
   const selected = ref('')
   /** The origin that the user has set, if any. */
-  const chosen = ref<Origin>()
+  const userOrigin = ref<Origin>()
   /** The layers that the worker has read, with their corners. */
   const drawings = reactive(new Map<ID, Place[]>())
   /** The area that the map should show next. */
   const region = ref<Place[]>()
   /** Runs a job in the worker that reads and paints the layers. */
-  const work = hand()
+  const work = layerWorker()
+  /** The layers that couldn't be loaded. */
   const failed = reactive(new Set<ID>())
   /** The current time, rounded down to 10 s. */
-  const minute = computed(() => Math.floor(now.value / 10e3) * 10e3)
+  const coarseNow = computed(() => Math.floor(now.value / 10e3) * 10e3)
 
   /** The location of an alert: where it was raised, else the last location of its unit. */
   function placeOf(a: Alert): (Place & { fix?: Fix }) | undefined {
@@ -51,11 +52,12 @@ export const usePlot = defineStore('plot', () => {
   }
   const alerts = computed<Point[]>(() => [...record.alerts.values()].flatMap((a) => {
     const at = a.state !== 'cleared' && placeOf(a)
-    const name = marked(a, record.nameOf(a.unit))
+    const name = marked(a, record.nameOf(a.unit)) // adds an exercise's mark
     return at ? [{ id: `a${a.id}`, at, time: a.raised, unit: a.unit, name, alert: a }] : []
   }))
   /** The units' locations. Updated only while a page shows them. */
   const units = shallowRef<Point[]>([])
+  /** The last result of `locate`. */
   let located: Point[] = []
   /** A unit that hasn't moved keeps its point object, so that nothing is redrawn. */
   function locate(): Point[] {
@@ -70,12 +72,12 @@ export const usePlot = defineStore('plot', () => {
     return located
   }
 
-  /** The origin: the chosen point at its current location, else the latest alert, else this desk. */
-  const from = computed<Origin | undefined>(() => {
+  /** The origin: the user's point at its current location, else the latest alert, else this desk. */
+  const origin = computed<Origin | undefined>(() => {
     const all = [...alerts.value, ...units.value]
-    const c = chosen.value
-    const kept = c?.id ? all.find((p) => p.id === c.id) : undefined
-    if (kept) return { id: kept.id, at: kept.at, name: kept.name }
+    const c = userOrigin.value
+    const onMap = c?.id ? all.find((p) => p.id === c.id) : undefined
+    if (onMap) return { id: onMap.id, at: onMap.at, name: onMap.name }
     if (c) return c
     const first = [...alerts.value].sort((a, b) => b.time - a.time)[0] ?? units.value.find((u) => u.unit === session.unit)
     return first && { id: first.id, at: first.at, name: first.name }
@@ -93,7 +95,7 @@ export const usePlot = defineStore('plot', () => {
   }
   /** Alerts first, then the nearest, then the newest. `way` is the distance and bearing from the origin. */
   const points = computed<Point[]>(() => {
-    const o = from.value
+    const o = origin.value
     const all = [...alerts.value, ...units.value].map((p) => (o ? measure(p, o.at) : p))
     return all.sort((a, b) => Number(!!b.alert) - Number(!!a.alert) || (a.way?.metres ?? 0) - (b.way?.metres ?? 0) || b.time - a.time)
   })
@@ -116,10 +118,13 @@ export const usePlot = defineStore('plot', () => {
     scope.run(() => {
       watch(() => [...record.layers.keys()].join(), () => void loadLayers(), { immediate: true })
       // `gather` runs `locate` at most once a second.
-      watch(gather(locate), (now) => { units.value = now }, { immediate: true, flush: 'sync' })
+      watch(gather(locate), (latest) => { units.value = latest }, { immediate: true, flush: 'sync' })
     })
     return () => { scope.stop(); units.value = located = [] }
   }
 
-  return { placeOf, selected, chosen, from, points, minute, drawings, region, failed, follow, work }
+  return {
+    placeOf, selected, chosen: userOrigin, from: origin, points, minute: coarseNow, drawings, region, failed,
+    follow, work,
+  }
 })

@@ -17,24 +17,31 @@ const { t, te } = useI18n()
 /** The closed view shows at most this many sites that are still waiting. */
 const MAX_SHOWN = 3
 /**
- * A carriage is the message's state towards one site. A waiting one gets its planned route from `sites.ways`.
+ * A carriage is the message's state towards one site. A waiting one gets its planned route from `sites.ways`:
+ * `hops` are the bearers that will carry it, and `handed` is the site that has taken it over.
  */
-const all = computed<CarriageInfo[]>(() => {
+const carriages = computed<CarriageInfo[]>(() => {
   const ways = new Map((sites.ways.get(props.message) ?? []).map((c) => [c.site, c]))
   return (record.carriages.get(props.message) ?? []).filter((c) => !notEnrolled(c))
     .map((c) => (c.state === 'waiting' ? { ...ways.get(c.site), ...c } : c)).map((c) => ({ ...c, name: sites.nameOf(c.site) }))
 })
 const text = computed(() => record.messages.get(props.message)?.text ?? '')
-/** 'unseen': the site has the message, but may run an older release that doesn't show a text this long. */
-function wordOf(c: CarriageInfo): CarriageWord {
+/**
+ * The key of a carriage's status text, mostly as `carried` gives it. It is 'unseen' if the site has the
+ * message, but may run an older release that doesn't show a text this long.
+ */
+function statusKey(c: CarriageInfo): CarriageWord {
   if (sites.list.some((s) => s.site === c.site && s.shows_long_texts)) return carried(c)
-  return c.state === 'arrived' && mayHide(c.site, text.value, record.receipts.get(props.message)?.keys() ?? []) ? 'unseen' : carried(c)
+  const mayBeHidden = c.state === 'arrived'
+    && mayHide(c.site, text.value, record.receipts.get(props.message)?.keys() ?? [])
+  return mayBeHidden ? 'unseen' : carried(c)
 }
 /** The closed view lists only sites that wait or may not show the text. LiveDelivery summarises the others. */
 const shown = computed(() => (props.open
-  ? all.value
-  : all.value.filter((c) => c.state === 'waiting' || wordOf(c) === 'unseen').slice(0, MAX_SHOWN)))
-const waits = computed(() => all.value.some((c) => c.state === 'waiting'))
+  ? carriages.value
+  : carriages.value.filter((c) => c.state === 'waiting' || statusKey(c) === 'unseen').slice(0, MAX_SHOWN)))
+const waits = computed(() => carriages.value.some((c) => c.state === 'waiting'))
+// While the message waits, followMessage keeps its routes in `sites.ways` fresh.
 let stopFollowing: (() => void) | undefined
 watch(waits, (on) => { stopFollowing?.(); stopFollowing = on ? sites.followMessage(props.message) : undefined }, { immediate: true })
 onUnmounted(() => stopFollowing?.())
@@ -43,19 +50,19 @@ const marks = {
   arrived: '✓', unseen: '?', expired: '✖', evicted: '✖', not_enrolled: '✖',
   taken: '➜', passed: '➜', sending: '➜', written: '➜', planned: '○', held: '○',
 }
-const bearer = (b: string) => (te(`sites.bearer.${b}`) ? t(`sites.bearer.${b}`) : b)
+const bearerName = (b: string) => (te(`sites.bearer.${b}`) ? t(`sites.bearer.${b}`) : b)
 /** Names all bearers in use. The earliest arrival is shown. */
 function statusText(c: CarriageInfo): string {
-  const word = wordOf(c)
+  const word = statusKey(c)
   const hops = c.hops ?? []
   return t(`carriage.${word}`, {
-    at: stamp(c.at), via: c.handed ? sites.nameOf(c.handed) : '', by: [...new Set(hops.map((h) => bearer(h.bearer)))].join('、'),
+    at: stamp(c.at), via: c.handed ? sites.nameOf(c.handed) : '', by: [...new Set(hops.map((h) => bearerName(h.bearer)))].join('、'),
     then: hops[0] ? stamp(hops[0].arrives) : '',
   })
 }
-/** The bearers that weren't chosen because they would take longer. */
+/** The bearers that were passed over (`c.passed`) because they would take longer. */
 function slowerBearers(c: CarriageInfo): string {
-  return (c.passed ?? []).map((h) => t('carriage.later', { by: bearer(h.bearer), then: stamp(h.arrives) })).join('、')
+  return (c.passed ?? []).map((h) => t('carriage.later', { by: bearerName(h.bearer), then: stamp(h.arrives) })).join('、')
 }
 /**
  * The site in between, if any: the one that has taken the message over (`handed`), or else the planned next
@@ -76,8 +83,8 @@ function path(c: CarriageInfo): { name: string; has: boolean }[] {
 
 <template>
   <div v-if="shown.length" class="carriage" data-testid="carriage">
-    <p v-for="c in shown" :key="c.site" :data-site="c.site" :data-carried="wordOf(c)">
-      <b>{{ c.name }}</b> <span :class="carriageLevel[wordOf(c)]">{{ marks[wordOf(c)] }} {{ statusText(c) }}</span>
+    <p v-for="c in shown" :key="c.site" :data-site="c.site" :data-carried="statusKey(c)">
+      <b>{{ c.name }}</b> <span :class="carriageLevel[statusKey(c)]">{{ marks[statusKey(c)] }} {{ statusText(c) }}</span>
       <span v-if="open" class="path">
         <template v-for="(h, i) in path(c)" :key="i">
           <span v-if="i" aria-hidden="true"> → </span>

@@ -9,7 +9,7 @@ import { attempt } from '../ui/fault'
 import { octets, stamp } from '../ui/time'
 import type { Attachment, Receipt } from '../wire/types'
 import { receiptStates, type ShownMessage } from './message'
-import { base, follow, release, source } from '../wire/http'
+import { base, follow as followLink, release, source as mediaURL } from '../wire/http'
 import { nodes } from '../wire/nodes'
 import { useLink } from '../session/link'
 import { useSession } from '../session/store'
@@ -33,16 +33,21 @@ const m = computed(() => props.message)
 const mine = computed(() => messages.isMine(m.value))
 const session = useSession()
 const siteOf = (number: number): number => Math.floor(number / 10000)
-/** Colleagues and the next shift must see whom a position's message hasn't reached. */
-const fromDutyRoom = computed(() => mine.value
+/**
+ * The writer sees whom a message hasn't reached. If it was written at a position of this site, all dispatchers
+ * see that, since colleagues and the next shift must follow it up.
+ */
+const showsDelivery = computed(() => mine.value
   || (session.has('talk_anywhere') && siteOf(m.value.from_position ?? 0) === session.site?.number))
 const receipts = computed<Receipt[]>(() => [...(record.receipts.get(m.value.id)?.values() ?? [])])
 /** How many recipients have reached at least each state after 'accepted': delivered, read, signed. */
 const receiptCounts = computed(() => receiptStates.slice(1)
   .map((s) => ({ s, n: receipts.value.filter((r) => receiptStates.indexOf(r.state) >= receiptStates.indexOf(s)).length }))
   .filter((c) => c.n))
+/** The footer leaves out 'delivered', which LiveDelivery shows. */
+const readAndSignedCounts = computed(() => receiptCounts.value.slice(1))
 /** For our own message, the furthest state of any recipient. For another's, the state of our own receipt. */
-const best = computed(() => {
+const furthestState = computed(() => {
   if (!mine.value) return messages.receiptOf(m.value, messages.recipientOf(m.value))?.state ?? 'accepted'
   return receiptCounts.value.at(-1)?.s ?? 'accepted'
 })
@@ -54,9 +59,13 @@ const path = (a: Attachment) => `/files/${encodeURIComponent(a.hash)}?name=${enc
 const url = (a: Attachment) => base + path(a)
 const previewURLs = ref<Record<string, string>>({})
 /** The progress of an attachment that hasn't arrived from another site yet. */
-const coming = (a: Attachment) => record.contents.get(a.hash)
-watch(() => [props.message.id, link.node, (m.value.attachments ?? []).filter(coming).length], async () => {
-  for (const a of m.value.attachments ?? []) if ((isPhoto(a) || isClip(a)) && !coming(a)) setPreview(a.hash, await source(path(a)).catch(() => ''))
+const transferOf = (a: Attachment) => record.contents.get(a.hash)
+// Loads the previews, and again when the page moves to another node or an attachment has arrived.
+watch(() => [props.message.id, link.node, (m.value.attachments ?? []).filter(transferOf).length], async () => {
+  for (const a of m.value.attachments ?? []) {
+    const hasPreview = isPhoto(a) || playsInPlace(a)
+    if (hasPreview && !transferOf(a)) setPreview(a.hash, await mediaURL(path(a)).catch(() => ''))
+  }
 }, { immediate: true })
 let unmounted = false
 onUnmounted(() => { unmounted = true; Object.values(previewURLs.value).forEach(release) })
@@ -72,7 +81,7 @@ function setPreview(hash: string, url: string): void {
  * Clips play in place, unless the page has moved to another node: there the whole file would be fetched
  * first.
  */
-function isClip(a: Attachment): boolean { return a.type === 'video/mp4' && !nodes.away }
+function playsInPlace(a: Attachment): boolean { return a.type === 'video/mp4' && !nodes.away }
 function isPhoto(a: Attachment): boolean { return /^image\/(jpeg|png|webp|gif|avif|bmp)$/.test(a.type) }
 async function toggleDetails() {
   open.value = !open.value
@@ -83,7 +92,7 @@ async function toggleDetails() {
 <template>
   <article
     class="msg" :class="{ mine, must: mustSign, urgent: m.precedence.startsWith('flash') }"
-    :data-testid="`message-${m.id}`" :data-receipt="m.held ? 'held' : best"
+    :data-testid="`message-${m.id}`" :data-receipt="m.held ? 'held' : furthestState"
     :data-from="m.from"
   >
     <header class="row">
@@ -103,24 +112,26 @@ async function toggleDetails() {
     <LongText v-if="m.text" :text="textOf(m)" />
     <SourceLinks v-if="linksIn(m.text).length" :text="m.text" :message="m.id" />
     <div v-for="a in m.attachments ?? []" :key="a.hash" class="file">
-      <template v-if="coming(a)">
-        <Icon name="clip" /> {{ a.name }} <span class="chip" :class="coming(a)?.gone ? 'bad' : 'warn'" :data-testid="`coming-${a.hash}`">
-          {{ coming(a)?.gone ? $t('messages.file_gone') : $t('messages.file_coming', { have: octets(coming(a)?.have ?? 0), size: octets(a.size) }) }}
+      <template v-if="transferOf(a)">
+        <Icon name="clip" /> {{ a.name }} <span class="chip" :class="transferOf(a)?.gone ? 'bad' : 'warn'" :data-testid="`coming-${a.hash}`">
+          {{ transferOf(a)?.gone
+            ? $t('messages.file_gone')
+            : $t('messages.file_coming', { have: octets(transferOf(a)?.have ?? 0), size: octets(a.size) }) }}
         </span>
       </template>
       <template v-else>
-        <a v-if="isPhoto(a)" :href="url(a)" target="_blank" rel="noopener" @click="follow($event, path(a), a.name)">
+        <a v-if="isPhoto(a)" :href="url(a)" target="_blank" rel="noopener" @click="followLink($event, path(a), a.name)">
           <img :src="previewURLs[a.hash]" :alt="a.name" loading="lazy" />
         </a>
-        <video v-else-if="isClip(a) && previewURLs[a.hash]" :src="previewURLs[a.hash]" controls muted playsinline preload="metadata"></video>
-        <a :href="url(a)" :download="a.name" @click="follow($event, path(a), a.name)"><Icon name="clip" /> {{ a.name }}</a> <small
+        <video v-else-if="playsInPlace(a) && previewURLs[a.hash]" :src="previewURLs[a.hash]" controls muted playsinline preload="metadata"></video>
+        <a :href="url(a)" :download="a.name" @click="followLink($event, path(a), a.name)"><Icon name="clip" /> {{ a.name }}</a> <small
           class="dim"
         >{{ octets(a.size) }}</small>
       </template>
     </div>
-    <LiveDelivery v-if="!m.held && (fromDutyRoom || open)" :id="m.id" />
+    <LiveDelivery v-if="!m.held && (showsDelivery || open)" :id="m.id" />
     <CarriageLine :message="m.id" :open="open" />
-    <SignList v-if="fromDutyRoom && m.sign && !m.held" :message="m" :open="open" />
+    <SignList v-if="showsDelivery && m.sign && !m.held" :message="m" :open="open" />
     <footer class="row">
       <button v-if="mustSign" class="primary" :data-testid="`message-${m.id}-sign`" @click="attempt(() => messages.receipt(m, 'signed'))">
         <Icon name="pen" /> {{ $t('messages.sign') }}
@@ -129,9 +140,9 @@ async function toggleDetails() {
       <button v-else class="plain small state" :aria-expanded="open" @click="toggleDetails">
         <template v-if="mine">
           {{ $t('receipt.accepted') }}
-          <span v-for="c in receiptCounts.slice(1)" :key="c.s"> · {{ $t(`receipt.${c.s}`) }} {{ c.n }}</span>
+          <span v-for="c in readAndSignedCounts" :key="c.s"> · {{ $t(`receipt.${c.s}`) }} {{ c.n }}</span>
         </template>
-        <template v-else>{{ $t(`receipt.${best}`) }}</template>
+        <template v-else>{{ $t(`receipt.${furthestState}`) }}</template>
       </button>
       <FileButton v-if="!m.held" :thing="{ kind: 'message', key: m.id }" :title="textOf(m)" />
     </footer>

@@ -15,6 +15,9 @@ import { receiptStates, waitsForReader, type ShownMessage } from './message'
 import type { Writing } from './writing'
 import { blank, isBlank } from './writing'
 
+// A message is first a Writing: the content of a thread's input field. Sending makes it a Draft, the request's
+// body, which is Outgoing until the site has it. A node without a quorum holds it in between.
+
 export interface Draft {
   to: Num[]; text: string; attachments: Attachment[]; precedence: Precedence; lifetime: number; sign: boolean; real?: boolean
 }
@@ -53,7 +56,9 @@ export const useMessages = defineStore('messages', () => {
   const outgoing = reactive(new Map<string, Outgoing>())
   /** Messages accepted by this node without a quorum. Shown until the record has the same IDs. */
   const held = reactive(new Map<string, ShownMessage>())
+  /** The number of the open thread. */
   const current = ref<Num>()
+  /** The results of a search, which are shown in place of a thread. */
   const found = ref<Message[]>()
   /** A message to several recipients is being written, in place of a thread. */
   const several = ref(false)
@@ -86,10 +91,11 @@ export const useMessages = defineStore('messages', () => {
   function threadsOf(m: Message): Num[] {
     const out = new Set<Num>()
     for (const to of m.to ?? []) {
-      if (ownNumbers.value.includes(to)) out.add(isMine(m) || !m.from ? to : m.from)
-      else out.add(to)
+      const fromOtherToUs = ownNumbers.value.includes(to) && !isMine(m) && !!m.from
+      out.add(fromOtherToUs ? m.from : to)
     }
-    if (m.outside && m.from) out.add(m.from) // a dispatcher without the position answers there too
+    // A text from outside is always in its sender's thread, so that dispatchers at other positions can answer.
+    if (m.outside && m.from) out.add(m.from)
     return [...out]
   }
 
@@ -126,30 +132,34 @@ export const useMessages = defineStore('messages', () => {
   const isTemporaryGroup = (n: Num) => !inBook(n) && n % 10000 >= FIRST_TEMPORARY
   const hasNoName = (n: Num) => record.nameOf(n) === String(n)
   /** A temporary group vanishes soon after its end, but its messages must still be read. */
-  const hasEnded = (n: Num) => isTemporaryGroup(n) && hasNoName(n)
-  const threadName = (n: Num) => (hasEnded(n) ? i18n.global.t('messages.ended_group') : record.nameOf(n))
+  const isEndedGroup = (n: Num) => isTemporaryGroup(n) && hasNoName(n)
+  const threadName = (n: Num) => (isEndedGroup(n) ? i18n.global.t('messages.ended_group') : record.nameOf(n))
   /** Addressed to us, our position, or a group. Other positions' messages are theirs to read. */
-  const concernsUs = (m: Message) => m.to.some((t) => ownNumbers.value.includes(t) || record.groups.has(t) || hasEnded(t))
-  const toRead = (m: Message) => !isMine(m) && concernsUs(m) && !reached(receiptOf(m, recipientOf(m)), 'read')
-  const unread = (m: ShownMessage) => !m.held && !markedRead.has(m.id) && toRead(m)
+  const concernsUs = (m: Message) => m.to.some((t) => ownNumbers.value.includes(t) || record.groups.has(t) || isEndedGroup(t))
+  const lacksReadReceipt = (m: Message) => !isMine(m) && concernsUs(m) && !reached(receiptOf(m, recipientOf(m)), 'read')
+  /** Messages whose read receipt was sent from here. The record may not have it yet. */
+  const markedRead = reactive(new Set<string>())
+  const unread = (m: ShownMessage) => !m.held && !markedRead.has(m.id) && lacksReadReceipt(m)
   const mustSign = (m: ShownMessage) =>
     !m.held && !!m.sign && !isMine(m) && !reached(receiptOf(m, recipientOf(m)), 'signed')
-  const markedRead = reactive(new Set<string>())
   const unreadCount = (n: Num) => (threads.value.get(n) ?? []).filter(unread).length
   const unreadTotal = computed(() => [...record.messages.values()].filter(unread).length)
   const unsigned = computed(() => [...record.messages.values()].filter((m) => !m.expired && mustSign(m) && m.to.some((t) => ownNumbers.value.includes(t))))
 
   /** Messages that somebody has looked at here. They are silent even if the receipt wasn't sent. */
   const silenced = reactive(new Set<string>())
-  /** A possible call for help is marked as read only by its own button, since it may be missed in an open thread. */
+  /**
+   * An unread text from outside is marked as read only by its own button, since it may be missed in an open
+   * thread. For dispatchers, so is a plea.
+   */
   const needsButton = (m: Message) => waitsForReader(m) && (!m.plea || session.has('talk_anywhere'))
   const soundsRepeatedly = (m: Message) => flash.includes(m.precedence) || (!!m.plea && !session.has('talk_anywhere'))
   /** Flash messages (特提) that nobody has looked at, and pleas if the user isn't a dispatcher. They sound repeatedly. */
-  const flashes = computed(() => [
+  const sounding = computed(() => [
     ...record.messages.values(), ...held.values(),
-  ].filter((m) => soundsRepeatedly(m) && !m.expired && !silenced.has(m.id) && toRead(m)))
+  ].filter((m) => soundsRepeatedly(m) && !m.expired && !silenced.has(m.id) && lacksReadReceipt(m)))
   let flashTimer: ReturnType<typeof setInterval> | undefined
-  watch(() => flashes.value.length > 0, (on) => {
+  watch(() => sounding.value.length > 0, (on) => {
     clearInterval(flashTimer)
     if (on) flashTimer = setInterval(() => voice.tones.sound('message'), FLASH_REPEAT_MS)
   })
@@ -164,7 +174,7 @@ export const useMessages = defineStore('messages', () => {
   /** Marks a thread's messages as read. An urgent one must be in view for that. */
   async function read(n: Num, inView: (m: Message) => boolean = () => true): Promise<void> {
     const seen = (m: Message) => m.precedence === 'routine' || inView(m)
-    for (const m of flashes.value) if (threadsOf(m).includes(n) && seen(m)) silenced.add(m.id)
+    for (const m of sounding.value) if (threadsOf(m).includes(n) && seen(m)) silenced.add(m.id)
     for (const m of (threads.value.get(n) ?? []).filter((m) => unread(m) && !needsButton(m) && seen(m))) {
       try { await receipt(m, 'read') } catch { markedRead.delete(m.id); return }
     }
@@ -176,6 +186,7 @@ export const useMessages = defineStore('messages', () => {
     outgoing.set(out.id, out)
     void push(outgoing.get(out.id)!)
   }
+  /** Makes one try to send a message, and plans the next after a transient error. */
   async function push(out: Outgoing): Promise<void> {
     out.trying = true
     try {
@@ -193,7 +204,7 @@ export const useMessages = defineStore('messages', () => {
       if (!outgoing.has(out.id)) return // discarded, or accepted meanwhile
       out.trying = false
       out.error = err
-      if (!(err instanceof WireError && err.transient)) refused(out, err)
+      if (!(err instanceof WireError && err.transient)) giveUp(out, err)
       else setTimeout(() => { if (outgoing.has(out.id) && !out.trying) void push(out) }, RETRY_MS)
     }
   }
@@ -201,7 +212,7 @@ export const useMessages = defineStore('messages', () => {
    * Stops retrying. A refused text returns to its field unless something else is written there. After other
    * faults the site may have the message, so it may only be retried under its own ID.
    */
-  function refused(out: Outgoing, err: unknown): void {
+  function giveUp(out: Outgoing, err: unknown): void {
     outgoing.delete(out.id)
     const definitelyRefused = err instanceof WireError && refusals.includes(err.fault)
     const field = definitelyRefused && out.written && writing(out.draft.to[0])
@@ -213,6 +224,7 @@ export const useMessages = defineStore('messages', () => {
     const to = out.draft.to.slice(0, 3).map(record.nameOf).join('、') + (out.draft.to.length > 3 ? '…' : '')
     toast(i18n.global.t('messages.refused', { to, why: explain(err) }), 'error')
   }
+  /** The messages whose last try has failed. */
   const unsent = computed(() => [...outgoing.values()].filter((o) => o.error))
   /** The threads with unsent messages, or with a refused text in the field. */
   const unsentIn = computed(() => [...unsent.value.map((o) => o.draft.to[0]), ...[...writings].filter(([, w]) => w.refused).map(([n]) => n)])
@@ -287,14 +299,16 @@ export const useMessages = defineStore('messages', () => {
         const definitelyRefused = err instanceof WireError && refusals.includes(err.fault)
         if (!definitelyRefused) continue
         const wasHeld = held.delete(out.id)
-        if (wasHeld || outgoing.has(out.id)) refused(out, err)
+        if (wasHeld || outgoing.has(out.id)) giveUp(out, err)
       }
     }
   }
+  /** Takes the node's news that it holds a message, or that the site has refused a held message after all. */
   function takeHeld({ message: m, refused: reason }: HeldMessage): void {
     if (reason) {
-      const known = held.delete(m.id) || outgoing.has(m.id)
-      if (known && isMine(m)) refused({ id: m.id, draft: draftOf(m), at: m.at, trying: false }, new WireError('bad_request', reason))
+      const wasHeld = held.delete(m.id)
+      const known = wasHeld || outgoing.has(m.id)
+      if (known && isMine(m)) giveUp({ id: m.id, draft: draftOf(m), at: m.at, trying: false }, new WireError('bad_request', reason))
       return
     }
     heldByNode.add(m.id)
@@ -307,7 +321,7 @@ export const useMessages = defineStore('messages', () => {
 
   return {
     outgoing, unsent, unsentIn, held, current, found, several, severalTo, toSeveral, open, writing, threads, threadsOf, isMine, unread, unreadCount,
-    unreadTotal, unsigned, flashes, needsButton, mustSign, receipt, receiptOf, recipientOf, read, send, push, loadThread, search, threadName,
+    unreadTotal, unsigned, flashes: sounding, needsButton, mustSign, receipt, receiptOf, recipientOf, read, send, push, loadThread, search, threadName,
     cursorTo, writeTo,
   }
 })

@@ -8,14 +8,16 @@ import type { Contact, Num, Presence, Unit } from '../wire/types'
 import type { Person } from './book'
 import { personOf } from './book'
 
+const MAX_ROWS = 20000
+
 /** The address book, and who can be reached how. */
 export const usePeople = defineStore('people', () => {
   const record = useRecord()
   const status = useStatus()
   const link = useLink()
   const contacts = shallowReactive(new Map<Num, Contact>())
-  /** When units were last online, as of the last request. */
-  const away = shallowReactive(new Map<Num, Presence>())
+  /** When units were last online, as of the last `loadAway`. */
+  const lastSeen = shallowReactive(new Map<Num, Presence>())
   let loading: Promise<void> | undefined
 
   record.watch((ev) => {
@@ -27,23 +29,24 @@ export const usePeople = defineStore('people', () => {
   /** Reads the address book once. Later changes arrive as events. */
   function load(): Promise<void> {
     loading ??= (async () => {
-      const list = await all<Contact>('/contacts', 20000)
+      const list = await all<Contact>('/contacts', MAX_ROWS)
       contacts.clear()
       for (const c of list) contacts.set(c.unit, c)
     })().catch((e: unknown) => { loading = undefined; throw e })
     return loading
   }
   async function loadOne(n: Num): Promise<void> { contacts.set(n, await get<Contact>(`/contacts/${n}`)) }
+  /** Asks when units were last online: all units, or the members of one group. */
   async function loadAway(group?: Num): Promise<void> {
-    for (const p of await all<Presence>('/presence' + (group ? `?group=${group}` : ''), 20000)) away.set(p.unit, p)
+    for (const p of await all<Presence>('/presence' + (group ? `?group=${group}` : ''), MAX_ROWS)) lastSeen.set(p.unit, p)
   }
 
-  /** How a unit is online now, or was last. Without a link nobody counts as online. */
+  /** How a unit is online now, or was last. Without a connection to the server nobody counts as online. */
   function presence(n: Num): Presence | undefined {
     const live = status.presence.get(n)
-    const before = away.get(n)
+    const before = lastSeen.get(n)
     if (live?.online) return link.up ? live : { ...live, online: false }
-    if (live) return { ...live, heard: before?.heard }
+    if (live) return { ...live, heard: before?.heard } // when it last spoke, which only loadAway learns
     return before && { ...before, online: false }
   }
   const isOnline = (n: Num): boolean => link.up && !!status.presence.get(n)?.online
@@ -51,7 +54,7 @@ export const usePeople = defineStore('people', () => {
   /** The means by which a unit is online. 'phone' is a telephone, and 'mobile' a phone's page. */
   function waysOf(n: Num): (string | undefined)[] {
     const p = status.presence.get(n)
-    return p && isOnline(n) ? p.ways ?? [p.via] : []
+    return p && isOnline(n) ? (p.ways ?? [p.via]) : []
   }
   /** Whether a call to this unit rings. Radios, Beidou handsets and phones' pages can't take calls. */
   const rings = (n: Num): boolean => waysOf(n).some((w) => w === 'console' || w === 'phone')
