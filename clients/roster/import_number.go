@@ -11,21 +11,23 @@ import (
 	"github.com/guantong-net/guantong/fusion/switchboard/emergency"
 )
 
-// A site has only four digits to dial. People who are merely listed can get a number from a separate range
-// instead, the address book's ("in book"), which can't be dialled. Person.Reached says that a person needs a
-// number that can: for a log-in, a telephone or a group. View.KindOf gives "" for a free number.
+// Dialled numbers have four digits, so they are scarce. Only devices, and people with a log-in, an extension
+// or a group, need one (Person.Reached). Others may get an address book number, which can't be dialled.
+
+// unusedNumberKind is the result of View.KindOf for a number that nothing uses.
+const unusedNumberKind = ""
 
 // numbering gives numbers to the people of a list. Ordinary address lists have no numbers: their people are
 // found by name, or are new.
 type numbering struct {
-	site       fusion.Site
-	free       *FreeNumbers
-	units      map[string][]fusion.Number // units by name, for the names in the list
-	taken      map[fusion.Number]bool     // used by others in the list
-	full       bool                       // no number is left
-	useBook    bool                       // people who needn't be dialled get a number from the address book's range
-	hasMobiles bool                       // somebody in the list has a telephone
-	lastInBook fusion.Number              // the highest number in the address book
+	site        fusion.Site
+	free        *FreeNumbers
+	unitsByName map[string][]fusion.Number // units by name, for the names in the list
+	taken       map[fusion.Number]bool     // used by others in the list
+	full        bool                       // no number is left
+	useBook     bool                       // people who needn't be dialled get a number from the address book's range
+	hasMobiles  bool                       // somebody in the list has a telephone
+	lastInBook  fusion.Number              // the highest number in the address book
 }
 
 // addressBookVersion is the first cluster version in which a person may be in the address book only.
@@ -37,13 +39,13 @@ func newNumbering(v *state.View, site fusion.Site, dialPlan emergency.Plan, list
 		return nil, err
 	}
 	m := &numbering{
-		site: site, free: free, units: make(map[string][]fusion.Number), taken: make(map[fusion.Number]bool),
+		site: site, free: free, unitsByName: make(map[string][]fusion.Number), taken: make(map[fusion.Number]bool),
 		lastInBook: fusion.FirstInBook - 1,
 	}
 	unnumbered := 0
 	for i := range list.Len() {
 		person := list.At(i)
-		m.units[person.Name()] = nil
+		m.unitsByName[person.Name()] = nil // marks the name as listed; its units are added below
 		m.hasMobiles = m.hasMobiles || person.Cells[Mobile] != ""
 		if n, err := fusion.ParseNumber(input.Number(person.Cells[Number]), site); err == nil {
 			m.free.markUsed(n, false) // false: don't continue the search for free numbers behind n
@@ -56,8 +58,8 @@ func newNumbering(v *state.View, site fusion.Site, dialPlan emergency.Plan, list
 		if u.Number.InBook() {
 			m.lastInBook = max(m.lastInBook, u.Number)
 		}
-		if namesakes, listed := m.units[u.Name]; listed && !u.Revoked {
-			m.units[u.Name] = append(namesakes, u.Number)
+		if namesakes, listed := m.unitsByName[u.Name]; listed && !u.Revoked {
+			m.unitsByName[u.Name] = append(namesakes, u.Number)
 		}
 	})
 	if err != nil {
@@ -69,7 +71,8 @@ func newNumbering(v *state.View, site fusion.Site, dialPlan emergency.Plan, list
 	return m, err
 }
 
-// numberFor returns a person's number, and the number in the address book that it replaces, or 0.
+// numberFor returns a person's number. If the person was only in the address book and now gets a number that
+// can be dialled, bookNumber is the old number. Otherwise it is 0.
 func (m *numbering) numberFor(v *state.View, person *Person) (n, bookNumber fusion.Number, err error) {
 	if text := person.Cells[Number]; text != "" {
 		n, err := fusion.ParseNumber(input.Number(text), m.site)
@@ -80,15 +83,16 @@ func (m *numbering) numberFor(v *state.View, person *Person) (n, bookNumber fusi
 		return n, bookNumber, err
 	}
 	n, err = m.findExisting(v, person)
+	isNew := n == 0
 	switch {
 	case err != nil:
 		return 0, 0, err
 	case n.InBook() && person.Reached():
 		bookNumber = n
 		n, err = m.next(v)
-	case n == 0 && m.useBook && !person.Reached():
+	case isNew && m.useBook && !person.Reached():
 		n, err = m.nextInBook(v)
-	case n == 0:
+	case isNew:
 		n, err = m.next(v)
 	}
 	if err != nil {
@@ -98,20 +102,20 @@ func (m *numbering) numberFor(v *state.View, person *Person) (n, bookNumber fusi
 	return n, bookNumber, nil
 }
 
-// findInBook finds the person in the address book to whom the list gives a new number.
+// findInBook returns the address book's number of a person to whom the list gives the unused number n, or 0.
 func (m *numbering) findInBook(v *state.View, n fusion.Number, person *Person) (fusion.Number, error) {
-	if !slices.ContainsFunc(m.units[person.Name()], fusion.Number.InBook) {
+	if !slices.ContainsFunc(m.unitsByName[person.Name()], fusion.Number.InBook) {
 		return 0, nil
 	}
-	if kind, err := v.KindOf(n); err != nil || kind != "" {
+	if kind, err := v.KindOf(n); err != nil || kind != unusedNumberKind {
 		return 0, err
 	}
 	bookNumber, err := m.findExisting(v, person)
-	if err != nil && fusion.FaultOf(err) == fusion.Broken {
+	if err != nil && fusion.FaultOf(err) == fusion.Broken { // the record can't be read
 		return 0, err
 	}
 	if err != nil || !bookNumber.InBook() {
-		return 0, nil // it is unclear who is meant
+		return 0, nil // several people match, or none in the address book
 	}
 	m.taken[bookNumber] = true
 	return bookNumber, nil
@@ -125,7 +129,7 @@ func (m *numbering) next(v *state.View) (fusion.Number, error) {
 			m.full = true
 			break
 		}
-		if kind, err := v.KindOf(n); err != nil || kind == "" {
+		if kind, err := v.KindOf(n); err != nil || kind == unusedNumberKind {
 			return n, err
 		}
 	}
@@ -135,7 +139,7 @@ func (m *numbering) next(v *state.View) (fusion.Number, error) {
 func (m *numbering) nextInBook(v *state.View) (fusion.Number, error) {
 	for m.lastInBook < fusion.LastInBook {
 		m.lastInBook++
-		if kind, err := v.KindOf(m.lastInBook); err != nil || kind == "" {
+		if kind, err := v.KindOf(m.lastInBook); err != nil || kind == unusedNumberKind {
 			return m.lastInBook, err
 		}
 	}
@@ -148,7 +152,7 @@ func (m *numbering) nextInBook(v *state.View) (fusion.Number, error) {
 func (m *numbering) findExisting(v *state.View, person *Person) (fusion.Number, error) {
 	mobiles, _ := input.Telephones(person.Cells[Mobile])
 	var sure, possible []fusion.Number
-	for _, n := range m.units[person.Name()] {
+	for _, n := range m.unitsByName[person.Name()] {
 		if m.taken[n] {
 			continue
 		}
@@ -161,7 +165,8 @@ func (m *numbering) findExisting(v *state.View, person *Person) (fusion.Number, 
 			return 0, cmp.Or(err, contactErr)
 		}
 		sharesTelephone := slices.ContainsFunc(mobiles, func(t string) bool { return slices.Contains(c.Mobiles, t) })
-		// Org gives the row's organisation, merged with an old one. SectionOrg gives the title above the row.
+		// person.Org(old) is the organisation that results when the row is applied to the old one, so Org("") is
+		// what the row itself says. SectionOrg is the organisation in the title above the row.
 		orgUnconfirmed := u.Org == "" || (person.Org("") == "" && !strings.Contains(u.Org, person.SectionOrg()))
 		otherOrg := u.Org != "" && person.Org(u.Org) != u.Org
 		bothHaveTelephones := len(mobiles) > 0 && len(c.Mobiles) > 0
@@ -182,5 +187,5 @@ func (m *numbering) findExisting(v *state.View, person *Person) (fusion.Number, 
 	if len(possible) > 1 {
 		return 0, fusion.E(fusion.Conflict, "several_people", "%s and %s have this name: add the number", possible[0], possible[1])
 	}
-	return cmp.Or(possible...), nil
+	return cmp.Or(possible...), nil // the only match, or 0
 }

@@ -42,7 +42,7 @@ func (p *rowPlan) readUnit(v *state.View, n fusion.Number, person *Person) error
 	default:
 		p.reply.Action = "create"
 		u.Org = cmp.Or(u.Org, person.SectionOrg())
-		if person.Cells[Number] == "" && len(p.numbering.units[u.Name]) > 0 {
+		if person.Cells[Number] == "" && len(p.numbering.unitsByName[u.Name]) > 0 {
 			p.warn("namesake", "somebody else has this name: if it is the same person, add the number")
 		}
 		if n.Site() != p.site.Number && !n.InBook() {

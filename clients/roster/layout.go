@@ -31,7 +31,7 @@ func (h headings) newLayout(upper, cells []string) *layout {
 	l := &layout{}
 	for i := range max(len(upper), len(cells)) {
 		label := cellAt(cells, i)
-		if label == "" && countDistinct(upper) > 1 {
+		if label == "" && countDistinct(upper) > 1 { // a row with a single text is a title, not headings
 			label = cellAt(upper, i)
 		}
 		l.labels = append(l.labels, input.Visible(label))
@@ -52,7 +52,7 @@ func (h headings) newLayout(upper, cells []string) *layout {
 		l.roles = append(l.roles, role)
 	}
 	l.owners = make([]int, len(l.columns))
-	for c := Number; c < numColumns; c++ {
+	for c := Number; c < numColumns; c++ { // every kind of column except noColumn
 		l.assignOwners(c)
 	}
 	l.dropStrangersTelephones()
@@ -71,18 +71,19 @@ func (l *layout) completeNames() {
 	}
 }
 
-// completeRoles reads 县级电话 as 县级责任人电话, if the table has just one role that begins so.
+// completeRoles reads 县级电话 as 县级责任人电话, if only one role of the table begins with 县级.
 func (l *layout) completeRoles(h headings) {
 	for i, label := range l.labels {
 		m := shortRolePattern.FindStringSubmatch(normalizeHeading(label))
 		if m == nil || l.columns[i] != noColumn {
 			continue
 		}
+		rolePrefix, telephoneSuffix := m[1], m[2]
 		roles := slices.DeleteFunc(slices.Clone(l.labels), func(other string) bool {
-			return !strings.HasPrefix(other, m[1]) || roleIn(other) == ""
+			return !strings.HasPrefix(other, rolePrefix) || roleIn(other) == ""
 		})
 		if len(roles) == 1 {
-			l.labels[i] = roleIn(roles[0]) + m[2]
+			l.labels[i] = roleIn(roles[0]) + telephoneSuffix
 			l.columns[i] = h.columnFor(l.labels[i])
 		}
 	}
@@ -111,22 +112,24 @@ func (l *layout) findNamesBeforeTelephones() {
 	}
 }
 
-// findNames finds the columns of names. A role counts if a telephone of its own follows: 巡查员, 电话.
+// findNames finds the columns of names. A column that is headed by a role alone holds names only if a
+// telephone column belongs to it: one beside it (监测员, 电话), or one that repeats the role (监测员电话).
 func (l *layout) findNames() {
-	gotTelephone := true // the last person has a telephone's column
+	previousHasTelephone := true // so the next telephone column is free for a new person
 	afterTelephone := func(i int) bool { return i > 0 && l.columns[i-1].isTelephone() }
 	for i, c := range l.columns {
 		telephonesLead := len(l.nameColumns) > 0 && afterTelephone(l.nameColumns[0]) // 电话, 书记, 电话, 主任
-		hasOwn := (gotTelephone && l.telephoneFollows(i)) || (telephonesLead && afterTelephone(i))
+		telephoneBeside := (previousHasTelephone && l.telephoneFollows(i)) || (telephonesLead && afterTelephone(i))
+		headedByRole := c == noColumn && roleIn(l.labels[i]) != ""
 		switch {
-		case c == noColumn && roleIn(l.labels[i]) != "" && (hasOwn || l.hasTelephone(i)):
+		case headedByRole && (telephoneBeside || l.hasTelephoneByRole(i)):
 			l.columns[i] = Name
 			fallthrough
 		case c == Name:
 			l.nameColumns = append(l.nameColumns, i)
-			gotTelephone = withTelephone.MatchString(l.labels[i]) // name and number share the cell
+			previousHasTelephone = withTelephone.MatchString(l.labels[i]) // name and number share the cell
 		case c.isTelephone():
-			gotTelephone = true
+			previousHasTelephone = true
 		}
 	}
 	// Beside a column of people, 名称 (designation) is the name of their organisation.
@@ -153,8 +156,8 @@ func (l *layout) telephoneFollows(at int) bool {
 	return false
 }
 
-// hasTelephone reports whether a telephone's heading names the role of a column: 书记电话 for 书记.
-func (l *layout) hasTelephone(at int) bool {
+// hasTelephoneByRole reports whether a telephone's heading names the role of a column: 书记电话 for 书记.
+func (l *layout) hasTelephoneByRole(at int) bool {
 	for i, c := range l.columns {
 		if c.isTelephone() && sameRole(roleBefore(l.labels[i]), roleIn(l.labels[at])) {
 			return true
@@ -173,14 +176,15 @@ func (l *layout) indexesOf(c column) (at []int) {
 }
 
 // assignOwners gives each column of one kind to a person, mostly the one whose name is next on its left.
+// A role in the column's heading comes first: 书记电话 belongs to the 书记 wherever it stands.
 func (l *layout) assignOwners(c column) {
-	at := l.indexesOf(c)
-	paired := l.pairsWithNames(at)
-	for k, i := range at {
+	indexes := l.indexesOf(c)
+	paired := l.pairsWithNames(indexes)
+	for k, i := range indexes {
 		namesBefore, _ := slices.BinarySearch(l.nameColumns, i+1)
 		leftOfAllNames := namesBefore == 0
-		aloneRightOfAllNames := len(at) == 1 && namesBefore == len(l.nameColumns)
-		switch named := l.peopleCalled(roleBefore(l.labels[i])); {
+		aloneRightOfAllNames := len(indexes) == 1 && namesBefore == len(l.nameColumns)
+		switch named := l.peopleWithRole(roleBefore(l.labels[i])); {
 		case len(named) == 1:
 			l.owners[i] = named[0]
 		case paired:
@@ -193,8 +197,9 @@ func (l *layout) assignOwners(c column) {
 	}
 }
 
-// peopleCalled returns the people who have a role, or else those who have it in a longer or shorter wording.
-func (l *layout) peopleCalled(role string) []int {
+// peopleWithRole returns the people who have a role, as indexes of nameColumns. If nobody has exactly that
+// role, it returns those who have it in a longer or shorter wording.
+func (l *layout) peopleWithRole(role string) []int {
 	var exactly, roughly []int
 	for k, theirs := range l.roles {
 		if role != "" && theirs == role {
@@ -211,15 +216,16 @@ func (l *layout) peopleCalled(role string) []int {
 
 // pairsWithNames reports whether there is a column for each name, and each stands before its name or all
 // stand behind the last one.
-func (l *layout) pairsWithNames(at []int) bool {
-	if len(at) != len(l.nameColumns) {
+func (l *layout) pairsWithNames(indexes []int) bool {
+	if len(indexes) != len(l.nameColumns) {
 		return false
 	}
-	leading := true
-	for k, i := range at {
-		leading = leading && i < l.nameColumns[k] && (k == 0 || i > l.nameColumns[k-1])
+	eachBeforeItsName := true
+	for k, i := range indexes {
+		afterPreviousName := k == 0 || i > l.nameColumns[k-1]
+		eachBeforeItsName = eachBeforeItsName && i < l.nameColumns[k] && afterPreviousName
 	}
-	return leading || at[0] > l.nameColumns[len(l.nameColumns)-1]
+	return eachBeforeItsName || indexes[0] > l.nameColumns[len(l.nameColumns)-1]
 }
 
 // hasShortNumbers reports whether a column is 短号 (short number) in a table that also has telephones. There

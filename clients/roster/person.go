@@ -14,12 +14,12 @@ import (
 type Person struct {
 	Sheet string // the sheet, if the list has several
 	Line  int    // the row in the spreadsheet
-	// Serial tells people apart. It is Line while each row of one sheet has one person.
+	// Serial is unique within the list. In a list with one sheet and one person a row, it equals Line.
 	Serial  int
 	Cells   [numColumns]string // as people wrote them
 	Section string             // the title above this part of the list
-	Role    string             // what the headings call this person: 巡查责任人
-	Wide    bool               // it has more cells than headings: a comma in one may have moved the others
+	Role    string             // what the headings call this person: 巡查责任人 (patrol officer)
+	Wide    bool               // the row has more cells than headings, perhaps from a stray comma
 	Naming  Naming
 
 	hasOrgAndDept bool // the list has columns for organisation and for department
@@ -40,7 +40,8 @@ const (
 // counts. It reports whether the cell was kept.
 func (x *Person) add(c column, cell string) bool {
 	old := x.Cells[c]
-	if c.isTelephone() && cell != "" && old != "" && cell != old && len(old) < maxAverageRowSize {
+	isSecondValue := cell != "" && old != "" && cell != old
+	if c.isTelephone() && isSecondValue && len(old) < maxAverageRowSize {
 		x.Cells[c] = old + ";" + cell
 		return true
 	}
@@ -57,16 +58,17 @@ func (x *Person) joinTelephones() {
 	}
 }
 
-// mobileInName matches a telephone number (group 1) with the brackets or the colon around it: （13900000001）.
-var mobileInName = regexp.MustCompile(`[(（:：]?\s*\b(1[3-9]\d{9}|0\d{2,3}-?\d{7,8})\b\s*[)）]?`)
+// telephoneInName matches a telephone number (group 1) with the brackets or the colon around it:
+// （13900000001）.
+var telephoneInName = regexp.MustCompile(`[(（:：]?\s*\b(1[3-9]\d{9}|0\d{2,3}-?\d{7,8})\b\s*[)）]?`)
 
 // takeTelephonesFromName moves numbers that stand beside the name, as in "张三 13900000001".
 func (x *Person) takeTelephonesFromName() {
-	rest := strings.Trim(mobileInName.ReplaceAllString(x.Cells[Name], " "), " \n、,，;；")
+	rest := strings.Trim(telephoneInName.ReplaceAllString(x.Cells[Name], " "), " \n、,，;；")
 	if rest == "" || x.UnitKind() != state.PersonUnit {
 		return
 	}
-	for _, m := range mobileInName.FindAllStringSubmatch(x.Cells[Name], -1) {
+	for _, m := range telephoneInName.FindAllStringSubmatch(x.Cells[Name], -1) {
 		x.add(Mobile, m[1])
 		x.Cells[Name] = rest
 	}
@@ -75,7 +77,7 @@ func (x *Person) takeTelephonesFromName() {
 // personalName matches a Chinese name of two to four characters, or one of two parts with a dot between them.
 var personalName = regexp.MustCompile(`^(\p{Han}{2,4}|\p{Han}+[·•.]\p{Han}+)$`)
 
-// usualName leaves out names of four characters, which are more often two names.
+// usualName is personalName without the names of four characters, which are more often two names.
 var usualName = regexp.MustCompile(`^(\p{Han}{2,3}|\p{Han}+[·•.]\p{Han}+)$`)
 
 // paddedName matches 李　四 among other words: lists put a blank into a name of two characters.
@@ -102,7 +104,7 @@ func namesIn(cell string) (names []string, sure bool) {
 	for _, part := range strings.FieldsFunc(cell, Separator) {
 		words := strings.Fields(part)
 		if slices.ContainsFunc(words, func(w string) bool { return !personalName.MatchString(w) }) {
-			words = []string{input.Name(part)}
+			words = []string{input.Name(part)} // the blanks don't separate names, so the part is one name
 		}
 		names = append(names, words...)
 	}
@@ -112,7 +114,9 @@ func namesIn(cell string) (names []string, sure bool) {
 	return names, strings.ContainsFunc(cell, func(r rune) bool { return r != '\n' && Separator(r) })
 }
 
-// split returns one person for each name in the cell, if each telephone number has its owner.
+// split turns a name cell with several names into one person for each. That needs one telephone number for
+// each name, or clearly separated names and no telephone at all. In doubt it returns x alone, marked
+// UnclearNames.
 func (x *Person) split() []*Person {
 	names, sure := namesIn(x.Cells[Name])
 	if x.UnitKind() != state.PersonUnit {
@@ -122,7 +126,7 @@ func (x *Person) split() []*Person {
 	if names == nil {
 		// An unusual Chinese name with several mobile numbers may be several people.
 		unusual := chinese.MatchString(x.Name()) && !usualName.MatchString(x.Name())
-		bare, _, _ := strings.Cut(strings.ReplaceAll(x.Name(), "(", "（"), "（") // without a remark such as （兼）
+		bare, _, _ := strings.Cut(strings.ReplaceAll(x.Name(), "(", "（"), "（") // without a remark in brackets
 		padded := paddedName.MatchString(x.Cells[Name]) && !usualName.MatchString(strings.TrimSpace(bare))
 		joined := joinedNames.MatchString(bare) || namesAroundRemark.MatchString(x.Name())
 		if padded || joined || (unusual && holdsSeveralMobiles(telephones)) {
@@ -131,9 +135,10 @@ func (x *Person) split() []*Person {
 		return []*Person{x}
 	}
 	numbers, _ := input.Telephones(telephones)
-	fits := len(numbers) == len(names) || (sure && telephones == "")
+	telephonesFit := len(numbers) == len(names) || (sure && telephones == "")
 	// Several people can't share a number, a log-in or an extension.
-	if !fits || x.Cells[Number]+x.Cells[User]+x.Cells[Extension] != "" {
+	hasPersonalCell := x.Cells[Number] != "" || x.Cells[User] != "" || x.Cells[Extension] != ""
+	if !telephonesFit || hasPersonalCell {
 		x.Naming = UnclearNames
 		return []*Person{x}
 	}
@@ -143,6 +148,7 @@ func (x *Person) split() []*Person {
 		person.Cells[Name], person.Naming = name, SplitNames
 		people[i] = &person
 	}
+	// A cell with one value for each person is divided among them, in order.
 	for _, c := range []column{Org, Department, Duty, Mobile, Telephone, Landline} {
 		values := strings.FieldsFunc(x.Cells[c], Separator)
 		if c.isTelephone() {

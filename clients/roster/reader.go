@@ -11,6 +11,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/input/spreadsheet"
 )
 
+// A list made by hand has titles and dates at its top, then one or two rows of headings, then people. Between
+// the people may stand titles of sections, notes, totals and further headings. The layout says what each
+// column means.
+
 const (
 	maxRowsAbove = 30  // rows above the headings: titles, dates, authors
 	maxColumns   = 200 // columns that are read
@@ -23,14 +27,14 @@ type tableReader struct {
 	list     *List
 
 	layout        *layout           // nil before the headings
-	above         []spreadsheet.Row // the rows before the headings
-	upper         []string          // the row above the headings
+	preamble      []spreadsheet.Row // the rows before the headings
+	upperHeadings []string          // the last of those rows, which may be an upper row of headings
 	afterHeadings bool              // the last row had headings
 
 	section     spreadsheet.Row // the last title, in its only cell
 	sectionUsed bool            // people stand below that title
-	current     []*Person       // a person for each column of names; more rows of these people may follow
-	previous    []string        // the last filled cell of each column, which 同上 (ditto) means
+	openPeople  []*Person       // a person for each column of names; more rows of these people may follow
+	dittoCells  []string        // the last filled cell of each column, which 同上 (ditto) means
 }
 
 func (r *tableReader) read(sheet spreadsheet.Sheet, limit int, progress func(people int)) error {
@@ -58,24 +62,27 @@ func (r *tableReader) readRow(row spreadsheet.Row) error {
 		return r.seekHeadings(row)
 	}
 	cells := limitedCells(row)
-	if r.afterHeadings && r.isLowerHeadings(cells) && r.setLayout(r.layout.labels, cells) {
-		return nil
+	if r.afterHeadings && r.isLowerHeadings(cells) {
+		if accepted := r.setLayout(r.layout.labels, cells); accepted {
+			return nil
+		}
 	}
-	if r.repeatsHeadings(cells) {
+	if r.takeRepeatedHeadings(cells) {
 		return nil
 	}
 	r.afterHeadings = false
-	if title := r.title(cells); title != "" {
+	firstText := cmp.Or(cells...)
+	if title := r.sectionTitle(cells); title != "" {
 		r.endSection()
 		r.section, r.sectionUsed = spreadsheet.Row{Number: row.Number, Cells: []string{title}}, false
-	} else if title := cmp.Or(cells...); countDistinct(cells) == 1 && tableTitle.MatchString(title) {
+	} else if countDistinct(cells) == 1 && tableTitle.MatchString(firstText) { // the title of a further table
 		r.endSection()
 		r.section = spreadsheet.Row{}
-		r.omit("note", row.Number, noCell, title) // reported, because it might be a person's name after all
+		r.omit("note", row.Number, noCell, firstText) // reported, because it might be a person's name after all
 	} else if r.isTotalsRow(cells) || isNote(cells) {
 		r.omitTelephones(row, "note")
 	} else {
-		r.add(row)
+		r.add(row) // a row of people
 	}
 	return nil
 }
@@ -84,15 +91,15 @@ func limitedCells(row spreadsheet.Row) []string { return row.Cells[:min(len(row.
 
 // seekHeadings takes a row as the headings if one of them means a name.
 func (r *tableReader) seekHeadings(row spreadsheet.Row) error {
-	if !r.setLayout(r.upper, limitedCells(row)) {
-		r.upper = limitedCells(row)
-		r.above = append(r.above, row)
-		if len(r.above) > maxRowsAbove {
+	if accepted := r.setLayout(r.upperHeadings, limitedCells(row)); !accepted {
+		r.upperHeadings = limitedCells(row)
+		r.preamble = append(r.preamble, row)
+		if len(r.preamble) > maxRowsAbove {
 			return errNoHeadings
 		}
 		return nil
 	}
-	for _, above := range r.above {
+	for _, above := range r.preamble {
 		r.omitTelephones(above, "above_heads")
 	}
 	return nil
@@ -109,7 +116,7 @@ func (r *tableReader) setLayout(upper, cells []string) bool {
 	}
 	r.endPeople()
 	r.layout, r.afterHeadings = l, true
-	r.current, r.previous = make([]*Person, len(l.nameColumns)), make([]string, len(l.columns))
+	r.openPeople, r.dittoCells = make([]*Person, len(l.nameColumns)), make([]string, len(l.columns))
 	return true
 }
 
@@ -135,32 +142,32 @@ func (r *tableReader) hasTelephoneHeading(cells []string) bool {
 // isLowerHeadings recognises a second row of headings, such as 手机 (mobile) and 办公电话 (office telephone)
 // below 联系方式 (contact).
 func (r *tableReader) isLowerHeadings(cells []string) bool {
-	known := false
+	anyKnown := false
 	for i, c := range cells {
 		isKnown := r.headings.columnFor(c) != noColumn
 		if c != "" && !isKnown && input.Visible(c) != cellAt(r.layout.labels, i) {
 			return false
 		}
-		known = known || isKnown
+		anyKnown = anyKnown || isKnown
 	}
-	return known
+	return anyKnown
 }
 
-// repeatsHeadings recognises headings within a long list, also those of a second table with other columns.
-// It makes them the layout from here on.
-func (r *tableReader) repeatsHeadings(cells []string) bool {
+// takeRepeatedHeadings recognises headings within a long list, also those of a second table with other
+// columns. It makes them the layout from here on, and reports whether the row was such a row of headings.
+func (r *tableReader) takeRepeatedHeadings(cells []string) bool {
 	at := r.layout.nameColumns[0]
 	name := cellAt(cells, at)
-	if name != "" && name == cellAt(r.upper, at) && slices.Equal(cells, r.upper) {
-		return true
+	if name != "" && name == cellAt(r.upperHeadings, at) && slices.Equal(cells, r.upperHeadings) {
+		return true // the row above the headings is repeated, and is only skipped
 	}
 	nameIsHeading := (name != "" && name == r.layout.labels[at]) || r.headings[normalizeHeading(name)] == Name
-	saysName := func(c string) bool { return strings.Contains(c, "姓") && r.headings.columnFor(c) == Name } // 姓名
+	saysName := func(c string) bool { return strings.Contains(c, "姓") && r.headings.columnFor(c) == Name } // 姓名 (name)
 	looksLikeHeadings := nameIsHeading || r.hasTelephoneHeading(cells) || slices.ContainsFunc(cells, saysName)
 	if !looksLikeHeadings || slices.ContainsFunc(cells, holdsTelephone) {
 		return false
 	}
-	upper := r.upper
+	upper := r.upperHeadings
 	if !slices.EqualFunc(cells, r.layout.labels, func(c, label string) bool { return c == "" || c == label }) {
 		upper = nil // a table with other columns doesn't share the first one's upper headings
 	}
@@ -180,9 +187,9 @@ var (
 // isNote recognises a row below a list by its first words, in whichever column they stand.
 func isNote(cells []string) bool { return noteLabel.MatchString(cmp.Or(cells...)) }
 
-// title gives the text of a row that has nothing else, such as an office above its people, or a note below
-// the list. The text fills several merged columns, or is in a column where it can't be a value.
-func (r *tableReader) title(cells []string) string {
+// sectionTitle gives the text of a row that has nothing else, such as an office above its people, or a note
+// below the list. The text fills several merged columns, or is in a column where it can't be a value.
+func (r *tableReader) sectionTitle(cells []string) string {
 	text, filled, notAValue := "", 0, false
 	for i, c := range cells {
 		if c == "" {
@@ -220,6 +227,7 @@ func (r *tableReader) isTotalsRow(cells []string) bool {
 	return first >= 0 && (isTotal(cells[first]) || isTotal(cellAt(cells, r.layout.nameColumns[0])))
 }
 
+// isTotal recognises the words for "total" and "subtotal".
 func isTotal(cell string) bool {
 	return slices.Contains([]string{"合计", "总计", "小计", "共计", "total"}, strings.ToLower(input.Compact(cell)))
 }
@@ -231,10 +239,12 @@ func (r *tableReader) omitTelephones(row spreadsheet.Row, reason string) {
 	}
 }
 
+// omit records an omission: text that isn't imported, and is shown to the user. column is noCell for a whole
+// row.
 func (r *tableReader) omit(reason string, line, column int, text string) {
-	kind := wire.ImportOmission{Sheet: r.sheet, Reason: reason, Column: columnName(column)}
+	omission := wire.ImportOmission{Sheet: r.sheet, Reason: reason, Column: columnName(column)}
 	if column != noCell {
-		kind.Head = shorten(cellAt(r.layout.labels, column))
+		omission.Head = shorten(cellAt(r.layout.labels, column))
 	}
-	r.list.omitted.note(kind, line, text)
+	r.list.omitted.note(omission, line, text)
 }

@@ -12,24 +12,24 @@ import (
 // index of a column, and k says which of the row's people is meant.
 func (r *tableReader) add(row spreadsheet.Row) {
 	l := r.layout
-	if r.current[0] == nil { // the first row below the headings
+	if r.openPeople[0] == nil { // the first row below the headings
 		r.noteUnknownHeadings()
 	}
 	// A copied cell has its text from a row above, with which it is merged.
 	copied := func(i int) bool { return i < len(row.Copied) && row.Copied[i] }
 	continues := make([]bool, len(l.nameColumns))
 	for k, at := range l.nameColumns {
-		continues[k] = r.current[k] != nil && (copied(at) || isDitto(cellAt(row.Cells, at)))
+		continues[k] = r.openPeople[k] != nil && (copied(at) || isDitto(cellAt(row.Cells, at)))
 		if !continues[k] {
 			r.endPerson(k)
-			r.current[k] = r.newPerson(row.Number, k)
+			r.openPeople[k] = r.newPerson(row.Number, k)
 		}
 	}
 	for i, cell := range row.Cells {
 		if cell = r.cellValue(row.Number, i, cell); cell == "" {
 			continue
 		}
-		for k, x := range r.current {
+		for k, x := range r.openPeople {
 			belongsToAnother := l.owners[i] != k && l.owners[i] != everybody
 			alreadyRead := continues[k] && copied(i)
 			if belongsToAnother || alreadyRead {
@@ -74,7 +74,7 @@ func (r *tableReader) cellValue(line, i int, cell string) string {
 	case cell == "":
 		return ""
 	case i >= len(l.columns) && r.sheet == "": // a row of CSV with more cells than headings
-		r.current[0].Wide = true
+		r.openPeople[0].Wide = true
 		return ""
 	case i >= len(l.columns) || l.columns[i] == noColumn:
 		r.omitUnknown(line, i, cell)
@@ -85,14 +85,14 @@ func (r *tableReader) cellValue(line, i int, cell string) string {
 	// because isPlaceholder never accepts a Name.
 	case l.columns[i] == Name && len(l.nameColumns) > 1 && isPlaceholder(Duty, cell):
 		return ""
-	case isDitto(cell) && r.previous[i] == "":
+	case isDitto(cell) && r.dittoCells[i] == "":
 		r.omit("ditto_first", line, i, cell)
 		return ""
-	case isDitto(cell) && l.columns[i].isTelephone() && holdsSeveralMobiles(r.previous[i]):
+	case isDitto(cell) && l.columns[i].isTelephone() && holdsSeveralMobiles(r.dittoCells[i]):
 		r.omit("ditto_unclear", line, i, cell)
 		return ""
 	case isDitto(cell):
-		return r.previous[i]
+		return r.dittoCells[i]
 	}
 	cell = input.FromCell(cell)
 	switch c := l.columns[i]; {
@@ -103,7 +103,7 @@ func (r *tableReader) cellValue(line, i int, cell string) string {
 		r.omit("telephone_elsewhere", line, i, cell)
 	case l.forSeveral[i] && holdsSeveralMobiles(cell): // one column of telephones for several people
 		r.omit("owner_unclear", line, i, cell)
-		r.previous[i] = cell // so that a ditto below doesn't take an earlier row's number
+		r.dittoCells[i] = cell // so that a ditto below doesn't take an earlier row's number
 		return ""
 	case c.isTelephone():
 		var short []string
@@ -111,7 +111,7 @@ func (r *tableReader) cellValue(line, i int, cell string) string {
 			r.omit("short_number", line, i, strings.Join(short, " "))
 		}
 	}
-	r.previous[i] = cell
+	r.dittoCells[i] = cell
 	return cell
 }
 
@@ -145,7 +145,7 @@ func isPlaceholder(c column, cell string) bool {
 
 // endPerson adds a finished person to the list. Rows of a template that only have a row number are left out.
 func (r *tableReader) endPerson(k int) {
-	x := r.current[k]
+	x := r.openPeople[k]
 	if x == nil || (!x.hasOwnData && !x.Wide) {
 		return
 	}
@@ -158,8 +158,8 @@ func (r *tableReader) endPerson(k int) {
 }
 
 func (r *tableReader) endPeople() {
-	for k := range r.current {
+	for k := range r.openPeople {
 		r.endPerson(k)
 	}
-	r.current = nil
+	r.openPeople = nil
 }

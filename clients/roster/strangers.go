@@ -21,7 +21,7 @@ func (l *layout) dropStrangersTelephones() {
 			continue
 		}
 		owner, role := l.owners[i], roleBefore(l.labels[i])
-		namesAnother := role != "" && !slices.Contains(l.peopleCalled(role), owner)
+		namesAnother := role != "" && !slices.Contains(l.peopleWithRole(role), owner)
 		isSecond := gotTelephone[owner] && c != Landline
 		ownerUnclear := isSecond && role == "" && !isOwnTelephone(l.labels[i])
 		if namesAnother || (ownerUnclear && l.followsStranger(i)) || l.belongsToUnknownPerson(i) {

@@ -47,7 +47,7 @@ type Client struct {
 	incarnation uint64      // the site's, from the server's last greeting on a WebSocket
 	nodes       []*endpoint // the present one comes first
 
-	silences silenceHistory
+	silences silenceHistory // when nodes recently fell silent on a WebSocket
 }
 
 // New makes a client that begins with the node at base ("https://host:8443"). It sends nothing yet.
@@ -151,7 +151,7 @@ func (c *Client) sendTo(ctx context.Context, node *endpoint, q request) (*http.R
 		}
 		cut := fusion.E(fusion.CutOff, "unreachable", "%s %s: %v", q.method, q.path, err)
 		if dialFailed(err) {
-			return nil, unsent{cut}
+			return nil, unsent{cut} // the request never left, so repeating it is safe
 		}
 		return nil, cut
 	}

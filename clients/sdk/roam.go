@@ -14,18 +14,21 @@ import (
 	"github.com/guantong-net/guantong/fusion/talk"
 )
 
+// A press (of the talk key) outlives the loss of a node. It is repeated at the next node under a new request
+// ID, while the caller keeps seeing the original ID.
+
 // A round is one attempt at every known node. A node accepts the client with a welcome message.
 const (
 	dialStagger       = 300 * time.Millisecond // time for a node's welcome before the next node is tried too
 	minWelcomeTimeout = 3 * time.Second        // for one attempt in the first round
 	maxWelcomeTimeout = 12 * time.Second       // for one attempt in later rounds
 	maxRoundPause     = 2 * time.Second        // longest pause between rounds
-	maxLoginRefusals  = 4                      // rounds that may fail because no node knows the session
+	maxLoginRefusals  = 4                      // rounds that may fail because no node knows the log-in
 	mediaRetryDelay   = 500 * time.Millisecond // pause before media is negotiated again
 )
 
-// RoamConfig configures a Roamer. Set After: with 0 the events begin with the very first one, which an older
-// site no longer has.
+// RoamConfig configures a Roamer. Always set After: 0 asks for all events from the very first one, which a
+// site that has run for long no longer has.
 type RoamConfig struct {
 	After   int64   // the last durable event that the caller knows; -1: only new events
 	Handler Handler // gets the messages of all nodes, durable events once and in order
@@ -54,16 +57,16 @@ type Roamer struct {
 	// open is Client.openAt, which a test replaces.
 	open func(ctx context.Context, node *endpoint, after int64, h Handler, watchdog bool) (*Session, error)
 
-	mu          sync.Mutex
-	session     *Session      // nil while there is no node
-	connected   chan struct{} // closed when session is set
-	lastEvent   int64
-	joined      map[fusion.Talk]bool // conversations, and whether the client monitors them
-	press       *Press               // the caller's present press
-	nodeRequest fusion.ID            // the ID of that press at the present node
-	held        map[fusion.Talk]bool // conversations where it was granted
-	// resume is the request with which we talked at the lost node, until that burst continues.
-	resume fusion.ID
+	mu            sync.Mutex
+	session       *Session      // nil while there is no node
+	connected     chan struct{} // closed when session is set
+	lastEvent     int64
+	joined        map[fusion.Talk]bool // conversations, and whether the client monitors them
+	press         *Press               // the caller's present press
+	requestAtNode fusion.ID            // the ID of that press at the present node
+	granted       map[fusion.Talk]bool // conversations where that press has the floor
+	// interruptedRequest had the floor at the lost node. It is cleared when a new node grants the floor.
+	interruptedRequest fusion.ID
 }
 
 // Roam makes a Roamer; Run starts it.
@@ -74,7 +77,7 @@ func (c *Client) Roam(cfg RoamConfig) *Roamer {
 	}
 }
 
-// Run keeps the client at its site until ctx ends or no node accepts its session any more. It also returns if
+// Run keeps the client at its site until ctx ends or no node accepts its log-in any more. It also returns if
 // the site no longer has the next events (a conflict). The caller must then read the current state anew.
 func (r *Roamer) Run(ctx context.Context) error {
 	pause, loginRefusals, timeout := time.Duration(0), 0, minWelcomeTimeout
@@ -97,11 +100,11 @@ func (r *Roamer) Run(ctx context.Context) error {
 				return move.Why
 			}
 			continue
-		// A node that has just started may not know the session yet.
+		// A node that has just started may not know the log-in yet.
 		case fusion.ReasonOf(err) == "login" && loginRefusals < maxLoginRefusals:
 			loginRefusals++
 		case fusion.FaultOf(err) != fusion.CutOff && fusion.FaultOf(err) != fusion.Busy:
-			return err
+			return err // only unreachable or busy nodes are worth another round
 		}
 		pause = min(max(2*pause, 100*time.Millisecond), maxRoundPause)
 		timeout = nextTimeout(timeout)
@@ -122,11 +125,11 @@ func (r *Roamer) connectAny(ctx context.Context, timeout time.Duration) (*Sessio
 		s   *Session
 		err error
 	}
-	all := r.client.endpoints()
-	results := make(chan result, len(all))
+	nodes := r.client.endpoints()
+	results := make(chan result, len(nodes))
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	open := func(n *endpoint) {
+	tryNode := func(n *endpoint) {
 		attempt, stop := context.WithTimeout(ctx, timeout)
 		defer stop()
 		const watchdog = true // end the session as soon as the node falls silent
@@ -136,16 +139,16 @@ func (r *Roamer) connectAny(ctx context.Context, timeout time.Duration) (*Sessio
 		}
 		results <- result{s, err}
 	}
-	next := time.NewTimer(0)
-	defer next.Stop()
-	var firstErr error
-	for begun, finished := 0, 0; finished < len(all); {
+	nextAttempt := time.NewTimer(0)
+	defer nextAttempt.Stop()
+	var bestErr error
+	for begun, finished := 0, 0; finished < len(nodes); {
 		select {
-		case <-next.C:
-			if begun < len(all) {
-				go open(all[begun])
+		case <-nextAttempt.C:
+			if begun < len(nodes) {
+				go tryNode(nodes[begun])
 				begun++
-				next.Reset(dialStagger)
+				nextAttempt.Reset(dialStagger)
 			}
 		case x := <-results:
 			finished++
@@ -161,16 +164,16 @@ func (r *Roamer) connectAny(ctx context.Context, timeout time.Duration) (*Sessio
 				return x.s, nil
 			}
 			// A node's refusal says more than another node's silence.
-			if firstErr == nil || fusion.FaultOf(firstErr) == fusion.CutOff {
-				firstErr = x.err
+			if bestErr == nil || fusion.FaultOf(bestErr) == fusion.CutOff {
+				bestErr = x.err
 			}
-			next.Reset(0)
+			nextAttempt.Reset(0)
 		}
 	}
-	return nil, firstErr
+	return nil, bestErr
 }
 
-// loginEnded reports whether the site has ended the session, so that no node will accept it.
+// loginEnded reports whether the site has ended the log-in, so that no node will accept it.
 func loginEnded(why error) bool {
 	reason := fusion.ReasonOf(why)
 	return reason == "revoked" || reason == "logged_out"
@@ -210,19 +213,19 @@ func (r *Roamer) restore(ctx context.Context, s *Session, move *Move) (mediaDone
 	mediaDone = make(chan struct{})
 	go func() {
 		defer close(mediaDone)
-		r.attach(ctx, s)
+		r.attachMedia(ctx, s)
 	}()
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.lastEvent < 0 {
+	if r.lastEvent < 0 { // the caller wants only the events from now on
 		r.lastEvent = int64(s.Welcome.Seq)
 	}
 	for t, monitor := range r.joined {
 		r.rejoin(ctx, s, t, monitor)
 	}
 	if p := r.press; p != nil {
-		if len(r.held) > 0 {
-			r.resume, move.Spoke = r.nodeRequest, true
+		if len(r.granted) > 0 {
+			r.interruptedRequest, move.Spoke = r.requestAtNode, true
 		}
 		r.pressAgain(ctx, s, *p)
 	}
@@ -247,7 +250,7 @@ func (r *Roamer) rejoin(ctx context.Context, s *Session, t fusion.Talk, monitor 
 			return
 		}
 		if ctx.Err() != nil || fusion.FaultOf(err) == fusion.CutOff {
-			return
+			return // not a refusal: the next node is asked again
 		}
 		r.mu.Lock()
 		delete(r.joined, t)
@@ -258,8 +261,8 @@ func (r *Roamer) rejoin(ctx context.Context, s *Session, t fusion.Talk, monitor 
 
 // pressAgain presses again at this node. r.mu is held.
 func (r *Roamer) pressAgain(ctx context.Context, s *Session, p Press) {
-	p.Request, p.Resume = NewID(), r.resume
-	r.nodeRequest, r.held = p.Request, nil
+	p.Request, p.Resume = NewID(), r.interruptedRequest
+	r.requestAtNode, r.granted = p.Request, nil
 	if answer, err := s.startRequest(p.message()); err == nil {
 		go r.reportIfRefused(ctx, s, answer, p)
 	}
@@ -276,8 +279,8 @@ func (r *Roamer) reportIfRefused(ctx context.Context, s *Session, answer chan in
 	}
 }
 
-// attach negotiates media until that succeeds or the session ends.
-func (r *Roamer) attach(ctx context.Context, s *Session) {
+// attachMedia negotiates media until that succeeds or the session ends.
+func (r *Roamer) attachMedia(ctx context.Context, s *Session) {
 	if r.cfg.Attach == nil {
 		return
 	}
@@ -320,8 +323,10 @@ func (r *Roamer) handler() Handler {
 			go func() {
 				ctx, cancel := context.WithCancel(context.Background())
 				defer cancel()
-				defer context.AfterFunc(s.node.abandoned, cancel)()
-				r.attach(ctx, s)
+				// Negotiate the lost media again, unless the client leaves this node first.
+				stopWatching := context.AfterFunc(s.node.abandoned, cancel)
+				defer stopWatching()
+				r.attachMedia(ctx, s)
 			}()
 		}
 	}
@@ -332,21 +337,21 @@ func (r *Roamer) handler() Handler {
 // knows.
 func (r *Roamer) onFloor(i talk.Indication) {
 	r.mu.Lock()
-	mine := r.press != nil && i.Request == r.nodeRequest && !i.Request.IsZero()
+	answersOurPress := r.press != nil && i.Request == r.requestAtNode && !i.Request.IsZero()
 	switch {
-	case mine && i.Kind == talk.Granted:
-		if r.held == nil {
-			r.held = make(map[fusion.Talk]bool)
+	case answersOurPress && i.Kind == talk.Granted:
+		if r.granted == nil {
+			r.granted = make(map[fusion.Talk]bool)
 		}
-		r.held[i.Talk] = true
-		r.resume = fusion.ID{}
-	case i.Kind == talk.Revoked || i.Kind == talk.Ended || (mine && i.Kind == talk.Denied):
-		delete(r.held, i.Talk)
+		r.granted[i.Talk] = true
+		r.interruptedRequest = fusion.ID{}
+	case i.Kind == talk.Revoked || i.Kind == talk.Ended || (answersOurPress && i.Kind == talk.Denied):
+		delete(r.granted, i.Talk)
 	}
 	if i.Kind == talk.Ended {
 		delete(r.joined, i.Talk)
 	}
-	if mine {
+	if answersOurPress {
 		i.Request = r.press.Request
 	}
 	r.mu.Unlock()
@@ -437,8 +442,8 @@ func (r *Roamer) Press(ctx context.Context, p Press) (fusion.ID, error) {
 		p.Request = NewID()
 	}
 	r.mu.Lock()
-	r.press, r.nodeRequest = &p, p.Request
-	r.held, r.resume = nil, fusion.ID{}
+	r.press, r.requestAtNode = &p, p.Request
+	r.granted, r.interruptedRequest = nil, fusion.ID{}
 	s := r.session
 	r.mu.Unlock()
 	if s == nil {
@@ -459,14 +464,14 @@ func (r *Roamer) forgetPress(request fusion.ID) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.press != nil && r.press.Request == request {
-		r.press, r.held = nil, nil
+		r.press, r.granted = nil, nil
 	}
 }
 
 // Release releases the floor.
 func (r *Roamer) Release(ctx context.Context) error {
 	r.mu.Lock()
-	r.press, r.held = nil, nil
+	r.press, r.granted = nil, nil
 	s := r.session
 	r.mu.Unlock()
 	if s == nil {

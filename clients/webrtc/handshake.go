@@ -20,14 +20,15 @@ import (
 )
 
 // DTLS is needed only to agree on the SRTP keys. Afterwards its connection is retired: it is closed silently,
-// and only its state is kept, to read the DTLS alert by which the client later ends the session.
+// and only its state is kept, to read the DTLS alert by which the client later ends the session. Normally the
+// client begins the handshake. If its offer says a=setup:passive (offer.passive), this side does.
 
 const (
 	handshakeTimeout = 10 * time.Second
 	replayWindow     = 128
-	// settleTime is how long after its last handshake record a client counts as connected.
+	// settleTime must pass after a client's last handshake record before it counts as connected.
 	settleTime = 100 * time.Millisecond
-	// retireAfter is when the DTLS state is released although the client has sent no media.
+	// retireAfter is when the DTLS connection is retired even if the client has sent no media.
 	retireAfter = 10 * time.Second
 	// The most handshakes at once, and those of one IP address.
 	maxHandshakes, maxHandshakesPerIP = 64, 32
@@ -49,13 +50,13 @@ const (
 // association is the DTLS part of a session. Server.mu guards it.
 type association struct {
 	stage           int
-	pipe            *pipe.Conn[origin]
+	pipe            *pipe.Conn[origin] // carries records between the shared UDP socket and conn
 	conn            *dtls.Conn
 	profile         string
 	savedState      *dtls.State // to read alerts once retired
 	upAt            time.Time
 	lastHandshakeAt time.Time // of the client's last handshake record
-	alertAt         time.Time
+	lastAlertAt     time.Time
 }
 
 // handleDTLS handles a DTLS record, if it comes from an address that passed a STUN check.
@@ -68,25 +69,25 @@ func (s *Server) handleDTLS(data []byte, from origin) {
 		s.count.badDTLS.Add(1)
 		return
 	}
-	d := &x.dtls
+	assoc := &x.dtls
 	if data[0] == recordHandshake {
-		d.lastHandshakeAt = now
+		assoc.lastHandshakeAt = now
 	}
-	clientBegins := d.stage == stageNone && data[0] == recordHandshake && !x.offer.passive
-	running := d.stage == stageHandshake || d.stage == stageUp
-	lateAlert := d.stage == stageRetired && data[0] == recordAlert
+	clientBegins := assoc.stage == stageNone && data[0] == recordHandshake && !x.offer.passive
+	running := assoc.stage == stageHandshake || assoc.stage == stageUp
+	lateAlert := assoc.stage == stageRetired && data[0] == recordAlert
 	switch {
 	case clientBegins && s.reserveHandshake(from):
 		s.startHandshake(x, from)
-		d.pipe.Push(data, from)
+		assoc.pipe.Push(data, from)
 	case running:
-		if queued := d.pipe.Push(data, from); !queued {
+		if queued := assoc.pipe.Push(data, from); !queued {
 			s.count.badDTLS.Add(1)
 		}
-	case lateAlert && now.Sub(d.alertAt) >= minAlertInterval && d.savedState != nil:
-		d.alertAt = now
+	case lateAlert && now.Sub(assoc.lastAlertAt) >= minAlertInterval && assoc.savedState != nil:
+		assoc.lastAlertAt = now
 		s.wg.Add(1)
-		go s.readAlert(x, d.savedState, append([]byte(nil), data...), from)
+		go s.readAlert(x, assoc.savedState, append([]byte(nil), data...), from)
 	default:
 		s.count.badDTLS.Add(1)
 	}
@@ -159,7 +160,7 @@ func (s *Server) establish(x *Session, p *pipe.Conn[origin], from origin) error 
 	ctx, cancel := context.WithTimeout(context.Background(), handshakeTimeout)
 	defer cancel()
 	if err := conn.HandshakeContext(ctx); err != nil {
-		p.Silence()
+		p.Silence() // the pipe sends nothing more, not even close_notify
 		return errors.Join(err, conn.Close())
 	}
 	state, ok := conn.ConnectionState()
@@ -171,11 +172,11 @@ func (s *Server) establish(x *Session, p *pipe.Conn[origin], from origin) error 
 		return errors.Join(err, conn.Close())
 	}
 	s.mu.Lock()
-	d := &x.dtls
-	d.stage, d.upAt = stageUp, s.cfg.Now()
-	d.conn, d.savedState = conn, &state
-	d.profile = srtp.ProtectionProfile(profile).String()
-	p.OnFarewell(func() { _ = conn.Close() }) // sends close_notify
+	assoc := &x.dtls
+	assoc.stage, assoc.upAt = stageUp, s.cfg.Now()
+	assoc.conn, assoc.savedState = conn, &state
+	assoc.profile = srtp.ProtectionProfile(profile).String()
+	p.OnFarewell(func() { _ = conn.Close() }) // sends close_notify when the session ends
 	closed := x.closed.Load()
 	s.mu.Unlock()
 	if closed {
@@ -242,7 +243,8 @@ func (o *offer) verify(raw [][]byte) error {
 // installKeys creates the SRTP contexts.
 func (x *Session) installKeys(state *dtls.State, profile srtp.ProtectionProfile) error {
 	c := srtp.Config{Profile: profile}
-	if err := c.ExtractSessionKeysFromDTLS(state, x.offer.passive); err != nil {
+	weAreDTLSClient := x.offer.passive
+	if err := c.ExtractSessionKeysFromDTLS(state, weAreDTLSClient); err != nil {
 		return fmt.Errorf("srtp keys: %w", err)
 	}
 	in, err := srtp.CreateContext(c.Keys.RemoteMasterKey, c.Keys.RemoteMasterSalt, profile,
@@ -267,15 +269,15 @@ func (x *Session) installKeys(state *dtls.State, profile srtp.ProtectionProfile)
 func (s *Server) awaitClose(x *Session, conn *dtls.Conn) {
 	defer s.wg.Done()
 	var b [datagramMax]byte
-	for {
+	for { // application data is discarded
 		if _, err := conn.Read(b[:]); err != nil {
-			break // application data isn't used
+			break
 		}
 	}
 	s.mu.RLock()
 	retired := x.dtls.stage == stageRetired
 	s.mu.RUnlock()
-	if !retired {
+	if !retired { // retire closes conn too, but the session goes on
 		s.end(x, "peer_closed")
 	}
 }
@@ -284,13 +286,13 @@ func (s *Server) awaitClose(x *Session, conn *dtls.Conn) {
 // a later alert.
 func (s *Server) retire(x *Session) {
 	s.mu.Lock()
-	d := &x.dtls
-	if d.stage != stageUp {
+	assoc := &x.dtls
+	if assoc.stage != stageUp {
 		s.mu.Unlock()
 		return
 	}
-	conn, p := d.conn, d.pipe
-	d.stage, d.conn, d.pipe = stageRetired, nil, nil
+	conn, p := assoc.conn, assoc.pipe
+	assoc.stage, assoc.conn, assoc.pipe = stageRetired, nil, nil
 	s.mu.Unlock()
 	p.Silence() // or dtls would send close_notify
 	_ = conn.Close()

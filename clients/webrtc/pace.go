@@ -20,29 +20,29 @@ const (
 	backlogWindow    = 1500 * time.Millisecond
 	backlogThreshold = 300 * time.Millisecond // a delay that stays above this for a whole window means that too much is sent
 	initialQueueSize = 64                     // packets
-	maxQueueSize     = 1024                   // the largest key frame that is kept has 700
+	maxQueueSize     = 1024                   // packets; the largest key frame that is kept has 700
 )
 
 // picturePacket is a numbered packet of a picture on its way to a client.
 type picturePacket struct {
-	slot    uint8
-	codec   video.Codec
-	marker  bool
-	isRTX   bool // a retransmission
-	key     bool // part of a key frame
-	seq     uint16
-	time    uint32
-	payload []byte // reused while it is in the queue
+	slot       uint8
+	codec      video.Codec
+	marker     bool
+	isRTX      bool // a retransmission
+	inKeyFrame bool // part of a key frame
+	seq        uint16
+	time       uint32
+	payload    []byte // in the queue, a buffer that later packets reuse
 }
 
 // queue has the packets that wait because the client's link has a limit, so that pictures don't fill a
 // modem's buffer in front of speech. Session.outMu guards it.
 type queue struct {
-	ring      []picturePacket
-	first, n  int
-	octets    int
-	nextSend  time.Time // when the next packet may be sent
-	scheduled bool      // the server's pacer handles it
+	ring         []picturePacket
+	head, length int
+	octets       int
+	nextSend     time.Time // when the next packet may be sent
+	scheduled    bool      // the server's pacer handles it
 
 	// The shortest delay of pictures other than key frames, in this backlogWindow and the last; 0: there were
 	// none.
@@ -50,26 +50,27 @@ type queue struct {
 	windowStart            time.Time
 }
 
-func (q *queue) at(i int) *picturePacket { return &q.ring[(q.first+i)%len(q.ring)] }
+func (q *queue) at(i int) *picturePacket { return &q.ring[(q.head+i)%len(q.ring)] }
 
 // add queues a copy of a packet. A retransmission goes to the front, and only once. It returns false if there
 // is no room.
 func (q *queue) add(e picturePacket) bool {
-	if q.n == len(q.ring) && !q.grow() {
+	if q.length == len(q.ring) && !q.grow() {
 		return false
 	}
-	to := q.n
+	index := q.length
 	if e.isRTX {
-		for i := 0; i < q.n && q.at(i).isRTX; i++ {
+		for i := 0; i < q.length && q.at(i).isRTX; i++ {
 			if o := q.at(i); o.slot == e.slot && o.seq == e.seq {
 				return true
 			}
 		}
-		q.first, to = (q.first+len(q.ring)-1)%len(q.ring), 0
+		q.head = (q.head + len(q.ring) - 1) % len(q.ring) // one step back, to make room at the front
+		index = 0
 	}
-	q.n++
+	q.length++
 	q.octets += len(e.payload)
-	o := q.at(to)
+	o := q.at(index)
 	e.payload = append(o.payload[:0], e.payload...)
 	*o = e
 	return true
@@ -80,35 +81,35 @@ func (q *queue) grow() bool {
 		return false
 	}
 	ring := make([]picturePacket, max(initialQueueSize, 2*len(q.ring)))
-	for i := range q.n {
+	for i := range q.length {
 		ring[i] = *q.at(i)
 	}
-	q.ring, q.first = ring, 0
+	q.ring, q.head = ring, 0
 	return true
 }
 
 func (q *queue) pop() {
 	q.octets -= len(q.at(0).payload)
-	q.first, q.n = (q.first+1)%len(q.ring), q.n-1
+	q.head, q.length = (q.head+1)%len(q.ring), q.length-1
 }
 
 // filter drops all packets for which f is false.
 func (q *queue) filter(f func(*picturePacket) bool) {
 	kept := 0
-	for i := range q.n {
+	for i := range q.length {
 		e := q.at(i)
 		if !f(e) {
 			q.octets -= len(e.payload)
 			continue
 		}
 		o := q.at(kept)
-		*o, *e = *e, *o
+		*o, *e = *e, *o // a swap, so that each entry still has a payload buffer of its own
 		kept++
 	}
-	q.n = kept
+	q.length = kept
 }
 
-// maySend reports whether a packet may be sent now.
+// maySend reports whether a packet may be sent now. A pause earns at most paceBurst of credit.
 func (q *queue) maySend(now time.Time) bool {
 	if earliest := now.Add(-paceBurst); q.nextSend.Before(earliest) {
 		q.nextSend = earliest
@@ -116,7 +117,7 @@ func (q *queue) maySend(now time.Time) bool {
 	return !q.nextSend.After(now)
 }
 
-// noteSent notes that a packet was sent.
+// noteSent delays the next packet by the time that this one takes at the rate (bit/s).
 func (q *queue) noteSent(octets int, rate uint64) {
 	q.nextSend = q.nextSend.Add(time.Duration(uint64(octets) * 8 * uint64(time.Second) / rate))
 }
@@ -147,18 +148,19 @@ func (e *bandwidthEstimator) videoRate() uint64 {
 }
 
 // isPacing reports whether packets may have to wait. Session.outMu is held.
-func (v *VideoSession) isPacing() bool { return v.bandwidth.limit != 0 || v.queue.n > 0 }
+func (v *VideoSession) isPacing() bool { return v.bandwidth.limit != 0 || v.queue.length > 0 }
 
-// admits reports whether a packet may join the queue. A key frame replaces what waits before it. After a lack
-// of room no picture is accepted until the next key frame. Session.outMu is held.
-func (v *VideoSession) admits(slot int, p *video.Packet, newPicture bool) bool {
+// admitToQueue reports whether a packet may join the queue. After the queue was full (awaitsKey), a slot
+// accepts nothing until a key frame. That key frame, or one that would wait too long, replaces the slot's
+// waiting pictures. Session.outMu is held.
+func (v *VideoSession) admitToQueue(slot int, p *video.Packet, newPicture bool) bool {
 	pn := &v.panes[slot]
 	if !newPicture {
 		return !pn.awaitsKey
 	}
 	wait := v.queue.drainTime(v.bandwidth.videoRate())
-	pn.key = p.Codec.Begins(p.Payload) // whether the packet begins a key frame
-	if !pn.key {
+	pn.inKeyFrame = p.Codec.Begins(p.Payload) // whether the packet begins a key frame
+	if !pn.inKeyFrame {
 		if q := &v.queue; q.minDelay == 0 || wait < q.minDelay {
 			q.minDelay = max(wait, 1) // 0 would mean that there was no picture
 		}
@@ -196,7 +198,7 @@ const keepUnfinished, dropEverything = false, true
 // Session.outMu is held.
 func (v *VideoSession) dropQueued(slot int, dropAll bool) {
 	pn := &v.panes[slot]
-	high := pn.sentSeq // the highest number that was sent or stays in the queue
+	highestKept := pn.sentSeq // the highest number that was sent or stays in the queue
 	v.queue.filter(func(e *picturePacket) bool {
 		if int(e.slot) != slot {
 			return true
@@ -206,23 +208,23 @@ func (v *VideoSession) dropQueued(slot int, dropAll bool) {
 		if dropAll || !stillNeeded {
 			return false
 		}
-		if !e.isRTX && int16(e.seq-high) > 0 {
-			high = e.seq
+		if !e.isRTX && int16(e.seq-highestKept) > 0 {
+			highestKept = e.seq
 		}
 		return true
 	})
-	for n := pn.highestSeq; n != high; n-- {
-		// pn.used is a ring of bits for the last sentBits numbers. Once n is given back, its bit stands for
+	for n := pn.highestSeq; n != highestKept; n-- {
+		// usedSeqs is a ring of bits for the last sentBits numbers. Once n is given back, its bit stands for
 		// n-sentBits again, which may have been sent and so counts as used.
-		pn.used[n%sentBits/64] |= 1 << (n % 64)
+		pn.usedSeqs[n%sentBits/64] |= 1 << (n % 64)
 	}
-	pn.highestSeq, pn.started = high, false // the next packet continues the numbering after high
+	pn.highestSeq, pn.offsetsSet = highestKept, false // the next packet continues the numbering after highestKept
 }
 
 // keyFrameQueued reports whether a key frame is already on its way to a slot. Session.outMu is held.
 func (v *VideoSession) keyFrameQueued(slot int) bool {
-	for i := range v.queue.n {
-		if e := v.queue.at(i); e.key && int(e.slot) == slot {
+	for i := range v.queue.length {
+		if e := v.queue.at(i); e.inKeyFrame && int(e.slot) == slot {
 			return true
 		}
 	}
@@ -235,11 +237,12 @@ func (v *VideoSession) sendDue(w *sendBuffers, now time.Time) (sent, failed int,
 	x.outMu.Lock()
 	defer x.outMu.Unlock()
 	if !x.ready {
-		q.n = 0
+		q.length = 0 // the session can no longer send
 	}
-	for q.n > 0 && q.maySend(now) {
+	for q.length > 0 && q.maySend(now) {
 		e := q.at(0)
-		if v.seal(w, videoHeaderRoom+copy(w.plain[videoHeaderRoom:], e.payload), e, now) {
+		payloadEnd := videoHeaderRoom + copy(w.plain[videoHeaderRoom:], e.payload)
+		if added := v.encryptIntoBatch(w, payloadEnd, e, now); added {
 			sent++
 		}
 		q.pop()
@@ -247,18 +250,19 @@ func (v *VideoSession) sendDue(w *sendBuffers, now time.Time) (sent, failed int,
 			failed += w.batch.flush()
 		}
 	}
-	if q.n > 0 {
+	if q.length > 0 {
 		return sent, failed, true
 	}
 	q.scheduled, q.octets = false, 0
 	if v.bandwidth.limit == 0 {
-		q.ring = nil
+		q.ring = nil // free the buffers, since nothing waits without a limit
 	}
 	return sent, failed, false
 }
 
-// starved lists the views that need a key frame because their pictures had no room. Session.outMu is held.
-func (v *VideoSession) starved() (views []*video.View) {
+// viewsNeedingKeyFrame lists the views that need a key frame because their pictures had no room.
+// Session.outMu is held.
+func (v *VideoSession) viewsNeedingKeyFrame() (views []*video.View) {
 	for i := range v.panes {
 		if pn := &v.panes[i]; pn.awaitsKey && pn.screen != nil && v.queue.drainTime(v.bandwidth.videoRate()) < maxQueueDelay {
 			if view := pn.screen.view.Load(); view != nil {
@@ -271,10 +275,10 @@ func (v *VideoSession) starved() (views []*video.View) {
 
 // pacer is the clock for all sessions with waiting packets. It stops when there are none.
 type pacer struct {
-	woken chan struct{}
-	mu    sync.Mutex
-	added []*VideoSession
-	busy  []*VideoSession // for the pacer's goroutine only
+	woken  chan struct{}
+	mu     sync.Mutex
+	added  []*VideoSession
+	active []*VideoSession // for the pacer's goroutine only
 }
 
 func (p *pacer) add(v *VideoSession) {
@@ -306,20 +310,20 @@ func (s *Server) pace(ctx context.Context) {
 func (s *Server) sendAllDue(now time.Time) bool {
 	p := &s.pacer
 	p.mu.Lock()
-	p.busy = append(p.busy, p.added...)
+	p.active = append(p.active, p.added...)
 	clear(p.added)
 	p.added = p.added[:0]
 	p.mu.Unlock()
 	w := s.batches.get()
 	sent, failed := 0, 0
-	p.busy = slices.DeleteFunc(p.busy, func(v *VideoSession) bool {
-		n, lost, more := v.sendDue(w, now)
-		sent, failed = sent+n, failed+lost
+	p.active = slices.DeleteFunc(p.active, func(v *VideoSession) bool {
+		n, refused, more := v.sendDue(w, now)
+		sent, failed = sent+n, failed+refused
 		return !more
 	})
 	failed += w.batch.flush()
 	s.batches.put(w)
 	s.count.pictures.Add(uint64(sent - failed))
 	s.count.sendErrors.Add(uint64(failed))
-	return len(p.busy) > 0
+	return len(p.active) > 0
 }

@@ -187,11 +187,11 @@ func TestAFullQueueWaitsForAKeyFrame(t *testing.T) {
 	for range 130 {
 		link.pushPicture(10, false)
 	}
-	if n := link.video.queue.n; n > maxQueueSize || !link.video.panes[0].awaitsKey {
+	if n := link.video.queue.length; n > maxQueueSize || !link.video.panes[0].awaitsKey {
 		t.Fatalf("%d packets wait", n)
 	}
 	link.advance(time.Minute)
-	if views := link.video.starved(); len(views) != 1 || views[0] != link.view {
+	if views := link.video.viewsNeedingKeyFrame(); len(views) != 1 || views[0] != link.view {
 		t.Errorf("views that need a key frame: %v, want the only view", views)
 	}
 	link.pushPicture(10, false)

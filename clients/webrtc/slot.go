@@ -19,31 +19,31 @@ const (
 	pauseThreshold = 200 * time.Millisecond
 )
 
-// slot is one receive stream of the page. It is always the same RTP stream, whoever talks: sequence numbers
-// without a gap, and timestamps that follow the clock.
+// slot is one fixed RTP stream to the page. The streams of talkers take turns on it. Their packets are
+// renumbered, so that the page sees sequence numbers without a gap, and timestamps that follow the clock.
 type slot struct {
 	ssrc uint32
 	pt   uint8
 	mid  string
 
-	busy  bool
-	gen   uint32 // counts the streams on this slot: a handle with another number is outdated
-	info  voice.Info
-	freed time.Time
+	busy    bool
+	gen     uint32 // counts the streams on this slot: a handle with another number is outdated
+	info    voice.Info
+	freedAt time.Time
 
-	started    bool   // the stream has sent a packet
-	seqOff     uint16 // out = in + seqOff
-	timeOff    uint32
-	inSeq      uint16 // the stream's highest number
-	inTime     uint32
-	arrived    time.Time
+	started    bool      // the stream has sent a packet
+	seqOffset  uint16    // the slot's sequence number = the talker's + seqOffset
+	timeOffset uint32    // the same for timestamps
+	talkerSeq  uint16    // the talker's highest sequence number
+	talkerTS   uint32    // that packet's timestamp
+	arrived    time.Time // when that packet arrived
 	highestSeq uint16    // sent so far
 	sentMask   uint64    // bit i: highestSeq-i was sent
 	highestTS  uint32    // sent so far
 	anchor     time.Time // the moment at which the timestamp was anchorTS
 	anchorTS   uint32
 
-	pack *packer // nil: packets go out as they come
+	pack *packer // joins frames into longer packets for a slow link; nil: packets go out as they come
 
 	packets, octets uint32 // for sender reports
 	reported        uint32 // packets at the last report
@@ -78,7 +78,7 @@ func (t *slot) clock(now time.Time) uint32 {
 // under one key and SSRC that must never happen twice.
 func (t *slot) stamp(p *voice.Packet, now time.Time) (seq uint16, ts uint32, marker, ok bool) {
 	marker = p.Marker
-	switch jump := int16(p.Seq - t.inSeq); {
+	switch jump := int16(p.Seq - t.talkerSeq); {
 	case !t.started:
 		t.begin(p, now)
 		marker = true
@@ -87,9 +87,9 @@ func (t *slot) stamp(p *voice.Packet, now time.Time) (seq uint16, ts uint32, mar
 		marker = true
 	case jump > 0:
 		t.advanceOverPause(p)
-		t.inSeq, t.inTime, t.arrived = p.Seq, p.Time, p.Arrived
+		t.talkerSeq, t.talkerTS, t.arrived = p.Seq, p.Time, p.Arrived
 	}
-	seq, ts = p.Seq+t.seqOff, p.Time+t.timeOff
+	seq, ts = p.Seq+t.seqOffset, p.Time+t.timeOffset
 	if !t.markSent(seq) {
 		return 0, 0, false, false
 	}
@@ -107,35 +107,36 @@ func (t *slot) begin(p *voice.Packet, now time.Time) {
 		frames = uint32(t.pack.maxFrames)
 	}
 	if next := t.highestTS + frames*opusFrame; int32(ts-next) < 0 {
-		ts = next
+		ts = next // never overlap the last packet
 	}
 	t.started = true
-	t.seqOff, t.timeOff = t.highestSeq+1-p.Seq, ts-p.Time
-	t.inSeq, t.inTime, t.arrived = p.Seq, p.Time, p.Arrived
+	t.seqOffset, t.timeOffset = t.highestSeq+1-p.Seq, ts-p.Time
+	t.talkerSeq, t.talkerTS, t.arrived = p.Seq, p.Time, p.Arrived
 }
 
-// advanceOverPause advances the timestamps if the talker's stood still during a pause. If arrival times and
-// timestamps differ, a browser keeps the difference as delay.
+// advanceOverPause adds a pause to the slot's timestamps if the talker's timestamps cover less than half of
+// it. Otherwise a browser would take the packets for late, and keep the difference as delay.
 func (t *slot) advanceOverPause(p *voice.Packet) {
-	wall := p.Arrived.Sub(t.arrived)
-	if wall < pauseThreshold || wall > time.Hour {
+	pause := p.Arrived.Sub(t.arrived)
+	if pause < pauseThreshold || pause > time.Hour {
 		return
 	}
-	passed := uint32(int64(wall) * (opusClock / 1000) / int64(time.Millisecond))
-	if advanced := int32(p.Time - t.inTime); int64(advanced) < int64(passed)/2 {
-		t.timeOff += passed - uint32(advanced)
+	pauseTicks := uint32(int64(pause) * (opusClock / 1000) / int64(time.Millisecond))
+	if talkerTicks := int32(p.Time - t.talkerTS); int64(talkerTicks) < int64(pauseTicks)/2 {
+		t.timeOffset += pauseTicks - uint32(talkerTicks)
 	}
 }
 
 // markSent marks a sequence number as sent. It is false if it was sent already or is too old to tell.
 func (t *slot) markSent(seq uint16) bool {
+	const sentMaskBits = 64
 	ahead := int16(seq - t.highestSeq)
 	switch {
 	case ahead > 0:
 		t.sentMask = t.sentMask<<uint(ahead) | 1
 		t.highestSeq = seq
 		return true
-	case ahead <= -64 || t.sentMask&(1<<uint(-ahead)) != 0:
+	case ahead <= -sentMaskBits || t.sentMask&(1<<uint(-ahead)) != 0:
 		return false
 	}
 	t.sentMask |= 1 << uint(-ahead)
@@ -153,21 +154,21 @@ func lessUrgent(a, b *voice.Info) bool {
 // pickSlot finds a slot for a stream: the one that was free the longest, else the least urgent one if it is less
 // urgent than the new stream. It gives -1 if there is none.
 func pickSlot(slots []slot, info *voice.Info) (index int, stolen bool) {
-	free, least := -1, -1
+	free, leastUrgent := -1, -1
 	for i := range slots {
 		t := &slots[i]
 		switch {
-		case !t.busy && (free < 0 || t.freed.Before(slots[free].freed)):
+		case !t.busy && (free < 0 || t.freedAt.Before(slots[free].freedAt)):
 			free = i
-		case t.busy && (least < 0 || lessUrgent(&t.info, &slots[least].info)):
-			least = i
+		case t.busy && (leastUrgent < 0 || lessUrgent(&t.info, &slots[leastUrgent].info)):
+			leastUrgent = i
 		}
 	}
 	if free >= 0 {
 		return free, false
 	}
-	if least >= 0 && lessUrgent(&slots[least].info, info) {
-		return least, true
+	if leastUrgent >= 0 && lessUrgent(&slots[leastUrgent].info, info) {
+		return leastUrgent, true
 	}
 	return -1, false
 }
@@ -226,7 +227,7 @@ func (k *sink) End(_ voice.Info, handle int) {
 	if t.pack != nil {
 		x.flushPacker(w, t, now)
 	}
-	t.busy, t.info, t.freed = false, voice.Info{}, now
+	t.busy, t.info, t.freedAt = false, voice.Info{}, now
 	x.outMu.Unlock()
 	w.batch.flush()
 	if !x.closed.Load() {

@@ -46,7 +46,7 @@ func (s *Server) newVideoSession(o videoOffer, events VideoEvents) (*VideoSessio
 				transportSeqID: medium.ext[extTransportSeq],
 			}
 			p.highestSeq, p.rtxSeq = firstSeq(), firstSeq()
-			p.time, p.at = uniqueRandom(), s.cfg.Now()
+			p.lastTimestamp, p.lastTimestampAt = uniqueRandom(), s.cfg.Now()
 			p.sentSeq = p.highestSeq
 			v.panes = append(v.panes, p)
 			// Payload type 0 means that the client didn't offer the codec.

@@ -59,7 +59,7 @@ type videoMedium struct {
 // videoOffer is an offer with the details of its m-lines for pictures.
 type videoOffer struct {
 	offer
-	video []videoMedium
+	video []videoMedium // one for each m-line in offer.media
 }
 
 // parseVideoOffer reads a client's offer for pictures. M-lines that receive get a slot each, those that send
@@ -81,11 +81,11 @@ func parseVideoOffer(q VideoOffer) (videoOffer, error) {
 	}
 	allowance := videoAllowance{
 		screens: min(q.Screens, MaxScreens), tracks: min(q.Tracks, MaxTracks), sound: q.Screens > 0,
-		microphone: q.Microphone, vp8: q.preferVP8,
+		microphone: q.Microphone, preferVP8: q.preferVP8,
 	}
 	mids := make(map[string]bool)
 	for _, m := range d.MediaDescriptions {
-		om, v, err := videoLine(m, &allowance)
+		om, v, err := decideVideoLine(m, &allowance)
 		if err != nil {
 			return o, err
 		}
@@ -103,13 +103,14 @@ func parseVideoOffer(q VideoOffer) (videoOffer, error) {
 
 // videoAllowance says what a client may still get.
 type videoAllowance struct {
-	screens, tracks   int
-	sound, microphone bool
-	vp8               bool // rather than H.264
+	screens, tracks   int  // slots on which it watches, and tracks that it sends
+	sound, microphone bool // it may hear a source's sound, and send its own
+	preferVP8         bool // rather than H.264
 }
 
-// videoLine decides about one m-line, and deducts what it grants from the allowance.
-func videoLine(m *sdp.MediaDescription, q *videoAllowance) (offeredMedia, videoMedium, error) {
+// decideVideoLine decides about one m-line, and deducts what it grants from the allowance. An m-line
+// that can't be used is no error: it is returned without accepted set.
+func decideVideoLine(m *sdp.MediaDescription, allowance *videoAllowance) (offeredMedia, videoMedium, error) {
 	om, err := parseMLine(m)
 	if err != nil {
 		return om, videoMedium{}, err
@@ -119,26 +120,26 @@ func videoLine(m *sdp.MediaDescription, q *videoAllowance) (offeredMedia, videoM
 	case !mux || !slices.Equal(m.MediaName.Protos, []string{"UDP", "TLS", "RTP", "SAVPF"}):
 		return om, videoMedium{}, nil
 	case om.kind == "audio":
-		return soundLine(m, om, q), videoMedium{}, nil
+		return soundLine(m, om, allowance), videoMedium{}, nil
 	case om.kind != "video":
 		return om, videoMedium{}, nil
 	}
 	theySend, theyReceive := direction(m)
 	v := videoMedium{ext: extensions(m)}
 	switch {
-	case theyReceive && q.screens > 0:
+	case theyReceive && allowance.screens > 0:
 		v.formats = readFormats(m, rankForViewer)
 		if !v.formats.any() {
 			return om, v, nil
 		}
-		q.screens--
-		om.send = true
-	case theySend && q.tracks > 0:
-		v.formats = readFormats(m, rankForSender).best(q.vp8)
+		allowance.screens--
+		om.send = true // this server sends
+	case theySend && allowance.tracks > 0:
+		v.formats = readFormats(m, rankForSender).best(allowance.preferVP8)
 		if !v.formats.any() {
 			return om, v, nil
 		}
-		q.tracks--
+		allowance.tracks--
 		om.receive = true
 		v.rids = simulcast(m)
 		v.ssrc, v.rtxSSRC = announcedSSRCs(m)
@@ -176,7 +177,8 @@ const (
 	profileHigh444             = "f4"
 )
 
-// rankForViewer prefers high H.264 profiles, since their decoders can show all lower ones.
+// rankForViewer prefers high H.264 profiles, since their decoders can show all lower ones. The exception
+// is High 4:4:4, which ranks last, like an unknown profile. The highest rank wins.
 func rankForViewer(fmtp string) int {
 	return map[string]int{profileBaseline: 1, profileMain: 2, profileHigh444: 0, profileHigh: 4}[profileOf(fmtp)[:2]]
 }
@@ -237,18 +239,20 @@ func readFormats(m *sdp.MediaDescription, rank func(fmtp string) int) formats {
 			f.feedback = append(f.feedback, rest)
 		}
 	}
-	return choose(offered, rank)
+	return chooseFormats(offered, rank)
 }
 
-// choose picks the payload type with the highest rank for each codec, and the RTX type that refers to it (apt).
-func choose(offered map[uint8]*offeredFormat, rank func(string) int) (out formats) {
-	best := [len(out)]int{}
+// chooseFormats picks the payload type with the highest rank for each codec, and the RTX type that refers to
+// it (apt).
+func chooseFormats(offered map[uint8]*offeredFormat, rank func(string) int) (out formats) {
+	const noCodec = video.Codec(0)
+	best := [len(out)]int{}      // the highest score so far, by codec
 	for pt := range uint8(128) { // in order, so that the same offer always has the same answer
 		f := offered[pt]
 		if f == nil {
 			continue
 		}
-		c, score := video.Codec(0), 1
+		c, score := noCodec, 1
 		switch f.name {
 		case "h264/90000":
 			if parameter(f.fmtp, "packetization-mode") == "1" {
@@ -259,7 +263,7 @@ func choose(offered map[uint8]*offeredFormat, rank func(string) int) (out format
 		case "vp8/90000":
 			c = video.VP8
 		}
-		if c != 0 && score > best[c] {
+		if c != noCodec && score > best[c] {
 			best[c], out[c] = score, format{pt: pt, fmtp: f.fmtp, feedback: f.feedback}
 		}
 	}
@@ -297,6 +301,7 @@ func extensions(m *sdp.MediaDescription) map[string]uint8 {
 }
 
 // simulcast reads the layers that the client would send (RFC 8853 §5.1): the first alternative of each.
+// "send q;h,m;~f" gives q, h and f; the tilde marks a paused layer.
 func simulcast(m *sdp.MediaDescription) (rids []string) {
 	value, ok := m.Attribute("simulcast")
 	if !ok {

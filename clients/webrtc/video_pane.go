@@ -26,24 +26,24 @@ type pane struct {
 	formats        formats
 	transportSeqID uint8 // the header extension with transport-wide sequence numbers; 0: none
 
-	screen      *Screen // nil: free
-	started     bool    // the offsets are set
-	fresh       bool    // nothing has come from the source yet
-	awaitsKey   bool    // the queue was full: nothing is sent until the next key frame
-	pictureTime uint32  // the view's timestamp of the last picture
-	key         bool    // the last picture is a key frame; known only while packets wait
-	seqOffset   uint16  // the slot's sequence number = the view's + seqOffset
-	firstSeq    uint16  // the slot's first number with this offset
-	timeOffset  uint32  // like seqOffset, for timestamps
+	screen            *Screen // nil: free
+	offsetsSet        bool    // the offsets are set
+	awaitsFirstPacket bool    // nothing has come from the source yet
+	awaitsKey         bool    // the queue was full: nothing is sent until the next key frame
+	pictureTime       uint32  // the view's timestamp of the last picture
+	inKeyFrame        bool    // the last picture is a key frame; known only while packets wait
+	seqOffset         uint16  // the slot's sequence number = the view's + seqOffset
+	firstSeq          uint16  // the slot's first number with this offset
+	timeOffset        uint32  // like seqOffset, for timestamps
 
-	highestSeq uint16 // the highest number that was assigned
-	sentSeq    uint16 // the highest number that was sent, and the timestamp of its picture
-	sentTime   uint32
-	midPicture bool                  // more packets of that picture follow
-	used       [sentBits / 64]uint64 // a bit for each of the last sequence numbers
-	rtxSeq     uint16
-	time       uint32    // the last timestamp
-	at         time.Time // when that was assigned
+	highestSeq      uint16 // the highest number that was assigned
+	sentSeq         uint16 // the highest number that was sent, and the timestamp of its picture
+	sentTime        uint32
+	midPicture      bool                  // more packets of that picture follow
+	usedSeqs        [sentBits / 64]uint64 // a bit for each of the last sequence numbers
+	rtxSeq          uint16
+	lastTimestamp   uint32    // the last timestamp
+	lastTimestampAt time.Time // when that was assigned
 
 	packets, octets, reported uint32 // for sender reports; reported is packets at the last one
 	rate                      rateMeter
@@ -51,19 +51,20 @@ type pane struct {
 
 // stamp gives a packet the slot's sequence number and timestamp. If isRTX is true, the packet was sent before
 // and may go only as a retransmission: under one key and SSRC no number is ever used twice.
+// ok is false if the packet is too old to be numbered.
 func (p *pane) stamp(t *video.Target, now time.Time) (seq uint16, ts uint32, isRTX, ok bool) {
 	seq = t.Seq + p.seqOffset
 	gap := int16(seq - p.highestSeq)
-	if !p.started || gap > maxSeqGap {
+	if !p.offsetsSet || gap > maxSeqGap { // set the offsets so that this packet continues the slot's numbering
 		next := p.highestSeq + 1
-		if p.started {
+		if p.offsetsSet {
 			next++ // leave a gap of one packet
 		}
-		p.started = true
+		p.offsetsSet = true
 		p.firstSeq = next
 		p.seqOffset = next - t.Seq
-		elapsed := max(p.clock(now)-p.time, 1) // ticks since the last packet
-		p.timeOffset = p.time + elapsed - t.Time
+		elapsed := max(p.clock(now)-p.lastTimestamp, 1) // ticks since the last packet
+		p.timeOffset = p.lastTimestamp + elapsed - t.Time
 		seq, gap = next, int16(next-p.highestSeq)
 	}
 	if p.highestSeq-p.firstSeq > 1<<15 {
@@ -75,21 +76,21 @@ func (p *pane) stamp(t *video.Target, now time.Time) (seq uint16, ts uint32, isR
 	switch {
 	case gap > 0:
 		for n := p.highestSeq + 1; n != seq; n++ {
-			p.used[n%sentBits/64] &^= 1 << (n % 64) // skipped numbers stay free for late packets
+			p.usedSeqs[n%sentBits/64] &^= 1 << (n % 64) // skipped numbers stay free for late packets
 		}
-		p.highestSeq, p.time, p.at = seq, ts, now
+		p.highestSeq, p.lastTimestamp, p.lastTimestampAt = seq, ts, now
 	case tooOld, beforeOffset: // the packet could get another packet's number
 		return 0, 0, false, false
-	default:
-		isRTX = p.used[seq%sentBits/64]&(1<<(seq%64)) != 0
+	default: // a late packet, or a repeated one
+		isRTX = p.usedSeqs[seq%sentBits/64]&(1<<(seq%64)) != 0
 	}
-	p.used[seq%sentBits/64] |= 1 << (seq % 64)
+	p.usedSeqs[seq%sentBits/64] |= 1 << (seq % 64)
 	return seq, ts, isRTX, true
 }
 
 // clock gives the timestamp for a moment after the last packet.
 func (p *pane) clock(now time.Time) uint32 {
-	return p.time + uint32(now.Sub(p.at).Milliseconds()*(video.ClockRate/1000))
+	return p.lastTimestamp + uint32(now.Sub(p.lastTimestampAt).Milliseconds()*(video.ClockRate/1000))
 }
 
 // Viewer is told what happens to a source on a slot. Its methods are called one at a time and must not block.
@@ -143,7 +144,7 @@ func (k *Screen) Begin(video.Info) (handle int, ok bool) {
 	}
 	p := &k.owner.panes[k.slot]
 	k.owner.dropQueued(k.slot, dropEverything)
-	p.screen, p.fresh, p.awaitsKey = k, true, false
+	p.screen, p.awaitsFirstPacket, p.awaitsKey = k, true, false
 	return k.slot, true
 }
 
@@ -183,7 +184,7 @@ func (o *videoOutlet) Deliver(p *video.Packet, to []video.Target) {
 	var sent, failed int
 	for i := range to {
 		k, ok := to[i].Sink.(*Screen)
-		if !ok || !k.owner.protect(w, p, n, &to[i], k, now) {
+		if !ok || !k.owner.batchOrQueue(w, p, n, &to[i], k, now) {
 			continue
 		}
 		sent++
@@ -199,84 +200,84 @@ func (o *videoOutlet) Deliver(p *video.Packet, to []video.Target) {
 	}
 }
 
-// protect adds a client's packet to the batch, or queues it. w.plain[:n] has room for the headers, then the
-// payload.
-func (v *VideoSession) protect(w *sendBuffers, p *video.Packet, n int, t *video.Target, k *Screen, now time.Time) bool {
-	x, c := v.session, &v.session.server.count
+// batchOrQueue adds a client's packet to the batch, queues it for the pacer, or drops it. It returns true
+// only in the first case. w.plain[:payloadEnd] has room for the headers, then the payload.
+func (v *VideoSession) batchOrQueue(w *sendBuffers, p *video.Packet, payloadEnd int, t *video.Target, screen *Screen, now time.Time) bool {
+	x, counts := v.session, &v.session.server.count
 	x.outMu.Lock()
 	defer x.outMu.Unlock()
-	pn := &v.panes[k.slot]
-	if pn.screen != k {
-		c.stale.Add(1)
+	pn := &v.panes[screen.slot]
+	if pn.screen != screen { // the slot no longer shows this source
+		counts.stale.Add(1)
 		return false
 	}
 	if !x.ready || !x.connected.Load() {
-		c.early.Add(1)
+		counts.early.Add(1)
 		return false
 	}
 	f := pn.formats.of(p.Codec)
 	if f.pt == 0 { // the client can't show this codec
 		return false
 	}
-	newPicture := pn.fresh || int32(t.Time-pn.pictureTime) > 0
+	newPicture := pn.awaitsFirstPacket || int32(t.Time-pn.pictureTime) > 0
 	if newPicture {
-		pn.fresh, pn.pictureTime = false, t.Time
+		pn.awaitsFirstPacket, pn.pictureTime = false, t.Time
 	}
-	pacing := v.isPacing()
-	if (pacing || pn.awaitsKey) && !v.admits(k.slot, p, newPicture) {
+	pacing := v.isPacing() // the client's link is congested, so packets may have to wait
+	if (pacing || pn.awaitsKey) && !v.admitToQueue(screen.slot, p, newPicture) {
 		return false
 	}
 	seq, ts, isRTX, ok := pn.stamp(t, now)
 	if !ok || (isRTX && f.rtxPT == 0) {
-		c.duplicate.Add(1)
+		counts.duplicate.Add(1)
 		return false
 	}
-	e := picturePacket{
-		slot: uint8(k.slot), codec: p.Codec, marker: p.Marker, isRTX: isRTX, key: pn.key && !isRTX, seq: seq, time: ts,
+	packet := picturePacket{
+		slot: uint8(screen.slot), codec: p.Codec, marker: p.Marker, isRTX: isRTX, inKeyFrame: pn.inKeyFrame && !isRTX, seq: seq, time: ts,
 	}
-	if pacing && (v.queue.n > 0 || !v.queue.maySend(now)) {
-		e.payload = p.Payload
-		v.enqueue(e)
+	if pacing && (v.queue.length > 0 || !v.queue.maySend(now)) {
+		packet.payload = p.Payload
+		v.enqueue(packet)
 		return false
 	}
-	return v.seal(w, n, &e, now)
+	return v.encryptIntoBatch(w, payloadEnd, &packet, now)
 }
 
-// seal encrypts a packet into the batch, to be sent now. It writes the headers backwards from the payload, and
-// from is where the packet begins so far. Session.outMu is held.
-func (v *VideoSession) seal(w *sendBuffers, n int, e *picturePacket, now time.Time) bool {
+// encryptIntoBatch encrypts a packet into the batch, to be sent now. It puts the headers in front of the
+// payload, the innermost first; start is where the packet begins so far. Session.outMu is held.
+func (v *VideoSession) encryptIntoBatch(w *sendBuffers, payloadEnd int, e *picturePacket, now time.Time) bool {
 	x, pn := v.session, &v.panes[e.slot]
 	f := &pn.formats[e.codec]
-	from, pt, ssrc, seq := videoHeaderRoom, f.pt, pn.ssrc, e.seq
+	start, pt, ssrc, seq := videoHeaderRoom, f.pt, pn.ssrc, e.seq
 	if e.isRTX {
-		from -= rtxHeaderSize
-		binary.BigEndian.PutUint16(w.plain[from:], e.seq)
+		start -= rtxHeaderSize
+		binary.BigEndian.PutUint16(w.plain[start:], e.seq)
 		pn.rtxSeq++
 		pt, ssrc, seq = f.rtxPT, pn.rtxSSRC, pn.rtxSeq
 	} else if int16(e.seq-pn.sentSeq) > 0 {
 		pn.sentSeq, pn.sentTime, pn.midPicture = e.seq, e.time, !e.marker
 	}
 	if pn.transportSeqID != 0 {
-		from -= transportSeqSize
-		v.bandwidth.stampTransportSeq(w.plain[from:from+transportSeqSize], pn.transportSeqID, n-from, now)
+		start -= transportSeqSize
+		v.bandwidth.stampTransportSeq(w.plain[start:start+transportSeqSize], pn.transportSeqID, payloadEnd-start, now)
 	}
-	if v.bandwidth.limit != 0 {
-		v.queue.noteSent(n-from, v.bandwidth.videoRate())
+	if rateLimited := v.bandwidth.limit != 0; rateLimited {
+		v.queue.noteSent(payloadEnd-start, v.bandwidth.videoRate())
 	}
-	from -= rtpHeaderSize
-	voice.PutRTPHeader(w.plain[from:from+rtpHeaderSize], pt, e.marker, seq, e.time, ssrc)
+	start -= rtpHeaderSize
+	voice.PutRTPHeader(w.plain[start:start+rtpHeaderSize], pt, e.marker, seq, e.time, ssrc)
 	if pn.transportSeqID != 0 {
-		w.plain[from] |= rtpExtensionBit
+		w.plain[start] |= rtpExtensionBit
 	}
-	out, err := x.outCtx.EncryptRTP(w.batch.next(), w.plain[from:n], &w.header)
+	out, err := x.outCtx.EncryptRTP(w.batch.next(), w.plain[start:payloadEnd], &w.header)
 	if err != nil {
 		x.server.count.sendErrors.Add(1)
 		return false
 	}
 	w.batch.add(len(out), &x.remote)
 	pn.packets++
-	pn.octets += uint32(n - videoHeaderRoom)
-	pn.rate.add(now, n-from)
+	pn.octets += uint32(payloadEnd - videoHeaderRoom)
+	pn.rate.add(now, payloadEnd-start)
 	x.sent++
 	return true
 }

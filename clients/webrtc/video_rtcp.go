@@ -55,7 +55,7 @@ func (v *VideoSession) viewBySSRC(ssrc uint32) (view *video.View, seqOffset, fir
 	v.session.outMu.Lock()
 	defer v.session.outMu.Unlock()
 	for i := range v.panes {
-		if p := &v.panes[i]; p.ssrc == ssrc && p.screen != nil && p.started {
+		if p := &v.panes[i]; p.ssrc == ssrc && p.screen != nil && p.offsetsSet {
 			return p.screen.view.Load(), p.seqOffset, p.firstSeq, p.highestSeq
 		}
 	}
@@ -164,7 +164,7 @@ func (v *VideoSession) sendDueReports(now time.Time) {
 	addSenderReport(e.ssrc, e.clock(now), e.packets, e.octets, &e.reported)
 	limitRaised := v.bandwidth.increase(now)
 	backlogChanged := v.queue.endWindow(now)
-	starved := v.starved() // views whose pictures were dropped from a full queue
+	starved := v.viewsNeedingKeyFrame() // views whose pictures were dropped from a full queue
 	x.outMu.Unlock()
 	blocks := x.uplink.report(now)
 	for _, t := range v.tracks {

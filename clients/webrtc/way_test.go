@@ -174,7 +174,7 @@ func FuzzFeedback(f *testing.F) {
 func TestASlotsNumbersAreUsedOnce(t *testing.T) {
 	random := rand.New(rand.NewPCG(3, 4))
 	now := time.Unix(1000, 0)
-	p := pane{highestSeq: 0x7FF0, time: 1<<32 - 5000, at: now}
+	p := pane{highestSeq: 0x7FF0, lastTimestamp: 1<<32 - 5000, lastTimestampAt: now}
 	used, last := make(map[uint32]bool), p.highestSeq
 	wraps := uint32(0)
 	seq, ts := uint16(0), uint32(0)
@@ -182,7 +182,7 @@ func TestASlotsNumbersAreUsedOnce(t *testing.T) {
 		now = now.Add(2 * time.Millisecond)
 		switch random.IntN(3000) {
 		case 0: // another source
-			p.started, seq, ts = false, uint16(random.Uint32()), random.Uint32()
+			p.offsetsSet, seq, ts = false, uint16(random.Uint32()), random.Uint32()
 		case 1: // a large gap
 			seq += uint16(random.IntN(20000))
 		case 2: // a small gap

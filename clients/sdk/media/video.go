@@ -21,6 +21,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/video"
 )
 
+// Lost packets are asked for with a NACK, and come again on a separate retransmission stream (RTX). The
+// reader is the goroutine of Conn that reads the socket.
+
 const (
 	feedbackEvery = 100 * time.Millisecond
 	keptPackets   = 512 // sent packets kept for each layer, to repeat them
@@ -61,8 +64,8 @@ type Video struct {
 	cfg             VideoConfig
 	conn            *Conn
 	retransmissions atomic.Uint64
-	slots           []slotState // only for the reader
-	arrivals        *twcc.Recorder
+	slots           []slotState    // only for the reader
+	arrivals        *twcc.Recorder // arrival times, for the server's congestion control
 	lastFeedback    time.Time
 
 	mu     sync.Mutex // never locked while Conn.mu is held
@@ -75,11 +78,11 @@ type slotState struct {
 	begun   bool
 	nextSeq uint16
 
-	missing []missing
+	missing []missingPacket
 }
 
-// missing is a packet that the client asks for until it arrives, up to maxNACKs times.
-type missing struct {
+// missingPacket is a packet that the client asks for until it arrives, up to maxNACKs times.
+type missingPacket struct {
 	seq      uint16
 	tries    int
 	lastNACK time.Time
@@ -94,14 +97,15 @@ type sentLayer struct {
 
 type keptPacket struct {
 	video.Packet
-	used bool
+	filled bool
 }
 
 // DialVideo connects a client for pictures and returns when it can send and receive. It fails if ctx ends
 // first.
 func DialVideo(ctx context.Context, cfg VideoConfig, signal Signal) (*Video, error) {
 	cfg.Codec = cmp.Or(cfg.Codec, video.H264)
-	if cfg.Layers < 0 || cfg.Layers > video.MaxLayers || cfg.Screens < 0 || cfg.Screens+cfg.Layers == 0 {
+	outOfRange := cfg.Layers < 0 || cfg.Layers > video.MaxLayers || cfg.Screens < 0
+	if outOfRange || cfg.Screens+cfg.Layers == 0 {
 		return nil, errors.New("media: video: nothing to watch nor to film, or too much")
 	}
 	c, err := open(Config{Slots: 1, Consent: cfg.Consent, Certificate: cfg.Certificate, Drop: cfg.Drop})
@@ -148,7 +152,7 @@ func (v *Video) Send(p *video.Packet) error {
 	l := &v.layers[p.Layer]
 	v.mu.Lock()
 	k := &l.kept[p.Seq%keptPackets]
-	k.Packet, k.used = *p, true
+	k.Packet, k.filled = *p, true
 	k.Payload = append([]byte(nil), p.Payload...)
 	v.mu.Unlock()
 	return v.write(p, l.ssrc, p.Seq, payloadTypeOf(v.cfg.Codec), extRid, p.Payload)
@@ -221,18 +225,18 @@ func (v *Video) handleRTP(plain, data []byte, h *rtp.Header) {
 
 // trackSequence finds gaps and asks for missing packets. It reports whether this packet is new.
 func (v *Video) trackSequence(slot int, seq uint16) bool {
-	p, counts := &v.slots[slot], &v.conn.counts
-	defer v.sendNACKs(p)
-	gap := int16(seq - p.nextSeq)
+	state, counts := &v.slots[slot], &v.conn.counts
+	defer v.sendNACKs(state)
+	gap := int16(seq - state.nextSeq)
 	switch {
-	case !p.begun:
-		p.begun = true
-	case gap < 0: // it was counted as lost
-		i := slices.IndexFunc(p.missing, func(m missing) bool { return m.seq == seq })
+	case !state.begun:
+		state.begun = true
+	case gap < 0: // an earlier packet, which was counted as lost when its gap appeared
+		i := slices.IndexFunc(state.missing, func(m missingPacket) bool { return m.seq == seq })
 		if i < 0 {
 			return false // a repeated packet, or one that came too late
 		}
-		p.missing = slices.Delete(p.missing, i, i+1)
+		state.missing = slices.Delete(state.missing, i, i+1)
 		counts.received.Add(1)
 		counts.lost.Add(minusOne)
 		counts.late.Add(1)
@@ -243,32 +247,32 @@ func (v *Video) trackSequence(slot int, seq uint16) bool {
 			v.AskKeyFrame(slot)
 			break
 		}
-		for m := p.nextSeq; m != seq; m++ {
-			p.missing = append(p.missing, missing{seq: m})
+		for m := state.nextSeq; m != seq; m++ {
+			state.missing = append(state.missing, missingPacket{seq: m})
 		}
 	}
-	p.nextSeq = seq + 1
+	state.nextSeq = seq + 1
 	counts.received.Add(1)
 	return true
 }
 
 // sendNACKs asks for missing packets, each several times (RFC 4585 §6.2.1).
-func (v *Video) sendNACKs(p *slotState) {
-	if len(p.missing) == 0 {
+func (v *Video) sendNACKs(state *slotState) {
+	if len(state.missing) == 0 {
 		return
 	}
 	now := time.Now()
 	var due []uint16
-	for i := range p.missing {
-		if m := &p.missing[i]; now.Sub(m.lastNACK) >= nackEvery {
+	for i := range state.missing {
+		if m := &state.missing[i]; now.Sub(m.lastNACK) >= nackEvery {
 			m.lastNACK, m.tries = now, m.tries+1
 			due = append(due, m.seq)
 		}
 	}
-	p.missing = slices.DeleteFunc(p.missing, func(m missing) bool { return m.tries > maxNACKs })
+	state.missing = slices.DeleteFunc(state.missing, func(m missingPacket) bool { return m.tries > maxNACKs })
 	if len(due) > 0 {
 		v.sendRTCP(&rtcp.TransportLayerNack{
-			SenderSSRC: v.conn.ssrc, MediaSSRC: p.ssrc, Nacks: rtcp.NackPairsFromSequenceNumbers(due),
+			SenderSSRC: v.conn.ssrc, MediaSSRC: state.ssrc, Nacks: rtcp.NackPairsFromSequenceNumbers(due),
 		})
 	}
 }
@@ -335,14 +339,14 @@ func (v *Video) retransmit(l *sentLayer, seq uint16) {
 	v.mu.Lock()
 	k := l.kept[seq%keptPackets]
 	l.rtxSeq++
-	number := l.rtxSeq
+	rtxSeq := l.rtxSeq
 	v.mu.Unlock()
-	if !k.used || k.Seq != seq {
+	if !k.filled || k.Seq != seq {
 		return
 	}
 	v.retransmissions.Add(1)
 	payload := append([]byte{byte(seq >> 8), byte(seq)}, k.Payload...)
-	rtxType := payloadTypeOf(v.cfg.Codec) + 1
+	rtxType := payloadTypeOf(v.cfg.Codec) + 1 // in our offer, the RTX type follows its codec's
 	// The server asks again if it is lost.
-	_ = v.write(&k.Packet, l.rtxSSRC, number, rtxType, extRepairedRid, payload)
+	_ = v.write(&k.Packet, l.rtxSSRC, rtxSeq, rtxType, extRepairedRid, payload)
 }
