@@ -27,23 +27,23 @@ var ErrClosed = errors.New("cluster: closed")
 
 // Node is one node of a site. Safe for concurrent use.
 type Node struct {
-	cfg       Config
-	log       *slog.Logger
-	guard     *store.Guard // watches the free disk space
-	store     *store.Store
-	raftlog   *raftlog.Log
-	wal       io.Closer
-	raft      *raft.Raft
-	transport *gatedTransport
-	machine   *state.Machine
-	fsm       *fsm
-	events    *eventLog
-	pending   chan struct{} // holds one token for each proposal under way
-	started   time.Time
+	cfg            Config
+	log            *slog.Logger
+	guard          *store.Guard // watches the free disk space
+	store          *store.Store
+	raftlog        *raftlog.Log
+	wal            io.Closer // the files below raftlog
+	raft           *raft.Raft
+	transport      *gatedTransport
+	machine        *state.Machine
+	fsm            *fsm
+	events         *eventLog
+	proposalTokens chan struct{} // holds one token for each proposal under way
+	started        time.Time
 
 	clock       hybridClock
 	wall        wallClock
-	tenure      tenure        // ends at each change of leader
+	tenure      tenure        // the present leader's period; its context ends when the leader changes
 	barrierTerm atomic.Uint64 // the term in which everything of earlier terms is known to be applied
 	membership  membership
 	leadership  leadership
@@ -51,8 +51,8 @@ type Node struct {
 	restoring   atomic.Bool // a snapshot is being loaded while the node serves an older state
 
 	shares         shares    // how much of the disk reserve each author has used
-	ballastWarning sync.Once // logs that the ballast file can't be created
-	diskFullErr    error     // set if the node was opened without writing: see openFull
+	ballastWarning sync.Once // for a failure to create the ballast, a file that is deleted when the disk fills
+	diskFullErr    error     // set if the disk was full at the start, so that the node only reads
 
 	closeOnce sync.Once
 	done      chan struct{}
@@ -68,7 +68,7 @@ func Open(ctx context.Context, cfg Config) (*Node, error) {
 		return nil, fmt.Errorf("open node: %w", err)
 	}
 	n := &Node{cfg: cfg, log: cfg.Logger, machine: cfg.machineOrNew(), done: make(chan struct{}), started: cfg.Now(),
-		pending: make(chan struct{}, cfg.MaxPending), guard: store.NewGuard(cfg.Reserve, cfg.Free, cfg.Now)}
+		proposalTokens: make(chan struct{}, cfg.MaxPending), guard: store.NewGuard(cfg.Reserve, cfg.Free, cfg.Now)}
 	n.membership.wake = make(chan struct{}, 1)
 	if err := n.open(ctx); err != nil {
 		return nil, errors.Join(fmt.Errorf("open node: %w", err), n.Close())
@@ -85,24 +85,24 @@ func (n *Node) open(ctx context.Context) error {
 	if err := n.openStore(); err != nil || n.cfg.ReadOnly {
 		return err
 	}
-	logs := filepath.Join(n.cfg.Dir, "log")
-	err := raftlog.CheckTail(logs)
+	logDir := filepath.Join(n.cfg.Dir, "log")
+	err := raftlog.CheckTail(logDir)
 	if err != nil {
 		return fmt.Errorf("%w: log %w", store.ErrDamaged, err)
 	}
-	n.raftlog, n.wal, err = raftlog.Open(raftlog.Options{Dir: logs, Deadline: n.cfg.WriteDeadline,
+	n.raftlog, n.wal, err = raftlog.Open(raftlog.Options{Dir: logDir, Deadline: n.cfg.WriteDeadline,
 		Key: n.cfg.Key, Logger: newHCLog(n.log), Under: n.cfg.wrapLog})
 	if err != nil {
 		return err
 	}
-	if n.hasOutbox() {
+	if n.needsOutbox() {
 		if err := n.openOutbox(); err != nil {
 			return err
 		}
 	}
-	alone, err := n.openRaft()
+	onlyVoter, err := n.openRaft()
 	defer n.raftlog.Forget() // frees the entries that were cached for Raft's start
-	if err != nil || !alone {
+	if err != nil || !onlyVoter {
 		return err
 	}
 	return n.awaitLeadership(ctx)
@@ -148,18 +148,18 @@ func (n *Node) ignoreIfOutdated(err error) error {
 }
 
 // openRaft starts Raft, and reports whether this node is the only voter.
-func (n *Node) openRaft() (alone bool, err error) {
+func (n *Node) openRaft() (onlyVoter bool, err error) {
 	trans := n.cfg.Transport
-	var self *raft.InmemTransport
+	var loopback *raft.InmemTransport
 	if trans == nil {
-		_, self = raft.NewInmemTransport(raft.ServerAddress(n.cfg.NodeID))
-		trans = self
+		_, loopback = raft.NewInmemTransport(raft.ServerAddress(n.cfg.NodeID))
+		trans = loopback
 	}
 	snaps, err := n.openSnapshots()
 	if err != nil {
 		return false, err
 	}
-	toLoad, err := n.catchUp(snaps)
+	toLoad, err := n.catchUp(snaps) // the snapshot that must be loaded into the state, or nil
 	if err != nil {
 		return false, err
 	}
@@ -175,25 +175,26 @@ func (n *Node) openRaft() (alone bool, err error) {
 			return false, err
 		}
 	}
-	voters, others, err := n.voters(snaps, trans)
+	voters, hasOtherNodes, err := n.voters(snaps, trans)
 	if err != nil {
 		return false, err
 	}
-	alone = len(voters) == 1 && voters[0] == raft.ServerID(n.cfg.NodeID)
-	if n.cfg.Transport == nil && others {
+	onlyVoter = len(voters) == 1 && voters[0] == raft.ServerID(n.cfg.NodeID)
+	if n.cfg.Transport == nil && hasOtherNodes {
 		return false, ErrNoTransport
 	}
-	conf := n.cfg.raft(n.cfg.Transport == nil)
+	standalone := n.cfg.Transport == nil
+	conf := n.cfg.raft(standalone)
 	if _, ok := trans.(raft.WithPreVote); !ok {
 		conf.PreVoteDisabled = true
 	}
 	switch {
 	case toLoad == nil: // the state needs no snapshot
-	case alone || n.fsm.Applied() == 0: // there is no old state to serve, or no other node that could lead meanwhile
+	case onlyVoter || n.fsm.Applied() == 0: // there is no old state to serve, or no other node that could lead meanwhile
 		if err := n.restore(snaps, toLoad); err != nil {
 			return false, err
 		}
-	default:
+	default: // serve the old state while the snapshot loads
 		n.restoreLater(snaps, toLoad)
 	}
 	n.transport = newGatedTransport(trans, n.raftlog, n.guard.Check)
@@ -206,19 +207,19 @@ func (n *Node) openRaft() (alone bool, err error) {
 	n.transport.setLastIndexFunc(n.raft.LastIndex)
 	go n.stepDownOnLogFailure()
 	n.followLeaders()
-	if alone && self != nil {
-		n.startElection(self)
+	if onlyVoter && loopback != nil {
+		n.startElection(loopback)
 	}
-	return alone, nil
+	return onlyVoter, nil
 }
 
 // startElection makes a lone node start its election at once, using the message with which a leader hands
 // over. If that fails, the election timeout starts it.
-func (n *Node) startElection(self *raft.InmemTransport) {
-	id, addr := raft.ServerID(n.cfg.NodeID), self.LocalAddr()
-	self.Connect(addr, self)
+func (n *Node) startElection(loopback *raft.InmemTransport) {
+	id, addr := raft.ServerID(n.cfg.NodeID), loopback.LocalAddr()
+	loopback.Connect(addr, loopback)
 	request := &raft.TimeoutNowRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(id), Addr: []byte(addr)}}
-	if err := self.TimeoutNow(id, addr, request, new(raft.TimeoutNowResponse)); err != nil {
+	if err := loopback.TimeoutNow(id, addr, request, new(raft.TimeoutNowResponse)); err != nil {
 		n.log.Warn("standing for election has to wait", "error", err)
 	}
 }
@@ -237,25 +238,27 @@ func (n *Node) openSnapshots() (snapshots, error) {
 
 func (n *Node) bootstrap(snaps raft.SnapshotStore, trans raft.Transport) error {
 	only := raft.Configuration{Servers: []raft.Server{{ID: raft.ServerID(n.cfg.NodeID), Address: trans.LocalAddr()}}}
-	if err := raft.BootstrapCluster(n.cfg.raft(true), n.raftlog, n.raftlog, snaps, trans, only); err != nil {
+	const standalone = true
+	if err := raft.BootstrapCluster(n.cfg.raft(standalone), n.raftlog, n.raftlog, snaps, trans, only); err != nil {
 		return fmt.Errorf("bootstrap: %w", err)
 	}
 	return nil
 }
 
-// voters reads from the log, before Raft runs, which nodes vote and whether there are any besides this one.
-func (n *Node) voters(snaps raft.SnapshotStore, trans raft.Transport) (out []raft.ServerID, others bool, err error) {
-	conf, err := raft.GetConfiguration(n.cfg.raft(true), n.fsm, n.raftlog, n.raftlog, snaps, trans)
+// voters reads from the log, before Raft runs, which nodes vote, and whether the site has any other node.
+func (n *Node) voters(snaps raft.SnapshotStore, trans raft.Transport) (out []raft.ServerID, hasOtherNodes bool, err error) {
+	const standalone = true
+	conf, err := raft.GetConfiguration(n.cfg.raft(standalone), n.fsm, n.raftlog, n.raftlog, snaps, trans)
 	if err != nil {
 		return nil, false, fmt.Errorf("read configuration: %w", err)
 	}
 	for _, s := range conf.Servers {
-		others = others || s.ID != raft.ServerID(n.cfg.NodeID)
+		hasOtherNodes = hasOtherNodes || s.ID != raft.ServerID(n.cfg.NodeID)
 		if s.Suffrage == raft.Voter {
 			out = append(out, s.ID)
 		}
 	}
-	return out, others, nil
+	return out, hasOtherNodes, nil
 }
 
 // alone reports whether the site has no other node, and none is about to join.
@@ -311,7 +314,7 @@ func (n *Node) Run(ctx context.Context) error {
 	}
 	workers.Go(func() { n.releaseMemory(ctx) })
 	n.raiseVersionIfAlone(ctx)
-	stopped := n.fsm.stopped
+	stopped := n.fsm.stopped // closed when the state stops applying commands
 	for {
 		select {
 		case <-ctx.Done():
@@ -319,7 +322,7 @@ func (n *Node) Run(ctx context.Context) error {
 		case <-n.done:
 			return nil
 		case <-n.raftlog.Failed():
-			n.awaitDisk(ctx)
+			n.awaitDisk(ctx) // the only voter waits for its disk, since reopening would block on it
 			return n.raftlog.Err()
 		case <-stopped:
 			if !n.fsm.outdated() {
@@ -364,7 +367,8 @@ func (n *Node) Close() error {
 	var errs []error
 	n.closeOnce.Do(func() {
 		if n.cfg.Peers != nil && n.raft != nil && n.checkServing() == nil {
-			_ = n.Handover(context.Background(), "") // if it fails, the others elect a leader themselves
+			const anyVoter = ""
+			_ = n.Handover(context.Background(), anyVoter) // if it fails, the others elect a leader themselves
 		}
 		close(n.done)
 		if n.raft != nil {

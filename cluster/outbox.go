@@ -19,6 +19,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
+// Only commands of the class Holdable, such as messages and alerts, may wait in the outbox. Before a command
+// is proposed, its files are spread: copied to a majority of the voters.
+
 const (
 	holdAfter  = 2 * time.Second // a message is held after this time without a leader
 	drainEvery = 200 * time.Millisecond
@@ -28,9 +31,9 @@ const (
 
 // outbox stores the commands that this node accepted without a quorum, in the order of their clock stamps.
 type outbox struct {
-	store   *store.Store
-	held    atomic.Int64
-	refused atomic.Uint64
+	store        *store.Store
+	heldCount    atomic.Int64
+	refusedCount atomic.Uint64
 
 	mu       sync.Mutex
 	watchers jobs.Watchers[func(HeldNews)]
@@ -44,16 +47,17 @@ func (n *Node) openOutbox() error {
 	}
 	n.outbox = &outbox{store: s}
 	return s.View(func(tx *store.Tx) error {
-		return tx.Scan(nil, nil, false, func(_, _ []byte) (bool, error) {
-			n.outbox.held.Add(1)
+		const reverse = false
+		return tx.Scan(nil, nil, reverse, func(_, _ []byte) (bool, error) {
+			n.outbox.heldCount.Add(1)
 			return true, nil
 		})
 	})
 }
 
-// hasOutbox tells whether the node needs an outbox. A lone node needs it only if its directory is left
+// needsOutbox tells whether the node needs an outbox. A lone node needs it only if its directory is left
 // from a time when the site had more nodes.
-func (n *Node) hasOutbox() bool {
+func (n *Node) needsOutbox() bool {
 	_, err := os.Stat(filepath.Join(n.cfg.Dir, outboxDir))
 	return n.cfg.Peers != nil || err == nil
 }
@@ -66,7 +70,7 @@ func (n *Node) ProposeOrHold(ctx context.Context, cmd command.Command) (res stat
 		res, err = n.Propose(ctx, cmd)
 		return res, false, err
 	}
-	if n.fsm.outdated() {
+	if n.fsm.outdated() { // this program is older than the site's cluster version
 		return res, true, n.holdOutdated(cmd)
 	}
 	data, err := n.prepare(&cmd)
@@ -79,6 +83,7 @@ func (n *Node) ProposeOrHold(ctx context.Context, cmd command.Command) (res stat
 	if err == nil || fusion.FaultOf(err) != fusion.CutOff {
 		return res, false, err
 	}
+	// The leader or a majority can't be reached, so hold the command.
 	if err := n.checkFilesLocal(cmd); err != nil {
 		return state.Result{}, false, err
 	}
@@ -127,7 +132,7 @@ func (n *Node) hold(cmd command.Command, data []byte) error {
 		return fmt.Errorf("hold: %w", err)
 	}
 	if isNew {
-		n.outbox.held.Add(1)
+		n.outbox.heldCount.Add(1)
 		n.outbox.notify(HeldNews{Command: cmd})
 	}
 	return nil
@@ -135,7 +140,7 @@ func (n *Node) hold(cmd command.Command, data []byte) error {
 
 // checkOutboxSpace returns nil if the outbox has room for another command of this size.
 func (n *Node) checkOutboxSpace(octets int) error {
-	if n.outbox.held.Load() >= maxHeld {
+	if n.outbox.heldCount.Load() >= maxHeld {
 		return fusion.E(fusion.Full, "outbox_full", "%d commands are held already", maxHeld)
 	}
 	return n.guard.Check(2 * octets)
@@ -146,7 +151,7 @@ func (n *Node) Held() int {
 	if n.outbox == nil {
 		return 0
 	}
-	return int(n.outbox.held.Load())
+	return int(n.outbox.heldCount.Load())
 }
 
 // drainOutbox proposes the held commands in the order of the clock whenever there is a leader.
@@ -186,7 +191,7 @@ func (n *Node) drainOnce(ctx context.Context) error {
 			blocked.add(data)
 			continue
 		}
-		if err := n.deliver(ctx, data); errors.Is(err, errFilesWait) {
+		if err := n.proposeHeld(ctx, data); errors.Is(err, errFilesWait) {
 			from, filesErr = append(key, 0), err
 			blocked.add(data)
 			continue
@@ -196,7 +201,7 @@ func (n *Node) drainOnce(ctx context.Context) error {
 		if err := n.outbox.store.Update(func(tx *store.Tx) error { return tx.Delete(key) }); err != nil {
 			return err
 		}
-		n.outbox.held.Add(-1)
+		n.outbox.heldCount.Add(-1)
 	}
 }
 
@@ -233,7 +238,7 @@ func (w blockedSet) blocks(data []byte) bool {
 	return false
 }
 
-// decodeWithFiles decodes a held command and lists its files. It ignores errors, which deliver reports.
+// decodeWithFiles decodes a held command and lists its files. It ignores errors, which proposeHeld reports.
 func decodeWithFiles(data []byte) (cmd command.Command, files []string) {
 	cmd, err := command.Decode(data)
 	if err == nil {
@@ -245,7 +250,8 @@ func decodeWithFiles(data []byte) (cmd command.Command, files []string) {
 // next returns the first held command at or after a key, or a nil key if there is none.
 func (o *outbox) next(from []byte) (key, data []byte, err error) {
 	err = o.store.View(func(tx *store.Tx) error {
-		return tx.Scan(nil, from, false, func(k, v []byte) (bool, error) {
+		const reverse = false
+		return tx.Scan(nil, from, reverse, func(k, v []byte) (bool, error) {
 			key, data = append([]byte(nil), k...), append([]byte(nil), v...)
 			return false, nil
 		})
@@ -272,6 +278,7 @@ func (n *Node) ProposeSaved(ctx context.Context, cmd command.Command) (state.Res
 	return n.route(ctx, data, n.cfg.Hold)
 }
 
+// spreadSaved spreads the files of a command that was accepted earlier. A lost file is only logged.
 func (n *Node) spreadSaved(ctx context.Context, cmd command.Command) error {
 	err := n.spreadFiles(ctx, cmd)
 	if err != nil && fusion.FaultOf(err) == fusion.NotFound {
@@ -281,11 +288,11 @@ func (n *Node) spreadSaved(ctx context.Context, cmd command.Command) error {
 	return err
 }
 
-// deliverFiles copies the files of a held command to a majority of the voters.
-func (n *Node) deliverFiles(ctx context.Context, data []byte) error {
+// spreadHeldFiles copies the files of a held command to a majority of the voters.
+func (n *Node) spreadHeldFiles(ctx context.Context, data []byte) error {
 	cmd, err := command.Decode(data)
 	if err != nil {
-		return nil // deliver reports it
+		return nil // proposeHeld reports it
 	}
 	if err := n.spreadSaved(ctx, cmd); err != nil {
 		return fmt.Errorf("%w: %w", errFilesWait, err)
@@ -299,10 +306,10 @@ func isFinalRefusal(err error) bool {
 	return fault == fusion.BadRequest || fault == fusion.NotAllowed || fault == fusion.Conflict
 }
 
-// deliver proposes one held command. If the site refuses it, that is audited, because the command had been
-// accepted here.
-func (n *Node) deliver(ctx context.Context, data []byte) error {
-	if err := n.deliverFiles(ctx, data); err != nil {
+// proposeHeld proposes one held command. If the site refuses it, that is audited, because the command had
+// been accepted here.
+func (n *Node) proposeHeld(ctx context.Context, data []byte) error {
+	if err := n.spreadHeldFiles(ctx, data); err != nil {
 		return err
 	}
 	res, err := n.route(ctx, data, n.cfg.Hold)
@@ -315,12 +322,13 @@ func (n *Node) deliver(ctx context.Context, data []byte) error {
 	if err == nil {
 		return nil
 	}
+	// The site has refused the command for good; err is the reason.
 	cmd, decodeErr := command.Decode(data)
 	// An alert must not be lost, so a refused one is proposed again with fewer details.
 	if err := n.retryIfAlert(ctx, cmd); err != nil {
 		return err
 	}
-	n.outbox.refused.Add(1)
+	n.outbox.refusedCount.Add(1)
 	if decodeErr == nil {
 		n.outbox.notify(HeldNews{Command: cmd, Refused: fusion.ReasonOf(err)})
 	}

@@ -105,14 +105,14 @@ func (n *Node) applyAt(ctx context.Context, data []byte) (state.Result, uint64, 
 		return state.Result{}, 0, err
 	}
 	select {
-	case n.pending <- struct{}{}:
+	case n.proposalTokens <- struct{}{}:
 	default:
-		return state.Result{}, 0, fusion.E(fusion.Busy, "too_many_pending", "%d proposals are under way", cap(n.pending))
+		return state.Result{}, 0, fusion.E(fusion.Busy, "too_many_pending", "%d proposals are under way", cap(n.proposalTokens))
 	}
 	future := n.raft.Apply(data, enqueueTimeout)
 	settled := make(chan struct{})
 	go func() {
-		defer func() { <-n.pending }()
+		defer func() { <-n.proposalTokens }()
 		defer close(settled)
 		_ = future.Error() // only to wait: the error is read again below
 	}()

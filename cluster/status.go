@@ -57,7 +57,7 @@ func (n *Node) Status() Status {
 	s := Status{
 		NodeID: n.cfg.NodeID, Role: roles[n.raft.State()], Leader: n.Leader(), Epoch: n.Epoch(),
 		LastIndex: n.raft.LastIndex(), Committed: n.raft.CommitIndex(), Applied: n.fsm.Applied(), LastEvent: n.events.latest(),
-		Pending: len(n.pending), Reserve: n.guard.Reserve(), StateSize: n.store.Size(), ClockAhead: n.clock.aheadCount(), ClockJump: n.wall.jumpedWhileRunning(),
+		Pending: len(n.proposalTokens), Reserve: n.guard.Reserve(), StateSize: n.store.Size(), ClockAhead: n.clock.aheadCount(), ClockJump: n.wall.jumpedWhileRunning(),
 	}
 	s.Age, s.Held = n.Age().Milliseconds(), n.Held()
 	s.Version, s.Knows = n.fsm.version.Load(), n.machine.Version()

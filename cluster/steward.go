@@ -17,10 +17,19 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
+// The leader regularly compares the nodes in the record with Raft's configuration. member.Next picks the next
+// action (Deed) that brings them in line, and this file carries it out.
+
+// anyPrevIndex lets Raft change its configuration whatever the index of the last change is.
+const anyPrevIndex = 0
+
+// mostAdvancedVoter, in place of a node's ID, lets Handover choose the next leader.
+const mostAdvancedVoter = ""
+
 const (
 	reconcileEvery      = 500 * time.Millisecond
 	progressTimeout     = 700 * time.Millisecond
-	maxLag              = 256             // a node this many entries behind counts as caught up
+	maxLag              = 256             // a node at most this many entries behind counts as caught up
 	caughtUpFor         = 2 * time.Second // how long it must stay caught up before it votes
 	configChangeTimeout = 10 * time.Second
 )
@@ -39,7 +48,7 @@ type lastAnswer struct {
 	term          uint64 // this node's term when it asked; answers from earlier terms may be outdated
 	answered      bool
 	silentSince   time.Time // zero while it answers
-	lag           uint64
+	lag           uint64    // committed log entries that it lacks
 	lowBattery    bool
 	diskFull      bool          // its disk is at or near its reserve
 	caughtUpSince time.Time     // zero while it lags
@@ -76,7 +85,8 @@ func (n *Node) reconcileNodes(ctx context.Context) {
 // several in a row, because voters are added in pairs.
 func (n *Node) reconcileOnce(ctx context.Context) error {
 	if n.fsm.outdated() || n.restoring.Load() {
-		return n.Handover(ctx, "") // a leader that applies nothing can't answer anybody
+		// This program is too old for the site, or is loading a snapshot. It applies nothing, so it can't answer.
+		return n.Handover(ctx, mostAdvancedVoter)
 	}
 	if err := n.updateOwnAddress(); err != nil {
 		return err
@@ -91,7 +101,7 @@ func (n *Node) reconcileOnce(ctx context.Context) error {
 		site.Ready, site.Low = n.readyNodes(), n.lowBatteryNodes()
 		step := member.Next(site)
 		if step.Deed == member.Nothing {
-			return n.raiseVersion(ctx, site.Servers)
+			return n.raiseVersion(ctx, site.Servers) // to the cluster version that all nodes know
 		}
 		if err := n.carryOut(ctx, site, step); err != nil {
 			return fmt.Errorf("node %s, deed %d: %w", step.Node, step.Deed, err)
@@ -110,7 +120,7 @@ func (n *Node) updateOwnAddress() error {
 	}
 	for _, s := range f.Configuration().Servers {
 		if s.ID == raft.ServerID(n.cfg.NodeID) && s.Suffrage == raft.Voter && s.Address != want {
-			return n.raft.AddVoter(s.ID, want, 0, configChangeTimeout).Error()
+			return n.raft.AddVoter(s.ID, want, anyPrevIndex, configChangeTimeout).Error()
 		}
 	}
 	return nil
@@ -143,10 +153,10 @@ func (n *Node) pollProgress(ctx context.Context, servers []member.Server) {
 			continue
 		}
 		polls.Go(func() {
-			last, term := n.raft.CommitIndex(), n.raft.CurrentTerm()
+			committed, term := n.raft.CommitIndex(), n.raft.CurrentTerm()
 			p, err := n.cfg.Peers.Progress(ctx, v.ID, v.Address)
 			n.membership.recordAnswer(v.ID, lastAnswer{
-				term: term, answered: err == nil, lag: last - min(p.Last, last), lowBattery: p.Low, diskFull: p.Full,
+				term: term, answered: err == nil, lag: committed - min(p.Last, committed), lowBattery: p.Low, diskFull: p.Full,
 				maxVersion: p.Knows, fsync: time.Duration(p.Fsync) * time.Microsecond, appends: p.Appends,
 			}, n.cfg.Now())
 		})
@@ -209,13 +219,13 @@ func (n *Node) carryOut(ctx context.Context, site member.Site, step member.Step)
 	case member.Promote:
 		for _, v := range site.Servers {
 			if v.ID == step.Node {
-				return n.raft.AddVoter(id, serverAddress(v.ID, v.Address), 0, configChangeTimeout).Error()
+				return n.raft.AddVoter(id, serverAddress(v.ID, v.Address), anyPrevIndex, configChangeTimeout).Error()
 			}
 		}
 	case member.Demote:
-		return n.raft.DemoteVoter(id, 0, configChangeTimeout).Error()
+		return n.raft.DemoteVoter(id, anyPrevIndex, configChangeTimeout).Error()
 	case member.Drop:
-		return n.raft.RemoveServer(id, 0, configChangeTimeout).Error()
+		return n.raft.RemoveServer(id, anyPrevIndex, configChangeTimeout).Error()
 	case member.Record:
 		return n.recordNode(ctx, site, step)
 	case member.HandOver:
@@ -236,7 +246,8 @@ func (n *Node) addNode(site member.Site, id string) error {
 	}
 	for _, node := range site.Nodes {
 		if node.ID == id {
-			return n.raft.AddNonvoter(raft.ServerID(id), serverAddress(id, node.Address), 0, configChangeTimeout).Error()
+			address := serverAddress(id, node.Address)
+			return n.raft.AddNonvoter(raft.ServerID(id), address, anyPrevIndex, configChangeTimeout).Error()
 		}
 	}
 	return nil
@@ -274,7 +285,7 @@ func (n *Node) Handover(_ context.Context, to string) error {
 			return n.handoverError(n.raft.LeadershipTransferToServer(s.ID, s.Address))
 		}
 	}
-	if to != "" {
+	if to != mostAdvancedVoter {
 		return fusion.E(fusion.NotFound, "node_unknown", "no node %q in the site", to)
 	}
 	if voters < 2 {

@@ -95,7 +95,7 @@ func (k *Keeper) Serve(ctx context.Context, l net.Listener) error { return k.ser
 func (k *Keeper) Run(ctx context.Context) error {
 	var running sync.WaitGroup
 	running.Go(func() { k.watchPeers(ctx) })
-	running.Go(func() { k.survey(ctx) })
+	running.Go(func() { k.runSurveys(ctx) })
 	for range workers {
 		running.Go(func() { k.work(ctx) })
 	}

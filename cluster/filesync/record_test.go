@@ -26,7 +26,7 @@ func TestTheFilesOfAnEventsObjectAreFetchedAtOnce(t *testing.T) {
 	} {
 		n := newSite(t, t.TempDir(), 1, false).nodes[0]
 		n.Follow(emptyRecord{}, state.Event{Data: x.object})
-		if got := n.want.list[name]; got == nil || got.Worth != x.want {
+		if got := n.want.byName[name]; got == nil || got.Worth != x.want {
 			t.Errorf("%T: %+v", x.object, got)
 		}
 	}

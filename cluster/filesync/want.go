@@ -24,7 +24,7 @@ const (
 
 // wantList is the list of files that this node lacks. Guarded by Keeper.mu.
 type wantList struct {
-	list        map[string]*wantedFile
+	byName      map[string]*wantedFile
 	surveys     int // number of surveys that have begun
 	peerReturns int // how often a silent node has begun to answer
 	overflow    int // missing files that don't fit the list
@@ -34,13 +34,13 @@ type wantList struct {
 }
 
 type wantedFile struct {
-	name string
-	Worth
-	survey   int // the last survey that had begun when it was added
-	fetching bool
-	retryAt  time.Time // not before this time
-	backoff  time.Duration
-	nowhere  bool // no answering node has it
+	name          string
+	Worth             // its importance: urgent files first, then those flagged to be kept, then the newest
+	addedInSurvey int // the last survey that had begun when it was added
+	fetching      bool
+	retryAt       time.Time // not before this time
+	backoff       time.Duration
+	nowhere       bool // no answering node has it
 }
 
 // Stats says how complete this node's files are.
@@ -66,9 +66,9 @@ func (k *Keeper) Stats() Stats {
 	}
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	s := Stats{Lacking: len(k.want.list) + k.want.overflow, Fetched: k.want.fetched, Failed: k.want.failed, Why: k.want.lastError, Silent: silent,
+	s := Stats{Lacking: len(k.want.byName) + k.want.overflow, Fetched: k.want.fetched, Failed: k.want.failed, Why: k.want.lastError, Silent: silent,
 		Sent: k.client.pushed.Load() + k.server.octetsSent.Load(), Came: k.client.fetched.Load() + k.server.octetsReceived.Load(), Refused: k.server.badFrames.Load()}
-	for _, w := range k.want.list {
+	for _, w := range k.want.byName {
 		if w.nowhere {
 			s.Nowhere++
 		}
@@ -90,26 +90,26 @@ func (k *Keeper) Want(name string, worth Worth) {
 // add puts a file on the list. If the list is full, the least important file is only counted, and a later
 // survey adds it. The caller holds k.mu.
 func (k *Keeper) add(name string, worth Worth) {
-	if k.want.list == nil {
-		k.want.list = make(map[string]*wantedFile)
+	if k.want.byName == nil {
+		k.want.byName = make(map[string]*wantedFile)
 	}
-	if w := k.want.list[name]; w != nil {
+	if w := k.want.byName[name]; w != nil {
 		w.raiseWorth(worth)
 		w.retryAt, w.backoff = time.Time{}, 0
 		return
 	}
-	w := &wantedFile{name: name, Worth: worth, survey: k.want.surveys}
-	k.want.list[name] = w
-	if len(k.want.list) <= maxWanted {
+	w := &wantedFile{name: name, Worth: worth, addedInSurvey: k.want.surveys}
+	k.want.byName[name] = w
+	if len(k.want.byName) <= maxWanted {
 		return
 	}
 	least := w
-	for _, x := range k.want.list {
-		if !x.fetching && byKeepOrder(least, x) < 0 {
+	for _, x := range k.want.byName {
+		if !x.fetching && byPlaceOnFullList(least, x) < 0 {
 			least = x
 		}
 	}
-	delete(k.want.list, least.name)
+	delete(k.want.byName, least.name)
 	k.want.overflow++
 }
 
@@ -118,15 +118,15 @@ func (k *Keeper) wakeUp() { jobs.Poke(k.wake) }
 // retryNow makes all postponed files due at once, because a node has returned. k.mu is held.
 func (k *Keeper) retryNow() {
 	k.want.peerReturns++
-	for _, w := range k.want.list {
+	for _, w := range k.want.byName {
 		w.retryAt, w.backoff = time.Time{}, 0
 	}
 	k.wakeUp()
 }
 
-// survey compares the files that the state names with those on the disk: at the start, regularly, and when a
-// full list is done.
-func (k *Keeper) survey(ctx context.Context) {
+// runSurveys compares the files that the state names with those on the disk: at the start, regularly, and
+// when a list that had overflowed has been emptied.
+func (k *Keeper) runSurveys(ctx context.Context) {
 	for ctx.Err() == nil {
 		if err := k.surveyOnce(); err != nil {
 			k.cfg.Log.WarnContext(ctx, "what the record names cannot be compared with the files", "error", err)
@@ -176,24 +176,24 @@ func (k *Keeper) applySurvey(lacking []string) error {
 			return err
 		}
 		if _, arrived := k.store.Has(name); referenced && !arrived {
-			files = append(files, &wantedFile{name: name, Worth: w, survey: k.want.surveys})
+			files = append(files, &wantedFile{name: name, Worth: w, addedInSurvey: k.want.surveys})
 		}
 	}
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	list := make(map[string]*wantedFile)
-	for name, w := range k.want.list {
-		if w.fetching || w.survey == k.want.surveys { // the survey may have missed a file that was added meanwhile
+	for name, w := range k.want.byName {
+		if w.fetching || w.addedInSurvey == k.want.surveys { // the survey may have missed a file that was added meanwhile
 			list[name] = w
 		}
 	}
 	for i, w := range files {
-		if old := k.want.list[w.name]; old != nil {
+		if old := k.want.byName[w.name]; old != nil {
 			old.raiseWorth(w.Worth)
 			files[i] = old
 		}
 	}
-	slices.SortFunc(files, byKeepOrder)
+	slices.SortFunc(files, byPlaceOnFullList)
 	k.want.overflow = 0
 	for _, w := range files {
 		switch {
@@ -204,7 +204,7 @@ func (k *Keeper) applySurvey(lacking []string) error {
 			k.want.overflow++
 		}
 	}
-	k.want.list = list
+	k.want.byName = list
 	k.wakeUp()
 	return nil
 }
@@ -230,8 +230,9 @@ func byImportance(a, b Worth) int {
 	return cmp.Or(trueFirst(a.Urgent, b.Urgent), trueFirst(a.Keep, b.Keep), cmp.Compare(b.At, a.At))
 }
 
-// byKeepOrder sorts first the files that stay on a full list: the most important of those that some node has.
-func byKeepOrder(a, b *wantedFile) int {
+// byPlaceOnFullList decides which files stay on a full list. It sorts them by importance, but puts those that
+// no answering node has last.
+func byPlaceOnFullList(a, b *wantedFile) int {
 	if a.nowhere != b.nowhere {
 		if b.nowhere {
 			return -1
@@ -241,15 +242,15 @@ func byKeepOrder(a, b *wantedFile) int {
 	return cmp.Or(byImportance(a.Worth, b.Worth), cmp.Compare(a.name, b.name))
 }
 
-// next returns the most important file that is due, and others that may follow and can be located with the
-// same request. If none is due, it returns how long to wait.
-func (k *Keeper) next() (w *wantedFile, others []string, wait time.Duration) {
+// next returns the most important file that is due, and the names of the next ones, so that one request
+// can locate them all. If none is due, it returns how long to wait.
+func (k *Keeper) next() (w *wantedFile, upcoming []string, wait time.Duration) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	now := k.cfg.Now()
 	var due []*wantedFile
 	wait = surveyEvery
-	for _, c := range k.want.list {
+	for _, c := range k.want.byName {
 		switch {
 		case c.fetching:
 		case c.retryAt.After(now):
@@ -265,10 +266,10 @@ func (k *Keeper) next() (w *wantedFile, others []string, wait time.Duration) {
 		return cmp.Or(byImportance(a.Worth, b.Worth), cmp.Compare(a.name, b.name))
 	})
 	for _, c := range due[1:min(len(due), locateBatch)] {
-		others = append(others, c.name)
+		upcoming = append(upcoming, c.name)
 	}
 	due[0].fetching = true
-	return due[0], others, 0
+	return due[0], upcoming, 0
 }
 
 // work fetches one file after the other.
@@ -293,17 +294,17 @@ func (k *Keeper) work(ctx context.Context) {
 }
 
 // fetchOne fetches a file from the first node that delivers it. Files that nobody has are postponed,
-// including those among the others.
-func (k *Keeper) fetchOne(ctx context.Context, w *wantedFile, others []string) {
+// including the upcoming ones, which are only located here.
+func (k *Keeper) fetchOne(ctx context.Context, w *wantedFile, upcoming []string) {
 	err := error(fusion.E(fusion.Conflict, "file_here", "")) // the result if the file has arrived meanwhile
 	nowhere := false
 	k.mu.Lock()
 	// If a node comes back after this point, locate may miss it. No file is postponed in that case.
-	peerReturns := k.want.peerReturns
+	returnsBefore := k.want.peerReturns
 	k.mu.Unlock()
 	if _, here := k.store.Has(w.name); !here {
-		found := k.locate(ctx, append([]string{w.name}, others...))
-		k.postponeNotFound(others, found, peerReturns)
+		found := k.locate(ctx, append([]string{w.name}, upcoming...))
+		k.postponeNotFound(upcoming, found, returnsBefore)
 		err = fusion.E(fusion.NotFound, "file_nowhere", "no node that answers has %s", w.name)
 		nowhere = len(found[w.name]) == 0
 		const background = true
@@ -319,17 +320,17 @@ func (k *Keeper) fetchOne(ctx context.Context, w *wantedFile, others []string) {
 		w.fetching = false
 		return
 	}
-	k.recordAttempt(ctx, w, peerReturns, nowhere, err)
+	k.recordAttempt(ctx, w, returnsBefore, nowhere, err)
 }
 
-func (k *Keeper) postponeNotFound(others []string, found map[string][]Peer, peerReturns int) {
+func (k *Keeper) postponeNotFound(upcoming []string, found map[string][]Peer, returnsBefore int) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if peerReturns != k.want.peerReturns {
+	if returnsBefore != k.want.peerReturns {
 		return
 	}
-	for _, name := range others {
-		if w := k.want.list[name]; w != nil && !w.fetching && len(found[name]) == 0 {
+	for _, name := range upcoming {
+		if w := k.want.byName[name]; w != nil && !w.fetching && len(found[name]) == 0 {
 			const nowhere = true
 			w.postpone(k.cfg.Now(), nowhere)
 		}
@@ -344,30 +345,30 @@ func (w *wantedFile) postpone(now time.Time, nowhere bool) {
 }
 
 // recordAttempt records the result of an attempt.
-func (k *Keeper) recordAttempt(ctx context.Context, w *wantedFile, peerReturns int, nowhere bool, err error) {
+func (k *Keeper) recordAttempt(ctx context.Context, w *wantedFile, returnsBefore int, nowhere bool, err error) {
 	_, referenced, lookupErr := k.cfg.Record.Worth(w.name)
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	w.fetching = false
 	switch reason := fusion.ReasonOf(err); {
 	case err == nil, reason == "file_here":
-		delete(k.want.list, w.name)
+		delete(k.want.byName, w.name)
 		if err == nil {
 			k.want.fetched++
 			k.want.lastError = ""
 		}
 	case lookupErr == nil && !referenced: // retention has deleted it meanwhile
-		delete(k.want.list, w.name)
-	case nowhere && peerReturns != k.want.peerReturns: // a node came back meanwhile, so try again at once
+		delete(k.want.byName, w.name)
+	case nowhere && returnsBefore != k.want.peerReturns: // a node came back meanwhile, so try again at once
 	default:
 		w.postpone(k.cfg.Now(), nowhere)
-		if reason != "file_busy" && !nowhere {
+		if reason != "file_busy" && !nowhere { // busy: another transfer is bringing the file
 			k.want.failed++
 			k.want.lastError = err.Error()
 			k.cfg.Log.WarnContext(ctx, "a file was not fetched", "file", w.name, "error", err)
 		}
 	}
-	if len(k.want.list) == 0 && k.want.overflow > 0 {
+	if len(k.want.byName) == 0 && k.want.overflow > 0 {
 		k.want.overflow = 0
 		k.Survey() // adds the files that didn't fit the list
 	}

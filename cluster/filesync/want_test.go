@@ -20,8 +20,8 @@ func TestUrgentFileGoesFirstOnAFullList(t *testing.T) {
 			t.Fatalf("%s: %+v goes first", when, w)
 		}
 		w.fetching = false
-		if s := n.Stats(); len(n.want.list) != maxWanted || s.Lacking != maxWanted+7 {
-			t.Errorf("%s: %d on the list, %d lacking", when, len(n.want.list), s.Lacking)
+		if s := n.Stats(); len(n.want.byName) != maxWanted || s.Lacking != maxWanted+7 {
+			t.Errorf("%s: %d on the list, %d lacking", when, len(n.want.byName), s.Lacking)
 		}
 	}
 	n.Want(urgent, Worth{Urgent: true, At: 1})
@@ -34,11 +34,11 @@ func TestUrgentFileGoesFirstOnAFullList(t *testing.T) {
 	}
 	expect("after a survey")
 	// On a full list, even a routine file displaces those that no node has.
-	for _, w := range n.want.list {
+	for _, w := range n.want.byName {
 		w.nowhere = true
 	}
 	n.Want(routine, Worth{At: 1 << 40})
-	if n.want.list[routine] == nil {
+	if n.want.byName[routine] == nil {
 		t.Error("the routine file isn't on the list")
 	}
 }
@@ -51,10 +51,10 @@ func TestSurveyKeepsFilesThatAreWantedMeanwhile(t *testing.T) {
 		t.Fatal(err)
 	}
 	n.Want(name, Worth{})
-	if err := n.applySurvey(nil); err != nil || n.want.list[name] == nil {
+	if err := n.applySurvey(nil); err != nil || n.want.byName[name] == nil {
 		t.Error("the survey dropped a file that was wanted while it ran", err)
 	}
-	if err := n.surveyOnce(); err != nil || n.want.list[name] != nil {
+	if err := n.surveyOnce(); err != nil || n.want.byName[name] != nil {
 		t.Error("the next survey kept a file that isn't in the record", err)
 	}
 }

@@ -13,23 +13,23 @@ import (
 // the arbiter; an epoch numbers an arbiter's period. It is safe for concurrent use.
 type Link struct {
 	cfg      Config
-	topics   map[string]Handler // don't change after Run
-	handlers []Handler          // in the order of registration
-	routes   atomic.Pointer[map[string]route]
+	topics   map[string]Handler               // don't change after Run
+	handlers []Handler                        // in the order of registration
+	routes   atomic.Pointer[map[string]route] // how each node is reached: directly, or through a third one
 
 	mu              sync.Mutex
-	peers           map[string]*peer
+	peers           map[string]*peer // the other nodes of this site, by ID
 	arbiter         Arbiter
 	leaderlessSince time.Time // since when there is no leader; zero while there is one
-	outdatedSince   time.Time // since when a heard node follows a later epoch than this one; zero if none does
-	term            uint64    // this node's term when it was last checked
-	leads           bool
-	followedEpoch   uint64 // the epoch of the arbiter that this node followed last
+	outdatedSince   time.Time // since when another node reports a later epoch than ours; zero if none does
+	term            uint64    // this node's Raft term when it was last checked
+	leads           bool      // whether this node was the Raft leader then
+	followedEpoch   uint64    // the epoch of the arbiter that this node followed last
 	startedAt       time.Time
 	bootID          uint64 // random; lets the receivers of heartbeats notice a restart
-	beats           uint64 // heartbeats sent so far
+	beatsSent       uint64 // heartbeats sent so far
 
-	inbox   inbox
+	inbox   inbox         // what waits to be passed to the handlers
 	strayed atomic.Uint64 // frames that were unreadable or couldn't be delivered
 }
 
@@ -84,10 +84,10 @@ func (l *Link) Run(ctx context.Context) error {
 	defer cancel()
 	running.Go(func() { l.dispatch(ctx) })
 	running.Go(func() { l.accept(ctx, &running) })
-	ticker := time.NewTicker(l.cfg.Beat / 2)
+	ticker := time.NewTicker(l.cfg.Beat / 2) // Beat is the time between heartbeats
 	defer ticker.Stop()
-	for odd := false; ; odd = !odd {
-		l.tick(ctx, &running, odd)
+	for sendBeats := false; ; sendBeats = !sendBeats {
+		l.tick(ctx, &running, sendBeats)
 		select {
 		case <-ctx.Done():
 			l.closePaths()
@@ -126,7 +126,7 @@ func (l *Link) accept(ctx context.Context, running *sync.WaitGroup) {
 // tick dials nodes without a path, resends unacknowledged messages, and updates who is up. Every second tick
 // sends heartbeats.
 func (l *Link) tick(ctx context.Context, running *sync.WaitGroup, sendBeats bool) {
-	term, leads := l.cfg.Standing()
+	term, leads := l.cfg.Standing() // in Raft
 	nodes := l.cfg.Nodes()
 	now := l.cfg.Now()
 	l.mu.Lock()
@@ -141,15 +141,15 @@ func (l *Link) tick(ctx context.Context, running *sync.WaitGroup, sendBeats bool
 		}
 	}
 	for id, p := range l.peers {
-		_, known := nodes[id]
+		_, isMember := nodes[id]
 		l.dropIfLost(p, now)
-		if !known && !p.up && p.path == nil {
+		if !isMember && !p.up && p.path == nil {
 			delete(l.peers, id)
 			continue
 		}
 		// Only the node with the lower name dials, so that there aren't two paths. It also dials if a path is
 		// silent: the other process may have restarted, which QUIC would notice only after seconds.
-		weDial := known && l.cfg.Self < id
+		weDial := isMember && l.cfg.Self < id
 		dialDue := !l.pathAlive(p, now) && !p.dialing && !now.Before(p.redialAt)
 		if weDial && dialDue && ctx.Err() == nil {
 			p.dialing = true
@@ -168,6 +168,7 @@ func (l *Link) tick(ctx context.Context, running *sync.WaitGroup, sendBeats bool
 }
 
 // pathAlive reports whether there is a path to p that brought a heartbeat recently, or has just been opened.
+// cfg.Lost is the length of silence after which a node counts as down.
 func (l *Link) pathAlive(p *peer, now time.Time) bool {
 	return p.path != nil && (now.Sub(p.heardDirectly) <= l.cfg.Lost || now.Sub(p.opened) <= l.cfg.Lost)
 }

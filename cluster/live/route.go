@@ -98,8 +98,8 @@ func (l *Link) beatAll(now time.Time) {
 func (l *Link) beat(p *peer, now time.Time) {
 	b := beat{Mine: p.localID, Theirs: p.remoteID, Ack: p.received, Followed: l.followedEpoch,
 		HearsYou: p.path != nil && now.Sub(p.heardDirectly) <= l.cfg.Quiet}
-	l.beats++
-	b.Boot, b.Count = l.bootID, l.beats
+	l.beatsSent++
+	b.Boot, b.Count = l.bootID, l.beatsSent
 	// A former leader stops claiming to arbitrate, though it keeps the floors for now.
 	if a := l.arbiter; a.Node == l.cfg.Self && (a.Island || l.leads) {
 		b.Epoch, b.Leads = a.epoch(), !a.Island

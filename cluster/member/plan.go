@@ -7,6 +7,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
+// A node's Wish is what the operator has asked of it: to serve, to drain (stay in the site, but not lead), or
+// to be removed. Its Role is what it is now; a learner gets the log but has no vote.
+
 // MaxVoters is the most nodes that vote. With more, every write would have to wait for more disks.
 const MaxVoters = 5
 
@@ -112,17 +115,17 @@ func adjustVoters(s Site) Step {
 			return Step{Deed: Promote, Node: v.ID}
 		}
 	}
-	surplus := slices.Clone(s.Servers)
-	slices.SortStableFunc(surplus, func(a, b Server) int {
+	unreadyFirst := slices.Clone(s.Servers)
+	slices.SortStableFunc(unreadyFirst, func(a, b Server) int {
 		return cmp.Compare(boolToInt(s.Ready[a.ID]), boolToInt(s.Ready[b.ID]))
 	})
-	for _, v := range surplus { // silent nodes go first: the votes of the others are needed for the change
+	for _, v := range unreadyFirst { // the change itself needs the votes of the ready nodes
 		if v.Votes && !slices.Contains(wanted, v.ID) && v.ID != s.Self {
 			return Step{Deed: Demote, Node: v.ID}
 		}
 	}
 	if me, _ := s.server(s.Self); me.Votes && !slices.Contains(wanted, s.Self) {
-		return handOver(s, wanted)
+		return handOver(s, wanted) // the next leader demotes this node
 	}
 	return Step{}
 }
@@ -147,18 +150,18 @@ func Voters(s Site) []string {
 		}
 	}
 	slices.SortStableFunc(eligible, func(a, b Server) int {
-		return cmp.Or(
+		return cmp.Or( // the minus sorts true before false
 			-cmp.Compare(boolToInt(a.ID == s.Self), boolToInt(b.ID == s.Self)),
 			-cmp.Compare(boolToInt(a.Votes), boolToInt(b.Votes)),
 			-cmp.Compare(boolToInt(s.Ready[a.ID]), boolToInt(s.Ready[b.ID])),
 			cmp.Compare(a.ID, b.ID))
 	})
-	k := min(len(eligible), MaxVoters)
-	if k > 0 && k%2 == 0 {
-		k--
+	count := min(len(eligible), MaxVoters)
+	if count > 0 && count%2 == 0 {
+		count-- // an odd number
 	}
 	var out []string
-	for _, v := range eligible[:k] {
+	for _, v := range eligible[:count] {
 		out = append(out, v.ID)
 	}
 	return out
@@ -174,8 +177,7 @@ func dropLeaving(s Site) Step {
 	return Step{}
 }
 
-// stepDown hands leadership over if the leader is to be taken down or its battery is nearly empty. If all
-// candidates' batteries are nearly empty too, it keeps the lead.
+// stepDown hands leadership over if the leader is to drain or its battery is nearly empty.
 func stepDown(s Site) Step {
 	if s.node(s.Self).Wish != state.WishDrain && !s.Low[s.Self] {
 		return Step{}
@@ -185,9 +187,9 @@ func stepDown(s Site) Step {
 
 // handOver picks the next leader. It picks one with a nearly empty battery only if the present leader has to
 // go for another reason.
-func handOver(s Site, to []string) Step {
+func handOver(s Site, candidates []string) Step {
 	fallback := Step{}
-	for _, id := range to {
+	for _, id := range candidates {
 		v, in := s.server(id)
 		// Only another voter that is ready and stays in service can lead.
 		otherVoter := in && v.Votes && id != s.Self
@@ -199,8 +201,9 @@ func handOver(s Site, to []string) Step {
 		}
 		fallback = Step{Deed: HandOver, Node: id}
 	}
-	if s.Low[s.Self] && s.node(s.Self).Wish == state.WishServe {
-		return Step{}
+	onlyForBattery := s.Low[s.Self] && s.node(s.Self).Wish == state.WishServe
+	if onlyForBattery {
+		return Step{} // another nearly empty battery is no gain
 	}
 	return fallback
 }

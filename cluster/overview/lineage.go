@@ -12,7 +12,7 @@ import (
 // LinkedElsewhere returns the sites to which other nodes of this site have an internet or VSAT link. Such a
 // link closes when its site falls silent, so it proves that the site is alive.
 func (c *Sites) LinkedElsewhere() []fusion.Site {
-	return c.elsewhere(func(_ string, _ fusion.Site, x contact) bool {
+	return c.sitesAtOtherNodes(func(_ string, _ fusion.Site, x contact) bool {
 		return slices.ContainsFunc(x.Links, provesLife)
 	})
 }

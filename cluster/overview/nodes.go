@@ -20,9 +20,9 @@ import (
 )
 
 const (
-	factsKey   = "node"
+	factsKey   = "node" // the key of each node's only entry in the gossip table
 	factsEvery = time.Second
-	maxLag     = 1000 // log entries
+	maxLag     = 1000 // log entries; a node that lacks more is shown as behind
 	// announceEvery is the interval between attempts to record the addresses at which clients reach this
 	// node.
 	announceEvery = 5 * time.Second
@@ -69,7 +69,7 @@ func NewNodes(self string, d NodesDeps) *Nodes {
 func (n *Nodes) Run(ctx context.Context) error {
 	var announcedAt time.Time
 	for now := range jobs.NowAndEvery(ctx, factsEvery) {
-		n.facts.Set(factsKey, n.own())
+		n.facts.Set(factsKey, n.ownFacts())
 		n.facts.Each(factsKey, func(node string, f facts, _ bool) { n.deps.Origins.learn(node, f.Origins) })
 		if now.Sub(announcedAt) >= announceEvery {
 			announcedAt = now
@@ -79,7 +79,7 @@ func (n *Nodes) Run(ctx context.Context) error {
 	return nil
 }
 
-func (n *Nodes) own() facts {
+func (n *Nodes) ownFacts() facts {
 	f := factsOf(n.deps.Node.Status())
 	f.Status, f.Origins = n.deps.Status(), n.deps.Own()
 	n.deps.Origins.learn(n.self, f.Origins)
@@ -114,43 +114,44 @@ func (n *Nodes) All() (list []wire.NodeState) {
 	for _, p := range n.deps.Peers() {
 		paths[p.Node] = p
 	}
-	known := map[string]facts{n.self: factsOf(st)}
-	n.facts.Each(factsKey, func(node string, f facts, _ bool) { known[node] = f })
+	factsByNode := map[string]facts{n.self: factsOf(st)}
+	n.facts.Each(factsKey, func(node string, f facts, _ bool) { factsByNode[node] = f })
 	maxCommitted := uint64(0)
-	for _, f := range known {
+	for _, f := range factsByNode {
 		maxCommitted = max(maxCommitted, f.Committed)
 	}
 	nodes := st.Nodes
 	// The record need not list the only node of a site.
 	if !slices.ContainsFunc(nodes, func(x cluster.NodeStatus) bool { return x.ID == n.self }) {
-		at := n.deps.Addresses()
-		nodes = append(nodes, cluster.NodeStatus{Node: state.Node{ID: n.self, Console: at.Console, Media: at.Media},
+		addresses := n.deps.Addresses()
+		nodes = append(nodes, cluster.NodeStatus{Node: state.Node{ID: n.self, Console: addresses.Console, Media: addresses.Media},
 			Leader: n.deps.Node.Leads()})
 	}
+	leaderless := st.Leader == ""
 	for _, x := range nodes {
-		f, heard := known[x.ID]
-		list = append(list, n.stateOf(x, paths[x.ID], f, heard, maxCommitted, st.Leader == ""))
+		f, hasFacts := factsByNode[x.ID]
+		list = append(list, n.stateOf(x, paths[x.ID], f, hasFacts, maxCommitted, leaderless))
 	}
 	return list
 }
 
 func (n *Nodes) stateOf(
-	x cluster.NodeStatus, path live.PeerStatus, f facts, known bool, maxCommitted uint64, leaderless bool,
+	x cluster.NodeStatus, path live.PeerStatus, f facts, hasFacts bool, maxCommitted uint64, leaderless bool,
 ) wire.NodeState {
-	here := x.ID == n.self
+	isSelf := x.ID == n.self
 	out := wire.NodeState{
-		Node: x.ID, URL: x.Console, Media: x.Media, Address: x.Address, Role: string(x.Role), Wish: string(x.Wish), Why: x.Why, Here: here,
-		Leader: x.Leader, Reachable: here || path.Up, Via: path.Via, Since: x.Since, Held: f.Held, Fault: f.Fault,
+		Node: x.ID, URL: x.Console, Media: x.Media, Address: x.Address, Role: string(x.Role), Wish: string(x.Wish), Why: x.Why, Here: isSelf,
+		Leader: x.Leader, Reachable: isSelf || path.Up, Via: path.Via, Since: x.Since, Held: f.Held, Fault: f.Fault,
 	}
-	if known {
+	if hasFacts {
 		lag := max(maxCommitted, f.Applied) - f.Applied
 		out.Lag = &lag
 	}
-	if known && !here {
+	if hasFacts && !isSelf {
 		out.Status, out.Heard = &f.Status, f.Status.Time
 	}
 	out.State = condition(x, out)
-	if out.State == "serving" && here && leaderless {
+	if out.State == "serving" && isSelf && leaderless {
 		out.State = "island"
 	}
 	return out
@@ -158,6 +159,7 @@ func (n *Nodes) stateOf(
 
 // condition describes a node in one word: the first that applies.
 func condition(n cluster.NodeStatus, s wire.NodeState) string {
+	// Fault is an error's text, which begins with its kind.
 	noLeader := strings.HasPrefix(s.Fault, fusion.CutOff.String()) || (s.Status != nil && !s.Status.Quorum)
 	return cmp.Or(
 		when(n.Role == state.NodeRemoved, "removed"),

@@ -54,21 +54,21 @@ type Gap interface {
 
 // Sites shares the nodes' links to other sites, so that every node can answer for the whole site.
 type Sites struct {
-	deps  SitesDeps
-	self  string
-	table *gossip.Table[contact]
-	topic gossip.Topic
-	slots chan struct{} // semaphore for maxOpenQuestions
+	deps        SitesDeps
+	self        string
+	table       *gossip.Table[contact] // the other nodes' contacts, by the site's number
+	topic       gossip.Topic           // for questions between nodes about a message's route
+	answerSlots chan struct{}          // semaphore for maxOpenQuestions
 
 	stalls stalls // finds sites that acknowledge nothing although a link is up
 
 	mu           sync.Mutex
-	own          map[fusion.Site]contact
+	own          map[fusion.Site]contact // this node's contacts
 	lastQuestion uint64
 	questions    map[uint64]chan routeAnswer // questions that wait for answers
 }
 
-// contact is a node's contact with a neighbour.
+// contact is what one node has with a neighbour: its links, and when it last heard that site.
 type contact struct {
 	Heard state.Millis    `json:"heard,omitempty"`
 	Links []wire.SiteLink `json:"links,omitempty"` // including those that are down
@@ -92,7 +92,7 @@ func viaForeignNode(l wire.SiteLink) bool {
 
 // NewSites starts sharing the nodes' links to other sites. self is this node's name.
 func NewSites(self string, d SitesDeps) *Sites {
-	c := &Sites{deps: d, self: self, slots: make(chan struct{}, maxOpenQuestions), own: make(map[fusion.Site]contact),
+	c := &Sites{deps: d, self: self, answerSlots: make(chan struct{}, maxOpenQuestions), own: make(map[fusion.Site]contact),
 		questions: make(map[uint64]chan routeAnswer)}
 	c.table = gossip.NewTable[contact](gossip.TableConfig{Open: d.Open, Name: "sites", Limit: int(fusion.MaxSite), Log: d.Log})
 	c.topic = d.Open("ways", c)
@@ -121,7 +121,8 @@ func (c *Sites) recordFound(ctx context.Context) {
 		here := c.own[l.Site]
 		c.mu.Unlock()
 		// The site must have been heard since it was declared lost: a link may stay up and deliver nothing.
-		if !l.Open() || !here.up() || here.Heard <= l.At {
+		stillLost, heardSinceLoss := l.Open(), here.Heard > l.At
+		if !stillLost || !here.up() || !heardSinceLoss {
 			continue
 		}
 		writeCtx, cancel := context.WithTimeout(ctx, contactsEvery)
@@ -176,7 +177,7 @@ func linksNow(node string, before []wire.SiteLink, links []relay.LinkStatus, now
 		if slices.ContainsFunc(out, func(l wire.SiteLink) bool { return l.Bearer == old.Bearer }) {
 			continue
 		}
-		if old.Down == 0 {
+		if old.Down == 0 { // it has just broken
 			old.Down, old.Ready = now, false
 			old.Drain, old.Queue = 0, []wire.SiteQueue{}
 		}
@@ -212,7 +213,7 @@ func (c *Sites) FetchedElsewhere() []fusion.Site {
 	c.mu.Lock()
 	own := maps.Clone(c.own)
 	c.mu.Unlock()
-	return c.elsewhere(func(node string, site fusion.Site, x contact) bool {
+	return c.sitesAtOtherNodes(func(node string, site fusion.Site, x contact) bool {
 		return fetchesFirst(node, x.Links, c.self, own[site].Links)
 	})
 }
@@ -225,13 +226,13 @@ func isFast(l wire.SiteLink) bool { return usable(l) && l.Rate >= fastRate }
 // FastElsewhere returns the sites to which other nodes of this site have fast links. Those nodes send what
 // waits for them.
 func (c *Sites) FastElsewhere() []fusion.Site {
-	return c.elsewhere(func(_ string, _ fusion.Site, x contact) bool {
+	return c.sitesAtOtherNodes(func(_ string, _ fusion.Site, x contact) bool {
 		return slices.ContainsFunc(x.Links, isFast)
 	})
 }
 
-// elsewhere returns the sites for which match accepts the contact of another reachable node.
-func (c *Sites) elsewhere(match func(node string, site fusion.Site, x contact) bool) (out []fusion.Site) {
+// sitesAtOtherNodes returns the sites for which match accepts the contact of another reachable node.
+func (c *Sites) sitesAtOtherNodes(match func(node string, site fusion.Site, x contact) bool) (out []fusion.Site) {
 	c.table.All(func(node, key string, x contact, up bool) {
 		if n, err := strconv.ParseUint(key, 10, 32); err == nil && up && match(node, fusion.Site(n), x) {
 			out = append(out, fusion.Site(n))
@@ -264,9 +265,9 @@ func (c *Sites) contactWith(s fusion.Site) contact {
 	all := c.own[s]
 	all.Links = slices.Clone(all.Links)
 	c.mu.Unlock()
-	c.table.Each(strconv.Itoa(int(s)), func(_ string, x contact, up bool) {
+	c.table.Each(strconv.Itoa(int(s)), func(_ string, x contact, nodeUp bool) {
 		all.Heard = max(all.Heard, x.Heard)
-		if up {
+		if nodeUp {
 			all.Links = append(all.Links, x.Links...)
 		}
 	})
@@ -274,8 +275,8 @@ func (c *Sites) contactWith(s fusion.Site) contact {
 	return all
 }
 
-// mergeLinks sorts the links of several nodes, and drops those that are down. A bearer with no other link
-// keeps the one that went down last.
+// mergeLinks sorts the links of several nodes, and drops those that are down. If all links of a bearer are
+// down, it keeps the one that went down last.
 func mergeLinks(links []wire.SiteLink) []wire.SiteLink {
 	slices.SortStableFunc(links, func(a, b wire.SiteLink) int {
 		return cmp.Or(cmp.Compare(a.Bearer, b.Bearer), compareBool(a.Down != 0, b.Down != 0), cmp.Compare(b.Down, a.Down),
@@ -289,6 +290,7 @@ func mergeLinks(links []wire.SiteLink) []wire.SiteLink {
 	})
 }
 
+// compareBool sorts false before true.
 func compareBool(a, b bool) int {
 	switch {
 	case a == b:
@@ -310,7 +312,7 @@ func (c *Sites) All() ([]wire.SiteState, error) {
 	}
 	speechStatus := make(map[fusion.Site]intersite.Status)
 	for _, x := range c.deps.Bridge.Status() {
-		if !speechStatus[x.Site].Live {
+		if !speechStatus[x.Site].Live { // of several links to a site, prefer one with live speech
 			speechStatus[x.Site] = x
 		}
 	}
@@ -335,17 +337,18 @@ func (c *Sites) All() ([]wire.SiteState, error) {
 		})
 	}
 	c.stalls.mark(out, state.MillisOf(time.Now()))
+	// A lineage is a site's incarnations as they were heard here.
 	return out, c.deps.Node.View(func(v *state.View) error { return c.addLineages(v, out) })
 }
 
 // siteCondition describes in one word how a site is reached: the first that applies.
 func siteCondition(x relay.SiteStatus, contacts map[fusion.Site]contact) string {
-	own := contacts[x.Site]
+	direct := contacts[x.Site]
 	forwarded := slices.ContainsFunc(x.Via, func(via fusion.Site) bool { c := contacts[via]; return c.up() })
 	return cmp.Or(
 		when(x.Cut != 0, "expelled"),
-		when(own.up(), "reachable"),
-		when(forwarded || slices.ContainsFunc(own.Links, viaForeignNode), "forwarded"),
-		when(slices.ContainsFunc(own.Links, oneWay), "one_way"),
+		when(direct.up(), "reachable"),
+		when(forwarded || slices.ContainsFunc(direct.Links, viaForeignNode), "forwarded"),
+		when(slices.ContainsFunc(direct.Links, oneWay), "one_way"),
 		"cut_off")
 }

@@ -59,9 +59,9 @@ func (c *Sites) Hear(node string, data []byte) {
 		return
 	}
 	select {
-	case c.slots <- struct{}{}:
+	case c.answerSlots <- struct{}{}:
 		go func() {
-			defer func() { <-c.slots }()
+			defer func() { <-c.answerSlots }()
 			answer := &routeAnswer{Number: m.Ask.Number, Ways: c.routes(m.Ask.Message, m.Ask.Sites)}
 			if data, err := json.Marshal(routeMessage{Answer: answer}); err == nil {
 				c.topic.Send(node, data)

@@ -68,5 +68,5 @@ var errHalfLoaded = fmt.Errorf("%w: it was being replaced when it stopped", ErrD
 func (d *database) begin() *Tx {
 	// Read before badger's transaction starts, so that the cache is never older.
 	version := d.cache.version.Load()
-	return &Tx{txn: d.badger.NewTransaction(false), cache: &d.cache, version: version}
+	return &Tx{txn: d.badger.NewTransaction(false), cache: &d.cache, cacheVersion: version}
 }

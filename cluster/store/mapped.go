@@ -17,8 +17,8 @@ func (s *Store) Release() error {
 	if !s.mu.TryLock() {
 		return nil // somebody is writing, or loading a state, which may take minutes
 	}
-	quiet := s.current.seq-s.releaseSeq < quietWrites
-	s.releaseSeq = s.current.seq
+	quiet := s.current.seq-s.seqAtMemoryRelease < quietWrites
+	s.seqAtMemoryRelease = s.current.seq
 	dir := s.current.dir
 	s.mu.Unlock()
 	if !quiet {

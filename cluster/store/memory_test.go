@@ -95,7 +95,7 @@ func TestCachedReadsMatchBadger(t *testing.T) {
 				s.idle()
 			case 3: // begin a reader
 				open = append(open, &Tx{
-					cache: &s.current.cache, version: s.current.cache.version.Load(), txn: s.current.badger.NewTransaction(false),
+					cache: &s.current.cache, cacheVersion: s.current.cache.version.Load(), txn: s.current.badger.NewTransaction(false),
 				})
 			default: // read with one of the open readers
 				if len(open) == 0 {

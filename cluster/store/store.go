@@ -14,12 +14,16 @@ import (
 	"github.com/dgraph-io/badger/v4/options"
 )
 
+// The store is a badger database with a read cache in front. Load replaces the whole state by building a
+// second database and swapping it in. The old one is retired (closed and removed) when its last reader has
+// finished.
+
 // Options configure a Store.
 type Options struct {
 	Dir        string
 	Key        []byte // AES key of 16, 24 or 32 octets that encrypts the files; nil stores them unencrypted
 	SyncWrites bool   // every Update is synced before it returns; not needed if a log can replay the state
-	Guard      *Guard // may be nil
+	Guard      *Guard // watches the free disk space; may be nil
 	Logger     *slog.Logger
 	// Reloads says that the owner can load the state again. A state half loaded by an earlier release is then
 	// dropped.
@@ -37,13 +41,13 @@ var ErrDamaged = errors.New("store: incomplete")
 type Store struct {
 	options Options
 
-	mu         sync.Mutex // held by writers
-	releaseSeq uint64     // the database's seq at the last Release
+	mu                 sync.Mutex // held by writers
+	seqAtMemoryRelease uint64     // the last transaction's number when Release last tried to free memory
 
 	swapMu  sync.RWMutex
 	current *database // changed only with both mu and swapMu held
 
-	retireMu sync.Mutex
+	retireMu sync.Mutex // serialises Close and the retiring of an old database
 	closed   bool
 }
 
@@ -132,9 +136,10 @@ func (s *Store) Update(f func(*Tx) error) error {
 		return err
 	}
 	d := s.current
-	txn := d.badger.NewTransaction(true)
+	const writable = true
+	txn := d.badger.NewTransaction(writable)
 	defer txn.Discard()
-	tx := &Tx{txn: txn, cache: &d.cache, version: d.cache.version.Load()}
+	tx := &Tx{txn: txn, cache: &d.cache, cacheVersion: d.cache.version.Load()}
 	defer func() { d.cache.endWrite(tx.dirtyTables...) }()
 	if err := f(tx); err != nil {
 		return err
@@ -180,9 +185,9 @@ type Tx struct {
 	txn  *badger.Txn
 	size int64 // estimated size of its writes in the memory table
 
-	cache       *readCache // nil reads only from badger
-	version     uint64     // of the cache when the transaction began
-	dirtyTables []byte     // the tables that it writes to; a table is all keys with the same first octet
+	cache        *readCache // nil reads only from badger
+	cacheVersion uint64     // of the cache when the transaction began
+	dirtyTables  []byte     // the tables that it writes to; a table is all keys with the same first octet
 }
 
 func stateKey(key []byte) []byte { return append([]byte{spaceState}, key...) }
@@ -193,13 +198,13 @@ func (t *Tx) Get(key []byte) ([]byte, error) {
 	if t.cache == nil || len(key) == 0 {
 		return t.get(stateKey(key))
 	}
-	v, hit, shouldCache := t.cache.get(t.version, key)
+	v, hit, shouldCache := t.cache.get(t.cacheVersion, key)
 	if hit {
 		return v, nil
 	}
 	v, err := t.get(stateKey(key))
 	if err == nil && shouldCache {
-		t.cache.put(t.version, key, v)
+		t.cache.put(t.cacheVersion, key, v)
 	}
 	return v, err
 }
@@ -220,7 +225,7 @@ func (t *Tx) get(key []byte) ([]byte, error) {
 		return nil, fmt.Errorf("store: get: %w", err)
 	}
 	if v == nil {
-		v = []byte{}
+		v = []byte{} // nil would mean that the key is missing
 	}
 	return v, nil
 }
@@ -292,9 +297,9 @@ func (t *Tx) Scan(prefix, from []byte, reverse bool, visit func(key, value []byt
 		return err
 	}
 	cacheKey := scanCacheKey(prefix, from, reverse)
-	all, hit, shouldCache := t.cache.scan(t.version, prefix[0], cacheKey)
+	entries, hit, shouldCache := t.cache.scan(t.cacheVersion, prefix[0], cacheKey)
 	if hit {
-		for _, r := range all {
+		for _, r := range entries {
 			if more, err := visit(r.key, r.value); err != nil || !more {
 				return err
 			}
@@ -305,20 +310,20 @@ func (t *Tx) Scan(prefix, from []byte, reverse bool, visit func(key, value []byt
 		_, err := t.scan(prefix, from, reverse, visit)
 		return err
 	}
-	whole, err := t.scan(prefix, from, reverse, func(key, value []byte) (bool, error) {
-		if len(all) <= maxCachedScan {
-			all = append(all, keyValue{slices.Clone(key), slices.Clone(value)})
+	reachedEnd, err := t.scan(prefix, from, reverse, func(key, value []byte) (bool, error) {
+		if len(entries) <= maxCachedScan { // one entry beyond the limit shows that the scan is too long to cache
+			entries = append(entries, keyValue{slices.Clone(key), slices.Clone(value)})
 		}
 		return visit(key, value)
 	})
-	if whole && len(all) <= maxCachedScan {
-		t.cache.putScan(t.version, prefix[0], cacheKey, all)
+	if reachedEnd && len(entries) <= maxCachedScan {
+		t.cache.putScan(t.cacheVersion, prefix[0], cacheKey, entries)
 	}
 	return err
 }
 
 // scan is Scan without the cache. It tells whether it reached the end.
-func (t *Tx) scan(prefix, from []byte, reverse bool, visit func(key, value []byte) (bool, error)) (whole bool, err error) {
+func (t *Tx) scan(prefix, from []byte, reverse bool, visit func(key, value []byte) (bool, error)) (reachedEnd bool, err error) {
 	o := badger.DefaultIteratorOptions
 	o.PrefetchSize, o.PrefetchValues = 16, false
 	o.Reverse = reverse
