@@ -35,21 +35,21 @@ import (
 
 // device is a terminal with all its parts.
 type device struct {
-	cfg      config
-	vault    sealed.Vault
-	log      *slog.Logger
-	store    *store.Store
-	outlet   *internet.Outlet // the socket from which the internet bearer dials
-	terminal *field.Terminal
-	locator  *field.Locator
-	extras   field.Extras
-	bearers  []transports.Bearer
-	thin     []transports.ThinBearer
-	beidou   *beidou.Terminal // also in thin; nil: none
-	radio    *shortwave.Radio // also in thin; nil: none
-	listener net.Listener
-	api      http.Server
-	requests jobs.Group // requests to the API that are being answered
+	cfg         config
+	vault       sealed.Vault
+	log         *slog.Logger
+	store       *store.Store
+	dialSocket  *internet.Outlet // the socket from which the internet bearer dials
+	terminal    *field.Terminal
+	locator     *field.Locator
+	extras      field.Extras
+	bearers     []transports.Bearer
+	thinBearers []transports.ThinBearer
+	beidou      *beidou.Terminal // also in thinBearers; nil: none
+	radio       *shortwave.Radio // also in thinBearers; nil: none
+	listener    net.Listener
+	api         http.Server
+	requests    jobs.Group // requests to the API that are being answered
 }
 
 // runCommand runs a terminal without a screen.
@@ -73,7 +73,7 @@ func runCommand(ctx context.Context, args []string, out, errOut io.Writer) error
 	return errors.Join(d.run(ctx), d.close())
 }
 
-// openDevice opens the terminal in a directory, which continues where it stopped.
+// openDevice opens the terminal from its data directory. The terminal continues where it stopped.
 func openDevice(ctx context.Context, c config, log *slog.Logger) (d *device, err error) {
 	if _, err := os.Stat(filepath.Join(c.Data, identityFile)); errors.Is(err, os.ErrNotExist) {
 		return nil, errNotEnrolled
@@ -123,13 +123,13 @@ func (d *device) openExtras(id identity) (err error) {
 		d.locator = field.NewLocator(field.LocatorConfig{GPSD: c.Position.GPSD, Command: c.Position.Command, Every: c.Position.Every, Moved: c.Position.Moved, Now: time.Now, Log: d.log},
 			func(ctx context.Context, f state.Fix) error { return d.terminal.SetFix(ctx, "gps", f) })
 	}
-	self, err := os.Executable()
+	executable, err := os.Executable()
 	if err != nil {
 		return err
 	}
 	d.extras.Scale = c.Scale // the command that makes a photo smaller
 	if len(d.extras.Scale) == 0 {
-		d.extras.Scale = []string{self, "scale", "{octets}"}
+		d.extras.Scale = []string{executable, "scale", "{octets}"} // {octets} stands for the size wanted
 	}
 	if len(c.Online.Nodes) == 0 { // the rest sets up speech and camera, which log in at those nodes
 		return nil
@@ -164,9 +164,9 @@ func (d *device) openExtras(id identity) (err error) {
 // openBearers opens every bearer of this terminal.
 func (d *device) openBearers(id identity) (err error) {
 	now := d.terminal.Record().Now
-	var self pki.NodeName
+	var nodeName pki.NodeName // set when pki.Renewed makes the first certificate
 	cert, err := pki.Renewed(func() (c tls.Certificate, err error) {
-		c, self, err = id.Credential.Certificate(id.Incarnation, now())
+		c, nodeName, err = id.Credential.Certificate(id.Incarnation, now())
 		return c, err
 	}, now, func(err error) { d.log.Error("the certificate could not be renewed", "error", err) })
 	if err != nil {
@@ -175,7 +175,7 @@ func (d *device) openBearers(id identity) (err error) {
 	if wall := time.Now(); wall.UnixMilli() < id.Credential.Made { // the clock is earlier than the enrolment
 		d.log.Warn("this machine's clock is wrong: the last time that is known is taken instead", "clock", wall)
 	}
-	if d.outlet, err = internet.NewOutlet(); err != nil {
+	if d.dialSocket, err = internet.NewOutlet(); err != nil {
 		return err
 	}
 	home := d.terminal.Home()
@@ -183,9 +183,9 @@ func (d *device) openBearers(id identity) (err error) {
 	if len(d.cfg.Home) > 0 {
 		peer.Addresses = d.cfg.Home
 	}
-	b := internet.New(internet.Config{Self: self, Certificate: cert, Peers: func() []transports.Peer { return []transports.Peer{peer} },
+	b := internet.New(internet.Config{Self: nodeName, Certificate: cert, Peers: func() []transports.Peer { return []transports.Peer{peer} },
 		Admit: d.terminal.Admit, Dials: func() bool { return true }, Now: d.terminal.Record().Now, Log: d.log})
-	b.Open(d.outlet)
+	b.Open(d.dialSocket)
 	d.bearers = []transports.Bearer{b}
 	d.openBeidou(home.Site)
 	return d.openShortwave(home.Site)
@@ -202,7 +202,7 @@ func (d *device) openShortwave(home fusion.Site) error {
 	}
 	c.Log = d.log
 	d.radio = shortwave.New(c)
-	d.thin = append(d.thin, d.radio.Bearer())
+	d.thinBearers = append(d.thinBearers, d.radio.Bearer())
 	return nil
 }
 
@@ -219,7 +219,7 @@ func (d *device) openBeidou(home fusion.Site) {
 			return serial.Open(ctx, serial.Config{Address: c.Port, Baud: c.Baud})
 		},
 	})
-	d.thin = append(d.thin, d.beidou.Bearer())
+	d.thinBearers = append(d.thinBearers, d.beidou.Bearer())
 }
 
 func (d *device) openAPI() error {
@@ -270,7 +270,7 @@ func (d *device) run(ctx context.Context) error {
 	if d.extras.Talk != nil {
 		running.Go(func() { d.extras.Talk.Run(ctx) })
 	}
-	return d.terminal.Run(ctx, d.bearers, d.thin)
+	return d.terminal.Run(ctx, d.bearers, d.thinBearers)
 }
 
 func (d *device) close() error {
@@ -278,8 +278,8 @@ func (d *device) close() error {
 	if d.listener != nil {
 		_ = d.listener.Close() // Serve may have closed it already
 	}
-	if d.outlet != nil {
-		errs = append(errs, d.outlet.Close())
+	if d.dialSocket != nil {
+		errs = append(errs, d.dialSocket.Close())
 	}
 	if d.store != nil {
 		errs = append(errs, d.store.Close())

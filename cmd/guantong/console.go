@@ -29,13 +29,13 @@ type console struct {
 	server        *server
 	api           *api.Server
 	listener      net.Listener
-	trust         *browserTrust
+	trust         *browserTrust // the TLS certificate, and the page from which browsers get the site's CA
 	sessions      *identity.Sessions
 	savedSessions sealed.JSON[[]identity.Saved]
 }
 
 func (s *server) openConsole(ctx context.Context) error {
-	token, err := s.metricsToken()
+	metricsToken, err := s.metricsToken()
 	if err != nil {
 		return err
 	}
@@ -52,7 +52,7 @@ func (s *server) openConsole(ctx context.Context) error {
 		return err
 	}
 	cfg := api.Config{
-		Node: s.cfg.Node, Version: version, Nodes: s.cfg.Console.Nodes, MetricsToken: token, FlashHour: s.cfg.Desk.FlashHour,
+		Node: s.cfg.Node, Version: version, Nodes: s.cfg.Console.Nodes, MetricsToken: metricsToken, FlashHour: s.cfg.Desk.FlashHour,
 		PhoneTime: s.cfg.Console.Phones, TeamPlaces: s.cfg.Console.TeamPlaces, HSTS: s.cfg.Console.HSTS, Trust: c.trust.forInvitations(),
 		Trunks: s.cfg.outgoingTrunks(), Classes: s.cfg.classes(), Telephones: s.telephoneAddress(),
 		Emergency: s.cfg.emergencies(), DutyNumber: s.cfg.Alerts.DutyNumber, Handsets: s.cfg.handsetUnits(),
@@ -63,13 +63,13 @@ func (s *server) openConsole(ctx context.Context) error {
 	c.savedSessions = sealed.JSON[[]identity.Saved]{Vault: s.vault, Name: s.keyFile("sessions.json")}
 	sessions.Restore(c.savedSessions, s.log)
 	gossip.ShareSessions(sessions, s.topics(), s.log)
-	secret, err := s.authority.PasswordKey()
+	passwordKey, err := s.authority.PasswordKey() // generated passwords are derived from it
 	if err != nil {
 		return err
 	}
-	var others api.Others
-	if s.port != nil {
-		others = &requestForwarder{forward.NewRequests(s.otherAddresses, s.port.mux.Dialer(mux.Ask)), s}
+	var otherNodes api.Others
+	if s.port != nil { // the port for other nodes is open
+		otherNodes = &requestForwarder{forward.NewRequests(s.otherAddresses, s.port.mux.Dialer(mux.Ask)), s}
 	}
 	if s.push, err = s.openPush(); err != nil {
 		return err
@@ -79,7 +79,7 @@ func (s *server) openConsole(ctx context.Context) error {
 		push = s.push
 	}
 	c.api, err = api.New(cfg, api.Deps{
-		Record: s.node, Current: s.node.ViewCurrent, Held: heldMessages{s}, Others: others, Origins: s.origins.All, Push: push, Ringing: s.ringing,
+		Record: s.node, Current: s.node.ViewCurrent, Held: heldMessages{s}, Others: otherNodes, Origins: s.origins.All, Push: push, Ringing: s.ringing,
 		Talks: conversations{s.talks, s.directory}, Desk: siteCalls{s.calls, s},
 		RollCalls: rollCalls{s.rollCalls, s.orders}, Orders: s.orders, Backlog: s.orders,
 		RefusedPlea: s.refusedPleas.Raise,
@@ -89,7 +89,8 @@ func (s *server) openConsole(ctx context.Context) error {
 		Throttle: identity.NewThrottle(identity.ThrottleConfig{Now: time.Now}),
 		Presence: s.presence, Nodes: s.nodes.All, Sites: s.sites.All, Ways: s.sites.Fill, Gateways: s.gateways.All, Registrations: s.telephones.All,
 		Stamp: s.stamp, Status: s.siteStatus, Ready: s.ready, Away: s.nodes.Away,
-		Console: s.warningGateways.routes.Beside(c.trust.page.Beside(pages)), Metrics: s.metrics(), NewID: newID, Rand: rand.Reader, Secret: secret,
+		// a.Beside(b) serves the paths of a, and leaves all others to b.
+		Console: s.warningGateways.routes.Beside(c.trust.page.Beside(pages)), Metrics: s.metrics(), NewID: newID, Rand: rand.Reader, Secret: passwordKey,
 		Now: func() time.Time { return s.now() }, Log: s.log,
 	})
 	return err
@@ -111,7 +112,7 @@ func (c *console) Run(ctx context.Context) error {
 	g.Go(func() error {
 		return c.api.Serve(ctx, c.listener, &tls.Config{GetCertificate: c.trust.certificate, MinVersion: tls.VersionTLS13})
 	})
-	g.Go(func() error { return c.trust.servePlain(ctx) })
+	g.Go(func() error { return c.trust.servePlain(ctx) }) // HTTP without TLS, for ACME and the CA's page
 	g.Go(func() error { return c.trust.acme.Run(ctx) })
 	g.Go(func() error { return c.sessions.Keep(ctx, c.savedSessions, c.server.log) })
 	return g.Wait()

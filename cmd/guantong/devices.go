@@ -80,7 +80,7 @@ func (s *server) openBeidou(radio.Deps) (list []transports.Gateway, err error) {
 		cfg.Words = func(from beidou.Number, text string) { handsets.Later(from.String(), text) }
 		cfg.Located = func(r beidou.Report, at time.Time) { handsets.Located(r.Card.String(), r.Lat, r.Lon, r.Accuracy, at) }
 		t = beidou.New(cfg)
-		s.warningGateways.beidou = append(s.warningGateways.beidou, t.Texter(c.Handsets.People))
+		s.warningGateways.beidouTexters = append(s.warningGateways.beidouTexters, t.Texter(c.Handsets.People))
 		list = append(list, transports.With(t, handsets.Run))
 		if len(cfg.Peers) > 0 {
 			s.thinBearers = append(s.thinBearers, t.Bearer())

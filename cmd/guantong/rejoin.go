@@ -27,7 +27,11 @@ import (
 	"github.com/guantong-net/guantong/fusion/storage/osdir"
 )
 
-const rejoinName = "guantong rejoin"
+// A rejoin has three steps: get a grant (the site's answer to the token, with a new certificate), resubmit
+// the salvage (commands that only this node may have), and replace the record. Its progress is saved as an
+// unfinishedRepair, so that running the command again continues an interrupted rejoin.
+
+const rejoinCommandName = "guantong rejoin"
 
 // rejoinCommand brings back a stopped node after the site was recovered without it. It resubmits the commands
 // in the node's log and outbox that the site may lack. Then the site's record replaces the node's.
@@ -58,24 +62,24 @@ func (s *server) rejoin(ctx context.Context, out io.Writer) error {
 	if err := s.openData(ctx); err != nil {
 		return err
 	}
-	repair, err := s.resumeRepair(rejoinName)
+	repair, err := s.resumeRepair(rejoinCommandName)
 	if err != nil {
 		return err
 	}
 	if s.authority, err = s.openAuthority(); err != nil {
 		return err
 	}
-	if repair.Grant == nil { // an interrupted rejoin has saved the grant: the token works only once
+	if repair.Grant == nil { // the token works only once, so the grant is saved for a second run
 		g, address, err := s.requestRejoin(ctx)
 		if err != nil {
 			return err
 		}
-		repair = unfinishedRepair{Command: rejoinName, From: address, Incarnation: g.Incarnation, Grant: &g}
+		repair = unfinishedRepair{Command: rejoinCommandName, From: address, Incarnation: g.Incarnation, Grant: &g}
 		if err := s.cfg.setUnfinished(repair); err != nil {
 			return err
 		}
 	}
-	if !repair.Done {
+	if !repair.Done { // the salvage hasn't been resubmitted yet
 		if err := s.proposeSalvage(ctx, *repair.Grant, repair.From, out); err != nil {
 			return err
 		}
@@ -88,47 +92,48 @@ func (s *server) rejoin(ctx context.Context, out io.Writer) error {
 }
 
 // requestRejoin presents the token to the site, and returns what the site grants.
-func (s *server) requestRejoin(ctx context.Context) (g member.Grant, address string, err error) {
+func (s *server) requestRejoin(ctx context.Context) (grant member.Grant, address string, err error) {
 	token, address, err := member.ParseInvitation(s.invitation)
 	if err != nil {
-		return g, "", err
+		return grant, "", err
 	}
-	current, err := s.cfg.incarnation()
+	ownIncarnation, err := s.cfg.incarnation()
 	switch {
 	case err != nil:
-		return g, "", err
+		return grant, "", err
 	case token.Site != s.cfg.Site.Number || token.CA != sha256.Sum256(s.authority.Root().Raw):
-		return g, "", fmt.Errorf("the token is of another site: what this node holds does not belong there. With an empty data directory: guantong serve -join")
+		return grant, "", fmt.Errorf("the token is of another site: what this node holds does not belong there. With an empty data directory: guantong serve -join")
 	}
 	announce, err := s.cfg.Nodes.addressForJoining()
 	if err != nil {
-		return g, "", err
+		return grant, "", err
 	}
 	key, err := s.vault.ReadFile(s.keyFile("node.key"))
 	if err != nil {
-		return g, "", err
+		return grant, "", err
 	}
 	request, err := pki.RequestFor(key, rand.Reader)
 	if err != nil {
-		return g, "", err
+		return grant, "", err
 	}
-	if g, err = member.Join(ctx, token, address, s.cfg.Node, announce, request, time.Now); err != nil {
-		return g, "", err
+	if grant, err = member.Join(ctx, token, address, s.cfg.Node, announce, request, time.Now); err != nil {
+		return grant, "", err
 	}
-	if g.Incarnation == current || incarnationCount(g.Incarnation) < incarnationCount(current) {
-		return g, "", fmt.Errorf("the site is of incarnation %s, this node of %s: there is nothing to rejoin. "+
+	// Only a part of an incarnation's number counts up, so different incarnations may have the same count.
+	if grant.Incarnation == ownIncarnation || incarnationCount(grant.Incarnation) < incarnationCount(ownIncarnation) {
+		return grant, "", fmt.Errorf("the site is of incarnation %s, this node of %s: there is nothing to rejoin. "+
 			"Run guantong node remove %s at the site, then guantong serve -join here, with a new token and an empty "+
 			"data directory. Read this node's calls for help at its own desk first: only that directory may have them",
-			state.IncarnationText(g.Incarnation), state.IncarnationText(current), s.cfg.Node)
+			state.IncarnationText(grant.Incarnation), state.IncarnationText(ownIncarnation), s.cfg.Node)
 	}
-	isNextIncarnation := incarnationCount(g.Incarnation) == incarnationCount(current)+1
-	if state.IsRecovery(current) || !isNextIncarnation {
+	isNextIncarnation := incarnationCount(grant.Incarnation) == incarnationCount(ownIncarnation)+1
+	if state.IsRecovery(ownIncarnation) || !isNextIncarnation {
 		// FromIndex and FromTerm name the log entry at which the site was recovered. Our log may have diverged
 		// before that entry and match it only by chance. With term 0, our whole log is resubmitted.
-		g.FromTerm = 0
+		grant.FromTerm = 0
 	}
-	g.CAKey = nil // this node has it already
-	return g, address, nil
+	grant.CAKey = nil // this node has it already
+	return grant, address, nil
 }
 
 // proposeSalvage resubmits the commands that only this node may have, then reports and audits the result.
@@ -156,12 +161,12 @@ func (s *server) proposeSalvage(ctx context.Context, g member.Grant, address str
 		Dial: port.Dialer(mux.Files), Peers: forward.NewClient(port.Dialer(mux.Forward)),
 	}
 	defer func() { _ = proposer.Peers.Close() }()
-	after := cluster.Point{Index: g.FromIndex, Term: g.FromTerm}
-	found, err := cluster.ReadSalvage(ctx, s.recordConfig(), after, func(cmd command.Command) error { return proposer.Propose(ctx, cmd) })
+	recoveryPoint := cluster.Point{Index: g.FromIndex, Term: g.FromTerm}
+	found, err := cluster.ReadSalvage(ctx, s.recordConfig(), recoveryPoint, func(cmd command.Command) error { return proposer.Propose(ctx, cmd) })
 	if err != nil {
 		return fmt.Errorf("%w; what was proposed is applied once, the same command goes on", err)
 	}
-	return proposer.Report(ctx, found, after, out)
+	return proposer.Report(ctx, found, recoveryPoint, out)
 }
 
 // openCallingPort opens a node port through which the command of a stopped node calls other nodes.

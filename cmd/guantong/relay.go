@@ -27,35 +27,36 @@ func (s *server) openRelay(ctx context.Context) error {
 	if s.port == nil {
 		return nil
 	}
-	key, err := s.authority.LetterKey()
+	signingKey, err := s.authority.LetterKey()
 	if err != nil {
 		return err
 	}
 	const nodePortScheme = ""
-	peers := s.peersBy(nodePortScheme)
+	peers := s.peerListerFor(nodePortScheme)
 	s.incarnationGuard = s.newIncarnationGuard()
-	b := internet.New(internet.Config{
+	internetBearer := internet.New(internet.Config{
 		Self: s.port.self, Certificate: s.port.cert, Peers: peers, Dials: s.node.Leads, Admit: s.incarnationGuard.Admit,
 		Log: s.log,
 	})
-	b.Open(s.port.mux.Guests(internet.Protocol, b.ServerTLS()))
+	// Guests are other sites' connections at the node port.
+	internetBearer.Open(s.port.mux.Guests(internet.Protocol, internetBearer.ServerTLS()))
 	if err := s.openSatellite(); err != nil {
 		return err
 	}
-	s.bearers = []transports.Bearer{b}
+	s.bearers = []transports.Bearer{internetBearer}
 	if s.satellite != nil {
 		s.bearers = append(s.bearers, s.satellite)
 	}
 	if err := s.openBundles(ctx, peers); err != nil {
 		return err
 	}
-	var links *live.Topic // set below: the topic and the intersite bridge refer to each other
+	var linksTopic *live.Topic // set below: the topic and the intersite bridge refer to each other
 	s.intersite = intersite.New(intersite.Config{
-		Self: s.cfg.Site.Number, Node: s.cfg.Node, Tell: func(m []byte) { links.Broadcast(m) }, Talks: s.talks, Shared: s.directory.SharedWith,
+		Self: s.cfg.Site.Number, Node: s.cfg.Node, Tell: func(m []byte) { linksTopic.Broadcast(m) }, Talks: s.talks, Shared: s.directory.SharedWith,
 		Holders: s.directory.Holders, Name: s.siteName, Codec2: s.codec2Decoder(), Log: s.log,
 		Beside: intersiteVideo{s.remoteVideo}, // pictures use the bandwidth that speech leaves
 	})
-	links = s.link.Topic("links", s.intersite.Nodes())
+	linksTopic = s.link.Topic("links", s.intersite.Nodes())
 	boxKey, err := s.authority.BoxKey() // the keys of thin bearers are derived from it
 	if err != nil {
 		return err
@@ -64,12 +65,12 @@ func (s *server) openRelay(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.relay = relay.New(relay.Config{Self: s.cfg.Site.Number, Key: op.Key(key), Box: boxKey, Borders: borders,
+	s.relay = relay.New(relay.Config{Self: s.cfg.Site.Number, Key: op.Key(signingKey), Box: boxKey, Borders: borders,
 		// The sites to which our other nodes have fast links, and those whose files they fetch.
 		Elsewhere: func() []fusion.Site { return s.sites.FastElsewhere() },
 		Fetched:   func() []fusion.Site { return s.sites.FetchedElsewhere() }, Pass: s.newFileMessagePasser().pass,
 		Record: s.node,
-		Files:  relayFiles{s.library(), s.roomForOthers, &filesync.Resumer{Store: s.files, Keeper: s.fileSync}},
+		Files:  relayFiles{s.library(), s.checkRoomForOtherSites, &filesync.Resumer{Store: s.files, Keeper: s.fileSync}},
 		Log:    s.log,
 		Sound:  func(a state.Alert) { s.console.api.Sound(a) }, RefusedPlea: s.refusedPleas.Raise})
 	return nil
@@ -82,9 +83,9 @@ type relayFiles struct {
 	resumer    *filesync.Resumer
 }
 
-// roomForOthers keeps the rest of a nearly full disk for this site's own data. Other sites keep their files
-// until there is room here.
-func (s *server) roomForOthers(octets int64) error {
+// checkRoomForOtherSites keeps the rest of a nearly full disk for this site's own data. Other sites keep
+// their files until there is room here.
+func (s *server) checkRoomForOtherSites(octets int64) error {
 	return s.node.Guard().Check(int(octets + int64(s.cfg.Disk.Warn)))
 }
 
@@ -121,10 +122,10 @@ func (s *server) runRelay(ctx context.Context) error {
 		for _, b := range s.bearers {
 			running.Go(func() { logFailure(b.Name(), b.Run(ctx, s.linkUp)) })
 		}
-		running.Go(func() { s.relay.FollowSchedule(ctx, s.cfg.Contacts) })
+		running.Go(func() { s.relay.FollowSchedule(ctx, s.cfg.Contacts) }) // the times at which links are up
 		running.Go(func() { s.incarnationGuard.Run(ctx) })
-		running.Go(func() { s.logCopyAlarms(ctx) })
-		running.Go(func() { s.announceRelease(ctx) })
+		running.Go(func() { s.logCopyAlarms(ctx) })   // about restored copies of a site
+		running.Go(func() { s.announceRelease(ctx) }) // tells other sites our software release
 	})
 }
 
@@ -140,14 +141,14 @@ func (s *server) linkUp(l transports.Link) {
 func (s *server) siteName(n fusion.Site) string {
 	p, ok := state.Find(s.node, (*state.View).Peer, n)
 	if !ok || p.Name == "" {
-		return fmt.Sprintf("站点 %d", n)
+		return fmt.Sprintf("站点 %d", n) // "site 3"
 	}
 	return p.Name
 }
 
-// peersBy returns a function that lists the enrolled sites with their addresses of one scheme. Addresses of node
-// ports have none.
-func (s *server) peersBy(scheme string) func() []transports.Peer {
+// peerListerFor returns a function that lists the enrolled sites with their addresses of one URL scheme.
+// The empty scheme selects the addresses of node ports, which are a plain host:port.
+func (s *server) peerListerFor(scheme string) func() []transports.Peer {
 	return cachedView(s.node, func(v *state.View) (out []transports.Peer, err error) {
 		all, err := v.Peers()
 		for _, x := range all {

@@ -27,7 +27,7 @@ func (s *server) openSatellite() error {
 		s.log.Warn("the satellite's socket keeps its usual buffers", "error", err)
 	}
 	c.Self, c.Certificate = s.port.self, s.port.cert
-	c.Peers = s.peersBy(vsat.Scheme)
+	c.Peers = s.peerListerFor(vsat.Scheme)
 	c.Log = s.log
 	c.Admit = s.incarnationGuard.Admit
 	s.satellite = vsat.New(c.Config, conn)

@@ -28,19 +28,20 @@ import (
 
 // warningGateways are the gateways by which warnings come in and leave.
 type warningGateways struct {
-	means    notify.Means  // all that can deliver a warning: texts, calls, announcements, outlets
-	admits   notify.Admits // keeps an exercise's warnings from gateways that take no part
-	routes   httpgate.Routes
-	gateways []transports.Gateway
-	beidou   []notify.Texter
-	caller   *spoken.Caller
+	means          notify.Means    // all that can deliver a warning: texts, calls, announcements, outlets
+	exerciseFilter notify.Admits   // keeps an exercise's warnings from gateways that take no part
+	routes         httpgate.Routes // HTTP handlers, by the gateway's name
+	gateways       []transports.Gateway
+	beidouTexters  []notify.Texter
+	caller         *spoken.Caller
 }
 
 // openWarningGateways creates the gateways of warnings_in and warnings_out. It needs the satellite phones and
 // Beidou terminals.
 func (s *server) openWarningGateways(radio.Deps) ([]transports.Gateway, error) {
 	w, in, out := &s.warningGateways, s.cfg.WarningsIn, s.cfg.WarningsOut
-	w.routes, w.admits = make(httpgate.Routes), s.directory.Admits
+	w.routes, w.exerciseFilter = make(httpgate.Routes), s.directory.Admits
+	// s.warningSender is created after the gateways, so the closures below look it up only when they are called.
 	inDeps := capin.Deps{Log: s.log, Receive: func(ctx context.Context, r notify.Received) (notify.Taken, error) {
 		return s.warningSender.Receive(ctx, r)
 	}}
@@ -48,7 +49,7 @@ func (s *server) openWarningGateways(radio.Deps) ([]transports.Gateway, error) {
 	broadcastDeps.Failed = func(ctx context.Context, name, reference string, cause error) error {
 		return s.warningSender.OutletFailed(ctx, name, reference, cause)
 	}
-	capDeps := capout.Deps{Site: s.cfg.Site.Name, Warnings: capout.Record{Record: s.node, Open: s.library().Open}, Admits: w.admits, Log: s.log}
+	capDeps := capout.Deps{Site: s.cfg.Site.Name, Warnings: capout.Record{Record: s.node, Open: s.library().Open}, Admits: w.exerciseFilter, Log: s.log}
 	err := errors.Join(
 		addWarningGateways(w, "senders", in.Senders, inDeps, capin.NewSender),
 		addWarningGateways(w, "directories", in.Directories, inDeps,
@@ -65,10 +66,10 @@ func (s *server) openWarningGateways(radio.Deps) ([]transports.Gateway, error) {
 	)
 	for i, p := range s.satphones {
 		t := p.Texter(s.cfg.Satphones[i].Handsets.People, slices.Contains(out.Modems, p.Name()))
-		w.means.Texters = append(w.means.Texters, w.admits.Texter(t))
+		w.means.Texters = append(w.means.Texters, w.exerciseFilter.Texter(t))
 	}
-	for _, t := range w.beidou {
-		w.means.Texters = append(w.means.Texters, w.admits.Texter(t))
+	for _, t := range w.beidouTexters {
+		w.means.Texters = append(w.means.Texters, w.exerciseFilter.Texter(t))
 	}
 	return w.gateways, err
 }
@@ -87,18 +88,19 @@ func addWarningGateways[S, D any, G transports.Gateway](w *warningGateways, key 
 			w.routes[gateway.Name()] = h
 		}
 		if t, ok := any(gateway).(notify.Texter); ok {
-			w.means.Texters = append(w.means.Texters, w.admits.Texter(t))
+			w.means.Texters = append(w.means.Texters, w.exerciseFilter.Texter(t))
 		}
 		if o, ok := any(gateway).(notify.Outlet); ok {
-			w.means.Outlets = append(w.means.Outlets, w.admits.Outlet(o))
+			w.means.Outlets = append(w.means.Outlets, w.exerciseFilter.Outlet(o))
 		}
 	}
 	return nil
 }
 
 func openSMSGateway(c smsgate.Settings, s *server) (*smsgate.Gateway, error) {
-	// This only takes replies by SMS (短信), so it has no name for presence and no function that sends.
-	replies := s.openHandsets(c.Name, "短信", "", handset.Config{Unit: c.Unit, Inbox: c.Inbox}, nil)
+	// Replies by SMS (短信) are handled like texts from handsets. Nothing is sent that way, hence the nil.
+	const noPresenceName = "" // SMS is not among the means of being online
+	replies := s.openHandsets(c.Name, "短信", noPresenceName, handset.Config{Unit: c.Unit, Inbox: c.Inbox}, nil)
 	return smsgate.New(c, smsgate.Deps{Reply: replies.TakeReply, Log: s.log})
 }
 
@@ -109,7 +111,7 @@ func (s *server) openSpoken() error {
 	if len(c.Trunks) == 0 {
 		c.Trunks = s.cfg.outgoingTrunks()
 	}
-	w.caller = spoken.NewCaller(c, spoken.CallerDeps{Board: s.switchboard, Talks: s.talks, Voice: voice, Admits: w.admits})
+	w.caller = spoken.NewCaller(c, spoken.CallerDeps{Board: s.switchboard, Talks: s.talks, Voice: voice, Admits: w.exerciseFilter})
 	w.means.Caller = w.caller
 	w.means.Announcer = spoken.Announcer{Talks: s.talks, Voice: voice, Conference: s.directory.Duplex, NewID: newID}
 	w.means.NoTrunk = w.caller.NoTrunk
@@ -119,10 +121,10 @@ func (s *server) openSpoken() error {
 	return err
 }
 
-// replied tells the sender of warnings about a text from outside, and reports whether it confirmed a notice.
-// otherText is when the number was sent some other text, which the reply may be about instead.
-func (s *server) replied(ctx context.Context, number, text string, otherText time.Time) (bool, error) {
-	return s.warningSender.RepliedAfter(ctx, number, text, otherText)
+// replied tells s.warningSender about a text from outside, and reports whether it confirmed a notice.
+// otherTextAt is when the number was sent some other text, which the reply may be about instead.
+func (s *server) replied(ctx context.Context, number, text string, otherTextAt time.Time) (bool, error) {
+	return s.warningSender.RepliedAfter(ctx, number, text, otherTextAt)
 }
 
 // broadcastNumbers returns the source of sequence numbers for broadcast packets. Each node uses its own share
