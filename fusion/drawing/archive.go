@@ -197,7 +197,7 @@ func (d *Drawing) readArchive(f io.ReadSeeker, o Options) error {
 		}
 	}
 	d.Links = max(0, d.Links-len(maps)+1) // a KMZ links to its own other files, which were read
-	d.plain = false                       // the file must be converted: consoles can't unpack archives
+	d.usableAsIs = false                  // the file must be converted: consoles can't unpack archives
 	return nil
 }
 

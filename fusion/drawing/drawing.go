@@ -13,6 +13,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/input"
 )
 
+// Public maps of China deliberately shift coordinates by up to some hundred metres (GCJ-02, and Baidu's
+// BD-09). Surveyors' files often have projected coordinates in metres. Both are converted to true WGS 84
+// degrees.
+
 // Options are what a person knows about a file.
 type Options struct {
 	Shifted bool // its coordinates were taken from a public map of China (GCJ-02), unless it says otherwise
@@ -23,10 +27,10 @@ type Options struct {
 // Drawing is a map that was read, with coordinates in WGS 84.
 type Drawing struct {
 	Summary
-	store   shapeStore
-	folders []string
-	sample  []projection.Degrees
-	plain   bool // the file can be kept unchanged
+	store      shapeStore
+	folders    []string
+	sample     []projection.Degrees // some of its points, to find the nearest city
+	usableAsIs bool                 // the file can be kept unchanged
 }
 
 // Summary describes the content of a map, so that a person can check it.
@@ -132,14 +136,14 @@ func errFormat() error {
 }
 
 // readText reads GeoJSON, KML or GPX.
-func (d *Drawing) readText(f io.ReadSeeker, p *shapeCollector, o Options) error {
+func (d *Drawing) readText(f io.ReadSeeker, collected *shapeCollector, o Options) error {
 	decoded, alreadyUTF8, err := input.Reader(f)
 	if err != nil {
 		return err
 	}
 	r := bufio.NewReader(decoded)
 	first, err := r.ReadByte()
-	for err == nil && first <= ' ' {
+	for err == nil && first <= ' ' { // skip white space
 		first, err = r.ReadByte()
 	}
 	if errors.Is(err, io.EOF) {
@@ -148,41 +152,42 @@ func (d *Drawing) readText(f io.ReadSeeker, p *shapeCollector, o Options) error 
 	if err == nil {
 		err = r.UnreadByte()
 	}
-	p.needsConversion = !alreadyUTF8 || first != '{' // consoles read only a GeoJSON object in UTF-8
+	collected.needsConversion = !alreadyUTF8 || first != '{' // consoles read only a GeoJSON object in UTF-8
 	switch {
 	case err != nil:
 		return err
 	case first == '<':
-		err = readXML(r, p)
+		err = readXML(r, collected)
 	case first == '{', first == '[':
-		err = readGeoJSON(r, p)
+		err = readGeoJSON(r, collected)
 	default:
 		return errFormat()
 	}
 	if err != nil {
 		return err
 	}
-	return d.add(p, o)
+	return d.add(collected, o)
 }
 
 // add adds the content of one file.
-func (d *Drawing) add(p *shapeCollector, o Options) error {
-	d.folders = p.folders
-	d.Skipped += p.skipped
-	decodeName := nameReader(slices.Concat(p.store.names, slices.Concat(p.skippedNames...)))
-	for _, name := range p.skippedNames {
+func (d *Drawing) add(collected *shapeCollector, o Options) error {
+	d.folders = collected.folders
+	d.Skipped += collected.skipped
+	// The names' text encoding is guessed from all of them together.
+	decodeName := nameReader(slices.Concat(collected.store.names, slices.Concat(collected.skippedNames...)))
+	for _, name := range collected.skippedNames {
 		d.nameSkipped(decodeName(name))
 	}
-	d.Deleted += p.deleted
-	d.Pictures += p.pictures
-	d.Links += p.links
-	if len(p.sample) == 0 { // the file has no usable point
+	d.Deleted += collected.deleted
+	d.Pictures += collected.pictures
+	d.Links += collected.links
+	if len(collected.sample) == 0 { // the file has no usable point
 		return nil
 	}
-	if p.projectionError != "" && inMetres(p.sample) {
-		return fusion.E(fusion.BadRequest, "layer_projection", "the projection %s is not known", p.projectionError)
+	if collected.projectionError != "" && inMetres(collected.sample) {
+		return fusion.E(fusion.BadRequest, "layer_projection", "the projection %s is not known", collected.projectionError)
 	}
-	system, err := detectCoordinateSystem(p.sample, p.crs, o.Meridian)
+	system, err := detectCoordinateSystem(collected.sample, collected.crs, o.Meridian)
 	if err != nil {
 		return err
 	}
@@ -194,12 +199,12 @@ func (d *Drawing) add(p *shapeCollector, o Options) error {
 		d.Projection, d.Metres = system.Name, system.Flat
 	}
 	d.Datum = cmp.Or(d.Datum, system.Datum)
-	isTrueLonLat := !system.Flat && !system.swapped && !o.Shifted // Flat means in metres
-	d.plain = isTrueLonLat && !p.needsConversion
-	for _, at := range p.sample {
+	isTrueLonLat := !system.Flat && !system.swapped && !o.Shifted // Flat: in metres; swapped: x and y are exchanged
+	d.usableAsIs = isTrueLonLat && !collected.needsConversion
+	for _, at := range collected.sample {
 		d.sample = append(d.sample, assumed.correct(system.place(at[0], at[1])))
 	}
-	d.copyShapes(&p.store, decodeName, func(stated datum, x, y float64) projection.Degrees {
+	d.copyShapes(&collected.store, decodeName, func(stated datum, x, y float64) projection.Degrees {
 		return cmp.Or(stated, assumed).correct(system.place(x, y))
 	})
 	return nil

@@ -23,9 +23,10 @@ const (
 )
 
 // geojson reads GeoJSON. It also reads ESRI's JSON, which has the same structure with different names.
+// It sets needsConversion whenever consoles couldn't read the file as it is.
 type geojson struct {
-	*shapeCollector
-	dec *jsontext.Decoder
+	*shapeCollector // takes points; endShape closes a geometry, and endObject names a feature's shapes
+	dec             *jsontext.Decoder
 }
 
 func readGeoJSON(r io.Reader, p *shapeCollector) error {
@@ -66,12 +67,12 @@ func (g *geojson) explain(err error) error {
 
 // geometry collects the members of an object, which may come in any order.
 type geometry struct {
-	kind       string
-	depth      int // nesting of the brackets around a point
-	nameFinder nameFinder
-	x, y       float64
-	esriPoint  bool // the object has the members x and y
-	feature    bool
+	typeName     string
+	bracketDepth int // nesting of the brackets around a point
+	nameFinder   nameFinder
+	x, y         float64
+	esriPoint    bool // the object has the members x and y
+	isFeature    bool
 }
 
 // object reads a collection, a feature or a geometry.
@@ -95,7 +96,7 @@ func (g *geojson) object(depth int) error {
 	if _, err := g.dec.ReadToken(); err != nil {
 		return err
 	}
-	o.esriPoint = o.esriPoint && o.kind == "" // GeoJSON has a type, and may have an unrelated x
+	o.esriPoint = o.esriPoint && o.typeName == "" // GeoJSON has a type, and may have an unrelated x
 	if o.esriPoint {
 		if err := g.point(o.x, o.y); err != nil {
 			return err
@@ -104,7 +105,7 @@ func (g *geojson) object(depth int) error {
 	if err := g.endShape(o.shape()); err != nil {
 		return err
 	}
-	if o.feature {
+	if o.isFeature {
 		g.endObject(o.nameFinder.name)
 	}
 	return nil
@@ -115,32 +116,33 @@ func (g *geojson) member(o *geometry, name string, depth int) error {
 	switch {
 	case name == "type" && next == '"':
 		t, err := g.dec.ReadToken()
-		o.kind = strings.ToLower(t.String())
-		o.feature = o.feature || o.kind == "feature"
+		o.typeName = strings.ToLower(t.String())
+		o.isFeature = o.isFeature || o.typeName == "feature"
 		return err
 	case name == "features" && next == '[':
 		return g.features(depth + 1)
 	case name == "geometries" && next == '[':
-		return g.each(func() error { return g.object(depth + 1) })
+		return g.eachObject(func() error { return g.object(depth + 1) })
 	case name == "geometry" && next == '{':
-		o.feature = true
+		o.isFeature = true
 		return g.object(depth + 1)
 	case name == "coordinates" && next == '[':
 		return g.coordinates(o)
+	// These are the members of ESRI's geometries.
 	case (name == "x" || name == "y") && next == jsonNumber,
 		(name == "rings" || name == "paths" || name == "points") && next == '[':
 		return g.esri(o, name)
 	case (name == "properties" || name == "attributes") && next == '{':
 		return g.properties(&o.nameFinder)
 	case (name == "crs" || name == "spatialReference") && next == '{':
-		return g.reference()
+		return g.readProjection()
 	}
 	return g.dec.SkipValue()
 }
 
 // features reads the objects of a collection. A geometry without a feature around it has no name.
 func (g *geojson) features(depth int) error {
-	return g.each(func() error {
+	return g.eachObject(func() error {
 		err := g.object(depth)
 		if len(g.store.shapes) > g.firstUnnamed { // shapes were read that no feature has named
 			g.endObject("")
@@ -154,12 +156,12 @@ func (g *geojson) esri(o *geometry, name string) error {
 	g.needsConversion = true
 	switch name {
 	case "rings":
-		o.kind = "polygon"
+		o.typeName = "polygon"
 	case "paths":
-		o.kind = "line"
+		o.typeName = "line"
 	case "points":
-		o.kind = "point"
-	default:
+		o.typeName = "point"
+	default: // "x" or "y"
 		t, err := g.dec.ReadToken()
 		if err != nil {
 			return err
@@ -175,8 +177,8 @@ func (g *geojson) esri(o *geometry, name string) error {
 	return g.coordinates(o)
 }
 
-// each reads the objects of an array. Anything else counts as skipped.
-func (g *geojson) each(read func() error) error {
+// eachObject reads the objects of an array. Anything else counts as skipped.
+func (g *geojson) eachObject(read func() error) error {
 	if _, err := g.dec.ReadToken(); err != nil {
 		return err
 	}
@@ -201,14 +203,14 @@ func (g *geojson) each(read func() error) error {
 // shape returns the kind of the geometry: by its type, or without one by the nesting of its coordinates.
 func (o *geometry) shape() kind {
 	switch {
-	case o.esriPoint || strings.Contains(o.kind, "point"):
+	case o.esriPoint || strings.Contains(o.typeName, "point"):
 		return dots
-	case strings.Contains(o.kind, "line"):
+	case strings.Contains(o.typeName, "line"):
 		return lines
-	case strings.Contains(o.kind, "polygon"):
+	case strings.Contains(o.typeName, "polygon"):
 		return areas
 	}
-	return kind(min(max(o.depth-1, 0), 2)) // depth 1: dots, 2: lines, 3 or more: areas
+	return kind(min(max(o.bracketDepth-1, 0), 2)) // depth 1: dots, 2: lines, 3 or more: areas
 }
 
 // coordinates reads points in any number of nested brackets.
@@ -232,7 +234,7 @@ func (g *geojson) coordinates(o *geometry) error {
 				if err := g.point(at[0], at[1]); err != nil {
 					return err
 				}
-				o.depth, inPart = max(o.depth, depth), true
+				o.bracketDepth, inPart = max(o.bracketDepth, depth), true
 			case inPart: // the bracket closes a line or ring
 				g.store.endPart()
 				inPart = false
@@ -292,6 +294,7 @@ func (g *geojson) properties(n *nameFinder) error {
 		if property == "folder" {
 			folder = t.String()
 		}
+		// Of several properties that may hold the name, the one with the best rank is taken.
 		n.consider(g.ranks.of(property), property, t.String())
 	}
 	g.enterFolder(folder)
@@ -302,8 +305,9 @@ func (g *geojson) properties(n *nameFinder) error {
 	return err
 }
 
-// reference reads the projection that the file names: {"properties":{"name":"EPSG:4528"}} or {"wkid":4528}.
-func (g *geojson) reference() error {
+// readProjection reads the projection that the file names: {"properties":{"name":"EPSG:4528"}} or
+// {"wkid":4528}.
+func (g *geojson) readProjection() error {
 	v, err := g.dec.ReadValue()
 	if err != nil {
 		return err

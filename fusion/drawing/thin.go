@@ -20,7 +20,7 @@ const (
 
 // Plain reports whether the file can be kept unchanged, because consoles can read and draw all of it.
 func (d *Drawing) Plain(size int64, l Limits) bool {
-	return d.plain && size <= l.Octets && d.linePoints() <= l.Points
+	return d.usableAsIs && size <= l.Octets && d.linePoints() <= l.Points
 }
 
 // Fit simplifies lines until the drawing is within the limits. If points have too many names, it leaves some

@@ -10,6 +10,7 @@ import (
 
 // These are the steps that the floor's state machine takes. m.in is the input being handled, m.seat its seat,
 // and m.hold the burst that has the floor. Clauses (§) and timers (T1 …) are those of 3GPP TS 24.380.
+// A field seat is a participant, and a field Seat the ID of one of its legs. An alarm is an open emergency.
 
 // requested describes the burst that the input requests.
 func (m *Machine) requested() Holding {
@@ -54,26 +55,26 @@ func (m *Machine) grant(h Holding, r rank, s *seat) {
 
 // install makes h the floor's holder and starts T1; T2 starts with the first packet (§6.3.4.4.5).
 func (m *Machine) install(h Holding, r rank, s *seat) {
-	m.drop(func(e *entry) bool { return e.seat == s })
+	m.drop(func(e *entry) bool { return e.seat == s }) // removes the seat's queued request
 	m.hold = holding{Holding: h, rank: r, seat: s}
-	m.ending = 0 // no revocation is pending
+	m.pendingEndCause = 0 // no revocation is pending
 	m.stopTalkTimers()
 	m.t1EndOfMedia = m.after(m.cfg.EndOfMedia)
 	m.broadcasting = m.cfg.Kind == Broadcast
 }
 
-// stopTalkTimers stops all timers except settle, by which a new arbiter waits for the nodes' reports.
+// stopTalkTimers stops all timers except settleUntil, by which a new arbiter waits for the nodes' reports.
 func (m *Machine) stopTalkTimers() {
 	m.t1EndOfMedia = time.Time{}
 	m.t2TalkLimit = time.Time{}
-	m.warn = time.Time{}
+	m.talkWarningAt = time.Time{}
 	m.t3Grace = time.Time{}
 	m.t4Inactivity = time.Time{}
 }
 
 func (m *Machine) stopAllTimers() {
 	m.stopTalkTimers()
-	m.settle = time.Time{}
+	m.settleUntil = time.Time{}
 }
 
 // burstOutput makes an output of type t that describes the current burst.
@@ -156,7 +157,7 @@ func (m *Machine) endBurst(why EndCause, cut bool) {
 	if why == TooLong || why == Forced { // this talker must wait before the next request
 		m.hold.seat.retryAt = m.after(m.cfg.RetryAfter)
 	}
-	m.hold, m.ending = holding{}, 0
+	m.hold, m.pendingEndCause = holding{}, 0
 	m.stopTalkTimers()
 }
 
@@ -230,5 +231,5 @@ func (m *Machine) clearAlarms() {
 			e.Emergency, e.rank.emergency = false, false
 		}
 	}
-	m.sort()
+	m.sort() // the queue, since ranks have changed
 }

@@ -9,6 +9,7 @@ import (
 
 // A new arbiter doesn't know who is talking. It first waits (settles) until the nodes have reported the bursts
 // that are on the air, by the input Carry, so that it doesn't grant the floor twice.
+// The input Rejoined starts such a wait again. Meet reports a burst that another site has granted.
 
 // Machine is the floor control server of one floor (3GPP TS 24.380): a state machine that turns inputs into
 // outputs by the table in table.go.
@@ -17,23 +18,23 @@ type Machine struct {
 	epoch uint64
 	state State
 
-	seats        []*seat // in order of joining
-	byID         map[fusion.ID]*seat
-	hold         holding // the burst that has the floor; its seat is nil if there is none
-	queue        []entry
-	alarms       []alarm
-	tail         tail
-	missed       missed
-	ending       EndCause // why the burst ends after the grace time
-	broadcasting bool
+	seats           []*seat // in order of joining
+	byID            map[fusion.ID]*seat
+	hold            holding // the burst that has the floor; its seat is nil if there is none
+	queue           []entry
+	alarms          []alarm
+	tail            tail
+	missed          missedBurst
+	pendingEndCause EndCause // why the burst ends after the grace time
+	broadcasting    bool     // a broadcast has begun, so the call ends when the floor is free again
 
 	// The deadlines of the timers (§11.1.3); zero: not running.
-	t1EndOfMedia time.Time // no packet has come from the talker
-	t2TalkLimit  time.Time // the burst has lasted too long
-	warn         time.Time // the talker is warned of that limit
-	t3Grace      time.Time // a revoked talker is no longer heard
-	t4Inactivity time.Time // the floor has been idle for too long
-	settle       time.Time // a new arbiter stops waiting for reports
+	t1EndOfMedia  time.Time // no packet has come from the talker
+	t2TalkLimit   time.Time // the burst has lasted too long
+	talkWarningAt time.Time // the talker is warned of that limit
+	t3Grace       time.Time // a revoked talker is no longer heard
+	t4Inactivity  time.Time // the floor has been idle for too long
+	settleUntil   time.Time // a new arbiter stops waiting for reports
 
 	seq      uint16 // message sequence number (§8.2.3.10)
 	arrivals uint64 // numbers the queued requests
@@ -43,7 +44,7 @@ type Machine struct {
 	now     time.Time
 	in      Input
 	seat    *seat // the seat of in.Seat
-	reqRank rank
+	reqRank rank  // the priority with which it asks for the floor
 	out     []Output
 
 	trace func(m *Machine, from State, on Kind, r *row, outputs []Output) // for tests
@@ -68,8 +69,8 @@ type tail struct {
 	endReported bool // its site has reported the end
 }
 
-// missed is the burst that was on the air when the last arbiter was lost.
-type missed struct {
+// missedBurst is the burst that was on the air when the last arbiter was lost.
+type missedBurst struct {
 	burst fusion.ID
 	unit  fusion.Number
 }
@@ -98,12 +99,12 @@ func Resume(cfg Config, epoch uint64, now time.Time) *Machine {
 	m := New(cfg, epoch)
 	m.now = now
 	m.state = Initialising
-	m.settle = now.Add(cfg.Settle)
+	m.settleUntil = now.Add(cfg.Settle)
 	return m
 }
 
 // Settling reports whether a new arbiter still waits for reports. It may do so while somebody talks.
-func (m *Machine) Settling() bool { return !m.settle.IsZero() }
+func (m *Machine) Settling() bool { return !m.settleUntil.IsZero() }
 
 // Settle ends the wait of a new arbiter: all nodes have reported. The result is valid until the next call.
 func (m *Machine) Settle(now time.Time) []Output {
@@ -126,8 +127,8 @@ func (m *Machine) Await(now, until time.Time) []Output {
 	m.runTimers()
 	m.setInput(Input{Kind: Rejoined})
 	m.fire(Rejoined)
-	if m.settle.After(until) {
-		m.settle = until
+	if m.settleUntil.After(until) {
+		m.settleUntil = until
 	}
 	m.runTimers()
 	return m.out
@@ -135,7 +136,7 @@ func (m *Machine) Await(now, until time.Time) []Output {
 
 // Missing names the burst that was on the air at a node which hasn't reported to the new arbiter. While the
 // floor waits, the burst's unit may continue by another leg (Input.Resume) before anybody else.
-func (m *Machine) Missing(burst fusion.ID, unit fusion.Number) { m.missed = missed{burst, unit} }
+func (m *Machine) Missing(burst fusion.ID, unit fusion.Number) { m.missed = missedBurst{burst, unit} }
 
 // Alarm adds emergencies that an earlier arbiter knew.
 func (m *Machine) Alarm(units ...fusion.Number) {
@@ -182,10 +183,12 @@ func (m *Machine) begin(now time.Time) {
 	m.out = m.out[:0]
 }
 
-// prepare prepares an input for the guards. It is false if the seat hasn't joined.
+// prepare prepares an input for the guards. It returns false if the input must be ignored, mostly because its
+// seat hasn't joined. For EmergencyClear it already ends the emergencies, so that the guards see the new
+// ranks.
 func (m *Machine) prepare(in Input) bool {
 	if in.Kind > Close {
-		return false // only the machine itself makes these inputs
+		return false // the kinds after Close, such as timers, come only from the machine itself
 	}
 	m.setInput(in)
 	switch in.Kind {
@@ -232,7 +235,7 @@ func (m *Machine) computeRank() {
 func (m *Machine) fire(on Kind) {
 	from := m.state
 	r := transitions.find(m, from, on)
-	if r == nil || r.never {
+	if r == nil || r.never { // never marks a combination that can't occur
 		return
 	}
 	firstOutput := len(m.out)
@@ -272,11 +275,11 @@ func (m *Machine) nextTimer() (k Kind, at time.Time) {
 			k, at = kind, t
 		}
 	}
-	consider(Settled, m.settle)
+	consider(Settled, m.settleUntil)
 	consider(StopTalkingGrace, m.t3Grace)
 	consider(StopTalking, m.t2TalkLimit)
 	consider(EndOfMedia, m.t1EndOfMedia)
-	consider(TalkWarn, m.warn)
+	consider(TalkWarn, m.talkWarningAt)
 	consider(Inactive, m.t4Inactivity)
 	if m.cfg.QueueTimeout > 0 {
 		for i := range m.queue {
@@ -289,7 +292,7 @@ func (m *Machine) nextTimer() (k Kind, at time.Time) {
 func (m *Machine) stopTimer(k Kind) {
 	switch k {
 	case Settled:
-		m.settle = time.Time{}
+		m.settleUntil = time.Time{}
 	case StopTalkingGrace:
 		m.t3Grace = time.Time{}
 	case StopTalking:
@@ -297,7 +300,7 @@ func (m *Machine) stopTimer(k Kind) {
 	case EndOfMedia:
 		m.t1EndOfMedia = time.Time{}
 	case TalkWarn:
-		m.warn = time.Time{}
+		m.talkWarningAt = time.Time{}
 	case Inactive:
 		m.t4Inactivity = time.Time{}
 	}

@@ -71,10 +71,10 @@ func (m *Machine) gather(floors []*Machine) (winner *Machine) {
 // wait for the nodes' reports (settle).
 func (m *Machine) stateWithoutTalker(floors []*Machine) State {
 	for _, f := range floors {
-		m.settle = latest(m.settle, f.settle)
+		m.settleUntil = latest(m.settleUntil, f.settleUntil)
 	}
 	switch {
-	case !m.settle.IsZero():
+	case !m.settleUntil.IsZero():
 		return Initialising
 	case len(m.seats) == 0:
 		return StartStop
@@ -98,12 +98,12 @@ func (m *Machine) supersede(f *Machine) {
 func (m *Machine) carryOver(f *Machine) {
 	m.state = f.state
 	m.hold = f.hold
-	m.ending = f.ending
+	m.pendingEndCause = f.pendingEndCause
 	m.broadcasting = f.broadcasting && m.cfg.Kind == Broadcast
 	m.hold.seat = m.byID[f.hold.Seat]
 	m.t1EndOfMedia = f.t1EndOfMedia
 	m.t2TalkLimit = f.t2TalkLimit
-	m.warn = f.warn
+	m.talkWarningAt = f.talkWarningAt
 	m.t3Grace = f.t3Grace
 }
 
@@ -146,7 +146,7 @@ func (m *Machine) abandon() {
 	m.hold = holding{}
 	m.alarms = nil
 	m.tail = tail{}
-	m.missed = missed{}
+	m.missed = missedBurst{}
 	m.byID = make(map[fusion.ID]*seat)
 }
 
@@ -180,7 +180,7 @@ func (m *Machine) split(cfg Config, epoch uint64) *Machine {
 	p.now = m.now
 	p.seq = m.seq
 	p.arrivals = m.arrivals
-	p.settle = m.settle
+	p.settleUntil = m.settleUntil
 	p.missed = m.missed
 	p.trace = m.trace
 	for _, s := range m.seats {

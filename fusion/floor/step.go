@@ -13,6 +13,10 @@ import (
 // m.reqRank its rank, and m.hold the burst that has the floor. The input Carry reports a burst that is already
 // on the air at a node; Meet reports one that another site has granted.
 
+// A participant may take part by several legs. A field seat is the participant, while a field Seat is the ID
+// of one leg. A seat may also stand for a whole other site. Clauses (§) and timers (T1 …) are from 3GPP TS
+// 24.380.
+
 var transitions = newIndex(table())
 
 func cond(name string, holds func(*Machine) bool) guard { return guard{name, holds} }
@@ -52,9 +56,9 @@ var (
 		func(m *Machine) bool { return m.hold.seat == m.seat && m.hold.Seat != m.in.Seat })
 )
 
-// Guards of other inputs.
+// Guards of other inputs. m.Forwards(leg) reports whether that leg has the floor.
 var (
-	isTalker = cond("is the talker", func(m *Machine) bool { return m.talks() })
+	isTalker = cond("is the talker", func(m *Machine) bool { return m.inputLegTalks() })
 	newBurst = cond("is the talker, asks under another burst ID, nobody is next",
 		func(m *Machine) bool { return m.asksAgain() && !m.canGrantNext() })
 	newBurstWithNext = cond("is the talker, asks under another burst ID, somebody is next",
@@ -62,7 +66,7 @@ var (
 	newEmergencyBurst = cond("is the talker, an emergency under another burst ID, none waits",
 		func(m *Machine) bool { return m.asksAgain() && m.reqRank.emergency && !m.waitingEmergency(m.seat) })
 	talkerEmergency = cond("is the talker, is an emergency, none waits",
-		func(m *Machine) bool { return m.talks() && m.reqRank.emergency && !m.waitingEmergency(m.seat) })
+		func(m *Machine) bool { return m.inputLegTalks() && m.reqRank.emergency && !m.waitingEmergency(m.seat) })
 	releases = cond("is the talker, nobody is next",
 		func(m *Machine) bool { return m.releasesBurst() && !m.canGrantNext() })
 	releasesToNext = cond("is the talker, somebody is next",
@@ -74,14 +78,14 @@ var (
 		func(m *Machine) bool { return m.Forwards(m.in.Seat) && m.canGrantNext() })
 	inTail = cond("has just let go",
 		func(m *Machine) bool { return m.tail.seat == m.in.Seat && m.now.Before(m.tail.until) })
-	isLast       = cond("is the last one", func(m *Machine) bool { return m.lastLeaves() })
+	lastToLeave  = cond("is the last one", func(m *Machine) bool { return m.lastLeaves() })
 	talkerIsLast = cond("is the talker and the last one",
 		func(m *Machine) bool { return m.Forwards(m.in.Seat) && m.lastLeaves() })
 	endsCall       = cond("leaves fewer than two to a private call", func(m *Machine) bool { return m.endsPrivateCall() })
 	talkerEndsCall = cond("is the talker, leaves fewer than two to a private call",
 		func(m *Machine) bool { return m.Forwards(m.in.Seat) && m.endsPrivateCall() })
 	legQueued     = cond("waits", func(m *Machine) bool { return m.legWaits() })
-	unsettled     = cond("a new arbiter still waits", func(m *Machine) bool { return m.Settling() })
+	stillSettling = cond("a new arbiter still waits", func(m *Machine) bool { return m.Settling() })
 	noSeats       = cond("nobody is there", func(m *Machine) bool { return len(m.seats) == 0 })
 	soleEmergency = cond("the talker is an emergency, no other waits",
 		func(m *Machine) bool { return m.hold.rank.emergency && !m.waitingEmergency(nil) })
@@ -103,9 +107,9 @@ var (
 	justEnded = cond("says a burst that its site has just ended: another way to that site is slower", func(m *Machine) bool {
 		return m.tail.endReported && m.tail.burst == m.in.Burst && m.now.Before(m.tail.until)
 	})
-	sameSite = cond("is the talker's site, which has gone on to another burst",
-		func(m *Machine) bool { return m.talks() && m.hold.Burst != m.in.Burst })
-	outranked     = cond("loses by the rule of sites", func(m *Machine) bool { return !m.wins() })
+	siteMovedOn = cond("is the talker's site, which has gone on to another burst",
+		func(m *Machine) bool { return m.inputLegTalks() && m.hold.Burst != m.in.Burst })
+	outranked     = cond("loses by the rule of sites", func(m *Machine) bool { return !m.otherSiteWins() })
 	notMoreUrgent = cond("is not more urgent than the talker", func(m *Machine) bool { return !m.moreUrgent() })
 )
 
@@ -136,11 +140,11 @@ func (m *Machine) usedByAnother() bool {
 		slices.ContainsFunc(m.queue, func(e entry) bool { return e.seat != m.seat && e.Burst == m.in.Burst })
 }
 
-func (m *Machine) talks() bool { return m.hold.seat == m.seat && m.hold.Seat == m.in.Seat }
+func (m *Machine) inputLegTalks() bool { return m.hold.seat == m.seat && m.hold.Seat == m.in.Seat }
 
 // asksAgain reports whether the talker asks for the next burst: the Release was lost.
 func (m *Machine) asksAgain() bool {
-	return m.talks() && !m.in.Burst.IsZero() && m.in.Burst != m.hold.Burst && m.entitled() && !m.usedByAnother()
+	return m.inputLegTalks() && !m.in.Burst.IsZero() && m.in.Burst != m.hold.Burst && m.entitled() && !m.usedByAnother()
 }
 
 // resumesBurst reports whether the input comes from the talker's unit, which lost its node, has returned by
@@ -169,15 +173,15 @@ func (m *Machine) resumesMissedBurst() bool {
 // moreUrgent reports whether a burst reported by another node takes the floor from the present one. Between
 // equals the present talker stays: the arbiter alone decides, so no tie-break between nodes is needed.
 func (m *Machine) moreUrgent() bool {
-	a, h := m.requested(), m.hold.Holding
-	return (a.Emergency != h.Emergency || a.Precedence != h.Precedence) && Outranks(a, h, m.cfg.Home)
+	reported, h := m.requested(), m.hold.Holding
+	return (reported.Emergency != h.Emergency || reported.Precedence != h.Precedence) && Outranks(reported, h, m.cfg.Home)
 }
 
 // siteChangedRank reports whether a site has changed the precedence of its burst on the air.
 func (m *Machine) siteChangedRank() bool {
 	h := &m.hold
 	changed := h.Emergency != m.reqRank.emergency || h.Precedence != m.reqRank.precedence
-	return m.talks() && m.seat.standsForSite() && h.Burst == m.in.Burst && changed
+	return m.inputLegTalks() && m.seat.standsForSite() && h.Burst == m.in.Burst && changed
 }
 
 // nextIsEmergency reports whether the first queued request is an emergency while the input isn't.
@@ -185,21 +189,21 @@ func (m *Machine) nextIsEmergency() bool {
 	return len(m.queue) > 0 && m.queue[0].rank.emergency && !m.reqRank.emergency
 }
 
-// wins reports whether another site's burst takes the floor from the present one. That site comes to the same
-// result.
-func (m *Machine) wins() bool {
+// otherSiteWins reports whether another site's burst takes the floor from the present one. That site comes to
+// the same result.
+func (m *Machine) otherSiteWins() bool {
 	h := m.hold.Holding
 	h.Site = cmp.Or(h.Site, m.cfg.Self)
-	a, home := m.requested(), m.cfg.Home
-	if a.Group != 0 {
-		home = a.Group.Site() // the group in which the bursts meet: the other site doesn't know our patches
+	reported, home := m.requested(), m.cfg.Home
+	if reported.Group != 0 {
+		home = reported.Group.Site() // the group in which the bursts meet: the other site doesn't know our patches
 	}
-	return Outranks(a, h, home)
+	return Outranks(reported, h, home)
 }
 
 // releasesBurst reports whether a Release ends the present burst, and not an earlier one.
 func (m *Machine) releasesBurst() bool {
-	return m.talks() && (m.in.Burst.IsZero() || m.in.Burst == m.hold.Burst)
+	return m.inputLegTalks() && (m.in.Burst.IsZero() || m.in.Burst == m.hold.Burst)
 }
 
 // withdrawnIndex returns the index of the queued request that a Release withdraws, or -1.
@@ -239,41 +243,44 @@ func deny(c DenyCause) action {
 	return act(fmt.Sprintf("deny #%d %v", uint8(c), c), func(m *Machine) {
 		o := Output{Type: FloorDeny, To: m.in.Seat, Burst: m.in.Burst, Deny: c, Indicator: m.indicator(m.reqRank.emergency)}
 		if c == RetryAfter {
-			o.Retry = max(m.seat.retryAt.Sub(m.now), m.t3Grace.Sub(m.now), m.settle.Sub(m.now))
+			o.Retry = max(m.seat.retryAt.Sub(m.now), m.t3Grace.Sub(m.now), m.settleUntil.Sub(m.now))
 		}
 		m.emit(o)
 	}, FloorDeny)
 }
+
+// Values for endBurst. The tail is a burst's last packets, which arrive after its end.
+const keepTail, dropTail = false, true
 
 // end closes the burst; its last packets may still come.
 func end(why EndCause) action {
 	return act("end burst: "+why.String(), func(m *Machine) {
 		namesCause := (m.in.Kind == Release || m.in.Kind == Leave) && m.in.Ended != 0
 		if namesCause && m.hold.grantedElsewhere() {
-			m.endBurst(m.in.Ended, false) // its site knows the cause
+			m.endBurst(m.in.Ended, keepTail) // its site knows the cause
 			m.tail.endReported = m.in.Ended != LinkLost
 			return
 		}
-		m.endBurst(why, false)
+		m.endBurst(why, keepTail)
 	}, BurstEnd)
 }
 
-// cut revokes the floor without grace time.
-func cut(why RevokeCause, ended EndCause) action {
+// revokeAtOnce revokes the floor without grace time.
+func revokeAtOnce(why RevokeCause, ended EndCause) action {
 	return act(fmt.Sprintf("revoke #%d at once, end burst: %v", uint8(why), ended), func(m *Machine) {
 		m.tellRevoke(why, 0)
-		m.endBurst(ended, true)
+		m.endBurst(ended, dropTail)
 	}, FloorRevoke, BurstEnd)
 }
 
-// revoke starts the grace time (T3).
-func revoke(why RevokeCause, ended EndCause) action {
+// revokeWithGrace starts the grace time (T3).
+func revokeWithGrace(why RevokeCause, ended EndCause) action {
 	return act(fmt.Sprintf("revoke #%d with grace", uint8(why)), func(m *Machine) {
 		m.tellRevoke(why, m.cfg.RevokeGrace)
 		m.t2TalkLimit = time.Time{}
-		m.warn = time.Time{}
+		m.talkWarningAt = time.Time{}
 		m.t3Grace = m.now.Add(m.cfg.RevokeGrace)
-		m.ending = ended
+		m.pendingEndCause = ended
 	}, FloorRevoke)
 }
 
@@ -311,8 +318,8 @@ var (
 	undoRevoke = act("take the revocation back", func(m *Machine) {
 		m.t2TalkLimit = time.Time{}
 		m.t3Grace = time.Time{}
-		m.warn = time.Time{}
-		m.ending = 0
+		m.talkWarningAt = time.Time{}
+		m.pendingEndCause = 0
 	})
 
 	enqueue  = act("queue", (*Machine).enqueue)
@@ -338,7 +345,7 @@ var (
 		}
 	}, QueueCancel)
 
-	endRevoked = act("end burst, as revoked", func(m *Machine) { m.endBurst(m.ending, false) }, BurstEnd)
+	endRevoked = act("end burst, as revoked", func(m *Machine) { m.endBurst(m.pendingEndCause, keepTail) }, BurstEnd)
 	endCall    = act("end call", func(m *Machine) {
 		m.cancelAll()
 		m.stopAllTimers()
@@ -353,7 +360,7 @@ var (
 
 	await = act("wait for what nodes carry", func(m *Machine) {
 		m.t4Inactivity = time.Time{}
-		m.settle = m.now.Add(m.cfg.Settle)
+		m.settleUntil = m.now.Add(m.cfg.Settle)
 	})
 	stopT4      = act("stop T4", func(m *Machine) { m.t4Inactivity = time.Time{} })
 	notePacket  = act("restart T1, start T2", (*Machine).heardTalker)
@@ -388,7 +395,7 @@ var (
 		}
 		m.install(h, m.reqRank, m.seat)
 		if m.cfg.TalkLimit > 0 {
-			m.t2TalkLimit = h.Since.Add(m.limit())
+			m.t2TalkLimit = h.Since.Add(m.talkLimit())
 		}
 		m.tellGranted()
 		m.tellTaken()
@@ -423,8 +430,8 @@ func (m *Machine) heardTalker() {
 // should end the burst first.
 const remoteExtraTime = 5 * time.Second
 
-// limit gives the talk limit of the present burst.
-func (m *Machine) limit() time.Duration {
+// talkLimit gives the talk limit of the present burst.
+func (m *Machine) talkLimit() time.Duration {
 	if m.hold.grantedElsewhere() && m.cfg.TalkLimit > 0 {
 		return m.cfg.TalkLimit + remoteExtraTime
 	}
@@ -432,9 +439,9 @@ func (m *Machine) limit() time.Duration {
 }
 
 func (m *Machine) startT2() {
-	m.t2TalkLimit, m.warn = m.after(m.limit()), time.Time{}
+	m.t2TalkLimit, m.talkWarningAt = m.after(m.talkLimit()), time.Time{}
 	if w := m.cfg.TalkWarning; w > 0 && w < m.cfg.TalkLimit {
-		m.warn = m.t2TalkLimit.Add(-w)
+		m.talkWarningAt = m.t2TalkLimit.Add(-w)
 	}
 }
 

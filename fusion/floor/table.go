@@ -8,6 +8,10 @@ import "slices"
 // A row reads: in one of these states, on one of these inputs, when the guard holds, do the actions and go to
 // the next state. The first matching row is taken, so their order matters. step.go has the guards and actions.
 
+// The states: StartStop has no participants; Idle and Taken have a free and a granted floor; in PendingRevoke
+// the talker was told to stop but is still heard; in Releasing the call has ended; in Initialising a new arbiter
+// waits for the nodes' reports. A position is a place in the queue, and stays means that the state is unchanged.
+
 const (
 	startStopClause = "6.3.4.2"
 	ignored         = "6.3.4.1" // no procedure: the input is ignored
@@ -38,7 +42,7 @@ func joinRows() []row {
 
 func leaveRows() []row {
 	return []row{
-		{in: in{Idle, Initialising, Releasing}, on: on{Leave}, when: isLast, do: do{unseat, reset}, to: StartStop, clause: "6.3.4.7"},
+		{in: in{Idle, Initialising, Releasing}, on: on{Leave}, when: lastToLeave, do: do{unseat, reset}, to: StartStop, clause: "6.3.4.7"},
 		{in: in{Idle, Initialising}, on: on{Leave}, when: endsCall, do: do{unseat, endCall}, to: Releasing, clause: "6.3.4.6"},
 		{in: in{Idle, Releasing}, on: on{Leave}, do: do{unseat}, stays: true, clause: "6.3.5.8"},
 
@@ -83,15 +87,15 @@ func requestRows() []row {
 		{in: in{Idle}, on: requests, do: do{grant}, to: Taken, clause: "6.3.4.3.3"},
 
 		{in: in{Taken}, on: requests, when: emergencyPreempts,
-			do: do{cut(BurstPreempted, Preempted), grant, tellPositions}, to: Taken, clause: "6.3.4.4.7"},
+			do: do{revokeAtOnce(BurstPreempted, Preempted), grant, tellPositions}, to: Taken, clause: "6.3.4.4.7"},
 		{in: in{PendingRevoke}, on: requests, when: firstEmergency,
-			do: do{cut(BurstPreempted, Preempted), grant, tellPositions}, to: Taken, clause: "6.3.4.4.7"},
+			do: do{revokeAtOnce(BurstPreempted, Preempted), grant, tellPositions}, to: Taken, clause: "6.3.4.4.7"},
 		{in: in{Taken, PendingRevoke}, on: requests, when: talksOnOtherLeg,
 			do: do{deny(AnotherHasPermission)}, stays: true, clause: ours},
 		{in: in{Initialising}, on: requests, when: isEmergency, do: do{grant, tellPositions}, to: Taken, clause: ours},
 		{in: in{Taken, PendingRevoke}, on: on{Request}, when: duringBroadcast, do: do{deny(ReceiveOnly)}, stays: true, clause: "6.3.5.4.4"},
 		{in: in{Taken}, on: on{Request, BreakIn}, when: preempting,
-			do: do{enqueueFirst, revoke(BurstPreempted, Preempted), tellPositions}, to: PendingRevoke, clause: "6.3.4.4.7"},
+			do: do{enqueueFirst, revokeWithGrace(BurstPreempted, Preempted), tellPositions}, to: PendingRevoke, clause: "6.3.4.4.7"},
 
 		{in: in{Taken, PendingRevoke}, on: requests, when: isQueued,
 			do: do{enqueue, repeatPosition, tellPositions}, stays: true, clause: "6.3.5.4.4"},
@@ -151,22 +155,22 @@ func mediaRows() []row {
 func controlRows() []row {
 	return []row{
 		{in: in{Taken, PendingRevoke}, on: on{ForceClear},
-			do: do{cancelAll, cut(RevokedByAnother, Forced), allIdle}, to: Idle, clause: "6.3.4.4.16"},
+			do: do{cancelAll, revokeAtOnce(RevokedByAnother, Forced), allIdle}, to: Idle, clause: "6.3.4.4.16"},
 		{in: in{Initialising}, on: on{ForceClear}, do: do{cancelAll}, stays: true, clause: ours},
 		{in: in{StartStop, Idle, Releasing}, on: on{ForceClear}, stays: true, clause: ignored},
 
 		{in: in{Taken, PendingRevoke}, on: on{EmergencyClear}, when: emergencyIsNext,
-			do: do{cut(BurstPreempted, Preempted), grantNext, tellPositions}, to: Taken, clause: ours},
+			do: do{revokeAtOnce(BurstPreempted, Preempted), grantNext, tellPositions}, to: Taken, clause: ours},
 		{in: in{Taken}, on: on{EmergencyClear}, when: nextPreempts,
-			do: do{revoke(BurstPreempted, Preempted), tellPositions}, to: PendingRevoke, clause: ours},
+			do: do{revokeWithGrace(BurstPreempted, Preempted), tellPositions}, to: PendingRevoke, clause: ours},
 		{in: in{Taken, PendingRevoke}, on: on{EmergencyClear}, do: do{allTaken, tellPositions}, stays: true, clause: ours},
 		{in: in{Initialising}, on: on{EmergencyClear}, do: do{tellPositions}, stays: true, clause: ours},
 		{in: in{StartStop, Idle, Releasing}, on: on{EmergencyClear}, stays: true, clause: ours},
 
 		{in: in{Taken, PendingRevoke}, on: on{Revoke}, when: talkerWithNext,
-			do: do{removeRights, cut(NoPermission, Withdrawn), grantNext, tellPositions}, to: Taken, clause: ours},
+			do: do{removeRights, revokeAtOnce(NoPermission, Withdrawn), grantNext, tellPositions}, to: Taken, clause: ours},
 		{in: in{Taken, PendingRevoke}, on: on{Revoke}, when: fromTalker,
-			do: do{removeRights, cut(NoPermission, Withdrawn), allIdle}, to: Idle, clause: ours},
+			do: do{removeRights, revokeAtOnce(NoPermission, Withdrawn), allIdle}, to: Idle, clause: ours},
 		{in: in{Taken, PendingRevoke, Initialising}, on: on{Revoke}, when: legQueued,
 			do: do{removeRights, cancelRequest, tellPositions}, stays: true, clause: ours},
 		{in: in{Idle, Taken, PendingRevoke, Initialising, Releasing}, on: on{Revoke}, do: do{removeRights}, stays: true, clause: ours},
@@ -190,33 +194,33 @@ func takeoverRows() []row {
 		{in: in{Idle, Taken, PendingRevoke, Initialising}, on: on{Carry}, when: invalidCarry, do: do{reject}, stays: true, clause: ours},
 		{in: in{Taken, PendingRevoke}, on: on{Carry}, when: notMoreUrgent, do: do{reject}, stays: true, clause: ours},
 		{in: in{Taken, PendingRevoke}, on: on{Carry},
-			do: do{cut(BurstPreempted, Superseded), adopt, tellPositions}, to: Taken, clause: ours},
+			do: do{revokeAtOnce(BurstPreempted, Superseded), adopt, tellPositions}, to: Taken, clause: ours},
 		{in: in{Idle, Initialising}, on: on{Carry}, do: do{adopt, tellPositions}, to: Taken, clause: ours},
 		{in: in{Releasing}, on: on{Carry}, do: do{reject}, stays: true, clause: ours},
 
 		{in: in{Taken, PendingRevoke}, on: on{Meet}, when: yieldsToEmergency,
-			do: do{updateRank, cut(BurstPreempted, Preempted), grantNext, tellPositions}, to: Taken, clause: ours},
+			do: do{updateRank, revokeAtOnce(BurstPreempted, Preempted), grantNext, tellPositions}, to: Taken, clause: ours},
 		{in: in{Taken, PendingRevoke}, on: on{Meet}, when: rankChanged, do: do{updateRank, allTaken}, stays: true, clause: ours},
 		{in: in{Taken, PendingRevoke}, on: on{Meet}, when: sameBurst, stays: true, clause: ours},
 		{in: in{Idle, Taken, PendingRevoke, Initialising}, on: on{Meet}, when: invalidMeet,
 			do: do{deny(InternalError)}, stays: true, clause: ours},
 		{in: in{Idle, Taken}, on: on{Meet}, when: justEnded, do: do{deny(RetryAfter)}, stays: true, clause: ours},
-		{in: in{Taken, PendingRevoke}, on: on{Meet}, when: sameSite, do: do{end(Released), grant, tellPositions}, to: Taken, clause: ours},
+		{in: in{Taken, PendingRevoke}, on: on{Meet}, when: siteMovedOn, do: do{end(Released), grant, tellPositions}, to: Taken, clause: ours},
 		{in: in{Taken, PendingRevoke}, on: on{Meet}, when: outranked, do: do{deny(AnotherHasPermission)}, stays: true, clause: ours},
-		{in: in{Taken, PendingRevoke}, on: on{Meet}, do: do{cut(OtherSite, Outranked), grant, tellPositions}, to: Taken, clause: ours},
+		{in: in{Taken, PendingRevoke}, on: on{Meet}, do: do{revokeAtOnce(OtherSite, Outranked), grant, tellPositions}, to: Taken, clause: ours},
 		{in: in{Initialising}, on: on{Meet}, when: notEmergency, do: do{deny(RetryAfter)}, stays: true, clause: ours},
 		{in: in{Idle, Initialising}, on: on{Meet}, do: do{grant, tellPositions}, to: Taken, clause: ours},
 		{in: in{Releasing}, on: on{Meet}, stays: true, clause: ours},
 
 		{in: in{Taken}, on: on{Regrouped}, when: nextPreempts,
-			do: do{allTaken, revoke(BurstPreempted, Preempted), tellPositions}, to: PendingRevoke, clause: ours},
+			do: do{allTaken, revokeWithGrace(BurstPreempted, Preempted), tellPositions}, to: PendingRevoke, clause: ours},
 		{in: in{Taken, PendingRevoke}, on: on{Regrouped}, do: do{allTaken, tellPositions}, stays: true, clause: ours},
 		{in: in{Idle}, on: on{Regrouped}, when: hasNext, do: do{grantNext, tellPositions}, to: Taken, clause: ours},
 		{in: in{Idle}, on: on{Regrouped}, do: do{allIdle}, stays: true, clause: ours},
 		{in: in{Initialising}, on: on{Regrouped}, do: do{tellPositions}, stays: true, clause: ours},
 		{in: in{StartStop}, on: on{Regrouped}, stays: true, clause: ours},
 
-		{in: in{Idle}, on: on{Rejoined}, when: unsettled, do: do{stopT4, tellPositions}, to: Initialising, clause: ours},
+		{in: in{Idle}, on: on{Rejoined}, when: stillSettling, do: do{stopT4, tellPositions}, to: Initialising, clause: ours},
 		{in: in{Idle}, on: on{Rejoined}, do: do{await}, to: Initialising, clause: ours},
 		{in: in{Initialising, Taken, PendingRevoke}, on: on{Rejoined}, do: do{await}, stays: true, clause: ours},
 		{in: in{StartStop}, on: on{Rejoined}, do: do{await}, stays: true, clause: ours},
@@ -227,14 +231,14 @@ func takeoverRows() []row {
 func timerRows() []row {
 	return []row{
 		{in: in{Taken}, on: on{EndOfMedia}, when: hasNext,
-			do: do{cut(RevokeOther, Silent), grantNext, tellPositions}, to: Taken, clause: "6.3.4.4.3"},
-		{in: in{Taken}, on: on{EndOfMedia}, do: do{cut(RevokeOther, Silent), allIdle}, to: Idle, clause: "6.3.4.4.3"},
+			do: do{revokeAtOnce(RevokeOther, Silent), grantNext, tellPositions}, to: Taken, clause: "6.3.4.4.3"},
+		{in: in{Taken}, on: on{EndOfMedia}, do: do{revokeAtOnce(RevokeOther, Silent), allIdle}, to: Idle, clause: "6.3.4.4.3"},
 		{in: in{PendingRevoke}, on: on{EndOfMedia, StopTalkingGrace}, when: hasNext,
 			do: do{endRevoked, grantNext, tellPositions}, to: Taken, clause: "6.3.4.5.5-6"},
 		{in: in{PendingRevoke}, on: on{EndOfMedia, StopTalkingGrace}, do: do{endRevoked, allIdle}, to: Idle, clause: "6.3.4.5.5-6"},
 		{in: in{Taken}, on: on{TalkWarn}, do: do{warnTalker}, stays: true, clause: ours},
 		{in: in{Taken}, on: on{StopTalking}, when: soleEmergency, do: do{restartT2}, stays: true, clause: ours},
-		{in: in{Taken}, on: on{StopTalking}, do: do{revoke(BurstTooLong, TooLong)}, to: PendingRevoke, clause: "6.3.4.4.4"},
+		{in: in{Taken}, on: on{StopTalking}, do: do{revokeWithGrace(BurstTooLong, TooLong)}, to: PendingRevoke, clause: "6.3.4.4.4"},
 		{in: in{Idle}, on: on{Inactive}, do: do{endCall}, to: Releasing, clause: "6.3.4.3.5"},
 		{in: in{Initialising}, on: on{Settled}, when: noSeats, do: do{reset}, to: StartStop, clause: ours},
 		{in: in{Initialising}, on: on{Settled}, when: hasNext, do: do{grantNext, tellPositions}, to: Taken, clause: "6.3.4.8"},

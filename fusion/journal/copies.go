@@ -44,15 +44,15 @@ const (
 
 // storedCopy is a finished copy. It belongs to the goroutine that decides about copies.
 type storedCopy struct {
-	name      string
-	ended     time.Time
-	measured  bool // the file was read, so id, origin, heard and pending are set
-	id        fusion.ID
-	origin    string
-	heard     int64 // ms
-	nextCheck time.Time
-	interval  time.Duration
-	pending   unindexed
+	name          string
+	ended         time.Time
+	measured      bool // the file was read, so id, origin, speechMillis and pending are set
+	id            fusion.ID
+	origin        string
+	speechMillis  int64
+	nextCheck     time.Time
+	checkInterval time.Duration
+	pending       pendingRecording
 }
 
 // Held returns what this node has of a burst.
@@ -73,7 +73,7 @@ func (r *Recorder) Held(id fusion.ID) Held {
 	for name, cp := range r.copies {
 		if burstIDOf(name) == id {
 			h.None = false
-			h.Heard = max(h.Heard, cp.heard)
+			h.Heard = max(h.Heard, cp.speechMillis)
 			// A copy that isn't measured yet counts as open, so that other nodes wait for its length.
 			h.Open = h.Open || !cp.measured
 		}
@@ -130,7 +130,7 @@ func (r *Recorder) settleSome(ctx context.Context, now time.Time) {
 			r.mu.Unlock()
 			continue
 		}
-		cp.nextCheck = now.Add(cp.interval)
+		cp.nextCheck = now.Add(cp.checkInterval)
 		if err != nil {
 			r.cfg.Log.Warn("copy of a burst not settled yet", "file", cp.name, "error", err)
 			return
@@ -142,10 +142,10 @@ func (r *Recorder) settleSome(ctx context.Context, now time.Time) {
 // available. It is indexed if no other node will do that better. Otherwise it waits.
 func (r *Recorder) settle(ctx context.Context, cp *storedCopy, now time.Time) (settled bool, err error) {
 	path := filepath.Join(r.cfg.Dir, copyDir, cp.name)
-	cp.interval = settleEvery
+	cp.checkInterval = settleEvery
 	if err := r.measure(cp, path); err != nil {
 		if !damaged(err) {
-			cp.interval = maxCheckInterval // the disk failed. Read this copy later and go on with the others
+			cp.checkInterval = maxCheckInterval // the disk failed: the next rounds skip this copy
 			return false, err
 		}
 		return true, r.setAside(cp.name, path, err)
@@ -154,10 +154,10 @@ func (r *Recorder) settle(ctx context.Context, cp *storedCopy, now time.Time) (s
 	if err != nil {
 		return false, err
 	}
-	if indexed && entry.Heard >= cp.heard {
+	if indexed && entry.Heard >= cp.speechMillis {
 		if !r.cfg.Site.Located(ctx, entry.File) {
 			// This copy may be all that remains of the burst. Keep it, and check less often as it ages.
-			cp.interval = min(maxCheckInterval, max(settleEvery, now.Sub(cp.ended)/4))
+			cp.checkInterval = min(maxCheckInterval, max(settleEvery, now.Sub(cp.ended)/4))
 			return false, nil
 		}
 		return true, os.Remove(path)
@@ -166,11 +166,11 @@ func (r *Recorder) settle(ctx context.Context, cp *storedCopy, now time.Time) (s
 		return false, nil
 	}
 	err = r.commit(ctx, &cp.pending, path, r.cfg.IndexCopy)
-	if isDeleted(err) {
+	if isDeleted(err) { // retention has deleted the burst meanwhile
 		return true, os.Remove(path)
 	}
 	if err == nil {
-		r.cfg.Log.Info("a burst was indexed from a copy", "burst", cp.id.String(), "origin", cp.origin, "heard_ms", cp.heard)
+		r.cfg.Log.Info("a burst was indexed from a copy", "burst", cp.id.String(), "origin", cp.origin, "heard_ms", cp.speechMillis)
 	}
 	return err == nil, err
 }
@@ -189,8 +189,8 @@ func (r *Recorder) measure(cp *storedCopy, path string) error {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	cp.measured, cp.id, cp.origin, cp.heard = true, s.meta.ID, s.meta.Origin, s.heard.Milliseconds()
-	cp.pending = unindexed{name: cp.name}
+	cp.measured, cp.id, cp.origin, cp.speechMillis = true, s.meta.ID, s.meta.Origin, s.heard.Milliseconds()
+	cp.pending = pendingRecording{name: cp.name}
 	return nil
 }
 
@@ -199,21 +199,21 @@ var errOtherBurst = errors.New("journal: a copy holds another burst than its nam
 // shouldIndex reports whether this node should index its copy: the burst's own node doesn't, no node has a
 // more complete copy, and of those with an equal one this node has the lowest name.
 func (r *Recorder) shouldIndex(ctx context.Context, cp *storedCopy, indexed bool, now time.Time) bool {
-	if h := r.Held(cp.id); h.Open || h.Heard > cp.heard {
-		return false // this node has another piece of it
+	if h := r.Held(cp.id); h.Open || h.Heard > cp.speechMillis {
+		return false // this node has a longer or unfinished piece of the burst
 	}
 	if now.Sub(cp.ended) > originTimeout {
-		return true // the record keeps the most complete one anyway
+		return true // if several nodes index their copies, the record keeps the most complete one
 	}
 	answers := r.cfg.Site.Copies(ctx, cp.id)
 	if !indexed && r.cfg.Site.Alive(cp.origin) {
 		if h, answered := answers[cp.origin]; !answered || h.Own || h.Open {
-			return false
+			return false // the origin may still index it
 		}
 	}
 	for node, h := range answers {
-		winsTie := h.Heard == cp.heard && !h.Own && node < r.cfg.Node
-		hasBetter := !h.None && (h.Heard > cp.heard || winsTie)
+		winsTie := h.Heard == cp.speechMillis && !h.Own && node < r.cfg.Node
+		hasBetter := !h.None && (h.Heard > cp.speechMillis || winsTie)
 		if h.Open || hasBetter {
 			return false
 		}

@@ -27,12 +27,12 @@ type testCluster struct {
 	index     map[fusion.ID]state.Burst
 	commits   int
 	filesLost bool // no node has any indexed file
-	unindexed map[string][]unindexed
+	unindexed map[string][]pendingRecording
 }
 
 func newTestCluster(t *testing.T) *testCluster {
 	c := &testCluster{t: t, nodes: make(map[string]*fixture), dead: make(map[string]bool),
-		index: make(map[fusion.ID]state.Burst), quorum: true, unindexed: make(map[string][]unindexed)}
+		index: make(map[fusion.ID]state.Burst), quorum: true, unindexed: make(map[string][]pendingRecording)}
 	for _, id := range []string{"node-1", "node-2", "node-3"} {
 		c.open(id, t.TempDir())
 	}

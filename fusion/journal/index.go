@@ -23,15 +23,16 @@ import (
 
 // To index a recording is to move its file into the file store and to commit its entry to the record. A
 // recording is written in liveDir, and then waits in doneDir (or copyDir) under the name ENDCAUSE.ID.ext.
+// A copy is a recording of a talker at another node.
 
-// peakCount is how many values the small waveform has.
+// peakCount is how many values the waveform in a recording's index entry has.
 const peakCount = 64
 
 // stopGrace is how long indexing goes on after the recorder was stopped.
 const stopGrace = 5 * time.Second
 
-// unindexed is a finished recording that must be indexed.
-type unindexed struct {
+// pendingRecording is a finished recording that must be indexed.
+type pendingRecording struct {
 	name  string
 	entry *state.Burst // set once it has been read
 }
@@ -39,9 +40,9 @@ type unindexed struct {
 // indexAll indexes finished recordings until the writer has stopped, beginning with those that a crash left.
 // Failed ones are tried again.
 func (r *Recorder) indexAll(ctx context.Context, stopped <-chan struct{}) {
-	var list []unindexed
+	var list []pendingRecording
 	for _, name := range r.recovered {
-		list = append(list, unindexed{name: name})
+		list = append(list, pendingRecording{name: name})
 	}
 	retry := time.NewTicker(retryEvery)
 	defer retry.Stop()
@@ -51,20 +52,20 @@ func (r *Recorder) indexAll(ctx context.Context, stopped <-chan struct{}) {
 		case <-r.indexWake:
 		case <-retry.C:
 		case <-stopped:
-			last, cancel := context.WithTimeout(context.WithoutCancel(ctx), stopGrace)
+			graceCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), stopGrace)
 			defer cancel()
-			r.indexSome(last, append(list, r.takeFinished()...))
+			r.indexSome(graceCtx, append(list, r.takeFinished()...))
 			return
 		}
 	}
 }
 
 // takeFinished returns the recordings that were finished since the last call.
-func (r *Recorder) takeFinished() (list []unindexed) {
+func (r *Recorder) takeFinished() (list []pendingRecording) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, name := range r.finished {
-		list = append(list, unindexed{name: name})
+		list = append(list, pendingRecording{name: name})
 	}
 	r.finished = nil
 	return list
@@ -73,7 +74,7 @@ func (r *Recorder) takeFinished() (list []unindexed) {
 // indexSome indexes what it can and returns the rest. The first failure ends the round, because without a
 // quorum the others would fail too. The next round begins with another recording, so that none blocks the
 // others.
-func (r *Recorder) indexSome(ctx context.Context, list []unindexed) (rest []unindexed) {
+func (r *Recorder) indexSome(ctx context.Context, list []pendingRecording) (rest []pendingRecording) {
 	for i := range list {
 		if ctx.Err() != nil {
 			return list[i:]
@@ -87,12 +88,13 @@ func (r *Recorder) indexSome(ctx context.Context, list []unindexed) (rest []unin
 }
 
 // index stores one finished recording and commits its entry. It may be repeated, even after a crash at any
-// step: until the entry is committed, the file has a link in the recorder's directory. That link also tells
-// files.Prune that the file is still needed.
-func (r *Recorder) index(ctx context.Context, waiting *unindexed) error {
+// step: until the entry is committed, the file has a hard link in the recorder's directory. That link also
+// tells files.Prune that the file is still needed.
+func (r *Recorder) index(ctx context.Context, waiting *pendingRecording) error {
 	addEntry := r.cfg.Index
 	if isPiece(waiting.name) && r.cfg.IndexCopy != nil {
-		addEntry = r.cfg.IndexCopy // like copies, the pieces of an interrupted burst share its ID
+		// An interrupted burst is recorded in pieces with one ID. Only IndexCopy takes several files for an ID.
+		addEntry = r.cfg.IndexCopy
 	}
 	path := filepath.Join(r.cfg.Dir, doneDir, waiting.name)
 	err := r.commit(ctx, waiting, path, addEntry)
@@ -115,7 +117,7 @@ func (r *Recorder) index(ctx context.Context, waiting *unindexed) error {
 func isDeleted(err error) bool { return fusion.ReasonOf(err) == "burst_gone" }
 
 // commit does the work of index, for a recording in any directory of the recorder.
-func (r *Recorder) commit(ctx context.Context, waiting *unindexed, path string,
+func (r *Recorder) commit(ctx context.Context, waiting *pendingRecording, path string,
 	addEntry func(context.Context, state.Burst) error) error {
 	if err := waiting.read(r.cfg.Vault, path); err != nil {
 		if damaged(err) {
@@ -123,8 +125,8 @@ func (r *Recorder) commit(ctx context.Context, waiting *unindexed, path string,
 		}
 		return err
 	}
-	keep := path + ".keep" // keeps the file here if the entry can't be committed after the file has moved
-	if err := os.Link(path, keep); err != nil && !errors.Is(err, os.ErrExist) {
+	keepLink := path + ".keep" // keeps the file here if the entry can't be committed after the file has moved
+	if err := os.Link(path, keepLink); err != nil && !errors.Is(err, os.ErrExist) {
 		return err
 	}
 	b := *waiting.entry
@@ -133,7 +135,7 @@ func (r *Recorder) commit(ctx context.Context, waiting *unindexed, path string,
 		err = addEntry(ctx, b)
 	}
 	if err != nil {
-		err = errors.Join(err, os.Rename(keep, path))
+		err = errors.Join(err, os.Rename(keepLink, path))
 		if fusion.FaultOf(err) == fusion.BadRequest || damaged(err) { // it will never be accepted
 			return r.setAside(waiting.name, path, err)
 		}
@@ -145,7 +147,7 @@ func (r *Recorder) commit(ctx context.Context, waiting *unindexed, path string,
 	if err := os.Remove(path); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
-	return os.Remove(keep)
+	return os.Remove(keepLink)
 }
 
 // damaged reports whether a recording itself is invalid, so that reading it again wouldn't help.
@@ -157,7 +159,7 @@ func damaged(err error) bool {
 }
 
 // read makes the index entry, once.
-func (w *unindexed) read(v sealed.Vault, path string) error {
+func (w *pendingRecording) read(v sealed.Vault, path string) error {
 	if w.entry != nil {
 		return nil
 	}
@@ -294,15 +296,15 @@ func validate(f *sealed.File, openErr error) (s validity, err error) {
 		return s, err
 	}
 	defer p.close()
-	return measure(p)
+	return scanPackets(p)
 }
 
-func measure(p *packetReader) (s validity, err error) {
+func scanPackets(p *packetReader) (s validity, err error) {
 	s.meta = p.meta
 	for {
 		if _, err := p.next(); err != nil {
 			s.validOctets, s.heard = p.validOctets(), p.heard
-			return s, p.src.err
+			return s, p.source.err // damage only ends the valid part; a failed read is an error
 		}
 		s.packets++
 	}
@@ -321,10 +323,10 @@ func describe(f *sealed.File, openErr error) (state.Burst, error) {
 	if p.codec.Opaque() {
 		b.Duration = p.length().Milliseconds()
 		b.Heard = p.heard.Milliseconds()
-		return b, p.src.err
+		return b, p.source.err
 	}
 	var w waveform
-	if err := errors.Join(play(codec.Builtin{}, p, maxDescribed, w.add), p.src.err); err != nil {
+	if err := errors.Join(play(codec.Builtin{}, p, maxDescribed, w.add), p.source.err); err != nil {
 		return state.Burst{}, err
 	}
 	b.Duration, b.Heard = w.samples*1000/codec.PCMRate, p.heard.Milliseconds()
@@ -367,7 +369,7 @@ func (w *waveform) peaks() []byte {
 // packetReader reads both kinds of recordings: Ogg Opus, and the framed container of the other codecs.
 type packetReader struct {
 	file   io.Closer
-	src    *errorTracker
+	source *errorTracker
 	meta   meta
 	ogg    *ogg.Reader
 	framed *framedReader
@@ -390,8 +392,8 @@ func openPackets(f *sealed.File, openErr error) (*packetReader, error) {
 }
 
 func newPacketReader(r io.Reader) (*packetReader, error) {
-	p := &packetReader{src: &errorTracker{r: r}}
-	br := newPeeker(p.src)
+	p := &packetReader{source: &errorTracker{r: r}}
+	br := newPeeker(p.source)
 	var err error
 	if br.hasPrefix(framedMagic) {
 		if p.framed, err = newFramedReader(br); err == nil {
@@ -400,8 +402,8 @@ func newPacketReader(r io.Reader) (*packetReader, error) {
 	} else if p.ogg, err = ogg.NewReader(br); err == nil {
 		p.meta, err = metaFromComments(p.ogg.Comments())
 	}
-	if p.src.err != nil {
-		return nil, p.src.err
+	if p.source.err != nil {
+		return nil, p.source.err
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrFormat, err)

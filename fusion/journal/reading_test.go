@@ -67,7 +67,7 @@ func TestADiskThatFailsIsNotTakenForTheEndOfARecording(t *testing.T) {
 		for _, at := range []int{0, len(b) / 2, len(b)} {
 			p, err := newPacketReader(io.MultiReader(bytes.NewReader(b[:at]), iotest.ErrReader(broken)))
 			if err == nil {
-				_, err = measure(p)
+				_, err = scanPackets(p)
 			}
 			if !errors.Is(err, syscall.EIO) || damaged(err) {
 				t.Errorf("%s breaks off at %d of %d: %v", kind, at, len(b), err)

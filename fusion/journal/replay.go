@@ -139,8 +139,8 @@ func (r *Recorder) decode(ctx context.Context, f io.Reader, b state.Burst, limit
 			}
 			return emit(pcm)
 		})
-		if err == nil && p.src.err != nil {
-			err = fmt.Errorf("%w: %w", errIncomplete, p.src.err)
+		if err == nil && p.source.err != nil {
+			err = fmt.Errorf("%w: %w", errIncomplete, p.source.err)
 		}
 	}
 	if errors.Is(err, codec.ErrNoVocoder) {
@@ -241,7 +241,7 @@ func play(coders codec.Coders, p *packetReader, limit int, emit func([]int16) er
 	for decoded := 0; decoded < limit; decoded += len(pcm) {
 		f, err := p.next()
 		if err != nil {
-			return nil // the valid part has ended; callers find a read error in p.src.err
+			return nil // the valid part has ended; callers find a read error in p.source.err
 		}
 		pcm = pcm[:0]
 		if p.framed != nil { // in Ogg, the gaps were filled when it was recorded

@@ -81,9 +81,9 @@ func TestAPowerCutAtAnyStepOfIndexingLosesNothingAndRepeatsNothing(t *testing.T)
 	}
 }
 
-func recovered(f *fixture) (list []unindexed) {
+func recovered(f *fixture) (list []pendingRecording) {
 	for _, name := range f.recovered {
-		list = append(list, unindexed{name: name})
+		list = append(list, pendingRecording{name: name})
 	}
 	return list
 }
