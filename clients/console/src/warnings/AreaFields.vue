@@ -8,11 +8,13 @@ import { useWarnings } from './store'
 
 /** Chooses a warning's area: divisions by name or code, and shapes on the map. */
 const form = defineModel<Form>({ required: true })
+/** What is typed, and isn't a part of the area yet. */
+const text = defineModel<string>('typed', { default: '' })
 const warnings = useWarnings()
 const MAX_OFFERED = 40
-const text = ref('')
 const drawing = ref(false)
 const typed = computed(() => readCodes(text.value))
+const onlyCodes = computed(() => typed.value.codes.length > 0 && !typed.value.wrong.length)
 const shapeCount = computed(() => form.value.polygons.length + form.value.circles.length)
 /** The divisions that match what is typed, or else those one level below the site's. */
 const offered = computed(() => {
@@ -28,12 +30,10 @@ function add(codes: string[]): void {
   form.value.divisions = [...new Set([...form.value.divisions, ...codes])]
   text.value = ''
 }
-/** Also runs when the field loses the focus: a code left unadded would silently warn the whole district. */
-function addTypedCodes(): void { if (typed.value.codes.length && !typed.value.wrong.length) add(typed.value.codes) }
 function enter(e: KeyboardEvent): void {
   if (e.isComposing) return
-  addTypedCodes()
-  if (text.value.trim() && offered.value.length === 1) add(offered.value)
+  if (onlyCodes.value) add(typed.value.codes)
+  else if (text.value.trim() && offered.value.length === 1) add(offered.value)
 }
 </script>
 
@@ -56,7 +56,7 @@ function enter(e: KeyboardEvent): void {
     <div class="row">
       <input
         v-model="text" class="grow" :placeholder="$t('warnings.form.find_area')" :aria-label="$t('warnings.form.find_area')" data-testid="area-find"
-        @keydown.enter.prevent="enter" @blur="addTypedCodes"
+        @keydown.enter.prevent="enter" @blur="onlyCodes && add(typed.codes)"
       />
       <button data-testid="area-draw" @click="drawing = true">{{ $t('warnings.form.draw') }}</button>
     </div>

@@ -40,7 +40,9 @@ onMounted(async () => {
 /**
  * What the form still lacks. There is no preview without a hazard, complete shapes, or the named recipients.
  */
-const missingField = computed(() => lacks(form.value))
+/** A division that is typed but not chosen stops the form, or the whole district would be warned instead. */
+const typedArea = ref('')
+const missingField = computed(() => lacks(form.value) ?? (typedArea.value.trim() ? 'typed_area' : undefined))
 // The server makes the preview. `fresh`: it matches the form as it is now.
 const { preview, fresh, failed } = usePreview(() => (missingField.value === 'hazard' || missingField.value === 'shape' || missingField.value === 'named'
   ? undefined
@@ -116,7 +118,7 @@ async function discard(): Promise<void> {
             {{ form.colour === c ? '✓' : '' }} {{ word('colour', c) }}
           </button>
         </div>
-        <AreaFields v-model="form" />
+        <AreaFields v-model="form" v-model:typed="typedArea" />
         <div class="form two">
           <label class="field"><span>{{ $t('warnings.form.starts') }}</span><input v-model="form.starts" type="datetime-local" /></label>
           <label class="field">

@@ -121,6 +121,7 @@ const warningsZh = {
     discard_ask: '放弃已经填写的内容？',
   },
   lacks: {
+    typed_area: '输入的区域尚未选定：请点选，或清空输入框',
     hazard: '请选择灾种和级别', shape: '图上的区域还没有画完', place: '请给图上画的区域起个名称', area: '请选择区域',
     named: '请至少指定一个人或通话组',
   },
@@ -380,6 +381,7 @@ const warningsEn: typeof warningsZh = {
     discard: 'Discard', discard_ask: 'Discard what you have written?',
   },
   lacks: {
+    typed_area: 'Choose the area that you have typed, or clear the field',
     hazard: 'Choose a hazard and a colour', shape: 'A drawn shape is not finished', place: 'Give the drawn area a name',
     area: 'Choose an area', named: 'Name at least one person or group',
   },
