@@ -137,6 +137,9 @@ func (s *session) reportMissed(from switchboard.Caller) {
 // endStaleCall ends a call that was left over from a crash or a disconnected port, because it would cost
 // money. An incoming call that is still ringing goes on.
 func (s *session) endStaleCall(ctx context.Context) error {
+	if s.currentCall() != nil { // a modem that always echoes is set up again at each poll
+		return nil
+	}
 	listedCalls, err := s.optional(ctx, "AT+CLCC")
 	if err != nil {
 		return err

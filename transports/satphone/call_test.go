@@ -260,3 +260,21 @@ func TestUnansweredCalls(t *testing.T) {
 		}
 	})
 }
+
+func TestACallLastsOnAModemThatAlwaysEchoes(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newStation(t, peer.ATQuirks{Echo: true})
+		defer s.stop()
+		time.Sleep(10 * time.Second)
+		s.modem.Ring("13900001111")
+		if err := (<-s.incoming).Answer(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		far := &caller{Conn: <-s.far}
+		go far.listen()
+		far.say(t, 45*time.Second, 40)
+		if _, events := s.got(); events != "" || !s.Status().InCall {
+			t.Errorf("the call is over: %s", events)
+		}
+	})
+}
