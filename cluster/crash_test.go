@@ -270,9 +270,10 @@ func childFillsDisk(dir string) error {
 
 func writeUntilFull(n *cluster.Node) ([]fusion.ID, error) {
 	var acked []fusion.ID
-	text := fmt.Sprintf("%08000d", 7)
+	m := message(fmt.Sprintf("%08000d", 7))
+	m.To = []fusion.Number{10002} // a group's texts are searched for calls for help, which the race detector makes slow
 	for {
-		cmd, err := n.Command(command.MessagePost, fusion.ID{}, "zhang", message(text))
+		cmd, err := n.Command(command.MessagePost, fusion.ID{}, "zhang", m)
 		if err != nil {
 			return nil, err
 		}
