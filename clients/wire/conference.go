@@ -11,7 +11,7 @@ type ConferenceRequest struct {
 	// Line is the line of succession for the chair: the first person who is present takes it. If Line is
 	// empty, the user who opens the conference is the chair.
 	Line   []fusion.Number `json:"line,omitempty"`
-	Units  []fusion.Number `json:"units,omitempty"`  // people to call
+	Units  []fusion.Number `json:"units,omitempty"`  // people to invite; only the act "call" rings their telephones
 	Groups []fusion.Number `json:"groups,omitempty"` // groups whose members are called too
 	Sites  []fusion.Site   `json:"sites,omitempty"`  // other sites that take part
 }

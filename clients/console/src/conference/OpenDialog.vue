@@ -5,8 +5,8 @@ import { useSites } from '../sites/store'
 import { attempt } from '../ui/fault'
 import Modal from '../ui/Modal.vue'
 import NumberPicker from '../ui/NumberPicker.vue'
-import { post } from '../wire/http'
-import type { Conference, Num } from '../wire/types'
+import { get, post } from '../wire/http'
+import type { Conference, ConferenceInfo, Num } from '../wire/types'
 import { useConference } from './store'
 
 const emit = defineEmits<{ close: [] }>()
@@ -21,6 +21,13 @@ const busy = ref(false)
 onMounted(() => { if (!siteStore.loaded) void siteStore.load() })
 const partners = computed(() => siteStore.list.filter((s) => s.state !== 'expelled'))
 
+/** Opening a conference shows the call only at consoles. Telephones ring when their units are called. */
+async function ringInvited(c: Conference): Promise<void> {
+  const { attendees } = await get<ConferenceInfo>(`/conferences/${c.id}`)
+  const units = attendees.flatMap((a) => (a.unit && a.called && a.unit !== c.opener ? [a.unit] : []))
+  if (units.length) await conference.act(c, { act: 'call', units })
+}
+
 async function create() {
   busy.value = true
   const units = picked.value.filter((n) => record.units.has(n))
@@ -28,6 +35,7 @@ async function create() {
   const done = await attempt(async () => {
     const c = await post<Conference>('/conferences', { name: name.value.trim(), line: chairSuccession.value, units, groups, sites: sites.value })
     if (!record.conferences.has(c.id)) record.conferences.set(c.id, c) // an event may have brought a newer version
+    await attempt(() => ringInvited(c))
     await conference.enter(c)
   })
   busy.value = false
