@@ -12,7 +12,7 @@ import type { NoticeInfo, WarningTemplate } from '../wire/types'
 import AreaFields from './AreaFields.vue'
 import AudienceFields from './AudienceFields.vue'
 import type { Form } from './form'
-import { contradicts, draftOf, lacks, requestOf } from './form'
+import { contradicts, draftOf, droppedTexts, lacks, requestOf } from './form'
 import { endOfPart, textOf } from './notice'
 import { usePreview } from './preview'
 import { useWarnings } from './store'
@@ -37,11 +37,9 @@ onMounted(async () => {
   otherHazards.value = [...new Set([...templates.map((x) => x.hazard), form.value.hazard])].filter((h) => h && !commonHazards.includes(h))
 })
 
-/**
- * What the form still lacks. There is no preview without a hazard, complete shapes, or the named recipients.
- */
 /** A division that is typed but not chosen stops the form, or the whole district would be warned instead. */
 const typedArea = ref('')
+/** What the form still lacks. There is no preview without a hazard, complete shapes, or the named recipients. */
 const missingField = computed(() => lacks(form.value) ?? (typedArea.value.trim() ? 'typed_area' : undefined))
 // The server makes the preview. `fresh`: it matches the form as it is now.
 const { preview, fresh, failed } = usePreview(() => (missingField.value === 'hazard' || missingField.value === 'shape' || missingField.value === 'named'
@@ -55,6 +53,9 @@ const unreachableCount = computed(() => preview.value?.unreachable ?? 0)
 const unreachableLines = computed(() => (preview.value?.unreached ?? []).map((r) => unreachedPerson({ ...r, site: session.site?.number ?? 0 })))
 /** Calls would be silent: the server can't read texts out, and nothing was recorded. */
 const noSpeech = computed(() => !!preview.value?.no_speech && !form.value.recording)
+const dropped = computed(() => droppedTexts(form.value)
+  .filter((x) => !Object.values(textOf(part.value)).includes(x.text)) // the template may say the same
+  .map((x) => ({ ...x, note: t('warnings.form.dropped', { field: t(`warnings.text.${x.field}`), text: x.text }) })))
 const isRecording = ref(false)
 const sending = ref(false)
 const refusal = ref('')
@@ -68,7 +69,7 @@ async function issue(): Promise<void> {
   const question = [
     t('warnings.form.ask', summary), t(`warnings.form.${form.value.reach === 'named' ? 'only_here' : 'sites_below'}`),
     unreachableCount.value && t('warnings.form.unreachable', { n: unreachableCount.value }),
-    noSpeech.value && t('warnings.voice.mute'),
+    noSpeech.value && t('warnings.voice.mute'), ...dropped.value.map((x) => x.note),
   ].filter(Boolean).join('\n')
   if (!await ask(question, sendLabel.value, true)) return
   sending.value = true
@@ -127,7 +128,13 @@ async function discard(): Promise<void> {
           </label>
         </div>
       </section>
-      <section class="panel scroll col"><TextFields v-model="form.texts" :preview="preview" /></section>
+      <section class="panel scroll col">
+        <p v-for="x in dropped" :key="x.field" class="warn" data-testid="warning-dropped">
+          {{ x.note }}
+          <button class="small" @click="form.texts[x.field] = x.text">{{ $t('warnings.form.keep') }}</button>
+        </p>
+        <TextFields v-model="form.texts" :preview="preview" />
+      </section>
       <section class="panel scroll col">
         <AudienceFields v-model="form" />
         <DeliverySummary v-if="!missingField && unreachableCount" :tally="{}" :unreached="unreachableLines" data-testid="warning-unreached" />

@@ -64,6 +64,16 @@ function inherited(f: Form): Partial<Texts> {
   return { instruction: textOf(part).instruction, ...(sameArea(f) && !f.place ? { description: textOf(part).description } : {}) }
 }
 
+/** The earlier texts that an update replaces by the template's. They may hold the officer's own words. */
+export function droppedTexts(f: Form): { field: keyof Texts; text: string }[] {
+  if (!f.earlier) return []
+  const earlier = textOf(worstPart(f.earlier))
+  const kept = { ...inherited(f), ...f.texts }
+  return (['description', 'instruction'] as const)
+    .map((field) => ({ field, text: earlier[field] ?? '' }))
+    .filter(({ field, text }) => text && !(field in kept))
+}
+
 /** The default name of the area. If it is empty, the server chooses one. */
 export function placeOf(f: Form, nameOf: (code: string) => string): string {
   if (sameArea(f)) return textOf(worstPart(f.earlier!)).places?.join('、') ?? ''

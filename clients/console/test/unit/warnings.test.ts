@@ -4,7 +4,7 @@ import { worker } from '../../src/map/drawings'
 import { urgent } from '../../src/phone/urgent'
 import { deliveryOf } from '../../src/warnings/delivery'
 import { condition, contains, percent, readCodes, shortCode } from '../../src/warnings/division'
-import { blank, contradicts, lacks, requestOf, updating } from '../../src/warnings/form'
+import { blank, contradicts, droppedTexts, lacks, requestOf, updating } from '../../src/warnings/form'
 import { endOf, flagsOf } from '../../src/warnings/notice'
 import { refresh, standing } from '../../src/warnings/own'
 import { board, fold, matches } from '../../src/warnings/recipients'
@@ -54,6 +54,12 @@ describe('the form', () => {
     expect(request({ ...f, colour: 'red' }).instruction).toBeUndefined()
     expect(lacks({ ...f, divisions: [] })).toBe('area')
     expect(updating(notice(), Infinity).ends).toBe('')
+  })
+  it('names the texts that an update drops', () => {
+    const dropped = (change: object) => droppedTexts({ ...updating(notice(), 0), ...change }).map((x) => x.text)
+    expect(dropped({})).toEqual([])
+    expect(dropped({ divisions: ['331124000000'] })).toEqual(['古市镇有暴雨'])
+    expect(dropped({ colour: 'red', texts: { description: '雨更大了' } })).toEqual(['转移到学校'])
   })
   it('widens an update from the people with a duty to everybody', () => {
     const f = updating(notice({ audience: { duties: ['*'] } }), 0)
