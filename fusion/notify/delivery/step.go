@@ -12,38 +12,44 @@ import (
 func (r *Reader) Steps(steps []state.RunStep) ([]Summary, error) {
 	out := []Summary{}
 	for _, step := range steps {
+		var ended state.NoticeEnd
+		if step.Step.Kind == state.WarningStep && len(step.Result.Objects) > 0 {
+			var latest fusion.ID
+			latest, ended = r.followWarning(step.Result.Objects[0])
+			step.Result.Objects = []fusion.ID{latest}
+		}
 		l := r.newList()
 		if step.State == state.StepFailed || !l.addStep(step) {
 			continue
 		}
 		needsConfirmation := step.Step.Kind == state.CallStep || step.Step.Kind == state.ConferenceStep || len(step.Result.Asked) > 0
 		s, _ := l.summary(step.Run, needsConfirmation)
-		s.Step = step.N
+		s.Step, s.Ended = step.N, ended
 		if step.Step.Kind == state.CallStep && s.State == Delivered {
 			s.Done = r.allAnswered(step.Result.Objects)
-		}
-		if step.Step.Kind == state.WarningStep && len(step.Result.Objects) > 0 {
-			s.Ended = r.endOf(step.Result.Objects[0])
 		}
 		out = append(out, s)
 	}
 	return out, r.firstErr
 }
 
-// endOf follows a warning through its updates. It returns "" while the danger lasts.
-func (r *Reader) endOf(id fusion.ID) state.NoticeEnd {
+// followWarning returns a warning's latest update, and why the danger is over: "" while it lasts.
+func (r *Reader) followWarning(id fusion.ID) (latest fusion.ID, ended state.NoticeEnd) {
+	latest = id
 	for seen := make(map[fusion.ID]bool); !id.IsZero() && !seen[id]; {
 		n, err := r.view.Notice(id)
-		if r.found(err) && (n.Cause == state.NoticeCancelled || n.Cause == state.NoticeExpired) {
-			return n.Cause
-		}
-		if n.Kind == state.WarningCancelled { // it lifts a warning whose calls were stopped before
-			return state.NoticeCancelled
+		switch {
+		case !r.found(err):
+			return latest, ""
+		case n.Kind == state.WarningCancelled: // it lifts a warning whose calls were stopped before
+			return latest, state.NoticeCancelled
+		case n.Cause == state.NoticeCancelled || n.Cause == state.NoticeExpired:
+			return id, n.Cause
 		}
 		seen[id] = true
-		id = n.ReplacedBy
+		latest, id = id, n.ReplacedBy
 	}
-	return ""
+	return latest, ""
 }
 
 // allAnswered reports whether everybody on some call lists has confirmed, or has a deputy who stands in.

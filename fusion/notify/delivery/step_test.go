@@ -113,11 +113,9 @@ func TestACallStepIsDoneWhenADeputyStandsInForSomebodyWhoGotIt(t *testing.T) {
 	}
 }
 
-func TestAStepSaysThatItsWarningWasLiftedAfterAnUpdate(t *testing.T) {
+func TestAStepFollowsItsWarningUntilItIsLifted(t *testing.T) {
 	s := newSite(t)
 	n := s.warn()
-	s.do(command.NoticeList, state.NoticeListing{Notice: n.ID, Complete: true,
-		Recipients: []state.Recipient{{Unit: fusion.FirstInBook, Name: "村民"}}})
 	step := state.RunStep{State: state.StepDone, Step: state.Step{Kind: state.WarningStep}}
 	step.Result.Objects = []fusion.ID{n.ID}
 	for _, next := range []struct {
@@ -125,7 +123,10 @@ func TestAStepSaysThatItsWarningWasLiftedAfterAnUpdate(t *testing.T) {
 		want state.NoticeEnd
 	}{{warning.Update, ""}, {warning.Cancel, state.NoticeCancelled}} {
 		n = s.replace(n, next.kind)
-		if got, err := s.reader().Steps([]state.RunStep{step}); err != nil || len(got) != 1 || got[0].Ended != next.want {
+		s.do(command.NoticeList, state.NoticeListing{Notice: n.ID, Complete: true,
+			Recipients: []state.Recipient{{Unit: fusion.FirstInBook, Name: "村民"}}})
+		got, err := s.reader().Steps([]state.RunStep{step})
+		if err != nil || len(got) != 1 || got[0].Ended != next.want || got[0].People.Meant() != 1 {
 			t.Errorf("after %v: %+v, %v", next.kind, got, err)
 		}
 	}

@@ -7,7 +7,8 @@ import { inWords, reachWords } from './summary'
 
 /** Shows the server's summary: those who aren't reached, then the counts of people and of other sites. */
 const props = defineProps<{ summary: Summary }>()
-const unreached = computed(() => props.summary.unreached.map(inWords))
+const unreached = computed(() => props.summary.unreached.map(inWords)
+  .map((line) => (props.summary.ended ? { ...line, advice: '' } : line)))
 </script>
 
 <template>
