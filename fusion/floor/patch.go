@@ -68,7 +68,7 @@ func (m *Machine) gather(floors []*Machine) (winner *Machine) {
 }
 
 // stateWithoutTalker gives the state of a patch in which nobody talks. It also takes over the floors' longest
-// wait for the nodes' reports (settle).
+// wait for the nodes' reports (settleUntil).
 func (m *Machine) stateWithoutTalker(floors []*Machine) State {
 	for _, f := range floors {
 		m.settleUntil = latest(m.settleUntil, f.settleUntil)

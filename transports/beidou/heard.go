@@ -3,7 +3,7 @@ package beidou
 import "time"
 
 // The terminal answers each request to send with a Feedback. A BDS-3 terminal that refuses a message because
-// the card's period (least time between messages) isn't over may still send it later; s.late remembers that
+// the card's period (least time between messages) isn't over may still send it later; s.refusedAsEarly remembers that
 // message. Functions in s.deferred run after mu is released.
 
 // handleReport handles a report of the terminal.

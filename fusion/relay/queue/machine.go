@@ -410,8 +410,8 @@ func (m *Machine) scan() {
 			// If a thin link has sent the letter, no acknowledgement has come in time.
 			if l := m.link(e.lastUnconfirmed.Link); l != nil {
 				l.ackOverdue = true
-				// Unlike a modem, a Beidou card can't tell whether its packets arrive.
-				if isBeidouCard := l.profile.Period > 0; isBeidouCard {
+				// Unlike a modem, a link with a period (Beidou, SMS) can't tell whether its packets arrive.
+				if l.profile.Period > 0 {
 					e.lostOn = l.id
 				}
 			}
