@@ -147,15 +147,9 @@ func (b *RadioDrill) startSystems(d *Drill, dir string, book *trunked.Codebook) 
 		return "", nil, err
 	}
 	d.AtEnd(analogue.Process.Kill, d.cancelLife)
-	var vocoders []string
-	for range 2 {
-		v, err := trunked.StartVocoder(book)
-		if err != nil {
-			return "", nil, err
-		}
-		d.AtEnd(v.Close)
-		b.Faults["vocoder "+v.Addr()] = v.Faults
-		vocoders = append(vocoders, fmt.Sprintf("\n    - {name: %q, address: %q}", v.Addr(), "udp://"+v.Addr()))
+	vocoders, err := b.startVocoders(d, book)
+	if err != nil {
+		return "", nil, err
 	}
 	// slot returns the YAML that connects our group g to the radios' DMR group 1001.
 	slot := func(g fusion.Number) string {
@@ -252,3 +246,18 @@ func (b *RadioDrill) Patched(ctx context.Context, d *Drill) error {
 
 // CountyCard is the number of the Beidou card in the county's terminal.
 const CountyCard = 4216930
+
+// startVocoders starts two vocoders, and returns their lines of the configuration.
+func (b *RadioDrill) startVocoders(d *Drill, book *trunked.Codebook) ([]string, error) {
+	var vocoders []string
+	for range 2 {
+		v, err := trunked.StartVocoder(book)
+		if err != nil {
+			return nil, err
+		}
+		d.AtEnd(v.Close)
+		b.Faults["vocoder "+v.Addr()] = v.Faults
+		vocoders = append(vocoders, fmt.Sprintf("\n    - {name: %q, address: %q}", v.Addr(), "udp://"+v.Addr()))
+	}
+	return vocoders, nil
+}
