@@ -19,6 +19,11 @@ type subscription struct {
 	renewAt time.Time
 }
 
+// isDue reports whether a device at this address needs a SUBSCRIBE. sub is nil before the first one.
+func (sub *subscription) isDue(at hop, now time.Time) bool {
+	return sub == nil || sub.at != at || now.After(sub.renewAt)
+}
+
 const (
 	subscriptionLife = time.Hour
 	positionEvery    = 5 * time.Second // between positions
@@ -43,8 +48,7 @@ func (d *device) refreshSubscriptions() {
 	now, at := d.server.deps.Now(), d.hop()
 	for event, m := range wanted {
 		d.server.mu.Lock()
-		sub := d.subscriptions[event]
-		due := sub == nil || sub.at != at || now.After(sub.renewAt)
+		due := d.subscriptions[event].isDue(at, now)
 		d.server.mu.Unlock()
 		if due {
 			m.DeviceID = d.id
@@ -77,6 +81,10 @@ func (d *device) subscribe(ctx context.Context, event string, m message) {
 	at := d.hop()
 	d.server.mu.Lock()
 	sub := d.subscriptions[event]
+	if !sub.isDue(at, d.server.deps.Now()) { // it was queued twice: at the registration, and with the catalogue
+		d.server.mu.Unlock()
+		return
+	}
 	if sub == nil || sub.at != at {
 		sub = &subscription{at: at}
 		d.subscriptions[event] = sub
