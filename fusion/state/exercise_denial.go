@@ -3,6 +3,7 @@ package state
 import (
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state/kv"
@@ -20,6 +21,9 @@ var (
 )
 
 func deniesExercise(text string) bool {
+	if !strings.Contains(text, "演") { // every message is checked, and the patterns are slow
+		return false
+	}
 	return exerciseDenial.MatchString(exerciseQuestion.ReplaceAllString(text, ""))
 }
 
