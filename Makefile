@@ -95,7 +95,7 @@ CALM := fusion/bearer fusion/drawing fusion/floor fusion/journal/ogg fusion/rela
 	fusion/voice/tone fusion/warning testbed/check/hearing testbed/check/speech transports/trunk370/dmr
 
 # These wait for elections, outages and people most of the time: they begin first, and three packages at once keep two cores busy.
-LONG := cmd/guantong testbed/e2e cluster
+LONG := cmd/guantong testbed/e2e cluster transports/telephone
 
 # This test runs by itself. Firefox records nine tracks in real time, and a page that gets no CPU leaves its node.
 ALONE := TestFirefoxConsole
