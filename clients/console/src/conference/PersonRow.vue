@@ -1,5 +1,8 @@
 <script setup lang="ts">
+import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { useCalls } from '../calls/store'
+import { useStatus } from '../status/store'
 import { ask } from '../ui/ask'
 import { attempt } from '../ui/fault'
 import Icon from '../ui/Icon.vue'
@@ -9,7 +12,7 @@ import type { Person } from './rules'
 import { useConference } from './store'
 
 const props = defineProps<{ conference: Conference; person: Person }>()
-const store = useConference()
+const [store, calls, status] = [useConference(), useCalls(), useStatus()]
 const { t } = useI18n()
 const act = (act: Act, on = false) =>
   attempt(() => store.act(props.conference, { act, on, who: props.person.who }))
@@ -26,11 +29,16 @@ async function lead() {
 }
 const callAgain = () => attempt(() => store.act(props.conference, { act: 'call', units: [props.person.unit!] }))
 const letSpeak = () => act('mute', false)
-function whyAbsent(): string {
-  if (props.person.removed.on) return t('conference.removed')
-  const cameEarlier = props.person.stays.length > 0
-  return cameEarlier ? t('conference.left') : t('conference.absent')
-}
+/** Only a console shows an invitation. Anybody else may know nothing of it, unless their telephone rings. */
+const whyAbsent = computed(() => {
+  const { removed, stays, unit } = props.person
+  if (removed.on) return 'removed'
+  if (stays.length) return 'left'
+  if (!unit) return 'absent'
+  if (calls.list.some((c) => c.to === unit && c.group === props.conference.group)) return 'ringing'
+  const atConsole = status.online(unit) && status.presence.get(unit)?.via === 'console'
+  return atConsole ? 'absent' : 'unreached'
+})
 </script>
 
 <template>
@@ -49,8 +57,8 @@ function whyAbsent(): string {
         <Icon name="hand" /><span class="word"> {{ $t('conference.hand') }}</span>
       </small>
       <small v-if="person.via === 'outside'" class="chip warn">{{ $t('calls.unverified') }}</small>
-      <small v-if="!person.there" class="dim">
-        {{ whyAbsent() }}
+      <small v-if="!person.there" :class="whyAbsent === 'unreached' ? 'bad' : 'dim'">
+        {{ $t(`conference.${whyAbsent}`) }}
       </small>
       <small v-else-if="person.silent" class="dim">{{ $t('conference.muted') }}</small>
       <small v-else-if="person.speaks" class="good">{{ $t('conference.speaks') }}</small>
