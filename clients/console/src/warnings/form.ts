@@ -2,7 +2,7 @@ import { fromField, toField } from '../ui/time'
 import { newID } from '../wire/id'
 import type { Attachment, Audience, ID, Notice, Num, WarningColour, WarningDraft } from '../wire/types'
 import { areaOf, endOf, partsOf, textOf } from './notice'
-import type { Texts } from './fields'
+import { textFields, type Texts } from './fields'
 import type { Shapes } from './shapes'
 
 /** Who gets a notice. all: everybody in the area; duty: those there who have a duty; named: only the named. */
@@ -69,8 +69,11 @@ export function droppedTexts(f: Form): { field: keyof Texts; text: string }[] {
   if (!f.earlier) return []
   const earlier = textOf(worstPart(f.earlier))
   const kept = { ...inherited(f), ...f.texts }
-  return (['description', 'instruction'] as const)
-    .map((field) => ({ field, text: earlier[field] ?? '' }))
+  const wording = (means: string) => earlier.wordings?.find((w) => w.means === means)?.text
+  const headline = earlier.headline?.endsWith('色预警') ? '' : earlier.headline // the template's ends with the colour
+  const texts = { ...earlier, headline, short: wording('SMS'), spoken: wording('SPEAKER') }
+  return textFields
+    .map((field) => ({ field, text: texts[field] ?? '' }))
     .filter(({ field, text }) => text && !(field in kept))
 }
 
