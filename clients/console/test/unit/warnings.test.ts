@@ -61,7 +61,7 @@ describe('the form', () => {
     expect(dropped({ divisions: ['331124000000'] })).toEqual(['古市镇有暴雨'])
     expect(dropped({ colour: 'red', texts: { description: '雨更大了' } })).toEqual(['转移到学校'])
     const earlier = notice()
-    earlier.warning!.parts![0].texts![0].wordings = [{ means: 'SMS', text: '大桥已断' }]
+    for (const text of earlier.warning!.parts![0].texts!) text.wordings = [{ means: 'SMS', text: '大桥已断' }]
     expect(dropped({ earlier })).toEqual(['大桥已断'])
   })
   it('widens an update from the people with a duty to everybody', () => {
