@@ -8,7 +8,7 @@ import { attempt } from '../ui/fault'
 import Icon from '../ui/Icon.vue'
 import { span } from '../ui/time'
 import type { Act, Conference } from '../wire/types'
-import type { Person } from './rules'
+import { personOf, type Person } from './rules'
 import { useConference } from './store'
 
 const props = defineProps<{ conference: Conference; person: Person }>()
@@ -31,12 +31,12 @@ const callAgain = () => attempt(() => store.act(props.conference, { act: 'call',
 const letSpeak = () => act('mute', false)
 /** Only a console shows an invitation. Anybody else may know nothing of it, unless their telephone rings. */
 const whyAbsent = computed(() => {
-  const { removed, stays, unit } = props.person
+  const { removed, stays, unit, who } = props.person
   if (removed.on) return 'removed'
   if (stays.length) return 'left'
-  if (!unit) return 'absent'
-  if (calls.list.some((c) => c.to === unit && c.group === props.conference.group)) return 'ringing'
-  const atConsole = status.online(unit) && status.presence.get(unit)?.via === 'console'
+  const callsIn = calls.list.filter((c) => c.group === props.conference.group)
+  if (callsIn.some((c) => personOf(c.to ?? 0, c.digits ?? '') === who)) return 'ringing'
+  const atConsole = unit && status.online(unit) && status.presence.get(unit)?.via === 'console'
   return atConsole ? 'absent' : 'unreached'
 })
 </script>

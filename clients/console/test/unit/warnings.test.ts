@@ -60,7 +60,7 @@ describe('the form', () => {
     expect(dropped({})).toEqual([])
     expect(dropped({ divisions: ['331124000000'] })).toEqual(['古市镇有暴雨'])
     expect(dropped({ colour: 'red', texts: { description: '雨更大了' } })).toEqual(['转移到学校'])
-    const earlier = notice()
+    const earlier = structuredClone(notice())
     for (const text of earlier.warning!.parts![0].texts!) text.wordings = [{ means: 'SMS', text: '大桥已断' }]
     expect(dropped({ earlier })).toEqual(['大桥已断'])
   })
