@@ -99,7 +99,10 @@ func (s *smallSite) mustCall(method, path string, body, out any) {
 func (s *smallSite) fill(freeOctets uint64) (filler string) {
 	s.t.Helper()
 	filler = disk.Fill(s.t, s.disk, freeOctets)
-	s.until(time.Minute, "the disk to be seen", func() bool { return s.status(s.node).Record.DiskFree <= freeOctets })
+	s.until(time.Minute, "the disk to be seen", func() bool {
+		st := s.status(s.node).Record
+		return st.DiskFree <= freeOctets || st.Ballast == 0 // it may have made room before we look
+	})
 	return filler
 }
 
