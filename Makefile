@@ -127,14 +127,9 @@ test-calm:
 	$(TEST) -timeout 12m $(CALM:%=./%/...)
 	$(TEST) -timeout 12m -run 'ALongRecording|TheFilledTable' ./fusion/journal ./cluster/store
 
-# The tests' own measuring of speech only calculates, so the race detector leaves it out. By default each test
-# program would also sleep for a second at its end.
-RACE := CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(TEST) -race \
-	$(foreach p,speech hearing,-gcflags=./testbed/check/$p=-race=false)
-
 test-race:
-	$(RACE) -timeout 6m -run '^$(ALONE)$$' ./testbed/e2e
-	$(RACE) -p 3 -parallel 4 -timeout 25m -skip '^$(ALONE)$$' $(LONG:%=./%) $$($(GO) list ./... | grep -v $(foreach p,$(CALM),-e '/$p$$' -e '/$p/') $(foreach p,$(LONG),-e '/$p$$'))
+	CGO_ENABLED=1 $(TEST) -race -timeout 6m -run '^$(ALONE)$$' ./testbed/e2e
+	CGO_ENABLED=1 $(TEST) -race -p 3 -parallel 4 -timeout 25m -skip '^$(ALONE)$$' $(LONG:%=./%) $$($(GO) list ./... | grep -v $(foreach p,$(CALM),-e '/$p$$' -e '/$p/') $(foreach p,$(LONG),-e '/$p$$'))
 
 # cross proves that the programs build for the other machines that they go to.
 cross:
