@@ -16,7 +16,7 @@ type orderRequest struct {
 	Group  fusion.Number   `json:"group,omitempty"`  // and the groups that are patched to it
 	Groups []fusion.Number `json:"groups,omitempty"` // instead of Group, or besides it
 	Text   string          `json:"text"`
-	// Also are people who are meant but can't join the groups. They are only put on the list.
+	// Also are people who are meant but can't join the groups. They are listed and get the text, but no signal.
 	Also []fusion.Number `json:"also,omitempty"`
 }
 

@@ -30,6 +30,13 @@ func (s *Server) callMissing(r *http.Request, order fusion.ID) (wire.NoticeInfo,
 	})
 }
 
+func (s *Server) listOrderCallLists(_ *http.Request, order fusion.ID) (page[state.Notice], error) {
+	return view(s, func(v *state.View) (page[state.Notice], error) {
+		lists, _, err := v.OrderCallLists(order)
+		return pageOf(lists), err
+	})
+}
+
 // callListFor names the missing people of this site. Other sites call their own.
 func callListFor(v *state.View, id fusion.ID) (d notify.CallListDraft, err error) {
 	order, _, err := v.RollCall(id)
@@ -41,6 +48,9 @@ func callListFor(v *state.View, id fusion.ID) (d notify.CallListDraft, err error
 	}
 	site, err := v.Site()
 	d = notify.CallListDraft{Title: "撤离令", Text: order.Order, Actual: order.Exercise == ""} // "order to evacuate"
+	if group, gone := v.Group(order.Group); gone == nil {
+		d.Title = fusion.Label(d.Title+"："+group.Name, state.MaxName)
+	}
 	d.Audience.NamedOnly = true
 	for _, e := range order.Called {
 		ours := e.Unit.Site() == site.Number || e.Unit.InBook()

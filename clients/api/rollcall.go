@@ -33,8 +33,10 @@ func (s *Server) rollCallSubject() subject {
 				summary: "Confirm an order. With the right `talk_anywhere` you may confirm for a person you have " +
 					"spoken with."},
 			{pattern: "POST /orders/{id}/call-list", handler: withID(s.callMissing), right: identity.Warn, limit: 1 << 10,
-				summary: "Call this site's people who haven't confirmed an order. Their confirmations count for it. " +
+				summary: "Call this site's people who haven't confirmed an order. A confirmation counts for both. " +
 					"If such a list is running, it is returned."},
+			{pattern: "GET /orders/{id}/call-lists", handler: withID(s.listOrderCallLists), right: identity.Warn,
+				summary: "The call lists that were started for an order, the oldest first."},
 			{pattern: "GET /unrecorded-orders", handler: answer(s.listUnrecordedOrders),
 				summary: "The orders that this node couldn't store yet, or only in an earlier state, because its " +
 					"disk is full or it has no quorum."},

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"net/http"
+	"slices"
 	"testing"
 	"time"
 
@@ -58,10 +59,11 @@ func TestAnOrdersCallListConfirmsItAlsoForPeopleOutsideItsGroup(t *testing.T) {
 	t.Parallel()
 	site := newRealSite(t)
 	call := mustCall(t, site.startFirstNode().session.Load().Call)
-	const villager, elsewhere fusion.Number = 17001, 27001
+	const villager, elsewhere, head fusion.Number = 17001, 27001, 17002
+	call(http.MethodPut, "/units/17002", state.Unit{Name: "村主任", Kind: state.PersonUnit}, nil)
 	call(http.MethodPut, "/units/17001", state.Unit{Name: "网格员", Kind: state.PersonUnit}, nil)
 	var order state.RollCall
-	also := []fusion.Number{villager, elsewhere}
+	also := []fusion.Number{villager, elsewhere, head}
 	call(http.MethodPost, "/orders", map[string]any{"group": firstGroup, "text": "撤离", "also": also}, &order)
 	var recorded struct{ Items []state.RollCall }
 	awaitAnswers := func(n int) {
@@ -86,5 +88,41 @@ func TestAnOrdersCallListConfirmsItAlsoForPeopleOutsideItsGroup(t *testing.T) {
 	awaitAnswers(1)
 	if got := recorded.Items[0].Called; got[0].Unit != villager || got[0].How != state.RollByCallList || got[1].Unit != elsewhere {
 		t.Errorf("the order's list is %+v", got)
+	}
+
+	call(http.MethodPost, "/orders/"+order.ID.String()+"/reached", map[string]any{"unit": head}, nil)
+	site.until(time.Minute, "the call list to learn of the order's confirmation", func() bool {
+		var confirmed struct{ Items []state.Recipient }
+		call(http.MethodGet, "/notices/"+list.ID.String()+"/recipients?state=confirmed", nil, &confirmed)
+		return len(confirmed.Items) == 2
+	})
+	var lists struct{ Items []state.Notice }
+	call(http.MethodGet, "/orders/"+order.ID.String()+"/call-lists", nil, &lists)
+	if len(lists.Items) != 1 || lists.Items[0].ID != list.ID {
+		t.Errorf("the order's call lists are %+v", lists.Items)
+	}
+}
+
+func TestAnOrderIsWrittenToMorePeopleOutsideItsGroupThanOneMessageTakes(t *testing.T) {
+	t.Parallel()
+	site := newRealSite(t)
+	desk := site.startFirstNode().session.Load()
+	call := mustCall(t, desk.Call)
+	var also, written []fusion.Number
+	for n := range fusion.Number(state.MaxRecipients + 1) {
+		also = append(also, 17001+n)
+		call(http.MethodPut, "/units/"+also[n].String(), state.Unit{Name: "网格员", Kind: state.PersonUnit}, nil)
+	}
+	var order state.RollCall
+	call(http.MethodPost, "/orders", map[string]any{"group": firstGroup, "text": "撤离", "also": also}, &order)
+	for _, id := range state.OrderMessageIDs(order.ID)[:2] {
+		var m state.Message
+		site.until(time.Minute, "the order's message", func() bool {
+			return desk.Call(t.Context(), http.MethodGet, "/messages/"+id.String(), nil, &m) == nil
+		})
+		written = append(written, m.To...)
+	}
+	if !slices.Equal(written[1:], also) {
+		t.Errorf("the order went to %v", written)
 	}
 }

@@ -3,6 +3,7 @@ package state
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -36,6 +37,16 @@ type confirmationOp struct {
 // OrderMessageID returns the ID of an order's message.
 func OrderMessageID(order fusion.ID) fusion.ID { return order.Derive("message") }
 
+// OrderMessageIDs returns the IDs of an order's message and of its possible copies. A copy goes to people outside
+// the groups for whom the message has no room.
+func OrderMessageIDs(order fusion.ID) []fusion.ID {
+	ids := []fusion.ID{OrderMessageID(order)}
+	for i := range MaxOrdered/MaxRecipients + 1 {
+		ids = append(ids, order.Derive("copy "+strconv.Itoa(i)))
+	}
+	return ids
+}
+
 func orderRef(id fusion.ID) string { return "order " + id.String() }
 
 // givenHere reports whether this site gave the order.
@@ -49,8 +60,8 @@ func (c *change) orderSites(r RollCall) []fusion.Site {
 	}
 	m, _ := kv.Get[Message](c, tMessage.OfID(r.Message))
 	var sites []fusion.Site
-	for _, group := range m.To {
-		sites = append(append(sites, c.sharers(group)...), group.Site())
+	for _, to := range m.To {
+		sites = append(append(sites, c.sharers(to)...), to.Site())
 	}
 	return slices.DeleteFunc(c.enrolledPeers(sites), func(s fusion.Site) bool { return !c.knowsDeliveries(s) })
 }
@@ -151,12 +162,15 @@ func (c *change) openOrder(x orderOp, m Message) error {
 		return err
 	}
 	groups := slices.DeleteFunc(slices.Clone(m.To), func(n fusion.Number) bool { return kindOf(c, n) != "group" })
-	units := c.ownRecipients(groups)
+	units := c.ownRecipients(m.To)
 	if len(units) == 0 || x.Start <= 0 {
 		return nil
 	}
-	r := RollCall{ID: x.ID, Group: groups[0], Lines: 1, By: m.By, Start: min(x.Start, c.at()), Order: m.Text,
+	r := RollCall{ID: x.ID, Lines: 1, By: m.By, Start: min(x.Start, c.at()), Order: m.Text,
 		Message: m.ID, Exercise: m.Exercise, Site: m.From.Site()}
+	if len(groups) > 0 {
+		r.Group = groups[0]
+	}
 	if len(groups) > 1 {
 		r.Groups = groups
 	}

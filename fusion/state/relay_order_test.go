@@ -154,3 +154,24 @@ func TestALongOrderIsListedAtEverySite(t *testing.T) {
 		t.Errorf("older nodes get %q", got)
 	}
 }
+
+func TestATownshipListsItsPersonWhomAnOrderNamesOutsideItsGroups(t *testing.T) {
+	county, town := countyAndTownship(t)
+	county.do(command.GroupSet, state.Group{Number: 10177, Name: "圈选", Kind: state.TalkGroup})
+	r := state.RollCall{ID: fusion.ID{7}, Group: 10177, Lines: 1, Node: "a", Start: 1, Order: "撤离",
+		Called: []state.RollEntry{{Unit: 20002, State: state.RollWaiting, Absent: true}}}
+	county.doAs(r.ID, command.RollCallSet, r)
+	r.Message = state.OrderMessageID(r.ID)
+	county.doAs(r.Message, command.MessagePost,
+		state.Message{From: 10001, To: []fusion.Number{10177, 20002}, Text: r.Order, Precedence: fusion.Flash, Sign: true})
+	county.do(command.RollCallSet, r)
+	exchange(county, town)
+	theirs := town.order(r.ID)
+	if len(theirs.Called) != 1 || len(theirs.To()) != 0 {
+		t.Fatalf("the township has %+v", theirs)
+	}
+	theirs.Called[0].State, theirs.Called[0].How = state.RollAnswered, "word:li"
+	town.do(command.RollCallSet, theirs.At(state.ClusterVersion))
+	exchange(county, town)
+	wantConfirmations(t, county.order(r.ID), map[fusion.Number]string{20002: "word:li@2"})
+}

@@ -56,9 +56,10 @@ type RollCall struct {
 	Site fusion.Site `json:"site,omitempty"`
 }
 
-// To returns the groups that the roll-call is for, without groups that are patched to them.
+// To returns the groups that the roll-call is for, without groups that are patched to them. Another site's
+// order has none if it only names some of our people.
 func (r RollCall) To() []fusion.Number {
-	if len(r.Groups) > 0 {
+	if len(r.Groups) > 0 || (r.Group == 0 && !r.givenHere()) {
 		return r.Groups
 	}
 	return []fusion.Number{r.Group}

@@ -2,8 +2,10 @@ package state
 
 import (
 	"strconv"
+	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
 // RollByCallList is RollEntry.How for a unit that has confirmed one of the order's call lists.
@@ -46,4 +48,38 @@ func (v *View) ConfirmedByCallLists(order RollCall) (map[fusion.Number]bool, err
 		}
 	}
 	return confirmed, err
+}
+
+// NewsForCallList returns the confirmations of an order that its running call list lacks. Somebody who has
+// confirmed only the signal is still to be called, and told the text.
+func (v *View) NewsForCallList(order RollCall) ([]Finding, error) {
+	lists, _, err := v.OrderCallLists(order.ID)
+	if err != nil || len(lists) == 0 || lists[len(lists)-1].Ended != 0 {
+		return nil, err
+	}
+	list := lists[len(lists)-1].ID
+	site, err := v.Site()
+	var news []Finding
+	for _, e := range order.Called {
+		if e.State != RollAnswered || e.Net != "" {
+			continue
+		}
+		if r, listed, _ := v.Recipient(list, site.Number, e.Unit); !listed || r.Confirmed.At != 0 {
+			continue
+		}
+		if user, spoken := strings.CutPrefix(e.How, RollByWord); spoken {
+			news = append(news, Finding{Notice: list, Unit: e.Unit, What: FoundConfirmed, Means: ByOperator, Via: user})
+		} else if v.hasReceived(order.Message, e.Unit) {
+			news = append(news, Finding{Notice: list, Unit: e.Unit, What: FoundConfirmed, Means: ByPage})
+		}
+	}
+	return news, err
+}
+
+func (v *View) hasReceived(message fusion.ID, unit fusion.Number) bool {
+	received, _ := kv.Ask(v.r, func(s kv.Source) bool {
+		r, _ := kv.Get[Receipt](s, receiptKey(message, unit))
+		return r.State >= Delivered
+	})
+	return received
 }

@@ -1,6 +1,8 @@
 package delivery
 
 import (
+	"slices"
+
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -8,15 +10,7 @@ import (
 // sites, and the members for whom the list has no room.
 func (r *Reader) Order(o state.RollCall) (Summary, error) {
 	l := r.newList()
-	m, err := r.view.Message(state.OrderMessageID(o.ID))
-	written := r.found(err)
-	if written {
-		l.addMessage(m)
-		// addMessage takes a deleted group for a person. Drop that entry: o.Called has the group's members.
-		for _, n := range m.To {
-			delete(l.people, n)
-		}
-	} else {
+	if written := l.addOrderMessages(o); !written {
 		l.addUnwritten(o)
 	}
 	signalOnly := l.signalOnly(o)
@@ -46,6 +40,29 @@ func (r *Reader) Order(o state.RollCall) (Summary, error) {
 	s, err := l.summary(o.ID, mustBeConfirmed)
 	s.SignalOnly = signalOnly
 	return s, err
+}
+
+// addOrderMessages adds the recipients of an order's message and its copies, and reports whether there is one.
+func (l *list) addOrderMessages(o state.RollCall) (written bool) {
+	for _, id := range state.OrderMessageIDs(o.ID) {
+		m, err := l.view.Message(id)
+		if !l.found(err) {
+			break
+		}
+		written = true
+		l.addMessage(m)
+		// addMessage takes a deleted group for a person. Drop that entry: o.Called has the group's members.
+		for _, n := range m.To {
+			if !slices.ContainsFunc(o.Called, state.RollEntry{Unit: n}.Same) {
+				delete(l.people, n)
+			}
+		}
+	}
+	// An empty group is no fault if the order is meant for people who can't join it.
+	if slices.ContainsFunc(o.Called, func(e state.RollEntry) bool { return e.Unit.InBook() }) {
+		l.others = slices.DeleteFunc(l.others, func(x Unreached) bool { return x.Reason == NoMembers })
+	}
+	return written
 }
 
 // signalOnly names the telephones and radios that have confirmed an order by key. It must be called while

@@ -112,7 +112,7 @@ func (g *Giver) answered(a answer) {
 func (o *order) applyAnswer(a answer) {
 	switch {
 	case !a.message.IsZero():
-		if a.message == state.OrderMessageID(o.roll.ID) {
+		if slices.Contains(o.messages, a.message) {
 			o.confirm(a.at, func(x state.RollEntry) bool { return x.Unit == a.unit }, state.RollBySignature)
 		}
 	case !slices.Contains(o.groups, a.group):

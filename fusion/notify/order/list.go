@@ -30,8 +30,9 @@ const longListPause = 3 * time.Second
 // order is an order with its list.
 type order struct {
 	groups       []fusion.Number
-	previousNode string    // the node that kept the list before, if any
-	answersFrom  time.Time // presses before this time don't confirm
+	messages     []fusion.ID // a signature for any of these confirms
+	previousNode string      // the node that kept the list before, if any
+	answersFrom  time.Time   // presses before this time don't confirm
 	changed      chan struct{}
 	storeTried   chan struct{}    // closed after the first attempt to store the list
 	by           switchboard.User // who gave the order
@@ -60,6 +61,7 @@ func newOrder(r state.RollCall, groups ...fusion.Number) *order {
 		fromOtherSite: r.Site != 0, exercise: r.Exercise, answersFrom: time.UnixMilli(int64(r.Start)).Add(reactionTime),
 		reminded: make(map[listener]time.Time), stopReminder: make(map[fusion.Number]context.CancelFunc),
 		lastReminder: make(map[fusion.Number]state.Millis), latecomers: make(map[fusion.Number]bool),
+		messages: state.OrderMessageIDs(r.ID),
 	}
 }
 
@@ -128,6 +130,7 @@ func (g *Giver) storeChanges(ctx context.Context, o *order) {
 			o.absorb(r) // people who have confirmed at another site need no reminder
 			g.listNewcomers(o, g.newMembers(o, knownMembers))
 			g.tickOffTelephoned(o)
+			g.spareCalls(ctx, o)
 			continue
 		case <-o.changed:
 		case <-retry.C:
@@ -154,6 +157,7 @@ func (g *Giver) storeChanges(ctx context.Context, o *order) {
 			continue
 		}
 		if r.End != 0 || r.Node != g.cfg.Node {
+			g.spareCalls(ctx, o)
 			return
 		}
 		if len(r.Called) > state.MaxRolled && !posting {

@@ -44,6 +44,8 @@ type Deps struct {
 	Find func(fusion.ID) (r state.RollCall, found bool, err error)
 	// Telephoned returns those on a list who have confirmed one of its call lists. It may be nil.
 	Telephoned func(state.RollCall) map[fusion.Number]bool
+	// SpareCalls takes those who have confirmed an order off its call list. It may be nil.
+	SpareCalls func(context.Context, state.RollCall) error
 	// Orphan reports whether the given node has failed, and this node should take over its lists.
 	Orphan func(node string) bool
 	// Offline reports whether a unit has an account, but no connected page. It may be nil.
@@ -191,8 +193,7 @@ func (g *Giver) follow(o *order) {
 
 // Give gives an order to groups, and to all groups patched to them, in a user's name. It returns when the
 // signal has begun. The same ID is the same order, also at another node or after its end: it doesn't sound
-// again unless its signal broke off. The people in also get neither signal nor text, but stay on the list
-// until somebody has reached them.
+// again unless its signal broke off. The people in also are put on the list and get the text, but no signal.
 func (g *Giver) Give(
 	ctx context.Context, id fusion.ID, by switchboard.User, to []fusion.Number, text string, also ...fusion.Number,
 ) (state.RollCall, error) {

@@ -33,7 +33,8 @@ func (s Store) Joined(group fusion.Number) []fusion.Number {
 	return []fusion.Number{group}
 }
 
-// Write posts an order as a flash message that must be signed for.
+// Write posts an order as a flash message that must be signed for. It names those on the list who are in none
+// of the groups.
 func (s Store) Write(
 	ctx context.Context, id fusion.ID, by switchboard.User, groups []fusion.Number, r state.RollCall,
 ) error {
@@ -41,12 +42,38 @@ func (s Store) Write(
 		u, _ := state.Find(s.Record, (*state.View).User, by.Name)
 		by.Unit = u.Unit
 	}
-	m := state.Message{From: by.Unit, Position: by.Position, To: groups, Text: r.Order, Sign: true,
-		Precedence: fusion.Flash}
+	m := state.Message{From: by.Unit, Position: by.Position, Text: r.Order, Sign: true, Precedence: fusion.Flash}
 	if r.Unwritten { // an earlier try failed. Date the message back, so that orders keep their sequence
 		m.At, m.HLC = r.Start, uint64(clock.At(int64(r.Start)))
 	}
-	return s.Record.WriteAs(ctx, command.MessagePost, id, by.Name, "", m)
+	ids := append([]fusion.ID{id}, state.OrderMessageIDs(r.ID)[1:]...)
+	recipients := slices.Collect(slices.Chunk(slices.Concat(groups, s.outsiders(r, groups)), state.MaxRecipients))
+	for i := range min(len(ids), len(recipients)) {
+		m.To = recipients[i]
+		if err := s.Record.WriteAs(ctx, command.MessagePost, ids[i], by.Name, "", m); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// outsiders returns the people on a list who can be written to, and get the order by none of the groups.
+func (s Store) outsiders(r state.RollCall, groups []fusion.Number) (units []fusion.Number) {
+	member := make(map[fusion.Number]bool)
+	for _, group := range groups {
+		for _, unit := range s.Members(group) {
+			member[unit] = true
+		}
+	}
+	for _, e := range r.Called {
+		if !e.Absent || e.Net != "" || e.Unit.InBook() || member[e.Unit] {
+			continue
+		}
+		if u, err := state.Find(s.Record, (*state.View).Unit, e.Unit); err == nil && !u.Revoked {
+			units = append(units, e.Unit)
+		}
+	}
+	return units
 }
 
 // Members returns a group's members whose units aren't revoked.

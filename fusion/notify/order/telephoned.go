@@ -1,11 +1,15 @@
 package order
 
 import (
+	"context"
+	"slices"
+
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// A dispatcher can have everybody who is missing called by a call list. Its confirmations count for the order.
+// A dispatcher can have everybody who is missing called by a call list. A confirmation of either counts for both.
 
 func (g *Giver) tickOffTelephoned(o *order) {
 	if g.deps.Telephoned == nil {
@@ -15,8 +19,30 @@ func (g *Giver) tickOffTelephoned(o *order) {
 	o.confirm(g.deps.Now(), func(e state.RollEntry) bool { return e.Net == "" && confirmed[e.Unit] }, state.RollByCallList)
 }
 
+func (g *Giver) spareCalls(ctx context.Context, o *order) {
+	if g.deps.SpareCalls == nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, adoptEvery)
+	defer cancel()
+	if err := g.deps.SpareCalls(ctx, o.snapshot()); err != nil {
+		g.deps.Log.WarnContext(ctx, "people who have confirmed an order are still on its call list", "error", err)
+	}
+}
+
 // Telephoned implements Deps.Telephoned. After an error it returns fewer people, and is asked again.
 func (s Store) Telephoned(r state.RollCall) map[fusion.Number]bool {
 	confirmed, _ := state.Find(s.Record, (*state.View).ConfirmedByCallLists, r)
 	return confirmed
+}
+
+// SpareCalls implements Deps.SpareCalls.
+func (s Store) SpareCalls(ctx context.Context, r state.RollCall) error {
+	news, err := state.Find(s.Record, (*state.View).NewsForCallList, r)
+	for some := range slices.Chunk(news, state.MaxFindings) {
+		if err == nil {
+			err = s.Record.WriteAs(ctx, command.NoticeFind, s.NewID(), r.By, "", state.Findings{Items: some})
+		}
+	}
+	return err
 }

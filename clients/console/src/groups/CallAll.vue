@@ -1,10 +1,11 @@
 <script setup lang="ts">
-import { computed, ref } from 'vue'
+import { computed, onUnmounted, ref, watch } from 'vue'
+import { keepLoading } from '../record/jobs'
 import { useBusy } from '../ui/busy'
 import Icon from '../ui/Icon.vue'
 import { useWarnings } from '../warnings/store'
-import { post } from '../wire/http'
-import type { ID, NoticeInfo, RollCall } from '../wire/types'
+import { all, post } from '../wire/http'
+import type { ID, Notice, NoticeInfo, RollCall } from '../wire/types'
 import { missing } from './orders'
 import { callable, nameUncallable } from './uncallable'
 
@@ -15,6 +16,14 @@ const { busy, run } = useBusy()
 const started = ref<ID>()
 const running = computed(() => warnings.open.find((n) => n.id === started.value))
 const units = computed(() => missing(props.order).flatMap((e) => e.unit || []))
+
+// The list may have been started at another desk, or before a reload.
+const openLists = computed(() => warnings.open.filter((n) => n.kind === 'call_list').map((n) => n.id).join())
+let shown = true
+onUnmounted(() => { shown = false })
+watch(openLists, keepLoading(async () => {
+  started.value = (await all<Notice>(`/orders/${props.order.id}/call-lists`)).at(-1)?.id ?? started.value
+}, () => shown && !!openLists.value), { immediate: true })
 
 const start = () => run(async () => {
   const list = await post<NoticeInfo>(`/orders/${props.order.id}/call-list`)

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { ref } from 'vue'
+import { computed, ref } from 'vue'
 import PersonName from '../people/PersonName.vue'
 import { inBook } from '../record/find'
 import { nameWithSite } from '../sites/person'
@@ -9,20 +9,22 @@ import { useLeftOut } from './leftout'
 
 /** Names the people who were meant for a temporary group but aren't in it. */
 const leftOut = useLeftOut()
+const units = computed(() => [...new Set(leftOut.unseen.flatMap((group) => group.units))])
+const name = computed(() => [...new Set(leftOut.unseen.map((group) => group.name))].join('、'))
 const toCall = ref<Num[]>()
+function dismiss(): void { for (const group of leftOut.unseen) group.seen = true }
 </script>
 
 <template>
-  <p v-for="g in leftOut.unseen" :key="g.number" class="row noprint" role="alert" data-testid="left-out">
+  <p v-if="units.length" class="row noprint" role="alert" data-testid="left-out">
     <span class="grow scroll">
-      <b>{{ $t('temporary.left_out', { n: g.units.length, name: g.name }) }}</b>
-      <PersonName v-for="unit in g.units" :key="unit" class="chip" :unit="unit" :name="nameWithSite(unit)" />
-      {{ g.written ? $t('temporary.passed_on') : '' }}
+      <b>{{ $t('temporary.left_out', { n: units.length, name }) }}</b>
+      <PersonName v-for="unit in units" :key="unit" class="chip" :unit="unit" :name="nameWithSite(unit)" />
     </span>
-    <button
-      v-if="g.units.some(inBook)" class="small primary" @click="toCall = g.units.filter(inBook)"
-    >{{ $t('map.area.call') }}</button>
-    <button class="small" @click="g.seen = true">{{ $t('temporary.dealt_with') }}</button>
+    <button v-if="units.some(inBook)" class="small primary" @click="toCall = units.filter(inBook)">
+      {{ $t('map.area.call') }}
+    </button>
+    <button class="small" @click="dismiss">{{ $t('temporary.dealt_with') }}</button>
   </p>
   <CallListDialog v-if="toCall" :units="toCall" @close="toCall = undefined" />
 </template>

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { ref } from 'vue'
 import { useRecord } from '../record/store'
+import { useSession } from '../session/store'
 import FromBackup from '../status/FromBackup.vue'
 import { attempt } from '../ui/fault'
 import Icon from '../ui/Icon.vue'
@@ -13,6 +14,7 @@ import RealMark from '../plans/RealMark.vue'
 /** Shows the orders that this person has to confirm, on every page and over the video wall. */
 const ordered = useOrdered()
 const record = useRecord()
+const whom = (r: RollCall) => (r.group ? groupsOf(r) : [useSession().unit]).map(record.nameOf).join('、')
 const busy = ref<ID>()
 async function confirm(r: RollCall) {
   busy.value = r.id
@@ -29,7 +31,7 @@ async function confirm(r: RollCall) {
       <div class="grow">
         <FromBackup :at="r.start" :text="$t('ordered.from_backup')" />
         <b class="text">{{ r.order }}</b>
-        <span>{{ $t('ordered.by', { by: record.personOf(r.by), at: stamp(r.start), group: groupsOf(r).map(record.nameOf).join('、') }) }}</span>
+        <span>{{ $t('ordered.by', { by: record.personOf(r.by), at: stamp(r.start), group: whom(r) }) }}</span>
       </div>
       <button data-testid="ordered-confirm" :disabled="busy === r.id" @click="confirm(r)">{{ $t('ordered.confirm') }}</button>
     </div>

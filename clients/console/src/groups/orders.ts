@@ -6,7 +6,8 @@ export const STANDS_MS = 24 * 3600e3
 
 /** The groups that an order reaches, with everything patched to them. */
 export const reached = (to: Num[], patchOf: (n: Num) => Patch | undefined): Num[] => [...new Set(to.flatMap((n) => patchOf(n)?.groups ?? [n]))]
-export const groupsOf = (r: RollCall): Num[] => r.groups ?? [r.group]
+/** Another site's order has no groups here if it only names people. */
+export const groupsOf = (r: RollCall): Num[] => r.groups ?? (r.group ? [r.group] : [])
 export const realThenNewest = (a: RollCall, b: RollCall): number =>
   Number(!!a.exercise) - Number(!!b.exercise) || b.start - a.start
 /** The open orders (撤离). */

@@ -39,8 +39,7 @@ export const zh = {
   temporary: {
     begin: '临时组', title: '建立临时组', name: '名称', minutes: '有效时间（分钟）', who: '成员：人员，或整个通话组',
     create: '建立并选中', until: '至 {at}', dealt_with: '已另行联系',
-    left_out: '{n} 人属于其他站点或只有手机号，不能加入“{name}”，听不到组内讲话，请另行联系：',
-    passed_on: '撤离令另以特急消息发往其他站点人员，是否签收请点姓名查看消息。',
+    left_out: '{n} 人属于其他站点或只有手机号，不能加入“{name}”，收不到组内讲话和消息，请另行联系：',
   },
   move: {
     add: '加入', skipped: '{n} 人属于其他站点或只有手机号，不会加入。', sure: '把{who}加入“{to}”？', added: '已把{who}加入“{to}”', removed: '已把{who}移出“{from}”',
@@ -120,7 +119,6 @@ export const en: typeof zh = {
   temporary: {
     until: 'until {at}', dealt_with: 'Dealt with',
     left_out: '{n} people of other sites or with only a mobile can’t join {name}, and get nothing there. Reach them:',
-    passed_on: 'Those of other sites are sent the order as a flash message. Their cards show who has signed.',
     begin: 'Temporary', title: 'Make a temporary group', name: 'Name', minutes: 'Lasts (minutes)',
     who: 'Members: people or whole groups', create: 'Make and select',
   },

@@ -1,4 +1,4 @@
-import { STANDS_MS, entryOf, missing, realThenNewest } from '../groups/orders'
+import { STANDS_MS, entryOf, groupsOf, missing, realThenNewest } from '../groups/orders'
 import { lifts, standing as currentNotices } from '../warnings/own'
 import type { Alert, ID, Message, Num, OwnNotice, Receipt, RollCall } from '../wire/types'
 
@@ -47,7 +47,7 @@ export function urgent(known: Known, unit: Num, now: number): Urgent[] {
     const exerciseEnded = o.site ? o.exercise && o.end : exerciseOver?.({ exercise: o.exercise, at: o.start })
     if (exerciseEnded) continue
     out.push({
-      id: o.id, kind: 'order', text: o.order, by: o.by, at: o.start, groups: o.groups ?? [o.group],
+      id: o.id, kind: 'order', text: o.order, by: o.by, at: o.start, groups: o.group ? groupsOf(o) : [unit],
       message: o.message, drill: !!o.exercise,
     })
   }
