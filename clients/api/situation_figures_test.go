@@ -1,6 +1,7 @@
 package api_test
 
 import (
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -67,8 +68,10 @@ func TestTheScreenCountsEachIncidentOnceAndExercisesApart(t *testing.T) {
 	give(100)
 
 	got := plainScreen(t, h)
-	if got.Totals != (wire.SituationTotals{Trapped: 16, Incidents: 2, Unsigned: 1}) ||
-		got.ExerciseTotals != (wire.SituationTotals{Trapped: 100, Incidents: 1}) {
+	if !reflect.DeepEqual([]wire.SituationTotals{got.Totals, got.ExerciseTotals}, []wire.SituationTotals{
+		{Figures: map[string]int{"trapped": 16}, Incidents: 2, Unsigned: 1},
+		{Figures: map[string]int{"trapped": 100}, Incidents: 1},
+	}) {
 		t.Errorf("%+v, %+v", got.Totals, got.ExerciseTotals)
 	}
 	if gravest := itemsOfKind(got, "incident")[0]; gravest.Figures["trapped"] != 6 {

@@ -19,11 +19,12 @@ func (g *collector) countFigures(x state.Incident) (map[string]int, error) {
 	if x.Exercise != "" {
 		totals = &g.out.ExerciseTotals
 	}
-	totals.Moved += figures["moved"]
-	totals.Trapped += figures["trapped"]
-	totals.Injured += figures["injured"]
-	totals.Missing += figures["missing"]
-	totals.Dead += figures["dead"]
+	if totals.Figures == nil {
+		totals.Figures = make(map[string]int)
+	}
+	for key, n := range figures {
+		totals.Figures[key] += n
+	}
 	totals.Incidents++
 	if unsigned {
 		totals.Unsigned++

@@ -52,13 +52,10 @@ type SituationResponse struct {
 
 // SituationTotals adds up the people in the latest figures of open incidents.
 type SituationTotals struct {
-	Moved     int `json:"moved"`
-	Trapped   int `json:"trapped"`
-	Injured   int `json:"injured"`
-	Missing   int `json:"missing"`
-	Dead      int `json:"dead"`
-	Incidents int `json:"incidents"` // those that have figures
-	Unsigned  int `json:"unsigned"`  // those with a figure from a draft, or from a report that nobody has taken over
+	// Figures has those of moved, trapped, injured, missing and dead that a report states.
+	Figures   map[string]int `json:"figures"`
+	Incidents int            `json:"incidents"` // those that have figures
+	Unsigned  int            `json:"unsigned"`  // those with a figure from a draft, or from a report that nobody has taken over
 }
 
 // SituationPicture is a live source that the screen may watch.

@@ -39,9 +39,8 @@ const responseColours = ['unknown', 'red', 'orange', 'yellow', 'blue']
     </section>
     <section class="totals" data-testid="totals">
       <div v-for="key in FIGURES" :key="key">
-        <b
-          :class="{ bad: key !== 'moved' && totals?.[key] }"
-        >{{ totals ? totals[key] : '–' }}</b>{{ $t(`reports.form.count.${key}`) }}
+        <b :class="{ bad: key !== 'moved' && totals?.figures[key] }">{{ totals?.figures[key] ?? '–' }}</b>
+        {{ $t(`reports.form.count.${key}`) }}
       </div>
       <small v-if="totals">
         <span
