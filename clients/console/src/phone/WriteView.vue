@@ -41,7 +41,8 @@ function recipientsSuffix(m: Message): string {
   return ` · ${words.value.urgent.to(m.duty_room ? words.value.write.duty_room : m.to.map(nameOf).join('、'))}`
 }
 const recipient = computed(() => feed.nameOf(radio.group) || words.value.write.duty_room)
-const replyToName = computed(() => compose.answered && feed.senderOf(compose.answered.from))
+const replyToName = computed(() =>
+  (compose.inGroup ? feed.nameOf(compose.inGroup) : compose.answered && feed.senderOf(compose.answered.from)))
 const thread = ref<HTMLElement>()
 const unreadOutOfView = ref(0)
 // At each clock tick the messages in view are marked as read, unless an urgent screen covers them.

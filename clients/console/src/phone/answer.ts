@@ -4,35 +4,45 @@ import type { ID, Message } from '../wire/types'
 import { useAccount } from './account'
 import { useFeed } from './feed'
 import { otherSite } from './origin'
+import { useRadio } from './radio'
 
 const ANSWERED_WITHIN_MS = 30 * 60000
 const DECLINED = 'guantong.declined'
 
 /**
- * After a personal message, what the user writes next is a reply to its sender. `answered` is that message,
- * if any. It doesn't change while the user is writing.
+ * After a personal message, or one to a temporary group, what the user writes next is a reply. `answered` is that
+ * message, if any. It doesn't change while the user is writing.
  */
 export function useAnswer(writing: () => boolean) {
-  const [feed, account] = [useFeed(), useAccount()]
+  const [feed, account, radio] = [useFeed(), useAccount(), useRadio()]
   const declined = ref<ID>(localStorage.getItem(DECLINED) ?? '')
   const personal = (m: Message) => m.from !== account.unit && !m.outside && m.to.length === 1 && m.to[0] === account.unit
-  /** The newest message to this user alone, by the hybrid logical clock (hlc). */
-  const latest = computed(() => [...feed.messages.values()].filter(personal).sort((a, b) => a.hlc - b.hlc).at(-1))
+  const temporaryGroup = (m: Message) =>
+    m.to.find((n) => n !== radio.group && feed.groups.get(n)?.kind === 'temporary')
+  /** The messages that may be answered, in the order of the hybrid logical clock (hlc). */
+  const asking = computed(() => [...feed.messages.values()]
+    .filter((m) => personal(m) || (m.from !== account.unit && temporaryGroup(m))).sort((a, b) => a.hlc - b.hlc))
+  /** The newest of them. Others' talk doesn't end a personal one. */
   const due = computed(() => {
-    const m = latest.value
-    return m && m.id !== declined.value && now.value - m.at < ANSWERED_WITHIN_MS ? m : undefined
+    const declinedUpTo = feed.messages.get(declined.value)?.hlc ?? -1
+    const open = asking.value.filter((m) => m.hlc > declinedUpTo && now.value - m.at < ANSWERED_WITHIN_MS)
+    const asker = open.filter(personal).at(-1)?.from
+    return open.filter((m) => !asker || m.from === asker).at(-1)
   })
   const answered = ref(due.value)
   watch([due, writing], () => { if (!writing()) answered.value = due.value })
+  /** The temporary group that gets the reply instead of the sender. */
+  const inGroup = computed(() => answered.value && temporaryGroup(answered.value))
   /**
    * Whether the reply goes to the sender alone, which needs the sender to be a position of our own site.
    * Other replies are copied to the group or the duty room, because they may be calls for help.
    */
-  const alone = computed(() => !!answered.value?.from_position && !otherSite(answered.value.from_position, account.unit))
+  const alone = computed(() =>
+    !inGroup.value && !!answered.value?.from_position && !otherSite(answered.value.from_position, account.unit))
   /** The user chooses to write to the group instead of replying. */
   function decline(): void {
-    [declined.value, answered.value] = [latest.value?.id ?? '', undefined]
+    [declined.value, answered.value] = [asking.value.at(-1)?.id ?? '', undefined]
     localStorage.setItem(DECLINED, declined.value)
   }
-  return { answered, alone, decline }
+  return { answered, inGroup, alone, decline }
 }

@@ -27,13 +27,13 @@ export const useCompose = defineStore('compose', () => {
   const full = ref(false)
   /** The voice note that is being recorded. `Kept` is a file as the outbox stores it. */
   const recording = ref<{ stop: () => Promise<Kept | undefined> }>()
-  // `answered`: the personal message being replied to. `alone`: the reply goes to its sender only.
+  // `answered`: the message being replied to. `alone`: the reply goes to its sender only.
   // `decline` leaves the reply, so that the message goes to the selected group.
-  const { answered, alone, decline } = useAnswer(() => !!text.value || !!recording.value)
+  const { answered, inGroup, alone, decline } = useAnswer(() => !!text.value || !!recording.value)
   function recipients(): Num[] {
     if (!answered.value) return radio.group ? [radio.group] : [] // without recipients the duty room gets it
     const asker = answered.value.from_position || answered.value.from // a position outlasts a change of shift
-    return alone.value ? [asker] : [asker, radio.group || dutyRoom(useAccount().unit)]
+    return alone.value ? [asker] : [inGroup.value ?? asker, radio.group || dutyRoom(useAccount().unit)]
   }
   /** Sets the draft and saves it. */
   function note(value: string): void { text.value = value; localStorage.setItem(DRAFT_KEY, value) }
@@ -90,5 +90,5 @@ export const useCompose = defineStore('compose', () => {
     const file = await recorder?.stop()
     if (file) await enqueue(to, words.value.write.voice_text, [file])
   }
-  return { text, original, full, recording, answered, alone, decline, note, send, report, photos, photo, speak, spoke }
+  return { text, original, full, recording, answered, inGroup, alone, decline, note, send, report, photos, photo, speak, spoke }
 })

@@ -5,7 +5,7 @@ import { useCompose } from '../../src/phone/compose'
 import { useFeed } from '../../src/phone/feed'
 import { useOutbox } from '../../src/phone/outbox/store'
 import { useSession } from '../../src/session/store'
-import type { Me, Message } from '../../src/wire/types'
+import type { Group, Me, Message } from '../../src/wire/types'
 
 it("answers a personal message at its sender's position, but readdresses no text that was begun", async () => {
   setActivePinia(createPinia())
@@ -38,6 +38,20 @@ it.each([
   useFeed().messages.set(name, { id: name, ...sender, to: [10001], at: Date.now(), hlc: 1 } as Message)
   await useCompose().photo({ name: 'photo.jpg', type: 'image/jpeg', data: new ArrayBuffer(1) })
   expect(write.mock.calls[0][0]).toMatchObject({ to: [asker, 10000] })
+})
+
+it('answers in a temporary group that was written to, for as long as it lasts', async () => {
+  setActivePinia(createPinia())
+  useSession().me = { user: { name: 'li' }, unit: { number: 10001 }, rights: [] } as unknown as Me
+  const write = vi.spyOn(useOutbox(), 'write').mockResolvedValue('id')
+  const feed = useFeed()
+  feed.groups.set(10177, { number: 10177, kind: 'temporary' } as Group)
+  feed.messages.set('t', { id: 't', from: 10002, from_position: 10901, to: [10177], at: Date.now(), hlc: 1 } as Message)
+  await useCompose().report('灾情')
+  feed.groups.delete(10177)
+  await nextTick()
+  await useCompose().report('灾情')
+  expect(write.mock.calls.map(([task]) => task)).toMatchObject([{ to: [10177, 10000] }, { to: [] }])
 })
 
 it('keeps text that is typed while a report is being stored', async () => {
