@@ -1,6 +1,7 @@
 package intake
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"html"
@@ -28,7 +29,6 @@ func survey(ctx context.Context, f tile.File, o Options) (r Result, err error) {
 	if inDegrees.MatchString(stated.CRS) {
 		return r, tile.Refuse("map_projection", "the file says that it is in %s", stated.CRS)
 	}
-	r.Attribution = plainText(stated.Attribution)
 	found := extent{}
 	err = f.Each(ctx, func(at tile.Range, data []byte) error {
 		if len(data) == 0 {
@@ -48,8 +48,18 @@ func survey(ctx context.Context, f tile.File, o Options) (r Result, err error) {
 	if len(found) == 0 {
 		return r, tile.Refuse("map_empty", "no tiles were found")
 	}
+	r.Attribution = cmp.Or(plainText(stated.Attribution), impliedCredit(r.Content.Layers))
 	err = found.place(&r, o)
 	return r, err
+}
+
+// impliedCredit knows OpenStreetMap by the layers of street names in OpenMapTiles and Shortbread. Its licence
+// demands a credit, which tilemaker doesn't write.
+func impliedCredit(layers []string) string {
+	if slices.Contains(layers, "transportation_name") || slices.Contains(layers, "street_labels") {
+		return "© OpenStreetMap contributors"
+	}
+	return ""
 }
 
 // include adds a tile's content to that of its map.

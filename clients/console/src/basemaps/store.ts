@@ -56,10 +56,10 @@ export const useMapUpload = defineStore('map-upload', () => {
       }, controller.signal)
     } catch (err) {
       error.value = explain(err)
+      jobID.value = '' // after a success it stays, since the list shows the job as unfinished for a moment
       toast(error.value, 'error')
     }
     running.value = cutOff.value = false
-    jobID.value = ''
   }
 
   function stop(id: string): void { if (id === jobID.value) controller?.abort() }

@@ -3,8 +3,8 @@ import { inFrame } from './geo'
 import type { Ink, Look } from './ground/rules'
 import { Taken, textWidth } from './labels'
 
-/** A name on the ground. Its size is relative to the page's text. */
-export interface Label extends Spot { text: string; size: number; ink: Ink }
+/** A name on the ground. Its size is relative to the page's text. A road's name has the road's `angle`. */
+export interface Label extends Spot { text: string; size: number; ink: Ink; angle?: number }
 
 /** Each piece of a road has its name, which is repeated only at this distance. */
 const REPEAT_PX = 300
@@ -16,16 +16,21 @@ export function letter(pen: CanvasRenderingContext2D, f: Frame, labels: Label[],
   Object.assign(pen, { textAlign: 'center', textBaseline: 'middle', strokeStyle: look.inks.land, lineWidth: 3 })
   for (const label of labels) {
     if (!inFrame(f, label)) continue
-    const { x, y, text } = label
+    const { x, y, text, angle = 0 } = label
     const size = label.size * look.size
-    const [w, h] = [(textWidth(text) + 1.5) * size, 2.2 * size]
+    const length = textWidth(text) * size
+    const [w, h] = [length * Math.cos(angle) + 1.5 * size, length * Math.abs(Math.sin(angle)) + 2.2 * size]
     const [box, same] = [{ x: x - w / 2, y: y - h / 2, w, h }, written.get(text) ?? []]
     if (taken.meets(box) || same.some((s) => Math.hypot(s.x - x, s.y - y) < REPEAT_PX)) continue
     taken.add(box)
     written.set(text, [...same, label])
     pen.font = `${size}px ${look.font}`
     pen.fillStyle = look.inks[label.ink]
-    pen.strokeText(text, x, y)
-    pen.fillText(text, x, y)
+    pen.save()
+    pen.translate(x, y)
+    pen.rotate(angle)
+    pen.strokeText(text, 0, 0)
+    pen.fillText(text, 0, 0)
+    pen.restore()
   }
 }

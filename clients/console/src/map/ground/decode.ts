@@ -7,7 +7,7 @@ import type { Rule } from './rules'
 import { CLASS_KEYS, NAME_KEYS, outlines, rulesFor } from './rules'
 
 /** What one rule draws of a vector tile. The tile is EXTENT wide. */
-export interface Part { rule: Rule; path: Path2D; names: (Spot & { text: string })[] }
+export interface Part { rule: Rule; path: Path2D; names: (Spot & { text: string; angle: number })[] }
 export type Decoded = ImageBitmap | Part[]
 
 export const EXTENT = 4096
@@ -27,8 +27,13 @@ function takes(rule: Rule, f: VectorTileFeature): boolean {
 function add(part: Part, f: VectorTileFeature): void {
   const [lines, scale] = [f.loadGeometry(), EXTENT / f.extent]
   if (part.rule.draw === 'name') {
-    const middle = lines[0]?.[lines[0].length >> 1]
-    if (middle) part.names.push({ x: middle.x * scale, y: middle.y * scale, text: property(f, NAME_KEYS).slice(0, MAX_NAME) })
+    const i = (lines[0]?.length ?? 0) >> 1
+    const [from, to] = [lines[0]?.[f.type === LINE ? i - 1 : i], lines[0]?.[i]]
+    if (!from || !to) return
+    part.names.push({
+      x: ((from.x + to.x) * scale) / 2, y: ((from.y + to.y) * scale) / 2,
+      angle: Math.atan((to.y - from.y) / (to.x - from.x)) || 0, text: property(f, NAME_KEYS).slice(0, MAX_NAME),
+    })
     return
   }
   for (const line of lines) line.forEach((p, i) => part.path[i ? 'lineTo' : 'moveTo'](p.x * scale, p.y * scale))

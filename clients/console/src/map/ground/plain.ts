@@ -35,7 +35,7 @@ function paintParts(pen: Pen, f: Frame, tile: Tile, parts: Part[], look: Look): 
     pen.lineWidth = widthAt(rule, f.zoom) / scale
     if (rule.draw === 'fill') pen.fill(path)
     if (rule.draw === 'line') pen.stroke(path)
-    return names.map(({ x, y, text }) => ({ x: left + x * scale, y: top + y * scale, text, size: rule.size, ink: rule.ink }))
+    return names.map((n) => ({ ...n, x: left + n.x * scale, y: top + n.y * scale, size: rule.size, ink: rule.ink }))
   })
 }
 
