@@ -25,8 +25,8 @@ import { useAlertTalk } from './talk'
 import { askedSites, personAndSite } from './way'
 import { alertWords } from './words'
 
-/** One open alert, as a line of the strip or as a card of the working screen. */
-const { alert: a } = defineProps<{ alert: Alert; card?: boolean }>()
+/** One open alert, as a line of the strip or as a card of the working screen. A `folded` card is one line. */
+const { alert: a } = defineProps<{ alert: Alert; card?: boolean; folded?: boolean }>()
 const emit = defineEmits<{ clear: [] }>()
 const [alerts, record, session, link] = [useAlerts(), useRecord(), useSession(), useLink()]
 const [people, map, sites, sideCard] = [usePeople(), useMap(), useSites(), useCard()]
@@ -71,7 +71,7 @@ function showOnMap(): void { map.chosen = undefined; map.show([place.value!], `a
 
 <template>
   <div
-    class="alert" :class="[a.state, { card, night: a.state === 'raised' }]" :data-testid="`alert-${a.id}`"
+    class="alert" :class="[a.state, { card, folded, night: a.state === 'raised' }]" :data-testid="`alert-${a.id}`"
     :data-state="a.state"
   >
     <span class="row head">
@@ -82,9 +82,13 @@ function showOnMap(): void { map.chosen = undefined; map.show([place.value!], `a
       <span v-if="a.exercise" class="chip">{{ $t('exercise.mark', { name: a.exercise }) }}</span>
       <b v-if="phoneOffline" class="chip" data-testid="sender-offline">{{ $t('presence.offline') }}</b>
       <RealMark :mark="a.exercise" />
-      <small class="grow ellipsis">{{ record.units.get(a.unit)?.org?.split('/').at(-1) }}</small>
+      <small class="grow ellipsis">{{ (folded && a.text) || record.units.get(a.unit)?.org?.split('/').at(-1) }}</small>
       <b>{{ span(now - firstPress(a)) }}</b>
-      <FileButton :thing="{ kind: 'alert', key: a.id }" :title="`${record.nameOf(a.unit)} ${a.text ?? ''}`" />
+      <template v-if="folded">
+        <button v-if="canTalk" class="small first" @click="talk"><Icon name="mic" /> {{ $t('card.talk') }}</button>
+        <button class="small plain" aria-expanded="false" :aria-label="$t('ui.show')"><Icon name="unfolded" /></button>
+      </template>
+      <FileButton v-else :thing="{ kind: 'alert', key: a.id }" :title="`${record.nameOf(a.unit)} ${a.text ?? ''}`" />
     </span>
     <span class="grow what">
       {{ $t('alerts.raised', { at: stamp(firstPress(a)) }) }}
@@ -160,6 +164,7 @@ function showOnMap(): void { map.chosen = undefined; map.show([place.value!], `a
 }
 .head { gap: 0 .4rem; min-width: 0; } .who { font-size: var(--type-large); font-weight: 700; white-space: normal; }
 .card .what, .card .acts { font-size: var(--type-small); }
+.folded { padding-bottom: .25rem; } .folded .what, .folded .acts { display: none; }
 .what { overflow-wrap: anywhere; }
 .acked { color: var(--wait); }
 .place { white-space: normal; text-decoration: underline; text-underline-offset: .2em; }

@@ -1,11 +1,12 @@
 <script setup lang="ts">
 import { computed, onMounted, ref, toRef, watch } from 'vue'
+import { useOpenOrders } from '../groups/unrecorded'
 import EndExercise from '../plans/EndExercise.vue'
 import { useSession } from '../session/store'
 import { useSites } from '../sites/store'
 import LongList from '../ui/LongList.vue'
 import { usePlaces } from '../ui/places'
-import type { Alert } from '../wire/types'
+import type { Alert, ID } from '../wire/types'
 import AlertItem from './AlertItem.vue'
 import ClearDialog from './ClearDialog.vue'
 import { useAlerts } from './store'
@@ -21,6 +22,11 @@ const urgency = (a: Alert): number => (a.state === 'raised' ? 2 : 0) + (a.exerci
 // Rows keep their order while the user works in the strip, so that a click doesn't hit another alert.
 const { placed: sortedAlerts, hold: holdOrderWhileInUse } = usePlaces(toRef(alerts, 'open'), urgency)
 const inSight = computed(() => (props.cards ? 2 : 3))
+/** Where room is short, taken alerts are folded, except the one clicked last and those with a new press. */
+const inHand = ref<ID>()
+const orders = useOpenOrders()
+const isFolded = (a: Alert): boolean => !!props.cards && alerts.open.length + orders.open.length > 2
+  && a.state === 'acknowledged' && a.id !== inHand.value && (a.pressed ?? 0) <= (a.acked_at ?? 0)
 const realInExercise = computed(() =>
   session.has('talk_anywhere') && !!session.site?.exercise && alerts.open.some((a) => !a.exercise))
 /** Closing goes through a dialog: "Close" replaces "Take", so a double click would otherwise close the alert. */
@@ -41,7 +47,7 @@ watch(() => alerts.open.some((a) => a.id === alertToClose.value?.id), (open) => 
       <b>{{ $t('alerts.count', { all: alerts.open.length, untaken: alerts.unacknowledged.length }) }}</b>
     </p>
     <LongList v-slot="{ row: a }" :rows="sortedAlerts" :by="(a) => a.id" :step="8" :height="48">
-      <AlertItem :alert="a" :card="cards" @clear="alertToClose = a" />
+      <AlertItem :alert="a" :card="cards" :folded="isFolded(a)" @click="inHand = a.id" @clear="alertToClose = a" />
     </LongList>
     <ClearDialog v-if="alertToClose" :key="alertToClose.id" :alert="alertToClose" @close="alertToClose = undefined" />
   </section>

@@ -14,6 +14,7 @@ import { usePeople } from '../people/store'
 import { inBook } from '../record/find'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
+import { isElsewhere } from '../sites/person'
 import { attempt } from '../ui/fault'
 import Icon from '../ui/Icon.vue'
 import { now } from '../ui/time'
@@ -34,7 +35,8 @@ async function loadGroups(): Promise<void> {
 }
 onMounted(() => Promise.allSettled([loadGroups(), people.load(), !people.presence(unit) && people.loadAway()]))
 const groups = computed(() => record.groupList.filter((g) => record.members.has(`${g.number}/${unit}`)))
-const joinable = computed(() => record.groupList.filter((g) => mayAssign(g) && !groups.value.includes(g)))
+const movable = !isElsewhere(unit) && !inBook(unit)
+const joinable = computed(() => record.groupList.filter((g) => movable && mayAssign(g) && !groups.value.includes(g)))
 function join(e: Event): void {
   const select = e.target as HTMLSelectElement
   void move({ units: [unit], to: Number(select.value) })
@@ -85,7 +87,7 @@ const dial = (digits: string) => attempt(() => calls.place({ digits, real: calls
       <span v-for="g in groups" :key="g.number" class="chip">
         <button class="link" :title="$t('card.talk_in')" @click="aimAt(g.number)">{{ g.name }}</button>
         <button
-          v-if="mayAssign(g)" class="link dim" :title="$t('card.leave', { name: g.name })"
+          v-if="movable && mayAssign(g)" class="link dim" :title="$t('card.leave', { name: g.name })"
           @click="move({ units: [unit], from: g.number })"
         >
           <Icon name="close" />

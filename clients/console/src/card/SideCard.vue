@@ -3,7 +3,7 @@ import { computed, ref, watch } from 'vue'
 import ThreadView from '../messages/ThreadView.vue'
 import { usePeople } from '../people/store'
 import { useRecord } from '../record/store'
-import { useEvent, useWindow } from '../ui/element'
+import { hasBodyClass, useEvent, useWindow } from '../ui/element'
 import { offerFocus } from '../ui/focus'
 import Icon from '../ui/Icon.vue'
 import { isShown } from '../ui/view'
@@ -17,6 +17,10 @@ const host = useWindow()
 const onWorkingScreen = computed(() => host === window && isShown('dispatch'))
 const box = ref<HTMLElement>()
 watch(box, (shown) => { if (card.part !== 'history') offerFocus(shown) })
+const overDialog = ref(false)
+watch([() => card.number, () => hasBodyClass('with-dialog')], ([, open], [, before]) => {
+  overDialog.value = open && before
+})
 useEvent('keydown', (e) => {
   if (e.key === 'Escape' && !e.defaultPrevented && !host.document.querySelector('[role=dialog]')) card.close()
 })
@@ -26,7 +30,7 @@ useEvent('keydown', (e) => {
   <aside
     v-if="card.number && card.host === host" :key="card.number" ref="box" class="side-card floating col noprint"
     tabindex="-1" data-testid="card"
-    :class="{ tall: !person || card.part === 'history', 'on-map': onWorkingScreen }"
+    :class="{ tall: !person || card.part === 'history', 'on-map': onWorkingScreen, 'over-dialog': overDialog }"
     :style="{ width: `${CARD_REM}rem` }"
     :aria-label="record.nameOf(card.number)"
   >
@@ -45,6 +49,8 @@ useEvent('keydown', (e) => {
   padding: var(--space-3); overflow: auto; outline: none;
 }
 .on-map { left: 18rem; }
+/* Ctrl+K opens a card also while a dialog is open. */
+.over-dialog { z-index: 31; }
 .tall { height: 100%; }
 .close { position: absolute; top: var(--space-2); right: var(--space-2); }
 .side-card :deep(.msg), .side-card :deep(.burst) { max-width: 94%; font-size: var(--type-small); }

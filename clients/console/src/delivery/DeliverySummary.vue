@@ -5,20 +5,30 @@ import DeliveryMark from './DeliveryMark.vue'
 import { deliveryStates, meantOf, worstOf, type UnreachedLine } from './delivery'
 import { deliveryWords } from './words'
 
-const props = defineProps<{ tally: Counts; unreached?: UnreachedLine[]; needsConfirmation?: boolean }>()
+const props = defineProps<{
+  tally: Counts; unreached?: UnreachedLine[]; needsConfirmation?: boolean
+  /** How many more lines come after `unfold`. */
+  more?: number
+  /** The keys of the lines whose names the page shows anyway. */
+  namedAbove?: UnreachedLine['key'][]
+}>()
+const emit = defineEmits<{ unfold: [] }>()
 defineSlots<{ action?: (props: { who: UnreachedLine }) => unknown }>()
 
 const shownAtFirst = 3
 const unfolded = ref(false)
-const named = computed(() => (props.unreached ?? []).slice(0, unfolded.value ? undefined : shownAtFirst))
-const folded = computed(() => (props.unreached?.length ?? 0) - named.value.length)
+const named = computed(() => {
+  const all = props.unreached ?? []
+  return unfolded.value ? all : all.filter((who) => !props.namedAbove?.includes(who.key)).slice(0, shownAtFirst)
+})
+const folded = computed(() => (props.unreached?.length ?? 0) + (props.more ?? 0) - named.value.length)
 const states = computed(() => deliveryStates.filter((state) => props.tally[state]))
-const worst = computed(() => (named.value.length ? 'unreachable' : worstOf(props.tally)))
+const worst = computed(() => (props.unreached?.length ? 'unreachable' : worstOf(props.tally)))
 </script>
 
 <template>
-  <div class="summary" :data-delivery-worst="worst">
-    <ul v-if="named.length">
+  <div class="summary" :class="{ nameless: !named.length }" :data-delivery-worst="worst">
+    <ul v-if="unreached?.length">
       <li v-for="who in named" :key="who.key" :data-unreached="who.key">
         <b>{{ who.name }}</b>
         <DeliveryMark state="unreachable" :reason="who.reason" />
@@ -26,7 +36,9 @@ const worst = computed(() => (named.value.length ? 'unreachable' : worstOf(props
         <slot name="action" :who="who"></slot>
       </li>
       <li v-if="folded">
-        <button class="plain small" @click="unfolded = true">{{ deliveryWords.more(folded) }}</button>
+        <button class="plain small" @click="unfolded = true; emit('unfold')">
+          {{ named.length ? deliveryWords.more(folded) : deliveryWords.why }}
+        </button>
       </li>
     </ul>
     <p v-if="states.length">
@@ -41,5 +53,6 @@ const worst = computed(() => (named.value.length ? 'unreachable' : worstOf(props
 <style scoped>
 ul { list-style: none; margin: 0 0 .3rem; padding: 0; display: grid; gap: .2rem; }
 li, p { display: flex; flex-wrap: wrap; gap: .2rem .4rem; align-items: baseline; margin: 0; }
+.nameless { display: flex; flex-wrap: wrap; align-items: baseline; } .nameless ul { order: 1; margin: 0; }
 small { color: var(--dim); }
 </style>

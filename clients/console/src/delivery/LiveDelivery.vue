@@ -1,12 +1,11 @@
 <script setup lang="ts">
 import { computed, onMounted, onUnmounted, ref } from 'vue'
-import type { ID } from '../wire/types'
+import type { ID, Num } from '../wire/types'
 import ReachSummary from './ReachSummary.vue'
 import { useDeliveries } from './store'
-import { reachWords } from './summary'
 
 /** The delivery of a message or an order. It is fetched only while it is in view, so a long list costs nothing. */
-const props = defineProps<{ id: ID }>()
+const props = defineProps<{ id: ID; namedAbove?: Num[] }>()
 const deliveries = useDeliveries()
 const box = ref<HTMLElement>()
 const summary = computed(() => deliveries.summaries.get(props.id))
@@ -26,9 +25,11 @@ onUnmounted(() => { observer?.disconnect(); setVisible(false); deliveries.forget
 
 <template>
   <div ref="box">
-    <slot :summary="summary"><ReachSummary v-if="summary" :summary="summary" /></slot>
-    <button v-if="summary?.more && !$slots.default" class="plain small bad" @click="deliveries.listAll(id)">
-      {{ reachWords.more(summary.more) }}
-    </button>
+    <slot :summary="summary">
+      <ReachSummary
+        v-if="summary" :summary="summary" :more="summary.more" :named-above="namedAbove"
+        @unfold="summary.more && deliveries.listAll(id)"
+      />
+    </slot>
   </div>
 </template>

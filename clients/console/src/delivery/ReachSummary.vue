@@ -1,19 +1,23 @@
 <script setup lang="ts">
 import { computed } from 'vue'
-import type { Summary } from '../wire/types'
+import type { Num, Summary } from '../wire/types'
 import { meantOf } from './delivery'
 import DeliverySummary from './DeliverySummary.vue'
 import { inWords, reachWords } from './summary'
 
 /** Shows the server's summary: those who aren't reached, then the counts of people and of other sites. */
-const props = defineProps<{ summary: Summary }>()
+const props = defineProps<{ summary: Summary; more?: number; namedAbove?: Num[] }>()
+const emit = defineEmits<{ unfold: [] }>()
 const unreached = computed(() => props.summary.unreached.map(inWords)
   .map((line) => (props.summary.ended ? { ...line, advice: '' } : line)))
 </script>
 
 <template>
   <div class="reach" data-testid="reach" :data-state="summary.state" :data-done="summary.done">
-    <DeliverySummary :tally="summary.people" :unreached="unreached" :needs-confirmation="summary.needs_confirmation" />
+    <DeliverySummary
+      :tally="summary.people" :unreached="unreached" :needs-confirmation="summary.needs_confirmation"
+      :more="more" :named-above="namedAbove" @unfold="emit('unfold')"
+    />
     <div v-if="meantOf(summary.sites)" class="sites">
       <small class="dim">{{ reachWords.sites }}</small><DeliverySummary :tally="summary.sites" />
     </div>

@@ -17,7 +17,6 @@ export const zh = {
   } as Record<string, string>,
   site: (n: number) => `站点 ${n}`,
   withPeople: (name: string, n: number) => `${name}（${n} 人）`,
-  more: (n: number) => `还有 ${n} 个无法送达，全部列出`,
   sites: '其他站点',
   endOrder: (n: number) => `撤离令没有送到 ${n} 个站点！结束后，各席位不再显示此名单。确定结束？`,
   log: {
@@ -66,7 +65,6 @@ export const en: typeof zh = {
   },
   site: (n) => `Site ${n}`,
   withPeople: (name, n) => `${name} (${n} people)`,
-  more: (n) => `List ${n} more that are not reachable`,
   sites: 'Other sites',
   endOrder: (n) => `The order has not reached ${n} sites. After its end no desk shows this list. End it?`,
   log: {

@@ -15,7 +15,7 @@ import Icon from '../ui/Icon.vue'
 import { now } from '../ui/time'
 import { go } from '../ui/view'
 import { useWarnings } from '../warnings/store'
-import type { Num } from '../wire/types'
+import type { Notice, Num } from '../wire/types'
 import NoticeTask from './NoticeTask.vue'
 import { alertPlace } from './place'
 import ReportTask from './ReportTask.vue'
@@ -32,13 +32,17 @@ onBeforeUnmount(() => { alertPlace.value = null })
 const notices = computed(() => warnings.open
   .filter((n) => warnings.inForce.includes(n) || warnings.tallyOf(n.id).to_call || warnings.unreachedOf(n))
   .sort((a, b) => Number(!warnings.tallyOf(a.id).overdue) - Number(!warnings.tallyOf(b.id).overdue)))
+const kindOf = (n: Notice) => (n.kind === 'call_list' ? 'call_lists' : 'notices')
 const chains = computed(() => reports.active.filter((c) => asks(c, now.value)))
 /** The heading counts each kind, since the last ones may lie below the edge. */
 const counts = computed(() => [
   { kind: 'alerts', n: alerts.open.length, urgent: alerts.unacknowledged.length > 0 },
   { kind: 'calls', n: calls.waiting.length, urgent: false },
   { kind: 'orders', n: orders.open.length, urgent: true },
-  { kind: 'notices', n: notices.value.length, urgent: warnings.overdue > 0 },
+  ...['notices', 'call_lists'].map((kind) => {
+    const all = notices.value.filter((n) => kindOf(n) === kind)
+    return { kind, n: all.length, urgent: all.some((n) => warnings.tallyOf(n.id).overdue) }
+  }),
   { kind: 'reports', n: chains.value.length, urgent: reports.urgent },
 ].filter((count) => count.n))
 const reveal = (kind: string) => column.value?.querySelector(`[data-tasks=${kind}]`)?.scrollIntoView({ block: 'start' })
@@ -59,7 +63,7 @@ watch(() => orders.open[0]?.id, () => nextTick(() => reveal('orders')))
       <p v-if="!link.up || !record.loaded" class="empty warn">{{ $t('tasks.unknown') }}</p>
       <p v-else-if="!counts.length && !calls.missed.length" class="empty"><Icon name="calm" />{{ $t('tasks.none') }}</p>
       <OrderPanel :to="orderTo" data-tasks="orders" />
-      <NoticeTask v-for="n in notices" :key="n.id" :notice="n" data-tasks="notices" />
+      <NoticeTask v-for="n in notices" :key="n.id" :notice="n" :data-tasks="kindOf(n)" />
       <ReportTask v-for="c in chains" :key="c.incident" :chain="c" data-tasks="reports" />
       <RecentBursts />
     </div>
@@ -75,7 +79,7 @@ watch(() => orders.open[0]?.id, () => nextTick(() => reveal('orders')))
 <style scoped>
 .actions { display: flex; flex-direction: column; min-height: 0; border-left: 1px solid var(--line); }
 .actions > * { padding: 0 var(--space-2); }
-header { flex: none; display: flex; align-items: center; gap: .15rem; height: 2.3rem; }
+header { flex: none; display: flex; flex-wrap: wrap; align-items: center; gap: .15rem; min-height: 2.3rem; }
 h2 { font-size: 1rem; white-space: nowrap; }
 header .chip { min-height: 1.6rem; padding: 0 .35rem; font-size: var(--type-tiny); font-weight: 600; }
 .pinned { flex: none; display: flex; flex-direction: column; max-height: 42%; }

@@ -2,8 +2,7 @@
 import { onMounted, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { ask } from '../ui/ask'
-import { attempt } from '../ui/fault'
-import { toast } from '../ui/toast'
+import { attempt, explain } from '../ui/fault'
 import { del, get, send } from '../wire/http'
 import { newID } from '../wire/id'
 import type { Nameplate } from '../wire/types'
@@ -16,11 +15,13 @@ const { t } = useI18n()
 const plate = ref<Nameplate>()
 const picker = ref<HTMLInputElement>()
 const busy = ref(false)
+const refusal = ref('')
 
 const load = () => attempt(async () => { plate.value = await get<Nameplate>('/nameplate') })
 async function change(work: () => Promise<unknown>): Promise<void> {
   busy.value = true
-  if (await attempt(work)) await load()
+  refusal.value = ''
+  await work().then(load, (err: unknown) => { refusal.value = explain(err) })
   busy.value = false
 }
 async function upload(e: Event): Promise<void> {
@@ -28,7 +29,7 @@ async function upload(e: Event): Promise<void> {
   const file = input.files?.[0]
   input.value = '' // so that the same file can be chosen again
   if (!file) return
-  if (file.size > MAX_OCTETS) { toast(t('emblem.too_large'), 'error'); return }
+  if (file.size > MAX_OCTETS) { refusal.value = t('emblem.too_large'); return }
   const headers = { 'Content-Type': 'application/octet-stream', 'Idempotency-Key': newID() }
   await change(() => send('PUT', PATH, file, headers, UPLOAD_TIMEOUT_MS))
 }
@@ -54,6 +55,7 @@ onMounted(load)
         {{ $t('emblem.remove') }}
       </button>
       <span v-if="busy" role="status">{{ $t('emblem.sending') }}</span>
+      <span v-if="refusal" class="bad" role="alert">{{ refusal }}</span>
     </div>
   </div>
 </template>

@@ -25,12 +25,13 @@ function open({ section, entries, marked }: typeof rail.value[number]): void {
       v-for="item in rail" :key="item.section" class="plain" :class="`to-${item.section}`"
       :data-testid="`rail-${item.section}`"
       :aria-current="item.section === pages[currentName].section || undefined"
-      :title="item.entries.map((entry) => $t(`nav.${entry.name}`)).join('、')" @click="open(item)"
+      :title="item.entries.map((entry) => `${$t(`nav.${entry.name}`)} ${entry.badge?.count || ''}`).join('\n')"
+      @click="open(item)"
     >
       <Icon :name="sections[item.section]" />{{ $t(`frame.section.${item.section}`) }}
-      <b
-        v-if="item.marked" class="corner" :class="{ urgent: item.marked.badge?.urgent }"
-      >{{ item.marked.badge?.count }}</b>
+      <b v-if="item.marked" class="corner" :class="{ urgent: item.marked.badge?.urgent }">
+        {{ item.marked.badge?.count }}{{ item.more ? '+' : '' }}
+      </b>
     </button>
   </nav>
 </template>

@@ -18,12 +18,14 @@ export function useMenu() {
     .map(({ name, badge }) => ({ name, section: pages[name].section, badge: badge?.value })))
 }
 
-/** The rail's buttons. Each shows the most urgent badge of its pages. */
+/** The rail's buttons. Each shows the most urgent badge of its pages, and whether there are `more` such. */
 export function useRail() {
   const menu = useMenu()
   return computed(() => (Object.keys(sections) as Section[]).flatMap((section) => {
     const entries = menu.value.filter((entry) => entry.section === section)
     const marked = entries.filter((entry) => entry.badge?.count)
-    return entries.length ? [{ section, entries, marked: marked.find((entry) => entry.badge?.urgent) ?? marked.at(0) }] : []
+    const urgent = marked.filter((entry) => entry.badge?.urgent)
+    const shown = urgent.length ? urgent : marked
+    return entries.length ? [{ section, entries, marked: shown.at(0), more: shown.length > 1 }] : []
   }))
 }

@@ -26,9 +26,9 @@ const MAX_ENTRIES = 2000
  * Shows who has confirmed an order. People who haven't can be called here and ticked off. `order.order` is
  * the order's text, and `order.site` is set if another site gave it. An `unrecorded` order is only in a
  * node's memory. An order is `unheard` if its signal didn't sound in full, and `unwritten` if its message
- * reached nobody.
+ * reached nobody. A `brief` list leaves room for other orders.
  */
-const props = defineProps<{ order: RollCall; unrecorded?: boolean }>()
+const props = defineProps<{ order: RollCall; unrecorded?: boolean; brief?: boolean }>()
 const { t } = useI18n()
 const record = useRecord()
 const session = useSession()
@@ -68,12 +68,15 @@ async function end() {
 </script>
 
 <template>
-  <article class="panel col" :class="{ late: overdue }" :data-testid="`order-${order.id}`">
+  <article class="panel col" :class="{ late: overdue, brief }" :data-testid="`order-${order.id}`">
     <div class="row">
       <span v-if="order.exercise" class="chip">{{ $t('exercise.tag') }}</span><RealMark :mark="order.exercise" />
-      <span
-        class="grow"
-      ><b>{{ order.order }}</b> <small class="dim">{{ groupNames }} · {{ span(now - order.start) }}</small></span>
+      <span class="grow text">
+        <b>{{ order.order }}</b>
+        <small class="dim" :title="stamp(order.start)">
+          {{ groupNames }} · {{ record.personOf(order.by) }} · {{ span(now - order.start) }}
+        </small>
+      </span>
       <FileButton
         v-if="!unrecorded" :thing="{ kind: 'order', key: order.id }" :title="`${order.order} ${groupNames}`"
       />
@@ -105,8 +108,7 @@ async function end() {
         >{{ $t('order.more', { n: missingEntries.length - drawn }) }}</button>
       </li>
     </ul>
-    <LiveDelivery :id="order.id" class="delivery" />
-    <small class="dim">{{ record.personOf(order.by) }} {{ stamp(order.start) }}</small>
+    <LiveDelivery :id="order.id" class="delivery" :named-above="missingEntries.map((e) => e.unit)" />
     <details v-if="confirmedEntries.length || totals.confirmed > 0" data-testid="order-confirmed">
       <summary class="good">{{ $t('order.confirmed', { n: Math.max(confirmedEntries.length, totals.confirmed) }) }}</summary>
       <OrderEntries :order="{ ...order, called: confirmedEntries }" />
@@ -126,4 +128,6 @@ ul {
   max-height: 34vh;
   margin: 0; padding: 0;
 }
+.brief ul { max-height: 13vh; }
+.row .text { min-width: 11rem; } .text b { margin-right: var(--space-1); }
 </style>

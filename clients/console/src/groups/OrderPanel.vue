@@ -14,7 +14,7 @@ import { newID } from '../wire/id'
 import type { Num } from '../wire/types'
 import { useLeftOut } from './leftout'
 import OrderList from './OrderList.vue'
-import { reached } from './orders'
+import { groupsOf, reached } from './orders'
 import { useOpenOrders } from './unrecorded'
 import EndExercise from '../plans/EndExercise.vue'
 
@@ -38,8 +38,14 @@ const { open: openOrders } = storeToRefs(useOpenOrders())
 const reachedGroups = computed(() => reached(receivers.value, record.patchOf))
 const names = computed(() => reachedGroups.value.map(record.nameOf).join('、'))
 
-/** By default the order goes to the groups that are selected for talking. */
-function begin(groups = floor.selected.map(Number).filter((n) => record.groups.has(n))) {
+/** By default the order goes to the groups that are selected for talking, but not again to an area. */
+function usualGroups(): Num[] {
+  const selected = floor.selected.map(Number).filter((n) => record.groups.has(n))
+  const ordered = openOrders.value.flatMap(groupsOf)
+  const others = selected.filter((n) => !ordered.includes(n) || record.groups.get(n)?.kind !== 'temporary')
+  return others.length ? others : selected
+}
+function begin(groups = usualGroups()) {
   receivers.value = groups
   text.value = t('order.text')
   refusal.value = ''
@@ -73,7 +79,9 @@ async function give() {
 
 <template>
   <section v-if="session.has('talk_anywhere') || openOrders.length" ref="panel" class="col order" data-testid="order">
-    <OrderList v-for="r in openOrders" :key="r.id" :order="r" :unrecorded="isUnrecorded(r.id)" />
+    <OrderList
+      v-for="r in openOrders" :key="r.id" :order="r" :unrecorded="isUnrecorded(r.id)" :brief="openOrders.length > 1"
+    />
     <form v-if="formOpen" class="panel col" @submit.prevent="give">
       <h2><Icon name="siren" /> {{ $t('order.begin') }}</h2>
       <p v-if="session.site?.exercise" class="warn" data-testid="order-marked">

@@ -58,6 +58,12 @@ const alertsOutside = computed(() => {
   return map.alerts.filter((p) => frame && !inFrame(frame, spot(frame, p.at))).length
 })
 
+/** The tool's panel keeps clear of a point that is being placed. */
+const panelAbove = computed(() => {
+  const [frame, at] = [camera.value?.frame.value, tools.points[0]]
+  return tools.tool === 'point' && !!frame && !!at && spot(frame, at).y > frame.height / 2
+})
+
 /** Markers closer together than this can't be parted by zooming, so they are listed. */
 const SAME_PLACE_M = 30
 function open(all: Marker[]): void {
@@ -101,13 +107,15 @@ defineExpose({ camera })
       </button>
     </div>
     <ToolBar v-model:legend="legendOpen" />
-    <ToolPanel v-if="tools.tool" />
+    <ToolPanel v-if="tools.tool" :class="{ above: panelAbove }" />
     <MapLegend v-if="legendOpen && camera" :frame="camera.frame.value" />
   </section>
 </template>
 
 <style scoped>
 .desk-map { position: relative; display: grid; min-width: 0; min-height: 0; }
+.desk-map .above { top: var(--space-2); bottom: auto; }
 .desk-map .drawing { cursor: crosshair; }
-.notes { position: absolute; left: var(--space-2); top: var(--space-2); }
+/* A card covers the top left corner, but must not hide an SOS. */
+.notes { position: absolute; z-index: 11; left: var(--space-2); bottom: .1rem; }
 </style>

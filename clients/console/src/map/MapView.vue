@@ -69,7 +69,8 @@ const scaleMetres = computed(() => round125(metresPerPixel(frame.value) * 7 * em
 const inView = computed(() => maps.value.filter((map) => covering(map, frame.value).length))
 const credits = computed(() => [...new Set(inView.value.map((map) => map.attribution || map.name))].join(' · '))
 const COUNTY_ZOOM = 8.5
-const onlyOverview = computed(() => frame.value.zoom > COUNTY_ZOOM && inView.value.every((m) => m.source === 'builtin'))
+const onlyOverview = computed(() => frame.value.zoom > COUNTY_ZOOM
+  && props.atlas.maps.value.every((m) => m.source === 'builtin' || !covering(m, frame.value).length))
 defineExpose({ camera })
 </script>
 

@@ -46,13 +46,19 @@ const marks = computed(() => {
   const corner = worldCorner(props.frame)
   const visible = merged.value.map(({ at, of }) => ({ at: { x: at.x + corner.x, y: at.y + corner.y }, of }))
     .filter(({ at }) => inFrame(props.frame, at, -props.em))
-  const names = visible.map(({ of }) => nameOf(of, visible.length > MAX_NAMED))
+  const names = visible.map(({ at, of }, i) => {
+    // A person, their SOS and their camera are at one place, and need one name.
+    const named = visible.slice(0, Math.min(i, MAX_NAMED)).some((top) => top.of.length === 1
+      && Math.hypot(top.at.x - at.x, top.at.y - at.y) < 2 * props.em && of[0].name.startsWith(top.of[0].name))
+    return named && ['person', 'camera'].includes(of[0].kind) ? '' : nameOf(of, visible.length > MAX_NAMED)
+  })
   const widths = visible.map(({ at }, i) => ({ at, w: textWidth(names[i]) * NAME_SIZE * props.em }))
   const boxes = layOutNames(widths, 1.1 * props.em, 1.2 * props.em)
   return visible.map(({ at, of }, i) => {
     const first = of[0]
     // These names are written even where they cover something.
-    const forced = first.kind === 'alert' || first.kind === 'incident' || first.id === props.selected
+    const cutOff = first.kind === 'site' && first.hollow
+    const forced = names[i] && (cutOff || ['alert', 'incident'].includes(first.kind) || first.id === props.selected)
     return {
       at, all: of, first, name: names[i], box: boxes[i] ?? (forced ? { x: at.x + 1.3 * props.em, y: at.y - 0.6 * props.em } : undefined),
       colour: of.every((m) => m.colour === first.colour) ? first.colour : 'grey',

@@ -1,8 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { inBook } from '../record/find'
-import { useSession } from '../session/store'
+import { isElsewhere } from '../sites/person'
 import { stamp } from '../ui/time'
 import type { Num } from '../wire/types'
 import { usePeople } from './store'
@@ -10,15 +9,13 @@ import { usePeople } from './store'
 /** Whether a unit is online and by which devices, or when it was last online. */
 const props = defineProps<{ unit: Num }>()
 const { t } = useI18n()
-const session = useSession()
 const people = usePeople()
 const presence = computed(() => people.presence(props.unit))
 const ways = computed(() => presence.value?.ways ?? (presence.value?.via ? [presence.value.via] : []))
 /** A unit that was never online may still have been heard. Then only that time is shown. */
 const neverText = computed(() => {
   if (presence.value?.heard) return ''
-  const atOtherSite = !!session.site && !inBook(props.unit) && Math.floor(props.unit / 10000) !== session.site.number
-  return t(atOtherSite ? 'people.unknown_here' : 'people.never')
+  return t(isElsewhere(props.unit) ? 'people.unknown_here' : 'people.never')
 })
 </script>
 

@@ -9,6 +9,7 @@ import { useOpenOrders } from '../../groups/unrecorded'
 import { usePeople } from '../../people/store'
 import EndExercise from '../../plans/EndExercise.vue'
 import { useSession } from '../../session/store'
+import { isElsewhere } from '../../sites/person'
 import { ask } from '../../ui/ask'
 import { useBusy } from '../../ui/busy'
 import { explain } from '../../ui/fault'
@@ -36,20 +37,23 @@ const { busy, run } = useBusy()
 const MAX_NAMES = 40
 
 const inside = computed(() => map.units
-  .filter((p) => p.unit !== session.unit && contains(props.area, p.at) && people.byNumber.has(p.unit)))
+  .filter((p) => p.unit !== session.unit && contains(props.area, p.at) && people.byNumber.has(p.unit))
+  .sort((a, b) => Number(people.online.has(b.unit)) - Number(people.online.has(a.unit))))
 const units = computed(() => inside.value.map((p) => p.unit))
 const online = computed(() => units.value.filter((unit) => people.online.has(unit)).length)
+const elsewhere = computed(() => units.value.filter((unit) => isElsewhere(unit) && !people.online.has(unit)).length)
 const outdated = computed(() => inside.value.filter((p) => ageOf(map.coarseNow - p.time) === 'past').length)
 const unplaced = computed(() => {
   const placed = new Set([session.unit, ...map.units.map((p) => p.unit)])
   return people.people.filter((p) => p.kind === 'person' && !placed.has(p.number)).length
 })
 
-async function group(): Promise<Num> {
+async function placeName(): Promise<string> {
   const landmark = await map.landmarkOf(around(extent(props.area), 1, 1).centre)
-  const at = clock(now.value).slice(0, 5)
-  return muster(landmark ? t('map.area.near', { name: landmark.text, at }) : t('map.area.name', { at }), units.value)
+  return landmark ? t('map.area.near', { name: landmark.text }) : ''
 }
+const group = async (): Promise<Num> =>
+  muster(`${await placeName() || t('map.kit.choose')} ${clock(now.value).slice(0, 5)}`, units.value)
 const talk = () => run(() => aimWhenMade(group()))
 const write = () => run(async () => card.write(await group()))
 const toCall = ref<Num[]>()
@@ -60,7 +64,7 @@ function call(): void {
 async function warn(): Promise<void> {
   const warnings = useWarnings()
   if (warnings.form && !(await ask(t('map.area.drop_draft'), t('warnings.issue'), true))) return
-  warnings.form = { ...blank(), ...props.area }
+  warnings.form = { ...blank(), ...props.area, place: await placeName() }
   go('warnings')
 }
 
@@ -88,11 +92,13 @@ const evacuate = () => run(async () => {
 <template>
   <p data-testid="area-count" :data-count="units.length">
     <b>{{ $t('map.area.count', { n: units.length, online }) }}</b>
+    <span v-if="elsewhere"> · {{ $t('map.area.elsewhere', { n: elsewhere }) }}</span>
     <span v-if="outdated" class="warn"> · {{ $t('map.area.outdated', { n: outdated }) }}</span>
   </p>
   <div v-if="units.length" class="scroll names">
     <button
-      v-for="p in inside.slice(0, MAX_NAMES)" :key="p.unit" class="link" @click="card.open(p.unit)"
+      v-for="p in inside.slice(0, MAX_NAMES)" :key="p.unit" class="link" :class="{ good: people.online.has(p.unit) }"
+      @click="card.open(p.unit)"
     >{{ p.name }}</button>
     <template v-if="units.length > MAX_NAMES">…</template>
   </div>
@@ -125,6 +131,9 @@ const evacuate = () => run(async () => {
 </template>
 
 <style scoped>
-.names { flex: none; max-height: 3.1rem; font-size: var(--type-small); } .names button { margin-right: var(--space-2); }
+.names {
+  flex: none; display: flex; flex-wrap: wrap; gap: 0 var(--space-2); max-height: 3rem; font-size: var(--type-small);
+}
+.names button { height: 1.5rem; } .names .good { color: var(--talk); }
 input { width: 100%; }
 </style>

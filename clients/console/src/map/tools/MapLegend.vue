@@ -29,6 +29,7 @@ const parts: Record<string, Entry[]> = {
   ],
 }
 const maps = computed(() => map.atlas.maps.value.filter((m) => m.source !== 'builtin'))
+const listedMaps = computed(() => maps.value.filter((m) => m.role !== 'imagery' || map.choice.imagery))
 const mayKeep = computed(() =>
   (session.has('warn') || session.has('admin_objects')) && maps.value.some((m) => m.source === 'server'))
 const isOn = (id: string) => !map.choice.hidden.includes(id)
@@ -58,7 +59,7 @@ const dialog = ref<'layers' | 'keep'>()
       <input type="checkbox" checked disabled /><MarkerSign icon="siren" colour="red" square />{{ $t('alerts.title') }}
     </label>
     <h3 class="whole">{{ $t('map.part.ground') }}</h3>
-    <label v-for="x in [...maps, ...record.layers.values()]" :key="x.id" class="inline whole">
+    <label v-for="x in [...listedMaps, ...record.layers.values()]" :key="x.id" class="inline whole">
       <input type="checkbox" :checked="isOn(x.id)" @change="toggle(x.id)" /><span class="ellipsis">{{ x.name }}</span>
       <b v-if="map.atlas.failed.has(x.id)" class="bad">{{ $t('layers.unread') }}</b>
     </label>

@@ -7,6 +7,7 @@ import { aimWhenMade, muster } from '../../groups/muster'
 import { usePeople } from '../../people/store'
 import { useRecord } from '../../record/store'
 import { useSession } from '../../session/store'
+import { isElsewhere } from '../../sites/person'
 import { useBusy } from '../../ui/busy'
 import Icon from '../../ui/Icon.vue'
 import { clock, now } from '../../ui/time'
@@ -16,6 +17,7 @@ import { ageOf } from '../marker'
 import PlaceWords from '../PlaceWords.vue'
 import { useMap } from '../store'
 import { ago, wayInWords } from '../words'
+import type { Team } from './teams'
 import { nearestTeams } from './teams'
 
 /** Lists the teams near a place, and puts the ticked ones into a group with the person who needs them. */
@@ -31,7 +33,21 @@ const cannotHelp = new Set([props.needy, useSession().unit, ...useAlerts().open.
 const teams = nearestTeams(map.units.filter((p) => !cannotHelp.has(p.unit) && people.byNumber.has(p.unit)).map((p) => ({
   ...p, org: people.byNumber.get(p.unit)!.org, ready: people.online.has(p.unit) && ageOf(now.value - p.time) !== 'past',
 })), props.at, LISTED)
-const ticked = ref(teams.slice(0, TICKED).flatMap((team, i) => (team.ready ? [i] : [])))
+
+/** The other caller for help with whom a team is in a group that is named after them. */
+function helped({ people: [{ unit }] }: Team): Num | undefined {
+  const groups = record.groupList.filter((g) => g.kind === 'temporary' && record.members.has(`${g.number}/${unit}`))
+  return useAlerts().open.map((a) => a.unit).find((caller) => caller !== props.needy
+    && groups.some((g) => record.members.has(`${g.number}/${caller}`) && g.name.includes(record.nameOf(caller))))
+}
+function stateOf(team: Team): string {
+  const [{ unit, time }] = team.people
+  if (helped(team)) return t('map.nearest.helping', { name: record.nameOf(helped(team)) })
+  if (people.online.has(unit)) return ago(map.coarseNow - time)
+  return t(isElsewhere(unit) ? 'map.nearest.elsewhere' : 'presence.offline')
+}
+const isFree = (team: Team) => team.ready && !helped(team)
+const ticked = ref(teams.slice(0, TICKED).flatMap((team, i) => (isFree(team) ? [i] : [])))
 onMounted(() => { map.region = [props.at, ...teams.slice(0, TICKED).map((team) => team.people[0].at)] })
 
 const join = () => run(async () => {
@@ -56,9 +72,7 @@ const join = () => run(async () => {
       <button class="link" @click="card.open(team.people[0].unit)">
         {{ team.people.length > 1 ? $t('map.nearest.and', { name: team.people[0].name, n: team.people.length }) : team.people[0].name }}
       </button>
-      <small :class="team.ready ? 'dim' : 'warn'">
-        {{ people.online.has(team.people[0].unit) ? ago(map.coarseNow - team.people[0].time) : $t('presence.offline') }}
-      </small>
+      <small :class="isFree(team) ? 'dim' : 'warn'">{{ stateOf(team) }}</small>
       <span>{{ wayInWords(at, team.people[0].at) }}</span>
     </li>
   </ul>

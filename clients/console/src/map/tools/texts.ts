@@ -15,7 +15,7 @@ export const zh = {
     part: { trades: '人员类别', states: '人员状态', things: '态势', ground: '底图与图层' },
     sign: {
       fire: '消防', medical: '医疗', police: '公安', repair: '抢修保障', rescue: '救援队', village: '村社网格', other: '其他',
-      online: '在线', offline: '不在线', old: '位置超 10 分钟', past: '位置超 1 小时', incident: '事件', warning: '预警与送达',
+      online: '在线', offline: '不在线或不详', old: '位置超 10 分钟', past: '位置超 1 小时', incident: '事件', warning: '预警与送达',
       camera: '视频', site: '站点与链路', annotation: '标绘、安置点',
     },
     area: {
@@ -23,11 +23,12 @@ export const zh = {
       unplaced: '通讯录中另有 {n} 人没有位置，圈选不到；其中在此范围的请另行通知。', call: '电话叫应',
       not_ordered: '撤离令未能确认发出：{why}。请重试，或用右侧“下达撤离令”发给他们所在的通话组。',
       drop_draft: '还有一条预警没有写完。放弃它，为此范围新写一条？',
-      order: '向这 {n} 人下达撤离令', name: '圈选 {at}', near: '{name}一带 {at}',
+      order: '向这 {n} 人下达撤离令', near: '{name}一带', elsewhere: '{n} 人属于其他站点，是否在线不详',
     },
     nearest: {
       find: '就近支援', straight: '直线距离，在线的在前', none: '没有其他报告过位置的人员。', and: '{name}等 {n} 人',
       join: '与这 {n} 支队伍建组对讲', join_with: '把{name}和这 {n} 支队伍建组对讲', name: '支援{whom} {at}',
+      helping: '正支援{name}', elsewhere: '其他站点',
     },
   },
 }
@@ -50,7 +51,7 @@ export const en: typeof zh = {
     part: { trades: 'People by kind', states: 'People by state', things: 'Situation', ground: 'Base maps and layers' },
     sign: {
       fire: 'Fire', medical: 'Medical', police: 'Police', repair: 'Repair', rescue: 'Rescue', village: 'Village',
-      other: 'Others', online: 'Online', offline: 'Offline', old: 'Over 10 min', past: 'Over 1 h', incident: 'Incidents',
+      other: 'Others', online: 'Online', offline: 'Offline, unknown', old: 'Over 10 min', past: 'Over 1 h', incident: 'Incidents',
       warning: 'Warnings', camera: 'Cameras', site: 'Sites, links', annotation: 'Drawings',
     },
     area: {
@@ -58,12 +59,12 @@ export const en: typeof zh = {
       unplaced: '{n} other people have no location. Tell those in this area in another way.', call: 'Call',
       not_ordered: 'The order may not have gone out: {why}. Try again, or order their standing groups.',
       drop_draft: 'A warning is being written. Drop it, and write one for this area?',
-      order: 'Order these {n} to evacuate', name: 'Area {at}', near: '{name} {at}',
+      order: 'Order these {n} to evacuate', near: 'Near {name}', elsewhere: '{n} of other sites may be online too',
     },
     nearest: {
       find: 'Nearest teams', straight: 'straight lines, online first', none: 'Nobody else has reported a location.',
       and: '{name} ({n} people)', join: 'Talk with these {n} teams', join_with: 'Talk with {name} and these {n} teams',
-      name: 'Help {whom} {at}',
+      name: 'Help {whom} {at}', helping: 'helps {name}', elsewhere: 'other site',
     },
   },
 }
