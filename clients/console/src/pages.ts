@@ -33,9 +33,9 @@ import { useWarnings } from './warnings/store'
 import WarningsPage from './warnings/WarningsPage.vue'
 
 /**
- * The pages of the desk, in the order of their shortcuts. A page's name is its address (`#calls`) and the key of its title
- * (`nav.calls`). A badge is the count beside the title. A page with `callCards` shows the waiting calls itself.
- * A store's `reads` says that the user has the right to read its data.
+ * The pages of the desk, in the order of their shortcuts. A page's name is its address (`#calls`) and
+ * the key of its title (`nav.calls`). A badge is the count beside the title. A page with `callCards` shows
+ * the waiting calls itself. A store's `reads` says that the user has the right to read its data.
  */
 export const pages = {
   dispatch: page('command', DispatchPage, { useBadge: useOrdersBadge, largeTalkKey: true, callCards: true }),
@@ -48,13 +48,19 @@ export const pages = {
   positions: page('shift', PositionPage),
   people: page('contact', PeoplePage, { detachable: true }),
   warnings: page('warn', WarningsPage, { inMenu: () => useWarnings().reads, useBadge: useWarningsBadge }),
-  callboard: page('warn', CallBoardPage, { inMenu: () => useWarnings().reads, useBadge: useCallBoardBadge, detachable: true }),
+  callboard: page('warn', CallBoardPage, {
+    inMenu: () => useWarnings().reads, useBadge: useCallBoardBadge, detachable: true,
+  }),
   reports: page('respond', ReportPage, { inMenu: () => useDuty().reads, useBadge: useReportsBadge }),
   plans: page('respond', PlanPage, { inMenu: () => usePlans().reads, useBadge: usePlansBadge }),
-  sites: page('system', SitesPage, { inMenu: () => useSession().has('see_status'), useBadge: useSitesBadge, detachable: true }),
+  sites: page('system', SitesPage, {
+    inMenu: () => useSession().has('see_status'), useBadge: useSitesBadge, detachable: true,
+  }),
   gateways: page('system', GatewaysPage, { inMenu: () => useSession().has('see_status'), useBadge: useGatewaysBadge }),
   nodes: page('system', NodesPage, { inMenu: () => useSession().has('see_status'), useBadge: useNodesBadge }),
-  admin: page('system', AdminPage, { inMenu: () => useSession().has('admin_objects') || useSession().has('admin_users') }),
+  admin: page('system', AdminPage, {
+    inMenu: () => useSession().has('admin_objects') || useSession().has('admin_users'),
+  }),
   audit: page('system', AuditPage, { inMenu: () => useSession().has('read_audit') }),
 }
 

@@ -76,9 +76,9 @@ function showOnMap(): void { map.chosen = undefined; map.show([place.value!], `a
   >
     <span class="row head">
       <Icon name="siren" :class="{ pulse: a.state === 'raised' }" />
-      <button
-        v-if="hasSender(a)" class="link who" :title="String(a.unit)" @click="sideCard.open(a.unit)"
-      >{{ nameWithSite(a.unit) }}</button>
+      <button v-if="hasSender(a)" class="link who" :title="String(a.unit)" @click="sideCard.open(a.unit)">
+        {{ nameWithSite(a.unit) }}
+      </button>
       <span v-if="a.exercise" class="chip">{{ $t('exercise.mark', { name: a.exercise }) }}</span>
       <b v-if="phoneOffline" class="chip" data-testid="sender-offline">{{ $t('presence.offline') }}</b>
       <RealMark :mark="a.exercise" />
@@ -101,19 +101,17 @@ function showOnMap(): void { map.chosen = undefined; map.show([place.value!], `a
       <b v-if="terminalOffline(a)" :data-testid="`alert-${a.id}-unlinked`"> · {{ alertWords.unlinked }}</b>
       ·
       <button v-if="place" class="link place" :data-testid="`alert-${a.id}-place`" @click="showOnMap">
-        <Icon
-          name="place"
-        /><PlaceWords :at="place" />{{ place.fix ? $t('alerts.last_place', { at: stamp(place.fix.at) }) : '' }}
+        <Icon name="place" />
+        <PlaceWords :at="place" />{{ place.fix ? $t('alerts.last_place', { at: stamp(place.fix.at) }) : '' }}
       </button>
       <span v-else class="dim">{{ $t('alerts.no_place') }}</span>
-      <span
-        v-if="a.state === 'acknowledged'"
-        class="acked"
-      > · ✓ {{ $t('alerts.acked', { by: takerName(a), at: stamp(a.acked_at ?? 0), pos: record.nameOf(a.acked_position) }) }}
+      <span v-if="a.state === 'acknowledged'" class="acked">
+        · ✓
+        {{ $t('alerts.acked', { by: takerName(a), at: stamp(a.acked_at ?? 0), pos: record.nameOf(a.acked_position) }) }}
       </span>
-      <span
-        v-else-if="a.stage >= FIRST_SHOWN_STAGE" class="warn"
-      > · {{ $t(`alerts.stage${Math.min(a.stage, LAST_SHOWN_STAGE)}`) }}</span>
+      <span v-else-if="a.stage >= FIRST_SHOWN_STAGE" class="warn">
+        · {{ $t(`alerts.stage${Math.min(a.stage, LAST_SHOWN_STAGE)}`) }}
+      </span>
       <span v-if="escalationText(a)" :data-testid="`alert-${a.id}-way`"> · {{ escalationText(a) }}</span>
     </span>
     <span class="row acts">
@@ -125,7 +123,9 @@ function showOnMap(): void { map.chosen = undefined; map.show([place.value!], `a
       <button
         v-if="place && mayHandle" :data-testid="`alert-${a.id}-nearest`"
         @click="useTools().findNearest(place, hasSender(a) ? a.unit : undefined)"
-      >{{ $t('map.nearest.find') }}</button>
+      >
+        {{ $t('map.nearest.find') }}
+      </button>
       <small v-if="mayNotRing(a)" class="advice">{{ $t('people.elsewhere') }}</small>
       <CallButton
         v-else-if="hasSender(a) && a.unit !== session.unit" :unit="a.unit" :on-mobile="fromPhone(a)" :real="!a.exercise"

@@ -26,7 +26,9 @@ const { t } = useI18n()
 const { busy, run } = useBusy()
 const { edited } = tools
 const id = edited?.id ?? newID()
-const form = reactive({ text: edited?.text ?? '', symbol: edited?.symbol, colour: edited?.colour ?? 'red', about: edited?.about ?? '' })
+const form = reactive({
+  text: edited?.text ?? '', symbol: edited?.symbol, colour: edited?.colour ?? 'red', about: edited?.about ?? '',
+})
 
 /** The things that have no coordinates of their own, as [key, name] by kind. */
 const pinnable = computed(() => ({
@@ -60,14 +62,18 @@ const remove = () => run(async () => {
         v-for="colour in colours" :key="colour" type="button" class="plain small"
         :class="{ on: form.colour === colour }"
         :aria-pressed="form.colour === colour" @click="form.colour = colour"
-      ><MarkerSign icon="pen" :colour="colour" square />{{ $t(`annotations.colour.${colour}`) }}</button>
+      >
+        <MarkerSign icon="pen" :colour="colour" square />{{ $t(`annotations.colour.${colour}`) }}
+      </button>
     </div>
     <div v-else-if="!form.about" class="choices">
       <button
         v-for="(sign, symbol) in symbols" :key="symbol" type="button" class="plain small"
         :class="{ on: form.symbol === symbol }"
         :aria-pressed="form.symbol === symbol" :data-testid="`symbol-${symbol}`" @click="form.symbol = symbol"
-      ><MarkerSign v-bind="sign" square />{{ $t(`annotations.symbol.${symbol}`) }}</button>
+      >
+        <MarkerSign v-bind="sign" square />{{ $t(`annotations.symbol.${symbol}`) }}
+      </button>
     </div>
     <div class="row">
       <input
@@ -92,9 +98,9 @@ const remove = () => run(async () => {
       >
         {{ $t('annotations.choose') }}
       </button>
-      <button
-        v-if="edited" type="button" class="danger" data-testid="annotation-remove" @click="remove"
-      >{{ $t('ui.delete') }}</button>
+      <button v-if="edited" type="button" class="danger" data-testid="annotation-remove" @click="remove">
+        {{ $t('ui.delete') }}
+      </button>
     </div>
   </form>
 </template>

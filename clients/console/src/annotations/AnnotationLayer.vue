@@ -12,7 +12,10 @@ const emit = defineEmits<{ open: [Annotation] }>()
 const pathOf = (spots: Spot[]) => `M${spots.map((s) => `${Math.round(s.x)} ${Math.round(s.y)}`).join('L')}`
 function arrowHead([from, tip]: Spot[]): string {
   const angle = Math.atan2(from.y - tip.y, from.x - tip.x)
-  const barb = (turn: number) => ({ x: tip.x + props.em * Math.cos(angle + turn), y: tip.y + props.em * Math.sin(angle + turn) })
+  const barb = (turn: number) => ({
+    x: tip.x + props.em * Math.cos(angle + turn),
+    y: tip.y + props.em * Math.sin(angle + turn),
+  })
   return pathOf([barb(-0.5), tip, barb(0.5)])
 }
 const shapes = computed(() => props.list.filter((a) => a.kind !== 'point').flatMap((a) => {

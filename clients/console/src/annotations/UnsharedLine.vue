@@ -9,4 +9,6 @@ const { value: sites } = useReading<List<{ name: string; has: boolean }>>(() => 
 const names = computed(() => sites.value?.items?.filter((s) => !s.has).map((s) => s.name).join('、'))
 </script>
 
-<template><b v-if="names" class="warn" data-testid="annotation-unshared"> · {{ $t('annotations.unshared', { names }) }}</b></template>
+<template>
+  <b v-if="names" class="warn" data-testid="annotation-unshared"> · {{ $t('annotations.unshared', { names }) }}</b>
+</template>

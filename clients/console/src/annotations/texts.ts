@@ -24,7 +24,8 @@ export const en: typeof zh = {
   annotations: {
     text: 'Name or note', about: 'Or the place of…', redraw: 'Redraw', choose: 'People in it',
     saved: 'Saved by {site} {by}, {at}', unshared: 'Not yet at {names}',
-    remove_sure: 'Delete this drawing at all desks and sites?', of: { incident: 'Incidents', site: 'Sites', camera: 'Cameras' },
+    remove_sure: 'Delete this drawing at all desks and sites?',
+    of: { incident: 'Incidents', site: 'Sites', camera: 'Cameras' },
     colour: { red: 'Red', orange: 'Orange', blue: 'Blue', green: 'Green' },
     symbol: {
       shelter: 'Shelter', assembly: 'Assembly', hazard: 'Hazard', blocked: 'Blocked', medical: 'Medical',

@@ -59,7 +59,9 @@ async function remove(): Promise<void> {
     <div v-if="job.reason" class="bad" role="alert">
       {{ $te(`reason.${job.reason}`) ? $t(`reason.${job.reason}`) : job.reason }}
       <small v-if="job.reason === 'map_elsewhere' && job.bounds" class="dim">{{ boundsText(job.bounds) }}</small>
-      <details v-else-if="job.detail" class="dim"><summary>{{ $t('basemaps.detail') }}</summary>{{ job.detail }}</details>
+      <details v-else-if="job.detail" class="dim">
+        <summary>{{ $t('basemaps.detail') }}</summary>{{ job.detail }}
+      </details>
     </div>
     <progress v-else :value="job.done" :max="job.total" :aria-label="job.label.name"></progress>
     <small v-if="unattended && !elsewhere" class="dim">{{ $t('basemaps.choose_again') }}</small>

@@ -27,7 +27,8 @@ async function act(c: CallInfo, verb: 'answer' | 'hang') {
     <div v-for="c in placed" :key="c.id" :class="{ rings: rings(c) }" :data-testid="`strip-${c.id}`">
       <Icon name="phone" :class="{ pulse: rings(c) }" />
       <b class="grow ellipsis">
-        {{ calls.partyOf(c) }} <small>{{ $t(rings(c) ? 'calls.incoming' : `calls.state.${c.state}`) }} {{ span(now - c.since) }}</small>
+        {{ calls.partyOf(c) }}
+        <small>{{ $t(rings(c) ? 'calls.incoming' : `calls.state.${c.state}`) }} {{ span(now - c.since) }}</small>
       </b>
       <button v-if="rings(c)" class="primary" data-testid="strip-answer" :disabled="busy === c.id" @click="act(c, 'answer')">{{ $t('calls.answer') }}</button>
       <button @click="go('calls')">{{ $t('ui.show') }}</button>

@@ -39,7 +39,9 @@ onUnmounted(video.follow())
     <button
       class="primary" :disabled="busy || !canTalkWith(unit)" :title="canTalkWith(unit) ? '' : $t('card.no_talk')"
       data-testid="card-talk" @click="run(() => talkWith(unit))"
-    ><Icon name="mic" />{{ $t('card.talk') }}</button>
+    >
+      <Icon name="mic" />{{ $t('card.talk') }}
+    </button>
     <button :disabled="busy || unit === session.unit" data-testid="card-call" @click="run(() => callPerson(unit))">
       <Icon name="phone" />{{ $t('people.call') }}
     </button>
@@ -52,9 +54,9 @@ onUnmounted(video.follow())
     <button :class="{ on: card.part === 'pictures' }" data-testid="card-watch" @click="card.part = 'pictures'">
       <Icon name="camera" />{{ $t(films ? 'card.live' : 'card.watch') }}
     </button>
-    <button
-      :class="{ on: card.part === 'facts' }" @click="card.part = 'facts'"
-    ><Icon name="person" />{{ $t('card.facts') }}</button>
+    <button :class="{ on: card.part === 'facts' }" @click="card.part = 'facts'">
+      <Icon name="person" />{{ $t('card.facts') }}
+    </button>
   </div>
   <PersonFacts v-if="card.part === 'facts'" :person="person" />
   <ThreadView v-else-if="card.part === 'history'" :number="unit" untitled />

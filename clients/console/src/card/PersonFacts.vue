@@ -65,18 +65,17 @@ const dial = (digits: string) => attempt(() => calls.place({ digits, real: calls
       <span v-for="(d, i) in devices?.items" :key="i" class="chip" :class="d.online ? 'good' : 'dim'" :title="d.label">
         {{ $t(`people.via.${d.kind}`) }} {{ $t(d.online ? 'presence.online' : 'presence.offline') }}
         <b v-if="d.battery !== undefined" :class="{ bad: d.battery <= LOW_BATTERY }">
-          <Icon
-            name="battery"
-          /> {{ d.battery }}% {{ d.online ? (d.charging ? $t('card.charging') : '') : ago(now - (d.battery_at ?? 0)) }}
+          <Icon name="battery" /> {{ d.battery }}%
+          {{ d.online ? (d.charging ? $t('card.charging') : '') : ago(now - (d.battery_at ?? 0)) }}
         </b>
       </span>
       <template v-if="!devices?.items?.length">–</template>
     </dd>
     <dt>{{ $t('plot.title') }}</dt>
     <dd v-if="fix">
-      <button
-        class="link go" data-testid="card-place" @click="map.show([fix], `u${unit}`)"
-      ><Icon name="place" /> <PlaceWords :at="fix" /></button>
+      <button class="link go" data-testid="card-place" @click="map.show([fix], `u${unit}`)">
+        <Icon name="place" /> <PlaceWords :at="fix" />
+      </button>
       <span :class="ageOf(now - fix.at) === 'fresh' ? 'dim' : 'warn'">
         {{ ago(now - fix.at) }} {{ fix.accuracy_m ? `± ${distance(fix.accuracy_m)}` : '' }}
       </span>

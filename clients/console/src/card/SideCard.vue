@@ -34,9 +34,9 @@ useEvent('keydown', (e) => {
     :style="{ width: `${CARD_REM}rem` }"
     :aria-label="record.nameOf(card.number)"
   >
-    <button
-      class="plain small close" :aria-label="$t('ui.close')" data-testid="card-close" @click="card.close"
-    ><Icon name="close" /></button>
+    <button class="plain small close" :aria-label="$t('ui.close')" data-testid="card-close" @click="card.close">
+      <Icon name="close" />
+    </button>
     <PersonCard v-if="person" :person="person" />
     <ThreadView v-else :number="card.number" />
   </aside>

@@ -22,7 +22,11 @@ import ReportTask from './ReportTask.vue'
 
 /** What needs action now, the most urgent first. Alerts and calls never scroll out of sight. */
 defineProps<{ orderTo: Num[] }>()
-const [alerts, calls, orders, warnings, reports] = [useAlerts(), useCalls(), useOpenOrders(), useWarnings(), useReports()]
+const alerts = useAlerts()
+const calls = useCalls()
+const orders = useOpenOrders()
+const warnings = useWarnings()
+const reports = useReports()
 const [record, link] = [useRecord(), useLink()]
 const column = ref<HTMLElement>()
 const alertBox = ref<HTMLElement | null>(null)
@@ -69,9 +73,9 @@ watch(() => orders.open[0]?.id, () => nextTick(() => reveal('orders')))
     </div>
     <footer class="row">
       <DialForm class="grow" />
-      <button
-        v-if="calls.missed.length" class="danger" @click="go('calls')"
-      >{{ $t('calls.missed_n', { n: calls.missed.length }) }}</button>
+      <button v-if="calls.missed.length" class="danger" @click="go('calls')">
+        {{ $t('calls.missed_n', { n: calls.missed.length }) }}
+      </button>
     </footer>
   </aside>
 </template>

@@ -14,7 +14,8 @@ const warnings = useWarnings()
 const tally = computed(() => warnings.tallyOf(props.notice.id))
 const unreached = computed(() => warnings.unreachedOf(props.notice))
 const opened = shallowRef<{ person: Recipient; takes: boolean }>()
-const show = () => attempt(() => warnings.show(props.notice.id, props.notice.kind === 'call_list' ? 'callboard' : 'warnings'))
+const show = () =>
+  attempt(() => warnings.show(props.notice.id, props.notice.kind === 'call_list' ? 'callboard' : 'warnings'))
 </script>
 
 <template>

@@ -9,8 +9,10 @@ export const zh = {
 
 export const en: typeof zh = {
   tasks: {
-    title: 'To do', alerts: 'SOS {n}', calls: 'Calls {n}', orders: 'Orders {n}', notices: 'Warn {n}', reports: 'Due {n}',
+    title: 'To do', alerts: 'SOS {n}', calls: 'Calls {n}', orders: 'Orders {n}',
+    notices: 'Warn {n}', reports: 'Due {n}',
     none: 'No SOS, waiting call or order', unknown: 'Not connected: this list may be incomplete',
-    delivered: 'Delivered to {n} of {all}', unreachable: '{n} can’t be reached', handle: 'Open', call_lists: 'Lists {n}',
+    delivered: 'Delivered to {n} of {all}', unreachable: '{n} can’t be reached',
+    handle: 'Open', call_lists: 'Lists {n}',
   },
 }

@@ -112,9 +112,9 @@ function enter(e: KeyboardEvent) { if (!e.repeat && !e.metaKey) floor.held.press
       </small>
       <small v-else-if="ptt.state === 'queued'">{{ $t('ptt.wait') }}</small>
       <small v-else-if="slim" class="ellipsis" data-testid="ptt-target">{{ names.map((n) => n.name).join('、') }}</small>
-      <small
-        v-else
-      >{{ settings.pttKey === 'Space' ? $t('ptt.hint') : $t('ptt.hint_key', { key: settings.pttKey }) }}</small>
+      <small v-else>
+        {{ settings.pttKey === 'Space' ? $t('ptt.hint') : $t('ptt.hint_key', { key: settings.pttKey }) }}
+      </small>
     </button>
     <HearingPanel v-if="!slim" :talks="names" />
   </footer>

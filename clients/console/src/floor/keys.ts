@@ -112,9 +112,13 @@ export function listenKeys(held: Held, code: () => string, blocked: () => boolea
   const releaseKeys = () => { held.release('key'); held.release('enter') }
   listeners.add(host, 'compositionstart', () => { if (!isSilentKey(code())) releaseKeys() })
   for (const type of ['contextmenu', 'dragstart'] as const) listeners.add(host, type, releaseKeys)
-  listeners.add(host, 'mousedown', (e) => { if (e.target instanceof Element && e.target.closest(POPUP_FIELDS)) releaseKeys() })
+  listeners.add(host, 'mousedown', (e) => {
+    if (e.target instanceof Element && e.target.closest(POPUP_FIELDS)) releaseKeys()
+  })
   listeners.add(host, 'blur', () => held.drop(), { capture: false })
-  listeners.add(host.document, 'visibilitychange', () => { if (host.document.visibilityState === 'hidden') held.drop() })
+  listeners.add(host.document, 'visibilitychange', () => {
+    if (host.document.visibilityState === 'hidden') held.drop()
+  })
   for (const type of ['beforeprint', 'pagehide'] as const) listeners.add(host, type, () => held.stop())
   return () => listeners.remove()
 }

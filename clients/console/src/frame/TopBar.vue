@@ -47,7 +47,9 @@ const allWorks = computed(() => link.up && voice.connected && voice.mic === 'rea
         :aria-current="name === currentName ? 'page' : undefined" :data-testid="`nav-${name}`" :data-section="section"
         :title="keysOf(i)" @click="go(name)"
       >
-        {{ $t(`nav.${name}`) }}<b v-if="badge?.count" class="corner" :class="{ urgent: badge.urgent }">{{ badge.count }}</b>
+        {{ $t(`nav.${name}`) }}<b v-if="badge?.count" class="corner" :class="{ urgent: badge.urgent }">
+          {{ badge.count }}
+        </b>
       </button>
     </nav>
     <button
@@ -65,9 +67,9 @@ const allWorks = computed(() => link.up && voice.connected && voice.mic === 'rea
     </button>
     <button class="lights plain" data-testid="status-open" :title="$t('status.title')" @click="ui.status = true">
       <span v-if="allWorks" class="good">● {{ $t('light.well') }}</span>
-      <span
-        v-if="link.up && trouble && (!lowDisk || status.status?.faults)" class="warn trouble" data-testid="trouble"
-      >▲ {{ trouble }}</span>
+      <span v-if="link.up && trouble && (!lowDisk || status.status?.faults)" class="warn trouble" data-testid="trouble">
+        {{ `▲ ${trouble}` }}
+      </span>
       <span v-if="!link.up" class="bad">✖ {{ $t('light.link') }}</span>
       <span
         data-testid="media-state" :data-connected="voice.connected" :data-connected-at="voice.connectedAt || undefined"
@@ -78,14 +80,14 @@ const allWorks = computed(() => link.up && voice.connected && voice.mic === 'rea
       <span :class="voice.mic === 'ready' ? 'good' : 'bad'" data-testid="mic-state" :data-mic="voice.mic">
         {{ voice.mic === 'ready' ? '' : `✖ ${$t('light.mic')}` }}
       </span>
-      <span
-        v-if="diskFreePercent !== undefined && lowDisk" :class="lowDisk === 'disk_reserve' ? 'bad' : 'warn'"
-      >{{ $t('light.disk', { n: diskFreePercent }) }}</span>
+      <span v-if="diskFreePercent !== undefined && lowDisk" :class="lowDisk === 'disk_reserve' ? 'bad' : 'warn'">
+        {{ $t('light.disk', { n: diskFreePercent }) }}
+      </span>
     </button>
     <button class="search" :aria-label="$t('search.hint')" data-testid="search-open" @click="ui.search = true">
-      <Icon
-        name="search"
-      /><span class="grow ellipsis">{{ $t('search.hint') }}</span><kbd aria-hidden="true">Ctrl K</kbd>
+      <Icon name="search" />
+      <span class="grow ellipsis">{{ $t('search.hint') }}</span>
+      <kbd aria-hidden="true">Ctrl K</kbd>
     </button>
     <button class="plain who" data-testid="seat-open" @click="go('positions')">
       <span>{{ session.me?.unit.name || session.name }}</span>
@@ -99,7 +101,9 @@ const allWorks = computed(() => link.up && voice.connected && voice.mic === 'rea
     </button>
     <button
       class="plain sign" :aria-label="$t('settings.title')" data-testid="settings-open" @click="ui.settings = true"
-    ><Icon name="gear" /></button>
+    >
+      <Icon name="gear" />
+    </button>
     <time class="clock"><b>{{ clock(now) }}</b><small>{{ day(now) }}</small></time>
     <SettingsDialog v-if="ui.settings" @close="ui.settings = false" />
     <KeysDialog v-if="ui.keys" @close="ui.keys = false" />

@@ -9,7 +9,8 @@ export const zh = {
 
 export const en: typeof zh = {
   frame: {
-    rail: 'Sections', detach: 'Second monitor', blocked: 'The browser has blocked the window. Allow pop-ups for this site.',
+    rail: 'Sections', detach: 'Second monitor',
+    blocked: 'The browser has blocked the window. Allow pop-ups for this site.',
     elsewhere: 'This page is in its own window.', product: 'Guantong emergency communications',
     motto: 'Command goes on without network, power and roads',
     section: {

@@ -36,9 +36,9 @@ const start = () => run(async () => {
 <template>
   <button v-if="running" class="small" @click="warnings.show(running.id, 'callboard')">
     {{ $t('order.call_list') }}
-    <b
-      v-if="warnings.unreachedOf(running)" class="bad"
-    >{{ $t('tasks.unreachable', { n: warnings.unreachedOf(running) }) }}</b>
+    <b v-if="warnings.unreachedOf(running)" class="bad">
+      {{ $t('tasks.unreachable', { n: warnings.unreachedOf(running) }) }}
+    </b>
   </button>
   <button
     v-else-if="units.some(callable)" class="small primary" :disabled="busy" data-testid="order-call-all" @click="start"

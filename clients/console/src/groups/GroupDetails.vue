@@ -22,7 +22,8 @@ const favourite = computed(() => folders.isFavourite(props.group.number))
   <div class="col details">
     <div class="row">
       <span class="grow dim">
-        {{ $t(`kind.${group.kind}`) }} {{ group.number }} {{ group.ends ? $t('temporary.until', { at: stamp(group.ends) }) : '' }}
+        {{ $t(`kind.${group.kind}`) }} {{ group.number }}
+        {{ group.ends ? $t('temporary.until', { at: stamp(group.ends) }) : '' }}
       </span>
       <Precedence :value="group.precedence" />
       <button
@@ -30,12 +31,16 @@ const favourite = computed(() => folders.isFavourite(props.group.number))
         :aria-pressed="monitored"
         :title="$t('groups.monitor_hint')" :data-testid="`group-${talk}-monitor`"
         @click="floor.monitor(talk, !monitored)"
-      >{{ $t('groups.monitor') }}</button>
+      >
+        {{ $t('groups.monitor') }}
+      </button>
       <button
         class="plain small" :class="{ favourite }" :aria-pressed="favourite"
         :title="$t('folders.favour', { name: group.name })"
         :data-testid="`group-${talk}-favour`" @click="folders.favour(group.number)"
-      ><Icon name="star" /></button>
+      >
+        <Icon name="star" />
+      </button>
     </div>
     <GroupSound v-if="floor.use(talk).listen" :talk="talk" />
     <GroupSeats :group="group.number" />

@@ -137,12 +137,14 @@ async function dissolve(p: Patch) { if (await attempt(() => del(`/patches/${p.id
         >
           {{ choosing === 'patch' ? $t('ui.cancel') : $t('patch.begin') }}
         </button>
-        <button
-          class="plain small" data-testid="temporary-open" @click="temporaryDialogOpen = true"
-        >{{ $t('temporary.begin') }}</button>
+        <button class="plain small" data-testid="temporary-open" @click="temporaryDialogOpen = true">
+          {{ $t('temporary.begin') }}
+        </button>
         <button
           class="plain small" :title="$t('invite.open_dialog')" data-testid="invite-open" @click="inviting = true"
-        ><Icon name="qr" /></button>
+        >
+          <Icon name="qr" />
+        </button>
       </template>
     </header>
     <GroupFilter v-model="searchText" :count="all.length" @enter="takeFirstFound" />
@@ -153,9 +155,9 @@ async function dissolve(p: Patch) { if (await attempt(() => del(`/patches/${p.id
     <form v-if="choosing === 'patch'" class="row patch" :title="$t('patch.what')" @submit.prevent="createPatch">
       <b>{{ $t('patch.choose') }}</b>
       <input v-model="patchName" :placeholder="$t('patch.name_hint')" :aria-label="$t('patch.name_hint')" />
-      <button
-        class="primary" data-testid="patch-create" :disabled="ticked.size < 2"
-      >{{ $t('patch.create', { n: ticked.size }) }}</button>
+      <button class="primary" data-testid="patch-create" :disabled="ticked.size < 2">
+        {{ $t('patch.create', { n: ticked.size }) }}
+      </button>
     </form>
     <div class="scroll grow" v-bind="trackUse">
       <div v-for="p in patches" :key="p.id" class="row patch" :data-testid="`patch-${p.id}`">

@@ -50,7 +50,10 @@ const mine = computed(() => !!state.value?.talker && state.value.talker === sess
 const busy = computed(() => !!state.value?.burst || !!state.value?.talker)
 const seats = computed(() => state.value?.seats ?? [])
 /** A change made here to another site's group, on which its home site hasn't yet decided. */
-const pendingEdit = computed(() => { const o = record.overlays.get(props.group.number); return o?.state === 'pending' ? o : undefined })
+const pendingEdit = computed(() => {
+  const overlay = record.overlays.get(props.group.number)
+  return overlay?.state === 'pending' ? overlay : undefined
+})
 const unread = computed(() => messages.unreadCount(props.group.number))
 /** Somebody in the field shows this group a live picture. */
 const live = computed(() => [...video.sources.values()]
@@ -91,9 +94,9 @@ function selectOnly() { if (!props.patching) floor.select(talk.value, true, true
         @click="toggleSelected" @dblclick="selectOnly"
       >
         <span class="tick" :class="{ ticked: patching ? chosen : use.selected }" aria-hidden="true"></span>
-        <b
-          class="ellipsis"
-        >{{ group.name }}</b><HomeSite :number="group.number" /><Icon v-if="patch" name="patch" class="warn" />
+        <b class="ellipsis">{{ group.name }}</b>
+        <HomeSite :number="group.number" />
+        <Icon v-if="patch" name="patch" class="warn" />
       </button>
       <button
         class="plain small dim" :aria-expanded="unfolded" :data-testid="`group-${group.number}-people`"
@@ -128,14 +131,17 @@ function selectOnly() { if (!props.patching) floor.select(talk.value, true, true
         <SpeechMark v-if="state" :of="state" />
         <button class="link grow ellipsis who" @click="state?.talker && card.open(state.talker)">
           <Icon :name="state?.emergency ? 'siren' : 'speak'" />
-          {{ mine ? $t('groups.me') : state?.name || record.nameOf(state?.talker) }} <HomeSite :number="state?.talker" />
+          {{ mine ? $t('groups.me') : state?.name || record.nameOf(state?.talker) }}
+          <HomeSite :number="state?.talker" />
           <small v-if="state?.net" class="dim">{{ $t('calls.unverified') }}</small>
         </button>
         <b>{{ span(now - (state?.since ?? now)) }}</b>
         <button
           v-if="session.has('force_clear') && !mine" class="small danger" :data-testid="`group-${group.number}-clear`"
           @click="attempt(() => floor.forceClear(talk))"
-        >{{ $t('groups.force_clear') }}</button>
+        >
+          {{ $t('groups.force_clear') }}
+        </button>
       </template>
       <span v-else-if="refused" class="bad">{{ te(`reason.${refused}`) ? t(`reason.${refused}`) : refused }}</span>
       <span v-else-if="!state" :class="use.listen && !link.up ? 'bad' : 'dim'">{{ notJoinedText }}</span>
@@ -152,12 +158,14 @@ function selectOnly() { if (!props.patching) floor.select(talk.value, true, true
         v-if="session.has('force_clear') && state?.alarms?.length" class="small"
         :data-testid="`group-${group.number}-end-emergency`"
         @click="attempt(() => floor.endEmergency(talk))"
-      >{{ $t(hasUnitInEmergency ? 'groups.end_emergency' : 'groups.end_signal') }}</button>
+      >
+        {{ $t(hasUnitInEmergency ? 'groups.end_emergency' : 'groups.end_signal') }}
+      </button>
       <span v-if="monitored" class="chip warn">{{ $t('groups.monitoring') }}</span>
       <span v-if="noQuorum && !unheard" class="chip warn">{{ $t('groups.island') }}</span>
-      <span
-        v-if="state?.queue?.length" class="warn ellipsis"
-      >{{ $t('groups.queue') }}{{ state.queue.map((q) => q.name).join('、') }}</span>
+      <span v-if="state?.queue?.length" class="warn ellipsis">
+        {{ $t('groups.queue') }}{{ state.queue.map((q) => q.name).join('、') }}
+      </span>
       <button
         v-if="live.length" class="small on ellipsis" :data-testid="`group-${group.number}-live`" @click="watchLive"
       >

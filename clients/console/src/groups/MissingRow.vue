@@ -16,7 +16,8 @@ const { order, entry: e } = defineProps<{ order: RollCall; entry: RollEntry }>()
 const [people, session] = [usePeople(), useSession()]
 const person = computed(() => people.byNumber.get(e.unit))
 /** Notes that a person has confirmed by voice. A radio without a unit is known by its name and radio net. */
-const tickOff = () => attempt(() => post(`/orders/${order.id}/reached`, { unit: e.unit || undefined, name: e.name, net: e.net }))
+const tickOff = () =>
+  attempt(() => post(`/orders/${order.id}/reached`, { unit: e.unit || undefined, name: e.name, net: e.net }))
 </script>
 
 <template>
@@ -24,19 +25,22 @@ const tickOff = () => attempt(() => post(`/orders/${order.id}/reached`, { unit: 
     <span class="grow">
       <span class="ellipsis" :title="absence(order, e)">
         <b><PersonName :unit="e.unit" :name="nameWithSite(e.unit, e.name)" /></b>
-        <small
-          v-if="absence(order, e)" class="dim"
-        >&nbsp;<Icon name="muted" /><span class="sr">{{ absence(order, e) }}</span></small>
+        <small v-if="absence(order, e)" class="dim">
+          {{ '\u00a0' }}<Icon name="muted" />
+          <span class="sr">{{ absence(order, e) }}</span>
+        </small>
       </span>
-      <small
-        class="dim ellipsis"
-      >{{ person?.mobiles[0] }}{{ person?.mobiles[1] ? '…' : '' }} {{ person?.org.split('/').at(-1) }}</small>
+      <small class="dim ellipsis">
+        {{ person?.mobiles[0] }}{{ person?.mobiles[1] ? '…' : '' }} {{ person?.org.split('/').at(-1) }}
+      </small>
     </span>
     <button
       v-if="e.unit && e.unit !== session.unit" class="small on" :title="$t('order.call')"
       :data-testid="`reach-${e.unit}`"
       @click="attempt(() => callPerson(e.unit, !order.exercise))"
-    ><Icon name="phone" /></button>
+    >
+      <Icon name="phone" />
+    </button>
     <button
       v-if="session.has('talk_anywhere')" class="small" :title="$t('order.reached_hint')" data-testid="order-reached"
       @click="tickOff"

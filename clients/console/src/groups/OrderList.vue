@@ -103,9 +103,9 @@ async function end() {
         v-for="e in missingEntries.slice(0, drawn)" :key="`${e.unit}${e.net}${e.name}`" :order="order" :entry="e"
       />
       <li v-if="missingEntries.length > drawn" class="row">
-        <button
-          class="small grow" @click="drawn += AT_ONCE"
-        >{{ $t('order.more', { n: missingEntries.length - drawn }) }}</button>
+        <button class="small grow" @click="drawn += AT_ONCE">
+          {{ $t('order.more', { n: missingEntries.length - drawn }) }}
+        </button>
       </li>
     </ul>
     <LiveDelivery :id="order.id" class="delivery" :named-above="missingEntries.map((e) => e.unit)" />

@@ -60,7 +60,11 @@ const panel = ref<HTMLElement>()
  * Scrolls to the form, and to the top when it closes. Otherwise an older order's answers could be mistaken
  * for the new one's.
  */
-watch(formOpen, (on) => panel.value?.querySelector(on ? 'form' : 'article')?.scrollIntoView({ block: 'nearest' }), { flush: 'post' })
+watch(
+  formOpen,
+  (on) => panel.value?.querySelector(on ? 'form' : 'article')?.scrollIntoView({ block: 'nearest' }),
+  { flush: 'post' },
+)
 /** Gives the order. A retry has the same requestID, so the order doesn't sound twice. */
 async function give() {
   const words = text.value.trim()

@@ -23,12 +23,15 @@ export const useLeftOut = defineStore('left-out', () => {
   const entries = computed(() => kept.value.entries.filter((e) => record.groups.get(e.number)?.name === e.name))
 
   function note({ number, name, left_out: units = [] }: TemporaryReply): void {
-    if (units.length) kept.value.entries = [...entries.value.filter((e) => e.number !== number), { number, name, units }]
+    if (units.length) {
+      kept.value.entries = [...entries.value.filter((e) => e.number !== number), { number, name, units }]
+    }
   }
   /** Gives an order. People left out of its groups go on its list. */
   async function giveOrder(groups: Num[], text: string, id: ID): Promise<void> {
     const concerned = entries.value.filter((e) => groups.includes(e.number))
-    await post('/orders', { groups, text, ...(concerned.length ? { also: concerned.flatMap((e) => e.units) } : {}) }, id)
+    const extra = concerned.length ? { also: concerned.flatMap((e) => e.units) } : {}
+    await post('/orders', { groups, text, ...extra }, id)
     for (const entry of concerned) entry.seen = true
   }
   return { unseen: computed(() => entries.value.filter((e) => !e.seen)), note, giveOrder }

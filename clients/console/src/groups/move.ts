@@ -18,20 +18,24 @@ const DRAG_TYPE = 'application/x-guantong-people'
 /** Whether this user may change a group's members. */
 export function mayAssign(group: Group): boolean {
   const session = useSession()
-  return session.has('admin_objects') || (session.has('patch') && (group.kind === 'temporary' || !!group.dispatchers_assign))
+  return session.has('admin_objects')
+    || (session.has('patch') && (group.kind === 'temporary' || !!group.dispatchers_assign))
 }
 
 /** Changes memberships. For several people it asks first, since a drag may slip. */
 export async function move(m: Move): Promise<void> {
   const { nameOf } = useRecord()
-  const units = m.units.length > 1 ? m.units.filter((unit) => Math.floor(unit / 10000) === useSession().site?.number) : m.units
+  const isLocal = (unit: number) => Math.floor(unit / 10000) === useSession().site?.number
+  const units = m.units.length > 1 ? m.units.filter(isLocal) : m.units
   const skipped = units.length < m.units.length ? t('move.skipped', { n: m.units.length - units.length }) : ''
   if (!units.length) { toast(skipped, 'error'); return }
   const who = units.length > 1 ? t('map.nearest.and', { name: nameOf(units[0]), n: units.length }) : nameOf(units[0])
   const words = { who, from: nameOf(m.from), to: nameOf(m.to) }
   if (m.units.length > 1 && !(await ask(t('move.sure', words) + skipped, t('move.add')))) return
   const send = async () => {
-    for (let i = 0; i < units.length; i += MAX_AT_ONCE) await post('/members/move', { ...m, units: units.slice(i, i + MAX_AT_ONCE) })
+    for (let i = 0; i < units.length; i += MAX_AT_ONCE) {
+      await post('/members/move', { ...m, units: units.slice(i, i + MAX_AT_ONCE) })
+    }
   }
   const change = m.from ? 'move.removed' : 'move.added'
   if (await attempt(send)) toast(t(m.from && m.to ? 'move.moved' : change, words))

@@ -42,7 +42,8 @@ export const zh = {
     left_out: '{n} 人属于其他站点或只有手机号，不能加入“{name}”，收不到组内讲话和消息，请另行联系：',
   },
   move: {
-    add: '加入', skipped: '{n} 人属于其他站点或只有手机号，不会加入。', sure: '把{who}加入“{to}”？', added: '已把{who}加入“{to}”', removed: '已把{who}移出“{from}”',
+    add: '加入', skipped: '{n} 人属于其他站点或只有手机号，不会加入。', sure: '把{who}加入“{to}”？',
+    added: '已把{who}加入“{to}”', removed: '已把{who}移出“{from}”',
     moved: '已把{who}从“{from}”调到“{to}”',
   },
   order: {

@@ -68,7 +68,8 @@ const panelAbove = computed(() => {
 const SAME_PLACE_M = 30
 function open(all: Marker[]): void {
   const closer = camera.value!.framing(all.map((m) => m.at), ZOOMS.most)
-  const canPart = closer.zoom > camera.value!.frame.value.zoom && all.some((m) => way(all[0].at, m.at).metres > SAME_PLACE_M)
+  const canPart = closer.zoom > camera.value!.frame.value.zoom
+    && all.some((m) => way(all[0].at, m.at).metres > SAME_PLACE_M)
   if (canPart) camera.value!.move(closer)
   else tools.open(all)
 }

@@ -77,7 +77,8 @@ const unit = ref<Num>()
  * The origin (`map.chosen`), if it is bare coordinates and not a unit or alert. A dispatcher may put a unit
  * there.
  */
-const pickedPlace = computed(() => (map.chosen && !map.chosen.id && session.has('talk_anywhere') ? map.chosen.at : undefined))
+const pickedPlace = computed(() =>
+  (map.chosen && !map.chosen.id && session.has('talk_anywhere') ? map.chosen.at : undefined))
 /** Records a location that a unit has reported by radio. With `at: 0`, the server sets the time. */
 async function saveFix(): Promise<void> {
   const at = pickedPlace.value

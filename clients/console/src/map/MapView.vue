@@ -50,7 +50,11 @@ function readLook(): void {
   const now = { ratio: devicePixelRatio, size: parseFloat(style.fontSize), font: style.fontFamily, inks: colours }
   if (JSON.stringify(now) !== JSON.stringify(look.value)) look.value = now as Look
 }
-function measure({ width, height }: DOMRectReadOnly): void { if (width && height) { camera.resize(width, height); readLook() } }
+function measure({ width, height }: DOMRectReadOnly): void {
+  if (!width || !height) return
+  camera.resize(width, height)
+  readLook()
+}
 useSize(box, measure)
 onMounted(() => measure(box.value!.getBoundingClientRect())) // a busy page may not draw for a while
 watch(() => props.theme, readLook, { flush: 'post' })
@@ -94,9 +98,9 @@ defineExpose({ camera })
     </div>
     <div class="foot">
       <span class="ellipsis">{{ onlyOverview && !unattended ? $t('map.only_overview') : credits }}</span>
-      <span
-        class="scale" :style="{ width: `${scaleMetres / metresPerPixel(frame)}px` }"
-      >{{ distance(scaleMetres) }}</span>
+      <span class="scale" :style="{ width: `${scaleMetres / metresPerPixel(frame)}px` }">
+        {{ distance(scaleMetres) }}
+      </span>
     </div>
     <div v-if="!unattended" class="zoom floating">
       <button class="plain" :aria-label="$t('plot.nearer')" @click="camera.zoom(1)"><Icon name="plus" /></button>

@@ -60,7 +60,8 @@ const marks = computed(() => {
     const cutOff = first.kind === 'site' && first.hollow
     const forced = names[i] && (cutOff || ['alert', 'incident'].includes(first.kind) || first.id === props.selected)
     return {
-      at, all: of, first, name: names[i], box: boxes[i] ?? (forced ? { x: at.x + 1.3 * props.em, y: at.y - 0.6 * props.em } : undefined),
+      at, all: of, first, name: names[i],
+      box: boxes[i] ?? (forced ? { x: at.x + 1.3 * props.em, y: at.y - 0.6 * props.em } : undefined),
       colour: of.every((m) => m.colour === first.colour) ? first.colour : 'grey',
       tooltip: of.slice(0, MAX_IN_TOOLTIP).map((m) => m.name).join('、') + (of.length > MAX_IN_TOOLTIP ? '…' : ''),
     }

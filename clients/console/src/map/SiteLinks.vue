@@ -20,9 +20,9 @@ const lines = computed(() => {
 </script>
 
 <template>
-  <svg
-    class="over-map" aria-hidden="true"
-  ><path v-for="l in lines" :key="l.site" :d="l.path" :class="{ cut: l.cut }" /></svg>
+  <svg class="over-map" aria-hidden="true">
+    <path v-for="l in lines" :key="l.site" :d="l.path" :class="{ cut: l.cut }" />
+  </svg>
 </template>
 
 <style scoped>

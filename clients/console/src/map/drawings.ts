@@ -41,7 +41,9 @@ function parse(data: ArrayBuffer): unknown {
 }
 
 /** Paints a picture of a frame's size. A page that does the worker's jobs has no OffscreenCanvas. */
-function picture(f: Pick<Frame, 'width' | 'height'>, ratio: number, paint: (pen: CanvasRenderingContext2D) => void): CanvasImageSource {
+function picture(
+  f: Pick<Frame, 'width' | 'height'>, ratio: number, paint: (pen: CanvasRenderingContext2D) => void,
+): CanvasImageSource {
   const canvas = typeof OffscreenCanvas === 'undefined' ? document.createElement('canvas') : new OffscreenCanvas(1, 1)
   canvas.width = Math.ceil(f.width * ratio)
   canvas.height = Math.ceil(f.height * ratio)

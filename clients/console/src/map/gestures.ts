@@ -44,8 +44,9 @@ export function gestures(camera: Camera, hands: Hands) {
     press.dragged = true
     pointers.set(e.pointerId, at)
     const otherFinger = [...pointers.values()].find((s) => s !== at)
-    if (otherFinger) camera.zoom(Math.log2((apart(at, otherFinger) + 1) / (apart(before, otherFinger) + 1)), otherFinger)
-    else if (hands.draws()) hands.stroke(placeAt(press.at), placeAt(at), false)
+    if (otherFinger) {
+      camera.zoom(Math.log2((apart(at, otherFinger) + 1) / (apart(before, otherFinger) + 1)), otherFinger)
+    } else if (hands.draws()) hands.stroke(placeAt(press.at), placeAt(at), false)
     else camera.shift(at.x - before.x, at.y - before.y)
   }
   function pointerup(e: PointerEvent): void {

@@ -34,5 +34,7 @@ export interface PlacedSite extends Place { site: number; name: string; state: s
 export const isCutOff = (s: PlacedSite): boolean => !['here', 'reachable', 'forwarded'].includes(s.state)
 export const siteMarker = (s: PlacedSite, cutOffWord: string): Marker => ({
   id: `s${s.site}`, kind: 'site', at: s, icon: 'site',
-  ...(isCutOff(s) ? { name: `${s.name} ${cutOffWord}`, colour: 'red', hollow: true } : { name: s.name, colour: 'blue' }),
+  ...(isCutOff(s)
+    ? { name: `${s.name} ${cutOffWord}`, colour: 'red', hollow: true }
+    : { name: s.name, colour: 'blue' }),
 })

@@ -62,7 +62,9 @@ export function useScene() {
   const cameras = computed(() => [...video.sources.values()].flatMap((s): Marker[] => {
     const carrier = s.online && s.unit ? map.units.find((p) => p.unit === s.unit) : undefined
     const at = carrier?.at ?? annotations.pinOf(`camera:${s.id}`)
-    return at ? [{ id: `c${s.id}`, kind: 'camera', at, name: s.name, icon: 'camera', colour: 'violet', hollow: !s.online }] : []
+    return at
+      ? [{ id: `c${s.id}`, kind: 'camera', at, name: s.name, icon: 'camera', colour: 'violet', hollow: !s.online }]
+      : []
   }))
   const incidents = computed(() => duty.open.flatMap((x) => {
     const at = placeOfIncident(x)

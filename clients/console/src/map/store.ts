@@ -114,7 +114,8 @@ export const useMap = defineStore('map', () => {
       loadMaps()
       following = effectScope(true)
       // `gather` runs `locate` at most once a second.
-      following.run(() => watch(gather(locate), (latest) => { units.value = latest }, { immediate: true, flush: 'sync' }))
+      following.run(() =>
+        watch(gather(locate), (latest) => { units.value = latest }, { immediate: true, flush: 'sync' }))
     }
     onScopeDispose(() => { if (!--followers) { following.stop(); units.value = located = [] } })
   }
@@ -123,7 +124,10 @@ export const useMap = defineStore('map', () => {
   function home(): Place[] {
     const people = majority([...alerts.value, ...units.value].map((p) => p.at))
     const edges = atlas.maps.value.filter((m) => m.source === 'file').slice(-1).map((m) => m.bounds)
-    const baseMap = edges.flatMap(([west, south, east, north]) => [{ lat: south, lon: west }, { lat: north, lon: east }])
+    const baseMap = edges.flatMap(([west, south, east, north]) => [
+      { lat: south, lon: west },
+      { lat: north, lon: east },
+    ])
     return [people, [...atlas.drawings.values()].flat()].find((places) => places.length) ?? baseMap
   }
   /** Moves the map to some places, and opens the working screen if no map is shown. */

@@ -25,7 +25,8 @@ export function useHistory(number: Num) {
   const items = computed(() => {
     const elsewhere = isPerson ? [...record.messages.values()].filter((m) => m.from === number) : []
     const written = [...new Set([...messages.threads.get(number) ?? [], ...elsewhere])].sort((a, b) => a.hlc - b.hlc)
-    return interleave(written, [...record.bursts.values()].filter((b) => b.talker === number || b.groups?.includes(number)))
+    const spokenBursts = [...record.bursts.values()].filter((b) => b.talker === number || b.groups?.includes(number))
+    return interleave(written, spokenBursts)
   })
 
   type Read = (page: { before?: ID; limit: number }) => Promise<(Message | Burst)[]>
@@ -41,6 +42,9 @@ export function useHistory(number: Num) {
     if (page.length < PAGE) unfinished.delete(read); else unfinished.set(read, page.at(-1))
   }))
   /** Before this time a list has unread pages, so the history has gaps. */
-  const wholeSince = computed(() => Math.max(0, ...[...unfinished.values()].map((x) => (x && ('start' in x ? x.start : x.at)) ?? 0)))
+  const wholeSince = computed(() => {
+    const times = [...unfinished.values()].map((x) => (x && ('start' in x ? x.start : x.at)) ?? 0)
+    return Math.max(0, ...times)
+  })
   return { items, wholeSince, readOlder, more: computed(() => unfinished.size > 0) }
 }

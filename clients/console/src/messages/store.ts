@@ -320,7 +320,8 @@ export const useMessages = defineStore('messages', () => {
 
   return {
     outgoing, unsent, unsentIn, held, current, found, several, severalTo, toSeveral, open, writing, threads, threadsOf, isMine, unread, unreadCount,
-    unreadTotal, unsigned, flashes: sounding, needsButton, mustSign, receipt, receiptOf, recipientOf, read, send, push, search, threadName,
+    unreadTotal, unsigned, flashes: sounding, needsButton, mustSign, receipt, receiptOf, recipientOf,
+    read, send, push, search, threadName,
     cursorTo, writeTo,
   }
 })

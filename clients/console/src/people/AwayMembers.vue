@@ -15,7 +15,7 @@ onMounted(() => attempt(() => people.loadAway(props.group)))
 
 <template>
   <li v-if="away.length && present?.length" class="dim">{{ $t('people.others', { n: away.length }) }}</li>
-  <li
-    v-for="n in away" :key="n" :data-testid="`away-${n}`"
-  ><PersonName :unit="n" :group="group" /> <StateOf :unit="n" /></li>
+  <li v-for="n in away" :key="n" :data-testid="`away-${n}`">
+    <PersonName :unit="n" :group="group" /> <StateOf :unit="n" />
+  </li>
 </template>

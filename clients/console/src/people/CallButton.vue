@@ -34,9 +34,9 @@ async function call(): Promise<void> {
   <span class="call" :data-testid="`reach-${unit}`">
     <button v-if="!onlyMobile" :class="{ small }" @click="call"><slot></slot></button>
     <template v-else>
-      <small
-        v-if="usesPage" :class="{ sr: mobiles.length }"
-      >{{ $t(mobiles.length ? 'people.mobile_only' : 'people.mobile_unknown') }}</small>
+      <small v-if="usesPage" :class="{ sr: mobiles.length }">
+        {{ $t(mobiles.length ? 'people.mobile_only' : 'people.mobile_unknown') }}
+      </small>
       <template v-if="session.has('dial_out')">
         <button
           v-for="m in mobiles" :key="m" :class="{ small }" :title="$t('people.mobile', { number: m })"

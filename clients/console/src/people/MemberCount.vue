@@ -21,8 +21,14 @@ onMounted(() => observer.observe(box.value!))
 onBeforeUnmount(() => observer.disconnect())
 </script>
 
-<template><span ref="box" :data-testid="`online-${group}`"><template
-  v-if="members.length"
->{{ $t(short ? 'people.count_short' : 'people.count', { n: members.filter(people.isOnline).length, all: members.length }) }}</template><slot
-  v-else
-></slot></span></template>
+<template>
+  <span ref="box" :data-testid="`online-${group}`">
+    <template v-if="members.length">
+      {{ $t(short ? 'people.count_short' : 'people.count', {
+        n: members.filter(people.isOnline).length,
+        all: members.length,
+      }) }}
+    </template>
+    <slot v-else></slot>
+  </span>
+</template>

@@ -32,9 +32,8 @@ function count(all: Person[]) {
 <template>
   <section class="tree" :class="{ unfolded }" :aria-label="$t('people.tree')" data-testid="org-tree">
     <button class="plain line" :aria-expanded="unfolded" @click="unfolded = !unfolded">
-      <b
-        class="grow"
-      >{{ $t('people.tree') }}</b><small class="dim">{{ $t('people.count', count(people.people)) }}</small>
+      <b class="grow">{{ $t('people.tree') }}</b>
+      <small class="dim">{{ $t('people.count', count(people.people)) }}</small>
       <Icon :name="unfolded ? 'unfolded' : 'folded'" class="dim" />
     </button>
     <div v-if="unfolded" class="scroll">

@@ -61,7 +61,9 @@ async function download(): Promise<void> {
           </thead>
           <LongList v-slot="{ row: p }" tag="tbody" :rows="shown" :by="(p) => p.number">
             <tr :data-testid="`person-${p.number}`">
-              <td><b><PersonName :unit="p.number" /></b> <span v-if="!inBook(p.number)" class="num">{{ p.number }}</span></td>
+              <td>
+                <b><PersonName :unit="p.number" /></b> <span v-if="!inBook(p.number)" class="num">{{ p.number }}</span>
+              </td>
               <td>{{ p.duty }}</td><td>{{ p.org.replaceAll('/', ' / ') }}</td>
               <td><StateOf v-if="!inBook(p.number)" :unit="p.number" /><span v-else class="dim">{{ $t('people.in_book') }}</span></td>
               <td><ReachButtons :person="p" :rings="people.rings(p.number)" /></td>

@@ -13,7 +13,9 @@ const [card, record] = [useCard(), useRecord()]
   <span
     v-if="unit && record.units.has(unit)" role="button" tabindex="0" draggable="true" :data-testid="`name-${unit}`"
     @click="card.open(unit)" @keydown.enter="card.open(unit)" @dragstart="startDrag($event, [unit], group)"
-  ><slot>{{ name ?? record.nameOf(unit) }}</slot></span>
+  >
+    <slot>{{ name ?? record.nameOf(unit) }}</slot>
+  </span>
   <span v-else>{{ name ?? record.nameOf(unit) }}</span>
 </template>
 

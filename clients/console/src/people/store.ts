@@ -79,7 +79,8 @@ export const usePeople = defineStore('people', () => {
   })
   const byNumber = computed(() => new Map(people.value.map((p) => [p.number, p])))
   /** The units that are online, for the map and the tree, which ask for thousands. It lags by up to a second. */
-  const online = gather(() => new Set(link.up ? [...status.presence.values()].filter((p) => p.online).map((p) => p.unit) : []))
+  const online = gather(() =>
+    new Set(link.up ? [...status.presence.values()].filter((p) => p.online).map((p) => p.unit) : []))
   const membersOf = computed(() => {
     const out = new Map<Num, Num[]>()
     for (const m of record.members.values()) {
@@ -88,5 +89,7 @@ export const usePeople = defineStore('people', () => {
     }
     return out
   })
-  return { contacts, people, byNumber, online, membersOf, load, loadOne, loadAway, presence, waysOf, isOnline, rings, onMobile }
+  return {
+    contacts, people, byNumber, online, membersOf, load, loadOne, loadAway, presence, waysOf, isOnline, rings, onMobile,
+  }
 })

@@ -18,9 +18,8 @@ function line(c: Change): string {
   <p class="worst" role="alert" data-testid="regrouped">
     <button @click="membership.changes = []">
       <b v-for="c in membership.changes" :key="c.group" class="line">{{ line(c) }}</b>
-      <template
-        v-if="radio.group"
-      >{{ words.groups.talks_in(feed.nameOf(radio.keyGroup)) }} · </template><u>{{ words.urgent.seen }}</u>
+      <template v-if="radio.group">{{ words.groups.talks_in(feed.nameOf(radio.keyGroup)) }} · </template>
+      <u>{{ words.urgent.seen }}</u>
     </button>
   </p>
 </template>

@@ -63,9 +63,9 @@ const replayLabel = computed(() => {
         <b>{{ radio.talker.name }}</b>
         <span>
           <DrillMark v-if="radio.talker.drill || radio.talker.emergency" :drill="radio.talker.drill" />
-          {{ words.talk.says }}<template
-            v-if="radio.talker.group !== radio.keyGroup"
-          > · {{ words.talk.from(feed.nameOf(radio.talker.group)) }}</template>
+          {{ words.talk.says }}<template v-if="radio.talker.group !== radio.keyGroup">
+            · {{ words.talk.from(feed.nameOf(radio.talker.group)) }}
+          </template>
         </span>
       </template>
       <b v-else-if="floor.view.state === 'granted'">{{ words.write.me }}</b>

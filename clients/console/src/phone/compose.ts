@@ -90,5 +90,7 @@ export const useCompose = defineStore('compose', () => {
     const file = await recorder?.stop()
     if (file) await enqueue(to, words.value.write.voice_text, [file])
   }
-  return { text, original, full, recording, answered, inGroup, alone, decline, note, send, report, photos, photo, speak, spoke }
+  return {
+    text, original, full, recording, answered, inGroup, alone, decline, note, send, report, photos, photo, speak, spoke,
+  }
 })

@@ -76,10 +76,8 @@ const save = () => saveTable(`${t('duty.log')} ${props.position.name} ${day(from
     <div class="row noprint">
       <button class="small" data-testid="log-last" @click="showLast(10)">{{ $t('duty.last_ten') }}</button>
       <button class="small" @click="from = shiftBegan(); to = ''">{{ $t('duty.whole_shift') }}</button>
-      <DateField v-model="from" :aria-label="$t('journal.from')" /> – <DateField
-        v-model="to"
-        :aria-label="$t('journal.to')"
-      />
+      <DateField v-model="from" :aria-label="$t('journal.from')" /> –
+      <DateField v-model="to" :aria-label="$t('journal.to')" />
       <select v-model="kind" data-testid="log-kind" :aria-label="$t('log.kind')">
         <option value="">{{ $t('duty.all_kinds') }}</option>
         <option v-for="k in kinds" :key="k" :value="k">{{ kindName(k) }}</option>

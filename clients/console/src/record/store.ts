@@ -228,7 +228,10 @@ export const useRecord = defineStore('record', () => {
     } while (cursor && got.length < max)
     return got
   }
-  const loadMessages = (q: { to?: Num; from?: Num; before?: string; q?: string; limit: number }, max: number): Promise<Message[]> =>
+  const loadMessages = (
+    q: { to?: Num; from?: Num; before?: string; q?: string; limit: number },
+    max: number,
+  ): Promise<Message[]> =>
     readPages<Message>('/messages', { ...q, receipts: 1 }, max, (m) => messages.set(m.id, m))
   const loadBursts = (q: { group?: Num; talker?: Num; from?: number; to?: number; before?: string; limit: number }, max: number): Promise<Burst[]> =>
     readPages<Burst>('/bursts', { ...q, carriages: 1 }, max, (b) => { if (!q.from) bursts.set(b.id, b) })

@@ -54,9 +54,9 @@ function choose(result?: Result): void { if (result) { emit('close'); result.cho
         v-for="(r, i) in results" :id="`found-${i}`" :key="i" role="option" :aria-selected="i === current"
         @click="choose(r)"
       >
-        <Icon
-          :name="r.icon" class="dim"
-        /><span class="grow ellipsis">{{ r.name }}</span><small class="dim ellipsis">{{ r.note }}</small>
+        <Icon :name="r.icon" class="dim" />
+        <span class="grow ellipsis">{{ r.name }}</span>
+        <small class="dim ellipsis">{{ r.note }}</small>
       </li>
     </ul>
     <p v-if="!results.length" class="empty">{{ $t('ui.nobody') }}</p>

@@ -30,7 +30,8 @@ export interface Result { icon: IconName; name: string; note: string; choose: ()
 
 const { t } = i18n.global
 const MAX_OF_KIND = 8
-const matches = (name: string, text: string) => folded(name).includes(folded(text)) || initials(name).startsWith(folded(text))
+const matches = (name: string, text: string) =>
+  folded(name).includes(folded(text)) || initials(name).startsWith(folded(text))
 
 export function findPeople(text: string): Result[] {
   return lookUp(usePeople().people, text, useSession().site?.number ?? 0).slice(0, MAX_OF_KIND).map((p) => ({
@@ -45,7 +46,10 @@ export function findPeople(text: string): Result[] {
 
 export function findGroups(text: string): Result[] {
   const all = useRecord().groupList
-  const found = new Set([...search(all, text, useSession().site?.number ?? 0), ...all.filter((g) => matches(g.name, text))])
+  const found = new Set([
+    ...search(all, text, useSession().site?.number ?? 0),
+    ...all.filter((g) => matches(g.name, text)),
+  ])
   return [...found].slice(0, MAX_OF_KIND)
     .map((g) => ({ icon: 'people', name: g.name, note: t('card.talk_in'), choose: () => aimAt(g.number) }))
 }
@@ -68,7 +72,9 @@ export function findPlaces(text: string): Result[] {
 
 export function findActions(text: string, pages: PageName[]): Result[] {
   const [duty, warnings, ui, dispatches] = [useDuty(), useWarnings(), useUi(), useSession().has('patch')]
-  const action = (allowed: boolean, icon: IconName, name: string, choose: () => void, note = t('search.action')): Result[] =>
+  const action = (
+    allowed: boolean, icon: IconName, name: string, choose: () => void, note = t('search.action'),
+  ): Result[] =>
     (allowed && matches(name, text) ? [{ icon, name, note, choose }] : [])
   const take = (tool: Tool) => () => { go('dispatch'); useTools().begin(tool) }
   return [

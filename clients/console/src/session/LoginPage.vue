@@ -69,7 +69,9 @@ async function submit() {
 .login { flex: 1; display: flex; flex-wrap: wrap; overflow: auto; background: var(--panel); }
 header {
   flex: 1 1 26rem; display: grid; align-content: center; gap: var(--space-4); padding: 2rem 7vw;
-  background: repeating-radial-gradient(circle at 100% 100%, var(--frame) 0 6rem, var(--frame-light) 6.06rem 6.12rem, var(--frame) 6.18rem);
+  background: repeating-radial-gradient(
+    circle at 100% 100%, var(--frame) 0 6rem, var(--frame-light) 6.06rem 6.12rem, var(--frame) 6.18rem
+  );
 }
 .emblem { font-size: 2.4rem; } h1 { font-size: 2.6rem; letter-spacing: .05em; } h2 { font-size: 1.6rem; }
 header p { font-size: var(--type-title); } header small { color: var(--dim); font-size: 1rem; }

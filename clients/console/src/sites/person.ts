@@ -17,5 +17,7 @@ export function isElsewhere(unit: Num): boolean {
 /** A person's name, with their site unless it is ours. Names such as 值班员 (duty officer) recur at every site. */
 export function nameWithSite(unit: Num, name = ''): string {
   const person = name || useRecord().nameOf(unit)
-  return isElsewhere(unit) ? i18n.global.t('alerts.person_of', { person, site: useSites().nameOf(siteOf(unit)) }) : person
+  return isElsewhere(unit)
+    ? i18n.global.t('alerts.person_of', { person, site: useSites().nameOf(siteOf(unit)) })
+    : person
 }

@@ -21,9 +21,9 @@ const responseColours = ['unknown', 'red', 'orange', 'yellow', 'blue']
         <b>{{ marked(warning, withoutIssuer(warning.title)) }}</b>
         <small>
           {{ $t('situation.reached', { n: warning.reached, all: warning.listed }) }}
-          <template
-            v-if="news.warnings!.length > 1"
-          >· {{ $t('situation.more_warnings', { n: news.warnings!.length - 1 }) }}</template>
+          <template v-if="news.warnings!.length > 1">
+            · {{ $t('situation.more_warnings', { n: news.warnings!.length - 1 }) }}
+          </template>
         </small>
       </template>
       <template v-else>{{ $t('situation.no_warning') }}</template>
@@ -43,9 +43,9 @@ const responseColours = ['unknown', 'red', 'orange', 'yellow', 'blue']
         {{ $t(`reports.form.count.${key}`) }}
       </div>
       <small v-if="totals">
-        <span
-          v-if="news.exercise" class="warn"
-        >{{ $t(totals === news.totals ? 'exercise.real' : 'exercise.tag') }}</span>
+        <span v-if="news.exercise" class="warn">
+          {{ $t(totals === news.totals ? 'exercise.real' : 'exercise.tag') }}
+        </span>
         {{ $t('situation.from_reports', { n: totals.incidents }) }}
         <span v-if="totals.unsigned" class="warn">{{ $t('situation.unsigned_figures') }}</span>
       </small>

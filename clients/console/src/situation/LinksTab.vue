@@ -62,9 +62,10 @@ async function revoke(l: SituationLink) {
         <span>{{ $t('situation.name') }}</span>
         <input v-model="name" required maxlength="60" :placeholder="$t('situation.name_hint')" data-testid="link-name" />
       </label>
-      <label
-        class="field"
-      ><span>{{ $t('situation.until') }}</span><DateField v-model="until" data-testid="link-until" /></label>
+      <label class="field">
+        <span>{{ $t('situation.until') }}</span>
+        <DateField v-model="until" data-testid="link-until" />
+      </label>
       <label v-for="o in options" :key="o" class="row">
         <input v-model="allowed[o]" type="checkbox" :data-testid="`link-${o}`" />{{ $t(`screen_link.${o}`) }}
       </label>

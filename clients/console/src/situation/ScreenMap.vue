@@ -22,7 +22,9 @@ const props = defineProps<{ warnings: Situation['warnings'] }>()
 const { t } = useI18n()
 const POLL_MS = 5000
 const atlas = createAtlas((layer) => `/situation/layers/${layer.id}`)
-const scene = shallowRef<SituationMap>({ people: [], alerts: [], incidents: [], sites: [], annotations: [], layers: [] })
+const scene = shallowRef<SituationMap>({
+  people: [], alerts: [], incidents: [], sites: [], annotations: [], layers: [],
+})
 const readAt = ref(now.value)
 const stopped = computed(() => now.value - readAt.value > 4 * POLL_MS)
 
@@ -38,7 +40,8 @@ onUnmounted(() => clearInterval(timer))
 
 const markers = computed(() => [
   ...scene.value.people.map((p): Marker => ({
-    ...tradeOf(p), id: `u${p.unit}`, kind: 'person', at: p, name: p.name, hollow: !p.online, age: ageOf(readAt.value - p.at),
+    ...tradeOf(p), id: `u${p.unit}`, kind: 'person', at: p, name: p.name,
+    hollow: !p.online, age: ageOf(readAt.value - p.at),
   })),
   ...scene.value.alerts.map((a) => alertMarker(a.id, a, marked(a, a.name), a.taken)),
   ...scene.value.incidents.map((x) => incidentMarker(x.id, x, marked(x, x.name))),
@@ -51,7 +54,9 @@ function around() {
   return places.length ? places : [...sites, ...[...atlas.drawings.values()].flat()]
 }
 const areas = computed(() => (props.warnings ?? []).map(({ id, colour, area = [] }) => ({
-  id, colour, polygons: area.flatMap((zone) => zone.polygons ?? []), circles: area.flatMap((zone) => zone.circles ?? []),
+  id, colour,
+  polygons: area.flatMap((zone) => zone.polygons ?? []),
+  circles: area.flatMap((zone) => zone.circles ?? []),
 })))
 </script>
 

@@ -50,11 +50,11 @@ const newsAt = computed(() => (news.value ? clock(news.value.time) : ''))
         <span v-if="news?.exercise" class="drill">{{ $t('exercise.banner', { name: news.exercise }) }}</span>
       </div>
       <h1 v-if="frozen" role="alert" data-testid="frozen">{{ newsAt ? $t('situation.frozen', { at: newsAt }) : $t('situation.frozen_short') }}</h1>
-      <h1
-        v-else-if="board" data-testid="verdict"
-      >{{ $t(`situation.verdict.${board.verdict.id}`, { n: board.verdict.n }) }}<small
-        v-if="inHand" class="warn"
-      >，{{ $t('situation.verdict.handled', { n: inHand }) }}</small></h1>
+      <h1 v-else-if="board" data-testid="verdict">
+        {{ $t(`situation.verdict.${board.verdict.id}`, { n: board.verdict.n }) }}<template v-if="inHand">
+          <small class="warn">，{{ $t('situation.verdict.handled', { n: inHand }) }}</small>
+        </template>
+      </h1>
       <time><b>{{ clock(second) }}</b><small>{{ day(second) }} · {{ $t('situation.news', { at: newsAt }) }}</small></time>
     </header>
     <p v-if="news?.real_warnings" class="real-warnings" role="alert" data-testid="exercise-real">

@@ -86,7 +86,8 @@ export const en: typeof zh = {
       link_expired: 'This link has expired', link_unknown: 'This link is not valid',
     },
     dark_help: 'To go on, have an administrator make a new link under Administration, Screens, and open it here.',
-    links_hint: 'A link shows the situation, and map and pictures if ticked: no speech, no messages, no log-in, also after a restart. '
+    links_hint: 'A link shows the situation, and map and pictures if ticked: '
+      + 'no speech, no messages, no log-in, also after a restart. '
       + 'Open it only on the computer of the screen, and revoke it when it is no longer used.',
     name: 'Name of the screen', name_hint: 'Command hall', until: 'Valid until (optional)', create: 'New link',
     fresh: 'The link of “{name}”, shown this once:', copy: 'Copy', copied: 'Copied', open: 'Open it here',

@@ -25,7 +25,9 @@ function openSheet(): void {
   const { left, top, bottom } = field.value!.getBoundingClientRect()
   const below = bottom < field.value!.ownerDocument.documentElement.clientHeight / 2
   sheetAt.value = {
-    left: `min(${left}px, 100vw - 17rem)`, top: `${below ? bottom + 4 : top - 4}px`, transform: below ? '' : 'translateY(-100%)',
+    left: `min(${left}px, 100vw - 17rem)`,
+    top: `${below ? bottom + 4 : top - 4}px`,
+    transform: below ? '' : 'translateY(-100%)',
   }
 }
 const shown = computed(() => value.value || toField(now.value))

@@ -69,7 +69,9 @@ async function drawWaiting(): Promise<void> {
   drawing = false
 }
 function watchPart(box: HTMLElement): void {
-  observer ??= new host.IntersectionObserver(onIntersection, { root: box.closest('.scroll'), rootMargin: `${OVERSCAN_PX}px` })
+  observer ??= new host.IntersectionObserver(onIntersection, {
+    root: box.closest('.scroll'), rootMargin: `${OVERSCAN_PX}px`,
+  })
   observer.observe(box)
 }
 const onPrint = (e: Event) => { printing.value = e.type === 'beforeprint' }

@@ -39,9 +39,9 @@ onMounted(() => {
       <section ref="dialog" class="dialog" :class="{ wide, long }" role="dialog" tabindex="-1" :aria-label="title">
         <header class="row">
           <h2 class="grow">{{ title }}</h2>
-          <button
-            class="plain noprint" :aria-label="$t('ui.close')" @click="emit('close')"
-          ><Icon name="close" /></button>
+          <button class="plain noprint" :aria-label="$t('ui.close')" @click="emit('close')">
+            <Icon name="close" />
+          </button>
         </header>
         <div class="body"><slot /></div>
         <footer v-if="$slots.actions" class="row noprint"><slot name="actions" /></footer>

@@ -15,26 +15,29 @@ function dayOfMonth(n: number): Date {
 /** Six weeks always, so that the buttons stay in place. */
 const days = computed(() => Array.from({ length: 42 }, (_, i) => dayOfMonth(i + 1 - dayOfMonth(0).getUTCDay())))
 const written = (d: Date) => d.toISOString().slice(0, 10)
-const named = (d: Date, how: Intl.DateTimeFormatOptions) => d.toLocaleDateString(locale.value, { ...how, timeZone: 'UTC' })
+const named = (d: Date, how: Intl.DateTimeFormatOptions) =>
+  d.toLocaleDateString(locale.value, { ...how, timeZone: 'UTC' })
 </script>
 
 <template>
   <div class="month">
-    <button
-      type="button" class="plain small" :aria-label="$t('date.earlier')" @click="monthsAhead--"
-    ><Icon name="back" /></button>
+    <button type="button" class="plain small" :aria-label="$t('date.earlier')" @click="monthsAhead--">
+      <Icon name="back" />
+    </button>
     <b>{{ named(dayOfMonth(1), { year: 'numeric', month: 'long' }) }}</b>
-    <button
-      type="button" class="plain small" :aria-label="$t('date.later')" @click="monthsAhead++"
-    ><Icon name="folded" /></button>
-    <small
-      v-for="d in days.slice(0, 7)" :key="`w${d.getUTCDay()}`" class="dim"
-    >{{ named(d, { weekday: 'narrow' }) }}</small>
+    <button type="button" class="plain small" :aria-label="$t('date.later')" @click="monthsAhead++">
+      <Icon name="folded" />
+    </button>
+    <small v-for="d in days.slice(0, 7)" :key="`w${d.getUTCDay()}`" class="dim">
+      {{ named(d, { weekday: 'narrow' }) }}
+    </small>
     <button
       v-for="(d, i) in days" :key="i" type="button" class="plain small"
       :class="{ primary: written(d) === day, other: d.getUTCMonth() !== dayOfMonth(1).getUTCMonth() }"
       @click="emit('pick', written(d))"
-    >{{ d.getUTCDate() }}</button>
+    >
+      {{ d.getUTCDate() }}
+    </button>
   </div>
 </template>
 

@@ -98,9 +98,9 @@ async function changePassword() {
         <label class="field">
           <span>{{ $t('map.renderer.label') }}</span>
           <select v-model="settings.renderer" data-testid="renderer">
-            <option
-              v-for="v in ['auto', 'maplibre', 'plain']" :key="v" :value="v"
-            >{{ $t(`map.renderer.${v}`) }}</option>
+            <option v-for="v in ['auto', 'maplibre', 'plain']" :key="v" :value="v">
+              {{ $t(`map.renderer.${v}`) }}
+            </option>
           </select>
         </label>
         <label class="field">

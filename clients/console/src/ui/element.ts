@@ -7,7 +7,9 @@ export const hostWindow: InjectionKey<typeof window> = Symbol('window')
 export const useWindow = (): typeof window => inject(hostWindow, window)
 
 /** Listens to an event while the component is on the page. */
-export function useEvent<K extends keyof Events>(type: K, f: (e: Events[K]) => void, on: EventTarget = useWindow()): void {
+export function useEvent<K extends keyof Events>(
+  type: K, f: (e: Events[K]) => void, on: EventTarget = useWindow(),
+): void {
   onMounted(() => on.addEventListener(type, f as EventListener))
   onUnmounted(() => on.removeEventListener(type, f as EventListener))
 }

@@ -38,7 +38,9 @@ export function followCommands(host: Window = window): () => void {
   const command = () => { commandedAt = performance.now() }
   listeners.add(host, 'click', command)
   listeners.add(host, 'change', command)
-  listeners.add(host, 'keydown', (e) => { if (e.altKey || e.ctrlKey || e.metaKey || e.key === 'Enter' || e.key === '?') command() })
+  listeners.add(host, 'keydown', (e) => {
+    if (e.altKey || e.ctrlKey || e.metaKey || e.key === 'Enter' || e.key === '?') command()
+  })
   listeners.add(host, 'input', () => { commandedAt = -Infinity })
   for (const type of ['input', 'compositionstart', 'pointerdown', 'focusin'] as const) {
     listeners.add(host, type, () => { offered = undefined })

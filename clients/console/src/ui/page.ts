@@ -5,7 +5,8 @@ export type Badge = ComputedRef<{ count: number | string; urgent: boolean }>
 
 /** The buttons of the rail, with their icons. There are at most seven. */
 export const sections = {
-  command: 'map', contact: 'mail', pictures: 'camera', warn: 'horn', respond: 'report', shift: 'shift', system: 'server',
+  command: 'map', contact: 'mail', pictures: 'camera', warn: 'horn',
+  respond: 'report', shift: 'shift', system: 'server',
 } as const
 export type Section = keyof typeof sections
 

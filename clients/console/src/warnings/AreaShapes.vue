@@ -14,9 +14,9 @@ const points = (g: Place[]) => g.map(at).map((p) => `${p.cx},${p.cy}`).join(' ')
     <polygon v-for="(g, i) in shapes.polygons" :key="`g${i}`" class="area" :points="points(g)" />
     <g v-for="(c, i) in shapes.circles" :key="`c${i}`">
       <circle class="area" v-bind="at(c.centre)" :r="Math.max(4, c.metres / metresPerPixel(frame))" />
-      <text
-        v-if="corners && c.metres" :x="at(c.centre).cx" :y="at(c.centre).cy - c.metres / metresPerPixel(frame) - 5"
-      >{{ distance(c.metres) }}</text>
+      <text v-if="corners && c.metres" :x="at(c.centre).cx" :y="at(c.centre).cy - c.metres / metresPerPixel(frame) - 5">
+        {{ distance(c.metres) }}
+      </text>
     </g>
     <template v-if="corners"><circle v-for="(p, i) in shapes.polygons.flat()" :key="i" v-bind="at(p)" r="4" /></template>
   </svg>

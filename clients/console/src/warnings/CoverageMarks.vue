@@ -14,7 +14,8 @@ const props = defineProps<{ frame: Frame; notice: Notice }>()
 const { located } = useCoverage(() => props.notice.id)
 onMounted(useWarnings().readPlaces)
 const APART_PX = 110
-const marks = computed(() => clusters(located.value.map((p, i) => ({ at: spot(props.frame, p.at), weight: -i, of: p })), APART_PX)
+const weighted = () => located.value.map((p, i) => ({ at: spot(props.frame, p.at), weight: -i, of: p }))
+const marks = computed(() => clusters(weighted(), APART_PX)
   .map(({ at, of }) => ({ at, p: of[0] })))
 </script>
 
@@ -22,7 +23,9 @@ const marks = computed(() => clusters(located.value.map((p, i) => ({ at: spot(pr
   <span
     v-for="{ at, p } in marks" :key="p.division" class="chip" :class="condition(p)" data-testid="coverage-mark"
     :style="{ left: `${at.x}px`, top: `${at.y}px` }"
-  ><Icon name="horn" />{{ marked(notice, $t('map.coverage', { name: p.name, n: percent(p) })) }}</span>
+  >
+    <Icon name="horn" />{{ marked(notice, $t('map.coverage', { name: p.name, n: percent(p) })) }}
+  </span>
 </template>
 
 <style scoped>

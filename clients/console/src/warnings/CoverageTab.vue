@@ -19,7 +19,8 @@ const [warnings, map] = [useWarnings(), useMap()]
 map.follow()
 /** The divisions that were opened, the largest first. */
 const openedDivisions = ref<string[]>([])
-const { level, places, located, failed, isAtLevel } = useCoverage(() => props.notice.id, () => openedDivisions.value.at(-1))
+const { level, places, located, failed, isAtLevel } =
+  useCoverage(() => props.notice.id, () => openedDivisions.value.at(-1))
 const canDrillDown = (code: string) => isAtLevel(code) && level.value < levels.length - 1
 const unlocatedCount = computed(() => places.value.filter((p) => isAtLevel(p.division)).length - located.value.length)
 const shapes = computed(() => areaOf(props.notice))

@@ -49,7 +49,8 @@ async function checkWarnings(page: Page, mock: Mock, scheme: string): Promise<vo
     ['form', 'warning-update'], ['draw', 'area-draw'],
   ]) {
     for (const click of clicks) {
-      await (click.startsWith('nav-') ? visit(page, click.slice('nav-'.length)) : page.getByTestId(click).first().click())
+      if (click.startsWith('nav-')) await visit(page, click.slice('nav-'.length))
+      else await page.getByTestId(click).first().click()
     }
     await check(page, `${scheme}-warning-${name}`)
     await page.keyboard.press('Escape')

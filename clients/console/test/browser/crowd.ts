@@ -18,10 +18,13 @@ const SOURCES = 50
  * the rate.
  */
 async function crowd({ site }: Night): Promise<() => Promise<number>> {
-  const token = async (user: string) => (await caller(site, '', 99)<{ token: string }>('POST', '/login', { user, password: FRESH })).token
+  const token = async (user: string) =>
+    (await caller(site, '', 99)<{ token: string }>('POST', '/login', { user, password: FRESH })).token
   const [admin, dispatcher] = [caller(site, await token('sysadmin'), 99), await token('zhiban')]
   const rows = Array.from({ length: PEOPLE }, (_, i) => `${FIRST_UNIT + i},队员${i},person,第${i % 20}镇/第${i % 200}村`)
-  for (let i = 0; i < PEOPLE; i += 1000) await admin('POST', '/import', ['number,name,kind,org', ...rows.slice(i, i + 1000)].join('\n'))
+  for (let i = 0; i < PEOPLE; i += 1000) {
+    await admin('POST', '/import', ['number,name,kind,org', ...rows.slice(i, i + 1000)].join('\n'))
+  }
   const sources = Array.from({ length: SOURCES }, (_, i) => caller(site, dispatcher, 100 + i))
   let moves = 0
   const moveSome = () => Promise.all(sources.map((call) => {
@@ -33,7 +36,12 @@ async function crowd({ site }: Night): Promise<() => Promise<number>> {
   const began = Date.now()
   let running = true
   const moving = (async () => {
-    while (running) await Promise.all([moveSome(), pause(Math.max(0, began + (1000 * (moves - PEOPLE)) / MOVES_A_SECOND - Date.now()))])
+    while (running) {
+      await Promise.all([
+        moveSome(),
+        pause(Math.max(0, began + (1000 * (moves - PEOPLE)) / MOVES_A_SECOND - Date.now())),
+      ])
+    }
   })()
   return async () => { running = false; await moving; return (1000 * (moves - PEOPLE)) / (Date.now() - began) }
 }
@@ -85,6 +93,7 @@ await Night.run(program, async (night) => {
   await visit(page, 'dispatch')
   await page.locator('[data-drawn-by=maplibre]').waitFor()
   console.log(`key to signal, with MapLibre:      ${await timeKey(page)}`)
-  console.log(`${Math.round(await stop())} moves a second; errors and requests to other hosts: ${night.faults.join() || 'none'}`)
+  const moveRate = Math.round(await stop())
+  console.log(`${moveRate} moves a second; errors and requests to other hosts: ${night.faults.join() || 'none'}`)
 })
 process.exit(0)

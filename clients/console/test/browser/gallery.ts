@@ -33,9 +33,11 @@ async function readmePicture({ desk, phone, browser }: Night): Promise<void> {
   await desk.waitForTimeout(SETTLE_MS)
   const image = async (page: Page, style: string) =>
     `<img src="data:image/png;base64,${(await page.screenshot()).toString('base64')}" style="${style}">`
-  const images = await image(desk, 'border-radius: 10px') + await image(phone.page, 'border: 12px solid #111; border-radius: 32px')
+  const images = await image(desk, 'border-radius: 10px')
+    + await image(phone.page, 'border: 12px solid #111; border-radius: 32px')
   const sheet = await browser.newPage({ viewport: { width: 2000, height: 912 } })
-  await sheet.setContent(`<body style="display: flex; gap: 32px; align-items: center; margin: 24px; background: #dde4ee">${images}`)
+  const bodyStyle = 'display: flex; gap: 32px; align-items: center; margin: 24px; background: #dde4ee'
+  await sheet.setContent(`<body style="${bodyStyle}">${images}`)
   await sheet.screenshot({ path: `${folder}/picture.jpg`, quality: 85 })
   await sheet.close()
 }

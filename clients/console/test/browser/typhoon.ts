@@ -12,6 +12,7 @@ await Night.run(program, async (night) => {
   await tools(c, night)
   await clicks(c, night)
   await mapLibre(c, night)
-  await c.check('no script fails, and no request leaves for another host', () => expect(!night.faults.length, night.faults))
+  await c.check('no script fails, and no request leaves for another host', () =>
+    expect(!night.faults.length, night.faults))
 })
 process.exit(c.report())

@@ -15,7 +15,8 @@ const canvas = ref<HTMLCanvasElement>()
 const painted = shallowRef(props.frame)
 const placement = computed(() => {
   const { x, y } = spot(props.frame, place(painted.value, { x: 0, y: 0 }))
-  const transform = `translate(${x.toFixed(1)}px, ${y.toFixed(1)}px) scale(${2 ** (props.frame.zoom - painted.value.zoom)})`
+  const magnification = 2 ** (props.frame.zoom - painted.value.zoom)
+  const transform = `translate(${x.toFixed(1)}px, ${y.toFixed(1)}px) scale(${magnification})`
   return { width: `${painted.value.width}px`, height: `${painted.value.height}px`, transform }
 })
 

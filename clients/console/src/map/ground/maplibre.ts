@@ -12,7 +12,8 @@ function probe(): 'none' | 'software' | 'card' {
   const recentBrowser = 'toSorted' in Array.prototype
   const gl = recentBrowser && document.createElement('canvas').getContext('webgl2')
   if (!gl) return 'none'
-  const name = String(gl.getParameter(gl.getExtension('WEBGL_debug_renderer_info')?.UNMASKED_RENDERER_WEBGL ?? gl.RENDERER))
+  const rendererKey = gl.getExtension('WEBGL_debug_renderer_info')?.UNMASKED_RENDERER_WEBGL ?? gl.RENDERER
+  const name = String(gl.getParameter(rendererKey))
   gl.getExtension('WEBGL_lose_context')?.loseContext()
   return /swiftshader|llvmpipe|softpipe|software|basic render/i.test(name) ? 'software' : 'card'
 }

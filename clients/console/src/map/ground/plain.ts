@@ -30,7 +30,8 @@ function paintParts(pen: Pen, f: Frame, tile: Tile, parts: Part[], look: Look): 
   const [left, top, width] = squareOf(f, tile)
   const scale = width / EXTENT
   pen.transform(scale, 0, 0, scale, left, top)
-  return parts.filter(({ rule }) => f.zoom >= rule.fromZoom && f.zoom < rule.toZoom).flatMap(({ rule, path, names }) => {
+  const visibleParts = parts.filter(({ rule }) => f.zoom >= rule.fromZoom && f.zoom < rule.toZoom)
+  return visibleParts.flatMap(({ rule, path, names }) => {
     pen.fillStyle = pen.strokeStyle = look.inks[rule.ink]
     pen.lineWidth = widthAt(rule, f.zoom) / scale
     if (rule.draw === 'fill') pen.fill(path)

@@ -30,7 +30,9 @@ export const NAME_KEYS = ['name:zh-Hans', 'name:zh', 'name', 'name:nonlatin', 'n
 
 const rule = (draw: Rule['draw'], ink: Ink, size: number, fromZoom: number, layers: string, classes?: string): Rule =>
   ({ draw, ink, size, fromZoom, toZoom: 24, layers: layers.split(' '), classes: classes?.split(' ') })
-const [LAND, ROADS, PLACES] = ['landcover landuse land natural', 'transportation roads streets', 'place places place_labels']
+const LAND = 'landcover landuse land natural'
+const ROADS = 'transportation roads streets'
+const PLACES = 'place places place_labels'
 
 /** Later rules lie on top, and their names win where room is short. */
 const known: Rule[] = [
@@ -59,7 +61,8 @@ const known: Rule[] = [
 export const OVERVIEW_ZOOM = 11
 /** From this zoom on, a street map hides the coarser maps below it. */
 export const coverZoom = (map: BaseMap): number => Math.max(8, map.min_zoom)
-export const covers = (map: BaseMap): boolean => map.format === 'vector' && map.role === 'street' && map.source !== 'builtin'
+export const covers = (map: BaseMap): boolean =>
+  map.format === 'vector' && map.role === 'street' && map.source !== 'builtin'
 
 /** The rules for a map's layers. A map in an unknown schema, such as an office's own, gets lines and names. */
 export function rulesFor({ layers = [], source }: BaseMap): Rule[] {

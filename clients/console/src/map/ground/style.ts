@@ -10,12 +10,14 @@ export const SCHEME = 'tile'
 
 const firstOf = (keys: string[]): ExpressionSpecification =>
   ['coalesce', ...keys.map((key): ExpressionSpecification => ['get', key]), '']
-const isOneOf = (value: ExpressionSpecification, list: string[]): ExpressionSpecification => ['in', value, ['literal', list]]
+const isOneOf = (value: ExpressionSpecification, list: string[]): ExpressionSpecification =>
+  ['in', value, ['literal', list]]
 
 function layersOf(source: string, layer: string, r: Rule, index: number, look: Look): LayerSpecification[] {
   const colour = look.inks[r.ink]
   const taking = (...types: string[]) => ({
-    id: `${source} ${layer} ${index} ${types[0]}`, source, 'source-layer': layer, minzoom: r.fromZoom, maxzoom: r.toZoom,
+    id: `${source} ${layer} ${index} ${types[0]}`, source, 'source-layer': layer,
+    minzoom: r.fromZoom, maxzoom: r.toZoom,
     filter: [
       'all', isOneOf(['geometry-type'], types.flatMap((type) => [type, `Multi${type}`])),
       r.classes ? isOneOf(firstOf(CLASS_KEYS), r.classes) : true,
@@ -23,7 +25,8 @@ function layersOf(source: string, layer: string, r: Rule, index: number, look: L
   })
   if (r.draw === 'fill') return [{ ...taking('Polygon'), type: 'fill', paint: { 'fill-color': colour } }]
   if (r.draw === 'line') {
-    const width: ExpressionSpecification = ['interpolate', ['exponential', GROWTH], ['zoom'], 0, widthAt(r, 0), 20, widthAt(r, 20)]
+    const width: ExpressionSpecification =
+      ['interpolate', ['exponential', GROWTH], ['zoom'], 0, widthAt(r, 0), 20, widthAt(r, 20)]
     return [{
       ...(outlines(r) ? taking('LineString', 'Polygon') : taking('LineString')), type: 'line',
       layout: { 'line-join': 'round', 'line-cap': 'round' }, paint: { 'line-color': colour, 'line-width': width },
@@ -61,7 +64,9 @@ export function styleOf(maps: BaseMap[], look: Look): StyleSpecification {
       layers.push({ id, source: id, type: 'fill', minzoom: coverZoom(map), paint: { 'fill-color': look.inks.land } })
     }
     if (map.format === 'raster') layers.push({ id: map.id, source: map.id, type: 'raster' })
-    else layers.push(...rulesFor(map).flatMap((r, i) => r.layers.flatMap((layer) => layersOf(map.id, layer, r, i, look))))
+    else {
+      layers.push(...rulesFor(map).flatMap((r, i) => r.layers.flatMap((layer) => layersOf(map.id, layer, r, i, look))))
+    }
   }
   const namesLast = layers.sort((a, b) => Number(a.type === 'symbol') - Number(b.type === 'symbol'))
   return { version: 8, sources, layers: namesLast, transition: { duration: 0 } }

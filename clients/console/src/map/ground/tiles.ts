@@ -20,7 +20,9 @@ const parentOf = ({ z, x, y }: Tile): Tile => ({ z: z - 1, x: x >> 1, y: y >> 1 
 
 /** The tiles of a map that cover a frame. */
 export function covering(map: BaseMap, f: Frame): Tile[] {
-  const level = map.format === 'vector' ? Math.floor(f.zoom) : Math.round(Math.log2(worldPixels(f.zoom) / map.tile_size))
+  const level = map.format === 'vector'
+    ? Math.floor(f.zoom)
+    : Math.round(Math.log2(worldPixels(f.zoom) / map.tile_size))
   if (level < map.min_zoom) return []
   const z = Math.min(level, map.max_zoom)
   const [view, [west, south, east, north]] = [edgesOf(f), map.bounds]
@@ -79,5 +81,8 @@ export function tileCache(work: JobRunner, fetch = fetchTile) {
     }
     return []
   }
-  return { answers, cells: (map: BaseMap, f: Frame): Cell[] => covering(map, f).flatMap((square) => cellOf(map, square)) }
+  return {
+    answers,
+    cells: (map: BaseMap, f: Frame): Cell[] => covering(map, f).flatMap((square) => cellOf(map, square)),
+  }
 }

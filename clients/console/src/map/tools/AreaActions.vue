@@ -99,7 +99,9 @@ const evacuate = () => run(async () => {
     <button
       v-for="p in inside.slice(0, MAX_NAMES)" :key="p.unit" class="link" :class="{ good: people.online.has(p.unit) }"
       @click="card.open(p.unit)"
-    >{{ p.name }}</button>
+    >
+      {{ p.name }}
+    </button>
     <template v-if="units.length > MAX_NAMES">…</template>
   </div>
   <small v-if="unplaced" class="warn">{{ $t('map.area.unplaced', { n: unplaced }) }}</small>
@@ -116,12 +118,12 @@ const evacuate = () => run(async () => {
     <button class="primary" :disabled="busy || !units.length" data-testid="area-talk" @click="talk">
       <Icon name="mic" />{{ $t('card.talk') }}
     </button>
-    <button
-      :disabled="!units.length" data-testid="area-call" @click="call"
-    ><Icon name="phone" />{{ $t('map.area.call') }}</button>
-    <button
-      :disabled="busy || !units.length" data-testid="area-write" @click="write"
-    ><Icon name="mail" />{{ $t('card.write') }}</button>
+    <button :disabled="!units.length" data-testid="area-call" @click="call">
+      <Icon name="phone" />{{ $t('map.area.call') }}
+    </button>
+    <button :disabled="busy || !units.length" data-testid="area-write" @click="write">
+      <Icon name="mail" />{{ $t('card.write') }}
+    </button>
     <button data-testid="area-warn" @click="warn"><Icon name="horn" />{{ $t('nav.warnings') }}</button>
     <button class="danger" :disabled="!units.length" data-testid="area-evacuate" @click="orderText = $t('order.text')">
       <Icon name="exit" />{{ $t('folders.order') }}

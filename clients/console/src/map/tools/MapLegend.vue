@@ -23,8 +23,10 @@ const parts: Record<string, Entry[]> = {
     { id: 'old', ...person, age: 'old' }, { id: 'past', ...person, age: 'past' },
   ],
   things: [
-    { id: 'incident', icon: 'warn', colour: 'orange', square: true }, { id: 'warning', icon: 'horn', colour: 'red', square: true },
-    { id: 'camera', icon: 'camera', colour: 'violet', square: true }, { id: 'site', icon: 'site', colour: 'blue', square: true },
+    { id: 'incident', icon: 'warn', colour: 'orange', square: true },
+    { id: 'warning', icon: 'horn', colour: 'red', square: true },
+    { id: 'camera', icon: 'camera', colour: 'violet', square: true },
+    { id: 'site', icon: 'site', colour: 'blue', square: true },
     { id: 'annotation', icon: 'tent', colour: 'green', square: true },
   ],
 }
@@ -46,7 +48,9 @@ const dialog = ref<'layers' | 'keep'>()
         v-for="imagery in [false, true]" :key="String(imagery)" class="small grow"
         :class="{ on: map.choice.imagery === imagery }"
         :aria-pressed="map.choice.imagery === imagery" @click="map.choice.imagery = imagery"
-      >{{ $t(imagery ? 'map.imagery' : 'map.streets') }}</button>
+      >
+        {{ $t(imagery ? 'map.imagery' : 'map.streets') }}
+      </button>
     </span>
     <template v-for="(entries, part) in parts" :key="part">
       <h3 class="whole">{{ $t(`map.part.${part}`) }}</h3>

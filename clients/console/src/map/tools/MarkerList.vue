@@ -28,21 +28,21 @@ function open(m: Marker): void {
 <template>
   <div class="row">
     <PlaceWords class="grow dim" :at="markers[0].at" />
-    <button
-      v-if="session.has('patch')" class="small" @click="tools.findNearest(markers[0].at)"
-    >{{ $t('map.nearest.find') }}</button>
+    <button v-if="session.has('patch')" class="small" @click="tools.findNearest(markers[0].at)">
+      {{ $t('map.nearest.find') }}
+    </button>
   </div>
-  <div
-    v-if="markers.length === 1 && markers[0].kind === 'camera'" class="film"
-  ><Picture :source="keyOf(markers[0])" /></div>
+  <div v-if="markers.length === 1 && markers[0].kind === 'camera'" class="film">
+    <Picture :source="keyOf(markers[0])" />
+  </div>
   <div class="scroll">
     <LongList v-slot="{ row: m }" :rows="markers" :by="(m) => m.id" :height="32">
       <div class="row">
         <MarkerSign :icon="m.icon" :colour="m.colour" :square="m.kind !== 'person'" :hollow="m.hollow" :age="m.age" />
         <b class="grow ellipsis">{{ m.name }}</b>
-        <button
-          v-if="pinOf(m) && annotations.writes" class="plain small" @click="tools.edit(pinOf(m)!)"
-        >{{ $t('ui.edit') }}</button>
+        <button v-if="pinOf(m) && annotations.writes" class="plain small" @click="tools.edit(pinOf(m)!)">
+          {{ $t('ui.edit') }}
+        </button>
         <button class="small" @click="open(m)">{{ $t('ui.show') }}</button>
       </div>
     </LongList>

@@ -60,26 +60,30 @@ const join = () => run(async () => {
 </script>
 
 <template>
-  <small
-    class="dim"
-  ><b>{{ record.nameOf(needy) }}</b> <PlaceWords :at="at" /> · {{ $t('map.nearest.straight') }}</small>
+  <small class="dim">
+    <b>{{ record.nameOf(needy) }}</b> <PlaceWords :at="at" /> · {{ $t('map.nearest.straight') }}
+  </small>
   <p v-if="!teams.length" class="warn">{{ $t('map.nearest.none') }}</p>
   <ul class="scroll">
     <li v-for="(team, i) in teams" :key="i" data-testid="nearest-team">
-      <label
-        class="inline grow"
-      ><input v-model="ticked" type="checkbox" :value="i" /><b class="ellipsis">{{ team.name }}</b></label>
+      <label class="inline grow">
+        <input v-model="ticked" type="checkbox" :value="i" />
+        <b class="ellipsis">{{ team.name }}</b>
+      </label>
       <button class="link" @click="card.open(team.people[0].unit)">
-        {{ team.people.length > 1 ? $t('map.nearest.and', { name: team.people[0].name, n: team.people.length }) : team.people[0].name }}
+        {{
+          team.people.length > 1
+            ? $t('map.nearest.and', { name: team.people[0].name, n: team.people.length })
+            : team.people[0].name
+        }}
       </button>
       <small :class="isFree(team) ? 'dim' : 'warn'">{{ stateOf(team) }}</small>
       <span>{{ wayInWords(at, team.people[0].at) }}</span>
     </li>
   </ul>
   <button class="primary" :disabled="busy || !ticked.length" data-testid="nearest-join" @click="join">
-    <Icon
-      name="mic"
-    /> {{ $t(needy ? 'map.nearest.join_with' : 'map.nearest.join', { n: ticked.length, name: record.nameOf(needy) }) }}
+    <Icon name="mic" />
+    {{ $t(needy ? 'map.nearest.join_with' : 'map.nearest.join', { n: ticked.length, name: record.nameOf(needy) }) }}
   </button>
 </template>
 

@@ -26,6 +26,7 @@ const origin = computed(() => map.chosen && map.from && spot(props.frame, map.fr
   </svg>
 </template>
 
-<style
-  scoped
->.sketch { fill: none; stroke: var(--accent); stroke-width: 2.5; } polyline { stroke-dasharray: 6 4; }</style>
+<style scoped>
+.sketch { fill: none; stroke: var(--accent); stroke-width: 2.5; }
+polyline { stroke-dasharray: 6 4; }
+</style>

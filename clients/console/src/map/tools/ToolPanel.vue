@@ -26,17 +26,23 @@ const area = computed(() => areaOf(tools.points))
         <button
           v-for="tool in variants" :key="tool" class="small" :class="{ on: tool === tools.tool }"
           :aria-pressed="tool === tools.tool" :data-testid="`shape-${tool}`" @click="tools.begin(tool)"
-        >{{ $t(`map.shape.${tool}`) }}</button>
+        >
+          {{ $t(`map.shape.${tool}`) }}
+        </button>
       </span>
       <span class="grow"></span>
-      <button
-        class="plain small" :aria-label="$t('ui.close')" data-testid="tool-close" @click="tools.close"
-      ><Icon name="close" /></button>
+      <button class="plain small" :aria-label="$t('ui.close')" data-testid="tool-close" @click="tools.close">
+        <Icon name="close" />
+      </button>
     </header>
     <p v-if="tools.tool === 'measure' && tools.enough" data-testid="measured">
-      <b>{{ tools.points.length > 2 ? spokenDistance(lengthOf(tools.points)) : wayInWords(tools.points[0], tools.points[1]) }}</b>
+      <b v-if="tools.points.length > 2">{{ spokenDistance(lengthOf(tools.points)) }}</b>
+      <b v-else>{{ wayInWords(tools.points[0], tools.points[1]) }}</b>
       <template v-if="tools.points.length > 2">
-        · {{ $t('map.enclosed', { km2: (area / SQUARE_METRES_PER.km2).toFixed(2), mu: Math.round(area / SQUARE_METRES_PER.mu) }) }}
+        · {{ $t('map.enclosed', {
+          km2: (area / SQUARE_METRES_PER.km2).toFixed(2),
+          mu: Math.round(area / SQUARE_METRES_PER.mu),
+        }) }}
       </template>
     </p>
     <div v-if="tools.drawing" class="row">

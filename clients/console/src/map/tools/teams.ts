@@ -15,14 +15,18 @@ const TOGETHER_M = 2000
  * organisation is a team.
  */
 export function nearestTeams(people: Candidate[], to: Place, most: number): Team[] {
-  const sorted = people.map((person) => ({ person, metres: way(to, person.at).metres })).sort((a, b) => a.metres - b.metres)
+  const sorted = people
+    .map((person) => ({ person, metres: way(to, person.at).metres }))
+    .sort((a, b) => a.metres - b.metres)
   return [true, false].flatMap((ready) => {
     const teams: Team[] = []
     for (const { person, metres } of sorted.filter((x) => x.person.ready === ready)) {
       const own = person.org && teams.find(({ people: [first] }) =>
         first.org === person.org && way(first.at, person.at).metres <= TOGETHER_M)
       if (own) own.people.push(person)
-      else if (teams.length < most) teams.push({ name: person.org.split('/').at(-1) || person.name, metres, ready, people: [person] })
+      else if (teams.length < most) {
+        teams.push({ name: person.org.split('/').at(-1) || person.name, metres, ready, people: [person] })
+      }
     }
     return teams
   })

@@ -51,7 +51,8 @@ export const en: typeof zh = {
     part: { trades: 'People by kind', states: 'People by state', things: 'Situation', ground: 'Base maps and layers' },
     sign: {
       fire: 'Fire', medical: 'Medical', police: 'Police', repair: 'Repair', rescue: 'Rescue', village: 'Village',
-      other: 'Others', online: 'Online', offline: 'Offline, unknown', old: 'Over 10 min', past: 'Over 1 h', incident: 'Incidents',
+      other: 'Others', online: 'Online', offline: 'Offline, unknown', old: 'Over 10 min', past: 'Over 1 h',
+      incident: 'Incidents',
       warning: 'Warnings', camera: 'Cameras', site: 'Sites, links', annotation: 'Drawings',
     },
     area: {

@@ -71,7 +71,10 @@ export async function clicks(c: Checks, night: Night): Promise<void> {
   }))
   await c.check('ten unconfirmed names are in sight while two calls wait', async () => {
     await night.ringTwice()
-    const seen = () => Promise.all([inSight(id('actions').locator('[data-testid$=-answer]')), inSight(id('order-missing'))])
+    const seen = () => Promise.all([
+      inSight(id('actions').locator('[data-testid$=-answer]')),
+      inSight(id('order-missing')),
+    ])
     await until(() => seen().then(([calls, names]) => calls === 2 && names >= 10), seen, 20000)
   })
 }

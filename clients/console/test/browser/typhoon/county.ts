@@ -26,7 +26,10 @@ export const newID = (): string => randomBytes(16).toString('hex')
 export function caller(site: Site, token: string, host: number): Call {
   const agent = new Agent({ keepAlive: true, rejectUnauthorized: false, localAddress: `127.0.1.${host}` })
   return <T>(method: string, path: string, data?: unknown) => new Promise<T>((resolve, reject) => {
-    const headers = { 'Content-Type': typeof data === 'string' ? 'text/csv' : 'application/json', Authorization: `Bearer ${token}` }
+    const headers = {
+      'Content-Type': typeof data === 'string' ? 'text/csv' : 'application/json',
+      Authorization: `Bearer ${token}`,
+    }
     request(`${site.node.url}/api/v1${path}`, { method, agent, headers }, (answer) => {
       text(answer).then((body) => {
         if (answer.statusCode! >= 300) throw new Error(`${method} ${path}: ${body}`)
@@ -47,9 +50,12 @@ export interface Member { unit: number; call: Call }
 /** Enrols a phone without a page, which stays online until the server ends. */
 async function bringOnline(site: Site, name: string, host: number): Promise<Member> {
   const stranger = caller(site, '', host)
-  const { id, secret, unit } = await stranger<PhoneReply>('POST', '/phones', { code: site.teamLink.split('#')[1], name })
+  const inviteCode = site.teamLink.split('#')[1]
+  const { id, secret, unit } = await stranger<PhoneReply>('POST', '/phones', { code: inviteCode, name })
   const { token } = await stranger<{ token: string }>('POST', '/phones/session', { id, secret })
-  const socket = new WebSocket(`${site.node.url}/api/v1/ws`, { rejectUnauthorized: false, headers: { Authorization: `Bearer ${token}` } })
+  const socket = new WebSocket(`${site.node.url}/api/v1/ws`, {
+    rejectUnauthorized: false, headers: { Authorization: `Bearer ${token}` },
+  })
   await once(socket, 'open')
   socket.on('error', () => undefined).send(JSON.stringify({ t: 'hello', after: -1 }))
   socket.on('message', (m: Buffer) => { if (m.includes('"ping"')) socket.send(JSON.stringify({ t: 'pong' })) })
@@ -60,13 +66,15 @@ async function addVillages(site: Site): Promise<void> {
   const features = villages.map(({ name, lat, lon }) =>
     ({ type: 'Feature', properties: { name }, geometry: { type: 'Point', coordinates: [lon, lat] } }))
   const file = Buffer.from(JSON.stringify({ type: 'FeatureCollection', features }))
-  await site.admin('POST', '/layers', { name: '村庄', hash: (await site.admin<{ hash: string }>('POST', '/layers/file', file)).hash })
+  const uploaded = await site.admin<{ hash: string }>('POST', '/layers/file', file)
+  await site.admin('POST', '/layers', { name: '村庄', hash: uploaded.hash })
   await Promise.all(villages.map(async ({ name, lat, lon }, v) => {
     const group = 10021 + v
     await site.admin('PUT', `/groups/${group}`, { name: `${name}防汛`, kind: 'talk', dispatchers_assign: true })
     for (let i = 0; i < VILLAGERS - 2 * v; i++) {
       const unit = 12000 + 100 * v + i
-      await site.admin('PUT', `/units/${unit}`, { name: `网格员${v + 1}${String(i + 1).padStart(2, '0')}`, kind: 'person' })
+      const unitName = `网格员${v + 1}${String(i + 1).padStart(2, '0')}`
+      await site.admin('PUT', `/units/${unit}`, { name: unitName, kind: 'person' })
       await describe(site, unit, `${v % 2 ? '滨海镇' : '溪口镇'}/${name}`,
         { lat: lat + Math.sin(i) * i / 4000, lon: lon + Math.cos(i) * i / 4000 })
       await site.admin('PUT', `/groups/${group}/members/${unit}`, { group, unit, talk: true })

@@ -36,8 +36,12 @@ export class Night {
       permissions: ['microphone', 'notifications'], ...options,
     })
     context.on('weberror', (e) => this.faults.push(String(e.error().stack)))
-    context.on('console', (m) => { if (m.type() === 'error' && !m.text().startsWith('Failed to load')) this.faults.push(m.text()) })
-    context.on('request', (r) => { if (!r.url().includes(this.site.node.url) && !r.url().startsWith('data:')) this.faults.push(r.url()) })
+    context.on('console', (m) => {
+      if (m.type() === 'error' && !m.text().startsWith('Failed to load')) this.faults.push(m.text())
+    })
+    context.on('request', (r) => {
+      if (!r.url().includes(this.site.node.url) && !r.url().startsWith('data:')) this.faults.push(r.url())
+    })
     const page = await context.newPage()
     await page.goto(this.site.node.url + path)
     return page
@@ -50,7 +54,8 @@ export class Night {
     return page
   }
   async beginShift(): Promise<void> {
-    this.phone = await enrol(this.browser, this.site.teamLink, '巡查员1', { latitude: TRAPPED_AT.lat, longitude: TRAPPED_AT.lon })
+    const coordinates = { latitude: TRAPPED_AT.lat, longitude: TRAPPED_AT.lon }
+    this.phone = await enrol(this.browser, this.site.teamLink, '巡查员1', coordinates)
     await describe(this.site, (await this.phone.enrolment()).unit, `溪口镇/${villages[0].name}`, TRAPPED_AT)
     this.desk = await this.logIn(await this.open())
     await this.desk.locator('[data-testid=media-state][data-connected=true]').waitFor({ state: 'attached' })
@@ -80,7 +85,9 @@ export class Night {
     await this.teams[0][0].call('POST', '/messages', { to: [RESCUE], text: '已到上溪村村口，溪水漫过便桥，正在架设绳索。' })
   }
   async openScreen(options: BrowserContextOptions = {}): Promise<Page> {
-    const link = await this.site.security<{ secret: string }>('POST', '/situation/links', { name: '指挥大厅', places: true, pictures: true })
+    const link = await this.site.security<{ secret: string }>('POST', '/situation/links', {
+      name: '指挥大厅', places: true, pictures: true,
+    })
     return this.open(`/situation.html#${link.secret}`, { viewport: { width: 1920, height: 1080 }, ...options })
   }
 }

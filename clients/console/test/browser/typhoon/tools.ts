@@ -58,7 +58,8 @@ export async function mapLibre(c: Checks, { desk }: Night): Promise<void> {
     await desk.getByTestId('renderer').selectOption('maplibre')
     await desk.keyboard.press('Escape')
     await desk.locator('[data-drawn-by=maplibre] .maplibregl-canvas')
-      .evaluate((canvas: HTMLCanvasElement) => canvas.getContext('webgl2')!.getExtension('WEBGL_lose_context')!.loseContext())
+      .evaluate((canvas: HTMLCanvasElement) =>
+        canvas.getContext('webgl2')!.getExtension('WEBGL_lose_context')!.loseContext())
     await desk.locator('[data-drawn-by=plain]').waitFor()
   })
 }
