@@ -51,7 +51,7 @@ func (v *View) ConfirmedByCallLists(order RollCall) (map[fusion.Number]bool, err
 }
 
 // NewsForCallList returns the confirmations of an order that its running call list lacks. Somebody who has
-// confirmed only the signal is still to be called, and told the text.
+// confirmed only the signal is still to be called, and so is a deputy who is asked to stand in.
 func (v *View) NewsForCallList(order RollCall) ([]Finding, error) {
 	lists, _, err := v.OrderCallLists(order.ID)
 	if err != nil || len(lists) == 0 || lists[len(lists)-1].Ended != 0 {
@@ -64,7 +64,7 @@ func (v *View) NewsForCallList(order RollCall) ([]Finding, error) {
 		if e.State != RollAnswered || e.Net != "" {
 			continue
 		}
-		if r, listed, _ := v.Recipient(list, site.Number, e.Unit); !listed || r.Confirmed.At != 0 {
+		if r, listed, _ := v.Recipient(list, site.Number, e.Unit); !listed || r.Confirmed.At != 0 || r.StandIn.Open {
 			continue
 		}
 		if user, spoken := strings.CutPrefix(e.How, RollByWord); spoken {

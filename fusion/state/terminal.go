@@ -112,6 +112,10 @@ func (c *change) mailTerminals(m Message) {
 		if unit == m.From {
 			continue
 		}
+		if m.Sign && c.clusterReached(DeliverySince) { // an order may name dozens of other people
+			isOther := func(n fusion.Number) bool { return n != unit && kindOf(c, n) == "unit" }
+			x.To = slices.DeleteFunc(slices.Clone(m.To), isOther)
+		}
 		dest := []fusion.Site{unit.Terminal()}
 		c.tellAnyUnit(m.From, uint8(m.Precedence), dest)
 		o := op.Op{ID: c.opID("mail " + m.ID.String() + " to " + unit.String()), HLC: m.HLC, At: int64(m.At), Type: op.MailSent,

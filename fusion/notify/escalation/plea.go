@@ -46,7 +46,7 @@ func (p *RefusedPleas) Raise(id fusion.ID, m state.Message) {
 	}
 	p.raised.Add(id, nil)
 	alert := state.Alert{ID: id.Derive("refused plea"), Unit: m.From, Device: sender, Exercise: m.Exercise,
-		Text: fusion.Shorten(m.Text, maxPleaOctets) + "（磁盘已满，消息转为告警）"}
+		Text: fusion.Shorten(m.Text, maxPleaOctets) + "（磁盘已满，消息转为求救）"}
 	p.raise(sender, id.String(), func() state.Alert { return alert })
 }
 

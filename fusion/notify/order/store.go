@@ -69,7 +69,7 @@ func (s Store) outsiders(r state.RollCall, groups []fusion.Number) (units []fusi
 		if !e.Absent || e.Net != "" || e.Unit.InBook() || member[e.Unit] {
 			continue
 		}
-		if u, err := state.Find(s.Record, (*state.View).Unit, e.Unit); err == nil && !u.Revoked {
+		if u, known := state.Find(s.Record, (*state.View).Unit, e.Unit); known && !u.Revoked {
 			units = append(units, e.Unit)
 		}
 	}

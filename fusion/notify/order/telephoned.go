@@ -38,7 +38,7 @@ func (s Store) Telephoned(r state.RollCall) map[fusion.Number]bool {
 
 // SpareCalls implements Deps.SpareCalls.
 func (s Store) SpareCalls(ctx context.Context, r state.RollCall) error {
-	news, err := state.Find(s.Record, (*state.View).NewsForCallList, r)
+	news, err := state.Look(s.Record, func(v *state.View) ([]state.Finding, error) { return v.NewsForCallList(r) })
 	for some := range slices.Chunk(news, state.MaxFindings) {
 		if err == nil {
 			err = s.Record.WriteAs(ctx, command.NoticeFind, s.NewID(), r.By, "", state.Findings{Items: some})

@@ -163,7 +163,7 @@ func (x Thing) groupFor(v *state.View, unit fusion.Number) (fusion.Number, error
 		}
 	}
 	switch {
-	case x.Kind == Order: // the person is in a patched group, or only listens
+	case x.Kind == Order && len(x.Groups) > 0: // the person is in a patched group, or only listens
 		return x.Groups[0], err
 	case len(own) > 0:
 		return own[0].Group, err

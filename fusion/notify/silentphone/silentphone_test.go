@@ -275,3 +275,9 @@ func TestAMobileRingsAfterItsTrunkWasDownForTenMinutes(t *testing.T) {
 		t.Errorf("it was given up after %d calls", len(s.placed))
 	}
 }
+
+func TestAnOrderWithoutAGroupCallsAPersonIntoTheirOwn(t *testing.T) {
+	if group, err := (Thing{Kind: Order}).groupFor(state.NewView(newSite(t).mem), 10002); group != 10100 {
+		t.Errorf("group %v, %v", group, err)
+	}
+}

@@ -2,6 +2,7 @@
 import Icon from '../ui/Icon.vue'
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
+import PersonName from '../people/PersonName.vue'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import { ask } from '../ui/ask'
@@ -41,6 +42,8 @@ const connectedHere = computed(() => mine.value && ['answered', 'held'].includes
 const waitsForTrunk = computed(() => calls.waitsOutside(props.call))
 const mayRefuse = computed(() => ringsHere.value && !waitsForTrunk.value)
 const who = computed(() => calls.partyOf(props.call))
+const otherUnit = computed(() =>
+  [props.call.owner, props.call.from, props.call.to].find((n) => n && who.value.startsWith(record.nameOf(n))))
 /** The emergency number that was dialled, if any. */
 const emergency = computed(() => emergencyNumber(props.call.digits ?? '', session.site?.emergency))
 /** A call with `floor` is half-duplex, and uses the talk button instead. */
@@ -73,7 +76,7 @@ async function transferOrAdmit() {
 <template>
   <article class="call" :class="[call.state, { here: ringsHere, waits, emergency }]" :data-testid="`call-${call.id}`" :data-state="call.state">
     <div class="row head">
-      <b class="ellipsis grow"><Icon v-if="waits" name="phone" /> {{ who }}</b>
+      <b class="ellipsis grow"><Icon v-if="waits" name="phone" /> <PersonName :unit="otherUnit" :name="who" /></b>
       <span class="len"><small v-if="ringsHere && !outgoing">{{ $t('calls.incoming') }}</small> {{ span(now - call.since) }}</span>
     </div>
     <div class="row sub">

@@ -2,6 +2,7 @@
 import { computed, ref } from 'vue'
 import CallWhom from '../people/CallWhom.vue'
 import GroupOptions from '../groups/GroupOptions.vue'
+import PersonName from '../people/PersonName.vue'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import { attempt } from '../ui/fault'
@@ -55,7 +56,7 @@ const stop = (r: RollCall) => attempt(() => post(`/roll-calls/${r.id}/stop`, {})
       <p v-if="called.some((e) => e.absent)" class="warn" data-testid="roll-not-called">{{ $t('roll.instead') }}</p>
       <ul class="called">
         <li v-for="e in called" :key="e.unit" :data-state="e.state">
-          <span class="grow">{{ record.nameOf(e.unit) }}</span>
+          <PersonName class="grow" :unit="e.unit" />
           <span v-if="e.absent" class="warn">{{ $t('roll.not_called') }}</span>
           <span v-else :class="{ good: e.state === 'answered', bad: e.state === 'silent', dim: e.state === 'waiting' }">{{ $t(`roll.state.${e.state}`) }}</span>
         </li>

@@ -2,6 +2,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useCalls } from '../calls/store'
+import PersonName from '../people/PersonName.vue'
 import { useStatus } from '../status/store'
 import { ask } from '../ui/ask'
 import { attempt } from '../ui/fault'
@@ -51,7 +52,7 @@ const whyAbsent = computed(() => {
       <Icon v-else-if="person.via === 'phone' || person.via === 'outside'" name="phone" /><Icon v-else name="people" />
     </span>
     <span class="name">
-      <b class="ellipsis">{{ person.name }}</b>
+      <b class="ellipsis"><PersonName :unit="person.unit" :name="person.name" /></b>
       <small v-if="person.chair" class="chip on">{{ $t('conference.chair') }}</small>
       <small v-if="person.there && person.hand.on" class="chip warn" :title="$t('conference.hand')">
         <Icon name="hand" /><span class="word"> {{ $t('conference.hand') }}</span>

@@ -8,6 +8,7 @@ import OrderPanel from '../groups/OrderPanel.vue'
 import { useOpenOrders } from '../groups/unrecorded'
 import RecentBursts from '../journal/RecentBursts.vue'
 import { useRecord } from '../record/store'
+import ChainDialog from '../reports/ChainDialog.vue'
 import { asks } from '../reports/next'
 import { useReports } from '../reports/store'
 import { useLink } from '../session/link'
@@ -37,6 +38,7 @@ const notices = computed(() => warnings.open
   .filter((n) => warnings.inForce.includes(n) || warnings.tallyOf(n.id).to_call || warnings.unreachedOf(n))
   .sort((a, b) => Number(!warnings.tallyOf(a.id).overdue) - Number(!warnings.tallyOf(b.id).overdue)))
 const kindOf = (n: Notice) => (n.kind === 'call_list' ? 'call_lists' : 'notices')
+const report = ref(false)
 const chains = computed(() => reports.active.filter((c) => asks(c, now.value)))
 /** The heading counts each kind, since the last ones may lie below the edge. */
 const counts = computed(() => [
@@ -68,7 +70,7 @@ watch(() => orders.open[0]?.id, () => nextTick(() => reveal('orders')))
       <p v-else-if="!counts.length && !calls.missed.length" class="empty"><Icon name="calm" />{{ $t('tasks.none') }}</p>
       <OrderPanel :to="orderTo" data-tasks="orders" />
       <NoticeTask v-for="n in notices" :key="n.id" :notice="n" :data-tasks="kindOf(n)" />
-      <ReportTask v-for="c in chains" :key="c.incident" :chain="c" data-tasks="reports" />
+      <ReportTask v-for="c in chains" :key="c.incident" :chain="c" data-tasks="reports" @open="report = true" />
       <RecentBursts />
     </div>
     <footer class="row">
@@ -77,13 +79,14 @@ watch(() => orders.open[0]?.id, () => nextTick(() => reveal('orders')))
         {{ $t('calls.missed_n', { n: calls.missed.length }) }}
       </button>
     </footer>
+    <ChainDialog v-if="report" @close="report = false" />
   </aside>
 </template>
 
 <style scoped>
 .actions { display: flex; flex-direction: column; min-height: 0; border-left: 1px solid var(--line); }
 .actions > * { padding: 0 var(--space-2); }
-header { flex: none; display: flex; flex-wrap: wrap; align-items: center; gap: .15rem; min-height: 2.3rem; }
+header { flex: none; display: flex; align-items: center; gap: .15rem; height: 2.3rem; overflow: auto hidden; }
 h2 { font-size: 1rem; white-space: nowrap; }
 header .chip { min-height: 1.6rem; padding: 0 .35rem; font-size: var(--type-tiny); font-weight: 600; }
 .pinned { flex: none; display: flex; flex-direction: column; max-height: 42%; }

@@ -10,6 +10,7 @@ import type { ReportChain } from '../wire/types'
 
 /** An incident whose report is due, or waits to be taken over. */
 const props = defineProps<{ chain: ReportChain }>()
+const emit = defineEmits<{ open: [] }>()
 const reports = useReports()
 const due = computed(() => dueOf(props.chain))
 </script>
@@ -18,7 +19,7 @@ const due = computed(() => dueOf(props.chain))
   <article class="panel" :data-testid="`task-${chain.incident}`">
     <div class="row">
       <Icon name="report" /><b class="grow">{{ markedTitle(chain) }}</b>
-      <button class="small" @click="reports.open(chain.incident)">{{ $t('tasks.handle') }}</button>
+      <button class="small" @click="reports.chosen = chain.incident; emit('open')">{{ $t('tasks.handle') }}</button>
     </div>
     <small class="row">
       <b v-if="chain.waiting" class="bad">{{ $t('reports.waiting', { n: chain.waiting }) }}</b>

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed, onMounted } from 'vue'
 import { useI18n } from 'vue-i18n'
+import PersonName from '../people/PersonName.vue'
 import { useRecord } from '../record/store'
 import { nameWithSite } from '../sites/person'
 import { clock } from '../ui/time'
@@ -31,12 +32,14 @@ onMounted(() => {
 <template>
   <ul>
     <li v-for="e in unconfirmed" :key="`${e.unit}${e.net}${e.name}`" data-testid="entry-missing">
-      <b class="bad">✖ {{ name(e) }}</b> <span v-if="signedLateAt(e)" class="warn">{{ $t('order.later', { at: clock(signedLateAt(e)!) }) }}</span>
+      <b class="bad">✖ <PersonName :unit="e.unit" :name="name(e)" /></b>{{ ' ' }}
+      <span v-if="signedLateAt(e)" class="warn">{{ $t('order.later', { at: clock(signedLateAt(e)!) }) }}</span>
       <span v-else class="bad">{{ $t('order.never') }}</span>
       <small v-if="absence(order, e)" class="dim"> · {{ absence(order, e) }}</small>
     </li>
     <li v-for="e in confirmed(order)" :key="`${e.unit}${e.net}${e.name}`" data-testid="entry-confirmed">
-      <b class="good">✓ {{ name(e) }}</b> {{ clock(e.at ?? 0) }} <small class="dim">{{ howConfirmed(e) }}</small>
+      <b class="good">✓ <PersonName :unit="e.unit" :name="name(e)" /></b>
+      {{ clock(e.at ?? 0) }} <small class="dim">{{ howConfirmed(e) }}</small>
     </li>
   </ul>
 </template>

@@ -74,7 +74,7 @@ async function end() {
       <span class="grow text">
         <b>{{ order.order }}</b>
         <small class="dim" :title="stamp(order.start)">
-          {{ groupNames }} · {{ record.personOf(order.by) }} · {{ span(now - order.start) }}
+          {{ [groupNames, record.personOf(order.by), span(now - order.start)].filter(Boolean).join(' · ') }}
         </small>
       </span>
       <FileButton

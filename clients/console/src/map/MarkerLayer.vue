@@ -48,9 +48,9 @@ const marks = computed(() => {
     .filter(({ at }) => inFrame(props.frame, at, -props.em))
   const names = visible.map(({ at, of }, i) => {
     // A person, their SOS and their camera are at one place, and need one name.
-    const named = visible.slice(0, Math.min(i, MAX_NAMED)).some((top) => top.of.length === 1
-      && Math.hypot(top.at.x - at.x, top.at.y - at.y) < 2 * props.em && of[0].name.startsWith(top.of[0].name))
-    return named && ['person', 'camera'].includes(of[0].kind) ? '' : nameOf(of, visible.length > MAX_NAMED)
+    const repeated = visible.slice(0, Math.min(i, MAX_NAMED)).some((top) => top.of.length === 1
+      && Math.hypot(top.at.x - at.x, top.at.y - at.y) < 2 * props.em && of[0].name.split(' ')[0] === top.of[0].name)
+    return repeated && ['person', 'camera'].includes(of[0].kind) ? '' : nameOf(of, visible.length > MAX_NAMED)
   })
   const widths = visible.map(({ at }, i) => ({ at, w: textWidth(names[i]) * NAME_SIZE * props.em }))
   const boxes = layOutNames(widths, 1.1 * props.em, 1.2 * props.em)

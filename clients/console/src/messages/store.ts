@@ -90,7 +90,10 @@ export const useMessages = defineStore('messages', () => {
   /** The threads of a message: its groups, and for direct messages the other party. */
   function threadsOf(m: Message): Num[] {
     const out = new Set<Num>()
-    for (const to of m.to ?? []) {
+    // Another site's message may also go to numbers that aren't known here.
+    const known = (m.to ?? [])
+      .filter((n) => Math.floor(n / 10000) === session.site?.number || record.nameOf(n) !== String(n))
+    for (const to of known.length ? known : m.to ?? []) {
       const fromOtherToUs = ownNumbers.value.includes(to) && !isMine(m) && !!m.from
       out.add(fromOtherToUs ? m.from : to)
     }

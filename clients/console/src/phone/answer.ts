@@ -22,12 +22,11 @@ export function useAnswer(writing: () => boolean) {
   /** The messages that may be answered, in the order of the hybrid logical clock (hlc). */
   const asking = computed(() => [...feed.messages.values()]
     .filter((m) => personal(m) || (m.from !== account.unit && temporaryGroup(m))).sort((a, b) => a.hlc - b.hlc))
-  /** The newest of them. Others' talk doesn't end a personal one. */
+  /** The newest of them. A personal one goes first, so that its answer stays private. */
   const due = computed(() => {
     const declinedUpTo = feed.messages.get(declined.value)?.hlc ?? -1
     const open = asking.value.filter((m) => m.hlc > declinedUpTo && now.value - m.at < ANSWERED_WITHIN_MS)
-    const asker = open.filter(personal).at(-1)?.from
-    return open.filter((m) => !asker || m.from === asker).at(-1)
+    return open.filter(personal).at(-1) ?? open.at(-1)
   })
   const answered = ref(due.value)
   watch([due, writing], () => { if (!writing()) answered.value = due.value })

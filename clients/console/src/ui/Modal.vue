@@ -63,6 +63,7 @@ footer { justify-content: flex-end; }
 .long > footer { position: sticky; bottom: -1rem; margin-bottom: -1rem; padding: .5rem 0; background: var(--panel); }
 @media print {
   .veil { position: static; display: block; background: none; padding: 0; }
+  .veil:not(:last-child) { display: none; }
   .dialog { position: static; width: auto; max-height: none; border: 0; overflow: visible; }
 }
 </style>

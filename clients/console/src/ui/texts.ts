@@ -25,7 +25,7 @@ export const zh = {
     list_does: '打开本表',
   },
   settings: {
-    title: '本机设置', sound: '声音', mic: '话筒', speaker: '收听设备', alarm: '告警第二输出（扬声器）',
+    title: '本机设置', sound: '声音', mic: '话筒', speaker: '收听设备', alarm: '警报声第二输出（扬声器）',
     system: '跟随系统', no_second: '不用第二输出', late: '所听通话组空闲时，自动播放其他站点迟到的话音',
     duck: '讲话时压低其他组的声音', echo: '消除回声（用扬声器时必须开）', noise: '抑制噪声', gain: '自动调节话筒音量',
     key: '发话键', key_now: '当前按键：', space: '空格键', key_learn: '更换按键或脚踏开关',

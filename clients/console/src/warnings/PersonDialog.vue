@@ -2,6 +2,7 @@
 import { computed, onMounted, onUnmounted, ref, shallowRef } from 'vue'
 import { resultOf as resultOfCall } from '../calls/direction'
 import { useCalls } from '../calls/store'
+import PersonName from '../people/PersonName.vue'
 import { usePeople } from '../people/store'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
@@ -81,6 +82,7 @@ onMounted(async () => {
       <p class="dim">
         <RealMark :mark="notice.exercise" />
         {{ notice.exercise ? $t('warnings.drill') : '' }}{{ notice.title }} · {{ word('why', recipient.why) }}
+        <PersonName v-if="atOwnSite" class="chip" :unit="recipient.unit" name="">{{ $t('card.facts') }}</PersonName>
       </p>
       <p v-if="!atOwnSite" class="warn">{{ whoCalls(recipient, notice.id) }}</p>
       <p v-if="recipient.unreachable" class="bad">{{ word('unreached', recipient.unreachable) }} · {{ word('advice', recipient.unreachable) }}</p>

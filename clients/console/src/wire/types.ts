@@ -2799,11 +2799,7 @@ export interface SituationSite {
 
 /** wire.SituationTotals */
 export interface SituationTotals {
-  moved: number
-  trapped: number
-  injured: number
-  missing: number
-  dead: number
+  figures: Record<string, number>
   incidents: number
   unsigned: number
 }

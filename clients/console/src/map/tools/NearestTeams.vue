@@ -47,8 +47,11 @@ function stateOf(team: Team): string {
   return t(isElsewhere(unit) ? 'map.nearest.elsewhere' : 'presence.offline')
 }
 const isFree = (team: Team) => team.ready && !helped(team)
-const ticked = ref(teams.slice(0, TICKED).flatMap((team, i) => (isFree(team) ? [i] : [])))
-onMounted(() => { map.region = [props.at, ...teams.slice(0, TICKED).map((team) => team.people[0].at)] })
+const ticked = ref(teams.flatMap((team, i) => (isFree(team) ? [i] : [])).slice(0, TICKED))
+onMounted(() => {
+  const shown = teams.filter((_, i) => i < TICKED || ticked.value.includes(i))
+  map.region = [props.at, ...shown.map((team) => team.people[0].at)]
+})
 
 const join = () => run(async () => {
   const helpers = ticked.value.flatMap((i) => teams[i].people.map((p) => p.unit))
