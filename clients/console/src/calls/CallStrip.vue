@@ -38,7 +38,15 @@ async function act(c: CallInfo, verb: 'answer' | 'hang') {
 </template>
 
 <style scoped>
-.calls { max-height: 9rem; overflow: auto; flex: none; }
-.calls > div { display: flex; gap: .6rem; align-items: center; padding: .25rem .8rem; border-left: .5rem solid var(--talk); background: var(--talk-bg); }
-.calls > .rings { border-color: var(--wait); background: var(--wait-bg); font-size: 1.1rem; } small { font-weight: 400; color: var(--dim); }
+.calls {
+  flex: none; display: grid; grid-template-columns: repeat(auto-fill, minmax(min(26rem, 100%), 1fr)); gap: 1px;
+  max-height: 9rem; overflow: auto; background: var(--wait-bg);
+}
+.calls > div {
+  display: flex; gap: .6rem; align-items: center; padding: .2rem .8rem; border-left: .5rem solid var(--talk);
+  background: var(--talk-bg);
+}
+.calls > .rings { border-color: var(--wait); background: var(--wait-bg); }
+button { min-height: 2rem; padding: 0 var(--space-3); }
+small { font-weight: 400; color: var(--dim); }
 </style>

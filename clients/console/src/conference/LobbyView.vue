@@ -3,6 +3,7 @@ import { computed, ref, watch } from 'vue'
 import BurstRow from '../journal/BurstRow.vue'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
+import EmptyPanel from '../ui/EmptyPanel.vue'
 import { attempt } from '../ui/fault'
 import Icon from '../ui/Icon.vue'
 import LongList from '../ui/LongList.vue'
@@ -77,7 +78,7 @@ const countPresent = (id: string) => [...record.attendees.values()].filter((a) =
         <LongList v-slot="{ row: b }" :rows="bursts" :by="(b) => b.id" :step="8"><BurstRow :burst="b" compact :next="undefined" /></LongList>
       </div>
     </section>
-    <section v-else class="panel empty">{{ $t('conference.look') }}</section>
+    <EmptyPanel v-else class="panel" icon="people">{{ $t('conference.look') }}</EmptyPanel>
     <OpenDialog v-if="opening" @close="opening = false" />
   </div>
 </template>

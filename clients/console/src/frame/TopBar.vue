@@ -84,7 +84,7 @@ const allWorks = computed(() => link.up && voice.connected && voice.mic === 'rea
         {{ $t('light.disk', { n: diskFreePercent }) }}
       </span>
     </button>
-    <button class="search" :aria-label="$t('search.hint')" data-testid="search-open" @click="ui.search = true">
+    <button class="search" :title="$t('search.hint')" data-testid="search-open" @click="ui.search = true">
       <Icon name="search" />
       <span class="grow ellipsis">{{ $t('search.hint') }}</span>
       <kbd aria-hidden="true">Ctrl K</kbd>
@@ -124,6 +124,7 @@ nav { display: flex; align-self: stretch; }
 nav button {
   position: relative; padding: 0 var(--space-4); border: 0; border-radius: 0; background: none; color: var(--dim);
 }
+nav .corner { top: 0; right: auto; left: calc(100% - 1.2rem); }
 nav button:hover, nav [aria-current] { color: var(--text); }
 nav [aria-current] { box-shadow: inset 0 -3px var(--accent); }
 .search {

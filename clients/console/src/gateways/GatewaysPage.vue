@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { computed, onUnmounted } from 'vue'
+import EmptyPanel from '../ui/EmptyPanel.vue'
 import { marks } from '../ui/level'
 import VerdictBar from '../ui/VerdictBar.vue'
 import { ordered, verdict } from './condition'
@@ -20,7 +21,7 @@ onUnmounted(gateways.follow())
       :text="gateways.loaded ? $t(`gateways.verdict.${overall.id}`, { n: overall.n, all: overall.all }) : ''"
     />
     <div v-if="list.length" class="scroll grow cards"><GatewayCard v-for="g in list" :key="`${g.node}/${g.name}`" :gateway="g" /></div>
-    <p v-else-if="gateways.loaded" class="empty">{{ $t('gateways.none') }}</p>
+    <EmptyPanel v-else-if="gateways.loaded" icon="server">{{ $t('gateways.none') }}</EmptyPanel>
   </div>
 </template>
 

@@ -1,4 +1,5 @@
 <script setup lang="ts">
+import EmptyPanel from '../ui/EmptyPanel.vue'
 import Icon from '../ui/Icon.vue'
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
@@ -108,7 +109,7 @@ watch(searchText, () => { if (!searchText.value) messages.found = undefined })
         <Composer :to="messages.severalTo" :thread="TO_SEVERAL" aside @sent="messages.severalTo = []; messages.several = false" />
       </template>
       <ThreadView v-else-if="messages.current" :key="messages.current" :number="messages.current" />
-      <p v-else class="empty">{{ $t('messages.choose') }}</p>
+      <EmptyPanel v-else icon="mail">{{ $t('messages.choose') }}</EmptyPanel>
     </section>
   </div>
 </template>

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useSession } from '../session/store'
+import EmptyPanel from '../ui/EmptyPanel.vue'
 import { attempt } from '../ui/fault'
 import { stamp } from '../ui/time'
 import { send } from '../wire/http'
@@ -92,7 +93,7 @@ async function importFile() {
       v-else-if="shown" :key="`p${shown.id}`" :plan="store.plans.get(shown.id)!"
       @edit="editing = { content: $event, plan: store.plans.get(shown.id) }"
     />
-    <p v-else class="panel empty">{{ $t('plans.none') }}</p>
+    <EmptyPanel v-else class="panel" icon="flag">{{ $t('plans.none') }}</EmptyPanel>
     <PlanEditor v-if="editing" :content="editing.content" :plan="editing.plan" @close="editing = undefined" />
     <ExerciseDialog v-if="beginning" @close="beginning = false" />
   </div>

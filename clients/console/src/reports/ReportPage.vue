@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed, onUnmounted, ref, shallowRef, watch } from 'vue'
 import { useDuty } from '../duty/store'
+import EmptyPanel from '../ui/EmptyPanel.vue'
 import type { Incident } from '../wire/types'
 import { attempt } from '../ui/fault'
 import { now, stamp } from '../ui/time'
@@ -62,7 +63,7 @@ onUnmounted(() => { reports.reviewing = undefined })
       </div>
     </aside>
     <ChainPanel v-if="reports.shown" :key="reports.shown.incident.id" :of="reports.shown" />
-    <p v-else class="panel empty">{{ $t(reports.chosen ? 'ui.loading' : 'reports.how') }}</p>
+    <EmptyPanel v-else class="panel" icon="report">{{ $t(reports.chosen ? 'ui.loading' : 'reports.how') }}</EmptyPanel>
     <ReportEditor v-if="writing" @close="writing = false" />
   </div>
 </template>

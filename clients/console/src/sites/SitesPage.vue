@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed, onUnmounted, ref } from 'vue'
 import { useSession } from '../session/store'
+import EmptyPanel from '../ui/EmptyPanel.vue'
 import { marks } from '../ui/level'
 import VerdictBar from '../ui/VerdictBar.vue'
 import { tree, verdict } from './condition'
@@ -41,6 +42,7 @@ onUnmounted(sites.follow())
         </div>
       </div></div>
     <p v-else-if="!sites.loaded && !sites.failed" class="empty">{{ $t('ui.loading') }}</p>
+    <EmptyPanel v-else-if="sites.loaded" class="panel" icon="site">{{ $t('sites.how') }}</EmptyPanel>
   </div>
 </template>
 

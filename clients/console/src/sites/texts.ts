@@ -35,6 +35,7 @@ const lineageZh = {
 export const zh = {
   nav: { sites: '站点' },
   sites: {
+    how: '管理员登记上级或下级站点后，这里显示每条链路的状态和待发内容。',
     title: '站点与链路', live: '话音互通：{n} 个组', own: '本站点', number: '站点号 {n}',
     failed: '站点状态读取失败，正在重试。',
     state: {
@@ -133,6 +134,7 @@ const lineageEn: typeof lineageZh = {
 export const en: typeof zh = {
   nav: { sites: 'Sites' },
   sites: {
+    how: 'Once an administrator has enrolled other sites, this page shows each link and what waits for it.',
     title: 'Sites and bearers', live: 'heard live: {n} groups', own: 'This site', number: 'site {n}',
     failed: 'The state of the sites cannot be read; trying again.',
     state: {

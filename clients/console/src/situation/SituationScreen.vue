@@ -27,8 +27,8 @@ onUnmounted(feed.stop)
 const second = computed(() => Math.floor(now.value / 1000) * 1000)
 const { news } = feed
 const screen = ref<HTMLElement>()
-const rows = useRoom(screen, () => news.value)
-const board = computed(() => news.value && arrange(news.value, rows))
+const room = useRoom(screen, () => news.value)
+const board = computed(() => news.value && arrange(news.value, room))
 /** The heading counts these too, so that it agrees with the list below. */
 const inHand = computed(() => board.value?.verdict.id === 'waiting'
   && board.value.urgent.shown.length + board.value.urgent.more - board.value.verdict.n)
@@ -70,7 +70,8 @@ const newsAt = computed(() => (news.value ? clock(news.value.time) : ''))
           </b>
           <div class="what">
             <b class="clock">{{ lasted(x.since, second) }}</b>
-            <h2 :class="{ long: title(x).length > LONG }">{{ title(x) }}</h2><p>{{ detail(x) }}</p>
+            <h2 :class="{ long: title(x).length > LONG }">{{ title(x) }}</h2>
+            <p>{{ detail({ ...x, names: x.names?.slice(0, room.names) }) }}</p>
           </div>
         </article>
         <p v-if="board.urgent.more" class="more" data-testid="urgent-more">

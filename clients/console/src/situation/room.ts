@@ -2,19 +2,24 @@ import type { Ref } from 'vue'
 import { onUpdated, reactive, watch } from 'vue'
 import { ROWS } from './order'
 
+const FIRST_AND_COUNT = 2
+const FEW_NAMES = 3
+
 /**
- * How many rows each part has room for. No text is cut: a part that overflows loses rows, which it then counts.
- * Vue does all of this before the browser paints.
+ * How many rows each part has room for, and how many `names` an item. No text is cut: where a part overflows, its
+ * items name fewer people, and then it loses rows, which it counts. Vue does all of this before the browser paints.
  */
-export function useRoom(screen: Ref<HTMLElement | undefined>, content: () => unknown): typeof ROWS {
-  const FIRST_AND_COUNT = 2
-  const rows = reactive({ ...ROWS })
-  watch(content, () => Object.assign(rows, ROWS))
+export function useRoom(screen: Ref<HTMLElement | undefined>, content: () => unknown) {
+  const most = { ...ROWS, names: Infinity }
+  const room = reactive({ ...most })
+  watch(content, () => Object.assign(room, most))
   onUpdated(() => {
-    for (const part of Object.keys(rows) as (keyof typeof rows)[]) {
+    for (const part of Object.keys(ROWS) as (keyof typeof ROWS)[]) {
       const box = screen.value?.querySelector(`[data-part=${part}]`)
-      if (box && box.scrollHeight > box.clientHeight + 1 && rows[part] > FIRST_AND_COUNT) rows[part]--
+      if (!box || box.scrollHeight <= box.clientHeight + 1) continue
+      if (part === 'urgent' && room.names > FEW_NAMES) room.names = FEW_NAMES
+      else if (room[part] > FIRST_AND_COUNT) room[part]--
     }
   })
-  return rows
+  return room
 }

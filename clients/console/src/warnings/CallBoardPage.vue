@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed, onMounted, ref, shallowRef, watch } from 'vue'
 import DeliveryMark from '../delivery/DeliveryMark.vue'
+import EmptyPanel from '../ui/EmptyPanel.vue'
 import Modal from '../ui/Modal.vue'
 import { span } from '../ui/time'
 import type { Notice, Recipient } from '../wire/types'
@@ -60,7 +61,9 @@ const ruleDurations = ['unread_s', 'read_s', 'again_s', 'overdue_s'] as const
       <BoardList v-for="list in (['overdue', 'calling', 'left', 'unreached', 'confirmed'] as const)" :key="list" :notice="shown" :list="list" @open="open" />
     </div>
     <p v-else-if="warnings.failed" class="panel bad" role="alert">{{ $t('warnings.failed') }} {{ warnings.failed }}</p>
-    <p v-else class="panel empty">{{ $t(warnings.loaded ? 'warnings.board.none' : 'ui.loading') }}</p>
+    <EmptyPanel v-else class="panel" icon="phone">
+      {{ $t(warnings.loaded ? 'warnings.board.none' : 'ui.loading') }}
+    </EmptyPanel>
     <PersonDialog v-if="opened" v-bind="opened" @close="opened = undefined" />
     <CallListDialog v-if="dialog === 'list'" @close="dialog = undefined" />
     <Modal v-if="dialog === 'rules' && shown" wide :title="$t('warnings.rules.title')" @close="dialog = undefined">

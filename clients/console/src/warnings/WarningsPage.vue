@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { computed, onMounted, ref, watch } from 'vue'
+import EmptyPanel from '../ui/EmptyPanel.vue'
 import { attempt } from '../ui/fault'
 import { blank } from './form'
 import ImportButton from './ImportButton.vue'
@@ -40,7 +41,7 @@ onMounted(warnings.readPlaces)
       <WaysLine />
     </aside>
     <NoticePanel v-if="shown" :key="shown.id" :notice="shown" />
-    <p v-else class="panel empty">{{ $t('warnings.how') }}</p>
+    <EmptyPanel v-else class="panel" icon="horn">{{ $t('warnings.how') }}</EmptyPanel>
     <TemplateDialog v-if="templates" @close="templates = false" />
   </div>
 </template>
