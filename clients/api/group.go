@@ -33,6 +33,8 @@ func (s *Server) groupSubject() subject {
 				summary: "Create a temporary group from units and from the members of other groups. With " +
 					"`partial` it is made without those who can't be members, and `left_out` names them: unknown, " +
 					"revoked, only in the address book, or at another site."},
+			{pattern: "GET /groups/{n}/left-out", handler: withNumber(s.listLeftOut), right: identity.Patch,
+				summary: "The people who were meant for a temporary group but can't be members. Its orders list them."},
 			{pattern: "POST /members/move", handler: withBody(s.moveMembers), limit: 8 << 10,
 				summary: "Move up to 200 units `from` one group `to` another, all or none. With one of the two, " +
 					"remove or add them. The right `patch` is enough for temporary groups and those with " +

@@ -16,12 +16,14 @@ type Temporary struct {
 	Minutes int             `json:"minutes"`
 	// Partial leaves out those who can't be members, and names them in the reply.
 	Partial bool `json:"partial,omitempty"`
+	// Alert is the call for help that the group is for.
+	Alert fusion.ID `json:"alert,omitzero"`
 }
 
 // TemporaryReply is a new temporary group.
 type TemporaryReply struct {
 	state.Group
-	LeftOut []fusion.Number `json:"left_out,omitempty"` // these aren't members, and get nothing that goes to it
+	LeftOut []fusion.Number `json:"left_out,omitempty"` // these aren't members, and get only its orders
 }
 
 const (
@@ -49,6 +51,9 @@ func (s *Server) addTemporary(r *http.Request, read bodyReader[Temporary]) (Temp
 	}
 	if !repeated {
 		b := &batch{server: s, caller: c, id: id}
+		if s.hasClusterVersion(state.MoveSince) {
+			g.Alert = q.Alert
+		}
 		b.add("group", command.GroupSet, g)
 		if !q.Partial {
 			b.addMembers(g.Number, units)
@@ -73,6 +78,7 @@ func (s *Server) addTemporary(r *http.Request, read bodyReader[Temporary]) (Temp
 
 // addPossibleMembers adds those of the units to a batch that can be members of a new group.
 func (s *Server) addPossibleMembers(b *batch, g state.Group, units []fusion.Number) error {
+	var leftOut []fusion.Number
 	members, err := view(s, func(v *state.View) (members []fusion.Number, _ error) {
 		for _, n := range units {
 			can, err := v.CanBecomeMember(g.Number, n)
@@ -81,6 +87,8 @@ func (s *Server) addPossibleMembers(b *batch, g state.Group, units []fusion.Numb
 			}
 			if can {
 				members = append(members, n)
+			} else if u, unknown := v.Unit(n); unknown == nil && !u.Revoked {
+				leftOut = append(leftOut, n)
 			}
 		}
 		return members, nil
@@ -88,12 +96,19 @@ func (s *Server) addPossibleMembers(b *batch, g state.Group, units []fusion.Numb
 	if err != nil {
 		return err
 	}
-	if len(members) > 0 && s.hasClusterVersion(state.MoveSince) { // a command for each wouldn't fit a full group
-		b.add("members", command.MembersMove, state.MembersMove{Units: members, To: g.Number, AnyGroup: true})
+	if len(members)+len(leftOut) > 0 && s.hasClusterVersion(state.MoveSince) {
+		// A command for each wouldn't fit a full group.
+		b.add("members", command.MembersMove,
+			state.MembersMove{Units: members, LeftOut: leftOut, To: g.Number, AnyGroup: true})
 	} else {
 		b.addMembers(g.Number, members)
 	}
 	return nil
+}
+
+func (s *Server) listLeftOut(_ *http.Request, group fusion.Number) (page[fusion.Number], error) {
+	units, err := view(s, func(v *state.View) ([]fusion.Number, error) { return v.LeftOut(group) })
+	return pageOf(units), err
 }
 
 // planTemporary finds a free number and all members. repeated is true if this request has made the group

@@ -158,6 +158,7 @@ func (g *Gateways) All() []wire.GatewayState {
 	g.table.All(func(_, _ string, st wire.GatewayState, nodeUp bool) {
 		if !nodeUp {
 			st.Up, st.Fault, st.Why = false, nodeGone, "the node that it is plugged into is not heard"
+			st.Since = 0 // its last report says when it came up
 		}
 		list = append(list, st)
 	})

@@ -106,22 +106,21 @@ func TestAnOrdersCallListConfirmsItAlsoForPeopleOutsideItsGroup(t *testing.T) {
 func TestAnOrderIsWrittenToMorePeopleOutsideItsGroupThanOneMessageTakes(t *testing.T) {
 	t.Parallel()
 	site := newRealSite(t)
-	desk := site.startFirstNode().session.Load()
-	call := mustCall(t, desk.Call)
-	var also, written []fusion.Number
+	call := mustCall(t, site.startFirstNode().session.Load().Call)
+	var also []fusion.Number
 	for n := range fusion.Number(state.MaxRecipients + 1) {
 		also = append(also, 17001+n)
 		call(http.MethodPut, "/units/"+also[n].String(), state.Unit{Name: "网格员", Kind: state.PersonUnit}, nil)
 	}
 	var order state.RollCall
 	call(http.MethodPost, "/orders", map[string]any{"group": firstGroup, "text": "撤离", "also": also}, &order)
-	for _, id := range state.OrderMessageIDs(order.ID)[:2] {
-		var m state.Message
-		site.until(time.Minute, "the order's message", func() bool {
-			return desk.Call(t.Context(), http.MethodGet, "/messages/"+id.String(), nil, &m) == nil
-		})
-		written = append(written, m.To...)
-	}
+	var messages struct{ Items []state.Message }
+	site.until(time.Minute, "the order's message and its copy", func() bool {
+		call(http.MethodGet, "/messages", nil, &messages)
+		return len(messages.Items) == 2
+	})
+	written := slices.Concat(messages.Items[0].To, messages.Items[1].To)
+	slices.Sort(written)
 	if !slices.Equal(written[1:], also) {
 		t.Errorf("the order went to %v", written)
 	}

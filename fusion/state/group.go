@@ -16,7 +16,7 @@ func groupSubject() subject {
 		commands: commands{
 			command.GroupSet: onCommand[Group]{
 				run: (*change).setGroup, audit: "group.set",
-				version: func(g Group) uint32 { return needs(MoveSince, g.DispatchersAssign) },
+				version: func(g Group) uint32 { return needs(MoveSince, g.DispatchersAssign || !g.Alert.IsZero()) },
 			},
 			command.GroupDelete: onCommand[NumberKey]{run: (*change).deleteGroup, audit: "group.delete"},
 			command.GroupShare:  onCommand[GroupSharing]{run: (*change).shareGroup, audit: "group.share"},
@@ -126,6 +126,7 @@ func (c *change) dropGroup(n fusion.Number) {
 	}
 	c.keepGroupName(n) // messages to it may still be on their way
 	c.Delete(tGroup.Of(n))
+	c.forgetLeftOut(n)
 	c.dropPositionGroup(n)
 	c.emitDeleted("group", n.String())
 	c.endConferenceOf(n)

@@ -107,6 +107,9 @@ const tBaseMap kv.Table = 0xCE
 // tUnreadText: seq of a plea or a text from outside that no dispatcher has read → ID.
 const tUnreadText kv.Table = 0xC8
 
+// tLeftOut: group → the numbers of those who couldn't become members.
+const tLeftOut kv.Table = 0xD1
+
 // tEmblem: Emblem, a single record.
 const tEmblem kv.Table = 0xE8
 

@@ -8,7 +8,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-// MoveSince is the cluster version that added MembersMove and Group.DispatchersAssign.
+// MoveSince is the cluster version that added MembersMove, Group.Alert and Group.DispatchersAssign.
 const MoveSince = 10
 
 // MembersMove takes units out of one group and into another, all or none. One of the groups may be 0.
@@ -18,11 +18,13 @@ type MembersMove struct {
 	To    fusion.Number   `json:"to,omitempty"`
 	// AnyGroup lets an administrator also change groups whose members dispatchers may not assign.
 	AnyGroup bool `json:"any_group,omitempty"`
+	// LeftOut are people who are meant for To but can't be members. Its orders go to them too.
+	LeftOut []fusion.Number `json:"left_out,omitempty"`
 }
 
 func (c *change) moveMembers(x MembersMove) error {
 	c.target = x.auditTarget()
-	if x.From == x.To || len(x.Units) == 0 || len(x.Units) > MaxMembers {
+	if n := len(x.Units) + len(x.LeftOut); x.From == x.To || n == 0 || n > MaxMembers {
 		return bad("bad_move", "a move names 1 to %d units, and one group or two different ones", MaxMembers)
 	}
 	units := slices.Compact(slices.Sorted(slices.Values(x.Units)))
@@ -34,6 +36,9 @@ func (c *change) moveMembers(x MembersMove) error {
 	to, err := c.assignableGroup(x.To, x.AnyGroup)
 	for i := 0; i < len(units) && err == nil; i++ {
 		err = c.moveMember(units[i], from, to)
+	}
+	if err == nil && x.To != 0 && len(x.LeftOut) > 0 {
+		c.Save(tLeftOut.Of(x.To), x.LeftOut)
 	}
 	c.target = x.auditTarget() // each member's change has replaced it
 	return err
@@ -123,9 +128,23 @@ func (v *View) CanBecomeMember(group, unit fusion.Number) (bool, error) {
 	return kv.Ask(v.r, func(r kv.Source) bool { return checkNewMember(r, group, unit) == nil })
 }
 
-// keepAssignment completes a definition from another site with DispatchersAssign, which each site sets itself.
+// LeftOut returns the people who were meant for a group, but aren't members.
+func (v *View) LeftOut(group fusion.Number) ([]fusion.Number, error) {
+	return kv.Ask(v.r, func(r kv.Source) []fusion.Number {
+		units, _ := kv.Get[[]fusion.Number](r, tLeftOut.Of(group))
+		return slices.DeleteFunc(units, func(n fusion.Number) bool { return kv.Has(r, memberKey(group, n)) })
+	})
+}
+
+func (c *change) forgetLeftOut(group fusion.Number) {
+	if kv.Has(c, tLeftOut.Of(group)) {
+		c.Delete(tLeftOut.Of(group))
+	}
+}
+
+// keepAssignment completes a definition from another site with the fields that each site sets itself.
 func (c *change) keepAssignment(g Group) Group {
 	old, _ := kv.Get[Group](c, tGroup.Of(g.Number))
-	g.DispatchersAssign = old.DispatchersAssign
+	g.DispatchersAssign, g.Alert = old.DispatchersAssign, old.Alert
 	return g
 }

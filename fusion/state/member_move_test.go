@@ -115,3 +115,16 @@ func TestATemporaryGroupOutlastsItsOrder(t *testing.T) {
 		t.Error("the group doesn't end")
 	}
 }
+
+func TestAGroupRemembersWhoWasLeftOutUntilItEnds(t *testing.T) {
+	county, _ := countyAndTownship(t)
+	county.do(command.GroupSet, state.Group{Number: 10177, Name: "圈选", Kind: state.TalkGroup})
+	county.do(command.MembersMove, state.MembersMove{LeftOut: []fusion.Number{20002}, To: 10177, AnyGroup: true})
+	if got, err := county.view().LeftOut(10177); len(got) != 1 || got[0] != 20002 {
+		t.Errorf("left out: %v, %v", got, err)
+	}
+	county.do(command.GroupDelete, state.NumberKey{Number: 10177})
+	if got, _ := county.view().LeftOut(10177); len(got) != 0 {
+		t.Errorf("the next group with this number would inherit %v", got)
+	}
+}

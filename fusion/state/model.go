@@ -34,6 +34,8 @@ type Group struct {
 	Revision uint64 `json:"revision"`       // Seq of its last event; see checkRevision
 	// DispatchersAssign lets this site's dispatchers add and remove members. Other sites aren't told of it.
 	DispatchersAssign bool `json:"dispatchers_assign,omitempty"`
+	// Alert is the call for help whose sender and helpers the group was made for. Other sites aren't told of it.
+	Alert fusion.ID `json:"alert,omitzero"`
 }
 
 // Member says what a unit may do in a group.

@@ -118,7 +118,7 @@ func groupFields(x groupOp) Group {
 // sameGroup reports whether two definitions are equal, except for what each site sets itself.
 func sameGroup(a, b Group) bool {
 	a.Revision, b.Revision = 0, 0
-	a.DispatchersAssign = b.DispatchersAssign
+	a.DispatchersAssign, a.Alert = b.DispatchersAssign, b.Alert
 	return a == b
 }
 

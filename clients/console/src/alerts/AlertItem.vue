@@ -15,12 +15,14 @@ import { useLink } from '../session/link'
 import { useSession } from '../session/store'
 import { nameWithSite } from '../sites/person'
 import { useSites } from '../sites/store'
+import { useStatus } from '../status/store'
 import { attempt } from '../ui/fault'
 import Icon from '../ui/Icon.vue'
 import { now, span, stamp } from '../ui/time'
 import type { Alert } from '../wire/types'
 import { firstPress, fromPhone, fromTerminal } from './presses'
 import { useAlerts } from './store'
+import SupportLine from './SupportLine.vue'
 import { useAlertTalk } from './talk'
 import { askedSites, personAndSite } from './way'
 import { alertWords } from './words'
@@ -63,9 +65,10 @@ const cameLate = (a: Alert): boolean => (a.came ?? 0) - (a.pressed ?? a.raised) 
  */
 const mayNotRing = ({ unit }: Alert): boolean =>
   !!unit && !!session.site && siteOf(unit) !== session.site.number && !people.rings(unit)
+const presenceKnown = computed(() => link.up && useStatus().presence.size > 0)
 const terminalOffline = (a: Alert): boolean => fromTerminal(a) && link.up && !people.isOnline(a.unit)
 const phoneOffline = computed(() =>
-  fromPhone(a) && link.up && siteOf(a.unit) === session.site?.number && !people.isOnline(a.unit))
+  fromPhone(a) && presenceKnown.value && siteOf(a.unit) === session.site?.number && !people.isOnline(a.unit))
 function showOnMap(): void { map.chosen = undefined; map.show([place.value!], `a${a.id}`) }
 </script>
 
@@ -113,6 +116,7 @@ function showOnMap(): void { map.chosen = undefined; map.show([place.value!], `a
         · {{ $t(`alerts.stage${Math.min(a.stage, LAST_SHOWN_STAGE)}`) }}
       </span>
       <span v-if="escalationText(a)" :data-testid="`alert-${a.id}-way`"> · {{ escalationText(a) }}</span>
+      <SupportLine :alert="a" />
     </span>
     <span class="row acts">
       <button

@@ -11,12 +11,17 @@ import { attempt } from '../ui/fault'
 import { toast } from '../ui/toast'
 import type { Alert } from '../wire/types'
 import { useAlerts } from './store'
+import { supportOf } from './support'
 
 /** The one click from an alert to its sender: it takes the alert, shows its place, and aims the talk key at them. */
 export function useAlertTalk(alert: () => Alert) {
   const [record, floor, map, session] = [useRecord(), useFloor(), useMap(), useSession()]
   const { run } = useBusy()
-  const group = computed(() => record.groups.get(alert().group ?? 0)?.number)
+  /** The helpers' group comes first, so that the sender's answer reaches them too. */
+  const group = computed(() => {
+    const support = supportOf(alert())?.number
+    return record.members.has(`${support}/${alert().unit}`) ? support : record.groups.get(alert().group ?? 0)?.number
+  })
 
   async function aim({ unit, exercise }: Alert): Promise<void> {
     if (group.value) {

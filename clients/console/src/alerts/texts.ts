@@ -1,6 +1,7 @@
 // Texts of alerts at the desk.
 export const zh = {
   alerts: {
+    support: '支援组：{teams}',
     count: '共 {all} 条求救，{untaken} 条未确认，请向下滚动查看',
     title: '紧急求救', raised: '{at} 求救', no_place: '位置不明',
     last_place: '（{at} 的最后位置）', acked: '{by} 已确认 {at} {pos}',
@@ -14,6 +15,7 @@ export const zh = {
 
 export const en: typeof zh = {
   alerts: {
+    support: 'In the helpers’ group: {teams}',
     count: '{all} alerts, {untaken} not taken: scroll down for more',
     title: 'Emergency alerts', raised: 'Alert at {at}', no_place: 'place unknown',
     last_place: ' (last known, {at})',

@@ -51,7 +51,10 @@ onUnmounted(video.follow())
     >
       <Icon name="mail" />{{ $t('card.write') }}
     </button>
-    <button :class="{ on: card.part === 'pictures' }" data-testid="card-watch" @click="card.part = 'pictures'">
+    <button
+      :class="{ on: card.part === 'pictures' }" :disabled="inBook(unit)" data-testid="card-watch"
+      @click="card.part = 'pictures'"
+    >
       <Icon name="camera" />{{ $t(films ? 'card.live' : 'card.watch') }}
     </button>
     <button :class="{ on: card.part === 'facts' }" @click="card.part = 'facts'">

@@ -22,7 +22,9 @@ watch([() => card.number, () => hasBodyClass('with-dialog')], ([, open], [, befo
   overDialog.value = open && before
 })
 useEvent('keydown', (e) => {
-  if (e.key === 'Escape' && !e.defaultPrevented && !host.document.querySelector('[role=dialog]')) card.close()
+  if (e.key !== 'Escape' || !box.value || e.defaultPrevented || host.document.querySelector('[role=dialog]')) return
+  e.preventDefault() // the map's tool stays open
+  card.close()
 })
 </script>
 

@@ -7,7 +7,7 @@ export const zh = {
     no_receipt: '在其他站点，至今没有回执', other_site: '属于其他站点，本站不会呼叫', no_report: '已发出，但至今没有送达回执',
     not_shared: '属于其他站点，该站点没有这个通话组',
     ended_there: '该站点已停发、解除或改发此预警', not_published: '该渠道没有发布此预警',
-    no_answer: '短信或电话没有接通', not_warned: '预警没有送到', missing: '找不到或联系不上', expired: '有效期已过', link_down: '通信中断，恢复后自动补发',
+    no_answer: '短信或电话没有接通', not_warned: '预警未见送达', missing: '找不到或联系不上', expired: '有效期已过', link_down: '通信中断，恢复后自动补发',
     not_enrolled: '未与本站互相登记，不会送到', not_sent: '没有发往该站点，不会补发', store_full: '存储已满，不会补发',
     old_release: '对方可能是旧版本，看不到',
   } as Record<string, string>,
@@ -17,7 +17,7 @@ export const zh = {
   } as Record<string, string>,
   site: (n: number) => `站点 ${n}`,
   withPeople: (name: string, n: number) => `${name}（${n} 人）`,
-  sites: '其他站点',
+  sites: '其他站点（按站点计）',
   endOrder: (n: number) => `撤离令没有送到 ${n} 个站点！结束后，各席位不再显示此名单。确定结束？`,
   log: {
     kind: '未送达', more: (n: number) => `另有 ${n} 个`,

@@ -1,7 +1,9 @@
 <script setup lang="ts">
 import { computed, ref, watch } from 'vue'
+import { useLeftOut } from '../groups/leftout'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
+import { nameWithSite } from '../sites/person'
 import { useStatus } from '../status/store'
 import Icon from '../ui/Icon.vue'
 import { useVoice } from '../voice/store'
@@ -16,6 +18,7 @@ const record = useRecord()
 const voice = useVoice()
 const session = useSession()
 const status = useStatus()
+const leftOut = useLeftOut()
 const showDeaf = ref(false)
 
 const self = computed(() => ({ unit: session.unit, connected: voice.connected }))
@@ -32,15 +35,19 @@ const listeners = computed(() =>
   listenersOf(floor.selected.flatMap((talk) => floor.states.get(talk) ?? []), self.value, partlySelected.value))
 const hearing = computed(() => listeners.value.n)
 const hearingKey = computed(() => (listeners.value.exact ? 'ptt.hear' : 'ptt.hear_at_least'))
-/** The names of those who are in the talks, but can't hear. */
-const deaf = computed(() => [...new Set(floor.selected.flatMap((talk) => floor.states.get(talk)?.deaf ?? []))])
+/** The names of those who are in the talks or meant for them, but can't hear. */
+const deaf = computed(() => [
+  ...new Set(floor.selected.flatMap((talk) => floor.states.get(talk)?.deaf ?? [])),
+  ...leftOut.of(floor.selected.map(Number)).map((unit) => nameWithSite(unit)),
+])
 /** The groups' members, to show how many are online. Listeners are counted separately. */
 const members = computed(() => new Set([...record.members.values()]
   .filter((m) => floor.selected.includes(String(m.group)) && m.unit !== session.unit)
   .map((m) => m.unit)))
 const online = computed(() => [...members.value].filter((n) => status.online(n)).length)
 watch(() => [floor.selected.join(), record.loaded], () => {
-  for (const talk of floor.selected) if (!talk.startsWith('call:')) void record.needMembers(Number(talk))
+  const groups = floor.selected.map(Number).filter(Boolean)
+  for (const group of groups) void Promise.allSettled([record.needMembers(group), leftOut.load(group)])
 }, { immediate: true })
 const known = computed(() => floor.selected.length > 0 && floor.selected.every((talk) => floor.states.has(talk)))
 </script>
@@ -52,7 +59,9 @@ const known = computed(() => floor.selected.length > 0 && floor.selected.every((
       <button v-if="deaf.length" class="deaf small" :aria-expanded="showDeaf" @click="showDeaf = !showDeaf">
         <Icon name="warn" /> {{ $t('ptt.deaf', { n: deaf.length }) }}：{{ deaf.slice(0, 3).join('、') }}{{ deaf.length > 3 ? '…' : '' }}
       </button>
-      <span v-for="e in empty" :key="e.talk" class="warn"><Icon name="warn" /> {{ $t('ptt.hear_none_in', { group: e.name }) }}</span>
+      <small v-if="hearing && empty.length" class="warn">
+        <Icon name="warn" /> {{ $t('ptt.hear_none_in', { group: empty.map((e) => e.name).join('、') }) }}
+      </small>
       <span v-if="members.size" :class="online < members.size ? 'warn' : 'dim'" data-testid="members-online">
         {{ $t('ptt.online', { n: online, all: members.size }) }}
       </span>

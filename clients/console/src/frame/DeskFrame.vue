@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed, onMounted } from 'vue'
+import { computed, onMounted, ref, watch } from 'vue'
 import AlertStrip from '../alerts/AlertStrip.vue'
 import { useAlerts } from '../alerts/store'
 import CallStrip from '../calls/CallStrip.vue'
@@ -39,9 +39,13 @@ const [ui, ownWarnings, alerts, session] = [useUi(), useMine(), useAlerts(), use
 onMounted(() => loadNameplate())
 const page = computed(() => pages[currentName.value])
 const warned = computed(() => ownWarnings.open.length > 0)
+/** Once an alert has waited during a dialog, the strip stays until that closes: the dispatcher works on it there. */
+const liftedOverDialog = ref(false)
+watch([() => hasBodyClass('with-dialog'), () => alerts.unacknowledged.length > 0], ([dialog, waiting]) => {
+  liftedOverDialog.value = dialog && (waiting || liftedOverDialog.value)
+})
 /** Alerts stand in the working screen's column. They move above the page while that is covered and they wait. */
-const alertsInColumn = computed(() =>
-  !!alertPlace.value && !warned.value && !(hasBodyClass('with-dialog') && alerts.unacknowledged.length))
+const alertsInColumn = computed(() => !!alertPlace.value && !warned.value && !liftedOverDialog.value)
 </script>
 
 <template>

@@ -91,7 +91,9 @@ const allWorks = computed(() => link.up && voice.connected && voice.mic === 'rea
     </button>
     <button class="plain who" data-testid="seat-open" @click="go('positions')">
       <span>{{ session.me?.unit.name || session.name }}</span>
-      <small>{{ session.position ? session.position.name : $t('positions.none') }}</small>
+      <small :class="{ unseated: !session.position && session.has('talk_anywhere') }">
+        {{ session.position ? session.position.name : $t('positions.none') }}
+      </small>
     </button>
     <button
       class="plain sign wide" :aria-label="$t('keys.title')" :title="$t('keys.title')" data-testid="keys-open"
@@ -137,5 +139,6 @@ kbd { font: inherit; font-size: var(--type-tiny); } .sign { padding: 0 .4rem; }
 .lights span:empty { display: none; } .trouble { font-weight: 600; }
 .who, .clock { display: grid; padding: 0 var(--space-1); line-height: 1.15; text-align: right; }
 .top small { color: var(--dim); font-size: var(--type-tiny); white-space: nowrap; }
+.top .unseated { color: var(--wait); font-weight: 700; }
 .clock b { font-size: var(--type-large); }
 </style>

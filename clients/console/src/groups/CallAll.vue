@@ -31,6 +31,7 @@ const start = () => run(async () => {
   started.value = list.id
   nameUncallable(units.value, list.audience.units ?? [])
 })
+defineExpose({ running })
 </script>
 
 <template>

@@ -187,6 +187,7 @@ function selectOnly() { if (!props.patching) floor.select(talk.value, true, true
 .line .small { position: relative; min-height: 1.65rem; padding: 0 var(--space-1); }
 .corner { top: -.25rem; right: -.2rem; }
 .head { flex: 1; min-width: 0; display: flex; gap: .4rem; align-items: center; padding: 0 0 0 var(--space-2); }
+.head .home { flex: 0 9 auto; min-width: 2em; overflow: hidden; text-overflow: ellipsis; }
 .unheard .head b { font-weight: 400; }
 .more { gap: var(--space-1); padding: 0 var(--space-2) var(--space-1); font-size: var(--type-small); }
 .more:empty { display: none; } .more :deep(.chip) { white-space: normal; } .who { font-size: 1rem; font-weight: 700; }

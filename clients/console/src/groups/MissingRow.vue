@@ -11,8 +11,8 @@ import { post } from '../wire/http'
 import type { RollCall, RollEntry } from '../wire/types'
 import { absence } from './absence'
 
-/** Somebody who hasn't confirmed an order, with what it takes to find them: village and mobile. */
-const { order, entry: e } = defineProps<{ order: RollCall; entry: RollEntry }>()
+/** Somebody who hasn't confirmed an order, with village and mobile. `reason` says why it can't reach them. */
+const { order, entry: e } = defineProps<{ order: RollCall; entry: RollEntry; reason?: string }>()
 const [people, session] = [usePeople(), useSession()]
 const person = computed(() => people.byNumber.get(e.unit))
 /** Notes that a person has confirmed by voice. A radio without a unit is known by its name and radio net. */
@@ -21,14 +21,15 @@ const tickOff = () =>
 </script>
 
 <template>
-  <li data-testid="order-missing">
+  <li data-testid="order-missing" :data-unreached="reason && e.unit">
     <span class="grow">
-      <span class="ellipsis" :title="absence(order, e)">
+      <span class="ellipsis" :title="[absence(order, e), reason].filter(Boolean).join(' · ')">
         <b><PersonName :unit="e.unit" :name="nameWithSite(e.unit, e.name)" /></b>
         <small v-if="absence(order, e)" class="dim">
-          {{ '\u00a0' }}<Icon name="muted" />
+          {{ '\u00a0' }}<Icon v-if="!reason" name="muted" />
           <span class="sr">{{ absence(order, e) }}</span>
         </small>
+        <small v-if="reason" class="bad reason">{{ reason }}</small>
       </span>
       <small class="dim ellipsis">
         {{ person?.mobiles[0] }}{{ person?.mobiles[1] ? '…' : '' }} {{ person?.org.split('/').at(-1) }}
@@ -55,5 +56,6 @@ li {
   position: relative; display: flex; align-items: center; gap: .2rem; min-width: 0; height: 2.4rem;
   border-top: 1px solid var(--line); line-height: 1.15;
 }
+.reason { margin-left: .15rem; }
 .ellipsis { display: block; } small, li .small { font-size: var(--type-tiny); } li .small { padding: 0 .35rem; }
 </style>

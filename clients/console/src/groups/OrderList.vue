@@ -1,9 +1,9 @@
 <script setup lang="ts">
-import { computed, onMounted, ref } from 'vue'
+import { computed, onMounted, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import LiveDelivery from '../delivery/LiveDelivery.vue'
 import { useDeliveries } from '../delivery/store'
-import { reachWords } from '../delivery/summary'
+import { inWords, reachWords } from '../delivery/summary'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import { useSites } from '../sites/store'
@@ -56,6 +56,10 @@ const sumColour = computed(() => {
 /** The names of the order's groups, and of the groups that are patched to them. */
 const groupNames = computed(() => reached(groupsOf(props.order), record.patchOf).map(record.nameOf).join('、'))
 const unreachedSites = computed(() => deliveries.summaries.get(props.order.id)?.sites.unreachable)
+const reasons = computed(() =>
+  new Map(deliveries.summaries.get(props.order.id)?.unreached.map((x) => [x.unit, inWords(x).reason])))
+watch(() => deliveries.summaries.get(props.order.id)?.more, (more) => { if (more) deliveries.listAll(props.order.id) })
+const callAll = ref<{ running?: unknown }>()
 /** Closes the order's list, after a question. For another site's order, only this site's list is closed. */
 async function end() {
   const summary = deliveries.summaries.get(props.order.id)
@@ -63,7 +67,9 @@ async function end() {
   const questionIfNobodyOpen = summary?.sites.unreachable ? reachWords.value.endOrder(summary.sites.unreachable) : t('order.end_all')
   const question = n ? t('order.end_sure', { n }) : questionIfNobodyOpen
   const preface = props.order.site ? reachWords.value.order.endOwnList : ''
-  if (await ask(preface + question, t('order.end'), true)) await attempt(() => post(`/roll-calls/${props.order.id}/stop`, {}))
+  const calls = callAll.value?.running ? t('order.end_calls') : ''
+  if (!(await ask(preface + question + calls, t('order.end'), true))) return
+  await attempt(() => post(`/roll-calls/${props.order.id}/stop`, {}))
 }
 </script>
 
@@ -96,11 +102,12 @@ async function end() {
           ? $t(overdue ? 'order.unconfirmed' : 'order.waiting', { n: totals.open, all: totals.all })
           : $t('order.all', { all: totals.all }) }}
       </b>
-      <CallAll v-if="session.has('warn') && !unrecorded" :order="order" />
+      <CallAll v-if="session.has('warn') && !unrecorded" ref="callAll" :order="order" />
     </div>
     <ul v-if="missingEntries.length" class="scroll">
       <MissingRow
         v-for="e in missingEntries.slice(0, drawn)" :key="`${e.unit}${e.net}${e.name}`" :order="order" :entry="e"
+        :reason="reasons.get(e.unit)"
       />
       <li v-if="missingEntries.length > drawn" class="row">
         <button class="small grow" @click="drawn += AT_ONCE">
@@ -128,6 +135,6 @@ ul {
   max-height: 34vh;
   margin: 0; padding: 0;
 }
-.brief ul { max-height: 13vh; }
+.brief ul { max-height: 8.4rem; }
 .row .text { min-width: 11rem; } .text b { margin-right: var(--space-1); }
 </style>

@@ -1,38 +1,35 @@
 import { defineStore } from 'pinia'
-import { computed, ref, watch } from 'vue'
+import { computed, reactive } from 'vue'
 import { useRecord } from '../record/store'
-import { remembered } from '../ui/settings'
-import { post } from '../wire/http'
+import { useSession } from '../session/store'
+import { all, post } from '../wire/http'
 import type { ID, Num, TemporaryReply } from '../wire/types'
-
-const KEY = 'guantong.left_out'
 
 /** `seen`: the dispatcher has dealt with them, or an order lists them. */
 interface Entry { number: Num; name: string; units: Num[]; seen?: boolean }
 
-/**
- * The people who couldn't join a temporary group: those of other sites, and those only in the address book. The
- * browser that made the group remembers them while it lasts.
- */
+/** The people who couldn't join a temporary group: those of other sites, and those only in the address book. */
 export const useLeftOut = defineStore('left-out', () => {
   const record = useRecord()
-  const read = () => remembered(KEY, { entries: [] as Entry[] })
-  const kept = ref(read())
-  watch(kept, () => localStorage.setItem(KEY, JSON.stringify(kept.value)), { deep: true })
-  window.addEventListener('storage', (e) => { if (e.key === KEY) kept.value = read() })
-  const entries = computed(() => kept.value.entries.filter((e) => record.groups.get(e.number)?.name === e.name))
+  const known = reactive(new Map<Num, Entry>())
+  const entries = computed(() => [...known.values()].filter((e) => record.groups.get(e.number)?.name === e.name))
+  const of = (groups: Num[]): Num[] =>
+    [...new Set(entries.value.filter((e) => groups.includes(e.number)).flatMap((e) => e.units))]
 
-  function note({ number, name, left_out: units = [] }: TemporaryReply): void {
-    if (units.length) {
-      kept.value.entries = [...entries.value.filter((e) => e.number !== number), { number, name, units }]
-    }
+  function note({ number, name, left_out: units = [] }: TemporaryReply, seen = false): void {
+    if (units.length) known.set(number, { number, name, units, seen })
   }
-  /** Gives an order. People left out of its groups go on its list. */
+  /** Asks for those of a group that was made at another desk, or before a reload. */
+  async function load(number: Num): Promise<void> {
+    const group = record.groups.get(number)
+    if (group?.kind !== 'temporary' || of([number]).length || !useSession().has('patch')) return
+    note({ ...group, left_out: await all<Num>(`/groups/${number}/left-out`) }, true)
+  }
+  /** Gives an order. It names the left out, since a site with nodes of an earlier release doesn't know them. */
   async function giveOrder(groups: Num[], text: string, id: ID): Promise<void> {
-    const concerned = entries.value.filter((e) => groups.includes(e.number))
-    const extra = concerned.length ? { also: concerned.flatMap((e) => e.units) } : {}
-    await post('/orders', { groups, text, ...extra }, id)
-    for (const entry of concerned) entry.seen = true
+    const also = of(groups)
+    await post('/orders', { groups, text, ...(also.length ? { also } : {}) }, id)
+    for (const entry of entries.value) entry.seen ||= groups.includes(entry.number)
   }
-  return { unseen: computed(() => entries.value.filter((e) => !e.seen)), note, giveOrder }
+  return { unseen: computed(() => entries.value.filter((e) => !e.seen)), of, note, load, giveOrder }
 })

@@ -5,7 +5,7 @@ import { useSession } from '../session/store'
 import { now } from '../ui/time'
 import { toast } from '../ui/toast'
 import { post } from '../wire/http'
-import type { Num, TemporaryReply } from '../wire/types'
+import type { ID, Num, TemporaryReply } from '../wire/types'
 import { useLeftOut } from './leftout'
 
 /** A group that is made on the spot lasts a night's shift. */
@@ -16,16 +16,28 @@ const MAX_NAME = 20
 /** The groups that this page has made, by their people. A second action on the same people uses the same group. */
 const made = new Map<string, TemporaryReply>()
 
-/** Puts people into a temporary group with this dispatcher, who listens to it. Returns its number. */
-export async function muster(name: string, units: Num[]): Promise<Num> {
+/** A second group of a name gets a number in front, where no narrow row cuts it off. */
+function unusedName(wanted: string): string {
+  const taken = new Set(useRecord().groupList.map((g) => g.name))
+  const short = [...wanted].slice(0, MAX_NAME).join('')
+  let name = short
+  for (let n = 2; taken.has(name); n++) name = `(${n}) ${short}`
+  return name
+}
+
+/**
+ * Puts people into a temporary group with this dispatcher, who listens to it. Returns its number. `alert` is the
+ * call for help that it is for.
+ */
+export async function muster(name: string, units: Num[], alert?: ID): Promise<Num> {
   const [record, floor] = [useRecord(), useFloor()]
   // During an SOS, a phone's key follows only a group that was made after it.
   const alerts = [...record.alerts.values()].filter((a) => a.state !== 'cleared' && units.includes(a.unit))
-  const key = [...units, ...alerts.map((a) => a.id)].sort().join()
+  const key = [alert, ...units, ...alerts.map((a) => a.id)].sort().join()
   let group = made.get(key)
   if (!group || !(await isIntact(group, units))) {
     group = await post<TemporaryReply>('/groups/temporary', {
-      name: [...name].slice(0, MAX_NAME).join(''), units, minutes: MINUTES, partial: true,
+      name: unusedName(name), units, alert, minutes: MINUTES, partial: true,
     })
     record.groups.set(group.number, group)
     made.set(key, group)

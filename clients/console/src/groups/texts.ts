@@ -47,6 +47,7 @@ export const zh = {
     moved: '已把{who}从“{from}”调到“{to}”',
   },
   order: {
+    end_calls: '已发起的电话叫应不随之停止，请在“叫应”中另行结束。',
     begin: '下达撤离令', another: '再下达一道撤离令', give: '下达', text: '全体立即撤离', words: '撤离令内容',
     patched: '已派接，以下各组同时收到：{groups}',
     sure: '向{groups}的全体人员下达“{text}”。各方立即响撤离信号，正在进行的讲话会被打断。', end: '停止催促',
@@ -124,6 +125,7 @@ export const en: typeof zh = {
     who: 'Members: people or whole groups', create: 'Make and select',
   },
   order: {
+    end_calls: ' Its call list goes on until you end it there.',
     call_all: 'Call them all', call_list: 'The call list', uncallable: 'Not on this call list: {names}',
     sites_unreached: '{n} sites don’t have it: see below', more: '{n} more',
     begin: 'Order to evacuate', another: 'Give another order', give: 'Give the order',

@@ -75,7 +75,7 @@ function open(all: Marker[]): void {
 }
 function double(at: Place): void { if (tools.tool) tools.finish(); else emit('double', at) }
 useEvent('keydown', (e) => {
-  if (e.key !== 'Escape' || e.defaultPrevented || document.querySelector('[role=dialog]')) return
+  if (e.key !== 'Escape' || e.defaultPrevented || document.querySelector('[role=dialog], .side-card')) return
   tools.close()
   legendOpen.value = false
 })

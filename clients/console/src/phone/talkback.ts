@@ -14,11 +14,15 @@ export const DECLINED_MS = 2 * 60000
 /**
  * Moves the talk key to a temporary group in which somebody is heard, so that the user answers just by pressing
  * it. The key returns when the user's own group is heard, or after a silence unless they are in an emergency.
+ * If helpers were sent to them, it rests in the helpers' group.
  */
 export function talkBack(): void {
   const [floor, feed, radio, session] = [useFloor(), useFeed(), useRadio(), useSession()]
   /** `marked`: the visit has extended the user's emergency to its group. */
   let visit: { group: Num; until: number; marked: boolean } | undefined
+  let spokenAt = 0
+  /** The key goes to new helpers at once, and back to them only after a silence. */
+  let restedIn: Num | undefined
   const declinedUntil = new Map<Num, number>()
   /** The user's groups when their emergency began. Only a later one may have been made to help them. */
   let beforeEmergency: Num[] = []
@@ -55,10 +59,16 @@ export function talkBack(): void {
     if (visit && !mayVisit(visit.group)) leave()
     updateDeclined(heard)
     const inEmergency = floor.emergencyTalks.size > 0 // the rescuers may be in no other group
-    if (visit && (keyHeld || inEmergency || heard === visit.group)) visit.until = Date.now() + TALK_BACK_MS
+    const helpers = inEmergency ? feed.list.find((g) => g.alert && mayVisit(g.number))?.number : undefined
+    const rests = inEmergency && (!helpers || helpers === visit?.group)
+    if (keyHeld || heard) spokenAt = Date.now()
+    if (visit && (keyHeld || rests || heard === visit.group)) visit.until = Date.now() + TALK_BACK_MS
     if (keyHeld) return
     if (visit && (heard === radio.group || Date.now() > visit.until)) leave()
     if (heard !== visit?.group && mayVisit(heard) && !declinedUntil.has(heard)) enter(heard)
+    const silent = Date.now() - spokenAt > TALK_BACK_MS
+    if (helpers && !visit && !declinedUntil.has(helpers) && !heard && (silent || helpers !== restedIn)) enter(helpers)
+    if (helpers && visit?.group === helpers) restedIn = helpers
   }
   watch(() => [
     radio.audible, radio.group, radio.visited, feed.list, floor.view.state, floor.emergencyTalks.size, local.value,

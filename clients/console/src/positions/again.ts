@@ -1,4 +1,5 @@
 import { i18n } from '../i18n'
+import { keepLoading, mayPass } from '../record/jobs'
 import { useRecord } from '../record/store'
 import { useLink } from '../session/link'
 import { useSession } from '../session/store'
@@ -16,8 +17,14 @@ const MAX_AWAY_MS = 10 * 60e3
 export function keepSeat(): void {
   const link = useLink()
   const session = useSession()
-  link.on('unseated', (m) => void retake(m.position as Position, Number(m.away))
-    .catch(() => toast(i18n.global.t('positions.lost', { name: (m.position as Position).name }), 'error')))
+  link.on('unseated', (m) => {
+    const [position, user, leftAt] = [m.position as Position, session.name, Date.now() - Number(m.away)]
+    // A server that has just dropped the link may be too busy for the first attempt.
+    keepLoading(() => retake(position, Date.now() - leftAt).catch((error: unknown) => {
+      if (mayPass({ error })) throw error
+      toast(i18n.global.t('positions.lost', { name: position.name }), 'error', MAX_AWAY_MS)
+    }), () => session.name === user && !session.position)()
+  })
 
   async function retake(before: Position, awayMs: number): Promise<void> {
     const { t } = i18n.global
@@ -25,7 +32,7 @@ export function keepSeat(): void {
     if (!p) return
     if (p.occupant === session.name) { session.me = await get<Me>('/me'); return } // the server has restored it
     if (p.occupant) { toast(t('positions.taken', { name: p.name, who: useRecord().personOf(p.occupant) }), 'warn'); return }
-    if (awayMs > MAX_AWAY_MS) { toast(t('positions.lost', { name: p.name }), 'warn'); return }
+    if (awayMs > MAX_AWAY_MS) { toast(t('positions.lost', { name: p.name }), 'warn', MAX_AWAY_MS); return }
     await post(`/positions/${p.number}/take`, { note: t('positions.again') })
     session.me = await get<Me>('/me')
   }

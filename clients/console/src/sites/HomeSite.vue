@@ -1,17 +1,16 @@
 <script setup lang="ts">
 import { computed } from 'vue'
-import { useSession } from '../session/store'
 import type { Num } from '../wire/types'
+import { isElsewhere } from './person'
 import { useSites } from './store'
 
 /** Names a number's home site if it is another one, because groups at two sites can have the same name. */
 const props = defineProps<{ number?: Num }>()
-const session = useSession()
 const sites = useSites()
 /** A number without its last four digits is its site's. */
 const home = computed(() => Math.floor((props.number ?? 0) / 10000))
 </script>
 
-<template><small v-if="home && session.site && home !== session.site.number" class="home">{{ sites.nameOf(home) }}</small></template>
+<template><small v-if="isElsewhere(number ?? 0)" class="home">{{ sites.nameOf(home) }}</small></template>
 
 <style scoped>.home { color: var(--accent); font-weight: 400; font-size: .85em; white-space: nowrap; }</style>

@@ -88,7 +88,7 @@ const newsAt = computed(() => (news.value ? clock(news.value.time) : ''))
           <div v-for="source in news.pictures" :key="source.id"><ScreenPicture :source="source" /></div>
         </div>
       </div>
-      <aside>
+      <aside :class="{ 'few-faults': board.away.shown.length + board.away.more <= 1 }">
         <SituationList name="away" :list="board.away" :now="second" />
         <SituationList name="decisions" :list="board.decisions" :now="second" />
         <SituationList name="talking" :list="board.talking" :now="second" :in-exercise="!!news?.exercise" />
@@ -151,7 +151,7 @@ h2.long, .call h2 { font-size: 1.05rem; }
 aside { display: flex; flex-direction: column; gap: .4rem; min-width: 0; }
 /* Faults get all the room that the other lists leave. */
 [data-part=away] { flex: 1; }
-[data-part=decisions] { flex: none; max-height: 40%; }
+[data-part=decisions] { flex: none; max-height: 40%; } .few-faults [data-part=decisions] { max-height: 56%; }
 [data-part=talking] { flex: none; height: 4.9rem; }
 .dark { height: 100vh; display: grid; place-content: center; text-align: center; gap: 1rem; background: var(--film); color: var(--dim); }
 .dark p { font-size: 1.2rem; }

@@ -12,7 +12,7 @@ export const zh = {
     news: '最新消息 {at}', more: '另有 {n} 条', more_of: '另有{what}',
     count: {
       incident: '事件 {n} 起', alert: '求救 {n} 件', order: '撤离令 {n} 道', call: '来电 {n} 个', text: '未看来信 {n} 条',
-      warning: '预警 {n} 条',
+      warning: '预警或叫应 {n} 条',
     },
     since: '{at} 起', loading: '正在连接服务器…', frozen: '连不上服务器，画面停在 {at}',
     frozen_short: '连不上服务器，正在重试', person: '{who} 不在线', incident: '事件：{who}', level_1: '特别重大',

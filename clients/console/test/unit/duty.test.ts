@@ -179,7 +179,7 @@ it('names the sites and people that a warning has not reached', () => {
     { site: 8, name: '乙镇', reason: 'link_down', advice: 'call_site' }, { unit: 10501, name: '村主任', reason: 'not_warned', advice: 'in_person' },
   ]
   const [, row] = rowsOf(linesOf({ shortfalls: [{ id: 'w1', kind: 'warning', at: 1, by: '', title: '暴雨红色预警', unreached, more: 2 }] }))
-  expect(row.slice(1, 3)).toEqual(['未送达', '预警 暴雨红色预警：乙镇（通信中断，恢复后自动补发）、村主任（预警没有送到）、另有 2 个'])
+  expect(row.slice(1, 3)).toEqual(['未送达', '预警 暴雨红色预警：乙镇（通信中断，恢复后自动补发）、村主任（预警未见送达）、另有 2 个'])
 })
 
 it('logs a warning with its counts, and why it has missed somebody', () => {

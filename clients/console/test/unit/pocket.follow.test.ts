@@ -143,6 +143,18 @@ it('keeps the key for a standing group, a signal, a held key and the user’s ow
   expect(keyGroup()).toBe(OTHER)
 })
 
+it('rests the key with the helpers of its call for help', async () => {
+  const HELPERS = 19002
+  useFloor().emergencyTalks.add(String(TEAM))
+  useFeed().groups.set(HELPERS, { number: HELPERS, kind: 'temporary', alert: 'a' } as Group)
+  await pass(1000)
+  expect(keyGroup()).toBe(HELPERS)
+  await hear(TEAM)
+  expect(keyGroup()).toBe(TEAM)
+  await pass(TALK_BACK_MS + 1000)
+  expect(keyGroup()).toBe(HELPERS)
+})
+
 it('counts its picture as watched only while the site asks for a layer', () => {
   const film = useFilm()
   useLink().up = true

@@ -14,7 +14,6 @@ import { ask } from '../../ui/ask'
 import { useBusy } from '../../ui/busy'
 import { explain } from '../../ui/fault'
 import Icon from '../../ui/Icon.vue'
-import { clock, now } from '../../ui/time'
 import { go } from '../../ui/view'
 import CallListDialog from '../../warnings/CallListDialog.vue'
 import { blank } from '../../warnings/form'
@@ -34,7 +33,8 @@ const emit = defineEmits<{ done: [] }>()
 const [map, people, session, card] = [useMap(), usePeople(), useSession(), useCard()]
 const { t } = useI18n()
 const { busy, run } = useBusy()
-const MAX_NAMES = 40
+const [FIRST_NAMES, MORE_NAMES] = [8, 100]
+const named = ref(FIRST_NAMES)
 
 const inside = computed(() => map.units
   .filter((p) => p.unit !== session.unit && contains(props.area, p.at) && people.byNumber.has(p.unit))
@@ -52,8 +52,7 @@ async function placeName(): Promise<string> {
   const landmark = await map.landmarkOf(around(extent(props.area), 1, 1).centre)
   return landmark ? t('map.area.near', { name: landmark.text }) : ''
 }
-const group = async (): Promise<Num> =>
-  muster(`${await placeName() || t('map.kit.choose')} ${clock(now.value).slice(0, 5)}`, units.value)
+const group = async (): Promise<Num> => muster(await placeName() || t('map.kit.choose'), units.value)
 const talk = () => run(() => aimWhenMade(group()))
 const write = () => run(async () => card.write(await group()))
 const toCall = ref<Num[]>()
@@ -97,12 +96,14 @@ const evacuate = () => run(async () => {
   </p>
   <div v-if="units.length" class="scroll names">
     <button
-      v-for="p in inside.slice(0, MAX_NAMES)" :key="p.unit" class="link" :class="{ good: people.online.has(p.unit) }"
+      v-for="p in inside.slice(0, named)" :key="p.unit" class="link" :class="{ good: people.online.has(p.unit) }"
       @click="card.open(p.unit)"
     >
       {{ p.name }}
     </button>
-    <template v-if="units.length > MAX_NAMES">…</template>
+    <button v-if="units.length > named" class="link dim" @click="named += MORE_NAMES">
+      {{ $t('order.more', { n: units.length - named }) }}
+    </button>
   </div>
   <small v-if="unplaced" class="warn">{{ $t('map.area.unplaced', { n: unplaced }) }}</small>
   <form v-if="orderText !== undefined" class="row" @submit.prevent="evacuate">
@@ -134,7 +135,7 @@ const evacuate = () => run(async () => {
 
 <style scoped>
 .names {
-  flex: none; display: flex; flex-wrap: wrap; gap: 0 var(--space-2); max-height: 3rem; font-size: var(--type-small);
+  flex: none; display: flex; flex-wrap: wrap; gap: 0 var(--space-2); max-height: 6rem; font-size: var(--type-small);
 }
 .names button { height: 1.5rem; } .names .good { color: var(--talk); }
 input { width: 100%; }

@@ -1,7 +1,8 @@
 <script setup lang="ts">
-import { onMounted, ref } from 'vue'
+import { computed, onMounted, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useAlerts } from '../../alerts/store'
+import { helpedBy, sendSupport, supportOf } from '../../alerts/support'
 import { useCard } from '../../card/store'
 import { aimWhenMade, muster } from '../../groups/muster'
 import { usePeople } from '../../people/store'
@@ -10,7 +11,7 @@ import { useSession } from '../../session/store'
 import { isElsewhere } from '../../sites/person'
 import { useBusy } from '../../ui/busy'
 import Icon from '../../ui/Icon.vue'
-import { clock, now } from '../../ui/time'
+import { now } from '../../ui/time'
 import type { Num } from '../../wire/types'
 import type { Place } from '../geo'
 import { ageOf } from '../marker'
@@ -28,18 +29,16 @@ const { t } = useI18n()
 const { busy, run } = useBusy()
 const [LISTED, TICKED] = [8, 3]
 
+const alert = computed(() => useAlerts().open.find((a) => a.unit === props.needy))
+const hasSupport = !!alert.value && !!supportOf(alert.value)
+const joinText = `map.nearest.${hasSupport ? 'add' : props.needy ? 'join_with' : 'join'}`
 const cannotHelp = new Set([props.needy, useSession().unit, ...useAlerts().open.map((a) => a.unit)])
 // The list is made once, so that no row moves under the pointer.
 const teams = nearestTeams(map.units.filter((p) => !cannotHelp.has(p.unit) && people.byNumber.has(p.unit)).map((p) => ({
   ...p, org: people.byNumber.get(p.unit)!.org, ready: people.online.has(p.unit) && ageOf(now.value - p.time) !== 'past',
 })), props.at, LISTED)
 
-/** The other caller for help with whom a team is in a group that is named after them. */
-function helped({ people: [{ unit }] }: Team): Num | undefined {
-  const groups = record.groupList.filter((g) => g.kind === 'temporary' && record.members.has(`${g.number}/${unit}`))
-  return useAlerts().open.map((a) => a.unit).find((caller) => caller !== props.needy
-    && groups.some((g) => record.members.has(`${g.number}/${caller}`) && g.name.includes(record.nameOf(caller))))
-}
+const helped = (team: Team) => helpedBy(team.people[0].unit)?.unit
 function stateOf(team: Team): string {
   const [{ unit, time }] = team.people
   if (helped(team)) return t('map.nearest.helping', { name: record.nameOf(helped(team)) })
@@ -47,7 +46,7 @@ function stateOf(team: Team): string {
   return t(isElsewhere(unit) ? 'map.nearest.elsewhere' : 'presence.offline')
 }
 const isFree = (team: Team) => team.ready && !helped(team)
-const ticked = ref(teams.flatMap((team, i) => (isFree(team) ? [i] : [])).slice(0, TICKED))
+const ticked = ref(teams.flatMap((team, i) => (isFree(team) ? [i] : [])).slice(0, hasSupport ? 0 : TICKED))
 onMounted(() => {
   const shown = teams.filter((_, i) => i < TICKED || ticked.value.includes(i))
   map.region = [props.at, ...shown.map((team) => team.people[0].at)]
@@ -56,8 +55,10 @@ onMounted(() => {
 const join = () => run(async () => {
   const helpers = ticked.value.flatMap((i) => teams[i].people.map((p) => p.unit))
   const whom = props.needy ? record.nameOf(props.needy) : (await map.landmarkOf(props.at))?.text ?? ''
-  const name = t('map.nearest.name', { whom, at: clock(now.value).slice(0, 5) })
-  await aimWhenMade(muster(name, props.needy ? [props.needy, ...helpers] : helpers))
+  const name = t('map.nearest.name', { whom })
+  await aimWhenMade(alert.value
+    ? sendSupport(alert.value, name, helpers)
+    : muster(name, props.needy ? [props.needy, ...helpers] : helpers))
   emit('done')
 })
 </script>
@@ -86,7 +87,7 @@ const join = () => run(async () => {
   </ul>
   <button class="primary" :disabled="busy || !ticked.length" data-testid="nearest-join" @click="join">
     <Icon name="mic" />
-    {{ $t(needy ? 'map.nearest.join_with' : 'map.nearest.join', { n: ticked.length, name: record.nameOf(needy) }) }}
+    {{ $t(joinText, { n: ticked.length, name: record.nameOf(needy) }) }}
   </button>
 </template>
 

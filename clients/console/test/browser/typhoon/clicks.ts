@@ -77,4 +77,10 @@ export async function clicks(c: Checks, night: Night): Promise<void> {
     ])
     await until(() => seen().then(([calls, names]) => calls === 2 && names >= 10), seen, 20000)
   })
+  await c.check('the SOS names its helpers, and its talk button stays with them', async () => {
+    await id('support').filter({ hasText: '消防' }).waitFor()
+    await id(`alert-${alert.id}-talk`).click()
+    const aims = () => desk.locator('.bar .names .chip').allTextContents()
+    await until(() => aims().then((names) => names.length === 1 && names[0].includes('支援')), aims, 20000)
+  })
 }

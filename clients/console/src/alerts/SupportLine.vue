@@ -1,0 +1,26 @@
+<script setup lang="ts">
+import { computed, watchEffect } from 'vue'
+import { useCard } from '../card/store'
+import { usePeople } from '../people/store'
+import { useRecord } from '../record/store'
+import type { Alert } from '../wire/types'
+import { supportOf } from './support'
+
+/** Names the teams that are in a group with an alert's sender. A click opens that group's history. */
+const props = defineProps<{ alert: Alert }>()
+const [record, people, card] = [useRecord(), usePeople(), useCard()]
+const group = computed(() => supportOf(props.alert)?.number)
+watchEffect(() => { if (group.value) void record.needMembers(group.value) })
+const teams = computed(() => {
+  const helpers = people.membersOf.get(group.value ?? 0)?.filter((unit) => unit !== props.alert.unit) ?? []
+  return [...new Set(helpers.map((unit) => record.units.get(unit)?.org?.split('/').at(-1) || record.nameOf(unit)))]
+})
+</script>
+
+<template>
+  <button v-if="group" class="link" data-testid="support" @click="card.open(group)">
+    {{ $t('alerts.support', { teams: teams.join('、') }) }}
+  </button>
+</template>
+
+<style scoped>button { display: block; font-weight: 600; white-space: normal; }</style>

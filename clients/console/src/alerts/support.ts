@@ -1,0 +1,28 @@
+import { useLeftOut } from '../groups/leftout'
+import { muster } from '../groups/muster'
+import { useRecord } from '../record/store'
+import { inBook } from '../record/find'
+import { isElsewhere } from '../sites/person'
+import { attempt } from '../ui/fault'
+import { post } from '../wire/http'
+import type { Alert, Group, Num } from '../wire/types'
+import { useAlerts } from './store'
+
+/** The group of an alert's sender and the teams that were sent to them. */
+export const supportOf = (alert: Alert): Group | undefined => useRecord().groupList.find((g) => g.alert === alert.id)
+
+/** The open alert whose sender a person was sent to help. */
+export const helpedBy = (unit: Num): Alert | undefined =>
+  useAlerts().open.find((a) => useRecord().members.has(`${supportOf(a)?.number}/${unit}`))
+
+/** Takes an alert, and puts helpers into a group with its sender. Returns that group. */
+export async function sendSupport(alert: Alert, name: string, helpers: Num[]): Promise<Num> {
+  if (alert.state === 'raised') void attempt(() => useAlerts().ack(alert))
+  const group = supportOf(alert)
+  if (!group) return muster(name, [alert.unit, ...helpers], alert.id)
+  const outside = helpers.filter((unit) => isElsewhere(unit) || inBook(unit))
+  const units = helpers.filter((unit) => !outside.includes(unit))
+  if (units.length) await post('/members/move', { units, to: group.number })
+  useLeftOut().note({ ...group, left_out: [...new Set([...useLeftOut().of([group.number]), ...outside])] })
+  return group.number
+}
