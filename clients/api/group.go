@@ -53,7 +53,7 @@ func (s *Server) putGroup(r *http.Request, read bodyReader[state.Group]) (state.
 	g := state.Group{Precedence: fusion.Routine, Kind: state.TalkGroup}
 	if n, err := pathNumber(r, "n"); err == nil { // a client that doesn't know this setting must not erase it
 		old, _ := state.Find(s.deps.Record, (*state.View).Group, n)
-		g.DispatchersAssign = old.DispatchersAssign
+		g.DispatchersAssign, g.Alert = old.DispatchersAssign, old.Alert
 	}
 	n, err := readNumbered(r, read, &g, func(g *state.Group) *fusion.Number { return &g.Number })
 	if err != nil {

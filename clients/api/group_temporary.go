@@ -180,6 +180,16 @@ func membersOf(v *state.View, c *caller, q Temporary) ([]fusion.Number, error) {
 		for _, m := range members {
 			add(m.Unit)
 		}
+		if !q.Partial {
+			continue
+		}
+		leftOut, err := v.LeftOut(g)
+		if err != nil {
+			return nil, err
+		}
+		for _, n := range leftOut {
+			add(n)
+		}
 	}
 	if q.Partial && len(out) < state.MaxMembers { // a dispatcher can do without a membership
 		add(c.unit.Number)

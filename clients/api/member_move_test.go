@@ -92,10 +92,8 @@ func TestATemporaryGroupNamesThoseItLeavesOut(t *testing.T) {
 		if again.Number != first.Number || !slices.Equal(again.LeftOut, odd) {
 			t.Errorf("version %d: the repeated request gives %+v", version, again)
 		}
-		var kept struct{ Items []fusion.Number }
-		err := dora.Call(t.Context(), "GET", "/groups/"+first.Number.String()+"/left-out", nil, &kept)
-		if version == state.MoveSince && !slices.Equal(kept.Items, []fusion.Number{fusion.FirstInBook}) {
-			t.Errorf("kept for its orders: %v, %v", kept.Items, err)
+		if version == state.MoveSince {
+			wantReply(t, h, dora, "GET /groups/"+first.Number.String()+"/left-out", "", 200, odd[1].String())
 		}
 	}
 }

@@ -40,10 +40,6 @@ func (s *Server) giveOrder(r *http.Request, id fusion.ID, q orderRequest) (order
 	if len(q.Also) > state.MaxOrdered || slices.Contains(q.Also, 0) {
 		return orderReply{}, bad("too_many_members", "an order names at most %d units", state.MaxOrdered)
 	}
-	for _, n := range groups { // an order sounds even if the record can't be read
-		leftOut, _ := state.Find(s.deps.Record, (*state.View).LeftOut, n)
-		q.Also = append(q.Also, leftOut...)
-	}
 	given, err := s.deps.Orders.Give(r.Context(), id, callerOf(r).actor(), groups, q.Text, q.Also...)
 	if err != nil {
 		return orderReply{}, err

@@ -28,7 +28,8 @@ func TestAnOrderToANewGroupNamesEverybodyItDoesNotReach(t *testing.T) {
 	t.Parallel()
 	desk := newRealSite(t).startFirstNode().session.Load()
 	call := mustCall(t, desk.Call)
-	area := api.Temporary{Name: "圈选", Minutes: 1}
+	area := api.Temporary{Name: "圈选", Minutes: 1, Partial: true, Units: []fusion.Number{fusion.FirstInBook}}
+	call(http.MethodPut, "/units/"+area.Units[0].String(), state.Unit{Name: "户主", Kind: state.PersonUnit}, nil)
 	for i, kind := range []state.UnitKind{state.PersonUnit, state.PhoneUnit, state.GatewayUnit, state.TerminalUnit} {
 		n := fusion.NewNumber(fusion.Number(firstGroup).Site(), uint16(7001+i))
 		call(http.MethodPut, "/units/"+n.String(), state.Unit{Name: string(kind), Kind: kind}, nil)

@@ -32,6 +32,8 @@ type Deps struct {
 	Talks   Talks
 	Joined  func(group fusion.Number) []fusion.Number // all groups of its conversation, including itself
 	Members func(group fusion.Number) []fusion.Number // its members, present or not
+	// LeftOut returns those who are meant for a group but can't be members. It may be nil.
+	LeftOut func(group fusion.Number) []fusion.Number
 	// UnitOf returns the unit of a user. It may be nil.
 	UnitOf func(user string) fusion.Number
 	// Record stores an order's list. first says that the list is new.
@@ -305,6 +307,9 @@ func (g *Giver) absent(groups, others []fusion.Number, by fusion.Number, present
 	meant := slices.Clone(others)
 	for _, n := range groups {
 		meant = append(meant, g.deps.Members(n)...)
+		if g.deps.LeftOut != nil {
+			meant = append(meant, g.deps.LeftOut(n)...)
+		}
 	}
 	for _, u := range meant {
 		if !known[u] && len(present)+len(list) < state.MaxOrdered {

@@ -94,6 +94,12 @@ func (s Store) Members(group fusion.Number) []fusion.Number {
 	return units
 }
 
+// LeftOut implements Deps.LeftOut.
+func (s Store) LeftOut(group fusion.Number) []fusion.Number {
+	units, _ := state.Find(s.Record, (*state.View).LeftOut, group)
+	return units
+}
+
 // HasAccount reports whether somebody can log in as a unit.
 func (s Store) HasAccount(unit fusion.Number) bool {
 	users, _ := state.Find(s.Record, (*state.View).UsersOf, unit)

@@ -12,14 +12,16 @@ const [record, people, card] = [useRecord(), usePeople(), useCard()]
 const group = computed(() => supportOf(props.alert)?.number)
 watchEffect(() => { if (group.value) void record.needMembers(group.value) })
 const teams = computed(() => {
-  const helpers = people.membersOf.get(group.value ?? 0)?.filter((unit) => unit !== props.alert.unit) ?? []
+  const atDesks = [props.alert.acked_by, ...record.positionList.map((p) => p.occupant)]
+  const others = [props.alert.unit, ...atDesks.map((user) => record.people.get(user ?? ''))]
+  const helpers = people.membersOf.get(group.value ?? 0)?.filter((unit) => !others.includes(unit)) ?? []
   return [...new Set(helpers.map((unit) => record.units.get(unit)?.org?.split('/').at(-1) || record.nameOf(unit)))]
 })
 </script>
 
 <template>
   <button v-if="group" class="link" data-testid="support" @click="card.open(group)">
-    {{ $t('alerts.support', { teams: teams.join('、') }) }}
+    {{ $t('alerts.support', { teams: teams.join('、') || '–' }) }}
   </button>
 </template>
 

@@ -15,11 +15,16 @@ export const supportOf = (alert: Alert): Group | undefined => useRecord().groupL
 export const helpedBy = (unit: Num): Alert | undefined =>
   useAlerts().open.find((a) => useRecord().members.has(`${supportOf(a)?.number}/${unit}`))
 
-/** Takes an alert, and puts helpers into a group with its sender. Returns that group. */
+/** Puts helpers into a group with an alert's sender, and takes the alert. Returns that group. */
 export async function sendSupport(alert: Alert, name: string, helpers: Num[]): Promise<Num> {
+  const earlier = supportOf(alert)
+  const group = await (earlier ? reinforce(earlier, helpers) : muster(name, [alert.unit, ...helpers], alert.id))
   if (alert.state === 'raised') void attempt(() => useAlerts().ack(alert))
-  const group = supportOf(alert)
-  if (!group) return muster(name, [alert.unit, ...helpers], alert.id)
+  return group
+}
+
+async function reinforce(group: Group, helpers: Num[]): Promise<Num> {
+  await useLeftOut().load(group.number)
   const outside = helpers.filter((unit) => isElsewhere(unit) || inBook(unit))
   const units = helpers.filter((unit) => !outside.includes(unit))
   if (units.length) await post('/members/move', { units, to: group.number })

@@ -58,7 +58,9 @@ const groupNames = computed(() => reached(groupsOf(props.order), record.patchOf)
 const unreachedSites = computed(() => deliveries.summaries.get(props.order.id)?.sites.unreachable)
 const reasons = computed(() =>
   new Map(deliveries.summaries.get(props.order.id)?.unreached.map((x) => [x.unit, inWords(x).reason])))
-watch(() => deliveries.summaries.get(props.order.id)?.more, (more) => { if (more) deliveries.listAll(props.order.id) })
+watch(() => deliveries.summaries.get(props.order.id)?.more, (more) => {
+  if (more) deliveries.listAll(props.order.id)
+}, { immediate: true })
 const callAll = ref<{ running?: unknown }>()
 /** Closes the order's list, after a question. For another site's order, only this site's list is closed. */
 async function end() {

@@ -13,8 +13,8 @@ export const useLeftOut = defineStore('left-out', () => {
   const record = useRecord()
   const known = reactive(new Map<Num, Entry>())
   const entries = computed(() => [...known.values()].filter((e) => record.groups.get(e.number)?.name === e.name))
-  const of = (groups: Num[]): Num[] =>
-    [...new Set(entries.value.filter((e) => groups.includes(e.number)).flatMap((e) => e.units))]
+  const of = (groups: Num[]): Num[] => [...new Set(entries.value.filter((e) => groups.includes(e.number))
+    .flatMap((e) => e.units.filter((unit) => !record.members.has(`${e.number}/${unit}`))))]
 
   function note({ number, name, left_out: units = [] }: TemporaryReply, seen = false): void {
     if (units.length) known.set(number, { number, name, units, seen })

@@ -1,4 +1,4 @@
-import { watch } from 'vue'
+import { computed, watch } from 'vue'
 import { useFloor } from '../floor/store'
 import { useSession } from '../session/store'
 import { local } from '../ui/time'
@@ -29,7 +29,13 @@ export function talkBack(): void {
   watch(() => floor.emergencyTalks.size > 0, (inEmergency) => {
     beforeEmergency = inEmergency ? [...feed.groups.keys()] : []
   }, { flush: 'sync' })
-  const mayVisit = (n: Num) => !!radio.group && n !== radio.group && !beforeEmergency.includes(n)
+  /** The group that a desk has made for the user's open alert. */
+  const ownHelpers = computed(() => feed.list.find((g) => {
+    const alert = feed.alerts.get(g.alert ?? '')
+    return alert?.unit === session.unit && alert.state !== 'cleared'
+  })?.number)
+  const mayVisit = (n: Num) => !!radio.group && n !== radio.group
+    && (n === ownHelpers.value || !beforeEmergency.includes(n))
     && feed.list.some((g) => g.number === n && g.kind === 'temporary')
 
   function enter(group: Num): void {
@@ -59,8 +65,8 @@ export function talkBack(): void {
     if (visit && !mayVisit(visit.group)) leave()
     updateDeclined(heard)
     const inEmergency = floor.emergencyTalks.size > 0 // the rescuers may be in no other group
-    const helpers = inEmergency ? feed.list.find((g) => g.alert && mayVisit(g.number))?.number : undefined
-    const rests = inEmergency && (!helpers || helpers === visit?.group)
+    const helpers = ownHelpers.value && mayVisit(ownHelpers.value) ? ownHelpers.value : undefined
+    const rests = helpers ? helpers === visit?.group : inEmergency
     if (keyHeld || heard) spokenAt = Date.now()
     if (visit && (keyHeld || rests || heard === visit.group)) visit.until = Date.now() + TALK_BACK_MS
     if (keyHeld) return

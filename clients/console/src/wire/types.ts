@@ -889,6 +889,7 @@ export interface Group {
   ends?: number
   revision: number
   dispatchers_assign?: boolean
+  alert?: ID
 }
 
 /** state.GroupKind */
@@ -3033,6 +3034,7 @@ export interface Temporary {
   groups: Num[]
   minutes: number
   partial?: boolean
+  alert?: ID
 }
 
 /** api.TemporaryReply */
@@ -3047,6 +3049,7 @@ export interface TemporaryReply {
   ends?: number
   revision: number
   dispatchers_assign?: boolean
+  alert?: ID
   left_out?: Num[]
 }
 

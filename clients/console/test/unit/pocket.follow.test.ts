@@ -12,7 +12,7 @@ import { useLink } from '../../src/session/link'
 import { useSession } from '../../src/session/store'
 import { local } from '../../src/ui/time'
 import { useVoice } from '../../src/voice/store'
-import type { Event as SiteEvent, Group, Me, Stream } from '../../src/wire/types'
+import type { Alert, Event as SiteEvent, Group, Me, Stream } from '../../src/wire/types'
 
 const [ME, OTHER, TEAM, NEXT, AREA] = [10103, 10001, 10002, 10003, 19001]
 let listeners: [string, (m: unknown) => void][]
@@ -146,6 +146,7 @@ it('keeps the key for a standing group, a signal, a held key and the user’s ow
 it('rests the key with the helpers of its call for help', async () => {
   const HELPERS = 19002
   useFloor().emergencyTalks.add(String(TEAM))
+  useFeed().alerts.set('a', { unit: ME, state: 'acknowledged' } as Alert)
   useFeed().groups.set(HELPERS, { number: HELPERS, kind: 'temporary', alert: 'a' } as Group)
   await pass(1000)
   expect(keyGroup()).toBe(HELPERS)
