@@ -122,6 +122,7 @@ func (c *change) replaceAlert(old, a Alert, id fusion.ID) {
 	}
 	c.openAlert(next)
 	c.repeatCalls(next, old)
+	c.keepHelpers(old.ID, id)
 	// Every open incident that lists the old alert gets the new one too.
 	for _, k := range kv.Keys(c, tIncidentOpen.Key(), noLimit) {
 		item := IncidentItem{Incident: k.LastID(), Kind: AlertItem, Key: old.ID.String()}
@@ -134,6 +135,17 @@ func (c *change) replaceAlert(old, a Alert, id fusion.ID) {
 		old = c.closeAsReplaced(old, id)
 		c.relayAlert(old)
 		c.saveAlert(old)
+	}
+}
+
+// keepHelpers hands the groups that were made for an alert to the one that replaces it.
+func (c *change) keepHelpers(old, next fusion.ID) {
+	for _, g := range kv.List[Group](c, tGroup.Key()) {
+		if g.Alert == old {
+			g.Alert, g.Revision = next, c.nextSeq()
+			c.Save(tGroup.Of(g.Number), g)
+			c.emit("group", g.Number.String(), g)
+		}
 	}
 }
 

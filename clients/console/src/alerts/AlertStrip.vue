@@ -25,7 +25,7 @@ const inSight = computed(() => (props.cards ? 2 : 3))
 /** Where room is short, taken alerts are folded, except the one clicked last and those with a new press. */
 const inHand = ref<ID>()
 const orders = useOpenOrders()
-const isFolded = (a: Alert): boolean => !!props.cards && alerts.open.length + orders.open.length > 2
+const isFolded = (a: Alert): boolean => !!props.cards && (alerts.open.length > 1 || orders.open.length > 1)
   && a.state === 'acknowledged' && a.id !== inHand.value && (a.pressed ?? 0) <= (a.acked_at ?? 0)
 const realInExercise = computed(() =>
   session.has('talk_anywhere') && !!session.site?.exercise && alerts.open.some((a) => !a.exercise))

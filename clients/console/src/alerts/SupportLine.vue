@@ -4,7 +4,7 @@ import { useCard } from '../card/store'
 import { usePeople } from '../people/store'
 import { useRecord } from '../record/store'
 import type { Alert } from '../wire/types'
-import { supportOf } from './support'
+import { supportOf, teamNames } from './support'
 
 /** Names the teams that are in a group with an alert's sender. A click opens that group's history. */
 const props = defineProps<{ alert: Alert }>()
@@ -15,13 +15,13 @@ const teams = computed(() => {
   const atDesks = [props.alert.acked_by, ...record.positionList.map((p) => p.occupant)]
   const others = [props.alert.unit, ...atDesks.map((user) => record.people.get(user ?? ''))]
   const helpers = people.membersOf.get(group.value ?? 0)?.filter((unit) => !others.includes(unit)) ?? []
-  return [...new Set(helpers.map((unit) => record.units.get(unit)?.org?.split('/').at(-1) || record.nameOf(unit)))]
+  return teamNames(helpers)
 })
 </script>
 
 <template>
   <button v-if="group" class="link" data-testid="support" @click="card.open(group)">
-    {{ $t('alerts.support', { teams: teams.join('、') || '–' }) }}
+    {{ $t('alerts.support', { teams: teams || '–' }) }}
   </button>
 </template>
 

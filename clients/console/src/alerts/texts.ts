@@ -1,8 +1,9 @@
 // Texts of alerts at the desk.
 export const zh = {
   alerts: {
+    team: '{name} {n} 人', support_logged: '为{who}的求救建组支援：{teams}',
     support: '支援组：{teams}',
-    count: '共 {all} 条求救，{untaken} 条未确认，请向下滚动查看',
+    count: '共 {all} 条求救，{untaken} 条未确认',
     title: '紧急求救', raised: '{at} 求救', no_place: '位置不明',
     last_place: '（{at} 的最后位置）', acked: '{by} 已确认 {at} {pos}',
     ack: '我来处理', clear: '解除', clear_sure: '解除{who}的紧急求救？解除后，所有席位都不再显示此求救。',
@@ -15,8 +16,9 @@ export const zh = {
 
 export const en: typeof zh = {
   alerts: {
+    team: '{name} ({n})', support_logged: 'In a group to help {who}: {teams}',
     support: 'In the helpers’ group: {teams}',
-    count: '{all} alerts, {untaken} not taken: scroll down for more',
+    count: '{all} alerts, {untaken} not taken',
     title: 'Emergency alerts', raised: 'Alert at {at}', no_place: 'place unknown',
     last_place: ' (last known, {at})',
     acked: 'acknowledged by {by} {at} {pos}', ack: 'I’ll take it', clear: 'Clear',

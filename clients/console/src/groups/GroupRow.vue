@@ -8,6 +8,7 @@ import { useFloor } from '../floor/store'
 import { useRecord } from '../record/store'
 import GapMark from '../sites/GapMark.vue'
 import HomeSite from '../sites/HomeSite.vue'
+import { isElsewhere } from '../sites/person'
 import { useLink } from '../session/link'
 import { useSession } from '../session/store'
 import { useStatus } from '../status/store'
@@ -59,6 +60,9 @@ const unread = computed(() => messages.unreadCount(props.group.number))
 const live = computed(() => [...video.sources.values()]
   .filter((s) => s.online && s.kind !== 'fixed' && s.groups?.includes(props.group.number)))
 const unheard = computed(() => !use.value.listen && !monitored.value && !refused.value)
+/** Another site's alert gets a new ID with each press, so any of those may still be the group's. */
+const alertOver = computed(() => !!props.group.alert && record.loaded && ![...record.alerts.values()]
+  .some((a) => a.state !== 'cleared' && (a.id === props.group.alert || isElsewhere(a.unit))))
 const noQuorum = computed(() => status.status?.degraded?.includes('no_quorum'))
 /** `alarms` lists the units that have an emergency here. 0 is a caller without a unit. */
 const hasUnitInEmergency = computed(() => state.value?.alarms?.some((unit) => unit))
@@ -96,6 +100,7 @@ function selectOnly() { if (!props.patching) floor.select(talk.value, true, true
         <span class="tick" :class="{ ticked: patching ? chosen : use.selected }" aria-hidden="true"></span>
         <b class="ellipsis">{{ group.name }}</b>
         <HomeSite :number="group.number" />
+        <small v-if="alertOver" class="dim">{{ $t('temporary.alert_over') }}</small>
         <Icon v-if="patch" name="patch" class="warn" />
       </button>
       <button

@@ -37,9 +37,10 @@ export const zh = {
     name_hint: '名称（可不填）', create: '派接这 {n} 个组', part: '拆除',
   },
   temporary: {
+    not_written: '{n} 人收不到消息，请另行联系：{names}', alert_over: '已解除',
     begin: '临时组', title: '建立临时组', name: '名称', minutes: '有效时间（分钟）', who: '成员：人员，或整个通话组',
     create: '建立并选中', until: '至 {at}', dealt_with: '已另行联系',
-    left_out: '{n} 人属于其他站点或只有手机号，不能加入“{name}”，收不到组内讲话和消息，请另行联系：',
+    left_out: '{n} 人属于其他站点或只有手机号，不能加入“{name}”，听不到组内讲话，请另行联系：',
   },
   move: {
     add: '加入', skipped: '{n} 人属于其他站点或只有手机号，不会加入。', sure: '把{who}加入“{to}”？',
@@ -119,8 +120,9 @@ export const en: typeof zh = {
     moved: 'Moved {who} from {from} to {to}',
   },
   temporary: {
+    not_written: '{n} won’t get this: {names}', alert_over: 'closed',
     until: 'until {at}', dealt_with: 'Dealt with',
-    left_out: '{n} people of other sites or with only a mobile can’t join {name}, and get nothing there. Reach them:',
+    left_out: '{n} people of other sites or with only a mobile can’t join {name}, and hear nothing there. Reach them:',
     begin: 'Temporary', title: 'Make a temporary group', name: 'Name', minutes: 'Lasts (minutes)',
     who: 'Members: people or whole groups', create: 'Make and select',
   },

@@ -3,7 +3,7 @@ import { computed, onBeforeUnmount, onMounted, ref, watchPostEffect } from 'vue'
 import AnnotationLayer from '../annotations/AnnotationLayer.vue'
 import { useAnnotations } from '../annotations/store'
 import { CARD_REM, useCard } from '../card/store'
-import { useEvent, useWindow } from '../ui/element'
+import { hasBodyClass, useEvent, useWindow } from '../ui/element'
 import { isShown } from '../ui/view'
 import WarningLayer from '../warnings/WarningLayer.vue'
 import type { Camera } from './camera'
@@ -108,7 +108,7 @@ defineExpose({ camera })
       </button>
     </div>
     <ToolBar v-model:legend="legendOpen" />
-    <ToolPanel v-if="tools.tool" :class="{ above: panelAbove }" />
+    <ToolPanel v-if="tools.tool" :class="{ above: panelAbove, urgent: tools.needy && hasBodyClass('with-dialog') }" />
     <MapLegend v-if="legendOpen && camera" :frame="camera.frame.value" />
   </section>
 </template>
@@ -116,6 +116,8 @@ defineExpose({ camera })
 <style scoped>
 .desk-map { position: relative; display: grid; min-width: 0; min-height: 0; }
 .desk-map .above { top: var(--space-2); bottom: auto; }
+/* Help can be sent while a half-written form stays open. */
+.desk-map .urgent { z-index: 31; }
 .desk-map .drawing { cursor: crosshair; }
 /* A card covers the top left corner, but must not hide an SOS. */
 .notes { position: absolute; z-index: 11; left: var(--space-2); bottom: .1rem; }

@@ -14,6 +14,7 @@ import type { Num } from '../wire/types'
 import { precedences } from '../ui/precedences'
 import type { Given } from './file'
 import { brought as droppedOrPasted, chosen, pastesFiles } from './file'
+import { useOutsiders } from './outsiders'
 import RealChoice from './RealChoice.vue'
 import { useMessages } from './store'
 import { upload } from './upload'
@@ -66,12 +67,14 @@ async function uploadItem(item: Item) {
 if (props.files) add(chosen(props.files))
 onUnmounted(takeDropped((data) => add(droppedOrPasted(data))))
 function removeItem(item: Item) { item.abort.abort(); draft.items.splice(draft.items.indexOf(item), 1) }
+const { added, missed } = useOutsiders(() => props.to)
 function send() {
   if (!ready.value) return
   // If the server refuses the message, this copy is put back into the field.
   const written = props.thread !== undefined && !props.aside ? { ...draft } : undefined
   messages.send({
-    to: [...props.to], text: fullText.value, attachments: draft.items.flatMap((i) => (i.done ? [i.done] : [])),
+    to: [...props.to, ...added.value], text: fullText.value,
+    attachments: draft.items.flatMap((i) => (i.done ? [i.done] : [])),
     precedence: draft.precedence, lifetime: draft.lifetime, sign: draft.sign, ...(draft.real ? { real: true } : {}),
   }, props.aside, written)
   Object.assign(draft, blank())
@@ -93,6 +96,9 @@ function paste(e: ClipboardEvent) { if (e.clipboardData && pastesFiles(e.clipboa
       <span v-if="i.error" class="bad">{{ i.error }} <button type="button" class="small" @click="uploadItem(i)">{{ $t('messages.retry') }}</button></span>
       <button type="button" class="plain small" :aria-label="$t('ui.remove')" @click="removeItem(i)">✕</button>
     </div>
+    <small v-if="missed.length" class="bad ellipsis" :title="missed.join('、')">
+      {{ $t('temporary.not_written', { n: missed.length, names: missed.join('、') }) }}
+    </small>
     <OlderSites v-if="isLong(fullText)" what="message" :to="recipientSites" />
     <RealChoice v-model="draft.real" :to="to" />
     <div class="row line">

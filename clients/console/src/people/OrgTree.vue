@@ -4,6 +4,7 @@ import { startDrag } from '../groups/move'
 import MarkerSign from '../map/MarkerSign.vue'
 import { keepLoading } from '../record/jobs'
 import { useRecord } from '../record/store'
+import { useLink } from '../session/link'
 import Icon from '../ui/Icon.vue'
 import LongList from '../ui/LongList.vue'
 import type { Person } from './book'
@@ -25,7 +26,7 @@ const toggle = (o: Office) => toggled.delete(o.path) || toggled.add(o.path)
 const rows = computed(() => rowsOf(offices.value, isOpen))
 function count(all: Person[]) {
   const { online } = people
-  return { n: all.filter((p) => online.has(p.number)).length, all: all.length }
+  return { n: useLink().up ? all.filter((p) => online.has(p.number)).length : '?', all: all.length }
 }
 </script>
 

@@ -41,7 +41,8 @@ function recipientsSuffix(m: Message): string {
   const named = m.to.filter((n) => !m.to.includes(account.unit) || nameOf(n) !== String(n) || n === account.unit)
   return ` · ${words.value.urgent.to(m.duty_room ? words.value.write.duty_room : named.map(nameOf).join('、'))}`
 }
-const recipient = computed(() => feed.nameOf(radio.group) || words.value.write.duty_room)
+const recipient = computed(() =>
+  [radio.group, compose.helpers].filter(Boolean).map(feed.nameOf).join('、') || words.value.write.duty_room)
 const replyToName = computed(() =>
   (compose.inGroup ? feed.nameOf(compose.inGroup) : compose.answered && feed.senderOf(compose.answered.from)))
 const thread = ref<HTMLElement>()

@@ -1,5 +1,5 @@
 import { defineStore } from 'pinia'
-import { ref } from 'vue'
+import { computed, ref } from 'vue'
 import type { Place } from '../map/geo'
 import { useVoice } from '../voice/store'
 import type { Num } from '../wire/types'
@@ -30,7 +30,10 @@ export const useCompose = defineStore('compose', () => {
   // `answered`: the message being replied to. `alone`: the reply goes to its sender only.
   // `decline` leaves the reply, so that the message goes to the selected group.
   const { answered, inGroup, alone, decline } = useAnswer(() => !!text.value || !!recording.value)
-  function recipients(): Num[] {
+  /** The helpers of the user's call for help get all but a private reply. */
+  const helpers = computed(() => (alone.value || addressed().includes(radio.helpers ?? 0) ? undefined : radio.helpers))
+  const recipients = (): Num[] => addressed().concat(helpers.value ?? [])
+  function addressed(): Num[] {
     if (!answered.value) return radio.group ? [radio.group] : [] // without recipients the duty room gets it
     const asker = answered.value.from_position || answered.value.from // a position outlasts a change of shift
     return alone.value ? [asker] : [inGroup.value ?? asker, radio.group || dutyRoom(useAccount().unit)]
@@ -91,6 +94,6 @@ export const useCompose = defineStore('compose', () => {
     if (file) await enqueue(to, words.value.write.voice_text, [file])
   }
   return {
-    text, original, full, recording, answered, inGroup, alone, decline, note, send, report, photos, photo, speak, spoke,
+    text, original, full, recording, helpers, answered, inGroup, alone, decline, note, send, report, photos, photo, speak, spoke,
   }
 })

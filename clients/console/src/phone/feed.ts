@@ -119,8 +119,10 @@ export const useFeed = defineStore('feed', () => {
   }
 
   async function loadPage<T extends { id: ID }>(path: string, into: Map<ID, T>): Promise<void> {
+    const before = new Map(into)
     const reply = await get<List<T> & { receipts?: Receipt[] }>(path)
-    for (const v of reply.items ?? []) into.set(v.id, v)
+    // An event that came meanwhile may be newer than the reply. If it isn't, the next one follows.
+    for (const v of reply.items ?? []) if (into.get(v.id) === before.get(v.id)) into.set(v.id, v)
     reply.receipts?.forEach(keepOwnReceipt)
   }
   const loadRecent = (): Promise<void>[] => [

@@ -42,6 +42,11 @@ export const useRadio = defineStore('radio', () => {
   const group = computed<Num>(() => Number(main.value ?? 0))
   /** The temporary group that has the talk key for a while. Alerts, messages and pictures don't follow it. */
   const visited = ref<Num>()
+  /** The group that a desk has made for the user's open alert. */
+  const helpers = computed(() => feed.list.find((g) => {
+    const alert = feed.alerts.get(g.alert ?? '')
+    return alert?.unit === session.unit && alert.state !== 'cleared'
+  })?.number)
   const keyGroup = computed<Num>(() => visited.value ?? group.value)
   /** The groups that the phone listens to. `floor.uses` holds the user's settings for each talk. */
   const scanned = computed<Num[]>(() => Object.entries(floor.uses).filter(([, u]) => u.listen).map(([t]) => Number(t)).filter(Boolean))
@@ -177,5 +182,5 @@ export const useRadio = defineStore('radio', () => {
   watch(thrift, (t) => { localStorage.setItem(THRIFT_KEY, t); setPace() })
   watch(packetMs, (ms) => { voice.packet = ms }, { immediate: true })
 
-  return { main, group, visited, keyGroup, scanned, choose, listen, audible, talker, answer, lost, again, thrift }
+  return { main, group, visited, helpers, keyGroup, scanned, choose, listen, audible, talker, answer, lost, again, thrift }
 })

@@ -1,4 +1,4 @@
-import { computed, watch } from 'vue'
+import { watch } from 'vue'
 import { useFloor } from '../floor/store'
 import { useSession } from '../session/store'
 import { local } from '../ui/time'
@@ -14,28 +14,20 @@ export const DECLINED_MS = 2 * 60000
 /**
  * Moves the talk key to a temporary group in which somebody is heard, so that the user answers just by pressing
  * it. The key returns when the user's own group is heard, or after a silence unless they are in an emergency.
- * If helpers were sent to them, it rests in the helpers' group.
+ * If helpers were sent to them, it stays in the helpers' group whoever talks.
  */
 export function talkBack(): void {
   const [floor, feed, radio, session] = [useFloor(), useFeed(), useRadio(), useSession()]
   /** `marked`: the visit has extended the user's emergency to its group. */
   let visit: { group: Num; until: number; marked: boolean } | undefined
-  let spokenAt = 0
-  /** The key goes to new helpers at once, and back to them only after a silence. */
-  let restedIn: Num | undefined
   const declinedUntil = new Map<Num, number>()
   /** The user's groups when their emergency began. Only a later one may have been made to help them. */
   let beforeEmergency: Num[] = []
   watch(() => floor.emergencyTalks.size > 0, (inEmergency) => {
     beforeEmergency = inEmergency ? [...feed.groups.keys()] : []
   }, { flush: 'sync' })
-  /** The group that a desk has made for the user's open alert. */
-  const ownHelpers = computed(() => feed.list.find((g) => {
-    const alert = feed.alerts.get(g.alert ?? '')
-    return alert?.unit === session.unit && alert.state !== 'cleared'
-  })?.number)
   const mayVisit = (n: Num) => !!radio.group && n !== radio.group
-    && (n === ownHelpers.value || !beforeEmergency.includes(n))
+    && (n === radio.helpers || !beforeEmergency.includes(n))
     && feed.list.some((g) => g.number === n && g.kind === 'temporary')
 
   function enter(group: Num): void {
@@ -65,16 +57,14 @@ export function talkBack(): void {
     if (visit && !mayVisit(visit.group)) leave()
     updateDeclined(heard)
     const inEmergency = floor.emergencyTalks.size > 0 // the rescuers may be in no other group
-    const helpers = ownHelpers.value && mayVisit(ownHelpers.value) ? ownHelpers.value : undefined
-    const rests = helpers ? helpers === visit?.group : inEmergency
-    if (keyHeld || heard) spokenAt = Date.now()
-    if (visit && (keyHeld || rests || heard === visit.group)) visit.until = Date.now() + TALK_BACK_MS
+    if (visit && (keyHeld || inEmergency || heard === visit.group)) visit.until = Date.now() + TALK_BACK_MS
     if (keyHeld) return
+    if (radio.helpers && mayVisit(radio.helpers) && !declinedUntil.has(radio.helpers)) {
+      if (visit?.group !== radio.helpers) enter(radio.helpers)
+      return
+    }
     if (visit && (heard === radio.group || Date.now() > visit.until)) leave()
     if (heard !== visit?.group && mayVisit(heard) && !declinedUntil.has(heard)) enter(heard)
-    const silent = Date.now() - spokenAt > TALK_BACK_MS
-    if (helpers && !visit && !declinedUntil.has(helpers) && !heard && (silent || helpers !== restedIn)) enter(helpers)
-    if (helpers && visit?.group === helpers) restedIn = helpers
   }
   watch(() => [
     radio.audible, radio.group, radio.visited, feed.list, floor.view.state, floor.emergencyTalks.size, local.value,

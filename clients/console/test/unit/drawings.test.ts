@@ -17,6 +17,7 @@ function countingCanvas() {
   let points = 0
   const pen = {
     scale() {}, beginPath() { points = 0 }, moveTo() {}, lineTo() { points++ }, stroke() { seen.strokes.push(points) },
+    save() {}, translate() {}, rotate() {}, restore() {},
     fillRect(x: number) { seen.marks.push(x) }, strokeText() {}, fillText(s: string) { seen.texts.push(s) },
   }
   vi.stubGlobal('OffscreenCanvas', class { getContext = () => pen })

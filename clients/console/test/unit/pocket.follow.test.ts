@@ -151,9 +151,19 @@ it('rests the key with the helpers of its call for help', async () => {
   await pass(1000)
   expect(keyGroup()).toBe(HELPERS)
   await hear(TEAM)
-  expect(keyGroup()).toBe(TEAM)
-  await pass(TALK_BACK_MS + 1000)
   expect(keyGroup()).toBe(HELPERS)
+  useRadio().choose(TEAM)
+  await pass(1000)
+  expect(keyGroup()).toBe(TEAM)
+})
+
+it('lets no late list undo the news that its alert was taken', async () => {
+  const items = [{ id: 'a', state: 'raised' }]
+  vi.stubGlobal('fetch', (url: string) => Promise.resolve(Response.json({ items: url.includes('/alerts') ? items : [] })))
+  const loading = useFeed().loadSaid()
+  useFeed().alerts.set('a', { id: 'a', unit: ME, state: 'acknowledged' } as Alert)
+  await loading
+  expect(useFeed().alerts.get('a')?.state).toBe('acknowledged')
 })
 
 it('counts its picture as watched only while the site asks for a layer', () => {

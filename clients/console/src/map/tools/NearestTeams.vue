@@ -27,7 +27,7 @@ const emit = defineEmits<{ done: [] }>()
 const [map, people, record, card] = [useMap(), usePeople(), useRecord(), useCard()]
 const { t } = useI18n()
 const { busy, run } = useBusy()
-const [LISTED, TICKED] = [8, 3]
+const [LISTED, IN_SIGHT, TICKED] = [8, 5, 3]
 
 const alert = computed(() => useAlerts().open.find((a) => a.unit === props.needy))
 const hasSupport = !!alert.value && !!supportOf(alert.value)
@@ -46,7 +46,8 @@ function stateOf(team: Team): string {
   return t(isElsewhere(unit) ? 'map.nearest.elsewhere' : 'presence.offline')
 }
 const isFree = (team: Team) => team.ready && !helped(team)
-const ticked = ref(teams.flatMap((team, i) => (isFree(team) ? [i] : [])).slice(0, hasSupport ? 0 : TICKED))
+const ticked = ref(teams.slice(0, IN_SIGHT)
+  .flatMap((team, i) => (isFree(team) ? [i] : [])).slice(0, hasSupport ? 0 : TICKED))
 onMounted(() => {
   const shown = teams.filter((_, i) => i < TICKED || ticked.value.includes(i))
   map.region = [props.at, ...shown.map((team) => team.people[0].at)]
@@ -92,7 +93,7 @@ const join = () => run(async () => {
 </template>
 
 <style scoped>
-ul { max-height: 8.6rem; margin: 0; padding: 0; }
+ul { max-height: 10.3rem; margin: 0; padding: 0; }
 li {
   display: flex; gap: var(--space-2); align-items: center; height: 1.9rem; font-size: var(--type-small);
   white-space: nowrap;

@@ -84,6 +84,7 @@ async function createLogins(c: Checks, browser: Browser, node: Node, password: s
   await c.check('the security administrator imports the log-ins of the same table', async () => {
     await importTable(secadmin, text)
     await secadmin.id('sheets-open').click()
+    await secadmin.id('sheet').first().waitFor()
     for (const sheet of await secadmin.id('sheet').all()) {
       const [user, code] = [await sheet.locator('dd').nth(2).textContent(), await sheet.locator('code').first().textContent()]
       found.set(user!, code!)

@@ -77,9 +77,12 @@ export async function clicks(c: Checks, night: Night): Promise<void> {
     ])
     await until(() => seen().then(([calls, names]) => calls === 2 && names >= 10), seen, 20000)
   })
-  await c.check('the SOS names its helpers, and its talk button stays with them', async () => {
+  await c.check('the SOS keeps its helpers after another press, and its talk button stays with them', async () => {
+    await phone.id('confirm').click()
+    await phone.id('urgent').waitFor({ state: 'detached' })
+    await night.callForHelp()
     await id('support').filter({ hasText: '消防' }).waitFor()
-    await id(`alert-${alert.id}-talk`).click()
+    await desk.locator('.alert.raised [data-testid$=-talk]').click()
     const aims = () => desk.locator('.bar .names .chip').allTextContents()
     await until(() => aims().then((names) => names.length === 1 && names[0].includes('支援')), aims, 20000)
   })
