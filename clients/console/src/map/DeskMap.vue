@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed, onBeforeUnmount, onMounted, ref, watchPostEffect } from 'vue'
+import { computed, onBeforeUnmount, onMounted, ref, watch, watchPostEffect } from 'vue'
 import AnnotationLayer from '../annotations/AnnotationLayer.vue'
 import { useAnnotations } from '../annotations/store'
 import { CARD_REM, useCard } from '../card/store'
@@ -64,6 +64,11 @@ const panelAbove = computed(() => {
   return tools.tool === 'point' && !!frame && !!at && spot(frame, at).y > frame.height / 2
 })
 
+const overDialog = ref(false)
+watch([() => tools.use, () => hasBodyClass('with-dialog')], ([, open], [, before]) => {
+  overDialog.value = !!tools.needy && open && before
+})
+
 /** Markers closer together than this can't be parted by zooming, so they are listed. */
 const SAME_PLACE_M = 30
 function open(all: Marker[]): void {
@@ -108,7 +113,7 @@ defineExpose({ camera })
       </button>
     </div>
     <ToolBar v-model:legend="legendOpen" />
-    <ToolPanel v-if="tools.tool" :class="{ above: panelAbove, urgent: tools.needy && hasBodyClass('with-dialog') }" />
+    <ToolPanel v-if="tools.tool" :class="{ above: panelAbove, urgent: overDialog }" />
     <MapLegend v-if="legendOpen && camera" :frame="camera.frame.value" />
   </section>
 </template>

@@ -16,7 +16,9 @@ const DECLINED = 'guantong.declined'
 export function useAnswer(writing: () => boolean) {
   const [feed, account, radio] = [useFeed(), useAccount(), useRadio()]
   const declined = ref<ID>(localStorage.getItem(DECLINED) ?? '')
-  const personal = (m: Message) => m.from !== account.unit && !m.outside && m.to.length === 1 && m.to[0] === account.unit
+  /** Another site's message to an area names several people, who have no group there to answer in. */
+  const personal = (m: Message) => m.from !== account.unit && !m.outside && m.to.includes(account.unit)
+    && (m.to.length === 1 || !!otherSite(m.from, account.unit))
   const temporaryGroup = (m: Message) =>
     m.to.find((n) => n !== radio.group && feed.groups.get(n)?.kind === 'temporary')
   /** The messages that may be answered, in the order of the hybrid logical clock (hlc). */
@@ -36,8 +38,8 @@ export function useAnswer(writing: () => boolean) {
    * Whether the reply goes to the sender alone, which needs the sender to be a position of our own site.
    * Other replies are copied to the group or the duty room, because they may be calls for help.
    */
-  const alone = computed(() =>
-    !inGroup.value && !!answered.value?.from_position && !otherSite(answered.value.from_position, account.unit))
+  const alone = computed(() => !radio.helpers && !inGroup.value
+    && !!answered.value?.from_position && !otherSite(answered.value.from_position, account.unit))
   /** The user chooses to write to the group instead of replying. */
   function decline(): void {
     [declined.value, answered.value] = [asking.value.at(-1)?.id ?? '', undefined]

@@ -77,10 +77,11 @@ export const useEmergency = defineStore('emergency', () => {
     navigator.vibrate?.([200, 80, 200, 80, 200])
     useVoice().tones.sound('revoked')
     const fix = place.fresh
-    const talk = radio.main // the talk of the selected group
+    const withHelpers = !!radio.helpers && radio.visited === radio.helpers
+    const talk = withHelpers ? String(radio.helpers) : radio.main
     if (talk) {
       floor.emergencyTalks.add(talk)
-      floor.answering = undefined // the talk key must name the group of this press
+      floor.answering = withHelpers ? talk : undefined // the talk key must name the group of this press
       floor.pressOnly([talk], 'emergency') // the user can speak at once by keeping the key held
       talking = true
     }

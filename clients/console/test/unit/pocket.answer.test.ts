@@ -31,11 +31,12 @@ it("answers a personal message at its sender's position, but readdresses no text
 it.each([
   ['a colleague', { from: 10002 }, 10002],
   ["another site's desk", { from: 20002, from_position: 20901 }, 20901],
+  ["another site's message to an area", { from: 20002, to: [10001, 10005, 29001] }, 20002],
 ])('lets our own desks see an answer to %s, also a photo', async (name, sender, asker) => {
   setActivePinia(createPinia())
   useSession().me = { user: { name: 'li' }, unit: { number: 10001 }, rights: [] } as unknown as Me
   const write = vi.spyOn(useOutbox(), 'write').mockResolvedValue('id')
-  useFeed().messages.set(name, { id: name, ...sender, to: [10001], at: Date.now(), hlc: 1 } as Message)
+  useFeed().messages.set(name, { id: name, to: [10001], ...sender, at: Date.now(), hlc: 1 } as Message)
   await useCompose().photo({ name: 'photo.jpg', type: 'image/jpeg', data: new ArrayBuffer(1) })
   expect(write.mock.calls[0][0]).toMatchObject({ to: [asker, 10000] })
 })
