@@ -39,10 +39,10 @@ export async function sendSupport(alert: Alert, name: string, helpers: Num[]): P
 }
 
 async function reinforce(group: Group, helpers: Num[]): Promise<Num> {
-  await useLeftOut().load(group.number)
   const outside = helpers.filter((unit) => isElsewhere(unit) || inBook(unit))
   const units = helpers.filter((unit) => !outside.includes(unit))
   if (units.length) await post('/members/move', { units, to: group.number })
+  await attempt(() => useLeftOut().load(group.number))
   useLeftOut().note({ ...group, left_out: [...new Set([...useLeftOut().of([group.number]), ...outside])] })
   return group.number
 }

@@ -55,3 +55,13 @@ export function hearNewGroups(): void {
     }, SAME_CHANGE_MS)
   })
 }
+
+/** A caller for help talks only in the helpers' group, so every dispatcher listens there while the alert is open. */
+export function hearHelpers(): void {
+  const [record, session, floor] = [useRecord(), useSession(), useFloor()]
+  const isOpen = (alert = '') => (record.alerts.get(alert)?.state ?? 'cleared') !== 'cleared'
+  watch(() => record.groupList.filter((g) => isOpen(g.alert)).map((g) => String(g.number)), (talks, before) => {
+    if (!session.has('talk_anywhere')) return
+    for (const talk of talks) if (!before.includes(talk) && !floor.use(talk).listen) void floor.listen(talk, true)
+  })
+}

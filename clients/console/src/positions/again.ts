@@ -1,5 +1,5 @@
 import { i18n } from '../i18n'
-import { keepLoading, mayPass } from '../record/jobs'
+import { keepLoading } from '../record/jobs'
 import { useRecord } from '../record/store'
 import { useLink } from '../session/link'
 import { useSession } from '../session/store'
@@ -19,10 +19,11 @@ export function keepSeat(): void {
   const session = useSession()
   link.on('unseated', (m) => {
     const [position, user, leftAt] = [m.position as Position, session.name, Date.now() - Number(m.away)]
+    let failures = 0
     // A server that has just dropped the link may be too busy for the first attempt.
     keepLoading(() => retake(position, Date.now() - leftAt).catch((error: unknown) => {
-      if (mayPass({ error })) throw error
-      toast(i18n.global.t('positions.lost', { name: position.name }), 'error', MAX_AWAY_MS)
+      if (!failures++) toast(i18n.global.t('positions.lost', { name: position.name }), 'error')
+      throw error
     }), () => session.name === user && !session.position)()
   })
 

@@ -6,7 +6,7 @@ import { listenKeys } from '../floor/keys'
 import { choosePedal, listenPedals } from '../floor/pedal'
 import { useFloor } from '../floor/store'
 import { loadNameplate } from '../frame/nameplate'
-import { hearNewGroups, keepDeskGroups } from '../groups/desk'
+import { hearHelpers, hearNewGroups, keepDeskGroups } from '../groups/desk'
 import { useFolders } from '../groups/folders'
 import { dropLostGroups } from '../groups/lost'
 import { useOrdered } from '../groups/ordered'
@@ -45,6 +45,7 @@ export const useDesk = defineStore('desk', () => {
   keepSeat() // takes the user's position again after a broken link
   keepDeskGroups()
   hearNewGroups()
+  hearHelpers()
   dropLostGroups()
 
   function start(): void {
