@@ -164,3 +164,16 @@ func TestCacheIsBounded(t *testing.T) {
 		t.Errorf("%d octets, %d values", s.current.cache.size, len(s.current.cache.tables['a'].values))
 	}
 }
+
+func TestDeletingAMissingKeyWritesNothing(t *testing.T) {
+	err := openTemp(t).Update(func(tx *Tx) error {
+		err := tx.Delete([]byte("missing"))
+		if tx.size > 0 || len(tx.dirtyTables) > 0 {
+			t.Errorf("%d octets were written to tables %q", tx.size, tx.dirtyTables)
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+}

@@ -273,6 +273,10 @@ func (t *Tx) set(key, value []byte) error {
 
 // Delete removes a key, whether or not it exists.
 func (t *Tx) Delete(key []byte) error {
+	// Badger would keep a tombstone even for a missing key, and every scan of its prefix would step over it.
+	if _, err := t.txn.Get(stateKey(key)); errors.Is(err, badger.ErrKeyNotFound) {
+		return nil
+	}
 	t.markDirty(key)
 	t.size += int64(len(key) + entryOverhead)
 	return wrapSet(t.txn.Delete(stateKey(key)))
