@@ -100,7 +100,7 @@ func (r *Relay) siteStatus(v *state.View, p state.Peer) (SiteStatus, error) {
 		return s, err
 	}
 	s.OnTheWay = len(transits)
-	queues, _ := r.letters.Machine().Waiting(p.Site)
+	queues := r.letters.Machine().Waiting(p.Site)
 	s.Queue = slices.Clone(queues[:])
 	for _, l := range r.letters.Machine().Links() {
 		if c := r.links[l.Link]; c != nil && (l.Neighbour == p.Site || slices.Contains(l.Carries, p.Site)) {

@@ -107,7 +107,7 @@ func (m *Machine) carries(neighbour, to fusion.Site) bool {
 func (l *link) octetsBefore(p fusion.Precedence) int64 {
 	n := l.octetsInDevice(p)
 	for level := range int(p) + 1 { // p and all more urgent levels
-		n += l.queuedOctets[level]
+		n += l.queued[level].Octets
 		if t := l.current[level]; t != nil {
 			n += int64(len(t.data) - t.offset)
 		}
@@ -157,35 +157,28 @@ func (m *Machine) Links() []LinkState {
 	var out []LinkState
 	for _, l := range m.links {
 		s := LinkState{Link: l.id, Neighbour: l.neighbour, Bearer: l.profile.Name, Carries: l.carries, OneWay: l.profile.OneWay,
-			Since: l.since, Ready: m.reachable(l), Unanswered: l.unanswered(m.now), Rate: l.profile.Rate}
-		for level := range levels {
-			for _, x := range l.queue[level] {
-				if x.stillQueued() {
-					s.Queue[level].Count++
-				}
-			}
-			s.Queue[level].Octets = l.queuedOctets[level]
-		}
+			Since: l.since, Ready: m.reachable(l), Unanswered: l.unanswered(m.now), Rate: l.profile.Rate, Queue: l.queued}
 		s.Drained, s.Drains = l.profile.expected(l.octetsBefore(fusion.Routine), 0), l.drainTimes()
 		out = append(out, s)
 	}
 	return out
 }
 
-// Waiting counts the ops that a destination hasn't acknowledged yet, by precedence, and how many of them a
-// neighbour already has.
-func (m *Machine) Waiting(dest fusion.Site) (queues [levels]Queue, handed int) {
-	for k, e := range m.letters {
-		if k.Dest != dest || k.Kind != op.OpLetter {
-			continue
-		}
-		queues[e.Precedence].Count++
-		queues[e.Precedence].Octets += int64(e.Size)
-		if e.handedTo != 0 {
-			handed++
-		}
+// Waiting counts the ops that a destination hasn't acknowledged yet, by precedence.
+func (m *Machine) Waiting(dest fusion.Site) [levels]Queue { return m.waiting[dest] }
+
+// countWaiting keeps a running count, since consoles ask most often when the backlog is longest.
+func (m *Machine) countWaiting(n int, e *queuedLetter) {
+	if e.Kind == op.OpLetter {
+		queues := m.waiting[e.Dest]
+		queues[e.Precedence].add(n, int64(e.Size))
+		m.waiting[e.Dest] = queues
 	}
-	return queues, handed
+}
+
+func (q *Queue) add(n int, octetsEach int64) {
+	q.Count += n
+	q.Octets += int64(n) * octetsEach
 }
 
 // Seen returns when a neighbour was last heard; zero: never.

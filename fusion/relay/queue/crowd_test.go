@@ -39,7 +39,7 @@ func TestTheUrgentIsQueuedBehindTenThousandLettersOfAnotherSite(t *testing.T) {
 	}
 	hub.storeTransit(2, 1, routine...)
 	hub.sync()
-	if queues, _ := hub.letters.Machine().Waiting(1); queues[fusion.Routine].Count != 10_000 {
+	if queues := hub.letters.Machine().Waiting(1); queues[fusion.Routine].Count != 10_000 {
 		t.Fatalf("%d are queued", queues[fusion.Routine].Count)
 	}
 	hub.storeTransit(4, 1, messageOp(4, 1, 1, fusion.Flash), &op.Ack{By: 4, Origin: 1, Incarnation: 1, Numbers: op.Span(1, 9), ByIncarnation: 1})
@@ -49,5 +49,24 @@ func TestTheUrgentIsQueuedBehindTenThousandLettersOfAnotherSite(t *testing.T) {
 		if _, queued := hub.letters.Machine().Explain(k); !queued {
 			t.Errorf("%+v is not queued", k)
 		}
+	}
+}
+
+func TestALongBacklogIsReadAgainOnlyAfterAPause(t *testing.T) {
+	f := newFederation(t, 3, nil)
+	hub := f.sites[2]
+	var routine []op.Content
+	for seq := range uint64(601) {
+		routine = append(routine, messageOp(2, 1, seq+1, fusion.Routine))
+	}
+	hub.storeTransit(2, 1, routine[:600]...)
+	hub.sync()
+	hub.storeTransit(2, 1, routine[600])
+	for _, want := range []int{600, 601} {
+		hub.sync()
+		if got := hub.letters.Machine().Waiting(1)[fusion.Routine].Count; got != want {
+			t.Errorf("%d are queued, want %d", got, want)
+		}
+		f.now = f.now.Add(time.Second)
 	}
 }

@@ -72,7 +72,7 @@ func (l *link) octetsOfLevelBefore(e *queuedLetter) int64 {
 // drainTimes returns how long it takes to deliver what is queued at each precedence.
 func (l *link) drainTimes() (out [levels]time.Duration) {
 	for level := range levels {
-		if l.queuedOctets[level] > 0 || l.current[level] != nil {
+		if l.queued[level].Octets > 0 || l.current[level] != nil {
 			out[level] = l.profile.expected(l.octetsBefore(fusion.Precedence(level)), 0)
 		}
 	}

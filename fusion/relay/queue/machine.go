@@ -110,7 +110,7 @@ type link struct {
 	locations            linkLocations
 	controlFrames        []*frame
 	queue                [levels][]queueEntry
-	queuedOctets         [levels]int64        // octets in queue
+	queued               [levels]Queue        // what of queue isn't stale
 	current              [levels]*outgoing    // the transfer that is being sent at each level
 	sent                 map[uint64]*outgoing // sent completely, and not answered
 	peerPartials         map[Digest]uint64    // partial transfers that the neighbour had when the link came up
@@ -131,6 +131,7 @@ type Machine struct {
 	now              time.Time
 	out              []Output
 	letters          map[Key]*queuedLetter
+	waiting          map[fusion.Site][levels]Queue // the ops among them, by destination
 	wants            map[Hash]*download
 	lastOrder        uint64  // the last order given to a letter or a content
 	links            []*link // sorted by ID
@@ -141,6 +142,7 @@ type Machine struct {
 	lastHeard        map[fusion.Site]time.Time   // when a neighbour, or a site behind a foreign node, was last heard
 	silences         map[fusion.Site]*silence    // for sites behind foreign nodes
 	checkedForLoss   map[fusion.Site]time.Time   // when lost letters to them were last looked for
+	hasSentBlind     bool                        // no other letter can get lost unnoticed
 	scannedAt        time.Time
 	brokenLinks      uint64
 }
@@ -150,6 +152,7 @@ func New(cfg Config) *Machine {
 	return &Machine{
 		cfg:            cfg,
 		letters:        make(map[Key]*queuedLetter),
+		waiting:        make(map[fusion.Site][levels]Queue),
 		wants:          make(map[Hash]*download),
 		partials:       make(map[fusion.Site][]*incoming),
 		lastHeard:      make(map[fusion.Site]time.Time),
@@ -200,6 +203,7 @@ func (in Offer) apply(m *Machine) {
 	m.lastOrder++
 	e := &queuedLetter{Letter: in.Letter, order: m.lastOrder}
 	m.letters[e.Key] = e
+	m.countWaiting(1, e)
 	m.enqueue(e)
 }
 
@@ -212,6 +216,9 @@ func (in Withdraw) apply(m *Machine) {
 func (m *Machine) withdraw(e *queuedLetter) {
 	m.unqueue(e)
 	m.cancelThinTransfers(e)
+	if !e.withdrawn {
+		m.countWaiting(-1, e)
+	}
 	e.withdrawn = true
 	delete(m.letters, e.Key)
 }
@@ -219,7 +226,7 @@ func (m *Machine) withdraw(e *queuedLetter) {
 // unqueue removes a letter from all queues. Transfers that have begun go on.
 func (m *Machine) unqueue(e *queuedLetter) {
 	for _, l := range e.queuedOn {
-		l.queuedOctets[e.Precedence] -= l.size(e)
+		l.queued[e.Precedence].add(-1, l.size(e))
 	}
 	e.queuedOn = nil
 	e.generation++
@@ -245,7 +252,7 @@ func (m *Machine) enqueue(e *queuedLetter) {
 // enqueue adds a letter to the link's queue.
 func (l *link) enqueue(e *queuedLetter) {
 	l.queue[e.Precedence] = append(l.queue[e.Precedence], queueEntry{e, e.generation})
-	l.queuedOctets[e.Precedence] += l.size(e)
+	l.queued[e.Precedence].add(1, l.size(e))
 	e.queuedOn = append(e.queuedOn, l)
 }
 
@@ -262,7 +269,7 @@ func (m *Machine) requeue() {
 		}
 	}
 	for _, l := range m.links {
-		l.queue, l.queuedOctets = [levels][]queueEntry{}, [levels]int64{}
+		l.queue, l.queued = [levels][]queueEntry{}, [levels]Queue{}
 	}
 	slices.SortFunc(all, func(a, b *queuedLetter) int { return cmp.Compare(a.order, b.order) })
 	for _, e := range all {

@@ -31,7 +31,7 @@ func (m *Machine) noteHeard(site fusion.Site) {
 	before := m.lastHeard[site]
 	m.lastHeard[site] = m.now
 	delete(m.silences, site)
-	if m.now.Sub(m.checkedForLoss[site]) < scanEvery {
+	if !m.hasSentBlind || m.now.Sub(m.checkedForLoss[site]) < scanEvery {
 		return
 	}
 	m.checkedForLoss[site] = m.now
@@ -73,7 +73,7 @@ func (in Heard) apply(m *Machine) { m.noteHeard(in.Site) }
 
 // sentBlind notes that a letter was sent on a blind link: one where nobody confirms what arrives.
 func (m *Machine) sentBlind(l *link, e *queuedLetter) {
-	e.sentAt = m.now
+	e.sentAt, m.hasSentBlind = m.now, true
 	e.lastUnconfirmed = Choice{Neighbour: l.neighbour, Bearer: l.profile.Name, Link: l.id, Expected: l.profile.Delay}
 	m.startSilenceTimer(e)
 }

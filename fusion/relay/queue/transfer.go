@@ -94,7 +94,7 @@ func (m *Machine) startTransfer(l *link, level int) *outgoing {
 			continue
 		}
 		letter.queuedOn = without(letter.queuedOn, l)
-		l.queuedOctets[level] -= l.size(letter)
+		l.queued[level].add(-1, l.size(letter))
 		if !letter.Ends.IsZero() && !m.now.Before(letter.Ends) {
 			m.withdraw(letter)
 			continue
