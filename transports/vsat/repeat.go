@@ -16,38 +16,43 @@ const (
 )
 
 // repeater holds the datagrams that were sent lately, the oldest first.
-type repeater struct{ recent []repeat }
+type repeater struct {
+	recent []repeat
+	chunks []byte // those of recent, one after the other
+	single repairEncoder
+}
 
 type repeat struct {
 	sentAt time.Time
-	chunk  []byte
+	octets int
 }
 
 func (r *repeater) add(now time.Time, sequence uint64, datagram []byte) {
 	if len(datagram) > maxRepeated {
 		return
 	}
-	var single repairEncoder
-	single.add(now, sequence, datagram)
-	r.recent = slices.DeleteFunc(r.recent, func(x repeat) bool { return now.Sub(x.sentAt) > repeatFor })
-	r.recent = append(r.recent, repeat{now, single.write(nil)})
+	for len(r.recent) > 0 && (now.Sub(r.recent[0].sentAt) > repeatFor || len(r.chunks) > 2*liveSize) {
+		r.chunks = slices.Delete(r.chunks, 0, r.recent[0].octets)
+		r.recent = slices.Delete(r.recent, 0, 1)
+	}
+	before := len(r.chunks)
+	r.single.add(now, sequence, datagram)
+	r.chunks = r.single.write(r.chunks)
+	r.recent = append(r.recent, repeat{now, len(r.chunks) - before})
 }
 
 // write adds the latest datagrams to a packet, as far as its room and the rate allow.
 func (r *repeater) write(now time.Time, b []byte, room int, rate int64) []byte {
-	first := len(r.recent)
-	if first == 0 || rate < minRepeatRate {
+	if len(r.recent) == 0 || rate < minRepeatRate {
 		return b
 	}
-	earned := now.Sub(r.recent[first-1].sentAt).Seconds() * float64(rate) / 8 / repeatShare
-	for left := min(room-len(b), int(min(earned, liveSize))); first > 0; first-- {
-		x := r.recent[first-1]
-		if left -= len(x.chunk); left < 0 || now.Sub(x.sentAt) > repeatFor {
+	earned := now.Sub(r.recent[len(r.recent)-1].sentAt).Seconds() * float64(rate) / 8 / repeatShare
+	allowed, octets := min(room-len(b), int(min(earned, liveSize))), 0
+	for _, x := range slices.Backward(r.recent) {
+		if octets+x.octets > allowed || now.Sub(x.sentAt) > repeatFor {
 			break
 		}
+		octets += x.octets
 	}
-	for _, x := range r.recent[first:] {
-		b = append(b, x.chunk...)
-	}
-	return b
+	return append(b, r.chunks[len(r.chunks)-octets:]...)
 }
