@@ -41,7 +41,7 @@ func (v *View) CircularsDue(now Millis) (bool, error) {
 // treeWorkLeft reports whether continueTreeWork has anything to do, whatever the time.
 func treeWorkLeft(r kv.Source) bool {
 	return kv.Has(r, treeKey()) && (kv.Has(r, reroutingKey()) || kv.Any(r, circularAcksKey()) || kv.Any(r, repetitionsKey()) ||
-		kv.Any(r, resharingKey()) || len(neighboursAwaitingStatements(r)) > 0)
+		kv.Any(r, resharingKey()) || kv.Has(r, redirectingKey()) || len(neighboursAwaitingStatements(r)) > 0)
 }
 
 // continueTreeWork does as much as one command has room for.
@@ -49,6 +49,7 @@ func (c *change) continueTreeWork() {
 	c.continueResharing()
 	c.sendOwedStatements()
 	c.continueRerouting()
+	c.continueRedirecting()
 	for _, k := range dueCirculars(c, c.at(), circularsAtOnce) {
 		if h, there := heldOf(c, k.LastID()); there && c.Roomy() {
 			c.review(h)

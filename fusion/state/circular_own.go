@@ -25,7 +25,7 @@ func (c *change) splitAudience(t op.Type, to []fusion.Site) (circular tree.Set, 
 	var far tree.Set
 	for _, s := range to {
 		// An uninvited site may have failed to enrol us in turn, and would then refuse a plain op.
-		if p := c.neighbour(s); p.Site == 0 || (p.Uninvited && !t.NeighboursOnly()) {
+		if p := c.neighbour(s); p.Site == 0 || (p.Uninvited && (!t.NeighboursOnly() || !p.enrolled())) {
 			far.Add(s)
 		}
 	}

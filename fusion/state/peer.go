@@ -149,7 +149,7 @@ func (c *change) setPeer(p Peer) error {
 	c.sendMissedChanges(p.Site, old.Cut)
 	c.warnNewcomers(p.Site)
 	if p.Site == c.place().Parent {
-		c.redirectReports(p)
+		c.redirectReports()
 	}
 	return nil
 }

@@ -85,7 +85,7 @@ func (c *change) setPlace(p SitePlace) error {
 	}
 	c.Save(placeKey(), p)
 	c.tellSite(nil)
-	c.redirectReports(c.peerOf(p.Parent))
+	c.redirectReports()
 	c.emit("place", siteName(self.Number), p)
 	return nil
 }

@@ -17,19 +17,38 @@ func (c *change) indexUnarrived(r Report) {
 	}
 }
 
-// redirectReports sends a new parent the reports that the old one hasn't confirmed, since that may be dead.
-func (c *change) redirectReports(parent Peer) {
+// redirectingKey is set while redirectReports has more to do.
+func redirectingKey() kv.Key { return tTree.Named("d") }
+
+// redirectReports sends a new parent the reports that no site has confirmed, since the old one may be dead. A
+// report that went on paper follows only while its incident is open.
+func (c *change) redirectReports() {
+	parent := c.peerOf(c.place().Parent)
 	for _, k := range kv.Keys(c, unarrivedKey(), noLimit) {
 		r, _ := kv.Get[Report](c, reportKey(k.LastID()))
-		if r.To == 0 || r.To == parent.Site || !parent.enrolled() || !c.Roomy() {
+		if r.To == parent.Site || !parent.enrolled() || (r.To == 0 && !kv.Has(c, tIncidentOpen.OfID(r.Incident))) {
 			continue
 		}
-		r.Former = append(without(r.Former, parent.Site), r.To)
+		if !c.Roomy() {
+			c.Set(redirectingKey(), kv.Present)
+			return
+		}
+		r.Former = without(r.Former, parent.Site)
+		if r.To != 0 {
+			r.Former = append(r.Former, r.To)
+		}
 		r.To, r.ToName, r.BriefReceipt = parent.Site, parent.Name, nil
 		c.saveReport(r)
 		c.sendBrief(r)
 		c.sendReport(r)
 		c.logReport(ReportSentEntry, r.Incident, r.heading()+"（改报"+parent.Name+"）") // "(now sent to ...)"
+	}
+}
+
+func (c *change) continueRedirecting() {
+	if kv.Has(c, redirectingKey()) {
+		c.Delete(redirectingKey())
+		c.redirectReports()
 	}
 }
 

@@ -52,7 +52,7 @@ func (c *change) farAddressees(sites []fusion.Site) tree.Set {
 
 func (c *change) farOrphans() (sites tree.Set) {
 	for _, e := range orphansOf(c) {
-		if e.Version > 0 && e.Site != c.self().Number && c.neighbour(e.Site).Site == 0 {
+		if p := c.neighbour(e.Site); e.Version > 0 && e.Site != c.self().Number && (p.Site == 0 || p.Uninvited) {
 			sites.Add(e.Site)
 		}
 	}
@@ -64,7 +64,7 @@ func (c *change) addressees(sites []fusion.Site) []fusion.Site {
 	list := c.enrolledPeers(sites)
 	if len(list) < len(sites) {
 		list = slices.AppendSeq(list, c.farOrphans().And(tree.SetOf(sites...)).All())
-		slices.Sort(list)
+		list = slices.Compact(slices.Sorted(slices.Values(list)))
 	}
 	return list
 }

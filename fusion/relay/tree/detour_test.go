@@ -30,12 +30,31 @@ func TestAnExtraLinkLeadsRoundACountyWithoutAQuorum(t *testing.T) {
 	}
 }
 
-func TestAReportFollowsItsSiteToANewParent(t *testing.T) {
-	p := newProvince(t, 2, 2, 2)
-	s, neighbours := p.Sites[township], p.Sites[county].Isolate()
+func (p *province) report(from fusion.Site) fusion.ID {
+	s := p.Sites[from]
 	id := s.Do(command.ReportDraft, state.ReportDrafting{Form: state.ReportForm{Kind: "11A01", Title: "山洪"}})
 	draft, _ := s.State().Report(id)
 	s.Do(command.ReportSign, state.ReportSigning{ID: id, Revision: draft.Revision})
+	return id
+}
+
+func TestReportsSignedWithoutAParentGoToTheNextOne(t *testing.T) {
+	p := newProvince(t, 1)
+	s := p.add(newcomer)
+	for range 400 { // more than one command has room for
+		p.report(newcomer)
+	}
+	s.Join(p.Sites[city], "")
+	p.run(time.Minute)
+	if left, err := s.State().UnarrivedReports(); err != nil || len(left) > 0 {
+		t.Errorf("%d reports haven't arrived: %v", len(left), err)
+	}
+}
+
+func TestAReportFollowsItsSiteToANewParent(t *testing.T) {
+	p := newProvince(t, 2, 2, 2)
+	s, neighbours := p.Sites[township], p.Sites[county].Isolate()
+	id := p.report(township)
 	s.Join(p.Sites[city], "")
 	p.run(time.Minute)
 	for _, other := range neighbours {
@@ -97,8 +116,11 @@ func TestAnUninvitedNeighbourCountsWhileTheTreeVouchesForIt(t *testing.T) {
 	if x, _ := host.State().Peer(township); x.Cut == 0 {
 		t.Error("the child of a stolen site stays enrolled")
 	}
+	missed := p.flash(otherCity)
+	p.run(5 * time.Minute)
 	p.Sites[township].Join(p.Sites[city], "")
 	wantReached()
+	p.wantConfirmed(otherCity, missed, county, sibling)
 }
 
 func TestAnOutdatedRollDoesNotRepeatACut(t *testing.T) {
