@@ -42,11 +42,7 @@ func (c *change) olderFarSites() []fusion.Site {
 // subtreeSites returns the other sites of a sharing's subtrees.
 func (c *change) subtreeSites(g GroupSharing) []fusion.Site {
 	t := treeOf(c)
-	var sites tree.Set
-	for _, top := range g.Below {
-		sites = sites.Or(t.Subtree(top, t.Listed))
-	}
-	return without(sites.List(), c.self().Number)
+	return without(t.Subtrees(tree.SetOf(g.Below...)).And(t.Listed).List(), c.self().Number)
 }
 
 // keepSubtrees remembers a sharing with subtrees, so that it can follow the tree.

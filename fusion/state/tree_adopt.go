@@ -40,6 +40,7 @@ func (c *change) adopt(list []tree.Statement, from fusion.Site) {
 		}
 	}
 	a.conclude()
+	a.noteDropped(list)
 }
 
 // findRootAnew trusts the sites above once more to name the root. An administrator asks for that after the root has got
@@ -174,6 +175,7 @@ func (a *adoption) conclude() {
 		joined = joined.Or(rekeyed.And(t.Members))
 	}
 	a.spreadStatements(joined)
+	a.askForDropped(joined)
 	a.findRoutes(t)
 	a.rerouteLookups()
 	if !joined.Empty() || t.Members != a.before.Members || !bytes.Equal(t.Parents, a.before.Parents) {

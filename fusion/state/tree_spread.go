@@ -71,7 +71,9 @@ func (c *change) exchangeAllStatements(with fusion.Site) {
 }
 
 func (a *adoption) spreadStatements(joined tree.Set) {
-	news := owedStatements{Rolls: a.news.Rolls.Or(joined), Links: a.news.Links.Or(joined)}
+	// Nobody could check the statements of a branch before they had the roll of its top.
+	branches := a.built.Subtrees(joined)
+	news := owedStatements{Rolls: a.news.Rolls.Or(branches), Links: a.news.Links.Or(branches)}
 	for _, p := range neighbours(a) {
 		switch {
 		case p.Site == a.from && joined.Has(p.Site): // it has just told us all
@@ -81,6 +83,34 @@ func (a *adoption) spreadStatements(joined tree.Set) {
 			a.exchangeAllStatements(p.Site)
 		default:
 			a.oweStatements(p.Site, news)
+		}
+	}
+}
+
+// droppedStatementsKey leads from a neighbour to the sites whose statements it has sent before our tree had them.
+func droppedStatementsKey() kv.Key { return tTree.Named("e") }
+
+// noteDropped remembers the statements that came too early, since their sender won't repeat them unasked.
+func (a *adoption) noteDropped(list []tree.Statement) {
+	k := droppedStatementsKey().Site(a.from)
+	before, _ := kv.Get[tree.Set](a, k)
+	dropped := before
+	for _, s := range list {
+		if s.Replaces(statementOf(a, s.Kind, s.By.Site)) {
+			dropped.Add(s.By.Site)
+		}
+	}
+	if dropped != before {
+		a.Save(k, dropped)
+	}
+}
+
+// askForDropped asks again for the dropped statements of sites that have now joined.
+func (a *adoption) askForDropped(joined tree.Set) {
+	for _, k := range kv.Keys(a, droppedStatementsKey(), noLimit) {
+		if dropped, _ := kv.Get[tree.Set](a, k); !dropped.And(joined).Empty() {
+			a.Delete(k)
+			a.oweStatements(k.LastSite(), owedStatements{WantsAll: true})
 		}
 	}
 }

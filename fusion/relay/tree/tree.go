@@ -41,6 +41,22 @@ func (t *Tree) Subtree(top fusion.Site, among Set) (sites Set) {
 	return sites
 }
 
+// Subtrees returns some sites together with all below them.
+func (t *Tree) Subtrees(tops Set) Set {
+	if tops.Empty() {
+		return tops
+	}
+	for s := range t.Listed.All() {
+		for above := s; above != 0; above = t.Parents.Get(above) {
+			if tops.Has(above) {
+				tops.Add(s)
+				break
+			}
+		}
+	}
+	return tops
+}
+
 // Rolls holds the latest roll of each site that has one.
 type Rolls map[fusion.Site]*Roll
 
