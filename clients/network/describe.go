@@ -79,6 +79,8 @@ func (s *survey) stateOf(row, nearer *wire.NetworkSite, link state.LinkCondition
 		return unknown
 	case link.State == oneWay:
 		return oneWay
+	case link.Stalled != 0: // the routes avoid such a site, although its link works
+		return stalled
 	case !s.routes.Reachable.Has(row.Site) || s.link(s.self, s.routes.Next.Get(row.Site)).State == cutOff:
 		return cutOff
 	case nearer.State == cutOff || link.State == forwarded:

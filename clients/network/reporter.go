@@ -8,6 +8,7 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -74,7 +75,7 @@ func linkConditions(neighbours []wire.SiteState) (links []state.LinkCondition) {
 func linkCondition(x wire.SiteState) state.LinkCondition {
 	var up, down []string
 	for _, l := range x.Links {
-		if l.Down != 0 || l.Trouble != "" {
+		if l.Down != 0 || (l.Trouble != "" && l.Trouble != relay.Unanswered) { // that is the site's fault
 			down = append(down, l.Bearer)
 		} else if l.Ready {
 			up = append(up, l.Bearer)
@@ -91,6 +92,7 @@ func linkCondition(x wire.SiteState) state.LinkCondition {
 		for _, q := range x.Queue[:min(len(x.Queue), int(fusion.Immediate))] { // the most urgent come first
 			c.Urgent += q.Count
 		}
+		c.Waiting = max(c.Waiting, c.Urgent) // the queue also has the letters that we forward
 	}
 	return c
 }

@@ -47,7 +47,7 @@ func facts(x wire.NetworkSite) string {
 	add(x.Since != 0, " since %s", localTime(x.Since))
 	add(x.Behind != 0, ", behind site %d", x.Behind)
 	add(len(x.Bearers) > 0, ", on %s", strings.Join(x.Bearers, " and "))
-	add(x.Via != 0, " to site %d", x.Via)
+	add(x.Via != 0, ", linked to site %d", x.Via)
 	add(x.Thin, ", over a thin link")
 	add(len(x.Broken) > 0, ", %s down", strings.Join(x.Broken, " and "))
 	add(x.Waiting > 0, ", %d wait for it (%d urgent)", x.Waiting, x.Urgent)
