@@ -3,6 +3,7 @@ package state
 import (
 	"bytes"
 	"cmp"
+	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state/kv"
@@ -55,6 +56,9 @@ func (s storedAnnotation) deletedKey() kv.Key { return tAnnotationDeleted.At(int
 func (c *change) annotationUsageKey(a Annotation) kv.Key {
 	if a.Site == c.self().Number {
 		return tAnnotation.Named("o")
+	}
+	if strings.HasPrefix(a.About, "site:") { // a province's pins would leave little room for anything else
+		return tAnnotation.Named("s")
 	}
 	return tAnnotation.Named("f")
 }

@@ -12,6 +12,19 @@ import (
 type wideCarriage struct {
 	Sites [ledger.Evicted + 1]tree.Set `cbor:"1,keyasint"` // by ledger.Fate
 	At    [ledger.Evicted + 1]Millis   `cbor:"2,keyasint"` // when the last of them met that fate
+	// Of a burst: the sites that have heard it, and those that have fetched its recording.
+	Live tree.Set `cbor:"3,keyasint,omitempty"`
+	Late tree.Set `cbor:"4,keyasint,omitempty"`
+}
+
+func (w *wideCarriage) stateAt(s fusion.Site, fate ledger.Fate) CarriageState {
+	switch {
+	case w.Live.Has(s):
+		return HeardLive
+	case w.Late.Has(s):
+		return HeardLate
+	}
+	return stateOfFate(fate)
 }
 
 // carryAll records how far a message or a burst has come on its way to some sites.
@@ -32,11 +45,19 @@ func (c *change) carryAll(message fusion.ID, sites tree.Set, how ledger.Fate) {
 		w.Sites[fate] = w.Sites[fate].Minus(sites)
 	}
 	w.Sites[how], w.At[how] = w.Sites[how].Or(sites), c.at()
+	if how == ledger.Waiting { // they were restored from backups
+		w.Live, w.Late = w.Live.Minus(sites), w.Late.Minus(sites)
+	}
+	c.saveWideCarriage(message, w, sites)
+}
+
+func (c *change) saveWideCarriage(message fusion.ID, w wideCarriage, changed tree.Set) {
 	c.Save(tWideCarriage.OfID(message), w)
 	// An event for each site would flood the consoles. They take this one as the sign to ask.
-	first, _ := carriageOf(c, message, sites.List()[0])
-	first.Wide = true
-	c.emit("carriage", message.String()+"/"+siteName(first.Site), first)
+	if first, there := carriageOf(c, message, changed.List()[0]); there {
+		first.Wide = true
+		c.emit("carriage", message.String()+"/"+siteName(first.Site), first)
+	}
 }
 
 func wideCarriages(r kv.Source, message fusion.ID, wanted func(fusion.Site) bool) (list []Carriage) {
@@ -44,7 +65,7 @@ func wideCarriages(r kv.Source, message fusion.ID, wanted func(fusion.Site) bool
 	for fate, sites := range w.Sites {
 		for s := range sites.All() {
 			if wanted(s) {
-				list = append(list, Carriage{Message: message, Site: s, State: stateOfFate(ledger.Fate(fate)), At: w.At[fate]})
+				list = append(list, Carriage{Message: message, Site: s, State: w.stateAt(s, ledger.Fate(fate)), At: w.At[fate]})
 			}
 		}
 	}

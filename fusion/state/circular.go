@@ -59,6 +59,7 @@ type heldCircular struct {
 	AckTo   fusion.Site  `cbor:"10,keyasint,omitempty"`
 	Reached tree.Set     `cbor:"11,keyasint"` // not told yet
 	Own     *ownCircular `cbor:"12,keyasint,omitempty"`
+	Heard   *heardOp     `cbor:"13,keyasint,omitempty"` // it only gathers answers: see addHeard
 }
 
 // pending returns the sites that aren't known to have the circular.

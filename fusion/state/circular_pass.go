@@ -17,6 +17,7 @@ type circularAck struct {
 	Circular fusion.ID
 	Origin   fusion.Site
 	Sites    tree.Set
+	Heard    *heardOp // they have a burst instead: see addHeard
 }
 
 type acksOp struct {
@@ -119,7 +120,7 @@ func (c *change) addReached(h *heldCircular, sites tree.Set) {
 }
 
 func (c *change) tellReached(h *heldCircular) {
-	c.queueAck(h.AckTo, circularAck{Circular: h.ID, Origin: h.Origin, Sites: h.Reached})
+	c.queueAck(h.AckTo, circularAck{Circular: h.ID, Origin: h.Origin, Sites: h.Reached, Heard: h.Heard})
 	h.Reached = tree.Set{}
 }
 
@@ -162,6 +163,8 @@ func (c *change) takeCircularAcks(x acksOp, o *op.Op, _ uint64) error {
 		t.Sites = province.Subtree(o.Origin, t.Sites)
 		switch h, held := heldOf(c, t.Circular); {
 		case c.fromCopy(o):
+		case t.Heard != nil && (t.Origin == self || province.Within(o.Origin, self)):
+			c.addHeard(*t.Heard, t.Origin, t.Sites)
 		case h.Own != nil:
 			c.confirmCircular(h, t.Sites)
 		case !province.Within(o.Origin, self):

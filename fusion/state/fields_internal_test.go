@@ -27,6 +27,7 @@ var opFieldsSince = map[string]uint32{
 	"op 76": 10, "op 77": 10, "op 78": 10, "op 84": 10, "op 85": 10, "op 86": 10, "op 87": 10, "op 88": 10,
 	"op 89": 10, "op 90": 10, "op 91": 10, "op 92": 10, "op 93": 10,
 	"op 1 10": 10, "op 2 10": 10, "op 31 1 10": 10, "op 31 2 10": 10, // the sites of a wide group
+	"op 1 11": 10, "op 2 11": 10, "op 31 1 11": 10, "op 31 2 11": 10, // its older sites
 	"op 60 8": 10,                // a warning that goes back to a restored site
 	"op 27 6": 10, "op 27 7": 10, // a receipt for a report's brief, and its title
 	"op 110": 10, "op 111": 10, // lookups, which go only to members of the tree

@@ -73,6 +73,7 @@ func (c *change) saveSharers(group fusion.Number, before, now []fusion.Site) {
 		c.dropSiteFromConference(group, s)
 	}
 	c.renewFixesFor(group, before, now)
+	c.sendOpenOrders(tree.SetOf(now...).Minus(tree.SetOf(before...)).And(treeOf(c).Members), group)
 }
 
 // sharers lists the other sites that share a group.
@@ -98,6 +99,7 @@ func (c *change) checkOwnNumber(n fusion.Number) error {
 // unshare ends the sharing of a group before it is deleted.
 func (c *change) unshare(n fusion.Number) {
 	c.Delete(kv.Keys(c, subtreeSharesKey().Number(n), 1)...)
+	c.keepOlderSharers(n, tree.Set{})
 	sites := c.sharers(n)
 	if len(sites) == 0 {
 		return

@@ -32,11 +32,27 @@ func (c *change) sendWideGroup(x groupOp, to []fusion.Site) {
 	c.sendGroupOp(c.opID(groupRef(x.Number)), x, tree.SetOf(to...).And(members).List())
 }
 
-// olderFarSites lists the sites of the tree that nothing of ours reaches before their upgrade. Others aren't told that
-// they share a group, or a neighbour would send them messages that they acknowledge and can't show.
+// olderFarSites lists the sites of the tree that nothing of ours reaches before their upgrade. Others mustn't take them
+// for sharers of our groups, or a neighbour would send them messages that they acknowledge and can't show.
 func (c *change) olderFarSites() []fusion.Site {
 	t := treeOf(c)
 	return slices.DeleteFunc(t.Listed.Minus(t.Members).List(), func(s fusion.Site) bool { return kv.Has(c, tPeer.OfSite(s)) })
+}
+
+func olderSharersKey(group fusion.Number) kv.Key { return tTree.Named("l").Number(group) }
+
+func (c *change) keepOlderSharers(group fusion.Number, sites tree.Set) {
+	if k := olderSharersKey(group); !sites.Empty() {
+		c.Save(k, sites)
+	} else if kv.Has(c, k) {
+		c.Delete(k)
+	}
+}
+
+// OlderSharers lists the sites for which another site's group is meant, but which get it only after their upgrade.
+func (v *View) OlderSharers(group fusion.Number) ([]fusion.Site, error) {
+	sites, _, err := kv.Find[tree.Set](v.r, olderSharersKey(group))
+	return sites.List(), err
 }
 
 // subtreeSites returns the other sites of a sharing's subtrees.
@@ -80,6 +96,7 @@ func (c *change) welcome(joined tree.Set) {
 		c.reshareLater(k.LastNumber(), tree.Set{})
 	}
 	c.repeatCirculars(far, 0, true)
+	c.sendOpenOrders(joined, 0)
 	c.tellEnrolments()
 }
 

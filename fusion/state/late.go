@@ -3,6 +3,7 @@ package state
 import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
@@ -217,6 +218,10 @@ func (c *change) stopAwaitingBurst(announced Burst) {
 
 // reportHeard tells the site of a burst how we have got it.
 func (c *change) reportHeard(b Burst, s CarriageState) {
+	if c.addsUpHeard(b, s) {
+		c.addHeard(heardOp{Burst: b.ID, State: s}, b.Talker.Site(), tree.SetOf(c.self().Number))
+		return
+	}
 	about := "heard " + b.ID.String()
 	level := max(uint8(b.Precedence), uint8(fusion.Priority)) // at most priority: larger is less urgent
 	c.send(ledger.Letter{Op: op.Op{ID: c.answerID(about), Type: op.BurstHeard, Precedence: level, Exercise: b.Exercise}, About: about},
@@ -228,22 +233,26 @@ func (c *change) takeHeard(x heardOp, o *op.Op, _ uint64) error {
 	if !x.State.final() && x.State != HeardThin {
 		return bad("bad_heard", "no way to have a burst %.20q", string(x.State))
 	}
-	k := tCarriage.OfID(x.Burst).Site(o.Origin)
-	old, there := carriageOf(c, x.Burst, o.Origin)
+	c.noteHeardAt(x, o.Origin)
+	return nil
+}
+
+func (c *change) noteHeardAt(x heardOp, site fusion.Site) {
+	k := tCarriage.OfID(x.Burst).Site(site)
+	old, there := carriageOf(c, x.Burst, site)
 	outdated := old.State == HeardLive || (x.State == HeardThin && old.State.final())
 	if !there || old.State == x.State || outdated {
-		return nil // the burst is deleted, or this isn't new
+		return // the burst is deleted, or this isn't new
 	}
 	if !kv.Has(c, tBurst.OfID(x.Burst)) {
-		return nil
+		return
 	}
 	if x.State.final() {
-		c.ledger().Withdraw(o.Origin, sketchRef(x.Burst)) // it has the burst by now
+		c.ledger().Withdraw(site, sketchRef(x.Burst)) // it has the burst by now
 	}
 	old.State, old.At = x.State, c.at()
 	c.Save(k, old)
-	c.emit("carriage", x.Burst.String()+"/"+siteName(o.Origin), old)
-	return nil
+	c.emit("carriage", x.Burst.String()+"/"+siteName(site), old)
 }
 
 // final reports whether the state can no longer change through anything that a link brings.

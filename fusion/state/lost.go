@@ -47,7 +47,7 @@ func Means() []string {
 // in, since the record doesn't know the links.
 func (c *change) markSiteLost(l Lost) error {
 	c.target = siteName(l.Site)
-	p := c.peerOf(l.Site)
+	p := c.neighbour(l.Site)
 	if !p.enrolled() || l.Site.Terminal() {
 		return missing("peer_unknown", "site %d is not enrolled", l.Site)
 	}

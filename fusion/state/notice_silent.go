@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
@@ -12,11 +13,37 @@ import (
 type SentSite struct {
 	Site fusion.Site `json:"site" cbor:"1,keyasint"`
 	Name string      `json:"name" cbor:"2,keyasint"`
+	// Behind is the silent site that was to pass the notice on towards this one.
+	Behind fusion.Site `json:"behind,omitempty" cbor:"-"`
 }
 
-// SilentSites lists the sites at any depth that were sent a notice, and haven't said that they have it.
+// SilentSites lists the sites at any depth that are to get a notice, and haven't said that they have it.
 func (v *View) SilentSites(n Notice) ([]SentSite, error) {
-	return kv.Ask(v.r, func(r kv.Source) []SentSite { return silentSites(r, n) })
+	return kv.Ask(v.r, func(r kv.Source) []SentSite { return withSitesBehind(r, n, silentSites(r, n)) })
+}
+
+// withSitesBehind adds the branches below silent sites, since nobody reports those.
+func withSitesBehind(r kv.Source, n Notice, list []SentSite) []SentSite {
+	if len(list) == 0 || !n.Kind.Warns() || n.Audience.NamedOnly {
+		return list
+	}
+	var named tree.Set
+	for _, s := range list {
+		named.Add(s.Site)
+	}
+	t := treeOf(r)
+	for i := 0; i < len(list); i++ {
+		above := list[i]
+		for _, e := range rollOf(r, above.Site).Children {
+			gone := t.Parents.Get(e.Site) != above.Site && (t.Listed.Has(e.Site) || t.Listed.Has(above.Site))
+			if gone || named.Has(e.Site) || !n.Warning.Touches(DivisionOf(e.Code)) || kv.Has(r, siteTallyKey(n.ID, e.Site)) {
+				continue
+			}
+			named.Add(e.Site)
+			list = append(list, SentSite{Site: e.Site, Name: e.Name, Behind: cmp.Or(above.Behind, above.Site)})
+		}
+	}
+	return list
 }
 
 // LateSites lists the sites below that got a warning after its end by their own clocks, and so told nobody.

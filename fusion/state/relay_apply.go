@@ -57,7 +57,7 @@ func (c *change) acceptDefinition(n fusion.Number, o *op.Op, seq uint64, gone bo
 }
 
 func (c *change) defineGroup(x groupOp, o *op.Op, seq uint64) error {
-	if !x.Wide.Empty() && !c.clusterReached(TreeSince) {
+	if !x.Wide.Or(x.Older).Empty() && !c.clusterReached(TreeSince) {
 		return errNeedsUpgrade
 	}
 	if err := checkNumberFor(c, x.Number, "group"); err != nil {
@@ -81,6 +81,7 @@ func (c *change) defineGroup(x groupOp, o *op.Op, seq uint64) error {
 		c.unblockSites(sharesRef(g.Number), x.Wide)
 	}
 	c.saveSharers(g.Number, before, without(x.Sites, self.Number))
+	c.keepOlderSharers(g.Number, x.Older)
 	c.noteUnshared(g.Number, before, without(x.Sites, self.Number))
 	c.introduce(g.Number, before)
 	c.tellEnrolments()

@@ -156,7 +156,10 @@ func (v *View) SiteName(s fusion.Site) (string, error) {
 			return p.Name
 		}
 		name, _ := kv.Get[string](r, reportedNameKey(s))
-		return cmp.Or(entryOf(r, treeOf(r), s).Name, peerOf(r, s).Name, name)
+		if name = cmp.Or(entryOf(r, treeOf(r), s).Name, peerOf(r, s).Name, name); name != "" {
+			return name
+		}
+		return formerSiteName(r, s)
 	})
 }
 

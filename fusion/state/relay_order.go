@@ -59,12 +59,17 @@ func (c *change) orderSites(r RollCall) []fusion.Site {
 		return []fusion.Site{r.Site}
 	}
 	m, _ := kv.Get[Message](c, tMessage.OfID(r.Message))
-	var sites []fusion.Site
-	for _, to := range m.To {
-		sites = append(append(sites, c.sharers(to)...), to.Site())
-	}
+	sites := c.sitesOf(m.To)
 	far := c.farAddressees(sites)
 	return slices.DeleteFunc(c.addressees(sites), func(s fusion.Site) bool { return !far.Has(s) && !c.knowsDeliveries(s) })
+}
+
+// sitesOf lists the sites that share or own some numbers.
+func (c *change) sitesOf(numbers []fusion.Number) (sites []fusion.Site) {
+	for _, n := range numbers {
+		sites = append(append(sites, c.sharers(n)...), n.Site())
+	}
+	return sites
 }
 
 // orderFor returns what a site is told of an order. Signatures are left out, since they travel as receipts.

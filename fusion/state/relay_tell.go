@@ -26,6 +26,8 @@ type groupOp struct {
 	Open  bool          `cbor:"9,keyasint,omitempty"` // open to every unit of these sites
 	// Wide replaces Sites if they are more than op.MaxAudience; since cluster version 10.
 	Wide tree.Set `cbor:"10,keyasint,omitempty"`
+	// Older are further sites that will share it after their upgrade. Only members of the tree are told.
+	Older tree.Set `cbor:"11,keyasint,omitempty"`
 }
 
 type unitOp struct {
@@ -78,10 +80,11 @@ func (c *change) tellGroup(g Group) {
 
 // sendGroup sends one of our groups to some of the sites that share it.
 func (c *change) sendGroup(g Group, sites, to []fusion.Site) {
-	sites = without(sites, c.olderFarSites()...)
+	older := tree.SetOf(sites...).And(tree.SetOf(c.olderFarSites()...))
+	sites = without(sites, older.List()...)
 	all := slices.Sorted(slices.Values(append(slices.Clone(sites), g.Number.Site())))
 	x := groupOp{Number: g.Number, Name: g.Name, Kind: g.Kind, Priority: g.Priority, Precedence: g.Precedence,
-		TalkLimit: g.TalkLimit, Ends: g.Ends, Sites: all, Open: g.Open}
+		TalkLimit: g.TalkLimit, Ends: g.Ends, Sites: all, Open: g.Open, Older: older}
 	if isWide(sites) {
 		c.sendWideGroup(x, to)
 	} else {
@@ -90,6 +93,11 @@ func (c *change) sendGroup(g Group, sites, to []fusion.Site) {
 }
 
 func (c *change) sendGroupOp(id fusion.ID, x groupOp, to []fusion.Site) {
+	if !x.Older.Empty() {
+		plain, outside := x, without(to, treeOf(c).Members.List()...)
+		plain.Older, to = tree.Set{}, without(to, outside...)
+		c.sendGroupOp(id.Derive("plain"), plain, outside)
+	}
 	o := op.Op{ID: id, Type: op.GroupDefined, Precedence: uint8(fusion.Immediate)}
 	c.send(ledger.Letter{Op: o, About: groupRef(x.Number), Stays: true}, x, to)
 }

@@ -20,13 +20,27 @@ func (c *change) indexUnarrived(r Report) {
 // redirectingKey is set while redirectReports has more to do.
 func redirectingKey() kv.Key { return tTree.Named("d") }
 
-// redirectReports sends a new parent the reports that no site has confirmed, since the old one may be dead. A
-// report that went on paper follows only while its incident is open.
+// untakenReports lists our reports that no dispatcher above has taken over. Those that have arrived there, or went on
+// paper, count only while their incident is open.
+func (c *change) untakenReports() (list []Report) {
+	if !c.clusterReached(TreeSince) {
+		return nil
+	}
+	for _, k := range kv.Keys(c, tIncidentOpen.Key(), noLimit) {
+		for _, r := range reportsOf(c, k.LastID()) {
+			if !r.Incoming && r.State == ReportArrived {
+				list = append(list, r)
+			}
+		}
+	}
+	return append(list, unarrivedReports(c)...)
+}
+
+// redirectReports sends a new parent the untaken reports, since the old one may be dead or stolen.
 func (c *change) redirectReports() {
 	parent := c.peerOf(c.place().Parent)
-	for _, k := range kv.Keys(c, unarrivedKey(), noLimit) {
-		r, _ := kv.Get[Report](c, reportKey(k.LastID()))
-		if r.To == parent.Site || !parent.enrolled() || (r.To == 0 && !kv.Has(c, tIncidentOpen.OfID(r.Incident))) {
+	for _, r := range c.untakenReports() {
+		if r.To == parent.Site || !parent.enrolled() {
 			continue
 		}
 		if !c.Roomy() {
@@ -38,6 +52,7 @@ func (c *change) redirectReports() {
 			r.Former = append(r.Former, r.To)
 		}
 		r.To, r.ToName, r.BriefReceipt = parent.Site, parent.Name, nil
+		r.State, r.Arrived = ReportSigned, 0
 		c.saveReport(r)
 		c.sendBrief(r)
 		c.sendReport(r)
@@ -78,16 +93,18 @@ func unarrivedInChains(r kv.Source) (out []Report) {
 // UnarrivedReports lists our signed reports whose arrival the site above hasn't confirmed. A report that goes
 // on paper is listed only while its incident is open.
 func (v *View) UnarrivedReports() ([]Report, error) {
-	return kv.Ask(v.r, func(r kv.Source) (out []Report) {
-		if clusterVersion(r) < DeliverySince {
-			return unarrivedInChains(r)
+	return kv.Ask(v.r, unarrivedReports)
+}
+
+func unarrivedReports(r kv.Source) (out []Report) {
+	if clusterVersion(r) < DeliverySince {
+		return unarrivedInChains(r)
+	}
+	for _, k := range kv.Keys(r, unarrivedKey(), noLimit) {
+		x, _ := kv.Get[Report](r, reportKey(k.LastID()))
+		if x.To != 0 || kv.Has(r, tIncidentOpen.OfID(x.Incident)) {
+			out = append(out, x)
 		}
-		for _, k := range kv.Keys(r, unarrivedKey(), noLimit) {
-			x, _ := kv.Get[Report](r, reportKey(k.LastID()))
-			if x.To != 0 || kv.Has(r, tIncidentOpen.OfID(x.Incident)) {
-				out = append(out, x)
-			}
-		}
-		return out
-	})
+	}
+	return out
 }

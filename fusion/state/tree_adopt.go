@@ -196,6 +196,9 @@ func (a *adoption) applyRevocations(rekeyed tree.Set) {
 	for _, p := range neighbours(a) {
 		id := p.identity()
 		revoked := revokes(a.built.Revoked, id) && !revokes(a.earlier.Revoked, id)
+		if a.from == a.site && p.Site == a.place().Parent {
+			revoked = false // our administrator has enrolled it again, and only it can tell us whether the cut was undone
+		}
 		replaced := rekeyed.Has(p.Site) && a.earlier.Certifies(id)
 		if (revoked || replaced) && (a.before.Listed.Has(p.Parent) || a.rolls[p.Site] != nil) {
 			a.cutOut(p)

@@ -20,7 +20,12 @@ func (v *View) Orphans() ([]tree.Entry, error) {
 	})
 }
 
-func orphansOf(r kv.Source) (orphans []tree.Entry) {
+func orphansOf(r kv.Source) []tree.Entry {
+	return orphansBelow(r, func(tree.Identity) bool { return true })
+}
+
+// orphansBelow lists the orphans of some of the revoked sites.
+func orphansBelow(r kv.Source, wanted func(revoked tree.Identity) bool) (orphans []tree.Entry) {
 	revoked := revocationsAt(r, revocationsKey())
 	if len(revoked) == 0 {
 		return nil
@@ -29,7 +34,7 @@ func orphansOf(r kv.Source) (orphans []tree.Entry) {
 	now, seen := Millis(counts.HLC>>hlcCounterBits), treeOf(r).Listed
 	var parents []fusion.Site
 	for _, x := range revoked {
-		if seen.Add(x.Site); now-Millis(x.At) < cutSiteCountsFor {
+		if seen.Add(x.Site); now-Millis(x.At) < cutSiteCountsFor && wanted(x.Identity) {
 			parents = append(parents, x.Site)
 		}
 	}
@@ -42,6 +47,16 @@ func orphansOf(r kv.Source) (orphans []tree.Entry) {
 		}
 	}
 	return orphans
+}
+
+// formerSiteName returns the name of a site that is out of the tree, as far as any roll has it.
+func formerSiteName(r kv.Source, s fusion.Site) string {
+	for _, e := range orphansOf(r) {
+		if e.Site == s {
+			return e.Name
+		}
+	}
+	return rollOf(r, s).Self.Name
 }
 
 // farAddressees returns those of some sites that only circulars reach. No route leads to an orphan, so its circulars

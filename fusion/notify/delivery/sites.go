@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -22,8 +23,9 @@ func (r *Reader) carriages(id fusion.ID, from fusion.Number, to []fusion.Number,
 	if r.foreign(from) {
 		return list
 	}
+	older := tree.SetOf(r.olderSharers(to)...)
 	for _, s := range r.sitesWithout(list, to) {
-		if !r.enrolled(s, at) {
+		if older.Has(s) || !r.enrolled(s, at) {
 			list = append(list, state.Carriage{Message: id, Site: s, State: state.NotEnrolled, At: at})
 		}
 	}
@@ -47,8 +49,20 @@ func (r *Reader) sitesOf(numbers []fusion.Number) (sites []fusion.Site) {
 			sites = append(sites, n.Site())
 		}
 	}
+	sites = append(sites, r.olderSharers(numbers)...)
 	slices.Sort(sites)
 	return slices.Compact(sites)
+}
+
+func (r *Reader) olderSharers(numbers []fusion.Number) (sites []fusion.Site) {
+	for _, n := range numbers {
+		if r.foreign(n) {
+			some, err := r.view.OlderSharers(n)
+			r.keepError(err)
+			sites = append(sites, some...)
+		}
+	}
+	return sites
 }
 
 func (r *Reader) sharersOf(group fusion.Number) []fusion.Site {

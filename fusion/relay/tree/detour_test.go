@@ -53,10 +53,15 @@ func TestReportsSignedWithoutAParentGoToTheNextOne(t *testing.T) {
 
 func TestAReportFollowsItsSiteToANewParent(t *testing.T) {
 	p := newProvince(t, 2, 2, 2)
+	unread := p.report(township)
+	p.run(5 * time.Second)
 	s, neighbours := p.Sites[township], p.Sites[county].Isolate()
 	id := p.report(township)
 	s.Join(p.Sites[city], "")
 	p.run(time.Minute)
+	if _, err := p.Sites[city].State().Report(unread); err != nil {
+		t.Errorf("a report that nobody at the county has read: %v", err)
+	}
 	for _, other := range neighbours {
 		p.Sites[county].Connect(other)
 	}

@@ -115,7 +115,9 @@ func TestAMessageToAllCrossesEachLinkOnce(t *testing.T) {
 			t.Errorf("%d copies on %d links", copies, len(p.Sites)-1)
 		}
 		p.Taken = func(from, at fusion.Site, _ state.RelayLetter) { t.Errorf("idle site %d writes to %d", from, at) }
-		p.run(5 * time.Minute)
+		if p.run(5 * time.Minute); len(p.Sites) > op.MaxAudience {
+			p.wantAnswersAddedUp()
+		}
 	}
 }
 
@@ -239,6 +241,24 @@ func TestEnrollingAgainUndoesACut(t *testing.T) {
 		p.run(10 * time.Second)
 		p.wantConfirmed(from, id)
 	}
+}
+
+func TestATownshipThatHasHeardOfACutCanTrustItsCountyAgain(t *testing.T) {
+	p := newProvince(t, 2, 2, 2)
+	p.Sites[centre].Do(command.PeerCut, state.PeerKey{Site: county})
+	p.run(10 * time.Second)
+	for at, want := range map[fusion.Site]bool{centre: true, city: true, otherCity: false} {
+		if h, err := p.Sites[at].State().TreeHealth(); err != nil || h.HasOrphans != want {
+			t.Errorf("site %d: %+v, %v", at, h, err)
+		}
+	}
+	order := p.order(centre)
+	for _, other := range []fusion.Site{city, centre, township, sibling} { // the city tells of the cut
+		p.Sites[other].Enrol(p.Sites[county])
+		p.run(10 * time.Second)
+	}
+	p.run(time.Minute)
+	p.wantConfirmed(centre, order)
 }
 
 func TestANewRootIsTrustedOnlyOnRequest(t *testing.T) {

@@ -110,7 +110,7 @@ func (x *Exchange) isRemote(id fusion.ID) bool {
 
 // mayOffer reports whether a neighbour may know a source, and strips from info what it may not know or use.
 // Nodes of our site learn all sources except those of other nodes. Another site learns those in groups that
-// it shares. As with speech, only a group's home site passes on a third site's source, which prevents loops.
+// it shares. Only a group's home site passes on a third site's source, which prevents loops.
 func (x *Exchange) mayOffer(to Neighbour, info *video.Info, shared []fusion.Number, from Neighbour, isRemote bool) bool {
 	// Any other capability can be used only at the source's own node.
 	info.Powers &= video.Steers | video.Records | video.Sounds | video.Plays | video.Roams

@@ -79,18 +79,25 @@ func (s *Site) Do(t command.Type, payload any) fusion.ID {
 
 // Try applies a command that may be refused.
 func (s *Site) Try(t command.Type, payload any) (id fusion.ID, _ error) {
+	copy(id[:], s.Key[ed25519.SeedSize:])
+	binary.BigEndian.PutUint64(id[8:], s.commands+1)
+	return id, s.apply(id, t, payload)
+}
+
+// DoAs is Do with a given ID.
+func (s *Site) DoAs(id fusion.ID, t command.Type, payload any) { s.net.fail(s.apply(id, t, payload)) }
+
+func (s *Site) apply(id fusion.ID, t command.Type, payload any) error {
 	at := s.net.Now.UnixMilli()
 	s.commands, s.stamp = s.commands+1, max(s.stamp+1, uint64(at)<<16)
-	copy(id[:], s.Key[ed25519.SeedSize:])
-	binary.BigEndian.PutUint64(id[8:], s.commands)
 	cmd, err := command.New(t, id, s.stamp, at, "zhiban", payload)
 	if err != nil {
-		return id, err
+		return err
 	}
 	res, _, err := state.New().Apply(s.Record, cmd, s.commands)
 	s.changed, s.busyAt = true, s.net.Now
 	s.wake(0)
-	return id, errors.Join(err, res.Err())
+	return errors.Join(err, res.Err())
 }
 
 // Enrol enrols two sites with each other, and links them.

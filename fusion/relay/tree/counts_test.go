@@ -1,0 +1,98 @@
+package tree_test
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/notify/delivery"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/warning"
+)
+
+func TestAnOlderSiteIsNamedAsNotReachedAndGetsOpenOrdersLater(t *testing.T) {
+	p := newProvince(t, 2, 2, 2)
+	older := card(newcomer, p.add(newcomer).Key, false) // it makes no roll before it joins
+	older.Parent = county
+	p.Sites[county].Do(command.PeerSet, older)
+	p.run(20 * time.Second)
+	for _, from := range []fusion.Site{centre, county, farTownship} {
+		id := p.flash(from)
+		list, err := delivery.Carriages(p.Sites[from].State(), id, fusion.NewNumber(from, 1),
+			[]fusion.Number{everybody}, state.MillisOf(p.Now))
+		named := func(c state.Carriage) bool { return c.Site == newcomer && c.State == state.NotEnrolled }
+		if err != nil || !slices.ContainsFunc(list, named) {
+			t.Errorf("site %d lists %+v: %v", from, list, err)
+		}
+	}
+	orders := []fusion.ID{p.order(centre), p.order(county), p.order(farTownship)}
+	p.Sites[newcomer].Join(p.Sites[county], "")
+	p.run(20 * time.Second)
+	for _, id := range orders {
+		p.wantEverywhere(id)
+	}
+}
+
+// order gives an order to all, and returns the ID of its message.
+func (p *province) order(from fusion.Site) fusion.ID {
+	s, giver := p.Sites[from], fusion.NewNumber(from, 1)
+	r := state.RollCall{ID: fusion.ID{byte(from)}, Group: everybody, Lines: 1, Node: "a", Start: state.MillisOf(p.Now),
+		Order: "撤离", Called: []state.RollEntry{{Unit: giver, State: state.RollWaiting}}}
+	r.Message = state.OrderMessageID(r.ID)
+	s.DoAs(r.Message, command.MessagePost, state.Message{From: giver, To: []fusion.Number{everybody}, Text: r.Order,
+		Precedence: fusion.Flash, Sign: true})
+	s.DoAs(r.ID, command.RollCallSet, r)
+	return r.Message
+}
+
+func TestAWarningCountsTheSitesBehindACut(t *testing.T) {
+	p := newProvince(t, 1, 2, 1)
+	p.Sites[centre].Disconnect(p.Sites[city])
+	w := warning.Warning{
+		ID:   warning.ID{Sender: "省气象台", Identifier: "1", Sent: p.Now},
+		Kind: warning.Alert, Status: warning.Actual, Scope: warning.Public,
+		Parts: []warning.Part{{
+			Hazard: "11B03", Colour: warning.Red, Period: warning.Period{Effective: p.Now, Expires: p.Now.Add(time.Hour)},
+			Area:  warning.Area{{Divisions: []warning.Division{state.DivisionOf("330000")}}},
+			Texts: []warning.Text{{Language: "zh-CN", Headline: "暴雨红色预警"}},
+		}},
+	}
+	p.Sites[centre].Do(command.NoticeAdd, state.Notice{Warning: &state.StoredWarning{Warning: w}})
+	p.run(10 * time.Second)
+	v := p.Sites[centre].State()
+	n, _ := v.Notice(state.NoticeID(w))
+	if silent, err := v.SilentSites(n); err != nil || len(silent) != 5 || silent[4].Behind != city {
+		t.Errorf("%+v, %v", silent, err)
+	}
+	if h, err := v.TreeHealth(); err != nil || h != (state.TreeHealth{Sites: 6, Unreachable: 5, IsRoot: true}) {
+		t.Errorf("%+v, %v", h, err)
+	}
+}
+
+// wantAnswersAddedUp has a township talk in a wide group, and all other sites but one record that.
+func (p *province) wantAnswersAddedUp() {
+	b := state.Burst{Groups: []fusion.Number{everybody}, Talker: fusion.NewNumber(township, 1), Name: "值班员",
+		Start: state.MillisOf(p.Now), Duration: 900, Heard: 900, Codec: "opus", File: fmt.Sprintf("sha256:%064x", 1),
+		Size: 4000, Precedence: fusion.Routine, EndCause: "released"}
+	b.ID = p.Sites[township].Do(command.BurstIndex, b)
+	for n := centre; p.Sites[n] != nil; n++ {
+		if n != township && n != farTownship {
+			p.Sites[n].DoAs(b.ID, command.BurstIndex, b)
+		}
+	}
+	letters := 0
+	p.Taken = func(_, at fusion.Site, _ state.RelayLetter) {
+		if at == township {
+			letters++
+		}
+	}
+	p.run(20 * time.Second)
+	list, err := p.Sites[township].State().Carriages(b.ID)
+	unheard := slices.DeleteFunc(list, func(c state.Carriage) bool { return c.State == state.HeardLive })
+	if err != nil || len(unheard) != 1 || unheard[0].Site != farTownship || letters > 25 {
+		p.t.Errorf("%d letters came, and these sites haven't heard it: %+v, %v", letters, unheard, err)
+	}
+}

@@ -1,0 +1,43 @@
+package state
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion/relay/tree"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+)
+
+// TreeHealth sums up the tree for the status and the metrics.
+type TreeHealth struct {
+	Sites, Unreachable, Orphans, Contested int
+
+	IsRoot     bool
+	IsOrphan   bool // a site above this one was cut out
+	HasOrphans bool // below a site that this one has cut out, or was the parent of
+	LacksChild bool // the tree has a child of ours that isn't enrolled here, since our backup was older
+}
+
+// TreeHealth reads only a few records, however large the tree is.
+func (v *View) TreeHealth() (TreeHealth, error) {
+	self, err1 := v.Site()
+	t, err2 := v.Tree()
+	routes, err3 := v.Routes()
+	orphans, err4 := v.Orphans()
+	if err := cmp.Or(err1, err2, err3, err4); err != nil || t.Root.Site == 0 {
+		return TreeHealth{}, err
+	}
+	return kv.Ask(v.r, func(r kv.Source) TreeHealth {
+		own := rollOf(r, self.Number)
+		isOurs := func(id tree.Identity) bool { return own.Lists(id) || revokes(own.Revoked, id) }
+		isLacking := func(e tree.Entry) bool {
+			return t.Parents.Get(e.Site) == self.Number && !kv.Has(r, tPeer.OfSite(e.Site))
+		}
+		return TreeHealth{
+			Sites: t.Listed.Len(), Unreachable: t.Members.Minus(routes.Reachable).Len(),
+			Orphans: len(orphans), Contested: t.Contested.Len(), IsRoot: t.Root.Site == self.Number,
+			IsOrphan:   slices.ContainsFunc(orphans, func(e tree.Entry) bool { return e.Site == self.Number }),
+			HasOrphans: len(orphansBelow(r, isOurs)) > 0, LacksChild: slices.ContainsFunc(own.Children, isLacking),
+		}
+	})
+}
