@@ -31,7 +31,7 @@ func (s *Server) groupSubject() subject {
 				summary: "Remove a unit from a group."},
 			{pattern: "POST /groups/temporary", handler: withReader(s.addTemporary), right: identity.Patch,
 				summary: "Create a temporary group from units and from the members of other groups. It is shared " +
-					"with `sites`. With " +
+					"with `sites`, and with the subtrees of `below`. With " +
 					"`partial` it is made without those who can't be members, and `left_out` names them: unknown, " +
 					"revoked, only in the address book, or at another site."},
 			{pattern: "GET /groups/{n}/left-out", handler: withNumber(s.listLeftOut), right: identity.Patch,

@@ -21,6 +21,8 @@ type Temporary struct {
 	Alert fusion.ID `json:"alert,omitzero"`
 	// Sites share the group, so that their people can take part. It excludes Partial and Alert.
 	Sites []fusion.Site `json:"sites,omitempty"`
+	// Below is like Sites, but includes all sites below them in the tree.
+	Below []fusion.Site `json:"below,omitempty"`
 }
 
 // TemporaryReply is a new temporary group.
@@ -43,8 +45,9 @@ func (s *Server) addTemporary(r *http.Request, read bodyReader[Temporary]) (Temp
 	if q.Minutes < 1 || q.Minutes > maxGroupMinutes {
 		return TemporaryReply{}, bad("bad_minutes", "a temporary group lasts 1 to %d minutes", maxGroupMinutes)
 	}
-	if len(q.Sites) > 0 && (q.Partial || !q.Alert.IsZero()) {
-		return TemporaryReply{}, bad("bad_query", "sites can't be combined with partial or alert")
+	shared := len(q.Sites)+len(q.Below) > 0
+	if shared && (q.Partial || !q.Alert.IsZero()) {
+		return TemporaryReply{}, bad("bad_query", "sites and below can't be combined with partial or alert")
 	}
 	id, err := s.requestID(r)
 	if err != nil {
@@ -63,8 +66,8 @@ func (s *Server) addTemporary(r *http.Request, read bodyReader[Temporary]) (Temp
 		if isNew := g.Revision == 0; isNew {
 			b.add("group", command.GroupSet, g)
 		}
-		if len(q.Sites) > 0 {
-			b.add("share", command.GroupShare, state.GroupSharing{Group: g.Number, Sites: q.Sites})
+		if shared {
+			b.add("share", command.GroupShare, state.GroupSharing{Group: g.Number, Sites: q.Sites, Below: q.Below})
 		}
 		if !q.Partial {
 			b.addMembers(g.Number, units)
@@ -201,7 +204,7 @@ func membersOf(v *state.View, c *caller, q Temporary) ([]fusion.Number, error) {
 			out = append(out, n)
 		}
 	}
-	if !q.Partial {
+	if !q.Partial && len(q.Below) == 0 { // in a group without members, each site must sign for an order
 		add(c.unit.Number)
 	}
 	for _, n := range q.Units {

@@ -50,6 +50,7 @@ func TestATemporaryGroupIsSharedWithTheSitesThatItNames(t *testing.T) {
 	h := siteAboveGushi(t)
 	dora, route := login(t, h, "dora"), "POST /groups/temporary"
 	wantReply(t, h, dora, route, `{"name":"对讲","sites":[6]}`, http.StatusNotFound, "peer_unknown")
+	wantReply(t, h, dora, route, `{"name":"对讲","below":[6]}`, http.StatusNotFound, "not in this site's tree")
 	wantReply(t, h, dora, route, `{"name":"对讲","sites":[5],"partial":true}`, http.StatusBadRequest, "bad_query")
 	wantReply(t, h, dora, route, `{"name":"对讲","sites":[5]}`, http.StatusOK, "对讲")
 	shared := must[[]state.GroupSharing](t)(state.Look(h.Record, (*state.View).Sharings))

@@ -36,11 +36,15 @@ export const muster = (name: string, units: Num[], alert?: ID): Promise<Num> =>
 export const musterAcross = (name: string, unit: Num, site: number): Promise<Num> =>
   musterWith(name, [unit], { sites: [site] })
 
+/** A group for the desks of a site and of all sites below it. */
+export const musterBelow = (name: string, site: number): Promise<Num> => musterWith(name, [], { below: [site] })
+
 async function musterWith(name: string, units: Num[], options: Partial<Temporary>): Promise<Num> {
   const [record, floor] = [useRecord(), useFloor()]
   // During an SOS, a phone's key follows only a group that was made after it.
   const alerts = [...record.alerts.values()].filter((a) => a.state !== 'cleared' && units.includes(a.unit))
-  const key = [options.alert, ...options.sites ?? [], ...units, ...alerts.map((a) => a.id)].sort().join()
+  const sites = [...options.sites ?? [], ...options.below ?? []]
+  const key = [options.alert, ...sites, ...units, ...alerts.map((a) => a.id)].sort().join()
   let group = made.get(key)
   if (!group || !(await isIntact(group, units))) {
     group = await post<TemporaryReply>('/groups/temporary', {

@@ -1,22 +1,37 @@
 <script setup lang="ts">
-import { computed } from 'vue'
+import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useAnnotations } from '../annotations/store'
+import { musterBelow } from '../groups/muster'
 import { useMap } from '../map/store'
+import { useMessages } from '../messages/store'
+import { useSession } from '../session/store'
 import { useSites } from '../sites/store'
+import { attempt } from '../ui/fault'
 import Icon from '../ui/Icon.vue'
 import { marks } from '../ui/level'
 import { stamp } from '../ui/time'
+import { go } from '../ui/view'
 import type { Branch } from './rows'
 import { levelOf } from './rows'
 
 const props = defineProps<{ branch: Branch; open: boolean }>()
 const emit = defineEmits<{ toggle: [] }>()
 const { t, te } = useI18n()
-const [sites, annotations] = [useSites(), useAnnotations()]
+const [sites, annotations, session] = [useSites(), useAnnotations(), useSession()]
 const s = computed(() => props.branch.site)
 const pin = computed(() => annotations.pinOf(`site:${s.value.site}`))
 function showOnMap(): void { if (pin.value) useMap().show([pin.value], `s${s.value.site}`) }
+
+const making = ref(false)
+async function writeBelow(): Promise<void> {
+  making.value = true
+  await attempt(async () => {
+    useMessages().writeTo(await musterBelow(t('network.group_below', { site: s.value.name }), s.value.site))
+    go('messages')
+  })
+  making.value = false
+}
 
 /** Translates words by the first section that has them. A newer site may send others. */
 const inWords = (words: string[] | undefined, ...sections: string[]): string => (words ?? []).map((word) => {
@@ -38,6 +53,10 @@ const inWords = (words: string[] | undefined, ...sections: string[]): string => 
         <button v-if="pin" class="plain small pin" :title="$t('network.on_map')" @click="showOnMap">
           <Icon name="place" />
         </button>
+        <button
+          v-if="branch.below && session.has('patch')" class="plain small pin" :disabled="making"
+          :title="$t('network.write_below_hint', { site: s.name })" @click="writeBelow"
+        >{{ $t('network.write_below') }}</button>
         <small v-if="branch.below">
           <span class="dim">{{ $t('network.below', { n: branch.below }) }}</span>
           <span v-if="branch.cut" class="bad"> · {{ $t('network.filter.cut') }} {{ branch.cut }}</span>

@@ -2593,6 +2593,7 @@ export interface SignalOnly {
 export interface SilentSite {
   site: number
   name: string
+  behind?: number
   reason?: string
 }
 
@@ -3134,6 +3135,7 @@ export interface Temporary {
   partial?: boolean
   alert?: ID
   sites?: number[]
+  below?: number[]
 }
 
 /** api.TemporaryReply */
