@@ -21,7 +21,9 @@ const floor = useFloor()
 const voice = useVoice()
 const choosing = ref(false)
 const refused = computed(() => floor.refused.get(String(radio.keyGroup)))
-const others = computed(() => radio.scanned.filter((n) => n !== radio.keyGroup))
+// The list has no conferences, which this page can't join.
+const others = computed(() =>
+  radio.scanned.filter((n) => n !== radio.keyGroup && feed.list.some((g) => g.number === n)))
 /** The recording that plays, or that the button would play. */
 const recording = computed(() =>
   (replay.playing ? feed.bursts.get(replay.id ?? '') : radio.lost[0] ?? radio.again))
