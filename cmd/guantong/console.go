@@ -145,7 +145,7 @@ func (s *server) ready() error {
 
 // status returns what this node knows about itself. The API adds its own figures.
 func (s *server) status() wire.Status {
-	st := s.node.Status()
+	st, province := s.node.Status(), s.treeHealth()
 	w := wire.Status{
 		Node: s.cfg.Node, Version: version, Uptime: int64(time.Since(s.started) / time.Second), Time: state.Millis(time.Now().UnixMilli()),
 		Leader: s.node.Leads(), Quorum: st.Leader != "", Degraded: []string{}, DiskFree: int64(st.DiskFree), DiskTotal: diskTotal(s.cfg.Data),
@@ -165,6 +165,10 @@ func (s *server) status() wire.Status {
 		{s.videoRecorder.Stats().Broken != nil, "pictures_not_recorded"},
 		{s.codec2 == nil && s.wantsCodec2(), "no_codec2"},
 		{s.baseMaps.Lacking(), "map_missing"},
+		{province.IsOrphan, "out_of_tree"},
+		{province.HasOrphans, "sites_orphaned"},
+		{province.LacksChild, "child_unenrolled"},
+		{province.IsRoot && province.Contested > 0, "number_contested"},
 	} {
 		if condition.applies {
 			w.Degraded = append(w.Degraded, condition.name)

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -26,7 +27,7 @@ const maxPeerAddresses = 8
 // how long the token is valid: "7 2h".
 func (s *server) inviteSite(ctx context.Context, words []string) (string, error) {
 	site, err := siteNumber(words[0])
-	if err != nil {
+	if err := cmp.Or(err, s.checkDepth()); err != nil {
 		return "", err
 	}
 	lifetime := invitationLifetime

@@ -10,6 +10,7 @@ import (
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
@@ -36,6 +37,7 @@ func (s *server) shareGroup(ctx context.Context, group string, sites []string) (
 			sharing.Sites = append(sharing.Sites, site)
 		}
 	}
+	before, _ := state.Find(s.node, (*state.View).Sharers, n) // the command refuses an unknown group
 	if err := s.writeAsOperator(ctx, command.GroupShare, sharing); err != nil {
 		return "", err
 	}
@@ -44,8 +46,11 @@ func (s *server) shareGroup(ctx context.Context, group string, sites []string) (
 	}
 	s.awaitSharers(ctx, n)
 	gaps, err := s.describeGaps(n)
+	all, _ := state.Find(s.node, (*state.View).Sharers, n)
+	if removed := tree.SetOf(before...).Minus(tree.SetOf(all...)); !removed.Empty() {
+		gaps += fmt.Sprintf("\nThis replaces the earlier list: sites %v no longer have the group.", removed.List())
+	}
 	if len(sharing.Below) > 0 {
-		all, _ := state.Find(s.node, (*state.View).Sharers, n)
 		return fmt.Sprintf("group %s is shared with %d sites, and with all that join below %v%s", n, len(all), sharing.Below, gaps), err
 	}
 	return fmt.Sprintf("group %s is shared with sites %v%s", n, sharing.Sites, gaps), err

@@ -82,3 +82,28 @@ func (s *server) cutSite(ctx context.Context, n fusion.Site) (string, error) {
 	}
 	return text, s.writeAsOperator(ctx, command.PeerCut, state.PeerKey{Site: n})
 }
+
+func (s *server) treeHealth() state.TreeHealth {
+	h, _ := state.Look(s.node, (*state.View).TreeHealth) // an unreadable record shows in the status by itself
+	return h
+}
+
+func (s *server) treeMetrics(gauge func(name, help string, f func() float64)) {
+	gauge("tree_sites", "Sites of the tree.", func() float64 { return float64(s.treeHealth().Sites) })
+	gauge("tree_sites_unreachable", "Members of the tree to which every known way is down.",
+		func() float64 { return float64(s.treeHealth().Unreachable) })
+	gauge("tree_sites_orphaned", "Sites that need a new parent, since one above them was cut out.",
+		func() float64 { return float64(s.treeHealth().Orphans) })
+	gauge("tree_numbers_contested", "Site numbers that several servers claim.",
+		func() float64 { return float64(s.treeHealth().Contested) })
+}
+
+// checkDepth refuses an invitation at the lowest level, where a child would stay outside the tree.
+func (s *server) checkDepth() error {
+	t, err := state.Look(s.node, (*state.View).Tree)
+	if err == nil && len(t.Above(s.cfg.Site.Number)) >= tree.MaxDepth {
+		return fusion.E(fusion.Conflict, "bad_parent",
+			"a tree has at most %d levels below its top; invite the site further up", tree.MaxDepth)
+	}
+	return err
+}
