@@ -27,3 +27,20 @@ func Roles() []Role {
 func (r Role) Valid() bool {
 	return slices.Contains(Roles(), r)
 }
+
+// BuiltInAccount is an administrator's account that a new site starts with.
+type BuiltInAccount struct {
+	Login string
+	Name  string // of its unit
+	Local uint16 // its unit's number within the site
+	Role  Role
+}
+
+// BuiltInAccounts lists the accounts of the three administrators.
+func BuiltInAccounts() []BuiltInAccount {
+	return []BuiltInAccount{
+		{"sysadmin", "系统管理员", 9991, SystemAdmin},
+		{"secadmin", "安全管理员", 9992, SecurityAdmin},
+		{"auditadmin", "审计管理员", 9993, AuditAdmin},
+	}
+}

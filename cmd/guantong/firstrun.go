@@ -109,16 +109,8 @@ func (f *siteSetup) addTrialSite(ctx context.Context) error {
 }
 
 func (f *siteSetup) addAdministrators(ctx context.Context) error {
-	for _, a := range []struct {
-		login, name string
-		local       uint16
-		role        fusion.Role
-	}{
-		{"sysadmin", "系统管理员", 9991, fusion.SystemAdmin},
-		{"secadmin", "安全管理员", 9992, fusion.SecurityAdmin},
-		{"auditadmin", "审计管理员", 9993, fusion.AuditAdmin},
-	} {
-		if err := f.addUser(ctx, a.login, a.name, a.local, []fusion.Role{a.role}); err != nil {
+	for _, a := range fusion.BuiltInAccounts() {
+		if err := f.addUser(ctx, a.Login, a.Name, a.Local, []fusion.Role{a.Role}); err != nil {
 			return err
 		}
 	}

@@ -18,6 +18,7 @@ type resident struct {
 	state.Contact // its division is the site's if the person has none
 	name          string
 	fix           state.Fix // zero: the location is unknown
+	bareAccount   bool      // see isBareAccount
 }
 
 // maxFixAge is how long a fix counts as proof that somebody is outside an area.
@@ -42,9 +43,12 @@ func residents(v *state.View) ([]resident, error) {
 		r := resident{name: u.Name}
 		r.Contact = byUnit(contacts, u.Number, func(c state.Contact) fusion.Number { return c.Unit })
 		r.fix = byUnit(fixes, u.Number, func(f state.Fix) fusion.Number { return f.Unit })
-		r.Unit, r.Division = u.Number, cmp.Or(r.Division, own)
+		r.Unit = u.Number
 		list = append(list, r)
 	})
+	for i, r := range list { // after the scan, since scans can't be nested
+		list[i].bareAccount, list[i].Division = r.isBareAccount(v), cmp.Or(r.Division, own)
+	}
 	return list, err
 }
 
@@ -132,16 +136,23 @@ func Choose(v *state.View, n state.Notice, cfg Config, now time.Time) ([]state.R
 	if err != nil {
 		return nil, err
 	}
-	return chooseAmong(v, people, n, cfg, now)
+	return chooseAmong(v, people, n, cfg, now, func(fusion.Number) bool { return false })
 }
 
-func chooseAmong(v *state.View, people []resident, n state.Notice, cfg Config, now time.Time) ([]state.Recipient, error) {
+// chooseAmong leaves out a bare account unless its page is connected (listening). At a site without other
+// people they all stay: an empty list would hide from the sites above that nobody there was warned.
+func chooseAmong(v *state.View, people []resident, n state.Notice, cfg Config, now time.Time,
+	listening func(fusion.Number) bool) ([]state.Recipient, error) {
 	c := chooser{notice: n, cfg: cfg, now: now, named: make(map[fusion.Number]bool), earlier: make(map[fusion.Number]priorState)}
 	if err := cmp.Or(c.readNamed(v), c.readEarlier(v)); err != nil {
 		return nil, err
 	}
 	var list []state.Recipient
+	hasPeople := slices.ContainsFunc(people, func(p resident) bool { return !p.bareAccount })
 	for _, p := range people {
+		if p.bareAccount && hasPeople && !c.named[p.Unit] && !c.earlier[p.Unit].attempted && !listening(p.Unit) {
+			continue
+		}
 		if r := c.recipient(p); r.Why != "" {
 			list = append(list, r)
 		}

@@ -141,7 +141,7 @@ func (l *lister) choose(v *state.View, entry *listing) (unlisted []state.Recipie
 	if err := entry.readDuties(v); err != nil {
 		return nil, err
 	}
-	all, err := chooseAmong(v, l.people, entry.notice, l.cfg, l.deps.Now())
+	all, err := chooseAmong(v, l.people, entry.notice, l.cfg, l.deps.Now(), l.deps.Listening)
 	unlisted = slices.DeleteFunc(all, func(r state.Recipient) bool {
 		duty, listed := entry.duties[r.Unit]
 		return listed && duty == r.Duty

@@ -56,11 +56,14 @@ export async function shootScreen(album: Album, night: Night): Promise<void> {
 export async function shootAdministration(album: Album, night: Night): Promise<void> {
   await night.site.admitAuditor()
   const seen = new Set(['admin-units'])
+  const pages = new Map<string, Page>()
   for (const user of ['sysadmin', 'secadmin', 'auditadmin']) {
     const page = await night.open()
     if (user === 'sysadmin') await album.shoot(page, 'login')
-    await night.logIn(page, user)
-    await page.getByTestId('own-confirm').click()
+    pages.set(user, await night.logIn(page, user))
+  }
+  for (const [user, page] of pages) {
+    await page.getByTestId('own-confirm').click({ timeout: 120000 }) // the warning finds an open page within a minute
     if (user === 'secadmin') await visit(page, 'admin')
     else await shootPage(album, page, user === 'sysadmin' ? 'admin' : 'audit')
     for (const tab of await page.locator('button[data-testid^=admin-]').all()) {

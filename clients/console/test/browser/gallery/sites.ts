@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import type { Network } from '../../../src/wire/types.ts'
 import { until } from '../day/checks.ts'
+import { printed } from '../day/founding.ts'
 import { Node } from '../day/site.ts'
 import type { Site } from '../rescue/site.ts'
 import { RESCUE } from '../rescue/site.ts'
@@ -25,8 +26,10 @@ export class OtherSites {
     this.nodes.set(site, node)
     const config = readFileSync(node.config, 'utf8')
     writeFileSync(node.config, config.replace(/^site:.*/m, `site: { number: ${site}, name: ${name} }`))
-    await node.command('init')
+    const passwords = printed(await node.command('init'))
     await node.serve()
+    const admin = await this.county.login('sysadmin', passwords.get('sysadmin')!, node)
+    await admin('PUT', `/units/${site}0302`, { name: '值班员', kind: 'person' })
   }
   private async join(site: number, parent: number, code: string): Promise<void> {
     const invitation = await this.nodeOf(parent).command('site', 'invite', String(site))

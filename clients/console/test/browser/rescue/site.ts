@@ -72,11 +72,12 @@ export class Site {
   /** Replaces the auditor's first password, so that a page can log in. */
   async admitAuditor(): Promise<void> { await this.login('auditadmin', this.passwords.get('auditadmin')!) }
 
-  private async login(user: string, password: string): Promise<Call> {
+  /** Logs in for the first time, here or at another site's node. */
+  async login(user: string, password: string, node = this.node): Promise<Call> {
     const api = await request.newContext({ ignoreHTTPSErrors: true, timeout: 60000 })
     let token = ''
     const call: Call = async <T>(method: string, path: string, data?: unknown) => {
-      const res = await api.fetch(`${this.node.url}/api/v1${path}`, { method, data, headers: token ? { Authorization: `Bearer ${token}` } : {} })
+      const res = await api.fetch(`${node.url}/api/v1${path}`, { method, data, headers: token ? { Authorization: `Bearer ${token}` } : {} })
       const text = await res.text()
       if (!res.ok()) throw new Error(`${method} ${path}: ${text}`)
       return (text ? JSON.parse(text) : undefined) as T
