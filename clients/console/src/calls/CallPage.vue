@@ -67,7 +67,7 @@ const callBack = (c: CallRecord) => attempt(() => calls.place({ ...callBackTarge
               <td>{{ stamp(c.start) }}</td>
               <td>
                 {{ shownAsOutgoing(c) ? '↗' : '↙' }} {{ otherParty(c) }}
-                <b v-if="c.to_digits && shownAsOutgoing(c)">{{ people.nameByMobile.get(c.to_digits) }}</b>
+                <b v-if="c.to_digits && shownAsOutgoing(c)">{{ people.byMobile.get(c.to_digits)?.name }}</b>
                 <span v-if="c.outside" class="chip warn">{{ $t('calls.unverified') }}</span>
                 <b v-if="isCallForHelp(c)" class="chip bad">{{ c.to_digits }}</b>
               </td>

@@ -2,6 +2,7 @@ import { defineStore } from 'pinia'
 import { computed, reactive, ref, watch } from 'vue'
 import { useFloor } from '../floor/store'
 import { i18n } from '../i18n'
+import { usePeople } from '../people/store'
 import { useLink } from '../session/link'
 import { useSession } from '../session/store'
 import { useRecord } from '../record/store'
@@ -66,6 +67,8 @@ export const useCalls = defineStore('calls', () => {
     && ['answered', 'held', 'dialling', 'queued', 'in_group'].includes(c.state)))
   const missed = computed(() => [...record.calls.values()].filter((c) => isMissed(c) && !c.returned))
 
+  /** Names a number that this desk has dialled. A caller's number may be forged, so it is never named. */
+  const dialledName = (digits = ''): string => usePeople().byMobile.get(digits)?.name ?? digits
   /** The other party, as far as it is known. */
   function partyOf(c: CallInfo): string {
     if (c.owner) return i18n.global.t('calls.mobile_of', { who: record.nameOf(c.owner) })
@@ -170,7 +173,8 @@ export const useCalls = defineStore('calls', () => {
     const c = ev.type === 'call' ? ev.data : undefined
     if (!c || c.by !== session.name || c.from !== session.unit) return
     if (!['busy', 'refused', 'failed'].includes(c.result)) return
-    toast(i18n.global.t('calls.not_through', { who: record.nameOf(c.to) || c.to_digits, why: resultOf(c) }), 'warn')
+    const who = record.nameOf(c.to) || dialledName(c.to_digits)
+    toast(i18n.global.t('calls.not_through', { who, why: resultOf(c) }), 'warn')
   })
   link.on('up', () => void load())
   link.on('down', () => { updatedByEvent = new Set(); live.clear(); joined.clear(); floor.setOpenLine(false) })

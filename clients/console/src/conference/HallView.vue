@@ -122,7 +122,7 @@ async function toggleSharing(what: What) {
           <h3 class="grow">{{ $t('conference.people') }}</h3>
           <button v-if="store.leads" class="small primary" data-testid="conference-call" @click="callDialogOpen = true">{{ $t('conference.call') }}</button>
         </div>
-        <ul class="people scroll"><PersonRow v-for="p in store.persons" :key="p.who" :conference="c" :person="p" /></ul>
+        <ul class="people scroll"><PersonRow v-for="p in store.rows" :key="p.who" :conference="c" :person="p" /></ul>
         <h3>{{ $t('conference.minutes') }}</h3>
         <MinutesList :conference="c" class="scroll lines" />
         <form v-if="store.leads" class="row" @submit.prevent="decide">

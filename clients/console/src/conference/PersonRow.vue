@@ -32,11 +32,11 @@ const callAgain = () => attempt(() => store.act(props.conference, { act: 'call',
 const letSpeak = () => act('mute', false)
 /** Only a console shows an invitation. Anybody else may know nothing of it, unless their telephone rings. */
 const whyAbsent = computed(() => {
-  const { removed, stays, unit, who } = props.person
+  const { removed, stays, unit, who, mobiles = [] } = props.person
   if (removed.on) return 'removed'
   if (stays.length) return 'left'
   const callsIn = calls.list.filter((c) => c.group === props.conference.group)
-  if (callsIn.some((c) => personOf(c.to ?? 0, c.digits ?? '') === who)) return 'ringing'
+  if (callsIn.some((c) => [who, ...mobiles].includes(personOf(c.to ?? 0, c.digits ?? '')))) return 'ringing'
   const atConsole = unit && status.online(unit) && status.presence.get(unit)?.via === 'console'
   return atConsole ? 'absent' : 'unreached'
 })
@@ -49,7 +49,7 @@ const whyAbsent = computed(() => {
   >
     <span class="mark" :title="person.speaks ? $t('conference.speaks') : ''">
       <Icon v-if="person.speaks" name="speak" />
-      <Icon v-else-if="person.via === 'phone' || person.via === 'outside'" name="phone" /><Icon v-else name="people" />
+      <Icon v-else-if="person.via === 'phone' || person.via === 'outside'" name="phone" /><Icon v-else name="person" />
     </span>
     <span class="name">
       <b class="ellipsis"><PersonName :unit="person.unit" :name="person.name" /></b>

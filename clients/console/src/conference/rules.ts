@@ -17,7 +17,11 @@ export const personOf = (unit: Num | undefined, name: string): string => (unit ?
 export const mayLead = (c: Conference, unit: Num, user: string, dispatcher: boolean): boolean =>
   (!!c.chair && c.chair === unit) || c.by === user || (!c.chair && dispatcher)
 
-export interface Person extends Attendee { there: boolean; silent: boolean; speaks: boolean; chair: boolean }
+export interface Person extends Attendee {
+  there: boolean; silent: boolean; speaks: boolean; chair: boolean
+  /** The keys of the dialled mobiles that this row stands for too. */
+  mobiles?: string[]
+}
 /** Sorted for the chair: the chair, raised hands, other people present, then people who are absent. */
 export function people(c: Conference, all: Attendee[], seats: SeatInfo[]): Person[] {
   const speaking = new Set(seats.filter((s) => s.speaks).map((s) => personOf(s.unit, s.name)))

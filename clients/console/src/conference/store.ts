@@ -2,12 +2,14 @@ import { defineStore } from 'pinia'
 import { computed, ref, watch } from 'vue'
 import { useFloor } from '../floor/store'
 import { i18n } from '../i18n'
+import { usePeople } from '../people/store'
 import { useRecord } from '../record/store'
 import { useLink } from '../session/link'
 import { useSession } from '../session/store'
 import { toast } from '../ui/toast'
 import { WireError, get, post } from '../wire/http'
 import type { Attendee, Conference, ConferenceDeed, ConferenceInfo, ID, Indication, Minute, Num } from '../wire/types'
+import { isDialled, named, oneRowEach } from './mobiles'
 import { isThere, mayLead, people, personOf, pictures } from './rules'
 import { useFilm } from '../video/film'
 import { useVideo } from '../video/store'
@@ -25,6 +27,7 @@ export const useConference = defineStore('conference', () => {
   const session = useSession()
   const floor = useFloor()
   const link = useLink()
+  const book = usePeople()
   const video = useVideo()
   const film = useFilm() // this console's own camera and screen
   /** The ID of the conference on the screen; it may be over, or not joined. */
@@ -39,12 +42,18 @@ export const useConference = defineStore('conference', () => {
   /** The conference that this page has joined. */
   const joined = computed(() => running.value.find(isIn))
   const shownConference = computed(() => record.conferences.get(shownID.value))
-  const attendees = (c: Conference): Attendee[] => [...record.attendees.values()].filter((a) => a.conference === c.id)
+  const ownerOf = (digits: string) => book.byMobile.get(digits)
+  const attendees = (c: Conference): Attendee[] =>
+    [...record.attendees.values()].filter((a) => a.conference === c.id).map((a) => named(a, ownerOf))
+  watch(() => link.up && [...record.attendees.values()].some(isDialled), (needsBook) => {
+    if (needsBook) book.load().catch(() => undefined) // without the address book, mobiles stay numbers
+  }, { immediate: true })
   const minutes = (c: Conference): Minute[] => [...record.minutes.values()].filter((m) => m.conference === c.id)
   const state = computed(() => (shownConference.value ? floor.states.get(talkOf(shownConference.value)) : undefined))
   const persons = computed(() => (shownConference.value
     ? people(shownConference.value, attendees(shownConference.value), state.value?.seats ?? [])
     : []))
+  const rows = computed(() => oneRowEach(persons.value, ownerOf))
   const isMe = (a: Attendee): boolean => a.who === personOf(session.unit, session.name)
   const me = computed(() => persons.value.find(isMe))
   const leads = computed(() => !!shownConference.value && !shownConference.value.end
@@ -150,7 +159,7 @@ export const useConference = defineStore('conference', () => {
   })
 
   return {
-    all, held: running, now: joined, shown: shownID, current: shownConference, mic, state, persons, me, leads,
+    all, held: running, now: joined, shown: shownID, current: shownConference, mic, state, persons, rows, me, leads,
     speaker, speakerName, shots, calling, isIn, attendees, minutes, load, show, enter, leave, openMic, act,
   }
 })

@@ -79,10 +79,10 @@ export const usePeople = defineStore('people', () => {
   })
   const byNumber = computed(() => new Map(people.value.map((p) => [p.number, p])))
   /** The owner of each mobile number. A number that several people share names nobody. */
-  const nameByMobile = computed(() => {
-    const names = new Map<string, string>()
-    for (const p of people.value) for (const m of p.mobiles) names.set(m, names.has(m) ? '' : p.name)
-    return names
+  const byMobile = computed(() => {
+    const owners = new Map<string, Person | undefined>()
+    for (const p of people.value) for (const m of p.mobiles) owners.set(m, owners.has(m) ? undefined : p)
+    return owners
   })
   /** The units that are online, for the map and the tree, which ask for thousands. It lags by up to a second. */
   const online = gather(() =>
@@ -97,6 +97,6 @@ export const usePeople = defineStore('people', () => {
   })
   return {
     contacts, people, byNumber, online, membersOf, load, loadOne, loadAway, presence, waysOf, isOnline, rings, onMobile,
-    nameByMobile,
+    byMobile,
   }
 })

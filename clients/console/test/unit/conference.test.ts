@@ -1,6 +1,7 @@
 import { createPinia, setActivePinia } from 'pinia'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import CalledStrip from '../../src/conference/CalledStrip.vue'
+import { named, oneRowEach } from '../../src/conference/mobiles'
 import { isSilent, mayLead, people, pictures, stage, story } from '../../src/conference/rules'
 import { useConference } from '../../src/conference/store'
 import { useFloor } from '../../src/floor/store'
@@ -24,6 +25,29 @@ const running: Conference = {
 const attendee = (unit: number, more: Partial<Attendee> = {}): Attendee => ({
   conference: 'c', group: 19001, who: String(unit), unit, name: `n${unit}`, stays: [{ came: unit }], muted: { on: false }, removed: { on: false },
   hand: { on: false }, ...more,
+})
+
+describe('somebody who is called at their mobile', () => {
+  const ownerOf = (digits: string) => (digits === '139' ? { number: 2, name: 'n2' } : undefined)
+  const mobile = (more: Partial<Attendee> = {}) => attendee(0, { who: '~139', name: '139', called: 1, ...more })
+  const absent = attendee(2, { stays: [] })
+  const rows = (...all: Attendee[]) => oneRowEach(people(running, all.map((a) => named(a, ownerOf)), []), ownerOf)
+
+  it('has one row before, during and after the call', () => {
+    expect(rows(absent, mobile({ stays: [] }))).toMatchObject([{ who: '2', there: false, mobiles: ['~139'] }])
+    expect(rows(absent, mobile())).toMatchObject([{ who: '~139', name: 'n2', there: true }])
+    const stays = [{ came: 1, left: 2 }]
+    expect(rows(absent, mobile({ stays }))).toMatchObject([{ who: '2', there: false, stays }])
+  })
+  it('is named if they are only in the address book', () => {
+    expect(rows(mobile({ stays: [] }))).toMatchObject([{ name: 'n2' }])
+  })
+  it('keeps a row for each open line', () => {
+    expect(rows(attendee(2), mobile()).map((p) => p.who)).toEqual(['~139', '2'])
+  })
+  it('stays absent if a caller only claims their number', () => {
+    expect(rows(absent, mobile({ called: undefined })).map((p) => p.name)).toEqual(['139', 'n2'])
+  })
 })
 
 describe('a conference', () => {
