@@ -8,7 +8,7 @@ import { marks } from '../ui/level'
 import { now, span, stamp } from '../ui/time'
 import type { GatewayChannel, GatewayState } from '../wire/types'
 import { bad, level } from './condition'
-import { peerWordsOf, whyOf } from './why'
+import { adviceOf, peerWordsOf, whyOf } from './why'
 
 /** The server puts this before the reason for which a message couldn't leave. */
 const SEND_ERROR_PREFIX = 'a message: '
@@ -26,7 +26,7 @@ const translate = (section: string, name: string) => (te(`gateways.${section}.${
 /** The advice for a fault. Some kinds of gateway have their own. */
 const adviceKey = computed(() => {
   const own = `${g.value.kind}_${g.value.fault}`
-  return te(`gateways.todo.${own}`) ? own : g.value.fault!
+  return te(`gateways.todo.${own}`) ? own : adviceOf(g.value.kind, g.value.fault!)
 })
 function explainError(error: string): string {
   const words = peerWordsOf(error)

@@ -1,3 +1,4 @@
+import * as cameras from './camera_texts'
 import * as missedCalls from './missed_call_texts'
 import * as outlets from './outlet_texts'
 
@@ -29,6 +30,7 @@ export const zh = {
       node_gone: '所在节点中断', no_pictures: '没有可用画面',
     },
     why: {
+      ...cameras.zh.why,
       ...missedCalls.zh.why,
       ...outlets.zh.why,
       ...outlets.zh.failure,
@@ -55,6 +57,7 @@ export const zh = {
       io: '端口读写出错，可能接触不良', refused: '对端没有开启服务', timeout: '等待应答超时',
     },
     todo: {
+      ...cameras.zh.todo,
       ...missedCalls.zh.todo,
       ...outlets.zh.todo,
       dtn_refused: '不能与对方 DTN 节点互通。请运维核对双方的配置和证书。',
@@ -132,6 +135,7 @@ export const en: typeof zh = {
       node_gone: 'its node is gone', no_pictures: 'no usable pictures',
     },
     why: {
+      ...cameras.en.why,
       ...missedCalls.en.why,
       ...outlets.en.why,
       ...outlets.en.failure,
@@ -167,6 +171,7 @@ export const en: typeof zh = {
       timeout: 'No answer in time',
     },
     todo: {
+      ...cameras.en.todo,
       ...missedCalls.en.todo,
       ...outlets.en.todo,
       dtn_refused: 'It cannot be used as it is configured: compare versions and certificates.',

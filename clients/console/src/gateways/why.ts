@@ -21,12 +21,41 @@ const known: [RegExp, string][] = [
   [/ sent a web page/, 'peer_web_page'], [/ redirects to another address/, 'peer_redirected'],
   [/^url: the group robots/, 'robot_webhook'], [/ may have taken the packet/, 'broadcast_uncertain'],
   [/^its answers aren't checked/, 'unchecked'], [/calls play a built-in sentence/, 'no_speech'],
+  [/^(it sends nothing any more|the camera ended the stream)/, 'camera_silent'],
+  [/^the camera does not answer/, 'camera_unreached'],
+  [/^it does not answer, or refuses this stream/, 'camera_srt_unreached'],
+  [/^the camera refuses this user/, 'camera_password'],
+  [/^the camera has nothing at this path/, 'camera_path'],
+  [/^the camera refuses/, 'camera_refuses'],
+  [/^the camera's certificate/, 'camera_certificate'],
+  [/^(it has no pictures|it sends no transport stream)/, 'camera_no_pictures'],
+  [/^it codes as /, 'camera_codec'],
+  [/^it sends, but no key frame/, 'camera_key_frame'],
+  [/^what it sends cannot be read/, 'camera_unreadable'],
+  [/^somebody at \S+ was refused/, 'camera_sender_refused'],
+  [/^the server is stopping/, 'camera_stopping'],
   [/no such file or directory|no such device/, 'absent'], [/permission denied/, 'permission'], [/resource busy/, 'in_use'], [/input\/output error/, 'io'],
   [/connection refused/, 'refused'], [/timeout|deadline exceeded/, 'timeout'],
 ]
 
 /** The translation key for a message. Unknown messages are shown as they are. */
 export const whyOf = (message: string): string | undefined => known.find(([pattern]) => pattern.test(message))?.[1]
+
+/** Advice by kind and fault, for devices that have neither a plug nor a baud rate. */
+const sharedAdvice: Record<string, string> = {
+  srt_no_answer: 'camera_no_answer', rtsp_no_answer: 'camera_no_answer',
+  srt_refused: 'camera_refused', rtsp_refused: 'camera_refused',
+  srt_door_unplugged: 'listener_down', rtsp_door_unplugged: 'listener_down', gb28181_no_answer: 'listener_down',
+  dmr_master_no_answer: 'listener_down',
+}
+
+const wiredKinds = ['analogue', 'beidou', 'hf', 'kiss', 'mmdvm', 'satphone', 'shortwave']
+
+/** The key under gateways.todo for a kind of gateway that has no advice of its own for a fault. */
+export function adviceOf(kind: string, fault: string): string {
+  const general = fault === 'no_answer' && !wiredKinds.includes(kind) ? 'network_no_answer' : fault
+  return sharedAdvice[`${kind}_${fault}`] ?? general
+}
 
 /** Captures "no credit" in "host refused: no credit", and "503 Busy" in "host answered 503 Busy". */
 const quoted = /^\S+ (?:refused: |answered: |answered (?=\d{3} )|refused the packet with code )(.+)/

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { bad, level, ordered, verdict } from '../../src/gateways/condition'
-import { whyOf } from '../../src/gateways/why'
+import { adviceOf, whyOf } from '../../src/gateways/why'
 import { zh } from '../../src/gateways/texts'
 import type { GatewayState } from '../../src/wire/types'
 
@@ -38,4 +38,15 @@ test('every fault message of a gateway has a translation', () => {
   expect(messages.filter((s) => !(whyOf(s)! in zh.gateways.why))).toEqual([])
   expect(whyOf('open /dev/ttyUSB5: no such file or directory')).toBe('absent')
   expect(whyOf('something new')).toBeUndefined()
+})
+
+test('cameras have translated faults, and advice of their own', () => {
+  const messages = ['pull', 'rtsp/camera', 'rtsp/media', 'srt/call', 'srt/demux', 'srt/stream'].flatMap((file) => [
+    ...readFileSync(`../../transports/camera/${file}.go`, 'utf8').matchAll(/Why(?::| =) [^"\n]*"([^"]+)"/g),
+  ].map((m) => m[1]))
+  expect(messages.length).toBeGreaterThan(13)
+  expect(messages.filter((s) => !(whyOf(s)! in zh.gateways.why))).toEqual([])
+  const advice: Record<string, string> = zh.gateways.todo
+  for (const kind of ['srt', 'rtsp', 'sms_gateway']) expect(advice[adviceOf(kind, 'no_answer')]).toContain('网络')
+  expect(advice[adviceOf('beidou', 'no_answer')]).toContain('波特率')
 })
