@@ -3,12 +3,13 @@ import { computed, onBeforeUnmount, onMounted, ref, watch, watchPostEffect } fro
 import AnnotationLayer from '../annotations/AnnotationLayer.vue'
 import { useAnnotations } from '../annotations/store'
 import { CARD_REM, useCard } from '../card/store'
-import { hasBodyClass, useEvent, useWindow } from '../ui/element'
+import { hasBodyClass, useEvent, useSize, useWindow } from '../ui/element'
 import { isShown } from '../ui/view'
 import WarningLayer from '../warnings/WarningLayer.vue'
 import type { Camera } from './camera'
 import type { Place } from './geo'
 import { VILLAGE_ZOOM, ZOOMS, around, inFrame, spot, way } from './geo'
+import type { Box } from './labels'
 import MapView from './MapView.vue'
 import type { Marker } from './marker'
 import MarkerLayer from './MarkerLayer.vue'
@@ -34,6 +35,14 @@ onMounted(() => { if (map.lastView) camera.value?.move(map.lastView) })
 onBeforeUnmount(() => {
   const { centre, zoom } = camera.value!.frame.value
   map.lastView = camera.value!.held.value ? { centre, zoom } : undefined
+})
+
+const root = ref<HTMLElement>()
+/** Where the tool bar and the zoom buttons lie on the map. */
+const controls = ref<Box[]>([])
+useSize(root, () => {
+  controls.value = [...root.value?.querySelectorAll<HTMLElement>('.toolbar, .zoom') ?? []]
+    .map((el) => ({ x: el.offsetLeft, y: el.offsetTop, w: el.offsetWidth, h: el.offsetHeight }))
 })
 
 /** Shows places in the part of the map that neither a card nor a tool's panel covers. */
@@ -88,7 +97,7 @@ defineExpose({ camera })
 </script>
 
 <template>
-  <section class="desk-map" :aria-label="$t('nav.plot')">
+  <section ref="root" class="desk-map" :aria-label="$t('nav.plot')">
     <MapView
       ref="view" v-slot="{ frame, em }" v-bind="map.ground" :class="{ drawing: tools.drawing }" :around="map.home"
       :draws="tools.drawing && tools.tool === 'circle'" @pick="tools.pick" @stroke="tools.stroke" @double="double"
@@ -100,7 +109,8 @@ defineExpose({ camera })
         @open="tools.edit"
       />
       <MarkerLayer
-        :frame="frame" :em="em" :markers="markers" :selected="map.selected" :passive="tools.drawing" @open="open"
+        :frame="frame" :em="em" :markers="markers" :selected="map.selected" :passive="tools.drawing"
+        :covered="controls" @open="open"
       />
       <SketchLayer :frame="frame" :em="em" />
     </MapView>

@@ -2,18 +2,23 @@
 import { computed } from 'vue'
 import type { Frame } from './geo'
 import { clusters, inFrame, median, mercator, worldCorner, worldPixels } from './geo'
+import type { Box } from './labels'
 import { names as layOutNames, textWidth } from './labels'
 import type { Marker } from './marker'
 import { markerKinds } from './marker'
 import MarkerSign from './MarkerSign.vue'
 
 /** Draws markers. Close ones of one kind merge into a count, so an SOS never hides in a crowd. */
-const props = defineProps<{ frame: Frame; em: number; markers: Marker[]; selected?: string; passive?: boolean }>()
+const props = defineProps<{
+  frame: Frame; em: number; markers: Marker[]; selected?: string; passive?: boolean
+  /** Names keep clear of these parts of the map. */
+  covered?: Box[]
+}>()
 const emit = defineEmits<{ open: [Marker[]] }>()
 
 /** How close markers may come, in em. Crowds get more room, so that the ground shows between them. */
 const spacing = (count: number) => (count > 100 ? 3.6 : 2.6)
-const NAME_SIZE = 0.85
+const [NAME_SIZE, NAME_PADDING] = [0.85, 0.4]
 const [MAX_NAME, MAX_IN_TOOLTIP] = [16, 12]
 /** With more marks in view, people's names would hide the ground. */
 const MAX_NAMED = 45
@@ -55,17 +60,17 @@ const marks = computed(() => {
       && Math.hypot(top.at.x - at.x, top.at.y - at.y) < 2 * props.em && of[0].name.split(' ')[0] === top.of[0].name)
     return repeated && ['person', 'camera'].includes(of[0].kind) ? '' : nameOf(of, visible.length > MAX_NAMED)
   })
-  const widths = visible.map(({ at }, i) => ({ at, w: textWidth(names[i]) * NAME_SIZE * props.em }))
-  const boxes = layOutNames(widths, 1.1 * props.em, 1.2 * props.em)
-  const fewCutOff = visible.filter(({ of }) => of[0].kind === 'site' && of[0].hollow).length <= MAX_NAMED
+  const isCutOff = (m: Marker) => m.kind === 'site' && !!m.hollow
+  const fewCutOff = visible.filter(({ of }) => isCutOff(of[0])).length <= MAX_NAMED
+  const wanted = visible.map(({ at, of: [first] }, i) => ({
+    at, w: names[i] ? (textWidth(names[i]) + NAME_PADDING) * NAME_SIZE * props.em : 0,
+    forced: (isCutOff(first) && fewCutOff) || ['alert', 'incident'].includes(first.kind) || first.id === props.selected,
+  }))
+  const boxes = layOutNames(wanted, 1.1 * props.em, 1.2 * props.em, { ...props.frame, covered: props.covered ?? [] })
   return visible.map(({ at, of }, i) => {
     const first = of[0]
-    // These names are written even where they cover something.
-    const cutOff = first.kind === 'site' && first.hollow && fewCutOff
-    const forced = names[i] && (cutOff || ['alert', 'incident'].includes(first.kind) || first.id === props.selected)
     return {
-      at, all: of, first, name: names[i],
-      box: boxes[i] ?? (forced ? { x: at.x + 1.3 * props.em, y: at.y - 0.6 * props.em } : undefined),
+      at, all: of, first, name: names[i], box: boxes[i],
       colour: of.every((m) => m.colour === first.colour) ? first.colour : 'grey',
       tooltip: of.slice(0, MAX_IN_TOOLTIP).map((m) => m.name).join('、') + (of.length > MAX_IN_TOOLTIP ? '…' : ''),
     }

@@ -21,20 +21,30 @@ export class Taken {
     return false
   }
 }
+
+/** The map's size, and the parts of it that its controls cover. */
+export interface Room { width: number; height: number; covered: Box[] }
+const inSight = (b: Box, room: Room) => b.x >= 0 && b.y >= 0 && b.x + b.w <= room.width && b.y + b.h <= room.height
+  && !room.covered.some((c) => overlap(b, c))
+
 /**
  * Places names beside their marks, earlier marks first. It tries right, left, below and above, then gives up.
+ * A `forced` name is written even where it covers something.
  */
-export function names(marks: { at: Spot; w: number }[], radius: number, lineHeight: number): (Box | undefined)[] {
+export function names(
+  marks: { at: Spot; w: number; forced?: boolean }[], radius: number, lineHeight: number, room?: Room,
+): (Box | undefined)[] {
   const taken = new Taken(4 * lineHeight)
   for (const m of marks) taken.add({ x: m.at.x - radius, y: m.at.y - radius, w: 2 * radius, h: 2 * radius })
-  return marks.map(({ at, w }) => {
+  return marks.map(({ at, w, forced }) => {
     if (!w) return undefined
-    const [gap, h] = [3, lineHeight]
-    const candidates = [
-      { x: at.x + radius + gap, y: at.y - h / 2 }, { x: at.x - radius - gap - w, y: at.y - h / 2 }, { x: at.x - w / 2, y: at.y + radius + 1 },
-      { x: at.x - w / 2, y: at.y - radius - h - 1 },
-    ]
-    const box = candidates.map((t) => ({ ...t, w, h })).find((b) => !taken.meets(b))
+    const [gap, h] = [radius / 5, lineHeight]
+    const [right, left] = [at.x + radius + gap, at.x - radius - gap - w].map((x) => ({ x, y: at.y - h / 2, w, h }))
+    const belowAndAbove = [at.x - w / 2, at.x + radius - w, at.x - radius]
+      .flatMap((x) => [at.y + radius + 1, at.y - radius - h - 1].map((y) => ({ x, y, w, h })))
+    const visible = [right, left, ...belowAndAbove].filter((b) => !room || inSight(b, room))
+    const inwards = room && at.x > room.width / 2 ? left : right
+    const box = visible.find((b) => !taken.meets(b)) ?? (forced ? visible[0] ?? inwards : undefined)
     if (box) taken.add(box)
     return box
   })

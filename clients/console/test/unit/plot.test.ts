@@ -41,6 +41,15 @@ test('marks never overlap, none is lost, and the heaviest stays in place', () =>
   }
 })
 
+it('keeps names on the map and clear of its controls', () => {
+  const room = { width: 400, height: 300, covered: [{ x: 350, y: 0, w: 50, h: 150 }] }
+  const leftOf = (x: number, y: number, forced = false) => names([{ at: { x, y }, w: 60, forced }], 10, 18, room)[0]?.x
+  expect(leftOf(300, 200)).toBe(312)
+  expect(leftOf(300, 100)).toBe(228) // beside the tool bar
+  expect(leftOf(380, 200)).toBe(308) // at the edge
+  expect([leftOf(380, 50), leftOf(380, 50, true)]).toEqual([undefined, 308]) // under the tool bar
+})
+
 describe('a drawing', () => {
   const ring = [[120, 28], [121, 28], [121, 29], [120, 28]]
   it('is read as far as it is valid', () => {

@@ -98,4 +98,5 @@ li {
   display: flex; gap: var(--space-2); align-items: center; height: 1.9rem; font-size: var(--type-small);
   white-space: nowrap;
 }
+li > span { min-width: 6.5em; text-align: right; }
 </style>
