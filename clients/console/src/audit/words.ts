@@ -46,7 +46,13 @@ export function target(a: Audit): string {
   const route = /^(?:GET|POST|PUT|PATCH|DELETE) \/api\/v1\/([\w-]+)(?:\/(\S*))?$/.exec(a.target ?? '')
   const subject = route ? translateOr(`audit.on.${route[1].replace('-', '_')}`, '') : ''
   const rest = (route ? route[2] : a.target) ?? ''
-  return [subject, ...readable(rest)].filter(Boolean).join(' ')
+  return [subject, ...readable(rest).map((word, i) => withKind(a, word, i))].filter(Boolean).join(' ')
+}
+
+/** The auditor may not read the groups, and deleted ones have no name. The action tells that a number is a group's. */
+function withKind(a: Audit, word: string, index: number): string {
+  const isGroup = a.action === 'member.move' || (index === 0 && /^(group|member)\./.test(a.action))
+  return isGroup && /^\d{5,9}$/.test(word) ? `${t('audit.on.groups')} ${word}` : word
 }
 
 /** Words in a target that tell the reader of the log nothing. */
@@ -63,6 +69,7 @@ function readable(text: string): string[] {
 /** The server's details, with times and counts in readable form. */
 export function detail(a: Audit): string {
   const text = a.detail ?? ''
+  if (a.action === 'member.move') return readable(text).join('、')
   const more = /^and (\d+) times more within (\d+) s$/.exec(text)
   if (more) return t('audit.more', { n: more[1], s: more[2] })
   const times = /^from (\d+) to (\d+)/.exec(text)

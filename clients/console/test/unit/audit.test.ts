@@ -43,3 +43,9 @@ it('has every action in one of the filters', () => {
   const found = (a: string) => all.some((k) => a === k.replaceAll('.', '_') || a.startsWith(k.replaceAll('.', '_') + '_'))
   expect(actions.filter((a) => !found(a))).toEqual([])
 })
+it('says that a number is a group if its name is unknown', () => {
+  expect(target(entry({ action: 'member.set', target: '19142/10101' }))).toBe('通话组 19142 张三')
+  expect(target(entry({ action: 'member.delete', target: '10001/10999' }))).toBe('指挥一组 10999')
+  const move = entry({ action: 'member.move', target: '10001 → 19142', detail: '10101 10999' })
+  expect([target(move), detail(move)]).toEqual(['指挥一组 → 通话组 19142', '张三、10999'])
+})
