@@ -49,6 +49,10 @@ const tabs = computed(() => [
   'import',
   ...(session.has('admin_users') ? ['screens'] : []),
 ])
+/** The security administrator gets only their own groups, so a count of groups would mislead. */
+const counts = computed(() => t(session.has('admin_objects') ? 'admin.counts' : 'admin.unit_count', {
+  u: record.units.size, g: record.groups.size,
+}))
 const shown = computed(() => (tabs.value.includes(tab.value) ? tab.value : tabs.value[0]))
 const kind = computed(() => kinds.find((k) => k.id === shown.value))
 </script>
@@ -63,7 +67,7 @@ const kind = computed(() => kinds.find((k) => k.id === shown.value))
         {{ $t($te(`admin.${k}`) ? `admin.${k}` : `${k}.title`) }}
       </button>
       <span class="grow"></span>
-      <span class="dim">{{ $t('admin.counts', { u: record.units.size, g: record.groups.size }) }}</span>
+      <span class="dim">{{ counts }}</span>
       <button v-if="unprintedCount" class="primary" data-testid="sheets-open" @click="openSheets">
         <Icon name="print" /> {{ $t('sheets.waiting', { n: unprintedCount }) }}
       </button>

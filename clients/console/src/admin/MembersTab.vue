@@ -31,7 +31,7 @@ async function remove(m: Member) { if (await attempt(() => del(`/groups/${m.grou
       <span class="dim">{{ $t('admin.members_n', { n: rows.length }) }}</span>
     </div>
     <div class="row top">
-      <NumberPicker v-model="picked" class="grow" :kinds="['unit']" />
+      <NumberPicker v-model="picked" class="grow" :kinds="['unit']" :except="rows.map((m) => m.unit)" />
       <button class="primary" :disabled="!picked.length || !group" @click="add">
         {{ picked.length ? $t('admin.members_add', { n: picked.length }) : $t('admin.members_add_none') }}
       </button>
@@ -46,14 +46,20 @@ async function remove(m: Member) { if (await attempt(() => del(`/groups/${m.grou
           </label>
         </td>
         <td>
-          <select :value="m.priority" :aria-label="$t('field.priority')" @change="set({ ...m, priority: Number(($event.target as HTMLSelectElement).value) })">
+          <select
+            :value="m.priority" :aria-label="$t('field.priority')"
+            @change="set({ ...m, priority: Number(($event.target as HTMLSelectElement).value) })"
+          >
             <option v-for="p in 8" :key="p" :value="p - 1">{{ p - 1 }}</option>
           </select>
         </td>
-        <td><button class="small" @click="remove(m)">{{ $t('ui.remove') }}</button></td>
+        <td class="row-actions"><button class="small" @click="remove(m)">{{ $t('ui.remove') }}</button></td>
       </tr></LongList></table><p v-if="!rows.length" class="empty">{{ $t('admin.no_members') }}</p></div>
     <p v-if="record.groups.get(group ?? 0)?.open" class="warn">{{ $t('admin.open_to_all') }}</p>
   </div>
 </template>
 
-<style scoped>.body { min-height: 0; } .top { align-items: flex-start; }</style>
+<style scoped>
+.body { min-height: 0; } .top { align-items: flex-start; }
+td { vertical-align: middle; } td select { min-height: 1.8rem; padding-top: 0; padding-bottom: 0; }
+</style>

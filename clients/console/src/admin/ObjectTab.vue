@@ -9,6 +9,8 @@ import { useSession } from '../session/store'
 import { plain } from '../input/text'
 import { ask } from '../ui/ask'
 import { attempt } from '../ui/fault'
+import EmptyPanel from '../ui/EmptyPanel.vue'
+import Icon from '../ui/Icon.vue'
 import LongList from '../ui/LongList.vue'
 import { toast } from '../ui/toast'
 import { del, put } from '../wire/http'
@@ -56,6 +58,7 @@ function cellText(r: Row, c: string): string {
   if (c === 'number' && inBook(v as number)) return t('people.in_book')
   if (c === 'roles') return (v as string[]).map((x) => t(`role.${x}`)).join('、')
   if (c === 'unit' || c === 'duty_phone' || c === 'overflow') return v ? `${record.nameOf(v as number)} ${v}` : ''
+  if (c === 'talk_limit') return v ? `${v as number} s` : ''
   if (c === 'occupant') return record.personOf(v as string)
   if (c === 'phones') return (v as number[]).map((n) => record.nameOf(n)).join('、')
   if (c === 'kind' || c === 'precedence') return te(`${c}.${v}`) ? t(`${c}.${v}`) : String(v)
@@ -63,6 +66,9 @@ function cellText(r: Row, c: string): string {
 }
 /** In the users table, the column "name" is the log-in name. */
 const headingKey = (column: string) => (props.kind.id === 'users' && column === 'name' ? 'user_name' : column)
+const label = (column: string) => t(`field.${headingKey(column)}`)
+/** A label's hint in brackets is for the form. The table has it as a tooltip. */
+const heading = (column: string) => label(column).replace(/\s*[（(].*/, '')
 function add() { replacedEntry.value = 0; editing.value = props.kind.fresh(); isNew.value = true }
 function edit(r: Row) { editing.value = { ...r }; isNew.value = false }
 /** Gives a number to a person who is only in the address book. */
@@ -122,23 +128,26 @@ async function remove(r: Row) {
     <div class="row">
       <input v-model="searchText" :placeholder="$t('ui.find')" />
       <span class="grow dim">{{ $t('admin.rows', { n: rows.length }) }}</span>
-      <button class="primary" :data-testid="`${kind.id}-add`" @click="add">＋ {{ $t('ui.add') }}</button>
+      <button class="primary" :data-testid="`${kind.id}-add`" @click="add"><Icon name="plus" /> {{ $t('ui.add') }}</button>
     </div>
+    <EmptyPanel v-if="!rows.length" :icon="table.size ? 'search' : 'box'">
+      {{ $t(table.size ? 'admin.no_match' : 'admin.none', { what: $t(`admin.one_${kind.id}`) }) }}
+    </EmptyPanel>
     <div class="scroll">
-      <table>
+      <table v-if="rows.length">
         <thead>
           <tr>
-            <th v-for="c in kind.columns" :key="c">{{ $t(`field.${headingKey(c)}`) }}</th>
+            <th v-for="c in kind.columns" :key="c" :title="label(c)">{{ heading(c) }}</th>
             <th v-if="kind.id === 'extensions'">{{ $t('phones.title') }}</th><th></th>
           </tr>
         </thead>
         <LongList v-slot="{ row: r }" :rows="rows" :by="keyOf" tag="tbody">
           <tr :data-testid="`${kind.id}-${keyOf(r)}`">
             <td v-for="c in kind.columns" :key="c" :class="{ bad: (c === 'disabled' || c === 'revoked') && cellText(r, c) }">
-              {{ cellText(r, c) }} <ShadowNote v-if="c === kind.key" :number="dialled(r)" />
+              {{ cellText(r, c) || '–' }} <ShadowNote v-if="c === kind.key" :number="dialled(r)" />
             </td>
             <td v-if="kind.id === 'extensions'"><PhoneState :unit="r.unit!" /></td>
-            <td>
+            <td class="row-actions">
               <button v-if="kind.id === 'units' && inBook(dialled(r))" class="small" :data-testid="`number-${r.number}`" @click="giveNumber(r)">
                 {{ $t('people.give_number') }}
               </button> <button
@@ -150,7 +159,6 @@ async function remove(r: Row) {
           </tr>
         </LongList>
       </table>
-      <p v-if="!rows.length" class="empty">{{ $t('admin.none') }}</p>
       <StrangePhones v-if="kind.id === 'extensions'" />
     </div>
     <ObjectForm

@@ -56,7 +56,7 @@ const dial = (digits: string) => attempt(() => calls.place({ digits, real: calls
   <dl>
     <dt>{{ $t('people.state') }}</dt>
     <dd v-if="inBook(unit)">{{ $t('people.in_book') }}</dd>
-    <dd v-else><StateOf :unit="unit" /><span class="dim">{{ $t('card.number', { n: unit }) }}</span></dd>
+    <dd v-else><StateOf :unit="unit" /><span class="dim">· {{ $t('card.number', { n: unit }) }}</span></dd>
     <dt>{{ $t('card.mobile') }}</dt>
     <dd>
       <button
@@ -115,5 +115,7 @@ dl {
 dt { color: var(--dim); }
 dd { display: flex; flex-wrap: wrap; align-items: baseline; gap: var(--space-1) var(--space-2); margin: 0; }
 .go { color: var(--accent); white-space: normal; }
-select { width: 7.5rem; min-height: 1.6rem; padding: 0; border: 0; background: var(--panel); color: var(--accent); }
+select {
+  width: 7rem; min-height: 1.6rem; padding: 0; border: 0; background-color: var(--panel); color: var(--accent);
+}
 </style>

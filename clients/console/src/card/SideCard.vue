@@ -60,5 +60,6 @@ useEvent('keydown', (e) => {
 .close { position: absolute; top: var(--space-2); right: var(--space-2); }
 .side-card :deep(.msg), .side-card :deep(.burst) { max-width: 94%; font-size: var(--type-small); }
 .side-card :deep(.opts) { gap: var(--space-1) var(--space-2); font-size: var(--type-tiny); }
-.side-card :deep(.opts select) { min-height: 1.6rem; padding: 0 var(--space-1); }
+.side-card :deep(.opts select) { min-height: 1.6rem; padding: 0 1.3em 0 var(--space-1); }
+.side-card :deep(textarea::placeholder) { font-size: var(--type-small); }
 </style>

@@ -63,7 +63,7 @@ function choose(e: Event) {
   max-width: 9rem; padding: 0 var(--space-1); overflow: hidden; text-overflow: ellipsis; white-space: nowrap;
 }
 select {
-  min-height: 1.8rem; max-width: 5.2rem; padding: 0; border: 0; background: none; color: var(--dim);
+  min-height: 1.8rem; max-width: 5.2rem; padding: 0; border: 0; background-color: transparent; color: var(--dim);
   font-size: var(--type-small);
 }
 .narrow { width: 1.3rem; } option { background: var(--panel); color: var(--text); }

@@ -131,9 +131,10 @@ function enter(e: KeyboardEvent) { if (!e.repeat && !e.metaKey) floor.held.press
 .x { min-height: 0; padding: 0 .1rem; font-size: .8rem; } i { font-style: normal; color: var(--wait); font-size: .85em; }
 .options { flex: none; gap: var(--space-1); }
 select {
-  min-height: 1.8rem; padding: 0 var(--space-1); border: 0; background: var(--quiet); font-size: var(--type-small);
+  min-height: 1.8rem; padding: 0 1.4em 0 var(--space-2); border: 0; background-color: var(--quiet);
+  font-size: var(--type-small);
 }
-.hot { background: var(--alarm); color: var(--alarm-ink); }
+.hot { background-color: var(--alarm); color: var(--alarm-ink); }
 .ptt {
   min-height: 3.5rem; padding: 0 .5rem; display: grid; align-content: center; justify-items: center;
   border: 2px solid var(--key); background: var(--key);

@@ -68,7 +68,7 @@ function seek(e: MouseEvent) {
     <svg class="wave" viewBox="0 0 100 24" preserveAspectRatio="none" aria-hidden="true" @click="seek">
       <path :d="path" /><rect v-if="active" :x="0" y="0" :width="replay.part * 100" height="24" />
     </svg>
-    <span class="num">{{ span(b.duration_ms) }}</span>
+    <span class="num">{{ span(b.duration_ms && Math.max(b.duration_ms, 1000)) }}</span>
     <HeardMarks :burst="b.id" :compact="compact" />
     <span v-if="!compact" class="row tags">
       <Precedence v-if="!b.call" :value="b.precedence" />

@@ -198,7 +198,7 @@ async function close() { if (JSON.stringify(fields) === initialJSON || await ask
 .sheet-form { display: grid; grid-template-columns: repeat(4, minmax(0, 1fr)); gap: .35rem .6rem; }
 .field { grid-template-columns: minmax(0, 1fr); gap: 0; } .two { grid-column: span 2; } .all { grid-column: 1 / -1; }
 .figures, .details { display: grid; grid-template-columns: repeat(auto-fit, minmax(4.5rem, 1fr)); gap: .35rem; }
-.figures select { padding-left: .1rem; padding-right: .1rem; }
+.figures select { padding-left: .3rem; padding-right: 1.2em; }
 .details { grid-template-columns: repeat(auto-fit, minmax(10rem, 1fr)); gap: .6rem; }
 .photos { --photo: 2.6rem; } .photos .row { gap: 0; } [aria-invalid=true] { border-color: var(--bad); background: var(--bad-bg); }
 @media (max-width: 820px) { .sheet-form { grid-template-columns: repeat(2, minmax(0, 1fr)); } }

@@ -22,7 +22,7 @@ const save = () => attempt(async () => {
 </script>
 
 <template>
-  <form v-if="rules" class="panel scroll rules" data-testid="report-rules" @submit.prevent="save">
+  <form v-if="rules" class="panel scroll grow rules" data-testid="report-rules" @submit.prevent="save">
     <div class="col">
       <p class="dim">{{ $t('reports.rules.how') }}</p>
       <table>
@@ -49,4 +49,7 @@ const save = () => attempt(async () => {
   </form>
 </template>
 
-<style scoped>.rules { display: grid; grid-template-columns: repeat(auto-fit, minmax(20rem, 32rem)); gap: 2rem; align-items: start; }</style>
+<style scoped>
+.rules { display: grid; grid-template-columns: repeat(auto-fit, minmax(20rem, 36rem)); gap: 2rem; align-items: start; }
+.primary { justify-self: end; min-width: 6rem; }
+</style>

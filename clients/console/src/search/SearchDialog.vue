@@ -82,7 +82,7 @@ function choose(result?: Result): void {
 .finder {
   position: absolute; z-index: 35; top: var(--space-2); left: 0; right: 0; display: flex; flex-direction: column;
   width: min(34rem, 96%); max-height: min(28rem, 96%); margin: auto; padding: var(--space-2);
-  box-shadow: 0 6px 30px var(--shade);
+  box-shadow: 0 0 0 1px var(--rim), 0 6px 30px var(--shade);
 }
 input { min-height: 2.6rem; font-size: var(--type-large); outline-offset: -2px; }
 ul { margin: var(--space-2) 0 0; padding: 0; }

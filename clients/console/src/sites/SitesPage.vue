@@ -53,7 +53,7 @@ onUnmounted(sites.follow())
 </template>
 
 <style scoped>
-.net { display: grid; grid-template-columns: 13rem 1fr; align-content: start; padding: .6rem .8rem; }
+.net { flex: 1 0 auto; display: grid; grid-template-columns: 13rem 1fr; align-content: start; padding: .6rem .8rem; }
 .own { border-right: .25rem solid var(--accent); padding-right: .6rem; }
 .box {
   position: sticky; top: 0; display: grid; gap: .1rem; border: 2px solid var(--accent); border-radius: .5rem; background: var(--raised); padding: .5rem .6rem;

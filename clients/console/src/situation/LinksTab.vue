@@ -88,13 +88,13 @@ async function revoke(l: SituationLink) {
         <td>{{ l.name }}</td><td>{{ record.personOf(l.by) }} {{ stamp(l.at) }}</td><td>{{ l.expires
           ? stamp(l.expires)
           : $t('situation.forever') }}</td><td>{{ shows(l) }}</td><td>{{ state(l) }}</td>
-        <td><button v-if="!ended(l)" class="small" @click="revoke(l)">{{ $t('situation.revoke') }}</button></td>
+        <td class="row-actions"><button v-if="!ended(l)" class="small" @click="revoke(l)">{{ $t('situation.revoke') }}</button></td>
       </tr></tbody></table><p v-if="!links.length" class="empty">{{ $t('situation.none') }}</p></div>
   </div>
 </template>
 
 <style scoped>
 .body { min-height: 0; }
-form { align-items: end; flex-wrap: wrap; }
+form { align-items: flex-end; gap: var(--space-3); } label.row { min-height: 2.3rem; }
 .fresh { background: var(--talk-bg); padding: .6rem; border-radius: .4rem; }
 </style>

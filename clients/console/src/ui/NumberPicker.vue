@@ -17,6 +17,8 @@ const props = defineProps<{
   calls?: boolean
   /** Also people who are only in the address book. */
   book?: boolean
+  /** Numbers that aren't offered. */
+  except?: Num[]
 }>()
 const emit = defineEmits<{ 'update:modelValue': [Num[]] }>()
 const { t } = useI18n()
@@ -37,7 +39,8 @@ const emergency = computed(() => {
   return number && !record.units.has(Number(number)) ? number : undefined
 })
 const found = computed(() => {
-  const unpicked = candidates.value.filter((o) => !props.modelValue.includes(o.number))
+  const taken = new Set([...props.modelValue, ...(props.except ?? [])])
+  const unpicked = candidates.value.filter((o) => !taken.has(o.number))
   const first = emergency.value ? [{ number: Number(emergency.value), name: t(emergencyName(emergency.value)), kind: 'outside' }] : []
   return first.concat(text.value.trim() ? search(unpicked, text.value, session.site?.number ?? 0) : unpicked).slice(0, 12)
 })
@@ -78,7 +81,7 @@ const remove = (n: Num) => emit('update:modelValue', props.modelValue.filter((v)
 </template>
 
 <style scoped>
-.picker { display: grid; gap: .4rem; } .found { display: flex; flex-wrap: wrap; gap: .3rem; max-height: 9rem; overflow: auto; }
+.picker { display: grid; gap: .4rem; } .found { display: flex; flex-wrap: wrap; gap: .3rem; max-height: 8.2rem; overflow: auto; }
 .picker > .row { max-height: 11rem; overflow: auto; }
 .x { min-height: 0; padding: 0 .2rem; }
 </style>

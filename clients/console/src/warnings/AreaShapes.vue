@@ -24,5 +24,5 @@ const points = (g: Place[]) => g.map(at).map((p) => `${p.cx},${p.cy}`).join(' ')
 
 <style scoped>
 svg { fill: var(--tint, var(--bad)); } text { fill: var(--text); text-anchor: middle; font-weight: 600; }
-.area { fill-opacity: .1; fill-rule: evenodd; stroke: var(--tint, var(--bad)); stroke-width: 2; }
+.area { fill-opacity: .1; fill-rule: evenodd; stroke: var(--tint, var(--bad)); stroke-width: .14em; }
 </style>

@@ -135,9 +135,10 @@ const ownRecipient = (who: UnreachedLine) => people.value.find((r) => keyOf(r) =
 </template>
 
 <style scoped>
-.parts { flex: none; display: flex; flex-wrap: wrap; gap: .35rem 1rem; max-height: 32vh; overflow: auto; }
+.parts { flex: none; display: flex; flex-wrap: wrap; gap: .35rem 2rem; max-height: 32vh; overflow: auto; }
 section {
-  flex: 1 1 auto; display: grid; grid-template-columns: 3.6rem minmax(0, 1fr); align-items: baseline; align-content: start;
+  display: grid; grid-template-columns: auto minmax(0, 1fr); gap: 0 var(--space-3); align-items: baseline;
+  align-content: start;
 }
 section > b { grid-column: 2; font-size: .9rem; }
 .parts.panel { max-height: 24vh; padding: .4rem .8rem; font-size: var(--type-small); }
