@@ -22,12 +22,13 @@ type province struct {
 	*virtual.Network
 	t        testing.TB
 	problems map[fusion.Site][]string
+	stalled  fusion.Site // as its neighbours see it
 	cutAt    map[[2]fusion.Site]state.Millis
 }
 
 // newProvince makes a tree in which each site of a level has so many children.
 func newProvince(t testing.TB, children ...int) *province {
-	p := &province{virtual.New(), t, make(map[fusion.Site][]string), make(map[[2]fusion.Site]state.Millis)}
+	p := &province{virtual.New(), t, make(map[fusion.Site][]string), 0, make(map[[2]fusion.Site]state.Millis)}
 	level := []*virtual.Site{p.add()}
 	for _, n := range children {
 		var below []*virtual.Site
@@ -71,6 +72,9 @@ func (p *province) neighbours(of fusion.Site) (list []wire.SiteState) {
 		down := p.cutAt[[2]fusion.Site{of, peer.Site}]
 		if x.Links = []wire.SiteLink{{Bearer: "vsat", Ready: down == 0, Down: down}}; down != 0 {
 			x.State, x.Heard = "cut_off", down
+		}
+		if peer.Site == p.stalled {
+			x.Stalled, x.Links[0].Trouble = 1, "unanswered"
 		}
 		for _, s := range must(v.Streams(peer.Site)) {
 			x.Waiting += s.Count

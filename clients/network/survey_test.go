@@ -98,3 +98,14 @@ func TestARevokedSiteKeepsItsName(t *testing.T) {
 		t.Errorf("%+v", names)
 	}
 }
+
+func TestACountyWithoutAQuorumHasNoBrokenLink(t *testing.T) {
+	t.Parallel()
+	p := newProvince(t, 1, 2, 2)
+	p.stalled = county
+	p.Sites[county].Isolate() // the routes avoid it
+	p.run(time.Minute)
+	if x := p.row(centre, county); x.State != "stalled" || len(x.Broken) > 0 {
+		t.Errorf("%+v", x)
+	}
+}

@@ -72,7 +72,7 @@ func (c *change) hasRoomFor(a, old Annotation) bool {
 
 // hasRoomForReceived is hasRoomFor for a version that another site has sent.
 func (c *change) hasRoomForReceived(a, old Annotation) bool {
-	if !old.shown() || a.Site != old.Site {
+	if !old.shown() || a.Site != old.Site || !bytes.Equal(c.annotationUsageKey(a), c.annotationUsageKey(old)) {
 		return c.hasRoomFor(a, Annotation{})
 	}
 	used, _ := kv.Get[annotationUsage](c, c.annotationUsageKey(a))

@@ -41,11 +41,16 @@ func (c *change) carryAll(message fusion.ID, sites tree.Set, how ledger.Fate) {
 		}
 		return
 	}
+	for _, k := range kv.Keys(c, tCarriage.OfID(message), noLimit) { // it went to only a few sites at first
+		if sites.Has(k.LastSite()) {
+			host{c}.Carry(message, k.LastSite(), how)
+		}
+	}
 	for fate := range w.Sites {
 		w.Sites[fate] = w.Sites[fate].Minus(sites)
 	}
 	w.Sites[how], w.At[how] = w.Sites[how].Or(sites), c.at()
-	if how == ledger.Waiting { // they were restored from backups
+	if how == ledger.Waiting { // it is sent to them again
 		w.Live, w.Late = w.Live.Minus(sites), w.Late.Minus(sites)
 	}
 	c.saveWideCarriage(message, w, sites)

@@ -128,6 +128,7 @@ func (c *change) setPeer(p Peer) error {
 		p.Incarnation = 0
 		c.ledger().ForgetHeard(p.Site)
 		c.forgetLineage(p.Site)
+		c.recallReports(p.Site)
 	}
 	c.savePeer(p)
 	if !old.enrolled() || p.Parent != old.Parent {
@@ -248,6 +249,7 @@ func (c *change) forgetPeer(s fusion.Site) {
 	c.ledger().Forget(s, &limit)
 	c.ledger().ForgetHeard(s)
 	c.forgetLineage(s)
+	c.recallReports(s)
 	c.Delete(tPeer.OfSite(s))
 	c.emitDeleted("peer", siteName(s))
 }

@@ -160,6 +160,9 @@ func (c *change) takeSiteReport(r Report, o *op.Op) error {
 	case there && old.Site != o.Origin:
 		return fusion.E(fusion.NotAllowed, "not_its_own", "report %s is not of site %d", r.ID, o.Origin)
 	case there && (r.Brief || !old.Brief): // we have at least as much already
+		if !r.Brief && c.clusterReached(TreeSince) { // its site has moved back to us, and waits for a receipt again
+			c.sendReportReceipt(old)
+		}
 		return nil
 	case there:
 		return c.completeBrief(old, r)

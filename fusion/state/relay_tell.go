@@ -192,12 +192,17 @@ func (c *change) relayMessage(m Message) {
 }
 
 func (c *change) sendMessage(m Message, sites []fusion.Site) {
+	letter, payload := c.messageLetter(m)
+	c.send(letter, payload, sites)
+}
+
+func (c *change) messageLetter(m Message) (ledger.Letter, messageOp) {
 	asked := c.answersRequest(m)
 	o := op.Op{ID: m.ID, HLC: m.HLC, At: int64(m.At), Type: op.MessageSent, Precedence: uint8(m.Precedence), Lifetime: uint32(m.Lifetime),
 		Exercise: m.Exercise, By: m.By}
-	c.send(ledger.Letter{Op: o, Message: m.ID},
+	return ledger.Letter{Op: o, Message: m.ID},
 		messageOp{From: m.From, Position: m.Position, To: m.To, Text: m.Text, Attachments: m.relayedAttachments(),
-			Sign: m.Sign, Asked: asked, Long: m.long()}, sites)
+			Sign: m.Sign, Asked: asked, Long: m.long()}
 }
 
 // enrolledPeers returns the neighbours and the members of the tree in a list, each once.

@@ -1,6 +1,9 @@
 package state
 
-import "github.com/guantong-net/guantong/fusion/state/kv"
+import (
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+)
 
 // unarrivedKey is the prefix of the index of our signed reports that the site above hasn't confirmed.
 func unarrivedKey() kv.Key { return tReport.Named("p") }
@@ -57,6 +60,16 @@ func (c *change) redirectReports() {
 		c.sendBrief(r)
 		c.sendReport(r)
 		c.logReport(ReportSentEntry, r.Incident, r.heading()+"（改报"+parent.Name+"）") // "(now sent to ...)"
+	}
+}
+
+// recallReports is for a site whose number a new server has taken. That lacks the reports which the old one had.
+func (c *change) recallReports(s fusion.Site) {
+	for _, r := range c.untakenReports() {
+		if r.To == s && kv.Has(c, tIncidentOpen.OfID(r.Incident)) && c.Roomy() {
+			r.To, r.State, r.Arrived = 0, ReportSigned, 0
+			c.saveReport(r)
+		}
 	}
 }
 

@@ -18,6 +18,9 @@ type TreeHealth struct {
 	LacksChild bool // the tree has a child of ours that isn't enrolled here, since our backup was older
 }
 
+// orphansAlarmFor is short, since a township may never return, or a thief may have invented it.
+const orphansAlarmFor = Millis(24 * 3600_000)
+
 // TreeHealth reads only a few records, however large the tree is.
 func (v *View) TreeHealth() (TreeHealth, error) {
 	self, err1 := v.Site()
@@ -37,7 +40,7 @@ func (v *View) TreeHealth() (TreeHealth, error) {
 			Sites: t.Listed.Len(), Unreachable: t.Members.Minus(routes.Reachable).Len(),
 			Orphans: len(orphans), Contested: t.Contested.Len(), IsRoot: t.Root.Site == self.Number,
 			IsOrphan:   slices.ContainsFunc(orphans, func(e tree.Entry) bool { return e.Site == self.Number }),
-			HasOrphans: len(orphansBelow(r, isOurs)) > 0, LacksChild: slices.ContainsFunc(own.Children, isLacking),
+			HasOrphans: len(orphansBelow(r, orphansAlarmFor, isOurs)) > 0, LacksChild: slices.ContainsFunc(own.Children, isLacking),
 		}
 	})
 }

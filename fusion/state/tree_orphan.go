@@ -21,11 +21,11 @@ func (v *View) Orphans() ([]tree.Entry, error) {
 }
 
 func orphansOf(r kv.Source) []tree.Entry {
-	return orphansBelow(r, func(tree.Identity) bool { return true })
+	return orphansBelow(r, cutSiteCountsFor, func(tree.Identity) bool { return true })
 }
 
-// orphansBelow lists the orphans of some of the revoked sites.
-func orphansBelow(r kv.Source, wanted func(revoked tree.Identity) bool) (orphans []tree.Entry) {
+// orphansBelow lists the orphans of some of the sites that were revoked within a time.
+func orphansBelow(r kv.Source, within Millis, wanted func(revoked tree.Identity) bool) (orphans []tree.Entry) {
 	revoked := revocationsAt(r, revocationsKey())
 	if len(revoked) == 0 {
 		return nil
@@ -34,7 +34,7 @@ func orphansBelow(r kv.Source, wanted func(revoked tree.Identity) bool) (orphans
 	now, seen := Millis(counts.HLC>>hlcCounterBits), treeOf(r).Listed
 	var parents []fusion.Site
 	for _, x := range revoked {
-		if seen.Add(x.Site); now-Millis(x.At) < cutSiteCountsFor && wanted(x.Identity) {
+		if seen.Add(x.Site); now-Millis(x.At) < within && wanted(x.Identity) {
 			parents = append(parents, x.Site)
 		}
 	}

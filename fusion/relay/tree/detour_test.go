@@ -76,6 +76,29 @@ func TestAReportFollowsItsSiteToANewParent(t *testing.T) {
 			t.Errorf("taken over by site %d, it is %s at site %d: %v", step.by, r.State, r.To, err)
 		}
 	}
+	s.Join(p.Sites[county], "")
+	p.run(10 * time.Second)
+	if r, err := s.State().Report(unread); err != nil || r.To != county || r.State != state.ReportArrived {
+		t.Errorf("after moving back, it is %s at site %d: %v", r.State, r.To, err)
+	}
+}
+
+func TestACountysNewServerGetsOpenOrdersAndUnreadReports(t *testing.T) {
+	p := newProvince(t, 2, 2, 2)
+	order, report := p.order(farTownship), p.report(township)
+	p.run(5 * time.Second)
+	p.Sites[county].Isolate()
+	for _, at := range []fusion.Site{city, township} {
+		p.Sites[at].Do(command.PeerCut, state.PeerKey{Site: county})
+	}
+	p.run(10 * time.Second)
+	p.add(county).Join(p.Sites[city], "")
+	p.Sites[township].Join(p.Sites[county], "")
+	p.run(30 * time.Second)
+	p.wantEverywhere(order)
+	if _, err := p.Sites[county].State().Report(report); err != nil {
+		t.Error(err)
+	}
 }
 
 func TestASiteCannotMoveWithoutAnInvitation(t *testing.T) {
