@@ -6,7 +6,7 @@ import { usePeople } from '../people/store'
 import { useLink } from '../session/link'
 import { useSession } from '../session/store'
 import { useRecord } from '../record/store'
-import { toast } from '../ui/toast'
+import { dismiss, toast, toasts } from '../ui/toast'
 import { ringWhile } from '../voice/ringer'
 import { all, post } from '../wire/http'
 import type { CallInfo, ID, Num, Placing } from '../wire/types'
@@ -14,6 +14,8 @@ import { isMissed, resultOf } from './direction'
 
 /** The number in an outside caller's ID: "张3 <13800001234>", or the number alone. */
 export const callerID = (from: string): string => (/<([^<>]*)>$/.exec(from)?.[1] ?? from).replace(/[^\d+*#]/g, '')
+
+const MAX_NAMED = 5
 
 /**
  * The live calls: telephone calls and private calls. A call's `by` is the user who placed or took it,
@@ -65,6 +67,10 @@ export const useCalls = defineStore('calls', () => {
   const ringing = computed(() => waiting.value.filter(ringsHere))
   const active = computed(() => list.value.filter((c) => mine(c) && !waiting.value.includes(c)
     && ['answered', 'held', 'dialling', 'queued', 'in_group'].includes(c.state)))
+  /** A warning's call, in which a program speaks. It needs nobody, and the call board shows it by name. */
+  const isByRobot = (c: CallInfo): boolean =>
+    !c.from && !c.by && !c.outside && !c.position && !c.group && !waitsForAnswer(c)
+  const byPeople = computed(() => list.value.filter((c) => !isByRobot(c)))
   const missed = computed(() => [...record.calls.values()].filter((c) => isMissed(c) && !c.returned))
 
   /** Names a number that this desk has dialled. A caller's number may be forged, so it is never named. */
@@ -174,15 +180,26 @@ export const useCalls = defineStore('calls', () => {
     if (!c || c.by !== session.name || c.from !== session.unit) return
     if (!['busy', 'refused', 'failed'].includes(c.result)) return
     const who = record.nameOf(c.to) || dialledName(c.to_digits)
-    toast(i18n.global.t('calls.not_through', { who, why: resultOf(c) }), 'warn')
+    tellNotThrough(who, resultOf(c))
   })
+  let lastFailure = { toast: 0, why: '', names: [] as string[] }
+  /** The calls of a conference fail together, and share one toast. */
+  function tellNotThrough(who: string, why: string): void {
+    const joins = lastFailure.why === why && toasts.some((t) => t.id === lastFailure.toast)
+    if (joins) dismiss(lastFailure.toast)
+    const names = [...new Set([...joins ? lastFailure.names : [], who])]
+    const named = names.slice(0, MAX_NAMED).join('、')
+    const all = names.length > MAX_NAMED ? i18n.global.t('calls.and_others', { named, n: names.length }) : named
+    toast(i18n.global.t('calls.not_through', { who: all, why }), 'warn')
+    lastFailure = { toast: toasts[toasts.length - 1].id, why, names }
+  }
   link.on('up', () => void load())
   link.on('down', () => { updatedByEvent = new Set(); live.clear(); joined.clear(); floor.setOpenLine(false) })
   watch(muted, syncMicrophone)
   ringWhile(() => ringing.value.length > 0)
 
   return {
-    live, list, waiting, ringing, active, missed, muted, mayDeclareReal, nextIsReal,
+    live, list, byPeople, waiting, ringing, active, missed, muted, mayDeclareReal, nextIsReal,
     mine, partyOf, waitsOutside, act, place, load, lastHungUp, hasRealAlert,
   }
 })

@@ -22,7 +22,7 @@ export const zh = {
       ringing: '振铃', queued: '等待接听', dialling: '正在呼叫', answered: '通话中', held: '已保持',
       in_group: '已接入通话组', ended: '已结束',
     },
-    not_through: '呼叫 {who} 没有接通（{why}）',
+    not_through: '呼叫 {who} 没有接通（{why}）', and_others: '{named} 等 {n} 人',
     result: { answered: '已接', missed: '未接', busy: '忙', refused: '拒接', failed: '失败' },
   },
   emergency_numbers: {
@@ -63,7 +63,7 @@ export const en: typeof zh = {
       ringing: 'Ringing', queued: 'Waiting', dialling: 'Dialling', answered: 'Talking', held: 'On hold',
       in_group: 'In group', ended: 'Ended',
     },
-    not_through: 'The call to {who} didn’t get through ({why})',
+    not_through: 'The call to {who} didn’t get through ({why})', and_others: '{named}… ({n} people)',
     result: { answered: 'answered', missed: 'missed', busy: 'busy', refused: 'refused', failed: 'failed' },
   },
   emergency_numbers: {

@@ -14,6 +14,6 @@ export function inWords(x: Unreached): UnreachedLine {
     key: x.site ? `site-${x.site}` : x.unit ?? x.name,
     name: x.people ? words.withPeople(name, x.people) : name,
     reason: words.reason[x.reason] ?? x.reason,
-    advice: [words.advice[x.advice], x.telephone].filter(Boolean).join(' '),
+    advice: [words.advice[x.advice], x.telephone].filter(Boolean).join(x.advice === 'call' ? ' ' : ' · '),
   }
 }

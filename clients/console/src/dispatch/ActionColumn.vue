@@ -66,7 +66,7 @@ watch(() => orders.open[0]?.id, () => nextTick(() => reveal('orders')))
       </button>
     </header>
     <div ref="alertBox" class="pinned" :class="{ capped }" data-tasks="alerts"></div>
-    <CallList v-if="calls.list.length" class="live" data-tasks="calls" />
+    <CallList v-if="calls.byPeople.length" without-robots class="live" data-tasks="calls" />
     <div class="scroll col rest">
       <p v-if="!link.up || !record.loaded" class="empty warn">{{ $t('tasks.unknown') }}</p>
       <p v-else-if="!counts.length && !calls.missed.length" class="empty"><Icon name="calm" />{{ $t('tasks.none') }}</p>

@@ -28,7 +28,7 @@ defineProps<{ name: 'away' | 'decisions' | 'talking'; list: Fitted; now: number;
 section { min-height: 0; overflow: hidden; padding: .35rem .6rem; border-radius: .3rem; background: var(--panel); }
 h2 { font-size: .85rem; color: var(--dim); font-weight: 500; }
 ul { margin: 0; padding: 0; list-style: none; }
-li { margin-top: .25rem; line-height: 1.25; overflow-wrap: anywhere; }
+li { margin-top: .25rem; line-height: 1.25; word-break: keep-all; overflow-wrap: anywhere; }
 b, small { white-space: nowrap; }
 small { color: var(--dim); }
 .site, .node, .down { color: var(--wait); } .lost, .emergency { color: var(--bad); font-weight: 700; }

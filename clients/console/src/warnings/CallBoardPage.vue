@@ -84,6 +84,7 @@ const ruleDurations = ['unread_s', 'read_s', 'again_s', 'overdue_s'] as const
 <style scoped>
 header { flex-wrap: nowrap; align-items: start; } header > .row:not(.notices) { flex: none; } .notices { gap: .3rem; max-height: 5rem; overflow: auto; }
 .notices button { flex-wrap: nowrap; gap: .4rem; max-width: 100%; } .notices .ellipsis { max-width: 16rem; }
-.lists { flex: 1; min-height: 0; display: grid; grid-template: minmax(0, 1fr) / repeat(5, minmax(0, 1fr)); gap: .5rem; } .note { margin-top: .6rem; }
+.page { overflow: auto; }
+.lists { flex: 1; min-height: 26rem; display: grid; grid-template: minmax(0, 1fr) / repeat(5, minmax(0, 1fr)); gap: .5rem; } .note { margin-top: .6rem; }
 @media (max-width: 820px) { header { flex-wrap: wrap; } .lists { display: flex; flex-direction: column; } }
 </style>

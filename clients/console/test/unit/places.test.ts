@@ -55,6 +55,12 @@ describe('the cards of calls', () => {
     await vi.advanceTimersByTimeAsync(3000)
     expect(rows('call')).toEqual(['2', '3', '4', '1'])
   })
+  it('leave a warning’s automatic calls off the working screen', () => {
+    call('1', { state: 'dialling', position: undefined, digits: '13900000001' })
+    call('2', { state: 'ringing', position: undefined, to: 10001 })
+    call('3')
+    expect(useCalls().byPeople.map((c) => c.id)).toEqual(['2', '3'])
+  })
   it("ask before ending somebody else's call or removing a caller from a group", async () => {
     call('1', { state: 'answered', by: 'wang', position: 10902 })
     call('2', { state: 'in_group', by: 'li' })

@@ -18,6 +18,8 @@ export class Album {
       for (const colorScheme of ['dark', 'light'] as const) {
         await page.emulateMedia({ colorScheme })
         await page.waitForTimeout(SETTLE_MS)
+        // Without a graphics card, the map takes several slow frames to change its colours.
+        for (let i = 0; i < 6; i++) await page.evaluate('new Promise(requestAnimationFrame)')
         await page.screenshot({ path: `${this.folder}/${size.width}-${colorScheme}-${name}.jpg`, timeout: 120000 })
         if (size === sizes[0]) this.findings += await seriousFindings(page, `${colorScheme}-${name}`)
       }
