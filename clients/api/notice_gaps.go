@@ -90,8 +90,6 @@ func (s *Server) listNoticeGaps(r *http.Request) (page[wire.NoticeGaps], error) 
 func (s *Server) noticeGaps(v *state.View, id fusion.ID, links []wire.SiteState) (wire.NoticeGaps, error) {
 	n, err1 := v.Notice(id)
 	silent, err2 := s.silentSites(v, n, links)
-	// A cut-off city stands for its hundred townships here. The notice's own page lists them.
-	silent = slices.DeleteFunc(silent, func(x wire.SilentSite) bool { return x.Behind != 0 })
 	outlets, err3 := v.NoticeOutlets(id)
 	outlets = slices.DeleteFunc(outlets, func(o state.NoticeOutlet) bool {
 		return o.Outcome != state.AttemptFailed && o.Outcome != state.AttemptPostponed

@@ -34,6 +34,9 @@ func (s *survey) describe(site fusion.Site) *wire.NetworkSite {
 		row.State = here
 		return row
 	}
+	if row.Parent == s.self && s.link(s.self, site).State == "" { // it joined after our backup
+		row.Problems = append(row.Problems, "must_rejoin")
+	}
 	nearer := s.describe(s.nearer(site))
 	var link state.LinkCondition // between the two, if we know how it is now
 	if s.current.Has(nearer.Site) {

@@ -58,7 +58,21 @@ func (v *View) OlderSharers(group fusion.Number) ([]fusion.Site, error) {
 // subtreeSites returns the other sites of a sharing's subtrees.
 func (c *change) subtreeSites(g GroupSharing) []fusion.Site {
 	t := treeOf(c)
-	return without(t.Subtrees(tree.SetOf(g.Below...)).And(t.Listed).List(), c.self().Number)
+	listed := t.Subtrees(tree.SetOf(g.Below...)).And(t.Listed)
+	sites := listed
+	wasWithin := func(id tree.Identity) bool { return listed.Has(rollOf(c, id.Site).Parent.Site) }
+	for _, e := range orphansBelow(c, cutSiteCountsFor, wasWithin) { // their people are still there
+		sites.Add(e.Site)
+	}
+	return without(sites.List(), c.self().Number)
+}
+
+// IsForDesks reports whether a dispatcher here has made a group to reach the desks of a subtree.
+func (v *View) IsForDesks(group fusion.Number) (bool, error) {
+	return kv.Ask(v.r, func(r kv.Source) bool {
+		g, _ := kv.Get[Group](r, tGroup.Of(group))
+		return g.Kind == TemporaryGroup && kv.Has(r, subtreeSharesKey().Number(group))
+	})
 }
 
 // keepSubtrees remembers a sharing with subtrees, so that it can follow the tree.

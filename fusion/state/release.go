@@ -69,9 +69,8 @@ func unshownKey(s fusion.Site) kv.Key   { return tRelease.Named("u").Site(s) }
 func longTextsKey(s fusion.Site) kv.Key { return tRelease.Named("m").Site(s) }
 func (c *change) tracksReleases() bool  { return kv.Has(c, ownReleaseKey()) }
 
-func releaseKey(s fusion.Site, incarnation uint64) kv.Key {
-	return tRelease.Named("p").Site(s).U64(incarnation)
-}
+func releasesKey(s fusion.Site) kv.Key                    { return tRelease.Named("p").Site(s) }
+func releaseKey(s fusion.Site, incarnation uint64) kv.Key { return releasesKey(s).U64(incarnation) }
 
 // releaseOf returns the release of the incarnation that we treat as the site. Each incarnation has its own,
 // since a restore may have brought an older program back.
@@ -80,8 +79,13 @@ func releaseOf(r kv.Source, s fusion.Site) Release {
 		return Release{Version: entryOf(r, treeOf(r), s).Version}
 	}
 	x, _ := kv.Get[Release](r, releaseKey(s, lineageOf(r, s).Followed))
-	if x.Version == 0 && peerOf(r, s).Uninvited {
-		x.Version = entryOf(r, treeOf(r), s).Version
+	if x.Version != 0 || !kv.Has(r, treeKey()) {
+		return x
+	}
+	// Until a new neighbour has spoken, the tree says what it runs.
+	p, e := peerOf(r, s), entryOf(r, treeOf(r), s)
+	if p.Uninvited || (e.Identity == p.identity() && !kv.Any(r, releasesKey(s))) {
+		x.Version = e.Version
 	}
 	return x
 }

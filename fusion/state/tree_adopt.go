@@ -171,6 +171,7 @@ func (a *adoption) conclude() {
 		rekeyed := a.built.Rekeyed(&a.earlier)
 		a.applyRevocations(rekeyed)
 		a.followUninvited()
+		a.readmit()
 		a.noteReplaced(rekeyed)
 		joined = joined.Or(rekeyed.And(t.Members))
 	}
@@ -187,47 +188,6 @@ func (a *adoption) conclude() {
 		}
 	}
 	a.emit("tree", siteName(t.Root.Site), TreeSummary{Root: t.Root.Site, Sites: t.Listed.Len()})
-}
-
-// applyRevocations cuts out the neighbours whose keys were newly revoked or replaced. A partner that has no parent in
-// the tree isn't the tree's to cut out.
-func (a *adoption) applyRevocations(rekeyed tree.Set) {
-	a.Save(revocationsKey(), a.built.Revoked)
-	for _, p := range neighbours(a) {
-		id := p.identity()
-		revoked := revokes(a.built.Revoked, id) && !revokes(a.earlier.Revoked, id)
-		if a.from == a.site && p.Site == a.place().Parent {
-			revoked = false // our administrator has enrolled it again, and only it can tell us whether the cut was undone
-		}
-		replaced := rekeyed.Has(p.Site) && a.earlier.Certifies(id)
-		if (revoked || replaced) && (a.before.Listed.Has(p.Parent) || a.rolls[p.Site] != nil) {
-			a.cutOut(p)
-			a.appendAudit(Audit{By: "system", Action: "peer.cut", Target: siteName(p.Site), Result: "ok"})
-		}
-	}
-	for _, p := range kv.List[Peer](a, tPeer.Key()) { // a cut holds for a key, not for the number's next owner
-		if !p.enrolled() && a.built.Members.Has(p.Site) && !a.built.Certifies(p.identity()) {
-			a.forgetPeer(p.Site)
-		}
-	}
-}
-
-// followUninvited keeps an uninvited neighbour only while the tree vouches for it, since a thief may have invented it.
-func (a *adoption) followUninvited() {
-	for _, p := range kv.List[Peer](a, tPeer.Key()) {
-		switch {
-		case !p.Uninvited || p.enrolled() == a.built.Certifies(p.identity()):
-		case p.enrolled():
-			a.cutOut(p)
-			a.appendAudit(Audit{By: "system", Action: "peer.cut", Target: siteName(p.Site), Result: "ok"})
-		default:
-			p.Cut, p.Since = 0, a.at()
-			a.savePeer(p)
-			a.tellRelease([]fusion.Site{p.Site})
-			a.introduceToPeer(p.Site)
-			a.appendAudit(Audit{By: "system", Action: "peer.set", Target: siteName(p.Site), Result: "ok"})
-		}
-	}
 }
 
 func (a *adoption) findRoutes(t *tree.Tree) {

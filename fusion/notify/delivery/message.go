@@ -2,6 +2,7 @@ package delivery
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -24,7 +25,7 @@ func (l *list) addMessage(m state.Message) {
 	for _, to := range m.To {
 		l.addRecipient(m, to)
 	}
-	if m.Sign && len(l.people) == 0 {
+	if m.Sign && (len(l.people) == 0 || slices.ContainsFunc(m.To, l.isForDesks)) {
 		l.awaitSignaturesOfSites(m)
 	}
 	l.addReceipts(m)
@@ -39,7 +40,13 @@ func (l *list) addMessage(m state.Message) {
 	}
 }
 
-// awaitSignaturesOfSites handles a message to shared groups without members: somebody at each site must sign.
+func (r *Reader) isForDesks(group fusion.Number) bool {
+	is, err := r.view.IsForDesks(group)
+	r.keepError(err)
+	return is
+}
+
+// awaitSignaturesOfSites handles a message to sites rather than to members: somebody at each site must sign.
 func (l *list) awaitSignaturesOfSites(m state.Message) {
 	receipts, err := l.view.Receipts(m.ID)
 	l.keepError(err)

@@ -102,6 +102,10 @@ func (r *Reader) carriageProgress(c state.Carriage) progress {
 	case state.GivenUp:
 		return unreachable(StoreFull)
 	}
+	// A leaf is told of no cut further away, and can only notice that the acknowledgement stays out.
+	if r.live.Now-c.At >= receiptTimeout && r.isFar(c.Site) && r.far.routes.Fast.Has(c.Site) && !r.isCutOff(c.Site) {
+		return unreachable(NoReceipt)
+	}
 	return r.inTransit(c.Site)
 }
 

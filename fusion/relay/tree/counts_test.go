@@ -48,6 +48,19 @@ func (p *province) order(from fusion.Site) fusion.ID {
 	return r.Message
 }
 
+func TestALeafNamesTheSitesThatStaySilent(t *testing.T) {
+	p := newProvince(t, 2, 2, 2)
+	p.Sites[county].Disconnect(p.Sites[city])
+	id := p.flash(farTownship)
+	p.run(time.Minute)
+	v := p.Sites[farTownship].State()
+	m, _ := v.Message(id)
+	live := delivery.Live{Now: state.MillisOf(p.Now)}
+	if s, err := delivery.NewReader(v, live).Message(m); err != nil || s.Sites.Unreachable != 3 {
+		t.Errorf("%+v, %v", s, err)
+	}
+}
+
 func TestAWarningCountsTheSitesBehindACut(t *testing.T) {
 	p := newProvince(t, 1, 2, 1)
 	p.Sites[centre].Disconnect(p.Sites[city])

@@ -261,6 +261,41 @@ func TestATownshipThatHasHeardOfACutCanTrustItsCountyAgain(t *testing.T) {
 	p.wantConfirmed(centre, order)
 }
 
+func TestNeighboursFollowWhenACutIsUndone(t *testing.T) {
+	p := newProvince(t, 2, 2, 2)
+	top := p.Sites[centre]
+	top.Do(command.PeerCut, state.PeerKey{Site: county})
+	p.run(10 * time.Second)
+	const desks fusion.Number = 10101
+	top.Do(command.GroupSet, state.Group{Number: desks, Name: "全市", Kind: state.TalkGroup})
+	top.Do(command.GroupShare, state.GroupSharing{Group: desks, Below: []fusion.Site{city}})
+	id := top.Do(command.MessagePost, state.Message{From: 10001, To: []fusion.Number{desks}, Text: "转移"})
+	p.Sites[township].Join(p.Sites[city], "")
+	p.run(20 * time.Second)
+	if _, err := p.Sites[township].State().Message(id); err != nil {
+		t.Errorf("a message to a group that was made while the township had no parent: %v", err)
+	}
+	top.Enrol(p.Sites[county])
+	p.run(time.Minute)
+	for _, at := range []fusion.Site{city, township} {
+		if x, _ := p.Sites[at].State().Peer(county); x.Cut != 0 {
+			t.Errorf("site %d still holds the cut", at)
+		}
+	}
+}
+
+func TestACutHoldsAtASiteThatLeavesTheTree(t *testing.T) {
+	p := newProvince(t, 1, 1)
+	const stolen = 3
+	p.Sites[centre].Do(command.PeerCut, state.PeerKey{Site: stolen})
+	p.run(10 * time.Second)
+	p.Sites[city].Do(command.SitePlaceSet, state.SitePlace{})
+	p.run(10 * time.Second)
+	if x, _ := p.Sites[city].State().Peer(stolen); x.Cut == 0 {
+		t.Error("the stolen site is enrolled again")
+	}
+}
+
 func TestANewRootIsTrustedOnlyOnRequest(t *testing.T) {
 	p := newProvince(t, 1, 1)
 	const below = city + 1
