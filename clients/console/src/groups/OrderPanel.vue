@@ -13,6 +13,7 @@ import { useUi } from '../ui/ui'
 import { newID } from '../wire/id'
 import type { Num } from '../wire/types'
 import { useLeftOut } from './leftout'
+import { orderSitesInstead } from './order_sites'
 import OrderList from './OrderList.vue'
 import { groupsOf, reached } from './orders'
 import { useOpenOrders } from './unrecorded'
@@ -71,6 +72,7 @@ async function give() {
   if (!(await ask(t('order.sure', { groups: names.value, text: words }), t('order.give'), true))) return
   busy.value = true
   const send = () => useLeftOut().giveOrder(receivers.value, words, requestID)
+    .catch((err: unknown) => orderSitesInstead(err, receivers.value, words))
   if (await attempt(send, (err) => (refusal.value = explain(err)))) {
     formOpen.value = false
     // Listen to these groups: people answer an order by voice, and one of them may need help.

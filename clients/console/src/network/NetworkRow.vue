@@ -54,7 +54,8 @@ const inWords = (words: string[] | undefined, ...sections: string[]): string => 
           <Icon name="place" />
         </button>
         <button
-          v-if="branch.below && session.has('patch')" class="plain small pin" :disabled="making"
+          v-if="branch.below && (s.below || s.state === 'here') && session.has('patch')"
+          class="plain small pin" :disabled="making"
           :title="$t('network.write_below_hint', { site: s.name })" @click="writeBelow"
         >{{ $t('network.write_below') }}</button>
         <small v-if="branch.below">

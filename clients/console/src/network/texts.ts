@@ -15,7 +15,7 @@ export const zh = {
     col: { site: '站点', state: '状态', bearer: '在用链路', waiting: '待传', report: '版本与告警' },
     state: { here: '本站点', stalled: '收不到消息', unknown: '情况不明' },
     unfold: '{site} 的下级站点', below: '下级 {n} 个', on_map: '在地图上看', since: '{at} 起',
-    write_below: '群发', group_below: '{site}及下级', write_below_hint: '建立临时组，发消息给 {site} 及其全部下级站点的值班台',
+    write_below: '通知全辖区', group_below: '{site}及下级', write_below_hint: '建立临时组，发消息给 {site} 及其全部下级站点的值班台',
     behind: '途经的 {site} 已中断', via: '接 {site}', thin: '途经窄带链路', broken: '{list} 已断',
     waiting: '发往该站 {n} 件', urgent: '其中特急以上 {n} 件', unsent: '该站待上传 {n} 件',
     older: '较早版本，只能与直连站点通信', stale: '已过时：{at} 上报', unreported: '尚未上报状况',

@@ -29,6 +29,7 @@ export const zh = {
   degraded: {
     disk_full: faultsZh.disk.full_short, pictures_not_recorded: '不能录像：磁盘空间不足或写入失败',
     out_of_tree: '已脱离全网', number_contested: '站点号冲突', sites_orphaned: '有下级脱离全网', child_unenrolled: '有下级需重新加入',
+    must_rejoin: '需重新加入本站',
     no_codec2: '未装 Codec2，窄带链路不能传话音', disk_low: '磁盘空间不足',
     disk_reserve: '磁盘已到保留线，只记录紧急事项', no_quorum: '多数节点通信中断', clock_untrusted: '时钟不可信',
     recorder_failed: '录音失败', on_battery: '市电中断，电池供电', battery_low: '电池即将耗尽',
@@ -61,7 +62,7 @@ export const zh = {
     degraded_recorder_failed: '录音失败：此刻的讲话没有录音。请通知运维，重要内容请同时笔录。',
     degraded_out_of_tree: '上级站点已被断开关系：收不到预警和指令，求救不能上报。请电话联系上级，并通知运维重新加入。',
     degraded_sites_orphaned: '被断开站点的下级收不到预警和指令，且可能不知情。请按“全网”中的名单电话通知，让其重新加入。',
-    degraded_child_unenrolled: '备份之后加入的下级站点已与本站不通（“全网”中显示为中断）。请电话联系，并通知运维重新邀请。',
+    degraded_child_unenrolled: '备份之后加入的下级站点需重新加入，其求救和报告可能到不了本站。名单见“全网”，请电话联系，并通知运维重新邀请。',
     degraded_number_contested: '有站点号被多台服务器同时使用，其中的站点可能收不到消息。详见“全网”，请通知运维。',
     degraded_on_battery: '服务器市电中断，正由电池供电。通信照常，请通知运维恢复供电。',
     degraded_battery_low: '服务器电池即将耗尽，几分钟内可能断电：请准备备用电话或电台，并立即通知运维。',
@@ -125,7 +126,7 @@ export const en: typeof zh = {
   degraded: {
     disk_full: faultsEn.disk.full_short, pictures_not_recorded: 'pictures are not recorded',
     out_of_tree: 'out of the tree', number_contested: 'a site’s number is contested',
-    sites_orphaned: 'sites below need a parent', child_unenrolled: 'a child must join again',
+    sites_orphaned: 'sites below need a parent', child_unenrolled: 'a child must join again', must_rejoin: 'must join again',
     no_codec2: 'no Codec2: no speech over thin links', disk_low: 'disk is low',
     disk_reserve: 'disk at its reserve: only urgent things are recorded', no_quorum: 'no quorum',
     clock_untrusted: 'clock not trusted', recorder_failed: 'recorder failed', on_battery: 'mains failed, on battery',

@@ -76,7 +76,8 @@ export const useWarnings = defineStore('warnings', () => {
   const unreachedByLists = unreachedIn({ callLists: true })
   /** Shows a toast when a site becomes silent about a notice or, if `endedEarly`, has ended it early. */
   function announceSites(textKey: string, endedEarly: boolean): void {
-    const sites = () => open.value.flatMap((n) => silentOf(n.id)).filter((s) => endedThere(s) === endedEarly)
+    const sites = () => open.value.flatMap((n) => silentOf(n.id))
+      .filter((s) => !s.behind && endedThere(s) === endedEarly)
     watch(() => [...new Set(sites().map((s) => s.name))], (now, before) => {
       const names = now.filter((name) => !before.includes(name)).join('、')
       if (names && writes.value) toast(i18n.global.t(textKey, { names }), 'error')

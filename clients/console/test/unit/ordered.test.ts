@@ -3,6 +3,9 @@ import { createPinia, setActivePinia } from 'pinia'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { nextTick } from 'vue'
 import OrderedStrip from '../../src/groups/OrderedStrip.vue'
+import { orderSitesInstead } from '../../src/groups/order_sites'
+import { useMessages } from '../../src/messages/store'
+import { WireError } from '../../src/wire/http'
 import OrderPanel from '../../src/groups/OrderPanel.vue'
 import { useRecord } from '../../src/record/store'
 import { useSession } from '../../src/session/store'
@@ -123,6 +126,17 @@ it('keeps the reason of a refused order in its form', async () => {
   await nextTick()
   at('order').querySelector('form')!.dispatchEvent(new Event('submit'))
   await vi.waitFor(() => expect(at('order-refused').textContent).toContain('撤离令没有发出：本站看不到该组的其他成员'))
+})
+
+it('sends an order to the desks of a shared group without members', async () => {
+  lists = {}
+  await loadPage()
+  vi.stubGlobal('fetch', () => Promise.resolve(new Response('{"shared": [{"group": 19500, "sites": [2]}]}')))
+  const send = vi.spyOn(useMessages(), 'send').mockReturnValue()
+  const refusal = new WireError('conflict', 'nobody_there')
+  await expect(orderSitesInstead(refusal, [19501], '撤离')).rejects.toBe(refusal)
+  await orderSitesInstead(refusal, [19500], '撤离')
+  expect(send.mock.calls).toMatchObject([[{ to: [19500], text: '【撤离令】撤离', precedence: 'flash', sign: true }]])
 })
 
 it("doesn't show the dispatchers' list to the recipients", async () => {
