@@ -64,7 +64,7 @@ func linkDown(links []wire.SiteState, site fusion.Site) bool {
 	})
 }
 
-// listNoticeGaps lists the open notices that a site or an outlet lacks. It is small, so pages ask for it often.
+// listNoticeGaps lists the open notices that a site or an outlet lacks. Pages ask for it often.
 func (s *Server) listNoticeGaps(r *http.Request) (page[wire.NoticeGaps], error) {
 	if err := callerOf(r).needSeesAll(); err != nil {
 		return page[wire.NoticeGaps]{}, err
@@ -90,6 +90,8 @@ func (s *Server) listNoticeGaps(r *http.Request) (page[wire.NoticeGaps], error) 
 func (s *Server) noticeGaps(v *state.View, id fusion.ID, links []wire.SiteState) (wire.NoticeGaps, error) {
 	n, err1 := v.Notice(id)
 	silent, err2 := s.silentSites(v, n, links)
+	// For a moment, the whole province is behind sites that haven't answered yet.
+	silent = slices.DeleteFunc(silent, func(x wire.SilentSite) bool { return x.Behind != 0 && x.Reason == "" })
 	outlets, err3 := v.NoticeOutlets(id)
 	outlets = slices.DeleteFunc(outlets, func(o state.NoticeOutlet) bool {
 		return o.Outcome != state.AttemptFailed && o.Outcome != state.AttemptPostponed

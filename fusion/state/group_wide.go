@@ -21,7 +21,7 @@ func wideSharersOf(r kv.Source, group fusion.Number) tree.Set {
 // sendWideGroup sends a definition. A neighbour outside the tree can't read so long a list, and gets the sites that
 // it has most likely enrolled.
 func (c *change) sendWideGroup(x groupOp, to []fusion.Site) {
-	all, members := tree.SetOf(x.Sites...), treeOf(c).Members
+	all, members := tree.SetOf(x.Sites...), treeOf(c).Members.Or(c.farOrphans())
 	for s := range tree.SetOf(to...).Minus(members).All() {
 		near := tree.SetOf(append(sitesAbove(c, s), s, x.Number.Site())...).And(all)
 		x.Sites = slices.Concat(near.List(), all.Minus(members).Minus(near).List(), all.And(members).Minus(near).List())
@@ -60,9 +60,10 @@ func (c *change) subtreeSites(g GroupSharing) []fusion.Site {
 	t := treeOf(c)
 	listed := t.Subtrees(tree.SetOf(g.Below...)).And(t.Listed)
 	sites := listed
-	wasWithin := func(id tree.Identity) bool { return listed.Has(rollOf(c, id.Site).Parent.Site) }
-	for _, e := range orphansBelow(c, cutSiteCountsFor, wasWithin) { // their people are still there
-		sites.Add(e.Site)
+	for _, o := range orphansWithin(c, cutSiteCountsFor) { // their people are still there
+		if listed.Has(o.Under) || listed.Has(o.Revoked.Site) {
+			sites.Add(o.Entry.Site)
+		}
 	}
 	return without(sites.List(), c.self().Number)
 }
@@ -91,13 +92,13 @@ func (c *change) keepSubtrees(g GroupSharing) error {
 }
 
 // welcome follows a change of the tree. The sites that have joined may have missed anything.
-func (c *change) welcome(joined tree.Set) {
+func (c *change) welcome(joined, rekeyed tree.Set) {
 	c.unblockSites(memberRef, treeOf(c).Listed)
 	far, self := joined.And(farSites(c)), c.self().Number
 	for _, x := range sharings(c) {
 		returning := joined.And(tree.SetOf(x.Sites...))
 		if !isWide(x.Sites) { // neighbours have had all of such a group
-			returning = returning.And(far)
+			returning = returning.And(far.Or(rekeyed))
 		}
 		if !returning.Empty() {
 			c.introduceLater(x.Group, introduction{Sites: returning.List()})

@@ -126,9 +126,10 @@ func (c *change) setPeer(p Peer) error {
 	}
 	if there && !slices.Equal(old.Key, p.Key) {
 		p.Incarnation = 0
-		c.ledger().ForgetHeard(p.Site)
-		c.forgetLineage(p.Site)
-		c.recallReports(p.Site)
+		c.forgetServer(p.Site)
+		if c.clusterReached(TreeSince) {
+			p.Described = Described{}
+		}
 	}
 	c.savePeer(p)
 	if !old.enrolled() || p.Parent != old.Parent {
@@ -247,11 +248,24 @@ func (c *change) cutOut(p Peer) Peer {
 func (c *change) forgetPeer(s fusion.Site) {
 	limit := maxExpire
 	c.ledger().Forget(s, &limit)
-	c.ledger().ForgetHeard(s)
-	c.forgetLineage(s)
-	c.recallReports(s)
+	c.forgetServer(s)
 	c.Delete(tPeer.OfSite(s))
 	c.emitDeleted("peer", siteName(s))
+}
+
+// forgetServer is for a site with a new key. Its new server has nothing that the old one was sent.
+func (c *change) forgetServer(s fusion.Site) {
+	c.ledger().ForgetHeard(s)
+	c.forgetLineage(s)
+	if s.Terminal() || !c.clusterReached(TreeSince) {
+		return
+	}
+	c.recallReports(s)
+	for _, k := range kv.Keys(c, tTold.Key(), noLimit) {
+		if k.LastSite() == s && c.Roomy() {
+			c.Delete(k)
+		}
+	}
 }
 
 // forgetSent deletes what the ledger knows of deleted messages.

@@ -166,9 +166,10 @@ func (a *adoption) conclude() {
 		return
 	}
 	joined := t.Members.Minus(a.before.Members)
+	var rekeyed tree.Set
 	if !a.news.Rolls.Empty() {
 		a.Save(treeKey(), t)
-		rekeyed := a.built.Rekeyed(&a.earlier)
+		rekeyed = a.built.Rekeyed(&a.earlier)
 		a.applyRevocations(rekeyed)
 		a.followUninvited()
 		a.readmit()
@@ -179,8 +180,9 @@ func (a *adoption) conclude() {
 	a.askForDropped(joined)
 	a.findRoutes(t)
 	a.rerouteLookups()
+	a.warnNewServers(rekeyed)
 	if !joined.Empty() || t.Members != a.before.Members || !bytes.Equal(t.Parents, a.before.Parents) {
-		a.welcome(joined)
+		a.welcome(joined, rekeyed)
 	}
 	for _, s := range slices.Sorted(maps.Keys(a.restored)) {
 		if s != a.site && a.before.Members.Has(s) {

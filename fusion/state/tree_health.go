@@ -32,7 +32,7 @@ func (v *View) TreeHealth() (TreeHealth, error) {
 	}
 	return kv.Ask(v.r, func(r kv.Source) TreeHealth {
 		own := rollOf(r, self.Number)
-		isOurs := func(id tree.Identity) bool { return own.Lists(id) || revokes(own.Revoked, id) }
+		isOurs := func(o orphan) bool { return o.Under == self.Number || revokes(own.Revoked, o.Revoked) }
 		isLacking := func(e tree.Entry) bool {
 			return t.Parents.Get(e.Site) == self.Number && !kv.Has(r, tPeer.OfSite(e.Site))
 		}
@@ -40,7 +40,8 @@ func (v *View) TreeHealth() (TreeHealth, error) {
 			Sites: t.Listed.Len(), Unreachable: t.Members.Minus(routes.Reachable).Len(),
 			Orphans: len(orphans), Contested: t.Contested.Len(), IsRoot: t.Root.Site == self.Number,
 			IsOrphan:   slices.ContainsFunc(orphans, func(e tree.Entry) bool { return e.Site == self.Number }),
-			HasOrphans: len(orphansBelow(r, orphansAlarmFor, isOurs)) > 0, LacksChild: slices.ContainsFunc(own.Children, isLacking),
+			HasOrphans: slices.ContainsFunc(orphansWithin(r, orphansAlarmFor), isOurs),
+			LacksChild: slices.ContainsFunc(own.Children, isLacking),
 		}
 	})
 }

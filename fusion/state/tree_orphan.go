@@ -20,33 +20,59 @@ func (v *View) Orphans() ([]tree.Entry, error) {
 	})
 }
 
-func orphansOf(r kv.Source) []tree.Entry {
-	return orphansBelow(r, cutSiteCountsFor, func(tree.Identity) bool { return true })
+// orphan is kept apart from the rolls, since a new server may take the revoked one's number, and replace its roll.
+type orphan struct {
+	Entry   tree.Entry    `cbor:"1,keyasint"`
+	Revoked tree.Identity `cbor:"2,keyasint"` // the site above it
+	Under   fusion.Site   `cbor:"3,keyasint"` // that site's parent
+	Since   Millis        `cbor:"4,keyasint"`
 }
 
-// orphansBelow lists the orphans of some of the sites that were revoked within a time.
-func orphansBelow(r kv.Source, within Millis, wanted func(revoked tree.Identity) bool) (orphans []tree.Entry) {
-	revoked := revocationsAt(r, revocationsKey())
-	if len(revoked) == 0 {
+func orphansKey() kv.Key { return tTree.Named("p") } // []orphan
+
+// orphansWithin lists those whose site above was revoked within a time.
+func orphansWithin(r kv.Source, age Millis) []orphan {
+	list, _ := kv.Get[[]orphan](r, orphansKey())
+	if len(list) == 0 {
 		return nil
 	}
 	counts, _ := kv.Get[counters](r, tCounters.Key())
-	now, seen := Millis(counts.HLC>>hlcCounterBits), treeOf(r).Listed
-	var parents []fusion.Site
-	for _, x := range revoked {
-		if seen.Add(x.Site); now-Millis(x.At) < within && wanted(x.Identity) {
-			parents = append(parents, x.Site)
-		}
+	now := Millis(counts.HLC >> hlcCounterBits)
+	return slices.DeleteFunc(list, func(o orphan) bool { return now-o.Since >= age })
+}
+
+func orphansOf(r kv.Source) (entries []tree.Entry) {
+	for _, o := range orphansWithin(r, cutSiteCountsFor) {
+		entries = append(entries, o.Entry)
 	}
-	for i := 0; i < len(parents); i++ {
-		for _, e := range rollOf(r, parents[i]).Children {
-			if !seen.Has(e.Site) {
-				seen.Add(e.Site)
-				orphans, parents = append(orphans, e), append(parents, e.Site)
+	return entries
+}
+
+// noteOrphans adds the sites below revoked ones, and drops those that have a parent again.
+func (a *adoption) noteOrphans() {
+	seen := a.built.Listed
+	for _, x := range a.built.Revoked {
+		seen.Add(x.Site)
+	}
+	list := slices.DeleteFunc(orphansWithin(a, cutSiteCountsFor), func(o orphan) bool { return seen.Has(o.Entry.Site) })
+	for _, o := range list {
+		seen.Add(o.Entry.Site)
+	}
+	for _, x := range a.built.Revoked {
+		if revokes(a.earlier.Revoked, x.Identity) {
+			continue
+		}
+		for parents := []fusion.Site{x.Site}; len(parents) > 0; parents = parents[1:] {
+			for _, e := range rollOf(a, parents[0]).Children {
+				if !seen.Has(e.Site) {
+					seen.Add(e.Site)
+					parents = append(parents, e.Site)
+					list = append(list, orphan{e, x.Identity, a.before.Parents.Get(x.Site), Millis(x.At)})
+				}
 			}
 		}
 	}
-	return orphans
+	a.Save(orphansKey(), list)
 }
 
 // formerSiteName returns the name of a site that is out of the tree, as far as any roll has it.

@@ -1,6 +1,9 @@
 package state
 
 import (
+	"maps"
+	"slices"
+
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/state/kv"
@@ -10,6 +13,7 @@ import (
 // the tree isn't the tree's to cut out.
 func (a *adoption) applyRevocations(rekeyed tree.Set) {
 	a.Save(revocationsKey(), a.built.Revoked)
+	a.noteOrphans()
 	for _, p := range neighbours(a) {
 		id := p.identity()
 		revoked := revokes(a.built.Revoked, id) && !revokes(a.earlier.Revoked, id)
@@ -18,7 +22,7 @@ func (a *adoption) applyRevocations(rekeyed tree.Set) {
 		}
 		replaced := rekeyed.Has(p.Site) && a.earlier.Certifies(id)
 		if (revoked || replaced) && (a.before.Listed.Has(p.Parent) || a.rolls[p.Site] != nil) {
-			a.Save(cutByTreeKey().Site(p.Site), a.cutOut(p).Cut)
+			a.Save(cutByTreeKey().Site(p.Site), cutByTree{At: a.cutOut(p).Cut, By: a.revokerOf(id)})
 			a.appendAudit(Audit{By: "system", Action: "peer.cut", Target: siteName(p.Site), Result: "ok"})
 		}
 	}
@@ -29,30 +33,39 @@ func (a *adoption) applyRevocations(rekeyed tree.Set) {
 	}
 }
 
-// cutByTreeKey leads from a neighbour to its Peer.Cut, if that followed from another site's revocation.
-func cutByTreeKey() kv.Key { return tTree.Named("c") }
+// cutByTree says that a neighbour was cut out because of another site's revocation.
+type cutByTree struct {
+	At Millis        `cbor:"1,keyasint"` // its Peer.Cut
+	By tree.Identity `cbor:"2,keyasint"`
+}
+
+func cutByTreeKey() kv.Key { return tTree.Named("c") } // neighbour → cutByTree
 
 // readmit enrols a neighbour again whose revocation was undone. A cut by our own administrator stays.
 func (a *adoption) readmit() {
 	for _, k := range kv.Keys(a, cutByTreeKey(), noLimit) {
-		cut, _ := kv.Get[Millis](a, k)
-		switch p := a.neighbour(k.LastSite()); {
-		case p.Cut != cut:
+		cut, _ := kv.Get[cutByTree](a, k)
+		p, revoker := a.neighbour(k.LastSite()), a.rolls[cut.By.Site]
+		// A revocation may also vanish with its site's server, or from a full list. That undoes nothing.
+		if p.Cut != cut.At || revoker == nil || revoker.Self.Identity != cut.By || len(revoker.Revoked) == maxRevocations {
 			a.Delete(k)
-		case a.built.Certifies(p.identity()) && !a.anyRollRevokes(p.identity()) && a.Roomy() && a.setPeer(p) == nil:
+			continue
+		}
+		undone := a.built.Certifies(p.identity()) && a.revokerOf(p.identity()).Site == 0
+		if undone && a.Roomy() && a.setPeer(p) == nil {
 			a.appendAudit(Audit{By: "system", Action: "peer.set", Target: siteName(p.Site), Result: "ok"})
 		}
 	}
 }
 
-// anyRollRevokes also reads the rolls of sites outside our tree: losing sight of a revoker undoes nothing.
-func (a *adoption) anyRollRevokes(id tree.Identity) bool {
-	for _, roll := range a.rolls {
-		if revokes(roll.Revoked, id) {
-			return true
+// revokerOf also reads the rolls of sites that our tree has lost sight of.
+func (a *adoption) revokerOf(id tree.Identity) tree.Identity {
+	for _, s := range slices.Sorted(maps.Keys(a.rolls)) {
+		if revokes(a.rolls[s].Revoked, id) {
+			return a.rolls[s].Self.Identity
 		}
 	}
-	return false
+	return tree.Identity{}
 }
 
 // followUninvited keeps an uninvited neighbour only while the tree vouches for it, since a thief may have invented it.
@@ -69,6 +82,15 @@ func (a *adoption) followUninvited() {
 			a.tellRelease([]fusion.Site{p.Site})
 			a.introduceToPeer(p.Site)
 			a.appendAudit(Audit{By: "system", Action: "peer.set", Target: siteName(p.Site), Result: "ok"})
+		}
+	}
+}
+
+// warnNewServers sends the warnings in force, which count as sent to the servers that had these numbers before.
+func (a *adoption) warnNewServers(rekeyed tree.Set) {
+	for s := range rekeyed.All() {
+		if p := a.neighbour(s); p.enrolled() && !revokes(a.earlier.Revoked, p.identity()) {
+			a.warnNewcomers(s)
 		}
 	}
 }

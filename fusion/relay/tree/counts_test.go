@@ -61,9 +61,8 @@ func TestALeafNamesTheSitesThatStaySilent(t *testing.T) {
 	}
 }
 
-func TestAWarningCountsTheSitesBehindACut(t *testing.T) {
-	p := newProvince(t, 1, 2, 1)
-	p.Sites[centre].Disconnect(p.Sites[city])
+// warn has the centre warn the whole province.
+func (p *province) warn() fusion.ID {
 	w := warning.Warning{
 		ID:   warning.ID{Sender: "省气象台", Identifier: "1", Sent: p.Now},
 		Kind: warning.Alert, Status: warning.Actual, Scope: warning.Public,
@@ -74,9 +73,16 @@ func TestAWarningCountsTheSitesBehindACut(t *testing.T) {
 		}},
 	}
 	p.Sites[centre].Do(command.NoticeAdd, state.Notice{Warning: &state.StoredWarning{Warning: w}})
+	return state.NoticeID(w)
+}
+
+func TestAWarningCountsTheSitesBehindACut(t *testing.T) {
+	p := newProvince(t, 1, 2, 1)
+	p.Sites[centre].Disconnect(p.Sites[city])
+	id := p.warn()
 	p.run(10 * time.Second)
 	v := p.Sites[centre].State()
-	n, _ := v.Notice(state.NoticeID(w))
+	n, _ := v.Notice(id)
 	if silent, err := v.SilentSites(n); err != nil || len(silent) != 5 || silent[4].Behind != city {
 		t.Errorf("%+v, %v", silent, err)
 	}

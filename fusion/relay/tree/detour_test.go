@@ -83,9 +83,9 @@ func TestAReportFollowsItsSiteToANewParent(t *testing.T) {
 	}
 }
 
-func TestACountysNewServerGetsOpenOrdersAndUnreadReports(t *testing.T) {
+func TestACountysNewServerGetsWhatIsStillOpen(t *testing.T) {
 	p := newProvince(t, 2, 2, 2)
-	order, report := p.order(farTownship), p.report(township)
+	warning, far, near, report := p.warn(), p.order(farTownship), p.order(city), p.report(township)
 	p.run(5 * time.Second)
 	p.Sites[county].Isolate()
 	for _, at := range []fusion.Site{city, township} {
@@ -95,7 +95,14 @@ func TestACountysNewServerGetsOpenOrdersAndUnreadReports(t *testing.T) {
 	p.add(county).Join(p.Sites[city], "")
 	p.Sites[township].Join(p.Sites[county], "")
 	p.run(30 * time.Second)
-	p.wantEverywhere(order)
+	p.wantEverywhere(far)
+	p.wantEverywhere(near)
+	if _, err := p.Sites[county].State().Notice(warning); err != nil {
+		t.Error(err)
+	}
+	if left, err := p.Sites[centre].State().Orphans(); err != nil || len(left) != 1 || left[0].Site != sibling {
+		t.Errorf("still without a parent: %+v, %v", left, err)
+	}
 	if _, err := p.Sites[county].State().Report(report); err != nil {
 		t.Error(err)
 	}
