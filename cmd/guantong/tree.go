@@ -78,7 +78,8 @@ func (s *server) cutSite(ctx context.Context, n fusion.Site) (string, error) {
 			text += fmt.Sprintf("\nwarning: the sites below it are out of the tree until they join another parent: %v", below.List())
 		}
 	} else if parent := t.Parents.Get(n); parent != 0 {
-		text += fmt.Sprintf("\nwarning: that holds only here. To cut it out everywhere, do so at its parent, site %d.", parent)
+		text += fmt.Sprintf("\nwarning: that holds only here. To cut it out everywhere, do so at its parent, site %d, "+
+			"unless a new server has its number by now.", parent)
 	}
 	return text, s.writeAsOperator(ctx, command.PeerCut, state.PeerKey{Site: n})
 }

@@ -68,7 +68,7 @@ func (c *change) takeParcel(p op.Parcel, o *op.Op, _ uint64) error {
 	var reached tree.Set
 	if x.Op.Type != op.CircularAcked {
 		h.AckTo = c.ackTarget(o.Origin, h.Origin)
-		if taken {
+		if taken && c.mayConfirm(&x.Op, h) {
 			reached.Add(self)
 		}
 	}

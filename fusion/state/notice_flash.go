@@ -45,7 +45,9 @@ func flashID(id fusion.ID, route int) fusion.ID {
 
 // sendAsFlash sends a warning as a flash message to those of the sites that aren't known to show warnings.
 func (c *change) sendAsFlash(n Notice, sites []fusion.Site) {
-	sites = slices.DeleteFunc(slices.Clone(sites), func(s fusion.Site) bool { return releaseOf(c, s).ShowsWarnings() })
+	sites = slices.DeleteFunc(slices.Clone(sites), func(s fusion.Site) bool {
+		return releaseOf(c, s).ShowsWarnings() && !c.continuesFlash(n, s)
+	})
 	if len(sites) == 0 || n.Warning == nil || !c.tracksReleases() {
 		return
 	}
@@ -63,6 +65,13 @@ func (c *change) sendAsFlash(n Notice, sites []fusion.Site) {
 		c.sendFlash(n, route, flashID(n.ID, i), to)
 		sites = slices.DeleteFunc(sites, func(s fusion.Site) bool { return slices.Contains(to, s) })
 	}
+}
+
+// continuesFlash reports whether a site of the tree got an earlier message as a flash, before it had told its release.
+// That text would stay in its thread without a lifting.
+func (c *change) continuesFlash(n Notice, s fusion.Site) bool {
+	flashed := slices.ContainsFunc(n.Replaces, func(id fusion.ID) bool { return kv.Has(c, flashKey(id, s)) })
+	return flashed && treeOf(c).Members.Has(s)
 }
 
 // openFlashRoute returns a route, and makes what it lacks. An administrator may have deleted its unit or its group,

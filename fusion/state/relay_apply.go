@@ -189,6 +189,7 @@ func (c *change) takeMessage(x messageOp, o *op.Op, _ uint64) error {
 	c.emit("message", m.ID.String(), m)
 	c.createOwnReceipts(m)
 	c.tellMissed(m)
+	c.sendDeferredAck(o)
 	c.index().Fill()
 	c.mailTerminals(m)
 	return c.takeCodedFrom(m, o.Origin)

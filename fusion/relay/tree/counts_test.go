@@ -48,6 +48,26 @@ func (p *province) order(from fusion.Site) fusion.ID {
 	return r.Message
 }
 
+func TestAMessageIsConfirmedOnlyWhereItCanBeRead(t *testing.T) {
+	p := newProvince(t, 2, 2, 2)
+	const desks fusion.Number = 10101
+	flash := func(from fusion.Site) fusion.ID {
+		return p.Sites[from].Do(command.MessagePost, state.Message{From: fusion.NewNumber(from, 1),
+			To: []fusion.Number{desks}, Text: "转移", Precedence: fusion.Flash})
+	}
+	restore := p.Sites[centre].Backup()
+	p.Sites[centre].Do(command.GroupSet, state.Group{Number: desks, Name: "各站", Kind: state.TalkGroup})
+	p.Sites[centre].Do(command.GroupShare, state.GroupSharing{Group: desks, Below: []fusion.Site{centre}})
+	overtaking := flash(centre)
+	p.run(10 * time.Second)
+	p.wantConfirmed(centre, overtaking)
+	restore()
+	p.run(time.Minute)
+	id := flash(city)
+	p.run(10 * time.Second)
+	p.wantConfirmed(city, id, centre)
+}
+
 func TestALeafNamesTheSitesThatStaySilent(t *testing.T) {
 	p := newProvince(t, 2, 2, 2)
 	p.Sites[county].Disconnect(p.Sites[city])
