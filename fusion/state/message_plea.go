@@ -3,6 +3,7 @@ package state
 import (
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state/kv"
@@ -36,7 +37,18 @@ func pleaOf(m Message) *Plea {
 
 // HasHelpWords reports whether a message's text reads like a call for help.
 func (m Message) HasHelpWords() bool {
-	return helpWords.MatchString(allClear.ReplaceAllString(m.Text, "")) || deniesExercise(m.Text)
+	return (mayHaveHelpWords(m.Text) && helpWords.MatchString(allClear.ReplaceAllString(m.Text, ""))) ||
+		deniesExercise(m.Text)
+}
+
+// mayHaveHelpWords spares most messages the slow patterns. Every phrase of helpWords must pass it.
+func mayHaveHelpWords(text string) bool {
+	for _, mark := range "救求快困埋淹出落冲压卡伤骨断血倒昏叫呼失塌决溃火气脖胸腰楼顶oOpP" {
+		if strings.ContainsRune(text, mark) {
+			return true
+		}
+	}
+	return false
 }
 
 // CallsForHelp reports whether a message that isn't accepted yet has such words, or is meant for the duty room.

@@ -75,7 +75,9 @@ func (l *Ledger) Unblock(ref string) {
 	for {
 		found := kv.Keys(l, waitKey(ref), 1)
 		if len(found) == 0 {
-			l.Delete(unblockedKey(ref))
+			if l.DeletesBlindly || kv.Has(l, unblockedKey(ref)) { // a write to the table slows each later scan
+				l.Delete(unblockedKey(ref))
+			}
 			return
 		}
 		if !l.Roomy() { // the command nears its write limits
