@@ -45,10 +45,27 @@ func (c *change) sendDown(n *Notice, earlier []Notice) {
 	if !n.Audience.NamedOnly && (n.Kind.Warns() || n.Orphan) {
 		n.Below = append(n.Below, n.concerned(c.peersBelow())...)
 	}
-	live := c.enrolledPeers(n.Below)
-	n.Below = append(c.recentlyCutOut(n.Below, live), live...)
-	c.sendNotice(*n, live)
+	live, orphans := c.enrolledPeers(n.Below), c.orphansFor(*n, earlier)
+	n.Below = slices.Concat(without(c.recentlyCutOut(n.Below, live), orphans...), live, orphans)
+	c.sendNotice(*n, slices.Concat(live, orphans))
 	c.sendAsFlash(*n, live)
+}
+
+// orphansFor lists the orphans below us that need a notice. Their next parent may know nothing of a warning that
+// they still hold, and so wouldn't lift it.
+func (c *change) orphansFor(n Notice, earlier []Notice) (sites []fusion.Site) {
+	t, far := treeOf(c), c.farOrphans()
+	for _, o := range orphansWithin(c, cutSiteCountsFor) {
+		s := o.Entry.Site
+		concerned := func(x Notice) bool {
+			inArea := x.Kind.Warns() && !x.Audience.NamedOnly && x.Warning.Touches(DivisionOf(o.Entry.Code))
+			return inArea || slices.Contains(x.Below, s)
+		}
+		if far.Has(s) && t.Within(o.Under, c.self().Number) && (concerned(n) || slices.ContainsFunc(earlier, concerned)) {
+			sites = append(sites, s)
+		}
+	}
+	return sites
 }
 
 // peersBelow lists the enrolled sites at any depth below this one, also those that were cut out, and the bypassed

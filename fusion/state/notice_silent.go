@@ -94,8 +94,11 @@ func (v *View) UnlistedSites(id fusion.ID) (unlisted []SiteTally, err error) {
 func silentSites(r kv.Source, n Notice) []SentSite {
 	var list []SentSite
 	for _, s := range n.Below {
-		p := peerOf(r, s)
-		list = append(list, SentSite{Site: s, Name: p.Name})
+		name := peerOf(r, s).Name
+		if name == "" {
+			name = formerSiteName(r, s)
+		}
+		list = append(list, SentSite{Site: s, Name: name})
 	}
 	list = append(list, kv.List[SentSite](r, listKey(n.ID, silentSiteTag))...)
 	slices.SortStableFunc(list, func(a, b SentSite) int { return cmp.Compare(a.Site, b.Site) })

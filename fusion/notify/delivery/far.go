@@ -17,14 +17,16 @@ type farSites struct {
 	names  map[fusion.Site]string // nil until one is needed
 }
 
-func (r *Reader) isFar(s fusion.Site) bool {
+func (r *Reader) isFar(s fusion.Site) bool { return r.farSites().all.Has(s) }
+
+func (r *Reader) farSites() *farSites {
 	if r.far == nil {
 		all, err := r.view.FarSites()
 		routes, routesErr := r.view.Routes()
 		r.keepError(cmp.Or(err, routesErr))
 		r.far = &farSites{all: all, routes: routes}
 	}
-	return r.far.all.Has(s)
+	return r.far
 }
 
 // isCutOff reports whether nothing gets through to a site now.

@@ -102,8 +102,8 @@ func (r *Reader) carriageProgress(c state.Carriage) progress {
 	case state.GivenUp:
 		return unreachable(StoreFull)
 	}
-	// A leaf is told of no cut further away, and can only notice that the acknowledgement stays out.
-	if r.live.Now-c.At >= receiptTimeout && r.isFar(c.Site) && r.far.routes.Fast.Has(c.Site) && !r.isCutOff(c.Site) {
+	// The way looks sound, but a leaf isn't told of far cuts, and a site may be unable to show the message.
+	if r.live.Now-c.At >= receiptTimeout && r.farSites().routes.Fast.Has(c.Site) && !r.isCutOff(c.Site) {
 		return unreachable(NoReceipt)
 	}
 	return r.inTransit(c.Site)
