@@ -40,7 +40,7 @@ func (t *realTree) positionsScene(ctx context.Context) error {
 		return err
 	}
 	t.d.Figure("moving_phones", float64(len(phones)))
-	t.d.AtMost("township_kbit_s", slices.Max(rates)/1000, 2)
+	t.d.AtMost("real_township_kbit_s", slices.Max(rates)/1000, 2)
 	return t.d.Soon(ctx, "the centre has each phone's last position", 2*time.Minute, func() (bool, error) {
 		known, err := harness.FirstPage[state.Fix](ctx, t.nodes[centre].Admin(), "/fixes")
 		latitudes := make(map[fusion.Number]float64)
@@ -59,18 +59,13 @@ func (t *realTree) addPhones(ctx context.Context) ([]state.Fix, error) {
 	if err := t.share(ctx, g); err != nil {
 		return nil, err
 	}
-	phones := make([]state.Fix, groupPhones*min(len(t.all), groupSites)/groupSites)
-	for i := range phones {
-		at := t.all[i%len(t.all)]
-		unit := state.Unit{Number: fusion.NewNumber(at, uint16(2000+i/len(t.all))), Name: fmt.Sprint("巡查员", i+1),
-			Kind: state.PersonUnit}
-		admin := t.nodes[at].Admin()
-		err := cmp.Or(federation.PutUnit(ctx, admin, unit), harness.AddMember(ctx, admin, patrol, unit.Number))
+	phones := t.d.startingFixes(t.all)
+	for i, f := range phones {
+		admin := t.nodes[f.Unit.Site()].Admin()
+		err := cmp.Or(federation.PutUnit(ctx, admin, phoneUnit(i, f)), harness.AddMember(ctx, admin, patrol, f.Unit))
 		if err != nil {
 			return nil, err
 		}
-		phones[i] = state.Fix{Unit: unit.Number, Lat: 28 + t.d.Rand.Float64(), Lon: 120 + t.d.Rand.Float64(),
-			Accuracy: 10}
 	}
 	began := time.Now()
 	for _, n := range t.all {
@@ -89,14 +84,32 @@ func (t *realTree) addPhones(ctx context.Context) ([]state.Fix, error) {
 // stride is the least that a phone moves north between two reports, in degrees: some 50 m.
 const stride = 0.0005
 
+func (d *drill) step(f *state.Fix) {
+	f.Lat += stride * (1 + d.Rand.Float64())
+	f.Lon += stride * d.Rand.NormFloat64()
+}
+
+// startingFixes deals the phones out to the sites.
+func (d *drill) startingFixes(sites []fusion.Site) []state.Fix {
+	phones := make([]state.Fix, groupPhones*min(len(sites), groupSites)/groupSites)
+	for i := range phones {
+		unit := fusion.NewNumber(sites[i%len(sites)], uint16(2000+i/len(sites)))
+		phones[i] = state.Fix{Unit: unit, Lat: 28 + d.Rand.Float64(), Lon: 120 + d.Rand.Float64(), Accuracy: 10}
+	}
+	return phones
+}
+
+func phoneUnit(i int, f state.Fix) state.Unit {
+	return state.Unit{Number: f.Unit, Name: fmt.Sprint("巡查员", i+1), Kind: state.PersonUnit}
+}
+
 // move has each phone report a new position in each round. It fails if the servers can't keep the pace, since
 // the links would then seem less loaded than they are.
 func (t *realTree) move(ctx context.Context, phones []state.Fix, rounds int) error {
 	due := time.Now()
 	for i := range rounds * len(phones) {
 		f := &phones[i%len(phones)]
-		f.Lat += stride * (1 + t.d.Rand.Float64())
-		f.Lon += stride * t.d.Rand.NormFloat64()
+		t.d.step(f)
 		due = due.Add(fixEvery / time.Duration(len(phones)))
 		err := t.nodes[f.Unit.Site()].Admin().Call(ctx, http.MethodPut, "/units/"+f.Unit.String()+"/fix", f, nil)
 		if err := errors.Join(err, harness.Pause(ctx, time.Until(due))); err != nil {

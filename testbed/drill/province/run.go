@@ -16,7 +16,7 @@ import (
 )
 
 const (
-	virtualScenes = "flash,warning,typhoon"
+	virtualScenes = "flash,warning,typhoon,positions"
 	treeScenes    = "idle,flash,cut,speech,positions" // these share one tree of real servers
 	realScenes    = treeScenes + ",centre,nats"
 )

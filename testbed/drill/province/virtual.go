@@ -47,7 +47,7 @@ func (d *drill) virtualForm(ctx context.Context) error {
 		}
 		smaller = t.costs
 	}
-	return nil
+	return d.play(ctx, "positions", d.virtualPositionsScene)
 }
 
 func (d *drill) newVirtualTree(size int) *virtualTree {
