@@ -73,7 +73,10 @@ func (c *change) saveSharers(group fusion.Number, before, now []fusion.Site) {
 		c.dropSiteFromConference(group, s)
 	}
 	c.renewFixesFor(group, before, now)
-	c.sendOpenOrders(tree.SetOf(now...).Minus(tree.SetOf(before...)).And(treeOf(c).Members), group)
+	if added := tree.SetOf(now...).Minus(tree.SetOf(before...)).And(treeOf(c).Members); !added.Empty() {
+		c.unblockSites(sharesRef(group), added)
+		c.sendOpenOrders(added, group)
+	}
 }
 
 // sharers lists the other sites that share a group.

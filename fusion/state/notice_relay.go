@@ -149,7 +149,8 @@ func (c *change) takeNotice(x noticeOp, o *op.Op, _ uint64) error {
 	}
 	old, there := kv.Get[Notice](c, noticeKey(n.ID))
 	switch {
-	case n.Warning != nil && x.Return == nil && slices.Contains(sitesAbove(c, self), o.Origin):
+	case n.Warning != nil && x.Return == nil &&
+		(slices.Contains(sitesAbove(c, self), o.Origin) || c.changesItsOwn(n, o.Origin)):
 		c.takeFromAbove(n, old, o.Origin)
 	case n.ID.IsZero() || !slices.Contains(sitesAbove(c, o.Origin), self):
 		return fusion.E(fusion.NotAllowed, "not_above", "site %d isn't above this one, so it can't warn its people", o.Origin)

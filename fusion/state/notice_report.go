@@ -149,7 +149,7 @@ func (c *change) takeEvidence(x evidenceOp, o *op.Op, _ uint64) error {
 	if clusterVersion(c) < noticesSince {
 		return errNeedsUpgrade
 	}
-	if !slices.Contains(sitesAbove(c, o.Origin), c.self().Number) {
+	if !slices.Contains(sitesAbove(c, o.Origin), c.self().Number) && !c.wasSentBeforeMove(x.Notice, o.Origin) {
 		return fusion.E(fusion.NotAllowed, "not_below", "site %d isn't below this one", o.Origin)
 	}
 	if len(x.Recipients) > MaxReported || len(x.Sites) > int(fusion.MaxSite) {

@@ -229,6 +229,9 @@ func (c *change) checkAddressedToUs(m Message, origin fusion.Site) error {
 				return nil
 			}
 			ref := c.awaitShare(to, origin)
+			if c.circularOf != 0 { // its site may have just returned to the tree, and the group follows a moment later
+				ref = shareRef(to, origin)
+			}
 			awaitedShare = cmp.Or(awaitedShare, ref)
 		} else if kind != "" && to.Site() == self.Number {
 			return nil

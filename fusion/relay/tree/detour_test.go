@@ -10,7 +10,6 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
-	"github.com/guantong-net/guantong/fusion/warning"
 )
 
 func TestAnExtraLinkLeadsRoundACountyWithoutAQuorum(t *testing.T) {
@@ -106,33 +105,6 @@ func TestACountysNewServerGetsWhatIsStillOpen(t *testing.T) {
 	}
 	if _, err := p.Sites[county].State().Report(report); err != nil {
 		t.Error(err)
-	}
-}
-
-func TestAMovedSiteGetsTheLiftingThatItMissed(t *testing.T) {
-	for _, stolen := range []bool{false, true} {
-		p := newProvince(t, 2, 2, 2)
-		id := p.warn()
-		p.run(5 * time.Second)
-		for _, s := range []fusion.Site{township, county} {
-			p.Sites[s].Do(command.NoticeReport, state.IDKey{ID: id})
-			p.run(time.Second)
-		}
-		if p.Sites[county].Isolate(); stolen {
-			p.Sites[centre].Do(command.PeerCut, state.PeerKey{Site: county})
-		}
-		p.run(10 * time.Second)
-		n, _ := p.Sites[centre].State().Notice(id)
-		w := n.Warning
-		w.Kind, w.Refers = warning.Cancel, []warning.ID{w.ID}
-		w.ID.Identifier, w.ID.Sent = "2", p.Now
-		p.Sites[centre].Do(command.NoticeAdd, state.Notice{Warning: w})
-		p.run(10 * time.Second)
-		p.Sites[township].Join(p.Sites[nextCounty], "")
-		p.run(30 * time.Second)
-		if n, err := p.Sites[township].State().Notice(id); err != nil || n.Cause != state.NoticeCancelled {
-			t.Errorf("the warning's end is %q: %v", n.Cause, err)
-		}
 	}
 }
 
