@@ -105,8 +105,11 @@ func (a *adoption) noteDropped(list []tree.Statement) {
 	}
 }
 
-// askForDropped asks again for the dropped statements of sites that have now joined.
+// askForDropped asks again for the dropped statements of sites that have now joined, and of a new root's parent.
 func (a *adoption) askForDropped(joined tree.Set) {
+	if a.built.Root != a.before.Root {
+		joined.Add(a.awaited.Site)
+	}
 	for _, k := range kv.Keys(a, droppedStatementsKey(), noLimit) {
 		if dropped, _ := kv.Get[tree.Set](a, k); !dropped.And(joined).Empty() {
 			a.Delete(k)
