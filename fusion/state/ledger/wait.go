@@ -89,6 +89,10 @@ func (l *Ledger) Unblock(ref string) {
 		l.Delete(found[0])
 		l.Save(waitCountKey(w.Op.Origin), n-1)
 		l.apply(&w.Op, w.Op.SequenceAt(l.Self))
+		if kv.Has(l, found[0]) { // it waits again: the object has gone meanwhile, or came in an outdated op
+			l.Delete(unblockedKey(ref))
+			return
+		}
 	}
 }
 
