@@ -4,40 +4,66 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/ledger"
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-// liftAtMovedSites sends the sites below that have a new parent the liftings that their old one didn't pass on.
-func (a *adoption) liftAtMovedSites() {
-	for s := range a.built.Members.And(a.before.Members).All() {
-		if a.before.Parents.Get(s) != a.built.Parents.Get(s) && s != a.site && a.built.Within(s, a.site) {
-			a.sendMissedLiftings(s)
+// heldWarningsOp asks the sites above what has become of some warnings.
+type heldWarningsOp struct {
+	Notices []fusion.ID `cbor:"1,keyasint"`
+}
+
+const (
+	maxHeldWarnings = 8  // in one op, so that one command has room for the answers
+	maxHeldAsked    = 64 // in all; the most severe come first
+)
+
+// followWayUp tells the sites above which warnings are in force here, if our parent is new or is now bypassed. The
+// old parent may have died with their liftings, and a new one knows nothing of them.
+func (a *adoption) followWayUp(rekeyed, wasReachable tree.Set) {
+	parent, above := a.built.Parents.Get(a.site), tree.SetOf(a.built.Above(a.site)...).And(a.built.Members)
+	bypassing := func(reachable tree.Set) bool { return !reachable.Has(parent) && !reachable.And(above).Empty() }
+	sameWay := slices.Equal(a.built.Above(a.site), a.before.Above(a.site)) && !rekeyed.Has(parent)
+	if sameWay && (bypassing(wasReachable) || !bypassing(routesOf(a).Reachable)) {
+		return
+	}
+	var held []fusion.ID
+	for _, n := range a.warningsForSitesBelow() {
+		if len(n.Above) > 0 && len(held) < maxHeldAsked {
+			held = append(held, n.ID)
 		}
+	}
+	for batch := range slices.Chunk(held, maxHeldWarnings) {
+		about := "held " + batch[0].String()
+		o := op.Op{ID: a.ownOpID(about, parent), Type: op.WarningsHeld, Precedence: uint8(fusion.Immediate)}
+		a.send(ledger.Letter{Op: o, About: about}, heldWarningsOp{batch}, above.List())
 	}
 }
 
-func (c *change) sendMissedLiftings(s fusion.Site) {
-	var recent []fusion.ID
-	oldest := tNoticeTime.Key().Time(int64(max(c.at()-cutSiteCountsFor, 0)))
-	kv.Scan(c, tNoticeTime.Key(), oldest, ascending, func(k kv.Key, _ []byte) bool {
-		recent = append(recent, k.LastID())
-		return true
-	})
-	peer := c.peerOf(s)
-	mayHold := make(map[fusion.ID]bool) // the warnings that the site has answered, and their successors
-	for _, id := range recent {
-		n, _ := kv.Get[Notice](c, noticeKey(id))
-		follows := slices.ContainsFunc(n.Replaces, func(old fusion.ID) bool { return mayHold[old] })
-		answered := c.hasAnswered(s, id)
-		mayHold[id] = follows || (answered && n.Kind.Warns() && c.unexpired(n))
-		// An update that leaves the site's area out ends the warning there, too.
-		ends := n.Kind == WarningCancelled || (n.Open() && !n.inForceAt(peer))
-		if follows && ends && n.Watched == 0 && !answered && c.Roomy() {
-			n.Below = append(without(n.Below, s), s) // so that it refers back to what the site holds
-			c.sendLate(n, []fusion.Site{s})
+// sendSuccessors sends a member the last message of each warning that has changed since it got it.
+func (c *change) sendSuccessors(x heldWarningsOp, o *op.Op, _ uint64) error {
+	switch {
+	case !c.clusterReached(TreeSince):
+		return errNeedsUpgrade
+	case len(x.Notices) > maxHeldWarnings:
+		return bad("bad_payload", "an op asks after at most %d warnings", maxHeldWarnings)
+	case !treeOf(c).Listed.Has(o.Origin):
+		return errWaits{memberRef + siteName(o.Origin)}
+	}
+	for _, id := range x.Notices {
+		last, _ := kv.Get[Notice](c, noticeKey(id))
+		for i := 0; i < maxRelated && !last.ReplacedBy.IsZero(); i++ {
+			last, _ = kv.Get[Notice](c, noticeKey(last.ReplacedBy))
+		}
+		if last.ID != id && last.Warning != nil && last.Watched == 0 && c.Roomy() {
+			last.Below = append(without(last.Below, o.Origin), o.Origin) // so that it refers back to what the site holds
+			c.sendLate(last, []fusion.Site{o.Origin})
 		}
 	}
+	return nil
 }
 
 // changesItsOwn reports whether a message only updates or lifts warnings that a site sent while it was above us.

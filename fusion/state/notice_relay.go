@@ -109,7 +109,7 @@ const cutSiteCountsFor = Millis(30 * 24 * 3600e3)
 func (c *change) recentlyCutOut(intended, live []fusion.Site) (cut []fusion.Site) {
 	for _, s := range slices.Compact(slices.Sorted(slices.Values(intended))) {
 		p := c.peerOf(s)
-		replaced := slices.ContainsFunc(live, func(other fusion.Site) bool { return c.peerOf(other).Code == p.Code })
+		replaced := p.Code != "" && slices.ContainsFunc(live, func(other fusion.Site) bool { return c.peerOf(other).Code == p.Code })
 		if c.clusterReached(ObstaclesSince) && p.Cut != 0 && c.at()-p.Cut < cutSiteCountsFor && !replaced {
 			cut = append(cut, s)
 		}

@@ -46,6 +46,7 @@ func noticeSubject() subject {
 			"warning_template": eventOf[WarningTemplate],
 		},
 		ops: ops{
+			op.WarningsHeld: onOp[heldWarningsOp]{fromSite: (*change).sendSuccessors, vital: true},
 			op.NoticeSent: onOp[noticeOp]{
 				fromSite: (*change).takeNotice, vital: true,
 				brings: refBy(func(x noticeOp) string { return noticeRef(x.noticeID()) }),

@@ -171,6 +171,7 @@ func (a *adoption) conclude() {
 		a.Save(treeKey(), t)
 		rekeyed = a.built.Rekeyed(&a.earlier)
 		a.applyRevocations(rekeyed)
+		a.noteOutOfSight()
 		a.followUninvited()
 		a.readmit()
 		a.noteReplaced(rekeyed)
@@ -178,12 +179,13 @@ func (a *adoption) conclude() {
 	}
 	a.spreadStatements(joined)
 	a.askForDropped(joined)
+	wasReachable := routesOf(a).Reachable
 	a.findRoutes(t)
+	a.followWayUp(rekeyed, wasReachable)
 	a.rerouteLookups()
 	a.warnNewServers(rekeyed)
 	if !joined.Empty() || t.Members != a.before.Members || !bytes.Equal(t.Parents, a.before.Parents) {
 		a.welcome(joined, rekeyed)
-		a.liftAtMovedSites()
 	}
 	for _, s := range slices.Sorted(maps.Keys(a.restored)) {
 		if s != a.site && a.before.Members.Has(s) {

@@ -91,10 +91,28 @@ func (c *change) farAddressees(sites []fusion.Site) tree.Set {
 	return farSites(c).Or(c.farOrphans()).And(tree.SetOf(sites...))
 }
 
+func outOfSightKey() kv.Key { return tTree.Named("u") } // tree.Set
+
+// noteOutOfSight remembers the rest of the province while this site, having lost its parent, is the top of its tree.
+func (a *adoption) noteOutOfSight() {
+	sites, _ := kv.Get[tree.Set](a, outOfSightKey())
+	if a.built.Root != a.before.Root {
+		sites = sites.Or(a.before.Members)
+	}
+	a.Save(outOfSightKey(), sites.Minus(a.built.Listed).Minus(a.cutOutSites()))
+}
+
+// farOrphans returns the former members that are expected back, without the invited neighbours.
 func (c *change) farOrphans() (sites tree.Set) {
+	absent, _ := kv.Get[tree.Set](c, outOfSightKey())
 	for _, e := range orphansOf(c) {
-		if p := c.neighbour(e.Site); e.Version > 0 && e.Site != c.self().Number && (p.Site == 0 || p.Uninvited) {
-			sites.Add(e.Site)
+		if e.Version > 0 && e.Site != c.self().Number {
+			absent.Add(e.Site)
+		}
+	}
+	for s := range absent.All() {
+		if p := c.neighbour(s); p.Site == 0 || p.Uninvited {
+			sites.Add(s)
 		}
 	}
 	return sites

@@ -33,6 +33,7 @@ const (
 
 	NoticeSent   Type = 60 // a warning for a site below; for a site above, a notice for which somebody is overdue
 	EvidenceSent Type = 61 // how far a notice got with the people of the sender and the sites below it
+	WarningsHeld Type = 62 // the warnings in force at a site whose way up has changed
 
 	RivalsHeard       Type = 76 // the other incarnations of the destination that the sender hears
 	IncarnationChosen Type = 77 // which incarnation of the sender its administrator has chosen
