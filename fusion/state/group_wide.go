@@ -1,6 +1,7 @@
 package state
 
 import (
+	"maps"
 	"slices"
 	"strconv"
 
@@ -36,7 +37,8 @@ func (c *change) sendWideGroup(x groupOp, to []fusion.Site) {
 // for sharers of our groups, or a neighbour would send them messages that they acknowledge and can't show.
 func (c *change) olderFarSites() []fusion.Site {
 	t := treeOf(c)
-	return slices.DeleteFunc(t.Listed.Minus(t.Members).List(), func(s fusion.Site) bool { return kv.Has(c, tPeer.OfSite(s)) })
+	older := t.Listed.Minus(t.Members).Minus(c.farOrphans()) // a new parent lists a site before it has its roll
+	return slices.DeleteFunc(older.List(), func(s fusion.Site) bool { return kv.Has(c, tPeer.OfSite(s)) })
 }
 
 func olderSharersKey(group fusion.Number) kv.Key { return tTree.Named("l").Number(group) }
@@ -92,7 +94,8 @@ func (c *change) keepSubtrees(g GroupSharing) error {
 }
 
 // welcome follows a change of the tree. The sites that have joined may have missed anything.
-func (c *change) welcome(joined, rekeyed tree.Set) {
+func (c *change) welcome(joined tree.Set) {
+	rekeyed := tree.SetOf(slices.Collect(maps.Keys(c.replacedSites()))...)
 	c.unblockSites(memberRef, treeOf(c).Listed)
 	far, self := joined.And(farSites(c)), c.self().Number
 	for _, x := range sharings(c) {

@@ -185,7 +185,7 @@ func (a *adoption) conclude() {
 	a.rerouteLookups()
 	a.warnNewServers(rekeyed)
 	if !joined.Empty() || t.Members != a.before.Members || !bytes.Equal(t.Parents, a.before.Parents) {
-		a.welcome(joined, rekeyed)
+		a.welcome(joined)
 	}
 	for _, s := range slices.Sorted(maps.Keys(a.restored)) {
 		if s != a.site && a.before.Members.Has(s) {

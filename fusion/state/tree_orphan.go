@@ -93,13 +93,12 @@ func (c *change) farAddressees(sites []fusion.Site) tree.Set {
 
 func outOfSightKey() kv.Key { return tTree.Named("u") } // tree.Set
 
-// noteOutOfSight remembers the rest of the province while this site, having lost its parent, is the top of its tree.
+// noteOutOfSight remembers the members that have vanished without being revoked. A site between us and them has been
+// cut out or replaced, and they may return under another parent.
 func (a *adoption) noteOutOfSight() {
 	sites, _ := kv.Get[tree.Set](a, outOfSightKey())
-	if a.built.Root != a.before.Root {
-		sites = sites.Or(a.before.Members)
-	}
-	a.Save(outOfSightKey(), sites.Minus(a.built.Listed).Minus(a.cutOutSites()))
+	back := a.built.Members.Or(tree.SetOf(a.site))
+	a.Save(outOfSightKey(), sites.Or(a.before.Members).Minus(back).Minus(a.cutOutSites()))
 }
 
 // farOrphans returns the former members that are expected back, without the invited neighbours.

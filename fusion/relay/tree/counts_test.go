@@ -39,7 +39,7 @@ func TestAnOlderSiteIsNamedAsNotReachedAndGetsOpenOrdersLater(t *testing.T) {
 // order gives an order to all, and returns the ID of its message.
 func (p *province) order(from fusion.Site) fusion.ID {
 	s, giver := p.Sites[from], fusion.NewNumber(from, 1)
-	r := state.RollCall{ID: fusion.ID{byte(from)}, Group: everybody, Lines: 1, Node: "a", Start: state.MillisOf(p.Now),
+	r := state.RollCall{ID: fusion.ID{byte(from)}.Derive(p.Now.String()), Group: everybody, Lines: 1, Node: "a", Start: state.MillisOf(p.Now),
 		Order: "撤离", Called: []state.RollEntry{{Unit: giver, State: state.RollWaiting}}}
 	r.Message = state.OrderMessageID(r.ID)
 	s.DoAs(r.Message, command.MessagePost, state.Message{From: giver, To: []fusion.Number{everybody}, Text: r.Order,
@@ -84,7 +84,7 @@ func TestALeafNamesTheSitesThatStaySilent(t *testing.T) {
 // warn has the centre warn the whole province.
 func (p *province) warn() fusion.ID {
 	w := warning.Warning{
-		ID:   warning.ID{Sender: "省气象台", Identifier: "1", Sent: p.Now},
+		ID:   warning.ID{Sender: "省气象台", Identifier: fmt.Sprint(p.Now.UnixMilli()), Sent: p.Now},
 		Kind: warning.Alert, Status: warning.Actual, Scope: warning.Public,
 		Parts: []warning.Part{{
 			Hazard: "11B03", Colour: warning.Red, Period: warning.Period{Effective: p.Now, Expires: p.Now.Add(time.Hour)},

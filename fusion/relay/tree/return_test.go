@@ -40,7 +40,7 @@ func (p *province) follow(at fusion.Site, id fusion.ID, kind warning.Kind, code 
 	n, _ := p.Sites[at].State().Notice(id)
 	w := n.Warning
 	w.Kind, w.Refers = kind, []warning.ID{w.ID}
-	w.ID.Identifier, w.ID.Sent = "2", p.Now
+	w.ID.Identifier, w.ID.Sent = w.ID.Identifier+"+", p.Now
 	w.Parts[0].Area[0].Divisions[0] = state.DivisionOf(code)
 	p.Sites[at].Do(command.NoticeAdd, state.Notice{Warning: w})
 	p.run(10 * time.Second)
