@@ -17,7 +17,9 @@ func (s *Server) silentSites(v *state.View, n state.Notice, links []wire.SiteSta
 	silent, err := delivery.SilentSites(v, n, msOf(s.deps.Now()), s.answersAreDue(n))
 	far, farErr := v.FarSites()
 	routes, routesErr := v.Routes()
-	err = cmp.Or(err, farErr, routesErr)
+	province, treeErr := v.Tree()
+	self, selfErr := v.Site()
+	err = cmp.Or(err, farErr, routesErr, treeErr, selfErr)
 	var list []wire.SilentSite
 	for _, site := range silent {
 		x := wire.SilentSite{SentSite: site.SentSite}
@@ -29,6 +31,8 @@ func (s *Server) silentSites(v *state.View, n state.Notice, links []wire.SiteSta
 			x.Reason = "flash_read"
 		case slices.ContainsFunc(links, func(l wire.SiteState) bool { return l.Site == site.Site && l.Expelled != 0 }):
 			x.Reason = "expelled"
+		case province.Listed.Has(site.Site) && !province.Within(site.Site, self.Number) && len(n.Above) == 0:
+			x.Reason = "other_parent"
 		case linkDown(links, site.Site), far.Has(site.Site) && !routes.Reachable.Has(site.Site):
 			x.Reason = "link_down"
 		case flashed && site.Overdue:

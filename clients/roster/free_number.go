@@ -20,6 +20,12 @@ func rangeStart(kind string) uint16 {
 	return map[string]uint16{"group": 0, "unit": 100, "position": 900}[kind]
 }
 
+// skippedAfterRestore gives how many numbers a restored site leaves out. It may have given them away after its backup,
+// and other sites would take a new person for the one whom they know.
+func skippedAfterRestore(kind string) uint16 {
+	return map[string]uint16{"group": 20, "unit": 500}[kind]
+}
+
 // firstAdminNumber is the first of the numbers that administrators have. Numbers for new people don't follow
 // them.
 const firstAdminNumber = 9900
@@ -32,7 +38,17 @@ func NewFreeNumbers(v *state.View, emergency emergency.Plan, kind string) (*Free
 	}
 	f := &FreeNumbers{site: site.Number, emergency: emergency, used: make(map[fusion.Number]bool),
 		last: fusion.NewNumber(site.Number, rangeStart(kind))}
-	err = v.EachUnit(func(u state.Unit) { f.markUsed(u.Number, kind == "unit" && u.Kind == state.PersonUnit) })
+	restored, err := v.RestoreEvent()
+	if err != nil {
+		return nil, err
+	}
+	inBackup := f.last // the highest number of this kind
+	mark := func(n fusion.Number, revision uint64, sameKind bool) {
+		if f.markUsed(n, sameKind); f.last == n && revision <= restored {
+			inBackup = n
+		}
+	}
+	err = v.EachUnit(func(u state.Unit) { mark(u.Number, u.Revision, kind == "unit" && u.Kind == state.PersonUnit) })
 	if err != nil {
 		return nil, err
 	}
@@ -41,7 +57,10 @@ func NewFreeNumbers(v *state.View, emergency emergency.Plan, kind string) (*Free
 		return nil, err
 	}
 	for _, g := range groups {
-		f.markUsed(g.Number, kind == "group" && g.Kind != state.TemporaryGroup)
+		mark(g.Number, g.Revision, kind == "group" && g.Kind != state.TemporaryGroup)
+	}
+	if restored != 0 {
+		f.last = max(f.last, fusion.NewNumber(f.site, min(inBackup.Local()+skippedAfterRestore(kind), firstAdminNumber)))
 	}
 	positions, err := v.Positions()
 	for _, p := range positions {

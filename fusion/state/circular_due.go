@@ -41,7 +41,8 @@ func (v *View) CircularsDue(now Millis) (bool, error) {
 // treeWorkLeft reports whether continueTreeWork has anything to do, whatever the time.
 func treeWorkLeft(r kv.Source) bool {
 	return kv.Has(r, treeKey()) && (kv.Has(r, reroutingKey()) || kv.Any(r, circularAcksKey()) || kv.Any(r, repetitionsKey()) ||
-		kv.Any(r, resharingKey()) || kv.Has(r, redirectingKey()) || len(neighboursAwaitingStatements(r)) > 0)
+		kv.Any(r, resharingKey()) || kv.Any(r, returnsKey()) || kv.Has(r, redirectingKey()) ||
+		len(neighboursAwaitingStatements(r)) > 0)
 }
 
 // continueTreeWork does as much as one command has room for.
@@ -56,6 +57,7 @@ func (c *change) continueTreeWork() {
 		}
 	}
 	c.continueRepetition()
+	c.continueReturns()
 }
 
 func (c *change) review(h *heldCircular) {
@@ -68,6 +70,9 @@ func (c *change) review(h *heldCircular) {
 		c.saveHeld(h, 0)
 	case h.Own != nil:
 		c.abandon(h, h.pending().And(c.cutOutSites()), ledger.Evicted)
+		if age > circularLife { // definitions wait for every member, but not for a site that has left for good
+			c.abandon(h, h.pending().Minus(treeOf(c).Listed).Minus(c.farOrphans()), ledger.Expired)
+		}
 		c.route(h, h.pending())
 		h.Own.Tries++
 		const maxDoublings = 20

@@ -24,7 +24,8 @@ const releasedFields = "testdata/released-fields.txt"
 var opFieldsSince = map[string]uint32{
 	"op 105": 10, // the conditions of sites
 
-	"op 62": 10, // the warnings that a moved site holds
+	"op 62": 10,              // the warnings that a moved site holds
+	"op 63": 10, "op 64": 10, // what goes back to a restored site
 	"op 76": 10, "op 77": 10, "op 78": 10, "op 84": 10, "op 85": 10, "op 86": 10, "op 87": 10, "op 88": 10,
 	"op 89": 10, "op 90": 10, "op 91": 10, "op 92": 10, "op 93": 10,
 	"op 1 10": 10, "op 2 10": 10, "op 31 1 10": 10, "op 31 2 10": 10, // the sites of a wide group

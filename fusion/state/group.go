@@ -44,6 +44,10 @@ func groupSubject() subject {
 			},
 			op.GroupGone:      onOp[groupOp]{fromSite: (*change).endGroup, fromHome: (*change).endGroup, vital: true},
 			op.MembersChanged: onOp[membersOp]{fromSite: (*change).takeMembers, vital: true},
+			op.GroupReturned: onOp[returnedGroupOp]{
+				fromSite: (*change).takeReturnedGroup, vital: true,
+				brings: refBy(func(x returnedGroupOp) string { return groupRef(x.Group.Number) }),
+			},
 		},
 		again: resenders{
 			"group": resendNumber((*change).groupAgain),

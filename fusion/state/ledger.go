@@ -19,7 +19,7 @@ type host struct{ *change }
 func (c *change) ledger() *ledger.Ledger {
 	self := c.self()
 	return &ledger.Ledger{Overlay: c.Overlay, Host: host{c}, Self: self.Number, Incarnation: self.Incarnation, HLC: c.cmd.HLC, At: c.cmd.At,
-		Forwarding: &c.counters.Transit, DeletesBlindly: !c.clusterReached(TreeSince)}
+		Forwarding: &c.counters.Transit, AsBeforeTree: !c.clusterReached(TreeSince)}
 }
 
 // send sends an op to other sites, as far as they are addressees.

@@ -84,7 +84,13 @@ func (c *change) beginLookup(x LookupText) error {
 	c.detail = x.Text
 	self, province := c.self().Number, treeOf(c)
 	below := province.Subtree(self, province.Listed).Minus(tree.SetOf(self))
-	if below.Empty() {
+	var orphans tree.Set // they can't be asked, but the person may be there
+	for _, o := range orphansWithin(c, cutSiteCountsFor) {
+		if province.Within(o.Under, self) {
+			orphans.Add(o.Entry.Site)
+		}
+	}
+	if below.Or(orphans).Empty() {
 		return conflict("no_sites_below", "no site lies below this one")
 	}
 	if err := c.checkLookupRate(); err != nil {
@@ -97,6 +103,9 @@ func (c *change) beginLookup(x LookupText) error {
 	meant = meant.And(below)
 	q := lookupQuestion{ID: c.cmd.ID, Asker: self, By: c.cmd.By, Words: words,
 		For: meant.Minus(behindThinLinks(c).Minus(named))}
+	if named.Empty() {
+		meant = meant.Or(orphans)
+	}
 	c.Save(lookupKey(q.ID), heldLookup{ID: q.ID, Asked: meant, Pending: meant})
 	c.passLookup(q)
 	return nil

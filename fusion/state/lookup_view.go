@@ -44,11 +44,12 @@ func ownLookup(r kv.Source, id fusion.ID, user string) (heldLookup, error) {
 // Lookup returns one of a user's lookups.
 func (v *View) Lookup(id fusion.ID, user string) (Lookup, error) {
 	sites, err := v.TreeSites()
-	if err != nil {
+	orphans, orphansErr := v.Orphans()
+	if err := cmp.Or(err, orphansErr); err != nil {
 		return Lookup{}, err
 	}
 	names := make(map[fusion.Site]string, len(sites))
-	for _, e := range sites {
+	for _, e := range append(orphans, sites...) {
 		names[e.Site] = e.Name
 	}
 	return kv.Ask(v.r, func(r kv.Source) Lookup {

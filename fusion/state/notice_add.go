@@ -93,6 +93,7 @@ func (c *change) beginNotice(n, old Notice) {
 		c.sendDown(&n, earlier)
 	}
 	c.saveNotice(n)
+	c.nameSitesOutside(n)
 	c.followEscalated(n, earlier) // tells the parent site, if it watches an earlier message
 }
 

@@ -17,16 +17,19 @@ type heldWarningsOp struct {
 }
 
 const (
-	maxHeldWarnings = 8  // in one op, so that one command has room for the answers
+	maxHeldWarnings = 2  // in one op, so that one command has room for the answers
 	maxHeldAsked    = 64 // in all; the most severe come first
 )
 
 // followWayUp tells the sites above which warnings are in force here, if our parent is new or is now bypassed. The
-// old parent may have died with their liftings, and a new one knows nothing of them.
+// old parent may have died with their liftings, and a new or restored one knows nothing of them.
 func (a *adoption) followWayUp(rekeyed, wasReachable tree.Set) {
 	parent, above := a.built.Parents.Get(a.site), tree.SetOf(a.built.Above(a.site)...).And(a.built.Members)
 	bypassing := func(reachable tree.Set) bool { return !reachable.Has(parent) && !reachable.And(above).Empty() }
 	sameWay := slices.Equal(a.built.Above(a.site), a.before.Above(a.site)) && !rekeyed.Has(parent)
+	for s := range a.restored {
+		sameWay = sameWay && !a.built.Within(a.site, s)
+	}
 	if sameWay && (bypassing(wasReachable) || !bypassing(routesOf(a).Reachable)) {
 		return
 	}
@@ -58,7 +61,7 @@ func (c *change) sendSuccessors(x heldWarningsOp, o *op.Op, _ uint64) error {
 		for i := 0; i < maxRelated && !last.ReplacedBy.IsZero(); i++ {
 			last, _ = kv.Get[Notice](c, noticeKey(last.ReplacedBy))
 		}
-		if last.ID != id && last.Warning != nil && last.Watched == 0 && c.Roomy() {
+		if last.ID != id && last.Warning != nil && last.Watched == 0 {
 			last.Below = append(without(last.Below, o.Origin), o.Origin) // so that it refers back to what the site holds
 			c.sendLate(last, []fusion.Site{o.Origin})
 		}
@@ -87,4 +90,23 @@ func (c *change) changesItsOwn(n Notice, from fusion.Site) (own bool) {
 func (c *change) wasSentBeforeMove(notice fusion.ID, s fusion.Site) bool {
 	n, _ := kv.Get[Notice](c, noticeKey(notice))
 	return treeOf(c).Members.Has(s) && slices.Contains(n.Below, s)
+}
+
+// nameSitesOutside counts the sites as not reached that lie in our division and in our own warning's area, but not below
+// us. A township that has moved to its city takes no warnings from its county.
+func (c *change) nameSitesOutside(n Notice) {
+	if len(n.Above) > 0 || n.Watched != 0 || !n.Open() || !n.Kind.Warns() || n.Audience.NamedOnly {
+		return
+	}
+	sites, err := NewView(c).TreeSites()
+	c.Fail(err)
+	t, self, ours := treeOf(c), c.self().Number, DivisionOf(c.place().Code)
+	l := c.openList(n)
+	for _, e := range sites {
+		d := DivisionOf(e.Code)
+		if d != ours && ours.Contains(d) && !t.Within(e.Site, self) && n.Warning.Touches(d) {
+			l.takeSilent(SentSite{Site: e.Site, Name: e.Name})
+		}
+	}
+	l.close()
 }

@@ -210,6 +210,9 @@ func (l *recipientList) takeTally(t SiteTally) error {
 	// An older site in between passes the same tally on without its cause.
 	addsCause := there && t.Version == old.Version && old.Cause == "" && t.Cause != ""
 	if t.Version > old.Version || addsCause {
+		if there && t.Came != old.Came && l.mayHaveNewServer(t.Site) {
+			l.dropFormerList(t)
+		}
 		l.change.Save(k, t)
 		l.retally(old.Tally, t.Tally)
 		l.noteSiteProgress(old, t)
@@ -229,6 +232,7 @@ func (l *recipientList) takeRecipient(r Recipient) error {
 			r.Unreachable = r.sentObstacle() // between sites, the obstacle travels among the attempts
 		}
 		r.Attempts = nil
+		l.keepConfirmation(&r, old)
 		l.put(old, r)
 	}
 	return nil

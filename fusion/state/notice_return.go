@@ -53,8 +53,8 @@ func (c *change) returnNotice(n Notice, dest fusion.Site) {
 
 // mayHaveLost reports whether a recent restore can have cost this site a message.
 func (c *change) mayHaveLost(w warning.Warning) bool {
-	r, restored := kv.Get[Recovery](c, tRecovery.Seq(c.self().Incarnation))
-	return restored && c.at()-r.At < returnPeriod && Millis(w.ID.Sent.UnixMilli()) < r.At+returnClockSkew
+	r, recent := c.recentRestore()
+	return recent && Millis(w.ID.Sent.UnixMilli()) < r.At+returnClockSkew
 }
 
 // takeReturned stores a message that this site has lost. It is distributed again only if it still applies.

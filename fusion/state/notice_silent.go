@@ -24,8 +24,19 @@ func (v *View) SilentSites(n Notice) ([]SentSite, error) {
 
 // withSitesBehind adds the branches below silent sites, since nobody reports those.
 func withSitesBehind(r kv.Source, n Notice, list []SentSite) []SentSite {
-	if len(list) == 0 || !n.Kind.Warns() || n.Audience.NamedOnly {
+	if len(list) == 0 || n.Warning == nil {
 		return list
+	}
+	messages := []Notice{n} // a lifting has no area, and goes wherever its warning went
+	for _, id := range n.Replaces {
+		old, _ := kv.Get[Notice](r, noticeKey(id))
+		messages = append(messages, old)
+	}
+	isFor := func(e tree.Entry) bool {
+		return slices.ContainsFunc(messages, func(x Notice) bool {
+			inArea := x.Kind.Warns() && !x.Audience.NamedOnly && x.Warning.Touches(DivisionOf(e.Code))
+			return inArea || kv.Has(r, siteTallyKey(x.ID, e.Site))
+		})
 	}
 	var named tree.Set
 	for _, s := range list {
@@ -36,7 +47,7 @@ func withSitesBehind(r kv.Source, n Notice, list []SentSite) []SentSite {
 		above := list[i]
 		for _, e := range rollOf(r, above.Site).Children {
 			gone := t.Parents.Get(e.Site) != above.Site && (t.Listed.Has(e.Site) || t.Listed.Has(above.Site))
-			if gone || named.Has(e.Site) || !n.Warning.Touches(DivisionOf(e.Code)) || kv.Has(r, siteTallyKey(n.ID, e.Site)) {
+			if gone || named.Has(e.Site) || !isFor(e) || kv.Has(r, siteTallyKey(n.ID, e.Site)) {
 				continue
 			}
 			named.Add(e.Site)

@@ -52,7 +52,8 @@ func noticeSubject() subject {
 				brings: refBy(func(x noticeOp) string { return noticeRef(x.noticeID()) }),
 				files:  func(x noticeOp) []Attachment { return Notice{Recording: x.Recording}.Files() },
 			},
-			op.EvidenceSent: onOp[evidenceOp]{fromSite: (*change).takeEvidence, vital: true},
+			op.EvidenceReturned: onOp[returnedEvidenceOp]{fromSite: (*change).takeReturnedEvidence, vital: true},
+			op.EvidenceSent:     onOp[evidenceOp]{fromSite: (*change).takeEvidence, vital: true},
 		},
 		again: resenders{
 			"notice":   resend(noticeKey, (*change).noticeAgain),

@@ -98,6 +98,9 @@ func (c *change) recoverSite(r Recovery) error {
 	for _, t := range tokens {
 		c.Delete(tToken.Named(string(t.Hash)))
 	}
+	if kv.Has(c, treeKey()) {
+		c.Save(restoreEventKey(), c.counters.Event)
+	}
 	r.At = c.at()
 	c.Save(tRecovery.Seq(r.Incarnation), r)
 	site.Incarnation = r.Incarnation

@@ -236,7 +236,7 @@ func (c *change) checkAddressedToUs(m Message, origin fusion.Site) error {
 		} else if kind != "" && to.Site() == self.Number {
 			return nil
 		}
-		if kind == "" && to.Site() != self.Number && unknownGroup == 0 {
+		if kind == "" && (to.Site() != self.Number || c.awaitsReturns()) && unknownGroup == 0 {
 			unknownGroup = to
 		}
 	}

@@ -81,6 +81,10 @@ type addOp struct {
 	Priority uint8
 }
 
+func (a memberAdd) opFor(unit fusion.Number) addOp {
+	return addOp{Unit: unit, Tag: a.Tag, HLC: a.HLC, Talk: a.Talk, Priority: a.Priority}
+}
+
 type goneOp struct {
 	_    struct{} `cbor:",toarray"`
 	Unit fusion.Number
@@ -111,7 +115,7 @@ func (c *change) shareMember(m Member) {
 	}
 	add := memberAdd{Tag: c.opID("member " + memberName(m.Group, m.Unit)), HLC: c.cmd.HLC, Talk: m.Talk, Priority: m.Priority}
 	x := c.replaceMember(m.Group, m.Unit, []memberAdd{add})
-	x.Adds = []addOp{{Unit: m.Unit, Tag: add.Tag, HLC: add.HLC, Talk: add.Talk, Priority: add.Priority}}
+	x.Adds = []addOp{add.opFor(m.Unit)}
 	c.tellMembers(x, m.Group.Site())
 }
 
@@ -366,7 +370,7 @@ func (c *change) sendFullMemberList(group fusion.Number, sites []fusion.Site) {
 	kv.Each(c, tEdit.Named(memberSetTag).Number(group), nil, ascending, func(k kv.Key, set memberSet) bool {
 		unit := k.LastNumber()
 		for _, a := range set.Adds {
-			x.Adds = append(x.Adds, addOp{Unit: unit, Tag: a.Tag, HLC: a.HLC, Talk: a.Talk, Priority: a.Priority})
+			x.Adds = append(x.Adds, a.opFor(unit))
 		}
 		for _, g := range set.Gone {
 			x.Gone = append(x.Gone, goneOp{Unit: unit, Tag: g.Tag})

@@ -106,7 +106,11 @@ func (c *change) shareOrder(old, r RollCall) {
 	for _, s := range sites {
 		before, after := c.orderFor(oldPart(s), s), c.orderFor(part(s), s)
 		samePeople := slices.Equal(before.Confirmed, after.Confirmed) && slices.Equal(before.Offline, after.Offline)
+		// The site may have had nobody to list, or have sent a confirmation before we knew of the member.
+		hasNewMembers := r.givenHere() && before.Start != 0 && len(part(s).Called) > len(oldPart(s).Called)
 		switch {
+		case hasNewMembers:
+			c.sendOrder(r, s)
 		case samePeople && before.Start == after.Start && before.Cause == after.Cause:
 		case samePeople && asCircular:
 			alike = append(alike, s)
@@ -169,6 +173,9 @@ func (c *change) takeOrder(x orderOp, o *op.Op, _ uint64) error {
 		return c.openOrder(x, m)
 	case giver == o.Origin && r.Site == giver: // news of the sender's order
 		c.changeOrder(r, x, c.self().Number, o.Origin)
+		if x.Cause == "" && len(c.orderFor(r, giver).Confirmed) > len(x.Confirmed) {
+			c.sendOrder(r, giver)
+		}
 	case giver != c.self().Number || !r.givenHere():
 		return fusion.E(fusion.NotAllowed, "not_its_own", "order %s isn't between site %d and this one", x.ID, o.Origin)
 	case known: // our own order
@@ -213,15 +220,22 @@ func (c *change) openOrder(x orderOp, m Message) error {
 		r.Groups = groups
 	}
 	for _, u := range units[:min(len(units), MaxOrdered)] {
-		e := RollEntry{Unit: u.Number, State: RollWaiting, Absent: true}
-		if signed, _ := kv.Get[Receipt](c, receiptKey(m.ID, u.Number)); signed.State == Signed {
-			e.State, e.At, e.How = RollAnswered, signed.Steps[len(signed.Steps)-1].At, RollBySignature
-		}
-		r.Called = append(r.Called, e)
+		r.Called = append(r.Called, RollEntry{Unit: u.Number, State: RollWaiting, Absent: true})
 	}
+	c.tickOffSigned(r.Called, m.ID)
 	c.trimRollCalls()
 	c.changeOrder(r, x, c.self().Number, r.Site)
 	return nil
+}
+
+// tickOffSigned confirms new entries whose people have signed for the order's message already.
+func (c *change) tickOffSigned(entries []RollEntry, message fusion.ID) {
+	for i := range entries {
+		e := &entries[i]
+		if signed, _ := kv.Get[Receipt](c, receiptKey(message, e.Unit)); signed.State == Signed && e.State != RollAnswered {
+			e.State, e.At, e.How = RollAnswered, signed.Steps[len(signed.Steps)-1].At, RollBySignature
+		}
+	}
 }
 
 // changeOrder adds the confirmations of peopleSite's people, and ends the list if the order has ended. A
@@ -248,10 +262,10 @@ func (c *change) changeOrder(r RollCall, x orderOp, peopleSite, from fusion.Site
 func (r *RollCall) keepConfirmations(old RollCall, self fusion.Site) {
 	for _, e := range old.Called {
 		onlyConfirmedHere := r.givenHere() && e.Unit.Site() == self
-		if e.State != RollAnswered || onlyConfirmedHere {
+		if (e.State != RollAnswered && e.How != RollVoided) || onlyConfirmedHere {
 			continue
 		}
-		if i := slices.IndexFunc(r.Called, e.Same); i >= 0 {
+		if i := slices.IndexFunc(r.Called, e.Same); i >= 0 && (e.State == RollAnswered || e.Voids(r.Called[i].At)) {
 			r.Called[i] = e
 		}
 	}

@@ -154,7 +154,11 @@ func (c *change) sendUnit(u Unit, level uint8, sites []fusion.Site) {
 		}
 	}
 	c.send(ledger.Letter{Op: op.Op{ID: c.opID(unitRef(u.Number)), Type: op.UnitDefined, Precedence: level}, About: unitRef(u.Number), Stays: true},
-		unitOp{Number: u.Number, Name: u.Name, Kind: u.Kind, Org: u.Org, Revoked: u.Revoked}, sites)
+		unitPayload(u), sites)
+}
+
+func unitPayload(u Unit) unitOp {
+	return unitOp{Number: u.Number, Name: u.Name, Kind: u.Kind, Org: u.Org, Revoked: u.Revoked}
 }
 
 // retellUnit sends a changed unit to the sites that know it. A revocation is sent before everything else.

@@ -76,6 +76,7 @@ type RollEntry struct {
 	Name string `json:"name,omitempty"` // name of a radio system, which is a single entry
 	Net  string `json:"net,omitempty"`
 	// How it was confirmed: RollByKey, RollBySignature, RollByCallList, or RollByWord and the user who was told.
+	// An unconfirmed entry may have RollVoided.
 	How string `json:"how,omitempty"`
 
 	// Absent: a member who wasn't connected to the group and so didn't hear the order. In a roll-call: the
@@ -232,6 +233,7 @@ func (c *change) setRollCall(r RollCall) error {
 	}
 	if r.Order != "" && clusterVersion(c) >= DeliverySince {
 		r.keepConfirmations(old, c.self().Number)
+		c.tickOffSigned(r.Called[min(len(old.Called), len(r.Called)):], r.Message)
 	}
 	if !there {
 		c.fileFromUser(r.By, OrderItem, r.ID)

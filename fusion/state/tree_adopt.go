@@ -175,6 +175,7 @@ func (a *adoption) conclude() {
 		a.followUninvited()
 		a.readmit()
 		a.noteReplaced(rekeyed)
+		a.voidConfirmations(rekeyed)
 		joined = joined.Or(rekeyed.And(t.Members))
 	}
 	a.spreadStatements(joined)
@@ -189,7 +190,7 @@ func (a *adoption) conclude() {
 	}
 	for _, s := range slices.Sorted(maps.Keys(a.restored)) {
 		if s != a.site && a.before.Members.Has(s) {
-			a.repeatCirculars(tree.SetOf(s), a.restored[s]-backupMargin, false)
+			a.catchUpRestored(s, a.restored[s])
 		}
 	}
 	a.emit("tree", siteName(t.Root.Site), TreeSummary{Root: t.Root.Site, Sites: t.Listed.Len()})

@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -91,19 +92,32 @@ func (c *change) farAddressees(sites []fusion.Site) tree.Set {
 	return farSites(c).Or(c.farOrphans()).And(tree.SetOf(sites...))
 }
 
-func outOfSightKey() kv.Key { return tTree.Named("u") } // tree.Set
+func outOfSightKey() kv.Key { return tTree.Named("a") } // map from site to the time when it vanished
 
 // noteOutOfSight remembers the members that have vanished without being revoked. A site between us and them has been
 // cut out or replaced, and they may return under another parent.
 func (a *adoption) noteOutOfSight() {
-	sites, _ := kv.Get[tree.Set](a, outOfSightKey())
-	back := a.built.Members.Or(tree.SetOf(a.site))
-	a.Save(outOfSightKey(), sites.Or(a.before.Members).Minus(back).Minus(a.cutOutSites()))
+	before, _ := kv.Get[map[fusion.Site]Millis](a, outOfSightKey())
+	back, since := a.built.Members.Or(tree.SetOf(a.site)), make(map[fusion.Site]Millis)
+	for s := range a.outOfSight().Or(a.before.Members).Minus(back).Minus(a.cutOutSites()).All() {
+		since[s] = cmp.Or(before[s], a.at())
+	}
+	a.Save(outOfSightKey(), since)
+}
+
+func (c *change) outOfSight() (sites tree.Set) {
+	since, _ := kv.Get[map[fusion.Site]Millis](c, outOfSightKey())
+	for s, at := range since {
+		if c.at()-at < cutSiteCountsFor {
+			sites.Add(s)
+		}
+	}
+	return sites
 }
 
 // farOrphans returns the former members that are expected back, without the invited neighbours.
 func (c *change) farOrphans() (sites tree.Set) {
-	absent, _ := kv.Get[tree.Set](c, outOfSightKey())
+	absent := c.outOfSight()
 	for _, e := range orphansOf(c) {
 		if e.Version > 0 && e.Site != c.self().Number {
 			absent.Add(e.Site)

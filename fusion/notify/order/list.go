@@ -93,7 +93,7 @@ func (o *order) confirm(now time.Time, matches func(state.RollEntry) bool, how s
 	}
 	o.update(func(r *state.RollCall) {
 		for i, e := range r.Called {
-			if e.State != state.RollAnswered && matches(e) {
+			if e.State != state.RollAnswered && matches(e) && !e.Voids(state.MillisOf(now)) {
 				r.Called[i].State, r.Called[i].At, r.Called[i].How = state.RollAnswered, state.Millis(now.UnixMilli()), how
 			}
 		}
@@ -212,7 +212,7 @@ func (o *order) absorb(stored state.RollCall) (unsaved bool) {
 			k = slices.IndexFunc(stored.Called, e.Same)
 		}
 		switch {
-		case k >= 0 && stored.Called[k].State == state.RollAnswered:
+		case k >= 0 && (stored.Called[k].State == state.RollAnswered || stored.Called[k].Voids(e.At)):
 			o.roll.Called[i] = stored.Called[k]
 		case e.State == state.RollAnswered:
 			unsaved = true

@@ -35,6 +35,9 @@ const (
 	EvidenceSent Type = 61 // how far a notice got with the people of the sender and the sites below it
 	WarningsHeld Type = 62 // the warnings in force at a site whose way up has changed
 
+	EvidenceReturned Type = 63 // a restored site's own recipients, from its parent
+	GroupReturned    Type = 64 // a restored site's part of a shared group
+
 	RivalsHeard       Type = 76 // the other incarnations of the destination that the sender hears
 	IncarnationChosen Type = 77 // which incarnation of the sender its administrator has chosen
 	ReleaseTold       Type = 78 // the sender's release and cluster version

@@ -55,16 +55,18 @@ func TestAMessageIsConfirmedOnlyWhereItCanBeRead(t *testing.T) {
 		return p.Sites[from].Do(command.MessagePost, state.Message{From: fusion.NewNumber(from, 1),
 			To: []fusion.Number{desks}, Text: "转移", Precedence: fusion.Flash})
 	}
-	restore := p.Sites[centre].Backup()
 	p.Sites[centre].Do(command.GroupSet, state.Group{Number: desks, Name: "各站", Kind: state.TalkGroup})
 	p.Sites[centre].Do(command.GroupShare, state.GroupSharing{Group: desks, Below: []fusion.Site{centre}})
 	overtaking := flash(centre)
 	p.run(10 * time.Second)
 	p.wantConfirmed(centre, overtaking)
-	restore()
-	p.run(time.Minute)
+	p.Sites[city].Enrol(p.Sites[otherCity])
+	p.Sites[centre].Isolate()
+	p.Sites[centre].Do(command.GroupDelete, state.NumberKey{Number: desks})
 	id := flash(city)
-	p.run(10 * time.Second)
+	p.run(time.Minute)
+	p.Sites[centre].Connect(p.Sites[city])
+	p.run(time.Minute)
 	p.wantConfirmed(city, id, centre)
 }
 
@@ -82,7 +84,9 @@ func TestALeafNamesTheSitesThatStaySilent(t *testing.T) {
 }
 
 // warn has the centre warn the whole province.
-func (p *province) warn() fusion.ID {
+func (p *province) warn() fusion.ID { return p.warnFrom(centre) }
+
+func (p *province) warnFrom(issuer fusion.Site) fusion.ID {
 	w := warning.Warning{
 		ID:   warning.ID{Sender: "省气象台", Identifier: fmt.Sprint(p.Now.UnixMilli()), Sent: p.Now},
 		Kind: warning.Alert, Status: warning.Actual, Scope: warning.Public,
@@ -92,7 +96,7 @@ func (p *province) warn() fusion.ID {
 			Texts: []warning.Text{{Language: "zh-CN", Headline: "暴雨红色预警"}},
 		}},
 	}
-	p.Sites[centre].Do(command.NoticeAdd, state.Notice{Warning: &state.StoredWarning{Warning: w}})
+	p.Sites[issuer].Do(command.NoticeAdd, state.Notice{Warning: &state.StoredWarning{Warning: w}})
 	return state.NoticeID(w)
 }
 
@@ -108,6 +112,35 @@ func TestAWarningCountsTheSitesBehindACut(t *testing.T) {
 	}
 	if h, err := v.TreeHealth(); err != nil || h != (state.TreeHealth{Sites: 6, Unreachable: 5, IsRoot: true}) {
 		t.Errorf("%+v, %v", h, err)
+	}
+	p.follow(centre, id, warning.Cancel, "330000")
+	n, _ = v.Notice(id)
+	lifting, _ := v.Notice(n.ReplacedBy)
+	if silent, err := v.SilentSites(lifting); err != nil || len(silent) != 5 {
+		t.Errorf("the lifting names %+v: %v", silent, err)
+	}
+}
+
+func TestACountysWarningNamesItsTownshipThatHasMoved(t *testing.T) {
+	p := newProvince(t, 2, 2, 2)
+	p.Sites[county].Do(command.SitePlaceSet, state.SitePlace{Parent: city, Code: "331124"})
+	p.Sites[township].Join(p.Sites[city], "331124101")
+	p.run(20 * time.Second)
+	v := p.Sites[county].State()
+	n, _ := v.Notice(p.warnFrom(county))
+	if silent, err := v.SilentSites(n); err != nil || len(silent) != 2 || silent[0].Site != township {
+		t.Errorf("%+v, %v", silent, err)
+	}
+}
+
+func TestALookupNamesTheSitesWithoutAParent(t *testing.T) {
+	p := newProvince(t, 2, 2, 2)
+	p.Sites[city].Do(command.PeerCut, state.PeerKey{Site: county})
+	p.run(20 * time.Second)
+	id := p.Sites[centre].Do(command.LookupBegin, state.LookupText{Text: "镇长"})
+	p.run(20 * time.Second)
+	if l, err := p.Sites[centre].State().Lookup(id, "zhiban"); err != nil || len(l.Unanswered) != 2 || l.Unanswered[0].Name != "站8" {
+		t.Errorf("%+v, %v", l, err)
 	}
 }
 

@@ -57,6 +57,12 @@ func TestAWarningEndsAtASiteThatHasMoved(t *testing.T) {
 			p.follow(centre, id, warning.Cancel, "330000")
 			move(p)
 		},
+		"lifted while its dead county is bypassed": func(p *province, id fusion.ID) {
+			p.Sites[county].Isolate()
+			p.follow(centre, id, warning.Cancel, "330000")
+			p.Sites[township].Enrol(p.Sites[cousin])
+			p.run(30 * time.Second)
+		},
 		"lifted while its county is cut out": func(p *province, id fusion.ID) {
 			p.Sites[centre].Do(command.PeerCut, state.PeerKey{Site: county})
 			p.run(10 * time.Second)

@@ -15,8 +15,8 @@ type Ledger struct {
 	HLC         uint64 // stamp of the command
 	At          int64  // its time, in ms since 1970
 	Forwarding  *int   // number of letters of other sites that this site forwards
-	// DeletesBlindly keeps a needless write of earlier releases. It counts towards Roomy, on which all nodes must agree.
-	DeletesBlindly bool
+	// AsBeforeTree keeps needless writes of earlier releases. They count towards Roomy, on which all nodes must agree.
+	AsBeforeTree bool
 
 	// inboxes caches, for each origin, the numbers of the ops that have arrived, so that the command reads
 	// and writes them only once. After an outage urgent ops arrive first, so an inbox may have thousands

@@ -1,0 +1,109 @@
+package state
+
+import (
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/relay/tree"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/ledger"
+)
+
+// The other sites of a tree still have much of what a restored site has lost, and return it. See "After a restore" in
+// fusion/relay/tree/DESIGN.md.
+
+func restoreEventKey() kv.Key { return tTree.Named("b") } // the last event in our backup
+func returnsKey() kv.Key      { return tTree.Named("w") } // ID → pendingReturn
+func revivedKey() kv.Key      { return tTree.Named("n") } // number → the incarnation in which it came back
+func returnedTagsKey() kv.Key { return tTree.Named("m") } // the same for a member's addition or removal
+
+// maxReturned limits the members or recipients in one op.
+const maxReturned = 200
+
+// pendingReturn is a group or a notice's list that a restored site is still to get back.
+type pendingReturn struct {
+	To     fusion.Site   `cbor:"1,keyasint"`
+	Group  fusion.Number `cbor:"2,keyasint,omitempty"`
+	Notice fusion.ID     `cbor:"3,keyasint,omitzero"`
+	Next   fusion.Number `cbor:"4,keyasint,omitempty"` // the first unit that is left
+}
+
+// recentRestore returns this site's restore or recovery, for as long as it takes things back.
+func (c *change) recentRestore() (Recovery, bool) {
+	r, restored := kv.Get[Recovery](c, tRecovery.Seq(c.self().Incarnation))
+	return r, restored && c.at()-r.At < returnPeriod
+}
+
+// awaitsReturns reports whether the tree may still return groups and people to this site.
+func (c *change) awaitsReturns() bool {
+	_, recent := c.recentRestore()
+	return recent && kv.Has(c, restoreEventKey())
+}
+
+// RestoreEvent returns the last event that a member of a tree had before its latest restore, or 0.
+func (v *View) RestoreEvent() (uint64, error) {
+	event, _, err := kv.Find[uint64](v.r, restoreEventKey())
+	return event, err
+}
+
+// catchUpRestored makes later commands send a site what it has lost since its backup.
+func (c *change) catchUpRestored(s fusion.Site, backup Millis) {
+	c.repeatCirculars(tree.SetOf(s), backup-backupMargin, false)
+	self := c.self().Number
+	for _, x := range sharings(c) {
+		ours := x.Group.Site() == self && slices.Contains(x.Sites, s)
+		if ours {
+			c.reshareLater(x.Group, tree.SetOf(s))
+		}
+		if (ours || x.Group.Site() == s) && !kv.Has(c, tConferenceOf.Of(x.Group)) {
+			c.returnLater(pendingReturn{To: s, Group: x.Group})
+		}
+	}
+	if treeOf(c).Parents.Get(s) == self {
+		for _, k := range kv.Keys(c, tNotice.Named(openNoticeTag), noLimit) {
+			c.returnLater(pendingReturn{To: s, Notice: k.LastID()})
+		}
+	}
+}
+
+func (c *change) returnLater(x pendingReturn) {
+	c.Save(returnsKey().ID(c.opID(string(c.Encode(x)))), x)
+}
+
+// continueReturns sends one op of the first pending return.
+func (c *change) continueReturns() {
+	keys := kv.Keys(c, returnsKey(), 1)
+	if len(keys) == 0 || !c.Roomy() {
+		return
+	}
+	x, _ := kv.Get[pendingReturn](c, keys[0])
+	if x.Group != 0 {
+		x.Next = c.returnGroup(x)
+	} else {
+		x.Next = c.returnEvidence(x)
+	}
+	if x.Next == 0 {
+		c.Delete(keys[0])
+	} else {
+		c.Save(keys[0], x)
+	}
+}
+
+func (c *change) sendReturn(t op.Type, payload any, to fusion.Site) {
+	o := op.Op{ID: c.ownOpID("returned", to), Type: t, Precedence: uint8(fusion.Priority)}
+	c.send(ledger.Letter{Op: o}, payload, []fusion.Site{to})
+}
+
+// checkReturn checks an op that returns so many people.
+func (c *change) checkReturn(from fusion.Site, people int) error {
+	switch {
+	case !c.clusterReached(TreeSince):
+		return errNeedsUpgrade
+	case people > maxReturned:
+		return bad("bad_payload", "an op returns at most %d people", maxReturned)
+	case !treeOf(c).Listed.Has(from):
+		return errWaits{memberRef + siteName(from)}
+	}
+	return nil
+}

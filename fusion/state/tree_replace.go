@@ -1,0 +1,72 @@
+package state
+
+import (
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/tree"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+)
+
+// A new server may give its predecessor's numbers to other people, and a thief may have confirmed anything. So the
+// confirmations of a replaced server don't count for what is still open.
+
+func newServerKey(s fusion.Site) kv.Key { return tTree.Named("q").Site(s) } // when we learned of it
+
+// voidConfirmations asks the people of sites with new servers to confirm our open orders again.
+func (a *adoption) voidConfirmations(rekeyed tree.Set) {
+	var replaced tree.Set
+	for s := range rekeyed.And(a.built.Listed).All() {
+		if cutUndone := revokes(a.earlier.Revoked, entryOf(a, &a.built.Tree, s).Identity); !cutUndone && s != a.site {
+			replaced.Add(s)
+			a.Save(newServerKey(s), a.at())
+		}
+	}
+	if replaced.Empty() {
+		return
+	}
+	for _, r := range kv.List[RollCall](a, tRollCall.Key()) {
+		if r.Order != "" && r.End == 0 && r.givenHere() && a.Roomy() {
+			a.voidEntries(r, replaced)
+		}
+	}
+}
+
+func (c *change) voidEntries(r RollCall, sites tree.Set) {
+	for _, id := range OrderMessageIDs(r.ID) {
+		for _, k := range kv.Keys(c, tReceipt.OfID(id), noLimit) {
+			if sites.Has(k.LastNumber().Site()) {
+				c.Delete(k)
+			}
+		}
+	}
+	for i, e := range r.Called {
+		if e.State == RollAnswered && sites.Has(e.Unit.Site()) && e.Net == "" {
+			r.Called[i] = RollEntry{Unit: e.Unit, State: RollSilent, At: max(c.at(), e.At+1), How: RollVoided, Absent: true}
+		}
+	}
+	c.saveRollCall(r)
+}
+
+// RollVoided is RollEntry.How for a unit whose confirmation no longer counts, since its site has a new server.
+const RollVoided = "voided"
+
+// Voids reports whether a confirmation of some time is too old for an entry.
+func (e RollEntry) Voids(confirmed Millis) bool { return e.How == RollVoided && confirmed < e.At }
+
+// mayHaveNewServer reports whether a site's server was replaced after the notice came. A new server's evidence may
+// overtake that news, so a site that we still take for revoked counts too.
+func (l *recipientList) mayHaveNewServer(s fusion.Site) bool {
+	replaced, _ := kv.Get[Millis](l.change, newServerKey(s))
+	return replaced >= l.notice.At || l.change.cutOutSites().Has(s)
+}
+
+// dropFormerList deletes the recipients that a site's former server has reported. t is the new one's first tally.
+func (l *recipientList) dropFormerList(t SiteTally) {
+	id := l.notice.ID
+	for _, r := range kv.List[Recipient](l.change, listKey(id, recipientTag).Site(t.Site)) {
+		if r.Listed < t.Came && l.change.Roomy() {
+			l.recountObstacles(r.Site, r.Tally().obstacles(), Tally{})
+			l.countInPlace(r, -1)
+			l.change.Delete(recipientKey(id, r.Site, r.Unit), changeKey(id, r.Change))
+		}
+	}
+}
