@@ -20,12 +20,6 @@ func rangeStart(kind string) uint16 {
 	return map[string]uint16{"group": 0, "unit": 100, "position": 900}[kind]
 }
 
-// skippedAfterRestore gives how many numbers a restored site leaves out. It may have given them away after its backup,
-// and other sites would take a new person for the one whom they know.
-func skippedAfterRestore(kind string) uint16 {
-	return map[string]uint16{"group": 20, "unit": 500}[kind]
-}
-
 // firstAdminNumber is the first of the numbers that administrators have. Numbers for new people don't follow
 // them.
 const firstAdminNumber = 9900
@@ -38,17 +32,7 @@ func NewFreeNumbers(v *state.View, emergency emergency.Plan, kind string) (*Free
 	}
 	f := &FreeNumbers{site: site.Number, emergency: emergency, used: make(map[fusion.Number]bool),
 		last: fusion.NewNumber(site.Number, rangeStart(kind))}
-	restored, err := v.RestoreEvent()
-	if err != nil {
-		return nil, err
-	}
-	inBackup := f.last // the highest number of this kind
-	mark := func(n fusion.Number, revision uint64, sameKind bool) {
-		if f.markUsed(n, sameKind); f.last == n && revision <= restored {
-			inBackup = n
-		}
-	}
-	err = v.EachUnit(func(u state.Unit) { mark(u.Number, u.Revision, kind == "unit" && u.Kind == state.PersonUnit) })
+	err = v.EachUnit(func(u state.Unit) { f.markUsed(u.Number, kind == "unit" && u.Kind == state.PersonUnit) })
 	if err != nil {
 		return nil, err
 	}
@@ -57,16 +41,43 @@ func NewFreeNumbers(v *state.View, emergency emergency.Plan, kind string) (*Free
 		return nil, err
 	}
 	for _, g := range groups {
-		mark(g.Number, g.Revision, kind == "group" && g.Kind != state.TemporaryGroup)
+		f.markUsed(g.Number, kind == "group" && g.Kind != state.TemporaryGroup)
 	}
-	if restored != 0 {
-		f.last = max(f.last, fusion.NewNumber(f.site, min(inBackup.Local()+skippedAfterRestore(kind), firstAdminNumber)))
+	if err := f.skipLost(v, kind); err != nil {
+		return nil, err
 	}
 	positions, err := v.Positions()
 	for _, p := range positions {
 		f.markUsed(p.Number, kind == "position")
 	}
 	return f, err
+}
+
+// A restored site leaves out so many numbers behind the highest in its backup.
+const (
+	skippedUnits  = 500
+	skippedGroups = 20
+)
+
+// skipLost passes over the numbers that a restored site may have given away after its backup. Other sites would take a
+// new person for the one whom they know.
+func (f *FreeNumbers) skipLost(v *state.View, kind string) error {
+	backup, restored, err := v.BackupNumbers()
+	if !restored || kind == "position" {
+		return err
+	}
+	numbers, skipped := backup.People, uint16(skippedUnits)
+	if kind == "group" {
+		numbers, skipped = backup.Groups, skippedGroups
+	}
+	highest := rangeStart(kind)
+	for _, n := range numbers {
+		if n.Local() < firstAdminNumber {
+			highest = max(highest, n.Local())
+		}
+	}
+	f.last = max(f.last, fusion.NewNumber(f.site, min(highest+skipped, firstAdminNumber)))
+	return err
 }
 
 // markUsed marks a number as used. If it is of the same kind, the search continues behind it.

@@ -99,7 +99,7 @@ func (c *change) recoverSite(r Recovery) error {
 		c.Delete(tToken.Named(string(t.Hash)))
 	}
 	if kv.Has(c, treeKey()) {
-		c.Save(restoreEventKey(), c.counters.Event)
+		c.noteBackup()
 	}
 	r.At = c.at()
 	c.Save(tRecovery.Seq(r.Incarnation), r)

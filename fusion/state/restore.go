@@ -13,10 +13,11 @@ import (
 // The other sites of a tree still have much of what a restored site has lost, and return it. See "After a restore" in
 // fusion/relay/tree/DESIGN.md.
 
-func restoreEventKey() kv.Key { return tTree.Named("b") } // the last event in our backup
-func returnsKey() kv.Key      { return tTree.Named("w") } // ID → pendingReturn
-func revivedKey() kv.Key      { return tTree.Named("n") } // number → the incarnation in which it came back
-func returnedTagsKey() kv.Key { return tTree.Named("m") } // the same for a member's addition or removal
+func restoreEventKey() kv.Key  { return tTree.Named("b") } // the last event in our backup
+func backupNumbersKey() kv.Key { return tTree.Named("B") } // BackupNumbers
+func returnsKey() kv.Key       { return tTree.Named("w") } // ID → pendingReturn
+func revivedKey() kv.Key       { return tTree.Named("n") } // number → the incarnation in which it came back
+func returnedTagsKey() kv.Key  { return tTree.Named("m") } // the same for a member's addition or removal
 
 // maxReturned limits the members or recipients in one op.
 const maxReturned = 200
@@ -41,10 +42,34 @@ func (c *change) awaitsReturns() bool {
 	return recent && kv.Has(c, restoreEventKey())
 }
 
-// RestoreEvent returns the last event that a member of a tree had before its latest restore, or 0.
-func (v *View) RestoreEvent() (uint64, error) {
-	event, _, err := kv.Find[uint64](v.r, restoreEventKey())
-	return event, err
+// BackupNumbers are the dialled numbers of a site's own people and lasting groups in its backup.
+type BackupNumbers struct {
+	People []fusion.Number `cbor:"1,keyasint,omitempty"`
+	Groups []fusion.Number `cbor:"2,keyasint,omitempty"`
+}
+
+// BackupNumbers returns those of the latest restore, if the site was restored as a member of a tree.
+func (v *View) BackupNumbers() (BackupNumbers, bool, error) {
+	return kv.Find[BackupNumbers](v.r, backupNumbersKey())
+}
+
+// noteBackup remembers where the backup ends, since later edits hide that.
+func (c *change) noteBackup() {
+	var numbers BackupNumbers
+	self := c.self().Number
+	kv.Each(c, tUnit.Key(), nil, ascending, func(_ kv.Key, u Unit) bool {
+		if u.Kind == PersonUnit && u.Number.Site() == self && !u.Number.InBook() {
+			numbers.People = append(numbers.People, u.Number)
+		}
+		return true
+	})
+	for _, g := range kv.List[Group](c, tGroup.Key()) {
+		if g.Kind != TemporaryGroup && g.Number.Site() == self {
+			numbers.Groups = append(numbers.Groups, g.Number)
+		}
+	}
+	c.Save(backupNumbersKey(), numbers)
+	c.Save(restoreEventKey(), c.counters.Event)
 }
 
 // catchUpRestored makes later commands send a site what it has lost since its backup.

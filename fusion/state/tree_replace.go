@@ -1,6 +1,8 @@
 package state
 
 import (
+	"slices"
+
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/state/kv"
@@ -23,8 +25,9 @@ func (a *adoption) voidConfirmations(rekeyed tree.Set) {
 	if replaced.Empty() {
 		return
 	}
+	atReplaced := func(e RollEntry) bool { return replaced.Has(e.Unit.Site()) }
 	for _, r := range kv.List[RollCall](a, tRollCall.Key()) {
-		if r.Order != "" && r.End == 0 && r.givenHere() && a.Roomy() {
+		if r.Order != "" && r.End == 0 && r.givenHere() && slices.ContainsFunc(r.Called, atReplaced) && a.Roomy() {
 			a.voidEntries(r, replaced)
 		}
 	}

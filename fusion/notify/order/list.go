@@ -82,18 +82,19 @@ func (o *order) update(change func(*state.RollCall)) {
 
 // confirm marks the matching entries as confirmed.
 func (o *order) confirm(now time.Time, matches func(state.RollEntry) bool, how string) {
+	confirms := func(e state.RollEntry) bool {
+		return e.State != state.RollAnswered && matches(e) && !e.Voids(state.MillisOf(now))
+	}
 	// Check first, because every update makes storeChanges write to the record.
 	o.mu.Lock()
-	waiting := slices.ContainsFunc(o.roll.Called, func(e state.RollEntry) bool {
-		return e.State != state.RollAnswered && matches(e)
-	})
+	waiting := slices.ContainsFunc(o.roll.Called, confirms)
 	o.mu.Unlock()
 	if !waiting {
 		return
 	}
 	o.update(func(r *state.RollCall) {
 		for i, e := range r.Called {
-			if e.State != state.RollAnswered && matches(e) && !e.Voids(state.MillisOf(now)) {
+			if confirms(e) {
 				r.Called[i].State, r.Called[i].At, r.Called[i].How = state.RollAnswered, state.Millis(now.UnixMilli()), how
 			}
 		}

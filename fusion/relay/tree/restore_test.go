@@ -11,6 +11,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/switchboard/emergency"
+	"github.com/guantong-net/guantong/fusion/warning"
 )
 
 // enrol makes a person a member of a group, at the person's site.
@@ -179,5 +180,37 @@ func TestANewServerInheritsNoConfirmations(t *testing.T) {
 	p.Sites[centre].Do(command.RollCallSet, kept) // its node hasn't noticed yet
 	if r := p.lastOrder(centre); r.Answered() != 0 {
 		t.Errorf("%+v", r.Called)
+	}
+}
+
+func TestEditsAfterARestoreFreeNoLostNumber(t *testing.T) {
+	p := newProvince(t, 1)
+	top := p.Sites[centre]
+	highest := p.enrol(everybody, centre, 2000)
+	top.Backup()()
+	u, _ := top.State().Unit(highest)
+	top.Do(command.UnitSet, u)
+	free, err := roster.NewFreeNumbers(top.State(), emergency.Plan{}, "unit")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if n := free.Next(); n != highest+501 {
+		t.Errorf("the next number is %d", n)
+	}
+}
+
+func TestAWarningEndsBelowARestoredCounty(t *testing.T) {
+	p := newProvince(t, 2, 2, 2)
+	restore := p.Sites[county].Backup()
+	id := p.warn()
+	p.run(time.Minute)
+	p.Sites[township].Isolate()
+	p.follow(centre, id, warning.Cancel, "330000")
+	p.run(time.Minute)
+	restore()
+	p.Sites[township].Connect(p.Sites[county])
+	p.run(2 * time.Minute)
+	if n, err := p.Sites[township].State().Notice(id); err != nil || n.Open() {
+		t.Errorf("the warning is still in force: %v", err)
 	}
 }
