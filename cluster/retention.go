@@ -48,11 +48,11 @@ func (n *Node) applyRetention(ctx context.Context, steps int) error {
 // expireAll takes steps until nothing is due, or the next round is. It rests as long as each step took, so that
 // other commands have the log at least half of the time.
 func (n *Node) expireAll(ctx context.Context, change state.ExpireChange, steps int) error {
-	end := time.Now().Add(n.cfg.Retention.Every)
+	end := n.cfg.Now().Add(n.cfg.Retention.Every)
 	for range steps {
 		began := time.Now()
 		wasDue, err := n.expireSome(ctx, change)
-		if err != nil || !wasDue || !jobs.Pause(ctx, time.Since(began)) || !n.Leads() || time.Now().After(end) {
+		if err != nil || !wasDue || !jobs.Pause(ctx, time.Since(began)) || !n.Leads() || n.cfg.Now().After(end) {
 			return err
 		}
 	}

@@ -21,6 +21,7 @@ func (c *fakeClock) open(t *testing.T, dir string) *cluster.Node {
 	c.uptime = 0
 	cfg := configAt(dir)
 	cfg.Now = func() time.Time { return c.wall }
+	cfg.Retention.Every = time.Hour // the ticker keeps real time, and its round mustn't run beside the test's own
 	n, err := cluster.Open(t.Context(), cfg.Uptime(func() time.Duration { return c.uptime }))
 	if err != nil {
 		t.Fatal(err)
