@@ -26,6 +26,7 @@ type readCache struct {
 	mu      sync.RWMutex
 	size    int
 	tables  [256]tableCache
+	gaps    gapSet // these outlast writes to their table
 }
 
 // tableCache is the cache of one table.

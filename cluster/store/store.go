@@ -233,7 +233,11 @@ func (t *Tx) get(key []byte) ([]byte, error) {
 // Set writes a value.
 func (t *Tx) Set(key, value []byte) error {
 	t.markDirty(key)
-	return t.set(stateKey(key), value)
+	key = stateKey(key)
+	if t.cache != nil {
+		t.cache.splitGap(key)
+	}
+	return t.set(key, value)
 }
 
 // markDirty records that the transaction writes to the table of a key.
@@ -311,10 +315,10 @@ func (t *Tx) Scan(prefix, from []byte, reverse bool, visit func(key, value []byt
 		return nil
 	}
 	if !shouldCache {
-		_, err := t.scan(prefix, from, reverse, visit)
+		_, err := t.scanOverGaps(prefix, from, reverse, visit)
 		return err
 	}
-	reachedEnd, err := t.scan(prefix, from, reverse, func(key, value []byte) (bool, error) {
+	reachedEnd, err := t.scanOverGaps(prefix, from, reverse, func(key, value []byte) (bool, error) {
 		if len(entries) <= maxCachedScan { // one entry beyond the limit shows that the scan is too long to cache
 			entries = append(entries, keyValue{slices.Clone(key), slices.Clone(value)})
 		}
@@ -335,17 +339,19 @@ func (t *Tx) scan(prefix, from []byte, reverse bool, visit func(key, value []byt
 	it := t.txn.NewIterator(o)
 	defer it.Close()
 	for it.Seek(seekKey(prefix, from, reverse)); it.Valid(); it.Next() {
-		item := it.Item()
-		more := false
-		err := item.Value(func(v []byte) (err error) {
-			more, err = visit(item.Key()[1:], v) // without the namespace
-			return err
-		})
-		if err != nil || !more {
+		if more, err := visitItem(it.Item(), visit); err != nil || !more {
 			return false, err
 		}
 	}
 	return true, nil
+}
+
+func visitItem(item *badger.Item, visit func(key, value []byte) (bool, error)) (more bool, err error) {
+	err = item.Value(func(v []byte) (err error) {
+		more, err = visit(item.Key()[1:], v) // without the namespace
+		return err
+	})
+	return more, err
 }
 
 func seekKey(prefix, from []byte, reverse bool) []byte {
