@@ -302,6 +302,10 @@ func (r *realSite) underLoad(f func()) {
 	r.awaitCatchUp()
 	stop()
 	writing.Wait()
+	// Without a leader a node acknowledges from its outbox, and the log gets those messages later.
+	r.until(time.Minute, "empty outboxes", func() bool {
+		return !slices.ContainsFunc(r.nodes, func(n *siteNode) bool { return r.status(n).Record.Held > 0 })
+	})
 	r.until(time.Minute, "all to have the same", func() bool { return r.appliedSpread() == 0 })
 	r.t.Logf("%d messages acknowledged", len(load.acked))
 	if refused := load.refused.Load(); refused != nil {
