@@ -86,8 +86,13 @@ func (c *caller) dial(ctx context.Context) (conn gosrt.Conn, release func(), err
 	return conn, func() {
 		stop()
 		_ = conn.Close()
+		// gosrt's receiving goroutine ends only when its last error is read, and Close may look too early.
+		time.AfterFunc(receiverExit, func() { _, _ = conn.ReadPacket() })
 	}, nil
 }
+
+// receiverExit is ample time for the receiving goroutine of a closed connection to notice.
+const receiverExit = 5 * time.Second
 
 // errProbeDone stops the demuxer once Look has learnt the codecs.
 var errProbeDone = errors.New("srt: seen")
