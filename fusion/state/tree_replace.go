@@ -13,6 +13,9 @@ import (
 
 func newServerKey(s fusion.Site) kv.Key { return tTree.Named("q").Site(s) } // when we learned of it
 
+func voidingKey() kv.Key     { return tTree.Named("V") } // order → the sites whose confirmations are still to be voided
+func formerListsKey() kv.Key { return tTree.Named("F") } // site, notice → the SiteTally for dropFormerList
+
 // voidConfirmations asks the people of sites with new servers to confirm our open orders again.
 func (a *adoption) voidConfirmations(rekeyed tree.Set) {
 	var replaced tree.Set
@@ -27,8 +30,34 @@ func (a *adoption) voidConfirmations(rekeyed tree.Set) {
 	}
 	atReplaced := func(e RollEntry) bool { return replaced.Has(e.Unit.Site()) }
 	for _, r := range kv.List[RollCall](a, tRollCall.Key()) {
-		if r.Order != "" && r.End == 0 && r.givenHere() && slices.ContainsFunc(r.Called, atReplaced) && a.Roomy() {
-			a.voidEntries(r, replaced)
+		if r.Order != "" && r.End == 0 && r.givenHere() && slices.ContainsFunc(r.Called, atReplaced) {
+			earlier, _ := kv.Get[tree.Set](a, voidingKey().ID(r.ID))
+			a.Save(voidingKey().ID(r.ID), earlier.Or(replaced))
+		}
+	}
+	a.continueVoiding()
+}
+
+// continueVoiding does as much as the command has room for.
+func (c *change) continueVoiding() {
+	for _, k := range kv.Keys(c, voidingKey(), noLimit) {
+		if !c.Roomy() {
+			return
+		}
+		sites, _ := kv.Get[tree.Set](c, k)
+		c.Delete(k)
+		if r, there := findRollCall(c, k.LastID()); there {
+			c.voidEntries(r, sites)
+		}
+	}
+	for _, k := range kv.Keys(c, formerListsKey(), 1) {
+		t, _ := kv.Get[SiteTally](c, k)
+		c.Delete(k)
+		if n, err := c.notice(k.LastID()); err == nil {
+			l := c.openList(n)
+			l.dropFormerList(t)
+			l.progress.Changes++
+			l.close()
 		}
 	}
 }
@@ -66,7 +95,11 @@ func (l *recipientList) mayHaveNewServer(s fusion.Site) bool {
 func (l *recipientList) dropFormerList(t SiteTally) {
 	id := l.notice.ID
 	for _, r := range kv.List[Recipient](l.change, listKey(id, recipientTag).Site(t.Site)) {
-		if r.Listed < t.Came && l.change.Roomy() {
+		if !l.change.Roomy() {
+			l.change.Save(formerListsKey().Site(t.Site).ID(id), t)
+			return
+		}
+		if r.Listed < t.Came {
 			l.recountObstacles(r.Site, r.Tally().obstacles(), Tally{})
 			l.countInPlace(r, -1)
 			l.change.Delete(recipientKey(id, r.Site, r.Unit), changeKey(id, r.Change))

@@ -10,6 +10,7 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 	"github.com/guantong-net/guantong/fusion/switchboard/emergency"
 	"github.com/guantong-net/guantong/fusion/warning"
 )
@@ -213,4 +214,26 @@ func TestAWarningEndsBelowARestoredCounty(t *testing.T) {
 	if n, err := p.Sites[township].State().Notice(id); err != nil || n.Open() {
 		t.Errorf("the warning is still in force: %v", err)
 	}
+}
+
+func TestAFormerServersListGoesEvenIfOneCommandCannotDeleteIt(t *testing.T) {
+	p := newProvince(t, 1)
+	id := p.warn()
+	p.run(time.Second)
+	people := make([]state.Recipient, kv.MaxWrites/3)
+	for i := range people {
+		people[i] = state.Recipient{Unit: fusion.NewNumber(city, uint16(1000+i)), Name: "村民", Why: state.InArea}
+	}
+	for some := range slices.Chunk(people, state.MaxReported) {
+		p.Sites[city].Do(command.NoticeList, state.NoticeListing{Notice: id, Recipients: some})
+		p.Sites[city].Do(command.NoticeReport, state.IDKey{ID: id})
+		p.run(10 * time.Second)
+	}
+	p.wantEvidence(id, len(people), 0)
+	p.Sites[centre].Do(command.PeerCut, state.PeerKey{Site: city})
+	p.run(time.Minute)
+	p.add(city).Join(p.Sites[centre], "")
+	p.run(time.Minute)
+	p.list(id, 0, fusion.NewNumber(city, 1))
+	p.wantEvidence(id, 1, 0)
 }
