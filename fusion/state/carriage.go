@@ -21,6 +21,7 @@ const (
 	Unreadable   CarriageState = "unshown"
 	ExpiredThere CarriageState = "expired" // its lifetime ended first
 	GivenUp      CarriageState = "evicted" // the store was full
+	RefusedThere CarriageState = "refused" // the site no longer has its recipient or its group
 	// NotEnrolled is never stored: the site shares the group, but this one hasn't enrolled it and so sends nothing.
 	NotEnrolled CarriageState = "not_enrolled"
 )
@@ -42,8 +43,10 @@ type Carriage struct {
 
 // Carry implements ledger.Host: it records how far a message or a burst has come on its way to a site.
 func (h host) Carry(message fusion.ID, to fusion.Site, how ledger.Fate) {
-	k := tCarriage.OfID(message).Site(to)
-	x, _ := kv.Get[Carriage](h, k)
+	x, _ := kv.Get[Carriage](h, tCarriage.OfID(message).Site(to))
+	if x.State == RefusedThere && how != ledger.Waiting { // the refusal may overtake the acknowledgement
+		return
+	}
 	// The site has already said whether it can hear the burst, or that it has its sketch (HeardThin).
 	if x.State.final() || x.State == HeardThin {
 		return
@@ -52,9 +55,12 @@ func (h host) Carry(message fusion.ID, to fusion.Site, how ledger.Fate) {
 	if state == Arrived && h.mayHide(to, message) {
 		state = Unreadable
 	}
-	x = Carriage{Message: message, Site: to, State: state, At: h.at(), Sketched: x.Sketched}
-	h.Save(k, x)
-	h.emit("carriage", message.String()+"/"+siteName(to), x)
+	h.saveCarriage(Carriage{Message: message, Site: to, State: state, At: h.at(), Sketched: x.Sketched})
+}
+
+func (c *change) saveCarriage(x Carriage) {
+	c.Save(tCarriage.OfID(x.Message).Site(x.Site), x)
+	c.emit("carriage", x.Message.String()+"/"+siteName(x.Site), x)
 }
 
 func stateOfFate(how ledger.Fate) CarriageState {

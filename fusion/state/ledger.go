@@ -87,6 +87,9 @@ func (h host) Apply(o *op.Op, seq uint64) ledger.Outcome {
 		err = errWaits{versionRef(clusterVersion(c) + 1)}
 	}
 	if waits := (errWaits{}); errors.As(err, &waits) {
+		if isPlain := author == 0; isPlain && c.awaitsEndedGroup(o, waits.ref) { // a waiting circular gets no ack
+			c.tellMessageRefused(o)
+		}
 		return ledger.Outcome{Waits: waits.ref}
 	}
 	if refusal := (*fusion.Error)(nil); errors.As(err, &refusal) {
@@ -109,6 +112,7 @@ func (c *change) refuseOp(o *op.Op, tried *change, refusal *fusion.Error) {
 	inner := &change{Overlay: c.Overlay, rules: c.rules, cmd: cmd, counters: c.counters, circularOf: tried.circularOf}
 	inner.storeResult(Result{Fault: uint8(refusal.Fault), Reason: refusal.Reason, Detail: refusal.Detail})
 	inner.tellRefused(o, refusal)
+	c.tellMessageRefused(o)
 	c.appendAudit(Audit{By: cmd.By, Action: "relay.refused", Target: o.ID.String(), Result: refusal.Reason, From: "site " + siteName(o.Origin),
 		Detail: refusal.Detail})
 }

@@ -99,6 +99,8 @@ func (r *Reader) carriageProgress(c state.Carriage) progress {
 		return unreachable(NotEnrolled)
 	case state.ExpiredThere:
 		return unreachable(Expired)
+	case state.RefusedThere:
+		return unreachable(RefusedThere)
 	case state.GivenUp:
 		return unreachable(StoreFull)
 	}

@@ -44,14 +44,15 @@ const (
 
 // The reasons for sites. Expired is one for people too.
 const (
-	LinkDown    Reason = "link_down"    // it goes when the link is back
-	NotEnrolled Reason = "not_enrolled" // the site shares the group, but nothing is sent to it
-	NotSent     Reason = "not_sent"     // the site didn't share the group yet, or the message wasn't written
-	Expired     Reason = "expired"
-	NotSigned   Reason = "not_signed" // the group has no members, and nobody at that site has signed
-	StoreFull   Reason = "store_full"
-	OldRelease  Reason = "old_release" // the site has it, but its release may not show it
-	EndedThere  Reason = "ended_there" // the site has stopped, cancelled or replaced a warning that is in force
+	LinkDown     Reason = "link_down"    // it goes when the link is back
+	NotEnrolled  Reason = "not_enrolled" // the site shares the group, but nothing is sent to it
+	NotSent      Reason = "not_sent"     // the site didn't share the group yet, or the message wasn't written
+	Expired      Reason = "expired"
+	NotSigned    Reason = "not_signed" // the group has no members, and nobody at that site has signed
+	StoreFull    Reason = "store_full"
+	RefusedThere Reason = "refused"     // the site no longer has the recipient or the group
+	OldRelease   Reason = "old_release" // the site has it, but its release may not show it
+	EndedThere   Reason = "ended_there" // the site has stopped, cancelled or replaced a warning that is in force
 )
 
 // Advice says what the sender can do instead.

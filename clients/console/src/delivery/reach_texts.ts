@@ -9,7 +9,7 @@ export const zh = {
     ended_there: '该站点已停发、解除或改发此预警', not_published: '该渠道没有发布此预警',
     no_answer: '短信或电话没有接通', not_warned: '预警未见送达', missing: '找不到或联系不上', expired: '有效期已过', link_down: '通信中断，恢复后自动补发',
     not_enrolled: '未与本站互相登记，不会送到', not_sent: '没有发往该站点，不会补发', store_full: '存储已满，不会补发',
-    old_release: '对方可能是旧版本，看不到',
+    old_release: '对方可能是旧版本，看不到', refused: '对方站点未接收：已没有这个收件人或通话组',
   } as Record<string, string>,
   advice: {
     call: '请打电话通知', radio: '请用电台或卫星电话呼叫', in_person: '请托人转告或派人通知；有电台的请用电台呼叫', call_site: '请电话通知该站点值班室',
@@ -25,6 +25,7 @@ export const zh = {
   },
   order: {
     from: (site: string) => `${site}下达。这里是本站人员的名单，确认情况会回传。`, unheard: '未听到撤离信号',
+    voided: '该站点已更换服务器，原确认作废，需重新确认',
     hungUp: (name: string) => `${name}已挂断，听不到组内讲话。如果还没告知内容，请打电话。`,
     onLine: (names: string) => `手机已接通，请对组讲话告知撤离令：${names}`, ringing: (names: string) => `正在自动呼叫手机：${names}`,
     signalOnly: (names: string) => `${names}只确认了撤离信号，未必知道撤离令内容，请用话音再说一遍。`,
@@ -56,6 +57,7 @@ export const en: typeof zh = {
     not_warned: 'the warning has not got through', expired: 'its lifetime is over', link_down: 'link down; it goes when the link is back',
     not_enrolled: 'not enrolled here, so it will never get this', not_sent: 'not sent to this site, and it will not be',
     store_full: 'the store was full; it will not be sent', old_release: 'its release may be too old to show this',
+    refused: 'the site no longer has this recipient or group',
   },
   advice: {
     call: 'Telephone them', radio: 'Call them by radio or satellite telephone', in_person: 'Have somebody tell them',
@@ -74,6 +76,7 @@ export const en: typeof zh = {
   order: {
     from: (site) => `Given by ${site}. This list has our own people, and that site is told who confirms.`,
     unheard: 'has not heard the signal', endOwnList: 'This ends only our list, not the order. ',
+    voided: 'the site has a new server, so the earlier confirmation is void',
     hungUp: (name) => `${name} has hung up. Telephone if you haven't said the text yet.`,
     onLine: (names) => `On the line, so say the order in the group: ${names}`, ringing: (names) => `Ringing: ${names}`,
     signalOnly: (names) => `${names} confirmed only the signal, and may not have the text. Say it by voice.`,

@@ -7,6 +7,7 @@ import type { RollCall, RollEntry } from '../wire/types'
 export function absence(order: RollCall, e: RollEntry): string {
   const ownSite = useSession().site?.number
   if (!e.absent) return ''
+  if (e.how === 'voided') return reachWords.value.order.voided
   const isRadioNet = !!e.net
   if (isRadioNet) return reachWords.value.order.unheard
   // Only a person's home site knows whether they were connected. The order's delivery summary shows its

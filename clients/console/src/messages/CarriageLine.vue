@@ -49,7 +49,7 @@ watch(waits, (on) => { stopFollowing?.(); stopFollowing = on ? sites.followMessa
 onUnmounted(() => stopFollowing?.())
 
 const marks = {
-  arrived: '✓', unseen: '?', expired: '✖', evicted: '✖', not_enrolled: '✖',
+  arrived: '✓', unseen: '?', expired: '✖', evicted: '✖', refused: '✖', not_enrolled: '✖',
   taken: '➜', passed: '➜', sending: '➜', written: '➜', planned: '○', held: '○',
 }
 const bearerName = (b: string) => (te(`sites.bearer.${b}`) ? t(`sites.bearer.${b}`) : b)

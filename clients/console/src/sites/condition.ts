@@ -105,7 +105,7 @@ export function changed(from: Group, to: Group): (keyof Group)[] {
 }
 
 export type CarriageWord =
-  | 'arrived' | 'unseen' | 'expired' | 'evicted' | 'not_enrolled'
+  | 'arrived' | 'unseen' | 'expired' | 'evicted' | 'refused' | 'not_enrolled'
   | 'taken' | 'passed' | 'sending' | 'written' | 'planned' | 'held'
 
 /** A message's progress towards a site, as one word. */
@@ -137,6 +137,6 @@ export function mayHide(site: number, text: string, receipts: Iterable<number>):
 }
 
 export const carriageLevel: Record<CarriageWord, Level> = {
-  arrived: 'good', unseen: 'warn', expired: 'bad', evicted: 'bad', not_enrolled: 'bad',
+  arrived: 'good', unseen: 'warn', expired: 'bad', evicted: 'bad', refused: 'bad', not_enrolled: 'bad',
   taken: 'dim', passed: 'dim', sending: 'dim', written: 'dim', planned: 'warn', held: 'warn',
 }

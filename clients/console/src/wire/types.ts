@@ -416,6 +416,7 @@ export type CarriageState =
     | 'unshown'
     | 'expired'
     | 'evicted'
+    | 'refused'
     | 'not_enrolled'
     | 'live'
     | 'late'
@@ -547,6 +548,7 @@ export type DeliveryReason =
     | 'expired'
     | 'not_signed'
     | 'store_full'
+    | 'refused'
     | 'old_release'
     | 'ended_there'
 
