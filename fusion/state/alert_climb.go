@@ -188,7 +188,7 @@ func (c *change) climb(a Alert) Alert {
 func (c *change) confirmCall(a Alert, from fusion.Site) Alert {
 	self := c.self().Number
 	asked := slices.ContainsFunc(a.Calls, func(x AlertCall) bool { return x.From == self && x.To == from })
-	if asked || a.Unit.Site() == self || slices.Contains(sitesAbove(c, self), from) {
+	if asked || a.Unit.Site() == self || slices.Contains(sitesAbove(c, self), from) || c.isDirectNews(a, from) {
 		return a
 	}
 	var isNew bool
@@ -229,7 +229,7 @@ func (c *change) spreadAlert(a Alert, from fusion.Site, byGroup bool) {
 	if others := without(sharers, from); !byGroup && len(others) > 0 {
 		c.tellAlert(a, self, others)
 	}
-	var involved []fusion.Site
+	involved := c.askedByOthers(a)
 	if a.Group == 0 {
 		involved = append(involved, a.Unit.Site())
 	}
@@ -296,7 +296,7 @@ func (c *change) takeCalls(x callsOp, o *op.Op, _ uint64) error {
 	if len(x.Calls) > maxCalls {
 		return bad("bad_calls", "at most %d sites are asked to take an alert", maxCalls)
 	}
-	changed := false
+	before, changed := a, false
 	for _, y := range x.Calls {
 		if !y.From.Valid() || !y.To.Valid() || y.At <= 0 {
 			return bad("bad_calls", "site %d cannot have asked site %d", y.From, y.To)
@@ -308,6 +308,7 @@ func (c *change) takeCalls(x callsOp, o *op.Op, _ uint64) error {
 	if !changed {
 		return nil
 	}
+	a = c.followCalls(before, a)
 	c.saveAlert(a)
 	// In the tree, every sharer would otherwise write to the site that is in trouble.
 	if self := c.self().Number; escalatesAt(c, a, self) || !treeOf(c).Members.Has(a.Unit.Site()) {

@@ -145,11 +145,11 @@ func (c *change) closeAsReplaced(a Alert, next fusion.ID) Alert {
 	return a
 }
 
-// keepLaterPress raises an alert anew if another site took or cleared it before its latest press. The
-// dispatcher there didn't see that press.
-func (c *change) keepLaterPress(before, a Alert) {
+// keepLaterPress raises an alert anew if another site took or cleared it without having seen its latest press:
+// before that was made, or while it was on its way.
+func (c *change) keepLaterPress(before, a Alert, onItsWay bool) {
 	acted := cmp.Or(a.AckedAt, a.ClearedAt)
-	if before.State != AlertRaised || a.State == AlertRaised || a.Pressed <= acted {
+	if before.State != AlertRaised || a.State == AlertRaised || (a.Pressed <= acted && !onItsWay) {
 		return
 	}
 	next := a
@@ -167,6 +167,9 @@ func (c *change) takePress(before Alert, x alertOp, from fusion.Site) Alert {
 		return slices.ContainsFunc(before.Calls, func(call AlertCall) bool { return call.From == s && call.To == self })
 	}
 	if from != home && (!askedUs(from) || askedUs(home) || before.Group != 0) {
+		return before
+	}
+	if overtaken := x.Text != before.Text && strings.HasPrefix(before.Text, x.Text); overtaken && treeOf(c).Members.Has(home) {
 		return before
 	}
 	a := before.updatedBy(x)

@@ -1,6 +1,7 @@
 package state
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion/state/kv"
@@ -20,8 +21,9 @@ const (
 // see the old one end, and would believe that all is well until the new one has climbed.
 func (c *change) repeatCalls(a, old Alert) {
 	self, calls := c.self().Number, len(a.Calls)
+	further := c.askedByOthers(old)
 	for _, x := range old.Calls {
-		if x.From != self || a.callsInvolve(x.To) {
+		if (x.From != self && !slices.Contains(further, x.To)) || a.callsInvolve(x.To) {
 			continue
 		}
 		a.Calls, _ = addCall(a.Calls, AlertCall{From: self, To: x.To, At: c.at()})

@@ -233,7 +233,7 @@ func (c *change) mergeAlert(a Alert, known bool, x alertOp, from fusion.Site) {
 		c.repeatCalls(a, previous) // tell the sites above that had it
 		c.keepHelpers(previous.ID, a.ID)
 	}
-	c.keepLaterPress(before, a) // raises it anew if its key was pressed after it was taken
+	c.keepLaterPress(before, a, c.lacksLatestPress(before, x, from))
 }
 
 // alertOutcome is the outcome of an alert so far.

@@ -1,0 +1,56 @@
+package state
+
+import (
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/tree"
+)
+
+// News of an alert follows its calls from site to site, and would stop at one that has died. So in a tree, the unit's
+// own site also tells each site that was asked.
+
+// askedByOthers lists the members of the tree that other sites have asked to take one of our alerts.
+func (c *change) askedByOthers(a Alert) []fusion.Site {
+	self := c.self().Number
+	if len(a.Calls) == 0 || a.Unit.Site() != self {
+		return nil
+	}
+	var asked tree.Set
+	for _, x := range a.Calls {
+		if x.From != self && x.To != self {
+			asked.Add(x.To)
+		}
+	}
+	return asked.And(treeOf(c).Members).List()
+}
+
+// hadBy reports whether a site has confirmed any call.
+func (a Alert) hadBy(s fusion.Site) bool {
+	return slices.ContainsFunc(a.Calls, func(x AlertCall) bool { return x.To == s && x.Had })
+}
+
+// isDirectNews reports whether a site's op only keeps us up to date, and is no further call.
+func (c *change) isDirectNews(a Alert, from fusion.Site) bool {
+	return from == a.Unit.Site() && a.hadBy(c.self().Number) && treeOf(c).Members.Has(from)
+}
+
+// followCalls is for one of our alerts whose calls have changed. A site that was asked may lack its latest news, and
+// takes a call of ours for such news.
+func (c *change) followCalls(before, a Alert) Alert {
+	for _, s := range c.askedByOthers(a) {
+		if hasNews := len(a.Gathered) > 0 || a.State != AlertRaised; hasNews && !before.callsInvolve(s) {
+			c.sendToAsked(a, s)
+		}
+		for i, x := range a.Calls {
+			a.Calls[i].Had = x.Had || (x.To == s && a.hadBy(s))
+		}
+	}
+	return a
+}
+
+// lacksLatestPress reports whether a member's op about one of our alerts has an outdated text or place.
+func (c *change) lacksLatestPress(a Alert, x alertOp, from fusion.Site) bool {
+	return len(a.Gathered) > 0 && treeOf(c).Members.Has(from) &&
+		!a.sameTextAndPlace(Alert{Text: x.Text, Lat: x.Lat, Lon: x.Lon})
+}
