@@ -91,3 +91,18 @@ func carriageOf(r kv.Source, message fusion.ID, site fusion.Site) (Carriage, boo
 func (c *change) carriageKeys(message fusion.ID) []kv.Key {
 	return append(kv.Keys(c, tCarriage.OfID(message), noLimit), kv.Keys(c, tWideCarriage.OfID(message), 1)...)
 }
+
+// carriedTo lists the sites to which a message was sent.
+func (c *change) carriedTo(message fusion.ID) []fusion.Site {
+	var sites tree.Set
+	w, _ := kv.Get[wideCarriage](c, tWideCarriage.OfID(message))
+	for _, some := range w.Sites {
+		sites = sites.Or(some)
+	}
+	for _, k := range kv.Keys(c, tCarriage.OfID(message), noLimit) {
+		if s := k.LastSite(); !s.Terminal() {
+			sites.Add(s)
+		}
+	}
+	return sites.List()
+}

@@ -60,7 +60,8 @@ func (v *View) OlderSharers(group fusion.Number) ([]fusion.Site, error) {
 // subtreeSites returns the other sites of a sharing's subtrees.
 func (c *change) subtreeSites(g GroupSharing) []fusion.Site {
 	t := treeOf(c)
-	listed := t.Subtrees(tree.SetOf(g.Below...)).And(t.Listed)
+	listed := t.Subtrees(tree.SetOf(g.Below...))
+	listed = listed.Or(t.Subtrees(displacedFrom(c, listed))).And(t.Listed)
 	sites := listed
 	for _, o := range orphansWithin(c, cutSiteCountsFor) { // their people are still there
 		if listed.Has(o.Under) || listed.Has(o.Revoked.Site) {

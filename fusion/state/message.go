@@ -151,6 +151,9 @@ func (c *change) unknownRecipient(to fusion.Number) error {
 	if !p.enrolled() {
 		return missing("recipient_unknown", "nobody has the number %s", to)
 	}
+	if copied, _ := kv.Get[copyOf](c, tCopy.Of(to)); copied.Gone && c.clusterReached(TreeSince) {
+		return missing("recipient_unknown", "group %s has ended, or is no longer shared with this site", to)
+	}
 	return missing("recipient_not_told", "number %s is of site %d, which has not told this site of it yet", to, p.Site)
 }
 

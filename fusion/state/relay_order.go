@@ -59,7 +59,7 @@ func (c *change) orderSites(r RollCall) []fusion.Site {
 		return []fusion.Site{r.Site}
 	}
 	m, _ := kv.Get[Message](c, tMessage.OfID(r.Message))
-	sites := c.sitesOf(m.To)
+	sites := append(c.sitesOf(m.To), c.carriedTo(r.Message)...) // a site may have left the group since
 	far := c.farAddressees(sites)
 	return slices.DeleteFunc(c.addressees(sites), func(s fusion.Site) bool { return !far.Has(s) && !c.knowsDeliveries(s) })
 }

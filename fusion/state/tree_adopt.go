@@ -172,6 +172,7 @@ func (a *adoption) conclude() {
 		rekeyed = a.built.Rekeyed(&a.earlier)
 		a.applyRevocations(rekeyed)
 		a.noteOutOfSight()
+		a.noteDisplaced()
 		a.followUninvited()
 		a.readmit()
 		a.noteReplaced(rekeyed)

@@ -1,0 +1,53 @@
+package tree_test
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+)
+
+func TestATownshipUnderItsCityKeepsItsCountysGroups(t *testing.T) {
+	p := newProvince(t, 2, 2, 2)
+	home := p.Sites[county]
+	home.Do(command.SitePlaceSet, state.SitePlace{Parent: city, Code: "331124"})
+	share := func(group fusion.Number) {
+		home.Do(command.GroupSet, state.Group{Number: group, Name: group.String(), Kind: state.TalkGroup})
+		home.Do(command.GroupShare, state.GroupSharing{Group: group, Below: []fusion.Site{county}})
+		p.run(20 * time.Second)
+	}
+	const earlier, later fusion.Number = 40101, 40102
+	share(earlier)
+	head := p.enrol(earlier, township, 101)
+	p.Sites[township].Join(p.Sites[city], "331124101")
+	p.Sites[sibling].Join(p.Sites[city], "")         // a vehicle
+	p.Sites[cousin].Join(p.Sites[city], "331124102") // it only claims to belong there
+	p.run(time.Minute)
+	share(later)
+	for _, group := range []fusion.Number{earlier, later} {
+		if sites, err := home.State().Sharers(group); !slices.Equal(sites, []fusion.Site{township}) {
+			t.Errorf("group %s is shared with %v: %v", group, sites, err)
+		}
+	}
+	if members, err := home.State().Members(earlier); len(members) != 1 || members[0].Unit != head {
+		t.Errorf("%+v, %v", members, err)
+	}
+}
+
+func TestAnOrderEndsAtASiteThatHasLeftItsGroup(t *testing.T) {
+	p := newProvince(t, 2, 2, 2)
+	p.enrol(everybody, township, 101)
+	p.order(centre)
+	p.run(10 * time.Second)
+	p.Sites[centre].Do(command.GroupShare, state.GroupSharing{Group: everybody, Below: []fusion.Site{otherCity}})
+	p.run(10 * time.Second)
+	r := p.lastOrder(centre)
+	r.End, r.Cause = state.MillisOf(p.Now), state.RollStopped
+	p.Sites[centre].Do(command.RollCallSet, r)
+	if p.run(10 * time.Second); p.lastOrder(township).End == 0 {
+		t.Error("the order is still open")
+	}
+}
