@@ -8,6 +8,7 @@ import (
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/notify/delivery"
+	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -19,7 +20,8 @@ func (s *Server) silentSites(v *state.View, n state.Notice, links []wire.SiteSta
 	routes, routesErr := v.Routes()
 	province, treeErr := v.Tree()
 	self, selfErr := v.Site()
-	err = cmp.Or(err, farErr, routesErr, treeErr, selfErr)
+	revoked, revokedErr := v.Revocations()
+	err = cmp.Or(err, farErr, routesErr, treeErr, selfErr, revokedErr)
 	var list []wire.SilentSite
 	for _, site := range silent {
 		x := wire.SilentSite{SentSite: site.SentSite}
@@ -29,7 +31,8 @@ func (s *Server) silentSites(v *state.View, n state.Notice, links []wire.SiteSta
 		switch {
 		case flash.Receipt >= state.Read:
 			x.Reason = "flash_read"
-		case slices.ContainsFunc(links, func(l wire.SiteState) bool { return l.Site == site.Site && l.Expelled != 0 }):
+		case slices.ContainsFunc(links, func(l wire.SiteState) bool { return l.Site == site.Site && l.Expelled != 0 }),
+			!province.Listed.Has(site.Site) && slices.ContainsFunc(revoked, func(r tree.Revocation) bool { return r.Site == site.Site }):
 			x.Reason = "expelled"
 		case province.Listed.Has(site.Site) && !province.Within(site.Site, self.Number) && len(n.Above) == 0:
 			x.Reason = "other_parent"

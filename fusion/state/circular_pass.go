@@ -161,6 +161,9 @@ func (c *change) takeCircularAcks(x acksOp, o *op.Op, _ uint64) error {
 	self, province := c.self().Number, treeOf(c)
 	for _, t := range x.Acks {
 		t.Sites = province.Subtree(o.Origin, t.Sites)
+		if c.hasLostRevocations(o) { // it may have believed a stolen site
+			t.Sites = t.Sites.And(tree.SetOf(o.Origin))
+		}
 		switch h, held := heldOf(c, t.Circular); {
 		case c.fromCopy(o):
 		case t.Heard != nil && (t.Origin == self || province.Within(o.Origin, self)):
@@ -175,6 +178,15 @@ func (c *change) takeCircularAcks(x acksOp, o *op.Op, _ uint64) error {
 		}
 	}
 	return nil
+}
+
+// hasLostRevocations reports whether an op is from a restored site that hasn't stated its revocations again yet.
+func (c *change) hasLostRevocations(o *op.Op) bool {
+	if !ledger.Newer(o.Incarnation, firstIncarnation) {
+		return false
+	}
+	roll := rollOf(c, o.Origin)
+	return len(roll.Revoked) > 0 && ledger.Newer(o.Incarnation, roll.Incarnation)
 }
 
 func (c *change) confirmCircular(h *heldCircular, sites tree.Set) {

@@ -172,6 +172,9 @@ func (c *change) saveMember(m Member, existed bool) {
 		c.tellTerminalJoined(m.Group, m.Unit)
 	}
 	c.emit("member", memberName(m.Group, m.Unit), m)
+	if !existed {
+		c.openListlessOrders(m)
+	}
 }
 
 func memberName(group, unit fusion.Number) string { return fmt.Sprintf("%s/%s", group, unit) }

@@ -168,7 +168,8 @@ func (c *change) takeEvidence(x evidenceOp, o *op.Op, _ uint64) error {
 		if !t.Cause.valid() || !c.clusterReached(ObstaclesSince) {
 			t.Cause = ""
 		}
-		if speaksFor(t.Site) && err == nil {
+		namesCutOut := t.Version == 0 && c.cutOutSites().Has(t.Site) // its people still need the warning
+		if (namesCutOut || speaksFor(t.Site)) && err == nil {
 			err = l.takeTally(t)
 		}
 	}

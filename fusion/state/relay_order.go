@@ -201,15 +201,22 @@ func (x orderOp) check() error {
 	return err
 }
 
-// openOrder makes the list of our people to whom another site's order goes. The leader then keeps the list.
 func (c *change) openOrder(x orderOp, m Message) error {
 	if err := checkText(m.Text); err != nil {
 		return err
 	}
+	if x.Start > 0 && !c.listOrder(x, m) {
+		c.noteListless(x)
+	}
+	return nil
+}
+
+// listOrder makes the list of our people to whom another site's order goes, if there are any. The leader then keeps it.
+func (c *change) listOrder(x orderOp, m Message) bool {
 	groups := slices.DeleteFunc(slices.Clone(m.To), func(n fusion.Number) bool { return kindOf(c, n) != "group" })
 	units := c.ownRecipients(m.To)
-	if len(units) == 0 || x.Start <= 0 {
-		return nil
+	if len(units) == 0 {
+		return false
 	}
 	r := RollCall{ID: x.ID, Lines: 1, By: m.By, Start: min(x.Start, c.at()), Order: m.Text,
 		Message: m.ID, Exercise: m.Exercise, Site: m.From.Site()}
@@ -225,7 +232,7 @@ func (c *change) openOrder(x orderOp, m Message) error {
 	c.tickOffSigned(r.Called, m.ID)
 	c.trimRollCalls()
 	c.changeOrder(r, x, c.self().Number, r.Site)
-	return nil
+	return true
 }
 
 // tickOffSigned confirms new entries whose people have signed for the order's message already.

@@ -30,6 +30,9 @@ type adoption struct {
 func (c *change) adopt(list []tree.Statement, from fusion.Site) {
 	a := adoption{change: c, site: c.self().Number, from: from, before: treeOf(c), restored: make(map[fusion.Site]Millis)}
 	a.built.Tree = *a.before
+	if slices.ContainsFunc(list, a.showsRestoredSender) {
+		c.oweAllStatements(from)
+	}
 	list = slices.DeleteFunc(list, func(s tree.Statement) bool { return !s.Replaces(statementOf(c, s.Kind, s.By.Site)) })
 	if slices.ContainsFunc(list, func(s tree.Statement) bool { return s.Kind == tree.RollKind }) {
 		a.adoptRolls(slices.Clone(list))
@@ -41,6 +44,17 @@ func (c *change) adopt(list []tree.Statement, from fusion.Site) {
 	}
 	a.conclude()
 	a.noteDropped(list)
+}
+
+// showsRestoredSender reports whether a statement is the sender's roll from a new incarnation. The sender has lost its
+// own later statements, and no stream repeats those, since we never sent them.
+func (a *adoption) showsRestoredSender(s tree.Statement) bool {
+	if s.Kind != tree.RollKind || s.By.Site != a.from {
+		return false
+	}
+	roll, _ := s.Roll() // an unreadable one is empty
+	known := rollOf(a, a.from)
+	return known.Self.Identity == s.By && known.Incarnation != roll.Incarnation
 }
 
 // findRootAnew trusts the sites above once more to name the root. An administrator asks for that after the root has got
@@ -122,7 +136,7 @@ func (a *adoption) adoptRoll(s tree.Statement) bool {
 		a.oweAllStatements(site)
 	}
 	if wasRestored := ledger.Newer(roll.Incarnation, firstIncarnation); old.Incarnation != roll.Incarnation &&
-		(wasRestored || old.Incarnation != 0) {
+		(wasRestored || old.Self.Identity == s.By) {
 		a.restored[site] = Millis(roll.Backup)
 	}
 	if site == a.site {
