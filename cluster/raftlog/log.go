@@ -67,11 +67,12 @@ func (l *Log) write(f func() error) error {
 		return err
 	}
 	done := make(chan error, 1)
-	begun := time.Now()
-	timer := time.NewTimer(l.deadline)
+	step, left := l.deadline/deadlineSteps, newPatience()
+	timer := time.NewTimer(step)
 	defer timer.Stop()
 	go func() { done <- f() }()
-	for mayExtend := true; ; mayExtend = false {
+	for {
+		begun := time.Now()
 		select {
 		case err := <-done:
 			if err != nil {
@@ -80,12 +81,10 @@ func (l *Log) write(f func() error) error {
 			return l.Err()
 		case <-timer.C:
 		}
-		// If the timer itself is this late, the whole process was suspended, not the disk. The write gets one
-		// more deadline.
-		if !mayExtend || time.Since(begun) < l.deadline*3/2 {
+		if left.spend(step, time.Since(begun)) && len(done) == 0 {
 			return l.fail(ErrDeadline)
 		}
-		timer.Reset(l.deadline)
+		timer.Reset(step)
 	}
 }
 
