@@ -2,6 +2,7 @@ package tree
 
 import (
 	"crypto/ed25519"
+	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
 )
@@ -67,16 +68,23 @@ func (b *builder) descend(root Identity) {
 // placeChildren adds the children of one level, and returns their rolls.
 func (b *builder) placeChildren(level []*Roll) (below []*Roll) {
 	var placed, doubtful Set
-	for _, parent := range level {
-		for _, e := range parent.Children {
-			switch {
-			case b.revoked[e.Identity] || b.belongsElsewhere(e, parent.Self.Site):
-			case !b.Listed.Has(e.Site):
-				placed.Add(e.Site)
-				b.place(e, parent.Self.Site)
-			case b.keys[e.Site] != e.Key:
-				doubtful.Add(e.Site)
+	// A site that was cut out is placed only so that its revocation can be checked. It contests no number.
+	for _, cutOut := range []bool{false, true} {
+		contested := b.Contested
+		for _, parent := range level {
+			for _, e := range parent.Children {
+				switch {
+				case b.revoked[e.Identity] || b.isCutAbove(e, parent) != cutOut || b.belongsElsewhere(e, parent.Self.Site):
+				case !b.Listed.Has(e.Site):
+					placed.Add(e.Site)
+					b.place(e, parent.Self.Site)
+				case b.keys[e.Site] != e.Key && !cutOut:
+					doubtful.Add(e.Site)
+				}
 			}
+		}
+		if cutOut {
+			b.Contested = contested
 		}
 	}
 	// Nothing tells which of two new claims on one level is the true one, so neither counts.
@@ -90,6 +98,16 @@ func (b *builder) placeChildren(level []*Roll) (below []*Roll) {
 		}
 	}
 	return below
+}
+
+// isCutAbove reports whether a child's parent, or a site above that, has revoked it.
+func (b *builder) isCutAbove(e Entry, parent *Roll) bool {
+	for r := parent; r != nil; r = b.rolls[b.Parents.Get(r.Self.Site)] {
+		if slices.ContainsFunc(r.Revoked, func(x Revocation) bool { return x.Identity == e.Identity }) {
+			return true
+		}
+	}
+	return false
 }
 
 func (b *builder) place(e Entry, parent fusion.Site) {
