@@ -74,7 +74,8 @@ func (c *change) sendReport(r Report) {
 	about := "report " + r.ID.String()
 	o := op.Op{ID: c.opID(about), Type: op.ReportSent, Precedence: uint8(fusion.Immediate), Exercise: r.Exercise, By: r.SignedBy}
 	c.send(ledger.Letter{Op: o, About: about, Stays: true}, reportOp{Report: r.ID, Thread: r.Thread, Stage: r.Stage, Number: r.Number,
-		Form: r.Form, Editor: r.Editor, Signer: r.Signer, Signed: r.Signed, Issue: r.Issue, Late: r.Late, ToName: r.ToName}, []fusion.Site{r.To})
+		Form: r.Form, Editor: r.Editor, Signer: r.Signer, Signed: r.Signed, Issue: r.Issue, Late: r.Late, ToName: r.ToName},
+		append([]fusion.Site{r.To}, r.Former...))
 }
 
 func (c *change) sendReportReceipt(r Report) {
@@ -107,7 +108,7 @@ func (c *change) answerReport(r Report, knowsBriefs bool) {
 	if x.Brief {
 		about += briefSuffix
 	}
-	o := op.Op{ID: c.opID(about), Type: op.ReportAnswered, Precedence: uint8(fusion.Immediate), Exercise: r.Exercise}
+	o := op.Op{ID: c.answerID(about), Type: op.ReportAnswered, Precedence: uint8(fusion.Immediate), Exercise: r.Exercise}
 	if r.Receipt != nil {
 		x.At, x.Name, x.Note, o.By = r.Receipt.At, r.Receipt.Name, r.Receipt.Note, r.Receipt.By
 	}

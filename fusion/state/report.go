@@ -50,7 +50,7 @@ type Report struct {
 	To       fusion.Site `json:"to,omitempty"`      // 0: there is no site above; it goes on paper
 	ToName   string      `json:"to_name,omitempty"` // the receiving office (报送单位)
 	Arrived  Millis      `json:"arrived,omitempty"` // at the site above
-	// Former are the sites that it went to before this site got a new parent.
+	// Former are the sites that it or an earlier report went to before this site got a new parent.
 	Former []fusion.Site `json:"-" cbor:"former,omitempty"`
 
 	Receipt  *ReportReceipt `json:"receipt,omitempty"`

@@ -180,6 +180,7 @@ func (c *change) signReport(x ReportSigning) error {
 	if above.enrolled() {
 		r.To, r.ToName = above.Site, cmp.Or(r.ToName, above.Name)
 	}
+	r.Former = c.formerRecipients(r)
 	c.saveReport(r)
 	c.sendBrief(r)
 	c.sendReport(r)

@@ -63,6 +63,20 @@ func (c *change) redirectReports() {
 	}
 }
 
+// formerRecipients lists the former parents that have an earlier report of the incident. They get the later ones too,
+// or they would pass outdated figures on.
+func (c *change) formerRecipients(r Report) (sites []fusion.Site) {
+	if !c.clusterReached(TreeSince) {
+		return nil
+	}
+	for _, earlier := range reportsOf(c, r.Incident) {
+		if !earlier.Incoming && earlier.To != 0 {
+			sites = append(append(sites, earlier.To), earlier.Former...)
+		}
+	}
+	return c.enrolledPeers(without(sites, r.To))
+}
+
 // recallReports is for a site whose number a new server has taken. That lacks the reports which the old one had.
 func (c *change) recallReports(s fusion.Site) {
 	for _, r := range c.untakenReports() {

@@ -51,3 +51,20 @@ func TestAnOrderEndsAtASiteThatHasLeftItsGroup(t *testing.T) {
 		t.Error("the order is still open")
 	}
 }
+
+func TestAFormerParentGetsTheLaterReportsOfItsIncident(t *testing.T) {
+	p := newProvince(t, 2, 2, 2)
+	s := p.Sites[township]
+	first, _ := s.State().Report(p.report(township))
+	s.Join(p.Sites[city], "")
+	p.run(time.Minute)
+	id := s.Do(command.ReportDraft, state.ReportDrafting{Incident: first.Incident, Form: first.Form})
+	draft, _ := s.State().Report(id)
+	s.Do(command.ReportSign, state.ReportSigning{ID: id, Revision: draft.Revision})
+	p.run(time.Minute)
+	for _, at := range []fusion.Site{county, city} {
+		if _, err := p.Sites[at].State().Report(id); err != nil {
+			t.Errorf("site %d: %v", at, err)
+		}
+	}
+}
