@@ -87,7 +87,7 @@ func (h host) Apply(o *op.Op, seq uint64) ledger.Outcome {
 		err = errWaits{versionRef(clusterVersion(c) + 1)}
 	}
 	if waits := (errWaits{}); errors.As(err, &waits) {
-		if isPlain := author == 0; isPlain && c.awaitsEndedGroup(o, waits.ref) { // a waiting circular gets no ack
+		if c.awaitsLostRecipient(o, waits.ref) {
 			c.tellMessageRefused(o)
 		}
 		return ledger.Outcome{Waits: waits.ref}

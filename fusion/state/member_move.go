@@ -128,12 +128,33 @@ func (v *View) CanBecomeMember(group, unit fusion.Number) (bool, error) {
 	return kv.Ask(v.r, func(r kv.Source) bool { return checkNewMember(r, group, unit) == nil })
 }
 
-// LeftOut returns the people who were meant for a group, but aren't members.
+// LeftOut returns the people who were meant for a group, but aren't members, or whose site doesn't share it.
 func (v *View) LeftOut(group fusion.Number) ([]fusion.Number, error) {
 	return kv.Ask(v.r, func(r kv.Source) []fusion.Number {
 		units, _ := kv.Get[[]fusion.Number](r, tLeftOut.Of(group))
-		return slices.DeleteFunc(units, func(n fusion.Number) bool { return kv.Has(r, memberKey(group, n)) })
+		units = slices.DeleteFunc(units, func(n fusion.Number) bool { return kv.Has(r, memberKey(group, n)) })
+		return append(units, unsharedMembers(r, group)...)
 	})
+}
+
+// unsharedMembers lists the members of one of our groups whose sites don't have it.
+func unsharedMembers(r kv.Source, group fusion.Number) (units []fusion.Number) {
+	if kv.Has(r, tCopy.Of(group)) {
+		return nil
+	}
+	var site fusion.Site
+	lacksIt := false
+	for _, k := range kv.Keys(r, tMember.Of(group), noLimit) {
+		n := k.LastNumber()
+		if n.Site() != site {
+			site = n.Site()
+			lacksIt = site != group.Site() && !sharedBy(r, group, site) && peerOf(r, site).enrolled()
+		}
+		if lacksIt {
+			units = append(units, n)
+		}
+	}
+	return units
 }
 
 func (c *change) addLeftOut(group fusion.Number, units []fusion.Number) error {

@@ -175,7 +175,7 @@ func (c *change) takeMessage(x messageOp, o *op.Op, _ uint64) error {
 	if !kv.Has(c, tUnit.Of(m.From)) {
 		return errWaits{unitRef(m.From)}
 	}
-	if err := c.checkAddressedToUs(m, o.Origin); err != nil {
+	if err := c.checkAddressedToUs(m, o.Origin); err != nil && !c.passOnForeign(&m, o.Origin) {
 		return err
 	}
 	c.noteIfFromBackup(&m, o)

@@ -205,7 +205,7 @@ func (c *change) openOrder(x orderOp, m Message) error {
 	if err := checkText(m.Text); err != nil {
 		return err
 	}
-	if x.Start > 0 && !c.listOrder(x, m) {
+	if x.Start > 0 && !m.PassedOn && !c.listOrder(x, m) {
 		c.noteListless(x)
 	}
 	return nil

@@ -61,8 +61,9 @@ func (s Store) Write(
 func (s Store) outsiders(r state.RollCall, groups []fusion.Number) (units []fusion.Number) {
 	member := make(map[fusion.Number]bool)
 	for _, group := range groups {
+		leftOut := s.LeftOut(group)
 		for _, unit := range s.Members(group) {
-			member[unit] = true
+			member[unit] = member[unit] || !slices.Contains(leftOut, unit)
 		}
 	}
 	for _, e := range r.Called {

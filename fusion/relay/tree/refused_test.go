@@ -1,6 +1,7 @@
 package tree_test
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -43,5 +44,39 @@ func TestTheAuthorLearnsThatItsGroupHasEndedOnTheWay(t *testing.T) {
 		p.run(5 * time.Minute)
 		p.wantEverywhere(id, centre+city-from)
 		p.wantCarriage(from, id, state.RefusedThere)
+	}
+}
+
+func TestTheDutyRoomGetsACallForHelpWhoseGroupHasEnded(t *testing.T) {
+	p := newProvince(t, 2, 2, 2)
+	const desk fusion.Number = 10901
+	p.Sites[centre].Do(command.PositionSet, state.Position{Number: desk, Name: "值班席"})
+	p.Sites[township].Isolate()
+	id := p.flash(township)
+	p.Sites[centre].Do(command.GroupDelete, state.NumberKey{Number: everybody})
+	p.run(time.Minute)
+	p.Sites[township].Connect(p.Sites[county])
+	p.run(time.Minute)
+	if m, err := p.Sites[centre].State().Message(id); m.Plea == nil || !slices.Equal(m.To, []fusion.Number{desk}) {
+		t.Errorf("%+v, %v", m, err)
+	}
+	carried, _ := p.Sites[township].State().Carriages(id)
+	carried = slices.DeleteFunc(carried, func(c state.Carriage) bool { return c.State == state.RefusedThere })
+	if len(carried) != 1 || carried[0].Site != centre || carried[0].State != state.Arrived {
+		t.Errorf("all but the centre should have refused it: %+v", carried)
+	}
+}
+
+func TestAMemberWhoseSiteLacksTheGroupIsWrittenToByNumber(t *testing.T) {
+	p := newProvince(t, 1)
+	person, top := p.enrol(everybody, city, 101), p.Sites[centre]
+	p.run(10 * time.Second)
+	const unshared fusion.Number = 10101
+	top.Do(command.GroupSet, state.Group{Number: unshared, Name: "抢险", Kind: state.TalkGroup})
+	top.Do(command.MemberSet, state.Member{Group: unshared, Unit: person})
+	for group, want := range map[fusion.Number][]fusion.Number{unshared: {person}, everybody: nil} {
+		if got, err := top.State().LeftOut(group); !slices.Equal(got, want) {
+			t.Errorf("group %s: %v, %v", group, got, err)
+		}
 	}
 }
