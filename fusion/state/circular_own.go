@@ -23,6 +23,9 @@ type ownCircular struct {
 // share a circular that goes out anyway, except behind a thin link, which carries a plain op in far fewer octets.
 func (c *change) splitAudience(t op.Type, to []fusion.Site) (circular tree.Set, direct []fusion.Site) {
 	var far tree.Set
+	if !t.NeighboursOnly() {
+		far = oneSided(c).And(tree.SetOf(to...))
+	}
 	for _, s := range to {
 		// An uninvited site may have failed to enrol us in turn, and would then refuse a plain op.
 		if p := c.neighbour(s); p.Site == 0 || (p.Uninvited && (!t.NeighboursOnly() || !p.enrolled())) {

@@ -210,7 +210,7 @@ func (l *recipientList) takeTally(t SiteTally) error {
 	old, there := kv.Get[SiteTally](l.change, k)
 	// An older site in between passes the same tally on without its cause.
 	addsCause := there && t.Version == old.Version && old.Cause == "" && t.Cause != ""
-	if t.Version > old.Version || addsCause {
+	if (t.Version > old.Version && !l.erasesEvidence(old, t)) || addsCause {
 		if there && t.Came != old.Came && l.mayHaveNewServer(t.Site) {
 			l.dropFormerList(t)
 		}

@@ -4,6 +4,7 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
 // returnedEvidenceOp gives a restored site back what it had reported of its own people.
@@ -91,4 +92,10 @@ func (l *recipientList) keepConfirmation(r *Recipient, was Recipient) {
 		treeOf(l.change).Members.Has(r.Site) && !l.mayHaveNewServer(r.Site) {
 		r.copyProofs(was)
 	}
+}
+
+// erasesEvidence reports whether a restored site would lower the counts of an ended notice, which nobody returns to it.
+func (l *recipientList) erasesEvidence(old, t SiteTally) bool {
+	return !l.notice.Open() && (t.Listed < old.Listed || t.Confirmed < old.Confirmed) &&
+		ledger.Newer(rollOf(l.change, t.Site).Incarnation, firstIncarnation)
 }

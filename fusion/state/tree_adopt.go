@@ -141,6 +141,8 @@ func (a *adoption) adoptRoll(s tree.Statement) bool {
 	}
 	if site == a.site {
 		a.adoptOwnRoll(roll, *old)
+	} else {
+		a.noteOneSided(roll)
 	}
 	return true
 }
@@ -222,7 +224,7 @@ func (a *adoption) findRoutes(t *tree.Tree) {
 	if !bytes.Equal(old.Next, routes.Next) {
 		a.rerouteCirculars()
 	}
-	if old.Reachable != routes.Reachable {
+	if old.Reachable != routes.Reachable || !bytes.Equal(t.Parents, a.before.Parents) {
 		a.warnNewcomers(0)
 	}
 }

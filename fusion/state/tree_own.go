@@ -84,6 +84,11 @@ func ownRoll(r kv.Source, key op.Key) (roll, old tree.Roll, inTree bool) {
 			roll.Consent = tree.ConsentTo(roll.Parent, key)
 		}
 	}
+	for _, p := range near {
+		if restored {
+			roll.Enrolled.Add(p.Site)
+		}
+	}
 	moved := old.Self.Site != 0 && old.Parent != roll.Parent
 	roll.Public = old.Public || len(roll.Children) > 0 || len(near) > 1 || moved || restored
 	hasPlace := old.Self.Site != 0 || roll.Parent.Site != 0 || len(roll.Children) > 0

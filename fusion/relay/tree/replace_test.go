@@ -9,6 +9,7 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/warning"
 )
 
 func (p *province) replaceCounty() {
@@ -64,4 +65,52 @@ func TestTheIssuersWarningNamesACountyThatWasCutOut(t *testing.T) {
 	if !slices.ContainsFunc(silent, func(s state.SentSite) bool { return s.Site == county }) {
 		t.Errorf("%+v, %v", silent, err)
 	}
+}
+
+func TestASiteThatWasCutOutContestsNoNumber(t *testing.T) {
+	p := newProvince(t, 2, 2, 2)
+	p.Sites[city].Do(command.PeerCut, state.PeerKey{Site: township})
+	p.run(time.Minute)
+	p.add(township).Join(p.Sites[nextCounty], "")
+	p.run(time.Minute)
+	p.add(newcomer).Join(p.Sites[centre], "") // it hears both claims at once
+	p.run(time.Minute)
+	for n, s := range p.Sites {
+		if got, _ := s.State().Tree(); !got.Contested.Empty() || got.Parents.Get(township) != nextCounty {
+			t.Errorf("site %d: contested %v, parent %d", n, got.Contested.List(), got.Parents.Get(township))
+		}
+	}
+}
+
+func TestASiteRestoredToBeforeItsMoveStillWorksWithThatParent(t *testing.T) {
+	p := newProvince(t, 2, 2, 2)
+	p.enrol(everybody, township, 101)
+	p.run(10 * time.Second)
+	restore := p.Sites[township].Backup()
+	p.Sites[township].Join(p.Sites[city], "")
+	p.run(time.Minute)
+	p.Sites[township].Disconnect(p.Sites[city])
+	restore()
+	p.run(time.Minute)
+	p.order(city)
+	id := p.flash(township)
+	p.run(10 * time.Second)
+	p.wantConfirmed(township, id)
+	if r := p.lastOrder(township); r.Site != city {
+		t.Errorf("%+v", r)
+	}
+}
+
+func TestARestoreLeavesTheCountsOfALiftedWarning(t *testing.T) {
+	p := newProvince(t, 1)
+	restore, id := p.Sites[city].Backup(), p.warn()
+	p.run(time.Second)
+	p.list(id, 1, fusion.NewNumber(city, 1))
+	p.follow(centre, id, warning.Cancel, "330000")
+	p.run(time.Minute)
+	restore()
+	p.run(time.Minute)
+	p.Sites[city].Do(command.NoticeReport, state.IDKey{ID: id})
+	p.run(time.Minute)
+	p.wantEvidence(id, 1, 1)
 }

@@ -58,6 +58,8 @@ type Roll struct {
 	Public      bool   `cbor:"6,keyasint,omitempty"`
 	Incarnation uint64 `cbor:"7,keyasint"`
 	Backup      int64  `cbor:"8,keyasint,omitempty"` // time of the backup that it was restored from, if known
+	// Enrolled are the neighbours of a restored site. Those that it enrolled after its backup are missing.
+	Enrolled Set `cbor:"9,keyasint,omitempty"`
 }
 
 // Child returns a site's entry among the children.
