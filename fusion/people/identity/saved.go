@@ -147,7 +147,7 @@ func (x *Sessions) mergeSession(key [32]byte, v Saved, now time.Time) (changed b
 		if x.expired(s, now) || len(x.byKey) >= x.cfg.Total {
 			return false
 		}
-		x.byKey[key] = s
+		x.add(s)
 		x.changes++
 		return true
 	}

@@ -5,6 +5,7 @@ import (
 	"encoding/base64"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -74,6 +75,7 @@ type Sessions struct {
 	cfg        SessionConfig
 	mu         sync.Mutex
 	byKey      map[[32]byte]*Session
+	byUser     map[string][]*Session  // a slice is replaced, never changed, when a session ends
 	tombstones map[[32]byte]tombstone // ended on purpose; kept so that old data can't restore them
 
 	broadcast func([]Saved) // sends changes to the other nodes
@@ -82,7 +84,8 @@ type Sessions struct {
 
 // NewSessions makes an empty Sessions.
 func NewSessions(cfg SessionConfig) *Sessions {
-	return &Sessions{cfg: cfg.withDefaults(), byKey: make(map[[32]byte]*Session), tombstones: make(map[[32]byte]tombstone), broadcast: func([]Saved) {}}
+	return &Sessions{cfg: cfg.withDefaults(), byKey: make(map[[32]byte]*Session), byUser: make(map[string][]*Session),
+		tombstones: make(map[[32]byte]tombstone), broadcast: func([]Saved) {}}
 }
 
 // Open begins a session and returns its token: 256 random bits, of which only the hash is kept.
@@ -106,25 +109,19 @@ func (x *Sessions) OpenPhone(user string, epoch uint64, phone fusion.ID) (token 
 	if len(x.byKey) >= x.cfg.Total {
 		return "", nil, fusion.E(fusion.Busy, "too_many_sessions", "this node has %d sessions", len(x.byKey))
 	}
-	x.byKey[s.key] = s
+	x.add(s)
 	x.changed(s)
 	return token, s, nil
 }
 
+func (x *Sessions) add(s *Session) {
+	x.byKey[s.key], x.byUser[s.User] = s, append(x.byUser[s.User], s)
+}
+
 // makeRoom ends the user's session that was unused for longest, if the user has too many.
 func (x *Sessions) makeRoom(user string) {
-	n := 0
-	var oldest *Session
-	for _, s := range x.byKey {
-		if s.User != user {
-			continue
-		}
-		n++
-		if oldest == nil || s.lastUsed.Before(oldest.lastUsed) {
-			oldest = s
-		}
-	}
-	if n >= x.cfg.PerUser {
+	if all := x.byUser[user]; len(all) >= x.cfg.PerUser {
+		oldest := slices.MinFunc(all, func(a, b *Session) int { return a.lastUsed.Compare(b.lastUsed) })
 		x.endBelowEpoch(oldest, anyEpoch, "expired")
 	}
 }
@@ -214,6 +211,10 @@ func (x *Sessions) forget(s *Session, reason string) {
 		return
 	}
 	delete(x.byKey, s.key)
+	x.byUser[s.User] = slices.DeleteFunc(slices.Clone(x.byUser[s.User]), func(o *Session) bool { return o == s })
+	if len(x.byUser[s.User]) == 0 {
+		delete(x.byUser, s.User)
+	}
 	x.changes++
 	s.reason = reason
 	close(s.done)
@@ -225,8 +226,8 @@ func (x *Sessions) EndUser(user string, epoch uint64, reason string) int {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	n := 0
-	for _, s := range x.byKey {
-		if s.User == user && s.epoch() < epoch {
+	for _, s := range x.byUser[user] {
+		if s.epoch() < epoch {
 			x.endBelowEpoch(s, epoch, reason)
 			n++
 		}
@@ -249,10 +250,8 @@ func (x *Sessions) EndPhone(phone fusion.ID, reason string) {
 func (x *Sessions) ForgetUser(user, reason string) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	for _, s := range x.byKey {
-		if s.User == user {
-			x.forget(s, reason)
-		}
+	for _, s := range x.byUser[user] {
+		x.forget(s, reason)
 	}
 }
 
@@ -327,27 +326,20 @@ func (x *Sessions) LoggedOut() map[string]bool {
 func (x *Sessions) Users() []string {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	seen := make(map[string]bool)
-	var out []string
-	for _, s := range x.byKey {
-		if !seen[s.User] {
-			seen[s.User] = true
-			out = append(out, s.User)
-		}
-	}
-	return out
+	return slices.Collect(maps.Keys(x.byUser))
 }
 
 // Phones lists the smartphones that have a session.
-func (x *Sessions) Phones() (list []fusion.ID) {
+func (x *Sessions) Phones() []fusion.ID {
 	x.mu.Lock()
 	defer x.mu.Unlock()
+	phones := make(map[fusion.ID]bool)
 	for _, s := range x.byKey {
-		if !s.Phone.IsZero() && !slices.Contains(list, s.Phone) {
-			list = append(list, s.Phone)
+		if !s.Phone.IsZero() {
+			phones[s.Phone] = true
 		}
 	}
-	return list
+	return slices.Collect(maps.Keys(phones))
 }
 
 // Sweep ends all expired sessions.
