@@ -95,3 +95,9 @@ func (m *Machine) Epoch() uint64 { return m.epoch }
 
 // Strays counts the ignored inputs of seats that hadn't joined.
 func (m *Machine) Strays() uint64 { return m.strays }
+
+// IsListener reports whether Hears lists a seat.
+func (m *Machine) IsListener(id fusion.ID) bool {
+	s := m.byID[id]
+	return s != nil && s.ID == id
+}

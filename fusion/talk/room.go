@@ -78,7 +78,7 @@ func (r *room) admit(s *seat) {
 
 // isListener reports whether the floor counts s as a listener. A device that is in two patched groups counts
 // once.
-func (r *room) isListener(s *seat) bool { return slices.Contains(r.floor.Hears(), s.id) }
+func (r *room) isListener(s *seat) bool { return r.floor.IsListener(s.id) }
 
 // dismiss removes a seat, and ends its listening, its burst and its request.
 func (r *room) dismiss(s *seat) {
@@ -97,7 +97,7 @@ func (r *room) dismiss(s *seat) {
 	}
 	r.unseat(s)
 	if r.floor != nil && r.onAir != nil {
-		r.updateListeners()
+		r.updateListenersAmong(func(o *seat) bool { return o.sameDevice(s) })
 	}
 	r.publishSoon()
 }
@@ -110,15 +110,16 @@ func (r *room) unseat(s *seat) {
 
 // updateListeners attaches the burst on the air to the floor's current listeners, and detaches all others.
 // The floor counts one seat per device, which may change when a seat leaves or groups are patched.
-func (r *room) updateListeners() {
-	listeners := r.floor.Hears()
+func (r *room) updateListeners() { r.updateListenersAmong(func(*seat) bool { return true }) }
+
+func (r *room) updateListenersAmong(concerned func(*seat) bool) {
 	for _, s := range r.joined {
-		if !slices.Contains(listeners, s.id) {
+		if concerned(s) && !r.isListener(s) {
 			r.detach(r.onAir, s)
 		}
 	}
 	for _, s := range r.joined {
-		if slices.Contains(listeners, s.id) && r.onAir.talker != s {
+		if concerned(s) && r.isListener(s) && r.onAir.talker != s {
 			r.attach(r.onAir, s, false)
 		}
 	}
