@@ -1,0 +1,129 @@
+package crowd
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"strconv"
+	"time"
+
+	"github.com/guantong-net/guantong/clients/sdk"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/jobs"
+)
+
+const requestTime = 15 * time.Second
+
+type fields = map[string]any
+
+// request is a call under /api/v1, whose body and reply may be nil.
+type request struct {
+	method, path string
+	body, reply  any
+}
+
+// refusal is an answer with an error status.
+type refusal struct {
+	status     int
+	reason     string
+	retryAfter time.Duration
+}
+
+func (r refusal) Error() string { return fmt.Sprint(r.status, " ", r.reason) }
+
+func refusalOf(res *http.Response) refusal {
+	var body struct{ Error struct{ Reason string } }
+	_ = json.NewDecoder(res.Body).Decode(&body)               // without JSON, only the status is known
+	seconds, _ := strconv.Atoi(res.Header.Get("Retry-After")) // 0 without the header
+	return refusal{res.StatusCode, body.Error.Reason, time.Duration(seconds) * time.Second}
+}
+
+// insist repeats a request with growing pauses, and returns false if it is refused for good or ctx ends.
+func (p *Phone) insist(ctx context.Context, pause time.Duration, r request) bool {
+	id := sdk.NewID()
+	for failures := -1; ; failures++ {
+		err := p.call(ctx, id, r)
+		if err == nil {
+			return true
+		}
+		p.site.setback(ctx, r.method, err)
+		refused, answered := errors.AsType[refusal](err)
+		if answered && refused.status != http.StatusTooManyRequests && refused.status != http.StatusServiceUnavailable {
+			return false
+		}
+		wait := p.grown(pause, failures)
+		if p.isNewPage() {
+			wait = max(wait, refused.retryAfter)
+		}
+		if !jobs.Pause(ctx, wait) {
+			return false
+		}
+	}
+}
+
+func (p *Phone) call(ctx context.Context, id fusion.ID, r request) (err error) {
+	var body []byte
+	header := p.credentials()
+	if r.body != nil {
+		header.Set("Content-Type", "application/json")
+		header.Set("Idempotency-Key", id.String())
+		if body, err = json.Marshal(r.body); err != nil {
+			return err
+		}
+	}
+	req, err := http.NewRequestWithContext(ctx, r.method, p.url("/api/v1"+r.path), bytes.NewReader(body))
+	if err != nil {
+		return err
+	}
+	req.Header = header
+	res, err := p.http.Do(req)
+	if err != nil {
+		return err
+	}
+	defer res.Body.Close()
+	if res.StatusCode/100 != 2 {
+		err = refusalOf(res)
+	} else if r.reply != nil {
+		err = json.NewDecoder(res.Body).Decode(r.reply)
+	}
+	_, unread := io.Copy(io.Discard, res.Body)
+	return errors.Join(err, unread)
+}
+
+func (p *Phone) url(path string) string { return "https://" + p.site.server.HTTP + path }
+
+func (p *Phone) credentials() http.Header {
+	if token := p.token.Load().(string); token != "" {
+		return http.Header{"Authorization": {"Bearer " + token}}
+	}
+	return http.Header{}
+}
+
+// serverAnswers reports whether the server gives any answer by HTTP in time.
+func (p *Phone) serverAnswers(limit time.Duration) bool {
+	ctx, cancel := context.WithTimeout(p.life, limit)
+	defer cancel()
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, p.url("/healthz"), nil)
+	if err != nil {
+		return false
+	}
+	res, err := p.http.Do(req)
+	if err != nil {
+		return false
+	}
+	defer res.Body.Close()
+	_, _ = io.Copy(io.Discard, res.Body) // only so that the connection is kept
+	return true
+}
+
+// checkSession logs in again if the server no longer knows the session.
+func (p *Phone) checkSession() {
+	refused, _ := errors.AsType[refusal](p.call(p.life, fusion.ID{}, request{method: http.MethodGet, path: "/me"}))
+	if refused.status == http.StatusUnauthorized && !p.isConsole() {
+		p.logIn()
+	}
+}
