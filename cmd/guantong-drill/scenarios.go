@@ -21,6 +21,9 @@ var scenarios = []harness.Scenario{
 			"lost"},
 	{Kind: "bench", Name: "voice", Prepare: onesite.BenchVoice,
 		What: "one talker to many listeners: CPU and memory of the server, by -legs browser or phone"},
+	{Kind: "bench", Name: "crowd", Prepare: onesite.BenchCrowd,
+		What: "thousands of phones at one node enrol, wait, listen, talk, confirm a warning and return after a " +
+			"restart: CPU and memory of the server, and how they grow"},
 	{Kind: "bench", Name: "video", Prepare: onesite.BenchVideo,
 		What: "some cameras to many consoles that watch them all: CPU and memory of the server, pictures lost"},
 	{Kind: "run", Name: "dead-server", Needs: harness.OwnNetwork, Prepare: servers.RunDeadServer,

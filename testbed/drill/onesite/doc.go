@@ -3,7 +3,8 @@
 // name starts with Run or Bench.
 //
 // The benchmarks' own load runs in child processes (the hidden commands legs, screens and bare), so that the
-// server's CPU time is measured alone. VisitCommand tests a server that runs already.
+// server's CPU time is measured alone; the phones of the benchmark crowd run in the drill's own process.
+// VisitCommand tests a server that runs already.
 //
 // Only cmd/guantong-drill imports it.
 package onesite

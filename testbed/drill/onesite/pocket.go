@@ -103,7 +103,7 @@ func (p *pocketDrill) enrol(ctx context.Context, d *harness.Drill) error {
 	}
 	home := p.site.Nodes[1]
 	for n := range pocketPhones {
-		m, err := p.newSmartphone(d, n, home)
+		m, err := newSmartphone(d, n, home.Server)
 		if err != nil {
 			return err
 		}

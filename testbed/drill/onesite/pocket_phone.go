@@ -10,7 +10,6 @@ import (
 	"github.com/guantong-net/guantong/testbed/check/speech"
 	"github.com/guantong-net/guantong/testbed/drill/harness"
 	"github.com/guantong-net/guantong/testbed/peer"
-	"github.com/guantong-net/guantong/testbed/rig/site"
 )
 
 // smartphone is a browser with the page /m. Its microphone hears beeps all the time.
@@ -20,14 +19,10 @@ type smartphone struct {
 	page  *peer.Page
 }
 
-func (p *pocketDrill) newSmartphone(d *harness.Drill, n int, home *site.Node) (*smartphone, error) {
+// newSmartphone starts a Firefox if n is 0, and otherwise a Chromium.
+func newSmartphone(d *harness.Drill, n int, home *peer.Server) (*smartphone, error) {
 	m := &smartphone{name: fmt.Sprintf("smartphone-%d", n+1), pitch: n}
-	sound := speech.Sound{Rate: 48000}
-	for _, frame := range harness.Beeps(n, harness.BeepsSaid, sound.Rate) {
-		for _, v := range frame {
-			sound.Samples = append(sound.Samples, float64(v)/32768)
-		}
-	}
+	sound := beepSound(n)
 	dir := filepath.Join(d.Dir, m.name)
 	const width, height = 390, 844
 	if n == 0 {
@@ -46,6 +41,17 @@ func (p *pocketDrill) newSmartphone(d *harness.Drill, n int, home *site.Node) (*
 		m.page = b.Page
 	}
 	return m, err
+}
+
+// beepSound returns the beeps of talker n.
+func beepSound(n int) speech.Sound {
+	sound := speech.Sound{Rate: 48000}
+	for _, frame := range harness.Beeps(n, harness.BeepsSaid, sound.Rate) {
+		for _, v := range frame {
+			sound.Samples = append(sound.Samples, float64(v)/32768)
+		}
+	}
+	return sound
 }
 
 // linked is true while the page has a server, and speech.
