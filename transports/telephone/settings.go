@@ -14,18 +14,19 @@ import (
 
 // Settings are the section "telephone" of the configuration file.
 type Settings struct {
-	UDP       string               `yaml:"udp" address:"host:port"`
-	TCP       string               `yaml:"tcp" address:"host:port"`
-	TLS       string               `yaml:"tls" address:"host:port"`
-	RTPLow    uint16               `yaml:"rtp_low"`
-	RTPHigh   uint16               `yaml:"rtp_high"`
-	Announce  string               `yaml:"announce" address:"IP"`
-	Advertise string               `yaml:"advertise" address:"IP" was:"announce"` // the old name of Announce
-	Entry     fusion.Number        `yaml:"entry"`
-	Trunks    []TrunkSettings      `yaml:"trunks"`
-	Classes   []switchboard.Class  `yaml:"classes"` // which prefixes may be dialled, through which trunk
-	Emergency emergency.DigitsList `yaml:"emergency"`
-	PickUp    emergency.Digits     `yaml:"pick_up"`
+	UDP        string               `yaml:"udp" address:"host:port"`
+	TCP        string               `yaml:"tcp" address:"host:port"`
+	TLS        string               `yaml:"tls" address:"host:port"`
+	RTPLow     uint16               `yaml:"rtp_low"`
+	RTPHigh    uint16               `yaml:"rtp_high"`
+	Announce   string               `yaml:"announce" address:"IP"`
+	Advertise  string               `yaml:"advertise" address:"IP" was:"announce"` // the old name of Announce
+	Entry      fusion.Number        `yaml:"entry"`
+	Trunks     []TrunkSettings      `yaml:"trunks"`
+	Classes    []switchboard.Class  `yaml:"classes"` // which prefixes may be dialled, through which trunk
+	Emergency  emergency.DigitsList `yaml:"emergency"`
+	PickUp     emergency.Digits     `yaml:"pick_up"`
+	PerAddress uint16               `yaml:"per_address"`
 }
 
 // TrunkSettings are a Trunk in the configuration file.
@@ -89,7 +90,7 @@ func (c Settings) Emergencies(site fusion.Site) emergency.Plan {
 
 // Config returns the gateway's configuration, with the passwords of the trunks.
 func (c Settings) Config() (out Config, err error) {
-	out = Config{UDP: c.UDP, TCP: c.TCP, TLS: c.TLS, RTPLow: c.RTPLow, RTPHigh: c.RTPHigh}
+	out = Config{UDP: c.UDP, TCP: c.TCP, TLS: c.TLS, RTPLow: c.RTPLow, RTPHigh: c.RTPHigh, Limits: c.limits()}
 	if c.Announce != "" {
 		if out.Advertise, err = netip.ParseAddr(c.Announce); err != nil {
 			return out, err
@@ -109,4 +110,12 @@ func (c Settings) Config() (out Config, err error) {
 		out.Trunks = append(out.Trunks, t.Trunk)
 	}
 	return out, nil
+}
+
+// limits scales the default limits for an unknown address, which are for 16 telephones.
+func (c Settings) limits() Limits {
+	n := int(c.PerAddress)
+	rate, burst := float64(n)*20/16, n*100/16
+	return Limits{ConnsPerAddr: n, StrangerRate: rate, StrangerBurst: burst,
+		StrangersRate: max(400, 2*rate), StrangersBurst: max(400, 2*burst), Conns: max(1024, 2*n)}
 }
