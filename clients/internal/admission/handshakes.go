@@ -1,0 +1,38 @@
+package admission
+
+import (
+	"errors"
+	"net/netip"
+	"runtime"
+	"time"
+)
+
+// longestWait is less than a page's patience, so no handshake is computed for a page that has given up.
+const longestWait = 3 * time.Second
+
+var errTooMany = errors.New("admission: too many TLS handshakes wait")
+
+// Handshakes keeps TLS handshakes from taking all processors. Private addresses have a queue of their own, since
+// desks are on the site's network and most phones aren't.
+type Handshakes struct{ private, public chan struct{} }
+
+// NewHandshakes gives each queue half of the processors.
+func NewHandshakes() Handshakes {
+	n := max(1, runtime.GOMAXPROCS(0)/2)
+	return Handshakes{make(chan struct{}, n), make(chan struct{}, n)}
+}
+
+// Begin waits for a handshake's turn. Call done before anything waits for the client.
+func (h Handshakes) Begin(from netip.Addr) (done func(), err error) {
+	running := h.public
+	if from.IsPrivate() {
+		running = h.private
+	}
+	select {
+	case running <- struct{}{}:
+		runtime.Gosched() // otherwise each handshake would hand its processor straight to the next
+		return func() { <-running }, nil
+	case <-time.After(longestWait):
+		return nil, errTooMany
+	}
+}
