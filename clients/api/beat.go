@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/gorilla/websocket"
+	"github.com/pires/go-proxyproto"
 
 	"github.com/guantong-net/guantong/fusion/jobs"
 )
@@ -90,7 +91,7 @@ func (c *conn) beat(ping []byte, current pace) {
 		return
 	}
 	if c.pace.every() != 0 { // the shared ping names the site's pace, not this client's own
-		ping = fmt.Appendf(nil, `{"t":"ping","next":%d}`, current.promise.Milliseconds())
+		ping = c.ownPing(current.promise)
 	}
 	c.pinged = now
 	if c.ws.SetWriteDeadline(now.Add(writeWait)) != nil || c.ws.WriteMessage(websocket.TextMessage, ping) != nil {
@@ -100,6 +101,18 @@ func (c *conn) beat(ping []byte, current pace) {
 	}
 	c.promised = current.promise
 	c.lastSent.Store(now.UnixNano())
+}
+
+// ownPing may say how far the events have come. Otherwise a phone that was sent none for hours would make the node
+// read them all when it connects again.
+func (c *conn) ownPing(next time.Duration) []byte {
+	ping := fmt.Appendf(nil, `{"t":"ping","next":%d`, next.Milliseconds())
+	if c.events.ownOnly {
+		if seq, awake := c.server.hub.subscriptions.progress(c); !awake && seq > c.pingedSeq {
+			ping, c.pingedSeq = fmt.Appendf(ping, `,"seq":%d`, seq), seq
+		}
+	}
+	return append(ping, '}')
 }
 
 // rawSocket is the TCP socket below TLS.
@@ -118,6 +131,8 @@ func rawSocketOf(c net.Conn) rawSocket {
 			c = below.NetConn()
 		case *countedConn:
 			c = below.Conn
+		case *proxyproto.Conn:
+			c = below.Raw()
 		case *net.TCPConn:
 			return rawSocket{writable(below), func() { _ = below.Close() }}
 		default:

@@ -67,7 +67,7 @@ func socketPair(t *testing.T) (*conn, *websocket.Conn) {
 		t.Fatal(err)
 	}
 	ours := <-upgraded
-	c := &conn{server: &Server{cfg: Config{}.withDefaults()}, ws: ours, socket: rawSocketOf(ours.NetConn())}
+	c := &conn{server: &Server{cfg: Config{}.withDefaults()}, events: newEventFeed(0), ws: ours, socket: rawSocketOf(ours.NetConn())}
 	_, c.stop = context.WithCancel(t.Context())
 	return c, theirs
 }

@@ -201,7 +201,7 @@ func (s *Server) checkOrigin(r *http.Request) error {
 	if err != nil || u.Host == "" {
 		return foreign
 	}
-	secure := u.Scheme == "https" || isLoopback(r.RemoteAddr)
+	secure := u.Scheme == "https" || isLoopback(r)
 	if !secure || !strings.EqualFold(u.Host, r.Host) {
 		return foreign
 	}

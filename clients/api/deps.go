@@ -6,6 +6,7 @@ import (
 	"io"
 	"log/slog"
 	"net/http"
+	"net/netip"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -203,7 +204,7 @@ type Config struct {
 	// SatelliteNumbers are the telephone numbers of those handsets that can be called.
 	SatelliteNumbers map[fusion.Number][]string
 	MetricsToken     string          // for reading /metrics from other machines
-	RatePerSource    float64         // requests a second [500]
+	RatePerSource    float64         // requests a second, of a user, or of an address without a log-in [500]
 	Burst            int             // requests at once, above that rate [2000]
 	Heartbeat        time.Duration   // [400 ms]
 	Patience         time.Duration   // how long a client may be silent [5 s]
@@ -213,11 +214,16 @@ type Config struct {
 	Trust            *wire.SiteTrust // for invitations; nil: phones don't need the site's CA
 	FlashHour        int             // flash messages that a user may send in an hour; 0: no limit
 
+	MaxClients int            // WebSockets of users without rights, and as many of the others [6000]
+	Proxies    []netip.Prefix // the addresses of proxies that may name a request's client
+	HTTP2      bool           // offer it
+
 	HandsetDevices map[fusion.Number][]wire.Device // the Beidou and satellite handsets of each unit
 }
 
 func (c Config) withDefaults() Config {
 	c.RatePerSource, c.Burst = cmp.Or(c.RatePerSource, 500), cmp.Or(c.Burst, 2000)
+	c.MaxClients = cmp.Or(c.MaxClients, maxSockets)
 	c.Heartbeat, c.Patience = cmp.Or(c.Heartbeat, 400*time.Millisecond), cmp.Or(c.Patience, 5*time.Second)
 	return c
 }

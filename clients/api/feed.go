@@ -35,6 +35,7 @@ type eventFeed struct {
 
 	idle atomic.Bool // nobody looks at the client's page: it doesn't need locations
 
+	ownOnly  bool          // the client wants no events about other units, no presence and no seats
 	fixDelay time.Duration // 0: the client wants fixes at once
 
 	sentOrders map[fusion.ID]state.RollCall // orders to the client itself, as last sent; only the writer uses it
@@ -80,6 +81,21 @@ func (f *eventFeed) begin(after uint64) {
 	f.poke(false)
 }
 
+// skipTo passes over events that don't concern the client.
+func (f *eventFeed) skipTo(seq uint64) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.after = max(f.after, seq)
+}
+
+// unwanted reports whether the client does without an event, even if it may see it.
+func (f *eventFeed) unwanted(vis *visibility, e state.Event) bool {
+	if unit, is := directoryUnit(e); is {
+		return f.ownOnly && unit != vis.unit.Number
+	}
+	return e.Type == "fix" && f.idle.Load()
+}
+
 func (f *eventFeed) begun() bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -87,11 +103,14 @@ func (f *eventFeed) begun() bool {
 }
 
 // next gives the messages of the next events that the client may see, and advances past them. more tells
-// that further events may follow. Only the connection's writer calls it.
-func (f *eventFeed) next(s *Server, vis *visibility) (frames [][]byte, more bool, err error) {
+// that further events may follow. It stops at until, since vis may be too old for later events. Only the
+// connection's writer calls it.
+func (f *eventFeed) next(s *Server, vis *visibility, until uint64) (frames [][]byte, more bool, err error) {
 	f.mu.Lock()
 	after := f.after
 	f.mu.Unlock()
+	var senders []fusion.Number
+	var names []byte
 	list, inMemory := s.hub.eventsAfter(after, feedBatch)
 	err = s.deps.Record.View(func(v *state.View) error {
 		if !inMemory {
@@ -100,7 +119,10 @@ func (f *eventFeed) next(s *Server, vis *visibility) (frames [][]byte, more bool
 			}
 		}
 		for _, e := range list {
-			if e.Type == "fix" && f.idle.Load() {
+			if e.Seq > until {
+				break
+			}
+			if f.unwanted(vis, e.Event) {
 				after = e.Seq
 				continue
 			}
@@ -118,6 +140,9 @@ func (f *eventFeed) next(s *Server, vis *visibility) (frames [][]byte, more bool
 			switch {
 			case seen:
 				frames = appendFrame(frames, e.frame())
+				if f.ownOnly {
+					senders = appendSender(senders, e.Event)
+				}
 			case concerns:
 				frames = appendFrame(frames, frameOf(own))
 			default:
@@ -127,7 +152,10 @@ func (f *eventFeed) next(s *Server, vis *visibility) (frames [][]byte, more bool
 			goesOut := len(frames) > before
 			f.urgent = f.urgent || (goesOut && silentphone.Urgent(e.Event) && e.At > millisAgo(s, urgentAge))
 		}
-		return nil
+		if len(senders) > 0 {
+			names, err = encodeFrame(unitsFrame{T: "units", Units: knownUnits(v, senders)})
+		}
+		return err
 	})
 	if err != nil {
 		return nil, false, err
@@ -138,7 +166,7 @@ func (f *eventFeed) next(s *Server, vis *visibility) (frames [][]byte, more bool
 	if wantsBatches := f.fixDelay > 0; wantsBatches {
 		frames = joinFrames(frames)
 	}
-	return frames, len(list) == feedBatch, nil
+	return append(appendFrame(nil, names), frames...), len(list) == feedBatch && after < until, nil
 }
 
 // joinFrames joins the messages of several events into one.
@@ -190,11 +218,7 @@ func fromRecord(v *state.View, after uint64) ([]encodedEvent, error) {
 	}
 	list := make([]encodedEvent, 0, len(events))
 	for _, e := range events {
-		one := newEncodedEvent(e)
-		if one.frame() == nil {
-			return nil, fusion.E(fusion.Broken, "internal", "event %d cannot be encoded", e.Seq)
-		}
-		list = append(list, one)
+		list = append(list, newEncodedEvent(e))
 	}
 	return list, nil
 }

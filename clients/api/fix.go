@@ -2,6 +2,7 @@ package api
 
 import (
 	"errors"
+	"maps"
 	"net/http"
 	"slices"
 
@@ -14,7 +15,7 @@ import (
 func (s *Server) fixSubject() subject {
 	return subject{
 		routes: []route{
-			{pattern: "PUT /units/{n}/fix", handler: withReader(s.putFix), limit: 1 << 10,
+			{pattern: "PUT /units/{n}/fix", handler: withReader(s.putFix), canWait: true, limit: 1 << 10,
 				summary: "Report a unit's location. The newest report counts."},
 			{pattern: "GET /fixes", handler: answer(s.listFixes), query: "limit cursor q",
 				summary: "The last location of each unit. Dispatchers get all, others their own. Use `limit` and " +
@@ -32,13 +33,14 @@ func (s *Server) fixSubject() subject {
 func (s *Server) listFixes(r *http.Request) (page[state.Fix], error) {
 	seesOthers := false
 	list, err := viewAs(s, callerOf(r), func(v *state.View, vis *visibility) ([]state.Fix, error) {
-		all, err := v.Fixes()
+		mates, err := s.teammates(v, vis)
 		if err != nil {
 			return nil, err
 		}
-		mates, err := s.teammates(v, vis)
-		seesOthers = vis.seesAll() || len(mates) > 0
-		return filter(all, func(f state.Fix) bool { return vis.seesFix(f) || mates[f.Unit] }), err
+		if seesOthers = vis.seesAll() || len(mates) > 0; vis.seesAll() {
+			return v.Fixes()
+		}
+		return fixesOf(v, slices.AppendSeq(append([]fusion.Number{vis.unit.Number}, vis.helped...), maps.Keys(mates)))
 	})
 	if err != nil {
 		return page[state.Fix]{}, err
@@ -47,6 +49,19 @@ func (s *Server) listFixes(r *http.Request) (page[state.Fix], error) {
 		s.watchLocations()
 	}
 	return pageByQuery(r, list, fixRow)
+}
+
+// fixesOf lists the known locations of some units, by number.
+func fixesOf(v *state.View, units []fusion.Number) (list []state.Fix, _ error) {
+	slices.Sort(units)
+	for _, n := range slices.Compact(units) {
+		if f, err := v.Fix(n); err == nil {
+			list = append(list, f)
+		} else if fusion.FaultOf(err) != fusion.NotFound {
+			return nil, err
+		}
+	}
+	return list, nil
 }
 
 // watchLocations locks the relay, so it must not be called within a view of the record.

@@ -36,6 +36,7 @@ type clientFrame struct {
 	Layer      int                `json:"layer"`
 	What       string             `json:"what"`
 	Groups     []fusion.Number    `json:"groups"`
+	Units      []fusion.Number    `json:"units"`
 	Pace       int64              `json:"pace"`  // ms; the heartbeat interval in "hello"
 	MS         int64              `json:"ms"`    // the same in "pace"
 	Ptime      int                `json:"ptime"` // ms of speech in each packet
@@ -133,6 +134,15 @@ type (
 		T      string    `json:"t"`
 		Re     *int64    `json:"re,omitempty"`
 		Source fusion.ID `json:"source"`
+	}
+	unitsFrame struct {
+		T     string       `json:"t"`
+		Re    *int64       `json:"re,omitempty"`
+		Units []state.Unit `json:"units"`
+	}
+	waitFrame struct {
+		T  string `json:"t"`
+		MS int64  `json:"ms"`
 	}
 	bareFrame struct {
 		T string `json:"t"`

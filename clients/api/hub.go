@@ -3,19 +3,14 @@ package api
 import (
 	"context"
 	"encoding/json"
-	"errors"
-	"fmt"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/people/identity"
-	"github.com/guantong-net/guantong/fusion/people/presence"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/talk"
 )
@@ -41,14 +36,20 @@ func (e encodedEvent) frame() []byte {
 // hub knows every WebSocket. It passes on durable events when they are committed, and live state when it
 // changes.
 type hub struct {
-	server  *Server
-	sockets *tally // counts connections per client address
-	users   *tally // counts connections per user
+	server *Server
+	users  *tally // counts connections per user
+	staff  *tally // the same for staff, whom a crowd mustn't lock out
 
 	mu          sync.Mutex
 	conns       map[*conn]bool
 	closeReason string // why new connections are refused; empty while serving
 	away        away   // sends clients to another node while this one is behind
+
+	subscriptions *subscriptions
+	status        atomic.Pointer[encodedStatus] // as last published
+
+	briefMu sync.Mutex
+	briefs  map[fusion.Talk]talk.State // as last published
 
 	onlyNode atomic.Bool // clients have no other node to go to
 
@@ -62,7 +63,8 @@ type hub struct {
 
 func newHub(s *Server) *hub {
 	return &hub{server: s, conns: make(map[*conn]bool), away: away{sentAt: make(map[*identity.Session]time.Time)},
-		sockets: newTally(maxSocketsPerSource, maxSockets), users: newTally(maxSocketsPerUser, maxSockets)}
+		subscriptions: newSubscriptions(), briefs: make(map[fusion.Talk]talk.State),
+		users: newTally(maxSocketsPerUser, s.cfg.MaxClients), staff: newTally(maxSocketsPerUser, s.cfg.MaxClients)}
 }
 
 func (h *hub) len() int {
@@ -73,17 +75,16 @@ func (h *hub) len() int {
 
 // admit counts a new connection, if the limits allow it.
 func (h *hub) admit(c *caller) (leave func(), err error) {
-	busy := fusion.E(fusion.Busy, "too_many_connections", "too many connections are open")
-	leaveSource, ok := h.sockets.enter(c.source)
-	if !ok {
-		return nil, busy
+	open := h.users
+	if c.isStaff() {
+		open = h.staff
 	}
-	leaveUser, ok := h.users.enter(c.user.Name)
+	leave, ok := open.enter(c.user.Name)
 	if !ok {
-		leaveSource()
-		return nil, busy
+		return nil, fusion.E(fusion.Busy, "too_many_connections", "a user has at most %d connections, and this node %d",
+			maxSocketsPerUser, h.server.cfg.MaxClients)
 	}
-	return func() { leaveSource(); leaveUser() }, nil
+	return leave, nil
 }
 
 // add registers a connection. It returns the reason if the connection is refused.
@@ -97,6 +98,7 @@ func (h *hub) add(c *conn) (closeReason string) {
 		return reasonBehind
 	}
 	h.conns[c] = true
+	h.subscriptions.add(c)
 	return ""
 }
 
@@ -104,14 +106,15 @@ func (h *hub) remove(c *conn) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	delete(h.conns, c)
+	h.subscriptions.remove(c)
 }
 
 // hasOtherPage reports whether a user has a page here with another session than the given one. Pages whose
 // session has ended don't count, though they stay connected for a moment.
 func (h *hub) hasOtherPage(user string, except *identity.Session) bool {
-	return slices.ContainsFunc(h.all(), func(c *conn) bool {
+	return slices.ContainsFunc(h.subscriptions.of(topic{user: user}), func(c *conn) bool {
 		// Why gives the reason for a session's end; it is empty while the session lasts.
-		return c.caller.user.Name == user && c.caller.session != except && c.caller.session.Why() == ""
+		return c.caller.session != except && c.caller.session.Why() == ""
 	})
 }
 
@@ -138,12 +141,11 @@ func (h *hub) closeAll(why string) {
 // run passes changes on to all connections until ctx ends.
 func (h *hub) run(ctx context.Context) {
 	for _, cancel := range []func(){
-		h.server.deps.Talks.Subscribe(func(st talk.State) { h.each(func(c *conn) { c.live.talk(st) }) }),
-		h.server.deps.Presence.Subscribe(func(e presence.Entry) { h.each(func(c *conn) { c.live.presence(e) }) }),
-		h.server.deps.Desk.Subscribe(func(i wire.CallInfo) { h.each(func(c *conn) { c.live.call(i) }) }),
-		// When sources change, clients are told so, and their walls try again to show the sources that were lost.
-		h.server.deps.Video.Subscribe(func() { h.each(func(c *conn) { c.live.cameras(); c.wall.Revive() }) }),
-		h.server.deps.Held.Subscribe(func(m state.Message, refused string) { h.each(func(c *conn) { c.live.hold(m, refused) }) }),
+		h.server.deps.Talks.Subscribe(h.publishTalk),
+		h.server.deps.Presence.Subscribe(h.publishPresence),
+		h.server.deps.Desk.Subscribe(h.publishCall),
+		h.server.deps.Video.Subscribe(h.publishSources),
+		h.server.deps.Held.Subscribe(h.publishHeld),
 	} {
 		defer cancel()
 	}
@@ -151,6 +153,7 @@ func (h *hub) run(ctx context.Context) {
 	wg.Go(func() { h.broadcastStatus(ctx) })
 	wg.Go(func() { h.beat(ctx) }) // pings the clients
 	wg.Go(func() { h.sendAway(ctx) })
+	wg.Go(func() { h.server.queue.Run(ctx) })
 	defer wg.Wait()
 	for ctx.Err() == nil {
 		if err := h.follow(ctx); err != nil && ctx.Err() == nil {
@@ -168,8 +171,7 @@ func (h *hub) each(f func(*conn)) {
 	}
 }
 
-// follow waits for new events and passes them on: poke wakes a connection to read them from the ring.
-// If the new events are only fixes, the connection may wait a little, to send several together.
+// follow waits for new events, and wakes the connections that are to read them from the ring.
 func (h *hub) follow(ctx context.Context) error {
 	h.ringMu.RLock()
 	last, begun := h.last, h.ring != nil
@@ -179,21 +181,44 @@ func (h *hub) follow(ctx context.Context) error {
 		if last, err = view(h.server, (*state.View).LastEvent); err != nil {
 			return err
 		}
+		recent := h.eventsUpTo(last)
 		h.ringMu.Lock()
-		h.last, h.lastUnitChange, h.ring = last, last, []encodedEvent{}
+		h.last, h.lastUnitChange, h.ring = last, last, recent
 		h.ringMu.Unlock()
-		const onlyFixes = false
-		h.each(func(c *conn) { c.events.poke(onlyFixes) })
+		// Clients that are already here may have missed anything.
+		h.subscriptions.dispatch([]state.Event{{Seq: last}}, [][]topic{{{class: allClients}}}, nil)
 	}
 	fresh, err := h.server.deps.Record.Next(ctx, last)
 	if err != nil {
 		return err
 	}
+	audiences, err := view(h.server, func(v *state.View) (list [][]topic, _ error) {
+		for _, e := range fresh {
+			list = append(list, h.server.eventRules.audience(v, e))
+		}
+		return list, nil
+	})
+	if err != nil {
+		return err
+	}
+	rechecked := h.recheck(fresh, fresh[0].Seq != last+1) // first, so that nobody reads the events with older rights
 	h.append(fresh)
 	h.react(fresh)
-	onlyFixes := !slices.ContainsFunc(fresh, func(e state.Event) bool { return e.Type != "fix" })
-	h.each(func(c *conn) { c.events.poke(onlyFixes) })
+	h.subscriptions.dispatch(fresh, audiences, rechecked)
 	return nil
+}
+
+// eventsUpTo fills the ring at the start, or every returning client would read the same events from the record.
+func (h *hub) eventsUpTo(last uint64) []encodedEvent {
+	list := []encodedEvent{}
+	for after := last - min(last, ringSize/2); after < last; after = list[len(list)-1].Seq {
+		some, _ := view(h.server, func(v *state.View) ([]encodedEvent, error) { return fromRecord(v, after) })
+		if len(some) == 0 || some[len(some)-1].Seq != after+uint64(len(some)) {
+			return []encodedEvent{} // some are trimmed or unreadable, and the ring must have no gap
+		}
+		list = append(list, some[:min(uint64(len(some)), last-after)]...)
+	}
+	return list
 }
 
 func (h *hub) append(fresh []state.Event) {
@@ -248,78 +273,20 @@ func frameOf(e state.Event) []byte {
 	return data
 }
 
-// react carries out what an event requires besides being sent: it sounds alerts, and checks sessions and
-// seats when rights change.
+// react carries out what an event requires besides being sent.
 func (h *hub) react(fresh []state.Event) {
-	rightsChanged, nodesChanged := false, false
+	nodesChanged := false
 	for _, e := range fresh {
 		nodesChanged = nodesChanged || e.Type == "node"
-		rightsChanged = rightsChanged || changesVisibility(e) || h.changesRemoval(e)
 		a, isAlert := e.Data.(state.Alert)
+		if isAlert {
+			h.server.queue.Hurry(a.Unit)
+		}
 		if isAlert && a.State == state.AlertRaised && a.Stage >= 1 { // consoles sound from the first stage of escalation
 			h.each(func(c *conn) { c.sound(a) })
 		}
 	}
 	if nodesChanged {
-		encoded := h.server.currentStatus()
-		h.each(func(c *conn) { c.live.status(encoded) })
+		h.publishStatus(h.server.currentStatus())
 	}
-	if !rightsChanged {
-		return
-	}
-	h.server.checkSessions()
-	h.each(func(c *conn) { c.recheckRights() })
-}
-
-// broadcastStatus sends the node's status regularly, and at once when something has become better or worse.
-func (h *hub) broadcastStatus(ctx context.Context) {
-	var sentAt time.Time
-	sentTroubles := ""
-	for range jobs.Every(ctx, 500*time.Millisecond) {
-		if h.len() == 0 {
-			continue
-		}
-		st := h.server.status()
-		h.onlyNode.Store(len(st.Nodes) <= 1)
-		troubles := strings.Join(st.Degraded, "\n")
-		if time.Since(sentAt) < statusPeriod && troubles == sentTroubles {
-			continue
-		}
-		sentAt, sentTroubles = time.Now(), troubles
-		encoded := h.server.encodeStatus(st)
-		h.each(func(c *conn) { c.live.status(encoded) })
-	}
-}
-
-// encodedStatus is a status message, encoded once for many clients.
-type encodedStatus struct {
-	full    []byte // for callers who may see the status
-	reduced []byte // for all others: everybody may know that something is wrong
-	digest  string // the troubles and the nodes; an idle client gets the status only when this changes
-}
-
-func (s *Server) currentStatus() *encodedStatus { return s.encodeStatus(s.status()) }
-
-func (s *Server) encodeStatus(st wire.Status) *encodedStatus {
-	reduced := wire.Status{Node: st.Node, Version: st.Version, Time: st.Time, Leader: st.Leader, Quorum: st.Quorum,
-		Degraded: st.Degraded, Nodes: st.Nodes}
-	n := &encodedStatus{digest: strings.Join(st.Degraded, "\n")}
-	for _, x := range st.Nodes {
-		n.digest += fmt.Sprintln(x.URL, x.Down)
-	}
-	var errs [2]error
-	n.full, errs[0] = encodeFrame(statusFrame{"status", st})
-	n.reduced, errs[1] = encodeFrame(statusFrame{"status", reduced})
-	if err := errors.Join(errs[:]...); err != nil {
-		s.deps.Log.Error("status not sent", "error", err)
-		return nil
-	}
-	return n
-}
-
-func (n *encodedStatus) frame(c *caller) []byte {
-	if c.may(identity.SeeStatus) {
-		return n.full
-	}
-	return n.reduced
 }

@@ -29,7 +29,7 @@ const maxHeld = 1000
 type live struct {
 	mu             sync.Mutex
 	wake           chan struct{}
-	talks          map[fusion.Talk]talk.State
+	talks          map[fusion.Talk]*sharedTalk
 	talkSentAt     map[fusion.Talk]time.Time
 	units          map[fusion.Number]presence.Entry
 	calls          map[fusion.ID]wire.CallInfo
@@ -42,7 +42,7 @@ type live struct {
 }
 
 func newLive() *live {
-	return &live{wake: make(chan struct{}, 1), talks: make(map[fusion.Talk]talk.State),
+	return &live{wake: make(chan struct{}, 1), talks: make(map[fusion.Talk]*sharedTalk),
 		talkSentAt: make(map[fusion.Talk]time.Time),
 		units:      make(map[fusion.Number]presence.Entry), calls: make(map[fusion.ID]wire.CallInfo), held: make(map[fusion.ID]heldFrame)}
 }
@@ -54,7 +54,16 @@ func (l *live) set(f func()) {
 	jobs.Poke(l.wake)
 }
 
-func (l *live) talk(st talk.State)        { l.set(func() { l.talks[st.Talk] = st }) }
+// talk replaces a waiting state, and keeps its urgency.
+func (l *live) talk(st *sharedTalk) {
+	l.set(func() {
+		if old := l.talks[st.talk]; old != nil && old.interval < st.interval {
+			st = &sharedTalk{st.talk, st.full, st.seatless, old.interval}
+		}
+		l.talks[st.talk] = st
+	})
+}
+
 func (l *live) presence(e presence.Entry) { l.set(func() { l.units[e.Unit] = e }) }
 func (l *live) call(i wire.CallInfo)      { l.set(func() { l.calls[i.ID] = i }) }
 func (l *live) status(st *encodedStatus)  { l.set(func() { l.newStatus = st }) }
@@ -72,7 +81,7 @@ func (l *live) hold(m state.Message, refused string) {
 
 // dueUpdates is the live state that must be sent now.
 type dueUpdates struct {
-	talks  []talk.State
+	talks  []*sharedTalk
 	units  []presence.Entry
 	calls  []wire.CallInfo
 	held   []heldFrame // ordered by their clock
@@ -89,13 +98,13 @@ func (d *dueUpdates) retryWithin(wait time.Duration) {
 	}
 }
 
-// take removes and gives what is due. Conversations wait if they were sent within talkEvery.
+// take removes and gives what is due. Conversations wait if they were sent within their interval.
 func (l *live) take(now time.Time) dueUpdates {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	var d dueUpdates
 	for t, st := range l.talks {
-		if left := talkEvery - now.Sub(l.talkSentAt[t]); left > 0 {
+		if left := st.interval - now.Sub(l.talkSentAt[t]); left > 0 {
 			d.retryWithin(left)
 			continue
 		}

@@ -166,7 +166,7 @@ func (s *Server) welcome(
 }
 
 func (s *Server) cookie(r *http.Request, value string, expires time.Time) *http.Cookie {
-	return &http.Cookie{Name: cookieName, Value: value, Path: "/", Expires: expires, HttpOnly: true, Secure: r.TLS != nil || !isLoopback(r.RemoteAddr),
+	return &http.Cookie{Name: cookieName, Value: value, Path: "/", Expires: expires, HttpOnly: true, Secure: r.TLS != nil || !isLoopback(r),
 		SameSite: http.SameSiteStrictMode}
 }
 

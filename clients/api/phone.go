@@ -12,7 +12,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/guantong-net/guantong/clients/roster"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/people/identity"
@@ -170,7 +169,7 @@ func (s *Server) addPhone(r *http.Request, id fusion.ID, i state.PhoneInvitation
 		x.Name = "手机" // "phone"
 	}
 	if forTeam {
-		if x.Numbers, err = s.teamNumbers(); err != nil {
+		if x.Numbers, err = s.teamNumbers.next(s); err != nil {
 			return p, err
 		}
 	}
@@ -195,23 +194,6 @@ func (s *Server) addPhone(r *http.Request, id fusion.ID, i state.PhoneInvitation
 		err = fusion.E(fusion.Conflict, "id_taken", "this request ID belongs to an earlier request")
 	}
 	return p, err
-}
-
-// teamNumbers gives many free numbers for one new unit, since other phones may enrol at the same moment.
-func (s *Server) teamNumbers() (list []fusion.Number, err error) {
-	f, err := view(s, func(v *state.View) (*roster.FreeNumbers, error) {
-		return roster.NewFreeNumbers(v, s.cfg.Emergency, "unit")
-	})
-	if err != nil {
-		return nil, err
-	}
-	const candidates = 100
-	for range candidates {
-		if n := f.Next(); n != 0 { // 0: no number is left
-			list = append(list, n)
-		}
-	}
-	return list, nil
 }
 
 func (s *Server) phoneSecret(id fusion.ID) (string, error) {
@@ -296,13 +278,4 @@ func (s *Server) checkPhone(v *state.View, phone fusion.ID) error {
 		err = errPhoneRevoked
 	}
 	return err
-}
-
-// endRevokedPhoneSessions ends the sessions of phones that are no longer enrolled, at every node.
-func (s *Server) endRevokedPhoneSessions() {
-	for _, id := range s.deps.Sessions.Phones() {
-		if err := s.deps.Record.View(func(v *state.View) error { return s.checkPhone(v, id) }); err == error(errPhoneRevoked) {
-			s.deps.Sessions.EndPhone(id, "revoked")
-		}
-	}
 }

@@ -34,6 +34,7 @@ func (c *countedConn) Read(p []byte) (int, error) {
 // Write redirects such a browser to the same page by HTTPS, in place of an error that its user wouldn't
 // understand.
 func (c *countedConn) Write(p []byte) (int, error) {
+	c.endTurn()
 	if c.plain != "" && strings.HasPrefix(string(p), refusedPlain) {
 		_ = c.SetReadDeadline(time.Now().Add(plainWait)) // if that fails, so does the read
 		if to := httpsURL(io.MultiReader(strings.NewReader(c.plain), c.Conn)); to != "" {

@@ -33,6 +33,7 @@ type route struct {
 	right   identity.Right // "" for none
 	limit   int64          // octets of the body; 0: maxBody; -1: the handler limits it
 	timeout time.Duration  // 0: requestTimeout; or noTimeout
+	canWait bool           // an overloaded node may refuse it
 	root    bool           // the path isn't below apiRoot
 }
 
@@ -119,6 +120,9 @@ func (s *Server) admit(rt route, r *http.Request, c *caller) error {
 	if err != nil && isMutating(r.Method) {
 		s.audit.refused(c, r, err)
 	}
+	if err == nil && rt.canWait {
+		return s.shed(c)
+	}
 	return err
 }
 
@@ -137,5 +141,5 @@ func (s *Server) mux() http.Handler {
 	} else {
 		mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) { s.refuse(w, r, errNotFound) })
 	}
-	return s.tasks.Handler(s.rateLimit(s.securityHeaders(s.cors(s.recoverPanics(mux)))))
+	return s.tasks.Handler(s.behindProxy(s.rateLimit(s.securityHeaders(s.cors(s.recoverPanics(mux))))))
 }

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/guantong-net/guantong/clients/internal/admission"
 	"github.com/guantong-net/guantong/clients/participant"
 	"github.com/guantong-net/guantong/clients/pictures"
 	"github.com/guantong-net/guantong/fusion"
@@ -26,18 +27,21 @@ import (
 type Server struct {
 	offer // the routes of all subjects, and who may see their events and files
 
-	findings *notify.Batcher // receipts of notices
-	cfg      Config
-	deps     Deps
-	handler  http.Handler
-	apiMux   http.Handler // only the API's routes
-	tickets  tickets
-	rate     *limiter
-	conns    *tally
-	counters *counters
-	audit    *auditor
-	hub      *hub
-	codes    *usedCodes // one-time codes
+	findings     *notify.Batcher // receipts of notices
+	cfg          Config
+	deps         Deps
+	handler      http.Handler
+	apiMux       http.Handler // only the API's routes
+	tickets      tickets
+	writeBuffers sync.Pool // of WebSockets
+	rate         *limiter
+	conns        *tally
+	queue        *admission.Queue
+	overload     admission.Overload
+	counters     *counters
+	audit        *auditor
+	hub          *hub
+	codes        *usedCodes // one-time codes
 	// guesses throttles wrong invitation codes and phone secrets. It is separate from the throttle for
 	// passwords, so that a crowd with an old code locks nobody out.
 	guesses       *identity.Throttle
@@ -56,13 +60,14 @@ type Server struct {
 
 	secret []byte // passwords are made from it and the request ID
 
-	speech     participant.Deps
-	pictures   pictures.Deps
-	situations situations
-	unrecorded unrecordedAlerts
-	imports    imports
-	units      unitListCache
-	maps       sentMaps
+	speech      participant.Deps
+	pictures    pictures.Deps
+	situations  situations
+	unrecorded  unrecordedAlerts
+	imports     imports
+	units       unitListCache
+	teamNumbers teamNumbers
+	maps        sentMaps
 }
 
 // New makes a Server. It starts nothing; Run does.
@@ -89,7 +94,8 @@ func New(cfg Config, d Deps) (*Server, error) {
 	if d.Phones == nil {
 		s.deps.Phones = gossip.SharePhones(gossip.Alone, d.Log)
 	}
-	s.conns = newTally(maxConnsPerSource, maxConns)
+	s.conns = newTally(maxConnsPerSource, max(leastConns, connsPerClient*s.cfg.MaxClients))
+	s.queue = admission.NewQueue(admission.Backlog)
 	s.audit = newAuditor(s)
 	s.findings = notify.NewBatcher(s.commitFindings)
 	s.whipSessions.all = make(map[fusion.ID]*whipSession)
@@ -145,27 +151,6 @@ func (s *Server) housekeep(ctx context.Context) {
 	}
 }
 
-// checkSessions ends the sessions of users who are disabled, revoked or in a later epoch. Sessions of unknown
-// users end at this node only.
-// A user's epoch is a counter that is raised to end the earlier sessions, as after a new password.
-func (s *Server) checkSessions() {
-	s.endRevokedPhoneSessions()
-	for _, name := range s.deps.Sessions.Users() {
-		epoch := uint64(0)
-		err := s.deps.Record.View(func(v *state.View) error {
-			u, unit, err := accountOf(v, name)
-			epoch = epochOf(u, unit)
-			return err
-		})
-		switch {
-		case err == nil:
-			s.deps.Sessions.EndUser(name, epoch, "revoked")
-		case fusion.FaultOf(err) == fusion.NotFound:
-			s.deps.Sessions.ForgetUser(name, "revoked")
-		}
-	}
-}
-
 // headerWait limits the TLS handshake, and then a request's head. It is short, so that handshakes don't pile
 // up when all clients of a dead node arrive at once.
 const headerWait = 5 * time.Second
@@ -176,18 +161,23 @@ const idleWait = 2 * time.Minute
 // Serve serves a listener until ctx ends, and returns when no request is running. Run must be running too.
 // TLS is 1.3 only. A nil config serves without TLS, which is only for tests.
 func (s *Server) Serve(ctx context.Context, ln net.Listener, tc *tls.Config) error {
-	ln = &listener{Listener: ln, open: s.conns, onRefused: s.counters.refusedConns.Inc}
+	ln = &listener{Listener: ln, open: s.conns, proxies: s.cfg.Proxies, onRefused: s.counters.refusedConns.Inc}
 	requests, cancelRequests := context.WithCancel(context.WithoutCancel(ctx))
 	defer cancelRequests()
 	srv := &http.Server{
 		Handler: s.handler, ReadHeaderTimeout: headerWait, IdleTimeout: idleWait, MaxHeaderBytes: 16 << 10,
 		ErrorLog:    slog.NewLogLogger(s.deps.Log.Handler(), slog.LevelDebug),
 		BaseContext: func(net.Listener) context.Context { return requests },
+		ConnContext: withConn,
 	}
 	if tc != nil {
 		tc = tc.Clone()
 		tc.MinVersion = tls.VersionTLS13
-		tc.NextProtos = []string{"http/1.1"} // needed for WebSockets; each page uses few connections
+		tc.NextProtos = []string{"http/1.1"} // needed for WebSockets
+		if s.cfg.HTTP2 {
+			tc.NextProtos = []string{"h2", "http/1.1"}
+		}
+		handshakeInTurns(tc)
 		ln = tls.NewListener(ln, tc)
 	}
 	failed := make(chan error, 1)

@@ -9,7 +9,6 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/talk"
 )
 
 // Limits of the pace that a client may ask for. From idlePace on nobody is looking at the client's page, so it
@@ -41,17 +40,26 @@ func (c *conn) changePace(_ context.Context, f clientFrame) error {
 		return bad("bad_message", "ms says how often the server sends something")
 	}
 	wasIdle := c.pace.idle()
-	c.pace.set(f.MS)
-	c.applyPace()
-	if wasIdle && !c.pace.idle() {
+	c.setPace(f.MS)
+	if wasIdle && !c.pace.idle() && !c.events.ownOnly {
 		const includeEnded = true
 		c.sendLiveState(includeEnded)
 	}
 	return nil
 }
 
-// applyPace tells the parts of the connection whether the client is idle.
-func (c *conn) applyPace() {
+// In a crowd, one talker would otherwise make the node ping thousands of listeners several times a second.
+const (
+	crowdSize = 500
+	crowdPace = 1500 * time.Millisecond
+)
+
+// setPace also tells the parts of the connection whether the client is idle.
+func (c *conn) setPace(ms int64) {
+	if c.events.ownOnly && c.server.hub.len() > crowdSize {
+		ms = max(ms, crowdPace.Milliseconds())
+	}
+	c.pace.set(ms)
 	idle := c.pace.idle()
 	c.events.idle.Store(idle)
 	every := time.Duration(0)
@@ -61,17 +69,14 @@ func (c *conn) applyPace() {
 	c.live.set(func() { c.live.presenceDelay = every })
 }
 
-// trimForIdle drops what an idle client doesn't need: conversations that it isn't in, the lists of
-// participants, units that share no group with it, and an unchanged status.
+// trimForIdle drops what an idle client doesn't need: conversations that it isn't in,
+// units that share no group with it, and an unchanged status.
 func (c *conn) trimForIdle(vis *visibility, d dueUpdates) (dueUpdates, error) {
 	if !c.pace.idle() {
 		return d, nil
 	}
 	d.sourcesChanged = false
-	d.talks = filter(d.talks, func(x talk.State) bool { return c.speech.In(x.Talk) })
-	for i := range d.talks {
-		d.talks[i].Seats = nil
-	}
+	d.talks = filter(d.talks, func(x *sharedTalk) bool { return c.speech.In(x.talk) })
 	if d.status != nil && d.status.digest == c.sentDigest {
 		d.status = nil
 	} else if d.status != nil {

@@ -39,6 +39,7 @@ type conn struct {
 	out        chan []byte
 	live       *live // changes of live state that wait to be sent
 	events     *eventFeed
+	subscribed subscribed
 	speech     *participant.Participant
 	wall       *pictures.Wall
 	done       chan struct{} // closed when the connection has ended
@@ -46,6 +47,7 @@ type conn struct {
 	lastSent   atomic.Int64  // when something was last sent, in Unix ns
 	pinged     time.Time     // the last ping; only the heartbeat uses pinged and promised
 	promised   time.Duration // the time until the next ping, as the last ping announced it
+	pingedSeq  uint64        // the last event that a ping has named; guarded by writeMu
 	stays      bool          // the client was sent to another node but found none; guarded by the hub
 	pace       clientPace    // an idle client asks for rarer pings and less live state
 	sentDigest string        // the status that an idle client knows; only the writer uses it
@@ -81,32 +83,57 @@ func (s *Server) socket(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	defer leave()
 	up := websocket.Upgrader{
-		ReadBufferSize: 4 << 10, WriteBufferSize: 4 << 10, HandshakeTimeout: 5 * time.Second,
-		CheckOrigin:  func(*http.Request) bool { return true }, // checked above
-		Subprotocols: []string{ownProtocol},
+		ReadBufferSize: 1 << 10, WriteBufferSize: 4 << 10, WriteBufferPool: &s.writeBuffers,
+		HandshakeTimeout: 5 * time.Second,
+		CheckOrigin:      func(*http.Request) bool { return true }, // checked above
+		Subprotocols:     []string{ownProtocol},
 	}
 	ws, err := up.Upgrade(w, r, nil)
 	if err != nil {
+		leave()
 		return nil // Upgrade has answered
 	}
 	q := query{r: r}
-	batchFixes := q.flag("gather") // fixes may wait a little, to be sent together
-	s.serveSocket(context.WithoutCancel(r.Context()), ws, c, batchFixes)
+	opt := socketOptions{batchFixes: q.flag("gather"), ownOnly: q.flag("own"), urgent: q.flag("urgent")}
+	end := func() { _ = ws.Close(); leave() }
+	// The request's goroutine would keep its buffers and the deep stack of the TLS handshake.
+	if !s.tasks.Go(func() { defer end(); s.serveSocket(ws, c, opt) }) {
+		end()
+	}
 	return nil
 }
 
-func (s *Server) serveSocket(ctx context.Context, ws *websocket.Conn, who *caller, batchFixes bool) {
-	ctx, stop := context.WithCancel(ctx)
+// socketOptions are the query parameters of a WebSocket.
+type socketOptions struct {
+	batchFixes bool // fixes may wait a little, to be sent together
+	ownOnly    bool // the client wants only its own concerns, and can wait for its turn
+	urgent     bool // it was in a conversation, or calls for help
+}
+
+// recoverSocket lets a panic end one connection, and not the server.
+func (s *Server) recoverSocket() {
+	if p := recover(); p != nil {
+		s.counters.panics.Inc()
+		s.deps.Log.Error("WebSocket failed", "panic", p)
+	}
+}
+
+func (s *Server) serveSocket(ws *websocket.Conn, who *caller, opt socketOptions) {
+	defer s.recoverSocket()
+	if !s.awaitTurn(ws, who, opt) {
+		return
+	}
+	ctx, stop := context.WithCancel(withCaller(context.Background(), who))
 	defer stop()
 	id, fixDelay := s.deps.NewID(), time.Duration(0)
-	if batchFixes {
+	if opt.batchFixes {
 		fixDelay = fixDelayFor(id)
 	}
 	c := &conn{server: s, ws: ws, id: id, out: make(chan []byte, queueSize), live: newLive(), events: newEventFeed(fixDelay),
 		done:   make(chan struct{}),
 		socket: rawSocketOf(ws.NetConn()), caller: who, rightsStale: true, stop: stop}
+	c.events.ownOnly = opt.ownOnly
 	c.speech, c.wall = participant.New(&s.speech, c, who.unit.Number), pictures.New(&s.pictures, c, nil)
 	defer close(c.done)
 	defer func() { _ = ws.Close() }()
@@ -256,10 +283,7 @@ const maxEarlyAlerts = 1024
 
 // read handles the client's messages until the client leaves, is silent for too long, or breaks the limits.
 func (c *conn) read(ctx context.Context) {
-	go func() { // end a blocked read when the connection ends
-		<-ctx.Done()
-		_ = c.ws.SetReadDeadline(time.Unix(1, 0))
-	}()
+	context.AfterFunc(ctx, func() { _ = c.ws.SetReadDeadline(time.Unix(1, 0)) }) // ends a blocked read
 	c.ws.SetReadLimit(maxFrame)
 	rate := newLimiter(frameRate, frameBurst, c.server.deps.Now)
 	for ctx.Err() == nil {
@@ -313,7 +337,7 @@ var handlers = map[string]func(*conn, context.Context, clientFrame) error{
 	"pace": (*conn).changePace, "force_clear": withVisibility((*conn).forceClear),
 	"end_emergency": withVisibility((*conn).endEmergency),
 	"video_offer":   (*conn).videoOffer, "watch": (*conn).watch, "film": withVisibility((*conn).film),
-	"leave":   func(c *conn, _ context.Context, f clientFrame) error { c.speech.Leave(f.Talk); return nil },
+	"leave": (*conn).leave, "units": (*conn).listUnits,
 	"mic":     func(c *conn, _ context.Context, f clientFrame) error { return c.speech.Mic(f.Talk, f.On) },
 	"release": func(c *conn, _ context.Context, f clientFrame) error { c.speech.Release(f.Talks); return nil },
 	"unwatch": func(c *conn, _ context.Context, f clientFrame) error { c.wall.Unwatch(f.Slot); return nil },
@@ -344,7 +368,7 @@ func (c *conn) handle(ctx context.Context, f clientFrame) {
 			Target: input.Excerpt(f.T + " " + f.Talk.String()), Result: fusion.ReasonOf(err), From: c.caller.address})
 	}
 	switch f.T {
-	case "hello", "offer", "join", "video_offer", "film": // these have answered if they succeeded
+	case "hello", "units", "offer", "join", "video_offer", "film": // these have answered if they succeeded
 		if err == nil {
 			return
 		}
@@ -396,8 +420,7 @@ func (c *conn) hello(_ context.Context, f clientFrame) error {
 	}
 	c.pressAlerts.byClient = isOwnPage // our own pages raise an emergency's alert themselves
 	if f.Pace > 0 {
-		c.pace.set(f.Pace)
-		c.applyPace()
+		c.setPace(f.Pace)
 	}
 	c.send(welcomeFrame{"welcome", f.ID, wire.Welcome{Seq: startAfter, Site: info, Me: vis.me(), Time: msOf(c.server.deps.Now())}})
 	c.sendInitialState()
@@ -426,6 +449,13 @@ func (c *conn) sendInitialState() {
 // sendLiveState queues presence, calls, conversations and the status. includeEnded adds units that left and
 // conversations that ended, for a client that may have missed that.
 func (c *conn) sendLiveState(includeEnded bool) {
+	for _, i := range c.server.deps.Desk.Calls() {
+		c.live.call(i)
+	}
+	if c.events.ownOnly { // if there is no status yet, the first one goes to all
+		c.live.set(func() { c.live.newStatus = c.server.hub.status.Load() })
+		return
+	}
 	units := c.server.deps.Presence.Online()
 	if includeEnded {
 		units = c.server.deps.Presence.Known()
@@ -433,14 +463,11 @@ func (c *conn) sendLiveState(includeEnded bool) {
 	for _, e := range units {
 		c.live.presence(e)
 	}
-	for _, i := range c.server.deps.Desk.Calls() {
-		c.live.call(i)
-	}
 	groups, err := view(c.server, (*state.View).Groups)
 	if err == nil {
 		for _, g := range groups {
 			if x, ok := c.server.deps.Talks.State(fusion.GroupTalk(g.Number)); ok || includeEnded {
-				c.live.talk(x)
+				c.live.talk(shareTalk(x))
 			}
 		}
 	}
@@ -471,174 +498,4 @@ func (c *conn) endEmergency(_ context.Context, f clientFrame, vis *visibility) e
 	}
 	c.server.audit.action(vis.caller, "end_emergency", f.Talk.String(), "")
 	return nil
-}
-
-// write sends answers and floor messages first, then live state, then events. The hub sends pings in between.
-func (c *conn) write(ctx context.Context) {
-	defer c.stop()
-	retry := time.NewTimer(time.Hour) // putLive sets it when some live state has to wait
-	defer retry.Stop()
-	for {
-		select { // the queue comes first
-		case data := <-c.out:
-			if !c.put(data) {
-				return
-			}
-			continue
-		default:
-		}
-		select {
-		case <-ctx.Done():
-			c.flushAndBye()
-			return
-		case data := <-c.out:
-			if !c.put(data) {
-				return
-			}
-		case <-c.live.wake:
-			if !c.putLive(retry) {
-				return
-			}
-		case <-retry.C:
-			if !c.putLive(retry) {
-				return
-			}
-		case <-c.events.wake:
-			if !c.putEvents() {
-				return
-			}
-		}
-	}
-}
-
-// put writes a message at once. Like the other put methods, it returns false only if the socket is broken.
-func (c *conn) put(data []byte) bool {
-	c.writeMu.Lock()
-	defer c.writeMu.Unlock()
-	now := time.Now()
-	if err := c.ws.SetWriteDeadline(now.Add(writeWait)); err != nil {
-		return false
-	}
-	c.lastSent.Store(now.UnixNano())
-	if c.ws.WriteMessage(websocket.TextMessage, data) != nil {
-		c.socket.abort()
-		return false
-	}
-	return true
-}
-
-func (c *conn) putFrame(v any) bool {
-	data, err := encodeFrame(v)
-	if err != nil {
-		c.server.deps.Log.Error("message not sent", "error", err)
-		return true
-	}
-	return c.put(data)
-}
-
-// putLive sends the changes that the client may see.
-func (c *conn) putLive(retry *time.Timer) bool {
-	if !c.events.begun() {
-		return true // hello will send everything
-	}
-	vis, err := c.currentVisibility()
-	if err != nil {
-		c.expel("revoked")
-		return true
-	}
-	changes, err := c.trimForIdle(vis, c.live.take(time.Now()))
-	if err != nil {
-		c.server.deps.Log.Warn("live state cannot be sent", "error", err)
-		return true
-	}
-	if changes.retryIn > 0 {
-		retry.Reset(changes.retryIn)
-	}
-	for _, x := range changes.talks {
-		if c.mayHearOf(vis, x.Talk) && !c.putFrame(talkFrame{"talk", talkState(x)}) {
-			return false
-		}
-	}
-	for _, i := range changes.calls {
-		if vis.seesLiveCall(i) && !c.putFrame(callFrame{"call", i}) {
-			return false
-		}
-	}
-	for _, f := range changes.held {
-		if vis.seesMessage(f.Message) && !c.putFrame(f) {
-			return false
-		}
-	}
-	if changes.sourcesChanged && !c.putFrame(bareFrame{"sources"}) {
-		return false
-	}
-	if len(changes.units) > 0 {
-		f := presenceFrame{T: "presence"}
-		for _, e := range changes.units {
-			f.Presence = append(f.Presence, presenceOf(e))
-		}
-		if !c.putFrame(f) {
-			return false
-		}
-	}
-	return changes.status == nil || c.put(changes.status.frame(vis.caller))
-}
-
-func (c *conn) mayHearOf(vis *visibility, t fusion.Talk) bool {
-	return (t.Group != 0 && vis.mayJoin(t.Group)) || c.speech.In(t)
-}
-
-// putEvents sends the next events. If there are more, the queue and live state get their turn first.
-func (c *conn) putEvents() bool {
-	vis, err := c.currentVisibility()
-	if err != nil {
-		c.expel("revoked")
-		return true
-	}
-	list, more, err := c.events.next(c.server, vis)
-	if err != nil {
-		c.server.deps.Log.Warn("events cannot be sent", "error", err)
-		c.close("events_lost")
-		return true
-	}
-	for _, frame := range list {
-		if !c.put(frame) {
-			return false
-		}
-	}
-	if more {
-		c.events.poke(false) // false: at once, without the delay for fixes
-	}
-	return c.probe() // after an urgent event, an idle client must show that it is alive
-}
-
-// flushAndBye sends what is queued, and the reason for the end.
-func (c *conn) flushAndBye() {
-	for {
-		select {
-		case data := <-c.out:
-			if !c.put(data) {
-				return
-			}
-			continue
-		default:
-		}
-		break
-	}
-	c.mu.Lock()
-	why := c.closeReason
-	c.mu.Unlock()
-	if why != "" {
-		c.bye(why)
-	}
-}
-
-func (c *conn) bye(why string) {
-	sent := c.putFrame(byeFrame{"bye", why})
-	c.writeMu.Lock()
-	c.ended = true
-	c.writeMu.Unlock()
-	if sent {
-		_ = c.ws.WriteControl(websocket.CloseMessage, websocket.FormatCloseMessage(websocket.CloseNormalClosure, why), time.Now().Add(time.Second))
-	}
 }

@@ -2,7 +2,6 @@ package api
 
 import (
 	"maps"
-	"net"
 	"net/http"
 	"net/netip"
 	"sync"
@@ -14,8 +13,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/people/identity"
 )
 
-// addressOf gives the address of a request for the audit log. It ignores forwarding headers, since any client
-// can set them.
+// addressOf gives the address of a request for the audit log.
 func addressOf(remote string) string {
 	ap, err := netip.ParseAddrPort(remote)
 	if err != nil {
@@ -36,15 +34,11 @@ func subscriber(address string) string {
 	return identity.Subscriber(a).String()
 }
 
-func isLoopback(remote string) bool {
-	ap, err := netip.ParseAddrPort(remote)
-	return err == nil && ap.Addr().Unmap().IsLoopback()
-}
-
 // Limits of simultaneous WebSockets and TCP connections. A source is an address range; see sourceOf.
 const (
-	maxSocketsPerSource, maxSocketsPerUser, maxSockets = 512, 16, 2000
-	maxConnsPerSource, maxConns                        = 1024, 8192
+	maxSocketsPerUser, maxSockets = 16, 6000
+	maxConnsPerSource             = 1024 // without a log-in; each user has as many
+	connsPerClient, leastConns    = 8, 8192
 )
 
 // maxSources is how many addresses a limiter remembers.
@@ -132,55 +126,20 @@ func (t *tally) drop(key string) {
 	}
 }
 
-// listener closes connections beyond the limits before they cost a TLS handshake.
-type listener struct {
-	net.Listener
-	open      *tally
-	onRefused func()
-}
-
-func (l *listener) Accept() (net.Conn, error) {
-	for {
-		c, err := l.Listener.Accept()
-		if err != nil {
-			return nil, err
-		}
-		leave, ok := l.open.enter(sourceOf(c.RemoteAddr().String()))
-		if !ok {
-			l.onRefused()
-			_ = c.Close()
-			continue
-		}
-		if tcp, ok := c.(*net.TCPConn); ok {
-			_ = tcp.SetKeepAlivePeriod(keepAliveAfter) // if that fails, the probes come sooner
-		}
-		return &countedConn{Conn: c, leave: leave}, nil
-	}
-}
-
-// keepAliveAfter is how long a connection is silent before TCP probes it. Idle connections are closed sooner,
-// so probes don't wake a phone's radio.
-const keepAliveAfter = idleWait + 30*time.Second
-
-// countedConn leaves the tally when it is closed. It also redirects plain HTTP; see plain.go.
-type countedConn struct {
-	net.Conn
-	leave func()
-
-	begun bool   // the first octet has been read
-	plain string // what has been read, if it isn't TLS
-}
-
-func (c *countedConn) Close() error {
-	c.leave()
-	return c.Conn.Close()
-}
-
-// rateLimit refuses requests from an address that sends too many, before it reads anything of them.
+// rateLimit refuses a client that sends too many requests, before it reads anything of them. It goes by the log-in if
+// there is one, since thousands of phones may share a carrier's address.
 func (s *Server) rateLimit(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if !s.rate.allow(rateKey(r)) {
-			s.refuse(w, r, fusion.E(fusion.Busy, "too_many_requests", "this address asks too much"))
+		client := sourceOf(r.RemoteAddr)
+		tok, _ := token(r)
+		if session, ok := s.deps.Sessions.Peek(tok); ok {
+			client = "user " + session.User
+			if c := connOf(r); c != nil {
+				c.countFor(s.conns, client)
+			}
+		}
+		if !s.rate.allow(rateKey(client, r)) {
+			s.refuse(w, r, fusion.E(fusion.Busy, "too_many_requests", "this user or address asks too much"))
 			return
 		}
 		next.ServeHTTP(w, r)

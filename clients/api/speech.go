@@ -119,8 +119,7 @@ func (c *conn) join(ctx context.Context, f clientFrame, vis *visibility) error {
 	if newlyJoined && f.Monitor {
 		c.server.audit.rightUsed(vis.caller, identity.Monitor, f.Talk.String())
 	}
-	state, _ := c.server.deps.Talks.State(f.Talk)
-	c.send(joinedFrame{T: "joined", Re: f.ID, TalkState: talkState(state)})
+	c.answerJoin(f.ID, f.Talk)
 	return nil
 }
 

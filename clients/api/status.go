@@ -85,7 +85,7 @@ func (s *Server) describe(w http.ResponseWriter, _ *http.Request) error {
 func (s *Server) metrics(w http.ResponseWriter, r *http.Request) error {
 	tok, _ := token(r)
 	tokenOK := s.cfg.MetricsToken != "" && subtle.ConstantTimeCompare([]byte(tok), []byte(s.cfg.MetricsToken)) == 1
-	if !tokenOK && !isLoopback(r.RemoteAddr) {
+	if !tokenOK && !isLoopback(r) {
 		return fusion.E(fusion.NotAllowed, "metrics", "metrics are for this machine, or for who has the token")
 	}
 	promhttp.HandlerFor(s.deps.Metrics, promhttp.HandlerOpts{}).ServeHTTP(w, r)
@@ -127,7 +127,8 @@ func newCounters(s *Server, reg *prometheus.Registry) (*counters, error) {
 	for _, m := range []prometheus.Collector{c.refused, c.logins, c.refusedConns, c.auditLost, c.panics, c.frames,
 		c.slowClients, c.strayPackets,
 		gauge("sessions", "Log-ins that are valid now.", s.deps.Sessions.Len), gauge("websockets",
-			"WebSockets that are open now.", s.hub.len)} {
+			"WebSockets that are open now.", s.hub.len),
+		gauge("websockets_waiting", "WebSockets that wait for their turn.", s.queue.Len)} {
 		if err := reg.Register(m); err != nil {
 			return nil, err
 		}

@@ -23,7 +23,7 @@ func (s *Server) unitSubject() subject {
 			{pattern: "DELETE /units/{n}", handler: s.deleteNumbered(command.UnitDelete),
 				right: identity.AdminObjects, query: "revision",
 				summary: "Delete a unit."},
-			{pattern: "GET /presence", handler: answer(s.listPresence), query: "group",
+			{pattern: "GET /presence", handler: answer(s.listPresence), query: "group", canWait: true,
 				summary: "For all units, or for a `group`'s members: who is online and by what, and when the others " +
 					"were last seen."},
 			{pattern: "GET /numbers/free", handler: answer(s.freeNumber), right: identity.AdminObjects, query: "kind",

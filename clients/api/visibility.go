@@ -94,30 +94,3 @@ func (s *visibility) seesMessageOrBurst(v *state.View, id fusion.ID) (bool, erro
 	}
 	return err == nil && s.seesBurst(b), err
 }
-
-// changesVisibility reports whether an event may change what callers see or may do.
-func changesVisibility(e state.Event) bool {
-	switch e.Type {
-	case "group", "member", "user", "unit", "position", "conference": // a conference lets its members watch cameras
-		return true
-	}
-	p, is := e.Data.(state.EnrolledPhone)
-	return is && p.Revoked != 0
-}
-
-// changesRemoval reports whether an event removes somebody from a conference or admits them again. An
-// attendee's other events are frequent and change no rights. It takes no lock, since only hub.react calls it.
-func (h *hub) changesRemoval(e state.Event) bool {
-	a, is := e.Data.(state.Attendee)
-	if !is || a.Removed == h.removed[e.Key] {
-		return false
-	}
-	if h.removed == nil || len(h.removed) >= maxRemembered {
-		h.removed = make(map[string]state.Mark) // forgetting only causes an unnecessary check of rights
-	}
-	h.removed[e.Key] = a.Removed
-	return true
-}
-
-// maxRemembered limits the attendees whose removal the hub remembers.
-const maxRemembered = 10_000

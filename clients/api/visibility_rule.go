@@ -12,8 +12,9 @@ import (
 type eventRules map[string]eventRule
 
 type eventRule struct {
-	object   func(s *visibility, v *state.View, object any) (bool, error)
-	deletion func(*caller) bool // the object is gone by then, so this must admit every caller who may have a copy
+	object    func(s *visibility, v *state.View, object any) (bool, error)
+	deletion  func(*caller) bool // the object is gone by then, so this must admit every caller who may have a copy
+	staffOnly bool               // nobody sees the object without a right
 }
 
 // errNoRule means that nobody has decided who may see a type of event.
@@ -47,9 +48,11 @@ func seenIf[T any](seen func(*visibility, T) bool) eventRule {
 	return seenIfFound(func(s *visibility, _ *state.View, x T) (bool, error) { return seen(s, x), nil })
 }
 
-// seenBy is for a rule that looks only at the caller.
+// seenBy is for a rule that looks only at the caller's rights and kind of device.
 func seenBy[T any](may func(*caller) bool) eventRule {
-	return seenIf(func(s *visibility, _ T) bool { return may(s.caller) })
+	rule := seenIf(func(s *visibility, _ T) bool { return may(s.caller) })
+	rule.staffOnly = onlyForStaff(may)
+	return rule
 }
 
 // deletionSeenBy tells only some callers that an object was deleted.

@@ -30,8 +30,8 @@ const (
 	settleTime = 100 * time.Millisecond
 	// retireAfter is when the DTLS connection is retired even if the client has sent no media.
 	retireAfter = 10 * time.Second
-	// The most handshakes at once, and those of one IP address.
-	maxHandshakes, maxHandshakesPerIP = 64, 32
+	// The most handshakes at once, and those of one IP address, which a whole crowd may share.
+	maxHandshakes, maxHandshakesPerIP = 512, 448
 
 	minAlertInterval = 2 * time.Second // the least time between two alerts that are read
 	recordAlert      = 21              // RFC 6347 §4.1, content types

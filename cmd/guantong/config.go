@@ -90,18 +90,6 @@ type nodesConfig struct {
 	Floating  string        `yaml:"floating"` // an IP address that moves when a node fails
 }
 
-type consoleConfig struct {
-	Listen      string        `yaml:"listen" address:"host:port"`
-	Announce    string        `yaml:"announce" address:"host:port"`
-	Names       []string      `yaml:"names"`
-	Certificate string        `yaml:"certificate"`
-	Key         string        `yaml:"key"`
-	HSTS        bool          `yaml:"hsts"`
-	Nodes       []string      `yaml:"nodes"`
-	Phones      time.Duration `yaml:"phones"` // how long an enrolled phone may log in
-	TeamPlaces  bool          `yaml:"team_places"`
-}
-
 type mediaConfig struct {
 	Listen   string   `yaml:"listen" address:"host:port"`
 	Announce []string `yaml:"announce"`
@@ -199,9 +187,7 @@ func (c config) check() error {
 	errs = append(errs, c.checkRequired()...)
 	errs = append(errs, c.checkAddresses()...)
 	errs = append(errs, c.checkNumbers()...)
-	if (c.Console.Certificate == "") != (c.Console.Key == "") {
-		bad("console: certificate and key belong together")
-	}
+	errs = append(errs, c.Console.check()...)
 	if _, err := floating.Parse(c.Nodes.Floating); c.Nodes.Floating != "" && err != nil {
 		bad("nodes.floating: %w", err)
 	}

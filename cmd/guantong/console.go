@@ -57,8 +57,10 @@ func (s *server) openConsole(ctx context.Context) error {
 		Trunks: s.cfg.outgoingTrunks(), Classes: s.cfg.classes(), Telephones: s.telephoneAddress(),
 		Emergency: s.cfg.emergencies(), DutyNumber: s.cfg.Alerts.DutyNumber, Handsets: s.cfg.handsetUnits(),
 		SatelliteNumbers: s.cfg.satelliteNumbers(), HandsetDevices: s.cfg.handsetDevices(),
+		MaxClients: s.cfg.Console.MaxClients, Proxies: s.cfg.Console.proxies(), HTTP2: s.cfg.Console.HTTP2,
+		RatePerSource: float64(s.cfg.Console.RequestRate), Burst: 4 * s.cfg.Console.RequestRate,
 	}
-	sessions := identity.NewSessions(identity.SessionConfig{Now: time.Now, Rand: rand.Reader})
+	sessions := identity.NewSessions(identity.SessionConfig{Total: s.cfg.Console.logIns(), Now: time.Now, Rand: rand.Reader})
 	c.sessions = sessions
 	c.savedSessions = sealed.JSON[[]identity.Saved]{Vault: s.vault, Name: s.keyFile("sessions.json")}
 	sessions.Restore(c.savedSessions, s.log)
@@ -164,6 +166,7 @@ func (s *server) status() wire.Status {
 		{s.recorder.Stats().Broken, "recorder_failed"},
 		{s.videoRecorder.Stats().Broken != nil, "pictures_not_recorded"},
 		{s.codec2 == nil && s.wantsCodec2(), "no_codec2"},
+		{s.console.api.Overloaded(), "overloaded"},
 		{s.baseMaps.Lacking(), "map_missing"},
 		{province.IsOrphan, "out_of_tree"},
 		{province.HasOrphans, "sites_orphaned"},

@@ -91,7 +91,7 @@ func (s *server) openMedia(context.Context) (err error) {
 	if s.cfg.Media.Listen == "" {
 		return nil
 	}
-	c := webrtc.Config{Listen: s.cfg.Media.Listen, Log: s.log}
+	c := webrtc.Config{Listen: s.cfg.Media.Listen, MaxSessions: s.cfg.Console.mediaSessions(), Log: s.log}
 	if c.Announce, err = s.cfg.Media.announced(); err != nil {
 		return err
 	}

@@ -1,0 +1,105 @@
+package api
+
+import (
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// recheck ends the sessions that some events have made invalid. It makes the connections whose rights they may have
+// changed read them again, and returns those.
+func (h *hub) recheck(events []state.Event, afterGap bool) map[*conn]bool {
+	var users []string
+	var groups []fusion.Number
+	staff, all := false, afterGap
+	for _, e := range events {
+		switch e.Type {
+		case "user":
+			users = append(users, e.Key)
+		case "unit", "member":
+			some, err := view(h.server, func(v *state.View) ([]state.User, error) { return v.UsersOf(lastNumberOf(e.Key)) })
+			for _, u := range some {
+				users = append(users, u.Name)
+			}
+			all = all || err != nil
+		case "phone":
+			if p, _ := e.Data.(state.EnrolledPhone); p.Revoked != 0 {
+				h.server.checkPhoneSessions(p.ID)
+			}
+		case "group":
+			g, _ := e.Data.(state.Group)
+			groups, staff, all = append(groups, lastNumberOf(e.Key)), true, all || g.Open
+		case "position":
+			p, _ := e.Data.(state.Position)
+			users, staff = append(users, p.Occupant), true
+		default: // a conference lets its members watch cameras
+			all = h.changesRemoval(e) || e.Type == "conference" || all
+		}
+	}
+	var list []*conn
+	for _, name := range users {
+		h.server.checkUserSessions(name)
+		list = append(list, h.subscriptions.of(topic{user: name})...)
+	}
+	if all {
+		list = h.all()
+	} else if staff { // they are always awake
+		list = append(list, h.subscriptions.ofParties("", groups...)...)
+	}
+	rechecked := make(map[*conn]bool, len(list))
+	for _, c := range list {
+		if !rechecked[c] {
+			rechecked[c] = true
+			c.recheckRights()
+		}
+	}
+	return rechecked
+}
+
+// changesRemoval reports whether an event removes somebody from a conference or admits them again. An
+// attendee's other events are frequent and change no rights. It takes no lock, since only hub.follow calls it.
+func (h *hub) changesRemoval(e state.Event) bool {
+	a, is := e.Data.(state.Attendee)
+	if !is || a.Removed == h.removed[e.Key] {
+		return false
+	}
+	if h.removed == nil || len(h.removed) >= maxRemembered {
+		h.removed = make(map[string]state.Mark) // forgetting only causes an unnecessary check of rights
+	}
+	h.removed[e.Key] = a.Removed
+	return true
+}
+
+// maxRemembered limits the attendees whose removal the hub remembers.
+const maxRemembered = 10_000
+
+// checkSessions finds what no event tells: an enrolment that has run out, or another node's outdated session.
+func (s *Server) checkSessions() {
+	for _, id := range s.deps.Sessions.Phones() {
+		s.checkPhoneSessions(id)
+	}
+	for _, name := range s.deps.Sessions.Users() {
+		s.checkUserSessions(name)
+	}
+}
+
+// checkUserSessions ends the sessions of a user who is disabled, revoked or in a later epoch. Those of an unknown
+// user end at this node only.
+func (s *Server) checkUserSessions(name string) {
+	epoch, err := view(s, func(v *state.View) (uint64, error) {
+		u, unit, err := accountOf(v, name)
+		return epochOf(u, unit), err
+	})
+	switch {
+	case err == nil:
+		s.deps.Sessions.EndUser(name, epoch, "revoked")
+	case fusion.FaultOf(err) == fusion.NotFound:
+		s.deps.Sessions.ForgetUser(name, "revoked")
+	}
+}
+
+// checkPhoneSessions ends the sessions of a phone that is no longer enrolled, at every node.
+func (s *Server) checkPhoneSessions(id fusion.ID) {
+	if err := s.deps.Record.View(func(v *state.View) error { return s.checkPhone(v, id) }); err == error(errPhoneRevoked) {
+		s.deps.Sessions.EndPhone(id, "revoked")
+	}
+}

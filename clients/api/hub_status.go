@@ -1,0 +1,80 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/guantong-net/guantong/clients/internal/admission"
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/fusion/people/identity"
+)
+
+// broadcastStatus sends the node's status regularly, and at once when something has become better or worse.
+func (h *hub) broadcastStatus(ctx context.Context) {
+	var sentAt time.Time
+	sentTroubles := ""
+	for range jobs.Every(ctx, 500*time.Millisecond) {
+		h.server.overload.Note(admission.Backlog())
+		if h.len() == 0 {
+			h.status.Store(nil)
+			sentAt = time.Time{}
+			continue
+		}
+		st := h.server.status()
+		h.onlyNode.Store(len(st.Nodes) <= 1)
+		troubles := strings.Join(st.Degraded, "\n")
+		if time.Since(sentAt) < statusPeriod && troubles == sentTroubles {
+			continue
+		}
+		sentAt, sentTroubles = time.Now(), troubles
+		h.publishStatus(h.server.encodeStatus(st))
+	}
+}
+
+// encodedStatus is a status message, encoded once for many clients.
+type encodedStatus struct {
+	full    []byte // for callers who may see the status
+	reduced []byte // for all others: everybody may know that something is wrong
+	digest  string // the troubles and the nodes; an idle client gets the status only when this changes
+}
+
+func (s *Server) currentStatus() *encodedStatus { return s.encodeStatus(s.status()) }
+
+func (s *Server) encodeStatus(st wire.Status) *encodedStatus {
+	reduced := wire.Status{Node: st.Node, Version: st.Version, Time: st.Time, Leader: st.Leader, Quorum: st.Quorum,
+		Degraded: st.Degraded, Nodes: st.Nodes}
+	n := &encodedStatus{digest: strings.Join(st.Degraded, "\n")}
+	for _, x := range st.Nodes {
+		n.digest += fmt.Sprintln(x.URL, x.Down)
+	}
+	var errs [2]error
+	n.full, errs[0] = encodeFrame(statusFrame{"status", st})
+	n.reduced, errs[1] = encodeFrame(statusFrame{"status", reduced})
+	if err := errors.Join(errs[:]...); err != nil {
+		s.deps.Log.Error("status not sent", "error", err)
+		return nil
+	}
+	return n
+}
+
+func (n *encodedStatus) frame(c *caller) []byte {
+	if c.may(identity.SeeStatus) {
+		return n.full
+	}
+	return n.reduced
+}
+
+// publishStatus leaves out the clients that want only their own concerns, unless something has changed for them.
+func (h *hub) publishStatus(st *encodedStatus) {
+	to := fullClients
+	if old := h.status.Swap(st); st != nil && (old == nil || old.digest != st.digest) {
+		to = allClients
+	}
+	for _, c := range h.subscriptions.of(topic{class: to}) {
+		c.live.status(st)
+	}
+}

@@ -1,0 +1,122 @@
+package api
+
+import (
+	"context"
+	"crypto/tls"
+	"net"
+	"net/http"
+	"net/netip"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/pires/go-proxyproto"
+
+	"github.com/guantong-net/guantong/clients/internal/admission"
+)
+
+// listener closes connections beyond the limits before they cost a TLS handshake.
+type listener struct {
+	net.Listener
+	open      *tally
+	proxies   []netip.Prefix
+	onRefused func()
+}
+
+func (l *listener) Accept() (net.Conn, error) {
+	for {
+		c, err := l.Listener.Accept()
+		if err != nil {
+			return nil, err
+		}
+		remote := c.RemoteAddr().String()
+		source, fromProxy := sourceOf(remote), isProxy(l.proxies, addressOf(remote))
+		if fromProxy {
+			source = remote // only the node's total limits a proxy
+		}
+		leave, ok := l.open.enter(source)
+		if !ok {
+			l.onRefused()
+			_ = c.Close()
+			continue
+		}
+		if tcp, ok := c.(*net.TCPConn); ok {
+			_ = tcp.SetKeepAlivePeriod(keepAliveAfter) // if that fails, the probes come sooner
+		}
+		if fromProxy {
+			c = proxyproto.NewConn(c, proxyproto.WithPolicy(proxyproto.USE), proxyproto.SetReadHeaderTimeout(headerWait))
+		}
+		return &countedConn{Conn: c, leave: leave}, nil
+	}
+}
+
+// keepAliveAfter is how long a connection is silent before TCP probes it. Idle connections are closed sooner,
+// so probes don't wake a phone's radio.
+const keepAliveAfter = idleWait + 30*time.Second
+
+// countedConn leaves the tally when it is closed. It also redirects plain HTTP; see plain.go.
+type countedConn struct {
+	net.Conn
+	leave   func()
+	recount sync.Once
+	turn    atomic.Pointer[func()] // ends the turn of its TLS handshake
+	begun   bool                   // the first octet has been read
+	plain   string                 // what has been read, if it isn't TLS
+}
+
+// countFor counts the connection for its first user instead of its address.
+func (c *countedConn) countFor(open *tally, user string) {
+	c.recount.Do(func() {
+		if leave, ok := open.enter(user); ok {
+			c.leave()
+			c.leave = leave
+		}
+	})
+}
+
+func (c *countedConn) Close() error {
+	c.endTurn()
+	c.recount.Do(func() {}) // leave is final from here on
+	c.leave()
+	return c.Conn.Close()
+}
+
+// handshakeInTurns lets each handshake wait once its hello is read. Its turn ends when it writes its answer.
+func handshakeInTurns(tc *tls.Config) {
+	turns, configFor := admission.NewHandshakes(), tc.GetConfigForClient
+	tc.GetConfigForClient = func(hello *tls.ClientHelloInfo) (*tls.Config, error) {
+		if c, is := hello.Conn.(*countedConn); is {
+			from, _ := netip.ParseAddr(addressOf(c.RemoteAddr().String())) // an invalid one counts as public
+			done, err := turns.Begin(from)
+			if err != nil {
+				return nil, err
+			}
+			c.turn.Store(&done)
+		}
+		if configFor != nil {
+			return configFor(hello)
+		}
+		return nil, nil
+	}
+}
+
+func (c *countedConn) endTurn() {
+	if done := c.turn.Swap(nil); done != nil {
+		(*done)()
+	}
+}
+
+type connKey struct{}
+
+func withConn(ctx context.Context, c net.Conn) context.Context {
+	if secure, is := c.(*tls.Conn); is {
+		c = secure.NetConn()
+	}
+	return context.WithValue(ctx, connKey{}, c)
+}
+
+// connOf returns nil for a request that didn't come through Serve.
+func connOf(r *http.Request) *countedConn {
+	c, _ := r.Context().Value(connKey{}).(*countedConn)
+	return c
+}

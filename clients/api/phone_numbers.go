@@ -1,0 +1,47 @@
+package api
+
+import (
+	"sync"
+	"time"
+
+	"github.com/guantong-net/guantong/clients/roster"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+const (
+	teamCandidates  = 100 // for one new unit, since other phones may enrol at the same moment
+	keepTeamNumbers = time.Minute
+)
+
+// teamNumbers remembers free numbers for a while, since finding them reads every unit.
+type teamNumbers struct {
+	mu    sync.Mutex
+	free  []fusion.Number
+	found time.Time
+}
+
+// next returns the numbers of which the record is to take the first free one.
+func (t *teamNumbers) next(s *Server) ([]fusion.Number, error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return view(s, func(v *state.View) ([]fusion.Number, error) {
+		for len(t.free) > 0 {
+			if kind, err := v.KindOf(t.free[0]); kind == "" || err != nil {
+				break
+			}
+			t.free = t.free[1:]
+		}
+		if now := s.deps.Now(); len(t.free) < teamCandidates || now.Sub(t.found).Abs() > keepTeamNumbers {
+			f, err := roster.NewFreeNumbers(v, s.cfg.Emergency, "unit")
+			if err != nil {
+				return nil, err
+			}
+			t.free, t.found = nil, now
+			for n := f.Next(); n != 0 && len(t.free) < 10*teamCandidates; n = f.Next() {
+				t.free = append(t.free, n)
+			}
+		}
+		return t.free[:min(len(t.free), teamCandidates)], nil
+	})
+}

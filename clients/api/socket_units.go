@@ -1,0 +1,45 @@
+package api
+
+import (
+	"context"
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// A client that wants only its own concerns has no list of all units. It gets each sender ahead of what they send,
+// and asks for others.
+
+// maxAskedUnits limits one message "units".
+const maxAskedUnits = 200
+
+func (c *conn) listUnits(_ context.Context, f clientFrame) error {
+	if len(f.Units) > maxAskedUnits {
+		return bad("bad_message", "at most %d units at once", maxAskedUnits)
+	}
+	return c.server.deps.Record.View(func(v *state.View) error {
+		c.send(unitsFrame{T: "units", Re: f.ID, Units: knownUnits(v, f.Units)})
+		return nil
+	})
+}
+
+func knownUnits(v *state.View, numbers []fusion.Number) []state.Unit {
+	units := []state.Unit{}
+	for _, n := range slices.Compact(slices.Sorted(slices.Values(numbers))) {
+		if u, err := v.Unit(n); err == nil {
+			units = append(units, u)
+		}
+	}
+	return units
+}
+
+func appendSender(senders []fusion.Number, e state.Event) []fusion.Number {
+	switch x := e.Data.(type) {
+	case state.Message:
+		return append(senders, x.From)
+	case state.Alert:
+		return append(senders, x.Unit)
+	}
+	return senders
+}

@@ -1,0 +1,190 @@
+package api
+
+import (
+	"context"
+	"time"
+
+	"github.com/gorilla/websocket"
+
+	"github.com/guantong-net/guantong/fusion"
+)
+
+// write sends answers and floor messages first, then live state, then events. The hub sends pings in between.
+func (c *conn) write(ctx context.Context) {
+	defer c.stop()
+	retry := time.NewTimer(time.Hour) // putLive sets it when some live state has to wait
+	defer retry.Stop()
+	for {
+		select { // the queue comes first
+		case data := <-c.out:
+			if !c.put(data) {
+				return
+			}
+			continue
+		default:
+		}
+		select {
+		case <-ctx.Done():
+			c.flushAndBye()
+			return
+		case data := <-c.out:
+			if !c.put(data) {
+				return
+			}
+		case <-c.live.wake:
+			if !c.putLive(retry) {
+				return
+			}
+		case <-retry.C:
+			if !c.putLive(retry) {
+				return
+			}
+		case <-c.events.wake:
+			if !c.putEvents() {
+				return
+			}
+		}
+	}
+}
+
+// put writes a message at once. Like the other put methods, it returns false only if the socket is broken.
+func (c *conn) put(data []byte) bool {
+	c.writeMu.Lock()
+	defer c.writeMu.Unlock()
+	now := time.Now()
+	if err := c.ws.SetWriteDeadline(now.Add(writeWait)); err != nil {
+		return false
+	}
+	c.lastSent.Store(now.UnixNano())
+	if c.ws.WriteMessage(websocket.TextMessage, data) != nil {
+		c.socket.abort()
+		return false
+	}
+	return true
+}
+
+func (c *conn) putFrame(v any) bool {
+	data, err := encodeFrame(v)
+	if err != nil {
+		c.server.deps.Log.Error("message not sent", "error", err)
+		return true
+	}
+	return c.put(data)
+}
+
+// putLive sends the changes that the client may see.
+func (c *conn) putLive(retry *time.Timer) bool {
+	if !c.events.begun() {
+		return true // hello will send everything
+	}
+	vis, err := c.currentVisibility()
+	if err != nil {
+		c.expel("revoked")
+		return true
+	}
+	changes, err := c.trimForIdle(vis, c.live.take(time.Now()))
+	if err != nil {
+		c.server.deps.Log.Warn("live state cannot be sent", "error", err)
+		return true
+	}
+	if changes.retryIn > 0 {
+		retry.Reset(changes.retryIn)
+	}
+	for _, x := range changes.talks {
+		frame := x.full
+		if c.pace.idle() {
+			frame = x.seatless
+		}
+		if c.mayHearOf(vis, x.talk) && !c.put(frame()) {
+			return false
+		}
+	}
+	for _, i := range changes.calls {
+		if vis.seesLiveCall(i) && !c.putFrame(callFrame{"call", i}) {
+			return false
+		}
+	}
+	for _, f := range changes.held {
+		if vis.seesMessage(f.Message) && !c.putFrame(f) {
+			return false
+		}
+	}
+	if changes.sourcesChanged && !c.putFrame(bareFrame{"sources"}) {
+		return false
+	}
+	if len(changes.units) > 0 {
+		f := presenceFrame{T: "presence"}
+		for _, e := range changes.units {
+			f.Presence = append(f.Presence, presenceOf(e))
+		}
+		if !c.putFrame(f) {
+			return false
+		}
+	}
+	return changes.status == nil || c.put(changes.status.frame(vis.caller))
+}
+
+func (c *conn) mayHearOf(vis *visibility, t fusion.Talk) bool {
+	return (t.Group != 0 && vis.mayJoin(t.Group)) || c.speech.In(t)
+}
+
+// putEvents sends the next events. If there are more, the queue and live state get their turn first.
+func (c *conn) putEvents() bool {
+	dispatched, awake := c.server.hub.subscriptions.progress(c)
+	if !awake {
+		return true
+	}
+	vis, err := c.currentVisibility()
+	if err != nil {
+		c.expel("revoked")
+		return true
+	}
+	list, more, err := c.events.next(c.server, vis, dispatched)
+	if err != nil {
+		c.server.deps.Log.Warn("events cannot be sent", "error", err)
+		c.close("events_lost")
+		return true
+	}
+	for _, frame := range list {
+		if !c.put(frame) {
+			return false
+		}
+	}
+	if more {
+		c.events.poke(false) // false: at once, without the delay for fixes
+	} else {
+		c.server.hub.subscriptions.sleep(c, vis, dispatched)
+	}
+	return c.probe() // after an urgent event, an idle client must show that it is alive
+}
+
+// flushAndBye sends what is queued, and the reason for the end.
+func (c *conn) flushAndBye() {
+	for {
+		select {
+		case data := <-c.out:
+			if !c.put(data) {
+				return
+			}
+			continue
+		default:
+		}
+		break
+	}
+	c.mu.Lock()
+	why := c.closeReason
+	c.mu.Unlock()
+	if why != "" {
+		c.bye(why)
+	}
+}
+
+func (c *conn) bye(why string) {
+	sent := c.putFrame(byeFrame{"bye", why})
+	c.writeMu.Lock()
+	c.ended = true
+	c.writeMu.Unlock()
+	if sent {
+		_ = c.ws.WriteControl(websocket.CloseMessage, websocket.FormatCloseMessage(websocket.CloseNormalClosure, why), time.Now().Add(time.Second))
+	}
+}

@@ -1,0 +1,72 @@
+package api
+
+import (
+	"math/rand/v2"
+	"reflect"
+	"slices"
+	"testing"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+)
+
+// fillFromFew gives each number and text of an object one of a few values, so that they often match the caller's.
+func fillFromFew(v reflect.Value, r *rand.Rand, depth int) {
+	switch {
+	case !v.CanSet() || depth > 3:
+	case v.Type() == reflect.TypeFor[fusion.Number]():
+		v.SetUint(10001 + r.Uint64N(12))
+	case v.Kind() == reflect.String:
+		v.SetString([]string{"", "alice", "bob"}[r.IntN(3)])
+	case v.Kind() == reflect.Slice:
+		v.Set(reflect.MakeSlice(v.Type(), 1, 1))
+		fillFromFew(v.Index(0), r, depth+1)
+	case v.Kind() == reflect.Struct:
+		for i := range v.NumField() {
+			fillFromFew(v.Field(i), r, depth+1)
+		}
+	}
+}
+
+func TestAnEventWakesEverybodyWhoMaySeeIt(t *testing.T) {
+	rules, record := declared().eventRules, state.NewView(kv.NewMemory())
+	alice := &visibility{caller: &caller{user: state.User{Name: "alice"}, unit: state.Unit{Number: 10001}},
+		groups: map[fusion.Number]bool{10002: true}, helped: []fusion.Number{10003}, former: []state.FormerMember{{Group: 10004}}}
+	topics := append(alice.topics(), topic{user: "alice"}, topic{class: allClients}, topic{class: fullClients})
+	for name, example := range state.EventObjects() {
+		r := rand.New(rand.NewPCG(1, 0))
+		for i := range 200 {
+			object := reflect.New(reflect.TypeOf(example)).Elem()
+			fillFromFew(object, r, 0)
+			e := state.Event{Type: name, Data: object.Interface(), Gone: i == 0}
+			seen, _ := rules.seen(alice, record, e)
+			_, ordered := alice.ownOrderEvent(e)
+			woken := slices.ContainsFunc(rules.audience(record, e), func(x topic) bool { return slices.Contains(topics, x) })
+			if (seen || ordered) && !woken {
+				t.Fatalf("alice may see %+v, and isn't woken", e)
+			}
+		}
+	}
+}
+
+func TestAnEventWakesNobodyElse(t *testing.T) {
+	s := newSubscriptions()
+	var conns []*conn
+	for n := range fusion.Number(3) {
+		c := &conn{caller: &caller{unit: state.Unit{Number: 10001 + n}}, events: newEventFeed(0)}
+		s.add(c)
+		s.sleep(c, &visibility{caller: c.caller}, 0)
+		conns = append(conns, c)
+	}
+	s.dispatch([]state.Event{{Seq: 1}, {Seq: 2}}, [][]topic{nil, numberTopics(10002)}, nil)
+	if len(s.awake) != 1 || !s.awake[conns[1]] || conns[1].events.after != 1 {
+		t.Errorf("%d are awake; the second goes on after event %d", len(s.awake), conns[1].events.after)
+	}
+	for _, c := range conns {
+		s.remove(c)
+	}
+	if len(s.byTopic)+len(s.awake) != 0 {
+		t.Errorf("left: %v", s.byTopic)
+	}
+}
