@@ -11,6 +11,7 @@ import type {
   Alert, Burst, Conference, Event, Fix, Group, ID, List, Message, Num, OwnNotice, Receipt, RollCall, Site, SiteInfo,
   SiteName, Status, Unit,
 } from '../wire/types'
+import { followUnits } from './names'
 import { otherSite } from './origin'
 import { note as storage } from './outbox/shelf'
 import { words } from './words'
@@ -66,8 +67,9 @@ export const useFeed = defineStore('feed', () => {
   const siteNames = shallowReactive(new Map<number, string>())
   /** When the user became a member of a group, if this phone saw that. */
   const joinedAt = shallowReactive(new Map<Num, number>())
-  /** Puts events in order by their sequence numbers, and finds gaps. */
-  const sequencer = new Resume()
+  /** Holds events back until the lists are loaded. Most of the site's events aren't for this phone. */
+  const sequencer = new Resume(-1, true)
+  const needUnit = followUnits(units, saveSoon)
   const tables = {
     group: groups, unit: units, fix: fixes, message: messages, alert: alerts, roll_call: orders, burst: bursts, conference: conferences, receipt: receipts,
     own_notice: notices, site_name: siteNames, joined_at: joinedAt,
@@ -105,18 +107,6 @@ export const useFeed = defineStore('feed', () => {
     if (droppedAllClear) void loadNotices()
   }
   const keepOwnReceipt = (r?: Receipt): void => { if (r?.recipient === unit) receipts.set(r.message, r) }
-
-  /** Applies the events that are in order. If some are missing after number `gap`, it fetches them. */
-  async function applyAndFillGaps(step: { apply: Event[]; gap?: number }): Promise<void> {
-    step.apply.forEach(apply)
-    while (step.gap !== undefined) {
-      try {
-        const items = (await get<List<Event>>('/events' + query({ after: step.gap, limit: 500 }))).items ?? []
-        step = sequencer.fill(items, items.length < 500)
-      } catch { setTimeout(() => void applyAndFillGaps(sequencer.ready()), 1000); return }
-      step.apply.forEach(apply)
-    }
-  }
 
   async function loadPage<T extends { id: ID }>(path: string, into: Map<ID, T>): Promise<void> {
     const before = new Map(into)
@@ -159,12 +149,11 @@ export const useFeed = defineStore('feed', () => {
     const results = await Promise.allSettled([
       ...loadRecent(), loadAll<Group>('/groups', (g) => g.number, groups), loadPage('/bursts' + query({ limit: INITIAL_LIMIT }), bursts),
       loadPage('/conferences?limit=100', conferences), loadAll<Fix>('/fixes', (f) => f.unit, fixes),
-      loadAll<Unit>('/units', (u) => u.number, units),
     ])
     if (thisLoad !== loadGeneration) return
     // The first four are essential: orders, alerts, messages and groups.
     loaded.value ||= results.slice(0, 4).every((r) => r.status === 'fulfilled')
-    await applyAndFillGaps(sequencer.ready())
+    sequencer.ready().apply.forEach(apply)
     saveSoon()
     // On a thin link a list may run into its time limit.
     if (results.some((r) => r.status === 'rejected' && r.reason instanceof WireError && r.reason.transient)) {
@@ -201,7 +190,8 @@ export const useFeed = defineStore('feed', () => {
   link.on('status', (m) => {
     recording.value = !((m.status ?? m) as unknown as Status).degraded?.some((d) => NO_RECORDING.includes(d))
   })
-  link.on('event', (m) => { void applyAndFillGaps(sequencer.take(m as unknown as Event)) })
+  link.on('event', (m) => { sequencer.take(m as unknown as Event).apply.forEach(apply) })
+  link.on('ping', (m) => sequencer.skipTo(Number(m.seq)))
   /** The sequence number after which events resume, or -1 if nothing is loaded. */
   const after = (): number => (loaded.value ? sequencer.seq : -1)
 
@@ -270,7 +260,11 @@ export const useFeed = defineStore('feed', () => {
   /** Conference groups are left out of the list of talk groups. */
   const conferenceGroups = computed(() => new Set([...conferences.values()].map((c) => c.group)))
   const list = computed(() => [...groups.values()].filter((g) => !conferenceGroups.value.has(g.number)).sort((a, b) => a.number - b.number))
-  const nameOf = (n: Num | undefined): string => (n ? groups.get(n)?.name ?? units.get(n)?.name ?? String(n) : '')
+  function nameOf(n: Num | undefined): string {
+    if (!n) return ''
+    if (!groups.has(n)) needUnit(n)
+    return groups.get(n)?.name ?? units.get(n)?.name ?? String(n)
+  }
 
   const sitesAsked = shallowReactive(new Set<number>())
   async function loadSiteName(site: number): Promise<void> {
@@ -280,6 +274,7 @@ export const useFeed = defineStore('feed', () => {
   }
   watchEffect(() => {
     for (const from of [...[...alerts.values()].map((a) => a.unit), ...[...messages.values()].map((m) => m.from)]) {
+      needUnit(from) // it may be read without a link
       const site = otherSite(from, unit)
       if (site && unit && !siteNames.has(site) && !sitesAsked.has(site)) void loadSiteName(site)
     }

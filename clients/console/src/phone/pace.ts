@@ -2,7 +2,7 @@
 export const IDLE_MS = 5000
 export const HIDDEN_MS = 15000
 /** Heartbeats stay fast for this long after speech, since a reply is likely. */
-const ACTIVE_AFTER_SPEECH_MS = 20000
+export const ACTIVE_AFTER_SPEECH_MS = 20000
 
 /** The heartbeat interval to ask for. 0 is the server's fast default: a talker must notice a lost link at once. */
 export const paceFor = (s: { talking: boolean; hidden: boolean; spokeAgo: number }): number => {

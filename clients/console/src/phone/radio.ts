@@ -10,7 +10,7 @@ import type { ID, Num, Stream, Talk } from '../wire/types'
 import { useAccount } from './account'
 import { useFeed } from './feed'
 import type { Thrift } from './pace'
-import { LEAST_PACKET_MS, paceFor, packetFor, thrifts } from './pace'
+import { ACTIVE_AFTER_SPEECH_MS, LEAST_PACKET_MS, paceFor, packetFor, thrifts } from './pace'
 import { useRescue } from './rescue'
 import { Listened, last, missed, scan as pickAudible } from './scan'
 import { width } from './width'
@@ -184,6 +184,8 @@ export const useRadio = defineStore('radio', () => {
   }
   watch(() => [floor.view.state, talker.value], setPace, { flush: 'sync' })
   watch(now, setPace)
+  const hasOpenAlert = () => [...feed.alerts.values()].some((a) => a.unit === session.unit && a.state !== 'cleared')
+  link.ownOnly(() => Date.now() - lastSpeechAt < ACTIVE_AFTER_SPEECH_MS || hasOpenAlert() || rescue.helping.length > 0)
   watch(thrift, (t) => { localStorage.setItem(THRIFT_KEY, t); setPace() })
   watch(packetMs, (ms) => { voice.packet = ms }, { immediate: true })
 

@@ -10,12 +10,16 @@ export interface Step { apply: Event[]; gap?: number }
 export class Resume {
   private waiting: Event[] = []
   private open = false
-  /** Set if a gap proved to be empty: the server leaves out events that this user may not see. */
-  private sparse = false
   /** The missing events were requested. Newer ones wait until they arrive. */
   private asked = false
-  /** `seq` is the number of the last event applied, or -1 if there was none. */
-  constructor(public seq = -1) {}
+  /**
+   * `seq` is the number of the last event applied, or -1 if there was none. `sparse` says that the server leaves out
+   * events that aren't for this user. It is set when a gap proves to be empty.
+   */
+  constructor(public seq = -1, private sparse = false) {}
+
+  /** The server has sent all that is for this user up to seq. */
+  skipTo(seq: number): void { if (this.open && !this.waiting.length) this.seq = Math.max(this.seq, seq) }
 
   /** Starts the stream after seq. Events wait until ready(). */
   begin(seq: number): void { this.seq = seq; this.open = this.asked = false; this.waiting = [] }

@@ -28,6 +28,9 @@ export const useLink = defineStore('link', () => {
   const handlers = new Map<string, Handler[]>()
   /** Gives the sequence number after which events resume, or -1 if nothing is loaded. */
   let after: () => number = () => -1
+  let options = (): string => ''
+  /** Asks the server only for this user's concerns. A busy node lets such a client wait, unless it is urgent. */
+  function ownOnly(isUrgent: () => boolean): void { options = () => (isUrgent() ? '&own=1&urgent=1' : '&own=1') }
 
   /**
    * Calls f for every message of this type. The link itself adds "greeted" (the hello was sent), "up", "down"
@@ -48,6 +51,7 @@ export const useLink = defineStore('link', () => {
         after: after(), client: 'guantong-page',
         ...(nodes.incarnation && after() >= 0 ? { incarnation: nodes.incarnation } : {}),
       }),
+      options: () => options(),
       message: receive,
       greeted: () => emit({ t: 'greeted' }),
       up: () => { up.value = ever.value = true; since.value = Date.now(); emit({ t: 'up' }) },
@@ -102,5 +106,5 @@ export const useLink = defineStore('link', () => {
     socket.value ? socket.value.ask(t, fields) : Promise.reject(new Error('no link'))
 
   window.addEventListener('online', () => socket.value?.hurry())
-  return { node, moved, up, since, ever, bye, on, start, stop, pace, tell, ask }
+  return { node, moved, up, since, ever, bye, on, start, stop, pace, tell, ask, ownOnly }
 })

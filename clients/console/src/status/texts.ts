@@ -32,7 +32,7 @@ export const zh = {
     must_rejoin: '需重新加入本站',
     no_codec2: '未装 Codec2，窄带链路不能传话音', disk_low: '磁盘空间不足',
     disk_reserve: '磁盘已到保留线，只记录紧急事项', no_quorum: '多数节点通信中断', clock_untrusted: '时钟不可信',
-    recorder_failed: '录音失败', on_battery: '市电中断，电池供电', battery_low: '电池即将耗尽',
+    overloaded: '服务器过载', recorder_failed: '录音失败', on_battery: '市电中断，电池供电', battery_low: '电池即将耗尽',
     ups_unknown: 'UPS 无应答', video_off: '为省电已停视频', text_soon: '即将停止话音', text_only: '为省电只保留文字',
     stop_soon: '即将关机',
   },
@@ -59,6 +59,7 @@ export const zh = {
       + '与其他站点的消息、撤离令、预警和求救上报都要等恢复，请用语音或电话联系。',
     degraded_clock_untrusted: '服务器时钟不可信：所示时间可能不准，请以值班钟为准。',
     degraded_pictures_not_recorded: '录像已停：磁盘空间不足或写入失败。直播和通话不受影响。',
+    degraded_overloaded: '服务器过载：手机排队接入，人员位置暂缓更新（求救者除外），对讲可能卡顿。请通知运维。',
     degraded_recorder_failed: '录音失败：此刻的讲话没有录音。请通知运维，重要内容请同时笔录。',
     degraded_out_of_tree: '上级站点已被断开关系：收不到预警和指令，求救不能上报。请电话联系上级，并通知运维重新加入。',
     degraded_sites_orphaned: '被断开站点的下级收不到预警和指令，且可能不知情。请按“全网”中的名单电话通知，让其重新加入。',
@@ -129,6 +130,7 @@ export const en: typeof zh = {
     sites_orphaned: 'sites below need a parent', child_unenrolled: 'a child must join again', must_rejoin: 'must join again',
     no_codec2: 'no Codec2: no speech over thin links', disk_low: 'disk is low',
     disk_reserve: 'disk at its reserve: only urgent things are recorded', no_quorum: 'no quorum',
+    overloaded: 'overloaded',
     clock_untrusted: 'clock not trusted', recorder_failed: 'recorder failed', on_battery: 'mains failed, on battery',
     battery_low: 'battery nearly empty', ups_unknown: 'UPS does not answer', video_off: 'video off to save power',
     text_soon: 'speech will end', text_only: 'text only to save power', stop_soon: 'will stop',
@@ -158,6 +160,8 @@ export const en: typeof zh = {
     degraded_clock_untrusted: 'The server’s clock is not trusted: times shown may be wrong.',
     degraded_pictures_not_recorded: 'Pictures are not recorded: no room on the disk, or it refuses. '
       + 'Watching and speech go on.',
+    degraded_overloaded: 'The server is overloaded: phones connect in turn, locations wait (except for an SOS), '
+      + 'and speech may stutter. Tell operations.',
     degraded_recorder_failed: 'Recording has failed: what is said now is not recorded. '
       + 'Tell operations, and write down what matters.',
     degraded_out_of_tree: 'A site above was cut out: no warnings or orders come, and no SOS climbs. Tell operations.',

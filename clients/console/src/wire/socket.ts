@@ -11,6 +11,8 @@ interface Waiting { resolve: (m: Incoming) => void; reject: (e: Error) => void; 
 
 export interface Hooks {
   hello(): Record<string, unknown>
+  /** Further query parameters for the next connection, each after an `&`. */
+  options?(): string
   message: Handler
   /** The hello is sent, and the welcome hasn't arrived yet. */
   greeted?(): void
@@ -54,6 +56,7 @@ export class Socket {
   private attempt = 0
   private heartbeatTimer?: ReturnType<typeof setInterval>
   private retry?: ReturnType<typeof setTimeout>
+  private giveUp?: ReturnType<typeof setTimeout>
   private running = false
   private welcomed = false
   private lastPongAt = -Infinity
@@ -63,6 +66,8 @@ export class Socket {
   private lapses = new Lapses()
   /** The ping interval requested with `pace`, or 0. */
   private requestedPingMs = 0
+  /** The same when the hello was sent. It may change before the welcome. */
+  private helloPingMs = 0
 
   /** The current node, or the one being tried. */
   origin = ''
@@ -115,9 +120,30 @@ export class Socket {
     const id = this.nextID++
     return new Promise((resolve, reject) => {
       if (!this.tell(t, { ...fields, id })) { reject(new WireError('cut_off', 'unreachable')); return }
-      const timer = setTimeout(() => { this.waiting.delete(id); reject(new WireError('cut_off', 'no_answer')) }, REQUEST_MS)
-      this.waiting.set(id, { resolve, reject, timer })
+      this.waiting.set(id, { resolve, reject, timer: this.failAfter(id, REQUEST_MS) })
     })
+  }
+
+  private failAfter(id: number, ms: number): ReturnType<typeof setTimeout> {
+    return setTimeout(() => {
+      this.waiting.get(id)?.reject(new WireError('cut_off', 'no_answer'))
+      this.waiting.delete(id)
+    }, ms)
+  }
+
+  private awaitWelcome(ws: WebSocket, ms: number): void {
+    clearTimeout(this.giveUp)
+    this.giveUp = setTimeout(() => { if (!this.welcomed && this.ws === ws) this.drop('no_welcome') }, ms)
+  }
+
+  /** A busy node has queued this connection. A new one would start at the end of the queue. */
+  private awaitTurn(ws: WebSocket, ms: number, beat: Heartbeat): void {
+    this.awaitWelcome(ws, ms)
+    beat.hear(performance.now() + ms)
+    for (const [id, w] of this.waiting) {
+      clearTimeout(w.timer)
+      w.timer = this.failAfter(id, ms + REQUEST_MS)
+    }
   }
 
   /**
@@ -136,7 +162,8 @@ export class Socket {
   }
 
   private connect(): void {
-    const to = this.nodes.socket(base + '/ws?gather=1') // the server then combines thousands of locations into one message a second
+    // gather: the server combines thousands of locations into one message a second.
+    const to = this.nodes.socket(`${base}/ws?gather=1${this.hooks.options?.() ?? ''}`)
     this.origin = this.nodes.at
     let ws: WebSocket
     // reach() is the window or frame whose content policy allows the site's nodes.
@@ -153,10 +180,11 @@ export class Socket {
     const beat = this.beat = new Heartbeat(performance.now())
     // If the site has one node, it gets the full time: its other address may not be reachable from here.
     const others = this.nodes.alone && !this.nodes.away ? 0 : this.nodes.others
-    const giveUp = setTimeout(() => { if (!this.welcomed && this.ws === ws) this.drop('no_welcome') }, patience(this.attempt, others))
+    this.awaitWelcome(ws, patience(this.attempt, others))
     ws.onopen = () => {
       beat.hear(performance.now())
-      ws.send(JSON.stringify({ t: 'hello', ...this.hooks.hello() }))
+      this.helloPingMs = this.requestedPingMs
+      ws.send(JSON.stringify({ t: 'hello', pace: this.requestedPingMs || undefined, ...this.hooks.hello() }))
       this.heartbeatTimer = setInterval(() => this.checkHeartbeat(beat), LOOK_MS)
       this.hooks.greeted?.()
     }
@@ -165,7 +193,7 @@ export class Socket {
       beat.hear(performance.now())
       this.receive(ws, e.data, beat)
     }
-    ws.onclose = () => { clearTimeout(giveUp); if (this.ws === ws) this.drop('closed') }
+    ws.onclose = () => { if (this.ws === ws) this.drop('closed') }
   }
 
   /** Drops the connection if the heartbeat has stopped. */
@@ -180,12 +208,18 @@ export class Socket {
     let msg: Incoming
     try { msg = JSON.parse(text) as Incoming } catch { return }
     // A ping's `next` announces the time until the next ping.
-    if (msg.t === 'ping') { beat.promise(msg.next); this.pong(ws); return }
+    if (msg.t === 'ping') {
+      beat.promise(msg.next)
+      this.pong(ws)
+      if (msg.seq !== undefined) this.hooks.message(msg)
+      return
+    }
+    if (msg.t === 'wait') { this.awaitTurn(ws, Number(msg.ms), beat); return }
     if (msg.t === 'welcome') {
       this.welcomed = true
       this.attempt = 0
       this.nodes.anchor = this.origin // from now on a failed HTTP request can't make the page leave this node
-      if (this.requestedPingMs) this.sendPace()
+      if (this.requestedPingMs || this.helloPingMs) this.sendPace()
       this.hooks.message(msg)
       this.hooks.up()
       return
@@ -219,6 +253,7 @@ export class Socket {
     this.ws = undefined
     this.welcomed = false
     clearInterval(this.heartbeatTimer)
+    clearTimeout(this.giveUp)
     ws.onclose = null
     ws.close()
     for (const w of this.waiting.values()) { clearTimeout(w.timer); w.reject(new WireError('cut_off', 'unreachable')) }
