@@ -33,9 +33,9 @@ func dueCirculars(r kv.Source, now Millis, limit int) []kv.Key {
 	return due
 }
 
-// CircularsDue reports whether a RelayTaking without letters would find a circular to look at.
+// CircularsDue reports whether a RelayTaking without letters would find a circular to look at or to send.
 func (v *View) CircularsDue(now Millis) (bool, error) {
-	return kv.Ask(v.r, func(r kv.Source) bool { return len(dueCirculars(r, now, 1)) > 0 })
+	return kv.Ask(v.r, func(r kv.Source) bool { return len(dueCirculars(r, now, 1))+len(overdueEchoes(r, now)) > 0 })
 }
 
 // treeWorkLeft reports whether continueTreeWork has anything to do, whatever the time.
@@ -59,6 +59,7 @@ func (c *change) continueTreeWork() {
 	c.continueRepetition()
 	c.continueReturns()
 	c.continueVoiding()
+	c.sendEarlyMembers()
 }
 
 func (c *change) review(h *heldCircular) {

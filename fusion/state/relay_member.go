@@ -25,7 +25,8 @@ type memberAdd struct {
 	Priority uint8     `cbor:"4,keyasint,omitempty"`
 	// From is the stamp of the home site's op that brought it. It is zero at the home site, and for our own
 	// additions until the home site repeats them.
-	From stamp `cbor:"5,keyasint"`
+	From  stamp `cbor:"5,keyasint"`
+	Early bool  `cbor:"6,keyasint,omitempty"` // it first came past the home site: see takeEarlyMembers
 }
 
 // stamp orders the home site's ops about a group's members. It is a position in their sequence, not a time.
@@ -160,6 +161,8 @@ func (c *change) tellMembers(x membersOp, home fusion.Site) {
 	if home == self.Number {
 		sites = c.sharers(x.Group)
 		x.Revision = c.nextSeq()
+	} else if len(x.Adds) > 0 {
+		c.awaitEcho(x.Group)
 	}
 	all := c.sharers(x.Group)
 	for _, a := range x.Adds { // all sites that share the group must know the new members
@@ -193,11 +196,14 @@ func (c *change) takeMembers(x membersOp, o *op.Op, _ uint64) error {
 	self := c.self()
 	fromHome := x.Group.Site() == o.Origin
 	bypassesHome := !fromHome && x.Group.Site() != self.Number
-	if !c.sharedWith(x.Group, o.Origin) || bypassesHome {
+	if !c.sharedWith(x.Group, o.Origin) || (bypassesHome && !treeOf(c).Members.Has(o.Origin)) {
 		return fusion.E(fusion.NotAllowed, "not_shared", "site %d does not speak for the members of group %s here", o.Origin, x.Group)
 	}
 	if len(x.Adds) > 2*MaxMembers || len(x.Gone) > 2*maxTags*MaxMembers {
 		return bad("bad_payload", "more members than a group has")
+	}
+	if bypassesHome {
+		return c.takeEarlyMembers(x)
 	}
 	from := stamp{}
 	if fromHome {

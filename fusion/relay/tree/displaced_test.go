@@ -68,3 +68,17 @@ func TestAFormerParentGetsTheLaterReportsOfItsIncident(t *testing.T) {
 		}
 	}
 }
+
+func TestNewMembersAreKnownWhileTheGroupsHomeIsCutOff(t *testing.T) {
+	p := newProvince(t, 2, 2, 2)
+	p.Sites[city].Disconnect(p.Sites[centre])
+	stays, leaves := p.enrol(everybody, township, 101), p.enrol(everybody, cousin, 101)
+	p.run(90 * time.Second) // an idle virtual site looks once a minute
+	if members, err := p.Sites[county].State().Members(everybody); len(members) != 2 {
+		t.Errorf("%+v, %v", members, err)
+	}
+	p.Sites[county].Do(command.MemberDelete, state.Member{Group: everybody, Unit: leaves})
+	p.Sites[city].Connect(p.Sites[centre])
+	p.run(time.Minute)
+	p.wantMembers(everybody, stays)
+}
