@@ -5,17 +5,18 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/op"
-	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
 // A stream acknowledges an op whatever becomes of it. So a site says when it won't show a message.
 
-// tellMessageRefused does nothing for other ops.
-func (c *change) tellMessageRefused(o *op.Op) {
-	if o.Type == op.MessageSent && !o.Origin.Terminal() && !c.isTerminal() && c.knowsDeliveries(o.Origin) {
-		c.sendMissed(missedOp{Message: o.ID, Refused: true}, o.Exercise, o.Origin)
+// tellMessageRefused does nothing for other ops, and for authors that wouldn't understand it.
+func (c *change) tellMessageRefused(o *op.Op) (told bool) {
+	told = o.Type == op.MessageSent && !o.Origin.Terminal() && !c.isTerminal() && c.knowsDeliveries(o.Origin)
+	if told {
+		c.sendMissed(missedOp{Message: o.ID, Carriage: RefusedThere}, o.Exercise, o.Origin)
 	}
+	return told
 }
 
 // awaitsLostRecipient reports whether a message that waits here has most likely lost its recipient.
@@ -37,10 +38,8 @@ func (c *change) isLostHere(n fusion.Number, from fusion.Site) bool {
 	if n.Site() != c.self().Number {
 		return false
 	}
-	if kind := kindOf(c, n); kind != "" {
-		return kind == "group" && !c.sharedWith(n, from) && !c.isInSharedSubtree(n, from)
-	}
-	return !c.awaitsReturns() || kv.Has(c, tEndedGroup.Of(n))
+	kind := kindOf(c, n)
+	return kind == "" || (kind == "group" && !c.sharedWith(n, from) && !c.isInSharedSubtree(n, from))
 }
 
 // passOnForeign gives the duty room another site's call for help whose recipient here is gone, or an urgent message
@@ -60,18 +59,23 @@ func (c *change) passOnForeign(m *Message, from fusion.Site) bool {
 	return true
 }
 
-// forgetRefusals is for sites that have confirmed a circular after all, which they do only if they show it.
-func (c *change) forgetRefusals(message fusion.ID, sites tree.Set) {
-	for _, x := range kv.List[Carriage](c, tCarriage.OfID(message)) {
-		if x.State == RefusedThere && sites.Has(x.Site) {
-			x.State = Waiting
-			c.Save(tCarriage.OfID(message).Site(x.Site), x)
-		}
+// withdrawRefusal tells the author that a message has found its recipient after all.
+func (c *change) withdrawRefusal(o *op.Op) {
+	if k := toldRefusedKey(o); kv.Has(c, k) {
+		c.Delete(k)
+		c.sendMissed(missedOp{Message: o.ID, Carriage: Arrived}, o.Exercise, o.Origin)
 	}
 }
 
-func (c *change) noteRefused(message fusion.ID, by fusion.Site) {
-	if _, sent := carriageOf(c, message, by); sent {
-		c.saveCarriage(Carriage{Message: message, Site: by, State: RefusedThere, At: c.at()})
+// toldRefusedKey marks a message that still waits here.
+func toldRefusedKey(o *op.Op) kv.Key { return tCircular.Named("x").Site(o.Origin).ID(o.ID) }
+
+// noteRefusal records a site's refusal, or its withdrawal.
+func (c *change) noteRefusal(x missedOp, by fusion.Site) {
+	if x.Carriage != RefusedThere && x.Carriage != Arrived {
+		return
+	}
+	if _, sent := carriageOf(c, x.Message, by); sent {
+		c.saveCarriage(Carriage{Message: x.Message, Site: by, State: x.Carriage, At: c.at()})
 	}
 }

@@ -190,9 +190,6 @@ func (c *change) hasLostRevocations(o *op.Op) bool {
 }
 
 func (c *change) confirmCircular(h *heldCircular, sites tree.Set) {
-	if !h.Own.Message.IsZero() {
-		c.forgetRefusals(h.Own.Message, sites)
-	}
 	c.carryAll(h.Own.Message, sites.And(h.pending()), ledger.Arrived)
 	h.drop(sites)
 	c.noteSent(h, tree.Set{})

@@ -46,7 +46,7 @@ func groupSubject() subject {
 			op.MembersChanged: onOp[membersOp]{fromSite: (*change).takeMembers, vital: true},
 			op.GroupReturned: onOp[returnedGroupOp]{
 				fromSite: (*change).takeReturnedGroup, vital: true,
-				brings: refBy(func(x returnedGroupOp) string { return groupRef(x.Group.Number) }),
+				brings: returnedRefs,
 			},
 		},
 		again: resenders{

@@ -87,8 +87,8 @@ func (h host) Apply(o *op.Op, seq uint64) ledger.Outcome {
 		err = errWaits{versionRef(clusterVersion(c) + 1)}
 	}
 	if waits := (errWaits{}); errors.As(err, &waits) {
-		if c.awaitsLostRecipient(o, waits.ref) {
-			c.tellMessageRefused(o)
+		if c.awaitsLostRecipient(o, waits.ref) && c.tellMessageRefused(o) {
+			c.Set(toldRefusedKey(o), kv.Present)
 		}
 		return ledger.Outcome{Waits: waits.ref}
 	}

@@ -65,7 +65,8 @@ type Missed map[fusion.Number]Devices
 type missedOp struct {
 	Message fusion.ID `cbor:"1,keyasint"`
 	People  Missed    `cbor:"2,keyasint"`
-	Refused bool      `cbor:"3,keyasint,omitempty"` // the site shows it to nobody
+	// Carriage is RefusedThere if the site shows it to nobody, and Arrived if that has changed.
+	Carriage CarriageState `cbor:"3,keyasint,omitempty"`
 }
 
 // maxMissed limits the people in one op. The message's site names further ones when their receipts are overdue.
@@ -116,6 +117,9 @@ func (c *change) tellMissed(m Message) {
 
 func (c *change) sendMissed(x missedOp, exercise string, home fusion.Site) {
 	about := "missed " + x.Message.String()
+	if x.Carriage != "" {
+		about += "/carriage"
+	}
 	o := op.Op{ID: c.ownOpID(about, home), Type: op.MessageMissed, Precedence: uint8(fusion.Immediate),
 		Lifetime: maxUrgentLife, Exercise: exercise}
 	c.send(ledger.Letter{Op: o, About: about}, x, []fusion.Site{home})
@@ -131,9 +135,7 @@ func (c *change) takeMissed(x missedOp, o *op.Op, _ uint64) error {
 	if !kv.Has(c, tMessage.OfID(x.Message)) {
 		return nil // it was a warning's flash message, or is deleted
 	}
-	if x.Refused {
-		c.noteRefused(x.Message, o.Origin)
-	}
+	c.noteRefusal(x, o.Origin)
 	c.noteMissed(x.Message, o.Origin, x.People)
 	return nil
 }

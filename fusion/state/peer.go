@@ -8,6 +8,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
@@ -129,6 +130,7 @@ func (c *change) setPeer(p Peer) error {
 		c.forgetServer(p.Site)
 		if c.clusterReached(TreeSince) {
 			p.Described = Described{}
+			c.noteReplaced(tree.SetOf(p.Site))
 		}
 	}
 	c.savePeer(p)

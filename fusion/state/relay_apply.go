@@ -190,6 +190,7 @@ func (c *change) takeMessage(x messageOp, o *op.Op, _ uint64) error {
 	c.createOwnReceipts(m)
 	c.tellMissed(m)
 	c.sendDeferredAck(o)
+	c.withdrawRefusal(o)
 	c.index().Fill()
 	c.mailTerminals(m)
 	return c.takeCodedFrom(m, o.Origin)
@@ -236,7 +237,8 @@ func (c *change) checkAddressedToUs(m Message, origin fusion.Site) error {
 		} else if kind != "" && to.Site() == self.Number {
 			return nil
 		}
-		if kind == "" && (to.Site() != self.Number || c.awaitsReturns()) && unknownGroup == 0 {
+		mayReturn := to.Site() == self.Number && c.awaitsReturns()
+		if kind == "" && (mayReturn || (to.Site() != self.Number && unknownGroup == 0)) {
 			unknownGroup = to
 		}
 	}

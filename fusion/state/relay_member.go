@@ -195,6 +195,10 @@ func (c *change) takeMembers(x membersOp, o *op.Op, _ uint64) error {
 	}
 	self := c.self()
 	fromHome := x.Group.Site() == o.Origin
+	if treeOf(c).Members.Has(o.Origin) && c.isLostHere(x.Group, o.Origin) { // it was cut out when its share ended
+		c.tellGroupGone(x.Group, []fusion.Site{o.Origin})
+		return nil
+	}
 	bypassesHome := !fromHome && x.Group.Site() != self.Number
 	if !c.sharedWith(x.Group, o.Origin) || (bypassesHome && !treeOf(c).Members.Has(o.Origin)) {
 		return fusion.E(fusion.NotAllowed, "not_shared", "site %d does not speak for the members of group %s here", o.Origin, x.Group)

@@ -15,7 +15,11 @@ func (c *change) sendOpenOrders(sites tree.Set, group fusion.Number) {
 		return
 	}
 	for _, r := range kv.List[RollCall](c, tRollCall.Key()) {
-		if r.Order == "" || r.End != 0 || !r.givenHere() || !c.Roomy() {
+		if r.Order == "" || !r.givenHere() || !c.Roomy() {
+			continue
+		}
+		if r.End != 0 {
+			c.repeatOrderEnd(r, sites)
 			continue
 		}
 		m, _ := kv.Get[Message](c, tMessage.OfID(r.Message))
@@ -25,6 +29,16 @@ func (c *change) sendOpenOrders(sites tree.Set, group fusion.Number) {
 			c.sendLateCopies(m, tree.SetOf(to...))
 			c.sendOrderOp(r, orderOp{ID: r.ID, Start: r.Start}, orderRef(r.ID)+"/all", to)
 		}
+	}
+}
+
+// repeatOrderEnd is for the sites that had an order, and may have been cut out when it ended.
+func (c *change) repeatOrderEnd(r RollCall, sites tree.Set) {
+	if c.at()-r.End > maxUrgentLife*1000 {
+		return
+	}
+	if to := tree.SetOf(c.carriedTo(r.Message)...).And(sites).List(); len(to) > 0 {
+		c.sendOrderOp(r, orderOp{ID: r.ID, Start: r.Start, Cause: r.Cause}, orderRef(r.ID)+"/all", to)
 	}
 }
 

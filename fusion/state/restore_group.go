@@ -23,6 +23,16 @@ type returnedMember struct {
 	Set  memberSet     `cbor:"2,keyasint"`
 }
 
+// returnedRefs names the people like groups, since a waiting message can't tell what its unknown recipient is.
+func returnedRefs(o *op.Op) []string {
+	x, _ := opPayload[returnedGroupOp](o) // it was read when the op was applied
+	refs := []string{groupRef(x.Group.Number)}
+	for _, u := range x.Units {
+		refs = append(refs, groupRef(u.Number))
+	}
+	return refs
+}
+
 // returnGroup sends some of a group's members, and returns the next one, or 0. Of a wide group each site returns only
 // its own, and the home site's neighbours also those of the home site.
 func (c *change) returnGroup(p pendingReturn) (next fusion.Number) {

@@ -13,12 +13,14 @@ import (
 
 func displacedKey() kv.Key { return tTree.Named("D") } // map from site to its former parent
 
-// noteDisplaced remembers the sites that have left a parent, for as long as they lie in its division.
+// noteDisplaced remembers the sites that have left a parent, for as long as they lie in its division. While
+// one of the two is out of the tree, that is taken to hold.
 func (a *adoption) noteDisplaced() {
 	t, former := &a.built.Tree, make(map[fusion.Site]fusion.Site)
 	note := func(s, parent fusion.Site) {
 		code, around := entryOf(a, t, s).Code, entryOf(a, t, parent).Code
-		if code != "" && around != "" && DivisionOf(code).Within(DivisionOf(around)) && !t.Within(s, parent) {
+		inDivision := !t.Listed.Has(parent) || (around != "" && DivisionOf(code).Within(DivisionOf(around)))
+		if parent != 0 && (!t.Listed.Has(s) || (code != "" && inDivision && !t.Within(s, parent))) {
 			former[s] = parent
 		}
 	}

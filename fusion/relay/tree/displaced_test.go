@@ -35,6 +35,19 @@ func TestATownshipUnderItsCityKeepsItsCountysGroups(t *testing.T) {
 	if members, err := home.State().Members(earlier); len(members) != 1 || members[0].Unit != head {
 		t.Errorf("%+v, %v", members, err)
 	}
+	p.Sites[city].Do(command.PeerCut, state.PeerKey{Site: township})
+	p.run(time.Minute)
+	p.Sites[township].Enrol(p.Sites[city])
+	p.run(time.Minute)
+	if sites, err := home.State().Sharers(earlier); len(sites) != 1 {
+		t.Errorf("after a cut was undone: %v, %v", sites, err)
+	}
+}
+
+func (p *province) endOrder(giver fusion.Site) {
+	r := p.lastOrder(giver)
+	r.End, r.Cause = state.MillisOf(p.Now), state.RollStopped
+	p.Sites[giver].Do(command.RollCallSet, r)
 }
 
 func TestAnOrderEndsAtASiteThatHasLeftItsGroup(t *testing.T) {
@@ -44,9 +57,7 @@ func TestAnOrderEndsAtASiteThatHasLeftItsGroup(t *testing.T) {
 	p.run(10 * time.Second)
 	p.Sites[centre].Do(command.GroupShare, state.GroupSharing{Group: everybody, Below: []fusion.Site{otherCity}})
 	p.run(10 * time.Second)
-	r := p.lastOrder(centre)
-	r.End, r.Cause = state.MillisOf(p.Now), state.RollStopped
-	p.Sites[centre].Do(command.RollCallSet, r)
+	p.endOrder(centre)
 	if p.run(10 * time.Second); p.lastOrder(township).End == 0 {
 		t.Error("the order is still open")
 	}

@@ -114,3 +114,54 @@ func TestARestoreLeavesTheCountsOfALiftedWarning(t *testing.T) {
 	p.run(time.Minute)
 	p.wantEvidence(id, 1, 1)
 }
+
+func TestANewCountyGetsItsTownshipsGroups(t *testing.T) {
+	p := newProvince(t, 2, 2, 2)
+	s, sharings := p.Sites[township], []state.GroupSharing{
+		{Group: 80011, Sites: []fusion.Site{county}}, {Group: 80012, Below: []fusion.Site{county}},
+	}
+	for i, x := range sharings {
+		s.Do(command.GroupSet, state.Group{Number: x.Group, Name: x.Group.String(), Kind: state.TalkGroup})
+		s.Do(command.GroupShare, x)
+		p.enrol(x.Group, township, uint16(101+i))
+	}
+	p.run(10 * time.Second)
+	p.Sites[county].Isolate()
+	p.replaceCounty()
+	s.Do(command.PeerCut, state.PeerKey{Site: county})
+	p.run(10 * time.Second)
+	s.Join(p.Sites[county], "")
+	p.run(time.Minute)
+	for _, x := range sharings {
+		if members, err := p.Sites[county].State().Members(x.Group); len(members) != 1 {
+			t.Errorf("group %s: %+v, %v", x.Group, members, err)
+		}
+	}
+}
+
+func TestAnOrderThatEndedDuringACutEndsWhenThatIsUndone(t *testing.T) {
+	for _, giver := range []fusion.Site{centre, county} {
+		p := newProvince(t, 2, 2, 2)
+		p.enrol(everybody, township, 101)
+		p.order(giver)
+		p.run(10 * time.Second)
+		p.Sites[county].Do(command.PeerCut, state.PeerKey{Site: township})
+		p.run(time.Minute)
+		p.endOrder(giver)
+		p.Sites[township].Enrol(p.Sites[county])
+		if p.run(time.Minute); p.lastOrder(township).End == 0 {
+			t.Errorf("the order of site %d is still open", giver)
+		}
+	}
+}
+
+func TestAMessageReachesAPersonWhoReturnsAfterARestore(t *testing.T) {
+	p := newProvince(t, 1)
+	restore := p.Sites[city].Backup()
+	person := p.enrol(everybody, city, 101)
+	p.run(10 * time.Second)
+	restore()
+	id := p.Sites[centre].Do(command.MessagePost, state.Message{From: 10001, To: []fusion.Number{person}, Text: "转移"})
+	p.run(2 * time.Minute)
+	p.wantConfirmed(centre, id)
+}

@@ -8,7 +8,7 @@ export const zh = {
     not_shared: '属于其他站点，该站点没有这个通话组',
     ended_there: '该站点已停发、解除或改发此预警', not_published: '该渠道没有发布此预警',
     no_answer: '短信或电话没有接通', not_warned: '预警未见送达', missing: '找不到或联系不上', expired: '有效期已过', link_down: '通信中断，恢复后自动补发',
-    not_enrolled: '未与本站互相登记，不会送到', not_sent: '没有发往该站点，不会补发', store_full: '存储已满，不会补发',
+    not_enrolled: '未与本站互相登记，不会送到', not_sent: '没有发往该站点，不会补发', store_full: '存储已满或已断开关系，不会补发',
     old_release: '对方可能是旧版本，看不到', refused: '对方站点未接收：已没有这个收件人或通话组',
   } as Record<string, string>,
   advice: {
@@ -56,7 +56,8 @@ export const en: typeof zh = {
     ended_there: 'the site has stopped, lifted or replaced the warning', not_published: 'has not published the warning',
     not_warned: 'the warning has not got through', expired: 'its lifetime is over', link_down: 'link down; it goes when the link is back',
     not_enrolled: 'not enrolled here, so it will never get this', not_sent: 'not sent to this site, and it will not be',
-    store_full: 'the store was full; it will not be sent', old_release: 'its release may be too old to show this',
+    store_full: 'the store was full, or the site was cut out; it will not be sent',
+    old_release: 'its release may be too old to show this',
     refused: 'the site no longer has this recipient or group',
   },
   advice: {

@@ -25,7 +25,7 @@ export const zh = {
       delivered: '外部节点 {node} 报告：{at} 已投递', deleted: '外部节点 {node} 报告：{at} 已丢弃',
     },
     arrived: '{at} 已到达', unseen: '对方可能看不到：文字较长，旧版本的站点升级前不显示。请电话确认，或分成几条发送',
-    expired: '有效期已过，没有送到', evicted: '存储已满，没有送到，请改用其他方式',
+    expired: '有效期已过，没有送到', evicted: '存储已满或已断开关系，没有送到，请改用其他方式',
     not_enrolled: '未与本站互相登记，不会送到', refused: '对方站点未接收：已没有这个收件人或通话组，请另行联系',
     taken: '已发出，对方已收下，等待确认', passed: '已发出，由 {via} 转发，等待确认',
     sending: '正在经 {by} 发送，预计 {then} 到达', written: '已写入{by}，没有回执时无从得知是否送到',
@@ -65,7 +65,8 @@ export const en: typeof zh = {
     arrived: 'arrived {at}',
     unseen: 'perhaps not shown there: the text is long, '
       + 'and a site of an older release shows it only after its upgrade: confirm by telephone, or send it in parts',
-    expired: 'its lifetime ended before it arrived', evicted: 'the store was full: not delivered, use another way',
+    expired: 'its lifetime ended before it arrived',
+    evicted: 'the store was full, or the site was cut out: not delivered, use another way',
     refused: 'not delivered: the site no longer has this recipient or group',
     not_enrolled: 'not enrolled here, so it will never get this',
     taken: 'sent, and taken there; not acknowledged yet', passed: 'sent, {via} forwards it; not acknowledged yet',
