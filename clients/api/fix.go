@@ -15,7 +15,7 @@ import (
 func (s *Server) fixSubject() subject {
 	return subject{
 		routes: []route{
-			{pattern: "PUT /units/{n}/fix", handler: withReader(s.putFix), canWait: true, limit: 1 << 10,
+			{pattern: "PUT /units/{n}/fix", handler: withReader(s.putFix), limit: 1 << 10,
 				summary: "Report a unit's location. The newest report counts."},
 			{pattern: "GET /fixes", handler: answer(s.listFixes), query: "limit cursor q",
 				summary: "The last location of each unit. Dispatchers get all, others their own. Use `limit` and " +

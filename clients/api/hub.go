@@ -279,8 +279,8 @@ func (h *hub) react(fresh []state.Event) {
 	for _, e := range fresh {
 		nodesChanged = nodesChanged || e.Type == "node"
 		a, isAlert := e.Data.(state.Alert)
-		if isAlert {
-			h.server.queue.Hurry(a.Unit)
+		if h.server.queue.Len() > 0 {
+			h.server.hurry(e)
 		}
 		if isAlert && a.State == state.AlertRaised && a.Stage >= 1 { // consoles sound from the first stage of escalation
 			h.each(func(c *conn) { c.sound(a) })

@@ -85,7 +85,7 @@ func (c *countedConn) Close() error {
 func handshakeInTurns(tc *tls.Config) {
 	turns, configFor := admission.NewHandshakes(), tc.GetConfigForClient
 	tc.GetConfigForClient = func(hello *tls.ClientHelloInfo) (*tls.Config, error) {
-		if c, is := hello.Conn.(*countedConn); is {
+		if c, is := hello.Conn.(*countedConn); is && !c.hidesClient() {
 			from, _ := netip.ParseAddr(addressOf(c.RemoteAddr().String())) // an invalid one counts as public
 			done, err := turns.Begin(from)
 			if err != nil {
@@ -98,6 +98,12 @@ func handshakeInTurns(tc *tls.Config) {
 		}
 		return nil, nil
 	}
+}
+
+// hidesClient reports whether a proxy has opened the connection, for a desk or for anybody else.
+func (c *countedConn) hidesClient() bool {
+	p, is := c.Conn.(*proxyproto.Conn)
+	return is && p.ProxyHeader() == nil
 }
 
 func (c *countedConn) endTurn() {

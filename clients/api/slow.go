@@ -54,9 +54,20 @@ const (
 	crowdPace = 1500 * time.Millisecond
 )
 
+func (c *conn) inCrowd() bool { return c.events.ownOnly && c.server.hub.len() > crowdSize }
+
+// paceForTalking gives a talker the pace that it has asked for, since it must notice a dead node at once.
+func (c *conn) paceForTalking() {
+	if c.askedPace > 0 {
+		c.pace.set(c.askedPace)
+	}
+	c.hasPressed = true
+}
+
 // setPace also tells the parts of the connection whether the client is idle.
 func (c *conn) setPace(ms int64) {
-	if c.events.ownOnly && c.server.hub.len() > crowdSize {
+	c.askedPace, c.hasPressed = ms, c.hasPressed && ms < idlePace.Milliseconds()
+	if c.inCrowd() && !c.hasPressed {
 		ms = max(ms, crowdPace.Milliseconds())
 	}
 	c.pace.set(ms)
@@ -72,7 +83,7 @@ func (c *conn) setPace(ms int64) {
 // trimForIdle drops what an idle client doesn't need: conversations that it isn't in,
 // units that share no group with it, and an unchanged status.
 func (c *conn) trimForIdle(vis *visibility, d dueUpdates) (dueUpdates, error) {
-	if !c.pace.idle() {
+	if !c.pace.idle() || c.events.ownOnly { // the hub has trimmed it already
 		return d, nil
 	}
 	d.sourcesChanged = false

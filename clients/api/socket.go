@@ -50,6 +50,8 @@ type conn struct {
 	pingedSeq  uint64        // the last event that a ping has named; guarded by writeMu
 	stays      bool          // the client was sent to another node but found none; guarded by the hub
 	pace       clientPace    // an idle client asks for rarer pings and less live state
+	askedPace  int64         // ms; only the reader uses askedPace and hasPressed
+	hasPressed bool          // since it was last idle
 	sentDigest string        // the status that an idle client knows; only the writer uses it
 
 	pressAlerts pressAlerts // for the alerts that emergency presses of the talk key raise
@@ -421,6 +423,8 @@ func (c *conn) hello(_ context.Context, f clientFrame) error {
 	c.pressAlerts.byClient = isOwnPage // our own pages raise an emergency's alert themselves
 	if f.Pace > 0 {
 		c.setPace(f.Pace)
+	} else if c.inCrowd() {
+		c.setPace(quickestPace.Milliseconds())
 	}
 	c.send(welcomeFrame{"welcome", f.ID, wire.Welcome{Seq: startAfter, Site: info, Me: vis.me(), Time: msOf(c.server.deps.Now())}})
 	c.sendInitialState()

@@ -125,6 +125,7 @@ func (c *conn) join(ctx context.Context, f clientFrame, vis *visibility) error {
 
 // press asks for the floor in one conversation or in several at once (多选).
 func (c *conn) press(ctx context.Context, f clientFrame, vis *visibility) error {
+	c.paceForTalking()
 	if f.Emergency {
 		c.alertForPress(ctx, vis, f.Talks)
 	}

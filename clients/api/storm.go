@@ -21,6 +21,9 @@ func (s *Server) awaitTurn(ws *websocket.Conn, who *caller, opt socketOptions) b
 		return true
 	}
 	turn := s.queue.Enter(who.unit.Number)
+	if turn != nil && s.hasOpenAlert(who.unit.Number) { // the hub hurries only those who are waiting already
+		s.queue.Hurry(who.unit.Number)
+	}
 	for turn != nil {
 		frame := waitFrame{"wait", 2 * waitEvery.Milliseconds()}
 		if ws.SetWriteDeadline(time.Now().Add(writeWait)) != nil || ws.WriteJSON(frame) != nil {
@@ -35,20 +38,39 @@ func (s *Server) awaitTurn(ws *websocket.Conn, who *caller, opt socketOptions) b
 	return true
 }
 
+func (s *Server) hasOpenAlert(unit fusion.Number) bool {
+	open, _ := view(s, (*state.View).OpenAlerts)
+	return slices.ContainsFunc(open, func(a state.Alert) bool { return a.Unit == unit })
+}
+
+// maxHurried keeps an order to thousands from starting the storm that the queue prevents.
+const maxHurried = 200
+
+// hurry lets in those whom an event needs now: a caller for help, a new helper, or the people of an order.
+func (s *Server) hurry(e state.Event) {
+	switch x := e.Data.(type) {
+	case state.Alert:
+		s.queue.Hurry(x.Unit)
+	case state.Member:
+		if g, _ := state.Find(s.deps.Record, (*state.View).Group, x.Group); !g.Alert.IsZero() {
+			s.queue.Hurry(x.Unit)
+		}
+	case state.RollCall:
+		if x.Order != "" && x.End == 0 && len(x.Called) <= maxHurried {
+			for _, called := range x.Called {
+				s.queue.Hurry(called.Unit)
+			}
+		}
+	}
+}
+
 // shedSeconds is when a client may repeat a request that was shed.
 const shedSeconds = 10
 
-// shed refuses what can wait while the node is overloaded. Staff, people in distress and their helpers are served.
+// shed refuses what can wait while the node is overloaded. Staff and people in distress are served.
 func (s *Server) shed(c *caller) error {
-	if !s.overload.On() || c.isStaff() {
+	if !s.overload.On() || c.isStaff() || s.hasOpenAlert(c.unit.Number) {
 		return nil
-	}
-	inRescue, err := viewAs(s, c, func(v *state.View, vis *visibility) (bool, error) {
-		open, err := v.OpenAlerts()
-		return len(vis.helped) > 0 || slices.ContainsFunc(open, func(a state.Alert) bool { return vis.isOwn(a.Unit) }), err
-	})
-	if inRescue || err != nil {
-		return err
 	}
 	return waitError{fusion.E(fusion.Busy, "overloaded", "this node is overloaded; try again later"), shedSeconds}
 }

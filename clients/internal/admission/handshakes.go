@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// longestWait is less than a page's patience, so no handshake is computed for a page that has given up.
+// longestWait is about a page's patience, so few handshakes are computed for pages that have given up.
 const longestWait = 3 * time.Second
 
 var errTooMany = errors.New("admission: too many TLS handshakes wait")

@@ -16,7 +16,9 @@ export function followUnits(units: Map<Num, Unit>, changed: () => void): (n: Num
   const [asked, due] = [new Set<Num>(), new Set<Num>()]
   /** Makes the views ask again. */
   const round = ref(0)
-  let [asking, hasAll] = [false, false]
+  let asking = false
+  /** The older node whose whole list we have. Its events keep that up to date. */
+  let hasAllOf: string | undefined
 
   function keep(list: unknown): void {
     for (const u of (list ?? []) as Unit[]) { units.set(u.number, u); asked.add(u.number) }
@@ -25,12 +27,12 @@ export function followUnits(units: Map<Num, Unit>, changed: () => void): (n: Num
   async function ask(numbers: Num[]): Promise<void> {
     try { keep((await link.ask('units', { units: numbers })).units) } catch (err) {
       if (!(err instanceof WireError) || err.fault !== 'bad_request') throw err
-      keep(await all<Unit>('/units')) // an older node doesn't know the question
-      hasAll = true
+      if (hasAllOf !== link.node || !units.size) keep(await all<Unit>('/units')) // an older node doesn't know the question
+      hasAllOf = link.node
     }
   }
   async function askForDue(): Promise<void> {
-    while (due.size && link.up && !hasAll) {
+    while (due.size && link.up) {
       const some = [...due].slice(0, MAX_ASKED)
       try { await ask(some) } catch { setTimeout(() => void askForDue(), RETRY_MS); return }
       for (const n of some) due.delete(n)
@@ -38,7 +40,7 @@ export function followUnits(units: Map<Num, Unit>, changed: () => void): (n: Num
     asking = false
   }
   link.on('units', (m) => keep(m.units))
-  link.on('up', () => { asked.clear(); hasAll = false; round.value++ })
+  link.on('up', () => { asked.clear(); round.value++ })
 
   return (n) => {
     if (!round.value || asked.has(n)) return

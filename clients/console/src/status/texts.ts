@@ -59,7 +59,7 @@ export const zh = {
       + '与其他站点的消息、撤离令、预警和求救上报都要等恢复，请用语音或电话联系。',
     degraded_clock_untrusted: '服务器时钟不可信：所示时间可能不准，请以值班钟为准。',
     degraded_pictures_not_recorded: '录像已停：磁盘空间不足或写入失败。直播和通话不受影响。',
-    degraded_overloaded: '服务器过载：手机排队接入，人员位置暂缓更新（求救者除外），对讲可能卡顿。请通知运维。',
+    degraded_overloaded: '服务器过载：手机排队接入（求救者优先），对讲可能卡顿。请通知运维。',
     degraded_recorder_failed: '录音失败：此刻的讲话没有录音。请通知运维，重要内容请同时笔录。',
     degraded_out_of_tree: '上级站点已被断开关系：收不到预警和指令，求救不能上报。请电话联系上级，并通知运维重新加入。',
     degraded_sites_orphaned: '被断开站点的下级收不到预警和指令，且可能不知情。请按“全网”中的名单电话通知，让其重新加入。',
@@ -160,7 +160,7 @@ export const en: typeof zh = {
     degraded_clock_untrusted: 'The server’s clock is not trusted: times shown may be wrong.',
     degraded_pictures_not_recorded: 'Pictures are not recorded: no room on the disk, or it refuses. '
       + 'Watching and speech go on.',
-    degraded_overloaded: 'The server is overloaded: phones connect in turn, locations wait (except for an SOS), '
+    degraded_overloaded: 'The server is overloaded: phones connect in turn (an SOS goes first), '
       + 'and speech may stutter. Tell operations.',
     degraded_recorder_failed: 'Recording has failed: what is said now is not recorded. '
       + 'Tell operations, and write down what matters.',

@@ -122,7 +122,7 @@ export const useOutbox = defineStore('outbox', () => {
     busyLanes.add(lane)
     clearTimeout(retryTimers[lane])
     let outcome: SendOutcome = 'went'
-    const skipped = new Set<ID>()
+    const [skipped, first] = [new Set<ID>(), nextDue(lane)?.id]
     try {
       await withLaneLock(lane, async () => {
         items.value = await storage.all() // another page may have sent some
@@ -130,7 +130,10 @@ export const useOutbox = defineStore('outbox', () => {
       })
     } catch { outcome = 'failed' } finally { busyLanes.delete(lane) }
     if (!nextDue(lane)) return
-    if (outcome !== 'failed' && nextDue(lane, skipped)) void drainLane(lane) // an item was added meanwhile
+    const added = nextDue(lane, skipped)
+    const isNewAlert = added?.task.kind === 'alert' && !added.started && added.id !== first
+    if (isNewAlert) failures[lane] = 0 // it mustn't wait for another item's failures
+    if (added && (outcome !== 'failed' || isNewAlert)) void drainLane(lane)
     else retryTimers[lane] = setTimeout(() => void drainLane(lane), backoff(RETRY_MS, failures[lane]++))
   }
   /** Sends one item. If the server's disk is full, the item is skipped, so that it can't block an alert. */
