@@ -78,11 +78,12 @@ func (c *change) peersBelow() []Peer {
 }
 
 // bypassedSites lists the sites below that can be reached, although no site between can. Nobody else would warn them.
+// It adds the children that we have lost in a restore, reachable or not.
 func (c *change) bypassedSites() (sites []Peer) {
 	t, reachable, self := treeOf(c), routesOf(c).Reachable, c.self().Number
-	for s := range t.Subtree(self, reachable.And(farSites(c))).All() {
+	for s := range t.Subtree(self, farSites(c)).All() {
 		above := t.Parents.Get(s)
-		for above != self && !reachable.Has(above) {
+		for reachable.Has(s) && above != self && !reachable.Has(above) {
 			above = t.Parents.Get(above)
 		}
 		if above == self {

@@ -114,7 +114,14 @@ func silentSites(r kv.Source, n Notice) []SentSite {
 	list = append(list, kv.List[SentSite](r, listKey(n.ID, silentSiteTag))...)
 	slices.SortStableFunc(list, func(a, b SentSite) int { return cmp.Compare(a.Site, b.Site) })
 	list = slices.CompactFunc(list, func(a, b SentSite) bool { return a.Site == b.Site })
-	return slices.DeleteFunc(list, func(s SentSite) bool { return kv.Has(r, siteTallyKey(n.ID, s.Site)) })
+	self, _ := kv.Get[Site](r, tSite.Key())
+	t := treeOf(r)
+	return slices.DeleteFunc(list, func(s SentSite) bool {
+		// A site that has moved answers its new parent, if that lies below the site that warned us.
+		isAbove := func(sender fusion.Site) bool { return t.Within(s.Site, sender) }
+		moved := t.Members.Has(s.Site) && !t.Within(s.Site, self.Number) && slices.ContainsFunc(n.Above, isAbove)
+		return moved || kv.Has(r, siteTallyKey(n.ID, s.Site))
+	})
 }
 
 // talliesForSitesAbove returns the tallies of all sites. A silent site gets one of version 0, which the first

@@ -93,3 +93,16 @@ func TestNewMembersAreKnownWhileTheGroupsHomeIsCutOff(t *testing.T) {
 	p.run(time.Minute)
 	p.wantMembers(everybody, stays)
 }
+
+func TestACountyDoesNotWaitForATownshipThatAnswersTheCity(t *testing.T) {
+	p := newProvince(t, 2, 2, 2)
+	id := p.warn()
+	p.run(time.Second)
+	p.Sites[township].Join(p.Sites[city], "")
+	p.run(time.Minute)
+	v := p.Sites[county].State()
+	n, _ := v.Notice(id)
+	if silent, err := v.SilentSites(n); len(silent) != 1 || silent[0].Site != sibling {
+		t.Errorf("%+v, %v", silent, err)
+	}
+}

@@ -165,3 +165,26 @@ func TestAMessageReachesAPersonWhoReturnsAfterARestore(t *testing.T) {
 	p.run(2 * time.Minute)
 	p.wantConfirmed(centre, id)
 }
+
+func TestAWarningNamesAChildThatMustJoinAgain(t *testing.T) {
+	p := newProvince(t, 1)
+	restore := p.Sites[city].Backup()
+	p.add(newcomer).Join(p.Sites[city], "")
+	p.run(time.Minute)
+	p.Sites[newcomer].Isolate()
+	restore()
+	p.run(time.Minute)
+	id := p.warn()
+	p.run(time.Second)
+	p.list(id, 0, fusion.NewNumber(city, 1))
+	v := p.Sites[centre].State()
+	n, _ := v.Notice(id)
+	if silent, err := v.SilentSites(n); len(silent) != 1 || silent[0].Site != newcomer {
+		t.Errorf("%+v, %v", silent, err)
+	}
+	p.Sites[newcomer].Join(p.Sites[city], "")
+	p.run(time.Minute)
+	if _, err := p.Sites[newcomer].State().Notice(id); err != nil {
+		t.Error(err)
+	}
+}
