@@ -60,25 +60,34 @@ func (t *realTree) addPhones(ctx context.Context) ([]state.Fix, error) {
 		return nil, err
 	}
 	phones := t.d.startingFixes(t.all)
-	for i, f := range phones {
-		admin := t.nodes[f.Unit.Site()].Admin()
-		err := cmp.Or(federation.PutUnit(ctx, admin, phoneUnit(i, f)), harness.AddMember(ctx, admin, patrol, f.Unit))
-		if err != nil {
+	began, added := time.Now(), 0
+	// One site after the other, since all servers share this machine and each has work with every member.
+	for first, n := range t.all {
+		admin := t.nodes[n].Admin()
+		for i := first; i < len(phones); i, added = i+len(t.all), added+1 {
+			u := phoneUnit(i, phones[i])
+			if err := cmp.Or(federation.PutUnit(ctx, admin, u), harness.AddMember(ctx, admin, patrol, u.Number)); err != nil {
+				return nil, err
+			}
+		}
+		if err := t.awaitMembers(ctx, t.townships[first%len(t.townships)], added); err != nil {
 			return nil, err
 		}
 	}
-	began := time.Now()
 	for _, n := range t.all {
-		if err := await(ctx, fmt.Sprint("the members at site ", n), func() (bool, error) {
-			members, err := harness.FirstPage[state.Member](ctx, t.nodes[n].Admin(),
-				"/groups/"+patrol.String()+"/members")
-			return len(members) == len(phones), err
-		}); err != nil {
+		if err := t.awaitMembers(ctx, n, added); err != nil {
 			return nil, err
 		}
 	}
 	t.d.Figure("members_known_s", time.Since(began).Seconds())
 	return phones, t.settle(ctx)
+}
+
+func (t *realTree) awaitMembers(ctx context.Context, at fusion.Site, count int) error {
+	return await(ctx, fmt.Sprint(count, " members at site ", at), func() (bool, error) {
+		members, err := harness.FirstPage[state.Member](ctx, t.nodes[at].Admin(), "/groups/"+patrol.String()+"/members")
+		return len(members) == count, err
+	})
 }
 
 // stride is the least that a phone moves north between two reports, in degrees: some 50 m.
