@@ -27,7 +27,8 @@ func (t *teamNumbers) next(s *Server) ([]fusion.Number, error) {
 	defer t.mu.Unlock()
 	return view(s, func(v *state.View) ([]fusion.Number, error) {
 		for len(t.free) > 0 {
-			if kind, err := v.KindOf(t.free[0]); kind == "" || err != nil {
+			kind, _ := v.KindOf(t.free[0]) // the record checks again
+			if retired, _ := v.Retired(t.free[0]); kind == "" && !retired {
 				break
 			}
 			t.free = t.free[1:]

@@ -1,6 +1,8 @@
 package roster
 
 import (
+	"slices"
+
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/switchboard/emergency"
@@ -12,6 +14,7 @@ type FreeNumbers struct {
 	site      fusion.Site
 	emergency emergency.Plan
 	used      map[fusion.Number]bool
+	retired   []fusion.Number // sorted; given only when no other is left
 	last      fusion.Number
 }
 
@@ -42,6 +45,9 @@ func NewFreeNumbers(v *state.View, emergency emergency.Plan, kind string) (*Free
 	}
 	for _, g := range groups {
 		f.markUsed(g.Number, kind == "group" && g.Kind != state.TemporaryGroup)
+	}
+	if f.retired, err = v.RetiredNumbers(); err != nil {
+		return nil, err
 	}
 	if err := f.skipLost(v, kind); err != nil {
 		return nil, err
@@ -97,11 +103,21 @@ func (f *FreeNumbers) Reserve(n fusion.Number) { f.used[n] = true }
 // Next takes the next free number, or gives 0 if there is none. It skips numbers whose short form is an
 // emergency number.
 func (f *FreeNumbers) Next() fusion.Number {
+	n := f.next()
+	if n == 0 && len(f.retired) > 0 {
+		f.retired = nil
+		return f.next()
+	}
+	return n
+}
+
+func (f *FreeNumbers) next() fusion.Number {
 	for i := range fusion.Number(fusion.LocalNumbers) {
 		local := (fusion.Number(f.last.Local()) + 1 + i) % fusion.LocalNumbers // wraps around after the highest
 		n := fusion.NewNumber(f.site, uint16(local))
 		emergencyDigits, _ := f.emergency.Hidden(n)
-		if n.Local() == 0 || f.used[n] || emergencyDigits != "" {
+		_, retired := slices.BinarySearch(f.retired, n)
+		if n.Local() == 0 || f.used[n] || retired || emergencyDigits != "" {
 			continue
 		}
 		f.used[n], f.last = true, n

@@ -128,6 +128,9 @@ const tUnopened kv.Table = 0xCA
 // tEndedGroup: number of a group that is gone → its last name.
 const tEndedGroup kv.Table = 0xC9
 
+// tRetired: number of a deleted unit.
+const tRetired kv.Table = 0xDF
+
 // tFormerMember: "m", group → urgentMessages; "g", group, seq, unit → FormerMember; "u", unit, seq, group → the same.
 const tFormerMember kv.Table = 0xCB
 

@@ -124,6 +124,9 @@ func (c *change) deleteUnit(k NumberKey) error {
 	c.dropContact(k.Number)
 	c.Delete(tSeen.Of(k.Number))
 	c.Delete(tUnit.Of(k.Number))
+	if k.Number.Valid() && c.clusterReached(DeliverySince) {
+		c.Set(tRetired.Of(k.Number), kv.Present)
+	}
 	c.emitDeleted("unit", k.Number.String())
 	return nil
 }
@@ -230,4 +233,19 @@ func (c *change) deleteExtension(k NumberKey) error {
 	}
 	c.emitDeleted("extension", k.Number.String())
 	return nil
+}
+
+// Retired reports whether a deleted unit has had a number. Its next owner would inherit messages and confirmations.
+func (v *View) Retired(n fusion.Number) (bool, error) {
+	return kv.Ask(v.r, func(r kv.Source) bool { return kv.Has(r, tRetired.Of(n)) })
+}
+
+// RetiredNumbers lists all such numbers.
+func (v *View) RetiredNumbers() ([]fusion.Number, error) {
+	return kv.Ask(v.r, func(r kv.Source) (list []fusion.Number) {
+		for _, k := range kv.Keys(r, tRetired.Key(), noLimit) {
+			list = append(list, k.LastNumber())
+		}
+		return list
+	})
 }
