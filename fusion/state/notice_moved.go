@@ -69,6 +69,22 @@ func (c *change) sendSuccessors(x heldWarningsOp, o *op.Op, _ uint64) error {
 	return nil
 }
 
+// reportReplacedTo gives a new way up the evidence of the warnings that a message replaces, since the old parent may
+// have died with it.
+func (c *change) reportReplacedTo(n Notice, above fusion.Site) {
+	if !treeOf(c).Members.Has(above) {
+		return
+	}
+	for _, id := range n.Replaces {
+		old, _ := kv.Get[Notice](c, noticeKey(id))
+		if len(old.Above) > 0 && old.Watched == 0 && !slices.Contains(old.Above, above) && c.Roomy() {
+			l := c.openList(old)
+			l.reportTo(above)
+			l.close()
+		}
+	}
+}
+
 // changesItsOwn reports whether a message only updates or lifts warnings that a site sent while it was above us.
 func (c *change) changesItsOwn(n Notice, from fusion.Site) (own bool) {
 	if n.Warning.Kind == warning.Alert || !treeOf(c).Members.Has(from) {

@@ -177,6 +177,7 @@ func (c *change) takeFromAbove(n, old Notice, from fusion.Site) {
 	l := c.openList(n)
 	l.reportTo(from)
 	l.close()
+	c.reportReplacedTo(n, from)
 }
 
 // escalate makes the parent site see a notice for which somebody is overdue, if it doesn't already.

@@ -8,6 +8,7 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/warning"
 )
 
 func TestATownshipUnderItsCityKeepsItsCountysGroups(t *testing.T) {
@@ -105,4 +106,21 @@ func TestACountyDoesNotWaitForATownshipThatAnswersTheCity(t *testing.T) {
 	if silent, err := v.SilentSites(n); len(silent) != 1 || silent[0].Site != sibling {
 		t.Errorf("%+v, %v", silent, err)
 	}
+}
+
+func TestTheEvidenceOfALiftedWarningFollowsAMove(t *testing.T) {
+	p := newProvince(t, 2, 2, 2)
+	id := p.warn()
+	p.run(time.Second)
+	p.Sites[county].Isolate()
+	p.list(id, 1, fusion.NewNumber(township, 1))
+	p.follow(centre, id, warning.Cancel, "330000")
+	p.run(time.Minute)
+	p.Sites[township].Join(p.Sites[city], "")
+	for _, s := range []fusion.Site{township, city} {
+		p.run(time.Minute)
+		p.Sites[s].Do(command.NoticeReport, state.IDKey{ID: id})
+	}
+	p.run(time.Second)
+	p.wantEvidence(id, 1, 1)
 }
