@@ -25,11 +25,11 @@ func (c *change) awaitsLostRecipient(o *op.Op, awaited string) bool {
 		return false
 	}
 	x, _ := opPayload[messageOp](o) // it was read before it began to wait
-	isAwaited := func(to fusion.Number) bool { return groupRef(to) == awaited }
+	isAwaited := func(to fusion.Number) bool { return groupRef(to) == awaited || shareRef(to, o.Origin) == awaited }
 	return slices.ContainsFunc(x.To, isAwaited) && slices.ContainsFunc(x.To, func(to fusion.Number) bool {
 		copied, _ := kv.Get[copyOf](c, tCopy.Of(to))
 		sharedAgain := to.Site() == o.Origin && o.HLC >= copied.HLC
-		return (copied.Gone && !sharedAgain) || c.isLostHere(to, o.Origin)
+		return (copied.Gone && !sharedAgain) || c.isLostHere(to, o.Origin) || kv.Has(c, unsharedKey(to, o.Origin))
 	})
 }
 
@@ -43,7 +43,7 @@ func (c *change) isLostHere(n fusion.Number, from fusion.Site) bool {
 }
 
 // passOnForeign gives the duty room another site's call for help whose recipient here is gone, or an urgent message
-// whose group we have ended.
+// whose group we have ended or no longer share.
 func (c *change) passOnForeign(m *Message, from fusion.Site) bool {
 	i := slices.IndexFunc(m.To, func(to fusion.Number) bool { return c.isLostHere(to, from) })
 	if i < 0 || !c.clusterReached(DutyRoomSince) {
@@ -51,7 +51,8 @@ func (c *change) passOnForeign(m *Message, from fusion.Site) bool {
 	}
 	lost := m.To[i]
 	readers := c.dutyReaders(lost)
-	if matters := m.HasHelpWords() || (m.IsUrgent() && formerName(c, lost) != ""); !matters || len(readers) == 0 {
+	wasGroup := formerName(c, lost) != "" || kindOf(c, lost) == "group"
+	if matters := m.HasHelpWords() || (m.IsUrgent() && wasGroup); !matters || len(readers) == 0 {
 		return false
 	}
 	m.To, m.DutyRoom, m.PassedOn = readers[:min(len(readers), MaxRecipients)], true, true

@@ -80,3 +80,17 @@ func TestAMemberWhoseSiteLacksTheGroupIsWrittenToByNumber(t *testing.T) {
 		}
 	}
 }
+
+func TestASiteThatHasLostItsShareIsRefusedByAll(t *testing.T) {
+	p := newProvince(t, 2, 2, 2)
+	p.Sites[township].Isolate()
+	p.Sites[centre].Do(command.GroupShare, state.GroupSharing{Group: everybody, Below: []fusion.Site{otherCity}})
+	p.run(time.Minute)
+	id := p.flash(township)
+	p.Sites[township].Connect(p.Sites[county])
+	p.run(time.Minute)
+	carried, _ := p.Sites[township].State().Carriages(id)
+	if len(carried) == 0 || slices.ContainsFunc(carried, func(c state.Carriage) bool { return c.State != state.RefusedThere }) {
+		t.Errorf("%+v", carried)
+	}
+}
