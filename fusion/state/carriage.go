@@ -34,6 +34,8 @@ type Carriage struct {
 	At      Millis        `json:"at"`
 	// Sketched means that a Sketch of the burst was sent.
 	Sketched bool `json:"sketched,omitempty"`
+	// Patched counts the people who got an order there by a patch, and haven't confirmed it.
+	Patched int `json:"patched,omitempty"`
 	// Wide marks one entry that stands for very many sites. In a list, Reached of Of sites have the message.
 	// An event has no counts, and is the sign to ask for them.
 	Wide    bool `json:"wide,omitempty"`
@@ -55,7 +57,7 @@ func (h host) Carry(message fusion.ID, to fusion.Site, how ledger.Fate) {
 	if state == Arrived && h.mayHide(to, message) {
 		state = Unreadable
 	}
-	h.saveCarriage(Carriage{Message: message, Site: to, State: state, At: h.at(), Sketched: x.Sketched})
+	h.saveCarriage(Carriage{Message: message, Site: to, State: state, At: h.at(), Sketched: x.Sketched, Patched: x.Patched})
 }
 
 func (c *change) saveCarriage(x Carriage) {

@@ -23,8 +23,9 @@ type orderOp struct {
 	// Only the site that gave the order sets these.
 	Start Millis  `cbor:"3,keyasint,omitempty"`
 	Cause RollEnd `cbor:"4,keyasint,omitempty"`
-	// Only the other site sets this.
+	// Only the other site sets these.
 	Offline []fusion.Number `cbor:"5,keyasint,omitempty"`
+	Patched int             `cbor:"6,keyasint,omitempty"` // see Carriage.Patched
 }
 
 type confirmationOp struct {
@@ -75,7 +76,7 @@ func (c *change) sitesOf(numbers []fusion.Number) (sites []fusion.Site) {
 // orderFor returns what a site is told of an order. Signatures are left out, since they travel as receipts.
 func (c *change) orderFor(r RollCall, dest fusion.Site) orderOp {
 	// The op names the people of the site that didn't give the order.
-	x, peopleSite := orderOp{ID: r.ID}, c.self().Number
+	x, peopleSite := orderOp{ID: r.ID, Patched: c.unconfirmedByPatch(r)}, c.self().Number
 	if r.givenHere() && !r.Message.IsZero() {
 		x.Start, x.Cause, peopleSite = r.Start, r.Cause, dest
 	}
@@ -105,7 +106,8 @@ func (c *change) shareOrder(old, r RollCall) {
 	oldPart, part := old.bySite(), r.bySite()
 	for _, s := range sites {
 		before, after := c.orderFor(oldPart(s), s), c.orderFor(part(s), s)
-		samePeople := slices.Equal(before.Confirmed, after.Confirmed) && slices.Equal(before.Offline, after.Offline)
+		samePeople := slices.Equal(before.Confirmed, after.Confirmed) && slices.Equal(before.Offline, after.Offline) &&
+			before.Patched == after.Patched
 		// The site may have had nobody to list, or have sent a confirmation before we knew of the member.
 		hasNewMembers := r.givenHere() && before.Start != 0 && len(part(s).Called) > len(oldPart(s).Called)
 		switch {
@@ -184,6 +186,7 @@ func (c *change) takeOrder(x orderOp, o *op.Op, _ uint64) error {
 			offline[n] = HasAccount // they have an account, but no page was connected
 		}
 		c.noteMissed(m.ID, o.Origin, offline)
+		c.notePatched(m.ID, o.Origin, x.Patched)
 		x.Cause = "" // another site can't end our order
 		c.changeOrder(r, x, o.Origin, o.Origin)
 	}

@@ -13,6 +13,7 @@ func (r *Reader) Order(o state.RollCall) (Summary, error) {
 	if written := l.addOrderMessages(o); !written {
 		l.addUnwritten(o)
 	}
+	l.addPatched(o)
 	signalOnly := l.signalOnly(o)
 	// Absent: this entry got no signal. Unheard: the signal wasn't played, or not completely.
 	for _, e := range o.Called {
@@ -63,6 +64,17 @@ func (l *list) addOrderMessages(o state.RollCall) (written bool) {
 		l.others = slices.DeleteFunc(l.others, func(x Unreached) bool { return x.Reason == NoMembers })
 	}
 	return written
+}
+
+// addPatched names the sites at which people in patched groups haven't confirmed.
+func (l *list) addPatched(o state.RollCall) {
+	carried, err := l.view.Carriages(state.OrderMessageID(o.ID))
+	l.keepError(err)
+	for _, c := range carried {
+		if c.Patched > 0 {
+			l.noteSite(c.Site, unreachable(PatchedThere))
+		}
+	}
 }
 
 // signalOnly names the telephones and radios that have confirmed an order by key. It must be called while

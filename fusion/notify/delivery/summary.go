@@ -50,9 +50,10 @@ const (
 	Expired      Reason = "expired"
 	NotSigned    Reason = "not_signed" // the group has no members, and nobody at that site has signed
 	StoreFull    Reason = "store_full"
-	RefusedThere Reason = "refused"     // the site no longer has the recipient or the group
-	OldRelease   Reason = "old_release" // the site has it, but its release may not show it
-	EndedThere   Reason = "ended_there" // the site has stopped, cancelled or replaced a warning that is in force
+	RefusedThere Reason = "refused"       // the site no longer has the recipient or the group
+	PatchedThere Reason = "patched_there" // people in a group that the site has patched haven't confirmed
+	OldRelease   Reason = "old_release"   // the site has it, but its release may not show it
+	EndedThere   Reason = "ended_there"   // the site has stopped, cancelled or replaced a warning that is in force
 )
 
 // Advice says what the sender can do instead.

@@ -6,10 +6,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/guantong-net/guantong/clients/roster"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/notify/delivery"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/switchboard/emergency"
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
@@ -166,5 +168,33 @@ func (p *province) wantAnswersAddedUp() {
 	unheard := slices.DeleteFunc(list, func(c state.Carriage) bool { return c.State == state.HeardLive })
 	if err != nil || len(unheard) != 1 || unheard[0].Site != farTownship || letters > 25 {
 		p.t.Errorf("%d letters came, and these sites haven't heard it: %+v, %v", letters, unheard, err)
+	}
+}
+
+func TestTheGiverLearnsOfUnconfirmedPeopleInAPatchedGroup(t *testing.T) {
+	p := newProvince(t, 1)
+	const local fusion.Number = 20011
+	p.Sites[city].Do(command.GroupSet, state.Group{Number: local, Name: "村", Kind: state.TalkGroup})
+	p.enrol(everybody, city, 101)
+	villager := p.enrol(local, city, 102)
+	p.Sites[city].Do(command.PatchSet, state.Patch{Name: "派接", Groups: []fusion.Number{everybody, local}})
+	id := p.order(centre)
+	p.run(10 * time.Second)
+	for confirmed, e := range []state.RollEntry{
+		{Unit: villager, State: state.RollWaiting}, {Unit: villager, State: state.RollAnswered, How: state.RollBySignature},
+	} {
+		p.listInOrder(city, e)
+		if c, err := p.Sites[centre].State().Carriages(id); len(c) != 1 || c[0].Patched != 1-confirmed {
+			t.Errorf("%+v, %v", c, err)
+		}
+	}
+}
+
+func TestADeletedPersonsNumberIsNotOfferedAgain(t *testing.T) {
+	p := newProvince(t, 1)
+	gone := p.enrol(everybody, city, 101)
+	p.Sites[city].Do(command.UnitDelete, state.NumberKey{Number: gone})
+	if free, err := roster.NewFreeNumbers(p.Sites[city].State(), emergency.Plan{}, "unit"); err != nil || free.Next() != gone+1 {
+		t.Errorf("a newcomer would inherit their confirmations: %v", err)
 	}
 }

@@ -6,6 +6,7 @@ export const zh = {
     not_opened: '页面在线，但至今没有查看', not_signed: '该站点还没有人签收',
     no_receipt: '对方站点至今没有回执', other_site: '属于其他站点，本站不会呼叫', no_report: '已发出，但至今没有送达回执',
     not_shared: '属于其他站点，该站点没有这个通话组',
+    patched_there: '命令已到该站点，但其派接的组里还有人未确认',
     ended_there: '该站点已停发、解除或改发此预警', not_published: '该渠道没有发布此预警',
     no_answer: '短信或电话没有接通', not_warned: '预警未见送达', missing: '找不到或联系不上', expired: '有效期已过', link_down: '通信中断，恢复后自动补发',
     not_enrolled: '未与本站互相登记，不会送到', not_sent: '没有发往该站点，不会补发', store_full: '存储已满或已断开关系，不会补发',
@@ -58,6 +59,7 @@ export const en: typeof zh = {
     not_enrolled: 'not enrolled here, so it will never get this', not_sent: 'not sent to this site, and it will not be',
     store_full: 'the store was full, or the site was cut out; it will not be sent',
     old_release: 'its release may be too old to show this',
+    patched_there: 'the site has the order, but people in a group patched there have not confirmed',
     refused: 'the site no longer has this recipient or group',
   },
   advice: {

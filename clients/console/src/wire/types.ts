@@ -370,6 +370,7 @@ export interface Carriage {
   state: CarriageState
   at: number
   sketched?: boolean
+  patched?: number
   wide?: boolean
   reached?: number
   of?: number
@@ -549,6 +550,7 @@ export type DeliveryReason =
     | 'not_signed'
     | 'store_full'
     | 'refused'
+    | 'patched_there'
     | 'old_release'
     | 'ended_there'
 
