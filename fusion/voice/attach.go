@@ -138,10 +138,7 @@ func (s *Stream) flushPreRolls() {
 	s.pushing++ // counts as a running delivery until s.delivered
 	s.mu.Unlock()
 	defer s.delivered()
-	f := s.direct.fan.Load()
-	if f == nil {
-		return
-	}
+	f := s.sw.fanoutOf(&s.direct)
 	now := &Packet{Arrived: s.sw.deps.Now()} // no payload: it only gives preRoll the time
 	for i := range f.newcomers {
 		if f.newcomers[i].preRoll {

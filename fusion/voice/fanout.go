@@ -9,8 +9,8 @@ import (
 // read the fanout, which is replaced as a whole and never changed.
 type audience struct {
 	members []*member
-	fan     atomic.Pointer[fanout]
-	onEmpty func() // called with Switch.mu held when the last member has left
+	fan     atomic.Pointer[fanout] // nil if the members have changed since
+	onEmpty func()                 // called with Switch.mu held when the last member has left
 }
 
 // fanout is a snapshot of an audience, in the form that deliveries need.
@@ -36,7 +36,7 @@ type batch struct {
 func (a *audience) add(m *member) {
 	m.audience, m.fresh = a, true
 	a.members = append(a.members, m)
-	a.publish()
+	a.fan.Store(nil)
 }
 
 // remove removes m, which may be in another audience already.
@@ -44,11 +44,25 @@ func (a *audience) remove(m *member) {
 	if m.audience == a {
 		m.audience = nil
 	}
-	a.members = slices.DeleteFunc(a.members, func(o *member) bool { return o == m })
-	a.publish()
+	if i := slices.Index(a.members, m); i >= 0 {
+		a.members = slices.Delete(a.members, i, i+1)
+	}
+	a.fan.Store(nil)
 	if len(a.members) == 0 && a.onEmpty != nil {
 		a.onEmpty()
 	}
+}
+
+// fanoutOf makes the snapshot only when a packet needs it, since thousands join or leave between two packets.
+// Switch.mu isn't held.
+func (sw *Switch) fanoutOf(a *audience) *fanout {
+	if f := a.fan.Load(); f != nil {
+		return f
+	}
+	sw.mu.Lock()
+	defer sw.mu.Unlock()
+	a.publish()
+	return a.fan.Load()
 }
 
 // publish replaces the fanout by a snapshot of the present members.

@@ -192,7 +192,7 @@ func (e *encoding) send(sw *Switch, pcm *frame, active bool, now time.Time) {
 	e.packet.Seq++
 	e.packet.Marker, e.packet.Payload, e.packet.Arrived = e.idle, buf, now
 	e.idle = false
-	fan := e.audience.fan.Load()
+	fan := sw.fanoutOf(&e.audience)
 	fan.deliver(&e.packet)
 	if len(fan.newcomers) > 0 {
 		fan.deliverToNewcomers(&e.packet)

@@ -85,11 +85,10 @@ func (s *Stream) Push(p *Packet) {
 	if s.tap != nil {
 		s.tap.Packet(p)
 	}
-	if f := s.direct.fan.Load(); f != nil {
-		f.deliver(p)
-		if len(f.newcomers) > 0 {
-			s.deliverToNewcomers(f, p)
-		}
+	f := s.sw.fanoutOf(&s.direct)
+	f.deliver(p)
+	if len(f.newcomers) > 0 {
+		s.deliverToNewcomers(f, p)
 	}
 	s.delivered()
 }
