@@ -48,6 +48,7 @@ type conn struct {
 	pinged     time.Time     // the last ping; only the heartbeat uses pinged and promised
 	promised   time.Duration // the time until the next ping, as the last ping announced it
 	pingedSeq  uint64        // the last event that a ping has named; guarded by writeMu
+	spread     time.Duration // the same for hub.spread
 	stays      bool          // the client was sent to another node but found none; guarded by the hub
 	pace       clientPace    // an idle client asks for rarer pings and less live state
 	askedPace  int64         // ms; only the reader uses askedPace and hasPressed

@@ -38,6 +38,13 @@ func (s *Server) awaitTurn(ws *websocket.Conn, who *caller, opt socketOptions) b
 	return true
 }
 
+// spread is the time over which a crowd should scatter its attempts to return. Every 2 s, as usual, they would
+// keep the node busy with handshakes that nobody waits for any more.
+func (h *hub) spread() time.Duration {
+	const perClient, longest = 6 * time.Millisecond, 30 * time.Second
+	return min(time.Duration(h.len()/crowdSize*crowdSize)*perClient, longest)
+}
+
 func (s *Server) hasOpenAlert(unit fusion.Number) bool {
 	open, _ := view(s, (*state.View).OpenAlerts)
 	return slices.ContainsFunc(open, func(a state.Alert) bool { return a.Unit == unit })

@@ -15,15 +15,15 @@ var errNoAnswer = errors.New("no answer")
 
 // frame has the fields of the server's messages on which a phone acts.
 type frame struct {
-	T, Type, Key, SDP    string
-	Kind, Request, Cause string
-	Re, Slot             int
-	Seq, Next, MS        int64
-	Connected            bool
-	Stream               *struct{}
-	Events               []frame
-	Site                 struct{ Incarnation int64 }
-	Error                struct{ Reason string }
+	T, Type, Key, SDP     string
+	Kind, Request, Cause  string
+	Re, Slot              int
+	Seq, Next, MS, Spread int64
+	Connected             bool
+	Stream                *struct{}
+	Events                []frame
+	Site                  struct{ Incarnation int64 }
+	Error                 struct{ Reason string }
 }
 
 // onlyShown recognises the messages that a page only displays, so that they cost no decoding.
@@ -69,9 +69,11 @@ func (l *link) handle(f *frame) {
 	switch f.T {
 	case "ping":
 		l.takePing(f)
+		p.spread = max(p.spread, time.Duration(f.Spread)*time.Millisecond)
 	case "wait":
 		l.locked(func() { l.wait(time.Duration(f.MS)*time.Millisecond, time.Now()) })
 	case "welcome":
+		p.spread = 0
 		if p.incarnation = f.Site.Incarnation; p.seq < 0 {
 			p.seq = f.Seq
 		}

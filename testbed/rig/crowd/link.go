@@ -45,6 +45,9 @@ func (p *Phone) stayConnected() {
 		}
 		step := backoffMS[min(attempt, len(backoffMS)-1)] * time.Millisecond
 		jobs.Pause(p.life, step*3/4+p.upTo(step/2))
+		if attempt > 0 && p.spread > 0 && p.Idle() {
+			jobs.Pause(p.life, p.upTo(p.spread))
+		}
 	}
 }
 

@@ -42,9 +42,10 @@ type Phone struct {
 	}
 	token    atomic.Value // a string
 	link     atomic.Pointer[link]
-	loaded   atomic.Bool // the essential lists have arrived
-	hasKinds atomic.Bool // the kinds of reports have arrived
-	notices  sync.Map    // the IDs of known warnings
+	spread   time.Duration // of its attempts to return; only stayConnected and its reader use it
+	loaded   atomic.Bool   // the essential lists have arrived
+	hasKinds atomic.Bool   // the kinds of reports have arrived
+	notices  sync.Map      // the IDs of known warnings
 
 	// Only the goroutine that reads the WebSocket uses these.
 	seq, incarnation int64

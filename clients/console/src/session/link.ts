@@ -28,9 +28,9 @@ export const useLink = defineStore('link', () => {
   const handlers = new Map<string, Handler[]>()
   /** Gives the sequence number after which events resume, or -1 if nothing is loaded. */
   let after: () => number = () => -1
-  let options = (): string => ''
+  let isUrgent: (() => boolean) | undefined
   /** Asks the server only for this user's concerns. A busy node lets such a client wait, unless it is urgent. */
-  function ownOnly(isUrgent: () => boolean): void { options = () => (isUrgent() ? '&own=1&urgent=1' : '&own=1') }
+  function ownOnly(urgent: () => boolean): void { isUrgent = urgent }
 
   /**
    * Calls f for every message of this type. The link itself adds "greeted" (the hello was sent), "up", "down"
@@ -51,7 +51,8 @@ export const useLink = defineStore('link', () => {
         after: after(), client: 'guantong-page',
         ...(nodes.incarnation && after() >= 0 ? { incarnation: nodes.incarnation } : {}),
       }),
-      options: () => options(),
+      options: () => (isUrgent ? '&own=1' : '') + (isUrgent?.() ? '&urgent=1' : ''),
+      canWait: () => isUrgent?.() === false,
       message: receive,
       greeted: () => emit({ t: 'greeted' }),
       up: () => { up.value = ever.value = true; since.value = Date.now(); emit({ t: 'up' }) },
@@ -106,5 +107,6 @@ export const useLink = defineStore('link', () => {
     socket.value ? socket.value.ask(t, fields) : Promise.reject(new Error('no link'))
 
   window.addEventListener('online', () => socket.value?.hurry())
+  for (const use of ['pointerdown', 'keydown']) window.addEventListener(use, () => socket.value?.stopYielding(), true)
   return { node, moved, up, since, ever, bye, on, start, stop, pace, tell, ask, ownOnly }
 })

@@ -13,6 +13,8 @@ export interface Hooks {
   hello(): Record<string, unknown>
   /** Further query parameters for the next connection, each after an `&`. */
   options?(): string
+  /** Whether the next attempt may be put off for the sake of others. */
+  canWait?(): boolean
   message: Handler
   /** The hello is sent, and the welcome hasn't arrived yet. */
   greeted?(): void
@@ -57,6 +59,9 @@ export class Socket {
   private heartbeatTimer?: ReturnType<typeof setInterval>
   private retry?: ReturnType<typeof setTimeout>
   private giveUp?: ReturnType<typeof setTimeout>
+  /** The time over which the node has asked a crowd to scatter its attempts, and whether ours is waiting so. */
+  private spreadMs = 0
+  private yielding = false
   private running = false
   private welcomed = false
   private lastPongAt = -Infinity
@@ -81,6 +86,14 @@ export class Socket {
     this.pendingProbe = undefined
     clearTimeout(this.retry)
     this.drop('stopped')
+  }
+
+  /** The user needs the link now, so this phone no longer waits for the crowd. */
+  stopYielding(): void {
+    if (this.welcomed) return
+    if (this.yielding) this.hurry()
+    this.spreadMs = 0
+    this.yielding = false
   }
 
   /** Tries again at once, because the network is said to be back. */
@@ -211,12 +224,14 @@ export class Socket {
     if (msg.t === 'ping') {
       beat.promise(msg.next)
       this.pong(ws)
+      if (typeof msg.spread === 'number') this.spreadMs = msg.spread
       if (msg.seq !== undefined) this.hooks.message(msg)
       return
     }
     if (msg.t === 'wait') { this.awaitTurn(ws, Number(msg.ms), beat); return }
     if (msg.t === 'welcome') {
       this.welcomed = true
+      this.spreadMs = 0
       this.attempt = 0
       this.nodes.anchor = this.origin // from now on a failed HTTP request can't make the page leave this node
       if (this.requestedPingMs || this.helloPingMs) this.sendPace()
@@ -268,7 +283,9 @@ export class Socket {
     // own node.
     const switchedNode = this.running && this.nodes.token !== '' && this.nodes.leave(this.origin)
     // Each other node is tried at once. There is a pause only if none has answered.
-    const pause = switchedNode && this.attempt < this.nodes.others ? 0 : backoff(Math.max(0, this.attempt - this.nodes.others))
+    const usual = switchedNode && this.attempt < this.nodes.others ? 0 : backoff(Math.max(0, this.attempt - this.nodes.others))
+    this.yielding = this.attempt > 0 && this.spreadMs > 0 && !!this.hooks.canWait?.()
+    const pause = this.yielding ? usual + Math.random() * this.spreadMs : usual
     this.attempt++
     const immediately = this.running && pause === 0
     if (immediately) void this.reconnect() // before the page spends time on drawing the lost link

@@ -28,7 +28,7 @@ beforeEach(() => {
   useLink().start(() => -1)
   sockets[0].onopen?.()
 })
-afterEach(() => { useLink().stop(); vi.useRealTimers(); vi.unstubAllGlobals() })
+afterEach(() => { useLink().stop(); vi.useRealTimers(); vi.unstubAllGlobals(); vi.restoreAllMocks() })
 
 it('keeps its place and its offer while the node says to wait', async () => {
   const [ws] = sockets
@@ -62,4 +62,14 @@ it('asks once for the names that it lacks', async () => {
   await vi.advanceTimersByTimeAsync(10)
   expect(ws.sent.slice(1).map((m) => m.units)).toEqual([[10002, 10003]])
   expect([...units.values()].map((u) => u.name)).toEqual(['值班员', '网格员'])
+})
+
+it('puts its second attempt off in a crowd, until the user touches the phone', async () => {
+  vi.spyOn(Math, 'random').mockReturnValue(0.9)
+  sockets[0].say(welcome)
+  sockets[0].say({ t: 'ping', next: 400, spread: 30000 })
+  await vi.advanceTimersByTimeAsync(20000) // the heartbeat stops, and the first attempt gets no welcome
+  expect(sockets).toHaveLength(2)
+  window.dispatchEvent(new Event('pointerdown'))
+  expect(sockets).toHaveLength(3)
 })
