@@ -86,7 +86,7 @@ func (s *Server) metrics(w http.ResponseWriter, r *http.Request) error {
 	tok, _ := token(r)
 	tokenOK := s.cfg.MetricsToken != "" && subtle.ConstantTimeCompare([]byte(tok), []byte(s.cfg.MetricsToken)) == 1
 	if !tokenOK && !isLoopback(r) {
-		return fusion.E(fusion.NotAllowed, "metrics", "metrics are for this machine, or for who has the token")
+		return fusion.E(fusion.NotAllowed, "metrics", "metrics need the token, except from this machine if it is no proxy")
 	}
 	promhttp.HandlerFor(s.deps.Metrics, promhttp.HandlerOpts{}).ServeHTTP(w, r)
 	return nil
