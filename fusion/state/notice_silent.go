@@ -3,6 +3,7 @@ package state
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/tree"
@@ -116,10 +117,11 @@ func silentSites(r kv.Source, n Notice) []SentSite {
 	list = slices.CompactFunc(list, func(a, b SentSite) bool { return a.Site == b.Site })
 	self, _ := kv.Get[Site](r, tSite.Key())
 	t := treeOf(r)
+	// Above also lists a parent to which we have escalated our own warning, and that one warns nobody.
+	fromAbove := len(n.Above) > 0 && strings.HasSuffix(n.By, foreignName("", n.Above[0]))
 	return slices.DeleteFunc(list, func(s SentSite) bool {
 		// A site that has moved answers its new parent, if that lies below the site that warned us.
-		isAbove := func(sender fusion.Site) bool { return t.Within(s.Site, sender) }
-		moved := t.Members.Has(s.Site) && !t.Within(s.Site, self.Number) && slices.ContainsFunc(n.Above, isAbove)
+		moved := fromAbove && t.Members.Has(s.Site) && !t.Within(s.Site, self.Number) && t.Within(s.Site, n.Above[0])
 		return moved || kv.Has(r, siteTallyKey(n.ID, s.Site))
 	})
 }

@@ -133,6 +133,10 @@ func TestACountysWarningNamesItsTownshipThatHasMoved(t *testing.T) {
 	if silent, err := v.SilentSites(n); err != nil || len(silent) != 2 || silent[0].Site != township {
 		t.Errorf("%+v, %v", silent, err)
 	}
+	n.Above, n.Escalated = []fusion.Site{city}, true
+	if silent, err := v.SilentSites(n); err != nil || len(silent) != 2 {
+		t.Errorf("after an escalation to the city: %+v, %v", silent, err)
+	}
 }
 
 func TestALookupNamesTheSitesWithoutAParent(t *testing.T) {
