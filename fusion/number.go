@@ -6,7 +6,7 @@ import (
 )
 
 // Number is the dialled number (号码) of a unit, group or position: site × 10000 + local, at most 24 bits,
-// so that trunked radio carries it too. The zero Number names nobody.
+// so that trunked radio carries it too. A person may have an undialled ID instead. The zero Number names nobody.
 type Number uint32
 
 // Site is the number of a site (站点), 1 to MaxSite. As an address for ops it may also be a field terminal
@@ -54,14 +54,24 @@ func ParseNumber(digits string, site Site) (Number, error) {
 	return n, nil
 }
 
-// Valid reports whether the number belongs to a possible site.
+// Valid reports whether the number is a dialled one of a possible site.
 func (n Number) Valid() bool { s := n.Site(); return s >= 1 && s <= MaxSite && uint32(n)>>24 == 0 }
 
 // Site is the site that owns the number.
-func (n Number) Site() Site { return Site(uint32(n) / LocalNumbers) }
+func (n Number) Site() Site {
+	if n.Undialled() {
+		return Site((n - undialledBase) / UndialledIDs)
+	}
+	return Site(uint32(n) / LocalNumbers)
+}
 
-// Local is the part that suffices inside the site.
-func (n Number) Local() uint16 { return uint16(uint32(n) % LocalNumbers) }
+// Local is the part that suffices inside the site. An undialled ID has none.
+func (n Number) Local() uint16 {
+	if n.Undialled() {
+		return 0
+	}
+	return uint16(uint32(n) % LocalNumbers)
+}
 
 // Terminal returns the address of the field terminal that serves this unit.
 func (n Number) Terminal() Site { return Site(n) }

@@ -14,7 +14,7 @@ type FreeNumbers struct {
 	site      fusion.Site
 	emergency emergency.Plan
 	used      map[fusion.Number]bool
-	retired   []fusion.Number // sorted; given only when no other is left
+	retired   []fusion.Number // sorted
 	last      fusion.Number
 }
 
@@ -88,7 +88,7 @@ func (f *FreeNumbers) skipLost(v *state.View, kind string) error {
 
 // markUsed marks a number as used. If it is of the same kind, the search continues behind it.
 func (f *FreeNumbers) markUsed(n fusion.Number, sameKind bool) {
-	if n.Site() != f.site {
+	if n.Site() != f.site || n.Undialled() {
 		return
 	}
 	f.used[n] = true
@@ -100,18 +100,17 @@ func (f *FreeNumbers) markUsed(n fusion.Number, sameKind bool) {
 // Reserve keeps Next from giving a number.
 func (f *FreeNumbers) Reserve(n fusion.Number) { f.used[n] = true }
 
-// Next takes the next free number, or gives 0 if there is none. It skips numbers whose short form is an
-// emergency number.
-func (f *FreeNumbers) Next() fusion.Number {
-	n := f.next()
-	if n == 0 && len(f.retired) > 0 {
-		f.retired = nil
-		return f.next()
-	}
-	return n
+// Scarce reports whether half of the site's numbers are gone. The rest are kept for radios, telephones and groups.
+func (f *FreeNumbers) Scarce() bool { return f.scarceWith(0) }
+
+func (f *FreeNumbers) scarceWith(more int) bool {
+	retired, _ := slices.BinarySearch(f.retired, fusion.FirstInBook)
+	return len(f.used)+retired+more > fusion.LocalNumbers/2
 }
 
-func (f *FreeNumbers) next() fusion.Number {
+// Next takes the next free number, or gives 0 if there is none. It skips the numbers of deleted units, and those whose
+// short form is an emergency number.
+func (f *FreeNumbers) Next() fusion.Number {
 	for i := range fusion.Number(fusion.LocalNumbers) {
 		local := (fusion.Number(f.last.Local()) + 1 + i) % fusion.LocalNumbers // wraps around after the highest
 		n := fusion.NewNumber(f.site, uint16(local))

@@ -11,8 +11,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/switchboard/emergency"
 )
 
-// Dialled numbers have four digits, so they are scarce. Only devices, and people with a log-in, an extension
-// or a group, need one (Person.Reached). Others may get an address book number, which can't be dialled.
+// Dialled numbers have four digits, so they are scarce. Only devices and people with an extension need one.
+// People with a log-in or a group may get an undialled ID, and the others an address book number.
 
 // unusedNumberKind is the result of View.KindOf for a number that nothing uses.
 const unusedNumberKind = ""
@@ -26,8 +26,10 @@ type numbering struct {
 	taken       map[fusion.Number]bool     // used by others in the list
 	full        bool                       // no number is left
 	useBook     bool                       // people who needn't be dialled get a number from the address book's range
-	hasMobiles  bool                       // somebody in the list has a telephone
-	lastInBook  fusion.Number              // the highest number in the address book
+	useIDs      bool                       // people who needn't be dialled, but are reached, get an undialled ID
+	lastID      fusion.Number
+	hasMobiles  bool          // somebody in the list has a telephone
+	lastInBook  fusion.Number // the highest number in the address book
 }
 
 // addressBookVersion is the first cluster version in which a person may be in the address book only.
@@ -42,16 +44,18 @@ func newNumbering(v *state.View, site fusion.Site, dialPlan emergency.Plan, list
 		site: site, free: free, unitsByName: make(map[string][]fusion.Number), taken: make(map[fusion.Number]bool),
 		lastInBook: fusion.FirstInBook - 1,
 	}
-	unnumbered := 0
+	unnumbered, reached := 0, 0
 	for i := range list.Len() {
 		person := list.At(i)
 		m.unitsByName[person.Name()] = nil // marks the name as listed; its units are added below
 		m.hasMobiles = m.hasMobiles || person.Cells[Mobile] != ""
-		if n, err := fusion.ParseNumber(input.Number(person.Cells[Number]), site); err == nil {
+		if n, err := fusion.ParseAddress(input.Number(person.Cells[Number]), site); err == nil {
 			m.free.markUsed(n, false) // false: don't continue the search for free numbers behind n
 			m.taken[n] = true
 		} else if !person.Reached() {
 			unnumbered++
+		} else {
+			reached++
 		}
 	}
 	err = v.EachUnit(func(u state.Unit) {
@@ -68,6 +72,8 @@ func newNumbering(v *state.View, site fusion.Site, dialPlan emergency.Plan, list
 	version, err := v.ClusterVersion()
 	// The address book's range is used once the list would fill more than half of the site's numbers.
 	m.useBook = version >= addressBookVersion && len(free.used)+unnumbered > fusion.LocalNumbers/2
+	m.useIDs = version >= state.UndialledSince && free.scarceWith(unnumbered+reached)
+	m.useBook = m.useBook || m.useIDs
 	return m, err
 }
 
@@ -75,8 +81,8 @@ func newNumbering(v *state.View, site fusion.Site, dialPlan emergency.Plan, list
 // can be dialled, bookNumber is the old number. Otherwise it is 0.
 func (m *numbering) numberFor(v *state.View, person *Person) (n, bookNumber fusion.Number, err error) {
 	if text := person.Cells[Number]; text != "" {
-		n, err := fusion.ParseNumber(input.Number(text), m.site)
-		if err != nil || n.Local() == 0 {
+		n, err := fusion.ParseAddress(input.Number(text), m.site)
+		if err != nil || n == state.DutyRoom(n) {
 			return 0, 0, badRow("bad_number", "%q is no number", input.Excerpt(text))
 		}
 		bookNumber, err := m.findInBook(v, n, person)
@@ -89,11 +95,11 @@ func (m *numbering) numberFor(v *state.View, person *Person) (n, bookNumber fusi
 		return 0, 0, err
 	case n.InBook() && person.Reached():
 		bookNumber = n
-		n, err = m.next(v)
+		n, err = m.nextFor(v, person)
 	case isNew && m.useBook && !person.Reached():
 		n, err = m.nextInBook(v)
 	case isNew:
-		n, err = m.next(v)
+		n, err = m.nextFor(v, person)
 	}
 	if err != nil {
 		return 0, 0, err
@@ -121,6 +127,19 @@ func (m *numbering) findInBook(v *state.View, n fusion.Number, person *Person) (
 	return bookNumber, nil
 }
 
+func (m *numbering) nextFor(v *state.View, person *Person) (n fusion.Number, err error) {
+	if !m.useIDs || person.Cells[Extension] != "" || person.UnitKind() != state.PersonUnit {
+		return m.next(v)
+	}
+	for n == 0 || m.taken[n] {
+		if n, err = v.NextUndialled(m.lastID); n == 0 {
+			return 0, cmp.Or[error](err, fusion.E(fusion.Full, "no_number_left", "all IDs of the site are used"))
+		}
+		m.lastID = n
+	}
+	return n, err
+}
+
 // next gives the next free number. Others may have taken some since the import began.
 func (m *numbering) next(v *state.View) (fusion.Number, error) {
 	for !m.full {
@@ -139,6 +158,9 @@ func (m *numbering) next(v *state.View) (fusion.Number, error) {
 func (m *numbering) nextInBook(v *state.View) (fusion.Number, error) {
 	for m.lastInBook < fusion.LastInBook {
 		m.lastInBook++
+		if _, retired := slices.BinarySearch(m.free.retired, m.lastInBook); retired {
+			continue
+		}
 		if kind, err := v.KindOf(m.lastInBook); err != nil || kind == unusedNumberKind {
 			return m.lastInBook, err
 		}

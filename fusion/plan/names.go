@@ -129,7 +129,7 @@ func (n *Names) lookup(name string, opening bool) []fusion.Number {
 	if g := n.Group(name); g != 0 && !opening {
 		return []fusion.Number{g}
 	}
-	if number, err := fusion.ParseNumber(normalise(name), n.site); err == nil && n.Kind(number) != "" {
+	if number, err := fusion.ParseAddress(normalise(name), n.site); err == nil && n.Kind(number) != "" {
 		return []fusion.Number{number}
 	}
 	if list := n.named[normalise(name)]; len(list) > 0 {

@@ -60,6 +60,9 @@ func (c *change) raiseAlert(a Alert) error {
 		return bad("bad_id", "an alert's ID is its request ID")
 	}
 	if c.clusterReached(GatherSince) {
+		if old, there := kv.Get[Alert](c, tAlert.OfID(a.ID)); there && old.Unit == a.Unit {
+			return nil // a site above has returned it after a restore, and now the phone repeats it
+		}
 		a = c.mendAlert(a)
 	} else if err := c.checkAlert(a); err != nil {
 		return err

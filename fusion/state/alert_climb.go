@@ -230,6 +230,9 @@ func (c *change) spreadAlert(a Alert, from fusion.Site, byGroup bool) {
 		c.tellAlert(a, self, others)
 	}
 	involved := c.askedByOthers(a)
+	if from == 0 {
+		involved = append(involved, c.askedMembers(a)...)
+	}
 	if a.Group == 0 {
 		involved = append(involved, a.Unit.Site())
 	}

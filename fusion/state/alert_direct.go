@@ -8,12 +8,20 @@ import (
 )
 
 // News of an alert follows its calls from site to site, and would stop at one that has died. So in a tree, the unit's
-// own site also tells each site that was asked.
+// own site also tells each site that was asked, and so does the site that takes or ends it.
 
 // askedByOthers lists the members of the tree that other sites have asked to take one of our alerts.
 func (c *change) askedByOthers(a Alert) []fusion.Site {
+	if a.Unit.Site() != c.self().Number {
+		return nil
+	}
+	return c.askedMembers(a)
+}
+
+// askedMembers is askedByOthers for the alert of any site.
+func (c *change) askedMembers(a Alert) []fusion.Site {
 	self := c.self().Number
-	if len(a.Calls) == 0 || a.Unit.Site() != self {
+	if len(a.Calls) == 0 {
 		return nil
 	}
 	var asked tree.Set
@@ -53,4 +61,29 @@ func (c *change) followCalls(before, a Alert) Alert {
 func (c *change) lacksLatestPress(a Alert, x alertOp, from fusion.Site) bool {
 	return len(a.Gathered) > 0 && treeOf(c).Members.Has(from) &&
 		!a.sameTextAndPlace(Alert{Text: x.Text, Lat: x.Lat, Lon: x.Lon})
+}
+
+// tellsOutcome reports whether a member only says that an alert, for which another site has asked us, is dealt with.
+func (c *change) tellsOutcome(a Alert, x alertOp, from fusion.Site) bool {
+	return (x.AckedAt != 0 || x.ClearedAt != 0) && a.hadBy(c.self().Number) && treeOf(c).Members.Has(from)
+}
+
+// returnAlerts gives a restored site below us its open alerts back. Its desk may have taken them, and forgotten it.
+func (c *change) returnAlerts(s fusion.Site) {
+	if !slices.Contains(sitesAbove(c, s), c.self().Number) {
+		return
+	}
+	for _, a := range openAlerts(c) {
+		if (a.Unit.Site() != s && !a.callsInvolve(s)) || !c.Roomy() {
+			continue
+		}
+		c.sendToAsked(a, s)
+		c.sendCalls(a, []fusion.Site{s})
+	}
+}
+
+// isReturnedAlert reports whether a site above gives us one of our own alerts back after a restore.
+func (c *change) isReturnedAlert(x alertOp, from fusion.Site) bool {
+	self := c.self().Number
+	return x.Unit.Site() == self && x.ClearedAt == 0 && c.awaitsReturns() && slices.Contains(sitesAbove(c, self), from)
 }

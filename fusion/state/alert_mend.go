@@ -60,7 +60,7 @@ func (c *change) mendAlert(a Alert) Alert {
 	if !kv.Has(c, tGroup.Of(a.Group)) {
 		a.Group = 0
 	}
-	if !a.Unit.Valid() {
+	if !a.Unit.Addressable() {
 		a.Unit = fusion.NewNumber(c.self().Number, 0)
 	}
 	return a.Mended()
@@ -69,7 +69,7 @@ func (c *change) mendAlert(a Alert) Alert {
 // sendPlaceholderUnit sends other sites a unit in place of one of ours that doesn't exist. They would
 // otherwise wait for the unit, and never show its alert.
 func (c *change) sendPlaceholderUnit(n fusion.Number, sites []fusion.Site) {
-	if !c.clusterReached(GatherSince) || n.Site() != c.self().Number || n.Local() == 0 || kv.Has(c, tUnit.Of(n)) {
+	if !c.clusterReached(GatherSince) || n.Site() != c.self().Number || n == DutyRoom(n) || kv.Has(c, tUnit.Of(n)) {
 		return
 	}
 	var need []fusion.Site

@@ -10,19 +10,20 @@ import (
 
 // Limits of what a command may carry, in octets unless noted otherwise.
 const (
-	MaxName       = 128
-	MaxText       = 8192 // octets of an alert or a note; characters of a message
-	MaxMembers    = 2000 // members of a group
-	MaxRecipients = 64   // entries in Message.To
-	MaxFiles      = 16   // attachments of a message
-	MaxFileSize   = 50 << 20
-	MaxPatched    = 32 // groups in a patch
-	MaxPeaks      = 64
-	maxSecret     = 512
-	maxPriority   = 7
-	maxTalkLimit  = 3600            // seconds
-	maxUrgentLife = 72 * 3600       // seconds: lifetime of messages of flash and above
-	maxLifetime   = 366 * 24 * 3600 // seconds
+	MaxName          = 128
+	MaxText          = 8192   // octets of an alert or a note; characters of a message
+	MaxMembers       = 20_000 // members of a group
+	MaxMembersAtOnce = 2000   // members that one command may add or remove
+	MaxRecipients    = 64     // entries in Message.To
+	MaxFiles         = 16     // attachments of a message
+	MaxFileSize      = 50 << 20
+	MaxPatched       = 32 // groups in a patch
+	MaxPeaks         = 64
+	maxSecret        = 512
+	maxPriority      = 7
+	maxTalkLimit     = 3600            // seconds
+	maxUrgentLife    = 72 * 3600       // seconds: lifetime of messages of flash and above
+	maxLifetime      = 366 * 24 * 3600 // seconds
 )
 
 func bad(reason, detail string, args ...any) error {
@@ -104,6 +105,14 @@ func checkNumber(n fusion.Number) error {
 	return nil
 }
 
+// checkAddress is checkNumber for a unit, which may have an undialled ID.
+func checkAddress(n fusion.Number) error {
+	if n.Undialled() {
+		return nil
+	}
+	return checkNumber(n)
+}
+
 func checkPriority(p uint8) error {
 	if p > maxPriority {
 		return bad("bad_priority", "a priority is 0 to %d", maxPriority)
@@ -157,8 +166,8 @@ func kindOf(r kv.Source, n fusion.Number) string {
 // checkNumberFor checks that a number is well-formed, and that it is free or belongs to the given kind of
 // object.
 func checkNumberFor(r kv.Source, n fusion.Number, kind string) error {
-	onlyInAddressBook := kind == "unit" && n.InBook()
-	if err := checkNumber(n); err != nil && !onlyInAddressBook {
+	needsNone := kind == "unit" && (n.InBook() || (n.Undialled() && clusterVersion(r) >= UndialledSince))
+	if err := checkNumber(n); err != nil && !needsNone {
 		return err
 	}
 	current := kindOf(r, n)

@@ -56,17 +56,22 @@ func TestDefinitionsAreChecked(t *testing.T) {
 }
 
 func TestAGroupHasAtMostItsMembers(t *testing.T) {
+	t.Parallel()
 	s := sampleSite(t)
+	s.upgrade()
 	for i := range state.MaxMembers {
-		n := fusion.Number(20001 + i)
-		s.do(command.UnitSet, state.Unit{Number: n, Name: "x", Kind: state.TerminalUnit})
-		s.do(command.MemberSet, state.Member{Group: 10101, Unit: n})
+		s.addUndialled(uint32(1+i), 10101)
 	}
 	s.refused("too_many_members", command.MemberSet, state.Member{Group: 10101, Unit: 10001})
-	s.do(command.MemberDelete, state.Member{Group: 10101, Unit: 20001})
+	s.do(command.MemberDelete, state.Member{Group: 10101, Unit: fusion.NewUndialled(1, 1)})
 	s.do(command.MemberSet, state.Member{Group: 10101, Unit: 10001})
 	s.do(command.GroupDelete, state.NumberKey{Number: 10101})
-	if ms := must[[]state.Member](t)(s.view().MembershipsOf(10001)); len(ms) != 0 {
+	s.refused("group_unknown", command.MemberSet, state.Member{Group: 10101, Unit: 10001})
+	for must[bool](t)(s.view().GroupEnding(10101)) {
+		s.do(command.Expire, state.ExpireChange{Now: state.Millis(s.now)})
+	}
+	s.refused("group_unknown", command.GroupDelete, state.NumberKey{Number: 10101})
+	if ms := must[[]state.Member](t)(s.view().MembershipsOf(fusion.NewUndialled(1, state.MaxMembers))); len(ms) != 0 {
 		t.Fatalf("memberships left: %v", ms)
 	}
 }

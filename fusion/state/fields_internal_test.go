@@ -24,6 +24,7 @@ const releasedFields = "testdata/released-fields.txt"
 var opFieldsSince = map[string]uint32{
 	"op 105": 10, // the conditions of sites
 
+	"op 3 6": 10, "op 33 6": 10, // people with undialled IDs
 	"op 62": 10,              // the warnings that a moved site holds
 	"op 63": 10, "op 64": 10, // what goes back to a restored site
 	"op 76": 10, "op 77": 10, "op 78": 10, "op 84": 10, "op 85": 10, "op 86": 10, "op 87": 10, "op 88": 10,

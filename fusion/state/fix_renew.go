@@ -64,6 +64,9 @@ func (c *change) renewFixes() {
 		}
 	}
 	x.Done = len(fixes) < renewedAtOnce
+	if first := fusion.NewUndialled(self, 1); x.Done && x.Next < first && highestUndialled(c) >= first {
+		x.Done, x.Next = false, first
+	}
 	c.Save(fixRenewalKey(), x)
 }
 

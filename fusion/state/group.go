@@ -121,12 +121,17 @@ func (c *change) deleteGroup(k NumberKey) error {
 	return nil
 }
 
-// dropGroup deletes a group and what depends on it. The group must not be in a patch.
+// dropGroup deletes a group and what depends on it. The group must not be in a patch. A large group
+// stays until later commands have removed its members.
 func (c *change) dropGroup(n fusion.Number) {
 	c.unshare(n)
 	c.dropOverlay(n)       // our edit of it, if it is another site's group
 	c.dropRequests(n, nil) // all other sites' requests to edit it
-	c.forgetMemberSets(n)  // the additions and removals of members that sites have exchanged
+	if (c.isLarge(n) || isEnding(c, n)) && c.endInParts(n) {
+		return
+	}
+	c.cancelSweep(n)
+	c.forgetMemberSets(n) // the additions and removals of members that sites have exchanged
 	c.noteEndOfGroup(n)
 	for _, m := range kv.List[Member](c, tMember.Of(n)) {
 		c.dropMember(m.Group, m.Unit)
@@ -141,7 +146,7 @@ func (c *change) dropGroup(n fusion.Number) {
 
 func (c *change) setMember(m Member) error {
 	c.target = memberName(m.Group, m.Unit)
-	if !kv.Has(c, tGroup.Of(m.Group)) {
+	if !kv.Has(c, tGroup.Of(m.Group)) || isEnding(c, m.Group) {
 		return missing("group_unknown", "no group %s", m.Group)
 	}
 	if err := c.checkHasNumber(m.Unit); err != nil {
@@ -154,8 +159,8 @@ func (c *change) setMember(m Member) error {
 	if there && old == m {
 		return nil
 	}
-	if n, _ := kv.Get[int](c, tMemberCount.Of(m.Group)); !there && n >= MaxMembers {
-		return bad("too_many_members", "a group has at most %d members", MaxMembers)
+	if n, _ := kv.Get[int](c, tMemberCount.Of(m.Group)); !there && n >= c.memberLimit() {
+		return bad("too_many_members", "a group has at most %d members", c.memberLimit())
 	}
 	c.saveMember(m, there)
 	c.shareMember(m) // tells the sites that share the group
@@ -278,8 +283,7 @@ func (c *change) dropPatch(p Patch) {
 // later command if this one may not write enough records for all its members.
 func (c *change) dropExpiredGroups(now Millis, limit *int) {
 	for _, g := range kv.List[Group](c, tGroup.Key()) {
-		expired := g.Kind == TemporaryGroup && g.Ends <= now
-		if expired && *limit != 0 && c.hasRoomForEndOf(g.Number) {
+		if isOver(c, g, now) && *limit != 0 && c.hasRoomForEndOf(g.Number) {
 			c.leavePatch(g.Number)
 			c.dropGroup(g.Number)
 			*limit--
@@ -306,6 +310,10 @@ func (c *change) leavePatch(n fusion.Number) {
 
 func expiredGroups(r kv.Source, now Millis, _ int) []Group {
 	return slices.DeleteFunc(kv.List[Group](r, tGroup.Key()), func(g Group) bool {
-		return g.Kind != TemporaryGroup || g.Ends > now
+		return !isOver(r, g, now)
 	})
+}
+
+func isOver(r kv.Source, g Group, now Millis) bool {
+	return (g.Kind == TemporaryGroup && g.Ends <= now) || isEnding(r, g.Number)
 }

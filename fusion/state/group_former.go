@@ -81,12 +81,12 @@ func (c *change) noteFormerMember(group, unit fusion.Number) {
 }
 
 // hasRoomForEndOf reports whether the command may still write enough records to note all of a group's members
-// as former ones. A group of MaxMembers fits only if the command has made at most otherWrites so far.
+// as former ones. A group of MaxMembersAtOnce fits only if the command has made at most otherWrites so far.
 func (c *change) hasRoomForEndOf(group fusion.Number) bool {
 	const writesEach, otherWrites = 2, 200
 	members, _ := kv.Get[int](c, tMemberCount.Of(group))
-	fits := c.Len()+writesEach*members <= writesEach*MaxMembers+otherWrites
-	return c.Roomy() && (fits || !kv.Has(c, urgentMessagesKey(group)))
+	fits := c.Len()+writesEach*members <= writesEach*MaxMembersAtOnce+otherWrites
+	return c.Roomy() && (fits || c.isLarge(group) || !kv.Has(c, urgentMessagesKey(group)))
 }
 
 // noteEndOfGroup is called before a group and its members are deleted.

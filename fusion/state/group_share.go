@@ -23,7 +23,7 @@ func (c *change) shareGroup(g GroupSharing) error {
 	c.target = g.Group.String()
 	self := c.self()
 	group, there := kv.Get[Group](c, tGroup.Of(g.Group))
-	if !there {
+	if !there || isEnding(c, g.Group) {
 		return missing("group_unknown", "no group %s", g.Group)
 	}
 	if g.Group.Site() != self.Number {
@@ -55,6 +55,7 @@ func (c *change) setSharers(g Group, sites []fusion.Site) {
 		c.dropRequests(g.Number, removed)
 	}
 	c.dropMembersOfSites(g.Number, removed)
+	c.noteCutSharers(g.Number)
 	c.tellGroup(g)
 	c.sendFullMemberList(g.Number, without(sites, before...))
 	c.emit("group", g.Number.String(), g)

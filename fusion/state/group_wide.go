@@ -51,7 +51,7 @@ func (c *change) keepOlderSharers(group fusion.Number, sites tree.Set) {
 	}
 }
 
-// OlderSharers lists the sites for which another site's group is meant, but which get it only after their upgrade.
+// OlderSharers lists the sites for which a group is meant, but which need an upgrade or a new server to get it.
 func (v *View) OlderSharers(group fusion.Number) ([]fusion.Site, error) {
 	sites, _, err := kv.Find[tree.Set](v.r, olderSharersKey(group))
 	return sites.List(), err
@@ -153,6 +153,8 @@ func (c *change) continueResharing() {
 	}
 	if sites != before {
 		c.setSharers(g, sites.List())
+	} else if c.noteCutSharers(g.Number) && returning.And(sites).Empty() {
+		c.tellGroup(g)
 	}
 	if again := returning.And(sites).List(); len(again) > 0 && sites != before {
 		c.reshareLater(g.Number, returning)

@@ -24,8 +24,8 @@ type MembersMove struct {
 
 func (c *change) moveMembers(x MembersMove) error {
 	c.target = x.auditTarget()
-	if n := len(x.Units) + len(x.LeftOut); x.From == x.To || n == 0 || n > MaxMembers {
-		return bad("bad_move", "a move names 1 to %d units, and one group or two different ones", MaxMembers)
+	if n := len(x.Units) + len(x.LeftOut); x.From == x.To || n == 0 || n > MaxMembersAtOnce {
+		return bad("bad_move", "a move names 1 to %d units, and one group or two different ones", MaxMembersAtOnce)
 	}
 	units := slices.Compact(slices.Sorted(slices.Values(x.Units)))
 	c.detail = joinNumbers(units)
@@ -161,8 +161,8 @@ func (c *change) addLeftOut(group fusion.Number, units []fusion.Number) error {
 	all, _ := kv.Get[[]fusion.Number](c, tLeftOut.Of(group))
 	all = append(all, units...)
 	slices.Sort(all)
-	if all = slices.Compact(all); len(all) > MaxMembers {
-		return bad("too_many_members", "a group has at most %d members", MaxMembers)
+	if all = slices.Compact(all); len(all) > MaxMembersAtOnce {
+		return bad("too_many_members", "a group leaves out at most %d people", MaxMembersAtOnce)
 	}
 	c.Save(tLeftOut.Of(group), all)
 	return nil

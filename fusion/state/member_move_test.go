@@ -97,7 +97,7 @@ func TestATemporaryGroupOutlastsItsOrder(t *testing.T) {
 		state.Group{Number: 19001, Name: "圈选", Kind: state.TemporaryGroup, Precedence: fusion.Routine,
 			Ends: now + minute})
 	order := state.RollCall{ID: cmd.ID, Group: 19001, Lines: 1, Start: now, Order: "撤离"}
-	for i := range fusion.Number(state.MaxMembers) {
+	for i := range fusion.Number(state.MaxMembersAtOnce) {
 		order.Called = append(order.Called,
 			state.RollEntry{Unit: 12000 + i, State: state.RollAnswered, At: now, How: "word:zhang", Absent: true})
 	}

@@ -74,7 +74,7 @@ func (c *change) acceptMessage(m Message, checkFiles func(Message) error) error 
 	c.index().Fill() // writes a block of the search index, if one is due
 	// File it under the incident that its position works on.
 	c.fileFromPosition(m.Position, MessageItem, m.ID)
-	if m.Outside == nil || m.From.Valid() { // other sites can't be told of a sender without a number
+	if m.Outside == nil || m.From.Addressable() { // other sites can't be told of a sender without a number
 		c.relayMessage(m)
 	}
 	return c.takeCoded(m) // files a report if the text is a coded one

@@ -90,7 +90,7 @@ func (c *change) missedAgain(m Message, _ fusion.Site) { c.tellMissed(m) }
 func (c *change) receiptAgain(dest fusion.Site, name string) {
 	message, recipient, _ := strings.Cut(name, "/")
 	id, idErr := fusion.ParseID(message)
-	n, numberErr := fusion.ParseNumber(recipient, dest)
+	n, numberErr := fusion.ParseAddress(recipient, dest)
 	if idErr != nil || numberErr != nil {
 		return
 	}

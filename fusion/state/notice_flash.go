@@ -116,7 +116,7 @@ func (c *change) shareFlashGroup(group fusion.Number, sites []fusion.Site) (to [
 func (c *change) highestFreeNumber() fusion.Number {
 	self := c.self().Number
 	for local := uint16(fusion.LocalNumbers - 1); local > 0; local-- {
-		if n := fusion.NewNumber(self, local); kindOf(c, n) == "" {
+		if n := fusion.NewNumber(self, local); kindOf(c, n) == "" && !kv.Has(c, formerOwnerKey(n)) {
 			return n
 		}
 	}

@@ -52,7 +52,7 @@ type PhoneEnrolling struct {
 	Secret []byte `json:"secret"` // SHA-256 of the phone's secret
 	Name   string `json:"name"`
 	// Numbers are free numbers as the proposing node knew them. A team's phone gets the first that is still
-	// free.
+	// free, or else an undialled ID.
 	Numbers []fusion.Number `json:"numbers,omitempty"`
 }
 

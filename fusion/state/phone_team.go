@@ -17,6 +17,9 @@ func (c *change) newTeamMember(i PhoneInvitation, x PhoneEnrolling) (User, error
 		return User{}, err
 	}
 	name := c.freeUserName("phone." + strconv.Itoa(int(n.Local())))
+	if n.Undialled() {
+		name = c.freeUserName("phone." + n.String())
+	}
 	if err := c.setUnit(Unit{Number: n, Name: x.Name, Kind: PersonUnit, Org: i.Team}); err != nil {
 		return User{}, err
 	}
@@ -34,12 +37,15 @@ func (c *change) newTeamMember(i PhoneInvitation, x PhoneEnrolling) (User, error
 	return u, nil
 }
 
-// firstFree returns the first of the numbers that isn't in use.
+// firstFree returns the first of the numbers that isn't in use, or else an undialled ID.
 func (c *change) firstFree(numbers []fusion.Number) (fusion.Number, error) {
 	for _, n := range numbers {
-		if kindOf(c, n) == "" {
+		if kindOf(c, n) == "" && !kv.Has(c, tRetired.Of(n)) {
 			return n, nil
 		}
+	}
+	if n := nextUndialled(c, 0); n != 0 && c.clusterReached(UndialledSince) {
+		return n, nil
 	}
 	return 0, fusion.E(fusion.Full, "no_number_left", "no number is free for another unit")
 }

@@ -62,14 +62,15 @@ func TestEachPhoneOfATeamGetsAUnitThatEndsWithIt(t *testing.T) {
 	first := s.do(command.PhoneEnrol, enrolling(1, 1, "王芳"))
 	s.do(command.GroupDelete, state.NumberKey{Number: 10101})
 	s.do(command.PhoneEnrol, enrolling(1, 2, "王芳"))
-	s.refused("no_number_left", command.PhoneEnrol, enrolling(1, 3, "李强"))
+	s.do(command.PhoneEnrol, enrolling(1, 3, "李强"))
+	undialled := fusion.NewUndialled(1, 1) // no number was left
 	members := func() (list []fusion.Number) {
 		for _, m := range must[[]state.Member](t)(s.view().Members(10100)) {
 			list = append(list, m.Unit)
 		}
 		return list
 	}
-	if got := members(); !slices.Equal(got, []fusion.Number{10002, 10500, 10501}) {
+	if got := members(); !slices.Equal(got, []fusion.Number{10002, 10500, 10501, undialled}) {
 		t.Errorf("members are %v", got)
 	}
 	u := must[state.User](t)(s.view().User("phone.500"))
@@ -77,7 +78,7 @@ func TestEachPhoneOfATeamGetsAUnitThatEndsWithIt(t *testing.T) {
 		t.Errorf("made the user %+v", u)
 	}
 	s.do(command.PhoneRevoke, state.IDKey{ID: first})
-	if got := members(); !slices.Equal(got, []fusion.Number{10002, 10501}) {
+	if got := members(); !slices.Equal(got, []fusion.Number{10002, 10501, undialled}) {
 		t.Errorf("after the revocation members are %v", got)
 	}
 	if u := must[state.User](t)(s.view().User("phone.500")); !u.Disabled {

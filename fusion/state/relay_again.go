@@ -34,7 +34,7 @@ func resend[T any](key func(fusion.ID) kv.Key, send func(*change, T, fusion.Site
 // resendNumber makes the resender of objects that are named by their numbers.
 func resendNumber(send func(*change, fusion.Number, fusion.Site)) resender {
 	return func(c *change, dest fusion.Site, name string) {
-		if n, err := fusion.ParseNumber(name, dest); err == nil {
+		if n, err := fusion.ParseAddress(name, dest); err == nil {
 			send(c, n, dest)
 		}
 	}

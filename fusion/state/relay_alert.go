@@ -95,7 +95,8 @@ func (c *change) takeAlert(x alertOp, o *op.Op, _ uint64) error {
 	a, there := kv.Get[Alert](c, tAlert.OfID(x.Alert))
 	// An alert that has climbed has no group at the sites above.
 	otherGroup := a.Group != x.Group && a.Group != 0 && x.Group != 0
-	if there && (a.Unit != x.Unit || otherGroup) {
+	otherUnit := a.Unit != x.Unit && a.Unit.Undialled() == x.Unit.Undialled() // older sites know only a stand-in
+	if there && (otherUnit || otherGroup) {
 		return conflict("other_alert", "alert %s is another one here", x.Alert)
 	}
 	if !there {
@@ -113,7 +114,8 @@ func (c *change) takeAlert(x alertOp, o *op.Op, _ uint64) error {
 func (c *change) checkAlertSender(x alertOp, from fusion.Site) error {
 	if x.Group == 0 {
 		a, there := kv.Get[Alert](c, tAlert.OfID(x.Alert))
-		if there && !a.callsInvolve(from) && x.Unit.Site() != from && !c.aboveOrBelow(from) { // newForeignAlert checks new ones
+		itsOwn := x.Unit.Site() == from && (a.Unit.Site() == from || a.Unit.Undialled() == x.Unit.Undialled())
+		if there && !a.callsInvolve(from) && !itsOwn && !c.aboveOrBelow(from) { // newForeignAlert checks new ones
 			return fusion.E(fusion.NotAllowed, "not_shared", "site %d has nothing to do with alert %s", from, x.Alert)
 		}
 		return nil
@@ -134,14 +136,17 @@ func (c *change) checkAlertSender(x alertOp, from fusion.Site) error {
 // climbing, from a site above it.
 func (c *change) newForeignAlert(x alertOp, o *op.Op) (Alert, error) {
 	by := foreignName(x.By, o.Origin)
-	if x.Unit.Site() != o.Origin {
+	returned := c.isReturnedAlert(x, o.Origin)
+	if returned {
+		by, _, _ = strings.Cut(x.By, "@")
+	} else if x.Unit.Site() != o.Origin {
 		if x.Group != 0 || !c.mayIntroduce(o.Origin, x.Unit.Site()) {
 			return Alert{}, errWaits{alertRef(x.Alert)}
 		}
 		by = qualifiedName(x.By, o.Origin)
 	}
-	unitless := c.clusterReached(GatherSince) && x.Unit.Local() == 0
-	if !unitless && !kv.Has(c, tUnit.Of(x.Unit)) {
+	unitless := c.clusterReached(GatherSince) && x.Unit == DutyRoom(x.Unit)
+	if !unitless && !returned && !kv.Has(c, tUnit.Of(x.Unit)) {
 		return Alert{}, errWaits{unitRef(x.Unit)}
 	}
 	a := Alert{ID: x.Alert, Unit: x.Unit, By: by, Group: x.Group, Text: x.Text, Lat: x.Lat, Lon: x.Lon, State: AlertRaised, Raised: x.Raised,
@@ -206,7 +211,7 @@ func (c *change) mergeAlert(a Alert, known bool, x alertOp, from fusion.Site) {
 	}
 	atTerminal := c.isTerminal()
 	cameByGroup := x.Group != 0
-	if !atTerminal && !cameByGroup {
+	if !atTerminal && !cameByGroup && !c.tellsOutcome(a, x, from) {
 		a = c.confirmCall(a, from)
 	}
 	if !atTerminal && c.clusterReached(GatherSince) {

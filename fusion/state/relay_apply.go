@@ -87,7 +87,7 @@ func (c *change) defineGroup(x groupOp, o *op.Op, seq uint64) error {
 	c.tellEnrolments()
 	known := kv.Has(c, tGroup.Of(g.Number))
 	c.defineCopy(g)
-	if known {
+	if revived := c.cancelEnding(g.Number); known && !revived {
 		return nil
 	}
 	c.settleMembers(g.Number)
@@ -107,6 +107,9 @@ func (c *change) endGroup(x groupOp, o *op.Op, seq uint64) error {
 }
 
 func (c *change) defineUnit(x unitOp, o *op.Op, seq uint64) error {
+	if x.Undialled && !c.clusterReached(UndialledSince) {
+		return errNeedsUpgrade
+	}
 	if err := checkNumberFor(c, x.Number, "unit"); err != nil {
 		return err
 	}
@@ -272,6 +275,7 @@ func (c *change) takeReceipt(x receiptOp, o *op.Op, _ uint64) error {
 	if err := checkSteps(x.Steps); err != nil {
 		return err
 	}
+	x.Message = c.originalOf(x.Message)
 	m, there := kv.Get[Message](c, tMessage.OfID(x.Message))
 	if !there && c.takeFlashReceipt(x.Message, o.Origin, x.Steps[len(x.Steps)-1].State) {
 		return nil

@@ -74,6 +74,7 @@ func (c *change) takeLetters(x RelayTaking) error {
 	l.GoOn()                 // continues with ops that have waited
 	if len(x.Letters) == 0 { // queued group members must not delay letters, which may be urgent
 		c.continueTreeWork()
+		c.continueSweep()
 		c.continueIntroduction()
 		c.sendQueuedAnnotations()
 		c.tellDueLookups()

@@ -119,6 +119,6 @@ func (v *View) Unblocked() (bool, error) {
 		return left, err
 	}
 	return kv.Ask(v.r, func(r kv.Source) bool {
-		return kv.Any(r, introductionsKey()) || siteAwaitingAnnotations(r) != 0 || treeWorkLeft(r)
+		return kv.Any(r, introductionsKey()) || kv.Any(r, sweepsKey()) || siteAwaitingAnnotations(r) != 0 || treeWorkLeft(r)
 	})
 }

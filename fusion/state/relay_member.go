@@ -71,6 +71,8 @@ type membersOp struct {
 	Whole bool     `cbor:"3,keyasint,omitempty"`
 	Adds  []addOp  `cbor:"4,keyasint,omitempty"`
 	Gone  []goneOp `cbor:"5,keyasint,omitempty"`
+	// Undialled: all these people have undialled IDs. It makes an older site keep the op instead of refusing it.
+	Undialled bool `cbor:"6,keyasint,omitempty"`
 }
 
 type addOp struct {
@@ -95,7 +97,7 @@ type goneOp struct {
 const maxTags = 64 // additions of one unit in one group, and removals without their addition
 
 func memberSetKey(group, unit fusion.Number) kv.Key {
-	return tEdit.Named(memberSetTag).Number(group).Number(unit)
+	return memberSetsKey(group).Number(unit)
 }
 func memberWaitKey(unit, group fusion.Number) kv.Key {
 	return tEdit.Named(memberWaitTag).Number(unit).Number(group)
@@ -105,7 +107,7 @@ func fullListStampKey(group fusion.Number) kv.Key { return tEdit.Named("f").Numb
 // sharedGroup reports whether other sites know the members of a group.
 func (c *change) sharedGroup(group fusion.Number) bool {
 	return kv.Has(c, tCopy.Of(group)) || len(c.sharers(group)) > 0 ||
-		kv.Any(c, tEdit.Named(memberSetTag).Number(group)) // it was shared, and may be again
+		kv.Any(c, memberSetsKey(group)) // it was shared, and may be again
 }
 
 // shareMember records that a unit was added here. This replaces all known additions, and is sent to the other
@@ -171,7 +173,26 @@ func (c *change) tellMembers(x membersOp, home fusion.Site) {
 	c.sendMembers(x, sites)
 }
 
+// sendMembers sends people with undialled IDs apart, so that an older site still takes the others.
 func (c *change) sendMembers(x membersOp, sites []fusion.Site) {
+	undialled := x.only(true)
+	some := len(undialled.Adds)+len(undialled.Gone) > 0
+	if dialled := x.only(false); !some || dialled.Whole || len(dialled.Adds)+len(dialled.Gone) > 0 {
+		c.sendMembersOp(dialled, sites)
+	}
+	if some {
+		c.sendMembersOp(undialled, sites)
+	}
+}
+
+func (x membersOp) only(undialled bool) membersOp {
+	x.Undialled, x.Whole = undialled, x.Whole && !undialled
+	x.Adds = slices.DeleteFunc(slices.Clone(x.Adds), func(a addOp) bool { return a.Unit.Undialled() != undialled })
+	x.Gone = slices.DeleteFunc(slices.Clone(x.Gone), func(g goneOp) bool { return g.Unit.Undialled() != undialled })
+	return x
+}
+
+func (c *change) sendMembersOp(x membersOp, sites []fusion.Site) {
 	// The op's ID is derived from this text, so it must differ between the ops of one command.
 	words := []string{"members", x.Group.String()}
 	for _, s := range sites {
@@ -190,7 +211,10 @@ func (c *change) sendMembers(x membersOp, sites []fusion.Site) {
 // takeMembers applies another site's additions and removals in a shared group. An addition may arrive before
 // or after its removal.
 func (c *change) takeMembers(x membersOp, o *op.Op, _ uint64) error {
-	if !kv.Has(c, tGroup.Of(x.Group)) {
+	if x.Undialled && !c.clusterReached(UndialledSince) {
+		return errNeedsUpgrade
+	}
+	if !kv.Has(c, tGroup.Of(x.Group)) || isEnding(c, x.Group) {
 		return errWaits{groupRef(x.Group)}
 	}
 	self := c.self()
@@ -203,7 +227,7 @@ func (c *change) takeMembers(x membersOp, o *op.Op, _ uint64) error {
 	if !c.sharedWith(x.Group, o.Origin) || (bypassesHome && !treeOf(c).Members.Has(o.Origin)) {
 		return fusion.E(fusion.NotAllowed, "not_shared", "site %d does not speak for the members of group %s here", o.Origin, x.Group)
 	}
-	if len(x.Adds) > 2*MaxMembers || len(x.Gone) > 2*maxTags*MaxMembers {
+	if len(x.Adds) > 2*MaxMembersAtOnce || len(x.Gone) > 2*maxTags*MaxMembersAtOnce {
 		return bad("bad_payload", "more members than a group has")
 	}
 	if bypassesHome {
@@ -228,45 +252,17 @@ func (c *change) takeMembers(x membersOp, o *op.Op, _ uint64) error {
 	return nil
 }
 
-// applyFullList reports whether the home site's op is older than its last full list. If the op is a new full
-// list, it deletes what earlier ops have brought.
-func (c *change) applyFullList(x membersOp, from stamp) (stale bool) {
-	lastFullList, _ := kv.Get[stamp](c, fullListStampKey(x.Group))
-	if from.before(lastFullList) {
-		return true
-	}
-	if !x.Whole {
-		return false
-	}
-	for _, k := range kv.Keys(c, tEdit.Named(memberSetTag).Number(x.Group), noLimit) {
-		set, _ := kv.Get[memberSet](c, k)
-		set.Adds = slices.DeleteFunc(set.Adds, func(a memberAdd) bool { return a.From.before(from) })
-		set.Gone = slices.DeleteFunc(set.Gone, func(g memberRemoval) bool { return g.From.before(from) })
-		c.saveMemberSet(k, set)
-		c.settleMember(x.Group, k.LastNumber())
-	}
-	c.Save(fullListStampKey(x.Group), from)
-	return false
-}
-
-// settleMembers calls settleMember for all units of a group that has just become known here.
-func (c *change) settleMembers(group fusion.Number) {
-	for _, k := range kv.Keys(c, tEdit.Named(memberSetTag).Number(group), noLimit) {
-		c.settleMember(group, k.LastNumber())
-	}
-}
-
 func (c *change) mergeMembers(x membersOp, from stamp) error {
 	units := make(map[fusion.Number]bool)
 	for _, a := range x.Adds {
-		if err := cmp.Or(checkNumber(a.Unit), checkPriority(a.Priority)); err != nil {
+		if err := cmp.Or(checkAddress(a.Unit), checkPriority(a.Priority)); err != nil {
 			return err
 		}
 		c.addTag(x.Group, a, from)
 		units[a.Unit] = true
 	}
 	for _, g := range x.Gone {
-		if err := checkNumber(g.Unit); err != nil {
+		if err := checkAddress(g.Unit); err != nil {
 			return err
 		}
 		c.removeTag(x.Group, g, from)
@@ -323,7 +319,7 @@ func (c *change) removeTag(group fusion.Number, g goneOp, from stamp) {
 // yet must wait.
 func (c *change) settleMember(group, unit fusion.Number) {
 	set, _ := kv.Get[memberSet](c, memberSetKey(group, unit))
-	if !kv.Has(c, tGroup.Of(group)) {
+	if !kv.Has(c, tGroup.Of(group)) || isEnding(c, group) {
 		return
 	}
 	old, wasMember := kv.Get[Member](c, memberKey(group, unit))
@@ -345,7 +341,7 @@ func (c *change) settleMember(group, unit fusion.Number) {
 	if wasMember && old == m {
 		return
 	}
-	if n, _ := kv.Get[int](c, tMemberCount.Of(group)); !wasMember && n >= MaxMembers {
+	if n, _ := kv.Get[int](c, tMemberCount.Of(group)); !wasMember && n >= c.memberLimit() {
 		return // the group is full here
 	}
 	c.Delete(memberWaitKey(unit, group))
@@ -359,59 +355,5 @@ func (c *change) settleMember(group, unit fusion.Number) {
 func (c *change) settleUnit(unit fusion.Number) {
 	for _, k := range kv.Keys(c, tEdit.Named(memberWaitTag).Number(unit), noLimit) {
 		c.settleMember(k.LastNumber(), unit)
-	}
-}
-
-// sendFullMemberList sends all members to sites that begin to share one of our groups. Members from before
-// the group was shared get their memberAdd now.
-func (c *change) sendFullMemberList(group fusion.Number, sites []fusion.Site) {
-	if len(sites) == 0 {
-		return
-	}
-	for _, m := range kv.List[Member](c, tMember.Of(group)) {
-		k := memberSetKey(group, m.Unit)
-		if kv.Has(c, k) {
-			continue
-		}
-		add := memberAdd{Tag: c.opID("member " + memberName(group, m.Unit)), HLC: c.cmd.HLC, Talk: m.Talk, Priority: m.Priority}
-		c.Save(k, memberSet{Adds: []memberAdd{add}})
-	}
-	x := membersOp{Group: group, Revision: c.nextSeq(), Whole: true}
-	kv.Each(c, tEdit.Named(memberSetTag).Number(group), nil, ascending, func(k kv.Key, set memberSet) bool {
-		unit := k.LastNumber()
-		for _, a := range set.Adds {
-			x.Adds = append(x.Adds, a.opFor(unit))
-		}
-		for _, g := range set.Gone {
-			x.Gone = append(x.Gone, goneOp{Unit: unit, Tag: g.Tag})
-		}
-		return true
-	})
-	c.introduceMembers(group, sites)
-	c.sendMembers(x, sites)
-}
-
-// dropMembersOfSites removes the units of sites that no longer share one of our groups.
-func (c *change) dropMembersOfSites(group fusion.Number, sites []fusion.Site) {
-	if len(sites) == 0 {
-		return
-	}
-	for _, m := range kv.List[Member](c, tMember.Of(group)) {
-		if slices.Contains(sites, m.Unit.Site()) {
-			c.unshareMember(group, m.Unit)
-			c.dropMember(group, m.Unit)
-		}
-	}
-}
-
-// forgetMemberSets deletes the memberSets of one of our groups, which is being deleted. For another site's
-// group they stay: some may be later than the deletion, and belong to a new sharing of the group.
-func (c *change) forgetMemberSets(group fusion.Number) {
-	if kv.Has(c, tCopy.Of(group)) {
-		return
-	}
-	for _, k := range kv.Keys(c, tEdit.Named(memberSetTag).Number(group), noLimit) {
-		c.Delete(k)
-		c.Delete(memberWaitKey(k.LastNumber(), group))
 	}
 }

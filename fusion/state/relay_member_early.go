@@ -41,13 +41,13 @@ func (c *change) sendEarlyMembers() {
 		}
 		c.Delete(unechoedKey().Number(group))
 		x := membersOp{Group: group}
-		kv.Each(c, tEdit.Named(memberSetTag).Number(group), nil, ascending, func(k kv.Key, set memberSet) bool {
+		kv.Each(c, memberSetsKey(group), nil, ascending, func(k kv.Key, set memberSet) bool {
 			for _, a := range set.Adds {
 				if !a.From.fromHomeSite() && !a.Early {
 					x.Adds = append(x.Adds, a.opFor(k.LastNumber()))
 				}
 			}
-			return len(x.Adds) < MaxMembers
+			return len(x.Adds) < MaxMembersAtOnce
 		})
 		if len(x.Adds) > 0 {
 			about := "early " + groupRef(group)
@@ -61,7 +61,7 @@ func (c *change) sendEarlyMembers() {
 // takeEarlyMembers keeps the additions that the home site hasn't spoken of. Its next full list replaces them.
 func (c *change) takeEarlyMembers(x membersOp) error {
 	for _, a := range x.Adds {
-		if err := cmp.Or(checkNumber(a.Unit), checkPriority(a.Priority)); err != nil {
+		if err := cmp.Or(checkAddress(a.Unit), checkPriority(a.Priority)); err != nil {
 			return err
 		}
 		k := memberSetKey(x.Group, a.Unit)

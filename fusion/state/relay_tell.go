@@ -26,16 +26,18 @@ type groupOp struct {
 	Open  bool          `cbor:"9,keyasint,omitempty"` // open to every unit of these sites
 	// Wide replaces Sites if they are more than op.MaxAudience; since cluster version 10.
 	Wide tree.Set `cbor:"10,keyasint,omitempty"`
-	// Older are further sites that will share it after their upgrade. Only members of the tree are told.
+	// Older are further sites that will share it after their upgrade, or with a new server. Only members of the
+	// tree are told.
 	Older tree.Set `cbor:"11,keyasint,omitempty"`
 }
 
 type unitOp struct {
-	Number  fusion.Number `cbor:"1,keyasint"`
-	Name    string        `cbor:"2,keyasint"`
-	Kind    UnitKind      `cbor:"3,keyasint"`
-	Org     string        `cbor:"4,keyasint,omitempty"`
-	Revoked bool          `cbor:"5,keyasint,omitempty"`
+	Number    fusion.Number `cbor:"1,keyasint"`
+	Name      string        `cbor:"2,keyasint"`
+	Kind      UnitKind      `cbor:"3,keyasint"`
+	Org       string        `cbor:"4,keyasint,omitempty"`
+	Revoked   bool          `cbor:"5,keyasint,omitempty"`
+	Undialled bool          `cbor:"6,keyasint,omitempty"` // makes an older site keep the op instead of refusing it
 }
 
 type messageOp struct {
@@ -83,8 +85,9 @@ func (c *change) sendGroup(g Group, sites, to []fusion.Site) {
 	older := tree.SetOf(sites...).And(tree.SetOf(c.olderFarSites()...))
 	sites = without(sites, older.List()...)
 	all := slices.Sorted(slices.Values(append(slices.Clone(sites), g.Number.Site())))
+	cutOut, _ := kv.Get[tree.Set](c, olderSharersKey(g.Number))
 	x := groupOp{Number: g.Number, Name: g.Name, Kind: g.Kind, Priority: g.Priority, Precedence: g.Precedence,
-		TalkLimit: g.TalkLimit, Ends: g.Ends, Sites: all, Open: g.Open, Older: older}
+		TalkLimit: g.TalkLimit, Ends: g.Ends, Sites: all, Open: g.Open, Older: older.Or(cutOut)}
 	if isWide(sites) {
 		c.sendWideGroup(x, to)
 	} else {
@@ -158,7 +161,8 @@ func (c *change) sendUnit(u Unit, level uint8, sites []fusion.Site) {
 }
 
 func unitPayload(u Unit) unitOp {
-	return unitOp{Number: u.Number, Name: u.Name, Kind: u.Kind, Org: u.Org, Revoked: u.Revoked}
+	return unitOp{Number: u.Number, Name: u.Name, Kind: u.Kind, Org: u.Org, Revoked: u.Revoked,
+		Undialled: u.Number.Undialled()}
 }
 
 // retellUnit sends a changed unit to the sites that know it. A revocation is sent before everything else.

@@ -58,7 +58,7 @@ func (c *change) noteBackup() {
 	var numbers BackupNumbers
 	self := c.self().Number
 	kv.Each(c, tUnit.Key(), nil, ascending, func(_ kv.Key, u Unit) bool {
-		if u.Kind == PersonUnit && u.Number.Site() == self && !u.Number.InBook() {
+		if u.Kind == PersonUnit && u.Number.Site() == self && u.Number.Valid() {
 			numbers.People = append(numbers.People, u.Number)
 		}
 		return true
@@ -69,11 +69,13 @@ func (c *change) noteBackup() {
 		}
 	}
 	c.Save(backupNumbersKey(), numbers)
+	c.Save(skippedIDsKey(), highestUndialled(c)+skippedIDs)
 	c.Save(restoreEventKey(), c.counters.Event)
 }
 
 // catchUpRestored makes later commands send a site what it has lost since its backup.
 func (c *change) catchUpRestored(s fusion.Site, backup Millis) {
+	c.returnAlerts(s)
 	c.repeatCirculars(tree.SetOf(s), backup-backupMargin, false)
 	self := c.self().Number
 	for _, x := range sharings(c) {

@@ -45,7 +45,7 @@ func (c *change) returnGroup(p pendingReturn) (next fusion.Number) {
 	definition, _ := kv.Get[copyOf](c, tCopy.Of(p.Group))
 	x := returnedGroupOp{Group: groupPayload(g), Defined: Millis(definition.HLC >> hlcCounterBits)}
 	x.Group.Wide = tree.SetOf(append(sharers, self)...)
-	sets, tags := tEdit.Named(memberSetTag).Number(p.Group), 0
+	sets, tags := memberSetsKey(p.Group), 0
 	kv.Each(c, sets, memberSetKey(p.Group, p.Next), ascending, func(k kv.Key, set memberSet) bool {
 		n := k.LastNumber()
 		if max(tags, len(x.Units)) >= maxReturned {

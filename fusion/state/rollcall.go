@@ -168,8 +168,8 @@ const (
 
 // Limits of roll-calls. Only the latest ones are kept.
 const (
-	MaxRolled    = 500        // units in one roll-call
-	MaxOrdered   = MaxMembers // entries in the list of an order
+	MaxRolled    = 500              // units in one roll-call
+	MaxOrdered   = MaxMembersAtOnce // entries in the list of an order
 	MaxRollLines = 50
 	maxRollCalls = 500
 )

@@ -136,7 +136,7 @@ func (c *change) dutyReaders(from fusion.Number) (to []fusion.Number) {
 	for _, user := range kv.List[User](c, tUser.Key()) {
 		u, there := kv.Get[Unit](c, tUnit.Of(user.Unit))
 		dispatches := !user.Disabled && slices.Contains(user.Roles, fusion.Dispatcher)
-		if dispatches && there && !u.Revoked && u.Number.Valid() && u.Number != from {
+		if dispatches && there && !u.Revoked && u.Number.Addressable() && u.Number != from {
 			to = append(to, u.Number)
 		}
 	}

@@ -128,7 +128,8 @@ func (c *change) revoke(p Peer) {
 	if !treeOf(c).Within(p.Site, self) {
 		return
 	}
-	x := tree.Revocation{Identity: p.identity(), Name: p.Name, At: int64(p.Cut)}
+	x := tree.Revocation{Identity: p.identity(), Name: p.Name, At: int64(p.Cut),
+		Parent: treeOf(c).Parents.Get(p.Site), Code: p.Code}
 	if its := rollOf(c, p.Site); its.Parent.Site == self {
 		x.Consent = its.Consent
 	}

@@ -2,6 +2,7 @@ package state
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/tree"
@@ -71,7 +72,8 @@ func (c *change) voidEntries(r RollCall, sites tree.Set) {
 		}
 	}
 	for i, e := range r.Called {
-		if e.State == RollAnswered && sites.Has(e.Unit.Site()) && e.Net == "" {
+		byOurDesk := strings.HasPrefix(e.How, RollByWord) && !strings.Contains(e.How, "@")
+		if e.State == RollAnswered && sites.Has(e.Unit.Site()) && e.Net == "" && !byOurDesk {
 			r.Called[i] = RollEntry{Unit: e.Unit, State: RollSilent, At: max(c.at(), e.At+1), How: RollVoided, Absent: true}
 		}
 	}

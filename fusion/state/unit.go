@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -16,7 +17,9 @@ func unitSubject() subject {
 			command.UnitSet: onCommand[Unit]{
 				run: (*change).setUnit, audit: "unit.set",
 				reserve: reserveIf(func(u Unit) bool { return u.Revoked }),
-				version: func(x Unit) uint32 { return needs(inBookSince, x.Number.InBook()) },
+				version: func(x Unit) uint32 {
+					return max(needs(inBookSince, x.Number.InBook()), needs(UndialledSince, x.Number.Undialled()))
+				},
 			},
 			command.UnitDelete: onCommand[NumberKey]{
 				run: (*change).deleteUnit, audit: "unit.delete", reserve: wholeReserve,
@@ -59,7 +62,7 @@ func (c *change) setUnit(u Unit) error {
 	if err := u.Check(); err != nil {
 		return err
 	}
-	if u.Number.InBook() && u.Kind != PersonUnit {
+	if !u.Number.Valid() && u.Kind != PersonUnit {
 		return bad("bad_number", "only people are in the address book without a number")
 	}
 	if err := c.checkOwnNumber(u.Number); err != nil {
@@ -68,6 +71,11 @@ func (c *change) setUnit(u Unit) error {
 	old, there := kv.Get[Unit](c, tUnit.Of(u.Number))
 	if err := checkRevision(there, old.Revision, u.Revision, "unit"); err != nil {
 		return err
+	}
+	if !there {
+		if err := c.checkSuccessor(u); err != nil {
+			return err
+		}
 	}
 	if u.Revoked {
 		c.noteRevocation(u.Number)
@@ -120,13 +128,11 @@ func (c *change) deleteUnit(k NumberKey) error {
 		c.dropMember(m.LastNumber(), k.Number)
 	}
 	c.Delete(kv.Keys(c, formerGroupsKey(k.Number), noLimit)...) // the number may go to somebody else
+	c.retireNumber(old)
 	c.dropFix(k.Number)
 	c.dropContact(k.Number)
 	c.Delete(tSeen.Of(k.Number))
 	c.Delete(tUnit.Of(k.Number))
-	if k.Number.Valid() && c.clusterReached(DeliverySince) {
-		c.Set(tRetired.Of(k.Number), kv.Present)
-	}
 	c.emitDeleted("unit", k.Number.String())
 	return nil
 }
@@ -154,7 +160,7 @@ func (c *change) checkUnitUnused(n fusion.Number) error {
 func (c *change) setExtension(x ExtensionChange) error {
 	e := x.Extension
 	c.target = e.Unit.String()
-	if err := c.checkHasNumber(e.Unit); err != nil {
+	if err := cmp.Or(c.checkHasNumber(e.Unit), checkDialled(e.Unit)); err != nil {
 		return err
 	}
 	if err := CheckLogin(e.Username); err != nil {
@@ -233,19 +239,4 @@ func (c *change) deleteExtension(k NumberKey) error {
 	}
 	c.emitDeleted("extension", k.Number.String())
 	return nil
-}
-
-// Retired reports whether a deleted unit has had a number. Its next owner would inherit messages and confirmations.
-func (v *View) Retired(n fusion.Number) (bool, error) {
-	return kv.Ask(v.r, func(r kv.Source) bool { return kv.Has(r, tRetired.Of(n)) })
-}
-
-// RetiredNumbers lists all such numbers.
-func (v *View) RetiredNumbers() ([]fusion.Number, error) {
-	return kv.Ask(v.r, func(r kv.Source) (list []fusion.Number) {
-		for _, k := range kv.Keys(r, tRetired.Key(), noLimit) {
-			list = append(list, k.LastNumber())
-		}
-		return list
-	})
 }

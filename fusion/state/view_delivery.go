@@ -16,7 +16,7 @@ func (v *View) MemberNumbers(group fusion.Number) ([]fusion.Number, error) {
 		}
 		// A shared group also keeps the additions of each unit. A unit with any is a member, even if unknown
 		// here.
-		kv.Each(r, tEdit.Named(memberSetTag).Number(group), nil, ascending, func(k kv.Key, set memberSet) bool {
+		kv.Each(r, memberSetsKey(group), nil, ascending, func(k kv.Key, set memberSet) bool {
 			if unit := k.LastNumber(); len(set.Adds) > 0 && sharedBy(r, group, unit.Site()) {
 				out = append(out, unit)
 			}
@@ -25,4 +25,28 @@ func (v *View) MemberNumbers(group fusion.Number) ([]fusion.Number, error) {
 		slices.Sort(out)
 		return slices.Compact(out)
 	})
+}
+
+// ReachableUnits lists a group's members behind a number, or for group 0 all units that aren't only in the address
+// book. A limit of 0 is none.
+func (v *View) ReachableUnits(group, after fusion.Number, limit int) (units []Unit, more bool, err error) {
+	prefix, from := tUnit.Key(), tUnit.Of(after+1)
+	if group != 0 {
+		prefix, from = tMember.Of(group), memberKey(group, after+1)
+	}
+	units, err = kv.Ask(v.r, func(r kv.Source) (list []Unit) {
+		kv.Scan(r, prefix, from, ascending, func(k kv.Key, _ []byte) bool {
+			if n := k.LastNumber(); !n.InBook() {
+				if more = limit > 0 && len(list) == limit; !more {
+					list = append(list, Unit{Number: n})
+				}
+			}
+			return !more
+		})
+		for i, u := range list {
+			list[i], _ = kv.Get[Unit](r, tUnit.Of(u.Number))
+		}
+		return list
+	})
+	return units, more && err == nil, err
 }

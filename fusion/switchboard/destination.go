@@ -17,7 +17,7 @@ func (s *Switchboard) destination(dialled string) destination {
 		return destination{kind: ToEmergency, digits: digits, trunks: trunks}
 	}
 	kind, n, ok := s.deps.Directory.Resolve(dialled)
-	if !ok {
+	if !ok || n.Undialled() { // an outside number may have the same digits
 		return destination{}
 	}
 	return destination{kind: kind, number: n}
@@ -40,7 +40,7 @@ func (s *Switchboard) consoleDestination(n fusion.Number, digits string) destina
 		return destination{}
 	case n.InBook(): // an entry of the address book is no number of this site
 		return destination{}
-	case !n.Valid(): // a short number
+	case !n.Addressable(): // a short number
 		return s.destination(n.String())
 	}
 	kind, _, ok := s.deps.Directory.Resolve(n.String())

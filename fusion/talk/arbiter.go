@@ -148,7 +148,11 @@ func (x *Exchange) applyRemoteInput(node string, in floorRequest) {
 		}
 		r.handle(in.toInput(time.Now()))
 	}
-	r.publishSoon()
+	if in.Kind == floor.Join || in.Kind == floor.Leave {
+		r.publishSeats()
+	} else {
+		r.publishSoon()
+	}
 }
 
 // holder returns the floor's holder. It returns false if nobody talks or the room has no floor.

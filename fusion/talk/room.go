@@ -39,7 +39,8 @@ type room struct {
 	remoteStreams []*liveBurst    // in a full-duplex call: the streams of other nodes
 	conference    *conference     // set in a conference, where only speakers have a stream
 	floorTimer    *time.Timer
-	publishTimer  *time.Timer   // runs until the next State is published
+	publishTimer  *time.Timer // runs until the next State is published
+	publishDue    time.Time
 	currentPacket *voice.Packet // set while the floor decides about a packet of a seat that doesn't hold it
 
 	follows bool      // another node is the arbiter
@@ -73,7 +74,7 @@ func (r *room) admit(s *seat) {
 	if s.representsSite() {
 		r.notifySiteLegs(noEndCause)
 	}
-	r.publishSoon()
+	r.publishSeats()
 }
 
 // isListener reports whether the floor counts s as a listener. A device that is in two patched groups counts
@@ -99,7 +100,7 @@ func (r *room) dismiss(s *seat) {
 	if r.floor != nil && r.onAir != nil {
 		r.updateListenersAmong(func(o *seat) bool { return o.sameDevice(s) })
 	}
-	r.publishSoon()
+	r.publishSeats()
 }
 
 // unseat removes a seat from the room's lists without telling the floor.
@@ -329,11 +330,21 @@ func (r *room) seatsOf(t fusion.Talk) []*seat {
 }
 
 // publishSoon schedules the publication of the room's State.
-func (r *room) publishSoon() {
-	if r.publishTimer != nil || r.closed || r.passing.Load() {
+func (r *room) publishSoon() { r.publishWithin(publishEvery) }
+
+// publishSeats is publishSoon for a change of seats alone. A crowd's list is long, and changes all the time.
+func (r *room) publishSeats() {
+	const seatsPerInterval = 100
+	r.publishWithin(publishEvery * time.Duration(1+len(r.joined)/seatsPerInterval))
+}
+
+func (r *room) publishWithin(wait time.Duration) {
+	due := time.Now().Add(wait)
+	if r.closed || r.passing.Load() || (r.publishTimer != nil && (!due.Before(r.publishDue) || !r.publishTimer.Stop())) {
 		return
 	}
-	r.publishTimer = time.AfterFunc(publishEvery, func() {
+	r.publishDue = due
+	r.publishTimer = time.AfterFunc(wait, func() {
 		r.mu.Lock()
 		r.publishTimer = nil
 		r.reportHearing()

@@ -266,7 +266,7 @@ func (s *seat) setHold(r *room, on bool) {
 func (s *seat) Notice() {
 	r := s.lockRoom()
 	defer r.mu.Unlock()
-	r.publishSoon()
+	r.publishSeats()
 }
 
 // Leave implements Seat.

@@ -71,7 +71,7 @@ func (s *Follower) applyEvent(e state.Event) {
 		if err := s.Directory.Refresh(); err != nil {
 			s.Log.Error("groups not read", "error", err)
 		}
-		if n, err := fusion.ParseNumber(e.Key, s.Site); err == nil && e.Gone && e.Type == "group" {
+		if n, err := fusion.ParseAddress(e.Key, s.Site); err == nil && e.Gone && e.Type == "group" {
 			s.Board.CloseGroup(n)
 			s.Talks.CloseGroup(n)
 		} else if err == nil && e.Type == "group" {
@@ -81,13 +81,13 @@ func (s *Follower) applyEvent(e state.Event) {
 		s.followPatch(e)
 	case "unit":
 		u, _ := e.Data.(state.Unit)
-		if n, err := fusion.ParseNumber(e.Key, s.Site); err == nil && (u.Revoked || e.Gone) {
+		if n, err := fusion.ParseAddress(e.Key, s.Site); err == nil && (u.Revoked || e.Gone) {
 			s.Board.Revoke(n, 0) // 0 and the zero Talk stand for all conversations
 			s.Talks.Revoke(n, fusion.Talk{}, "revoked")
 			s.recheck(n)
 		}
 	case "extension":
-		if n, err := fusion.ParseNumber(e.Key, s.Site); err == nil {
+		if n, err := fusion.ParseAddress(e.Key, s.Site); err == nil {
 			s.recheck(n)
 		}
 	case "conference", "attendee":
@@ -183,8 +183,8 @@ func (s *Follower) followPatch(e state.Event) {
 // (Everywhere) needs no membership.
 func (s *Follower) followMember(e state.Event) {
 	group, unit, _ := strings.Cut(e.Key, "/")
-	g, err1 := fusion.ParseNumber(group, s.Site)
-	u, err2 := fusion.ParseNumber(unit, s.Site)
+	g, err1 := fusion.ParseAddress(group, s.Site)
+	u, err2 := fusion.ParseAddress(unit, s.Site)
 	if err := errors.Join(err1, err2); err != nil {
 		s.Log.Error("member not followed", "key", e.Key, "error", err)
 		return

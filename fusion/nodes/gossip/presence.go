@@ -19,7 +19,7 @@ func SharePresence(b *presence.Board, open Open, log *slog.Logger) *Table[time.T
 	t.Subscribe(func(c Change[time.Time]) {
 		// A key is "number/via", where via says how the unit is online. The value is since when.
 		number, via, _ := strings.Cut(c.Key, "/")
-		unit, err := fusion.ParseNumber(number, 0)
+		unit, err := fusion.ParseAddress(number, 0)
 		if err != nil || unit == 0 || via == "" {
 			t.skipped.Add(1)
 			return

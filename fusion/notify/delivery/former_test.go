@@ -37,12 +37,12 @@ func TestAnUrgentMessageStillNamesTheUnreachedMemberWhoHasGone(t *testing.T) {
 
 func TestAllMembersOfTheLargestGroupStillCountAfterItsEnd(t *testing.T) {
 	s := newSite(t)
-	for i := range fusion.Number(state.MaxMembers - 1) {
+	for i := range fusion.Number(state.MaxMembersAtOnce - 1) {
 		s.addMember(12000+i, "地质灾害巡查员", state.PersonUnit)
 	}
 	id := s.post(true, group)
 	s.do(command.GroupDelete, state.NumberKey{Number: group})
-	if got := s.summary(s.reader(), id).People; got.Unreachable != state.MaxMembers-1 {
+	if got := s.summary(s.reader(), id).People; got.Unreachable != state.MaxMembersAtOnce-1 {
 		t.Errorf("the count is %+v", got)
 	}
 }

@@ -28,16 +28,19 @@ type Reader struct {
 	members  map[fusion.Number][]fusion.Number
 	former   map[fusion.Number][]state.FormerMember
 	sharers  map[fusion.Number][]fusion.Site
+	older    map[fusion.Number][]fusion.Site
 	people   map[fusion.Number]*person
 	contacts map[fusion.Number]contactInfo
 	users    map[string]fusion.Number
-	far      *farSites // nil until it is needed
+	far      *farSites            // nil until it is needed
+	cutOut   map[fusion.Site]bool // the same
 	firstErr error
 }
 
 // NewReader makes a Reader.
 func NewReader(v *state.View, live Live) *Reader {
 	r := &Reader{view: v, live: live, members: make(map[fusion.Number][]fusion.Number),
+		older:  make(map[fusion.Number][]fusion.Site),
 		former: make(map[fusion.Number][]state.FormerMember), sharers: make(map[fusion.Number][]fusion.Site),
 		people: make(map[fusion.Number]*person), contacts: make(map[fusion.Number]contactInfo), users: make(map[string]fusion.Number)}
 	site, err := v.Site()

@@ -12,7 +12,7 @@ import (
 // Carriages says how far a message or burst has come on its way to each site. Unlike View.Carriages, it
 // includes the sites that should get ours, but aren't enrolled.
 func Carriages(v *state.View, id fusion.ID, from fusion.Number, to []fusion.Number, at state.Millis) ([]state.Carriage, error) {
-	r := NewReader(v, Live{})
+	r := NewReader(v, Live{Now: at})
 	list := r.carriages(id, from, to, at)
 	return list, r.firstErr
 }
@@ -56,13 +56,28 @@ func (r *Reader) sitesOf(numbers []fusion.Number) (sites []fusion.Site) {
 
 func (r *Reader) olderSharers(numbers []fusion.Number) (sites []fusion.Site) {
 	for _, n := range numbers {
-		if r.foreign(n) {
-			some, err := r.view.OlderSharers(n)
+		some, known := r.older[n]
+		if !known {
+			var err error
+			some, err = r.view.OlderSharers(n)
 			r.keepError(err)
-			sites = append(sites, some...)
+			r.older[n] = some
 		}
+		sites = append(sites, some...)
 	}
-	return sites
+	return slices.DeleteFunc(sites, func(s fusion.Site) bool {
+		counts, cutOut := r.cutOutSites()[s]
+		return cutOut && !counts
+	})
+}
+
+func (r *Reader) cutOutSites() map[fusion.Site]bool {
+	if r.cutOut == nil {
+		var err error
+		r.cutOut, err = r.view.CutOutSites(r.live.Now)
+		r.keepError(err)
+	}
+	return r.cutOut
 }
 
 func (r *Reader) sharersOf(group fusion.Number) []fusion.Site {
@@ -96,6 +111,9 @@ func (r *Reader) carriageProgress(c state.Carriage) progress {
 	case state.Unreadable:
 		return unreachable(OldRelease)
 	case state.NotEnrolled:
+		if r.cutOutSites()[c.Site] {
+			return unreachable(CutOut)
+		}
 		return unreachable(NotEnrolled)
 	case state.ExpiredThere:
 		return unreachable(Expired)

@@ -68,7 +68,7 @@ func TestAnOrderListsAFullGroup(t *testing.T) {
 		time.Sleep(time.Second)
 		s.giver.Signed(state.Receipt{Message: state.OrderMessageID(id), Recipient: last, State: state.Signed})
 		time.Sleep(4 * time.Second)
-		if r := s.list(id); len(r.Called) != state.MaxMembers || r.Answered() != 1 {
+		if r := s.list(id); len(r.Called) != state.MaxOrdered || r.Answered() != 1 {
 			t.Errorf("%d of %d have confirmed", r.Answered(), len(r.Called))
 		}
 	})

@@ -48,6 +48,7 @@ type Waker struct {
 	cfg         Config
 	deps        Deps
 	rung        map[fusion.ID]*ownCall // calls of this node that may still be in progress
+	crowd       state.Cached[map[fusion.Number]bool]
 	enrolled    map[fusion.Number]bool // the units that have a phone
 	speech      lastSpeech
 	waiting     atomic.Int64 // people for whom there was no line in the last round
@@ -122,7 +123,7 @@ func (w *Waker) round() {
 
 // find lists those whose phone's page is silent.
 func (w *Waker) find(v *state.View, now time.Time) (list []target, err error) {
-	enrolled, err := v.PhoneUnits(state.MillisOf(now))
+	enrolled, err := w.phoneUnits(v, now)
 	if err != nil {
 		return nil, err
 	}
@@ -179,4 +180,16 @@ func Urgent(e state.Event) bool {
 		return x.Order != "" && x.End == 0 && slices.ContainsFunc(x.Called, func(r state.RollEntry) bool { return r.State == state.RollWaiting })
 	}
 	return false
+}
+
+// crowdSize is the number of phones from which they aren't read in each round. An enrolment that has run out then
+// counts until retention ends it, within a minute.
+const crowdSize = 500
+
+func (w *Waker) phoneUnits(v *state.View, now time.Time) (map[fusion.Number]bool, error) {
+	read := func(v *state.View) (map[fusion.Number]bool, error) { return v.PhoneUnits(state.MillisOf(now)) }
+	if len(w.enrolled) < crowdSize {
+		return read(v)
+	}
+	return w.crowd.Get(v, read, "phone", "user", "unit")
 }

@@ -183,7 +183,7 @@ func (d *Directory) Join(ctx context.Context, joiner Joiner, t fusion.Talk, leg 
 
 // Resolve implements switchboard.Directory. It finds the group, position or unit that was dialled.
 func (d *Directory) Resolve(digits string) (switchboard.DestKind, fusion.Number, bool) {
-	n, err := fusion.ParseNumber(digits, d.cfg.Site)
+	n, err := fusion.ParseAddress(digits, d.cfg.Site)
 	if err != nil {
 		return 0, 0, false
 	}

@@ -143,7 +143,8 @@ func (x *Sessions) mergeSession(key [32]byte, v Saved, now time.Time) (changed b
 	}
 	s := x.byKey[key]
 	if s == nil {
-		s = &Session{User: v.User, Phone: v.Phone, Epoch: v.Epoch, Created: v.Created, Expires: v.Expires, lastUsed: v.Seen, broadcastUse: v.Seen, key: key, done: make(chan struct{})}
+		s = &Session{User: v.User, Phone: v.Phone, Epoch: v.Epoch, Created: v.Created, Expires: v.Expires,
+			lastUsed: v.Seen, broadcastUse: v.Seen, key: key, life: newLifetime()}
 		if x.expired(s, now) || len(x.byKey) >= x.cfg.Total {
 			return false
 		}

@@ -1,6 +1,7 @@
 package identity
 
 import (
+	"context"
 	"crypto/sha256"
 	"encoding/base64"
 	"fmt"
@@ -52,17 +53,36 @@ type Session struct {
 	lastUsed     time.Time // guarded by Sessions
 	broadcastUse time.Time // the value of lastUsed that other nodes know
 	key          [32]byte  // SHA-256 of the token
-	done         chan struct{}
+	life         lifetime
 	reason       string // why it ended
 }
 
 // Done returns a channel that is closed when the session ends.
-func (s *Session) Done() <-chan struct{} { return s.done }
+func (s *Session) Done() <-chan struct{} {
+	if s.life.ctx == nil {
+		return nil
+	}
+	return s.life.ctx.Done()
+}
+
+// AfterEnd calls f in a goroutine of its own when the session ends, unless stop was called.
+func (s *Session) AfterEnd(f func()) (stop func() bool) { return context.AfterFunc(s.life.ctx, f) }
+
+// lifetime lets thousands wait for their sessions' ends without a goroutine each.
+type lifetime struct {
+	ctx context.Context
+	end context.CancelFunc
+}
+
+func newLifetime() lifetime {
+	ctx, end := context.WithCancel(context.Background())
+	return lifetime{ctx, end}
+}
 
 // Why returns, after Done, why the session ended: logged_out, revoked or expired.
 func (s *Session) Why() string {
 	select {
-	case <-s.done:
+	case <-s.Done():
 		return s.reason
 	default:
 		return ""
@@ -102,7 +122,7 @@ func (x *Sessions) OpenPhone(user string, epoch uint64, phone fusion.ID) (token 
 	token = base64.RawURLEncoding.EncodeToString(raw[:])
 	now := x.cfg.Now()
 	s = &Session{User: user, Phone: phone, Epoch: epoch, Created: now, Expires: now.Add(x.cfg.Absolute), lastUsed: now, broadcastUse: now,
-		key: sha256.Sum256([]byte(token)), done: make(chan struct{})}
+		key: sha256.Sum256([]byte(token)), life: newLifetime()}
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	x.makeRoom(user)
@@ -217,7 +237,7 @@ func (x *Sessions) forget(s *Session, reason string) {
 	}
 	x.changes++
 	s.reason = reason
-	close(s.done)
+	s.life.end()
 }
 
 // EndUser ends the sessions of a user that began before an epoch, at every node. It returns their number. For

@@ -65,3 +65,35 @@ func TestAnEndDoesNotCloseAPressThatWasOnItsWay(t *testing.T) {
 	p.Sites[township].Connect(p.Sites[cousin])
 	p.wantRaised(press.Text)
 }
+
+func TestAnEndReachesACountyWithoutTheCityAndTheTownship(t *testing.T) {
+	p, id, _ := climbedAlert(t)
+	p.Sites[township].Isolate()
+	p.Sites[county].Enrol(p.Sites[centre])
+	p.Sites[city].Isolate()
+	p.Sites[centre].Do(command.AlertClear, state.AlertChange{ID: id})
+	p.run(time.Minute)
+	if a, _ := p.Sites[county].State().Alert(id); a.State != state.AlertCleared {
+		t.Errorf("%+v", a)
+	}
+}
+
+func TestARestoredSiteGetsItsOpenAlertsBackFromAbove(t *testing.T) {
+	for _, restored := range []fusion.Site{township, county} {
+		p := newProvince(t, 2, 2, 2)
+		restore := p.Sites[restored].Backup()
+		id := p.Sites[township].Do(command.AlertRaise, state.Alert{Unit: fusion.NewNumber(township, 1)})
+		for _, s := range []fusion.Site{township, county, city} {
+			p.Sites[s].Do(command.AlertEscalate, state.AlertChange{ID: id, Stage: 3})
+			p.run(5 * time.Second)
+		}
+		if restored == county {
+			p.Sites[township].Isolate()
+		}
+		restore()
+		p.run(time.Minute)
+		if open, err := p.Sites[restored].State().OpenAlerts(); len(open) != 1 || len(open[0].Calls) != 3 {
+			t.Errorf("site %d has %+v: %v", restored, open, err)
+		}
+	}
+}

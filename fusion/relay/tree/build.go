@@ -148,7 +148,8 @@ func (b *builder) revokeNext() bool {
 		for _, r := range level {
 			for _, x := range r.Revoked {
 				if !b.revoked[x.Identity] && b.mayRevoke(r.Self.Identity, x) {
-					b.revoked[x.Identity], b.Revoked = true, append(b.Revoked, Revocation{x.Identity, x.Name, x.At, nil})
+					x.Consent = nil
+					b.revoked[x.Identity], b.Revoked = true, append(b.Revoked, x)
 				}
 			}
 		}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/notify/delivery"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/warning"
@@ -187,4 +188,27 @@ func TestAWarningNamesAChildThatMustJoinAgain(t *testing.T) {
 	if _, err := p.Sites[newcomer].State().Notice(id); err != nil {
 		t.Error(err)
 	}
+}
+
+func TestAMessageToASubtreeNamesASiteThatWasCutOut(t *testing.T) {
+	p := newProvince(t, 2, 2, 2)
+	p.Sites[county].Do(command.PeerCut, state.PeerKey{Site: township})
+	want := func(named bool) {
+		t.Helper()
+		for _, author := range []fusion.Site{centre, county, farTownship} {
+			p.run(time.Minute)
+			id := p.flash(author)
+			p.run(time.Minute)
+			v := p.Sites[author].State()
+			m, _ := v.Message(id)
+			s, err := delivery.NewReader(v, delivery.Live{Now: m.At}).Message(m)
+			isCutOut := func(x delivery.Unreached) bool { return x.Site == township && x.Reason == delivery.CutOut }
+			if err != nil || slices.ContainsFunc(s.Unreached, isCutOut) != named || s.Done == named {
+				t.Errorf("at site %d: %+v, %v", author, s, err)
+			}
+		}
+	}
+	want(true)
+	p.add(township).Join(p.Sites[county], "")
+	want(false)
 }

@@ -45,6 +45,9 @@ type Revocation struct {
 	At   int64  `cbor:"4,keyasint"` // ms since 1970
 	// Consent is the site's Roll.Consent. With it the revocation holds even if the site moves elsewhere.
 	Consent []byte `cbor:"5,keyasint,omitempty"`
+	// Parent and Code say where the site was. Its people are still there.
+	Parent fusion.Site `cbor:"6,keyasint,omitempty"`
+	Code   string      `cbor:"7,keyasint,omitempty"`
 }
 
 // Roll is what a site says of its place in the tree. It serves as the certificates of its children.

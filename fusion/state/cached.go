@@ -1,0 +1,51 @@
+package state
+
+import (
+	"slices"
+	"sync"
+
+	"github.com/guantong-net/guantong/fusion/state/kv"
+)
+
+// Cached keeps the result of a costly query until an event outdates it. It is safe for concurrent use.
+type Cached[T any] struct {
+	mu          sync.Mutex
+	value       T
+	first, last uint64 // the events between which the value holds
+}
+
+// Get returns what read would, if only events of the given types change that. Callers share the result.
+func (c *Cached[T]) Get(v *View, read func(*View) (T, error), types ...string) (value T, err error) {
+	now, err := v.LastEvent()
+	if err != nil {
+		return value, err
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.first > 0 && c.first <= now && (now <= c.last || v.lacksEvents(c.last, now, types)) {
+		c.last = max(c.last, now)
+		return c.value, nil
+	}
+	if value, err = read(v); err == nil {
+		c.value, c.first, c.last = value, now, now
+	}
+	return value, err
+}
+
+// lacksEvents reports whether surely none of the events after one and up to the last has any of the types.
+func (v *View) lacksEvents(after, last uint64, types []string) bool {
+	if last-after > MaxLimit {
+		return false
+	}
+	others, err := kv.Ask(v.r, func(r kv.Source) (n uint64) {
+		kv.Each(r, tEvent.Key(), tEvent.Seq(after+1), ascending, func(_ kv.Key, e storedEvent) bool {
+			if slices.Contains(types, e.Type) {
+				return false
+			}
+			n++
+			return true
+		})
+		return n
+	})
+	return err == nil && others == last-after
+}

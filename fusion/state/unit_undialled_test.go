@@ -1,0 +1,129 @@
+package state_test
+
+import (
+	"testing"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+)
+
+func (s *site) addUndialled(serial uint32, group fusion.Number) fusion.Number {
+	n := fusion.NewUndialled(s.number(), serial)
+	s.do(command.UnitSet, state.Unit{Number: n, Name: "志愿者", Kind: state.PersonUnit})
+	s.do(command.MemberSet, state.Member{Group: group, Unit: n, Talk: true})
+	return n
+}
+
+func TestAPersonWithoutANumberIsKnownAtOtherSites(t *testing.T) {
+	county, town := withOlderSite(t, 9)
+	town.upgrade()
+	share(county, 2)
+	exchange(county, town)
+	n := town.addUndialled(10000, 10100)
+	sos := town.do(command.AlertRaise, state.Alert{Unit: n, Group: 10100, Text: "塌方"})
+	exchange(county, town)
+	if _, member := county.member(n); !member || alertOf(county, sos).Unit != n {
+		t.Fatalf("members %s, alert %+v", county.members(), alertOf(county, sos))
+	}
+	id := county.do(command.MessagePost, messageTo(n))
+	exchange(county, town)
+	town.do(command.ReceiptAdd, state.ReceiptChange{Message: id, Recipient: n, State: state.Read})
+	exchange(county, town)
+	if r := must[state.Receipt](t)(county.view().Receipt(id, n)); r.State != state.Read {
+		t.Errorf("%+v", r)
+	}
+	town.refused("number_missing", command.ExtensionSet, state.ExtensionChange{Extension: state.Extension{Unit: n}})
+}
+
+func TestAnOlderSiteHearsOfAPersonWithoutANumberFromTheStandIn(t *testing.T) {
+	county, town := withOlderSite(t, 9)
+	n := county.addUndialled(1, 10100)
+	county.do(command.MemberSet, state.Member{Group: 10100, Unit: 10001})
+	share(county, 2)
+	sos := county.do(command.AlertRaise, state.Alert{Unit: n, Group: 10100, Text: "塌方"})
+	id := county.do(command.MessagePost,
+		state.Message{From: n, To: []fusion.Number{10100}, Text: "已到", Precedence: fusion.Routine})
+	exchange(county, town)
+	got := town.allMessages()
+	if _, member := town.member(10001); !member || len(got) != 1 || got[0].Text != "【志愿者】已到" ||
+		alertOf(town, sos).Text != "【志愿者】塌方" {
+		t.Fatalf("members %s, messages %+v, alert %+v", town.members(), got, alertOf(town, sos))
+	}
+	town.do(command.AlertAck, state.AlertChange{ID: sos})
+	town.do(command.MemberSet, state.Member{Group: 10100, Unit: 20001})
+	town.do(command.ReceiptAdd, state.ReceiptChange{Message: got[0].ID, Recipient: 20001, State: state.Read})
+	exchange(county, town)
+	must[state.Receipt](t)(county.view().Receipt(id, 20001))
+	if a := alertOf(county, sos); a.State != state.AlertAcknowledged || a.Text != "塌方" {
+		t.Errorf("%+v", a)
+	}
+	town.upgrade()
+	finishExchange(county, town)
+	if _, member := town.member(n); !member || len(town.allMessages()) != 1 {
+		t.Errorf("after the upgrade: members %s, messages %+v", town.members(), town.allMessages())
+	}
+}
+
+func TestAnIdentityWithAPastGoesToNobodyElse(t *testing.T) {
+	s := federated(t, 1)
+	id := s.addUndialled(7, 10100)
+	s.do(command.MessagePost, messageTo(10002))
+	for n, name := range map[fusion.Number]string{id: "志愿者", 10002: "终端1"} {
+		s.do(command.UnitDelete, state.NumberKey{Number: n})
+		if next := must[fusion.Number](t)(s.view().NextUndialled(0)); next != id+1 {
+			t.Errorf("the next ID is %s", next)
+		}
+		s.refused("number_retired", command.UnitSet, state.Unit{Number: n, Name: "别人", Kind: state.PersonUnit})
+		s.do(command.UnitSet, state.Unit{Number: n, Name: name, Kind: state.PersonUnit})
+	}
+}
+
+// finishExchange is exchange for work that takes many commands.
+func finishExchange(a, b *site) {
+	for busy := true; busy; {
+		busy = false
+		for _, pair := range [][2]*site{{a, b}, {b, a}} {
+			from, to := pair[0], pair[1]
+			for must[bool](a.t)(from.view().Unblocked()) {
+				from.do(command.RelayTake, state.RelayTaking{})
+				busy = true
+			}
+			letters := from.owed(to.number())
+			to.take(from.number(), letters...)
+			busy = busy || len(letters) > 1 // one is the acknowledgement
+		}
+	}
+}
+
+func TestALargeGroupIsSharedAndEndedInParts(t *testing.T) {
+	t.Parallel()
+	county, town := withOlderSite(t, 9)
+	town.upgrade()
+	exchange(county, town)
+	const size = state.MaxMembersAtOnce + 100
+	for i := range uint32(size) {
+		county.addUndialled(1+i, 10100)
+	}
+	want := func(step string, atCounty, atTown int) {
+		t.Helper()
+		finishExchange(county, town)
+		ours, _ := county.view().Members(10100)
+		theirs, _ := town.view().Members(10100)
+		if len(ours) != atCounty || len(theirs) != atTown {
+			t.Fatalf("%s: %d and %d members", step, len(ours), len(theirs))
+		}
+	}
+	share(county, 2)
+	want("shared", size, size)
+	town.addUndialled(1, 10100)
+	want("joined", size+1, size+1)
+	share(county)
+	want("no longer shared", size, 0)
+	county.do(command.MemberDelete, state.Member{Group: 10100, Unit: fusion.NewUndialled(1, size)})
+	share(county, 2)
+	want("shared again", size-1, size-1)
+	county.do(command.GroupDelete, state.NumberKey{Number: 10100})
+	want("deleted", 0, 0)
+	town.refused("group_unknown", command.GroupDelete, state.NumberKey{Number: 10100})
+}
