@@ -111,6 +111,9 @@ func (c *conn) ownPing(next time.Duration) []byte {
 		if seq, awake := c.server.hub.subscriptions.progress(c); !awake && seq > c.pingedSeq {
 			ping, c.pingedSeq = fmt.Appendf(ping, `,"seq":%d`, seq), seq
 		}
+		if url := c.moveTo.Swap(nil); url != nil {
+			ping = fmt.Appendf(ping, `,"move":%q`, *url)
+		}
 		if spread := c.server.hub.spread(); spread > c.spread { // it mustn't fall as the crowd is dropping out
 			ping, c.spread = fmt.Appendf(ping, `,"spread":%d`, spread.Milliseconds()), spread
 		}

@@ -51,7 +51,7 @@ func (s *Server) camera(r *http.Request) (*video.Source, error) {
 	if err != nil {
 		return nil, err
 	}
-	vis, err := view(s, func(v *state.View) (*visibility, error) { return visibilityOf(v, callerOf(r)) })
+	vis, err := view(s, func(v *state.View) (*visibility, error) { return visibilityOf(s, v, callerOf(r)) })
 	if err != nil {
 		return nil, err
 	}

@@ -154,7 +154,7 @@ func view[T any](s *Server, f func(*state.View) (T, error)) (T, error) {
 // viewAs runs a query that needs to know what the caller may see.
 func viewAs[T any](s *Server, c *caller, f func(*state.View, *visibility) (T, error)) (T, error) {
 	return view(s, func(v *state.View) (T, error) {
-		vis, err := visibilityOf(v, c)
+		vis, err := visibilityOf(s, v, c)
 		if err != nil {
 			var none T
 			return none, err

@@ -148,7 +148,7 @@ func (s *Server) unitForNumber(text string) (unit fusion.Number, err error) {
 		if err != nil {
 			return 0, err
 		}
-		n, err := fusion.ParseNumber(text, site.Number)
+		n, err := fusion.ParseAddress(text, site.Number)
 		if err != nil {
 			return 0, nil // it may be an outside number
 		}

@@ -1,7 +1,6 @@
 package api
 
 import (
-	"fmt"
 	"net/http"
 	"slices"
 
@@ -96,26 +95,4 @@ func (s *Server) putContact(r *http.Request, read bodyReader[state.Contact]) (st
 	}
 	x.Duty = input.Visible(x.Duty)
 	return changeAndGet(s, r, command.ContactSet, x, (*state.View).Contact, n)
-}
-
-// replaceInBook gives a real number to a person who is only in the address book, so that there can be a
-// log-in or a telephone. from is the person's placeholder number, and u the unit that replaces it.
-func (s *Server) replaceInBook(r *http.Request, u state.Unit, from fusion.Number) error {
-	if !from.InBook() {
-		return bad("bad_query", "instead is the number of somebody in the address book")
-	}
-	id, err := s.requestID(r)
-	if err != nil {
-		return err
-	}
-	contact, err := view(s, func(v *state.View) (state.Contact, error) { return v.Contact(from) })
-	if err != nil {
-		return err
-	}
-	contact.Unit, contact.Revision = u.Number, 0
-	b := &batch{server: s, caller: callerOf(r), id: id}
-	b.add(fmt.Sprint(command.UnitDelete), command.UnitDelete, state.NumberKey{Number: from})
-	b.add(fmt.Sprint(command.UnitSet), command.UnitSet, u)
-	b.add(fmt.Sprint(command.ContactSet), command.ContactSet, contact)
-	return b.commit(r.Context())
 }

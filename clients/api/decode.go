@@ -144,7 +144,7 @@ func (q *query) number(s *Server, name string) fusion.Number {
 		q.err = cmp.Or(q.err, err)
 		return 0
 	}
-	n, err := fusion.ParseNumber(text, site.Number)
+	n, err := fusion.ParseAddress(text, site.Number)
 	if err != nil {
 		q.fail(name)
 	}
@@ -196,8 +196,8 @@ func pathNumber(r *http.Request, name string) (fusion.Number, error) {
 	if v, err := strconv.ParseUint(r.PathValue(name), 10, 32); err == nil && fusion.Number(v).InBook() {
 		return fusion.Number(v), nil
 	}
-	n, err := fusion.ParseNumber(r.PathValue(name), 0)
-	if err != nil || !n.Valid() {
+	n, err := fusion.ParseAddress(r.PathValue(name), 0)
+	if err != nil || !n.Addressable() {
 		return 0, bad("bad_number", "%q is no number", r.PathValue(name))
 	}
 	return n, nil

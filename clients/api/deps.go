@@ -214,9 +214,10 @@ type Config struct {
 	Trust            *wire.SiteTrust // for invitations; nil: phones don't need the site's CA
 	FlashHour        int             // flash messages that a user may send in an hour; 0: no limit
 
-	MaxClients int            // WebSockets of users without rights, and as many of the others [6000]
-	Proxies    []netip.Prefix // the addresses of proxies that may name a request's client
-	HTTP2      bool           // offer it
+	UndialledTeams bool           // a team's phone gets no dialled number, even while there are plenty
+	MaxClients     int            // WebSockets of users without rights, and as many of the others [6000]
+	Proxies        []netip.Prefix // the addresses of proxies that may name a request's client
+	HTTP2          bool           // offer it
 
 	HandsetDevices map[fusion.Number][]wire.Device // the Beidou and satellite handsets of each unit
 }

@@ -14,7 +14,7 @@ func (s *Server) eventSubject() subject {
 				summary: "The stored events after a sequence number. A list shorter than `limit` ends with the " +
 					"newest event."},
 			{pattern: "GET /ws", handler: stream(raw{status: http.StatusSwitchingProtocols}, s.socket),
-				timeout: noTimeout, query: "gather own urgent",
+				timeout: noTimeout, query: "gather own urgent paged",
 				summary: "Open the WebSocket. PROTOCOL.md describes its messages."},
 		},
 	}

@@ -12,15 +12,17 @@ import (
 func (s *Server) groupSubject() subject {
 	return subject{
 		routes: []route{
-			{pattern: "GET /groups", handler: listOf(s, (*state.View).Groups, (*visibility).seesGroupObject, groupRow),
+			{pattern: "GET /groups", handler: listOf(s, s.allGroups, (*visibility).seesGroupObject, groupRow),
 				query: "limit cursor q",
 				summary: "The groups that you may see. Use `limit` and `cursor` for pages, and `q` to search names " +
 					"and numbers."},
 			{pattern: "PUT /groups/{n}", handler: withReader(s.putGroup), right: identity.AdminObjects,
 				summary: "Create a group (revision 0), or change it."},
-			{pattern: "DELETE /groups/{n}", handler: s.deleteNumbered(command.GroupDelete),
+			{pattern: "DELETE /groups/{n}", handler: withNumber(s.deleteGroup),
 				right: identity.AdminObjects, query: "revision",
 				summary: "Delete a group."},
+			{pattern: "GET /groups/{n}/seats", handler: withNumber(s.listSeats), query: "limit cursor q", canWait: true,
+				summary: "Who is in a group's conversation now."},
 			{pattern: "GET /groups/{n}/members", handler: withNumber(s.listMembers), query: "limit cursor q",
 				summary: "The members of a group. Use `limit` and `cursor` for pages, and `q` to search names and " +
 					"numbers."},
@@ -126,4 +128,21 @@ func (s *visibility) seesMember(m state.Member) bool {
 	// A temporary group's members come by the thousand. On a phone's link they would delay the order behind them.
 	tooMany := s.onPhone() && m.Group.Local() >= firstTemporary
 	return m.Unit == s.unit.Number || (s.seesGroup(m.Group) && !tooMany)
+}
+
+// deleteGroup answers when the group is gone. A large one takes several commands.
+func (s *Server) deleteGroup(r *http.Request, n fusion.Number) (empty, error) {
+	_, err := s.deleteNumber(r, command.GroupDelete, n)
+	for err == nil {
+		if ending, err := getObject(s, (*state.View).GroupEnding, n); err != nil || !ending {
+			return empty{}, err
+		}
+		_, err = s.propose(r.Context(), callerOf(r), s.deps.NewID(), command.RelayTake, state.RelayTaking{})
+	}
+	return empty{}, err
+}
+
+// allGroups returns a list that callers share. Nearly every request needs it.
+func (s *Server) allGroups(v *state.View) ([]state.Group, error) {
+	return s.groups.Get(v, (*state.View).Groups, "group")
 }

@@ -230,11 +230,11 @@ func membersOf(v *state.View, c *caller, q Temporary) ([]fusion.Number, error) {
 		}
 	}
 	// A dispatcher can do without a membership, and is no helper.
-	if q.Partial && len(out) < state.MaxMembers && q.Alert.IsZero() {
+	if q.Partial && len(out) < state.MaxMembersAtOnce && q.Alert.IsZero() {
 		add(c.unit.Number)
 	}
-	if len(out) > state.MaxMembers {
-		return nil, bad("too_many_members", "a group has at most %d members", state.MaxMembers)
+	if len(out) > state.MaxMembersAtOnce {
+		return nil, bad("too_many_members", "a temporary group begins with at most %d members", state.MaxMembersAtOnce)
 	}
 	return out, nil
 }

@@ -153,6 +153,7 @@ func (h *hub) run(ctx context.Context) {
 	wg.Go(func() { h.broadcastStatus(ctx) })
 	wg.Go(func() { h.beat(ctx) }) // pings the clients
 	wg.Go(func() { h.sendAway(ctx) })
+	wg.Go(func() { h.balance(ctx) })
 	wg.Go(func() { h.server.queue.Run(ctx) })
 	defer wg.Wait()
 	for ctx.Err() == nil {

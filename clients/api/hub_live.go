@@ -15,21 +15,20 @@ import (
 
 // sharedTalk is a conversation's state with its messages, which are encoded once for all connections.
 type sharedTalk struct {
-	talk           fusion.Talk
-	full, seatless func() []byte
-	interval       time.Duration // the least time since the state before it
+	talk                      fusion.Talk
+	full, firstPage, seatless func() []byte
+	interval                  time.Duration // the least time since the state before it
 }
 
 func shareTalk(st talk.State) *sharedTalk {
-	encode := func(st talk.State) func() []byte {
+	encode := func(form func(talk.State) wire.TalkState) func() []byte {
 		return sync.OnceValue(func() []byte {
-			data, _ := encodeFrame(talkFrame{"talk", talkState(st)}) // it has only plain values
+			data, _ := encodeFrame(talkFrame{"talk", form(st)}) // it has only plain values
 			return data
 		})
 	}
-	seatless := st
-	seatless.Seats = nil
-	return &sharedTalk{talk: st.Talk, full: encode(st), seatless: encode(seatless), interval: talkEvery}
+	return &sharedTalk{talk: st.Talk, full: encode(talkState), firstPage: encode(pagedState),
+		seatless: encode(seatlessState), interval: talkEvery}
 }
 
 // briefState leaves out what changes whenever somebody joins.
@@ -83,7 +82,11 @@ func (c *conn) answerJoin(re *int64, t fusion.Talk) {
 	if c.events.ownOnly {
 		st = briefState(st)
 	}
-	c.send(joinedFrame{T: "joined", Re: re, TalkState: talkState(st)})
+	form := talkState
+	if c.paged {
+		form = pagedState
+	}
+	c.send(joinedFrame{T: "joined", Re: re, TalkState: form(st)})
 }
 
 func (c *conn) leave(_ context.Context, f clientFrame) error {

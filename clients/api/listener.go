@@ -57,11 +57,12 @@ const keepAliveAfter = idleWait + 30*time.Second
 // countedConn leaves the tally when it is closed. It also redirects plain HTTP; see plain.go.
 type countedConn struct {
 	net.Conn
-	leave   func()
-	recount sync.Once
-	turn    atomic.Pointer[func()] // ends the turn of its TLS handshake
-	begun   bool                   // the first octet has been read
-	plain   string                 // what has been read, if it isn't TLS
+	leave       func()
+	recount     sync.Once
+	idleInCrowd atomic.Bool
+	turn        atomic.Pointer[func()] // ends the turn of its TLS handshake
+	begun       bool                   // the first octet has been read
+	plain       string                 // what has been read, if it isn't TLS
 }
 
 // countFor counts the connection for its first user instead of its address.
@@ -115,14 +116,35 @@ func (c *countedConn) endTurn() {
 type connKey struct{}
 
 func withConn(ctx context.Context, c net.Conn) context.Context {
-	if secure, is := c.(*tls.Conn); is {
-		c = secure.NetConn()
-	}
-	return context.WithValue(ctx, connKey{}, c)
+	return context.WithValue(ctx, connKey{}, belowTLS(c))
 }
 
 // connOf returns nil for a request that didn't come through Serve.
 func connOf(r *http.Request) *countedConn {
 	c, _ := r.Context().Value(connKey{}).(*countedConn)
+	return c
+}
+
+// crowdIdleWait replaces idleWait in a crowd, where idle connections would take a fifth of the memory.
+const crowdIdleWait = 10 * time.Second
+
+func (s *Server) noteIdle(c net.Conn, st http.ConnState) {
+	if counted, is := belowTLS(c).(*countedConn); is {
+		counted.idleInCrowd.Store(st == http.StateIdle && s.hub.len() > crowdSize && !counted.hidesClient())
+	}
+}
+
+// SetReadDeadline shortens the deadline that net/http sets for the next request.
+func (c *countedConn) SetReadDeadline(t time.Time) error {
+	if c.idleInCrowd.Swap(false) {
+		t = time.Now().Add(crowdIdleWait)
+	}
+	return c.Conn.SetReadDeadline(t)
+}
+
+func belowTLS(c net.Conn) net.Conn {
+	if secure, is := c.(*tls.Conn); is {
+		return secure.NetConn()
+	}
 	return c
 }

@@ -58,7 +58,8 @@ func (l *live) set(f func()) {
 func (l *live) talk(st *sharedTalk) {
 	l.set(func() {
 		if old := l.talks[st.talk]; old != nil && old.interval < st.interval {
-			st = &sharedTalk{st.talk, st.full, st.seatless, old.interval}
+			st = new(*st)
+			st.interval = old.interval
 		}
 		l.talks[st.talk] = st
 	})

@@ -114,7 +114,7 @@ func TestATemporaryGroupTakesTwoThousandPeople(t *testing.T) {
 	h := phoneSite(t, apitest.Options{})
 	dora := login(t, h, "dora")
 	var units []fusion.Number
-	for i := range fusion.Number(state.MaxMembers) {
+	for i := range fusion.Number(state.MaxMembersAtOnce) {
 		units = append(units, 13000+i)
 		h.Do(command.UnitSet, state.Unit{Number: 13000 + i, Name: "村民", Kind: state.PersonUnit})
 	}

@@ -147,7 +147,7 @@ func (s *Server) maySend(c *caller, q wire.MessageRequest) error {
 		if len(q.Attachments) == 0 {
 			return nil
 		}
-		vis, err := visibilityOf(v, c)
+		vis, err := visibilityOf(s, v, c)
 		if err != nil {
 			return err
 		}

@@ -32,7 +32,7 @@ func ownStandIn(v *state.View, id fusion.ID, unit fusion.Number) (x wire.OwnNoti
 // standInNotice returns the open notice to which a unit's request to stand in belongs, or zero if the ID is
 // no such request.
 func standInNotice(v *state.View, request fusion.ID, unit fusion.Number) (fusion.ID, error) {
-	if _, err := v.Notice(request); err == nil {
+	if _, isNotice, _ := v.Recipient(request, unit.Site(), unit); isNotice {
 		return fusion.ID{}, nil
 	}
 	ids, err := v.OpenNotices()

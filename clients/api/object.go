@@ -41,14 +41,16 @@ func readNumbered[T any](
 
 // deleteNumbered deletes an object by its number.
 func (s *Server) deleteNumbered(t command.Type) handler {
-	return withNumber(func(r *http.Request, n fusion.Number) (empty, error) {
-		q := query{r: r}
-		key := state.NumberKey{Number: n, Revision: uint64(q.integer("revision"))}
-		if q.err != nil {
-			return empty{}, q.err
-		}
-		return s.do(r, t, key)
-	})
+	return withNumber(func(r *http.Request, n fusion.Number) (empty, error) { return s.deleteNumber(r, t, n) })
+}
+
+func (s *Server) deleteNumber(r *http.Request, t command.Type, n fusion.Number) (empty, error) {
+	q := query{r: r}
+	key := state.NumberKey{Number: n, Revision: uint64(q.integer("revision"))}
+	if q.err != nil {
+		return empty{}, q.err
+	}
+	return s.do(r, t, key)
 }
 
 // do commits a command under the request's ID.

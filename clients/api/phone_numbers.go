@@ -18,14 +18,20 @@ const (
 type teamNumbers struct {
 	mu    sync.Mutex
 	free  []fusion.Number
+	last  bool // no more are given after these
 	found time.Time
 }
 
-// next returns the numbers of which the record is to take the first free one.
+// next returns the numbers of which the record is to take the first free one. Without any, it gives an undialled ID.
 func (t *teamNumbers) next(s *Server) ([]fusion.Number, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return view(s, func(v *state.View) ([]fusion.Number, error) {
+		version, err := v.ClusterVersion()
+		optional := version >= state.UndialledSince
+		if err != nil || (optional && s.cfg.UndialledTeams) {
+			return nil, err
+		}
 		for len(t.free) > 0 {
 			kind, _ := v.KindOf(t.free[0]) // the record checks again
 			if retired, _ := v.Retired(t.free[0]); kind == "" && !retired {
@@ -33,14 +39,17 @@ func (t *teamNumbers) next(s *Server) ([]fusion.Number, error) {
 			}
 			t.free = t.free[1:]
 		}
-		if now := s.deps.Now(); len(t.free) < teamCandidates || now.Sub(t.found).Abs() > keepTeamNumbers {
+		if now := s.deps.Now(); (len(t.free) < teamCandidates && !t.last) || now.Sub(t.found).Abs() > keepTeamNumbers {
 			f, err := roster.NewFreeNumbers(v, s.cfg.Emergency, "unit")
 			if err != nil {
 				return nil, err
 			}
-			t.free, t.found = nil, now
-			for n := f.Next(); n != 0 && len(t.free) < 10*teamCandidates; n = f.Next() {
-				t.free = append(t.free, n)
+			t.free, t.found, t.last = nil, now, false
+			for !t.last && len(t.free) < 10*teamCandidates {
+				n := f.Next()
+				if t.last = n == 0 || (optional && f.Scarce()); !t.last {
+					t.free = append(t.free, n)
+				}
 			}
 		}
 		return t.free[:min(len(t.free), teamCandidates)], nil

@@ -13,43 +13,28 @@ import (
 func (s *Server) listPresence(r *http.Request) (page[wire.Presence], error) {
 	q := query{r: r}
 	group := q.number(s, "group")
+	after, limit := fusion.Number(q.integer("cursor")), int(min(q.integer("limit"), state.MaxLimit))
 	if q.err != nil {
 		return page[wire.Presence]{}, q.err
 	}
-	list, err := viewAs(s, callerOf(r), func(v *state.View, vis *visibility) ([]wire.Presence, error) {
+	return viewAs(s, callerOf(r), func(v *state.View, vis *visibility) (page[wire.Presence], error) {
+		out := pageOf[wire.Presence](nil)
 		if group != 0 && !vis.seesGroup(group) {
-			return nil, fusion.E(fusion.NotFound, "group_unknown", "there is no such group")
+			return out, fusion.E(fusion.NotFound, "group_unknown", "there is no such group")
 		}
-		units, err := v.Units()
-		if group != 0 {
-			units, err = unitsIn(v, group)
+		units, more, err := v.ReachableUnits(group, after, limit)
+		if more {
+			out.Next = units[limit-1].Number.String()
 		}
-		out := make([]wire.Presence, 0, len(units))
 		for _, u := range units {
-			if u.Number.InBook() {
-				continue // nothing shows whether people who are only in the address book are online
+			p, err := s.presenceIn(v, vis, u)
+			if err != nil {
+				return out, err
 			}
-			var p wire.Presence
-			if p, err = s.presenceIn(v, vis, u); err != nil {
-				return nil, err
-			}
-			out = append(out, p)
+			out.Items = append(out.Items, p)
 		}
 		return out, err
 	})
-	return pageOf(list), err
-}
-
-// unitsIn lists the members of a group.
-func unitsIn(v *state.View, group fusion.Number) ([]state.Unit, error) {
-	members, err := v.Members(group)
-	out := make([]state.Unit, len(members))
-	for i, m := range members {
-		if out[i], err = v.Unit(m.Unit); err != nil {
-			return nil, err
-		}
-	}
-	return out, err
 }
 
 // presenceIn tells whether a unit is online. The record knows of those who left before this node started.

@@ -111,7 +111,7 @@ func (s *Server) startRollCall(r *http.Request, id fusion.ID, q rollRequest) (st
 
 // callable gives the members of a group who can answer at a console or a telephone, without the caller.
 func callable(v *state.View, group, caller fusion.Number) (out []fusion.Number, err error) {
-	units, err := unitsIn(v, group)
+	units, _, err := v.ReachableUnits(group, 0, 0)
 	for _, u := range units {
 		if u.Number != caller && !u.Revoked && (u.Kind == state.PersonUnit || u.Kind == state.PhoneUnit) {
 			out = append(out, u.Number)

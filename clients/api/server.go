@@ -67,6 +67,7 @@ type Server struct {
 	imports     imports
 	units       unitListCache
 	teamNumbers teamNumbers
+	groups      state.Cached[[]state.Group]
 	maps        sentMaps
 }
 
@@ -143,9 +144,14 @@ func (s *Server) Run(ctx context.Context) error {
 
 // housekeep ends expired sessions and those of changed users, and drops unused lists of people and maps.
 func (s *Server) housekeep(ctx context.Context) {
-	for range jobs.Every(ctx, 10*time.Second) {
+	var checked time.Time
+	for now := range jobs.Every(ctx, 10*time.Second) {
+		s.hub.each(func(c *conn) { s.deps.Sessions.Touch(c.caller.session) }) // an open WebSocket keeps it alive
 		s.deps.Sessions.Sweep()
-		s.checkSessions()
+		if s.hub.len() <= crowdSize || now.Sub(checked) >= time.Minute { // it reads three records for each phone
+			s.checkSessions()
+			checked = now
+		}
 		s.imports.sweep(s.deps.Now())
 		s.maps.sweep(s.deps.Now().Add(-sentMapAge))
 	}
@@ -168,7 +174,7 @@ func (s *Server) Serve(ctx context.Context, ln net.Listener, tc *tls.Config) err
 		Handler: s.handler, ReadHeaderTimeout: headerWait, IdleTimeout: idleWait, MaxHeaderBytes: 16 << 10,
 		ErrorLog:    slog.NewLogLogger(s.deps.Log.Handler(), slog.LevelDebug),
 		BaseContext: func(net.Listener) context.Context { return requests },
-		ConnContext: withConn,
+		ConnContext: withConn, ConnState: s.noteIdle,
 	}
 	if tc != nil {
 		tc = tc.Clone()

@@ -23,11 +23,10 @@ import (
 )
 
 const (
-	queueSize    = 256             // messages waiting for one client
-	writeWait    = 5 * time.Second // for sending one message
-	frameRate    = 100             // messages that a client may send in a second
-	frameBurst   = 200
-	sessionCheck = 10 * time.Second // how often an open WebSocket keeps its session alive
+	queueSize  = 256             // messages waiting for one client
+	writeWait  = 5 * time.Second // for sending one message
+	frameRate  = 100             // messages that a client may send in a second
+	frameBurst = 200
 )
 
 // conn is one WebSocket, with one goroutine that reads and one that writes. Answers and floor messages wait
@@ -35,9 +34,9 @@ const (
 type conn struct {
 	server     *Server
 	ws         *websocket.Conn
-	id         fusion.ID // identifies the device in conversations
-	out        chan []byte
-	live       *live // changes of live state that wait to be sent
+	id         fusion.ID    // identifies the device in conversations
+	out        chan *[]byte // pointers, since an empty queue takes its room too
+	live       *live        // changes of live state that wait to be sent
 	events     *eventFeed
 	subscribed subscribed
 	speech     *participant.Participant
@@ -54,6 +53,10 @@ type conn struct {
 	askedPace  int64         // ms; only the reader uses askedPace and hasPressed
 	hasPressed bool          // since it was last idle
 	sentDigest string        // the status that an idle client knows; only the writer uses it
+
+	paged       bool                   // see socketOptions
+	moveTo      atomic.Pointer[string] // the node that the next ping names
+	askedToMove time.Time              // only balance uses it
 
 	pressAlerts pressAlerts // for the alerts that emergency presses of the talk key raise
 
@@ -98,7 +101,8 @@ func (s *Server) socket(w http.ResponseWriter, r *http.Request) error {
 		return nil // Upgrade has answered
 	}
 	q := query{r: r}
-	opt := socketOptions{batchFixes: q.flag("gather"), ownOnly: q.flag("own"), urgent: q.flag("urgent")}
+	opt := socketOptions{batchFixes: q.flag("gather"), ownOnly: q.flag("own"), urgent: q.flag("urgent"),
+		paged: q.flag("paged")}
 	end := func() { _ = ws.Close(); leave() }
 	// The request's goroutine would keep its buffers and the deep stack of the TLS handshake.
 	if !s.tasks.Go(func() { defer end(); s.serveSocket(ws, c, opt) }) {
@@ -111,6 +115,7 @@ func (s *Server) socket(w http.ResponseWriter, r *http.Request) error {
 type socketOptions struct {
 	batchFixes bool // fixes may wait a little, to be sent together
 	ownOnly    bool // the client wants only its own concerns, and can wait for its turn
+	paged      bool // it gets only the first page of a conversation's seats
 	urgent     bool // it was in a conversation, or calls for help
 }
 
@@ -133,10 +138,10 @@ func (s *Server) serveSocket(ws *websocket.Conn, who *caller, opt socketOptions)
 	if opt.batchFixes {
 		fixDelay = fixDelayFor(id)
 	}
-	c := &conn{server: s, ws: ws, id: id, out: make(chan []byte, queueSize), live: newLive(), events: newEventFeed(fixDelay),
+	c := &conn{server: s, ws: ws, id: id, out: make(chan *[]byte, queueSize), live: newLive(), events: newEventFeed(fixDelay),
 		done:   make(chan struct{}),
 		socket: rawSocketOf(ws.NetConn()), caller: who, rightsStale: true, stop: stop}
-	c.events.ownOnly = opt.ownOnly
+	c.events.ownOnly, c.paged = opt.ownOnly, opt.paged
 	c.speech, c.wall = participant.New(&s.speech, c, who.unit.Number), pictures.New(&s.pictures, c, nil)
 	defer close(c.done)
 	defer func() { _ = ws.Close() }()
@@ -156,7 +161,7 @@ func (s *Server) serveSocket(ws *websocket.Conn, who *caller, opt socketOptions)
 	defer c.wall.End()
 	var wg sync.WaitGroup
 	wg.Go(func() { c.write(ctx) })
-	wg.Go(func() { c.watchSession(ctx) })
+	defer who.session.AfterEnd(func() { c.expel(who.session.Why()) })()
 	c.read(ctx)
 	stop()
 	wg.Wait()
@@ -178,23 +183,6 @@ func (c *conn) expel(why string) {
 	c.close(why)
 }
 
-// watchSession ends the connection when its session ends.
-func (c *conn) watchSession(ctx context.Context) {
-	tick := time.NewTicker(sessionCheck)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-c.caller.session.Done():
-			c.expel(c.caller.session.Why())
-			return
-		case <-tick.C:
-			c.server.deps.Sessions.Touch(c.caller.session)
-		}
-	}
-}
-
 // send queues a message. A client with a full queue is disconnected and must start again, since no floor
 // message may be lost.
 func (c *conn) send(v any) {
@@ -204,7 +192,7 @@ func (c *conn) send(v any) {
 		return
 	}
 	select {
-	case c.out <- data:
+	case c.out <- &data:
 	default:
 		c.server.counters.slowClients.Inc()
 		c.close("too_slow")
@@ -250,7 +238,7 @@ func (c *conn) currentVisibility() (*visibility, error) {
 	if err := c.server.refresh(fresh); err != nil {
 		return nil, err
 	}
-	vis, err := view(c.server, func(v *state.View) (*visibility, error) { return visibilityOf(v, fresh) })
+	vis, err := view(c.server, func(v *state.View) (*visibility, error) { return visibilityOf(c.server, v, fresh) })
 	if err != nil {
 		return nil, err
 	}

@@ -2,6 +2,8 @@ package api
 
 import (
 	"context"
+	"math"
+	"slices"
 	"time"
 
 	"github.com/gorilla/websocket"
@@ -17,7 +19,7 @@ func (c *conn) write(ctx context.Context) {
 	for {
 		select { // the queue comes first
 		case data := <-c.out:
-			if !c.put(data) {
+			if !c.put(*data) {
 				return
 			}
 			continue
@@ -28,7 +30,7 @@ func (c *conn) write(ctx context.Context) {
 			c.flushAndBye()
 			return
 		case data := <-c.out:
-			if !c.put(data) {
+			if !c.put(*data) {
 				return
 			}
 		case <-c.live.wake:
@@ -94,6 +96,8 @@ func (c *conn) putLive(retry *time.Timer) bool {
 		frame := x.full
 		if c.pace.idle() {
 			frame = x.seatless
+		} else if c.paged {
+			frame = x.firstPage
 		}
 		if c.mayHearOf(vis, x.talk) && !c.put(frame()) {
 			return false
@@ -112,9 +116,13 @@ func (c *conn) putLive(retry *time.Timer) bool {
 	if changes.sourcesChanged && !c.putFrame(bareFrame{"sources"}) {
 		return false
 	}
-	if len(changes.units) > 0 {
+	inOneMessage := math.MaxInt32
+	if c.paged {
+		inOneMessage = livePage
+	}
+	for units := range slices.Chunk(changes.units, inOneMessage) {
 		f := presenceFrame{T: "presence"}
-		for _, e := range changes.units {
+		for _, e := range units {
 			f.Presence = append(f.Presence, presenceOf(e))
 		}
 		if !c.putFrame(f) {
@@ -163,7 +171,7 @@ func (c *conn) flushAndBye() {
 	for {
 		select {
 		case data := <-c.out:
-			if !c.put(data) {
+			if !c.put(*data) {
 				return
 			}
 			continue

@@ -18,16 +18,16 @@ func (s *Server) unitSubject() subject {
 				query:   "limit cursor q",
 				summary: "All units. Use `limit` and `cursor` for pages, and `q` to search names and numbers."},
 			{pattern: "PUT /units/{n}", handler: withReader(s.putUnit), right: identity.AdminObjects, query: "instead",
-				summary: "Create or change a unit. With `instead`, a person who is only in the address book gets " +
-					"this number."},
+				summary: "Create or change a unit. With `instead`, a person without a dialled number gets " +
+					"this number or ID."},
 			{pattern: "DELETE /units/{n}", handler: s.deleteNumbered(command.UnitDelete),
 				right: identity.AdminObjects, query: "revision",
 				summary: "Delete a unit."},
-			{pattern: "GET /presence", handler: answer(s.listPresence), query: "group", canWait: true,
+			{pattern: "GET /presence", handler: answer(s.listPresence), query: "group limit cursor", canWait: true,
 				summary: "For all units, or for a `group`'s members: who is online and by what, and when the others " +
 					"were last seen."},
 			{pattern: "GET /numbers/free", handler: answer(s.freeNumber), right: identity.AdminObjects, query: "kind",
-				summary: "The next free number. `kind` is unit, group or position."},
+				summary: "The next free number. `kind` is unit, group, position, or undialled for a person's ID."},
 		},
 		events: eventRules{
 			"unit": seenBy[state.Unit](everybody),
@@ -50,7 +50,7 @@ func (s *Server) putUnit(r *http.Request, read bodyReader[state.Unit]) (state.Un
 		return state.Unit{}, err
 	}
 	if q := (query{r: r}); q.text("instead") != "" {
-		err = s.replaceInBook(r, u, fusion.Number(q.integer("instead")))
+		err = s.renumber(r, u, fusion.Number(q.integer("instead")))
 	} else {
 		_, err = s.change(r, command.UnitSet, u)
 	}
@@ -64,8 +64,11 @@ func (s *Server) putUnit(r *http.Request, read bodyReader[state.Unit]) (state.Un
 func (s *Server) freeNumber(r *http.Request) (wire.FreeNumber, error) {
 	q := query{r: r}
 	kind := q.text("kind")
+	if kind == "undialled" {
+		return freeOrFull(getObject(s, (*state.View).NextUndialled, 0))
+	}
 	if kind != "unit" && kind != "group" && kind != "position" {
-		return wire.FreeNumber{}, bad("bad_query", "kind is unit, group or position")
+		return wire.FreeNumber{}, bad("bad_query", "kind is unit, group, position or undialled")
 	}
 	f, err := view(s, func(v *state.View) (*roster.FreeNumbers, error) {
 		return roster.NewFreeNumbers(v, s.cfg.Emergency, kind)
@@ -73,11 +76,14 @@ func (s *Server) freeNumber(r *http.Request) (wire.FreeNumber, error) {
 	if err != nil {
 		return wire.FreeNumber{}, err
 	}
-	n := f.Next()
-	if n == 0 {
+	return freeOrFull(f.Next(), nil)
+}
+
+func freeOrFull(n fusion.Number, err error) (wire.FreeNumber, error) {
+	if n == 0 && err == nil {
 		return wire.FreeNumber{}, fusion.E(fusion.Full, "no_number_left", "all numbers of the site are used")
 	}
-	return wire.FreeNumber{Number: n}, nil
+	return wire.FreeNumber{Number: n}, err
 }
 
 // listOfUnit gives a list about a unit to dispatchers, to the system administrator, and to the unit itself.

@@ -47,7 +47,7 @@ func (s *visibility) mayWatch(i video.Info) bool {
 
 // visibilityFor gives what a caller may see now.
 func (s *Server) visibilityFor(c *caller) (*visibility, error) {
-	return view(s, func(v *state.View) (*visibility, error) { return visibilityOf(v, c) })
+	return view(s, func(v *state.View) (*visibility, error) { return visibilityOf(s, v, c) })
 }
 
 // source finds a source that the caller may watch. Any other one is reported as missing.

@@ -18,7 +18,7 @@ type visibility struct {
 	helped []fusion.Number        // people whom it was sent to help
 }
 
-func visibilityOf(v *state.View, c *caller) (*visibility, error) {
+func visibilityOf(server *Server, v *state.View, c *caller) (*visibility, error) {
 	s := &visibility{caller: c, groups: make(map[fusion.Number]bool)}
 	members, err := v.MembershipsOf(c.unit.Number)
 	if err != nil {
@@ -30,7 +30,7 @@ func visibilityOf(v *state.View, c *caller) (*visibility, error) {
 	if s.former, err = v.FormerMembershipsOf(c.unit.Number); err != nil {
 		return nil, err
 	}
-	groups, err := v.Groups()
+	groups, err := server.allGroups(v)
 	if err != nil {
 		return nil, err
 	}

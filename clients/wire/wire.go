@@ -198,6 +198,7 @@ type TalkState struct {
 	Talk      fusion.Talk   `json:"talk"`
 	Patch     fusion.ID     `json:"patch,omitzero"` // the patch that the group is part of
 	Seats     []SeatInfo    `json:"seats"`
+	MoreSeats int           `json:"more_seats,omitempty"` // left out for a client that asked for pages
 	Talker    fusion.Number `json:"talker,omitempty"`
 	Name      string        `json:"name,omitempty"`
 	Burst     fusion.ID     `json:"burst,omitzero"`

@@ -8,19 +8,20 @@ import (
 )
 
 type consoleConfig struct {
-	Listen      string        `yaml:"listen" address:"host:port"`
-	Announce    string        `yaml:"announce" address:"host:port"`
-	Names       []string      `yaml:"names"`
-	Certificate string        `yaml:"certificate"`
-	Key         string        `yaml:"key"`
-	HSTS        bool          `yaml:"hsts"`
-	Nodes       []string      `yaml:"nodes"`
-	Phones      time.Duration `yaml:"phones"` // how long an enrolled phone may log in
-	TeamPlaces  bool          `yaml:"team_places"`
-	MaxClients  int           `yaml:"max_clients"`
-	RequestRate int           `yaml:"request_rate"`
-	Proxies     []string      `yaml:"proxies"`
-	HTTP2       bool          `yaml:"http2"`
+	Listen         string        `yaml:"listen" address:"host:port"`
+	Announce       string        `yaml:"announce" address:"host:port"`
+	Names          []string      `yaml:"names"`
+	Certificate    string        `yaml:"certificate"`
+	Key            string        `yaml:"key"`
+	HSTS           bool          `yaml:"hsts"`
+	Nodes          []string      `yaml:"nodes"`
+	Phones         time.Duration `yaml:"phones"` // how long an enrolled phone may log in
+	TeamPlaces     bool          `yaml:"team_places"`
+	UndialledTeams bool          `yaml:"undialled_teams"`
+	MaxClients     int           `yaml:"max_clients"`
+	RequestRate    int           `yaml:"request_rate"`
+	Proxies        []string      `yaml:"proxies"`
+	HTTP2          bool          `yaml:"http2"`
 }
 
 func (c consoleConfig) check() (errs []error) {

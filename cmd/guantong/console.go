@@ -57,7 +57,8 @@ func (s *server) openConsole(ctx context.Context) error {
 		Trunks: s.cfg.outgoingTrunks(), Classes: s.cfg.classes(), Telephones: s.telephoneAddress(),
 		Emergency: s.cfg.emergencies(), DutyNumber: s.cfg.Alerts.DutyNumber, Handsets: s.cfg.handsetUnits(),
 		SatelliteNumbers: s.cfg.satelliteNumbers(), HandsetDevices: s.cfg.handsetDevices(),
-		MaxClients: s.cfg.Console.MaxClients, Proxies: s.cfg.Console.proxies(), HTTP2: s.cfg.Console.HTTP2,
+		UndialledTeams: s.cfg.Console.UndialledTeams,
+		MaxClients:     s.cfg.Console.MaxClients, Proxies: s.cfg.Console.proxies(), HTTP2: s.cfg.Console.HTTP2,
 		RatePerSource: float64(s.cfg.Console.RequestRate), Burst: 4 * s.cfg.Console.RequestRate,
 	}
 	sessions := identity.NewSessions(identity.SessionConfig{Total: s.cfg.Console.logIns(), Now: time.Now, Rand: rand.Reader})

@@ -24,6 +24,7 @@ const crowdScenes = "idle,talk,access,page,confirm,restart"
 type crowdBench struct {
 	drill    *harness.Drill
 	options  crowd.Options
+	nodes    int
 	scenes   []string
 	profiles string                  // folder; empty: none
 	costs    map[string][]costSample // by figure, the smallest crowd first
@@ -33,7 +34,8 @@ type crowdBench struct {
 type crowdRun struct {
 	*crowdBench
 	size                  int
-	server                *peer.Server
+	server                *peer.Server // the node whose address all phones open
+	servers               []*peer.Server
 	admin                 *peer.API
 	site                  *crowd.Site
 	dispatcher, colleague *crowd.Phone
@@ -47,6 +49,7 @@ func BenchCrowd(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 	phones := fs.String("phones", "200,1000,5000", "sizes of the crowd")
 	scenes := fs.String("scenes", crowdScenes, "what follows the enrolment; enrol: nothing")
 	fs.StringVar(&b.profiles, "profiles", "", "folder for the server's CPU and heap profiles (costs some CPU itself)")
+	fs.IntVar(&b.nodes, "nodes", 1, "nodes of the site; with several, each cost is the busiest one's, and none restarts")
 	fs.BoolVar(&b.options.Released, "released-page", false, "phones do what the released page does")
 	fs.IntVar(&b.options.PacketMS, "ptime", 60, "ms of speech in a packet to a phone: 20 or 60")
 	return func(ctx context.Context) error {
@@ -88,13 +91,13 @@ func (b *crowdBench) readFlags(phones, scenes string) (sizes []int, err error) {
 
 func (r *crowdRun) play(ctx context.Context) error {
 	defer r.drill.Part()()
-	if err := harness.InTurn(ctx, r.start, r.seatDispatchers, r.enrol); err != nil {
+	if err := harness.InTurn(ctx, r.start, r.seatDispatchers, r.enrol, r.awaitBalance); err != nil {
 		return err
 	}
 	scenes := map[string]harness.Run{"idle": r.idle, "talk": r.talkToAll, "access": r.talkInTeams,
 		"page": r.realPage, "confirm": r.confirm, "restart": r.restart}
 	for name := range strings.SplitSeq(crowdScenes, ",") {
-		if !slices.Contains(r.scenes, name) || ctx.Err() != nil {
+		if !slices.Contains(r.scenes, name) || ctx.Err() != nil || (name == "restart" && r.nodes > 1) {
 			continue
 		}
 		if err := scenes[name](ctx); err != nil {
@@ -105,11 +108,15 @@ func (r *crowdRun) play(ctx context.Context) error {
 }
 
 func (r *crowdRun) start(ctx context.Context) (err error) {
+	if r.nodes > 1 {
+		return r.startNodes(ctx)
+	}
 	dir := filepath.Join(r.drill.Dir, r.named("server"))
 	r.server, r.admin, err = r.drill.StartServer(ctx, peer.ServerConfig{Dir: dir, Data: filepath.Join(dir, "data")})
 	if err != nil {
 		return err
 	}
+	r.servers = []*peer.Server{r.server}
 	r.drill.AtEnd(func() { // the log is only a help for debugging
 		_ = os.WriteFile(filepath.Join(dir, "log"), []byte(r.server.Earlier()+r.server.Log().String()), 0o600)
 	})

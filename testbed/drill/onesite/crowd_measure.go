@@ -72,7 +72,7 @@ func (r *crowdRun) measure(ctx context.Context, scene string, work func() error)
 		}
 	}
 	own := harness.CPUTime()
-	cpu, took, err = cpuDuring(r.server, work)
+	cpu, took, err = busiestDuring(r.servers, work)
 	r.drill.Say("%s took %.1f s, with %.2f CPU-s of the server and %.2f of the phones; setbacks: %v",
 		scene, took.Seconds(), cpu.Seconds(), (harness.CPUTime() - own).Seconds(), r.site.Setbacks())
 	return cpu, took, errors.Join(err, save())

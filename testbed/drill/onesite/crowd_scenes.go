@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/guantong-net/guantong/clients/sdk"
@@ -28,11 +29,16 @@ func (r *crowdRun) idle(ctx context.Context) error {
 }
 
 func (r *crowdRun) resident(figure string) error {
-	usage, err := r.server.Usage()
-	if err == nil {
-		r.cost(figure, float64(usage.RSS)/(1<<20), 700)
+	most := 0.0
+	for _, s := range r.servers {
+		usage, err := s.Usage()
+		if err != nil {
+			return err
+		}
+		most = max(most, float64(usage.RSS)/(1<<20))
 	}
-	return err
+	r.cost(figure, most, 700)
+	return nil
 }
 
 // confirm issues a red warning, which every phone reports as delivered, read and confirmed.
@@ -74,7 +80,7 @@ func (r *crowdRun) restart(ctx context.Context) error {
 		return err
 	}
 	_, _, err = r.measure(ctx, "restart", func() error {
-		unheard := r.dispatcherReturns(ctx, word, launched)
+		unheard := errors.Join(r.dispatcherReturns(ctx, word, launched), r.callForHelp(ctx))
 		if err := awaitAll(ctx, r.phones, (*crowd.Phone).Ready); err != nil {
 			return errors.Join(unheard, err)
 		}
@@ -103,5 +109,25 @@ func (r *crowdRun) dispatcherReturns(ctx context.Context, word [][]byte, launche
 		return errors.Join(errors.New("the dispatcher wasn't heard again"), refused, err)
 	}
 	r.goal("restart_dispatcher_s", time.Since(launched).Seconds(), 3)
+	return nil
+}
+
+// callForHelp has some phones that aren't back yet raise an SOS, one after the other, while the storm lasts.
+func (r *crowdRun) callForHelp(ctx context.Context) error {
+	const calls, apart = 10, time.Second
+	var slowest time.Duration
+	for range calls {
+		i := slices.IndexFunc(r.phones, func(p *crowd.Phone) bool { return !p.Ready() })
+		if i < 0 {
+			break
+		}
+		pressed := time.Now()
+		if !r.phones[i].CallForHelp(ctx) {
+			return errors.New("an SOS was refused")
+		}
+		slowest = max(slowest, time.Since(pressed))
+		harness.Sleep(ctx, apart)
+	}
+	r.drill.Figure(r.named("restart_sos_s_max"), slowest.Seconds())
 	return nil
 }

@@ -6,7 +6,7 @@
 //   - It talks in packets of 20 ms, whatever length it hears.
 //   - Its WebSocket has a TCP connection of its own, even beside HTTP/2.
 //   - With HTTP/1.1 it keeps only one of its six connections while idle, to save file descriptors.
-//   - It is always visible, stands still, and raises no SOS.
+//   - It is always visible, and stands still. It changes its node only when it is asked to, and without a probe.
 //
 // Only tests and the drills may import it.
 package crowd

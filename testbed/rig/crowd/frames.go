@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
+	"strings"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion/jobs"
@@ -15,15 +16,15 @@ var errNoAnswer = errors.New("no answer")
 
 // frame has the fields of the server's messages on which a phone acts.
 type frame struct {
-	T, Type, Key, SDP     string
-	Kind, Request, Cause  string
-	Re, Slot              int
-	Seq, Next, MS, Spread int64
-	Connected             bool
-	Stream                *struct{}
-	Events                []frame
-	Site                  struct{ Incarnation int64 }
-	Error                 struct{ Reason string }
+	T, Type, Key, SDP, Move string
+	Kind, Request, Cause    string
+	Re, Slot                int
+	Seq, Next, MS, Spread   int64
+	Connected               bool
+	Stream                  *struct{}
+	Events                  []frame
+	Site                    struct{ Incarnation int64 }
+	Error                   struct{ Reason string }
 }
 
 // onlyShown recognises the messages that a page only displays, so that they cost no decoding.
@@ -61,6 +62,10 @@ func (l *link) read() error {
 			return errors.New(f.Error.Reason)
 		}
 		l.handle(&f)
+		if f.Move != "" && l.phone.Idle() {
+			l.phone.node.Store(strings.TrimPrefix(f.Move, "https://"))
+			return errors.New("moved")
+		}
 	}
 }
 

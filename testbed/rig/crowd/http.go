@@ -94,7 +94,7 @@ func (p *Phone) call(ctx context.Context, id fusion.ID, r request) (err error) {
 	return errors.Join(err, unread)
 }
 
-func (p *Phone) url(path string) string { return "https://" + p.site.server.HTTP + path }
+func (p *Phone) url(path string) string { return "https://" + p.Node() + path }
 
 func (p *Phone) credentials() http.Header {
 	if token := p.token.Load().(string); token != "" {

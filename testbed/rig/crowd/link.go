@@ -85,10 +85,12 @@ func (p *Phone) connect(patience time.Duration) bool {
 }
 
 func (p *Phone) socketURL() string {
-	url := "wss://" + p.site.server.HTTP + "/api/v1/ws?gather=1"
+	url := "wss://" + p.Node() + "/api/v1/ws?gather=1"
 	switch {
-	case !p.isNewPage():
+	case p.site.Released:
 		return url
+	case p.isConsole():
+		return url + "&paged=1"
 	case p.Idle():
 		return url + "&own=1"
 	}

@@ -40,12 +40,12 @@ type Phone struct {
 		ID, Secret string
 		Unit       fusion.Number
 	}
-	token    atomic.Value // a string
-	link     atomic.Pointer[link]
-	spread   time.Duration // of its attempts to return; only stayConnected and its reader use it
-	loaded   atomic.Bool   // the essential lists have arrived
-	hasKinds atomic.Bool   // the kinds of reports have arrived
-	notices  sync.Map      // the IDs of known warnings
+	token, node atomic.Value // strings
+	link        atomic.Pointer[link]
+	spread      time.Duration // of its attempts to return; only stayConnected and its reader use it
+	loaded      atomic.Bool   // the essential lists have arrived
+	hasKinds    atomic.Bool   // the kinds of reports have arrived
+	notices     sync.Map      // the IDs of known warnings
 
 	// Only the goroutine that reads the WebSocket uses these.
 	seq, incarnation int64
@@ -68,6 +68,7 @@ func (s *Site) Open(ctx context.Context, who Person) *Phone {
 	}
 	p.http = &http.Client{Transport: transport, Timeout: requestTime}
 	p.life, p.end = context.WithCancel(ctx)
+	p.node.Store(s.server.HTTP)
 	p.token.Store(who.Token)
 	p.loaded.Store(p.isConsole())
 	p.seq = -1
@@ -86,6 +87,14 @@ func (p *Phone) Close() {
 func (p *Phone) Ready() bool {
 	l := p.link.Load()
 	return l != nil && l.settled.Load() && l.mediaUp.Load() && l.media.Load() != nil
+}
+
+// Node returns the host and port of the node that the page uses.
+func (p *Phone) Node() string { return p.node.Load().(string) }
+
+// CallForHelp raises an SOS, and reports whether the server has taken it.
+func (p *Phone) CallForHelp(ctx context.Context) bool {
+	return p.insist(ctx, time.Second, request{http.MethodPost, "/alerts", fields{"text": "求救"}, nil})
 }
 
 func (p *Phone) isConsole() bool { return p.person.Code == "" }

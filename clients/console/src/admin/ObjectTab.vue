@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { folded, fullNumber, inBook } from '../record/find'
+import { folded, fullNumber, inBook, undialled } from '../record/find'
 import { fieldsOf, saveContact } from '../people/edit'
 import { usePeople } from '../people/store'
 import { useRecord } from '../record/store'
@@ -13,7 +13,7 @@ import EmptyPanel from '../ui/EmptyPanel.vue'
 import Icon from '../ui/Icon.vue'
 import LongList from '../ui/LongList.vue'
 import { toast } from '../ui/toast'
-import { del, put } from '../wire/http'
+import { del, get, put } from '../wire/http'
 import ShadowNote from '../calls/ShadowNote.vue' // warns if an emergency number hides an object's number
 import PhoneState from '../telephones/PhoneState.vue'
 import StrangePhones from '../telephones/StrangePhones.vue' // lists failed registrations of unknown telephones
@@ -78,6 +78,17 @@ function giveNumber(r: Row) {
   editing.value = { ...r, number: undefined, revision: 0 }
 }
 
+const lacksNumber = (r: Row) => props.kind.id === 'units' && !r.revoked && (inBook(dialled(r)) || undialled(dialled(r)))
+
+/** Lets a person of the address book have a log-in and groups, without using up a dialled number. */
+function giveId(r: Row) {
+  return attempt(async () => {
+    const { number } = await get<{ number: number }>('/numbers/free?kind=undialled')
+    table.value.set(number, await put<Row>(`/units/${number}?instead=${r.number}`, { name: r.name, org: r.org }))
+    table.value.delete(keyOf(r))
+  })
+}
+
 /** Saves the object. A unit's form also has its address-book details, which a second request saves. */
 async function save(form: Row, password: string) {
   const { mobiles = '', duty = '', division = '', deputy, superior, ...object } = form
@@ -95,7 +106,7 @@ async function save(form: Row, password: string) {
     const body = wrapped ? { [singular]: object, ...newPassword } : object
     const reply = await put<Record<string, unknown>>(path, body)
     const saved = (reply?.[singular] as Row | undefined) ?? reply
-    table.value.delete(replaced) // no row has the key 0
+    if (inBook(replaced)) table.value.delete(replaced)
     if (saved) table.value.set(keyOf(saved) ?? keyOf(object), saved)
     isNew.value = false // the unit exists even if saving its contact details fails
     editing.value = { ...saved, ...contact }
@@ -148,7 +159,12 @@ async function remove(r: Row) {
             </td>
             <td v-if="kind.id === 'extensions'"><PhoneState :unit="r.unit!" /></td>
             <td class="row-actions">
-              <button v-if="kind.id === 'units' && inBook(dialled(r))" class="small" :data-testid="`number-${r.number}`" @click="giveNumber(r)">
+              <button
+                v-if="kind.id === 'units' && inBook(dialled(r))" class="small" :title="$t('people.give_id_hint')"
+                :data-testid="`id-${r.number}`" @click="giveId(r)"
+              >
+                {{ $t('people.give_id') }}
+              </button> <button v-if="lacksNumber(r)" class="small" :data-testid="`number-${r.number}`" @click="giveNumber(r)">
                 {{ $t('people.give_number') }}
               </button> <button
                 v-if="kind.id === 'users'" class="small" :disabled="!!r.disabled" :data-testid="`invite-${r.name}`" @click="inviting = String(r.name)"

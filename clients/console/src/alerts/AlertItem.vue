@@ -10,6 +10,7 @@ import CallButton from '../people/CallButton.vue'
 import { usePeople } from '../people/store'
 import DeclareReal from '../plans/DeclareReal.vue'
 import RealMark from '../plans/RealMark.vue'
+import { siteOf, undialled } from '../record/find'
 import { useRecord } from '../record/store'
 import { useLink } from '../session/link'
 import { useSession } from '../session/store'
@@ -38,9 +39,8 @@ const { canTalk, talk } = useAlertTalk(() => a)
 const mayHandle = computed(() => session.has('talk_anywhere'))
 /** With `fix`, this is only the unit's last known location. */
 const place = computed(() => map.placeOf(a))
-const siteOf = (unit: number): number => Math.floor(unit / 10000)
 /** An alert whose sender has no number carries the site's own, which ends in 0000. */
-const hasSender = (a: Alert): boolean => a.unit % 10000 !== 0
+const hasSender = (a: Alert): boolean => undialled(a.unit) || a.unit % 10000 !== 0
 /** An alert's stage rises while nobody takes it. These are the first and last stages that have a text. */
 const FIRST_SHOWN_STAGE = 2
 const LAST_SHOWN_STAGE = 3

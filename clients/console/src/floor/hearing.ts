@@ -12,7 +12,8 @@ export interface Self { unit: Num; connected: boolean }
  * and leaves out the present talker, whose name is `s.name`.
  */
 export function othersIn(s: TalkState, self: Self): number {
-  const selfCounted = s.talker !== self.unit && self.connected && s.seats.some((x) => x.unit === self.unit)
+  const mayBeSeated = !!s.more_seats || s.seats.some((x) => x.unit === self.unit)
+  const selfCounted = s.talker !== self.unit && self.connected && mayBeSeated
   const otherTalkerHears = !!s.talker && s.talker !== self.unit && !s.deaf?.includes(s.name ?? '')
   return Math.max(0, s.hearing - Number(selfCounted) + Number(otherTalkerHears))
 }
@@ -42,7 +43,8 @@ function splitListeners(talks: TalkState[], self: Self) {
     unidentified -= includesThisDesk ? devices - 1 : devices
   }
   units.delete(self.unit)
-  return { count, units, unidentified: Math.max(0, unidentified), patch: talks[0].patch }
+  const paged = talks.some((s) => s.more_seats)
+  return { count, units, unidentified: Math.max(0, unidentified), patch: talks[0].patch, paged }
 }
 
 /**
@@ -56,11 +58,11 @@ export function listenersOf(talks: TalkState[], self: Self, widerPatches: string
   if (rooms.length === 1) return { n: rooms[0].count, exact: true }
   const known = new Set(rooms.flatMap((r) => [...r.units])).size
   const withUnidentified = rooms.filter((r) => r.unidentified > 0)
-  // A room's unidentified listeners add to all known units. But in a wider patch they may be units that we know
-  // from another talk, so there they add only to the room's own units.
+  // A room's unidentified listeners add to all known units. But in a wider patch, or beyond the first page of
+  // seats, they may be units that we know from another talk, so there they add only to the room's own units.
   const lowerBounds = withUnidentified.map((r) => {
-    const inWiderPatch = !!r.patch && widerPatches.includes(r.patch)
-    return (inWiderPatch ? r.units.size : known) + r.unidentified
+    const mayBeKnown = r.paged || (!!r.patch && widerPatches.includes(r.patch))
+    return (mayBeKnown ? r.units.size : known) + r.unidentified
   })
   const n = Math.max(known, ...lowerBounds)
   const upperBound = withUnidentified.reduce((sum, r) => sum + r.unidentified, known)

@@ -49,7 +49,7 @@ const monitored = computed(() => floor.monitored.has(talk.value))
 const refused = computed(() => floor.refused.get(talk.value))
 const mine = computed(() => !!state.value?.talker && state.value.talker === session.unit)
 const busy = computed(() => !!state.value?.burst || !!state.value?.talker)
-const seats = computed(() => state.value?.seats ?? [])
+const seats = computed(() => (state.value?.seats.length ?? 0) + (state.value?.more_seats ?? 0))
 /** A change made here to another site's group, on which its home site hasn't yet decided. */
 const pendingEdit = computed(() => {
   const overlay = record.overlays.get(props.group.number)
@@ -109,8 +109,8 @@ function selectOnly() { if (!props.patching) floor.select(talk.value, true, true
       >
         <span v-if="state?.deaf?.length" class="warn"><Icon name="warn" />{{ state.deaf.length }}&nbsp;</span>
         <MemberCount :group="group.number" short>
-          <span aria-hidden="true">{{ state ? seats.length : '' }}</span>
-          <span class="sr">{{ $t('folders.people', { n: state ? seats.length : '–' }) }}</span>
+          <span aria-hidden="true">{{ state ? seats : '' }}</span>
+          <span class="sr">{{ $t('folders.people', { n: state ? seats : '–' }) }}</span>
         </MemberCount><Icon :name="unfolded ? 'unfolded' : 'folded'" />
       </button>
       <button

@@ -1,16 +1,19 @@
 <script setup lang="ts">
-import { computed } from 'vue'
+import { computed, ref } from 'vue'
 import { useFloor } from '../floor/store'
 import AwayMembers from '../people/AwayMembers.vue'
+import MoreRows from '../people/MoreRows.vue'
 import PersonName from '../people/PersonName.vue'
 import { usePeople } from '../people/store'
 import type { Num, SeatInfo } from '../wire/types'
+import { useSeats } from './seats'
 
 /** Lists who is in a group, who can't hear, and which members are away. */
 const props = defineProps<{ group: Num }>()
 const floor = useFloor()
 const state = computed(() => floor.states.get(String(props.group)))
-const seats = computed(() => state.value?.seats ?? [])
+const { seats, complete } = useSeats(() => state.value)
+const shown = ref(300)
 const people = usePeople()
 /** The server reports every browser as "console", also a phone's. */
 const via = (s: SeatInfo) => (s.via === 'console' && s.unit && people.onMobile(s.unit) ? 'mobile' : s.via)
@@ -20,7 +23,7 @@ const deafWithoutSeat = computed(() => (state.value?.deaf ?? []).filter((n) => !
 
 <template>
   <ul class="seats">
-    <li v-for="(s, i) in seats" :key="i">
+    <li v-for="(s, i) in seats.slice(0, shown)" :key="i">
       <span :class="cannotHear(s) ? 'bad' : 'good'">{{ cannotHear(s) ? '×' : '●' }}</span>
       <PersonName :unit="s.unit" :name="s.name" :group="group" /> <span class="dim">
         {{ $t(`people.via.${via(s)}`) }}{{ s.talk
@@ -28,8 +31,9 @@ const deafWithoutSeat = computed(() => (state.value?.deaf ?? []).filter((n) => !
           : ' · ' + $t('groups.listen_only') }}<template v-if="s.via === 'outside'"> · {{ $t('calls.unverified') }}</template>
       </span>
     </li>
+    <MoreRows v-model="shown" :of="seats.length" />
     <li v-for="d in deafWithoutSeat" :key="d" class="bad">✖ {{ d }} · {{ $t('groups.cannot_hear') }}</li>
-    <AwayMembers :group="group" :present="seats.map((s) => s.unit)" />
+    <AwayMembers v-if="complete" :group="group" :present="seats.map((s) => s.unit)" />
   </ul>
 </template>
 

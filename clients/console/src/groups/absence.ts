@@ -1,5 +1,6 @@
 import { reachWords } from '../delivery/summary'
 import { i18n } from '../i18n'
+import { siteOf } from '../record/find'
 import { useSession } from '../session/store'
 import type { RollCall, RollEntry } from '../wire/types'
 
@@ -12,7 +13,7 @@ export function absence(order: RollCall, e: RollEntry): string {
   if (isRadioNet) return reachWords.value.order.unheard
   // Only a person's home site knows whether they were connected. The order's delivery summary shows its
   // answer.
-  const homeSite = Math.floor(e.unit / 10000)
+  const homeSite = siteOf(e.unit)
   if (ownSite && homeSite !== ownSite) return ''
   const givenHere = !order.site
   // Say "not listening", not "offline": a field terminal or a telephone on the hook may well be online.

@@ -1,5 +1,6 @@
 import { ref } from 'vue'
 import { i18n } from '../i18n'
+import { siteOf } from '../record/find'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import { ask } from '../ui/ask'
@@ -25,7 +26,7 @@ export function mayAssign(group: Group): boolean {
 /** Changes memberships. For several people it asks first, since a drag may slip. */
 export async function move(m: Move): Promise<void> {
   const { nameOf } = useRecord()
-  const isLocal = (unit: number) => Math.floor(unit / 10000) === useSession().site?.number
+  const isLocal = (unit: number) => siteOf(unit) === useSession().site?.number
   const units = m.units.length > 1 ? m.units.filter(isLocal) : m.units
   const skipped = units.length < m.units.length ? t('move.skipped', { n: m.units.length - units.length }) : ''
   if (!units.length) { toast(skipped, 'error'); return }

@@ -1,5 +1,5 @@
 import { i18n } from '../i18n'
-import { inBook } from '../record/find'
+import { inBook, siteOf } from '../record/find'
 import { useSession } from '../session/store'
 import { nameWithSite } from '../sites/person'
 import { toast } from '../ui/toast'
@@ -8,7 +8,7 @@ import type { Num } from '../wire/types'
 const TIME_TO_READ_MS = 60e3
 
 /** A call list reaches only this site's people. */
-export const callable = (unit: Num): boolean => inBook(unit) || Math.floor(unit / 10000) === useSession().site?.number
+export const callable = (unit: Num): boolean => inBook(unit) || siteOf(unit) === useSession().site?.number
 
 /** Tells the dispatcher who was meant but isn't on a call list. */
 export function nameUncallable(meant: Num[], listed: Num[]): void {

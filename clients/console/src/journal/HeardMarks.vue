@@ -2,6 +2,7 @@
 import { computed, ref } from 'vue'
 import { reachWords } from '../delivery/summary'
 import WideCarriage from '../delivery/WideCarriage.vue'
+import { siteOf } from '../record/find'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import { notEnrolled, useGaps } from '../sites/gaps'
@@ -22,7 +23,7 @@ const open = ref(false)
 const all = computed<{ site: number; state: string; at: number }[]>(() => {
   const reported = record.carriages.get(props.burst) ?? []
   const b = record.bursts.get(props.burst)
-  const spokenAtThisSite = b && Math.floor(b.talker / 10000) === session.site?.number
+  const spokenAtThisSite = b && siteOf(b.talker) === session.site?.number
   const missed = new Set(spokenAtThisSite ? b.groups?.flatMap((n) => gaps.own.get(n) ?? []) : [])
   for (const c of reported) missed.delete(c.site)
   return [...[...missed].map((site) => ({ site, state: 'not_enrolled', at: 0 })), ...reported]

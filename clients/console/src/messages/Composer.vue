@@ -1,4 +1,5 @@
 <script setup lang="ts">
+import { siteOf } from '../record/find'
 import Icon from '../ui/Icon.vue'
 import { computed, onUnmounted, reactive, ref, watchPostEffect } from 'vue'
 import { useI18n } from 'vue-i18n'
@@ -41,7 +42,7 @@ const fullText = computed(() => [draft.text.trim(), props.suffix].filter(Boolean
 const length = computed(() => characters(fullText.value))
 const record = useRecord()
 /** Each recipient's home site, and the sites that share a group among the recipients. */
-const recipientSites = computed(() => props.to.flatMap((n) => [Math.floor(n / 10000), ...(record.shared.get(n) ?? [])]))
+const recipientSites = computed(() => props.to.flatMap((n) => [siteOf(n), ...(record.shared.get(n) ?? [])]))
 
 const field = ref<HTMLElement>()
 // Another page can ask for the cursor in this thread's field by setting `messages.cursorTo`.

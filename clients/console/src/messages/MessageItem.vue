@@ -1,4 +1,5 @@
 <script setup lang="ts">
+import { siteOf } from '../record/find'
 import Icon from '../ui/Icon.vue'
 import { computed, onUnmounted, ref, watch } from 'vue'
 import LiveDelivery from '../delivery/LiveDelivery.vue'
@@ -35,7 +36,6 @@ const open = ref(false)
 const m = computed(() => props.message)
 const mine = computed(() => messages.isMine(m.value))
 const session = useSession()
-const siteOf = (number: number): number => Math.floor(number / 10000)
 /**
  * The writer sees whom a message hasn't reached. If it was written at a position of this site, all dispatchers
  * see that, since colleagues and the next shift must follow it up.

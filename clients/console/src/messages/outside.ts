@@ -2,7 +2,7 @@ import { defineStore } from 'pinia'
 import { computed, onScopeDispose, reactive, watch } from 'vue'
 import { entryOf } from '../groups/orders'
 import { i18n } from '../i18n'
-import { inBook } from '../record/find'
+import { inBook, siteOf } from '../record/find'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import { nameWithSite } from '../sites/person'
@@ -53,7 +53,7 @@ export const useOutside = defineStore('outside', () => {
   function isOrderFromElsewhere(m: Message): boolean {
     const looksLikeOrder = !!m.sign && !m.plea && !m.outside
     if (!looksLikeOrder || m.exercise) return false
-    const fromOtherSite = !inBook(m.from) && Math.floor(m.from / 10000) !== session.site?.number
+    const fromOtherSite = !inBook(m.from) && siteOf(m.from) !== session.site?.number
     if (!fromOtherSite) return false
     const amOnItsList = [...record.rollcalls.values()].some((r) => r.message === m.id && entryOf(r, session.unit))
     return !amOnItsList

@@ -1,7 +1,7 @@
 import { defineStore } from 'pinia'
 import { computed, reactive, ref, watch } from 'vue'
 import { i18n } from '../i18n'
-import { inBook } from '../record/find'
+import { inBook, siteOf, undialled } from '../record/find'
 import { useRecord } from '../record/store'
 import { useLink } from '../session/link'
 import { useSession } from '../session/store'
@@ -93,7 +93,7 @@ export const useMessages = defineStore('messages', () => {
     const out = new Set<Num>()
     // Another site's message may also go to numbers that aren't known here.
     const known = (m.to ?? [])
-      .filter((n) => Math.floor(n / 10000) === session.site?.number || record.nameOf(n) !== String(n))
+      .filter((n) => siteOf(n) === session.site?.number || record.nameOf(n) !== String(n))
     const toAreaFromElsewhere = isElsewhere(m.from) && m.to.some((n) => isElsewhere(n) && isEndedGroup(n))
     for (const to of known.length ? known : m.to ?? []) {
       const fromOtherToUs = ownNumbers.value.includes(to) && !isMine(m) && !!m.from
@@ -134,7 +134,7 @@ export const useMessages = defineStore('messages', () => {
     return receiptStates.indexOf(asMember.state) > receiptStates.indexOf(asRecipient.state) ? asMember : asRecipient
   }
   const reached = (r: Receipt | undefined, s: ReceiptState) => !!r && receiptStates.indexOf(r.state) >= receiptStates.indexOf(s)
-  const isTemporaryGroup = (n: Num) => !inBook(n) && n % 10000 >= FIRST_TEMPORARY
+  const isTemporaryGroup = (n: Num) => !inBook(n) && !undialled(n) && n % 10000 >= FIRST_TEMPORARY
   const hasNoName = (n: Num) => record.nameOf(n) === String(n)
   /** A temporary group vanishes soon after its end, but its messages must still be read. */
   const isEndedGroup = (n: Num) => isTemporaryGroup(n) && hasNoName(n)

@@ -1,7 +1,8 @@
 <script setup lang="ts">
-import { computed, onMounted } from 'vue'
+import { computed, onMounted, ref } from 'vue'
 import { attempt } from '../ui/fault'
 import type { Num } from '../wire/types'
+import MoreRows from './MoreRows.vue'
 import PersonName from './PersonName.vue'
 import StateOf from './StateOf.vue'
 import { usePeople } from './store'
@@ -9,13 +10,16 @@ import { usePeople } from './store'
 /** The members of a group who aren't known to be listening to it, with how or when they were online. */
 const props = defineProps<{ group: Num; present?: (Num | undefined)[] }>()
 const people = usePeople()
-const away = computed(() => (people.membersOf.get(props.group) ?? []).filter((n) => !props.present?.includes(n)))
+const shown = ref(300)
+const seated = computed(() => new Set(props.present))
+const away = computed(() => (people.membersOf.get(props.group) ?? []).filter((n) => !seated.value.has(n)))
 onMounted(() => attempt(() => people.loadAway(props.group)))
 </script>
 
 <template>
   <li v-if="away.length && present?.length" class="dim">{{ $t('people.others', { n: away.length }) }}</li>
-  <li v-for="n in away" :key="n" :data-testid="`away-${n}`">
+  <li v-for="n in away.slice(0, shown)" :key="n" :data-testid="`away-${n}`">
     <PersonName :unit="n" :group="group" /> <StateOf :unit="n" />
   </li>
+  <MoreRows v-model="shown" :of="away.length" />
 </template>

@@ -17,6 +17,7 @@ import { words } from './words'
 
 // Shows the group's members by distance and direction, on a radar-like plot and in a list.
 const RELOAD_MS = 20000
+const PAGE = 200
 const feed = useFeed()
 const radio = useRadio()
 const rescue = useRescue()
@@ -31,16 +32,18 @@ const facing = ref(0)
 const compassOn = ref(false)
 
 const shown = computed(() => radio.helpers ?? radio.helping ?? radio.group)
+const wanted = ref(PAGE)
 let loadedAt = 0
 async function load() {
   loadedAt = Date.now()
   const group = shown.value
   if (!group || !link.up) return
-  const [list, fixes] = await Promise.all([all<Presence>('/presence' + query({ group })), all<Fix>('/fixes')]).catch(() => [])
+  const members = all<Presence>('/presence' + query({ group, limit: PAGE }), wanted.value)
+  const [list, fixes] = await Promise.all([members, all<Fix>('/fixes')]).catch(() => [])
   if (list && group === shown.value) people.value = list
   for (const f of fixes ?? []) feed.fixes.set(f.unit, f) // team members get no events for fixes
 }
-watch(() => [shown.value, link.up], () => void load(), { immediate: true })
+watch(() => [shown.value, link.up, wanted.value], () => void load(), { immediate: true })
 watch(now, () => { if (Date.now() - loadedAt > RELOAD_MS) void load() })
 
 const mates = computed(() => team(people.value, rescue.places, account.unit, place.here, feed.nameOf))
@@ -89,5 +92,6 @@ onBeforeUnmount(() => { for (const e of events) window.removeEventListener(e, on
       </li>
       <li v-if="!mates.length" class="dim">{{ words.team.none }}</li>
     </ul>
+    <button v-if="people.length >= wanted" @click="wanted += PAGE">{{ words.team.more(people.length) }}</button>
   </div>
 </template>

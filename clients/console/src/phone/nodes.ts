@@ -18,7 +18,9 @@ export function followNodes(): void {
     if (currentURLs === triedURLs || currentURLs === reachedURLs) return
     triedURLs = currentURLs
     saved.renew()
-    if (!(await probe(others)).includes(false)) reachedURLs = currentURLs
+    const answered = await probe(others)
+    nodes.answering = others.filter((_, i) => answered[i]).map((n) => n.url)
+    if (!answered.includes(false)) reachedURLs = currentURLs
   }
   link.on('up', () => { triedURLs = ''; void check() })
   link.on('status', () => void check())

@@ -1,7 +1,5 @@
-import { inBook } from '../record/find'
+import { inBook, siteOf } from '../record/find'
 import type { Num } from '../wire/types'
-
-const siteOf = (unit: Num): number => Math.floor(unit / 10000)
 
 /** The site of a sender, or 0 if it is that of this phone's unit. */
 export const otherSite = (from: Num, unit: Num): number =>

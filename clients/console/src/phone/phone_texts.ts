@@ -114,6 +114,7 @@ export const zh = {
     alert_taken: '求救已有人处理，请直接说明是误按',
   } as Record<string, string>,
   team: {
+    more: (n: number) => `只列出了前 ${n} 人，显示更多`,
     title: '队友', none: '组内没有其他人', unknown: '位置不明', hint: '北在上方', turned: '手机朝向在上方', off: '离线', ring: (d: string) => `外圈 ${d}`,
     at: (t: string) => `${t} 的位置`, off_place: '未开启定位，无法计算距离', winds: ['北', '东北', '东', '东南', '南', '西南', '西', '西北'],
   },
@@ -272,6 +273,7 @@ export const en: typeof zh = {
     alert_taken: 'somebody has taken it; tell them that it was a mistake',
   },
   team: {
+    more: (n) => `Only the first ${n} are listed. Show more`,
     title: 'Team', none: 'Nobody else is in the group', unknown: 'place not known', hint: 'North is up', turned: 'Your direction is up',
     off: 'offline', ring: (d) => `Ring ${d}`, at: (t) => `at ${t}`,
     off_place: 'Your place is off: no distances', winds: ['N', 'NE', 'E', 'SE', 'S', 'SW', 'W', 'NW'],

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { siteOf } from '../record/find'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import { ask } from '../ui/ask'
@@ -16,7 +17,7 @@ const [record, session] = [useRecord(), useSession()]
  * Only the site where an alert was raised can take the mark off. That is the unit's number without its last
  * four digits.
  */
-const elsewhere = computed(() => Math.floor(props.alert.unit / 10000) !== session.site?.number)
+const elsewhere = computed(() => siteOf(props.alert.unit) !== session.site?.number)
 async function declare() {
   const question = t('exercise.declare_ask', { who: record.nameOf(props.alert.unit) })
   if (await ask(question, t('exercise.declare'), true)) await attempt(() => post(`/alerts/${props.alert.id}/real`))

@@ -7,6 +7,14 @@ export interface Named { number: Num; name: string }
 /** Whether a person is only in the address book, without a number that can be dialled here. */
 export const inBook = (n: Num | undefined): boolean => !!n && n > 20_000_000 && n < 30_000_000
 
+const UNDIALLED_BASE = 1_000_000_000
+
+/** Whether a person has an ID that all sites know, but that radios and telephones can't dial. */
+export const undialled = (n: Num | undefined): boolean => !!n && n > UNDIALLED_BASE
+
+/** The site that owns a number or an undialled ID. */
+export const siteOf = (n: Num): number => Math.floor(undialled(n) ? (n - UNDIALLED_BASE) / 1_000_000 : n / 10000)
+
 /** Text for comparison: ignores white space, full-width forms and capitals. */
 export function folded(text: string): string {
   // Most of a site's thousands of names have only Chinese characters, digits and small letters, and need no

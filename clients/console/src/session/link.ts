@@ -51,7 +51,7 @@ export const useLink = defineStore('link', () => {
         after: after(), client: 'guantong-page',
         ...(nodes.incarnation && after() >= 0 ? { incarnation: nodes.incarnation } : {}),
       }),
-      options: () => (isUrgent ? '&own=1' : '') + (isUrgent?.() ? '&urgent=1' : ''),
+      options: () => (isUrgent ? '&own=1' : '&paged=1') + (isUrgent?.() ? '&urgent=1' : ''),
       canWait: () => isUrgent?.() === false,
       message: receive,
       greeted: () => emit({ t: 'greeted' }),

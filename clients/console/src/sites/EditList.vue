@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { siteOf } from '../record/find'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import { attempt } from '../ui/fault'
@@ -24,7 +25,7 @@ const overlays = computed(() => [...record.overlays.values()].sort((a, b) => a.a
 const notes = ref<Record<string, string>>({})
 const key = (r: GroupRequest) => `${r.group}/${r.site}`
 /** A number without its last four digits is its site's. */
-const homeName = (o: Overlay) => sites.nameOf(Math.floor(o.group / 10000))
+const homeName = (o: Overlay) => sites.nameOf(siteOf(o.group))
 
 function value(g: Group, field: keyof Group): string {
   const v = g[field]

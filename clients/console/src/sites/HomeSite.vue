@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { computed } from 'vue'
+import { siteOf } from '../record/find'
 import type { Num } from '../wire/types'
 import { isElsewhere } from './person'
 import { useSites } from './store'
@@ -8,7 +9,7 @@ import { useSites } from './store'
 const props = defineProps<{ number?: Num }>()
 const sites = useSites()
 /** A number without its last four digits is its site's. */
-const home = computed(() => Math.floor((props.number ?? 0) / 10000))
+const home = computed(() => siteOf(props.number ?? 0))
 </script>
 
 <template><small v-if="isElsewhere(number ?? 0)" class="home">{{ sites.nameOf(home) }}</small></template>

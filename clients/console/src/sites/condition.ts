@@ -1,3 +1,4 @@
+import { siteOf } from '../record/find'
 import type { Level } from '../ui/level'
 import type { CarriageInfo, Group, SiteLink, SiteState } from '../wire/types'
 import { unshownOf } from './older'
@@ -132,7 +133,6 @@ export const isLong = (text: string): boolean => new TextEncoder().encode(text).
  * upgrade. A receipt by a person there proves that it is shown.
  */
 export function mayHide(site: number, text: string, receipts: Iterable<number>): boolean {
-  const siteOf = (recipient: number) => Math.floor(recipient / 10000)
   return isLong(text) && ![...receipts].some((recipient) => siteOf(recipient) === site)
 }
 

@@ -1,12 +1,11 @@
 import { i18n } from '../i18n'
-import { inBook } from '../record/find'
+import { fullNumber, inBook, siteOf } from '../record/find'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import type { Num } from '../wire/types'
 import { useSites } from './store'
 
 /** A number is its site's plus four digits. */
-const siteOf = (unit: Num) => Math.floor(unit / 10000)
 
 /** Whether a person belongs to another site. The number of somebody only in the address book names none. */
 export function isElsewhere(unit: Num): boolean {
@@ -24,8 +23,8 @@ export function nameWithSite(unit: Num, name = ''): string {
 
 /** Names another site's user. Only a phone's log-in, such as phone.305, tells whose it is. */
 export function userAt(site: number, user: string): string {
-  const local = /^phone\.(\d{1,4})$/.exec(user)?.[1]
-  return (local && useRecord().units.get(site * 10000 + Number(local))?.name) || user
+  const local = /^phone\.(\d+)$/.exec(user)?.[1]
+  return (local && useRecord().units.get(fullNumber(local, site) ?? 0)?.name) || user
 }
 
 /** Names a user of the site that has this number. The same log-in means another person at each site. */

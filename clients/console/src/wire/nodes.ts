@@ -23,6 +23,8 @@ export class Nodes {
   anchor = ''
   /** Don't use the cookie: a phone's page may share a browser, and so the cookie, with somebody's console. */
   cookieless = false
+  /** The other nodes that this page was able to reach when it last tried. */
+  answering: string[] = []
   private list: NodeInfo[] = []
   /** The list as a node last reported it. Unlike `list`, it has no nodes from earlier reports. */
   private lastReported: NodeInfo[] = []
@@ -74,6 +76,13 @@ export class Nodes {
     this.at = ring[(ring.indexOf(origin) + 1) % ring.length]!
     this.aborters.get(origin)?.abort()
     this.aborters.delete(origin)
+    return true
+  }
+
+  /** Continues at another node that has answered this page. Pending requests go on where they are. */
+  moveTo(origin: string): boolean {
+    if (origin === this.at || !this.token || (origin !== this.home && !this.answering.includes(origin))) return false
+    this.at = origin
     return true
   }
 

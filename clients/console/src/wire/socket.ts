@@ -226,6 +226,7 @@ export class Socket {
       this.pong(ws)
       if (typeof msg.spread === 'number') this.spreadMs = msg.spread
       if (msg.seq !== undefined) this.hooks.message(msg)
+      if (typeof msg.move === 'string' && this.hooks.canWait?.() && this.nodes.moveTo(msg.move)) this.drop('moved')
       return
     }
     if (msg.t === 'wait') { this.awaitTurn(ws, Number(msg.ms), beat); return }

@@ -545,6 +545,7 @@ export type DeliveryReason =
     | 'not_published'
     | 'link_down'
     | 'not_enrolled'
+    | 'cut_out'
     | 'not_sent'
     | 'expired'
     | 'not_signed'
@@ -3085,6 +3086,7 @@ export interface TalkState {
   talk: Talk
   patch?: ID
   seats: SeatInfo[]
+  more_seats?: number
   talker?: Num
   name?: string
   burst?: ID

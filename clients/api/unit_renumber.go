@@ -1,0 +1,79 @@
+package api
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+)
+
+// renumber replaces a person who is only in the address book, or has an undialled ID, by the unit u.
+func (s *Server) renumber(r *http.Request, u state.Unit, from fusion.Number) error {
+	if !from.InBook() && !from.Undialled() {
+		return bad("bad_query", "instead is somebody without a dialled number")
+	}
+	u.Revision = 0 // the unit must be new, or the log-ins would become somebody else's
+	id, err := s.requestID(r)
+	if err != nil {
+		return err
+	}
+	b := &batch{server: s, caller: callerOf(r), id: id}
+	b.add(fmt.Sprint(command.UnitSet), command.UnitSet, u)
+	err = s.deps.Record.View(func(v *state.View) error {
+		if err := b.moveContact(v, from, u.Number); err != nil {
+			return err
+		}
+		if from.Undialled() {
+			return b.moveAccounts(v, from, u.Number)
+		}
+		b.add(fmt.Sprint(command.UnitDelete), command.UnitDelete, state.NumberKey{Number: from})
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	return b.commit(r.Context())
+}
+
+// moveContact moves a person's entry in the address book, and keeps them the deputy or superior of others.
+func (b *batch) moveContact(v *state.View, from, to fusion.Number) error {
+	contacts, err := v.Contacts()
+	for _, x := range contacts {
+		if x.Unit == from {
+			b.add("old contact", command.ContactSet, state.Contact{Unit: from, Revision: x.Revision})
+			x.Revision = 0
+		}
+		named := false
+		for _, n := range []*fusion.Number{&x.Unit, &x.Deputy, &x.Superior} {
+			if *n == from {
+				*n, named = to, true
+			}
+		}
+		if named {
+			b.add("contact "+x.Unit.String(), command.ContactSet, x)
+		}
+	}
+	return err
+}
+
+// moveAccounts moves a person's log-ins and groups. The old unit stays, revoked, so that what it said keeps its name.
+func (b *batch) moveAccounts(v *state.View, from, to fusion.Number) error {
+	old, unitErr := v.Unit(from)
+	users, usersErr := v.UsersOf(from)
+	memberships, groupsErr := v.MembershipsOf(from)
+	for _, m := range memberships {
+		b.add("leave "+m.Group.String(), command.MemberDelete, m)
+		m.Unit = to
+		b.add("join "+m.Group.String(), command.MemberSet, m)
+	}
+	for _, u := range users {
+		u.Unit = to
+		b.add("user "+u.Name, command.UserSet, state.UserChange{User: u})
+	}
+	old.Revoked = true
+	b.add("old unit", command.UnitSet, old)
+	return cmp.Or(unitErr, usersErr, groupsErr)
+}
