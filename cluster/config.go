@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 	"log/slog"
+	"math"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -131,7 +132,7 @@ func (c *Config) raft(alone bool) *raft.Config {
 	r.NoLegacyTelemetry = true
 	r.SnapshotInterval = snapshotInterval
 	r.SnapshotThreshold = 8192
-	r.TrailingLogs = 10240
+	r.TrailingLogs = math.MaxUint64 // the compactor trims the log, because Raft would trim at checkpoints too
 	r.Logger = newHCLog(c.Logger)
 	return r
 }

@@ -33,13 +33,21 @@ func (n *Node) RetainSteps(steps int) error { return n.applyRetention(context.Ba
 
 // TakeSnapshot makes Raft take a snapshot and trim its log at once.
 func (n *Node) TakeSnapshot() error {
-	conf := n.raft.ReloadableConfig()
-	conf.TrailingLogs = 1
-	if err := n.raft.ReloadConfig(conf); err != nil {
-		return err
-	}
+	n.fsm.compactor.trailing.Store(1)
+	return n.demandSnapshot()
+}
+
+// Compact does what Raft asks for every few thousand entries: it writes a checkpoint or a snapshot.
+func (n *Node) Compact() error {
+	n.fsm.compactor.trailing.Store(1)
 	return n.raft.Snapshot().Error()
 }
+
+// FirstLogged returns the index of the first entry in the node's log.
+func (n *Node) FirstLogged() (uint64, error) { return n.raftlog.FirstIndex() }
+
+// ReadLogged reads an entry of the log, as a leader does for a node that lags.
+func (n *Node) ReadLogged(index uint64) error { return n.raftlog.GetLog(index, new(raft.Log)) }
 
 // ExpectOthers makes snapshots hold the whole state from now on, as if a node were joining.
 func (n *Node) ExpectOthers() *Node { n.membership.joinPending.Store(true); return n }

@@ -30,6 +30,8 @@ type fsm struct {
 	version      atomic.Uint32    // the site's cluster version, which limits what may be proposed
 	closed       <-chan struct{}  // closed when the node is
 	loading      sync.Mutex       // held while a snapshot is loaded, so that nothing is applied meanwhile
+	compactor    *compactor
+	logOctets    int64 // of the entries after the snapshot that the node started with; guarded by loading
 
 	mu             sync.Mutex
 	applied        uint64
@@ -44,6 +46,9 @@ var errStopped = errors.New("cluster: the state is not applied any further")
 func (f *fsm) ApplyBatch(logs []*raft.Log) []any {
 	f.loading.Lock()
 	defer f.loading.Unlock()
+	for _, l := range logs {
+		f.logOctets += int64(len(l.Data)) + logEntryOverhead
+	}
 	out := make([]any, len(logs))
 	f.applyRange(logs, out)
 	return out

@@ -165,7 +165,11 @@ func (n *Node) openRaft() (onlyVoter bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	if err := n.preloadLog(snaps); err != nil {
+	start, err := n.openCompactor(snaps)
+	if err != nil {
+		return false, err
+	}
+	if err := n.preloadLog(start); err != nil {
 		return false, err
 	}
 	hasState, err := raft.HasExistingState(n.raftlog, n.raftlog, snaps)
@@ -177,7 +181,7 @@ func (n *Node) openRaft() (onlyVoter bool, err error) {
 			return false, err
 		}
 	}
-	voters, hasOtherNodes, err := n.voters(snaps, trans)
+	voters, hasOtherNodes, err := n.voters(start, trans)
 	if err != nil {
 		return false, err
 	}
@@ -200,7 +204,8 @@ func (n *Node) openRaft() (onlyVoter bool, err error) {
 		n.restoreLater(snaps, toLoad)
 	}
 	n.transport = newGatedTransport(trans, n.raftlog, n.guard.Check)
-	n.raft, err = raft.NewRaft(conf, n.fsm, n.raftlog, n.raftlog, snaps, n.transport)
+	n.raft, err = raft.NewRaft(conf, n.fsm, n.raftlog, n.raftlog, start, n.transport)
+	start.checkpoint.Store(nil)
 	if err != nil {
 		return false, errors.Join(fmt.Errorf("open raft: %w", err), n.transport.Close())
 	}
@@ -226,12 +231,17 @@ func (n *Node) startElection(loopback *raft.InmemTransport) {
 	}
 }
 
-func (n *Node) openSnapshots() (snapshots, error) {
+func (n *Node) openSnapshotFiles(dir string) (raft.SnapshotStore, error) {
 	const retained = 2
-	files, err := raft.NewFileSnapshotStoreWithLogger(n.cfg.Dir, retained, newHCLog(n.log))
-	if err == nil {
-		err = removeUnfinished(n.cfg.Dir)
+	files, err := raft.NewFileSnapshotStoreWithLogger(dir, retained, newHCLog(n.log))
+	if err != nil {
+		return nil, err
 	}
+	return files, removeUnfinished(dir)
+}
+
+func (n *Node) openSnapshots() (snapshots, error) {
+	files, err := n.openSnapshotFiles(n.cfg.Dir)
 	if err != nil {
 		return snapshots{}, fmt.Errorf("open snapshots: %w", err)
 	}

@@ -26,7 +26,8 @@ func (f *fsm) Snapshot() (raft.FSMSnapshot, error) {
 	if err := f.failed(); err != nil {
 		return nil, err
 	}
-	return &snapshot{store: f.store, reading: f.store.Snapshot(), alone: f.alone()}, nil
+	s := &snapshot{store: f.store, reading: f.store.Snapshot(), alone: f.alone()}
+	return compaction{snapshot: s, compactor: f.compactor, logOctets: f.logOctets}, nil
 }
 
 // Restore implements raft.FSM: the leader has sent its whole state. If it can't be loaded, the old state
@@ -92,7 +93,7 @@ type snapshot struct {
 	alone   bool
 }
 
-// Persist implements raft.FSMSnapshot. Raft trims its log when Persist returns, so the state must be synced
+// Persist implements raft.FSMSnapshot. The log is trimmed when Persist returns, so the state must be synced
 // by then.
 func (s *snapshot) Persist(sink raft.SnapshotSink) error {
 	if ours, ok := sink.(*snapSink); ok {

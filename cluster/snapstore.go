@@ -61,11 +61,14 @@ const snapshotPurpose = "raft snapshot"
 
 // Create implements raft.SnapshotStore.
 func (s snapshots) Create(version raft.SnapshotVersion, index, term uint64, conf raft.Configuration, confIndex uint64, trans raft.Transport) (raft.SnapshotSink, error) {
-	inner, err := s.SnapshotStore.Create(version, index, term, conf, confIndex, trans)
+	createIn := func(files raft.SnapshotStore) (raft.SnapshotSink, error) {
+		return files.Create(version, index, term, conf, confIndex, trans)
+	}
+	inner, err := createIn(s.SnapshotStore)
 	if err != nil {
 		return nil, err
 	}
-	sink := &snapSink{SnapshotSink: inner, out: inner}
+	sink := &snapSink{SnapshotSink: inner, out: inner, index: index, createIn: createIn}
 	if len(s.key) > 0 {
 		if sink.seal, err = sealed.NewWriter(inner, s.key, snapshotPurpose, s.random); err != nil {
 			return nil, errors.Join(err, inner.Cancel())
@@ -160,6 +163,22 @@ type snapSink struct {
 	own         bool           // made by this node
 	checkPipe   *io.PipeWriter // feeds checkSnapshot, which the first Write starts
 	checkResult chan error
+
+	index    uint64 // of the snapshot's last entry
+	createIn func(raft.SnapshotStore) (raft.SnapshotSink, error)
+}
+
+// redirect moves a sink that is still empty to another store, where it isn't encrypted.
+func (s *snapSink) redirect(files raft.SnapshotStore) error {
+	if err := s.Cancel(); err != nil {
+		return err
+	}
+	inner, err := s.createIn(files)
+	if err != nil {
+		return err
+	}
+	s.SnapshotSink, s.out, s.seal, s.own = inner, inner, nil, true
+	return nil
 }
 
 // Write implements io.Writer.

@@ -239,7 +239,7 @@ func (n *Node) carryOut(ctx context.Context, site member.Site, step member.Step)
 func (n *Node) addNode(site member.Site, id string) error {
 	alreadyPending := n.membership.joinPending.Swap(true)
 	if !alreadyPending {
-		if err := n.raft.Snapshot().Error(); err != nil && !errors.Is(err, raft.ErrNothingNewToSnapshot) {
+		if err := n.demandSnapshot(); err != nil && !errors.Is(err, raft.ErrNothingNewToSnapshot) {
 			n.membership.joinPending.Store(false)
 			return err
 		}

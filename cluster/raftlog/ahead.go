@@ -130,7 +130,7 @@ func (l *Log) GetLog(index uint64, into *raft.Log) error {
 		*into = *entry
 		return nil
 	}
-	return l.LogStore.GetLog(index, into)
+	return l.readStored(index, into)
 }
 
 // Recall reads a range of the log and keeps it in memory, up to a limit, until Forget. Raft reads the end of

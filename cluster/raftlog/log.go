@@ -29,6 +29,7 @@ type Log struct {
 	tail          tail                            // the newest entries
 	aheadAllowed  atomic.Pointer[func() bool]     // whether StoreLogs may return before the disk has written
 	holdTermUntil atomic.Pointer[<-chan struct{}] // set by HoldTerm
+	unreadable    atomic.Uint64                   // the entry at which a read last failed; 0 if none
 
 	mu     sync.Mutex
 	err    error
