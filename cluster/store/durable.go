@@ -17,6 +17,9 @@ import (
 // keys. Sync is called at least that often.
 const ringSize = 4096
 
+// emptyTableSize is more than an empty memory table takes, in octets.
+const emptyTableSize = 4 << 10
+
 const (
 	metaSeq     = "seq"     // number of the last transaction
 	metaLoading = "loading" // set by an earlier release while it loads a state in place
@@ -127,7 +130,7 @@ func (s *Store) Sync() error {
 // inspect looks for missing transactions and continues the numbering of the last run.
 func (d *database) inspect() error {
 	d.predictNextLog(d.memTableLogs())
-	d.memTableUsed = memTableSize / 2 // unknown, because badger replayed its log into the table
+	d.memTableUsed = emptyTableSize // badger begins a new table at every start
 	tx := d.begin()
 	defer tx.txn.Discard()
 	if loading, err := tx.Meta(metaLoading); err != nil {

@@ -50,6 +50,7 @@ func TestTheFilledTableIsFollowed(t *testing.T) {
 	changes, next := 0, s.current.nextLog
 	for i := range 40_000 {
 		key := []byte{byte(i >> 16), byte(i >> 8), byte(i)}
+		estimate := s.current.memTableUsed
 		err := s.Update(func(tx *Tx) error {
 			for j := range 1 + i%200 {
 				if err := tx.Set(append(key, byte(j)), make([]byte, 20)); err != nil {
@@ -62,6 +63,10 @@ func TestTheFilledTableIsFollowed(t *testing.T) {
 			t.Fatal(err)
 		}
 		if s.current.nextLog != next {
+			// Below the table's size a sync was missed; far above it, many commits were synced for nothing.
+			if estimate < memTableSize || estimate > memTableSize*5/4 {
+				t.Errorf("table %d was full at an estimate of %d octets", changes, estimate)
+			}
 			changes, next = changes+1, s.current.nextLog
 		}
 		tables := s.current.memTableLogs()
