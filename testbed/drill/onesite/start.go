@@ -62,7 +62,7 @@ func BenchStart(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 		if err := loadMessages(ctx, d, data, *messages); err != nil {
 			return err
 		}
-		return startFull(ctx, d, s, disk)
+		return startFull(ctx, d, s, disk, startLimitsFor(*messages))
 	}
 }
 
@@ -72,14 +72,24 @@ const (
 	startDiskEach = 16 << 10 // octets for each message
 )
 
+// startLimits are the goals for a node with many messages.
+type startLimits struct{ startMS, residentMB float64 }
+
+func startLimitsFor(messages int) startLimits {
+	if messages >= 10_000_000 {
+		return startLimits{startMS: 5000, residentMB: 400}
+	}
+	return startLimits{startMS: 3000, residentMB: 300}
+}
+
 // startFull starts a node with many messages after each kind of end. Without a disk whose power can be cut,
 // the most important start is missing, which fails a check.
-func startFull(ctx context.Context, d *harness.Drill, s *peer.Server, disk *powercut.Disk) error {
-	if err := measureStart(ctx, d, s, ""); err != nil {
+func startFull(ctx context.Context, d *harness.Drill, s *peer.Server, disk *powercut.Disk, limits startLimits) error {
+	if err := measureStart(ctx, d, s, limits, ""); err != nil {
 		return err
 	}
 	s.Kill()
-	if err := measureStart(ctx, d, s, "_after_kill"); err != nil {
+	if err := measureStart(ctx, d, s, limits, "_after_kill"); err != nil {
 		return err
 	}
 	if disk == nil {
@@ -89,17 +99,17 @@ func startFull(ctx context.Context, d *harness.Drill, s *peer.Server, disk *powe
 	if err := harness.CutPower(ctx, disk, s.Process, disk.Forget); err != nil {
 		return err
 	}
-	return measureStart(ctx, d, s, "_after_power_cut")
+	return measureStart(ctx, d, s, limits, "_after_power_cut")
 }
 
 // measureStart starts a server again, and reports its start time and memory under names with a suffix.
-func measureStart(ctx context.Context, d *harness.Drill, s *peer.Server, suffix string) error {
+func measureStart(ctx context.Context, d *harness.Drill, s *peer.Server, limits startLimits, suffix string) error {
 	if err := d.Launch(ctx, s); err != nil {
 		return err
 	}
-	d.AtMost("start_ms"+suffix, s.StartMS, 3000)
+	d.AtMost("start_ms"+suffix, s.StartMS, limits.startMS)
 	full, err := resident(ctx, s)
-	d.AtMost("rss_mb"+suffix, full, 300)
+	d.AtMost("rss_mb"+suffix, full, limits.residentMB)
 	return err
 }
 

@@ -288,7 +288,7 @@ func median(all []sample, field func(sample) float64) float64 {
 }
 
 // minRatioToNATS is the least ratio of Guantong's rate to that of nats-server, by number of writers.
-var minRatioToNATS = map[int]float64{1: 1, 16: 1, 128: 0.7}
+var minRatioToNATS = map[int]float64{1: 1, 16: 1, 128: 1}
 
 // compare reports the medians of all rounds.
 func (d *recordBench) compare(all []*contender, counts []int) error {
