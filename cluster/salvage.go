@@ -24,7 +24,7 @@ type Salvage struct {
 	// LostFrom and LostTo are entries that the state has applied but the log no longer holds, so they can't
 	// be proposed again; 0 if none.
 	LostFrom, LostTo uint64
-	// Whole says that the whole log was read, not only the part after the recovery point. The site may then
+	// Whole says that the log was read from before the recovery point (see salvageStart). The site may then
 	// have applied most of Skipped already.
 	Whole bool
 }
@@ -34,7 +34,7 @@ const maxSkipped = 10_000
 
 // ReadSalvage reads the directory of a stopped, fenced node. It passes each command that has to be proposed
 // again to a callback: those of its log after the point where its site went on, then those of its outbox. If
-// the logs differ at that point, it passes the whole log, because the site ignores what it has.
+// the logs differ at that point, it passes earlier ones too, because the site ignores what it has.
 func ReadSalvage(ctx context.Context, cfg Config, after Point, visit func(command.Command) error) (Salvage, error) {
 	var s Salvage
 	n, closeAll, err := openOffline(cfg)
@@ -58,7 +58,7 @@ func (n *Node) salvage(ctx context.Context, after Point, s *Salvage, visit func(
 	if s.Last, err = n.raftlog.LastIndex(); err != nil {
 		return err
 	}
-	from := s.First
+	from := salvageStart(s.First, s.Last, after.Index)
 	s.Whole = !n.logMatchesAt(after, s)
 	if !s.Whole {
 		from = after.Index + 1
@@ -93,6 +93,17 @@ func (n *Node) salvage(ctx context.Context, after Point, s *Salvage, visit func(
 		}
 	}
 	return nil
+}
+
+// salvageReach is how far before the recovery point two logs are taken to differ at most. They differ only in
+// entries that one of them never committed, and a leader has at most Config.MaxPending of those.
+const salvageReach = 2 * trailingEntries
+
+// salvageStart returns the first entry to propose again from a log that lacks the site's entry at the recovery
+// point. The whole log may have millions of entries.
+func salvageStart(first, last, point uint64) uint64 {
+	end := min(last, point)
+	return max(first, end-min(end, salvageReach))
 }
 
 // logMatchesAt reports whether the log has the site's entry at a point. If so, all earlier entries match too.

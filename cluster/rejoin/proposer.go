@@ -105,7 +105,7 @@ func (p *Proposer) Report(ctx context.Context, s cluster.Salvage, after cluster.
 	}
 	lines = append(lines, p.refused...)
 	advice := "not taken, do it again if it is still wanted"
-	if s.Whole { // the whole log was read, including entries that the site has applied
+	if s.Whole { // earlier entries were read too, including some that the site has applied
 		advice = "not taken; the site may have it already, so look before you do it again"
 	}
 	for _, cmd := range s.Skipped {
