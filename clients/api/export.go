@@ -106,7 +106,7 @@ func gatherExport(v *state.View, set *journal.ExportSet) (err error) {
 	if err := gatherConferences(v, set, chosen); err != nil {
 		return err
 	}
-	if set.RollCalls, err = rollCallsIn(v, set.From, set.To, func(r state.RollCall) bool { return chosen(r.To()) }); err != nil {
+	if set.RollCalls, err = wholeRollCallsIn(v, set.From, set.To, func(r state.RollCall) bool { return chosen(r.To()) }); err != nil {
 		return err
 	}
 	set.Alerts, err = alertsIn(v, set.From, set.To, func(a state.Alert) bool { return chosen([]fusion.Number{a.Group}) })

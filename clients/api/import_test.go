@@ -72,10 +72,10 @@ func TestWrongRowsAreNamedByLineAndNothingIsDone(t *testing.T) {
 }
 
 func TestACheckCountsTheMembersOfGroups(t *testing.T) {
-	dave := login(t, apitest.New(t, apitest.Options{}), "dave")
+	dave := login(t, apitest.New(t, apitest.Options{}), "dave") // a site with older nodes has smaller groups
 	var b strings.Builder
 	b.WriteString("姓名,通话组\n")
-	for i := range state.MaxMembers {
+	for i := range state.MaxMembersAtOnce {
 		fmt.Fprintf(&b, "队员%d,1001\n", i)
 	}
 	check := must[wire.ImportReply](t)(dave.Import(t.Context(), strings.NewReader(b.String()), true))

@@ -46,6 +46,9 @@ func callListFor(v *state.View, id fusion.ID) (d notify.CallListDraft, err error
 	if order.Order == "" || order.End != 0 {
 		return d, fusion.E(fusion.NotFound, "order_unknown", "there is no such open order")
 	}
+	if order, err = v.WholeOrder(order); err != nil {
+		return d, err
+	}
 	site, err := v.Site()
 	d = notify.CallListDraft{Title: "撤离令", Text: order.Order, Actual: order.Exercise == ""} // "order to evacuate"
 	if group, gone := v.Group(order.Group); gone == nil {
@@ -55,6 +58,12 @@ func callListFor(v *state.View, id fusion.ID) (d notify.CallListDraft, err error
 	for _, e := range order.Called {
 		ours := e.Unit.Site() == site.Number || e.Unit.InBook()
 		if _, gone := v.Unit(e.Unit); gone == nil && ours && e.State != state.RollAnswered {
+			if len(d.Audience.Units) == state.MaxNamed {
+				// All members are listed then, and the order takes those off who have confirmed.
+				m, err := v.Message(order.Message)
+				d.Audience.Groups = filter(m.To, func(n fusion.Number) bool { kind, _ := v.KindOf(n); return kind == "group" })
+				return d, err
+			}
 			d.Audience.Units = append(d.Audience.Units, e.Unit)
 		}
 	}

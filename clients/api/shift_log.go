@@ -130,7 +130,7 @@ func (x *shift) siteWide() error {
 	l := x.log
 	var errs [4]error
 	l.Alerts, errs[0] = alertsIn(x.view, l.From, l.To, matchAll)
-	l.RollCalls, errs[1] = rollCallsIn(x.view, l.From, l.To, matchAll)
+	l.RollCalls, errs[1] = wholeRollCallsIn(x.view, l.From, l.To, matchAll)
 	l.Conferences, errs[2] = conferencesIn(x.view, l.From, l.To, matchAll)
 	l.Entries, errs[3] = spanOf(x.view, (*state.View).Entries, l.From, l.To, entryID, func(e state.Entry) bool {
 		return e.Kind != state.NoteEntry || e.Position == x.position

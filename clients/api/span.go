@@ -81,6 +81,15 @@ func rollCallsIn(v *state.View, from, to state.Millis, match func(state.RollCall
 	return filter(all, func(r state.RollCall) bool { return r.Start < to && (r.End == 0 || r.End >= from) && match(r) }), err
 }
 
+// wholeRollCallsIn is rollCallsIn for evidence, which needs the members beyond a full list too.
+func wholeRollCallsIn(v *state.View, from, to state.Millis, match func(state.RollCall) bool) ([]state.RollCall, error) {
+	list, err := rollCallsIn(v, from, to, match)
+	for i := 0; i < len(list) && err == nil; i++ {
+		list[i], err = v.WholeOrder(list[i])
+	}
+	return list, err
+}
+
 // conferencesIn lists the conferences that were held during a span of time.
 func conferencesIn(v *state.View, from, to state.Millis, match func(state.Conference) bool) ([]state.Conference, error) {
 	all, err := v.Conferences(state.MaxLimit)

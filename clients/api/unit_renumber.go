@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"net/http"
+	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -23,6 +24,9 @@ func (s *Server) renumber(r *http.Request, u state.Unit, from fusion.Number) err
 	b := &batch{server: s, caller: callerOf(r), id: id}
 	b.add(fmt.Sprint(command.UnitSet), command.UnitSet, u)
 	err = s.deps.Record.View(func(v *state.View) error {
+		if _, repeated, err := v.Outcome(id); repeated || err != nil {
+			return err // the record answers as before
+		}
 		if err := b.moveContact(v, from, u.Number); err != nil {
 			return err
 		}
@@ -62,6 +66,7 @@ func (b *batch) moveContact(v *state.View, from, to fusion.Number) error {
 // moveAccounts moves a person's log-ins and groups. The old unit stays, revoked, so that what it said keeps its name.
 func (b *batch) moveAccounts(v *state.View, from, to fusion.Number) error {
 	old, unitErr := v.Unit(from)
+	unitErr = cmp.Or(unitErr, checkAtRest(v, old))
 	users, usersErr := v.UsersOf(from)
 	memberships, groupsErr := v.MembershipsOf(from)
 	for _, m := range memberships {
@@ -76,4 +81,21 @@ func (b *batch) moveAccounts(v *state.View, from, to fusion.Number) error {
 	old.Revoked = true
 	b.add("old unit", command.UnitSet, old)
 	return cmp.Or(unitErr, usersErr, groupsErr)
+}
+
+// checkAtRest refuses a new number for somebody whom an open alert or order would then count twice.
+func checkAtRest(v *state.View, u state.Unit) error {
+	if u.Revoked {
+		return fusion.E(fusion.Conflict, "member_revoked", "unit %s is revoked", u.Number)
+	}
+	alerts, alertsErr := v.OpenAlerts()
+	orders, ordersErr := v.RollCalls(0)
+	waits := func(r state.RollCall) bool {
+		return r.End == 0 && slices.ContainsFunc(r.Called, state.RollEntry{Unit: u.Number}.Same)
+	}
+	if slices.ContainsFunc(orders, waits) ||
+		slices.ContainsFunc(alerts, func(a state.Alert) bool { return a.Unit == u.Number }) {
+		return fusion.E(fusion.Conflict, "person_in_action", "this person has an open alert or order: wait for its end")
+	}
+	return cmp.Or(alertsErr, ordersErr)
 }

@@ -110,7 +110,7 @@ func (m *numbering) numberFor(v *state.View, person *Person) (n, bookNumber fusi
 
 // findInBook returns the address book's number of a person to whom the list gives the unused number n, or 0.
 func (m *numbering) findInBook(v *state.View, n fusion.Number, person *Person) (fusion.Number, error) {
-	if !slices.ContainsFunc(m.unitsByName[person.Name()], fusion.Number.InBook) {
+	if !slices.ContainsFunc(m.unitsByName[person.Name()], func(n fusion.Number) bool { return !n.Valid() }) {
 		return 0, nil
 	}
 	if kind, err := v.KindOf(n); err != nil || kind != unusedNumberKind {
@@ -119,6 +119,9 @@ func (m *numbering) findInBook(v *state.View, n fusion.Number, person *Person) (
 	bookNumber, err := m.findExisting(v, person)
 	if err != nil && fusion.FaultOf(err) == fusion.Broken { // the record can't be read
 		return 0, err
+	}
+	if err == nil && bookNumber.Undialled() {
+		return 0, badRow("has_id", "this person has the ID %s: give them the number on the page of units", bookNumber)
 	}
 	if err != nil || !bookNumber.InBook() {
 		return 0, nil // several people match, or none in the address book

@@ -26,7 +26,7 @@ func (p *rowPlan) readUnit(v *state.View, n fusion.Number, person *Person) error
 		}
 		if u.Name != old.Name {
 			p.formerName = old.Name
-			if users, _ := v.UsersOf(n); len(users) > 0 {
+			if users, _ := v.UsersOf(n); len(users) > 0 && person.Cells[User] == "" {
 				p.warn("replaces", "the number was that of %q, whose log-in and messages go to this name", old.Name)
 			}
 		}

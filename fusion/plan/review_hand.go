@@ -89,6 +89,9 @@ func (h *manualReview) notices() error {
 func (h *manualReview) orders() error {
 	list, err := h.view.RollCalls(state.MaxLimit)
 	for _, r := range list {
+		if r, err = h.view.WholeOrder(r); err != nil {
+			return err
+		}
 		l := ReviewLine{Kind: "order", Title: r.Order, By: r.By, Due: r.Start, Asked: len(r.Called), Answered: r.Answered()}
 		if r.Order == "" {
 			l.Kind, l.Title = "roll_call", "点名"

@@ -159,8 +159,8 @@ func (c *change) setMember(m Member) error {
 	if there && old == m {
 		return nil
 	}
-	if n, _ := kv.Get[int](c, tMemberCount.Of(m.Group)); !there && n >= c.memberLimit() {
-		return bad("too_many_members", "a group has at most %d members", c.memberLimit())
+	if n, _ := kv.Get[int](c, tMemberCount.Of(m.Group)); !there && n >= memberLimit(c) {
+		return bad("too_many_members", "a group has at most %d members", memberLimit(c))
 	}
 	c.saveMember(m, there)
 	c.shareMember(m) // tells the sites that share the group

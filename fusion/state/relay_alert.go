@@ -105,6 +105,10 @@ func (c *change) takeAlert(x alertOp, o *op.Op, _ uint64) error {
 			return err
 		}
 	}
+	if a.Unit != x.Unit && x.Unit.Undialled() && x.Unit.Site() == o.Origin && a.Unit.Site() == o.Origin {
+		a.Unit = x.Unit // we got it from the stand-in before our upgrade
+		c.saveAlert(a)
+	}
 	c.mergeAlert(a, there, x, o.Origin)
 	return nil
 }

@@ -20,6 +20,9 @@ type introduction struct {
 	Anew []fusion.Site `cbor:"3,keyasint,omitempty"`
 }
 
+// introducedAtOnce keeps the commands for a large group short, since a call for help waits behind each.
+const introducedAtOnce = 100
+
 func introductionsKey() kv.Key { return tEdit.Named("i") }
 
 // introduceMembers sends our units among a group's members to other sites. Later commands send those that this one
@@ -33,13 +36,19 @@ func (c *change) introduceMembers(group fusion.Number, sites []fusion.Site) {
 
 // introduceFrom sends the members that are left, and returns the first one that it had no room for, or 0.
 func (c *change) introduceFrom(group fusion.Number, x introduction) fusion.Number {
-	self := c.self().Number
-	for _, k := range kv.Keys(c, tMember.Of(group), noLimit) {
-		unit := k.LastNumber()
-		if unit < x.Next || unit.Site() != self {
-			continue
+	self, left := c.self().Number, MaxMembers
+	if c.isLarge(group) {
+		left = introducedAtOnce
+	}
+	var units []fusion.Number
+	kv.Scan(c, tMember.Of(group), memberKey(group, x.Next), ascending, func(k kv.Key, _ []byte) bool {
+		if k.LastNumber().Site() == self {
+			units = append(units, k.LastNumber())
 		}
-		if !c.Roomy() {
+		return len(units) <= left
+	})
+	for _, unit := range units {
+		if left--; left < 0 || !c.Roomy() {
 			return unit
 		}
 		for _, s := range x.Anew {

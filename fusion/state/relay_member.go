@@ -341,7 +341,7 @@ func (c *change) settleMember(group, unit fusion.Number) {
 	if wasMember && old == m {
 		return
 	}
-	if n, _ := kv.Get[int](c, tMemberCount.Of(group)); !wasMember && n >= c.memberLimit() {
+	if n, _ := kv.Get[int](c, tMemberCount.Of(group)); !wasMember && n >= memberLimit(c) {
 		return // the group is full here
 	}
 	c.Delete(memberWaitKey(unit, group))

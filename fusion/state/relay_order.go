@@ -232,17 +232,17 @@ func (c *change) listOrder(x orderOp, m Message) bool {
 	for _, u := range units[:min(len(units), MaxOrdered)] {
 		r.Called = append(r.Called, RollEntry{Unit: u.Number, State: RollWaiting, Absent: true})
 	}
-	c.tickOffSigned(r.Called, m.ID)
+	tickOffSigned(c, r.Called, m.ID)
 	c.trimRollCalls()
 	c.changeOrder(r, x, c.self().Number, r.Site)
 	return true
 }
 
 // tickOffSigned confirms new entries whose people have signed for the order's message already.
-func (c *change) tickOffSigned(entries []RollEntry, message fusion.ID) {
+func tickOffSigned(r kv.Source, entries []RollEntry, message fusion.ID) {
 	for i := range entries {
 		e := &entries[i]
-		if signed, _ := kv.Get[Receipt](c, receiptKey(message, e.Unit)); signed.State == Signed && e.State != RollAnswered {
+		if signed, _ := kv.Get[Receipt](r, receiptKey(message, e.Unit)); signed.State == Signed && e.State != RollAnswered {
 			e.State, e.At, e.How = RollAnswered, signed.Steps[len(signed.Steps)-1].At, RollBySignature
 		}
 	}

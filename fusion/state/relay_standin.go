@@ -112,3 +112,14 @@ func (c *change) originalOf(id fusion.ID) fusion.ID {
 	}
 	return id
 }
+
+// passOnFromStandIn gives the duty room an answer to the stand-in, which nobody else would read.
+func (c *change) passOnFromStandIn(m *Message) {
+	standIn, there := kv.Get[fusion.Number](c, standInKey())
+	if !there || !slices.Contains(m.To, standIn) {
+		return
+	}
+	to := slices.Concat(m.To, c.dutyReaders(standIn))
+	m.To, m.DutyRoom = slices.Compact(slices.Sorted(slices.Values(to[:min(len(to), MaxRecipients)]))), true
+	*m = c.forDutyRoom(*m, []fusion.Number{standIn})
+}

@@ -233,7 +233,7 @@ func (c *change) setRollCall(r RollCall) error {
 	}
 	if r.Order != "" && clusterVersion(c) >= DeliverySince {
 		r.keepConfirmations(old, c.self().Number)
-		c.tickOffSigned(r.Called[min(len(old.Called), len(r.Called)):], r.Message)
+		tickOffSigned(c, r.Called[min(len(old.Called), len(r.Called)):], r.Message)
 	}
 	if !there {
 		c.fileFromUser(r.By, OrderItem, r.ID)

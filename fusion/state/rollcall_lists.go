@@ -30,12 +30,21 @@ func (v *View) OrderCallLists(order fusion.ID) (lists []Notice, next fusion.ID, 
 // ConfirmedByCallLists returns those on an order's list who have confirmed one of its call lists. A reply to a
 // text doesn't count, because a later text may take it back.
 func (v *View) ConfirmedByCallLists(order RollCall) (map[fusion.Number]bool, error) {
+	times, err := v.callListConfirmations(order)
+	confirmed := make(map[fusion.Number]bool, len(times))
+	for unit := range times {
+		confirmed[unit] = true
+	}
+	return confirmed, err
+}
+
+func (v *View) callListConfirmations(order RollCall) (map[fusion.Number]Millis, error) {
 	lists, _, err := v.OrderCallLists(order.ID)
 	if err != nil {
 		return nil, err
 	}
 	site, err := v.Site()
-	confirmed := make(map[fusion.Number]bool)
+	confirmed := make(map[fusion.Number]Millis)
 	for _, list := range lists {
 		for _, e := range order.Called {
 			r, _, err := v.Recipient(list.ID, site.Number, e.Unit)
@@ -43,7 +52,7 @@ func (v *View) ConfirmedByCallLists(order RollCall) (map[fusion.Number]bool, err
 				return confirmed, err
 			}
 			if r.Confirmed.At != 0 && r.Confirmed.Means != ByText {
-				confirmed[e.Unit] = true
+				confirmed[e.Unit] = r.Confirmed.At
 			}
 		}
 	}
@@ -55,6 +64,9 @@ func (v *View) ConfirmedByCallLists(order RollCall) (map[fusion.Number]bool, err
 func (v *View) NewsForCallList(order RollCall) ([]Finding, error) {
 	lists, _, err := v.OrderCallLists(order.ID)
 	if err != nil || len(lists) == 0 || lists[len(lists)-1].Ended != 0 {
+		return nil, err
+	}
+	if order, err = v.WholeOrder(order); err != nil {
 		return nil, err
 	}
 	list := lists[len(lists)-1].ID

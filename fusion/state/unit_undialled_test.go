@@ -1,6 +1,7 @@
 package state_test
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -58,9 +59,18 @@ func TestAnOlderSiteHearsOfAPersonWithoutANumberFromTheStandIn(t *testing.T) {
 	if a := alertOf(county, sos); a.State != state.AlertAcknowledged || a.Text != "塌方" {
 		t.Errorf("%+v", a)
 	}
+	county.do(command.PositionSet, state.Position{Number: 10900, Name: "值班席"})
+	answer := town.do(command.MessagePost,
+		state.Message{From: 20001, To: []fusion.Number{got[0].From}, Text: "在哪", Precedence: fusion.Routine})
+	exchange(county, town)
+	if m := must[state.Message](t)(county.view().Message(answer)); !slices.Contains(m.To, 10900) {
+		t.Errorf("nobody reads %+v", m)
+	}
 	town.upgrade()
 	finishExchange(county, town)
-	if _, member := town.member(n); !member || len(town.allMessages()) != 1 {
+	county.do(command.AlertClear, state.AlertChange{ID: sos})
+	exchange(county, town)
+	if _, member := town.member(n); !member || alertOf(town, sos).Unit != n || len(town.allMessages()) != 2 {
 		t.Errorf("after the upgrade: members %s, messages %+v", town.members(), town.allMessages())
 	}
 }
@@ -126,4 +136,17 @@ func TestALargeGroupIsSharedAndEndedInParts(t *testing.T) {
 	county.do(command.GroupDelete, state.NumberKey{Number: 10100})
 	want("deleted", 0, 0)
 	town.refused("group_unknown", command.GroupDelete, state.NumberKey{Number: 10100})
+}
+
+func TestAWholeOrderHasTheMembersBeyondItsList(t *testing.T) {
+	s := federated(t, 1)
+	silent, signs := s.addUndialled(1, 10100), s.addUndialled(2, 10100)
+	m := messageTo(10100)
+	m.Sign = true
+	order := state.RollCall{Order: "撤离", Message: s.do(command.MessagePost, m), Called: make([]state.RollEntry, state.MaxOrdered)}
+	s.do(command.ReceiptAdd, state.ReceiptChange{Message: order.Message, Recipient: signs, State: state.Signed})
+	whole := must[state.RollCall](t)(s.view().WholeOrder(order))
+	if rest := whole.Called[state.MaxOrdered:]; len(rest) != 2 || rest[0].Unit != silent || whole.Answered() != 1 {
+		t.Errorf("%+v", rest)
+	}
 }

@@ -10,6 +10,8 @@ import (
 // sites, and the members for whom the list has no room.
 func (r *Reader) Order(o state.RollCall) (Summary, error) {
 	l := r.newList()
+	o, err := r.view.WholeOrder(o)
+	l.keepError(err)
 	if written := l.addOrderMessages(o); !written {
 		l.addUnwritten(o)
 	}

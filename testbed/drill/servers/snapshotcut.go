@@ -28,7 +28,7 @@ import (
 )
 
 const (
-	// logReach is a little more than the number of entries that Raft's log keeps (TrailingLogs). A node that
+	// logReach is a little more than the number of entries that Raft's log keeps. A node that
 	// lacks more of them needs a snapshot.
 	logReach    = 10_240 + 500
 	fillWriters = 64 // write while the node is off

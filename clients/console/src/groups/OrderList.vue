@@ -51,7 +51,7 @@ const totals = computed(() => totalsOf(props.order, deliveries.summaries.get(pro
 const signalOnly = computed(() => deliveries.summaries.get(props.order.id)?.signal_only?.join('、'))
 const overdue = computed(() => late(props.order))
 const sumColour = computed(() => {
-  if (!missingEntries.value.length) return 'good'
+  if (!someMissing.value) return 'good'
   return overdue.value ? 'bad' : 'warn'
 })
 /** The names of the order's groups, and of the groups that are patched to them. */
@@ -74,6 +74,8 @@ async function end() {
   if (!(await ask(preface + question + calls, t('order.end'), true))) return
   await attempt(() => post(`/roll-calls/${props.order.id}/stop`, {}))
 }
+const someMissing = computed(() =>
+  missingEntries.value.length > 0 || (props.order.called.length >= MAX_ENTRIES && totals.value.open > 0))
 </script>
 
 <template>
@@ -99,9 +101,9 @@ async function end() {
     <b v-if="signalOnly" class="warn" data-testid="order-signal-only">{{ reachWords.order.signalOnly(signalOnly) }}</b>
     <OrderCalls v-if="session.has('admit_call')" :order="order" :signal-only="deliveries.summaries.get(order.id)?.signal_only" />
     <b v-if="unreachedSites" class="bad">{{ $t('order.sites_unreached', { n: unreachedSites }) }}</b>
-    <div v-if="missingEntries.length || everybodyConfirmed" class="row">
+    <div v-if="someMissing || everybodyConfirmed" class="row">
       <b role="status" class="grow" :class="sumColour" data-testid="order-sum">
-        {{ missingEntries.length
+        {{ someMissing
           ? $t(overdue ? 'order.unconfirmed' : 'order.waiting', { n: totals.open, all: totals.all })
           : $t('order.all', { all: totals.all }) }}
       </b>

@@ -1,0 +1,57 @@
+package state
+
+import (
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+)
+
+// WholeOrder returns an order with the members for whom its stored list had no room. They confirm by their
+// signature, or on a call list.
+func (v *View) WholeOrder(order RollCall) (RollCall, error) {
+	if order.Order == "" || len(order.Called) < MaxOrdered {
+		return order, nil
+	}
+	rest := order
+	var err error
+	if rest.Called, err = kv.Ask(v.r, order.unlisted); err != nil {
+		return order, err
+	}
+	telephoned, err := v.callListConfirmations(rest)
+	for i, e := range rest.Called {
+		if at := telephoned[e.Unit]; at != 0 && e.State != RollAnswered {
+			rest.Called[i].State, rest.Called[i].At, rest.Called[i].How = RollAnswered, at, RollByCallList
+		}
+	}
+	order.Called = slices.Concat(order.Called, rest.Called)
+	return order, err
+}
+
+func (r RollCall) unlisted(s kv.Source) (entries []RollEntry) {
+	m, _ := kv.Get[Message](s, tMessage.OfID(r.Message))
+	self, _ := kv.Get[Site](s, tSite.Key())
+	known := map[fusion.Number]bool{m.From: true}
+	for _, e := range r.Called {
+		known[e.Unit] = true
+	}
+	add := func(unit fusion.Number) {
+		if !known[unit] && (r.givenHere() || unit.Site() == self.Number) {
+			known[unit], entries = true, append(entries, RollEntry{Unit: unit, State: RollSilent, Absent: true})
+		}
+	}
+	for _, group := range m.To {
+		for _, k := range kv.Keys(s, tMember.Of(group), noLimit) {
+			if u, _ := kv.Get[Unit](s, tUnit.Of(k.LastNumber())); !u.Revoked {
+				add(u.Number)
+			}
+		}
+		for _, f := range kv.List[FormerMember](s, formerMembersKey(group)) {
+			if m.IsFor(f) {
+				add(f.Unit)
+			}
+		}
+	}
+	tickOffSigned(s, entries, m.ID)
+	return entries
+}
