@@ -51,6 +51,7 @@ type bench struct {
 	sources, listeners int
 	seconds            int
 	profile            string // file for a CPU profile; empty: none
+	mumble             string // program to compare with
 
 	limit              limits
 	baselineMillicores float64 // the idle server's millicores without legs
@@ -64,6 +65,7 @@ func BenchVoice(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 	fs.IntVar(&b.listeners, "listeners", 200, "how many listen")
 	fs.IntVar(&b.seconds, "seconds", 20, "of silence, and of talk")
 	fs.StringVar(&b.profile, "profile", "", "file for a CPU profile of the server while it forwards (costs some CPU itself)")
+	fs.StringVar(&b.mumble, "mumble", "murmurd", "mumble-server's program, to compare browser legs with; empty: none")
 	return func(ctx context.Context) error {
 		var known bool
 		b.limit, known = limitsByKind[b.kind]
@@ -206,7 +208,7 @@ func (b *bench) measureSilence(ctx context.Context) error {
 }
 
 // measureTalk measures the server during speech. Its idle work and the talker's own leg are included. Then
-// it measures the bare sender.
+// it measures the bare sender and Mumble.
 func (b *bench) measureTalk(ctx context.Context) error {
 	f, err := b.forward(ctx, "talk")
 	if err != nil {
@@ -227,7 +229,10 @@ func (b *bench) measureTalk(ctx context.Context) error {
 	d.Figure("cpu_ratio_to_bare_mmsg", cpuPerMillion/batched)
 	d.Figure("bare_cpu_s_per_mpkt", bare)
 	b.report("cpu_ratio_to_bare", cpuPerMillion/bare, b.limit.toBare) // the limit applies to sending one by one
-	return err
+	if err != nil || b.kind != "browser" || b.mumble == "" {
+		return err
+	}
+	return b.compareMumble(ctx, cpuPerMillion, h.Octets)
 }
 
 // report records a figure, and checks its upper limit unless that is 0.

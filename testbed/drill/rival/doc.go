@@ -1,7 +1,8 @@
 // Package rival runs other programs that replicate data on several nodes, so that Guantong can be compared
 // with them in the same run on the same machine. They are etcd-server (Raft, one log for everything) and
 // nats-server with JetStream (Raft, one log for each stream), as they come from Debian or elsewhere. NATSTree
-// is nats-server as a tree of leaf nodes, for the comparison with a tree of sites.
+// is nats-server as a tree of leaf nodes, for the comparison with a tree of sites. Mumble is mumble-server
+// with clients of its own protocol, for the comparison of forwarded speech.
 //
 // Invariants:
 //   - Every acknowledged write was synced on a majority, as in Guantong. etcd always does so. nats-server
