@@ -138,11 +138,12 @@ func (s *Stream) flushPreRolls() {
 	s.pushing++ // counts as a running delivery until s.delivered
 	s.mu.Unlock()
 	defer s.delivered()
-	f := s.sw.fanoutOf(&s.direct)
+	f := s.direct.borrow()
+	defer s.direct.giveBack(f)
 	now := &Packet{Arrived: s.sw.deps.Now()} // no payload: it only gives preRoll the time
-	for i := range f.newcomers {
-		if f.newcomers[i].preRoll {
-			s.preRoll(&f.newcomers[i], now)
+	for _, b := range f.batches {
+		if b.stage == needsPreRoll {
+			s.preRoll(f, b, now)
 		}
 	}
 }

@@ -1,114 +1,95 @@
 package voice
 
-import (
-	"slices"
-	"sync/atomic"
+import "github.com/guantong-net/guantong/fusion/voice/codec"
+
+// stage says what a member needs with its next packet.
+type stage uint8
+
+const (
+	listening    stage = iota // it has had a packet in this audience
+	needsMarker               // its first packet starts a new numbering
+	needsPreRoll              // it first gets the last packets that it has missed
+	stages
 )
 
-// audience is the set of members (listeners) that get the same packets. Switch.mu guards the list. Deliveries
-// read the fanout, which is replaced as a whole and never changed.
-type audience struct {
-	members []*member
-	fan     atomic.Pointer[fanout] // nil if the members have changed since
-	onEmpty func()                 // called with Switch.mu held when the last member has left
-}
-
-// fanout is a snapshot of an audience, in the form that deliveries need.
+// fanout is a snapshot of an audience, in the form that deliveries need. One delivery has it at a time.
 type fanout struct {
-	batches   []batch
-	newcomers []newcomer
-}
+	version uint64 // of the audience
+	batches []batch
+	targets []Target // of all batches
 
-// newcomer is a member that hasn't had a packet in this audience yet.
-type newcomer struct {
-	member  *member
-	outlet  Outlet
-	to      []Target // the member only
-	preRoll bool     // it first gets the last packets that it has missed
+	// Room for a newcomer's packets. Local variables would escape to the heap.
+	packet  Packet
+	payload [codec.MaxPayload]byte
 }
 
 // batch is the members that one call of an outlet serves.
 type batch struct {
 	outlet Outlet
 	to     []Target
+	stage  stage
 }
 
-func (a *audience) add(m *member) {
-	m.audience, m.fresh = a, true
-	a.members = append(a.members, m)
-	a.fan.Store(nil)
+func (a *audience) newFanout() *fanout {
+	return &fanout{batches: make([]batch, 0, int(stages)*a.groupRoom), targets: make([]Target, 0, a.targetRoom)}
 }
 
-// remove removes m, which may be in another audience already.
-func (a *audience) remove(m *member) {
-	if m.audience == a {
-		m.audience = nil
+// borrow gives the fanout for one packet, until giveBack. It is brought up to date only now, since thousands
+// join or leave between two packets.
+func (a *audience) borrow() *fanout {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	f := a.spare
+	a.spare = nil
+	if f == nil { // nobody has ever listened, or the stream is closed during a delivery
+		f = a.newFanout()
 	}
-	if i := slices.Index(a.members, m); i >= 0 {
-		a.members = slices.Delete(a.members, i, i+1)
-	}
-	a.fan.Store(nil)
-	if len(a.members) == 0 && a.onEmpty != nil {
-		a.onEmpty()
-	}
-}
-
-// fanoutOf makes the snapshot only when a packet needs it, since thousands join or leave between two packets.
-// Switch.mu isn't held.
-func (sw *Switch) fanoutOf(a *audience) *fanout {
-	if f := a.fan.Load(); f != nil {
+	if f.version == a.version {
 		return f
 	}
-	sw.mu.Lock()
-	defer sw.mu.Unlock()
-	a.publish()
-	return a.fan.Load()
+	f.version, f.batches, f.targets = a.version, f.batches[:0], f.targets[:0]
+	for s := range stages {
+		for _, g := range a.groups {
+			a.addBatch(f, g, s)
+		}
+	}
+	return f
 }
 
-// publish replaces the fanout by a snapshot of the present members.
-func (a *audience) publish() {
-	f := &fanout{}
-	index := make(map[Outlet]int)
-	for _, m := range a.members {
-		t := Target{Sink: m.sink, Handle: m.handle}
-		if m.fresh {
-			f.newcomers = append(f.newcomers, newcomer{member: m, outlet: m.outlet, to: []Target{t}, preRoll: m.preRoll})
+// addBatch adds a group's members at one stage to f. Newcomers count as listening from the next packet on.
+func (a *audience) addBatch(f *fanout, g *outletGroup, s stage) {
+	first := len(f.targets)
+	for i := range g.entries {
+		e := &g.entries[i]
+		if e.stage != s {
 			continue
 		}
-		i, ok := index[m.outlet]
-		if !ok {
-			i = len(f.batches)
-			index[m.outlet] = i
-			f.batches = append(f.batches, batch{outlet: m.outlet})
-		}
-		f.batches[i].to = append(f.batches[i].to, t)
-	}
-	a.fan.Store(f)
-}
-
-// promoteNewcomers notes that the newcomers of f have had their first packet.
-func (a *audience) promoteNewcomers(f *fanout) {
-	for i := range f.newcomers {
-		// Skip a member that has moved, or has begun again with another handle, since the snapshot.
-		if m := f.newcomers[i].member; m.audience == a && m.handle == f.newcomers[i].to[0].Handle {
-			m.fresh, m.preRoll = false, false
+		f.targets = append(f.targets, e.target)
+		if s != listening {
+			e.stage = listening
+			e.member.preRoll.Store(false)
+			a.version++
 		}
 	}
-	a.publish()
-}
-
-// deliver sends p to all but newcomers, with one call for each outlet.
-func (f *fanout) deliver(p *Packet) {
-	for i := range f.batches {
-		f.batches[i].outlet.Deliver(p, f.batches[i].to)
+	if len(f.targets) > first {
+		f.batches = append(f.batches, batch{outlet: g.outlet, to: f.targets[first:], stage: s})
 	}
 }
 
-// deliverToNewcomers sends p to newcomers, marked as the start of a new numbering.
-func (f *fanout) deliverToNewcomers(p *Packet) {
-	first := *p
-	first.Marker = true
-	for i := range f.newcomers {
-		f.newcomers[i].outlet.Deliver(&first, f.newcomers[i].to)
+func (a *audience) giveBack(f *fanout) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.spare == nil { // otherwise a larger one was made meanwhile
+		a.spare = f
 	}
+}
+
+// deliver sends p to a batch. For newcomers it is marked as the start of a new numbering.
+func (f *fanout) deliver(b batch, p *Packet) {
+	if b.stage != listening {
+		f.packet = *p
+		f.packet.Marker = true
+		p = &f.packet
+	}
+	b.outlet.Deliver(p, b.to)
 }

@@ -192,12 +192,9 @@ func (e *encoding) send(sw *Switch, pcm *frame, active bool, now time.Time) {
 	e.packet.Seq++
 	e.packet.Marker, e.packet.Payload, e.packet.Arrived = e.idle, buf, now
 	e.idle = false
-	fan := sw.fanoutOf(&e.audience)
-	fan.deliver(&e.packet)
-	if len(fan.newcomers) > 0 {
-		fan.deliverToNewcomers(&e.packet)
-		sw.mu.Lock()
-		e.audience.promoteNewcomers(fan)
-		sw.mu.Unlock()
+	fan := e.audience.borrow()
+	for _, b := range fan.batches {
+		fan.deliver(b, &e.packet)
 	}
+	e.audience.giveBack(fan)
 }

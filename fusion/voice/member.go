@@ -1,6 +1,10 @@
 package voice
 
-import "github.com/guantong-net/guantong/fusion/voice/codec"
+import (
+	"sync/atomic"
+
+	"github.com/guantong-net/guantong/fusion/voice/codec"
+)
 
 // member is one sink (listener) of one stream. It goes through begin (the sink's Begin), enter (packets
 // start), exit (packets stop) and end (the sink's End). Switch.mu guards it, except what never changes.
@@ -18,11 +22,11 @@ type member struct {
 
 	fromStart   bool      // it wants what it has missed
 	exited      bool      // it gets no more packets, and its End is due
-	preRoll     bool      // it begins with the last packets of the burst
 	late        bool      // it came late and wants the burst from its beginning
 	privateFeed *feed     // its own decoder, until it has caught up
 	audience    *audience // where its packets come from; may be nil
-	fresh       bool      // the next packet is its first in that audience
+
+	preRoll atomic.Bool // it begins with the last packets of the burst; its first delivery clears this
 }
 
 // singleStream is what a single-stream sink hears: one stream unchanged, or the mix of several.
@@ -109,7 +113,9 @@ func (sw *Switch) park(m *member) bool {
 // enter starts the delivery to a member, exit stops it.
 func (sw *Switch) enter(m *member) {
 	m.exited = false
-	m.preRoll, m.late = m.stream.lateness(m)
+	preRoll, late := m.stream.lateness(m)
+	m.preRoll.Store(preRoll)
+	m.late = late
 	if m.single == nil {
 		sw.move(m, sw.route(m))
 		return

@@ -104,7 +104,7 @@ func (sw *Switch) sharedFeedOf(s *Stream, m *member) *feed {
 	}
 	s.mu.Lock()
 	from := s.burst.tail
-	if m != nil && m.preRoll {
+	if m != nil && m.preRoll.Load() {
 		from = s.burst.since(sw.deps.Now().Add(-sw.cfg.PreRoll))
 	}
 	s.mu.Unlock()

@@ -85,11 +85,13 @@ func (s *Stream) Push(p *Packet) {
 	if s.tap != nil {
 		s.tap.Packet(p)
 	}
-	f := s.sw.fanoutOf(&s.direct)
-	f.deliver(p)
-	if len(f.newcomers) > 0 {
-		s.deliverToNewcomers(f, p)
+	f := s.direct.borrow()
+	for _, b := range f.batches {
+		if sent := b.stage == needsPreRoll && s.preRoll(f, b, p); !sent {
+			f.deliver(b, p)
+		}
 	}
+	s.direct.giveBack(f)
 	s.delivered()
 }
 
@@ -127,28 +129,10 @@ func (s *Stream) admit(p *Packet) bool {
 	return true
 }
 
-// deliverToNewcomers delivers p to the members that have had no packet yet, after the pre-roll (the last
-// packets before p) if they asked for one.
-func (s *Stream) deliverToNewcomers(f *fanout, p *Packet) {
-	for i := range f.newcomers {
-		n := &f.newcomers[i]
-		sentWithPreRoll := n.preRoll && s.preRoll(n, p)
-		if !sentWithPreRoll {
-			first := *p
-			first.Marker = true
-			n.outlet.Deliver(&first, n.to)
-		}
-	}
-	s.sw.mu.Lock()
-	s.direct.promoteNewcomers(f)
-	s.sw.mu.Unlock()
-}
-
-// preRoll delivers the end of the burst to a newcomer, at most Config.PreRoll of it. It reports whether that
+// preRoll delivers the end of the burst to newcomers, at most Config.PreRoll of it. It reports whether that
 // included more than the present packet. When the stream closes, current has no payload and
 // only gives the time.
-func (s *Stream) preRoll(recipient *newcomer, current *Packet) bool {
-	var payload [codec.MaxPayload]byte
+func (s *Stream) preRoll(f *fanout, b batch, current *Packet) bool {
 	s.mu.Lock()
 	if s.burst == nil {
 		s.mu.Unlock()
@@ -171,10 +155,11 @@ func (s *Stream) preRoll(recipient *newcomer, current *Packet) bool {
 			return !first
 		}
 		r := *s.burst.packet(i)
-		n := copy(payload[:], s.burst.payload(&r))
+		n := copy(f.payload[:], s.burst.payload(&r))
 		s.mu.Unlock()
-		recipient.outlet.Deliver(&Packet{Codec: s.source, Marker: first || r.marker, Seq: r.seq, Time: r.stamp,
-			Payload: payload[:n], Arrived: r.arrived}, recipient.to)
+		f.packet = Packet{Codec: s.source, Marker: first || r.marker, Seq: r.seq, Time: r.stamp,
+			Payload: f.payload[:n], Arrived: r.arrived}
+		b.outlet.Deliver(&f.packet, b.to)
 		i++
 	}
 }

@@ -55,8 +55,7 @@ func TestPacketsOfLikeCodecsPassUntouchedInOneCallPerOutlet(t *testing.T) {
 				t.Errorf("sink %d: %d Begin, %d End", i, b, e)
 			}
 		}
-		// The first packet goes to each fresh sink by itself.
-		if want := 7 + 9; out.calls != want {
+		if want := 10; out.calls != want {
 			t.Errorf("%d Deliver calls for 10 packets to 7 sinks, want %d", out.calls, want)
 		}
 	})
