@@ -29,10 +29,10 @@ func keyedSession(t testing.TB, s *Server) *Session {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, c := range []**srtp.Context{&x.inCtx, &x.outCtx} {
-		if *c, err = srtp.CreateContext(make([]byte, 16), make([]byte, 12), srtp.ProtectionProfileAeadAes128Gcm, srtp.SRTPReplayProtection(64)); err != nil {
-			t.Fatal(err)
-		}
+	key, salt := make([]byte, 16), make([]byte, 12)
+	keys := srtp.SessionKeys{LocalMasterKey: key, LocalMasterSalt: salt, RemoteMasterKey: key, RemoteMasterSalt: salt}
+	if err := x.setKeys(keys, srtp.ProtectionProfileAeadAes128Gcm); err != nil {
+		t.Fatal(err)
 	}
 	self := origin{remote: netip.AddrPortFrom(s.Addr().Addr(), s.Addr().Port()), local: s.Addr().Addr()}
 	x.remoteAddrs, x.remote, x.ready = self, newDestination(s.sock.family, self), true

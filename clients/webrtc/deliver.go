@@ -26,6 +26,9 @@ type sendBuffers struct {
 	plain  [videoHeaderRoom + payloadMax]byte
 	packed [rtpHeaderSize + payloadMax]byte // for clients with long packets
 	header rtp.Header
+	nonce  [gcmNonceSize]byte
+
+	delivery delivery
 }
 
 // batchPool keeps as many sendBuffers as Deliver ever needed at once. A sync.Pool would drop them at each
@@ -60,27 +63,37 @@ func (s *Server) Deliver(p *voice.Packet, to []voice.Target) {
 	if len(p.Payload) == 0 || len(p.Payload) > payloadMax || p.Codec != codec.Opus || len(to) == 0 {
 		return
 	}
-	now := s.cfg.Now()
 	w := s.batches.get()
-	n := copy(w.plain[rtpHeaderSize:], p.Payload) + rtpHeaderSize
-	var sent, failed, octets int
-	for i := range to {
-		k, ok := to[i].Sink.(*sink)
-		if !ok {
-			continue
-		}
-		size := k.session.protect(w, p, n, slotOf(to[i].Handle), to[i].Handle, now)
-		if size == 0 {
-			continue
-		}
-		sent++
-		octets += size
-		if w.batch.full() {
-			failed += w.batch.flush()
-		}
-	}
-	failed += w.batch.flush()
+	d := &w.delivery
+	d.packet, d.to, d.now = p, to, s.cfg.Now()
+	d.claimed.Store(0)
+	s.recruit(d)
+	s.sendShare(w, d)
+	d.helpers.Wait() // so a listener's packets stay in order
+	d.packet, d.to = nil, nil
 	s.batches.put(w)
+}
+
+// sendShare sends a delivery's packet to as many targets as this goroutine can claim.
+func (s *Server) sendShare(w *sendBuffers, d *delivery) {
+	n := copy(w.plain[rtpHeaderSize:], d.packet.Payload) + rtpHeaderSize
+	var sent, failed, octets int
+	for to := d.claim(); len(to) > 0; to = d.claim() {
+		for i, target := range to {
+			if i%prefetchGroup == 0 {
+				prefetchTargets(to[i:min(i+prefetchGroup, len(to))])
+			}
+			k, ok := target.Sink.(*sink)
+			if !ok {
+				continue
+			}
+			if size := k.session.protect(w, d.packet, n, slotOf(target.Handle), target.Handle, d.now); size > 0 {
+				sent++
+				octets += size
+			}
+		}
+		failed += w.batch.flush()
+	}
 	s.count.sent.Add(uint64(sent - failed))
 	s.count.sentBytes.Add(uint64(max(0, octets-failed*n)))
 	if failed > 0 {
@@ -122,7 +135,7 @@ func (x *Session) seal(w *sendBuffers, t *slot, p *voice.Packet, plain []byte, n
 		return 0
 	}
 	voice.PutRTPHeader(plain[:rtpHeaderSize], t.pt, marker, seq, ts, t.ssrc)
-	out, err := x.outCtx.EncryptRTP(w.batch.next(), plain, &w.header)
+	out, err := x.encrypt(w, t, seq, plain)
 	if err != nil {
 		c.sendErrors.Add(1)
 		return 0
@@ -132,6 +145,13 @@ func (x *Session) seal(w *sendBuffers, t *slot, p *voice.Packet, plain []byte, n
 	t.octets += uint32(len(plain) - rtpHeaderSize)
 	x.sent++
 	return len(plain)
+}
+
+func (x *Session) encrypt(w *sendBuffers, t *slot, seq uint16, plain []byte) ([]byte, error) {
+	if x.cipher.aead == nil {
+		return x.outCtx.EncryptRTP(w.batch.next(), plain, &w.header)
+	}
+	return x.cipher.seal(w.batch.next(), plain, t.ssrc, t.packetIndex(seq), &w.nonce), nil
 }
 
 // flushPacker sends the frames of an ended stream that still wait for a full packet. x.outMu is held.

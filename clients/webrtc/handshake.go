@@ -10,9 +10,11 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"reflect"
 	"time"
 
 	"github.com/pion/dtls/v3"
+	"github.com/pion/dtls/v3/pkg/crypto/elliptic"
 	"github.com/pion/logging"
 	"github.com/pion/srtp/v3"
 
@@ -210,6 +212,8 @@ func (s *Server) newDTLSConn(x *Session, p *pipe.Conn[origin], from origin) (*dt
 	options := []dtls.ServerOption{
 		dtls.WithClientAuth(dtls.RequireAnyClientCert),
 		dtls.WithInsecureSkipVerifyHello(true), // the STUN check has already proved the address
+		// Every WebRTC client has P-256 (RFC 8827 §6.5), and Go computes it faster than X25519.
+		dtls.WithEllipticCurves(elliptic.P256, elliptic.P384),
 	}
 	for _, o := range common {
 		options = append(options, o)
@@ -240,28 +244,42 @@ func (o *offer) verify(raw [][]byte) error {
 	return nil
 }
 
-// installKeys creates the SRTP contexts.
+// installKeys takes the SRTP keys from a completed handshake.
 func (x *Session) installKeys(state *dtls.State, profile srtp.ProtectionProfile) error {
 	c := srtp.Config{Profile: profile}
 	weAreDTLSClient := x.offer.passive
 	if err := c.ExtractSessionKeysFromDTLS(state, weAreDTLSClient); err != nil {
 		return fmt.Errorf("srtp keys: %w", err)
 	}
-	in, err := srtp.CreateContext(c.Keys.RemoteMasterKey, c.Keys.RemoteMasterSalt, profile,
+	return x.setKeys(c.Keys, profile)
+}
+
+func (x *Session) setKeys(keys srtp.SessionKeys, profile srtp.ProtectionProfile) error {
+	in, err := srtp.CreateContext(keys.RemoteMasterKey, keys.RemoteMasterSalt, profile,
 		srtp.SRTPReplayProtection(replayWindow), srtp.SRTCPReplayProtection(replayWindow))
 	if err != nil {
 		return fmt.Errorf("srtp in: %w", err)
 	}
-	out, err := srtp.CreateContext(c.Keys.LocalMasterKey, c.Keys.LocalMasterSalt, profile)
+	out, err := srtp.CreateContext(keys.LocalMasterKey, keys.LocalMasterSalt, profile)
 	if err != nil {
 		return fmt.Errorf("srtp out: %w", err)
+	}
+	var speech speechCipher
+	isGCM := profile == srtp.ProtectionProfileAeadAes128Gcm || profile == srtp.ProtectionProfileAeadAes256Gcm
+	if isGCM && len(x.slots) > 0 {
+		if speech, err = newSpeechCipher(keys.LocalMasterKey, keys.LocalMasterSalt); err != nil {
+			return fmt.Errorf("srtp out: %w", err)
+		}
+		if v := reflect.ValueOf(speech.aead); v.Kind() == reflect.Pointer {
+			x.hints.cipher.Store(v.Pointer())
+		}
 	}
 	x.inMu.Lock()
 	x.inCtx = in
 	x.inMu.Unlock()
 	x.outMu.Lock()
 	defer x.outMu.Unlock()
-	x.outCtx, x.ready = out, true
+	x.outCtx, x.cipher, x.ready = out, speech, true
 	return nil
 }
 

@@ -91,7 +91,7 @@ func (o *offer) readTransport(d *sdp.SessionDescription) error {
 		v, _ := d.Attribute(key)
 		return v
 	}
-	o.ufrag = get("ice-ufrag")
+	o.ufrag = strings.Clone(get("ice-ufrag"))                                             // a substring would keep the whole SDP in memory
 	if n, p := len(o.ufrag), len(get("ice-pwd")); n < 4 || n > 256 || p < 22 || p > 256 { // RFC 8839 §5.4
 		return errors.New("no usable a=ice-ufrag and a=ice-pwd")
 	}
@@ -108,7 +108,7 @@ func (o *offer) readTransport(d *sdp.SessionDescription) error {
 	if !ok || err != nil || want == 0 || len(sum) != want {
 		return errors.New("no usable a=fingerprint (sha-256, sha-384, sha-512)")
 	}
-	o.hash, o.fingerprint = strings.ToLower(hash), sum
+	o.hash, o.fingerprint = strings.Clone(strings.ToLower(hash)), sum
 	return nil
 }
 
@@ -245,11 +245,7 @@ func newSlots(random io.Reader, o offer, now time.Time) ([]slot, error) {
 		// The first number is in the lower half, so that losing the first packet can't hide a rollover (RFC
 		// 3711 §3.3.1).
 		high := binary.BigEndian.Uint16(b[8:]) & 0x7FFF
-		t := slot{ssrc: ssrc, pt: m.pt, mid: m.mid, highestSeq: high, highestTS: ts, anchor: now, anchorTS: ts}
-		if o.ptime > defaultPtime {
-			t.pack = &packer{maxFrames: o.ptime / defaultPtime}
-		}
-		slots = append(slots, t)
+		slots = append(slots, slot{ssrc: ssrc, pt: m.pt, highestSeq: high, highestTS: ts, anchor: now, anchorTS: ts})
 	}
 	return slots, nil
 }

@@ -90,13 +90,13 @@ func (link *slowLink) advance(d time.Duration) {
 // receive reads the packets that the server has sent, and puts them into the link's queue.
 func (link *slowLink) receive() {
 	link.t.Helper()
-	var b [datagramMax]byte
 	for ; link.read < link.video.session.sent; link.read++ {
-		n, _, err := link.video.session.server.sock.read(b[:], nil)
+		data, _, err := link.video.session.server.sock.read()
 		if err != nil {
 			link.t.Fatal(err)
 		}
-		plain, err := link.decrypter.DecryptRTP(nil, b[:n], nil)
+		n := len(data)
+		plain, err := link.decrypter.DecryptRTP(nil, data, nil)
 		if err != nil {
 			link.t.Fatal(err)
 		}

@@ -54,8 +54,8 @@ type packer struct {
 	alone     bool         // the gathered packet can't be joined with others
 	toc       byte         // the first octet of a packet with one frame
 	sizes     [longestPtime / defaultPtime]byte
-	data      [payloadMax]byte // the frames, or the whole packet that stays alone
 	used      int              // octets of data
+	data      [payloadMax]byte // the frames, or the whole packet that stays alone
 }
 
 // add takes a packet of the voice switch, and writes a long one into dst if it is complete. n is its length, or 0.

@@ -14,9 +14,8 @@ import (
 
 // reader has the buffers that a reading goroutine uses for each datagram.
 type reader struct {
-	buf     [datagramMax]byte
 	plain   [datagramMax]byte
-	oob     [256]byte
+	replies *batch // answers to checks that arrived together; nil before the first
 	msg     stun.Message
 	header  rtp.Header
 	packet  voice.Packet
@@ -35,7 +34,7 @@ type origin struct {
 func (s *Server) read() error {
 	r := new(reader)
 	for {
-		n, from, err := s.sock.read(r.buf[:], r.oob[:])
+		data, from, err := s.sock.read()
 		if err != nil {
 			if errors.Is(err, net.ErrClosed) {
 				return err
@@ -44,7 +43,10 @@ func (s *Server) read() error {
 			continue
 		}
 		s.count.received.Add(1)
-		s.handle(r, r.buf[:n], from)
+		s.handle(r, data, from)
+		if r.replies != nil && !s.sock.buffered() {
+			r.replies.flush()
+		}
 	}
 }
 

@@ -2,12 +2,15 @@ package webrtc
 
 import (
 	"context"
+	"crypto/hmac"
+	"crypto/sha1"
 	"crypto/tls"
 	"errors"
 	"fmt"
 	"maps"
 	"net"
 	"net/netip"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -33,6 +36,8 @@ type Server struct {
 	fingerprint string
 	hosts       hostList
 	batches     batchPool
+	packers     sync.Pool      // of *packer; only a busy slot has one
+	deliveries  chan *delivery // to idle helpers
 	pictures    *videoOutlet
 	pacer       pacer
 	count       counters
@@ -56,7 +61,7 @@ func New(cfg Config) (*Server, error) {
 		return nil, err
 	}
 	s := &Server{
-		cfg: cfg, pendingAdded: make(chan struct{}, 1),
+		cfg: cfg, pendingAdded: make(chan struct{}, 1), deliveries: make(chan *delivery),
 		byUfrag: make(map[string]*Session), byAddr: make(map[netip.AddrPort]*Session), handshakesByIP: make(map[netip.Addr]int),
 	}
 	if s.cert, err = pipe.Certificate(cfg.Rand, cfg.Now()); err != nil {
@@ -71,6 +76,7 @@ func New(cfg Config) (*Server, error) {
 		return nil, errors.Join(fmt.Errorf("webrtc: socket: %w", err), conn.Close())
 	}
 	s.batches.sock = s.sock
+	s.packers.New = func() any { return new(packer) }
 	s.pictures, s.pacer.woken = &videoOutlet{server: s}, make(chan struct{}, 1)
 	return s, nil
 }
@@ -102,8 +108,11 @@ func (s *Server) Run(ctx context.Context) error {
 	// One goroutine reads some 80 000 forwarded packets a second. With more, two packets of a talker that arrive
 	// together could change places.
 	s.wg.Go(func() { failed <- s.read() })
-	pacing, stop := context.WithCancel(ctx)
-	s.wg.Go(func() { s.pace(pacing) })
+	sending, stop := context.WithCancel(ctx)
+	s.wg.Go(func() { s.pace(sending) })
+	for range min(runtime.GOMAXPROCS(0), maxSenders) - 1 {
+		s.wg.Go(func() { s.help(sending) })
+	}
 	err := s.housekeeping(ctx, failed)
 	stop()
 	s.closeAll()
@@ -193,6 +202,7 @@ func (s *Server) Open(ctx context.Context, offerSDP string, events Events) (*Ses
 	if err != nil {
 		return nil, "", fmt.Errorf("webrtc: answer: %w", err)
 	}
+	x.offer.media = nil // its strings would keep the whole SDP in memory
 	if err := s.admit(x); err != nil {
 		return nil, "", err
 	}
@@ -217,6 +227,7 @@ func (s *Server) newSession(o offer, events Events) (*Session, error) {
 		return nil, err
 	}
 	x.ufrag, x.pwd = ufrag, []byte(pwd)
+	x.mac = hmac.New(sha1.New, x.pwd)
 	x.slots, err = newSlots(s.cfg.Rand, o, now)
 	x.report.init(len(x.slots))
 	return x, err

@@ -1,6 +1,7 @@
 package webrtc
 
 import (
+	"hash"
 	"net/netip"
 	"sync"
 	"sync/atomic"
@@ -18,16 +19,30 @@ import (
 // Locks, in this order: inMu (speech from the client, held while Events.Packet runs), slotMu (Begin and End,
 // held while Events.Slot runs), Server.mu, outMu, pacer.mu.
 type Session struct {
+	// The fields before outCtx are needed for each speech packet, and are prefetched together.
 	server    *Server
+	connected atomic.Bool
+	hints     cacheHints
+
+	outMu       sync.Mutex
+	ready       bool   // the keys and remote are set
+	slots       []slot // the slice itself never changes
+	sent        uint64 // media packets
+	cipher      speechCipher
+	remote      destination
+	outCtx      *srtp.Context
+	remoteAddrs origin // the addresses in remote; written only with Server.mu held, too
+	report      reports
+
 	events    Events
 	offer     offer
 	ufrag     string
 	pwd       stun.MessageIntegrity
+	mac       hash.Hash // keyed with pwd; only the reader uses it
 	opened    time.Time
 	reachedAt netip.Addr // our address by which the client has reached us; zero: unknown
 
 	closed    atomic.Bool
-	connected atomic.Bool
 	gotMedia  atomic.Bool  // the client has sent authenticated media
 	consented atomic.Int64 // last authenticated STUN request, Unix ns
 
@@ -42,15 +57,6 @@ type Session struct {
 	video   *VideoSession // nil: the session is for speech
 
 	slotMu sync.Mutex
-
-	outMu       sync.Mutex
-	ready       bool // outCtx and remote are set
-	outCtx      *srtp.Context
-	remote      destination
-	remoteAddrs origin // the addresses in remote; written only with Server.mu held, too
-	slots       []slot
-	report      reports
-	sent        uint64 // media packets
 }
 
 // Sink gives a sink for the voice switch. Its streams get a free slot, or that of a less urgent stream:

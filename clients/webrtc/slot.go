@@ -2,7 +2,9 @@ package webrtc
 
 import (
 	"time"
+	"unsafe"
 
+	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/voice"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 )
@@ -24,11 +26,10 @@ const (
 type slot struct {
 	ssrc uint32
 	pt   uint8
-	mid  string
 
 	busy    bool
 	gen     uint32 // counts the streams on this slot: a handle with another number is outdated
-	info    voice.Info
+	urgency urgency
 	freedAt time.Time
 
 	started    bool      // the stream has sent a packet
@@ -38,6 +39,7 @@ type slot struct {
 	talkerTS   uint32    // that packet's timestamp
 	arrived    time.Time // when that packet arrived
 	highestSeq uint16    // sent so far
+	rollovers  uint32    // of highestSeq
 	sentMask   uint64    // bit i: highestSeq-i was sent
 	highestTS  uint32    // sent so far
 	anchor     time.Time // the moment at which the timestamp was anchorTS
@@ -62,10 +64,7 @@ func (t *slot) owns(handle int) bool {
 const genMask = 1<<22 - 1 // so that a handle fits into 31 bits, and into int everywhere
 
 func (t *slot) assign(info voice.Info) {
-	t.busy, t.info, t.started = true, info, false
-	if t.pack != nil {
-		t.pack.count = 0 // drop the frames of a stream that lost this slot
-	}
+	t.busy, t.urgency, t.started = true, urgencyOf(&info), false
 	t.gen = (t.gen + 1) & genMask
 }
 
@@ -134,6 +133,9 @@ func (t *slot) markSent(seq uint16) bool {
 	switch {
 	case ahead > 0:
 		t.sentMask = t.sentMask<<uint(ahead) | 1
+		if seq < t.highestSeq {
+			t.rollovers++
+		}
 		t.highestSeq = seq
 		return true
 	case ahead <= -sentMaskBits || t.sentMask&(1<<uint(-ahead)) != 0:
@@ -143,12 +145,29 @@ func (t *slot) markSent(seq uint16) bool {
 	return true
 }
 
-// lessUrgent compares streams: emergency first, then precedence.
-func lessUrgent(a, b *voice.Info) bool {
-	if a.Emergency != b.Emergency {
-		return b.Emergency
+// packetIndex gives SRTP's 48-bit index of a number that markSent has just accepted (RFC 3711 §3.3.1).
+func (t *slot) packetIndex(seq uint16) uint64 {
+	rollovers := t.rollovers
+	if seq > t.highestSeq { // a late packet from before the last rollover
+		rollovers--
 	}
-	return a.Precedence > b.Precedence // a greater value is less urgent
+	return uint64(rollovers)<<16 | uint64(seq)
+}
+
+// urgency decides which stream keeps a slot.
+type urgency struct {
+	emergency  bool
+	precedence fusion.Precedence
+}
+
+func urgencyOf(info *voice.Info) urgency { return urgency{info.Emergency, info.Precedence} }
+
+// lessUrgent compares streams: emergency first, then precedence.
+func lessUrgent(a, b urgency) bool {
+	if a.emergency != b.emergency {
+		return b.emergency
+	}
+	return a.precedence > b.precedence // a greater value is less urgent
 }
 
 // pickSlot finds a slot for a stream: the one that was free the longest, else the least urgent one if it is less
@@ -160,14 +179,14 @@ func pickSlot(slots []slot, info *voice.Info) (index int, stolen bool) {
 		switch {
 		case !t.busy && (free < 0 || t.freedAt.Before(slots[free].freedAt)):
 			free = i
-		case t.busy && (leastUrgent < 0 || lessUrgent(&t.info, &slots[leastUrgent].info)):
+		case t.busy && (leastUrgent < 0 || lessUrgent(t.urgency, slots[leastUrgent].urgency)):
 			leastUrgent = i
 		}
 	}
 	if free >= 0 {
 		return free, false
 	}
-	if leastUrgent >= 0 && lessUrgent(&slots[leastUrgent].info, info) {
+	if leastUrgent >= 0 && lessUrgent(slots[leastUrgent].urgency, urgencyOf(info)) {
 		return leastUrgent, true
 	}
 	return -1, false
@@ -201,6 +220,9 @@ func (k *sink) Begin(info voice.Info) (handle int, ok bool) {
 	}
 	t := &x.slots[i]
 	t.assign(info)
+	if x.offer.ptime > defaultPtime {
+		x.startPacker(t)
+	}
 	handle = handleOf(i, t.gen)
 	x.outMu.Unlock()
 	if stolen {
@@ -208,6 +230,15 @@ func (k *sink) Begin(info voice.Info) (handle int, ok bool) {
 	}
 	x.events.Slot(i, &info)
 	return handle, true
+}
+
+// startPacker gives a slot an empty packer. The frames of a stream that lost the slot are dropped. x.outMu is held.
+func (x *Session) startPacker(t *slot) {
+	if t.pack == nil {
+		t.pack = x.server.packers.Get().(*packer)
+	}
+	t.pack.maxFrames, t.pack.count = x.offer.ptime/defaultPtime, 0
+	x.hints.packer.Store(uintptr(unsafe.Pointer(t.pack)))
 }
 
 // End frees the slot, unless a more urgent stream has taken it.
@@ -226,8 +257,9 @@ func (k *sink) End(_ voice.Info, handle int) {
 	t := &x.slots[i]
 	if t.pack != nil {
 		x.flushPacker(w, t, now)
+		x.server.packers.Put(t.pack)
 	}
-	t.busy, t.info, t.freedAt = false, voice.Info{}, now
+	t.busy, t.pack, t.freedAt = false, nil, now
 	x.outMu.Unlock()
 	w.batch.flush()
 	if !x.closed.Load() {

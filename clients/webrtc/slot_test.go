@@ -130,7 +130,7 @@ func TestTheLeastUrgentStreamGivesItsSlotToAMoreUrgentOne(t *testing.T) {
 
 func TestEmergencyIsMoreUrgentThanAnyPrecedence(t *testing.T) {
 	alarm, flash := voice.Info{Emergency: true, Precedence: 4}, voice.Info{Precedence: fusion.Precedence(0)}
-	if !lessUrgent(&flash, &alarm) || lessUrgent(&alarm, &flash) {
+	if !lessUrgent(urgencyOf(&flash), urgencyOf(&alarm)) || lessUrgent(urgencyOf(&alarm), urgencyOf(&flash)) {
 		t.Error("the order is wrong")
 	}
 }

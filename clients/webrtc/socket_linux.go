@@ -20,7 +20,8 @@ const (
 // socket is the UDP socket. It knows by which of our addresses a client came (IP_PKTINFO), and answers from
 // the same one. On a machine with several addresses the kernel would often choose another, which ICE refuses.
 type socket struct {
-	conn   *net.UDPConn
+	*inbox
+	file   *os.File // not in Go's poller: see inbox
 	raw    syscall.RawConn
 	local  netip.AddrPort
 	family int
@@ -29,17 +30,21 @@ type socket struct {
 	single *batch     // for send
 }
 
+// newSocket takes over conn's socket, and closes conn if it succeeds.
 func newSocket(conn *net.UDPConn, buffer int) (*socket, error) {
 	raw, err := conn.SyscallConn()
 	if err != nil {
 		return nil, err
 	}
-	k := &socket{conn: conn, raw: raw, local: conn.LocalAddr().(*net.UDPAddr).AddrPort()}
+	k := &socket{local: conn.LocalAddr().(*net.UDPAddr).AddrPort()}
 	// The kernel may grant less; that is no reason not to serve.
 	_, _ = conn.SetReadBuffer(buffer), conn.SetWriteBuffer(buffer)
 	var optErr error
 	err = raw.Control(func(fd uintptr) {
 		if k.family, optErr = unix.GetsockoptInt(int(fd), unix.SOL_SOCKET, unix.SO_DOMAIN); optErr != nil {
+			return
+		}
+		if !k.local.Addr().IsUnspecified() { // there is only one address to answer from
 			return
 		}
 		if k.family == unix.AF_INET6 {
@@ -51,26 +56,39 @@ func newSocket(conn *net.UDPConn, buffer int) (*socket, error) {
 	if err = errors.Join(err, optErr); err != nil {
 		return nil, os.NewSyscallError("setsockopt", err)
 	}
+	if k.file, err = unpolledCopy(raw); err != nil {
+		return nil, err
+	}
+	k.raw, _ = k.file.SyscallConn() // fails only for a nil file
+	if k.inbox, err = newInbox(k.raw); err != nil {
+		return nil, errors.Join(err, k.file.Close())
+	}
+	_ = conn.Close() // the copy keeps the socket open
 	k.single = newBatch(k)
 	return k, nil
 }
 
-// close ends the readers and waits for all goroutines of the server.
-func (k *socket) close(wg *sync.WaitGroup) error {
-	err := k.conn.Close()
-	wg.Wait()
-	return err
+// unpolledCopy duplicates a socket in blocking mode, which keeps it out of Go's poller. All calls on it use
+// MSG_DONTWAIT.
+func unpolledCopy(raw syscall.RawConn) (*os.File, error) {
+	var copied int
+	var copyErr error
+	err := raw.Control(func(fd uintptr) {
+		if copyErr = unix.SetNonblock(int(fd), false); copyErr == nil {
+			copied, copyErr = unix.FcntlInt(fd, unix.F_DUPFD_CLOEXEC, 0)
+		}
+	})
+	if err = errors.Join(err, copyErr); err != nil {
+		return nil, os.NewSyscallError("fcntl", err)
+	}
+	return os.NewFile(uintptr(copied), "udp"), nil
 }
 
-// read receives one datagram.
-func (k *socket) read(buf, oob []byte) (int, origin, error) {
-	n, oobn, _, from, err := k.conn.ReadMsgUDPAddrPort(buf, oob)
-	if err != nil {
-		return 0, origin{}, err
-	}
-	o := origin{remote: netip.AddrPortFrom(from.Addr().Unmap(), from.Port())}
-	o.local, o.index = packetInfo(oob[:oobn])
-	return n, o, nil
+// close ends the readers and waits for all goroutines of the server.
+func (k *socket) close(wg *sync.WaitGroup) error {
+	err := errors.Join(k.epoll.Close(), k.file.Close())
+	wg.Wait()
+	return err
 }
 
 // packetInfo finds the address that a datagram was sent to.
@@ -153,7 +171,6 @@ func (d *destination) setSource4(to origin) {
 type mmsghdr struct {
 	hdr unix.Msghdr
 	len uint32
-	_   [4]byte
 }
 
 // batch collects datagrams for one sendmmsg. It is for one goroutine at a time.
@@ -165,8 +182,9 @@ type batch struct {
 	iovs     [batchSize]unix.Iovec
 	names    [batchSize][unix.SizeofSockaddrInet6]byte
 	controls [batchSize][controlSize]byte
-	bufs     [batchSize][datagramMax]byte
-	fn       func(fd uintptr) bool // attempt, bound once so that flush doesn't allocate
+	used     int                           // octets of data
+	data     [batchSize * datagramMax]byte // the datagrams lie close together, to stay in the cache
+	fn       func(fd uintptr)              // attempt, bound once so that flush doesn't allocate
 }
 
 func newBatch(k *socket) *batch {
@@ -177,20 +195,21 @@ func newBatch(k *socket) *batch {
 		h.Name = &b.names[i][0]
 		h.Iov = &b.iovs[i]
 		h.SetIovlen(1)
-		b.iovs[i].Base = &b.bufs[i][0]
 	}
 	return b
 }
 
 // next gives the buffer for the next datagram.
-func (b *batch) next() []byte { return b.bufs[b.n][:0] }
+func (b *batch) next() []byte { return b.data[b.used : b.used : b.used+datagramMax] }
 
 // add adds the datagram that was written to next.
 func (b *batch) add(size int, d *destination) {
 	h := &b.hdrs[b.n].hdr
 	copy(b.names[b.n][:], d.name[:d.nameLen])
 	h.Namelen = d.nameLen
+	b.iovs[b.n].Base = &b.data[b.used]
 	b.iovs[b.n].SetLen(size)
+	b.used += size
 	h.Control = nil
 	if d.controlLen > 0 {
 		copy(b.controls[b.n][:], d.control[:d.controlLen])
@@ -206,31 +225,32 @@ func (b *batch) full() bool { return b.n == batchSize }
 func (b *batch) flush() (failed int) {
 	b.from, b.failed = 0, 0
 	for b.from < b.n {
-		if err := b.sock.raw.Write(b.fn); err != nil { // closed
+		if err := b.sock.raw.Control(b.fn); err != nil { // closed
 			b.failed += b.n - b.from
 			break
 		}
 	}
-	b.n = 0
+	b.n, b.used = 0, 0
 	return b.failed
 }
 
-// attempt makes one sendmmsg call. It is false when the socket's buffer is full; then it is called again once
-// there is room. The raw system call bypasses Go's scheduler, which would wake another thread each time. The
-// call never sleeps (MSG_DONTWAIT) and takes 0.3 ms for a full batch.
-func (b *batch) attempt(fd uintptr) bool {
-	n, _, errno := unix.RawSyscall6(unix.SYS_SENDMMSG, fd, uintptr(unsafe.Pointer(&b.hdrs[b.from])), uintptr(b.n-b.from), unix.MSG_DONTWAIT, 0, 0)
+// attempt makes one sendmmsg call, or waits for room if the socket's buffer is full. The raw system call
+// bypasses Go's scheduler, which would wake another thread each time. It never sleeps (MSG_DONTWAIT) and takes
+// 0.3 ms for a full batch.
+func (b *batch) attempt(fd uintptr) {
+	n, _, errno := unix.RawSyscall6(unix.SYS_SENDMMSG, fd, uintptr(unsafe.Pointer(&b.hdrs[b.from])),
+		uintptr(b.n-b.from), unix.MSG_DONTWAIT, 0, 0)
 	switch errno {
 	case 0:
 		b.from += int(n)
 	case unix.EAGAIN:
-		return false
+		const limit = 100 // ms; then flush notices if the socket was closed
+		_, _ = unix.Poll([]unix.PollFd{{Fd: int32(fd), Events: unix.POLLOUT}}, limit)
 	case unix.EINTR:
 	default: // this datagram can't be sent, for example without a route; the others can
 		b.from++
 		b.failed++
 	}
-	return true
 }
 
 // send sends a single datagram.

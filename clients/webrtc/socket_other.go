@@ -16,6 +16,7 @@ type socket struct {
 	conn   *net.UDPConn
 	local  netip.AddrPort
 	family int
+	buf    [datagramMax]byte
 }
 
 func newSocket(conn *net.UDPConn, buffer int) (*socket, error) {
@@ -29,9 +30,11 @@ func (k *socket) close(wg *sync.WaitGroup) error {
 	return err
 }
 
-func (k *socket) read(buf, _ []byte) (int, origin, error) {
-	n, from, err := k.conn.ReadFromUDPAddrPort(buf)
-	return n, origin{remote: netip.AddrPortFrom(from.Addr().Unmap(), from.Port())}, err
+func (k *socket) buffered() bool { return false }
+
+func (k *socket) read() ([]byte, origin, error) {
+	n, from, err := k.conn.ReadFromUDPAddrPort(k.buf[:])
+	return k.buf[:n], origin{remote: netip.AddrPortFrom(from.Addr().Unmap(), from.Port())}, err
 }
 
 type destination struct {

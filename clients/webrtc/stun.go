@@ -1,9 +1,8 @@
 package webrtc
 
 import (
+	"bytes"
 	"encoding/binary"
-	"net/netip"
-	"strings"
 
 	"github.com/pion/stun/v4"
 )
@@ -14,31 +13,34 @@ const stunMax = 548
 // handleSTUN answers a connectivity check (RFC 8445 §7.3, as an ICE-lite agent) and notes the client's
 // consent.
 func (s *Server) handleSTUN(r *reader, data []byte, from origin) {
-	x, err := s.checkSTUN(&r.msg, data)
+	x, err := s.checkSTUN(r, data)
 	if err != nil || x == nil {
 		s.count.badSTUN.Add(1)
 		return
 	}
 	m := &r.msg
-	_, claimsControlled := m.Attributes.Get(stun.AttrICEControlled)
-	reply, err := bindingReply(m, x.pwd, from.remote, claimsControlled)
-	if err != nil {
-		s.count.badSTUN.Add(1)
+	to := newDestination(s.sock.family, from)
+	if m.Contains(stun.AttrICEControlled) {
+		s.refuseRole(x, m, to)
 		return
 	}
-	if !claimsControlled {
-		_, nominated := m.Attributes.Get(stun.AttrUseCandidate)
-		x.noteConsent(from, nominated)
+	x.noteConsent(from, m.Contains(stun.AttrUseCandidate))
+	if r.replies == nil {
+		r.replies = newBatch(s.sock)
 	}
-	s.sock.send(reply, newDestination(s.sock.family, from))
-	if x.offer.passive && !claimsControlled { // the client waits for us to begin DTLS
+	r.replies.add(len(bindingSuccess(r.replies.next(), m, x.mac, from.remote)), &to)
+	if r.replies.full() || !x.connected.Load() { // the answer must leave before any DTLS record
+		r.replies.flush()
+	}
+	if x.offer.passive { // the client waits for us to begin DTLS
 		s.initiateHandshake(x, from)
 	}
 }
 
 // checkSTUN finds the session of a request and checks its integrity. It returns no session and no error if
 // the message is no binding request, or its session is unknown. Nothing is stored before the check.
-func (s *Server) checkSTUN(m *stun.Message, data []byte) (*Session, error) {
+func (s *Server) checkSTUN(r *reader, data []byte) (*Session, error) {
+	m := &r.msg
 	if len(data) > stunMax || !stun.IsMessage(data) {
 		return nil, stun.ErrUnexpectedHeaderEOF
 	}
@@ -53,36 +55,28 @@ func (s *Server) checkSTUN(m *stun.Message, data []byte) (*Session, error) {
 	if err != nil {
 		return nil, err
 	}
-	local, _, ok := strings.Cut(string(name), ":")
+	local, _, ok := bytes.Cut(name, []byte(":"))
 	s.mu.RLock()
-	x := s.byUfrag[local]
+	x := s.byUfrag[string(local)]
 	s.mu.RUnlock()
 	if !ok || x == nil {
 		return nil, nil
 	}
-	if err := x.pwd.Check(m); err != nil {
-		return nil, err
+	if !hasIntegrity(m, x.mac, r.plain[:]) {
+		return nil, stun.ErrIntegrityMismatch
 	}
 	return x, stun.Fingerprint.Check(m)
 }
 
-// bindingReply builds the success response, or 487 for a client that also claims to be controlled (RFC 8445
-// §7.3.1.1).
-func bindingReply(m *stun.Message, pwd stun.MessageIntegrity, remote netip.AddrPort, conflict bool) ([]byte, error) {
+// refuseRole answers 487 to a client that also claims to be controlled (RFC 8445 §7.3.1.1).
+func (s *Server) refuseRole(x *Session, m *stun.Message, to destination) {
 	id := stun.NewTransactionIDSetter(m.TransactionID)
-	var res *stun.Message
-	var err error
-	if conflict {
-		res, err = stun.Build(id, stun.BindingError, stun.CodeRoleConflict, pwd, stun.Fingerprint)
-	} else {
-		ip := remote.Addr()
-		mapped := &stun.XORMappedAddress{IP: ip.AsSlice(), Port: int(remote.Port())}
-		res, err = stun.Build(id, stun.BindingSuccess, mapped, pwd, stun.Fingerprint)
-	}
+	reply, err := stun.Build(id, stun.BindingError, stun.CodeRoleConflict, x.pwd, stun.Fingerprint)
 	if err != nil {
-		return nil, err
+		s.count.badSTUN.Add(1)
+		return
 	}
-	return res.Raw, nil
+	s.sock.send(reply.Raw, to)
 }
 
 // ntp converts a time to the 64-bit NTP format (RFC 3550 §4).

@@ -1,0 +1,48 @@
+package webrtc
+
+import (
+	"errors"
+	"net"
+	"net/netip"
+	"testing"
+)
+
+func TestAWildcardSocketKeepsTheOrderAndAnswersFromTheAskedAddress(t *testing.T) {
+	s, err := New(Config{Listen: "[::]:0"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.sock.close(&s.wg)
+	for _, host := range []string{"127.0.0.2", "::1"} {
+		asked := netip.AddrPortFrom(netip.MustParseAddr(host), s.Addr().Port())
+		client, err := net.DialUDP("udp", nil, net.UDPAddrFromAddrPort(asked)) // it hears no other address
+		if err != nil {
+			t.Skipf("%s: %v", host, err)
+		}
+		defer client.Close()
+		const count = 2*inboxSize + 1
+		for i := range count {
+			_, _ = client.Write(make([]byte, 1+i))
+		}
+		for i := range count {
+			data, from, err := s.sock.read()
+			rightPath := from.local == asked.Addr() && from.remote.String() == client.LocalAddr().String()
+			if err != nil || len(data) != 1+i || !rightPath {
+				t.Fatalf("datagram %d: %d octets, %v, %v", i, len(data), from, err)
+			}
+			s.sock.send(data, newDestination(s.sock.family, from))
+			if n, err := client.Read(make([]byte, count)); n != 1+i {
+				t.Fatalf("answer %d: %d octets, %v", i, n, err)
+			}
+		}
+	}
+}
+
+func TestAClosedSocketEndsItsReader(t *testing.T) {
+	s := newTestServer(t)
+	var ended error
+	s.wg.Go(func() { ended = s.read() })
+	if err := s.sock.close(&s.wg); err != nil || !errors.Is(ended, net.ErrClosed) {
+		t.Errorf("close: %v; the reader: %v", err, ended)
+	}
+}
