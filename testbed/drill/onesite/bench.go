@@ -52,6 +52,7 @@ type bench struct {
 	seconds            int
 	profile            string // file for a CPU profile; empty: none
 	mumble             string // program to compare with
+	ownOnly            bool
 
 	limit              limits
 	baselineMillicores float64 // the idle server's millicores without legs
@@ -65,6 +66,7 @@ func BenchVoice(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 	fs.IntVar(&b.listeners, "listeners", 200, "how many listen")
 	fs.IntVar(&b.seconds, "seconds", 20, "of silence, and of talk")
 	fs.StringVar(&b.profile, "profile", "", "file for a CPU profile of the server while it forwards (costs some CPU itself)")
+	fs.BoolVar(&b.ownOnly, "own", false, "browser legs aren't told about each other, like phones; use it for thousands")
 	fs.StringVar(&b.mumble, "mumble", "murmurd", "mumble-server's program, to compare browser legs with; empty: none")
 	return func(ctx context.Context) error {
 		var known bool
@@ -95,7 +97,7 @@ func (b *bench) startLoad(command string, config any) (err error) {
 // since each login deliberately costs the server 50 ms (argon2id), and logins aren't measured here.
 func (b *bench) prepareLegs(ctx context.Context) (err error) {
 	c := load.LegsConfig{Kind: b.kind, HTTP: b.server.HTTP, Certificate: b.server.Trust.Raw, SIP: b.server.SIP,
-		Group: harness.Local(1).String(), Seed: b.drill.Seed}
+		Group: harness.Local(1).String(), Seed: b.drill.Seed, OwnOnly: b.ownOnly}
 	if b.kind == "phone" {
 		c.Talker = b.server.Phones[0]
 	} else if c.Talker, err = b.addConsoleUser(ctx, "talker", harness.Local(120)); err != nil {

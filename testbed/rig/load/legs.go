@@ -33,6 +33,7 @@ type LegsConfig struct {
 	Listeners   []peer.Account `json:"listeners"` // for consoles, the password is a session token
 	Talker      peer.Account   `json:"talker"`
 	Seed        uint64         `json:"seed"`
+	OwnOnly     bool           `json:"own_only"` // browsers aren't told about each other, like the phones' page
 }
 
 // Heard is what all listeners together have heard since the last Reset.
@@ -87,7 +88,8 @@ func NewLegs(ctx context.Context, c LegsConfig) (*Legs, error) {
 			return nil, fmt.Errorf("load: legs: %w", err)
 		}
 		newLeg = func(ctx context.Context, n int, a peer.Account) (leg, error) {
-			return &browserLeg{api: peer.NewAPI(c.HTTP, trust).With(a.Password), certificate: certificate, granted: make(chan struct{}, 1)}, nil
+			dial := func(ctx context.Context) (*legSocket, error) { return dialLeg(ctx, c, trust, a.Password) }
+			return &browserLeg{dial: dial, certificate: certificate, granted: make(chan struct{}, 1)}, nil
 		}
 	}
 	var err error
@@ -216,9 +218,9 @@ func (l *phoneLeg) talk(ctx context.Context, seconds float64) (int, error) {
 
 // browserLeg is a console without a page. It uses the WebSocket and the media of clients/sdk.
 type browserLeg struct {
-	api         *peer.API
+	dial        func(context.Context) (*legSocket, error)
 	certificate *tls.Certificate
-	socket      *peer.Socket
+	socket      *legSocket
 	media       *media.Conn
 	received    atomic.Int64
 	octets      atomic.Int64
@@ -231,7 +233,7 @@ type browserLeg struct {
 func (l *browserLeg) join(ctx context.Context, group string) error {
 	var err error
 	l.group = group
-	if l.socket, err = l.api.Dial(ctx, newEventsOnly); err != nil {
+	if l.socket, err = l.dial(ctx); err != nil {
 		return err
 	}
 	if _, err := l.socket.Until(ctx, func(f peer.Frame) bool { return f.T == "welcome" }); err != nil {
@@ -274,14 +276,14 @@ func (l *browserLeg) signal(ctx context.Context, offer string) (string, error) {
 // drain reads all messages of the server, so that this client is never slow, and looks for a granted floor.
 func (l *browserLeg) drain(ctx context.Context) {
 	for {
-		f, err := l.socket.Next(ctx)
+		f, err := l.socket.Until(ctx, func(f peer.Frame) bool { return f.T == "floor" })
 		if err != nil {
 			return
 		}
 		var i struct {
 			Kind string `json:"kind"`
 		}
-		if f.T == "floor" && json.Unmarshal(f.Raw, &i) == nil && i.Kind == "granted" {
+		if json.Unmarshal(f.Raw, &i) == nil && i.Kind == "granted" {
 			jobs.Poke(l.granted)
 		}
 	}
