@@ -6,8 +6,9 @@ import "time"
 // shared feed for all members (listeners), a private feed for one late member, its owner. To settle a member
 // is to call its sink's Begin or End if that is due.
 
-// maxLateTicks is how many late ticks are made up for; more are skipped.
-const maxLateTicks = 5
+// maxLateTicks is how many late ticks are made up for; more are skipped. One packet to 5,000 listeners can
+// take five ticks on a busy node, and a browser takes 200 ms at once without keeping it as delay.
+const maxLateTicks = 10
 
 // startClock starts the clock's goroutine if it isn't running. It ends with the last feed, or when the Switch
 // is closed. Switch.mu is held.
