@@ -91,7 +91,8 @@ func (o *offer) readTransport(d *sdp.SessionDescription) error {
 		v, _ := d.Attribute(key)
 		return v
 	}
-	o.ufrag = strings.Clone(get("ice-ufrag"))                                             // a substring would keep the whole SDP in memory
+	// A substring would keep the whole SDP in memory.
+	o.ufrag = strings.Clone(get("ice-ufrag"))
 	if n, p := len(o.ufrag), len(get("ice-pwd")); n < 4 || n > 256 || p < 22 || p > 256 { // RFC 8839 §5.4
 		return errors.New("no usable a=ice-ufrag and a=ice-pwd")
 	}
