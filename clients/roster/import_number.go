@@ -72,8 +72,9 @@ func newNumbering(v *state.View, site fusion.Site, dialPlan emergency.Plan, list
 	version, err := v.ClusterVersion()
 	// The address book's range is used once the list would fill more than half of the site's numbers.
 	m.useBook = version >= addressBookVersion && len(free.used)+unnumbered > fusion.LocalNumbers/2
-	m.useIDs = version >= state.UndialledSince && free.scarceWith(unnumbered+reached)
-	m.useBook = m.useBook || m.useIDs
+	if version >= state.UndialledSince {
+		m.useBook, m.useIDs = free.scarceWith(unnumbered+reached), free.scarceWith(reached)
+	}
 	return m, err
 }
 

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
@@ -49,4 +50,25 @@ func (c *change) predecessorOf(a Alert) (found Alert) {
 		return found.ID.IsZero() && searched < searchedAlerts
 	})
 	return found
+}
+
+// reopenTakenAt raises our alerts anew that were taken at a site which is now cut out: nobody there will help.
+func (c *change) reopenTakenAt(s fusion.Site) {
+	if !c.clusterReached(GatherSince) {
+		return
+	}
+	for _, a := range openAlerts(c) {
+		takenThere := a.State == AlertAcknowledged && strings.HasSuffix(a.AckedBy, foreignName("", s))
+		if !takenThere || a.Unit.Site() != c.self().Number || !c.Roomy() {
+			continue
+		}
+		next := c.mendAlert(a)
+		next.Pressed = c.at()
+		id := c.opID("taker cut out " + a.ID.String())
+		a = c.closeAsReplaced(a, id)
+		a.Result = "接警的站点已被断开关系，重新告警" // "the site that took it was cut out, so it is raised anew"
+		c.replaceAlert(a, next, id)
+		c.relayAlert(a)
+		c.saveAlert(a)
+	}
 }

@@ -90,6 +90,11 @@ func (c *change) beginLookup(x LookupText) error {
 			orphans.Add(o.Entry.Site)
 		}
 	}
+	for _, x := range revocationsAt(c, revocationsKey()) {
+		if !province.Listed.Has(x.Site) && province.Within(x.Parent, self) && stillCounts(c, province, x, c.at()) {
+			orphans.Add(x.Site)
+		}
+	}
 	if below.Or(orphans).Empty() {
 		return conflict("no_sites_below", "no site lies below this one")
 	}

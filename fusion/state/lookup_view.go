@@ -53,6 +53,9 @@ func (v *View) Lookup(id fusion.ID, user string) (Lookup, error) {
 		names[e.Site] = e.Name
 	}
 	return kv.Ask(v.r, func(r kv.Source) Lookup {
+		for _, x := range revocationsAt(r, revocationsKey()) {
+			names[x.Site] = cmp.Or(names[x.Site], x.Name)
+		}
 		h, err := ownLookup(r, id, user)
 		r.Fail(err)
 		return Lookup{ID: id, People: placeFound(r, h.People, names), More: h.More, Sites: h.Asked.Len(),

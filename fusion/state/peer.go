@@ -242,6 +242,7 @@ func (c *change) cutOut(p Peer) Peer {
 	p.Cut = c.at()
 	c.savePeer(p)
 	c.dropSiteFromConferences(p.Site)
+	c.reopenTakenAt(p.Site)
 	c.tellEnrolments()
 	return p
 }

@@ -51,7 +51,7 @@ func (c *change) listMember(x *membersOp, unit fusion.Number) {
 // list, it deletes what earlier ops have brought.
 func (c *change) applyFullList(x membersOp, from stamp) (stale bool) {
 	lastFullList, _ := kv.Get[stamp](c, fullListStampKey(x.Group))
-	if from.before(lastFullList) {
+	if from.before(lastFullList) && !c.ofFormerServer(x.Group, lastFullList, from) {
 		return true
 	}
 	if !x.Whole {
@@ -68,6 +68,19 @@ func (c *change) applyFullList(x membersOp, from stamp) (stale bool) {
 	return false
 }
 
+// ofFormerServer reports whether a stored stamp is from before a group's home got a new server. That one counts from
+// the start, and may have made another group under the same number.
+func (c *change) ofFormerServer(group fusion.Number, stored, now stamp) bool {
+	if stored.Incarnation == now.Incarnation || !kv.Has(c, treeKey()) {
+		return false
+	}
+	home := group.Site()
+	if p := c.neighbour(home); p.Incarnation != 0 {
+		return p.Incarnation == now.Incarnation
+	}
+	return kv.Has(c, newServerKey(home))
+}
+
 // purgeMember deletes the additions and removals of a unit that a full list has replaced.
 func (c *change) purgeMember(group, unit fusion.Number, list stamp) {
 	if unit.Undialled() && !c.readsUndialled(group.Site()) { // an older home site can't list them
@@ -75,8 +88,9 @@ func (c *change) purgeMember(group, unit fusion.Number, list stamp) {
 	}
 	k := memberSetKey(group, unit)
 	set, _ := kv.Get[memberSet](c, k)
-	set.Adds = slices.DeleteFunc(set.Adds, func(a memberAdd) bool { return a.From.before(list) })
-	set.Gone = slices.DeleteFunc(set.Gone, func(g memberRemoval) bool { return g.From.before(list) })
+	replaced := func(s stamp) bool { return s.before(list) || c.ofFormerServer(group, s, list) }
+	set.Adds = slices.DeleteFunc(set.Adds, func(a memberAdd) bool { return replaced(a.From) })
+	set.Gone = slices.DeleteFunc(set.Gone, func(g memberRemoval) bool { return replaced(g.From) })
 	c.saveMemberSet(k, set)
 	c.settleMember(group, unit)
 }

@@ -26,6 +26,11 @@ func (a *adoption) applyRevocations(rekeyed tree.Set) {
 			a.appendAudit(Audit{By: "system", Action: "peer.cut", Target: siteName(p.Site), Result: "ok"})
 		}
 	}
+	for _, x := range a.built.Revoked {
+		if !revokes(a.earlier.Revoked, x.Identity) {
+			a.reopenTakenAt(x.Site)
+		}
+	}
 	for _, p := range kv.List[Peer](a, tPeer.Key()) { // a cut holds for a key, not for the number's next owner
 		if !p.enrolled() && a.built.Members.Has(p.Site) && !a.built.Certifies(p.identity()) {
 			a.forgetPeer(p.Site)

@@ -212,3 +212,52 @@ func TestAMessageToASubtreeNamesASiteThatWasCutOut(t *testing.T) {
 	p.add(township).Join(p.Sites[county], "")
 	want(false)
 }
+
+func TestAnAlertThatAStolenCountyHadTakenIsRaisedAnew(t *testing.T) {
+	p := newProvince(t, 2, 2, 2)
+	id := p.Sites[township].Do(command.AlertRaise, state.Alert{Unit: fusion.NewNumber(township, 1), Text: "被困"})
+	p.Sites[township].Do(command.AlertEscalate, state.AlertChange{ID: id, Stage: 3})
+	p.run(5 * time.Second)
+	p.Sites[county].Do(command.AlertAck, state.AlertChange{ID: id})
+	p.run(5 * time.Second)
+	p.Sites[city].Do(command.PeerCut, state.PeerKey{Site: county})
+	p.Sites[township].Join(p.Sites[city], "")
+	p.run(time.Minute)
+	open, err := p.Sites[township].State().Climbs()
+	if len(open) != 1 || open[0].State != state.AlertRaised || open[0].Text != "被困" || open[0].Next != city {
+		t.Errorf("%+v, %v", open, err)
+	}
+	lookup := p.Sites[centre].Do(command.LookupBegin, state.LookupText{Text: "值班员"})
+	p.run(5 * time.Second)
+	if x, err := p.Sites[centre].State().Lookup(lookup, "zhiban"); x.Sites != len(p.Sites)-1 {
+		t.Errorf("a search forgets the county: %+v, %v", x, err)
+	}
+}
+
+func TestANewServersGroupReplacesTheOldOneOfThatNumber(t *testing.T) {
+	p := newProvince(t, 2, 2, 2)
+	group := fusion.NewNumber(county, 50)
+	create := func(name string, local uint16) fusion.Number {
+		p.Sites[county].Do(command.GroupSet, state.Group{Number: group, Name: name, Kind: state.TalkGroup})
+		p.Sites[county].Do(command.GroupShare, state.GroupSharing{Group: group, Below: []fusion.Site{city}})
+		defer p.run(10 * time.Second)
+		return p.enrol(group, county, local)
+	}
+	for i := range uint16(30) { // the old server's revisions are higher
+		p.enrol(everybody, county, 200+i)
+	}
+	create("旧", 101)
+	p.enrol(group, township, 101)
+	p.run(10 * time.Second)
+	p.replaceCounty()
+	p.Sites[township].Do(command.PeerCut, state.PeerKey{Site: county})
+	p.Sites[township].Join(p.Sites[county], "")
+	p.run(time.Minute)
+	member := create("新", 102)
+	for _, s := range []fusion.Site{city, township, cousin} {
+		g, _ := p.Sites[s].State().Group(group)
+		if got, err := p.Sites[s].State().MemberNumbers(group); g.Name != "新" || !slices.Equal(got, []fusion.Number{member}) {
+			t.Errorf("site %d has %v in %s: %v", s, got, g.Name, err)
+		}
+	}
+}
