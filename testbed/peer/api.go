@@ -13,6 +13,7 @@ import (
 	"net"
 	"net/http"
 	"net/netip"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -44,12 +45,15 @@ func NewAPI(address string, trust *x509.Certificate) *API {
 }
 
 // Pinned returns a TLS configuration that accepts only this certificate, no matter who signed it.
-func Pinned(trust *x509.Certificate) *tls.Config {
+func Pinned(trust *x509.Certificate) *tls.Config { return PinnedAny([]*x509.Certificate{trust}) }
+
+// PinnedAny is Pinned for the nodes of a site.
+func PinnedAny(trust []*x509.Certificate) *tls.Config {
 	return &tls.Config{
 		MinVersion:         tls.VersionTLS12,
 		InsecureSkipVerify: true, // VerifyConnection below is stricter
 		VerifyConnection: func(s tls.ConnectionState) error {
-			if len(s.PeerCertificates) == 0 || trust == nil || !s.PeerCertificates[0].Equal(trust) {
+			if len(s.PeerCertificates) == 0 || !slices.ContainsFunc(trust, s.PeerCertificates[0].Equal) {
 				return errors.New("peer: the server shows another certificate")
 			}
 			return nil

@@ -120,7 +120,7 @@ func (r *crowdRun) start(ctx context.Context) (err error) {
 	r.drill.AtEnd(func() { // the log is only a help for debugging
 		_ = os.WriteFile(filepath.Join(dir, "log"), []byte(r.server.Earlier()+r.server.Log().String()), 0o600)
 	})
-	if r.site, err = crowd.NewSite(ctx, r.server, r.options); err == nil {
+	if r.site, err = crowd.NewSite(ctx, r.servers, r.options); err == nil {
 		r.drill.Say("the server offers HTTP/2: %t", r.site.HTTP2)
 	}
 	return err

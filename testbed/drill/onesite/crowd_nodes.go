@@ -19,7 +19,7 @@ func (r *crowdRun) startNodes(ctx context.Context) error {
 		r.servers = append(r.servers, n.Server)
 	}
 	r.server, r.admin = r.servers[0], s.Nodes[0].Admin()
-	r.site, err = crowd.NewSite(ctx, r.server, r.options)
+	r.site, err = crowd.NewSite(ctx, r.servers, r.options)
 	return err
 }
 

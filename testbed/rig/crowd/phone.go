@@ -59,7 +59,7 @@ type Phone struct {
 
 // Open starts a page, which runs until Close is called or ctx ends.
 func (s *Site) Open(ctx context.Context, who Person) *Phone {
-	p := &Phone{site: s, person: who, tls: peer.Pinned(s.server.Trust), rand: rand.New(rand.NewPCG(who.Seed, 0))}
+	p := &Phone{site: s, person: who, tls: peer.PinnedAny(s.trusted), rand: rand.New(rand.NewPCG(who.Seed, 0))}
 	p.tls.ClientSessionCache = tls.NewLRUClientSessionCache(1)
 	transport := &http.Transport{TLSClientConfig: p.tls.Clone(), TLSHandshakeTimeout: requestTime,
 		ForceAttemptHTTP2: true, MaxConnsPerHost: 6, MaxIdleConnsPerHost: 1}

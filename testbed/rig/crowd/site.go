@@ -3,6 +3,7 @@ package crowd
 import (
 	"context"
 	"crypto/tls"
+	"crypto/x509"
 	"fmt"
 	"maps"
 	"sync"
@@ -23,14 +24,16 @@ type Site struct {
 	HTTP2 bool // the server offers it
 
 	server      *peer.Server
+	trusted     []*x509.Certificate
 	certificate *tls.Certificate // for DTLS
 
 	mu       sync.Mutex
 	setbacks map[string]int
 }
 
-// NewSite prepares phones for a running server.
-func NewSite(ctx context.Context, server *peer.Server, o Options) (*Site, error) {
+// NewSite prepares phones for a running site. They open its first node.
+func NewSite(ctx context.Context, nodes []*peer.Server, o Options) (*Site, error) {
+	server := nodes[0]
 	dialer := tls.Dialer{Config: peer.Pinned(server.Trust)}
 	dialer.Config.NextProtos = []string{"h2", "http/1.1"}
 	conn, err := dialer.DialContext(ctx, "tcp", server.HTTP)
@@ -39,6 +42,9 @@ func NewSite(ctx context.Context, server *peer.Server, o Options) (*Site, error)
 	}
 	defer conn.Close()
 	s := &Site{Options: o, server: server, setbacks: map[string]int{}}
+	for _, n := range nodes {
+		s.trusted = append(s.trusted, n.Trust)
+	}
 	s.HTTP2 = conn.(*tls.Conn).ConnectionState().NegotiatedProtocol == "h2"
 	s.certificate, err = media.NewCertificate()
 	return s, err
