@@ -92,3 +92,18 @@ func TestAnOpIsAppliedOnceAndAfterWhatItRefersTo(t *testing.T) {
 		t.Errorf("%+v, %v", in, err)
 	}
 }
+
+func TestAnOpThatIsSentTwiceGoesUnderBothNumbers(t *testing.T) {
+	mem, incarnation := kv.NewMemory(), uint64(0)
+	runCommand(t, mem, 1, &host{}, func(l *ledger.Ledger) {
+		for range 2 {
+			l.Send(ledger.Letter{Op: op.Op{ID: fusion.ID{1}, Type: op.MessageSent}}, []fusion.Site{2})
+		}
+		incarnation = l.Incarnation
+	})
+	for seq := uint64(1); seq <= 2; seq++ {
+		if o, err := ledger.NewView(mem).OpAt(2, incarnation, seq); err != nil || o.SequenceAt(2) != seq {
+			t.Errorf("number %d would never be acknowledged: %+v, %v", seq, o.Audience, err)
+		}
+	}
+}

@@ -107,7 +107,8 @@ func (v View) OpAt(dest fusion.Site, incarnation, seq uint64) (op.Op, error) {
 		return op.Op{}, err
 	}
 	o, err := v.Op(e.ID)
-	if len(o.Audience) > op.MaxAudience {
+	// An op that still waits may be sent again to a restored site. It is stored with its latest number alone.
+	if err == nil && (len(o.Audience) > op.MaxAudience || o.SequenceAt(dest) != seq) {
 		o.Audience = []op.Sequence{{Site: dest, Seq: seq}}
 	}
 	return o, err
