@@ -129,7 +129,7 @@ func (c *change) tellAnyUnit(n fusion.Number, level uint8, sites []fusion.Site) 
 	}
 	var need []fusion.Site
 	awaiting := awaitingCircular(c, unitRef(n))
-	haveIt, far := c.farSitesWith(u, level, awaiting), farSites(c)
+	haveIt, far := c.farSitesWith(u, level, awaiting), farSites(c).Or(oneSided(c))
 	for _, s := range sites {
 		if haveIt.Has(s) {
 			continue

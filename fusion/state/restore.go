@@ -87,7 +87,10 @@ func (c *change) catchUpRestored(s fusion.Site, backup Millis) {
 			c.returnLater(pendingReturn{To: s, Group: x.Group})
 		}
 	}
-	c.sendOpenOrders(oneSided(c).And(tree.SetOf(s)), 0)
+	if oneSided(c).Has(s) {
+		c.sendOpenOrders(tree.SetOf(s), 0)
+		c.resendMessages(s, backup-backupMargin)
+	}
 	if rollOf(c, s).Parent.Site == self { // the tree may still have it where it moved after its backup
 		for _, k := range kv.Keys(c, tNotice.Named(openNoticeTag), noLimit) {
 			c.returnLater(pendingReturn{To: s, Notice: k.LastID()})

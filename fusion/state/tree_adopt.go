@@ -171,7 +171,7 @@ func checkRoll(roll tree.Roll) (err error) {
 		return tree.ErrMalformed
 	}
 	for _, x := range roll.Revoked {
-		err = cmp.Or(err, checkLabel("site's name", x.Name))
+		err = cmp.Or(err, checkLabel("site's name", x.Name), checkLabel("code", x.Code))
 	}
 	return err
 }
@@ -202,6 +202,7 @@ func (a *adoption) conclude() {
 	a.followWayUp(rekeyed, wasReachable)
 	a.rerouteLookups()
 	a.warnNewServers(rekeyed)
+	a.catchUpNewParent(joined)
 	if !joined.Empty() || t.Members != a.before.Members || !bytes.Equal(t.Parents, a.before.Parents) {
 		a.welcome(joined)
 	}

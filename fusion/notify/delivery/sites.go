@@ -105,15 +105,17 @@ func (r *Reader) enrolled(s fusion.Site, since state.Millis) bool {
 
 // carriageProgress tells how far something has come on its way to a site.
 func (r *Reader) carriageProgress(c state.Carriage) progress {
+	if r.cutOutSites()[c.Site] { // only what it had acknowledged before counts
+		if cut, err := r.view.CutAt(c.Site); r.found(err) && (c.State != state.Arrived || c.At >= cut) {
+			return unreachable(CutOut)
+		}
+	}
 	switch c.State {
 	case state.Arrived:
 		return progress{state: Delivered}
 	case state.Unreadable:
 		return unreachable(OldRelease)
 	case state.NotEnrolled:
-		if r.cutOutSites()[c.Site] {
-			return unreachable(CutOut)
-		}
 		return unreachable(NotEnrolled)
 	case state.ExpiredThere:
 		return unreachable(Expired)

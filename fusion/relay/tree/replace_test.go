@@ -261,3 +261,39 @@ func TestANewServersGroupReplacesTheOldOneOfThatNumber(t *testing.T) {
 		}
 	}
 }
+
+func TestANewCountyGetsWhatTheStolenOneTookFromItsTownship(t *testing.T) {
+	p := newProvince(t, 2, 2, 2)
+	p.Sites[city].Do(command.PeerCut, state.PeerKey{Site: county})
+	p.run(time.Second)
+	message := p.flash(township)
+	alert := p.Sites[township].Do(command.AlertRaise, state.Alert{Unit: fusion.NewNumber(township, 1)})
+	p.Sites[township].Do(command.AlertEscalate, state.AlertChange{ID: alert, Stage: 3})
+	p.run(time.Minute)
+	p.Sites[county].Isolate() // a virtual link doesn't check keys
+	p.add(county).Join(p.Sites[city], "")
+	p.run(time.Minute)
+	p.Sites[township].Do(command.PeerCut, state.PeerKey{Site: county})
+	p.Sites[township].Join(p.Sites[county], "")
+	p.run(2 * time.Minute)
+	_, messageErr := p.Sites[county].State().Message(message)
+	if _, err := p.Sites[county].State().Alert(alert); err != nil || messageErr != nil {
+		t.Error(err, messageErr)
+	}
+}
+
+func TestARestoredCityGetsTheMessagesOfANeighbourThatItHasForgotten(t *testing.T) {
+	p := newProvince(t, 2, 2, 2)
+	p.flash(city) // makes its unit known
+	restore := p.Sites[city].Backup()
+	p.Sites[township].Enrol(p.Sites[city])
+	p.run(time.Minute)
+	id := p.Sites[township].Do(command.MessagePost, state.Message{From: fusion.NewNumber(township, 1),
+		To: []fusion.Number{fusion.NewNumber(city, 1)}, Text: "水位", Precedence: fusion.Routine})
+	p.run(time.Minute)
+	restore()
+	p.run(2 * time.Minute)
+	if _, err := p.Sites[city].State().Message(id); err != nil {
+		t.Error(err)
+	}
+}
