@@ -139,6 +139,7 @@ func (c *change) dropGroup(n fusion.Number) {
 	c.keepGroupName(n) // messages to it may still be on their way
 	c.Delete(tGroup.Of(n))
 	c.forgetLeftOut(n)
+	c.Delete(kv.Keys(c, emptiedSitesKey(n), noLimit)...)
 	c.dropPositionGroup(n)
 	c.emitDeleted("group", n.String())
 	c.endConferenceOf(n)
@@ -205,6 +206,7 @@ func (c *change) deleteMember(m Member) error {
 
 func (c *change) dropMember(group, unit fusion.Number) {
 	c.noteFormerMember(group, unit)
+	c.noteEmptied(group, unit)
 	c.countMember(group, -1)
 	c.Delete(memberKey(group, unit))
 	c.Delete(tMembership.Of(unit).Number(group))

@@ -52,3 +52,27 @@ func (c *change) noteCutSharers(group fusion.Number) bool {
 	c.keepOlderSharers(group, sites)
 	return sites != before
 }
+
+func emptiedSitesKey(group fusion.Number) kv.Key { return tEdit.Named("E").Number(group) } // site → when
+
+// noteEmptied is called when a member leaves. A cut takes a site's people out of its groups, and somebody has to put
+// them back. Until then an order mustn't count as confirmed without them.
+func (c *change) noteEmptied(group, unit fusion.Number) {
+	s := unit.Site()
+	if s != c.self().Number && lastCut(revocationsAt(c, revocationsKey()), s) != 0 {
+		c.Save(emptiedSitesKey(group).Site(s), c.at())
+	}
+}
+
+// EmptiedSites lists the sites whose people a cut has lately taken out of a group.
+func (v *View) EmptiedSites(group fusion.Number, now Millis) ([]fusion.Site, error) {
+	return kv.Ask(v.r, func(r kv.Source) (sites []fusion.Site) {
+		kv.Each(r, emptiedSitesKey(group), nil, ascending, func(k kv.Key, at Millis) bool {
+			if now-at < cutSiteCountsFor {
+				sites = append(sites, k.LastSite())
+			}
+			return true
+		})
+		return sites
+	})
+}

@@ -126,7 +126,8 @@ func (c *change) linkRelated(n *Notice) (earlier []Notice) {
 		// It also ends the updates that our dispatchers have made to the issuer's warning.
 		earlier = append(c.endLocalChanges(n), earlier...)
 		if len(earlier) == 0 && refersToOwn(w) && c.clusterReached(ObstaclesSince) {
-			n.Title = cmp.Or(n.Title, "原预警不详") // "original warning unknown"; our IDs mean nothing to people
+			// "original warning unknown; those in force here stay". Our IDs mean nothing to people.
+			n.Title = cmp.Or(n.Title, "原预警不详，本站现有预警不变")
 		}
 		n.titleCancellation(earlier)
 	} else if isLocalChange(w) { // an update by one of our dispatchers, not by the issuer

@@ -22,6 +22,9 @@ func (c *change) sendOpenOrders(sites tree.Set, group fusion.Number) {
 			c.repeatOrderEnd(r, sites)
 			continue
 		}
+		if restore, _ := c.recentRestore(); r.Start < restore.Backup {
+			continue // it may have ended after the backup
+		}
 		m, _ := kv.Get[Message](c, tMessage.OfID(r.Message))
 		to := c.addressees(tree.SetOf(c.sitesOf(m.To)...).And(sites).List())
 		if len(to) > 0 && (group == 0 || slices.Contains(m.To, group)) {

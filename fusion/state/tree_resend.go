@@ -12,20 +12,23 @@ import (
 // maxResent limits the messages that one command looks through for resendMessages.
 const maxResent = 2000
 
-// resendMessages sends a member our latest messages again that it has acknowledged since a time, but doesn't have.
+// resendMessages sends a member our latest messages that were written or acknowledged since a time.
 func (c *change) resendMessages(s fusion.Site, since Millis) {
 	var ids []fusion.ID
 	kv.Scan(c, tMessageTime.Key(), nil, descending, func(_ kv.Key, id []byte) bool {
 		ids = append(ids, fusion.ID(id))
 		return len(ids) < maxResent
 	})
-	for _, id := range ids {
-		if x := carriageTo(c, id, s); (x.State == Arrived || x.State == Waiting) && x.At >= since && c.Roomy() {
-			m, _ := kv.Get[Message](c, tMessage.OfID(id))
-			if slices.Contains(c.sitesOf(m.To), s) && !m.Expired {
-				c.tellUnit(m.From, uint8(m.Precedence), []fusion.Site{s})
-				c.sendLateCopies(m, tree.SetOf(s))
-			}
+	self, ofOrder := c.self().Number, make(map[fusion.ID]bool) // sendOpenOrders leaves out those that have ended
+	for _, k := range kv.Keys(c, tRollCall.Key(), noLimit) {
+		ofOrder[OrderMessageID(k.LastID())] = true
+	}
+	for i := 0; i < len(ids) && c.Roomy(); i++ {
+		m, _ := kv.Get[Message](c, tMessage.OfID(ids[i]))
+		ours := m.From.Site() == self && !m.Expired && !ofOrder[m.ID]
+		if ours && max(m.At, carriageTo(c, m.ID, s).At) >= since && slices.Contains(c.sitesOf(m.To), s) {
+			c.tellUnit(m.From, uint8(m.Precedence), []fusion.Site{s})
+			c.sendLateCopies(m, tree.SetOf(s))
 		}
 	}
 }

@@ -2,6 +2,7 @@ package delivery
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -26,7 +27,9 @@ func (l *list) addMessage(m state.Message) {
 		l.addRecipient(m, to)
 	}
 	if m.Sign && (len(l.people) == 0 || slices.ContainsFunc(m.To, l.isForDesks)) {
-		l.awaitSignaturesOfSites(m)
+		l.awaitSignaturesOfSites(m, slices.Collect(maps.Keys(l.sites)))
+	} else if m.Sign && len(l.sites) > 0 {
+		l.awaitSignaturesOfSites(m, l.emptiedSites(m))
 	}
 	l.addReceipts(m)
 	if len(l.people)+len(l.sites) > 0 {
@@ -40,6 +43,21 @@ func (l *list) addMessage(m state.Message) {
 	}
 }
 
+// emptiedSites lists the sites that have a message, but whose people aren't back in its groups after a cut.
+func (l *list) emptiedSites(m state.Message) (sites []fusion.Site) {
+	for _, to := range m.To {
+		emptied, err := l.view.EmptiedSites(to, m.At)
+		l.keepError(err)
+		for _, s := range emptied {
+			isBack := func(n fusion.Number) bool { return n.Site() == s }
+			if l.sites[s].state == Delivered && !slices.ContainsFunc(l.membersOf(to), isBack) {
+				sites = append(sites, s)
+			}
+		}
+	}
+	return sites
+}
+
 func (r *Reader) isForDesks(group fusion.Number) bool {
 	is, err := r.view.IsForDesks(group)
 	r.keepError(err)
@@ -47,7 +65,10 @@ func (r *Reader) isForDesks(group fusion.Number) bool {
 }
 
 // awaitSignaturesOfSites handles a message to sites rather than to members: somebody at each site must sign.
-func (l *list) awaitSignaturesOfSites(m state.Message) {
+func (l *list) awaitSignaturesOfSites(m state.Message, sites []fusion.Site) {
+	if len(sites) == 0 {
+		return
+	}
 	receipts, err := l.view.Receipts(m.ID)
 	l.keepError(err)
 	unsigned := progress{state: Sent}
@@ -60,7 +81,7 @@ func (l *list) awaitSignaturesOfSites(m state.Message) {
 			signed[r.Recipient.Site()] = true
 		}
 	}
-	for site := range l.sites {
+	for _, site := range sites {
 		if !signed[site] {
 			l.noteSite(site, unsigned)
 		}

@@ -2,12 +2,14 @@ package tree_test
 
 import (
 	"bytes"
+	"errors"
 	"slices"
 	"testing"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/notify/delivery"
+	"github.com/guantong-net/guantong/fusion/people/presence"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/warning"
@@ -274,11 +276,14 @@ func TestANewCountyGetsWhatTheStolenOneTookFromItsTownship(t *testing.T) {
 	p.add(county).Join(p.Sites[city], "")
 	p.run(time.Minute)
 	p.Sites[township].Do(command.PeerCut, state.PeerKey{Site: county})
+	p.run(time.Second)
+	later := p.flash(township)
 	p.Sites[township].Join(p.Sites[county], "")
 	p.run(2 * time.Minute)
 	_, messageErr := p.Sites[county].State().Message(message)
-	if _, err := p.Sites[county].State().Alert(alert); err != nil || messageErr != nil {
-		t.Error(err, messageErr)
+	_, laterErr := p.Sites[county].State().Message(later)
+	if _, err := p.Sites[county].State().Alert(alert); errors.Join(err, messageErr, laterErr) != nil {
+		t.Error(err, messageErr, laterErr)
 	}
 }
 
@@ -295,5 +300,29 @@ func TestARestoredCityGetsTheMessagesOfANeighbourThatItHasForgotten(t *testing.T
 	p.run(2 * time.Minute)
 	if _, err := p.Sites[city].State().Message(id); err != nil {
 		t.Error(err)
+	}
+}
+
+func TestAnOrderWaitsForANewServerWhosePeopleAreNotBack(t *testing.T) {
+	p := newProvince(t, 2, 2, 2)
+	p.enrol(everybody, county, 101)
+	p.enrol(everybody, cousin, 101)
+	p.run(10 * time.Second)
+	p.replaceCounty()
+	id := p.Sites[centre].Do(command.MessagePost, state.Message{From: fusion.NewNumber(centre, 1),
+		To: []fusion.Number{everybody}, Text: "撤离", Sign: true})
+	for _, want := range []bool{true, false} {
+		p.run(time.Minute)
+		v := p.Sites[centre].State()
+		m, _ := v.Message(id)
+		offline := func(fusion.Number) presence.Entry { return presence.Entry{} }
+		s, err := delivery.NewReader(v, delivery.Live{Now: m.At + 60_000, Presence: offline}).Message(m)
+		unsigned := func(x delivery.Unreached) bool { return x.Site == county && x.Reason == delivery.NotSigned }
+		if slices.ContainsFunc(s.Unreached, unsigned) != want {
+			t.Errorf("%+v, %v", s, err)
+		}
+		if want {
+			p.enrol(everybody, county, 101)
+		}
 	}
 }

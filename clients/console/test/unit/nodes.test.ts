@@ -22,6 +22,11 @@ describe('the list of nodes', () => {
     n.leave(n.at)
     expect([n.at, n.away]).toEqual(['https://a:8443', false])
   })
+  it('follows a request to move only to a node that has answered', () => {
+    const n = new Nodes('https://a:8443')
+    Object.assign(n, { token: 'abc', answering: ['https://b:8443'] })
+    expect([n.moveTo('https://c:8443'), n.moveTo('https://b:8443'), n.at]).toEqual([false, true, 'https://b:8443'])
+  })
   it('recognises a node by its name under another address', () => {
     const n = new Nodes('https://localhost:8443')
     n.learn(announced.slice(0, 1))
