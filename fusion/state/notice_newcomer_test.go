@@ -248,7 +248,7 @@ func TestARestoredSiteEndsAWarningThatWasChangedSinceItsBackup(t *testing.T) {
 func TestACancellationOfAnUnknownWarningIsNotTitledWithOurOwnID(t *testing.T) {
 	s, n := federated(t, 2), rainstorm(warning.Cancel, "b", 1)
 	n.Warning.Refers = []warning.ID{state.OwnWarningID(1, fusion.ID{1})}
-	if title := s.notice(s.warn(n)).Title; title != "预警解除：原预警不详" {
+	if title := s.notice(s.warn(n)).Title; title != "预警解除：原预警不详，本站现有预警不变" {
 		t.Error(title)
 	}
 }

@@ -89,7 +89,7 @@ func (c *change) catchUpRestored(s fusion.Site, backup Millis) {
 	}
 	if oneSided(c).Has(s) {
 		c.sendOpenOrders(tree.SetOf(s), 0)
-		c.resendMessages(s, backup-backupMargin)
+		c.resendMessages(s, backup-backupMargin, true)
 	}
 	if rollOf(c, s).Parent.Site == self { // the tree may still have it where it moved after its backup
 		for _, k := range kv.Keys(c, tNotice.Named(openNoticeTag), noLimit) {

@@ -202,7 +202,7 @@ func (a *adoption) conclude() {
 	a.followWayUp(rekeyed, wasReachable)
 	a.rerouteLookups()
 	a.warnNewServers(rekeyed)
-	a.catchUpNewParent(joined)
+	a.catchUpNewServers(joined)
 	if !joined.Empty() || t.Members != a.before.Members || !bytes.Equal(t.Parents, a.before.Parents) {
 		a.welcome(joined)
 	}

@@ -12,8 +12,8 @@ import (
 // maxResent limits the messages that one command looks through for resendMessages.
 const maxResent = 2000
 
-// resendMessages sends a member our latest messages that were written or acknowledged since a time.
-func (c *change) resendMessages(s fusion.Site, since Millis) {
+// resendMessages sends a member our latest messages that were acknowledged since a time, or also those written since.
+func (c *change) resendMessages(s fusion.Site, since Millis, alsoWritten bool) {
 	var ids []fusion.ID
 	kv.Scan(c, tMessageTime.Key(), nil, descending, func(_ kv.Key, id []byte) bool {
 		ids = append(ids, fusion.ID(id))
@@ -26,7 +26,9 @@ func (c *change) resendMessages(s fusion.Site, since Millis) {
 	for i := 0; i < len(ids) && c.Roomy(); i++ {
 		m, _ := kv.Get[Message](c, tMessage.OfID(ids[i]))
 		ours := m.From.Site() == self && !m.Expired && !ofOrder[m.ID]
-		if ours && max(m.At, carriageTo(c, m.ID, s).At) >= since && slices.Contains(c.sitesOf(m.To), s) {
+		x := carriageTo(c, m.ID, s)
+		due := (x.State == Arrived && x.At >= since) || (alsoWritten && max(m.At, x.At) >= since)
+		if ours && due && slices.Contains(c.sitesOf(m.To), s) {
 			c.tellUnit(m.From, uint8(m.Precedence), []fusion.Site{s})
 			c.sendLateCopies(m, tree.SetOf(s))
 		}
@@ -40,27 +42,31 @@ func carriageTo(r kv.Source, message fusion.ID, s fusion.Site) Carriage {
 	return cmp.Or(wideCarriages(r, message, func(other fusion.Site) bool { return other == s })...)
 }
 
-// catchUpNewParent gives a new server above us what a stolen one has taken in its place: our open alerts that have
-// climbed, and the messages since its cut.
-func (a *adoption) catchUpNewParent(joined tree.Set) {
+// catchUpNewServers gives new servers what stolen ones have taken in their place:
+// our messages since the cut and, if they are above us, our open alerts that have climbed.
+func (a *adoption) catchUpNewServers(joined tree.Set) {
+	if joined.Empty() {
+		return
+	}
 	above := a.built.Above(a.site)
-	for i, s := range above {
-		var cut Millis
-		for _, revoker := range above[i+1:] {
-			if joined.Has(s) || joined.Has(revoker) {
-				cut = max(cut, lastCut(rollOf(a, revoker).Revoked, s))
+	var revoked []tree.Revocation
+	var replaced tree.Set
+	for _, revoker := range above {
+		for _, x := range rollOf(a, revoker).Revoked {
+			if x.Site != a.site && (joined.Has(x.Site) || joined.Has(revoker) || joined.Has(a.site)) {
+				revoked = append(revoked, x)
+				replaced.Add(x.Site)
 			}
 		}
-		if cut == 0 {
-			continue
-		}
+	}
+	for s := range replaced.And(a.built.Members).All() {
 		for _, alert := range openAlerts(a) {
-			if alert.Unit.Site() == a.site && len(alert.Calls) > 0 && a.Roomy() {
+			if slices.Contains(above, s) && alert.Unit.Site() == a.site && len(alert.Calls) > 0 && a.Roomy() {
 				a.sendToAsked(alert, s)
 				a.sendCalls(alert, []fusion.Site{s})
 			}
 		}
-		a.resendMessages(s, cut)
+		a.resendMessages(s, lastCut(revoked, s), slices.Contains(above, s))
 	}
 }
 

@@ -326,3 +326,19 @@ func TestAnOrderWaitsForANewServerWhosePeopleAreNotBack(t *testing.T) {
 		}
 	}
 }
+
+func TestANewCountyGetsWhatTheStolenOneTookFromATownshipThatHasMoved(t *testing.T) {
+	p := newProvince(t, 2, 2, 2)
+	p.Sites[city].Do(command.PeerCut, state.PeerKey{Site: county})
+	p.run(time.Second)
+	id := p.flash(township)
+	p.run(time.Minute)
+	p.Sites[county].Isolate()
+	p.add(county).Join(p.Sites[city], "")
+	p.run(time.Minute)
+	p.Sites[township].Join(p.Sites[city], "")
+	p.run(2 * time.Minute)
+	if _, err := p.Sites[county].State().Message(id); err != nil {
+		t.Error(err)
+	}
+}
