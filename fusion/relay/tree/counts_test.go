@@ -139,13 +139,14 @@ func TestACountysWarningNamesItsTownshipThatHasMoved(t *testing.T) {
 	}
 }
 
-func TestALookupNamesTheSitesWithoutAParent(t *testing.T) {
+func TestALookupNamesACutCountyAndItsTownships(t *testing.T) {
 	p := newProvince(t, 2, 2, 2)
 	p.Sites[city].Do(command.PeerCut, state.PeerKey{Site: county})
 	p.run(20 * time.Second)
 	id := p.Sites[centre].Do(command.LookupBegin, state.LookupText{Text: "镇长"})
 	p.run(20 * time.Second)
-	if l, err := p.Sites[centre].State().Lookup(id, "zhiban"); err != nil || len(l.Unanswered) != 2 || l.Unanswered[0].Name != "站8" {
+	l, err := p.Sites[centre].State().Lookup(id, "zhiban")
+	if err != nil || len(l.Unanswered) != 3 || l.Unanswered[0].Name != "站4" || l.Unanswered[1].Name != "站8" {
 		t.Errorf("%+v, %v", l, err)
 	}
 }
