@@ -144,5 +144,7 @@ func (s *Server) deleteGroup(r *http.Request, n fusion.Number) (empty, error) {
 
 // allGroups returns a list that callers share. Nearly every request needs it.
 func (s *Server) allGroups(v *state.View) ([]state.Group, error) {
+	s.groupsMu.Lock()
+	defer s.groupsMu.Unlock()
 	return s.groups.Get(v, (*state.View).Groups, "group")
 }

@@ -67,6 +67,7 @@ type Server struct {
 	imports     imports
 	units       unitListCache
 	teamNumbers teamNumbers
+	groupsMu    sync.Mutex
 	groups      state.Cached[[]state.Group]
 	maps        sentMaps
 }

@@ -2,14 +2,12 @@ package state
 
 import (
 	"slices"
-	"sync"
 
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-// Cached keeps the result of a costly query until an event outdates it. It is safe for concurrent use.
+// Cached keeps the result of a costly query until an event outdates it. One goroutine at a time may use it.
 type Cached[T any] struct {
-	mu          sync.Mutex
 	value       T
 	first, last uint64 // the events between which the value holds
 }
@@ -20,8 +18,6 @@ func (c *Cached[T]) Get(v *View, read func(*View) (T, error), types ...string) (
 	if err != nil {
 		return value, err
 	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
 	if c.first > 0 && c.first <= now && (now <= c.last || v.lacksEvents(c.last, now, types)) {
 		c.last = max(c.last, now)
 		return c.value, nil
