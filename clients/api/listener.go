@@ -59,6 +59,7 @@ type countedConn struct {
 	net.Conn
 	leave       func()
 	recount     sync.Once
+	ofPhone     atomic.Bool
 	idleInCrowd atomic.Bool
 	turn        atomic.Pointer[func()] // ends the turn of its TLS handshake
 	begun       bool                   // the first octet has been read
@@ -125,11 +126,11 @@ func connOf(r *http.Request) *countedConn {
 	return c
 }
 
-// crowdIdleWait replaces idleWait in a crowd, where idle connections would take a fifth of the memory.
+// crowdIdleWait replaces idleWait for the phones of a crowd, to save memory. A desk keeps its connections.
 const crowdIdleWait = 10 * time.Second
 
 func (s *Server) noteIdle(c net.Conn, st http.ConnState) {
-	if counted, is := belowTLS(c).(*countedConn); is {
+	if counted, is := belowTLS(c).(*countedConn); is && counted.ofPhone.Load() {
 		counted.idleInCrowd.Store(st == http.StateIdle && s.hub.len() > crowdSize && !counted.hidesClient())
 	}
 }

@@ -161,7 +161,9 @@ func (s *Server) serveSocket(ws *websocket.Conn, who *caller, opt socketOptions)
 	defer c.wall.End()
 	var wg sync.WaitGroup
 	wg.Go(func() { c.write(ctx) })
-	defer who.session.AfterEnd(func() { c.expel(who.session.Why()) })()
+	expel := func() { c.expel(who.session.Why()) }
+	stopWatching := who.session.AfterEnd(func() { s.tasks.Do(expel) })
+	defer stopWatching()
 	c.read(ctx)
 	stop()
 	wg.Wait()

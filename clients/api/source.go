@@ -136,6 +136,7 @@ func (s *Server) rateLimit(next http.Handler) http.Handler {
 			client = "user " + session.User
 			if c := connOf(r); c != nil {
 				c.countFor(s.conns, client)
+				c.ofPhone.Store(!session.Phone.IsZero())
 			}
 		}
 		if !s.rate.allow(rateKey(client, r)) {

@@ -17,7 +17,7 @@ func TestAWildcardSocketKeepsTheOrderAndAnswersFromTheAskedAddress(t *testing.T)
 		asked := netip.AddrPortFrom(netip.MustParseAddr(host), s.Addr().Port())
 		client, err := net.DialUDP("udp", nil, net.UDPAddrFromAddrPort(asked)) // it hears no other address
 		if err != nil {
-			t.Skipf("%s: %v", host, err)
+			t.Fatalf("%s: %v", host, err)
 		}
 		defer client.Close()
 		const count = 2*inboxSize + 1

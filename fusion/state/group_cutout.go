@@ -59,8 +59,12 @@ func emptiedSitesKey(group fusion.Number) kv.Key { return tEdit.Named("E").Numbe
 // them back. Until then an order mustn't count as confirmed without them.
 func (c *change) noteEmptied(group, unit fusion.Number) {
 	s := unit.Site()
-	if s != c.self().Number && lastCut(revocationsAt(c, revocationsKey()), s) != 0 {
-		c.Save(emptiedSitesKey(group).Site(s), c.at())
+	if s == c.self().Number {
+		return
+	}
+	key := emptiedSitesKey(group).Site(s)
+	if noted, _ := kv.Get[Millis](c, key); noted != c.at() && lastCut(revocationsAt(c, revocationsKey()), s) != 0 {
+		c.Save(key, c.at())
 	}
 }
 

@@ -24,7 +24,7 @@ func (c *change) ledger() *ledger.Ledger {
 
 // send sends an op to other sites, as far as they are addressees.
 func (c *change) send(l ledger.Letter, payload any, to []fusion.Site) {
-	if to = c.sendByStandIn(l, payload, c.addressees(to)); len(to) == 0 {
+	if to = c.sendBySpokesperson(l, payload, c.addressees(to)); len(to) == 0 {
 		return
 	}
 	l.Op.Payload = c.Encode(payload)

@@ -95,7 +95,7 @@ func (c *change) takeAlert(x alertOp, o *op.Op, _ uint64) error {
 	a, there := kv.Get[Alert](c, tAlert.OfID(x.Alert))
 	// An alert that has climbed has no group at the sites above.
 	otherGroup := a.Group != x.Group && a.Group != 0 && x.Group != 0
-	otherUnit := a.Unit != x.Unit && a.Unit.Undialled() == x.Unit.Undialled() // older sites know only a stand-in
+	otherUnit := a.Unit != x.Unit && a.Unit.Undialled() == x.Unit.Undialled() // older sites know only a spokesperson
 	if there && (otherUnit || otherGroup) {
 		return conflict("other_alert", "alert %s is another one here", x.Alert)
 	}
@@ -106,7 +106,7 @@ func (c *change) takeAlert(x alertOp, o *op.Op, _ uint64) error {
 		}
 	}
 	if a.Unit != x.Unit && x.Unit.Undialled() && x.Unit.Site() == o.Origin && a.Unit.Site() == o.Origin {
-		a.Unit = x.Unit // we got it from the stand-in before our upgrade
+		a.Unit = x.Unit // we got it from the spokesperson before our upgrade
 		c.saveAlert(a)
 	}
 	c.mergeAlert(a, there, x, o.Origin)

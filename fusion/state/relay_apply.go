@@ -181,7 +181,7 @@ func (c *change) takeMessage(x messageOp, o *op.Op, _ uint64) error {
 	if err := c.checkAddressedToUs(m, o.Origin); err != nil && !c.passOnForeign(&m, o.Origin) {
 		return err
 	}
-	c.passOnFromStandIn(&m)
+	c.passOnFromSpokesperson(&m)
 	c.noteIfFromBackup(&m, o)
 	c.counters.Message++
 	m.Seq = c.counters.Message

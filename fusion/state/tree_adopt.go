@@ -202,7 +202,6 @@ func (a *adoption) conclude() {
 	a.followWayUp(rekeyed, wasReachable)
 	a.rerouteLookups()
 	a.warnNewServers(rekeyed)
-	a.catchUpNewServers(joined)
 	if !joined.Empty() || t.Members != a.before.Members || !bytes.Equal(t.Parents, a.before.Parents) {
 		a.welcome(joined)
 	}
@@ -211,6 +210,7 @@ func (a *adoption) conclude() {
 			a.catchUpRestored(s, a.restored[s])
 		}
 	}
+	a.catchUpNewServers(joined) // last, since old messages may fill the command and orders matter more
 	a.emit("tree", siteName(t.Root.Site), TreeSummary{Root: t.Root.Site, Sites: t.Listed.Len()})
 }
 

@@ -66,7 +66,8 @@ func (a *adoption) catchUpNewServers(joined tree.Set) {
 				a.sendCalls(alert, []fusion.Site{s})
 			}
 		}
-		a.resendMessages(s, lastCut(revoked, s), slices.Contains(above, s))
+		since := max(lastCut(revoked, s), a.at()-cutSiteCountsFor)
+		a.resendMessages(s, since, slices.Contains(above, s))
 	}
 }
 

@@ -37,7 +37,7 @@ func TestAPersonWithoutANumberIsKnownAtOtherSites(t *testing.T) {
 	town.refused("number_missing", command.ExtensionSet, state.ExtensionChange{Extension: state.Extension{Unit: n}})
 }
 
-func TestAnOlderSiteHearsOfAPersonWithoutANumberFromTheStandIn(t *testing.T) {
+func TestAnOlderSiteHearsOfAPersonWithoutANumberFromTheSpokesperson(t *testing.T) {
 	county, town := withOlderSite(t, 9)
 	n := county.addUndialled(1, 10100)
 	county.do(command.MemberSet, state.Member{Group: 10100, Unit: 10001})
@@ -72,6 +72,25 @@ func TestAnOlderSiteHearsOfAPersonWithoutANumberFromTheStandIn(t *testing.T) {
 	exchange(county, town)
 	if _, member := town.member(n); !member || alertOf(town, sos).Unit != n || len(town.allMessages()) != 2 {
 		t.Errorf("after the upgrade: members %s, messages %+v", town.members(), town.allMessages())
+	}
+}
+
+func TestTheDutyRoomDoesNotReadForTheNextOwnerOfTheSpokespersonsNumber(t *testing.T) {
+	county, town := withOlderSite(t, 9)
+	n := county.addUndialled(1, 10100)
+	share(county, 2)
+	county.do(command.PositionSet, state.Position{Number: 10900, Name: "值班席"})
+	county.do(command.MessagePost,
+		state.Message{From: n, To: []fusion.Number{10100}, Text: "已到", Precedence: fusion.Routine})
+	exchange(county, town)
+	reused := town.allMessages()[0].From
+	county.do(command.UnitDelete, state.NumberKey{Number: reused})
+	county.do(command.UnitSet, state.Unit{Number: reused, Name: "队长", Kind: state.PersonUnit})
+	private := town.do(command.MessagePost,
+		state.Message{From: 20001, To: []fusion.Number{reused}, Text: "私事", Precedence: fusion.Routine})
+	exchange(county, town)
+	if m := must[state.Message](t)(county.view().Message(private)); m.DutyRoom || len(m.To) != 1 {
+		t.Errorf("others read %+v", m)
 	}
 }
 

@@ -7,7 +7,7 @@ import "time"
 // is to call its sink's Begin or End if that is due.
 
 // maxLateTicks is how many late ticks are made up for; more are skipped. One packet to 5,000 listeners can
-// take five ticks on a busy node, and a browser takes 200 ms at once without keeping it as delay.
+// take five ticks on a busy node.
 const maxLateTicks = 10
 
 // startClock starts the clock's goroutine if it isn't running. It ends with the last feed, or when the Switch

@@ -13,10 +13,7 @@ import type { Alert } from '../wire/types'
 const props = defineProps<{ alert: Alert }>()
 const { t } = useI18n()
 const [record, session] = [useRecord(), useSession()]
-/**
- * Only the site where an alert was raised can take the mark off. That is the unit's number without its last
- * four digits.
- */
+/** Only the site where an alert was raised can take the mark off. */
 const elsewhere = computed(() => siteOf(props.alert.unit) !== session.site?.number)
 async function declare() {
   const question = t('exercise.declare_ask', { who: record.nameOf(props.alert.unit) })

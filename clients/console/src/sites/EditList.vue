@@ -24,7 +24,6 @@ const requests = computed(() => [...record.requests.values()].filter((r) => r.st
 const overlays = computed(() => [...record.overlays.values()].sort((a, b) => a.at - b.at))
 const notes = ref<Record<string, string>>({})
 const key = (r: GroupRequest) => `${r.group}/${r.site}`
-/** A number without its last four digits is its site's. */
 const homeName = (o: Overlay) => sites.nameOf(siteOf(o.group))
 
 function value(g: Group, field: keyof Group): string {

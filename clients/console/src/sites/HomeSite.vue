@@ -8,7 +8,6 @@ import { useSites } from './store'
 /** Names a number's home site if it is another one, because groups at two sites can have the same name. */
 const props = defineProps<{ number?: Num }>()
 const sites = useSites()
-/** A number without its last four digits is its site's. */
 const home = computed(() => siteOf(props.number ?? 0))
 </script>
 

@@ -5,8 +5,6 @@ import { useSession } from '../session/store'
 import type { Num } from '../wire/types'
 import { useSites } from './store'
 
-/** A number is its site's plus four digits. */
-
 /** Whether a person belongs to another site. The number of somebody only in the address book names none. */
 export function isElsewhere(unit: Num): boolean {
   const here = useSession().site?.number

@@ -9,11 +9,11 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
-// Older sites and field terminals know only dialled numbers. For them one unit, the stand-in, speaks for all people
+// Older sites and field terminals know only dialled numbers. For them one unit, the spokesperson, speaks for all people
 // with an undialled ID, whose names go into the text.
-const standInName = "手机用户（请在组内回复）"
+const spokespersonName = "手机用户（请在组内回复）"
 
-func standInKey() kv.Key { return tEdit.Named("I") }
+func spokespersonKey() kv.Key { return tEdit.Named("I") }
 
 // personalOp is the payload of an op about one person.
 type personalOp interface{ person() fusion.Number }
@@ -26,8 +26,8 @@ func (x alertOp) person() fusion.Number   { return x.Unit }
 func (x burstOp) person() fusion.Number   { return x.Talker }
 func (x fixOp) person() fusion.Number     { return x.Unit }
 
-// sendByStandIn serves the neighbours that couldn't read an op, and returns the other sites.
-func (c *change) sendByStandIn(l ledger.Letter, payload any, to []fusion.Site) []fusion.Site {
+// sendBySpokesperson serves the neighbours that couldn't read an op, and returns the other sites.
+func (c *change) sendBySpokesperson(l ledger.Letter, payload any, to []fusion.Site) []fusion.Site {
 	x, personal := payload.(personalOp)
 	if !personal || !x.person().Undialled() {
 		return to
@@ -42,13 +42,13 @@ func (c *change) sendByStandIn(l ledger.Letter, payload any, to []fusion.Site) [
 	if len(older) == 0 {
 		return to
 	}
-	standIn := c.standIn()
-	if standIn == 0 {
+	spokesperson := c.ensureSpokesperson()
+	if spokesperson == 0 {
 		return to
 	}
-	c.tellUnit(standIn, min(l.Op.Precedence, uint8(fusion.Flash)), older)
+	c.tellUnit(spokesperson, min(l.Op.Precedence, uint8(fusion.Flash)), older)
 	l.Op.ID = twinID(l.Op.ID)
-	c.send(l, c.spokenBy(standIn, x), older)
+	c.send(l, c.spokenBy(spokesperson, x), older)
 	return without(to, older...)
 }
 
@@ -56,22 +56,30 @@ func (c *change) readsUndialled(s fusion.Site) bool {
 	return !s.Terminal() && (!kv.Has(c, tPeer.OfSite(s)) || releaseOf(c, s).Version >= UndialledSince)
 }
 
-// standIn makes the unit if it is missing. It returns 0 if no number is free.
-func (c *change) standIn() fusion.Number {
-	n, _ := kv.Get[fusion.Number](c, standInKey())
-	if u, _ := kv.Get[Unit](c, tUnit.Of(n)); u.Name == standInName && !u.Revoked {
+// spokesperson returns 0 if there is none. An administrator may have given its number to somebody else.
+func (c *change) spokesperson() fusion.Number {
+	n, _ := kv.Get[fusion.Number](c, spokespersonKey())
+	if u, _ := kv.Get[Unit](c, tUnit.Of(n)); u.Name == spokespersonName && !u.Revoked {
+		return n
+	}
+	return 0
+}
+
+// ensureSpokesperson makes the unit if it is missing. It returns 0 if no number is free.
+func (c *change) ensureSpokesperson() fusion.Number {
+	if n := c.spokesperson(); n != 0 {
 		return n
 	}
 	defer func(target string) { c.target = target }(c.target)
-	n = c.highestFreeNumber()
-	if c.setUnit(Unit{Number: n, Name: standInName, Kind: GatewayUnit, Org: c.self().Name}) != nil {
+	n := c.highestFreeNumber()
+	if c.setUnit(Unit{Number: n, Name: spokespersonName, Kind: GatewayUnit, Org: c.self().Name}) != nil {
 		return 0
 	}
-	c.Save(standInKey(), n)
+	c.Save(spokespersonKey(), n)
 	return n
 }
 
-func (c *change) spokenBy(standIn fusion.Number, payload personalOp) any {
+func (c *change) spokenBy(spokesperson fusion.Number, payload personalOp) any {
 	u, _ := kv.Get[Unit](c, tUnit.Of(payload.person()))
 	signed := func(text string) string {
 		if named := "【" + cmp.Or(u.Name, payload.person().String()) + "】" + text; len(named) <= MaxText {
@@ -81,25 +89,25 @@ func (c *change) spokenBy(standIn fusion.Number, payload personalOp) any {
 	}
 	switch x := payload.(type) {
 	case messageOp:
-		x.From, x.Text = standIn, signed(x.Text)
+		x.From, x.Text = spokesperson, signed(x.Text)
 		return x
 	case mailOp:
-		x.From, x.Text = standIn, signed(x.Text)
+		x.From, x.Text = spokesperson, signed(x.Text)
 		return x
 	case alertOp:
-		x.Unit, x.Text = standIn, signed(x.Text)
+		x.Unit, x.Text = spokesperson, signed(x.Text)
 		return x
 	case burstOp:
-		x.Talker = standIn
+		x.Talker = spokesperson
 		return x
 	case receiptOp:
-		x.Recipient = standIn
+		x.Recipient = spokesperson
 		return x
 	}
 	return nil
 }
 
-// twinID turns an op's ID into that of the stand-in's op, and back.
+// twinID turns an op's ID into that of the spokesperson's op, and back.
 func twinID(id fusion.ID) fusion.ID {
 	id[len(id)/2] ^= 0xFF
 	return id
@@ -113,13 +121,13 @@ func (c *change) originalOf(id fusion.ID) fusion.ID {
 	return id
 }
 
-// passOnFromStandIn gives the duty room an answer to the stand-in, which nobody else would read.
-func (c *change) passOnFromStandIn(m *Message) {
-	standIn, there := kv.Get[fusion.Number](c, standInKey())
-	if !there || !slices.Contains(m.To, standIn) {
+// passOnFromSpokesperson gives the duty room an answer to the spokesperson, which nobody else would read.
+func (c *change) passOnFromSpokesperson(m *Message) {
+	spokesperson := c.spokesperson()
+	if spokesperson == 0 || !slices.Contains(m.To, spokesperson) {
 		return
 	}
-	to := slices.Concat(m.To, c.dutyReaders(standIn))
+	to := slices.Concat(m.To, c.dutyReaders(spokesperson))
 	m.To, m.DutyRoom = slices.Compact(slices.Sorted(slices.Values(to[:min(len(to), MaxRecipients)]))), true
-	*m = c.forDutyRoom(*m, []fusion.Number{standIn})
+	*m = c.forDutyRoom(*m, []fusion.Number{spokesperson})
 }
