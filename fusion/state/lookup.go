@@ -84,7 +84,8 @@ func (c *change) beginLookup(x LookupText) error {
 	c.detail = x.Text
 	self, province := c.self().Number, treeOf(c)
 	below := province.Subtree(self, province.Listed).Minus(tree.SetOf(self))
-	var orphans tree.Set // they can't be asked, but the person may be there
+	below = below.Or(displacedFrom(c, tree.SetOf(self)).And(province.Listed)) // they are named as not asked
+	var orphans tree.Set                                                      // they can't be asked, but the person may be there
 	for _, o := range orphansWithin(c, cutSiteCountsFor) {
 		if province.Within(o.Under, self) {
 			orphans.Add(o.Entry.Site)

@@ -29,7 +29,7 @@ type LookupMatch struct {
 type UnansweredSite struct {
 	Site   fusion.Site `json:"site"`
 	Name   string      `json:"name"`
-	Reason string      `json:"reason"` // one of: waiting, cut_off, thin_link, old_release
+	Reason string      `json:"reason"` // one of: waiting, cut_off, thin_link, old_release, moved
 }
 
 func ownLookup(r kv.Source, id fusion.ID, user string) (heldLookup, error) {
@@ -81,10 +81,13 @@ func placeFound(r kv.Source, people []FoundPerson, names map[fusion.Site]string)
 }
 
 func unansweredSites(r kv.Source, pending tree.Set, names map[fusion.Site]string) (list []UnansweredSite) {
+	self, _ := kv.Get[Site](r, tSite.Key())
 	province, routes := treeOf(r), routesOf(r)
 	for s := range pending.All() {
 		x := UnansweredSite{Site: s, Name: cmp.Or(names[s], siteName(s)), Reason: "waiting"}
 		switch {
+		case province.Listed.Has(s) && !province.Within(s, self.Number):
+			x.Reason = "moved"
 		case province.Listed.Has(s) && !province.Members.Has(s):
 			x.Reason = "old_release"
 		case !routes.Reachable.Has(s):

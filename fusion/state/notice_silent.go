@@ -20,7 +20,22 @@ type SentSite struct {
 
 // SilentSites lists the sites at any depth that are to get a notice, and haven't said that they have it.
 func (v *View) SilentSites(n Notice) ([]SentSite, error) {
-	return kv.Ask(v.r, func(r kv.Source) []SentSite { return withSitesBehind(r, n, silentSites(r, n)) })
+	return kv.Ask(v.r, func(r kv.Source) []SentSite {
+		return append(withSitesBehind(r, n, silentSites(r, n)), cutWhileWarning(r, n)...)
+	})
+}
+
+// cutWhileWarning lists the sites that were cut out before all their people had confirmed. Nobody calls the rest.
+func cutWhileWarning(r kv.Source, n Notice) (list []SentSite) {
+	seen := treeOf(r).Listed
+	for _, x := range revocationsAt(r, revocationsKey()) {
+		t, _ := kv.Get[SiteTally](r, siteTallyKey(n.ID, x.Site))
+		if n.Open() && !seen.Has(x.Site) && t.Confirmed < t.Listed {
+			seen.Add(x.Site)
+			list = append(list, SentSite{Site: x.Site, Name: t.Name})
+		}
+	}
+	return list
 }
 
 // withSitesBehind adds the branches below silent sites, since nobody reports those.

@@ -178,6 +178,14 @@ func (c *change) retellUnit(u Unit) {
 	c.sendUnit(u, uint8(level), sites)
 }
 
+// tellUnitDeleted revokes a unit at other sites. They keep its name, which their messages and orders still show.
+func (c *change) tellUnitDeleted(u Unit) {
+	if !u.Revoked && c.clusterReached(TreeSince) {
+		u.Revoked = true
+		c.retellUnit(u)
+	}
+}
+
 // relayMessage sends a message to the sites that share its groups or own its numbers, and to terminals. A
 // terminal sends everything to its home site.
 func (c *change) relayMessage(m Message) {

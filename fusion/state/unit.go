@@ -129,6 +129,7 @@ func (c *change) deleteUnit(k NumberKey) error {
 	}
 	c.Delete(kv.Keys(c, formerGroupsKey(k.Number), noLimit)...) // the number may go to somebody else
 	c.retireNumber(old)
+	c.tellUnitDeleted(old)
 	c.dropFix(k.Number)
 	c.dropContact(k.Number)
 	c.Delete(tSeen.Of(k.Number))

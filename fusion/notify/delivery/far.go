@@ -12,9 +12,10 @@ import (
 // farSites describes the members of the tree that aren't neighbours. A Reader reads it once, because a query for
 // a single such site decodes the tree and a roll.
 type farSites struct {
-	all    tree.Set
-	routes tree.Routes
-	names  map[fusion.Site]string // nil until one is needed
+	all     tree.Set
+	orphans tree.Set // former members, for which circulars wait
+	routes  tree.Routes
+	names   map[fusion.Site]string // nil until one is needed
 }
 
 func (r *Reader) isFar(s fusion.Site) bool { return r.farSites().all.Has(s) }
@@ -23,8 +24,14 @@ func (r *Reader) farSites() *farSites {
 	if r.far == nil {
 		all, err := r.view.FarSites()
 		routes, routesErr := r.view.Routes()
-		r.keepError(cmp.Or(err, routesErr))
+		orphans, orphansErr := r.view.Orphans()
+		r.keepError(cmp.Or(err, routesErr, orphansErr))
 		r.far = &farSites{all: all, routes: routes}
+		for _, e := range orphans {
+			if e.Version > 0 {
+				r.far.orphans.Add(e.Site)
+			}
+		}
 	}
 	return r.far
 }

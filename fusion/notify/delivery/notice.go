@@ -161,7 +161,9 @@ func (l *list) addUnwarnedSites(n state.Notice, answersDue bool) {
 		if flash.Receipt >= state.Delivered {
 			continue
 		}
-		if p := l.inTransit(s.Site); p.state == Unreachable && (slices.Contains(n.Below, s.Site) || l.isFar(s.Site)) {
+		p := l.inTransit(s.Site)
+		knowsWay := slices.Contains(n.Below, s.Site) || l.isFar(s.Site) || p.reason == CutOut || p.reason == Orphaned
+		if p.state == Unreachable && knowsWay {
 			l.noteSite(s.Site, p)
 		} else if s.Overdue {
 			l.noteUnwarnedSite(s.SentSite, NotWarned)

@@ -134,10 +134,14 @@ func (r *Reader) carriageProgress(c state.Carriage) progress {
 // inTransit is the progress of something that waits for a site's acknowledgement.
 func (r *Reader) inTransit(s fusion.Site) progress {
 	const anyTime = math.MaxInt64
-	if !r.enrolled(s, anyTime) {
+	switch enrolled := r.enrolled(s, anyTime); {
+	case !enrolled && r.cutOutSites()[s]:
+		return unreachable(CutOut)
+	case !enrolled && r.farSites().orphans.Has(s):
+		return unreachable(Orphaned)
+	case !enrolled:
 		return unreachable(NotEnrolled)
-	}
-	if r.isCutOff(s) {
+	case r.isCutOff(s):
 		return unreachable(LinkDown)
 	}
 	return progress{state: Sent}

@@ -124,3 +124,17 @@ func TestTheEvidenceOfALiftedWarningFollowsAMove(t *testing.T) {
 	p.run(time.Second)
 	p.wantEvidence(id, 1, 1)
 }
+
+func TestACountysSearchNamesItsTownshipUnderTheCity(t *testing.T) {
+	p := newProvince(t, 2, 2, 2)
+	p.Sites[county].Do(command.SitePlaceSet, state.SitePlace{Parent: city, Code: "331124"})
+	p.run(20 * time.Second)
+	p.Sites[township].Join(p.Sites[city], "331124101")
+	p.run(time.Minute)
+	id := p.Sites[county].Do(command.LookupBegin, state.LookupText{Text: "值班员"})
+	p.run(5 * time.Second)
+	x, err := p.Sites[county].State().Lookup(id, "zhiban")
+	if len(x.Unanswered) != 1 || x.Unanswered[0].Site != township || x.Unanswered[0].Reason != "moved" {
+		t.Errorf("%+v, %v", x, err)
+	}
+}

@@ -342,3 +342,45 @@ func TestANewCountyGetsWhatTheStolenOneTookFromATownshipThatHasMoved(t *testing.
 		t.Error(err)
 	}
 }
+
+func TestACutCountyAndItsOrphansAreNamedWithTheirReasons(t *testing.T) {
+	p := newProvince(t, 2, 2, 2)
+	id := p.warn()
+	p.run(time.Second)
+	p.list(id, 1, fusion.NewNumber(county, 1), fusion.NewNumber(county, 2))
+	p.Sites[city].Do(command.PeerCut, state.PeerKey{Site: county})
+	p.run(time.Minute)
+	flash := p.flash(centre)
+	p.run(time.Minute)
+	v := p.Sites[centre].State()
+	n, _ := v.Notice(id)
+	silent, err := v.SilentSites(n)
+	if !slices.ContainsFunc(silent, func(s state.SentSite) bool { return s.Site == county }) {
+		t.Errorf("the warning in force names %+v: %v", silent, err)
+	}
+	m, _ := v.Message(flash)
+	s, err := delivery.NewReader(v, delivery.Live{Now: m.At}).Message(m)
+	isOrphan := func(x delivery.Unreached) bool { return x.Site == township && x.Reason == delivery.Orphaned }
+	if !slices.ContainsFunc(s.Unreached, isOrphan) {
+		t.Errorf("%+v, %v", s, err)
+	}
+}
+
+func TestADeletedPersonIsRevokedAtOtherSites(t *testing.T) {
+	p := newProvince(t, 2, 2, 2)
+	person := p.enrol(everybody, township, 101)
+	want := func(revoked bool) {
+		t.Helper()
+		p.run(time.Minute)
+		for _, s := range []fusion.Site{county, centre, farTownship} {
+			if u, err := p.Sites[s].State().Unit(person); err != nil || u.Revoked != revoked {
+				t.Errorf("at site %d: %+v, %v", s, u, err)
+			}
+		}
+	}
+	want(false)
+	p.Sites[township].Do(command.UnitDelete, state.NumberKey{Number: person})
+	want(true)
+	p.enrol(everybody, township, 101)
+	want(false)
+}

@@ -5,7 +5,7 @@ export const zh = {
     answered: '{all} 个站点中已有 {n} 个答复。', more: '结果未列全，请加上地名或写全姓名。', nobody: '未找到此人，请换个写法。',
     unanswered: {
       waiting: '{n} 个尚未答复：', cut_off: '{n} 个链路中断：', old_release: '{n} 个版本较旧，无法查找：',
-      thin_link: '{n} 个仅有窄带链路，写明站点名才会询问：',
+      thin_link: '{n} 个仅有窄带链路，写明站点名才会询问：', moved: '{n} 个已改挂其他上级，请其上级代查：',
     },
     only_mobile: '此人仅在通讯录中，收不到消息和对讲。请拨打其手机，或请{site}的值班员转告。',
     no_way: '此人仅在通讯录中，且未登记电话。请联系{site}的值班员转告。',
@@ -26,7 +26,7 @@ export const en: typeof zh = {
     nobody: 'Nobody was found. Try other words.',
     unanswered: {
       waiting: '{n} without an answer yet:', cut_off: '{n} cut off:', old_release: '{n} with too old a release:',
-      thin_link: '{n} on thin links, asked only if you name them:',
+      thin_link: '{n} on thin links, asked only if you name them:', moved: '{n} under another parent, so ask there:',
     },
     only_mobile: 'This person is only in the address book, and gets no messages or talk. Call their mobile, '
       + 'or ask the duty officer of {site} to tell them.',

@@ -546,6 +546,7 @@ export type DeliveryReason =
     | 'link_down'
     | 'not_enrolled'
     | 'cut_out'
+    | 'orphaned'
     | 'not_sent'
     | 'expired'
     | 'not_signed'
@@ -3184,7 +3185,7 @@ export interface TreeSummary {
 export interface UnansweredSite {
   site: number
   name: string
-  reason: 'waiting' | 'cut_off' | 'thin_link' | 'old_release'
+  reason: 'waiting' | 'cut_off' | 'thin_link' | 'old_release' | 'moved'
 }
 
 /** wire.UnarrivedReport */
