@@ -28,6 +28,7 @@ type alertOp struct {
 	AckedPos  fusion.Number `cbor:"11,keyasint,omitempty"`
 	ClearedAt Millis        `cbor:"12,keyasint,omitempty"`
 	ClearedBy string        `cbor:"13,keyasint,omitempty"`
+	First     Millis        `cbor:"14,keyasint,omitempty"` // only among members of the tree: an older site would hold the op
 }
 
 func alertRef(id fusion.ID) string { return "alert " + id.String() }
@@ -63,6 +64,9 @@ func (c *change) sendAlert(a Alert, id fusion.ID, to []fusion.Site) {
 func (c *change) sendAlertAbout(a Alert, id fusion.ID, about string, to []fusion.Site) {
 	x := alertOp{Alert: a.ID, Unit: a.Unit, By: a.By, Group: a.Group, Text: a.Text, Lat: a.Lat, Lon: a.Lon, Raised: a.Raised,
 		AckedAt: a.AckedAt, AckedBy: a.AckedBy, AckedPos: a.AckedPos, ClearedAt: a.ClearedAt, ClearedBy: a.ClearedBy}
+	if a.First != 0 && len(without(to, treeOf(c).Members.List()...)) == 0 {
+		x.First = a.First
+	}
 	level := fusion.Flash
 	toTerminal := len(to) == 1 && to[0].Terminal()
 	toBystander := toTerminal && to[0].Unit() != a.Unit
@@ -202,6 +206,9 @@ func (c *change) checkAlertLimit(from fusion.Site, unit fusion.Number) error {
 func (c *change) mergeAlert(a Alert, known bool, x alertOp, from fusion.Site) {
 	before := a
 	self := c.self()
+	if a.First == 0 && 0 < x.First && x.First < a.Raised {
+		a.First = x.First
+	}
 	// If people at two sites have taken or cleared the alert, the earlier one counts.
 	if actedFirst(x.AckedAt, qualifiedName(x.AckedBy, from), a.AckedAt, qualifiedName(a.AckedBy, self.Number)) {
 		a.AckedAt, a.AckedBy, a.AckedPos = x.AckedAt, qualifiedName(x.AckedBy, from), x.AckedPos
@@ -234,7 +241,8 @@ func (c *change) mergeAlert(a Alert, known bool, x alertOp, from fusion.Site) {
 			c.spreadAlert(a, from, cameByGroup)
 		}
 	}
-	if outcomeChanged || a.Group != before.Group || !slices.Equal(a.Calls, before.Calls) || !a.sameTextAndPlace(before) {
+	detailsChanged := a.Group != before.Group || a.First != before.First || !a.sameTextAndPlace(before)
+	if outcomeChanged || detailsChanged || !slices.Equal(a.Calls, before.Calls) {
 		c.saveAlert(a)
 	}
 	if !known && !atTerminal && c.clusterReached(GatherSince) && a.State == AlertRaised {

@@ -14,6 +14,12 @@ import (
 
 func newServerKey(s fusion.Site) kv.Key { return tTree.Named("q").Site(s) } // when we learned of it
 
+// NewServerAt returns when we learned that a site's server was replaced, or 0.
+func (v *View) NewServerAt(s fusion.Site) (Millis, error) {
+	at, _, err := kv.Find[Millis](v.r, newServerKey(s))
+	return at, err
+}
+
 func voidingKey() kv.Key     { return tTree.Named("V") } // order → the sites whose confirmations are still to be voided
 func formerListsKey() kv.Key { return tTree.Named("F") } // site, notice → the SiteTally for dropFormerList
 

@@ -48,6 +48,7 @@ const (
 	NotEnrolled  Reason = "not_enrolled" // the site shares the group, but nothing is sent to it
 	CutOut       Reason = "cut_out"      // the site was cut out of the tree, and has no new server
 	Orphaned     Reason = "orphaned"     // a site above it was cut out; it goes when the site has a new parent
+	NewServer    Reason = "new_server"   // only the site's former server got it
 	NotSent      Reason = "not_sent"     // the site didn't share the group yet, or the message wasn't written
 	Expired      Reason = "expired"
 	NotSigned    Reason = "not_signed" // the group has no members, and nobody at that site has signed

@@ -229,6 +229,12 @@ func TestAnAlertThatAStolenCountyHadTakenIsRaisedAnew(t *testing.T) {
 	if len(open) != 1 || open[0].State != state.AlertRaised || open[0].Text != "被困" || open[0].Next != city {
 		t.Errorf("%+v, %v", open, err)
 	}
+	first, _ := p.Sites[township].State().Alert(id)
+	p.Sites[township].Do(command.AlertEscalate, state.AlertChange{ID: open[0].ID, Stage: 3})
+	p.run(5 * time.Second)
+	if above, err := p.Sites[city].State().Alert(open[0].ID); above.First != first.Raised {
+		t.Errorf("the city doesn't know how long the caller has waited: %+v, %v", above, err)
+	}
 	lookup := p.Sites[centre].Do(command.LookupBegin, state.LookupText{Text: "值班员"})
 	p.run(5 * time.Second)
 	if x, err := p.Sites[centre].State().Lookup(lookup, "zhiban"); x.Sites != len(p.Sites)-1 {
@@ -383,4 +389,23 @@ func TestADeletedPersonIsRevokedAtOtherSites(t *testing.T) {
 	want(true)
 	p.enrol(everybody, township, 101)
 	want(false)
+}
+
+func TestASenderLearnsThatOnlyTheFormerServerGotAMessage(t *testing.T) {
+	p := newProvince(t, 2, 2, 2)
+	toSign := state.Message{From: fusion.NewNumber(centre, 1), To: []fusion.Number{everybody}, Text: "转移", Sign: true,
+		Precedence: fusion.Flash}
+	before := p.Sites[centre].Do(command.MessagePost, toSign)
+	p.run(10 * time.Second)
+	p.replaceCounty()
+	after := p.Sites[centre].Do(command.MessagePost, toSign)
+	p.run(time.Minute)
+	v := p.Sites[centre].State()
+	for id, want := range map[fusion.ID]delivery.Reason{before: delivery.NewServer, after: delivery.NotSigned} {
+		m, _ := v.Message(id)
+		s, err := delivery.NewReader(v, delivery.Live{Now: state.MillisOf(p.Now)}).Message(m)
+		if !slices.ContainsFunc(s.Unreached, func(x delivery.Unreached) bool { return x.Site == county && x.Reason == want }) {
+			t.Errorf("want %s: %+v, %v", want, s, err)
+		}
+	}
 }
