@@ -112,6 +112,9 @@ func (sw *Switch) sharedFeedOf(s *Stream, m *member) *feed {
 	return s.sharedFeed
 }
 
+// manyFeeds is the number of decoded talkers beyond which the best encoding would soon fill a tick.
+const manyFeeds = 8
+
 // audienceFor gives the audience that hears c in one format, and makes it when it is first needed. onEmpty is
 // called when the last format of c is no longer used. The result is nil if the codec isn't available.
 func (sw *Switch) audienceFor(c *pcmSource, p params, onEmpty func()) *audience {
@@ -127,6 +130,9 @@ func (sw *Switch) audienceFor(c *pcmSource, p params, onEmpty func()) *audience 
 			onEmpty()
 		}
 		return nil
+	}
+	if enc, can := e.enc.(interface{ SaveCPU() }); can && len(sw.feeds) > manyFeeds {
+		enc.SaveCPU()
 	}
 	e.audience.onEmpty = func() {
 		c.encodings = without(c.encodings, e)

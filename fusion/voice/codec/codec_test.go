@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
+	"slices"
 	"testing"
 	"time"
 )
@@ -327,5 +328,27 @@ func BenchmarkDecode(b *testing.B) {
 				}
 			}
 		})
+	}
+}
+
+func TestOpusThatSavesCPUKeepsSpeechAndItsRate(t *testing.T) {
+	pcm := speech(t, sentence)
+	enc, err := newOpusEncoder(Params{ID: Opus, Bitrate: 12000, Limit: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	enc.SaveCPU()
+	var packets [][]byte
+	for frame := range slices.Chunk(pcm, FrameSamples) {
+		packet, err := enc.Encode(nil, frame)
+		if err != nil || len(packet) > 30 {
+			t.Fatalf("%d octets, %v", len(packet), err)
+		}
+		packets = append(packets, packet)
+	}
+	db, _ := segmentalSNR(pcm, decodeAll(t, Opus, packets), 200)
+	t.Logf("segmental SNR %.1f dB", db)
+	if db < 2 {
+		t.Error("that is too little")
 	}
 }

@@ -62,6 +62,9 @@ func setUpOpus(enc *gopus.Encoder, rate int, limit bool) error {
 	return nil
 }
 
+// SaveCPU trades some quality for time.
+func (e *opusEncoder) SaveCPU() { _ = e.enc.SetComplexity(0) } // 0 is always valid
+
 func (e *opusEncoder) Encode(dst []byte, pcm []int16) (out []byte, err error) {
 	if len(pcm) != FrameSamples {
 		return dst, ErrFrameLength
