@@ -13,6 +13,8 @@ import (
 const (
 	changeSaveInterval  = 500 * time.Millisecond // how soon a log-in or log-out is saved
 	lastUseSaveInterval = time.Minute            // how soon the last use of a session is saved
+	pausePerSession     = time.Millisecond       // each save writes them all, so many are saved less often
+	longestSavePause    = 10 * time.Second
 )
 
 // Restore reads the sessions that Keep has saved. If that fails, everybody must log in again.
@@ -28,13 +30,15 @@ func (s *Sessions) Restore(file sealed.JSON[[]Saved], log *slog.Logger) {
 // Keep saves log-ins until ctx ends, so that dispatchers continue without a password after a restart of the node.
 // The file holds hashes of the tokens, not the tokens.
 func (s *Sessions) Keep(ctx context.Context, file sealed.JSON[[]Saved], log *slog.Logger) error {
-	savedChanges, savedAt := s.Changes(), time.Now()
+	savedChanges, savedAt, pause := s.Changes(), time.Now(), time.Duration(0)
 	for now := range jobs.Every(ctx, changeSaveInterval) {
 		changes := s.Changes()
-		if changes == savedChanges && now.Sub(savedAt) < lastUseSaveInterval {
+		if age := now.Sub(savedAt); age < pause || (changes == savedChanges && age < lastUseSaveInterval) {
 			continue
 		}
-		if err := file.Save(s.Save()); err != nil { // a full disk must not stop the server, and with it speech
+		list := s.Save()
+		pause = min(time.Duration(len(list))*pausePerSession, longestSavePause)
+		if err := file.Save(list); err != nil { // a full disk must not stop the server, and with it speech
 			log.WarnContext(ctx, "sessions are not kept", "error", err)
 		}
 		savedChanges, savedAt = changes, now
