@@ -40,6 +40,9 @@ type clientFrame struct {
 	Pace       int64              `json:"pace"`  // ms; the heartbeat interval in "hello"
 	MS         int64              `json:"ms"`    // the same in "pace"
 	Ptime      int                `json:"ptime"` // ms of speech in each packet
+	Method     string             `json:"method"`
+	Path       string             `json:"path"`
+	Body       string             `json:"body"`
 }
 
 // maxFrame is the largest message of a client. A browser's offer for pictures has up to 5 KiB for each of 18
@@ -84,6 +87,7 @@ type (
 		T  string `json:"t"`
 		Re *int64 `json:"re,omitempty"`
 		wire.Welcome
+		Requests bool `json:"requests,omitempty"` // this node knows the message "request"
 	}
 	pingFrame struct {
 		T    string `json:"t"`

@@ -11,9 +11,10 @@ import (
 
 // handler serves a route. It keeps an example of its body and of each reply, for the API's description.
 type handler struct {
-	serve   serveFunc
-	body    any // empty if there is none
-	replies []any
+	serve    serveFunc
+	body     any // empty if there is none
+	replies  []any
+	onlyJSON bool // it needs no headers of its own, and both bodies are JSON
 }
 
 type serveFunc = func(http.ResponseWriter, *http.Request) error
@@ -36,7 +37,9 @@ func withWriter[Q, A any](f func(http.ResponseWriter, *http.Request, bodyReader[
 
 // withReader lets f read the body itself, after its own checks or over its defaults.
 func withReader[Q, A any](f func(*http.Request, bodyReader[Q]) (A, error)) handler {
-	return withWriter(func(_ http.ResponseWriter, r *http.Request, read bodyReader[Q]) (A, error) { return f(r, read) })
+	h := withWriter(func(_ http.ResponseWriter, r *http.Request, read bodyReader[Q]) (A, error) { return f(r, read) })
+	h.onlyJSON = true
+	return h
 }
 
 // answer serves a request that has no JSON body.
@@ -125,13 +128,14 @@ func download(mediaType string, serve serveFunc) handler {
 
 // upload declares that h reads a body of a media type.
 func upload(mediaType string, h handler) handler {
-	h.body = raw{mediaType: mediaType}
+	h.body, h.onlyJSON = raw{mediaType: mediaType}, false
 	return h
 }
 
 // through puts a function in front of h, which decides whether h serves a request.
 func (h handler) through(front func(http.ResponseWriter, *http.Request, serveFunc) error) handler {
 	serve := h.serve
+	h.onlyJSON = false
 	h.serve = func(w http.ResponseWriter, r *http.Request) error { return front(w, r, serve) }
 	return h
 }

@@ -134,7 +134,7 @@ func (s *Server) mux() http.Handler {
 		mux.Handle(method+" "+path, s.routeHandler(rt))
 	}
 	mux.HandleFunc("/api/", func(w http.ResponseWriter, r *http.Request) { s.refuse(w, r, errNotFound) })
-	s.apiMux = mux
+	s.apiMux, s.socketMux = mux, s.muxForSockets()
 	mux.HandleFunc("GET "+reachPage, s.serveReachPage)
 	if s.deps.Console != nil {
 		mux.Handle("/", s.deps.Console)

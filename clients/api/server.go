@@ -32,6 +32,7 @@ type Server struct {
 	deps         Deps
 	handler      http.Handler
 	apiMux       http.Handler // only the API's routes
+	socketMux    http.Handler // for requests over a WebSocket
 	tickets      tickets
 	writeBuffers sync.Pool // of WebSockets
 	rate         *limiter

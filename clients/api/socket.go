@@ -58,6 +58,9 @@ type conn struct {
 	moveTo      atomic.Pointer[string] // the node that the next ping names
 	askedToMove time.Time              // only balance uses it
 
+	login    socketLogin
+	requests atomic.Int32 // that are being served
+
 	pressAlerts pressAlerts // for the alerts that emergency presses of the talk key raise
 
 	writeMu sync.Mutex // held while something is sent
@@ -101,8 +104,9 @@ func (s *Server) socket(w http.ResponseWriter, r *http.Request) error {
 		return nil // Upgrade has answered
 	}
 	q := query{r: r}
+	tok, _ := token(r)
 	opt := socketOptions{batchFixes: q.flag("gather"), ownOnly: q.flag("own"), urgent: q.flag("urgent"),
-		paged: q.flag("paged")}
+		paged: q.flag("paged"), login: socketLogin{tok, r.Host, r.RemoteAddr}}
 	end := func() { _ = ws.Close(); leave() }
 	// The request's goroutine would keep its buffers and the deep stack of the TLS handshake.
 	if !s.tasks.Go(func() { defer end(); s.serveSocket(ws, c, opt) }) {
@@ -111,8 +115,9 @@ func (s *Server) socket(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-// socketOptions are the query parameters of a WebSocket.
+// socketOptions come from the request that opens a WebSocket.
 type socketOptions struct {
+	login      socketLogin
 	batchFixes bool // fixes may wait a little, to be sent together
 	ownOnly    bool // the client wants only its own concerns, and can wait for its turn
 	paged      bool // it gets only the first page of a conversation's seats
@@ -141,7 +146,7 @@ func (s *Server) serveSocket(ws *websocket.Conn, who *caller, opt socketOptions)
 	c := &conn{server: s, ws: ws, id: id, out: make(chan *[]byte, queueSize), live: newLive(), events: newEventFeed(fixDelay),
 		done:   make(chan struct{}),
 		socket: rawSocketOf(ws.NetConn()), caller: who, rightsStale: true, stop: stop}
-	c.events.ownOnly, c.paged = opt.ownOnly, opt.paged
+	c.events.ownOnly, c.paged, c.login = opt.ownOnly, opt.paged, opt.login
 	c.speech, c.wall = participant.New(&s.speech, c, who.unit.Number), pictures.New(&s.pictures, c, nil)
 	defer close(c.done)
 	defer func() { _ = ws.Close() }()
@@ -300,6 +305,10 @@ func (c *conn) read(ctx context.Context) {
 			c.reply(nil, bad("bad_message", "messages are text"))
 			continue
 		}
+		if string(data) == `{"t":"pong"}` { // most messages of a crowd; decoding would also grow this stack
+			c.server.counters.frames.WithLabelValues("pong").Inc()
+			continue
+		}
 		f, err := decodeFrame(data)
 		if err != nil {
 			c.server.counters.frames.WithLabelValues("bad").Inc()
@@ -330,7 +339,7 @@ var handlers = map[string]func(*conn, context.Context, clientFrame) error{
 	"pace": (*conn).changePace, "force_clear": withVisibility((*conn).forceClear),
 	"end_emergency": withVisibility((*conn).endEmergency),
 	"video_offer":   (*conn).videoOffer, "watch": (*conn).watch, "film": withVisibility((*conn).film),
-	"leave": (*conn).leave, "units": (*conn).listUnits,
+	"leave": (*conn).leave, "units": (*conn).listUnits, "request": (*conn).request,
 	"mic":     func(c *conn, _ context.Context, f clientFrame) error { return c.speech.Mic(f.Talk, f.On) },
 	"release": func(c *conn, _ context.Context, f clientFrame) error { c.speech.Release(f.Talks); return nil },
 	"unwatch": func(c *conn, _ context.Context, f clientFrame) error { c.wall.Unwatch(f.Slot); return nil },
@@ -361,7 +370,7 @@ func (c *conn) handle(ctx context.Context, f clientFrame) {
 			Target: input.Excerpt(f.T + " " + f.Talk.String()), Result: fusion.ReasonOf(err), From: c.caller.address})
 	}
 	switch f.T {
-	case "hello", "units", "offer", "join", "video_offer", "film": // these have answered if they succeeded
+	case "hello", "units", "offer", "join", "video_offer", "film", "request": // these answer if they succeed
 		if err == nil {
 			return
 		}
@@ -417,7 +426,8 @@ func (c *conn) hello(_ context.Context, f clientFrame) error {
 	} else if c.inCrowd() {
 		c.setPace(quickestPace.Milliseconds())
 	}
-	c.send(welcomeFrame{"welcome", f.ID, wire.Welcome{Seq: startAfter, Site: info, Me: vis.me(), Time: msOf(c.server.deps.Now())}})
+	welcome := wire.Welcome{Seq: startAfter, Site: info, Me: vis.me(), Time: msOf(c.server.deps.Now())}
+	c.send(welcomeFrame{"welcome", f.ID, welcome, c.events.ownOnly})
 	c.sendInitialState()
 	c.events.begin(startAfter)
 	c.live.set(func() {}) // wake the writer, which sends no live state before hello

@@ -1,6 +1,7 @@
 package api_test
 
 import (
+	"encoding/json"
 	"net/http"
 	"slices"
 	"strings"
@@ -24,6 +25,9 @@ type rawFrame struct {
 	Talker       fusion.Number
 	Seats        []wire.SeatInfo
 	Units        []state.Unit
+	Re, Status   int
+	Body         json.RawMessage
+	Error        wire.Fault
 }
 
 type rawClient struct {

@@ -20,7 +20,10 @@ type frame struct {
 	Kind, Request, Cause    string
 	Re, Slot                int
 	Seq, Next, MS, Spread   int64
-	Connected               bool
+	Connected, Requests     bool
+	Status                  int
+	RetryAfter              int `json:"retry_after"`
+	Body                    json.RawMessage
 	Stream                  *struct{}
 	Events                  []frame
 	Site                    struct{ Incarnation int64 }
@@ -83,6 +86,7 @@ func (l *link) handle(f *frame) {
 			p.seq = f.Seq
 		}
 		l.locked(func() { l.welcomed = true })
+		l.takesRequests.Store(f.Requests)
 		l.setPace()
 		p.work.Go(l.settle)
 	case "event":
@@ -117,13 +121,13 @@ func deliver(to chan *frame, f *frame) {
 }
 
 // ask sends a request and waits for its answer, longer if the server has said "wait".
-func (l *link) ask(message fields) (*frame, error) {
+func (l *link) ask(message fields, limit time.Duration) (*frame, error) {
 	id, answer := 0, make(chan *frame, 1)
 	l.locked(func() { l.lastID++; id = l.lastID; l.waiting[id] = answer })
 	defer l.locked(func() { delete(l.waiting, id) })
 	message["id"] = id
 	l.tell(message)
-	for left := answerTime; left > 0; {
+	for left := limit; left > 0; {
 		select {
 		case f := <-answer:
 			if f.T == "error" {
@@ -133,7 +137,7 @@ func (l *link) ask(message fields) (*frame, error) {
 		case <-l.ctx.Done():
 			return nil, l.ctx.Err()
 		case <-time.After(left):
-			l.locked(func() { left = time.Until(l.waitUntil.Add(answerTime)) })
+			l.locked(func() { left = time.Until(l.waitUntil.Add(limit)) })
 		}
 	}
 	return nil, errNoAnswer

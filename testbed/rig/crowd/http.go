@@ -9,6 +9,7 @@ import (
 	"io"
 	"net/http"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/guantong-net/guantong/clients/sdk"
@@ -80,9 +81,11 @@ func (p *Phone) call(ctx context.Context, id fusion.ID, r request) (err error) {
 		return err
 	}
 	req.Header = header
-	res, err := p.http.Do(req)
-	if err != nil {
-		return err
+	res := p.overSocket(id, r, body)
+	if res == nil {
+		if res, err = p.http.Do(req); err != nil {
+			return err
+		}
 	}
 	defer res.Body.Close()
 	if res.StatusCode/100 != 2 {
@@ -92,6 +95,31 @@ func (p *Phone) call(ctx context.Context, id fusion.ID, r request) (err error) {
 	}
 	_, unread := io.Copy(io.Discard, res.Body)
 	return errors.Join(err, unread)
+}
+
+// overSocket returns nil if a request has to go by HTTP, as in wire/requests.ts.
+func (p *Phone) overSocket(id fusion.ID, r request, body []byte) *http.Response {
+	l, limit := p.link.Load(), answerTime
+	if l == nil || !l.takesRequests.Load() {
+		return nil
+	}
+	message := fields{"t": "request", "method": r.method, "path": r.path}
+	if body != nil {
+		message["body"], message["request"] = string(body), id
+	}
+	if r.path == "/alerts" {
+		limit = time.Second
+	}
+	f, err := l.ask(message, limit)
+	if err != nil {
+		path, _, _ := strings.Cut(r.path, "?")
+		p.site.setback(l.ctx, "request for "+strings.Split(path, "/")[1], err)
+	}
+	if err != nil || f.Status == http.StatusUnauthorized {
+		return nil
+	}
+	return &http.Response{StatusCode: f.Status, Header: http.Header{"Retry-After": {strconv.Itoa(f.RetryAfter)}},
+		Body: io.NopCloser(bytes.NewReader(f.Body))}
 }
 
 func (p *Phone) url(path string) string { return "https://" + p.Node() + path }

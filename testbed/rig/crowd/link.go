@@ -23,6 +23,7 @@ type link struct {
 
 	media            atomic.Pointer[media.Conn]
 	mediaUp, settled atomic.Bool
+	takesRequests    atomic.Bool
 	mediaLost        chan struct{}
 
 	// The phone's mutex guards these.
@@ -38,7 +39,8 @@ func (p *Phone) stayConnected() {
 	backoffMS := []time.Duration{0, 100, 250, 500, 1000, 2000}
 	for attempt := 0; p.life.Err() == nil; attempt++ {
 		patience := 4 * time.Second << min(attempt, 1)
-		if (attempt <= 1 || p.serverAnswers(patience)) && p.connect(patience) {
+		firstRound := attempt <= 1 || (attempt <= 3 && p.spread > 0 && p.Idle())
+		if (firstRound || p.serverAnswers(patience)) && p.connect(patience) {
 			attempt = 0
 		} else {
 			p.work.Go(p.checkSession)

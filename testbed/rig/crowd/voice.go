@@ -60,7 +60,7 @@ func (l *link) dialMedia(limit time.Duration) (conn *media.Conn, answered bool, 
 		if !p.isConsole() && p.site.PacketMS != FrameMS {
 			offer["ptime"] = p.site.PacketMS
 		}
-		answer, err := l.ask(offer)
+		answer, err := l.ask(offer, answerTime)
 		if err != nil {
 			return "", err
 		}
@@ -86,7 +86,7 @@ func (l *link) joinGroups() bool {
 	for _, group := range p.person.Groups {
 		joins.Go(func() {
 			for range 2 {
-				_, err := l.ask(fields{"t": "join", "talk": group.String()})
+				_, err := l.ask(fields{"t": "join", "talk": group.String()}, answerTime)
 				if err == nil {
 					joined.Add(1)
 					return

@@ -2,6 +2,7 @@ import { deadline } from './deadline'
 import { newID } from './id'
 import { nodes } from './nodes'
 import { reach } from './reach'
+import type { SocketRequests } from './requests'
 import type { List } from './types'
 
 /** A refusal by the server, or a failure to reach it (fault cut_off, reason unreachable). */
@@ -20,6 +21,10 @@ export const base = '/api/v1'
 let onLoggedOut: () => void = () => undefined
 /** Sets the handler for a session that the server no longer knows. */
 export function whenLoggedOut(f: () => void): void { onLoggedOut = f }
+
+let overSocket: SocketRequests | undefined
+/** Lets JSON requests try a WebSocket first, or ends that. */
+export function preferSocket(requests: SocketRequests | undefined): void { overSocket = requests }
 
 async function errorOf(res: Response): Promise<WireError> {
   const retry = Number(res.headers.get('Retry-After') ?? 0)
@@ -70,7 +75,10 @@ async function json<T>(method: string, path: string, body?: unknown, key?: strin
   const headers: Record<string, string> = {}
   if (body !== undefined) headers['Content-Type'] = 'application/json'
   if (method !== 'GET') headers['Idempotency-Key'] = key ?? newID()
-  const res = await send(method, path, body === undefined ? undefined : JSON.stringify(body, stripControls), headers)
+  const sent = body === undefined ? undefined : JSON.stringify(body, stripControls)
+  const res = (overSocket && await overSocket.send({ method, path, body: sent, request: headers['Idempotency-Key'] }))
+    ?? await send(method, path, sent, headers)
+  if (!res.ok) throw await errorOf(res)
   const text = await res.text()
   return (text ? JSON.parse(text) : undefined) as T
 }

@@ -1,8 +1,9 @@
 import { BEAT_MS, Heartbeat, LOOK_MS, Lapses } from './heartbeat'
-import { WireError, base } from './http'
+import { WireError, base, preferSocket } from './http'
 import type { Nodes } from './nodes'
 import { nodes as siteNodes } from './nodes'
 import { answers as answersByHTTP, reach } from './reach'
+import { SocketRequests } from './requests'
 
 /** A message from the server. t: its type. re: the ID of the request that it answers. */
 export interface Incoming { t: string; re?: number; error?: { fault: string; reason: string; detail?: string }; [k: string]: unknown }
@@ -129,11 +130,11 @@ export class Socket {
     return true
   }
 
-  ask(t: string, fields: Record<string, unknown> = {}): Promise<Incoming> {
+  ask(t: string, fields: Record<string, unknown> = {}, ms = REQUEST_MS): Promise<Incoming> {
     const id = this.nextID++
     return new Promise((resolve, reject) => {
       if (!this.tell(t, { ...fields, id })) { reject(new WireError('cut_off', 'unreachable')); return }
-      this.waiting.set(id, { resolve, reject, timer: this.failAfter(id, REQUEST_MS) })
+      this.waiting.set(id, { resolve, reject, timer: this.failAfter(id, ms) })
     })
   }
 
@@ -167,7 +168,8 @@ export class Socket {
     const probe = {} // its identity shows whether this attempt was stopped or replaced meanwhile
     this.pendingProbe = probe
     this.origin = this.nodes.at
-    const firstRound = this.attempt <= this.nodes.others + 1
+    // In a crowd that check would double the node's TLS handshakes.
+    const firstRound = this.attempt <= this.nodes.others + (this.yielding ? 3 : 1)
     const worthTrying = firstRound || await answersByHTTP(this.origin, patience(this.attempt, this.nodes.others))
     if (this.pendingProbe !== probe) return
     if (worthTrying) this.connect()
@@ -236,6 +238,7 @@ export class Socket {
       this.attempt = 0
       this.nodes.anchor = this.origin // from now on a failed HTTP request can't make the page leave this node
       if (this.requestedPingMs || this.helloPingMs) this.sendPace()
+      if (msg.requests) preferSocket(new SocketRequests((t, fields, ms) => this.ask(t, fields, ms)))
       this.hooks.message(msg)
       this.hooks.up()
       return
@@ -267,6 +270,7 @@ export class Socket {
     const ws = this.ws
     if (!ws) return
     this.ws = undefined
+    preferSocket(undefined)
     this.welcomed = false
     clearInterval(this.heartbeatTimer)
     clearTimeout(this.giveUp)

@@ -547,6 +547,7 @@ export type DeliveryReason =
     | 'not_enrolled'
     | 'cut_out'
     | 'orphaned'
+    | 'new_server'
     | 'not_sent'
     | 'expired'
     | 'not_signed'

@@ -1,0 +1,35 @@
+import { afterEach, beforeEach, expect, it, vi } from 'vitest'
+import { get, post, preferSocket } from '../../src/wire/http'
+import { SocketRequests } from '../../src/wire/requests'
+
+const ask = vi.fn()
+const fetched = vi.fn()
+beforeEach(() => {
+  fetched.mockImplementation(async () => new Response('"by HTTP"'))
+  vi.stubGlobal('fetch', fetched)
+  preferSocket(new SocketRequests(ask))
+})
+afterEach(() => { preferSocket(undefined); vi.resetAllMocks(); vi.unstubAllGlobals() })
+
+it('takes replies and refusals from the WebSocket', async () => {
+  ask.mockResolvedValueOnce({ status: 200, body: { items: [] } }).mockResolvedValueOnce({ status: 204 })
+    .mockResolvedValueOnce({ status: 429, retry_after: 10, body: { error: { fault: 'busy', reason: 'overloaded' } } })
+  expect(await get('/groups')).toEqual({ items: [] })
+  expect(await post('/notices/1/receipts')).toBeUndefined()
+  await expect(get('/presence')).rejects.toMatchObject({ reason: 'overloaded', retryAfter: 10 })
+  expect(fetched).not.toHaveBeenCalled()
+})
+
+it('repeats an unanswered call for help by HTTP after a second, under the same key', async () => {
+  ask.mockRejectedValue(new Error('no answer'))
+  expect(await post('/alerts', {}, 'key')).toBe('by HTTP')
+  expect(ask).toHaveBeenCalledWith('request', expect.objectContaining({ request: 'key' }), 1000)
+  expect(fetched.mock.calls[0][1].headers['Idempotency-Key']).toBe('key')
+})
+
+it('keeps a place on the WebSocket for a call for help', async () => {
+  ask.mockResolvedValue({ status: 200, body: 'by socket' })
+  const replies = await Promise.all([...Array.from({ length: 100 }, () => get('/groups')), post('/alerts')])
+  expect(replies.slice(-2)).toEqual(['by HTTP', 'by socket'])
+  expect(ask).toHaveBeenCalledTimes(15)
+})
