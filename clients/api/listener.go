@@ -84,8 +84,8 @@ func (c *countedConn) Close() error {
 }
 
 // handshakeInTurns lets each handshake wait once its hello is read. Its turn ends when it writes its answer.
-func handshakeInTurns(tc *tls.Config) {
-	turns, configFor := admission.NewHandshakes(), tc.GetConfigForClient
+func handshakeInTurns(tc *tls.Config, turns *admission.Handshakes) {
+	configFor := tc.GetConfigForClient
 	tc.GetConfigForClient = func(hello *tls.ClientHelloInfo) (*tls.Config, error) {
 		if c, is := hello.Conn.(*countedConn); is && !c.hidesClient() {
 			from, _ := netip.ParseAddr(addressOf(c.RemoteAddr().String())) // an invalid one counts as public

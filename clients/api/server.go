@@ -38,6 +38,7 @@ type Server struct {
 	rate         *limiter
 	conns        *tally
 	queue        *admission.Queue
+	handshakes   *admission.Handshakes
 	overload     admission.Overload
 	counters     *counters
 	audit        *auditor
@@ -98,9 +99,11 @@ func New(cfg Config, d Deps) (*Server, error) {
 		s.deps.Phones = gossip.SharePhones(gossip.Alone, d.Log)
 	}
 	s.conns = newTally(maxConnsPerSource, max(leastConns, connsPerClient*s.cfg.MaxClients))
-	s.queue = admission.NewQueue(admission.Backlog)
+	s.handshakes = admission.NewHandshakes()
+	s.queue = admission.NewQueue(s.handshakes.Backlog)
 	s.audit = newAuditor(s)
 	s.findings = notify.NewBatcher(s.commitFindings)
+	s.findings.Rest = 25 * time.Millisecond
 	s.whipSessions.all = make(map[fusion.ID]*whipSession)
 	s.hub = newHub(s)
 	var err error
@@ -185,7 +188,7 @@ func (s *Server) Serve(ctx context.Context, ln net.Listener, tc *tls.Config) err
 		if s.cfg.HTTP2 {
 			tc.NextProtos = []string{"h2", "http/1.1"}
 		}
-		handshakeInTurns(tc)
+		handshakeInTurns(tc, s.handshakes)
 		ln = tls.NewListener(ln, tc)
 	}
 	failed := make(chan error, 1)

@@ -11,8 +11,12 @@ import (
 // Batcher commits findings together. While one command is under way, the next one fills, so a single finding
 // doesn't wait and thousands take few commands.
 type Batcher struct {
-	write   func(context.Context, state.Findings) error
-	writing chan struct{} // holds a value while a batch is written
+	// Rest follows a batch with several findings. More are likely to come, and each command syncs the disks.
+	Rest time.Duration
+
+	write     func(context.Context, state.Findings) error
+	writing   chan struct{} // holds a value while a batch is written
+	restUntil time.Time     // guarded by writing
 
 	mu   sync.Mutex
 	open *batch // nil: the next finding begins a batch
@@ -63,6 +67,7 @@ func (b *Batcher) flush(ctx context.Context, pending *batch) {
 		return
 	default:
 	}
+	time.Sleep(time.Until(b.restUntil))
 	b.mu.Lock()
 	if b.open == pending {
 		b.open = nil
@@ -71,5 +76,8 @@ func (b *Batcher) flush(ctx context.Context, pending *batch) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), writeTimeout)
 	defer cancel()
 	pending.err = b.write(ctx, state.Findings{Items: pending.items})
+	if n := len(pending.items); n > 1 && n < state.MaxFindings {
+		b.restUntil = time.Now().Add(b.Rest)
+	}
 	close(pending.done)
 }

@@ -3,8 +3,10 @@ package admission
 import (
 	"context"
 	"net/netip"
+	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -73,5 +75,20 @@ func TestADesksHandshakeDoesNotWaitBehindThePhones(t *testing.T) {
 		if _, err := h.Begin(carrier); err != nil {
 			t.Error(err)
 		}
+	})
+}
+
+func TestIdlePhonesWaitWhileHandshakesDo(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		h := NewHandshakes()
+		var callers sync.WaitGroup
+		for range cap(h.public) + busyBacklog {
+			callers.Go(func() { _, _ = h.Begin(netip.MustParseAddr("203.0.113.1")) })
+		}
+		synctest.Wait()
+		if NewQueue(h.Backlog).Enter(1) == nil {
+			t.Error("a phone was let in ahead of unknown callers")
+		}
+		callers.Wait()
 	})
 }

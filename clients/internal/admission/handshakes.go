@@ -4,6 +4,7 @@ import (
 	"errors"
 	"net/netip"
 	"runtime"
+	"sync/atomic"
 	"time"
 )
 
@@ -14,16 +15,25 @@ var errTooMany = errors.New("admission: too many TLS handshakes wait")
 
 // Handshakes keeps TLS handshakes from taking all processors. Private addresses have a queue of their own, since
 // desks are on the site's network and most phones aren't.
-type Handshakes struct{ private, public chan struct{} }
-
-// NewHandshakes gives each queue half of the processors.
-func NewHandshakes() Handshakes {
-	n := max(1, runtime.GOMAXPROCS(0)/2)
-	return Handshakes{make(chan struct{}, n), make(chan struct{}, n)}
+type Handshakes struct {
+	private, public chan struct{}
+	waiting         atomic.Int64
 }
 
+// NewHandshakes gives each queue half of the processors.
+func NewHandshakes() *Handshakes {
+	n := max(1, runtime.GOMAXPROCS(0)/2)
+	return &Handshakes{private: make(chan struct{}, n), public: make(chan struct{}, n)}
+}
+
+// Backlog adds the waiting handshakes to that of the processors. Any of them may be a dispatcher's, or bring a call
+// for help, so they go before the phones that are known to be in no hurry.
+func (h *Handshakes) Backlog() int { return Backlog() + int(h.waiting.Load()) }
+
 // Begin waits for a handshake's turn. Call done before anything waits for the client.
-func (h Handshakes) Begin(from netip.Addr) (done func(), err error) {
+func (h *Handshakes) Begin(from netip.Addr) (done func(), err error) {
+	h.waiting.Add(1)
+	defer h.waiting.Add(-1)
 	running := h.public
 	if from.IsPrivate() {
 		running = h.private

@@ -126,7 +126,7 @@ const loaders = 512
 // loadMessages writes messages into the record of a stopped server. They take the same way as in the server,
 // through the log with every fsync and Apply, only without HTTP.
 func loadMessages(ctx context.Context, d *harness.Drill, data string, messages int) error {
-	n, err := cluster.Open(ctx, cluster.Config{Dir: filepath.Join(data, "record"), NodeID: "node-1", WriteDeadline: time.Minute})
+	n, err := cluster.Open(ctx, cluster.Config{Dir: filepath.Join(data, "record"), NodeID: "node-1", WriteDeadline: time.Hour})
 	if err != nil {
 		return fmt.Errorf("load: %w", err)
 	}
@@ -137,7 +137,10 @@ func loadMessages(ctx context.Context, d *harness.Drill, data string, messages i
 	for i := range loaders {
 		writing.Go(func() (err error) {
 			r := rand.New(rand.NewPCG(d.Seed, uint64(1000+i)))
-			for err == nil && left.Add(-1) >= 0 {
+			for rest := left.Add(-1); err == nil && rest >= 0; rest = left.Add(-1) {
+				if rest%250_000 == 0 {
+					d.Say("%d messages are still to be written", rest)
+				}
 				err = loadOne(ctx, n, r)
 			}
 			return err

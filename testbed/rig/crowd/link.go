@@ -2,6 +2,7 @@ package crowd
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"os"
 	"sync"
@@ -118,7 +119,8 @@ func (l *link) sayHello() {
 func (l *link) tell(message fields) {
 	l.writeMu.Lock()
 	defer l.writeMu.Unlock()
-	_ = l.socket.WriteJSON(message) // the reader notices a broken socket
+	text, _ := json.Marshal(message)                       // all fields can be encoded
+	_ = l.socket.WriteMessage(websocket.TextMessage, text) // the reader notices a broken socket
 }
 
 func (l *link) locked(f func()) {
