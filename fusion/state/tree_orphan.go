@@ -14,7 +14,9 @@ func (v *View) Orphans() ([]tree.Entry, error) {
 	return kv.Ask(v.r, func(r kv.Source) []tree.Entry {
 		self, _ := kv.Get[Site](r, tSite.Key())
 		place, _ := kv.Get[SitePlace](r, placeKey())
-		if peerOf(r, place.Parent).Cut != 0 {
+		// A cut parent is forgotten once its number has a new server.
+		forgotten := !kv.Has(r, tPeer.OfSite(place.Parent)) && rollOf(r, place.Parent).Self.Site != 0
+		if forgotten || peerOf(r, place.Parent).Cut != 0 {
 			return []tree.Entry{{Identity: tree.Identity{Site: self.Number}, Name: self.Name}}
 		}
 		return orphansOf(r)

@@ -409,3 +409,25 @@ func TestASenderLearnsThatOnlyTheFormerServerGotAMessage(t *testing.T) {
 		}
 	}
 }
+
+func TestATownshipRestoredUnderAReplacedCountyKnowsThatItIsOutOfTheTree(t *testing.T) {
+	p := newProvince(t, 2, 2, 2)
+	p.Sites[township].Enrol(p.Sites[city])
+	p.run(time.Minute)
+	restore := p.Sites[township].Backup()
+	want := func(out bool) {
+		t.Helper()
+		p.run(time.Minute)
+		if h, err := p.Sites[township].State().TreeHealth(); h.IsOrphan != out || err != nil {
+			t.Errorf("%+v, %v", h, err)
+		}
+	}
+	p.replaceCounty()
+	want(true)
+	p.Sites[township].Join(p.Sites[city], "")
+	want(false)
+	restore()
+	want(true)
+	p.Sites[township].Join(p.Sites[city], "")
+	want(false)
+}

@@ -30,7 +30,7 @@ async function confirm(r: RollCall) {
       <Icon name="siren" class="pulse" />
       <span v-if="r.exercise" class="chip">{{ $t('exercise.tag') }}</span><RealMark :mark="r.exercise" />
       <div class="grow">
-        <FromBackup :at="r.start" :text="$t('ordered.from_backup')" />
+        <FromBackup :at="r.start" :text="$t('ordered.from_backup')" :resent="$t('ordered.resent')" />
         <b class="text">{{ r.order }}</b>
         <span>{{ $t('ordered.by', { by: writerOf(r.by), at: stamp(r.start), group: whom(r) }) }}</span>
       </div>

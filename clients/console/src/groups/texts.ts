@@ -70,6 +70,7 @@ export const zh = {
   ordered: {
     title: '给您的撤离令', by: '{by} {at} 下达 · {group}', confirm: '收到，正在撤离',
     from_backup: '这是服务器恢复前的撤离令。此后如收到过新的，以新的为准',
+    resent: '服务器恢复后补送。如未收到过更新的，请照此执行',
   },
 }
 
@@ -154,5 +155,6 @@ export const en: typeof zh = {
   ordered: {
     title: 'Orders to you', by: 'given by {by} at {at} · {group}', confirm: 'Understood, leaving now',
     from_backup: 'This order is from before the server was restored. Follow any later one',
+    resent: 'This came after the server was restored. Follow it, unless you have a later one',
   },
 }

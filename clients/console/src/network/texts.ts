@@ -20,7 +20,7 @@ export const zh = {
     waiting: '发往该站 {n} 件', urgent: '其中特急以上 {n} 件', unsent: '该站待上传 {n} 件',
     older: '较早版本，只能与直连站点通信', stale: '已过时：{at} 上报', unreported: '尚未上报状况',
     contested: '站点号 {numbers} 被多台服务器同时使用。请通知运维核实，并在其上级站点断开错误的一台。',
-    orphans: '上级站点已被断开关系，收不到预警和指令，求救不能上报。请电话联系，并重新加入上级：{names}',
+    orphans: '上级站点已被断开关系，预警、指令和求救可能无法传递。请电话联系，并重新加入上级：{names}',
     revoked: '已断开关系的站点 {n} 个',
     wide: {
       messages: '已送达 {n} / {of} 个站点', bursts: '{n} / {of} 个站点已收到话音',
@@ -51,7 +51,7 @@ export const en: typeof zh = {
     waiting: '{n} for it', urgent: '{n} of them flash', unsent: '{n} from it',
     older: 'Older release: reaches only its neighbours', stale: 'Stale: reported {at}', unreported: 'No report yet',
     contested: 'Several servers claim these numbers: {numbers}. Have operations cut the wrong one out at its parent.',
-    orphans: 'A site above these was cut out. They get no warnings or orders until they join another parent: {names}',
+    orphans: 'A site above these was cut out. They may miss warnings and orders until they join another parent: {names}',
     revoked: 'Sites that were cut out: {n}',
     wide: {
       messages: 'Delivered to {n} of {of} sites', bursts: '{n} of {of} sites have the speech',

@@ -26,7 +26,7 @@ const minute = (ms: number) => stamp(ms).slice(0, -3)
         <DrillMark :drill="!!notice.exercise" /><b>{{ words.notice.kinds[notice.kind] }}</b>
         <span v-if="more">{{ words.urgent.more(more) }}</span>
       </p>
-      <FromBackup v-if="asks" :at="notice.at" :text="words.from_backup" />
+      <FromBackup v-if="asks" :at="notice.at" :text="words.from_backup" :resent="words.resent" />
       <p class="text">{{ notice.title }}</p>
       <p v-if="notice.instruction" class="todo">{{ notice.instruction }}</p>
       <p v-if="notice.description">{{ notice.description }}</p>

@@ -93,7 +93,7 @@ watch(() => asked.list[0]?.id, (id, _, onCleanup) => {
       <p v-if="newerOrder" data-testid="later-order">
         <b>{{ words.urgent.later(clock(newerOrder.start).slice(0, 5), newerOrder.order ?? '') }}</b>
       </p>
-      <FromBackup v-if="item.kind !== 'alert'" :at="item.at" :text="words.from_backup" />
+      <FromBackup v-if="item.kind !== 'alert'" :at="item.at" :text="words.from_backup" :resent="words.resent" />
       <p v-for="doubt in doubts" :key="doubt" data-testid="doubt"><b>{{ doubt }}</b></p>
       <p class="text" :class="{ long: text.length > MAX_LARGE_TEXT_LENGTH }">{{ text }}</p>
       <p v-for="f in files" :key="f.hash" class="file"><FileLink :file="f" /></p>

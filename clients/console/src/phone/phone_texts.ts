@@ -47,6 +47,7 @@ export const zh = {
   } as Record<string, string>,
   cause_other: (why: string) => `现在不能讲话（${why}）`,
   from_backup: '这是服务器恢复前的旧内容。此后如收到过新的，以新的为准；不确定请问值班员',
+  resent: '服务器恢复后补送。如未收到过更新的，请照此执行',
   restored: '服务器故障后已恢复，部分消息和撤离令丢失。收到过的撤离令仍然有效；没有答复的消息和照片请重发。点此关闭',
   alarm: {
     name: '紧急', hold: '按住 1 秒', keep: '继续按住', sent: '求救已发出，等待值班员确认', leaves: '正在发出求救…', waits: '求救还没有发出，一有网络立即发出。能打电话请拨打：',
@@ -193,6 +194,7 @@ export const en: typeof zh = {
   },
   cause_other: (why) => `You can’t talk now (${why})`,
   from_backup: 'This is from before the server was restored. Follow any later one; if in doubt, ask the duty room',
+  resent: 'This came after the server was restored. Follow it, unless you have a later one',
   restored: 'The server was restored, and has lost some messages and orders. Orders that you got still hold. '
     + 'Send unanswered messages and reports again. Tap to close',
   alarm: {

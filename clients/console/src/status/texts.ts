@@ -61,7 +61,7 @@ export const zh = {
     degraded_pictures_not_recorded: '录像已停：磁盘空间不足或写入失败。直播和通话不受影响。',
     degraded_overloaded: '服务器过载：手机排队接入（求救者优先），对讲可能卡顿。请通知运维。',
     degraded_recorder_failed: '录音失败：此刻的讲话没有录音。请通知运维，重要内容请同时笔录。',
-    degraded_out_of_tree: '上级站点已被断开关系：收不到预警和指令，求救不能上报。请电话联系上级，并通知运维重新加入。',
+    degraded_out_of_tree: '上级站点已被断开关系：预警、指令和求救可能无法传递。请电话联系上级，并通知运维重新加入。',
     degraded_sites_orphaned: '被断开站点的下级收不到预警和指令，且可能不知情。请按“全网”中的名单电话通知，让其重新加入。',
     degraded_child_unenrolled: '备份之后加入的下级站点需重新加入，其求救和报告可能到不了本站。名单见“全网”，请电话联系，并通知运维重新邀请。',
     degraded_number_contested: '有站点号被多台服务器同时使用，其中的站点可能收不到消息。详见“全网”，请通知运维。',
@@ -164,7 +164,7 @@ export const en: typeof zh = {
       + 'and speech may stutter. Tell operations.',
     degraded_recorder_failed: 'Recording has failed: what is said now is not recorded. '
       + 'Tell operations, and write down what matters.',
-    degraded_out_of_tree: 'A site above was cut out: no warnings or orders come, and no SOS climbs. Tell operations.',
+    degraded_out_of_tree: 'A site above was cut out: warnings, orders and SOS may not get through. Tell operations.',
     degraded_sites_orphaned: 'The sites below a cut-out one get nothing, and may not know. Telephone them.',
     degraded_child_unenrolled: 'A site that joined after the backup gets nothing. Have operations invite it again.',
     degraded_number_contested: 'Several servers claim one site’s number, and may get nothing. Tell operations.',
