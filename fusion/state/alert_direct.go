@@ -2,6 +2,7 @@ package state
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/tree"
@@ -59,6 +60,7 @@ func (c *change) followCalls(before, a Alert) Alert {
 
 // lacksLatestPress reports whether a member's op about one of our alerts has an outdated text or place.
 func (c *change) lacksLatestPress(a Alert, x alertOp, from fusion.Site) bool {
+	a.Text = addLines(x.Text, a.Text) // it may have more lines than we, after our restore
 	return len(a.Gathered) > 0 && treeOf(c).Members.Has(from) &&
 		!a.sameTextAndPlace(Alert{Text: x.Text, Lat: x.Lat, Lon: x.Lon})
 }
@@ -86,4 +88,29 @@ func (c *change) returnAlerts(s fusion.Site) {
 func (c *change) isReturnedAlert(x alertOp, from fusion.Site) bool {
 	self := c.self().Number
 	return x.Unit.Site() == self && x.ClearedAt == 0 && c.awaitsReturns() && slices.Contains(sitesAbove(c, self), from)
+}
+
+// takeLostPresses gives one of our open alerts the words and the place that came after our backup.
+func (c *change) takeLostPresses(a Alert, x alertOp, from fusion.Site) Alert {
+	restore, _ := c.recentRestore()
+	above := Alert{Text: x.Text, Lat: x.Lat, Lon: x.Lon}.Mended()
+	if a.State == AlertCleared || a.Raised >= restore.At {
+		return a
+	}
+	if a.Pressed >= restore.At {
+		a.Text = addLines(above.Text, a.Text)
+		if a.State == AlertRaised && !a.sameTextAndPlace(above) { // we may have forgotten that we had asked that site
+			c.sendToAsked(a, from)
+		}
+		return a
+	}
+	if isOlder := above.Text != a.Text && strings.HasPrefix(a.Text, above.Text); isOlder {
+		return a
+	}
+	// Without new words, only a single press shows that our place is the older one.
+	if above.Lat != nil && (above.Text != a.Text || a.Presses == 0) {
+		a.Lat, a.Lon = above.Lat, above.Lon
+	}
+	a.Text = addLines(a.Text, above.Text)
+	return a
 }

@@ -51,8 +51,12 @@ func (c *change) alertOfDevice(press Alert) (Alert, bool) {
 	if press.Device == "" {
 		return Alert{}, false
 	}
+	restore, _ := c.recentRestore()
 	for _, a := range openAlerts(c) {
-		if a.Device == press.Device && a.Unit == press.Unit && a.Exercise == press.Exercise {
+		// An alert that a site above has returned names no device.
+		returned := a.Device == "" && a.Raised < restore.At && a.Came >= restore.At && c.awaitsReturns()
+		if (a.Device == press.Device || returned) && a.Unit == press.Unit && a.Exercise == press.Exercise {
+			a.Device = press.Device
 			return a, true
 		}
 	}
@@ -102,6 +106,17 @@ func addLine(text, line string) string {
 		return line
 	}
 	return text + "\n" + line
+}
+
+// addLines returns a later text as it is, unless it lacks lines of the earlier one and has room for them.
+func addLines(earlier, later string) string {
+	if strings.HasPrefix(later, earlier) || len(earlier)+len(later) >= MaxText {
+		return later
+	}
+	for line := range strings.SplitSeq(later, "\n") {
+		earlier = addLine(earlier, line)
+	}
+	return earlier
 }
 
 func (a Alert) sameTextAndPlace(b Alert) bool {
@@ -166,6 +181,9 @@ func (c *change) takePress(before Alert, x alertOp, from fusion.Site) Alert {
 	askedUs := func(s fusion.Site) bool {
 		return slices.ContainsFunc(before.Calls, func(call AlertCall) bool { return call.From == s && call.To == self })
 	}
+	if c.isReturnedAlert(x, from) {
+		return c.takeLostPresses(before, x, from)
+	}
 	if from != home && (!askedUs(from) || askedUs(home) || before.Group != 0) {
 		return before
 	}
@@ -173,6 +191,9 @@ func (c *change) takePress(before Alert, x alertOp, from fusion.Site) Alert {
 		return before
 	}
 	a := before.updatedBy(x)
+	if treeOf(c).Members.Has(home) { // a restore there may have lost lines that we have
+		a.Text = addLines(before.Text, a.Text)
+	}
 	for _, call := range a.Calls {
 		if call.From == self && !a.sameTextAndPlace(before) {
 			c.sendToAsked(a, call.To)

@@ -29,7 +29,7 @@ type LookupMatch struct {
 type UnansweredSite struct {
 	Site   fusion.Site `json:"site"`
 	Name   string      `json:"name"`
-	Reason string      `json:"reason"` // one of: waiting, cut_off, thin_link, old_release, moved
+	Reason string      `json:"reason"` // one of: waiting, cut_off, thin_link, old_release, moved, out_of_tree
 }
 
 func ownLookup(r kv.Source, id fusion.ID, user string) (heldLookup, error) {
@@ -86,9 +86,11 @@ func unansweredSites(r kv.Source, pending tree.Set, names map[fusion.Site]string
 	for s := range pending.All() {
 		x := UnansweredSite{Site: s, Name: cmp.Or(names[s], siteName(s)), Reason: "waiting"}
 		switch {
-		case province.Listed.Has(s) && !province.Within(s, self.Number):
+		case !province.Listed.Has(s):
+			x.Reason = "out_of_tree"
+		case !province.Within(s, self.Number):
 			x.Reason = "moved"
-		case province.Listed.Has(s) && !province.Members.Has(s):
+		case !province.Members.Has(s):
 			x.Reason = "old_release"
 		case !routes.Reachable.Has(s):
 			x.Reason = "cut_off"

@@ -12,12 +12,19 @@ import (
 // A new server may give its predecessor's numbers to other people, and a thief may have confirmed anything. So the
 // confirmations of a replaced server don't count for what is still open.
 
-func newServerKey(s fusion.Site) kv.Key { return tTree.Named("q").Site(s) } // when we learned of it
+func newServersKey() kv.Key             { return tTree.Named("q") }
+func newServerKey(s fusion.Site) kv.Key { return newServersKey().Site(s) } // when we learned of it
 
-// NewServerAt returns when we learned that a site's server was replaced, or 0.
-func (v *View) NewServerAt(s fusion.Site) (Millis, error) {
-	at, _, err := kv.Find[Millis](v.r, newServerKey(s))
-	return at, err
+// NewServers returns the sites whose servers were replaced, and when we learned of it.
+func (v *View) NewServers() (map[fusion.Site]Millis, error) {
+	return kv.Ask(v.r, func(r kv.Source) map[fusion.Site]Millis {
+		sites := make(map[fusion.Site]Millis)
+		kv.Each(r, newServersKey(), nil, ascending, func(k kv.Key, at Millis) bool {
+			sites[k.LastSite()] = at
+			return true
+		})
+		return sites
+	})
 }
 
 func voidingKey() kv.Key     { return tTree.Named("V") } // order → the sites whose confirmations are still to be voided

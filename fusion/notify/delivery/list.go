@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -34,7 +35,8 @@ type list struct {
 
 	missed state.Missed // people whose own site has said that it can't show them the current message
 
-	reportedNames map[fusion.Site]string // of sites that may not be enrolled here
+	atFormerServer tree.Set               // sites whose server was replaced after it had got a message
+	reportedNames  map[fusion.Site]string // of sites that may not be enrolled here
 }
 
 func (r *Reader) newList() *list {
@@ -69,6 +71,7 @@ const (
 // summary counts everybody and names the unreached. People at an unreached site are summed up in its entry.
 func (l *list) summary(id fusion.ID, needsConfirmation bool) (Summary, error) {
 	s := Summary{ID: id, NeedsConfirmation: needsConfirmation, People: l.countedOnly, More: l.unnamed, Unreached: []Unreached{}}
+	l.nameNewServers(needsConfirmation)
 	var missed []fusion.Number
 	peopleAtSite := make(map[fusion.Site]int) // people whose whole site isn't reached
 	for n, p := range l.people {

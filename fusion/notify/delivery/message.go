@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"maps"
 	"slices"
-	"sync"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -16,25 +15,7 @@ import (
 func (r *Reader) Message(m state.Message) (Summary, error) {
 	l := r.newList()
 	l.addMessage(m)
-	s, err := l.summary(m.ID, m.Sign)
-	l.blameNewServers(m, s.Unreached)
-	return s, err
-}
-
-// blameNewServers corrects the reason of those who can't answer a message, since their site has lost it.
-func (r *Reader) blameNewServers(m state.Message, unreached []Unreached) {
-	carriages := sync.OnceValue(func() []state.Carriage { return r.carriages(m.ID, m.From, m.To, m.At) })
-	for i, x := range unreached {
-		if x.Reason != NotSigned && x.Reason != NoReceipt {
-			continue
-		}
-		site := cmp.Or(x.Site, x.Unit.Site())
-		replaced, err := r.view.NewServerAt(site)
-		lost := func(c state.Carriage) bool { return c.Site == site && c.State == state.Arrived && c.At < replaced }
-		if r.found(err) && replaced > m.At && slices.ContainsFunc(carriages(), lost) {
-			unreached[i].Reason = NewServer
-		}
-	}
+	return l.summary(m.ID, m.Sign)
 }
 
 func (l *list) addMessage(m state.Message) {
@@ -114,6 +95,9 @@ func (l *list) addSites(m state.Message) {
 	carried := l.carriages(m.ID, m.From, m.To, m.At) // how far it has come on the way to each site
 	for _, c := range carried {
 		l.noteSite(c.Site, l.carriageProgress(c))
+		if c.State == state.Arrived && c.At < l.newServerAt(c.Site) {
+			l.atFormerServer.Add(c.Site)
+		}
 	}
 	for _, s := range l.sitesWithout(carried, m.To) {
 		l.noteSite(s, unreachable(NotSent))

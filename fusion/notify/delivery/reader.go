@@ -22,19 +22,20 @@ type Reader struct {
 	Names      int  // limits the entries in Summary.Unreached; 0: no limit
 	Telephones bool // the caller may see the address book
 
-	view     *state.View
-	live     Live
-	self     fusion.Site
-	members  map[fusion.Number][]fusion.Number
-	former   map[fusion.Number][]state.FormerMember
-	sharers  map[fusion.Number][]fusion.Site
-	older    map[fusion.Number][]fusion.Site
-	people   map[fusion.Number]*person
-	contacts map[fusion.Number]contactInfo
-	users    map[string]fusion.Number
-	far      *farSites            // nil until it is needed
-	cutOut   map[fusion.Site]bool // the same
-	firstErr error
+	view       *state.View
+	live       Live
+	self       fusion.Site
+	members    map[fusion.Number][]fusion.Number
+	former     map[fusion.Number][]state.FormerMember
+	sharers    map[fusion.Number][]fusion.Site
+	older      map[fusion.Number][]fusion.Site
+	people     map[fusion.Number]*person
+	contacts   map[fusion.Number]contactInfo
+	users      map[string]fusion.Number
+	far        *farSites                    // nil until it is needed
+	newServers map[fusion.Site]state.Millis // the same
+	cutOut     map[fusion.Site]bool         // the same
+	firstErr   error
 }
 
 // NewReader makes a Reader.

@@ -146,3 +146,27 @@ func (r *Reader) inTransit(s fusion.Site) progress {
 	}
 	return progress{state: Sent}
 }
+
+func (r *Reader) newServerAt(s fusion.Site) state.Millis {
+	if r.newServers == nil {
+		var err error
+		r.newServers, err = r.view.NewServers()
+		r.keepError(err)
+	}
+	return r.newServers[s]
+}
+
+// nameNewServers names the sites that have lost a message with their server, if somebody there still needs it.
+func (l *list) nameNewServers(needsConfirmation bool) {
+	for s := range l.atFormerServer.All() {
+		unfinished := l.sites[s].state == Sent || l.sites[s].reason == NotSigned
+		for n, p := range l.people {
+			if n.Site() == s && p.state != Confirmed && (needsConfirmation || p.state != Delivered) {
+				l.people[n], unfinished = unreachable(NewServer), true
+			}
+		}
+		if unfinished {
+			l.sites[s] = unreachable(NewServer)
+		}
+	}
+}

@@ -431,3 +431,24 @@ func TestATownshipRestoredUnderAReplacedCountyKnowsThatItIsOutOfTheTree(t *testi
 	p.Sites[township].Join(p.Sites[city], "")
 	want(false)
 }
+
+func TestAnOrderNamesANewServerOnlyIfThatLacksIt(t *testing.T) {
+	for _, restored := range []bool{false, true} { // an order from a backup isn't sent to newcomers
+		p := newProvince(t, 2, 2, 2)
+		p.order(centre)
+		p.run(10 * time.Second)
+		if restored {
+			p.Sites[centre].Backup()()
+			p.run(time.Minute)
+		}
+		p.replaceCounty()
+		p.enrol(everybody, county, 101)
+		p.run(time.Minute)
+		live := delivery.Live{Now: state.MillisOf(p.Now), Presence: func(fusion.Number) (e presence.Entry) { return e }}
+		s, err := delivery.NewReader(p.Sites[centre].State(), live).Order(p.lastOrder(centre))
+		lacksIt := func(x delivery.Unreached) bool { return x.Site == county && x.Reason == delivery.NewServer }
+		if slices.ContainsFunc(s.Unreached, lacksIt) != restored || err != nil {
+			t.Errorf("restored %t: %+v, %v", restored, s, err)
+		}
+	}
+}

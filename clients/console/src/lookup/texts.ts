@@ -6,6 +6,7 @@ export const zh = {
     unanswered: {
       waiting: '{n} 个尚未答复：', cut_off: '{n} 个链路中断：', old_release: '{n} 个版本较旧，无法查找：',
       thin_link: '{n} 个仅有窄带链路，写明站点名才会询问：', moved: '{n} 个已改挂其他上级，请其上级代查：',
+      out_of_tree: '{n} 个已脱离全网：',
     },
     only_mobile: '此人仅在通讯录中，收不到消息和对讲。请拨打其手机，或请{site}的值班员转告。',
     no_way: '此人仅在通讯录中，且未登记电话。请联系{site}的值班员转告。',
@@ -27,6 +28,7 @@ export const en: typeof zh = {
     unanswered: {
       waiting: '{n} without an answer yet:', cut_off: '{n} cut off:', old_release: '{n} with too old a release:',
       thin_link: '{n} on thin links, asked only if you name them:', moved: '{n} under another parent, so ask there:',
+      out_of_tree: '{n} out of the tree:',
     },
     only_mobile: 'This person is only in the address book, and gets no messages or talk. Call their mobile, '
       + 'or ask the duty officer of {site} to tell them.',

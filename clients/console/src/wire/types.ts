@@ -3186,7 +3186,7 @@ export interface TreeSummary {
 export interface UnansweredSite {
   site: number
   name: string
-  reason: 'waiting' | 'cut_off' | 'thin_link' | 'old_release' | 'moved'
+  reason: 'waiting' | 'cut_off' | 'thin_link' | 'old_release' | 'moved' | 'out_of_tree'
 }
 
 /** wire.UnarrivedReport */
