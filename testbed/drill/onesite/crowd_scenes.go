@@ -54,6 +54,9 @@ func (r *crowdRun) confirm(ctx context.Context) error {
 			return err
 		}
 		defer harness.Sleep(ctx, aftermath)
+		if err := r.callForHelp(ctx, "confirm", 3, (*crowd.Phone).Ready); err != nil {
+			return err
+		}
 		return awaitAll(ctx, r.phones, func(p *crowd.Phone) bool { return p.Confirmed.Load() > 0 })
 	})
 	if err != nil {
@@ -80,7 +83,8 @@ func (r *crowdRun) restart(ctx context.Context) error {
 		return err
 	}
 	_, _, err = r.measure(ctx, "restart", func() error {
-		unheard := errors.Join(r.dispatcherReturns(ctx, word, launched), r.callForHelp(ctx))
+		isAway := func(p *crowd.Phone) bool { return !p.Ready() }
+		unheard := errors.Join(r.dispatcherReturns(ctx, word, launched), r.callForHelp(ctx, "restart", 10, isAway))
 		if err := awaitAll(ctx, r.phones, (*crowd.Phone).Ready); err != nil {
 			return errors.Join(unheard, err)
 		}
@@ -112,12 +116,12 @@ func (r *crowdRun) dispatcherReturns(ctx context.Context, word [][]byte, launche
 	return nil
 }
 
-// callForHelp has some phones that aren't back yet raise an SOS, one after the other, while the storm lasts.
-func (r *crowdRun) callForHelp(ctx context.Context) error {
-	const calls, apart = 10, time.Second
+// callForHelp has some phones raise an SOS, one after the other, while the storm lasts.
+func (r *crowdRun) callForHelp(ctx context.Context, storm string, calls int, mayCall func(*crowd.Phone) bool) error {
 	var slowest time.Duration
 	for range calls {
-		i := slices.IndexFunc(r.phones, func(p *crowd.Phone) bool { return !p.Ready() })
+		harness.Sleep(ctx, time.Second)
+		i := slices.IndexFunc(r.phones, mayCall)
 		if i < 0 {
 			break
 		}
@@ -126,8 +130,7 @@ func (r *crowdRun) callForHelp(ctx context.Context) error {
 			return errors.New("an SOS was refused")
 		}
 		slowest = max(slowest, time.Since(pressed))
-		harness.Sleep(ctx, apart)
 	}
-	r.drill.Figure(r.named("restart_sos_s_max"), slowest.Seconds())
+	r.drill.Figure(r.named(storm+"_sos_s_max"), slowest.Seconds())
 	return nil
 }
