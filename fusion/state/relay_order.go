@@ -238,12 +238,17 @@ func (c *change) listOrder(x orderOp, m Message) bool {
 	return true
 }
 
-// tickOffSigned confirms new entries whose people have signed for the order's message already.
+// tickOffSigned confirms the entries whose people have signed for the order's message, maybe while no node kept the list.
 func tickOffSigned(r kv.Source, entries []RollEntry, message fusion.ID) {
 	for i := range entries {
 		e := &entries[i]
-		if signed, _ := kv.Get[Receipt](r, receiptKey(message, e.Unit)); signed.State == Signed && e.State != RollAnswered {
-			e.State, e.At, e.How = RollAnswered, signed.Steps[len(signed.Steps)-1].At, RollBySignature
+		if e.State == RollAnswered {
+			continue
+		}
+		if signed, _ := kv.Get[Receipt](r, receiptKey(message, e.Unit)); signed.State == Signed {
+			if at := signed.Steps[len(signed.Steps)-1].At; !e.Voids(at) {
+				e.State, e.At, e.How = RollAnswered, at, RollBySignature
+			}
 		}
 	}
 }
@@ -267,15 +272,19 @@ func (c *change) changeOrder(r RollCall, x orderOp, peopleSite, from fusion.Site
 	c.saveRollCall(r)
 }
 
-// keepConfirmations copies confirmations from the stored list (old) into a node's update of it (r). Another
-// site may have sent them after that node read the list.
-func (r *RollCall) keepConfirmations(old RollCall, self fusion.Site) {
-	for _, e := range old.Called {
-		onlyConfirmedHere := r.givenHere() && e.Unit.Site() == self
-		if (e.State != RollAnswered && e.How != RollVoided) || onlyConfirmedHere {
+// keepConfirmations copies confirmations from the stored list (old) into a node's update of it (r). They may have come
+// after that node read the list, or while it was down.
+func (r *RollCall) keepConfirmations(old RollCall) {
+	for i, e := range old.Called {
+		if e.State != RollAnswered && e.How != RollVoided {
 			continue
 		}
-		if i := slices.IndexFunc(r.Called, e.Same); i >= 0 && (e.State == RollAnswered || e.Voids(r.Called[i].At)) {
+		if i >= len(r.Called) || !e.Same(r.Called[i]) { // the lists mostly have the same order
+			i = slices.IndexFunc(r.Called, e.Same)
+		}
+		if i < 0 && len(r.Called) < MaxOrdered {
+			r.Called = append(r.Called, e)
+		} else if i >= 0 && (e.State == RollAnswered || e.Voids(r.Called[i].At)) {
 			r.Called[i] = e
 		}
 	}

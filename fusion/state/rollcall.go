@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -232,8 +233,9 @@ func (c *change) setRollCall(r RollCall) error {
 		c.trimRollCalls()
 	}
 	if r.Order != "" && clusterVersion(c) >= DeliverySince {
-		r.keepConfirmations(old, c.self().Number)
-		tickOffSigned(c, r.Called[min(len(old.Called), len(r.Called)):], r.Message)
+		r.keepConfirmations(old)
+		r.Message = cmp.Or(r.Message, old.Message)
+		tickOffSigned(c, r.Called, r.Message)
 	}
 	if !there {
 		c.fileFromUser(r.By, OrderItem, r.ID)

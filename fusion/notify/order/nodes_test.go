@@ -281,3 +281,19 @@ func TestAnOrderThatIsEndedWithoutAQuorumStillGetsItsMessage(t *testing.T) {
 		}
 	})
 }
+
+func TestANodeTakesUpItsOwnListWhenItHasCaughtUp(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		n := newNodes(t)
+		defer n.close()
+		r := state.RollCall{ID: n.newID(), Group: 10900, Lines: 1, Node: "a", Start: state.MillisOf(time.Now()), Order: "撤离",
+			Called: []state.RollEntry{{Unit: 10002, State: state.RollWaiting}}}
+		if err := n.record(t.Context(), r, true); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(2 * time.Minute)
+		if got := n.list(r.ID).Called[0].State; got != state.RollSilent {
+			t.Errorf("nobody keeps the list: the person is %s", got)
+		}
+	})
+}

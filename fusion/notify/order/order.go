@@ -115,7 +115,8 @@ func (g *Giver) Run(ctx context.Context) error {
 		case e := <-g.presses:
 			g.pressed(e)
 		case <-poll.C:
-			g.adopt(func(node string) bool { return node != g.cfg.Node && g.deps.Orphan(node) })
+			// A node that was behind may learn only now that a list is its own.
+			g.adopt(func(node string) bool { return node == g.cfg.Node || g.deps.Orphan(node) })
 		case <-ctx.Done():
 		}
 	}
