@@ -11,6 +11,7 @@ import { i18n } from '../i18n'
 import { waitsForReader } from '../messages/message'
 import { useSession } from '../session/store'
 import { useLink } from '../session/link'
+import { DirectoryChanges } from './directory'
 import { inBook } from './find'
 import { LOAD_AGAIN_MS, failures as runJobs, mayPass as isTransient, type Failure, type Job } from './jobs'
 import { Resume } from './resume'
@@ -67,6 +68,7 @@ export const useRecord = defineStore('record', () => {
   const failed = ref<unknown>()
   /** Puts events in order by their sequence numbers, and finds gaps. */
   const sequencer = new Resume()
+  const directory = new DirectoryChanges(apply, () => units.size)
   const watchers: ((ev: Event) => void)[] = []
 
   const tables: Record<string, Map<string | number, unknown>> = {
@@ -126,14 +128,14 @@ export const useRecord = defineStore('record', () => {
 
   /** Applies the events that are in order. If some are missing after number `gap`, it fetches them. */
   async function applyAndFillGaps(step: { apply: Event[]; gap?: number }): Promise<void> {
-    step.apply.forEach(apply)
+    for (const ev of step.apply) directory.take(ev)
     while (step.gap !== undefined) {
       try {
         const page = await get<List<Event>>('/events' + query({ after: step.gap, limit: 500 }))
         const items = page.items ?? []
         step = sequencer.fill(items, items.length < 500)
       } catch { setTimeout(() => void applyAndFillGaps(sequencer.ready()), 1000); return }
-      step.apply.forEach(apply)
+      for (const ev of step.apply) directory.take(ev)
     }
   }
 
@@ -265,6 +267,7 @@ export const useRecord = defineStore('record', () => {
 
   function clear(): void {
     for (const t of [...Object.values(tables), people, receipts, carriages, shared, groupsWithMembers]) t.clear()
+    directory.clear()
     loaded.value = false
     loadGeneration++
   }
