@@ -83,7 +83,7 @@ func (b *batch) moveAccounts(v *state.View, from, to fusion.Number) error {
 	return cmp.Or(unitErr, usersErr, groupsErr)
 }
 
-// checkAtRest refuses a new number for somebody whom an open alert or order would then count twice.
+// checkAtRest refuses a new number for somebody whom an open alert, order or warning would then count twice.
 func checkAtRest(v *state.View, u state.Unit) error {
 	if u.Revoked {
 		return fusion.E(fusion.Conflict, "member_revoked", "unit %s is revoked", u.Number)
@@ -93,9 +93,14 @@ func checkAtRest(v *state.View, u state.Unit) error {
 	waits := func(r state.RollCall) bool {
 		return r.End == 0 && slices.ContainsFunc(r.Called, state.RollEntry{Unit: u.Number}.Same)
 	}
-	if slices.ContainsFunc(orders, waits) ||
-		slices.ContainsFunc(alerts, func(a state.Alert) bool { return a.Unit == u.Number }) {
-		return fusion.E(fusion.Conflict, "person_in_action", "this person has an open alert or order: wait for its end")
+	notices, noticesErr := v.OpenNotices()
+	unanswered := func(id fusion.ID) bool {
+		r, listed, _ := v.Recipient(id, u.Number.Site(), u.Number)
+		return listed && !r.Answered()
 	}
-	return cmp.Or(alertsErr, ordersErr)
+	if slices.ContainsFunc(orders, waits) || slices.ContainsFunc(notices, unanswered) ||
+		slices.ContainsFunc(alerts, func(a state.Alert) bool { return a.Unit == u.Number }) {
+		return fusion.E(fusion.Conflict, "person_in_action", "this person has an open alert, order or unanswered warning")
+	}
+	return cmp.Or(alertsErr, ordersErr, noticesErr)
 }

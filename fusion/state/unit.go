@@ -77,6 +77,9 @@ func (c *change) setUnit(u Unit) error {
 			return err
 		}
 	}
+	if old.Revoked && u.Number.Undialled() && u.Name != old.Name {
+		return conflict("number_retired", "%s was the ID of %s, whose messages go with it: take another", u.Number, old.Name)
+	}
 	if u.Revoked {
 		c.noteRevocation(u.Number)
 	}

@@ -106,6 +106,12 @@ func TestAnIdentityWithAPastGoesToNobodyElse(t *testing.T) {
 		s.refused("number_retired", command.UnitSet, state.Unit{Number: n, Name: "别人", Kind: state.PersonUnit})
 		s.do(command.UnitSet, state.Unit{Number: n, Name: name, Kind: state.PersonUnit})
 	}
+	u := must[state.Unit](t)(s.view().Unit(id))
+	u.Revoked = true
+	s.do(command.UnitSet, u)
+	u = must[state.Unit](t)(s.view().Unit(id))
+	u.Name = "别人"
+	s.refused("number_retired", command.UnitSet, u)
 }
 
 // finishExchange is exchange for work that takes many commands.
