@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/guantong-net/guantong/clients/situation"
 	"github.com/guantong-net/guantong/clients/wire"
@@ -73,6 +74,21 @@ func (s *Server) pageOrigins() (list []string) {
 // isSiteOrigin reports whether an Origin belongs to this site's pages.
 func (s *Server) isSiteOrigin(origin string) bool {
 	return origin != "" && slices.Contains(s.pageOrigins(), origin)
+}
+
+type nodeList struct {
+	nodes []wire.NodeInfo
+	at    time.Time
+}
+
+// recentNodes lets the welcomes of a crowd share the list for a second.
+func (s *Server) recentNodes() []wire.NodeInfo {
+	list := s.nodeList.Load()
+	if list == nil || s.hub.len() <= crowdSize || time.Since(list.at) > time.Second {
+		list = &nodeList{s.nodes(), time.Now()}
+		s.nodeList.Store(list)
+	}
+	return list.nodes
 }
 
 // cors lets pages of the site's other nodes call here. They send a token, so their browsers need no cookie.

@@ -10,6 +10,7 @@ import (
 	"net"
 	"net/http"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/guantong-net/guantong/clients/internal/admission"
@@ -38,6 +39,7 @@ type Server struct {
 	rate         *limiter
 	conns        *tally
 	queue        *admission.Queue
+	nodeList     atomic.Pointer[nodeList]
 	handshakes   *admission.Handshakes
 	overload     admission.Overload
 	counters     *counters

@@ -20,6 +20,7 @@ type Machine struct {
 
 	seats           []*seat // in order of joining
 	byID            map[fusion.ID]*seat
+	mixed           bool    // legs of different groups have joined
 	hold            holding // the burst that has the floor; its seat is nil if there is none
 	queue           []entry
 	alarms          []alarm

@@ -60,6 +60,7 @@ func (s *seat) accepts(p Participant) bool {
 func (m *Machine) addLeg(p Participant) *seat {
 	p.Group = cmp.Or(p.Group, m.cfg.Group)
 	p.GroupPriority = cmp.Or(p.GroupPriority, m.cfg.GroupPriority)
+	m.mixed = len(m.seats) > 0 && (m.mixed || p.Group != m.seats[0].legs[0].Group)
 	if s := m.byID[p.ID]; s != nil {
 		s.legs[s.legIndex(p.ID)] = p
 		s.mergeRights()
@@ -77,6 +78,9 @@ func (m *Machine) addLeg(p Participant) *seat {
 }
 
 func (m *Machine) sameDevice(p Participant) *seat {
+	if !m.mixed { // a search for each newcomer would cost a large group the square of its size
+		return nil
+	}
 	for _, s := range m.seats {
 		if s.accepts(p) {
 			return s
