@@ -12,7 +12,7 @@ type Range struct {
 }
 
 // Ranges is a set of numbers from 1 on, as sorted ranges with gaps between them. The zero value is empty.
-// Methods return a new set and don't change the old one.
+// Except for Insert, methods return a new set and don't change the old one.
 type Ranges []Range
 
 // Span returns the set of all numbers from low to high.
@@ -42,6 +42,13 @@ func (r Ranges) Has(n uint64) bool {
 
 // Add returns the set with n added.
 func (r Ranges) Add(n uint64) Ranges { return r.Union(Span(n, n)) }
+
+// Insert is Add in place. After an outage a set has thousands of ranges, too many to copy for each number.
+func (r *Ranges) Insert(n uint64) {
+	i := r.find(n)
+	from, to := max(i-1, 0), min(i+1, len(*r))
+	*r = slices.Replace(*r, from, to, (*r)[from:to].Add(n)...)
+}
 
 // Union returns the numbers that are in either set.
 func (r Ranges) Union(s Ranges) Ranges {

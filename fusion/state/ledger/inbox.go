@@ -101,8 +101,7 @@ func (l *Ledger) takeOp(o *op.Op, seq uint64) {
 	if !addressedToUs || b.Taken.Has(seq) || seq > b.highestAcceptable() {
 		return
 	}
-	taken := b.Taken.Add(seq)
-	if len(taken) > op.MaxRanges {
+	if len(b.Taken) >= op.MaxRanges && len(b.Taken.Add(seq)) > op.MaxRanges {
 		return // too many gaps; the op stays unacknowledged, so the origin sends it again
 	}
 	l.Host.Met(o.Origin, o.Incarnation) // the state notes the origin's incarnation
@@ -110,7 +109,7 @@ func (l *Ledger) takeOp(o *op.Op, seq uint64) {
 	if !stored {
 		return
 	}
-	b.Taken = taken
+	b.Taken.Insert(seq)
 	if refused {
 		b.Refused++
 	} else {
