@@ -1,6 +1,7 @@
 package state
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -120,6 +121,17 @@ func (c *change) rerouteCirculars() {
 	}
 }
 
+// hurryCirculars repeats our unconfirmed circulars now if we have a new way up, or a site that passes them on has lost
+// its record. After a long wait, their next repetition may be hours away.
+func (a *adoption) hurryCirculars(rekeyed tree.Set) {
+	forgetful := rekeyed.Or(tree.SetOf(slices.Collect(maps.Keys(a.restored))...))
+	newWay := !slices.Equal(a.built.Above(a.site), a.before.Above(a.site))
+	if (newWay || !a.built.Subtrees(forgetful).Minus(forgetful).Empty()) && kv.Any(a, heldCircularsKey()) {
+		a.Set(hurryingKey(), kv.Present)
+		a.rerouteCirculars()
+	}
+}
+
 func (c *change) continueRerouting() {
 	first, due := kv.Get[fusion.ID](c, reroutingKey())
 	if !due {
@@ -136,9 +148,13 @@ func (c *change) continueRerouting() {
 			return
 		}
 		before := h.Branches
-		if c.route(&h, tree.Set{}); !slices.Equal(before, h.Branches) {
+		if h.Own != nil && kv.Has(c, hurryingKey()) {
+			h.Own.Tries = 0
+			c.route(&h, h.pending())
+			c.saveHeld(&h, min(h.Due, c.at()+firstRepeat))
+		} else if c.route(&h, tree.Set{}); !slices.Equal(before, h.Branches) {
 			c.saveHeld(&h, h.Due)
 		}
 	}
-	c.Delete(reroutingKey())
+	c.Delete(reroutingKey(), hurryingKey())
 }

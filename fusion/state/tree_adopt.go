@@ -200,6 +200,7 @@ func (a *adoption) conclude() {
 	wasReachable := routesOf(a).Reachable
 	a.findRoutes(t)
 	a.followWayUp(rekeyed, wasReachable)
+	a.hurryCirculars(rekeyed)
 	a.rerouteLookups()
 	a.warnNewServers(rekeyed)
 	if !joined.Empty() || t.Members != a.before.Members || !bytes.Equal(t.Parents, a.before.Parents) {

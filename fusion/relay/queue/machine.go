@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/bearer"
 	"github.com/guantong-net/guantong/fusion/relay/op"
 )
 
@@ -285,6 +286,15 @@ func (m *Machine) requeue() {
 
 func (in Routes) apply(m *Machine) {
 	m.routes = in
+	for _, e := range m.letters {
+		if e.handedTo == 0 || e.handedTo == e.Dest || bearer.IsForeign(e.handedTo) {
+			continue
+		}
+		// The former forwarder may be dead or stolen, and the next try up to an hour away.
+		if via := in.via(e.Dest); len(via) > 0 && !slices.Contains(via, e.handedTo) {
+			e.handedTo, e.retryAt, e.tries = 0, time.Time{}, 0
+		}
+	}
 	m.requeue()
 }
 

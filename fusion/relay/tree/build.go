@@ -49,12 +49,26 @@ func Build(root Identity, rolls Rolls, before Table) Built {
 	b.keys = make([]Key, fusion.MaxSite+1)
 	for {
 		b.descend(root)
-		if absent := b.awaited.Minus(b.Listed); !absent.Empty() {
+		if absent := b.absentParents().Minus(b.absent); !absent.Empty() {
 			b.absent = b.absent.Or(absent)
-		} else if !b.revokeNext() {
+		} else if b.revokeNext() {
+			b.absent = b.absent.Minus(b.Listed) // a revocation may give such a number to the roll that we have
+		} else {
 			return b.Built
 		}
 	}
+}
+
+// absentParents returns the awaited parents that aren't in the tree. That includes a server whose number has a new
+// key: we keep its roll for as long as the new server is a leaf.
+func (b *builder) absentParents() Set {
+	absent := b.awaited.Minus(b.Listed)
+	for s := range b.awaited.All() {
+		if r := b.rolls[s]; r != nil && !b.Certifies(r.Self.Identity) {
+			absent.Add(s)
+		}
+	}
+	return absent
 }
 
 func (b *builder) descend(root Identity) {

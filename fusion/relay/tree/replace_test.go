@@ -452,3 +452,42 @@ func TestAnOrderNamesANewServerOnlyIfThatLacksIt(t *testing.T) {
 		}
 	}
 }
+
+func TestAnOrphansMessageGoesAsSoonAsItHasAParentAgain(t *testing.T) {
+	for _, parent := range []fusion.Site{county, city} {
+		p := newProvince(t, 2, 2, 2)
+		p.Sites[township].Enrol(p.Sites[cousin])
+		p.run(time.Minute)
+		p.Sites[township].Disconnect(p.Sites[cousin])
+		p.Sites[city].Do(command.PeerCut, state.PeerKey{Site: county})
+		p.run(time.Minute)
+		id := p.flash(township)
+		p.run(40 * time.Minute) // its next repetition is over 20 minutes away
+		p.Sites[county].Isolate()
+		p.add(county).Join(p.Sites[city], "")
+		p.run(time.Minute)
+		p.Sites[township].Do(command.PeerCut, state.PeerKey{Site: county})
+		p.Sites[township].Join(p.Sites[parent], "")
+		p.run(20 * time.Second)
+		if _, err := p.Sites[farTownship].State().Message(id); err != nil {
+			t.Errorf("under site %d: %v", parent, err)
+		}
+		p.run(time.Minute) // the cousin's own stream takes a detour, which may need the relay's first repetition
+		p.wantEverywhere(id)
+	}
+}
+
+func TestAMessageThatARestoredCountyHasLostDoesNotWaitForItsNextRepetition(t *testing.T) {
+	p := newProvince(t, 2, 2, 2)
+	p.flash(centre)
+	p.run(time.Minute)
+	p.Sites[township].Isolate()
+	restore := p.Sites[county].Backup()
+	id := p.flash(centre)
+	p.run(40 * time.Minute)
+	restore()
+	p.run(time.Minute)
+	p.Sites[township].Connect(p.Sites[county])
+	p.run(20 * time.Second)
+	p.wantEverywhere(id)
+}
