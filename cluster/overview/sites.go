@@ -258,6 +258,15 @@ func fetchesFirst(node string, links []wire.SiteLink, other string, otherLinks [
 	return hasLink && (speed > otherSpeed || winsTie)
 }
 
+// WorksElsewhere reports whether another living node has a working link to a site by a bearer.
+func (c *Sites) WorksElsewhere(s fusion.Site, bearer string) (linked bool) {
+	works := func(l wire.SiteLink) bool { return l.Bearer == bearer && l.Down == 0 && l.Ready && l.Trouble == "" }
+	c.table.Each(strconv.Itoa(int(s)), func(_ string, x contact, nodeUp bool) {
+		linked = linked || (nodeUp && slices.ContainsFunc(x.Links, works))
+	})
+	return linked
+}
+
 // contactWith returns the contact that all nodes together have with a site. A bearer isn't down while any
 // node has it.
 func (c *Sites) contactWith(s fusion.Site) contact {

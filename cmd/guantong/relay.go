@@ -36,7 +36,7 @@ func (s *server) openRelay(ctx context.Context) error {
 	s.incarnationGuard = s.newIncarnationGuard()
 	internetBearer := internet.New(internet.Config{
 		Self: s.port.self, Certificate: s.port.cert, Peers: peers, Dials: s.node.Leads, Admit: s.incarnationGuard.Admit,
-		Log: s.log,
+		Elsewhere: func(site fusion.Site) bool { return s.sites.WorksElsewhere(site, internet.Name) }, Log: s.log,
 	})
 	// Guests are other sites' connections at the node port.
 	internetBearer.Open(s.port.mux.Guests(internet.Protocol, internetBearer.ServerTLS()))

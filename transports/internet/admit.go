@@ -6,6 +6,7 @@ import (
 
 	"github.com/quic-go/quic-go"
 
+	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/bearer"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/nodes/pki"
@@ -41,11 +42,15 @@ func (b *Bearer) admit(conn *quic.Conn, name pki.NodeName) bool {
 }
 
 // pauseIfRefused delays the next attempt if the other end refuses a connection that we have just dialled.
-func (b *Bearer) pauseIfRefused(ctx context.Context, conn *quic.Conn) {
+func (b *Bearer) pauseIfRefused(ctx context.Context, conn *quic.Conn, s fusion.Site) {
 	jobs.Pause(conn.Context(), b.cfg.Every) // gives the other end one dialling interval to close the connection
 	var closed *quic.ApplicationError
 	if errors.As(context.Cause(conn.Context()), &closed) && closed.ErrorCode == notAdmitted {
 		jobs.Pause(ctx, 2*b.cfg.Every)
+	}
+	// The other site keeps its link to another of our nodes, so each attempt would only cost a handshake.
+	for conn.Context().Err() != nil && b.cfg.Elsewhere != nil && b.cfg.Elsewhere(s) && ctx.Err() == nil {
+		jobs.Pause(ctx, b.cfg.Every)
 	}
 }
 

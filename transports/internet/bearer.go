@@ -37,6 +37,7 @@ type Config struct {
 	Certificate pki.Shown                // returns this node's certificate
 	Peers       func() []transports.Peer // returns the sites that are enrolled now
 	Dials       func() bool              // reports whether this node dials for its site
+	Elsewhere   func(fusion.Site) bool   // reports whether another of our nodes has the link; may be nil
 	Admit       bearer.Admit             // nil: every enrolled site is admitted
 	Profile     transports.Profile
 	Every       time.Duration // time between attempts to dial; default 1 s
@@ -176,7 +177,7 @@ func (b *Bearer) dial(ctx context.Context, p transports.Peer) {
 	for _, a := range p.Addresses {
 		conn, err := b.port.Dial(ctx, a, b.border.Client(p.Site))
 		if err == nil && b.adopt(conn, outgoing) {
-			b.pauseIfRefused(ctx, conn)
+			b.pauseIfRefused(ctx, conn, p.Site)
 			return
 		}
 		b.cfg.Log.Debug("a site was not reached", "site", p.Site, "address", a, "error", err)

@@ -29,6 +29,8 @@ type site struct {
 	mu    sync.Mutex
 	peers []transports.Peer
 	dials atomic.Bool
+
+	elsewhere atomic.Pointer[func() bool]
 }
 
 func newSite(t *testing.T, number fusion.Site) *site {
@@ -59,7 +61,8 @@ func openSite(t *testing.T, number fusion.Site, a *pki.Authority) *site {
 	if s.port, err = mux.Open(t.Context(), mux.Config{Listen: "127.0.0.1:0", Self: name, Certificate: pki.Always(cert), Roots: a.Pool()}); err != nil {
 		t.Fatal(err)
 	}
-	s.bearer = internet.New(internet.Config{Self: name, Certificate: pki.Always(cert), Every: 50 * time.Millisecond, Dials: s.dials.Load, Peers: s.enrolledPeers})
+	s.bearer = internet.New(internet.Config{Self: name, Certificate: pki.Always(cert), Every: 50 * time.Millisecond, Dials: s.dials.Load, Peers: s.enrolledPeers,
+		Elsewhere: func(fusion.Site) bool { f := s.elsewhere.Load(); return f != nil && (*f)() }})
 	s.bearer.Open(s.port.Guests(internet.Protocol, s.bearer.ServerTLS()))
 	t.Cleanup(func() { _ = s.port.Close() })
 	leaks.New(t).Run(func(ctx context.Context) error {
@@ -170,4 +173,35 @@ func TestBothEndsKeepTheSameOfTwoLinks(t *testing.T) {
 	if f, err := lb.Receive(ctx); err != nil || string(f) != "one link" {
 		t.Errorf("%q, %v", f, err)
 	}
+}
+
+func TestALeaderStopsDiallingWhileAnotherNodeHasTheLink(t *testing.T) {
+	city, follower := newSite(t, 1), newSite(t, 2)
+	follower.enrol(city, false)
+	city.enrol(follower, true)
+	kept := city.link(t)
+	city.dials.Store(false)
+
+	leader, answers := openSite(t, 2, follower.authority), make(chan bool)
+	leader.elsewhere.Store(new(func() bool { return <-answers }))
+	stopAnswering := sync.OnceFunc(func() { close(answers) })
+	defer stopAnswering()
+	leader.enrol(city, true)
+	for asked := 0; asked < 5; {
+		select {
+		case answers <- true:
+			for asked++; asked == 1 && len(leader.links) > 0; {
+				<-leader.links
+			}
+		case <-leader.links:
+			if asked > 0 {
+				t.Fatal("the leader has dialled again")
+			}
+		case <-time.After(10 * time.Second):
+			t.Fatal("the leader doesn't ask about the other node")
+		}
+	}
+	kept.Close("its node has died")
+	stopAnswering()
+	city.link(t)
 }
