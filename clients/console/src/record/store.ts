@@ -11,6 +11,7 @@ import { i18n } from '../i18n'
 import { waitsForReader } from '../messages/message'
 import { useSession } from '../session/store'
 import { useLink } from '../session/link'
+import { overtakingAlerts } from './behind'
 import { DirectoryChanges } from './directory'
 import { inBook } from './find'
 import { LOAD_AGAIN_MS, failures as runJobs, mayPass as isTransient, type Failure, type Job } from './jobs'
@@ -69,6 +70,7 @@ export const useRecord = defineStore('record', () => {
   /** Puts events in order by their sequence numbers, and finds gaps. */
   const sequencer = new Resume()
   const directory = new DirectoryChanges(apply, () => units.size)
+  const { behind, admit } = overtakingAlerts(alerts, apply)
   const watchers: ((ev: Event) => void)[] = []
 
   const tables: Record<string, Map<string | number, unknown>> = {
@@ -128,14 +130,14 @@ export const useRecord = defineStore('record', () => {
 
   /** Applies the events that are in order. If some are missing after number `gap`, it fetches them. */
   async function applyAndFillGaps(step: { apply: Event[]; gap?: number }): Promise<void> {
-    for (const ev of step.apply) directory.take(ev)
+    for (const ev of step.apply) if (admit(ev)) directory.take(ev)
     while (step.gap !== undefined) {
       try {
         const page = await get<List<Event>>('/events' + query({ after: step.gap, limit: 500 }))
         const items = page.items ?? []
         step = sequencer.fill(items, items.length < 500)
       } catch { setTimeout(() => void applyAndFillGaps(sequencer.ready()), 1000); return }
-      for (const ev of step.apply) directory.take(ev)
+      for (const ev of step.apply) if (admit(ev)) directory.take(ev)
     }
   }
 
@@ -305,7 +307,7 @@ export const useRecord = defineStore('record', () => {
 
   return {
     groups, units, users, extensions, positions, members, patches, alerts, messages, receipts, bursts, calls, rollcalls, conferences, attendees, minutes,
-    contents, carriages, overlays, requests, shared, loaded, failed, groupList, watched,
+    contents, carriages, overlays, requests, shared, loaded, failed, behind, groupList, watched,
     everybody, unitList, positionList, connect, after, watch, clear, load, personOf, people, fixes, layers, lost, loadBursts, loadMembers, needMembers,
     loadMessages, loadReceipts, nameOf, naming, patchOf,
   }

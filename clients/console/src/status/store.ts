@@ -97,6 +97,7 @@ export const useStatus = defineStore('status', () => {
     if (restore.recovered) out.push({ id: 'recovered', level: 'warn', args: { at: restore.recovered }, action: 'seen' })
     const what = faultLine(overall.value)
     if (link.up && what) out.push({ id: 'faults', level: 'warn', args: { what }, action: 'status' })
+    if (link.up && record.behind) out.push({ id: 'behind', level: 'warn' })
     if (link.up && record.failed) out.push({ id: 'load_failed', level: 'bad', action: 'reload' })
     if (voice.secure && ['denied', 'missing', 'lost', 'busy'].includes(voice.mic)) {
       out.push({ id: `mic_${voice.mic}`, level: 'bad', action: 'mic', certificate: voice.mic === 'denied' })
