@@ -34,6 +34,9 @@ func (c *change) cameFrom(n Notice, s fusion.Site) bool {
 
 // returnNotice gives a restored site a message back, and its later messages of the same warning.
 func (c *change) returnNotice(n Notice, dest fusion.Site) {
+	if replaced, _ := kv.Get[Millis](c, newServerKey(dest)); n.At < replaced {
+		return // it came from the former server, maybe from a thief
+	}
 	// The first message always goes, the later ones only while the command has room.
 	for i := 0; i < maxRelated && c.clusterReached(ObstaclesSince) && c.cameFrom(n, dest) &&
 		(i == 0 || c.Roomy()); i++ {

@@ -3,6 +3,7 @@ package state
 import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
 const (
@@ -47,12 +48,27 @@ func (v *View) StalledSites(n Notice, now Millis) ([]StalledSite, error) {
 			if s.Listed > shortList {
 				since = max(since, p.Moved)
 			}
-			if s.Waiting() > 0 && now-since > stalledAfter {
-				stalled = append(stalled, StalledSite{Site: s.Site, Name: s.Name, People: s.Waiting()})
+			if s.Waiting() <= 0 || now-since <= stalledAfter {
+				continue
+			}
+			if people := s.Waiting() - forgottenSends(r, n.ID, s); people > 0 {
+				stalled = append(stalled, StalledSite{Site: s.Site, Name: s.Name, People: people})
 			}
 		}
 		return stalled
 	})
+}
+
+// forgottenSends counts the people whom a restored site had reached, by our evidence, but whom its tally now lacks.
+func forgottenSends(r kv.Source, notice fusion.ID, s SiteTally) int {
+	if !ledger.Newer(rollOf(r, s.Site).Incarnation, firstIncarnation) {
+		return 0
+	}
+	sent := 0
+	for _, x := range kv.List[Recipient](r, listKey(notice, recipientTag).Site(s.Site)) {
+		sent += x.Tally().Sent
+	}
+	return max(0, sent-s.Sent)
 }
 
 // noteSiteProgress notes the time if a site's new tally has listed or sent more.

@@ -131,6 +131,9 @@ func (c *change) setPeer(p Peer) error {
 		if c.clusterReached(TreeSince) {
 			p.Described = Described{}
 			c.noteReplaced(tree.SetOf(p.Site))
+			if p.Site == c.place().Parent { // the tree can't tell us, since we were out of it
+				c.Save(newServerKey(p.Site), c.at())
+			}
 		}
 	}
 	c.savePeer(p)
