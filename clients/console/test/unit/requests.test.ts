@@ -24,7 +24,7 @@ it('repeats an unanswered call for help by HTTP after a second, under the same k
   ask.mockRejectedValue(new Error('no answer'))
   expect(await post('/alerts', {}, 'key')).toBe('by HTTP')
   expect(ask).toHaveBeenCalledWith('request', expect.objectContaining({ request: 'key' }), 1000)
-  expect(fetched.mock.calls[0][1].headers['Idempotency-Key']).toBe('key')
+  expect(fetched.mock.calls[0][1]).toMatchObject({ headers: { 'Idempotency-Key': 'key' } })
 })
 
 it('keeps a place on the WebSocket for a call for help', async () => {
