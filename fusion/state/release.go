@@ -79,12 +79,13 @@ func releaseOf(r kv.Source, s fusion.Site) Release {
 		return Release{Version: entryOf(r, treeOf(r), s).Version}
 	}
 	x, _ := kv.Get[Release](r, releaseKey(s, lineageOf(r, s).Followed))
-	if x.Version != 0 || !kv.Has(r, treeKey()) {
+	forgotUs := x.Version < ReleasesSince && oneSided(r).Has(s) // so it won't tell us
+	if (x.Version != 0 && !forgotUs) || !kv.Has(r, treeKey()) {
 		return x
 	}
 	// Until a new neighbour has spoken, the tree says what it runs.
 	p, e := peerOf(r, s), entryOf(r, treeOf(r), s)
-	if p.Uninvited || (e.Identity == p.identity() && !kv.Any(r, releasesKey(s))) {
+	if p.Uninvited || (e.Identity == p.identity() && (forgotUs || !kv.Any(r, releasesKey(s)))) {
 		x.Version = e.Version
 	}
 	return x

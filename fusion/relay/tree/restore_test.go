@@ -237,3 +237,21 @@ func TestAFormerServersListGoesEvenIfOneCommandCannotDeleteIt(t *testing.T) {
 	p.list(id, 0, fusion.NewNumber(city, 1))
 	p.wantEvidence(id, 1, 0)
 }
+
+func TestATownshipRestoredFromBeforeItsMoveGetsTheCitysOrders(t *testing.T) {
+	p := newProvince(t, 2, 2, 2)
+	p.enrol(everybody, township, 101)
+	restore := p.Sites[township].Backup()
+	p.Sites[township].Join(p.Sites[city], "")
+	p.run(time.Minute)
+	p.Sites[township].Disconnect(p.Sites[city])
+	restore()
+	p.run(time.Minute)
+	p.flash(township)
+	p.run(time.Minute)
+	message := p.order(city)
+	p.run(time.Minute)
+	if r := p.lastOrder(township); r.Message != message {
+		t.Errorf("%+v", r)
+	}
+}
