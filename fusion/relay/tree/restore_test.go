@@ -246,8 +246,8 @@ func TestATownshipRestoredFromBeforeItsMoveGetsTheCitysOrders(t *testing.T) {
 	p.run(time.Minute)
 	p.Sites[township].Disconnect(p.Sites[city])
 	restore()
-	p.run(time.Minute)
-	p.flash(township)
+	restored, _ := p.Sites[township].State().Site() // a real city sees this when it dials
+	p.Sites[city].Do(command.PeerHeard, state.IncarnationHearing{Site: township, Incarnation: restored.Incarnation})
 	p.run(time.Minute)
 	message := p.order(city)
 	p.run(time.Minute)
