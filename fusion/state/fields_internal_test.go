@@ -22,7 +22,8 @@ const releasedFields = "testdata/released-fields.txt"
 // older site holds such an op back, so the sender must do without it there, or be able to wait. A name is the
 // op's type number, followed by the CBOR keys that lead to the field.
 var opFieldsSince = map[string]uint32{
-	"op 105": 10, // the conditions of sites
+	"op 105":  10, // the conditions of sites
+	"op 6 14": 10, // an alert's first press, which goes only to members of the tree
 
 	"op 3 6": 10, "op 33 6": 10, // people with undialled IDs
 	"op 62": 10,              // the warnings that a moved site holds
