@@ -119,3 +119,22 @@ func (s *survey) addCut(row, nearer *wire.NetworkSite, heard state.Millis) {
 		row.Since = max(heard, cmp.Or(s.link(nearer.Site, row.Site).Heard, nearer.Since))
 	}
 }
+
+// addForgottenLinks names a restored site that must join or link again. The ops for the forgotten link aren't counted:
+// messages and orders have gone along the tree instead.
+func (s *survey) addForgottenLinks(v *state.View, row *wire.NetworkSite) error {
+	for _, x := range s.sightings[row.Site] {
+		if x.State != forwarded || !s.current.Has(x.by) || s.tree.Parents.Get(x.by) == row.Site {
+			continue
+		}
+		forgotten, err := v.HasForgotten(row.Site, x.by)
+		if err != nil {
+			return err
+		}
+		if forgotten {
+			row.Waiting, row.Urgent = row.Waiting-x.Waiting, row.Urgent-x.Urgent
+			row.Problems = slices.Compact(append(slices.Clip(row.Problems), "link_forgotten"))
+		}
+	}
+	return nil
+}

@@ -45,7 +45,9 @@ func Survey(v *state.View, neighbours []wire.SiteState) (wire.Network, error) {
 		}
 	}
 	for _, e := range entries {
-		s.describe(e.Site)
+		if err := s.addForgottenLinks(v, s.describe(e.Site)); err != nil {
+			return wire.Network{}, err
+		}
 	}
 	for _, x := range revoked {
 		out.Revoked = append(out.Revoked, wire.RevokedSite{Site: x.Site, Name: x.Name, At: state.Millis(x.At)})

@@ -1,6 +1,7 @@
 package state
 
 import (
+	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
@@ -24,4 +25,12 @@ func (a *adoption) noteOneSided(roll tree.Roll) {
 	if sites != before {
 		a.Save(oneSidedKey(), sites)
 	}
+}
+
+// HasForgotten reports whether a restored site lacks a neighbour that still has it enrolled.
+func (v *View) HasForgotten(restored, neighbour fusion.Site) (bool, error) {
+	return kv.Ask(v.r, func(r kv.Source) bool {
+		enrolled := rollOf(r, restored).Enrolled
+		return !enrolled.Empty() && !enrolled.Has(neighbour)
+	})
 }

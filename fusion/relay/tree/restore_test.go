@@ -6,7 +6,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/guantong-net/guantong/clients/network"
 	"github.com/guantong-net/guantong/clients/roster"
+	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
@@ -253,5 +255,12 @@ func TestATownshipRestoredFromBeforeItsMoveGetsTheCitysOrders(t *testing.T) {
 	p.run(time.Minute)
 	if r := p.lastOrder(township); r.Message != message {
 		t.Errorf("%+v", r)
+	}
+	all, err := network.Survey(p.Sites[city].State(), []wire.SiteState{{Site: township, State: "forwarded", Waiting: 22}})
+	isMarked := func(x wire.NetworkSite) bool {
+		return x.Site == township && x.Waiting == 0 && slices.Contains(x.Problems, "link_forgotten")
+	}
+	if !slices.ContainsFunc(all.Sites, isMarked) {
+		t.Errorf("%+v, %v", all, err)
 	}
 }

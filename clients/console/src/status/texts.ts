@@ -29,7 +29,7 @@ export const zh = {
   degraded: {
     disk_full: faultsZh.disk.full_short, pictures_not_recorded: '不能录像：磁盘空间不足或写入失败',
     out_of_tree: '已脱离全网', number_contested: '站点号冲突', sites_orphaned: '有下级脱离全网', child_unenrolled: '有下级需重新加入',
-    must_rejoin: '需重新加入本站',
+    must_rejoin: '需重新加入本站', link_forgotten: '恢复后需重新加入或连接',
     no_codec2: '未装 Codec2，窄带链路不能传话音', disk_low: '磁盘空间不足',
     disk_reserve: '磁盘已到保留线，只记录紧急事项', no_quorum: '多数节点通信中断', clock_untrusted: '时钟不可信',
     overloaded: '服务器过载', recorder_failed: '录音失败', on_battery: '市电中断，电池供电', battery_low: '电池即将耗尽',
@@ -129,6 +129,7 @@ export const en: typeof zh = {
     disk_full: faultsEn.disk.full_short, pictures_not_recorded: 'pictures are not recorded',
     out_of_tree: 'out of the tree', number_contested: 'a site’s number is contested',
     sites_orphaned: 'sites below need a parent', child_unenrolled: 'a child must join again', must_rejoin: 'must join again',
+    link_forgotten: 'must join or link again after its restore',
     no_codec2: 'no Codec2: no speech over thin links', disk_low: 'disk is low',
     disk_reserve: 'disk at its reserve: only urgent things are recorded', no_quorum: 'no quorum',
     overloaded: 'overloaded',
