@@ -87,7 +87,7 @@ type (
 		T  string `json:"t"`
 		Re *int64 `json:"re,omitempty"`
 		wire.Welcome
-		Requests bool `json:"requests,omitempty"` // this node knows the message "request"
+		Requests bool `json:"requests,omitempty"` // the phone should send small requests here
 	}
 	pingFrame struct {
 		T    string `json:"t"`

@@ -19,7 +19,7 @@ func frames() []any {
 	return []any{
 		replyFrame{}, answerFrame{}, joinedFrame{}, welcomeFrame{}, pingFrame{}, mediaFrame{}, floorFrame{},
 		talkFrame{}, callFrame{}, presenceFrame{}, statusFrame{}, slotFrame{}, heldFrame{}, videoSlotFrame{},
-		videoRateFrame{}, filmingFrame{}, bareFrame{}, soundFrame{}, byeFrame{}, unitsFrame{}, waitFrame{},
+		videoRateFrame{}, filmingFrame{}, bareFrame{}, soundFrame{}, byeFrame{}, unitsFrame{}, waitFrame{}, responseFrame{},
 	}
 }
 
