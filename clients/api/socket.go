@@ -427,7 +427,7 @@ func (c *conn) hello(_ context.Context, f clientFrame) error {
 		c.setPace(quickestPace.Milliseconds())
 	}
 	welcome := wire.Welcome{Seq: startAfter, Site: info, Me: vis.me(), Time: msOf(c.server.deps.Now())}
-	c.send(welcomeFrame{"welcome", f.ID, welcome, c.inCrowd()})
+	c.send(welcomeFrame{"welcome", f.ID, welcome, c.events.ownOnly})
 	c.sendInitialState()
 	c.events.begin(startAfter)
 	c.live.set(func() {}) // wake the writer, which sends no live state before hello

@@ -71,9 +71,6 @@ func (in *inbox) reset(i int) {
 // buffered reports whether read has a datagram without asking the kernel.
 func (in *inbox) buffered() bool { return in.next < in.count }
 
-// empty reports whether the kernel had no more datagrams at the last read.
-func (in *inbox) empty() bool { return in.drained }
-
 // read gives the next datagram, which is valid until the next call.
 func (in *inbox) read() ([]byte, origin, error) {
 	if !in.buffered() {

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"net"
 	"net/netip"
-	"time"
 
 	"github.com/pion/rtp"
 	"github.com/pion/stun/v4"
@@ -22,16 +21,7 @@ type reader struct {
 	packet  voice.Packet
 	picture video.Packet
 	sound   video.Sound
-	checks  int // STUN checks since the last media or handshake
 }
-
-// Waking up costs more than answering a check. So while nothing else comes from a crowd, checks may gather for a
-// moment. That delays only the first packet of a burst.
-const (
-	quietChecks   = 200
-	crowdSessions = 500
-	gatherChecks  = 5 * time.Millisecond
-)
 
 // origin says where a datagram came from, and to which of our addresses.
 type origin struct {
@@ -56,17 +46,8 @@ func (s *Server) read() error {
 		s.handle(r, data, from)
 		if r.replies != nil && !s.sock.buffered() {
 			r.replies.flush()
-			if r.checks > quietChecks && s.sock.empty() && s.hasCrowd() {
-				time.Sleep(gatherChecks)
-			}
 		}
 	}
-}
-
-func (s *Server) hasCrowd() bool {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	return len(s.byUfrag) > crowdSessions
 }
 
 // handle tells the protocols apart by the first octet (RFC 7983 §7).
@@ -77,10 +58,8 @@ func (s *Server) handle(r *reader, data []byte, from origin) {
 	}
 	switch b := data[0]; {
 	case b <= 3:
-		r.checks++
 		s.handleSTUN(r, data, from)
 	case b >= 20 && b <= 63:
-		r.checks = 0
 		s.handleDTLS(data, from)
 	case b >= 128 && b <= 191 && len(data) >= 8: // SRTP or SRTCP
 		x := s.sessionAt(from.remote)
@@ -91,9 +70,6 @@ func (s *Server) handle(r *reader, data []byte, from origin) {
 		// RFC 5761 §4: payload types 64 to 95 with the marker's bit are RTCP.
 		pt := data[1] & 0x7F
 		isRTCP := pt >= 64 && pt <= 95
-		if !isRTCP {
-			r.checks = 0
-		}
 		switch {
 		case isRTCP && x.video != nil:
 			x.video.handleSRTCP(r, data)

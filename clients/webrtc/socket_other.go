@@ -76,6 +76,3 @@ func (b *batch) flush() (failed int) {
 func (k *socket) send(data []byte, d destination) {
 	_, _ = k.conn.WriteToUDPAddrPort(data, d.to) // a datagram may get lost anyway
 }
-
-// empty is false, since only Linux tells whether more datagrams wait.
-func (k *socket) empty() bool { return false }

@@ -260,7 +260,7 @@ func fetchesFirst(node string, links []wire.SiteLink, other string, otherLinks [
 
 // WorksElsewhere reports whether another living node has a working link to a site by a bearer.
 func (c *Sites) WorksElsewhere(s fusion.Site, bearer string) (linked bool) {
-	works := func(l wire.SiteLink) bool { return l.Bearer == bearer && l.Down == 0 && l.Ready && l.Trouble == "" }
+	works := func(l wire.SiteLink) bool { return l.Bearer == bearer && usable(l) && l.Trouble == "" }
 	c.table.Each(strconv.Itoa(int(s)), func(_ string, x contact, nodeUp bool) {
 		linked = linked || (nodeUp && slices.ContainsFunc(x.Links, works))
 	})

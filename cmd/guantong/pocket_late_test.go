@@ -10,7 +10,7 @@ import (
 
 // goOfflineScript makes the page's posts fail until reconnect() is called. It also sets the page's clock back,
 // so that queued posts seem a minute old.
-const goOfflineScript = `(() => {
+const goOfflineScript = onlyFetchScript + `(() => {
 	const [fetch, now] = [window.fetch, Date.now]
 	const posts = (url, init) => init?.method === 'POST' && /messages$|field-reports$/.test(String(url))
 	window.fetch = (url, init) => (posts(url, init) ? Promise.reject(new TypeError('no network')) : fetch(url, init))
@@ -18,6 +18,15 @@ const goOfflineScript = `(() => {
 	window.reconnect = () => { window.fetch = fetch; Date.now = now; return true }
 	return true
 })()`
+
+// onlyFetchScript makes a phone's requests fail on its WebSocket, so that they meet a test's own fetch.
+const onlyFetchScript = `(() => {
+	const send = WebSocket.prototype.send
+	WebSocket.prototype.send = function (text) {
+		if (JSON.parse(text).t === 'request') throw new TypeError('no network')
+		send.call(this, text)
+	}
+})(), `
 
 func (s *exerciseSite) run(b *peer.Chromium, script string) {
 	s.t.Helper()
@@ -90,7 +99,7 @@ func TestAPhonesLateWordsReachTheDutyRoomAndStayReal(t *testing.T) {
 }
 
 // emptyMessagesScript makes the site refuse the page's messages, by emptying them.
-const emptyMessagesScript = `(() => {
+const emptyMessagesScript = onlyFetchScript + `(() => {
 	const fetch = window.fetch
 	window.fetch = (url, init) =>
 		fetch(url, init?.method === 'POST' && String(url).endsWith('/messages') ? { ...init, body: '{}' } : init)

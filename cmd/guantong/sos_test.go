@@ -162,7 +162,7 @@ func (s *sosScene) checkMobileNumberOffered() {
 func (s *sosScene) checkSOSOffline() {
 	s.join(firstGroup)
 	s.awaitPhoneText("group", "指挥一组")
-	s.script(`window.realFetch = fetch; window.fetch = () => Promise.reject(new TypeError('offline'))`)
+	s.script(onlyFetchScript + `window.realFetch = fetch; window.fetch = () => Promise.reject(new TypeError('offline'))`)
 	s.script(`window.realNow = Date.now; Date.now = () => realNow() - 600e3`) // the press is ten minutes ago
 	s.pressSOS("waiting")
 	s.call(http.MethodDelete, s.memberPath(firstGroup), nil)
@@ -191,7 +191,7 @@ func (s *sosScene) checkSOSOffline() {
 }
 
 func (s *sosScene) checkSOSWhenRevoked() {
-	s.script(`window.fetch = (url, o) => url.endsWith('/alerts') ? Promise.reject(new TypeError('offline')) : window.realFetch(url, o)`)
+	s.script(onlyFetchScript + `window.fetch = (url, o) => url.endsWith('/alerts') ? Promise.reject(new TypeError('offline')) : window.realFetch(url, o)`)
 	s.pressSOS("waiting")
 	s.call(http.MethodDelete, "/phones/"+s.enrolled.ID.String(), nil)
 	s.awaitPhoneText("sos-refused", "没有人收到")

@@ -29,7 +29,7 @@ func circularSubject() subject {
 func heldCircularsKey() kv.Key      { return tCircular.Named("h") }        // ID → heldCircular
 func parcelKey(id fusion.ID) kv.Key { return tCircular.Named("p").ID(id) } // op.Parcel, without path and branches
 func lastCircularKey() kv.Key       { return tCircular.Named("n") }        // our last number
-func hurryingKey() kv.Key           { return tCircular.Named("H") }        // present: that rerouting also repeats our own
+func hurryingKey() kv.Key           { return tCircular.Named("H") }        // present after hurryCirculars
 func reroutingKey() kv.Key          { return tCircular.Named("r") }        // the next ID to route anew
 func circularAcksKey() kv.Key       { return tCircular.Named("t") }        // site, ID → circularAck that is to go there
 func repetitionsKey() kv.Key        { return tCircular.Named("a") }        // ID → repetition

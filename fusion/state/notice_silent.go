@@ -18,7 +18,8 @@ type SentSite struct {
 	Behind fusion.Site `json:"behind,omitempty" cbor:"-"`
 }
 
-// SilentSites lists the sites at any depth that are to get a notice, and haven't said that they have it.
+// SilentSites lists the sites at any depth that are to get a notice, and haven't said that they have it. It adds
+// those that were cut out meanwhile.
 func (v *View) SilentSites(n Notice) ([]SentSite, error) {
 	return kv.Ask(v.r, func(r kv.Source) []SentSite {
 		return append(withSitesBehind(r, n, silentSites(r, n)), cutWhileWarning(r, n)...)

@@ -13,7 +13,7 @@ import (
 const (
 	changeSaveInterval  = 500 * time.Millisecond // how soon a log-in or log-out is saved
 	lastUseSaveInterval = time.Minute            // how soon the last use of a session is saved
-	pausePerSession     = time.Millisecond       // each save writes them all, so many are saved less often
+	pausePerSession     = time.Millisecond       // each save writes them all, so a crowd's phones are saved less often
 	longestSavePause    = 10 * time.Second
 )
 
@@ -32,6 +32,9 @@ func (s *Sessions) Restore(file sealed.JSON[[]Saved], log *slog.Logger) {
 func (s *Sessions) Keep(ctx context.Context, file sealed.JSON[[]Saved], log *slog.Logger) error {
 	savedChanges, savedAt, pause := s.Changes(), time.Now(), time.Duration(0)
 	for now := range jobs.Every(ctx, changeSaveInterval) {
+		if s.saveSoon.Swap(false) {
+			pause = 0
+		}
 		changes := s.Changes()
 		if age := now.Sub(savedAt); age < pause || (changes == savedChanges && age < lastUseSaveInterval) {
 			continue
@@ -47,4 +50,11 @@ func (s *Sessions) Keep(ctx context.Context, file sealed.JSON[[]Saved], log *slo
 		return fmt.Errorf("keep sessions: %w", err)
 	}
 	return nil
+}
+
+// noteLogIn lets only a phone's log-in wait to be saved, since its page logs in again by itself.
+func (s *Sessions) noteLogIn(session *Session) {
+	if session.Phone.IsZero() {
+		s.saveSoon.Store(true)
+	}
 }

@@ -198,6 +198,7 @@ func (x *Sessions) addTombstone(key [32]byte, e tombstone) {
 		x.sweepTombstones(times[len(times)/8])
 	}
 	x.tombstones[key] = e
+	x.saveSoon.Store(true) // a crash must not undo a log-out
 }
 
 func (x *Sessions) sweepTombstones(now time.Time) {

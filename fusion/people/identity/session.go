@@ -9,6 +9,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -100,6 +101,7 @@ type Sessions struct {
 
 	broadcast func([]Saved) // sends changes to the other nodes
 	changes   uint64
+	saveSoon  atomic.Bool // a change must not wait for the pause of a crowd: see Keep
 }
 
 // NewSessions makes an empty Sessions.
@@ -135,6 +137,7 @@ func (x *Sessions) OpenPhone(user string, epoch uint64, phone fusion.ID) (token 
 }
 
 func (x *Sessions) add(s *Session) {
+	x.noteLogIn(s)
 	x.byKey[s.key], x.byUser[s.User] = s, append(x.byUser[s.User], s)
 }
 
@@ -200,6 +203,7 @@ func (x *Sessions) use(s *Session, now time.Time) {
 
 // changed records that a session has begun or was renewed, and tells the other nodes.
 func (x *Sessions) changed(s *Session) {
+	x.noteLogIn(s)
 	x.changes++
 	s.broadcastUse = s.lastUsed
 	x.broadcast([]Saved{s.saved()})

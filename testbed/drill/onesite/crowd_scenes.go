@@ -54,7 +54,7 @@ func (r *crowdRun) confirm(ctx context.Context) error {
 			return err
 		}
 		defer harness.Sleep(ctx, aftermath)
-		if err := r.callForHelp(ctx, "confirm", 3, (*crowd.Phone).Ready); err != nil {
+		if err := r.callForHelp(ctx, "confirm", 4, (*crowd.Phone).Ready); err != nil {
 			return err
 		}
 		return awaitAll(ctx, r.phones, func(p *crowd.Phone) bool { return p.Confirmed.Load() > 0 })
@@ -120,7 +120,6 @@ func (r *crowdRun) dispatcherReturns(ctx context.Context, word [][]byte, launche
 func (r *crowdRun) callForHelp(ctx context.Context, storm string, calls int, mayCall func(*crowd.Phone) bool) error {
 	var slowest time.Duration
 	for range calls {
-		harness.Sleep(ctx, time.Second)
 		i := slices.IndexFunc(r.phones, mayCall)
 		if i < 0 {
 			break
@@ -130,6 +129,7 @@ func (r *crowdRun) callForHelp(ctx context.Context, storm string, calls int, may
 			return errors.New("an SOS was refused")
 		}
 		slowest = max(slowest, time.Since(pressed))
+		harness.Sleep(ctx, time.Second)
 	}
 	r.drill.Figure(r.named(storm+"_sos_s_max"), slowest.Seconds())
 	return nil

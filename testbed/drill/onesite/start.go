@@ -126,7 +126,7 @@ const loaders = 512
 // loadMessages writes messages into the record of a stopped server. They take the same way as in the server,
 // through the log with every fsync and Apply, only without HTTP.
 func loadMessages(ctx context.Context, d *harness.Drill, data string, messages int) error {
-	n, err := cluster.Open(ctx, cluster.Config{Dir: filepath.Join(data, "record"), NodeID: "node-1", WriteDeadline: time.Hour})
+	n, err := cluster.Open(ctx, cluster.Config{Dir: filepath.Join(data, "record"), NodeID: "node-1", WriteDeadline: time.Minute})
 	if err != nil {
 		return fmt.Errorf("load: %w", err)
 	}

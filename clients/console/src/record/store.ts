@@ -70,7 +70,7 @@ export const useRecord = defineStore('record', () => {
   /** Puts events in order by their sequence numbers, and finds gaps. */
   const sequencer = new Resume()
   const directory = new DirectoryChanges(apply, () => units.size)
-  const { behind, admit } = overtakingAlerts(alerts, apply)
+  const { behind, admit } = overtakingAlerts(alerts, (ev) => directory.take(ev))
   const watchers: ((ev: Event) => void)[] = []
 
   const tables: Record<string, Map<string | number, unknown>> = {
