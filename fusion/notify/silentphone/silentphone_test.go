@@ -154,9 +154,9 @@ func TestNobodyWhoKnowsIsCalled(t *testing.T) {
 	order := state.RollCall{ID: fusion.ID{7}, Group: 10100, Lines: 1, By: "zhang", Start: state.MillisOf(s.now), Order: "撤离", Called: []state.RollEntry{{Unit: 10002, State: state.RollAnswered}}}
 	s.doAs(order.ID, command.RollCallSet, order)
 	s.wantCallsAfter(w, time.Minute, 0, "the order is confirmed")
-	order.Called[0].State = state.RollSilent
-	s.do(command.RollCallSet, order)
-	s.wantCallsAfter(w, 0, 1, "the order isn't confirmed")
+	order.ID, order.Called[0].State = fusion.ID{8}, state.RollSilent
+	s.doAs(order.ID, command.RollCallSet, order)
+	s.wantCallsAfter(w, 0, 1, "another order isn't confirmed")
 	s.flash(10002)
 	s.wantCallsAfter(w, time.Hour, 1, "too old")
 }
