@@ -10,10 +10,12 @@ export const reachWords = computed(() => (useSettings().locale === 'en' ? en : z
 export function inWords(x: Unreached): UnreachedLine {
   const words = reachWords.value
   const name = x.name || (x.site ? words.site(x.site) : String(x.unit))
+  // Another site says only once, when a message arrives, who is offline.
+  const wasOffline = x.reason === 'offline' && x.advice === 'call_site'
   return {
     key: x.site ? `site-${x.site}` : x.unit ?? x.name,
     name: x.people ? words.withPeople(name, x.people) : name,
-    reason: words.reason[x.reason] ?? x.reason,
+    reason: words.reason[wasOffline ? 'was_offline' : x.reason] ?? x.reason,
     advice: [words.advice[x.advice], x.telephone].filter(Boolean).join(x.advice === 'call' ? ' ' : ' · '),
   }
 }

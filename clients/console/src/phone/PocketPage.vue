@@ -84,6 +84,9 @@ const siteRestored = computed(() => !!restore.news && feed.since < restore.news.
         <DrillMark :drill="!!asked.warnings[0].exercise" />
         {{ words.notice.in_force(asked.warnings.filter((w) => w.exercise === asked.warnings[0].exercise).length) }}
       </button>
+      <button v-if="asked.dismissedAlerts.length" class="bad" data-testid="open-alerts" @click="asked.reopenAlerts()">
+        {{ words.rescue.open(asked.dismissedAlerts.length) }}
+      </button>
       <button
         v-show="boxText" data-testid="outbox" :class="{ warn: outbox.written.length, bad: outbox.stuck.length }"
         :data-waiting="outbox.waiting.length" @click="boxOpen = true"

@@ -18,6 +18,8 @@ const DUTY_KEY = 'guantong.duty'
 const INVITATION_KEY = 'guantong.invitation'
 /** Enough characters to recognise a code, but too few to enrol with. */
 const CODE_SUFFIX_LENGTH = 4
+/** Why the last enrolment ended, which the page must still say after a reload. */
+const ENDED_KEY = 'guantong.phone_ended'
 const LOGIN_RETRY_MS = 1000
 /** How long before its expiry a session is renewed, and the pause between attempts. */
 const RENEW_AHEAD_MS = 3600e3
@@ -35,7 +37,7 @@ export const useAccount = defineStore('account', () => {
   const phone = ref<Phone | undefined>(stored.secret ? stored as Phone : undefined)
   /** An opened, unused invitation. The request ID lets a retry after a lost reply succeed without a second use. */
   const invitation = ref(remembered<{ code: string; request: ID }>(INVITATION_KEY, { code: '', request: '' }))
-  const fault = ref('')
+  const fault = ref(phone.value ? '' : localStorage.getItem(ENDED_KEY) ?? '')
   const entering = ref(false)
   /** The site refuses this phone's user for now. The phone keeps trying, since that can be undone. */
   const disabled = ref(false)
@@ -106,6 +108,7 @@ export const useAccount = defineStore('account', () => {
     phone.value = undefined
     disabled.value = false
     fault.value = why
+    localStorage.setItem(ENDED_KEY, why)
     session.out(why)
   }
   /** Ends the enrolment at the user's wish. Tells the site if possible, so that no order waits for this phone. */

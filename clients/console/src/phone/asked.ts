@@ -1,6 +1,7 @@
 import { defineStore } from 'pinia'
 import { computed, reactive, ref, shallowRef, watch } from 'vue'
 import { useFloor } from '../floor/store'
+import { STANDS_MS } from '../groups/orders'
 import { now } from '../ui/time'
 import { lifts as isAllClear, standing } from '../warnings/own'
 import type { ID, OwnNotice } from '../wire/types'
@@ -90,6 +91,11 @@ export const useAsked = defineStore('asked', () => {
     }
   }, { immediate: true })
 
+  /** Other people's calls for help that are dismissed here and still open. Those being helped have a line of their own. */
+  const dismissedAlerts = computed(() => [...feed.alerts.values()].filter((a) => a.state !== 'cleared' && done.has(a.id)
+    && a.raised > startOfMinute.value - STANDS_MS && !rescue.helping.some((r) => r.alert.id === a.id)))
+  function reopenAlerts(): void { for (const a of dismissedAlerts.value) done.delete(a.id) }
+
   // The server counts a press as confirmation only from people who heard the order's signal. If the order arrived
   // late, the page sends the confirmation itself.
   let shownAt = 0
@@ -126,5 +132,5 @@ export const useAsked = defineStore('asked', () => {
   }
   watch(() => account.phone?.id, forget, { flush: 'sync' })
 
-  return { list, lists, warnings, confirm, tell, forget }
+  return { list, lists, warnings, dismissedAlerts, reopenAlerts, confirm, tell, forget }
 })

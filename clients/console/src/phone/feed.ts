@@ -17,7 +17,7 @@ import { note as storage } from './outbox/shelf'
 import { words } from './words'
 
 /** How many of the newest objects of each kind the phone stores. */
-const KEEP = { message: 200, burst: 100, roll_call: 50, alert: 50 }
+const KEEP = { message: 200, burst: 100, roll_call: 50, alert: 50, former_group: 50 }
 const INITIAL_LIMIT = 60
 const SAVE_MS = 3000
 const RETRY_MS = 10000
@@ -65,6 +65,8 @@ export const useFeed = defineStore('feed', () => {
    */
   const dropped = shallowRef({ alerts: [] as Alert[], messages: [] as Message[] })
   const siteNames = shallowReactive(new Map<number, string>())
+  /** Messages outlast the membership, and still name their group. */
+  const formerGroups = shallowReactive(new Map<Num, string>())
   /** When the user became a member of a group, if this phone saw that. */
   const joinedAt = shallowReactive(new Map<Num, number>())
   /** Holds events back until the lists are loaded. Most of the site's events aren't for this phone. */
@@ -72,7 +74,7 @@ export const useFeed = defineStore('feed', () => {
   const needUnit = followUnits(units, saveSoon)
   const tables = {
     group: groups, unit: units, fix: fixes, message: messages, alert: alerts, roll_call: orders, burst: bursts, conference: conferences, receipt: receipts,
-    own_notice: notices, site_name: siteNames, joined_at: joinedAt,
+    own_notice: notices, site_name: siteNames, joined_at: joinedAt, former_group: formerGroups,
   } as Record<string, Map<string | number, unknown>>
   const keyedByNumber = ['group', 'unit', 'fix']
   const watchers: ((ev: Event) => void)[] = []
@@ -100,11 +102,17 @@ export const useFeed = defineStore('feed', () => {
     // An all-clear that this notice may have made obsolete is dropped, and the warnings are reloaded below.
     const droppedAllClear = ev.type === 'own_notice' && !!ev.data && dropAllClears(notices, ev.data)
     if (ev.type === 'receipt') keepOwnReceipt(ev.data)
+    else if (ev.gone && ev.type === 'group') loseGroup(Number(key))
     else if (ev.gone) table.delete(key)
     else if (ev.data) table.set(key, ev.data)
     for (const w of watchers) w(ev)
     if (ev.type === 'own_notice') saveNow(); else saveSoon()
     if (droppedAllClear) void loadNotices()
+  }
+  function loseGroup(n: Num): void {
+    const name = groups.get(n)?.name
+    if (name) formerGroups.set(n, name)
+    groups.delete(n)
   }
   const keepOwnReceipt = (r?: Receipt): void => { if (r?.recipient === unit) receipts.set(r.message, r) }
 
@@ -133,7 +141,7 @@ export const useFeed = defineStore('feed', () => {
     const [thisLoad, generationAtStart] = [++groupLoads, loadGeneration]
     const fresh = new Map((await all<Group>('/groups')).map((g) => [g.number, g]))
     if (thisLoad !== groupLoads || generationAtStart !== loadGeneration) return false
-    for (const n of [...groups.keys()]) if (!fresh.has(n)) groups.delete(n)
+    for (const n of [...groups.keys()]) if (!fresh.has(n)) loseGroup(n)
     for (const [n, g] of fresh) groups.set(n, g)
     saveSoon()
     return true
@@ -263,7 +271,7 @@ export const useFeed = defineStore('feed', () => {
   function nameOf(n: Num | undefined): string {
     if (!n) return ''
     if (!groups.has(n)) needUnit(n)
-    return groups.get(n)?.name ?? units.get(n)?.name ?? String(n)
+    return groups.get(n)?.name ?? units.get(n)?.name ?? formerGroups.get(n) ?? String(n)
   }
 
   const sitesAsked = shallowReactive(new Set<number>())

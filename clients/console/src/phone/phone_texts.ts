@@ -60,6 +60,7 @@ export const zh = {
     talks_in: (name: string) => `现在对 ${name} 讲话`, none: '您不在任何通话组。紧急键仍可求救，消息发给值班室',
   },
   rescue: {
+    open: (n: number) => `${n} 人求救`,
     sent: '值班室请您支援', helps: (who: string) => `支援 ${who}`, over: (who: string) => `${who} 的求救已解除`,
   },
   notice: {
@@ -211,6 +212,7 @@ export const en: typeof zh = {
     talks_in: (name) => `You now talk in ${name}`, none: 'You are in no group. The SOS key still works, and messages go to the duty room',
   },
   rescue: {
+    open: (n) => `${n} SOS`,
     sent: 'The duty room asks you to help', helps: (who) => `Helping ${who}`,
     over: (who) => `The call for help of ${who} is over`,
   },

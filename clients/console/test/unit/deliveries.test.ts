@@ -30,3 +30,7 @@ it('names a site by its number if its name is unknown, and gives a person with t
   expect(inWords({ unit: 10005, name: '张三', reason: 'only_mobile', advice: 'call', telephone: '13900000005' }))
     .toEqual({ key: 10005, name: '张三', reason: '只有手机号，收不到消息', advice: '请打电话通知 13900000005' })
 })
+
+it('doesn’t claim that another site’s person is offline now', () => {
+  expect(inWords({ unit: 20005, name: '张三', reason: 'offline', advice: 'call_site' }).reason).toBe('消息到站时不在线，至今没有回执')
+})

@@ -211,3 +211,21 @@ it('reports its battery in steps, and again on a new link', async () => {
   receive('up')
   await vi.waitFor(() => expect(told).toEqual([50, 45, 10, 9, 9]))
 })
+
+it('keeps a dismissed call for help at hand until it is cleared', async () => {
+  const [asked, alert] = [useAsked(), { id: 'a', unit: 10900, group: OTHER, state: 'raised', raised: Date.now() } as Alert]
+  useFeed().alerts.set('a', alert)
+  await asked.confirm(asked.list[0])
+  expect([asked.list.length, asked.dismissedAlerts.length]).toEqual([0, 1])
+  asked.reopenAlerts()
+  await asked.confirm(asked.list[0])
+  useFeed().alerts.set('a', { ...alert, state: 'cleared' })
+  expect(asked.dismissedAlerts).toEqual([])
+})
+
+it('still names a group that its user has left', async () => {
+  useFeed().groups.set(TEAM, { number: TEAM, name: '一队' } as Group)
+  vi.stubGlobal('fetch', () => Promise.resolve(Response.json({ items: [] })))
+  await useFeed().loadGroups()
+  expect([useFeed().list, useFeed().nameOf(TEAM)]).toEqual([[], '一队'])
+})
