@@ -151,6 +151,9 @@ func (j *importJob) begin(c *caller) error {
 	if j.info.By != c.user.Name { // the list was checked with that user's rights
 		return fusion.E(fusion.NotAllowed, "list_of_other", "%s has chosen this list", j.info.By)
 	}
+	if j.info.State == "reading" {
+		return fusion.E(fusion.Conflict, "import_not_ready", "the list is still being checked")
+	}
 	if j.info.State != "checked" || j.info.Errors > 0 {
 		return fusion.E(fusion.Conflict, "import_not_ready", "only a list in which nothing is wrong can be imported, and once")
 	}

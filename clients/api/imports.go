@@ -235,7 +235,8 @@ func (s *Server) findImport(r *http.Request) (*importJob, wire.Import, error) {
 	}
 	i := slices.IndexFunc(all, func(x wire.Import) bool { return x.ID == id })
 	if i < 0 {
-		return nil, wire.Import{}, fusion.E(fusion.NotFound, "import_unknown", "there is no such import")
+		return nil, wire.Import{}, fusion.E(fusion.NotFound, "import_unknown",
+			"there is no such import here; until it is started, a list is only at the node that received it")
 	}
 	j := s.imports.find(id)
 	if j != nil {
