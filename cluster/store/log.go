@@ -11,6 +11,9 @@ import (
 type badgerLog struct{ log *slog.Logger }
 
 func (l badgerLog) write(level slog.Level, format string, args []any) {
+	if strings.HasPrefix(format, "%s might be too small") || strings.HasPrefix(format, "Cache life expectancy") {
+		level = slog.LevelDebug // the caches are small on purpose, and an administrator can't change them
+	}
 	if l.log == nil || !l.log.Enabled(context.Background(), level) {
 		return
 	}
