@@ -240,7 +240,7 @@ func (p *pair) setRate(rate int64) {
 
 // The test runs everything between a camera and a viewer at the other site, while somebody talks and rain
 // changes the rate. The aim is to reach each step within 5 s, and to delay speech by 20 ms at most. One time
-// in twenty rain shows only as a queue of 300 to 500 ms, so the test's limits are wider; the log has the
+// in a hundred rain shows only as a queue of 300 to 500 ms, so the test's limits are wider; the log has the
 // measured values.
 func TestTheLadderBesideSpeech(t *testing.T) {
 	const fullRate = 2_000_000
@@ -332,7 +332,8 @@ func (v *viewer) check(t *testing.T, s plateau) {
 	if s.rate == 0 {
 		time.Sleep(time.Second)
 	} else {
-		time.Sleep(max(10*time.Second, shown.Every+2*time.Second))
+		// The next still leaves within its interval, which is also the time that the ladder allows for sending it.
+		time.Sleep(max(10*time.Second, 2*shown.Every))
 	}
 	v.mu.Lock()
 	defer v.mu.Unlock()

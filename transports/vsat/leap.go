@@ -30,6 +30,7 @@ type leap struct {
 	evaluatedAt time.Time
 	regression            // fits the delays over the transmission times
 	confirmedAt time.Time // when the link last seemed to be no faster
+	early       float64   // long packets that took less time than the present rate allows
 
 	lastLeapUp   time.Time
 	blockedUntil time.Time     // no leap up before this time
@@ -54,7 +55,7 @@ func (n fastPacket) provenFactor(delay, transmitTime time.Duration) float64 {
 	return transmitTime.Seconds() / (max(delay-n.delay+n.transmitTime, 0) + clocksDrift).Seconds()
 }
 
-func (l *leap) reset(now time.Time) { l.evaluatedAt, l.regression = now, regression{} }
+func (l *leap) reset(now time.Time) { l.evaluatedAt, l.regression, l.early = now, regression{}, 0 }
 
 // regression is a linear regression over points in ms. It holds their count and the sums of x, y, x², xy, y².
 type regression struct{ n, x, y, xx, xy, yy float64 }
@@ -93,13 +94,19 @@ func (l *regression) slope() (slope, uncertainty float64) {
 // returns the link's estimated rate as a multiple of the present one, or 0 if there is no new estimate.
 func (l *leap) sample(now time.Time, delay, transmitTime time.Duration) float64 {
 	l.add(transmitTime, delay)
+	long := transmitTime.Seconds()*1000 >= l.x/l.n
+	if long && (delay < clocksDrift || delay.Seconds() < fastSlope*transmitTime.Seconds()) {
+		l.early++
+	}
 	if now.Sub(l.evaluatedAt) < leapInterval || l.n < leapSamples {
 		return 0
 	}
 	l.evaluatedAt = now
 	slope, uncertainty := l.slope()
+	// One short packet that waited flattens the slope, too. Only on a faster link do long ones come early.
+	faster := slope+uncertainty < fastSlope && uncertainty < maxLeapUncertainty && l.early > leapDecay/2
 	switch {
-	case slope+uncertainty < fastSlope && uncertainty < maxLeapUncertainty && !now.Before(l.blockedUntil):
+	case faster && !now.Before(l.blockedUntil):
 		l.reset(now)
 		return min(leapGain/max(slope, 0.01), maxLeap)
 	case slope-uncertainty > slowSlope:
@@ -110,6 +117,7 @@ func (l *leap) sample(now time.Time, delay, transmitTime time.Duration) float64 
 		l.confirmedAt = now
 	}
 	l.decay()
+	l.early *= leapDecay
 	return 0
 }
 

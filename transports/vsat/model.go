@@ -7,7 +7,7 @@ var modelFractions = [3]float64{0.75, 0.65, 0.55}
 
 const (
 	// Largest uncertainty of a slope: a real slower link has a slope near 1, and one with the full rate a
-	// slope below the fraction.
+	// slope below the fraction. A link that is slower still has a steeper slope, which may be as much less sure.
 	maxModelUncertainty = 0.4
 	// Largest part of packets that arrive too early for the slower link; a busy processor delays many
 	// packets, but not all.
@@ -61,7 +61,7 @@ func (m *model) sample(now time.Time, delay time.Duration, times modelTimes) flo
 	for i, fraction := range modelFractions {
 		slope, uncertainty := m.lines[i].slope()
 		// The delays follow this slower link, the fit is reliable, and few packets contradict it.
-		if slope-uncertaintyWeight*uncertainty > fraction && uncertainty < maxModelUncertainty &&
+		if slope-uncertaintyWeight*uncertainty > fraction && uncertainty < maxModelUncertainty*max(slope, 1) &&
 			m.early[i] < maxEarlyShare*m.lines[i].n {
 			return max(fraction/slope, minLeap)
 		}
