@@ -50,7 +50,7 @@ func (s *Server) events(v *state.View, vis *visibility, after uint64, limit int)
 			}
 			// A caller who may not see the whole event may still get its own part of a notice or an order.
 			if !seen {
-				if e, seen, err = vis.ownNoticeEvent(v, e); err != nil {
+				if e, seen, err = s.ownNoticeEvent(v, e, vis.unit.Number); err != nil {
 					return out, err
 				}
 			}

@@ -131,7 +131,7 @@ func (f *eventFeed) next(s *Server, vis *visibility, until uint64) (frames [][]b
 				return err
 			}
 			// A client that may not see the whole event may still get its own part of a notice or an order.
-			own, concerns, err := vis.ownNoticeEvent(v, e.Event)
+			own, concerns, err := s.ownNoticeEvent(v, e.Event, vis.unit.Number)
 			if err != nil {
 				return err
 			}
@@ -191,6 +191,9 @@ func joinFrames(frames [][]byte) (out [][]byte) {
 // else has confirmed: that may be hundreds a minute, and links may be thin.
 func (f *eventFeed) ownOrderFrame(vis *visibility, e state.Event) []byte {
 	own, is := vis.ownOrderEvent(e)
+	if whole, isOrder := e.Data.(state.RollCall); isOrder && !is && f.sentOrders[whole.ID].Order != "" {
+		own.Data, is = vis.unlistedOrder(whole) // its end goes only to those who got it while it was open
+	}
 	r, _ := own.Data.(state.RollCall)
 	if !is || reflect.DeepEqual(f.sentOrders[r.ID], r) {
 		return nil

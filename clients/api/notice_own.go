@@ -14,12 +14,12 @@ import (
 )
 
 // ownNotice returns a notice as one of its recipients sees it. found is false for anybody else.
-func ownNotice(v *state.View, id fusion.ID, unit fusion.Number) (x wire.OwnNotice, found bool, err error) {
+func (s *Server) ownNotice(v *state.View, id fusion.ID, unit fusion.Number) (x wire.OwnNotice, found bool, err error) {
 	r, found, err := v.Recipient(id, unit.Site(), unit)
 	if err != nil || !found {
 		return x, false, err
 	}
-	n, err := v.Notice(id)
+	n, err := s.lastNotice.Get(v, id)
 	p := n.Part(r.Part)
 	t := p.Text()
 	x = wire.OwnNotice{ID: id, Kind: n.Kind, Hazard: p.Hazard, Colour: p.Colour, Title: t.Title(), Description: t.Description,
@@ -50,18 +50,17 @@ func supersededCause(v *state.View, n state.Notice, unit fusion.Number) (state.N
 	return "", err
 }
 
-// ownNoticeEvent rewrites e as the caller's own view of a notice. It reports false unless e concerns the
-// caller.
-func (s *visibility) ownNoticeEvent(v *state.View, e state.Event) (state.Event, bool, error) {
+// ownNoticeEvent rewrites e as a unit's own view of a notice. It reports false unless e concerns the unit.
+func (s *Server) ownNoticeEvent(v *state.View, e state.Event, unit fusion.Number) (state.Event, bool, error) {
 	c, is := e.Data.(state.Concerned) // this event names a notice, and the units whose pages must show it
-	if !is || !c.Includes(s.unit.Number) {
+	if !is || !c.Includes(unit) {
 		return e, false, nil
 	}
-	read := ownNotice
+	read := s.ownNotice
 	if c.StandIn {
 		read = ownStandIn
 	}
-	own, found, err := read(v, c.Notice, s.unit.Number)
+	own, found, err := read(v, c.Notice, unit)
 	if found {
 		e.Key, e.Data = own.ID.String(), own
 	}
@@ -72,7 +71,7 @@ func (s *Server) listOwnNotices(r *http.Request) (page[wire.OwnNotice], error) {
 	list, err := view(s, func(v *state.View) (list []wire.OwnNotice, err error) {
 		ids, err := v.OpenNotices()
 		for _, id := range ids {
-			x, found, err1 := ownNotice(v, id, callerOf(r).unit.Number)
+			x, found, err1 := s.ownNotice(v, id, callerOf(r).unit.Number)
 			request, asked, err2 := ownStandIn(v, id, callerOf(r).unit.Number)
 			if err := cmp.Or(err1, err2); err != nil {
 				return nil, err

@@ -143,6 +143,9 @@ func (s *visibility) ownOrder(r state.RollCall) (state.RollCall, bool) {
 		return e.Unit != 0 && e.Unit == s.unit.Number && e.Net == "" // an entry with a net is a radio user
 	})
 	isOrder := r.Order != "" // a plain roll-call has no text
+	if i < 0 && r.End == 0 {
+		return s.unlistedOrder(r)
+	}
 	if !isOrder || i < 0 {
 		return state.RollCall{}, false
 	}
@@ -150,6 +153,18 @@ func (s *visibility) ownOrder(r state.RollCall) (state.RollCall, bool) {
 	if !identity.RightsOf(s.user.Roles).Has(identity.AdmitCall) || len(r.Called) > maxListOnPhone {
 		r.Called = []state.RollEntry{r.Called[i]}
 	}
+	return r, true
+}
+
+// unlistedOrder makes up an entry for a phone in the groups of an order whose list is full, so that the page shows
+// it as an order. The page confirms by signing the order's message.
+func (s *visibility) unlistedOrder(r state.RollCall) (state.RollCall, bool) {
+	gaveIt := r.Site == 0 && r.By == s.user.Name
+	inGroup := slices.ContainsFunc(r.To(), func(n fusion.Number) bool { return s.groups[n] })
+	if !r.ListIsFull() || r.Message.IsZero() || !s.onPhone() || gaveIt || !inGroup {
+		return state.RollCall{}, false
+	}
+	r.Called = []state.RollEntry{{Unit: s.unit.Number, State: state.RollWaiting}}
 	return r, true
 }
 

@@ -414,8 +414,7 @@ func (c *conn) hello(_ context.Context, f clientFrame) error {
 		}
 		// Find out now, not in the middle of the stream, if the events are too old or belong to another
 		// incarnation.
-		_, err = v.Events(after, 1)
-		return after, err
+		return after, v.CheckEventsAfter(after)
 	})
 	if err != nil {
 		return err

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"net/http"
+	"runtime"
 	"strconv"
 	"strings"
 
@@ -45,6 +46,7 @@ func (c *conn) request(ctx context.Context, f clientFrame) error {
 	id := f.ID
 	serve := func() {
 		defer c.server.recoverSocket()
+		growStack()
 		w := &socketReply{header: make(http.Header), status: http.StatusOK}
 		c.server.socketMux.ServeHTTP(w, r)
 		c.requests.Add(-1)
@@ -55,6 +57,15 @@ func (c *conn) request(ctx context.Context, f clientFrame) error {
 		return errUseHTTP
 	}
 	return nil
+}
+
+// growStack gives a new goroutine at once the stack that a request needs. Growing it in steps, deep in the
+// calls, takes a third of a small request's time.
+//
+//go:noinline
+func growStack() {
+	var frame [16 << 10]byte
+	runtime.KeepAlive(&frame)
 }
 
 func (c *conn) respond(id *int64, r *http.Request, w *socketReply) {

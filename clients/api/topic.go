@@ -114,6 +114,9 @@ func objectAudience(v *state.View, object any) (topics []topic, known bool) {
 	case state.Concerned:
 		return numberTopics(x.Units...), len(x.Units) > 0
 	case state.RollCall:
+		if x.ListIsFull() {
+			topics = numberTopics(x.To()...)
+		}
 		for _, e := range x.Called {
 			topics = append(topics, topic{number: e.Unit})
 		}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
@@ -68,5 +69,27 @@ func TestAnEventWakesNobodyElse(t *testing.T) {
 	}
 	if len(s.byTopic)+len(s.awake) != 0 {
 		t.Errorf("left: %v", s.byTopic)
+	}
+}
+
+func TestAPhoneBeyondAFullListGetsTheOrderAndItsEnd(t *testing.T) {
+	phoneIn := func(group fusion.Number) *visibility {
+		c := &caller{unit: state.Unit{Number: 10001}, session: &identity.Session{Phone: fusion.ID{1}}}
+		return &visibility{caller: c, groups: map[fusion.Number]bool{group: true}}
+	}
+	order := state.RollCall{ID: fusion.ID{1}, Message: fusion.ID{2}, Order: "撤离", By: "chief", Group: 10002,
+		Called: make([]state.RollEntry, state.MaxOrdered)}
+	gets := func(f *eventFeed, group fusion.Number) bool {
+		return f.ownOrderFrame(phoneIn(group), state.Event{Type: "roll_call", Data: order}) != nil
+	}
+	member := newEventFeed(0)
+	if topics, _ := objectAudience(nil, order); !slices.Contains(topics, topic{number: 10002}) {
+		t.Error("the group isn't woken")
+	}
+	if !gets(member, 10002) || gets(member, 10002) || gets(newEventFeed(0), 10003) {
+		t.Error("the order must go to members only, and once")
+	}
+	if order.End = 1; !gets(member, 10002) || gets(newEventFeed(0), 10002) {
+		t.Error("its end must go only to those who have it")
 	}
 }

@@ -50,6 +50,7 @@ type change struct {
 	rules      *rulebook
 	cmd        command.Command
 	counters   counters
+	ownSite    kv.Memo[Site] // a message reads it many times
 	events     []Event
 	result     Result // set by finishCommand
 	target     string // the object that the audit entry names

@@ -66,6 +66,21 @@ func (v *View) NoticePlaces(id fusion.ID, level warning.Level, within warning.Di
 	})
 }
 
+// NoticeMemo decodes a notice once for the thousands who read it at the same time.
+type NoticeMemo struct{ memo kv.Memo[Notice] }
+
+// Get is like View.Notice, but callers share the result.
+func (m *NoticeMemo) Get(v *View, id fusion.ID) (Notice, error) {
+	n, err := kv.Ask(v.r, func(r kv.Source) Notice {
+		n, _ := m.memo.Get(r, noticeKey(id))
+		return n
+	})
+	if err == nil && n.ID.IsZero() {
+		return v.Notice(id) // for its error
+	}
+	return n, err
+}
+
 // Recipient returns a person on a notice's list, and whether they are on it.
 func (v *View) Recipient(id fusion.ID, s fusion.Site, unit fusion.Number) (Recipient, bool, error) {
 	return kv.Find[Recipient](v.r, recipientKey(id, s, unit))

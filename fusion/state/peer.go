@@ -81,7 +81,7 @@ const (
 
 func siteName(s fusion.Site) string         { return strconv.Itoa(int(s)) }
 func (p Peer) enrolled() bool               { return p.Site != 0 && p.Cut == 0 }
-func (c *change) self() Site                { s, _ := kv.Get[Site](c, tSite.Key()); return s }
+func (c *change) self() Site                { s, _ := c.ownSite.Get(c, tSite.Key()); return s }
 func toldKey(n fusion.Number) kv.Key        { return tTold.Of(n) }
 func unitRef(n fusion.Number) string        { return "unit " + n.String() }
 func groupRef(n fusion.Number) string       { return "group " + n.String() }

@@ -7,10 +7,13 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
+// ListIsFull reports whether an order may have members for whom its list has no room.
+func (r RollCall) ListIsFull() bool { return r.Order != "" && len(r.Called) >= MaxOrdered }
+
 // WholeOrder returns an order with the members for whom its stored list had no room. They confirm by their
 // signature, or on a call list.
 func (v *View) WholeOrder(order RollCall) (RollCall, error) {
-	if order.Order == "" || len(order.Called) < MaxOrdered {
+	if !order.ListIsFull() {
 		return order, nil
 	}
 	rest := order

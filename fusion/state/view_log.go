@@ -9,18 +9,24 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
+// CheckEventsAfter returns the Conflict that Events would, without reading an event.
+func (v *View) CheckEventsAfter(after uint64) error {
+	switch n, err := v.counters(); {
+	case err != nil:
+		return err
+	case after < n.Trimmed:
+		return fusion.E(fusion.Conflict, "events_trimmed", "events up to %d are forgotten", n.Trimmed)
+	case after > n.Event:
+		return fusion.E(fusion.Conflict, "events_ahead", "the last event is %d", n.Event)
+	}
+	return nil
+}
+
 // Events lists the events after a sequence number, at most limit (0: DefaultLimit). If some of them are
 // already deleted, the error is a Conflict, events_trimmed, and the caller must read the whole state again.
 func (v *View) Events(after uint64, limit int) ([]Event, error) {
-	n, err := v.counters()
-	if err != nil {
+	if err := v.CheckEventsAfter(after); err != nil {
 		return nil, err
-	}
-	if after < n.Trimmed {
-		return nil, fusion.E(fusion.Conflict, "events_trimmed", "events up to %d are forgotten", n.Trimmed)
-	}
-	if after > n.Event {
-		return nil, fusion.E(fusion.Conflict, "events_ahead", "the last event is %d", n.Event)
 	}
 	return kv.Ask(v.r, func(r kv.Source) (out []Event) {
 		kv.Each(r, tEvent.Key(), tEvent.Seq(after+1), ascending, func(k kv.Key, s storedEvent) bool {

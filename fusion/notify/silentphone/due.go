@@ -67,6 +67,9 @@ func orders(v *state.View, since state.Millis, orderMessages map[fusion.ID]bool)
 			if r.Site != 0 { // another site's order, whose user is unknown here
 				x.From = m.From
 			}
+			if x.Units, err = unlisted(v, r, m); err != nil {
+				return nil, err
+			}
 		} else if site, err := v.Site(); err == nil { // its message isn't written yet
 			x.Exercise = site.Exercise
 		}
@@ -83,17 +86,32 @@ func orders(v *state.View, since state.Millis, orderMessages map[fusion.ID]bool)
 	return list, err
 }
 
+// unlisted returns those who lack an order's message, and for whom its list has no room.
+func unlisted(v *state.View, order state.RollCall, m state.Message) ([]fusion.Number, error) {
+	if !order.ListIsFull() {
+		return nil, nil
+	}
+	listed := make(map[fusion.Number]bool, len(order.Called))
+	for _, e := range order.Called {
+		listed[e.Unit] = true
+	}
+	var all Thing
+	err := all.addRecipients(v, m)
+	return slices.DeleteFunc(all.Units, func(n fusion.Number) bool { return listed[n] }), err
+}
+
 func alerts(v *state.View, since state.Millis, _ map[fusion.ID]bool) (list []Thing, err error) {
 	all, err := v.OpenAlerts()
+	members := make(map[fusion.Number][]fusion.Number) // a large group may have many alerts
 	for _, a := range all {
 		if a.State != state.AlertRaised || a.Group == 0 || a.Raised < since || err != nil {
 			continue
 		}
-		x := Thing{ID: a.ID, Kind: Alert, At: a.Raised, Text: a.Text, From: a.Unit, Groups: []fusion.Number{a.Group},
-			Exercise: a.Exercise}
-		if x.Units, err = appendMembers(v, nil, a.Group); err == nil {
-			list = append(list, x)
+		if members[a.Group] == nil {
+			members[a.Group], err = appendMembers(v, nil, a.Group)
 		}
+		list = append(list, Thing{ID: a.ID, Kind: Alert, At: a.Raised, Text: a.Text, From: a.Unit,
+			Groups: []fusion.Number{a.Group}, Units: members[a.Group], Exercise: a.Exercise})
 	}
 	return list, err
 }
@@ -138,18 +156,19 @@ func (x *Thing) addRecipients(v *state.View, m state.Message) error {
 	if err != nil {
 		return err
 	}
-	x.Units = slices.DeleteFunc(x.Units, func(n fusion.Number) bool {
-		return slices.ContainsFunc(receipts, func(r state.Receipt) bool { return r.Recipient == n && r.State >= state.Delivered })
-	})
+	reached := make(map[fusion.Number]bool, len(receipts))
+	for _, r := range receipts {
+		reached[r.Recipient] = r.State >= state.Delivered
+	}
+	slices.Sort(x.Units)
+	x.Units = slices.DeleteFunc(slices.Compact(x.Units), func(n fusion.Number) bool { return reached[n] })
 	return nil
 }
 
 func appendMembers(v *state.View, list []fusion.Number, group fusion.Number) ([]fusion.Number, error) {
 	all, err := v.Members(group)
 	for _, m := range all {
-		if !slices.Contains(list, m.Unit) {
-			list = append(list, m.Unit)
-		}
+		list = append(list, m.Unit)
 	}
 	return list, err
 }

@@ -281,3 +281,16 @@ func TestAnOrderWithoutAGroupCallsAPersonIntoTheirOwn(t *testing.T) {
 		t.Errorf("group %v, %v", group, err)
 	}
 }
+
+func TestAMemberBeyondAnOrdersListIsCalled(t *testing.T) {
+	s := newSite(t)
+	w := s.newWaker()
+	order := state.RollCall{ID: fusion.ID{7}, Group: 10100, Lines: 1, By: "zhang", Start: state.MillisOf(s.now),
+		Order: "撤离", Message: s.flash(10100)}
+	for n := range fusion.Number(state.MaxOrdered) {
+		order.Called = append(order.Called, state.RollEntry{Unit: 11000 + n, State: state.RollWaiting})
+	}
+	s.doAs(order.ID, command.RollCallSet, order)
+	s.wantCallsAfter(w, time.Second, 0, "the page may still answer")
+	s.wantCallsAfter(w, time.Minute, 1, "it is silent")
+}
