@@ -5,7 +5,7 @@ import { useCard } from '../card/store'
 import { useLeftOut } from '../groups/leftout'
 import { usePeople } from '../people/store'
 import { useRecord } from '../record/store'
-import { nameWithSite } from '../sites/person'
+import { isElsewhere, nameWithSite } from '../sites/person'
 import { useStatus } from '../status/store'
 import type { Alert } from '../wire/types'
 import { supportOf, teamNames } from './support'
@@ -22,7 +22,7 @@ const teams = computed(() => {
   const atDesks = [props.alert.acked_by, ...record.positionList.map((p) => p.occupant)]
   const others = [props.alert.unit, ...atDesks.map((user) => record.people.get(user ?? ''))]
   const helpers = people.membersOf.get(group.value ?? 0)?.filter((unit) => !others.includes(unit)) ?? []
-  const offline = helpers.filter((unit) => !status.online(unit)).length
+  const offline = helpers.filter((unit) => !status.online(unit) && !isElsewhere(unit)).length
   const names = leftOut.of([group.value ?? 0]).map((unit) => nameWithSite(unit)).join('、')
   return teamNames(helpers) + (offline ? t('alerts.support_offline', { n: offline }) : '')
     + (names && t('alerts.support_left_out', { names }))

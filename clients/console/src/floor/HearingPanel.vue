@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed, ref, watch } from 'vue'
 import { useLeftOut } from '../groups/leftout'
+import { onlineCount } from '../people/count'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import { nameWithSite } from '../sites/person'
@@ -63,7 +64,7 @@ const known = computed(() => floor.selected.length > 0 && floor.selected.every((
         <Icon name="warn" /> {{ $t('ptt.hear_none_in', { group: empty.map((e) => e.name).join('、') }) }}
       </small>
       <span v-if="members.size" :class="online < members.size ? 'warn' : 'dim'" data-testid="members-online">
-        {{ $t('ptt.online', { n: online, all: members.size }) }}
+        {{ onlineCount('ptt.online', [...members], (unit) => !!status.online(unit)) }}
       </span>
       <span v-else-if="!deaf.length && hearing && !empty.length" class="dim">{{ $t('ptt.all_hear') }}</span>
       <ul v-if="showDeaf && deaf.length" class="pop"><li v-for="d in deaf" :key="d">✖ {{ d }}</li></ul>

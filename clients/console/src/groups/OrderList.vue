@@ -45,6 +45,8 @@ const drawn = ref(AT_ONCE)
 const confirmedEntries = computed(() => confirmed(props.order))
 /** This comes from the delivery's summary, because the order's list has only the people who are known here. */
 const everybodyConfirmed = computed(() => !!deliveries.summaries.get(props.order.id)?.done)
+/** A full list doesn't tell how many are meant; the summary does, a little later. */
+const orMore = computed(() => (props.order.called.length >= MAX_ENTRIES && !deliveries.summaries.has(props.order.id) ? '+' : ''))
 /** How many people are meant (`all`), have `confirmed`, and still haven't (`open`). */
 const totals = computed(() => totalsOf(props.order, deliveries.summaries.get(props.order.id)?.people))
 /** The people who confirmed the order's signal by a key, but gave no receipt for its text. */
@@ -104,7 +106,7 @@ const someMissing = computed(() =>
     <div v-if="someMissing || everybodyConfirmed" class="row">
       <b role="status" class="grow" :class="sumColour" data-testid="order-sum">
         {{ someMissing
-          ? $t(overdue ? 'order.unconfirmed' : 'order.waiting', { n: totals.open, all: totals.all })
+          ? $t(overdue ? 'order.unconfirmed' : 'order.waiting', { n: totals.open + orMore, all: totals.all + orMore })
           : $t('order.all', { all: totals.all }) }}
       </b>
       <CallAll v-if="session.has('warn') && !unrecorded" ref="callAll" :order="order" />

@@ -1,14 +1,13 @@
 <script setup lang="ts">
 import { computed, onBeforeUnmount, onMounted, ref } from 'vue'
 import { useRecord } from '../record/store'
-import { useLink } from '../session/link'
 import type { Num } from '../wire/types'
+import { onlineCount } from './count'
 import { usePeople } from './store'
 
 /** How many of a group's members are online. If no members are known, the slot's content is shown instead. */
 const props = defineProps<{ group: Num; short?: boolean }>()
 const people = usePeople()
-const link = useLink()
 const record = useRecord()
 const members = computed(() => people.membersOf.get(props.group) ?? [])
 const box = ref<HTMLElement>()
@@ -26,10 +25,7 @@ onBeforeUnmount(() => observer.disconnect())
 <template>
   <span ref="box" :data-testid="`online-${group}`">
     <template v-if="members.length">
-      {{ $t(short ? 'people.count_short' : 'people.count', {
-        n: link.up ? members.filter(people.isOnline).length : '?',
-        all: members.length,
-      }) }}
+      {{ onlineCount(short ? 'people.count_short' : 'people.count', members, people.isOnline) }}
     </template>
     <slot v-else></slot>
   </span>

@@ -4,10 +4,10 @@ import { startDrag } from '../groups/move'
 import MarkerSign from '../map/MarkerSign.vue'
 import { keepLoading } from '../record/jobs'
 import { useRecord } from '../record/store'
-import { useLink } from '../session/link'
 import Icon from '../ui/Icon.vue'
 import LongList from '../ui/LongList.vue'
 import type { Person } from './book'
+import { onlineCount } from './count'
 import PersonName from './PersonName.vue'
 import { usePeople } from './store'
 import { tradeOf } from './trades'
@@ -24,9 +24,9 @@ const offices = computed(() => officesOf(people.people))
 const isOpen = (o: Office) => toggled.has(o.path) !== o.all.length > 0.8 * people.people.length
 const toggle = (o: Office) => toggled.delete(o.path) || toggled.add(o.path)
 const rows = computed(() => rowsOf(offices.value, isOpen))
-function count(all: Person[]) {
+function count(key: string, all: Person[]) {
   const { online } = people
-  return { n: useLink().up ? all.filter((p) => online.has(p.number)).length : '?', all: all.length }
+  return onlineCount(key, all.map((p) => p.number), (unit) => online.has(unit))
 }
 </script>
 
@@ -34,7 +34,7 @@ function count(all: Person[]) {
   <section class="tree" :class="{ unfolded }" :aria-label="$t('people.tree')" data-testid="org-tree">
     <button class="plain line" :aria-expanded="unfolded" @click="unfolded = !unfolded">
       <b class="grow">{{ $t('people.tree') }}</b>
-      <small class="dim">{{ $t('people.count', count(people.people)) }}</small>
+      <small class="dim">{{ count('people.count', people.people) }}</small>
       <Icon :name="unfolded ? 'unfolded' : 'folded'" class="dim" />
     </button>
     <div v-if="unfolded" class="scroll">
@@ -48,7 +48,7 @@ function count(all: Person[]) {
         >
           <Icon :name="isOpen(office) ? 'unfolded' : 'folded'" class="dim" />
           <span class="grow ellipsis">{{ office.name || $t('people.no_org') }}</span>
-          <small class="dim">{{ $t('people.count_short', count(office.all)) }}</small>
+          <small class="dim">{{ count('people.count_short', office.all) }}</small>
         </div>
         <PersonName v-else class="line" :style="{ '--depth': depth }" :unit="person.number">
           <MarkerSign

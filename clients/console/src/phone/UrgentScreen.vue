@@ -90,6 +90,9 @@ watch(() => asked.list[0]?.id, (id, _, onCleanup) => {
         <DrillMark :drill="item.drill" /><b>{{ title }}</b>
         <span v-if="asked.list.length > 1">{{ words.urgent.more(asked.list.length - 1) }}</span>
       </p>
+      <button v-if="asked.crowdedAlerts.includes(item)" data-testid="dismiss-alerts" @click="asked.dismissAlerts()">
+        {{ words.urgent.all_seen(asked.crowdedAlerts.length) }}
+      </button>
       <p v-if="newerOrder" data-testid="later-order">
         <b>{{ words.urgent.later(clock(newerOrder.start).slice(0, 5), newerOrder.order ?? '') }}</b>
       </p>
@@ -99,6 +102,7 @@ watch(() => asked.list[0]?.id, (id, _, onCleanup) => {
       <p v-for="f in files" :key="f.hash" class="file"><FileLink :file="f" /></p>
       <p v-if="item.kind === 'alert' && item.text">{{ item.text }}</p>
       <p v-if="sentToHelp"><b>{{ words.rescue.sent }}</b></p>
+      <p v-else-if="feed.alerts.get(item.id)?.state === 'acknowledged'">{{ words.urgent.taken }}</p>
       <p v-if="locationText">{{ locationText }}</p>
       <p>
         {{ words.urgent.by(from ? feed.senderOf(from) : item.by, clock(item.at).slice(0, 5)) }}

@@ -12,7 +12,7 @@ import { useOutbox } from './outbox/store'
 import { useRadio } from './radio'
 import { useRescue } from './rescue'
 import type { Urgent } from './urgent'
-import { lists as listsOf, urgent } from './urgent'
+import { lists as listsOf, manyAlerts, urgent } from './urgent'
 
 const STORAGE_KEY = 'guantong.seen'
 const MAX_STORED_IDS = 200
@@ -39,9 +39,11 @@ export const useAsked = defineStore('asked', () => {
     if (!keyHeld) deferExercise.value = needsHelp
   }, { immediate: true })
   const isDeferred = (u: Urgent) => deferExercise.value && u.drill && (u.kind === 'order' || u.kind === 'notice')
+  const rescue = useRescue()
+  const helping = computed(() => rescue.helping.map((r) => r.alert.id))
   const unconfirmed = computed(() => urgent({
     orders: feed.orders.values(), alerts: feed.alerts.values(), messages: feed.messages.values(), receipts: feed.receipts, done, since: feed.since,
-    notices: feed.notices.values(), exerciseOver: feed.exerciseOver,
+    notices: feed.notices.values(), exerciseOver: feed.exerciseOver, helping: helping.value,
   }, account.unit, startOfMinute.value).filter((u) => !isDeferred(u)))
 
   /** Pressing the talk key confirms an order. Its screen stays until the release, since the key is on it. */
@@ -83,7 +85,6 @@ export const useAsked = defineStore('asked', () => {
     localStorage.setItem(STORAGE_KEY, JSON.stringify([...done].slice(-MAX_STORED_IDS)))
   }
   // An alert that the user has dismissed as a bystander is shown again when they are sent to help.
-  const rescue = useRescue()
   watch(() => rescue.helping, (rescues) => {
     for (const { alert } of rescues.filter((r) => !done.has(`sent ${r.alert.id}`))) {
       done.delete(alert.id)
@@ -93,7 +94,9 @@ export const useAsked = defineStore('asked', () => {
 
   /** Other people's calls for help that are dismissed here and still open. Those being helped have a line of their own. */
   const dismissedAlerts = computed(() => [...feed.alerts.values()].filter((a) => a.state !== 'cleared' && done.has(a.id)
-    && a.raised > startOfMinute.value - STANDS_MS && !rescue.helping.some((r) => r.alert.id === a.id)))
+    && a.raised > startOfMinute.value - STANDS_MS && !helping.value.includes(a.id)))
+  const crowdedAlerts = computed(() => manyAlerts(unconfirmed.value, helping.value))
+  function dismissAlerts(): void { for (const u of crowdedAlerts.value) markDone(u.id) }
   function reopenAlerts(): void { for (const a of dismissedAlerts.value) done.delete(a.id) }
 
   // The server counts a press as confirmation only from people who heard the order's signal. If the order arrived
@@ -132,5 +135,5 @@ export const useAsked = defineStore('asked', () => {
   }
   watch(() => account.phone?.id, forget, { flush: 'sync' })
 
-  return { list, lists, warnings, dismissedAlerts, reopenAlerts, confirm, tell, forget }
+  return { list, lists, warnings, crowdedAlerts, dismissedAlerts, dismissAlerts, reopenAlerts, confirm, tell, forget }
 })

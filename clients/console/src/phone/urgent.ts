@@ -13,6 +13,8 @@ interface Known {
   notices?: Iterable<OwnNotice>
   /** Confirmed on this phone; the server may not know yet. */
   done: ReadonlySet<ID>
+  /** The alerts to which the user is sent to help. */
+  helping?: ID[]
   /** When the phone was enrolled. */
   since: number
   /** Whether a thing's exercise has ended, so that nobody waits for a confirmation. */
@@ -23,12 +25,21 @@ const flash = ['flash-override', 'flash']
 export const fillsScreen = (m: Message): boolean => !!m.sign || flash.includes(m.precedence)
 /** A new phone shows group messages from this long before its enrolment. An older evacuation order may be obsolete. */
 const LOOKBACK_MS = 10 * 60000
+/** So many alerts of other people would hide what is meant for this user, so they come after it. */
+const MANY_ALERTS = 3
 const ranks = { order: 0, alert: 1, notice: 2, message: 3 }
 /** Exercise items and all-clears rank after real messages. Alerts don't: one marked as exercise may be real. */
-function rank(u: Urgent): number {
+function rank(u: Urgent, amongManyAlerts: boolean): number {
+  if (amongManyAlerts) return ranks.message + 0.5
   const isAllClear = !!u.notice && lifts(u.notice)
   const isExercise = u.drill && u.kind !== 'alert'
   return ranks[u.kind] + (isAllClear || isExercise ? ranks.message + 1 : 0)
+}
+
+/** The alerts of which the user is only a bystander, if they are many. */
+export function manyAlerts(all: Urgent[], helping: ID[] = []): Urgent[] {
+  const alerts = all.filter((u) => u.kind === 'alert' && !helping.includes(u.id))
+  return alerts.length >= MANY_ALERTS ? alerts : []
 }
 
 /** What this unit has still to confirm: orders, alerts, warnings and messages. Warnings go by urgency, the rest by time. */
@@ -70,8 +81,10 @@ export function urgent(known: Known, unit: Num, now: number): Urgent[] {
   for (const n of currentNotices(notices)) {
     if (!n.confirmed) out.push({ id: n.id, kind: 'notice', text: n.title, by: n.issuer ?? '', at: n.at, groups: [], drill: !!n.exercise, notice: n })
   }
+  const due = out.filter((u) => !done.has(u.id))
+  const many = new Set(manyAlerts(due, known.helping))
   // Warnings of equal rank keep the order of urgency in which they were added. Otherwise the newest is first.
-  return out.filter((u) => !done.has(u.id)).sort((a, b) => rank(a) - rank(b) || (a.notice ? 0 : b.at - a.at))
+  return due.sort((a, b) => rank(a, many.has(a)) - rank(b, many.has(b)) || (a.notice ? 0 : b.at - a.at))
 }
 
 /** The newest order that this unit got after the one that is shown. It may contradict the shown one. */

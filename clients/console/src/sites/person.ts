@@ -6,8 +6,10 @@ import type { Num } from '../wire/types'
 import { useSites } from './store'
 
 /** Whether a person belongs to another site. The number of somebody only in the address book names none. */
-export function isElsewhere(unit: Num): boolean {
-  const here = useSession().site?.number
+export function isElsewhere(unit: Num): boolean { return isAwayFrom(useSession().site?.number, unit) }
+
+/** Like isElsewhere, for long lists. */
+export function isAwayFrom(here: number | undefined, unit: Num): boolean {
   return !!here && !!siteOf(unit) && siteOf(unit) !== here && !inBook(unit)
 }
 

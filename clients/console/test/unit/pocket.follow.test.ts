@@ -13,7 +13,7 @@ import { useLink } from '../../src/session/link'
 import { useSession } from '../../src/session/store'
 import { local } from '../../src/ui/time'
 import { useVoice } from '../../src/voice/store'
-import type { Alert, Event as SiteEvent, Group, Me, Stream } from '../../src/wire/types'
+import type { Alert, Event as SiteEvent, Group, Me, Message, Stream } from '../../src/wire/types'
 
 const [ME, OTHER, TEAM, NEXT, AREA] = [10103, 10001, 10002, 10003, 19001]
 let listeners: [string, (m: unknown) => void][]
@@ -228,4 +228,17 @@ it('still names a group that its user has left', async () => {
   vi.stubGlobal('fetch', () => Promise.resolve(Response.json({ items: [] })))
   await useFeed().loadGroups()
   expect([useFeed().list, useFeed().nameOf(TEAM)]).toEqual([[], '一队'])
+})
+
+it('shows a message to its user before many calls for help, and dismisses those together', () => {
+  const [asked, feed, at] = [useAsked(), useFeed(), Date.now()]
+  const raise = (id: string) => feed.alerts.set(id, { id, unit: 10900, state: 'raised', raised: at } as Alert)
+  feed.messages.set('m', { id: 'm', from: 10901, to: [ME], precedence: 'flash', at } as Message)
+  raise('a')
+  expect(asked.list[0].id).toBe('a')
+  raise('b')
+  raise('c')
+  expect(asked.list[0].id).toBe('m')
+  asked.dismissAlerts()
+  expect([asked.list.length, asked.dismissedAlerts.length]).toEqual([1, 3])
 })
