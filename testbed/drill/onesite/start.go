@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"runtime/debug"
 	"sync/atomic"
 	"time"
 
@@ -130,6 +131,7 @@ func loadMessages(ctx context.Context, d *harness.Drill, data string, messages i
 	if err != nil {
 		return fmt.Errorf("load: %w", err)
 	}
+	defer debug.SetGCPercent(debug.SetGCPercent(800)) // millions of messages take long enough
 	begun := time.Now()
 	var left atomic.Int64
 	left.Store(int64(messages))
