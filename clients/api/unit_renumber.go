@@ -91,7 +91,11 @@ func checkAtRest(v *state.View, u state.Unit) error {
 	alerts, alertsErr := v.OpenAlerts()
 	orders, ordersErr := v.RollCalls(0)
 	waits := func(r state.RollCall) bool {
-		return r.End == 0 && slices.ContainsFunc(r.Called, state.RollEntry{Unit: u.Number}.Same)
+		if r.End != 0 {
+			return false
+		}
+		r, err := v.WholeOrder(r)
+		return err != nil || slices.ContainsFunc(r.Called, state.RollEntry{Unit: u.Number}.Same)
 	}
 	notices, noticesErr := v.OpenNotices()
 	unanswered := func(id fusion.ID) bool {

@@ -173,7 +173,22 @@ func (c *chooser) readNamed(v *state.View) error {
 			c.named[m.Unit] = true
 		}
 	}
-	return nil
+	return c.readOrdered(v)
+}
+
+// readOrdered adds to an order's call list everybody whom the order misses, also those who joined or left since.
+func (c *chooser) readOrdered(v *state.View) error {
+	order, found, err := v.OpenOrderOf(c.notice)
+	if !found {
+		return err
+	}
+	order, err = v.WholeOrder(order)
+	for _, e := range order.Called {
+		if e.State != state.RollAnswered {
+			c.named[e.Unit] = true
+		}
+	}
+	return err
 }
 
 // readEarlier reads the lists of all earlier messages: an update may be replaced before it has reached everybody.

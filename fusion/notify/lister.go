@@ -29,6 +29,7 @@ type listing struct {
 	listedAt   time.Time                // when it was last listed by this node
 	duties     map[fusion.Number]string // of those who are on its list; nil: not read yet
 	peopleRead bool                     // the lister has read the people since the notice came
+	ofOrder    bool                     // it is the call list of an order, which people may still join
 }
 
 // relistEvery is how soon a warning finds people who have entered its area, or the address book.
@@ -88,7 +89,9 @@ func (l *lister) next(v *state.View) (*listing, error) {
 		open[ids[i]] = entry
 		// Read a new notice, and read those again that a later message may change.
 		if entry.notice.ID.IsZero() || distributedBelow(entry.notice) || awaitsWarning {
-			entry.notice, err = v.Notice(ids[i])
+			if entry.notice, err = v.Notice(ids[i]); err == nil {
+				_, entry.ofOrder, err = v.OpenOrderOf(entry.notice)
+			}
 		}
 	}
 	if err != nil {
@@ -108,8 +111,8 @@ func (l *lister) next(v *state.View) (*listing, error) {
 	}), nil
 }
 
-// due reports whether a notice must be listed now: for the first time, or again if it is a warning in force.
-// A warning that concerns nobody here (Elsewhere) is listed only once.
+// due reports whether a notice must be listed now: for the first time, or again if it is a warning in force or
+// an order's call list. A warning that concerns nobody here (Elsewhere) is listed only once.
 func (x *listing) due(now time.Time) bool {
 	n := x.notice
 	endedBy := func(t time.Time) bool {
@@ -121,7 +124,7 @@ func (x *listing) due(now time.Time) bool {
 	case !listComplete(n):
 		return true
 	}
-	return n.Kind.Warns() && !n.Elsewhere && !endedBy(now) && time.Since(x.listedAt) >= relistEvery
+	return (n.Kind.Warns() || x.ofOrder) && !n.Elsewhere && !endedBy(now) && time.Since(x.listedAt) >= relistEvery
 }
 
 // choose returns the people who are missing on a notice's list, or have a new duty: first those who must

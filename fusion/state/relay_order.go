@@ -258,6 +258,9 @@ func tickOffSigned(r kv.Source, entries []RollEntry, message fusion.ID) {
 func (c *change) changeOrder(r RollCall, x orderOp, peopleSite, from fusion.Site) {
 	for _, a := range x.Confirmed {
 		i := slices.IndexFunc(r.Called, func(e RollEntry) bool { return e.Unit == a.Unit && e.Net == "" })
+		if i < 0 && a.Unit.Site() == peopleSite {
+			c.signBeyondList(r, a, from)
+		}
 		if i < 0 || a.Unit.Site() != peopleSite || r.Called[i].State == RollAnswered {
 			continue
 		}

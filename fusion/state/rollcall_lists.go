@@ -1,6 +1,7 @@
 package state
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
@@ -25,6 +26,24 @@ func (v *View) OrderCallLists(order fusion.ID) (lists []Notice, next fusion.ID, 
 			return lists, next, err
 		}
 	}
+}
+
+// OpenOrderOf returns the open order for which a notice is a call list, if there is one.
+func (v *View) OpenOrderOf(n Notice) (order RollCall, found bool, err error) {
+	if n.Kind != CallList {
+		return order, false, nil
+	}
+	orders, err := v.RollCalls(0)
+	for _, r := range orders {
+		if r.Order == "" || r.End != 0 {
+			continue
+		}
+		lists, _, err := v.OrderCallLists(r.ID)
+		if err != nil || slices.ContainsFunc(lists, func(list Notice) bool { return list.ID == n.ID }) {
+			return r, err == nil, err
+		}
+	}
+	return order, false, err
 }
 
 // ConfirmedByCallLists returns those on an order's list who have confirmed one of its call lists. A reply to a

@@ -1,6 +1,7 @@
 package state
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -23,7 +24,7 @@ func (v *View) WholeOrder(order RollCall) (RollCall, error) {
 	}
 	telephoned, err := v.callListConfirmations(rest)
 	for i, e := range rest.Called {
-		if at := telephoned[e.Unit]; at != 0 && e.State != RollAnswered {
+		if at := telephoned[e.Unit]; at != 0 && (e.State != RollAnswered || at < e.At) {
 			rest.Called[i].State, rest.Called[i].At, rest.Called[i].How = RollAnswered, at, RollByCallList
 		}
 	}
@@ -57,4 +58,35 @@ func (r RollCall) unlisted(s kv.Source) (entries []RollEntry) {
 	}
 	tickOffSigned(s, entries, m.ID)
 	return entries
+}
+
+// UntoldConfirmations returns the people beyond the list of another site's order who have confirmed on a call list,
+// and have no signature. Only a signature tells that site of them.
+func (v *View) UntoldConfirmations(order RollCall) (units []fusion.Number, err error) {
+	if order.givenHere() || !order.ListIsFull() {
+		return nil, nil
+	}
+	if lists, _, err := v.OrderCallLists(order.ID); len(lists) == 0 {
+		return nil, err
+	}
+	if order.Called, err = kv.Ask(v.r, order.unlisted); err != nil {
+		return nil, err
+	}
+	order.Called = slices.DeleteFunc(order.Called, func(e RollEntry) bool { return e.State == RollAnswered })
+	telephoned, err := v.callListConfirmations(order)
+	return slices.Sorted(maps.Keys(telephoned)), err
+}
+
+// signBeyondList keeps another site's word that somebody has confirmed, for whom our list has no room. What doesn't
+// fit this command comes again with that site's next news.
+func (c *change) signBeyondList(r RollCall, a confirmationOp, from fusion.Site) {
+	if !r.ListIsFull() || !c.clusterReached(UndialledSince) || !c.Roomy() {
+		return
+	}
+	m, receipt, err := c.receiptFor(r.Message, a.Unit)
+	if err == nil && receipt.State < Signed {
+		receipt.State = Signed
+		receipt.Steps = append(receipt.Steps, ReceiptStep{State: Signed, At: a.At, By: foreignName("system", from)})
+		c.putReceipt(m, receipt)
+	}
 }

@@ -364,7 +364,8 @@ func (g *Giver) Reached(id fusion.ID, by switchboard.User, who state.RollEntry) 
 		}
 	})
 	if err == nil && !known {
-		return fusion.E(fusion.NotFound, "not_on_the_list", "the order was not for them")
+		return fusion.E(fusion.NotFound, "not_on_the_list",
+			"they are not on the order's list; members beyond it are ticked off on its call list")
 	}
 	return err
 }

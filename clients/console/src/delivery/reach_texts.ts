@@ -5,7 +5,7 @@ export const zh = {
     no_device: '没有账号，也没有登记电话', vacant: '席位无人值守', revoked: '已停用', deleted: '号码已删除，不知道还有谁没收到', no_members: '组内没有其他人',
     not_opened: '页面在线，但至今没有查看', not_signed: '该站点还没有人签收',
     was_offline: '消息到站时不在线，至今没有回执',
-    no_receipt: '对方站点至今没有回执', other_site: '属于其他站点，本站不会呼叫', no_report: '已发出，但至今没有送达回执',
+    no_receipt: '至今没有回执传回本站', other_site: '属于其他站点，本站不会呼叫', no_report: '已发出，但至今没有送达回执',
     not_shared: '属于其他站点，该站点没有这个通话组',
     patched_there: '命令已到该站点，但其派接的组里还有人未确认',
     ended_there: '该站点已停发、解除或改发此预警', not_published: '该渠道没有发布此预警',

@@ -17,12 +17,10 @@ import MissingRow from './MissingRow.vue'
 import OrderCalls from './OrderCalls.vue'
 import OrderEntries from './OrderEntries.vue'
 import FileButton from '../duty/FileButton.vue'
-import { confirmed, groupsOf, late, missing, reached, totalsOf } from './orders'
+import { MAX_ENTRIES, confirmed, groupsOf, late, missing, reached, totalsOf } from './orders'
 import RealMark from '../plans/RealMark.vue'
 import { writerOf } from '../warnings/words'
 
-/** The most people that the server puts on an order's list. */
-const MAX_ENTRIES = 2000
 /**
  * Shows who has confirmed an order. People who haven't can be called here and ticked off. `order.order` is
  * the order's text, and `order.site` is set if another site gave it. An `unrecorded` order is only in a
@@ -109,7 +107,7 @@ const someMissing = computed(() =>
           ? $t(overdue ? 'order.unconfirmed' : 'order.waiting', { n: totals.open + orMore, all: totals.all + orMore })
           : $t('order.all', { all: totals.all }) }}
       </b>
-      <CallAll v-if="session.has('warn') && !unrecorded" ref="callAll" :order="order" />
+      <CallAll v-if="session.has('warn') && !unrecorded" ref="callAll" :order="order" :open="totals.open" />
     </div>
     <ul v-if="missingEntries.length" class="scroll">
       <MissingRow

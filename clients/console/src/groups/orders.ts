@@ -3,6 +3,8 @@ import type { Counts, Num, Patch, RollCall, RollEntry } from '../wire/types'
 
 /** After this time an unconfirmed order is no longer shown: the person has left or was reached another way. */
 export const STANDS_MS = 24 * 3600e3
+/** The most people that the server puts on an order's list. */
+export const MAX_ENTRIES = 2000
 
 /** The groups that an order reaches, with everything patched to them. */
 export const reached = (to: Num[], patchOf: (n: Num) => Patch | undefined): Num[] => [...new Set(to.flatMap((n) => patchOf(n)?.groups ?? [n]))]

@@ -76,7 +76,7 @@ export const zh = {
     before_joining: '这是您加入之前发出的，可能已经结束，请向值班室核实。', more_below: '下面还有内容，请看完再确认',
     confirm: '收到，执行', seen: '知道了', sign: '收到', more: (n: number) => `还有 ${n} 条待确认`,
     missing: (n: number, of: number) => `${of} 人中 ${n} 人未确认`, who: '未确认：', alarm: (who: string) => `${who} 发出紧急求救`,
-    all_seen: (n: number) => `共 ${n} 人求救，全部知道了`, taken: '值班室已接警',
+    all_seen: (n: number) => `这 ${n} 条求救全部知道了`, taken: '值班室已接警',
     no_place: '位置不明', exercise_over: '演练已结束', other_site: '其他站点',
     later: (at: string, text: string) => `注意：此后还有新的撤离令（${at}）：${text}`,
   },

@@ -1,0 +1,34 @@
+package notify_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
+)
+
+func TestAnOrdersCallListFindsThoseWhoJoinLater(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newCounty(t)
+		s.addPerson(state.Contact{Unit: 10010})
+		s.do(command.GroupSet, state.Group{Number: 11500, Name: "河边", Kind: state.TalkGroup, Precedence: fusion.Routine})
+		order := state.RollCall{ID: s.newID(), Group: 11500, Lines: 1, Start: state.MillisOf(s.now()), Order: "撤离",
+			Called: []state.RollEntry{{Unit: 10010, State: state.RollWaiting}}}
+		s.must(s.apply(command.RollCallSet, order.ID, order))
+		list := order.ID.Derive("call list 0")
+		s.must(s.apply(command.NoticeAdd, list, state.Notice{ID: list, Kind: state.CallList, Title: "撤离令",
+			Audience: state.Audience{Units: []fusion.Number{10010}, NamedOnly: true}}))
+		s.start("a")
+		s.runUntil(10 * time.Second)
+		s.addPerson(state.Contact{Unit: 10011})
+		order.Called = append(order.Called, state.RollEntry{Unit: 10011, State: state.RollWaiting})
+		s.do(command.RollCallSet, order)
+		s.runUntil(100 * time.Second)
+		if calls := s.sent("call", mobile(10011)); len(calls) == 0 || s.tally(list).Listed != 2 {
+			t.Errorf("%+v, %+v", calls, s.tally(list))
+		}
+	})
+}

@@ -1,0 +1,53 @@
+package state_test
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+)
+
+func fillList(r *state.RollCall) {
+	r.Called = nil
+	for n := range fusion.Number(state.MaxOrdered) {
+		r.Called = append(r.Called, state.RollEntry{Unit: 11000 + n, State: state.RollWaiting})
+	}
+}
+
+func TestAnotherSitesConfirmationCountsBeyondOurList(t *testing.T) {
+	county, town := countyAndTownship(t)
+	given := county.giveOrder()
+	fillList(&given)
+	county.do(command.RollCallSet, given)
+	exchange(county, town)
+	r := town.order(given.ID)
+	r.Called[0].State, r.Called[0].How = state.RollAnswered, state.RollByKey
+	town.do(command.RollCallSet, r.At(state.ClusterVersion))
+	exchange(county, town)
+	if whole := must[state.RollCall](t)(county.view().WholeOrder(county.order(given.ID))); whole.Answered() != 1 {
+		t.Errorf("%+v", whole.Called[state.MaxOrdered:])
+	}
+}
+
+func TestACallListsConfirmationBeyondTheListIsUntoldUntilSigned(t *testing.T) {
+	county, town := countyAndTownship(t)
+	id := county.giveOrder().ID
+	exchange(county, town)
+	order := town.order(id)
+	fillList(&order)
+	_, list, _ := town.view().OrderCallLists(id)
+	town.doAs(list, command.NoticeAdd, state.Notice{ID: list, Kind: state.CallList, Title: "撤离令",
+		Audience: state.Audience{Units: []fusion.Number{20001}}})
+	town.do(command.NoticeList, state.NoticeListing{Notice: list, Complete: true,
+		Recipients: []state.Recipient{{Unit: 20001, Name: "甲", Why: state.ByName}}})
+	found := state.Finding{Notice: list, Unit: 20001, What: state.FoundConfirmed, Means: state.ByCall}
+	town.do(command.NoticeFind, state.Findings{Items: []state.Finding{found}})
+	for _, want := range [][]fusion.Number{{20001}, nil} {
+		if got, err := town.view().UntoldConfirmations(order); err != nil || !slices.Equal(got, want) {
+			t.Errorf("%v, %v; want %v", got, err, want)
+		}
+		town.do(command.ReceiptAdd, state.ReceiptChange{Message: order.Message, Recipient: 20001, State: state.Signed})
+	}
+}
