@@ -32,19 +32,20 @@ func (s *Sheet) orderRows(r state.RollCall, receipts []state.Receipt, thisSite f
 	for _, g := range r.To() {
 		groups = append(groups, s.Name(g))
 	}
-	for _, e := range r.Called {
+	signedAt := signatures(receipts, r.Message)
+	for i, e := range r.Called {
 		result, how, when := "未确认", "", "" // not confirmed
 		name := e.Name
 		if name == "" {
 			name = s.Name(e.Unit)
 		}
 		var notes []string
-		if note := absenceNote(r, e, thisSite); note != "" {
+		if note := absenceNote(r, e, thisSite); note != "" && i < state.MaxOrdered { // unknown beyond the list
 			notes = append(notes, note)
 		}
 		if e.State == state.RollAnswered {
 			result, how, when = "已确认", s.confirmedBy(e.How), at(e.At)
-		} else if signed := signedAt(receipts, r.Message, e.Unit); signed != 0 {
+		} else if signed := signedAt[e.Unit]; signed != 0 {
 			notes = append(notes, "结束后签收 "+at(signed)) // signed for after the order ended
 		}
 		rows = append(rows, []string{at(r.Start), state.MarkedText(r.Exercise, r.Order), s.Person(r.By),
@@ -69,20 +70,17 @@ func absenceNote(r state.RollCall, e state.RollEntry, thisSite fusion.Site) stri
 	return "下令时未在线" // wasn't online when the order was given
 }
 
-// signedAt returns when a unit signed for an order's message, which is possible even after the list was
-// closed, or 0.
-func signedAt(receipts []state.Receipt, message fusion.ID, unit fusion.Number) state.Millis {
+// signatures returns when each unit signed for an order's message, which is possible even after the list was closed.
+func signatures(receipts []state.Receipt, message fusion.ID) map[fusion.Number]state.Millis {
+	signedAt := make(map[fusion.Number]state.Millis)
 	for _, x := range receipts {
-		if unit == 0 || x.Message != message || x.Recipient != unit {
-			continue
-		}
 		for _, step := range x.Steps {
-			if step.State == state.Signed {
-				return step.At
+			if x.Message == message && step.State == state.Signed {
+				signedAt[x.Recipient] = step.At
 			}
 		}
 	}
-	return 0
+	return signedAt
 }
 
 // confirmedBy describes how somebody confirmed, in the words of the duty log.

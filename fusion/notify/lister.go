@@ -29,7 +29,7 @@ type listing struct {
 	listedAt   time.Time                // when it was last listed by this node
 	duties     map[fusion.Number]string // of those who are on its list; nil: not read yet
 	peopleRead bool                     // the lister has read the people since the notice came
-	ofOrder    bool                     // it is the call list of an order, which people may still join
+	ofOrder    bool                     // it is the call list of an open order, which people may still join
 }
 
 // relistEvery is how soon a warning finds people who have entered its area, or the address book.
@@ -130,6 +130,11 @@ func (x *listing) due(now time.Time) bool {
 // choose returns the people who are missing on a notice's list, or have a new duty: first those who must
 // confirm, then those with a connected page.
 func (l *lister) choose(v *state.View, entry *listing) (unlisted []state.Recipient, err error) {
+	if entry.ofOrder && listComplete(entry.notice) {
+		if _, entry.ofOrder, err = v.OpenOrderOf(entry.notice); !entry.ofOrder {
+			return nil, err
+		}
+	}
 	// A new notice never uses people cached before it came: those who were entered just before must get it too.
 	newerThanCache := !listComplete(entry.notice) && !entry.peopleRead
 	if l.people == nil || time.Since(l.readAt) > peopleTTL || newerThanCache {

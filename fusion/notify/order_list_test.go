@@ -10,7 +10,7 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
-func TestAnOrdersCallListFindsThoseWhoJoinLater(t *testing.T) {
+func TestAnOrdersCallListFindsThoseWhoJoinUntilItsEnd(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newCounty(t)
 		s.addPerson(state.Contact{Unit: 10010})
@@ -20,13 +20,18 @@ func TestAnOrdersCallListFindsThoseWhoJoinLater(t *testing.T) {
 		s.must(s.apply(command.RollCallSet, order.ID, order))
 		list := order.ID.Derive("call list 0")
 		s.must(s.apply(command.NoticeAdd, list, state.Notice{ID: list, Kind: state.CallList, Title: "撤离令",
-			Audience: state.Audience{Units: []fusion.Number{10010}, NamedOnly: true}}))
+			Audience: state.Audience{Units: []fusion.Number{10010}, Groups: order.To(), NamedOnly: true}}))
 		s.start("a")
 		s.runUntil(10 * time.Second)
 		s.addPerson(state.Contact{Unit: 10011})
 		order.Called = append(order.Called, state.RollEntry{Unit: 10011, State: state.RollWaiting})
 		s.do(command.RollCallSet, order)
 		s.runUntil(100 * time.Second)
+		order.End, order.Cause = state.MillisOf(s.now()), state.RollStopped
+		s.do(command.RollCallSet, order)
+		s.addPerson(state.Contact{Unit: 10012})
+		s.do(command.MemberSet, state.Member{Group: 11500, Unit: 10012})
+		s.runUntil(200 * time.Second)
 		if calls := s.sent("call", mobile(10011)); len(calls) == 0 || s.tally(list).Listed != 2 {
 			t.Errorf("%+v, %+v", calls, s.tally(list))
 		}

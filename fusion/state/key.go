@@ -137,6 +137,9 @@ const tFormerMember kv.Table = 0xCB
 // tMissed: message, site → Missed.
 const tMissed kv.Table = 0xCD
 
+// tUnlisted: ended order → the members for whom its list had no room.
+const tUnlisted kv.Table = 0xE0
+
 // The tables of other sites' incarnations and releases.
 const (
 	tLineage kv.Table = 0xC6 // "l", site → Lineage; "r", site → RivalReport; "s", site, incarnation → last settled op

@@ -249,6 +249,7 @@ func (c *change) setRollCall(r RollCall) error {
 func (c *change) saveRollCall(r RollCall) {
 	c.Save(tRollCall.At(int64(r.Start), r.ID), r)
 	c.emit("roll_call", r.ID.String(), r)
+	c.keepUnlisted(r)
 }
 
 // trimRollCalls makes room for another roll-call.
@@ -258,7 +259,7 @@ func (c *change) trimRollCalls() {
 		return
 	}
 	for _, k := range found[:len(found)-maxRollCalls+1] {
-		c.Delete(k)
+		c.Delete(k, tUnlisted.OfID(k.LastID()))
 		c.emitDeleted("roll_call", k.LastID().String())
 	}
 }

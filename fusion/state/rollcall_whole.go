@@ -33,6 +33,32 @@ func (v *View) WholeOrder(order RollCall) (RollCall, error) {
 }
 
 func (r RollCall) unlisted(s kv.Source) (entries []RollEntry) {
+	units, kept := kv.Get[[]fusion.Number](s, tUnlisted.OfID(r.ID))
+	if !kept {
+		units = r.unlistedNow(s)
+	}
+	for _, unit := range units {
+		entries = append(entries, RollEntry{Unit: unit, State: RollSilent, Absent: true})
+	}
+	tickOffSigned(s, entries, r.Message)
+	return entries
+}
+
+// maxUnlisted is how many numbers fit a command beside the order's list.
+const maxUnlisted = 40_000
+
+// keepUnlisted fixes at an order's end who was meant, since its groups go on changing.
+func (c *change) keepUnlisted(r RollCall) {
+	key := tUnlisted.OfID(r.ID)
+	if r.End == 0 || !r.ListIsFull() || !c.clusterReached(UndialledSince) || kv.Has(c, key) || !c.Roomy() {
+		return
+	}
+	if units := r.unlistedNow(c); len(units) <= maxUnlisted {
+		c.Save(key, units)
+	}
+}
+
+func (r RollCall) unlistedNow(s kv.Source) (units []fusion.Number) {
 	m, _ := kv.Get[Message](s, tMessage.OfID(r.Message))
 	self, _ := kv.Get[Site](s, tSite.Key())
 	known := map[fusion.Number]bool{m.From: true}
@@ -41,7 +67,7 @@ func (r RollCall) unlisted(s kv.Source) (entries []RollEntry) {
 	}
 	add := func(unit fusion.Number) {
 		if !known[unit] && (r.givenHere() || unit.Site() == self.Number) {
-			known[unit], entries = true, append(entries, RollEntry{Unit: unit, State: RollSilent, Absent: true})
+			known[unit], units = true, append(units, unit)
 		}
 	}
 	for _, group := range m.To {
@@ -56,8 +82,7 @@ func (r RollCall) unlisted(s kv.Source) (entries []RollEntry) {
 			}
 		}
 	}
-	tickOffSigned(s, entries, m.ID)
-	return entries
+	return units
 }
 
 // UntoldConfirmations returns the people beyond the list of another site's order who have confirmed on a call list,

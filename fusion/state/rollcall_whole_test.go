@@ -51,3 +51,16 @@ func TestACallListsConfirmationBeyondTheListIsUntoldUntilSigned(t *testing.T) {
 		town.do(command.ReceiptAdd, state.ReceiptChange{Message: order.Message, Recipient: 20001, State: state.Signed})
 	}
 }
+
+func TestAnEndedOrderKeepsThePeopleBeyondItsList(t *testing.T) {
+	county, _ := countyAndTownship(t)
+	order := county.giveOrder()
+	fillList(&order)
+	order.End, order.Cause = 2, state.RollStopped
+	county.do(command.RollCallSet, order)
+	county.addUndialled(1, 10100)
+	county.do(command.GroupDelete, state.NumberKey{Number: 10100})
+	whole := must[state.RollCall](t)(county.view().WholeOrder(order))
+	whole.Called = whole.Called[state.MaxOrdered:]
+	wantConfirmations(t, whole, map[fusion.Number]string{10002: "", 20001: "", 20002: "", 20003: ""})
+}

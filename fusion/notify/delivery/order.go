@@ -1,8 +1,10 @@
 package delivery
 
 import (
+	"maps"
 	"slices"
 
+	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -14,6 +16,9 @@ func (r *Reader) Order(o state.RollCall) (Summary, error) {
 	l.keepError(err)
 	if written := l.addOrderMessages(o); !written {
 		l.addUnwritten(o)
+	}
+	if o.End != 0 && o.ListIsFull() {
+		l.dropLatecomers(o)
 	}
 	l.addPatched(o)
 	signalOnly := l.signalOnly(o)
@@ -66,6 +71,15 @@ func (l *list) addOrderMessages(o state.RollCall) (written bool) {
 		l.others = slices.DeleteFunc(l.others, func(x Unreached) bool { return x.Reason == NoMembers })
 	}
 	return written
+}
+
+// dropLatecomers leaves out those who joined a group after the order's end, also under a new number.
+func (l *list) dropLatecomers(o state.RollCall) {
+	meant := make(map[fusion.Number]bool, len(o.Called))
+	for _, e := range o.Called {
+		meant[e.Unit] = true
+	}
+	maps.DeleteFunc(l.people, func(n fusion.Number, _ progress) bool { return !meant[n] })
 }
 
 // addPatched names the sites at which people in patched groups haven't confirmed.

@@ -4,7 +4,7 @@ import { useFloor } from '../floor/store'
 import { STANDS_MS } from '../groups/orders'
 import { now } from '../ui/time'
 import { lifts as isAllClear, standing } from '../warnings/own'
-import type { ID, OwnNotice } from '../wire/types'
+import type { ID, Num, OwnNotice } from '../wire/types'
 import { useAccount } from './account'
 import { useEmergency } from './emergency'
 import { useFeed } from './feed'
@@ -74,8 +74,11 @@ export const useAsked = defineStore('asked', () => {
   /** Each order's progress. `away` holds the names of the people who haven't confirmed it. */
   const lists = computed(() => listsOf(feed.orders.values()).map((l) => ({ ...l, away: [...l.missing.map(feed.nameOf), ...l.names] })))
 
+  /** The user's number at each confirmation on this page. */
+  const confirmedAs = new Map<ID, Num>()
   /** Confirms an item. Somebody else's alert is only dismissed here: the server isn't told. */
   async function confirm(u: Urgent): Promise<void> {
+    confirmedAs.set(u.id, account.unit)
     if (u.kind === 'notice') await outbox.write({ kind: 'notice', notice: u.id, state: 'confirmed' })
     else if (u.kind !== 'alert') await outbox.write({ kind: 'receipt', message: u.message, state: 'signed', ...(u.kind === 'order' ? { order: u.id } : {}) })
     markDone(u.id)
@@ -126,6 +129,16 @@ export const useAsked = defineStore('asked', () => {
   }
   // The server sends a text or calls unless it hears soon that the phone has the warning.
   watch(notices, (all) => { for (const n of all) tell(n, 'delivered') }, { immediate: true })
+  // A user who gets a new number is listed anew, but isn't asked twice.
+  watch([notices, () => account.unit, () => outbox.loaded], ([all, unit, loaded]) => {
+    for (const { id, confirmed } of all) {
+      const waits = outbox.items.some(({ task }) => task.kind === 'notice' && task.notice === id && task.state === 'confirmed')
+      if (waits) confirmedAs.set(id, unit)
+      if (!loaded || confirmed || !done.has(id) || confirmedAs.get(id) === unit || unit === account.phone?.unit) continue
+      confirmedAs.set(id, unit)
+      void outbox.write({ kind: 'notice', notice: id, state: 'confirmed' }).catch(() => undefined)
+    }
+  })
 
   /** Forgets all confirmations: when the phone gets a new user, or a restored site may have lost them. */
   function forget(): void {

@@ -6,6 +6,7 @@ import { useAsked } from '../../src/phone/asked'
 import { reportBattery } from '../../src/phone/battery'
 import { useFeed } from '../../src/phone/feed'
 import { useFilm } from '../../src/phone/film'
+import { useOutbox } from '../../src/phone/outbox/store'
 import { useRadio } from '../../src/phone/radio'
 import { useRescue } from '../../src/phone/rescue'
 import { DECLINED_MS, TALK_BACK_MS, talkBack } from '../../src/phone/talkback'
@@ -13,7 +14,7 @@ import { useLink } from '../../src/session/link'
 import { useSession } from '../../src/session/store'
 import { local } from '../../src/ui/time'
 import { useVoice } from '../../src/voice/store'
-import type { Alert, Event as SiteEvent, Group, Me, Message, Stream } from '../../src/wire/types'
+import type { Alert, Event as SiteEvent, Group, Me, Message, OwnNotice, Stream } from '../../src/wire/types'
 
 const [ME, OTHER, TEAM, NEXT, AREA] = [10103, 10001, 10002, 10003, 19001]
 let listeners: [string, (m: unknown) => void][]
@@ -241,4 +242,17 @@ it('shows a message to its user before many calls for help, and dismisses those 
   expect(asked.list[0].id).toBe('m')
   asked.dismissAlerts()
   expect([asked.list.length, asked.dismissedAlerts.length]).toEqual([1, 3])
+})
+
+it('confirms a warning again for its user’s new number', async () => {
+  const write = vi.spyOn(useOutbox(), 'write').mockResolvedValue('x')
+  const list = () => { useFeed().notices.set('n', { id: 'n', kind: 'alert', at: Date.now(), delivered: 1 } as OwnNotice); return nextTick() }
+  useOutbox().loaded = true
+  await list()
+  await useAsked().confirm(useAsked().list[0])
+  await list()
+  expect(write).toHaveBeenCalledTimes(1)
+  useSession().me!.unit.number = ME + 1
+  await list()
+  expect(write.mock.calls.slice(1)).toEqual([[{ kind: 'notice', notice: 'n', state: 'confirmed' }]])
 })
