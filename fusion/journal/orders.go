@@ -40,7 +40,9 @@ func (s *Sheet) orderRows(r state.RollCall, receipts []state.Receipt, thisSite f
 			name = s.Name(e.Unit)
 		}
 		var notes []string
-		if note := absenceNote(r, e, thisSite); note != "" && i < state.MaxOrdered { // unknown beyond the list
+		if i >= state.MaxOrdered {
+			notes = append(notes, "未记录是否听到撤离信号") // it isn't recorded whether they heard the signal
+		} else if note := absenceNote(r, e, thisSite); note != "" {
 			notes = append(notes, note)
 		}
 		if e.State == state.RollAnswered {

@@ -103,6 +103,7 @@ func (c *change) noteFindings(x Findings) error {
 		}
 	}
 	ls.close()
+	c.signByCallLists(x.Items)
 	return nil
 }
 

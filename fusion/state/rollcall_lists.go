@@ -16,7 +16,7 @@ const RollByCallList = "call_list"
 // follow from the order's, so two desks start the same list.
 func (v *View) OrderCallLists(order fusion.ID) (lists []Notice, next fusion.ID, err error) {
 	for round := 0; ; round++ {
-		next = order.Derive("call list " + strconv.Itoa(round))
+		next = callListID(order, round)
 		if list, err := v.Notice(next); err == nil {
 			lists = append(lists, list)
 			continue
@@ -28,22 +28,45 @@ func (v *View) OrderCallLists(order fusion.ID) (lists []Notice, next fusion.ID, 
 	}
 }
 
+func callListID(order fusion.ID, round int) fusion.ID {
+	return order.Derive("call list " + strconv.Itoa(round))
+}
+
+// maxCallListRounds limits the search for a call list's order. Dispatchers start one or two lists.
+const maxCallListRounds = 16
+
+// orderOf returns the order for which a notice is a call list, or zero.
+func orderOf(s kv.Source, n Notice) (order RollCall) {
+	if n.Kind != CallList || !n.Audience.NamedOnly {
+		return order
+	}
+	for _, k := range slices.Backward(kv.Keys(s, tRollCall.Key(), noLimit)) {
+		for round := range maxCallListRounds {
+			if callListID(k.LastID(), round) == n.ID {
+				order, _ = kv.Get[RollCall](s, k)
+				return order
+			}
+		}
+	}
+	return order
+}
+
+// signByCallList turns a call list's confirmation into a signature if the order's list can't take it: that list has
+// ended, or has no room for the person. A signature also reaches the site that gave the order.
+func (c *change) signByCallList(order RollCall, unit fusion.Number) {
+	i := slices.IndexFunc(order.Called, RollEntry{Unit: unit}.Same)
+	if order.Message.IsZero() || (i >= 0 && (order.End == 0 || order.Called[i].State == RollAnswered)) || !c.Roomy() {
+		return
+	}
+	target := c.target
+	_ = c.addReceipt(ReceiptChange{Message: order.Message, Recipient: unit, State: Signed}) // refused for a deputy
+	c.target = target
+}
+
 // OpenOrderOf returns the open order for which a notice is a call list, if there is one.
 func (v *View) OpenOrderOf(n Notice) (order RollCall, found bool, err error) {
-	if n.Kind != CallList {
-		return order, false, nil
-	}
-	orders, err := v.RollCalls(0)
-	for _, r := range orders {
-		if r.Order == "" || r.End != 0 {
-			continue
-		}
-		lists, _, err := v.OrderCallLists(r.ID)
-		if err != nil || slices.ContainsFunc(lists, func(list Notice) bool { return list.ID == n.ID }) {
-			return r, err == nil, err
-		}
-	}
-	return order, false, err
+	order, err = kv.Ask(v.r, func(s kv.Source) RollCall { return orderOf(s, n) })
+	return order, err == nil && order.Order != "" && order.End == 0, err
 }
 
 // ConfirmedByCallLists returns those on an order's list who have confirmed one of its call lists. A reply to a
@@ -113,4 +136,30 @@ func (v *View) hasReceived(message fusion.ID, unit fusion.Number) bool {
 		return r.State >= Delivered
 	})
 	return received
+}
+
+// signByCallLists calls signByCallList for the confirmations among some findings, which are noted already.
+func (c *change) signByCallLists(findings []Finding) {
+	if !c.clusterReached(UndialledSince) {
+		return
+	}
+	orders := make(map[fusion.ID]RollCall) // by notice
+	for _, f := range findings {
+		if f.What != FoundConfirmed {
+			continue
+		}
+		order, known := orders[f.Notice]
+		if !known {
+			n, _ := kv.Get[Notice](c, noticeKey(f.Notice))
+			order = orderOf(c, n)
+			orders[f.Notice] = order
+		}
+		if order.Order == "" {
+			continue
+		}
+		r, _ := kv.Get[Recipient](c, recipientKey(f.Notice, c.self().Number, f.Unit))
+		if r.Confirmed.At != 0 && r.Confirmed.Means != ByText {
+			c.signByCallList(order, f.Unit)
+		}
+	}
 }

@@ -1,7 +1,6 @@
 package state
 
 import (
-	"maps"
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -24,8 +23,11 @@ func (v *View) WholeOrder(order RollCall) (RollCall, error) {
 	}
 	telephoned, err := v.callListConfirmations(rest)
 	for i, e := range rest.Called {
-		if at := telephoned[e.Unit]; at != 0 && (e.State != RollAnswered || at < e.At) {
+		if at := telephoned[e.Unit]; at != 0 && (e.State != RollAnswered || at <= e.At) {
 			rest.Called[i].State, rest.Called[i].At, rest.Called[i].How = RollAnswered, at, RollByCallList
+		}
+		if order.End != 0 && rest.Called[i].At > order.End { // as on the list, only its receipt tells of it
+			rest.Called[i] = RollEntry{Unit: e.Unit, State: RollSilent, Absent: true}
 		}
 	}
 	order.Called = slices.Concat(order.Called, rest.Called)
@@ -83,23 +85,6 @@ func (r RollCall) unlistedNow(s kv.Source) (units []fusion.Number) {
 		}
 	}
 	return units
-}
-
-// UntoldConfirmations returns the people beyond the list of another site's order who have confirmed on a call list,
-// and have no signature. Only a signature tells that site of them.
-func (v *View) UntoldConfirmations(order RollCall) (units []fusion.Number, err error) {
-	if order.givenHere() || !order.ListIsFull() {
-		return nil, nil
-	}
-	if lists, _, err := v.OrderCallLists(order.ID); len(lists) == 0 {
-		return nil, err
-	}
-	if order.Called, err = kv.Ask(v.r, order.unlisted); err != nil {
-		return nil, err
-	}
-	order.Called = slices.DeleteFunc(order.Called, func(e RollEntry) bool { return e.State == RollAnswered })
-	telephoned, err := v.callListConfirmations(order)
-	return slices.Sorted(maps.Keys(telephoned)), err
 }
 
 // signBeyondList keeps another site's word that somebody has confirmed, for whom our list has no room. What doesn't

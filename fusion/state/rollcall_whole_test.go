@@ -31,24 +31,33 @@ func TestAnotherSitesConfirmationCountsBeyondOurList(t *testing.T) {
 	}
 }
 
-func TestACallListsConfirmationBeyondTheListIsUntoldUntilSigned(t *testing.T) {
-	county, town := countyAndTownship(t)
-	id := county.giveOrder().ID
-	exchange(county, town)
-	order := town.order(id)
-	fillList(&order)
-	_, list, _ := town.view().OrderCallLists(id)
-	town.doAs(list, command.NoticeAdd, state.Notice{ID: list, Kind: state.CallList, Title: "撤离令",
-		Audience: state.Audience{Units: []fusion.Number{20001}}})
-	town.do(command.NoticeList, state.NoticeListing{Notice: list, Complete: true,
-		Recipients: []state.Recipient{{Unit: 20001, Name: "甲", Why: state.ByName}}})
-	found := state.Finding{Notice: list, Unit: 20001, What: state.FoundConfirmed, Means: state.ByCall}
-	town.do(command.NoticeFind, state.Findings{Items: []state.Finding{found}})
-	for _, want := range [][]fusion.Number{{20001}, nil} {
-		if got, err := town.view().UntoldConfirmations(order); err != nil || !slices.Equal(got, want) {
-			t.Errorf("%v, %v; want %v", got, err, want)
+func TestACallListSignsForThoseWhomTheOrdersListCannotTake(t *testing.T) {
+	for name, c := range map[string]struct {
+		change func(*state.RollCall)
+		signs  bool
+	}{
+		"listed":          {func(*state.RollCall) {}, false},
+		"beyond the list": {fillList, true},
+		"after the end":   {func(r *state.RollCall) { r.End, r.Cause = 2, state.RollStopped }, true},
+	} {
+		county, town := countyAndTownship(t)
+		id := county.giveOrder().ID
+		exchange(county, town)
+		order := town.order(id)
+		c.change(&order)
+		town.do(command.RollCallSet, order.At(state.ClusterVersion))
+		_, list, _ := town.view().OrderCallLists(id)
+		town.doAs(list, command.NoticeAdd, state.Notice{ID: list, Kind: state.CallList, Title: "撤离令",
+			Audience: state.Audience{Units: []fusion.Number{20001}, NamedOnly: true}})
+		town.do(command.NoticeList, state.NoticeListing{Notice: list, Complete: true,
+			Recipients: []state.Recipient{{Unit: 20001, Name: "甲", Why: state.ByName}}})
+		found := state.Finding{Notice: list, Unit: 20001, What: state.FoundConfirmed, Means: state.ByCall}
+		town.do(command.NoticeFind, state.Findings{Items: []state.Finding{found}})
+		exchange(county, town)
+		receipts := must[[]state.Receipt](t)(county.view().Receipts(order.Message))
+		if slices.ContainsFunc(receipts, func(r state.Receipt) bool { return r.State == state.Signed }) != c.signs {
+			t.Errorf("%s: the county has %+v", name, receipts)
 		}
-		town.do(command.ReceiptAdd, state.ReceiptChange{Message: order.Message, Recipient: 20001, State: state.Signed})
 	}
 }
 

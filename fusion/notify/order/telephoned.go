@@ -1,9 +1,7 @@
 package order
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -45,15 +43,6 @@ func (s Store) SpareCalls(ctx context.Context, r state.RollCall) error {
 		if err == nil {
 			err = s.Record.WriteAs(ctx, command.NoticeFind, s.NewID(), r.By, "", state.Findings{Items: some})
 		}
-	}
-	return errors.Join(err, s.signForTelephoned(ctx, r))
-}
-
-func (s Store) signForTelephoned(ctx context.Context, r state.RollCall) error {
-	units, err := state.Look(s.Record, func(v *state.View) ([]fusion.Number, error) { return v.UntoldConfirmations(r) })
-	for i := 0; i < len(units) && ctx.Err() == nil; i++ {
-		signed := state.ReceiptChange{Message: r.Message, Recipient: units[i], State: state.Signed}
-		err = cmp.Or(err, s.Record.WriteAs(ctx, command.ReceiptAdd, s.NewID(), "system", "", signed))
 	}
 	return err
 }

@@ -110,9 +110,15 @@ export const useFeed = defineStore('feed', () => {
     if (droppedAllClear) void loadNotices()
   }
   function loseGroup(n: Num): void {
-    const name = groups.get(n)?.name
-    if (name) formerGroups.set(n, name)
+    const lost = groups.get(n)
+    if (!lost) return
+    formerGroups.set(n, lost.name)
     groups.delete(n)
+    // The site won't tell this phone when the group's calls for help are over.
+    const showsAlert = (g: Group, a: Alert) => g.number === a.group || g.alert === a.id
+    for (const a of [...alerts.values()].filter((x) => x.unit !== unit && x.state !== 'cleared' && showsAlert(lost, x))) {
+      if (![...groups.values()].some((g) => showsAlert(g, a))) alerts.delete(a.id)
+    }
   }
   const keepOwnReceipt = (r?: Receipt): void => { if (r?.recipient === unit) receipts.set(r.message, r) }
 
@@ -141,8 +147,8 @@ export const useFeed = defineStore('feed', () => {
     const [thisLoad, generationAtStart] = [++groupLoads, loadGeneration]
     const fresh = new Map((await all<Group>('/groups')).map((g) => [g.number, g]))
     if (thisLoad !== groupLoads || generationAtStart !== loadGeneration) return false
-    for (const n of [...groups.keys()]) if (!fresh.has(n)) loseGroup(n)
     for (const [n, g] of fresh) groups.set(n, g)
+    for (const n of [...groups.keys()]) if (!fresh.has(n)) loseGroup(n)
     saveSoon()
     return true
   }

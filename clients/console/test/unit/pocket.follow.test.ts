@@ -224,11 +224,12 @@ it('keeps a dismissed call for help at hand until it is cleared', async () => {
   expect(asked.dismissedAlerts).toEqual([])
 })
 
-it('still names a group that its user has left', async () => {
+it('still names a group that its user has left, and forgets its calls for help', async () => {
+  useFeed().alerts.set('a', { id: 'a', unit: 10900, group: TEAM, state: 'raised' } as Alert)
   useFeed().groups.set(TEAM, { number: TEAM, name: '一队' } as Group)
   vi.stubGlobal('fetch', () => Promise.resolve(Response.json({ items: [] })))
   await useFeed().loadGroups()
-  expect([useFeed().list, useFeed().nameOf(TEAM)]).toEqual([[], '一队'])
+  expect([useFeed().list, useFeed().nameOf(TEAM), useFeed().alerts.size]).toEqual([[], '一队', 0])
 })
 
 it('shows a message to its user before many calls for help, and dismisses those together', () => {
