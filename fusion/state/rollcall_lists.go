@@ -115,7 +115,8 @@ func (v *View) NewsForCallList(order RollCall) ([]Finding, error) {
 	site, err := v.Site()
 	var news []Finding
 	for _, e := range order.Called {
-		if e.State != RollAnswered || e.Net != "" {
+		signedLate := order.End != 0 && e.How != RollVoided && v.receiptOf(order.Message, e.Unit) == Signed
+		if (e.State != RollAnswered && !signedLate) || e.Net != "" {
 			continue
 		}
 		if r, listed, _ := v.Recipient(list, site.Number, e.Unit); !listed || r.Confirmed.At != 0 || r.StandIn.Open {
@@ -123,19 +124,16 @@ func (v *View) NewsForCallList(order RollCall) ([]Finding, error) {
 		}
 		if user, spoken := strings.CutPrefix(e.How, RollByWord); spoken {
 			news = append(news, Finding{Notice: list, Unit: e.Unit, What: FoundConfirmed, Means: ByOperator, Via: user})
-		} else if v.hasReceived(order.Message, e.Unit) {
+		} else if v.receiptOf(order.Message, e.Unit) >= Delivered {
 			news = append(news, Finding{Notice: list, Unit: e.Unit, What: FoundConfirmed, Means: ByPage})
 		}
 	}
 	return news, err
 }
 
-func (v *View) hasReceived(message fusion.ID, unit fusion.Number) bool {
-	received, _ := kv.Ask(v.r, func(s kv.Source) bool {
-		r, _ := kv.Get[Receipt](s, receiptKey(message, unit))
-		return r.State >= Delivered
-	})
-	return received
+func (v *View) receiptOf(message fusion.ID, unit fusion.Number) ReceiptState {
+	r, _, _ := kv.Find[Receipt](v.r, receiptKey(message, unit)) // after an error the person is still called
+	return r.State
 }
 
 // signByCallLists calls signByCallList for the confirmations among some findings, which are noted already.

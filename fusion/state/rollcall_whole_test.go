@@ -46,11 +46,7 @@ func TestACallListSignsForThoseWhomTheOrdersListCannotTake(t *testing.T) {
 		order := town.order(id)
 		c.change(&order)
 		town.do(command.RollCallSet, order.At(state.ClusterVersion))
-		_, list, _ := town.view().OrderCallLists(id)
-		town.doAs(list, command.NoticeAdd, state.Notice{ID: list, Kind: state.CallList, Title: "撤离令",
-			Audience: state.Audience{Units: []fusion.Number{20001}, NamedOnly: true}})
-		town.do(command.NoticeList, state.NoticeListing{Notice: list, Complete: true,
-			Recipients: []state.Recipient{{Unit: 20001, Name: "甲", Why: state.ByName}}})
+		list := town.callListOf(id)
 		found := state.Finding{Notice: list, Unit: 20001, What: state.FoundConfirmed, Means: state.ByCall}
 		town.do(command.NoticeFind, state.Findings{Items: []state.Finding{found}})
 		exchange(county, town)
@@ -72,4 +68,27 @@ func TestAnEndedOrderKeepsThePeopleBeyondItsList(t *testing.T) {
 	whole := must[state.RollCall](t)(county.view().WholeOrder(order))
 	whole.Called = whole.Called[state.MaxOrdered:]
 	wantConfirmations(t, whole, map[fusion.Number]string{10002: "", 20001: "", 20002: "", 20003: ""})
+}
+
+// callListOf starts an order's call list for 20001.
+func (s *site) callListOf(id fusion.ID) fusion.ID {
+	_, list, _ := s.view().OrderCallLists(id)
+	s.doAs(list, command.NoticeAdd, state.Notice{ID: list, Kind: state.CallList, Title: "撤离令",
+		Audience: state.Audience{Units: []fusion.Number{20001}, NamedOnly: true}})
+	s.do(command.NoticeList, state.NoticeListing{Notice: list, Complete: true,
+		Recipients: []state.Recipient{{Unit: 20001, Name: "甲", Why: state.ByName}}})
+	return list
+}
+
+func TestASignatureAfterAnOrdersEndCountsForItsCallList(t *testing.T) {
+	county, town := countyAndTownship(t)
+	id := county.giveOrder().ID
+	exchange(county, town)
+	town.callListOf(id)
+	order := town.order(id)
+	order.End = 2
+	town.do(command.ReceiptAdd, state.ReceiptChange{Message: order.Message, Recipient: 20001, State: state.Signed})
+	if news, err := town.view().NewsForCallList(order); len(news) != 1 || news[0].Unit != 20001 {
+		t.Errorf("%+v, %v", news, err)
+	}
 }

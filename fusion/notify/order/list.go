@@ -131,7 +131,7 @@ func (g *Giver) storeChanges(ctx context.Context, o *order) {
 			o.absorb(r) // people who have confirmed at another site need no reminder
 			g.listNewcomers(o, g.newMembers(o, knownMembers))
 			g.tickOffTelephoned(o)
-			g.spareCalls(ctx, o)
+			g.spareCalls(ctx, o.snapshot())
 			continue
 		case <-o.changed:
 		case <-retry.C:
@@ -158,7 +158,7 @@ func (g *Giver) storeChanges(ctx context.Context, o *order) {
 			continue
 		}
 		if r.End != 0 || r.Node != g.cfg.Node {
-			g.spareCalls(ctx, o)
+			g.spareCalls(ctx, o.snapshot())
 			return
 		}
 		if len(r.Called) > state.MaxRolled && !posting {

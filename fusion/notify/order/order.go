@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -74,6 +75,7 @@ type Giver struct {
 	orders  map[fusion.ID]*order
 	backlog []*order // before Run, those of an earlier Giver; after it, those for the next one
 	running sync.WaitGroup
+	sparing atomic.Bool // spareCallsOfEnded is at work
 	presses chan talk.FloorEvent
 
 	answers     []answer // the site's latest, for orders that this node takes over later
@@ -138,6 +140,7 @@ func (g *Giver) adopt(shouldAdopt func(node string) bool) {
 	if err != nil {
 		g.deps.Log.WarnContext(g.ctx, "orders of before are not followed", "error", err)
 	}
+	g.spareCallsOfEnded(past, shouldAdopt)
 	for _, r := range past {
 		openOrder := r.Order != "" && r.End == 0 // a list without an order is a plain roll-call
 		if !openOrder || g.orders[r.ID] != nil || !shouldAdopt(r.Node) {

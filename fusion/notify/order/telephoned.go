@@ -19,13 +19,29 @@ func (g *Giver) tickOffTelephoned(o *order) {
 	o.confirm(g.deps.Now(), func(e state.RollEntry) bool { return e.Net == "" && confirmed[e.Unit] }, state.RollByCallList)
 }
 
-func (g *Giver) spareCalls(ctx context.Context, o *order) {
+// spareCallsOfEnded serves the call lists that outlast their orders, for which people still sign. g.mu is held.
+func (g *Giver) spareCallsOfEnded(past []state.RollCall, isOurs func(node string) bool) {
+	if g.deps.SpareCalls == nil || g.sparing.Swap(true) {
+		return
+	}
+	ctx := g.ctx
+	g.running.Go(func() {
+		defer g.sparing.Store(false)
+		for _, r := range past {
+			if r.Order != "" && r.End != 0 && isOurs(r.Node) {
+				g.spareCalls(ctx, r)
+			}
+		}
+	})
+}
+
+func (g *Giver) spareCalls(ctx context.Context, r state.RollCall) {
 	if g.deps.SpareCalls == nil {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, adoptEvery)
 	defer cancel()
-	if err := g.deps.SpareCalls(ctx, o.snapshot()); err != nil {
+	if err := g.deps.SpareCalls(ctx, r); err != nil {
 		g.deps.Log.WarnContext(ctx, "people who have confirmed an order are still on its call list", "error", err)
 	}
 }
