@@ -81,7 +81,10 @@ func (p *Phone) call(ctx context.Context, id fusion.ID, r request) (err error) {
 		return err
 	}
 	req.Header = header
-	res := p.overSocket(id, r, body)
+	res, err := p.overSocket(id, r, body)
+	if err != nil {
+		return err
+	}
 	if res == nil {
 		if res, err = p.http.Do(req); err != nil {
 			return err
@@ -98,10 +101,10 @@ func (p *Phone) call(ctx context.Context, id fusion.ID, r request) (err error) {
 }
 
 // overSocket returns nil if a request has to go by HTTP, as in wire/requests.ts.
-func (p *Phone) overSocket(id fusion.ID, r request, body []byte) *http.Response {
-	l, limit := p.link.Load(), answerTime
+func (p *Phone) overSocket(id fusion.ID, r request, body []byte) (*http.Response, error) {
+	l, limit := p.link.Load(), 2*answerTime
 	if l == nil || !l.takesRequests.Load() {
-		return nil
+		return nil, nil
 	}
 	message := fields{"t": "request", "method": r.method, "path": r.path}
 	if body != nil {
@@ -115,11 +118,14 @@ func (p *Phone) overSocket(id fusion.ID, r request, body []byte) *http.Response 
 		path, _, _ := strings.Cut(r.path, "?")
 		p.site.setback(l.ctx, "request for "+strings.Split(path, "/")[1], err)
 	}
+	if errors.Is(err, errNoAnswer) && r.path != "/alerts" {
+		return nil, err
+	}
 	if err != nil || f.Status == http.StatusUnauthorized {
-		return nil
+		return nil, nil
 	}
 	return &http.Response{StatusCode: f.Status, Header: http.Header{"Retry-After": {strconv.Itoa(f.RetryAfter)}},
-		Body: io.NopCloser(bytes.NewReader(f.Body))}
+		Body: io.NopCloser(bytes.NewReader(f.Body))}, nil
 }
 
 func (p *Phone) url(path string) string { return "https://" + p.Node() + path }

@@ -1,3 +1,4 @@
+import { WireError } from './http'
 import type { Incoming } from './socket'
 
 /** A JSON request under /api/v1. `request` is its Idempotency-Key. */
@@ -11,6 +12,8 @@ const MAX_AT_ONCE = 14
 const MAX_IN_A_SECOND = 40
 /** The link may be dead without our knowing, so a call for help soon goes by HTTP as well. */
 const ALERT_MS = 1000
+/** No longer, since a call for help may wait behind another item of the outbox. */
+const ANSWER_MS = 10000
 
 /** Sends small requests over an open WebSocket, which saves a TLS handshake and its round trips. */
 export class SocketRequests {
@@ -29,11 +32,15 @@ export class SocketRequests {
     this.recent.push(now)
     this.open++
     try {
-      const reply = await this.ask('request', { ...r }, isAlert ? ALERT_MS : undefined)
+      const reply = await this.ask('request', { ...r }, isAlert ? ALERT_MS : ANSWER_MS)
       if (reply.status === 401) return undefined // the page may have a newer session than its link
       return new Response(reply.body === undefined ? null : JSON.stringify(reply.body), {
         status: Number(reply.status), headers: { 'Retry-After': String(reply.retry_after ?? 0) },
       })
-    } catch { return undefined } finally { this.open-- }
+    } catch (err) {
+      // A node that is connected but slow is overloaded. Thousands of new TLS handshakes would keep it so.
+      if (!isAlert && err instanceof WireError && err.reason === 'no_answer') throw err
+      return undefined
+    } finally { this.open-- }
   }
 }

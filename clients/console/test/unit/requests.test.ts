@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
-import { get, post, preferSocket } from '../../src/wire/http'
+import { WireError, get, post, preferSocket } from '../../src/wire/http'
 import { SocketRequests } from '../../src/wire/requests'
 
 const ask = vi.fn()
@@ -21,7 +21,7 @@ it('takes replies and refusals from the WebSocket', async () => {
 })
 
 it('repeats an unanswered call for help by HTTP after a second, under the same key', async () => {
-  ask.mockRejectedValue(new Error('no answer'))
+  ask.mockRejectedValue(new WireError('cut_off', 'no_answer'))
   expect(await post('/alerts', {}, 'key')).toBe('by HTTP')
   expect(ask).toHaveBeenCalledWith('request', expect.objectContaining({ request: 'key' }), 1000)
   expect(fetched.mock.calls[0][1]).toMatchObject({ headers: { 'Idempotency-Key': 'key' } })
@@ -32,4 +32,11 @@ it('keeps a place on the WebSocket for a call for help', async () => {
   const replies = await Promise.all([...Array.from({ length: 100 }, () => get('/groups')), post('/alerts')])
   expect(replies.slice(-2)).toEqual(['by HTTP', 'by socket'])
   expect(ask).toHaveBeenCalledTimes(15)
+})
+
+it('opens no connection for a receipt that a connected node is slow to answer', async () => {
+  ask.mockRejectedValueOnce(new WireError('cut_off', 'no_answer')).mockRejectedValueOnce(new WireError('cut_off', 'unreachable'))
+  await expect(post('/notices/1/receipts')).rejects.toMatchObject({ transient: true })
+  expect(await post('/notices/1/receipts')).toBe('by HTTP')
+  expect(fetched).toHaveBeenCalledTimes(1)
 })
