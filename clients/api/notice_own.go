@@ -13,13 +13,23 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
+// sharedNotice works on a copy of the memo, so that readers needn't wait for each other.
+func (s *Server) sharedNotice(v *state.View, id fusion.ID) (state.Notice, error) {
+	var memo state.NoticeMemo
+	if last := s.lastNotice.Load(); last != nil {
+		memo = *last
+	}
+	defer s.lastNotice.Store(&memo)
+	return memo.Get(v, id)
+}
+
 // ownNotice returns a notice as one of its recipients sees it. found is false for anybody else.
 func (s *Server) ownNotice(v *state.View, id fusion.ID, unit fusion.Number) (x wire.OwnNotice, found bool, err error) {
 	r, found, err := v.Recipient(id, unit.Site(), unit)
 	if err != nil || !found {
 		return x, false, err
 	}
-	n, err := s.lastNotice.Get(v, id)
+	n, err := s.sharedNotice(v, id)
 	p := n.Part(r.Part)
 	t := p.Text()
 	x = wire.OwnNotice{ID: id, Kind: n.Kind, Hazard: p.Hazard, Colour: p.Colour, Title: t.Title(), Description: t.Description,

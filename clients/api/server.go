@@ -42,7 +42,7 @@ type Server struct {
 	nodeList     atomic.Pointer[nodeList]
 	handshakes   *admission.Handshakes
 	overload     admission.Overload
-	lastNotice   state.NoticeMemo
+	lastNotice   atomic.Pointer[state.NoticeMemo]
 	counters     *counters
 	audit        *auditor
 	hub          *hub

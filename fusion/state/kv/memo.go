@@ -2,12 +2,11 @@ package kv
 
 import (
 	"bytes"
-	"sync/atomic"
 )
 
 // Memo decodes a record again only if its octets differ from the last one's. Callers share the result, and
-// mustn't change what it points to. It is safe for concurrent use.
-type Memo[T any] struct{ last atomic.Pointer[decoded[T]] }
+// mustn't change what it points to. Goroutines use copies of a Memo.
+type Memo[T any] struct{ last *decoded[T] }
 
 type decoded[T any] struct {
 	data  []byte
@@ -21,13 +20,13 @@ func (m *Memo[T]) Get(r Source, k Key) (v T, found bool) {
 		r.Fail(err)
 		return v, false
 	}
-	d := m.last.Load()
+	d := m.last
 	if d == nil || !bytes.Equal(d.data, data) {
 		d = &decoded[T]{data: data}
 		if !Decode(r, k, data, &d.value) {
 			return v, false
 		}
-		m.last.Store(d)
+		m.last = d
 	}
 	return d.value, true
 }
