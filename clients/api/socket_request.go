@@ -60,7 +60,7 @@ func (c *conn) request(ctx context.Context, f clientFrame) error {
 }
 
 // growStack gives a new goroutine at once the stack that a request needs. Growing it in steps, deep in the
-// calls, takes a third of a small request's time.
+// calls, copies every frame each time.
 //
 //go:noinline
 func growStack() {

@@ -49,7 +49,7 @@ func (r RollCall) unlisted(s kv.Source) (entries []RollEntry) {
 // maxUnlisted is how many numbers fit a command beside the order's list.
 const maxUnlisted = 40_000
 
-// keepUnlisted fixes at an order's end who was meant, since its groups go on changing.
+// keepUnlisted stores the people beyond an order's list at its end, since its groups go on changing.
 func (c *change) keepUnlisted(r RollCall) {
 	key := tUnlisted.OfID(r.ID)
 	if r.End == 0 || !r.ListIsFull() || !c.clusterReached(UndialledSince) || kv.Has(c, key) || !c.Roomy() {
@@ -84,11 +84,16 @@ func (r RollCall) unlistedNow(s kv.Source) (units []fusion.Number) {
 			}
 		}
 	}
+	for _, x := range kv.List[Receipt](s, tReceipt.OfID(m.ID)) { // an open group's listeners needn't be members
+		if x.State == Signed && !known[x.Recipient] && kindOf(s, x.Recipient) == "unit" {
+			add(x.Recipient)
+		}
+	}
 	return units
 }
 
-// signBeyondList keeps another site's word that somebody has confirmed, for whom our list has no room. What doesn't
-// fit this command comes again with that site's next news.
+// signBeyondList stores another site's confirmation as a signature if our list has no room for the person.
+// Confirmations that don't fit this command come again with that site's next news.
 func (c *change) signBeyondList(r RollCall, a confirmationOp, from fusion.Site) {
 	if !r.ListIsFull() || !c.clusterReached(UndialledSince) || !c.Roomy() {
 		return

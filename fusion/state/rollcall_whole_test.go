@@ -1,6 +1,7 @@
 package state_test
 
 import (
+	"math"
 	"slices"
 	"testing"
 
@@ -90,5 +91,20 @@ func TestASignatureAfterAnOrdersEndCountsForItsCallList(t *testing.T) {
 	town.do(command.ReceiptAdd, state.ReceiptChange{Message: order.Message, Recipient: 20001, State: state.Signed})
 	if news, err := town.view().NewsForCallList(order); len(news) != 1 || news[0].Unit != 20001 {
 		t.Errorf("%+v, %v", news, err)
+	}
+}
+
+func TestAnEndedOrderKeepsAnOpenGroupsSigners(t *testing.T) {
+	s := federated(t, 1)
+	group := must[state.Group](t)(s.view().Group(10100))
+	group.Open = true
+	s.do(command.GroupSet, group)
+	order := s.giveOrder()
+	s.do(command.ReceiptAdd, state.ReceiptChange{Message: order.Message, Recipient: 10003, State: state.Signed})
+	fillList(&order)
+	order.End, order.Cause = math.MaxInt64, state.RollStopped
+	s.do(command.RollCallSet, order)
+	if whole := must[state.RollCall](t)(s.view().WholeOrder(order)); whole.Answered() != 1 {
+		t.Errorf("%+v", whole.Called[state.MaxOrdered:])
 	}
 }

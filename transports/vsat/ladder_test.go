@@ -332,8 +332,7 @@ func (v *viewer) check(t *testing.T, s plateau) {
 	if s.rate == 0 {
 		time.Sleep(time.Second)
 	} else {
-		// The next still leaves within its interval, which is also the time that the ladder allows for sending it.
-		time.Sleep(max(10*time.Second, 2*shown.Every))
+		time.Sleep(max(10*time.Second, shown.Every+2*time.Second))
 	}
 	v.mu.Lock()
 	defer v.mu.Unlock()

@@ -7,7 +7,7 @@ var modelFractions = [3]float64{0.75, 0.65, 0.55}
 
 const (
 	// Largest uncertainty of a slope: a real slower link has a slope near 1, and one with the full rate a
-	// slope below the fraction. A link that is slower still has a steeper slope, which may be as much less sure.
+	// slope below the fraction. For a much slower link the limit grows with the slope.
 	maxModelUncertainty = 0.4
 	// Largest part of packets that arrive too early for the slower link; a busy processor delays many
 	// packets, but not all.
