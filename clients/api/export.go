@@ -23,7 +23,7 @@ func (s *Server) export(w http.ResponseWriter, r *http.Request) error {
 	c := callerOf(r)
 	q := query{r: r}
 	set := journal.ExportSet{Site: site, From: q.millis("from"), To: q.millis("to"), By: c.user.Name,
-		At: state.Millis(s.deps.Now().UnixMilli()), Floor: s.deps.FloorLog}
+		At: state.Millis(s.deps.Now().UnixMilli()), Floor: s.deps.FloorLog, EachRecipients: s.eachRecipients}
 	if set.Groups, err = s.groupsIn(r); err != nil {
 		return err
 	}
@@ -125,6 +125,9 @@ func gatherExport(v *state.View, set *journal.ExportSet) (err error) {
 		set.Reports = append(set.Reports, reports...)
 	}
 	if set.Entries, err = spanOf(v, (*state.View).Entries, set.From, set.To, entryID, matchAll); err != nil {
+		return err
+	}
+	if set.Notices, err = spanOf(v, (*state.View).Notices, set.From, set.To, noticeID, matchAll); err != nil {
 		return err
 	}
 	set.Calls, err = callsIn(v, state.CallFilter{From: set.From, To: set.To}, matchAll)

@@ -145,7 +145,7 @@ const namesInLog = 100
 // step hasn't reached.
 func (x *shift) deliveries() error {
 	l := x.log
-	notices, err := spanOf(x.view, (*state.View).Notices, l.From, l.To, func(n state.Notice) fusion.ID { return n.ID }, matchAll)
+	notices, err := spanOf(x.view, (*state.View).Notices, l.From, l.To, noticeID, matchAll)
 	if err != nil {
 		return err
 	}

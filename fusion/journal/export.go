@@ -2,6 +2,7 @@ package journal
 
 import (
 	"archive/zip"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -44,7 +45,11 @@ type ExportSet struct {
 	More        []ExportFile     // files of that time from other packages
 	Missing     []string         // files that those packages couldn't provide
 	Sheet       *Sheet           // if set, only recordings and their table are exported; nil: a full export
-	Names       *Sheet           // in a full export: names for the table of orders; nil: no table
+	Names       *Sheet           // in a full export: names for its tables; nil: no tables
+
+	Notices []state.Notice // warnings and call lists
+	// EachRecipients visits a notice's list in parts, since a province's may have a million people.
+	EachRecipients func(notice fusion.ID, visit func([]state.Recipient) error) error
 }
 
 // ExportFile is a file that another package adds to an export. Write fails if the file can't be read or the
@@ -80,7 +85,7 @@ type manifestEntry struct {
 }
 
 // Export writes a ZIP of everything in a time range: audio, messages with attachments, alerts, calls,
-// conferences, roll-calls, orders, floor events, and a manifest with each file's hash. The manifest also
+// conferences, roll-calls, orders, warnings, floor events, and a manifest with each file's hash. The manifest also
 // names recordings that this node lacks and files that it can read only in part.
 func (r *Recorder) Export(ctx context.Context, w io.Writer, set ExportSet) error {
 	e := &exporter{zip: zip.NewWriter(w), log: r.cfg.Log, manifest: manifest{
@@ -94,13 +99,14 @@ func (r *Recorder) Export(ctx context.Context, w io.Writer, set ExportSet) error
 		data any
 	}{{"bursts.json", set.Bursts}, {"messages.json", set.Messages}, {"receipts.json", set.Receipts}, {"alerts.json", set.Alerts}, {"calls.json", set.Calls},
 		{"conferences.json", set.Conferences}, {"attendance.json", set.Attendees}, {"minutes.json", set.Minutes}, {"roll_calls.json", set.RollCalls},
-		{"incidents.json", set.Incidents}, {"entries.json", set.Entries}, {"reports.json", set.Reports}} {
+		{"incidents.json", set.Incidents}, {"entries.json", set.Entries}, {"reports.json", set.Reports},
+		{"notices.json", set.Notices}} {
 		if err := e.addJSON(part.name, part.data); err != nil {
 			return err
 		}
 	}
 	if set.Names != nil {
-		if err := e.exportOrders(set); err != nil {
+		if err := cmp.Or(e.exportOrders(set), e.exportNotices(set)); err != nil {
 			return err
 		}
 	}

@@ -13,8 +13,8 @@ import (
 // exportOrders writes a table with a row for each person who was ordered to evacuate. It has names, because
 // an export may be read long after the numbers in roll_calls.json were reassigned.
 func (e *exporter) exportOrders(set ExportSet) error {
-	// Time given, order, given by, groups, name, result, how confirmed, time confirmed, notes.
-	rows := [][]string{{"下达时间（北京时间）", "命令", "下达人", "通话组", "姓名", "结果", "确认方式", "确认时间（北京时间）", "备注"}}
+	// Time given, order, given by, groups, name, result, how confirmed, time confirmed, notes, number.
+	rows := [][]string{{"下达时间（北京时间）", "命令", "下达人", "通话组", "姓名", "结果", "确认方式", "确认时间（北京时间）", "备注", "编号"}}
 	for _, r := range slices.Backward(set.RollCalls) { // in the order in which they were given
 		if r.Order != "" { // an order, not a plain roll-call
 			rows = append(rows, set.Names.orderRows(r, set.Receipts, set.Site.Number)...)
@@ -27,7 +27,6 @@ func (e *exporter) exportOrders(set ExportSet) error {
 }
 
 func (s *Sheet) orderRows(r state.RollCall, receipts []state.Receipt, thisSite fusion.Site) (rows [][]string) {
-	at := func(t state.Millis) string { return time.UnixMilli(int64(t)).In(s.Zone).Format(time.DateTime) }
 	var groups []string
 	for _, g := range r.To() {
 		groups = append(groups, s.Name(g))
@@ -35,9 +34,9 @@ func (s *Sheet) orderRows(r state.RollCall, receipts []state.Receipt, thisSite f
 	signedAt := signatures(receipts, r.Message)
 	for i, e := range r.Called {
 		result, how, when := "未确认", "", "" // not confirmed
-		name := e.Name
+		name, number := e.Name, ""
 		if name == "" {
-			name = s.Name(e.Unit)
+			name, number = s.Name(e.Unit), e.Unit.String()
 		}
 		var notes []string
 		if i >= state.MaxOrdered {
@@ -46,12 +45,12 @@ func (s *Sheet) orderRows(r state.RollCall, receipts []state.Receipt, thisSite f
 			notes = append(notes, note)
 		}
 		if e.State == state.RollAnswered {
-			result, how, when = "已确认", s.confirmedBy(e.How), at(e.At)
+			result, how, when = "已确认", s.confirmedBy(e.How), s.dateTime(e.At)
 		} else if signed := signedAt[e.Unit]; signed != 0 {
-			notes = append(notes, "结束后签收 "+at(signed)) // signed for after the order ended
+			notes = append(notes, "结束后签收 "+s.dateTime(signed)) // signed for after the order ended
 		}
-		rows = append(rows, []string{at(r.Start), state.MarkedText(r.Exercise, r.Order), s.Person(r.By),
-			strings.Join(groups, "、"), name, result, how, when, strings.Join(notes, "，")})
+		rows = append(rows, []string{s.dateTime(r.Start), state.MarkedText(r.Exercise, r.Order), s.Person(r.By),
+			strings.Join(groups, "、"), name, result, how, when, strings.Join(notes, "，"), number})
 	}
 	return rows
 }

@@ -119,11 +119,23 @@ func (r *Recorder) writeWAV(ctx context.Context, w io.Writer, b state.Burst, sam
 	return errors.Join(err, out.Flush())
 }
 
+// dateTime returns "" for zero.
+func (s *Sheet) dateTime(t state.Millis) string {
+	if t == 0 {
+		return ""
+	}
+	return time.UnixMilli(int64(t)).In(s.Zone).Format(time.DateTime)
+}
+
 // writeTable writes CSV, beginning with the byte-order mark by which Excel and WPS recognise UTF-8.
 func writeTable(w io.Writer, rows [][]string) error {
 	if _, err := io.WriteString(w, "\uFEFF"); err != nil {
 		return err
 	}
+	return writeRows(w, rows)
+}
+
+func writeRows(w io.Writer, rows [][]string) error {
 	c := csv.NewWriter(w)
 	c.UseCRLF = true
 	for _, row := range rows {
