@@ -39,8 +39,7 @@ func (s *Server) previewEnrolment(r *http.Request, q wire.PhoneRequest) (wire.Ph
 	if err != nil {
 		return out, err
 	}
-	texter, _ := s.texterFor([]string{found.mobile}, "")
-	out.CanText = texter != nil && found.person.Number != 0
+	out.CanText = found.person.Number != 0 && len(s.textWays([]string{found.mobile}, "")) > 0
 	return view(s, func(v *state.View) (_ wire.PhonePreview, err error) {
 		if i.User != "" {
 			_, found.person, err = accountOf(v, i.User)
@@ -75,6 +74,10 @@ func (s *Server) findPerson(q wire.PhoneRequest) (m bookMatch, _ error) {
 	}
 	return view(s, func(v *state.View) (bookMatch, error) {
 		namesakes, err := s.names.find(v, q.Name)
+		isGuess := len(namesakes) > 0 && m.mobile != "" // the answer tells whether somebody has this number
+		if isGuess && s.mobileGuesses.spent(nameKey(q.Name)) {
+			return m, fusion.E(fusion.Busy, "too_many_guesses", "too many wrong numbers for this name; ask for a personal code")
+		}
 		for _, u := range namesakes {
 			contact, contactErr := v.Contact(u.Number)
 			users, usersErr := v.UsersOf(u.Number)
@@ -83,6 +86,9 @@ func (s *Server) findPerson(q wire.PhoneRequest) (m bookMatch, _ error) {
 			if matches && m.person.Number == 0 {
 				m.person = u
 			}
+		}
+		if isGuess && m.person.Number == 0 {
+			s.mobileGuesses.allow(nameKey(q.Name))
 		}
 		positions, positionsErr := v.Positions()
 		m.nameInUse = len(namesakes) > 0 || officialName.MatchString(nameKey(q.Name)) ||

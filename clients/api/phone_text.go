@@ -23,41 +23,51 @@ const (
 	proofPeriod = 10 * time.Minute // one more text and one more try come in this time
 	textBurst   = 3
 	proofBurst  = 5
+	guessBurst  = 30 // wrong mobile numbers for one name
 )
 
 // Texters returns this node's gateways for short texts.
 type Texters func() []notify.Texter
 
-// texterFor returns the first gateway that takes a text for one of the mobiles, or nil.
-func (s *Server) texterFor(mobiles []string, text string) (_ notify.Texter, number string) {
+// textWay is a gateway, and a person's number as it wants it.
+type textWay struct {
+	notify.Texter
+	number string
+}
+
+// textWays lists the gateways that take a text for one of the mobiles.
+func (s *Server) textWays(mobiles []string, text string) (ways []textWay) {
 	if s.deps.Texters == nil {
-		return nil, ""
+		return nil
 	}
 	for _, t := range s.deps.Texters() {
 		number, characters := t.Address(notify.Person{Mobiles: mobiles}, "")
 		if number != "" && utf8.RuneCountInString(text) <= characters {
-			return t, number
+			ways = append(ways, textWay{t, number})
 		}
 	}
-	return nil, ""
+	return ways
 }
 
 func (s *Server) sendText(ctx context.Context, to state.Contact, text string) error {
-	t, number := s.texterFor(to.Mobiles, text)
+	ways := s.textWays(to.Mobiles, text)
 	switch {
 	case notify.Person{Mobiles: to.Mobiles}.Mobile() == "":
 		return fusion.E(fusion.Conflict, "no_mobile", "the address book has no mobile number for this person")
-	case t == nil:
+	case len(ways) == 0:
 		return fusion.E(fusion.Conflict, "no_texter", "this node has no gateway for such a text")
 	case !s.enrolmentTexts.allow(to.Unit.String()):
 		return fusion.E(fusion.Busy, "too_many_texts", "this person was texted too often; wait %s", proofPeriod)
 	}
-	err := t.Send(ctx, notify.Text{ID: s.deps.NewID(), To: number, Text: text, Level: fusion.Routine,
-		Expires: s.deps.Now().Add(proofPeriod), Delivered: func(bool) {}})
-	if err != nil { // a gateway's answer may quote the text, which is a secret
-		return fusion.E(fusion.Conflict, "text_failed", "the gateway didn't take the text")
+	for _, way := range ways {
+		err := way.Send(ctx, notify.Text{ID: s.deps.NewID(), To: way.number, Text: text, Level: fusion.Routine,
+			Expires: s.deps.Now().Add(proofPeriod), Delivered: func(bool) {}})
+		if err == nil {
+			return nil
+		}
 	}
-	return nil
+	// The gateways' answers are left out, since they may quote the text, which is a secret.
+	return fusion.E(fusion.Conflict, "text_failed", "no gateway took the text")
 }
 
 func (s *Server) textPersonalCode(r *http.Request, id fusion.ID, q wire.CodeTextRequest) (empty, error) {

@@ -62,6 +62,7 @@ type Server struct {
 
 	emblemMu       sync.Mutex // held while an emblem is read, which takes much memory
 	enrolmentTexts *limiter   // by person
+	mobileGuesses  *limiter   // by name
 	proofTries     *limiter   // by person
 	names          nameIndex
 	batteryReports *limiter // by phone
@@ -101,6 +102,7 @@ func New(cfg Config, d Deps) (*Server, error) {
 	s.rate = newLimiter(s.cfg.RatePerSource, s.cfg.Burst, d.Now)
 	s.situations = newSituations(d.Now)
 	s.enrolmentTexts = newLimiter(1/proofPeriod.Seconds(), textBurst, d.Now)
+	s.mobileGuesses = newLimiter(1/proofPeriod.Seconds(), guessBurst, d.Now)
 	s.proofTries = newLimiter(1/proofPeriod.Seconds(), proofBurst, d.Now)
 	s.batteryReports = newLimiter(batteryRate, batteryBurst, d.Now)
 	if d.Phones == nil {

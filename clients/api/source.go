@@ -62,6 +62,14 @@ func newLimiter(perSecond float64, burst int, now func() time.Time) *limiter {
 	return &limiter{rate: rate.Limit(perSecond), burst: burst, now: now, buckets: make(map[string]*bucket)}
 }
 
+// spent reports whether allow would refuse.
+func (l *limiter) spent(source string) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	b := l.buckets[source]
+	return b != nil && b.TokensAt(l.now()) < 1
+}
+
 func (l *limiter) allow(source string) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
