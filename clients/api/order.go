@@ -80,6 +80,7 @@ type reachedRequest struct {
 // people with whom they have spoken.
 func (s *Server) confirmOrder(r *http.Request, id fusion.ID, q reachedRequest) (empty, error) {
 	c := callerOf(r)
+	q = cmp.Or(q, reachedRequest{Unit: c.unit.Number})
 	forSelf := q == reachedRequest{Unit: c.unit.Number}
 	if !forSelf {
 		if err := c.need(identity.TalkAnywhere); err != nil {

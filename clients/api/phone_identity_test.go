@@ -204,7 +204,7 @@ func TestOneConfirmationCountsForAMergedPerson(t *testing.T) {
 			must[any](t)(nil, phone.NoticeReceipt(ctx, n.ID, state.FoundConfirmed))
 		}
 		rows := must[[]state.Recipient](t)(dora.Recipients(ctx, n.ID, nil))
-		if len(rows) != 2 || rows[0].Confirmed.At == 0 || rows[1].Confirmed.At == 0 {
+		if len(rows) != 1 || rows[0].Unit != kept.Number || rows[0].Confirmed.At == 0 {
 			t.Errorf("the list is %+v", rows)
 		}
 		must[any](t)(nil, dora.RevokePhone(ctx, p.ID))
@@ -228,4 +228,19 @@ func TestAMergeOutlastsAnImportAndGetsItsAnswers(t *testing.T) {
 	if m := must[state.Message](t)(dora.Send(ctx, sdk.NewID(), answer)); m.To[0] != kept.Number {
 		t.Errorf("the answer goes to %v", m.To)
 	}
+}
+
+func TestMobileNumbersCannotBeGuessed(t *testing.T) {
+	h, dora, _ := siteWithBook(t)
+	i, phone := invite(t, dora, wire.PhoneInvitationRequest{Groups: []fusion.Number{group1}}), patientClient(h)
+	try := func(name, mobile string) error {
+		_, err := phone.PreviewEnrolment(t.Context(), wire.PhoneRequest{Code: i.Code, Name: name, Mobile: mobile})
+		return err
+	}
+	for range 30 {
+		must[any](t)(nil, try("网格员甲", mobileInBook))
+		must[any](t)(nil, try("网格员甲", "13800000002"))
+	}
+	wantReason(t, try("网格员甲", mobileInBook), "too_many_guesses")
+	must[any](t)(nil, try("网格员甲上溪", mobileInBook))
 }

@@ -45,7 +45,11 @@ func (c *caller) mayMerge(v *state.View, x state.PeopleMerge) error {
 	if err := cmp.Or(err1, err2); err != nil || c.may(identity.AdminUsers) {
 		return err
 	}
-	if from, _ := v.Unit(x.From); len(moved) == 0 && !from.SelfNamed {
+	from, _ := v.Unit(x.From)
+	if from.Into != 0 && c.may(identity.Patch) { // a repeated request gets its first answer, and any other is refused
+		return nil
+	}
+	if len(moved) == 0 && !from.SelfNamed {
 		return c.need(identity.AdminObjects)
 	}
 	notOfTeam := func(u state.User) bool {

@@ -115,7 +115,7 @@ type chooser struct {
 	now     time.Time
 	named   map[fusion.Number]bool
 	earlier map[fusion.Number]priorState
-	revoked []resident     // an order misses them, and only a call can still reach them
+	revoked []resident     // or deleted; an order misses them, so its call list names them too
 	lost    []state.Notice // earlier messages whose lists a restore has lost
 }
 
@@ -158,7 +158,6 @@ func chooseAmong(v *state.View, people []resident, n state.Notice, cfg Config, n
 			continue
 		}
 		if r := c.recipient(p); r.Why != "" {
-			r.Unit = v.ListedAs(n.ID, r.Unit)
 			list = append(list, r)
 		}
 	}
@@ -208,6 +207,8 @@ func (c *chooser) readRevoked(v *state.View, order state.RollCall) error {
 		if u, _ := v.Unit(e.Unit); u.Revoked && u.Into == 0 && u.Kind == state.PersonUnit {
 			contact, contactErr := v.Contact(e.Unit)
 			c.revoked, err = append(c.revoked, resident{Contact: contact, name: u.Label()}), cmp.Or(err, contactErr)
+		} else if name, _ := v.DeletedName(e.Unit); u.Number == 0 && name != "" {
+			c.revoked = append(c.revoked, resident{Contact: state.Contact{Unit: e.Unit}, name: Label(name)})
 		}
 	}
 	return err

@@ -235,6 +235,7 @@ func (s *Sender) readChanges(v *state.View, notice *openNotice) error {
 		if r.Site != s.site {
 			continue
 		}
+		r.Deputy = v.CurrentNumber(r.Deputy)
 		p := notice.byUnit[r.Unit]
 		if p == nil {
 			p = &person{}
@@ -243,6 +244,9 @@ func (s *Sender) readChanges(v *state.View, notice *openNotice) error {
 		if r.Listed != p.Listed { // a new person, or a new duty
 			p.listedAt, unsorted = s.toMonotonic(r.Listed), true
 			p.deadlineBegan = cmp.Or(notice.inheritedStarts[r.Unit], p.listedAt)
+		}
+		if r.Why == state.MergedAway {
+			notice.handOver(p, v.CurrentNumber(r.Unit))
 		}
 		if r.Taken != p.Taken {
 			p.takenAt = s.toMonotonic(r.Taken.At)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -26,13 +27,17 @@ func (s *Sender) noteObstacles(ctx context.Context, notice *openNotice) error {
 	err := s.deps.Record.View(func(v *state.View) error {
 		lookups := 0
 		for _, p := range notice.people {
-			if p.Reached() || !s.obstacleCheckDue(notice, p) {
+			if p.Reached() || p.Why == state.MergedAway || !s.obstacleCheckDue(notice, p) {
 				continue
 			}
 			if err := p.loadContact(v); err != nil {
 				return err
 			}
-			if obstacle := s.obstacle(notice, p); obstacle != p.Unreachable {
+			obstacle := s.obstacle(notice, p)
+			if obstacle == state.Offline && isGone(v, p.Unit) {
+				obstacle = state.PersonGone
+			}
+			if obstacle != p.Unreachable {
 				found = append(found, state.Finding{Notice: notice.ID, Unit: p.Unit, What: state.FoundObstacle,
 					Reason: string(obstacle)})
 			}
@@ -48,6 +53,11 @@ func (s *Sender) noteObstacles(ctx context.Context, notice *openNotice) error {
 		return err
 	}
 	return s.commitFindings(ctx, found)
+}
+
+func isGone(v *state.View, unit fusion.Number) bool {
+	u, err := v.Unit(unit)
+	return u.Revoked || (err != nil && fusion.FaultOf(err) == fusion.NotFound)
 }
 
 // obstacleCheckDue reports whether to look for a person's obstacle now. If an all-clear is withheld

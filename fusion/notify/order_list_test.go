@@ -24,15 +24,21 @@ func TestAnOrdersCallListFindsThoseWhoJoinUntilItsEnd(t *testing.T) {
 		s.start("a")
 		s.runUntil(10 * time.Second)
 		s.addPerson(state.Contact{Unit: 10011})
-		order.Called = append(order.Called, state.RollEntry{Unit: 10011, State: state.RollWaiting})
+		s.addPerson(state.Contact{Unit: 10013})
+		order.Called = append(order.Called, state.RollEntry{Unit: 10011, State: state.RollWaiting},
+			state.RollEntry{Unit: 10013, State: state.RollWaiting})
 		s.do(command.RollCallSet, order)
+		s.do(command.UnitDelete, state.NumberKey{Number: 10013})
 		s.runUntil(100 * time.Second)
+		if r := s.recipient(list, 10013); r.Unreachable != state.PersonGone {
+			t.Errorf("the deleted person is %+v", r)
+		}
 		order.End, order.Cause = state.MillisOf(s.now()), state.RollStopped
 		s.do(command.RollCallSet, order)
 		s.addPerson(state.Contact{Unit: 10012})
 		s.do(command.MemberSet, state.Member{Group: 11500, Unit: 10012})
 		s.runUntil(200 * time.Second)
-		if calls := s.sent("call", mobile(10011)); len(calls) == 0 || s.tally(list).Listed != 2 {
+		if calls := s.sent("call", mobile(10011)); len(calls) == 0 || s.tally(list).Listed != 3 {
 			t.Errorf("%+v, %+v", calls, s.tally(list))
 		}
 	})

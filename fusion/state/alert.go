@@ -1,6 +1,8 @@
 package state
 
 import (
+	"slices"
+
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/state/command"
@@ -207,4 +209,8 @@ func (c *change) retainAlerts(until Millis, limit *int) {
 
 func alertsBefore(r kv.Source, until Millis, limit int) []kv.Key {
 	return kv.Until(r, tAlertTime, int64(until-1), limit, isOpenAlert(r))
+}
+
+func hasOpenAlert(r kv.Source, unit fusion.Number) bool {
+	return slices.ContainsFunc(openAlerts(r), func(a Alert) bool { return a.Unit == unit })
 }

@@ -82,15 +82,16 @@ func (m *NoticeMemo) Get(v *View, id fusion.ID) (Notice, error) {
 }
 
 // Recipient returns a person on a notice's list, and whether they are on it.
-func (v *View) Recipient(id fusion.ID, s fusion.Site, unit fusion.Number) (Recipient, bool, error) {
-	return kv.Find[Recipient](v.r, recipientKey(id, s, unit))
+func (v *View) Recipient(id fusion.ID, s fusion.Site, unit fusion.Number) (x Recipient, there bool, err error) {
+	err = v.try(func(r kv.Source) { x, there = findRecipient(r, id, s, unit) })
+	return x, there, err
 }
 
 // EachRecipient visits a notice's recipients by site and unit, from the given ones on, until visit returns false.
 func (v *View) EachRecipient(id fusion.ID, s fusion.Site, unit fusion.Number, visit func(Recipient) bool) error {
 	return v.try(func(r kv.Source) {
 		kv.Each(r, listKey(id, recipientTag), recipientKey(id, s, unit), ascending, func(_ kv.Key, x Recipient) bool {
-			return visit(x)
+			return x.Why == MergedAway || visit(x)
 		})
 	})
 }

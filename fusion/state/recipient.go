@@ -57,6 +57,7 @@ const (
 	ByName      Why = "named"   // as a unit, or as a member of a group
 	GotEarlier  Why = "earlier" // the person got a message that this one replaces
 	AsDeputy    Why = "deputy"
+	MergedAway  Why = "merged" // the row no longer counts, since the person has another
 )
 
 // Medium is a kind of means by which a notice reaches somebody.
@@ -137,7 +138,7 @@ func (r Recipient) Settled() bool { return r.Answered() && !r.StandIn.Open }
 
 // Answered reports whether the person or their deputy has confirmed, or the person is reached if that is enough.
 func (r Recipient) Answered() bool {
-	return r.Confirmed.At != 0 || r.Covered != 0 || (r.Reached() && !r.MustConfirm)
+	return r.Confirmed.At != 0 || r.Covered != 0 || (r.Reached() && !r.MustConfirm) || r.Why == MergedAway
 }
 
 // OnCallList reports whether the person is still to be called.
@@ -190,6 +191,9 @@ func (t *Tally) Add(other Tally, times int) {
 
 // Tally counts this one recipient. The zero Recipient counts nothing.
 func (r Recipient) Tally() (t Tally) {
+	if r.Why == MergedAway {
+		return t
+	}
 	counts := t.counts()
 	// The conditions are in the order of counts.
 	for i, is := range []bool{

@@ -99,8 +99,6 @@ func (c *change) noteFindings(x Findings) error {
 		if l := ls.of(f.Notice); l != nil {
 			if takenBack := l.note(f); takenBack {
 				ls.undoConfirmation(l, f.Unit)
-			} else {
-				l.shareProofs(f.Unit)
 			}
 		}
 	}
@@ -117,16 +115,10 @@ func (l *recipientList) note(f Finding) (unconfirmed bool) {
 	if !there || !l.apply(&r, f) {
 		return false
 	}
-	if r.Settled() { // nothing is left to do, so no dispatcher needs to call
-		r.Taken = Taking{}
-	}
-	if r.Reached() {
-		r.Unreachable = ""
-	}
+	r.clearOutdated()
 	l.put(old, r)
-	if r.Confirmed.At > old.Confirmed.At && l.notice.Kind == CallList {
-		// If a plan's step made the call list, confirming also signs for that step's messages.
-		l.change.signStepMessages(l.notice.ID, r.Unit)
+	if r.Confirmed.At > old.Confirmed.At {
+		l.signStepMessages(r.Unit)
 	}
 	// When the list is closed, the pages of l.deputies and l.concerned are told.
 	if r.StandIn != old.StandIn {
@@ -136,6 +128,15 @@ func (l *recipientList) note(f Finding) (unconfirmed bool) {
 		l.concerned = append(l.concerned, r.Unit)
 	}
 	return r.Confirmed.At < old.Confirmed.At
+}
+
+func (r *Recipient) clearOutdated() {
+	if r.Settled() { // nothing is left to do, so no dispatcher needs to call
+		r.Taken = Taking{}
+	}
+	if r.Reached() {
+		r.Unreachable = ""
+	}
 }
 
 // apply changes a recipient, and reports whether the finding was news.
@@ -316,7 +317,7 @@ func (c *change) claimAttempts(x Claims) error {
 		// Skip a claim that is needless, or that another node's attempt has overtaken.
 		last := old.Last(x.Means)
 		overtaken := last.UnderWay() || last.ID != claim.After
-		if !there || old.Settled() || overtaken || claim.Attempt.IsZero() {
+		if !there || old.Unit != claim.Unit || old.Settled() || overtaken || claim.Attempt.IsZero() {
 			continue
 		}
 		if x.Means == ByCall {
@@ -339,15 +340,18 @@ func (r Recipient) withAttempt(a Attempt) Recipient {
 	r.Attempts = slices.DeleteFunc(slices.Clone(r.Attempts), func(old Attempt) bool { return old.Means == a.Means && old.Outcome == AttemptPostponed })
 	a.StandIn = r.StandIn.Open
 	r.Attempts = append(r.Attempts, a)
-	if len(r.Attempts) > maxAttempts {
-		// Drop the oldest attempt that isn't the latest of its medium.
-		i := slices.IndexFunc(r.Attempts, func(old Attempt) bool { return old.ID != r.Last(old.Means).ID })
-		i = max(i, 0)
-		r.Attempts = slices.Delete(r.Attempts, i, i+1)
-	}
+	r.trimAttempts()
 	*r.tries(a.Means)++
 	r.Calling = r.Last(ByCall).UnderWay()
 	return r
+}
+
+// trimAttempts drops the oldest attempts that aren't the latest of their medium.
+func (r *Recipient) trimAttempts() {
+	for len(r.Attempts) > maxAttempts {
+		i := max(0, slices.IndexFunc(r.Attempts, func(old Attempt) bool { return old.ID != r.Last(old.Means).ID }))
+		r.Attempts = slices.Delete(r.Attempts, i, i+1)
+	}
 }
 
 func (c *change) releaseCall(unit fusion.Number, attempt fusion.ID) {

@@ -91,7 +91,7 @@ func (c *change) openList(n Notice) *recipientList {
 
 // get returns one of this site's recipients.
 func (l *recipientList) get(unit fusion.Number) (Recipient, bool) {
-	return kv.Get[Recipient](l.change, recipientKey(l.notice.ID, l.own.Site, unit))
+	return findRecipient(l.change, l.notice.ID, l.own.Site, unit)
 }
 
 // nextVersion returns a version that is later than an old one.
@@ -207,8 +207,11 @@ func (l *recipientList) add(x Recipient) error {
 	if x.Rule > 0 && x.Rule <= len(l.notice.Rules) {
 		r.Rule, r.MustConfirm = x.Rule, l.notice.Rules[x.Rule-1].Confirm
 	}
+	r.Unit = currentNumber(l.change, x.Unit) // the person may have been merged since they were chosen
 	if old, there := l.get(r.Unit); there {
-		l.changeDuty(old, r)
+		if r.Unit == x.Unit || (r.MustConfirm && !old.MustConfirm) {
+			l.changeDuty(old, r)
+		}
 		return nil
 	}
 	if x.Sent.Means == ByPage { // the person's page is connected, so the event of this command sends it

@@ -8,7 +8,9 @@ import (
 // undoConfirmation undoes what followed from a confirmation that has turned out false.
 func (ls *openLists) undoConfirmation(l *recipientList, unit fusion.Number) {
 	if l.notice.Kind == CallList {
-		ls.change.unsignStepMessages(l.notice.ID, unit)
+		for _, n := range samePerson(ls.change, unit) {
+			ls.change.unsignStepMessages(l.notice.ID, n)
+		}
 	}
 	ls.askAgain(l, unit)
 }

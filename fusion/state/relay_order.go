@@ -245,10 +245,8 @@ func tickOffSigned(r kv.Source, entries []RollEntry, message fusion.ID) {
 		if e.State == RollAnswered {
 			continue
 		}
-		if signed, _ := kv.Get[Receipt](r, receiptKey(message, e.Unit)); signed.State == Signed {
-			if at := signed.Steps[len(signed.Steps)-1].At; !e.Voids(at) {
-				e.State, e.At, e.How = RollAnswered, at, RollBySignature
-			}
+		if at := signatureOf(r, message, e.Unit); at != 0 && !e.Voids(at) {
+			e.State, e.At, e.How = RollAnswered, at, RollBySignature
 		}
 	}
 }

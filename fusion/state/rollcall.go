@@ -233,7 +233,12 @@ func (c *change) setRollCall(r RollCall) error {
 		c.trimRollCalls()
 	}
 	if r.Order != "" && clusterVersion(c) >= DeliverySince {
-		r.keepConfirmations(old)
+		merged := mergedNumbers(c, slices.Concat(r.Called, old.Called))
+		stored := old
+		stored.Called = slices.Clone(old.Called)
+		stored.FollowMerges(merged)
+		r.FollowMerges(merged)
+		r.keepConfirmations(stored)
 		r.Message = cmp.Or(r.Message, old.Message)
 		tickOffSigned(c, r.Called, r.Message)
 	}

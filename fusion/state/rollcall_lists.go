@@ -78,7 +78,7 @@ func (c *change) tickOffCallLists(order RollCall) {
 			if e.State == RollAnswered || e.Net != "" {
 				continue
 			}
-			r, _ := kv.Get[Recipient](c, recipientKey(list, site, e.Unit))
+			r, _ := findRecipient(c, list, site, e.Unit)
 			if p := r.Confirmed; p.At != 0 && p.At <= order.End && p.Means != ByText {
 				order.Called[i].State, order.Called[i].At, order.Called[i].How = RollAnswered, p.At, RollByCallList
 			}
@@ -178,9 +178,9 @@ func (c *change) signByCallLists(findings []Finding) {
 		if order.Order == "" {
 			continue
 		}
-		r, _ := kv.Get[Recipient](c, recipientKey(f.Notice, c.self().Number, f.Unit))
+		r, _ := findRecipient(c, f.Notice, c.self().Number, f.Unit)
 		if r.Confirmed.At != 0 && r.Confirmed.Means != ByText {
-			c.signByCallList(order, f.Unit)
+			c.signByCallList(order, r.Unit)
 		}
 	}
 }

@@ -86,7 +86,7 @@ func (r RollCall) unlistedNow(s kv.Source) (units []fusion.Number) {
 	}
 	for _, x := range kv.List[Receipt](s, tReceipt.OfID(m.ID)) { // an open group's listeners needn't be members
 		if x.State == Signed && !known[x.Recipient] && kindOf(s, x.Recipient) == "unit" {
-			add(x.Recipient)
+			add(currentNumber(s, x.Recipient))
 		}
 	}
 	return units

@@ -158,11 +158,14 @@ func (c *change) deleteUnit(k NumberKey) error {
 	return nil
 }
 
-// checkUnitUnused refuses to delete a unit that a user, a telephone account, a field terminal or a position
-// depends on.
+// checkUnitUnused refuses to delete a unit that a user, a telephone account, a field terminal, a position
+// or an open alert depends on.
 func (c *change) checkUnitUnused(n fusion.Number) error {
 	if kv.Any(c, tUserOfUnit.Of(n)) {
 		return conflict("unit_in_use", "a user acts as unit %s", n)
+	}
+	if c.clusterReached(IdentitySince) && hasOpenAlert(c, n) {
+		return conflict("unit_in_alert", "%s has an open alert: clear it first", n)
 	}
 	if c.isOurTerminal(n) {
 		return conflict("unit_in_use", "unit %s is a field terminal; cut it out first", n)

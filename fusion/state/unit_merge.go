@@ -102,7 +102,7 @@ func (c *change) checkMerge(from, into Unit) error {
 	case kv.Has(c, tExtension.Of(from.Number)) || c.isOurTerminal(from.Number) ||
 		slices.ContainsFunc(kv.List[Position](c, tPosition.Key()), isDutyPhone):
 		return conflict("merge_equipped", "%s has a telephone or a field terminal: keep that entry", from.Number)
-	case slices.ContainsFunc(openAlerts(c), func(a Alert) bool { return a.Unit == from.Number }):
+	case hasOpenAlert(c, from.Number):
 		return conflict("merge_in_alert", "%s has an open alert: merge when it is cleared", from.Number)
 	}
 	return checkNotShutOut(usersOfUnit(c, into.Number))
@@ -140,6 +140,6 @@ func (c *change) merge(from, into Unit) error {
 	}
 	c.mergeFixes(from.Number, into.Number)
 	c.movePersonStatus(from.Number, into.Number)
-	c.shareOpenProofs(into.Number)
+	c.mergeRecipients(from.Number, into)
 	return c.storeUnit(from)
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-// This file moves what belongs to a merged entry. Lists that were made before keep their rows, since they are evidence.
+// This file moves what belongs to a merged entry.
 
 func (c *change) mergeGroups(from, into fusion.Number) error {
 	for _, k := range kv.Keys(c, tMembership.Of(from), noLimit) {
@@ -58,7 +58,8 @@ func (c *change) mergeContacts(from, into fusion.Number) error {
 			x.Mobiles = append(x.Mobiles, m)
 		}
 	}
-	if both := x.Duty + "、" + old.Duty; x.Duty != "" && !strings.Contains(x.Duty, old.Duty) && len(both) <= MaxName {
+	hasDuty := strings.Contains("、"+x.Duty+"、", "、"+old.Duty+"、") || old.Duty == ""
+	if both := x.Duty + "、" + old.Duty; x.Duty != "" && !hasDuty && len(both) <= MaxName {
 		x.Duty = both // warnings choose people by their duties
 	}
 	other := func(n fusion.Number) fusion.Number {
@@ -85,46 +86,4 @@ func (c *change) mergeFixes(from, into fusion.Number) {
 func (v *View) withCurrentNumbers(x Contact) Contact {
 	x.Deputy, x.Superior = v.CurrentNumber(x.Deputy), v.CurrentNumber(x.Superior)
 	return x
-}
-
-func (c *change) shareOpenProofs(unit fusion.Number) {
-	ls := openLists{change: c}
-	for _, k := range kv.Keys(c, tNotice.Named(openNoticeTag), noLimit) {
-		ls.of(k.LastID()).shareProofs(unit)
-	}
-	ls.close()
-}
-
-// shareProofs lets what one row of a person proves count for their other rows.
-func (l *recipientList) shareProofs(unit fusion.Number) {
-	all := samePerson(l.change, unit)
-	if len(all) == 1 {
-		return
-	}
-	for _, source := range all {
-		r, _ := l.get(source)
-		for i, p := range []Proof{r.Delivered, r.Read, r.Confirmed} {
-			what := []FindingKind{FoundDelivered, FoundRead, FoundConfirmed}[i]
-			for _, n := range all {
-				if p.At != 0 && n != source {
-					l.note(Finding{Unit: n, What: what, Means: p.Means, Via: p.Via, Note: p.Note})
-				}
-			}
-		}
-	}
-}
-
-// ListedAs returns the number under which a notice lists one of this site's people, which may be a former one.
-func (v *View) ListedAs(notice fusion.ID, unit fusion.Number) fusion.Number {
-	all := v.SamePerson(unit)
-	if len(all) == 1 {
-		return unit
-	}
-	site, _ := v.Site()
-	for _, n := range all {
-		if _, listed, _ := v.Recipient(notice, site.Number, n); listed {
-			return n
-		}
-	}
-	return unit
 }

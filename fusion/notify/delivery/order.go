@@ -14,10 +14,11 @@ func (r *Reader) Order(o state.RollCall) (Summary, error) {
 	l := r.newList()
 	o, err := r.view.WholeOrder(o)
 	l.keepError(err)
+	o.Called = l.withPresentNumbers(o.Called)
 	if written := l.addOrderMessages(o); !written {
 		l.addUnwritten(o)
 	}
-	if o.End != 0 && o.ListIsFull() {
+	if o.End != 0 {
 		l.dropLatecomers(o)
 	}
 	l.addPatched(o)
@@ -48,6 +49,17 @@ func (r *Reader) Order(o state.RollCall) (Summary, error) {
 	s, err := l.summary(o.ID, mustBeConfirmed)
 	s.SignalOnly = signalOnly
 	return s, err
+}
+
+// withPresentNumbers makes a merged person count once.
+func (l *list) withPresentNumbers(called []state.RollEntry) []state.RollEntry {
+	called = slices.Clone(called)
+	for i, e := range called {
+		if e.Unit != 0 && l.person(e.Unit).obstacle == Revoked {
+			called[i].Unit = l.view.CurrentNumber(e.Unit)
+		}
+	}
+	return called
 }
 
 // mayHaveMissedSignal reports whether a listener is revoked or deleted, or has only a page and stays silent.
@@ -88,13 +100,16 @@ func (l *list) addOrderMessages(o state.RollCall) (written bool) {
 	return written
 }
 
-// dropLatecomers leaves out those who joined a group after the order's end, also under a new number.
+// dropLatecomers leaves out those who joined a group after the order's end. A list may lack other sites' people, and
+// earlier releases cut it at MaxRolled.
 func (l *list) dropLatecomers(o state.RollCall) {
 	meant := make(map[fusion.Number]bool, len(o.Called))
 	for _, e := range o.Called {
 		meant[e.Unit] = true
 	}
-	maps.DeleteFunc(l.people, func(n fusion.Number, _ progress) bool { return !meant[n] })
+	maps.DeleteFunc(l.people, func(n fusion.Number, _ progress) bool {
+		return !meant[n] && (o.ListIsFull() || (!l.foreign(n) && len(o.Called) != state.MaxRolled))
+	})
 }
 
 // addPatched names the sites at which people in patched groups haven't confirmed.

@@ -128,10 +128,10 @@ func (g *Giver) storeChanges(ctx context.Context, o *order) {
 			if err == nil && r.End != 0 {
 				return // another node or site has ended it, or its exercise is over
 			}
+			g.followMerged(o)
 			o.absorb(r) // people who have confirmed at another site need no reminder
 			g.listNewcomers(o, g.newMembers(o, knownMembers))
 			g.tickOffTelephoned(o)
-			g.followMerged(o)
 			g.spareCalls(ctx, o.snapshot())
 			continue
 		case <-o.changed:

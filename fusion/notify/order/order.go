@@ -364,6 +364,9 @@ func (g *Giver) Reached(id fusion.ID, by switchboard.User, who state.RollEntry) 
 				if e.State != state.RollAnswered {
 					r.Called[i].State, r.Called[i].At = state.RollAnswered, state.Millis(g.deps.Now().UnixMilli())
 					r.Called[i].How = state.RollByWord + by.Name
+					if who.Unit != 0 && who.Unit == by.Unit {
+						r.Called[i].How = state.RollBySignature
+					}
 				}
 			}
 		}

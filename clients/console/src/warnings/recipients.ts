@@ -26,7 +26,7 @@ export type State = keyof typeof states
 export interface Filter { state: State; division?: string; q?: string; only?: (r: Recipient) => boolean }
 
 export function matches(f: Filter, r: Recipient): boolean {
-  if (!states[f.state](r)) return false
+  if (r.why === 'merged' || !states[f.state](r)) return false
   if (f.division && !contains(f.division, r.division)) return false
   if (f.only && !f.only(r)) return false
   return !f.q || r.name.includes(f.q) || !!r.duty?.includes(f.q) || String(r.unit) === f.q

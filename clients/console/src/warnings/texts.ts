@@ -39,7 +39,7 @@ const warningsZh = {
     warned_again: '另有同类预警仍在生效，解除通知不再发送',
     no_speech: '电话接通了，但没有播报内容', cut_short: '电话接通了，但没听完就断了',
     terminal_silent: '野外终端还没有收到，可能已关机或链路中断', expelled: '本站已与它断开关系，没有发给它',
-    link_down: '链路中断', no_word: '没有回音',
+    link_down: '链路中断', no_word: '没有回音', gone: '已停用或已删除，收不到通知',
     stopped_there: '该站点已停止发送，不再叫应', cancelled_there: '该站点已解除此预警，不再叫应',
     replaced_there: '该站点已更新或延期此预警，这里看不到之后的叫应情况',
     other_parent: '该站点已改挂其他上级，收不到本站发布的预警',
@@ -55,7 +55,7 @@ const warningsZh = {
     ended_there: '请电话向其值班室核实；预警更新后会重新发到该站点',
     gateway_down: '请打电话，或用自己的手机发短信', call_failed: '请用自己的手机联系',
     no_answer: '请找其身边的人或派人上门', terminal_silent: '请用电台呼叫或派人上门；链路恢复后会自动送达',
-    unlisted: '请用电话或电台向其值班室核实', foreign: '请电话通知该站点值班室',
+    gone: '请向其队伍核实去向', unlisted: '请用电话或电台向其值班室核实', foreign: '请电话通知该站点值班室',
     site: '请用电话或电台通知其值班室，并请其转告下级', outlet: '请电话通知对方值班员', radio: '请在该通话组里口头播报',
   },
   failure: {
@@ -103,7 +103,7 @@ const warningsZh = {
     busy: '占线', taken_over: '已转人工', dropped: '不再需要',
   },
   why: {
-    area: '在预警区域内', unknown: '位置不明，按在区域内处理', named: '指定接收人', earlier: '收到过上一条',
+    area: '在预警区域内', unknown: '位置不明，按在区域内处理', named: '指定接收人', earlier: '收到过上一条', merged: '已合并到另一条',
     deputy: '作为替补',
   },
   text: { headline: '标题', description: '正文', instruction: '防御指南', short: '短信、北斗', spoken: '电话、广播' },
@@ -275,7 +275,7 @@ const warningsEn: typeof warningsZh = {
     no_address: 'no number in the address book', offline: 'offline, and no mobile number',
     lines_busy: 'not called yet, for lack of a line', calls_paused: 'a dispatcher has taken over, and noted no result',
     no_gateway: 'no SMS and no outside line', not_called: 'has only a telephone, and no rule calls it',
-    text_failed: 'the text failed', gateway_down: 'texts cannot leave',
+    text_failed: 'the text failed', gateway_down: 'texts cannot leave', gone: 'revoked or deleted',
     expelled: 'it was cut out, so nothing is sent to it', call_failed: 'the call could not be made',
     no_answer: 'no answer, or busy', link_down: 'the link is down', no_word: 'no word from there',
     gateways_shut: 'the exercise is over, so its cancellation is not sent out',
@@ -294,7 +294,7 @@ const warningsEn: typeof warningsZh = {
     no_address: 'Send somebody, and enter a number', offline: 'Use the radio or send somebody',
     lines_busy: 'Use your own mobile. Calls are queued only while the notice is being sent',
     calls_paused: 'Keep trying, and note the result. Automatic calls pause for 5 minutes',
-    no_gateway: 'Use your own mobile', not_called: 'Call them yourself',
+    no_gateway: 'Use your own mobile', not_called: 'Call them yourself', gone: 'Ask their team where they are',
     text_failed: 'Call them: the gateway or the number may be at fault',
     warned_again: 'Do not give the all-clear: the warning in force counts',
     overtaken: 'See the newer warning first: give the all-clear only outside its area',
@@ -361,7 +361,7 @@ const warningsEn: typeof warningsZh = {
     no_answer: 'no answer', busy: 'busy', taken_over: 'taken over', dropped: 'no longer needed',
   },
   why: {
-    area: 'in the area', unknown: 'may be in the area', named: 'named', earlier: 'got the one before',
+    area: 'in the area', unknown: 'may be in the area', named: 'named', earlier: 'got the one before', merged: 'merged',
     deputy: 'as a deputy',
   },
   text: {

@@ -1867,6 +1867,7 @@ export type Num = number
 export type Obstacle =
     | 'no_address'
     | 'offline'
+    | 'gone'
     | 'no_gateway'
     | 'not_called'
     | 'lines_busy'
@@ -3683,4 +3684,4 @@ export interface Welcome {
 }
 
 /** state.Why */
-export type Why = 'area' | 'unknown' | 'named' | 'earlier' | 'deputy'
+export type Why = 'area' | 'unknown' | 'named' | 'earlier' | 'deputy' | 'merged'
