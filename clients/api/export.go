@@ -109,6 +109,11 @@ func gatherExport(v *state.View, set *journal.ExportSet) (err error) {
 	if set.RollCalls, err = wholeRollCallsIn(v, set.From, set.To, func(r state.RollCall) bool { return chosen(r.To()) }); err != nil {
 		return err
 	}
+	for i, r := range set.RollCalls {
+		if set.RollCalls[i].Called, err = v.WithoutDoubles(r.Called); err != nil {
+			return err
+		}
+	}
 	set.Alerts, err = alertsIn(v, set.From, set.To, func(a state.Alert) bool { return chosen([]fusion.Number{a.Group}) })
 	// An export of chosen groups ends with the alerts, since the rest belongs to no group.
 	if err != nil || len(set.Groups) > 0 {

@@ -181,7 +181,7 @@ func (s *Sender) planCalls(v *state.View, now time.Time) ([]plannedCall, error) 
 			if now.Before(c.due) || !best.hasRoomFor(c) || slices.ContainsFunc(underWay, toSamePerson) {
 				continue
 			}
-			if err := p.loadContact(v); err != nil {
+			if err := notice.prepare(v, p); err != nil {
 				return nil, err
 			}
 			numbers := s.telephones(notice.Exercise, p)
@@ -274,7 +274,7 @@ func (s *Sender) recording(n state.Notice) (string, error) {
 
 // call makes a claimed call in the background. Its callbacks collect what the person has heard.
 func (s *Sender) call(ctx context.Context, a *attempt, c plannedCall, recording string) {
-	n, p := a.notice, c.person
+	n, p := c.person.corrected(a.notice), c.person
 	p.postponed++
 	if p.call.Outcome != state.AttemptPostponed {
 		p.postponed = 0

@@ -27,6 +27,9 @@ type openNotice struct {
 	inheritedStarts map[fusion.Number]time.Time
 	newer           []*openNotice // for a cancellation or an expiry: the warnings that have overtaken it
 
+	order       fusion.ID // for which it is a call list, if any
+	laterOrders state.LaterOrders
+
 	outlets   map[string]seenAttempt // by medium and name
 	published bool                   // this node has nothing more to announce or publish
 }
@@ -40,6 +43,7 @@ type person struct {
 
 	contact           state.Contact
 	contactReadAt     time.Time
+	correctedText     string    // replaces the text of a call list whose order was followed by another
 	gateways          []string  // this node's gateways that reach the contact; nil: not known yet
 	noTelephoneUntil  time.Time // no telephone was found; this node doesn't look again until then
 	postponed         int       // calls in a row that didn't get through
@@ -117,6 +121,9 @@ func (s *Sender) refresh() error {
 			if err := s.readChanges(v, notice); err != nil {
 				return err
 			}
+			if notice.laterOrders, err = v.OrdersAfter(notice.order); err != nil {
+				return err
+			}
 			notice.expired = notice.hasExpired(s.deps.Now())
 		}
 		return nil
@@ -154,6 +161,9 @@ func (s *Sender) readNotices(v *state.View, ids []fusion.ID, stale bool) error {
 			}
 			if notice.At != was.At { // its time of arrival is new to this node
 				notice.arrived, notice.inheritedStarts = s.toMonotonic(notice.At), deadlineStarts(known, notice.Replaces)
+				var order state.RollCall
+				order, _, err = v.OpenOrderOf(n)
+				notice.order = order.ID
 			}
 		}
 	}

@@ -1,6 +1,7 @@
 package notify_test
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -40,6 +41,37 @@ func TestAnOrdersCallListFindsThoseWhoJoinUntilItsEnd(t *testing.T) {
 		s.runUntil(200 * time.Second)
 		if calls := s.sent("call", mobile(10011)); len(calls) == 0 || s.tally(list).Listed != 3 {
 			t.Errorf("%+v, %+v", calls, s.tally(list))
+		}
+	})
+}
+
+func TestACallListAddsTheLaterOrderForThoseWhomItMeans(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newCounty(t)
+		both := []fusion.Number{10010, 10011}
+		for _, unit := range both {
+			s.addPerson(state.Contact{Unit: unit})
+		}
+		s.do(command.GroupSet, state.Group{Number: 11500, Name: "河边", Kind: state.TalkGroup, Precedence: fusion.Routine})
+		s.do(command.MemberSet, state.Member{Group: 11500, Unit: 10010})
+		give := func(text string) fusion.ID {
+			r := state.RollCall{ID: s.newID(), Group: 11500, Lines: 1, Start: state.MillisOf(s.now()), Order: text,
+				Called: []state.RollEntry{{Unit: 10010, State: state.RollWaiting}}}
+			s.must(s.apply(command.RollCallSet, r.ID, r))
+			s.must(s.apply(command.MessagePost, state.OrderMessageID(r.ID), state.Message{From: 10011, To: r.To(), Text: text}))
+			return r.ID
+		}
+		list := give("撤到中学").Derive("call list 0")
+		s.must(s.apply(command.NoticeAdd, list, state.Notice{ID: list, Kind: state.CallList, Title: "撤离令", Text: "撤到中学",
+			Audience: state.Audience{Units: both, NamedOnly: true}}))
+		s.start("a")
+		s.runUntil(10 * time.Second)
+		give("改去体育馆")
+		s.runUntil(10 * time.Minute)
+		for unit, want := range map[fusion.Number]string{10010: "最新命令：改去体育馆", 10011: "撤离令。撤到中学"} {
+			if calls := s.sent("call", mobile(unit)); !strings.HasSuffix(calls[len(calls)-1].text, want) {
+				t.Errorf("%+v", calls)
+			}
 		}
 	})
 }

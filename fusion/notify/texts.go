@@ -133,7 +133,7 @@ func (s *Sender) planTexts(v *state.View, notice *openNotice, now time.Time, roo
 			!slices.ContainsFunc(p.gateways, func(name string) bool { return room[name] > 0 }) {
 			continue
 		}
-		if err := p.loadContact(v); err != nil {
+		if err := notice.prepare(v, p); err != nil {
 			return nil, err
 		}
 		lookups++
@@ -178,7 +178,8 @@ func (s *Sender) route(notice *openNotice, p *person, room map[string]int) (t pl
 	if round := p.Renumbered.Round; round > 0 && t.texter.Name() != terminalsName {
 		t.ID = t.ID.Derive("numbers " + strconv.Itoa(round)) // a text to new numbers is no repetition
 	}
-	t.Text.Text, t.Expires = ShortText(notice.Notice, p.Recipient, characters), time.Now().Add(textTimeout)
+	t.Text.Text = ShortText(p.corrected(notice.Notice), p.Recipient, characters)
+	t.Expires = time.Now().Add(textTimeout)
 	return t, true
 }
 

@@ -248,6 +248,10 @@ func (c *change) setRollCall(r RollCall) error {
 	}
 	c.saveRollCall(r)
 	c.shareOrder(old, r)
+	isNews := r.Message != old.Message || old.Node == "" // another site's order comes without a node
+	if isNews && !r.Message.IsZero() && c.clusterReached(DeliverySince) {
+		c.retellCallLists()
+	}
 	return nil
 }
 

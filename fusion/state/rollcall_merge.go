@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -47,6 +48,22 @@ func (r *RollCall) FollowMerges(merged map[fusion.Number]fusion.Number) (changed
 		}
 	}
 	return changed
+}
+
+// WithoutDoubles joins the rows that a stored list keeps for one merged person.
+func (v *View) WithoutDoubles(list []RollEntry) ([]RollEntry, error) {
+	merged, err := v.MergedNumbers(list)
+	rows, rowOf := make([]RollEntry, 0, len(list)), make(map[fusion.Number]int)
+	for _, e := range list {
+		person := cmp.Or(merged[e.Unit], e.Unit)
+		if i, listed := rowOf[person]; listed && person != 0 && e.Net == rows[i].Net {
+			rows[i].Unit = person
+			rows[i].takeAnswer(e)
+			continue
+		}
+		rowOf[person], rows = len(rows), append(rows, e)
+	}
+	return rows, err
 }
 
 func (e *RollEntry) takeAnswer(from RollEntry) (taken bool) {

@@ -33,6 +33,9 @@ func TestAnOpenOrderListsAMergedPersonOnce(t *testing.T) {
 		{Unit: 10777, State: state.RollAnswered, How: state.RollByKey}, {Unit: 10778, State: state.RollSilent}}
 	s.do(command.RollCallSet, order)
 	s.do(command.PeopleMerge, state.PeopleMerge{From: 10777, Into: 10778})
+	if rows := must[[]state.RollEntry](t)(s.view().WithoutDoubles(order.Called)); len(rows) != 1 || rows[0].How == "" {
+		t.Errorf("%+v", rows)
+	}
 	order.Called = order.Called[1:] // the list of a node that has missed the key
 	s.do(command.RollCallSet, order)
 	wantConfirmations(t, s.order(order.ID), map[fusion.Number]string{10778: state.RollByKey})

@@ -25,7 +25,7 @@ export const zh = {
     order: '撤离令', keep: '存为文件夹', name: '文件夹名称', remove: '删除文件夹',
     remove_sure: '删除文件夹“{name}”？其中的通话组不受影响。', unsaved: '收藏和文件夹没有保存：{why}',
     open_order: '开放组：只统计组员和正在收听的人。其他手机也会显示，但未确认的不在名单上',
-    list_full: '名单只列出前 {n} 人，其余计入总数；“全部电话叫应”包括本站点未删除的所有人', people: '在组人员 {n}', unread: '未读消息 {n}',
+    list_full: '名单只列出前 {n} 人，其余计入总数；“全部电话叫应”也呼叫名单之外的未确认组员', people: '在组人员 {n}', unread: '未读消息 {n}',
     desk: '设为本席通话组', desk_groups: '席位通话组', desk_hint: '有人在此席位就席时，调度台自动收听这些通话组。',
     desk_saved: '已保存席位通话组（{n} 个）', desk_on: '已收听{name}的 {n} 个通话组', desk_none: '未设置',
     add_set: '加入{name}（{n} 个组）', ended: '通话组“{name}”已到期或被删除，不再是发话对象。',

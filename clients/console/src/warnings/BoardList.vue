@@ -30,8 +30,12 @@ const count = computed(() => {
   if (!page.value.next && pageNumber.value === 1) return page.value.rows.length
   const tally = warnings.tallyOf(props.notice.id)
   if (props.list === 'overdue') return tally.overdue
-  const atLeast = props.list === 'confirmed' ? Math.max(tally.confirmed, PAGE_SIZE) : PAGE_SIZE
-  return `${atLeast}+`
+  const waiting = tally.to_call - tally.overdue - tally.calling
+  const atLeast = {
+    confirmed: tally.confirmed, calling: 0,
+    left: waiting - (tally.listed - tally.must_confirm), unreached: waiting - tally.must_confirm,
+  }
+  return `${Math.max(atLeast[props.list], PAGE_SIZE)}+`
 })
 const lastCall = (r: Recipient) => r.attempts?.filter((a) => a.means === 'call').pop()
 const obstacleIsCallResult = (r: Recipient) => ['no_answer', 'no_speech', 'cut_short'].includes(r.unreachable ?? '')

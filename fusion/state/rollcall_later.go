@@ -1,0 +1,62 @@
+package state
+
+import (
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+)
+
+// A call list outlasts its order. It must not send people to a place that a later order has ruled out.
+
+// LaterOrders are the messages of the orders that followed one, the newest first.
+type LaterOrders []Message
+
+// OrdersAfter returns the orders that followed one. It reads none of their long lists.
+func (v *View) OrdersAfter(order fusion.ID) (LaterOrders, error) {
+	if order.IsZero() {
+		return nil, nil
+	}
+	return kv.Ask(v.r, func(s kv.Source) (later LaterOrders) {
+		var ids []fusion.ID
+		kv.Scan(s, tRollCall.Key(), nil, descending, func(k kv.Key, _ []byte) bool {
+			if k.LastID() != order {
+				ids = append(ids, k.LastID())
+			}
+			return k.LastID() != order
+		})
+		for _, id := range ids {
+			for _, copyID := range OrderMessageIDs(id) {
+				m, there := kv.Get[Message](s, tMessage.OfID(copyID))
+				if !there {
+					break
+				}
+				later = append(later, m)
+			}
+		}
+		return later
+	})
+}
+
+// TextFor returns a call list's text, followed by the newest later order that is meant for a person.
+func (later LaterOrders) TextFor(v *View, list Notice, unit fusion.Number) string {
+	includes := func(to fusion.Number) bool {
+		_, isMember, _ := kv.Find[Member](v.r, memberKey(to, unit))
+		return isMember || to == unit
+	}
+	for _, m := range later {
+		if (m.Exercise == "") == (list.Exercise == "") && slices.ContainsFunc(m.To, includes) {
+			return "原命令：" + list.Text + "。注意，最新命令：" + m.Text // "the original order: … Note the latest order: …"
+		}
+	}
+	return list.Text
+}
+
+// retellCallLists makes pages read the call lists of earlier orders again, since their texts have changed.
+func (c *change) retellCallLists() {
+	for _, k := range kv.Keys(c, tNotice.Named(openNoticeTag), noLimit) {
+		if n, _ := kv.Get[Notice](c, noticeKey(k.LastID())); orderOf(c, n).Order != "" {
+			c.emit("own_notice", n.ID.String(), Concerned{Notice: n.ID})
+		}
+	}
+}
