@@ -84,8 +84,8 @@ func (s *Server) pagesOf(v *state.View, unit fusion.Number) (list []wire.Device,
 		if err != nil {
 			return nil, err
 		}
-		madeForPhone := slices.ContainsFunc(phones, func(p state.EnrolledPhone) bool { return p.Team })
-		hasConsole = hasConsole || !madeForPhone
+		_, noPassword := v.UserSecret(user.Name) // a user that was made for a phone has none
+		hasConsole = hasConsole || noPassword == nil
 		for _, p := range phones {
 			if p.Ended(msOf(s.deps.Now())) == 0 {
 				list = append(list, s.deviceOfPhone(p))

@@ -78,6 +78,11 @@ type (
 		Re  *int64 `json:"re,omitempty"`
 		SDP string `json:"sdp"`
 	}
+	uplinkFrame struct {
+		T       string `json:"t"`
+		Re      *int64 `json:"re,omitempty"`
+		Packets int64  `json:"packets"`
+	}
 	joinedFrame struct {
 		T  string `json:"t"`
 		Re *int64 `json:"re,omitempty"`

@@ -38,6 +38,9 @@ func (s *Server) ownNotice(v *state.View, id fusion.ID, unit fusion.Number) (x w
 	if !n.Kind.Warns() {
 		x.Description = n.Text
 	}
+	if err == nil && n.Kind == state.CallList {
+		x.Order, x.OrderMessage, err = s.listOrders.of(v, n)
+	}
 	if p.AllClear {
 		x.Kind = state.WarningCancelled
 	}

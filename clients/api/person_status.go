@@ -6,6 +6,7 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
@@ -28,8 +29,11 @@ func (s *Server) personStatusSubject() subject {
 	return subject{
 		routes: []route{
 			{pattern: "PUT /me/status", handler: withBody(put), limit: 1 << 10,
-				summary: "Say what you are doing, on average at most every 10 s. This alerts nobody: for " +
-					"`needs_support`, also write to the duty room."},
+				summary: "Say what you are doing, on average at most every 10 s. Desks list `needs_support`, " +
+					"but it sounds nowhere: also write to the duty room."},
+			{pattern: "POST /person-statuses/{n}/handled", handler: withNumberBody(s.handleSupport),
+				right: identity.TalkAnywhere, limit: 1 << 10,
+				summary: "Note that a person's need for support is dealt with. The status stays theirs to change."},
 			{pattern: "GET /person-statuses",
 				handler: listOf(s, (*state.View).PersonStatuses, (*visibility).seesPersonStatus, nil),
 				summary: "What people have last said that they are doing. Dispatchers get all, others their own."},
@@ -44,6 +48,13 @@ func (s *Server) putPersonStatus(r *http.Request, q wire.PersonStatusRequest) (s
 	age := state.Millis(min(max(q.Age, 0), maxPersonStatusAge.Milliseconds()))
 	x := state.PersonStatus{Unit: callerOf(r).unit.Number, Activity: q.Activity, At: msOf(s.deps.Now()) - age}
 	return changeAndGet(s, r, command.PersonStatusSet, x, (*state.View).PersonStatus, x.Unit)
+}
+
+func (s *Server) handleSupport(
+	r *http.Request, n fusion.Number, q wire.SupportHandledRequest,
+) (state.PersonStatus, error) {
+	x := state.SupportHandling{Unit: n, At: q.At}
+	return changeAndGet(s, r, command.SupportHandle, x, (*state.View).PersonStatus, n)
 }
 
 func (s *visibility) seesPersonStatus(x state.PersonStatus) bool {

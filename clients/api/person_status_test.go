@@ -1,6 +1,8 @@
 package api_test
 
 import (
+	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -30,5 +32,41 @@ func TestAStatusIsSeenByDispatchersWithTheTimeOfItsChoice(t *testing.T) {
 	}
 	if got := listOf[state.PersonStatus](t, h, login(t, h, "bob"), "/person-statuses", nil).Items; len(got) != 0 {
 		t.Errorf("another user sees %+v", got)
+	}
+}
+
+func TestANeedForSupportIsLoggedAndHandledOnlyAsItWasSeen(t *testing.T) {
+	t.Parallel()
+	now := time.Now()
+	h := phoneSite(t, apitest.Options{Now: func() time.Time { return now }})
+	dora := login(t, h, "dora")
+	phone, p := enrolPhone(t, h,
+		invite(t, dora, wire.PhoneInvitationRequest{Groups: []fusion.Number{group1}}).Code, "队员")
+	for range 2 {
+		wantReply(t, h, phone, "PUT /me/status", `{"activity":"en_route","age_ms":600000}`, 200, "en_route")
+	}
+	wantReply(t, h, phone, "PUT /me/status", `{"activity":"needs_support"}`, 200, "needs_support")
+	status := func() state.PersonStatus {
+		return listOf[state.PersonStatus](t, h, dora, "/person-statuses", nil).Items[0]
+	}
+	handle, seen := fmt.Sprintf("POST /person-statuses/%d/handled", p.Unit), fmt.Sprintf(`{"at":%d}`, status().At)
+	wantReply(t, h, phone, handle, seen, 403, "not_allowed")
+	wantReply(t, h, dora, handle, `{"at":1}`, 409, "status_changed")
+	for range 2 {
+		wantReply(t, h, dora, handle, seen, 200, `"handled_by":"dora"`)
+	}
+	wantReply(t, h, phone, "PUT /me/status", `{"activity":"needs_support"}`, 200, "needs_support")
+	if !status().AwaitsSupport() {
+		t.Error("a second request counts as handled")
+	}
+
+	var logged []string
+	for _, e := range listOf[state.Entry](t, h, dora, "/entries", nil).Items {
+		logged = append(logged, e.Text)
+	}
+	const who = "队员（自报）："
+	want := []string{who + "出动（10 分钟前，延迟送达）", who + "需要支援", who + "需要支援", who + "需要支援（已处置）"}
+	if slices.Sort(logged); !slices.Equal(logged, want) {
+		t.Errorf("the log says %q", logged)
 	}
 }

@@ -20,6 +20,7 @@ func frames() []any {
 		replyFrame{}, answerFrame{}, joinedFrame{}, welcomeFrame{}, pingFrame{}, mediaFrame{}, floorFrame{},
 		talkFrame{}, callFrame{}, presenceFrame{}, statusFrame{}, slotFrame{}, heldFrame{}, videoSlotFrame{},
 		videoRateFrame{}, filmingFrame{}, bareFrame{}, soundFrame{}, byeFrame{}, unitsFrame{}, waitFrame{}, responseFrame{},
+		uplinkFrame{},
 	}
 }
 

@@ -43,6 +43,7 @@ type Server struct {
 	handshakes   *admission.Handshakes
 	overload     admission.Overload
 	lastNotice   atomic.Pointer[state.NoticeMemo]
+	listOrders   orderMemo
 	counters     *counters
 	audit        *auditor
 	hub          *hub

@@ -340,7 +340,7 @@ var handlers = map[string]func(*conn, context.Context, clientFrame) error{
 	"pace": (*conn).changePace, "force_clear": withVisibility((*conn).forceClear),
 	"end_emergency": withVisibility((*conn).endEmergency),
 	"video_offer":   (*conn).videoOffer, "watch": (*conn).watch, "film": withVisibility((*conn).film),
-	"leave": (*conn).leave, "units": (*conn).listUnits, "request": (*conn).request,
+	"leave": (*conn).leave, "units": (*conn).listUnits, "request": (*conn).request, "uplink": (*conn).uplink,
 	"mic":     func(c *conn, _ context.Context, f clientFrame) error { return c.speech.Mic(f.Talk, f.On) },
 	"release": func(c *conn, _ context.Context, f clientFrame) error { c.speech.Release(f.Talks); return nil },
 	"unwatch": func(c *conn, _ context.Context, f clientFrame) error { c.wall.Unwatch(f.Slot); return nil },
@@ -371,7 +371,7 @@ func (c *conn) handle(ctx context.Context, f clientFrame) {
 			Target: input.Excerpt(f.T + " " + f.Talk.String()), Result: fusion.ReasonOf(err), From: c.caller.address})
 	}
 	switch f.T {
-	case "hello", "units", "offer", "join", "video_offer", "film", "request": // these answer if they succeed
+	case "hello", "units", "offer", "join", "video_offer", "film", "request", "uplink": // these answer if they succeed
 		if err == nil {
 			return
 		}

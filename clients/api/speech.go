@@ -6,6 +6,7 @@ import (
 	"github.com/guantong-net/guantong/clients/participant"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/people/identity"
+	"github.com/guantong-net/guantong/fusion/people/presence"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/talk"
 	"github.com/guantong-net/guantong/fusion/voice"
@@ -48,6 +49,9 @@ func (c *conn) joinOptions(vis *visibility, t fusion.Talk, monitor bool) (opt ta
 		_, err := v.ConferenceOf(t.Group)
 		inConference := err == nil
 		fullDuplex = inConference && opt.MayTalk
+		if inConference && c.caller.onPhone() {
+			opt.Via = presence.Mobile // only somebody at a console becomes the chair
+		}
 		if err != nil && fusion.FaultOf(err) != fusion.NotFound {
 			return err
 		}
@@ -101,6 +105,12 @@ func (c *conn) offer(ctx context.Context, f clientFrame) error {
 		c.send(answerFrame{T: "answer", Re: f.ID, SDP: answer})
 	}
 	return err
+}
+
+// uplink tells a talker how much of their speech has arrived.
+func (c *conn) uplink(_ context.Context, f clientFrame) error {
+	c.send(uplinkFrame{T: "uplink", Re: f.ID, Packets: c.speech.Uplink()})
+	return nil
 }
 
 // join takes part in a conversation. Joining again only gives its present state.

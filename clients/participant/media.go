@@ -23,6 +23,7 @@ type media struct {
 	session Session
 	up      atomic.Bool
 	closed  atomic.Bool
+	uplink  uplinkCount
 }
 
 var _ webrtc.Events = (*media)(nil)
@@ -64,6 +65,7 @@ func (m *media) Packet(packet *voice.Packet) {
 	if m.closed.Load() {
 		return
 	}
+	m.uplink.add(packet)
 	at, legs := packet.Arrived.UnixNano(), *m.p.legList.Load()
 	pressed, pushed := false, false
 	for _, l := range legs {

@@ -41,6 +41,8 @@ type collector struct {
 	out    *wire.Situation
 	reader *delivery.Reader
 	far    []wire.NetworkSite // see surveyFarSites
+
+	statuses map[fusion.Number]state.PersonStatus // see readStatuses
 }
 
 // Gather fills a Situation with the present items. The caller has set out.Time.
@@ -53,9 +55,10 @@ func Gather(v *state.View, live Live, out *wire.Situation) error {
 	out.Items, out.Counts = []wire.SituationItem{}, map[string]int{}
 	g := &collector{Live: live, view: v, out: out, reader: delivery.NewReader(v, live.Reach)}
 	g.reader.Names = maxNames
-	if err := g.surveyFarSites(); err != nil {
+	if err := cmp.Or(g.surveyFarSites(), g.readStatuses(out.Time)); err != nil {
 		return err
 	}
+	g.activities()
 	g.sites()
 	g.nodes()
 	g.gateways()

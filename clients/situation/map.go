@@ -16,14 +16,15 @@ type mapper struct {
 }
 
 // Map gathers everything that a screen draws on its map. Of live, it uses Sites, Alerts and Reach.Presence.
-func Map(v *state.View, live Live) (wire.SituationMap, error) {
+func Map(v *state.View, live Live, now state.Millis) (wire.SituationMap, error) {
 	annotations, err := v.Annotations()
 	layers, layersErr := v.Layers()
 	m := mapper{collector: collector{Live: live, view: v}, pins: newestPins(annotations), drawn: wire.SituationMap{
 		People: []wire.SituationPerson{}, Alerts: []wire.SituationAlert{}, Incidents: []wire.SituationIncident{},
 		Sites: []wire.SituationSite{}, Annotations: annotations, Layers: append([]state.Layer{}, layers...),
 	}}
-	err = cmp.Or(err, layersErr, m.locatePeople(), m.locateAlerts(), m.locateIncidents(), m.locateSites())
+	err = cmp.Or(err, layersErr, m.readStatuses(now),
+		m.locatePeople(), m.locateAlerts(), m.locateIncidents(), m.locateSites())
 	return m.drawn, err
 }
 
@@ -49,7 +50,8 @@ func (m *mapper) locatePeople() error {
 		}
 		contact, _ := m.view.Contact(f.Unit) // many units have none
 		m.drawn.People = append(m.drawn.People, wire.SituationPerson{Unit: f.Unit, Name: u.Label(), Kind: u.Kind,
-			Org: u.Org, Duty: contact.Duty, Lat: f.Lat, Lon: f.Lon, At: f.At, Online: m.Reach.Presence(f.Unit).Online})
+			Org: u.Org, Duty: contact.Duty, Lat: f.Lat, Lon: f.Lon, At: f.At, Online: m.Reach.Presence(f.Unit).Online,
+			Activity: m.statuses[f.Unit].Activity, Exercise: m.statuses[f.Unit].Exercise})
 	}
 	return err
 }

@@ -25,6 +25,9 @@ func (g *collector) texts() error {
 	unread, err := g.view.UnreadTexts(0, maxTexts)
 	var pleas, others []wire.SituationItem
 	for _, m := range append(unread, g.heldTexts()...) {
+		if m.Outside == nil && m.Exercise == "" && g.statuses[m.From].AwaitsSupport() {
+			continue // the person has a row already
+		}
 		x := wire.SituationItem{ID: m.ID.String(), Since: m.At, Count: 1}
 		if m.Outside != nil {
 			x.Who, x.Count = m.Outside.Name, cmp.Or(m.Outside.Texts, 1)

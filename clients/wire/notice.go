@@ -65,6 +65,9 @@ type OwnNotice struct {
 	Delivered   state.Millis     `json:"delivered,omitempty"`
 	Read        state.Millis     `json:"read,omitempty"`
 	Confirmed   state.Millis     `json:"confirmed,omitempty"`
+	// Order and OrderMessage name the order for which this is a call list. Confirming one confirms both.
+	Order        fusion.ID `json:"order,omitzero"`
+	OrderMessage fusion.ID `json:"order_message,omitzero"`
 }
 
 // NoticeReceipt is sent by a page when a notice was delivered, read or confirmed.

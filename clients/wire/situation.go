@@ -19,6 +19,8 @@ type Situation struct {
 	RealWarnings []string `json:"real_warnings,omitempty"`
 	// Counts gives the number of each kind. Kinds without items are left out.
 	Counts map[string]int `json:"counts"`
+	// Activities counts the people by the status that they have chosen.
+	Activities map[string]int `json:"activities,omitempty"`
 
 	// Warnings and Responses are those in force: real ones first, and among them the gravest.
 	Warnings  []SituationWarning  `json:"warnings,omitempty"`
@@ -72,6 +74,7 @@ type SituationItem struct {
 	// warning (or a call list, likewise), text (a plea or a text from outside, which no dispatcher has read),
 	// unopened (a thread whose messages have waited some minutes for a dispatcher), incoming (a report that no
 	// dispatcher has taken over), missed (calls that nobody has returned), duty_phone (it is offline),
+	// support (a person needs it and no dispatcher has dealt with that),
 	// deadline (a report is due; its state is phone or written or unsigned).
 	Kind  string       `json:"kind"`
 	ID    string       `json:"id"` // stays the same while the item lasts

@@ -26,6 +26,10 @@ type SituationPerson struct {
 	Lon    float64        `json:"lon"`
 	At     state.Millis   `json:"at"` // when the location was measured
 	Online bool           `json:"online"`
+
+	// Activity is the status that the person has chosen, and Exercise the exercise in which they did.
+	Activity state.Activity `json:"activity,omitempty"`
+	Exercise string         `json:"exercise,omitempty"`
 }
 
 // SituationAlert is an open alert, at its own location or at a later one of its unit.

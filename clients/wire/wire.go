@@ -223,7 +223,7 @@ type TalkState struct {
 type SeatInfo struct {
 	Unit fusion.Number `json:"unit,omitempty"`
 	Name string        `json:"name"`
-	Via  string        `json:"via"` // "console", "phone", "outside"
+	Via  string        `json:"via"` // "console", "phone", "outside"; in a conference also "mobile"
 	Talk bool          `json:"talk"`
 
 	Speaks bool `json:"speaks,omitempty"` // in a conference: is talking now

@@ -90,7 +90,7 @@ type Attendee struct {
 	Who        string        `json:"who"`   // as the function Person returns it
 	Unit       fusion.Number `json:"unit,omitempty"`
 	Name       string        `json:"name"`
-	// Via says how the person attends, or did last: console, phone, outside.
+	// Via says how the person attends, or did last: console, mobile, phone, outside.
 	Via    string      `json:"via,omitempty"`
 	Node   string      `json:"node,omitempty"`
 	Site   fusion.Site `json:"site,omitempty"` // the other site where the person is; 0: this one

@@ -51,6 +51,7 @@ const (
 	NodeUpEntry   EntryKind = "node_up"   // a node works again
 	LinkDownEntry EntryKind = "link_down" // another site can't be reached
 	LinkUpEntry   EntryKind = "link_up"   // another site can be reached again
+	StatusEntry   EntryKind = "status"    // a person chose a status, or their need for support was handled
 
 	ReportInEntry       EntryKind = "report_in"       // an incident report came
 	ReportPhonedEntry   EntryKind = "report_phoned"   // the site above was told by telephone

@@ -183,6 +183,7 @@ const (
 
 	LimitedCAAdd    Type = 630 // state.LimitedCA
 	PersonStatusSet Type = 620 // state.PersonStatus
+	SupportHandle   Type = 621 // state.SupportHandling
 
 	AnnotationSet    Type = 485 // state.AnnotationChange
 	AnnotationDelete Type = 486 // state.IDKey
