@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed, ref, watch } from 'vue'
 import GroupOptions from '../groups/GroupOptions.vue'
+import { matches } from '../record/find'
 import { useRecord } from '../record/store'
 import { attempt } from '../ui/fault'
 import LongList from '../ui/LongList.vue'
@@ -11,7 +12,10 @@ import { del, put } from '../wire/http'
 const record = useRecord()
 const group = ref<Num | undefined>(record.groupList[0]?.number)
 const picked = ref<Num[]>([])
-const rows = computed(() => [...record.members.values()].filter((m) => m.group === group.value).sort((a, b) => a.unit - b.unit))
+const members = computed(() =>
+  [...record.members.values()].filter((m) => m.group === group.value).sort((a, b) => a.unit - b.unit))
+const wanted = ref('')
+const rows = computed(() => members.value.filter((m) => matches(wanted.value, record.nameOf(m.unit), m.unit)))
 watch(group, (g) => { if (g) void attempt(() => record.loadMembers(g)) }, { immediate: true })
 
 async function set(m: Member) {
@@ -28,10 +32,16 @@ async function remove(m: Member) { if (await attempt(() => del(`/groups/${m.grou
   <div class="panel col grow body">
     <div class="row">
       <select v-model="group" :aria-label="$t('journal.group')"><GroupOptions :chosen="group" numbered /></select>
-      <span class="dim">{{ $t('admin.members_n', { n: rows.length }) }}</span>
+      <span class="dim">{{ $t('admin.members_n', { n: members.length }) }}</span>
+      <input
+        v-model="wanted" type="search" :placeholder="$t('people.find_member')" :aria-label="$t('people.find_member')"
+        data-testid="member-find"
+      />
     </div>
     <div class="row top">
-      <NumberPicker v-model="picked" class="grow" :kinds="['unit']" :except="rows.map((m) => m.unit)" />
+      <NumberPicker v-model="picked" class="grow" :kinds="['unit']" :except="members.map((m) => m.unit)">
+        <template #excepted="{ names }"><p class="dim">{{ $t('people.already', { names }) }}</p></template>
+      </NumberPicker>
       <button class="primary" :disabled="!picked.length || !group" @click="add">
         {{ picked.length ? $t('admin.members_add', { n: picked.length }) : $t('admin.members_add_none') }}
       </button>
@@ -54,7 +64,9 @@ async function remove(m: Member) { if (await attempt(() => del(`/groups/${m.grou
           </select>
         </td>
         <td class="row-actions"><button class="small" @click="remove(m)">{{ $t('ui.remove') }}</button></td>
-      </tr></LongList></table><p v-if="!rows.length" class="empty">{{ $t('admin.no_members') }}</p></div>
+      </tr></LongList></table>
+      <p v-if="!rows.length" class="empty">{{ $t(members.length ? 'ui.nobody' : 'admin.no_members') }}</p>
+    </div>
     <p v-if="record.groups.get(group ?? 0)?.open" class="warn">{{ $t('admin.open_to_all') }}</p>
   </div>
 </template>

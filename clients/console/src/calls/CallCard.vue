@@ -34,7 +34,8 @@ const outgoing = computed(() => !!session.unit && props.call.from === session.un
 /**
  * `by` is the user who handles the call. If that user's unit is the caller, they placed the call themselves.
  */
-const placedByHandler = computed(() => !!props.call.from && props.call.from === record.people.get(props.call.by ?? ''))
+const placedByHandler = computed(() =>
+  !!props.call.from && props.call.from === (props.call.by_unit ?? record.people.get(props.call.by ?? '')))
 /** A colleague has put an incoming call on hold, so this user may pick it up. */
 const heldByColleague = computed(() => props.call.state === 'held' && !mine.value && !placedByHandler.value)
 const connectedHere = computed(() => mine.value && ['answered', 'held'].includes(props.call.state))
@@ -76,7 +77,9 @@ async function transferOrAdmit() {
 <template>
   <article class="call" :class="[call.state, { here: ringsHere, waits, emergency }]" :data-testid="`call-${call.id}`" :data-state="call.state">
     <div class="row head">
-      <b class="ellipsis grow"><Icon v-if="waits" name="phone" /> <PersonName :unit="otherUnit" :name="who" /></b>
+      <b class="ellipsis grow" :title="who">
+        <Icon v-if="waits" name="phone" /> <PersonName :unit="otherUnit" :name="who" />
+      </b>
       <span class="len"><small v-if="ringsHere && !outgoing">{{ $t('calls.incoming') }}</small> {{ span(now - call.since) }}</span>
     </div>
     <div class="row sub">
@@ -92,7 +95,7 @@ async function transferOrAdmit() {
       <span v-if="call.exercise" class="chip">{{ $t('exercise.mark', { name: '' }) }}</span>
       <span v-if="call.position && !ringsHere" class="dim">{{ record.nameOf(call.position) }}</span>
       <span v-if="call.group" class="dim">→ {{ record.nameOf(call.group) }}</span>
-      <span v-if="call.by && !waits" class="dim">{{ record.personOf(call.by) }}</span>
+      <span v-if="call.by && !waits && (!placedByHandler || call.group)" class="dim">{{ record.personOf(call.by) }}</span>
     </div>
     <p v-if="openMic" class="warn live"><Icon name="mic" /> {{ calls.muted ? $t('calls.muted') : $t('calls.open_mic') }}</p>
     <div class="row acts">

@@ -77,7 +77,7 @@ export const useCalls = defineStore('calls', () => {
 
   /** Names a number that this desk has dialled. A caller's number may be forged, so it is never named. */
   const dialledName = (digits = ''): string => usePeople().byMobile.get(digits)?.name ?? digits
-  /** The other party, as far as it is known. */
+  /** The other party, as far as it is known. A call between two other people names both. */
   function partyOf(c: CallInfo): string {
     if (c.owner) return i18n.global.t('calls.mobile_of', { who: record.nameOf(c.owner) })
     if (isMyOutgoing(c)) return c.to ? record.nameOf(c.to) : (c.digits ?? '')
@@ -85,7 +85,9 @@ export const useCalls = defineStore('calls', () => {
     if (c.by === 'system' && c.from && c.to) {
       return i18n.global.t('calls.by_system', { phone: record.nameOf(c.to), who: record.nameOf(c.from) })
     }
-    return c.from_name || (c.from ? record.nameOf(c.from) : c.digits) || '?'
+    const caller = c.from_name || (c.from ? record.nameOf(c.from) : c.digits) || '?'
+    const betweenOthers = c.to && c.to !== session.unit && !c.position && !c.group && !mine(c)
+    return betweenOthers ? `${caller} → ${record.nameOf(c.to)}` : caller
   }
 
   function applyUpdate(c: CallInfo): void {

@@ -37,8 +37,8 @@ const whyAbsent = computed(() => {
   if (stays.length) return 'left'
   const callsIn = calls.list.filter((c) => c.group === props.conference.group)
   if (callsIn.some((c) => [who, ...mobiles].includes(personOf(c.to ?? 0, c.digits ?? '')))) return 'ringing'
-  const atConsole = unit && status.online(unit) && status.presence.get(unit)?.via === 'console'
-  return atConsole ? 'absent' : 'unreached'
+  const hasPage = unit && status.online(unit) && ['console', 'mobile'].includes(status.presence.get(unit)?.via ?? '')
+  return hasPage ? 'absent' : 'unreached'
 })
 </script>
 

@@ -7,6 +7,7 @@ import { useCalls } from '../calls/store'
 import OrderPanel from '../groups/OrderPanel.vue'
 import { useOpenOrders } from '../groups/unrecorded'
 import RecentBursts from '../journal/RecentBursts.vue'
+import { useStatuses } from '../people/statuses'
 import { useRecord } from '../record/store'
 import ChainDialog from '../reports/ChainDialog.vue'
 import { asks } from '../reports/next'
@@ -20,6 +21,7 @@ import type { Notice, Num } from '../wire/types'
 import NoticeTask from './NoticeTask.vue'
 import { alertPlace } from './place'
 import ReportTask from './ReportTask.vue'
+import SupportTask from './SupportTask.vue'
 
 /** What needs action now, the most urgent first. Alerts and calls never scroll out of sight. */
 defineProps<{ orderTo: Num[] }>()
@@ -28,7 +30,7 @@ const calls = useCalls()
 const orders = useOpenOrders()
 const warnings = useWarnings()
 const reports = useReports()
-const [record, link] = [useRecord(), useLink()]
+const [record, link, statuses] = [useRecord(), useLink(), useStatuses()]
 const column = ref<HTMLElement>()
 const alertBox = ref<HTMLElement | null>(null)
 onMounted(() => { alertPlace.value = alertBox.value })
@@ -44,6 +46,7 @@ const chains = computed(() => reports.active.filter((c) => asks(c, now.value)))
 const counts = computed(() => [
   { kind: 'alerts', n: alerts.open.length, urgent: alerts.unacknowledged.length > 0 },
   { kind: 'calls', n: calls.waiting.length, urgent: false },
+  { kind: 'needs', n: statuses.needs.length, urgent: true },
   { kind: 'orders', n: orders.open.length, urgent: true },
   ...['notices', 'call_lists'].map((kind) => {
     const all = notices.value.filter((n) => kindOf(n) === kind)
@@ -70,6 +73,7 @@ watch(() => orders.open[0]?.id, () => nextTick(() => reveal('orders')))
     <div class="scroll col rest">
       <p v-if="!link.up || !record.loaded" class="empty warn">{{ $t('tasks.unknown') }}</p>
       <p v-else-if="!counts.length && !calls.missed.length" class="empty"><Icon name="calm" />{{ $t('tasks.none') }}</p>
+      <SupportTask v-for="s in statuses.needs" :key="s.unit" :need="s" data-tasks="needs" />
       <OrderPanel :to="orderTo" data-tasks="orders" />
       <NoticeTask v-for="n in notices" :key="n.id" :notice="n" :data-tasks="kindOf(n)" />
       <ReportTask v-for="c in chains" :key="c.incident" :chain="c" data-tasks="reports" @open="report = true" />

@@ -73,7 +73,8 @@ export const useDuty = defineStore('duty', () => {
     if (ev.type === 'incident' && ev.gone) incidents.delete(ev.key)
     else if (ev.type === 'incident' && ev.data) incidents.set(ev.key, ev.data)
     if (ev.type === 'incident_item') updateFiled(ev.key, !!ev.gone)
-    changes.value++
+    const isStatus = ev.type === 'entry' && ev.data?.kind === 'status' // hundreds may come at once, and the log polls
+    if (!isStatus) changes.value++
   })
   /** Events that arrive during the load are newer than the list. */
   async function load(): Promise<void> {

@@ -29,6 +29,10 @@ function middleOf(markers: Marker[], worldSize: number) {
   return { x: x * worldSize, y: y * worldSize }
 }
 
+/** Sites that are cut off, and people who need support, don't hide among the others. */
+const standsOut = (m: Marker) => (m.kind === 'site' ? !!m.hollow : !!m.urgent)
+const statusOf = (m: Marker) => (m.status ? ` ${m.status}` : '')
+
 const zoom = computed(() => props.frame.zoom)
 /** In pixels of the whole world, so that moving the map merges nothing anew. The topmost come first. */
 const merged = computed(() => {
@@ -40,15 +44,14 @@ const merged = computed(() => {
   return [...markerKinds].reverse().flatMap((kind) => {
     const all = props.markers.filter((m) => m.kind === kind)
     const rest = all.filter((m) => m.id !== selected)
-    // Sites that are cut off don't hide among those that work.
-    const groups = kind === 'site' ? [rest.filter((m) => m.hollow), rest.filter((m) => !m.hollow)] : [rest]
+    const groups = [rest.filter(standsOut), rest.filter((m) => !standsOut(m))]
     return [all.filter((m) => m.id === selected), ...groups].flatMap((list) => merge(list))
   })
 })
 
 function nameOf([first, ...more]: Marker[], crowded: boolean): string {
-  if (first.kind === 'person' && first.id !== props.selected && (more.length || crowded)) return ''
-  return first.name.slice(0, MAX_NAME) + (more.length || first.name.length > MAX_NAME ? '…' : '')
+  if (first.kind === 'person' && first.id !== props.selected && !first.urgent && (more.length || crowded)) return ''
+  return first.name.slice(0, MAX_NAME) + (more.length || first.name.length > MAX_NAME ? '…' : '') + statusOf(first)
 }
 const marks = computed(() => {
   const corner = worldCorner(props.frame)
@@ -60,11 +63,10 @@ const marks = computed(() => {
       && Math.hypot(top.at.x - at.x, top.at.y - at.y) < 2 * props.em && of[0].name.split(' ')[0] === top.of[0].name)
     return repeated && ['person', 'camera'].includes(of[0].kind) ? '' : nameOf(of, visible.length > MAX_NAMED)
   })
-  const isCutOff = (m: Marker) => m.kind === 'site' && !!m.hollow
-  const fewCutOff = visible.filter(({ of }) => isCutOff(of[0])).length <= MAX_NAMED
+  const few = visible.filter(({ of }) => standsOut(of[0])).length <= MAX_NAMED
   const wanted = visible.map(({ at, of: [first] }, i) => ({
     at, w: names[i] ? (textWidth(names[i]) + NAME_PADDING) * NAME_SIZE * props.em : 0,
-    forced: (isCutOff(first) && fewCutOff) || ['alert', 'incident'].includes(first.kind) || first.id === props.selected,
+    forced: (standsOut(first) && few) || ['alert', 'incident'].includes(first.kind) || first.id === props.selected,
   }))
   const boxes = layOutNames(wanted, 1.1 * props.em, 1.2 * props.em, { ...props.frame, covered: props.covered ?? [] })
   return visible.map(({ at, of }, i) => {
@@ -72,7 +74,8 @@ const marks = computed(() => {
     return {
       at, all: of, first, name: names[i], box: boxes[i],
       colour: of.every((m) => m.colour === first.colour) ? first.colour : 'grey',
-      tooltip: of.slice(0, MAX_IN_TOOLTIP).map((m) => m.name).join('、') + (of.length > MAX_IN_TOOLTIP ? '…' : ''),
+      tooltip: of.slice(0, MAX_IN_TOOLTIP).map((m) => m.name + statusOf(m)).join('、')
+        + (of.length > MAX_IN_TOOLTIP ? '…' : ''),
     }
   }).reverse()
 })
@@ -92,7 +95,9 @@ const position = (at: { x: number; y: number }) => `left: ${Math.round(at.x)}px;
           :count="all.length > 1 ? all.length : 0"
         />
       </button>
-      <span v-if="box" class="name" :class="`of-${first.kind}`" :style="position(box)">{{ name }}</span>
+      <span
+        v-if="box" class="name" :class="[`of-${first.kind}`, { needy: first.urgent }]" :style="position(box)"
+      >{{ name }}</span>
     </template>
   </div>
 </template>
@@ -111,6 +116,6 @@ const position = (at: { x: number; y: number }) => `left: ${Math.round(at.x)}px;
   padding: 0 .2em; border-radius: .2em; background: var(--map-tag); font-size: .85em; line-height: 1.4;
   white-space: nowrap;
 }
-.name.of-alert { background: var(--alarm); color: var(--alarm-ink); font-weight: 700; }
+.name.of-alert, .name.needy { background: var(--alarm); color: var(--alarm-ink); font-weight: 700; }
 .name.of-incident { background: var(--wait-bg); font-weight: 700; }
 </style>

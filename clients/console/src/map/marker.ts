@@ -13,6 +13,8 @@ export interface Marker {
   /** A person or camera that is offline, or an alert that somebody has taken. */
   hollow?: boolean
   age?: Age
+  /** The status that a person has set, in words. `urgent`: they need support. */
+  status?: string; urgent?: boolean
 }
 
 export type Age = 'fresh' | 'old' | 'past'

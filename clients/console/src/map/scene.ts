@@ -4,6 +4,7 @@ import { annotationMarkers } from '../annotations/symbols'
 import { useDuty } from '../duty/store'
 import { i18n } from '../i18n'
 import { useNetwork } from '../network/store'
+import { useStatuses } from '../people/statuses'
 import { usePeople } from '../people/store'
 import { tradeOf } from '../people/trades'
 import { markedTitle } from '../plans/marked'
@@ -15,22 +16,25 @@ import type { Incident } from '../wire/types'
 import type { Place } from './geo'
 import type { Marker, PlacedSite } from './marker'
 import { ageOf, alertMarker, incidentMarker, siteMarker } from './marker'
+import { withStatus } from './status'
 import { useMap } from './store'
 
-/** The markers of the people. Those whom the legend hides are left out, unless they are selected. */
+/** The markers of the people. Those whom the legend hides are left out, unless they are selected or need support. */
 export function usePeopleMarkers() {
-  const [map, people] = [useMap(), usePeople()]
+  const [map, people, statuses] = [useMap(), usePeople(), useStatuses()]
   map.follow()
   return computed(() => {
     const { online, byNumber } = people
     const { coarseNow, selected } = map
+    const { current } = statuses
     const hidden = new Set(map.choice.hidden)
     const markers: Marker[] = []
     for (const { id, at, name, unit, time } of map.units) {
       const [trade, age, hollow] = [tradeOf(byNumber.get(unit)), ageOf(coarseNow - time), !online.has(unit)]
       const isHidden = hidden.has(trade.id) || hidden.has(age) || hidden.has(hollow ? 'offline' : 'online')
-      if (isHidden && id !== selected) continue
-      markers.push({ id, kind: 'person', at, name, icon: trade.icon, colour: trade.colour, hollow, age })
+      const { icon, colour } = trade
+      const marker = withStatus({ id, kind: 'person', at, name, icon, colour, hollow, age }, current.get(unit))
+      if (!isHidden || id === selected || marker.urgent) markers.push(marker)
     }
     return markers
   })

@@ -1,19 +1,14 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { marked } from '../plans/marked'
-import { useRecord } from '../record/store'
-import { useSession } from '../session/store'
-import { now, stamp } from '../ui/time'
+import { stamp } from '../ui/time'
 import type { Num } from '../wire/types'
-import { isCurrent } from './activity'
+import { useStatuses } from './statuses'
 
 /** The status that a person has set on their phone. `timed`: with the time at which they chose it. */
 const props = defineProps<{ unit?: Num; timed?: boolean }>()
-const [record, session] = [useRecord(), useSession()]
-const status = computed(() => {
-  const s = record.statuses.get(props.unit ?? 0)
-  return s && isCurrent(s, now.value, session.site?.exercise) ? s : undefined
-})
+const statuses = useStatuses()
+const status = computed(() => statuses.current.get(props.unit ?? 0))
 const looks = { standby: '', en_route: 'on', on_scene: 'good', needs_support: 'bad' }
 </script>
 

@@ -4,20 +4,22 @@ import { useLink } from '../session/link'
 import Icon from '../ui/Icon.vue'
 import { local, span } from '../ui/time'
 import { useVoice } from '../voice/store'
+import { useAccount } from './account'
 import { useLine } from './calls/line'
 import { useChats } from './chat/store'
 import { useCompose } from './compose'
 import EmergencyKey from './EmergencyKey.vue'
 import { useFeed } from './feed'
 import { useView } from './view'
-import { words } from './words'
+import { causeOf, words } from './words'
 
 /** The top of every screen: the site or the conversation, the link, and the emergency key. */
 const [view, feed, chats, compose] = [useView(), useFeed(), useChats(), useCompose()]
-const [link, voice, line] = [useLink(), useVoice(), useLine()]
-const nested = computed(() => view.nested && !line.fillsScreen)
+const [link, voice, line, account] = [useLink(), useVoice(), useLine(), useAccount()]
+const nested = computed(() => view.nested && !line.fillsScreen && !account.switching)
 const linkText = computed(() => {
   if (link.up) return words.value.link.up
+  if (account.disabled) return causeOf('revoked')
   const firstConnect = !link.ever && navigator.onLine
   return firstConnect ? words.value.link.wait : words.value.link.since(span(local.value - link.since))
 })

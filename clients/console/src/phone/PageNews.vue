@@ -13,11 +13,13 @@ import { useFeed } from './feed'
 import { useFilm } from './film'
 import GroupNews from './GroupNews.vue'
 import { useMembership } from './membership'
+import { useOfflineTalk } from './offline'
+import { useOutbox } from './outbox/store'
 import { useRescue } from './rescue'
 import { useView } from './view'
 import { words } from './words'
 
-/** The one most important thing that the user should know. A small screen has no room for more. */
+/** Speech that was cut off, and the one most important thing besides. A small screen has no room for more. */
 const [account, membership, feed, film, view] = [useAccount(), useMembership(), useFeed(), useFilm(), useView()]
 const [emergency, rescue, restore, capabilities] = [useEmergency(), useRescue(), useRestore(), useAble()]
 const [conference, line, compose] = [usePhoneConference(), useLine(), useCompose()]
@@ -32,9 +34,17 @@ const worstLimit = computed(() =>
 /** The site was restored from a backup after this phone first connected to it. */
 const siteRestored = computed(() => !!restore.news && feed.since < restore.news.at)
 const awaitsApproval = computed(() => useSession().me?.unit.self_named && feed.loaded && !feed.groups.size)
+const [offline, outbox] = [useOfflineTalk(), useOutbox()]
+const cutSpeechWaits = computed(() =>
+  outbox.items.some(({ task }) => task.kind === 'message' && task.text === words.value.write.cut_text))
 </script>
 
 <template>
+  <p v-if="offline.missedBy !== undefined" class="worst" role="alert" data-testid="cut-speech">
+    <button @click="offline.missedBy = undefined">
+      {{ words.talk[cutSpeechWaits ? 'cut_kept' : 'cut_note'](offline.nameOf(offline.missedBy)) }}
+    </button>
+  </p>
   <p v-if="compose.full" class="worst" role="alert">
     <button class="bad" @click="compose.full = false">{{ words.write.full }}</button>
   </p>

@@ -47,7 +47,7 @@ const reopenedIndex = ref<number>()
 const reopened = computed(() => asked.warnings[reopenedIndex.value ?? -1])
 watch(reopened, (n) => { if (!n) reopenedIndex.value = undefined })
 watch(() => [emergency.raised, line.face?.id], () => { view.sheet = '' }) // a sheet would hide the talk key
-// Anything urgent ends a look at a new invitation, whose form has no emergency key.
+// Anything urgent ends a look at a new invitation, whose form would hide it.
 watch(() => asked.list.length || line.face || emergency.progress, (urgent) => { if (urgent) account.switching = false })
 const boxText = computed(() => {
   const { box } = words.value
@@ -63,13 +63,14 @@ const isRadio = computed(() => view.shown === 'talk' && !line.fillsScreen)
 </script>
 
 <template>
-  <EnrolView v-if="!account.phone || account.switching" />
+  <EnrolView v-if="!account.phone" />
   <main v-else class="pocket" :class="{ radio: isRadio }">
     <PageHead />
     <div v-if="!tabs.active" class="sheet elsewhere" data-testid="elsewhere">
       <p>{{ words.elsewhere.title }}</p>
       <button class="primary" @click="tabs.claim()">{{ words.elsewhere.go_on }}</button>
     </div>
+    <EnrolView v-else-if="account.switching" />
     <template v-else>
       <div class="news">
         <div class="strip">

@@ -5,7 +5,6 @@ import Icon from '../ui/Icon.vue'
 import { local } from '../ui/time'
 import { useVoice } from '../voice/store'
 import { useAccount } from './account'
-import { useCompose } from './compose'
 import { useFeed } from './feed'
 import { tapped } from './hand'
 import { secondsLeftOf } from './note'
@@ -19,7 +18,7 @@ const floor = useFloor()
 const voice = useVoice()
 const account = useAccount()
 const feed = useFeed()
-const [radio, offline, compose] = [useRadio(), useOfflineTalk(), useCompose()]
+const [radio, offline] = [useRadio(), useOfflineTalk()]
 /**
  * The state of the user's press. `hearing`: the number of listeners. `limit`: the talk time in seconds.
  * `place`: the place in the queue.
@@ -60,10 +59,10 @@ const label = computed(() => {
 const COUNTDOWN_SECONDS = 15
 const hint = computed(() => {
   if (offline.recording) {
-    const left = secondsLeftOf(local.value - (compose.recording?.since ?? 0))
+    const left = secondsLeftOf(local.value - offline.recording.since)
     return left <= COUNTDOWN_SECONDS ? words.value.talk.left(left) : words.value.talk.not_live
   }
-  if (offline.offered) return words.value.talk.later(feed.nameOf(group.value) || words.value.write.duty_room)
+  if (offline.offered) return words.value.talk.later(offline.nameOf(offline.chat))
   if (secondsLeft.value <= COUNTDOWN_SECONDS) return words.value.talk.left(Math.max(0, secondsLeft.value))
   return view.state === 'granted' && tapped.value ? words.value.talk.again : ''
 })

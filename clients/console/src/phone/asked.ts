@@ -12,7 +12,7 @@ import { useOutbox } from './outbox/store'
 import { useRadio } from './radio'
 import { useRescue } from './rescue'
 import type { Urgent } from './urgent'
-import { lists as listsOf, manyAlerts, urgent } from './urgent'
+import { isCallListOf, lists as listsOf, manyAlerts, urgent } from './urgent'
 
 const STORAGE_KEY = 'guantong.seen'
 const MAX_STORED_IDS = 200
@@ -85,6 +85,14 @@ export const useAsked = defineStore('asked', () => {
     if (u.kind === 'notice') await outbox.write({ kind: 'notice', notice: u.id, state: 'confirmed' })
     else if (u.kind !== 'alert') await outbox.write({ kind: 'receipt', message: u.message, state: 'signed', ...(u.kind === 'order' ? { order: u.id } : {}) })
     markDone(u.id)
+    confirmCallLists(u)
+  }
+  /** The user has read the order, so their telephone needn't ring for it any more. */
+  function confirmCallLists(order: Urgent): void {
+    for (const { id } of notices.value.filter((n) => isCallListOf(n, order) && !n.confirmed && !done.has(n.id))) {
+      done.add(id) // at once, or it would fill the screen for a moment
+      confirm({ ...order, id, kind: 'notice' }).catch(() => done.delete(id))
+    }
   }
   function markDone(id: ID): void {
     done.add(id)
@@ -116,6 +124,7 @@ export const useAsked = defineStore('asked', () => {
     if (state === 'granted' && seenBeforePress && !floor.emergencyTalks.size) orderToConfirm = orderAtPress.value
     if (state !== 'idle') return
     const u = unconfirmed.value.find((x) => x.id === orderToConfirm?.id)
+    if (orderToConfirm && !u) confirmCallLists(orderToConfirm)
     orderToConfirm = undefined
     if (u) void confirm(u).catch(() => undefined) // after a failure the screen stays, with its button
   })

@@ -1,30 +1,83 @@
 import { defineStore } from 'pinia'
-import { computed, ref, watch } from 'vue'
+import { computed, ref, shallowRef, watch } from 'vue'
 import { useFloor } from '../floor/store'
 import { useVoice } from '../voice/store'
+import type { Num } from '../wire/types'
 import { useAccount } from './account'
+import { usePhoneCalls } from './calls/calls'
+import { useAddress } from './chat/address'
+import { chatOfCall } from './chat/entries'
+import { useChats } from './chat/store'
 import { useCompose } from './compose'
+import { record } from './note'
 import { useRadio } from './radio'
+import { useUplink } from './uplink'
+import { words } from './words'
 
 /** The causes for which speech doesn't get to the server. A refusal by the floor isn't among them. */
 const NO_WAY = ['link_lost', 'media_down', 'media_absent', 'no_answer']
 
-/** Without a network every talk key records a voice note, which the outbox sends to the key's group. */
+/** The recording of one press. */
+interface Take extends ReturnType<typeof record> {
+  chat: Num; to: Num[]; since: number; arrived: () => Promise<boolean>
+  /** `beganLive`: the key didn't say at once that it records. `cut`: the page has noticed a failure. */
+  beganLive: boolean; cut: boolean
+}
+
+/**
+ * Records every press of a talk key from its start. Unless the server has got the speech, the outbox sends all of
+ * it as a voice note.
+ */
 export const useOfflineTalk = defineStore('offline-talk', () => {
   const [floor, voice, compose, radio, account] = [useFloor(), useVoice(), useCompose(), useRadio(), useAccount()]
-  // Words that were meant for a private call must not go to a group.
-  const able = computed(() => compose.canRecord && !account.disabled && !floor.answering?.startsWith('call:'))
-  /** The next press would record. */
-  const offered = computed(() => able.value && NO_WAY.includes(String(voice.canTalk)))
-  const recording = ref(false)
-  watch(() => floor.view.state, (state) => {
-    if (state === 'denied' && able.value && NO_WAY.includes(floor.view.cause) && !compose.recording) {
-      compose.speak(Number(floor.answering ?? radio.group))
-      recording.value = !!compose.recording
-    } else if (recording.value) {
-      recording.value = false
-      void compose.spoke()
-    }
+  const [calls, { recipients }, watchUplink] = [usePhoneCalls(), useAddress(), useUplink()]
+  const inCall = () => !!floor.answering?.startsWith('call:')
+  const able = computed(() => compose.canRecord && !account.disabled && (!inCall() || !!calls.own))
+  const noWay = computed(() => NO_WAY.includes(String(voice.canTalk)))
+  /** The next press would only record. */
+  const offered = computed(() => able.value && noWay.value)
+  /** The conversation that would get its note. */
+  const chat = computed(() =>
+    (inCall() && calls.own ? chatOfCall(calls.own, account.unit) : Number(floor.answering ?? radio.group)))
+  const phase = computed(() => {
+    const { state, cause } = floor.view
+    if (state === 'requesting' || state === 'granted') return noWay.value ? 'cut' : 'live'
+    return state === 'denied' && NO_WAY.includes(cause) ? 'cut' : 'silent'
   })
-  return { offered, recording }
+  const take = shallowRef<Take>()
+  /** The key is held, and nobody hears it. */
+  const recording = computed(() => (phase.value === 'cut' ? take.value : undefined))
+  /** The conversation that has missed words which the user took for heard, until the user has read that. */
+  const missedBy = ref<Num>()
+
+  function begin(): Take | undefined {
+    const track = voice.microphone()
+    if (!track || !able.value) return undefined
+    return {
+      ...record(track, words.value.write.note), chat: chat.value, since: Date.now(), arrived: watchUplink(),
+      to: inCall() ? [chat.value] : recipients(chat.value), // no group gets a copy of a private call's words
+      beganLive: phase.value === 'live', cut: false,
+    }
+  }
+  async function finish(t: Take): Promise<void> {
+    const phone = account.phone?.id
+    const [file, arrived] = await Promise.all([t.stop(), !t.cut && t.arrived()])
+    if (!file || arrived || account.disabled || account.phone?.id !== phone) return
+    const stored = await compose.enqueue(t.to, words.value.write[t.beganLive ? 'cut_text' : 'voice_text'], [file])
+    if (!t.beganLive) return
+    if (stored) missedBy.value = t.chat
+    navigator.vibrate?.([90, 60, 90])
+    if (phase.value === 'silent') voice.tones.sound('nobody')
+  }
+  watch(phase, (now) => {
+    if (now === 'silent') {
+      if (take.value) void finish(take.value)
+      take.value = undefined
+      return
+    }
+    take.value ??= begin()
+    if (take.value && now === 'cut') take.value.cut = true
+  })
+  const nameOf = (n: Num): string => (n ? useChats().nameOf(n) : words.value.write.duty_room)
+  return { offered, chat, recording, missedBy, nameOf }
 })

@@ -27,6 +27,8 @@ export const zh = {
   enrol_other: (why: string) => `登记没有成功（${why}）。请重试，或联系调度员。`,
   link: { up: '已连接', wait: '正在连接…', since: (s: string) => `断开 ${s}` },
   talk: {
+    cut_kept: (to: string) => `刚才的话可能没传到。已录音，连通后补发给 ${to}`,
+    cut_note: (to: string) => `刚才的话可能没传到，已改用语音留言，见“消息”中的 ${to}`,
     recording: '正在录音', not_live: '对方现在听不到，稍后发出', tap_record: '点一下录音', later: (to: string) => `未连通，稍后发给 ${to}`,
     hold: '按住讲话', tap: '点一下讲话', again: '点一下结束', go: '请讲话', alone: '请讲话（现在无人收听，会录音）', ask: '正在申请…',
     queued: (n: number) => (n ? `排队第 ${n} 位，请继续按住` : '排队中，请继续按住'), emergency: '紧急呼叫，请讲话',
@@ -85,6 +87,7 @@ export const zh = {
   },
   write: {
     text: '写消息', album: '相册', voice: '按住录音', recording: '松开发送', original: '随后发送原图', nothing: '还没有消息', report: '快速报告',
+    cut_text: '对讲时信号不好，补发整段语音',
     place: (p: string) => `位置 ${p}`, late: (at: string) => `（${at} 写）`, photo_text: '照片', voice_text: '语音留言', original_text: '原图', note: '语音',
     kinds: ['平安', '道路中断', '有人受伤', '需要物资', '水位上涨', '险情'], full: '手机存储已满，内容没有保存。请先删除一些照片。', me: '我',
     unread: (n: number) => `还有 ${n} 条没看，点此查看`,
@@ -192,6 +195,8 @@ export const en: typeof zh = {
   enrol_other: (why) => `Not enrolled (${why}). Try again, or ask the dispatcher.`,
   link: { up: 'Connected', wait: 'Connecting…', since: (s) => `Off for ${s}` },
   talk: {
+    cut_kept: (to) => `Your last words may not have got through. They are recorded, and go to ${to} later`,
+    cut_note: (to) => `Your last words may not have got through. See the voice note in the chat ${to}`,
     recording: 'Recording', not_live: 'Nobody hears this now; it goes later', tap_record: 'Tap to record',
     later: (to) => `Not live: goes to ${to} later`,
     hold: 'Hold to talk', tap: 'Tap to talk', again: 'Tap to end', go: 'Talk now', alone: 'Talk now (nobody hears; it is recorded)', ask: 'Asking…',
@@ -265,6 +270,7 @@ export const en: typeof zh = {
   },
   write: {
     text: 'Write a message', album: 'Album', voice: 'Hold to record', recording: 'Let go to send', original: 'Send the original later',
+    cut_text: 'The network failed while I talked. This is all that I said',
     nothing: 'No messages yet', report: 'Quick report', place: (p) => `At ${p}`, late: (at) => `(written ${at})`, photo_text: 'Photo', voice_text: 'Voice note',
     original_text: 'Original', note: 'Voice',
     kinds: ['Safe', 'Road cut', 'Injured', 'Supplies needed', 'Water rising', 'Danger'],

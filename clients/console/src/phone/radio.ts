@@ -30,6 +30,7 @@ const ANSWER_MS = 8000
 const TEMPORARY_ANSWER_MS = 10 * 60000
 /** Joining one group and losing another within this time counts as a move. */
 const MOVE_MS = 60000
+const UPLINK_CHECK_MS = 3000
 const THRIFT_KEY = 'guantong.thrift'
 
 /** The phone as a radio: one chosen group to talk in, others that are scanned, and what was missed. */
@@ -177,6 +178,8 @@ export const useRadio = defineStore('radio', () => {
   // ——— saving battery and data ———
   voice.slotCount = SLOTS
   let lastSpeechAt = 0
+  let keyUsedAt = 0
+  let keyWasPressed = false
   const hidden = ref(false)
   document.addEventListener('visibilitychange', () => { hidden.value = document.visibilityState === 'hidden'; setPace() })
   /** The data-saving mode. 'auto' goes by `width`, the estimate of the link's bandwidth. */
@@ -185,7 +188,10 @@ export const useRadio = defineStore('radio', () => {
   /** Adapts the length of speech packets and the heartbeat interval. */
   function setPace(): void {
     const keyPressed = floor.view.state !== 'idle' || !!line.value
-    if (!keyPressed && !talker.value) packetMs.value = packetFor(thrift.value, width) // a change interrupts speech
+    if (keyPressed || keyWasPressed) keyUsedAt = Date.now()
+    keyWasPressed = keyPressed
+    // A change makes a new connection. That interrupts speech, and the check that the user's has arrived.
+    if (Date.now() - keyUsedAt > UPLINK_CHECK_MS && !talker.value) packetMs.value = packetFor(thrift.value, width)
     // With the longest packets, fast heartbeats would add a quarter to a listener's traffic.
     const longestPackets = packetMs.value >= LEAST_PACKET_MS // 'least' is the mode that uses the least data
     const talking = keyPressed || (!!talker.value && !longestPackets)

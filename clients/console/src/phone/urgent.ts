@@ -42,6 +42,9 @@ export function manyAlerts(all: Urgent[], helping: ID[] = []): Urgent[] {
   return alerts.length >= MANY_ALERTS ? alerts : []
 }
 
+/** People beyond an order's list get the order as a message. */
+export const isCallListOf = (n: OwnNotice, u: Urgent): boolean => u.id === n.order || u.id === n.order_message
+
 /** What this unit has still to confirm: orders, alerts, warnings and messages. Warnings go by urgency, the rest by time. */
 export function urgent(known: Known, unit: Num, now: number): Urgent[] {
   const { orders, alerts, messages, receipts, notices = [], done, since, exerciseOver } = known
@@ -49,10 +52,13 @@ export function urgent(known: Known, unit: Num, now: number): Urgent[] {
   const signed = (id: ID | undefined) => !!id && receipts.get(id)?.state === 'signed'
   const out: Urgent[] = []
   const orderMessages = new Set<ID>()
+  /** The orders whose confirmation no longer counts. */
+  const voided = new Set<ID | undefined>()
   for (const o of orders) {
     if (!o.order) continue // a plain roll-call
     if (o.message) orderMessages.add(o.message)
     const ownEntry = entryOf(o, unit)
+    if (ownEntry?.how === 'voided') voided.add(o.id)
     if (!ownEntry || ownEntry.state === 'answered' || signed(o.message) || !isRecent(o.start)) continue
     // For an order from another site (`o.site`), the order's own end stands for the end of its exercise.
     const exerciseEnded = o.site ? o.exercise && o.end : exerciseOver?.({ exercise: o.exercise, at: o.start })
@@ -78,10 +84,18 @@ export function urgent(known: Known, unit: Num, now: number): Urgent[] {
       out.push({ id: m.id, kind: 'message', text: m.text, by: m.by ?? '', from: m.from, at: m.at, groups: m.to, message: m.id, drill: !!m.exercise })
     }
   }
-  for (const n of currentNotices(notices)) {
-    if (!n.confirmed) out.push({ id: n.id, kind: 'notice', text: n.title, by: n.issuer ?? '', at: n.at, groups: [], drill: !!n.exercise, notice: n })
+  // An order and its call list ask once: the site takes a signature for either as one for both.
+  const allNotices = [...notices]
+  const confirmedLists = allNotices.filter((n) => done.has(n.id) && !voided.has(n.order))
+  const due = out.filter((u) => !done.has(u.id) && !confirmedLists.some((n) => isCallListOf(n, u)))
+  for (const n of currentNotices(allNotices)) {
+    const orderConfirmed = signed(n.order_message) || [n.order, n.order_message].some((id) => id && done.has(id))
+    const askedByOrder = due.some((u) => isCallListOf(n, u)) || (orderConfirmed && !voided.has(n.order))
+    if (n.confirmed || done.has(n.id) || askedByOrder) continue
+    due.push({
+      id: n.id, kind: 'notice', text: n.title, by: n.issuer ?? '', at: n.at, groups: [], drill: !!n.exercise, notice: n,
+    })
   }
-  const due = out.filter((u) => !done.has(u.id))
   const many = new Set(manyAlerts(due, known.helping))
   // Warnings of equal rank keep the order of urgency in which they were added. Otherwise the newest is first.
   return due.sort((a, b) => rank(a, many.has(a)) - rank(b, many.has(b)) || (a.notice ? 0 : b.at - a.at))

@@ -45,6 +45,10 @@ function matchesName(text: string, name: string, number: Num, site: number): boo
   return rest !== '' && fullNumber(rest.replace(/[()<>]/g, ''), site) === number
 }
 
+/** Whether a name or a number contains the text. An empty text matches everybody. */
+export const matches = (text: string, name: string, number?: Num): boolean =>
+  !text || [folded(name), String(number ?? '')].some((s) => s.includes(folded(text)))
+
 /** Finds exact matches first, then partial matches of the name or number. */
 export function search<T extends Named>(all: readonly T[], text: string, site: number): T[] {
   const typed = folded(text)

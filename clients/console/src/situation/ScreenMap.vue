@@ -6,10 +6,10 @@ import { annotationMarkers, captionOf } from '../annotations/symbols'
 import { createAtlas } from '../map/atlas'
 import { majority } from '../map/geo'
 import MapView from '../map/MapView.vue'
-import type { Marker } from '../map/marker'
 import { ageOf, alertMarker, incidentMarker, siteMarker } from '../map/marker'
 import MarkerLayer from '../map/MarkerLayer.vue'
 import SiteLinks from '../map/SiteLinks.vue'
+import { withStatus } from '../map/status'
 import { tradeOf } from '../people/trades'
 import { marked } from '../plans/marked'
 import { clock, now } from '../ui/time'
@@ -39,10 +39,10 @@ poll()
 onUnmounted(() => clearInterval(timer))
 
 const markers = computed(() => [
-  ...scene.value.people.map((p): Marker => ({
+  ...scene.value.people.map((p) => withStatus({
     ...tradeOf(p), id: `u${p.unit}`, kind: 'person', at: p, name: p.name,
     hollow: !p.online, age: ageOf(readAt.value - p.at),
-  })),
+  }, p)),
   ...scene.value.alerts.map((a) => alertMarker(a.id, a, marked(a, a.name), a.taken)),
   ...scene.value.incidents.map((x) => incidentMarker(x.id, x, marked(x, x.name))),
   ...scene.value.sites.map((s) => siteMarker(s, t('map.cut_off'))),

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed, onUnmounted, ref } from 'vue'
 import SiteEmblem from '../frame/SiteEmblem.vue'
+import { activities } from '../people/activity'
 import { clock, day, now } from '../ui/time'
 import { follow, secretOf } from './feed'
 import LevelBand from './LevelBand.vue'
@@ -34,6 +35,7 @@ const inHand = computed(() => board.value?.verdict.id === 'waiting'
   && board.value.urgent.shown.length + board.value.urgent.more - board.value.verdict.n)
 /** Reading `second` only makes this recompute every second. */
 const frozen = computed(() => second.value > 0 && performance.now() - feed.heard.value > FROZEN_MS)
+const deployed = computed(() => activities.filter((a) => a !== 'standby' && news.value?.activities?.[a]))
 const newsAt = computed(() => (news.value ? clock(news.value.time) : ''))
 </script>
 
@@ -89,6 +91,9 @@ const newsAt = computed(() => (news.value ? clock(news.value.time) : ''))
         </div>
       </div>
       <aside :class="{ 'few-faults': board.away.shown.length + board.away.more <= 1 }">
+        <p v-if="deployed.length" class="deployed" data-testid="deployed">
+          <span v-for="a in deployed" :key="a">{{ $t(`people.activity.${a}`) }} <b>{{ news.activities?.[a] }}</b></span>
+        </p>
         <SituationList name="away" :list="board.away" :now="second" />
         <SituationList name="decisions" :list="board.decisions" :now="second" />
         <SituationList name="talking" :list="board.talking" :now="second" :in-exercise="!!news?.exercise" />
@@ -149,6 +154,10 @@ h2.long, .call h2 { font-size: 1.05rem; }
 .calm b { font-size: 4rem; line-height: 1; color: var(--talk); }
 .calm h2 { font-size: 2.2rem; color: var(--text); }
 aside { display: flex; flex-direction: column; gap: .4rem; min-width: 0; }
+.deployed {
+  display: flex; flex-wrap: wrap; gap: 0 .6rem; margin: 0; padding: .35rem .6rem; border-radius: .3rem;
+  background: var(--panel);
+}
 /* Faults get all the room that the other lists leave. */
 [data-part=away] { flex: 1; }
 [data-part=decisions] { flex: none; max-height: 40%; } .few-faults [data-part=decisions] { max-height: 56%; }

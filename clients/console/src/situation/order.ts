@@ -12,7 +12,7 @@ export interface Verdict { id: 'waiting' | 'handled' | 'trouble' | 'well'; n: nu
 /** The most rows in each part. Long texts leave room for fewer. */
 export const ROWS = { urgent: 6, away: 6, decisions: 5, talking: 3 }
 const parts: Record<Exclude<keyof Board, 'verdict'>, Kind[]> = {
-  urgent: ['alert', 'text', 'incident', 'order', 'call', 'warning'],
+  urgent: ['alert', 'text', 'support', 'incident', 'order', 'call', 'warning'],
   away: ['report', 'step', 'site', 'node', 'gateway', 'link', 'trouble', 'duty_phone', 'person'],
   decisions: ['deadline', 'missed', 'incoming', 'request', 'unsigned', 'unopened'], talking: ['talk'],
 }
@@ -21,7 +21,7 @@ const parts: Record<Exclude<keyof Board, 'verdict'>, Kind[]> = {
 export function rank(x: SituationItem): number {
   // A key is "kind state" or just "kind". Ranks are compared only within one part of the screen.
   const ranks: Record<string, number> = {
-    'alert raised': 0, text: 0.5,
+    'alert raised': 0, text: 0.5, support: 0.5,
     'order late': 1, call: 2, 'incident 1': 3, 'incident 2': 3, 'order waiting': 4, warning: 4.5, incident: 5, alert: 6, order: 7,
     report: 1, step: 5.5, 'site lost': 0, site: 1, node: 2, 'gateway down': 3,
     link: 4, gateway: 5, trouble: 6, person: 7,
@@ -30,12 +30,12 @@ export function rank(x: SituationItem): number {
   return (ranks[`${x.kind} ${x.state}`] ?? ranks[x.kind] ?? 9) + (x.exercise ? 10 : 0)
 }
 
-/** Only this many unread texts rank above open orders, calls and warnings, so that a flood can't hide those. */
+/** Only this many texts and needs for support rank above orders, calls and warnings, which a flood would hide. */
 const FIRST_TEXTS = 2
 const LATER_TEXT_RANK = 4.7
 
 function byRank(list: SituationItem[]): SituationItem[] {
-  const later = list.filter((x) => x.kind === 'text' && !x.exercise).slice(FIRST_TEXTS)
+  const later = list.filter((x) => ['text', 'support'].includes(x.kind) && !x.exercise).slice(FIRST_TEXTS)
   const place = (x: SituationItem) => (later.includes(x) ? LATER_TEXT_RANK : rank(x))
   return list.sort((a, b) => place(a) - place(b))
 }

@@ -12,7 +12,7 @@ export const zh = {
     news: '最新消息 {at}', more: '另有 {n} 条', more_of: '另有{what}',
     count: {
       incident: '事件 {n} 起', alert: '求救 {n} 件', order: '撤离令 {n} 道', call: '来电 {n} 个', text: '未看来信 {n} 条',
-      warning: '预警或叫应 {n} 条',
+      warning: '预警或叫应 {n} 条', support: '需要支援 {n} 人',
     },
     since: '{at} 起', loading: '正在连接服务器…', frozen: '连不上服务器，画面停在 {at}',
     frozen_short: '连不上服务器，正在重试', person: '{who} 不在线', incident: '事件：{who}', level_1: '特别重大',
@@ -26,7 +26,7 @@ export const zh = {
     link: '{who} 链路中断（{what}）', node: '节点 {who} {state}', gateway_down: '网关 {who} 中断',
     gateway: '网关 {who}：{what}', trouble: '节点 {where}：{state}', never: '从未联系', days: '{n} 天',
     report: '报告未送达{where}：{what}', step: '{what}：{n} 处无法送达（{names}）', order_sites: '还有站点没有收到',
-    plea: '疑似求救的消息无人查看：{who}',
+    plea: '疑似求救的消息无人查看：{who}', support: '需要支援：{who}',
     text: '短信无人查看：{who}', overdue: '{n} 人超时未确认', unreached: '{n} 处未送达', to_call: '{n} 人待叫应',
     missed: '近 2 小时有 {count} 个未接来电未回拨', duty_phone: '{where}的值班电话 {who} 掉线，求救时不会响铃',
     incoming: '{who} 的报告待签收：{what}',
@@ -61,8 +61,9 @@ export const en: typeof zh = {
     news: 'Last news {at}', more: '{n} more', more_of: 'And {what}',
     count: {
       incident: '{n} incidents', alert: '{n} alerts', order: '{n} orders', call: '{n} calls', text: '{n} texts',
-      warning: '{n} warnings',
+      warning: '{n} warnings', support: '{n} needing support',
     },
+    support: '{who} needs support',
     since: 'since {at}', loading: 'Connecting…', frozen: 'No server answers: this was at {at}',
     frozen_short: 'No server answers, trying again', person: '{who} is not there', incident: 'Incident: {who}',
     level_1: 'Most grave', level_2: 'Grave', level_3: 'Serious', level_4: 'Ordinary', alert: 'Emergency: {who}',

@@ -8,7 +8,9 @@ import { useOrdered } from '../groups/ordered'
 import { useOutside } from '../messages/outside'
 import { marked, markedTitle } from '../plans/marked'
 import { useRecord } from '../record/store'
+import { nameWithSite } from '../sites/person'
 import { useMine } from '../warnings/mine'
+import type { Alert } from '../wire/types'
 import { useStatus } from './store'
 
 /**
@@ -27,16 +29,25 @@ const { t, te } = useI18n()
 const MAX_ANNOUNCED = 5
 const announced = ref<{ id: string; text: string }[]>([])
 
-const news = () => [
+/** A number whose name isn't known is left out: read aloud, it tells nothing. */
+function alertText(a: Alert): string {
+  const names = [record.units.has(a.unit) && nameWithSite(a.unit), record.groups.get(a.group ?? 0)?.name]
+  return marked(a, `${t('alerts.title')}：${names.filter(Boolean).join(' ')}`)
+}
+const urgent = () => [
   ...ordered.open.map((r) => ({ id: r.id, text: marked(r, `${t('ordered.title')}：${r.order}`) })),
   ...myNotices.open.map((n) => ({ id: n.id, text: markedTitle(n) })),
-  ...alerts.open.filter((a) => a.state === 'raised').map((a) => ({
-    id: a.id, text: marked(a, `${t('alerts.title')}：${record.nameOf(a.unit)} ${record.nameOf(a.group)}`),
-  })),
+  ...alerts.open.filter((a) => a.state === 'raised').map((a) => ({ id: a.id, text: alertText(a) })),
   ...outside.unread.map((m) => ({ id: m.id, text: `${outside.senderOf(m)}：${m.text}` })),
   ...calls.ringing.map((c) => ({ id: c.id, text: marked(c, `${t('calls.incoming')}：${calls.partyOf(c)}`) })),
   ...invitations.list.map((c) => ({ id: c.id, text: t('conference.called', { name: c.name }) })),
-  ...status.notices.filter((n) => n.level !== 'info').map((n) => ({ id: n.id, text: te(`notice.${n.id}`) ? t(`notice.${n.id}`, n.args ?? {}) : n.id })),
+]
+const news = () => [
+  // An alert may come before its sender's name has loaded. It is announced again with the name.
+  ...urgent().map(({ id, text }) => ({ id: id + text, text })),
+  ...status.notices.filter((n) => n.level !== 'info').map(({ id, args = {} }) => ({
+    id, text: te(`notice.${id}`) ? t(`notice.${id}`, args) : t('notice.degraded_other', { what: id }),
+  })),
 ]
 let known = new Set<string>()
 watch(() => news().map((n) => n.id).join(), () => {

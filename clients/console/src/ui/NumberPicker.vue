@@ -45,6 +45,11 @@ const found = computed(() => {
   const first = emergency.value ? [{ number: Number(emergency.value), name: t(emergencyName(emergency.value)), kind: 'outside' }] : []
   return first.concat(text.value.trim() ? search(unpicked, text.value, session.site?.number ?? 0) : unpicked).slice(0, 12)
 })
+/** These are found, but not offered. "Nobody" would be untrue. */
+const excepted = computed(() => {
+  const except = new Set(props.except)
+  return search(candidates.value.filter((o) => except.has(o.number)), text.value, session.site?.number ?? 0).slice(0, 5)
+})
 /** Favourites and folders, each to be added as a whole. */
 const sets = computed(() => (props.single || !props.kinds.includes('group')
   ? []
@@ -76,7 +81,8 @@ const remove = (n: Num) => emit('update:modelValue', props.modelValue.filter((v)
           class="num"
         >{{ o.number }}</span>
       </button>
-      <p v-if="!found.length && text.trim()" class="dim">{{ $t('ui.nobody') }}</p>
+      <slot v-if="$slots.excepted && excepted.length" name="excepted" :names="excepted.map((o) => o.name).join('、')" />
+      <p v-else-if="!found.length && text.trim()" class="dim">{{ $t('ui.nobody') }}</p>
     </div>
   </div>
 </template>

@@ -58,5 +58,11 @@ export class MediaSession {
     return duration > 0 ? Math.sqrt(Math.max(0, energy) / duration) : 0
   }
 
+  /** How many packets of the microphone have left. It is 0 if the browser doesn't report that. */
+  async packetsSent(): Promise<number> {
+    const stats = [...(await this.sender.getStats()).values()] as RTCOutboundRtpStreamStats[]
+    return stats.find((s) => s.type === 'outbound-rtp')?.packetsSent ?? 0
+  }
+
   close(): void { this.pc.close() }
 }

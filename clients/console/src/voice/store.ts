@@ -203,6 +203,7 @@ export const useVoice = defineStore('voice', () => {
   watch(packet, () => { if (session && link.up) void negotiate() })
   /** The open microphone. On an iPhone a second one would silence it, so recordings use this one, too. */
   const microphone = (): MediaStreamTrack | undefined => micTrack
+  const packetsSent = async (): Promise<number> => await session?.packetsSent() ?? 0
 
   async function unblock(): Promise<void> {
     await tones.unblock()
@@ -226,6 +227,6 @@ export const useVoice = defineStore('voice', () => {
 
   return {
     connected, connectedAt, packet, slotCount, microphone, absent, mic, autoplayBlocked, unplugged, outputs, inputs, slots, silent, ducking, speaking,
-    secure, canTalk, tones, openMic, air, apply, start, stop, unblock,
+    secure, canTalk, tones, openMic, air, apply, start, stop, unblock, packetsSent,
   }
 })

@@ -668,6 +668,7 @@ export type EntryKind =
     | 'node_up'
     | 'link_down'
     | 'link_up'
+    | 'status'
     | 'report_in'
     | 'report_phoned'
     | 'report_sent'
@@ -1924,6 +1925,8 @@ export interface OwnNotice {
   delivered?: number
   read?: number
   confirmed?: number
+  order?: ID
+  order_message?: ID
 }
 
 /** state.Patch */
@@ -1972,6 +1975,7 @@ export interface PersonStatus {
   activity: Activity
   at: number
   exercise?: string
+  handled_by?: string
 }
 
 /** wire.PersonStatusRequest */
@@ -2875,6 +2879,7 @@ export interface Situation {
   items: SituationItem[]
   real_warnings?: string[]
   counts: Record<string, number>
+  activities?: Record<string, number>
   warnings?: SituationWarning[]
   responses?: SituationResponse[]
   totals?: SituationTotals
@@ -2926,6 +2931,7 @@ export interface SituationItem {
     | 'incoming'
     | 'missed'
     | 'duty_phone'
+    | 'support'
     | 'deadline'
   id: string
   state?: string
@@ -2994,6 +3000,8 @@ export interface SituationPerson {
   lon: number
   at: number
   online: boolean
+  activity?: Activity
+  exercise?: string
 }
 
 /** wire.SituationPicture */
@@ -3193,6 +3201,11 @@ export interface Summary {
   more?: number
   signal_only?: string[]
   ended?: NoticeEnd
+}
+
+/** wire.SupportHandledRequest */
+export interface SupportHandledRequest {
+  at: number
 }
 
 /** api.TOTPReply */

@@ -114,3 +114,32 @@ it('names the site of an alert that is not ours', async () => {
   await vi.waitFor(() => expect(at('urgent').textContent).toContain('古市镇 值班员 发出紧急求救'))
   hide()
 })
+
+const callList = { id: 'list', kind: 'call_list', order: 'o', order_message: 'm' } as OwnNotice
+const askedIDs = () => useAsked().list.map((u) => u.id)
+
+it('asks once for an order and its call list, and again after the confirmation was voided', async () => {
+  useFeed().notices.set('list', callList)
+  expect(askedIDs()).toEqual(['o'])
+  await useAsked().confirm(useAsked().list[0])
+  expect(useOutbox().write).toHaveBeenCalledWith({ kind: 'notice', notice: 'list', state: 'confirmed' })
+  useFeed().notices.set('later', { ...callList, id: 'later' })
+  expect(askedIDs()).toEqual([])
+  useFeed().orders.set('o', { ...order('waiting'), called: [{ unit: 10103, state: 'waiting', how: 'voided' }] })
+  expect(askedIDs()).toEqual(['later'])
+})
+
+it('asks only by the call list if that comes before its order', async () => {
+  useFeed().orders.clear()
+  useFeed().notices.set('list', callList)
+  expect(askedIDs()).toEqual(['list'])
+  await useAsked().confirm(useAsked().list[0])
+  useFeed().orders.set('o', order('waiting'))
+  expect(askedIDs()).toEqual([])
+})
+
+it('shows the call list to somebody who has confirmed only the order’s signal', () => {
+  useFeed().orders.set('o', order('answered'))
+  useFeed().notices.set('list', callList)
+  expect(askedIDs()).toEqual(['list'])
+})
