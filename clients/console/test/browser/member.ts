@@ -1,8 +1,11 @@
 import { Checks, expect } from './day/checks.ts'
 import { calls, conference } from './member/calls.ts'
 import { chats, keys } from './member/chats.ts'
+import { cutSpeech, laterNode } from './member/failures.ts'
 import { offline } from './member/offline.ts'
 import { Scene } from './member/scene.ts'
+import { status } from './member/status.ts'
+import { stranger } from './member/stranger.ts'
 import { Night } from './typhoon/night.ts'
 
 // npm run member [-- PROGRAM [FOLDER]]: a phone's page and a desk call and write to each other at the real server.
@@ -11,7 +14,9 @@ const [program = '../../bin/guantong', folder] = process.argv.slice(2)
 const c = new Checks()
 await Night.run(program, async (night) => {
   const scene = await Scene.begin(night, folder)
-  for (const part of [calls, conference, chats, keys, offline]) await part(c, scene)
+  for (const part of [calls, conference, chats, stranger, keys, status, cutSpeech, offline, laterNode]) {
+    await part(c, scene)
+  }
   await c.check('no script fails', () => expect(!scene.faults.length, scene.faults))
 })
 process.exit(c.report())

@@ -66,6 +66,12 @@ disk: { reserve: 16MB, warn: 32MB }
     if (p.exitCode !== null) throw new Error(`the server has ended: ${output}`)
   }
 
+  /** Stops the server while something happens. Its connections stay open, as when a network dies silently. */
+  async frozen(meanwhile: () => Promise<void>): Promise<void> {
+    this.process?.kill('SIGSTOP')
+    try { await meanwhile() } finally { this.process?.kill('SIGCONT') }
+  }
+
   async kill(): Promise<void> {
     const p = this.process
     if (!p || p.exitCode !== null || p.signalCode) return

@@ -43,6 +43,18 @@ export async function calls(c: Checks, s: Scene): Promise<void> {
     await phone.says('past-call', '未接来电')
     await phone.tab('talk')
   })
+  await c.check('a call between two phones names the caller there, and both at the desk', async () => {
+    const [[mate]] = s.night.teams
+    const call = await mate.call<CallInfo>('POST', '/calls', { to: s.unit })
+    await phone.says('line', '消防员1（自报）')
+    await phone.id('line-answer').tap()
+    const card = desk.locator(`[data-testid=call-${call.id}][data-state=answered]`)
+    const text = await card.innerText()
+    expect(text.includes('消防员1（自报） → 巡查员1（自报）') && text.split('消防员1').length === 2, text)
+    await s.shotOf(desk, 'desk-call')
+    await phone.id('line-hang').tap()
+    await card.waitFor({ state: 'detached' })
+  })
   await c.check('one key calls the duty room, at the position where somebody sits', async () => {
     await phone.id('call-duty').tap()
     const call = await s.find<CallInfo>('/calls', (x) => x.from === s.unit && x.position === POSITION)
@@ -96,12 +108,15 @@ export async function conference(c: Checks, s: Scene): Promise<void> {
     await phone.says('line', '会商已结束')
     await phone.id('line-close').tap()
   })
-  await c.check('the phone is called into a conference that is under way', async () => {
+  await c.check('the phone is called into a conference that is under way, and is never its chair', async () => {
     await open('转移会商', s.night.teams[0][0].unit)
     await act({ act: 'call', units: [s.unit] })
     await phone.says('line', /转移会商.*邀请您参加会商/s)
     await phone.id('line-answer').tap()
     await until(async () => (await attendee()).stays.length === 1 && !(await site.list('/calls')).length)
+    await act({ act: 'lead', units: [s.unit] })
+    const { chair } = (await site.dispatcher<ConferenceInfo>('GET', `/conferences/${id}`)).conference
+    expect(chair !== s.unit && (await attendee()).via === 'mobile', chair)
     await phone.id('line-hang').tap()
     await until(async () => !!(await attendee()).stays[0].left)
     await act({ act: 'end' })

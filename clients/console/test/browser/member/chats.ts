@@ -1,4 +1,4 @@
-import type { Burst, Group, RollCall, SiteInfo } from '../../../src/wire/types.ts'
+import type { Burst, Group, NoticeInfo, Recipient, RollCall, SiteInfo } from '../../../src/wire/types.ts'
 import type { Checks } from '../day/checks.ts'
 import { expect, until } from '../day/checks.ts'
 import { RESCUE, SHELTER } from '../rescue/site.ts'
@@ -51,9 +51,9 @@ export async function chats(c: Checks, s: Scene): Promise<void> {
   })
 }
 
-/** The status, the talk key under an order and in a temporary group, and a second tab. */
+/** The talk key under an order and in a temporary group, and a second tab. */
 export async function keys(c: Checks, s: Scene): Promise<void> {
-  const { phone, desk, site } = s.night
+  const { phone, site } = s.night
   await c.check('the page names its site, and has the emergency key on every screen', async () => {
     await phone.tab('report')
     await phone.says('title', (await site.dispatcher<SiteInfo>('GET', '/site')).name)
@@ -64,17 +64,6 @@ export async function keys(c: Checks, s: Scene): Promise<void> {
     await phone.id('group').tap()
     await s.shot('groups')
     await phone.id(`group-${RESCUE}`).tap()
-  })
-  await c.check('the desk sees device, battery and status, and a need for support comes onto its screen', async () => {
-    await phone.id('status-needs_support').tap()
-    await desk.getByText('请求支援').first().waitFor()
-    await phone.id('status-on_scene').tap()
-    await desk.evaluate(() => { location.hash = '#people' })
-    await desk.getByTestId('people-find').fill(String(s.unit))
-    await desk.locator('td').getByTestId(`activity-${s.unit}`).filter({ hasText: '到场' }).waitFor()
-    await desk.locator('td').getByTestId(`name-${s.unit}`).click()
-    await desk.getByTestId('card-devices').filter({ hasText: /手机.*\d+%/s }).waitFor()
-    await s.shot('talk')
   })
   await c.check('an order names its giver, has the key of its own group, and lets a call through', async () => {
     const order = await site.dispatcher<RollCall>('POST', '/orders', { group: SHELTER, text: '全体立即撤到中心小学' })
@@ -87,6 +76,25 @@ export async function keys(c: Checks, s: Scene): Promise<void> {
     await s.find<RollCall>('/roll-calls', (r) => r.id === order.id
       && r.called.some((e) => e.unit === s.unit && e.state === 'answered'))
     await site.dispatcher('POST', `/roll-calls/${order.id}/stop`, {})
+  })
+  await c.check('the key under an order talks in its group, which confirms the order and its call list', async () => {
+    const order = await site.dispatcher<RollCall>('POST', '/orders', { group: SHELTER, text: '改到后山集合' })
+    await phone.says('urgent', '改到后山集合')
+    const isReceipt = (x: Recipient) => x.unit === s.unit && x.delivered
+    const notice = await site.dispatcher<NoticeInfo>('POST', `/orders/${order.id}/call-list`, {})
+    await s.find<Recipient>(`/notices/${notice.id}/recipients`, isReceipt)
+    expect(!await phone.id('urgent').locator('.kind span').count(), 'a second question behind the order')
+    await s.find<Burst>(`/bursts?group=${SHELTER}`, (b) => !b.talker && b.start >= order.start) // its signal is over
+    await phone.id('urgent').getByTestId('ptt').hover()
+    await phone.page.mouse.down()
+    await phone.key('granted')
+    await phone.page.waitForTimeout(500)
+    await phone.page.mouse.up()
+    await phone.id('confirm').waitFor({ state: 'detached' })
+    await s.find<Burst>(`/bursts?group=${SHELTER}`, (b) => b.talker === s.unit && b.start > order.start)
+    await s.find<Recipient>(`/notices/${notice.id}/recipients`, (x) => x.unit === s.unit && x.confirmed)
+    await site.dispatcher('POST', `/roll-calls/${order.id}/stop`, {})
+    await site.dispatcher('POST', `/notices/${notice.id}/stop`, {})
   })
   await c.check('a temporary group is announced, listened to and listed at once', async () => {
     const { number } = await site.dispatcher<Group>('POST', '/groups/temporary', {

@@ -54,9 +54,12 @@ export class Scene {
     return this.find<Message>('/messages', (m) => m.text === text)
   }
 
+  /** Takes a picture of a desk or a large screen. */
+  async shotOf(page: Page, name: string): Promise<void> {
+    if (this.folder) await page.screenshot({ path: join(this.folder, `${name}.png`) })
+  }
   /** Demands that a finger can reach an emergency key on this screen, and takes its pictures. */
-  async shot(name: string): Promise<void> {
-    const { page } = this.night.phone
+  async shot(name: string, { page } = this.night.phone): Promise<void> {
     await until(() => page.getByTestId('emergency').evaluateAll((keys) => keys.some((key) => {
       const { x, y, width, height } = key.getBoundingClientRect()
       return key.contains(document.elementFromPoint(x + width / 2, y + height / 2))

@@ -36,13 +36,20 @@ export async function identity(c: Checks, { site, browser, desk }: Night): Promi
     await id('invite-open').click()
     await id('invite-create').click()
     await Promise.all([desk.waitForEvent('download'), id(`code-${INVITED}`).getByTestId('invite-picture').click()])
-    await scan(await id(`code-${INVITED}`).locator('code').innerText(), async (p) => {
+    await desk.context().grantPermissions(['clipboard-read', 'clipboard-write'])
+    await id(`code-${INVITED}`).getByTestId('invite-copy').click()
+    await desk.getByText('已复制').first().waitFor()
+    await scan(await desk.evaluate(() => navigator.clipboard.readText()), async (p) => {
       await p.says('enrol-person', '您是 网格员801 吗')
       await p.says('enrol-kept', '180 天')
       await p.id('enrol-go-hidden').tap()
       await p.ready()
       expect((await p.enrolment()).unit === INVITED && await bookSize() === before, 'a second person')
       expect(await p.page.evaluate(() => localStorage.getItem('guantong.place')) === 'off', 'locations are sent')
+      await desk.keyboard.press('Escape')
+      await desk.locator('td').getByTestId(`name-${INVITED}`).click()
+      const devices = await id('card-devices').filter({ hasText: '手机' }).innerText()
+      expect(!devices.includes('调度台'), devices)
 
       // Another code ends this enrolment only if it works.
       await p.page.goto(`${site.node.url}/m#${'0'.repeat(26)}`)
