@@ -95,7 +95,9 @@ async function transferOrAdmit() {
       <span v-if="call.exercise" class="chip">{{ $t('exercise.mark', { name: '' }) }}</span>
       <span v-if="call.position && !ringsHere" class="dim">{{ record.nameOf(call.position) }}</span>
       <span v-if="call.group" class="dim">→ {{ record.nameOf(call.group) }}</span>
-      <span v-if="call.by && !waits && (!placedByHandler || call.group)" class="dim">{{ record.personOf(call.by) }}</span>
+      <span v-if="call.by && !waits && (!placedByHandler || call.group)" class="dim">
+        {{ record.personOf(call.by) }}
+      </span>
     </div>
     <p v-if="openMic" class="warn live"><Icon name="mic" /> {{ calls.muted ? $t('calls.muted') : $t('calls.open_mic') }}</p>
     <div class="row acts">

@@ -36,7 +36,9 @@ const handle = () => post(`/person-statuses/${props.need.unit}/handled`, { at: p
         <template v-else>{{ $t('alerts.no_place') }}</template>
       </small>
       <template v-if="session.has('talk_anywhere')">
-        <button class="small" :disabled="busy" @click="run(() => callPerson(need.unit))">{{ $t('people.call') }}</button>
+        <button class="small" :disabled="busy" @click="run(() => callPerson(need.unit))">
+          {{ $t('people.call') }}
+        </button>
         <button class="small" :disabled="busy" data-testid="need-handled" @click="run(handle)">
           {{ $t('tasks.handled') }}
         </button>

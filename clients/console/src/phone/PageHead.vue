@@ -28,7 +28,10 @@ const freshElsewhere = computed(() => chats.list.reduce((n, r) => n + (r.chat ==
 
 <template>
   <header class="head">
-    <button v-if="nested" class="plain round" data-testid="back" :aria-label="words.chat.back" @click="view.back()">
+    <button
+      v-if="nested" class="plain round" data-testid="back" :aria-label="`${words.chat.back} ${freshElsewhere || ''}`"
+      @click="view.back()"
+    >
       <Icon name="back" /><i v-if="freshElsewhere" class="count">{{ freshElsewhere }}</i>
     </button>
     <div>
