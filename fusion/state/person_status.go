@@ -83,7 +83,8 @@ func (c *change) setPersonStatus(x PersonStatus) error {
 	}
 	old, _ := kv.Get[PersonStatus](c, tPersonStatus.Of(x.Unit))
 	c.savePersonStatus(x)
-	if old.Activity == x.Activity && old.Exercise == x.Exercise && old.HandledBy == "" && x.At-old.At < statusRepeatAfter {
+	if old.Activity == x.Activity && old.Exercise == x.Exercise && old.HandledBy == "" &&
+		x.At-old.At < statusRepeatAfter {
 		return nil
 	}
 	remark := ""

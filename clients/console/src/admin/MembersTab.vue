@@ -64,9 +64,8 @@ async function remove(m: Member) { if (await attempt(() => del(`/groups/${m.grou
           </select>
         </td>
         <td class="row-actions"><button class="small" @click="remove(m)">{{ $t('ui.remove') }}</button></td>
-      </tr></LongList></table>
-      <p v-if="!rows.length" class="empty">{{ $t(members.length ? 'ui.nobody' : 'admin.no_members') }}</p>
-    </div>
+      </tr></LongList></table></div>
+    <p v-if="!rows.length" class="empty">{{ $t(members.length ? 'ui.nobody' : 'admin.no_members') }}</p>
     <p v-if="record.groups.get(group ?? 0)?.open" class="warn">{{ $t('admin.open_to_all') }}</p>
   </div>
 </template>
