@@ -3,9 +3,20 @@ package api
 import (
 	"sync"
 
+	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 )
+
+// addOrder names a call list's order, and adds a later one to its text.
+func (s *Server) addOrder(v *state.View, x *wire.OwnNotice, list state.Notice, unit fusion.Number) (err error) {
+	if x.Order, x.OrderMessage, err = s.listOrders.of(v, list); err != nil {
+		return err
+	}
+	later, err := v.OrdersAfter(x.Order)
+	x.Description = later.TextFor(v, list, unit)
+	return err
+}
 
 // maxMemoLists limits the call lists in an orderMemo.
 const maxMemoLists = 256
@@ -25,7 +36,7 @@ func (m *orderMemo) of(v *state.View, list state.Notice) (order, message fusion.
 	if known, there := m.byList[list.ID]; there {
 		return known.order, known.message, nil
 	}
-	found, _, err := v.OpenOrderOf(list) // it also returns an order that has ended
+	found, _, err := v.OpenOrderOf(list)
 	if err != nil {
 		return order, message, err
 	}

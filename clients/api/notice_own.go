@@ -39,7 +39,7 @@ func (s *Server) ownNotice(v *state.View, id fusion.ID, unit fusion.Number) (x w
 		x.Description = n.Text
 	}
 	if err == nil && n.Kind == state.CallList {
-		x.Order, x.OrderMessage, err = s.listOrders.of(v, n)
+		err = s.addOrder(v, &x, n, unit)
 	}
 	if p.AllClear {
 		x.Kind = state.WarningCancelled

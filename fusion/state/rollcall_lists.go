@@ -86,7 +86,7 @@ func (c *change) tickOffCallLists(order RollCall) {
 	}
 }
 
-// OpenOrderOf returns the open order for which a notice is a call list, if there is one.
+// OpenOrderOf returns the order for which a notice is a call list, or zero. found says that it is open.
 func (v *View) OpenOrderOf(n Notice) (order RollCall, found bool, err error) {
 	order, err = kv.Ask(v.r, func(s kv.Source) RollCall { return orderOf(s, n) })
 	return order, err == nil && order.Order != "" && order.End == 0, err
