@@ -18,12 +18,16 @@ import (
 // limitedCAFile is a copy of the record's newest limited CA, for people and for a stopped server's commands.
 const limitedCAFile = "limited-ca.pem"
 
+// opensslCAFile is the same CA with its bridge.
+const opensslCAFile = "limited-ca-openssl.pem"
+
 // caCommand prints, limits or replaces the site's CA.
 func caCommand(ctx context.Context, args []string, out io.Writer) error {
-	var fingerprint, limited, narrow, force bool
+	var fingerprint, limited, openssl, narrow, force bool
 	c, rest, err := parseCommand("ca", args, func(fs *flag.FlagSet) {
 		fs.BoolVar(&fingerprint, "fingerprint", false, "print what people compare with their devices")
 		fs.BoolVar(&limited, "limited", false, "print the CA for phones and browsers")
+		fs.BoolVar(&openssl, "openssl", false, "print the limited CA for curl and other programs with OpenSSL")
 		fs.BoolVar(&narrow, "narrow", false, "don't permit all private addresses")
 		fs.BoolVar(&force, "force", false, "all nodes, sites and devices will be enrolled again")
 	})
@@ -34,8 +38,12 @@ func caCommand(ctx context.Context, args []string, out io.Writer) error {
 	switch {
 	case len(rest) == 0 && fingerprint:
 		text, err = c.fingerprints()
-	case len(rest) == 0 && limited:
-		if text, err = c.readCA(limitedCAFile); errors.Is(err, os.ErrNotExist) {
+	case len(rest) == 0 && (limited || openssl):
+		file := limitedCAFile
+		if openssl {
+			file = opensslCAFile
+		}
+		if text, err = c.readCA(file); errors.Is(err, os.ErrNotExist) {
 			err = errors.New(`this site has no limited CA yet: "guantong ca limit" makes one`)
 		}
 	case len(rest) == 0:

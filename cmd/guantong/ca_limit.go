@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"crypto/sha256"
-	"encoding/pem"
 	"errors"
 	"fmt"
 	"net/url"
@@ -128,11 +127,12 @@ func (s *server) addLimitedCA(ctx context.Context, limits pki.Limits) (pki.Limit
 }
 
 func (s *server) saveLimitedCA(ca pki.LimitedCA) {
-	text := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: ca.Root.Raw})
-	if saved, _ := s.cfg.readCA(limitedCAFile); saved == string(text) {
-		return
-	}
-	if err := osdir.WriteFile(s.keyFile(limitedCAFile), text); err != nil {
-		s.log.Warn(`"guantong ca" doesn't know the newest limited CA; the certificate page has it`, "error", err)
+	for file, text := range map[string][]byte{limitedCAFile: ca.PEM(), opensslCAFile: ca.PEMWithBridge()} {
+		if saved, _ := s.cfg.readCA(file); saved == string(text) {
+			continue
+		}
+		if err := osdir.WriteFile(s.keyFile(file), text); err != nil {
+			s.log.Warn(`"guantong ca" doesn't know the newest limited CA; the certificate page has it`, "error", err)
+		}
 	}
 }

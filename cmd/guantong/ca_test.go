@@ -34,6 +34,9 @@ func TestALaterNodeWorksWithTheLimitedCAOrSaysWhatToDo(t *testing.T) {
 	r := newRealSite(t)
 	first := r.startFirstNode()
 	site, older := r.command(first, "ca"), r.command(first, "ca", "-limited")
+	if both := r.command(first, "ca", "-openssl"); !strings.HasPrefix(both, older) || both == older {
+		t.Errorf("the CA for OpenSSL is %s", both)
+	}
 	later := r.join("node-2")
 	later.Kill()
 	text, err := os.ReadFile(later.config)

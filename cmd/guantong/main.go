@@ -70,6 +70,7 @@ const usage = `Guantong 贯通: emergency communications that go on when the net
   guantong audit verify [-config FILE] [-since HEAD]   check the audit chain (with the server stopped)
   guantong ca [-config FILE] [-fingerprint]      print the site's CA certificate for telephones and programs, or the fingerprints
   guantong ca [-config FILE] -limited            print the CA for smartphones and browsers, which is valid only for this site
+  guantong ca [-config FILE] -openssl            print the same CA for curl and other programs with OpenSSL
   guantong ca [-config FILE] limit [-narrow] [NAME ...]   make such a CA for the names and addresses of all nodes, and for these
   guantong ca [-config FILE] replace -force      give the site new keys after a server was stolen (with all nodes stopped)
   guantong version

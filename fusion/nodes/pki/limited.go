@@ -5,6 +5,7 @@ import (
 	"crypto/elliptic"
 	"crypto/x509"
 	"crypto/x509/pkix"
+	"encoding/pem"
 	"errors"
 	"fmt"
 	"math/big"
@@ -50,6 +51,17 @@ func (a *Authority) ReadLimited(rootDER, bridgeDER []byte) (LimitedCA, bool) {
 	root, rootErr := x509.ParseCertificate(rootDER)
 	bridge, bridgeErr := x509.ParseCertificate(bridgeDER)
 	return LimitedCA{root, bridge}, rootErr == nil && bridgeErr == nil && a.key.PublicKey.Equal(bridge.PublicKey)
+}
+
+// PEMWithBridge returns the CA for programs that use OpenSSL. That tries only the first bridge that a server sends,
+// but prefers one from its own file.
+func (c LimitedCA) PEMWithBridge() []byte {
+	return append(c.PEM(), pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: c.Bridge.Raw})...)
+}
+
+// PEM returns the root alone, as devices install it.
+func (c LimitedCA) PEM() []byte {
+	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: c.Root.Raw})
 }
 
 // Permits reports whether the CA is valid for a name or an address.

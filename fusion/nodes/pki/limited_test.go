@@ -126,3 +126,29 @@ func TestLimitsNeverIncludeOtherPeoplesWebsites(t *testing.T) {
 		t.Error("a CA without limits was made")
 	}
 }
+
+func TestOpenSSLKeepsAnOlderCAAndItsLimits(t *testing.T) {
+	needs.Programs(t, "openssl")
+	a := countyCA(t)
+	older, newer := limit(t, a, "gt.example", "10.1.2.3"), limit(t, a, "gt.example", "new.example", "10.1.2.3")
+	file := func(text []byte, more ...*x509.Certificate) string {
+		for _, c := range more {
+			text = append(text, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: c.Raw})...)
+		}
+		name := filepath.Join(t.TempDir(), "pem")
+		if err := os.WriteFile(name, text, 0o600); err != nil {
+			t.Fatal(err)
+		}
+		return name
+	}
+	for host, want := range map[string]bool{"gt.example": true, "new.example": false} {
+		for _, mode := range []string{"-x509_strict", "-partial_chain"} { // curl uses the second
+			out, err := exec.CommandContext(t.Context(), "openssl", "verify", mode,
+				"-trusted", file(older.PEMWithBridge()), "-untrusted", file(nil, newer.Bridge, older.Bridge),
+				file(nil, issue(t, a, time.Now(), host).Leaf)).CombinedOutput()
+			if (err == nil) != want {
+				t.Errorf("%s, %s: %v: %s", host, mode, err, out)
+			}
+		}
+	}
+}
