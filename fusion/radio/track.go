@@ -36,7 +36,7 @@ func newTrack(cfg Config) (*track, error) {
 	if f, ok := cfg.Format.Frames(); ok {
 		return &track{queue: newVocoderQueue(f, cfg)}, nil
 	}
-	p, err := jitter.New(cfg.Format, jitter.Config{Lag: maxCatchUp + cfg.Lead})
+	p, err := jitter.New(cfg.Format, jitter.Config{Lag: maxCatchUp + cfg.Lead, Onset: wholeOnset})
 	if err != nil {
 		return nil, err
 	}
@@ -103,7 +103,11 @@ type pcmQueue struct {
 	draining bool
 }
 
-const maxCatchUp = time.Second
+const (
+	maxCatchUp = time.Second
+	// wholeOnset is the beginning of a burst, in which only pauses make up the lead. It usually has the call sign.
+	wholeOnset = time.Second
+)
 
 func (s *pcmQueue) put(p *voice.Packet) {
 	if s.begun && s.delay == 0 {

@@ -120,9 +120,19 @@ func (t *transmitter) key(cmd txCommand) {
 		return
 	}
 	if !t.on {
-		t.on, t.nextFrameAt = true, time.Now()
+		t.on, t.nextFrameAt = true, time.Now().Add(c.cfg.firstFrameAfter())
 	}
 	c.post(event{kind: onKeyed})
+}
+
+// firstFrameAfter times PCM's frames so that one is due just after the lead. If it were due just before, the first
+// word would wait for a whole frame more.
+func (c Config) firstFrameAfter() time.Duration {
+	const margin = 4 * time.Millisecond // for SpeakNow to reach the transmitter
+	if _, isVocoder := c.Format.Frames(); isVocoder || c.Lead == 0 {
+		return 0
+	}
+	return (c.Lead + margin) % c.Frame
 }
 
 func (t *transmitter) unkey() {

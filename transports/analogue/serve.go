@@ -147,7 +147,7 @@ func (g *Gateway) listen(ctx context.Context, s *devices) error {
 	sound, missed := bufio.NewReaderSize(s.in, frameOctets), 0
 	var raw [frameOctets]byte
 	var pcm frame
-	var preRoll [][frameOctets]byte // frames that may belong to the first syllable
+	before := newPreRoll(s.squelch.preRollFrames(), g.cfg.Level)
 	factor := gain(g.cfg.ReceiveGain)
 	squelchOpen := false
 	const noneLost = 0 // the number of frames missing before the one that is passed on
@@ -183,21 +183,15 @@ func (g *Gateway) listen(ctx context.Context, s *devices) error {
 		switch {
 		case heard && !squelchOpen:
 			g.channel.Carrier(radio.Call{})
-			for i := range preRoll {
-				g.channel.Speech(preRoll[i][:], noneLost)
-			}
-			preRoll = preRoll[:0]
+			before.flush(func(raw []byte) { g.channel.Speech(raw, noneLost) })
 		case !heard && squelchOpen:
 			g.channel.Gone()
 		}
 		squelchOpen = heard
 		if squelchOpen {
 			g.channel.Speech(raw[:], noneLost)
-		} else if n := s.squelch.preRollFrames(); n > 0 {
-			if len(preRoll) == n {
-				preRoll = append(preRoll[:0], preRoll[1:]...)
-			}
-			preRoll = append(preRoll, raw)
+		} else {
+			before.add(&raw, tone.Level(pcm[:]))
 		}
 	}
 }

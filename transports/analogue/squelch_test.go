@@ -27,3 +27,16 @@ func TestASoundCardsOffsetIsNoSignal(t *testing.T) {
 		}
 	}
 }
+
+func TestThePreRollKeepsASoftOnsetButNoSilenceBeforeIt(t *testing.T) {
+	p, passed := newPreRoll(5, -40), ""
+	for i, level := range []float64{-30, -90, -70, -50, -70, -20} {
+		p.add(&[frameOctets]byte{'a' + byte(i)}, level)
+	}
+	for range 2 {
+		p.flush(func(raw []byte) { passed += string(raw[:1]) })
+	}
+	if passed != "def" {
+		t.Errorf("frames %q are passed on", passed)
+	}
+}

@@ -15,6 +15,8 @@ type Config struct {
 	// Lag is how far behind the target playing may be and still catch up by playing faster. A greater lag is
 	// skipped [400 ms].
 	Lag time.Duration
+	// Onset is for how long, from the beginning, only pauses are shortened. It keeps the first word whole [0].
+	Onset time.Duration
 
 	Coders codec.Coders // [codec.Builtin]
 }
@@ -79,6 +81,7 @@ type Player struct {
 	concealed    int64   // samples concealed since the last packet
 	fifo         []int16 // decoded samples that haven't been played
 	pace         int64   // minimum number of samples to remove from a frame while catching up
+	played       int64   // samples given out so far
 	draining     bool
 	lagging      bool // more than slack behind the target
 	stats        Stats
@@ -188,6 +191,7 @@ func (p *Player) Frame(now time.Time, dst *[codec.FrameSamples]int16) Kind {
 		return Silent
 	}
 	n := copy(dst[:], p.fifo)
+	p.played += int64(n)
 	clear(dst[n:])
 	p.fifo = p.fifo[:copy(p.fifo, p.fifo[n:])]
 	return Speech
@@ -350,6 +354,8 @@ func (p *Player) catchUp(due int64) {
 	cut := p.pace
 	if dsp.Power(p.fifo[:catchUpPCM]) < quietPower {
 		cut = min(codec.FrameSamples, lag)
+	} else if p.played < samples(p.cfg.Onset) {
+		return
 	}
 	before := len(p.fifo)
 	maxCut := min(cut+maxPitchPeriod, codec.FrameSamples, max(lag, cut))

@@ -17,13 +17,12 @@ import (
 
 const mumblePause = 1500 * time.Millisecond // between talkers, for the radio's squelch and transmitter
 
-// converse lets everybody talk, and measures each way that begins or ends at an app. The radio's ways have
-// figures of their own: its transmitter and its squelch need time, which the switch makes up by shortening speech.
+// converse lets everybody talk, and measures each way that begins or ends at an app.
 func (m *mumbleDrill) converse(ctx context.Context) error {
 	apps := []*harness.Party{&m.debian.Party, &m.node.Party}
 	all := append([]*harness.Party{m.console, m.phone, m.radio}, apps...)
-	type way struct{ app, radio bool } // what is at its ends
-	clipped, delaysOf := make(map[way]float64), make(map[way][]float64)
+	var clipped time.Duration
+	var ofApps, ofRadio []float64 // delays in ms
 	for _, talker := range slices.Repeat(all, m.rounds) {
 		since := time.Now()
 		talker.Began = since
@@ -35,18 +34,20 @@ func (m *mumbleDrill) converse(ctx context.Context) error {
 				continue
 			}
 			lost, delays := m.measureWay(talker, listener, since)
-			m.Say("%s to %s: %d beeps, %v clipped, %.0f ms", talker.Name, listener.Name, len(delays), lost,
-				harness.P50(delays))
-			w := way{app: slices.Contains(apps, talker) || slices.Contains(apps, listener),
-				radio: talker == m.radio || listener == m.radio}
-			clipped[w], delaysOf[w] = max(clipped[w], lost.Seconds()*1000), append(delaysOf[w], delays...)
+			m.Say("%s to %s: %d beeps, %v clipped, %.0f ms", talker.Name, listener.Name, len(delays), lost, delays)
+			if !slices.Contains(apps, talker) && !slices.Contains(apps, listener) {
+				continue
+			}
+			clipped, ofApps = max(clipped, lost), append(ofApps, delays...)
+			if talker == m.radio || listener == m.radio {
+				ofRadio = append(ofRadio, delays...)
+			}
 		}
 	}
-	m.AtMost("clipped_ms_max", clipped[way{app: true}], 20)
-	m.AtMost("mouth_to_ear_ms_p95", harness.P95(delaysOf[way{app: true}]), 150)
-	m.Figure("radio_shortened_without_apps_ms_max", clipped[way{radio: true}])
-	m.AtMost("radio_shortened_ms_max", clipped[way{app: true, radio: true}], clipped[way{radio: true}]+20)
-	m.Figure("radio_mouth_to_ear_ms_p95", harness.P95(delaysOf[way{app: true, radio: true}]))
+	m.AtMost("clipped_ms_max", clipped.Seconds()*1000, 20)
+	m.AtMost("mouth_to_ear_ms_p95", harness.P95(ofApps), 150)
+	m.Figure("radio_mouth_to_ear_ms_p95", harness.P95(ofRadio))
+	m.Figure("radio_mouth_to_ear_ms_max", slices.Max(append(ofRadio, 0))) // a first beep waits for the lead
 	return m.checkRecorded(ctx)
 }
 
