@@ -117,19 +117,3 @@ func (a *mumbleAccount) Alert(ctx context.Context, group fusion.Number, text str
 	reply, err := a.server.raiseAlert(a.request(ctx), wire.AlertRequest{Group: group, Text: text})
 	return !reply.held.IsZero(), err
 }
-
-func (a *mumbleAccount) Receipt(ctx context.Context, t mumble.Text, reached state.ReceiptState) error {
-	if t.Kind == mumble.Message {
-		reply, err := a.server.addReceipt(a.request(ctx), t.ID, receiptBody{State: reached})
-		if !reply.held.IsZero() {
-			return fusion.E(fusion.CutOff, "no_quorum", "only this node has the receipt yet")
-		}
-		return err
-	}
-	q := wire.NoticeReceipt{State: state.FoundDelivered}
-	if reached == state.Signed {
-		q.State = state.FoundConfirmed
-	}
-	_, err := a.server.addNoticeReceipt(a.request(ctx), t.ID, q)
-	return err
-}

@@ -103,6 +103,12 @@ func (s *Server) listOwnNotices(r *http.Request) (page[wire.OwnNotice], error) {
 }
 
 func (s *Server) addNoticeReceipt(r *http.Request, id fusion.ID, q wire.NoticeReceipt) (empty, error) {
+	return s.addNoticeReceiptBy(state.ByPage, r, id, q)
+}
+
+func (s *Server) addNoticeReceiptBy(
+	by state.Medium, r *http.Request, id fusion.ID, q wire.NoticeReceipt,
+) (empty, error) {
 	unit := callerOf(r).unit.Number
 	// The ID may be that of a request to stand in. Confirming such a request means agreeing to it.
 	notice, err := view(s, func(v *state.View) (fusion.ID, error) { return standInNotice(v, id, unit) })
@@ -110,7 +116,7 @@ func (s *Server) addNoticeReceipt(r *http.Request, id fusion.ID, q wire.NoticeRe
 	case err != nil:
 		return empty{}, err
 	case !notice.IsZero() && q.State == state.FoundConfirmed:
-		agreed := state.Finding{Notice: notice, Unit: unit, What: state.FoundAgreed, Means: state.ByPage, Attempt: id}
+		agreed := state.Finding{Notice: notice, Unit: unit, What: state.FoundAgreed, Means: by, Attempt: id}
 		return empty{}, s.findings.Add(r.Context(), agreed)
 	case !notice.IsZero():
 		id = notice
@@ -129,7 +135,7 @@ func (s *Server) addNoticeReceipt(r *http.Request, id fusion.ID, q wire.NoticeRe
 	if proof.At != 0 { // this receipt is recorded already
 		return empty{}, nil
 	}
-	found := state.Finding{Notice: id, Unit: x.Unit, What: q.State, Means: state.ByPage}
+	found := state.Finding{Notice: id, Unit: x.Unit, What: q.State, Means: by}
 	return empty{}, s.findings.Add(r.Context(), found)
 }
 

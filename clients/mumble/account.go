@@ -9,7 +9,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// Account is what one device may see and do. It is safe for concurrent use.
+// Account reads and writes the record with the rights of one device. It is safe for concurrent use.
 type Account interface {
 	// Profile reads the present rights. An error with the fault NotAllowed means that the device has ended.
 	Profile() (Profile, error)

@@ -31,7 +31,7 @@ func (s Settings) Check() error {
 	return nil
 }
 
-// Deps is what a Gateway needs.
+// Deps has a Gateway's dependencies.
 type Deps struct {
 	// LogIn finds the device that has a secret. An error with the fault NotAllowed means that there is none.
 	LogIn  func(ctx context.Context, secret, remote string) (Account, error)

@@ -3,10 +3,15 @@ package mumble
 import (
 	"cmp"
 	"context"
+	"fmt"
+	"hash/crc32"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/input"
+	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -16,7 +21,7 @@ const keyConfirmsFor = 30 * time.Second
 // confirmByKey confirms the text that was just read out to its end.
 func (s *session) confirmByKey(pressed time.Time) {
 	p := &s.player
-	if since := pressed.Sub(p.heardAt); p.heard.MustConfirm && since >= 0 && since < keyConfirmsFor {
+	if since := pressed.Sub(p.heardAt); p.heard.MustConfirm && !s.behind.Load() && since >= 0 && since < keyConfirmsFor {
 		t := p.heard
 		s.commit(func(ctx context.Context) {
 			if !slices.Contains(p.confirmed, t.ID) {
@@ -27,21 +32,56 @@ func (s *session) confirmByKey(pressed time.Time) {
 	}
 }
 
-// confirmByWord confirms the text that was shown last and still waits, and reports whether there was one.
-// A private answer confirms only that person's texts.
-func (s *session) confirmByWord(ctx context.Context, shown []fusion.ID, person fusion.Number) bool {
+// codeOf returns three digits for a text. A person who repeats them has it, even if their app can't prove that.
+func codeOf(t Text) string { return strconv.Itoa(100 + int(crc32.ChecksumIEEE(t.ID[:])%900)) }
+
+// repeatsCode reports whether an answer is 收到 and the code of a text.
+func repeatsCode(answer string, t Text) bool {
+	m := codedAnswer.FindStringSubmatch(input.Compact(answer))
+	return m != nil && m[1] == codeOf(t)
+}
+
+func (in *inbox) howToConfirm(t Text) string {
+	if in.answersProbes() {
+		return textHowToConfirm
+	}
+	return fmt.Sprintf(textHowToConfirmByCode, codeOf(t))
+}
+
+// confirmByWord confirms the text that an answer means: the one with its code, or else the last that had arrived.
+// in is the inbox when the answer came. It reports whether the answer needn't also be posted as a message.
+func (s *session) confirmByWord(ctx context.Context, in *inbox, answer string, person fusion.Number) bool {
+	hasCode := codedAnswer.MatchString(input.Compact(answer))
+	if !hasCode && !notify.Confirms(answer) {
+		return false
+	}
+	list := s.unconfirmed(in, person)
+	i := slices.IndexFunc(list, func(t Text) bool {
+		return repeatsCode(answer, t) || (!hasCode && in.hasArrived(in.shown[in.indexOf(t.ID)]))
+	})
+	if i >= 0 {
+		if !s.confirm(ctx, list[i]) {
+			return false // without a quorum, this node's desks still see a message
+		}
+		list = slices.Delete(list, i, i+1)
+	}
+	if len(list) > 0 {
+		s.tell(textAlsoWaits + marked(list[0].Body, list[0].Exercise) + in.howToConfirm(list[0]))
+	}
+	return i >= 0 && (hasCode || notify.OnlyAcknowledges(answer))
+}
+
+// unconfirmed lists the shown texts that wait for a confirmation: real ones first, and then the newest.
+// With a person, it lists only theirs.
+func (s *session) unconfirmed(in *inbox, person fusion.Number) []Text {
 	list, _ := s.account.Waiting() // after a failure the word becomes a message, which a dispatcher reads
 	list = slices.DeleteFunc(list, func(t Text) bool {
-		return !t.MustConfirm || !slices.Contains(shown, t.ID) || (person != 0 && t.From != person)
+		return !t.MustConfirm || in.indexOf(t.ID) < 0 || (person != 0 && t.From != person)
 	})
 	slices.SortFunc(list, func(a, b Text) int {
-		realFirst := cmp.Compare(a.Exercise, b.Exercise)
-		return cmp.Or(realFirst, slices.Index(shown, b.ID)-slices.Index(shown, a.ID))
+		return cmp.Or(cmp.Compare(a.Exercise, b.Exercise), in.indexOf(b.ID)-in.indexOf(a.ID))
 	})
-	if len(list) > 0 && s.confirm(ctx, list[0]) && len(list) > 1 {
-		s.tell(textAlsoWaits + marked(list[1].Body, list[1].Exercise) + textHowToConfirm)
-	}
-	return len(list) > 0
+	return list
 }
 
 func (s *session) confirm(ctx context.Context, t Text) bool {

@@ -12,7 +12,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/talk"
 )
 
-// read handles what comes through TLS, until the app leaves, is silent for too long, or breaks the limits.
+// read handles the messages from TLS, until the app leaves, is silent for too long, or breaks the limits.
+// It takes an SOS itself, since the session's loop may have ended already.
 func (s *session) read() {
 	defer s.later(s.stop) // after the app's last texts
 	limit := rate.NewLimiter(messageRate, messageBurst)
@@ -29,10 +30,10 @@ func (s *session) read() {
 			if p, ok := s.parse(m); ok && !p.IsPing {
 				s.key.speech(&p)
 			}
-		case limit.Wait(s.ctx) != nil:
+		case limit.Wait(s.ctx) != nil && !limit.Allow(): // after the end, only the rest of the burst is read
 			return
-		case t == protocol.Ping:
-			s.answerPing(m)
+		case t == protocol.TextMessage && isSOS(typedText(m)):
+			s.callForHelp(s.key.channel(), typedText(m))
 		default:
 			s.handleInLoop(t, m)
 		}
@@ -59,6 +60,9 @@ func (s *session) handle(t protocol.Type, m protocol.Message) {
 		s.changeUser(m)
 	case protocol.TextMessage:
 		s.takeText(m)
+	case protocol.Ping:
+		s.answerPing(m)
+		s.pinged(m)
 	case protocol.CryptSetup:
 		s.exchangeNonce(m)
 	case protocol.VoiceTarget:

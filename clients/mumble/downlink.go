@@ -25,7 +25,7 @@ type downlink struct {
 	sealer      protocol.Sealer
 	destination udp.Destination
 	received    uint64 // datagrams, as the app's last ping counted them
-	probes      int    // see session.probe
+	sent        position
 	backlog     []byte // waits for the TLS connection
 	wake        chan struct{}
 }
@@ -63,6 +63,7 @@ func (s *session) write() {
 		s.out.mu.Unlock()
 		_ = s.conn.SetWriteDeadline(time.Now().Add(maxSilence)) // on a closed connection the write fails too
 		if _, err := s.conn.Write(data); err != nil || len(data) >= maxBacklog {
+			jobs.Pause(s.ctx, goodbyeTime) // the reader may still have the app's last texts
 			return
 		}
 	}
@@ -74,18 +75,19 @@ func (s *session) answerPing(m protocol.Message) {
 	defer s.out.mu.Unlock()
 	received := m.Number(protocol.PingGood)
 	s.out.byUDP, s.out.received = s.out.hasAddress && received > s.out.received, received
+	s.out.sent.pongs++
 	s.out.queue(protocol.Ping, protocol.With(protocol.PingTime, m.Number(protocol.PingTime)).
 		With(protocol.PingGood, uint64(s.in.good.Load())))
 }
 
-// probe asks the app for its nonce, and returns the number of that request. The answer also proves that the app
-// has read all earlier messages.
-func (s *session) probe() int {
+// probe asks the app for its nonce, and returns the position before that request.
+func (s *session) probe() position {
 	s.out.mu.Lock()
 	defer s.out.mu.Unlock()
+	before := s.out.sent
 	s.out.queue(protocol.CryptSetup, nil)
-	s.out.probes++
-	return s.out.probes
+	s.out.sent.probes++
+	return before
 }
 
 // exchangeNonce takes the answer to a probe, or answers the app's own.

@@ -18,7 +18,7 @@ const (
 	maxEarly  = int(answerTime / protocol.FrameTime) // packets
 )
 
-// floorRequest is what a press has asked of the floor.
+// floorRequest is a press's request for the floor.
 type floorRequest struct {
 	id       fusion.ID
 	target   uint8
@@ -26,15 +26,18 @@ type floorRequest struct {
 	granted  bool
 	early    []voice.Packet // waits for the grant
 	deadline time.Time
-	lateText string // what the person is told at the deadline
+	lateText string // shown at the deadline
 }
 
 func (r *floorRequest) waits() bool { return r.leg != nil && !r.granted }
 
 // ask requests the floor. Like the other methods here, except indicated, it needs k.mu.
 func (k *talkKey) ask(target uint8, now time.Time) {
-	if k.request.waits() && k.request.target == target {
-		return // the speech follows that of the last press
+	if k.request.waits() {
+		if k.request.target == target {
+			return // the speech follows that of the last press
+		}
+		k.refuse(textLastPressLost)
 	}
 	k.release()
 	s, l := k.session, k.legs[k.targets[target]]
@@ -49,7 +52,7 @@ func (k *talkKey) ask(target uint8, now time.Time) {
 		s.later(func() { s.confirmByKey(now) })
 	}
 	// A continued press confirms no order. Nor may this one, while the order's words are still to come.
-	continued = continued || s.player.reading.Load()
+	continued = continued || s.player.reading.Load() || s.behind.Load()
 	q := talk.Request{ID: k.request.id, Precedence: fusion.Routine, Ordinary: true, Continued: continued}
 	switch {
 	case l == nil:

@@ -41,6 +41,9 @@ func (g *Gateway) follow(ctx context.Context, last uint64) {
 func (g *Gateway) dispatch(events []state.Event) {
 	sessions := sync.OnceValue(g.all)
 	for _, e := range events {
+		if o, is := e.Data.(state.RollCall); is && !g.isNewOrder(o) {
+			continue
+		}
 		if changesRights := rightsTest(e); changesRights != nil {
 			for _, s := range sessions() {
 				if changesRights(s.profile.Load()) {
@@ -56,6 +59,16 @@ func (g *Gateway) dispatch(events []state.Event) {
 			}
 		}
 	}
+}
+
+// isNewOrder reports whether this is an open order's first event. Further ones come with each confirmation.
+func (g *Gateway) isNewOrder(o state.RollCall) bool {
+	const remembered = 64
+	isNew := o.Order != "" && o.End == 0 && !slices.Contains(g.orders, o.ID)
+	if isNew {
+		g.orders = appendUpTo(g.orders, o.ID, remembered)
+	}
+	return isNew
 }
 
 // rightsTest returns a test for the devices whose rights an event may change, or nil if there are none.
@@ -86,6 +99,8 @@ func audienceTest(e state.Event) func(*Profile) bool {
 	case state.Message:
 		isFlash := x.Precedence.Above(fusion.Immediate) // to an open group, it also reaches self-named people
 		return func(p *Profile) bool { return isFlash || slices.ContainsFunc(x.To, p.sees) }
+	case state.RollCall:
+		return func(*Profile) bool { return true }
 	case state.Concerned:
 		return func(p *Profile) bool { return x.Includes(p.Unit) }
 	case state.Alert:

@@ -30,6 +30,7 @@ type Gateway struct {
 	batches  chan *udp.Batch // unused ones
 	sounds   *sounds
 	counters counters
+	orders   []fusion.ID // the latest; only the goroutine of follow uses it
 
 	mu        sync.Mutex
 	sessions  map[fusion.ID]*session // by device

@@ -1,8 +1,8 @@
 package mumble
 
 import (
-	"context"
 	"fmt"
+	"hash/crc32"
 	"slices"
 	"time"
 
@@ -13,28 +13,27 @@ import (
 
 const (
 	maxShown   = 1024 // texts that a session remembers
-	maxUnsure  = 64   // texts that wait for the answer to their probe
 	maxSenders = 64   // people who appear as users because they have written
 )
 
-// inbox is what an app was shown.
+// inbox has the texts that were sent to an app.
 type inbox struct {
-	shown    []fusion.ID
-	unsure   []probedText
-	answered int             // probes
-	senders  []fusion.Number // their sessions count from firstSender
+	shown       []shownText
+	read        position // as far as the app has reported
+	countsPongs bool
+	senders     []fusion.Number // their sessions count from firstSender
 }
 
-type probedText struct {
-	Text
-	probe int
+type shownText struct {
+	id                     fusion.ID
+	kind                   TextKind
+	at                     position
+	checksum               uint32 // of its body
+	mustConfirm, receipted bool
 }
 
-// arrived lists the texts that were shown, without those that are known to be still on their way.
-func (in *inbox) arrived() []fusion.ID {
-	return slices.DeleteFunc(slices.Clone(in.shown), func(id fusion.ID) bool {
-		return in.answered > 0 && slices.ContainsFunc(in.unsure, func(t probedText) bool { return t.ID == id })
-	})
+func (in *inbox) indexOf(id fusion.ID) int {
+	return slices.IndexFunc(in.shown, func(t shownText) bool { return t.id == id })
 }
 
 func (s *session) showWaiting() {
@@ -56,13 +55,27 @@ func (s *session) showEvent(e state.Event) {
 	}
 }
 
-// show sends a text once.
+// show sends a text once, and again if its words have changed.
 func (s *session) show(t Text) {
-	in := &s.inbox
-	if slices.Contains(in.shown, t.ID) {
+	in, checksum := &s.inbox, crc32.ChecksumIEEE([]byte(t.Body))
+	i := in.indexOf(t.ID)
+	if i >= 0 && in.shown[i].checksum == checksum {
 		return
 	}
-	in.shown = appendUpTo(in.shown, t.ID, maxShown)
+	s.send(protocol.TextMessage, s.messageOf(t))
+	if i >= 0 {
+		in.shown[i].checksum = checksum
+	} else {
+		shown := shownText{id: t.ID, kind: t.Kind, at: s.probe(), checksum: checksum, mustConfirm: t.MustConfirm}
+		in.shown = appendUpTo(in.shown, shown, maxShown)
+		s.noteArrivals()
+	}
+	if t.Urgent && (i < 0 || t.Kind != News) { // an alert's further lines sound no new alarm
+		s.announce(t)
+	}
+}
+
+func (s *session) messageOf(t Text) protocol.Message {
 	actor, body := s.sessionOf(t), t.Body
 	if actor == announcerSession && t.Sender != "" {
 		body = t.Sender + "：" + body
@@ -77,15 +90,9 @@ func (s *session) show(t Text) {
 		body += fmt.Sprintf(textAge, int(age.Minutes()))
 	}
 	if t.MustConfirm {
-		body += textHowToConfirm
+		body += s.inbox.howToConfirm(t)
 	}
-	s.send(protocol.TextMessage, m.WithText(protocol.TextBody, toHTML(marked(body, t.Exercise))))
-	if t.Kind != News {
-		in.unsure = appendUpTo(in.unsure, probedText{t, s.probe()}, maxUnsure)
-	}
-	if t.Urgent {
-		s.announce(t)
-	}
+	return m.WithText(protocol.TextBody, toHTML(marked(body, t.Exercise)))
 }
 
 // appendUpTo appends to a list, and drops its oldest entry if it is full.
@@ -104,20 +111,6 @@ func (s *session) sessionOf(t Text) uint64 {
 		s.addUser(uint64(firstSender+i), t.Sender+" "+t.From.String(), rootChannel)
 	}
 	return uint64(firstSender + i)
-}
-
-func (s *session) probeAnswered() {
-	s.inbox.answered++
-	s.deliveredUpTo(s.inbox.answered)
-}
-
-// deliveredUpTo records the texts before a probe as delivered. If that fails, the next log-in shows them again.
-func (s *session) deliveredUpTo(probe int) {
-	for in := &s.inbox; len(in.unsure) > 0 && in.unsure[0].probe <= probe; in.unsure = in.unsure[1:] {
-		if t := in.unsure[0].Text; len(s.commits) < maxCommits/2 { // the rest is for the person's own texts
-			s.commit(func(ctx context.Context) { _ = s.account.Receipt(ctx, t, state.Delivered) })
-		}
-	}
 }
 
 // tell sends a text of the gateway itself.

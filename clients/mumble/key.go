@@ -51,6 +51,13 @@ func (k *talkKey) setLegs(legs map[fusion.Number]*leg, current fusion.Number) {
 	}
 }
 
+// channel returns the group that the app is in.
+func (k *talkKey) channel() fusion.Number {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	return k.targets[0]
+}
+
 // setTarget lets a further key of the app talk in a group.
 func (k *talkKey) setTarget(id uint64, group fusion.Number) {
 	k.mu.Lock()

@@ -99,6 +99,7 @@ func (s *session) greet() (protocol.Message, error) {
 		}
 		if t == protocol.Version {
 			s.out.format = protocol.FormatOf(m)
+			s.inbox.countsPongs = string(m.Bytes(protocol.VersionRelease)) == protocol.NodeRelease
 		}
 	}
 	return nil, protocol.ErrMalformed

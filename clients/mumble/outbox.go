@@ -2,37 +2,41 @@ package mumble
 
 import (
 	"context"
-	"math"
 	"slices"
 
 	"github.com/guantong-net/guantong/clients/mumble/protocol"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// maxAlerting limits an app's calls for help that wait for the record. A further one would be merged with them.
-const maxAlerting = 8
+func typedText(m protocol.Message) string { return fromHTML(string(m.Bytes(protocol.TextBody))) }
 
-// takeText handles a text that the person has typed.
+// takeText handles a text that the person has typed, other than an SOS.
 func (s *session) takeText(m protocol.Message) {
-	text := fromHTML(string(m.Bytes(protocol.TextBody)))
-	to, person := s.recipientsOf(m)
-	shown := s.inbox.arrived()
-	if s.inbox.answered == 0 && notify.Confirms(text) { // some apps answer no probe, but their person has
-		s.deliveredUpTo(math.MaxInt)
-	}
-	switch {
-	case isSOS(text):
-		s.callForHelp(text)
-	case text == "":
+	text := typedText(m)
+	if text == "" {
 		s.signal(s.gateway.sounds.denied, textOnlyText)
-	case !s.commit(func(ctx context.Context) {
-		confirmed := notify.Confirms(text) && s.confirmByWord(ctx, shown, person)
-		if !confirmed || !notify.OnlyAcknowledges(text) {
+		return
+	}
+	to, person := s.recipientsOf(m)
+	in := &inbox{shown: slices.Clone(s.inbox.shown), read: s.inbox.read}
+	queued := s.commit(func(ctx context.Context) {
+		if !s.confirmByWord(ctx, in, text, person) {
 			s.post(ctx, to, text)
 		}
-	}):
+	})
+	if !queued {
+		s.notSent(text)
+	}
+}
+
+func isPlea(text string) bool { return state.Message{Text: text}.HasHelpWords() }
+
+// notSent handles a text that can't be posted. A plea becomes an alert without a group, since it may be private.
+func (s *session) notSent(text string) {
+	if isPlea(text) {
+		s.callForHelp(0, text)
+	} else {
 		s.signal(s.gateway.sounds.denied, textNotSent+excerpt(text))
 	}
 }
@@ -57,36 +61,27 @@ func (s *session) recipientsOf(m protocol.Message) (to []fusion.Number, person f
 
 func (s *session) post(ctx context.Context, to []fusion.Number, text string) {
 	switch held, err := s.account.Write(ctx, to, text); {
-	case err != nil && (state.Message{Text: text}).HasHelpWords():
-		s.raiseAlert(ctx, 0, text)
 	case err != nil:
-		s.signal(s.gateway.sounds.denied, textNotSent+excerpt(text))
+		s.notSent(text)
+	case held && isPlea(text):
+		s.signal(s.gateway.sounds.attention, textPleaHeld)
 	case held:
 		s.tell(textHeld)
-	case state.Message{Text: text}.HasHelpWords():
+	case isPlea(text):
 		s.signal(s.gateway.sounds.attention, textPleaPosted)
 	case len(to) == 0:
 		s.tell(textToDutyRoom)
 	}
 }
 
-// callForHelp doesn't wait behind the app's other texts.
-func (s *session) callForHelp(text string) {
-	if s.alerting.Load() >= maxAlerting {
-		return
-	}
-	s.alerting.Add(1)
-	group := s.current
+// callForHelp raises an alert, without waiting behind the app's other texts. It needs no queue that could be full:
+// messageRate and commitTime limit the calls that are under way.
+func (s *session) callForHelp(group fusion.Number, text string) {
 	s.running.Go(withCommitTime(s.ctx, func(ctx context.Context) {
-		defer s.alerting.Add(-1)
-		s.raiseAlert(ctx, group, text)
+		if held, err := s.account.Alert(ctx, group, text); err != nil || held {
+			s.signal(s.gateway.sounds.denied, textAlertUnsure)
+		} else {
+			s.signal(s.gateway.sounds.done, textAlertRaised)
+		}
 	}))
-}
-
-func (s *session) raiseAlert(ctx context.Context, group fusion.Number, text string) {
-	if held, err := s.account.Alert(ctx, group, text); err != nil || held {
-		s.signal(s.gateway.sounds.denied, textAlertUnsure)
-	} else {
-		s.signal(s.gateway.sounds.done, textAlertRaised)
-	}
 }

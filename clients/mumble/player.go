@@ -26,11 +26,11 @@ type player struct {
 	confirmed []fusion.ID // only the session's worker uses it
 
 	// Only the session's loop uses these.
-	queue      []Text
-	announcing bool
-	interrupt  func() // ends an announcement that yields to an order; otherwise nil
-	heard      Text   // the last announcement, if it was read out to its end
-	heardAt    time.Time
+	queue     []Text
+	current   Text   // the announcement that is being read out
+	interrupt func() // ends it, or the pause after it; nil between announcements
+	heard     Text   // the last announcement, if it was read out to its end
+	heardAt   time.Time
 }
 
 // signal plays a tone and shows its meaning. Only the session's own goroutines call it.
@@ -59,42 +59,65 @@ func (s *session) play(ctx context.Context, speaker uint32, x sound) (heard bool
 	return true
 }
 
-// announce reads a text out. A real order or flash message interrupts a warning, which may take minutes.
+// urgencyOf ranks announcements: real orders and flash messages, alerts, warnings, and last an exercise's texts.
+func urgencyOf(t Text) int {
+	if t.Exercise != "" {
+		return 0
+	}
+	return 1 + slices.Index([]TextKind{Notice, News, Message}, t.Kind)
+}
+
+// enqueue adds an announcement. A less urgent one is interrupted and read out again later, since a warning may take
+// minutes. A full queue drops the oldest of its least urgent texts.
+func (p *player) enqueue(t Text) {
+	if !p.current.ID.IsZero() && (p.current.ID == t.ID || urgencyOf(t) > urgencyOf(p.current)) {
+		p.interrupt()
+		p.queue, p.current = slices.Insert(p.queue, 0, p.current), Text{}
+	}
+	p.queue = append(slices.DeleteFunc(p.queue, func(old Text) bool { return old.ID == t.ID }), t)
+	slices.SortStableFunc(p.queue, func(a, b Text) int { return urgencyOf(b) - urgencyOf(a) })
+	for len(p.queue) > maxAnnouncements {
+		least := urgencyOf(p.queue[len(p.queue)-1])
+		i := slices.IndexFunc(p.queue, func(t Text) bool { return urgencyOf(t) == least })
+		p.queue = slices.Delete(p.queue, i, i+1)
+	}
+}
+
+// announce has a text read out.
 func (s *session) announce(t Text) {
 	p := &s.player
+	if p.interrupt != nil && p.heard.MustConfirm && urgencyOf(t) > urgencyOf(p.heard) {
+		p.interrupt() // the pause for the key
+	}
 	p.reading.Store(true)
 	p.heard = Text{} // a press may now mean the new text
-	if t.Kind == Message && t.Exercise == "" && p.interrupt != nil {
-		p.interrupt()
-		p.queue, p.interrupt = slices.Insert(p.queue, 0, t), nil
-	} else {
-		p.queue = appendUpTo(p.queue, t, maxAnnouncements)
-	}
+	p.enqueue(t)
 	s.announceNext()
 }
 
 func (s *session) announceNext() {
 	p := &s.player
-	if p.announcing || len(p.queue) == 0 {
+	if p.interrupt != nil || len(p.queue) == 0 {
 		return
 	}
 	t := p.queue[0]
-	p.queue, p.announcing, p.heard = p.queue[1:], true, Text{}
 	ctx, cancel := context.WithCancel(s.ctx)
-	if t.Kind != Message || t.Exercise != "" {
-		p.interrupt = cancel
-	}
+	p.queue, p.current, p.interrupt, p.heard = p.queue[1:], t, cancel, Text{}
 	s.running.Go(func() {
 		defer cancel()
-		whole := s.readOut(ctx, t)
-		s.later(func() { p.reading.Store(len(p.queue) > 0) })
-		if whole && t.MustConfirm {
-			ended := time.Now()
-			s.later(func() { p.heard, p.heardAt = t, ended })
+		awaitsKey := s.readOut(ctx, t) && t.MustConfirm
+		ended := time.Now()
+		s.later(func() {
+			p.reading.Store(len(p.queue) > 0)
+			if p.current = (Text{}); awaitsKey {
+				p.heard, p.heardAt = t, ended
+			}
+		})
+		if awaitsKey {
 			jobs.Pause(ctx, answerPause)
 		}
 		s.later(func() {
-			p.announcing, p.interrupt = false, nil
+			p.interrupt = nil
 			s.announceNext()
 		})
 	})

@@ -39,12 +39,12 @@ type session struct {
 	stale   chan struct{} // the rights may have changed
 	commits chan func()   // wait for the record, one after the other
 
-	began    time.Time
-	changes  atomic.Int32 // of rights, which the profile may not have yet
-	deaf     atomic.Bool
-	streams  atomic.Int32 // that the app hears now
-	alerting atomic.Int32 // calls for help that are on their way to the record
-	player   player
+	began   time.Time
+	changes atomic.Int32 // of rights, which the profile may not have yet
+	deaf    atomic.Bool
+	streams atomic.Int32 // that the app hears now
+	behind  atomic.Bool  // a text that must be confirmed is known to be still on its way
+	player  player
 
 	// Only the loop uses these.
 	channels map[fusion.Number]*channel
@@ -72,6 +72,7 @@ func (s *session) run() {
 	defer s.leaveAll()
 	s.running.Go(s.write)
 	s.welcome()
+	s.probe() // to learn whether the app answers probes
 	s.running.Go(s.read)
 	s.running.Go(func() {
 		for commit := range s.commits { // also after the end: the person has sent these texts

@@ -22,11 +22,12 @@ type sounds struct {
 
 	speak    func(context.Context, notify.Speech) ([]int16, error)
 	mu       sync.Mutex
-	speeches []encodedSpeech
+	speeches []*encodedSpeech
 }
 
 type encodedSpeech struct {
 	source notify.Speech
+	turn   chan struct{} // guards sound, so that a long warning doesn't hold up an order
 	sound  sound
 }
 
@@ -66,18 +67,30 @@ func (s *sounds) speechOf(ctx context.Context, t Text) (sound, error) {
 	if t.MustConfirm {
 		source.Text += spokenHowToConfirm
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if i := slices.IndexFunc(s.speeches, func(e encodedSpeech) bool { return e.source == source }); i >= 0 {
-		return s.speeches[i].sound, nil
+	e := s.entryOf(source)
+	select {
+	case e.turn <- struct{}{}:
+		defer func() { <-e.turn }()
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+	if e.sound != nil {
+		return e.sound, nil
 	}
 	pcm, err := s.speak(ctx, source)
-	if err != nil {
-		return nil, err
-	}
-	x, err := encode(pcm)
 	if err == nil {
-		s.speeches = appendUpTo(s.speeches, encodedSpeech{source, x}, maxSpeeches)
+		e.sound, err = encode(pcm)
 	}
-	return x, err
+	return e.sound, err
+}
+
+func (s *sounds) entryOf(source notify.Speech) *encodedSpeech {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if i := slices.IndexFunc(s.speeches, func(e *encodedSpeech) bool { return e.source == source }); i >= 0 {
+		return s.speeches[i]
+	}
+	e := &encodedSpeech{source: source, turn: make(chan struct{}, 1)}
+	s.speeches = appendUpTo(s.speeches, e, maxSpeeches)
+	return e
 }

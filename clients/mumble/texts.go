@@ -10,7 +10,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/talk"
 )
 
-// What the gateway tells people.
+// The gateway's own texts.
 const (
 	nameDutyRoom  = "值班室"
 	nameAnnouncer = "系统播报"
@@ -27,31 +27,34 @@ const (
 	textDenied      = "不能这样操作。通话组和成员由值班室管理。"
 	textNotJoined   = "暂时听不到“%s”，稍后自动重试。"
 
-	textBusy        = "有人正在讲话，你的话没有发出。请松开按键，稍后再讲。"
-	textNoAnswer    = "没有取得话权，你的话没有发出。请松开按键再试。"
-	textTooOften    = "按键太频繁，你的话没有发出。请稍后再讲。"
-	textNoTarget    = "你的话没有发出。请先进入要讲话的通话组。"
-	textListenOnly  = "你在此组只能收听，你的话没有发出。"
-	textMuted       = "你在会商中被静音，你的话没有发出。"
-	textPowerLow    = "服务器电量不足，你的话没有发出。遇险请发送 SOS。"
-	textCutOff      = "你的讲话被中断，后面的话没有发出。请松开按键。"
-	textTooLong     = "讲话超时，后面的话没有发出。请松开按键，并检查话筒是否常开。"
-	textExpiring    = "讲话时间还剩 %d 秒。"
-	textNobodyHears = "组内现在没有人在听。"
+	textBusy          = "有人正在讲话，你的话没有发出。请松开按键，稍后再讲。"
+	textNoAnswer      = "没有取得话权，你的话没有发出。请松开按键再试。"
+	textLastPressLost = "上一次按键没有取得话权，那段话没有发出。"
+	textTooOften      = "按键太频繁，你的话没有发出。请稍后再讲。"
+	textNoTarget      = "你的话没有发出。请先进入要讲话的通话组。"
+	textListenOnly    = "你在此组只能收听，你的话没有发出。"
+	textMuted         = "你在会商中被静音，你的话没有发出。"
+	textPowerLow      = "服务器电量不足，你的话没有发出。遇险请发送 SOS。"
+	textCutOff        = "你的讲话被中断，后面的话没有发出。请松开按键。"
+	textTooLong       = "讲话超时，后面的话没有发出。请松开按键，并检查话筒是否常开。"
+	textExpiring      = "讲话时间还剩 %d 秒。"
+	textNobodyHears   = "组内现在没有人在听。"
 
-	textAge            = "（%d 分钟前）"
-	textHowToConfirm   = "\n请回复“收到”确认。"
-	spokenHowToConfirm = "。收到请按一下通话键。"
-	textConfirmed      = "已确认："
-	textNotConfirmed   = "确认尚未送达，请稍后再回复“收到”："
-	textAlsoWaits      = "还有一条待确认："
-	textOnlyText       = "这里只能发文字。照片请用手机页面发送。"
-	textNotSent        = "没有发出，请稍后重发："
-	textHeld           = "消息已暂存在服务器，恢复后送出。"
-	textToDutyRoom     = "已发往值班室。"
-	textPleaPosted     = "消息已发出，但不是紧急求救。遇险请发送 SOS。"
-	textAlertRaised    = "求救已发出，等待值班员接警。请说明你的位置。"
-	textAlertUnsure    = "求救可能还没有送到值班室。请同时按键呼叫，或打电话。"
+	textAge                = "（%d 分钟前）"
+	textHowToConfirm       = "\n请回复“收到”确认。"
+	textHowToConfirmByCode = "\n请回复“收到 %s”确认。"
+	spokenHowToConfirm     = "。收到请按一下通话键。"
+	textConfirmed          = "已确认："
+	textNotConfirmed       = "确认尚未送达，请稍后再回复“收到”："
+	textAlsoWaits          = "还有一条待确认："
+	textOnlyText           = "这里只能发文字。照片请用手机页面发送。"
+	textNotSent            = "没有发出，请稍后重发："
+	textHeld               = "消息已暂存在服务器，恢复后送出。"
+	textToDutyRoom         = "已发往值班室。"
+	textPleaPosted         = "消息已发出，但不是紧急求救。遇险请发送 SOS。"
+	textPleaHeld           = "消息暂存在服务器，还没有送出，也不是紧急求救。遇险请发送 SOS。"
+	textAlertRaised        = "求救已发出，等待值班员接警。请说明你的位置。"
+	textAlertUnsure        = "求救可能还没有送到值班室。请同时按键呼叫，或打电话。"
 )
 
 func refusalText(i talk.Indication) string {
@@ -94,6 +97,9 @@ var (
 	markup     = regexp.MustCompile(`(?is)<head>.*?</head>|<[/!]?[a-z][^<>]*>|[\x00-\x08\x0b-\x1f\x7f]`)
 	sosWords   = regexp.MustCompile(`(?i)^[\pP\s]*([sｓ][. ]?[oｏ][. ]?[sｓ]|求救)|救命|救我|🆘`)
 )
+
+// codedAnswer matches a compacted 收到 with a code.
+var codedAnswer = regexp.MustCompile(`^收到\pP?(\d{3})[.。!]*$`)
 
 func toHTML(text string) string { return strings.ReplaceAll(html.EscapeString(text), "\n", "<br/>") }
 

@@ -15,7 +15,7 @@ import (
 // resyncAfter is how long an app's datagrams may fail before it is asked for its nonce.
 const resyncAfter = time.Second
 
-// uplink is what comes from an app.
+// uplink decrypts and limits an app's packets.
 type uplink struct {
 	packets *rate.Limiter
 	good    atomic.Uint32  // authentic datagrams

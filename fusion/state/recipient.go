@@ -66,6 +66,7 @@ type Medium string
 // The media.
 const (
 	ByPage     Medium = "page"     // the console or the phone page
+	ByApp      Medium = "app"      // a Mumble app
 	ByText     Medium = "text"     // SMS or Beidou
 	ByCall     Medium = "call"     // a spoken call
 	ByRadio    Medium = "radio"    // an announcement in a talk group

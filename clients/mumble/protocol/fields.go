@@ -29,7 +29,7 @@ const (
 const (
 	VersionShort, VersionRelease, VersionLong       = 1, 2, 5
 	AuthName, AuthPassword, AuthOpus                = 1, 2, 5
-	PingTime, PingGood                              = 1, 2
+	PingTime, PingGood, PingTCPPackets              = 1, 2, 7
 	RejectType, RejectReason                        = 1, 2
 	SyncSession, SyncBandwidth                      = 1, 2
 	SyncWelcome, SyncPermissions                    = 3, 4
@@ -69,3 +69,7 @@ func FormatOf(version Message) Format {
 	}
 	return Legacy
 }
+
+// NodeRelease is the VersionRelease of npm's mumble-client. Its PingTCPPackets counts the answers to its pings
+// that it has read. Other apps count other things there.
+const NodeRelease = "Node.js mumble-client"

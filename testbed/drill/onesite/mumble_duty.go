@@ -33,17 +33,18 @@ func (m *mumbleDrill) confirmOrder(ctx context.Context) error {
 			}), err
 		}
 	}
-	delivered := func() (bool, error) {
-		path := fmt.Sprintf("/messages/%s/receipts", state.OrderMessageID(order.ID))
-		list, err := harness.FirstPage[state.Receipt](ctx, m.dispatcher, path)
-		return slices.ContainsFunc(list, func(r state.Receipt) bool {
-			return r.Recipient == m.debian.unit && r.State == state.Delivered
-		}), err
+	delivered := func(p *mumbleParty) func() (bool, error) {
+		return func() (bool, error) {
+			path := fmt.Sprintf("/messages/%s/receipts", state.OrderMessageID(order.ID))
+			list, err := harness.FirstPage[state.Receipt](ctx, m.dispatcher, path)
+			return slices.ContainsFunc(list, func(r state.Receipt) bool {
+				return r.Recipient == p.unit && r.State == state.Delivered
+			}), err
+		}
 	}
 	return errors.Join(
-		m.nodeShows(ctx, "an order is shown", "立即撤离"),
-		m.Soon(ctx, "Debian's client proves that it has the text", 5*time.Second, delivered),
-		m.nodeApp.Write("收到"), m.Soon(ctx, "a word confirms it", 5*time.Second, confirmed(m.node)),
+		m.nodeShows(ctx, "an order is shown", "撤离令：立即撤离"),
+		m.Soon(ctx, "Debian's client proves that it has the text", 5*time.Second, delivered(m.debian)),
 		harness.Pause(ctx, 2*time.Second),
 		m.debian.Say(ctx, 1, false),
 		m.Soon(ctx, "a press before the words confirms nothing", time.Second, func() (bool, error) {
@@ -51,6 +52,8 @@ func (m *mumbleDrill) confirmOrder(ctx context.Context) error {
 			return !is, err
 		}),
 		harness.Pause(ctx, 20*time.Second),
+		m.Soon(ctx, "npm's client proves that it has the text", time.Second, delivered(m.node)),
+		m.nodeApp.Write("收到"), m.Soon(ctx, "a word confirms it", 5*time.Second, confirmed(m.node)),
 		m.debian.Say(ctx, 1, false), m.Soon(ctx, "the key confirms it", 5*time.Second, confirmed(m.debian)),
 	)
 }

@@ -27,6 +27,9 @@ type Config struct {
 	UDP    bool                  // otherwise speech goes through TLS
 	Hear   func(protocol.Packet) // may be nil; it must neither keep the speech nor call the app
 	Read   func(text string)     // may be nil; it must not call the app
+
+	Release       string // the name of the software
+	IgnoresProbes bool   // it doesn't tell its nonce, like some libraries
 }
 
 // App is a connected client. It is safe for concurrent use.
@@ -84,7 +87,8 @@ func (a *App) logIn(ctx context.Context) error {
 	}
 	auth := protocol.With(protocol.AuthOpus, 1).WithText(protocol.AuthName, a.cfg.Link.User).
 		WithText(protocol.AuthPassword, a.cfg.Link.Secret)
-	return errors.Join(a.Send(protocol.Version, protocol.With(protocol.VersionShort, version)),
+	hello := protocol.With(protocol.VersionShort, version).WithText(protocol.VersionRelease, a.cfg.Release)
+	return errors.Join(a.Send(protocol.Version, hello),
 		a.Send(protocol.Authenticate, auth), a.Await(ctx, func(s Screen) bool { return s.Session != 0 }))
 }
 
@@ -121,7 +125,8 @@ func (a *App) sendPing() (uint64, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.pinged++
-	return a.pinged, a.Send(protocol.Ping, protocol.With(protocol.PingTime, a.pinged).With(protocol.PingGood, a.good))
+	return a.pinged, a.Send(protocol.Ping, protocol.With(protocol.PingTime, a.pinged).With(protocol.PingGood, a.good).
+		With(protocol.PingTCPPackets, a.ponged))
 }
 
 func (a *App) keepAlive() {

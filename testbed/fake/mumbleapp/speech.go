@@ -84,7 +84,7 @@ func (a *App) setUpCipher(m protocol.Message) {
 	copy(theirs[:], m.Bytes(protocol.CryptServerNonce))
 	if copy(key[:], m.Bytes(protocol.CryptKey)) > 0 {
 		a.sealer, a.opener = protocol.NewCipher(key, ours, theirs)
-	} else if len(m) == 0 {
+	} else if len(m) == 0 && !a.cfg.IgnoresProbes {
 		_ = a.Send(protocol.CryptSetup, protocol.Message{}.WithBytes(protocol.CryptClientNonce, a.sealer.Nonce()))
 	}
 }

@@ -1,4 +1,4 @@
-// What the console's other pages say about Mumble apps.
+// Texts about Mumble apps on the console's other pages.
 export const zh = {
   people: { via: { mumble: '对讲应用' } },
   gateways: {

@@ -1516,7 +1516,7 @@ export interface Me {
 }
 
 /** state.Medium */
-export type Medium = 'page' | 'text' | 'call' | 'radio' | 'operator' | 'outlet'
+export type Medium = 'page' | 'app' | 'text' | 'call' | 'radio' | 'operator' | 'outlet'
 
 /** state.Member */
 export interface Member {

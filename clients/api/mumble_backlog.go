@@ -1,0 +1,98 @@
+package api
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/guantong-net/guantong/clients/mumble"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// Limits of the texts that an app is shown when it connects.
+const (
+	mumbleBacklogAge = 12 * time.Hour
+	mumbleBacklog    = 20  // messages that are neither urgent nor to be confirmed
+	mumbleSearched   = 200 // latest messages
+	mumbleOrders     = 20  // latest orders and roll-calls
+)
+
+func (a *mumbleAccount) Waiting() ([]mumble.Text, error) {
+	messages, err1 := view(a.server, a.waitingMessages)
+	orders, err2 := view(a.server, a.waitingOrders)
+	list := append(messages, orders...)
+	notices, err3 := a.server.listOwnNotices(a.request(context.Background()))
+	for _, n := range notices.Items {
+		if n.Cause == "" && n.Confirmed == 0 && (n.MustConfirm || n.Delivered == 0) {
+			list = append(list, textOfNotice(n))
+		}
+	}
+	alerts, err4 := view(a.server, (*state.View).OpenAlerts)
+	for _, x := range alerts {
+		if t, ok := a.TextOf(state.Event{Type: "alert", Key: x.ID.String(), Data: x}); ok {
+			list = append(list, t)
+		}
+	}
+	slices.SortStableFunc(list, func(a, b mumble.Text) int { return cmp.Compare(a.At, b.At) })
+	return list, cmp.Or(err1, err2, err3, err4)
+}
+
+// waitingMessages lists the messages other than orders, and says how many it has left out.
+func (a *mumbleAccount) waitingMessages(v *state.View) (list []mumble.Text, _ error) {
+	vis, since := a.vis.Load(), msOf(a.server.deps.Now().Add(-mumbleBacklogAge))
+	recent, err := visibleMessages(v, vis, state.MessageFilter{Since: since, Limit: mumbleSearched})
+	ordinary := 0
+	for _, m := range recent.Items {
+		t, waits := waitingMessage(v, vis, m)
+		if isOrder, _ := v.IsOrder(m, mumbleOrders); isOrder || !waits { // in doubt an order is shown again
+			continue
+		}
+		if !t.Urgent && !t.MustConfirm {
+			if ordinary++; ordinary > mumbleBacklog {
+				continue
+			}
+		}
+		list = append(list, t)
+	}
+	if left := ordinary - mumbleBacklog; left > 0 {
+		const text = "至少还有 %d 条更早的消息，请在手机页面查看。" // "earlier messages are on the phone's page"
+		list = append(list, mumble.Text{ID: a.device, Body: fmt.Sprintf(text, left)})
+	}
+	slices.Reverse(list)
+	return list, err
+}
+
+func waitingMessage(v *state.View, vis *visibility, m state.Message) (mumble.Text, bool) {
+	r, _ := v.Receipt(m.ID, vis.unit.Number) // there may be none
+	if r.State >= state.Signed || (r.State >= state.Delivered && !m.Sign) {
+		return mumble.Text{}, false
+	}
+	return textOfMessage(v, vis, m)
+}
+
+// waitingOrders finds the open orders, however many messages have followed them.
+func (a *mumbleAccount) waitingOrders(v *state.View) (list []mumble.Text, _ error) {
+	orders, err := v.RollCalls(mumbleOrders)
+	for _, o := range slices.Backward(orders) {
+		if t, ok := waitingOrder(v, a.vis.Load(), o); ok {
+			list = append(list, t)
+		}
+	}
+	return list, err
+}
+
+// waitingOrder returns an order's text, unless the order has ended or the person has confirmed it by any means.
+func waitingOrder(v *state.View, vis *visibility, o state.RollCall) (mumble.Text, bool) {
+	confirmed := func(e state.RollEntry) bool { return e.Unit == vis.unit.Number && e.State == state.RollAnswered }
+	if o.End != 0 || slices.ContainsFunc(o.Called, confirmed) {
+		return mumble.Text{}, false
+	}
+	for _, id := range state.OrderMessageIDs(o.ID) {
+		if m, err := visibleMessage(v, vis, id); err == nil {
+			return waitingMessage(v, vis, m)
+		}
+	}
+	return mumble.Text{}, false
+}

@@ -1,0 +1,56 @@
+package mumble_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/guantong-net/guantong/clients/internal/apitest"
+	"github.com/guantong-net/guantong/clients/mumble"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/clock"
+	"github.com/guantong-net/guantong/fusion/state/command"
+)
+
+func (r *rig) doAs(id fusion.ID, t command.Type, payload any) {
+	now := time.Now().UnixMilli()
+	cmd := must(command.New(t, id, uint64(clock.At(now)), now, "dora", payload))
+	r.ok(must(r.Record.Propose(r.ctx, cmd)).Err())
+}
+
+func TestAnOrderIsNamedAndOutlastsAnyNumberOfMessages(t *testing.T) {
+	r := newRig(t, mumble.Settings{})
+	a, id := r.app(alice), apitest.NewID()
+	r.doAs(state.OrderMessageID(id), command.MessagePost,
+		state.Message{From: dora, To: []fusion.Number{first}, Text: "到高处", Sign: true, Precedence: fusion.Flash})
+	a.shows("〔一组〕到高处") // another site's message comes before its order
+	r.doAs(id, command.RollCallSet, state.RollCall{ID: id, Group: first, Lines: 1, Order: "到高处",
+		Start: state.MillisOf(time.Now()), Called: []state.RollEntry{{Unit: bob, State: state.RollWaiting}}})
+	a.shows("撤离令：到高处")
+	a.Close()
+	for range 201 {
+		r.post(first, "水位", false)
+	}
+	r.doAs(apitest.NewID(), command.MessagePost,
+		state.Message{From: dora, To: []fusion.Number{first}, Text: "桥断了", Precedence: fusion.Flash})
+	for range 21 {
+		r.post(first, "水位", false)
+	}
+	b := r.app(bob)
+	b.shows("撤离令：到高处")
+	b.shows("桥断了")
+	b.shows("条更早的消息")
+	r.ok(b.Ping(r.ctx), b.Write(first, "收到"))
+	b.shows("已确认：撤离令")
+}
+
+func TestTheGroupLearnsOfAnEarlierSOSAndOfItsFurtherLines(t *testing.T) {
+	r := newRig(t, mumble.Settings{})
+	a := r.app(alice)
+	r.ok(a.Write(first, "SOS"))
+	a.shows("求救已发出")
+	b := r.app(bob)
+	b.shows("alice 紧急求救")
+	r.ok(a.Write(first, "SOS 北岸"))
+	b.shows("北岸")
+}
