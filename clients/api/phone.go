@@ -180,6 +180,12 @@ func (s *Server) addPhone(r *http.Request, id fusion.ID, i openedCode, q wire.Ph
 			return p, err
 		}
 	}
+	if q.Replaces != nil {
+		if _, err := s.authenticatePhone(r, *q.Replaces); err != nil {
+			return p, err
+		}
+		x.Replaces = q.Replaces.ID
+	}
 	secret, err := s.phoneSecret(id)
 	if err != nil {
 		return p, err

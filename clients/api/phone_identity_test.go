@@ -244,3 +244,25 @@ func TestMobileNumbersCannotBeGuessed(t *testing.T) {
 	wantReason(t, try("网格员甲", mobileInBook), "too_many_guesses")
 	must[any](t)(nil, try("网格员甲上溪", mobileInBook))
 }
+
+func TestAPersonalCodeTakesOverTheSamePersonsSelfNamedEntry(t *testing.T) {
+	for _, waits := range []bool{false, true} {
+		h, dora, _ := siteWithBook(t)
+		ctx, team := t.Context(), invite(t, dora, wire.PhoneInvitationRequest{Groups: []fusion.Number{group1}, Approve: waits})
+		_, old := enrolPhone(t, h, team.Code, "志愿者")
+		phone := patientClient(h)
+		i := invite(t, dora, wire.PhoneInvitationRequest{People: []fusion.Number{inBook}})
+		code := must[[]wire.PersonalCode](t)(dora.PersonalCodes(ctx, i.ID))[0].Code
+		q := wire.PhoneRequest{Code: code, Replaces: &wire.PhoneLogin{ID: old.ID, Secret: "wrong"}}
+		_, err := phone.EnrolPhone(ctx, sdk.NewID(), q)
+		wantReason(t, err, "phone_unknown")
+		q.Replaces.Secret = old.Secret
+		fresh := must[wire.PhoneReply](t)(phone.EnrolPhone(ctx, sdk.NewID(), q))
+		if keepsGroup := fresh.Group == group1; keepsGroup == waits || fresh.Name != "网格员甲" {
+			t.Errorf("waiting %v: %+v", waits, fresh)
+		}
+		_, err = phone.LoginPhone(ctx, old)
+		wantReason(t, err, "phone_revoked")
+		must[wire.LoginReply](t)(phone.LoginPhone(ctx, fresh))
+	}
+}

@@ -16,6 +16,9 @@ type PhoneRequest struct {
 	Mobile string `json:"mobile,omitempty"`
 	Proof  string `json:"proof,omitempty"`
 	Claim  bool   `json:"claim,omitempty"`
+
+	// Replaces is the same person's earlier, self-named enrolment. It ends, and is merged into the new one.
+	Replaces *PhoneLogin `json:"replaces,omitempty"`
 }
 
 // PhonePreview answers POST /phones/preview: what a code leads to.

@@ -25,7 +25,8 @@ func phoneSubject() subject {
 			command.PhoneEnrol: onCommand[PhoneEnrolling]{
 				run: (*change).enrolPhone, since: 8, audit: "phone.enrol",
 				version: func(x PhoneEnrolling) uint32 {
-					return needs(IdentitySince, x.SelfNamed || x.Person != 0 || x.Claim != 0 || x.Mobile != "")
+					return needs(IdentitySince,
+						x.SelfNamed || x.Person != 0 || x.Claim != 0 || x.Mobile != "" || !x.Replaces.IsZero())
 				},
 			},
 			command.PhoneRevoke: onCommand[IDKey]{
@@ -76,6 +77,8 @@ type PhoneEnrolling struct {
 	SelfNamed bool          `json:"self_named,omitempty"`
 	Claim     fusion.Number `json:"claim,omitempty"`
 	Mobile    string        `json:"mobile,omitempty"`
+
+	Replaces fusion.ID `json:"replaces,omitzero"` // the same person's self-named enrolment
 }
 
 // MostPhonesOfUser limits the valid phones of one user.
@@ -135,7 +138,10 @@ func (c *change) enrolPhone(x PhoneEnrolling) error {
 	c.madeObject = true
 	c.target, c.cmd.By = u.Name, u.Name // the audit entry names the phone's user as its author too
 	c.savePhone(p)
-	return nil
+	if x.Replaces.IsZero() {
+		return nil
+	}
+	return c.replacePhone(x.Replaces, p)
 }
 
 func (c *change) savePhone(p EnrolledPhone) {

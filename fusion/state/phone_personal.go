@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
 // provedUser returns the user for the phone of a person in the address book, and uses up their personal code.
@@ -32,6 +33,19 @@ func (c *change) provedUser(i *PhoneInvitation, person fusion.Number) (User, err
 		return User{}, err
 	}
 	return c.phoneUser(users[0].Name)
+}
+
+// replacePhone merges a self-named person into the one as whom their phone has enrolled anew.
+func (c *change) replacePhone(id fusion.ID, fresh EnrolledPhone) error {
+	old, _ := kv.Get[EnrolledPhone](c, phoneKey(id))
+	if u, _ := kv.Get[Unit](c, tUnit.Of(old.Unit)); !u.SelfNamed {
+		return bad("bad_merge", "only a self-named person's enrolment can be replaced")
+	}
+	// Its log-in must not act as the other person, nor get into the groups for which it awaits approval.
+	old.Revoked, old.RevokedBy, old.Waits = c.at(), fresh.User, false
+	c.Delete(phonePushKey(id))
+	c.savePhone(old)
+	return c.mergePeople(PeopleMerge{From: old.Unit, Into: fresh.Unit})
 }
 
 // checkNotShutOut keeps a person with a disabled log-in from getting in by another way.

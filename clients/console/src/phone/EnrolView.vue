@@ -34,7 +34,6 @@ function paste(e: Event) {
     <button v-if="account.phone" data-testid="enrol-back" @click="account.leaveInvitation()">
       {{ enrolWords.back(account.phone.name) }}
     </button>
-    <p v-if="account.phone && account.invitation.code" class="warn">{{ enrolWords.replaces(account.phone.name) }}</p>
     <template v-if="!account.invitation.code">
       <ShutOut v-if="wasEnrolled && !account.phone" />
       <h1>{{ words.enrol.title }}</h1>

@@ -17,8 +17,12 @@ export interface Phone {
   id: ID; secret: string; user: string; unit: Num; name: string; group?: Num; invited?: string; formerly?: Num[]
 }
 const PHONE_KEY = 'guantong.phone'
+/** Set until a new phone listens to its groups. An order may have turned one of them on before. */
+export const NEW_PHONE_KEY = 'guantong.new_phone'
 const DUTY_KEY = 'guantong.duty'
 const INVITATION_KEY = 'guantong.invitation'
+/** Holds the form of an enrolment that waits for its text. */
+export const STEP_KEY = 'guantong.enrolment'
 /** Enough characters to recognise a code, but too few to enrol with. */
 const CODE_SUFFIX_LENGTH = 4
 /** Why the last enrolment ended, which the page must still say after a reload. */
@@ -68,17 +72,25 @@ export const useAccount = defineStore('account', () => {
     localStorage.setItem(INVITATION_KEY, JSON.stringify(invitation.value))
   }
   /** Forgets the opened invitation. */
-  function decline(): void { invitation.value = { code: '', request: '' }; localStorage.removeItem(INVITATION_KEY) }
+  function decline(): void {
+    invitation.value = { code: '', request: '' }
+    for (const key of [INVITATION_KEY, STEP_KEY]) localStorage.removeItem(key)
+  }
 
   function keep(p: Phone): void {
     localStorage.setItem(PHONE_KEY, JSON.stringify(p))
     phone.value = p
   }
-  async function enrol(who: Omit<PhoneRequest, 'code'>): Promise<void> {
+  /** `samePerson`: the present user, who is self-named, becomes the one who enrols. */
+  async function enrol(who: Omit<PhoneRequest, 'code'>, samePerson = false): Promise<void> {
     const { code, request } = invitation.value
-    const fresh = await post<Phone>('/phones', { code, ...who }, request)
+    const former = samePerson ? phone.value : undefined
+    const replaces = former && { id: former.id, secret: former.secret }
+    const fresh = await post<Phone>('/phones', { code, ...who, replaces }, request)
     if (phone.value) { quit(); await nextTick() } // the page wipes the last user's data first
-    keep({ ...fresh, invited: code.slice(-CODE_SUFFIX_LENGTH) })
+    localStorage.setItem(NEW_PHONE_KEY, '')
+    const formerly = former && [...former.formerly ?? [], former.unit]
+    keep({ ...fresh, invited: code.slice(-CODE_SUFFIX_LENGTH), formerly })
     leaveInvitation()
   }
   function leaveInvitation(): void { decline(); switching.value = false; fault.value = '' }
@@ -99,13 +111,15 @@ export const useAccount = defineStore('account', () => {
   async function enter(): Promise<void> {
     if (!phone.value || entering.value) return
     entering.value = true
+    const { id, secret } = phone.value
     try {
-      await session.admit(await post<LoginReply>('/phones/session', { id: phone.value.id, secret: phone.value.secret }))
+      await session.admit(await post<LoginReply>('/phones/session', { id, secret }))
       retry.done()
       disabled.value = false
     } catch (err) {
       disabled.value ||= err instanceof WireError && err.reason === 'user_disabled'
-      if (err instanceof WireError && unenrolledReasons.includes(err.reason)) forgetEnrolment(err.reason)
+      const isCurrent = id === phone.value?.id // the phone may have enrolled anew meanwhile
+      if (isCurrent && err instanceof WireError && unenrolledReasons.includes(err.reason)) forgetEnrolment(err.reason)
       else retry.after(LOGIN_RETRY_MS)
     } finally { entering.value = false }
   }

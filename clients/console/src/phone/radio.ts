@@ -7,7 +7,7 @@ import { useSession } from '../session/store'
 import { now } from '../ui/time'
 import { useVoice } from '../voice/store'
 import type { ID, Num, Stream, Talk } from '../wire/types'
-import { useAccount } from './account'
+import { NEW_PHONE_KEY, useAccount } from './account'
 import { useFeed } from './feed'
 import { useLending } from './lend'
 import type { Thrift } from './pace'
@@ -103,7 +103,7 @@ export const useRadio = defineStore('radio', () => {
   function keepGroup(): void {
     if (!feed.loaded) return
     noteNewGroup()
-    const firstUse = !Object.keys(floor.uses).length
+    const firstUse = localStorage.getItem(NEW_PHONE_KEY) !== null || !Object.keys(floor.uses).length
     for (const n of scanned.value) {
       if (feed.groups.has(n) && !feed.conferenceGroups.has(n)) continue
       floor.emergencyTalks.delete(String(n))
@@ -113,13 +113,14 @@ export const useRadio = defineStore('radio', () => {
     const moved = removedAt > 0 && Math.abs(removedAt - assigned.at) < MOVE_MS
     const callsForHelp = floor.emergencyTalks.has(main.value ?? '')
     if (moved && !callsForHelp && talkable.some((g) => g.number === assigned.group)) select(assigned.group)
-    if (main.value || !talkable.length) return
+    if ((main.value && !firstUse) || !talkable.length) return
     // Prefer the group of the phone's invitation: in an open group the user's team may not be listening.
     const ownFirst = [...talkable.filter((g) => g.number === account.phone?.group), ...talkable]
     const movedTo = talkable.find((g) => g.number === assigned.group && Date.now() - assigned.at < MOVE_MS)
     select((movedTo ?? ownFirst.find((g) => scanned.value.includes(g.number)) ?? ownFirst[0]).number)
     const autoScanned = feed.list.filter((g) => !g.open || feed.list.length <= MAX_AUTO_SCANNED)
     if (firstUse) for (const g of autoScanned.slice(0, MAX_OWN_SCANNED)) listen(g.number, true)
+    localStorage.removeItem(NEW_PHONE_KEY)
   }
   watch(() => [feed.loaded, feed.list, main.value, floor.view.state, floor.emergencyTalks.size], keepGroup)
 

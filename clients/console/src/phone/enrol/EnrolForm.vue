@@ -1,10 +1,13 @@
 <script setup lang="ts">
+import { useSession } from '../../session/store'
+import { useAccount } from '../account'
 import { words } from '../words'
 import { useEnrolment } from './form'
 import { enrolWords } from './words'
 
 // Says what an invitation leads to, and finds out who is behind the phone.
 const { form, read, begin, text, prove, claim, deny } = useEnrolment()
+const [account, session] = [useAccount(), useSession()]
 void read()
 </script>
 
@@ -13,6 +16,14 @@ void read()
     <slot />
     <p v-if="form.busy">{{ enrolWords.reading }}</p>
     <button v-else class="primary big" data-testid="enrol-retry">{{ enrolWords.retry }}</button>
+  </form>
+  <form v-else-if="account.phone && session.me?.unit.self_named && form.same === undefined" @submit.prevent>
+    <h1>{{ enrolWords.same(account.phone.name) }}</h1>
+    <p v-if="form.preview.person">{{ enrolWords.code_of(form.preview.person) }}</p>
+    <button class="primary big" data-testid="enrol-same" @click="form.same = true; form.name = account.phone.name">
+      {{ enrolWords.same_yes }}
+    </button>
+    <button data-testid="enrol-other" @click="form.same = false">{{ enrolWords.same_no }}</button>
   </form>
   <form v-else-if="form.found" @submit.prevent="prove">
     <h1 data-testid="enrol-person">{{ enrolWords.you(form.found.person ?? '') }}</h1>
@@ -42,6 +53,7 @@ void read()
     <button type="button" class="plain" @click="deny">{{ enrolWords.not_me }}</button>
   </form>
   <form v-else @submit.prevent>
+    <p v-if="account.phone && !form.same" class="warn">{{ enrolWords.replaces(account.phone.name) }}</p>
     <p class="dim" data-testid="enrol-site">{{ form.preview.site }}</p>
     <template v-if="form.preview.person">
       <h1 data-testid="enrol-person">{{ enrolWords.you(form.preview.person) }}</h1>

@@ -1,7 +1,8 @@
 import { reactive } from 'vue'
+import { remembered } from '../../ui/settings'
 import { WireError, post } from '../../wire/http'
 import type { PhonePreview } from '../../wire/types'
-import { useAccount } from '../account'
+import { STEP_KEY, useAccount } from '../account'
 import { usePlace } from '../place'
 
 /** The steps from an opened invitation to an enrolled phone. */
@@ -10,11 +11,16 @@ export function useEnrolment() {
   const { code, request } = account.invitation
   const form = reactive({
     name: '', mobile: '', proof: '', busy: false, texted: false,
+    /** Whether the phone's self-named user is the one who enrols. Only they can say that. */
+    same: undefined as boolean | undefined,
     /** It is empty at an older node. */
     preview: undefined as Partial<PhonePreview> | undefined,
     /** Whom the name and the mobile have found in the address book. */
     found: undefined as PhonePreview | undefined,
   })
+  // A small phone may drop the page while its user reads the text.
+  const saved = remembered<{ request?: string; form?: object }>(STEP_KEY, {})
+  if (saved.request === request) Object.assign(form, saved.form)
   const typed = () => ({ name: form.name.trim(), mobile: form.mobile.trim() || undefined })
 
   async function step(work: () => Promise<void>): Promise<void> {
@@ -37,15 +43,17 @@ export function useEnrolment() {
     place.consent(withPlace)
     const found = typed().mobile ? await post<PhonePreview>('/phones/preview', { code, ...typed() }) : undefined
     if (found?.person) form.found = found
-    else await account.enrol(typed())
+    else await account.enrol(typed(), form.same)
   })
   const text = () => step(async () => {
     await post('/phones/proof', { code, ...typed() }, request)
     form.texted = true
+    localStorage.setItem(STEP_KEY, JSON.stringify({ request, form: { ...form, busy: false } }))
   })
-  const prove = () => step(() => account.enrol({ ...typed(), proof: form.proof }))
-  const claim = () => step(() => account.enrol({ ...typed(), claim: true }))
+  const prove = () => step(() => account.enrol({ ...typed(), proof: form.proof }, form.same))
+  const claim = () => step(() => account.enrol({ ...typed(), claim: true }, form.same))
   function deny(): void {
+    localStorage.removeItem(STEP_KEY)
     if (!form.found) account.leaveInvitation()
     Object.assign(form, { found: undefined, texted: false, proof: '' })
   }

@@ -5,6 +5,8 @@ const zh = {
   join: (team: string) => `加入 ${team}`, reading: '正在读取邀请…', retry: '重试',
   you: (name: string) => `您是 ${name} 吗？`, not_me: '不是我', back: (name: string) => `返回，继续作为 ${name} 使用`,
   replaces: (name: string) => `重新登记后，这部手机不再是 ${name}，也不在原来的组。只想加入新的组，请返回并联系值班员。`,
+  same: (name: string) => `还是 ${name} 本人使用吗？`, code_of: (name: string) => `这是 ${name} 的个人码。`,
+  same_yes: '是同一个人，保留原来的组', same_no: '换人使用',
   mobile: '手机号（用于在通讯录中找到您，可不填）', label: '给这部手机起个名字（可不填）',
   kept: (speech: number, messages: number) =>
     `您的讲话和通话会录音，保存 ${speech} 天；消息和照片保存 ${messages} 天；留作证据的保存更久。`,
@@ -25,6 +27,7 @@ const zh = {
     name_in_use: '这个名字已有人使用，或容易被当成值班室。是您本人，请填写通讯录中的手机号；否则请用真名，并加上村名或单位。',
     name_missing: '请填写姓名。', bad_name: '姓名太长，或含有不能显示的字符。', bad_mobile: '请填写 11 位手机号。',
     not_in_book: '通讯录中没有这个姓名和手机号。', wrong_proof: '验证码不对，或已过期。',
+    merge_in_alert: '您的求救尚未解除，请解除后再登记。',
     too_many_guesses: '这个姓名的手机号输错太多次。请在姓名后加上村名，或向值班员索取个人码。',
     too_many_proofs: '尝试次数太多。请改由值班员核实。', too_many_texts: '短信发得太频繁。请改由值班员核实。',
     text_failed: '短信没能发出。请改由值班员核实。', user_disabled: '您的账号已被停用。请联系值班员。',
@@ -36,6 +39,8 @@ const en: typeof zh = {
   join: (team) => `Join ${team}`, reading: 'Reading the invitation…', retry: 'Try again',
   you: (name) => `Are you ${name}?`, not_me: 'That is not me', back: (name) => `Go on as ${name}`,
   replaces: (name) => `This phone then stops being ${name}, and leaves its groups. To join a group, ask a dispatcher.`,
+  same: (name) => `Are you still ${name}?`, code_of: (name) => `This is the personal code of ${name}.`,
+  same_yes: 'The same person: keep my groups', same_no: 'Somebody else uses this phone now',
   mobile: 'Mobile number (optional; finds you in the address book)', label: 'A name for this phone (optional)',
   kept: (speech, messages) => `Your speech and calls are recorded and kept for ${speech} days, `
     + `messages and photos for ${messages} days, and evidence longer. `,
@@ -59,6 +64,7 @@ const en: typeof zh = {
       + 'the address book has. Otherwise use your real name, and add your village.',
     name_missing: 'Enter your name.', bad_name: 'The name is too long, or has characters that can’t be shown.',
     bad_mobile: 'Enter a mobile number of 11 digits.', not_in_book: 'Nobody has this name and mobile number.',
+    merge_in_alert: 'Your call for help is still open. Enrol when it is cleared.',
     too_many_guesses: 'Too many wrong numbers. Add your village to the name, or ask for a personal code.',
     wrong_proof: 'The code is wrong or has expired.', too_many_proofs: 'Too many tries. Ask a dispatcher instead.',
     too_many_texts: 'Too many texts. Ask a dispatcher instead.', text_failed: 'The text wasn’t sent. Ask a dispatcher.',

@@ -69,7 +69,7 @@ export async function stranger(c: Checks, s: Scene): Promise<void> {
   await p.context.close()
   await c.check("the emergency key works on a second code's form", async () => {
     await phone.page.goto(`${site.node.url}/m#${code}`)
-    await phone.id('invited').tap()
+    for (const key of ['invited', 'enrol-other']) await phone.id(key).tap()
     await phone.id('enrol-name').waitFor()
     await s.shot('second-code')
     await phone.hold('emergency', () => phone.says('sos', '求救已发出'))
