@@ -33,7 +33,10 @@ func shareTalk(st talk.State) *sharedTalk {
 
 // briefState leaves out what changes whenever somebody joins.
 func briefState(st talk.State) talk.State {
-	st.Seats, st.Deaf, st.Queue, st.Hearing = nil, nil, nil, 0
+	st.Seats, st.Deaf, st.Queue = nil, nil, nil
+	if st.Talk.Group != 0 { // in a call it tells that the other party has gone
+		st.Hearing = 0
+	}
 	return st
 }
 

@@ -11,6 +11,7 @@ import Modal from '../ui/Modal.vue'
 import NumberPicker from '../ui/NumberPicker.vue'
 import { now, span } from '../ui/time'
 import type { CallInfo, Num } from '../wire/types'
+import { lacksParty } from './alone'
 import { emergencyName, emergencyNumber } from './emergency'
 import { useCalls } from './store'
 import TalkButton from './TalkButton.vue'
@@ -99,7 +100,8 @@ async function transferOrAdmit() {
         {{ record.personOf(call.by) }}
       </span>
     </div>
-    <p v-if="openMic" class="warn live"><Icon name="mic" /> {{ calls.muted ? $t('calls.muted') : $t('calls.open_mic') }}</p>
+    <p v-if="mine && lacksParty(call)" class="bad live" role="alert">{{ $t('calls.alone') }}</p>
+    <p v-else-if="openMic" class="warn live"><Icon name="mic" /> {{ calls.muted ? $t('calls.muted') : $t('calls.open_mic') }}</p>
     <div class="row acts">
       <template v-if="waits || heldByColleague">
         <button v-if="ringsHere" class="primary" :data-testid="`call-${call.id}-answer`" @click="act('answer')">{{ $t('calls.answer') }}</button>

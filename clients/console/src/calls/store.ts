@@ -17,6 +17,7 @@ import { CallsHere } from './here'
 export const callerID = (from: string): string => (/<([^<>]*)>$/.exec(from)?.[1] ?? from).replace(/[^\d+*#]/g, '')
 
 const MAX_NAMED = 5
+const DROPPED_SHOWN_MS = 60e3
 
 /**
  * The live calls: telephone calls and private calls. A call's `by` is the user who placed or took it,
@@ -94,6 +95,8 @@ export const useCalls = defineStore('calls', () => {
     if (c.state === 'ended' && c.cause === 'node_lost' && mine(c)) toast(i18n.global.t('calls.lost'), 'error')
     else if (c.state === 'ended' && live.get(c.id)?.state === 'held' && mine(c)) {
       toast(i18n.global.t('calls.ended_on_hold', { who: partyOf(c) }), 'warn')
+    } else if (c.cause === 'failed' && live.get(c.id)?.state === 'answered' && mine(c)) {
+      toast(i18n.global.t('calls.dropped', { who: partyOf(c) }), 'error', DROPPED_SHOWN_MS)
     }
     if (c.state === 'ended') live.delete(c.id)
     else live.set(c.id, c)

@@ -32,6 +32,7 @@ import TalkKey from './TalkKey.vue'
 import TalkTools from './TalkTools.vue'
 import TalkView from './TalkView.vue'
 import TeamView from './TeamView.vue'
+import UnreadBar from './UnreadBar.vue'
 import UrgentScreen from './UrgentScreen.vue'
 import { useView } from './view'
 import { words } from './words'
@@ -94,6 +95,7 @@ const isRadio = computed(() => view.shown === 'talk' && !line.fillsScreen)
           </button>
         </div>
         <PageNews />
+        <UnreadBar v-if="line.fillsScreen || (emergency.progress && view.shown !== 'chat')" />
         <LinePanel v-if="line.small && !asked.list.length && !reopened" bar />
       </div>
       <EmergencyState />

@@ -15,7 +15,7 @@ import { useUplink } from './uplink'
 import { words } from './words'
 
 /** The causes for which speech doesn't get to the server. A refusal by the floor isn't among them. */
-const NO_WAY = ['link_lost', 'media_down', 'media_absent', 'no_answer']
+const NO_WAY = ['link_lost', 'media_down', 'media_absent', 'no_answer', 'nothing_selected']
 
 /** The recording of one press. */
 interface Take extends ReturnType<typeof record> {
@@ -55,7 +55,8 @@ export const useOfflineTalk = defineStore('offline-talk', () => {
     if (!track || !able.value) return undefined
     return {
       ...record(track, words.value.write.note), chat: chat.value, since: Date.now(), arrived: watchUplink(),
-      to: inCall() ? [chat.value] : recipients(chat.value), // no group gets a copy of a private call's words
+      // No group gets a copy of a private call's words. Without any group they go to the duty room.
+      to: inCall() ? [chat.value] : recipients(chat.value).filter(Boolean),
       beganLive: phase.value === 'live', cut: false,
     }
   }

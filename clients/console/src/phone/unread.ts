@@ -1,5 +1,6 @@
 import { defineStore } from 'pinia'
 import { computed, watch } from 'vue'
+import { STANDS_MS } from '../groups/orders'
 import { useSession } from '../session/store'
 import { useVoice } from '../voice/store'
 import type { Message } from '../wire/types'
@@ -21,8 +22,10 @@ export const useUnread = defineStore('unread', () => {
     const getsAll = useSession().has('talk_anywhere') || useSession().has('replay_all')
     return !getsAll && (!groups.length || groups.some((g) => !g.open))
   }
+  /** A private message may have waited for the phone's enrolment. */
+  const isNews = (m: Message) => m.at > feed.since - (m.to.includes(account.unit) ? STANDS_MS : 0)
   /** Messages that fill the screen don't count, since they are confirmed there. */
-  const isUnread = (m: Message): boolean => m.from !== account.unit && m.at > feed.since && !feed.heard.has(m.id)
+  const isUnread = (m: Message): boolean => m.from !== account.unit && isNews(m) && !feed.heard.has(m.id)
     && (!fillsScreen(m) || feed.exerciseOver(m)) && !['read', 'signed'].includes(feed.receipts.get(m.id)?.state ?? '')
   const list = computed(() => [...feed.messages.values()].filter((m) => concernsUser(m) && isUnread(m))
     .sort((a, b) => a.hlc - b.hlc || a.seq - b.seq))

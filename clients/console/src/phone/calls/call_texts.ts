@@ -3,6 +3,7 @@ export const zh = {
   duty_room: '呼叫值班室', call: '呼叫', incoming: '邀请您语音通话', calling: '等待对方接听…', answer: '接听', refuse: '拒绝',
   hang: '挂断', held: '对方请您稍等，请不要挂断', talking: (time: string) => `通话中 ${time}`, by_key: '按住下面的键讲话',
   mic_on: '话筒已开', mic_off: '话筒已关', small: '收起', ends_other: '接听后，当前的通话会结束', telephone: '急事请打电话：',
+  unread: (n: number) => `${n} 条未读 ·`, alone: '对方的连接不通，听不到您',
   missed: '未接来电', unanswered: '未接通', answered: '已应答', lasted: (time: string) => `通话时长 ${time}`,
   roll_call: '正在点名，请应答', present: '到', report: '点名已应答。有情况请按住讲话',
   invited: '邀请您参加会商', join: '加入', later: '稍后', leave: '离开', in_conference: '会商中', hand: '举手', hand_up: '已举手',
@@ -17,6 +18,7 @@ export const zh = {
 
 export const en: typeof zh = {
   duty_room: 'Call duty room', call: 'Call', incoming: 'is calling you', calling: 'Waiting for an answer…',
+  unread: (n) => `${n} unread ·`, alone: 'The other side is not connected, and cannot hear you',
   answer: 'Answer', refuse: 'Decline', hang: 'Hang up', held: 'You are on hold. Don’t hang up',
   talking: (time) => `Connected ${time}`, by_key: 'Hold the key below to talk', mic_on: 'Mic is on',
   mic_off: 'Mic is off', small: 'Make small', ends_other: 'Accepting ends your present call',

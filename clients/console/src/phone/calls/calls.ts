@@ -9,6 +9,7 @@ import { useFeed } from '../feed'
 import { stayIn } from './audio'
 
 const OWN_KEY = 'guantong.call'
+const MUTED_KEY = 'guantong.call_muted'
 /** A new link brings the live calls by itself. Our call is over if it isn't among them after this time. */
 const RETURN_MS = 5000
 
@@ -16,7 +17,7 @@ const RETURN_MS = 5000
 export const usePhoneCalls = defineStore('phone-calls', () => {
   const [link, account, feed] = [useLink(), useAccount(), useFeed()]
   const live = reactive(new Map<ID, CallInfo>())
-  /** The call that this phone has placed or answered. One that the user took at another device isn't heard here. */
+  /** The call that this phone has placed or answered. A call at the user's other device isn't heard here. */
   const ownID = ref<ID>(localStorage.getItem(OWN_KEY) ?? '')
   watch(ownID, (id) => localStorage.setItem(OWN_KEY, id))
   const own = computed(() => live.get(ownID.value))
@@ -24,7 +25,8 @@ export const usePhoneCalls = defineStore('phone-calls', () => {
   const dialling = ref<Num>()
   /** Why the last call failed or broke off. */
   const failure = ref<{ why: string; call: Partial<CallInfo> }>()
-  const muted = ref(false)
+  const muted = ref(localStorage.getItem(MUTED_KEY) === 'true') // a reload must not open the microphone
+  watch(muted, (is) => localStorage.setItem(MUTED_KEY, String(is)))
   /** The calls that the user has ended. The server is told again if it still has one. */
   const dropped = reactive(new Set<ID>())
   const answered = reactive(new Set<ID>())

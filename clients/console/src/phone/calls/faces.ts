@@ -1,3 +1,4 @@
+import { lacksParty } from '../../calls/alone'
 import { useFloor } from '../../floor/store'
 import type { IconName } from '../../ui/icons'
 import { now, span } from '../../ui/time'
@@ -65,7 +66,8 @@ export function inCall(): Face | undefined {
     const numbers = !!c && party.kind === 'duty' && now.value - c.since > OVERDUE_MS
     return { ...face, state: trouble(true) ?? w().calling, numbers }
   }
-  const state = trouble(calls.seated) ?? w().talking(span(Math.max(0, now.value - c.since)))
+  const state = trouble(calls.seated)
+    ?? (lacksParty(c) ? w().alone : w().talking(span(Math.max(0, now.value - c.since))))
   if (c.floor) return { ...face, state, hint: w().by_key }
   return { ...face, state, keys: [micKey(!calls.muted, () => { calls.muted = !calls.muted }), ...face.keys] }
 }

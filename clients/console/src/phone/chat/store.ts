@@ -54,6 +54,7 @@ export const useChats = defineStore('chats', () => {
     [...feed.calls.values()].filter((c) => c.from !== account.unit && !c.answered && !feed.heard.has(c.id)))
   /** The IDs of all that the user has neither read nor heard. */
   const fresh = computed(() => new Set([...unread.list, ...radio.lost, ...missedCalls.value].map((x) => x.id)))
+  const chatOf = (m: Message) => chatsOfMessage(m, known.value).at(0)
   const chatsOfItem = ({ task }: Item) => (task.kind === 'message' ? chatsOfOwn(task.to, known.value) : [])
   const unsent = (chat: Num): Item[] =>
     outbox.written.filter((i) => chatsOfItem(i).includes(chat)).sort((a, b) => a.at - b.at)
@@ -72,5 +73,5 @@ export const useChats = defineStore('chats', () => {
     })
     return [first, ...rest.sort((a, b) => b.at - a.at)]
   })
-  return { duty, entries, fresh, missedCalls, list, kindOf, nameOf, sortOut, unsent }
+  return { duty, entries, fresh, missedCalls, list, kindOf, chatOf, nameOf, sortOut, unsent }
 })

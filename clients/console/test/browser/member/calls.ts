@@ -43,6 +43,21 @@ export async function calls(c: Checks, s: Scene): Promise<void> {
     await phone.says('past-call', '未接来电')
     await phone.tab('talk')
   })
+  await c.check('a text shows during a call, and the desk sees when the phone has gone', async () => {
+    const [call, address] = [await ring(), phone.page.url()]
+    await phone.id('line-answer').tap()
+    await site.dispatcher('POST', '/messages', { to: [s.unit], text: '桥要塌，别过', precedence: 'routine' })
+    await phone.says('unread-bar', '桥要塌')
+    await s.shot('call-unread')
+    await phone.id('unread-bar').tap()
+    await phone.page.getByText('桥要塌').waitFor()
+    await s.hears(desk)
+    await phone.page.goto('about:blank')
+    await desk.getByText('对方现在听不到您').waitFor()
+    await phone.page.goto(address)
+    await desk.getByText('对方能听到您').waitFor()
+    await hangUp(call)
+  })
   await c.check('a call between two phones names the caller there, and both at the desk', async () => {
     const [[mate]] = s.night.teams
     const call = await mate.call<CallInfo>('POST', '/calls', { to: s.unit })
@@ -52,6 +67,7 @@ export async function calls(c: Checks, s: Scene): Promise<void> {
     const text = await card.innerText()
     expect(text.includes('消防员1（自报） → 巡查员1（自报）') && text.split('消防员1').length === 2, text)
     await s.shotOf(desk, 'desk-call')
+    await phone.says('line', '听不到您') // the caller is a script without sound
     await phone.id('line-hang').tap()
     await card.waitFor({ state: 'detached' })
   })
