@@ -113,7 +113,9 @@ func noticeInfo(v *state.View, id fusion.ID) (x wire.NoticeInfo, err error) {
 	x.Sites, errs[1] = v.NoticeSites(id)
 	x.Outlets, errs[2] = v.NoticeOutlets(id)
 	x.Foreign, errs[3] = v.ForeignMembers(x.Notice) // members of its groups who belong to other sites
-	return x, cmp.Or(errs[:]...)
+	order, _, err := v.OpenOrderOf(x.Notice)
+	x.Order = order.ID
+	return x, cmp.Or(err, cmp.Or(errs[:]...))
 }
 
 func (s *Server) getNotice(r *http.Request, id fusion.ID) (wire.NoticeInfo, error) {

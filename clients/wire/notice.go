@@ -25,6 +25,8 @@ type NoticeInfo struct {
 	Foreign []state.Unit `json:"foreign,omitempty"`
 	// Newer lists, if this notice is a cancellation or an expiry, the later warnings that are still in force.
 	Newer []fusion.ID `json:"newer,omitempty"`
+	// Order is the order for which this is a call list.
+	Order fusion.ID `json:"order,omitzero"`
 }
 
 // SilentSite is a subordinate site, at any depth, that hasn't confirmed the timely arrival of a notice,

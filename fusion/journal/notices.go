@@ -60,6 +60,8 @@ func (s *Sheet) meansOf(p state.Proof) string {
 	switch p.Means {
 	case state.ByPage:
 		return "页面"
+	case state.ByApp:
+		return "对讲应用"
 	case state.ByText:
 		return "短信"
 	case state.ByCall:

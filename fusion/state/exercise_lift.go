@@ -69,7 +69,7 @@ func (c *change) listUnreached(x cancelledWarning) {
 	site := c.self().Number
 	var unreached []Recipient
 	kv.Each(c, listKey(x.warning, recipientTag).Site(site), nil, ascending, func(_ kv.Key, r Recipient) bool {
-		gotTextOrCall := r.Sent.At != 0 && (r.Sent.Means != ByPage || r.Texts+r.Calls > 0)
+		gotTextOrCall := r.Sent.At != 0 && ((r.Sent.Means != ByPage && r.Sent.Means != ByApp) || r.Texts+r.Calls > 0)
 		if gotTextOrCall {
 			unreached = append(unreached, Recipient{Site: site, Unit: r.Unit, Name: r.Name, Duty: r.Duty,
 				Division: r.Division, Why: GotEarlier, Listed: c.at(), Unreachable: GatewaysShut})

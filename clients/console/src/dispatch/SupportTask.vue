@@ -26,6 +26,7 @@ const handle = () => post(`/person-statuses/${props.need.unit}/handled`, { at: p
     <div class="row">
       <b class="bad">{{ $t('people.activity.needs_support') }}</b>
       <b class="grow"><PersonName :unit="need.unit" /></b>
+      <b v-if="record.isGone(need.unit)" class="chip">{{ $t('presence.revoked') }}</b>
       <small class="dim">{{ ago(now - need.at) }}</small>
     </div>
     <div class="row">

@@ -13,6 +13,7 @@ import { now, span, stamp } from '../ui/time'
 import { post } from '../wire/http'
 import type { RollCall } from '../wire/types'
 import CallAll from './CallAll.vue'
+import LaterOrders from './LaterOrders.vue'
 import MissingRow from './MissingRow.vue'
 import OrderCalls from './OrderCalls.vue'
 import OrderEntries from './OrderEntries.vue'
@@ -93,6 +94,7 @@ const someMissing = computed(() =>
       />
       <button v-if="session.has('admit_call')" class="small" data-testid="order-end" @click="end">{{ $t('order.end') }}</button>
     </div>
+    <LaterOrders :order="order.id" />
     <b v-if="unrecorded" class="bad" role="alert" data-testid="order-unrecorded">{{ reachWords.order.unrecorded }}</b>
     <b v-if="order.site" class="warn" data-testid="order-from">{{ reachWords.order.from(sites.nameOf(order.site)) }}</b>
     <b v-if="order.unheard" class="bad" role="alert" data-testid="order-unheard">{{ $t('order.unheard') }}</b>

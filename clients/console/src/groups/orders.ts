@@ -42,3 +42,12 @@ export function how(e: RollEntry): { by: 'key' | 'message' | 'call_list' | 'word
 }
 /** A person's entry in an order's list. */
 export const entryOf = (r: RollCall, unit: Num): RollEntry | undefined => r.called.find((e) => !!unit && e.unit === unit && !e.net)
+/** The later orders that may concern an order's people, the newest first. A full list may hide a shared person. */
+export function ordersAfter(order: RollCall, all: RollCall[]): RollCall[] {
+  const people = new Set(order.called.map((e) => e.unit || e.name))
+  const overlaps = (r: RollCall) => groupsOf(r).some((n) => groupsOf(order).includes(n))
+    || Math.max(r.called.length, order.called.length) >= MAX_ENTRIES
+    || r.called.some((e) => people.has(e.unit || e.name))
+  return all.filter((r) => r.order && r.start > order.start && !!r.exercise === !!order.exercise && overlaps(r))
+    .sort(realThenNewest)
+}

@@ -42,32 +42,36 @@ const locationText = computed(() => {
 const recipients = computed(() => item.value.groups.map(feed.nameOf).filter((name) => !/^\d{5,}$/.test(name)))
 const from = computed(() => item.value.from ?? feed.messages.get(item.value.message ?? '')?.from)
 const files = computed(() => feed.messages.get(item.value.message ?? '')?.attachments ?? [])
+/** A later order, which may say the opposite of the one shown. */
+const newerOrder = computed(() => laterOrder(item.value, feed.orders.values(), account.unit))
 /** Later urgent messages to the same recipients. They may correct the one shown. */
-const newerMessages = computed(() => laterMessages(item.value, feed.messages.values(), account.unit))
+const newerMessages = computed(() => laterMessages(item.value, feed.messages.values(), account.unit, useRadio().scanned)
+  .filter((m) => !newerOrder.value || (m.at > newerOrder.value.start && m.text !== newerOrder.value.order)))
+const isOvertaken = computed(() => !!newerOrder.value || newerMessages.value.length > 0)
 /**
  * Reasons why the message may not apply to this user. It is shown anyway, because its sender may have used a
  * group that is open to all in order to reach everybody.
  */
 const doubts = computed(() => {
   const { kind, groups, at } = item.value
-  if (kind !== 'message') return []
+  const later = newerMessages.value.length ? [words.value.urgent.later_count(newerMessages.value.length)] : []
+  if (kind !== 'message') return later
   // `scanned` lists the groups that the user listens to. `feed.since` is when this phone first connected.
   const overheard = groups.every((n) => feed.groups.get(n)?.open && !useRadio().scanned.includes(n))
   const notOwnGroup = !recipients.value.length && !groups.includes(account.unit) // a self-named user knows no open group
   const beforeJoining = at < feed.since || groups.some((n) => at < (feed.joinedAt.get(n) ?? 0))
+  const mayCorrectOrder = [...feed.orders.values()].some((o) => o.order && o.start < at)
   return [
-    ...(newerMessages.value.length ? [words.value.urgent.later_count(newerMessages.value.length)] : []),
+    ...later,
     ...(overheard ? [words.value.urgent.other_group(groups.map(feed.nameOf).join('、'))] : []),
     ...(notOwnGroup ? [words.value.urgent.not_own_group] : []),
-    ...(beforeJoining ? [words.value.urgent.before_joining] : []),
+    ...(beforeJoining && !mayCorrectOrder ? [words.value.urgent.before_joining] : []),
   ]
 })
-/** A later order, which may say the opposite of the one shown. */
-const newerOrder = computed(() => laterOrder(item.value, feed.orders.values(), account.unit))
 const unconfirmedNames = computed(() => asked.lists.find((l) => l.order.id === item.value.id)?.away.join('、'))
 const buttonLabel = computed(() => {
   const w = words.value.urgent
-  if (item.value.kind === 'order') return w.confirm
+  if (item.value.kind === 'order') return isOvertaken.value ? w.confirm_later : w.confirm
   return item.value.kind === 'alert' ? w.seen : w.sign
 })
 const title = computed(() => (item.value.kind === 'notice' ? words.value.notice.kinds[item.value.notice!.kind] : words.value.urgent[item.value.kind]))
@@ -95,12 +99,13 @@ watch(() => asked.list[0]?.id, (id, _, onCleanup) => {
       <button v-if="asked.crowdedAlerts.includes(item)" data-testid="dismiss-alerts" @click="asked.dismissAlerts()">
         {{ words.urgent.all_seen(asked.crowdedAlerts.length) }}
       </button>
-      <p v-if="newerOrder" data-testid="later-order">
+      <p v-if="newerOrder" class="later" data-testid="later-order">
         <b>{{ words.urgent.later(clock(newerOrder.start).slice(0, 5), newerOrder.order ?? '') }}</b>
       </p>
       <FromBackup v-if="item.kind !== 'alert'" :at="item.at" :text="words.from_backup" :resent="words.resent" />
       <p v-for="doubt in doubts" :key="doubt" data-testid="doubt"><b>{{ doubt }}</b></p>
-      <p class="text" :class="{ long: text.length > MAX_LARGE_TEXT_LENGTH }">{{ text }}</p>
+      <p v-if="newerOrder">{{ words.urgent.earlier }}</p>
+      <p class="text" :class="{ long: text.length > MAX_LARGE_TEXT_LENGTH, overtaken: isOvertaken }">{{ text }}</p>
       <p v-for="f in files" :key="f.hash" class="file"><FileLink :file="f" /></p>
       <p v-if="item.kind === 'alert' && item.text">{{ item.text }}</p>
       <p v-if="sentToHelp"><b>{{ words.rescue.sent }}</b></p>
@@ -110,7 +115,9 @@ watch(() => asked.list[0]?.id, (id, _, onCleanup) => {
         {{ words.urgent.by(from ? feed.senderOf(from) : item.by, clock(item.at).slice(0, 5)) }}
         <template v-if="recipients.length">· {{ words.urgent.to(recipients.join('、')) }}</template>
       </p>
-      <p v-for="m in newerMessages" :key="m.id">{{ words.urgent.later_message(clock(m.at), m.text) }}</p>
+      <p v-for="m in newerMessages" :key="m.id" class="later">
+        <b>{{ words.urgent.later_message(clock(m.at), `${m.text}（${feed.senderOf(m.from)}）`) }}</b>
+      </p>
       <p v-if="unconfirmedNames" data-testid="missing">{{ words.urgent.who }}{{ unconfirmedNames }}</p>
       <MoreBelow />
     </div>

@@ -106,12 +106,20 @@ export const laterOrder = (shown: Urgent, orders: Iterable<RollCall>, unit: Num)
   [...orders].filter((o) => shown.kind === 'order' && o.order && o.start > shown.at && !!o.exercise === shown.drill && entryOf(o, unit))
     .sort(realThenNewest)[0]
 
-/** The messages to confirm that went to the same recipients after the one that is shown. Any may correct it. */
-export const laterMessages = (shown: Urgent, messages: Iterable<Message>, unit: Num): Message[] =>
-  [...messages].filter((m) => shown.kind === 'message' && m.at > shown.at && m.from !== unit && fillsScreen(m)
+/**
+ * The later messages to confirm, any of which may correct the order or message that is shown. They went to the same
+ * recipients, or look like an order to one of the user's groups: a latecomer gets ended orders only as messages.
+ */
+export function laterMessages(shown: Urgent, messages: Iterable<Message>, unit: Num, ownGroups: Num[] = []): Message[] {
+  if (shown.kind !== 'message' && shown.kind !== 'order') return []
+  const concerns = (m: Message) => m.to.some((n) =>
+    n === unit || shown.groups.includes(n) || (m.sign && flash.includes(m.precedence) && ownGroups.includes(n)))
+  const isItself = (m: Message) => shown.kind === 'order' && (m.id === shown.message || m.text === shown.text)
+  return [...messages].filter((m) => m.at > shown.at && m.from !== unit && fillsScreen(m) && !isItself(m)
     && !m.duty_room // a teammate's call for help corrects nothing
-    && !!m.exercise === shown.drill && m.to.some((n) => n === unit || shown.groups.includes(n)))
+    && !!m.exercise === shown.drill && concerns(m))
     .sort((a, b) => a.at - b.at)
+}
 
 /**
  * The open orders of which this person sees more than their own entry. `missing` and `names` are the people

@@ -4,6 +4,7 @@ import { tallyOf, type UnreachedLine } from '../delivery/delivery'
 import type { Notice, NoticeInfo, Recipient } from '../wire/types'
 import DeliverySummary from '../delivery/DeliverySummary.vue'
 import { useGateways } from '../gateways/store'
+import LaterOrders from '../groups/LaterOrders.vue'
 import { useSession } from '../session/store'
 import { useSites } from '../sites/store'
 import { attempt } from '../ui/fault'
@@ -98,6 +99,7 @@ const ownRecipient = (who: UnreachedLine) => people.value.find((r) => keyOf(r) =
 <template>
   <div class="parts" data-testid="notice-delivery">
     <p v-if="failed" class="bad" role="alert">{{ failed }}</p>
+    <LaterOrders v-if="info?.order" :order="info.order" />
     <p v-if="newerWarningID" class="bad" data-testid="notice-overtaken">
       <b>{{ $t('warnings.overtaken') }}</b>
       <b v-if="olderSites">{{ $t('warnings.older_all_clear', { sites: olderSites }) }}</b>

@@ -2,6 +2,7 @@
 import { computed, onMounted, onUnmounted, ref, shallowRef } from 'vue'
 import { resultOf as resultOfCall } from '../calls/direction'
 import { useCalls } from '../calls/store'
+import LaterOrders from '../groups/LaterOrders.vue'
 import PersonName from '../people/PersonName.vue'
 import { usePeople } from '../people/store'
 import { useRecord } from '../record/store'
@@ -10,8 +11,8 @@ import { attempt } from '../ui/fault'
 import Icon from '../ui/Icon.vue'
 import Modal from '../ui/Modal.vue'
 import { stamp } from '../ui/time'
-import { all, post } from '../wire/http'
-import type { Notice, Placing, Recipient } from '../wire/types'
+import { all, get, post } from '../wire/http'
+import type { Notice, NoticeInfo, Placing, Recipient } from '../wire/types'
 import { keyOf, settled } from './recipients'
 import { useWarnings } from './store'
 import { whoCalls } from './unreached'
@@ -30,6 +31,11 @@ const recipient = shallowRef(props.person)
 onUnmounted(warnings.follow((p) => {
   if (p.notice === props.notice.id) recipient.value = p.recipients?.find((x) => keyOf(x) === keyOf(recipient.value)) ?? recipient.value
 }))
+/** The order for which the notice is a call list. */
+const order = ref<string>()
+if (props.notice.kind === 'call_list') {
+  void attempt(async () => { order.value = (await get<NoticeInfo>(`/notices/${props.notice.id}`)).order })
+}
 const path = `/notices/${props.notice.id}/recipients/${props.person.unit}`
 const atOwnSite = props.person.site === session.site?.number
 /** A person who has confirmed may still have to answer a request to stand in. */
@@ -84,6 +90,8 @@ onMounted(async () => {
         {{ notice.exercise ? $t('warnings.drill') : '' }}{{ notice.title }} · {{ word('why', recipient.why) }}
         <PersonName v-if="atOwnSite" class="chip" :unit="recipient.unit" name="">{{ $t('card.facts') }}</PersonName>
       </p>
+      <p v-if="notice.kind === 'call_list' && notice.text">{{ notice.text }}</p>
+      <LaterOrders v-if="order" :order="order" />
       <p v-if="!atOwnSite" class="warn">{{ whoCalls(recipient, notice.id) }}</p>
       <p v-if="recipient.unreachable" class="bad">{{ word('unreached', recipient.unreachable) }} · {{ word('advice', recipient.unreachable) }}</p>
       <b v-if="recipient.stand_in?.open" class="warn">{{ $t('warnings.board.tell_deputy', { names: recipient.stand_in.for }) }}</b>

@@ -1821,6 +1821,7 @@ export interface NoticeInfo {
   stalled?: StalledSite[]
   foreign?: Unit[]
   newer?: ID[]
+  order?: ID
 }
 
 /** state.NoticeKind */
@@ -2065,6 +2066,7 @@ export interface PhoneRequest {
   mobile?: string
   proof?: string
   claim?: boolean
+  replaces?: PhoneLogin
 }
 
 /** wire.PhoneTelephone */
