@@ -30,7 +30,7 @@ export class Resume {
   take(ev: Event): Step {
     if (ev.seq <= this.seq) return { apply: [] }
     this.waiting.push(ev)
-    return this.open ? this.drain() : { apply: [] }
+    return this.open && !(this.asked && ev.seq > this.seq + 1) ? this.drain() : { apply: [] }
   }
 
   /** Takes the fetched events. `complete`: the reply reaches up to the waiting events. */
@@ -38,7 +38,7 @@ export class Resume {
     const foundMissing = this.hasMissing(events)
     this.asked = false
     for (const ev of events) if (ev.seq > this.seq) this.waiting.push(ev)
-    if (!complete) return this.drain()
+    if (!complete) return this.drain(events.at(-1)?.seq)
     // The server has sent all it has, so drain past any remaining gap. Stay sparse if the gap was empty.
     const wasSparse = this.sparse
     this.sparse = true
@@ -50,16 +50,17 @@ export class Resume {
   /** Whether any of these events was missing here. The answer also repeats the waiting ones. */
   private hasMissing(events: Event[]): boolean {
     const known = new Set(this.waiting.map((ev) => ev.seq))
-    const last = Math.max(...known)
+    const last = this.waiting.reduce((most, ev) => Math.max(most, ev.seq), -1)
     return events.some((ev) => ev.seq > this.seq && ev.seq < last && !known.has(ev.seq))
   }
 
-  private drain(): Step {
+  /** Gaps up to `fetchedTo` are events that this user may not see. */
+  private drain(fetchedTo = -1): Step {
     this.waiting.sort((a, b) => a.seq - b.seq)
     const apply: Event[] = []
     while (this.waiting.length > 0) {
       const next = this.waiting[0]
-      const followsGap = next.seq > this.seq + 1 && this.seq >= 0
+      const followsGap = next.seq > this.seq + 1 && this.seq >= 0 && next.seq > fetchedTo
       if (followsGap && !this.sparse) {
         if (this.asked) return { apply }
         this.asked = true

@@ -128,3 +128,12 @@ describe('the heartbeat', () => {
     expect(backoff(9, 1)).toBe(2500)
   })
 })
+
+it('steps over a hidden event when the fetched page is full', () => {
+  const r = new Resume()
+  r.begin(10)
+  r.ready()
+  expect(r.take(ev(12)).gap).toBe(10)
+  r.take(ev(20))
+  expect(r.fill([ev(12), ev(14)], false)).toEqual({ apply: [ev(12), ev(14)], gap: 14 })
+})
