@@ -218,7 +218,11 @@ func (s *Server) addReceipt(r *http.Request, id fusion.ID, q receiptBody) (holda
 		if !vis.isOwn(q.Recipient) {
 			return state.Message{}, fusion.E(fusion.NotAllowed, "not_yours", "number %s is neither your unit nor your desk", q.Recipient)
 		}
-		return visibleMessage(v, vis, id)
+		m, err := visibleMessage(v, vis, id)
+		if q.Recipient == c.unit.Number {
+			q.Recipient = vis.addressedAs(m)
+		}
+		return m, err
 	})
 	if err != nil {
 		return holdable[state.Receipt]{}, err

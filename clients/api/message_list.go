@@ -176,7 +176,7 @@ func visibleMessages(v *state.View, vis *visibility, f state.MessageFilter) (pag
 
 // mailboxes gives the numbers whose messages the caller gets.
 func (s *visibility) mailboxes() []fusion.Number {
-	out := append([]fusion.Number{s.unit.Number}, s.warnedBy...)
+	out := slices.Concat([]fusion.Number{s.unit.Number}, s.formerly, s.warnedBy)
 	if s.position != nil {
 		out = append(out, s.position.Number)
 	}

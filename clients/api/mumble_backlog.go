@@ -65,7 +65,7 @@ func (a *mumbleAccount) waitingMessages(v *state.View) (list []mumble.Text, _ er
 }
 
 func waitingMessage(v *state.View, vis *visibility, m state.Message) (mumble.Text, bool) {
-	r, _ := v.Receipt(m.ID, vis.unit.Number) // there may be none
+	r, _ := v.Receipt(m.ID, vis.addressedAs(m)) // there may be none
 	if r.State >= state.Signed || (r.State >= state.Delivered && !m.Sign) {
 		return mumble.Text{}, false
 	}

@@ -257,6 +257,8 @@ func TestAPersonalCodeTakesOverTheSamePersonsSelfNamedEntry(t *testing.T) {
 		_, err := phone.EnrolPhone(ctx, sdk.NewID(), q)
 		wantReason(t, err, "phone_unknown")
 		q.Replaces.Secret = old.Secret
+		h.Do(command.MumbleAdd, state.MumbleDevice{Name: "手机", User: old.User, Phone: old.ID, Hash: make([]byte, 32)})
+		text := must[state.Message](t)(dora.Send(ctx, sdk.NewID(), sdk.Message{To: []fusion.Number{old.Unit}, Text: "改走北门"}))
 		fresh := must[wire.PhoneReply](t)(phone.EnrolPhone(ctx, sdk.NewID(), q))
 		if keepsGroup := fresh.Group == group1; keepsGroup == waits || fresh.Name != "网格员甲" {
 			t.Errorf("waiting %v: %+v", waits, fresh)
@@ -264,5 +266,11 @@ func TestAPersonalCodeTakesOverTheSamePersonsSelfNamedEntry(t *testing.T) {
 		_, err = phone.LoginPhone(ctx, old)
 		wantReason(t, err, "phone_revoked")
 		must[wire.LoginReply](t)(phone.LoginPhone(ctx, fresh))
+		if got := listOf[state.Message](t, h, phone, "/messages", nil).Items; len(got) != 1 || got[0].ID != text.ID {
+			t.Errorf("the new enrolment has the messages %+v", got)
+		}
+		if links, _ := state.Look(h.Record, (*state.View).MumbleDevices); links[0].Phone != fresh.ID {
+			t.Errorf("the app's link is %+v", links)
+		}
 	}
 }

@@ -16,6 +16,8 @@ type visibility struct {
 	groups map[fusion.Number]bool // groups that it may join
 	former []state.FormerMember   // groups whose urgent messages it still gets
 	helped []fusion.Number        // people whom it was sent to help
+	// formerly are the numbers under which it was self-named. Other merged entries keep their messages to themselves.
+	formerly []fusion.Number
 
 	// These are zero unless the caller is self-named.
 	arrival  state.Arrival
@@ -34,6 +36,7 @@ func visibilityOf(server *Server, v *state.View, c *caller) (*visibility, error)
 	if s.former, err = v.FormerMembershipsOf(c.unit.Number); err != nil {
 		return nil, err
 	}
+	s.formerly = selfNamedPast(v, c.unit.Number)
 	groups, err := server.allGroups(v)
 	if err != nil {
 		return nil, err
@@ -87,7 +90,7 @@ func (s *visibility) isOwn(n fusion.Number) bool {
 		return false
 	}
 	isPosition := s.position != nil && n == s.position.Number
-	return n == s.unit.Number || isPosition
+	return n == s.unit.Number || isPosition || slices.Contains(s.formerly, n)
 }
 
 // seesMessageOrBurst reports whether a message or a burst exists and the caller may see it.

@@ -71,3 +71,19 @@ func (s *visibility) ownAnswers(x state.RunStep) state.RunStep {
 	}
 	return x
 }
+
+func selfNamedPast(v *state.View, unit fusion.Number) []fusion.Number {
+	return slices.DeleteFunc(v.SamePerson(unit)[1:], func(n fusion.Number) bool {
+		u, _ := v.Unit(n)
+		return !u.SelfNamed
+	})
+}
+
+// addressedAs returns the caller's number in a message, which may be a former one.
+func (s *visibility) addressedAs(m state.Message) fusion.Number {
+	i := slices.IndexFunc(m.To, func(n fusion.Number) bool { return slices.Contains(s.formerly, n) })
+	if i < 0 || slices.Contains(m.To, s.unit.Number) {
+		return s.unit.Number
+	}
+	return m.To[i]
+}

@@ -68,13 +68,17 @@ func (c *change) addMumbleDevice(d MumbleDevice) error {
 		return conflict("too_many_mumble_devices", "user %s has %d Mumble devices: revoke one first", d.User, n)
 	}
 	d.ID, d.By, d.At = c.cmd.ID, c.cmd.By, c.at()
+	c.madeObject = true
+	c.saveMumbleDevice(d)
+	return nil
+}
+
+func (c *change) saveMumbleDevice(d MumbleDevice) {
 	c.Save(mumbleKey(d.ID), d)
 	c.Save(mumbleSecretKey(d.Hash), d.ID)
 	c.Set(mumbleUserKey(d.User).ID(d.ID), kv.Present)
-	c.madeObject = true
 	d.Hash = nil
 	c.emit("mumble_device", d.ID.String(), d)
-	return nil
 }
 
 func (d MumbleDevice) phoneEnded(r kv.Source, now Millis) bool {
@@ -105,6 +109,18 @@ func (c *change) dropMumbleDevice(d MumbleDevice) {
 func (c *change) dropMumbleDevices(user string) {
 	for _, d := range mumbleDevicesOf(c, user) {
 		c.dropMumbleDevice(d)
+	}
+}
+
+// moveMumbleDevices keeps a link working when its phone enrols anew.
+func (c *change) moveMumbleDevices(old, fresh EnrolledPhone) {
+	for _, d := range mumbleDevicesOf(c, old.User) {
+		if d.Phone != old.ID {
+			continue
+		}
+		c.Delete(mumbleUserKey(d.User).ID(d.ID))
+		d.User, d.Phone = fresh.User, fresh.ID
+		c.saveMumbleDevice(d)
 	}
 }
 

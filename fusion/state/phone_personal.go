@@ -45,6 +45,7 @@ func (c *change) replacePhone(id fusion.ID, fresh EnrolledPhone) error {
 	old.Revoked, old.RevokedBy, old.Waits = c.at(), fresh.User, false
 	c.Delete(phonePushKey(id))
 	c.savePhone(old)
+	c.moveMumbleDevices(old, fresh)
 	return c.mergePeople(PeopleMerge{From: old.Unit, Into: fresh.Unit})
 }
 

@@ -37,7 +37,9 @@ const sentToHelp = computed(() => rescue.helping.find((r) => r.alert.id === item
 const locationText = computed(() => {
   if (sentToHelp.value) return wayToLast(rescue.placeOf(sentToHelp.value.alert))
   if (item.value.place) return wayTo(item.value.place)
-  return item.value.kind === 'alert' ? words.value.urgent.no_place : ''
+  if (item.value.kind !== 'alert') return ''
+  const last = feed.fixes.get(item.value.from ?? 0)
+  return last ? wayToLast(last) : words.value.urgent.no_place
 })
 const recipients = computed(() => item.value.groups.map(feed.nameOf).filter((name) => !/^\d{5,}$/.test(name)))
 const from = computed(() => item.value.from ?? feed.messages.get(item.value.message ?? '')?.from)

@@ -57,10 +57,12 @@ export const useAsked = defineStore('asked', () => {
     if (!u || done.has(u.id)) return unconfirmed.value
     return unconfirmed.value.some((x) => x.id === u.id) ? unconfirmed.value : [u, ...unconfirmed.value]
   })
-  /** While an order is shown, the talk keys talk in its group, unless the user has an emergency call. */
+  /** While an order or an alert is shown, the talk keys talk in its group, unless the user has an emergency call. */
   const orderGroup = computed(() => {
     const u = list.value[0]
-    if (u?.kind !== 'order' || u.groups.includes(radio.keyGroup) || floor.emergencyTalks.size) return undefined
+    const isTeammatesAlert = u?.kind === 'alert' && !radio.helpers && !radio.helping && !radio.visited
+    if (u?.kind !== 'order' && !isTeammatesAlert) return undefined
+    if (u.groups.includes(radio.keyGroup) || floor.emergencyTalks.size) return undefined
     const knownGroups = u.groups.filter((n) => feed.groups.has(n))
     // Prefer a group that the phone already listens to (`scanned`).
     return knownGroups.find((n) => radio.scanned.includes(n)) ?? knownGroups[0]

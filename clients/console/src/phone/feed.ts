@@ -149,7 +149,11 @@ export const useFeed = defineStore('feed', () => {
       if (![...groups.values()].some((g) => showsAlert(g, a))) alerts.delete(a.id)
     }
   }
-  const keepOwnReceipt = (r?: Receipt): void => { if (r?.recipient === unit) receipts.set(r.message, r) }
+  const keepOwnReceipt = (r?: Receipt): void => {
+    if (!r || ![unit, ...formerly].includes(r.recipient)) return
+    const signed = receipts.get(r.message)
+    if (signed?.state !== 'signed' || signed.recipient === r.recipient) receipts.set(r.message, r)
+  }
 
   async function loadPage<T extends { id: ID }>(path: string, into: Map<ID, T>): Promise<void> {
     const before = new Map(into)

@@ -302,7 +302,8 @@ export const useRecord = defineStore('record', () => {
   /** The name for any number: a group, unit or position. */
   function nameOf(n: Num | undefined): string {
     if (!n) return ''
-    return groups.get(n)?.name ?? labelOf(units.get(n)) ?? positions.get(n)?.name ?? formerNames.get(n) ?? String(n)
+    return groups.get(n)?.name ?? labelOf(units.get(currentNumber(n)) ?? units.get(n))
+      ?? positions.get(n)?.name ?? formerNames.get(n) ?? String(n)
   }
   /** nameOf for thousands of units at once. It depends on the tables as a whole, not on each entry. */
   function naming(): (n: Num) => string {
