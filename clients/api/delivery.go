@@ -67,7 +67,7 @@ func readDeliveries[T any](s *Server, c *caller, read func(*state.View, *deliver
 func (s *Server) getDelivery(r *http.Request, id fusion.ID) (delivery.Summary, error) {
 	c := callerOf(r)
 	return readDeliveries(s, c, func(v *state.View, reader *delivery.Reader) (delivery.Summary, error) {
-		return summaryOf(v, reader, &visibility{caller: c}, id)
+		return summaryOf(v, reader, asSender(v, c), id)
 	})
 }
 
@@ -86,7 +86,7 @@ func (s *Server) listDeliveries(r *http.Request) (page[delivery.Summary], error)
 	list, err := readDeliveries(s, c, func(v *state.View, reader *delivery.Reader) (out []delivery.Summary, _ error) {
 		reader.Names = namesInList
 		for _, id := range ids {
-			if x, err := summaryOf(v, reader, &visibility{caller: c}, id); err == nil {
+			if x, err := summaryOf(v, reader, asSender(v, c), id); err == nil {
 				out = append(out, x)
 			} else if fusion.FaultOf(err) != fusion.NotFound {
 				return nil, err
@@ -155,4 +155,9 @@ func (s *Server) listUnarrivedReports(r *http.Request) (page[wire.UnarrivedRepor
 		return out, err
 	})
 	return pageOf(list), err
+}
+
+// asSender is enough of a visibility to tell what the caller has sent.
+func asSender(v *state.View, c *caller) *visibility {
+	return &visibility{caller: c, formerly: selfNamedPast(v, c.unit.Number)}
 }

@@ -40,7 +40,8 @@ func (c *caller) isStaff() bool { return len(c.rights) > 0 || c.position != nil 
 
 // topics lists the numbers through which a caller who isn't staff may see events.
 func (s *visibility) topics() []topic {
-	numbers := slices.AppendSeq(slices.Concat([]fusion.Number{s.unit.Number}, s.helped, s.warnedBy), maps.Keys(s.groups))
+	numbers := slices.Concat([]fusion.Number{s.unit.Number}, s.formerly, s.helped, s.warnedBy)
+	numbers = slices.AppendSeq(numbers, maps.Keys(s.groups))
 	for _, f := range s.former {
 		numbers = append(numbers, f.Group)
 	}

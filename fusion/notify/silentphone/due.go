@@ -86,7 +86,7 @@ func orders(v *state.View, since state.Millis, orderMessages map[fusion.ID]bool)
 	return list, err
 }
 
-// unlisted returns those who lack an order's message, and for whom its list has no room.
+// unlisted returns those who haven't signed for an order, and for whom its list has no room.
 func unlisted(v *state.View, order state.RollCall, m state.Message) ([]fusion.Number, error) {
 	if !order.ListIsFull() {
 		return nil, nil
@@ -96,7 +96,7 @@ func unlisted(v *state.View, order state.RollCall, m state.Message) ([]fusion.Nu
 		listed[e.Unit] = true
 	}
 	var all Thing
-	err := all.addRecipients(v, m)
+	err := all.addRecipients(v, m, state.Signed)
 	return slices.DeleteFunc(all.Units, func(n fusion.Number) bool { return listed[n] }), err
 }
 
@@ -127,7 +127,7 @@ func messages(v *state.View, since state.Millis, orderMessages map[fusion.ID]boo
 			continue
 		}
 		x := Thing{ID: m.ID, Kind: Message, At: m.At, Text: m.Text, From: m.From, Exercise: m.Exercise}
-		if err := x.addRecipients(v, m); err != nil {
+		if err := x.addRecipients(v, m, state.Delivered); err != nil {
 			return nil, err
 		}
 		list = append(list, x)
@@ -135,8 +135,8 @@ func messages(v *state.View, since state.Millis, orderMessages map[fusion.ID]boo
 	return list, nil
 }
 
-// addRecipients lists the units that a message is for and hasn't reached yet.
-func (x *Thing) addRecipients(v *state.View, m state.Message) error {
+// addRecipients lists the units that a message is for, unless their receipt says enough.
+func (x *Thing) addRecipients(v *state.View, m state.Message, enough state.ReceiptState) error {
 	for _, to := range m.To {
 		kind, err := v.KindOf(to)
 		if err != nil {
@@ -158,7 +158,7 @@ func (x *Thing) addRecipients(v *state.View, m state.Message) error {
 	}
 	reached := make(map[fusion.Number]bool, len(receipts))
 	for _, r := range receipts {
-		reached[r.Recipient] = r.State >= state.Delivered
+		reached[r.Recipient] = r.State >= enough
 	}
 	slices.Sort(x.Units)
 	x.Units = slices.DeleteFunc(slices.Compact(x.Units), func(n fusion.Number) bool { return reached[n] })

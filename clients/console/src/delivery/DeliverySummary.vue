@@ -16,10 +16,13 @@ const emit = defineEmits<{ unfold: [] }>()
 defineSlots<{ action?: (props: { who: UnreachedLine }) => unknown }>()
 
 const shownAtFirst = 3
-const unfolded = ref(false)
+/** Thousands of lines at once would freeze the desk. */
+const AT_ONCE = 300
+const unfolded = ref(0)
 const named = computed(() => {
   const all = props.unreached ?? []
-  return unfolded.value ? all : all.filter((who) => !props.namedAbove?.includes(who.key)).slice(0, shownAtFirst)
+  if (unfolded.value) return all.slice(0, unfolded.value)
+  return all.filter((who) => !props.namedAbove?.includes(who.key)).slice(0, shownAtFirst)
 })
 const folded = computed(() => (props.unreached?.length ?? 0) + (props.more ?? 0) - named.value.length)
 const states = computed(() => deliveryStates.filter((state) => props.tally[state]))
@@ -36,7 +39,7 @@ const worst = computed(() => (props.unreached?.length ? 'unreachable' : worstOf(
         <slot name="action" :who="who"></slot>
       </li>
       <li v-if="folded">
-        <button class="plain small more-names" @click="unfolded = true; emit('unfold')">
+        <button class="plain small more-names" @click="unfolded += AT_ONCE; emit('unfold')">
           {{ named.length ? deliveryWords.more(folded) : deliveryWords.why }}
         </button>
       </li>

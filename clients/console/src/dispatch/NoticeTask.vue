@@ -26,6 +26,7 @@ const show = () =>
     </div>
     <small class="row">
       {{ $t('tasks.delivered', { n: tally.delivered, all: tally.listed }) }}
+      {{ notice.listed || notice.watched ? '' : $t('warnings.listing') }}
       <b v-if="tally.to_call" class="warn">{{ $t('situation.to_call', { n: tally.to_call }) }}</b>
       <b v-if="unreached" class="bad">{{ $t('tasks.unreachable', { n: unreached }) }}</b>
     </small>

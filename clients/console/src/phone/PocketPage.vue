@@ -95,7 +95,7 @@ const isRadio = computed(() => view.shown === 'talk' && !line.fillsScreen)
           </button>
         </div>
         <PageNews />
-        <UnreadBar v-if="line.fillsScreen || (emergency.progress && view.shown !== 'chat')" />
+        <UnreadBar v-if="line.fillsScreen || emergency.progress || view.chat === chats.duty" />
         <LinePanel v-if="line.small && !asked.list.length && !reopened" bar />
       </div>
       <EmergencyState />

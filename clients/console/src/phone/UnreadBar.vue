@@ -11,11 +11,17 @@ import { words } from './words'
 const MAX_SHOWN = 30
 /** The newest unread message, for a user who can't look at the tabs. A private one goes first. */
 const [unread, account, feed, line, view] = [useUnread(), useAccount(), useFeed(), useLine(), useView()]
-const shown = computed(() => unread.list.filter((m) => m.to.includes(account.unit)).at(-1) ?? unread.list.at(-1))
+const chats = useChats()
+const shown = computed(() => {
+  const inChat = view.chat && !line.fillsScreen
+  const here = new Set(inChat ? chats.entries.get(view.chat!)?.map((e) => e.id) : [])
+  const personal = unread.list.filter((m) => m.to.includes(account.unit) && !here.has(m.id)).at(-1)
+  return personal ?? (inChat ? undefined : unread.list.at(-1))
+})
 function open(): void {
   line.small = true
   view.go('write')
-  view.chat = useChats().chatOf(shown.value!)
+  view.chat = chats.chatOf(shown.value!)
 }
 </script>
 

@@ -1,5 +1,6 @@
 import { defineStore } from 'pinia'
 import { computed, nextTick, ref, watch } from 'vue'
+import { useFloor } from '../floor/store'
 import { useSession } from '../session/store'
 import { remembered } from '../ui/settings'
 import { now } from '../ui/time'
@@ -86,11 +87,12 @@ export const useAccount = defineStore('account', () => {
     const { code, request } = invitation.value
     const former = samePerson ? phone.value : undefined
     const replaces = former && { id: former.id, secret: former.secret }
+    const keptGroup = former && Number(useFloor().selected[0])
     const fresh = await post<Phone>('/phones', { code, ...who, replaces }, request)
     if (phone.value) { quit(); await nextTick() } // the page wipes the last user's data first
     localStorage.setItem(NEW_PHONE_KEY, '')
     const formerly = former && [...former.formerly ?? [], former.unit]
-    keep({ ...fresh, invited: code.slice(-CODE_SUFFIX_LENGTH), formerly })
+    keep({ ...fresh, invited: code.slice(-CODE_SUFFIX_LENGTH), formerly, group: keptGroup || fresh.group })
     leaveInvitation()
   }
   function leaveInvitation(): void { decline(); switching.value = false; fault.value = '' }

@@ -15,6 +15,8 @@ import type { Urgent } from './urgent'
 import { isCallListOf, lists as listsOf, manyAlerts, urgent } from './urgent'
 
 const STORAGE_KEY = 'guantong.seen'
+/** An order that is confirmed within this time needs no receipt for its arrival. */
+const UNANSWERED_MS = 4000
 const MAX_STORED_IDS = 200
 /** A press so soon after an order has appeared was meant for something else. */
 const REACTION_MS = 700
@@ -143,6 +145,15 @@ export const useAsked = defineStore('asked', () => {
   }
   // The server sends a text or calls unless it hears soon that the phone has the warning.
   watch(notices, (all) => { for (const n of all) tell(n, 'delivered') }, { immediate: true })
+  // Without this the desk would count an order that fills the screen as undeliverable.
+  watch(now, () => {
+    if (document.visibilityState !== 'visible' || Date.now() - shownAt < UNANSWERED_MS) return
+    for (const { kind, message } of unconfirmed.value) {
+      if (kind !== 'order' || !message || reported.has(message) || !feed.messages.has(message)) continue
+      reported.add(message)
+      void outbox.write({ kind: 'receipt', message, state: 'delivered' }).catch(() => undefined)
+    }
+  })
   // A user who gets a new number is listed anew, but isn't asked twice.
   watch([notices, () => account.unit, () => outbox.loaded], ([all, unit, loaded]) => {
     for (const { id, confirmed } of all) {

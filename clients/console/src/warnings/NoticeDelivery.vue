@@ -99,6 +99,7 @@ const ownRecipient = (who: UnreachedLine) => people.value.find((r) => keyOf(r) =
 <template>
   <div class="parts" data-testid="notice-delivery">
     <p v-if="failed" class="bad" role="alert">{{ failed }}</p>
+    <b v-if="info?.order">{{ notice.text }}</b>
     <LaterOrders v-if="info?.order" :order="info.order" />
     <p v-if="newerWarningID" class="bad" data-testid="notice-overtaken">
       <b>{{ $t('warnings.overtaken') }}</b>

@@ -57,6 +57,14 @@ it('signs for no order that the server has confirmed by the press', async () => 
   expect(useOutbox().write).not.toHaveBeenCalled()
 })
 
+it('reports an order that stays on the screen as delivered, not as confirmed', async () => {
+  useFeed().messages.set('m', { id: 'm', from: 10001, to: [10001] } as Message)
+  vi.setSystemTime(Date.now() + 5000)
+  const receipt = { kind: 'receipt', message: 'm', state: 'delivered' }
+  await vi.waitFor(() => expect(useOutbox().write).toHaveBeenCalledWith(receipt), { timeout: 4000 })
+  expect(useAsked().list.length).toBe(1)
+})
+
 it('names the giver, and says that a later order was given', async () => {
   const feed = useFeed()
   feed.units.set(10001, { number: 10001, name: '王值班' } as Unit)

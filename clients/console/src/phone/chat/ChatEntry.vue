@@ -25,6 +25,9 @@ const text = computed(() => {
   const [all, { photo_text, voice_text }] = [textOf(props.entry), words.value.write]
   return m.value?.attachments?.length && [photo_text, voice_text].includes(all) ? '' : all
 })
+/** Once a dispatcher has read a request for help, an empty position is no news. */
+const isSettled = computed(() => !!m.value?.plea?.read_by && !!props.summary?.unreached.length
+  && props.summary.unreached.every((x) => x.reason === 'vacant'))
 const isPlayed = computed(() => replay.id === props.entry.id)
 </script>
 
@@ -55,6 +58,6 @@ const isPlayed = computed(() => replay.id === props.entry.id)
         <DrillMark v-if="entry.call?.exercise" drill /><Icon name="phone" /> {{ text }}
       </p>
     </article>
-    <SentMarks v-if="m && entry.mine" :summary="summary" />
+    <SentMarks v-if="m && entry.mine && !isSettled" :summary="summary" />
   </div>
 </template>

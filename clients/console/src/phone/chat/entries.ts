@@ -10,6 +10,8 @@ export interface Numbers {
   isGroup: (n: Num) => boolean
   isPerson: (n: Num) => boolean
   isPosition: (n: Num) => boolean
+  /** Whether a message's writer has got or read what the user wrote to the duty room. */
+  answersPlea?: (m: Message) => boolean
 }
 
 /** The conversations of something that the user has written. */
@@ -27,7 +29,8 @@ export function chatsOfMessage(m: Message, known: Numbers): Num[] {
   const groups = m.to.filter(known.isGroup)
   if (groups.length && !m.to.includes(known.me)) return groups
   const fromDesk = !!m.from_position && !otherSite(m.from_position, known.me)
-  return [...groups, fromDesk || m.outside || !m.from ? duty : m.from]
+  if (fromDesk || m.outside || !m.from) return [...groups, duty]
+  return [...groups, m.from, ...known.answersPlea?.(m) ? [duty] : []] // a dispatcher may sit at no position
 }
 
 export function chatOfCall(c: Pick<CallRecord, 'from' | 'to' | 'position'>, me: Num): Num {

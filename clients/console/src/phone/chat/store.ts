@@ -21,7 +21,9 @@ export const useChats = defineStore('chats', () => {
   const duty = computed(() => dutyRoom(account.unit))
   const known = computed((): Numbers => {
     const positions = new Set([...feed.messages.values()].map((m) => m.from_position))
+    const pleas = [...feed.messages.values()].filter((m) => m.duty_room && m.from === account.unit)
     return {
+      answersPlea: (m) => pleas.some((p) => p.to.includes(m.from) || (!!m.by && p.plea?.read_by === m.by)),
       me: account.unit, isGroup: (n) => feed.groups.has(n) || feed.formerGroups.has(n),
       isPerson: (n) => feed.units.has(n), isPosition: (n) => positions.has(n),
     }
