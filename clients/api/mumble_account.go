@@ -16,6 +16,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/people/presence"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // mumbleAccount implements mumble.Account. An app is treated like an enrolled phone: it has its limits, and none
@@ -71,7 +72,7 @@ func (a *mumbleAccount) readProfile(v *state.View) (p mumble.Profile, _ error) {
 	}
 	a.vis.Store(vis)
 	p = mumble.Profile{Device: d.ID, Phone: d.Phone, User: d.User, Unit: c.unit.Number, Name: c.unit.Name}
-	p.Site = here.Name
+	p.Site, p.Channel = here.Name, d.Channel
 	if phone, _ := v.EnrolledPhone(d.Phone); phone.Ends != 0 {
 		p.Ends = time.UnixMilli(int64(phone.Ends))
 	}
@@ -93,6 +94,16 @@ func (a *mumbleAccount) Enter() (leave func()) {
 	}
 	leaveDevice, leaveUnit := s.deps.Phones.Enter(a.device), s.deps.Presence.Enter(c.unit.Number, presence.Mumble)
 	return func() { leaveDevice(); leaveUnit() }
+}
+
+func (a *mumbleAccount) SaveChannel(ctx context.Context, group fusion.Number) error {
+	hlc, at := a.server.deps.Stamp()
+	x := state.MumbleChannel{Device: a.device, Group: group}
+	cmd, err := command.New(command.MumbleEnter, a.server.deps.NewID(), hlc, at, "system", x)
+	if err == nil {
+		_, err = a.server.commit(ctx, cmd)
+	}
+	return err
 }
 
 // request lets the app use a route's handler, so that the same rules apply as to a phone.

@@ -78,5 +78,8 @@ func textOfAlert(v *state.View, vis *visibility, x state.Alert) (mumble.Text, bo
 	}
 	unit, _ := v.Unit(x.Unit)
 	t.Group, t.Body = x.Group, cmp.Or(unit.Label(), x.Unit.String())+" 紧急求救。"+x.Text
-	return t, vis.groups[x.Group] && x.AckedAt == 0 && x.ClearedAt == 0
+	if x.AckedAt != 0 {
+		t.ID, t.Urgent, t.Body = x.ID.Derive("taken"), false, t.Body+"（值班员已接警，尚未解除）" // "taken, not yet cleared"
+	}
+	return t, vis.groups[x.Group] && x.ClearedAt == 0
 }

@@ -15,6 +15,8 @@ type Account interface {
 	Profile() (Profile, error)
 	// Enter shows the device as online.
 	Enter() (leave func())
+	// SaveChannel records the group that the key talks in.
+	SaveChannel(context.Context, fusion.Number) error
 	// Waiting lists what the person hasn't got or hasn't confirmed, the oldest first.
 	Waiting() ([]Text, error)
 	// TextOf returns what an event tells the person, if anything.
@@ -33,8 +35,9 @@ type Profile struct {
 	User          string
 	Unit          fusion.Number
 	Site, Name    string
-	Ends          time.Time // zero: when it is revoked
-	Groups        []Group   // by number
+	Ends          time.Time     // zero: when it is revoked
+	Groups        []Group       // by number
+	Channel       fusion.Number // as last saved
 }
 
 // Group is a group that the person may see.

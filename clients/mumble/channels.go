@@ -82,7 +82,9 @@ func (s *session) updateChannels() (moved bool) {
 	}
 	if s.channels[s.current] == nil {
 		next := fusion.Number(rootChannel)
-		if list := s.rankedChannels(); len(list) > 0 {
+		if s.channels[p.Channel] != nil {
+			next = p.Channel
+		} else if list := s.rankedChannels(); len(list) > 0 {
 			next = list[0].Number
 		}
 		if moved, s.current = next != s.current, next; moved {

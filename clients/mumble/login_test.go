@@ -138,3 +138,18 @@ func TestBadInputEndsAConnectionBeforeItLearnsAnything(t *testing.T) {
 	must(conn.Write(make([]byte, 12))) // the ping of an app's list of servers
 	r.until("the datagram is refused", func() bool { return r.gateway.Stats().BadDatagrams > 0 })
 }
+
+func TestAnAppReturnsToItsChannel(t *testing.T) {
+	r := newRig(t, mumble.Settings{})
+	r.Do(command.MemberSet, state.Member{Group: second, Unit: alice, Talk: true})
+	config := mumbleapp.Config{Link: r.link(r.admin, alice)}
+	a := r.connect(config)
+	r.ok(a.Enter(r.ctx, second))
+	r.until("the record has the channel", func() bool {
+		return must(state.Look(r.Record, (*state.View).MumbleDevices))[0].Channel == second
+	})
+	a.Close()
+	listener := r.app(carol)
+	r.connect(config).say("x")
+	listener.hears(second, "x")
+}

@@ -2,6 +2,7 @@ package mumble
 
 import (
 	"fmt"
+	"time"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/jobs"
@@ -21,6 +22,31 @@ func (s *session) updateSeats() {
 		}
 	}
 	s.key.setLegs(legs, s.current)
+	jobs.Poke(s.moved)
+}
+
+// saveChannelEvery limits how often one app's channel is written to the record.
+const saveChannelEvery = 2 * time.Second
+
+// saveChannels keeps the key's group in the record. An app reconnects in a pocket, where nobody sees a change.
+func (s *session) saveChannels() {
+	for saved := s.profile.Load().Channel; ; {
+		select {
+		case <-s.ctx.Done():
+			return
+		case <-s.moved:
+		}
+		group := s.key.channel()
+		if group == saved {
+			continue
+		}
+		if s.account.SaveChannel(s.ctx, group) == nil {
+			saved = group
+		} else {
+			jobs.Poke(s.moved)
+		}
+		jobs.Pause(s.ctx, saveChannelEvery)
+	}
 }
 
 // nameNewGroups warns that the key doesn't talk in a group that the person was just added to.

@@ -37,6 +37,7 @@ type session struct {
 	running sync.WaitGroup
 	tasks   chan func()   // for the loop, which never waits for the network or a quorum
 	stale   chan struct{} // the rights may have changed
+	moved   chan struct{} // the channel may have changed
 	commits chan func()   // wait for the record, one after the other
 
 	began   time.Time
@@ -56,7 +57,7 @@ func newSession(ctx context.Context, g *Gateway, conn *tls.Conn) *session {
 	s := &session{
 		gateway: g, conn: conn, host: addressOf(conn.RemoteAddr()).Addr(), id: g.deps.NewID(),
 		tasks: make(chan func(), maxTasks), stale: make(chan struct{}, 1), commits: make(chan func(), maxCommits),
-		channels: make(map[fusion.Number]*channel), began: time.Now(),
+		channels: make(map[fusion.Number]*channel), moved: make(chan struct{}, 1), began: time.Now(),
 	}
 	s.ctx, s.stop = context.WithCancel(ctx)
 	s.out.wake = make(chan struct{}, 1)
@@ -74,6 +75,7 @@ func (s *session) run() {
 	s.welcome()
 	s.probe() // to learn whether the app answers probes
 	s.running.Go(s.read)
+	s.running.Go(s.saveChannels)
 	s.running.Go(func() {
 		for commit := range s.commits { // also after the end: the person has sent these texts
 			commit()

@@ -13,7 +13,8 @@ import (
 func mumbleSubject() subject {
 	return subject{
 		commands: commands{
-			command.MumbleAdd: onCommand[MumbleDevice]{run: (*change).addMumbleDevice, since: 10, audit: "mumble.add"},
+			command.MumbleAdd:   onCommand[MumbleDevice]{run: (*change).addMumbleDevice, since: 10, audit: "mumble.add"},
+			command.MumbleEnter: onCommand[MumbleChannel]{run: (*change).noteMumbleChannel, since: 10},
 			command.MumbleRevoke: onCommand[IDKey]{
 				run: (*change).revokeMumbleDevice, since: 10, audit: "mumble.revoke", reserve: reserveShare,
 			},
@@ -31,6 +32,22 @@ type MumbleDevice struct {
 	Hash  []byte    `json:"-" cbor:"hash"`  // SHA-256 of the secret
 	By    string    `json:"by"`
 	At    Millis    `json:"at"`
+
+	Channel fusion.Number `json:"channel,omitempty"` // the group that its key last talked in
+}
+
+// MumbleChannel notes the group that a device's key talks in, so that any node can put it there again.
+type MumbleChannel struct {
+	Device fusion.ID     `json:"device"`
+	Group  fusion.Number `json:"group"`
+}
+
+func (c *change) noteMumbleChannel(x MumbleChannel) error {
+	if d, there := kv.Get[MumbleDevice](c, mumbleKey(x.Device)); there {
+		d.Channel = x.Group
+		c.Save(mumbleKey(d.ID), d)
+	}
+	return nil
 }
 
 // MaxMumbleDevices limits the devices of one user.

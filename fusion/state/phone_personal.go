@@ -46,6 +46,11 @@ func (c *change) replacePhone(id fusion.ID, fresh EnrolledPhone) error {
 	c.Delete(phonePushKey(id))
 	c.savePhone(old)
 	c.moveMumbleDevices(old, fresh)
+	if c.hasNoOtherLogin(old.User) { // or an administrator might disable this one, and think the person shut out
+		if err := c.deleteUser(NameKey{Name: old.User}); err != nil {
+			return err
+		}
+	}
 	return c.mergePeople(PeopleMerge{From: old.Unit, Into: fresh.Unit})
 }
 

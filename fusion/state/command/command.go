@@ -168,6 +168,7 @@ const (
 
 	MumbleAdd    Type = 600 // state.MumbleDevice
 	MumbleRevoke Type = 601 // state.IDKey
+	MumbleEnter  Type = 602 // state.MumbleChannel
 
 	BaseMapAdd  Type = 481 // state.MapFile
 	BaseMapSet  Type = 482 // state.MapChange

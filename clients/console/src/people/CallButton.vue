@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed, ref, watch } from 'vue'
 import { useCalls } from '../calls/store'
+import { useLink } from '../session/link'
 import { useSession } from '../session/store'
 import { attempt } from '../ui/fault'
 import Icon from '../ui/Icon.vue'
@@ -17,6 +18,8 @@ const [calls, people, session] = [useCalls(), usePeople(), useSession()]
 /** The unit couldn't be called, but its person has a mobile. */
 const unreachable = ref(false)
 const onlyMobile = computed(() => !people.rings(props.unit) && (props.onMobile || unreachable.value))
+/** Without a link nobody's presence is known. */
+const link = useLink()
 const mobiles = computed(() => people.contacts.get(props.unit)?.mobiles ?? [])
 // Load the mobile numbers. That fails without the right to read the address book, and then none is offered.
 watch(() => onlyMobile.value && props.onMobile, (on) => {
@@ -35,7 +38,7 @@ async function call(): Promise<void> {
   <span class="call" :data-testid="`reach-${unit}`">
     <button v-if="!onlyMobile" :class="{ small }" @click="call"><slot></slot></button>
     <template v-else>
-      <small v-if="onMobile" :class="{ sr: mobiles.length }">
+      <small v-if="onMobile && link.up" :class="{ sr: mobiles.length }">
         {{ $t(mobiles.length ? 'people.mobile_only' : 'people.mobile_unknown') }}
       </small>
       <template v-if="session.has('dial_out')">

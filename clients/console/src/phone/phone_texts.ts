@@ -75,7 +75,7 @@ export const zh = {
     order: '撤离令', alert: '紧急求救', message: '请确认', drill: '演练', real: '非演练',
     by: (who: string, at: string) => `${who} ${at}`, to: (groups: string) => `发给 ${groups}`,
     other_group: (groups: string) => `这是发给 ${groups} 的，您没有收听该组。不确定是否与您有关，请问值班室。`,
-    earlier: '较早的命令：', confirm_later: '收到，新旧都已看到',
+    earlier: '较早的命令：', confirm_later: '新旧都已看到',
     later_message: (at: string, text: string) => `此后（${at}）：${text}`,
     later_count: (n: number) => `注意：这是较早的消息。此后还有 ${n} 条，列在下面，如有冲突以新的为准。`,
     not_own_group: '这不是发给您现在所在通话组的。不确定是否涉及您，请问值班室。',

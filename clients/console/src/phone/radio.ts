@@ -117,7 +117,8 @@ export const useRadio = defineStore('radio', () => {
     // Prefer the group of the phone's invitation: in an open group the user's team may not be listening.
     const ownFirst = [...talkable.filter((g) => g.number === account.phone?.group), ...talkable]
     const movedTo = talkable.find((g) => g.number === assigned.group && Date.now() - assigned.at < MOVE_MS)
-    select((movedTo ?? ownFirst.find((g) => scanned.value.includes(g.number)) ?? ownFirst[0]).number)
+    const preferred = firstUse ? undefined : movedTo ?? ownFirst.find((g) => scanned.value.includes(g.number))
+    select((preferred ?? ownFirst[0]).number)
     const autoScanned = feed.list.filter((g) => !g.open || feed.list.length <= MAX_AUTO_SCANNED)
     if (firstUse) for (const g of autoScanned.slice(0, MAX_OWN_SCANNED)) listen(g.number, true)
     localStorage.removeItem(NEW_PHONE_KEY)

@@ -1593,6 +1593,7 @@ export interface MumbleDevice {
   phone?: ID
   by: string
   at: number
+  channel?: Num
 }
 
 /** wire.MumbleDeviceInfo */
@@ -1603,6 +1604,7 @@ export interface MumbleDeviceInfo {
   phone?: ID
   by: string
   at: number
+  channel?: Num
   online: boolean
   this_phone?: boolean
 }

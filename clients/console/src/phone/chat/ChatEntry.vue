@@ -25,9 +25,13 @@ const text = computed(() => {
   const [all, { photo_text, voice_text }] = [textOf(props.entry), words.value.write]
   return m.value?.attachments?.length && [photo_text, voice_text].includes(all) ? '' : all
 })
-/** Once a dispatcher has read a request for help, an empty position is no news. */
-const isSettled = computed(() => !!m.value?.plea?.read_by && !!props.summary?.unreached.length
-  && props.summary.unreached.every((x) => x.reason === 'vacant'))
+/** Once a dispatcher has read a message to the duty room, an empty position is no failure. */
+const shownSummary = computed(() => {
+  const s = props.summary
+  const arrived = m.value?.plea?.read_by
+  const onlyVacant = s?.unreached.every((x) => x.reason === 'vacant') && !s.more
+  return s && arrived && onlyVacant ? { ...s, unreached: [], people: { ...s.people, unreachable: 0 } } : s
+})
 const isPlayed = computed(() => replay.id === props.entry.id)
 </script>
 
@@ -58,6 +62,6 @@ const isPlayed = computed(() => replay.id === props.entry.id)
         <DrillMark v-if="entry.call?.exercise" drill /><Icon name="phone" /> {{ text }}
       </p>
     </article>
-    <SentMarks v-if="m && entry.mine && !isSettled" :summary="summary" />
+    <SentMarks v-if="m && entry.mine" :summary="shownSummary" />
   </div>
 </template>

@@ -57,6 +57,17 @@ export async function stranger(c: Checks, s: Scene): Promise<void> {
     await phone.page.locator('.entry', { hasText: '警报解除' }).getByText('路人（自报）').waitFor()
     await phone.tab('talk')
   })
+  await c.check('a second code for the same person keeps the talk group and private messages', async () => {
+    const before = await p.enrolment()
+    await site.dispatcher('POST', '/messages', { to: [before.unit], text: '改走北门', precedence: 'routine' })
+    const second = await site.dispatcher<{ code: string }>('POST', '/phones/invitations', { groups: [RESCUE] })
+    await p.page.goto(`${site.node.url}/m#${second.code}`)
+    for (const key of ['invited', 'enrol-same', 'enrol-go-hidden']) await p.id(key).tap()
+    await p.page.getByText('+ 抢险一队').waitFor({ state: 'attached' })
+    await p.says('group', /^\s*转移安置组/)
+    await p.id('tab-write').dispatchEvent('click') // the new group's earlier orders may cover the tabs
+    await p.page.getByText('改走北门').waitFor({ state: 'attached' })
+  })
   await c.check('a phone that is shut out says so in its head, also after a reload', async () => {
     const { unit } = await p.enrolment()
     const user = (await site.security<{ items: User[] }>('GET', '/users')).items.find((u) => u.unit === unit)!
