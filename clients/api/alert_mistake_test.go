@@ -1,6 +1,7 @@
 package api_test
 
 import (
+	"net/url"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -48,6 +49,12 @@ func TestATeamSeesWhereItsMembersAreIfTheSiteAllows(t *testing.T) {
 		must[state.Fix](t)(bob.PutFix(t.Context(), state.Fix{Unit: bobUnit, Lat: 30.57, Lon: 104.06}))
 		if got := must[[]state.Fix](t)(alice.Fixes(t.Context())); len(got) == 1 != allowed {
 			t.Errorf("allowed %v: alice, of the same group, sees %v", allowed, got)
+		}
+		for asker, sees := range map[*sdk.Client]bool{alice: allowed, carol: false} {
+			got := listOf[state.Fix](t, h, asker, "/fixes", url.Values{"unit": {bobUnit.String()}}).Items
+			if len(got) == 1 != sees {
+				t.Errorf("allowed %v: a question for bob alone gives %v", allowed, got)
+			}
 		}
 		if got := must[[]state.Fix](t)(carol.Fixes(t.Context())); len(got) != 0 {
 			t.Errorf("allowed %v: carol, of another group, sees %v", allowed, got)

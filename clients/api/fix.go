@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"errors"
 	"maps"
 	"net/http"
@@ -17,7 +18,7 @@ func (s *Server) fixSubject() subject {
 		routes: []route{
 			{pattern: "PUT /units/{n}/fix", handler: withReader(s.putFix), limit: 1 << 10,
 				summary: "Report a unit's location. The newest report counts."},
-			{pattern: "GET /fixes", handler: answer(s.listFixes), query: "limit cursor q",
+			{pattern: "GET /fixes", handler: answer(s.listFixes), query: "limit cursor q unit",
 				summary: "The last location of each unit. Dispatchers get all, others their own. Use `limit` and " +
 					"`cursor` for pages. Locations from other branches of the tree of sites stay fresh for two " +
 					"minutes after each request."},
@@ -31,6 +32,9 @@ func (s *Server) fixSubject() subject {
 // listFixes lists the last locations of units. Callers who aren't dispatchers see their own, and their
 // teammates' if the site allows it.
 func (s *Server) listFixes(r *http.Request) (page[state.Fix], error) {
+	if r.URL.Query().Has("unit") {
+		return s.listOneFix(r)
+	}
 	seesOthers := false
 	list, err := viewAs(s, callerOf(r), func(v *state.View, vis *visibility) ([]state.Fix, error) {
 		mates, err := s.teammates(v, vis)
@@ -69,6 +73,25 @@ func (s *Server) watchLocations() {
 	if s.deps.WatchLocations != nil {
 		s.deps.WatchLocations()
 	}
+}
+
+// listOneFix reads no group's members, since thousands of them may ask after an alert.
+func (s *Server) listOneFix(r *http.Request) (page[state.Fix], error) {
+	q := query{r: r}
+	unit := q.number(s, "unit")
+	return viewAs(s, callerOf(r), func(v *state.View, vis *visibility) (page[state.Fix], error) {
+		own, err := v.MembershipsOf(vis.unit.Number)
+		isMate := s.cfg.TeamPlaces && slices.ContainsFunc(own, func(m state.Member) bool {
+			_, noMember := v.Member(m.Group, unit)
+			return noMember == nil
+		})
+		sees := isMate || vis.seesAll() || vis.isOwn(unit) || slices.Contains(vis.helped, unit)
+		if err = cmp.Or(q.err, err); err != nil || !sees {
+			return pageOf[state.Fix](nil), err
+		}
+		list, err := fixesOf(v, []fusion.Number{unit})
+		return pageOf(list), err
+	})
 }
 
 // teammates returns the members of the caller's groups. Open groups don't count, since anybody may join them.

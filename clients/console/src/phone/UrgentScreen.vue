@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed, watch } from 'vue'
 import { readable } from '../messages/readable'
+import { useLink } from '../session/link'
 import FromBackup from '../status/FromBackup.vue'
 import { clock } from '../ui/time'
 import { useVoice } from '../voice/store'
@@ -41,6 +42,10 @@ const locationText = computed(() => {
   const last = feed.fixes.get(item.value.from ?? 0)
   return last ? wayToLast(last) : words.value.urgent.no_place
 })
+// An app's or a radio's alert has no location, but its sender may have sent one before.
+watch(() => useLink().up && asked.list[0]?.kind === 'alert' && !item.value.place && item.value.from, (caller) => {
+  if (caller && !feed.site.teamHidden) feed.loadFixes(caller).catch(() => undefined)
+}, { immediate: true })
 const recipients = computed(() => item.value.groups.map(feed.nameOf).filter((name) => !/^\d{5,}$/.test(name)))
 const from = computed(() => item.value.from ?? feed.messages.get(item.value.message ?? '')?.from)
 const files = computed(() => feed.messages.get(item.value.message ?? '')?.attachments ?? [])

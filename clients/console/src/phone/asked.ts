@@ -59,15 +59,16 @@ export const useAsked = defineStore('asked', () => {
     if (!u || done.has(u.id)) return unconfirmed.value
     return unconfirmed.value.some((x) => x.id === u.id) ? unconfirmed.value : [u, ...unconfirmed.value]
   })
-  /** While an order or an alert is shown, the talk keys talk in its group, unless the user has an emergency call. */
+  /** The talk keys talk in the group of what fills the screen, unless the user has an emergency call. */
   const orderGroup = computed(() => {
     const u = list.value[0]
-    const isTeammatesAlert = u?.kind === 'alert' && !radio.helpers && !radio.helping && !radio.visited
-    if (u?.kind !== 'order' && !isTeammatesAlert) return undefined
+    const asksForAnswer = (u?.kind === 'alert' || u?.kind === 'message')
+      && !radio.helpers && !radio.helping && !radio.visited
+    if (u?.kind !== 'order' && !asksForAnswer) return undefined
     if (u.groups.includes(radio.keyGroup) || floor.emergencyTalks.size) return undefined
     const knownGroups = u.groups.filter((n) => feed.groups.has(n))
     // Prefer a group that the phone already listens to (`scanned`).
-    return knownGroups.find((n) => radio.scanned.includes(n)) ?? knownGroups[0]
+    return knownGroups.find((n) => radio.scanned.includes(n)) ?? (u.kind === 'order' ? knownGroups[0] : undefined)
   })
   /** A half-duplex call gets the key, but not from an order on the screen, which a press confirms. */
   const callTalk = () => (radio.lineHasKey && list.value[0]?.kind !== 'order' ? radio.line : undefined)

@@ -84,11 +84,11 @@ export const useCompose = defineStore('compose', () => {
     return stored
   }
 
-  /** Starts recording a voice note for the open conversation. */
-  function speak(): void {
+  /** Starts recording a voice note for a conversation. */
+  function speak(of = chat.value): void {
     const track = voice.microphone()
     if (!track || recording.value) return
-    recording.value = { ...record(track, words.value.write.note), to: recipients(chat.value), since: Date.now() }
+    recording.value = { ...record(track, words.value.write.note), to: recipients(of), since: Date.now() }
   }
   /** Ends the voice note and sends it. */
   async function spoke(): Promise<void> {

@@ -174,8 +174,9 @@ export const useFeed = defineStore('feed', () => {
     await Promise.all([loadPage('/alerts?open=1', alerts), loadPage('/alerts?limit=10', alerts)])
     await loadFixes()
   }
-  async function loadFixes(): Promise<void> {
-    for (const f of await all<Fix>('/fixes')) if (f.at >= (fixes.get(f.unit)?.at ?? 0)) fixes.set(f.unit, f)
+  async function loadFixes(only?: Num): Promise<void> {
+    const fresh = await all<Fix>('/fixes' + query({ unit: only }))
+    for (const f of fresh) if (f.at >= (fixes.get(f.unit)?.at ?? 0)) fixes.set(f.unit, f)
     saveSoon()
   }
   /** Fills in what no event has told of a conference. */

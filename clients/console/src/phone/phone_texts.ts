@@ -83,7 +83,7 @@ export const zh = {
     confirm: '收到，执行', seen: '知道了', sign: '收到', more: (n: number) => `还有 ${n} 条待确认`,
     missing: (n: number, of: number) => `${of} 人中 ${n} 人未确认`, who: '未确认：', alarm: (who: string) => `${who} 发出紧急求救`,
     all_seen: (n: number) => `这 ${n} 条求救全部知道了`, taken: '值班室已接警',
-    no_place: '位置不明', exercise_over: '演练已结束', other_site: '其他站点',
+    no_place: '求救未带位置，可问值班室', exercise_over: '演练已结束', other_site: '其他站点',
     later: (at: string, text: string) => `注意：此后还有新的撤离令（${at}）：${text}`,
   },
   write: {
@@ -266,7 +266,7 @@ export const en: typeof zh = {
     confirm: 'Understood, doing it', seen: 'Seen', sign: 'Received', more: (n) => `${n} more to confirm`,
     missing: (n, of) => `${n} of ${of} have not confirmed`, who: 'Not confirmed: ',
     all_seen: (n) => `Dismiss all ${n} calls for help`, taken: 'The duty room has taken it',
-    alarm: (who) => `${who} calls for help`, no_place: 'Place not known',
+    alarm: (who) => `${who} calls for help`, no_place: 'It has no location. Ask the duty room',
     exercise_over: 'The exercise has ended', other_site: 'Another site’s',
     later: (at, text) => `Note: there is a later order (${at}): ${text}`,
   },

@@ -6,13 +6,14 @@ import { useCompose } from '../compose'
 import { secondsLeftOf } from '../note'
 import { words } from '../words'
 
-/** Records a voice note for the open conversation while it is held. */
+/** Records a voice note while it is held: for `chat`, or else for the open conversation. */
+const props = defineProps<{ chat?: number }>()
 const compose = useCompose()
 let held = false
 function down(e: PointerEvent) {
   ;(e.currentTarget as HTMLElement).setPointerCapture(e.pointerId)
   held = true
-  compose.speak()
+  compose.speak(props.chat)
 }
 function up() {
   if (held) void compose.spoke()

@@ -23,6 +23,11 @@ export async function chats(c: Checks, s: Scene): Promise<void> {
       await s.shot(chat === DUTY_ROOM ? 'duty-room' : 'private')
     }
   })
+  await c.check('the key below a private message that fills the screen records for its sender', async () => {
+    await site.dispatcher('POST', '/messages', { to: [s.unit], text: '老人病情如何？', sign: true })
+    await phone.says('urgent-keys', /按住录音.*值班室/s)
+    await phone.id('confirm').tap()
+  })
   await c.check('a private call for help also reaches the duty room', async () => {
     const sent = await s.write('有人被困')
     expect(!!sent.plea && sent.to.includes(POSITION), sent)
