@@ -1,6 +1,7 @@
 package api_test
 
 import (
+	"fmt"
 	"net/url"
 	"sync/atomic"
 	"testing"
@@ -51,7 +52,7 @@ func TestATeamSeesWhereItsMembersAreIfTheSiteAllows(t *testing.T) {
 			t.Errorf("allowed %v: alice, of the same group, sees %v", allowed, got)
 		}
 		for asker, sees := range map[*sdk.Client]bool{alice: allowed, carol: false} {
-			got := listOf[state.Fix](t, h, asker, "/fixes", url.Values{"unit": {bobUnit.String()}}).Items
+			got := listOf[state.Fix](t, h, asker, "/fixes", url.Values{"unit": {fmt.Sprint(bobUnit)}}).Items
 			if len(got) == 1 != sees {
 				t.Errorf("allowed %v: a question for bob alone gives %v", allowed, got)
 			}

@@ -66,7 +66,7 @@ func textOfNotice(n wire.OwnNotice) mumble.Text {
 		Urgent: true, MustConfirm: n.MustConfirm}
 }
 
-// textOfAlert tells a caller that a dispatcher has taken or cleared the alert, and their group that it was raised.
+// textOfAlert tells a caller that a dispatcher has taken or cleared the alert, and their group also of its start.
 func textOfAlert(v *state.View, vis *visibility, x state.Alert) (mumble.Text, bool) {
 	t := mumble.Text{ID: x.ID, Exercise: x.Exercise, Urgent: true}
 	if vis.isOwn(x.Unit) {
@@ -77,9 +77,13 @@ func textOfAlert(v *state.View, vis *visibility, x state.Alert) (mumble.Text, bo
 		return t, x.State != state.AlertRaised && x.Into.IsZero()
 	}
 	unit, _ := v.Unit(x.Unit)
-	t.Group, t.Body = x.Group, cmp.Or(unit.Label(), x.Unit.String())+" 紧急求救。"+x.Text
-	if x.AckedAt != 0 {
+	name := cmp.Or(unit.Label(), x.Unit.String())
+	t.Group, t.Body = x.Group, name+" 紧急求救。"+x.Text
+	switch {
+	case x.ClearedAt != 0:
+		t.ID, t.Urgent, t.Body = x.ID.Derive("cleared"), false, name+" 的求救已解除。"
+	case x.AckedAt != 0:
 		t.ID, t.Urgent, t.Body = x.ID.Derive("taken"), false, t.Body+"（值班员已接警，尚未解除）" // "taken, not yet cleared"
 	}
-	return t, vis.groups[x.Group] && x.ClearedAt == 0
+	return t, vis.groups[x.Group] && x.Into.IsZero()
 }

@@ -15,6 +15,8 @@ import { words } from './words'
 /** How far this phone's call for help has come. `emergency.left` is the seconds left to undo it. */
 const [account, emergency, floor, link] = [useAccount(), useEmergency(), useFloor(), useLink()]
 const rescue = useRescue()
+/** Below somebody else's alert, these lines could be taken for its state. */
+const props = defineProps<{ belowAlert?: boolean }>()
 /** A time without its seconds. */
 const minute = (ms = 0) => stamp(ms).slice(0, -3)
 const state = computed(() => emergency.progress?.state)
@@ -27,6 +29,7 @@ const text = computed(() => {
     case 'sent': return w.sent
     case 'confirmed': return w.taken(minute(emergency.progress?.at))
     default:
+      if (props.belowAlert) return ''
       if (emergency.undone) return w.undone
       return emergency.cleared ? w.cleared(minute(emergency.cleared.cleared_at)) : ''
   }
@@ -40,7 +43,7 @@ const unsent = computed(() => state.value === 'unreachable' || (state.value === 
     v-else-if="text || floor.emergencyTalks.size" class="raised" :class="state ?? 'over'" role="alert" data-testid="sos"
     :data-delivery="state"
   >
-    <b v-if="text">{{ text }}</b>
+    <b v-if="text">{{ belowAlert ? words.alarm.own : '' }}{{ text }}</b>
     <small v-if="emergency.overdue && !unsent">{{ words.alarm.overdue }}</small>
     <HelpNumbers v-if="unsent || emergency.overdue" />
     <button v-if="emergency.left" data-testid="undo" @click="emergency.undo()">{{ words.alarm.undo(emergency.left) }}</button>

@@ -34,6 +34,7 @@ async function choose(activity: Activity) {
       :class="[a, { unsent: a === unsent }]" :data-testid="`status-${a}`" @click="choose(a)"
     >
       {{ words.status[a] }}<small v-if="a === unsent">{{ words.box.title }}</small>
+      <small v-else-if="a === atSite && feed.statuses.get(account.unit)?.handled_by">{{ words.alarm.handled }}</small>
     </button>
   </div>
 </template>

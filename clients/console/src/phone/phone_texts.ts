@@ -55,7 +55,8 @@ export const zh = {
   restored: '服务器故障后已恢复，部分消息和撤离令丢失。收到过的撤离令仍然有效；没有答复的消息和照片请重发。点此关闭',
   alarm: {
     name: '紧急', hold: '按住 1 秒', keep: '继续按住', sent: '求救已发出，等待值班员确认', leaves: '正在发出求救…', waits: '求救还没有发出，一有网络立即发出。能打电话请拨打：',
-    taken: (at: string) => `值班员已收到 ${at}`, cleared: (at: string) => `值班员已解除求救 ${at}`, overdue: '还没有人确认。能打电话请拨打：',
+    taken: (at: string) => `值班员已收到 ${at}`, cleared: (at: string) => `值班员已解除您的求救 ${at}`,
+    own: '您本人的求救：', handled: '已处置', overdue: '还没有人确认。能打电话请拨打：',
     shut_out: '这部手机已停用，不能求救。遇到危险请拨打', undoing: '正在撤销…', undo: (s: number) => `误按，撤销（${s}）`,
     undone: '已撤销', end: '结束紧急呼叫', mistake: '误按，本人已撤销',
   },
@@ -232,6 +233,7 @@ export const en: typeof zh = {
   alarm: {
     name: 'SOS', hold: 'Hold for 1 s', keep: 'Keep holding', sent: 'Sent, waiting for a dispatcher', leaves: 'Sending the alert…',
     waits: 'Not sent yet. It goes as soon as there is a network. If you can, telephone:',
+    own: 'Your own alert: ', handled: 'Dealt with',
     taken: (at) => `A dispatcher has your alert, ${at}`, cleared: (at) => `A dispatcher cleared your alert, ${at}`,
     overdue: 'Nobody has taken it yet. If you can, telephone:',
     shut_out: 'This phone is shut out and can’t call for help. In danger, telephone',

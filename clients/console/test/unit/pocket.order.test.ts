@@ -4,6 +4,7 @@ import { nextTick } from 'vue'
 import { useFloor } from '../../src/floor/store'
 import { useAccount } from '../../src/phone/account'
 import { useAsked } from '../../src/phone/asked'
+import { useEmergency } from '../../src/phone/emergency'
 import { useFeed } from '../../src/phone/feed'
 import { useOutbox } from '../../src/phone/outbox/store'
 import UrgentScreen from '../../src/phone/UrgentScreen.vue'
@@ -63,6 +64,16 @@ it('reports an order that stays on the screen as delivered, not as confirmed', a
   const receipt = { kind: 'receipt', message: 'm', state: 'delivered' }
   await vi.waitFor(() => expect(useOutbox().write).toHaveBeenCalledWith(receipt), { timeout: 4000 })
   expect(useAsked().list.length).toBe(1)
+})
+
+it('shows no end of the user’s own alert below somebody else’s', () => {
+  const feed = useFeed()
+  feed.orders.clear()
+  feed.alerts.set('a', { id: 'a', unit: 10104, state: 'raised', raised: Date.now(), stage: 0 })
+  useEmergency().cleared = { id: 'b', unit: 10103, state: 'cleared', raised: 1, stage: 0 }
+  const hide = show(UrgentScreen)
+  expect([!!at('urgent'), at('sos')]).toEqual([true, null])
+  hide()
 })
 
 it('names the giver, and says that a later order was given', async () => {
