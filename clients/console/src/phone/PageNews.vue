@@ -6,6 +6,7 @@ import { useAble } from './able'
 import { useAccount } from './account'
 import { usePhoneConference } from './calls/conference'
 import { useLine } from './calls/line'
+import { useAddress } from './chat/address'
 import { useCompose } from './compose'
 import { useEmergency } from './emergency'
 import { enrolWords } from './enrol/words'
@@ -34,7 +35,7 @@ const worstLimit = computed(() =>
 /** The site was restored from a backup after this phone first connected to it. */
 const siteRestored = computed(() => !!restore.news && feed.since < restore.news.at)
 const awaitsApproval = computed(() => useSession().me?.unit.self_named && feed.loaded && !feed.groups.size)
-const [offline, outbox] = [useOfflineTalk(), useOutbox()]
+const [offline, outbox, { partner }] = [useOfflineTalk(), useOutbox(), useAddress()]
 const cutSpeechWaits = computed(() =>
   outbox.items.some(({ task }) => task.kind === 'message' && task.text === words.value.write.cut_text))
 </script>
@@ -42,7 +43,7 @@ const cutSpeechWaits = computed(() =>
 <template>
   <p v-if="offline.missedBy !== undefined" class="worst" role="alert" data-testid="cut-speech">
     <button @click="offline.missedBy = undefined">
-      {{ words.talk[cutSpeechWaits ? 'cut_kept' : 'cut_note'](offline.nameOf(offline.missedBy)) }}
+      {{ words.talk[cutSpeechWaits ? 'cut_kept' : 'cut_note'](offline.nameOf(partner(offline.missedBy))) }}
     </button>
   </p>
   <p v-if="compose.full" class="worst" role="alert">
@@ -64,7 +65,7 @@ const cutSpeechWaits = computed(() =>
       ● {{ words.film[film.watched ? 'on' : 'unwatched'](feed.nameOf(film.live)) }}
     </button>
   </p>
-  <p v-else-if="conference.open.length && !line.face" class="worst" data-testid="conferences">
+  <p v-else-if="conference.open.length && !line.face && !inRescue" class="worst" data-testid="conferences">
     <button v-for="c in conference.open.slice(-2)" :key="c.id" @click="line.enter(c)">
       {{ words.call.running(c.name) }}
     </button>

@@ -7,6 +7,7 @@ import { useAsked } from './asked'
 import BoxView from './BoxView.vue'
 import { useLine } from './calls/line'
 import LinePanel from './calls/LinePanel.vue'
+import { useAddress } from './chat/address'
 import ChatList from './chat/ChatList.vue'
 import ChatView from './chat/ChatView.vue'
 import NoteKey from './chat/NoteKey.vue'
@@ -41,7 +42,7 @@ import { words } from './words'
 run()
 const [account, outbox, view, tabs, line] = [useAccount(), useOutbox(), useView(), useTabs(), useLine()]
 const [asked, chats, floor, radio, feed] = [useAsked(), useChats(), useFloor(), useRadio(), useFeed()]
-const emergency = useEmergency()
+const [emergency, { partner }] = [useEmergency(), useAddress()]
 const views = { talk: TalkView, write: ChatList, report: ReportView, team: TeamView, film: FilmView, more: MoreView }
 /** The index of the warning in force that the user has opened to read again. */
 const reopenedIndex = ref<number>()
@@ -104,7 +105,7 @@ const isRadio = computed(() => view.shown === 'talk' && !line.fillsScreen)
       <LinePanel v-if="line.fillsScreen && !asked.list.length && !reopened" />
       <div v-show="!line.fillsScreen || keyIsNeeded || line.face?.id === 'failed'" class="dock">
         <NoteKey v-if="recordsFor" class="key slim">
-          <small>{{ words.urgent.to(chats.nameOf(recordsFor)) }}</small>
+          <small>{{ words.urgent.to(chats.nameOf(partner(recordsFor))) }}</small>
         </NoteKey>
         <TalkKey v-else :slim="!isRadio" />
         <TalkTools v-if="isRadio" />

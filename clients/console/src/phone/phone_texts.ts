@@ -95,6 +95,7 @@ export const zh = {
     unread: (n: number) => `还有 ${n} 条没看，点此查看`,
     seen: '值班员已看到', say_real: '正在演练。真实情况请写明“不是演练”',
     desk_may_read: '值班室可以看到，但还没有人查看',
+    lost_group: '该组已收不到您的消息。没来得及发出的都改发值班室，点此查看',
     duty_room: '值班室', passed_on: '该组已结束或您已不在组内，已转值班室',
   },
   chat: {
@@ -282,6 +283,7 @@ export const en: typeof zh = {
     unread: (n) => `${n} more unread: show`,
     seen: 'A dispatcher has seen it', say_real: 'An exercise is on. If something is real, write 不是演练',
     desk_may_read: 'The duty room can see it, but nobody has read it yet',
+    lost_group: 'This group no longer gets your messages. Unsent ones go to the duty room: tap to see them',
     duty_room: 'the duty room', passed_on: 'The group has ended, or you have left it. This went to the duty room',
   },
   chat: {

@@ -31,6 +31,8 @@ const TEMPORARY_ANSWER_MS = 10 * 60000
 /** Joining one group and losing another within this time counts as a move. */
 const MOVE_MS = 60000
 const UPLINK_CHECK_MS = 3000
+/** Holds the open groups that the user had while self-named. */
+const SELF_NAMED_KEY = 'guantong.self_named'
 const THRIFT_KEY = 'guantong.thrift'
 
 /** The phone as a radio: one chosen group to talk in, others that are scanned, and what was missed. */
@@ -99,6 +101,22 @@ export const useRadio = defineStore('radio', () => {
     if (added && listed.length) assigned = { group: added.number, at: Date.now() }
     listed = feed.list.map((g) => g.number)
   }
+  const autoScanned = () =>
+    feed.list.filter((g) => !g.open || feed.list.length <= MAX_AUTO_SCANNED).slice(0, MAX_OWN_SCANNED)
+  /** A user who stops being self-named listens to the open groups that appear, as a new phone would. */
+  function scanOpenedGroups(): void {
+    if (!feed.loaded || !link.up) return
+    const open = feed.list.filter((g) => g.open).map((g) => String(g.number))
+    const known = localStorage.getItem(SELF_NAMED_KEY)?.split(',')
+    if (isSelfNamed()) {
+      if (!known) localStorage.setItem(SELF_NAMED_KEY, open.join())
+    } else if (known && open.some((n) => !known.includes(n))) {
+      localStorage.removeItem(SELF_NAMED_KEY)
+      for (const g of autoScanned()) if (g.open) listen(g.number, true)
+    }
+  }
+  const isSelfNamed = () => (feed.units.get(account.unit) ?? session.me?.unit)?.self_named
+  watch(() => [feed.loaded, feed.list, link.up, isSelfNamed()], scanOpenedGroups)
   /** Keeps the talk key on a group that the user is in. On first use it also starts scanning the groups. */
   function keepGroup(): void {
     if (!feed.loaded) return
@@ -119,8 +137,7 @@ export const useRadio = defineStore('radio', () => {
     const movedTo = talkable.find((g) => g.number === assigned.group && Date.now() - assigned.at < MOVE_MS)
     const preferred = firstUse ? undefined : movedTo ?? ownFirst.find((g) => scanned.value.includes(g.number))
     select((preferred ?? ownFirst[0]).number)
-    const autoScanned = feed.list.filter((g) => !g.open || feed.list.length <= MAX_AUTO_SCANNED)
-    if (firstUse) for (const g of autoScanned.slice(0, MAX_OWN_SCANNED)) listen(g.number, true)
+    if (firstUse) for (const g of autoScanned()) listen(g.number, true)
     localStorage.removeItem(NEW_PHONE_KEY)
   }
   watch(() => [feed.loaded, feed.list, main.value, floor.view.state, floor.emergencyTalks.size], keepGroup)

@@ -10,7 +10,9 @@ import { useLine } from '../calls/line'
 import { useFeed } from '../feed'
 import { followSent } from '../sent'
 import { useUnread } from '../unread'
+import { useView } from '../view'
 import { words } from '../words'
+import { useAddress } from './address'
 import ChatComposer from './ChatComposer.vue'
 import ChatEntry from './ChatEntry.vue'
 import { useEarlier } from './earlier'
@@ -21,12 +23,17 @@ import { useChats } from './store'
 const props = defineProps<{ chat: Num }>()
 const NEAR_END_PX = 80
 const [chats, unread, feed, asked, line] = [useChats(), useUnread(), useFeed(), useAsked(), useLine()]
+const [{ isLost }, view] = [useAddress(), useView()]
 const earlier = useEarlier(props.chat)
 const entries = computed(() => {
   const all = [...earlier.entries, ...chats.entries.get(props.chat) ?? []]
   return inOrder([...new Map(all.map((e) => [e.id, e])).values()])
 })
 const waiting = computed(() => chats.unsent(props.chat))
+// A new message goes to the duty room, so the user follows it there.
+watch(() => chats.unsent(chats.duty).length, (n, before) => {
+  if (n > before && isLost(props.chat)) view.chat = chats.duty
+})
 const sent = followSent(() => entries.value.filter((e) => e.mine && e.message).map((e) => e.id))
 
 const thread = ref<HTMLElement>()
@@ -73,6 +80,9 @@ watch(() => `${entries.value.at(-1)?.id} ${waiting.value.length} ${sent.size}`, 
       <ChatEntry v-for="e in entries" :key="e.id" :entry="e" :summary="sent.get(e.id)" />
       <BoxItem v-for="i in waiting" :key="i.id" :item="i" />
     </div>
+    <p v-if="isLost(chat)" class="worst" data-testid="lost-group">
+      <button @click="view.chat = chats.duty">{{ words.write.lost_group }}</button>
+    </p>
     <ChatComposer :chat="chat" />
   </div>
 </template>

@@ -18,8 +18,9 @@ export function useAddress() {
     .filter((m) => m.from_position && !otherSite(m.from_position, account.unit) && m.from !== account.unit
       && m.to.includes(account.unit) && now.value - m.at < ANSWERED_WITHIN_MS)
     .sort((a, b) => b.hlc - a.hlc).at(0)?.from_position
+  const isLost = (chat: Num) => feed.formerGroups.has(chat) && !feed.groups.has(chat)
   /** The duty room stands in for a group that the user has lost. */
-  const partner = (chat: Num): Num => (!chat || (feed.formerGroups.has(chat) && !feed.groups.has(chat)) ? duty() : chat)
+  const partner = (chat: Num): Num => (!chat || isLost(chat) ? duty() : chat)
 
   /**
    * Those who get it besides: a rescue's group, and the duty room if the user is calling for help or the person
@@ -35,5 +36,5 @@ export function useAddress() {
     const all = [chat === duty() ? askingPosition() ?? chat : partner(chat), ...copies(chat)]
     return all.length === 1 && all[0] === duty() ? [] : all // without recipients the duty room gets it
   }
-  return { partner, copies, recipients }
+  return { isLost, partner, copies, recipients }
 }

@@ -68,6 +68,11 @@ export async function stranger(c: Checks, s: Scene): Promise<void> {
     await p.id('tab-write').dispatchEvent('click') // the new group's earlier orders may cover the tabs
     await p.page.getByText('改走北门').waitFor({ state: 'attached' })
   })
+  await c.check('a person for whom a dispatcher vouches listens to the open group', async () => {
+    await site.dispatcher('POST', '/people/vet', { unit: (await p.enrolment()).unit, vouch: true })
+    await p.id('tab-talk').dispatchEvent('click')
+    await p.page.getByText(/\+ .*指挥一组/).waitFor({ state: 'attached' })
+  })
   await c.check('a phone that is shut out says so in its head, also after a reload', async () => {
     const { unit } = await p.enrolment()
     const user = (await site.security<{ items: User[] }>('GET', '/users')).items.find((u) => u.unit === unit)!
