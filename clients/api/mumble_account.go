@@ -80,11 +80,19 @@ func (a *mumbleAccount) readProfile(v *state.View) (p mumble.Profile, _ error) {
 		_, noMember := v.Member(n, p.Unit)
 		_, noConference := v.ConferenceOf(n)
 		if g, err := v.Group(n); err == nil {
-			p.Groups = append(p.Groups,
-				mumble.Group{Number: n, Name: g.Name, Member: noMember == nil, Conference: noConference == nil})
+			p.Groups = append(p.Groups, mumble.Group{Number: n, Name: g.Name, Member: noMember == nil,
+				Conference: noConference == nil, Rescue: isOpenRescue(v, g)})
 		}
 	}
 	return p, nil
+}
+
+func isOpenRescue(v *state.View, g state.Group) bool {
+	if g.Alert.IsZero() {
+		return false
+	}
+	alert, err := v.Alert(g.Alert)
+	return err == nil && alert.ClearedAt == 0
 }
 
 func (a *mumbleAccount) Enter() (leave func()) {

@@ -46,6 +46,7 @@ type Group struct {
 	Name       string
 	Member     bool // false in a group that is open to all
 	Conference bool
+	Rescue     bool // a desk has made it for an alert that is still open
 }
 
 // TextKind says what a Text stands for.

@@ -69,20 +69,26 @@ func (s *session) whereText() string {
 func (s *session) updateChannels() (moved bool) {
 	p, gone := s.profile.Load(), s.channels
 	s.channels = make(map[fusion.Number]*channel)
+	var rescue fusion.Number // a new rescue's group gets the key and the texts, as on the phone's page
 	for _, g := range p.Groups {
 		opt, err := s.gateway.deps.Membership(p.Unit, g.Number)
 		if err != nil || (len(s.channels) >= maxChannels && !g.Member) {
 			continue
 		}
 		opt.Via, opt.Terminal = presence.Mumble, s.id
+		if g.Rescue && g.Member && gone[g.Number] == nil {
+			rescue = g.Number
+		}
 		c := cmp.Or(gone[g.Number], &channel{})
 		s.updateChannel(c, g, opt)
 		s.channels[g.Number] = c
 		delete(gone, g.Number)
 	}
-	if s.channels[s.current] == nil {
+	if s.channels[s.current] == nil || rescue != 0 {
 		next := fusion.Number(rootChannel)
-		if s.channels[p.Channel] != nil {
+		if rescue != 0 {
+			next = rescue
+		} else if s.channels[p.Channel] != nil {
 			next = p.Channel
 		} else if list := s.rankedChannels(); len(list) > 0 {
 			next = list[0].Number

@@ -153,3 +153,22 @@ func TestAnAppReturnsToItsChannel(t *testing.T) {
 	r.connect(config).say("x")
 	listener.hears(second, "x")
 }
+
+func TestARescueGetsTheCallersKey(t *testing.T) {
+	r := newRig(t, mumble.Settings{})
+	a, alert := r.app(alice), fusion.ID{9}
+	r.doAs(alert, command.AlertRaise, state.Alert{Unit: alice, Group: first})
+	rescue := map[string]any{"name": "支援", "units": []fusion.Number{alice, carol}, "minutes": 60, "alert": alert}
+	r.ok(r.logIn("dora").Call(r.ctx, "POST", "/groups/temporary", rescue, nil))
+	a.shows("对“支援”讲话")
+}
+
+func TestAPersonWithTwoAppsIsOneListener(t *testing.T) {
+	r := newRig(t, mumble.Settings{})
+	r.app(alice)
+	r.app(alice)
+	r.until("both have joined, and count once", func() bool {
+		st, _ := r.Talks.State(fusion.GroupTalk(first))
+		return len(st.Seats) == 2 && len(st.Deaf) == 0 && st.Hearing == 1
+	})
+}

@@ -362,7 +362,12 @@ func (r *room) countListeners(talker *seat) int {
 			continue
 		}
 		counted[s.opt.Terminal] = true
-		n++
+		if s.opt.Via != viaApp {
+			n++
+		}
+	}
+	if n < len(counted) {
+		n += r.countAppListeners(talker)
 	}
 	for _, s := range r.joined {
 		if s != talker {

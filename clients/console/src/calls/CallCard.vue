@@ -101,7 +101,9 @@ async function transferOrAdmit() {
       </span>
     </div>
     <p v-if="mine && lacksParty(call)" class="bad live" role="alert">{{ $t('calls.alone') }}</p>
-    <p v-else-if="openMic" class="warn live"><Icon name="mic" /> {{ calls.muted ? $t('calls.muted') : $t('calls.open_mic') }}</p>
+    <p v-else-if="openMic" class="warn live">
+      <Icon name="mic" /> {{ calls.muted ? $t('calls.muted') : $t('calls.open_mic') }}
+    </p>
     <div class="row acts">
       <template v-if="waits || heldByColleague">
         <button v-if="ringsHere" class="primary" :data-testid="`call-${call.id}-answer`" @click="act('answer')">{{ $t('calls.answer') }}</button>

@@ -25,17 +25,18 @@ const handle = () => post(`/person-statuses/${props.need.unit}/handled`, { at: p
   <article class="panel col" :data-testid="`need-${need.unit}`">
     <div class="row">
       <b class="bad">{{ $t('people.activity.needs_support') }}</b>
-      <b class="grow"><PersonName :unit="need.unit" /></b>
-      <b v-if="record.isGone(need.unit)" class="chip">{{ $t('presence.revoked') }}</b>
-      <small class="dim">{{ ago(now - need.at) }}</small>
-    </div>
-    <div class="row">
       <small class="grow">
         <button v-if="fix" class="link" @click="map.show([fix], `u${need.unit}`)">
           <Icon name="place" /> <PlaceWords :at="fix" />
         </button>
         <template v-else>{{ $t('alerts.no_place') }}</template>
       </small>
+      <small class="dim">{{ ago(now - need.at) }}</small>
+    </div>
+    <div class="row">
+      <!-- The name stands beside the buttons, since the row above may be scrolled out of view. -->
+      <b class="grow"><PersonName :unit="need.unit" /></b>
+      <b v-if="record.isGone(need.unit)" class="chip">{{ $t('presence.revoked') }}</b>
       <template v-if="session.has('talk_anywhere')">
         <button class="small" :disabled="busy" @click="run(() => callPerson(need.unit))">
           {{ $t('people.call') }}

@@ -21,11 +21,14 @@ export function othersIn(s: TalkState, self: Self): number {
 /** The unit of each seat that hears. A unit with two devices has two seats, and one of them may be deaf. */
 function hearingUnits(s: TalkState): Num[] {
   const deaf = [...s.deaf ?? []]
-  return s.seats.flatMap((seat) => {
+  const hearing = s.seats.filter((seat) => {
     const at = deaf.indexOf(seat.name)
     if (at >= 0) deaf.splice(at, 1) // each entry stands for one seat
-    return at < 0 && seat.unit ? [seat.unit] : []
+    return at < 0 && seat.unit
   })
+  // The server counts a Mumble app only for a person who hears by nothing else.
+  const units = hearing.filter((seat) => seat.via !== 'mumble').map((seat) => seat.unit ?? 0)
+  return [...units, ...new Set(hearing.map((seat) => seat.unit ?? 0).filter((unit) => !units.includes(unit)))]
 }
 
 /**

@@ -1,0 +1,22 @@
+package talk
+
+import "github.com/guantong-net/guantong/fusion"
+
+// viaApp is JoinOptions.Via of a Mumble app, which usually runs beside its person's page.
+const viaApp = "mumble"
+
+// countAppListeners counts the people who would hear the talker only by an app.
+func (r *room) countAppListeners(talker *seat) int {
+	people := make(map[fusion.Number]bool)
+	for _, s := range r.joined {
+		if s.opt.Via == viaApp && s.canHear() {
+			people[s.leg.Unit()] = true
+		}
+	}
+	for _, s := range r.joined {
+		if s == talker || (s.opt.Via != viaApp && !s.opt.Monitor && s.canHear()) {
+			delete(people, s.leg.Unit())
+		}
+	}
+	return len(people)
+}
