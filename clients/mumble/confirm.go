@@ -35,9 +35,9 @@ func (s *session) confirmByKey(pressed time.Time) {
 // codeOf returns three digits for a text. A person who repeats them has it, even if their app can't prove that.
 func codeOf(t Text) string { return strconv.Itoa(100 + int(crc32.ChecksumIEEE(t.ID[:])%900)) }
 
-// repeatsCode reports whether an answer is 收到 and the code of a text.
+// repeatsCode reports whether an answer begins with 收到 and the code of a text.
 func repeatsCode(answer string, t Text) bool {
-	m := codedAnswer.FindStringSubmatch(input.Compact(answer))
+	m := leadingCode.FindStringSubmatch(input.Compact(answer))
 	return m != nil && m[1] == codeOf(t)
 }
 
@@ -51,14 +51,16 @@ func (in *inbox) howToConfirm(t Text) string {
 // confirmByWord confirms the text that an answer means: the one with its code, or else the last that had arrived.
 // in is the inbox when the answer came. It reports whether the answer needn't also be posted as a message.
 func (s *session) confirmByWord(ctx context.Context, in *inbox, answer string, person fusion.Number) bool {
-	hasCode := codedAnswer.MatchString(input.Compact(answer))
-	if !hasCode && !notify.Confirms(answer) {
+	onlyCode := codedAnswer.MatchString(input.Compact(answer))
+	byWord := !onlyCode && notify.Confirms(answer)
+	if !byWord && !leadingCode.MatchString(input.Compact(answer)) {
 		return false
 	}
 	list := s.unconfirmed(in, person)
-	i := slices.IndexFunc(list, func(t Text) bool {
-		return repeatsCode(answer, t) || (!hasCode && in.hasArrived(in.shown[in.indexOf(t.ID)]))
-	})
+	i := slices.IndexFunc(list, func(t Text) bool { return repeatsCode(answer, t) })
+	if i < 0 && byWord {
+		i = slices.IndexFunc(list, func(t Text) bool { return in.hasArrived(in.shown[in.indexOf(t.ID)]) })
+	}
 	if i >= 0 {
 		if !s.confirm(ctx, list[i]) {
 			return false // without a quorum, this node's desks still see a message
@@ -68,7 +70,7 @@ func (s *session) confirmByWord(ctx context.Context, in *inbox, answer string, p
 	if len(list) > 0 {
 		s.tell(textAlsoWaits + marked(list[0].Body, list[0].Exercise) + in.howToConfirm(list[0]))
 	}
-	return i >= 0 && (hasCode || notify.OnlyAcknowledges(answer))
+	return i >= 0 && (onlyCode || notify.OnlyAcknowledges(answer))
 }
 
 // unconfirmed lists the shown texts that wait for a confirmation: real ones first, and then the newest.

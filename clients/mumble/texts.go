@@ -101,6 +101,9 @@ var (
 // codedAnswer matches a compacted 收到 with a code.
 var codedAnswer = regexp.MustCompile(`^收到\pP?(\d{3})[.。!]*$`)
 
+// leadingCode also matches if more words follow.
+var leadingCode = regexp.MustCompile(`^收到\pP?(\d{3})(\D|$)`)
+
 func toHTML(text string) string { return strings.ReplaceAll(html.EscapeString(text), "\n", "<br/>") }
 
 func fromHTML(text string) string {

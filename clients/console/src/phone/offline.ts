@@ -9,6 +9,7 @@ import { useAddress } from './chat/address'
 import { chatOfCall } from './chat/entries'
 import { useChats } from './chat/store'
 import { useCompose } from './compose'
+import { useEmergency } from './emergency'
 import { record } from './note'
 import { useRadio } from './radio'
 import { useUplink } from './uplink'
@@ -65,6 +66,9 @@ export const useOfflineTalk = defineStore('offline-talk', () => {
     const [file, arrived] = await Promise.all([t.stop(), !t.cut && t.arrived()])
     if (!file || arrived || account.disabled || account.phone?.id !== phone) return
     const stored = await compose.enqueue(t.to, words.value.write[t.beganLive ? 'cut_text' : 'voice_text'], [file])
+    // The desks announce only what goes to the duty room. It gets a copy, so that the group needn't sign for it.
+    const missesDesks = t.to.length > 0 && !t.to.includes(useChats().duty)
+    if (missesDesks && useEmergency().progress) await compose.enqueue([], words.value.write.sos_text, [file])
     if (!t.beganLive) return
     if (stored) missedBy.value = t.chat
     navigator.vibrate?.([90, 60, 90])
