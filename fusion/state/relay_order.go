@@ -245,7 +245,7 @@ func tickOffSigned(r kv.Source, entries []RollEntry, message fusion.ID) {
 		if e.State == RollAnswered {
 			continue
 		}
-		if at := signatureOf(r, message, e.Unit); at != 0 && !e.Voids(at) {
+		if at, signed := signatureOf(r, message, e.Unit); signed && !e.Voids(at) {
 			e.State, e.At, e.How = RollAnswered, at, RollBySignature
 		}
 	}

@@ -73,12 +73,12 @@ func (e *RollEntry) takeAnswer(from RollEntry) (taken bool) {
 	return taken
 }
 
-// signatureOf returns when a person signed for a message, under any of their numbers, or 0.
-func signatureOf(s kv.Source, message fusion.ID, unit fusion.Number) Millis {
+// signatureOf returns when a person signed for a message, under any of their numbers.
+func signatureOf(s kv.Source, message fusion.ID, unit fusion.Number) (at Millis, signed bool) {
 	for _, n := range samePerson(s, unit) {
 		if r, _ := kv.Get[Receipt](s, receiptKey(message, n)); r.State == Signed {
-			return r.Steps[len(r.Steps)-1].At
+			return r.Steps[len(r.Steps)-1].At, true
 		}
 	}
-	return 0
+	return 0, false
 }
