@@ -109,9 +109,10 @@ func (s *screening) closeEarlier(result verdict) {
 		switch {
 		case !k.undecided(), s.Settings.Rule == ruleShow && k.source != Label(s.Source):
 			continue
-		case result.passes() && sameMessage(s.Warning, k.Warning) && covers(s.Warning, k.Warning, warning.Inside):
+		case result.passes() && sameMessage(s.Warning, k.Warning) &&
+			covers(s.Warning, k.Warning, leastCover(s.Warning, k.Warning)):
 			closing.Why = state.ArrivalDuplicate
-		case result.state == state.ArrivalHeld && sameMessage(s.Warning, k.Warning) && s.keepsMoreThan(k):
+		case result.state == state.ArrivalHeld && sameMessage(s.Warning, k.Warning) && s.supersedesCopy(k):
 			// The dispatcher decides on this fuller copy instead.
 		case !s.Warning.Replaces(k.Warning):
 			continue

@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/warning"
@@ -78,4 +79,19 @@ func saysSomeStays(w warning.Warning) bool {
 		words := p.Text().Headline + "。" + p.Text().Description
 		return keepsTheRest.MatchString(words) || (w.Lifts() && (stillWarns.MatchString(words) || namesLiftedTownship(p)))
 	})
+}
+
+// followSameMinute links a lifting to a warning of its own time. Lists give only minutes, so either may be the later.
+func (s *screening) followSameMinute() {
+	if !s.Warning.Lifts() || !s.Warning.Original.Listed || s.ends(knownMessage.inForce) {
+		return
+	}
+	later := s.Warning
+	later.ID.Sent = later.ID.Sent.Add(time.Second)
+	for _, k := range s.known {
+		if k.inForce() && k.ID.Sent.Equal(s.Warning.ID.Sent) && succeeds(later, k.Warning) {
+			s.referTo(k.ID)
+			s.ambiguous = true
+		}
+	}
 }

@@ -66,11 +66,11 @@ func covers(a, b warning.Warning, least warning.Cover) bool {
 // twin finds the same message from another sender. A message that reaches further is no twin, unless its area is
 // only assumed.
 func (s *screening) twin(sort func(knownMessage) bool) (knownMessage, bool) {
-	least := warning.Inside
-	if s.areaAssumed {
-		least = warning.Partly
-	}
 	for _, k := range s.known {
+		least := leastCover(k.Warning, s.Warning)
+		if s.areaAssumed {
+			least = warning.Partly
+		}
 		if !sort(k) || !sameMessage(s.Warning, k.Warning) ||
 			(len(k.Parts) > 0 && !covers(k.Warning, s.Warning, least)) {
 			continue
@@ -139,7 +139,8 @@ func (s *screening) followReferences() {
 
 // followHeadline links an entry of a service's list to the office's earlier ones, unless it names them itself.
 func (s *screening) followHeadline() {
-	linked, ended := s.ends(knownMessage.inForce), 0
+	var ended []warning.Warning
+	linked := s.ends(knownMessage.inForce)
 	for _, k := range s.known {
 		last := k
 		if s.Warning.Lifts() {
@@ -155,11 +156,13 @@ func (s *screening) followHeadline() {
 			s.referTo(k.ID)
 			s.referTo(last.ID)
 		}
-		if byHeadline && last.inForce() {
-			ended++
+		copyOfIt := func(w warning.Warning) bool { return sameMessage(w, k.Warning) }
+		if byHeadline && last.inForce() && !slices.ContainsFunc(ended, copyOfIt) {
+			ended = append(ended, k.Warning)
 		}
 	}
-	s.ambiguous = ended > 1
+	s.ambiguous = len(ended) > 1
+	s.followSameMinute()
 	s.followStatus()
 	s.followTwins()
 	s.followReferences()

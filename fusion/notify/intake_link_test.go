@@ -47,7 +47,7 @@ func TestCAPLiftsAWarningThatCameFirstAsJSON(t *testing.T) {
 	withIntake(t, func(s intakeSite) {
 		s.expect(s.nmc(331124, 0, "发布暴雨红色"), "", 3)
 		r := s.file("one-code-1.xml")
-		s.expect(r, "closed duplicate", 0)
+		s.expect(r, "held fuller", 0)
 		w := &r.Warning
 		w.Kind, w.Refers, w.Parts = warning.Cancel, []warning.ID{w.ID}, nil
 		w.ID.Identifier, w.ID.Sent = "end", s.now()

@@ -103,10 +103,7 @@ func (s *screening) decide() (verdict, error) {
 	s.followChangeOfColour()
 	if twin, found := s.twin(knownMessage.distributed); found && !s.ends(knownMessage.inForce) {
 		err = cmp.Or(err, s.keepAddedDivisions())
-		if s.keepsMoreThan(twin) && s.Settings.Rule != ruleShow {
-			return heldAs(state.ArrivalDiffers), err
-		}
-		return s.duplicateOf(twin), err
+		return s.afterTwin(twin), err
 	}
 	s.followHeadline()
 	result := s.forWarning(place)
@@ -115,7 +112,7 @@ func (s *screening) decide() (verdict, error) {
 		result = s.forLifting(place)
 	}
 	if twin, found := s.twin(knownMessage.putToDispatcher); found && result.state == state.ArrivalHeld &&
-		!s.keepsMoreThan(twin) {
+		!s.supersedesCopy(twin) {
 		return s.duplicateOf(twin), err
 	}
 	if s.overtaken(result) {

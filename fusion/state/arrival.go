@@ -80,6 +80,7 @@ const (
 	ArrivalAmbiguous    ArrivalReason = "ambiguous" // it isn't clear which warnings it ends
 	ArrivalPartial      ArrivalReason = "partial"   // it lifts a warning in a part of its area
 	ArrivalDiffers      ArrivalReason = "differs"   // its distributed copy may have ended too much
+	ArrivalFuller       ArrivalReason = "fuller"    // its distributed copy was only a headline
 	ArrivalDuplicate    ArrivalReason = "duplicate" // another source has brought it
 	ArrivalReplaced     ArrivalReason = "replaced"
 	ArrivalLiftsNothing ArrivalReason = "lifts_nothing"

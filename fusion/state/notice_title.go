@@ -49,7 +49,7 @@ func (c *change) endedSubject(old Notice) string {
 
 // wordCancellation keeps what the issuer adds to a lifting, such as "don't go home yet".
 func (c *change) wordCancellation(n *Notice, earlier []Notice) {
-	if n.Warning.Kind != warning.Cancel || !c.clusterReached(wordsSince) {
+	if !n.Warning.Lifts() || !c.clusterReached(wordsSince) {
 		return
 	}
 	var ended []warning.Warning

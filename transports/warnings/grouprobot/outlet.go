@@ -70,16 +70,16 @@ func textOf(p notify.Publication) string {
 	w := p.Warning
 	var lines []string
 	for _, part := range w.Parts {
-		lines = append(lines, linesOf(part, w.Kind == warning.Cancel)...)
+		lines = append(lines, linesOf(part, w.Lifts())...)
 	}
 	if len(lines) == 0 {
 		lines = []string{"已解除：" + cmp.Or(strings.Join(p.Earlier, "；"), w.ID.Sender+" 此前发布的一条预警")}
 	} else if w.Lifts() && w.Parts[0].Text().Place() == "" && len(p.Earlier) > 0 {
 		lines = append(lines, "原预警："+strings.Join(p.Earlier, "；"))
 	}
-	words := w.Note
-	if w.Kind == warning.Cancel {
-		words = cmp.Or(p.LiftingWords, w.CancellationWords(nil))
+	words := p.LiftingWords
+	if len(p.Earlier) == 0 || w.Kind == warning.Cancel {
+		words = cmp.Or(words, w.CancellationWords(nil))
 	}
 	if w.Lifts() && !strings.Contains(strings.Join(lines, "\n"), words) {
 		lines = slices.Insert(lines, 1, words)

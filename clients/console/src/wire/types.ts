@@ -234,6 +234,7 @@ export type ArrivalReason =
     | 'ambiguous'
     | 'partial'
     | 'differs'
+    | 'fuller'
     | 'duplicate'
     | 'replaced'
     | 'lifts_nothing'
