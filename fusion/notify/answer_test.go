@@ -86,3 +86,22 @@ func TestTwoWarningsOfOneHazardShareTheirAnswers(t *testing.T) {
 		}
 	})
 }
+
+func TestRepeatedCallsForHelpShareAnAlert(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s, people := newCounty(t), []fusion.Number{10001, fusion.FirstInBook, fusion.FirstInBook + 1}
+		for _, unit := range people {
+			s.addPerson(state.Contact{Unit: unit})
+			for _, title := range []string{"暴雨", "暴雨", "山洪"} {
+				s.do(command.AlertRaise, state.HelpAlert(state.Notice{Title: title}, state.Recipient{Unit: unit}, "电话"))
+			}
+		}
+		s.must(s.View(func(v *state.View) error {
+			alerts, err := v.Alerts(state.AlertFilter{})
+			if len(alerts) != len(people) || alerts[0].Presses != 3 {
+				t.Errorf("%+v", alerts)
+			}
+			return err
+		}))
+	})
+}

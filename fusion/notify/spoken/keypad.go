@@ -37,7 +37,7 @@ func (k *keypad) press(key byte, confirmed bool) (taken bool) {
 	case k.entering:
 		k.enter(key)
 	case key == helpKey && k.takesHelp:
-		if !slices.ContainsFunc(k.said, state.Statement.NeedsHelp) {
+		if !k.needsHelp() {
 			k.said = append(k.said, state.Statement{Help: new(true)})
 		}
 	case !k.asks || !confirmed || len(k.said) >= maxAnswers:
@@ -51,6 +51,8 @@ func (k *keypad) press(key byte, confirmed bool) (taken bool) {
 	}
 	return true
 }
+
+func (k *keypad) needsHelp() bool { return slices.ContainsFunc(k.said, state.Statement.NeedsHelp) }
 
 // enter takes a key of a number. Only enterKey makes it count: a call that breaks off may have lost digits.
 func (k *keypad) enter(key byte) {

@@ -22,7 +22,7 @@ func TestKeysBecomeAnswers(t *testing.T) {
 			p.press(key)
 		}
 		got := string(must(json.Marshal(p.keypad.said)))
-		if got != want || p.confirmed != (keys[0] == '1') || p.repeats != 0 {
+		if got != want || p.confirmed != (keys[0] == '1' || keys[0] == '9') || p.repeats != 0 {
 			t.Errorf("%s: %s, %+v", keys, got, p)
 		}
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/voice/tone"
 )
 
-// The keys that the first prompt names; keypad.go has those for answers. No other key confirms or hangs up.
+// The keys that the first prompt names; keypad.go has those for answers. No key hangs up.
 const (
 	confirmKey = '1'
 	repeatKey  = '2'
@@ -72,6 +72,8 @@ func (r *robot) Keyed(key byte)             { r.update(func(p *progress) { p.sig
 
 func (p *progress) press(key byte) {
 	if taken := p.keypad.press(key, p.confirmed); taken {
+		// A call for help answers the warning too, and further calls would only block the person's telephone.
+		p.confirmed = p.confirmed || p.keypad.needsHelp()
 		return
 	}
 	switch key {
