@@ -105,3 +105,20 @@ func TestRepeatedCallsForHelpShareAnAlert(t *testing.T) {
 		}))
 	})
 }
+
+func TestAnUnfinishedNumberIsKeptWithItsCall(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newCounty(t)
+		s.addPerson(state.Contact{Unit: 10001, Duty: "网格员"})
+		s.onCall = func(_ context.Context, c notify.Call) notify.Outcome {
+			c.Unfinished(state.MaxMoved)
+			return notify.Confirmed
+		}
+		s.start("a")
+		id := s.warn(warning.Red, "331124")
+		s.runUntil(30 * time.Second)
+		if r := s.recipient(id, 10001); r.Answers.Moved.Given() || !strings.Contains(r.Last(state.ByCall).Detail, "99999 人") {
+			t.Errorf("%+v", r)
+		}
+	})
+}

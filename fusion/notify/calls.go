@@ -3,6 +3,7 @@ package notify
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
@@ -322,6 +323,8 @@ func (s *Sender) call(ctx context.Context, a *attempt, c plannedCall, recording 
 	call.Unspoken = func() { unspoken, playsContent = true, false }
 	call.Answered = func() { a.answered.Store(true) }
 	s.takeKeys(ctx, &call, a, p.Recipient, func() bool { return unspoken })
+	var note string
+	call.Unfinished = func(moved int) { note = fmt.Sprintf("报转移 %d 人但没按#，未计入，请核实", moved) }
 	heard := false
 	call.Heard = func() {
 		heard = true
@@ -332,6 +335,7 @@ func (s *Sender) call(ctx context.Context, a *attempt, c plannedCall, recording 
 	s.start(ctx, a, s.cfg.Ring+maxTalkTime, func(ctx context.Context) result {
 		outcome, err := s.deps.Means.Caller.Call(ctx, call)
 		r := resultOf(state.AttemptEnd(outcome), err)
+		r.detail = cmp.Or(r.detail, note)
 		if r.outcome == state.AttemptPostponed && countsAsTry {
 			r.outcome = state.AttemptFailed
 		}

@@ -89,7 +89,8 @@ type Call struct {
 	// Confirmed and Said are called as soon as the keys are pressed, by the goroutine of Caller.Call.
 	Confirmed   func()
 	Said        func(state.Statement)
-	AsksAnswers bool // the person has a duty, so the call may ask for more than a confirmation
+	Unfinished  func(moved int) // the call has ended within a number, which may lack digits
+	AsksAnswers bool            // the person has a duty, so the call may ask for more than a confirmation
 }
 
 // Speech is what a call or an announcement says.

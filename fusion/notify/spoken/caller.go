@@ -157,7 +157,7 @@ func (c *Caller) dial(ctx context.Context, call notify.Call, to switchboard.Targ
 		err = c.converse(ctx, r, sounds, call.Heard)
 	}
 	c.deps.Board.HangRobot(id)
-	r.reportKeys()
+	r.reportLastKeys()
 	return r.snapshot().outcome(err)
 }
 

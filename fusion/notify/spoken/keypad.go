@@ -57,13 +57,25 @@ func (k *keypad) needsHelp() bool { return slices.ContainsFunc(k.said, state.Sta
 // enter takes a key of a number. Only enterKey makes it count: a call that breaks off may have lost digits.
 func (k *keypad) enter(key byte) {
 	k.entering = key != enterKey && key != cancelKey
-	if len(k.digits) > maxDigits {
-		return
-	}
-	if n, err := strconv.Atoi(k.digits); key == enterKey && err == nil {
+	if n, valid := k.number(); key == enterKey && valid {
 		k.said = append(k.said, state.Statement{Moved: &n})
 	}
-	k.digits += string(rune(key))
+	if len(k.digits) <= maxDigits {
+		k.digits += string(rune(key))
+	}
+}
+
+func (k *keypad) number() (n int, valid bool) {
+	n, err := strconv.Atoi(k.digits)
+	return n, err == nil && len(k.digits) <= maxDigits
+}
+
+// reportLastKeys is reportKeys for a call that has ended.
+func (r *robot) reportLastKeys() {
+	k := r.reportKeys().keypad
+	if n, valid := k.number(); k.entering && valid && r.request.Unfinished != nil {
+		r.request.Unfinished(n)
+	}
 }
 
 // reportKeys passes new keys on to the call's callbacks, and returns the progress.

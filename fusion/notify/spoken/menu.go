@@ -30,7 +30,7 @@ func (s *script) askAnswers(v *Voice, speech []int16) {
 	}
 }
 
-// awaitNumber waits while digits come. It drops a number that isn't ended.
+// awaitNumber waits while digits come. Silence ends the number too, since the person then hears it read back.
 func (s *script) awaitNumber(v *Voice) {
 	digits := ""
 	typed := func(p progress) bool { return !p.keypad.entering || p.keypad.digits != digits }
@@ -38,11 +38,11 @@ func (s *script) awaitNumber(v *Voice) {
 	for {
 		s.play(silence(2*keyWait), typed)
 		p := s.robot.snapshot()
-		if !p.keypad.entering {
+		if !p.keypad.entering || p.over() || s.ctx.Err() != nil || s.err != nil {
 			return
 		}
 		if !typed(p) {
-			s.robot.update(func(p *progress) { p.keypad.entering = false })
+			s.robot.update(func(p *progress) { p.press(enterKey) })
 			return
 		}
 		digits = p.keypad.digits

@@ -52,3 +52,26 @@ func TestKeysAreReportedWhileTheCallGoesOn(t *testing.T) {
 		}
 	})
 }
+
+func TestAnUnendedNumberCountsAfterSilenceAndIsNotedAfterAHangUp(t *testing.T) {
+	for hangsUp, want := range map[bool][2]int{false: {12, 0}, true: {0, 12}} {
+		bubble.Test(t, func(t *testing.T) {
+			s, counted, noted := newSite(t, 0), 0, 0
+			s.caller.cfg.Answers = true
+			result := s.call(t.Context(), notify.Call{Unit: 10801, AsksAnswers: true,
+				Said: func(x state.Statement) { counted = *x.Moved }, Unfinished: func(n int) { noted = n }})
+			l := <-s.dialled
+			s.board.Answered(l, false)
+			for _, key := range []byte("1512") {
+				time.Sleep(3 * time.Second)
+				s.board.Keyed(l, key)
+			}
+			if hangsUp {
+				s.board.Ended(l, switchboard.Normal)
+			}
+			if <-result != "confirmed" || [2]int{counted, noted} != want {
+				t.Errorf("hangs up: %t, counted %d, noted %d", hangsUp, counted, noted)
+			}
+		})
+	}
+}

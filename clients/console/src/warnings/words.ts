@@ -35,7 +35,9 @@ export function failureOf({ reason = '', outcome, detail }: Attempt): string {
 
 /** An attempt's outcome, with the reason if something went wrong. */
 export function resultOf(a: Attempt): string {
-  const result = a.reason || a.outcome === 'failed' ? `${outcomeOf(a)}：${failureOf(a)}` : outcomeOf(a)
+  const failure = (a.reason || a.outcome === 'failed') && failureOf(a)
+  const note = a.outcome === 'confirmed' && a.detail // a figure that was keyed, but not ended
+  const result = [outcomeOf(a), failure, note].filter(Boolean).join('：')
   return a.old_numbers ? t('warnings.old_numbers', { result }) : result
 }
 

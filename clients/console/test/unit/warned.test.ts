@@ -13,9 +13,12 @@ import { matches, type State } from '../../src/warnings/recipients'
 import { useWarnings } from '../../src/warnings/store'
 import WarningForm from '../../src/warnings/WarningForm.vue'
 import WarningsPage from '../../src/warnings/WarningsPage.vue'
+import { resultOf } from '../../src/warnings/words'
 import { question } from '../../src/ui/ask'
 import { setServerTime } from '../../src/ui/time'
-import type { Event, Me, NoticeInfo, OwnNotice, Recipient, SiteInfo, Unit, WarningDraft } from '../../src/wire/types'
+import type {
+  Attempt, Event, Me, NoticeInfo, OwnNotice, Recipient, SiteInfo, Unit, WarningDraft,
+} from '../../src/wire/types'
 import { at, show } from './page'
 
 let posted: { path: string; body: WarningDraft & { state: string }; key: string }[]
@@ -218,4 +221,8 @@ it('says that an overdue person was deleted from the address book', async () => 
   await advance(1000)
   expect(at('board-10201').textContent).not.toContain('已从通讯录删除')
   expect(at('board-10202').textContent).toContain('已从通讯录删除')
+})
+
+it('shows an unfinished figure beside its call', () => {
+  expect(resultOf({ means: 'call', outcome: 'confirmed', detail: '报转移 12 人' } as Attempt)).toBe('已确认：报转移 12 人')
 })
