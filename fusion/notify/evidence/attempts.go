@@ -1,6 +1,7 @@
 package evidence
 
 import (
+	"regexp"
 	"strconv"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -31,8 +32,13 @@ func attempts(people []personRow) LedgerTable {
 	})
 }
 
+// beforePeerWords matches the English with which a gateway introduces the other system's own words.
+var beforePeerWords = regexp.MustCompile(`^\S+ (?:refused: |answered: |answered (\d{3} )|refused the packet with code )`)
+
 func attemptNote(a state.Attempt) string {
-	if a.Means == state.ByCall && word(failures, a.Reason) != "" && word(failures, a.Reason) != a.Reason {
+	a.Detail = beforePeerWords.ReplaceAllString(a.Detail, "对方答复：$1")
+	failedCall := a.Means == state.ByCall && a.Outcome != state.AttemptConfirmed
+	if failedCall && word(failures, a.Reason) != "" && word(failures, a.Reason) != a.Reason {
 		a.Detail = "" // it says the same in English
 	}
 	return join("；", when(a.StandIn, "请其替补"), when(a.OldNumbers, "改号码之前"), word(failures, a.Reason), a.Detail)

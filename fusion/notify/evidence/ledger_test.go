@@ -96,3 +96,13 @@ func TestTheWorkbookHasTheCellsOfThePrintSheet(t *testing.T) {
 		}
 	}
 }
+
+func TestALedgerQuotesTheOperatorWithoutEnglish(t *testing.T) {
+	for detail, want := range map[string]string{"ali answered: 空号": "对方答复：空号", "ali answered 503 忙": "对方答复：503 忙"} {
+		r := state.Recipient{Attempts: []state.Attempt{{Means: state.ByText, Detail: detail}}}
+		f := evidence.Facts{People: []evidence.Person{{Recipient: r}}, UserName: strings.ToUpper, Name: fusion.Number.String}
+		if got := f.Ledger().Rows("attempts")[0]["note"]; got != want {
+			t.Errorf("%s: %s", detail, got)
+		}
+	}
+}

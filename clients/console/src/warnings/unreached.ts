@@ -1,5 +1,6 @@
 import type { UnreachedLine } from '../delivery/delivery'
 import type { Attempt, ID, Recipient, SilentSite, SiteTally, StalledSite } from '../wire/types'
+import { peerWordsOf } from '../gateways/why'
 import { i18n } from '../i18n'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
@@ -20,15 +21,24 @@ export function whoCalls(r: Recipient, notice: ID): string {
   return t('warnings.board.other_site', { site: useSites().nameOf(r.site) })
 }
 
+/** What the SMS operator said about the last text, if that text is why the person isn't reached. */
+function operatorWords(r: Recipient): string | undefined {
+  if (r.unreachable !== 'text_failed' && r.unreachable !== 'gateway_down') return undefined
+  return peerWordsOf(r.attempts?.filter((a) => a.means === 'text' && a.outcome).pop()?.detail)
+}
+
+const reasonFor = (r: Recipient): string =>
+  [word('unreached', r.unreachable ?? ''), operatorWords(r)].filter(Boolean).join('：')
+
 function adviceFor(r: Recipient, notice: ID): string {
   if (r.covered) return t('warnings.covered') // the deputy has confirmed
   if (r.site !== useSession().site?.number) return whoCalls(r, notice)
   const deputy = r.deputy ? ` · ${t('warnings.board.deputy', { name: useRecord().nameOf(r.deputy) })}` : ''
-  return word('advice', r.unreachable ?? '') + deputy
+  return word('advice', operatorWords(r) ? 'text_refused' : r.unreachable ?? '') + deputy
 }
 
 export const unreachedPerson = (r: Recipient, notice: ID = ''): UnreachedLine => ({
-  key: keyOf(r), name: [r.name, r.duty].filter(Boolean).join(' '), reason: word('unreached', r.unreachable ?? ''),
+  key: keyOf(r), name: [r.name, r.duty].filter(Boolean).join(' '), reason: reasonFor(r),
   advice: adviceFor(r, notice),
 })
 

@@ -226,3 +226,15 @@ it('says that an overdue person was deleted from the address book', async () => 
 it('shows an unfinished figure beside its call', () => {
   expect(resultOf({ means: 'call', outcome: 'confirmed', detail: '报转移 12 人' } as Attempt)).toBe('已确认：报转移 12 人')
 })
+
+it("gives the SMS operator's own words instead of a guess", async () => {
+  useSession().site = { number: 1 } as SiteInfo
+  const tally = { listed: 2, sent: 0, delivered: 0, confirmed: 0, unreachable: 2, to_call: 0 }
+  const said = (words: string, outcome: string) => [{ means: 'text', outcome, detail: `ali answered: ${words}` }]
+  await showDelivery({ id: 'n', kind: 'alert', at: 1, listed: 1, tally } as NoticeInfo, [
+    { site: 1, unit: 10001, name: '测试甲', unreachable: 'text_failed', attempts: said('空号', 'failed') },
+    { site: 1, unit: 10002, name: '测试乙', unreachable: 'gateway_down', attempts: said('余额不足', 'postponed') },
+  ] as Recipient[])
+  expect(at('delivery-people').textContent).toMatch(/测试甲.*空号.*测试乙.*余额不足/s)
+  expect(at('delivery-people').textContent).not.toMatch(/网关故障|answered/)
+})
