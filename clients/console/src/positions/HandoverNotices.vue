@@ -6,8 +6,10 @@ import { useOutside } from '../messages/outside'
 import { useMessages } from '../messages/store'
 import { useSignoffs } from '../signoff/store'
 import { stamp } from '../ui/time'
+import { areaOf, partsOf, textOf, warns } from '../warnings/notice'
 import NoticeBadge from '../warnings/NoticeBadge.vue'
 import { useWarnings } from '../warnings/store'
+import type { Notice } from '../wire/types'
 import HandoverOverdue from './HandoverOverdue.vue'
 import HandoverPart from './HandoverPart.vue'
 
@@ -19,13 +21,16 @@ const unsent = computed(() => [...arrivals.held, ...signoffs.list])
 const texts = computed(() => outside.unread.filter((m) => !m.plea))
 const pleas = computed(() => outside.unread.filter((m) => m.plea))
 const threads = computed(() => [...messages.threads.keys()].filter((n) => messages.unreadCount(n)))
-const parts = computed(() => {
-  const open = warnings.open.filter((n) => n.kind !== 'expiry')
-  return [
-    { name: 'warnings', rows: open.filter((n) => n.kind !== 'call_list') },
-    { name: 'call_lists', rows: open.filter((n) => n.kind === 'call_list') },
-  ].filter((part) => part.rows.length)
-})
+const needsWork = (n: Notice) => warnings.unreachedOf(n) || warnings.tallyOf(n.id).to_call
+const parts = computed(() => [
+  { name: 'warnings', rows: warnings.open.filter(warns) },
+  { name: 'call_lists', rows: warnings.open.filter((n) => n.kind === 'call_list') },
+  { name: 'liftings', rows: warnings.open.filter((n) => n.kind === 'cancel' && needsWork(n)) },
+].filter((part) => part.rows.length))
+function placeOf(n: Notice): string {
+  const named = [...new Set(partsOf(n).flatMap((p) => textOf(p).places ?? []))]
+  return (named.length ? named : areaOf(n).divisions.map(warnings.nameOf)).join('、')
+}
 </script>
 
 <template>
@@ -58,7 +63,7 @@ const parts = computed(() => {
     v-for="{ name, rows } in parts" :key="name" v-slot="{ row: n }" icon="warn" level="bad" :rows="rows" none="" marked
     :title="$t(`duty.open_${name}`, { n: rows.length })" :data-testid="`handover-${name}`"
   >
-    <NoticeBadge :of="n" /> {{ n.title }} · {{ stamp(n.at) }}
+    <NoticeBadge :of="n" /> {{ [n.title, placeOf(n), stamp(n.at)].filter(Boolean).join(' · ') }}
     <template v-if="warnings.tallyOf(n.id).to_call">
       · {{ $t('warnings.board.to_call', { n: warnings.tallyOf(n.id).to_call }) }}
     </template>

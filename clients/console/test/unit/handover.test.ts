@@ -34,7 +34,9 @@ it.each(['take', 'note'])('lists open warnings, call lists and unread texts from
   useSession().me = { user: { name: 'li' }, unit: { number: 10101 }, rights: ['talk_anywhere'] } as unknown as Me
   const tally = { listed: 9, sent: 0, delivered: 0, confirmed: 0, to_call: 4, unreachable: 9 }
   const take = (more: object) => useWarnings().take({ colour: 'red', at: 1, audience: {}, tally, ...more } as NoticeInfo)
-  take({ id: 'w', kind: 'alert', title: '暴雨红色预警' })
+  take({ id: 'w', kind: 'alert', title: '暴雨红色预警', warning: { parts: [{ period: {}, texts: [{ places: ['古市镇'] }] }] } })
+  take({ id: 'l', kind: 'cancel', title: '解除大风预警' })
+  take({ id: 'd', kind: 'cancel', title: '解除雷电预警', tally: { listed: 1, sent: 1, delivered: 1, confirmed: 0 } })
   take({ id: 'x', kind: 'alert', title: '旧预警', cause: 'cancelled' })
   take({ id: 'c', kind: 'call_list', title: '水库泄洪' })
   const text = { id: 'm', at: 1, to: [], text: '救命 车被冲走', precedence: 'immediate', outside: {} }
@@ -43,7 +45,9 @@ it.each(['take', 'note'])('lists open warnings, call lists and unread texts from
   useRecord().messages.set('p', typed as unknown as Message)
   const hide = show(HandoverSheet, { position: { number: 10901, name: '值班席' }, doing })
   await vi.waitFor(() => expect(at('handover').textContent).not.toContain('正在核对'))
-  expect(at('handover-warnings').textContent).toMatch(/暴雨红色预警.*无法送达 9/s)
+  expect(at('handover-warnings').textContent).toMatch(/暴雨红色预警 · 古市镇.*无法送达 9/s)
+  expect(at('handover-liftings').textContent).toContain('解除大风预警')
+  expect(at('handover').textContent).not.toContain('解除雷电预警')
   expect(at('handover-warnings').children.length).toBe(1)
   expect(at('handover-call_lists').textContent).toMatch(/水库泄洪.*待叫应 4/s)
   expect(at('handover-outside').textContent).toContain('陌生号码：救命 车被冲走')
