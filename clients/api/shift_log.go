@@ -159,8 +159,12 @@ func (x *shift) deliveries() error {
 		}
 		// Members at other sites aren't called from here, so they count as unreachable.
 		tally.Listed, tally.Unreachable = tally.Listed+len(foreign), tally.Unreachable+len(foreign)
-		l.Notices = append(l.Notices,
-			wire.LoggedNotice{ID: n.ID, Kind: n.Kind, At: n.At, By: n.By, Title: n.Title, Exercise: n.Exercise, Tally: tally})
+		line := wire.LoggedNotice{ID: n.ID, Kind: n.Kind, At: n.At, By: n.By, Title: n.Title, Exercise: n.Exercise,
+			Tally: tally}
+		if n.Warning != nil {
+			line.Issued = state.Millis(max(n.Warning.ID.Sent.UnixMilli(), 0))
+		}
+		l.Notices = append(l.Notices, line)
 	}
 	reader := delivery.NewReader(x.view, x.live)
 	reader.Names = namesInLog

@@ -87,6 +87,7 @@ type LoggedNotice struct {
 	Title    string           `json:"title"`
 	Exercise string           `json:"exercise,omitempty"`
 	Tally    state.Tally      `json:"tally"`
+	Issued   state.Millis     `json:"issued,omitempty"` // by the warning's issuer; At is when this site got it
 }
 
 // DeskLogin is a log-in or log-out of a position's user.

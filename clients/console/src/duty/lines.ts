@@ -9,7 +9,7 @@ import { textOf } from '../messages/text'
 import { useRecord } from '../record/store'
 import { nameWithSite } from '../sites/person'
 import { clock, day, span } from '../ui/time'
-import { word, writerOf } from '../warnings/words'
+import { cameLate, minute, word, writerOf } from '../warnings/words'
 import type {
   Alert, CallRecord, Entry, Handover, IncidentChange, IncidentInfo, IncidentThing, ItemKind, LoggedNotice, Message,
   Receipt, RollCall, RollEntry, ShiftLog, Shortfall,
@@ -149,7 +149,8 @@ function rollText(r: RollCall, h: Happenings): string {
 
 function noticeText(x: LoggedNotice): string {
   const { t } = i18n.global
-  const what = x.kind === 'call_list' ? x.title : `${word('kind', x.kind)} ${x.title}`
+  const issued = x.issued && cameLate(x.issued, x.at) ? t('warnings.issued_at', { at: minute(x.issued) }) : ''
+  const what = x.kind === 'call_list' ? x.title : `${word('kind', x.kind)}${issued} ${x.title}`
   return `${x.exercise ? t('warnings.drill') : ''}${what} · ${t('duty.tally', { ...x.tally })}`
 }
 

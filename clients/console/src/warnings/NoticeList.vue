@@ -4,7 +4,7 @@ import type { Notice } from '../wire/types'
 import { percent } from './division'
 import NoticeBadge from './NoticeBadge.vue'
 import { useWarnings } from './store'
-import { minute, word } from './words'
+import { whenIssued, word } from './words'
 
 /**
  * Lists notices with their progress. A notice's `cause` says why it has ended. orphan: it updates or cancels a
@@ -31,7 +31,7 @@ const deliveredShare = (n: Notice): number =>
   >
     <span class="title"><NoticeBadge :of="n" /> <b>{{ n.title }}</b></span>
     <small class="row">
-      <span class="dim">{{ minute(n.at) }} {{ word('kind', n.kind) }}</span>
+      <span class="dim">{{ whenIssued(n) }}</span>
       <span v-if="n.cause" class="dim">{{ word('cause', n.cause) }}</span>
       <span v-else-if="n.orphan" class="warn">{{ $t('warnings.orphan') }}</span>
       <span v-else-if="n.elsewhere" class="dim">{{ $t('warnings.elsewhere') }}</span>

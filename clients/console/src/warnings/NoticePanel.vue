@@ -18,7 +18,7 @@ import PersonDialog from './PersonDialog.vue'
 import type { Filter } from './recipients'
 import SpreadTab from './SpreadTab.vue'
 import { useWarnings } from './store'
-import { minute, word, writerOf } from './words'
+import { minute, whenIssued, word, writerOf } from './words'
 
 /**
  * One notice: what it says, how far it has got, and what can be done with it. Its `cause` says why it ended.
@@ -41,7 +41,7 @@ function showPeople(f: Filter): void { filter.value = f; tab.value = 'people' }
       <div class="grow">
         <h2><NoticeBadge :of="notice" /> {{ notice.title }}</h2>
         <span class="dim">
-          {{ minute(notice.at) }} {{ word('kind', notice.kind) }} ·
+          {{ whenIssued(notice) }} ·
           {{ notice.source ? $t('warnings.from', { source: word('source', notice.source) }) : writerOf(notice.by) }}
           <template v-if="endOf(notice)"> · {{ $t('warnings.until', { at: minute(endOf(notice)) }) }}</template>
         </span>

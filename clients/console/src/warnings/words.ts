@@ -4,7 +4,7 @@ import { useRecord } from '../record/store'
 import { userAt } from '../sites/person'
 import { useSites } from '../sites/store'
 import { stamp } from '../ui/time'
-import type { Attempt, Proof } from '../wire/types'
+import type { Attempt, Notice, Proof } from '../wire/types'
 
 const { t, te } = i18n.global
 
@@ -51,3 +51,13 @@ export function writerOf(by: string): string {
 
 /** A time without its seconds. */
 export const minute = (ms: number): string => stamp(ms).slice(0, -3)
+
+/** A notice's kind and time. A site above may get a warning hours after its issue, when somebody is overdue. */
+export function whenIssued(n: Notice): string {
+  const sent = Date.parse(n.warning?.id?.sent ?? '')
+  if (!cameLate(sent, n.at)) return `${minute(n.at)} ${word('kind', n.kind)}`
+  return `${minute(sent)} ${word('kind', n.kind)} · ${t('warnings.got_at', { at: minute(n.at) })}`
+}
+
+/** Whether this site got a message at least a minute after it was issued. */
+export const cameLate = (issued: number, got: number): boolean => issued > 0 && got - issued >= 60_000

@@ -195,3 +195,11 @@ it('logs a warning with its counts, and why it has missed somebody', () => {
     ['未送达', '预警 台风红色预警：古市镇 值班电话（电话无人接听或占线）', '系统'],
   ])
 })
+
+const logged = (more: object) =>
+  rowsOf(linesOf({ notices: [{ id: 'n', at: 1, by: 'system', title: '暴雨', tally: {}, ...more } as LoggedNotice] }))[1][2]
+
+it('logs when a warning that came late was issued', () => {
+  const issued = Date.parse('2026-07-01T08:00:00+08:00')
+  expect(logged({ kind: 'alert', issued, at: issued + 600_000 })).toMatch(/^首发（.*08:00 发布）/)
+})

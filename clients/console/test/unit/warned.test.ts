@@ -13,7 +13,7 @@ import { matches, type State } from '../../src/warnings/recipients'
 import { useWarnings } from '../../src/warnings/store'
 import WarningForm from '../../src/warnings/WarningForm.vue'
 import WarningsPage from '../../src/warnings/WarningsPage.vue'
-import { resultOf } from '../../src/warnings/words'
+import { resultOf, whenIssued } from '../../src/warnings/words'
 import { question } from '../../src/ui/ask'
 import { setServerTime } from '../../src/ui/time'
 import type {
@@ -237,4 +237,12 @@ it("gives the SMS operator's own words instead of a guess", async () => {
   ] as Recipient[])
   expect(at('delivery-people').textContent).toMatch(/测试甲.*空号.*测试乙.*余额不足/s)
   expect(at('delivery-people').textContent).not.toMatch(/网关故障|answered/)
+})
+
+it('dates a warning by its issue, also if it came later', () => {
+  const sent = '2026-07-01T08:00:00+08:00'
+  const after = (ms: number) =>
+    whenIssued({ kind: 'alert', at: Date.parse(sent) + ms, warning: { id: { sent } } } as NoticeInfo)
+  expect(after(2000)).toMatch(/08:00 首发$/)
+  expect(after(600_000)).toMatch(/08:00 首发 · .*08:10 本站收到$/)
 })
