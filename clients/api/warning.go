@@ -85,6 +85,9 @@ func (s *Server) previewWarning(r *http.Request, d notify.WarningDraft) (wire.Wa
 			if x.Why == state.MaybeInArea { // it isn't known whether the person is in the warning's area
 				p.Unknown++
 			}
+			if x.Why == state.GotEarlier {
+				p.LeftOut++
+			}
 		}
 		if err == nil && s.deps.Forecast != nil {
 			p.Forecast, err = s.deps.Forecast(v, n)

@@ -62,6 +62,7 @@ func (s *Server) previewedNotice(r *http.Request, v *state.View, d notify.Warnin
 		return state.Notice{}, bad("bad_id", "updates is the ID of a warning")
 	}
 	n, err := w.Update(id, d)
-	n.Audience = d.Audience // a preview counts the draft's own audience
+	n.Audience = d.Audience      // a preview counts the draft's own audience
+	n.Replaces = []fusion.ID{id} // and those who got the earlier messages
 	return n, err
 }

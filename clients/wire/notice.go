@@ -106,6 +106,8 @@ type WarningPreview struct {
 	Notes    warning.Notes   `json:"notes,omitempty"`
 	People   int             `json:"people"`
 	Unknown  int             `json:"unknown"` // how many of People are included because they may be in the area
+	// LeftOut is how many of People an update leaves out. They are told because they got an earlier message.
+	LeftOut int `json:"left_out,omitempty"`
 	notify.Forecast
 }
 

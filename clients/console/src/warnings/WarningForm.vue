@@ -78,6 +78,7 @@ async function issue(): Promise<void> {
   const question = [
     needsSignoff.value && t('signoff.first'),
     t('warnings.form.ask', summary), t(`warnings.form.${form.value.reach === 'named' ? 'only_here' : 'sites_below'}`),
+    preview.value!.left_out && t('warnings.form.left_out', { n: preview.value!.left_out }),
     unreachableCount.value && t('warnings.form.unreachable', { n: unreachableCount.value }),
     noSpeech.value && t('warnings.voice.mute'), ...dropped.value.map((x) => x.note),
   ].filter(Boolean).join('\n')

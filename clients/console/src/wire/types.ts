@@ -1590,6 +1590,7 @@ export interface LoggedNotice {
   title: string
   exercise?: string
   tally: Tally
+  issued?: number
 }
 
 /** wire.LoggedOverdue */
@@ -4247,6 +4248,7 @@ export interface WarningPreview {
   notes?: string[]
   people: number
   unknown: number
+  left_out?: number
   unreachable: number
   unreached?: Recipient[]
   no_speech?: boolean
