@@ -151,7 +151,11 @@ function noticeText(x: LoggedNotice): string {
   const { t } = i18n.global
   const issued = x.issued && cameLate(x.issued, x.at) ? t('warnings.issued_at', { at: minute(x.issued) }) : ''
   const what = x.kind === 'call_list' ? x.title : `${word('kind', x.kind)}${issued} ${x.title}`
-  return `${x.exercise ? t('warnings.drill') : ''}${what} · ${t('duty.tally', { ...x.tally })}`
+  const { listed, withheld = 0 } = x.tally
+  return [
+    (x.exercise ? t('warnings.drill') : '') + what, t('duty.tally', { ...x.tally, listed: listed - withheld }),
+    withheld && t('warnings.withheld', { n: withheld }),
+  ].filter(Boolean).join(' · ')
 }
 
 /** A shortfall lists those whom an order, a warning or a call list hasn't reached. */

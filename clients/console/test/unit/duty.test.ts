@@ -203,3 +203,8 @@ it('logs when a warning that came late was issued', () => {
   const issued = Date.parse('2026-07-01T08:00:00+08:00')
   expect(logged({ kind: 'alert', issued, at: issued + 600_000 })).toMatch(/^首发（.*08:00 发布）/)
 })
+
+it('logs why a lifting is withheld', () => {
+  expect(logged({ kind: 'cancel', tally: { listed: 5, delivered: 2, confirmed: 0, withheld: 3 } }))
+    .toBe('解除 暴雨 · 应通知 2 人，已送达 2 人，已确认 0 人 · 另有 3 人在仍生效的预警范围内，不再告知解除')
+})
