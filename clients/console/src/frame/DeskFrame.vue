@@ -81,10 +81,10 @@ const alertsInColumn = computed(() => !!alertPlace.value && !warned.value && !li
         <p v-if="detached.has(currentName)" class="empty">{{ $t('frame.elsewhere') }}</p>
         <component :is="page.component" v-else />
         <SideCard />
+        <OwnWarning :searching="ui.search" />
         <div id="dialogs"></div>
         <AskDialog v-if="question" :key="question.text" :question="question" />
         <SearchDialog v-if="ui.search" @close="ui.search = false" />
-        <OwnWarning />
       </main>
       <PttBar :slim="!page.largeTalkKey" />
     </div>

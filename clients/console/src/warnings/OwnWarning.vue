@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { computed } from 'vue'
-import { useEvent } from '../ui/element'
+import { hasBodyClass, useEvent } from '../ui/element'
 import { useMine } from './mine'
 import { lifts as isAllClear, tint } from './own'
 import { minute } from './words'
@@ -8,6 +8,9 @@ import EndExercise from '../plans/EndExercise.vue'
 import RealMark from '../plans/RealMark.vue'
 
 /** Covers the page with the user's own notice until it is confirmed. Alerts, calls and the talk key stay usable. */
+const props = defineProps<{ searching?: boolean }>()
+/** The notice shrinks to a band above an open dialog, so that neither hides the other. */
+const band = computed(() => props.searching || hasBodyClass('with-dialog'))
 const mine = useMine()
 const notice = computed(() => mine.open[0])
 // Report "read" only on user input: it delays the telephone call, and an open page may be unattended at night.
@@ -17,7 +20,10 @@ useEvent('keydown', markRead)
 </script>
 
 <template>
-  <section v-if="notice" :key="notice.id" class="own" :class="tint(notice)" role="alertdialog" :aria-label="notice.title" data-testid="own-warning">
+  <section
+    v-if="notice" :key="notice.id" class="own" :class="[tint(notice), { 'own-band': band }]" role="alertdialog"
+    :aria-label="notice.title" data-testid="own-warning"
+  >
     <p class="row kind">
       <b v-if="notice.exercise" class="drill">{{ $t('warnings.exercise') }}</b>
       <RealMark :mark="notice.exercise" />
@@ -49,4 +55,14 @@ useEvent('keydown', markRead)
   flex: none; align-self: start; min-width: 16rem; min-height: 4rem; font-size: 1.7rem; font-weight: 700; background: var(--tint-ink); color: var(--tint);
 }
 :focus-visible { outline-color: var(--tint-ink); }
+.own-band { bottom: auto; height: 6rem; flex-direction: row; align-items: center; padding: .4rem 1rem; }
+.own-band .said { flex: 1; max-height: 100%; }
+.own-band h2 { margin: 0; font-size: 1.5rem; }
+.own-band p { margin: 0; font-size: 1rem; }
+.own-band > button { align-self: center; min-width: 0; font-size: 1.25rem; }
+@media print { .own-band { display: none; } }
+</style>
+
+<style>
+@media screen { .main > .own-band ~ #dialogs > .veil, .main > .own-band ~ .finder { top: 6rem; } }
 </style>

@@ -1,5 +1,6 @@
 import { createPinia, setActivePinia } from 'pinia'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
+import { h, ref } from 'vue'
 import { useRecord } from '../../src/record/store'
 import { useLink } from '../../src/session/link'
 import { useSession } from '../../src/session/store'
@@ -15,6 +16,7 @@ import WarningForm from '../../src/warnings/WarningForm.vue'
 import WarningsPage from '../../src/warnings/WarningsPage.vue'
 import { resultOf, whenIssued } from '../../src/warnings/words'
 import { question } from '../../src/ui/ask'
+import Modal from '../../src/ui/Modal.vue'
 import { setServerTime } from '../../src/ui/time'
 import type {
   Attempt, Event, Me, NoticeInfo, OwnNotice, Recipient, SiteInfo, Unit, WarningDraft,
@@ -245,4 +247,15 @@ it('dates a warning by its issue, also if it came later', () => {
     whenIssued({ kind: 'alert', at: Date.parse(sent) + ms, warning: { id: { sent } } } as NoticeInfo)
   expect(after(2000)).toMatch(/08:00 首发$/)
   expect(after(600_000)).toMatch(/08:00 首发 · .*08:10 本站收到$/)
+})
+
+it('makes room for an open dialog, and covers the page after it', async () => {
+  const open = ref(true)
+  hide = show({ render: () => [h(OwnWarning), open.value && h(Modal, { title: '交接班' })] })
+  const data: OwnNotice = { id: 'n', kind: 'alert', colour: 'red', title: '暴雨', at: 1 }
+  for (const f of watchers) f({ seq: 1, at: 1, type: 'own_notice', key: 'n', data })
+  for (open.value of [true, false]) {
+    await advance()
+    expect(at('own-warning').classList.contains('own-band')).toBe(open.value)
+  }
 })
