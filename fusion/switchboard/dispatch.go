@@ -130,7 +130,7 @@ func (s *Switchboard) checkRequest(by User, req CallRequest, d destination) erro
 		return fusion.E(fusion.Busy, "not_reachable", "%s is not reachable now", req.To)
 	case req.Digits != "":
 		// An exercise uses only the trunks that take part.
-		return cmp.Or(s.checkFence(req.Trunk, s.exerciseOf(req)), s.checkConferenceLine(by, req))
+		return cmp.Or(s.checkFence(req.Trunk, s.exerciseOf(req)), s.checkLastLine(by, req))
 	}
 	return nil
 }

@@ -409,7 +409,9 @@ func (s *Switchboard) callOutside(c *liveCall, digits string) {
 		s.finish(c, NotAllowed)
 		return
 	}
-	if s.outgoingByClass[class.Name] >= class.maxCalls() {
+	const intoGroup = false
+	lineKept := c.forwardCount == 0 && s.keepsLastLine(prefix.Trunk, intoGroup)
+	if s.outgoingByClass[class.Name] >= class.maxCalls() || lineKept {
 		s.finish(c, BusyHere)
 		return
 	}

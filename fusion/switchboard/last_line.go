@@ -10,7 +10,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/switchboard/budget"
 )
 
-// Automatic calls and conferences leave a trunk's last line free. When a person takes it, an automatic call gives
+// Ordinary outgoing calls leave a trunk's last line free. When a person takes it, an automatic call gives
 // its line up, so that the next call for help gets through as well.
 
 const (
@@ -82,12 +82,19 @@ func (s *Switchboard) linesOf(trunk string) (lines int, held budget.Counts) {
 	return lines, held.Plus(s.heldLines()[trunk])
 }
 
-// checkConferenceLine refuses to call somebody into a group if people would then hold all of a trunk's lines.
-func (s *Switchboard) checkConferenceLine(by User, req CallRequest) error {
-	if lines, held := s.linesOf(req.Trunk); req.invites(by) && lines > 1 && held.ByPeople() >= lines-1 {
+// checkLastLine refuses a console's call if people would then hold all of a trunk's lines.
+func (s *Switchboard) checkLastLine(by User, req CallRequest) error {
+	if byHand := by.Name != "system" && !req.RollCall; byHand && s.keepsLastLine(req.Trunk, req.invites(by)) {
 		return fusion.E(fusion.Busy, "last_line", "the trunk's last line is kept for emergency calls")
 	}
 	return nil
+}
+
+// keepsLastLine reports whether a call that is dialled by hand must wait. A trunk of two lines refuses only calls
+// into a group: a dispatcher must be able to ring for help while a caller holds the other line.
+func (s *Switchboard) keepsLastLine(trunk string, intoGroup bool) bool {
+	lines, held := s.linesOf(trunk)
+	return (lines > 2 || (lines == 2 && intoGroup)) && held.ByPeople() >= lines-1
 }
 
 func (req CallRequest) invites(by User) bool {

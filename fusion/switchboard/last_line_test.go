@@ -59,12 +59,35 @@ func TestAConferenceGoesBeforeWarningsAndAfterEmergencyCalls(t *testing.T) {
 		if err := cmp.Or(dial(10011), dial(10011)); err != nil || fusion.ReasonOf(dial(10011)) != "last_line" {
 			t.Fatal(err, s.carried())
 		}
-		if err := dial(0); err != nil || s.carried() != (budget.Counts{budget.Person: 1, budget.Conference: 2}) {
-			t.Fatal(err, s.carried())
+		s.call(switchboard.Caller{Unit: phoneA}, "120")
+		if got := s.carried(); got != (budget.Counts{budget.Person: 1, budget.Conference: 2}) {
+			t.Fatal(got)
 		}
 		s.call(switchboard.Caller{Unit: phoneB}, "120")
 		if got := s.carried(); got != (budget.Counts{budget.Person: 2, budget.Conference: 1}) {
 			t.Error(got)
 		}
 	})
+}
+
+func TestCallsByHandLeaveTheLastLineOfAllButTheSmallestTrunks(t *testing.T) {
+	for lines, want := range map[int]int{1: 1, 2: 1, 3: 0, 30: 0} {
+		for _, byConsole := range []bool{true, false} {
+			bubble.Test(t, func(t *testing.T) {
+				s := newSite(t)
+				s.trunkLines, s.elsewhere = lines, budget.Counts{budget.Person: lines - 1}
+				if byConsole {
+					_, err := s.board.Place(dispatcher, switchboard.CallRequest{Digits: "13900000003", Trunk: "pstn"})
+					if (fusion.ReasonOf(err) == "last_line") != (want == 0) {
+						t.Errorf("%d lines: %v", lines, err)
+					}
+				} else {
+					s.call(switchboard.Caller{Unit: phoneA}, "913900000003")
+				}
+				if got := s.carried().Total(); got != want {
+					t.Errorf("%d lines, by a console %t: %d calls", lines, byConsole, got)
+				}
+			})
+		}
+	}
 }
