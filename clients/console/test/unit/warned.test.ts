@@ -1,6 +1,5 @@
 import { createPinia, setActivePinia } from 'pinia'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
-import { h, ref } from 'vue'
 import { useRecord } from '../../src/record/store'
 import { useLink } from '../../src/session/link'
 import { useSession } from '../../src/session/store'
@@ -14,13 +13,9 @@ import { matches, type State } from '../../src/warnings/recipients'
 import { useWarnings } from '../../src/warnings/store'
 import WarningForm from '../../src/warnings/WarningForm.vue'
 import WarningsPage from '../../src/warnings/WarningsPage.vue'
-import { resultOf, whenIssued } from '../../src/warnings/words'
 import { question } from '../../src/ui/ask'
-import Modal from '../../src/ui/Modal.vue'
 import { setServerTime } from '../../src/ui/time'
-import type {
-  Attempt, Event, Me, NoticeInfo, OwnNotice, Recipient, SiteInfo, Unit, WarningDraft,
-} from '../../src/wire/types'
+import type { Event, Me, NoticeInfo, OwnNotice, Recipient, SiteInfo, Unit, WarningDraft } from '../../src/wire/types'
 import { at, show } from './page'
 
 let posted: { path: string; body: WarningDraft & { state: string }; key: string }[]
@@ -223,39 +218,4 @@ it('says that an overdue person was deleted from the address book', async () => 
   await advance(1000)
   expect(at('board-10201').textContent).not.toContain('已从通讯录删除')
   expect(at('board-10202').textContent).toContain('已从通讯录删除')
-})
-
-it('shows an unfinished figure beside its call', () => {
-  expect(resultOf({ means: 'call', outcome: 'confirmed', detail: '报转移 12 人' } as Attempt)).toBe('已确认：报转移 12 人')
-})
-
-it("gives the SMS operator's own words instead of a guess", async () => {
-  useSession().site = { number: 1 } as SiteInfo
-  const tally = { listed: 2, sent: 0, delivered: 0, confirmed: 0, unreachable: 2, to_call: 0 }
-  const said = (words: string, outcome: string) => [{ means: 'text', outcome, detail: `ali answered: ${words}` }]
-  await showDelivery({ id: 'n', kind: 'alert', at: 1, listed: 1, tally } as NoticeInfo, [
-    { site: 1, unit: 10001, name: '测试甲', unreachable: 'text_failed', attempts: said('空号', 'failed') },
-    { site: 1, unit: 10002, name: '测试乙', unreachable: 'gateway_down', attempts: said('余额不足', 'postponed') },
-  ] as Recipient[])
-  expect(at('delivery-people').textContent).toMatch(/测试甲.*空号.*测试乙.*余额不足/s)
-  expect(at('delivery-people').textContent).not.toMatch(/网关故障|answered/)
-})
-
-it('dates a warning by its issue, also if it came later', () => {
-  const sent = '2026-07-01T08:00:00+08:00'
-  const after = (ms: number) =>
-    whenIssued({ kind: 'alert', at: Date.parse(sent) + ms, warning: { id: { sent } } } as NoticeInfo)
-  expect(after(2000)).toMatch(/08:00 首发$/)
-  expect(after(600_000)).toMatch(/08:00 首发 · .*08:10 本站收到$/)
-})
-
-it('makes room for an open dialog, and covers the page after it', async () => {
-  const open = ref(true)
-  hide = show({ render: () => [h(OwnWarning), open.value && h(Modal, { title: '交接班' })] })
-  const data: OwnNotice = { id: 'n', kind: 'alert', colour: 'red', title: '暴雨', at: 1 }
-  for (const f of watchers) f({ seq: 1, at: 1, type: 'own_notice', key: 'n', data })
-  for (open.value of [true, false]) {
-    await advance()
-    expect(at('own-warning').classList.contains('own-band')).toBe(open.value)
-  }
 })

@@ -1,0 +1,68 @@
+import { createPinia, setActivePinia } from 'pinia'
+import { afterEach, beforeEach, expect, it, vi } from 'vitest'
+import { h, ref } from 'vue'
+import { useRecord } from '../../src/record/store'
+import { useSession } from '../../src/session/store'
+import Modal from '../../src/ui/Modal.vue'
+import NoticeDelivery from '../../src/warnings/NoticeDelivery.vue'
+import OwnWarning from '../../src/warnings/OwnWarning.vue'
+import { resultOf, whenIssued } from '../../src/warnings/words'
+import type { Attempt, Event, Me, NoticeInfo, OwnNotice, Recipient, SiteInfo } from '../../src/wire/types'
+import { at, show } from './page'
+
+let watchers: ((ev: Event) => void)[]
+let hide: (() => void) | undefined
+const advance = (ms = 0) => vi.advanceTimersByTimeAsync(ms)
+const serve = (answer: (url: string) => object) => vi.stubGlobal('fetch', (url: string) =>
+  Promise.resolve({ ok: true, text: () => Promise.resolve(JSON.stringify(answer(url))) }))
+
+beforeEach(() => {
+  vi.useFakeTimers()
+  setActivePinia(createPinia())
+  ;[watchers, hide] = [[], undefined]
+  useSession().me = { user: { name: 'wangfang' }, unit: { number: 10102 }, rights: ['warn'] } as unknown as Me
+  useRecord().watch = (f) => { watchers.push(f) }
+  serve(() => ({ items: [] }))
+})
+afterEach(() => { hide?.(); vi.useRealTimers(); vi.unstubAllGlobals() })
+
+async function showDelivery(notice: NoticeInfo, unreached: Recipient[]): Promise<void> {
+  serve((url) => (url.endsWith('/notices/n') ? notice : { items: url.includes('unreachable') ? unreached : [] }))
+  hide = show(NoticeDelivery, { notice })
+  await advance(1000)
+}
+
+it('shows an unfinished figure beside its call', () => {
+  expect(resultOf({ means: 'call', outcome: 'confirmed', detail: '报转移 12 人' } as Attempt)).toBe('已确认：报转移 12 人')
+})
+
+it("gives the SMS operator's own words instead of a guess", async () => {
+  useSession().site = { number: 1 } as SiteInfo
+  const tally = { listed: 2, sent: 0, delivered: 0, confirmed: 0, unreachable: 2, to_call: 0 }
+  const said = (words: string, outcome: string) => [{ means: 'text', outcome, detail: `ali answered: ${words}` }]
+  await showDelivery({ id: 'n', kind: 'alert', at: 1, listed: 1, tally } as NoticeInfo, [
+    { site: 1, unit: 10001, name: '测试甲', unreachable: 'text_failed', attempts: said('空号', 'failed') },
+    { site: 1, unit: 10002, name: '测试乙', unreachable: 'gateway_down', attempts: said('余额不足', 'postponed') },
+  ] as Recipient[])
+  expect(at('delivery-people').textContent).toMatch(/测试甲.*空号.*测试乙.*余额不足/s)
+  expect(at('delivery-people').textContent).not.toMatch(/网关故障|answered/)
+})
+
+it('dates a warning by its issue, also if it came later', () => {
+  const sent = '2026-07-01T08:00:00+08:00'
+  const after = (ms: number) =>
+    whenIssued({ kind: 'alert', at: Date.parse(sent) + ms, warning: { id: { sent } } } as NoticeInfo)
+  expect(after(2000)).toMatch(/08:00 首发$/)
+  expect(after(600_000)).toMatch(/08:00 首发 · .*08:10 本站收到$/)
+})
+
+it('makes room for an open dialog, and covers the page after it', async () => {
+  const open = ref(true)
+  hide = show({ render: () => [h(OwnWarning), open.value && h(Modal, { title: '交接班' })] })
+  const data: OwnNotice = { id: 'n', kind: 'alert', colour: 'red', title: '暴雨', at: 1 }
+  for (const f of watchers) f({ seq: 1, at: 1, type: 'own_notice', key: 'n', data })
+  for (open.value of [true, false]) {
+    await advance()
+    expect(at('own-warning').classList.contains('own-band')).toBe(open.value)
+  }
+})
