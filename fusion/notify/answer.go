@@ -35,7 +35,11 @@ func (s *Sender) answerByText(ctx context.Context, number, text string) (said st
 	said = readStatement(text, rows[0].Division.Level())
 	if said.NeedsHelp() {
 		// If a real warning is in force, the call is real, though an exercise's text came later.
-		p := rows[max(0, slices.IndexFunc(rows, func(p listedPerson) bool { return p.notice.Exercise == "" }))]
+		p := slices.MinFunc(rows, func(a, b listedPerson) int {
+			x, y := a.notice, b.notice
+			return cmp.Or(firstIf(x.Exercise == "", y.Exercise == ""),
+				firstIf(x.Colour.Above(y.Colour), y.Colour.Above(x.Colour)))
+		})
 		s.raiseHelp(p, "短信 "+Label(number)+"（未鉴权）："+fusion.Shorten(text, maxQuoted))
 	}
 	for _, p := range rows {

@@ -40,7 +40,7 @@ func headingOf(w warning.Warning, p warning.Part) heading {
 	case p.AllClear || w.Kind == warning.Cancel:
 		h.verb = verbLift
 	case w.Kind == warning.Update:
-		h.verb = verbUpdate
+		h.verb, h.change = verbUpdate, cmp.Or(h.change, changeInHeadline(p))
 	}
 	return h
 }
@@ -126,3 +126,17 @@ func (h heading) complete(text string) string {
 }
 
 func withoutChange(text string) string { return changeAtEnd.ReplaceAllString(text, "") }
+
+// changeInHeadline returns a change of colour that only the issuer's headline tells of.
+func changeInHeadline(p warning.Part) string {
+	var old warning.Colour
+	from := changedColour.FindStringSubmatch(p.Text().Headline)
+	switch {
+	case from == nil, changedColour.MatchString(p.Text().For()), old.UnmarshalText([]byte(from[1])) != nil:
+	case old.Above(p.Colour):
+		return "（由" + old.Name() + "降级）"
+	case p.Colour.Above(old):
+		return "（由" + old.Name() + "升级）"
+	}
+	return ""
+}

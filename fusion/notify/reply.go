@@ -62,7 +62,7 @@ func (s *Sender) Replied(ctx context.Context, number, text string) (confirmed bo
 func (s *Sender) RepliedAfter(ctx context.Context, number, text string, otherText time.Time) (confirmed bool, err error) {
 	said, answerErr := s.answerByText(ctx, number, text)
 	hasActed := (said.AtPost != nil && *said.AtPost) || (said.AtPost == nil && said.Moved != nil)
-	if !Confirms(text) && !hasActed {
+	if !Confirms(text) && !hasActed && !namesWarning.MatchString(plainReply(text)) {
 		return false, answerErr
 	}
 	found, err := state.Look(s.deps.Record, func(v *state.View) ([]state.Finding, error) {
@@ -70,7 +70,7 @@ func (s *Sender) RepliedAfter(ctx context.Context, number, text string, otherTex
 		if err != nil {
 			return nil, err
 		}
-		found, err := confirmations(v, units, text, state.MillisOf(otherText))
+		found, err := confirmations(v, units, reply{text, hasActed, state.MillisOf(otherText)})
 		for i, f := range found {
 			found[i].Note = Label(sharedNote(v, f.Unit, found) + text)
 		}
@@ -91,92 +91,6 @@ func sharedNote(v *state.View, unit fusion.Number, confirmed []state.Finding) st
 		}
 	}
 	return ""
-}
-
-// recentNotices is how many of the latest notices are searched for a text, besides the open ones.
-const recentNotices = 50
-
-// sentText is a notice whose text has gone to a person.
-type sentText struct {
-	notice fusion.ID
-	to     state.Recipient
-}
-
-// answeredBy reports whether a reply is about this text, although the number got another one at the given time.
-func (t sentText) answeredBy(reply string, otherText state.Millis) bool {
-	isLatest := t.to.Last(state.ByText).Began >= otherText
-	return isLatest || (t.to.Delivered.Means == state.ByText && strings.HasPrefix(input.Compact(reply), "1"))
-}
-
-// confirmations returns a confirmation for each unit whose latest text belongs to an open notice. A second
-// reply doesn't confirm an earlier text, because the mobile network may have repeated the first reply.
-func confirmations(
-	v *state.View, units []fusion.Number, reply string, otherText state.Millis,
-) (found []state.Finding, err error) {
-	open, err1 := v.OpenNotices()
-	recent, err2 := v.Notices(0, 0, fusion.ID{}, recentNotices)
-	if err := cmp.Or(err1, err2); err != nil {
-		return nil, err
-	}
-	ids := slices.Clone(open)
-	for _, n := range recent {
-		if !slices.Contains(open, n.ID) {
-			ids = append(ids, n.ID)
-		}
-	}
-	for _, unit := range units {
-		texts, err := textsTo(v, unit, ids)
-		if err != nil {
-			return nil, err
-		}
-		if u, _ := v.Unit(unit); u.Revoked || len(texts) == 0 {
-			continue
-		}
-		if texts[0].to.StandIn.Open && !OnlyAcknowledges(reply) {
-			continue // the deputy may be declining, so a dispatcher must read it
-		}
-		if t := texts[0]; slices.Contains(open, t.notice) && t.answeredBy(reply, otherText) {
-			found = append(found, state.Finding{Notice: t.notice, Unit: unit, What: state.FoundConfirmed,
-				Means: state.ByText, Via: t.to.Last(state.ByText).Via})
-		}
-	}
-	return found, nil
-}
-
-// textsTo lists the texts that a unit was sent for the given notices, the latest first. Texts with an unknown
-// outcome come last.
-func textsTo(v *state.View, unit fusion.Number, notices []fusion.ID) (texts []sentText, _ error) {
-	site, err := v.Site()
-	if err != nil {
-		return nil, err
-	}
-	for _, id := range notices {
-		r, _, err := v.Recipient(id, site.Number, unit)
-		if err != nil {
-			return nil, err
-		}
-		if textSent(r) || textMaybeSent(r) {
-			texts = append(texts, sentText{id, r})
-		}
-	}
-	slices.SortStableFunc(texts, func(a, b sentText) int {
-		return cmp.Or(firstIf(textSent(a.to), textSent(b.to)),
-			cmp.Compare(b.to.Last(state.ByText).Began, a.to.Last(state.ByText).Began))
-	})
-	return texts, nil
-}
-
-// textSent reports whether a gateway took a text for a person. A reply can't be about one that was refused.
-func textSent(r state.Recipient) bool {
-	return r.Delivered.Means == state.ByText || slices.ContainsFunc(r.Attempts, func(a state.Attempt) bool {
-		return a.Means == state.ByText && a.Outcome == state.AttemptSent
-	})
-}
-
-// textMaybeSent reports whether the outcome of a person's last text is unknown.
-func textMaybeSent(r state.Recipient) bool {
-	last := r.Last(state.ByText)
-	return last.UnderWay() || last.Outcome == state.AttemptInterrupted
 }
 
 // numberIndex finds people by the numbers under which texts reach them.

@@ -16,12 +16,14 @@ func (f *Facts) summary() LedgerTable {
 		{"演练", n.Exercise},
 		{"事项", word(kinds, n.Kind) + "：" + n.Title},
 		{"发布单位", n.Part(0).Text().Issuer},
+		{"发布时间", validity(n)},
 		{"内容", content(n)},
 		{"发布或收到", join(" ", dateTime(n.At), when(n.By != "system", f.UserName(n.By)))},
 		{"签发", n.Signoff.Chinese()},
 		{"来源", word(sources, n.Source)},
 		{"状态", join(" ", word(causes, n.Cause), dateTime(n.Ended))},
 		{"合计", f.totals()},
+		{"尚未确认", f.unconfirmed()},
 		{"注意", f.caveats()},
 		{"名单范围", f.selected()},
 		{"制表", join(" ", f.Site.Name, f.UserName(f.By), dateTime(f.Now)) + "。时间均为北京时间，手机号取自制表时的通讯录"},
@@ -32,6 +34,27 @@ func (f *Facts) summary() LedgerTable {
 		{"item", "项目", 14, func(l line) string { return l.item }},
 		{"text", "内容", 120, func(l line) string { return l.text }},
 	})
+}
+
+// validity gives the issuer's own times, which may lie well before the arrival.
+func validity(n state.Notice) string {
+	if n.Warning == nil {
+		return ""
+	}
+	end := n.Warning.End()
+	return join("，", dateTime(state.MillisOf(n.Warning.ID.Sent)),
+		when(n.Kind.Warns() && !end.IsZero(), "有效期至 "+dateTime(state.MillisOf(end))))
+}
+
+// unconfirmed counts apart from the totals, whose confirmations include people who needn't confirm.
+func (f *Facts) unconfirmed() string {
+	n := 0
+	for _, p := range f.People {
+		if p.MustConfirm && !p.Answered() {
+			n++
+		}
+	}
+	return when(n > 0, fmt.Sprintf("下列须确认的人员中，%d 人没有确认", n))
 }
 
 func content(n state.Notice) string {

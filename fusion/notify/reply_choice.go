@@ -1,0 +1,142 @@
+package notify
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/input"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// recentNotices is how many of the latest notices are searched for a text, besides the open ones.
+const recentNotices = 50
+
+// sentText is a notice whose text has gone to a person.
+type sentText struct {
+	notice fusion.ID
+	to     state.Recipient
+}
+
+// answeredBy reports whether a reply is about this text, although the number got another one at the given time.
+func (t sentText) answeredBy(reply string, otherText state.Millis) bool {
+	isLatest := t.to.Last(state.ByText).Began >= otherText
+	return isLatest || (t.to.Delivered.Means == state.ByText && strings.HasPrefix(input.Compact(reply), "1"))
+}
+
+// confirmations returns a confirmation for each open notice that a reply is about.
+func confirmations(v *state.View, units []fusion.Number, r reply) (found []state.Finding, err error) {
+	open, err1 := v.OpenNotices()
+	recent, err2 := v.Notices(0, 0, fusion.ID{}, recentNotices)
+	if err := cmp.Or(err1, err2); err != nil {
+		return nil, err
+	}
+	ids := slices.Clone(open)
+	for _, n := range recent {
+		if !slices.Contains(open, n.ID) {
+			ids = append(ids, n.ID)
+		}
+	}
+	for _, unit := range units {
+		texts, err := textsTo(v, unit, ids)
+		if err != nil {
+			return nil, err
+		}
+		if u, _ := v.Unit(unit); u.Revoked || len(texts) == 0 {
+			continue
+		}
+		meant, err := r.about(v, texts)
+		if err != nil {
+			return nil, err
+		}
+		for _, t := range meant {
+			if t.to.StandIn.Open && !OnlyAcknowledges(r.text) {
+				continue // the deputy may be declining, so a dispatcher must read it
+			}
+			if slices.Contains(open, t.notice) && t.answeredBy(r.text, r.otherText) {
+				found = append(found, state.Finding{Notice: t.notice, Unit: unit, What: state.FoundConfirmed,
+					Means: state.ByText, Via: t.to.Last(state.ByText).Via})
+			}
+		}
+	}
+	return found, nil
+}
+
+// textsTo lists the texts that a unit was sent for the given notices, the latest first. Texts with an unknown
+// outcome come last.
+func textsTo(v *state.View, unit fusion.Number, notices []fusion.ID) (texts []sentText, _ error) {
+	site, err := v.Site()
+	if err != nil {
+		return nil, err
+	}
+	for _, id := range notices {
+		r, _, err := v.Recipient(id, site.Number, unit)
+		if err != nil {
+			return nil, err
+		}
+		if textSent(r) || textMaybeSent(r) {
+			texts = append(texts, sentText{id, r})
+		}
+	}
+	slices.SortStableFunc(texts, func(a, b sentText) int {
+		return cmp.Or(firstIf(textSent(a.to), textSent(b.to)),
+			cmp.Compare(b.to.Last(state.ByText).Began, a.to.Last(state.ByText).Began))
+	})
+	return texts, nil
+}
+
+// textSent reports whether a gateway took a text for a person. A reply can't be about one that was refused.
+func textSent(r state.Recipient) bool {
+	return r.Delivered.Means == state.ByText || slices.ContainsFunc(r.Attempts, func(a state.Attempt) bool {
+		return a.Means == state.ByText && a.Outcome == state.AttemptSent
+	})
+}
+
+// textMaybeSent reports whether the outcome of a person's last text is unknown.
+func textMaybeSent(r state.Recipient) bool {
+	last := r.Last(state.ByText)
+	return last.UnderWay() || last.Outcome == state.AttemptInterrupted
+}
+
+// namesWarning finds the hazard and the colour in 山洪红色预警收到, and in 收到山洪预警.
+var namesWarning = regexp.MustCompile(`^(?:已?收到(\p{Han}{2,8}?)(.色)?预警(?:信号)?|` +
+	`(\p{Han}{2,8}?)(.色)?(?:预警)?(?:信号)?,?已?(?:收到|收悉)了?)(?:$|[.。!,])`)
+
+// reply is a text that may confirm something.
+type reply struct {
+	text      string
+	hasActed  bool         // it says "at my post", or how many were moved
+	otherText state.Millis // when the number last got a text that is no notice's
+}
+
+// about chooses among a person's texts, which come latest first. A second bare reply doesn't confirm an earlier text,
+// because the mobile network may have repeated the first one.
+func (r reply) about(v *state.View, texts []sentText) (meant []sentText, err error) {
+	latest, err := v.Notice(texts[0].notice)
+	named := namesWarning.FindStringSubmatch(plainReply(r.text))
+	var byName []sentText
+	asking := slices.IndexFunc(texts, func(t sentText) bool { return t.to.MustConfirm })
+	isOne := strings.HasPrefix(plainReply(r.text), "1")
+	for i, t := range texts {
+		n, readErr := v.Notice(t.notice)
+		err = cmp.Or(err, readErr)
+		mayHaveIt := n.Exercise == latest.Exercise && textSent(t.to) && (t.to.Reached() || t.to.Unreachable == "")
+		if named != nil && mayHaveIt && len(byName) == 0 && isNamed(n, t.to.Part, named) {
+			byName = append(byName, t)
+		}
+		if i == 0 || (mayHaveIt && ((r.hasActed && n.Kind.TakesAnswers()) || (isOne && i == asking))) {
+			meant = append(meant, t)
+		}
+	}
+	if !r.hasActed && !Confirms(r.text) {
+		return byName, err
+	}
+	return meant, err
+}
+
+func isNamed(n state.Notice, part int, named []string) bool {
+	p, hazard, colour := n.Part(part), named[1]+named[3], named[2]+named[4]
+	return n.Kind.Warns() && strings.Contains(p.HazardName(), hazard) && (colour == "" || colour == p.Colour.Name())
+}

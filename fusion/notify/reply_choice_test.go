@@ -1,0 +1,42 @@
+package notify_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+)
+
+func TestAReplyFindsItsWarningAmongSeveral(t *testing.T) {
+	for text, want := range map[string][2]bool{
+		"1": {false, true}, "收到": {}, "已转移8人": {true, true}, "暴雨预警收到": {true, false}, "收到台风红色预警": {false, true},
+		"暴雨橙色预警收到": {}, "暴雨预警没收到": {}, "还没有收到": {}, "暴雨预警收到了吗": {},
+	} {
+		withIntake(t, func(s intakeSite) {
+			head, readErr := state.Look(s, func(v *state.View) (state.Contact, error) { return v.Contact(10002) })
+			s.must(readErr)
+			head.Duty = "乡长"
+			s.do(command.ContactSet, head)
+			s.expect(s.qweather(0, "发布大雾黄色", ""), "", 3)
+			rain, typhoon := s.expect(s.qweather(1, "发布暴雨红色", ""), "", 3), s.expect(s.qweather(2, "发布台风红色", ""), "", 3)
+			s.expect(s.qweather(3, "解除大雾黄色", ""), "", 3)
+			_, err := s.node.Replied(s.t.Context(), mobile(10002), text)
+			s.must(err)
+			got := [2]bool{s.recipient(rain, 10002).Confirmed.At != 0, s.recipient(typhoon, 10002).Confirmed.At != 0}
+			if got != want {
+				s.t.Errorf("%s confirms %v", text, got)
+			}
+		})
+	}
+}
+
+func TestATextKeepsTheDowngradeOfItsHeadline(t *testing.T) {
+	withIntake(t, func(s intakeSite) {
+		s.expect(s.qweather(0, "发布台风红色", ""), "", 3)
+		s.expect(described("台风减弱。", s.qweather(1, "将台风红色预警信号降级为台风橙色", "q0")), "", 3)
+		if !strings.HasSuffix(s.lastText(), "台风橙色预警（由红色降级）：台风减弱。") {
+			s.t.Error(s.lastText())
+		}
+	})
+}
