@@ -21,8 +21,8 @@ type listedPerson struct {
 
 func (p listedPerson) toldAt() state.Millis { return max(p.Sent.At, p.Last(state.ByText).Began) }
 
-// answerByText records the answers in a text, and returns them. A text names no warning, so they count for each
-// that is in force for the writer.
+// answerByText records the answers in a text, and returns them. Unless it names a hazard, they count for each
+// warning that is in force for the writer.
 func (s *Sender) answerByText(ctx context.Context, number, text string) (said state.Statement, _ error) {
 	if readStatement(text, 0).Empty() {
 		return said, nil
@@ -44,7 +44,7 @@ func (s *Sender) answerByText(ctx context.Context, number, text string) (said st
 	}
 	for _, p := range rows {
 		if p.notice.Exercise == rows[0].notice.Exercise {
-			err = cmp.Or(err, s.writeAnswer(ctx, p, said, state.ByText))
+			err = cmp.Or(err, s.writeAnswer(ctx, p, hazardsIn(text).share(said, p, rows), state.ByText))
 		}
 	}
 	return said, err

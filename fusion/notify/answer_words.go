@@ -71,7 +71,7 @@ var (
 
 // readStatement finds the answers in a text of somebody whose division has the given level.
 func readStatement(text string, level warning.Level) (said state.Statement) {
-	text = input.Plain(strings.NewReplacer("\n", ";", "。", ";").Replace(text))
+	text = input.Plain(strings.NewReplacer("\n", ";", "。", ";").Replace(withoutHazards(text)))
 	text = households.ReplaceAllString(thousands.ReplaceAllString(text, "$1$2"), "户$1")
 	text = postFirst.ReplaceAllString(softBreak.ReplaceAllString(text, "$1,"), "$1,$2")
 	var figures []figure

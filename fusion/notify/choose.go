@@ -125,7 +125,7 @@ type chooser struct {
 type priorState struct {
 	attempted bool           // a page, text or call was tried
 	settled   bool           // they confirmed it, or were reached if that was enough
-	colour    warning.Colour // of the latest message that they settled
+	colour    warning.Colour // the mildest since the latest message that they settled
 	byVoice   bool           // a message reached them by telephone, and no text had left
 
 	listed        bool         // the fields below come from the latest message that listed them
@@ -248,17 +248,28 @@ func (c *chooser) readEarlier(v *state.View) error {
 			if !prior.listed && r.Late() {
 				prior.overdue, prior.overdueColour = r.Overdue, old.Part(r.Part).Colour
 			}
+			if told := toldColour(old, r); !prior.listed || (!prior.settled && prior.colour.Above(told)) {
+				prior.colour = told
+			}
 			prior.listed = true
 			wasToBeCalled := r.Rule != 0 && r.Why != state.GotEarlier // not just as a follow-up
 			confirmed := r.Confirmed.At != 0
 			if !prior.settled && r.Answered() && (wasToBeCalled || confirmed) {
-				prior.settled, prior.colour = true, old.Part(r.Part).Colour
+				prior.settled = true
 				prior.answeredFor = confirmed || r.Covered != 0
 			}
 			c.earlier[r.Unit] = prior
 			return true
 		})
 	})
+}
+
+// toldColour is no colour for somebody who was told that they are outside the area.
+func toldColour(n state.Notice, r state.Recipient) warning.Colour {
+	if r.Why == state.GotEarlier {
+		return warning.NoColour
+	}
+	return n.Part(r.Part).Colour
 }
 
 // onlyByVoice reports whether somebody had to be told a message by telephone.

@@ -62,7 +62,8 @@ func (s *Sender) Replied(ctx context.Context, number, text string) (confirmed bo
 func (s *Sender) RepliedAfter(ctx context.Context, number, text string, otherText time.Time) (confirmed bool, err error) {
 	said, answerErr := s.answerByText(ctx, number, text)
 	hasActed := (said.AtPost != nil && *said.AtPost) || (said.AtPost == nil && said.Moved != nil)
-	if !Confirms(text) && !hasActed && !namesWarning.MatchString(plainReply(text)) {
+	r := reply{text, hasActed, state.MillisOf(otherText)}
+	if !Confirms(text) && !hasActed && !r.forAll() && !namesWarning.MatchString(plainReply(text)) {
 		return false, answerErr
 	}
 	found, err := state.Look(s.deps.Record, func(v *state.View) ([]state.Finding, error) {
@@ -70,7 +71,7 @@ func (s *Sender) RepliedAfter(ctx context.Context, number, text string, otherTex
 		if err != nil {
 			return nil, err
 		}
-		found, err := confirmations(v, units, reply{text, hasActed, state.MillisOf(otherText)})
+		found, err := confirmations(v, units, r)
 		for i, f := range found {
 			found[i].Note = Label(sharedNote(v, f.Unit, found) + text)
 		}

@@ -111,6 +111,11 @@ type reply struct {
 	otherText state.Millis // when the number last got a text that is no notice's
 }
 
+var receivedAll = regexp.MustCompile(`^(?:[两三四几2-9][条个])?(?:预警|短信)?(?:都|均|全部?)已?收到了?(?:$|[.。!,])`)
+
+// forAll reports whether the reply is 都收到了 or the like.
+func (r reply) forAll() bool { return receivedAll.MatchString(plainReply(r.text)) }
+
 // about chooses among a person's texts, which come latest first. A second bare reply doesn't confirm an earlier text,
 // because the mobile network may have repeated the first one.
 func (r reply) about(v *state.View, texts []sentText) (meant []sentText, err error) {
@@ -123,14 +128,15 @@ func (r reply) about(v *state.View, texts []sentText) (meant []sentText, err err
 		n, readErr := v.Notice(t.notice)
 		err = cmp.Or(err, readErr)
 		mayHaveIt := n.Exercise == latest.Exercise && textSent(t.to) && (t.to.Reached() || t.to.Unreachable == "")
-		if named != nil && mayHaveIt && len(byName) == 0 && isNamed(n, t.to.Part, named) {
+		received := named != nil && len(byName) == 0 && isNamed(n, t.to.Part, named)
+		if mayHaveIt && (received || (r.hasActed && hazardsIn(r.text).include(n, t.to.Part))) {
 			byName = append(byName, t)
 		}
-		if i == 0 || (mayHaveIt && ((r.hasActed && n.Kind.TakesAnswers()) || (isOne && i == asking))) {
+		if i == 0 || (mayHaveIt && (((r.hasActed || r.forAll()) && n.Kind.TakesAnswers()) || (isOne && i == asking))) {
 			meant = append(meant, t)
 		}
 	}
-	if !r.hasActed && !Confirms(r.text) {
+	if len(byName) > 0 || (!r.hasActed && !r.forAll() && !Confirms(r.text)) {
 		return byName, err
 	}
 	return meant, err

@@ -11,18 +11,15 @@ import (
 func TestAReplyFindsItsWarningAmongSeveral(t *testing.T) {
 	for text, want := range map[string][2]bool{
 		"1": {false, true}, "收到": {}, "已转移8人": {true, true}, "暴雨预警收到": {true, false}, "收到台风红色预警": {false, true},
+		"都收到了": {true, true}, "暴雨预警收到，已转移6人": {true, false}, "暴雨很大，已转移6人": {true, true},
 		"暴雨橙色预警收到": {}, "暴雨预警没收到": {}, "还没有收到": {}, "暴雨预警收到了吗": {},
 	} {
 		withIntake(t, func(s intakeSite) {
-			head, readErr := state.Look(s, func(v *state.View) (state.Contact, error) { return v.Contact(10002) })
-			s.must(readErr)
-			head.Duty = "乡长"
-			s.do(command.ContactSet, head)
+			s.giveDuty()
 			s.expect(s.qweather(0, "发布大雾黄色", ""), "", 3)
 			rain, typhoon := s.expect(s.qweather(1, "发布暴雨红色", ""), "", 3), s.expect(s.qweather(2, "发布台风红色", ""), "", 3)
 			s.expect(s.qweather(3, "解除大雾黄色", ""), "", 3)
-			_, err := s.node.Replied(s.t.Context(), mobile(10002), text)
-			s.must(err)
+			s.reply(text)
 			got := [2]bool{s.recipient(rain, 10002).Confirmed.At != 0, s.recipient(typhoon, 10002).Confirmed.At != 0}
 			if got != want {
 				s.t.Errorf("%s confirms %v", text, got)
@@ -39,4 +36,46 @@ func TestATextKeepsTheDowngradeOfItsHeadline(t *testing.T) {
 			s.t.Error(s.lastText())
 		}
 	})
+}
+
+func (s intakeSite) giveDuty() {
+	head, readErr := state.Look(s, func(v *state.View) (state.Contact, error) { return v.Contact(10002) })
+	s.must(readErr)
+	head.Duty = "乡长"
+	s.do(command.ContactSet, head)
+}
+
+func (s intakeSite) reply(text string) {
+	_, err := s.node.Replied(s.t.Context(), mobile(10002), text)
+	s.must(err)
+}
+
+func TestEveryRiseToRedMustBeConfirmed(t *testing.T) {
+	withIntake(t, func(s intakeSite) {
+		s.giveDuty()
+		s.expect(s.qweather(0, "发布暴雨红色", ""), "", 3)
+		s.reply("1")
+		s.expect(s.qweather(1, "更新暴雨黄色", "q0"), "", 3)
+		if red := s.expect(s.qweather(2, "更新暴雨红色", "q1"), "", 3); !s.recipient(red, 10002).MustConfirm {
+			s.t.Error("the first confirmation still counts")
+		}
+	})
+}
+
+func TestAFigureForOneHazardLeavesTheOthersTotal(t *testing.T) {
+	for text, want := range map[string][2]int{
+		"暴雨危险区已转移8人": {8, 200}, "暴雨转移8人": {8, 200}, "台风预警收到，已转移300人": {200, 300}, "地灾点已转移8人": {200, 200},
+		"已转移190人": {190, 190},
+	} {
+		withIntake(t, func(s intakeSite) {
+			rain, typhoon := s.expect(s.qweather(1, "发布暴雨红色", ""), "", 3), s.expect(s.qweather(2, "发布台风红色", ""), "", 3)
+			s.reply("已转移200人")
+			s.settle()
+			s.reply(text)
+			got := [2]int{s.recipient(rain, 10002).Answers.Moved.Value, s.recipient(typhoon, 10002).Answers.Moved.Value}
+			if got != want {
+				s.t.Errorf("%s: %v", text, got)
+			}
+		})
+	}
 }

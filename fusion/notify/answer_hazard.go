@@ -1,0 +1,42 @@
+package notify
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/guantong-net/guantong/fusion/input"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// answersHazard finds the hazard in 山洪预警收到 and 山洪危险区已转移8人, but not in 暴雨很大.
+var answersHazard = regexp.MustCompile(`(?:因|防)?(山洪|地质|地灾|台风|暴雨|洪水|内涝|风暴潮|海啸|地震|暴雪|大风|森林火)(?:灾害?|险)?(?:.色)?` +
+	`(?:预警(?:信号)?|[危风]险区|隐患点|点|方面|[:：]|(已|共|累计|转移|撤离|收到))`)
+
+// namedHazards are the hazards that a text says it is about.
+type namedHazards []string
+
+func hazardsIn(text string) (named namedHazards) {
+	for _, m := range answersHazard.FindAllStringSubmatch(input.Compact(text), -1) {
+		named = append(named, strings.ReplaceAll(m[1], "地灾", "地质"))
+	}
+	return named
+}
+
+func withoutHazards(text string) string { return answersHazard.ReplaceAllString(text, "${2}") }
+
+func (named namedHazards) include(n state.Notice, part int) bool {
+	return n.Kind.Warns() &&
+		slices.ContainsFunc(named, func(hazard string) bool { return strings.Contains(n.Part(part).HazardName(), hazard) })
+}
+
+// share returns what a statement says for one of its writer's notices. A figure for one hazard is no total for
+// another. It counts there only if it has no warning of its own, and lowers nothing.
+func (named namedHazards) share(said state.Statement, p listedPerson, all []listedPerson) state.Statement {
+	meant := func(p listedPerson) bool { return named.include(p.notice, p.Part) }
+	if len(named) > 0 && said.Moved != nil && !meant(p) &&
+		(slices.ContainsFunc(all, meant) || *said.Moved < p.Answers.Moved.Value) {
+		said.Moved, said.Whole = nil, false
+	}
+	return said
+}
