@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"time"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -13,7 +14,7 @@ import (
 // maxQuoted limits the octets of a text that an alert repeats.
 const maxQuoted = 600
 
-// listedPerson is a person's row in an open notice.
+// listedPerson is a person's row in a notice.
 type listedPerson struct {
 	notice state.Notice
 	state.Recipient
@@ -24,11 +25,13 @@ func (p listedPerson) toldAt() state.Millis { return max(p.Sent.At, p.Last(state
 // answerByText records the answers in a text, and returns them. Unless it names a hazard, they count for each
 // warning that is in force for the writer.
 func (s *Sender) answerByText(ctx context.Context, number, text string) (said state.Statement, _ error) {
-	if readStatement(text, 0).Empty() {
+	if readStatement(text, 0).Empty() && len(hazardsIn(text)) < 2 {
 		return said, nil
 	}
 	units := s.Owners(number)
-	rows, err := state.Look(s.deps.Record, func(v *state.View) ([]listedPerson, error) { return writerRows(v, units) })
+	rows, err := state.Look(s.deps.Record, func(v *state.View) ([]listedPerson, error) {
+		return answerableRows(v, units, s.deps.Now())
+	})
 	if len(rows) == 0 {
 		return said, err
 	}
@@ -42,26 +45,51 @@ func (s *Sender) answerByText(ctx context.Context, number, text string) (said st
 		})
 		s.raiseHelp(p, "短信 "+Label(number)+"（未鉴权）："+fusion.Shorten(text, maxQuoted))
 	}
+	whole := said
 	for _, p := range rows {
 		if p.notice.Exercise == rows[0].notice.Exercise {
-			err = cmp.Or(err, s.writeAnswer(ctx, p, hazardsIn(text).share(said, p, rows), state.ByText))
+			own := hazardsIn(text).share(whole, p, rows)
+			if own.Moved == nil {
+				own.Moved, own.Whole = ownFigure(text, p)
+				said.Moved = cmp.Or(said.Moved, own.Moved)
+			}
+			err = cmp.Or(err, s.writeAnswer(ctx, p, own, state.ByText))
 		}
 	}
 	return said, err
 }
 
+// answersOutlast is how long after its end a warning takes texts: floods and final figures come after the rain.
+const answersOutlast = 24 * time.Hour
+
+// answerableRows lists a writer's rows in open notices, or else in the real one that they got last.
+func answerableRows(v *state.View, units []fusion.Number, now time.Time) ([]listedPerson, error) {
+	open, err1 := v.OpenNotices()
+	rows, err2 := writerRows(v, units, open)
+	if err := cmp.Or(err1, err2); err != nil || len(rows) > 0 {
+		return rows, err
+	}
+	recent, err1 := v.Notices(0, 0, fusion.ID{}, recentNotices)
+	var ended []fusion.ID
+	for _, n := range recent {
+		if n.Exercise == "" && n.Ended > state.MillisOf(now.Add(-answersOutlast)) {
+			ended = append(ended, n.ID)
+		}
+	}
+	rows, err2 = writerRows(v, units, ended)
+	return rows[:min(len(rows), 1)], cmp.Or(err1, err2)
+}
+
 // writerRows lists the rows of a text's writer, the one that was sent last first. Of people who share a number
 // only one counts, and preferably one with a duty.
-func writerRows(v *state.View, units []fusion.Number) (rows []listedPerson, _ error) {
-	site, err1 := v.Site()
-	open, err2 := v.OpenNotices()
-	err := cmp.Or(err1, err2)
+func writerRows(v *state.View, units []fusion.Number, notices []fusion.ID) (rows []listedPerson, _ error) {
+	site, err := v.Site()
 	for _, unit := range units {
 		if u, _ := v.Unit(unit); u.Revoked {
 			continue
 		}
 		var own []listedPerson
-		for _, id := range open {
+		for _, id := range notices {
 			if r, listed, _ := v.Recipient(id, site.Number, unit); listed {
 				n, readErr := v.Notice(id)
 				if err = cmp.Or(err, readErr); n.Kind.TakesAnswers() {

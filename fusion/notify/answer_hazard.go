@@ -40,3 +40,19 @@ func (named namedHazards) share(said state.Statement, p listedPerson, all []list
 	}
 	return said
 }
+
+// ownFigure reads a warning's part of a text with a figure for each hazard: 台风转移120人，山洪转移30人.
+func ownFigure(text string, p listedPerson) (moved *int, whole bool) {
+	starts := answersHazard.FindAllStringIndex(text, -1)
+	for i, start := range starts {
+		part := text[start[0]:]
+		if i+1 < len(starts) {
+			part = text[start[0]:starts[i+1][0]]
+		}
+		if hazardsIn(part).include(p.notice, p.Part) {
+			said := readStatement(text[:starts[0][0]]+part, p.Division.Level()) // the opening may say "planned"
+			moved, whole = said.Moved, said.Whole
+		}
+	}
+	return moved, whole
+}

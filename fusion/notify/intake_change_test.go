@@ -122,3 +122,23 @@ func TestAHeldHeadlineGivesWayToTheFullMessage(t *testing.T) {
 		}
 	})
 }
+
+func TestAnUpdateWithATownshipsCodeMayLeaveTheCountysWarning(t *testing.T) {
+	for _, c := range []struct {
+		colour, words string
+		told          int
+	}{
+		{"红色", "其余乡镇暴雨橙色预警继续有效。", 1}, {"红色", "雨大。", 1}, {"黄色", "山区仍为橙色。", 1}, {"橙色", "范围缩小。", 3},
+	} {
+		withIntake(t, func(s intakeSite) {
+			first := s.qweather(0, "发布暴雨橙色", "")
+			first.Warning.Parts[0].Area = warning.Area{{Divisions: []warning.Division{"331124000000"}}}
+			orange := s.expect(first, "", 3)
+			r := described(c.words, s.qweather(1, "更新暴雨"+c.colour, "q0"))
+			r.Warning.Parts[0].Area = warning.Area{{Divisions: []warning.Division{"331124201000"}}}
+			if s.expect(r, "", c.told); s.notice(orange).Open() != (c.told == 1) {
+				s.t.Errorf("%+v", c)
+			}
+		})
+	}
+}

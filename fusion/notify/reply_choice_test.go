@@ -65,7 +65,7 @@ func TestEveryRiseToRedMustBeConfirmed(t *testing.T) {
 func TestAFigureForOneHazardLeavesTheOthersTotal(t *testing.T) {
 	for text, want := range map[string][2]int{
 		"暴雨危险区已转移8人": {8, 200}, "暴雨转移8人": {8, 200}, "台风预警收到，已转移300人": {200, 300}, "地灾点已转移8人": {200, 200},
-		"已转移190人": {190, 190},
+		"已转移190人": {190, 190}, "台风转移120人，暴雨转移30人": {30, 120}, "计划台风转移120人，暴雨转移30人": {200, 200},
 	} {
 		withIntake(t, func(s intakeSite) {
 			rain, typhoon := s.expect(s.qweather(1, "发布暴雨红色", ""), "", 3), s.expect(s.qweather(2, "发布台风红色", ""), "", 3)
@@ -78,4 +78,15 @@ func TestAFigureForOneHazardLeavesTheOthersTotal(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestAnAnswerAfterTheLiftingCounts(t *testing.T) {
+	withIntake(t, func(s intakeSite) {
+		rain := s.expect(s.qweather(0, "发布暴雨红色", ""), "", 3)
+		s.expect(s.qweather(1, "解除暴雨红色", "q0"), "", 3)
+		s.reply("已转移77人，3人被困")
+		if got := s.recipient(rain, 10002).Answers; got.Moved.Value != 77 || got.Help.Value != 1 {
+			s.t.Errorf("%+v", got)
+		}
+	})
 }

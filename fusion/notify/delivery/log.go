@@ -38,7 +38,7 @@ func (r *Reader) Shortfalls(orders []state.RollCall, notices []state.Notice) ([]
 		x := Shortfall{Kind: "warning", At: n.At, By: n.By, Title: n.Title, Exercise: n.Exercise}
 		if n.Kind == state.CallList {
 			x.Kind = "call_list"
-		} else if !n.Kind.Warns() {
+		} else if !n.Kind.Warns() && n.Kind != state.WarningCancelled {
 			continue
 		}
 		s, err := r.missedBy(n)
@@ -90,7 +90,7 @@ func (r *Reader) missedBy(n state.Notice) (Summary, error) {
 		}
 	}
 	r.keepError(r.view.EachRecipient(n.ID, 0, 0, func(x state.Recipient) bool {
-		if !x.Reached() && x.Confirmed.At == 0 && (due || x.Unreachable != "") {
+		if !x.Reached() && x.Confirmed.At == 0 && (due || x.Unreachable != "") && x.Unreachable != state.WarnedAgain {
 			l.noteUnwarned(x)
 		}
 		return true

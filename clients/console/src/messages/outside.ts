@@ -19,10 +19,11 @@ const SOUND_EVERY_MS = 10_000
  * Words of distress: rescue, trapped, buried, injured, dead, flooded, collapsed, out of contact, water coming
  * in, danger, fire. They only decide the order: every text is shown.
  */
-const DISTRESS = /救|困|埋|伤|死|淹|塌|失联|进水|危险|着火|sos|help/i
+const DISTRESS = /救|困|埋|伤|死|淹|塌|失联|进水|水进|出不来|快来|支援|危险(?!区)|着火|sos|help/i
+const DENIED = /(?:没有?|未发现|无)(?:人员?|群众)?(?:(?:被困|受伤|失联|伤亡)[和或及、]?)+|不需要支援/g
 
 /** Real messages come before an exercise's, and likely calls for help before the rest. */
-const need = (m: Message) => (m.exercise ? 0 : 2) + (m.plea || DISTRESS.test(m.text) ? 1 : 0)
+const need = (m: Message) => (m.exercise ? 0 : 2) + (m.plea || DISTRESS.test(m.text.replace(DENIED, '')) ? 1 : 0)
 
 /** Among messages of equal need, those of senders in the address book come first, and then the oldest. */
 export const byNeed = (a: Message, b: Message): number =>
