@@ -30,7 +30,7 @@ func (s *Sender) answerByText(ctx context.Context, number, text string) (said st
 	}
 	units := s.Owners(number)
 	rows, err := state.Look(s.deps.Record, func(v *state.View) ([]listedPerson, error) {
-		return answerableRows(v, units, s.deps.Now())
+		return answerableRows(v, units, hazardsIn(text), s.deps.Now())
 	})
 	if len(rows) == 0 {
 		return said, err
@@ -62,11 +62,12 @@ func (s *Sender) answerByText(ctx context.Context, number, text string) (said st
 // answersOutlast is how long after its end a warning takes texts: floods and final figures come after the rain.
 const answersOutlast = 24 * time.Hour
 
-// answerableRows lists a writer's rows in open notices, or else in the real one that they got last.
-func answerableRows(v *state.View, units []fusion.Number, now time.Time) ([]listedPerson, error) {
+// answerableRows lists a writer's rows in open notices, or else in the real one that they got last. A named
+// hazard without an open warning adds its last one.
+func answerableRows(v *state.View, units []fusion.Number, named namedHazards, now time.Time) ([]listedPerson, error) {
 	open, err1 := v.OpenNotices()
 	rows, err2 := writerRows(v, units, open)
-	if err := cmp.Or(err1, err2); err != nil || len(rows) > 0 {
+	if err := cmp.Or(err1, err2); err != nil || (len(rows) > 0 && len(named) == 0) {
 		return rows, err
 	}
 	recent, err1 := v.Notices(0, 0, fusion.ID{}, recentNotices)
@@ -76,8 +77,17 @@ func answerableRows(v *state.View, units []fusion.Number, now time.Time) ([]list
 			ended = append(ended, n.ID)
 		}
 	}
-	rows, err2 = writerRows(v, units, ended)
-	return rows[:min(len(rows), 1)], cmp.Or(err1, err2)
+	past, err2 := writerRows(v, units, ended)
+	for _, hazard := range named {
+		meant := namedHazards{hazard}.mean
+		if i := slices.IndexFunc(past, meant); i >= 0 && !slices.ContainsFunc(rows, meant) {
+			rows = append(rows, past[i])
+		}
+	}
+	if len(rows) == 0 {
+		rows = past[:min(len(past), 1)]
+	}
+	return rows, cmp.Or(err1, err2)
 }
 
 // writerRows lists the rows of a text's writer, the one that was sent last first. Of people who share a number

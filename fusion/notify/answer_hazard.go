@@ -30,12 +30,16 @@ func (named namedHazards) include(n state.Notice, part int) bool {
 		slices.ContainsFunc(named, func(hazard string) bool { return strings.Contains(n.Part(part).HazardName(), hazard) })
 }
 
+func (named namedHazards) mean(p listedPerson) bool { return named.include(p.notice, p.Part) }
+
 // share returns what a statement says for one of its writer's notices. A figure for one hazard is no total for
-// another. It counts there only if it has no warning of its own, and lowers nothing.
+// another. But storms' warnings ask to clear the zones of floods and landslides, which often have no warning.
 func (named namedHazards) share(said state.Statement, p listedPerson, all []listedPerson) state.Statement {
-	meant := func(p listedPerson) bool { return named.include(p.notice, p.Part) }
-	if len(named) > 0 && said.Moved != nil && !meant(p) &&
-		(slices.ContainsFunc(all, meant) || *said.Moved < p.Answers.Moved.Value) {
+	if len(named) == 0 || said.Moved == nil || named.mean(p) {
+		return said
+	}
+	byStorm := namedHazards{"暴雨", "台风"}.mean(p) && slices.Contains([]string{"山洪", "地质", "洪水", "内涝"}, named[0])
+	if !byStorm || slices.ContainsFunc(all, named.mean) || *said.Moved < p.Answers.Moved.Value {
 		said.Moved, said.Whole = nil, false
 	}
 	return said

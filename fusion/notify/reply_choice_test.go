@@ -90,3 +90,15 @@ func TestAnAnswerAfterTheLiftingCounts(t *testing.T) {
 		}
 	})
 }
+
+func TestAFinalFigureGoesToItsLiftedWarning(t *testing.T) {
+	withIntake(t, func(s intakeSite) {
+		rain, typhoon := s.expect(s.qweather(1, "发布暴雨红色", ""), "", 3), s.expect(s.qweather(2, "发布台风红色", ""), "", 3)
+		s.expect(s.qweather(3, "解除台风红色", "q2"), "", 3)
+		s.reply("台风共转移60人")
+		other, own := s.recipient(rain, 10002), s.recipient(typhoon, 10002)
+		if other.Answers.Moved.Value != 0 || other.Confirmed.At != 0 || own.Answers.Moved.Value != 60 {
+			s.t.Errorf("%+v\n%+v", other, own)
+		}
+	})
+}
