@@ -134,3 +134,16 @@ func TestLoudspeakersNameTheIssuerOfAReceivedWarning(t *testing.T) {
 		}
 	})
 }
+
+func TestALiftingNamesTheWarningThatStays(t *testing.T) {
+	withIntake(t, func(s intakeSite) {
+		s.expect(s.qweather(0, "发布台风红色", ""), "", 3)
+		s.expect(s.qweather(1, "发布暴雨红色", ""), "", 3)
+		if s.expect(s.qweather(2, "解除暴雨红色", "q1"), "", 3); !strings.HasSuffix(s.lastText(), "暴雨红色预警。台风红色预警仍有效。") {
+			s.t.Error(s.lastText())
+		}
+		if s.expect(s.qweather(3, "解除台风红色", "q0"), "", 3); strings.Contains(s.lastText(), "仍有效") {
+			s.t.Error(s.lastText())
+		}
+	})
+}

@@ -45,6 +45,7 @@ type person struct {
 	contact           state.Contact
 	contactReadAt     time.Time
 	latestOrder       string    // the order that has followed the one of this call list
+	stillWarned       string    // words about another warning that outlasts this ending
 	gateways          []string  // this node's gateways that reach the contact; nil: not known yet
 	noTelephoneUntil  time.Time // no telephone was found; this node doesn't look again until then
 	postponed         int       // calls in a row that didn't get through
