@@ -35,6 +35,9 @@ func (named namedHazards) mean(p listedPerson) bool { return named.include(p.not
 // share returns what a statement says for one of its writer's notices. A figure for one hazard is no total for
 // another. But storms' warnings ask to clear the zones of floods and landslides, which often have no warning.
 func (named namedHazards) share(said state.Statement, p listedPerson, all []listedPerson) state.Statement {
+	if len(named) == 0 && said.Moved != nil && continuesAnother(*said.Moved, p, all) {
+		said.Moved, said.Whole = nil, false
+	}
 	if len(named) == 0 || said.Moved == nil || named.mean(p) {
 		return said
 	}
@@ -59,4 +62,14 @@ func ownFigure(text string, p listedPerson) (moved *int, whole bool) {
 		}
 	}
 	return moved, whole
+}
+
+// continuesAnother reports whether a writer keeps several counts, and a figure lies nearer to another than to p's.
+func continuesAnother(figure int, p listedPerson, all []listedPerson) bool {
+	counted := func(q listedPerson) bool { return q.Answers.Moved.At != 0 && q.notice.Exercise == p.notice.Exercise }
+	distance := func(q listedPerson) int {
+		const fallWeight = 4 // totals seldom fall
+		return max(figure-q.Answers.Moved.Value, fallWeight*(q.Answers.Moved.Value-figure))
+	}
+	return counted(p) && slices.ContainsFunc(all, func(q listedPerson) bool { return counted(q) && distance(q) < distance(p) })
 }

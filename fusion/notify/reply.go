@@ -63,7 +63,7 @@ func (s *Sender) RepliedAfter(ctx context.Context, number, text string, otherTex
 	said, answerErr := s.answerByText(ctx, number, text)
 	hasActed := (said.AtPost != nil && *said.AtPost) || (said.AtPost == nil && said.Moved != nil)
 	r := reply{text, hasActed, state.MillisOf(otherText)}
-	if !Confirms(text) && !hasActed && !r.forAll() && !namesWarning.MatchString(plainReply(text)) {
+	if !r.mayConfirm() {
 		return false, answerErr
 	}
 	found, err := state.Look(s.deps.Record, func(v *state.View) ([]state.Finding, error) {

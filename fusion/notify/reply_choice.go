@@ -128,7 +128,8 @@ func (r reply) about(v *state.View, texts []sentText) (meant []sentText, err err
 		n, readErr := v.Notice(t.notice)
 		err = cmp.Or(err, readErr)
 		mayHaveIt := n.Exercise == latest.Exercise && textSent(t.to) && (t.to.Reached() || t.to.Unreachable == "")
-		received := named != nil && len(byName) == 0 && isNamed(n, t.to.Part, named)
+		received := (named != nil && len(byName) == 0 && isNamed(n, t.to.Part, named)) ||
+			r.severalHazards().include(n, t.to.Part)
 		if mayHaveIt && (received || (r.hasActed && hazardsIn(r.text).include(n, t.to.Part))) {
 			byName = append(byName, t)
 		}
@@ -137,9 +138,42 @@ func (r reply) about(v *state.View, texts []sentText) (meant []sentText, err err
 		}
 	}
 	if len(byName) > 0 || (!r.hasActed && !r.forAll() && !Confirms(r.text)) {
-		return byName, err
+		meant = byName
 	}
-	return meant, err
+	return withMilder(v, meant, texts), err
+}
+
+// withMilder adds the milder warnings of the same hazard: a township's red says all that the county's orange does.
+func withMilder(v *state.View, meant, texts []sentText) []sentText {
+	for _, confirmed := range meant {
+		n, _ := v.Notice(confirmed.notice) // the caller has read them all
+		p := n.Part(confirmed.to.Part)
+		for _, t := range texts {
+			other, _ := v.Notice(t.notice)
+			q := other.Part(t.to.Part)
+			earlier := other.At < n.At && other.Exercise == n.Exercise && n.Open() && textSent(t.to)
+			if earlier && p.HazardName() != "" && p.HazardName() == q.HazardName() && p.Colour.Above(q.Colour) {
+				meant = append(meant, t)
+			}
+		}
+	}
+	return meant
+}
+
+// namesSeveral finds the hazards in 台风、山洪预警均已收到.
+var namesSeveral = regexp.MustCompile(`^((?:\p{Han}{2,6}?[,、和及与])+\p{Han}{2,4}?)(?:预警)?[均都]?已?收到了?(?:$|[.。!,])`)
+
+func (r reply) severalHazards() namedHazards {
+	m := namesSeveral.FindStringSubmatch(plainReply(r.text))
+	if m == nil || strings.ContainsAny(m[1], "没未不") {
+		return nil
+	}
+	return strings.FieldsFunc(m[1], func(c rune) bool { return strings.ContainsRune(",、和及与预警", c) })
+}
+
+func (r reply) mayConfirm() bool {
+	return Confirms(r.text) || r.hasActed || r.forAll() || r.severalHazards() != nil ||
+		namesWarning.MatchString(plainReply(r.text))
 }
 
 func isNamed(n state.Notice, part int, named []string) bool {

@@ -12,6 +12,7 @@ func TestAReplyFindsItsWarningAmongSeveral(t *testing.T) {
 	for text, want := range map[string][2]bool{
 		"1": {false, true}, "收到": {}, "已转移8人": {true, true}, "暴雨预警收到": {true, false}, "收到台风红色预警": {false, true},
 		"都收到了": {true, true}, "暴雨预警收到，已转移6人": {true, false}, "暴雨很大，已转移6人": {true, true},
+		"台风、暴雨预警均已收到": {true, true}, "台风和暴雨没收到": {},
 		"暴雨橙色预警收到": {}, "暴雨预警没收到": {}, "还没有收到": {}, "暴雨预警收到了吗": {},
 	} {
 		withIntake(t, func(s intakeSite) {
@@ -99,6 +100,31 @@ func TestAFinalFigureGoesToItsLiftedWarning(t *testing.T) {
 		other, own := s.recipient(rain, 10002), s.recipient(typhoon, 10002)
 		if other.Answers.Moved.Value != 0 || other.Confirmed.At != 0 || own.Answers.Moved.Value != 60 {
 			s.t.Errorf("%+v\n%+v", other, own)
+		}
+	})
+}
+
+func TestAFigureWithoutAHazardContinuesTheNearestCount(t *testing.T) {
+	for text, want := range map[string][2]int{"又转移了6人，一共15人": {15, 35}, "已转移40人": {9, 40}, "已转移33人": {9, 33}} {
+		withIntake(t, func(s intakeSite) {
+			rain, typhoon := s.expect(s.qweather(1, "发布暴雨红色", ""), "", 3), s.expect(s.qweather(2, "发布台风红色", ""), "", 3)
+			s.reply("台风转移35人，暴雨转移9人")
+			s.settle()
+			s.reply(text)
+			got := [2]int{s.recipient(rain, 10002).Answers.Moved.Value, s.recipient(typhoon, 10002).Answers.Moved.Value}
+			if got != want {
+				s.t.Errorf("%s: %v", text, got)
+			}
+		})
+	}
+}
+
+func TestConfirmingTheRiseConfirmsTheMilderWarning(t *testing.T) {
+	withIntake(t, func(s intakeSite) {
+		orange := s.expect(s.qweather(0, "发布暴雨橙色", ""), "", 3)
+		s.expect(described("其余乡镇暴雨橙色预警继续有效。", s.qweather(1, "更新暴雨红色", "q0")), "", 3)
+		if s.reply("暴雨红色预警收到"); s.recipient(orange, 10002).Confirmed.At == 0 {
+			s.t.Error("the orange warning is unconfirmed")
 		}
 	})
 }

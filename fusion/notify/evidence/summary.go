@@ -93,6 +93,7 @@ func (f *Facts) caveats() string {
 	return join("；",
 		when(len(uncounted) > 0, join("、", uncounted...)+" 没有回报，那里的人员未计入"),
 		when(f.Selection == Selection{} && unnamed > 0, fmt.Sprintf("下级站点还有 %d 人的名单没有传来", unnamed)),
+		when(f.Notice.Kind.Warns() && len(f.Notice.Replaces) > 0, "已确认此前同级或更高级别预警的人员无须再确认，其确认见此前的台账"),
 		when(f.Notice.Listed == 0 && f.Notice.Watched == 0, "本站点没有确定全部接收人"))
 }
 

@@ -17,7 +17,8 @@ export const useArrivals = defineStore('arrivals', () => {
   /** The arrival whose dialog is open. */
   const opened = shallowRef<WarningArrival>()
   const newest = (state: string) => [...known.values()].filter((a) => a.state === state).sort((a, b) => b.at - a.at)
-  const held = computed(() => newest('held').sort((a, b) => colours.indexOf(a.colour) - colours.indexOf(b.colour)))
+  const held = computed(() => newest('held').sort((a, b) =>
+    Number(a.kind === 'cancel') - Number(b.kind === 'cancel') || colours.indexOf(a.colour) - colours.indexOf(b.colour)))
   const shown = computed(() => newest('shown').slice(0, MAX_SHOWN))
 
   record.watch((ev) => {
