@@ -25,7 +25,7 @@ func (p listedPerson) toldAt() state.Millis { return max(p.Sent.At, p.Last(state
 // answerByText records the answers in a text, and returns them. Unless it names a hazard, they count for each
 // warning that is in force for the writer.
 func (s *Sender) answerByText(ctx context.Context, number, text string) (said state.Statement, _ error) {
-	if readStatement(text, 0).Empty() && len(hazardsIn(text)) < 2 {
+	if readStatement(text, 0).Empty() && !severalCounts(text) {
 		return said, nil
 	}
 	units := s.Owners(number)
@@ -49,7 +49,7 @@ func (s *Sender) answerByText(ctx context.Context, number, text string) (said st
 	for _, p := range rows {
 		if p.notice.Exercise == rows[0].notice.Exercise {
 			own := hazardsIn(text).share(whole, p, rows)
-			if own.Moved == nil {
+			if severalCounts(text) && hazardsIn(text).mean(p) {
 				own.Moved, own.Whole = ownFigure(text, p)
 				said.Moved = cmp.Or(said.Moved, own.Moved)
 			}

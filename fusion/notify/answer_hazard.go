@@ -48,16 +48,31 @@ func (named namedHazards) share(said state.Statement, p listedPerson, all []list
 	return said
 }
 
+// otherCount begins a clause that may count more people than its hazard's: 全镇共转移220人.
+var otherCount = regexp.MustCompile(`[,，;；。 ](?:[^,，;；。]*[镇乡村县街社]|[^,，;；。]*[共计]转移|其[他余]|另|加上)`)
+
+// severalCounts reports whether a text names a hazard, and has more than one number of people.
+func severalCounts(text string) bool {
+	return len(hazardsIn(text)) > 0 && len(somePeople.FindAllString(input.Compact(text), 2)) > 1
+}
+
 // ownFigure reads a warning's part of a text with a figure for each hazard: 台风转移120人，山洪转移30人.
 func ownFigure(text string, p listedPerson) (moved *int, whole bool) {
 	starts := answersHazard.FindAllStringIndex(text, -1)
+	if len(starts) == 0 {
+		return nil, false
+	}
+	opening := text[:starts[0][0]] // it may say "planned"
+	if somePeople.MatchString(input.Compact(opening)) && !notYet.MatchString(opening) {
+		opening = ""
+	}
 	for i, start := range starts {
 		part := text[start[0]:]
 		if i+1 < len(starts) {
 			part = text[start[0]:starts[i+1][0]]
 		}
 		if hazardsIn(part).include(p.notice, p.Part) {
-			said := readStatement(text[:starts[0][0]]+part, p.Division.Level()) // the opening may say "planned"
+			said := readStatement(opening+otherCount.Split(part, 2)[0], p.Division.Level())
 			moved, whole = said.Moved, said.Whole
 		}
 	}

@@ -138,6 +138,9 @@ func (r reply) about(v *state.View, texts []sentText) (meant []sentText, err err
 		}
 	}
 	if len(byName) > 0 || (!r.hasActed && !r.forAll() && !Confirms(r.text)) {
+		if len(byName) > 0 && Confirms(r.text) && byName[0].notice != latest.ID { // 收到，山洪已转移50人
+			byName = append(byName, texts[0])
+		}
 		meant = byName
 	}
 	return withMilder(v, meant, texts), err

@@ -1,26 +1,37 @@
 package notify
 
 import (
+	"slices"
+	"strings"
+
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-// stillWarned names a person's gravest red or orange warning that outlasts an ending. Otherwise "the rain warning is
-// lifted" would be their last word during a flood.
-func stillWarned(v *state.View, ending state.Notice, unit fusion.Number) (words string) {
+// stillWarned names a person's two latest red warnings, or else orange ones, that outlast an ending. Otherwise "the
+// rain warning is lifted" would be their last word during a flood.
+func stillWarned(v *state.View, ending state.Notice, unit fusion.Number) string {
 	if ending.Kind != state.WarningCancelled && ending.Kind != state.WarningExpired {
 		return ""
 	}
 	open, _ := v.OpenNotices() // the ending goes out even if the others can't be read
 	rows, _ := writerRows(v, []fusion.Number{unit}, open)
-	gravest := warning.Yellow
-	for _, row := range rows {
-		p := row.notice.Part(row.Part)
-		applies := row.notice.Kind.Warns() && row.Why != state.GotEarlier && row.notice.Exercise == ending.Exercise
-		if applies && !p.AllClear && p.Name() != "" && p.Colour.Above(gravest) {
-			gravest, words = p.Colour, p.Name()+"仍有效。"
+	for _, colour := range []warning.Colour{warning.Red, warning.Orange} {
+		var hazards []string
+		for _, row := range rows {
+			p := row.notice.Part(row.Part)
+			applies := row.Why != state.GotEarlier && row.notice.Exercise == ending.Exercise && !p.AllClear
+			if name := p.HazardName(); applies && p.Colour == colour && name != "" && !slices.Contains(hazards, name) {
+				hazards = append(hazards, name)
+			}
+		}
+		if len(hazards) > 2 {
+			hazards = []string{hazards[0], hazards[1] + "等"}
+		}
+		if len(hazards) > 0 {
+			return strings.Join(hazards, "、") + colour.Name() + "预警仍有效。"
 		}
 	}
-	return words
+	return ""
 }

@@ -125,8 +125,10 @@ func (f *Facts) deputies() func(personRow) string {
 
 func (f *Facts) note(r personRow) string {
 	outdated := len(r.Confirmed.Note) > 1 && r.Confirmed.Means == state.ByText && r.Answers.Moved.At > r.Confirmed.At
+	text := r.Last(state.ByText)
 	trimmed := len(r.Attempts) > 0 && r.Texts+callsRung(r.Recipient)+r.Unplaced > len(r.Attempts)
 	return join("；", word(obstacles, r.Unreachable),
+		when(r.Unreachable != "" && text.Outcome != state.AttemptSent && text.Detail != "", attemptNote(text)),
 		when(r.Confirmed.Note == "1", "回复 ")+when(outdated, "确认时回复：")+r.Confirmed.Note,
 		when(r.Read.At != 0 && r.Confirmed.At == 0, dateTime(r.Read.At)+" 已阅读"),
 		when(r.Taken.By != "", f.UserName(r.Taken.By)+"已接手联系"),
