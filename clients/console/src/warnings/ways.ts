@@ -18,7 +18,9 @@ export function verdict(all: GatewayState[], loadFailed: boolean): { id: string;
   const empty = intakes.filter((g) => g.facts?.some((f) => f.name === 'entries' && f.value === '0'))
   if (loadFailed) return result('unread', 'bad', [])
   if (faulty(intakes).length) return result('intake_down', 'bad', faulty(intakes))
-  if (faulty(outlets).length) return result('outlet_down', 'bad', faulty(outlets))
+  const broken = faulty(outlets).filter((g) => level(g) !== 'dim')
+  if (broken.length) return result('outlet_down', 'bad', broken)
   if (empty.length) return result('empty', 'warn', empty)
+  if (intakes.length && faulty(outlets).length) return result('outlet_untried', 'warn', faulty(outlets))
   return intakes.length ? result('well', 'good', intakes) : result('no_intake', 'warn', [])
 }
