@@ -28,10 +28,7 @@ func (s *Sender) answerByText(ctx context.Context, number, text string) (said st
 	if readStatement(text, 0).Empty() && !severalCounts(text) {
 		return said, nil
 	}
-	units := s.Owners(number)
-	rows, err := state.Look(s.deps.Record, func(v *state.View) ([]listedPerson, error) {
-		return answerableRows(v, units, hazardsIn(text), s.deps.Now())
-	})
+	rows, err := s.rowsFor(number, text)
 	if len(rows) == 0 {
 		return said, err
 	}
@@ -45,18 +42,19 @@ func (s *Sender) answerByText(ctx context.Context, number, text string) (said st
 		})
 		s.raiseHelp(p, "短信 "+Label(number)+"（未鉴权）："+fusion.Shorten(text, maxQuoted))
 	}
-	whole := said
 	for _, p := range rows {
-		if p.notice.Exercise == rows[0].notice.Exercise {
-			own := hazardsIn(text).share(whole, p, rows)
-			if severalCounts(text) && hazardsIn(text).mean(p) {
-				own.Moved, own.Whole = ownFigure(text, p)
-				said.Moved = cmp.Or(said.Moved, own.Moved)
-			}
-			err = cmp.Or(err, s.writeAnswer(ctx, p, own, state.ByText))
-		}
+		own := statementFor(text, p, rows)
+		said.Moved = cmp.Or(said.Moved, own.Moved)
+		err = cmp.Or(err, s.writeAnswer(ctx, p, own, state.ByText))
 	}
 	return said, err
+}
+
+func (s *Sender) rowsFor(number, text string) ([]listedPerson, error) {
+	units := s.Owners(number)
+	return state.Look(s.deps.Record, func(v *state.View) ([]listedPerson, error) {
+		return answerableRows(v, units, hazardsIn(text), s.deps.Now())
+	})
 }
 
 // answersOutlast is how long after its end a warning takes texts: floods and final figures come after the rain.

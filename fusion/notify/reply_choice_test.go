@@ -131,3 +131,21 @@ func TestConfirmingTheRiseConfirmsTheMilderWarning(t *testing.T) {
 		}
 	})
 }
+
+func TestTheDeskIsToldWhereAFigureWasCounted(t *testing.T) {
+	withIntake(t, func(s intakeSite) {
+		s.expect(s.qweather(1, "发布暴雨红色", ""), "", 3)
+		s.expect(s.qweather(2, "发布台风红色", ""), "", 3)
+		const uncounted = "人数未计入，请核实后登记"
+		for _, c := range [][2]string{
+			{"已到岗", ""}, {"已转移30人", "已计入：台风 30 人，暴雨 30 人"}, {"又转移2人，累计15人", uncounted}, {"转移30多人", uncounted},
+			{"转移人数更正为28人", "已计入：台风 28 人，暴雨 28 人"}, {"报错了，是转移25人", "已计入：台风 25 人，暴雨 25 人"},
+			{"暴雨转移8人", "已计入：暴雨 8 人"},
+		} {
+			s.reply(c[0])
+			if got := s.node.Counted(mobile(10002), c[0]); got != c[1] {
+				s.t.Errorf("%s: %s", c[0], got)
+			}
+		}
+	})
+}

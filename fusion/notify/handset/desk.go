@@ -54,6 +54,8 @@ type Deps struct {
 
 	// Replied reports whether a text confirms a warning (see notify.Sender.RepliedAfter). It may be nil.
 	Replied func(ctx context.Context, number, text string, otherText time.Time) (bool, error)
+	// Counted says where a text's figure was counted (see notify.Sender.Counted). It may be nil.
+	Counted func(number, text string) string
 	// RefusedPlea gets each text that the disk has refused, unless it only says "received". It may be nil.
 	RefusedPlea func(fusion.ID, state.Message)
 	// Owners returns the units that have the given number in the address book. It may be nil.

@@ -88,11 +88,18 @@ func (o *Desk) post(ctx context.Context, x incoming) error {
 	} else if o.deps.Owners != nil {
 		units = o.deps.Owners(x.from)
 	}
+	var counted string
+	if o.deps.Counted != nil {
+		counted = notify.Label(o.deps.Counted(x.from, x.text))
+	}
 	x.from = notify.Label(x.from)
 	x.text = fusion.Shorten(printable(strings.ToValidUTF8(x.text, "")), maxTextLength)
 	m, err := state.Look(o.deps.Record, func(v *state.View) (state.Message, error) { return o.message(v, x, units) })
 	if err != nil {
 		return err
+	}
+	if counted != "" {
+		m.Text += "【" + counted + "】"
 	}
 	deliveryID := o.idOf(x) // lets RefusedPlea recognise a repeated delivery
 	if x.key == "" {
