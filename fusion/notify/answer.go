@@ -18,14 +18,17 @@ const maxQuoted = 600
 type listedPerson struct {
 	notice state.Notice
 	state.Recipient
+	severalCounts bool // see keepsSeveralCounts
 }
+
+func (p listedPerson) hazard() string { return p.notice.Part(p.Part).HazardName() }
 
 func (p listedPerson) toldAt() state.Millis { return max(p.Sent.At, p.Last(state.ByText).Began) }
 
 // answerByText records the answers in a text, and returns them. Unless it names a hazard, they count for each
 // warning that is in force for the writer.
 func (s *Sender) answerByText(ctx context.Context, number, text string) (said state.Statement, _ error) {
-	if readStatement(text, 0).Empty() && !severalCounts(text) {
+	if readStatement(text, 0).Empty() && !readsByParts(text) {
 		return said, nil
 	}
 	rows, err := s.rowsFor(number, text)
@@ -65,7 +68,7 @@ const answersOutlast = 24 * time.Hour
 func answerableRows(v *state.View, units []fusion.Number, named namedHazards, now time.Time) ([]listedPerson, error) {
 	open, err1 := v.OpenNotices()
 	rows, err2 := writerRows(v, units, open)
-	if err := cmp.Or(err1, err2); err != nil || (len(rows) > 0 && len(named) == 0) {
+	if err := cmp.Or(err1, err2); err != nil {
 		return rows, err
 	}
 	recent, err1 := v.Notices(0, 0, fusion.ID{}, recentNotices)
@@ -76,6 +79,10 @@ func answerableRows(v *state.View, units []fusion.Number, named namedHazards, no
 		}
 	}
 	past, err2 := writerRows(v, units, ended)
+	several := keepsSeveralCounts(rows, past)
+	for i := range rows {
+		rows[i].severalCounts = several
+	}
 	for _, hazard := range named {
 		meant := namedHazards{hazard}.mean
 		if i := slices.IndexFunc(past, meant); i >= 0 && !slices.ContainsFunc(rows, meant) {
@@ -101,7 +108,7 @@ func writerRows(v *state.View, units []fusion.Number, notices []fusion.ID) (rows
 			if r, listed, _ := v.Recipient(id, site.Number, unit); listed {
 				n, readErr := v.Notice(id)
 				if err = cmp.Or(err, readErr); n.Kind.TakesAnswers() {
-					own = append(own, listedPerson{n, r})
+					own = append(own, listedPerson{notice: n, Recipient: r})
 				}
 			}
 		}
@@ -133,7 +140,7 @@ func (s *Sender) writeAnswer(ctx context.Context, p listedPerson, said state.Sta
 // takeKeys makes a call's keys count when they are pressed, since this node may not live to the call's end.
 // unspoken reports that the call lacks its text; the record then judges the key 1 with the call's outcome.
 func (s *Sender) takeKeys(ctx context.Context, call *Call, a *attempt, r state.Recipient, unspoken func() bool) {
-	p, how := listedPerson{a.notice, r}, "电话按键求助，请回电 "+cmp.Or(call.Digits, r.Unit.String())
+	p, how := listedPerson{notice: a.notice, Recipient: r}, "电话按键求助，请回电 "+cmp.Or(call.Digits, r.Unit.String())
 	call.Confirmed = func() {
 		if !unspoken() {
 			s.commitAsync(ctx, state.Finding{Notice: p.notice.ID, Unit: p.Unit, What: state.FoundConfirmed,

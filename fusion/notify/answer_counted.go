@@ -25,7 +25,7 @@ func statementFor(text string, p listedPerson, rows []listedPerson) state.Statem
 	}
 	named := hazardsIn(text)
 	said := named.share(readStatement(text, rows[0].Division.Level()), p, rows)
-	if severalCounts(text) && named.mean(p) {
+	if readsByParts(text) && named.mean(p) {
 		said.Moved, said.Whole = ownFigure(text, p)
 	}
 	// A growing total that is lower than the last one continues another count.
@@ -49,10 +49,13 @@ func (s *Sender) Counted(number, text string) string {
 	var counts []string
 	for _, p := range rows {
 		said, kept := statementFor(text, p, rows), p.Answers.Moved
-		count := fmt.Sprintf("%s %d 人", cmp.Or(p.notice.Part(p.Part).HazardName(), Label(p.notice.Title)), kept.Value)
+		count := fmt.Sprintf("%s %d 人", cmp.Or(p.hazard(), Label(p.notice.Title)), kept.Value)
 		if said.Moved != nil && kept.At != 0 && *said.Moved == kept.Value && !slices.Contains(counts, count) {
 			counts = append(counts, count)
 		}
+	}
+	if len(counts) == 0 && len(rows) > 0 && rows[0].severalCounts && len(hazardsIn(text)) == 0 {
+		return "人数未计入：此人分灾种报数，这条没说灾种，请核实后登记"
 	}
 	if len(counts) == 0 {
 		return "人数未计入，请核实后登记"

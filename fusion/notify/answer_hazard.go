@@ -9,9 +9,12 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
+// hazardWords are the hazards for which people are moved.
+const hazardWords = `山洪|地质|地灾|台风|暴雨|洪水|内涝|风暴潮|海啸|地震|暴雪|大风|森林火`
+
 // answersHazard finds the hazard in 山洪预警收到 and 山洪危险区已转移8人, but not in 暴雨很大.
-var answersHazard = regexp.MustCompile(`(?:因|防)?(山洪|地质|地灾|台风|暴雨|洪水|内涝|风暴潮|海啸|地震|暴雪|大风|森林火)(?:灾害?|险)?(?:.色)?` +
-	`(?:预警(?:信号)?|[危风]险区|隐患点|点|方面|[:：]|(已|共|累计|转移|撤离|收到))`)
+var answersHazard = regexp.MustCompile(`(?:因|防)?(` + hazardWords + `)(?:灾害?|险)?(?:.色)?` +
+	`(?:预警(?:信号)?|[危风]险区|隐患点|点|方面|来了|[暴爆]发了?|[:：]|(已|共|累计|转移|撤离|收到))`)
 
 // namedHazards are the hazards that a text says it is about.
 type namedHazards []string
@@ -35,7 +38,7 @@ func (named namedHazards) mean(p listedPerson) bool { return named.include(p.not
 // share returns what a statement says for one of its writer's notices. A figure for one hazard is no total for
 // another. But storms' warnings ask to clear the zones of floods and landslides, which often have no warning.
 func (named namedHazards) share(said state.Statement, p listedPerson, all []listedPerson) state.Statement {
-	if len(named) == 0 && said.Moved != nil && continuesAnother(*said.Moved, p, all) {
+	if len(named) == 0 && p.severalCounts {
 		said.Moved, said.Whole = nil, false
 	}
 	if len(named) == 0 || said.Moved == nil || named.mean(p) {
@@ -51,9 +54,10 @@ func (named namedHazards) share(said state.Statement, p listedPerson, all []list
 // otherCount begins a clause that may count more people than its hazard's: 全镇共转移220人.
 var otherCount = regexp.MustCompile(`[,，;；。 ](?:[^,，;；。]*[镇乡村县街社]|[^,，;；。]*[共计]转移|其[他余]|另|加上)`)
 
-// severalCounts reports whether a text names a hazard, and has more than one number of people.
-func severalCounts(text string) bool {
-	return len(hazardsIn(text)) > 0 && len(somePeople.FindAllString(input.Compact(text), 2)) > 1
+// readsByParts reports whether a text names several hazards, or one hazard and several numbers of people.
+func readsByParts(text string) bool {
+	named := len(slices.Compact(hazardsIn(text)))
+	return named > 1 || (named == 1 && len(somePeople.FindAllString(input.Compact(text), 2)) > 1)
 }
 
 // ownFigure reads a warning's part of a text with a figure for each hazard: 台风转移120人，山洪转移30人.
@@ -73,18 +77,28 @@ func ownFigure(text string, p listedPerson) (moved *int, whole bool) {
 		}
 		if hazardsIn(part).include(p.notice, p.Part) {
 			said := readStatement(opening+otherCount.Split(part, 2)[0], p.Division.Level())
-			moved, whole = said.Moved, said.Whole
+			if said.Moved != nil {
+				moved, whole = said.Moved, said.Whole
+			}
 		}
 	}
 	return moved, whole
 }
 
-// continuesAnother reports whether a writer keeps several counts, and a figure lies nearer to another than to p's.
-func continuesAnother(figure int, p listedPerson, all []listedPerson) bool {
-	counted := func(q listedPerson) bool { return q.Answers.Moved.At != 0 && q.notice.Exercise == p.notice.Exercise }
-	distance := func(q listedPerson) int {
-		const fallWeight = 4 // totals seldom fall
-		return max(figure-q.Answers.Moved.Value, fallWeight*(q.Answers.Moved.Value-figure))
+// keepsSeveralCounts reports whether a writer has given different figures for two warnings. A figure that names no
+// hazard may then continue either, so a dispatcher decides.
+func keepsSeveralCounts(open, past []listedPerson) bool {
+	rows := slices.Clone(open)
+	for _, p := range past {
+		if !slices.ContainsFunc(rows, func(q listedPerson) bool { return q.hazard() == p.hazard() }) {
+			rows = append(rows, p)
+		}
 	}
-	return counted(p) && slices.ContainsFunc(all, func(q listedPerson) bool { return counted(q) && distance(q) < distance(p) })
+	return slices.ContainsFunc(open, func(p listedPerson) bool {
+		return slices.ContainsFunc(rows, func(q listedPerson) bool {
+			a, b := p.Answers.Moved, q.Answers.Moved
+			sideBySide := q.notice.Exercise == p.notice.Exercise && (q.notice.Open() || a.At < q.notice.Ended)
+			return sideBySide && p.hazard() != "" && q.hazard() != "" && a.At != 0 && b.At != 0 && a.Value != b.Value
+		})
+	})
 }

@@ -131,12 +131,18 @@ func withoutChange(text string) string { return changeAtEnd.ReplaceAllString(tex
 func changeInHeadline(p warning.Part) string {
 	var old warning.Colour
 	from := changedColour.FindStringSubmatch(p.Text().Headline)
-	switch {
-	case from == nil, changedColour.MatchString(p.Text().For()), old.UnmarshalText([]byte(from[1])) != nil:
-	case old.Above(p.Colour):
-		return "（由" + old.Name() + "降级）"
-	case p.Colour.Above(old):
-		return "（由" + old.Name() + "升级）"
+	if from == nil || changedColour.MatchString(p.Text().For()) || old.UnmarshalText([]byte(from[1])) != nil {
+		return ""
 	}
-	return ""
+	return changeOfColour(old, p.Colour)
+}
+
+func changeOfColour(old, now warning.Colour) string {
+	switch {
+	case old == now, old == warning.NoColour, now == warning.NoColour:
+		return ""
+	case old.Above(now):
+		return "（由" + old.Name() + "降级）"
+	}
+	return "（由" + old.Name() + "升级）"
 }

@@ -128,3 +128,21 @@ func (s *screening) standsFor(arrival knownMessage) []warning.ID {
 	}
 	return arrival.Refers
 }
+
+// noteChangeOfColour ends the headline with the change, as our own updates do, unless the issuer's words tell of it.
+func (s *screening) noteChangeOfColour() {
+	w := s.Warning
+	ended := slices.DeleteFunc(slices.Clone(s.known), func(k knownMessage) bool {
+		return !k.inForce() || !w.Replaces(k.Warning)
+	})
+	if w.Lifts() || bare(w) || len(ended) != 1 || !sameSignal(w, ended[0].Warning) {
+		return
+	}
+	p := &s.Warning.Parts[0]
+	p.Texts = slices.Clone(p.Texts)
+	for i, t := range p.Texts {
+		if t.Headline != "" && t.Headline == withoutChange(p.Text().Headline) && !saysItChanges(*p, ended[0].Parts[0]) {
+			p.Texts[i].Headline = t.Headline + changeOfColour(ended[0].Colour(), p.Colour)
+		}
+	}
+}

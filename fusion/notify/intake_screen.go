@@ -122,6 +122,7 @@ func (s *screening) decide() (verdict, error) {
 		}
 	}
 	s.closeEarlier(result)
+	s.noteChangeOfColour()
 	if result.passes() {
 		assumeEnd(&s.Warning, s.clocks.own, &s.Notes)
 	}

@@ -12,7 +12,7 @@ func TestAReplyFindsItsWarningAmongSeveral(t *testing.T) {
 	for text, want := range map[string][2]bool{
 		"1": {false, true}, "收到": {}, "已转移8人": {true, true}, "暴雨预警收到": {true, false}, "收到台风红色预警": {false, true},
 		"都收到了": {true, true}, "暴雨预警收到，已转移6人": {true, false}, "暴雨很大，已转移6人": {true, true},
-		"台风、暴雨预警均已收到": {true, true}, "台风和暴雨没收到": {},
+		"台风、暴雨预警均已收到": {true, true}, "台风和暴雨没收到": {}, "台风暴雨预警都收到": {true, true},
 		"暴雨橙色预警收到": {}, "暴雨预警没收到": {}, "还没有收到": {}, "暴雨预警收到了吗": {},
 	} {
 		withIntake(t, func(s intakeSite) {
@@ -34,6 +34,10 @@ func TestATextKeepsTheDowngradeOfItsHeadline(t *testing.T) {
 		s.expect(s.qweather(0, "发布台风红色", ""), "", 3)
 		s.expect(described("台风减弱。", s.qweather(1, "将台风红色预警信号降级为台风橙色", "q0")), "", 3)
 		if !strings.HasSuffix(s.lastText(), "台风橙色预警（由红色降级）：台风减弱。") {
+			s.t.Error(s.lastText())
+		}
+		s.expect(described("台风加强。", s.qweather(2, "发布台风红色", "")), "", 3)
+		if !strings.HasSuffix(s.lastText(), "台风红色预警（由橙色升级）：台风加强。") {
 			s.t.Error(s.lastText())
 		}
 	})
@@ -69,7 +73,9 @@ func TestAFigureForOneHazardLeavesTheOthersTotal(t *testing.T) {
 		"暴雨危险区已转移12人，台风共转移45人": {12, 45}, "台风共转移300人，其中暴雨危险区55人": {200, 300},
 		"暴雨危险区已转移21人，全镇共转移220人": {21, 200}, "全镇共转移220人，其中暴雨危险区转移21人": {21, 200},
 		"暴雨危险区又转移5人，累计26人": {26, 200}, "暴雨危险区应转移40人，已转移25人": {25, 200},
-		"已转移190人": {190, 190}, "台风转移120人，暴雨转移30人": {30, 120}, "计划台风转移120人，暴雨转移30人": {200, 200},
+		"收到台风预警。暴雨危险区已转移14人": {14, 200}, "台风预警收到，山洪危险区已转移55人": {200, 200},
+		"上坪村暴雨来了，已转移50人": {50, 200},
+		"已转移190人":        {190, 190}, "台风转移120人，暴雨转移30人": {30, 120}, "计划台风转移120人，暴雨转移30人": {200, 200},
 	} {
 		withIntake(t, func(s intakeSite) {
 			rain, typhoon := s.expect(s.qweather(1, "发布暴雨红色", ""), "", 3), s.expect(s.qweather(2, "发布台风红色", ""), "", 3)
@@ -107,19 +113,25 @@ func TestAFinalFigureGoesToItsLiftedWarning(t *testing.T) {
 	})
 }
 
-func TestAFigureWithoutAHazardContinuesTheNearestCount(t *testing.T) {
-	for text, want := range map[string][2]int{"又转移了6人，一共15人": {15, 35}, "已转移40人": {9, 40}, "已转移33人": {9, 33}} {
-		withIntake(t, func(s intakeSite) {
-			rain, typhoon := s.expect(s.qweather(1, "发布暴雨红色", ""), "", 3), s.expect(s.qweather(2, "发布台风红色", ""), "", 3)
-			s.reply("台风转移35人，暴雨转移9人")
-			s.settle()
+func TestAFigureThatMayContinueEitherCountIsLeftToTheDesk(t *testing.T) {
+	withIntake(t, func(s intakeSite) {
+		rain := s.expect(s.qweather(1, "发布暴雨红色", ""), "", 3)
+		s.expect(s.qweather(2, "发布台风红色", ""), "", 3)
+		want := func(text string, moved int, mark string) {
 			s.reply(text)
-			got := [2]int{s.recipient(rain, 10002).Answers.Moved.Value, s.recipient(typhoon, 10002).Answers.Moved.Value}
-			if got != want {
-				s.t.Errorf("%s: %v", text, got)
+			s.settle()
+			got, told := s.recipient(rain, 10002).Answers.Moved.Value, s.node.Counted(mobile(10002), text)
+			if got != moved || !strings.Contains(told, mark) {
+				s.t.Errorf("%s: %d, %s", text, got, told)
 			}
-		})
-	}
+		}
+		want("台风转移35人，暴雨转移9人", 9, "台风 35 人")
+		want("已转移15人", 9, "没说灾种")
+		s.expect(s.qweather(3, "解除台风红色", "q2"), "", 3)
+		want("已转移40人", 9, "没说灾种")
+		want("暴雨转移12人", 12, "已计入")
+		want("已转移14人", 14, "已计入")
+	})
 }
 
 func TestConfirmingTheRiseConfirmsTheMilderWarning(t *testing.T) {
