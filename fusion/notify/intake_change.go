@@ -3,7 +3,6 @@ package notify
 import (
 	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/guantong-net/guantong/fusion/warning"
 )
@@ -40,46 +39,11 @@ func changesOnlyAPart(w warning.Warning) bool {
 
 func isCountyOrMore(d warning.Division) bool { return d.Level() <= warning.County }
 
-const staysNote = "the message changes the warning only for some townships, so the earlier one stays in force"
-
-// outlasts reports whether a warning still holds for the rest of its area. A rise for one township is no all-clear for
-// the county.
-func (s *screening) outlasts(k knownMessage) bool {
-	w := s.Warning
-	if !k.inForce() || w.Lifts() || bySite(w) || slices.ContainsFunc(w.Parts, lacksDivisions) ||
-		covers(w, k.Warning, warning.Inside) {
-		return false
-	}
-	wide := func(p warning.Part) bool { return slices.ContainsFunc(p.Area.Divisions(), isCountyOrMore) }
-	keeps := func(p warning.Part) bool { return keepsColour(k.Colour(), p) }
-	return saysSomeStays(w) || slices.ContainsFunc(w.Parts, keeps) ||
-		(w.Colour().Above(k.Colour()) && slices.ContainsFunc(k.Parts, wide) && !slices.ContainsFunc(w.Parts, wide))
-}
-
-// keepsColour reports whether a clause of a part says that another colour stays: 西溪乡维持橙色预警.
-func keepsColour(c warning.Colour, p warning.Part) bool {
-	return c != p.Colour && slices.ContainsFunc(keepingClause.FindAllString(p.Text().Description, -1),
-		func(clause string) bool { return strings.Contains(clause, c.Name()) })
-}
-
 // followChangeOfColour links a warning to those that it says it changes, even if it repeats another source's bare
 // headline.
 func (s *screening) followChangeOfColour() {
 	w := s.Warning
-	if changesOnlyAPart(w) {
-		s.Warning.Refers = nil
-		s.Notes.Add(staysNote)
-		return
-	}
-	if s.ends(s.outlasts) {
-		s.Warning.Refers = nil
-		for _, k := range s.known {
-			if k.inForce() && w.Replaces(k.Warning) && !s.outlasts(k) {
-				s.referTo(k.ID)
-			}
-		}
-		s.Notes.Add(staysNote)
-	}
+	s.keepTheRest()
 	for _, k := range s.known {
 		if k.inForce() && !w.Lifts() && succeeds(w, k.Warning) && saysItChanges(w.Parts[0], k.Parts[0]) {
 			s.referTo(k.ID)

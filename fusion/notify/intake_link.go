@@ -165,6 +165,7 @@ func (s *screening) followHeadline() {
 	s.followSameMinute()
 	s.followStatus()
 	s.followTwins()
+	s.followTheRest()
 	s.followReferences()
 }
 

@@ -75,8 +75,12 @@ func repeatOf(a state.WarningArrival) Taken {
 // that isn't closed is judged again, since this source may have another area or rule.
 func (s *screening) findItself() (before state.WarningArrival) {
 	ids := []fusion.ID{state.NoticeID(s.Warning)}
-	if w := s.Warning; w.Kind == warning.Alert {
+	switch w := s.Warning; {
+	case w.Kind == warning.Alert:
 		w.Kind = warning.Update
+		ids = append(ids, state.NoticeID(w))
+	case w.Kind == warning.Update && !w.Lifts() && s.storedAsAlert():
+		w.Kind = warning.Alert
 		ids = append(ids, state.NoticeID(w))
 	}
 	for _, id := range ids {

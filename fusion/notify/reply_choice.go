@@ -166,12 +166,16 @@ func withMilder(v *state.View, meant, texts []sentText) []sentText {
 // namesSeveral finds the hazards in 台风、山洪预警均已收到.
 var namesSeveral = regexp.MustCompile(`^((?:\p{Han}{2,6}?[,、和及与])+\p{Han}{2,4}?)(?:预警)?[均都]?已?收到了?(?:$|[.。!,])`)
 
+// receivedToo joins the two clauses of 山洪收到，台风也收到.
+var receivedToo = regexp.MustCompile(`已?收到了?[,.。;](\p{Han}{2,6}?)也?已?收到`)
+
 var adjoiningHazards = regexp.MustCompile(`(` + hazardWords + `)(` + hazardWords + `)(` + hazardWords + `)?`)
 
 func (r reply) severalHazards() namedHazards {
-	text := adjoiningHazards.ReplaceAllStringFunc(plainReply(r.text), func(run string) string {
-		return strings.TrimSuffix(adjoiningHazards.ReplaceAllString(run, "$1,$2,$3"), ",")
-	})
+	text := adjoiningHazards.ReplaceAllStringFunc(receivedToo.ReplaceAllString(plainReply(r.text), ",${1}收到"),
+		func(run string) string {
+			return strings.TrimSuffix(adjoiningHazards.ReplaceAllString(run, "$1,$2,$3"), ",")
+		})
 	m := namesSeveral.FindStringSubmatch(text)
 	if m == nil || strings.ContainsAny(m[1], "没未不") {
 		return nil

@@ -12,7 +12,8 @@ func TestAReplyFindsItsWarningAmongSeveral(t *testing.T) {
 	for text, want := range map[string][2]bool{
 		"1": {false, true}, "收到": {}, "已转移8人": {true, true}, "暴雨预警收到": {true, false}, "收到台风红色预警": {false, true},
 		"都收到了": {true, true}, "暴雨预警收到，已转移6人": {true, false}, "暴雨很大，已转移6人": {true, true},
-		"台风、暴雨预警均已收到": {true, true}, "台风和暴雨没收到": {}, "台风暴雨预警都收到": {true, true},
+		"台风、暴雨预警均已收到": {true, true}, "台风和暴雨没收到": {},
+		"暴雨收到，台风也收到": {true, true}, "暴雨收到，台风没收到": {true, false}, "台风暴雨预警都收到": {true, true},
 		"暴雨橙色预警收到": {}, "暴雨预警没收到": {}, "还没有收到": {}, "暴雨预警收到了吗": {},
 	} {
 		withIntake(t, func(s intakeSite) {

@@ -29,7 +29,7 @@ const warningsZh = {
   without_silent: '另有 {n} 个站点未送达，那里的人员未计入',
   unchecked: '短信网关 {names} 的答复无法核对：“已发出”的短信可能已被拒收，请电话核实',
   unreported: '{n} 人还没有送达回执，可能关机或没有信号：{names}。请电话核实或派人上门',
-  overtaken: '另有同类预警仍在生效。在该预警范围内，不要再转告解除。', show_newer: '查看该预警',
+  overtaken: '另有同类预警仍在生效。在该预警范围内，不要再转告解除。若发布单位确认它也已结束，请手动解除它。', show_newer: '查看该预警',
   older_all_clear: '{sites} 是旧版本，仍会向当地人员发出解除。请核对该预警的灾种和范围；如涉及当地，立即电话更正。',
   withheld: '另有 {n} 人在仍生效的预警范围内，不再告知解除',
   unreached: {
@@ -272,7 +272,8 @@ const warningsEn: typeof warningsZh = {
   sites_ended: '{names} has stopped, lifted or replaced a warning. Telephone them',
   sites_silent: '{names} has not got the warning. Use the telephone or the radio',
   unreported: 'No delivery report for {n}, whose mobiles may be off: {names}. Call them or send somebody',
-  overtaken: 'Another warning of this kind is in force. Give no all-clear in its area.', show_newer: 'Show it',
+  overtaken: 'Another warning of this kind is in force. Give no all-clear in its area. Lift it if its issuer says so.',
+  show_newer: 'Show it',
   older_all_clear: '{sites}: an older release still gives the all-clear. '
     + 'Check that warning’s hazard and area, and telephone at once if it applies there.',
   withheld: '{n} more are under that warning, and get no all-clear',

@@ -1,0 +1,88 @@
+package notify
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/warning"
+)
+
+// A change for some townships leaves the earlier warning in force, until a message is about the whole area again.
+
+var wholeArea = regexp.MustCompile(`全[县区市]|所有乡镇`)
+
+const staysNote = "the message changes the warning only for some townships, so the earlier one stays in force"
+
+// outlasts reports whether a warning still holds for the rest of its area. A rise for one township is no all-clear for
+// the county.
+func (s *screening) outlasts(k knownMessage) bool {
+	w := s.Warning
+	if !k.inForce() || w.Lifts() || bySite(w) || slices.ContainsFunc(w.Parts, lacksDivisions) ||
+		covers(w, k.Warning, warning.Inside) {
+		return false
+	}
+	wide := func(p warning.Part) bool { return slices.ContainsFunc(p.Area.Divisions(), isCountyOrMore) }
+	keeps := func(p warning.Part) bool { return keepsColour(k.Colour(), p) }
+	return saysSomeStays(w) || slices.ContainsFunc(w.Parts, keeps) ||
+		(w.Colour().Above(k.Colour()) && slices.ContainsFunc(k.Parts, wide) && !slices.ContainsFunc(w.Parts, wide))
+}
+
+// keepsColour reports whether a clause of a part says that another colour stays: 西溪乡维持橙色预警.
+func keepsColour(c warning.Colour, p warning.Part) bool {
+	return c != p.Colour && slices.ContainsFunc(keepingClause.FindAllString(p.Text().Description, -1),
+		func(clause string) bool { return strings.Contains(clause, c.Name()) })
+}
+
+// keepTheRest drops the references to warnings that stay.
+func (s *screening) keepTheRest() {
+	w := s.Warning
+	byWords := changesOnlyAPart(w)
+	if !byWords && !s.ends(s.outlasts) {
+		return
+	}
+	// An update without references would look as if its warning had been missed.
+	if s.ends(func(k knownMessage) bool { return k.inForce() && k.ID.Identifier != w.ID.Identifier }) {
+		s.Warning.Kind = warning.Alert
+	}
+	s.Warning.Refers = nil
+	for _, k := range s.known {
+		if !byWords && k.inForce() && w.Replaces(k.Warning) && !s.outlasts(k) {
+			s.referTo(k.ID)
+		}
+	}
+	s.Notes.Add(staysNote)
+}
+
+// followTheRest also ends a warning that stayed. A lifting may mean only the townships' colour, so it is held.
+func (s *screening) followTheRest() {
+	w := s.Warning
+	if len(w.Parts) != 1 || saysSomeStays(w) {
+		return
+	}
+	for _, k := range s.known {
+		if !k.inForce() || w.Replaces(k.Warning) || !sameSignal(w, k.Warning) ||
+			!covers(w, k.Warning, warning.Inside) || keepsColour(k.Colour(), w.Parts[0]) {
+			continue
+		}
+		saysSo := wholeArea.MatchString(w.Parts[0].Text().Description) || w.Parts[0].Colour == k.Colour()
+		if s.ends(func(part knownMessage) bool {
+			widens := !s.areaAssumed && !covers(part.Warning, k.Warning, warning.Inside)
+			return part.inForce() && part.ID.Sent.After(k.ID.Sent) && (widens || saysSo)
+		}) {
+			s.referTo(k.ID)
+			s.ambiguous = true
+		}
+	}
+}
+
+// storedAsAlert reports whether keepTheRest has had this update before. Some senders' updates keep their warning's
+// identifier and time, so the ID alone doesn't tell.
+func (s *screening) storedAsAlert() bool {
+	w := s.Warning
+	w.Kind = warning.Alert
+	n, _ := s.view.Notice(state.NoticeID(w))
+	a, _ := s.view.Arrival(state.NoticeID(w))
+	return slices.Contains(n.Notes, staysNote) || slices.Contains(a.Notes, staysNote)
+}
