@@ -62,8 +62,9 @@ func readsByParts(text string) bool {
 
 // ownFigure reads a warning's part of a text with a figure for each hazard: 台风转移120人，山洪转移30人.
 func ownFigure(text string, p listedPerson) (moved *int, whole bool) {
-	starts := answersHazard.FindAllStringIndex(text, -1)
-	if len(starts) == 0 {
+	const maxParts = 8 // the opening is read again with each
+	starts := answersHazard.FindAllStringIndex(text, maxParts+1)
+	if len(starts) == 0 || len(starts) > maxParts {
 		return nil, false
 	}
 	opening := text[:starts[0][0]] // it may say "planned"

@@ -73,6 +73,9 @@ func (s *screening) followTheRest() {
 		}) {
 			s.referTo(k.ID)
 			s.ambiguous = true
+			if w.Lifts() && w.Parts[0].Colour != k.Colour() { // the dispatcher and the readers see this note
+				s.Warning.Note += k.Parts[0].Name() + "一并解除。"
+			}
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package notify_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/guantong-net/guantong/fusion/notify"
@@ -27,6 +28,9 @@ func TestAMessageForTheWholeCountyEndsTheWarningThatStayed(t *testing.T) {
 				s.expect(at(r, warning.Yellow, county), "", 3)
 			} else {
 				s.must(s.release(s.expect(at(r, warning.Red, county), "held ambiguous", 0)))
+				if s.settle(); !strings.Contains(s.lastText(), "暴雨橙色预警一并解除") {
+					s.t.Error(s.lastText())
+				}
 			}
 			if s.notice(orange).Open() || s.notice(red).Open() {
 				s.t.Errorf("after the %s a warning is still in force", last)

@@ -2,7 +2,6 @@ package notify
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -16,7 +15,7 @@ const recentNotices = 50
 
 // sentText is a notice whose text has gone to a person.
 type sentText struct {
-	notice fusion.ID
+	notice state.Notice
 	to     state.Recipient
 }
 
@@ -47,16 +46,12 @@ func confirmations(v *state.View, units []fusion.Number, r reply) (found []state
 		if u, _ := v.Unit(unit); u.Revoked || len(texts) == 0 {
 			continue
 		}
-		meant, err := r.about(v, texts)
-		if err != nil {
-			return nil, err
-		}
-		for _, t := range meant {
+		for _, t := range r.about(texts) {
 			if t.to.StandIn.Open && !OnlyAcknowledges(r.text) {
 				continue // the deputy may be declining, so a dispatcher must read it
 			}
-			if slices.Contains(open, t.notice) && t.answeredBy(r.text, r.otherText) {
-				found = append(found, state.Finding{Notice: t.notice, Unit: unit, What: state.FoundConfirmed,
+			if slices.Contains(open, t.notice.ID) && t.answeredBy(r.text, r.otherText) {
+				found = append(found, state.Finding{Notice: t.notice.ID, Unit: unit, What: state.FoundConfirmed,
 					Means: state.ByText, Via: t.to.Last(state.ByText).Via})
 			}
 		}
@@ -77,7 +72,11 @@ func textsTo(v *state.View, unit fusion.Number, notices []fusion.ID) (texts []se
 			return nil, err
 		}
 		if textSent(r) || textMaybeSent(r) {
-			texts = append(texts, sentText{id, r})
+			n, err := v.Notice(id)
+			if err != nil {
+				return nil, err
+			}
+			texts = append(texts, sentText{n, r})
 		}
 	}
 	slices.SortStableFunc(texts, func(a, b sentText) int {
@@ -100,95 +99,46 @@ func textMaybeSent(r state.Recipient) bool {
 	return last.UnderWay() || last.Outcome == state.AttemptInterrupted
 }
 
-// namesWarning finds the hazard and the colour in 山洪红色预警收到, and in 收到山洪预警.
-var namesWarning = regexp.MustCompile(`^(?:已?收到(\p{Han}{2,8}?)(.色)?预警(?:信号)?|` +
-	`(\p{Han}{2,8}?)(.色)?(?:预警)?(?:信号)?,?已?(?:收到|收悉)了?)(?:$|[.。!,])`)
-
-// reply is a text that may confirm something.
-type reply struct {
-	text      string
-	hasActed  bool         // it says "at my post", or how many were moved
-	otherText state.Millis // when the number last got a text that is no notice's
-}
-
-var receivedAll = regexp.MustCompile(`^(?:[两三四几2-9][条个])?(?:预警|短信)?(?:都|均|全部?)已?收到了?(?:$|[.。!,])`)
-
-// forAll reports whether the reply is 都收到了 or the like.
-func (r reply) forAll() bool { return receivedAll.MatchString(plainReply(r.text)) }
-
 // about chooses among a person's texts, which come latest first. A second bare reply doesn't confirm an earlier text,
 // because the mobile network may have repeated the first one.
-func (r reply) about(v *state.View, texts []sentText) (meant []sentText, err error) {
-	latest, err := v.Notice(texts[0].notice)
-	named := namesWarning.FindStringSubmatch(plainReply(r.text))
-	var byName []sentText
-	asking := slices.IndexFunc(texts, func(t sentText) bool { return t.to.MustConfirm })
-	isOne := strings.HasPrefix(plainReply(r.text), "1")
-	for i, t := range texts {
-		n, readErr := v.Notice(t.notice)
-		err = cmp.Or(err, readErr)
-		mayHaveIt := n.Exercise == latest.Exercise && textSent(t.to) && (t.to.Reached() || t.to.Unreachable == "")
-		received := (named != nil && len(byName) == 0 && isNamed(n, t.to.Part, named)) ||
-			r.severalHazards().include(n, t.to.Part)
-		if mayHaveIt && (received || (r.hasActed && hazardsIn(r.text).include(n, t.to.Part))) {
-			byName = append(byName, t)
-		}
-		if i == 0 || (mayHaveIt && (((r.hasActed || r.forAll()) && n.Kind.TakesAnswers()) || (isOne && i == asking))) {
-			meant = append(meant, t)
+func (r reply) about(texts []sentText) []sentText {
+	latest := texts[0]
+	received := slices.DeleteFunc(slices.Clone(texts), func(t sentText) bool {
+		bounced := !t.to.Reached() && t.to.Unreachable != ""
+		return t.notice.Exercise != latest.notice.Exercise || !textSent(t.to) || bounced
+	})
+	meant := r.named(received)
+	switch {
+	case len(meant) == 0 && (r.hasActed || r.forAll()):
+		meant = append(slices.DeleteFunc(received, func(t sentText) bool { return !t.notice.Kind.TakesAnswers() }), latest)
+	case Confirms(r.text):
+		meant = append(meant, latest)
+		asking := slices.IndexFunc(received, func(t sentText) bool { return t.to.MustConfirm })
+		if asking >= 0 && strings.HasPrefix(plainReply(r.text), "1") {
+			meant = append(meant, received[asking])
 		}
 	}
-	if len(byName) > 0 || (!r.hasActed && !r.forAll() && !Confirms(r.text)) {
-		if len(byName) > 0 && Confirms(r.text) && byName[0].notice != latest.ID { // 收到，山洪已转移50人
-			byName = append(byName, texts[0])
-		}
-		meant = byName
-	}
-	return withMilder(v, meant, texts), err
+	return slices.DeleteFunc(texts, func(t sentText) bool { return !slices.ContainsFunc(meant, t.confirmedWith) })
 }
 
-// withMilder adds the milder warnings of the same hazard: a township's red says all that the county's orange does.
-func withMilder(v *state.View, meant, texts []sentText) []sentText {
-	for _, confirmed := range meant {
-		n, _ := v.Notice(confirmed.notice) // the caller has read them all
-		p := n.Part(confirmed.to.Part)
-		for _, t := range texts {
-			other, _ := v.Notice(t.notice)
-			q := other.Part(t.to.Part)
-			earlier := other.At < n.At && other.Exercise == n.Exercise && n.Open() && textSent(t.to)
-			if earlier && p.HazardName() != "" && p.HazardName() == q.HazardName() && p.Colour.Above(q.Colour) {
-				meant = append(meant, t)
-			}
+// named returns the texts of the warnings that a reply names.
+func (r reply) named(texts []sentText) (meant []sentText) {
+	one, hazards := namesWarning.FindStringSubmatch(plainReply(r.text)), r.severalHazards()
+	if r.hasActed {
+		hazards = append(hazards, hazardsIn(r.text)...)
+	}
+	for _, t := range texts {
+		if (one != nil && meant == nil && isNamed(t.notice, t.to.Part, one)) || hazards.include(t.notice, t.to.Part) {
+			meant = append(meant, t)
 		}
 	}
 	return meant
 }
 
-// namesSeveral finds the hazards in 台风、山洪预警均已收到.
-var namesSeveral = regexp.MustCompile(`^((?:\p{Han}{2,6}?[,、和及与])+\p{Han}{2,4}?)(?:预警)?[均都]?已?收到了?(?:$|[.。!,])`)
-
-// receivedToo joins the two clauses of 山洪收到，台风也收到.
-var receivedToo = regexp.MustCompile(`已?收到了?[,.。;](\p{Han}{2,6}?)也?已?收到`)
-
-var adjoiningHazards = regexp.MustCompile(`(` + hazardWords + `)(` + hazardWords + `)(` + hazardWords + `)?`)
-
-func (r reply) severalHazards() namedHazards {
-	text := adjoiningHazards.ReplaceAllStringFunc(receivedToo.ReplaceAllString(plainReply(r.text), ",${1}收到"),
-		func(run string) string {
-			return strings.TrimSuffix(adjoiningHazards.ReplaceAllString(run, "$1,$2,$3"), ",")
-		})
-	m := namesSeveral.FindStringSubmatch(text)
-	if m == nil || strings.ContainsAny(m[1], "没未不") {
-		return nil
-	}
-	return strings.FieldsFunc(m[1], func(c rune) bool { return strings.ContainsRune(",、和及与预警", c) })
-}
-
-func (r reply) mayConfirm() bool {
-	return Confirms(r.text) || r.hasActed || r.forAll() || r.severalHazards() != nil ||
-		namesWarning.MatchString(plainReply(r.text))
-}
-
-func isNamed(n state.Notice, part int, named []string) bool {
-	p, hazard, colour := n.Part(part), named[1]+named[3], named[2]+named[4]
-	return n.Kind.Warns() && strings.Contains(p.HazardName(), hazard) && (colour == "" || colour == p.Colour.Name())
+// confirmedWith also holds for a later rise of the same hazard: a township's red says all that the county's orange does.
+func (t sentText) confirmedWith(other sentText) bool {
+	n, m := t.notice, other.notice
+	p, q := n.Part(t.to.Part), m.Part(other.to.Part)
+	earlier := n.At < m.At && n.Exercise == m.Exercise && m.Open() && textSent(t.to)
+	return n.ID == m.ID || (earlier && p.HazardName() != "" && p.HazardName() == q.HazardName() && q.Colour.Above(p.Colour))
 }

@@ -95,7 +95,7 @@ func TestAnAnswerAfterTheLiftingCounts(t *testing.T) {
 	withIntake(t, func(s intakeSite) {
 		rain := s.expect(s.qweather(0, "发布暴雨红色", ""), "", 3)
 		s.expect(s.qweather(1, "解除暴雨红色", "q0"), "", 3)
-		s.reply("已转移77人，3人被困")
+		s.reply("已转移77人，有两人联系不上")
 		if got := s.recipient(rain, 10002).Answers; got.Moved.Value != 77 || got.Help.Value != 1 {
 			s.t.Errorf("%+v", got)
 		}
