@@ -2,13 +2,12 @@ package night
 
 import (
 	"fmt"
-	"net/http"
 	"strings"
 	"time"
 
 	"github.com/guantong-net/guantong/clients/mumble/protocol"
-	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/testbed/drill/harness"
 	"github.com/guantong-net/guantong/testbed/fake/mumbleapp"
 	"github.com/guantong-net/guantong/testbed/peer"
 )
@@ -38,7 +37,10 @@ func (n *night) connectMumble(p *person) error {
 			jobs.Poke(asked)
 		}
 	}}
-	err := n.administer(p.place, http.MethodPost, "/mumble/devices", wire.MumbleRequest{Unit: p.unit}, &c.Link)
+	err := n.retry(func() (err error) { // only the first node serves apps
+		c.Link, err = harness.MumbleLink(n.ctx, p.place.initialNodes[0].Admin(), p.unit)
+		return err
+	})
 	if err != nil {
 		return err
 	}
