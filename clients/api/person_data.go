@@ -95,9 +95,13 @@ func readPast(v *state.View, n fusion.Number, d *wire.PersonData) error {
 		readPages(&d.Reports, func(last state.Report) ([]state.Report, error) {
 			return v.ReportsFrom(n, last.ID, limit)
 		}),
+		readPages(&d.Track, func(last state.TrackPoint) ([]state.TrackPoint, error) {
+			return v.Track(n, state.TrackSpan{From: last.At + 1, Limit: maxPersonItems})
+		}),
 	)
-	longest := max(len(d.Messages), len(d.Recordings), len(d.Calls), len(d.Alerts), len(d.Reports))
+	longest := max(len(d.Messages), len(d.Recordings), len(d.Calls), len(d.Alerts), len(d.Reports), len(d.Track))
 	d.Incomplete = longest >= maxPersonItems
+	d.Track = filter(d.Track, func(p state.TrackPoint) bool { return p.Unit == n })
 	d.Alerts = filter(d.Alerts, func(a state.Alert) bool { return a.Unit == n })
 	return err
 }

@@ -43,6 +43,7 @@ func (s *Server) subjects() []subject {
 		s.burstSubject(),
 		s.annotationSubject(),
 		s.fixSubject(),
+		s.trackSubject(),
 		s.personStatusSubject(),
 		s.layerSubject(),
 		s.baseMapSubject(),

@@ -56,6 +56,7 @@ type PersonData struct {
 	Phones     []state.EnrolledPhone `json:"phones,omitempty"`
 	Groups     []state.Member        `json:"groups,omitempty"`
 	Location   *state.Fix            `json:"location,omitempty"`
+	Track      []state.TrackPoint    `json:"track,omitempty"` // its oldest 20,000 points
 	Messages   []state.Message       `json:"messages,omitempty"`
 	Recordings []state.Burst         `json:"recordings,omitempty"`
 	Calls      []state.CallRecord    `json:"calls,omitempty"`

@@ -81,6 +81,7 @@ func (c *change) setFix(f Fix) error {
 	if self.Number.Terminal() {
 		return c.setOwnFix(self, f)
 	}
+	c.extendOwnTrack(f)
 	fresh := c.saveFix(f)
 	if !fresh || f.Unit.Site() != self.Number {
 		return nil
@@ -145,6 +146,7 @@ func (c *change) takeFix(x fixOp, o *op.Op, _ uint64) error {
 	if !kv.Has(c, tUnit.Of(x.Unit)) {
 		return errWaits{unitRef(x.Unit)}
 	}
+	c.extendTrack(f)
 	if c.saveFix(f) && fromBelow {
 		c.feedOwnFix(f, c.sitesSeeingUnit(f.Unit)) // we speak for a site below that can't send batches
 	}

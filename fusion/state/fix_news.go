@@ -54,6 +54,7 @@ func (c *change) takeFixNews(x FixNews) error {
 		}
 		c.feedFix(s)
 		if s.Audience.Has(self) {
+			c.extendTrack(s.Fix)
 			c.saveFix(s.Fix)
 		}
 	}

@@ -124,6 +124,14 @@ const (
 	tFixRelay kv.Table = 0xDB // see the keys in fix_feed.go
 )
 
+// The tables of tracks.
+const (
+	// tTrack: "p", unit, tier, start of a step → storedPoint; "n", tier → number of points; "e", unit whose track
+	// is being erased; "r" → TrackPolicy.
+	tTrack     kv.Table = 0xA1
+	tTrackTime kv.Table = 0xA2 // tier as a digit, time, unit → nothing
+)
+
 // tMumble: "d", ID → MumbleDevice; "s", hash of its secret → ID; "u", user/ID → nothing.
 const tMumble kv.Table = 0xED
 

@@ -57,4 +57,5 @@ var declared = newRulebook(
 	mumbleSubject(),
 	signoffSubject(),
 	bulletinSubject(),
+	trackSubject(),
 )

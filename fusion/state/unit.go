@@ -147,6 +147,7 @@ func (c *change) deleteUnit(k NumberKey) error {
 	}
 	c.Delete(kv.Keys(c, formerGroupsKey(k.Number), noLimit)...) // the number may go to somebody else
 	c.retireNumber(old)
+	c.retireTrack(k.Number)
 	c.forgetIdentity(old)
 	c.tellUnitDeleted(old)
 	c.dropFix(k.Number)

@@ -28,8 +28,11 @@ func TestFixesGoUpAndToThoseWhoLook(t *testing.T) {
 	p.wantAt(40, township, county, top)
 }
 
-func TestFixesLeaveNothingBehind(t *testing.T) {
+func TestFixesLeaveNothingBehindWhereNoTracksAreKept(t *testing.T) {
 	p := smallProvince(t)
+	for _, s := range p.Sites {
+		s.Do(command.TrackPolicySet, state.TrackPolicy{Days: 0, Points: 3000})
+	}
 	p.move(phoneOf(township), 28)
 	p.run(time.Hour)
 	before := p.records()

@@ -110,6 +110,7 @@ defineExpose({ camera })
         :caption-of="captionOf"
         @open="tools.edit"
       />
+      <slot :frame="frame"></slot>
       <MarkerLayer
         :frame="frame" :em="em" :markers="markers" :selected="map.selected" :passive="tools.drawing"
         :covered="controls" @open="open"

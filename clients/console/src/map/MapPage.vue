@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed, nextTick, ref, watch } from 'vue'
+import { computed, nextTick, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useCard } from '../card/store'
 import { find } from '../record/find'
@@ -7,6 +7,8 @@ import { useRecord } from '../record/store'
 import HomeSite from '../sites/HomeSite.vue'
 import { useSession } from '../session/store'
 import { places } from '../input/place'
+import TrackLayer from '../tracks/TrackLayer.vue'
+import TrackPanel from '../tracks/TrackPanel.vue'
 import Icon from '../ui/Icon.vue'
 import { attempt } from '../ui/fault'
 import LongList from '../ui/LongList.vue'
@@ -15,7 +17,7 @@ import UnitField from '../ui/UnitField.vue'
 import { span, stamp } from '../ui/time'
 import UnitPictures from '../video/UnitPictures.vue'
 import { put } from '../wire/http'
-import type { Fix, Num } from '../wire/types'
+import type { Fix, Num, TrackPoint } from '../wire/types'
 import type { Datum } from './datum'
 import { datums, toWGS84 } from './datum'
 import DeskMap from './DeskMap.vue'
@@ -38,6 +40,8 @@ const session = useSession()
 const card = useCard()
 const { t } = useI18n()
 const layerDialogOpen = ref(false)
+const trackOpen = ref(false)
+const track = shallowRef<TrackPoint[]>()
 const typed = ref('')
 const site = computed(() => session.site?.number ?? 0)
 const error = ref('')
@@ -122,15 +126,21 @@ watch(() => map.selected, async (id) => {
 
 <template>
   <div class="page two" data-testid="plot-page">
-    <DeskMap @double="swapped = undefined; setOrigin($event)" />
+    <DeskMap v-slot="{ frame }" @double="swapped = undefined; setOrigin($event)">
+      <TrackLayer v-if="track?.length" :frame="frame" :points="track" />
+    </DeskMap>
     <aside class="panel side">
       <header class="row">
         <h2 class="grow">{{ $t('plot.title') }} <small class="num">{{ map.points.length }}</small></h2>
+        <button class="small" data-testid="track-open" @click="trackOpen = !trackOpen">
+          {{ $t(trackOpen ? 'tracks.close' : 'tracks.title') }}
+        </button>
         <button class="small" data-testid="layers-open" @click="layerDialogOpen = true">
           {{ $t('layers.title') }} {{ record.layers.size || '' }}
         </button>
       </header>
-      <form class="from" @submit.prevent="setTypedOrigin">
+      <TrackPanel v-if="trackOpen" v-model="track" />
+      <form v-else class="from" @submit.prevent="setTypedOrigin">
         <p>
           <span class="dim">{{ $t('plot.from') }}</span> <b data-testid="plot-from">{{ map.from?.name
             ?? $t('plot.nowhere') }}</b> <button

@@ -2,6 +2,7 @@
 import { onMounted, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRecord } from '../record/store'
+import TrackPolicyForm from '../tracks/TrackPolicyForm.vue'
 import { ask } from '../ui/ask'
 import { attempt } from '../ui/fault'
 import { stamp } from '../ui/time'
@@ -43,5 +44,6 @@ async function erase() {
       <UnitField v-model="person" book required :aria-label="$t('security.whom')" :placeholder="$t('security.whom')" />
       <button class="danger" :disabled="!person">{{ $t('action.unit_erase') }}</button>
     </form>
+    <TrackPolicyForm />
   </div>
 </template>

@@ -2276,6 +2276,7 @@ export interface PersonData {
   phones?: EnrolledPhone[]
   groups?: Member[]
   location?: Fix
+  track?: TrackPoint[]
   messages?: Message[]
   recordings?: Burst[]
   calls?: CallRecord[]
@@ -3918,6 +3919,25 @@ export interface TileServerStatus {
 export interface TokenReply {
   token: string
   expires?: number
+}
+
+/** state.TrackPoint */
+export interface TrackPoint {
+  unit: Num
+  lat: number
+  lon: number
+  accuracy_m?: number
+  at: number
+  exercise?: string
+  learned: number
+  gap?: boolean
+}
+
+/** state.TrackPolicy */
+export interface TrackPolicy {
+  days: number
+  points: number
+  revision: number
 }
 
 /** state.TreeSummary */

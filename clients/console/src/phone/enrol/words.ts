@@ -11,7 +11,7 @@ const zh = {
   kept: (speech: number, messages: number) =>
     `您的讲话和通话会录音，保存 ${speech} 天；消息和照片保存 ${messages} 天；留作证据的保存更久。`,
   seen: '值班室能看到您的姓名、手机号、在线情况和电量。',
-  place: '是否在页面打开时发送您的位置？值班室据此派人救援，队友也可能看到。以后可在“更多”中更改。',
+  place: '是否在页面打开时发送您的位置？值班室据此派人救援，队友也可能看到。轨迹会留存备查。以后可在“更多”中更改。',
   go: '发送位置，开始使用', go_hidden: '不发送位置，开始使用', approve: '登记后须经值班员同意，才能进入通话组。',
   found: '通讯录中有这个人。请证明是您本人：', text: '获取短信验证码', text_again: '重新获取验证码',
   proof: '验证码已提交发送，收到后请填写', confirm: '确定', ask: '请值班员核实',
@@ -47,7 +47,7 @@ const en: typeof zh = {
     + `messages and photos for ${messages} days, and evidence longer. `,
   seen: 'The duty room sees your name, mobile number and battery, and whether you are online.',
   place: 'Send your location while this page is open? The duty room sends help by it, and your team may see it. '
-    + 'You can change this under More.',
+    + 'Your track is kept. You can change this under More.',
   go: 'Begin, and send my location', go_hidden: 'Begin without my location',
   approve: 'A dispatcher has to let you into the groups.',
   found: 'This person is in the address book. Prove that it is you:', text: 'Text me a code',
