@@ -102,3 +102,10 @@ func (p *province) records() (n int) {
 	}
 	return n
 }
+
+// keepNoTracks lets a test count what the relay alone stores.
+func (p *province) keepNoTracks() {
+	for _, s := range p.Sites {
+		s.Do(command.TrackPolicySet, state.TrackPolicy{Days: 0, Points: 3000})
+	}
+}

@@ -30,9 +30,7 @@ func TestFixesGoUpAndToThoseWhoLook(t *testing.T) {
 
 func TestFixesLeaveNothingBehindWhereNoTracksAreKept(t *testing.T) {
 	p := smallProvince(t)
-	for _, s := range p.Sites {
-		s.Do(command.TrackPolicySet, state.TrackPolicy{Days: 0, Points: 3000})
-	}
+	p.keepNoTracks()
 	p.move(phoneOf(township), 28)
 	p.run(time.Hour)
 	before := p.records()
@@ -106,6 +104,7 @@ func TestASiteOutsideTheTreeGetsOpsThatLeaveNoLines(t *testing.T) {
 	outsider.Enrol(p.Sites[township])
 	p.Sites[top].Do(command.GroupShare, state.GroupSharing{Group: group, Sites: []fusion.Site{township, 99}})
 	p.run(time.Minute)
+	p.keepNoTracks()
 	p.move(phoneOf(township), 28)
 	p.run(time.Hour)
 	before, commands := p.records(), 0
