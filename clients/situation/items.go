@@ -154,12 +154,19 @@ func (g *collector) alerts() error {
 	})
 	var items []wire.SituationItem
 	for _, a := range open {
-		items = append(items, wire.SituationItem{ID: a.ID.String(), State: string(a.State), Who: g.nameWithSite(a.Unit),
-			What: a.Text, Where: g.name(a.Group),
+		items = append(items, wire.SituationItem{ID: a.ID.String(), State: string(a.State), Who: g.alertName(a),
+			What: a.Text, Where: g.name(a.Group), Zone: a.OfZone(),
 			By: g.person(a.AckedBy), Since: cmp.Or(a.First, a.Raised)})
 	}
 	g.add("alert", items)
 	return err
+}
+
+func (g *collector) alertName(a state.Alert) string {
+	if a.OfZone() {
+		return "危险区告警"
+	}
+	return g.nameWithSite(a.Unit)
 }
 
 // alertRank sorts alerts that nobody has taken first.

@@ -65,7 +65,7 @@ func (m *mapper) locateAlerts() error {
 		} else if noFix != nil {
 			continue
 		}
-		m.drawn.Alerts = append(m.drawn.Alerts, wire.SituationAlert{ID: a.ID, Name: m.nameWithSite(a.Unit),
+		m.drawn.Alerts = append(m.drawn.Alerts, wire.SituationAlert{ID: a.ID, Name: m.alertName(a),
 			Lat: fix.Lat, Lon: fix.Lon, Taken: a.State != state.AlertRaised, Exercise: a.Exercise})
 	}
 	return err

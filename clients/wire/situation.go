@@ -98,6 +98,8 @@ type SituationItem struct {
 	SignalOnly []string `json:"signal_only,omitempty"`
 	// Figures has an incident's moved, trapped, injured, missing and dead, as far as they were reported.
 	Figures map[string]int `json:"figures,omitempty"`
+	// Zone marks an alert that a danger zone has raised.
+	Zone bool `json:"zone,omitempty"`
 	// Behind counts the sites below a site that are cut off with it.
 	Behind int `json:"behind,omitempty"`
 	// Due is a deadline's time. An unsigned draft may have none.

@@ -48,6 +48,7 @@ func (s *server) parts() []part {
 		{consoleStage, "escalation", s.escalation.Run, always},
 		{consoleStage, "duty telephones", s.dutyRinger.Run, always},
 		{consoleStage, "silent phones", s.wakeSilentPhones, always},
+		{consoleStage, "danger zones", s.watchDangerZones, always},
 		{consoleStage, "outside lines", s.keepLineBudget, always},
 		{consoleStage, "plans", s.runPlans, always},
 		{consoleStage, "bulletins", s.sendBulletins, always},

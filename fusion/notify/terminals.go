@@ -77,6 +77,9 @@ func (t *terminals) Send(ctx context.Context, x Text) error {
 	return t.record.WriteAs(ctx, command.MessagePost, x.ID, "system", "", m)
 }
 
+// Author returns the unit in whose name the server warns people by message.
+func (s *Sender) Author(ctx context.Context) (fusion.Number, error) { return s.terminals.author(ctx) }
+
 // author returns the unit that writes the messages, and makes it if the site has none. If two nodes do that at
 // once, one text fails and is repeated.
 func (t *terminals) author(ctx context.Context) (fusion.Number, error) {

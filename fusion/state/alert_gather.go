@@ -156,6 +156,9 @@ func (c *change) replaceAlert(old, a Alert, id fusion.ID) {
 // closeAsReplaced closes an alert, and notes which one replaces it.
 func (c *change) closeAsReplaced(a Alert, next fusion.ID) Alert {
 	a.State, a.ClearedAt, a.ClearedBy, a.Result, a.Into = AlertCleared, c.at(), "system", pressedAgain, next
+	if a.OfZone() {
+		a.Result = zoneAlertedAgain
+	}
 	c.Delete(tAlertOpen.OfID(a.ID))
 	return a
 }

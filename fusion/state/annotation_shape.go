@@ -20,6 +20,8 @@ type AnnotationShape struct {
 	Colour string `json:"colour,omitempty" cbor:"5,keyasint,omitempty"` // one of: red, orange, blue, green
 	// About makes a point a pin, which gives a location to "incident:<ID>", "site:<number>" or "camera:<ID>".
 	About string `json:"about,omitempty" cbor:"6,keyasint,omitempty"`
+	// Danger makes an area a danger zone (危险区), which raises an alert when somebody is in it.
+	Danger bool `json:"danger,omitempty" cbor:"7,keyasint,omitempty"`
 }
 
 // AnnotationPoint is a location in WGS 84 degrees.
@@ -54,6 +56,8 @@ func (s AnnotationShape) Check() error {
 		return bad("bad_annotation_text", "the text is one line of at most %d characters", MaxAnnotationText)
 	case !slices.Contains(symbols, s.Symbol), !slices.Contains(colours, s.Colour), s.Symbol != "" && s.Kind != "point":
 		return bad("bad_annotation_style", "the symbol or the colour is unknown, or the symbol is not on a point")
+	case s.Danger && s.Kind != "area":
+		return bad("bad_annotation_shape", "only an area can be a danger zone")
 	case s.About != "" && (s.Kind != "point" || !validAbout(s.About)):
 		return bad("bad_annotation_about", "a pin is a point about incident:<ID>, site:<number> or camera:<ID>")
 	}

@@ -93,6 +93,9 @@ func (c *change) adoptVersion(stored *storedAnnotation, v annotationVersion) {
 	if old.shown() {
 		c.countAnnotation(old, -1)
 	}
+	if old.Danger && !a.Danger {
+		c.Delete(tZoneVisits.OfID(a.ID))
+	}
 	stored.Latest, stored.Adopted = v, c.at()
 	if a.Site == c.self().Number {
 		stored.Up, stored.Down, stored.MadeHere = true, true, true

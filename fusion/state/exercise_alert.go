@@ -51,7 +51,7 @@ func (a Alert) isOutside(x Exercise) bool {
 		_, gateway, _ := strings.Cut(radio, " ")
 		return !slices.Contains(x.Gateways, gateway)
 	}
-	return a.isFrom(EmergencyCall, OutsideText, answerDevice) || deniesExercise(a.Text)
+	return a.isFrom(EmergencyCall, OutsideText, answerDevice, ZoneDevice) || deniesExercise(a.Text)
 }
 
 func (a Alert) isFrom(prefixes ...string) bool {

@@ -96,6 +96,9 @@ const (
 	tDoneTime     kv.Table = 'D'  // start of forgetAfter, request ID → nothing
 )
 
+// tZoneVisits: a danger zone's ID → ZoneVisits.
+const tZoneVisits kv.Table = 0xA3
+
 // tReport holds incident reports. A tag follows it: "r", ID → Report; "i", incident, ID; "u", unit, time, ID;
 // "t", sender, thread → incident; "w", sender, ID of a report that waits; "c", incident → ReportChain;
 // "a", incident of an active chain; "n", year → last issue; "s" → ReportRules.

@@ -103,6 +103,7 @@ func dutyLayouts() []recordLayout {
 		{tIncidentItem, "", renumbered[IncidentItem]},
 		{tLayer, "", renumbered[Layer]},
 		{tAnnotation, "a", renumbered[storedAnnotation]},
+		{tZoneVisits, "", renumbered[ZoneVisits]},
 		{tSituationLink, "", renumbered[SituationLink]},
 		{tPlan, "p", renumbered[Plan]},
 		{tPlan, "v", renumbered[Plan]},

@@ -58,4 +58,5 @@ var declared = newRulebook(
 	signoffSubject(),
 	bulletinSubject(),
 	trackSubject(),
+	dangerZoneSubject(),
 )

@@ -193,6 +193,8 @@ const (
 	SignoffWithdraw Type = 764 // state.SignoffDecision
 	BulletinSend    Type = 765 // state.Bulletin
 
+	ZoneVisitsSet Type = 775 // state.ZoneVisits
+
 	LoginRefused     Type = 660 // state.LoginRefusal: a wrong password or code
 	LoginUnlock      Type = 661 // state.NameKey: forgets the refusals
 	AdminApprove     Type = 662 // state.Approval

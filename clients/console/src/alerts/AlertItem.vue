@@ -27,6 +27,7 @@ import SupportLine from './SupportLine.vue'
 import { useAlertTalk } from './talk'
 import { askedSites, personAndSite } from './way'
 import { alertWords } from './words'
+import { ofZone, senderName } from './zone'
 
 /** One open alert, as a line of the strip or as a card of the working screen. A `folded` card is one line. */
 const { alert: a } = defineProps<{ alert: Alert; card?: boolean; folded?: boolean }>()
@@ -82,6 +83,7 @@ function showOnMap(): void { map.chosen = undefined; map.show([place.value!], `a
       <button v-if="hasSender(a)" class="link who" :title="String(a.unit)" @click="sideCard.open(a.unit)">
         {{ nameWithSite(a.unit) }}
       </button>
+      <b v-else-if="ofZone(a)" class="who">{{ senderName(a) }}</b>
       <span v-if="a.exercise" class="chip">{{ $t('exercise.mark', { name: a.exercise }) }}</span>
       <b v-if="record.isGone(a.unit)" class="chip">{{ $t('presence.revoked') }}</b>
       <b v-else-if="phoneOffline" class="chip" data-testid="sender-offline">{{ $t('presence.offline') }}</b>
@@ -92,16 +94,17 @@ function showOnMap(): void { map.chosen = undefined; map.show([place.value!], `a
         <button v-if="canTalk && !record.isGone(a.unit)" class="small first" @click="talk"><Icon name="mic" /> {{ $t('card.talk') }}</button>
         <button class="small plain" aria-expanded="false" :aria-label="$t('ui.show')"><Icon name="unfolded" /></button>
       </template>
-      <FileButton v-else :thing="{ kind: 'alert', key: a.id }" :title="`${record.nameOf(a.unit)} ${a.text ?? ''}`" />
+      <FileButton v-else :thing="{ kind: 'alert', key: a.id }" :title="`${senderName(a)} ${a.text ?? ''}`" />
     </span>
     <span class="grow what">
-      {{ $t('alerts.raised', { at: stamp(firstPress(a)) }) }}
+      {{ $t(ofZone(a) ? 'alerts.zone_raised' : 'alerts.raised', { at: stamp(firstPress(a)) }) }}
       <b v-if="cameLate(a)" :data-testid="`alert-${a.id}-late`"> · {{ alertWords.late(stamp(a.came ?? 0)) }}</b>
-      <b v-if="a.presses" :data-testid="`alert-${a.id}-presses`">
+      <b v-if="a.presses && !ofZone(a)" :data-testid="`alert-${a.id}-presses`">
         · {{ alertWords.presses(a.presses) }} · {{ alertWords.latest(stamp(a.pressed ?? a.raised)) }}
       </b>
       <template v-if="a.group"> · {{ record.nameOf(a.group) }}</template>
-      <b v-if="a.text"> · {{ a.text }}</b>
+      <b v-if="ofZone(a)" class="lines" tabindex="0">{{ a.text?.split('\n').reverse().join('\n') }}</b>
+      <b v-else-if="a.text"> · {{ a.text }}</b>
       <b v-if="terminalOffline(a)" :data-testid="`alert-${a.id}-unlinked`"> · {{ alertWords.unlinked }}</b>
       ·
       <button v-if="place" class="link place" :data-testid="`alert-${a.id}-place`" @click="showOnMap">
@@ -172,6 +175,7 @@ function showOnMap(): void { map.chosen = undefined; map.show([place.value!], `a
 .folded { padding-bottom: .25rem; } .folded .what, .folded .acts { display: none; }
 .alert:not(.card) .what { line-height: 1.25; }
 .what { overflow-wrap: anywhere; }
+.lines { display: block; max-height: 7em; overflow-y: auto; white-space: pre-line; }
 .acked { color: var(--wait); }
 .place { white-space: normal; text-decoration: underline; text-underline-offset: .2em; }
 .acts { gap: var(--space-1); } .acts :deep(button) { min-height: 2rem; padding: 0 .55rem; }

@@ -5,6 +5,7 @@ import { attempt } from '../ui/fault'
 import Modal from '../ui/Modal.vue'
 import type { Alert } from '../wire/types'
 import { useAlerts } from './store'
+import { ofZone } from './zone'
 
 /** Closes an alert for everybody and records the result. The usual results take one click. */
 const props = defineProps<{ alert: Alert }>()
@@ -16,8 +17,8 @@ async function clear(what: string) { if (what.trim() && await attempt(() => aler
 </script>
 
 <template>
-  <Modal :title="$t('duty.clear')" @close="emit('close')">
-    <p>{{ $t('duty.clear_what', { who: record.nameOf(alert.unit) }) }}</p>
+  <Modal :title="$t(ofZone(alert) ? 'alerts.zone' : 'duty.clear')" @close="emit('close')">
+    <p>{{ $t(ofZone(alert) ? 'alerts.zone_clear' : 'duty.clear_what', { who: record.nameOf(alert.unit) }) }}</p>
     <p class="row">
       <button v-for="n in 3" :key="n" :data-testid="`alert-result-${n}`" @click="clear($t(`duty.quick_${n}`))">{{ $t(`duty.quick_${n}`) }}</button>
     </p>

@@ -28,6 +28,7 @@ const { edited } = tools
 const id = edited?.id ?? newID()
 const form = reactive({
   text: edited?.text ?? '', symbol: edited?.symbol, colour: edited?.colour ?? 'red', about: edited?.about ?? '',
+  danger: edited?.danger,
 })
 
 /** The things that have no coordinates of their own, as [key, name] by kind. */
@@ -90,6 +91,9 @@ const remove = () => run(async () => {
         </optgroup>
       </select>
     </div>
+    <label v-if="kind === 'area'" class="row">
+      <input v-model="form.danger" type="checkbox" data-testid="annotation-danger" />{{ $t('annotations.danger') }}
+    </label>
     <div class="row">
       <button class="primary grow" :disabled="busy" data-testid="annotation-save">{{ $t('ui.save') }}</button>
       <button type="button" @click="tools.points = []; tools.drawing = true">{{ $t('annotations.redraw') }}</button>

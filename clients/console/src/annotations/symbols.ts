@@ -4,7 +4,9 @@ import { marked } from '../plans/marked'
 import type { Annotation } from '../wire/types'
 import { pointMarkers } from './points'
 
-export const captionOf = (a: Annotation): string =>
-  marked(a, a.text || (a.symbol ? i18n.global.t(`annotations.symbol.${a.symbol}`) : ''))
+export function captionOf(a: Annotation): string {
+  const name = a.text || (a.symbol ? i18n.global.t(`annotations.symbol.${a.symbol}`) : '')
+  return marked(a, a.danger ? i18n.global.t('annotations.zone', { name }) : name)
+}
 
 export const annotationMarkers = (list: Annotation[]): Marker[] => pointMarkers(list, captionOf)

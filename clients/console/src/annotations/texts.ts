@@ -3,6 +3,7 @@ export const zh = {
   annotations: {
     text: '名称或说明', about: '或标为某处的位置…', redraw: '重画', choose: '圈选其中人员', saved: '{site} {by} {at} 保存',
     unshared: '尚未同步到：{names}', remove_sure: '删除此标绘？各席位和其他站点都将不再显示。',
+    danger: '设为危险区：区内有人即告警，并通知本人', zone: '【危险区】{name}',
     of: { incident: '事件', site: '站点', camera: '摄像机' }, colour: { red: '红', orange: '橙', blue: '蓝', green: '绿' },
     symbol: {
       shelter: '安置点', assembly: '集结点', hazard: '隐患点', blocked: '道路中断', medical: '医疗点', supplies: '物资点',
@@ -25,6 +26,7 @@ export const en: typeof zh = {
     text: 'Name or note', about: 'Or the place of…', redraw: 'Redraw', choose: 'People in it',
     saved: 'Saved by {site} {by}, {at}', unshared: 'Not yet at {names}',
     remove_sure: 'Delete this drawing at all desks and sites?',
+    danger: 'Danger zone: alert when somebody is in it, and tell them', zone: '[Danger zone] {name}',
     of: { incident: 'Incidents', site: 'Sites', camera: 'Cameras' },
     colour: { red: 'Red', orange: 'Orange', blue: 'Blue', green: 'Green' },
     symbol: {

@@ -1,5 +1,6 @@
 import { firstPress } from '../alerts/presses'
 import { alertWords } from '../alerts/words'
+import { ofZone } from '../alerts/zone'
 import { isOutgoing, resultOf } from '../calls/direction'
 import { inWords, reachWords } from '../delivery/summary'
 import { i18n } from '../i18n'
@@ -40,7 +41,7 @@ export function linesOf(h: Happenings): Line[] {
     ...(h.messages ?? []).map((m) => (m.outside
       ? line('outside', m.at, m.id, m.outside.read_by, outsideText(m), 'message')
       : line('message', m.at, m.id, m.by, messageText(m, h.receipts ?? []), 'message'))),
-    ...(h.alerts ?? []).map((a) => line('alert', a.raised, a.id, a.by, alertText(a), 'alert')),
+    ...(h.alerts ?? []).map((a) => line(ofZone(a) ? 'zone' : 'alert', a.raised, a.id, a.by, alertText(a), 'alert')),
     ...(h.calls ?? []).map((c) => line('call', c.start, c.id, c.by, callText(c), 'call')),
     ...(h.roll_calls ?? []).map((r) => line(r.order ? 'order' : 'roll_call', r.start, r.id, r.by, rollText(r, h), 'order')),
     ...(h.exercises ?? []).map((x) => line('exercise', x.at, `${x.id}${x.ended ? ' end' : ''}`, x.by,
@@ -100,8 +101,10 @@ function alertText(a: Alert): string {
   const step = (state: string, by?: string, at?: number) => !!at && `${writerOf(by ?? '')} ${t(`alerts.state.${state}`)} ${clock(at)}`
   const words = alertWords.value
   return [
-    nameWithSite(a.unit), a.text, a.presses && words.presses(a.presses),
-    firstPress(a) !== a.raised && words.first(clock(firstPress(a))),
+    ...(ofZone(a) ? [a.text] : [
+      nameWithSite(a.unit), a.text, a.presses && words.presses(a.presses),
+      firstPress(a) !== a.raised && words.first(clock(firstPress(a))),
+    ]),
     a.state === 'raised' ? t('alerts.state.raised') : step('acknowledged', a.acked_by, a.acked_at), step('cleared', a.cleared_by, a.cleared_at),
     a.result && t('duty.came_to', { result: a.result }),
   ].filter(Boolean).join(' · ')

@@ -40,7 +40,7 @@ export const zh = {
   },
   log: {
     title: '{site} {name} 值班日志', kind: '类别', what: '内容', none: '此时段没有记录', message: '消息', burst: '话音',
-    alert: '求救', call: '电话', handover: '交接班', order: '撤离令', roll_call: '点名',
+    alert: '求救', zone: '危险区', call: '电话', handover: '交接班', order: '撤离令', roll_call: '点名',
     answered: '{all} 人中 {n} 人已应答：{names}', unanswered: '{n} 人未应答：{names}',
     pending: '点名进行中，{n} 人待呼叫：{names}', cut_off: '点名提前结束，{n} 人没有点到：{names}',
     confirmed: '{all} 人中 {n} 人已确认：{names}', unconfirmed: '{n} 人未确认：{names}', patch: '派接', receipt: '回执',
@@ -92,6 +92,7 @@ export const en: typeof zh = {
   },
   log: {
     title: '{site} {name} shift log', kind: 'Kind', what: 'What', none: 'Nothing in this time', message: 'Message',
+    zone: 'Danger zone',
     burst: 'Speech', alert: 'Alert', call: 'Call', handover: 'Hand-over', order: 'Order', roll_call: 'Roll-call',
     answered: '{n} of {all} answered: {names}', unanswered: '{n} did not answer: {names}',
     pending: 'under way, {n} to be called: {names}', cut_off: 'ended before the turn of {n}: {names}',

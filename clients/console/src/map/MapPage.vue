@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed, nextTick, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { ofZone } from '../alerts/zone'
 import { useCard } from '../card/store'
 import { find } from '../record/find'
 import { useRecord } from '../record/store'
@@ -176,7 +177,7 @@ watch(() => map.selected, async (id) => {
               <b class="ellipsis"><Icon v-if="p.alert" name="siren" /> {{ p.name }} <HomeSite :number="p.unit" /></b>
               <b class="far">{{ p.way ? distance(p.way.metres) : '' }}</b>
               <span class="age" :class="p.alert ? 'bad' : ageOf(now - p.time)">
-                {{ p.alert ? $t('plot.alerted', { t: span(now - p.time) }) : ago(now - p.time) }}
+                {{ p.alert && !ofZone(p.alert) ? $t('plot.alerted', { t: span(now - p.time) }) : ago(now - p.time) }}
               </span>
               <span class="dim far">{{ heading(p) }}</span>
             </button>

@@ -1,5 +1,6 @@
 import { defineStore } from 'pinia'
 import { computed, effectScope, onScopeDispose, reactive, ref, shallowRef, toRaw, watch } from 'vue'
+import { senderName } from '../alerts/zone'
 import { marked } from '../plans/marked'
 import { keepLoading } from '../record/jobs'
 import { useRecord } from '../record/store'
@@ -52,7 +53,7 @@ export const useMap = defineStore('map', () => {
   }
   const alerts = computed<Point[]>(() => [...record.alerts.values()].flatMap((a) => {
     const at = a.state !== 'cleared' && placeOf(a)
-    const name = marked(a, record.nameOf(a.unit)) // adds an exercise's mark
+    const name = marked(a, senderName(a)) // adds an exercise's mark
     return at ? [{ id: `a${a.id}`, at, time: a.raised, unit: a.unit, name, alert: a }] : []
   }))
   /** The units' locations. Updated only while a page shows them. */

@@ -9,6 +9,7 @@ const translatedOr = (key: string, otherwise = ''): string => (te(key) ? t(key) 
 
 /** The headline of an item, in the words that a commander needs first. */
 export function title(x: SituationItem): string {
+  if (x.zone) return t('alerts.zone')
   switch (x.kind) {
     case 'site': return say(x.state === 'lost' || x.state === 'stalled' ? `site_${x.state}` : 'site', { ...x })
       + (x.behind ? say('site_behind', { n: x.behind }) : '')

@@ -124,6 +124,7 @@ export interface Annotation {
     | 'landing'
   colour?: 'red' | 'orange' | 'blue' | 'green'
   about?: string
+  danger?: boolean
   site: number
   by: string
   at: number
@@ -152,6 +153,7 @@ export interface AnnotationShape {
     | 'landing'
   colour?: 'red' | 'orange' | 'blue' | 'green'
   about?: string
+  danger?: boolean
 }
 
 /** state.AnnotationSite */
@@ -3528,6 +3530,7 @@ export interface SituationItem {
   exercise?: string
   signal_only?: string[]
   figures?: Record<string, number>
+  zone?: boolean
   behind?: number
   due?: number
 }

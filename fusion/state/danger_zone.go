@@ -1,0 +1,70 @@
+package state
+
+import (
+	"strings"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+)
+
+const (
+	// ZoneDevice is the prefix of Alert.Device for a danger zone's alert. The zone's ID follows.
+	ZoneDevice = "zone "
+	// ZoneHeading begins each line of such an alert. Other sites aren't told the device, and go by this.
+	ZoneHeading = "【危险区】"
+	// MaxZoneVisits limits the people who are remembered in one zone.
+	MaxZoneVisits = 10_000
+
+	zoneAlertedAgain = "危险区有新情况，已并入新的告警" // "news from the zone; merged into a new alert"
+)
+
+// dangerZoneSubject declares who has been reported in danger zones. Package dangerzone decides that.
+func dangerZoneSubject() subject {
+	return subject{commands: commands{
+		command.ZoneVisitsSet: onCommand[ZoneVisits]{
+			run: (*change).setZoneVisits, since: annotationsSince, class: Housekeeping, repeatable: true,
+		},
+	}}
+}
+
+// ZoneVisits lists this site's people who were reported in a danger zone, and haven't left it.
+type ZoneVisits struct {
+	Zone     fusion.ID   `json:"zone"`
+	Revision uint64      `json:"revision"`
+	Visits   []ZoneVisit `json:"visits,omitempty"`
+}
+
+// ZoneVisit is one person's stay in a danger zone.
+type ZoneVisit struct {
+	Unit    fusion.Number `json:"unit"`
+	Stale   bool          `json:"stale,omitempty"`   // only an old location was reported
+	Vague   bool          `json:"vague,omitempty"`   // only a very inaccurate one was
+	Ordered Millis        `json:"ordered,omitempty"` // start of the last order after which they were reported
+}
+
+// setZoneVisits ignores a list that comes after a newer one, or after the zone's end.
+func (c *change) setZoneVisits(x ZoneVisits) error {
+	if len(x.Visits) > MaxZoneVisits {
+		return bad("bad_payload", "a danger zone lists at most %d people", MaxZoneVisits)
+	}
+	zone, _ := kv.Get[storedAnnotation](c, annotationKey(x.Zone))
+	old, _ := kv.Get[ZoneVisits](c, tZoneVisits.OfID(x.Zone))
+	if zone.Latest.Annotation.Danger && x.Revision > old.Revision {
+		c.Save(tZoneVisits.OfID(x.Zone), x)
+	}
+	return nil
+}
+
+// ZoneVisits returns the people who were reported in a danger zone.
+func (v *View) ZoneVisits(zone fusion.ID) (ZoneVisits, error) {
+	x, _, err := kv.Find[ZoneVisits](v.r, tZoneVisits.OfID(zone))
+	x.Zone = zone
+	return x, err
+}
+
+// OfZone reports whether a danger zone raised the alert, so that it is nobody's call for help.
+func (a Alert) OfZone() bool {
+	unnamed := a.Device == "" && a.Unit == DutyRoom(a.Unit)
+	return a.isFrom(ZoneDevice) || unnamed && strings.HasPrefix(a.Text, ZoneHeading)
+}
