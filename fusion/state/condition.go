@@ -107,6 +107,7 @@ func (c *change) reportCondition(x ConditionReport) error {
 			return err
 		}
 		c.keepConditions(SiteCondition{Site: c.self().Number, At: c.at(), Condition: *x.Own})
+		c.noteOutage(*x.Own)
 	}
 	c.sendConditions()
 	return nil

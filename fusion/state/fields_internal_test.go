@@ -35,6 +35,7 @@ var opFieldsSince = map[string]uint32{
 	"op 1 11": 10, "op 2 11": 10, "op 31 1 11": 10, "op 31 2 11": 10, // its older sites
 	"op 60 8": 10,                // a warning that goes back to a restored site
 	"op 27 6": 10, "op 27 7": 10, // a receipt for a report's brief, and its title
+	"op 130": 10, "op 131": 10, "op 132": 10, "op 133": 10, // timelines, which go only to members of the tree
 	"op 110": 10, "op 111": 10, // lookups, which go only to members of the tree
 	// The obstacles and stand-ins of a notice's evidence.
 	"op 61 2 10": 10, "op 61 2 11": 10, "op 61 2 12": 10,

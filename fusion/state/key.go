@@ -127,6 +127,15 @@ const (
 	tFixRelay kv.Table = 0xDB // see the keys in fix_feed.go
 )
 
+// The tables that reviews read.
+const (
+	// tTimeline: "t", ID → Timeline; "m", timeline, ID → TimelineMark; "g", timeline, site → Gathering; "o", asker,
+	// its timeline → OwedTimeline.
+	tTimeline    kv.Table = 0xA7
+	tOutage      kv.Table = 0xA8 // time → Outage
+	tMessageCame kv.Table = 0xA9 // "m", ID of a message → when it came; "t", that time, ID → nothing
+)
+
 // The tables of tracks.
 const (
 	// tTrack: "p", unit, tier, start of a step → storedPoint; "n", tier → number of points; "e", unit whose track

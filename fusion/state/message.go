@@ -225,6 +225,7 @@ func (c *change) indexMessage(m Message) {
 	}
 	c.index().Add(m.Seq, m.Text)
 	c.noteUrgentMessage(m)
+	c.noteMessageCame(m)
 }
 
 // createReceipts makes the receipts of the units and positions in To. A terminal makes none: its home site
@@ -327,6 +328,7 @@ func (c *change) dropMessage(m Message) {
 	c.Delete(slices.Concat(keys, receipts, carried, missed)...)
 	c.forgetUnopened(m)
 	c.forgetFormerMembers(m)
+	c.forgetMessageCame(m.ID)
 	c.leaveTombstone(m.ID)
 	c.emitDeleted("message", m.ID.String())
 }

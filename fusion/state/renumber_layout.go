@@ -140,7 +140,7 @@ func tablesWithoutNumbers() []kv.Table {
 		tArrival,
 		tFileTime, tFileRef, tConferenceTime, tAttendees, tEntryTime, tIncidentTime, tIncidentOpen, tIncidentItems,
 		tRunTime, tExerciseTime, tAnnotationDeleted, tNoticeTime, tRelease, tCheckup, tLogin, tProgramKey,
-		tHandOut,
+		tHandOut, tTimeline, tOutage, tMessageCame,
 	)
 }
 

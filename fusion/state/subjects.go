@@ -59,4 +59,6 @@ var declared = newRulebook(
 	bulletinSubject(),
 	trackSubject(),
 	dangerZoneSubject(),
+	timelineSubject(),
+	outageSubject(),
 )

@@ -67,6 +67,11 @@ const (
 	LookupAsked    Type = 110 // a search for people, for the sites below
 	LookupAnswered Type = 111 // the people whom sites at or below the sender have found
 
+	ClockAsked    Type = 130 // a site above wants to compare its clock with the destination's
+	ClockTold     Type = 131 // the answer
+	TimelineAsked Type = 132 // a site above wants the destination's timeline of a span
+	TimelineSent  Type = 133 // the files that hold it
+
 	AnnotationChanged Type = 89 // an annotation (标绘) was drawn, changed or deleted
 	AnnotationRefused Type = 90 // the sender has no room for an annotation
 

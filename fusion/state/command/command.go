@@ -193,6 +193,13 @@ const (
 	SignoffWithdraw Type = 764 // state.SignoffDecision
 	BulletinSend    Type = 765 // state.Bulletin
 
+	TimelineSet      Type = 820 // state.Timeline
+	TimelineDrop     Type = 821 // state.IDKey
+	TimelineMarkAdd  Type = 822 // state.TimelineMark
+	TimelineMarkDrop Type = 823 // state.TimelineMark: only its IDs
+	TimelineGather   Type = 824 // state.GatherRequest
+	TimelineAnswer   Type = 825 // state.TimelineAnswer
+
 	ZoneVisitsSet Type = 775 // state.ZoneVisits
 
 	LoginRefused     Type = 660 // state.LoginRefusal: a wrong password or code

@@ -1,0 +1,39 @@
+package state
+
+import (
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+)
+
+// A review asks when this site learned of a message. Another site's has only its writer's time. Our own are filed by
+// their stamps, which stand still in the future after a clock was set back.
+
+func messageCameKey(id fusion.ID) kv.Key { return tMessageCame.Named("m").ID(id) }
+func messagesCameKey() kv.Key            { return tMessageCame.Named("t") }
+
+func (c *change) noteMessageCame(m Message) {
+	ours, filedAhead := m.From.Site() == c.self().Number, Millis(m.HLC>>hlcCounterBits)-m.At > maxClockAhead
+	if (ours && !filedAhead) || !c.clusterReached(timelinesSince) || c.isTerminal() {
+		return
+	}
+	c.forgetMessageCame(m.ID)
+	c.Save(messageCameKey(m.ID), c.at())
+	c.Set(messagesCameKey().Time(int64(c.at())).ID(m.ID), kv.Present)
+}
+
+func (c *change) forgetMessageCame(id fusion.ID) {
+	if at, there := kv.Get[Millis](c, messageCameKey(id)); there {
+		c.Delete(messageCameKey(id), messagesCameKey().Time(int64(at)).ID(id))
+	}
+}
+
+// MessageCame returns when a message came. It is 0 for most of ours, and for those that an older release took.
+func (v *View) MessageCame(id fusion.ID) (Millis, error) {
+	at, _, err := kv.Find[Millis](v.r, messageCameKey(id))
+	return at, err
+}
+
+// EachMessageCame visits the messages that have such a time, in that order, until visit returns false.
+func (v *View) EachMessageCame(from Millis, visit func(came Millis, m Message) bool) error {
+	return oldest(v, messagesCameKey(), from, tMessage.OfID, visit)
+}

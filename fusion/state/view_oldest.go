@@ -1,0 +1,113 @@
+package state
+
+import (
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+)
+
+// The queries here visit objects from a time on, the oldest first, until visit returns false. visit gets each
+// object's time in its index, and may make other queries.
+
+// eachInBatches visits what load makes of each record. It reads ahead, since no scan may run within another.
+func eachInBatches[T any](
+	v *View, prefix, from kv.Key, load func(kv.Source, kv.Key, []byte) (T, bool), visit func(kv.Key, T) bool,
+) error {
+	const batchSize = 64
+	for from != nil {
+		var keys []kv.Key
+		var objects []T
+		start := from
+		from = nil
+		err := v.try(func(r kv.Source) {
+			kv.Scan(r, prefix, start, ascending, func(k kv.Key, data []byte) bool {
+				if len(keys) == batchSize {
+					from = slices.Clone(k)
+				} else if x, there := load(r, k, data); there {
+					keys, objects = append(keys, slices.Clone(k)), append(objects, x)
+				}
+				return from == nil
+			})
+		})
+		for i, x := range objects {
+			if err != nil || !visit(keys[i], x) {
+				return err
+			}
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func decoded[T any](r kv.Source, k kv.Key, data []byte) (x T, ok bool) {
+	ok = kv.Decode(r, k, data, &x)
+	return x, ok
+}
+
+// oldest reads an index whose keys end with a time and an ID.
+func oldest[T any](v *View, index kv.Key, from Millis, keyOf func(fusion.ID) kv.Key, visit func(Millis, T) bool) error {
+	load := func(r kv.Source, k kv.Key, _ []byte) (T, bool) { return kv.Get[T](r, keyOf(k.LastID())) }
+	return eachInBatches(v, index, slices.Clone(index).Time(int64(from)), load, func(k kv.Key, x T) bool {
+		return visit(Millis(k[:len(index)+u64Octets].LastU64()), x)
+	})
+}
+
+// EachMessage goes by the messages' hybrid logical clocks.
+func (v *View) EachMessage(from Millis, visit func(Millis, Message) bool) error {
+	load := func(r kv.Source, _ kv.Key, id []byte) (Message, bool) {
+		return kv.Get[Message](r, tMessage.OfID(fusion.ID(id)))
+	}
+	start := tMessageTime.Seq(uint64(max(from, 0)) << hlcCounterBits)
+	return eachInBatches(v, tMessageTime.Key(), start, load, func(_ kv.Key, m Message) bool {
+		return visit(Millis(m.HLC>>hlcCounterBits), m)
+	})
+}
+
+// EachBurst goes by the bursts' starts.
+func (v *View) EachBurst(from Millis, visit func(Millis, Burst) bool) error {
+	return oldest(v, tBurstTime.Key(), from, tBurst.OfID, visit)
+}
+
+// EachCall goes by the calls' starts.
+func (v *View) EachCall(from Millis, visit func(Millis, CallRecord) bool) error {
+	return oldest(v, tCallTime.Key(), from, tCall.OfID, visit)
+}
+
+// EachAlert goes by when the alerts were raised.
+func (v *View) EachAlert(from Millis, visit func(Millis, Alert) bool) error {
+	return oldest(v, tAlertTime.Key(), from, tAlert.OfID, visit)
+}
+
+// EachEntry visits the duty log.
+func (v *View) EachEntry(from Millis, visit func(Millis, Entry) bool) error {
+	return oldest(v, tEntryTime.Key(), from, tEntry.OfID, visit)
+}
+
+// EachNotice goes by when this site got the notices.
+func (v *View) EachNotice(from Millis, visit func(Millis, Notice) bool) error {
+	return oldest(v, tNoticeTime.Key(), from, noticeKey, visit)
+}
+
+// EachIncident goes by when the incidents were opened.
+func (v *View) EachIncident(from Millis, visit func(Millis, Incident) bool) error {
+	return oldest(v, tIncidentTime.Key(), from, tIncident.OfID, visit)
+}
+
+// EachRollCall visits roll-calls and orders by their starts.
+func (v *View) EachRollCall(from Millis, visit func(Millis, RollCall) bool) error {
+	return eachInBatches(v, tRollCall.Key(), tRollCall.Key().Time(int64(from)), decoded[RollCall],
+		func(_ kv.Key, x RollCall) bool { return visit(x.Start, x) })
+}
+
+// RollCallsKeptFrom returns the start of the oldest roll-call if older ones had to make room, and otherwise 0.
+func (v *View) RollCallsKeptFrom() (Millis, error) {
+	return kv.Ask(v.r, func(r kv.Source) Millis {
+		if keys := kv.Keys(r, tRollCall.Key(), maxRollCalls); len(keys) == maxRollCalls {
+			return Millis(keys[0][:1+u64Octets].LastU64())
+		}
+		return 0
+	})
+}
