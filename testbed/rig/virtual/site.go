@@ -29,6 +29,8 @@ type Site struct {
 	Key    op.Key
 	Record *kv.Memory
 	Sent   int // octets of frames
+	// ClockAhead is added to the times of its commands.
+	ClockAhead time.Duration
 
 	net      *Network
 	letters  *queue.Letters
@@ -88,7 +90,7 @@ func (s *Site) Try(t command.Type, payload any) (id fusion.ID, _ error) {
 func (s *Site) DoAs(id fusion.ID, t command.Type, payload any) { s.net.fail(s.apply(id, t, payload)) }
 
 func (s *Site) apply(id fusion.ID, t command.Type, payload any) error {
-	at := s.net.Now.UnixMilli()
+	at := s.net.Now.Add(s.ClockAhead).UnixMilli()
 	s.commands, s.stamp = s.commands+1, max(s.stamp+1, uint64(at)<<16)
 	cmd, err := command.New(t, id, s.stamp, at, "zhiban", payload)
 	if err != nil {

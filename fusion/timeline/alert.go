@@ -1,0 +1,63 @@
+package timeline
+
+import (
+	"cmp"
+
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// The steps of an alert.
+const (
+	raised       = "raised"
+	acknowledged = "acknowledged"
+	cleared      = "cleared"
+)
+
+// lookAround is how far beyond a timeline we look for alerts and orders. Their steps may lie within it, and
+// another site's clock may be a day off.
+const lookAround = 2 * day
+
+func (p *reading) alerts() error {
+	if !p.filter.wants(Alert) {
+		return nil
+	}
+	return p.view.EachAlert(p.Reader.from-lookAround, func(at Millis, a state.Alert) bool {
+		x := p.alertItem(a)
+		p.addOwn(x)
+		p.addAlertStep(x, acknowledged, a.AckedAt, a.AckedBy, "")
+		if a.Into.IsZero() { // otherwise a later press continues it
+			p.addAlertStep(x, cleared, a.ClearedAt, a.ClearedBy, a.Result)
+		}
+		return at < p.until+lookAround
+	})
+}
+
+func (p *reading) alertItem(a state.Alert) Item {
+	id := a.ID.String()
+	x := Item{Key: id, Of: id, Site: a.Unit.Site(), Kind: Alert, What: raised, Known: cmp.Or(a.Came, a.Raised),
+		Unit: a.Unit, Who: p.nameOf(a.Unit), Text: a.Text, Place: placeOf(a.Lat, a.Lon), Exercise: a.Exercise,
+		Urgent: true}
+	_, x.Groups = p.recipients(a.Group)
+	x.happened = p.corrected(x.Site, a.Raised)
+	if x.At = x.happened; x.At < p.Reader.from || x.At > x.Known+minute {
+		x.At, x.Written = x.Known, a.Raised
+	}
+	if x.Written == x.At {
+		x.Written = 0
+	}
+	if a.ClearedAt != 0 {
+		x.Until = p.answeredAt(siteOfUser(a.ClearedBy), a.ClearedAt, x.At)
+	}
+	return x
+}
+
+// addAlertStep adds a step as an item of the site whose dispatcher took it.
+func (p *reading) addAlertStep(alert Item, what string, at Millis, by, text string) {
+	if at == 0 {
+		return
+	}
+	site := siteOfUser(by)
+	p.addOwn(Item{Key: alert.Key + " " + what, Of: alert.Of, Site: site, Kind: Alert, What: what,
+		At: p.answeredAt(site, at, alert.At), Who: p.person(by), To: []string{alert.Who}, Groups: alert.Groups,
+		Text: text, Place: alert.Place, Exercise: alert.Exercise})
+}

@@ -1,0 +1,181 @@
+package timeline
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+)
+
+// Figures are the numbers of a review's report.
+type Figures struct {
+	Began  Millis       `json:"began"` // the subject's start, or else the timeline's
+	Counts map[Kind]int `json:"counts"`
+	// Others counts the items that were left out: real ones in an exercise's timeline, or an exercise's in a real one.
+	Others int `json:"others,omitempty"`
+
+	Alerts Answers `json:"alerts"` // until a dispatcher took them
+	Calls  Answers `json:"calls"`  // to positions
+	// FirstReports has for each site the first report that came in, and the first that it signed.
+	FirstReports []Item   `json:"first_reports"`
+	Reaches      []*Reach `json:"reaches"`
+	Outages      []*Spell `json:"outages"`
+}
+
+// Delays sums up waiting times, in milliseconds.
+type Delays struct {
+	Count   int    `json:"count"`
+	Least   Millis `json:"least"`
+	Median  Millis `json:"median"`
+	Longest Millis `json:"longest"`
+}
+
+func delaysOf(list []Millis) Delays {
+	if len(list) == 0 {
+		return Delays{}
+	}
+	slices.Sort(list)
+	return Delays{len(list), list[0], list[len(list)/2], list[len(list)-1]}
+}
+
+// Answers tells how fast alerts or calls were answered.
+type Answers struct {
+	Asked  int    `json:"asked"`
+	Delays Delays `json:"delays"`
+	// First is the earliest one that was answered, with Waited.
+	First *Item `json:"first,omitempty"`
+	// Unanswered lists at most maxNamed.
+	Unanswered []Item `json:"unanswered"`
+}
+
+// maxNamed limits each list of names in the figures. The counts include everybody.
+const maxNamed = 500
+
+// answersOf sums items up. Those without an answer have a negative Waited.
+func answersOf(list []Item) Answers {
+	a := Answers{Asked: len(list), Unanswered: []Item{}}
+	var waited []Millis
+	for _, x := range list {
+		if x.Waited >= 0 {
+			waited, a.First = append(waited, x.Waited), cmp.Or(a.First, &x)
+		} else if x.Waited = 0; len(a.Unanswered) < maxNamed {
+			a.Unanswered = append(a.Unanswered, x)
+		}
+	}
+	a.Delays = delaysOf(waited)
+	return a
+}
+
+// Spell is a time in which a site lacked the IP network to a neighbour, or mains power.
+type Spell struct {
+	Site fusion.Site `json:"site"`
+	Name string      `json:"name"`
+	To   string      `json:"to,omitempty"` // the neighbour's name
+	// What is one of: cut_off, fallback, forwarded, one_way, battery.
+	What    string   `json:"what"`
+	Bearers []string `json:"bearers,omitempty"`
+	From    Millis   `json:"from"`
+	Until   Millis   `json:"until"`
+	Open    bool     `json:"open,omitempty"` // it hadn't ended when the site's timeline did
+}
+
+// tally adds items up, in order of time.
+type tally struct {
+	Figures
+	alerts, calls []Item
+	taken         map[string]Millis // by alert
+	reaches       map[string]*Reach
+	spells        map[spellKey]*Spell // the open ones
+}
+
+type spellKey struct {
+	site fusion.Site
+	of   string
+}
+
+// Figures reads the whole timeline, but for the positions.
+func (r *Reader) Figures(ctx context.Context) (Figures, error) {
+	t := tally{taken: map[string]Millis{}, reaches: map[string]*Reach{}, spells: map[spellKey]*Spell{},
+		Figures: Figures{Began: cmp.Or(r.subject.Began, r.from), Counts: map[Kind]int{}, FirstReports: []Item{},
+			Reaches: []*Reach{}, Outages: []*Spell{}}}
+	kinds := slices.DeleteFunc(Kinds(), func(k Kind) bool { return k == Position })
+	err := r.walk(ctx, Filter{Kinds: kinds}, func(page Page) error {
+		for _, x := range page.Items {
+			if x.Kind != Link && (x.Exercise == "") != (r.subject.Exercise == "") {
+				t.Others++
+			} else {
+				t.add(x, r.subject.Began, r.timeline.Kind == "incident" && x.Site == r.self.Number)
+			}
+		}
+		return nil
+	})
+	for i, x := range t.alerts {
+		t.alerts[i].Waited = -1
+		if at, taken := t.taken[x.Of]; taken {
+			t.alerts[i].Waited = max(at-x.At, 0)
+		}
+	}
+	t.Alerts, t.Calls = answersOf(t.alerts), answersOf(t.calls)
+	for _, reach := range t.Reaches {
+		reach.sum()
+	}
+	for _, s := range t.spells {
+		s.Until, s.Open = r.endOf(s.Site), true
+	}
+	return t.Figures, err
+}
+
+// endOf returns how far the timeline knows a site.
+func (r *Reader) endOf(site fusion.Site) Millis {
+	if c := r.copies[site]; c != nil && len(c.here) > 0 {
+		return min(r.to, c.here[len(c.here)-1].To)
+	}
+	return r.to
+}
+
+// add counts an item. With onlyFiled, a report counts only if it belongs to the timeline's incident.
+func (t *tally) add(x Item, began Millis, onlyFiled bool) {
+	t.Counts[x.Kind]++
+	switch x.Kind {
+	case Alert:
+		if _, taken := t.taken[x.Of]; x.What == raised {
+			t.alerts = append(t.alerts, x)
+		} else if !taken { // clearing takes it too
+			t.taken[x.Of] = x.At
+		}
+	case Call:
+		if x.What != "answered" {
+			x.Waited = -1
+		}
+		if x.Incoming {
+			t.calls = append(t.calls, x)
+		}
+	case Report:
+		same := func(y Item) bool { return y.Site == x.Site && y.Incoming == x.Incoming }
+		isReport := x.What == "first" || x.What == "follow_up" || x.What == "final"
+		if isReport && x.At >= began && (x.Filed || !onlyFiled) && !slices.ContainsFunc(t.FirstReports, same) {
+			x.Files = nil
+			t.FirstReports = append(t.FirstReports, x)
+		}
+	case Order, Warning, Receipt:
+		t.addReach(x)
+	case Link:
+		t.addSpell(x)
+	}
+}
+
+func (t *tally) addSpell(x Item) {
+	key := spellKey{x.Site, x.Of}
+	if open := t.spells[key]; open != nil {
+		open.Until = x.At
+		delete(t.spells, key)
+	}
+	if slices.Contains([]string{cutOff, fallback, "forwarded", "one_way", battery}, x.What) {
+		s := &Spell{Site: x.Site, Name: x.Who, What: x.What, Bearers: x.Bearers, From: x.At}
+		if len(x.To) > 0 {
+			s.To = x.To[0]
+		}
+		t.spells[key], t.Outages = s, append(t.Outages, s)
+	}
+}

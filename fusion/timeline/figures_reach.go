@@ -1,0 +1,103 @@
+package timeline
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+)
+
+// Reach tells how far an order, a roll-call or a warning got, at all sites together.
+type Reach struct {
+	Item          Item     `json:"item"` // the first of it, with the Coverage of all
+	Confirmations Delays   `json:"confirmations"`
+	Missed        []Missed `json:"missed"`         // at most maxNamed, the unreached first
+	More          int      `json:"more,omitempty"` // whom the list has no room for
+
+	given    *Coverage // the count of the site that gave an order, which has everybody
+	received Coverage
+	people   map[person]outcomeAt
+}
+
+// Missed is a person who never confirmed, or was never reached.
+type Missed struct {
+	Name    string `json:"name"`
+	Reached bool   `json:"reached,omitempty"`
+	Reason  string `json:"reason,omitempty"`
+}
+
+type person struct {
+	unit fusion.Number
+	name string // of a site or a radio system
+}
+
+type outcomeAt struct {
+	what, name, reason string
+	at                 Millis
+	own                bool // the person's own site tells it
+}
+
+func (t *tally) addReach(x Item) {
+	r := t.reaches[x.Of]
+	if r == nil {
+		r = &Reach{Item: x, Missed: []Missed{}, people: make(map[person]outcomeAt)}
+		t.reaches[x.Of], t.Reaches = r, append(t.Reaches, r)
+	}
+	switch {
+	case x.Kind == Receipt:
+		r.addPerson(x)
+	case x.Coverage == nil:
+	case x.Kind == Order && !x.Incoming:
+		r.given = x.Coverage
+	default:
+		c := &r.received
+		c.Meant, c.Reached, c.Confirmed = c.Meant+x.Coverage.Meant, c.Reached+x.Coverage.Reached,
+			c.Confirmed+x.Coverage.Confirmed
+	}
+	if x.Kind != Receipt && (r.Item.Kind == Receipt || (r.Item.Incoming && !x.Incoming)) {
+		r.Item = x
+	}
+}
+
+// addPerson keeps one outcome of a person whom two sites list: a confirmation, and else their own site's.
+func (r *Reach) addPerson(x Item) {
+	key := person{unit: x.Unit}
+	if x.Unit == 0 {
+		key.name = x.Who
+	}
+	now := outcomeAt{x.What, x.Who, x.Reason, x.At, x.Unit.Site() == x.Site}
+	old, known := r.people[key]
+	if !known || (now.what == confirmed && old.what != confirmed) || (now.own && now.what == old.what) {
+		r.people[key] = now
+	}
+}
+
+func (r *Reach) sum() {
+	r.Item.Coverage = cmp.Or(r.given, &r.received)
+	var waited []Millis
+	for _, o := range slices.Collect(maps.Values(r.people)) {
+		switch o.what {
+		case confirmed:
+			waited = append(waited, max(o.at-r.Item.At, 0))
+		case unconfirmed, unreached, covered:
+			r.Missed = append(r.Missed, Missed{o.name, o.what != unreached && r.Item.Kind != Order, o.reasonShown()})
+		}
+	}
+	r.Confirmations = delaysOf(waited)
+	slices.SortFunc(r.Missed, func(a, b Missed) int {
+		if a.Reached != b.Reached {
+			return map[bool]int{true: 1, false: -1}[a.Reached]
+		}
+		return cmp.Or(cmp.Compare(a.Reason, b.Reason), cmp.Compare(a.Name, b.Name))
+	})
+	r.More = max(len(r.Missed)-maxNamed, 0)
+	r.Missed, r.people = r.Missed[:len(r.Missed)-r.More], nil
+}
+
+func (o outcomeAt) reasonShown() string {
+	if o.what == covered {
+		return covered
+	}
+	return o.reason
+}

@@ -1,0 +1,91 @@
+package timeline_test
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/timeline"
+)
+
+func wantText(t *testing.T, what string, got any, want string) {
+	t.Helper()
+	if text := fmt.Sprintf("%v", got); text != want {
+		t.Errorf("%s: %s, want %s", what, text, want)
+	}
+}
+
+func TestTheFiguresOfASiteAreTheSameAtTheSiteThatGathersIt(t *testing.T) {
+	p := newProvince(t)
+	p.storm()
+	p.township.Do(command.AlertRaise, state.Alert{Unit: warden, Text: "被困"})
+	p.township.Do(command.ReportGive, state.FieldReport{Unit: warden, Stage: state.FirstReport,
+		Form: state.ReportForm{Kind: "11D01", Title: "滑坡", Place: "后山", Text: "一户被埋"}})
+	above := p.review(p.city)
+	above.gather(3)
+	for _, r := range []review{p.review(p.township), above} {
+		f := r.figures()
+		wantText(t, "alerts", []any{f.Alerts.Asked, f.Alerts.Delays, f.Alerts.Unanswered[0].Who}, "[2 {1 1000 1000 1000} 网格员]")
+		wantText(t, "the first report", f.FirstReports[0].At-p.began, "10000")
+		order := f.Reaches[0]
+		wantText(t, "the order", []any{*order.Item.Coverage, order.Confirmations, order.Missed},
+			"[{2 1 1} {1 1000 1000 1000} [{村民 false }]]")
+	}
+}
+
+func TestTheFiguresNameWhomACallListNeverReached(t *testing.T) {
+	p := newProvince(t)
+	s := p.township
+	list := s.Do(command.NoticeAdd, state.Notice{Kind: state.CallList, Title: "到岗"})
+	rules := []state.CallRule{{Confirm: true, Rounds: 1}}
+	s.Do(command.NoticeList, state.NoticeListing{Notice: list, Complete: true, Rules: rules, Recipients: []state.Recipient{
+		{Unit: warden, Name: "网格员", Rule: 1}, {Unit: villager, Name: "村民", Rule: 1},
+		{Unit: 30103, Name: "渔民", Rule: 1},
+	}})
+	p.run(30 * time.Second)
+	s.Do(command.NoticeFind, state.Findings{Items: []state.Finding{
+		{Notice: list, Unit: warden, What: state.FoundConfirmed, Means: state.ByCall},
+		{Notice: list, Unit: villager, What: state.FoundDelivered, Means: state.ByText},
+		{Notice: list, Unit: 30103, What: state.FoundObstacle, Reason: string(state.NoAddress)},
+	}})
+	reach := p.review(s).figures().Reaches[0]
+	wantText(t, "the call list", []any{*reach.Item.Coverage, reach.Confirmations, reach.Missed},
+		"[{3 2 1} {1 30000 30000 30000} [{渔民 false no_address} {村民 true }]]")
+}
+
+func TestTheFiguresSayHowLongASiteWasCutOffAndWhatItLivedOn(t *testing.T) {
+	p := newProvince(t)
+	report := func(problem, link string, bearers ...string) {
+		c := state.Condition{Problems: []string{problem}, Links: []state.LinkCondition{{Site: 2, State: link, Bearers: bearers}}}
+		p.township.Do(command.ConditionReport, state.ConditionReport{Own: &c})
+		p.run(time.Hour)
+	}
+	report("on_battery", "cut_off")
+	p.began = p.now() - 600e3 // the cut began before the timeline
+	report("on_battery", "reachable", "beidou")
+	report("disk_low", "reachable", "beidou")
+	report("disk_low", "reachable", "beidou", "internet")
+	report("disk_low", "cut_off")
+	var got []string
+	for _, s := range p.review(p.township).figures().Outages {
+		got = append(got, fmt.Sprint(s.What, s.To, s.Bearers, (s.Until-s.From)/60e3, s.Open))
+	}
+	wantText(t, "outages", got, "[cut_off松阳县[] 10 false battery[] 70 false fallback松阳县[beidou] 120 false cut_off松阳县[] 60 true]")
+}
+
+func TestAnExerciseAndRealTrafficAreCountedApart(t *testing.T) {
+	p := newProvince(t)
+	s := p.township
+	p.write(warden, patrol, "真")
+	exercise := s.Do(command.ExerciseBegin, state.ExerciseBeginning{Name: "防台演练"})
+	p.write(warden, patrol, "假")
+	p.write(warden, patrol, "也假")
+	real := p.review(s)
+	played := review{p, s, s.Do(command.TimelineSet,
+		state.Timeline{Title: "演练", Kind: state.ExerciseTimeline, About: exercise, From: p.began})}
+	wantText(t, "real", []any{real.figures().Counts[timeline.Message], real.figures().Others}, "[1 2]")
+	wantText(t, "played", []any{played.figures().Counts[timeline.Message], played.figures().Others}, "[2 1]")
+	played.want(timeline.Filter{Only: "real"}, "0 message 网格员 真")
+}

@@ -1,0 +1,51 @@
+package timeline
+
+import (
+	"slices"
+	"strings"
+)
+
+// Filter selects items. Zero fields match all. The page of an export has the same rules in review/filter.ts.
+type Filter struct {
+	Kinds  []Kind
+	Group  string      // part of a group's name
+	Person string      // part of the name of a sender or a recipient, or a sender's number
+	Words  string      // part of the text
+	Area   *[4]float64 // west, south, east, north
+	Only   string      // real, exercise or filed
+
+	own    bool // only what happened at this site
+	locate bool // give speech and messages their author's place
+}
+
+func (f *Filter) wants(kinds ...Kind) bool {
+	return len(f.Kinds) == 0 || slices.ContainsFunc(kinds, func(k Kind) bool { return slices.Contains(f.Kinds, k) })
+}
+
+func contains(text, part string) bool {
+	return strings.Contains(strings.ToLower(text), strings.ToLower(part))
+}
+
+func anyContains(list []string, part string) bool {
+	return slices.ContainsFunc(list, func(s string) bool { return contains(s, part) })
+}
+
+// matches checks all but the area, since an item's place may take a search.
+func (f *Filter) matches(x *Item) bool {
+	switch {
+	case !f.wants(x.Kind),
+		f.Group != "" && !anyContains(x.Groups, f.Group),
+		f.Person != "" && !contains(x.Who, f.Person) && !anyContains(x.To, f.Person) && x.Unit.String() != f.Person,
+		f.Words != "" && !contains(x.Text, f.Words):
+		return false
+	case x.Kind == Link: // a broken link concerns everything
+		return true
+	}
+	return (f.Only != "real" || x.Exercise == "") && (f.Only != "exercise" || x.Exercise != "") &&
+		(f.Only != "filed" || x.Filed)
+}
+
+func (f *Filter) inArea(p *Place) bool {
+	a := f.Area
+	return a == nil || (p != nil && p.Lon >= a[0] && p.Lat >= a[1] && p.Lon <= a[2] && p.Lat <= a[3])
+}

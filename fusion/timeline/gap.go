@@ -1,0 +1,68 @@
+package timeline
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// ownGaps names what this site has deleted or has never kept.
+func (r *Reader) ownGaps(v *state.View) (gaps []state.TimelineGap, err error) {
+	lacks := func(reason string, until Millis) {
+		if until > r.from {
+			gaps = append(gaps, state.TimelineGap{Reason: reason, From: r.from, To: min(until, r.to)})
+		}
+	}
+	keptFrom := func(keep time.Duration) Millis {
+		if keep == 0 {
+			return 0
+		}
+		return r.now - Millis(keep.Milliseconds())
+	}
+	lacks("messages", keptFrom(r.site.KeepMessages))
+	lacks("recordings", keptFrom(r.site.KeepRecordings))
+	tracks, tracksErr := v.TracksKeptFrom(r.now)
+	lacks("tracks", tracks)
+	orders, ordersErr := v.RollCallsKeptFrom()
+	lacks("orders", orders)
+	history, historyErr := historyFrom(v)
+	peers, peersErr := v.Peers()
+	if slices.ContainsFunc(peers, func(p state.Peer) bool { return !p.Site.Terminal() && p.Since < history-minute }) {
+		lacks("links", history)
+	}
+	return gaps, cmp.Or(tracksErr, ordersErr, historyErr, peersErr)
+}
+
+// historyFrom returns since when the record has the history of links.
+func historyFrom(v *state.View) (Millis, error) {
+	first := Millis(math.MaxInt64)
+	err := v.EachOutage(0, func(x state.Outage) bool {
+		first = x.At
+		return false
+	})
+	return first, err
+}
+
+// gaps names the spans of a timeline without a part, and the gaps that the site has named itself. c may be nil.
+func (c *siteCopy) gaps(from, to Millis) (gaps []state.TimelineGap) {
+	var here []state.TimelinePart
+	if c != nil {
+		here = c.here
+		for _, g := range c.Copy.Gaps {
+			gaps = append(gaps, state.TimelineGap{Reason: g.Reason, From: g.From - c.ahead, To: g.To - c.ahead})
+		}
+		if len(here) > 0 && !c.Copy.Media {
+			gaps = append(gaps, state.TimelineGap{Reason: "no_media", From: here[0].From, To: here[len(here)-1].To})
+		}
+	}
+	for _, x := range append(slices.Clone(here), state.TimelinePart{From: to, To: to}) {
+		if x.From > from {
+			gaps = append(gaps, state.TimelineGap{Reason: "not_gathered", From: from, To: x.From})
+		}
+		from = max(from, x.To)
+	}
+	return gaps
+}

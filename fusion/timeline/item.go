@@ -1,0 +1,139 @@
+package timeline
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// Millis is a time in milliseconds since 1970 UTC, by this site's clock, or a duration.
+type Millis = state.Millis
+
+// Kind is the sort of an item, by which people filter.
+type Kind string
+
+// The kinds.
+const (
+	Speech   Kind = "speech"
+	Call     Kind = "call" // also conferences
+	Message  Kind = "message"
+	Picture  Kind = "picture" // a message with a photo or a clip, or a camera's recording
+	Alert    Kind = "alert"
+	Order    Kind = "order"   // also roll-calls
+	Warning  Kind = "warning" // also call lists
+	Receipt  Kind = "receipt" // one person's outcome of an order or a warning
+	Report   Kind = "report"
+	Plan     Kind = "plan"
+	Log      Kind = "log"  // the duty log
+	Link     Kind = "link" // links and power
+	Position Kind = "position"
+)
+
+// Kinds lists all kinds.
+func Kinds() []Kind {
+	return []Kind{Speech, Call, Message, Picture, Alert, Order, Warning, Receipt, Report, Plan, Log, Link, Position}
+}
+
+// Item is one thing that happened.
+type Item struct {
+	Key  string      `json:"key"`  // unique together with Site
+	Site fusion.Site `json:"site"` // where it happened
+	Kind Kind        `json:"kind"`
+	What string      `json:"what,omitempty"` // the step within its kind, such as raised or acknowledged
+	At   Millis      `json:"at"`
+	// Until is the end of a burst, a call, a recording or an alert.
+	Until Millis `json:"until,omitempty"`
+	// Known is when this site learned of it. It is 0 if it never did, or if that time isn't recorded.
+	Known Millis `json:"known,omitempty"`
+	// Written is the writer's time of something that is listed at its arrival.
+	Written Millis `json:"written,omitempty"`
+
+	Unit   fusion.Number `json:"unit,omitempty"`
+	Who    string        `json:"who,omitempty"`
+	To     []string      `json:"to,omitempty"` // people, positions and offices
+	Groups []string      `json:"groups,omitempty"`
+	Text   string        `json:"text,omitempty"`
+	Reason string        `json:"reason,omitempty"` // why a person wasn't reached, or a step failed
+	Of     string        `json:"of,omitempty"`     // the ID of the object, which its steps share at all sites
+	Place  *Place        `json:"place,omitempty"`
+	Files  []File        `json:"files,omitempty"`
+
+	Exercise string `json:"exercise,omitempty"`
+	Urgent   bool   `json:"urgent,omitempty"`
+	Filed    bool   `json:"filed,omitempty"` // under the timeline's incident
+	// Incoming marks a call to a position, and an order or a report of another site.
+	Incoming bool      `json:"incoming,omitempty"`
+	Waited   Millis    `json:"waited,omitempty"`   // until a call was answered
+	Coverage *Coverage `json:"coverage,omitempty"` // of an order or a warning, as it is now
+	// Signed has the first maxSigned signatures of a message that asked for them; Coverage counts all.
+	Signed  []Signature `json:"signed,omitempty"`
+	Bearers []string    `json:"bearers,omitempty"` // that a link has left
+	// Relayed marks a position that came live from a gathered site. It only shows what this site knew.
+	Relayed bool `json:"relayed,omitempty"`
+
+	happened Millis // if that isn't At: another site's time, corrected
+}
+
+// Place is a location in WGS 84 degrees.
+type Place struct {
+	Lat float64 `json:"lat"`
+	Lon float64 `json:"lon"`
+}
+
+// Signature says who signed for a message, and how many milliseconds after it.
+type Signature struct {
+	Who   string `json:"who"`
+	After Millis `json:"after"`
+}
+
+// Coverage counts the people of an order or a warning.
+type Coverage struct {
+	Meant     int `json:"meant"`
+	Reached   int `json:"reached"`
+	Confirmed int `json:"confirmed"`
+}
+
+// File is a recording or an attachment.
+type File struct {
+	Name string `json:"name"`
+	Type string `json:"type"`
+	Size int64  `json:"size"`
+	// Ref is burst:ID, file:HASH, part:HASH:NUMBER or video:SOURCE:FROM:TO:NODE, or a path in an export. It is empty
+	// if the file isn't here.
+	Ref string `json:"ref,omitempty"`
+}
+
+func sortItems(list []Item) {
+	slices.SortFunc(list, func(a, b Item) int {
+		if a.At != b.At {
+			return cmp.Compare(a.At, b.At)
+		}
+		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(a.Site, b.Site), cmp.Compare(a.Key, b.Key))
+	})
+}
+
+// rank puts a step behind the item that it answers, if both have the same time.
+func rank(x Item) int {
+	if x.Kind == Receipt || (x.Kind == Alert && x.What != raised) {
+		return 1
+	}
+	return 0
+}
+
+// shift moves all times of an item.
+func (x *Item) shift(by Millis) {
+	for _, t := range []*Millis{&x.At, &x.Until, &x.Known, &x.Written} {
+		if *t != 0 {
+			*t += by
+		}
+	}
+}
+
+func placeOf(lat, lon *float64) *Place {
+	if lat == nil || lon == nil {
+		return nil
+	}
+	return &Place{*lat, *lon}
+}

@@ -1,0 +1,103 @@
+package timeline
+
+import (
+	"cmp"
+	"strconv"
+	"strings"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// names looks up each name once for a page. It keeps the first failure of the store in err.
+type names struct {
+	view    *state.View
+	err     error
+	numbers map[fusion.Number]named
+	users   map[string]string
+}
+
+type named struct {
+	name  string
+	group bool
+}
+
+func newNames(v *state.View) names {
+	return names{view: v, numbers: make(map[fusion.Number]named), users: make(map[string]string)}
+}
+
+// note keeps an error, unless it only says that an object is gone.
+func (n *names) note(err error) {
+	if err != nil && fusion.FaultOf(err) != fusion.NotFound {
+		n.err = cmp.Or(n.err, err)
+	}
+}
+
+func (n *names) lookUp(number fusion.Number) named {
+	x, known := n.numbers[number]
+	if known || number == 0 {
+		return x
+	}
+	name, err := n.view.NameOf(number)
+	kind, kindErr := n.view.KindOf(number)
+	n.note(cmp.Or(err, kindErr))
+	if kind == "position" {
+		position, err := n.view.Position(number)
+		name = position.Name
+		n.note(err)
+	}
+	deleted, err := n.view.DeletedName(number)
+	n.note(err)
+	endedGroup := kind == "" && name != "" && deleted == ""
+	if name == "" && number == state.DutyRoom(number) {
+		name = "值班室" // the duty room
+	}
+	x = named{cmp.Or(name, number.String()), kind == "group" || endedGroup}
+	n.numbers[number] = x
+	return x
+}
+
+func (n *names) nameOf(number fusion.Number) string { return n.lookUp(number).name }
+
+// recipients returns the names of those numbers that are no groups, and of the groups.
+func (n *names) recipients(numbers ...fusion.Number) (people, groups []string) {
+	for _, number := range numbers {
+		if x := n.lookUp(number); x.group {
+			groups = append(groups, x.name)
+		} else if number != 0 {
+			people = append(people, x.name)
+		}
+	}
+	return people, groups
+}
+
+// siteOfUser returns the site in a name such as zhang@331121, or 0 for a user of this site.
+func siteOfUser(user string) fusion.Site {
+	_, digits, _ := strings.Cut(user, "@")
+	site, _ := strconv.ParseUint(digits, 10, 32)
+	return fusion.Site(site)
+}
+
+// person returns the name of a user. The server itself has none.
+func (n *names) person(user string) string {
+	name, known := n.users[user]
+	if known || user == "" || user == "system" {
+		return name
+	}
+	if site := siteOfUser(user); site != 0 {
+		login, _, _ := strings.Cut(user, "@")
+		name = n.siteName(site) + " " + login
+	} else {
+		u, err := n.view.User(user)
+		n.note(err)
+		name = cmp.Or(n.nameOf(u.Unit), user)
+	}
+	n.users[user] = name
+	return name
+}
+
+func (n *names) siteName(site fusion.Site) string {
+	name, err := n.view.SiteName(site)
+	n.note(err)
+	return cmp.Or(name, strconv.Itoa(int(site)))
+}

@@ -1,0 +1,147 @@
+package timeline
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/tree"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// Overview is all of a timeline but its items.
+type Overview struct {
+	Timeline state.Timeline `json:"timeline"`
+	Site     fusion.Site    `json:"site"`
+	SiteName string         `json:"site_name"`
+	From     Millis         `json:"from"`
+	To       Millis         `json:"to"`
+	GoesOn   bool           `json:"goes_on,omitempty"` // To is now
+	Exercise string         `json:"exercise,omitempty"`
+
+	Below  []Share  `json:"below"`
+	Gaps   []Gap    `json:"gaps"`
+	Marks  []Mark   `json:"marks"`
+	Groups []string `json:"groups"` // for the filter
+	// Annotations are as they are now. The record has no earlier versions.
+	Annotations []state.Annotation `json:"annotations"`
+	Videos      []Item             `json:"videos"` // the recordings of this site's cameras
+	Signer      string             `json:"signer"` // the fingerprint of the key that signs this site's exports
+}
+
+// Mark is a note on a moment, with its writer's name.
+type Mark struct {
+	state.TimelineMark
+	Who string `json:"who"`
+}
+
+// Share tells how far a site below has come with its share of the timeline.
+type Share struct {
+	Site  fusion.Site `json:"site"`
+	Name  string      `json:"name"`
+	Child bool        `json:"child,omitempty"` // it is directly below
+	// State is one of: not_asked, older, asked, packing, arriving, complete, failed.
+	State  string `json:"state"`
+	Reason string `json:"reason,omitempty"`
+	Asked  Millis `json:"asked,omitempty"`
+	Came   Millis `json:"came,omitempty"`
+	// Ahead is by how much its times were put back, and Doubt how wrong that may be.
+	Ahead Millis `json:"ahead,omitempty"`
+	Doubt Millis `json:"doubt,omitempty"`
+	Have  int64  `json:"have,omitempty"` // octets
+	Size  int64  `json:"size,omitempty"`
+}
+
+// Gap names a span in which the timeline lacks something of a site.
+type Gap struct {
+	Site fusion.Site `json:"site"`
+	Name string      `json:"name"`
+	state.TimelineGap
+}
+
+// Overview returns the overview without videos and signer, which are in no record.
+func (r *Reader) Overview() (Overview, error) {
+	o := Overview{Timeline: r.timeline, Site: r.self.Number, SiteName: r.self.Name, From: r.from, To: r.to,
+		GoesOn: r.goesOn, Exercise: r.subject.Exercise, Below: []Share{}, Gaps: []Gap{}, Marks: []Mark{},
+		Groups: []string{}, Annotations: []state.Annotation{}, Videos: []Item{}}
+	return o, r.site.Record.View(func(v *state.View) error {
+		n := newNames(v)
+		own, err := r.ownGaps(v)
+		o.addGaps(r.self.Number, r.self.Name, own)
+		return cmp.Or(err, r.addShares(&o, &n), o.addObjects(&n), n.err)
+	})
+}
+
+func (o *Overview) addObjects(n *names) error {
+	marks, err := n.view.TimelineMarks(o.Timeline.ID)
+	for _, m := range marks {
+		o.Marks = append(o.Marks, Mark{m, n.person(m.By)})
+	}
+	groups, groupsErr := n.view.Groups()
+	for _, g := range groups {
+		o.Groups = append(o.Groups, g.Name)
+	}
+	drawn, drawnErr := n.view.Annotations()
+	o.Annotations = append(o.Annotations, slices.DeleteFunc(drawn, func(a state.Annotation) bool { return a.At >= o.To })...)
+	return cmp.Or(err, groupsErr, drawnErr)
+}
+
+func (o *Overview) addGaps(site fusion.Site, name string, list []state.TimelineGap) {
+	for _, g := range list {
+		if g.From, g.To = max(g.From, o.From), min(g.To, o.To); g.From < g.To {
+			o.Gaps = append(o.Gaps, Gap{site, name, g})
+		}
+	}
+}
+
+func (r *Reader) addShares(o *Overview, n *names) error {
+	t, err := n.view.Tree()
+	peers, peersErr := n.view.Peers()
+	if err = cmp.Or(err, peersErr); err != nil {
+		return err
+	}
+	self := r.self.Number
+	var children tree.Set
+	for _, p := range peers {
+		if p.Parent == self && !p.Site.Terminal() {
+			children.Add(p.Site)
+		}
+	}
+	below := t.Subtree(self, t.Listed).Or(children).Minus(tree.SetOf(self))
+	for site := range r.copies {
+		below.Add(site)
+	}
+	for site := range below.All() {
+		s := Share{Site: site, Name: n.siteName(site), Child: children.Has(site), State: "not_asked"}
+		c := r.copies[site]
+		if c != nil {
+			c.describe(&s)
+		} else if !t.Members.Has(site) {
+			s.State = "older"
+		}
+		o.Below = append(o.Below, s)
+		o.addGaps(site, s.Name, c.gaps(r.from, r.to))
+	}
+	return nil
+}
+
+func (c *siteCopy) describe(s *Share) {
+	s.Asked, s.Came, s.Ahead, s.Doubt, s.Have = c.Asked, c.Copy.Came, c.ahead, c.Copy.Clock.Doubt(), c.have
+	for _, x := range c.Copy.Parts {
+		s.Size += x.Size
+	}
+	switch {
+	case c.Failure != "":
+		s.State, s.Reason = "failed", c.Failure
+	case c.Probes == 0:
+		s.State = "asked"
+	case !c.Answered:
+		s.State = "packing"
+	case c.lost:
+		s.State, s.Reason = "failed", "gone"
+	case len(c.here) < len(c.Copy.Parts):
+		s.State = "arriving"
+	default:
+		s.State = "complete"
+	}
+}

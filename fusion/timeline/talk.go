@@ -1,0 +1,199 @@
+package timeline
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/clock"
+)
+
+func (p *reading) bursts() error {
+	if !p.filter.wants(Speech) {
+		return nil
+	}
+	return p.view.EachBurst(p.from, func(at Millis, b state.Burst) bool {
+		if !p.goOn(at) {
+			return false
+		}
+		id := b.ID.String()
+		x := Item{Key: id, Of: id, Site: cmp.Or(b.Site, b.Talker.Site()), Kind: Speech, At: at,
+			Until: at + Millis(b.Duration), Known: burstKnown(b, at), Unit: b.Talker,
+			Who: cmp.Or(b.Name, p.nameOf(b.Talker)), Exercise: b.Exercise, Urgent: b.Emergency,
+			Files: []File{{Name: id + ".ogg", Type: "audio/ogg", Size: b.Size}}}
+		if b.Late {
+			x.happened = p.corrected(x.Site, at)
+		}
+		if !b.OnItsWay() && b.File != "" {
+			x.Files[0].Ref = "burst:" + id
+		}
+		if x.To, x.Groups = p.recipients(b.Groups...); !b.Call.IsZero() {
+			x.What, x.Of = "in_call", b.Call.String()
+			x.Filed = p.filed[id]
+		}
+		p.addOwn(x)
+		return true
+	})
+}
+
+// burstKnown returns when this site could hear a burst.
+func burstKnown(b state.Burst, spoken Millis) Millis {
+	if b.Late {
+		return b.Arrived
+	}
+	return spoken
+}
+
+// maxDrag is how far a neighbour's clock can drag a message's stamp ahead of its time.
+const maxDrag = Millis(clock.MaxAhead)
+
+// datedWell reports whether a message's stamp, by which the record files it, bears its time out.
+func datedWell(m state.Message) bool {
+	stamp := Millis(clock.Stamp(m.HLC).Millis())
+	return m.At <= stamp && m.At >= stamp-maxDrag
+}
+
+func (p *reading) messages() error {
+	if !p.filter.wants(Message, Picture) {
+		return nil
+	}
+	return p.view.EachMessage(p.from, func(stamp Millis, m state.Message) bool {
+		at := m.At
+		if !datedWell(m) { // lateMessages has it, unless an older release took it
+			at = stamp
+		}
+		if p.has(at) && p.goOn(at) && (datedWell(m) || p.messageKnown(m.ID, 0) == 0) {
+			p.addOwn(p.messageItem(m, at))
+		}
+		return stamp < p.until+maxDrag
+	})
+}
+
+// lateMessages lists messages at their arrival, if a wrong clock has dated them, or they are from before the timeline.
+func (p *reading) lateMessages() error {
+	if !p.filter.wants(Message, Picture) {
+		return nil
+	}
+	return p.view.EachMessageCame(p.from, func(came Millis, m state.Message) bool {
+		if !datedWell(m) || m.At < p.Reader.from || m.At >= p.to {
+			x := p.messageItem(m, came)
+			x.Written = cmp.Or(x.happened, x.Written)
+			p.addOwn(x)
+		}
+		return p.goOn(came)
+	})
+}
+
+func (p *reading) messageItem(m state.Message, at Millis) Item {
+	id := m.ID.String()
+	x := Item{Key: id, Of: id, Site: m.From.Site(), Kind: Message, At: at, Written: m.Written, Unit: m.From,
+		Who: p.nameOf(m.From), Text: m.Text, Files: p.files(m.Attachments), Exercise: m.Exercise,
+		Urgent: m.Precedence <= fusion.Flash || m.Plea != nil}
+	x.To, x.Groups = p.recipients(m.To...)
+	if m.Outside != nil {
+		x.What, x.Who = "outside", cmp.Or(m.Outside.Name, m.Outside.Number, x.Who)
+	}
+	if slices.ContainsFunc(x.Files, File.isPicture) {
+		x.Kind = Picture
+	}
+	if m.Sign {
+		p.addSignatures(&x, m.ID)
+	}
+	if x.Site != p.self.Number {
+		x.Known, x.happened = p.messageKnown(m.ID, at), p.corrected(x.Site, m.At)
+	}
+	return x
+}
+
+const maxSigned = 200
+
+func (p *reading) addSignatures(x *Item, message fusion.ID) {
+	receipts, err := p.view.Receipts(message)
+	p.note(err)
+	x.Coverage = &Coverage{}
+	for _, r := range receipts {
+		if r.State >= state.Delivered {
+			x.Coverage.Reached++
+		}
+		if i := slices.IndexFunc(r.Steps, func(s state.ReceiptStep) bool { return s.State == state.Signed }); i >= 0 {
+			x.Coverage.Confirmed++
+			after := p.answeredAt(r.Recipient.Site(), r.Steps[i].At, x.At) - x.At
+			x.Signed = append(x.Signed, Signature{p.nameOf(r.Recipient), after})
+		}
+	}
+	slices.SortStableFunc(x.Signed, func(a, b Signature) int { return cmp.Compare(a.After, b.After) })
+	x.Signed = x.Signed[:min(len(x.Signed), maxSigned)]
+}
+
+func (p *reading) messageKnown(id fusion.ID, written Millis) Millis {
+	came, err := p.view.MessageCame(id)
+	p.note(err)
+	return cmp.Or(came, written)
+}
+
+func (f File) isPicture() bool {
+	return strings.HasPrefix(f.Type, "image/") || strings.HasPrefix(f.Type, "video/")
+}
+
+func (p *reading) files(list []state.Attachment) (files []File) {
+	for _, a := range list {
+		f := File{Name: a.Name, Type: a.Type, Size: a.Size}
+		_, awaited, err := p.view.Content(a.Hash)
+		if p.note(err); !awaited {
+			f.Ref = "file:" + strings.TrimPrefix(a.Hash, hashPrefix)
+		}
+		files = append(files, f)
+	}
+	return files
+}
+
+func (p *reading) calls() error {
+	if !p.filter.wants(Call) {
+		return nil
+	}
+	return p.view.EachCall(p.from, func(at Millis, c state.CallRecord) bool {
+		if !p.goOn(at) {
+			return false
+		}
+		x := Item{Key: "call " + c.ID.String(), Of: c.ID.String(), Kind: Call, What: c.Result, At: at, Until: c.End,
+			Unit: c.From, Who: cmp.Or(c.FromName, p.nameOf(c.From)), Exercise: c.Exercise}
+		// A call that a dispatcher placed names their own position.
+		x.Incoming = c.Position != 0 && c.ToDigits == "" && (c.To == 0 || c.To == c.Position || c.Outside)
+		if x.To, x.Groups = p.recipients(cmp.Or(c.To, c.Position)); c.ToDigits != "" {
+			x.To, x.Groups = []string{c.ToDigits}, nil
+		}
+		if c.Answered != 0 {
+			x.Waited = c.Answered - c.Start
+		}
+		p.addOwn(x)
+		return true
+	})
+}
+
+func (p *reading) conferences() error {
+	if !p.filter.wants(Call) {
+		return nil
+	}
+	list, err := p.view.Conferences(state.MaxLimit)
+	for _, c := range list {
+		if c.Start >= p.until || c.Start < p.from-state.MaxTimelineSpan {
+			continue
+		}
+		id := c.ID.String()
+		x := Item{Key: id, Of: id, Site: c.Opener.Site(), Kind: Call, What: "conference", At: c.Start, Until: c.End,
+			Known: c.Start, Unit: c.Opener, Who: p.nameOf(c.Opener), Groups: []string{p.nameOf(c.Group)}, Text: c.Name}
+		x.At = p.corrected(x.Site, c.Start)
+		p.addOwn(x)
+		minutes, err := p.view.Minutes(c.ID)
+		p.note(err)
+		for _, m := range minutes {
+			if site := siteOfUser(m.By); m.Text != "" {
+				p.addOwn(Item{Key: m.ID.String(), Of: id, Site: site, Kind: Call, What: m.Kind,
+					At: p.answeredAt(site, m.At, x.At), Who: p.person(m.By), Groups: x.Groups, Text: m.Text})
+			}
+		}
+	}
+	return err
+}
