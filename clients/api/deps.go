@@ -3,7 +3,9 @@ package api
 import (
 	"cmp"
 	"context"
+	"crypto/ed25519"
 	"io"
+	"io/fs"
 	"log/slog"
 	"net/http"
 	"net/netip"
@@ -202,8 +204,12 @@ type Deps struct {
 	// Secret is the site's secret, from which passwords are derived. So a request that is repeated at another
 	// node or after a restart gets the same password. If it is empty, the server makes its own secret.
 	Secret []byte
-	Now    func() time.Time
-	Log    *slog.Logger
+	// SigningKey signs the exports of reviews, and Viewer has their page. Without either there are none.
+	SigningKey ed25519.PrivateKey
+	Viewer     fs.FS
+
+	Now func() time.Time
+	Log *slog.Logger
 }
 
 // Config says how clients are served. Defaults for zero members are in brackets.

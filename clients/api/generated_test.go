@@ -105,6 +105,9 @@ func (names typeNames) of(t reflect.Type) (name string, first bool) {
 	if strings.HasPrefix(t.String(), "warning.") {
 		name = "Warning" + name // its words are common ones, such as Text and Part
 	}
+	if strings.HasPrefix(t.String(), "timeline.") {
+		name = "Timeline" + name
+	}
 	if other := otherNames[t.String()]; other != "" {
 		name = other
 	}

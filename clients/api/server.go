@@ -55,6 +55,8 @@ type Server struct {
 	owners        *owners // who has recently uploaded which file
 	convertedMaps *owners // maps that were made here, so that they needn't be read again
 	exports       *tally  // running exports
+	figures       *tally  // reports of reviews that are being counted
+	readings      readings
 	whipSessions  whipSessions
 	flash         flashQuota
 	perPhone      *phoneQuota
@@ -90,7 +92,8 @@ func New(cfg Config, d Deps) (*Server, error) {
 	s := &Server{
 		cfg: cfg.withDefaults(), deps: d, codes: newUsedCodes(),
 		guesses: identity.NewThrottle(identity.ThrottleConfig{Now: d.Now}),
-		owners:  newOwners(), convertedMaps: newOwners(), exports: newTally(2, 2), machine: state.New(),
+		owners:  newOwners(), convertedMaps: newOwners(), exports: newTally(2, 2), figures: newTally(4, 4),
+		machine: state.New(),
 		mapSlot: make(chan struct{}, 1), secret: d.Secret,
 	}
 	if len(s.secret) == 0 {

@@ -44,6 +44,7 @@ func (s *Server) subjects() []subject {
 		s.annotationSubject(),
 		s.fixSubject(),
 		s.trackSubject(),
+		s.timelineSubject(),
 		s.personStatusSubject(),
 		s.layerSubject(),
 		s.baseMapSubject(),

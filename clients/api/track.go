@@ -41,6 +41,9 @@ func (s *Server) listTrackPoints(r *http.Request) (page[state.TrackPoint], error
 		return page[state.TrackPoint]{}, q.err
 	}
 	list, err := s.readTrack(callerOf(r), unit, span)
+	if c := callerOf(r); err == nil && unit != c.unit.Number {
+		s.auditOccasionally(c, "track.read", q.text("unit"))
+	}
 	if len(list) > 0 && list[0].At == span.From && list[0].Unit == span.FromUnit {
 		list = list[1:]
 	}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"crypto/tls"
@@ -13,6 +14,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/guantong-net/guantong/clients/api"
+	webconsole "github.com/guantong-net/guantong/clients/console"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/cluster/forward"
 	"github.com/guantong-net/guantong/cluster/mux"
@@ -72,7 +74,8 @@ func (s *server) openConsole(ctx context.Context) error {
 	sessions.Restore(c.savedSessions, s.log)
 	gossip.ShareSessions(sessions, s.topics(), s.log)
 	passwordKey, err := s.authority.PasswordKey() // generated passwords are derived from it
-	if err != nil {
+	signingKey, keyErr := s.authority.LetterKey()
+	if err = cmp.Or(err, keyErr); err != nil {
 		return err
 	}
 	var otherNodes api.Others
@@ -108,7 +111,7 @@ func (s *server) openConsole(ctx context.Context) error {
 		Trust:          c.trust.forLink,
 		// a.Beside(b) serves the paths of a, and leaves all others to b.
 		Console: s.gatewayRoutes(c.trust.Beside(pages)), Metrics: s.metrics(), NewID: newID, Rand: rand.Reader, Secret: passwordKey,
-		Now: func() time.Time { return s.now() }, Log: s.log,
+		SigningKey: signingKey, Viewer: webconsole.Viewer(), Now: func() time.Time { return s.now() }, Log: s.log,
 	})
 	return err
 }

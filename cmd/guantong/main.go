@@ -63,6 +63,7 @@ const usage = `Guantong 贯通: emergency communications that go on when the net
   guantong warning check [-covers CODE|LAT,LON] [-signer KEY] FILE ...   show what a warning's file says (预警), and which faults were corrected
   guantong warning convert -to cap FILE          print a warning as CAP 1.2
   guantong warning convert -to ebm -from ID -dest ID -number N -key KEY -cert-sn SN FILE   write a signed broadcast packet (应急广播); the manual has more options
+  guantong export verify [-key FINGERPRINT] FOLDER|FILE.zip   check that the export of a review (复盘) is complete and unchanged
   guantong checkup [-config FILE] [-json] [last|stop]   probe all links, gateways, duty telephones and the backup (汛前检查)
   guantong reload [-config FILE] [-wait 10s]     take changed trunks, text gateways, modems and cameras into use
   guantong gateway list [-config FILE]           list the connected radios and other devices, with their states
@@ -140,6 +141,8 @@ func run(ctx context.Context, args []string, out, errOut io.Writer) error {
 		return courierCommand(ctx, rest, out)
 	case "warning":
 		return warningCommand(rest, out, errOut)
+	case "export":
+		return exportCommand(rest, out)
 	case "checkup":
 		return checkupCommand(ctx, rest, out)
 	case "reload":

@@ -52,6 +52,7 @@ func (s *server) parts() []part {
 		{consoleStage, "outside lines", s.keepLineBudget, always},
 		{consoleStage, "plans", s.runPlans, always},
 		{consoleStage, "bulletins", s.sendBulletins, always},
+		{consoleStage, "timelines", s.answerTimelines, hasRelay},
 		{consoleStage, "checkups", s.checkups.Run, always},
 		{consoleStage, "usage", s.usage.Run, always},
 		{consoleStage, "deadlines", s.watchDeadlines, always},

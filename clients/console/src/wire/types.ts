@@ -1109,6 +1109,12 @@ export interface GatewayState {
   bad?: Record<string, number>
 }
 
+/** wire.GatherRequest */
+export interface GatherRequest {
+  sites: number[]
+  media?: boolean
+}
+
 /** wire.GivenOrder */
 export interface GivenOrder {
   id: ID
@@ -1763,6 +1769,12 @@ export interface MapUpload {
 export interface Mark {
   on: boolean
   at?: number
+}
+
+/** wire.MarkRequest */
+export interface MarkRequest {
+  at: number
+  text: string
 }
 
 /** wire.Me */
@@ -3917,6 +3929,218 @@ export interface TileServerStatus {
   reason?: string
   detail?: string
 }
+
+/** state.Timeline */
+export interface Timeline {
+  id: ID
+  title: string
+  kind: TimelineSubject
+  about?: ID
+  from: number
+  to?: number
+  by: string
+  at: number
+}
+
+/** timeline.Answers */
+export interface TimelineAnswers {
+  asked: number
+  delays: TimelineDelays
+  first?: TimelineItem
+  unanswered: TimelineItem[]
+}
+
+/** timeline.Coverage */
+export interface TimelineCoverage {
+  meant: number
+  reached: number
+  confirmed: number
+}
+
+/** timeline.Delays */
+export interface TimelineDelays {
+  count: number
+  least: number
+  median: number
+  longest: number
+}
+
+/** timeline.Figures */
+export interface TimelineFigures {
+  began: number
+  counts: Record<string, number>
+  others?: number
+  alerts: TimelineAnswers
+  calls: TimelineAnswers
+  first_reports: TimelineItem[]
+  reaches: TimelineReach[]
+  outages: TimelineSpell[]
+}
+
+/** timeline.File */
+export interface TimelineFile {
+  name: string
+  type: string
+  size: number
+  ref?: string
+}
+
+/** timeline.Gap */
+export interface TimelineGap {
+  site: number
+  name: string
+  reason: string
+  from: number
+  to: number
+}
+
+/** timeline.Item */
+export interface TimelineItem {
+  key: string
+  site: number
+  kind: TimelineKind
+  what?: string
+  at: number
+  until?: number
+  known?: number
+  written?: number
+  unit?: Num
+  who?: string
+  to?: string[]
+  groups?: string[]
+  text?: string
+  reason?: string
+  of?: string
+  place?: TimelinePlace
+  files?: TimelineFile[]
+  exercise?: string
+  urgent?: boolean
+  filed?: boolean
+  incoming?: boolean
+  waited?: number
+  coverage?: TimelineCoverage
+  signed?: TimelineSignature[]
+  bearers?: string[]
+  relayed?: boolean
+}
+
+/** timeline.Kind */
+export type TimelineKind =
+    | 'speech'
+    | 'call'
+    | 'message'
+    | 'picture'
+    | 'alert'
+    | 'order'
+    | 'warning'
+    | 'receipt'
+    | 'report'
+    | 'plan'
+    | 'log'
+    | 'link'
+    | 'position'
+
+/** timeline.Mark */
+export interface TimelineMark {
+  id: ID
+  timeline: ID
+  at: number
+  text: string
+  by: string
+  written: number
+  who: string
+}
+
+/** timeline.Missed */
+export interface TimelineMissed {
+  name: string
+  reached?: boolean
+  reason?: string
+}
+
+/** timeline.Overview */
+export interface TimelineOverview {
+  timeline: Timeline
+  site: number
+  site_name: string
+  from: number
+  to: number
+  goes_on?: boolean
+  exercise?: string
+  below: TimelineShare[]
+  gaps: TimelineGap[]
+  marks: TimelineMark[]
+  groups: string[]
+  annotations: Annotation[]
+  videos: TimelineItem[]
+  signer: string
+}
+
+/** timeline.Page */
+export interface TimelinePage {
+  items: TimelineItem[]
+  until: number
+  last?: boolean
+}
+
+/** timeline.Place */
+export interface TimelinePlace {
+  lat: number
+  lon: number
+}
+
+/** timeline.Reach */
+export interface TimelineReach {
+  item: TimelineItem
+  confirmations: TimelineDelays
+  missed: TimelineMissed[]
+  more?: number
+}
+
+/** wire.TimelineRequest */
+export interface TimelineRequest {
+  kind?: TimelineSubject
+  about?: ID
+  title?: string
+  from?: number
+  to?: number
+}
+
+/** timeline.Share */
+export interface TimelineShare {
+  site: number
+  name: string
+  child?: boolean
+  state: 'not_asked' | 'older' | 'asked' | 'packing' | 'arriving' | 'complete' | 'failed'
+  reason?: string
+  asked?: number
+  came?: number
+  ahead?: number
+  doubt?: number
+  have?: number
+  size?: number
+}
+
+/** timeline.Signature */
+export interface TimelineSignature {
+  who: string
+  after: number
+}
+
+/** timeline.Spell */
+export interface TimelineSpell {
+  site: number
+  name: string
+  to?: string
+  what: 'cut_off' | 'fallback' | 'forwarded' | 'one_way' | 'battery'
+  bearers?: string[]
+  from: number
+  until: number
+  open?: boolean
+}
+
+/** state.TimelineSubject */
+export type TimelineSubject = 'incident' | 'response' | 'exercise' | 'period'
 
 /** wire.TokenReply */
 export interface TokenReply {

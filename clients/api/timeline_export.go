@@ -1,0 +1,64 @@
+package api
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/timeline/export"
+)
+
+func (s *Server) exportTimeline(w http.ResponseWriter, r *http.Request) error {
+	x, err := s.timelineExport(r)
+	if err != nil {
+		return err
+	}
+	leave, free := s.exports.enter("") // one key, since all callers share the limit
+	if !free {
+		return fusion.E(fusion.Busy, "export_busy", "other exports are under way")
+	}
+	defer leave()
+	c, title := callerOf(r), x.Timeline.Title()
+	s.audit.action(c, "export", title, fmt.Sprintf("from %d to %d", x.Overview.From, x.Overview.To))
+	w.Header().Set("Content-Type", "application/zip")
+	w.Header().Set("Content-Disposition", fmt.Sprintf("attachment; filename=%q", x.Folder+".zip"))
+	hash, err := x.Write(r.Context(), w)
+	if err != nil {
+		s.deps.Log.Error("export broke off", "by", c.user.Name, "error", err)
+		panic(http.ErrAbortHandler) // only this tells the client that the body is incomplete
+	}
+	s.audit.action(c, "timeline.export", title, "sha256:"+hash)
+	return nil
+}
+
+func (s *Server) timelineExport(r *http.Request) (x export.Export, err error) {
+	if s.deps.SigningKey == nil || s.deps.Viewer == nil {
+		return x, fusion.E(fusion.NotFound, "no_export", "this server makes no exports of reviews")
+	}
+	id, err := pathID(r, "id")
+	if err != nil {
+		return x, err
+	}
+	c, q := callerOf(r), query{r: r}
+	x = export.Export{By: c.user.Name, At: s.deps.Now(), Mask: q.flag("mask") || s.masksFor(c), Key: s.deps.SigningKey,
+		Viewer: s.deps.Viewer}
+	if x.Timeline, err = s.readTimeline(id); err != nil {
+		return x, err
+	}
+	if s.deps.Maps != nil {
+		x.Maps = s.deps.Maps
+	}
+	if q.flag("video") {
+		x.Video = func(w io.Writer, ref string) error { return s.copyVideo(w, r, ref) }
+	}
+	var layersErr error
+	x.Layers, layersErr = view(s, (*state.View).Layers)
+	x.Overview, err = s.overviewOf(r, x.Timeline)
+	name := strings.TrimSuffix(exportName(x.Overview.From, x.Overview.To), ".zip")
+	x.Folder = strings.Replace(name, "guantong", "guantong_review", 1)
+	return x, cmp.Or(err, layersErr)
+}
