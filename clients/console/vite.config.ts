@@ -4,6 +4,7 @@ import { target } from './build/browsers'
 import { earlyPaint } from './build/paint'
 import { sources } from './build/sources'
 import { orderedStyles } from './build/styles'
+import { viewer } from './build/viewer'
 
 // The built page is committed, so that "go install" gives a complete server. Constant file names and readable
 // variables keep the difference between versions small: about 1 kB in the history instead of 40 kB.
@@ -17,11 +18,15 @@ const output = {
   },
 }
 
-// The server's content security policy allows no inline script and no eval, so nothing may be inlined.
-export default defineConfig({
-  plugins: [vue(), sources(), orderedStyles(), earlyPaint()],
+const compiling = {
   esbuild: { minifyWhitespace: true, minifySyntax: true, minifyIdentifiers: false },
   define: { __VUE_I18N_LEGACY_API__: false, __INTLIFY_PROD_DEVTOOLS__: false },
+}
+
+// The server's content security policy allows no inline script and no eval, so nothing may be inlined.
+export default defineConfig({
+  plugins: [vue(), sources(), orderedStyles(), earlyPaint(), viewer(compiling)],
+  ...compiling,
   build: {
     target, assetsInlineLimit: 0, modulePreload: { polyfill: false }, chunkSizeWarningLimit: 1500, emptyOutDir: true, sourcemap: false,
     rollupOptions: { input: ['index.html', 'situation.html', 'm.html'], output },

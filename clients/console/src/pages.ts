@@ -28,6 +28,7 @@ import ProblemsPage from './problems/ProblemsPage.vue'
 import ReachabilityPage from './reachability/ReachabilityPage.vue'
 import { useReportsBadge } from './reports/badge'
 import ReportPage from './reports/ReportPage.vue'
+import ReviewPage from './review/ReviewPage.vue'
 import { keepsRoster } from './roster/polled'
 import RosterPage from './roster/RosterPage.vue'
 import { useSession } from './session/store'
@@ -77,6 +78,7 @@ export const pages = {
   checkup: page('system', CheckupPage, { inMenu: () => useSession().has('see_status') }),
   roster: page('shift', RosterPage, { inMenu: keepsRoster }),
   reachability: page('warn', ReachabilityPage, { inMenu: keepsRoster }),
+  review: page('respond', ReviewPage, { inMenu: () => useSession().has('replay_all') }),
 }
 
 export type PageName = keyof typeof pages

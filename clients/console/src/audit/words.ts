@@ -11,7 +11,7 @@ export const kinds = {
   groups: 'group,patch',
   calls: 'call,roll_call,conference,break_in,force_clear,monitor',
   alerts: 'alert,order,incident,report,notice,signoff,template,end_emergency,annotation',
-  records: 'replay,download,export,object,record_pictures,keep_pictures,audit',
+  records: 'replay,download,export,object,record_pictures,keep_pictures,audit,timeline,track',
   cameras: 'steer,preset,pictures,player_ticket,player_ticket_end',
   plans: 'plan,step,exercise,review,checkup',
   site: 'site,node,peer,restore,layer,map,situation',

@@ -5,6 +5,7 @@ import Icon from '../ui/Icon.vue'
 import { markedTitle } from '../plans/marked'
 import { useRecord } from '../record/store'
 import { useReports } from '../reports/store'
+import { openTimeline } from '../review/open'
 import { useSession } from '../session/store'
 import { attempt } from '../ui/fault'
 import Modal from '../ui/Modal.vue'
@@ -139,6 +140,9 @@ const print = () => window.print()
         <button v-if="incident.state === 'closed'" @click="update({ state: 'open' })">{{ $t('duty.reopen') }}</button>
       </template>
       <button data-testid="incident-reports" @click="reports.open(id); emit('close')">{{ $t('reports.title') }}</button>
+      <button data-testid="incident-review" @click="openTimeline('incident', id).then((ok) => ok && emit('close'))">
+        {{ $t('review.open') }}
+      </button>
       <button data-testid="incident-table" @click="exportTable"><Icon name="down" /> {{ $t('duty.table') }}</button>
       <button @click="print"><Icon name="print" /> {{ $t('ui.print') }}</button>
     </template>

@@ -7,6 +7,7 @@ import { now, span, stamp } from '../ui/time'
 import { all, post } from '../wire/http'
 import type { Exercise, Inject } from '../wire/types'
 import { keepReading } from './reading'
+import { openTimeline } from '../review/open'
 import ReviewSheet from './ReviewSheet.vue'
 import { failure } from './words'
 
@@ -33,6 +34,9 @@ const change = (i: Inject, action: 'play' | 'drop') => attempt(async () => { awa
         {{ exercise.gateways?.length ? $t('plans.taking_part', { names: exercise.gateways.join('、') }) : $t('plans.no_gateway') }}
         <template v-if="exercise.until && !exercise.ended"> · {{ $t('plans.ends_at', { at: stamp(exercise.until) }) }}</template>
       </span>
+      <button class="small" data-testid="exercise-timeline" @click="openTimeline('exercise', exercise.id)">
+        {{ $t('review.open') }}
+      </button>
     </header>
     <div v-if="isDirector && injects.length" class="script scroll noprint">
       <button class="small" :aria-expanded="revealed" data-testid="injects-reveal" @click="revealed = !revealed">

@@ -12,6 +12,7 @@ import type { PlanRun, RunStep, Step } from '../wire/types'
 import { sections, tidy } from './board'
 import { useStepDeliveries } from './deliveries'
 import { keepReading } from './reading'
+import { openTimeline } from '../review/open'
 import ReviewSheet from './ReviewSheet.vue'
 import StepForm from './StepForm.vue'
 import StepRow from './StepRow.vue'
@@ -92,6 +93,7 @@ async function add(step: Step) {
     <div class="row noprint">
       <button class="small" :class="{ on: !reviewing }" @click="reviewing = false">{{ $t('plans.steps') }}</button>
       <button class="small" :class="{ on: reviewing }" data-testid="run-review" @click="reviewing = true">{{ $t('plans.review') }}</button>
+      <button class="small" data-testid="run-timeline" @click="openTimeline('response', run.id)">{{ $t('review.open') }}</button>
       <span class="grow"></span>
       <button v-if="store.writes && !run.ended" class="small" data-testid="run-add" @click="compose({ level: run.level, kind: 'task', title: '' })">
         {{ $t('plans.add_step') }}

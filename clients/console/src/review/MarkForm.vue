@@ -1,0 +1,41 @@
+<script setup lang="ts">
+import { computed, ref, watch } from 'vue'
+import { useBusy } from '../ui/busy'
+import { clock } from '../ui/time'
+import { post } from '../wire/http'
+import { newID } from '../wire/id'
+import type { ID } from '../wire/types'
+import type { Player } from './player/player'
+
+/** Adds a note to the moment at which its writer began to type, since the player may run on. */
+const props = defineProps<{ timeline: ID; player: Player }>()
+const emit = defineEmits<{ added: [] }>()
+const { busy, run } = useBusy()
+const text = ref('')
+const begun = ref<{ at: number; key: ID }>()
+watch(text, (now) => {
+  begun.value = now ? begun.value ?? { at: Math.ceil(props.player.at.value), key: newID() } : undefined
+}, { flush: 'sync' })
+const time = computed(() => clock(begun.value?.at ?? Math.floor(props.player.at.value / 1000) * 1000))
+const add = () => run(async () => {
+  if (!begun.value || !text.value.trim()) return
+  await post(`/timelines/${props.timeline}/marks`, { at: begun.value.at, text: text.value }, begun.value.key)
+  text.value = ''
+  emit('added')
+})
+</script>
+
+<template>
+  <form class="row mark-form" @submit.prevent="add">
+    <input
+      v-model="text" class="grow" maxlength="2000" :placeholder="$t('review.mark_hint')" :aria-label="$t('review.mark_hint')"
+      data-testid="review-mark-text"
+    />
+    <button class="small" :disabled="busy || !text.trim()">{{ $t('review.mark', { at: time }) }}</button>
+  </form>
+</template>
+
+<style scoped>
+.mark-form { flex-wrap: nowrap; padding: var(--space-1) var(--space-2); border-top: 1px solid var(--line); }
+input { min-height: 1.8rem; padding-top: .1rem; padding-bottom: .1rem; }
+</style>

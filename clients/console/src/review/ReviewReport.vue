@@ -1,0 +1,148 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { marked } from '../plans/marked'
+import type { TimelineDelays, TimelineFigures, TimelineOverview, TimelineReach, TimelineSpell } from '../wire/types'
+import { outagesOf } from './outages'
+import {
+  bearersOf, clockOf, duration, fullMoment, gapLines, labelOf, moment, partiesOf, period, reasonOf, siteNames,
+} from './words'
+
+/** The printable report of a review. */
+const props = defineProps<{ overview: TimelineOverview; figures: TimelineFigures }>()
+const { t } = useI18n()
+const names = computed(() => siteNames(props.overview))
+const gaps = computed(() => gapLines(props.overview))
+const gathered = computed(() => props.overview.below.filter((s) => s.came))
+const counts = computed(() => ['speech', 'call', 'message', 'picture'].filter((k) => props.figures.counts[k])
+  .map((k) => `${t(`review.kind.${k}`)} ${props.figures.counts[k]}`).join('、'))
+const answers = computed(() => ({ alerts: props.figures.alerts, calls: props.figures.calls }))
+const missed = computed(() => props.figures.reaches.filter((r) => r.missed.length))
+
+const delays = (d: TimelineDelays) => [d.least, d.median, d.longest].map((ms) => (d.count ? duration(ms) : '—'))
+/** Rounds down, so that 100 % means everybody. */
+const share = (n: number, all: number) => (all ? `${n}（${Math.floor((100 * n) / all)}%）` : '—')
+const titleOf = ({ item }: TimelineReach) => `${labelOf(item)} ${item.text?.split('\n')[0] ?? item.groups?.join('、') ?? ''}`
+
+/** The names of those who were missed, by what went wrong. */
+function missedBy({ item, missed }: TimelineReach): Map<string, string[]> {
+  const byReason = new Map<string, string[]>()
+  for (const m of missed) {
+    const outcome = t(m.reached || item.kind === 'order' ? 'review.what.receipt.unconfirmed' : 'review.what.receipt.unreached')
+    const why = m.reason ? `${outcome}（${reasonOf(m.reason)}）` : outcome
+    byReason.set(why, [...byReason.get(why) ?? [], m.name])
+  }
+  return byReason
+}
+const spellLine = (s: TimelineSpell) => [
+  period(s.from, s.until), t(`review.what.link.${s.what}`), bearersOf(s.bearers), s.open && t('review.report.still'),
+].filter(Boolean).join(' ')
+</script>
+
+<template>
+  <article class="report" data-testid="review-report">
+    <h1>{{ marked(overview, $t('review.report.title', { title: overview.timeline.title })) }}</h1>
+    <p>
+      {{ overview.site_name }} · {{ fullMoment(overview.from) }} – {{ fullMoment(overview.to) }}（{{ $t('duty.beijing') }}）
+      <template v-if="overview.goes_on"> · {{ $t('review.goes_on') }}</template>
+    </p>
+    <p>{{ $t('review.report.counts', { counts: counts || $t('review.report.none') }) }}</p>
+    <p v-if="figures.others">
+      {{ $t(overview.exercise ? 'review.report.real_left_out' : 'review.report.exercise_left_out', { n: figures.others }) }}
+    </p>
+
+    <h2>{{ $t('review.report.scope') }}</h2>
+    <p v-for="s in gathered" :key="s.site">{{ $t('review.report.gathered', { name: s.name, at: moment(s.came!) }) }}{{ clockOf(s) }}</p>
+    <p v-for="line in gaps" :key="line" class="warn">{{ line }}</p>
+    <p v-if="!gaps.length">{{ $t('review.report.no_gaps') }}</p>
+
+    <h2>{{ $t('review.report.answers') }}</h2>
+    <table>
+      <thead>
+        <tr><th v-for="c in ['what', 'all', 'answered', 'first', 'least', 'median', 'longest']" :key="c">{{ $t(`review.col.${c}`) }}</th></tr>
+      </thead>
+      <tbody>
+        <tr v-for="(a, what) in answers" :key="what" :data-testid="`report-${what}`">
+          <td>{{ $t(`review.report.${what}`) }}</td><td>{{ a.asked }}</td><td>{{ share(a.delays.count, a.asked) }}</td>
+          <td>{{ a.first ? $t('review.report.first_answer', { at: moment(a.first.at), time: duration(a.first.waited ?? 0) }) : '—' }}</td>
+          <td v-for="(d, i) in delays(a.delays)" :key="i">{{ d }}</td>
+        </tr>
+      </tbody>
+    </table>
+    <template v-for="(a, what) in answers" :key="what">
+      <p v-if="a.unanswered.length" class="bad">
+        {{ $t(`review.report.unanswered_${what}`, { n: a.asked - a.delays.count }) }}{{
+          a.unanswered.map((x) => `${x.who} ${moment(x.at)}`).join('、') }}
+      </p>
+    </template>
+
+    <h2>{{ $t('review.report.reports', { at: moment(figures.began) }) }}</h2>
+    <table v-if="figures.first_reports.length">
+      <thead><tr><th v-for="c in ['site', 'what', 'at', 'after', 'title']" :key="c">{{ $t(`review.col.${c}`) }}</th></tr></thead>
+      <tbody>
+        <tr v-for="x in figures.first_reports" :key="x.site + x.key">
+          <td>{{ names.get(x.site) }}</td>
+          <td>{{ $t(x.incoming ? 'review.report.first_in' : 'review.report.first_out') }}</td>
+          <td>{{ moment(x.at) }}</td><td>{{ duration(x.at - figures.began) }}</td>
+          <td class="text">{{ labelOf(x) }} {{ x.text?.split('\n')[0] }}（{{ partiesOf(x) }}）</td>
+        </tr>
+      </tbody>
+    </table>
+    <p v-else>{{ $t('review.report.no_reports') }}</p>
+
+    <h2>{{ $t('review.report.reaches') }}</h2>
+    <table v-if="figures.reaches.length" data-testid="report-reaches">
+      <thead>
+        <tr>
+          <th v-for="c in ['at', 'title', 'meant', 'reached', 'confirmed', 'least', 'median', 'longest']" :key="c">{{ $t(`review.col.${c}`) }}</th>
+        </tr>
+      </thead>
+      <tbody>
+        <tr v-for="r in figures.reaches" :key="r.item.of">
+          <td>{{ moment(r.item.at) }}</td><td class="text">{{ titleOf(r) }}</td><td>{{ r.item.coverage!.meant }}</td>
+          <td>{{ r.item.kind === 'order' ? '—' : share(r.item.coverage!.reached, r.item.coverage!.meant) }}</td>
+          <td>{{ share(r.item.coverage!.confirmed, r.item.coverage!.meant) }}</td>
+          <td v-for="(d, i) in delays(r.confirmations)" :key="i">{{ d }}</td>
+        </tr>
+      </tbody>
+    </table>
+    <p class="dim">{{ $t(figures.reaches.length ? 'review.report.reaches_hint' : 'review.report.none') }}</p>
+
+    <h2>{{ $t('review.report.missed') }}</h2>
+    <div v-for="r in missed" :key="r.item.of" data-testid="report-missed">
+      <h3>{{ moment(r.item.at) }} {{ titleOf(r) }}</h3>
+      <p v-for="[why, people] in missedBy(r)" :key="why"><b>{{ why }} {{ people.length }}：</b>{{ people.join('、') }}</p>
+      <p v-if="r.more">{{ $t('review.report.more', { n: r.more }) }}</p>
+    </div>
+    <p v-if="!missed.length">{{ $t('review.report.nobody_named') }}</p>
+
+    <h2>{{ $t('review.report.outages') }}</h2>
+    <table v-if="figures.outages.length" data-testid="report-outages">
+      <thead><tr><th v-for="c in ['site', 'link', 'degraded', 'cut_off', 'spells']" :key="c">{{ $t(`review.col.${c}`) }}</th></tr></thead>
+      <tbody>
+        <tr v-for="(o, i) in outagesOf(figures.outages)" :key="i">
+          <td>{{ o.name }}</td><td>{{ o.to ?? $t('review.report.power') }}</td><td>{{ duration(o.total) }}</td>
+          <td>{{ o.cutOff ? duration(o.cutOff) : '—' }}</td>
+          <td class="text"><div v-for="s in o.spells" :key="s.from">{{ spellLine(s) }}</div></td>
+        </tr>
+      </tbody>
+    </table>
+    <p class="dim">{{ $t(figures.outages.length ? 'review.report.outages_hint' : 'review.report.no_outages') }}</p>
+
+    <template v-if="overview.marks.length">
+      <h2>{{ $t('review.report.marks') }}</h2>
+      <p v-for="m in overview.marks" :key="m.id" class="text"><b>{{ moment(m.at) }}</b> {{ m.text }}（{{ m.who }}）</p>
+    </template>
+    <p class="dim signer">{{ $t('review.signer', { key: overview.signer }) }}</p>
+  </article>
+</template>
+
+<style scoped>
+.report { max-width: 64rem; margin: 0 auto; }
+h1 { font-size: var(--type-title); margin-bottom: var(--space-2); text-align: center; }
+h2 { margin: var(--space-4) 0 var(--space-1); break-after: avoid; } h3 { margin: var(--space-2) 0 0; break-after: avoid; }
+p { margin: .2rem 0; } th { position: static; } th, td { padding: .25rem .4rem; } tr { break-inside: avoid; }
+td { white-space: nowrap; } .text { white-space: pre-wrap; overflow-wrap: anywhere; }
+.signer { margin-top: var(--space-4); font-size: var(--type-small); }
+@media print { table { font-size: 9pt; } }
+</style>

@@ -1,0 +1,63 @@
+<script setup lang="ts">
+import { computed, ref } from 'vue'
+import { useBusy } from '../ui/busy'
+import { octets } from '../ui/time'
+import { post } from '../wire/http'
+import type { TimelineOverview, TimelineShare } from '../wire/types'
+import { clockOf, moment, reasonOf } from './words'
+
+/** Asks the sites below for their share of a timeline, and shows how far each has come. */
+const props = defineProps<{ overview: TimelineOverview }>()
+const emit = defineEmits<{ asked: [] }>()
+const MAX_GATHERED = 64
+const { busy, run } = useBusy()
+const able = computed(() => props.overview.below.filter((s) => s.state !== 'older'))
+const preset = able.value.length <= MAX_GATHERED ? able.value : able.value.filter((s) => s.child || s.asked)
+const chosen = ref(preset.map((s) => s.site))
+const [media, find] = [ref(true), ref('')]
+const shown = computed(() => props.overview.below.filter((s) => s.name.includes(find.value.trim())))
+const ask = () => run(async () => {
+  await post(`/timelines/${props.overview.timeline.id}/gather`, { sites: chosen.value, media: media.value })
+  emit('asked')
+})
+const levelOf = ({ state }: TimelineShare) => ({ good: state === 'complete', bad: state === 'failed' || state === 'older' })
+</script>
+
+<template>
+  <section class="panel col shares">
+    <div class="row">
+      <button class="primary" :disabled="busy || !chosen.length" data-testid="review-gather" @click="ask">
+        {{ $t('review.gather', { n: chosen.length }) }}
+      </button>
+      <label class="inline"><input v-model="media" type="checkbox" /> {{ $t('review.with_media') }}</label>
+      <button class="small plain" @click="chosen = chosen.length ? [] : shown.filter((s) => able.includes(s)).map((s) => s.site)">
+        {{ $t(chosen.length ? 'review.no_kinds' : 'review.all_kinds') }}
+      </button>
+      <input v-model="find" type="search" :placeholder="$t('review.find.site')" :aria-label="$t('review.find.site')" />
+    </div>
+    <p class="dim">{{ $t('review.gather_hint') }}</p>
+    <div class="scroll" tabindex="0">
+      <table>
+        <thead><tr><th v-for="c in ['site', 'state', 'came', 'clock']" :key="c">{{ $t(`review.col.${c}`) }}</th></tr></thead>
+        <tbody>
+          <tr v-for="s in shown" :key="s.site" :data-testid="`share-${s.site}`" :data-state="s.state">
+            <td>
+              <label class="inline">
+                <input v-model="chosen" type="checkbox" :value="s.site" :disabled="s.state === 'older'" /> {{ s.name }}
+              </label>
+            </td>
+            <td :class="levelOf(s)">
+              {{ $t(`review.share.${s.state}`, {
+                at: moment(s.asked ?? 0), have: octets(s.have ?? 0), size: octets(s.size ?? 0), why: reasonOf(s.reason),
+              }) }}
+            </td>
+            <td>{{ s.came ? moment(s.came) : '' }}</td>
+            <td>{{ clockOf(s) }}</td>
+          </tr>
+        </tbody>
+      </table>
+    </div>
+  </section>
+</template>
+
+<style scoped>.shares { flex: 1; min-height: 0; } p { margin: 0; }</style>

@@ -1,0 +1,11 @@
+import { createApp } from 'vue'
+import { i18n } from '../../i18n'
+import '../../style/base.css'
+import type { Index } from './folder'
+import { scriptLoader } from './folder'
+import ViewerPage from './ViewerPage.vue'
+
+// Without its data the page keeps the advice that index.html has.
+const load = scriptLoader()
+if (location.hash === '#en') i18n.global.locale.value = 'en'
+void load<Index>('data/index').then((index) => createApp(ViewerPage, { index, load }).use(i18n).mount('#app'))
