@@ -6,6 +6,7 @@ import (
 	"github.com/guantong-net/guantong/testbed/drill/onesite"
 	"github.com/guantong-net/guantong/testbed/drill/province"
 	"github.com/guantong-net/guantong/testbed/drill/radios"
+	"github.com/guantong-net/guantong/testbed/drill/review"
 	"github.com/guantong-net/guantong/testbed/drill/servers"
 	"github.com/guantong-net/guantong/testbed/drill/sites"
 )
@@ -110,6 +111,9 @@ var scenarios = []harness.Scenario{
 	{Kind: "run", Name: "night", Needs: harness.OwnMounts, Prepare: sites.RunNight,
 		What: "a night of calls for help, messages, orders, warnings, reports and plans at three levels of " +
 			"sites: witnesses at the devices say whether the API and the pages told the truth"},
+	{Kind: "run", Name: "review", Prepare: review.Run,
+		What: "a night is gathered by its city, played again in Chromium and exported: nothing that the witnesses " +
+			"saw is missing; a timeline of a million items opens at once"},
 	{Kind: "run", Name: "province", Prepare: province.Run,
 		What: "a tree of sites on four levels, 1402 in virtual time and 40 as real servers: a message to all, a " +
 			"warning's evidence, a typhoon, speech, positions and idle costs, beside nats-server"},

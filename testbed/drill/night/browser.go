@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"golang.org/x/sync/errgroup"
 
@@ -28,6 +29,7 @@ type browser struct {
 	ready   string       // an expression that is true once the page is in use
 	busy    sync.Mutex   // held while the person does something
 	loading sync.RWMutex // keeps calls and reloads apart: Chromium may never answer an interrupted call
+	closed  atomic.Bool
 }
 
 func (n *night) openPages() error {
@@ -69,6 +71,9 @@ func (b *browser) start(c peer.ChromiumConfig) (err error) {
 
 // close leaves a picture of the page in the night's folder.
 func (b *browser) close() {
+	if b.closed.Swap(true) {
+		return
+	}
 	ctx, cancel := context.WithTimeout(context.Background(), witnessLag)
 	defer cancel()
 	if png, err := b.Screenshot(ctx); err == nil {

@@ -53,7 +53,6 @@ func (n *night) loseSpeechProgram() error {
 
 // setClock makes the township's clock a day slow in one night of four, and a day fast in another.
 func (n *night) setClock() error {
-	s := n.township()
 	var by time.Duration
 	switch n.Seed % 4 {
 	case 0:
@@ -64,6 +63,11 @@ func (n *night) setClock() error {
 	if by == 0 || n.Short {
 		return nil
 	}
+	return n.misadjustClock(by)
+}
+
+func (n *night) misadjustClock(by time.Duration) error {
+	s := n.township()
 	if !skew.Able() {
 		n.Say("left out on this machine: a wrong clock")
 		return nil

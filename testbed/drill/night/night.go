@@ -60,32 +60,46 @@ type night struct {
 
 // Run plays a night and judges it. An error means that the drill itself couldn't go on.
 func Run(ctx context.Context, c Config) (Verdict, error) {
+	log, err := run(ctx, c, (*night).setClock, func(*night) error { return nil })
+	if err != nil {
+		return Verdict{}, err
+	}
+	return Judge(log), nil
+}
+
+// run plays a night. morning runs afterwards, while the sites are still up.
+func run(ctx context.Context, c Config, setClock, morning func(*night) error) (Log, error) {
 	if c.Actions > MaxActions {
-		return Verdict{}, fmt.Errorf("night: at most %d actions, not %d", MaxActions, c.Actions)
+		return Log{}, fmt.Errorf("night: at most %d actions, not %d", MaxActions, c.Actions)
 	}
 	if err := os.MkdirAll(c.Dir, 0o700); err != nil {
-		return Verdict{}, fmt.Errorf("night: %w", err)
+		return Log{}, fmt.Errorf("night: %w", err)
 	}
 	n := &night{Config: c, recorder: recorder{seen: make(witnesses)}, rand: rand.New(rand.NewPCG(c.Seed, 27))}
 	n.ctx, n.fail = context.WithCancelCause(ctx)
 	n.castPeople()
-	for _, step := range []func() error{n.startSites, n.setClock, n.enterPeople, n.connectDevices, n.openPages, n.play} {
+	for _, step := range []func(*night) error{
+		(*night).startSites, setClock, (*night).enterPeople, (*night).connectDevices, (*night).openPages, (*night).play,
+	} {
 		if n.ctx.Err() == nil {
-			n.failOn(step())
+			n.failOn(step(n))
 		}
 	}
 	n.pending.Wait()
 	n.failOn(n.calls.check())
 	n.awaitWitnesses()
+	if n.ctx.Err() == nil {
+		n.failOn(morning(n))
+	}
 	err := context.Cause(n.ctx)
 	if err != nil {
 		n.Say("the night breaks off: %v", err)
 	}
 	n.close()
 	if err != nil {
-		return Verdict{}, fmt.Errorf("night: %w", err)
+		return Log{}, fmt.Errorf("night: %w", err)
 	}
-	return Judge(n.log), nil
+	return n.log, nil
 }
 
 // awaitWitnesses waits a while for findings to go away. Some simulated devices (passive witnesses) note an
