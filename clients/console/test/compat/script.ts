@@ -63,6 +63,15 @@ function textOf(n: ts.Node | undefined): string | undefined {
   return n && ts.isStringLiteralLike(n) ? n.text : undefined
 }
 
+/** The page of an export is one function that calls itself. Its declarations are checked one by one, like a module's. */
+function statementsOf({ fileName, statements }: ts.SourceFile): readonly ts.Statement[] {
+  const [only] = statements
+  if (!fileName.endsWith('viewer.js') || !ts.isExpressionStatement(only) || !ts.isCallExpression(only.expression)) return statements
+  const called = only.expression.expression
+  const isWrapper = ts.isParenthesizedExpression(called) && ts.isFunctionExpression(called.expression)
+  return isWrapper ? (called.expression as ts.FunctionExpression).body.statements : statements
+}
+
 class Scripts {
   private checker: ts.TypeChecker
   /** The names of the pages' own methods. A call on an object of unknown type is taken for one of these. */
@@ -71,7 +80,7 @@ class Scripts {
   constructor(program: ts.Program, private sources: ts.SourceFile[]) {
     this.checker = program.getTypeChecker()
     // Vue has methods with the names of the newest methods of arrays, which only pass the call on.
-    for (const source of sources.filter((s) => !s.fileName.endsWith('libraries.js'))) {
+    for (const source of sources.filter((s) => !/(libraries|viewer)\.js$/.test(s.fileName))) {
       walk(source, (n) => {
         const isMember = ts.isMethodDeclaration(n) || ts.isShorthandPropertyAssignment(n) || ts.isPropertyAssignment(n)
         if (!isMember || !mayBeMissing(nameOf(n.name))) return
@@ -81,7 +90,7 @@ class Scripts {
   }
 
   check(): Finding[] {
-    return this.sources.flatMap((source) => source.statements
+    return this.sources.flatMap((source) => statementsOf(source)
       .flatMap((s): readonly ts.Node[] => (ts.isVariableStatement(s) ? s.declarationList.declarations : [s]))
       .flatMap((declaration) => this.checkDeclaration(source.fileName.slice(1), declaration)))
   }
