@@ -18,7 +18,7 @@ func (s *Server) annotationSubject() subject {
 		routes: []route{
 			{pattern: "GET /annotations", handler: listOf(s, (*state.View).Annotations, nil, nil),
 				summary: "The annotations (标绘) on the map, including those of other sites."},
-			{pattern: "PUT /annotations/{id}", handler: withIDBody(s.putAnnotation).through(drawers), limit: 64 << 10,
+			{pattern: "PUT /annotations/{id}", handler: withReader(s.putAnnotation).through(drawers), limit: 64 << 10,
 				summary: "Create or replace an annotation, under an ID of your choice. It has at most 500 points " +
 					"and 100 characters. You need the right `talk_anywhere` or `admin_objects`."},
 			{pattern: "DELETE /annotations/{id}", handler: s.byID(command.AnnotationDelete).through(drawers),
@@ -47,7 +47,17 @@ func admitDrawers(changes *limiter) func(http.ResponseWriter, *http.Request, ser
 	}
 }
 
-func (s *Server) putAnnotation(r *http.Request, id fusion.ID, shape state.AnnotationShape) (state.Annotation, error) {
+// putAnnotation keeps a danger zone one, unless the request says otherwise: an older client doesn't know the field.
+func (s *Server) putAnnotation(r *http.Request, read bodyReader[state.AnnotationShape]) (state.Annotation, error) {
+	id, err := pathID(r, "id")
+	if err != nil {
+		return state.Annotation{}, err
+	}
+	old, _ := state.Find(s.deps.Record, (*state.View).Annotation, id)
+	shape := state.AnnotationShape{Danger: old.Danger}
+	if err := read(&shape); err != nil {
+		return state.Annotation{}, err
+	}
 	if err := shape.Check(); err != nil {
 		return state.Annotation{}, err
 	}

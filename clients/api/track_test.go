@@ -2,6 +2,7 @@ package api_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -30,4 +31,16 @@ func TestOnlyAnAdministratorSaysHowLongTracksAreKept(t *testing.T) {
 	s.want(s.token("dora"), `PUT /track-policy {"days":7,"points":3000}`, "403")
 	s.want(dave, `PUT /track-policy {"points":3000}`, "400", "bad_track_policy")
 	s.want(dave, `PUT /track-policy {"days":7,"points":3000}`, "2", `"days":7`)
+}
+
+func TestAChangeThatDoesNotMentionTheTickLeavesADangerZoneOne(t *testing.T) {
+	s := newStrictSite(t, identity.Rules{})
+	dora := s.token("dora")
+	area := `PUT /annotations/0123456789abcdef0123456789abcdef {"kind":"area","text":"滑坡",%s"points":` +
+		`[{"lat":28,"lon":119},{"lat":28.1,"lon":119},{"lat":28,"lon":119.1}]}`
+	s.want(dora, fmt.Sprintf(area, `"danger":true,`), "2", `"danger":true`)
+	s.want(dora, fmt.Sprintf(area, ""), "2", `"danger":true`)
+	if reply := s.want(dora, fmt.Sprintf(area, `"danger":false,`), "2"); strings.Contains(reply, "danger") {
+		t.Fatal(reply)
+	}
 }

@@ -15,6 +15,7 @@ func (s *server) problemChecks() []problem.Check {
 		s.clockProblems,
 		s.heldWarningProblems,
 		s.arrivalProblems,
+		s.locationProblems,
 		s.checkups.Problems,
 		s.signoffProblems,
 		s.usage.Problems,

@@ -120,6 +120,7 @@ type server struct {
 	sites            *overview.Sites
 	linkErrors       *overview.LinkErrors
 	faults           atomic.Pointer[[]wire.SituationItem] // see watchFaults
+	zoneFailure      atomic.Pointer[error]                // of the last check of the danger zones
 	problems         problems
 	telephones       *overview.Telephones
 	talkTopic        *live.Topic

@@ -31,6 +31,8 @@ type Watch struct {
 	Leads  func() bool
 	Author func(context.Context) (fusion.Number, error) // returns the sender of the messages
 	Log    *slog.Logger
+	// Checked gets the result of each check. It may be nil.
+	Checked func(error)
 }
 
 // Run checks the zones while this node leads, until ctx ends.
@@ -39,7 +41,11 @@ func (w Watch) Run(ctx context.Context) error {
 		if !w.Leads() {
 			continue
 		}
-		if err := w.check(ctx, state.Millis(now.UnixMilli())); err != nil && ctx.Err() == nil {
+		err := w.check(ctx, state.Millis(now.UnixMilli()))
+		if w.Checked != nil {
+			w.Checked(err)
+		}
+		if err != nil && ctx.Err() == nil {
 			w.Log.Warn("people in danger zones could not be reported; trying again", "error", err)
 		}
 	}
