@@ -99,6 +99,12 @@ const (
 // tZoneVisits: a danger zone's ID → ZoneVisits.
 const tZoneVisits kv.Table = 0xA3
 
+// The tables of partners.
+const (
+	tPartner    kv.Table = 0xA4 // ID → Partner
+	tDisclosure kv.Table = 0xA5 // ID → Disclosure
+)
+
 // tReport holds incident reports. A tag follows it: "r", ID → Report; "i", incident, ID; "u", unit, time, ID;
 // "t", sender, thread → incident; "w", sender, ID of a report that waits; "c", incident → ReportChain;
 // "a", incident of an active chain; "n", year → last issue; "s" → ReportRules.

@@ -104,6 +104,8 @@ func dutyLayouts() []recordLayout {
 		{tLayer, "", renumbered[Layer]},
 		{tAnnotation, "a", renumbered[storedAnnotation]},
 		{tZoneVisits, "", renumbered[ZoneVisits]},
+		{tPartner, "", renumbered[Partner]},
+		{tDisclosure, "", renumbered[Disclosure]},
 		{tSituationLink, "", renumbered[SituationLink]},
 		{tPlan, "p", renumbered[Plan]},
 		{tPlan, "v", renumbered[Plan]},

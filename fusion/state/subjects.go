@@ -61,4 +61,5 @@ var declared = newRulebook(
 	dangerZoneSubject(),
 	timelineSubject(),
 	outageSubject(),
+	partnerSubject(),
 )

@@ -202,6 +202,14 @@ const (
 
 	ZoneVisitsSet Type = 775 // state.ZoneVisits
 
+	PartnerAdd         Type = 780 // state.Partner
+	PartnerRemove      Type = 781 // state.IDKey
+	PartnerBind        Type = 782 // state.PartnerBinding
+	PartnerRefuse      Type = 783 // state.PartnerRefusal
+	DisclosureAsk      Type = 784 // state.Disclosure
+	DisclosureApprove  Type = 785 // state.DisclosureApproval
+	DisclosureWithdraw Type = 786 // state.IDKey
+
 	LoginRefused     Type = 660 // state.LoginRefusal: a wrong password or code
 	LoginUnlock      Type = 661 // state.NameKey: forgets the refusals
 	AdminApprove     Type = 662 // state.Approval
