@@ -126,6 +126,7 @@ func (c *change) deleteGroup(k NumberKey) error {
 // dropGroup deletes a group and what depends on it. The group must not be in a patch. A large group
 // stays until later commands have removed its members.
 func (c *change) dropGroup(n fusion.Number) {
+	c.undiscloseGroup(n)
 	c.unshare(n)
 	c.dropOverlay(n)       // our edit of it, if it is another site's group
 	c.dropRequests(n, nil) // all other sites' requests to edit it

@@ -1,0 +1,181 @@
+package partner
+
+import (
+	"context"
+	"log/slog"
+	"strings"
+	"sync"
+	"time"
+	"unicode"
+	"unicode/utf8"
+
+	"golang.org/x/time/rate"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+)
+
+// Limits of what one partner writes.
+const (
+	MaxText             = 2000 // characters
+	maxName             = 60   // octets of a writer's or talker's name
+	textRate, textBurst = 1, 20
+
+	refusalPause = 10 * time.Second // between two entries about one partner, so that a flood can't fill the audit
+)
+
+// The refusals of what a partner sends.
+var (
+	ErrNotDisclosed = fusion.E(fusion.NotAllowed, "not_disclosed", "this is not disclosed to you")
+	ErrTooMuch      = fusion.E(fusion.Busy, "partner_too_much", "you send too much")
+	ErrMalformed    = fusion.E(fusion.BadRequest, "partner_malformed", "it is empty, too long or unreadable")
+)
+
+// Record is the site's replicated state.
+type Record interface {
+	state.Record
+	Write(ctx context.Context, t command.Type, id fusion.ID, payload any) error
+}
+
+// Text is a message that a partner writes.
+type Text struct {
+	ID       fusion.ID `json:"id"`             // chosen by the partner; a repetition adds nothing
+	Group    fusion.ID `json:"group"`          // as in the picture
+	Name     string    `json:"name,omitempty"` // the writer, which only the partner vouches for
+	Text     string    `json:"text"`
+	Exercise bool      `json:"exercise,omitempty"`
+}
+
+// Gate takes partners' texts, and records what they were refused. A node has one.
+type Gate struct {
+	record Record
+	now    func() time.Time
+	log    *slog.Logger
+
+	mu      sync.Mutex
+	tallies map[fusion.ID]*tally
+}
+
+// tally is what a node counts of one partner.
+type tally struct {
+	texts    *rate.Limiter
+	refused  state.PartnerRefusal // not recorded yet
+	recorded time.Time
+}
+
+// NewGate makes a Gate.
+func NewGate(r Record, now func() time.Time, log *slog.Logger) *Gate {
+	return &Gate{record: r, now: now, log: log, tallies: map[fusion.ID]*tally{}}
+}
+
+// See returns what a partner may see now.
+func (g *Gate) See(partner fusion.ID) (Sight, error) {
+	return state.Look(g.record, func(v *state.View) (Sight, error) { return See(v, partner, state.MillisOf(g.now())) })
+}
+
+// Post writes a text into a group in which the sight lets the partner write. The sender is the partner's own unit,
+// whatever name the text claims. The caller passes a refusal to Refuse.
+func (g *Gate) Post(ctx context.Context, s Sight, t Text) error {
+	group, found := s.Picture.Group(t.Group)
+	switch {
+	case !found || !group.Write || (t.Exercise && !group.Exercises):
+		return ErrNotDisclosed
+	case t.ID.IsZero() || strings.TrimSpace(t.Text) == "" || utf8.RuneCountInString(t.Text) > MaxText:
+		return ErrMalformed
+	}
+	id := OpaqueID(s.Partner, "text", t.ID)
+	if known, err := state.Look(g.record, func(v *state.View) (bool, error) { return hasMessage(v, id) }); known || err != nil {
+		return err
+	}
+	if !g.allowText(s.Partner.ID) {
+		return ErrTooMuch
+	}
+	m := state.Message{From: s.Partner.Unit, To: []fusion.Number{s.Groups[t.Group]}, Precedence: fusion.Routine,
+		Text: Label(t.Name, "来信") + "：" + t.Text, Real: !t.Exercise} // the prefix also keeps it from being a coded report
+	if t.Exercise {
+		m.Exercise = ExerciseMark
+	}
+	return g.record.Write(ctx, command.MessagePost, id, m)
+}
+
+// ExerciseMark marks what a partner says in an exercise.
+const ExerciseMark = "联合演练"
+
+func hasMessage(v *state.View, id fusion.ID) (bool, error) {
+	_, err := v.Message(id)
+	if err != nil && fusion.FaultOf(err) == fusion.NotFound {
+		return false, nil
+	}
+	return err == nil, err
+}
+
+// Label makes a name that a partner gives fit to be shown.
+func Label(name, ifEmpty string) string {
+	name = strings.Join(strings.FieldsFunc(name, func(r rune) bool { return !unicode.IsPrint(r) || r == ' ' }), " ")
+	if name == "" {
+		return ifEmpty
+	}
+	return fusion.Label(name, maxName)
+}
+
+// Group returns one of the picture's groups.
+func (p Picture) Group(id fusion.ID) (DisclosedGroup, bool) {
+	for _, g := range p.Groups {
+		if g.ID == id {
+			return g, true
+		}
+	}
+	return DisclosedGroup{}, false
+}
+
+func (g *Gate) allowText(partner fusion.ID) bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.tallyOf(partner).texts.AllowN(g.now(), 1)
+}
+
+// tallyOf needs g.mu.
+func (g *Gate) tallyOf(partner fusion.ID) *tally {
+	if g.tallies[partner] == nil {
+		g.tallies[partner] = &tally{texts: rate.NewLimiter(textRate, textBurst)}
+	}
+	return g.tallies[partner]
+}
+
+// Refuse counts a refusal for the desk and the audit, and returns it. It ignores nil and the site's own failures.
+func (g *Gate) Refuse(partner fusion.ID, err error) error {
+	if f := fusion.FaultOf(err); err == nil || (f != fusion.NotAllowed && f != fusion.BadRequest && !ErrTooMuch.Is(err)) {
+		return err
+	}
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	t := g.tallyOf(partner)
+	t.refused = state.PartnerRefusal{Partner: partner, Reason: fusion.ReasonOf(err), Count: t.refused.Count + 1}
+	return err
+}
+
+// Run records the refusals until ctx ends.
+func (g *Gate) Run(ctx context.Context) error {
+	for range jobs.Every(ctx, time.Second) {
+		for _, r := range g.dueRefusals() {
+			if err := g.record.Write(ctx, command.PartnerRefuse, fusion.ID{}, r); err != nil && ctx.Err() == nil {
+				g.log.Warn("a partner's refusals could not be recorded", "reason", r.Reason, "count", r.Count, "error", err)
+			}
+		}
+	}
+	return nil
+}
+
+func (g *Gate) dueRefusals() (due []state.PartnerRefusal) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	for _, t := range g.tallies {
+		if t.refused.Count > 0 && g.now().Sub(t.recorded).Abs() >= refusalPause {
+			due = append(due, t.refused)
+			t.refused, t.recorded = state.PartnerRefusal{}, g.now()
+		}
+	}
+	return due
+}

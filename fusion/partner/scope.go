@@ -1,0 +1,93 @@
+package partner
+
+import (
+	"slices"
+	"strconv"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// scope is a disclosure in force, with the units and alerts that its incident and groups choose.
+type scope struct {
+	state.DisclosureScope
+	units  map[fusion.Number]bool
+	alerts map[string]bool // by ID
+}
+
+func (s *survey) resolve(d state.DisclosureScope) scope {
+	x := scope{DisclosureScope: d, units: map[fusion.Number]bool{}, alerts: map[string]bool{}}
+	if !d.Has(state.DisclosedLocations) && !d.Has(state.DisclosedAlerts) {
+		return x
+	}
+	for _, g := range d.Groups {
+		members, err := s.view.MemberNumbers(g)
+		s.note(err)
+		for _, n := range members {
+			x.units[n] = true
+		}
+	}
+	items, err := s.view.IncidentItems(d.Incident)
+	s.note(err)
+	for _, item := range items {
+		if n, err := strconv.ParseUint(item.Key, 10, 32); err == nil && item.Kind == state.UnitItem {
+			x.units[fusion.Number(n)] = true
+		} else if item.Kind == state.AlertItem {
+			x.alerts[item.Key] = true
+		}
+	}
+	return x
+}
+
+func (x scope) admitsMark(exercise string) bool { return exercise == "" || x.Exercises }
+
+func (x scope) choosesUnit(n fusion.Number) bool {
+	byAreaAlone := x.Incident.IsZero() && len(x.Groups) == 0 && len(x.Area) > 0
+	return byAreaAlone || x.units[n]
+}
+
+func (x scope) showsFix(f state.Fix) bool {
+	return x.choosesUnit(f.Unit) && f.At >= x.Since && x.admitsMark(f.Exercise) &&
+		x.covers(&state.AnnotationPoint{Lat: f.Lat, Lon: f.Lon})
+}
+
+func (x scope) showsAlert(a state.Alert) bool {
+	return (x.choosesUnit(a.Unit) || x.alerts[a.ID.String()]) && a.Raised >= x.Since && x.admitsMark(a.Exercise) &&
+		x.covers(pointOf(a))
+}
+
+// showsAnnotation leaves out pins, which tell of incidents, sites and cameras, and drawings with a point outside.
+func (x scope) showsAnnotation(a state.Annotation) bool {
+	return a.About == "" && x.admitsMark(a.Exercise) &&
+		!slices.ContainsFunc(a.Points, func(p state.AnnotationPoint) bool { return !x.covers(&p) })
+}
+
+func (x scope) showsMessage(m state.Message, group fusion.Number) bool {
+	return slices.Contains(x.Groups, group) && m.At >= x.Since && x.admitsMark(m.Exercise)
+}
+
+// covers reports whether a point is in the area, if there is one. An unknown point is in none. The corners count,
+// so that the drawing from which the area was taken is shown.
+func (x scope) covers(p *state.AnnotationPoint) bool {
+	if len(x.Area) == 0 || p == nil {
+		return len(x.Area) == 0
+	}
+	inside, a := false, x.Area[len(x.Area)-1]
+	for _, b := range x.Area {
+		if b == *p {
+			return true
+		}
+		if (a.Lat > p.Lat) != (b.Lat > p.Lat) && p.Lon < a.Lon+(b.Lon-a.Lon)*(p.Lat-a.Lat)/(b.Lat-a.Lat) {
+			inside = !inside
+		}
+		a = b
+	}
+	return inside
+}
+
+func pointOf(a state.Alert) *state.AnnotationPoint {
+	if a.Lat == nil || a.Lon == nil {
+		return nil
+	}
+	return &state.AnnotationPoint{Lat: *a.Lat, Lon: *a.Lon}
+}

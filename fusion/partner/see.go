@@ -1,0 +1,93 @@
+package partner
+
+import (
+	"cmp"
+	"crypto/hmac"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// Sight is a partner's picture, with what the server needs to act on it. Only Picture may go to the partner.
+type Sight struct {
+	Picture Picture
+	Partner state.Partner
+	Groups  map[fusion.ID]fusion.Number // our number for each of the picture's groups
+	// Since has for each of the picture's groups the time from which its messages are disclosed.
+	Since map[fusion.ID]state.Millis
+}
+
+// See returns all that a partner may see now. It returns nothing if any part of the record can't be read.
+func See(v *state.View, partner fusion.ID, now state.Millis) (Sight, error) {
+	p, partnerErr := v.Partner(partner)
+	site, siteErr := v.Site()
+	disclosures, listErr := v.Disclosures()
+	if err := cmp.Or(partnerErr, siteErr, listErr); err != nil {
+		return Sight{}, err
+	}
+	s := &survey{view: v, now: now, Sight: Sight{Partner: p, Picture: Picture{Site: site.Name},
+		Groups: map[fusion.ID]fusion.Number{}, Since: map[fusion.ID]state.Millis{}}}
+	for _, d := range disclosures {
+		if d.Partner == partner && d.InForce(now) {
+			s.scopes = append(s.scopes, s.resolve(d.DisclosureScope))
+			s.Picture.Until = max(s.Picture.Until, d.Until)
+		}
+	}
+	pic := &s.Picture
+	pic.Groups, pic.Incidents, pic.Warnings = capped(s, s.groups()), capped(s, s.incidents()), capped(s, s.warnings())
+	pic.Locations, pic.Alerts = capped(s, s.locations()), capped(s, s.alerts())
+	pic.Annotations, pic.Messages = capped(s, s.annotations()), capped(s, s.messages())
+	if s.err != nil {
+		return Sight{}, fmt.Errorf("compute a partner's picture: %w", s.err)
+	}
+	return s.Sight, nil
+}
+
+// OpaqueID returns the ID by which a partner knows a thing. The key is its ID or number here, and kind is one of:
+// group, incident, unit, alert, annotation, warning, message.
+func OpaqueID(p state.Partner, kind string, key fmt.Stringer) fusion.ID {
+	mac := hmac.New(sha256.New, p.Salt)
+	mac.Write([]byte(kind + " " + key.String()))
+	return fusion.ID(mac.Sum(nil)[:len(fusion.ID{})])
+}
+
+var longNumber = regexp.MustCompile(`\+?\d(?:[ -]?\d){6,}`)
+
+// MaskNumbers hides telephone numbers. It is for names, which are numbers for callers, and for texts that the server
+// may have written.
+func MaskNumbers(text string) string { return longNumber.ReplaceAllString(text, "***") }
+
+// survey is one run of See.
+type survey struct {
+	Sight
+	view   *state.View
+	now    state.Millis
+	scopes []scope
+	err    error
+}
+
+// note keeps an error for the end. A missing object is none: it just isn't shown.
+func (s *survey) note(err error) (found bool) {
+	if err != nil && fusion.FaultOf(err) != fusion.NotFound {
+		s.err = errors.Join(s.err, err)
+	}
+	return err == nil
+}
+
+func (s *survey) id(kind string, key fmt.Stringer) fusion.ID { return OpaqueID(s.Partner, kind, key) }
+
+// scopesOf returns the scopes that disclose a kind.
+func (s *survey) scopesOf(k state.DisclosedKind) []scope {
+	return slices.DeleteFunc(slices.Clone(s.scopes), func(x scope) bool { return !x.Has(k) })
+}
+
+// capped keeps the end of a list that is too long. It never returns nil, which JSON would show as null.
+func capped[T any](s *survey, list []T) []T {
+	s.Picture.Incomplete = s.Picture.Incomplete || len(list) > MaxItems
+	return append([]T{}, list[max(0, len(list)-MaxItems):]...)
+}

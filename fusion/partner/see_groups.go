@@ -1,0 +1,67 @@
+package partner
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// groups also fills the sight's maps, which messages needs.
+func (s *survey) groups() (list []DisclosedGroup) {
+	for _, x := range s.scopesOf(state.DisclosedMessages) {
+		for _, n := range x.Groups {
+			g, err := s.view.Group(n)
+			if !s.note(err) {
+				continue
+			}
+			id := s.id("group", n)
+			i := slices.IndexFunc(list, func(other DisclosedGroup) bool { return other.ID == id })
+			if i < 0 {
+				i, list = len(list), append(list, DisclosedGroup{ID: id, Name: MaskNumbers(g.Name)})
+				s.Groups[id], s.Since[id] = n, x.Since
+			}
+			s.Since[id] = min(s.Since[id], x.Since)
+			list[i].allow(x)
+		}
+	}
+	return list
+}
+
+// allow adds a scope's rights. Those of a joint group alone decide about exercises, since they cover its speech.
+func (g *DisclosedGroup) allow(x scope) {
+	g.Write = g.Write || x.Write
+	if x.Has(state.DisclosedSpeech) {
+		g.Talk, g.Joins, g.Exercises = true, x.Joins, x.Exercises
+	} else if !g.Talk && x.Write && x.Exercises {
+		g.Exercises = true
+	}
+}
+
+func (s *survey) messages() (list []DisclosedMessage) {
+	for _, g := range s.Picture.Groups {
+		n := s.Groups[g.ID]
+		read := func() ([]state.Message, error) {
+			return s.view.Messages(state.MessageFilter{With: n, Since: s.Since[g.ID], Limit: MaxMessages})
+		}
+		shows := func(x scope, m state.Message) bool { return slices.Contains(m.To, n) && x.showsMessage(m, n) }
+		for _, m := range slices.Backward(shown(s, state.DisclosedMessages, read, shows)) {
+			list = append(list, s.message(m, g.ID))
+		}
+	}
+	slices.SortStableFunc(list, func(a, b DisclosedMessage) int { return cmp.Compare(a.At, b.At) })
+	return list
+}
+
+func (s *survey) message(m state.Message, group fusion.ID) DisclosedMessage {
+	from, err := s.view.Unit(m.From)
+	s.note(err)
+	x := DisclosedMessage{ID: s.id("message", m.ID.Derive(group.String())), Group: group, From: s.id("unit", m.From),
+		Name: MaskNumbers(from.Name), Text: m.Text, Files: len(m.Attachments), At: m.At,
+		Guest: from.Kind == state.GatewayUnit && from.Org == state.PartnerOrg, Exercise: m.Exercise != ""}
+	if m.Outside != nil {
+		x.Text = MaskNumbers(m.Text)
+	}
+	return x
+}

@@ -1,0 +1,109 @@
+package partner
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/warning"
+)
+
+// shown reads a list if its kind is disclosed, and keeps what any scope shows.
+func shown[T any](s *survey, k state.DisclosedKind, read func() ([]T, error), shows func(scope, T) bool) []T {
+	scopes := s.scopesOf(k)
+	if len(scopes) == 0 {
+		return nil
+	}
+	list, err := read()
+	s.note(err)
+	return slices.DeleteFunc(list, func(item T) bool {
+		return !slices.ContainsFunc(scopes, func(x scope) bool { return shows(x, item) })
+	})
+}
+
+func (s *survey) locations() (list []DisclosedLocation) {
+	for _, f := range shown(s, state.DisclosedLocations, s.view.Fixes, scope.showsFix) {
+		if u, err := s.view.Unit(f.Unit); s.note(err) && !u.Revoked {
+			list = append(list, DisclosedLocation{ID: s.id("unit", f.Unit), Name: MaskNumbers(u.Name),
+				Lat: f.Lat, Lon: f.Lon, Accuracy: f.Accuracy, At: f.At, Exercise: f.Exercise != ""})
+		}
+	}
+	return list
+}
+
+func (s *survey) alerts() (list []DisclosedAlert) {
+	for _, a := range shown(s, state.DisclosedAlerts, s.view.OpenAlerts, scope.showsAlert) {
+		u, err := s.view.Unit(a.Unit)
+		s.note(err)
+		x := DisclosedAlert{ID: s.id("alert", a.ID), Unit: s.id("unit", a.Unit), Name: MaskNumbers(u.Name),
+			Text: MaskNumbers(a.Text), Point: pointOf(a), Raised: a.Raised, Taken: a.State != state.AlertRaised,
+			Exercise: a.Exercise != ""}
+		if strings.HasPrefix(a.Device, state.ZoneDevice) {
+			x.Text = "有人在危险区内" // its own text names people and a zone, which may not be disclosed
+		}
+		list = append(list, x)
+	}
+	return list
+}
+
+func (s *survey) annotations() (list []DisclosedAnnotation) {
+	for _, a := range shown(s, state.DisclosedAnnotations, s.view.Annotations, scope.showsAnnotation) {
+		list = append(list, DisclosedAnnotation{ID: s.id("annotation", a.ID), Kind: a.Kind, Points: a.Points,
+			Text: a.Text, Symbol: a.Symbol, Colour: a.Colour, Danger: a.Danger, At: a.At, Exercise: a.Exercise != ""})
+	}
+	return list
+}
+
+func (s *survey) incidents() (list []DisclosedIncident) {
+	for _, x := range s.scopesOf(state.DisclosedIncident) {
+		in, err := s.view.Incident(x.Incident)
+		id := s.id("incident", x.Incident)
+		listed := slices.ContainsFunc(list, func(other DisclosedIncident) bool { return other.ID == id })
+		if s.note(err) && !listed && x.admitsMark(in.Exercise) {
+			list = append(list, DisclosedIncident{ID: id, Title: MaskNumbers(in.Title), Place: MaskNumbers(in.Place),
+				Level: in.Level, Began: in.Began, Closed: in.State == state.IncidentClosed, Point: s.pin(x),
+				Exercise: in.Exercise != ""})
+		}
+	}
+	return list
+}
+
+// pin returns where a scope's incident is, or nil.
+func (s *survey) pin(x scope) *state.AnnotationPoint {
+	all, err := s.view.Annotations()
+	s.note(err)
+	about := state.AboutIncident(x.Incident)
+	for _, a := range all {
+		if a.About == about && x.admitsMark(a.Exercise) && x.covers(&a.Points[0]) {
+			return &a.Points[0]
+		}
+	}
+	return nil
+}
+
+func (s *survey) warnings() (list []DisclosedWarning) {
+	admits := func(x scope, n state.Notice) bool { return x.admitsMark(n.Exercise) }
+	for _, n := range shown(s, state.DisclosedWarnings, s.publicWarnings, admits) {
+		var texts []string
+		for _, part := range n.Warning.Parts {
+			texts = append(texts, part.Text().Description, part.Text().Instruction)
+		}
+		list = append(list, DisclosedWarning{ID: s.id("warning", n.ID), Title: n.Title, Colour: n.Colour.String(),
+			Text: strings.TrimSpace(strings.Join(texts, "\n")), At: n.At, Exercise: n.Exercise != ""})
+	}
+	return list
+}
+
+func (s *survey) publicWarnings() (list []state.Notice, _ error) {
+	ids, err := s.view.OpenNotices()
+	for _, id := range ids {
+		n, err := s.view.Notice(id)
+		if !s.note(err) || !n.Kind.Warns() || n.Warning == nil || n.Warning.Scope != warning.Public {
+			continue
+		}
+		if end := n.Warning.End(); n.ReplacedBy.IsZero() && (end.IsZero() || state.MillisOf(end) > s.now) {
+			list = append(list, n)
+		}
+	}
+	return list, err
+}

@@ -1,0 +1,185 @@
+package state
+
+import (
+	"bytes"
+	"cmp"
+	"crypto/sha256"
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+)
+
+// partnerSubject declares partners, and what is disclosed to them.
+func partnerSubject() subject {
+	return subject{
+		commands: commands{
+			command.PartnerAdd: onCommand[Partner]{run: (*change).addPartner, since: PartnersSince, audit: "partner.add"},
+			command.PartnerRemove: onCommand[IDKey]{
+				run: (*change).removePartner, since: PartnersSince, audit: "partner.remove", reserve: wholeReserve,
+			},
+			command.PartnerBind: onCommand[PartnerBinding]{
+				run: (*change).bindPartner, since: PartnersSince, audit: "partner.bind",
+			},
+			command.PartnerRefuse: onCommand[PartnerRefusal]{
+				run: (*change).notePartnerRefusal, since: PartnersSince, audit: "partner.refuse", class: Housekeeping,
+			},
+			command.DisclosureAsk: onCommand[Disclosure]{
+				run: (*change).askDisclosure, since: PartnersSince, audit: "partner.ask",
+			},
+			command.DisclosureApprove: onCommand[DisclosureApproval]{
+				run: (*change).approveDisclosure, since: PartnersSince, audit: "partner.approve",
+			},
+			command.DisclosureWithdraw: onCommand[IDKey]{
+				run: (*change).withdrawDisclosure, since: PartnersSince, audit: "partner.withdraw", reserve: wholeReserve,
+			},
+		},
+		lifetimes: retainBy(currentTime, (*change).expireDisclosures, expiredDisclosures),
+	}
+}
+
+const (
+	// PartnersSince is the cluster version that added partners.
+	PartnersSince = 10
+	// MaxPartners limits a site's partners.
+	MaxPartners = 32
+	// PartnerOrg is the organisation of the units under which partners write.
+	PartnerOrg = "协同单位"
+
+	maxPartnerAddresses = 8
+)
+
+// PartnerKind says how a partner connects.
+type PartnerKind string
+
+// The kinds of partner.
+const (
+	PartnerAccount PartnerKind = "account" // people or programs with a secret
+	PartnerSite    PartnerKind = "site"    // a site of another tree
+)
+
+// Partner (协同单位) is somebody outside the tree, who sees only what is disclosed to them. It isn't a user, so no
+// ordinary route knows its secret.
+type Partner struct {
+	ID   fusion.ID     `json:"id"`
+	Name string        `json:"name"`
+	Kind PartnerKind   `json:"kind"`
+	Unit fusion.Number `json:"unit"` // the sender of its messages here
+	By   string        `json:"by"`
+	At   Millis        `json:"at"`
+
+	AcceptedBy string          `json:"accepted_by,omitempty"` // the site that took our invitation, as it calls itself
+	Refused    *PartnerRefusal `json:"refused,omitempty"`     // the latest refusal, with the count of all
+
+	Salt    []byte       `json:"-" cbor:"salt"`               // makes the IDs that it sees; never leaves the site
+	Hash    []byte       `json:"-" cbor:"hash,omitempty"`     // SHA-256 of the secret that we gave it
+	KeyHash []byte       `json:"-" cbor:"key_hash,omitempty"` // SHA-256 of the key of the site that took the invitation
+	Dial    *PartnerDial `json:"-" cbor:"dial,omitempty"`     // set if it has invited us
+}
+
+// PartnerDial is what we need to connect to a site that has invited us.
+type PartnerDial struct {
+	Addresses []string `json:"addresses"` // host:port of each node
+	Pin       []byte   `json:"pin"`       // its public key
+	Secret    string   `json:"secret"`    // from the invitation
+	Key       string   `json:"key"`       // our own, which the first connection binds to the invitation
+}
+
+func (c *change) addPartner(p Partner) error {
+	if err := p.check(); err != nil {
+		return err
+	}
+	c.target, c.detail = p.Name, string(p.Kind)
+	others := kv.List[Partner](c, tPartner.Key())
+	if len(others) >= MaxPartners {
+		return conflict("too_many_partners", "a site has at most %d partners: remove one first", MaxPartners)
+	}
+	if slices.ContainsFunc(others, p.repeats) {
+		return conflict("partner_known", "another partner has this name or invitation")
+	}
+	p.ID, p.Unit, p.By, p.At = c.cmd.ID, c.numberForPartner(), c.cmd.By, c.at()
+	p.AcceptedBy, p.Refused, p.KeyHash = "", nil, nil
+	if err := c.storeUnit(Unit{Number: p.Unit, Name: p.Name, Kind: GatewayUnit, Org: PartnerOrg}); err != nil {
+		return err
+	}
+	c.target, c.madeObject = p.Name, true
+	c.Save(tPartner.OfID(p.ID), p)
+	return nil
+}
+
+func (p Partner) check() error {
+	switch {
+	case p.Kind != PartnerAccount && p.Kind != PartnerSite:
+		return bad("bad_partner", "a partner is an account or a site")
+	case len(p.Salt) != sha256.Size, p.Dial == nil && len(p.Hash) != sha256.Size:
+		return bad("bad_token", "a secret is known by a hash of %d octets", sha256.Size)
+	case p.Dial != nil && (p.Kind != PartnerSite || len(p.Hash) != 0 || len(p.Dial.Addresses) > maxPartnerAddresses):
+		return bad("bad_partner", "only a site invites, with at most %d addresses", maxPartnerAddresses)
+	}
+	return checkName("partner's name", p.Name)
+}
+
+func (p Partner) repeats(other Partner) bool {
+	if p.Dial != nil && other.Dial != nil && p.Dial.Secret == other.Dial.Secret {
+		return true
+	}
+	return p.Name == other.Name || (p.Dial == nil && bytes.Equal(p.Hash, other.Hash))
+}
+
+// numberForPartner searches downwards, since administrators assign numbers from the lowest up. It returns 0 if all
+// are taken.
+func (c *change) numberForPartner() fusion.Number {
+	site := c.self().Number
+	for local := uint16(fusion.LocalNumbers - 1); local > 0; local-- {
+		n := fusion.NewNumber(site, local)
+		if kindOf(c, n) == "" && !kv.Has(c, tRetired.Of(n)) && !kv.Has(c, tEndedGroup.Of(n)) {
+			return n
+		}
+	}
+	return 0
+}
+
+// removePartner keeps the partner's unit, revoked, so that its messages keep their sender.
+func (c *change) removePartner(k IDKey) error {
+	p, err := c.partner(k.ID)
+	if err != nil {
+		return err
+	}
+	for _, d := range openDisclosures(c) {
+		if d.Partner == p.ID {
+			c.endDisclosure(d, c.cmd.By, "已移除该单位，共享停止")
+		}
+	}
+	if u, there := kv.Get[Unit](c, tUnit.Of(p.Unit)); there && u.Org == PartnerOrg {
+		u.Revoked = true
+		if err := c.storeUnit(u); err != nil {
+			return err
+		}
+	}
+	c.target = p.Name
+	c.Delete(tPartner.OfID(p.ID))
+	c.leaveTombstone(p.ID)
+	return nil
+}
+
+func (c *change) partner(id fusion.ID) (Partner, error) {
+	p, there := kv.Get[Partner](c, tPartner.OfID(id))
+	c.target = cmp.Or(p.Name, id.String())
+	if !there {
+		return p, missing("partner_unknown", "there is no such partner")
+	}
+	return p, nil
+}
+
+// Partners lists the partners, the oldest first.
+func (v *View) Partners() ([]Partner, error) {
+	list, err := all[Partner](v, tPartner.Key())
+	slices.SortStableFunc(list, func(a, b Partner) int { return cmp.Compare(a.At, b.At) })
+	return list, err
+}
+
+// Partner returns a partner.
+func (v *View) Partner(id fusion.ID) (Partner, error) {
+	return one[Partner](v, tPartner.OfID(id), "partner_unknown", "partner")
+}
