@@ -14,6 +14,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/guantong-net/guantong/clients/participant"
+	"github.com/guantong-net/guantong/clients/partnerlink"
 	"github.com/guantong-net/guantong/clients/pictures"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
@@ -22,6 +23,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/journal"
 	"github.com/guantong-net/guantong/fusion/nodes/gossip"
 	"github.com/guantong-net/guantong/fusion/notify"
+	"github.com/guantong-net/guantong/fusion/partner"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/people/presence"
 	"github.com/guantong-net/guantong/fusion/plan"
@@ -190,6 +192,9 @@ type Deps struct {
 	Registrations func() []wire.Registration // where telephones are registered, and why others failed
 	Ready         func() error               // gives nil when the node can serve
 	Reloader      Reloader                   // nil: the configuration can't be reloaded
+	// Partners takes what partners send, and PartnerLinks has the links to their sites.
+	Partners     *partner.Gate
+	PartnerLinks *partnerlink.Links
 	// WatchLocations is called when somebody looks at the locations of other sites' units. It may be nil.
 	WatchLocations func()
 	// Away reports whether clients should continue at another node because this one can't show them new

@@ -33,7 +33,7 @@ type Others interface {
 const (
 	fromHeader      = "Guantong-From"  // the client's address, as the asking node sees it
 	sessionHeader   = "Guantong-As"    // the client's session (identity.Saved), which may be new to the other node
-	forwardedPrefix = "/api/v1/video/" // only these paths and reloadPath are passed on
+	forwardedPrefix = "/api/v1/video/" // only these paths, reloadPath and partnersPath are passed on
 	nodeListTimeout = 3 * time.Second  // for other nodes to list their recordings
 	maxNodeList     = 16 << 20         // octets of such a list
 )
@@ -44,7 +44,8 @@ type forwardedKey struct{}
 // proved to come from a node of this site.
 func (s *Server) ForNodes() http.Handler {
 	return s.recoverPanics(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if !strings.HasPrefix(r.URL.Path, forwardedPrefix) && r.URL.Path != apiRoot+reloadPath {
+		if path := r.URL.Path; !strings.HasPrefix(path, forwardedPrefix) && path != apiRoot+reloadPath &&
+			!strings.HasPrefix(path, apiRoot+partnersPath) {
 			s.refuse(w, r, errNotFound)
 			return
 		}

@@ -84,7 +84,7 @@ func (s schemas) operation(rt route) node {
 	d := node{"summary": rt.summary, "responses": s.responses(rt.handler.replies)}
 	d["security"] = map[guard][]node{
 		anybody: {}, screenLink: {bearer}, loggedIn: {bearer, cookie}, passwordOK: {bearer, cookie},
-		mapViewer: {bearer, cookie},
+		mapViewer: {bearer, cookie}, partnerSecret: {bearer},
 	}[rt.guard]
 	if rt.right != "" {
 		d["description"] = "Needs the right `" + string(rt.right) + "`."

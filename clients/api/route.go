@@ -15,11 +15,12 @@ import (
 type guard uint8
 
 const (
-	passwordOK guard = iota // logged in, with a password that needn't be changed; the default
-	loggedIn                // logged in, even if the password must be changed first
-	screenLink              // a situation screen, by its link's secret
-	mapViewer               // as passwordOK, or a situation screen with the map; the handler gets no caller
-	anybody                 // no log-in needed
+	passwordOK    guard = iota // logged in, with a password that needn't be changed; the default
+	loggedIn                   // logged in, even if the password must be changed first
+	screenLink                 // a situation screen, by its link's secret
+	mapViewer                  // as passwordOK, or a situation screen with the map; the handler gets no caller
+	partnerSecret              // a partner, by its secret; the handler gets no caller
+	anybody                    // no log-in needed
 )
 
 // route is one address of the API. openapi.yaml and the console's types are generated from the routes.
@@ -90,9 +91,16 @@ func (s *Server) serve(rt route, w http.ResponseWriter, r *http.Request) error {
 		if err := s.admitMapViewer(r); err != nil {
 			return err
 		}
+	} else if rt.guard == partnerSecret {
+		p, err := s.admitPartner(r)
+		if err != nil {
+			return err
+		}
+		r = r.WithContext(context.WithValue(r.Context(), partnerKey{}, p))
 	} else if rt.guard != anybody {
 		c, err := s.identify(r)
 		if err != nil {
+			s.notePartnerAstray(r)
 			return err
 		}
 		if err := s.admit(rt, r, c); err != nil {

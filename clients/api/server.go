@@ -70,6 +70,7 @@ type Server struct {
 	proofTries     *limiter   // by person
 	names          nameIndex
 	batteryReports *limiter // by phone
+	partnerRate    *limiter // by partner
 
 	keySessions identity.KeySessions
 
@@ -112,6 +113,7 @@ func New(cfg Config, d Deps) (*Server, error) {
 	s.mobileGuesses = newLimiter(1/proofPeriod.Seconds(), guessBurst, d.Now)
 	s.proofTries = newLimiter(1/proofPeriod.Seconds(), proofBurst, d.Now)
 	s.batteryReports = newLimiter(batteryRate, batteryBurst, d.Now)
+	s.partnerRate = newLimiter(partnerRate, partnerBurst, d.Now)
 	if d.Phones == nil {
 		s.deps.Phones = gossip.SharePhones(gossip.Alone, d.Log)
 	}

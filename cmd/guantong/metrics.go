@@ -28,6 +28,7 @@ func (s *server) metrics() *prometheus.Registry {
 	s.telephoneMetrics(counter)
 	s.mediaMetrics(counter, gauge)
 	s.mumble.metrics(counter, gauge)
+	s.partnerMetrics(counter, gauge)
 	s.powerMetrics(gauge)
 	s.backupMetrics(gauge)
 	s.copyMetrics(gauge)

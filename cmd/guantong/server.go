@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/clients/hls"
+	"github.com/guantong-net/guantong/clients/partnerlink"
 	"github.com/guantong-net/guantong/clients/webrtc"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/cluster"
@@ -32,6 +33,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/notify/escalation"
 	"github.com/guantong-net/guantong/fusion/notify/order"
 	"github.com/guantong-net/guantong/fusion/notify/silentphone"
+	"github.com/guantong-net/guantong/fusion/partner"
 	"github.com/guantong-net/guantong/fusion/people/directory"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/people/presence"
@@ -140,7 +142,9 @@ type server struct {
 	reloader         *reloader
 	beidouCards      *beidou.Cards
 	radioNets        *radio.Nets
-	mumble           *mumbleGateway  // nil unless configured
+	mumble           *mumbleGateway // nil unless configured
+	partnerGate      *partner.Gate
+	partnerLinks     *partnerlink.Links
 	warningGateways  warningGateways // receive and send warnings
 	vocoders         *vocoder.Bank
 	codec2           *codec2.Programs // nil: not installed
@@ -201,6 +205,7 @@ func newServer(ctx context.Context, c config, source siteSource, log *slog.Logge
 		{"checkups", s.openCheckups},
 		{"media", s.openMedia},
 		{"mumble", s.openMumble},
+		{"partners", s.openPartners},
 		{"console", s.openConsole},
 		{"escalation", s.openEscalation},
 		{"profiles", s.openProfiles},

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/clients/acmecert"
+	"github.com/guantong-net/guantong/clients/partnerlink"
 	"github.com/guantong-net/guantong/clients/trustpage"
 	"github.com/guantong-net/guantong/clients/wire"
 )
@@ -72,6 +73,9 @@ func (t *browserTrust) certificateFor(host string) *tls.Certificate {
 
 // certificate implements tls.Config.GetCertificate. A client that has opened an address sends no name.
 func (t *browserTrust) certificate(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
+	if hello.ServerName == partnerlink.ServerName {
+		return t.server.partnerLinks.Certificate(hello)
+	}
 	local, _, _ := net.SplitHostPort(hello.Conn.LocalAddr().String())
 	return t.certificateFor(cmp.Or(hello.ServerName, local)), nil
 }

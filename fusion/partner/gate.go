@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 	"unicode"
 	"unicode/utf8"
@@ -12,7 +13,6 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
@@ -54,6 +54,8 @@ type Gate struct {
 	now    func() time.Time
 	log    *slog.Logger
 
+	refusals atomic.Uint64
+
 	mu      sync.Mutex
 	tallies map[fusion.ID]*tally
 }
@@ -86,8 +88,8 @@ func (g *Gate) Post(ctx context.Context, s Sight, t Text) error {
 		return ErrMalformed
 	}
 	id := OpaqueID(s.Partner, "text", t.ID)
-	if known, err := state.Look(g.record, func(v *state.View) (bool, error) { return hasMessage(v, id) }); known || err != nil {
-		return err
+	if _, known := state.Find(g.record, (*state.View).Message, id); known {
+		return nil
 	}
 	if !g.allowText(s.Partner.ID) {
 		return ErrTooMuch
@@ -103,14 +105,6 @@ func (g *Gate) Post(ctx context.Context, s Sight, t Text) error {
 // ExerciseMark marks what a partner says in an exercise.
 const ExerciseMark = "联合演练"
 
-func hasMessage(v *state.View, id fusion.ID) (bool, error) {
-	_, err := v.Message(id)
-	if err != nil && fusion.FaultOf(err) == fusion.NotFound {
-		return false, nil
-	}
-	return err == nil, err
-}
-
 // Label makes a name that a partner gives fit to be shown.
 func Label(name, ifEmpty string) string {
 	name = strings.Join(strings.FieldsFunc(name, func(r rune) bool { return !unicode.IsPrint(r) || r == ' ' }), " ")
@@ -118,16 +112,6 @@ func Label(name, ifEmpty string) string {
 		return ifEmpty
 	}
 	return fusion.Label(name, maxName)
-}
-
-// Group returns one of the picture's groups.
-func (p Picture) Group(id fusion.ID) (DisclosedGroup, bool) {
-	for _, g := range p.Groups {
-		if g.ID == id {
-			return g, true
-		}
-	}
-	return DisclosedGroup{}, false
 }
 
 func (g *Gate) allowText(partner fusion.ID) bool {
@@ -142,40 +126,4 @@ func (g *Gate) tallyOf(partner fusion.ID) *tally {
 		g.tallies[partner] = &tally{texts: rate.NewLimiter(textRate, textBurst)}
 	}
 	return g.tallies[partner]
-}
-
-// Refuse counts a refusal for the desk and the audit, and returns it. It ignores nil and the site's own failures.
-func (g *Gate) Refuse(partner fusion.ID, err error) error {
-	if f := fusion.FaultOf(err); err == nil || (f != fusion.NotAllowed && f != fusion.BadRequest && !ErrTooMuch.Is(err)) {
-		return err
-	}
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	t := g.tallyOf(partner)
-	t.refused = state.PartnerRefusal{Partner: partner, Reason: fusion.ReasonOf(err), Count: t.refused.Count + 1}
-	return err
-}
-
-// Run records the refusals until ctx ends.
-func (g *Gate) Run(ctx context.Context) error {
-	for range jobs.Every(ctx, time.Second) {
-		for _, r := range g.dueRefusals() {
-			if err := g.record.Write(ctx, command.PartnerRefuse, fusion.ID{}, r); err != nil && ctx.Err() == nil {
-				g.log.Warn("a partner's refusals could not be recorded", "reason", r.Reason, "count", r.Count, "error", err)
-			}
-		}
-	}
-	return nil
-}
-
-func (g *Gate) dueRefusals() (due []state.PartnerRefusal) {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	for _, t := range g.tallies {
-		if t.refused.Count > 0 && g.now().Sub(t.recorded).Abs() >= refusalPause {
-			due = append(due, t.refused)
-			t.refused, t.recorded = state.PartnerRefusal{}, g.now()
-		}
-	}
-	return due
 }

@@ -9,6 +9,9 @@ import (
 const (
 	MaxItems    = 2000 // of each kind
 	MaxMessages = 100  // of each group; the newest are shown
+
+	maxTextOctets  = 512 << 10 // of all messages together
+	maxAlertOctets = 600
 )
 
 // Picture is all that a partner may see now. Its IDs mean nothing to anybody else.
@@ -22,7 +25,7 @@ type Picture struct {
 	Warnings    []DisclosedWarning    `json:"warnings"`
 	Messages    []DisclosedMessage    `json:"messages"`   // the oldest first
 	Until       state.Millis          `json:"until"`      // when the last disclosure ends; 0: there is none
-	Incomplete  bool                  `json:"incomplete"` // a list was cut at MaxItems
+	Incomplete  bool                  `json:"incomplete"` // a list was too long, and is cut
 }
 
 // DisclosedGroup is a group whose messages the partner reads.
@@ -104,4 +107,14 @@ type DisclosedMessage struct {
 	At       state.Millis `json:"at"`
 	Guest    bool         `json:"guest,omitempty"` // a partner wrote it, maybe this one
 	Exercise bool         `json:"exercise,omitempty"`
+}
+
+// Group returns one of the picture's groups.
+func (p Picture) Group(id fusion.ID) (DisclosedGroup, bool) {
+	for _, g := range p.Groups {
+		if g.ID == id {
+			return g, true
+		}
+	}
+	return DisclosedGroup{}, false
 }

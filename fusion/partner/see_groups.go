@@ -51,6 +51,13 @@ func (s *survey) messages() (list []DisclosedMessage) {
 		}
 	}
 	slices.SortStableFunc(list, func(a, b DisclosedMessage) int { return cmp.Compare(a.At, b.At) })
+	octets := 0
+	for i, m := range slices.Backward(list) {
+		if octets += len(m.Text); octets > maxTextOctets {
+			s.Picture.Incomplete = true
+			return list[i+1:]
+		}
+	}
 	return list
 }
 

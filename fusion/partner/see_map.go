@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/warning"
 )
@@ -36,8 +37,8 @@ func (s *survey) alerts() (list []DisclosedAlert) {
 		u, err := s.view.Unit(a.Unit)
 		s.note(err)
 		x := DisclosedAlert{ID: s.id("alert", a.ID), Unit: s.id("unit", a.Unit), Name: MaskNumbers(u.Name),
-			Text: MaskNumbers(a.Text), Point: pointOf(a), Raised: a.Raised, Taken: a.State != state.AlertRaised,
-			Exercise: a.Exercise != ""}
+			Text: fusion.Shorten(MaskNumbers(a.Text), maxAlertOctets), Point: pointOf(a), Raised: a.Raised,
+			Taken: a.State != state.AlertRaised, Exercise: a.Exercise != ""}
 		if strings.HasPrefix(a.Device, state.ZoneDevice) {
 			x.Text = "有人在危险区内" // its own text names people and a zone, which may not be disclosed
 		}

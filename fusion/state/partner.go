@@ -98,7 +98,7 @@ func (c *change) addPartner(p Partner) error {
 	if slices.ContainsFunc(others, p.repeats) {
 		return conflict("partner_known", "another partner has this name or invitation")
 	}
-	p.ID, p.Unit, p.By, p.At = c.cmd.ID, c.numberForPartner(), c.cmd.By, c.at()
+	p.ID, p.Unit, p.By, p.At = c.cmd.ID, c.highestFreeNumber(), c.cmd.By, c.at()
 	p.AcceptedBy, p.Refused, p.KeyHash = "", nil, nil
 	if err := c.storeUnit(Unit{Number: p.Unit, Name: p.Name, Kind: GatewayUnit, Org: PartnerOrg}); err != nil {
 		return err
@@ -125,19 +125,6 @@ func (p Partner) repeats(other Partner) bool {
 		return true
 	}
 	return p.Name == other.Name || (p.Dial == nil && bytes.Equal(p.Hash, other.Hash))
-}
-
-// numberForPartner searches downwards, since administrators assign numbers from the lowest up. It returns 0 if all
-// are taken.
-func (c *change) numberForPartner() fusion.Number {
-	site := c.self().Number
-	for local := uint16(fusion.LocalNumbers - 1); local > 0; local-- {
-		n := fusion.NewNumber(site, local)
-		if kindOf(c, n) == "" && !kv.Has(c, tRetired.Of(n)) && !kv.Has(c, tEndedGroup.Of(n)) {
-			return n
-		}
-	}
-	return 0
 }
 
 // removePartner keeps the partner's unit, revoked, so that its messages keep their sender.

@@ -19,11 +19,13 @@ import (
 
 	"github.com/guantong-net/guantong/clients/api"
 	"github.com/guantong-net/guantong/clients/participant"
+	"github.com/guantong-net/guantong/clients/partnerlink"
 	"github.com/guantong-net/guantong/clients/pictures"
 	"github.com/guantong-net/guantong/clients/webrtc"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/notify"
+	"github.com/guantong-net/guantong/fusion/partner"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/people/presence"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -183,15 +185,17 @@ type House struct {
 
 	Certificate *x509.Certificate
 
-	Video       *video.Switch
-	Sessions    *identity.Sessions
-	Presence    *presence.Board
-	name        string
-	site        *site
-	net         *network
-	stop        func()
-	clockMu     sync.Mutex
-	clockMillis int64
+	Video        *video.Switch
+	Sessions     *identity.Sessions
+	Presence     *presence.Board
+	partners     *partner.Gate
+	partnerLinks *partnerlink.Links
+	name         string
+	site         *site
+	net          *network
+	stop         func()
+	clockMu      sync.Mutex
+	clockMillis  int64
 }
 
 // Options change the House that New makes.
@@ -292,7 +296,9 @@ func New(t testing.TB, opt Options) *House {
 		cfg.Node, cfg.Version = h.name, "test"
 	}
 	opt.setDefaults()
+	h.openPartners(opt, log)
 	h.API, err = api.New(cfg, api.Deps{
+		Partners: h.partners, PartnerLinks: h.partnerLinks,
 		Record: h.Record, Held: h.Record, Talks: h.Talks, Media: opt.Media, Video: h.Video, Pictures: opt.Pictures,
 		Recordings: opt.Recordings, Others: opt.Others, Player: opt.Player, Journal: opt.Journal, Desk: opt.Desk,
 		Texters: opt.Texters, Ringing: opt.Ringing, Away: opt.Away, Warnings: opt.Warnings, Current: opt.Current,
@@ -325,7 +331,7 @@ func (h *House) serve() {
 	srv := httptest.NewUnstartedServer(h.API.Handler())
 	h.net = &network{Listener: srv.Listener, conns: make(map[*freezableConn]bool)}
 	srv.Listener = h.net
-	srv.TLS = &tls.Config{MinVersion: tls.VersionTLS13}
+	srv.TLS = &tls.Config{MinVersion: tls.VersionTLS13, GetCertificate: h.partnerLinks.Certificate}
 	srv.StartTLS()
 	h.URL, h.Client, h.Certificate = srv.URL, srv.Client(), srv.Certificate()
 	h.stop = sync.OnceFunc(func() {

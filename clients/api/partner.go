@@ -1,0 +1,160 @@
+package api
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/base64"
+	"fmt"
+	"io"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/guantong-net/guantong/clients/partnerlink"
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/partner"
+	"github.com/guantong-net/guantong/fusion/people/identity"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+)
+
+const partnersPath = "/partners"
+
+// partnerSubject is the desk's side of partners. It needs the right of those who join groups, who also see all that
+// can be disclosed.
+func (s *Server) partnerSubject() subject {
+	const right = identity.Patch
+	return subject{
+		routes: []route{
+			{pattern: "GET /partners", handler: answer(s.listPartners).through(s.atLinks), right: right,
+				summary: "The partners, with their links and what they were refused."},
+			{pattern: "POST /partners", handler: withKey(s, s.addPartner), right: right, limit: 8 << 10,
+				summary: "Add a partner, who sees nothing yet. The reply shows its secret or invitation once."},
+			{pattern: "DELETE /partners/{id}", handler: s.byID(command.PartnerRemove), right: right,
+				summary: "Remove a partner. Its disclosures and its link end."},
+			{pattern: "GET /partners/{id}/preview", handler: withID(s.previewPartner), right: right, canWait: true,
+				summary: "Exactly what a partner sees now."},
+			{pattern: "GET /partners/{id}/received", handler: withID(s.getReceived).through(s.atLinks), right: right,
+				canWait: true, summary: "What a partner's site shows us now. Nothing is kept without a link."},
+			{pattern: "GET /disclosures", handler: answer(s.listDisclosures), right: right,
+				summary: "The disclosures that wait or are in force, and some that have ended."},
+			{pattern: "POST /disclosures", handler: withKey(s, s.askDisclosure), right: right, limit: 64 << 10,
+				summary: "Ask for a disclosure. It has no effect before it is approved."},
+			{pattern: "POST /disclosures/{id}/approve", handler: withIDBody(s.approveDisclosure), right: right,
+				limit: 4 << 10,
+				summary: "Approve another dispatcher's disclosure. Its author may if the site has no other " +
+					"dispatcher, or after 2 minutes with a `note`."},
+			{pattern: "DELETE /disclosures/{id}", handler: s.byID(command.DisclosureWithdraw), right: right,
+				summary: "Withdraw a disclosure, or reject one that waits."},
+		},
+	}
+}
+
+// PartnerInfo is a partner with its link.
+type PartnerInfo struct {
+	state.Partner
+	Invited bool                     `json:"invited,omitempty"` // a site that hasn't taken our invitation yet
+	Link    *partnerlink.PartnerLink `json:"link,omitempty"`    // only sites have one
+}
+
+// atLinks serves a route at the node that has the links. If that doesn't answer, this node says that it has none.
+func (s *Server) atLinks(w http.ResponseWriter, r *http.Request, serve serveFunc) error {
+	node, here := s.deps.PartnerLinks.Leader()
+	if here || node == "" || s.deps.Others == nil || isForwarded(r) || s.forward(w, r, node) != nil {
+		return serve(w, r)
+	}
+	return nil
+}
+
+func (s *Server) listPartners(*http.Request) (page[PartnerInfo], error) {
+	partners, err := view(s, (*state.View).Partners)
+	var list []PartnerInfo
+	for _, p := range partners {
+		info := PartnerInfo{Partner: p}
+		if p.Kind == state.PartnerSite {
+			info.Invited, info.Link = p.Dial == nil && p.KeyHash == nil, new(s.deps.PartnerLinks.State(p.ID))
+		}
+		list = append(list, info)
+	}
+	return pageOf(list), err
+}
+
+// addPartner derives the secrets from the request's ID, so a repeated request gets the same ones.
+func (s *Server) addPartner(r *http.Request, id fusion.ID, q wire.PartnerRequest) (reply wire.PartnerReply, err error) {
+	var raw [2 * sha256.Size]byte
+	if _, err := io.ReadFull(s.derivedRand(id, "partner of "+callerOf(r).user.Name), raw[:]); err != nil {
+		return reply, fmt.Errorf("make a partner's secret: %w", err)
+	}
+	secret := partnerPrefix + base64.RawURLEncoding.EncodeToString(raw[:sha256.Size])
+	hash := sha256.Sum256([]byte(secret))
+	p := state.Partner{Name: strings.TrimSpace(q.Name), Kind: q.Kind, Salt: raw[sha256.Size:], Hash: hash[:]}
+	switch {
+	case q.Invitation != "":
+		var i partnerlink.Invitation
+		i, err = partnerlink.ParseInvitation(q.Invitation)
+		p.Hash, p.Dial = nil, &state.PartnerDial{Addresses: i.Addresses, Pin: i.Pin, Secret: i.Secret, Key: secret}
+	case q.Kind == state.PartnerSite:
+		i := partnerlink.Invitation{Addresses: q.Addresses, Pin: s.deps.PartnerLinks.Pin(), Secret: secret}
+		if len(i.Addresses) == 0 {
+			i.Addresses = s.linkAddresses(r)
+		}
+		if reply.Invitation, reply.Addresses = i.String(), i.Addresses; i.Check() != nil {
+			err = bad("bad_partner_address", "give 1 to %d addresses as host:port", partnerlink.MaxAddresses)
+		}
+	default:
+		reply.Secret = secret
+	}
+	if err == nil {
+		_, err = s.propose(r.Context(), callerOf(r), id, command.PartnerAdd, p)
+	}
+	if err != nil {
+		return wire.PartnerReply{}, err
+	}
+	reply.Partner, err = getObject(s, (*state.View).Partner, id)
+	return reply, err
+}
+
+// linkAddresses lists the address that the caller uses, and those of all nodes, since any may lead.
+func (s *Server) linkAddresses(r *http.Request) []string {
+	list := []string{r.Host}
+	for _, n := range s.nodes() {
+		if address := strings.TrimPrefix(n.URL, "https://"); !slices.Contains(list, address) {
+			list = append(list, address)
+		}
+	}
+	return list[:min(len(list), partnerlink.MaxAddresses)]
+}
+
+func (s *Server) previewPartner(_ *http.Request, id fusion.ID) (partner.Picture, error) {
+	sight, err := s.deps.Partners.See(id)
+	return sight.Picture, err
+}
+
+func (s *Server) getReceived(_ *http.Request, id fusion.ID) (partner.Picture, error) {
+	return s.deps.PartnerLinks.Received(id)
+}
+
+func (s *Server) listDisclosures(r *http.Request) (wire.DisclosureList, error) {
+	return view(s, func(v *state.View) (wire.DisclosureList, error) {
+		list, listErr := v.Disclosures()
+		alone, err := v.IsOnlyDispatcher(callerOf(r).user.Name)
+		return wire.DisclosureList{Items: pageOf(list).Items, Alone: alone, Wait: state.DisclosureWait}, cmp.Or(listErr, err)
+	})
+}
+
+func (s *Server) askDisclosure(r *http.Request, id fusion.ID, q state.DisclosureScope) (state.Disclosure, error) {
+	if _, err := s.propose(r.Context(), callerOf(r), id, command.DisclosureAsk, state.Disclosure{DisclosureScope: q}); err != nil {
+		return state.Disclosure{}, err
+	}
+	return getObject(s, (*state.View).Disclosure, id)
+}
+
+// approveDisclosure needs the right to export, which a locked or unattended desk has lost.
+func (s *Server) approveDisclosure(r *http.Request, id fusion.ID, q noteBody) (state.Disclosure, error) {
+	if err := callerOf(r).need(identity.Export); err != nil {
+		return state.Disclosure{}, err
+	}
+	approval := state.DisclosureApproval{ID: id, Note: q.Note}
+	return changeAndGet(s, r, command.DisclosureApprove, approval, (*state.View).Disclosure, id)
+}

@@ -1,0 +1,163 @@
+package partnerlink
+
+import (
+	"context"
+	"crypto/tls"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/fusion/partner"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/talk"
+)
+
+// Talks are the conversations of this node.
+type Talks interface {
+	Join(ctx context.Context, t fusion.Talk, leg talk.Leg, opt talk.JoinOptions) (talk.Seat, error)
+}
+
+// Deps are what Links need.
+type Deps struct {
+	Record      partner.Record
+	Gate        *partner.Gate
+	Talks       Talks
+	Leader      func() (node string, here bool) // "" without a quorum
+	Certificate *tls.Certificate                // from NewCertificate
+	NewID       func() fusion.ID
+	Now         func() time.Time
+	Log         *slog.Logger
+}
+
+// PartnerLink is the state of a link.
+type PartnerLink struct {
+	Up    bool         `json:"up"`
+	Since state.Millis `json:"since,omitempty"` // when it went up or down; 0: this node has never had it
+	// Fault says why we can't connect: unreachable, wrong_key or refused. The inviting side doesn't know.
+	Fault  string          `json:"fault,omitempty"`
+	Joined []fusion.Number `json:"joined,omitempty"` // our groups that both sides have joined
+	Offers []string        `json:"offers,omitempty"` // the names of the partner's groups that wait to be joined
+}
+
+// Links keeps this node's links to partners' sites.
+type Links struct {
+	deps Deps
+
+	unheard atomic.Uint64
+
+	mu     sync.Mutex
+	open   map[fusion.ID]*link
+	states map[fusion.ID]PartnerLink
+}
+
+// New makes Links. They take calls at once, and dial while Run is running.
+func New(d Deps) *Links {
+	return &Links{deps: d, open: map[fusion.ID]*link{}, states: map[fusion.ID]PartnerLink{}}
+}
+
+// Certificate implements tls.Config.GetCertificate. It returns nil for other clients than links.
+func (l *Links) Certificate(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
+	if hello.ServerName != ServerName {
+		return nil, nil
+	}
+	return l.deps.Certificate, nil
+}
+
+// Pin returns the key that our invitations name.
+func (l *Links) Pin() []byte { return PinOf(l.deps.Certificate) }
+
+// Leader returns the node that has the links, and whether that is this one.
+func (l *Links) Leader() (node string, here bool) { return l.deps.Leader() }
+
+func (l *Links) leads() bool {
+	_, here := l.deps.Leader()
+	return here
+}
+
+// State returns the state of a partner's link at this node.
+func (l *Links) State(id fusion.ID) PartnerLink {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.states[id]
+}
+
+// Received returns what a partner's site shows us now.
+func (l *Links) Received(id fusion.ID) (partner.Picture, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if !l.states[id].Up {
+		return partner.Picture{}, fusion.E(fusion.Conflict, "partner_link_down", "there is no link to this partner")
+	}
+	return *l.open[id].theirs.Load(), nil
+}
+
+// Count returns the number of links.
+func (l *Links) Count() int {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return len(l.open)
+}
+
+// Unheard counts the bursts of joint groups that one side didn't hear whole.
+func (l *Links) Unheard() uint64 { return l.unheard.Load() }
+
+// Run dials the sites that have invited us, while this node leads, until ctx ends.
+func (l *Links) Run(ctx context.Context) error {
+	var dialling sync.Map // partners' IDs
+	var all sync.WaitGroup
+	defer all.Wait()
+	for range jobs.NowAndEvery(ctx, interval) {
+		if !l.leads() {
+			continue
+		}
+		partners, err := state.Look(l.deps.Record, (*state.View).Partners)
+		if err != nil {
+			l.deps.Log.Warn("the partners could not be read", "error", err)
+		}
+		for _, p := range partners {
+			if p.Dial == nil {
+				continue
+			}
+			if _, busy := dialling.LoadOrStore(p.ID, true); !busy {
+				all.Go(func() {
+					defer dialling.Delete(p.ID)
+					l.dial(ctx, p)
+				})
+			}
+		}
+	}
+	return nil
+}
+
+// add replaces an earlier link, since the partner may notice a cut before we do.
+func (l *Links) add(k *link) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if old := l.open[k.partner.ID]; old != nil {
+		old.stop(errReplaced)
+		l.states[k.partner.ID] = PartnerLink{Since: l.now()}
+	}
+	l.open[k.partner.ID] = k
+}
+
+// report notes the state of a link, unless another has replaced it.
+func (l *Links) report(k *link, s PartnerLink) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.open[k.partner.ID] != k {
+		return
+	}
+	old := l.states[k.partner.ID]
+	if s.Since = old.Since; s.Up != old.Up {
+		s.Since = l.now()
+	}
+	l.states[k.partner.ID] = s
+	if !s.Up {
+		delete(l.open, k.partner.ID)
+	}
+}
+
+func (l *Links) now() state.Millis { return state.MillisOf(l.deps.Now()) }
