@@ -70,6 +70,8 @@ func (s *Server) subjects() []subject {
 		s.pictureRequestSubject(),
 		s.playerSubject(),
 		s.situationSubject(),
+		s.partnerSubject(),
+		s.partnerSideSubject(),
 		s.peerSubject(),
 		s.eventSubject(),
 		s.auditSubject(),

@@ -49,6 +49,8 @@ func (s *server) parts() []part {
 		{consoleStage, "duty telephones", s.dutyRinger.Run, always},
 		{consoleStage, "silent phones", s.wakeSilentPhones, always},
 		{consoleStage, "danger zones", s.watchDangerZones, always},
+		{consoleStage, "partners' refusals", s.partnerGate.Run, always},
+		{consoleStage, "partners' links", s.partnerLinks.Run, !s.rehearsal},
 		{consoleStage, "outside lines", s.keepLineBudget, always},
 		{consoleStage, "plans", s.runPlans, always},
 		{consoleStage, "bulletins", s.sendBulletins, always},

@@ -18,6 +18,7 @@ func (s *server) problemChecks() []problem.Check {
 		s.locationProblems,
 		s.checkups.Problems,
 		s.signoffProblems,
+		s.partnerProblems,
 		s.usage.Problems,
 		s.rosterProblems,
 		s.reloadProblems,
