@@ -72,6 +72,11 @@ func (k *link) rejoin(ctx context.Context, all joints) {
 			s.Offers = append(s.Offers, partner.Label(g.Name, "?"))
 		}
 	}
+	for _, a := range theirs.Alerts {
+		if !a.Taken && !a.Exercise {
+			s.Alerts++
+		}
+	}
 	k.report(k, s)
 }
 

@@ -40,6 +40,7 @@ type PartnerLink struct {
 	Fault  string          `json:"fault,omitempty"`
 	Joined []fusion.Number `json:"joined,omitempty"` // our groups that both sides have joined
 	Offers []string        `json:"offers,omitempty"` // the names of the partner's groups that wait to be joined
+	Alerts int             `json:"alerts,omitempty"` // the real ones in its picture that none of its dispatchers has taken
 }
 
 // Links keeps this node's links to partners' sites.

@@ -56,11 +56,16 @@ func OpaqueID(p state.Partner, kind string, key fmt.Stringer) fusion.ID {
 	return fusion.ID(mac.Sum(nil)[:len(fusion.ID{})])
 }
 
-var longNumber = regexp.MustCompile(`\+?\d(?:[ -]?\d){6,}`)
+// longNumber has a group for coordinates and dates, which helpers need.
+var longNumber = regexp.MustCompile(`(\d{2,3}\.\d{1,8}\b|20\d\d-\d\d-\d\d\b)|\+?\d(?:[ -]?\d){6,}`)
 
 // MaskNumbers hides telephone numbers. It is for names, which are numbers for callers, and for texts that the server
 // may have written.
-func MaskNumbers(text string) string { return longNumber.ReplaceAllString(text, "***") }
+func MaskNumbers(text string) string {
+	return longNumber.ReplaceAllStringFunc(text, func(found string) string {
+		return cmp.Or(longNumber.FindStringSubmatch(found)[1], "***")
+	})
+}
 
 // survey is one run of See.
 type survey struct {
