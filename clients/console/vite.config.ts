@@ -29,7 +29,7 @@ export default defineConfig({
   ...compiling,
   build: {
     target, assetsInlineLimit: 0, modulePreload: { polyfill: false }, chunkSizeWarningLimit: 1500, emptyOutDir: true, sourcemap: false,
-    rollupOptions: { input: ['index.html', 'situation.html', 'm.html'], output },
+    rollupOptions: { input: ['index.html', 'situation.html', 'partner.html', 'm.html'], output },
   },
   server: { proxy: { '^/(api|trust)/': { target: process.env.GUANTONG_URL ?? 'https://localhost:8443', secure: false, ws: true } } },
   test: {

@@ -178,6 +178,7 @@ export function answerTo(mock: Mock, c: Call): unknown {
     if (kind === 'gateways') return items(data.gateways())
     if (kind === 'person-statuses') return items([])
     if (kind === 'track-policy') return { days: 90, points: 3e6, revision: 0 }
+    if (kind === 'partners' || kind === 'disclosures') return { items: [], alone: true, wait_ms: 120e3 }
     if (kind === 'fixes') return items(data.fixes())
     if (kind === 'layers') return items([])
     if (kind === 'bursts' && c.query.get('carriages')) return { ...items(data.bursts), carriages: data.heard() }

@@ -1,0 +1,84 @@
+<script setup lang="ts">
+import { computed, ref } from 'vue'
+import type { Atlas } from '../map/atlas'
+import type { Place } from '../map/geo'
+import { stamp } from '../ui/time'
+import type { DisclosedGroup } from '../wire/types'
+import { withMark } from './mark'
+import { usePicture } from './picture'
+import PictureMap from './PictureMap.vue'
+
+/** A partner's picture. The partner's own page and the dispatcher's preview are this same component. */
+const props = defineProps<{ path: string; atlas?: Atlas }>()
+defineSlots<{ group?: (x: { group: DisclosedGroup }) => unknown }>()
+const { picture, failed } = usePicture(props.path)
+const map = ref<{ show: (at: Place) => void }>()
+const MOST_ROWS = 200
+const hasPlaces = computed(() => {
+  const p = picture.value
+  return !!p && (p.locations.length + p.annotations.length > 0 || [...p.alerts, ...p.incidents].some((x) => x.point))
+})
+const degrees = (p: Place) => `${p.lat.toFixed(5)}, ${p.lon.toFixed(5)}`
+const messagesOf = (g: DisclosedGroup) => picture.value!.messages.filter((m) => m.group === g.id).reverse()
+</script>
+
+<template>
+  <p v-if="failed" class="empty bad" role="alert" data-testid="picture-failed">{{ $t('partners.hidden', { why: failed }) }}</p>
+  <p v-else-if="picture && !picture.until" class="empty" data-testid="picture-empty">{{ $t('partners.nothing') }}</p>
+  <div v-else-if="picture" class="picture" data-testid="picture">
+    <div class="scroll col lists" tabindex="0" role="region" :aria-label="$t('partners.shared')">
+      <span class="dim">{{ $t('partners.from_until', { site: picture.site, until: stamp(picture.until) }) }}</span>
+      <b v-if="picture.incomplete" class="bad">{{ $t('partners.incomplete') }}</b>
+      <section v-for="a in picture.alerts" :key="a.id" class="alert">
+        <h3>{{ $t('partners.kind.alerts') }}：{{ withMark(a, a.name) }}</h3>
+        <p>{{ a.text }}</p>
+        <span>{{ stamp(a.raised) }} · {{ $t(a.taken ? 'partners.taken' : 'partners.untaken') }}</span>
+        <span v-if="a.point"> · {{ degrees(a.point) }}</span>
+      </section>
+      <section v-for="x in picture.incidents" :key="x.id">
+        <h3>{{ withMark(x, x.title) }}</h3>
+        <span class="dim">
+          {{ stamp(x.began) }} {{ x.place }} · {{ $t(x.closed ? 'partners.closed' : 'partners.open') }}
+          <template v-if="x.level && x.level <= 4"> · {{ $t(`partners.level.${x.level}`) }}</template>
+        </span>
+      </section>
+      <section v-for="w in picture.warnings" :key="w.id" class="warning" :class="`tint-${w.colour}`">
+        <h3>{{ withMark(w, w.title) }}</h3>
+        <p>{{ w.text }}</p>
+      </section>
+      <section v-for="g in picture.groups" :key="g.id">
+        <h3>{{ g.name }}</h3>
+        <slot name="group" :group="g"></slot>
+        <p v-for="m in messagesOf(g)" :key="m.id" class="message">
+          <span class="dim">{{ stamp(m.at) }} {{ m.name }}</span><br />{{ withMark(m, m.text) }}
+          <span v-if="m.files" class="dim">{{ $t('partners.files', { n: m.files }) }}</span>
+        </p>
+        <p v-if="!messagesOf(g).length" class="dim">{{ $t('partners.no_messages') }}</p>
+      </section>
+      <section v-if="picture.locations.length">
+        <h3>{{ $t('partners.located', { n: picture.locations.length }) }}</h3>
+        <button v-for="p in picture.locations.slice(0, MOST_ROWS)" :key="p.id" class="plain small place" @click="map?.show(p)">
+          <b class="grow ellipsis">{{ withMark(p, p.name) }}</b><span class="dim">{{ degrees(p) }} · {{ stamp(p.at) }}</span>
+        </button>
+        <p v-if="picture.locations.length > MOST_ROWS" class="dim">{{ $t('partners.more_on_map') }}</p>
+      </section>
+    </div>
+    <PictureMap v-if="hasPlaces" ref="map" class="map" :picture="picture" :atlas="atlas" />
+  </div>
+</template>
+
+<style scoped>
+.picture { flex: 1; display: flex; gap: var(--space-3); min-height: 0; }
+.lists { flex: 1 1 26rem; min-width: 0; overflow-wrap: anywhere; }
+.map { flex: 2 1 26rem; border-radius: var(--round); }
+section { flex: none; padding: var(--space-2) var(--space-3); border: 1px solid var(--line); border-radius: var(--round); }
+h3, p { margin: 0 0 var(--space-1); } p { white-space: pre-wrap; }
+.message { margin-top: var(--space-2); }
+.alert { background: var(--bad-bg); }
+.warning { border-left: .4rem solid var(--tint); }
+.place { display: flex; gap: var(--space-2); width: 100%; text-align: left; }
+@media (max-width: 700px) {
+  .picture { flex-direction: column-reverse; }
+  .map { flex: 0 0 40vh; }
+}
+</style>

@@ -1,0 +1,45 @@
+<script lang="ts">
+import { reactive, ref } from 'vue'
+
+// A lost connection removes the picture with this form, but must not take what was typed.
+const drafts = reactive<Record<string, string>>({})
+const name = ref('')
+</script>
+
+<script setup lang="ts">
+import { watch } from 'vue'
+import { explain } from '../ui/fault'
+import { post } from '../wire/http'
+import { newID } from '../wire/id'
+import type { DisclosedGroup } from '../wire/types'
+
+/** A partner's account writes in a group. The text stays in its field until the site has accepted it. */
+const props = defineProps<{ group: DisclosedGroup }>()
+const [busy, exercise, failed] = [ref(false), ref(false), ref('')]
+/** The same text keeps its ID, so a second try after a lost answer adds nothing. */
+let id = newID()
+watch(() => drafts[props.group.id], () => { id = newID() })
+
+async function write(): Promise<void> {
+  const group = props.group.id
+  busy.value = true
+  try {
+    await post('/partner/messages', { id, group, name: name.value, text: drafts[group], exercise: exercise.value })
+    drafts[group] = failed.value = ''
+  } catch (err) { failed.value = explain(err) }
+  busy.value = false
+}
+</script>
+
+<template>
+  <form class="row" @submit.prevent="write">
+    <input v-model="name" size="6" maxlength="20" required :placeholder="$t('partners.writer')" :aria-label="$t('partners.writer')" />
+    <input
+      v-model="drafts[group.id]" class="grow" maxlength="2000" required :readonly="busy"
+      :placeholder="$t('partners.text')" :aria-label="$t('partners.text')"
+    />
+    <label v-if="group.exercises"><input v-model="exercise" type="checkbox" />{{ $t('partners.is_exercise') }}</label>
+    <button class="primary" :disabled="busy">{{ $t('partners.send') }}</button>
+  </form>
+  <p v-if="failed" class="bad" role="alert">{{ $t('partners.unsent', { why: failed }) }}</p>
+</template>

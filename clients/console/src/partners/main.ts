@@ -1,0 +1,25 @@
+import { createApp } from 'vue'
+import { i18n } from '../i18n'
+import '../style/base.css'
+import { keepPage } from '../ui/drop'
+import { nodes } from '../wire/nodes'
+import PartnerScreen from './PartnerScreen.vue'
+
+const STORAGE_KEY = 'guantong.partner'
+
+/** The link's secret leaves the address, where onlookers could read it, and stays with this tab. */
+function takeSecret(): string {
+  const given = location.hash.slice(1)
+  try {
+    if (!given) return sessionStorage.getItem(STORAGE_KEY) ?? ''
+    sessionStorage.setItem(STORAGE_KEY, given)
+    history.replaceState(null, '', location.pathname)
+  } catch { /* without storage the address has to keep it */ }
+  return given
+}
+
+nodes.token = takeSecret()
+addEventListener('hashchange', () => location.reload()) // another link was opened in this tab
+document.documentElement.dataset.theme = matchMedia('(prefers-color-scheme: dark)').matches ? 'dark' : 'light'
+keepPage()
+createApp(PartnerScreen).use(i18n).mount('#app')

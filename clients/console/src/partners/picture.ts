@@ -1,0 +1,33 @@
+import { onUnmounted, ref, shallowRef } from 'vue'
+import { explain } from '../ui/fault'
+import { send } from '../wire/http'
+import type { Picture } from '../wire/types'
+
+const POLL_MS = 1000
+const TIMEOUT_MS = 4000
+
+/** Follows a picture while the component lives. A failure removes it, since something may have been withdrawn. */
+export function usePicture(path: string) {
+  const picture = shallowRef<Picture>()
+  const failed = ref('')
+  let timer: ReturnType<typeof setTimeout> | undefined
+  let mounted = true
+  let lastText = ''
+
+  async function poll(): Promise<void> {
+    try {
+      const text = await (await send('GET', path, undefined, {}, TIMEOUT_MS)).text()
+      if (text !== lastText) picture.value = JSON.parse(text) as Picture
+      lastText = text
+      failed.value = ''
+    } catch (err) {
+      picture.value = undefined
+      lastText = ''
+      failed.value = explain(err)
+    }
+    if (mounted) timer = setTimeout(() => void poll(), POLL_MS)
+  }
+  void poll()
+  onUnmounted(() => { mounted = false; clearTimeout(timer) })
+  return { picture, failed }
+}
