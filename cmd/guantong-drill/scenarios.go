@@ -4,6 +4,7 @@ import (
 	"github.com/guantong-net/guantong/testbed/drill/baddays"
 	"github.com/guantong-net/guantong/testbed/drill/harness"
 	"github.com/guantong-net/guantong/testbed/drill/onesite"
+	"github.com/guantong-net/guantong/testbed/drill/partners"
 	"github.com/guantong-net/guantong/testbed/drill/province"
 	"github.com/guantong-net/guantong/testbed/drill/radios"
 	"github.com/guantong-net/guantong/testbed/drill/review"
@@ -133,6 +134,9 @@ var scenarios = []harness.Scenario{
 			"has its powers, the satellite fades and breaks, the recording is whole"},
 	{Kind: "run", Name: "restored", Needs: harness.OwnMounts, Prepare: sites.BuiltinScenario("restored"),
 		What: "a site restored from a backup is sent again what it has lost, and nothing twice"},
+	{Kind: "run", Name: "partners", Prepare: harness.Plain(partners.Run),
+		What: "a site of another tree and an account see only what is disclosed, and a joint group talks although " +
+			"both sites have the same numbers"},
 	{Kind: "run", Name: "s3", Prepare: servers.RunS3,
 		What: "a site backs itself up to SeaweedFS, loses its disk, and is restored from there with its configuration"},
 	{Kind: "run", Name: "courier", Needs: harness.OwnMounts, Prepare: sites.BuiltinScenario("courier"),
