@@ -60,16 +60,16 @@ func (t *tap) passTo(address string, pin []byte) http.HandlerFunc {
 	}
 }
 
-// pass drops the frames while the link is cut, and tells neither side.
+// pass drops the frames from a cut on, and tells neither side. It never resumes, since TCP leaves no gaps.
 func (t *tap) pass(from, to *websocket.Conn) {
 	defer func() { _ = to.Close() }()
-	for {
+	for cut := false; ; {
 		kind, data, err := from.ReadMessage()
 		if err != nil {
 			return
 		}
 		t.keep(data)
-		if !t.cut.Load() && to.WriteMessage(kind, data) != nil {
+		if cut = cut || t.cut.Load(); !cut && to.WriteMessage(kind, data) != nil {
 			return
 		}
 	}
