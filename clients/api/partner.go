@@ -144,7 +144,8 @@ func (s *Server) listDisclosures(r *http.Request) (wire.DisclosureList, error) {
 }
 
 func (s *Server) askDisclosure(r *http.Request, id fusion.ID, q state.DisclosureScope) (state.Disclosure, error) {
-	if _, err := s.propose(r.Context(), callerOf(r), id, command.DisclosureAsk, state.Disclosure{DisclosureScope: q}); err != nil {
+	d := state.Disclosure{DisclosureScope: q}
+	if _, err := s.propose(r.Context(), callerOf(r), id, command.DisclosureAsk, d); err != nil {
 		return state.Disclosure{}, err
 	}
 	return getObject(s, (*state.View).Disclosure, id)

@@ -4,6 +4,8 @@ import (
 	"context"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/guantong-net/guantong/clients/partnerlink"
 	"github.com/guantong-net/guantong/fusion/partner"
 )
@@ -26,6 +28,14 @@ func (s *server) openPartners(context.Context) error {
 		NewID:  newID, Now: now, Log: s.log,
 	})
 	return nil
+}
+
+// runPartners dials partners' sites and records refusals, until ctx ends.
+func (s *server) runPartners(ctx context.Context) error {
+	g, ctx := errgroup.WithContext(ctx)
+	g.Go(func() error { return s.partnerGate.Run(ctx) })
+	g.Go(func() error { return s.partnerLinks.Run(ctx) })
+	return g.Wait()
 }
 
 func (s *server) partnerMetrics(
