@@ -1,17 +1,10 @@
-<script lang="ts">
-import { reactive, ref } from 'vue'
-
-// A lost connection removes the picture with this form, but must not take what was typed.
-const drafts = reactive<Record<string, string>>({})
-const name = ref('')
-</script>
-
 <script setup lang="ts">
-import { watch } from 'vue'
+import { ref, watch } from 'vue'
 import { explain } from '../ui/fault'
 import { post } from '../wire/http'
 import { newID } from '../wire/id'
 import type { DisclosedGroup } from '../wire/types'
+import { drafts, writer } from './drafts'
 
 /** A partner's account writes in a group. The text stays in its field until the site has accepted it. */
 const props = defineProps<{ group: DisclosedGroup }>()
@@ -24,7 +17,7 @@ async function write(): Promise<void> {
   const group = props.group.id
   busy.value = true
   try {
-    await post('/partner/messages', { id, group, name: name.value, text: drafts[group], exercise: exercise.value })
+    await post('/partner/messages', { id, group, name: writer.value, text: drafts[group], exercise: exercise.value })
     drafts[group] = failed.value = ''
   } catch (err) { failed.value = explain(err) }
   busy.value = false
@@ -33,7 +26,10 @@ async function write(): Promise<void> {
 
 <template>
   <form class="row" @submit.prevent="write">
-    <input v-model="name" size="6" maxlength="20" required :placeholder="$t('partners.writer')" :aria-label="$t('partners.writer')" />
+    <input
+      v-model="writer" size="6" maxlength="20" required :placeholder="$t('partners.writer')"
+      :aria-label="$t('partners.writer')"
+    />
     <input
       v-model="drafts[group.id]" class="grow" maxlength="2000" required :readonly="busy"
       :placeholder="$t('partners.text')" :aria-label="$t('partners.text')"
