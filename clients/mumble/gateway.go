@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/time/rate"
 
+	"github.com/guantong-net/guantong/clients/internal/admission"
 	"github.com/guantong-net/guantong/clients/internal/udp"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/jobs"
@@ -26,6 +27,7 @@ type Gateway struct {
 	deps     Deps
 	tls      *tls.Config
 	listener net.Listener
+	lobby    *admission.Lobby
 	socket   *udp.Socket     // nil if the site allows only TLS
 	batches  chan *udp.Batch // unused ones
 	sounds   *sounds
@@ -36,13 +38,13 @@ type Gateway struct {
 	sessions  map[fusion.ID]*session // by device
 	hosts     map[netip.Addr]*host
 	byAddress map[netip.AddrPort]*session
-	loggingIn []net.Conn // the oldest first
 }
 
 // New opens the gateway's ports. Run or Close closes them.
 func New(ctx context.Context, s Settings, d Deps) (_ *Gateway, err error) {
 	g := &Gateway{
 		settings: s, deps: d, batches: make(chan *udp.Batch, 16),
+		lobby:    admission.NewLobby(maxLoggingIn, maxLoggingInBySource),
 		tls:      &tls.Config{GetCertificate: d.Certificate, MinVersion: tls.VersionTLS12},
 		sessions: make(map[fusion.ID]*session), hosts: make(map[netip.Addr]*host),
 		byAddress: make(map[netip.AddrPort]*session),
@@ -92,7 +94,9 @@ func (g *Gateway) Run(ctx context.Context) error {
 	}
 	for {
 		err := jobs.Accept(ctx, g.listener, "Mumble apps", func(conn net.Conn) {
-			g.beginLogin(conn)
+			if crowded := g.lobby.Enter(conn); crowded {
+				g.counters.overLimit.Add(1)
+			}
 			running.Go(func() { g.serve(ctx, conn) })
 		})
 		if !jobs.Pause(ctx, time.Second) {

@@ -6,37 +6,11 @@ import (
 	"errors"
 	"io"
 	"net"
-	"slices"
 	"time"
 
 	"github.com/guantong-net/guantong/clients/mumble/protocol"
 	"github.com/guantong-net/guantong/fusion"
 )
-
-// beginLogin makes room for a new connection by closing the oldest that hasn't logged in. So idle connections
-// can't lock anybody out.
-func (g *Gateway) beginLogin(conn net.Conn) {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	source, count, oldest := addressOf(conn.RemoteAddr()).Addr(), 0, 0
-	for i, other := range slices.Backward(g.loggingIn) {
-		if addressOf(other.RemoteAddr()).Addr() == source {
-			count, oldest = count+1, i
-		}
-	}
-	if count >= maxLoggingInBySource || len(g.loggingIn) >= maxLoggingIn {
-		g.counters.overLimit.Add(1)
-		_ = g.loggingIn[oldest].Close()
-		g.loggingIn = slices.Delete(g.loggingIn, oldest, oldest+1)
-	}
-	g.loggingIn = append(g.loggingIn, conn)
-}
-
-func (g *Gateway) endLogin(conn net.Conn) {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	g.loggingIn = slices.DeleteFunc(g.loggingIn, func(other net.Conn) bool { return other == conn })
-}
 
 // serve handles one connection until it ends.
 func (g *Gateway) serve(ctx context.Context, raw net.Conn) {
@@ -48,7 +22,7 @@ func (g *Gateway) serve(ctx context.Context, raw net.Conn) {
 	s := newSession(ctx, g, tls.Server(raw, g.tls))
 	defer s.stop()
 	err := s.logIn()
-	g.endLogin(raw)
+	g.lobby.Leave(raw)
 	if err != nil {
 		g.countBadInput(err)
 		return
