@@ -153,6 +153,9 @@ const (
 // tMumble: "d", ID → MumbleDevice; "s", hash of its secret → ID; "u", user/ID → nothing.
 const tMumble kv.Table = 0xED
 
+// tTAK: ID → TAKDevice.
+const tTAK kv.Table = 0xA6
+
 // The tables of log-ins.
 const (
 	tLogin      kv.Table = 0xB7 // user → Login

@@ -224,6 +224,10 @@ const (
 	MumbleRevoke Type = 601 // state.IDKey
 	MumbleEnter  Type = 602 // state.MumbleChannel
 
+	TAKAdd    Type = 800 // state.TAKDevice
+	TAKRevoke Type = 801 // state.IDKey
+	TAKDraw   Type = 802 // state.TAKDrawing
+
 	BaseMapAdd  Type = 481 // state.MapFile
 	BaseMapSet  Type = 482 // state.MapChange
 	BaseMapDrop Type = 483 // state.IDKey
