@@ -30,7 +30,7 @@ func givesAccess(a Audit) bool {
 	case "group.set":
 		return strings.Contains(a.Detail, "open: false → true")
 	case "member.set", "member.move", "unit.merge", "extension.set", "contact.set", "position.set", "phone.invite",
-		"mumble.add", "situation.link", "key.add", "import", "import.sheets":
+		"mumble.add", "tak.add", "situation.link", "key.add", "import", "import.sheets":
 		return true
 	}
 	return false

@@ -122,7 +122,6 @@ func (c *change) dropMumbleDevice(d MumbleDevice) {
 	c.leaveTombstone(d.ID)
 }
 
-// dropMumbleDevices ends the devices of a user who is disabled or deleted, or has a new password.
 func (c *change) dropMumbleDevices(user string) {
 	for _, d := range mumbleDevicesOf(c, user) {
 		c.dropMumbleDevice(d)

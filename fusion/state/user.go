@@ -61,7 +61,7 @@ func (c *change) setUser(x UserChange) error {
 	}
 	c.saveUser(old, u)
 	if there && x.Secret != nil {
-		c.dropMumbleDevices(u.Name)
+		c.dropApps(u.Name)
 		if err := c.endPersonalPhones(u.Name); err != nil {
 			return err
 		}
@@ -112,7 +112,7 @@ func (c *change) saveUser(old, u User) {
 	c.Save(tUser.Named(u.Name), u)
 	c.emit("user", u.Name, u)
 	if u.Disabled {
-		c.dropMumbleDevices(u.Name)
+		c.dropApps(u.Name)
 	}
 }
 
@@ -182,8 +182,14 @@ func (c *change) setUserSecret(x UserSecretChange) error {
 	if samePassword {
 		return nil
 	}
-	c.dropMumbleDevices(u.Name)
+	c.dropApps(u.Name)
 	return c.endPersonalPhones(u.Name)
+}
+
+// dropApps ends the Mumble and TAK apps of a user who is disabled or deleted, or has a new password.
+func (c *change) dropApps(user string) {
+	c.dropMumbleDevices(user)
+	c.dropTAKDevices(func(d TAKDevice) bool { return d.User == user })
 }
 
 func (c *change) user(name string) (User, error) {
@@ -218,7 +224,7 @@ func (c *change) deleteUser(k NameKey) error {
 	c.vacate(u.Name)
 	c.dropArrangements(u.Name)
 	c.dropLogin(u.Name)
-	c.dropMumbleDevices(u.Name)
+	c.dropApps(u.Name)
 	if err := c.endPhonesOf(u.Name); err != nil {
 		return err
 	}

@@ -1,0 +1,143 @@
+package state
+
+import (
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+)
+
+// takSubject declares the devices that speak Cursor on Target.
+func takSubject() subject {
+	return subject{
+		commands: commands{
+			command.TAKAdd:  onCommand[TAKDevice]{run: (*change).addTAKDevice, since: 10, audit: "tak.add"},
+			command.TAKDraw: onCommand[TAKDrawing]{run: (*change).drawByTAK, since: 10, audit: "tak.draw"},
+			command.TAKRevoke: onCommand[IDKey]{
+				run: (*change).revokeTAKDevice, since: 10, audit: "tak.revoke", reserve: reserveShare,
+			},
+		},
+		events: events{"tak_device": eventOf[TAKDevice]},
+	}
+}
+
+// TAKDevice is an app or a program whose certificate names this ID. It belongs to a user or a partner, or is a feed.
+// Apply sets ID, Unit, By and At.
+type TAKDevice struct {
+	ID      fusion.ID     `json:"id"`
+	Name    string        `json:"name"`
+	User    string        `json:"user,omitempty"`
+	Partner fusion.ID     `json:"partner,omitzero"`
+	Feed    bool          `json:"feed,omitempty"` // it reports what others track, such as aircraft, and sees nothing
+	Unit    fusion.Number `json:"unit,omitempty"` // a partner's device is a unit of its own
+	By      string        `json:"by"`
+	At      Millis        `json:"at"`
+
+	Drawings []fusion.ID `json:"-" cbor:"drawings,omitempty"` // the annotations that it has made
+}
+
+// Limits of TAK devices.
+const (
+	MaxTAKDevices = 2000
+	MaxTAKFeeds   = 8
+)
+
+func (c *change) addTAKDevice(x TAKDevice) error {
+	d := TAKDevice{ID: c.cmd.ID, Name: x.Name, User: x.User, Partner: x.Partner, Feed: x.Feed, By: c.cmd.By, At: c.at()}
+	c.target = d.Name
+	if err := c.checkTAKDevice(d); err != nil {
+		return err
+	}
+	c.detail = d.User
+	if !d.Partner.IsZero() {
+		p, err := c.partner(d.Partner)
+		if err != nil {
+			return err
+		}
+		if p.Kind != PartnerAccount {
+			return bad("bad_tak_device", "a partner's site has its own devices")
+		}
+		d.Unit = c.numberForPartner()
+		name := fusion.Shorten(p.Name, MaxName/2) + " " + fusion.Shorten(d.Name, MaxName/2-1)
+		if err := c.storeUnit(Unit{Number: d.Unit, Name: name, Kind: GatewayUnit, Org: PartnerOrg}); err != nil {
+			return err
+		}
+		c.detail = p.Name
+	}
+	c.target, c.madeObject = d.Name, true
+	c.Save(tTAK.OfID(d.ID), d)
+	c.emit("tak_device", d.ID.String(), d)
+	return nil
+}
+
+func (c *change) checkTAKDevice(d TAKDevice) error {
+	hasUser, hasPartner := d.User != "", !d.Partner.IsZero()
+	if (hasUser && hasPartner) || d.Feed == (hasUser || hasPartner) {
+		return bad("bad_tak_device", "a device belongs to a user or to a partner, or is a feed")
+	}
+	if hasUser {
+		if u, err := c.user(d.User); err != nil {
+			return err
+		} else if u.Disabled {
+			return conflict("user_disabled", "user %s is disabled", d.User)
+		}
+	}
+	all := kv.List[TAKDevice](c, tTAK.Key())
+	total := len(all)
+	siblings := slices.DeleteFunc(all, func(o TAKDevice) bool { return o.User != d.User || o.Partner != d.Partner })
+	switch {
+	case total >= MaxTAKDevices, d.Feed && len(siblings) >= MaxTAKFeeds:
+		return conflict("too_many_tak_devices", "a site has at most %d devices and %d feeds", MaxTAKDevices, MaxTAKFeeds)
+	case slices.ContainsFunc(siblings, func(o TAKDevice) bool { return o.Name == d.Name }):
+		return conflict("tak_name_taken", "its owner has another device of this name")
+	}
+	return checkName("device's name", d.Name)
+}
+
+func (c *change) takDevice(id fusion.ID) (TAKDevice, error) {
+	d, there := kv.Get[TAKDevice](c, tTAK.OfID(id))
+	if !there {
+		return d, missing("tak_device_unknown", "there is no such device")
+	}
+	return d, nil
+}
+
+func (c *change) revokeTAKDevice(k IDKey) error {
+	d, err := c.takDevice(k.ID)
+	if err == nil {
+		c.dropTAKDevice(d)
+		c.target = d.Name
+	}
+	return err
+}
+
+// dropTAKDevice keeps a device's unit, revoked, so that its messages and its track keep their name.
+func (c *change) dropTAKDevice(d TAKDevice) {
+	if u, there := kv.Get[Unit](c, tUnit.Of(d.Unit)); there && u.Org == PartnerOrg {
+		target := c.target
+		u.Revoked = true
+		_ = c.storeUnit(u) // a revocation must not fail, and without its device nothing speaks for the unit
+		c.dropFix(u.Number)
+		c.target = target
+	}
+	c.Delete(tTAK.OfID(d.ID))
+	c.emitDeleted("tak_device", d.ID.String())
+	c.leaveTombstone(d.ID)
+}
+
+func (c *change) dropTAKDevices(ends func(TAKDevice) bool) {
+	for _, d := range kv.List[TAKDevice](c, tTAK.Key()) {
+		if ends(d) {
+			c.dropTAKDevice(d)
+		}
+	}
+}
+
+// TAKDevices lists all devices.
+func (v *View) TAKDevices() ([]TAKDevice, error) { return all[TAKDevice](v, tTAK.Key()) }
+
+// TAKDevice returns a device.
+func (v *View) TAKDevice(id fusion.ID) (TAKDevice, error) {
+	return one[TAKDevice](v, tTAK.OfID(id), "tak_device_unknown", "device")
+}

@@ -1,0 +1,54 @@
+package state
+
+import (
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+)
+
+// MaxTAKDrawings limits the annotations of one TAK device.
+const MaxTAKDrawings = 100
+
+// TAKDrawing sets a device's own annotation. A shape without points deletes it.
+type TAKDrawing struct {
+	Device fusion.ID       `json:"device"`
+	UID    string          `json:"uid"` // the device's name for it
+	Shape  AnnotationShape `json:"shape"`
+}
+
+// Annotation returns the annotation's ID. It depends on the device, so no device can change another's.
+func (x TAKDrawing) Annotation() fusion.ID { return x.Device.Derive("drawing " + x.UID) }
+
+func (c *change) drawByTAK(x TAKDrawing) error {
+	d, err := c.takDevice(x.Device)
+	if err != nil {
+		return err
+	}
+	id := x.Annotation()
+	stored, _ := kv.Get[storedAnnotation](c, annotationKey(id))
+	old := stored.Latest.Annotation
+	switch {
+	case old.Danger, x.Shape.Danger, x.Shape.About != "":
+		return conflict("not_yours", "only dispatchers change danger zones and pins")
+	case len(x.Shape.Points) == 0:
+		return c.deleteAnnotation(IDKey{ID: id})
+	}
+	d.Drawings = slices.DeleteFunc(d.Drawings, func(other fusion.ID) bool {
+		stored, _ := kv.Get[storedAnnotation](c, annotationKey(other))
+		return other == id || !stored.Latest.Annotation.shown()
+	})
+	// Devices stop at half of the site's limits, so that dispatchers can always draw.
+	used, _ := kv.Get[annotationUsage](c, c.annotationUsageKey(Annotation{Site: c.self().Number}))
+	added := len(x.Shape.Points) - len(old.Points)
+	crowded := used.Points+added > maxPointsOfAnnotations/2 || (!old.shown() && used.Count >= MaxAnnotations/2)
+	if len(d.Drawings) >= MaxTAKDrawings || (added > 0 && crowded) {
+		return conflict("too_many_annotations", "this device or the map has too many annotations: delete some first")
+	}
+	if err := c.setAnnotation(AnnotationChange{ID: id, Shape: x.Shape}); err != nil {
+		return err
+	}
+	d.Drawings = append(d.Drawings, id)
+	c.Save(tTAK.OfID(d.ID), d)
+	return nil
+}
