@@ -52,6 +52,7 @@ func peopleLayouts() []recordLayout {
 		{tPhone, "m NUMBER", renumbered[[]fusion.Number]},
 		{tPhone, "n NUMBER", renumbered[Arrival]},
 		{tMumble, "d", renumbered[MumbleDevice]},
+		{tTAK, "", renumbered[TAKDevice]},
 		{tLeftOut, "NUMBER", renumbered[[]fusion.Number]},
 		{tEndedGroup, "NUMBER", nil},
 		{tRetired, "NUMBER", nil},

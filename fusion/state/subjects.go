@@ -55,6 +55,7 @@ var declared = newRulebook(
 	limitedCASubject(),
 	personStatusSubject(),
 	mumbleSubject(),
+	takSubject(),
 	signoffSubject(),
 	bulletinSubject(),
 	trackSubject(),
