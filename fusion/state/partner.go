@@ -144,6 +144,7 @@ func (c *change) removePartner(k IDKey) error {
 			return err
 		}
 	}
+	c.dropTAKDevices(func(d TAKDevice) bool { return d.Partner == p.ID })
 	c.target = p.Name
 	c.Delete(tPartner.OfID(p.ID))
 	c.leaveTombstone(p.ID)
