@@ -100,7 +100,8 @@ func (c *caller) checkSeparation(t command.Type, payload any) error {
 		mixes, needsApproval = isOwn(x.From) || isOwn(x.Into), true
 	case state.ExtensionChange:
 		mixes, needsApproval = isOwn(x.Extension.Unit), x.Secret != nil
-	case state.Contact, state.Position, state.PhoneInviting, state.MumbleDevice, state.SituationLink, state.ProgramKey:
+	case state.Contact, state.Position, state.PhoneInviting, state.MumbleDevice, state.SituationLink, state.ProgramKey,
+		state.TAKDevice:
 		needsApproval = true
 	}
 	switch {

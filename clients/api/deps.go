@@ -252,6 +252,7 @@ type Config struct {
 	Rules identity.Rules // stricter rules for log-ins
 
 	Mumble *MumbleAddress // nil: this node serves no Mumble apps
+	TAK    *TAKGateway    // nil: this node serves no TAK apps
 
 	HandsetDevices map[fusion.Number][]wire.Device // the Beidou and satellite handsets of each unit
 }

@@ -72,7 +72,9 @@ func (s *Server) devicesOf(v *state.View, u state.Unit) ([]wire.Device, error) {
 			list[i].Online = slices.Contains(now.Ways, d.Kind)
 		}
 	}
-	return s.withMumbleApps(v, u.Number, list)
+	list, err1 = s.withMumbleApps(v, u.Number, list)
+	list, err2 = s.withTAKApps(v, u.Number, list)
+	return list, cmp.Or(err1, err2)
 }
 
 // pagesOf lists a unit's console, if somebody can log in as it, and its enrolled phones.

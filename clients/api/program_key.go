@@ -102,7 +102,7 @@ func (c *caller) admitKey(rt route) error {
 	method, path, _ := strings.Cut(rt.pattern, " /")
 	first, _, _ := strings.Cut(path, "/")
 	forPeople := isMutating(method) &&
-		slices.Contains([]string{"me", "logout", "mumble", "phones", "approvals", "signoffs", "disclosures"}, first)
+		slices.Contains([]string{"me", "logout", "mumble", "tak", "phones", "approvals", "signoffs", "disclosures"}, first)
 	if forPeople || (c.encoder && first != "whip" && rt.pattern != "POST /alerts") {
 		return fusion.E(fusion.NotAllowed, "not_for_key", "this key may not do that")
 	}

@@ -15,7 +15,7 @@ import (
 )
 
 const replaceNote = `The site has a new CA, and this node is its only one.
-All log-ins, smartphones, Mumble apps, invitations and links of large screens have ended.
+All log-ins, smartphones, Mumble and TAK apps, invitations and links of large screens have ended.
 1. Start this node. Join the others again, each with an empty data directory.
    Repeat "guantong ca limit" if you had used -narrow or further names.
 2. Have this site cut out at its neighbours, if it isn't yet, and enrol it again. Enrol the field terminals again.
@@ -73,6 +73,8 @@ func (s *server) replaceKeys(ctx context.Context) (err error) {
 	if err := errors.Join(
 		revokeAll(ctx, s, command.MumbleRevoke, (*state.View).MumbleDevices,
 			func(x state.MumbleDevice) (fusion.ID, state.Millis) { return x.ID, 0 }),
+		revokeAll(ctx, s, command.TAKRevoke, (*state.View).TAKDevices,
+			func(x state.TAKDevice) (fusion.ID, state.Millis) { return x.ID, 0 }),
 		revokeAll(ctx, s, command.PhoneRevoke, (*state.View).EnrolledPhones,
 			func(x state.EnrolledPhone) (fusion.ID, state.Millis) { return x.ID, x.Revoked }),
 		revokeAll(ctx, s, command.PhoneInviteEnd, (*state.View).PhoneInvitations,

@@ -13,6 +13,7 @@ import (
 
 	"github.com/guantong-net/guantong/clients/acmecert"
 	"github.com/guantong-net/guantong/clients/mumble"
+	"github.com/guantong-net/guantong/clients/tak"
 	"github.com/guantong-net/guantong/clients/trustpage"
 	"github.com/guantong-net/guantong/cluster"
 	"github.com/guantong-net/guantong/cluster/backup/schedule"
@@ -61,6 +62,7 @@ type config struct {
 	ACME        acmecert.Settings        `yaml:"acme"`
 	Media       mediaConfig              `yaml:"media"`
 	Mumble      mumble.Settings          `yaml:"mumble"`
+	TAK         tak.Settings             `yaml:"tak"`
 	Telephone   telephone.Settings       `yaml:"telephone"`
 	Beidou      []beidou.Settings        `yaml:"beidou"`
 	Shortwave   []shortwaveConfig        `yaml:"shortwave"`
@@ -204,7 +206,7 @@ func (c config) check() error {
 	errs = append(errs, c.checkRequired()...)
 	errs = append(errs, c.checkAddresses()...)
 	errs = append(errs, c.checkNumbers()...)
-	errs = append(errs, c.Mumble.Check(), c.Problems.check())
+	errs = append(errs, c.Mumble.Check(), c.TAK.Check(), c.Problems.check())
 	errs = append(errs, c.Backup.Check(), c.Upgrade.check())
 	errs = append(errs, c.Console.check()...)
 	errs = append(errs, c.Nodes.checkSpare(), c.checkClock())

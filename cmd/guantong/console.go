@@ -64,6 +64,7 @@ func (s *server) openConsole(ctx context.Context) error {
 		Signoff:        s.cfg.Signoff,
 		KeepMessages:   s.cfg.Retention.Messages, KeepRecordings: s.cfg.Retention.Recordings,
 		Mumble:     s.mumble.address(),
+		TAK:        s.tak,
 		MaxClients: s.cfg.Console.MaxClients, Proxies: s.cfg.Console.proxies(), HTTP2: s.cfg.Console.HTTP2,
 		RatePerSource: float64(s.cfg.Console.RequestRate), Burst: 4 * s.cfg.Console.RequestRate,
 		Rules: s.cfg.Security.Rules,

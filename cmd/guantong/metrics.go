@@ -29,6 +29,7 @@ func (s *server) metrics() *prometheus.Registry {
 	s.mediaMetrics(counter, gauge)
 	s.mumble.metrics(counter, gauge)
 	s.partnerMetrics(counter, gauge)
+	s.takMetrics(counter, gauge)
 	s.powerMetrics(gauge)
 	s.backupMetrics(gauge)
 	s.copyMetrics(gauge)

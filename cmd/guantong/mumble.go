@@ -9,14 +9,12 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
-	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/guantong-net/guantong/clients/api"
 	"github.com/guantong-net/guantong/clients/mumble"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/people/presence"
 )
 
 // mumbleGateway serves Mumble apps.
@@ -90,12 +88,10 @@ func loopbackAddress(console string, gateway netip.AddrPort) string {
 	return ""
 }
 
-// hasApp reports whether a unit has a Mumble app connected at any node.
-func (s *server) hasApp(unit fusion.Number) bool {
-	return slices.Contains(s.presence.Of(unit).Ways, presence.Mumble)
-}
+// hasApp reports whether a unit has a Mumble or TAK app connected at any node.
+func (s *server) hasApp(unit fusion.Number) bool { return s.presence.Of(unit).HasApp() }
 
-// getsTexts reports whether a unit has a page or a Mumble app connected at any node.
+// getsTexts reports whether a unit has a page or an app connected at any node.
 func (s *server) getsTexts(unit fusion.Number) bool { return s.presence.Of(unit).GetsTexts() }
 
 func (g *mumbleGateway) metrics(

@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/guantong-net/guantong/clients/api"
 	"github.com/guantong-net/guantong/clients/hls"
 	"github.com/guantong-net/guantong/clients/partnerlink"
 	"github.com/guantong-net/guantong/clients/webrtc"
@@ -145,6 +146,7 @@ type server struct {
 	mumble           *mumbleGateway // nil unless configured
 	partnerGate      *partner.Gate
 	partnerLinks     *partnerlink.Links
+	tak              *api.TAKGateway // nil unless configured
 	warningGateways  warningGateways // receive and send warnings
 	vocoders         *vocoder.Bank
 	codec2           *codec2.Programs // nil: not installed
@@ -206,6 +208,7 @@ func newServer(ctx context.Context, c config, source siteSource, log *slog.Logge
 		{"media", s.openMedia},
 		{"mumble", s.openMumble},
 		{"partners", s.openPartners},
+		{"tak", s.openTAK},
 		{"console", s.openConsole},
 		{"escalation", s.openEscalation},
 		{"profiles", s.openProfiles},

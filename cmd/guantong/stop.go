@@ -57,6 +57,9 @@ func (s *server) close() error {
 	if s.mumble != nil {
 		s.mumble.Close()
 	}
+	if s.tak != nil {
+		s.tak.Close()
+	}
 	if s.switchboard != nil {
 		s.switchboard.Close()
 	}

@@ -35,8 +35,14 @@ func (e Entry) HasPage() bool {
 // Mumble is the Via of a Mumble app. It gets messages and the speech of groups, but takes no calls.
 const Mumble = "mumble"
 
-// GetsTexts reports whether a page or a Mumble app of the unit is connected.
-func (e Entry) GetsTexts() bool { return e.HasPage() || slices.Contains(e.Ways, Mumble) }
+// TAK is the Via of a TAK app. It gets messages, but no speech.
+const TAK = "tak"
+
+// HasApp reports whether a Mumble or TAK app of the unit is connected.
+func (e Entry) HasApp() bool { return slices.Contains(e.Ways, Mumble) || slices.Contains(e.Ways, TAK) }
+
+// GetsTexts reports whether a page or an app of the unit is connected.
+func (e Entry) GetsTexts() bool { return e.HasPage() || e.HasApp() }
 
 func (e Entry) equal(o Entry) bool {
 	return e.Online == o.Online && e.Via == o.Via && e.Node == o.Node && e.Since.Equal(o.Since) && slices.Equal(e.Ways, o.Ways)

@@ -1,0 +1,106 @@
+package api
+
+import (
+	"cmp"
+	"net/http"
+	"slices"
+
+	"github.com/guantong-net/guantong/clients/tak"
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/partner"
+	"github.com/guantong-net/guantong/fusion/people/identity"
+	"github.com/guantong-net/guantong/fusion/people/presence"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+)
+
+// TAKGateway is this node's Cursor-on-Target server.
+type TAKGateway struct {
+	*tak.Gateway
+	Partners *partner.Gate
+
+	shared sharedByTAK
+}
+
+func (s *Server) takSubject() subject {
+	return subject{
+		routes: []route{
+			{pattern: "GET /tak/devices", handler: answer(s.listTAKDevices), right: identity.AdminUsers,
+				summary: "The TAK apps and feeds that may connect."},
+			{pattern: "POST /tak/devices", handler: withKey(s, s.addTAKDevice), right: identity.AdminUsers, limit: 1 << 10,
+				summary: "Make the data package for a TAK app of a person or a partner, or for a feed."},
+			{pattern: "DELETE /tak/devices/{id}", handler: s.byID(command.TAKRevoke), right: identity.AdminUsers,
+				summary: "Revoke a data package. Its device is disconnected at once."},
+			{pattern: "GET " + takTargetsPath, handler: answer(s.listFeedTargets), right: identity.TalkAnywhere,
+				summary: "What the Cursor-on-Target feeds report now, such as aircraft."},
+		},
+		events: eventRules{
+			"tak_device": seenBy[state.TAKDevice](holderOf(identity.AdminUsers)),
+		},
+	}
+}
+
+func (s *Server) listTAKDevices(*http.Request) (wire.TAKDevices, error) {
+	reply := wire.TAKDevices{Items: []wire.TAKDeviceInfo{}, Partners: []wire.TAKPartner{}}
+	if s.cfg.TAK != nil {
+		reply.Address = s.cfg.TAK.Address()
+	}
+	devices, err1 := view(s, (*state.View).TAKDevices)
+	slices.SortStableFunc(devices, func(a, b state.TAKDevice) int { return cmp.Compare(b.At, a.At) })
+	for _, d := range devices {
+		reply.Items = append(reply.Items, wire.TAKDeviceInfo{TAKDevice: d, Online: s.isOnline(d)})
+	}
+	partners, err2 := view(s, (*state.View).Partners)
+	for _, p := range partners {
+		if p.Kind == state.PartnerAccount {
+			reply.Partners = append(reply.Partners, wire.TAKPartner{ID: p.ID, Name: p.Name})
+		}
+	}
+	return reply, cmp.Or(err1, err2)
+}
+
+func (s *Server) isOnline(d state.TAKDevice) bool { return s.deps.Phones.Of(d.ID).Connections > 0 }
+
+// withTAKApps adds a unit's TAK apps to its other devices.
+func (s *Server) withTAKApps(v *state.View, unit fusion.Number, list []wire.Device) ([]wire.Device, error) {
+	users, err1 := v.UsersOf(unit)
+	devices, err2 := v.TAKDevices()
+	for _, d := range devices {
+		if d.Unit == unit || slices.ContainsFunc(users, func(u state.User) bool { return u.Name == d.User }) {
+			list = append(list, wire.Device{Kind: presence.TAK, Label: d.Name, Online: s.isOnline(d)})
+		}
+	}
+	return list, cmp.Or(err1, err2)
+}
+
+// addTAKDevice makes a device and its package. The device's ID depends on the caller, so that nobody gets a key for
+// another's device by repeating their request.
+func (s *Server) addTAKDevice(r *http.Request, request fusion.ID, q wire.TAKRequest) (wire.TAKPackage, error) {
+	if s.cfg.TAK == nil {
+		return wire.TAKPackage{}, fusion.E(fusion.Conflict, "tak_off", "this node serves no TAK apps; set tak.listen")
+	}
+	c, d := callerOf(r), state.TAKDevice{Name: partner.Label(q.Name, "TAK"), Partner: q.Partner, Feed: q.Feed}
+	site, err := view(s, func(v *state.View) (state.Site, error) {
+		users, err := v.UsersOf(q.Unit)
+		if users = filter(users, func(u state.User) bool { return !u.Disabled }); len(users) > 0 {
+			d.User = users[0].Name
+		} else if err != nil || q.Unit != 0 {
+			return state.Site{}, cmp.Or[error](err,
+				fusion.E(fusion.NotFound, "tak_needs_user", "unit %s has no user; add one first", q.Unit))
+		}
+		return v.Site()
+	})
+	if err != nil {
+		return wire.TAKPackage{}, err
+	}
+	id := request.Derive("tak/" + c.user.Name)
+	if _, err := s.propose(r.Context(), c, id, command.TAKAdd, d); err != nil {
+		return wire.TAKPackage{}, err
+	}
+	if _, err := getObject(s, (*state.View).TAKDevice, id); err != nil { // a repetition, after its device was revoked
+		return wire.TAKPackage{}, err
+	}
+	zip, err := s.cfg.TAK.Package(id, site.Name)
+	return wire.TAKPackage{ID: id, ZIP: zip}, err
+}

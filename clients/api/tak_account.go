@@ -1,0 +1,178 @@
+package api
+
+import (
+	"context"
+	"net/http"
+	"reflect"
+	"slices"
+
+	"github.com/guantong-net/guantong/clients/tak"
+	"github.com/guantong-net/guantong/clients/tak/cot"
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/partner"
+	"github.com/guantong-net/guantong/fusion/people/identity"
+	"github.com/guantong-net/guantong/fusion/people/presence"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+)
+
+// takAccount implements tak.Account for a person's app and for a feed. Like a Mumble app, whose texts and receipts
+// it uses, the app has a phone's limits and none of its user's rights. Every method reads the rights anew.
+type takAccount struct {
+	server *Server
+	device state.TAKDevice // as at the log-in; only its drawings change
+	app    *mumbleAccount
+}
+
+var errTAKEnded = fusion.E(fusion.NotAllowed, "tak_device_unknown", "this device is unknown, or has ended")
+
+// TAKLogIn implements tak.Deps.LogIn.
+func (s *Server) TAKLogIn(ctx context.Context, id fusion.ID, remote string) (tak.Account, error) {
+	r := (&http.Request{RemoteAddr: remote}).WithContext(ctx)
+	d, err := lookupSiteWide(s, r, "tak", func(v *state.View) (state.TAKDevice, error) { return v.TAKDevice(id) })
+	if err != nil {
+		s.audit.refusal(state.Audit{By: "system", Action: "tak.login", Target: id.String(),
+			Result: fusion.ReasonOf(err), From: addressOf(remote)})
+		return nil, err
+	}
+	a := &takAccount{server: s, device: d, app: &mumbleAccount{server: s, device: id, remote: remote}}
+	if !d.Partner.IsZero() {
+		return takGuest{a}, a.check()
+	}
+	return a, a.check()
+}
+
+// refresh reads the device and its rights.
+func (a *takAccount) refresh(v *state.View) (state.TAKDevice, error) {
+	c := &caller{source: sourceOf(a.app.remote), address: addressOf(a.app.remote)}
+	vis := &visibility{caller: c} // without a user it is in no group, not even an open one
+	d, err := v.TAKDevice(a.device.ID)
+	switch {
+	case err != nil:
+	case d.Feed:
+		c.user.Name = "TAK " + d.Name
+	case d.User == "":
+		c.unit, err = v.Unit(d.Unit)
+		c.user.Name = "TAK " + c.unit.Name
+	default:
+		if c.user, c.unit, err = accountOf(v, d.User); err == nil {
+			vis, err = visibilityOf(a.server, v, c)
+		}
+	}
+	if (err != nil && fusion.FaultOf(err) == fusion.NotFound) || c.user.Disabled || c.unit.Revoked {
+		return d, errTAKEnded
+	}
+	if err == nil {
+		c.session = &identity.Session{User: c.user.Name, Phone: d.ID}
+		a.app.vis.Store(vis)
+	}
+	return d, err
+}
+
+func (a *takAccount) check() error {
+	_, err := view(a.server, a.refresh)
+	return err
+}
+
+func (a *takAccount) caller() *caller { return a.app.vis.Load().caller }
+
+func (a *takAccount) Enter() (leave func()) {
+	s, c := a.server, a.caller()
+	if s.perPhone.writes.allow(a.device.ID.String()) { // an app that reconnects in a loop mustn't fill the audit
+		s.audit.action(c, "tak.login", a.device.Name, "")
+	}
+	leaveDevice := s.deps.Phones.Enter(a.device.ID)
+	if a.device.Feed {
+		return leaveDevice
+	}
+	leaveUnit := s.deps.Presence.Enter(c.unit.Number, presence.TAK)
+	return func() { leaveDevice(); leaveUnit() }
+}
+
+func (a *takAccount) Refused(reason string) {
+	c := a.caller()
+	a.server.audit.refusal(state.Audit{By: c.user.Name, Action: "tak.refuse", Target: a.device.Name, Result: reason,
+		From: c.address})
+	if !a.device.Partner.IsZero() {
+		_ = a.server.cfg.TAK.Partners.Refuse(a.device.Partner, partnerRefusalOf(reason))
+	}
+}
+
+func partnerRefusalOf(reason string) error {
+	switch reason {
+	case tak.OverLimit:
+		return partner.ErrTooMuch
+	case tak.FalseIdentity:
+		return fusion.E(fusion.NotAllowed, "partner_identity", "it sends under another's name")
+	case tak.UnknownRoom:
+		return partner.ErrNotDisclosed
+	}
+	return partner.ErrMalformed
+}
+
+func (a *takAccount) Waiting() ([]tak.Text, error) {
+	if err := a.check(); err != nil {
+		return nil, err
+	}
+	return a.app.Waiting()
+}
+
+func (a *takAccount) TextOf(e state.Event) (tak.Text, bool) {
+	if a.check() != nil {
+		return tak.Text{}, false
+	}
+	return a.app.TextOf(e)
+}
+
+func (a *takAccount) Receipt(ctx context.Context, t tak.Text, reached state.ReceiptState) error {
+	if err := a.check(); err != nil {
+		return err
+	}
+	return a.app.Receipt(ctx, t, reached)
+}
+
+func (a *takAccount) Write(ctx context.Context, to []fusion.Number, text string) (held bool, err error) {
+	if err := a.check(); err != nil {
+		return false, err
+	}
+	return a.app.Write(ctx, to, text)
+}
+
+func (a *takAccount) Locate(ctx context.Context, p cot.Point) error {
+	if err := a.check(); err != nil {
+		return err
+	}
+	f := state.Fix{Unit: a.caller().unit.Number, Lat: p.Lat, Lon: p.Lon, Accuracy: p.Accuracy}
+	_, err := a.server.change(a.app.request(ctx), command.FixSet, f)
+	return err
+}
+
+func (a *takAccount) Alert(ctx context.Context, group fusion.Number, text string, at *cot.Point) (bool, error) {
+	if err := a.check(); err == error(errTAKEnded) { // an unreadable record stops no alert
+		return false, err
+	}
+	q := wire.AlertRequest{Group: group, Text: text}
+	if at != nil {
+		q.Lat, q.Lon = &at.Lat, &at.Lon
+	}
+	reply, err := a.server.raiseAlert(a.app.request(ctx), q)
+	return !reply.held.IsZero(), err
+}
+
+// isCalling reports whether one of the open alerts is this device's.
+func (a *takAccount) isCalling(open []state.Alert) bool {
+	key := deviceOf(a.caller(), wire.AlertRequest{})
+	return slices.ContainsFunc(open, func(x state.Alert) bool { return x.Device == key })
+}
+
+func (a *takAccount) Draw(ctx context.Context, uid string, shape state.AnnotationShape) (isNew bool, err error) {
+	x := state.TAKDrawing{Device: a.device.ID, UID: uid, Shape: shape}
+	old, _ := getObject(a.server, (*state.View).Annotation, x.Annotation()) // there may be none
+	unchanged := reflect.DeepEqual(old.AnnotationShape, shape)              // apps repeat their markers
+	if err := a.check(); err != nil || unchanged {
+		return false, err
+	}
+	_, err = a.server.change(a.app.request(ctx), command.TAKDraw, x)
+	return old.ID.IsZero(), err
+}

@@ -1,0 +1,92 @@
+package api
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/guantong-net/guantong/clients/tak"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/partner"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// guestTexts limits the messages, the warnings and the alerts that a partner's app is told of when it connects.
+const guestTexts = 100
+
+// disclosedPicture converts a partner's picture, without the device's own things.
+func disclosedPicture(sight partner.Sight, d state.TAKDevice) tak.Picture {
+	p, self := tak.Picture{Unit: d.Unit, Guest: true}, partner.OpaqueID(sight.Partner, "unit", d.Unit)
+	for _, g := range sight.Picture.Groups {
+		p.Groups = append(p.Groups, tak.Group{Key: g.ID.String(), Number: sight.Groups[g.ID], Name: g.Name, Member: g.Write})
+	}
+	for _, x := range sight.Picture.Locations {
+		if x.ID != self {
+			p.Units = append(p.Units, tak.Unit{Key: x.ID.String(), Name: x.Name, Lat: x.Lat, Lon: x.Lon,
+				Accuracy: x.Accuracy, At: x.At, Exercise: x.Exercise})
+		}
+	}
+	for _, x := range sight.Picture.Alerts {
+		if x.Unit != self && x.Point != nil {
+			p.Alerts = append(p.Alerts, tak.Alert{ID: x.ID, UnitKey: x.Unit.String(), Name: x.Name, Text: x.Text,
+				Lat: x.Point.Lat, Lon: x.Point.Lon, Exercise: x.Exercise})
+		}
+	}
+	p.Drawings, p.Texts = disclosedDrawings(sight, d), disclosedTexts(sight, d)
+	return p
+}
+
+func disclosedDrawings(sight partner.Sight, d state.TAKDevice) (list []*state.Annotation) {
+	own := make(map[fusion.ID]bool)
+	for _, id := range d.Drawings {
+		own[partner.OpaqueID(sight.Partner, "annotation", id)] = true
+	}
+	for _, x := range sight.Picture.Annotations {
+		if x.Danger || !own[x.ID] {
+			list = append(list, &state.Annotation{ID: x.ID, Exercise: markIf(x.Exercise),
+				AnnotationShape: state.AnnotationShape{Kind: x.Kind, Points: x.Points, Text: x.Text, Symbol: x.Symbol,
+					Colour: x.Colour, Danger: x.Danger}})
+		}
+	}
+	for _, x := range sight.Picture.Incidents {
+		if x.Point != nil && !x.Closed {
+			list = append(list, &state.Annotation{ID: x.ID, Exercise: markIf(x.Exercise),
+				AnnotationShape: state.AnnotationShape{Kind: "point", Points: []state.AnnotationPoint{*x.Point},
+					Text: x.Title, Colour: "orange"}})
+		}
+	}
+	return list
+}
+
+func disclosedTexts(sight partner.Sight, d state.TAKDevice) (list []tak.Text) {
+	add := func(id fusion.ID, at state.Millis, group fusion.Number, body string, exercise bool) {
+		list = append(list, tak.Text{ID: id, At: at, Group: group, Body: body, Exercise: markIf(exercise)})
+	}
+	for _, x := range lastOf(sight.Picture.Warnings, guestTexts) {
+		add(x.ID, x.At, 0, x.Title+"\n"+x.Text, x.Exercise)
+	}
+	team, self := partner.OpaqueID(sight.Partner, "unit", sight.Partner.Unit), partner.OpaqueID(sight.Partner, "unit", d.Unit)
+	for _, x := range lastOf(sight.Picture.Messages, guestTexts) {
+		body := x.Name + "：" + x.Text
+		if x.Files > 0 {
+			body += fmt.Sprintf("（有 %d 个附件，未共享）", x.Files) // "attachments aren't disclosed"
+		}
+		if isOwn := x.From == team && strings.HasPrefix(x.Text, d.Name+"："); !isOwn {
+			add(x.ID, x.At, sight.Groups[x.Group], body, x.Exercise)
+		}
+	}
+	for _, x := range lastOf(sight.Picture.Alerts, guestTexts) {
+		if x.Unit != self {
+			add(x.ID, x.Raised, 0, x.Name+" 紧急求救。"+x.Text, x.Exercise)
+		}
+	}
+	return list
+}
+
+func lastOf[T any](list []T, n int) []T { return list[max(0, len(list)-n):] }
+
+func markIf(exercise bool) string {
+	if exercise {
+		return partner.ExerciseMark
+	}
+	return ""
+}

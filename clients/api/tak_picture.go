@@ -1,0 +1,82 @@
+package api
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/guantong-net/guantong/clients/tak"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/partner"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// sharedByTAK has what many devices read every second.
+type sharedByTAK struct {
+	annotationsMu sync.Mutex
+	annotations   state.Cached[[]state.Annotation]
+
+	sightsMu sync.Mutex
+	sights   map[fusion.ID]partner.Sight
+	sightsAt time.Time
+}
+
+func (x *sharedByTAK) allAnnotations(v *state.View) ([]state.Annotation, error) {
+	x.annotationsMu.Lock()
+	defer x.annotationsMu.Unlock()
+	return x.annotations.Get(v, (*state.View).Annotations, "annotation")
+}
+
+// Picture returns what the person's phone would show.
+func (a *takAccount) Picture() (tak.Picture, error) {
+	p, err := view(a.server, a.readPicture)
+	if err == nil && len(p.Units) > 0 {
+		a.server.watchLocations()
+	}
+	return p, err
+}
+
+func (a *takAccount) readPicture(v *state.View) (tak.Picture, error) {
+	d, err := a.refresh(v)
+	if err != nil || d.Feed {
+		return tak.Picture{Name: d.Name, Feed: d.Feed}, err
+	}
+	vis := a.app.vis.Load()
+	p := tak.Picture{Name: vis.unit.Label() + " " + d.Name, Unit: vis.unit.Number}
+	for _, n := range slices.Sorted(maps.Keys(vis.groups)) {
+		_, noMember := v.Member(n, p.Unit)
+		if g, err := v.Group(n); err == nil {
+			p.Groups = append(p.Groups, tak.Group{Key: tak.KeyOf(n), Number: n, Name: g.Name, Member: noMember == nil})
+		}
+	}
+	mates, err1 := a.server.teammates(v, vis)
+	others := filter(slices.AppendSeq(slices.Clone(vis.helped), maps.Keys(mates)),
+		func(n fusion.Number) bool { return n != p.Unit })
+	fixes, err2 := fixesOf(v, others)
+	for _, f := range fixes {
+		p.Units = append(p.Units, tak.Unit{Key: tak.KeyOf(f.Unit), Name: labelOfUnit(v, f.Unit), Lat: f.Lat, Lon: f.Lon,
+			Accuracy: f.Accuracy, At: f.At, Exercise: f.Exercise != ""})
+	}
+	alerts, err3 := v.OpenAlerts()
+	p.Calling = a.isCalling(alerts)
+	for _, x := range alerts {
+		if vis.alert(x) && !vis.isOwn(x.Unit) && x.Lat != nil && x.Lon != nil {
+			p.Alerts = append(p.Alerts, tak.Alert{ID: x.ID, UnitKey: tak.KeyOf(x.Unit), Name: labelOfUnit(v, x.Unit),
+				Text: x.Text, Lat: *x.Lat, Lon: *x.Lon, Exercise: x.Exercise != ""})
+		}
+	}
+	annotations, err4 := a.server.cfg.TAK.shared.allAnnotations(v)
+	for i, x := range annotations {
+		if x.About == "" && (x.Danger || !slices.Contains(d.Drawings, x.ID)) { // a pin means nothing without its thing
+			p.Drawings = append(p.Drawings, &annotations[i])
+		}
+	}
+	return p, cmp.Or(err1, err2, err3, err4)
+}
+
+func labelOfUnit(v *state.View, n fusion.Number) string {
+	u, _ := v.Unit(n) // without a name, its number is shown
+	return cmp.Or(u.Label(), n.String())
+}

@@ -1,0 +1,76 @@
+package tak
+
+import (
+	"context"
+
+	"github.com/guantong-net/guantong/clients/mumble"
+	"github.com/guantong-net/guantong/clients/tak/cot"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// Account reads and writes the record with the present rights of one device. It is safe for concurrent use.
+type Account interface {
+	// Picture returns all that the device may see. An error with the fault NotAllowed means that it has ended.
+	Picture() (Picture, error)
+	// Enter shows the device as online.
+	Enter() (leave func())
+	// Waiting lists what the person hasn't got or hasn't confirmed, the oldest first.
+	Waiting() ([]Text, error)
+	// TextOf returns what an event tells the person, if anything.
+	TextOf(state.Event) (Text, bool)
+	// Receipt records how far a text has come.
+	Receipt(context.Context, Text, state.ReceiptState) error
+	// Locate records where the device is.
+	Locate(context.Context, cot.Point) error
+	// Write posts a message; without recipients, to the duty room. held means that only this node has it yet.
+	Write(ctx context.Context, to []fusion.Number, text string) (held bool, err error)
+	// Alert calls for help. The group may be 0, and the place nil.
+	Alert(ctx context.Context, group fusion.Number, text string, at *cot.Point) (held bool, err error)
+	// Draw sets the device's own drawing that has this uid. A shape without points deletes it.
+	Draw(ctx context.Context, uid string, shape state.AnnotationShape) (isNew bool, err error)
+	// Refused writes to the audit that the device has broken a rule.
+	Refused(reason string)
+}
+
+// Text is something to show in the app's chat. A TAK app is told the same as a Mumble app.
+type Text = mumble.Text
+
+// Picture is all that a device may see. Its keys go to the device, and its numbers don't.
+type Picture struct {
+	Name     string        // of the device
+	Unit     fusion.Number // as which it acts
+	Feed     bool          // it only reports what others track, and sees nothing
+	Guest    bool          // it is a partner's, and writes only to its groups and the duty room
+	Calling  bool          // its own alert is open
+	Groups   []Group
+	Units    []Unit
+	Alerts   []Alert
+	Drawings []*state.Annotation // without its own
+	Texts    []Text              // those that no event brings
+}
+
+// Group is a group whose messages a device gets.
+type Group struct {
+	Key, Name string
+	Number    fusion.Number
+	Member    bool // a message to everybody goes there
+}
+
+// Unit is somebody else with a location.
+type Unit struct {
+	Key, Name          string
+	Lat, Lon, Accuracy float64
+	At                 state.Millis
+	Exercise           bool
+}
+
+// Alert is somebody else's open alert that has a place.
+type Alert struct {
+	ID                  fusion.ID
+	UnitKey, Name, Text string
+	Lat, Lon            float64
+	Exercise            bool
+}
+
+func hasEnded(err error) bool { return err != nil && fusion.FaultOf(err) == fusion.NotAllowed }

@@ -1,0 +1,97 @@
+package tak
+
+import (
+	"cmp"
+	"context"
+	"encoding/binary"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/guantong-net/guantong/clients/tak/cot"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// allRooms is the chat that every app has.
+const allRooms = "All Chat Rooms"
+
+func (s *session) takeChat(e cot.Event) {
+	chat := e.Detail.Child("__chat")
+	if s.claimsAnother(chat.Child("chatgrp").Attr("uid0")) || s.claimsAnother(e.Detail.Child("link").Attr("uid")) {
+		s.refuse(FalseIdentity)
+		return
+	}
+	if text := strings.TrimSpace(e.Detail.Child("remarks").Text); text != "" {
+		room := cmp.Or(chat.Attr("id"), chat.Attr("chatroom"))
+		s.enqueue(func(ctx context.Context) { s.write(ctx, room, text) })
+	}
+}
+
+func (s *session) write(ctx context.Context, room, text string) {
+	to, known := s.recipients(room)
+	switch {
+	case utf8.RuneCountInString(text) > maxText:
+		s.say(textTooLong)
+	case s.confirm(ctx, text):
+	case !known:
+		s.account.Refused(UnknownRoom)
+		s.say(textNoSuchRoom + excerpt(text))
+	default:
+		if held, err := s.account.Write(ctx, to, text); err != nil {
+			s.say(textNotSent + excerpt(text))
+		} else if held {
+			s.say(textHeld)
+		}
+	}
+}
+
+// recipients returns whom a room stands for. None means the duty room. The account checks the right to write.
+func (s *session) recipients(room string) (to []fusion.Number, known bool) {
+	p := s.picture.Load()
+	if n, ours := numberOf(room); ours && !p.Guest {
+		return []fusion.Number{n}, true
+	}
+	for _, g := range p.Groups {
+		if room == uidPrefix+g.Key || (g.Member && room == allRooms && len(to) < state.MaxRecipients) {
+			to = append(to, g.Number)
+		}
+	}
+	return to, len(to) > 0 || room == allRooms || room == uidDutyRoom
+}
+
+// answer matches 收到 ("received"), with or without a code.
+var answer = regexp.MustCompile(`^收到[\pP\s\pZ]*(\d{3})?[\pP\s]*$`)
+
+// codeOf returns the digits that confirm a text. A bare 收到 could have crossed a newer order.
+func codeOf(t Text) string {
+	id := t.ID.Derive("code")
+	return fmt.Sprintf("%03d", binary.BigEndian.Uint32(id[:])%1000)
+}
+
+// confirm reports whether a text was a confirmation with a code, and so is no message.
+func (s *session) confirm(ctx context.Context, text string) bool {
+	match := answer.FindStringSubmatch(text)
+	if match == nil {
+		return false
+	}
+	code := match[1]
+	waiting, err := s.account.Waiting()
+	waiting = slices.DeleteFunc(waiting, func(t Text) bool { return !t.MustConfirm })
+	i := slices.IndexFunc(waiting, func(t Text) bool { return codeOf(t) == code })
+	switch {
+	case code == "":
+		if last := len(waiting) - 1; last >= 0 {
+			s.say(fmt.Sprintf(textStillWaits, excerpt(waiting[last].Body), codeOf(waiting[last])))
+		}
+	case i < 0 && err == nil:
+		s.say(textNoSuchCode)
+	case i < 0 || s.account.Receipt(ctx, waiting[i], state.Signed) != nil:
+		s.say(fmt.Sprintf(textNotConfirmed, code))
+	default:
+		s.say(textConfirmed + excerpt(waiting[i].Body))
+	}
+	return code != ""
+}

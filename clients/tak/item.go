@@ -1,0 +1,125 @@
+package tak
+
+import (
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/guantong-net/guantong/clients/tak/cot"
+	"github.com/guantong-net/guantong/fusion"
+)
+
+// Every uid that the gateway makes begins with uidPrefix. None has a dot, at which apps cut a chat's uid.
+const (
+	uidPrefix   = "guantong-"
+	uidDutyRoom = uidPrefix + "duty"
+)
+
+// KeyOf returns the key by which the site's own people know a unit or a group.
+func KeyOf(n fusion.Number) string { return strconv.FormatUint(uint64(n), 10) }
+
+func numberOf(uid string) (fusion.Number, bool) {
+	digits, ours := strings.CutPrefix(uid, uidPrefix)
+	n, err := strconv.ParseUint(digits, 10, 32)
+	return fusion.Number(n), ours && err == nil
+}
+
+// How long apps may believe an item. It is sent again halfway.
+const (
+	contactLife = 10 * time.Minute
+	alertLife   = 2 * time.Minute
+	drawingLife = time.Hour
+	fixLife     = 5 * time.Minute // after it was measured; apps then show it in grey
+	oldestFix   = time.Hour
+)
+
+// item is something on a device's map or among its contacts.
+type item interface {
+	uid() string
+	event(now time.Time) cot.Event
+}
+
+// itemsOf lists a picture's items, each uid once. Units go before alerts, which refer to them.
+func itemsOf(p *Picture, writers []contact, now time.Time) (list []item) {
+	if p.Feed {
+		return nil
+	}
+	list = append(list, contact{uidDutyRoom, nameDutyRoom})
+	for _, g := range p.Groups {
+		list = append(list, contact{uidPrefix + g.Key, g.Name})
+	}
+	located := make(map[string]bool)
+	for _, u := range p.Units {
+		if now.Sub(time.UnixMilli(int64(u.At))) < oldestFix {
+			list, located[u.uid()] = append(list, u), true
+		}
+	}
+	for _, w := range writers {
+		if !located[w.id] {
+			list = append(list, w)
+		}
+	}
+	for _, a := range p.Alerts {
+		list = append(list, a)
+	}
+	for _, d := range p.Drawings {
+		list = append(list, drawing{d})
+	}
+	return list
+}
+
+// contact is somebody without a place to whom an app can write. Groups are contacts too: see DESIGN.md.
+type contact struct{ id, name string }
+
+func (c contact) uid() string { return c.id }
+
+func (c contact) event(now time.Time) cot.Event {
+	return cot.Event{UID: c.id, Type: cot.Unit, How: byHand, Time: now, Stale: now.Add(contactLife),
+		Detail: contactDetail(c.name, "HQ")}
+}
+
+func contactDetail(name, role string) cot.Element {
+	return cot.Detail(cot.Tag("contact", "callsign", name, "endpoint", "*:-1:stcp"),
+		cot.Tag("__group", "name", "Cyan", "role", role))
+}
+
+func (u Unit) uid() string { return uidPrefix + u.Key }
+
+func (u Unit) event(now time.Time) cot.Event {
+	at := time.UnixMilli(int64(u.At))
+	remarks := cot.Tag("remarks").WithText(textLocatedAt + at.In(fusion.Beijing()).Format(time.TimeOnly))
+	return cot.Event{UID: u.uid(), Type: cot.Unit, How: "m-g", Time: now, Stale: at.Add(fixLife),
+		Point:  &cot.Point{Lat: u.Lat, Lon: u.Lon, Accuracy: u.Accuracy},
+		Detail: contactDetail(marked(u.Name, u.Exercise), "Team Member").With(remarks)}
+}
+
+func (a Alert) uid() string { return uidPrefix + a.ID.String() + "-9-1-1" }
+
+func (a Alert) event(now time.Time) cot.Event {
+	name := marked(a.Name, a.Exercise)
+	return cot.Event{UID: a.uid(), Type: cot.Alert, How: "h-e", Time: now, Stale: now.Add(alertLife),
+		Point: &cot.Point{Lat: a.Lat, Lon: a.Lon},
+		Detail: cot.Detail(link(uidPrefix+a.UnitKey, cot.Unit), // ATAK drops an alert without it
+			cot.Tag("contact", "callsign", name+"-Alert"), cot.Tag("emergency", "type", "911 Alert").WithText(name),
+			cot.Tag("remarks").WithText(excerpt(a.Text)))}
+}
+
+const byHand = "h-g-i-g-o"
+
+func link(uid, kind string) cot.Element {
+	return cot.Tag("link", "uid", uid, "type", kind, "relation", "p-p")
+}
+
+// momentary makes an event that is no item.
+func momentary(uid, kind string, now time.Time, detail ...cot.Element) cot.Event {
+	return cot.Event{UID: uid, Type: kind, How: byHand, Time: now, Stale: now.Add(time.Minute),
+		Detail: cot.Detail(detail...)}
+}
+
+// removal takes an item from a device. Without __forcedelete ATAK would only show it in grey.
+func removal(uid, kind string, now time.Time) (events []cot.Event) {
+	if kind == cot.Alert {
+		events = append(events, momentary(uid, cot.Cancel, now, cot.Tag("emergency", "cancel", "true")))
+	}
+	return append(events, momentary(uid+"-gone", cot.Delete, now, link(uid, kind), cot.Tag("__forcedelete")))
+}

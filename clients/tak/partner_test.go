@@ -1,0 +1,112 @@
+package tak_test
+
+import (
+	"bytes"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/guantong-net/guantong/clients/internal/apitest"
+	"github.com/guantong-net/guantong/clients/tak/cot"
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+)
+
+func (r *rig) addPartner() fusion.ID {
+	secret := bytes.Repeat([]byte{1}, 32)
+	return r.Do(command.PartnerAdd, state.Partner{Name: "蓝天", Kind: state.PartnerAccount, Salt: secret, Hash: secret})
+}
+
+// disclose shows a partner the first group and the drawings around 30° N, 120° E.
+func (r *rig) disclose(partner fusion.ID, write bool) fusion.ID {
+	now := time.Now()
+	id := r.Do(command.DisclosureAsk, state.Disclosure{DisclosureScope: state.DisclosureScope{
+		Partner: partner, Groups: []fusion.Number{first}, Write: write,
+		Kinds: []state.DisclosedKind{state.DisclosedLocations, state.DisclosedMessages, state.DisclosedAnnotations,
+			state.DisclosedAlerts},
+		Area:  []state.AnnotationPoint{{Lat: 29, Lon: 119}, {Lat: 29, Lon: 121}, {Lat: 31, Lon: 121}, {Lat: 31, Lon: 119}},
+		Since: state.MillisOf(now.Add(-time.Hour)), Until: state.MillisOf(now.Add(time.Hour)),
+	}})
+	r.ok(gateRecord{r.Record}.writeAs(r.ctx, "dora", command.DisclosureApprove, apitest.NewID(),
+		state.DisclosureApproval{ID: id}))
+	return id
+}
+
+func (r *rig) mark(text string, lat float64) {
+	r.Do(command.AnnotationSet, state.AnnotationChange{ID: apitest.NewID(),
+		Shape: state.AnnotationShape{Kind: "point", Text: text, Points: []state.AnnotationPoint{{Lat: lat, Lon: 120}}}})
+}
+
+func TestAPartnersDeviceSeesOnlyWhatIsDisclosed(t *testing.T) {
+	r := newRig(t)
+	partner := r.addPartner()
+	guest := r.join(r.pack(wire.TAKRequest{Partner: partner, Name: "一号艇"}))
+	own := r.appOf(alice)
+	r.Do(command.FixSet, state.Fix{Unit: carol, Lat: 30, Lon: 120})
+	r.mark("机密仓库", 35)
+	r.mark("渡口", 30)
+	r.post(wire.MessageRequest{To: []fusion.Number{second}, Text: "内部消息"})
+	disclosure := r.disclose(partner, true)
+	r.post(wire.MessageRequest{To: []fusion.Number{first}, Text: "到渡口集合"})
+	own.alert()
+	guest.await("dora：到渡口集合")
+	group := guest.await(cot.Unit, ` callsign="一组"`)
+	shown := []cot.Event{group, guest.await(` callsign="alice"`), guest.await(cot.Spot, "渡口"), guest.await(cot.Alert)}
+	guest.chat(group.UID, "十分钟后到")
+	own.await("蓝天：一号艇：十分钟后到")
+	guest.chat("guantong-11002", "越权")
+	guest.await("不能发给这个对象")
+
+	r.Do(command.DisclosureWithdraw, state.IDKey{ID: disclosure})
+	for _, e := range shown {
+		guest.awaitRemoval(e)
+	}
+	guest.send("m", cot.Spot, &cot.Point{Lat: 30, Lon: 120})
+	guest.await("没有标到地图上")
+	guest.neverGot("carol", "机密仓库", "内部消息", "二组", "十分钟后到", "guantong-11001\"", "guantong-12001\"")
+	if slices.ContainsFunc(r.messages(), func(m state.Message) bool { return slices.Contains(m.To, second) && m.By != "dora" }) {
+		t.Error("the partner has written into another group")
+	}
+}
+
+func TestAWithdrawalReachesADeviceThatWasAway(t *testing.T) {
+	r := newRig(t)
+	partner := r.addPartner()
+	r.mark("渡口", 30)
+	disclosure, p := r.disclose(partner, false), r.pack(wire.TAKRequest{Partner: partner})
+	guest := r.join(p)
+	shown := guest.await("渡口")
+	guest.chat(guest.await(` callsign="一组"`).UID, "只读")
+	guest.await("没有发出：只读")
+	r.ok(guest.conn.Close())
+	r.until("it is away", func() bool { return r.gateway.Clients() == 0 })
+	r.Do(command.DisclosureWithdraw, state.IDKey{ID: disclosure})
+	r.join(p).awaitRemoval(shown)
+}
+
+func TestAPartnersDeviceCallsForHelpWithoutADisclosure(t *testing.T) {
+	r := newRig(t)
+	partner := r.addPartner()
+	guest := r.join(r.pack(wire.TAKRequest{Partner: partner, Name: "一号艇"}))
+	unit := look(r, (*state.View).TAKDevices)[0].Unit
+	guest.alert()
+	guest.await("求救已发出")
+	if alert := look(r, (*state.View).OpenAlerts)[0]; alert.Unit != unit || alert.Group != 0 {
+		t.Fatalf("%+v", alert)
+	}
+	guest.chat("guantong-duty", "船翻了")
+	if m := r.message("船翻了"); m.From != unit || !m.DutyRoom {
+		t.Fatalf("%+v", m)
+	}
+	r.post(wire.MessageRequest{To: []fusion.Number{unit}, Text: "救援已出发"})
+	guest.await("dora：救援已出发", `senderCallsign="值班室"`)
+	r.until("it is on the map", func() bool { return len(look(r, (*state.View).Fixes)) == 1 })
+
+	r.Do(command.PartnerRemove, state.IDKey{ID: partner})
+	guest.awaitEnd()
+	if len(look(r, (*state.View).TAKDevices))+len(look(r, (*state.View).Fixes)) != 0 {
+		t.Error("the device has outlived its partner")
+	}
+}

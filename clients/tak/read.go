@@ -1,0 +1,100 @@
+package tak
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"time"
+
+	"github.com/guantong-net/guantong/clients/tak/cot"
+	"github.com/guantong-net/guantong/fusion/jobs"
+)
+
+// read handles the device's events until its connection ends.
+func (s *session) read(ctx context.Context) {
+	for events := cot.NewReader(pacedReader{ctx, s}); ; {
+		e, err := events.Next()
+		switch {
+		case errors.Is(err, cot.ErrMalformed):
+			s.refuse(malformed)
+		case errors.Is(err, cot.ErrTooLarge):
+			s.refuse(tooLarge)
+		case err != nil:
+			return
+		case !s.isFeed && e.Is("b-a-o") && e.Type != cot.Cancel: // no limit refuses a call for help
+			s.alerts.replace(func(ctx context.Context) { s.raise(ctx, e) })
+		case !s.device.events.Allow():
+			s.refuse(OverLimit)
+		case e.Type == cot.Ping:
+			s.pings.offer(func(context.Context) { s.send(momentary("takPong", cot.Pong, s.now())) })
+		case s.isFeed:
+			s.takeTarget(e)
+		default:
+			s.take(e)
+		}
+	}
+}
+
+// take handles an event of a person's app. Kinds that have no place in the record are ignored.
+func (s *session) take(e cot.Event) {
+	switch {
+	case e.Type == cot.Cancel:
+		s.enqueue(s.cancelAlert)
+	case e.Type == cot.Chat:
+		s.takeChat(e)
+	case e.Type == cot.Delivered, e.Type == cot.Read:
+		s.enqueue(func(ctx context.Context) { s.takeReceipt(ctx, e) })
+	case s.isPosition(e):
+		s.takePosition(e)
+	default:
+		s.takeDrawing(e)
+	}
+}
+
+func (s *session) enqueue(job func(context.Context)) {
+	if !s.changes.offer(job) {
+		s.refuse(OverLimit)
+	}
+}
+
+// isPosition tells an app's own position from a marker, which has the same types.
+func (s *session) isPosition(e cot.Event) bool {
+	self := s.self.Load()
+	return e.Is("a") && (e.Detail.Has("takv") || e.Detail.Child("contact").Attr("endpoint") != "" ||
+		(self != nil && self.uid == e.UID))
+}
+
+func (s *session) takePosition(e cot.Event) {
+	if s.claimsAnother(e.UID) {
+		s.refuse(FalseIdentity)
+		return
+	}
+	s.self.Store(&selfName{e.UID, e.Callsign()})
+	jobs.Poke(s.introduced)
+	if e.Point != nil {
+		// A failure needs no answer: the app soon sends the next position.
+		s.positions.replace(func(ctx context.Context) { _ = s.account.Locate(ctx, *e.Point) })
+	}
+}
+
+// claimsAnother reports whether a sender's uid is one of ours, or differs from the one that the app began with.
+func (s *session) claimsAnother(uid string) bool {
+	self := s.self.Load()
+	return strings.HasPrefix(uid, uidPrefix) || (self != nil && uid != "" && uid != self.uid)
+}
+
+// pacedReader slows down a device that sends too many octets.
+type pacedReader struct {
+	ctx context.Context
+	s   *session
+}
+
+func (r pacedReader) Read(p []byte) (int, error) {
+	_ = r.s.conn.SetReadDeadline(time.Now().Add(maxSilence)) // on a closed connection the read fails too
+	n, err := r.s.conn.Read(p)
+	if wait := r.s.device.octets.ReserveN(time.Now(), n).Delay(); wait > 0 {
+		r.s.refuse(OverLimit)
+		jobs.Pause(r.ctx, wait)
+	}
+	return n, err
+}

@@ -1,0 +1,110 @@
+package tak
+
+import (
+	"cmp"
+	"math"
+	"strconv"
+	"strings"
+	"unicode"
+
+	"github.com/guantong-net/guantong/clients/tak/cot"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// pointer is the type of the spot that follows a user's finger or a camera. It is no drawing.
+const pointer = "b-m-p-s-p-i"
+
+// shapeOf converts a marker or a drawing. The shape may be invalid; false means that the event is of another kind.
+func shapeOf(e cot.Event) (state.AnnotationShape, bool) {
+	colour := cmp.Or(e.Detail.Child("strokeColor").Attr("value"), e.Detail.Child("color").Attr("argb"))
+	s := state.AnnotationShape{Text: oneLine(e.Callsign(), state.MaxAnnotationText), Colour: nearestColour(colour)}
+	switch {
+	case e.Type == cot.Shape, e.Type == cot.Route:
+		s.Kind, s.Points = "line", corners(e)
+		if last := len(s.Points) - 1; last >= 3 && s.Points[0] == s.Points[last] {
+			s.Kind, s.Points = "area", s.Points[:last]
+		}
+	case e.Type == cot.Rectangle:
+		s.Kind, s.Points = "area", corners(e)
+	case e.Type == cot.Circle:
+		s.Kind, s.Points = "area", ring(e)
+	case e.Type == cot.Bearing:
+		s.Kind, s.Points = "arrow", arrow(e)
+	case e.Is("a"), e.Is("b-m-p") && e.Type != pointer, e.Is("b-r-f-h-c"): // the last asks to evacuate a casualty
+		if s.Kind = "point"; e.Point != nil {
+			s.Points = []state.AnnotationPoint{{Lat: e.Point.Lat, Lon: e.Point.Lon}}
+		}
+	default:
+		return state.AnnotationShape{}, false
+	}
+	return s, true
+}
+
+// corners returns none if one is unreadable, since the shape would be another one.
+func corners(e cot.Event) (list []state.AnnotationPoint) {
+	for _, child := range e.Detail.Children {
+		if text := child.Attr("point"); child.Name == "link" && text != "" {
+			lat, rest, _ := strings.Cut(text, ",")
+			lon, _, _ := strings.Cut(rest, ",")
+			p := cot.ParsePoint(lat, lon)
+			if p == nil {
+				return nil
+			}
+			list = append(list, state.AnnotationPoint{Lat: p.Lat, Lon: p.Lon})
+		}
+	}
+	return list
+}
+
+func ring(e cot.Event) (list []state.AnnotationPoint) {
+	radius, _ := cot.Number(e.Detail.Child("shape").Child("ellipse").Attr("major"))
+	for bearing := 0.0; bearing < 360 && radius > 0 && e.Point != nil; bearing += 10 {
+		list = append(list, away(*e.Point, radius, bearing))
+	}
+	return list
+}
+
+func arrow(e cot.Event) []state.AnnotationPoint {
+	length, _ := cot.Number(e.Detail.Child("range").Attr("value"))
+	bearing, known := cot.Number(e.Detail.Child("bearing").Attr("value"))
+	if e.Point == nil || length <= 0 || !known {
+		return nil
+	}
+	return []state.AnnotationPoint{{Lat: e.Point.Lat, Lon: e.Point.Lon}, away(*e.Point, length, bearing)}
+}
+
+// away returns the place at a distance and bearing. It takes the ground as flat, which is enough within a county.
+func away(from cot.Point, metres, bearing float64) state.AnnotationPoint {
+	const metresPerDegree, radians = 111195, math.Pi / 180
+	east, north := math.Sincos(bearing * radians)
+	return state.AnnotationPoint{Lat: from.Lat + north*metres/metresPerDegree,
+		Lon: from.Lon + east*metres/metresPerDegree/math.Cos(from.Lat*radians)}
+}
+
+// oneLine makes a foreign name printable, and cuts it to a number of characters.
+func oneLine(text string, length int) string {
+	words := strings.FieldsFunc(text, func(r rune) bool { return !unicode.IsPrint(r) || r == ' ' })
+	runes := []rune(strings.Join(words, " "))
+	return string(runes[:min(len(runes), length)])
+}
+
+func rgbOf(colour string) uint32 {
+	return cmp.Or(map[string]uint32{"red": 0xFF0000, "orange": 0xFF7700, "green": 0x00FF00}[colour], 0x0000FF)
+}
+
+// nearestColour returns the map's colour for TAK's. Greys and unreadable ones get the default.
+func nearestColour(text string) string {
+	n, _ := strconv.ParseInt(text, 10, 64)
+	red, green, blue := n>>16&0xFF, n>>8&0xFF, n&0xFF
+	switch {
+	case red == green && green == blue:
+		return ""
+	case blue >= red && blue >= green:
+		return "blue"
+	case green > red:
+		return "green"
+	case green > red/3:
+		return "orange"
+	}
+	return "red"
+}

@@ -1,0 +1,64 @@
+package tak
+
+import (
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/notify"
+)
+
+// The gateway's own texts.
+const (
+	nameDutyRoom = "值班室"
+	nameDanger   = "危险区 "
+	nameDrawing  = "标绘"
+
+	textEnded       = "此数据包已停用，不能再收发消息或求救。遇险请打电话。"
+	textNotSent     = "没有发出："
+	textHeld        = "消息已暂存在服务器，恢复后送出。"
+	textTooLong     = "消息超过 1000 字，没有发出。"
+	textHeldRefused = "暂存的消息没有送出，请重发："
+	textNoSuchRoom  = "不能发给这个对象。请在联系人中选择通话组或值班室。没有发出："
+	textAge         = "（%d 分钟前）"
+	textLocatedAt   = "定位时间 "
+
+	textAlertRaised   = "求救已发出，等待值班员接警。"
+	textAlertUnsure   = "求救可能还没有送到值班室。请同时打电话。"
+	textCancelForDesk = "我已在 TAK 上取消报警，请核实。"
+	textCancelled     = "已告知值班室。求救由值班员核实后解除。"
+
+	textHowToConfirm = "\n请回复“收到 %s”确认。"
+	textConfirmed    = "已确认："
+	textNotConfirmed = "确认尚未送达，请稍后再回复“收到 %s”。"
+	textNoSuchCode   = "没有这个编号的待确认消息：可能已确认、已结束，或编号有误。"
+	textStillWaits   = "这条回复没有确认“%s”。请回复“收到 %s”确认。"
+
+	textDrawn       = "“%s”已标到共用的地图上，值班室和其他人都能看到。"
+	textDrawnForAll = "我在地图上标了“%s”。"
+	textNotDrawn    = "“%s”没有标到地图上：图形无效、标绘太多、没有权限，或暂时不能保存。"
+	textNotYours    = "别人的位置和标绘不能在这里修改，请告诉值班室。"
+)
+
+func refusalText(reason string) string {
+	switch reason {
+	case OverLimit:
+		return "发送太频繁，部分消息或标绘没有收下。求救不受限制。"
+	case FalseIdentity:
+		return "以别人的名义发送的内容已被拒收，并已记录。"
+	}
+	return "有一条内容太大或格式有误，没有收下。"
+}
+
+// marked puts "exercise" in front of a text that belongs to one.
+func marked(text string, exercise bool) string {
+	if !exercise {
+		return text
+	}
+	return notify.MarkedText(text)
+}
+
+func excerpt(text string) string {
+	const length = 120 // octets
+	if len(text) > length {
+		return fusion.Shorten(text, length) + "…"
+	}
+	return text
+}
