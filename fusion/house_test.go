@@ -92,6 +92,8 @@ var owners = map[string][]string{
 	"github.com/bluenviron/mediacommon": {"transports/camera", "fusion/video/recorder", "fusion/journal/mp4"},
 	"github.com/klauspost/reedsolomon":  {"fusion/video/remote"},
 
+	"software.sslmate.com/src/go-pkcs12": {"clients/tak"},
+
 	"github.com/miekg/dns":       {"clients/acmecert/dnszone"},
 	"github.com/alibabacloud-go": {"clients/acmecert/dnszone"},
 	"github.com/tencentcloud":    {"clients/acmecert/dnszone"},

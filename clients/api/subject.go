@@ -30,6 +30,7 @@ func (s *Server) subjects() []subject {
 		s.phoneSubject(),
 		s.deviceSubject(),
 		s.mumbleSubject(),
+		s.takSubject(),
 		s.groupSubject(),
 		s.groupEditSubject(),
 		s.patchSubject(),
