@@ -27,9 +27,9 @@ const manifest = `<MissionPackageManifest version="2">
     <Parameter name="onReceiveDelete" value="true"/>
   </Configuration>
   <Contents>
-    <Content ignore="false" zipEntry="config.pref"/>
-    <Content ignore="false" zipEntry="%[2]s"/>
-    <Content ignore="false" zipEntry="%[3]s"/>
+    <Content ignore="false" zipEntry="config.pref"><Parameter name="name" value="config.pref"/></Content>
+    <Content ignore="false" zipEntry="%[2]s"><Parameter name="name" value="%[2]s"/></Content>
+    <Content ignore="false" zipEntry="%[3]s"><Parameter name="name" value="%[3]s"/></Content>
   </Contents>
 </MissionPackageManifest>
 `
