@@ -72,6 +72,10 @@ func Gateways(gateways []wire.GatewayState) (list []problem.Problem) {
 				f.do = say("{0}然后做一次汛前检查：发出一条短信后本项才消除。",
 					"{0} Then run guantong checkup: this goes when a text is taken.").With(f.do)
 			}
+			if g.Kind == "tak" && g.Fault == "doubled" {
+				f.what = say("收到冒用身份的内容", "has refused a false identity")
+				f.do = say("联系或停用那台 TAK 设备。", "The audit names the device.")
+			}
 			loss, urgent := lossOf(g.Kind)
 			p := gatewayDown.Of(g.Name, f.what, loss, f.do, g.Why).At(g.Node)
 			if !g.Up { // otherwise Since is when it came up
@@ -93,6 +97,8 @@ func lossOf(kind string) (_ problem.Phrase, urgent bool) {
 		return say("预警和叫应短信可能发不出去。", "Texts of warnings and call lists may not go out."), true
 	case "beidou", "satphone", "shortwave", "hf", "kiss":
 		return say("断网时少了这条保底通路。", "This last resort is missing when the network fails."), true
+	case "tak":
+		return say("有 TAK 设备的内容或连接被拒收。", "Some events or connections of TAK devices are refused."), true
 	}
 	if IsCamera(kind) {
 		return say("可能看不到它的画面。", "Its pictures may be missing."), false
