@@ -18,6 +18,7 @@ import { ask } from '../ui/ask'
 import { attempt } from '../ui/fault'
 import RulesTab from '../reports/RulesTab.vue'
 import LinksTab from '../situation/LinksTab.vue'
+import TakDevicesTab from '../tak/DevicesTab.vue'
 import { kinds } from './kinds'
 
 const { t } = useI18n()
@@ -49,7 +50,7 @@ const tabs = computed(() => [
   ...kinds.filter((k) => session.has(k.right)).map((k) => k.id),
   ...(session.has('admin_objects') ? ['members', 'reports', 'basemaps', 'emblem'] : []),
   'import',
-  ...(session.has('admin_users') ? ['screens', 'program_keys', 'security'] : []),
+  ...(session.has('admin_users') ? ['screens', 'program_keys', 'tak', 'security'] : []),
 ])
 /** The security administrator gets only their own groups, so a count of groups would mislead. */
 const counts = computed(() => t(session.has('admin_objects') ? 'admin.counts' : 'admin.unit_count', {
@@ -82,6 +83,7 @@ const kind = computed(() => kinds.find((k) => k.id === shown.value))
     <EmblemTab v-else-if="shown === 'emblem'" />
     <LinksTab v-else-if="shown === 'screens'" />
     <KeysTab v-else-if="shown === 'program_keys'" />
+    <TakDevicesTab v-else-if="shown === 'tak'" />
     <SecurityTab v-else-if="shown === 'security'" />
     <ObjectTab v-else-if="kind" :key="kind.id" :kind="kind" @credentials="sheets.list.push(...$event)" />
   </div>

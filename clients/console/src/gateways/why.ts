@@ -36,6 +36,7 @@ const known: [RegExp, string][] = [
   [/^it sends, but no key frame/, 'camera_key_frame'],
   [/^what it sends cannot be read/, 'camera_unreadable'],
   [/^somebody at \S+ was refused/, 'camera_sender_refused'],
+  [/raise tak.max_clients$/, 'tak_full'], [/^a TAK device sends/, 'tak_offender'],
   [/^the server is stopping/, 'camera_stopping'],
   [/no such file or directory|no such device/, 'absent'], [/permission denied/, 'permission'], [/resource busy/, 'in_use'], [/input\/output error/, 'io'],
   [/connection refused/, 'refused'], [/timeout|deadline exceeded/, 'timeout'],

@@ -4,6 +4,8 @@ import AnnotationLayer from '../annotations/AnnotationLayer.vue'
 import { captionOf } from '../annotations/symbols'
 import { useAnnotations } from '../annotations/store'
 import { CARD_REM, useCard } from '../card/store'
+import FeedLayer from '../tak/FeedLayer.vue'
+import { useFeeds } from '../tak/feeds'
 import { hasBodyClass, useEvent, useSize, useWindow } from '../ui/element'
 import { isShown } from '../ui/view'
 import WarningLayer from '../warnings/WarningLayer.vue'
@@ -27,6 +29,7 @@ import ToolPanel from './tools/ToolPanel.vue'
 const emit = defineEmits<{ double: [Place] }>()
 const [map, tools, card, annotations] = [useMap(), useTools(), useCard(), useAnnotations()]
 const { markers, sites, shows, hiddenPeople } = useScene()
+const { feeds, targets, silent } = useFeeds()
 const view = ref<{ camera: Camera }>()
 const camera = computed(() => view.value?.camera)
 const { document } = useWindow()
@@ -110,6 +113,7 @@ defineExpose({ camera })
         :caption-of="captionOf"
         @open="tools.edit"
       />
+      <FeedLayer v-if="shows('feed') && targets.length" :frame="frame" :targets="targets" />
       <slot :frame="frame"></slot>
       <MarkerLayer
         :frame="frame" :em="em" :markers="markers" :selected="map.selected" :passive="tools.drawing"
@@ -124,10 +128,16 @@ defineExpose({ camera })
       <button v-if="hiddenPeople" class="small floating warn" data-testid="map-filtered" @click="legendOpen = true">
         {{ $t('map.filtered', { n: hiddenPeople }) }}
       </button>
+      <button
+        v-if="shows('feed') && silent.length" class="small floating warn" data-testid="feed-silent"
+        @click="legendOpen = true"
+      >
+        {{ $t('tak.silent', { names: silent.map((f) => f.name).join('、') }) }}
+      </button>
     </div>
     <ToolBar v-model:legend="legendOpen" />
     <ToolPanel v-if="tools.tool" :class="{ above: panelAbove, urgent: overDialog }" />
-    <MapLegend v-if="legendOpen && camera" :frame="camera.frame.value" />
+    <MapLegend v-if="legendOpen && camera" :frame="camera.frame.value" :has-feeds="feeds.length > 0" />
   </section>
 </template>
 

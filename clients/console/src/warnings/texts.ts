@@ -100,7 +100,7 @@ const warningsZh = {
     all: '全部人员', unreachable: '无法送达', unreached: '还没有送达回执', unconfirmed: '应确认未确认',
     overdue: '超时未确认', confirmed: '已确认', to_call: '待叫应',
   },
-  means: { page: '页面', app: '对讲应用', text: '短信', call: '电话', radio: '通话组播报', operator: '值班员', outlet: '对外发布' },
+  means: { page: '页面', app: '应用', text: '短信', call: '电话', radio: '通话组播报', operator: '值班员', outlet: '对外发布' },
   via: { mobile: '手机', extension: '分机' },
   outcome: {
     under_way: '进行中', sent: '已发出', failed: '失败', postponed: '线路忙或不通，稍后重试',
@@ -367,7 +367,7 @@ const warningsEn: typeof warningsZh = {
     unconfirmed: 'must still confirm', overdue: 'overdue', confirmed: 'confirmed', to_call: 'to call',
   },
   means: {
-    page: 'page', app: 'Mumble app', text: 'text', call: 'call', radio: 'announcement', operator: 'dispatcher',
+    page: 'page', app: 'app', text: 'text', call: 'call', radio: 'announcement', operator: 'dispatcher',
     outlet: 'outlet',
   },
   via: { mobile: 'mobile', extension: 'extension' },

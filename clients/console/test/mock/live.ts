@@ -175,6 +175,7 @@ export function answerTo(mock: Mock, c: Call): unknown {
     if (kind in rosterReplies) return rosterReplies[kind]
     if (kind === 'conferences') return key ? conference.info(key) : items(conference.conferences)
     if (kind === 'mumble') return { enabled: false, items: [] }
+    if (kind === 'tak') return { address: '192.0.2.10:8089', items: [], partners: [], feeds: [] }
     if (kind === 'gateways') return items(data.gateways())
     if (kind === 'person-statuses') return items([])
     if (kind === 'track-policy') return { days: 90, points: 3e6, revision: 0 }

@@ -12,7 +12,7 @@ import MarkerSign from '../MarkerSign.vue'
 import { useMap } from '../store'
 
 /** Explains the map's signs. Each can be switched off, and so can each base map and layer. */
-defineProps<{ frame: Frame }>()
+defineProps<{ frame: Frame; hasFeeds?: boolean }>()
 const [map, record, session] = [useMap(), useRecord(), useSession()]
 type Entry = Pick<Marker, 'id' | 'icon' | 'colour' | 'hollow' | 'age'> & { square?: boolean }
 const person = { icon: 'person', colour: 'teal' } as const
@@ -59,6 +59,10 @@ const dialog = ref<'layers' | 'keep'>()
         <MarkerSign v-bind="sign" />{{ $t(`map.sign.${id}`) }}
       </label>
     </template>
+    <label v-if="hasFeeds" class="inline">
+      <input type="checkbox" :checked="isOn('feed')" data-testid="legend-feed" @change="toggle('feed')" />
+      <MarkerSign icon="helicopter" colour="blue" square />{{ $t('map.sign.feed') }}
+    </label>
     <label class="inline">
       <input type="checkbox" checked disabled /><MarkerSign icon="siren" colour="red" square />{{ $t('alerts.title') }}
     </label>
