@@ -5,9 +5,9 @@ import type { Audit } from '../wire/types'
 
 /** The kinds of actions to filter by, as the server expects them: action names or their first words. */
 export const kinds = {
-  login: 'login,logout,phone.login,mumble.login,user.end_sessions',
-  refused: 'refused,relay.refused,outbox.refused',
-  people: 'user,key,unit,phone,mumble,extension,member,position,import,contact,contacts,roster,reach',
+  login: 'login,logout,phone.login,mumble.login,tak.login,user.end_sessions',
+  refused: 'refused,relay.refused,outbox.refused,tak.refuse',
+  people: 'user,key,unit,phone,mumble,tak,extension,member,position,import,contact,contacts,roster,reach',
   groups: 'group,patch',
   calls: 'call,roll_call,conference,break_in,force_clear,monitor',
   alerts: 'alert,order,incident,report,notice,signoff,template,end_emergency,annotation',
