@@ -38,7 +38,9 @@ func (s *Server) listFeedTargets(r *http.Request) (wire.FeedTargets, error) {
 	slices.SortFunc(all.Items, func(a, b wire.FeedTarget) int {
 		return cmp.Or(slices.Compare(a.Feed[:], b.Feed[:]), cmp.Compare(a.UID, b.UID), cmp.Compare(b.At, a.At))
 	})
-	all.Items = slices.CompactFunc(all.Items, func(a, b wire.FeedTarget) bool { return a.Feed == b.Feed && a.UID == b.UID })
+	all.Items = slices.CompactFunc(all.Items, func(a, b wire.FeedTarget) bool {
+		return a.Feed == b.Feed && a.UID == b.UID
+	})
 	return all, err
 }
 

@@ -64,7 +64,8 @@ func disclosedTexts(sight partner.Sight, d state.TAKDevice) (list []tak.Text) {
 	for _, x := range lastOf(sight.Picture.Warnings, guestTexts) {
 		add(x.ID, x.At, 0, x.Title+"\n"+x.Text, x.Exercise)
 	}
-	team, self := partner.OpaqueID(sight.Partner, "unit", sight.Partner.Unit), partner.OpaqueID(sight.Partner, "unit", d.Unit)
+	team := partner.OpaqueID(sight.Partner, "unit", sight.Partner.Unit)
+	self := partner.OpaqueID(sight.Partner, "unit", d.Unit)
 	for _, x := range lastOf(sight.Picture.Messages, guestTexts) {
 		body := x.Name + "：" + x.Text
 		if x.Files > 0 {

@@ -66,7 +66,8 @@ func TestAPartnersDeviceSeesOnlyWhatIsDisclosed(t *testing.T) {
 	guest.send("m", cot.Spot, &cot.Point{Lat: 30, Lon: 120})
 	guest.await("没有标到地图上")
 	guest.neverGot("carol", "机密仓库", "内部消息", "二组", "十分钟后到", "guantong-11001\"", "guantong-12001\"")
-	if slices.ContainsFunc(r.messages(), func(m state.Message) bool { return slices.Contains(m.To, second) && m.By != "dora" }) {
+	intrudes := func(m state.Message) bool { return slices.Contains(m.To, second) && m.By != "dora" }
+	if slices.ContainsFunc(r.messages(), intrudes) {
 		t.Error("the partner has written into another group")
 	}
 }

@@ -27,11 +27,13 @@ func TestDrawingsBecomeAnnotations(t *testing.T) {
 		last                       state.AnnotationPoint
 	}{
 		{"a-h-G", `<color argb="-1"/>`, "point", "", 1, state.AnnotationPoint{Lat: 60, Lon: 120}},
-		{cot.Route, threeCorners + `<strokeColor value="-256"/>`, "line", "orange", 3, state.AnnotationPoint{Lat: 31, Lon: 121}},
+		{cot.Route, threeCorners + `<strokeColor value="-256"/>`, "line", "orange", 3,
+			state.AnnotationPoint{Lat: 31, Lon: 121}},
 		{cot.Rectangle, threeCorners + `<link point="31,120"/>`, "area", "", 4, state.AnnotationPoint{Lat: 31, Lon: 120}},
 		{cot.Circle, `<shape><ellipse major="1112"/></shape><strokeColor value="-16711936"/>`, "area", "green", 36,
 			state.AnnotationPoint{Lat: 60.00985, Lon: 119.99653}},
-		{cot.Bearing, `<range value="1112"/><bearing value="90"/>`, "arrow", "", 2, state.AnnotationPoint{Lat: 60, Lon: 120.02}},
+		{cot.Bearing, `<range value="1112"/><bearing value="90"/>`, "arrow", "", 2,
+			state.AnnotationPoint{Lat: 60, Lon: 120.02}},
 	} {
 		e, _ := cot.NewReader(strings.NewReader(eventWith(c.kind, c.detail))).Next()
 		s, _ := shapeOf(e)

@@ -60,7 +60,9 @@ async function revoke(d: TAKDeviceInfo): Promise<void> {
         <span>{{ $t('tak.owner') }}</span>
         <select v-model="form.owner" data-testid="tak-owner">
           <option value="person">{{ $t('tak.person') }}</option>
-          <option v-for="p in devices.partners" :key="p.id" :value="p.id">{{ $t('tak.of_partner', { name: p.name }) }}</option>
+          <option v-for="p in devices.partners" :key="p.id" :value="p.id">
+            {{ $t('tak.of_partner', { name: p.name }) }}
+          </option>
           <option value="feed">{{ $t('tak.feed') }}</option>
         </select>
       </label>

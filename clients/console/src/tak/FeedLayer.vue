@@ -30,7 +30,9 @@ const label = ({ name, height_m }: FeedTarget) =>
   <svg class="over-map" aria-hidden="true" data-testid="feed-layer">
     <path :d="signs" />
     <template v-if="shown.length <= MAX_NAMES">
-      <text v-for="{ target, at } in shown" :key="target.feed + target.uid" v-bind="at" dy="1.9em">{{ label(target) }}</text>
+      <text v-for="{ target, at } in shown" :key="target.feed + target.uid" v-bind="at" dy="1.9em">
+        {{ label(target) }}
+      </text>
     </template>
   </svg>
 </template>

@@ -1,0 +1,58 @@
+package api
+
+import (
+	"context"
+	"reflect"
+	"slices"
+
+	"github.com/guantong-net/guantong/clients/tak/cot"
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+)
+
+func (a *takAccount) Write(ctx context.Context, to []fusion.Number, text string) (held bool, err error) {
+	if err := a.check(); err != nil {
+		return false, err
+	}
+	return a.app.Write(ctx, to, text)
+}
+
+func (a *takAccount) Locate(ctx context.Context, p cot.Point) error {
+	if err := a.check(); err != nil {
+		return err
+	}
+	f := state.Fix{Unit: a.caller().unit.Number, Lat: p.Lat, Lon: p.Lon, Accuracy: p.Accuracy}
+	_, err := a.server.change(a.app.request(ctx), command.FixSet, f)
+	return err
+}
+
+func (a *takAccount) Alert(ctx context.Context, group fusion.Number, text string, at *cot.Point) (bool, error) {
+	if err := a.check(); err == error(errTAKEnded) { // an unreadable record stops no alert
+		return false, err
+	}
+	q := wire.AlertRequest{Group: group, Text: text}
+	if at != nil {
+		q.Lat, q.Lon = &at.Lat, &at.Lon
+	}
+	reply, err := a.server.raiseAlert(a.app.request(ctx), q)
+	return !reply.held.IsZero(), err
+}
+
+// isCalling reports whether one of the open alerts is this device's.
+func (a *takAccount) isCalling(open []state.Alert) bool {
+	key := deviceOf(a.caller(), wire.AlertRequest{})
+	return slices.ContainsFunc(open, func(x state.Alert) bool { return x.Device == key })
+}
+
+func (a *takAccount) Draw(ctx context.Context, uid string, shape state.AnnotationShape) (isNew bool, err error) {
+	x := state.TAKDrawing{Device: a.device.ID, UID: uid, Shape: shape}
+	old, _ := getObject(a.server, (*state.View).Annotation, x.Annotation()) // there may be none
+	unchanged := reflect.DeepEqual(old.AnnotationShape, shape)              // apps repeat their markers
+	if err := a.check(); err != nil || unchanged {
+		return false, err
+	}
+	_, err = a.server.change(a.app.request(ctx), command.TAKDraw, x)
+	return old.ID.IsZero(), err
+}
