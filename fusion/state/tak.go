@@ -58,7 +58,7 @@ func (c *change) addTAKDevice(x TAKDevice) error {
 		if p.Kind != PartnerAccount {
 			return bad("bad_tak_device", "a partner's site has its own devices")
 		}
-		d.Unit = c.numberForPartner()
+		d.Unit = c.highestFreeNumber()
 		name := fusion.Shorten(p.Name, MaxName/2) + " " + fusion.Shorten(d.Name, MaxName/2-1)
 		if err := c.storeUnit(Unit{Number: d.Unit, Name: name, Kind: GatewayUnit, Org: PartnerOrg}); err != nil {
 			return err
