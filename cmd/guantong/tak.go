@@ -2,13 +2,11 @@ package main
 
 import (
 	"context"
-	"sync"
 	"time"
 
 	"github.com/guantong-net/guantong/clients/api"
 	"github.com/guantong-net/guantong/clients/tak"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/partner"
 )
 
 // openTAK creates the gateway if it is configured. It uses the console, which is opened later, only when it runs.
@@ -33,20 +31,8 @@ func (s *server) openTAK(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.tak = &api.TAKGateway{Gateway: g, Partners: partner.NewGate(s.node, time.Now, s.log)}
-	return s.gateways.Add(takWithGate{s.tak})
-}
-
-// takWithGate also records what partners' devices were refused.
-type takWithGate struct{ *api.TAKGateway }
-
-func (g takWithGate) Run(ctx context.Context) error {
-	var running sync.WaitGroup
-	defer running.Wait()
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	running.Go(func() { _ = g.Partners.Run(ctx) }) // it ends only with ctx
-	return g.Gateway.Run(ctx)
+	s.tak = &api.TAKGateway{Gateway: g, Partners: s.partnerGate}
+	return s.gateways.Add(g)
 }
 
 func (s *server) takMetrics(
