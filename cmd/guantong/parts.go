@@ -27,8 +27,7 @@ type part struct {
 
 // parts lists all jobs of a server.
 func (s *server) parts() []part {
-	const always = true
-	hasNodePort, hasLink, hasRelay := s.port != nil, s.link != nil, s.relay != nil
+	always, hasNodePort, hasLink, hasRelay := true, s.port != nil, s.link != nil, s.relay != nil
 	return []part{
 		{consoleStage, "console", s.console.Run, always},
 		{consoleStage, "forwarded requests", s.serveClientRequests, hasNodePort},

@@ -781,11 +781,144 @@ export interface Device {
     | 'satellite'
     | 'terminal'
     | 'mumble'
+    | 'tak'
   label?: string
   online: boolean
   battery?: number
   charging?: boolean
   battery_at?: number
+}
+
+/** partner.DisclosedAlert */
+export interface DisclosedAlert {
+  id: ID
+  unit: ID
+  name: string
+  text?: string
+  point?: AnnotationPoint
+  raised: number
+  taken?: boolean
+  exercise?: boolean
+}
+
+/** partner.DisclosedAnnotation */
+export interface DisclosedAnnotation {
+  id: ID
+  kind: string
+  points: AnnotationPoint[]
+  text?: string
+  symbol?: string
+  colour?: string
+  danger?: boolean
+  at: number
+  exercise?: boolean
+}
+
+/** partner.DisclosedGroup */
+export interface DisclosedGroup {
+  id: ID
+  name: string
+  write?: boolean
+  talk?: boolean
+  joins?: ID
+  exercises?: boolean
+}
+
+/** partner.DisclosedIncident */
+export interface DisclosedIncident {
+  id: ID
+  title: string
+  place?: string
+  level?: number
+  began: number
+  closed?: boolean
+  point?: AnnotationPoint
+  exercise?: boolean
+}
+
+/** state.DisclosedKind */
+export type DisclosedKind =
+    | 'incident'
+    | 'locations'
+    | 'alerts'
+    | 'annotations'
+    | 'warnings'
+    | 'messages'
+    | 'speech'
+
+/** partner.DisclosedLocation */
+export interface DisclosedLocation {
+  id: ID
+  name: string
+  lat: number
+  lon: number
+  accuracy_m?: number
+  at: number
+  exercise?: boolean
+}
+
+/** partner.DisclosedMessage */
+export interface DisclosedMessage {
+  id: ID
+  group: ID
+  from: ID
+  name: string
+  text: string
+  files?: number
+  at: number
+  guest?: boolean
+  exercise?: boolean
+}
+
+/** partner.DisclosedWarning */
+export interface DisclosedWarning {
+  id: ID
+  title: string
+  text?: string
+  colour: string
+  at: number
+  exercise?: boolean
+}
+
+/** state.Disclosure */
+export interface Disclosure {
+  id: ID
+  partner: ID
+  kinds: DisclosedKind[]
+  incident?: ID
+  groups?: Num[]
+  area?: AnnotationPoint[]
+  since?: number
+  until: number
+  write?: boolean
+  joins?: ID
+  exercises?: boolean
+  by: string
+  at: number
+  approved?: Signature
+  ended?: number
+  ended_by?: string
+}
+
+/** wire.DisclosureList */
+export interface DisclosureList {
+  items: Disclosure[]
+  alone: boolean
+  wait_ms: number
+}
+
+/** state.DisclosureScope */
+export interface DisclosureScope {
+  partner: ID
+  kinds: DisclosedKind[]
+  incident?: ID
+  groups?: Num[]
+  area?: AnnotationPoint[]
+  since?: number
+  until: number
+  write?: boolean
+  joins?: ID
+  exercises?: boolean
 }
 
 /** dutyroster.DutyPost */
@@ -942,6 +1075,7 @@ export interface EventObjects {
   roll_call: RollCall
   signoff: Signoff
   site: Site
+  tak_device: TAKDevice
   tree: TreeSummary
   unit: Unit
   user: User
@@ -1011,6 +1145,33 @@ export interface Fault {
   fault: string
   reason: string
   detail?: string
+}
+
+/** wire.Feed */
+export interface Feed {
+  id: ID
+  name: string
+  online: boolean
+}
+
+/** wire.FeedTarget */
+export interface FeedTarget {
+  feed: ID
+  uid: string
+  name: string
+  lat: number
+  lon: number
+  height_m?: number
+  course?: number
+  at: number
+  stale: number
+}
+
+/** wire.FeedTargets */
+export interface FeedTargets {
+  feeds: Feed[]
+  items: FeedTarget[]
+  unreached?: string[]
 }
 
 /** wire.FieldReportRequest */
@@ -2241,6 +2402,69 @@ export interface OwnNotice {
   division?: string
 }
 
+/** state.Partner */
+export interface Partner {
+  id: ID
+  name: string
+  kind: PartnerKind
+  unit: Num
+  by: string
+  at: number
+  accepted_by?: string
+  refused?: PartnerRefusal
+}
+
+/** api.PartnerInfo */
+export interface PartnerInfo {
+  id: ID
+  name: string
+  kind: PartnerKind
+  unit: Num
+  by: string
+  at: number
+  accepted_by?: string
+  refused?: PartnerRefusal
+  invited?: boolean
+  link?: PartnerLink
+}
+
+/** state.PartnerKind */
+export type PartnerKind = 'account' | 'site'
+
+/** partnerlink.PartnerLink */
+export interface PartnerLink {
+  up: boolean
+  since?: number
+  fault?: string
+  joined?: Num[]
+  offers?: string[]
+  alerts?: number
+}
+
+/** state.PartnerRefusal */
+export interface PartnerRefusal {
+  partner: ID
+  reason: string
+  count: number
+  at: number
+}
+
+/** wire.PartnerReply */
+export interface PartnerReply {
+  partner: Partner
+  secret?: string
+  invitation?: string
+  addresses?: string[]
+}
+
+/** wire.PartnerRequest */
+export interface PartnerRequest {
+  name: string
+  kind: PartnerKind
+  invitation?: string
+  addresses?: string[]
+}
+
 /** state.Patch */
 export interface Patch {
   id: ID
@@ -2427,6 +2651,20 @@ export interface PhoneTelephoneRequest {
 export interface Phrase {
   zh: string
   en: string
+}
+
+/** partner.Picture */
+export interface Picture {
+  site: string
+  groups: DisclosedGroup[]
+  incidents: DisclosedIncident[]
+  locations: DisclosedLocation[]
+  alerts: DisclosedAlert[]
+  annotations: DisclosedAnnotation[]
+  warnings: DisclosedWarning[]
+  messages: DisclosedMessage[]
+  until: number
+  incomplete: boolean
 }
 
 /** wire.PictureAsk */
@@ -3827,6 +4065,58 @@ export interface SupportHandledRequest {
   at: number
 }
 
+/** state.TAKDevice */
+export interface TAKDevice {
+  id: ID
+  name: string
+  user?: string
+  partner?: ID
+  feed?: boolean
+  unit?: Num
+  by: string
+  at: number
+}
+
+/** wire.TAKDeviceInfo */
+export interface TAKDeviceInfo {
+  id: ID
+  name: string
+  user?: string
+  partner?: ID
+  feed?: boolean
+  unit?: Num
+  by: string
+  at: number
+  online: boolean
+}
+
+/** wire.TAKDevices */
+export interface TAKDevices {
+  address?: string
+  items: TAKDeviceInfo[]
+  partners: TAKPartner[]
+}
+
+/** wire.TAKPackage */
+export interface TAKPackage {
+  id: ID
+  zip: string
+}
+
+/** wire.TAKPartner */
+export interface TAKPartner {
+  id: ID
+  name: string
+}
+
+/** wire.TAKRequest */
+export interface TAKRequest {
+  name: string
+  unit?: Num
+  partner?: ID
+  feed?: boolean
+}
+
 /** api.TOTPReply */
 export interface TOTPReply {
   secret: string
@@ -3920,6 +4210,15 @@ export interface TemporaryReply {
   dispatchers_assign?: boolean
   alert?: ID
   left_out?: Num[]
+}
+
+/** partner.Text */
+export interface Text {
+  id: ID
+  group: ID
+  name?: string
+  text: string
+  exercise?: boolean
 }
 
 /** basemap.ServerStatus */
