@@ -87,6 +87,9 @@ func (c *change) gatherTimeline(x GatherRequest) error {
 	if len(x.Sites) > MaxGathered {
 		return errTooMany
 	}
+	if len(x.Sites) == 0 {
+		return bad("site_not_below", "name the sites that are to be gathered")
+	}
 	below := ownSubtree(c)
 	for _, site := range x.Sites {
 		if !below.Has(site) || site == c.self().Number {

@@ -25,7 +25,7 @@ type Store func(data []byte) (hash string, err error)
 
 // Answer packs what happened at this site for a site above.
 func (s Site) Answer(ctx context.Context, q state.OwedTimeline, now Millis, store Store) (state.TimelineAnswer, error) {
-	r := &Reader{site: s, now: now, from: q.Question.From, to: q.Question.To, asker: q.Asker}
+	r := &Reader{site: s, now: now, from: q.Question.From, to: q.Question.To}
 	k := packer{Reader: r, store: store, media: q.Question.Media,
 		answer: state.TimelineAnswer{Timeline: q.Question.Timeline, Request: q.Question.Request, Asker: q.Asker}}
 	err := s.Record.View(func(v *state.View) (err error) {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/plan"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -103,7 +104,7 @@ func (p *reading) runs() error {
 		steps, err := p.view.RunSteps(run.ID)
 		p.note(err)
 		for _, s := range steps {
-			p.addStep(s)
+			p.addStep(s, run)
 		}
 	}
 	return err
@@ -117,14 +118,35 @@ func levelWord(level uint8) string {
 }
 
 // addStep adds a step when it began, with its present state, and each answer to it.
-func (p *reading) addStep(s state.RunStep) {
-	key := fmt.Sprint(s.Run, " step ", s.N)
-	p.addOwn(Item{Key: key, Of: s.Run.String(), Kind: Plan, What: "step_" + string(s.State), At: cmp.Or(s.Began, s.Ended),
-		Who: p.person(cmp.Or(s.EndedBy, s.By)), Text: strings.TrimSpace(s.Step.Title + "\n" + cmp.Or(s.Note, s.Step.Text)),
-		Reason: s.Result.Reason, Exercise: s.Exercise})
+func (p *reading) addStep(s state.RunStep, run state.PlanRun) {
+	key, at := fmt.Sprint(s.Run, " step ", s.N), cmp.Or(s.Began, s.Ended)
+	for _, c := range run.Changes {
+		if c.At <= at {
+			run.Level = c.Level
+		}
+	}
+	s.Step.Title = plan.Fill(s.Step.Title, run)
+	p.addOwn(Item{Key: key, Of: s.Run.String(), Kind: Plan, What: "step_" + string(s.State), At: at,
+		Who: p.person(cmp.Or(s.EndedBy, s.By)), Reason: s.Result.Reason, Exercise: s.Exercise,
+		Text: strings.TrimSpace(s.Step.Title + "\n" + cmp.Or(s.Note, plan.Fill(s.Step.Text, run)))})
 	for _, a := range s.Result.Asked {
 		p.addOwn(Item{Key: fmt.Sprint(key, " ", a.Number), Of: s.Run.String(), Kind: Plan, What: "step_answer",
 			At: a.Answered, Unit: a.Number, Who: a.Name, Text: strings.TrimSpace(s.Step.Title + "\n" + a.Text),
 			Exercise: s.Exercise})
 	}
+}
+
+func (p *reading) exercises() error {
+	if !p.filter.wants(Plan) {
+		return nil
+	}
+	list, err := p.view.Exercises(p.Reader.from-lookBack, p.until, fusion.ID{}, state.MaxLimit)
+	for _, e := range list {
+		x := Item{Key: e.ID.String() + " begin", Of: e.ID.String(), Kind: Plan, What: "exercise_begin", At: e.Began,
+			Who: p.person(e.Director), Text: e.Name, Exercise: e.Name}
+		p.addOwn(x)
+		x.Key, x.What, x.At, x.Who = e.ID.String()+" end", "exercise_end", e.Ended, p.person(e.EndedBy)
+		p.addOwn(x)
+	}
+	return err
 }

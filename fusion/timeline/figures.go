@@ -17,7 +17,8 @@ type Figures struct {
 
 	Alerts Answers `json:"alerts"` // until a dispatcher took them
 	Calls  Answers `json:"calls"`  // to positions
-	// FirstReports has for each site the first report that came in, and the first that it signed.
+	// FirstReports has for each site the first report that came in, and the first that it signed. Those
+	// of the timeline's incident count apart from the others.
 	FirstReports []Item   `json:"first_reports"`
 	Reaches      []*Reach `json:"reaches"`
 	Outages      []*Spell `json:"outages"`
@@ -36,7 +37,7 @@ func delaysOf(list []Millis) Delays {
 		return Delays{}
 	}
 	slices.Sort(list)
-	return Delays{len(list), list[0], list[len(list)/2], list[len(list)-1]}
+	return Delays{len(list), list[0], (list[(len(list)-1)/2] + list[len(list)/2]) / 2, list[len(list)-1]}
 }
 
 // Answers tells how fast alerts or calls were answered.
@@ -105,7 +106,7 @@ func (r *Reader) Figures(ctx context.Context) (Figures, error) {
 			if x.Kind != Link && (x.Exercise == "") != (r.subject.Exercise == "") {
 				t.Others++
 			} else {
-				t.add(x, r.subject.Began, r.timeline.Kind == "incident" && x.Site == r.self.Number)
+				t.add(x, r.subject.Began)
 			}
 		}
 		return nil
@@ -134,8 +135,7 @@ func (r *Reader) endOf(site fusion.Site) Millis {
 	return r.to
 }
 
-// add counts an item. With onlyFiled, a report counts only if it belongs to the timeline's incident.
-func (t *tally) add(x Item, began Millis, onlyFiled bool) {
+func (t *tally) add(x Item, began Millis) {
 	t.Counts[x.Kind]++
 	switch x.Kind {
 	case Alert:
@@ -152,9 +152,9 @@ func (t *tally) add(x Item, began Millis, onlyFiled bool) {
 			t.calls = append(t.calls, x)
 		}
 	case Report:
-		same := func(y Item) bool { return y.Site == x.Site && y.Incoming == x.Incoming }
+		same := func(y Item) bool { return y.Site == x.Site && y.Incoming == x.Incoming && y.Filed == x.Filed }
 		isReport := x.What == "first" || x.What == "follow_up" || x.What == "final"
-		if isReport && x.At >= began && (x.Filed || !onlyFiled) && !slices.ContainsFunc(t.FirstReports, same) {
+		if isReport && x.At >= began && !slices.ContainsFunc(t.FirstReports, same) {
 			x.Files = nil
 			t.FirstReports = append(t.FirstReports, x)
 		}

@@ -2,7 +2,6 @@ package timeline
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -22,9 +21,10 @@ type Reach struct {
 
 // Missed is a person who never confirmed, or was never reached.
 type Missed struct {
-	Name    string `json:"name"`
-	Reached bool   `json:"reached,omitempty"`
-	Reason  string `json:"reason,omitempty"`
+	Site    fusion.Site `json:"site,omitempty"` // the person's
+	Name    string      `json:"name"`
+	Reached bool        `json:"reached,omitempty"`
+	Reason  string      `json:"reason,omitempty"`
 }
 
 type person struct {
@@ -74,22 +74,27 @@ func (r *Reach) addPerson(x Item) {
 }
 
 func (r *Reach) sum() {
-	r.Item.Coverage = cmp.Or(r.given, &r.received)
+	total, confirmations := *cmp.Or(r.given, &r.received), 0
 	var waited []Millis
-	for _, o := range slices.Collect(maps.Values(r.people)) {
-		switch o.what {
-		case confirmed:
+	for who, o := range r.people {
+		if o.what != confirmed {
+			reached := o.what != unreached && r.Item.Kind != Order
+			r.Missed = append(r.Missed, Missed{who.unit.Site(), o.name, reached, o.reasonShown()})
+			continue
+		}
+		if confirmations++; o.reason != byAuthor {
 			waited = append(waited, max(o.at-r.Item.At, 0))
-		case unconfirmed, unreached, covered:
-			r.Missed = append(r.Missed, Missed{o.name, o.what != unreached && r.Item.Kind != Order, o.reasonShown()})
 		}
 	}
+	// A site below may have a confirmation that never came to the site that gave the order.
+	total.Confirmed = min(max(total.Confirmed, confirmations), total.Meant)
+	total.Reached, r.Item.Coverage = max(total.Reached, total.Confirmed), &total
 	r.Confirmations = delaysOf(waited)
 	slices.SortFunc(r.Missed, func(a, b Missed) int {
 		if a.Reached != b.Reached {
 			return map[bool]int{true: 1, false: -1}[a.Reached]
 		}
-		return cmp.Or(cmp.Compare(a.Reason, b.Reason), cmp.Compare(a.Name, b.Name))
+		return cmp.Or(cmp.Compare(a.Reason, b.Reason), cmp.Compare(a.Site, b.Site), cmp.Compare(a.Name, b.Name))
 	})
 	r.More = max(len(r.Missed)-maxNamed, 0)
 	r.Missed, r.people = r.Missed[:len(r.Missed)-r.More], nil

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/timeline"
@@ -31,7 +32,7 @@ func TestTheFiguresOfASiteAreTheSameAtTheSiteThatGathersIt(t *testing.T) {
 		wantText(t, "the first report", f.FirstReports[0].At-p.began, "10000")
 		order := f.Reaches[0]
 		wantText(t, "the order", []any{*order.Item.Coverage, order.Confirmations, order.Missed},
-			"[{2 1 1} {1 1000 1000 1000} [{村民 false }]]")
+			"[{2 1 1} {1 1000 1000 1000} [{3 村民 false }]]")
 	}
 }
 
@@ -52,7 +53,7 @@ func TestTheFiguresNameWhomACallListNeverReached(t *testing.T) {
 	}})
 	reach := p.review(s).figures().Reaches[0]
 	wantText(t, "the call list", []any{*reach.Item.Coverage, reach.Confirmations, reach.Missed},
-		"[{3 2 1} {1 30000 30000 30000} [{渔民 false no_address} {村民 true }]]")
+		"[{3 2 1} {1 30000 30000 30000} [{3 渔民 false no_address} {3 村民 true }]]")
 }
 
 func TestTheFiguresSayHowLongASiteWasCutOffAndWhatItLivedOn(t *testing.T) {
@@ -85,7 +86,29 @@ func TestAnExerciseAndRealTrafficAreCountedApart(t *testing.T) {
 	real := p.review(s)
 	played := review{p, s, s.Do(command.TimelineSet,
 		state.Timeline{Title: "演练", Kind: state.ExerciseTimeline, About: exercise, From: p.began})}
-	wantText(t, "real", []any{real.figures().Counts[timeline.Message], real.figures().Others}, "[1 2]")
+	wantText(t, "real", []any{real.figures().Counts[timeline.Message], real.figures().Others}, "[1 3]")
 	wantText(t, "played", []any{played.figures().Counts[timeline.Message], played.figures().Others}, "[2 1]")
+	played.want(only(timeline.Plan), "1 plan exercise_begin zhiban 防台演练")
 	played.want(timeline.Filter{Only: "real"}, "0 message 网格员 真")
+}
+
+func TestAConfirmationThatOnlyTheSiteBelowHasCountsOnceItIsGathered(t *testing.T) {
+	p := newProvince(t)
+	order := state.RollCall{ID: fusion.ID{2}, Group: shared, Lines: 1, Start: p.now(), Order: "撤离",
+		Called: []state.RollEntry{{Unit: chief, State: state.RollSilent}, {Unit: warden, State: state.RollSilent}}}
+	p.county.Isolate() // so the two lists differ
+	p.county.DoAs(order.ID, command.RollCallSet, order)
+	order.Group, order.Called = patrol, []state.RollEntry{
+		{Unit: warden, State: state.RollAnswered, At: p.now() + 1000, How: state.RollByWord + "zhiban"},
+	}
+	p.township.DoAs(order.ID, command.RollCallSet, order)
+	p.run(5 * time.Second)
+	p.county.Connect(p.township)
+	r := p.review(p.county)
+	r.gather(3)
+	reach := r.figures().Reaches[0]
+	wantText(t, "the order", []any{reach.Item.Coverage.Confirmed, reach.Missed}, "[1 [{2 县长 false }]]")
+	if got := r.items(timeline.Filter{Kinds: []timeline.Kind{timeline.Receipt}, Person: "网格员"}); len(got) != 1 || got[0].Reason != "by_word" {
+		t.Fatalf("%+v", got)
+	}
 }

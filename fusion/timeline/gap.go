@@ -58,11 +58,18 @@ func (c *siteCopy) gaps(from, to Millis) (gaps []state.TimelineGap) {
 			gaps = append(gaps, state.TimelineGap{Reason: "no_media", From: here[0].From, To: here[len(here)-1].To})
 		}
 	}
-	for _, x := range append(slices.Clone(here), state.TimelinePart{From: to, To: to}) {
+	for _, x := range here {
 		if x.From > from {
 			gaps = append(gaps, state.TimelineGap{Reason: "not_gathered", From: from, To: x.From})
 		}
 		from = max(from, x.To)
 	}
-	return gaps
+	rest := state.TimelineGap{Reason: "not_gathered", From: from, To: to}
+	if len(here) > 0 && len(here) == len(c.Copy.Parts) {
+		// A timeline that goes on is always some seconds ahead of what was gathered.
+		if rest.Reason = "later"; to-from < minute {
+			return gaps
+		}
+	}
+	return append(gaps, rest)
 }

@@ -16,6 +16,12 @@ const (
 	unreached   = "unreached"
 )
 
+// The reasons of a confirmation that isn't the person's answer on a device.
+const (
+	byWord   = "by_word" // a dispatcher was told
+	byAuthor = "author"  // issuing a warning confirms it
+)
+
 // receipt starts the item of one person's outcome. A lack stands at the time of the order or the warning.
 func receipt(parent Item, title, what string, unit fusion.Number, name string) Item {
 	who := unit.String()
@@ -54,13 +60,19 @@ func (p *reading) addOrder(r state.RollCall, at Millis) {
 	r.Called = people
 	x.Coverage = &Coverage{Meant: len(people), Reached: r.Answered(), Confirmed: r.Answered()}
 	p.addOwn(x)
-	if !p.filter.wants(Receipt) || (r.Site != 0 && r.Site == p.asker) { // the asker's own list has our people
+	if !p.filter.wants(Receipt) {
 		return
 	}
 	for _, e := range people {
 		one := receipt(x, r.Order, unconfirmed, e.Unit, cmp.Or(e.Name, p.nameOf(e.Unit)))
+		if !p.filter.own { // a site above may not gather the person's own site
+			one.Site = e.Unit.Site()
+		}
 		if e.State == state.RollAnswered {
 			one.What, one.At = confirmed, p.answeredAt(confirmedAt(e), e.At, at)
+		}
+		if one.What == confirmed && strings.HasPrefix(e.How, state.RollByWord) {
+			one.Reason, one.Site = byWord, confirmedAt(e)
 		}
 		p.addOwn(one)
 	}
@@ -102,6 +114,10 @@ func (p *reading) addNotice(n state.Notice) {
 		}
 		below := x
 		below.Site, below.At, below.Coverage, below.Incoming = s.Site, p.answeredAt(s.Site, s.Came, n.At), count, true
+		below.Who = strings.TrimSpace(p.self.Name + " " + x.Who)
+		if x.Incoming {
+			below.Who = x.Who
+		}
 		p.addOwn(below)
 	}
 	p.addOwn(x)
@@ -128,6 +144,8 @@ func (p *reading) addRecipients(n state.Notice, parent Item, withBelow bool) {
 		x.Reason = "silent_site"
 		p.addOwn(x)
 	}
+	author, err := p.view.User(n.By)
+	p.note(err)
 	first := p.self.Number
 	if withBelow {
 		first = 0
@@ -141,6 +159,11 @@ func (p *reading) addRecipients(n state.Notice, parent Item, withBelow bool) {
 			x := receipt(parent, n.Title, what, r.Unit, r.Name)
 			if x.Site, x.Reason = r.Site, string(r.Unreachable); at != 0 {
 				x.At, x.Reason = p.answeredAt(r.Site, at, n.At), ""
+			}
+			if what == confirmed && r.Confirmed.Means == state.ByOperator {
+				x.Reason = byWord
+			} else if what == confirmed && r.Unit == author.Unit {
+				x.Reason = byAuthor
 			}
 			if p.has(x.At) {
 				outcomes = append(outcomes, x)

@@ -31,7 +31,6 @@ type Reader struct {
 	subject  Subject
 	filed    map[string]bool // the IDs of the objects of its incident
 	copies   map[fusion.Site]*siteCopy
-	asker    fusion.Site // the site above for which it is packed
 }
 
 // Subject is the incident, response or exercise that a timeline is about.
@@ -116,7 +115,7 @@ type Page struct {
 func (r *Reader) Read(ctx context.Context, from Millis, limit int, f Filter) (Page, error) {
 	p := r.newReading(max(from, r.from), r.to, limit, f)
 	err := p.read(ctx, p.positions, p.bursts, p.messages, p.lateMessages, p.calls, p.entries, p.gathered,
-		p.alerts, p.orders, p.notices, p.reports, p.runs, p.conferences, p.outages)
+		p.alerts, p.orders, p.notices, p.reports, p.runs, p.exercises, p.conferences, p.outages)
 	p.trim()
 	return Page{Items: p.items, Until: p.until, Last: p.until >= r.to}, err
 }

@@ -98,7 +98,10 @@ func (p *reading) messageItem(m state.Message, at Millis) Item {
 	if slices.ContainsFunc(x.Files, File.isPicture) {
 		x.Kind = Picture
 	}
-	if m.Sign {
+	isOrder, err := p.view.IsOrder(m, state.MaxLimit)
+	if p.note(err); isOrder { // the order's own item counts signatures together with keys and words
+		x.What = "order"
+	} else if m.Sign {
 		p.addSignatures(&x, m.ID)
 	}
 	if x.Site != p.self.Number {

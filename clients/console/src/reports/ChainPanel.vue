@@ -2,6 +2,7 @@
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useDuty } from '../duty/store'
+import { openTimeline } from '../review/open'
 import { ask } from '../ui/ask'
 import { attempt } from '../ui/fault'
 import { now, span, stamp } from '../ui/time'
@@ -72,6 +73,7 @@ async function merge(other: ReportChain): Promise<void> {
       <span v-if="incident.exercise" class="chip">{{ $t('exercise.mark', { name: incident.exercise }) }}</span>
       <span class="dim grow ellipsis">{{ incident.place }} {{ $t('reports.learned_at', { at: stamp(chain?.learned || incident.began) }) }}</span>
       <button class="small" @click="duty.shown = incident.id">{{ $t('duty.log') }}</button>
+      <button class="small" @click="openTimeline('incident', incident.id)">{{ $t('review.open') }}</button>
       <template v-if="duty.writes && open">
         <button class="small" data-testid="report-times" @click="dialog = 'times'">{{ $t('reports.times') }}</button>
         <button v-if="hasOtherIncidents" class="small" @click="dialog = 'merge'">{{ $t('reports.merge_into') }}</button>

@@ -23,7 +23,8 @@ const gaps = computed(() => gapLines(props.overview).length)
       <label class="inline"><input v-model="mask" type="checkbox" /> {{ $t('review.mask') }}</label>
       <small class="dim">{{ $t('review.mask_hint') }}</small>
       <label v-if="overview.videos.length" class="inline">
-        <input v-model="video" type="checkbox" /> {{ $t('review.with_video', { n: overview.videos.length }) }}
+        <input v-model="video" type="checkbox" data-testid="review-with-video" />
+        {{ $t('review.with_video', { n: overview.videos.length }) }}
       </label>
       <small class="dim">{{ $t('review.signer', { key: overview.signer }) }}</small>
     </div>

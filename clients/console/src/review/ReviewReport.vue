@@ -2,7 +2,9 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { marked } from '../plans/marked'
-import type { TimelineDelays, TimelineFigures, TimelineOverview, TimelineReach, TimelineSpell } from '../wire/types'
+import type {
+  TimelineDelays, TimelineFigures, TimelineItem, TimelineOverview, TimelineReach, TimelineSpell,
+} from '../wire/types'
 import { outagesOf } from './outages'
 import {
   bearersOf, clockOf, duration, fullMoment, gapLines, labelOf, moment, partiesOf, period, reasonOf, siteNames,
@@ -24,13 +26,17 @@ const delays = (d: TimelineDelays) => [d.least, d.median, d.longest].map((ms) =>
 const share = (n: number, all: number) => (all ? `${n}（${Math.floor((100 * n) / all)}%）` : '—')
 const titleOf = ({ item }: TimelineReach) => `${labelOf(item)} ${item.text?.split('\n')[0] ?? item.groups?.join('、') ?? ''}`
 
+const ofOtherIncident = (x: TimelineItem) =>
+  props.overview.timeline.kind === 'incident' && x.site === props.overview.site && !x.filed
+
 /** The names of those who were missed, by what went wrong. */
 function missedBy({ item, missed }: TimelineReach): Map<string, string[]> {
   const byReason = new Map<string, string[]>()
   for (const m of missed) {
     const outcome = t(m.reached || item.kind === 'order' ? 'review.what.receipt.unconfirmed' : 'review.what.receipt.unreached')
     const why = m.reason ? `${outcome}（${reasonOf(m.reason)}）` : outcome
-    byReason.set(why, [...byReason.get(why) ?? [], m.name])
+    const site = m.site && m.site !== props.overview.site ? `${names.value.get(m.site) ?? m.site} ` : ''
+    byReason.set(why, [...byReason.get(why) ?? [], site + m.name])
   }
   return byReason
 }
@@ -82,7 +88,10 @@ const spellLine = (s: TimelineSpell) => [
       <tbody>
         <tr v-for="x in figures.first_reports" :key="x.site + x.key">
           <td>{{ names.get(x.site) }}</td>
-          <td>{{ $t(x.incoming ? 'review.report.first_in' : 'review.report.first_out') }}</td>
+          <td class="text">
+            {{ $t(x.incoming ? 'review.report.first_in' : 'review.report.first_out')
+            }}{{ ofOtherIncident(x) ? $t('review.report.other_incident') : '' }}
+          </td>
           <td>{{ moment(x.at) }}</td><td>{{ duration(x.at - figures.began) }}</td>
           <td class="text">{{ labelOf(x) }} {{ x.text?.split('\n')[0] }}（{{ partiesOf(x) }}）</td>
         </tr>

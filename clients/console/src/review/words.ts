@@ -48,9 +48,11 @@ function coverageOf({ kind, coverage, at, signed = [] }: TimelineItem): string {
 /** Something that this site learned of later than this is marked. */
 const LATE_MS = 10e3
 
+/** Whether an item can go from one site to another, so that a site can lack it. */
+export const travels = (x: TimelineItem): boolean => ['speech', 'message', 'picture'].includes(x.kind) || x.what === 'raised'
+
 /** The small print of a row. */
 export function notesOf(x: TimelineItem, ownSite: number): string[] {
-  const travels = ['speech', 'message', 'picture'].includes(x.kind) || x.what === 'raised'
   return [
     x.kind === 'speech' && x.until && duration(Math.max(x.until - x.at, 100)),
     x.kind === 'call' && x.waited && t('review.waited', { time: duration(x.waited) }),
@@ -60,7 +62,7 @@ export function notesOf(x: TimelineItem, ownSite: number): string[] {
     reasonOf(x.reason),
     x.written && t('review.written', { at: moment(x.written) }),
     x.known && x.known - x.at > LATE_MS && t('review.known', { at: moment(x.known) }),
-    !x.known && travels && x.site !== ownSite && t('review.never_known'),
+    !x.known && travels(x) && x.site !== ownSite && t('review.never_known'),
   ].filter((note): note is string => !!note)
 }
 

@@ -3,7 +3,7 @@ import { computed, nextTick, ref, watch } from 'vue'
 import { day } from '../../ui/time'
 import type { TimelineOverview } from '../../wire/types'
 import { idOf } from '../source'
-import { moment, siteNames } from '../words'
+import { moment, siteNames, travels } from '../words'
 import ItemRow from './ItemRow.vue'
 import type { Player } from './player'
 import { knownAt } from './scene'
@@ -19,7 +19,7 @@ const shown = ref(rows.items.value)
 watch([past, knownRows, () => options.knew], () => {
   shown.value = options.knew ? past.value.filter((x) => knownAt(x, at.value)) : rows.items.value
 }, { immediate: true })
-const unknown = computed(() => (options.knew ? past.value.length - shown.value.length : 0))
+const unknown = computed(() => past.value.filter(travels).length - shown.value.filter(travels).length)
 const line = computed(() => (options.knew ? shown.value.length : passed.value))
 const startsDay = (i: number) => !i || day(shown.value[i].at) !== day(shown.value[i - 1].at)
 const complete = computed(() => rows.until.value >= props.overview.to)

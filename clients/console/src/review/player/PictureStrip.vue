@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
+import Icon from '../../ui/Icon.vue'
 import type { TimelineItem, TimelineOverview } from '../../wire/types'
 import { idOf } from '../source'
 import { moment } from '../words'
@@ -11,7 +12,8 @@ import VideoTile from './VideoTile.vue'
 /** The pictures of the moment: the latest photo, and the cameras that were being recorded. */
 const props = defineProps<{ player: Player; overview: TimelineOverview }>()
 const { at, rows, passed, options, filter } = props.player
-const PHOTO_STAYS_MS = 10 * 60e3
+const PHOTO_STAYS_MS = 60e3
+const hiddenPhoto = ref('')
 const MAX_VIDEOS = 2
 const second = computed(() => Math.ceil(at.value / 1000) * 1000)
 const photoOf = (x: TimelineItem) => x.files?.find((f) => f.ref && f.type.startsWith('image/'))
@@ -28,9 +30,12 @@ const videos = computed(() =>
 
 <template>
   <div class="pictures">
-    <figure v-if="photo" :key="idOf(photo)" class="floating" data-testid="review-photo">
+    <figure v-if="photo && idOf(photo) !== hiddenPhoto" :key="idOf(photo)" class="floating" data-testid="review-photo">
       <ItemFile :file="photoOf(photo)!" :source="player.source" large />
-      <figcaption class="ellipsis">{{ moment(photo.at) }} {{ photo.who }}</figcaption>
+      <figcaption class="row">
+        <span class="grow ellipsis">{{ moment(photo.at) }} {{ photo.who }}</span>
+        <button class="link" :aria-label="$t('review.hide_photo')" @click="hiddenPhoto = idOf(photo)"><Icon name="close" /></button>
+      </figcaption>
     </figure>
     <select v-if="recorded.length > MAX_VIDEOS" v-model="chosen" :aria-label="$t('review.cameras', { n: recorded.length })">
       <option value="">{{ $t('review.cameras', { n: recorded.length }) }}</option>

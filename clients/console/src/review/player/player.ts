@@ -72,6 +72,7 @@ export function usePlayer(source: Source, span: () => { from: number; to: number
   function moreRows(): void {
     const { value: list } = rows.items
     if (list.length > ROWS.most) rows.dropBefore(list[list.length - ROWS.most + ROWS.behind].at)
+    if (at.value < rows.from.value) playing.value = false // the player would pass over speech that it no longer has
     if (rows.until.value < span().to) rows.more()
   }
   function readAhead(): void {
