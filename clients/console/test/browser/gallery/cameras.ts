@@ -18,11 +18,12 @@ export class Cameras {
   private port = 0
   private readonly senders: ChildProcess[] = []
 
-  async configure(node: Node): Promise<void> {
+  async configure(node: Node, recorded: string[] = []): Promise<void> {
     this.port = await freePort()
     const streams = CAMERAS.map(({ name, kind, folder }, i) =>
       ({ name, kind, folder, place: '330324', stream: `camera-${i}`, from: ['127.0.0.1/32'] }))
-    appendFileSync(node.config, `cameras: ${JSON.stringify({ srt: { listen: `127.0.0.1:${this.port}`, streams } })}\n`)
+    const settings = { srt: { listen: `127.0.0.1:${this.port}`, streams }, recording: { always: recorded } }
+    appendFileSync(node.config, `cameras: ${JSON.stringify(settings)}\n`)
   }
   async start(): Promise<void> {
     for (const [i, { colours }] of CAMERAS.entries()) {
