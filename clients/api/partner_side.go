@@ -2,6 +2,7 @@ package api
 
 import (
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -94,4 +95,15 @@ func (s *Server) postPartnerText(r *http.Request, t partner.Text) (empty, error)
 func (s *Server) acceptPartnerLink(w http.ResponseWriter, r *http.Request) error {
 	p := partnerOf(r)
 	return s.deps.Partners.Refuse(p.ID, s.deps.PartnerLinks.Accept(w, r, p))
+}
+
+// checkNoPartnerIn refuses a message to the unit under which a partner writes, since a partner reads only groups.
+func (s *Server) checkNoPartnerIn(to []fusion.Number) error {
+	partners, err := view(s, (*state.View).Partners)
+	for _, p := range partners {
+		if slices.Contains(to, p.Unit) {
+			return bad("partner_reads_groups", "%s gets no private messages: answer in a group that is disclosed to it", p.Name)
+		}
+	}
+	return err
 }

@@ -52,6 +52,9 @@ func (k *link) rejoin(ctx context.Context, all joints) {
 		if !slices.Contains(wanted, j.pair) {
 			j.leave()
 			delete(all, id)
+			if g, still := k.ours.Load().Picture.Group(id); still && g.Talk {
+				k.tellGroup(id, "我方已退出联合通话组，听不到本组的讲话和消息。") // "We have left, and don't hear this group."
+			}
 		}
 	}
 	s := PartnerLink{Up: true}
@@ -94,11 +97,16 @@ func (k *link) hear(ctx context.Context, j *joint, f *frame) error {
 		j.end()
 	case kind == unheardFrame:
 		k.unheard.Add(1)
-		select {
 		// "We didn't hear all of what was just said, since our floor was taken. Please say it again."
-		case k.notes <- partner.Text{ID: k.deps.NewID(), Group: j.ours, Name: "系统提示", Text: "刚才的讲话我方未能听全（话权被占用），请重讲。"}:
-		default: // the group has enough such notes coming
-		}
+		k.tellGroup(j.ours, "刚才的讲话我方未能听全（话权被占用），请重讲。")
 	}
 	return nil
+}
+
+// tellGroup writes a note into one of our groups, in the partner's name.
+func (k *link) tellGroup(group fusion.ID, text string) {
+	select {
+	case k.notes <- partner.Text{ID: k.deps.NewID(), Group: group, Name: "系统提示", Text: text}:
+	default: // the group has enough such notes coming
+	}
 }

@@ -83,6 +83,7 @@ func TestAJointGroupCarriesSpeechAndTextsUntilItIsWithdrawn(t *testing.T) {
 
 	call[any](a, "DELETE /disclosures/"+disclosure.String(), nil)
 	b.until("the end of the joint group", func() bool { return !strings.Contains(b.await("/partners", "link"), "joined") })
+	b.await("/messages", "已退出联合通话组")
 	a.until("the partner's leaving", func() bool {
 		s, _ := a.Talks.State(fusion.GroupTalk(group))
 		return len(s.Seats) == 1

@@ -3,6 +3,7 @@ package tak
 import (
 	"context"
 	"reflect"
+	"slices"
 	"time"
 
 	"github.com/guantong-net/guantong/clients/tak/cot"
@@ -34,7 +35,11 @@ func (s *session) paint(ctx context.Context) {
 		}
 		if err == nil { // otherwise the record can't be read now, and the items grow stale
 			s.picture.Store(&p)
-			s.send(s.difference(shown, itemsOf(&p, s.inbox.contacts(), s.now()))...)
+			events := s.difference(shown, itemsOf(&p, s.inbox.contacts(), s.now()))
+			s.send(events...)
+			if p.Guest && slices.ContainsFunc(events, func(e cot.Event) bool { return e.Type == cot.Cancel }) {
+				s.say(textAlertGone) // the app shows it as cancelled, though only its disclosure may have ended
+			}
 			if s.takesTexts.Load() {
 				s.show(p.Texts...)
 			}

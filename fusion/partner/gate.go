@@ -81,8 +81,10 @@ func (g *Gate) See(partner fusion.ID) (Sight, error) {
 // whatever name the text claims. The caller passes a refusal to Refuse.
 func (g *Gate) Post(ctx context.Context, s Sight, t Text) error {
 	group, found := s.Picture.Group(t.Group)
+	mayWrite := found && group.Write && (!t.Exercise || group.Exercises)
+	isPlea := !t.Exercise && state.Message{Text: t.Text}.HasHelpWords()
 	switch {
-	case !found || !group.Write || (t.Exercise && !group.Exercises):
+	case !mayWrite && !isPlea:
 		return ErrNotDisclosed
 	case t.ID.IsZero() || strings.TrimSpace(t.Text) == "" || utf8.RuneCountInString(t.Text) > MaxText:
 		return ErrMalformed
@@ -96,6 +98,9 @@ func (g *Gate) Post(ctx context.Context, s Sight, t Text) error {
 	}
 	m := state.Message{From: s.Partner.Unit, To: []fusion.Number{s.Groups[t.Group]}, Precedence: fusion.Routine,
 		Text: Label(t.Name, "来信") + "：" + t.Text, Real: !t.Exercise} // the prefix also keeps it from being a coded report
+	if !mayWrite { // a call for help is never refused
+		m.To, m.DutyRoom = []fusion.Number{state.DutyRoom(m.From)}, true
+	}
 	if t.Exercise {
 		m.Exercise = ExerciseMark
 	}

@@ -11,12 +11,13 @@ import (
 // scope is a disclosure in force, with the units and alerts that its incident and groups choose.
 type scope struct {
 	state.DisclosureScope
+	asked  state.Millis
 	units  map[fusion.Number]bool
 	alerts map[string]bool // by ID
 }
 
-func (s *survey) resolve(d state.DisclosureScope) scope {
-	x := scope{DisclosureScope: d, units: map[fusion.Number]bool{}, alerts: map[string]bool{}}
+func (s *survey) resolve(d state.Disclosure) scope {
+	x := scope{DisclosureScope: d.DisclosureScope, asked: d.At, units: map[fusion.Number]bool{}, alerts: map[string]bool{}}
 	if !d.Has(state.DisclosedLocations) && !d.Has(state.DisclosedAlerts) {
 		return x
 	}
@@ -37,6 +38,23 @@ func (s *survey) resolve(d state.DisclosureScope) scope {
 		}
 	}
 	return x
+}
+
+// findOtherPartners keeps their devices out of an area: the army's aren't ours to show to volunteers.
+func (s *survey) findOtherPartners() {
+	devices, err := s.view.TAKDevices()
+	s.note(err)
+	s.others = make(map[fusion.Number]bool)
+	for _, d := range devices {
+		if !d.Partner.IsZero() && d.Partner != s.Partner.ID {
+			s.others[d.Unit] = true
+		}
+	}
+}
+
+// isChosen reports whether a unit may be shown: another partner's only if a scope names it.
+func (s *survey) isChosen(k state.DisclosedKind, n fusion.Number, alert string) bool {
+	return !s.others[n] || slices.ContainsFunc(s.scopesOf(k), func(x scope) bool { return x.units[n] || x.alerts[alert] })
 }
 
 func (x scope) admitsMark(exercise string) bool { return exercise == "" || x.Exercises }

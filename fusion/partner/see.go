@@ -34,10 +34,11 @@ func See(v *state.View, partner fusion.ID, now state.Millis) (Sight, error) {
 		Groups: map[fusion.ID]fusion.Number{}, Since: map[fusion.ID]state.Millis{}}}
 	for _, d := range disclosures {
 		if d.Partner == partner && d.InForce(now) {
-			s.scopes = append(s.scopes, s.resolve(d.DisclosureScope))
+			s.scopes = append(s.scopes, s.resolve(d))
 			s.Picture.Until = max(s.Picture.Until, d.Until)
 		}
 	}
+	s.findOtherPartners()
 	pic := &s.Picture
 	pic.Groups, pic.Incidents, pic.Warnings = capped(s, s.groups()), capped(s, s.incidents()), capped(s, s.warnings())
 	pic.Locations, pic.Alerts = capped(s, s.locations()), capped(s, s.alerts())
@@ -73,6 +74,7 @@ type survey struct {
 	view   *state.View
 	now    state.Millis
 	scopes []scope
+	others map[fusion.Number]bool // the devices of other partners
 	err    error
 }
 

@@ -10,11 +10,16 @@ import (
 
 // groups also fills the sight's maps, which messages needs.
 func (s *survey) groups() (list []DisclosedGroup) {
-	for _, x := range s.scopesOf(state.DisclosedMessages) {
-		for _, n := range x.Groups {
+	for _, whole := range s.scopesOf(state.DisclosedMessages) {
+		for _, n := range whole.Groups {
+			x := whole
 			g, err := s.view.Group(n)
 			if !s.note(err) {
 				continue
+			}
+			// An earlier group's messages lie under the same number, and the record doesn't say where they end.
+			if reused, err := s.view.NumberWasOfGroup(n); s.note(err) && reused {
+				x.Since = max(x.Since, x.asked)
 			}
 			id := s.id("group", n)
 			i := slices.IndexFunc(list, func(other DisclosedGroup) bool { return other.ID == id })
@@ -45,7 +50,9 @@ func (s *survey) messages() (list []DisclosedMessage) {
 		read := func() ([]state.Message, error) {
 			return s.view.Messages(state.MessageFilter{With: n, Since: s.Since[g.ID], Limit: MaxMessages})
 		}
-		shows := func(x scope, m state.Message) bool { return slices.Contains(m.To, n) && x.showsMessage(m, n) }
+		shows := func(x scope, m state.Message) bool {
+			return slices.Contains(m.To, n) && m.At >= s.Since[g.ID] && x.showsMessage(m, n)
+		}
 		for _, m := range slices.Backward(shown(s, state.DisclosedMessages, read, shows)) {
 			list = append(list, s.message(m, g.ID))
 		}
@@ -69,6 +76,12 @@ func (s *survey) message(m state.Message, group fusion.ID) DisclosedMessage {
 		Guest: from.Kind == state.GatewayUnit && from.Org == state.PartnerOrg, Exercise: m.Exercise != ""}
 	if m.Outside != nil {
 		x.Text = MaskNumbers(m.Text)
+	}
+	// A partner sees no precedence, and an order's own words may not say what it is.
+	if isOrder, err := s.view.IsOrder(m, state.MaxLimit); s.note(err) && isOrder {
+		x.Text = "【撤离令：立即撤离】" + x.Text
+	} else if m.Precedence.Above(fusion.Immediate) {
+		x.Text = "【特急】" + x.Text
 	}
 	return x
 }

@@ -24,7 +24,7 @@ func shown[T any](s *survey, k state.DisclosedKind, read func() ([]T, error), sh
 
 func (s *survey) locations() (list []DisclosedLocation) {
 	for _, f := range shown(s, state.DisclosedLocations, s.view.Fixes, scope.showsFix) {
-		if u, err := s.view.Unit(f.Unit); s.note(err) && !u.Revoked {
+		if u, err := s.view.Unit(f.Unit); s.note(err) && !u.Revoked && s.isChosen(state.DisclosedLocations, f.Unit, "") {
 			list = append(list, DisclosedLocation{ID: s.id("unit", f.Unit), Name: MaskNumbers(u.Name),
 				Lat: f.Lat, Lon: f.Lon, Accuracy: f.Accuracy, At: f.At, Exercise: f.Exercise != ""})
 		}
@@ -34,6 +34,9 @@ func (s *survey) locations() (list []DisclosedLocation) {
 
 func (s *survey) alerts() (list []DisclosedAlert) {
 	for _, a := range shown(s, state.DisclosedAlerts, s.view.OpenAlerts, scope.showsAlert) {
+		if !s.isChosen(state.DisclosedAlerts, a.Unit, a.ID.String()) {
+			continue
+		}
 		u, err := s.view.Unit(a.Unit)
 		s.note(err)
 		x := DisclosedAlert{ID: s.id("alert", a.ID), Unit: s.id("unit", a.Unit), Name: MaskNumbers(u.Name),

@@ -32,7 +32,8 @@ func RadioDevice(radio uint32, gateway string) string {
 // sender takes no part, or has written that this is no exercise.
 func (c *change) markAlert(a *Alert) {
 	exercise, _ := currentExercise(c)
-	isOutside := c.clusterReached(GatherSince) && (a.isOutside(exercise) || c.saidNoExercise(a.Unit))
+	isOutside := c.clusterReached(GatherSince) && (a.isOutside(exercise) || c.saidNoExercise(a.Unit) ||
+		isPartnersUnit(c, a.Unit))
 	if !isOutside && !c.beforeExercise(c.pressedAt(*a)) {
 		a.Exercise = cmp.Or(a.Exercise, c.self().Exercise)
 	}

@@ -10,7 +10,8 @@ func (c *change) staysReal(m Message) bool {
 	switch {
 	case m.Outside != nil: // its gateway has marked it, if it belongs to the exercise
 		return true
-	case m.Real, c.beforeExercise(c.writtenAt(m)), c.inRealDanger(m.From):
+	case m.Real, c.beforeExercise(c.writtenAt(m)), c.inRealDanger(m.From),
+		m.Exercise == "" && isPartnersUnit(c, m.From):
 		return true
 	case c.isFromField(m) && deniesExercise(m.Text):
 		return true

@@ -68,3 +68,6 @@ func (c *change) prolongGroupsOf(r RollCall) {
 		c.emit("group", n.String(), g)
 	}
 }
+
+// NumberWasOfGroup reports whether a group with this number has ended. Its messages are filed under the number.
+func (v *View) NumberWasOfGroup(n fusion.Number) (bool, error) { return v.has(tEndedGroup.Of(n)) }

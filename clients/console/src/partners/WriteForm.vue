@@ -27,7 +27,7 @@ async function write(): Promise<void> {
 <template>
   <form class="row" @submit.prevent="write">
     <input
-      v-model="writer" size="6" maxlength="20" required :placeholder="$t('partners.writer')"
+      v-model="writer" size="6" maxlength="20" :placeholder="$t('partners.writer')"
       :aria-label="$t('partners.writer')"
     />
     <input

@@ -22,8 +22,8 @@ export const zh = {
     accepted_by: '接受邀请的站点自称“{name}”，请电话核实', refused: '累计拒绝 {n} 次，最近一次 {at}：{why}',
     tab: { disclosures: '共享授权', preview: '对方看到的', received: '对方共享给我方' },
     disclose: '新建共享', disclose_to: '共享给{name}', joint: '联合通话组', joint_with: '与{name}建立联合通话组',
-    joint_hint: '选择我方一个通话组。对方接入后，两组互通语音和文字。',
-    joins_hint: '选择我方一个通话组，与对方的“{name}”互通语音和文字。', join: '接入联合通话组',
+    joint_hint: '选择我方一个通话组。对方接入后，两组互通语音和文字；紧急求救和位置要另行共享。',
+    joins_hint: '选择我方一个通话组，与对方的“{name}”互通语音和文字；紧急求救和位置要另行共享。', join: '接入联合通话组',
     offers: '对方邀请联合通话：{list}', groups: '通话组', incident: '事件', area: '区域（地图上已标绘的）',
     unset: '不选', area_of: '限定区域（{n} 个顶点）', shared: '共享内容',
     kind: {
@@ -55,6 +55,7 @@ export const zh = {
     partner_withdraw: '撤回共享',
   },
   reason: {
+    partner_reads_groups: '协同单位收不到私信，请在共享给它的通话组里回复',
     partner_unknown: '协同单位不存在，或链接已失效', partner_known: '已有同名的协同单位，或此邀请码已添加',
     too_many_partners: '协同单位最多 32 个，请先移除不用的', bad_partner: '协同单位的类型不对',
     bad_partner_address: '请填写 1 至 8 个“地址:端口”', bad_invitation: '邀请码不完整，请重新复制',
@@ -94,7 +95,7 @@ export const en: typeof zh = {
     tab: { disclosures: 'Disclosures', preview: 'What it sees', received: 'What it shows us' },
     disclose: 'Disclose', disclose_to: 'Disclose to {name}', joint: 'Joint group',
     joint_with: 'Joint group with {name}',
-    joint_hint: 'Choose one of our groups. Once the partner joins, speech and texts pass both ways.',
+    joint_hint: 'Choose one of our groups. Once the partner joins, speech and texts pass both ways. Alerts need a disclosure of their own.',
     joins_hint: 'Choose our group that shares speech and texts with “{name}”.', join: 'Join with one of our groups',
     offers: 'It offers to join: {list}', groups: 'Groups', incident: 'Incident', area: 'Area (drawn on the map)',
     unset: 'None', area_of: 'within an area of {n} corners', shared: 'What is shared',
@@ -131,6 +132,7 @@ export const en: typeof zh = {
     partner_withdraw: 'Disclosure withdrawn',
   },
   reason: {
+    partner_reads_groups: 'A partner gets no private messages: answer in a group that is disclosed to it',
     partner_unknown: 'There is no such partner, or its link has ended',
     partner_known: 'Another partner has this name or invitation',
     too_many_partners: 'There are 32 partners: remove one first', bad_partner: 'The kind of partner is wrong',

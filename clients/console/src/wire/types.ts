@@ -4352,6 +4352,7 @@ export interface TimelineMark {
 
 /** timeline.Missed */
 export interface TimelineMissed {
+  site?: number
   name: string
   reached?: boolean
   reason?: string
