@@ -17,7 +17,7 @@
 
   let audio
   const play = HTMLMediaElement.prototype.play
-  HTMLMediaElement.prototype.play = function () { audio = this; return play.call(this) } // eslint-disable-line @typescript-eslint/no-this-alias
+  HTMLMediaElement.prototype.play = function () { audio = this; return play.call(this) }
 
   window.review = {
     /** Opens a timeline, and returns the milliseconds until list, map and positions show. */

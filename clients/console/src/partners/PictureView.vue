@@ -27,7 +27,9 @@ const messagesOf = (g: DisclosedGroup) => picture.value!.messages.filter((m) => 
   <p v-else-if="picture && !picture.until" class="empty" data-testid="picture-empty">{{ $t('partners.nothing') }}</p>
   <div v-else-if="picture" class="picture" data-testid="picture">
     <div class="scroll col lists" tabindex="0" role="region" :aria-label="$t('partners.shared')">
-      <span class="dim">{{ $t('partners.from_until', { site: picture.site, until: `${day(picture.until)} ${clock(picture.until)}` }) }}</span>
+      <span class="dim">
+        {{ $t('partners.from_until', { site: picture.site, until: `${day(picture.until)} ${clock(picture.until)}` }) }}
+      </span>
       <b v-if="picture.incomplete" class="bad">{{ $t('partners.incomplete') }}</b>
       <section v-for="a in picture.alerts" :key="a.id" class="alert">
         <h3>{{ $t('partners.kind.alerts') }}：{{ withMark(a, a.name) }}</h3>

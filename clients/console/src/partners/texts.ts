@@ -95,7 +95,8 @@ export const en: typeof zh = {
     tab: { disclosures: 'Disclosures', preview: 'What it sees', received: 'What it shows us' },
     disclose: 'Disclose', disclose_to: 'Disclose to {name}', joint: 'Joint group',
     joint_with: 'Joint group with {name}',
-    joint_hint: 'Choose one of our groups. Once the partner joins, speech and texts pass both ways. Alerts need a disclosure of their own.',
+    joint_hint: 'Choose one of our groups. Once the partner joins, speech and texts pass both ways. '
+      + 'Alerts need a disclosure of their own.',
     joins_hint: 'Choose our group that shares speech and texts with “{name}”.', join: 'Join with one of our groups',
     offers: 'It offers to join: {list}', groups: 'Groups', incident: 'Incident', area: 'Area (drawn on the map)',
     unset: 'None', area_of: 'within an area of {n} corners', shared: 'What is shared',

@@ -68,8 +68,8 @@ function statementsOf({ fileName, statements }: ts.SourceFile): readonly ts.Stat
   const [only] = statements
   if (!fileName.endsWith('viewer.js') || !ts.isExpressionStatement(only) || !ts.isCallExpression(only.expression)) return statements
   const called = only.expression.expression
-  const isWrapper = ts.isParenthesizedExpression(called) && ts.isFunctionExpression(called.expression)
-  return isWrapper ? (called.expression as ts.FunctionExpression).body.statements : statements
+  const wrapper = ts.isParenthesizedExpression(called) ? called.expression : called
+  return ts.isFunctionExpression(wrapper) ? wrapper.body.statements : statements
 }
 
 class Scripts {

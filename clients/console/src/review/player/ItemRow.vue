@@ -13,6 +13,11 @@ const id = computed(() => idOf(props.item))
 const isSpeech = computed(() => props.item.kind === 'speech')
 const notes = computed(() => notesOf(props.item, props.ownSite).join(' · '))
 const lacks = computed(() => ['unreached', 'unconfirmed', 'missed', 'step_failed', 'step_cancelled'].includes(props.item.what ?? ''))
+function hear(): void {
+  const { options, play } = props.player
+  options.sound = true
+  play(props.item.at)
+}
 </script>
 
 <template>
@@ -26,7 +31,7 @@ const lacks = computed(() => ['unreached', 'unconfirmed', 'missed', 'step_failed
         <small v-if="siteName" class="dim">{{ siteName }}</small>
         <button
           v-if="isSpeech && item.files?.[0]?.ref" class="small plain" :aria-label="$t('review.hear')"
-          data-testid="review-hear" @click="player.options.sound = true; player.play(item.at)"
+          data-testid="review-hear" @click="hear"
         >
           <Icon :name="player.voices.sounding.has(id) ? 'speak' : 'play'" />
         </button>
