@@ -93,6 +93,9 @@ func TestEveryRouteNeedsALogin(t *testing.T) {
 				if forScreen { // needs a link instead of a login
 					status, code = 403, "link_unknown"
 				}
+				if strings.HasPrefix(path, "/api/v1/partner/") { // needs a partner's secret instead
+					status, code = 403, "partner_unknown"
+				}
 				wantRefusal(t, method+" "+path+" with token "+token, err, status, code)
 			}
 			checked++
