@@ -140,8 +140,10 @@ func (s *Server) askNode(ctx context.Context, r *http.Request, node, method, uri
 	tok, _ := token(r)
 	q.Header.Set("Authorization", "Bearer "+tok)
 	q.Header.Set(fromHeader, r.RemoteAddr)
-	if session, err := json.Marshal(s.deps.Sessions.SavedOf(callerOf(r).session)); err == nil {
-		q.Header.Set(sessionHeader, string(session))
+	if c := callerOf(r); c != nil { // a situation screen has no session
+		if session, err := json.Marshal(s.deps.Sessions.SavedOf(c.session)); err == nil {
+			q.Header.Set(sessionHeader, string(session))
+		}
 	}
 	sameRequest := uri == r.URL.RequestURI() // the client's headers don't apply to any other request
 	for _, name := range []string{"Content-Type", "Idempotency-Key", "Range", "If-Range"} {

@@ -46,6 +46,9 @@ func (s *Server) MumbleLogIn(ctx context.Context, secret, remote string) (mumble
 	if err != nil {
 		return nil, endedIfMissing(err)
 	}
+	if d, err := getObject(s, (*state.View).TAKDevice, id); err == nil {
+		return s.newMumbleGuest(d, remote), nil
+	}
 	return &mumbleAccount{server: s, device: id, remote: remote}, nil
 }
 

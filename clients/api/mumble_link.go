@@ -36,25 +36,36 @@ func (s *Server) addMumbleDevice(r *http.Request, request fusion.ID, q wire.Mumb
 		return wire.MumbleLink{}, err
 	}
 	id := request.Derive("mumble/" + c.user.Name + "/" + c.session.Phone.String() + "/" + users[0].Name)
-	var raw [15]byte
-	if _, err := io.ReadFull(s.derivedRand(id, "mumble"), raw[:]); err != nil {
-		return wire.MumbleLink{}, fmt.Errorf("make a device's secret: %w", err)
+	secret, hash, err := s.mumbleSecret(id)
+	if err != nil {
+		return wire.MumbleLink{}, err
 	}
-	secret := strings.ToLower(base32.StdEncoding.EncodeToString(raw[:])) // some devices need it typed
-	hash := sha256.Sum256([]byte(secret))
 	d := state.MumbleDevice{Name: cmp.Or(strings.TrimSpace(q.Name), "Mumble"), User: users[0].Name,
-		Phone: c.session.Phone, Hash: hash[:]}
+		Phone: c.session.Phone, Hash: hash}
 	if _, err := s.propose(r.Context(), c, id, command.MumbleAdd, d); err != nil {
 		return wire.MumbleLink{}, err
 	}
 	if _, err := s.mumbleDevice(id); err != nil { // the request is a repetition, and its device was revoked
 		return wire.MumbleLink{}, err
 	}
-	user := users[0].Unit.String()
+	return s.mumbleLink(r, id, users[0].Unit.String(), secret), nil
+}
+
+func (s *Server) mumbleSecret(device fusion.ID) (secret string, hash []byte, _ error) {
+	var raw [15]byte
+	if _, err := io.ReadFull(s.derivedRand(device, "mumble"), raw[:]); err != nil {
+		return "", nil, fmt.Errorf("make a device's secret: %w", err)
+	}
+	secret = strings.ToLower(base32.StdEncoding.EncodeToString(raw[:])) // some devices need it typed
+	sum := sha256.Sum256([]byte(secret))
+	return secret, sum[:], nil
+}
+
+func (s *Server) mumbleLink(r *http.Request, id fusion.ID, user, secret string) wire.MumbleLink {
 	link := url.URL{Scheme: "mumble", User: url.UserPassword(user, secret), Host: s.mumbleHost(r), Path: "/",
 		RawQuery: "version=1.2.0"}
 	return wire.MumbleLink{ID: id, Link: link.String(), Address: link.Host, User: user, Secret: secret,
-		TLSOnly: s.cfg.Mumble.TLSOnly, Fingerprint: s.cfg.Mumble.Fingerprint(link.Hostname())}, nil
+		TLSOnly: s.cfg.Mumble.TLSOnly, Fingerprint: s.cfg.Mumble.Fingerprint(link.Hostname())}
 }
 
 // mumbleHost returns the host and port for a link. A phone has proved that it reaches the request's host.

@@ -37,6 +37,11 @@ func (s *Server) partnerSubject() subject {
 				summary: "Exactly what a partner sees now."},
 			{pattern: "GET /partners/{id}/received", handler: withID(s.getReceived).through(s.atLinks), right: right,
 				canWait: true, summary: "What a partner's site shows us now. Nothing is kept without a link."},
+			{pattern: "GET /partners/places", handler: answer(s.listPartnerPlaces).through(s.atLinks), right: right,
+				canWait: true, summary: "The locations, alerts and drawings that all partners' sites show us now."},
+			{pattern: "GET /situation/partners", guard: screenLink,
+				handler: answer(s.listPartnerPlaces).through(s.atLinks).through(s.withPlaces),
+				summary: "The same for a situation screen's map. The screen's link must allow `places`."},
 			{pattern: "GET /disclosures", handler: answer(s.listDisclosures), right: right,
 				summary: "The disclosures that wait or are in force, and some that have ended."},
 			{pattern: "POST /disclosures", handler: withKey(s, s.askDisclosure), right: right, limit: 64 << 10,
@@ -126,9 +131,12 @@ func (s *Server) linkAddresses(r *http.Request) []string {
 	return list[:min(len(list), partnerlink.MaxAddresses)]
 }
 
-func (s *Server) previewPartner(_ *http.Request, id fusion.ID) (partner.Picture, error) {
-	sight, err := s.deps.Partners.See(id)
-	return sight.Picture, err
+func (s *Server) previewPartner(_ *http.Request, id fusion.ID) (partner.Preview, error) {
+	return s.deps.Partners.Preview(id)
+}
+
+func (s *Server) listPartnerPlaces(*http.Request) (page[partnerlink.PartnerPlaces], error) {
+	return pageOf(s.deps.PartnerLinks.Places()), nil
 }
 
 func (s *Server) getReceived(_ *http.Request, id fusion.ID) (partner.Picture, error) {

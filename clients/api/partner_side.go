@@ -17,7 +17,8 @@ func (s *Server) partnerSideSubject() subject {
 			{pattern: "GET /partner/picture", handler: answer(s.getPartnerPicture), guard: partnerSecret,
 				summary: "All that is disclosed to a partner's account. The bearer token is the account's secret."},
 			{pattern: "POST /partner/messages", handler: withBody(s.postPartnerText), guard: partnerSecret,
-				limit: 16 << 10, summary: "Write in a group of the picture that has `write`, as a partner's account."},
+				limit: 16 << 10, summary: "As a partner's account, write in a group of the picture that has `write`, " +
+					"or without a group to the duty room."},
 			{pattern: "GET /partner/link", guard: partnerSecret, timeout: noTimeout,
 				handler: stream(raw{status: http.StatusSwitchingProtocols}, s.acceptPartnerLink),
 				summary: "The WebSocket by which a partner's site connects."},
@@ -97,13 +98,21 @@ func (s *Server) acceptPartnerLink(w http.ResponseWriter, r *http.Request) error
 	return s.deps.Partners.Refuse(p.ID, s.deps.PartnerLinks.Accept(w, r, p))
 }
 
-// checkNoPartnerIn refuses a message to the unit under which a partner writes, since a partner reads only groups.
-func (s *Server) checkNoPartnerIn(to []fusion.Number) error {
-	partners, err := view(s, (*state.View).Partners)
-	for _, p := range partners {
-		if slices.Contains(to, p.Unit) {
-			return bad("partner_reads_groups", "%s gets no private messages: answer in a group that is disclosed to it", p.Name)
+// checkPartnersIn refuses a message that a partner among its recipients wouldn't see. A site reads only groups, and an
+// account or a device only what is written to it alone.
+func (s *Server) checkPartnersIn(to []fusion.Number) error {
+	return s.deps.Record.View(func(v *state.View) error {
+		partners, err := v.Partners()
+		for _, p := range partners {
+			if p.Kind == state.PartnerSite && slices.Contains(to, p.Unit) {
+				return bad("partner_reads_groups", "%s gets no private messages: write in a group that it reads", p.Name)
+			}
 		}
-	}
-	return err
+		for _, n := range to {
+			if u, _ := v.Unit(n); len(to) > 1 && u.IsPartners() {
+				return bad("partner_reads_alone", "%s gets only messages without other recipients", u.Name)
+			}
+		}
+		return err
+	})
 }

@@ -18,7 +18,6 @@ import (
 // TAKGateway is this node's Cursor-on-Target server.
 type TAKGateway struct {
 	*tak.Gateway
-	Partners *partner.Gate
 
 	shared sharedByTAK
 }
@@ -95,12 +94,22 @@ func (s *Server) addTAKDevice(r *http.Request, request fusion.ID, q wire.TAKRequ
 		return wire.TAKPackage{}, err
 	}
 	id := request.Derive("tak/" + c.user.Name)
+	var secret string
+	if !d.Partner.IsZero() { // our own people get their links as users
+		if secret, d.Hash, err = s.mumbleSecret(id); err != nil {
+			return wire.TAKPackage{}, err
+		}
+	}
 	if _, err := s.propose(r.Context(), c, id, command.TAKAdd, d); err != nil {
 		return wire.TAKPackage{}, err
 	}
 	if _, err := getObject(s, (*state.View).TAKDevice, id); err != nil { // a repetition, after its device was revoked
 		return wire.TAKPackage{}, err
 	}
-	zip, err := s.cfg.TAK.Package(id, site.Name)
-	return wire.TAKPackage{ID: id, ZIP: zip}, err
+	p := wire.TAKPackage{ID: id}
+	if secret != "" && s.cfg.Mumble != nil {
+		p.Mumble = new(s.mumbleLink(r, id, "partner", secret))
+	}
+	p.ZIP, err = s.cfg.TAK.Package(id, site.Name)
+	return p, err
 }

@@ -3,6 +3,7 @@ package api
 import (
 	"context"
 	"net/http"
+	"sync/atomic"
 
 	"github.com/guantong-net/guantong/clients/tak"
 	"github.com/guantong-net/guantong/fusion"
@@ -18,6 +19,7 @@ type takAccount struct {
 	server *Server
 	device state.TAKDevice // as at the log-in; only its drawings change
 	app    *mumbleAccount
+	ledAt  atomic.Int64 // of a partner's device: when this node was last known to follow the site
 }
 
 var errTAKEnded = fusion.E(fusion.NotAllowed, "tak_device_unknown", "this device is unknown, or has ended")
@@ -31,11 +33,15 @@ func (s *Server) TAKLogIn(ctx context.Context, id fusion.ID, remote string) (tak
 			Result: fusion.ReasonOf(err), From: addressOf(remote)})
 		return nil, err
 	}
-	a := &takAccount{server: s, device: d, app: &mumbleAccount{server: s, device: id, remote: remote}}
+	a := s.newTAKAccount(d, remote)
 	if !d.Partner.IsZero() {
 		return takGuest{a}, a.check()
 	}
 	return a, a.check()
+}
+
+func (s *Server) newTAKAccount(d state.TAKDevice, remote string) *takAccount {
+	return &takAccount{server: s, device: d, app: &mumbleAccount{server: s, device: d.ID, remote: remote}}
 }
 
 // refresh reads the device and its rights.
@@ -90,7 +96,7 @@ func (a *takAccount) Refused(reason string) {
 	a.server.audit.refusal(state.Audit{By: c.user.Name, Action: "tak.refuse", Target: a.device.Name, Result: reason,
 		From: c.address})
 	if !a.device.Partner.IsZero() {
-		_ = a.server.cfg.TAK.Partners.Refuse(a.device.Partner, partnerRefusalOf(reason))
+		_ = a.server.deps.Partners.Refuse(a.device.Partner, partnerRefusalOf(reason))
 	}
 }
 

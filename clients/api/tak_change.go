@@ -46,11 +46,11 @@ func (a *takAccount) isCalling(open []state.Alert) bool {
 	return slices.ContainsFunc(open, func(x state.Alert) bool { return x.Device == key })
 }
 
-func (a *takAccount) Draw(ctx context.Context, uid string, shape state.AnnotationShape) (isNew bool, err error) {
-	x := state.TAKDrawing{Device: a.device.ID, UID: uid, Shape: shape}
-	old, _ := getObject(a.server, (*state.View).Annotation, x.Annotation()) // there may be none
-	unchanged := reflect.DeepEqual(old.AnnotationShape, shape)              // apps repeat their markers
-	if err := a.check(); err != nil || unchanged {
+func (a *takAccount) Draw(ctx context.Context, x state.TAKDrawing) (isNew bool, err error) {
+	x.Device = a.device.ID
+	old, _ := getObject(a.server, (*state.View).Annotation, x.Annotation())           // there may be none
+	repeated := len(x.Groups) == 0 && reflect.DeepEqual(old.AnnotationShape, x.Shape) // apps repeat their markers
+	if err := a.check(); err != nil || repeated {
 		return false, err
 	}
 	_, err = a.server.change(a.app.request(ctx), command.TAKDraw, x)

@@ -3,7 +3,6 @@ package api
 import (
 	"context"
 	"slices"
-	"time"
 
 	"github.com/guantong-net/guantong/clients/tak"
 	"github.com/guantong-net/guantong/fusion"
@@ -15,21 +14,18 @@ import (
 // messages to itself alone, and news of its own alert.
 type takGuest struct{ *takAccount }
 
-// sightAge is how long a partner's devices share one sight. With the gateway's second, a withdrawal holds within 2 s.
-const sightAge = 400 * time.Millisecond
+// electionTime is how long a device keeps its sight at a node that knows no leader.
+const electionTime = state.Millis(5000)
 
-func (g *TAKGateway) recentSight(id fusion.ID, now time.Time) (sight partner.Sight, err error) {
-	x := &g.shared
-	x.sightsMu.Lock()
-	defer x.sightsMu.Unlock()
-	if now.Sub(x.sightsAt).Abs() >= sightAge {
-		x.sights, x.sightsAt = make(map[fusion.ID]partner.Sight), now
+// recentSight is empty at a node that lags, which may not know of a withdrawal. The device can still call for help.
+func (a takGuest) recentSight() (partner.Sight, error) {
+	s, now := a.server, msOf(a.server.deps.Now())
+	if leader, _ := s.deps.PartnerLinks.Leader(); leader != "" && !s.deps.Away() {
+		a.ledAt.Store(int64(now))
 	}
-	sight, known := x.sights[id]
-	if !known {
-		if sight, err = g.Partners.See(id); err == nil {
-			x.sights[id] = sight
-		}
+	sight, err := s.deps.Partners.Recent(a.device.Partner)
+	if now-state.Millis(a.ledAt.Load()) > electionTime {
+		sight = partner.Sight{Partner: sight.Partner, Picture: partner.Picture{Site: sight.Picture.Site}}
 	}
 	return sight, err
 }
@@ -39,7 +35,7 @@ func (a takGuest) Picture() (tak.Picture, error) {
 	if err != nil {
 		return tak.Picture{}, err
 	}
-	sight, err := a.server.cfg.TAK.recentSight(d.Partner, a.server.deps.Now())
+	sight, err := a.recentSight()
 	if err != nil {
 		return tak.Picture{}, err
 	}
@@ -51,7 +47,7 @@ func (a takGuest) Picture() (tak.Picture, error) {
 
 func (a takGuest) Waiting() (list []tak.Text, _ error) {
 	filter := state.MessageFilter{With: a.device.Unit, Limit: mumbleBacklog,
-		Since: msOf(a.server.deps.Now().Add(-mumbleBacklogAge))}
+		Since: max(a.device.At, msOf(a.server.deps.Now().Add(-mumbleBacklogAge)))}
 	err := a.server.deps.Record.View(func(v *state.View) error {
 		if _, err := a.refresh(v); err != nil {
 			return err
@@ -94,7 +90,7 @@ func (a takGuest) Write(ctx context.Context, to []fusion.Number, text string) (h
 	if len(to) == 0 {
 		return a.takAccount.Write(ctx, nil, text)
 	}
-	gate := a.server.cfg.TAK.Partners
+	gate := a.server.deps.Partners
 	sight, err := a.sight()
 	for _, n := range to {
 		if err == nil {
@@ -105,21 +101,28 @@ func (a takGuest) Write(ctx context.Context, to []fusion.Number, text string) (h
 	return false, gate.Refuse(a.device.Partner, err)
 }
 
-// Draw lets a partner draw while it may write in some group.
-func (a takGuest) Draw(ctx context.Context, uid string, shape state.AnnotationShape) (isNew bool, err error) {
+// Draw lets a partner draw while it may write in some group, and send drawings to those in which it may.
+func (a takGuest) Draw(ctx context.Context, x state.TAKDrawing) (isNew bool, err error) {
 	sight, err := a.sight()
 	if err != nil {
 		return false, err
 	}
-	if !slices.ContainsFunc(sight.Picture.Groups, func(g partner.DisclosedGroup) bool { return g.Write }) {
-		return false, a.server.cfg.TAK.Partners.Refuse(a.device.Partner, partner.ErrNotDisclosed)
+	var writable []fusion.Number
+	for _, g := range sight.Picture.Groups {
+		if g.Write {
+			writable = append(writable, sight.Groups[g.ID])
+		}
 	}
-	return a.takAccount.Draw(ctx, uid, shape)
+	isBarred := func(n fusion.Number) bool { return !slices.Contains(writable, n) }
+	if len(writable) == 0 || slices.ContainsFunc(x.Groups, isBarred) {
+		return false, a.server.deps.Partners.Refuse(a.device.Partner, partner.ErrNotDisclosed)
+	}
+	return a.takAccount.Draw(ctx, x)
 }
 
 func (a takGuest) sight() (partner.Sight, error) {
 	if err := a.check(); err != nil {
 		return partner.Sight{}, err
 	}
-	return a.server.cfg.TAK.Partners.See(a.device.Partner)
+	return a.server.deps.Partners.See(a.device.Partner)
 }

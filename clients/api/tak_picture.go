@@ -5,11 +5,9 @@ import (
 	"maps"
 	"slices"
 	"sync"
-	"time"
 
 	"github.com/guantong-net/guantong/clients/tak"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/partner"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -17,10 +15,6 @@ import (
 type sharedByTAK struct {
 	annotationsMu sync.Mutex
 	annotations   state.Cached[[]state.Annotation]
-
-	sightsMu sync.Mutex
-	sights   map[fusion.ID]partner.Sight
-	sightsAt time.Time
 }
 
 func (x *sharedByTAK) allAnnotations(v *state.View) ([]state.Annotation, error) {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/partner"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -38,6 +39,9 @@ type Profile struct {
 	Ends          time.Time     // zero: when it is revoked
 	Groups        []Group       // by number
 	Channel       fusion.Number // as last saved
+
+	Guest bool   // it is a partner's device, which has only the groups that are disclosed to it
+	Texts []Text // a guest's texts, which no event brings
 }
 
 // Group is a group that the person may see.
@@ -48,6 +52,8 @@ type Group struct {
 	Conference bool
 	Rescue     bool // a desk has made it for an alert that is still open
 	RescueOver bool // that alert is cleared
+	// Disclosed is set for a guest. It has the group's number, for which Number only stands in.
+	Disclosed partner.Listener
 }
 
 // TextKind says what a Text stands for.

@@ -76,7 +76,7 @@ func (s *session) updateChannels(choose func(before groups) fusion.Number) group
 	}
 	s.channels = make(map[fusion.Number]*channel)
 	for _, g := range p.Groups {
-		opt, err := s.gateway.deps.Membership(p.Unit, g.Number)
+		opt, err := s.rightsIn(p, g)
 		if err != nil || (len(s.channels) >= maxChannels && !g.Member) {
 			continue
 		}

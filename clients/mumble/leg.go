@@ -5,6 +5,7 @@ import (
 
 	"github.com/guantong-net/guantong/clients/mumble/protocol"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/partner"
 	"github.com/guantong-net/guantong/fusion/talk"
 	"github.com/guantong-net/guantong/fusion/voice"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
@@ -57,6 +58,12 @@ func (l *leg) Indicate(i talk.Indication) {
 
 // Begin implements voice.Sink. It names the loudspeaker after the talker.
 func (l *leg) Begin(info voice.Info) (handle int, ok bool) {
+	if l.group.isDisclosed() {
+		if !l.group.Disclosed.Hears(info) {
+			return 0, false
+		}
+		info.Name = partner.MaskNumbers(info.Name)
+	}
 	s, name := l.session, marked(info.Name+" · "+l.group.Name, info.Exercise)
 	s.streams.Add(1)
 	s.out.mu.Lock()

@@ -88,6 +88,9 @@ func (s *session) explainChange(before groups, from fusion.Number) {
 }
 
 func (s *session) whyGone(g Group) string {
+	if g.isDisclosed() {
+		return fmt.Sprintf(textUndisclosed, g.Name)
+	}
 	now, exists := state.Find(s.gateway.deps.Record, (*state.View).Group, g.Number)
 	if !exists || (now.Ends != 0 && now.Ends <= state.MillisOf(time.Now())) {
 		return fmt.Sprintf(textGroupEnded, g.Name)

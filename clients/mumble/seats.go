@@ -64,7 +64,7 @@ func (s *session) nameNewGroups(before *Profile) {
 
 func (s *session) join(c *channel) bool {
 	l := &leg{session: s, group: c.Group, unit: s.profile.Load().Unit}
-	seat, err := s.gateway.deps.Talks.Join(s.ctx, fusion.GroupTalk(c.Number), l, c.options)
+	seat, err := s.gateway.deps.Talks.Join(s.ctx, c.talk(), l, c.options)
 	if err != nil {
 		s.tell(fmt.Sprintf(textNotJoined, c.Name))
 		return false

@@ -105,6 +105,9 @@ func (s *session) run() {
 }
 
 func (s *session) nextRecheck() time.Duration {
+	if s.profile.Load().Guest {
+		return guestRecheck
+	}
 	if ends := s.profile.Load().Ends; !ends.IsZero() {
 		return min(recheckEvery, max(time.Until(ends), time.Second))
 	}
@@ -128,6 +131,9 @@ func (s *session) recheck() {
 		s.explainChange(s.updateChannels(s.channelAfterChange), from)
 		s.nameNewGroups(before)
 		s.showAskedInNewGroups(before)
+		for _, t := range p.Texts {
+			s.show(t)
+		}
 	}
 }
 

@@ -74,7 +74,9 @@ func (l *Links) dial(ctx context.Context, p state.Partner) {
 		}
 	}
 	l.mu.Lock()
-	l.states[p.ID] = PartnerLink{Since: l.states[p.ID].Since, Fault: fault}
+	if old := l.states[p.ID]; old.Fault != faultRemoved {
+		l.states[p.ID] = PartnerLink{Since: old.Since, Fault: fault}
+	}
 	l.mu.Unlock()
 	if fault == "refused" {
 		jobs.Pause(ctx, refusedPause)

@@ -36,7 +36,7 @@ type joint struct {
 func (j *joint) sit(ctx context.Context, marked bool) {
 	j.leave()
 	p := j.link.partner
-	opt := talk.JoinOptions{Name: p.Name, Via: "partner", MayTalk: true, Net: netPrefix + p.ID.String(), Mark: new("")}
+	opt := talk.JoinOptions{Name: p.Name, Via: "partner", MayTalk: true, Net: partner.SiteNet(p.ID), Mark: new("")}
 	if marked {
 		opt.Mark = new(partner.ExerciseMark)
 	}

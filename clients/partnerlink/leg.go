@@ -2,7 +2,6 @@ package partnerlink
 
 import (
 	"errors"
-	"strings"
 	"sync/atomic"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -11,9 +10,6 @@ import (
 	"github.com/guantong-net/guantong/fusion/voice"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 )
-
-// netPrefix begins the name of each partner's net, by which its speech is known at all nodes and sites.
-const netPrefix = "partner/"
 
 var errFloorBehind = errors.New("too many floor messages wait")
 
@@ -43,13 +39,11 @@ func (g *leg) Indicate(i talk.Indication) {
 	}
 }
 
-// Begin takes only the speech of the disclosed group itself, not that of groups which are patched to it.
 func (g *leg) Begin(info voice.Info) (handle int, ok bool) {
-	marked := info.Exercise != ""
-	if info.Talk.Group != g.group || strings.HasPrefix(info.Net, netPrefix) || (marked && !g.exercises) {
+	if !(partner.Listener{Group: g.group, Exercises: g.exercises}).Hears(info) {
 		return 0, false
 	}
-	f := newFrame(beginFrame, g.theirs, marked)
+	f := newFrame(beginFrame, g.theirs, info.Exercise != "")
 	f.add([]byte(partner.MaskNumbers(info.Name)))
 	handle = int(g.stream.Add(1))
 	g.queue(&f)

@@ -27,6 +27,12 @@ const (
 	speechQueue               = 256        // frames
 )
 
+// closeRemoved is the WebSocket's last word if we have removed the partner. The other side shows it as faultRemoved.
+const (
+	closeRemoved = 4001
+	faultRemoved = "removed"
+)
+
 var (
 	errReplaced  = errors.New("a new link has replaced it")
 	errNotLeader = errors.New("this node no longer leads")
@@ -48,6 +54,7 @@ type link struct {
 	floorNews chan floorNews
 	changed   chan struct{} // one of the two pictures is new
 	notes     chan partner.Text
+	readEnded chan struct{}
 }
 
 // serve runs a link until it fails or ctx ends.
@@ -55,20 +62,41 @@ func (l *Links) serve(ctx context.Context, p state.Partner, conn *websocket.Conn
 	ctx, stop := context.WithCancelCause(ctx)
 	k := &link{Links: l, partner: p, conn: conn, stop: stop, pictures: make(chan []byte),
 		outgoing: make(chan frame, speechQueue), incoming: make(chan frame, 16), floorNews: make(chan floorNews, 256),
-		changed: make(chan struct{}, 1), notes: make(chan partner.Text, 16)}
+		changed: make(chan struct{}, 1), notes: make(chan partner.Text, 16), readEnded: make(chan struct{})}
 	l.add(k)
+	var end PartnerLink
+	conn.SetCloseHandler(func(code int, _ string) error {
+		if code == closeRemoved {
+			end.Fault = faultRemoved
+		}
+		return nil
+	})
 	var all sync.WaitGroup
 	for _, job := range []func(context.Context) error{k.read, k.write, k.show, k.joinGroups, k.copyTexts} {
 		all.Go(func() { stop(job(ctx)) })
 	}
 	<-ctx.Done()
+	if fusion.ReasonOf(context.Cause(ctx)) == "partner_unknown" {
+		k.sayRemoved()
+	}
 	_ = conn.Close() // ends read and write
 	all.Wait()
-	l.report(k, PartnerLink{})
+	l.report(k, end)
 	if cause := context.Cause(ctx); errors.Is(cause, partner.ErrTooMuch) || errors.Is(cause, partner.ErrMalformed) {
 		k.refuse(cause)
 	}
 	l.deps.Log.Info("the link to a partner has ended", "partner", p.Name, "cause", context.Cause(ctx))
+}
+
+// sayRemoved tells the other side, to which the end would look like a cut. It gets a moment to read that.
+func (k *link) sayRemoved() {
+	farewell := websocket.FormatCloseMessage(closeRemoved, "")
+	if k.conn.WriteControl(websocket.CloseMessage, farewell, time.Now().Add(interval)) == nil {
+		select {
+		case <-k.readEnded:
+		case <-time.After(interval):
+		}
+	}
 }
 
 func (k *link) refuse(err error) { _ = k.deps.Gate.Refuse(k.partner.ID, err) }
@@ -119,6 +147,7 @@ func (k *link) send(kind int, data []byte) error {
 }
 
 func (k *link) read(ctx context.Context) error {
+	defer close(k.readEnded)
 	k.conn.SetReadLimit(maxFrame)
 	octets := rate.NewLimiter(octetRate, octetBurst)
 	pictures, speech := rate.NewLimiter(pictureRate, pictureBurst), rate.NewLimiter(speechRate, speechBurst)

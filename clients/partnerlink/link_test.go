@@ -141,7 +141,7 @@ func TestAnInvitationServesOneSiteWithThePinnedKey(t *testing.T) {
 	bySecret.await("/partner/picture", "not_disclosed")
 
 	call[any](a, "DELETE /partners/"+id.String(), nil)
-	b.await("/partners", `"fault":"refused"`)
+	b.await("/partners", `"fault":"removed"`)
 }
 
 func TestASiteThatMisbehavesIsRefusedAndShown(t *testing.T) {

@@ -4,6 +4,8 @@ import (
 	"context"
 	"crypto/tls"
 	"log/slog"
+	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -36,7 +38,8 @@ type Deps struct {
 type PartnerLink struct {
 	Up    bool         `json:"up"`
 	Since state.Millis `json:"since,omitempty"` // when it went up or down; 0: this node has never had it
-	// Fault says why we can't connect: unreachable, wrong_key or refused. The inviting side doesn't know.
+	// Fault says why there is no link: the partner has removed us, or we have dialled it and it is unreachable, has
+	// the wrong_key or has refused.
 	Fault  string          `json:"fault,omitempty"`
 	Joined []fusion.Number `json:"joined,omitempty"` // our groups that both sides have joined
 	Offers []string        `json:"offers,omitempty"` // the names of the partner's groups that wait to be joined
@@ -93,6 +96,28 @@ func (l *Links) Received(id fusion.ID) (partner.Picture, error) {
 		return partner.Picture{}, fusion.E(fusion.Conflict, "partner_link_down", "there is no link to this partner")
 	}
 	return *l.open[id].theirs.Load(), nil
+}
+
+// PartnerPlaces is what a partner's site shows us for the map.
+type PartnerPlaces struct {
+	Partner     fusion.ID                     `json:"partner"`
+	Name        string                        `json:"name"`
+	Locations   []partner.DisclosedLocation   `json:"locations"`
+	Alerts      []partner.DisclosedAlert      `json:"alerts"`
+	Annotations []partner.DisclosedAnnotation `json:"annotations"`
+}
+
+// Places lists the places in the pictures of all links, by the partners' names.
+func (l *Links) Places() (list []PartnerPlaces) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for id, k := range l.open {
+		if p := k.theirs.Load(); p != nil {
+			list = append(list, PartnerPlaces{id, k.partner.Name, p.Locations, p.Alerts, p.Annotations})
+		}
+	}
+	slices.SortFunc(list, func(a, b PartnerPlaces) int { return strings.Compare(a.Name, b.Name) })
+	return list
 }
 
 // Count returns the number of links.

@@ -27,8 +27,8 @@ type Account interface {
 	Write(ctx context.Context, to []fusion.Number, text string) (held bool, err error)
 	// Alert calls for help. The group may be 0, and the place nil.
 	Alert(ctx context.Context, group fusion.Number, text string, at *cot.Point) (held bool, err error)
-	// Draw sets the device's own drawing that has this uid. A shape without points deletes it.
-	Draw(ctx context.Context, uid string, shape state.AnnotationShape) (isNew bool, err error)
+	// Draw sets or deletes one of the device's own drawings. The account fills in the device.
+	Draw(context.Context, state.TAKDrawing) (isNew bool, err error)
 	// Refused writes to the audit that the device has broken a rule.
 	Refused(reason string)
 }

@@ -76,7 +76,7 @@ func (s *session) takeDrawing(e cot.Event) {
 
 func (s *session) draw(ctx context.Context, uid string, shape state.AnnotationShape, to []fusion.Number) {
 	name := cmp.Or(shape.Text, nameDrawing)
-	isNew, err := s.account.Draw(ctx, uid, shape)
+	isNew, err := s.account.Draw(ctx, state.TAKDrawing{UID: uid, Shape: shape, Groups: to})
 	if err != nil {
 		s.say(fmt.Sprintf(textNotDrawn, name))
 		return

@@ -63,6 +63,7 @@ func TestAPartnersDeviceSeesOnlyWhatIsDisclosed(t *testing.T) {
 	for _, e := range shown {
 		guest.awaitRemoval(e)
 	}
+	guest.await("不要当作人员已安全")
 	guest.send("m", cot.Spot, &cot.Point{Lat: 30, Lon: 120})
 	guest.await("没有标到地图上")
 	guest.neverGot("carol", "机密仓库", "内部消息", "二组", "十分钟后到", "guantong-11001\"", "guantong-12001\"")

@@ -25,7 +25,6 @@ import (
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/jobs"
-	"github.com/guantong-net/guantong/fusion/partner"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/testbed/check/leaks"
@@ -77,7 +76,7 @@ func newNode(t *testing.T, options apitest.Options) *rig {
 		LogIn: r.API.TAKLogIn, Record: r.Record, Held: r.Record, Now: time.Now, Log: watch.Log(),
 		Authority: must(tak.NewAuthority([]byte("the site's"))),
 	}))
-	served.Gateway, served.Partners = r.gateway, partner.NewGate(gateRecord{r.Record}, time.Now, watch.Log())
+	served.Gateway = r.gateway
 	t.Cleanup(watch.Run(r.gateway.Run))
 	r.admin, r.desk = r.logIn("dave"), r.logIn("dora")
 	return r

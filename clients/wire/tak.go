@@ -36,6 +36,8 @@ type TAKRequest struct {
 type TAKPackage struct {
 	ID  fusion.ID `json:"id"`
 	ZIP []byte    `json:"zip"`
+	// Mumble lets a partner's device talk. It is missing if this node serves no Mumble apps.
+	Mumble *MumbleLink `json:"mumble,omitempty"`
 }
 
 // FeedTargets is what the Cursor-on-Target feeds report now.

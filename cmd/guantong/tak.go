@@ -31,7 +31,7 @@ func (s *server) openTAK(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.tak = &api.TAKGateway{Gateway: g, Partners: s.partnerGate}
+	s.tak = &api.TAKGateway{Gateway: g}
 	return s.gateways.Add(g)
 }
 

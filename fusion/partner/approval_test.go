@@ -10,8 +10,7 @@ import (
 
 func TestAnAuthorGoesAheadOnlyAfterTheWaitAndWithAReason(t *testing.T) {
 	s := newSite(t)
-	s.do(command.UserSet, state.UserChange{User: state.User{Name: "zhao", Unit: zhao, Roles: []fusion.Role{fusion.Dispatcher}},
-		Secret: &state.UserSecret{Name: "zhao", Password: "$argon2id$1"}})
+	s.addDispatcher()
 	id := s.ask(inRescue(), state.DisclosedMessages)
 	for _, x := range []struct {
 		after        state.Millis

@@ -11,8 +11,7 @@ import (
 
 func TestACallForHelpWithoutADisclosureGoesToTheDutyRoomAndIsRealInAnExercise(t *testing.T) {
 	s := newSite(t)
-	s.do(command.UserSet, state.UserChange{User: state.User{Name: "zhao", Unit: zhao, Roles: []fusion.Role{fusion.Dispatcher}},
-		Secret: &state.UserSecret{Name: "zhao", Password: "$argon2id$1"}})
+	s.addDispatcher()
 	s.do(command.ExerciseBegin, state.ExerciseBeginning{Name: "防汛"})
 	if err := s.gate.Post(t.Context(), s.see(), partner.Text{ID: newID(), Group: newID(), Text: "救命，我们被困"}); err != nil {
 		t.Fatal(err)

@@ -42,7 +42,7 @@ type Record interface {
 // Text is a message that a partner writes.
 type Text struct {
 	ID       fusion.ID `json:"id"`             // chosen by the partner; a repetition adds nothing
-	Group    fusion.ID `json:"group"`          // as in the picture
+	Group    fusion.ID `json:"group"`          // as in the picture; zero: an account writes to the duty room
 	Name     string    `json:"name,omitempty"` // the writer, which only the partner vouches for
 	Text     string    `json:"text"`
 	Exercise bool      `json:"exercise,omitempty"`
@@ -58,6 +58,10 @@ type Gate struct {
 
 	mu      sync.Mutex
 	tallies map[fusion.ID]*tally
+
+	sightsMu sync.Mutex
+	sights   map[fusion.ID]Sight
+	sightsAt time.Time
 }
 
 // tally is what a node counts of one partner.
@@ -77,14 +81,34 @@ func (g *Gate) See(partner fusion.ID) (Sight, error) {
 	return state.Look(g.record, func(v *state.View) (Sight, error) { return See(v, partner, state.MillisOf(g.now())) })
 }
 
-// Post writes a text into a group in which the sight lets the partner write. The sender is the partner's own unit,
-// whatever name the text claims. The caller passes a refusal to Refuse.
+// recentFor is how long a partner's devices share one sight. They look each second, so a withdrawal holds within 2 s.
+const recentFor = 400 * time.Millisecond
+
+// Recent is See for the many devices of a partner. Its sight is shared, and must not be changed.
+func (g *Gate) Recent(partner fusion.ID) (sight Sight, err error) {
+	g.sightsMu.Lock()
+	defer g.sightsMu.Unlock()
+	if now := g.now(); g.sights == nil || now.Sub(g.sightsAt).Abs() >= recentFor {
+		g.sights, g.sightsAt = map[fusion.ID]Sight{}, now
+	}
+	sight, known := g.sights[partner]
+	if !known {
+		if sight, err = g.See(partner); err == nil {
+			g.sights[partner] = sight
+		}
+	}
+	return sight, err
+}
+
+// Post writes a text to the duty room, or into a group in which the sight lets the partner write. The sender is the
+// partner's own unit, whatever name the text claims. The caller passes a refusal to Refuse.
 func (g *Gate) Post(ctx context.Context, s Sight, t Text) error {
 	group, found := s.Picture.Group(t.Group)
 	mayWrite := found && group.Write && (!t.Exercise || group.Exercises)
 	isPlea := !t.Exercise && state.Message{Text: t.Text}.HasHelpWords()
+	isDirect := !t.Exercise && t.Group.IsZero() && s.Partner.Kind == state.PartnerAccount
 	switch {
-	case !mayWrite && !isPlea:
+	case !mayWrite && !isPlea && !isDirect:
 		return ErrNotDisclosed
 	case t.ID.IsZero() || strings.TrimSpace(t.Text) == "" || utf8.RuneCountInString(t.Text) > MaxText:
 		return ErrMalformed
@@ -98,7 +122,7 @@ func (g *Gate) Post(ctx context.Context, s Sight, t Text) error {
 	}
 	m := state.Message{From: s.Partner.Unit, To: []fusion.Number{s.Groups[t.Group]}, Precedence: fusion.Routine,
 		Text: Label(t.Name, "来信") + "：" + t.Text, Real: !t.Exercise} // the prefix also keeps it from being a coded report
-	if !mayWrite { // a call for help is never refused
+	if !mayWrite { // also a call for help, which is never refused
 		m.To, m.DutyRoom = []fusion.Number{state.DutyRoom(m.From)}, true
 	}
 	if t.Exercise {

@@ -71,6 +71,11 @@ func (s *site) addGroup(n fusion.Number, name string) {
 	s.do(command.GroupSet, state.Group{Number: n, Name: name, Kind: state.TalkGroup, Precedence: fusion.Routine})
 }
 
+func (s *site) addDispatcher() {
+	user := state.User{Name: "zhao", Unit: zhao, Roles: []fusion.Role{fusion.Dispatcher}}
+	s.do(command.UserSet, state.UserChange{User: user, Secret: &state.UserSecret{Name: "zhao", Password: "$argon2id$1"}})
+}
+
 func (s *site) addPartner(name string) fusion.ID {
 	salt, hash := newID(), newID()
 	return s.do(command.PartnerAdd, state.Partner{Name: name, Kind: state.PartnerAccount,

@@ -23,9 +23,10 @@ type Picture struct {
 	Alerts      []DisclosedAlert      `json:"alerts"`
 	Annotations []DisclosedAnnotation `json:"annotations"`
 	Warnings    []DisclosedWarning    `json:"warnings"`
-	Messages    []DisclosedMessage    `json:"messages"`   // the oldest first
-	Until       state.Millis          `json:"until"`      // when the last disclosure ends; 0: there is none
-	Incomplete  bool                  `json:"incomplete"` // a list was too long, and is cut
+	Messages    []DisclosedMessage    `json:"messages"`         // the oldest first
+	Direct      []DisclosedMessage    `json:"direct,omitempty"` // between an account and us alone; the oldest first
+	Until       state.Millis          `json:"until"`            // when the last disclosure ends; 0: there is none
+	Incomplete  bool                  `json:"incomplete"`       // a list was too long, and is cut
 }
 
 // DisclosedGroup is a group whose messages the partner reads.
@@ -33,7 +34,7 @@ type DisclosedGroup struct {
 	ID        fusion.ID `json:"id"`
 	Name      string    `json:"name"`
 	Write     bool      `json:"write,omitempty"`
-	Talk      bool      `json:"talk,omitempty"`      // it is offered as a joint group, or joins one
+	Talk      bool      `json:"talk,omitempty"`      // an account's devices talk in it; for a site it is a joint group
 	Joins     fusion.ID `json:"joins,omitzero"`      // the partner's group that it joins
 	Exercises bool      `json:"exercises,omitempty"` // the partner may also write and talk in an exercise
 }
@@ -96,10 +97,10 @@ type DisclosedWarning struct {
 	Exercise bool         `json:"exercise,omitempty"`
 }
 
-// DisclosedMessage is the text of a message to a group. A message to two disclosed groups is there twice.
+// DisclosedMessage is the text of a message. A message to two disclosed groups is there twice.
 type DisclosedMessage struct {
 	ID       fusion.ID    `json:"id"`
-	Group    fusion.ID    `json:"group"`
+	Group    fusion.ID    `json:"group"` // zero: it is a direct one
 	From     fusion.ID    `json:"from"`
 	Name     string       `json:"name"`
 	Text     string       `json:"text"`

@@ -40,23 +40,6 @@ func (s *survey) resolve(d state.Disclosure) scope {
 	return x
 }
 
-// findOtherPartners keeps their devices out of an area: the army's aren't ours to show to volunteers.
-func (s *survey) findOtherPartners() {
-	devices, err := s.view.TAKDevices()
-	s.note(err)
-	s.others = make(map[fusion.Number]bool)
-	for _, d := range devices {
-		if !d.Partner.IsZero() && d.Partner != s.Partner.ID {
-			s.others[d.Unit] = true
-		}
-	}
-}
-
-// isChosen reports whether a unit may be shown: another partner's only if a scope names it.
-func (s *survey) isChosen(k state.DisclosedKind, n fusion.Number, alert string) bool {
-	return !s.others[n] || slices.ContainsFunc(s.scopesOf(k), func(x scope) bool { return x.units[n] || x.alerts[alert] })
-}
-
 func (x scope) admitsMark(exercise string) bool { return exercise == "" || x.Exercises }
 
 func (x scope) choosesUnit(n fusion.Number) bool {

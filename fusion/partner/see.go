@@ -38,11 +38,14 @@ func See(v *state.View, partner fusion.ID, now state.Millis) (Sight, error) {
 			s.Picture.Until = max(s.Picture.Until, d.Until)
 		}
 	}
-	s.findOtherPartners()
+	s.findPartners()
 	pic := &s.Picture
 	pic.Groups, pic.Incidents, pic.Warnings = capped(s, s.groups()), capped(s, s.incidents()), capped(s, s.warnings())
 	pic.Locations, pic.Alerts = capped(s, s.locations()), capped(s, s.alerts())
 	pic.Annotations, pic.Messages = capped(s, s.annotations()), capped(s, s.messages())
+	if p.Kind == state.PartnerAccount {
+		pic.Direct = s.direct(p.Unit, p.At)
+	}
 	if s.err != nil {
 		return Sight{}, fmt.Errorf("compute a partner's picture: %w", s.err)
 	}
@@ -74,8 +77,11 @@ type survey struct {
 	view   *state.View
 	now    state.Millis
 	scopes []scope
-	others map[fusion.Number]bool // the devices of other partners
 	err    error
+
+	devices  []state.TAKDevice
+	others   map[fusion.Number]bool // the devices of other partners
+	accounts map[fusion.Number]bool // the units of all accounts, and of their devices
 }
 
 // note keeps an error for the end. A missing object is none: it just isn't shown.

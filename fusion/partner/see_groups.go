@@ -34,11 +34,11 @@ func (s *survey) groups() (list []DisclosedGroup) {
 	return list
 }
 
-// allow adds a scope's rights. Those of a joint group alone decide about exercises, since they cover its speech.
+// allow adds a scope's rights. Those with speech alone decide about exercises, since they also cover that.
 func (g *DisclosedGroup) allow(x scope) {
 	g.Write = g.Write || x.Write
 	if x.Has(state.DisclosedSpeech) {
-		g.Talk, g.Joins, g.Exercises = true, x.Joins, x.Exercises
+		g.Talk, g.Joins, g.Exercises = true, x.Joins, x.Exercises || (g.Talk && g.Exercises)
 	} else if !g.Talk && x.Write && x.Exercises {
 		g.Exercises = true
 	}
@@ -54,7 +54,9 @@ func (s *survey) messages() (list []DisclosedMessage) {
 			return slices.Contains(m.To, n) && m.At >= s.Since[g.ID] && x.showsMessage(m, n)
 		}
 		for _, m := range slices.Backward(shown(s, state.DisclosedMessages, read, shows)) {
-			list = append(list, s.message(m, g.ID))
+			if x := s.message(m, g.ID); !x.Guest || s.readsGuest(m.From) {
+				list = append(list, x)
+			}
 		}
 	}
 	slices.SortStableFunc(list, func(a, b DisclosedMessage) int { return cmp.Compare(a.At, b.At) })
@@ -73,7 +75,7 @@ func (s *survey) message(m state.Message, group fusion.ID) DisclosedMessage {
 	s.note(err)
 	x := DisclosedMessage{ID: s.id("message", m.ID.Derive(group.String())), Group: group, From: s.id("unit", m.From),
 		Name: MaskNumbers(from.Name), Text: m.Text, Files: len(m.Attachments), At: m.At,
-		Guest: from.Kind == state.GatewayUnit && from.Org == state.PartnerOrg, Exercise: m.Exercise != ""}
+		Guest: from.IsPartners(), Exercise: m.Exercise != ""}
 	if m.Outside != nil {
 		x.Text = MaskNumbers(m.Text)
 	}

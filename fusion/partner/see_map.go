@@ -51,9 +51,32 @@ func (s *survey) alerts() (list []DisclosedAlert) {
 }
 
 func (s *survey) annotations() (list []DisclosedAnnotation) {
-	for _, a := range shown(s, state.DisclosedAnnotations, s.view.Annotations, scope.showsAnnotation) {
+	all := shown(s, state.DisclosedAnnotations, s.view.Annotations, scope.showsAnnotation)
+	for _, a := range append(all, s.sentDrawings(all)...) {
 		list = append(list, DisclosedAnnotation{ID: s.id("annotation", a.ID), Kind: a.Kind, Points: a.Points,
 			Text: a.Text, Symbol: a.Symbol, Colour: a.Colour, Danger: a.Danger, At: a.At, Exercise: a.Exercise != ""})
+	}
+	return list
+}
+
+// sentDrawings lists the further drawings that TAK devices have sent to the groups that the partner reads.
+func (s *survey) sentDrawings(known []state.Annotation) (list []state.Annotation) {
+	scopes, listed := s.scopesOf(state.DisclosedMessages), map[fusion.ID]bool{}
+	for _, a := range known {
+		listed[a.ID] = true
+	}
+	for _, d := range s.devices {
+		for _, sent := range d.Sent {
+			since, reads := s.Since[s.id("group", sent.Group)]
+			if !reads || sent.At < since || listed[sent.Annotation] || (d.Unit != 0 && !s.readsGuest(d.Unit)) {
+				continue
+			}
+			a, err := s.view.Annotation(sent.Annotation)
+			shows := func(x scope) bool { return slices.Contains(x.Groups, sent.Group) && x.admitsMark(a.Exercise) }
+			if s.note(err) && slices.ContainsFunc(scopes, shows) {
+				list, listed[a.ID] = append(list, a), true
+			}
+		}
 	}
 	return list
 }

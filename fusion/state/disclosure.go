@@ -75,8 +75,8 @@ func (s DisclosureScope) check(now Millis) error {
 		return bad("bad_disclosure", "a disclosure has a kind, and at most %d groups", MaxDisclosedGroups)
 	case s.Write && !s.Has(DisclosedMessages):
 		return bad("bad_disclosure", "a partner writes only where it may read")
-	case s.Has(DisclosedSpeech) && (!s.Write || len(s.Groups) != 1), !s.Joins.IsZero() && !s.Has(DisclosedSpeech):
-		return bad("bad_disclosure", "a joint group is one group, with messages, speech and the right to write")
+	case s.Has(DisclosedSpeech) && !s.Write, !s.Joins.IsZero() && !s.Has(DisclosedSpeech):
+		return bad("bad_disclosure", "speech comes with messages and the right to write, and a joint group with speech")
 	}
 	for _, k := range s.Kinds {
 		if !s.chooses(k) {

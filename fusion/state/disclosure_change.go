@@ -11,6 +11,8 @@ import (
 // DisclosureWait is how long a request waits for a second person, before its author may approve it with a reason.
 const DisclosureWait = Millis(120e3)
 
+const disclosureExpired = "共享到期"
+
 // DisclosureApproval puts a disclosure in force.
 type DisclosureApproval struct {
 	ID   fusion.ID `json:"id"`
@@ -43,19 +45,42 @@ func (c *change) checkDisclosed(p Partner, d Disclosure) error {
 		}
 	}
 	open := openDisclosures(c)
+	switch {
+	case !d.Incident.IsZero() && !kv.Has(c, tIncident.OfID(d.Incident)):
+		return missing("incident_unknown", "no incident %s", d.Incident)
+	case len(open) >= MaxDisclosures:
+		return conflict("too_many_disclosures", "at most %d disclosures are open: withdraw one", MaxDisclosures)
+	case !d.Has(DisclosedSpeech):
+		return nil
+	case p.Kind == PartnerSite:
+		return c.checkJoint(d, open)
+	}
+	return c.checkDeviceSpeech(d)
+}
+
+func (c *change) checkJoint(d Disclosure, open []Disclosure) error {
 	joinedAlready := func(o Disclosure) bool {
 		return o.Partner == d.Partner && o.Has(DisclosedSpeech) && !o.Over(c.at()) &&
 			(slices.Equal(o.Groups, d.Groups) || (!d.Joins.IsZero() && o.Joins == d.Joins))
 	}
 	switch {
-	case !d.Incident.IsZero() && !kv.Has(c, tIncident.OfID(d.Incident)):
-		return missing("incident_unknown", "no incident %s", d.Incident)
-	case d.Has(DisclosedSpeech) && p.Kind != PartnerSite:
-		return bad("bad_disclosure", "only a partner's site takes part in speech")
-	case d.Has(DisclosedSpeech) && slices.ContainsFunc(open, joinedAlready):
+	case len(d.Groups) != 1:
+		return bad("bad_disclosure", "a joint group is one group")
+	case slices.ContainsFunc(open, joinedAlready):
 		return conflict("joint_group_exists", "one of the two groups is already joined with this partner")
-	case len(open) >= MaxDisclosures:
-		return conflict("too_many_disclosures", "at most %d disclosures are open: withdraw one", MaxDisclosures)
+	}
+	return nil
+}
+
+// checkDeviceSpeech keeps an account's devices out of conferences, whose chair decides who attends.
+func (c *change) checkDeviceSpeech(d Disclosure) error {
+	if !d.Joins.IsZero() {
+		return bad("bad_disclosure", "only a partner's site has a group to join")
+	}
+	for _, n := range d.Groups {
+		if kv.Has(c, tConferenceOf.Of(n)) {
+			return bad("partner_in_conference", "a partner's devices talk in groups, not in the conference %s", n)
+		}
 	}
 	return nil
 }
@@ -130,6 +155,9 @@ func (c *change) openDisclosure(id fusion.ID) (Disclosure, error) {
 }
 
 func (c *change) endDisclosure(d Disclosure, by, what string) {
+	if c.at() >= d.Until { // it ended by itself first, though the record hasn't noted that yet
+		by, what = "", disclosureExpired
+	}
 	d.Ended, d.EndedBy = min(c.at(), d.Until), by
 	c.Save(tDisclosure.OfID(d.ID), d)
 	if d.Approved != nil {
@@ -144,7 +172,7 @@ func expiredDisclosures(r kv.Source, now Millis, limit int) []Disclosure {
 
 func (c *change) expireDisclosures(now Millis, limit *int) {
 	for _, d := range expiredDisclosures(c, now, *limit) {
-		c.endDisclosure(d, "", "共享到期")
+		c.endDisclosure(d, "", disclosureExpired)
 		*limit--
 	}
 }

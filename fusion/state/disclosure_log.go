@@ -20,7 +20,7 @@ func (c *change) logDisclosure(d Disclosure, by, what string) {
 func (c *change) describeDisclosure(d Disclosure) string {
 	names := map[DisclosedKind]string{
 		DisclosedIncident: "事件概况", DisclosedLocations: "人员位置", DisclosedAlerts: "紧急求救", DisclosedAnnotations: "标绘",
-		DisclosedWarnings: "预警", DisclosedMessages: "消息", DisclosedSpeech: "联合通话",
+		DisclosedWarnings: "预警", DisclosedMessages: "消息", DisclosedSpeech: "语音",
 	}
 	var kinds []string
 	for _, k := range d.Kinds {

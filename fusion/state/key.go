@@ -150,7 +150,8 @@ const (
 	tTrackTime kv.Table = 0xA2 // tier as a digit, time, unit → nothing
 )
 
-// tMumble: "d", ID → MumbleDevice; "s", hash of its secret → ID; "u", user/ID → nothing.
+// tMumble: "d", ID → MumbleDevice; "u", user/ID → nothing;
+// "s", hash of a secret → ID of a MumbleDevice, or of a partner's TAKDevice.
 const tMumble kv.Table = 0xED
 
 // tTAK: ID → TAKDevice.

@@ -173,7 +173,7 @@ func (v *View) MumbleDevice(id fusion.ID, now Millis) (MumbleDevice, error) {
 	return d, err
 }
 
-// MumbleDeviceID returns the ID of the device whose secret has this hash.
+// MumbleDeviceID returns the ID of the device whose secret has this hash. It may be a partner's TAKDevice.
 func (v *View) MumbleDeviceID(hash []byte) (fusion.ID, error) {
 	return one[fusion.ID](v, mumbleSecretKey(hash), "mumble_device_unknown", "device")
 }

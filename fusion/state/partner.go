@@ -172,8 +172,11 @@ func (v *View) Partner(id fusion.ID) (Partner, error) {
 	return one[Partner](v, tPartner.OfID(id), "partner_unknown", "partner")
 }
 
-// isPartnersUnit reports whether a unit stands for a partner or its device. A partner may not know of an exercise.
+// IsPartners reports whether a unit stands for a partner or its device.
+func (u Unit) IsPartners() bool { return u.Kind == GatewayUnit && u.Org == PartnerOrg }
+
+// isPartnersUnit picks out those who may not know of an exercise.
 func isPartnersUnit(r kv.Source, n fusion.Number) bool {
 	u, _ := kv.Get[Unit](r, tUnit.Of(n))
-	return u.Kind == GatewayUnit && u.Org == PartnerOrg
+	return u.IsPartners()
 }

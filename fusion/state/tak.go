@@ -1,6 +1,7 @@
 package state
 
 import (
+	"crypto/sha256"
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -34,7 +35,10 @@ type TAKDevice struct {
 	By      string        `json:"by"`
 	At      Millis        `json:"at"`
 
-	Drawings []fusion.ID `json:"-" cbor:"drawings,omitempty"` // the annotations that it has made
+	Drawings []fusion.ID   `json:"-" cbor:"drawings,omitempty"` // the annotations that it has made
+	Sent     []SentDrawing `json:"-" cbor:"sent,omitempty"`     // those of them that it has sent to groups
+	// Hash is the SHA-256 of the secret with which a partner's device logs in by Mumble.
+	Hash []byte `json:"-" cbor:"hash,omitempty"`
 }
 
 // Limits of TAK devices.
@@ -63,10 +67,15 @@ func (c *change) addTAKDevice(x TAKDevice) error {
 		if err := c.storeUnit(Unit{Number: d.Unit, Name: name, Kind: GatewayUnit, Org: PartnerOrg}); err != nil {
 			return err
 		}
+		if len(x.Hash) == sha256.Size && !kv.Has(c, mumbleSecretKey(x.Hash)) {
+			d.Hash = x.Hash
+			c.Save(mumbleSecretKey(d.Hash), d.ID)
+		}
 		c.detail = p.Name
 	}
 	c.target, c.madeObject = d.Name, true
 	c.Save(tTAK.OfID(d.ID), d)
+	d.Hash = nil
 	c.emit("tak_device", d.ID.String(), d)
 	return nil
 }
@@ -120,6 +129,9 @@ func (c *change) dropTAKDevice(d TAKDevice) {
 		_ = c.storeUnit(u) // a revocation must not fail, and without its device nothing speaks for the unit
 		c.dropFix(u.Number)
 		c.target = target
+	}
+	if d.Hash != nil {
+		c.Delete(mumbleSecretKey(d.Hash))
 	}
 	c.Delete(tTAK.OfID(d.ID))
 	c.emitDeleted("tak_device", d.ID.String())

@@ -10,11 +10,32 @@ import (
 // MaxTAKDrawings limits the annotations of one TAK device.
 const MaxTAKDrawings = 100
 
+const maxSentDrawings = MaxDisclosedGroups * MaxTAKDrawings
+
 // TAKDrawing sets a device's own annotation. A shape without points deletes it.
 type TAKDrawing struct {
 	Device fusion.ID       `json:"device"`
 	UID    string          `json:"uid"` // the device's name for it
 	Shape  AnnotationShape `json:"shape"`
+	Groups []fusion.Number `json:"groups,omitempty"` // to which it is sent, besides those of earlier changes
+}
+
+// SentDrawing says that a device has sent one of its annotations to a group. Partners who read the group see it.
+type SentDrawing struct {
+	Annotation fusion.ID     `json:"annotation"`
+	Group      fusion.Number `json:"group"`
+	At         Millis        `json:"at"`
+}
+
+// send notes the groups of a drawing, and forgets those of drawings that are gone.
+func (d *TAKDevice) send(id fusion.ID, groups []fusion.Number, at Millis) {
+	d.Sent = slices.DeleteFunc(d.Sent, func(s SentDrawing) bool {
+		return !slices.Contains(d.Drawings, s.Annotation) || (s.Annotation == id && slices.Contains(groups, s.Group))
+	})
+	for _, n := range groups {
+		d.Sent = append(d.Sent, SentDrawing{Annotation: id, Group: n, At: at})
+	}
+	d.Sent = d.Sent[max(0, len(d.Sent)-maxSentDrawings):]
 }
 
 // Annotation returns the annotation's ID. It depends on the device, so no device can change another's.
@@ -48,7 +69,11 @@ func (c *change) drawByTAK(x TAKDrawing) error {
 	if err := c.setAnnotation(AnnotationChange{ID: id, Shape: x.Shape}); err != nil {
 		return err
 	}
+	if !old.shown() {
+		d.send(id, nil, 0) // a drawing that was deleted and made anew has no groups yet
+	}
 	d.Drawings = append(d.Drawings, id)
+	d.send(id, x.Groups, c.at())
 	c.Save(tTAK.OfID(d.ID), d)
 	return nil
 }

@@ -1,0 +1,89 @@
+package api
+
+import (
+	"context"
+	"encoding/binary"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/guantong-net/guantong/clients/mumble"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/partner"
+	"github.com/guantong-net/guantong/fusion/people/presence"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// mumbleGuest implements mumble.Account for the voice of a partner's TAK device, with that device's rights.
+type mumbleGuest struct {
+	takGuest
+	since    state.Millis // older messages of groups aren't shown
+	channels atomic.Pointer[map[fusion.Number]fusion.Number]
+}
+
+// guestBacklogAge is short, since many apps read each text out.
+const guestBacklogAge = 10 * time.Minute
+
+func (s *Server) newMumbleGuest(d state.TAKDevice, remote string) *mumbleGuest {
+	return &mumbleGuest{takGuest: takGuest{s.newTAKAccount(d, remote)}, since: msOf(s.deps.Now().Add(-guestBacklogAge))}
+}
+
+// channelOf stands in for a group's number, which partners don't learn. It is above all numbers.
+func channelOf(group fusion.ID) fusion.Number {
+	return fusion.Number(1<<30 | binary.BigEndian.Uint32(group[:])>>2)
+}
+
+// appID differs from the device's ID, so that a Mumble app doesn't show the TAK app as connected.
+func (a *mumbleGuest) appID() fusion.ID { return a.device.ID.Derive("mumble") }
+
+func (a *mumbleGuest) Profile() (mumble.Profile, error) {
+	if err := a.check(); err != nil {
+		return mumble.Profile{}, err
+	}
+	sight, err := a.recentSight()
+	if err != nil {
+		return mumble.Profile{}, endedIfMissing(err)
+	}
+	p := mumble.Profile{Device: a.appID(), Unit: a.device.Unit, Name: a.caller().unit.Name, Site: sight.Picture.Site,
+		Guest: true}
+	groupOf, channel := map[fusion.Number]fusion.Number{}, map[fusion.Number]fusion.Number{}
+	for _, g := range sight.Picture.Groups {
+		if n, c := sight.Groups[g.ID], channelOf(g.ID); g.Talk {
+			groupOf[c], channel[n] = n, c
+			p.Groups = append(p.Groups, mumble.Group{Number: c, Name: g.Name, Member: true,
+				Disclosed: partner.Listener{Group: n, Device: true, Exercises: g.Exercises}})
+		}
+	}
+	a.channels.Store(&groupOf)
+	for _, t := range disclosedTexts(sight, a.device) {
+		if c, talks := channel[t.Group]; t.Group == 0 || (talks && t.At >= a.since) {
+			t.Group = c
+			p.Texts = append(p.Texts, t)
+		}
+	}
+	return p, nil
+}
+
+func (a *mumbleGuest) Enter() (leave func()) {
+	s, c := a.server, a.caller()
+	if s.perPhone.writes.allow(a.appID().String()) { // an app that reconnects in a loop mustn't fill the audit
+		s.audit.action(c, "mumble.login", a.device.Name, "")
+	}
+	return s.deps.Presence.Enter(c.unit.Number, presence.Mumble)
+}
+
+// SaveChannel saves nothing: the app is told where its key talks whenever it connects.
+func (a *mumbleGuest) SaveChannel(context.Context, fusion.Number) error { return nil }
+
+func (a *mumbleGuest) Write(ctx context.Context, to []fusion.Number, text string) (held bool, err error) {
+	groups := slices.Clone(to)
+	for i, c := range to {
+		groups[i] = (*a.channels.Load())[c]
+	}
+	return a.takGuest.Write(ctx, groups, text)
+}
+
+// Alert calls the duty room, as the TAK app does.
+func (a *mumbleGuest) Alert(ctx context.Context, _ fusion.Number, text string) (held bool, err error) {
+	return a.takGuest.Alert(ctx, 0, text, nil)
+}

@@ -1,0 +1,58 @@
+package partnerlink_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+)
+
+func TestARemovalIsNotShownAsACut(t *testing.T) {
+	for _, byInviter := range []bool{true, false} {
+		a, b := newSite(t), newSite(t)
+		id, invitation := a.invite("文县")
+		if atB := b.accept("青川", invitation); !byInviter {
+			a, b, id = b, a, atB
+		}
+		a.await("/partners", `"up":true`)
+		b.await("/partners", `"up":true`)
+		call[any](a, "DELETE /partners/"+id.String(), nil)
+		b.await("/partners", `"fault":"removed"`)
+	}
+}
+
+func TestAPartnersPlacesAreOnOurMapUntilTheyAreWithdrawn(t *testing.T) {
+	a, b := newSite(t), newSite(t)
+	id, invitation := a.invite("文县")
+	b.accept("青川", invitation)
+	d := call[state.Disclosure](a, "POST /disclosures", state.DisclosureScope{Partner: id, Groups: []fusion.Number{group},
+		Kinds: []state.DisclosedKind{state.DisclosedLocations}, Since: 1, Until: state.MillisOf(time.Now().Add(time.Hour))})
+	call[any](a, fmt.Sprintf("POST /disclosures/%s/approve", d.ID), struct{}{})
+	a.Do(command.FixSet, state.Fix{Unit: 12001, Lat: 30.5, Lon: 120})
+	if places := b.await("/partners/places", `"lat":30.5`); !strings.Contains(places, "青川") {
+		t.Errorf("they lack the partner's name: %s", places)
+	}
+	call[any](a, "DELETE /disclosures/"+d.ID.String(), nil)
+	b.await("/partners/places", `"locations":[]`)
+}
+
+func TestAMessageThatAPartnerWouldNotSeeIsRefused(t *testing.T) {
+	s := newSite(t)
+	add := func(name string, kind state.PartnerKind) fusion.Number {
+		return call[wire.PartnerReply](s, "POST /partners", wire.PartnerRequest{Name: name, Kind: kind}).Partner.Unit
+	}
+	site, account := add("文县", state.PartnerSite), add("蓝天", state.PartnerAccount)
+	for want, to := range map[string][]fusion.Number{
+		"partner_reads_groups": {site}, "partner_reads_alone": {account, group}, "到渡口": {account},
+	} {
+		_, reply := s.send("POST /messages", wire.MessageRequest{To: to, Text: "到渡口", Precedence: fusion.Routine})
+		if !strings.Contains(reply, want) {
+			t.Errorf("to %v: %s, want %s", to, reply, want)
+		}
+	}
+}
