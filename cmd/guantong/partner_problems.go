@@ -42,9 +42,9 @@ var partnerOffers = problem.Kind{
 var partnerAlerts = problem.Kind{
 	Name: "partner_alerts", Urgent: true,
 	What: problem.Say("协同单位“{0}”有尚未受理的紧急求救", "The partner “{0}” has a call for help that nobody has taken"),
-	Why:  problem.Say("对方共享的求救不在本站的求救栏中显示。", "A partner's alerts aren't among this site's own."),
-	Do: problem.Say("在“协同单位”页的“对方共享给我方”中查看位置，并联系对方调度员。",
-		"See where it is on the page Partners, and contact the partner's dispatcher."),
+	Why:  problem.Say("对方共享的求救只能由对方的调度员受理。", "Only the partner's own dispatchers can take it."),
+	Do: problem.Say("在“待处置”或地图上查看位置，并电话联系对方调度员。",
+		"See where it is on the map, and telephone the partner's dispatcher."),
 }
 
 // partnerProblems is reported by the node that leads, which has the links.

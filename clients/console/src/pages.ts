@@ -18,6 +18,7 @@ import { useNetworkBadge } from './network/badge'
 import NetworkPage from './network/NetworkPage.vue'
 import { useNodesBadge } from './nodes/badge'
 import NodesPage from './nodes/NodesPage.vue'
+import { usePartnersBadge } from './partners/badge'
 import PartnersPage from './partners/PartnersPage.vue'
 import PeoplePage from './people/PeoplePage.vue'
 import { usePlansBadge } from './plans/badge'
@@ -80,7 +81,7 @@ export const pages = {
   roster: page('shift', RosterPage, { inMenu: keepsRoster }),
   reachability: page('warn', ReachabilityPage, { inMenu: keepsRoster }),
   review: page('respond', ReviewPage, { inMenu: () => useSession().has('replay_all') }),
-  partners: page('respond', PartnersPage, { inMenu: () => useSession().has('patch') }),
+  partners: page('respond', PartnersPage, { inMenu: () => useSession().has('patch'), useBadge: usePartnersBadge }),
 }
 
 export type PageName = keyof typeof pages

@@ -7,6 +7,8 @@ import { useCalls } from '../calls/store'
 import OrderPanel from '../groups/OrderPanel.vue'
 import { useOpenOrders } from '../groups/unrecorded'
 import RecentBursts from '../journal/RecentBursts.vue'
+import PartnerTask from '../partners/PartnerTask.vue'
+import { usePartners } from '../partners/store'
 import { useStatuses } from '../people/statuses'
 import { useRecord } from '../record/store'
 import ChainDialog from '../reports/ChainDialog.vue'
@@ -32,7 +34,7 @@ const calls = useCalls()
 const orders = useOpenOrders()
 const warnings = useWarnings()
 const reports = useReports()
-const [record, link, statuses] = [useRecord(), useLink(), useStatuses()]
+const [record, link, statuses, partners] = [useRecord(), useLink(), useStatuses(), usePartners()]
 const column = ref<HTMLElement>()
 const alertBox = ref<HTMLElement | null>(null)
 onMounted(() => { alertPlace.value = alertBox.value })
@@ -50,6 +52,7 @@ const counts = computed(() => [
   { kind: 'calls', n: calls.waiting.length, urgent: false },
   { kind: 'needs', n: statuses.needs.length, urgent: true },
   { kind: 'orders', n: orders.open.length, urgent: true },
+  { kind: 'partners', n: partners.tasks.length, urgent: partners.urgent },
   ...['notices', 'call_lists'].map((kind) => {
     const all = notices.value.filter((n) => kindOf(n) === kind)
     return { kind, n: all.length, urgent: all.some((n) => warnings.tallyOf(n.id).overdue) }
@@ -79,6 +82,7 @@ watch(() => orders.open[0]?.id, () => nextTick(() => reveal('orders')))
       </p>
       <SupportTask v-for="s in statuses.needs" :key="s.unit" :need="s" data-tasks="needs" />
       <OrderPanel :to="orderTo" data-tasks="orders" />
+      <PartnerTask v-for="p in partners.tasks" :key="p.id" :partner="p" data-tasks="partners" />
       <NoticeTask v-for="n in notices" :key="n.id" :notice="n" :data-tasks="kindOf(n)" />
       <ReportTask v-for="c in chains" :key="c.incident" :chain="c" data-tasks="reports" @open="report = true" />
       <DutyToday v-if="warnings.writes" />

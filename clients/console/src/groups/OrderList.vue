@@ -4,6 +4,7 @@ import { useI18n } from 'vue-i18n'
 import LiveDelivery from '../delivery/LiveDelivery.vue'
 import { useDeliveries } from '../delivery/store'
 import { inWords, reachWords } from '../delivery/summary'
+import ReadersLine from '../partners/ReadersLine.vue'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import { useSites } from '../sites/store'
@@ -100,6 +101,7 @@ const someMissing = computed(() =>
     <b v-if="order.unheard" class="bad" role="alert" data-testid="order-unheard">{{ $t('order.unheard') }}</b>
     <b v-if="order.unwritten" class="bad" role="alert">{{ $t('order.unwritten') }}</b>
     <small v-if="groupsOf(order).some((n) => record.groups.get(n)?.open)" class="warn">{{ $t('folders.open_order') }}</small>
+    <ReadersLine what="order" :to="reached(groupsOf(order), record.patchOf)" :marked="!!order.exercise" />
     <b v-if="order.called.length >= MAX_ENTRIES" class="bad">{{ $t('folders.list_full', { n: MAX_ENTRIES }) }}</b>
     <b v-if="signalOnly" class="warn" data-testid="order-signal-only">{{ reachWords.order.signalOnly(signalOnly) }}</b>
     <OrderCalls v-if="session.has('admit_call')" :order="order" :signal-only="deliveries.summaries.get(order.id)?.signal_only" />

@@ -4,10 +4,12 @@ import AnnotationLayer from '../annotations/AnnotationLayer.vue'
 import { captionOf } from '../annotations/symbols'
 import { useAnnotations } from '../annotations/store'
 import { CARD_REM, useCard } from '../card/store'
+import { partnerDrawings, partnerOf } from '../partners/markers'
+import { usePartners } from '../partners/store'
 import FeedLayer from '../tak/FeedLayer.vue'
 import { useFeeds } from '../tak/feeds'
 import { hasBodyClass, useEvent, useSize, useWindow } from '../ui/element'
-import { isShown } from '../ui/view'
+import { go, isShown } from '../ui/view'
 import WarningLayer from '../warnings/WarningLayer.vue'
 import type { Camera } from './camera'
 import type { Place } from './geo'
@@ -29,6 +31,7 @@ import ToolPanel from './tools/ToolPanel.vue'
 const emit = defineEmits<{ double: [Place] }>()
 const [map, tools, card, annotations] = [useMap(), useTools(), useCard(), useAnnotations()]
 const { markers, sites, shows, hiddenPeople } = useScene()
+const partners = usePartners()
 const { feeds, targets, silent } = useFeeds()
 const view = ref<{ camera: Camera }>()
 const camera = computed(() => view.value?.camera)
@@ -88,8 +91,14 @@ function open(all: Marker[]): void {
   const closer = camera.value!.framing(all.map((m) => m.at), ZOOMS.most)
   const canPart = closer.zoom > camera.value!.frame.value.zoom
     && all.some((m) => way(all[0].at, m.at).metres > SAME_PLACE_M)
+  const ours = all.filter((m) => !partnerOf(m))
   if (canPart) camera.value!.move(closer)
-  else tools.open(all)
+  else if (ours.length) tools.open(ours)
+  else {
+    partners.chosenID = partnerOf(all[0])
+    partners.tab = 'received'
+    go('partners')
+  }
 }
 function double(at: Place): void { if (tools.tool) tools.finish(); else emit('double', at) }
 useEvent('keydown', (e) => {
@@ -112,6 +121,10 @@ defineExpose({ camera })
         v-if="shows('annotation')" :frame="frame" :em="em" :list="annotations.list" :passive="tools.drawing"
         :caption-of="captionOf"
         @open="tools.edit"
+      />
+      <AnnotationLayer
+        v-if="shows('partner') && partners.places.length" :frame="frame" :em="em" :list="partnerDrawings(partners.places)"
+        :caption-of="captionOf" passive
       />
       <FeedLayer v-if="shows('feed') && targets.length" :frame="frame" :targets="targets" />
       <slot :frame="frame"></slot>

@@ -4,6 +4,8 @@ import { annotationMarkers } from '../annotations/symbols'
 import { useDuty } from '../duty/store'
 import { i18n } from '../i18n'
 import { useNetwork } from '../network/store'
+import { partnerMarkers } from '../partners/markers'
+import { usePartners } from '../partners/store'
 import { useStatuses } from '../people/statuses'
 import { usePeople } from '../people/store'
 import { tradeOf } from '../people/trades'
@@ -49,7 +51,7 @@ export function placeOfIncident({ id }: Incident): Place | undefined {
 /** Everything that the desk's map shows as a marker. No filter hides an alert. */
 export function useScene() {
   const [map, annotations, duty, session] = [useMap(), useAnnotations(), useDuty(), useSession()]
-  const [otherSites, network, video] = [useSites(), useNetwork(), useVideo()]
+  const [otherSites, network, video, partners] = [useSites(), useNetwork(), useVideo(), usePartners()]
   onUnmounted(video.follow())
   // The sites' states are polled, which is needed only once a site has a place.
   const anySitePinned = computed(() => [...annotations.pins.keys()].some((thing) => thing.startsWith('site:')))
@@ -79,7 +81,10 @@ export function useScene() {
     const at = placeOfIncident(x)
     return at ? [incidentMarker(x.id, at, markedTitle(x))] : []
   }))
+  const guests = computed(() =>
+    partnerMarkers(partners.places, map.coarseNow).filter((m) => m.kind === 'alert' || shows('partner')))
   const markers = computed(() => people.value.concat(
+    guests.value,
     [...cameras.value, ...incidents.value, ...annotationMarkers(annotations.list)].filter((m) => shows(m.kind)),
     sites.value.map((s) => siteMarker(s, i18n.global.t('map.cut_off'))),
     map.alerts.map((p) => alertMarker(p.alert!.id, p.at, p.name, p.alert!.state !== 'raised')),

@@ -3,7 +3,9 @@ import { siteOf } from '../record/find'
 import Icon from '../ui/Icon.vue'
 import { computed, onUnmounted, reactive, ref, watchPostEffect } from 'vue'
 import { useI18n } from 'vue-i18n'
+import ReadersLine from '../partners/ReadersLine.vue'
 import { useRecord } from '../record/store'
+import { useSession } from '../session/store'
 import { isLong } from '../sites/condition'
 import OlderSites from '../sites/OlderSites.vue'
 import { takeDropped } from '../ui/drop'
@@ -40,7 +42,7 @@ const ready = computed(() => props.to.length > 0 && draft.items.every((i) => i.d
   && (draft.text.trim() !== '' || draft.items.length > 0))
 const fullText = computed(() => [draft.text.trim(), props.suffix].filter(Boolean).join(' '))
 const length = computed(() => characters(fullText.value))
-const record = useRecord()
+const [record, session] = [useRecord(), useSession()]
 /** Each recipient's home site, and the sites that share a group among the recipients. */
 const recipientSites = computed(() => props.to.flatMap((n) => [siteOf(n), ...(record.shared.get(n) ?? [])]))
 
@@ -102,6 +104,7 @@ function paste(e: ClipboardEvent) { if (e.clipboardData && pastesFiles(e.clipboa
     </small>
     <OlderSites v-if="isLong(fullText)" what="message" :to="recipientSites" />
     <RealChoice v-model="draft.real" :to="to" />
+    <ReadersLine what="message" :to="to" :marked="!!session.site?.exercise && !draft.real" />
     <div class="row line">
       <textarea
         ref="field" v-model="draft.text" class="grow" rows="2" data-testid="message-input" :placeholder="$t('messages.hint')"

@@ -9,26 +9,35 @@ import NumberPicker from '../ui/NumberPicker.vue'
 import { now, stamp } from '../ui/time'
 import { post } from '../wire/http'
 import type { DisclosedGroup, DisclosedKind, Disclosure, DisclosureScope, Num, PartnerInfo } from '../wire/types'
-import { kinds, lacks } from './scope'
+import { kinds, lacks, readersOf } from './scope'
+import { usePartners } from './store'
 
 /** Asks for a disclosure, or for a joint group, which `joins` the partner's offer if there is one. */
 const props = defineProps<{ partner: PartnerInfo; alone: boolean; joint?: boolean; joins?: DisclosedGroup }>()
 const emit = defineEmits<{ close: [] }>()
-const [duty, annotations] = [useDuty(), useAnnotations()]
+const [duty, annotations, partners] = [useDuty(), useAnnotations(), usePartners()]
 const HOUR_MS = 3600e3
 const areas = computed(() => annotations.list.filter((a) => a.kind === 'area'))
 const [incident, area, groups] = [ref(''), ref(''), ref<Num[]>([])]
-const ticked = ref<DisclosedKind[]>([])
+/** Those who talk together must learn of each other's calls for help, so a joint group has them unless unticked. */
+const ticked = ref<DisclosedKind[]>(props.joint ? ['alerts'] : [])
 const [hours, hoursBack] = [ref(12), ref(1)]
-const [write, exercises] = [ref(false), ref(false)]
+const [write, talk, exercises] = [ref(false), ref(false), ref(false)]
 const { busy, run } = useBusy()
 
 const choice = computed(() => ({
   incident: incident.value || undefined, groups: groups.value,
   area: areas.value.find((a) => a.id === area.value)?.points,
 }))
-const chosenKinds = computed(() =>
-  (props.joint ? ['messages', 'speech'] as DisclosedKind[] : ticked.value).filter((k) => !lacks(k, choice.value)))
+const writes = computed(() => !!props.joint || (write.value && ticked.value.includes('messages') && !!groups.value.length))
+const talks = computed(() => !!props.joint || (writes.value && talk.value))
+const chosenKinds = computed(() => [...ticked.value, ...(talks.value ? ['messages', 'speech'] as const : [])]
+  .filter((k) => !lacks(k, choice.value)))
+/** Accounts that share a group read and hear each other there. */
+const others = computed(() => (props.partner.link || !chosenKinds.value.includes('messages')
+  ? []
+  : readersOf(partners.list.filter((p) => !p.link && p.id !== props.partner.id), partners.disclosures?.items ?? [],
+    { groups: groups.value, marked: false, now: now.value }).reached))
 /** An area that was deleted meanwhile must not widen the disclosure. */
 const ready = computed(() => chosenKinds.value.length > 0 && !!area.value === !!choice.value.area)
 
@@ -36,7 +45,7 @@ const ask = () => run(async () => {
   const scope: DisclosureScope = {
     ...choice.value, partner: props.partner.id, kinds: chosenKinds.value, joins: props.joins?.id,
     since: props.joint ? 0 : now.value - hoursBack.value * HOUR_MS, until: now.value + hours.value * HOUR_MS,
-    write: props.joint || (write.value && chosenKinds.value.includes('messages')), exercises: exercises.value,
+    write: writes.value, exercises: exercises.value,
   }
   const made = await post<Disclosure>('/disclosures', scope)
   emit('close')
@@ -50,7 +59,9 @@ const ask = () => run(async () => {
     @close="emit('close')"
   >
     <div class="form">
-      <p v-if="joint" class="dim">{{ joins ? $t('partners.joins_hint', { name: joins.name }) : $t('partners.joint_hint') }}</p>
+      <p v-if="joint" class="dim">
+        {{ joins ? $t('partners.joins_hint', { name: joins.name }) : $t('partners.joint_hint') }}
+      </p>
       <div class="field">
         <span>{{ $t('partners.groups') }}</span><NumberPicker v-model="groups" :kinds="['group']" :single="joint" />
       </div>
@@ -78,8 +89,18 @@ const ask = () => run(async () => {
             <small v-if="lacks(k, choice)" class="dim">{{ $t(`partners.lacks.${lacks(k, choice)}`) }}</small>
           </label>
         </div>
-        <label v-if="chosenKinds.includes('messages')"><input v-model="write" type="checkbox" /> {{ $t('partners.write') }}</label>
+        <label v-if="chosenKinds.includes('messages')">
+          <input v-model="write" type="checkbox" data-testid="disclosure-write" /> {{ $t('partners.write') }}
+        </label>
+        <label v-if="writes && !partner.link">
+          <input v-model="talk" type="checkbox" data-testid="kind-speech" /> {{ $t('partners.talk') }}
+        </label>
+        <p v-if="others.length" class="warn">{{ $t('partners.read_each_other', { names: others.join('、') }) }}</p>
       </template>
+      <label v-for="k in joint ? ['alerts', 'locations'] : []" :key="k">
+        <input v-model="ticked" type="checkbox" :value="k" :data-testid="`kind-${k}`" />
+        {{ $t(`partners.with_joint.${k}`) }}
+      </label>
       <label><input v-model="exercises" type="checkbox" /> {{ $t('partners.exercises') }}</label>
       <div class="form two">
         <label v-if="!joint" class="field">

@@ -28,8 +28,8 @@ const status = computed((): [key: string, tone: string] => {
   const { link } = props.partner
   if (stage.value !== 'in_force') return [stage.value, stage.value === 'waits' ? 'warn' : '']
   if (link && !link.up) return ['no_link', 'bad']
-  if (!props.item.kinds.includes('speech')) return ['in_force', 'good']
-  return link?.joined?.some((n) => props.item.groups?.includes(n)) ? ['joined', 'good'] : ['unjoined', 'warn']
+  if (!link || !props.item.kinds.includes('speech')) return ['in_force', 'good']
+  return link.joined?.some((n) => props.item.groups?.includes(n)) ? ['joined', 'good'] : ['unjoined', 'warn']
 })
 const areaName = computed(() => t('partners.area_of', { n: props.item.area?.length }))
 const bounds = computed(() => {
@@ -70,13 +70,22 @@ const withdraw = () => run(async () => {
     <template v-if="stage === 'waits'">
       <span v-if="needsOther && !overdue" class="dim">{{ $t('partners.needs_other') }}</span>
       <template v-else>
-        <input v-if="needsOther" v-model="note" maxlength="40" :placeholder="$t('partners.why')" :aria-label="$t('partners.why')" />
-        <button class="primary" :disabled="busy || (needsOther && !note.trim())" data-testid="disclosure-approve" @click="approve">
+        <input
+          v-if="needsOther" v-model="note" maxlength="40" :placeholder="$t('partners.why')"
+          :aria-label="$t('partners.why')"
+        />
+        <button
+          class="primary" :disabled="busy || (needsOther && !note.trim())" data-testid="disclosure-approve"
+          @click="approve"
+        >
           {{ $t(needsOther ? 'partners.go_ahead' : 'partners.approve') }}
         </button>
       </template>
     </template>
-    <button v-if="stage === 'waits' || stage === 'in_force'" :disabled="busy" data-testid="disclosure-withdraw" @click="withdraw">
+    <button
+      v-if="stage === 'waits' || stage === 'in_force'" :disabled="busy" data-testid="disclosure-withdraw"
+      @click="withdraw"
+    >
       {{ $t('partners.withdraw') }}
     </button>
   </article>

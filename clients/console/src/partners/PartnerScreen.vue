@@ -11,6 +11,7 @@ import WriteForm from './WriteForm.vue'
     <div class="panel col grow body">
       <PictureView path="/partner/picture">
         <template #group="{ group }"><WriteForm v-if="group.write" :group="group" /></template>
+        <template #direct><WriteForm /></template>
       </PictureView>
     </div>
   </main>

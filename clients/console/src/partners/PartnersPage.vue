@@ -1,39 +1,34 @@
 <script setup lang="ts">
+import { storeToRefs } from 'pinia'
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useMap } from '../map/store'
-import { usePolled } from '../roster/polled'
 import { ask } from '../ui/ask'
 import { attempt } from '../ui/fault'
-import { now, stamp } from '../ui/time'
+import { stamp } from '../ui/time'
 import { del } from '../wire/http'
-import type { DisclosedGroup, DisclosureList, ID, List, PartnerInfo } from '../wire/types'
+import type { DisclosedGroup, ID, PartnerInfo, PartnerRefusal } from '../wire/types'
 import DisclosureDialog from './DisclosureDialog.vue'
 import DisclosureItem from './DisclosureItem.vue'
 import LinkChip from './LinkChip.vue'
 import PartnerDialog from './PartnerDialog.vue'
 import PictureView from './PictureView.vue'
-import { stageOf } from './scope'
+import { usePartners } from './store'
 
 /** The partners: what each may see, exactly what it sees, and what its site shows us. */
 const { t, te } = useI18n()
 const map = useMap()
-const POLL_MS = 1500
-const partners = usePolled<List<PartnerInfo>>(() => '/partners', () => POLL_MS)
-const disclosures = usePolled<DisclosureList>(() => '/disclosures', () => POLL_MS)
-const load = () => Promise.all([partners.load(), disclosures.load()])
-const failed = computed(() => partners.failed.value || disclosures.failed.value)
+const partners = usePartners()
+const { list, failed, disclosures, chosenID, tab: wantedTab } = storeToRefs(partners)
+const { load, disclosuresOf, waiting } = partners
+void load()
 
-const list = computed(() => partners.data.value?.items ?? [])
-const chosenID = ref<ID>()
 const chosen = computed(() => list.value.find((p) => p.id === chosenID.value) ?? list.value[0])
-const disclosuresOf = (p: PartnerInfo) => disclosures.data.value?.items.filter((d) => d.partner === p.id) ?? []
-const waiting = (p: PartnerInfo) => disclosuresOf(p).filter((d) => stageOf(d, now.value) === 'waits').length
 const isJoined = (g: DisclosedGroup) => disclosuresOf(chosen.value).some((d) => d.joins === g.id && !d.ended)
-const reasonOf = (reason: string) => (te(`reason.${reason}`) ? t(`reason.${reason}`) : reason)
+const refusalOf = ({ count, at, reason }: PartnerRefusal) =>
+  t('partners.refused', { n: count, at: stamp(at), why: te(`reason.${reason}`) ? t(`reason.${reason}`) : reason })
 
 const tabs = computed(() => ['disclosures', 'preview', ...(chosen.value?.link ? ['received'] : [])])
-const wantedTab = ref('disclosures')
 const tab = computed(() => (tabs.value.includes(wantedTab.value) ? wantedTab.value : 'disclosures'))
 const adding = ref(false)
 const asking = ref<{ partner: PartnerInfo; joint?: boolean; joins?: DisclosedGroup }>()
@@ -75,9 +70,11 @@ async function remove(p: PartnerInfo): Promise<void> {
           </button>
           <button @click="remove(chosen)">{{ $t('partners.remove') }}</button>
         </header>
-        <span v-if="chosen.accepted_by" class="dim">{{ $t('partners.accepted_by', { name: chosen.accepted_by }) }}</span>
+        <span v-if="chosen.accepted_by" class="dim">
+          {{ $t('partners.accepted_by', { name: chosen.accepted_by }) }}
+        </span>
         <span v-if="chosen.refused" class="bad" data-testid="partner-refused">
-          {{ $t('partners.refused', { n: chosen.refused.count, at: stamp(chosen.refused.at), why: reasonOf(chosen.refused.reason) }) }}
+          {{ refusalOf(chosen.refused) }}
         </span>
         <div class="row">
           <div class="segments">
@@ -94,7 +91,7 @@ async function remove(p: PartnerInfo): Promise<void> {
         </div>
         <div v-if="tab === 'disclosures'" class="scroll">
           <DisclosureItem
-            v-for="d in disclosuresOf(chosen)" :key="d.id" :item="d" :partner="chosen" :rules="disclosures.data.value!"
+            v-for="d in disclosuresOf(chosen)" :key="d.id" :item="d" :partner="chosen" :rules="disclosures!"
             @changed="load"
           />
           <p v-if="!disclosuresOf(chosen).length" class="empty">{{ $t('partners.nothing') }}</p>
@@ -113,7 +110,7 @@ async function remove(p: PartnerInfo): Promise<void> {
       </template>
     </section>
     <PartnerDialog v-if="adding" @added="added" @close="adding = false" />
-    <DisclosureDialog v-if="asking" v-bind="asking" :alone="!!disclosures.data.value?.alone" @close="asked" />
+    <DisclosureDialog v-if="asking" v-bind="asking" :alone="!!disclosures?.alone" @close="asked" />
   </div>
 </template>
 

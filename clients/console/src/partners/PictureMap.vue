@@ -1,18 +1,19 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import AnnotationLayer from '../annotations/AnnotationLayer.vue'
-import { annotationMarkers, captionOf } from '../annotations/symbols'
+import { captionOf } from '../annotations/symbols'
 import type { Atlas } from '../map/atlas'
 import { createAtlas } from '../map/atlas'
 import type { Camera } from '../map/camera'
 import type { Place } from '../map/geo'
 import MapView from '../map/MapView.vue'
 import type { Marker } from '../map/marker'
-import { ageOf, alertMarker, incidentMarker } from '../map/marker'
+import { incidentMarker } from '../map/marker'
 import MarkerLayer from '../map/MarkerLayer.vue'
 import { now } from '../ui/time'
-import type { Annotation, Picture } from '../wire/types'
+import type { Picture } from '../wire/types'
 import { withMark } from './mark'
+import { drawingsOf, markersOf } from './markers'
 
 /** The places of a picture. Without an atlas it has no ground: base maps aren't disclosed. */
 const props = defineProps<{ picture: Picture; atlas?: Atlas }>()
@@ -20,16 +21,10 @@ const ground = props.atlas ?? createAtlas(() => '')
 const view = ref<{ camera: Camera }>()
 const minute = computed(() => Math.floor(now.value / 60e3) * 60e3)
 
-const drawings = computed(() =>
-  props.picture.annotations.map((a) => ({ ...a, site: 0, by: '', exercise: a.exercise ? '-' : '' }) as Annotation))
+const drawings = computed(() => drawingsOf(props.picture))
 const markers = computed((): Marker[] => [
-  ...props.picture.locations.map((p): Marker => ({
-    id: `u${p.id}`, kind: 'person', at: p, name: withMark(p, p.name), icon: 'person', colour: 'blue',
-    age: ageOf(minute.value - p.at),
-  })),
-  ...props.picture.alerts.flatMap((a) => (a.point ? [alertMarker(a.id, a.point, withMark(a, a.name), !!a.taken)] : [])),
+  ...markersOf(props.picture, minute.value),
   ...props.picture.incidents.flatMap((x) => (x.point ? [incidentMarker(x.id, x.point, withMark(x, x.title))] : [])),
-  ...annotationMarkers(drawings.value),
 ])
 const around = (): Place[] => [...markers.value.map((m) => m.at), ...drawings.value.flatMap((a) => a.points)]
 defineExpose({ show: (centre: Place) => view.value?.camera.move({ centre }) })

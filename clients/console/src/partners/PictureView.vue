@@ -5,12 +5,13 @@ import type { Place } from '../map/geo'
 import { clock, day, stamp } from '../ui/time'
 import type { DisclosedGroup } from '../wire/types'
 import { withMark } from './mark'
+import MessageLines from './MessageLines.vue'
 import { usePicture } from './picture'
 import PictureMap from './PictureMap.vue'
 
 /** A partner's picture. The partner's own page and the dispatcher's preview are this same component. */
 const props = defineProps<{ path: string; atlas?: Atlas }>()
-defineSlots<{ group?: (x: { group: DisclosedGroup }) => unknown }>()
+defineSlots<{ group?: (x: { group: DisclosedGroup }) => unknown; direct?: () => unknown }>()
 const { picture, failed } = usePicture(props.path)
 const map = ref<{ show: (at: Place) => void }>()
 const MOST_ROWS = 200
@@ -19,15 +20,17 @@ const hasPlaces = computed(() => {
   return !!p && (p.locations.length + p.annotations.length > 0 || [...p.alerts, ...p.incidents].some((x) => x.point))
 })
 const degrees = (p: Place) => `${p.lat.toFixed(5)}, ${p.lon.toFixed(5)}`
-const messagesOf = (g: DisclosedGroup) => picture.value!.messages.filter((m) => m.group === g.id).reverse()
+const messagesOf = (g: DisclosedGroup) => picture.value!.messages.filter((m) => m.group === g.id)
 </script>
 
 <template>
-  <p v-if="failed" class="empty bad" role="alert" data-testid="picture-failed">{{ $t('partners.hidden', { why: failed }) }}</p>
-  <p v-else-if="picture && !picture.until" class="empty" data-testid="picture-empty">{{ $t('partners.nothing') }}</p>
-  <div v-else-if="picture" class="picture" data-testid="picture">
+  <p v-if="failed" class="empty bad" role="alert" data-testid="picture-failed">
+    {{ $t('partners.hidden', { why: failed }) }}
+  </p>
+  <div v-else-if="picture" class="picture" :data-testid="picture.until ? 'picture' : undefined">
     <div class="scroll col lists" tabindex="0" role="region" :aria-label="$t('partners.shared')">
-      <span class="dim">
+      <p v-if="!picture.until" class="empty" data-testid="picture-empty">{{ $t('partners.nothing') }}</p>
+      <span v-else class="dim">
         {{ $t('partners.from_until', { site: picture.site, until: `${day(picture.until)} ${clock(picture.until)}` }) }}
       </span>
       <b v-if="picture.incomplete" class="bad">{{ $t('partners.incomplete') }}</b>
@@ -51,16 +54,24 @@ const messagesOf = (g: DisclosedGroup) => picture.value!.messages.filter((m) => 
       <section v-for="g in picture.groups" :key="g.id">
         <h3>{{ g.name }}</h3>
         <slot name="group" :group="g"></slot>
-        <p v-for="m in messagesOf(g)" :key="m.id" class="message">
-          <span class="dim">{{ stamp(m.at) }} {{ m.name }}</span><br />{{ withMark(m, m.text) }}
-          <span v-if="m.files" class="dim">{{ $t('partners.files', { n: m.files }) }}</span>
-        </p>
-        <p v-if="!messagesOf(g).length" class="dim">{{ $t('partners.no_messages') }}</p>
+        <MessageLines :list="messagesOf(g)" />
+      </section>
+      <section v-if="picture.direct || $slots.direct" data-testid="picture-direct">
+        <h3>{{ $t('partners.direct', { site: picture.site }) }}</h3>
+        <slot name="direct"></slot>
+        <MessageLines :list="picture.direct ?? []" />
+      </section>
+      <section v-for="d in picture.devices" :key="d.name">
+        <h3>{{ $t('partners.of_device', { name: d.name }) }}</h3>
+        <MessageLines :list="d.messages" />
       </section>
       <section v-if="picture.locations.length">
         <h3>{{ $t('partners.located', { n: picture.locations.length }) }}</h3>
-        <button v-for="p in picture.locations.slice(0, MOST_ROWS)" :key="p.id" class="plain small place" @click="map?.show(p)">
-          <b class="grow ellipsis">{{ withMark(p, p.name) }}</b><span class="dim">{{ degrees(p) }} · {{ stamp(p.at) }}</span>
+        <button
+          v-for="p in picture.locations.slice(0, MOST_ROWS)" :key="p.id" class="plain small place" @click="map?.show(p)"
+        >
+          <b class="grow ellipsis">{{ withMark(p, p.name) }}</b>
+          <span class="dim">{{ degrees(p) }} · {{ stamp(p.at) }}</span>
         </button>
         <p v-if="picture.locations.length > MOST_ROWS" class="dim">{{ $t('partners.more_on_map') }}</p>
       </section>
@@ -75,7 +86,6 @@ const messagesOf = (g: DisclosedGroup) => picture.value!.messages.filter((m) => 
 .map { flex: 2 1 26rem; border-radius: var(--round); }
 section { flex: none; padding: var(--space-2) var(--space-3); border: 1px solid var(--line); border-radius: var(--round); }
 h3, p { margin: 0 0 var(--space-1); } p { white-space: pre-wrap; }
-.message { margin-top: var(--space-2); }
 .alert { background: var(--bad-bg); }
 .warning { border-left: .4rem solid var(--tint); }
 .place { display: flex; gap: var(--space-2); width: 100%; text-align: left; }

@@ -6,19 +6,21 @@ import { newID } from '../wire/id'
 import type { DisclosedGroup } from '../wire/types'
 import { drafts, writer } from './drafts'
 
-/** A partner's account writes in a group. The text stays in its field until the site has accepted it. */
-const props = defineProps<{ group: DisclosedGroup }>()
+/** A partner's account writes in a group, or else to the duty room. The text stays until the site has accepted it. */
+const props = defineProps<{ group?: DisclosedGroup }>()
+const key = props.group?.id ?? 'direct'
 const [busy, exercise, failed] = [ref(false), ref(false), ref('')]
 /** The same text keeps its ID, so a second try after a lost answer adds nothing. */
 let id = newID()
-watch(() => drafts[props.group.id], () => { id = newID() })
+watch(() => drafts[key], () => { id = newID() })
 
 async function write(): Promise<void> {
-  const group = props.group.id
   busy.value = true
   try {
-    await post('/partner/messages', { id, group, name: writer.value, text: drafts[group], exercise: exercise.value })
-    drafts[group] = failed.value = ''
+    await post('/partner/messages', {
+      id, group: props.group?.id, name: writer.value, text: drafts[key], exercise: exercise.value,
+    })
+    drafts[key] = failed.value = ''
   } catch (err) { failed.value = explain(err) }
   busy.value = false
 }
@@ -31,10 +33,10 @@ async function write(): Promise<void> {
       :aria-label="$t('partners.writer')"
     />
     <input
-      v-model="drafts[group.id]" class="grow" maxlength="2000" required :readonly="busy"
+      v-model="drafts[key]" class="grow" maxlength="2000" required :readonly="busy"
       :placeholder="$t('partners.text')" :aria-label="$t('partners.text')"
     />
-    <label v-if="group.exercises"><input v-model="exercise" type="checkbox" />{{ $t('partners.is_exercise') }}</label>
+    <label v-if="group?.exercises"><input v-model="exercise" type="checkbox" />{{ $t('partners.is_exercise') }}</label>
     <button class="primary" :disabled="busy">{{ $t('partners.send') }}</button>
   </form>
   <p v-if="failed" class="bad" role="alert">{{ $t('partners.unsent', { why: failed }) }}</p>

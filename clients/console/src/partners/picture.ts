@@ -1,14 +1,14 @@
 import { onUnmounted, ref, shallowRef } from 'vue'
 import { explain } from '../ui/fault'
 import { send } from '../wire/http'
-import type { Picture } from '../wire/types'
+import type { Preview } from '../wire/types'
 
 const POLL_MS = 1000
 const TIMEOUT_MS = 4000
 
 /** Follows a picture while the component lives. A failure removes it, since something may have been withdrawn. */
 export function usePicture(path: string) {
-  const picture = shallowRef<Picture>()
+  const picture = shallowRef<Preview>()
   const failed = ref('')
   let timer: ReturnType<typeof setTimeout> | undefined
   let mounted = true
@@ -17,7 +17,7 @@ export function usePicture(path: string) {
   async function poll(): Promise<void> {
     try {
       const text = await (await send('GET', path, undefined, {}, TIMEOUT_MS)).text()
-      if (text !== lastText) picture.value = JSON.parse(text) as Picture
+      if (text !== lastText) picture.value = JSON.parse(text) as Preview
       lastText = text
       failed.value = ''
     } catch (err) {

@@ -10,12 +10,13 @@ import { ageOf, alertMarker, incidentMarker, siteMarker } from '../map/marker'
 import MarkerLayer from '../map/MarkerLayer.vue'
 import SiteLinks from '../map/SiteLinks.vue'
 import { withStatus } from '../map/status'
+import { partnerDrawings, partnerMarkers } from '../partners/markers'
 import { tradeOf } from '../people/trades'
 import { marked } from '../plans/marked'
 import { clock, now } from '../ui/time'
 import AreaShapes from '../warnings/AreaShapes.vue'
 import { get } from '../wire/http'
-import type { Situation, SituationMap } from '../wire/types'
+import type { List, PartnerPlaces, Situation, SituationMap } from '../wire/types'
 
 /** The large screen's map. It keeps the people, alerts and incidents in sight by itself. */
 const props = defineProps<{ warnings: Situation['warnings'] }>()
@@ -33,7 +34,12 @@ async function read(): Promise<void> {
   readAt.value = now.value
   await atlas.loadLayers(scene.value.layers)
 }
-const poll = () => void Promise.allSettled([read(), atlas.loadMaps()]) // `stopped` tells of failures
+const partners = shallowRef<PartnerPlaces[]>([])
+/** A failure removes a partner's places, since they may have been withdrawn. */
+async function readPartners(): Promise<void> {
+  partners.value = (await get<List<PartnerPlaces>>('/situation/partners').catch(() => undefined))?.items ?? []
+}
+const poll = () => void Promise.allSettled([read(), readPartners(), atlas.loadMaps()]) // `stopped` tells of failures
 const timer = setInterval(poll, POLL_MS)
 poll()
 onUnmounted(() => clearInterval(timer))
@@ -47,7 +53,9 @@ const markers = computed(() => [
   ...scene.value.incidents.map((x) => incidentMarker(x.id, x, marked(x, x.name))),
   ...scene.value.sites.map((s) => siteMarker(s, t('map.cut_off'))),
   ...annotationMarkers(scene.value.annotations),
+  ...partnerMarkers(partners.value, readAt.value),
 ])
+const drawings = computed(() => [...scene.value.annotations, ...partnerDrawings(partners.value)])
 function around() {
   const { people, alerts, incidents, sites } = scene.value
   const places = majority([...people, ...alerts, ...incidents])
@@ -64,7 +72,7 @@ const areas = computed(() => (props.warnings ?? []).map(({ id, colour, area = []
   <MapView v-slot="{ frame, em }" class="screen-map" :atlas="atlas" :around="around" imagery unattended>
     <AreaShapes v-for="area in areas" :key="area.id" :class="`tint-${area.colour}`" :frame="frame" :shapes="area" />
     <SiteLinks :frame="frame" :sites="scene.sites" />
-    <AnnotationLayer :frame="frame" :em="em" :list="scene.annotations" :caption-of="captionOf" passive />
+    <AnnotationLayer :frame="frame" :em="em" :list="drawings" :caption-of="captionOf" passive />
     <MarkerLayer :frame="frame" :em="em" :markers="markers" passive />
     <b v-if="stopped" role="alert">{{ $t('situation.map_stopped', { at: clock(readAt) }) }}</b>
   </MapView>

@@ -1,6 +1,8 @@
 <script setup lang="ts">
 import { onMounted, onUnmounted, reactive, ref, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { words } from '../mumble/words'
+import QrCode from '../phone/invite/QrCode.vue'
 import { useRecord } from '../record/store'
 import { ask } from '../ui/ask'
 import { useBusy } from '../ui/busy'
@@ -79,6 +81,15 @@ async function revoke(d: TAKDeviceInfo): Promise<void> {
       <b class="grow">{{ $t('tak.fresh', { name: fresh.name }) }}</b>
       <button class="small" @click="download">{{ $t('tak.again') }}</button>
     </p>
+    <div v-if="fresh?.mumble" class="row fresh" data-testid="tak-mumble">
+      <div class="code"><QrCode :text="fresh.mumble.link" :label="words.open" /></div>
+      <div class="col grow">
+        <b>{{ $t('tak.voice') }}</b>
+        <code>{{ fresh.mumble.link }}</code>
+        <small>{{ words.key }} {{ fresh.mumble.tls_only ? words.tls_only : '' }} {{ words.once }}</small>
+        <small>{{ words.fingerprint }} <code>{{ fresh.mumble.fingerprint }}</code></small>
+      </div>
+    </div>
     <div class="scroll">
       <table v-if="devices.items?.length">
         <thead>
@@ -107,4 +118,6 @@ async function revoke(d: TAKDeviceInfo): Promise<void> {
 .body { min-height: 0; }
 form { align-items: flex-end; gap: var(--space-3); }
 .fresh { background: var(--talk-bg); padding: .6rem; border-radius: .4rem; }
+.code { width: 9rem; }
+code { word-break: break-all; user-select: all; }
 </style>

@@ -789,6 +789,12 @@ export interface Device {
   battery_at?: number
 }
 
+/** partner.DeviceMessages */
+export interface DeviceMessages {
+  name: string
+  messages: DisclosedMessage[]
+}
+
 /** partner.DisclosedAlert */
 export interface DisclosedAlert {
   id: ID
@@ -2441,6 +2447,15 @@ export interface PartnerLink {
   alerts?: number
 }
 
+/** partnerlink.PartnerPlaces */
+export interface PartnerPlaces {
+  partner: ID
+  name: string
+  locations: DisclosedLocation[]
+  alerts: DisclosedAlert[]
+  annotations: DisclosedAnnotation[]
+}
+
 /** state.PartnerRefusal */
 export interface PartnerRefusal {
   partner: ID
@@ -2663,6 +2678,7 @@ export interface Picture {
   annotations: DisclosedAnnotation[]
   warnings: DisclosedWarning[]
   messages: DisclosedMessage[]
+  direct?: DisclosedMessage[]
   until: number
   incomplete: boolean
 }
@@ -2851,6 +2867,22 @@ export interface Presence {
   node?: string
   since: number
   heard?: number
+}
+
+/** partner.Preview */
+export interface Preview {
+  site: string
+  groups: DisclosedGroup[]
+  incidents: DisclosedIncident[]
+  locations: DisclosedLocation[]
+  alerts: DisclosedAlert[]
+  annotations: DisclosedAnnotation[]
+  warnings: DisclosedWarning[]
+  messages: DisclosedMessage[]
+  direct?: DisclosedMessage[]
+  until: number
+  incomplete: boolean
+  devices?: DeviceMessages[]
 }
 
 /** problem.Problem */
@@ -4101,6 +4133,7 @@ export interface TAKDevices {
 export interface TAKPackage {
   id: ID
   zip: string
+  mumble?: MumbleLink
 }
 
 /** wire.TAKPartner */

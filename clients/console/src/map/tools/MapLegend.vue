@@ -2,6 +2,7 @@
 import { computed, ref } from 'vue'
 import KeepArea from '../../basemaps/KeepArea.vue'
 import { trades } from '../../people/trades'
+import { usePartners } from '../../partners/store'
 import { useRecord } from '../../record/store'
 import { useSession } from '../../session/store'
 import type { Frame } from '../geo'
@@ -59,6 +60,10 @@ const dialog = ref<'layers' | 'keep'>()
         <MarkerSign v-bind="sign" />{{ $t(`map.sign.${id}`) }}
       </label>
     </template>
+    <label v-if="usePartners().places.length" class="inline">
+      <input type="checkbox" :checked="isOn('partner')" data-testid="legend-partner" @change="toggle('partner')" />
+      <MarkerSign icon="person" colour="blue" />{{ $t('nav.partners') }}
+    </label>
     <label v-if="hasFeeds" class="inline">
       <input type="checkbox" :checked="isOn('feed')" data-testid="legend-feed" @change="toggle('feed')" />
       <MarkerSign icon="helicopter" colour="blue" square />{{ $t('map.sign.feed') }}

@@ -1,0 +1,51 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useMap } from '../map/store'
+import Icon from '../ui/Icon.vue'
+import { stamp } from '../ui/time'
+import { go } from '../ui/view'
+import type { PartnerInfo } from '../wire/types'
+import LinkChip from './LinkChip.vue'
+import { withMark } from './mark'
+import { usePartners } from './store'
+
+/** A partner that needs a dispatcher: it shows us alerts, is cut off, or waits for an approval or a joint group. */
+const props = defineProps<{ partner: PartnerInfo }>()
+const [partners, map] = [usePartners(), useMap()]
+const MOST_ALERTS = 3
+const alerts = computed(() => [...partners.alertsOf(props.partner)].sort((a, b) => Number(!!a.taken) - Number(!!b.taken)))
+
+function open(): void {
+  partners.chosenID = props.partner.id
+  partners.tab = partners.waiting(props.partner) || partners.isCutOff(props.partner) ? 'disclosures' : 'received'
+  go('partners')
+}
+</script>
+
+<template>
+  <article class="panel col" :class="{ urgent: partner.link?.alerts }" data-testid="partner-task">
+    <div class="row">
+      <Icon name="site" /><b class="grow">{{ $t('tak.of_partner', { name: partner.name }) }}</b>
+      <button class="small" @click="open">{{ $t('tasks.handle') }}</button>
+    </div>
+    <div v-for="a in alerts.slice(0, MOST_ALERTS)" :key="a.id" class="row">
+      <span class="grow">
+        <b class="bad">{{ $t('partners.kind.alerts') }}：{{ withMark(a, a.name) }}</b> {{ a.text }}
+        <small class="dim">{{ stamp(a.raised) }} · {{ $t(a.taken ? 'partners.taken_there' : 'partners.untaken_there') }}</small>
+      </span>
+      <button v-if="a.point" class="small" @click="map.region = [a.point]">{{ $t('partners.on_map') }}</button>
+    </div>
+    <b v-if="alerts.length > MOST_ALERTS" class="bad">{{ $t('partners.more_alerts', { n: alerts.length - MOST_ALERTS }) }}</b>
+    <small v-if="partners.isCutOff(partner)"><LinkChip :partner="partner" /> {{ $t('partners.cut_hides') }}</small>
+    <small v-if="partners.waiting(partner)" class="warn">{{ $t('partners.n_wait', { n: partners.waiting(partner) }) }}</small>
+    <small v-if="partner.link?.offers" class="warn">
+      {{ $t('partners.offers', { list: partner.link.offers.slice(0, 3).join('、') }) }}
+    </small>
+  </article>
+</template>
+
+<style scoped>
+article { gap: .15rem; padding: var(--space-2); border-left: .3rem solid var(--wait); overflow-wrap: anywhere; }
+.urgent { border-left-color: var(--bad); }
+.grow { flex-basis: 0; }
+</style>

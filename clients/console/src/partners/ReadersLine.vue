@@ -1,0 +1,21 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import type { Num } from '../wire/types'
+import { usePartners } from './store'
+
+/** Names the partners that get a message or an order to some groups, and those that read there but won't get it. */
+const props = defineProps<{ to: Num[]; marked: boolean; what: 'message' | 'order' }>()
+const partners = usePartners()
+const lines = computed(() => Object.entries(partners.readers(props.to, props.marked))
+  .filter(([, names]) => (names as string[]).length)
+  .map(([kind, names]) => ({ kind, names: (names as string[]).join('、') })))
+</script>
+
+<template>
+  <small
+    v-for="{ kind, names } in lines" :key="kind" :class="kind === 'reached' ? 'warn' : 'bad'"
+    :data-testid="`partner-readers-${kind}`"
+  >
+    {{ $t(`partners.readers.${what}.${kind}`, { names }) }}
+  </small>
+</template>

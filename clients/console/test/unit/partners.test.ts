@@ -1,0 +1,37 @@
+import { describe, expect, it } from 'vitest'
+import { partnerDrawings, partnerMarkers, partnerOf } from '../../src/partners/markers'
+import { readersOf } from '../../src/partners/scope'
+import type { Disclosure, PartnerInfo, PartnerPlaces } from '../../src/wire/types'
+
+describe('the partners that read a group', () => {
+  const partners = [
+    { id: 'a', name: '蓝天' }, { id: 'b', name: '文县', link: { up: false } }, { id: 'c', name: '武警' },
+  ] as PartnerInfo[]
+  const disclosure = (partner: string, rest = {}) =>
+    ({ partner, kinds: ['messages'], groups: [11001], until: 2000, approved: {}, ...rest }) as Disclosure
+  const readers = (all: Disclosure[], marked = false) => readersOf(partners, all, { groups: [11001], marked, now: 1000 })
+
+  it('tells those that get a message from those that are cut off', () => {
+    expect(readers([disclosure('a'), disclosure('b')])).toEqual({ reached: ['蓝天'], cutOff: ['文县'], outsideExercise: [] })
+  })
+  it('names those that miss a marked message', () => {
+    expect(readers([disclosure('a'), disclosure('c', { exercises: true })], true))
+      .toEqual({ reached: ['武警'], cutOff: [], outsideExercise: ['蓝天'] })
+  })
+  it('counts only the messages of this group, while they are disclosed', () => {
+    const others = [{ approved: undefined }, { until: 1000 }, { groups: [11002] }, { kinds: ['locations'] }]
+    expect(readers(others.map((x) => disclosure('a', x))).reached).toEqual([])
+  })
+})
+
+it('puts the partner’s name on each of its things on our map', () => {
+  const point = { lat: 30, lon: 120 }
+  const places: PartnerPlaces[] = [{
+    partner: 'b', name: '文县', locations: [{ id: 'u', name: '赵六', at: 0, ...point }],
+    alerts: [{ id: 'x', unit: 'u', name: '赵六', raised: 0, point }],
+    annotations: [{ id: 'd', kind: 'line', points: [point, point], text: '塌方', at: 0 }],
+  }]
+  expect(partnerMarkers(places, 0).map((m) => [m.kind, m.name, partnerOf(m)]))
+    .toEqual([['person', '文县·赵六', 'b'], ['alert', '文县·赵六', 'b']])
+  expect(partnerDrawings(places)[0].text).toBe('文县·塌方')
+})
