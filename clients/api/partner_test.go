@@ -30,7 +30,8 @@ func (s strictSite) addPartner(token, kind string) (reply wire.PartnerReply) {
 }
 
 func askFor(partner fusion.ID, scope string) string {
-	return fmt.Sprintf(`POST /disclosures {"partner":"%s","until":%d,%s}`, partner, time.Now().Add(time.Hour).UnixMilli(), scope)
+	return fmt.Sprintf(`POST /disclosures {"partner":"%s","until":%d,%s}`, partner,
+		time.Now().Add(time.Hour).UnixMilli(), scope)
 }
 
 // askForMessages returns the path of a new disclosure.

@@ -59,7 +59,8 @@ func TestThePageIsBuiltFromItsSources(t *testing.T) {
 func sources(t *testing.T) map[string]string {
 	t.Helper()
 	hashes := make(map[string]string)
-	for _, root := range []string{"index.html", "situation.html", "partner.html", "m.html", "package.json", "package-lock.json", "tsconfig.json", "vite.config.ts", "build", "public", "src"} {
+	for _, root := range []string{"index.html", "situation.html", "partner.html", "m.html", "package.json",
+		"package-lock.json", "tsconfig.json", "vite.config.ts", "build", "public", "src"} {
 		err := fs.WalkDir(os.DirFS("."), root, func(name string, e fs.DirEntry, err error) error {
 			if err != nil || e.IsDir() {
 				return err

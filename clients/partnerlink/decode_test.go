@@ -76,7 +76,8 @@ func FuzzFrame(f *testing.F) {
 	f.Add(sample.data[:sample.size])
 	f.Fuzz(func(t *testing.T, data []byte) {
 		got, err := parseFrame(data)
-		if err == nil && (!bytes.HasSuffix(data, got.body()) || (got.kind() == packetFrame && len(got.packet().Payload) == 0)) {
+		if err == nil && (!bytes.HasSuffix(data, got.body()) ||
+			(got.kind() == packetFrame && len(got.packet().Payload) == 0)) {
 			t.Errorf("%x", got.body())
 		}
 	})

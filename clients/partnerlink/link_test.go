@@ -28,7 +28,8 @@ type radio struct {
 func (s *site) newRadio(name string) *radio {
 	r := &radio{site: s}
 	var err error
-	if r.Seat, err = s.Talks.Join(s.t.Context(), fusion.GroupTalk(group), r, talk.JoinOptions{Name: name, MayTalk: true}); err != nil {
+	opt := talk.JoinOptions{Name: name, MayTalk: true}
+	if r.Seat, err = s.Talks.Join(s.t.Context(), fusion.GroupTalk(group), r, opt); err != nil {
 		s.t.Fatal(err)
 	}
 	s.t.Cleanup(r.Leave)
@@ -115,7 +116,8 @@ func TestATalkerIsToldThatTheOtherSideDidNotHear(t *testing.T) {
 	a, b := newSite(t), newSite(t)
 	join(a, b, "浙江", "安徽")
 	// Speech that isn't passed on keeps the floor on one side only, as when both press at once.
-	seat, err := b.Talks.Join(t.Context(), fusion.GroupTalk(group), &radio{}, talk.JoinOptions{MayTalk: true, Net: "partner/x"})
+	seat, err := b.Talks.Join(t.Context(), fusion.GroupTalk(group), &radio{},
+		talk.JoinOptions{MayTalk: true, Net: "partner/x"})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -4,7 +4,7 @@ import "github.com/guantong-net/guantong/fusion/state"
 
 // Device is something by which a person is reached. A mobile is an enrolled phone, and a phone an extension.
 type Device struct {
-	Kind      string       `json:"kind"`            // one of: console, mobile, phone, radio, beidou, satellite, terminal, mumble, tak
+	Kind      string       `json:"kind"`            // console, mobile, phone, radio, beidou, satellite, terminal, mumble or tak
 	Label     string       `json:"label,omitempty"` // an enrolled phone's name, or an extension's or handset's number
 	Online    bool         `json:"online"`
 	Battery   *int         `json:"battery,omitempty"` // percent

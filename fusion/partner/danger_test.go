@@ -29,7 +29,8 @@ func TestACallForHelpWithoutADisclosureGoesToTheDutyRoomAndIsRealInAnExercise(t 
 func TestAnOrderSaysWhatItIs(t *testing.T) {
 	s := newSite(t)
 	s.allowWriting()
-	order := state.RollCall{ID: newID(), Group: rescue, Lines: 1, Start: 1, Order: "上山", Called: []state.RollEntry{{Unit: li}}}
+	order := state.RollCall{ID: newID(), Group: rescue, Lines: 1, Start: 1, Order: "上山",
+		Called: []state.RollEntry{{Unit: li}}}
 	m := state.Message{From: wang, To: []fusion.Number{rescue}, Text: "上山", Precedence: fusion.Flash, Sign: true}
 	err := s.Write(t.Context(), command.RollCallSet, order.ID, order)
 	if err == nil {

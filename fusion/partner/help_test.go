@@ -98,7 +98,8 @@ func (s *site) disclose(x state.DisclosureScope, kinds ...state.DisclosedKind) f
 }
 
 func (s *site) write(to fusion.Number, text string) fusion.ID {
-	return s.do(command.MessagePost, state.Message{From: wang, To: []fusion.Number{to}, Text: text, Precedence: fusion.Routine})
+	return s.do(command.MessagePost, state.Message{From: wang, To: []fusion.Number{to}, Text: text,
+		Precedence: fusion.Routine})
 }
 
 func (s *site) see() partner.Sight {

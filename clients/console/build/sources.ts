@@ -4,7 +4,8 @@ import { join } from 'node:path'
 import type { Plugin } from 'vite'
 
 /** Every file that decides how the built page looks. A test in Go (embed_test.go) has the same list. */
-const files = ['index.html', 'situation.html', 'partner.html', 'm.html', 'package.json', 'package-lock.json', 'tsconfig.json', 'vite.config.ts']
+const files = ['index.html', 'situation.html', 'partner.html', 'm.html', 'package.json',
+  'package-lock.json', 'tsconfig.json', 'vite.config.ts']
 const folders = ['build', 'public', 'src']
 
 /** Writes the hashes of the sources beside the built page, in the format of sha256sum. */

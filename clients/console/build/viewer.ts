@@ -30,7 +30,8 @@ export const viewer = (shared: InlineConfig): Plugin => ({
         },
       },
     }) as Rollup.RollupOutput
-    const add = (name: string, source: string | Uint8Array) => this.emitFile({ type: 'asset', fileName: `viewer/${name}`, source })
+    const add = (name: string, source: string | Uint8Array) =>
+      this.emitFile({ type: 'asset', fileName: `viewer/${name}`, source })
     for (const file of built.output) add(file.fileName, file.type === 'chunk' ? file.code : file.source)
     add('index.html', readFileSync(`${FOLDER}/index.html`))
     add('browser.js', readFileSync('public/browser.js'))

@@ -78,7 +78,8 @@ func (d *drill) disclose(ctx context.Context) error {
 	}
 	for i := range 5 {
 		lat := float64(302911+i) / 1e4
-		if err := errors.Join(d.home.locate(ctx, inside, lat, 118.955), d.arrives(ctx, d.atGuest(ctx), fmt.Sprint(lat))); err != nil {
+		if err := errors.Join(d.home.locate(ctx, inside, lat, 118.955),
+			d.arrives(ctx, d.atGuest(ctx), fmt.Sprint(lat))); err != nil {
 			return err
 		}
 	}

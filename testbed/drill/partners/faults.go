@@ -24,14 +24,16 @@ func (d *drill) misbehave(ctx context.Context) error {
 	if err == nil {
 		_ = conn.Close()
 	}
-	d.Check("a copy of the invitation is refused", "403", fmt.Sprint(err), reply != nil && reply.StatusCode == http.StatusForbidden)
+	d.Check("a copy of the invitation is refused", "403", fmt.Sprint(err),
+		reply != nil && reply.StatusCode == http.StatusForbidden)
 
 	var picture partner.Picture
 	if err := d.account.Call(ctx, http.MethodGet, "/partner/picture", nil, &picture); err != nil {
 		return err
 	}
 	write := func(t partner.Text) error { return d.account.Call(ctx, http.MethodPost, "/partner/messages", t, nil) }
-	if err := write(partner.Text{ID: sdk.NewID(), Group: picture.Groups[0].ID, Name: "李明", Text: "我队 12 人已到北侧路口"}); err != nil {
+	if err := write(partner.Text{ID: sdk.NewID(), Group: picture.Groups[0].ID, Name: "李明",
+		Text: "我队 12 人已到北侧路口"}); err != nil {
 		return err
 	}
 	refusal := fmt.Sprint(write(partner.Text{ID: sdk.NewID(), Group: sdk.NewID(), Text: "另一个组"}))

@@ -65,7 +65,8 @@ func say(ctx context.Context, c *harness.Console, packets [][]byte) ([]time.Time
 		return nil, err
 	}
 	sent := c.Speak(packets, len(packets), nil)
-	return sent, errors.Join(harness.Pause(ctx, 200*time.Millisecond), c.Roamer.Release(ctx), harness.Pause(ctx, time.Second))
+	return sent, errors.Join(harness.Pause(ctx, 200*time.Millisecond), c.Roamer.Release(ctx),
+		harness.Pause(ctx, time.Second))
 }
 
 func (d *drill) talkBothWays(ctx context.Context, figure string) error {
@@ -122,5 +123,6 @@ func (d *drill) sayInPatch(ctx context.Context) error {
 	if err := d.home.call(ctx, http.MethodPost, "/patches", request, &patch); err != nil {
 		return err
 	}
-	return errors.Join(d.sayUndisclosed(ctx, command), d.home.call(ctx, http.MethodDelete, "/patches/"+patch.ID.String(), nil, nil))
+	return errors.Join(d.sayUndisclosed(ctx, command),
+		d.home.call(ctx, http.MethodDelete, "/patches/"+patch.ID.String(), nil, nil))
 }

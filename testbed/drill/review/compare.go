@@ -63,7 +63,8 @@ const near = state.Millis(15e3)
 
 // rowOf finds an action's first row by its tag. Calls and emergency keys have no text, and are known by their people.
 func rowOf(a night.Action, rows []row, used map[int]bool) int {
-	if i := slices.IndexFunc(rows, func(r row) bool { return r.Kind != "receipt" && strings.Contains(r.Text, a.Tag) }); i >= 0 {
+	hasTag := func(r row) bool { return r.Kind != "receipt" && strings.Contains(r.Text, a.Tag) }
+	if i := slices.IndexFunc(rows, hasTag); i >= 0 {
 		return i
 	}
 	who, _, _ := strings.Cut(a.What, " ")

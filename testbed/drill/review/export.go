@@ -18,7 +18,9 @@ import (
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
-func checkExport(ctx context.Context, d *harness.Drill, api *peer.API, t state.Timeline, m night.Morning, rows int) error {
+func checkExport(
+	ctx context.Context, d *harness.Drill, api *peer.API, t state.Timeline, m night.Morning, rows int,
+) error {
 	data, err := api.Raw(ctx, http.MethodGet, "/api/v1/timelines/"+t.ID.String()+"/export?mask=1", nil, nil)
 	if err != nil {
 		return err
@@ -43,7 +45,8 @@ func checkExport(ctx context.Context, d *harness.Drill, api *peer.API, t state.T
 	}
 	closeChromium()
 	defer d.Part()()
-	firefox, err := peer.StartFirefox(ctx, peer.FirefoxConfig{Dir: filepath.Join(d.Dir, "export-firefox"), Microphone: silence()})
+	firefox, err := peer.StartFirefox(ctx,
+		peer.FirefoxConfig{Dir: filepath.Join(d.Dir, "export-firefox"), Microphone: silence()})
 	if err != nil {
 		return err
 	}
@@ -64,7 +67,8 @@ func (p page) playExport(ctx context.Context, folder string, m night.Morning, wa
 	if err != nil {
 		return err
 	}
-	p.drill.Check(p.name+" lists what the console does, from a folder", fmt.Sprint(want), fmt.Sprint(len(rows)), len(rows) == want)
+	p.drill.Check(p.name+" lists what the console does, from a folder", fmt.Sprint(want),
+		fmt.Sprint(len(rows)), len(rows) == want)
 	skew, err := p.skew(ctx, m.Speech)
 	p.drill.Figure(strings.ReplaceAll(p.name, "-", "_")+"_skew_ms_max", skew)
 	return err

@@ -71,7 +71,8 @@ func walker(i int) fusion.Number { return harness.Local(uint16(3000 + i)) }
 
 // fill writes into the record of a stopped server: a third of the items are messages, and the rest positions.
 func fill(ctx context.Context, d *harness.Drill, data string, items int, end time.Time) error {
-	n, err := cluster.Open(ctx, cluster.Config{Dir: filepath.Join(data, "record"), NodeID: "node-1", WriteDeadline: time.Minute})
+	n, err := cluster.Open(ctx, cluster.Config{Dir: filepath.Join(data, "record"), NodeID: "node-1",
+		WriteDeadline: time.Minute})
 	if err != nil {
 		return err
 	}

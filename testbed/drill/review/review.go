@@ -70,7 +70,8 @@ func reviewNight(ctx context.Context, d *harness.Drill, m night.Morning) error {
 
 func gather(ctx context.Context, d *harness.Drill, api *peer.API, t state.Timeline, m night.Morning) error {
 	path := "/timelines/" + t.ID.String()
-	if err := api.Call(ctx, http.MethodPost, path+"/gather", wire.GatherRequest{Sites: m.Below, Media: true}, nil); err != nil {
+	request := wire.GatherRequest{Sites: m.Below, Media: true}
+	if err := api.Call(ctx, http.MethodPost, path+"/gather", request, nil); err != nil {
 		return err
 	}
 	var o timeline.Overview

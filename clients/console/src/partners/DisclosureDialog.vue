@@ -29,7 +29,8 @@ const choice = computed(() => ({
   incident: incident.value || undefined, groups: groups.value,
   area: areas.value.find((a) => a.id === area.value)?.points,
 }))
-const writes = computed(() => !!props.joint || (write.value && ticked.value.includes('messages') && !!groups.value.length))
+const writes = computed(() =>
+  !!props.joint || (write.value && ticked.value.includes('messages') && !!groups.value.length))
 const talks = computed(() => !!props.joint || (writes.value && talk.value))
 const chosenKinds = computed(() => [...ticked.value, ...(talks.value ? ['messages', 'speech'] as const : [])]
   .filter((k) => !lacks(k, choice.value)))
@@ -84,7 +85,9 @@ const ask = () => run(async () => {
         </div>
         <div class="form kinds" role="group" :aria-label="$t('partners.shared')">
           <label v-for="k in kinds" :key="k">
-            <input v-model="ticked" type="checkbox" :value="k" :disabled="!!lacks(k, choice)" :data-testid="`kind-${k}`" />
+            <input
+              v-model="ticked" type="checkbox" :value="k" :disabled="!!lacks(k, choice)" :data-testid="`kind-${k}`"
+            />
             {{ $t(`partners.kind.${k}`) }}
             <small v-if="lacks(k, choice)" class="dim">{{ $t(`partners.lacks.${lacks(k, choice)}`) }}</small>
           </label>

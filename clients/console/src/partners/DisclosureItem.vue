@@ -64,7 +64,9 @@ const withdraw = () => run(async () => {
         <template v-if="item.approved">
           · {{ $t('partners.approved_by', { name: item.approved.name }) }} {{ item.approved.note }}
         </template>
-        <template v-if="item.ended_by"> · {{ $t('partners.ended_by', { name: record.personOf(item.ended_by) }) }}</template>
+        <template v-if="item.ended_by">
+          · {{ $t('partners.ended_by', { name: record.personOf(item.ended_by) }) }}
+        </template>
       </div>
     </div>
     <template v-if="stage === 'waits'">

@@ -31,7 +31,8 @@ const add = () => run(async () => {
 const shown = ref<HTMLTextAreaElement>()
 async function copy(): Promise<void> {
   shown.value?.select() // without clipboard access the user can copy by keyboard
-  if (navigator.clipboard && await attempt(() => navigator.clipboard.writeText(handOut.value))) toast(t('partners.copied'))
+  const copied = navigator.clipboard && await attempt(() => navigator.clipboard.writeText(handOut.value))
+  if (copied) toast(t('partners.copied'))
 }
 </script>
 

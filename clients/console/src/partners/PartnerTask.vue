@@ -31,13 +31,19 @@ function open(): void {
     <div v-for="a in alerts.slice(0, MOST_ALERTS)" :key="a.id" class="row">
       <span class="grow">
         <b class="bad">{{ $t('partners.kind.alerts') }}：{{ withMark(a, a.name) }}</b> {{ a.text }}
-        <small class="dim">{{ stamp(a.raised) }} · {{ $t(a.taken ? 'partners.taken_there' : 'partners.untaken_there') }}</small>
+        <small class="dim">
+          {{ stamp(a.raised) }} · {{ $t(a.taken ? 'partners.taken_there' : 'partners.untaken_there') }}
+        </small>
       </span>
       <button v-if="a.point" class="small" @click="map.region = [a.point]">{{ $t('partners.on_map') }}</button>
     </div>
-    <b v-if="alerts.length > MOST_ALERTS" class="bad">{{ $t('partners.more_alerts', { n: alerts.length - MOST_ALERTS }) }}</b>
+    <b v-if="alerts.length > MOST_ALERTS" class="bad">
+      {{ $t('partners.more_alerts', { n: alerts.length - MOST_ALERTS }) }}
+    </b>
     <small v-if="partners.isCutOff(partner)"><LinkChip :partner="partner" /> {{ $t('partners.cut_hides') }}</small>
-    <small v-if="partners.waiting(partner)" class="warn">{{ $t('partners.n_wait', { n: partners.waiting(partner) }) }}</small>
+    <small v-if="partners.waiting(partner)" class="warn">
+      {{ $t('partners.n_wait', { n: partners.waiting(partner) }) }}
+    </small>
     <small v-if="partner.link?.offers" class="warn">
       {{ $t('partners.offers', { list: partner.link.offers.slice(0, 3).join('、') }) }}
     </small>

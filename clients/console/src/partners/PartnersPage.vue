@@ -97,7 +97,9 @@ async function remove(p: PartnerInfo): Promise<void> {
           <p v-if="!disclosuresOf(chosen).length" class="empty">{{ $t('partners.nothing') }}</p>
         </div>
         <PictureView v-else-if="tab === 'preview'" :key="chosen.id" :path="`/partners/${chosen.id}/preview`" />
-        <PictureView v-else :key="`from ${chosen.id}`" :path="`/partners/${chosen.id}/received`" :atlas="map.ground.atlas">
+        <PictureView
+          v-else :key="`from ${chosen.id}`" :path="`/partners/${chosen.id}/received`" :atlas="map.ground.atlas"
+        >
           <template #group="{ group }">
             <button
               v-if="group.talk && !group.joins && !isJoined(group)" class="primary" data-testid="joint-join"

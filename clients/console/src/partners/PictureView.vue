@@ -84,7 +84,9 @@ const messagesOf = (g: DisclosedGroup) => picture.value!.messages.filter((m) => 
 .picture { flex: 1; display: flex; gap: var(--space-3); min-height: 0; }
 .lists { flex: 1 1 26rem; min-width: 0; overflow-wrap: anywhere; }
 .map { flex: 2 1 26rem; border-radius: var(--round); }
-section { flex: none; padding: var(--space-2) var(--space-3); border: 1px solid var(--line); border-radius: var(--round); }
+section {
+  flex: none; padding: var(--space-2) var(--space-3); border: 1px solid var(--line); border-radius: var(--round);
+}
 h3, p { margin: 0 0 var(--space-1); } p { white-space: pre-wrap; }
 .alert { background: var(--bad-bg); }
 .warning { border-left: .4rem solid var(--tint); }

@@ -61,7 +61,8 @@ export const usePartners = defineStore('partners', () => {
   const isCutOff = (p: PartnerInfo) => !!p.link && !p.link.up && !p.invited && (
     now.value - (p.link.since ?? 0) < RECENT_CUT_MS || disclosuresOf(p).some((d) => stageOf(d, now.value) === 'in_force'))
   /** The partners that need a dispatcher. */
-  const tasks = computed(() => list.value.filter((p) => waiting(p) || p.link?.offers || alertsOf(p).length || isCutOff(p)))
+  const tasks = computed(() =>
+    list.value.filter((p) => waiting(p) || p.link?.offers || alertsOf(p).length || isCutOff(p)))
   const urgent = computed(() => list.value.some((p) => p.link?.alerts))
   const readers = (groups: Num[], marked: boolean) =>
     readersOf(list.value, disclosures.value?.items ?? [], { groups, marked, now: now.value })

@@ -61,7 +61,8 @@ try {
     await download.saveAs(zip)
     rmSync(unpacked, { recursive: true, force: true })
     execFileSync('unzip', ['-q', zip, '-d', unpacked])
-    await desk.page.goto(pathToFileURL(join(unpacked, download.suggestedFilename().replace('.zip', ''), 'index.html')).href)
+    const index = join(unpacked, download.suggestedFilename().replace('.zip', ''), 'index.html')
+    await desk.page.goto(pathToFileURL(index).href)
     await followsTheClock(desk.page, from, 'export')
   })
 } finally {

@@ -66,7 +66,8 @@ function textOf(n: ts.Node | undefined): string | undefined {
 /** The page of an export is one function that calls itself. Its declarations are checked one by one, like a module's. */
 function statementsOf({ fileName, statements }: ts.SourceFile): readonly ts.Statement[] {
   const [only] = statements
-  if (!fileName.endsWith('viewer.js') || !ts.isExpressionStatement(only) || !ts.isCallExpression(only.expression)) return statements
+  if (!fileName.endsWith('viewer.js')) return statements
+  if (!ts.isExpressionStatement(only) || !ts.isCallExpression(only.expression)) return statements
   const called = only.expression.expression
   const wrapper = ts.isParenthesizedExpression(called) ? called.expression : called
   return ts.isFunctionExpression(wrapper) ? wrapper.body.statements : statements
