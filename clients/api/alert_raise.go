@@ -83,7 +83,7 @@ func (s *Server) alertOf(c *caller, q wire.AlertRequest) state.Alert {
 	}
 	// If the record can't be read, the alert goes without a group and in the form that every version knows.
 	version, _ := viewAs(s, c, func(v *state.View, vis *visibility) (uint32, error) {
-		if _, err := v.Group(q.Group); err == nil && vis.mayJoin(q.Group) {
+		if _, err := v.Group(q.Group); err == nil && (vis.mayJoin(q.Group) || q.Group == c.disclosed) {
 			a.Group = q.Group
 		}
 		return v.ClusterVersion()

@@ -32,6 +32,8 @@ type caller struct {
 	rules      wire.LoginRules
 	encoder    bool // its key may only send pictures
 	unapproved bool // a separate administrator who may not hand out access now
+
+	disclosed fusion.Number // the group that a partner's device alerts, though it is no member
 }
 
 func (c *caller) may(r identity.Right) bool { return c.rights.Has(r) }

@@ -37,10 +37,11 @@ func channelOf(group fusion.ID) fusion.Number {
 func (a *mumbleGuest) appID() fusion.ID { return a.device.ID.Derive("mumble") }
 
 func (a *mumbleGuest) Profile() (mumble.Profile, error) {
-	if err := a.check(); err != nil {
+	d, err := view(a.server, a.refresh)
+	if err != nil {
 		return mumble.Profile{}, err
 	}
-	sight, err := a.recentSight()
+	sight, err := a.recentSight(d)
 	if err != nil {
 		return mumble.Profile{}, endedIfMissing(err)
 	}
@@ -50,18 +51,27 @@ func (a *mumbleGuest) Profile() (mumble.Profile, error) {
 	for _, g := range sight.Picture.Groups {
 		if n, c := sight.Groups[g.ID], channelOf(g.ID); g.Talk {
 			groupOf[c], channel[n] = n, c
-			p.Groups = append(p.Groups, mumble.Group{Number: c, Name: g.Name, Member: true,
-				Disclosed: partner.Listener{Group: n, Device: true, Exercises: g.Exercises}})
+			p.Groups = append(p.Groups, mumble.Group{Number: c, Name: g.Name, Member: true, InExercise: g.Exercises,
+				Rescue:    sight.Added[g.ID] && a.isRescue(n),
+				Disclosed: partner.Listener{Group: n, Device: true, Exercises: g.Exercises || sight.Added[g.ID]}})
 		}
 	}
 	a.channels.Store(&groupOf)
 	for _, t := range disclosedTexts(sight, a.device) {
-		if c, talks := channel[t.Group]; t.Group == 0 || (talks && t.At >= a.since) {
+		if c, talks := channel[t.Group]; t.Group == 0 || ((talks || t.Urgent) && t.At >= a.since) {
 			t.Group = c
 			p.Texts = append(p.Texts, t)
 		}
 	}
 	return p, nil
+}
+
+func (a *mumbleGuest) isRescue(n fusion.Number) bool {
+	open, _ := view(a.server, func(v *state.View) (bool, error) {
+		g, err := v.Group(n)
+		return isOpenRescue(v, g), err
+	})
+	return open
 }
 
 func (a *mumbleGuest) Enter() (leave func()) {
@@ -83,7 +93,6 @@ func (a *mumbleGuest) Write(ctx context.Context, to []fusion.Number, text string
 	return a.takGuest.Write(ctx, groups, text)
 }
 
-// Alert calls the duty room, as the TAK app does.
-func (a *mumbleGuest) Alert(ctx context.Context, _ fusion.Number, text string) (held bool, err error) {
-	return a.takGuest.Alert(ctx, 0, text, nil)
+func (a *mumbleGuest) Alert(ctx context.Context, channel fusion.Number, text string) (held bool, err error) {
+	return a.takGuest.Alert(ctx, (*a.channels.Load())[channel], text, nil)
 }

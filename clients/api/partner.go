@@ -38,7 +38,7 @@ func (s *Server) partnerSubject() subject {
 			{pattern: "GET /partners/{id}/received", handler: withID(s.getReceived).through(s.atLinks), right: right,
 				canWait: true, summary: "What a partner's site shows us now. Nothing is kept without a link."},
 			{pattern: "GET /partners/places", handler: answer(s.listPartnerPlaces).through(s.atLinks), right: right,
-				canWait: true, summary: "The locations, alerts and drawings that all partners' sites show us now."},
+				canWait: true, summary: "The locations, alerts, drawings and orders that all partners' sites show us now."},
 			{pattern: "GET /situation/partners", guard: screenLink,
 				handler: answer(s.listPartnerPlaces).through(s.atLinks).through(s.withPlaces),
 				summary: "The same for a situation screen's map. The screen's link must allow `places`."},

@@ -48,7 +48,7 @@ func (s *Server) admitPartner(r *http.Request) (state.Partner, error) {
 	switch {
 	case err != nil:
 		return p, err
-	case !s.partnerRate.allow(p.ID.String()):
+	case !s.partnerRate.allow(p.ID.String() + r.Method): // many open pages mustn't keep anybody from writing
 		return p, s.deps.Partners.Refuse(p.ID, partner.ErrTooMuch)
 	}
 	if node, _ := s.deps.PartnerLinks.Leader(); node == "" || s.deps.Away() {

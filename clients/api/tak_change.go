@@ -2,6 +2,7 @@ package api
 
 import (
 	"context"
+	"net/http"
 	"reflect"
 	"slices"
 
@@ -32,11 +33,16 @@ func (a *takAccount) Alert(ctx context.Context, group fusion.Number, text string
 	if err := a.check(); err == error(errTAKEnded) { // an unreadable record stops no alert
 		return false, err
 	}
+	return a.raise(withCaller(ctx, a.caller()), group, text, at)
+}
+
+// raise needs the caller in ctx.
+func (a *takAccount) raise(ctx context.Context, group fusion.Number, text string, at *cot.Point) (bool, error) {
 	q := wire.AlertRequest{Group: group, Text: text}
 	if at != nil {
 		q.Lat, q.Lon = &at.Lat, &at.Lon
 	}
-	reply, err := a.server.raiseAlert(a.app.request(ctx), q)
+	reply, err := a.server.raiseAlert((&http.Request{RemoteAddr: a.app.remote}).WithContext(ctx), q)
 	return !reply.held.IsZero(), err
 }
 

@@ -1,10 +1,12 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
 	"github.com/guantong-net/guantong/clients/tak"
+	"github.com/guantong-net/guantong/clients/tak/cot"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/partner"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -18,12 +20,12 @@ type takGuest struct{ *takAccount }
 const electionTime = state.Millis(5000)
 
 // recentSight is empty at a node that lags, which may not know of a withdrawal. The device can still call for help.
-func (a takGuest) recentSight() (partner.Sight, error) {
+func (a takGuest) recentSight(d state.TAKDevice) (partner.Sight, error) {
 	s, now := a.server, msOf(a.server.deps.Now())
 	if leader, _ := s.deps.PartnerLinks.Leader(); leader != "" && !s.deps.Away() {
 		a.ledAt.Store(int64(now))
 	}
-	sight, err := s.deps.Partners.Recent(a.device.Partner)
+	sight, err := s.deps.Partners.Recent(d)
 	if now-state.Millis(a.ledAt.Load()) > electionTime {
 		sight = partner.Sight{Partner: sight.Partner, Picture: partner.Picture{Site: sight.Picture.Site}}
 	}
@@ -35,7 +37,7 @@ func (a takGuest) Picture() (tak.Picture, error) {
 	if err != nil {
 		return tak.Picture{}, err
 	}
-	sight, err := a.recentSight()
+	sight, err := a.recentSight(d)
 	if err != nil {
 		return tak.Picture{}, err
 	}
@@ -77,6 +79,14 @@ func (a takGuest) TextOf(e state.Event) (tak.Text, bool) {
 	return tak.Text{}, false
 }
 
+// Receipt counts only for a direct message. The picture's texts have IDs that the record doesn't know.
+func (a takGuest) Receipt(ctx context.Context, t tak.Text, reached state.ReceiptState) error {
+	if m, _ := getObject(a.server, (*state.View).Message, t.ID); !a.isOnlyRecipient(m) {
+		return nil
+	}
+	return a.takAccount.Receipt(ctx, t, reached)
+}
+
 // fromDutyRoom hides the number of a text's writer.
 func fromDutyRoom(t tak.Text) tak.Text {
 	if t.Sender != "" {
@@ -90,12 +100,17 @@ func (a takGuest) Write(ctx context.Context, to []fusion.Number, text string) (h
 	if len(to) == 0 {
 		return a.takAccount.Write(ctx, nil, text)
 	}
+	if alerts, _ := view(a.server, (*state.View).OpenAlerts); slices.ContainsFunc(alerts, a.app.isOwnAlert) {
+		// The text may say where the caller is, so the duty room gets it too, from the caller's own unit.
+		_, copyErr := a.takAccount.Write(ctx, nil, text)
+		defer func() { err = cmp.Or(err, copyErr) }()
+	}
 	gate := a.server.deps.Partners
 	sight, err := a.sight()
 	for _, n := range to {
 		if err == nil {
 			err = gate.Post(ctx, sight, partner.Text{ID: a.server.deps.NewID(), Name: a.device.Name, Text: text,
-				Group: partner.OpaqueID(sight.Partner, "group", n)})
+				Group: partner.OpaqueID(sight.Partner, "group", n), Device: a.device.ID})
 		}
 	}
 	return false, gate.Refuse(a.device.Partner, err)
@@ -121,8 +136,33 @@ func (a takGuest) Draw(ctx context.Context, x state.TAKDrawing) (isNew bool, err
 }
 
 func (a takGuest) sight() (partner.Sight, error) {
-	if err := a.check(); err != nil {
+	d, err := view(a.server, a.refresh)
+	if err != nil {
 		return partner.Sight{}, err
 	}
-	return a.server.deps.Partners.See(a.device.Partner)
+	return a.server.deps.Partners.SeeAs(d)
+}
+
+// Alert also alerts a group in which the partner may write: the wanted one, or else the first, with speech if any has.
+// A rescue's group is left out, so that a further call stays with the team.
+func (a takGuest) Alert(ctx context.Context, wanted fusion.Number, text string, at *cot.Point) (bool, error) {
+	sight, err := a.sight()
+	if err == error(errTAKEnded) { // an unreadable record stops no alert
+		return false, err
+	}
+	var chosen, spoken, written fusion.Number
+	for _, g := range sight.Picture.Groups {
+		switch n := sight.Groups[g.ID]; {
+		case !g.Write || sight.Added[g.ID]:
+		case n == wanted:
+			chosen = n
+		case g.Talk:
+			spoken = cmp.Or(spoken, n)
+		default:
+			written = cmp.Or(written, n)
+		}
+	}
+	c := *a.caller()
+	c.disclosed = cmp.Or(chosen, spoken, written)
+	return a.raise(withCaller(ctx, &c), c.disclosed, text, at)
 }

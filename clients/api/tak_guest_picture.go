@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/guantong-net/guantong/clients/mumble"
 	"github.com/guantong-net/guantong/clients/tak"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/partner"
@@ -58,11 +59,9 @@ func disclosedDrawings(sight partner.Sight, d state.TAKDevice) (list []*state.An
 }
 
 func disclosedTexts(sight partner.Sight, d state.TAKDevice) (list []tak.Text) {
-	add := func(id fusion.ID, at state.Millis, group fusion.Number, body string, exercise bool) {
-		list = append(list, tak.Text{ID: id, At: at, Group: group, Body: body, Exercise: markIf(exercise)})
-	}
 	for _, x := range lastOf(sight.Picture.Warnings, guestTexts) {
-		add(x.ID, x.At, 0, x.Title+"\n"+x.Text, x.Exercise)
+		list = append(list, tak.Text{ID: x.ID, Kind: mumble.Notice, At: x.At, Body: x.Title + "\n" + x.Text,
+			Exercise: markIf(x.Exercise), Urgent: true})
 	}
 	team := partner.OpaqueID(sight.Partner, "unit", sight.Partner.Unit)
 	self := partner.OpaqueID(sight.Partner, "unit", d.Unit)
@@ -72,12 +71,14 @@ func disclosedTexts(sight partner.Sight, d state.TAKDevice) (list []tak.Text) {
 			body += fmt.Sprintf("（有 %d 个附件，未共享）", x.Files) // "attachments aren't disclosed"
 		}
 		if isOwn := x.From == team && strings.HasPrefix(x.Text, d.Name+"："); !isOwn {
-			add(x.ID, x.At, sight.Groups[x.Group], body, x.Exercise)
+			list = append(list, tak.Text{ID: x.ID, Kind: mumble.Message, At: x.At, Group: sight.Groups[x.Group],
+				Body: body, Exercise: markIf(x.Exercise), Urgent: x.Flash})
 		}
 	}
 	for _, x := range lastOf(sight.Picture.Alerts, guestTexts) {
 		if x.Unit != self {
-			add(x.ID, x.Raised, 0, x.Name+" 紧急求救。"+x.Text, x.Exercise)
+			list = append(list, tak.Text{ID: x.ID, At: x.Raised, Body: x.Name + " 紧急求救。" + x.Text,
+				Exercise: markIf(x.Exercise), Urgent: true})
 		}
 	}
 	return list

@@ -53,7 +53,8 @@ type Group struct {
 	Rescue     bool // a desk has made it for an alert that is still open
 	RescueOver bool // that alert is cleared
 	// Disclosed is set for a guest. It has the group's number, for which Number only stands in.
-	Disclosed partner.Listener
+	Disclosed  partner.Listener
+	InExercise bool // a guest takes part in exercises here; otherwise its speech is always real
 }
 
 // TextKind says what a Text stands for.

@@ -22,6 +22,9 @@ func (s *session) rightsIn(p *Profile, g Group) (talk.JoinOptions, error) {
 		return s.gateway.deps.Membership(p.Unit, g.Number)
 	}
 	opt := talk.JoinOptions{Name: p.Name, MayTalk: true, Net: partner.DeviceNet(p.Device)}
+	if !g.InExercise {
+		opt.Mark = &s.noMark
+	}
 	if !g.Disclosed.Exercises {
 		opt.Gateway = opt.Net // no exercise names it, so it stays outside all of them
 	}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/clients/mumble"
+	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
@@ -91,4 +92,39 @@ func TestAPartnersDeviceCallsForHelpWithoutAGroup(t *testing.T) {
 	if !slices.ContainsFunc(alerts, func(a state.Alert) bool { return strings.Contains(a.Text, "船翻了") }) {
 		t.Errorf("%+v", alerts)
 	}
+}
+
+func TestAPartnersDeviceAlertsItsGroupAndJoinsItsRescue(t *testing.T) {
+	r := newRig(t, mumble.Settings{})
+	guest, partner, device := r.guest()
+	mate := r.app(alice)
+	r.disclose(partner, first, state.DisclosedSpeech)
+	guest.shows("对“一组”讲话")
+	r.ok(guest.Write(0, "SOS 船翻了"))
+	mate.shows("船翻了")
+	r.ok(guest.Write(0, "两人受伤"))
+	guest.shows("你的求救仍然有效")
+
+	const rescue fusion.Number = 11003
+	alert := must(state.Look(r.Record, (*state.View).OpenAlerts))[0]
+	d, _ := state.Find(r.Record, (*state.View).TAKDevice, device)
+	r.Do(command.GroupSet, state.Group{Number: rescue, Name: "支援", Kind: state.TemporaryGroup, Alert: alert.ID,
+		Ends: state.MillisOf(time.Now().Add(time.Hour))})
+	for _, unit := range []fusion.Number{d.Unit, alice} {
+		r.Do(command.MemberSet, state.Member{Group: rescue, Unit: unit, Talk: true})
+	}
+	guest.shows("对“支援”讲话")
+	mate.shows("对“支援”讲话")
+	guest.say("here")
+	mate.hears(rescue, "here")
+}
+
+func TestAPartnersDeviceReadsAFlashMessageOut(t *testing.T) {
+	r := newRig(t, mumble.Settings{})
+	guest, partner, _ := r.guest()
+	r.disclose(partner, second)
+	r.ok(r.logIn("dora").Call(r.ctx, "POST", "/messages",
+		wire.MessageRequest{To: []fusion.Number{second}, Text: "洪峰将至", Precedence: fusion.Flash}, nil))
+	guest.shows("洪峰将至")
+	guest.await(func(mumbleapp.Screen) bool { return len(guest.heard[announcer]) > 0 })
 }

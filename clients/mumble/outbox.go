@@ -67,11 +67,19 @@ func (s *session) post(ctx context.Context, to []fusion.Number, text string) {
 		s.signal(s.gateway.sounds.attention, textPleaHeld)
 	case held:
 		s.tell(textHeld)
+	case isPlea(text) && s.isCalling():
+		s.tell(textAddedToAlert)
 	case isPlea(text):
 		s.signal(s.gateway.sounds.attention, textPleaPosted)
 	case len(to) == 0:
 		s.tell(textToDutyRoom)
 	}
+}
+
+// isCalling reports whether the person has an open alert.
+func (s *session) isCalling() bool {
+	open, _ := state.Look(s.gateway.deps.Record, (*state.View).OpenAlerts)
+	return slices.ContainsFunc(open, func(a state.Alert) bool { return a.Unit == s.profile.Load().Unit })
 }
 
 // callForHelp raises an alert, without waiting behind the app's other texts. It needs no queue that could be full:

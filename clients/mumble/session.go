@@ -31,6 +31,7 @@ type session struct {
 	account Account
 	profile atomic.Pointer[Profile]
 	id      fusion.ID // identifies the device in conversations
+	noMark  string    // stays empty, at one address, so that a guest's options compare equal
 
 	ctx     context.Context
 	stop    context.CancelFunc

@@ -69,6 +69,7 @@ const (
 	textHeld               = "消息已暂存在服务器，恢复后送出。"
 	textToDutyRoom         = "已发往值班室。"
 	textPleaPosted         = "消息已发出，但不是紧急求救。遇险请发送 SOS。"
+	textAddedToAlert       = "消息已发往值班室。你的求救仍然有效。"
 	textPleaHeld           = "消息暂存在服务器，还没有送出，也不是紧急求救。遇险请发送 SOS。"
 	textAlertRaised        = "求救已发出，等待值班员接警。请说明你的位置。"
 	textAlertUnsure        = "求救可能还没有送到值班室。请同时按键呼叫，或打电话。"

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/guantong-net/guantong/clients/internal/apitest"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -54,5 +55,19 @@ func TestAMessageThatAPartnerWouldNotSeeIsRefused(t *testing.T) {
 		if !strings.Contains(reply, want) {
 			t.Errorf("to %v: %s, want %s", to, reply, want)
 		}
+	}
+}
+
+func TestAnOrderInAJointGroupIsUrgentAtTheOtherSite(t *testing.T) {
+	a, b := newSite(t), newSite(t)
+	join(a, b, "青川", "文县")
+	order := state.RollCall{ID: apitest.NewID(), Group: group, Lines: 1, Start: 1, Order: "上山",
+		Called: []state.RollEntry{{Unit: 12001}}}
+	a.DoAs(order.ID, command.RollCallSet, order)
+	a.DoAs(state.OrderMessageIDs(order.ID)[0], command.MessagePost,
+		state.Message{From: 12001, To: []fusion.Number{group}, Text: "上山", Precedence: fusion.Flash, Sign: true})
+	b.await("/partners/places", `"order":true`)
+	if messages := b.await("/messages", "撤离令"); !strings.Contains(messages, `"precedence":"flash"`) {
+		t.Error(messages)
 	}
 }

@@ -52,9 +52,6 @@ func (k *link) rejoin(ctx context.Context, all joints) {
 		if !slices.Contains(wanted, j.pair) {
 			j.leave()
 			delete(all, id)
-			if g, still := k.ours.Load().Picture.Group(id); still && g.Talk {
-				k.tellGroup(id, "我方已退出联合通话组，听不到本组的讲话和消息。") // "We have left, and don't hear this group."
-			}
 		}
 	}
 	s := PartnerLink{Up: true}
@@ -106,7 +103,7 @@ func (k *link) hear(ctx context.Context, j *joint, f *frame) error {
 // tellGroup writes a note into one of our groups, in the partner's name.
 func (k *link) tellGroup(group fusion.ID, text string) {
 	select {
-	case k.notes <- partner.Text{ID: k.deps.NewID(), Group: group, Name: "系统提示", Text: text}:
+	case k.notes <- partner.Text{ID: k.deps.NewID(), Group: group, Name: nameOfNotes, Text: text}:
 	default: // the group has enough such notes coming
 	}
 }

@@ -98,13 +98,14 @@ func (l *Links) Received(id fusion.ID) (partner.Picture, error) {
 	return *l.open[id].theirs.Load(), nil
 }
 
-// PartnerPlaces is what a partner's site shows us for the map.
+// PartnerPlaces is what a partner's site shows us for the map and the desk's tasks.
 type PartnerPlaces struct {
 	Partner     fusion.ID                     `json:"partner"`
 	Name        string                        `json:"name"`
 	Locations   []partner.DisclosedLocation   `json:"locations"`
 	Alerts      []partner.DisclosedAlert      `json:"alerts"`
 	Annotations []partner.DisclosedAnnotation `json:"annotations"`
+	Orders      []partner.DisclosedMessage    `json:"orders"` // the latest ones, the oldest first
 }
 
 // Places lists the places in the pictures of all links, by the partners' names.
@@ -113,11 +114,22 @@ func (l *Links) Places() (list []PartnerPlaces) {
 	defer l.mu.Unlock()
 	for id, k := range l.open {
 		if p := k.theirs.Load(); p != nil {
-			list = append(list, PartnerPlaces{id, k.partner.Name, p.Locations, p.Alerts, p.Annotations})
+			list = append(list, PartnerPlaces{id, k.partner.Name, p.Locations, p.Alerts, p.Annotations, ordersIn(p)})
 		}
 	}
 	slices.SortFunc(list, func(a, b PartnerPlaces) int { return strings.Compare(a.Name, b.Name) })
 	return list
+}
+
+func ordersIn(p *partner.Picture) []partner.DisclosedMessage {
+	const most = 3
+	list := []partner.DisclosedMessage{}
+	for _, m := range p.Messages {
+		if m.Order && !m.Guest {
+			list = append(list, m)
+		}
+	}
+	return list[max(0, len(list)-most):]
 }
 
 // Count returns the number of links.

@@ -23,6 +23,7 @@ func (k *link) copyTexts(ctx context.Context) error {
 		case note := <-k.notes:
 			k.refuse(k.deps.Gate.Post(ctx, *k.ours.Load(), note))
 		case <-tick.C:
+			k.followJoints(ctx)
 			done = k.copyNewTexts(ctx, done)
 		}
 	}
@@ -60,5 +61,5 @@ func textOf(m partner.DisclosedMessage, group fusion.ID) partner.Text {
 	if m.Files > 0 {
 		m.Text += fmt.Sprintf("［%d 个附件未共享］", min(m.Files, 99)) // "attachments not shared"
 	}
-	return partner.Text{ID: m.ID, Group: group, Name: m.Name, Text: m.Text, Exercise: m.Exercise}
+	return partner.Text{ID: m.ID, Group: group, Name: m.Name, Text: m.Text, Exercise: m.Exercise, Order: m.Order}
 }

@@ -27,7 +27,7 @@ func (s *session) raise(ctx context.Context, e cot.Event) {
 	s.say(textAlertRaised)
 }
 
-// alertGroup returns the person's first group, since an app has no selected one. A guest alerts only the duty room.
+// alertGroup returns the person's first group, since an app has no selected one. A guest's account chooses itself.
 func (p *Picture) alertGroup() fusion.Number {
 	for _, g := range p.Groups {
 		if g.Member && !p.Guest {

@@ -1,6 +1,7 @@
 package partner
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"strings"
@@ -46,6 +47,10 @@ type Text struct {
 	Name     string    `json:"name,omitempty"` // the writer, which only the partner vouches for
 	Text     string    `json:"text"`
 	Exercise bool      `json:"exercise,omitempty"`
+	// Device is set if a device writes. Each has its own limit, so that a faulty one can't silence the others.
+	Device fusion.ID `json:"-"`
+	// Order is set for the order of a joint group's other side, which our people must not overlook.
+	Order bool `json:"-"`
 }
 
 // Gate takes partners' texts, and records what they were refused. A node has one.
@@ -59,12 +64,10 @@ type Gate struct {
 	mu      sync.Mutex
 	tallies map[fusion.ID]*tally
 
-	sightsMu sync.Mutex
-	sights   map[fusion.ID]Sight
-	sightsAt time.Time
+	recent recentSights
 }
 
-// tally is what a node counts of one partner.
+// tally is what a node counts of one partner or device.
 type tally struct {
 	texts    *rate.Limiter
 	refused  state.PartnerRefusal // not recorded yet
@@ -81,25 +84,6 @@ func (g *Gate) See(partner fusion.ID) (Sight, error) {
 	return state.Look(g.record, func(v *state.View) (Sight, error) { return See(v, partner, state.MillisOf(g.now())) })
 }
 
-// recentFor is how long a partner's devices share one sight. They look each second, so a withdrawal holds within 2 s.
-const recentFor = 400 * time.Millisecond
-
-// Recent is See for the many devices of a partner. Its sight is shared, and must not be changed.
-func (g *Gate) Recent(partner fusion.ID) (sight Sight, err error) {
-	g.sightsMu.Lock()
-	defer g.sightsMu.Unlock()
-	if now := g.now(); g.sights == nil || now.Sub(g.sightsAt).Abs() >= recentFor {
-		g.sights, g.sightsAt = map[fusion.ID]Sight{}, now
-	}
-	sight, known := g.sights[partner]
-	if !known {
-		if sight, err = g.See(partner); err == nil {
-			g.sights[partner] = sight
-		}
-	}
-	return sight, err
-}
-
 // Post writes a text to the duty room, or into a group in which the sight lets the partner write. The sender is the
 // partner's own unit, whatever name the text claims. The caller passes a refusal to Refuse.
 func (g *Gate) Post(ctx context.Context, s Sight, t Text) error {
@@ -113,11 +97,10 @@ func (g *Gate) Post(ctx context.Context, s Sight, t Text) error {
 	case t.ID.IsZero() || strings.TrimSpace(t.Text) == "" || utf8.RuneCountInString(t.Text) > MaxText:
 		return ErrMalformed
 	}
-	id := OpaqueID(s.Partner, "text", t.ID)
-	if _, known := state.Find(g.record, (*state.View).Message, id); known {
+	if g.Has(s, t.ID) {
 		return nil
 	}
-	if !g.allowText(s.Partner.ID) {
+	if !g.allowText(cmp.Or(t.Device, s.Partner.ID)) {
 		return ErrTooMuch
 	}
 	m := state.Message{From: s.Partner.Unit, To: []fusion.Number{s.Groups[t.Group]}, Precedence: fusion.Routine,
@@ -125,10 +108,19 @@ func (g *Gate) Post(ctx context.Context, s Sight, t Text) error {
 	if !mayWrite { // also a call for help, which is never refused
 		m.To, m.DutyRoom = []fusion.Number{state.DutyRoom(m.From)}, true
 	}
+	if t.Order {
+		m.Precedence = fusion.Flash
+	}
 	if t.Exercise {
 		m.Exercise = ExerciseMark
 	}
-	return g.record.Write(ctx, command.MessagePost, id, m)
+	return g.record.Write(ctx, command.MessagePost, OpaqueID(s.Partner, "text", t.ID), m)
+}
+
+// Has reports whether a partner's text was posted.
+func (g *Gate) Has(s Sight, text fusion.ID) bool {
+	_, known := state.Find(g.record, (*state.View).Message, OpaqueID(s.Partner, "text", text))
+	return known
 }
 
 // ExerciseMark marks what a partner says in an exercise.
@@ -143,10 +135,10 @@ func Label(name, ifEmpty string) string {
 	return fusion.Label(name, maxName)
 }
 
-func (g *Gate) allowText(partner fusion.ID) bool {
+func (g *Gate) allowText(writer fusion.ID) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return g.tallyOf(partner).texts.AllowN(g.now(), 1)
+	return g.tallyOf(writer).texts.AllowN(g.now(), 1)
 }
 
 // tallyOf needs g.mu.

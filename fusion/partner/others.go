@@ -17,6 +17,7 @@ func (s *survey) findPartners() {
 	s.note(err)
 	s.devices, err = s.view.TAKDevices()
 	s.note(err)
+	own := map[fusion.Number]bool{}
 	s.others, s.accounts = map[fusion.Number]bool{}, map[fusion.Number]bool{}
 	for _, p := range partners {
 		s.accounts[p.Unit] = p.Kind == state.PartnerAccount
@@ -25,6 +26,14 @@ func (s *survey) findPartners() {
 		if !d.Partner.IsZero() {
 			s.accounts[d.Unit], s.others[d.Unit] = true, d.Partner != s.Partner.ID
 		}
+		if d.Partner == s.Partner.ID {
+			own[d.Unit] = true
+		}
+	}
+	if len(own) > 0 { // a team sees its own people, and their calls for help, without our leave
+		kinds := []state.DisclosedKind{state.DisclosedLocations, state.DisclosedAlerts}
+		s.scopes = append(s.scopes, scope{DisclosureScope: state.DisclosureScope{Kinds: kinds, Since: s.Partner.At},
+			units: own, seesMarked: true})
 	}
 }
 
@@ -46,6 +55,9 @@ const (
 	deviceNetPrefix = netPrefix + "device/"
 )
 
+// IsNet reports whether a net stands for a partner's site or device.
+func IsNet(net string) bool { return strings.HasPrefix(net, netPrefix) }
+
 // SiteNet returns the net of a partner's site.
 func SiteNet(partner fusion.ID) string { return netPrefix + partner.String() }
 
@@ -59,8 +71,11 @@ type Listener struct {
 	Exercises bool // they are disclosed too
 }
 
-// Hears reports whether a burst is disclosed. Those of groups that are patched to the disclosed one aren't.
+// Hears reports whether a burst is disclosed. Of groups that are patched to the disclosed one, only an order's signal
+// is: the order's text goes to all of them.
 func (l Listener) Hears(info voice.Info) bool {
-	isOtherPartner := strings.HasPrefix(info.Net, netPrefix) && (!l.Device || !strings.HasPrefix(info.Net, deviceNetPrefix))
-	return info.Talk.Group == l.Group && !isOtherPartner && (info.Exercise == "" || l.Exercises)
+	isOtherPartner := IsNet(info.Net) && (!l.Device || !strings.HasPrefix(info.Net, deviceNetPrefix))
+	isSignal := info.Talker == 0 && info.Net == "" &&
+		(info.Name == state.OrderSignalName || info.Name == state.OrderReminderName)
+	return (info.Talk.Group == l.Group || isSignal) && !isOtherPartner && (info.Exercise == "" || l.Exercises)
 }

@@ -49,6 +49,7 @@ func TestWhoHearsABurst(t *testing.T) {
 		"one of ours":     {voice.Info{Talk: inRescue}, true, true},
 		"our radio net":   {voice.Info{Talk: inRescue, Net: "dmr"}, true, true},
 		"a patched group": {voice.Info{Talk: fusion.GroupTalk(staff)}, false, false},
+		"its order":       {voice.Info{Talk: fusion.GroupTalk(staff), Name: state.OrderSignalName}, true, true},
 		"an exercise":     {voice.Info{Talk: inRescue, Exercise: "演练"}, false, false},
 		"a site":          {voice.Info{Talk: inRescue, Net: partner.SiteNet(newID())}, false, false},
 		"a device":        {voice.Info{Talk: inRescue, Net: partner.DeviceNet(newID())}, false, true},

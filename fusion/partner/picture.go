@@ -47,6 +47,7 @@ type DisclosedIncident struct {
 	Level    uint8                  `json:"level,omitempty"`
 	Began    state.Millis           `json:"began"`
 	Closed   bool                   `json:"closed,omitempty"`
+	Merged   bool                   `json:"merged,omitempty"` // it goes on as part of another, which isn't disclosed with it
 	Point    *state.AnnotationPoint `json:"point,omitempty"`
 	Exercise bool                   `json:"exercise,omitempty"`
 }
@@ -106,6 +107,8 @@ type DisclosedMessage struct {
 	Text     string       `json:"text"`
 	Files    int          `json:"files,omitempty"` // how many attachments were left out
 	At       state.Millis `json:"at"`
+	Flash    bool         `json:"flash,omitempty"` // its precedence is flash or above, as an order's is
+	Order    bool         `json:"order,omitempty"` // it is an order to evacuate
 	Guest    bool         `json:"guest,omitempty"` // a partner wrote it, maybe this one
 	Exercise bool         `json:"exercise,omitempty"`
 }

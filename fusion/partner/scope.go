@@ -11,13 +11,17 @@ import (
 // scope is a disclosure in force, with the units and alerts that its incident and groups choose.
 type scope struct {
 	state.DisclosureScope
+	id     fusion.ID
 	asked  state.Millis
 	units  map[fusion.Number]bool
 	alerts map[string]bool // by ID
+	// seesMarked shows what has an exercise's mark, though the partner takes no part, and what it says stays real.
+	seesMarked bool
 }
 
 func (s *survey) resolve(d state.Disclosure) scope {
-	x := scope{DisclosureScope: d.DisclosureScope, asked: d.At, units: map[fusion.Number]bool{}, alerts: map[string]bool{}}
+	x := scope{DisclosureScope: d.DisclosureScope, id: d.ID, asked: d.At,
+		units: map[fusion.Number]bool{}, alerts: map[string]bool{}}
 	if !d.Has(state.DisclosedLocations) && !d.Has(state.DisclosedAlerts) {
 		return x
 	}
@@ -40,7 +44,33 @@ func (s *survey) resolve(d state.Disclosure) scope {
 	return x
 }
 
-func (x scope) admitsMark(exercise string) bool { return exercise == "" || x.Exercises }
+// addGroupsOf gives a device the temporary groups that it was put in. In a rescue it also sees the others.
+func (s *survey) addGroupsOf(d state.TAKDevice) {
+	add := func(x state.DisclosureScope, kinds ...state.DisclosedKind) {
+		x.Kinds = kinds
+		resolved := s.resolve(state.Disclosure{DisclosureScope: x})
+		resolved.seesMarked = true
+		s.scopes = append(s.scopes, resolved)
+	}
+	for _, added := range d.Added {
+		m, noMember := s.view.Member(added.Group, d.Unit)
+		g, noGroup := s.view.Group(added.Group)
+		if !s.note(noMember) || !s.note(noGroup) || g.Ends <= s.now {
+			continue
+		}
+		s.Added[s.id("group", g.Number)] = true
+		x := state.DisclosureScope{Groups: []fusion.Number{g.Number}, Since: added.At, Write: true}
+		add(x, state.DisclosedMessages)
+		if _, noConference := s.view.ConferenceOf(g.Number); m.Talk && noConference != nil {
+			add(x, state.DisclosedMessages, state.DisclosedSpeech)
+		}
+		if x.Since = 0; !g.Alert.IsZero() {
+			add(x, state.DisclosedLocations, state.DisclosedAlerts)
+		}
+	}
+}
+
+func (x scope) admitsMark(exercise string) bool { return exercise == "" || x.Exercises || x.seesMarked }
 
 func (x scope) choosesUnit(n fusion.Number) bool {
 	byAreaAlone := x.Incident.IsZero() && len(x.Groups) == 0 && len(x.Area) > 0

@@ -20,24 +20,34 @@ type Sight struct {
 	Groups  map[fusion.ID]fusion.Number // our number for each of the picture's groups
 	// Since has for each of the picture's groups the time from which its messages are disclosed.
 	Since map[fusion.ID]state.Millis
+	Added map[fusion.ID]bool // the groups that a device has as a member
+	// Speech has the disclosure by which each group's speech is disclosed.
+	Speech map[fusion.ID]fusion.ID
 }
 
 // See returns all that a partner may see now. It returns nothing if any part of the record can't be read.
 func See(v *state.View, partner fusion.ID, now state.Millis) (Sight, error) {
-	p, partnerErr := v.Partner(partner)
+	return seeAs(v, state.TAKDevice{Partner: partner}, now)
+}
+
+// seeAs adds the temporary groups of one of the partner's devices.
+func seeAs(v *state.View, device state.TAKDevice, now state.Millis) (Sight, error) {
+	p, partnerErr := v.Partner(device.Partner)
 	site, siteErr := v.Site()
 	disclosures, listErr := v.Disclosures()
 	if err := cmp.Or(partnerErr, siteErr, listErr); err != nil {
 		return Sight{}, err
 	}
 	s := &survey{view: v, now: now, Sight: Sight{Partner: p, Picture: Picture{Site: site.Name},
-		Groups: map[fusion.ID]fusion.Number{}, Since: map[fusion.ID]state.Millis{}}}
+		Groups: map[fusion.ID]fusion.Number{}, Since: map[fusion.ID]state.Millis{}, Added: map[fusion.ID]bool{},
+		Speech: map[fusion.ID]fusion.ID{}}}
 	for _, d := range disclosures {
-		if d.Partner == partner && d.InForce(now) {
+		if d.Partner == p.ID && d.InForce(now) {
 			s.scopes = append(s.scopes, s.resolve(d))
 			s.Picture.Until = max(s.Picture.Until, d.Until)
 		}
 	}
+	s.addGroupsOf(device)
 	s.findPartners()
 	pic := &s.Picture
 	pic.Groups, pic.Incidents, pic.Warnings = capped(s, s.groups()), capped(s, s.incidents()), capped(s, s.warnings())

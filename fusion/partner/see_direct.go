@@ -31,10 +31,12 @@ type Preview struct {
 	Devices []DeviceMessages `json:"devices,omitempty"`
 }
 
-// DeviceMessages has the direct messages of a partner's device.
+// DeviceMessages has what only one of a partner's devices gets.
 type DeviceMessages struct {
-	Name     string             `json:"name"`
-	Messages []DisclosedMessage `json:"messages"`
+	Name string `json:"name"`
+	// Groups names the temporary groups that it is a member of.
+	Groups   []string           `json:"groups,omitempty"`
+	Messages []DisclosedMessage `json:"messages"` // its direct ones, and those of these groups
 }
 
 // Preview returns all that a partner and its devices may see now, for a dispatcher.
@@ -48,10 +50,31 @@ func (g *Gate) Preview(partner fusion.ID) (Preview, error) {
 			if d.Partner != partner {
 				continue
 			}
-			if list := s.direct(d.Unit, d.At); len(list) > 0 {
-				p.Devices = append(p.Devices, DeviceMessages{Name: d.Name, Messages: list})
+			if x := s.onlyFor(d); len(x.Messages)+len(x.Groups) > 0 {
+				p.Devices = append(p.Devices, x)
 			}
 		}
 		return p, cmp.Or(seeErr, listErr, s.err)
 	})
+}
+
+func (s *survey) onlyFor(d state.TAKDevice) DeviceMessages {
+	x := DeviceMessages{Name: d.Name, Messages: append([]DisclosedMessage{}, s.direct(d.Unit, d.At)...)}
+	if groups, err := s.view.MembershipsOf(d.Unit); !s.note(err) || len(groups) == 0 {
+		return x
+	}
+	sight, err := seeAs(s.view, d, s.now)
+	s.note(err)
+	for _, g := range sight.Picture.Groups {
+		if sight.Added[g.ID] {
+			x.Groups = append(x.Groups, g.Name)
+		}
+	}
+	for _, m := range sight.Picture.Messages {
+		if sight.Added[m.Group] {
+			x.Messages = append(x.Messages, m)
+		}
+	}
+	slices.SortStableFunc(x.Messages, func(a, b DisclosedMessage) int { return cmp.Compare(a.At, b.At) })
+	return x
 }

@@ -28,7 +28,9 @@ func (s *survey) groups() (list []DisclosedGroup) {
 				s.Groups[id], s.Since[id] = n, x.Since
 			}
 			s.Since[id] = min(s.Since[id], x.Since)
-			list[i].allow(x)
+			if list[i].allow(x); x.Has(state.DisclosedSpeech) {
+				s.Speech[id] = x.id
+			}
 		}
 	}
 	return list
@@ -81,9 +83,9 @@ func (s *survey) message(m state.Message, group fusion.ID) DisclosedMessage {
 	}
 	// A partner sees no precedence, and an order's own words may not say what it is.
 	if isOrder, err := s.view.IsOrder(m, state.MaxLimit); s.note(err) && isOrder {
-		x.Text = "【撤离令：立即撤离】" + x.Text
+		x.Text, x.Order, x.Flash = "【撤离令：立即撤离】"+x.Text, true, true
 	} else if m.Precedence.Above(fusion.Immediate) {
-		x.Text = "【特急】" + x.Text
+		x.Text, x.Flash = "【特急】"+x.Text, true
 	}
 	return x
 }

@@ -67,14 +67,17 @@ func (s *survey) sentDrawings(known []state.Annotation) (list []state.Annotation
 	}
 	for _, d := range s.devices {
 		for _, sent := range d.Sent {
-			since, reads := s.Since[s.id("group", sent.Group)]
-			if !reads || sent.At < since || listed[sent.Annotation] || (d.Unit != 0 && !s.readsGuest(d.Unit)) {
+			if listed[sent.Annotation] || (d.Unit != 0 && !s.readsGuest(d.Unit)) {
 				continue
 			}
 			a, err := s.view.Annotation(sent.Annotation)
-			shows := func(x scope) bool { return slices.Contains(x.Groups, sent.Group) && x.admitsMark(a.Exercise) }
-			if s.note(err) && slices.ContainsFunc(scopes, shows) {
-				list, listed[a.ID] = append(list, a), true
+			reads := func(to state.GroupSince) bool {
+				shows := func(x scope) bool { return slices.Contains(x.Groups, to.Group) && x.admitsMark(a.Exercise) }
+				return slices.ContainsFunc(scopes, shows) && to.At >= s.Since[s.id("group", to.Group)]
+			}
+			if s.note(err) && slices.ContainsFunc(sent.To, reads) {
+				a.AnnotationShape = sent.Shape
+				list = append(list, a)
 			}
 		}
 	}
@@ -87,9 +90,11 @@ func (s *survey) incidents() (list []DisclosedIncident) {
 		id := s.id("incident", x.Incident)
 		listed := slices.ContainsFunc(list, func(other DisclosedIncident) bool { return other.ID == id })
 		if s.note(err) && !listed && x.admitsMark(in.Exercise) {
+			chain, err := s.view.ReportChain(in.ID)
+			merged := s.note(err) && !chain.MergedInto.IsZero()
 			list = append(list, DisclosedIncident{ID: id, Title: MaskNumbers(in.Title), Place: MaskNumbers(in.Place),
-				Level: in.Level, Began: in.Began, Closed: in.State == state.IncidentClosed, Point: s.pin(x),
-				Exercise: in.Exercise != ""})
+				Level: in.Level, Began: in.Began, Closed: in.State == state.IncidentClosed && !merged, Merged: merged,
+				Point: s.pin(x), Exercise: in.Exercise != ""})
 		}
 	}
 	return list

@@ -140,3 +140,12 @@ func TestMaskingHidesTelephoneNumbersButNoCoordinates(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestAMergedIncidentIsNotShownAsClosed(t *testing.T) {
+	s := newSite(t)
+	first := s.do(command.IncidentOpen, state.IncidentOpening{Title: "滑坡"})
+	second := s.do(command.IncidentOpen, state.IncidentOpening{Title: "堰塞湖"})
+	s.disclose(state.DisclosureScope{Incident: first}, state.DisclosedIncident)
+	s.do(command.ReportMerge, state.ReportMerging{Incident: first, Into: second})
+	s.shows("滑坡 merged", "堰塞湖 closed")
+}

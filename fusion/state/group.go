@@ -159,6 +159,9 @@ func (c *change) setMember(m Member) error {
 	if err := checkPriority(m.Priority); err != nil {
 		return err
 	}
+	if err := c.admitPartnersUnit(m); err != nil {
+		return err
+	}
 	old, there := kv.Get[Member](c, memberKey(m.Group, m.Unit))
 	if there && old == m {
 		return nil

@@ -30,6 +30,12 @@ func rollCallSubject() subject {
 	}
 }
 
+// The talkers' names of an order's sounds on every display. Nodes also use them to tell a reminder from the signal.
+const (
+	OrderSignalName   = "撤离信号"
+	OrderReminderName = "撤离提醒"
+)
+
 // RollCall (点名) calls the units in a list one after another, and records who answered. Those who answer join
 // the group and report there. With an Order, such as 撤离, nobody is called: the units have heard it, and
 // confirm.

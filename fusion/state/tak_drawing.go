@@ -10,8 +10,6 @@ import (
 // MaxTAKDrawings limits the annotations of one TAK device.
 const MaxTAKDrawings = 100
 
-const maxSentDrawings = MaxDisclosedGroups * MaxTAKDrawings
-
 // TAKDrawing sets a device's own annotation. A shape without points deletes it.
 type TAKDrawing struct {
 	Device fusion.ID       `json:"device"`
@@ -20,22 +18,29 @@ type TAKDrawing struct {
 	Groups []fusion.Number `json:"groups,omitempty"` // to which it is sent, besides those of earlier changes
 }
 
-// SentDrawing says that a device has sent one of its annotations to a group. Partners who read the group see it.
+// SentDrawing is an annotation that a device has sent to a group. Partners who read the group see it as the device has
+// drawn it, since a dispatcher who changes it doesn't mean them.
 type SentDrawing struct {
-	Annotation fusion.ID     `json:"annotation"`
-	Group      fusion.Number `json:"group"`
-	At         Millis        `json:"at"`
+	Annotation fusion.ID       `json:"annotation"`
+	Shape      AnnotationShape `json:"shape"`
+	To         []GroupSince    `json:"to"`
 }
 
-// send notes the groups of a drawing, and forgets those of drawings that are gone.
-func (d *TAKDevice) send(id fusion.ID, groups []fusion.Number, at Millis) {
-	d.Sent = slices.DeleteFunc(d.Sent, func(s SentDrawing) bool {
-		return !slices.Contains(d.Drawings, s.Annotation) || (s.Annotation == id && slices.Contains(groups, s.Group))
+// send notes a drawing's shape and further groups, and forgets the drawings that are gone.
+func (d *TAKDevice) send(x TAKDrawing, at Millis) {
+	sent := SentDrawing{Annotation: x.Annotation(), Shape: x.Shape}
+	d.Sent = slices.DeleteFunc(d.Sent, func(old SentDrawing) bool {
+		if old.Annotation == sent.Annotation {
+			sent.To = slices.DeleteFunc(old.To, func(g GroupSince) bool { return slices.Contains(x.Groups, g.Group) })
+		}
+		return old.Annotation == sent.Annotation || !slices.Contains(d.Drawings, old.Annotation)
 	})
-	for _, n := range groups {
-		d.Sent = append(d.Sent, SentDrawing{Annotation: id, Group: n, At: at})
+	for _, n := range x.Groups {
+		sent.To = append(sent.To, GroupSince{Group: n, At: at})
 	}
-	d.Sent = d.Sent[max(0, len(d.Sent)-maxSentDrawings):]
+	if sent.To = sent.To[max(0, len(sent.To)-MaxRecipients):]; len(sent.To) > 0 {
+		d.Sent = append(d.Sent, sent)
+	}
 }
 
 // Annotation returns the annotation's ID. It depends on the device, so no device can change another's.
@@ -69,11 +74,11 @@ func (c *change) drawByTAK(x TAKDrawing) error {
 	if err := c.setAnnotation(AnnotationChange{ID: id, Shape: x.Shape}); err != nil {
 		return err
 	}
-	if !old.shown() {
-		d.send(id, nil, 0) // a drawing that was deleted and made anew has no groups yet
+	if !old.shown() { // a drawing that was deleted and is made anew has no groups yet
+		d.Sent = slices.DeleteFunc(d.Sent, func(s SentDrawing) bool { return s.Annotation == id })
 	}
 	d.Drawings = append(d.Drawings, id)
-	d.send(id, x.Groups, c.at())
+	d.send(x, c.at())
 	c.Save(tTAK.OfID(d.ID), d)
 	return nil
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/partner"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/talk"
 )
@@ -125,7 +126,8 @@ func (o *order) applyAnswer(a answer) {
 		// A page shows one order at a time, and none that the record lacks.
 		showedAnother := !a.shown.IsZero() && a.shown != o.roll.ID
 		unseen := a.atPage && (!o.isRecorded() || showedAnother)
-		if a.emergency || a.byApp || unseen || o.answersExercise(a) {
+		// One talker says nothing of a partner's other people, so a dispatcher ticks a partner off.
+		if a.emergency || a.byApp || unseen || o.answersExercise(a) || partner.IsNet(a.net) {
 			return
 		}
 		// A press confirms for a whole radio net, or else for one unit. An absent one must have heard a reminder.

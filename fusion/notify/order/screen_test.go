@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/partner"
 	"github.com/guantong-net/guantong/fusion/switchboard"
 	"github.com/guantong-net/guantong/fusion/talk"
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
@@ -116,6 +117,24 @@ func TestARadioThatTalkedThroughTheSignalConfirmsNoOrder(t *testing.T) {
 			if r := n.list(id); r.Answered() != press.confirmed {
 				t.Errorf("after press %d: %+v", i, r)
 			}
+		}
+	})
+}
+
+func TestOneTalkerConfirmsNoOrderForAPartner(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		n := newNodes(t)
+		defer n.close()
+		id := fusion.ID{1}
+		_, neighbour := n.join(t, group, talk.JoinOptions{Net: partner.SiteNet(id)}, 10002)
+		if _, err := n.givers["a"].Give(t.Context(), id, switchboard.User{}, []fusion.Number{group}, "撤离"); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(5 * time.Second)
+		neighbour.Request(talk.Request{ID: n.newID(), Ordinary: true})
+		time.Sleep(time.Second)
+		if r := n.list(id); len(r.Called) == 0 || r.Answered() != 0 {
+			t.Errorf("%+v", r)
 		}
 	})
 }

@@ -17,9 +17,8 @@ import (
 const (
 	signalLength = 3 * time.Second
 	floorTimeout = 5 * time.Second // if another emergency holds the floor that long, only the message is sent
-	// The talkers' names on every display. Nodes also use them to tell a reminder from the signal.
-	signalName   = "撤离信号"
-	reminderName = "撤离提醒"
+	signalName   = state.OrderSignalName
+	reminderName = state.OrderReminderName
 )
 
 // pattern is the signal: two alternating tones that pass every vocoder, and that nothing else on the air

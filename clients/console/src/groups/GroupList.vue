@@ -5,6 +5,7 @@ import { useI18n } from 'vue-i18n'
 import { useFloor } from '../floor/store'
 import TalkLine from '../floor/TalkLine.vue'
 import { search } from '../record/find'
+import ReadersLine from '../partners/ReadersLine.vue'
 import { useRecord } from '../record/store'
 import { useSites } from '../sites/store'
 import { useSession } from '../session/store'
@@ -167,6 +168,7 @@ async function dissolve(p: Patch) { if (await attempt(() => del(`/patches/${p.id
         >
           {{ $t('patch.part') }}
         </button>
+        <ReadersLine what="patch" :to="p.groups" :marked="false" />
       </div>
       <p v-if="!all.length" class="empty">{{ emptyText }}</p>
       <LongList v-slot="{ row: g }" :rows="all" :by="(g) => g.number" :step="12" :height="34">

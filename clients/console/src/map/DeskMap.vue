@@ -68,10 +68,11 @@ watchPostEffect(() => {
   if (region?.length) setTimeout(() => { if (camera.value) reveal(region); map.region = undefined })
 })
 
+const alertPlaces = computed(() => [...map.alerts.map((p) => p.at), ...partners.alertPlaces])
 /** The map doesn't move by itself under a dispatcher's hand, so it points to alerts beyond its edge. */
 const alertsOutside = computed(() => {
   const frame = camera.value?.frame.value
-  return map.alerts.filter((p) => frame && !inFrame(frame, spot(frame, p.at))).length
+  return alertPlaces.value.filter((at) => frame && !inFrame(frame, spot(frame, at))).length
 })
 
 /** The tool's panel keeps clear of a point that is being placed. */
@@ -123,8 +124,8 @@ defineExpose({ camera })
         @open="tools.edit"
       />
       <AnnotationLayer
-        v-if="shows('partner') && partners.places.length" :frame="frame" :em="em" :list="partnerDrawings(partners.places)"
-        :caption-of="captionOf" passive
+        v-if="shows('partner') && partners.places.length" :frame="frame" :em="em"
+        :list="partnerDrawings(partners.places)" :caption-of="captionOf" passive
       />
       <FeedLayer v-if="shows('feed') && targets.length" :frame="frame" :targets="targets" />
       <slot :frame="frame"></slot>
@@ -135,7 +136,7 @@ defineExpose({ camera })
       <SketchLayer :frame="frame" :em="em" />
     </MapView>
     <div class="row notes">
-      <button v-if="alertsOutside" class="small alarm-key" @click="reveal(map.alerts.map((p) => p.at))">
+      <button v-if="alertsOutside" class="small alarm-key" @click="reveal(alertPlaces)">
         {{ $t('map.alerts_outside', { n: alertsOutside }) }}
       </button>
       <button v-if="hiddenPeople" class="small floating warn" data-testid="map-filtered" @click="legendOpen = true">

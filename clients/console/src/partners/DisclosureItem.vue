@@ -34,11 +34,12 @@ const status = computed((): [key: string, tone: string] => {
 const areaName = computed(() => t('partners.area_of', { n: props.item.area?.length }))
 const bounds = computed(() => {
   const d = props.item
-  const title = duty.open.find((x) => x.id === d.incident)?.title ?? t('partners.closed')
+  const title = duty.open.find((x) => x.id === d.incident)?.title ?? t('partners.gone_incident')
   return [
     d.incident && `${t('partners.incident')} ${title}`,
     d.groups?.length && `${t('partners.groups')} ${d.groups.map((n) => record.nameOf(n)).join('、')}`,
-    d.write && t('partners.write'), d.exercises && t('partners.exercises'),
+    d.write && t('partners.write'), !props.partner.link && d.kinds.includes('speech') && t('partners.talk'),
+    d.exercises && t('partners.exercises'),
   ].filter(Boolean).join(' · ')
 })
 

@@ -9,7 +9,7 @@ import LinkChip from './LinkChip.vue'
 import { withMark } from './mark'
 import { usePartners } from './store'
 
-/** A partner that needs a dispatcher: it shows us alerts, is cut off, or waits for an approval or a joint group. */
+/** A partner that needs a dispatcher: it has alerts or orders, is cut off, or waits for our word. */
 const props = defineProps<{ partner: PartnerInfo }>()
 const [partners, map] = [usePartners(), useMap()]
 const MOST_ALERTS = 3
@@ -23,10 +23,16 @@ function open(): void {
 </script>
 
 <template>
-  <article class="panel col" :class="{ urgent: partner.link?.alerts }" data-testid="partner-task">
+  <article class="panel col" :class="{ urgent: partner.link?.alerts || partners.ordersOf(partner).length }" data-testid="partner-task">
     <div class="row">
       <Icon name="site" /><b class="grow">{{ $t('tak.of_partner', { name: partner.name }) }}</b>
       <button class="small" @click="open">{{ $t('tasks.handle') }}</button>
+    </div>
+    <div v-for="m in partners.ordersOf(partner)" :key="m.id" class="row" role="alert" data-testid="partner-order">
+      <span class="grow">
+        <b class="bad">{{ withMark(m, m.text) }}</b> <small class="dim">{{ stamp(m.at) }} {{ m.name }}</small>
+      </span>
+      <button class="small" @click="partners.seenOrders.add(m.id)">{{ $t('partners.order_seen') }}</button>
     </div>
     <div v-for="a in alerts.slice(0, MOST_ALERTS)" :key="a.id" class="row">
       <span class="grow">

@@ -3,11 +3,12 @@ import { computed, ref } from 'vue'
 import type { Atlas } from '../map/atlas'
 import type { Place } from '../map/geo'
 import { clock, day, stamp } from '../ui/time'
-import type { DisclosedGroup } from '../wire/types'
+import type { DisclosedGroup, DisclosedIncident } from '../wire/types'
 import { withMark } from './mark'
 import MessageLines from './MessageLines.vue'
 import { usePicture } from './picture'
 import PictureMap from './PictureMap.vue'
+import TopNews from './TopNews.vue'
 
 /** A partner's picture. The partner's own page and the dispatcher's preview are this same component. */
 const props = defineProps<{ path: string; atlas?: Atlas }>()
@@ -19,11 +20,13 @@ const hasPlaces = computed(() => {
   const p = picture.value
   return !!p && (p.locations.length + p.annotations.length > 0 || [...p.alerts, ...p.incidents].some((x) => x.point))
 })
+const stateOf = (x: DisclosedIncident) => (x.merged && 'merged') || (x.closed ? 'closed' : 'open')
 const degrees = (p: Place) => `${p.lat.toFixed(5)}, ${p.lon.toFixed(5)}`
 const messagesOf = (g: DisclosedGroup) => picture.value!.messages.filter((m) => m.group === g.id)
 </script>
 
 <template>
+  <TopNews v-if="picture" :picture="picture" />
   <p v-if="failed" class="empty bad" role="alert" data-testid="picture-failed">
     {{ $t('partners.hidden', { why: failed }) }}
   </p>
@@ -43,7 +46,7 @@ const messagesOf = (g: DisclosedGroup) => picture.value!.messages.filter((m) => 
       <section v-for="x in picture.incidents" :key="x.id">
         <h3>{{ withMark(x, x.title) }}</h3>
         <span class="dim">
-          {{ stamp(x.began) }} {{ x.place }} · {{ $t(x.closed ? 'partners.closed' : 'partners.open') }}
+          {{ stamp(x.began) }} {{ x.place }} · {{ $t(`partners.${stateOf(x)}`) }}
           <template v-if="x.level && x.level <= 4"> · {{ $t(`partners.level.${x.level}`) }}</template>
         </span>
       </section>
@@ -51,18 +54,19 @@ const messagesOf = (g: DisclosedGroup) => picture.value!.messages.filter((m) => 
         <h3>{{ withMark(w, w.title) }}</h3>
         <p>{{ w.text }}</p>
       </section>
-      <section v-for="g in picture.groups" :key="g.id">
-        <h3>{{ g.name }}</h3>
-        <slot name="group" :group="g"></slot>
-        <MessageLines :list="messagesOf(g)" />
-      </section>
       <section v-if="picture.direct || $slots.direct" data-testid="picture-direct">
         <h3>{{ $t('partners.direct', { site: picture.site }) }}</h3>
         <slot name="direct"></slot>
         <MessageLines :list="picture.direct ?? []" />
       </section>
+      <section v-for="g in picture.groups" :key="g.id">
+        <h3>{{ g.name }}</h3>
+        <slot name="group" :group="g"></slot>
+        <MessageLines :list="messagesOf(g)" />
+      </section>
       <section v-for="d in picture.devices" :key="d.name">
         <h3>{{ $t('partners.of_device', { name: d.name }) }}</h3>
+        <p v-if="d.groups" class="warn">{{ $t('partners.added_to', { names: d.groups.join('、') }) }}</p>
         <MessageLines :list="d.messages" />
       </section>
       <section v-if="picture.locations.length">

@@ -3,8 +3,8 @@ import { computed } from 'vue'
 import type { Num } from '../wire/types'
 import { usePartners } from './store'
 
-/** Names the partners that get a message or an order to some groups, and those that read there but won't get it. */
-const props = defineProps<{ to: Num[]; marked: boolean; what: 'message' | 'order' }>()
+/** Names the partners in the groups of a message, an order or a patch, and says what they won't get. */
+const props = defineProps<{ to: Num[]; marked: boolean; what: 'message' | 'order' | 'patch' }>()
 const partners = usePartners()
 const lines = computed(() => Object.entries(partners.readers(props.to, props.marked))
   .filter(([, names]) => (names as string[]).length)

@@ -1,10 +1,11 @@
 import { defineStore } from 'pinia'
-import { computed, onScopeDispose, ref, shallowRef, watch } from 'vue'
+import { computed, onScopeDispose, reactive, ref, shallowRef, watch } from 'vue'
 import { useSession } from '../session/store'
 import { explain } from '../ui/fault'
 import { now } from '../ui/time'
 import { get } from '../wire/http'
 import type { DisclosureList, ID, List, Num, PartnerInfo, PartnerPlaces } from '../wire/types'
+import { standingOrders } from './orders'
 import { readersOf, stageOf } from './scope'
 
 const [POLL_MS, IDLE_POLL_MS] = [1500, 15000]
@@ -56,19 +57,24 @@ export const usePartners = defineStore('partners', () => {
   const disclosuresOf = (p: PartnerInfo) => disclosures.value?.items.filter((d) => d.partner === p.id) ?? []
   const waiting = (p: PartnerInfo) => disclosuresOf(p).filter((d) => stageOf(d, now.value) === 'waits').length
   const alertsOf = (p: PartnerInfo) => places.value.find((x) => x.partner === p.id)?.alerts ?? []
+  const seenOrders = reactive(new Set<ID>())
+  const ordersOf = (p: PartnerInfo) =>
+    standingOrders(places.value.find((x) => x.partner === p.id)?.orders ?? [], now.value)
+      .filter((m) => !seenOrders.has(m.id))
+  const alertPlaces = computed(() => places.value.flatMap((p) => p.alerts.flatMap((a) => a.point ?? [])))
   /** A cut takes the partner's alerts off the desk, which must not look like their end. */
   const RECENT_CUT_MS = 3600e3
   const isCutOff = (p: PartnerInfo) => !!p.link && !p.link.up && !p.invited && (
     now.value - (p.link.since ?? 0) < RECENT_CUT_MS || disclosuresOf(p).some((d) => stageOf(d, now.value) === 'in_force'))
   /** The partners that need a dispatcher. */
   const tasks = computed(() =>
-    list.value.filter((p) => waiting(p) || p.link?.offers || alertsOf(p).length || isCutOff(p)))
-  const urgent = computed(() => list.value.some((p) => p.link?.alerts))
+    list.value.filter((p) => waiting(p) || p.link?.offers || alertsOf(p).length || ordersOf(p).length || isCutOff(p)))
+  const urgent = computed(() => list.value.some((p) => p.link?.alerts || ordersOf(p).length))
   const readers = (groups: Num[], marked: boolean) =>
     readersOf(list.value, disclosures.value?.items ?? [], { groups, marked, now: now.value })
 
   return {
-    list, disclosures, places, failed, chosenID, tab, tasks, urgent,
-    load, disclosuresOf, waiting, alertsOf, isCutOff, readers,
+    list, disclosures, places, failed, chosenID, tab, tasks, urgent, alertPlaces, seenOrders,
+    load, disclosuresOf, waiting, alertsOf, ordersOf, isCutOff, readers,
   }
 })

@@ -21,6 +21,7 @@ const onlyMobile = computed(() => !people.rings(props.unit) && (props.onMobile |
 /** Without a link nobody's presence is known. */
 const link = useLink()
 const mobiles = computed(() => people.contacts.get(props.unit)?.mobiles ?? [])
+const noMobile = computed(() => (people.online.has(props.unit) ? 'people.app_only' : 'people.mobile_unknown'))
 // Load the mobile numbers. That fails without the right to read the address book, and then none is offered.
 watch(() => onlyMobile.value && props.onMobile, (on) => {
   if (on) void people.loadOne(props.unit).catch(() => undefined)
@@ -39,7 +40,7 @@ async function call(): Promise<void> {
     <button v-if="!onlyMobile" :class="{ small }" @click="call"><slot></slot></button>
     <template v-else>
       <small v-if="onMobile && link.up" :class="{ sr: mobiles.length }">
-        {{ $t(mobiles.length ? 'people.mobile_only' : 'people.mobile_unknown') }}
+        {{ $t(mobiles.length ? 'people.mobile_only' : noMobile) }}
       </small>
       <template v-if="session.has('dial_out')">
         <button

@@ -18,6 +18,7 @@ export const zh = {
     find_member: '查找本组成员', already: '已是本组成员：{names}',
     activity: { standby: '待命', en_route: '出动', on_scene: '到场', needs_support: '需要支援' },
     pair: '对讲 {name}', others: '未在组内收听 {n} 人', mobile_only: '手机网页不在线 请拨打手机', mobile_unknown: '手机网页不在线 没有手机号',
+    app_only: '应用在线 不能单呼',
     elsewhere: '其他站点人员，请在组内呼叫或致电其站点',
     via: {
       console: '调度台', mobile: '手机', phone: '电话', radio: '电台', beidou: '北斗', satellite: '卫星电话',
@@ -63,6 +64,7 @@ export const en: typeof zh = {
     activity: { standby: 'Standby', en_route: 'En route', on_scene: 'On scene', needs_support: 'Needs support' },
     others: '{n} not listening', mobile_only: 'The phone’s page is offline: call the mobile',
     mobile_unknown: 'The phone’s page is offline; no mobile number',
+    app_only: 'Online by an app, which takes no calls',
     elsewhere: 'At another site: talk in the group, or call that site',
     via: {
       console: 'console', phone: 'telephone', radio: 'radio', beidou: 'Beidou', satellite: 'satellite phone',

@@ -58,7 +58,8 @@ const markers = computed(() => [
 const drawings = computed(() => [...scene.value.annotations, ...partnerDrawings(partners.value)])
 function around() {
   const { people, alerts, incidents, sites } = scene.value
-  const places = majority([...people, ...alerts, ...incidents])
+  const partnersAlerts = partners.value.flatMap((p) => p.alerts.flatMap((a) => a.point ?? []))
+  const places = [...majority([...people, ...alerts, ...incidents]), ...partnersAlerts]
   return places.length ? places : [...sites, ...[...atlas.drawings.values()].flat()]
 }
 const areas = computed(() => (props.warnings ?? []).map(({ id, colour, area = [] }) => ({

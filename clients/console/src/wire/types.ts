@@ -772,16 +772,7 @@ export interface DeskLogin {
 
 /** wire.Device */
 export interface Device {
-  kind:
-    | 'console'
-    | 'mobile'
-    | 'phone'
-    | 'radio'
-    | 'beidou'
-    | 'satellite'
-    | 'terminal'
-    | 'mumble'
-    | 'tak'
+  kind: string
   label?: string
   online: boolean
   battery?: number
@@ -792,6 +783,7 @@ export interface Device {
 /** partner.DeviceMessages */
 export interface DeviceMessages {
   name: string
+  groups?: string[]
   messages: DisclosedMessage[]
 }
 
@@ -872,6 +864,7 @@ export interface DisclosedMessage {
   text: string
   files?: number
   at: number
+  order?: boolean
   guest?: boolean
   exercise?: boolean
 }
@@ -2454,6 +2447,7 @@ export interface PartnerPlaces {
   locations: DisclosedLocation[]
   alerts: DisclosedAlert[]
   annotations: DisclosedAnnotation[]
+  orders: DisclosedMessage[]
 }
 
 /** state.PartnerRefusal */

@@ -1,0 +1,36 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { now, stamp } from '../ui/time'
+import type { Picture } from '../wire/types'
+import { seen } from './drafts'
+import { withMark } from './mark'
+import { standingOrders } from './orders'
+
+/** Keeps orders, flash messages and the duty room's messages above everything else, until they are put away. */
+const props = defineProps<{ picture: Picture }>()
+const MOST = 3
+const RECENT_MS = 3600e3
+const news = computed(() => {
+  const { messages, direct = [] } = props.picture
+  const others = [...messages.filter((m) => m.flash && !m.order && now.value - m.at < RECENT_MS), ...direct]
+  return [...standingOrders(messages, now.value), ...others.filter((m) => !m.guest).sort((a, b) => b.at - a.at)]
+    .filter((m) => !seen.has(m.id))
+})
+</script>
+
+<template>
+  <div v-if="news.length" class="scroll col news" role="alert" tabindex="0" data-testid="picture-news">
+    <div v-for="m in news.slice(0, MOST)" :key="m.id" class="row" :class="{ flash: m.flash }">
+      <b class="grow">{{ withMark(m, m.text) }} <small>{{ stamp(m.at) }} {{ m.name }}</small></b>
+      <button class="small" @click="seen.add(m.id)">{{ $t('partners.put_away') }}</button>
+    </div>
+    <b v-if="news.length > MOST">{{ $t('partners.more_news', { n: news.length - MOST }) }}</b>
+  </div>
+</template>
+
+<style scoped>
+.news { flex: none; max-height: 40vh; gap: var(--space-1); }
+.row { flex: none; padding: var(--space-2) var(--space-3); border-radius: var(--round); background: var(--talk-bg); }
+.flash { background: var(--alarm); color: var(--alarm-ink); }
+.grow { flex-basis: 0; overflow-wrap: anywhere; }
+</style>
