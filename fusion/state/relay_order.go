@@ -73,7 +73,17 @@ func (c *change) sitesOf(numbers []fusion.Number) (sites []fusion.Site) {
 	return sites
 }
 
-// orderFor returns what a site is told of an order. Signatures are left out, since they travel as receipts.
+// travelsAsReceipt reports whether other sites learn of a confirmation from the order's message. Somebody who has
+// ticked themselves off on the list counts as having signed, but has no receipt.
+func (c *change) travelsAsReceipt(r RollCall, e RollEntry) bool {
+	if e.How != RollBySignature {
+		return false
+	}
+	_, signed := signatureOf(c, r.Message, e.Unit)
+	return signed
+}
+
+// orderFor returns what a site is told of an order.
 func (c *change) orderFor(r RollCall, dest fusion.Site) orderOp {
 	// The op names the people of the site that didn't give the order.
 	x, peopleSite := orderOp{ID: r.ID, Patched: c.unconfirmedByPatch(r)}, c.self().Number
@@ -84,7 +94,7 @@ func (c *change) orderFor(r RollCall, dest fusion.Site) orderOp {
 		if e.Unit.Site() != peopleSite || e.Net != "" {
 			continue
 		}
-		if e.State == RollAnswered && e.How != RollBySignature {
+		if e.State == RollAnswered && !c.travelsAsReceipt(r, e) {
 			x.Confirmed = append(x.Confirmed, confirmationOp{Unit: e.Unit, At: e.At, How: e.How})
 		}
 		if e.Offline {

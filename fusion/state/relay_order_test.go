@@ -91,6 +91,17 @@ func TestATownshipListsItsOwnPeopleForTheCountysOrderAndBothShareConfirmations(t
 	}
 }
 
+func TestSomebodyWhoTicksThemselvesOffAtTheTownshipIsConfirmedAtTheCounty(t *testing.T) {
+	county, town := countyAndTownship(t)
+	id := county.giveOrder().ID
+	exchange(county, town)
+	r := town.order(id)
+	r.Called[0].State, r.Called[0].At, r.Called[0].How = state.RollAnswered, 5, state.RollBySignature // no receipt
+	town.do(command.RollCallSet, r.At(state.ClusterVersion))
+	exchange(county, town)
+	wantConfirmations(t, county.order(id), map[fusion.Number]string{10002: "", 20001: "message", 20002: "", 20003: ""})
+}
+
 func TestATownshipsEndOfItsListDoesNotEndTheCountysOrder(t *testing.T) {
 	county, town := countyAndTownship(t)
 	id := county.giveOrder().ID
