@@ -103,11 +103,10 @@ func isDate(t Millis) bool { return t >= 0 && t < 1<<47 }
 
 func (c *change) reportCondition(x ConditionReport) error {
 	if x.Own != nil {
-		if err := x.Own.check(); err != nil {
+		if err := c.noteOutage(*x.Own); err != nil {
 			return err
 		}
 		c.keepConditions(SiteCondition{Site: c.self().Number, At: c.at(), Condition: *x.Own})
-		c.noteOutage(*x.Own)
 	}
 	c.sendConditions()
 	return nil

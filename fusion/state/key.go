@@ -136,7 +136,7 @@ const (
 // The tables that reviews read.
 const (
 	// tTimeline: "t", ID → Timeline; "m", timeline, ID → TimelineMark; "g", timeline, site → Gathering; "o", asker,
-	// its timeline → OwedTimeline.
+	// its timeline → OwedTimeline; "d", its end → Downtime.
 	tTimeline    kv.Table = 0xA7
 	tOutage      kv.Table = 0xA8 // time → Outage
 	tMessageCame kv.Table = 0xA9 // "m", ID of a message → when it came; "t", that time, ID → nothing

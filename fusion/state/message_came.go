@@ -13,7 +13,7 @@ func messagesCameKey() kv.Key            { return tMessageCame.Named("t") }
 
 func (c *change) noteMessageCame(m Message) {
 	ours, filedAhead := m.From.Site() == c.self().Number, Millis(m.HLC>>hlcCounterBits)-m.At > maxClockAhead
-	if (ours && !filedAhead) || !c.clusterReached(timelinesSince) || c.isTerminal() {
+	if (ours && !filedAhead) || !c.clusterReached(TimelinesSince) || c.isTerminal() {
 		return
 	}
 	c.forgetMessageCame(m.ID)

@@ -4,12 +4,20 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
 // outageSubject declares the history of a site's links and power, which a review reads.
 func outageSubject() subject {
-	return subject{retention: retainBy(messageAge, (*change).retainOutages, outagesBefore)}
+	return subject{
+		commands: commands{
+			command.OutageNote: onCommand[Condition]{
+				run: (*change).noteOutage, since: TimelinesSince, class: Housekeeping, reserve: wholeReserve,
+			},
+		},
+		retention: retainBy(messageAge, (*change).retainOutages, outagesBefore),
+	}
 }
 
 // Outage says what a site lacked from a moment on, until the next Outage. An empty one says that all was well.
@@ -20,20 +28,41 @@ type Outage struct {
 	OnBattery bool            `cbor:"3,keyasint,omitempty"`
 }
 
-// noteOutage adds to the history if our own condition has changed in what an Outage holds.
-func (c *change) noteOutage(own Condition) {
-	x := Outage{OnBattery: slices.Contains(own.Problems, "on_battery")}
+// nextOutage returns what a condition lacks, and whether the history says otherwise. It has a first entry even if all
+// is well, which tells since when it is kept.
+func nextOutage(r kv.Source, own Condition, at Millis) (x Outage, changed bool) {
+	last, there := outageAt(r, at)
+	has := func(problem string) bool { return slices.Contains(own.Problems, problem) }
+	// A UPS that no longer answers doesn't say that the mains is back.
+	x.OnBattery = has("on_battery") || has("battery_low") || (has("ups_unknown") && last.OnBattery)
 	for _, l := range own.Links {
 		if l.State != "reachable" || !slices.Contains(l.Bearers, "internet") {
 			x.Links = append(x.Links, LinkCondition{Site: l.Site, State: l.State, Bearers: l.Bearers, Heard: l.Heard})
 		}
 	}
-	last, there := outageAt(c, c.at())
-	if x.At = last.At; there && reflect.DeepEqual(x, last) {
-		return
+	x.At = last.At
+	changed = !there || !reflect.DeepEqual(x, last)
+	x.At = at
+	return x, changed
+}
+
+// noteOutage adds to the history if our own condition has changed in what an Outage holds.
+func (c *change) noteOutage(own Condition) error {
+	if err := own.check(); err != nil {
+		return err
 	}
-	x.At = c.at()
-	c.Save(tOutage.Key().Time(int64(x.At)), x)
+	if x, changed := nextOutage(c, own, c.at()); changed {
+		c.Save(tOutage.Key().Time(int64(x.At)), x)
+	}
+	return nil
+}
+
+// OutageDue reports whether a condition is news for the history. A site without links starts it at its first power cut.
+func (v *View) OutageDue(own Condition, now Millis) (bool, error) {
+	return kv.Ask(v.r, func(r kv.Source) bool {
+		x, changed := nextOutage(r, own, now)
+		return changed && (len(own.Links) > 0 || x.OnBattery || kv.Any(r, tOutage.Key()))
+	})
 }
 
 func outageAt(r kv.Source, at Millis) (x Outage, there bool) {

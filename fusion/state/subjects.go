@@ -61,6 +61,6 @@ var declared = newRulebook(
 	trackSubject(),
 	dangerZoneSubject(),
 	timelineSubject(),
-	outageSubject(),
+	outageSubject(), downtimeSubject(),
 	partnerSubject(),
 )

@@ -10,29 +10,30 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-const timelinesSince = 10 // a cluster version
+// TimelinesSince is the cluster version that added reviews.
+const TimelinesSince = 10
 
 // timelineSubject declares the timelines of reviews (复盘), their marks, and what sites below add to them.
 func timelineSubject() subject {
 	return subject{
 		commands: commands{
 			command.TimelineSet: onCommand[Timeline]{
-				run: (*change).setTimeline, since: timelinesSince, audit: "timeline.set",
+				run: (*change).setTimeline, since: TimelinesSince, audit: "timeline.set",
 			},
 			command.TimelineDrop: onCommand[IDKey]{
-				run: (*change).dropTimeline, since: timelinesSince, audit: "timeline.drop",
+				run: (*change).dropTimeline, since: TimelinesSince, audit: "timeline.drop",
 			},
 			command.TimelineMarkAdd: onCommand[TimelineMark]{
-				run: (*change).addTimelineMark, since: timelinesSince, audit: "timeline.mark",
+				run: (*change).addTimelineMark, since: TimelinesSince, audit: "timeline.mark",
 			},
 			command.TimelineMarkDrop: onCommand[TimelineMark]{
-				run: (*change).dropTimelineMark, since: timelinesSince, audit: "timeline.unmark",
+				run: (*change).dropTimelineMark, since: TimelinesSince, audit: "timeline.unmark",
 			},
 			command.TimelineGather: onCommand[GatherRequest]{
-				run: (*change).gatherTimeline, since: timelinesSince, audit: "timeline.gather",
+				run: (*change).gatherTimeline, since: TimelinesSince, audit: "timeline.gather",
 			},
 			command.TimelineAnswer: onCommand[TimelineAnswer]{
-				run: (*change).answerTimeline, since: timelinesSince,
+				run: (*change).answerTimeline, since: TimelinesSince,
 				files: func(x TimelineAnswer) []string { return hashesOf(x.files()) },
 			},
 		},

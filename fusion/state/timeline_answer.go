@@ -94,7 +94,7 @@ func (c *change) checkTimelineAnswer(x TimelineAnswer) error {
 }
 
 func (c *change) checkAskedFromAbove(o *op.Op) error {
-	if !c.clusterReached(timelinesSince) {
+	if !c.clusterReached(TimelinesSince) {
 		return errNeedsUpgrade
 	}
 	if !treeOf(c).Within(c.self().Number, o.Origin) || c.fromCopy(o) {

@@ -68,17 +68,21 @@ func answersOf(list []Item) Answers {
 	return a
 }
 
-// Spell is a time in which a site lacked the IP network to a neighbour, or mains power.
+// Spell is a time in which a site lacked the IP network to a neighbour, mains power, or its server.
 type Spell struct {
 	Site fusion.Site `json:"site"`
 	Name string      `json:"name"`
 	To   string      `json:"to,omitempty"` // the neighbour's name
-	// What is one of: cut_off, fallback, forwarded, one_way, battery.
+	// What is one of: cut_off, fallback, forwarded, one_way, battery, server_down.
 	What    string   `json:"what"`
 	Bearers []string `json:"bearers,omitempty"`
 	From    Millis   `json:"from"`
 	Until   Millis   `json:"until"`
 	Open    bool     `json:"open,omitempty"` // it hadn't ended when the site's timeline did
+	// ServerDown is how much of a link's spell a server at either end was down, as far as the timeline knows.
+	ServerDown Millis `json:"server_down,omitempty"`
+
+	of string // its items' Of
 }
 
 // tally adds items up, in order of time.
@@ -124,6 +128,7 @@ func (r *Reader) Figures(ctx context.Context) (Figures, error) {
 	for _, s := range t.spells {
 		s.Until, s.Open = r.endOf(s.Site), true
 	}
+	explainCuts(t.Outages)
 	return t.Figures, err
 }
 
@@ -171,8 +176,8 @@ func (t *tally) addSpell(x Item) {
 		open.Until = x.At
 		delete(t.spells, key)
 	}
-	if slices.Contains([]string{cutOff, fallback, "forwarded", "one_way", battery}, x.What) {
-		s := &Spell{Site: x.Site, Name: x.Who, What: x.What, Bearers: x.Bearers, From: x.At}
+	if slices.Contains([]string{cutOff, fallback, "forwarded", "one_way", battery, serverDown}, x.What) {
+		s := &Spell{Site: x.Site, Name: x.Who, What: x.What, Bearers: x.Bearers, From: x.At, of: x.Of}
 		if len(x.To) > 0 {
 			s.To = x.To[0]
 		}

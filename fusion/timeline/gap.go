@@ -33,7 +33,8 @@ func (r *Reader) ownGaps(v *state.View) (gaps []state.TimelineGap, err error) {
 	if slices.ContainsFunc(peers, func(p state.Peer) bool { return !p.Site.Terminal() && p.Since < history-minute }) {
 		lacks("links", history)
 	}
-	return gaps, cmp.Or(tracksErr, ordersErr, historyErr, peersErr)
+	down, downErr := r.downtimeGaps(v)
+	return append(gaps, down...), cmp.Or(tracksErr, ordersErr, historyErr, peersErr, downErr)
 }
 
 // historyFrom returns since when the record has the history of links.

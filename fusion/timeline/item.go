@@ -27,7 +27,7 @@ const (
 	Report   Kind = "report"
 	Plan     Kind = "plan"
 	Log      Kind = "log"  // the duty log
-	Link     Kind = "link" // links and power
+	Link     Kind = "link" // links, power and servers
 	Position Kind = "position"
 )
 
@@ -43,7 +43,7 @@ type Item struct {
 	Kind Kind        `json:"kind"`
 	What string      `json:"what,omitempty"` // the step within its kind, such as raised or acknowledged
 	At   Millis      `json:"at"`
-	// Until is the end of a burst, a call, a recording or an alert.
+	// Until is the end of a burst, a call, a recording, an alert or a downtime.
 	Until Millis `json:"until,omitempty"`
 	// Known is when this site learned of it. It is 0 if it never did, or if that time isn't recorded.
 	Known Millis `json:"known,omitempty"`

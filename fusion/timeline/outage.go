@@ -64,7 +64,10 @@ func (p *reading) addLinkChange(l state.LinkCondition, last state.Outage, at Mil
 	p.addOwn(x)
 }
 
+// linkName is the Of of a link's items.
+func linkName(to fusion.Site) string { return fmt.Sprint("link ", to) }
+
 func (p *reading) linkItem(to fusion.Site, what string, at Millis) Item {
-	return Item{Key: fmt.Sprint("link ", to, " ", at), Of: fmt.Sprint("link ", to), Kind: Link, What: what, At: at,
+	return Item{Key: fmt.Sprint("link ", to, " ", at), Of: linkName(to), Kind: Link, What: what, At: at,
 		Known: at, Who: p.self.Name, To: []string{p.siteName(to)}, Urgent: what == cutOff}
 }

@@ -115,7 +115,7 @@ type Page struct {
 func (r *Reader) Read(ctx context.Context, from Millis, limit int, f Filter) (Page, error) {
 	p := r.newReading(max(from, r.from), r.to, limit, f)
 	err := p.read(ctx, p.positions, p.bursts, p.messages, p.lateMessages, p.calls, p.entries, p.gathered,
-		p.alerts, p.orders, p.notices, p.reports, p.runs, p.exercises, p.conferences, p.outages)
+		p.alerts, p.orders, p.notices, p.reports, p.runs, p.exercises, p.conferences, p.outages, p.downtimes)
 	p.trim()
 	return Page{Items: p.items, Until: p.until, Last: p.until >= r.to}, err
 }

@@ -2,4 +2,6 @@
 // again. A later inquiry finds there what couldn't be reached at the time.
 //
 // Only the leading node writes. A new leader continues from the last entries in the log.
+//
+// Downtimes records for reviews when the whole site was down.
 package outage

@@ -199,6 +199,8 @@ const (
 	TimelineMarkDrop Type = 823 // state.TimelineMark: only its IDs
 	TimelineGather   Type = 824 // state.GatherRequest
 	TimelineAnswer   Type = 825 // state.TimelineAnswer
+	DowntimeAdd      Type = 826 // state.Downtime
+	OutageNote       Type = 827 // state.Condition
 
 	ZoneVisitsSet Type = 775 // state.ZoneVisits
 
