@@ -12,8 +12,10 @@ import (
 // watchDangerZones reports the people in danger zones, until ctx ends.
 func (s *server) watchDangerZones(ctx context.Context) error {
 	return dangerzone.Watch{Record: s.node, Leads: s.node.Leads, Author: s.warningSender.Author, Log: s.log,
-		Checked: func(err error) { s.zoneFailure.Store(&err) }}.Run(ctx)
+		Checked: s.zonesChecked}.Run(ctx)
 }
+
+func (s *server) zonesChecked(err error) { s.zoneFailure.Store(&err) }
 
 var zonesUnwatched = problem.Kind{
 	Name: "zones_unwatched", Urgent: true,
