@@ -46,6 +46,10 @@ func (s *Server) timelineSubject() subject {
 			summary: "Delete one's own note."},
 		{pattern: "POST /timelines/{id}/gather", handler: withIDBody(s.gatherTimeline), right: all, limit: 4 * small,
 			summary: "Ask sites below for their share. The question waits for a link. Their answers replace earlier ones."},
+		{pattern: "PUT /timelines/{id}/clocks/{site}", handler: withIDBody(s.enterClock), right: all, limit: small,
+			summary: "Enter by how many milliseconds a gathered site's clock was ahead. It replaces the measured value."},
+		{pattern: "DELETE /timelines/{id}/clocks/{site}", handler: withID(s.dropEnteredClock), right: all,
+			summary: "Correct a gathered site's times by the measured value again."},
 		{pattern: "GET /timelines/{id}/export", handler: download("application/zip", s.exportTimeline),
 			right: identity.Export, timeout: exportTimeout, query: "mask video",
 			summary: "A signed ZIP whose folder opens in a browser. `mask=1` hides mobile numbers in texts; " +
@@ -65,7 +69,8 @@ func (s *Server) openTimeline(r *http.Request, q wire.TimelineRequest) (state.Ti
 	x := state.Timeline{Kind: cmp.Or(q.Kind, state.PeriodTimeline), About: q.About, Title: strings.TrimSpace(q.Title),
 		From: q.From, To: q.To}
 	list, err := view(s, (*state.View).Timelines)
-	if i := slices.IndexFunc(list, func(t state.Timeline) bool { return t.About == x.About }); i >= 0 && !x.About.IsZero() {
+	i := slices.IndexFunc(list, func(t state.Timeline) bool { return t.About == x.About })
+	if i >= 0 && !x.About.IsZero() {
 		return list[i], nil
 	}
 	subject, subjectErr := view(s, func(v *state.View) (timeline.Subject, error) {
@@ -105,7 +110,8 @@ func (s *Server) dropTimeline(r *http.Request, id fusion.ID) (_ empty, err error
 }
 
 func (s *Server) addTimelineMark(r *http.Request, id fusion.ID, q wire.MarkRequest) (empty, error) {
-	_, err := s.change(r, command.TimelineMarkAdd, state.TimelineMark{Timeline: id, At: q.At, Text: strings.TrimSpace(q.Text)})
+	mark := state.TimelineMark{Timeline: id, At: q.At, Text: strings.TrimSpace(q.Text)}
+	_, err := s.change(r, command.TimelineMarkAdd, mark)
 	return empty{}, err
 }
 
@@ -114,16 +120,5 @@ func (s *Server) dropTimelineMark(r *http.Request, id fusion.ID) (empty, error) 
 	if err == nil {
 		_, err = s.change(r, command.TimelineMarkDrop, state.TimelineMark{Timeline: id, ID: mark})
 	}
-	return empty{}, err
-}
-
-func (s *Server) gatherTimeline(r *http.Request, id fusion.ID, q wire.GatherRequest) (empty, error) {
-	reader, err := s.readTimeline(id)
-	if err != nil {
-		return empty{}, err
-	}
-	x := state.GatherRequest{Timeline: id, Sites: slices.Compact(slices.Sorted(slices.Values(q.Sites))), Media: q.Media}
-	x.From, x.To = reader.Span()
-	_, err = s.change(r, command.TimelineGather, x)
 	return empty{}, err
 }

@@ -44,8 +44,8 @@ func (s *Server) timelineExport(r *http.Request) (x export.Export, err error) {
 		return x, err
 	}
 	c, q := callerOf(r), query{r: r}
-	x = export.Export{By: c.user.Name, At: s.deps.Now(), Mask: q.flag("mask") || s.masksFor(c), Key: s.deps.SigningKey,
-		Viewer: s.deps.Viewer}
+	x = export.Export{By: c.user.Name, Who: c.unit.Name, At: s.deps.Now(), Mask: q.flag("mask") || s.masksFor(c),
+		Key: s.deps.SigningKey, Viewer: s.deps.Viewer}
 	if x.Timeline, err = s.readTimeline(id); err != nil {
 		return x, err
 	}

@@ -19,7 +19,8 @@ import (
 // TimelineSite returns what this node reads timelines from.
 func (s *Server) TimelineSite() timeline.Site {
 	return timeline.Site{
-		Record: s.deps.Record, File: s.deps.Files.Open, KeepMessages: s.cfg.KeepMessages, KeepRecordings: s.cfg.KeepRecordings,
+		Record: s.deps.Record, File: s.deps.Files.Open,
+		KeepMessages: s.cfg.KeepMessages, KeepRecordings: s.cfg.KeepRecordings,
 		Audio: func(ctx context.Context, b state.Burst) (io.ReadSeekCloser, error) {
 			f, _, err := s.deps.Journal.Audio(ctx, b, false)
 			return f, err

@@ -53,5 +53,15 @@ func TestATimelineRefusesWhatItCannotRead(t *testing.T) {
 		s.want(dora, "GET "+path+"/items?"+query, "400")
 	}
 	s.want(dora, "POST "+path+`/gather {"sites":[7]}`, "400", "site_not_below")
+	s.want(dora, "POST "+path+`/gather {}`, "400", "site_not_below")
+	many := make([]int, 257)
+	for i := range many {
+		many[i] = 1000 + i
+	}
+	sites, _ := json.Marshal(many)
+	s.want(dora, fmt.Sprintf(`POST %s/gather {"sites":%s}`, path, sites), "409", "too_many_gathered")
+	s.want(dora, "PUT "+path+`/clocks/7 {"ahead":1000}`, "404", "site_not_gathered")
+	s.want(dora, "DELETE "+path+"/clocks/x", "400")
+	s.want(s.token("bob"), "PUT "+path+`/clocks/7 {"ahead":1000}`, "403")
 	s.want(dora, "GET "+path+"/files/00/1", "404")
 }

@@ -35,7 +35,9 @@ func (s *Server) addVideos(r *http.Request, o *timeline.Overview) {
 				Files: []timeline.File{{Name: x.Name + ".mp4", Type: "video/mp4", Ref: ref}}})
 		}
 	}
-	slices.SortFunc(o.Videos, func(a, b timeline.Item) int { return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Key, b.Key)) })
+	slices.SortFunc(o.Videos, func(a, b timeline.Item) int {
+		return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Key, b.Key))
+	})
 	lacks := state.TimelineGap{Reason: "videos", From: o.From, To: o.To}
 	if len(o.Videos) > maxVideos {
 		lacks.From, o.Videos = o.Videos[maxVideos].At, o.Videos[:maxVideos]

@@ -26,3 +26,8 @@ type GatherRequest struct {
 	Sites []fusion.Site `json:"sites"`
 	Media bool          `json:"media,omitempty"` // with recordings of speech, and attachments
 }
+
+// ClockRequest says by hand how wrong a gathered site's clock was during a timeline.
+type ClockRequest struct {
+	Ahead state.Millis `json:"ahead"` // negative if it was slow
+}

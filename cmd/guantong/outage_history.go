@@ -63,6 +63,7 @@ func (s *server) unrecordedOutage() (own state.Condition, due bool, err error) {
 		return own, false, err
 	}
 	own = network.ConditionOf(s.siteStatus(), neighbours)
-	due, err = state.Look(s.node, func(v *state.View) (bool, error) { return v.OutageDue(own, state.MillisOf(time.Now())) })
+	now := state.MillisOf(time.Now())
+	due, err = state.Look(s.node, func(v *state.View) (bool, error) { return v.OutageDue(own, now) })
 	return own, due, err
 }

@@ -32,6 +32,7 @@ func (c *change) erasePerson(k NumberKey) error {
 	n := k.Number
 	defer func() { c.target = n.String() }()
 	c.eraseTrack(n)
+	c.eraseFromTimelines()
 	u, there := kv.Get[Unit](c, tUnit.Of(n))
 	if !there && kv.Has(c, tRetired.Of(n)) {
 		if kv.Has(c, formerOwnerKey(n)) {

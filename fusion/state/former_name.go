@@ -11,12 +11,13 @@ type FormerName struct {
 	Name   string        `json:"name"`
 }
 
-const deletedMark = "（已删除）" // "(deleted)"
+// DeletedMark follows the name of a deleted person: "(deleted)".
+const DeletedMark = "（已删除）"
 
 // deletedName returns the marked name of a deleted person who has left a past, or "".
 func deletedName(r kv.Source, n fusion.Number) string {
 	if name, there := kv.Get[string](r, formerOwnerKey(n)); there && kindOf(r, n) == "" {
-		return name + deletedMark
+		return name + DeletedMark
 	}
 	return ""
 }
@@ -36,7 +37,7 @@ func (v *View) FormerNames() ([]FormerName, error) {
 			})
 		}
 		add(tEndedGroup.Key(), "")
-		add(formerOwnersKey(), deletedMark)
+		add(formerOwnersKey(), DeletedMark)
 		return list
 	})
 }

@@ -32,6 +32,9 @@ func timelineSubject() subject {
 			command.TimelineGather: onCommand[GatherRequest]{
 				run: (*change).gatherTimeline, since: TimelinesSince, audit: "timeline.gather",
 			},
+			command.TimelineClockSet: onCommand[ClockCorrection]{
+				run: (*change).correctClock, since: TimelinesSince, audit: "timeline.clock",
+			},
 			command.TimelineAnswer: onCommand[TimelineAnswer]{
 				run: (*change).answerTimeline, since: TimelinesSince,
 				files: func(x TimelineAnswer) []string { return hashesOf(x.files()) },
@@ -43,7 +46,7 @@ func timelineSubject() subject {
 			op.TimelineAsked: onOp[TimelineQuestion]{fromSite: (*change).takeTimelineQuestion},
 			op.TimelineSent:  onOp[TimelineAnswer]{fromSite: (*change).takeTimeline, files: TimelineAnswer.files},
 		},
-		retention: retainBy(currentTime, (*change).retainOwedTimelines, outdatedOwedTimelines),
+		retention: expiry{run: (*change).retainTimelines, due: timelinesAreDue},
 	}
 }
 
@@ -145,7 +148,7 @@ func (c *change) dropTimeline(k IDKey) error {
 		c.releaseParts(g.Copy.TimelineAnswer, k.ID)
 		c.Delete(gatheringsKey(k.ID).Site(g.Site))
 	}
-	c.Delete(append(kv.Keys(c, timelineMarksKey(k.ID), noLimit), timelinesKey().ID(k.ID))...)
+	c.Delete(append(kv.Keys(c, timelineMarksKey(k.ID), noLimit), timelinesKey().ID(k.ID), oldestCopyKey(k.ID))...)
 	c.leaveTombstone(k.ID)
 	return nil
 }

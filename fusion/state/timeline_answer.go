@@ -131,6 +131,7 @@ func (c *change) takeTimelineQuestion(q TimelineQuestion, o *op.Op, _ uint64) er
 		return nil
 	}
 	c.Save(x.key(), x)
+	c.Set(askersKey().Site(o.Origin), kv.Present)
 	c.appendAudit(Audit{By: foreignName(q.By, o.Origin), Action: "timeline.give", Result: "ok",
 		From: "site " + siteName(o.Origin), Detail: fmt.Sprintf("from %d to %d", q.From, q.To)})
 	return nil
@@ -161,8 +162,10 @@ func (c *change) dropOwedTimeline(x OwedTimeline) {
 }
 
 func outdatedOwedTimelines(r kv.Source, now Millis, limit int) (list []OwedTimeline) {
+	self, _ := kv.Get[Site](r, tSite.Key())
+	erased := erasedAt(r, self.Number)
 	kv.Each(r, owedTimelinesKey(), nil, ascending, func(_ kv.Key, x OwedTimeline) bool {
-		if x.Came < now-keepAnswersFor {
+		if x.Came < now-keepAnswersFor || x.Came <= erased {
 			list = append(list, x)
 		}
 		return len(list) < limit

@@ -31,6 +31,9 @@ type Gathering struct {
 	Failure  string           `cbor:"7,keyasint,omitempty"` // why the site couldn't answer the latest question
 	// Copy stays while a later question is open or has failed.
 	Copy TimelineCopy `cbor:"8,keyasint"`
+	// Dropped says why the copy is gone: CopyExpired or CopyErased.
+	Dropped string        `cbor:"9,keyasint,omitempty"`
+	Entered *EnteredClock `cbor:"10,keyasint,omitempty"`
 }
 
 // TimelineCopy is another site's answer. Its times are those of that site's clock.
@@ -39,6 +42,7 @@ type TimelineCopy struct {
 	Clock          ClockBounds `cbor:"2,keyasint"`
 	Came           Millis      `cbor:"3,keyasint"`
 	Media          bool        `cbor:"4,keyasint,omitempty"`
+	From           Millis      `cbor:"5,keyasint,omitempty"` // as it was asked for, by our clock
 }
 
 // ClockBounds says by how much another site's clock is ahead of ours, at least and at most.
@@ -68,12 +72,19 @@ type clockProbe struct {
 
 const (
 	// MaxGathered limits the sites of one timeline, since each page of it reads from all.
-	MaxGathered = 64
+	MaxGathered = 256
+	// MaxGatheredAtOnce limits the sites of one command.
+	MaxGatheredAtOnce = 64
 	// clockProbes is how often a clock is read. The first probe may have waited for a link.
 	clockProbes = 4
 )
 
 func gatheringsKey(timeline fusion.ID) kv.Key { return tTimeline.Named("g").ID(timeline) }
+
+// ErrTooManyGathered is the refusal of more than MaxGathered sites.
+func ErrTooManyGathered() error {
+	return conflict("too_many_gathered", "a timeline gathers at most %d sites", MaxGathered)
+}
 
 func (c *change) gatherTimeline(x GatherRequest) error {
 	t, err := c.timeline(x.Timeline)
@@ -83,25 +94,24 @@ func (c *change) gatherTimeline(x GatherRequest) error {
 	if err := checkTimelineSpan(x.From, max(x.To, 1)); err != nil {
 		return err
 	}
-	errTooMany := conflict("too_many_gathered", "a timeline gathers at most %d sites", MaxGathered)
-	if len(x.Sites) > MaxGathered {
-		return errTooMany
+	if len(x.Sites) > MaxGatheredAtOnce {
+		return bad("bad_payload", "one command asks at most %d sites", MaxGatheredAtOnce)
 	}
 	if len(x.Sites) == 0 {
 		return bad("site_not_below", "name the sites that are to be gathered")
 	}
+	c.noteOldestCopy(t.ID, x.From)
 	below := ownSubtree(c)
+	q := TimelineQuestion{Timeline: t.ID, Request: c.cmd.ID, From: x.From, To: x.To, Media: x.Media, By: c.cmd.By}
 	for _, site := range x.Sites {
 		if !below.Has(site) || site == c.self().Number {
 			return bad("site_not_below", "site %d isn't below this one in the tree, or runs an older release", site)
 		}
-		g, _ := kv.Get[Gathering](c, gatheringsKey(t.ID).Site(site))
-		g = Gathering{Site: site, Asked: c.at(), Copy: g.Copy,
-			Question: TimelineQuestion{Timeline: t.ID, Request: c.cmd.ID, From: x.From, To: x.To, Media: x.Media, By: c.cmd.By}}
-		c.probeClock(g)
+		g, _ := c.gathering(t.ID, site)
+		c.probeClock(Gathering{Site: site, Asked: c.at(), Question: q, Copy: g.Copy, Entered: g.Entered})
 	}
 	if len(kv.Keys(c, gatheringsKey(t.ID), MaxGathered+1)) > MaxGathered {
-		return errTooMany
+		return ErrTooManyGathered()
 	}
 	c.detail = fmt.Sprint(x.Sites)
 	return nil
@@ -121,7 +131,7 @@ func (c *change) probeClock(g Gathering) {
 
 // openGathering finds the gathering that an op answers. Answers to earlier questions are dropped.
 func (c *change) openGathering(timeline, request fusion.ID, o *op.Op) (g Gathering, open bool) {
-	g, there := kv.Get[Gathering](c, gatheringsKey(timeline).Site(o.Origin))
+	g, there := c.gathering(timeline, o.Origin)
 	return g, there && g.Question.Request == request && !g.Answered && !c.fromCopy(o)
 }
 
@@ -141,13 +151,16 @@ func (c *change) takeClockAnswer(p clockProbe, o *op.Op, _ uint64) error {
 		return nil
 	}
 	c.Save(gatheringsKey(p.Timeline).Site(g.Site), g)
-	q := g.Question
-	q.From, q.To = q.From+g.Clock.Ahead(), q.To+g.Clock.Ahead()
+	q, ahead := g.Question, g.aheadBy(g.Clock)
+	q.From, q.To = q.From+ahead, q.To+ahead
 	c.sendTimelineOp(op.TimelineAsked, fusion.Priority, q, g.Site)
 	return nil
 }
 
 func (c *change) takeTimeline(x TimelineAnswer, o *op.Op, _ uint64) error {
+	if x.tellsOfErasure() && o.Origin != c.self().Number && !c.fromCopy(o) {
+		c.noteErasure(o.Origin)
+	}
 	g, open := c.openGathering(x.Timeline, x.Request, o)
 	if !open {
 		return nil
@@ -157,7 +170,9 @@ func (c *change) takeTimeline(x TimelineAnswer, o *op.Op, _ uint64) error {
 	}
 	if g.Failure == "" {
 		c.releaseParts(g.Copy.TimelineAnswer, x.Timeline)
-		g.Copy = TimelineCopy{TimelineAnswer: x, Clock: g.Clock, Came: c.at(), Media: g.Question.Media}
+		g.Copy = TimelineCopy{TimelineAnswer: x, Clock: g.Clock, Came: c.at(), Media: g.Question.Media,
+			From: g.Question.From}
+		g.Dropped = ""
 		c.awaitFiles(Message{ID: x.Timeline, Attachments: x.files(), Precedence: fusion.Routine}, o.Origin)
 	}
 	c.Save(gatheringsKey(x.Timeline).Site(g.Site), g)
@@ -175,5 +190,13 @@ func (c *change) releaseParts(x TimelineAnswer, holder fusion.ID) {
 
 // Gatherings lists the sites that were asked for a timeline, by number.
 func (v *View) Gatherings(timeline fusion.ID) ([]Gathering, error) {
-	return all[Gathering](v, gatheringsKey(timeline))
+	return kv.Ask(v.r, func(r kv.Source) []Gathering {
+		list := kv.List[Gathering](r, gatheringsKey(timeline))
+		if kv.Any(r, erasuresKey()) {
+			for i, g := range list {
+				list[i], _ = g.afterErasure(erasedAt(r, g.Site))
+			}
+		}
+		return list
+	})
 }

@@ -102,7 +102,8 @@ func (k *packer) pack(ctx context.Context, c Chunk) error {
 		return err
 	}
 	hash, err := k.store(file.Bytes())
-	k.answer.Parts = append(k.answer.Parts, state.TimelinePart{From: c.From, To: c.To, Hash: hash, Size: int64(file.Len())})
+	k.answer.Parts = append(k.answer.Parts,
+		state.TimelinePart{From: c.From, To: c.To, Hash: hash, Size: int64(file.Len())})
 	return err
 }
 

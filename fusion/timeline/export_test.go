@@ -40,7 +40,8 @@ func TestAnyChangeOfAnExportIsFound(t *testing.T) {
 	r := p.review(p.city)
 	r.gather(3)
 	whole := r.exported(false)
-	if v := must(export.Verify(whole)); v.Manifest.Items != len(stormLines()) || string(whole["files/000001.ogg"].Data) != "speech" {
+	if v := must(export.Verify(whole)); v.Manifest.Items != len(stormLines()) ||
+		string(whole["files/000001.ogg"].Data) != "speech" {
 		t.Fatalf("%+v", v)
 	}
 	faults := func(change func(fstest.MapFS)) string {
@@ -73,7 +74,8 @@ func TestAMaskedExportHasNoMobileNumberInAnyText(t *testing.T) {
 	for _, number := range []string{"13905781234", "+86 139-0578-1234", "139 0578 1234", "１３９０５７８１２３４", "8613905781234"} {
 		p.write(warden, patrol, "请打"+number+"，固话 8061234")
 	}
-	p.township.Do(command.CallLog, state.CallRecord{From: warden, ToDigits: "013905781234", Start: p.now(), Result: "missed"})
+	p.township.Do(command.CallLog,
+		state.CallRecord{From: warden, ToDigits: "013905781234", Start: p.now(), Result: "missed"})
 	r := p.review(p.township)
 	p.township.Do(command.TimelineMarkAdd, state.TimelineMark{Timeline: r.id, At: p.began, Text: "13905781234 没接"})
 	for mask, want := range map[bool]int{false: 0, true: 7} {
@@ -93,5 +95,6 @@ func TestAnExportCountsTheFilesThatItLacksAndNoAttachmentCanRun(t *testing.T) {
 	p.write(warden, patrol, "附件", lost, page)
 	delete(p.files, lost.Hash)
 	folder := p.review(p.township).exported(false)
-	wantText(t, "files", []any{must(fs.Glob(folder, "files/*")), must(export.Verify(folder)).Manifest.Absent}, "[[files/000002.bin] 1]")
+	wantText(t, "files", []any{must(fs.Glob(folder, "files/*")), must(export.Verify(folder)).Manifest.Absent},
+		"[[files/000002.bin] 1]")
 }

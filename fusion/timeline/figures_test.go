@@ -28,7 +28,8 @@ func TestTheFiguresOfASiteAreTheSameAtTheSiteThatGathersIt(t *testing.T) {
 	above.gather(3)
 	for _, r := range []review{p.review(p.township), above} {
 		f := r.figures()
-		wantText(t, "alerts", []any{f.Alerts.Asked, f.Alerts.Delays, f.Alerts.Unanswered[0].Who}, "[2 {1 1000 1000 1000} 网格员]")
+		wantText(t, "alerts", []any{f.Alerts.Asked, f.Alerts.Delays, f.Alerts.Unanswered[0].Who},
+			"[2 {1 1000 1000 1000} 网格员]")
 		wantText(t, "the first report", f.FirstReports[0].At-p.began, "10000")
 		order := f.Reaches[0]
 		wantText(t, "the order", []any{*order.Item.Coverage, order.Confirmations, order.Missed},
@@ -59,7 +60,8 @@ func TestTheFiguresNameWhomACallListNeverReached(t *testing.T) {
 func TestTheFiguresSayHowLongASiteWasCutOffAndWhatItLivedOn(t *testing.T) {
 	p := newProvince(t)
 	report := func(problem, link string, bearers ...string) {
-		c := state.Condition{Problems: []string{problem}, Links: []state.LinkCondition{{Site: 2, State: link, Bearers: bearers}}}
+		c := state.Condition{Problems: []string{problem},
+			Links: []state.LinkCondition{{Site: 2, State: link, Bearers: bearers}}}
 		p.township.Do(command.ConditionReport, state.ConditionReport{Own: &c})
 		p.run(time.Hour)
 	}
@@ -73,7 +75,8 @@ func TestTheFiguresSayHowLongASiteWasCutOffAndWhatItLivedOn(t *testing.T) {
 	for _, s := range p.review(p.township).figures().Outages {
 		got = append(got, fmt.Sprint(s.What, s.To, s.Bearers, (s.Until-s.From)/60e3, s.Open))
 	}
-	wantText(t, "outages", got, "[cut_off松阳县[] 10 false battery[] 70 false fallback松阳县[beidou] 120 false cut_off松阳县[] 60 true]")
+	wantText(t, "outages", got,
+		"[cut_off松阳县[] 10 false battery[] 70 false fallback松阳县[beidou] 120 false cut_off松阳县[] 60 true]")
 }
 
 func TestAnExerciseAndRealTrafficAreCountedApart(t *testing.T) {
@@ -108,7 +111,8 @@ func TestAConfirmationThatOnlyTheSiteBelowHasCountsOnceItIsGathered(t *testing.T
 	r.gather(3)
 	reach := r.figures().Reaches[0]
 	wantText(t, "the order", []any{reach.Item.Coverage.Confirmed, reach.Missed}, "[1 [{2 县长 false }]]")
-	if got := r.items(timeline.Filter{Kinds: []timeline.Kind{timeline.Receipt}, Person: "网格员"}); len(got) != 1 || got[0].Reason != "by_word" {
+	got := r.items(timeline.Filter{Kinds: []timeline.Kind{timeline.Receipt}, Person: "网格员"})
+	if len(got) != 1 || got[0].Reason != "by_word" {
 		t.Fatalf("%+v", got)
 	}
 }

@@ -50,6 +50,9 @@ func historyFrom(v *state.View) (Millis, error) {
 // gaps names the spans of a timeline without a part, and the gaps that the site has named itself. c may be nil.
 func (c *siteCopy) gaps(from, to Millis) (gaps []state.TimelineGap) {
 	var here []state.TimelinePart
+	if c != nil && c.Dropped != "" {
+		return []state.TimelineGap{{Reason: c.Dropped, From: from, To: to}}
+	}
 	if c != nil {
 		here = c.here
 		for _, g := range c.Copy.Gaps {

@@ -104,7 +104,8 @@ func TestAFailedGatheringKeepsTheEarlierCopyAndDeletionFreesItsFiles(t *testing.
 	part := must(p.city.State().Gatherings(r.id))[0].Copy.Parts[0].Hash
 	r.ask(3)
 	q := must(p.township.State().OwedTimelines())[0]
-	p.township.Do(command.TimelineAnswer, state.TimelineAnswer{Timeline: r.id, Request: q.Question.Request, Asker: 1, Failure: "disk_full"})
+	p.township.Do(command.TimelineAnswer,
+		state.TimelineAnswer{Timeline: r.id, Request: q.Question.Request, Asker: 1, Failure: "disk_full"})
 	p.run(time.Minute)
 	r.wantShare(3, "failed")
 	r.want(only(timeline.Message), "0 message 网格员 水位上涨")

@@ -22,7 +22,7 @@ func (r *Reader) readCopies(v *state.View) error {
 	list, err := v.Gatherings(r.timeline.ID)
 	r.copies = make(map[fusion.Site]*siteCopy)
 	for _, g := range list {
-		c := &siteCopy{Gathering: g, ahead: g.Copy.Clock.Ahead()}
+		c := &siteCopy{Gathering: g, ahead: g.CopyAhead()}
 		for _, x := range g.Copy.Parts {
 			content, awaited, err := v.Content(x.Hash)
 			if err != nil {
@@ -39,9 +39,21 @@ func (r *Reader) readCopies(v *state.View) error {
 	return err
 }
 
+// HasRoomFor reports whether the timeline can gather some sites, besides those that it has.
+func (r *Reader) HasRoomFor(sites []fusion.Site) bool {
+	count := len(r.copies)
+	for _, site := range sites {
+		if r.copies[site] == nil {
+			count++
+		}
+	}
+	return count <= state.MaxGathered
+}
+
 // partAt returns the part with a moment, if that is here.
 func (c *siteCopy) partAt(at Millis) (x state.TimelinePart, here bool) {
-	i, _ := slices.BinarySearchFunc(c.here, at+1, func(x state.TimelinePart, t Millis) int { return cmp.Compare(x.To, t) })
+	byEnd := func(x state.TimelinePart, t Millis) int { return cmp.Compare(x.To, t) }
+	i, _ := slices.BinarySearchFunc(c.here, at+1, byEnd)
 	if here = i < len(c.here) && c.here[i].From <= at; here {
 		x = c.here[i]
 	}
@@ -141,6 +153,9 @@ func (p *reading) list(c *siteCopy, x state.TimelinePart, name string) []Item {
 
 // compare looks for a gathered item in our own record. That says when we learned of it, and may have its files.
 func (p *reading) compare(x *Item) {
+	if x.Incoming && (x.Kind == Order || x.Kind == Warning) {
+		x.Who = cmp.Or(p.issuer(x), x.Who)
+	}
 	id, err := fusion.ParseID(x.Key)
 	if err != nil {
 		return
@@ -163,4 +178,21 @@ func (p *reading) compare(x *Item) {
 	for i := range min(len(files), len(x.Files)) {
 		x.Files[i].Ref = cmp.Or(x.Files[i].Ref, files[i].Ref)
 	}
+}
+
+// issuer names who gave a gathered order or warning, if that was here. The site below may know only their log-in.
+func (p *reading) issuer(x *Item) string {
+	id, _ := fusion.ParseID(x.Of) // nothing has the zero ID
+	var user string
+	if x.Kind == Order {
+		m, _ := p.view.Message(state.OrderMessageID(id))
+		user = m.By
+	} else {
+		n, _ := p.view.Notice(id)
+		user = n.By
+	}
+	if siteOfUser(user) != 0 || p.person(user) == "" {
+		return ""
+	}
+	return p.self.Name + " " + p.person(user)
 }

@@ -52,6 +52,9 @@ func (n *names) lookUp(number fusion.Number) named {
 	if name == "" && number == state.DutyRoom(number) {
 		name = "值班室" // the duty room
 	}
+	if deleted != "" { // many records keep the name of their time, and one person must have one name
+		name = strings.TrimSuffix(name, state.DeletedMark)
+	}
 	x = named{cmp.Or(name, number.String()), kind == "group" || endedGroup}
 	n.numbers[number] = x
 	return x
@@ -86,7 +89,7 @@ func (n *names) person(user string) string {
 	}
 	if site := siteOfUser(user); site != 0 {
 		login, _, _ := strings.Cut(user, "@")
-		name = n.siteName(site) + " " + login
+		name = n.siteName(site) + "（账号 " + login + "）" // "account": other sites send only the log-in
 	} else {
 		u, err := n.view.User(user)
 		n.note(err)
@@ -94,6 +97,16 @@ func (n *names) person(user string) string {
 	}
 	n.users[user] = name
 	return name
+}
+
+// sender names a user like person does, but another site's by the unit that has sent a message.
+func (n *names) sender(user string, message fusion.ID) string {
+	if site := siteOfUser(user); site != 0 {
+		if m, err := n.view.Message(message); err == nil && n.nameOf(m.From) != m.From.String() {
+			return n.siteName(site) + " " + n.nameOf(m.From)
+		}
+	}
+	return n.person(user)
 }
 
 func (n *names) siteName(site fusion.Site) string {

@@ -40,7 +40,7 @@ type Share struct {
 	Site  fusion.Site `json:"site"`
 	Name  string      `json:"name"`
 	Child bool        `json:"child,omitempty"` // it is directly below
-	// State is one of: not_asked, older, asked, packing, arriving, complete, failed.
+	// State is one of: not_asked, older, asked, packing, arriving, complete, failed, dropped.
 	State  string `json:"state"`
 	Reason string `json:"reason,omitempty"`
 	Asked  Millis `json:"asked,omitempty"`
@@ -48,8 +48,17 @@ type Share struct {
 	// Ahead is by how much its times were put back, and Doubt how wrong that may be.
 	Ahead Millis `json:"ahead,omitempty"`
 	Doubt Millis `json:"doubt,omitempty"`
-	Have  int64  `json:"have,omitempty"` // octets
-	Size  int64  `json:"size,omitempty"`
+	// Entered is set if a dispatcher has entered Ahead. Doubt is then 0, since it isn't known.
+	Entered *EnteredClock `json:"entered,omitempty"`
+	Have    int64         `json:"have,omitempty"` // octets
+	Size    int64         `json:"size,omitempty"`
+}
+
+// EnteredClock says who has corrected a site's clock by hand, and what comparing the clocks had given.
+type EnteredClock struct {
+	Who      string `json:"who"`
+	At       Millis `json:"at"`
+	Measured Millis `json:"measured"`
 }
 
 // Gap names a span in which the timeline lacks something of a site.
@@ -82,7 +91,8 @@ func (o *Overview) addObjects(n *names) error {
 		o.Groups = append(o.Groups, g.Name)
 	}
 	drawn, drawnErr := n.view.Annotations()
-	o.Annotations = append(o.Annotations, slices.DeleteFunc(drawn, func(a state.Annotation) bool { return a.At >= o.To })...)
+	isLater := func(a state.Annotation) bool { return a.At >= o.To }
+	o.Annotations = append(o.Annotations, slices.DeleteFunc(drawn, isLater)...)
 	return cmp.Or(err, groupsErr, drawnErr)
 }
 
@@ -115,22 +125,31 @@ func (r *Reader) addShares(o *Overview, n *names) error {
 		s := Share{Site: site, Name: n.siteName(site), Child: children.Has(site), State: "not_asked"}
 		c := r.copies[site]
 		if c != nil {
-			c.describe(&s)
+			c.describe(&s, n)
 		} else if !t.Members.Has(site) {
 			s.State = "older"
 		}
 		o.Below = append(o.Below, s)
-		o.addGaps(site, s.Name, c.gaps(r.from, r.to))
+		gaps := c.gaps(r.from, r.to)
+		if c == nil && len(r.copies) >= state.MaxGathered {
+			gaps[0].Reason = "beyond_limit"
+		}
+		o.addGaps(site, s.Name, gaps)
 	}
 	return nil
 }
 
-func (c *siteCopy) describe(s *Share) {
+func (c *siteCopy) describe(s *Share, n *names) {
 	s.Asked, s.Came, s.Ahead, s.Doubt, s.Have = c.Asked, c.Copy.Came, c.ahead, c.Copy.Clock.Doubt(), c.have
 	for _, x := range c.Copy.Parts {
 		s.Size += x.Size
 	}
+	if e := c.Entered; e != nil {
+		s.Doubt, s.Entered = 0, &EnteredClock{n.person(e.By), e.At, c.Copy.Clock.Ahead()}
+	}
 	switch {
+	case c.Dropped != "" && c.Answered && c.Failure == "":
+		s.State, s.Reason = "dropped", c.Dropped
 	case c.Failure != "":
 		s.State, s.Reason = "failed", c.Failure
 	case c.Probes == 0:

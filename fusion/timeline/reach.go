@@ -53,7 +53,8 @@ func (p *reading) addOrder(r state.RollCall, at Millis) {
 	people, doublesErr := p.view.WithoutDoubles(r.Called)
 	p.note(cmp.Or(err, doublesErr))
 	x := Item{Key: "order " + r.ID.String(), Of: r.ID.String(), Kind: Order, What: "order", At: at,
-		Who: p.person(r.By), Text: r.Order, Exercise: r.Exercise, Urgent: r.Order != "", Incoming: r.Site != 0}
+		Who: p.sender(r.By, r.Message), Text: r.Order, Exercise: r.Exercise, Urgent: r.Order != "",
+		Incoming: r.Site != 0}
 	if _, x.Groups = p.recipients(r.To()...); r.Order == "" {
 		x.What = "roll_call"
 	}

@@ -122,7 +122,8 @@ func (r *Reader) Read(ctx context.Context, from Millis, limit int, f Filter) (Pa
 
 // walk visits all matching items, a page at a time.
 func (r *Reader) walk(ctx context.Context, f Filter, visit func(Page) error) error {
-	const pageSize = 5000
+	// Each page reads a part of every gathered site, so with pages of one size the work would grow with their square.
+	pageSize := max(5000, chunkItems/16*len(r.copies))
 	for page := (Page{Until: r.from}); !page.Last; {
 		var err error
 		if page, err = r.Read(ctx, page.Until, pageSize, f); err != nil {

@@ -21,7 +21,8 @@ func (p *province) storm() {
 	p.write(warden, patrol, "水位上涨")
 	recording := must(p.store([]byte("speech")))
 	s.DoAs(fusion.ID{1}, command.BurstIndex, state.Burst{ID: fusion.ID{1}, Groups: []fusion.Number{patrol}, Talker: warden,
-		Start: p.now(), Duration: 900, Codec: "opus", File: recording, Size: 6, Precedence: fusion.Routine, EndCause: "released"})
+		Start: p.now(), Duration: 900, Codec: "opus", File: recording, Size: 6, Precedence: fusion.Routine,
+		EndCause: "released"})
 	second()
 	p.write(villager, warden, "桥塌了", p.photo(s, "photo"))
 	alert := s.Do(command.AlertRaise, state.Alert{Unit: villager, Text: "救命"})
@@ -33,7 +34,8 @@ func (p *province) storm() {
 			{Unit: warden, State: state.RollAnswered, At: p.now() + 1000}, {Unit: villager, State: state.RollSilent},
 		}})
 	p.run(2 * time.Second)
-	s.Do(command.CallLog, state.CallRecord{From: warden, To: villager, Start: p.now(), End: p.now() + 500, Result: "missed"})
+	s.Do(command.CallLog,
+		state.CallRecord{From: warden, To: villager, Start: p.now(), End: p.now() + 500, Result: "missed"})
 	second()
 	s.Do(command.EntryAdd, state.Entry{Kind: state.NoteEntry, Text: "已封路"})
 	second()
@@ -66,7 +68,8 @@ func TestFiltersSelectByGroupPersonWordsAndPlace(t *testing.T) {
 	r.want(timeline.Filter{Group: "巡查"}, all[1], all[2], all[6], all[7], all[8])
 	r.want(timeline.Filter{Person: "村民"}, all[3], all[4], all[5], all[7], all[9])
 	r.want(timeline.Filter{Words: "桥"}, all[3])
-	r.want(timeline.Filter{Kinds: []timeline.Kind{timeline.Speech, timeline.Picture}, Area: &[4]float64{119, 28, 120, 29}}, all[2])
+	r.want(timeline.Filter{Kinds: []timeline.Kind{timeline.Speech, timeline.Picture},
+		Area: &[4]float64{119, 28, 120, 29}}, all[2])
 	r.want(timeline.Filter{Area: &[4]float64{120, 28, 121, 29}})
 }
 
@@ -155,7 +158,8 @@ func TestWhatRetentionHasDeletedIsNamedAsAGap(t *testing.T) {
 	site := p.site(p.township)
 	site.KeepRecordings = time.Hour
 	gaps := must(must(site.Open(r.id, p.now())).Overview()).Gaps
-	if want := (state.TimelineGap{Reason: "recordings", From: p.began, To: p.now() - 3600e3}); len(gaps) != 1 || gaps[0].TimelineGap != want {
+	want := state.TimelineGap{Reason: "recordings", From: p.began, To: p.now() - 3600e3}
+	if len(gaps) != 1 || gaps[0].TimelineGap != want {
 		t.Fatalf("%+v", gaps)
 	}
 }
@@ -163,7 +167,9 @@ func TestWhatRetentionHasDeletedIsNamedAsAGap(t *testing.T) {
 func TestOnlyItsWriterDeletesAMarkAndATimelineTakesItsMarksAlong(t *testing.T) {
 	p := newProvince(t)
 	r := p.review(p.city)
-	for _, wrong := range []state.TimelineMark{{Timeline: r.id, At: p.began, Text: " "}, {Timeline: r.id, At: 1, Text: "早"}} {
+	for _, wrong := range []state.TimelineMark{
+		{Timeline: r.id, At: p.began, Text: " "}, {Timeline: r.id, At: 1, Text: "早"},
+	} {
 		if _, err := p.city.Try(command.TimelineMarkAdd, wrong); err == nil {
 			t.Errorf("%+v is taken", wrong)
 		}

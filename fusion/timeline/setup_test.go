@@ -84,7 +84,8 @@ func (p *province) store(data []byte) (string, error) {
 }
 
 func (p *province) photo(s *virtual.Site, content string) state.Attachment {
-	a := state.Attachment{Hash: must(p.store([]byte(content))), Name: "桥.jpg", Type: "image/jpeg", Size: int64(len(content))}
+	a := state.Attachment{Hash: must(p.store([]byte(content))), Name: "桥.jpg", Type: "image/jpeg",
+		Size: int64(len(content))}
 	s.Do(command.FileStored, a)
 	return a
 }
@@ -138,7 +139,8 @@ func (r review) want(f timeline.Filter, lines ...string) []timeline.Item {
 	items := r.items(f)
 	var got []string
 	for _, x := range items {
-		got = append(got, strings.Join(strings.Fields(fmt.Sprintln((x.At-r.began+500)/1000, x.Kind, x.What, x.Who, x.Text)), " "))
+		line := fmt.Sprintln((x.At-r.began+500)/1000, x.Kind, x.What, x.Who, x.Text)
+		got = append(got, strings.Join(strings.Fields(line), " "))
 	}
 	if !slices.Equal(got, lines) {
 		r.t.Fatalf("the timeline is\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(lines, "\n"))

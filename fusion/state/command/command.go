@@ -201,6 +201,7 @@ const (
 	TimelineAnswer   Type = 825 // state.TimelineAnswer
 	DowntimeAdd      Type = 826 // state.Downtime
 	OutageNote       Type = 827 // state.Condition
+	TimelineClockSet Type = 828 // state.ClockCorrection
 
 	ZoneVisitsSet Type = 775 // state.ZoneVisits
 

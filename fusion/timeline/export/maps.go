@@ -50,7 +50,8 @@ func (p places) around(z int) []tile.Address {
 		centres[tile.Address{Z: z, X: a.X >> (finestZoom - z), Y: a.Y >> (finestZoom - z)}] = true
 	}
 	for c := range centres {
-		for a := range (tile.Range{Z: z, MinX: c.X - margin, MinY: c.Y - margin, MaxX: c.X + margin, MaxY: c.Y + margin}).All {
+		around := tile.Range{Z: z, MinX: c.X - margin, MinY: c.Y - margin, MaxX: c.X + margin, MaxY: c.Y + margin}
+		for a := range around.All {
 			if a.Valid() {
 				near[a] = true
 			}

@@ -12,7 +12,8 @@ const (
 )
 
 // mobileNumber also matches inside longer numbers, since people write them with 86, 0086 or 0 in front.
-var mobileNumber = regexp.MustCompile(`([1１][3-9３-９]` + digit + `)(?:` + gap + digit + `){4}((?:` + gap + digit + `){4})`)
+var mobileNumber = regexp.MustCompile(
+	`([1１][3-9３-９]` + digit + `)(?:` + gap + digit + `){4}((?:` + gap + digit + `){4})`)
 
 // mask hides the middle of mobile numbers, if the export is to. It goes through all texts that x points to, so that a
 // new field can't be forgotten.

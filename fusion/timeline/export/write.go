@@ -23,7 +23,7 @@ type Export struct {
 	Timeline *timeline.Reader
 	Overview timeline.Overview
 	Folder   string // the name of the folder in the ZIP file
-	By       string
+	By, Who  string // the exporter's log-in and name
 	At       time.Time
 	Mask     bool // hide mobile numbers in all texts
 	Key      ed25519.PrivateKey
@@ -43,6 +43,7 @@ type index struct {
 	Maps     []basemap.Map     `json:"maps"`
 	Layers   []state.Layer     `json:"layers"`
 	By       string            `json:"by"`
+	Who      string            `json:"who,omitempty"`
 	At       state.Millis      `json:"at"`
 	Masked   bool              `json:"masked"`
 	Absent   int               `json:"absent"`
@@ -72,7 +73,7 @@ type writer struct {
 func (x Export) Write(ctx context.Context, out io.Writer) (manifestHash string, err error) {
 	w := &writer{Export: x, ctx: ctx, places: make(places), paths: make(map[string]string),
 		archive: archive{zip: zip.NewWriter(out), folder: x.Folder, at: x.At},
-		index:   index{Overview: x.Overview, By: x.By, At: state.MillisOf(x.At), Masked: x.Mask}}
+		index:   index{Overview: x.Overview, By: x.By, Who: x.Who, At: state.MillisOf(x.At), Masked: x.Mask}}
 	if w.index.Figures, err = x.Timeline.Figures(ctx); err != nil {
 		return "", err
 	}

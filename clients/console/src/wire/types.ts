@@ -610,6 +610,11 @@ export interface City {
   bearing: number
 }
 
+/** wire.ClockRequest */
+export interface ClockRequest {
+  ahead: number
+}
+
 /** wire.CodeTextRequest */
 export interface CodeTextRequest {
   unit: Num
@@ -4291,6 +4296,13 @@ export interface TimelineDelays {
   longest: number
 }
 
+/** timeline.EnteredClock */
+export interface TimelineEnteredClock {
+  who: string
+  at: number
+  measured: number
+}
+
 /** timeline.Figures */
 export interface TimelineFigures {
   began: number
@@ -4438,12 +4450,21 @@ export interface TimelineShare {
   site: number
   name: string
   child?: boolean
-  state: 'not_asked' | 'older' | 'asked' | 'packing' | 'arriving' | 'complete' | 'failed'
+  state:
+    | 'not_asked'
+    | 'older'
+    | 'asked'
+    | 'packing'
+    | 'arriving'
+    | 'complete'
+    | 'failed'
+    | 'dropped'
   reason?: string
   asked?: number
   came?: number
   ahead?: number
   doubt?: number
+  entered?: TimelineEnteredClock
   have?: number
   size?: number
 }
@@ -4459,11 +4480,12 @@ export interface TimelineSpell {
   site: number
   name: string
   to?: string
-  what: 'cut_off' | 'fallback' | 'forwarded' | 'one_way' | 'battery'
+  what: 'cut_off' | 'fallback' | 'forwarded' | 'one_way' | 'battery' | 'server_down'
   bearers?: string[]
   from: number
   until: number
   open?: boolean
+  server_down?: number
 }
 
 /** state.TimelineSubject */
