@@ -29,7 +29,10 @@ const gaps = computed(() => gapLines(props.overview).length)
       <small class="dim">{{ $t('review.signer', { key: overview.signer }) }}</small>
     </div>
     <template #actions>
-      <a :href="base + path" download data-testid="review-download" @click="attempt(() => follow($event, path, 'guantong_review.zip'))">
+      <a
+        :href="base + path" download data-testid="review-download"
+        @click="attempt(() => follow($event, path, 'guantong_review.zip'))"
+      >
         {{ $t('review.download') }}
       </a>
     </template>

@@ -28,7 +28,8 @@ const add = () => run(async () => {
 <template>
   <form class="row mark-form" @submit.prevent="add">
     <input
-      v-model="text" class="grow" maxlength="2000" :placeholder="$t('review.mark_hint')" :aria-label="$t('review.mark_hint')"
+      v-model="text" class="grow" maxlength="2000" :placeholder="$t('review.mark_hint')"
+      :aria-label="$t('review.mark_hint')"
       data-testid="review-mark-text"
     />
     <button class="small" :disabled="busy || !text.trim()">{{ $t('review.mark', { at: time }) }}</button>

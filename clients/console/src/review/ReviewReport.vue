@@ -5,6 +5,7 @@ import { marked } from '../plans/marked'
 import type {
   TimelineDelays, TimelineFigures, TimelineItem, TimelineOverview, TimelineReach, TimelineSpell,
 } from '../wire/types'
+import ColumnHeads from './ColumnHeads.vue'
 import { outagesOf } from './outages'
 import {
   bearersOf, clockOf, duration, fullMoment, gapLines, labelOf, moment, partiesOf, period, reasonOf, siteNames,
@@ -24,8 +25,11 @@ const missed = computed(() => props.figures.reaches.filter((r) => r.missed.lengt
 const delays = (d: TimelineDelays) => [d.least, d.median, d.longest].map((ms) => (d.count ? duration(ms) : '—'))
 /** Rounds down, so that 100 % means everybody. */
 const share = (n: number, all: number) => (all ? `${n}（${Math.floor((100 * n) / all)}%）` : '—')
-const titleOf = ({ item }: TimelineReach) => `${labelOf(item)} ${item.text?.split('\n')[0] ?? item.groups?.join('、') ?? ''}`
+const titleOf = ({ item }: TimelineReach) =>
+  `${labelOf(item)} ${item.text?.split('\n')[0] ?? item.groups?.join('、') ?? ''}`
 
+const firstAnswer = (x?: TimelineItem) =>
+  (x ? t('review.report.first_answer', { at: moment(x.at), time: duration(x.waited ?? 0) }) : '—')
 const ofOtherIncident = (x: TimelineItem) =>
   props.overview.timeline.kind === 'incident' && x.site === props.overview.site && !x.filed
 
@@ -33,7 +37,7 @@ const ofOtherIncident = (x: TimelineItem) =>
 function missedBy({ item, missed }: TimelineReach): Map<string, string[]> {
   const byReason = new Map<string, string[]>()
   for (const m of missed) {
-    const outcome = t(m.reached || item.kind === 'order' ? 'review.what.receipt.unconfirmed' : 'review.what.receipt.unreached')
+    const outcome = t(`review.what.receipt.${m.reached || item.kind === 'order' ? 'unconfirmed' : 'unreached'}`)
     const why = m.reason ? `${outcome}（${reasonOf(m.reason)}）` : outcome
     const site = m.site && m.site !== props.overview.site ? `${names.value.get(m.site) ?? m.site} ` : ''
     byReason.set(why, [...byReason.get(why) ?? [], site + m.name])
@@ -42,6 +46,7 @@ function missedBy({ item, missed }: TimelineReach): Map<string, string[]> {
 }
 const spellLine = (s: TimelineSpell) => [
   period(s.from, s.until), t(`review.what.link.${s.what}`), bearersOf(s.bearers), s.open && t('review.report.still'),
+  s.server_down && t('review.report.of_which_down', { time: duration(s.server_down) }),
 ].filter(Boolean).join(' ')
 </script>
 
@@ -49,28 +54,29 @@ const spellLine = (s: TimelineSpell) => [
   <article class="report" data-testid="review-report">
     <h1>{{ marked(overview, $t('review.report.title', { title: overview.timeline.title })) }}</h1>
     <p>
-      {{ overview.site_name }} · {{ fullMoment(overview.from) }} – {{ fullMoment(overview.to) }}（{{ $t('duty.beijing') }}）
+      {{ overview.site_name }} · {{ fullMoment(overview.from) }} –
+      {{ fullMoment(overview.to) }}（{{ $t('duty.beijing') }}）
       <template v-if="overview.goes_on"> · {{ $t('review.goes_on') }}</template>
     </p>
     <p>{{ $t('review.report.counts', { counts: counts || $t('review.report.none') }) }}</p>
     <p v-if="figures.others">
-      {{ $t(overview.exercise ? 'review.report.real_left_out' : 'review.report.exercise_left_out', { n: figures.others }) }}
+      {{ $t(`review.report.${overview.exercise ? 'real' : 'exercise'}_left_out`, { n: figures.others }) }}
     </p>
 
     <h2>{{ $t('review.report.scope') }}</h2>
-    <p v-for="s in gathered" :key="s.site">{{ $t('review.report.gathered', { name: s.name, at: moment(s.came!) }) }}{{ clockOf(s) }}</p>
+    <p v-for="s in gathered" :key="s.site">
+      {{ $t('review.report.gathered', { name: s.name, at: moment(s.came!) }) }}{{ clockOf(s) }}
+    </p>
     <p v-for="line in gaps" :key="line" class="warn">{{ line }}</p>
     <p v-if="!gaps.length">{{ $t('review.report.no_gaps') }}</p>
 
     <h2>{{ $t('review.report.answers') }}</h2>
     <table>
-      <thead>
-        <tr><th v-for="c in ['what', 'all', 'answered', 'first', 'least', 'median', 'longest']" :key="c">{{ $t(`review.col.${c}`) }}</th></tr>
-      </thead>
+      <ColumnHeads :names="['what', 'all', 'answered', 'first', 'least', 'median', 'longest']" />
       <tbody>
         <tr v-for="(a, what) in answers" :key="what" :data-testid="`report-${what}`">
           <td>{{ $t(`review.report.${what}`) }}</td><td>{{ a.asked }}</td><td>{{ share(a.delays.count, a.asked) }}</td>
-          <td>{{ a.first ? $t('review.report.first_answer', { at: moment(a.first.at), time: duration(a.first.waited ?? 0) }) : '—' }}</td>
+          <td>{{ firstAnswer(a.first) }}</td>
           <td v-for="(d, i) in delays(a.delays)" :key="i">{{ d }}</td>
         </tr>
       </tbody>
@@ -84,7 +90,7 @@ const spellLine = (s: TimelineSpell) => [
 
     <h2>{{ $t('review.report.reports', { at: moment(figures.began) }) }}</h2>
     <table v-if="figures.first_reports.length">
-      <thead><tr><th v-for="c in ['site', 'what', 'at', 'after', 'title']" :key="c">{{ $t(`review.col.${c}`) }}</th></tr></thead>
+      <ColumnHeads :names="['site', 'what', 'at', 'after', 'title']" />
       <tbody>
         <tr v-for="x in figures.first_reports" :key="x.site + x.key">
           <td>{{ names.get(x.site) }}</td>
@@ -101,11 +107,7 @@ const spellLine = (s: TimelineSpell) => [
 
     <h2>{{ $t('review.report.reaches') }}</h2>
     <table v-if="figures.reaches.length" data-testid="report-reaches">
-      <thead>
-        <tr>
-          <th v-for="c in ['at', 'title', 'meant', 'reached', 'confirmed', 'least', 'median', 'longest']" :key="c">{{ $t(`review.col.${c}`) }}</th>
-        </tr>
-      </thead>
+      <ColumnHeads :names="['at', 'title', 'meant', 'reached', 'confirmed', 'least', 'median', 'longest']" />
       <tbody>
         <tr v-for="r in figures.reaches" :key="r.item.of">
           <td>{{ moment(r.item.at) }}</td><td class="text">{{ titleOf(r) }}</td><td>{{ r.item.coverage!.meant }}</td>
@@ -127,10 +129,11 @@ const spellLine = (s: TimelineSpell) => [
 
     <h2>{{ $t('review.report.outages') }}</h2>
     <table v-if="figures.outages.length" data-testid="report-outages">
-      <thead><tr><th v-for="c in ['site', 'link', 'degraded', 'cut_off', 'spells']" :key="c">{{ $t(`review.col.${c}`) }}</th></tr></thead>
+      <ColumnHeads :names="['site', 'link', 'degraded', 'cut_off', 'spells']" />
       <tbody>
         <tr v-for="(o, i) in outagesOf(figures.outages)" :key="i">
-          <td>{{ o.name }}</td><td>{{ o.to ?? $t('review.report.power') }}</td><td>{{ duration(o.total) }}</td>
+          <td>{{ o.name }}</td><td>{{ o.to ?? $t(o.server ? 'review.report.server' : 'review.report.power') }}</td>
+          <td>{{ duration(o.total) }}</td>
           <td>{{ o.cutOff ? duration(o.cutOff) : '—' }}</td>
           <td class="text"><div v-for="s in o.spells" :key="s.from">{{ spellLine(s) }}</div></td>
         </tr>
@@ -149,8 +152,10 @@ const spellLine = (s: TimelineSpell) => [
 <style scoped>
 .report { max-width: 64rem; margin: 0 auto; }
 h1 { font-size: var(--type-title); margin-bottom: var(--space-2); text-align: center; }
-h2 { margin: var(--space-4) 0 var(--space-1); break-after: avoid; } h3 { margin: var(--space-2) 0 0; break-after: avoid; }
-p { margin: .2rem 0; } th { position: static; } th, td { padding: .25rem .4rem; } tr { break-inside: avoid; }
+h2 { margin: var(--space-4) 0 var(--space-1); break-after: avoid; }
+h3 { margin: var(--space-2) 0 0; break-after: avoid; }
+p { margin: .2rem 0; } :deep(th) { position: static; } :deep(th), td { padding: .25rem .4rem; }
+tr { break-inside: avoid; }
 td { white-space: nowrap; } .text { white-space: pre-wrap; overflow-wrap: anywhere; }
 .signer { margin-top: var(--space-4); font-size: var(--type-small); }
 @media print { table { font-size: 9pt; } }

@@ -17,7 +17,7 @@ const title = ref(old?.title ?? '')
 const [from, to] = [ref(toField(old?.from ?? now.value - 12 * 3600e3)), ref(old?.to ? toField(old.to) : '')]
 const backwards = computed(() => !!to.value && to.value <= from.value)
 const key = newID()
-/** A field has whole minutes, so an untouched one keeps its exact time. */
+/** A field starts with whole minutes, so an untouched one keeps its exact time. */
 const timeOf = (text: string, before?: number) => (before && toField(before) === text ? before : fromField(text))
 const save = () => run(async () => {
   const body = { title: title.value, from: timeOf(from.value, old?.from), to: timeOf(to.value, old?.to) }
@@ -31,13 +31,15 @@ const save = () => run(async () => {
       <label class="field">
         <span>{{ $t('review.name') }}</span><input v-model="title" required maxlength="40" data-testid="review-title" />
       </label>
-      <label class="field"><span>{{ $t('review.from') }}</span><DateField v-model="from" required /></label>
-      <label class="field"><span>{{ $t('review.to') }}</span><DateField v-model="to" /></label>
+      <label class="field"><span>{{ $t('review.from') }}</span><DateField v-model="from" seconds required /></label>
+      <label class="field"><span>{{ $t('review.to') }}</span><DateField v-model="to" seconds /></label>
       <small v-if="backwards" class="bad">{{ $t('tracks.backwards') }}</small>
       <small v-if="!old" class="dim">{{ $t('review.new_hint') }}</small>
     </form>
     <template #actions>
-      <button class="primary" form="review-span" :disabled="busy || backwards || !title.trim()" data-testid="review-save">
+      <button
+        class="primary" form="review-span" :disabled="busy || backwards || !title.trim()" data-testid="review-save"
+      >
         {{ $t('review.save') }}
       </button>
     </template>

@@ -30,8 +30,10 @@ const overview = shallowRef(props.first)
 const { id } = props.first.timeline
 const path = `/timelines/${id}`
 const player = usePlayer(serverSource(id), () => overview.value, props.first.exercise ? 'exercise' : '')
+player.goToFirstRow()
 const tab = ref<'timeline' | 'report' | 'shares'>('timeline')
-const tabs = computed(() => ['timeline' as const, 'report' as const, ...overview.value.below.length ? ['shares' as const] : []])
+const tabs = computed(() =>
+  ['timeline' as const, 'report' as const, ...overview.value.below.length ? ['shares' as const] : []])
 const dialog = ref<'span' | 'export'>()
 
 const read = async () => { overview.value = await get<TimelineOverview>(path) }
@@ -40,8 +42,8 @@ async function refresh(): Promise<void> {
   if (await reread()) player.reload()
   if (tab.value === 'report') void count()
 }
-/** Each part that arrives from a site below changes the items. */
-const arrived = computed(() => overview.value.below.map((s) => `${s.came} ${s.state === 'complete'}`).join())
+/** Each part that arrives from a site below, and each correction of a clock, changes the items. */
+const arrived = computed(() => overview.value.below.map((s) => `${s.came} ${s.ahead} ${s.state === 'complete'}`).join())
 watch(arrived, () => { player.reload(); if (tab.value === 'report') void count() })
 const POLL_MS = 2000
 const poll = setInterval(() => {
@@ -90,7 +92,9 @@ const print = () => { window.print() }
     <small v-if="overview.goes_on" class="dim">{{ $t('review.until', { at: moment(overview.to) }) }}</small>
     <button class="small" data-testid="review-refresh" @click="refresh">{{ $t('review.refresh') }}</button>
     <span class="grow"></span>
-    <button v-if="tab === 'report'" class="small" :disabled="!report" @click="print"><Icon name="print" /> {{ $t('ui.print') }}</button>
+    <button v-if="tab === 'report'" class="small" :disabled="!report" @click="print">
+      <Icon name="print" /> {{ $t('ui.print') }}
+    </button>
     <button v-if="session.has('export')" class="small" data-testid="review-export" @click="dialog = 'export'">
       <Icon name="down" /> {{ $t('review.export') }}
     </button>
@@ -104,7 +108,7 @@ const print = () => { window.print() }
     </MarkList>
     <MarkForm :timeline="id" :player="player" @added="reread" />
   </TimelinePlayer>
-  <SharesTable v-else-if="tab === 'shares'" :overview="overview" @asked="reread" />
+  <SharesTable v-else-if="tab === 'shares'" :overview="overview" @changed="reread" />
   <div v-else class="panel scroll grow" tabindex="0">
     <ReviewReport v-if="report" v-bind="report" />
     <p v-else class="empty" :class="{ bad: reportFailure }">{{ reportFailure || $t('review.counting') }}</p>

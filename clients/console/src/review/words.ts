@@ -20,10 +20,12 @@ export function duration(ms: number): string {
   const seconds = Math.round(Math.abs(ms) / 1000)
   if (Math.abs(ms) < 9950) return t('review.unit.s', { n: Number((Math.abs(ms) / 1000).toFixed(1)) })
   const parts = Object.entries({
-    d: Math.floor(seconds / 86400), h: Math.floor(seconds / 3600) % 24, m: Math.floor(seconds / 60) % 60, s: seconds % 60,
+    d: Math.floor(seconds / 86400), h: Math.floor(seconds / 3600) % 24, m: Math.floor(seconds / 60) % 60,
+    s: seconds % 60,
   })
   const first = parts.findIndex(([, n]) => n)
-  return parts.slice(first, first + 2).filter(([, n]) => n).map(([unit, n]) => t(`review.unit.${unit}`, { n })).join(' ')
+  return parts.slice(first, first + 2).filter(([, n]) => n)
+    .map(([unit, n]) => t(`review.unit.${unit}`, { n })).join(' ')
 }
 
 export const labelOf = ({ kind, what }: TimelineItem): string =>
@@ -46,10 +48,11 @@ function coverageOf({ kind, coverage, at, signed = [] }: TimelineItem): string {
 }
 
 /** Something that this site learned of later than this is marked. */
-const LATE_MS = 10e3
+export const LATE_MS = 10e3
 
 /** Whether an item can go from one site to another, so that a site can lack it. */
-export const travels = (x: TimelineItem): boolean => ['speech', 'message', 'picture'].includes(x.kind) || x.what === 'raised'
+export const travels = (x: TimelineItem): boolean =>
+  ['speech', 'message', 'picture'].includes(x.kind) || x.what === 'raised'
 
 /** The small print of a row. */
 export function notesOf(x: TimelineItem, ownSite: number): string[] {
@@ -57,6 +60,7 @@ export function notesOf(x: TimelineItem, ownSite: number): string[] {
     x.kind === 'speech' && x.until && duration(Math.max(x.until - x.at, 100)),
     x.kind === 'call' && x.waited && t('review.waited', { time: duration(x.waited) }),
     x.incoming && ['order', 'warning', 'report'].includes(x.kind) && t('review.incoming'),
+    x.what === 'server_down' && x.until && duration(x.until - x.at),
     coverageOf(x),
     x.bearers?.length && t('review.bearers', { names: bearersOf(x.bearers) }),
     reasonOf(x.reason),
@@ -66,8 +70,15 @@ export function notesOf(x: TimelineItem, ownSite: number): string[] {
   ].filter((note): note is string => !!note)
 }
 
+const offsetOf = (ahead: number): string =>
+  (ahead ? t(`review.entered.${ahead > 0 ? 'ahead' : 'behind'}`, { time: duration(ahead) }) : t('review.entered.none'))
+
 /** Says how a site's times were corrected. */
-export function clockOf({ came, ahead = 0, doubt = 0 }: TimelineShare): string {
+export function clockOf({ came, ahead = 0, doubt = 0, entered }: TimelineShare): string {
+  if (entered) {
+    const { who, at, measured } = entered
+    return t('review.entered.line', { entered: offsetOf(ahead), measured: offsetOf(measured), who, at: moment(at) })
+  }
   if (!came) return ''
   const key = ahead ? `review.clock_${ahead > 0 ? 'ahead' : 'behind'}` : 'review.clock_same'
   return t(key, { time: duration(ahead), doubt: duration(Math.max(doubt, 100)) })

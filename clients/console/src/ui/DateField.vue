@@ -7,13 +7,14 @@ import MonthSheet from './MonthSheet.vue'
 import { day, now, toField } from './time'
 import { toast } from './toast'
 
-/** A date and a 24-hour time, typed or picked. Its value is that of a datetime-local field. */
+/** A date and a 24-hour time, typed or picked. Its value is that of a datetime-local field, with `seconds` if typed. */
 defineOptions({ inheritAttrs: false })
+const props = defineProps<{ seconds?: boolean }>()
 const value = defineModel<string>({ default: '' })
 const { t } = useI18n()
 const text = ref('')
 const field = ref<HTMLInputElement>()
-const typed = computed(() => moment(text.value, day(now.value)))
+const typed = computed(() => moment(text.value, day(now.value), props.seconds))
 const wrong = computed(() => !!text.value.trim() && !typed.value)
 const tidy = () => { text.value = value.value.replace('T', ' ') }
 watch(value, () => { if (value.value !== typed.value) tidy() }, { immediate: true })

@@ -38,7 +38,7 @@ export function span(ms: number): string {
 /** The value of a datetime-local field, in the displayed time zone (UTC+8, no summer time). */
 export const toField = (ms: number): string => new Date(ms + 8 * 3600e3).toISOString().slice(0, 16)
 export function fromField(text: string): number | undefined {
-  const ms = Date.parse(text + ':00Z') - 8 * 3600e3
+  const ms = Date.parse(text + (text.length > 16 ? 'Z' : ':00Z')) - 8 * 3600e3
   return text && ms > 0 ? ms : undefined // while a year is being typed, the field reports year 2, then 20
 }
 

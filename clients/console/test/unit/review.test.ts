@@ -1,10 +1,13 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { effectScope } from 'vue'
+import { moment } from '../../src/input/moment'
 import { outagesOf } from '../../src/review/outages'
 import { usePlayer } from '../../src/review/player/player'
+import { repeatsOfOrders } from '../../src/review/player/repeats'
 import type { Index } from '../../src/review/viewer/folder'
 import { folderSource } from '../../src/review/viewer/folder'
-import { duration } from '../../src/review/words'
+import { clockOf, duration } from '../../src/review/words'
+import { fromField } from '../../src/ui/time'
 import type { TimelineItem, TimelineSpell } from '../../src/wire/types'
 
 const START = 1.8e12
@@ -47,7 +50,7 @@ beforeEach(() => {
 })
 afterEach(() => { scope.stop(); vi.useRealTimers(); vi.unstubAllGlobals() })
 
-async function open(items: TimelineItem[], fails = false) {
+async function open(items: TimelineItem[], fails = false, atFirstRow = false) {
   const lists: Record<string, TimelineItem[]> = {
     'data/0-items': items.filter((x) => x.kind !== 'position'),
     'data/0-positions': items.filter((x) => x.kind === 'position'), 'data/0-scene': [],
@@ -55,6 +58,7 @@ async function open(items: TimelineItem[], fails = false) {
   const index = { overview: span, chunks: [{ ...span, items: 1, positions: 1 }] } as Index
   const load = <T>(name: string) => (fails ? Promise.reject(new Error(name)) : Promise.resolve(lists[name] as T))
   const player = scope.run(() => usePlayer(folderSource(index, load), () => span, ''))!
+  if (atFirstRow) player.goToFirstRow()
   await pass(100)
   return player
 }
@@ -126,4 +130,39 @@ it('adds up the outages of each link', () => {
     ({ site: 3, name: '古市镇', to: '松阳县', what, from, until })
   const [link] = outagesOf([spell('cut_off', 0, 90e3), spell('fallback', 90e3, 2 * HOUR + 300e3)])
   expect([duration(link.total), duration(link.cutOff), duration(1234)]).toEqual(['2 小时 5 分', '1 分 30 秒', '1.2 秒'])
+})
+
+it('lists a server that was down apart from the power', () => {
+  const spell = (what: TimelineSpell['what']): TimelineSpell => ({ site: 3, name: '古市镇', what, from: 0, until: 5000 })
+  const outages = outagesOf([spell('battery'), spell('server_down')])
+  expect(outages.map((o) => [o.server, o.total, o.cutOff])).toEqual([[true, 5000, 5000], [false, 5000, 0]])
+})
+
+it('opens at the first row, and offers nothing before it', async () => {
+  const player = await open([item('link', 0), position(HOUR - 1000, 28), item('message', HOUR)], false, true)
+  expect([player.at.value - START, player.scene.positions(false).length]).toEqual([HOUR, 1])
+  expect(player.hasEarlier.value).toBe(false)
+})
+
+it('gives an order one row, and another where it came late', () => {
+  const order = { of: 'a', text: '撤离', what: 'order' }
+  const rows = [
+    item('order', 0, order), item('message', 50, { ...order, of: 'b' }),
+    item('order', 90, { ...order, site: 2, incoming: true }),
+    item('order', 60e3, { ...order, site: 3, incoming: true }),
+  ]
+  expect([...repeatsOfOrders(rows)]).toEqual([rows[1], rows[2]])
+  expect(repeatsOfOrders([rows[1]]).size).toBe(0)
+})
+
+it('goes to a typed second', () => {
+  const typed = (text: string, seconds: boolean) => fromField(moment(text, '2027-01-01', seconds))
+  expect(typed('21:49:08', true)! - typed('21:49:08', false)!).toBe(8000)
+  expect([typed('21:49', true), typed('21:49:61', true)]).toEqual([Date.UTC(2027, 0, 1, 13, 49), undefined])
+})
+
+it('says that a correction was entered by hand', () => {
+  const entered = { who: '值班员', at: Date.UTC(2027, 0, 1), measured: 0 }
+  expect(clockOf({ site: 3, name: '古市镇', state: 'complete', came: 1, ahead: -180e3, entered }))
+    .toBe('时钟按“慢 3 分”校正（值班员 于 01-01 08:00:00 手工输入；汇集时比对为“无偏差”）')
 })

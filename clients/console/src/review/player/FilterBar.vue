@@ -30,7 +30,9 @@ function toggleAll(): void { filter.kinds = filter.kinds.length === listKinds.le
         maxlength="60" :list="field === 'group' ? 'review-groups' : undefined" :placeholder="$t(`review.find.${field}`)"
         :aria-label="$t(`review.find.${field}`)" :data-testid="`review-${field}`"
       />
-      <datalist id="review-groups"><option v-for="name in new Set(overview.groups)" :key="name" :value="name" /></datalist>
+      <datalist id="review-groups">
+        <option v-for="name in new Set(overview.groups)" :key="name" :value="name" />
+      </datalist>
       <select v-model="filter.only" :aria-label="$t('review.only.all')">
         <option value="">{{ $t('review.only.all') }}</option>
         <option v-if="overview.timeline.kind === 'incident'" value="filed">{{ $t('review.only.filed') }}</option>
@@ -48,5 +50,6 @@ function toggleAll(): void { filter.kinds = filter.kinds.length === listKinds.le
 <style scoped>
 .texts { min-width: 30rem; }
 .kinds, .texts { gap: .25rem; } .kinds button { padding: .1rem .4rem; }
-.texts input { flex: 1; width: 5rem; } .texts input, .texts select { min-height: 1.8rem; padding-top: .1rem; padding-bottom: .1rem; }
+.texts input { flex: 1; width: 5rem; }
+.texts input, .texts select { min-height: 1.8rem; padding-top: .1rem; padding-bottom: .1rem; }
 </style>

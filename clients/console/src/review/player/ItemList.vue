@@ -6,6 +6,7 @@ import { idOf } from '../source'
 import { moment, siteNames, travels } from '../words'
 import ItemRow from './ItemRow.vue'
 import type { Player } from './player'
+import { repeatsOfOrders } from './repeats'
 import { knownAt } from './scene'
 
 /** Lists what happened around the moment. A line marks the moment. */
@@ -19,6 +20,7 @@ const shown = ref(rows.items.value)
 watch([past, knownRows, () => options.knew], () => {
   shown.value = options.knew ? past.value.filter((x) => knownAt(x, at.value)) : rows.items.value
 }, { immediate: true })
+const repeats = computed(() => repeatsOfOrders(shown.value))
 const unknown = computed(() => past.value.filter(travels).length - shown.value.filter(travels).length)
 const line = computed(() => (options.knew ? shown.value.length : passed.value))
 const startsDay = (i: number) => !i || day(shown.value[i].at) !== day(shown.value[i - 1].at)
@@ -38,14 +40,14 @@ const EARLIER_MS = 10 * 60e3
 <template>
   <div ref="box" class="scroll list" tabindex="0" :aria-label="$t('review.tab.timeline')" data-testid="review-list">
     <button
-      v-if="rows.from.value > overview.from" class="small plain edge" @click="player.seek(rows.from.value - EARLIER_MS)"
+      v-if="player.hasEarlier.value" class="small plain edge" @click="player.seek(rows.from.value - EARLIER_MS)"
     >{{ $t('review.earlier', { at: moment(rows.from.value) }) }}</button>
     <ol>
       <template v-for="(item, i) in shown" :key="idOf(item)">
         <li v-if="i === line" class="now"></li>
         <li v-if="startsDay(i)" class="day dim">{{ day(item.at) }}</li>
         <ItemRow
-          :item="item" :player="player" :own-site="overview.site"
+          v-if="!repeats.has(item)" :item="item" :player="player" :own-site="overview.site"
           :site-name="item.site === overview.site ? undefined : names.get(item.site)"
         />
       </template>
@@ -58,7 +60,9 @@ const EARLIER_MS = 10 * 60e3
       {{ $t(shown.length ? 'review.list_end' : 'review.nothing') }}
     </p>
     <p v-else-if="rows.busy.value" class="edge dim">{{ $t('review.searching', { at: moment(rows.until.value) }) }}</p>
-    <button v-else class="small edge" data-testid="review-more" @click="player.moreRows">{{ $t('review.later') }}</button>
+    <button v-else class="small edge" data-testid="review-more" @click="player.moreRows">
+      {{ $t('review.later') }}
+    </button>
   </div>
 </template>
 

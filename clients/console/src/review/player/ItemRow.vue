@@ -12,7 +12,8 @@ const props = defineProps<{ item: TimelineItem; player: Player; ownSite: number;
 const id = computed(() => idOf(props.item))
 const isSpeech = computed(() => props.item.kind === 'speech')
 const notes = computed(() => notesOf(props.item, props.ownSite).join(' · '))
-const lacks = computed(() => ['unreached', 'unconfirmed', 'missed', 'step_failed', 'step_cancelled'].includes(props.item.what ?? ''))
+const lacks = computed(() =>
+  ['unreached', 'unconfirmed', 'missed', 'step_failed', 'step_cancelled'].includes(props.item.what ?? ''))
 function hear(): void {
   const { options, play } = props.player
   options.sound = true

@@ -34,12 +34,16 @@ watch(typed, (text) => { const to = fromField(text); if (to) props.player.seek(t
       <select v-model="options.speed" :aria-label="$t('review.speed')" data-testid="review-speed">
         <option v-for="n in SPEEDS" :key="n" :value="n">{{ $t('review.times', { n }) }}</option>
       </select>
-      <label class="inline"><input v-model="options.skip" type="checkbox" data-testid="review-skip" /> {{ $t('review.skip') }}</label>
+      <label class="inline">
+        <input v-model="options.skip" type="checkbox" data-testid="review-skip" /> {{ $t('review.skip') }}
+      </label>
       <label class="inline" :title="$t('review.sound_hint')">
         <input v-model="options.sound" type="checkbox" data-testid="review-sound" /> {{ $t('review.sound') }}
       </label>
       <span class="grow"></span>
-      <DateField v-model="typed" :aria-label="$t('review.go_to')" :title="$t('review.go_to')" data-testid="review-go" />
+      <DateField
+        v-model="typed" seconds :aria-label="$t('review.go_to')" :title="$t('review.go_to')" data-testid="review-go"
+      />
     </div>
     <div class="row">
       <small class="dim">{{ moment(overview.from) }}</small>
@@ -62,7 +66,7 @@ watch(typed, (text) => { const to = fromField(text); if (to) props.player.seek(t
 
 <style scoped>
 .player-bar { display: grid; gap: .6rem; padding: var(--space-2) var(--space-3) var(--space-1); }
-.player-bar :deep(.date input) { width: 9.5rem; }
+.player-bar :deep(.date input) { width: 11.5rem; }
 .track { position: relative; } .track input { display: block; width: 100%; }
 .mark { position: absolute; top: -.95rem; color: var(--mark-orange); }
 </style>

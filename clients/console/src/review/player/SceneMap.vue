@@ -11,7 +11,7 @@ import type { Marker } from '../../map/marker'
 import { ageOf, alertMarker } from '../../map/marker'
 import MarkerLayer from '../../map/MarkerLayer.vue'
 import { marked } from '../../plans/marked'
-import type { TimelineOverview } from '../../wire/types'
+import type { TimelineItem, TimelineOverview } from '../../wire/types'
 import { matches } from '../filter'
 import { idOf } from '../source'
 import type { Player } from './player'
@@ -27,9 +27,10 @@ const second = computed(() => Math.ceil(at.value / 1000) * 1000)
 const minute = computed(() => Math.floor(at.value / 60e3) * 60e3)
 
 const talkers = computed(() => new Set(rows.items.value.filter((x) => voices.sounding.has(idOf(x))).map((x) => x.unit)))
+const isOfChosenPerson = (x: TimelineItem) => matches(x, { kinds: [x.kind], person: filter.person })
 const people = computed(() => {
   void scene.changes.value
-  return scene.positions(options.knew).filter((x) => matches(x, { kinds: ['position'], person: filter.person }))
+  return scene.positions(options.knew).filter(isOfChosenPerson)
     .map((x): Marker => ({
       id: `u${x.unit}`, kind: 'person', at: x.place!, name: x.who ?? '', icon: 'person',
       colour: talkers.value.has(x.unit) ? 'green' : 'blue', age: ageOf(minute.value - x.at),
@@ -38,7 +39,7 @@ const people = computed(() => {
 })
 const alerts = computed(() => {
   void scene.changes.value
-  return scene.openAlerts(second.value, options.knew).flatMap((x) => {
+  return scene.openAlerts(second.value, options.knew).filter(isOfChosenPerson).flatMap((x) => {
     const place = x.place ?? people.value.find((m) => m.id === `u${x.unit}`)?.at
     return place ? [alertMarker(x.key, place, marked(x, `${t('review.kind.alert')} ${x.who}`), false)] : []
   })
@@ -71,7 +72,8 @@ defineExpose({ holdArea })
     <svg v-if="filter.area" class="over-map" aria-hidden="true">
       <polygon
         :points="[[0, 1], [2, 1], [2, 3], [0, 3]]
-          .map(([lon, lat]) => Object.values(spot(frame, { lon: filter.area![lon], lat: filter.area![lat] }))).join(' ')"
+          .map(([lon, lat]) => Object.values(spot(frame, { lon: filter.area![lon], lat: filter.area![lat] })))
+          .join(' ')"
       />
     </svg>
     <AnnotationLayer :frame="frame" :em="em" :list="drawn" :caption-of="captionOf" passive />

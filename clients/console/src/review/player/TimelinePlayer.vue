@@ -28,8 +28,7 @@ const map = ref<InstanceType<typeof SceneMap>>()
       <slot />
     </section>
     <section class="panel stage">
-      <SceneMap ref="map" :player="player" :overview="overview" :ground="ground" />
-      <div class="floating row badge" data-testid="review-badge" :data-loaded="places.until.value > 0">
+      <div class="row badge" data-testid="review-badge" :data-loaded="places.until.value > 0">
         <b class="warn">{{ $t(places.until.value || failure ? 'review.not_live' : 'ui.loading') }}</b>
         <span class="segments">
           <button
@@ -38,6 +37,7 @@ const map = ref<InstanceType<typeof SceneMap>>()
           >{{ $t(knew ? 'review.knew' : 'review.happened') }}</button>
         </span>
       </div>
+      <SceneMap ref="map" :player="player" :overview="overview" :ground="ground" />
       <PictureStrip :player="player" :overview="overview" />
     </section>
     <PlayerBar :player="player" :overview="overview" />
@@ -50,8 +50,9 @@ const map = ref<InstanceType<typeof SceneMap>>()
   grid-template: auto minmax(0, 1fr) auto / minmax(0, 2fr) minmax(0, 3fr);
 }
 .side { grid-row: span 2; display: flex; flex-direction: column; min-width: 0; padding: 0; overflow: hidden; }
-.stage { position: relative; display: grid; padding: 0; overflow: hidden; }
-.badge { position: absolute; left: var(--space-2); top: var(--space-2); padding: 2px 2px 2px var(--space-2); }
+/* Switch and pictures stand beside the map, since on it they would hide people and alerts. */
+.stage { display: grid; grid-template: auto minmax(0, 1fr) / minmax(0, 1fr) auto; padding: 0; overflow: hidden; }
+.badge { grid-column: 1 / -1; padding: 2px 2px 2px var(--space-2); }
 .failure { margin: 0; padding: var(--space-2); }
 .filters { grid-column: 1 / -1; }
 </style>

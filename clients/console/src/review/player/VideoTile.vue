@@ -20,7 +20,8 @@ function follow(): void {
   if (!v?.readyState || v.seeking) return
   const runs = playing.value && rate.value <= FASTEST
   const wanted = (at.value - props.item.at) / 1000
-  if (Math.abs(v.currentTime - wanted) > TOLERANCE_S * (runs ? rate.value : 1) && wanted <= v.duration) v.currentTime = wanted
+  const isOff = Math.abs(v.currentTime - wanted) > TOLERANCE_S * (runs ? rate.value : 1)
+  if (isOff && wanted <= v.duration) v.currentTime = wanted
   if (!runs) { v.pause(); return }
   v.playbackRate = rate.value
   if (v.paused && !v.ended) void v.play().catch(() => undefined) // the next tick tries again

@@ -64,6 +64,7 @@ export function usePlayer(source: Source, span: () => { from: number; to: number
   }
   /** Reads everything anew, and stays at the moment. */
   function reload(): void {
+    emptyUntil.value = 0
     seek(at.value)
     restartRows()
     restartScene()
@@ -114,6 +115,22 @@ export function usePlayer(source: Source, span: () => { from: number; to: number
     readAhead()
   }
 
+  /** Goes to the first row once it is read, since the hour before an incident is often empty. */
+  function goToFirstRow(): void {
+    const { from } = span()
+    const stop = watch([rows.items, at, playing], () => {
+      const untouched = at.value === from && !playing.value
+      // An outage from before the timeline stands at its start.
+      const first = rows.items.value.find((x) => x.kind !== 'link' || x.at > from)
+      if (first || !untouched) stop()
+      if (first && untouched) seek(first.at)
+    })
+  }
+  /** The time before which the list is known to have no row. */
+  const emptyUntil = ref(0)
+  watch(rows.items, ([first]) => { if (first && rows.from.value <= span().from) emptyUntil.value = first.at })
+  const hasEarlier = computed(() => rows.from.value > Math.max(span().from, emptyUntil.value))
+
   /** Plays from a moment, or goes on. */
   function play(from = atEnd.value ? span().from : at.value): void {
     seek(from)
@@ -122,13 +139,13 @@ export function usePlayer(source: Source, span: () => { from: number; to: number
   }
   watch([playing, () => options.sound, () => options.knew], () => voices.stop(), { flush: 'sync' })
   watch(failure, (err) => { if (err) playing.value = false })
-  watch(filter, () => { voices.stop(); restartRows() })
+  watch(filter, () => { voices.stop(); emptyUntil.value = 0; restartRows() })
   reload()
   readAhead()
   const timer = setInterval(tick, TICK_MS)
   onScopeDispose(() => { clearInterval(timer); voices.stop() })
   return {
     source, span, at, playing, options, filter, rows, places, passed, rate, failure, scene, voices,
-    seek, play, reload, moreRows,
+    hasEarlier, seek, play, reload, moreRows, goToFirstRow,
   }
 }

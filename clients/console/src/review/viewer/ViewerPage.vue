@@ -16,6 +16,8 @@ import { folderAtlas, folderSource } from './folder'
 const props = defineProps<{ index: Index; load: Load }>()
 const { overview, figures, maps } = props.index
 const player = usePlayer(folderSource(props.index, props.load), () => overview, overview.exercise ? 'exercise' : '')
+player.goToFirstRow()
+const by = props.index.who ?? props.index.by
 const atlas = folderAtlas(props.index, props.load)
 const imagery = ref(false)
 const ground = computed(() => ({ atlas, imagery: imagery.value }))
@@ -40,7 +42,7 @@ const print = () => { window.print() }
       </label>
       <button v-if="tab === 'report'" class="small" @click="print"><Icon name="print" /> {{ $t('ui.print') }}</button>
       <small class="dim grow about">
-        {{ $t('review.viewer.made', { site: overview.site_name, by: index.by, at: fullMoment(index.at) }) }}
+        {{ $t('review.viewer.made', { site: overview.site_name, by, at: fullMoment(index.at) }) }}
         {{ index.masked ? $t('review.viewer.masked') : '' }}
         <b v-if="index.absent" class="warn">{{ $t('review.viewer.absent', { n: index.absent }) }}</b>
         <br />{{ $t('review.viewer.verify') }} <code>guantong export verify</code>

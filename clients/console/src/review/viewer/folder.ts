@@ -8,7 +8,7 @@ export interface Index {
   overview: TimelineOverview; figures: TimelineFigures
   chunks: { from: number; to: number; items: number; positions: number }[]
   maps: BaseMap[]; layers: Layer[]
-  by: string; at: number; masked: boolean; absent: number
+  by: string; who?: string; at: number; masked: boolean; absent: number
 }
 
 export type Load = <T>(name: string) => Promise<T>
@@ -54,7 +54,8 @@ export function folderSource({ chunks, overview }: Index, load: Load): Source {
       const forMap = filter.kinds.includes('position')
       let chunk = chunkAt(from)
       while (!forMap && !chunks[chunk].items && chunk < chunks.length - 1) chunk++
-      const found = (await (forMap ? both(chunk) : list(chunk, 'items'))).filter((x) => x.at >= from && matches(x, filter))
+      const found = (await (forMap ? both(chunk) : list(chunk, 'items')))
+        .filter((x) => x.at >= from && matches(x, filter))
       const until = !forMap && found.length > PAGE ? found[PAGE].at + 1 : chunks[chunk].to
       return { items: found.filter((x) => x.at < until), until }
     },
