@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"sync"
 
 	"github.com/guantong-net/guantong/cluster/overview"
 	"github.com/guantong-net/guantong/fusion/duty/deadline"
@@ -14,8 +15,12 @@ func (s *server) watchDeadlines(ctx context.Context) error {
 	return deadline.New(s.node, s.log).Run(ctx)
 }
 
-// watchOutages enters failed nodes and links in the duty log.
+// watchOutages enters failed nodes and links in the duty log, and keeps the history that reviews read.
 func (s *server) watchOutages(ctx context.Context) error {
+	var history sync.WaitGroup
+	defer history.Wait()
+	history.Go(func() { s.recordDowntimes(ctx) })
+	history.Go(func() { s.recordOutages(ctx) })
 	return outage.New(s.node, s.outages, s.log).Run(ctx)
 }
 

@@ -22,7 +22,7 @@ const (
 )
 
 // recordDowntimes notes for reviews when no node led this site.
-func (s *server) recordDowntimes(ctx context.Context) error {
+func (s *server) recordDowntimes(ctx context.Context) {
 	d := outage.Downtimes{File: filepath.Join(s.cfg.Data, lastLedFile), Now: time.Now, Log: s.log,
 		Leader: func() (known, here bool) { return s.node.Leader() != "", s.node.Leads() },
 		Write: func(ctx context.Context, x state.Downtime) error {
@@ -31,11 +31,11 @@ func (s *server) recordDowntimes(ctx context.Context) error {
 			}
 			return s.node.Write(ctx, command.DowntimeAdd, fusion.ID{}, x)
 		}}
-	return d.Run(ctx)
+	d.Run(ctx)
 }
 
 // recordOutages keeps the history of links and power at a site that reports no conditions, while this node leads.
-func (s *server) recordOutages(ctx context.Context) error {
+func (s *server) recordOutages(ctx context.Context) {
 	for range jobs.Every(ctx, network.ReportEvery) {
 		own, due, err := s.unrecordedOutage()
 		if due && err == nil {
@@ -46,7 +46,6 @@ func (s *server) recordOutages(ctx context.Context) error {
 			s.log.WarnContext(ctx, "a change of links or power is not in the history yet", "error", err)
 		}
 	}
-	return nil
 }
 
 func (s *server) unrecordedOutage() (own state.Condition, due bool, err error) {

@@ -57,8 +57,6 @@ func (s *server) parts() []part {
 		{consoleStage, "usage", s.usage.Run, always},
 		{consoleStage, "deadlines", s.watchDeadlines, always},
 		{consoleStage, "outages", s.watchOutages, always},
-		{consoleStage, "downtimes", s.recordDowntimes, always},
-		{consoleStage, "outage history", s.recordOutages, always},
 		{consoleStage, "faults", s.watchFaults, always},
 		{consoleStage, "problem reports", s.reportProblems, always},
 		{consoleStage, "problem dates", s.saveProblemDates, always},

@@ -37,13 +37,12 @@ type Downtimes struct {
 }
 
 // Run watches until ctx ends.
-func (d *Downtimes) Run(ctx context.Context) error {
+func (d *Downtimes) Run(ctx context.Context) {
 	d.load(ctx)
 	for range jobs.NowAndEvery(ctx, leaderCheck) {
 		d.check(ctx)
 	}
 	d.save(ctx)
-	return nil
 }
 
 func (d *Downtimes) load(ctx context.Context) {

@@ -31,11 +31,11 @@ const drop = () => run(async () => {
 <template>
   <Modal :title="$t('review.entered.title', { name: share.name })" @close="emit('close')">
     <form id="review-clock" class="form" @submit.prevent="save">
+      <select v-model="sign" :aria-label="$t('review.col.clock')">
+        <option :value="1">{{ $t('review.entered.fast') }}</option>
+        <option :value="-1">{{ $t('review.entered.slow') }}</option>
+      </select>
       <div class="row">
-        <select v-model="sign" :aria-label="$t('review.col.clock')">
-          <option :value="1">{{ $t('review.entered.fast') }}</option>
-          <option :value="-1">{{ $t('review.entered.slow') }}</option>
-        </select>
         <label v-for="(_, unit) in parts" :key="unit" class="inline">
           <input v-model.number="parts[unit]" type="number" min="0" max="99999" :data-testid="`clock-${unit}`" />
           {{ $t(`review.entered.${unit}`) }}
