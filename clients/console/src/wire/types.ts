@@ -835,6 +835,7 @@ export interface DisclosedIncident {
   level?: number
   began: number
   closed?: boolean
+  merged?: boolean
   point?: AnnotationPoint
   exercise?: boolean
 }
@@ -869,6 +870,7 @@ export interface DisclosedMessage {
   text: string
   files?: number
   at: number
+  flash?: boolean
   order?: boolean
   guest?: boolean
   exercise?: boolean
