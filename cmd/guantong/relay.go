@@ -74,12 +74,13 @@ func (s *server) openRelay(ctx context.Context) error {
 		// The sites to which our other nodes have fast links, and those whose files they fetch.
 		Elsewhere: func() []fusion.Site { return s.sites.FastElsewhere() },
 		Fetched:   func() []fusion.Site { return s.sites.FetchedElsewhere() }, Pass: s.newFileMessagePasser().pass,
-		Record: s.node,
-		Failed: s.linkErrors.Note,
-		Clocks: s.clock.board,
-		Files:  relayFiles{s.library(), s.checkRoomForOtherSites, &filesync.Resumer{Store: s.files, Keeper: s.fileSync}},
-		Log:    s.log,
-		Sound:  func(a state.Alert) { s.console.api.Sound(a) }, RefusedPlea: s.refusedPleas.Raise})
+		AskNodes: s.newWantPasser().ask,
+		Record:   s.node,
+		Failed:   s.linkErrors.Note,
+		Clocks:   s.clock.board,
+		Files:    relayFiles{s.library(), s.checkRoomForOtherSites, &filesync.Resumer{Store: s.files, Keeper: s.fileSync}},
+		Log:      s.log,
+		Sound:    func(a state.Alert) { s.console.api.Sound(a) }, RefusedPlea: s.refusedPleas.Raise})
 	return nil
 }
 

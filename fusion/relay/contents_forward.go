@@ -1,6 +1,7 @@
 package relay
 
 import (
+	"slices"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -26,15 +27,38 @@ type forward struct {
 // fetchForNeighbour starts fetching a content for a neighbour, or tells it "later" (NotNow) if there is no
 // room or no link brings the content. The caller holds mu.
 func (r *Relay) fetchForNeighbour(w queue.Want) {
-	_, known := r.fetch.forward[w.Hash]
-	tooMany := !known && len(r.fetch.forward) >= maxForward
-	if tooMany || !r.letters.Machine().Brings(w) {
-		r.running.Go(func() { r.handle(queue.NotNow{Hash: w.Hash}) })
+	if r.startForward(w, r.cfg.Now()) {
 		return
 	}
-	now := r.cfg.Now()
-	r.fetch.forward[w.Hash] = forward{want: w, until: now.Add(forwardTimeout), requestedAt: now}
+	if r.cfg.AskNodes != nil && !r.letters.Machine().Reaches(w.From, w.Precedence) {
+		r.cfg.AskNodes(w)
+	}
+	r.running.Go(func() { r.handle(queue.NotNow{Hash: w.Hash}) })
+}
+
+// FetchForNode fetches a content that a neighbour has requested from another node of this site. That node has said
+// "later", and reads the content from here when the neighbour asks again.
+func (r *Relay) FetchForNode(w queue.Want) {
+	if r.cfg.Files == nil || (r.cfg.Fetched != nil && slices.Contains(r.cfg.Fetched(), w.From)) {
+		return
+	}
+	if _, here := r.cfg.Files.Has(nameOf(w.Hash)); here {
+		return
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.startForward(w, r.fetch.forward[w.Hash].requestedAt)
+}
+
+// startForward reports whether there is room, and a link that brings the content. The caller holds mu.
+func (r *Relay) startForward(w queue.Want, requestedAt time.Time) bool {
+	_, known := r.fetch.forward[w.Hash]
+	if tooMany := !known && len(r.fetch.forward) >= maxForward; tooMany || !r.letters.Machine().Brings(w) {
+		return false
+	}
+	r.fetch.forward[w.Hash] = forward{want: w, until: r.cfg.Now().Add(forwardTimeout), requestedAt: requestedAt}
 	jobs.Poke(r.fetch.wake)
+	return true
 }
 
 // noteProgress notes progress of a content. The caller holds mu.

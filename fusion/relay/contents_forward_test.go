@@ -1,10 +1,15 @@
 package relay_test
 
 import (
+	"context"
+	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay"
+	"github.com/guantong-net/guantong/fusion/relay/queue"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
@@ -77,6 +82,30 @@ func TestALargeAttachmentComesThroughAThirdSiteByASlowLink(t *testing.T) {
 		time.Sleep(13 * time.Minute)
 		if !row.arrived(one) || !row.arrived(two) {
 			t.Errorf("large photos arrived: %v, %v", row.arrived(one), row.arrived(two))
+		}
+	})
+}
+
+func TestAnAttachmentCrossesASiteWhoseLinksEndAtDifferentNodes(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		row := startForwarding(t)
+		towardsOwner := row.relays[1]
+		// The two nodes share a disk, since a node reads a file from whichever has it.
+		second := relay.New(relay.Config{Self: 2, Key: siteKey(2), Box: boxKey(t, 2), Texts: &row.texts,
+			Record: row.records[1], Files: row.disks[1], AskNodes: func(w queue.Want) { go towardsOwner.FetchForNode(w) }})
+		ctx, stop := context.WithCancel(t.Context())
+		var running sync.WaitGroup
+		running.Go(func() { _ = second.Run(ctx, func(context.Context) {}) })
+		defer running.Wait()
+		defer stop()
+		synctest.Wait()
+		row.connect(0)
+		row.relays[1] = second
+		row.connect(1)
+		_, photo := row.sendPhoto(30_000, fusion.Routine)
+		time.Sleep(time.Minute)
+		if !row.arrived(photo) {
+			t.Error("the photo did not arrive")
 		}
 	})
 }

@@ -84,8 +84,11 @@ type Config struct {
 	Fetched func() []fusion.Site
 	// Pass gets each message about a content that this node can't use. It sends the message to the site's
 	// other nodes, which call Passed. It must not block. It is nil if there are no other nodes.
-	Pass  func(queue.FileMessageIn)
-	Texts *Texts // shared by all thin bearers; nil: New makes one
+	Pass func(queue.FileMessageIn)
+	// AskNodes gets a neighbour's request for a content to whose owner this node has no link. It sends the request to
+	// the site's other nodes, which call FetchForNode. It must not block. It is nil if there are no other nodes.
+	AskNodes func(queue.Want)
+	Texts    *Texts // shared by all thin bearers; nil: New makes one
 	// Borders are the rules for bundles that go through foreign nodes, by bearer.ForeignNeighbour.
 	Borders map[fusion.Site]queue.Border
 	// Sound is called each second for another site's alert that has arrived but isn't in the record yet. It
