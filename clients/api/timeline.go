@@ -103,6 +103,10 @@ func (s *Server) saveTimeline(r *http.Request, x state.Timeline) (state.Timeline
 
 // dropTimeline repeats its command while gathered copies are left.
 func (s *Server) dropTimeline(r *http.Request, id fusion.ID) (_ empty, err error) {
+	// Others' notes go with it, and an auditor only reads what others have made.
+	if t, there := state.Find(s.deps.Record, (*state.View).Timeline, id); there && t.By != callerOf(r).user.Name {
+		err = callerOf(r).need(identity.Patch)
+	}
 	for there := true; there && err == nil; _, there = state.Find(s.deps.Record, (*state.View).Timeline, id) {
 		_, err = s.propose(r.Context(), callerOf(r), s.deps.NewID(), command.TimelineDrop, state.IDKey{ID: id})
 	}

@@ -37,6 +37,9 @@ func TestAnIncidentHasOneTimelineWhichOnlyThoseWhoSeeEverythingRead(t *testing.T
 		s.want(bob, "GET "+path+part, "403")
 		s.want(s.token("dave"), "GET "+path+part, "403")
 	}
+	s.setRoles("bob", fusion.Auditor)
+	s.want(s.token("bob"), "GET "+path, "2")
+	s.want(s.token("bob"), "DELETE "+path, "403")
 	s.want(dora, "DELETE "+path, "2")
 	s.want(dora, "GET "+path+"/items", "404", "timeline_unknown")
 }

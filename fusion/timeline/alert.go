@@ -2,6 +2,7 @@ package timeline
 
 import (
 	"cmp"
+	"strings"
 
 	"github.com/guantong-net/guantong/fusion/state"
 )
@@ -9,6 +10,7 @@ import (
 // The steps of an alert.
 const (
 	raised       = "raised"
+	raisedByZone = "zone" // nobody has called for help
 	acknowledged = "acknowledged"
 	cleared      = "cleared"
 )
@@ -37,7 +39,9 @@ func (p *reading) alertItem(a state.Alert) Item {
 	x := Item{Key: id, Of: id, Site: a.Unit.Site(), Kind: Alert, What: raised, Known: cmp.Or(a.Came, a.Raised),
 		Unit: a.Unit, Who: p.nameOf(a.Unit), Text: a.Text, Place: placeOf(a.Lat, a.Lon), Exercise: a.Exercise,
 		Urgent: true}
-	_, x.Groups = p.recipients(a.Group)
+	if _, x.Groups = p.recipients(a.Group); a.OfZone() {
+		x.What, x.Who = raisedByZone, "危险区" // "danger zone"; its text names the people
+	}
 	x.happened = p.corrected(x.Site, a.Raised)
 	if x.At = x.happened; x.At < p.Reader.from || x.At > x.Known+minute {
 		x.At, x.Written = x.Known, a.Raised
@@ -55,6 +59,9 @@ func (p *reading) alertItem(a state.Alert) Item {
 func (p *reading) addAlertStep(alert Item, what string, at Millis, by, text string) {
 	if at == 0 {
 		return
+	}
+	if alert.What == raisedByZone {
+		text = strings.TrimSpace(text + "\n" + alert.Text) // only its text says whom the step is about
 	}
 	site := siteOfUser(by)
 	p.addOwn(Item{Key: alert.Key + " " + what, Of: alert.Of, Site: site, Kind: Alert, What: what,

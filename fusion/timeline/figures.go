@@ -16,6 +16,7 @@ type Figures struct {
 	Others int `json:"others,omitempty"`
 
 	Alerts Answers `json:"alerts"` // until a dispatcher took them
+	Zones  Answers `json:"zones"`  // the same for the alerts of danger zones
 	Calls  Answers `json:"calls"`  // to positions
 	// FirstReports has for each site the first report that came in, and the first that it signed. Those
 	// of the timeline's incident count apart from the others.
@@ -115,13 +116,15 @@ func (r *Reader) Figures(ctx context.Context) (Figures, error) {
 		}
 		return nil
 	})
-	for i, x := range t.alerts {
-		t.alerts[i].Waited = -1
+	alerts := map[string][]Item{} // by their first step
+	for _, x := range t.alerts {
+		x.Waited = -1
 		if at, taken := t.taken[x.Of]; taken {
-			t.alerts[i].Waited = max(at-x.At, 0)
+			x.Waited = max(at-x.At, 0)
 		}
+		alerts[x.What] = append(alerts[x.What], x)
 	}
-	t.Alerts, t.Calls = answersOf(t.alerts), answersOf(t.calls)
+	t.Alerts, t.Zones, t.Calls = answersOf(alerts[raised]), answersOf(alerts[raisedByZone]), answersOf(t.calls)
 	for _, reach := range t.Reaches {
 		reach.sum()
 	}
@@ -144,13 +147,13 @@ func (t *tally) add(x Item, began Millis) {
 	t.Counts[x.Kind]++
 	switch x.Kind {
 	case Alert:
-		if _, taken := t.taken[x.Of]; x.What == raised {
+		if _, taken := t.taken[x.Of]; x.What == raised || x.What == raisedByZone {
 			t.alerts = append(t.alerts, x)
 		} else if !taken { // clearing takes it too
 			t.taken[x.Of] = x.At
 		}
 	case Call:
-		if x.What != "answered" {
+		if x.What != "answered" && x.What != brokeOff {
 			x.Waited = -1
 		}
 		if x.Incoming {

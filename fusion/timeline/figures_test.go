@@ -37,6 +37,26 @@ func TestTheFiguresOfASiteAreTheSameAtTheSiteThatGathersIt(t *testing.T) {
 	}
 }
 
+func TestACallThatBrokeOffAtTheDutyPhoneWasAnswered(t *testing.T) {
+	p := newProvince(t)
+	const position, dutyPhone fusion.Number = 30901, 30801
+	p.township.Do(command.CallLog, state.CallRecord{From: warden, To: dutyPhone, Position: position, Start: p.now(),
+		Answered: p.now() + 6000, End: p.now() + 52000, Result: "missed"})
+	p.run(time.Minute)
+	calls := p.review(p.township).figures().Calls
+	wantText(t, "calls", []any{calls.Asked, calls.Delays}, "[1 {1 6000 6000 6000}]")
+}
+
+func TestAZonesAlertIsNoCallForHelp(t *testing.T) {
+	p := newProvince(t)
+	p.township.Do(command.AlertRaise, state.Alert{Unit: warden, Device: state.ZoneDevice + "1", Text: "网格员在滑坡区"})
+	p.run(time.Minute)
+	f := p.review(p.township).figures()
+	wantText(t, "alerts, and those of zones", []any{f.Alerts.Asked, f.Zones.Asked}, "[0 1]")
+	about := p.review(p.township).items(timeline.Filter{Kinds: []timeline.Kind{timeline.Alert}, Person: "网格员"})
+	wantText(t, "those about the person", len(about), "1")
+}
+
 func TestTheFiguresNameWhomACallListNeverReached(t *testing.T) {
 	p := newProvince(t)
 	s := p.township

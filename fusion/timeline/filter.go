@@ -35,7 +35,7 @@ func (f *Filter) matches(x *Item) bool {
 	switch {
 	case !f.wants(x.Kind),
 		f.Group != "" && !anyContains(x.Groups, f.Group),
-		f.Person != "" && !contains(x.Who, f.Person) && !anyContains(x.To, f.Person) && x.Unit.String() != f.Person,
+		f.Person != "" && !x.concerns(f.Person),
 		f.Words != "" && !contains(x.Text, f.Words):
 		return false
 	case x.Kind == Link: // a broken link concerns everything
@@ -48,4 +48,10 @@ func (f *Filter) matches(x *Item) bool {
 func (f *Filter) inArea(p *Place) bool {
 	a := f.Area
 	return a == nil || (p != nil && p.Lon >= a[0] && p.Lat >= a[1] && p.Lon <= a[2] && p.Lat <= a[3])
+}
+
+// concerns also looks into an alert's text, which is where a danger zone's names its people.
+func (x Item) concerns(person string) bool {
+	return contains(x.Who, person) || anyContains(x.To, person) || x.Unit.String() == person ||
+		(x.Kind == Alert && contains(x.Text, person))
 }

@@ -88,8 +88,10 @@ func (n *names) person(user string) string {
 		return name
 	}
 	if site := siteOfUser(user); site != 0 {
-		login, _, _ := strings.Cut(user, "@")
-		name = n.siteName(site) + "（账号 " + login + "）" // "account": other sites send only the log-in
+		name = n.siteName(site)
+		if login, _, _ := strings.Cut(user, "@"); login != "" && login != "system" {
+			name += "（账号 " + login + "）" // "account": other sites send only the log-in
+		}
 	} else {
 		u, err := n.view.User(user)
 		n.note(err)

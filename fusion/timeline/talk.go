@@ -162,8 +162,14 @@ func (p *reading) calls() error {
 		}
 		x := Item{Key: "call " + c.ID.String(), Of: c.ID.String(), Kind: Call, What: c.Result, At: at, Until: c.End,
 			Unit: c.From, Who: cmp.Or(c.FromName, p.nameOf(c.From)), Exercise: c.Exercise}
-		// A call that a dispatcher placed names their own position.
-		x.Incoming = c.Position != 0 && c.ToDigits == "" && (c.To == 0 || c.To == c.Position || c.Outside)
+		if c.From != 0 && c.FromName == c.From.String() { // such as another site's duty room
+			x.Who = p.siteName(c.From.Site()) + " " + p.nameOf(c.From)
+		}
+		// A call that a dispatcher placed names their own position. One that the duty phone took names that telephone.
+		x.Incoming = c.Position != 0 && (c.To == c.Position || !p.wasPlacedAtConsole(c))
+		if c.Result == "missed" && c.Answered != 0 { // the log calls it missed, so that somebody calls back
+			x.What = brokeOff
+		}
 		if x.To, x.Groups = p.recipients(cmp.Or(c.To, c.Position)); c.ToDigits != "" {
 			x.To, x.Groups = []string{c.ToDigits}, nil
 		}
@@ -173,6 +179,18 @@ func (p *reading) calls() error {
 		p.addOwn(x)
 		return true
 	})
+}
+
+// brokeOff is the outcome of a call that was answered, and lost before its end.
+const brokeOff = "broke_off"
+
+func (p *reading) wasPlacedAtConsole(c state.CallRecord) bool {
+	if c.By == "" || c.From == 0 {
+		return false
+	}
+	u, err := p.view.User(c.By)
+	p.note(err)
+	return cmp.Or(u.Unit, c.From) == c.From // a deleted user is taken to be the caller
 }
 
 func (p *reading) conferences() error {

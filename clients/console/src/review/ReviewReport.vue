@@ -3,7 +3,8 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { marked } from '../plans/marked'
 import type {
-  TimelineDelays, TimelineFigures, TimelineItem, TimelineOverview, TimelineReach, TimelineSpell,
+  TimelineAnswers, TimelineDelays, TimelineFigures, TimelineItem, TimelineOverview, TimelineReach, TimelineShare,
+  TimelineSpell,
 } from '../wire/types'
 import ColumnHeads from './ColumnHeads.vue'
 import { outagesOf } from './outages'
@@ -16,10 +17,19 @@ const props = defineProps<{ overview: TimelineOverview; figures: TimelineFigures
 const { t } = useI18n()
 const names = computed(() => siteNames(props.overview))
 const gaps = computed(() => gapLines(props.overview))
-const gathered = computed(() => props.overview.below.filter((s) => s.came))
+const gathered = computed(() => props.overview.below.filter((s) => s.came || s.entered))
+/** A clock that was entered by hand counts even without a copy, so it is always named. */
+const scopeLine = (s: TimelineShare) => (s.came && s.state !== 'arriving'
+  ? t('review.report.gathered', { name: s.name, at: moment(s.came) })
+  : `${s.name}：`) + clockOf(s)
 const counts = computed(() => ['speech', 'call', 'message', 'picture'].filter((k) => props.figures.counts[k])
   .map((k) => `${t(`review.kind.${k}`)} ${props.figures.counts[k]}`).join('、'))
-const answers = computed(() => ({ alerts: props.figures.alerts, calls: props.figures.calls }))
+const answers = computed((): Record<string, TimelineAnswers> => {
+  const { alerts, zones, calls } = props.figures
+  return { alerts, ...(zones.asked ? { zones } : {}), calls }
+})
+const siteOf = (site?: number) => (site && site !== props.overview.site ? `${names.value.get(site) ?? site} ` : '')
+const unansweredLine = (x: TimelineItem) => `${siteOf(x.site)}${x.what === 'zone' ? x.text : x.who} ${moment(x.at)}`
 const missed = computed(() => props.figures.reaches.filter((r) => r.missed.length))
 
 const delays = (d: TimelineDelays) => [d.least, d.median, d.longest].map((ms) => (d.count ? duration(ms) : '—'))
@@ -39,8 +49,7 @@ function missedBy({ item, missed }: TimelineReach): Map<string, string[]> {
   for (const m of missed) {
     const outcome = t(`review.what.receipt.${m.reached || item.kind === 'order' ? 'unconfirmed' : 'unreached'}`)
     const why = m.reason ? `${outcome}（${reasonOf(m.reason)}）` : outcome
-    const site = m.site && m.site !== props.overview.site ? `${names.value.get(m.site) ?? m.site} ` : ''
-    byReason.set(why, [...byReason.get(why) ?? [], site + m.name])
+    byReason.set(why, [...byReason.get(why) ?? [], siteOf(m.site) + m.name])
   }
   return byReason
 }
@@ -64,9 +73,7 @@ const spellLine = (s: TimelineSpell) => [
     </p>
 
     <h2>{{ $t('review.report.scope') }}</h2>
-    <p v-for="s in gathered" :key="s.site">
-      {{ $t('review.report.gathered', { name: s.name, at: moment(s.came!) }) }}{{ clockOf(s) }}
-    </p>
+    <p v-for="s in gathered" :key="s.site">{{ scopeLine(s) }}</p>
     <p v-for="line in gaps" :key="line" class="warn">{{ line }}</p>
     <p v-if="!gaps.length">{{ $t('review.report.no_gaps') }}</p>
 
@@ -84,7 +91,7 @@ const spellLine = (s: TimelineSpell) => [
     <template v-for="(a, what) in answers" :key="what">
       <p v-if="a.unanswered.length" class="bad">
         {{ $t(`review.report.unanswered_${what}`, { n: a.asked - a.delays.count }) }}{{
-          a.unanswered.map((x) => `${x.who} ${moment(x.at)}`).join('、') }}
+          a.unanswered.map(unansweredLine).join('、') }}
       </p>
     </template>
 

@@ -99,7 +99,9 @@ const print = () => { window.print() }
       <Icon name="down" /> {{ $t('review.export') }}
     </button>
     <button class="small" @click="dialog = 'span'">{{ $t('review.change') }}</button>
-    <button class="small plain" @click="remove">{{ $t('review.delete') }}</button>
+    <button v-if="session.has('patch') || overview.timeline.by === session.name" class="small plain" @click="remove">
+      {{ $t('review.delete') }}
+    </button>
   </div>
   <GapNotice v-if="tab !== 'report'" :overview="overview" />
   <TimelinePlayer v-if="tab === 'timeline'" :player="player" :overview="overview" :ground="map.ground">

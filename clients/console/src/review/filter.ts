@@ -16,5 +16,6 @@ function belongs(x: TimelineItem, only: Filter['only']): boolean {
 
 export const matches = (x: TimelineItem, f: Filter): boolean =>
   f.kinds.includes(x.kind) && contains(x.groups ?? [], f.group) && contains([x.text], f.words)
-  && (contains([x.who, ...x.to ?? []], f.person) || String(x.unit) === f.person?.trim())
+  && (contains([x.who, ...x.to ?? [], x.kind === 'alert' ? x.text : ''], f.person)
+    || String(x.unit) === f.person?.trim())
   && inArea(x, f.area) && belongs(x, f.only)

@@ -42,11 +42,12 @@ export const zh = {
     what: {
       speech: { in_call: '通话话音' },
       call: {
-        answered: '电话已接', missed: '电话未接', busy: '电话占线', refused: '电话拒接', failed: '电话未通',
+        answered: '电话已接', missed: '电话未接', busy: '电话占线', refused: '电话被拒（拒接或无权拨打）', failed: '电话未通',
+        broke_off: '电话已接，中途断开',
         conference: '会商', decide: '会商决定', note: '会商记录',
       },
       message: { outside: '来信', order: '撤离令的文字' },
-      alert: { raised: '求救', acknowledged: '已接警', cleared: '求救解除' },
+      alert: { raised: '求救', zone: '危险区告警', acknowledged: '已接警', cleared: '求救解除' },
       order: { order: '撤离令', roll_call: '点名' },
       warning: {
         alert: '预警', update: '预警更新', extension: '预警延期', cancel: '预警解除', expiry: '预警到期', call_list: '叫应',
@@ -89,7 +90,7 @@ export const zh = {
       files: '部分录音或附件没有送来（过大、超出总量或对方也没有）', too_long: '记录太多，未能汇集，请缩短时段',
       messages: '消息、求救和日志已过保存期限', recordings: '录音已过保存期限', tracks: '没有保存轨迹',
       orders: '撤离令和点名只保存最近 500 次', links: '没有链路和供电的历史，报告中的中断时长不含这一段',
-      server_down: '服务器停机，这段时间没有任何记录', often_down: '服务器多次停机，停机期间没有记录；各次的时间见报告第六节',
+      server_down: '服务器停机，期间没有记录（异常停机的起点最多早记 10 秒）', often_down: '服务器多次停机，停机期间没有记录；各次的时间见报告第六节',
       copy_expired: '汇集来的内容已过本站的保存期限，已删除；请再次汇集',
       copy_erased: '有人的个人信息被清除，汇集来的内容已随之删除；请再次汇集',
       beyond_limit: '未汇集：一份复盘最多汇集 256 个站点，请为其余站点另建复盘',
@@ -130,6 +131,7 @@ export const zh = {
       exercise_left_out: '同期 {n} 条演练记录不计入本报告。', scope: '一、资料范围', gathered: '{name}：{at} 汇集，',
       no_gaps: '没有已知的缺漏。', answers: '二、应答用时', alerts: '求救到接警', calls: '席位来电到接听',
       first_answer: '{at} 发起，用时 {time}', unanswered_alerts: '时段内无人接警 {n} 起：', unanswered_calls: '未接 {n} 次：',
+      zones: '危险区告警到接警', unanswered_zones: '时段内无人处理的危险区告警 {n} 起：',
       reports: '三、首报用时（从 {at} 算起）', first_in: '首次接报', first_out: '首次签发上报',
       other_incident: '（属于其他事件）', no_reports: '时段内没有信息报告。',
       reaches: '四、覆盖率与确认用时',
@@ -139,7 +141,8 @@ export const zh = {
       outages: '六、通信中断、供电与停机', server: '服务器', of_which_down: '（其中 {time}有一端服务器停机）',
       power: '供电', still: '（时段结束时仍未恢复）', no_outages: '没有记录到中断。',
       outages_hint: '“异常”指没有 IP 网络、没有市电或服务器停机。一条链路的两端各按自己所见列出。'
-        + '对端未汇集时，它的停机只显示为通信中断。约 20 秒以内的中断可能没有记录。',
+        + '对端未汇集时，它的停机只显示为通信中断。约 20 秒以内的中断可能没有记录，起止时间也可能差约 20 秒。'
+        + '多节点站点中单个节点的故障不在此表，持续 20 秒以上的见时间线的“日志”。',
       marks: '七、批注',
     },
   },
@@ -203,11 +206,11 @@ export const en: typeof zh = {
       speech: { in_call: 'In a call' },
       call: {
         answered: 'Call answered', missed: 'Call missed', busy: 'Call busy', refused: 'Call refused',
-        failed: 'Call failed',
+        failed: 'Call failed', broke_off: 'Call answered, then lost',
         conference: 'Conference', decide: 'Decision', note: 'Minute',
       },
       message: { outside: 'Text from outside', order: 'Text of an order' },
-      alert: { raised: 'Alert', acknowledged: 'Alert taken', cleared: 'Alert cleared' },
+      alert: { zone: 'Zone alert', raised: 'Alert', acknowledged: 'Alert taken', cleared: 'Alert cleared' },
       order: { order: 'Order', roll_call: 'Roll-call' },
       warning: {
         alert: 'Warning', update: 'Update', extension: 'Extension', cancel: 'All-clear', expiry: 'Expiry',
@@ -326,6 +329,7 @@ export const en: typeof zh = {
       no_gaps: 'No gaps are known.', answers: '2. Time to answer', alerts: 'Alerts', calls: 'Calls to positions',
       first_answer: 'raised {at}, after {time}', unanswered_alerts: '{n} not taken within the span: ',
       unanswered_calls: '{n} not answered: ', reports: '3. Time to the first report (from {at})',
+      zones: 'Alerts of danger zones', unanswered_zones: '{n} alerts of zones not taken within the span: ',
       first_in: 'First received',
       first_out: 'First signed', other_incident: ' (of another incident)',
       no_reports: 'There is no incident report in the span.',
@@ -338,7 +342,8 @@ export const en: typeof zh = {
       outages: '6. Links, power and servers', server: 'Server',
       of_which_down: '(for {time} of it a server at one end was down)',
       power: 'Power', still: '(not over at the end)', no_outages: 'No outage is recorded.',
-      outages_hint: 'Degraded: without the IP network, mains or server. Each end of a link lists it as it saw it. '
+      outages_hint: 'Times may be 20 s off. A single node’s failure is only in the log, once it lasts 20 s. '
+        + 'Degraded: without the IP network, mains or server. Each end of a link lists it as it saw it. '
         + 'A server that was down shows only as a cut unless its site was gathered. '
         + 'An outage of less than about 20 s may be missing.',
       marks: '7. Notes',

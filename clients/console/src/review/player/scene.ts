@@ -21,7 +21,7 @@ export function createScene() {
   /** Adds the items up to a moment. */
   function advance(at: number, items: TimelineItem[]): void {
     for (const x of items) {
-      if (x.kind === 'alert' && x.what === 'raised') alerts.set(idOf(x), x)
+      if (x.kind === 'alert' && ['raised', 'zone'].includes(x.what ?? '')) alerts.set(idOf(x), x)
       if (x.kind !== 'position') continue
       if (!x.relayed) keepNewer(happened, x)
       if (x.known) unknown.push(x)
