@@ -129,6 +129,8 @@ func (s *Server) erasePerson(r *http.Request, n fusion.Number) (empty, error) {
 		return empty{}, fusion.E(fusion.Conflict, "own_user", "you cannot delete yourself")
 	case c.unapproved:
 		return empty{}, errUnapproved
+	case slices.ContainsFunc(numbers, s.isInAlertedZone):
+		return empty{}, fusion.E(fusion.Conflict, "person_in_zone", "this person is in a danger zone whose alert is open")
 	}
 	b := &batch{server: s, caller: c, id: s.deps.NewID(), err: err}
 	for _, number := range numbers {
@@ -139,6 +141,11 @@ func (s *Server) erasePerson(r *http.Request, n fusion.Number) (empty, error) {
 		err = s.eraseEvents(r.Context(), c, numbers[i])
 	}
 	return empty{}, err
+}
+
+func (s *Server) isInAlertedZone(n fusion.Number) bool {
+	inside, _ := state.Find(s.deps.Record, (*state.View).InAlertedZone, n)
+	return inside
 }
 
 func (s *Server) eraseEvents(ctx context.Context, c *caller, n fusion.Number) error {

@@ -6,7 +6,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/guantong-net/guantong/clients/internal/apitest"
 	"github.com/guantong-net/guantong/fusion/people/identity"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 func TestATrackIsServedInPagesToItsOwnerAndToDispatchers(t *testing.T) {
@@ -43,4 +46,17 @@ func TestAChangeThatDoesNotMentionTheTickLeavesADangerZoneOne(t *testing.T) {
 	if reply := s.want(dora, fmt.Sprintf(area, `"danger":false,`), "2"); strings.Contains(reply, "danger") {
 		t.Fatal(reply)
 	}
+}
+
+func TestNobodyIsErasedWhileAZonesAlertIsAboutThem(t *testing.T) {
+	s := newStrictSite(t, identity.Rules{})
+	zone := apitest.NewID()
+	s.Do(command.AnnotationSet, state.AnnotationChange{ID: zone, Shape: state.AnnotationShape{Kind: "area", Danger: true,
+		Points: []state.AnnotationPoint{{Lat: 30, Lon: 119}, {Lat: 31, Lon: 119}, {Lat: 31, Lon: 120}}}})
+	s.Do(command.ZoneVisitsSet, state.ZoneVisits{Zone: zone, Revision: 1, Visits: []state.ZoneVisit{{Unit: aliceUnit}}})
+	alert := s.Do(command.AlertRaise, state.Alert{Unit: state.DutyRoom(aliceUnit), Device: state.ZoneDevice + zone.String()})
+	erase := "DELETE /people/" + aliceUnit.String() + "/data"
+	s.want(s.token("dave"), erase, "409", "person_in_zone")
+	s.Do(command.AlertClear, state.AlertChange{ID: alert})
+	s.want(s.token("dave"), erase, "2")
 }

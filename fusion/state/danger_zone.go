@@ -1,6 +1,7 @@
 package state
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -67,4 +68,20 @@ func (v *View) ZoneVisits(zone fusion.ID) (ZoneVisits, error) {
 func (a Alert) OfZone() bool {
 	unnamed := a.Device == "" && a.Unit == DutyRoom(a.Unit)
 	return a.isFrom(ZoneDevice) || unnamed && strings.HasPrefix(a.Text, ZoneHeading)
+}
+
+// InAlertedZone reports whether a person is in a danger zone whose alert is open.
+func (v *View) InAlertedZone(unit fusion.Number) (bool, error) {
+	open, err := v.OpenAlerts()
+	for _, a := range open {
+		zone, noZone := fusion.ParseID(strings.TrimPrefix(a.Device, ZoneDevice))
+		if !a.isFrom(ZoneDevice) || noZone != nil {
+			continue
+		}
+		x, err := v.ZoneVisits(zone)
+		if err != nil || slices.ContainsFunc(x.Visits, func(visit ZoneVisit) bool { return visit.Unit == unit }) {
+			return err == nil, err
+		}
+	}
+	return false, err
 }

@@ -81,6 +81,7 @@ export const zh = {
     upload_quota: '未完成的上传过多', precedence: '只有调度员能发特急、特提消息',
     flash_quota: '您一小时内的特急、特提消息已到上限，请改用加急；紧急情况请发求救',
     own_roles: '须由其他管理员授予您角色', own_user: '不能删除自己', roles_exclude: '三员角色不能兼任',
+    person_in_zone: '此人在危险区内，告警尚未解除，请先处置',
     bad_number: '号码无法识别，请核对后重新输入', bad_name: '名称为空、过长，或含有不能显示的字符',
     bad_user_name: '登录名只能用小写字母、数字和 . _ -', bad_role: '没有这个角色，或重复选择',
     bad_unit_kind: '没有这个类型，请重新选择', unit_unknown: '没有这个人员或终端', recording_missing: '录音不在本节点',
@@ -212,6 +213,7 @@ export const en: typeof zh = {
     flash_quota: 'You have sent as many flash messages as one user may in an hour: send it as immediate, '
       + 'or raise an alert in an emergency',
     own_roles: 'Another administrator has to give you roles', own_user: 'You cannot delete yourself',
+    person_in_zone: 'This person is in a danger zone whose alert is open',
     roles_exclude: 'These roles exclude one another', bad_number: 'Bad number',
     bad_name: 'The name is empty, too long, or has signs that can’t be shown', bad_user_name: 'Bad user name',
     bad_role: 'Bad role', bad_unit_kind: 'Bad kind', unit_unknown: 'No such unit',
