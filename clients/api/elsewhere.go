@@ -45,7 +45,8 @@ type forwardedKey struct{}
 func (s *Server) ForNodes() http.Handler {
 	return s.recoverPanics(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if path := r.URL.Path; !strings.HasPrefix(path, forwardedPrefix) && path != apiRoot+reloadPath &&
-			!strings.HasPrefix(path, apiRoot+partnersPath) && path != apiRoot+takTargetsPath {
+			!strings.HasPrefix(path, apiRoot+partnersPath) && path != apiRoot+screenPartnersPath &&
+			path != apiRoot+takTargetsPath {
 			s.refuse(w, r, errNotFound)
 			return
 		}

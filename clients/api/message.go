@@ -81,7 +81,7 @@ func (s *Server) postMessage(r *http.Request, read bodyReader[wire.MessageReques
 	if err := s.maySend(c, q); err != nil {
 		return holdable[state.Message]{}, err
 	}
-	if err := s.checkPartnersIn(q.To); err != nil && !m.CallsForHelp() {
+	if err := s.checkNoPartnerSiteIn(q.To); err != nil && !m.CallsForHelp() {
 		return holdable[state.Message]{}, err
 	}
 	if all, ok := state.Find(s.deps.Record, withLeftOut, m.To); ok && c.may(identity.TalkAnywhere) {

@@ -51,9 +51,12 @@ func (a *mumbleGuest) Profile() (mumble.Profile, error) {
 	for _, g := range sight.Picture.Groups {
 		if n, c := sight.Groups[g.ID], channelOf(g.ID); g.Talk {
 			groupOf[c], channel[n] = n, c
-			p.Groups = append(p.Groups, mumble.Group{Number: c, Name: g.Name, Member: true, InExercise: g.Exercises,
-				Rescue:    sight.Added[g.ID] && a.isRescue(n),
-				Disclosed: partner.Listener{Group: n, Device: true, Exercises: g.Exercises || sight.Added[g.ID]}})
+			x := mumble.Group{Number: c, Name: g.Name, Member: true, InExercise: g.Exercises,
+				Disclosed: partner.Listener{Group: n, Device: true, Exercises: g.Exercises || sight.Added[g.ID]}}
+			if sight.Added[g.ID] {
+				x.Rescue, x.RescueOver = a.rescueOf(n)
+			}
+			p.Groups = append(p.Groups, x)
 		}
 	}
 	a.channels.Store(&groupOf)
@@ -66,12 +69,15 @@ func (a *mumbleGuest) Profile() (mumble.Profile, error) {
 	return p, nil
 }
 
-func (a *mumbleGuest) isRescue(n fusion.Number) bool {
-	open, _ := view(a.server, func(v *state.View) (bool, error) {
+// rescueOf reports whether a group was made for an alert that is still open, or for one that is cleared.
+func (a *mumbleGuest) rescueOf(n fusion.Number) (open, over bool) {
+	_ = a.server.deps.Record.View(func(v *state.View) error { // after a failure it is an ordinary group
 		g, err := v.Group(n)
-		return isOpenRescue(v, g), err
+		open = isOpenRescue(v, g)
+		over = !open && !g.Alert.IsZero()
+		return err
 	})
-	return open
+	return open, over
 }
 
 func (a *mumbleGuest) Enter() (leave func()) {

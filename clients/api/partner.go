@@ -19,7 +19,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-const partnersPath = "/partners"
+const partnersPath, screenPartnersPath = "/partners", "/situation/partners"
 
 // partnerSubject is the desk's side of partners. It needs the right of those who join groups, who also see all that
 // can be disclosed.
@@ -39,7 +39,7 @@ func (s *Server) partnerSubject() subject {
 				canWait: true, summary: "What a partner's site shows us now. Nothing is kept without a link."},
 			{pattern: "GET /partners/places", handler: answer(s.listPartnerPlaces).through(s.atLinks), right: right,
 				canWait: true, summary: "The locations, alerts, drawings and orders that all partners' sites show us now."},
-			{pattern: "GET /situation/partners", guard: screenLink,
+			{pattern: "GET " + screenPartnersPath, guard: screenLink,
 				handler: answer(s.listPartnerPlaces).through(s.atLinks).through(s.withPlaces),
 				summary: "The same for a situation screen's map. The screen's link must allow `places`."},
 			{pattern: "GET /disclosures", handler: answer(s.listDisclosures), right: right,
@@ -61,6 +61,7 @@ type PartnerInfo struct {
 	state.Partner
 	Invited bool                     `json:"invited,omitempty"` // a site that hasn't taken our invitation yet
 	Link    *partnerlink.PartnerLink `json:"link,omitempty"`    // only sites have one
+	Away    bool                     `json:"away,omitempty"`    // an account without an open page or a connected TAK app
 }
 
 // atLinks serves a route at the node that has the links. If that doesn't answer, this node says that it has none.
@@ -74,15 +75,16 @@ func (s *Server) atLinks(w http.ResponseWriter, r *http.Request, serve serveFunc
 
 func (s *Server) listPartners(*http.Request) (page[PartnerInfo], error) {
 	partners, err := view(s, (*state.View).Partners)
+	devices, devicesErr := view(s, (*state.View).TAKDevices)
 	var list []PartnerInfo
 	for _, p := range partners {
-		info := PartnerInfo{Partner: p}
+		info := PartnerInfo{Partner: p, Away: p.Kind == state.PartnerAccount && s.isAway(p, devices)}
 		if p.Kind == state.PartnerSite {
 			info.Invited, info.Link = p.Dial == nil && p.KeyHash == nil, new(s.deps.PartnerLinks.State(p.ID))
 		}
 		list = append(list, info)
 	}
-	return pageOf(list), err
+	return pageOf(list), cmp.Or(err, devicesErr)
 }
 
 // addPartner derives the secrets from the request's ID, so a repeated request gets the same ones.

@@ -78,6 +78,9 @@ func (s *Server) accountSight(r *http.Request) (partner.Sight, error) {
 
 func (s *Server) getPartnerPicture(r *http.Request) (partner.Picture, error) {
 	sight, err := s.accountSight(r)
+	if err == nil {
+		s.noteLooking(sight.Partner.ID)
+	}
 	return sight.Picture, err
 }
 
@@ -98,21 +101,13 @@ func (s *Server) acceptPartnerLink(w http.ResponseWriter, r *http.Request) error
 	return s.deps.Partners.Refuse(p.ID, s.deps.PartnerLinks.Accept(w, r, p))
 }
 
-// checkPartnersIn refuses a message that a partner among its recipients wouldn't see. A site reads only groups, and an
-// account or a device only what is written to it alone.
-func (s *Server) checkPartnersIn(to []fusion.Number) error {
-	return s.deps.Record.View(func(v *state.View) error {
-		partners, err := v.Partners()
-		for _, p := range partners {
-			if p.Kind == state.PartnerSite && slices.Contains(to, p.Unit) {
-				return bad("partner_reads_groups", "%s gets no private messages: write in a group that it reads", p.Name)
-			}
+// checkNoPartnerSiteIn refuses a message to the unit of a partner's site, which reads only groups.
+func (s *Server) checkNoPartnerSiteIn(to []fusion.Number) error {
+	partners, err := view(s, (*state.View).Partners)
+	for _, p := range partners {
+		if p.Kind == state.PartnerSite && slices.Contains(to, p.Unit) {
+			return bad("partner_reads_groups", "%s gets no private messages: write in a group that it reads", p.Name)
 		}
-		for _, n := range to {
-			if u, _ := v.Unit(n); len(to) > 1 && u.IsPartners() {
-				return bad("partner_reads_alone", "%s gets only messages without other recipients", u.Name)
-			}
-		}
-		return err
-	})
+	}
+	return err
 }

@@ -71,6 +71,7 @@ type Server struct {
 	names          nameIndex
 	batteryReports *limiter // by phone
 	partnerRate    *limiter // by partner
+	partnerPages   partnerPages
 
 	keySessions identity.KeySessions
 

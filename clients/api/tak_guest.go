@@ -13,7 +13,7 @@ import (
 )
 
 // takGuest implements tak.Account for a partner's app. Besides what is disclosed to the partner, it gets only the
-// messages to itself alone, and news of its own alert.
+// messages to itself, and news of its own alert.
 type takGuest struct{ *takAccount }
 
 // electionTime is how long a device keeps its sight at a node that knows no leader.
@@ -56,7 +56,7 @@ func (a takGuest) Waiting() (list []tak.Text, _ error) {
 		}
 		messages, err := v.Messages(filter)
 		for _, m := range slices.Backward(messages) {
-			if t, waits := waitingMessage(v, a.app.vis.Load(), m); waits && a.isOnlyRecipient(m) {
+			if t, waits := waitingMessage(v, a.app.vis.Load(), m); waits && a.isRecipient(m) {
 				list = append(list, fromDutyRoom(t))
 			}
 		}
@@ -65,14 +65,14 @@ func (a takGuest) Waiting() (list []tak.Text, _ error) {
 	return list, err
 }
 
-func (a takGuest) isOnlyRecipient(m state.Message) bool {
-	return len(m.To) == 1 && m.To[0] == a.device.Unit
+func (a takGuest) isRecipient(m state.Message) bool {
+	return slices.Contains(m.To, a.device.Unit)
 }
 
 func (a takGuest) TextOf(e state.Event) (tak.Text, bool) {
 	m, isMessage := e.Data.(state.Message)
 	alert, isAlert := e.Data.(state.Alert)
-	if (isMessage && a.isOnlyRecipient(m)) || (isAlert && alert.Unit == a.device.Unit) {
+	if (isMessage && a.isRecipient(m)) || (isAlert && alert.Unit == a.device.Unit) {
 		t, ok := a.takAccount.TextOf(e)
 		return fromDutyRoom(t), ok
 	}
@@ -81,18 +81,18 @@ func (a takGuest) TextOf(e state.Event) (tak.Text, bool) {
 
 // Receipt counts only for a direct message. The picture's texts have IDs that the record doesn't know.
 func (a takGuest) Receipt(ctx context.Context, t tak.Text, reached state.ReceiptState) error {
-	if m, _ := getObject(a.server, (*state.View).Message, t.ID); !a.isOnlyRecipient(m) {
+	if m, _ := getObject(a.server, (*state.View).Message, t.ID); !a.isRecipient(m) {
 		return nil
 	}
 	return a.takAccount.Receipt(ctx, t, reached)
 }
 
-// fromDutyRoom hides the number of a text's writer.
+// fromDutyRoom hides the numbers of a text's writer and of its other recipients.
 func fromDutyRoom(t tak.Text) tak.Text {
 	if t.Sender != "" {
 		t.Body = partner.MaskNumbers(t.Sender) + "：" + t.Body
 	}
-	t.From, t.Sender = 0, ""
+	t.From, t.Sender, t.Group, t.Groups = 0, "", 0, nil
 	return t
 }
 

@@ -67,7 +67,7 @@ func (s *session) post(ctx context.Context, to []fusion.Number, text string) {
 		s.signal(s.gateway.sounds.attention, textPleaHeld)
 	case held:
 		s.tell(textHeld)
-	case isPlea(text) && s.isCalling():
+	case (isPlea(text) || len(to) > 0) && s.isCalling():
 		s.tell(textAddedToAlert)
 	case isPlea(text):
 		s.signal(s.gateway.sounds.attention, textPleaPosted)

@@ -49,7 +49,7 @@ func TestAMessageThatAPartnerWouldNotSeeIsRefused(t *testing.T) {
 	}
 	site, account := add("文县", state.PartnerSite), add("蓝天", state.PartnerAccount)
 	for want, to := range map[string][]fusion.Number{
-		"partner_reads_groups": {site}, "partner_reads_alone": {account, group}, "到渡口": {account},
+		"partner_reads_groups": {site, group}, "到渡口": {account, group},
 	} {
 		_, reply := s.send("POST /messages", wire.MessageRequest{To: to, Text: "到渡口", Precedence: fusion.Routine})
 		if !strings.Contains(reply, want) {
@@ -70,4 +70,15 @@ func TestAnOrderInAJointGroupIsUrgentAtTheOtherSite(t *testing.T) {
 	if messages := b.await("/messages", "撤离令"); !strings.Contains(messages, `"precedence":"flash"`) {
 		t.Error(messages)
 	}
+}
+
+func TestAnAccountIsAwayUntilItLooks(t *testing.T) {
+	s := newSite(t)
+	reply := call[wire.PartnerReply](s, "POST /partners", wire.PartnerRequest{Name: "蓝天", Kind: state.PartnerAccount})
+	s.await("/partners", `"away":true`)
+	account := &site{House: s.House, t: t, token: reply.Secret}
+	s.until("it counts as looking", func() bool {
+		account.await("/partner/picture", "site")
+		return !strings.Contains(s.await("/partners", "蓝天"), "away")
+	})
 }

@@ -82,10 +82,12 @@ func TestAJointGroupCarriesSpeechAndTextsUntilItIsWithdrawn(t *testing.T) {
 	b.write("收到")
 	a.await("/messages", "dora：收到")
 
+	a.await("/messages", "已接通联合通话组")
+	b.await("/messages", "已接通联合通话组")
 	call[any](a, "DELETE /disclosures/"+disclosure.String(), nil)
 	b.until("the end of the joint group", func() bool { return !strings.Contains(b.await("/partners", "link"), "joined") })
-	b.await("/messages", "已接通联合通话组")
-	b.await("/messages", "已退出联合通话组")
+	a.await("/messages", "联合通话组已结束")
+	b.await("/messages", "联合通话组已结束")
 	b.await("/disclosures", `"ended_by":"system"`)
 	a.until("the partner's leaving", func() bool {
 		s, _ := a.Talks.State(fusion.GroupTalk(group))

@@ -1,6 +1,7 @@
 package partnerlink
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"log/slog"
@@ -152,11 +153,12 @@ func (l *Links) Run(ctx context.Context) error {
 			continue
 		}
 		partners, err := state.Look(l.deps.Record, (*state.View).Partners)
-		if err != nil {
+		disclosures, listErr := state.Look(l.deps.Record, (*state.View).Disclosures)
+		if err := cmp.Or(err, listErr); err != nil {
 			l.deps.Log.Warn("the partners could not be read", "error", err)
 		}
 		for _, p := range partners {
-			if p.Dial == nil {
+			if l.tellEnds(ctx, p, disclosures); p.Dial == nil {
 				continue
 			}
 			if _, busy := dialling.LoadOrStore(p.ID, true); !busy {

@@ -102,7 +102,7 @@ func TestAPartnersDeviceCallsForHelpWithoutADisclosure(t *testing.T) {
 	if m := r.message("船翻了"); m.From != unit || !m.DutyRoom {
 		t.Fatalf("%+v", m)
 	}
-	r.post(wire.MessageRequest{To: []fusion.Number{unit}, Text: "救援已出发"})
+	r.post(wire.MessageRequest{To: []fusion.Number{unit, carol}, Text: "救援已出发"})
 	guest.await("dora：救援已出发", `senderCallsign="值班室"`)
 	r.until("it is on the map", func() bool { return len(look(r, (*state.View).Fixes)) == 1 })
 

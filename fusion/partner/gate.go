@@ -97,7 +97,8 @@ func (g *Gate) Post(ctx context.Context, s Sight, t Text) error {
 	case t.ID.IsZero() || strings.TrimSpace(t.Text) == "" || utf8.RuneCountInString(t.Text) > MaxText:
 		return ErrMalformed
 	}
-	if g.Has(s, t.ID) {
+	id := OpaqueID(s.Partner, "text", t.ID)
+	if _, known := state.Find(g.record, (*state.View).Message, id); known {
 		return nil
 	}
 	if !g.allowText(cmp.Or(t.Device, s.Partner.ID)) {
@@ -114,13 +115,7 @@ func (g *Gate) Post(ctx context.Context, s Sight, t Text) error {
 	if t.Exercise {
 		m.Exercise = ExerciseMark
 	}
-	return g.record.Write(ctx, command.MessagePost, OpaqueID(s.Partner, "text", t.ID), m)
-}
-
-// Has reports whether a partner's text was posted.
-func (g *Gate) Has(s Sight, text fusion.ID) bool {
-	_, known := state.Find(g.record, (*state.View).Message, OpaqueID(s.Partner, "text", text))
-	return known
+	return g.record.Write(ctx, command.MessagePost, id, m)
 }
 
 // ExerciseMark marks what a partner says in an exercise.

@@ -67,9 +67,10 @@ func TestAnAccountAndTheDutyRoomWriteWithoutADisclosure(t *testing.T) {
 	s.post("我们到了")
 	unit := s.see().Partner.Unit
 	s.write(unit, "请到渡口")
-	s.do(command.MessagePost, state.Message{From: wang, To: []fusion.Number{unit, li}, Text: "内部",
+	s.do(command.MessagePost, state.Message{From: wang, To: []fusion.Number{unit, li}, Text: "都来开会",
 		Precedence: fusion.Routine})
-	s.shows("我们到了 请到渡口", "内部")
+	s.write(li, "内部")
+	s.shows("我们到了 请到渡口 都来开会", "内部")
 	s.partner = s.addPartner("蓝天")
 	s.shows("", "我们到了 请到渡口")
 }

@@ -24,7 +24,7 @@ type Picture struct {
 	Annotations []DisclosedAnnotation `json:"annotations"`
 	Warnings    []DisclosedWarning    `json:"warnings"`
 	Messages    []DisclosedMessage    `json:"messages"`         // the oldest first
-	Direct      []DisclosedMessage    `json:"direct,omitempty"` // between an account and us alone; the oldest first
+	Direct      []DisclosedMessage    `json:"direct,omitempty"` // to an account, or to the duty room; the oldest first
 	Until       state.Millis          `json:"until"`            // when the last disclosure ends; 0: there is none
 	Incomplete  bool                  `json:"incomplete"`       // a list was too long, and is cut
 }

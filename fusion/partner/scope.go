@@ -44,32 +44,6 @@ func (s *survey) resolve(d state.Disclosure) scope {
 	return x
 }
 
-// addGroupsOf gives a device the temporary groups that it was put in. In a rescue it also sees the others.
-func (s *survey) addGroupsOf(d state.TAKDevice) {
-	add := func(x state.DisclosureScope, kinds ...state.DisclosedKind) {
-		x.Kinds = kinds
-		resolved := s.resolve(state.Disclosure{DisclosureScope: x})
-		resolved.seesMarked = true
-		s.scopes = append(s.scopes, resolved)
-	}
-	for _, added := range d.Added {
-		m, noMember := s.view.Member(added.Group, d.Unit)
-		g, noGroup := s.view.Group(added.Group)
-		if !s.note(noMember) || !s.note(noGroup) || g.Ends <= s.now {
-			continue
-		}
-		s.Added[s.id("group", g.Number)] = true
-		x := state.DisclosureScope{Groups: []fusion.Number{g.Number}, Since: added.At, Write: true}
-		add(x, state.DisclosedMessages)
-		if _, noConference := s.view.ConferenceOf(g.Number); m.Talk && noConference != nil {
-			add(x, state.DisclosedMessages, state.DisclosedSpeech)
-		}
-		if x.Since = 0; !g.Alert.IsZero() {
-			add(x, state.DisclosedLocations, state.DisclosedAlerts)
-		}
-	}
-}
-
 func (x scope) admitsMark(exercise string) bool { return exercise == "" || x.Exercises || x.seesMarked }
 
 func (x scope) choosesUnit(n fusion.Number) bool {
@@ -82,9 +56,9 @@ func (x scope) showsFix(f state.Fix) bool {
 		x.covers(&state.AnnotationPoint{Lat: f.Lat, Lon: f.Lon})
 }
 
+// showsAlert ignores when an alert was raised: as long as it is open, somebody needs help now.
 func (x scope) showsAlert(a state.Alert) bool {
-	return (x.choosesUnit(a.Unit) || x.alerts[a.ID.String()]) && a.Raised >= x.Since && x.admitsMark(a.Exercise) &&
-		x.covers(pointOf(a))
+	return (x.choosesUnit(a.Unit) || x.alerts[a.ID.String()]) && x.admitsMark(a.Exercise) && x.covers(pointOf(a))
 }
 
 // showsAnnotation leaves out pins, which tell of incidents, sites and cameras, and drawings with a point outside.

@@ -54,7 +54,8 @@ func seeAs(v *state.View, device state.TAKDevice, now state.Millis) (Sight, erro
 	pic.Locations, pic.Alerts = capped(s, s.locations()), capped(s, s.alerts())
 	pic.Annotations, pic.Messages = capped(s, s.annotations()), capped(s, s.messages())
 	if p.Kind == state.PartnerAccount {
-		pic.Direct = s.direct(p.Unit, p.At)
+		pic.Direct = append(s.direct(p.Unit, p.At), s.ordersToDevices()...)
+		slices.SortStableFunc(pic.Direct, byTime)
 	}
 	if s.err != nil {
 		return Sight{}, fmt.Errorf("compute a partner's picture: %w", s.err)

@@ -2,6 +2,7 @@ package partner
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -11,32 +12,62 @@ import (
 // directAge is how long a direct message is shown.
 const directAge = state.Millis(24 * 3600e3)
 
-// direct lists what was written to one of the partner's units alone, and what that unit wrote to the duty room.
+// direct lists what was written to one of the partner's units, and what that unit wrote to the duty room.
 // It needs no disclosure: whoever writes to a partner means it to read that.
 func (s *survey) direct(unit fusion.Number, made state.Millis) (list []DisclosedMessage) {
 	since := max(made, s.now-directAge) // the number may have been another's
 	messages, err := s.view.Messages(state.MessageFilter{With: unit, Since: since, Limit: MaxMessages})
 	s.note(err)
 	for _, m := range slices.Backward(messages) {
-		if (m.From == unit && m.DutyRoom) || slices.Equal(m.To, []fusion.Number{unit}) {
+		if (m.From == unit && m.DutyRoom) || slices.Contains(m.To, unit) {
 			list = append(list, s.message(m, fusion.ID{}))
 		}
 	}
 	return list
 }
 
+// ordersToDevices lists the orders in the temporary groups of the partner's devices, which their leader must know of.
+func (s *survey) ordersToDevices() (list []DisclosedMessage) {
+	since := map[fusion.Number]state.Millis{}
+	for _, d := range s.devices {
+		if d.Partner != s.Partner.ID {
+			continue
+		}
+		for _, x := range d.Added {
+			if _, noMember := s.view.Member(x.Group, d.Unit); s.note(noMember) {
+				since[x.Group] = min(cmp.Or(since[x.Group], x.At), x.At)
+			}
+		}
+	}
+	for _, n := range slices.Sorted(maps.Keys(since)) {
+		messages, err := s.view.Messages(state.MessageFilter{With: n, Since: since[n], Limit: MaxMessages})
+		s.note(err)
+		for _, m := range messages {
+			if x := s.message(m, fusion.ID{}); x.Order {
+				list = append(list, x)
+			}
+		}
+	}
+	return list
+}
+
+func byTime(a, b DisclosedMessage) int { return cmp.Compare(a.At, b.At) }
+
 // Preview is a partner's picture, and what only its single devices get.
 type Preview struct {
 	Picture
-	Devices []DeviceMessages `json:"devices,omitempty"`
+	Devices []DevicePreview `json:"devices,omitempty"`
 }
 
-// DeviceMessages has what only one of a partner's devices gets.
-type DeviceMessages struct {
+// DevicePreview has what only one of a partner's devices gets.
+type DevicePreview struct {
 	Name string `json:"name"`
 	// Groups names the temporary groups that it is a member of.
 	Groups   []string           `json:"groups,omitempty"`
 	Messages []DisclosedMessage `json:"messages"` // its direct ones, and those of these groups
+	// Locations and Alerts are those of its rescues that the partner's picture lacks.
+	Locations []DisclosedLocation `json:"locations,omitempty"`
+	Alerts    []DisclosedAlert    `json:"alerts,omitempty"`
 }
 
 // Preview returns all that a partner and its devices may see now, for a dispatcher.
@@ -58,8 +89,8 @@ func (g *Gate) Preview(partner fusion.ID) (Preview, error) {
 	})
 }
 
-func (s *survey) onlyFor(d state.TAKDevice) DeviceMessages {
-	x := DeviceMessages{Name: d.Name, Messages: append([]DisclosedMessage{}, s.direct(d.Unit, d.At)...)}
+func (s *survey) onlyFor(d state.TAKDevice) DevicePreview {
+	x := DevicePreview{Name: d.Name, Messages: append([]DisclosedMessage{}, s.direct(d.Unit, d.At)...)}
 	if groups, err := s.view.MembershipsOf(d.Unit); !s.note(err) || len(groups) == 0 {
 		return x
 	}
@@ -75,6 +106,12 @@ func (s *survey) onlyFor(d state.TAKDevice) DeviceMessages {
 			x.Messages = append(x.Messages, m)
 		}
 	}
-	slices.SortStableFunc(x.Messages, func(a, b DisclosedMessage) int { return cmp.Compare(a.At, b.At) })
+	slices.SortStableFunc(x.Messages, byTime)
+	x.Locations = slices.DeleteFunc(sight.Picture.Locations, func(l DisclosedLocation) bool {
+		return slices.Contains(s.Picture.Locations, l)
+	})
+	x.Alerts = slices.DeleteFunc(sight.Picture.Alerts, func(a DisclosedAlert) bool {
+		return slices.ContainsFunc(s.Picture.Alerts, func(other DisclosedAlert) bool { return other.ID == a.ID })
+	})
 	return x
 }

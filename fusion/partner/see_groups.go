@@ -1,7 +1,6 @@
 package partner
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -61,7 +60,7 @@ func (s *survey) messages() (list []DisclosedMessage) {
 			}
 		}
 	}
-	slices.SortStableFunc(list, func(a, b DisclosedMessage) int { return cmp.Compare(a.At, b.At) })
+	slices.SortStableFunc(list, byTime)
 	octets := 0
 	for i, m := range slices.Backward(list) {
 		if octets += len(m.Text); octets > maxTextOctets {

@@ -32,20 +32,33 @@ func (s *survey) locations() (list []DisclosedLocation) {
 	return list
 }
 
+// placedAlerts puts an alert without a place where its caller last was, or no area would have it.
+func (s *survey) placedAlerts() ([]state.Alert, error) {
+	const maxAge = state.Millis(3600e3)
+	list, err := s.view.OpenAlerts()
+	for i, a := range list {
+		if pointOf(a) != nil {
+			continue
+		}
+		if f, err := s.view.Fix(a.Unit); s.note(err) && f.At >= a.Raised-maxAge {
+			list[i].Lat, list[i].Lon = &f.Lat, &f.Lon
+			list[i].Text = "（位置取自最后一次定位）" + a.Text // "the place is the last known one"
+		}
+	}
+	return list, err
+}
+
 func (s *survey) alerts() (list []DisclosedAlert) {
-	for _, a := range shown(s, state.DisclosedAlerts, s.view.OpenAlerts, scope.showsAlert) {
-		if !s.isChosen(state.DisclosedAlerts, a.Unit, a.ID.String()) {
+	for _, a := range shown(s, state.DisclosedAlerts, s.placedAlerts, scope.showsAlert) {
+		// A zone's alert is nobody's call for help, and its text and place may be of people who aren't disclosed.
+		if a.OfZone() || !s.isChosen(state.DisclosedAlerts, a.Unit, a.ID.String()) {
 			continue
 		}
 		u, err := s.view.Unit(a.Unit)
 		s.note(err)
-		x := DisclosedAlert{ID: s.id("alert", a.ID), Unit: s.id("unit", a.Unit), Name: MaskNumbers(u.Name),
+		list = append(list, DisclosedAlert{ID: s.id("alert", a.ID), Unit: s.id("unit", a.Unit), Name: MaskNumbers(u.Name),
 			Text: fusion.Shorten(MaskNumbers(a.Text), maxAlertOctets), Point: pointOf(a), Raised: a.Raised,
-			Taken: a.State != state.AlertRaised, Exercise: a.Exercise != ""}
-		if strings.HasPrefix(a.Device, state.ZoneDevice) {
-			x.Text = "有人在危险区内" // its own text names people and a zone, which may not be disclosed
-		}
-		list = append(list, x)
+			Taken: a.State != state.AlertRaised, Exercise: a.Exercise != ""})
 	}
 	return list
 }

@@ -37,7 +37,7 @@ type DisclosureScope struct {
 	Incident fusion.ID         `json:"incident,omitzero"`
 	Groups   []fusion.Number   `json:"groups,omitempty"`
 	Area     []AnnotationPoint `json:"area,omitempty"`  // a polygon
-	Since    Millis            `json:"since,omitempty"` // no older message, location or alert is shown; 0: now
+	Since    Millis            `json:"since,omitempty"` // no older message or location is shown; 0: now
 	Until    Millis            `json:"until"`
 	// Write lets the partner write in the groups and, with the kind speech, talk there.
 	Write bool `json:"write,omitempty"`

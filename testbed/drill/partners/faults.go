@@ -32,8 +32,11 @@ func (d *drill) misbehave(ctx context.Context) error {
 		return err
 	}
 	write := func(t partner.Text) error { return d.account.Call(ctx, http.MethodPost, "/partner/messages", t, nil) }
+	seen := fmt.Sprint(picture.Messages)
+	d.Check("the account doesn't read the other partner's site", "false", fmt.Sprint(strings.Contains(seen, "20 分钟")),
+		!strings.Contains(seen, "20 分钟"))
 	if err := write(partner.Text{ID: sdk.NewID(), Group: picture.Groups[0].ID, Name: "李明",
-		Text: "我队 12 人已到北侧路口"}); err != nil {
+		Text: "我队 <b>12 人</b>已到北侧路口"}); err != nil {
 		return err
 	}
 	refusal := fmt.Sprint(write(partner.Text{ID: sdk.NewID(), Group: sdk.NewID(), Text: "另一个组"}))

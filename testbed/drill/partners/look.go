@@ -31,8 +31,8 @@ func (d *drill) look(ctx context.Context) error {
 	}
 	drawn := harness.Appears("plot")
 	url := "https://" + d.home.node.HTTP
-	// The guest's markup must be shown as it was typed.
-	err = shot("partner", harness.Open(url+"/partner.html#"+d.account.Token()), shows("<b>20 分钟</b>"), drawn)
+	// A partner's markup must be shown as it was typed.
+	err = shot("partner", harness.Open(url+"/partner.html#"+d.account.Token()), shows("<b>12 人</b>"), drawn)
 	if err := errors.Join(err, harness.EnterConsole(ctx, page, url+"/#partners", d.home.accounts[chief])); err != nil {
 		return err
 	}

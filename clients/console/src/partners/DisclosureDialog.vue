@@ -35,10 +35,13 @@ const talks = computed(() => !!props.joint || (writes.value && talk.value))
 const chosenKinds = computed(() => [...ticked.value, ...(talks.value ? ['messages', 'speech'] as const : [])]
   .filter((k) => !lacks(k, choice.value)))
 /** Accounts that share a group read and hear each other there. */
-const others = computed(() => (props.partner.link || !chosenKinds.value.includes('messages')
-  ? []
-  : readersOf(partners.list.filter((p) => !p.link && p.id !== props.partner.id), partners.disclosures?.items ?? [],
-    { groups: groups.value, marked: false, now: now.value }).reached))
+const others = computed(() => {
+  if (props.partner.link || !chosenKinds.value.includes('messages')) return []
+  const accounts = partners.list.filter((p) => !p.link && p.id !== props.partner.id)
+  const { reached, cutOff } =
+    readersOf(accounts, partners.disclosures?.items ?? [], { groups: groups.value, marked: false, now: now.value })
+  return [...reached, ...cutOff]
+})
 /** An area that was deleted meanwhile must not widen the disclosure. */
 const ready = computed(() => chosenKinds.value.length > 0 && !!area.value === !!choice.value.area)
 

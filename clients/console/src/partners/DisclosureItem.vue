@@ -10,7 +10,7 @@ import { useBusy } from '../ui/busy'
 import { now, stamp } from '../ui/time'
 import { del, post } from '../wire/http'
 import type { Disclosure, DisclosureList, PartnerInfo } from '../wire/types'
-import { stageOf } from './scope'
+import { kindsInWords, stageOf } from './scope'
 
 /** One disclosure in words, with what a dispatcher can do about it. */
 const props = defineProps<{ item: Disclosure; partner: PartnerInfo; rules: DisclosureList }>()
@@ -56,7 +56,7 @@ const withdraw = () => run(async () => {
 <template>
   <article class="row" :data-testid="`disclosure-${stage}`">
     <div class="grow">
-      <b>{{ item.kinds.map((k) => $t(`partners.kind.${k}`)).join('、') }}</b>
+      <b>{{ kindsInWords(item) }}</b>
       <span class="chip" :class="status[1]">{{ $t(`partners.stage.${status[0]}`) }}</span>
       <div>{{ bounds }} <a v-if="item.area" href="#plot" @click="map.region = item.area">{{ areaName }}</a></div>
       <div class="dim">

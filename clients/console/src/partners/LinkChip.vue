@@ -6,7 +6,7 @@ import type { PartnerInfo } from '../wire/types'
 const props = defineProps<{ partner: PartnerInfo }>()
 const status = computed((): [key: string, tone: string] => {
   const { link, invited } = props.partner
-  if (!link) return ['account', '']
+  if (!link) return props.partner.away ? ['away', 'warn'] : ['account', 'good']
   if (link.up) return ['up', 'good']
   return invited ? ['invited', 'warn'] : [link.fault ?? 'down', 'bad']
 })

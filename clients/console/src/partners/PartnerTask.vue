@@ -7,6 +7,7 @@ import { go } from '../ui/view'
 import type { PartnerInfo } from '../wire/types'
 import LinkChip from './LinkChip.vue'
 import { withMark } from './mark'
+import { kindsInWords } from './scope'
 import { usePartners } from './store'
 
 /** A partner that needs a dispatcher: it has alerts or orders, is cut off, or waits for our word. */
@@ -17,7 +18,8 @@ const alerts = computed(() => [...partners.alertsOf(props.partner)].sort((a, b) 
 
 function open(): void {
   partners.chosenID = props.partner.id
-  partners.tab = partners.waiting(props.partner) || partners.isCutOff(props.partner) ? 'disclosures' : 'received'
+  const isOurs = partners.waiting(props.partner) || partners.ending(props.partner).length
+  partners.tab = isOurs || partners.isCutOff(props.partner) ? 'disclosures' : 'received'
   go('partners')
 }
 </script>
@@ -46,6 +48,13 @@ function open(): void {
     <b v-if="alerts.length > MOST_ALERTS" class="bad">
       {{ $t('partners.more_alerts', { n: alerts.length - MOST_ALERTS }) }}
     </b>
+    <div v-for="a in partners.goneAlertsOf(partner).slice(0, MOST_ALERTS)" :key="a.id" class="row">
+      <small class="grow warn">{{ $t('partners.alert_gone', { name: withMark(a, a.name) }) }}</small>
+      <button class="small" @click="partners.forget(a.id)">{{ $t('partners.order_seen') }}</button>
+    </div>
+    <small v-for="d in partners.ending(partner)" :key="d.id" class="warn">
+      {{ $t('partners.ends_soon', { kinds: kindsInWords(d), at: stamp(d.until) }) }}
+    </small>
     <small v-if="partners.isCutOff(partner)"><LinkChip :partner="partner" /> {{ $t('partners.cut_hides') }}</small>
     <small v-if="partners.waiting(partner)" class="warn">
       {{ $t('partners.n_wait', { n: partners.waiting(partner) }) }}

@@ -4,6 +4,7 @@ import type { Atlas } from '../map/atlas'
 import type { Place } from '../map/geo'
 import { clock, day, stamp } from '../ui/time'
 import type { DisclosedGroup, DisclosedIncident } from '../wire/types'
+import { useGoneAlerts } from './gone'
 import { withMark } from './mark'
 import MessageLines from './MessageLines.vue'
 import { usePicture } from './picture'
@@ -14,6 +15,7 @@ import TopNews from './TopNews.vue'
 const props = defineProps<{ path: string; atlas?: Atlas }>()
 defineSlots<{ group?: (x: { group: DisclosedGroup }) => unknown; direct?: () => unknown }>()
 const { picture, failed } = usePicture(props.path)
+const { gone } = useGoneAlerts(() => picture.value?.alerts)
 const map = ref<{ show: (at: Place) => void }>()
 const MOST_ROWS = 200
 const hasPlaces = computed(() => {
@@ -37,6 +39,7 @@ const messagesOf = (g: DisclosedGroup) => picture.value!.messages.filter((m) => 
         {{ $t('partners.from_until', { site: picture.site, until: `${day(picture.until)} ${clock(picture.until)}` }) }}
       </span>
       <b v-if="picture.incomplete" class="bad">{{ $t('partners.incomplete') }}</b>
+      <b v-for="a in gone" :key="a.id" class="warn">{{ $t('partners.alert_gone', { name: withMark(a, a.name) }) }}</b>
       <section v-for="a in picture.alerts" :key="a.id" class="alert">
         <h3>{{ $t('partners.kind.alerts') }}：{{ withMark(a, a.name) }}</h3>
         <p>{{ a.text }}</p>
@@ -67,6 +70,8 @@ const messagesOf = (g: DisclosedGroup) => picture.value!.messages.filter((m) => 
       <section v-for="d in picture.devices" :key="d.name">
         <h3>{{ $t('partners.of_device', { name: d.name }) }}</h3>
         <p v-if="d.groups" class="warn">{{ $t('partners.added_to', { names: d.groups.join('、') }) }}</p>
+        <p v-for="a in d.alerts" :key="a.id" class="bad">{{ $t('partners.kind.alerts') }}：{{ a.name }} {{ a.text }}</p>
+        <p v-for="p in d.locations" :key="p.id">{{ p.name }} <span class="dim">{{ degrees(p) }}</span></p>
         <MessageLines :list="d.messages" />
       </section>
       <section v-if="picture.locations.length">
@@ -74,7 +79,7 @@ const messagesOf = (g: DisclosedGroup) => picture.value!.messages.filter((m) => 
         <button
           v-for="p in picture.locations.slice(0, MOST_ROWS)" :key="p.id" class="plain small place" @click="map?.show(p)"
         >
-          <b class="grow ellipsis">{{ withMark(p, p.name) }}</b>
+          <b class="grow">{{ withMark(p, p.name) }}</b>
           <span class="dim">{{ degrees(p) }} · {{ stamp(p.at) }}</span>
         </button>
         <p v-if="picture.locations.length > MOST_ROWS" class="dim">{{ $t('partners.more_on_map') }}</p>
@@ -94,7 +99,7 @@ section {
 h3, p { margin: 0 0 var(--space-1); } p { white-space: pre-wrap; }
 .alert { background: var(--bad-bg); }
 .warning { border-left: .4rem solid var(--tint); }
-.place { display: flex; gap: var(--space-2); width: 100%; text-align: left; }
+.place { display: flex; flex-wrap: wrap; gap: 0 var(--space-2); width: 100%; text-align: left; }
 @media (max-width: 700px) {
   .picture { flex-direction: column-reverse; }
   .map { flex: 0 0 40vh; }

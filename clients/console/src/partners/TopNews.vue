@@ -32,5 +32,6 @@ const news = computed(() => {
 .news { flex: none; max-height: 40vh; gap: var(--space-1); }
 .row { flex: none; padding: var(--space-2) var(--space-3); border-radius: var(--round); background: var(--talk-bg); }
 .flash { background: var(--alarm); color: var(--alarm-ink); }
+button { color: var(--text); }
 .grow { flex-basis: 0; overflow-wrap: anywhere; }
 </style>

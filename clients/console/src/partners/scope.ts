@@ -1,3 +1,4 @@
+import { i18n } from '../i18n'
 import type { Disclosure, DisclosedKind, DisclosureScope, Num, PartnerInfo } from '../wire/types'
 
 /** The kinds that a dispatcher ticks. Speech is a right in the groups, as writing is. */
@@ -11,10 +12,20 @@ export function lacks(kind: DisclosedKind, s: Pick<DisclosureScope, 'incident' |
   return kind === 'warnings' || s.incident || s.groups?.length || s.area?.length ? '' : 'any'
 }
 
+export const kindsInWords = (d: Disclosure): string =>
+  d.kinds.map((k) => i18n.global.t(`partners.kind.${k}`)).join('、')
+
 export function stageOf(d: Disclosure, now: number): 'waits' | 'in_force' | 'withdrawn' | 'ended' {
   if (d.ended_by) return 'withdrawn'
   if (d.ended || d.until <= now) return 'ended'
   return d.approved ? 'in_force' : 'waits'
+}
+
+/** Whether a disclosure ends within a quarter of an hour, and no later one has its kinds and groups. */
+export function endsSoon(d: Disclosure, all: Disclosure[], now: number): boolean {
+  const renews = (other: Disclosure) => other.until > d.until && stageOf(other, now) === 'in_force'
+    && d.kinds.every((k) => other.kinds.includes(k)) && (d.groups ?? []).every((n) => other.groups?.includes(n))
+  return stageOf(d, now) === 'in_force' && d.until - now < 15 * 60e3 && !all.some(renews)
 }
 
 /** The names of the partners that read some groups, by whether a message gets to them now. */
@@ -29,7 +40,7 @@ export function readersOf(
       && d.kinds.includes('messages') && d.groups?.some((n) => to.groups.includes(n)))
     if (!reading.length) continue
     if (to.marked && !reading.some((d) => d.exercises)) readers.outsideExercise.push(p.name)
-    else readers[p.link && !p.link.up ? 'cutOff' : 'reached'].push(p.name)
+    else readers[p.away || (p.link && !p.link.up) ? 'cutOff' : 'reached'].push(p.name)
   }
   return readers
 }

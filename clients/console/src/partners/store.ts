@@ -5,8 +5,9 @@ import { explain } from '../ui/fault'
 import { now } from '../ui/time'
 import { get } from '../wire/http'
 import type { DisclosureList, ID, List, Num, PartnerInfo, PartnerPlaces } from '../wire/types'
+import { useGoneAlerts } from './gone'
 import { standingOrders } from './orders'
-import { readersOf, stageOf } from './scope'
+import { endsSoon, readersOf, stageOf } from './scope'
 
 const [POLL_MS, IDLE_POLL_MS] = [1500, 15000]
 
@@ -62,19 +63,23 @@ export const usePartners = defineStore('partners', () => {
     standingOrders(places.value.find((x) => x.partner === p.id)?.orders ?? [], now.value)
       .filter((m) => !seenOrders.has(m.id))
   const alertPlaces = computed(() => places.value.flatMap((p) => p.alerts.flatMap((a) => a.point ?? [])))
+  const { gone, forget } = useGoneAlerts(() =>
+    (failed.value ? undefined : places.value.flatMap((p) => p.alerts.map((a) => ({ ...a, partner: p.partner })))))
+  const goneAlertsOf = (p: PartnerInfo) => (p.link?.up ? gone.value.filter((a) => a.partner === p.id) : [])
+  const ending = (p: PartnerInfo) => disclosuresOf(p).filter((d) => endsSoon(d, disclosuresOf(p), now.value))
   /** A cut takes the partner's alerts off the desk, which must not look like their end. */
   const RECENT_CUT_MS = 3600e3
   const isCutOff = (p: PartnerInfo) => !!p.link && !p.link.up && !p.invited && (
     now.value - (p.link.since ?? 0) < RECENT_CUT_MS || disclosuresOf(p).some((d) => stageOf(d, now.value) === 'in_force'))
   /** The partners that need a dispatcher. */
-  const tasks = computed(() =>
-    list.value.filter((p) => waiting(p) || p.link?.offers || alertsOf(p).length || ordersOf(p).length || isCutOff(p)))
+  const tasks = computed(() => list.value.filter((p) => waiting(p) || p.link?.offers || isCutOff(p)
+    || [alertsOf, ordersOf, goneAlertsOf, ending].some((of) => of(p).length)))
   const urgent = computed(() => list.value.some((p) => p.link?.alerts || ordersOf(p).length))
   const readers = (groups: Num[], marked: boolean) =>
     readersOf(list.value, disclosures.value?.items ?? [], { groups, marked, now: now.value })
 
   return {
     list, disclosures, places, failed, chosenID, tab, tasks, urgent, alertPlaces, seenOrders,
-    load, disclosuresOf, waiting, alertsOf, ordersOf, isCutOff, readers,
+    load, disclosuresOf, waiting, alertsOf, ordersOf, goneAlertsOf, forget, ending, isCutOff, readers,
   }
 })

@@ -9,6 +9,8 @@ import type { Contact, Num, Presence, Unit } from '../wire/types'
 import type { Person } from './book'
 import { personOf } from './book'
 
+const PARTNER_ORG = '协同单位'
+
 const MAX_ROWS = 20000
 
 /** The address book, and who can be reached how. */
@@ -78,6 +80,14 @@ export const usePeople = defineStore('people', () => {
     return record.everybody.filter((u) => !u.revoked && u.kind !== 'gateway').map((u) => person(u, book?.get(u.number)))
   })
   const byNumber = computed(() => new Map(people.value.map((p) => [p.number, p])))
+  /**
+   * The organisation of somebody who is on the map, or nothing if the unit isn't a person. A partner's device counts,
+   * since somebody carries it. Its name begins with the partner's.
+   */
+  function orgOnMap(n: Num): string | undefined {
+    const u = byNumber.value.has(n) ? undefined : record.units.get(n)
+    return u && u.org === PARTNER_ORG && !u.revoked ? u.name.split(' ')[0] : byNumber.value.get(n)?.org
+  }
   /** The owner of each mobile number. A number that several people share names nobody. */
   const byMobile = computed(() => {
     const owners = new Map<string, Person | undefined>()
@@ -97,6 +107,6 @@ export const usePeople = defineStore('people', () => {
   })
   return {
     contacts, people, byNumber, online, membersOf, load, loadOne, loadAway, presence, waysOf, isOnline, rings, onMobile,
-    byMobile,
+    byMobile, orgOnMap,
   }
 })

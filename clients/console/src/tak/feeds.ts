@@ -2,7 +2,7 @@ import { computed, onScopeDispose, ref, shallowRef } from 'vue'
 import { useSession } from '../session/store'
 import { now } from '../ui/time'
 import { get } from '../wire/http'
-import type { FeedTargets } from '../wire/types'
+import type { Feed, FeedTargets } from '../wire/types'
 
 const [POLL_MS, IDLE_POLL_MS] = [3000, 30000]
 
@@ -25,11 +25,13 @@ export function useFeeds() {
   onScopeDispose(() => { stopped = true; clearTimeout(timer) })
 
   const feeds = computed(() => reply.value?.feeds ?? [])
+  const mayBeAtUnreachedNode = (f: Feed) =>
+    !!reply.value?.unreached?.length && !reply.value.items?.some((t) => t.feed === f.id)
   return {
     feeds,
     /** The page drops stale targets itself, so that none stays when the server is silent. */
     targets: computed(() => (feeds.value.length ? (reply.value?.items ?? []).filter((t) => t.stale > now.value) : [])),
     /** An empty sky must not be believed while these feeds are silent. */
-    silent: computed(() => feeds.value.filter((f) => !f.online || failed.value || reply.value?.unreached?.length)),
+    silent: computed(() => feeds.value.filter((f) => !f.online || failed.value || mayBeAtUnreachedNode(f))),
   }
 }

@@ -785,11 +785,13 @@ export interface Device {
   battery_at?: number
 }
 
-/** partner.DeviceMessages */
-export interface DeviceMessages {
+/** partner.DevicePreview */
+export interface DevicePreview {
   name: string
   groups?: string[]
   messages: DisclosedMessage[]
+  locations?: DisclosedLocation[]
+  alerts?: DisclosedAlert[]
 }
 
 /** partner.DisclosedAlert */
@@ -2432,6 +2434,7 @@ export interface PartnerInfo {
   refused?: PartnerRefusal
   invited?: boolean
   link?: PartnerLink
+  away?: boolean
 }
 
 /** state.PartnerKind */
@@ -2883,7 +2886,7 @@ export interface Preview {
   direct?: DisclosedMessage[]
   until: number
   incomplete: boolean
-  devices?: DeviceMessages[]
+  devices?: DevicePreview[]
 }
 
 /** problem.Problem */
@@ -4311,6 +4314,7 @@ export interface TimelineFigures {
   counts: Record<string, number>
   others?: number
   alerts: TimelineAnswers
+  zones: TimelineAnswers
   calls: TimelineAnswers
   first_reports: TimelineItem[]
   reaches: TimelineReach[]

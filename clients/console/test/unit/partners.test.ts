@@ -1,7 +1,9 @@
 import { describe, expect, it } from 'vitest'
+import { nextTick, shallowRef } from 'vue'
+import { useGoneAlerts } from '../../src/partners/gone'
 import { partnerDrawings, partnerMarkers, partnerOf } from '../../src/partners/markers'
-import { readersOf } from '../../src/partners/scope'
-import type { Disclosure, PartnerInfo, PartnerPlaces } from '../../src/wire/types'
+import { endsSoon, readersOf } from '../../src/partners/scope'
+import type { DisclosedAlert, Disclosure, PartnerInfo, PartnerPlaces } from '../../src/wire/types'
 
 describe('the partners that read a group', () => {
   const partners = [
@@ -17,6 +19,10 @@ describe('the partners that read a group', () => {
   it('names those that miss a marked message', () => {
     expect(readers([disclosure('a'), disclosure('c', { exercises: true })], true))
       .toEqual({ reached: ['武警'], cutOff: [], outsideExercise: ['蓝天'] })
+  })
+  it('warns of an end that no other disclosure follows', () => {
+    const d = disclosure('a')
+    expect([[d], [d, disclosure('a', { until: 9e6 })]].map((all) => endsSoon(d, all, 1000))).toEqual([true, false])
   })
   it('counts only the messages of this group, while they are disclosed', () => {
     const others = [{ approved: undefined }, { until: 1000 }, { groups: [11002] }, { kinds: ['locations'] }]
@@ -35,4 +41,15 @@ it('puts the partner’s name on each of its things on our map', () => {
   expect(partnerMarkers(places, 0).map((m) => [m.kind, m.name, partnerOf(m)]))
     .toEqual([['person', '文县·赵六', 'b'], ['alert', '文县·赵六', 'b']])
   expect(partnerDrawings(places)[0].text).toBe('文县·塌方')
+})
+
+it('names an alert that has left the picture, but not one that a cut hides or a further press continues', async () => {
+  const alert = (id: string, unit: string) => ({ id, unit, name: unit, raised: 0 })
+  const shown = shallowRef<DisclosedAlert[] | undefined>([alert('1', '赵六'), alert('2', '王五')])
+  const { gone } = useGoneAlerts(() => shown.value)
+  for (const next of [undefined, [alert('3', '赵六')]]) {
+    shown.value = next
+    await nextTick()
+  }
+  expect(gone.value.map((a) => a.name)).toEqual(['王五'])
 })

@@ -6,6 +6,7 @@ import { useLeftOut } from '../../groups/leftout'
 import { aimWhenMade, muster } from '../../groups/muster'
 import { callable, nameUncallable } from '../../groups/uncallable'
 import { useOpenOrders } from '../../groups/unrecorded'
+import { usePartners } from '../../partners/store'
 import { usePeople } from '../../people/store'
 import EndExercise from '../../plans/EndExercise.vue'
 import { useSession } from '../../session/store'
@@ -37,12 +38,15 @@ const [FIRST_NAMES, MORE_NAMES] = [8, 100]
 const named = ref(FIRST_NAMES)
 
 const inside = computed(() => map.units
-  .filter((p) => p.unit !== session.unit && contains(props.area, p.at) && people.byNumber.has(p.unit))
+  .filter((p) => p.unit !== session.unit && contains(props.area, p.at) && people.orgOnMap(p.unit) !== undefined)
   .sort((a, b) => Number(people.online.has(b.unit)) - Number(people.online.has(a.unit))))
 const units = computed(() => inside.value.map((p) => p.unit))
 const online = computed(() => units.value.filter((unit) => people.online.has(unit)).length)
 const elsewhere = computed(() => units.value.filter((unit) => isElsewhere(unit) && !people.online.has(unit)).length)
 const outdated = computed(() => inside.value.filter((p) => ageOf(map.coarseNow - p.time) === 'past').length)
+const partners = usePartners()
+const neighbours = computed(() => partners.places
+  .map((p) => ({ name: p.name, n: p.locations.filter((at) => contains(props.area, at)).length })).filter((p) => p.n))
 const unplaced = computed(() => {
   const placed = new Set([session.unit, ...map.units.map((p) => p.unit)])
   return people.people.filter((p) => p.kind === 'person' && !placed.has(p.number)).length
@@ -105,6 +109,7 @@ const evacuate = () => run(async () => {
       {{ $t('order.more', { n: units.length - named }) }}
     </button>
   </div>
+  <small v-for="p in neighbours" :key="p.name" class="bad">{{ $t('partners.in_area', p) }}</small>
   <small v-if="unplaced" class="warn">{{ $t('map.area.unplaced', { n: unplaced }) }}</small>
   <form v-if="orderText !== undefined" class="row" @submit.prevent="evacuate">
     <p v-if="session.site?.exercise" class="warn">{{ $t('exercise.order_marked') }} <EndExercise class="small" /></p>

@@ -34,8 +34,9 @@ const hasSupport = !!alert.value && !!supportOf(alert.value)
 const joinText = `map.nearest.${hasSupport ? 'add' : props.needy ? 'join_with' : 'join'}`
 const cannotHelp = new Set([props.needy, useSession().unit, ...useAlerts().open.map((a) => a.unit)])
 // The list is made once, so that no row moves under the pointer.
-const teams = nearestTeams(map.units.filter((p) => !cannotHelp.has(p.unit) && people.byNumber.has(p.unit)).map((p) => ({
-  ...p, org: people.byNumber.get(p.unit)!.org, ready: people.online.has(p.unit) && ageOf(now.value - p.time) !== 'past',
+const helpers = map.units.filter((p) => !cannotHelp.has(p.unit) && people.orgOnMap(p.unit) !== undefined)
+const teams = nearestTeams(helpers.map((p) => ({
+  ...p, org: people.orgOnMap(p.unit)!, ready: people.online.has(p.unit) && ageOf(now.value - p.time) !== 'past',
 })), props.at, LISTED)
 
 const helped = (team: Team) => helpedBy(team.people[0].unit)?.unit
