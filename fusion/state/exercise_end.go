@@ -82,13 +82,16 @@ func (c *change) declareReal(k IDKey) error {
 	return nil
 }
 
+// MadeReal is the result of an exercise's alert that goes on as a real one: "changed to a real emergency".
+const MadeReal = "改为真实险情"
+
 func (c *change) replaceByRealAlert(old Alert, id fusion.ID) {
 	actual := old
 	actual.Exercise, actual.Pressed = "", cmp.Or(old.Pressed, old.Raised)
 	actual.Text = strings.ReplaceAll(old.Text, mayBeRealNote, "")
 	c.replaceAlert(old, actual, id)
 	old, _ = kv.Get[Alert](c, tAlert.OfID(old.ID))
-	old.ClearedBy, old.Result = c.cmd.By, "改为真实险情" // "changed to a real emergency"
+	old.ClearedBy, old.Result = c.cmd.By, MadeReal
 	c.saveAlert(old)
 }
 

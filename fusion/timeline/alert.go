@@ -13,6 +13,7 @@ const (
 	raisedByZone = "zone" // nobody has called for help
 	acknowledged = "acknowledged"
 	cleared      = "cleared"
+	madeReal     = "made_real" // an exercise's alert goes on as a real one
 )
 
 // lookAround is how far beyond a timeline we look for alerts and orders. Their steps may lie within it, and
@@ -29,6 +30,8 @@ func (p *reading) alerts() error {
 		p.addAlertStep(x, acknowledged, a.AckedAt, a.AckedBy, "")
 		if a.Into.IsZero() { // otherwise a later press continues it
 			p.addAlertStep(x, cleared, a.ClearedAt, a.ClearedBy, a.Result)
+		} else if a.Result == state.MadeReal {
+			p.addAlertStep(x, madeReal, a.ClearedAt, a.ClearedBy, "")
 		}
 		return at < p.until+lookAround
 	})

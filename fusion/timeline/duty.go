@@ -1,12 +1,9 @@
 package timeline
 
 import (
-	"cmp"
-	"fmt"
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/plan"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -85,54 +82,6 @@ func (p *reading) addReport(r state.Report) {
 	if p.has(x.At) {
 		x.Files = p.files(f.Photos)
 		p.addOwn(x)
-	}
-}
-
-func (p *reading) runs() error {
-	if !p.filter.wants(Plan) {
-		return nil
-	}
-	runs, err := p.view.PlanRuns(0, p.until, fusion.ID{}, state.MaxLimit)
-	for _, run := range runs {
-		if run.Ended != 0 && run.Ended < p.from-day {
-			continue
-		}
-		for i, c := range run.Changes {
-			p.addOwn(Item{Key: fmt.Sprint(run.ID, " level ", i), Of: run.ID.String(), Kind: Plan, What: levelWord(c.Level),
-				At: c.At, Who: p.person(c.By), Text: strings.TrimSpace(run.Name + "\n" + c.Note), Exercise: run.Exercise})
-		}
-		steps, err := p.view.RunSteps(run.ID)
-		p.note(err)
-		for _, s := range steps {
-			p.addStep(s, run)
-		}
-	}
-	return err
-}
-
-func levelWord(level uint8) string {
-	if level == state.AtEnd {
-		return "response_end"
-	}
-	return fmt.Sprint("level_", level)
-}
-
-// addStep adds a step when it began, with its present state, and each answer to it.
-func (p *reading) addStep(s state.RunStep, run state.PlanRun) {
-	key, at := fmt.Sprint(s.Run, " step ", s.N), cmp.Or(s.Began, s.Ended)
-	for _, c := range run.Changes {
-		if c.At <= at {
-			run.Level = c.Level
-		}
-	}
-	s.Step.Title = plan.Fill(s.Step.Title, run)
-	p.addOwn(Item{Key: key, Of: s.Run.String(), Kind: Plan, What: "step_" + string(s.State), At: at,
-		Who: p.person(cmp.Or(s.EndedBy, s.By)), Reason: s.Result.Reason, Exercise: s.Exercise,
-		Text: strings.TrimSpace(s.Step.Title + "\n" + cmp.Or(s.Note, plan.Fill(s.Step.Text, run)))})
-	for _, a := range s.Result.Asked {
-		p.addOwn(Item{Key: fmt.Sprint(key, " ", a.Number), Of: s.Run.String(), Kind: Plan, What: "step_answer",
-			At: a.Answered, Unit: a.Number, Who: a.Name, Text: strings.TrimSpace(s.Step.Title + "\n" + a.Text),
-			Exercise: s.Exercise})
 	}
 }
 

@@ -168,6 +168,11 @@ func (t *tally) add(x Item, began Millis) {
 		}
 	case Order, Warning, Receipt:
 		t.addReach(x)
+	case Plan:
+		if x.Coverage != nil {
+			x.Of = x.Key // the receipts name the step, not its run
+			t.addReach(x)
+		}
 	case Link:
 		t.addSpell(x)
 	}

@@ -55,7 +55,7 @@ func (t *tally) addReach(x Item) {
 		c.Meant, c.Reached, c.Confirmed = c.Meant+x.Coverage.Meant, c.Reached+x.Coverage.Reached,
 			c.Confirmed+x.Coverage.Confirmed
 	}
-	if x.Kind != Receipt && (r.Item.Kind == Receipt || (r.Item.Incoming && !x.Incoming)) {
+	if x.Kind == Plan || (x.Kind != Receipt && (r.Item.Kind == Receipt || (r.Item.Incoming && !x.Incoming))) {
 		r.Item = x
 	}
 }

@@ -57,6 +57,20 @@ func TestAZonesAlertIsNoCallForHelp(t *testing.T) {
 	wantText(t, "those about the person", len(about), "1")
 }
 
+func TestAnExercisesAlertThatWasMadeRealHasThatStep(t *testing.T) {
+	p := newProvince(t)
+	p.township.Do(command.ExerciseBegin, state.ExerciseBeginning{Name: "防汛"})
+	alert := p.township.Do(command.AlertRaise, state.Alert{Unit: warden, Text: "落水"})
+	p.run(6 * time.Second)
+	p.township.Do(command.AlertReal, state.IDKey{ID: alert})
+	p.run(time.Minute)
+	var steps []string
+	for _, x := range p.review(p.township).items(timeline.Filter{Kinds: []timeline.Kind{timeline.Alert}, Only: "exercise"}) {
+		steps = append(steps, x.What)
+	}
+	wantText(t, "its steps", steps, "[raised made_real]")
+}
+
 func TestTheFiguresNameWhomACallListNeverReached(t *testing.T) {
 	p := newProvince(t)
 	s := p.township

@@ -91,16 +91,18 @@ func (p *reading) notices() error {
 	if !p.filter.wants(Warning, Receipt) {
 		return nil
 	}
+	steps := p.stepsOfLists() // scans can't be nested
 	return p.view.EachNotice(p.Reader.from, func(at Millis, n state.Notice) bool {
 		if at < p.until && (n.Ended == 0 || n.Ended+day >= p.from) && n.Cause != state.NoticeTest {
-			p.addNotice(n)
+			p.addNotice(n, steps[n.ID])
 		}
 		return at < p.until
 	})
 }
 
-// addNotice adds an item for each site that has the notice, with the count of its own people.
-func (p *reading) addNotice(n state.Notice) {
+// addNotice adds an item for each site that has the notice, with the count of its own people. The call list of
+// a plan's step leaves the count to that step, and adds to it only those whom it has reached.
+func (p *reading) addNotice(n state.Notice, step string) {
 	x := Item{Key: "notice " + n.ID.String(), Of: n.ID.String(), Kind: Warning, What: string(n.Kind), At: n.At,
 		Who: p.person(n.By), Text: noticeText(n), Exercise: n.Exercise, Urgent: n.Level() <= fusion.Flash,
 		Incoming: siteOfUser(n.By) != 0, Coverage: &Coverage{}}
@@ -120,6 +122,9 @@ func (p *reading) addNotice(n state.Notice) {
 			below.Who = x.Who
 		}
 		p.addOwn(below)
+	}
+	if step != "" {
+		x.Filed, x.Of, x.Coverage = p.filed[x.Of], step, nil
 	}
 	p.addOwn(x)
 	if p.filter.wants(Receipt) {
@@ -156,7 +161,7 @@ func (p *reading) addRecipients(n state.Notice, parent Item, withBelow bool) {
 		if !withBelow && r.Site != first {
 			return false
 		}
-		if what, at := outcome(r); what != "" {
+		if what, at := outcome(r); what != "" && (what != unreached || parent.Coverage != nil) {
 			x := receipt(parent, n.Title, what, r.Unit, r.Name)
 			if x.Site, x.Reason = r.Site, string(r.Unreachable); at != 0 {
 				x.At, x.Reason = p.answeredAt(r.Site, at, n.At), ""

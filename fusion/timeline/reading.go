@@ -110,7 +110,7 @@ func (p *reading) lastPlace(unit fusion.Number, at Millis) *Place {
 
 // corrected converts a time of another site's clock, as far as that clock was compared.
 func (r *Reader) corrected(site fusion.Site, at Millis) Millis {
-	if c := r.copies[site]; c != nil {
+	if c := r.copies[site]; c != nil && len(c.here) > 0 { // without a copy, only some items could be corrected
 		return at - c.ahead
 	}
 	return at

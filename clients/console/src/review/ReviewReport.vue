@@ -3,8 +3,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { marked } from '../plans/marked'
 import type {
-  TimelineAnswers, TimelineDelays, TimelineFigures, TimelineItem, TimelineOverview, TimelineReach, TimelineShare,
-  TimelineSpell,
+  TimelineAnswers, TimelineDelays, TimelineFigures, TimelineItem, TimelineOverview, TimelineReach, TimelineSpell,
 } from '../wire/types'
 import ColumnHeads from './ColumnHeads.vue'
 import { outagesOf } from './outages'
@@ -17,11 +16,7 @@ const props = defineProps<{ overview: TimelineOverview; figures: TimelineFigures
 const { t } = useI18n()
 const names = computed(() => siteNames(props.overview))
 const gaps = computed(() => gapLines(props.overview))
-const gathered = computed(() => props.overview.below.filter((s) => s.came || s.entered))
-/** A clock that was entered by hand counts even without a copy, so it is always named. */
-const scopeLine = (s: TimelineShare) => (s.came && s.state !== 'arriving'
-  ? t('review.report.gathered', { name: s.name, at: moment(s.came) })
-  : `${s.name}：`) + clockOf(s)
+const gathered = computed(() => props.overview.below.filter((s) => s.came && s.state !== 'arriving'))
 const counts = computed(() => ['speech', 'call', 'message', 'picture'].filter((k) => props.figures.counts[k])
   .map((k) => `${t(`review.kind.${k}`)} ${props.figures.counts[k]}`).join('、'))
 const answers = computed((): Record<string, TimelineAnswers> => {
@@ -73,7 +68,9 @@ const spellLine = (s: TimelineSpell) => [
     </p>
 
     <h2>{{ $t('review.report.scope') }}</h2>
-    <p v-for="s in gathered" :key="s.site">{{ scopeLine(s) }}</p>
+    <p v-for="s in gathered" :key="s.site">
+      {{ $t('review.report.gathered', { name: s.name, at: moment(s.came!) }) }}{{ clockOf(s) }}
+    </p>
     <p v-for="line in gaps" :key="line" class="warn">{{ line }}</p>
     <p v-if="!gaps.length">{{ $t('review.report.no_gaps') }}</p>
 
@@ -116,7 +113,7 @@ const spellLine = (s: TimelineSpell) => [
     <table v-if="figures.reaches.length" data-testid="report-reaches">
       <ColumnHeads :names="['at', 'title', 'meant', 'reached', 'confirmed', 'least', 'median', 'longest']" />
       <tbody>
-        <tr v-for="r in figures.reaches" :key="r.item.of">
+        <tr v-for="r in figures.reaches" :key="r.item.key">
           <td>{{ moment(r.item.at) }}</td><td class="text">{{ titleOf(r) }}</td><td>{{ r.item.coverage!.meant }}</td>
           <td>{{ r.item.kind === 'order' ? '—' : share(r.item.coverage!.reached, r.item.coverage!.meant) }}</td>
           <td>{{ share(r.item.coverage!.confirmed, r.item.coverage!.meant) }}</td>
@@ -127,7 +124,7 @@ const spellLine = (s: TimelineSpell) => [
     <p class="dim">{{ $t(figures.reaches.length ? 'review.report.reaches_hint' : 'review.report.none') }}</p>
 
     <h2>{{ $t('review.report.missed') }}</h2>
-    <div v-for="r in missed" :key="r.item.of" data-testid="report-missed">
+    <div v-for="r in missed" :key="r.item.key" data-testid="report-missed">
       <h3>{{ moment(r.item.at) }} {{ titleOf(r) }}</h3>
       <p v-for="[why, people] in missedBy(r)" :key="why"><b>{{ why }} {{ people.length }}：</b>{{ people.join('、') }}</p>
       <p v-if="r.more">{{ $t('review.report.more', { n: r.more }) }}</p>

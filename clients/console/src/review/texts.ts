@@ -47,7 +47,7 @@ export const zh = {
         conference: '会商', decide: '会商决定', note: '会商记录',
       },
       message: { outside: '来信', order: '撤离令的文字' },
-      alert: { raised: '求救', zone: '危险区告警', acknowledged: '已接警', cleared: '求救解除' },
+      alert: { raised: '求救', zone: '危险区告警', made_real: '改为真实险情', acknowledged: '已接警', cleared: '求救解除' },
       order: { order: '撤离令', roll_call: '点名' },
       warning: {
         alert: '预警', update: '预警更新', extension: '预警延期', cancel: '预警解除', expiry: '预警到期', call_list: '叫应',
@@ -70,7 +70,7 @@ export const zh = {
       },
     },
     reason: {
-      by_word: '值班员联系后代为登记', author: '发布人本人',
+      other_site: '属于其他站点，须由其所在站点通知', by_word: '值班员联系后代为登记', author: '发布人本人',
       copy_expired: '已过保存期限', copy_erased: '有人的个人信息被清除',
       silent_site: '整个站点没有回音', covered: '替补已确认', gone: '对方已删除文件', unreadable: '内容读不出来',
       too_many: '7 天内向对方汇集的复盘已达 32 份', disk_full: '对方磁盘空间不足', failed: '对方整理时出错',
@@ -80,6 +80,7 @@ export const zh = {
     never_known: '当时未到本站',
     coverage: {
       warning: '最终：该站应通知 {meant} 人，送达 {reached} 人，确认 {confirmed} 人', order: '最终：{meant} 人中 {confirmed} 人确认',
+      step: '最终：应通知 {meant} 人，送达 {reached} 人，确认 {confirmed} 人',
       signed: '最终：送达 {reached} 人，签收 {confirmed} 人（{names}）', unsigned: '最终：送达 {reached} 人，无人签收',
     },
     marks: '批注 {n}', mark: '批注 {at}', mark_hint: '给这一刻写批注', unmark_ask: '删除批注“{text}”？',
@@ -210,7 +211,8 @@ export const en: typeof zh = {
         conference: 'Conference', decide: 'Decision', note: 'Minute',
       },
       message: { outside: 'Text from outside', order: 'Text of an order' },
-      alert: { zone: 'Zone alert', raised: 'Alert', acknowledged: 'Alert taken', cleared: 'Alert cleared' },
+      alert: { zone: 'Zone alert', made_real: 'Made real',
+        raised: 'Alert', acknowledged: 'Alert taken', cleared: 'Alert cleared' },
       order: { order: 'Order', roll_call: 'Roll-call' },
       warning: {
         alert: 'Warning', update: 'Update', extension: 'Extension', cancel: 'All-clear', expiry: 'Expiry',
@@ -243,6 +245,7 @@ export const en: typeof zh = {
       },
     },
     reason: {
+      other_site: 'only their own site can tell them',
       by_word: 'entered by a dispatcher who was told', author: 'its issuer',
       copy_expired: 'past its retention', copy_erased: 'the data of a person was erased',
       silent_site: 'no word from the whole site', covered: 'the deputy confirmed',
@@ -257,6 +260,7 @@ export const en: typeof zh = {
     coverage: {
       warning: 'In the end, at that site: {meant} meant, {reached} reached, {confirmed} confirmed',
       order: 'In the end {confirmed} of {meant} confirmed',
+      step: 'In the end: {meant} meant, {reached} reached, {confirmed} confirmed',
       signed: 'In the end {reached} reached, {confirmed} signed ({names})',
       unsigned: 'In the end {reached} reached, and nobody signed',
     },

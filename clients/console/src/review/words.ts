@@ -43,6 +43,7 @@ export function partiesOf(x: TimelineItem): string {
 function coverageOf({ kind, coverage, at, signed = [] }: TimelineItem): string {
   if (!coverage) return ''
   if (kind === 'order' || kind === 'warning') return t(`review.coverage.${kind}`, { ...coverage })
+  if (kind === 'plan') return t('review.coverage.step', { ...coverage })
   const names = signed.map((s) => `${s.who} ${clock(at + s.after)}`).join('、')
   return t(signed.length ? 'review.coverage.signed' : 'review.coverage.unsigned', { ...coverage, names })
 }

@@ -1,0 +1,127 @@
+package timeline
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/notify/delivery"
+	"github.com/guantong-net/guantong/fusion/people/presence"
+	"github.com/guantong-net/guantong/fusion/plan"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+func (p *reading) runs() error {
+	if !p.filter.wants(Plan, Receipt) {
+		return nil
+	}
+	runs, err := p.view.PlanRuns(0, p.until, fusion.ID{}, state.MaxLimit)
+	for _, run := range runs {
+		if run.Ended != 0 && run.Ended < p.from-day {
+			continue
+		}
+		for i, c := range run.Changes {
+			p.addOwn(Item{Key: fmt.Sprint(run.ID, " level ", i), Of: run.ID.String(), Kind: Plan, What: levelWord(c.Level),
+				At: c.At, Who: p.person(c.By), Text: strings.TrimSpace(run.Name + "\n" + c.Note), Exercise: run.Exercise})
+		}
+		steps, err := p.view.RunSteps(run.ID)
+		p.note(err)
+		for _, s := range steps {
+			p.addStep(s, run)
+		}
+	}
+	return err
+}
+
+func levelWord(level uint8) string {
+	if level == state.AtEnd {
+		return "response_end"
+	}
+	return fmt.Sprint("level_", level)
+}
+
+// addStep adds a step when it began, with its present state, and each answer to it.
+func (p *reading) addStep(s state.RunStep, run state.PlanRun) {
+	key, at := stepKey(s), cmp.Or(s.Began, s.Ended)
+	for _, c := range run.Changes {
+		if c.At <= at {
+			run.Level = c.Level
+		}
+	}
+	s.Step.Title = plan.Fill(s.Step.Title, run)
+	x := Item{Key: key, Of: s.Run.String(), Kind: Plan, What: "step_" + string(s.State), At: at,
+		Who: p.person(cmp.Or(s.EndedBy, s.By)), Reason: s.Result.Reason, Exercise: s.Exercise,
+		Text: strings.TrimSpace(s.Step.Title + "\n" + cmp.Or(s.Note, plan.Fill(s.Step.Text, run)))}
+	p.addReceipts(&x, s)
+	p.addOwn(x)
+	for _, a := range s.Result.Asked {
+		p.addOwn(Item{Key: fmt.Sprint(key, " ", a.Number), Of: s.Run.String(), Kind: Plan, What: "step_answer",
+			At: a.Answered, Unit: a.Number, Who: a.Name, Text: strings.TrimSpace(s.Step.Title + "\n" + a.Text),
+			Exercise: s.Exercise})
+	}
+}
+
+func stepKey(s state.RunStep) string { return fmt.Sprint(s.Run, " step ", s.N) }
+
+// tellsPeople reports whether a step has a list of its own. A warning's step has the warning's.
+func tellsPeople(s state.RunStep) bool {
+	return slices.Contains([]state.StepKind{state.MessageStep, state.TaskStep, state.CallStep}, s.Step.Kind)
+}
+
+// addReceipts counts a step's people as the response's board does. Its call list knows only this site's, and none of
+// the answers that came by another way.
+func (p *reading) addReceipts(step *Item, s state.RunStep) {
+	if !tellsPeople(s) || s.Began == 0 || s.Began >= p.until {
+		return
+	}
+	parent := Item{Of: step.Key, At: step.At, Exercise: step.Exercise}
+	add := func(what string, unit fusion.Number, name string, at Millis, reason string) {
+		x := receipt(parent, s.Step.Title, what, unit, cmp.Or(name, p.nameOf(unit)))
+		x.Key, x.At, x.Reason = x.Key+" "+what, at, reason
+		p.addOwn(x)
+	}
+	for _, a := range s.Result.Asked {
+		if a.Answered != 0 {
+			add(confirmed, a.Number, a.Name, a.Answered, "")
+		}
+	}
+	if !p.has(step.At) {
+		return
+	}
+	nobodyOnline := delivery.Live{Now: p.now, Presence: func(fusion.Number) presence.Entry { return presence.Entry{} }}
+	list, err := delivery.NewReader(p.view, nobodyOnline).Steps([]state.RunStep{s})
+	if p.note(err); len(list) == 0 {
+		return
+	}
+	n := list[0].People
+	step.Coverage = &Coverage{Meant: n.Meant(), Reached: n.Delivered + n.Confirmed, Confirmed: n.Confirmed}
+	for _, x := range list[0].Unreached {
+		reason := "" // the others tell how things stand today
+		if x.Reason == delivery.OtherSite {
+			reason = string(x.Reason)
+		}
+		add(unreached, x.Unit, x.Name, step.At, reason)
+	}
+}
+
+// stepsOfLists returns the key of the step that each call list serves.
+func (p *reading) stepsOfLists() map[fusion.ID]string {
+	keys := make(map[fusion.ID]string)
+	runs, err := p.view.PlanRuns(0, p.until, fusion.ID{}, state.MaxLimit)
+	p.note(err)
+	for _, run := range runs {
+		if run.Ended != 0 && run.Ended < p.from-day {
+			continue
+		}
+		steps, err := p.view.RunSteps(run.ID)
+		p.note(err)
+		for _, s := range slices.DeleteFunc(steps, func(s state.RunStep) bool { return !tellsPeople(s) }) {
+			for _, id := range append(s.Result.Objects, s.Result.Notice) {
+				keys[id] = stepKey(s)
+			}
+		}
+	}
+	return keys
+}

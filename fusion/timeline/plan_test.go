@@ -1,0 +1,36 @@
+package timeline_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+)
+
+func TestATaskCountsItsAnswersAndNotOnlyItsCallList(t *testing.T) {
+	p := newProvince(t)
+	s := p.township
+	plan := s.Do(command.PlanSet, state.PlanChange{Content: state.PlanContent{Name: "防台风", Steps: []state.Step{
+		{Level: 4, Kind: state.TaskStep, Title: "巡堤", To: []string{"网格员", "村民"}, Text: "巡堤", Within: 600}}}})
+	run := s.Do(command.PlanStart, state.RunChange{ID: plan, Level: 4})
+	s.Do(command.StepProgress, state.StepChange{Run: run, N: 1})
+	list := s.Do(command.NoticeAdd, state.Notice{Kind: state.CallList, Title: "巡堤"})
+	s.Do(command.NoticeList, state.NoticeListing{Notice: list, Complete: true,
+		Recipients: []state.Recipient{{Unit: warden, Name: "网格员"}}})
+	s.Do(command.StepProgress, state.StepChange{Run: run, N: 1, Outcome: &state.StepOutcome{Notice: list,
+		Meant: []fusion.Number{warden, villager},
+		Asked: []state.Asked{{Number: warden, Name: "网格员"}, {Number: villager, Name: "村民"}}}})
+	p.run(72 * time.Second)
+	s.Do(command.StepAnswer, state.StepChange{Run: run, N: 1, Who: warden, Text: "水位3米"})
+	p.run(time.Minute)
+
+	reaches := p.review(s).figures().Reaches
+	if len(reaches) != 1 {
+		t.Fatalf("the task is counted %d times", len(reaches))
+	}
+	task := reaches[0]
+	wantText(t, "the task", []any{*task.Item.Coverage, task.Confirmations.Least, task.Missed},
+		"[{2 1 1} 72000 [{3 村民 false }]]")
+}
