@@ -3,6 +3,7 @@ package api
 import (
 	"context"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/guantong-net/guantong/clients/wire"
@@ -86,9 +87,26 @@ func (s *Server) alertOf(c *caller, q wire.AlertRequest) state.Alert {
 		if _, err := v.Group(q.Group); err == nil && (vis.mayJoin(q.Group) || q.Group == c.disclosed) {
 			a.Group = q.Group
 		}
+		if a.Lat == nil {
+			a.Lat, a.Lon = placeSinceLastPress(v, a)
+		}
 		return v.ClusterVersion()
 	})
 	return a.Mended().ForVersion(version) // Mended drops the details that the record would refuse
+}
+
+// placeSinceLastPress returns a caller's newer location, if a press without a place continues an alert that has one.
+// The alert would otherwise show the new call at the old place.
+func placeSinceLastPress(v *state.View, press state.Alert) (lat, lon *float64) {
+	open, _ := v.OpenAlerts() // without them the alert keeps its place
+	f, noFix := v.Fix(press.Unit)
+	isContinued := func(a state.Alert) bool {
+		return a.Unit == press.Unit && a.Device == press.Device && a.Lat != nil && f.At > max(a.Raised, a.Pressed)
+	}
+	if press.Device == "" || noFix != nil || !slices.ContainsFunc(open, isContinued) {
+		return nil, nil
+	}
+	return &f.Lat, &f.Lon
 }
 
 // deviceOf returns the key by which repeated presses are merged into one alert. A dispatcher's alert with a

@@ -23,12 +23,8 @@ func (a *mumbleAccount) Waiting() ([]mumble.Text, error) {
 	messages, err1 := view(a.server, a.waitingMessages)
 	orders, err2 := view(a.server, a.waitingOrders)
 	list := append(messages, orders...)
-	notices, err3 := a.server.listOwnNotices(a.request(context.Background()))
-	for _, n := range notices.Items {
-		if n.Cause == "" && n.Confirmed == 0 && (n.MustConfirm || n.Delivered == 0) {
-			list = append(list, textOfNotice(n))
-		}
-	}
+	notices, err3 := a.waitingNotices()
+	list = append(list, notices...)
 	alerts, err4 := view(a.server, (*state.View).OpenAlerts)
 	for _, x := range alerts {
 		if t, ok := a.TextOf(state.Event{Type: "alert", Key: x.ID.String(), Data: x}); ok {
@@ -37,6 +33,16 @@ func (a *mumbleAccount) Waiting() ([]mumble.Text, error) {
 	}
 	slices.SortStableFunc(list, func(a, b mumble.Text) int { return cmp.Compare(a.At, b.At) })
 	return list, cmp.Or(err1, err2, err3, err4)
+}
+
+func (a *mumbleAccount) waitingNotices() (list []mumble.Text, _ error) {
+	notices, err := a.server.listOwnNotices(a.request(context.Background()))
+	for _, n := range notices.Items {
+		if n.Cause == "" && n.Confirmed == 0 && (n.MustConfirm || n.Delivered == 0) {
+			list = append(list, textOfNotice(n))
+		}
+	}
+	return list, err
 }
 
 // waitingMessages lists the messages other than orders, and says how many it has left out.

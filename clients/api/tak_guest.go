@@ -13,7 +13,7 @@ import (
 )
 
 // takGuest implements tak.Account for a partner's app. Besides what is disclosed to the partner, it gets only the
-// messages to itself, and news of its own alert.
+// messages and notices to itself, and news of its own alert.
 type takGuest struct{ *takAccount }
 
 // electionTime is how long a device keeps its sight at a node that knows no leader.
@@ -62,7 +62,11 @@ func (a takGuest) Waiting() (list []tak.Text, _ error) {
 		}
 		return err
 	})
-	return list, err
+	if err != nil {
+		return list, err
+	}
+	notices, err := a.app.waitingNotices()
+	return append(list, notices...), err
 }
 
 func (a takGuest) isRecipient(m state.Message) bool {
@@ -72,16 +76,18 @@ func (a takGuest) isRecipient(m state.Message) bool {
 func (a takGuest) TextOf(e state.Event) (tak.Text, bool) {
 	m, isMessage := e.Data.(state.Message)
 	alert, isAlert := e.Data.(state.Alert)
-	if (isMessage && a.isRecipient(m)) || (isAlert && alert.Unit == a.device.Unit) {
+	_, isNotice := e.Data.(state.Concerned) // it has a text only for those on its list
+	if isNotice || (isMessage && a.isRecipient(m)) || (isAlert && alert.Unit == a.device.Unit) {
 		t, ok := a.takAccount.TextOf(e)
 		return fromDutyRoom(t), ok
 	}
 	return tak.Text{}, false
 }
 
-// Receipt counts only for a direct message. The picture's texts have IDs that the record doesn't know.
+// Receipt counts only for a direct message or a notice. The picture's texts have IDs that the record doesn't know.
 func (a takGuest) Receipt(ctx context.Context, t tak.Text, reached state.ReceiptState) error {
-	if m, _ := getObject(a.server, (*state.View).Message, t.ID); !a.isRecipient(m) {
+	m, _ := getObject(a.server, (*state.View).Message, t.ID)
+	if _, noNotice := getObject(a.server, (*state.View).Notice, t.ID); noNotice != nil && !a.isRecipient(m) {
 		return nil
 	}
 	return a.takAccount.Receipt(ctx, t, reached)

@@ -60,3 +60,12 @@ func TestNobodyIsErasedWhileAZonesAlertIsAboutThem(t *testing.T) {
 	s.Do(command.AlertClear, state.AlertChange{ID: alert})
 	s.want(s.token("dave"), erase, "2")
 }
+
+func TestAFurtherCallForHelpWithoutAPlaceIsAtTheNewerLocation(t *testing.T) {
+	s := newStrictSite(t, identity.Rules{})
+	bob := s.token("bob")
+	s.want(bob, `POST /alerts {"lat":28.25,"lon":119}`, "2")
+	s.pass(time.Minute)
+	s.want(bob, fmt.Sprintf(`PUT /units/%d/fix {"lat":28.75,"lon":119}`, bobUnit), "2")
+	s.want(bob, `POST /alerts {"text":"还在水里"}`, "2", "28.75")
+}

@@ -22,6 +22,9 @@ func (s *session) takeChat(e cot.Event) {
 	chat := e.Detail.Child("__chat")
 	if s.claimsAnother(chat.Child("chatgrp").Attr("uid0")) || s.claimsAnother(e.Detail.Child("link").Attr("uid")) {
 		s.refuse(FalseIdentity)
+		if text := e.Detail.Child("remarks").Text; (state.Message{Text: text}).HasHelpWords() {
+			s.enqueue(func(ctx context.Context) { s.write(ctx, uidDutyRoom, text) }) // under the certificate's name
+		}
 		return
 	}
 	if text := strings.TrimSpace(e.Detail.Child("remarks").Text); text != "" {

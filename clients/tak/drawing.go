@@ -69,8 +69,33 @@ func (s *session) takeDrawing(e cot.Event) {
 	case e.Type != cot.Delete && shape.Check() != nil:
 		s.enqueue(func(context.Context) { s.say(fmt.Sprintf(textNotDrawn, cmp.Or(shape.Text, nameDrawing))) })
 	default:
-		to := s.addressedGroups(e)
-		s.enqueue(func(ctx context.Context) { s.draw(ctx, uid, shape, to) })
+		to, remarks := s.addressedGroups(e), remarksOf(e)
+		s.enqueue(func(ctx context.Context) {
+			s.draw(ctx, uid, shape, to)
+			s.passRemarks(ctx, uid, shape, remarks)
+		})
+	}
+}
+
+// remarksOf returns what the user has written into a marker, for which an annotation has no room.
+func remarksOf(e cot.Event) string {
+	const casevac = "b-r-f-h-c"
+	text := e.Detail.Child("remarks").Text
+	if e.Type == casevac {
+		text = textCasevac + e.Detail.Child("_medevac_").Attr("medline_remarks") + " " + text
+	}
+	return fusion.Shorten(strings.TrimSpace(text), maxText)
+}
+
+// passRemarks writes a marker's remarks to the duty room, once: apps repeat their markers.
+func (s *session) passRemarks(ctx context.Context, uid string, shape state.AnnotationShape, remarks string) {
+	if remarks == "" || len(shape.Points) == 0 || !s.inbox.add("remarks "+uid+" "+remarks, Text{}) {
+		return
+	}
+	at := shape.Points[0]
+	text := fmt.Sprintf("“%s”（%.5f, %.5f）：%s", cmp.Or(shape.Text, nameDrawing), at.Lat, at.Lon, remarks)
+	if _, err := s.account.Write(ctx, nil, text); err != nil {
+		s.say(textNotSent + excerpt(text))
 	}
 }
 

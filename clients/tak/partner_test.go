@@ -2,6 +2,7 @@ package tak_test
 
 import (
 	"bytes"
+	"regexp"
 	"slices"
 	"testing"
 	"time"
@@ -111,4 +112,33 @@ func TestAPartnersDeviceCallsForHelpWithoutADisclosure(t *testing.T) {
 	if len(look(r, (*state.View).TAKDevices))+len(look(r, (*state.View).Fixes)) != 0 {
 		t.Error("the device has outlived its partner")
 	}
+}
+
+func TestAPartnersDeviceGetsAndConfirmsACallList(t *testing.T) {
+	r := newRig(t)
+	guest := r.join(r.pack(wire.TAKRequest{Partner: r.addPartner(), Name: "一号艇"}))
+	unit := look(r, (*state.View).TAKDevices)[0].Unit
+	list := r.Do(command.NoticeAdd, state.Notice{Kind: state.CallList, Title: "核实安全"})
+	r.Do(command.NoticeList, state.NoticeListing{Notice: list, Complete: true,
+		Rules:      []state.CallRule{{Confirm: true, Rounds: 1}},
+		Recipients: []state.Recipient{{Unit: unit, Name: "一号艇", Rule: 1, MustConfirm: true}}})
+	asked := guest.await("核实安全", "请回复").Detail.Child("remarks").Text
+	guest.chat("guantong-duty", regexp.MustCompile(`收到 \d{3}`).FindString(asked))
+	guest.await("已确认")
+}
+
+func TestAMarkersRemarksReachTheDutyRoomAndItsTeamSeesIt(t *testing.T) {
+	r := newRig(t)
+	partner := r.addPartner()
+	r.disclose(partner, true)
+	guest := r.join(r.pack(wire.TAKRequest{Partner: partner, Name: "一号艇"}))
+	mate := r.join(r.pack(wire.TAKRequest{Partner: partner, Name: "二号艇"}))
+	guest.send("m", cot.Spot, &cot.Point{Lat: 35, Lon: 120}, cot.Tag("contact", "callsign", "塌方"),
+		cot.Tag("remarks").WithText("三人被困"))
+	mate.await(cot.Spot, "塌方")
+	r.until("the duty room has the remarks", func() bool {
+		return slices.ContainsFunc(r.messages(), func(m state.Message) bool {
+			return m.DutyRoom && m.Text == "“塌方”（35.00000, 120.00000）：三人被困"
+		})
+	})
 }

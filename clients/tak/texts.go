@@ -32,8 +32,9 @@ const (
 	textNoSuchCode   = "没有这个编号的待确认消息：可能已确认、已结束，或编号有误。"
 	textStillWaits   = "这条回复没有确认“%s”。请回复“收到 %s”确认。"
 
-	textDrawn       = "“%s”已标到共用的地图上，值班室和其他人都能看到。"
+	textDrawn       = "“%s”已标到共用的地图上，值班室和本站人员都能看到。"
 	textDrawnForAll = "我在地图上标了“%s”。"
+	textCasevac     = "请求后送伤员（CASEVAC）。"
 	textNotDrawn    = "“%s”没有标到地图上：图形无效、标绘太多、没有权限，或暂时不能保存。"
 	textNotYours    = "别人的位置和标绘不能在这里修改，请告诉值班室。"
 )

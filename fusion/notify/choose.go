@@ -20,6 +20,7 @@ type resident struct {
 	name          string
 	fix           state.Fix // zero: the location is unknown
 	bareAccount   bool      // see isBareAccount
+	guest         bool      // a partner's unit
 }
 
 // maxFixAge is how long a fix counts as proof that somebody is outside an area.
@@ -27,6 +28,12 @@ const maxFixAge = 30 * time.Minute
 
 // residents lists this site's own people and devices, by number.
 func residents(v *state.View) ([]resident, error) {
+	list, err := residentsAndGuests(v)
+	return slices.DeleteFunc(list, func(r resident) bool { return r.guest }), err
+}
+
+// residentsAndGuests adds partners' units, which have no division here.
+func residentsAndGuests(v *state.View) ([]resident, error) {
 	site, err1 := v.Site()
 	place, err2 := v.Place()
 	contacts, err3 := v.Contacts()
@@ -38,17 +45,19 @@ func residents(v *state.View) ([]resident, error) {
 	own := state.DivisionOf(place.Code)
 	err := v.EachUnit(func(u state.Unit) {
 		ours := u.Number.Site() == site.Number || u.Number.InBook() // InBook: only in our address book
-		if u.Revoked || u.Kind == state.GatewayUnit || !ours {
+		if u.Revoked || (u.Kind == state.GatewayUnit && !u.IsPartners()) || !ours {
 			return
 		}
-		r := resident{name: u.Label()}
+		r := resident{name: u.Label(), guest: u.IsPartners()}
 		r.Contact = byUnit(contacts, u.Number, func(c state.Contact) fusion.Number { return c.Unit })
 		r.fix = byUnit(fixes, u.Number, func(f state.Fix) fusion.Number { return f.Unit })
 		r.Unit = u.Number
 		list = append(list, r)
 	})
 	for i, r := range list { // after the scan, since scans can't be nested
-		list[i].bareAccount, list[i].Division = r.isBareAccount(v), cmp.Or(r.Division, own)
+		if !r.guest {
+			list[i].bareAccount, list[i].Division = r.isBareAccount(v), cmp.Or(r.Division, own)
+		}
 	}
 	return list, err
 }
@@ -137,7 +146,7 @@ type priorState struct {
 
 // Choose returns the people whom a notice concerns now. Their rules are the edited ones, or those of cfg.
 func Choose(v *state.View, n state.Notice, cfg Config, now time.Time) ([]state.Recipient, error) {
-	people, err1 := residents(v)
+	people, err1 := residentsAndGuests(v)
 	duty, err2 := dutyroster.At(v, now)
 	cfg, err3 := cfg.forNotice(v, n.ID)
 	if err := cmp.Or(err1, err2, err3); err != nil {
@@ -159,9 +168,12 @@ func chooseAmong(v *state.View, people []resident, duty dutyroster.Now, n state.
 	for _, p := range c.revoked {
 		list = append(list, c.recipient(p))
 	}
-	hasPeople := slices.ContainsFunc(people, func(p resident) bool { return !p.bareAccount })
+	hasPeople := slices.ContainsFunc(people, func(p resident) bool { return !p.bareAccount && !p.guest })
 	for _, p := range c.withRoles(people) {
 		if p.bareAccount && hasPeople && !c.named[p.Unit] && !c.earlier[p.Unit].attempted && !listening(p.Unit) {
+			continue
+		}
+		if p.guest && !c.meansGuest(p) {
 			continue
 		}
 		if r := c.recipient(p); r.Why != "" {
@@ -169,6 +181,19 @@ func chooseAmong(v *state.View, people []resident, duty dutyroster.Now, n state.
 		}
 	}
 	return c.onePerPerson(list), nil
+}
+
+// meansGuest keeps "everybody" from including partners. A notice names them, finds them in its area, or follows one
+// that did.
+func (c *chooser) meansGuest(p resident) bool {
+	if c.named[p.Unit] || c.earlier[p.Unit].listed {
+		return true
+	}
+	if c.notice.Warning == nil {
+		return false
+	}
+	_, cover := p.part(c.notice.Warning.Warning, c.now)
+	return cover == warning.Inside
 }
 
 func (c *chooser) readNamed(v *state.View) error {

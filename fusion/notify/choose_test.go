@@ -57,6 +57,30 @@ func TestOnlyThoseWhoAreShownToBeOutsideAreLeftOut(t *testing.T) {
 	}
 }
 
+func TestAPartnersDeviceIsChosenOnlyByNameOrWithinTheArea(t *testing.T) {
+	s := newCounty(t)
+	const inside, far, unplaced fusion.Number = 10001, 10002, 10003
+	for _, n := range []fusion.Number{inside, far, unplaced} {
+		s.do(command.UnitSet, state.Unit{Number: n, Name: "蓝天", Kind: state.GatewayUnit, Org: state.PartnerOrg})
+	}
+	s.do(command.FixSet, state.Fix{Unit: inside, Lat: 28, Lon: 119})
+	s.do(command.FixSet, state.Fix{Unit: far, Lat: 30, Lon: 119})
+	circle := warning.Area{{Circles: []warning.Circle{{Centre: warning.Point{Lat: 28, Lon: 119}, Metres: 5000}}}}
+	warn := func(area warning.Area) state.Notice {
+		w := warning.Warning{Parts: []warning.Part{{Area: area}}}
+		return state.Notice{Kind: state.WarningIssued, Warning: &state.StoredWarning{Warning: w}}
+	}
+	named := state.Notice{Kind: state.CallList, Audience: state.Audience{Units: []fusion.Number{far}, NamedOnly: true}}
+	for want, n := range map[fusion.Number]state.Notice{inside: warn(circle), far: named, 0: warn(nil)} {
+		list, err := state.Look(s, func(v *state.View) ([]state.Recipient, error) {
+			return notify.Choose(v, n, s.cfg, s.now())
+		})
+		if err != nil || len(list) != min(int(want), 1) || (want != 0 && list[0].Unit != want) {
+			t.Errorf("want only %d: %+v, %v", want, list, err)
+		}
+	}
+}
+
 func TestEachPersonGetsTheWorstPartThatMayConcernThem(t *testing.T) {
 	s := newCounty(t)
 	for i, d := range []warning.Division{"331124101000", "331124102000", "331124103000", ""} {

@@ -138,7 +138,7 @@ func (l *lister) choose(v *state.View, entry *listing) (unlisted []state.Recipie
 	// A new notice never uses people cached before it came: those who were entered just before must get it too.
 	newerThanCache := !listComplete(entry.notice) && !entry.peopleRead
 	if l.people == nil || time.Since(l.readAt) > peopleTTL || newerThanCache {
-		if l.people, err = residents(v); err != nil {
+		if l.people, err = residentsAndGuests(v); err != nil {
 			return nil, err
 		}
 		l.readAt = time.Now()

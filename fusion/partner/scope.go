@@ -32,6 +32,9 @@ func (s *survey) resolve(d state.Disclosure) scope {
 			x.units[n] = true
 		}
 	}
+	if s.isClosed(d.Incident) { // its people go on to other things
+		return x
+	}
 	items, err := s.view.IncidentItems(d.Incident)
 	s.note(err)
 	for _, item := range items {
@@ -42,6 +45,16 @@ func (s *survey) resolve(d state.Disclosure) scope {
 		}
 	}
 	return x
+}
+
+// isClosed reports whether an incident is over. A merged one goes on as part of another.
+func (s *survey) isClosed(incident fusion.ID) bool {
+	in, err := s.view.Incident(incident)
+	if !s.note(err) || in.State != state.IncidentClosed {
+		return false
+	}
+	chain, err := s.view.ReportChain(incident)
+	return !s.note(err) || chain.MergedInto.IsZero()
 }
 
 func (x scope) admitsMark(exercise string) bool { return exercise == "" || x.Exercises || x.seesMarked }

@@ -44,6 +44,7 @@ func (s *survey) ordersToDevices() (list []DisclosedMessage) {
 		s.note(err)
 		for _, m := range messages {
 			if x := s.message(m, fusion.ID{}); x.Order {
+				x.Text = "（发给你方在临时组内的设备）" + x.Text // "to your devices in a temporary group"
 				list = append(list, x)
 			}
 		}

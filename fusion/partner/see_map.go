@@ -72,7 +72,7 @@ func (s *survey) annotations() (list []DisclosedAnnotation) {
 	return list
 }
 
-// sentDrawings lists the further drawings that TAK devices have sent to the groups that the partner reads.
+// sentDrawings lists the further drawings of the partner's own devices, and those sent to the groups that it reads.
 func (s *survey) sentDrawings(known []state.Annotation) (list []state.Annotation) {
 	scopes, listed := s.scopesOf(state.DisclosedMessages), map[fusion.ID]bool{}
 	for _, a := range known {
@@ -88,7 +88,7 @@ func (s *survey) sentDrawings(known []state.Annotation) (list []state.Annotation
 				shows := func(x scope) bool { return slices.Contains(x.Groups, to.Group) && x.admitsMark(a.Exercise) }
 				return slices.ContainsFunc(scopes, shows) && to.At >= s.Since[s.id("group", to.Group)]
 			}
-			if s.note(err) && slices.ContainsFunc(sent.To, reads) {
+			if s.note(err) && (d.Partner == s.Partner.ID || slices.ContainsFunc(sent.To, reads)) {
 				a.AnnotationShape = sent.Shape
 				list = append(list, a)
 			}
@@ -103,10 +103,9 @@ func (s *survey) incidents() (list []DisclosedIncident) {
 		id := s.id("incident", x.Incident)
 		listed := slices.ContainsFunc(list, func(other DisclosedIncident) bool { return other.ID == id })
 		if s.note(err) && !listed && x.admitsMark(in.Exercise) {
-			chain, err := s.view.ReportChain(in.ID)
-			merged := s.note(err) && !chain.MergedInto.IsZero()
+			closed := s.isClosed(in.ID)
 			list = append(list, DisclosedIncident{ID: id, Title: MaskNumbers(in.Title), Place: MaskNumbers(in.Place),
-				Level: in.Level, Began: in.Began, Closed: in.State == state.IncidentClosed && !merged, Merged: merged,
+				Level: in.Level, Began: in.Began, Closed: closed, Merged: in.State == state.IncidentClosed && !closed,
 				Point: s.pin(x), Exercise: in.Exercise != ""})
 		}
 	}
@@ -133,12 +132,16 @@ func (s *survey) warnings() (list []DisclosedWarning) {
 		for _, part := range n.Warning.Parts {
 			texts = append(texts, part.Text().Description, part.Text().Instruction)
 		}
+		if n.Kind == state.WarningCancelled {
+			texts = nil // they may repeat the warning
+		}
 		list = append(list, DisclosedWarning{ID: s.id("warning", n.ID), Title: n.Title, Colour: n.Colour.String(),
 			Text: strings.TrimSpace(strings.Join(texts, "\n")), At: n.At, Exercise: n.Exercise != ""})
 	}
 	return list
 }
 
+// publicWarnings lists those in force, and the all-clears of the last hour.
 func (s *survey) publicWarnings() (list []state.Notice, _ error) {
 	ids, err := s.view.OpenNotices()
 	for _, id := range ids {
@@ -150,5 +153,13 @@ func (s *survey) publicWarnings() (list []state.Notice, _ error) {
 			list = append(list, n)
 		}
 	}
+	const allClearShown = state.Millis(3600e3)
+	s.note(s.view.EachNotice(s.now-allClearShown, func(_ state.Millis, n state.Notice) bool {
+		if n.Kind == state.WarningCancelled && n.Warning != nil && n.Warning.Scope == warning.Public {
+			n.Title, n.Colour = "预警解除："+n.Title, warning.NoColour // "all clear"
+			list = append(list, n)
+		}
+		return true
+	}))
 	return list, err
 }

@@ -149,3 +149,26 @@ func TestAMergedIncidentIsNotShownAsClosed(t *testing.T) {
 	s.do(command.ReportMerge, state.ReportMerging{Incident: first, Into: second})
 	s.shows("滑坡 merged", "堰塞湖 closed")
 }
+
+func TestAClosedIncidentChoosesNobody(t *testing.T) {
+	s := newSite(t)
+	incident := s.do(command.IncidentOpen, state.IncidentOpening{Title: "滑坡"})
+	s.do(command.IncidentFile, state.IncidentItem{Incident: incident, Kind: state.UnitItem, Key: wang.String()})
+	s.disclose(state.DisclosureScope{Incident: incident}, state.DisclosedIncident, state.DisclosedLocations)
+	s.do(command.FixSet, state.Fix{Unit: wang, Lat: 30.25, Lon: 120})
+	s.shows("30.25", "closed")
+	s.do(command.IncidentSet, state.IncidentChange{ID: incident, State: state.IncidentClosed, Result: "已处置"})
+	s.shows("closed", "30.25")
+}
+
+func TestAWarningsAllClearIsShown(t *testing.T) {
+	s := newSite(t)
+	s.disclose(state.DisclosureScope{}, state.DisclosedWarnings)
+	w := warning.Warning{ID: warning.ID{Sender: "office", Identifier: "1", Sent: s.now.Truncate(time.Second)},
+		Kind: warning.Alert, Status: warning.Actual, Scope: warning.Public,
+		Parts: []warning.Part{{Colour: warning.Red, Texts: []warning.Text{{Headline: "暴雨", Description: "立即转移"}}}}}
+	s.do(command.NoticeAdd, state.Notice{Warning: &state.StoredWarning{Warning: w}})
+	w.Refers, w.Kind, w.ID.Identifier = []warning.ID{w.ID}, warning.Cancel, "2"
+	s.do(command.NoticeAdd, state.Notice{Warning: &state.StoredWarning{Warning: w}})
+	s.shows("预警解除", `立即转移 "red"`)
+}

@@ -18,8 +18,8 @@ type TAKDrawing struct {
 	Groups []fusion.Number `json:"groups,omitempty"` // to which it is sent, besides those of earlier changes
 }
 
-// SentDrawing is an annotation that a device has sent to a group. Partners who read the group see it as the device has
-// drawn it, since a dispatcher who changes it doesn't mean them.
+// SentDrawing is an annotation that a device has sent to groups, or to its own team of a partner. Partners see it as the
+// device has drawn it, since a dispatcher who changes it doesn't mean them.
 type SentDrawing struct {
 	Annotation fusion.ID       `json:"annotation"`
 	Shape      AnnotationShape `json:"shape"`
@@ -38,7 +38,7 @@ func (d *TAKDevice) send(x TAKDrawing, at Millis) {
 	for _, n := range x.Groups {
 		sent.To = append(sent.To, GroupSince{Group: n, At: at})
 	}
-	if sent.To = sent.To[max(0, len(sent.To)-MaxRecipients):]; len(sent.To) > 0 {
+	if sent.To = sent.To[max(0, len(sent.To)-MaxRecipients):]; len(sent.To) > 0 || !d.Partner.IsZero() {
 		d.Sent = append(d.Sent, sent)
 	}
 }

@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { computed } from 'vue'
+import { marked } from '../plans/marked'
 import type { Frame } from './geo'
 import { clusters, inFrame, median, mercator, worldCorner, worldPixels } from './geo'
 import type { Box } from './labels'
@@ -31,6 +32,9 @@ function middleOf(markers: Marker[], worldSize: number) {
 
 /** Sites that are cut off, and people who need support, don't hide among the others. */
 const standsOut = (m: Marker) => (m.kind === 'site' ? !!m.hollow : !!m.urgent)
+/** The heaviest of a count gives it its name, so an exercise never names a real call for help. */
+const weightOf = (m: Marker) =>
+  Number(!m.name.startsWith(marked({ exercise: '-' }, ''))) * 4 + Number(!m.hollow) * 2 + Number(m.age === 'fresh')
 const statusOf = (m: Marker) => (m.status ? ` ${m.status}` : '')
 
 const zoom = computed(() => props.frame.zoom)
@@ -39,7 +43,7 @@ const merged = computed(() => {
   const [size, selected] = [worldPixels(zoom.value), props.selected]
   const merge = (list: Marker[]) => clusters(list.map((m) => {
     const { x, y } = mercator(m.at)
-    return { at: { x: x * size, y: y * size }, weight: Number(!m.hollow) * 2 + Number(m.age === 'fresh'), of: m }
+    return { at: { x: x * size, y: y * size }, weight: weightOf(m), of: m }
   }), spacing(list.length) * props.em).map(({ of }) => ({ of, at: middleOf(of, size) }))
   return [...markerKinds].reverse().flatMap((kind) => {
     const all = props.markers.filter((m) => m.kind === kind)

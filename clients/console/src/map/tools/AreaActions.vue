@@ -46,7 +46,10 @@ const elsewhere = computed(() => units.value.filter((unit) => isElsewhere(unit) 
 const outdated = computed(() => inside.value.filter((p) => ageOf(map.coarseNow - p.time) === 'past').length)
 const partners = usePartners()
 const neighbours = computed(() => partners.places
-  .map((p) => ({ name: p.name, n: p.locations.filter((at) => contains(props.area, at)).length })).filter((p) => p.n))
+  .map(({ name, locations, alerts }) => {
+    const all = [...locations, ...alerts.flatMap((a) => (a.point ? [{ ...a.point, id: a.unit }] : []))]
+    return { name, n: new Set(all.filter((at) => contains(props.area, at)).map((x) => x.id)).size }
+  }).filter((p) => p.n))
 const unplaced = computed(() => {
   const placed = new Set([session.unit, ...map.units.map((p) => p.unit)])
   return people.people.filter((p) => p.kind === 'person' && !placed.has(p.number)).length
