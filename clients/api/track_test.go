@@ -54,7 +54,8 @@ func TestNobodyIsErasedWhileAZonesAlertIsAboutThem(t *testing.T) {
 	s.Do(command.AnnotationSet, state.AnnotationChange{ID: zone, Shape: state.AnnotationShape{Kind: "area", Danger: true,
 		Points: []state.AnnotationPoint{{Lat: 30, Lon: 119}, {Lat: 31, Lon: 119}, {Lat: 31, Lon: 120}}}})
 	s.Do(command.ZoneVisitsSet, state.ZoneVisits{Zone: zone, Revision: 1, Visits: []state.ZoneVisit{{Unit: aliceUnit}}})
-	alert := s.Do(command.AlertRaise, state.Alert{Unit: state.DutyRoom(aliceUnit), Device: state.ZoneDevice + zone.String()})
+	alert := s.Do(command.AlertRaise, state.Alert{Unit: state.DutyRoom(aliceUnit),
+		Device: state.ZoneDevice + zone.String()})
 	erase := fmt.Sprintf("DELETE /people/%d/data", aliceUnit)
 	s.want(s.token("dave"), erase, "409", "person_in_zone")
 	s.Do(command.AlertClear, state.AlertChange{ID: alert})

@@ -32,7 +32,7 @@ func residents(v *state.View) ([]resident, error) {
 	return slices.DeleteFunc(list, func(r resident) bool { return r.guest }), err
 }
 
-// residentsAndGuests adds partners' units, which have no division here.
+// residentsAndGuests adds partners' units.
 func residentsAndGuests(v *state.View) ([]resident, error) {
 	site, err1 := v.Site()
 	place, err2 := v.Place()
@@ -55,9 +55,7 @@ func residentsAndGuests(v *state.View) ([]resident, error) {
 		list = append(list, r)
 	})
 	for i, r := range list { // after the scan, since scans can't be nested
-		if !r.guest {
-			list[i].bareAccount, list[i].Division = r.isBareAccount(v), cmp.Or(r.Division, own)
-		}
+		list[i].bareAccount, list[i].Division = !r.guest && r.isBareAccount(v), cmp.Or(r.Division, own)
 	}
 	return list, err
 }
@@ -183,17 +181,17 @@ func chooseAmong(v *state.View, people []resident, duty dutyroster.Now, n state.
 	return c.onePerPerson(list), nil
 }
 
-// meansGuest keeps "everybody" from including partners. A notice names them, finds them in its area, or follows one
-// that did.
+// guestStay is how long after its last location a partner's device counts as working here.
+const guestStay = 24 * time.Hour
+
+// meansGuest reports whether a notice is for a partner's unit: it names it, or follows one that listed it. A real
+// public warning also is, if the unit works here and may be in its area.
 func (c *chooser) meansGuest(p resident) bool {
 	if c.named[p.Unit] || c.earlier[p.Unit].listed {
 		return true
 	}
-	if c.notice.Warning == nil {
-		return false
-	}
-	_, cover := p.part(c.notice.Warning.Warning, c.now)
-	return cover == warning.Inside
+	w, worksHere := c.notice.Warning, p.fix.At != 0 && c.now.Sub(time.UnixMilli(int64(p.fix.At))) < guestStay
+	return worksHere && w != nil && w.Scope == warning.Public && c.notice.Exercise == ""
 }
 
 func (c *chooser) readNamed(v *state.View) error {

@@ -1,6 +1,7 @@
 package notify_test
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -66,17 +67,26 @@ func TestAPartnersDeviceIsChosenOnlyByNameOrWithinTheArea(t *testing.T) {
 	s.do(command.FixSet, state.Fix{Unit: inside, Lat: 28, Lon: 119})
 	s.do(command.FixSet, state.Fix{Unit: far, Lat: 30, Lon: 119})
 	circle := warning.Area{{Circles: []warning.Circle{{Centre: warning.Point{Lat: 28, Lon: 119}, Metres: 5000}}}}
-	warn := func(area warning.Area) state.Notice {
-		w := warning.Warning{Parts: []warning.Part{{Area: area}}}
-		return state.Notice{Kind: state.WarningIssued, Warning: &state.StoredWarning{Warning: w}}
+	warn := func(area warning.Area, exercise string) state.Notice {
+		w := warning.Warning{Scope: warning.Public, Parts: []warning.Part{{Area: area}}}
+		return state.Notice{Kind: state.WarningIssued, Exercise: exercise, Warning: &state.StoredWarning{Warning: w}}
 	}
-	named := state.Notice{Kind: state.CallList, Audience: state.Audience{Units: []fusion.Number{far}, NamedOnly: true}}
-	for want, n := range map[fusion.Number]state.Notice{inside: warn(circle), far: named, 0: warn(nil)} {
+	for name, c := range map[string]struct {
+		notice state.Notice
+		want   []fusion.Number
+	}{
+		"a circle":    {warn(circle, ""), []fusion.Number{inside}},
+		"the county":  {warn(warning.Area{{Divisions: []warning.Division{"331124000000"}}}, ""), []fusion.Number{inside, far}},
+		"an exercise": {warn(circle, "防汛"), nil},
+		"by name": {state.Notice{Kind: state.CallList, Audience: state.Audience{Units: []fusion.Number{unplaced}}},
+			[]fusion.Number{unplaced}},
+	} {
 		list, err := state.Look(s, func(v *state.View) ([]state.Recipient, error) {
-			return notify.Choose(v, n, s.cfg, s.now())
+			return notify.Choose(v, c.notice, s.cfg, s.now())
 		})
-		if err != nil || len(list) != min(int(want), 1) || (want != 0 && list[0].Unit != want) {
-			t.Errorf("want only %d: %+v, %v", want, list, err)
+		isFor := func(r state.Recipient, n fusion.Number) bool { return r.Unit == n }
+		if err != nil || !slices.EqualFunc(list, c.want, isFor) {
+			t.Errorf("%s: %+v, %v", name, list, err)
 		}
 	}
 }

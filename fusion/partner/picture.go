@@ -47,7 +47,7 @@ type DisclosedIncident struct {
 	Level    uint8                  `json:"level,omitempty"`
 	Began    state.Millis           `json:"began"`
 	Closed   bool                   `json:"closed,omitempty"`
-	Merged   bool                   `json:"merged,omitempty"` // it goes on as part of another, which isn't disclosed with it
+	Merged   bool                   `json:"merged,omitempty"` // it goes on as part of another
 	Point    *state.AnnotationPoint `json:"point,omitempty"`
 	Exercise bool                   `json:"exercise,omitempty"`
 }

@@ -146,7 +146,7 @@ func (s *survey) publicWarnings() (list []state.Notice, _ error) {
 	ids, err := s.view.OpenNotices()
 	for _, id := range ids {
 		n, err := s.view.Notice(id)
-		if !s.note(err) || !n.Kind.Warns() || n.Warning == nil || n.Warning.Scope != warning.Public {
+		if !s.note(err) || !n.Kind.Warns() || !isPublic(n) {
 			continue
 		}
 		if end := n.Warning.End(); n.ReplacedBy.IsZero() && (end.IsZero() || state.MillisOf(end) > s.now) {
@@ -154,12 +154,25 @@ func (s *survey) publicWarnings() (list []state.Notice, _ error) {
 		}
 	}
 	const allClearShown = state.Millis(3600e3)
-	s.note(s.view.EachNotice(s.now-allClearShown, func(_ state.Millis, n state.Notice) bool {
-		if n.Kind == state.WarningCancelled && n.Warning != nil && n.Warning.Scope == warning.Public {
+	recent, recentErr := s.view.Notices(s.now-allClearShown, 0, fusion.ID{}, state.MaxLimit)
+	s.note(recentErr)
+	for _, n := range recent {
+		if n.Kind == state.WarningCancelled && isPublic(n) && !slices.ContainsFunc(n.Replaces, s.wasNotPublic) {
 			n.Title, n.Colour = "预警解除："+n.Title, warning.NoColour // "all clear"
 			list = append(list, n)
 		}
-		return true
-	}))
+	}
 	return list, err
+}
+
+func (s *survey) wasNotPublic(id fusion.ID) bool {
+	n, err := s.view.Notice(id)
+	return s.note(err) && !isPublic(n)
+}
+
+// isPublic is false for a warning that its author has meant only for some people, whatever its scope says. One that
+// came by an intake was published by its office, whomever we call about it.
+func isPublic(n state.Notice) bool {
+	forSome := n.Audience.NamedOnly || len(n.Audience.Duties) > 0
+	return n.Warning != nil && n.Warning.Scope == warning.Public && (!forSome || n.Source != "")
 }

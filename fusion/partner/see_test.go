@@ -1,6 +1,7 @@
 package partner_test
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
@@ -171,4 +172,21 @@ func TestAWarningsAllClearIsShown(t *testing.T) {
 	w.Refers, w.Kind, w.ID.Identifier = []warning.ID{w.ID}, warning.Cancel, "2"
 	s.do(command.NoticeAdd, state.Notice{Warning: &state.StoredWarning{Warning: w}})
 	s.shows("预警解除", `立即转移 "red"`)
+}
+
+func TestAWarningForSomePeopleIsNotPublicNorIsItsAllClear(t *testing.T) {
+	for _, audience := range []state.Audience{{Duties: []string{"*"}}, {NamedOnly: true, Units: []fusion.Number{wang}}} {
+		t.Run(fmt.Sprint(audience), func(t *testing.T) {
+			s := newSite(t)
+			s.disclose(state.DisclosureScope{}, state.DisclosedWarnings)
+			w := warning.Warning{ID: warning.ID{Sender: "office", Identifier: "1", Sent: s.now.Truncate(time.Second)},
+				Kind: warning.Alert, Status: warning.Actual, Scope: warning.Public,
+				Parts: []warning.Part{{Colour: warning.Red, Texts: []warning.Text{{Headline: "内部", Description: "内部"}}}}}
+			s.do(command.NoticeAdd, state.Notice{Warning: &state.StoredWarning{Warning: w}, Audience: audience})
+			s.shows("", "内部")
+			w.Refers, w.Kind, w.ID.Identifier = []warning.ID{w.ID}, warning.Cancel, "2"
+			s.do(command.NoticeAdd, state.Notice{Warning: &state.StoredWarning{Warning: w}})
+			s.shows("", "内部")
+		})
+	}
 }

@@ -32,6 +32,8 @@ func (p *reading) alerts() error {
 			p.addAlertStep(x, cleared, a.ClearedAt, a.ClearedBy, a.Result)
 		} else if a.Result == state.MadeReal {
 			p.addAlertStep(x, madeReal, a.ClearedAt, a.ClearedBy, "")
+			x.Key, x.Of, x.Exercise = a.Into.String(), a.Into.String(), "" // a dispatcher has thereby seen the real one
+			p.addAlertStep(x, madeReal, a.ClearedAt, a.ClearedBy, "")
 		}
 		return at < p.until+lookAround
 	})

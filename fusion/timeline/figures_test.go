@@ -65,10 +65,12 @@ func TestAnExercisesAlertThatWasMadeRealHasThatStep(t *testing.T) {
 	p.township.Do(command.AlertReal, state.IDKey{ID: alert})
 	p.run(time.Minute)
 	var steps []string
-	for _, x := range p.review(p.township).items(timeline.Filter{Kinds: []timeline.Kind{timeline.Alert}, Only: "exercise"}) {
+	marked := timeline.Filter{Kinds: []timeline.Kind{timeline.Alert}, Only: "exercise"}
+	for _, x := range p.review(p.township).items(marked) {
 		steps = append(steps, x.What)
 	}
 	wantText(t, "its steps", steps, "[raised made_real]")
+	wantText(t, "real alerts without an answer", len(p.review(p.township).figures().Alerts.Unanswered), "0")
 }
 
 func TestTheFiguresNameWhomACallListNeverReached(t *testing.T) {

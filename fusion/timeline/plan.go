@@ -73,37 +73,82 @@ func tellsPeople(s state.RunStep) bool {
 // addReceipts counts a step's people as the response's board does. Its call list knows only this site's, and none of
 // the answers that came by another way.
 func (p *reading) addReceipts(step *Item, s state.RunStep) {
-	if !tellsPeople(s) || s.Began == 0 || s.Began >= p.until {
+	if !tellsPeople(s) || step.At == 0 || step.At >= p.until {
 		return
 	}
-	parent := Item{Of: step.Key, At: step.At, Exercise: step.Exercise}
+	parent, listed := Item{Of: step.Key, At: step.At, Exercise: step.Exercise}, map[string]bool{}
 	add := func(what string, unit fusion.Number, name string, at Millis, reason string) {
 		x := receipt(parent, s.Step.Title, what, unit, cmp.Or(name, p.nameOf(unit)))
-		x.Key, x.At, x.Reason = x.Key+" "+what, at, reason
-		p.addOwn(x)
-	}
-	for _, a := range s.Result.Asked {
-		if a.Answered != 0 {
-			add(confirmed, a.Number, a.Name, a.Answered, "")
+		if !listed[x.Key] {
+			listed[x.Key] = true
+			x.Key, x.At, x.Reason = x.Key+" "+what, at, reason
+			p.addOwn(x)
 		}
+	}
+	for unit, at := range p.answersTo(s) {
+		add(confirmed, unit, "", at, "")
 	}
 	if !p.has(step.At) {
 		return
 	}
-	nobodyOnline := delivery.Live{Now: p.now, Presence: func(fusion.Number) presence.Entry { return presence.Entry{} }}
-	list, err := delivery.NewReader(p.view, nobodyOnline).Steps([]state.RunStep{s})
-	if p.note(err); len(list) == 0 {
+	summary, acted := p.summaryOf(s)
+	if !acted {
 		return
 	}
-	n := list[0].People
+	n := summary.People
 	step.Coverage = &Coverage{Meant: n.Meant(), Reached: n.Delivered + n.Confirmed, Confirmed: n.Confirmed}
-	for _, x := range list[0].Unreached {
+	for _, x := range summary.Unreached {
 		reason := "" // the others tell how things stand today
 		if x.Reason == delivery.OtherSite {
 			reason = string(x.Reason)
 		}
+		if x.Unit != 0 { // the summary's name has the site in front, which the report adds itself
+			x.Name = ""
+		}
 		add(unreached, x.Unit, x.Name, step.At, reason)
 	}
+	for _, a := range s.Result.Asked {
+		add(unconfirmed, a.Number, "", step.At, "")
+	}
+}
+
+// answersTo returns when each person has answered a task, or signed a step's message.
+func (p *reading) answersTo(s state.RunStep) map[fusion.Number]Millis {
+	answers := make(map[fusion.Number]Millis)
+	for _, a := range s.Result.Asked {
+		if a.Answered != 0 {
+			answers[a.Number] = a.Answered
+		}
+	}
+	if s.Step.Kind != state.MessageStep {
+		return answers
+	}
+	for _, message := range s.Result.Objects {
+		receipts, err := p.view.Receipts(message)
+		p.note(err)
+		for _, r := range receipts {
+			if i := slices.IndexFunc(r.Steps, func(s state.ReceiptStep) bool { return s.State == state.Signed }); i >= 0 {
+				answers[r.Recipient] = p.answeredAt(r.Recipient.Site(), r.Steps[i].At, s.Began)
+			}
+		}
+	}
+	return answers
+}
+
+// summaryOf names as unreached whomever a failed step was for.
+func (p *reading) summaryOf(s state.RunStep) (x delivery.Summary, acted bool) {
+	if s.State == state.StepFailed {
+		for _, name := range s.Step.To {
+			x.Unreached = append(x.Unreached, delivery.Unreached{Name: name})
+		}
+		return x, true
+	}
+	nobodyOnline := delivery.Live{Now: p.now, Presence: func(fusion.Number) presence.Entry { return presence.Entry{} }}
+	list, err := delivery.NewReader(p.view, nobodyOnline).Steps([]state.RunStep{s})
+	if p.note(err); len(list) == 0 {
+		return x, false
+	}
+	return list[0], true
 }
 
 // stepsOfLists returns the key of the step that each call list serves.

@@ -9,6 +9,18 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
+func TestAStepThatFailedIsInTheFiguresWithThoseItWasFor(t *testing.T) {
+	p := newProvince(t)
+	s := p.township
+	plan := s.Do(command.PlanSet, state.PlanChange{Content: state.PlanContent{Name: "防台风", Steps: []state.Step{
+		{Level: 4, Kind: state.CallStep, Title: "到岗", To: []string{"县长"}, Text: "到岗"}}}})
+	run := s.Do(command.PlanStart, state.RunChange{ID: plan, Level: 4})
+	s.Do(command.StepProgress, state.StepChange{Run: run, N: 1})
+	s.Do(command.StepProgress, state.StepChange{Run: run, N: 1, Outcome: &state.StepOutcome{Reason: "nobody_named"}})
+	p.run(time.Minute)
+	wantText(t, "those it missed", p.review(s).figures().Reaches[0].Missed, "[{0 县长 false }]")
+}
+
 func TestATaskCountsItsAnswersAndNotOnlyItsCallList(t *testing.T) {
 	p := newProvince(t)
 	s := p.township

@@ -30,6 +30,7 @@ type Morning struct {
 // Speech is a burst in a township's own group, during which people of the county moved. Its times are the drill's.
 type Speech struct {
 	Talker string
+	Group  string
 	Began  time.Time // its first packet
 	Moves  map[fusion.Number]time.Time
 }
@@ -64,7 +65,7 @@ func RunReview(ctx context.Context, c Config, review func(context.Context, Morni
 func (n *night) speakWhileOthersMove() (Speech, error) {
 	const seconds = 12
 	talker, movers := n.township().withRole(warden), n.county().present(clerk, warden, driver, shepherd, office, head)
-	s := Speech{Talker: talker.name, Moves: make(map[fusion.Number]time.Time)}
+	s := Speech{Talker: talker.name, Group: talker.place.patrol.name, Moves: make(map[fusion.Number]time.Time)}
 	place := func(i int, lat float64, at time.Time) error {
 		fix := state.Fix{Lat: lat, Lon: 119.40 + float64(i)*0.02, At: state.MillisOf(at)}
 		api := n.county().withRole(dispatcher).session()

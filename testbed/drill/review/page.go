@@ -86,7 +86,7 @@ func (p page) rows(ctx context.Context) ([]row, error) { return call[[]row](ctx,
 // skew plays the burst, and returns by how many milliseconds a move on the map missed its place in it at most.
 func (p page) skew(ctx context.Context, s night.Speech) (float64, error) {
 	from := state.MillisOf(s.Began.Add(-time.Second))
-	heard, err := call[map[fusion.Number]float64](ctx, p, "listen", from, slices.Collect(maps.Keys(s.Moves)))
+	heard, err := call[map[fusion.Number]float64](ctx, p, "listen", from, slices.Collect(maps.Keys(s.Moves)), s.Group)
 	worst := 0.0
 	for unit, at := range s.Moves {
 		ms, moved := heard[unit]

@@ -54,7 +54,9 @@
       return [...seen.values()]
     },
     /** Plays from a moment until a burst ends. It returns how far the burst was, in ms, when each unit moved. */
-    async listen(from, units) {
+    async listen(from, units, group) {
+      set(one('review-group'), group) // a warning's calls may still be going on
+      await pause(500)
       await this.seek(from)
       one('review-speed').selectedIndex = 0
       await pause(500)
@@ -69,6 +71,8 @@
       await until('speech', () => audio?.currentTime > 0)
       await until('end of speech', () => audio.paused)
       one('review-play').click()
+      set(one('review-group'), '')
+      await pause(500)
       return moved
     },
     /** Plays at the highest speed for a while, and returns how many times faster than life that was. */

@@ -48,7 +48,8 @@ try {
     await Promise.all([li.has('注意安全'), wang.has('message', '注意安全')])
   })
   await c.check('a marker and an area reach the other, and the map', async () => {
-    await wang.call('unit', { category: 'point', type: 'b-m-p-s-m', callsign: '塌方点', lat: 28.46, lon: 119.49, send: true })
+    const landslide = { lat: 28.46, lon: 119.49 }
+    await wang.call('unit', { category: 'point', type: 'b-m-p-s-m', callsign: '塌方点', ...landslide, send: true })
     await li.has('塌方点')
     const corners = [[119.475, 28.46], [119.485, 28.46], [119.48, 28.468], [119.475, 28.46]]
     li.send('area', { callsign: '积水区', stroke: '#0000ff' }, { type: 'Polygon', coordinates: [corners] })

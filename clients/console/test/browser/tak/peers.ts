@@ -33,8 +33,9 @@ export async function nodeTAK(installed: string, address: string, folder: string
   client.on('error', () => undefined) // a check then misses its event
   await until(() => client.open, () => 'no connection', WAIT_MS)
   const find = (parts: string[]) => got.find((e) => parts.every((part) => e.to_xml().includes(part)))
-  const send = (id: string, properties: object, geometry: object) =>
-    client.write([cot.default.from_geojson({ id, type: 'Feature', properties: { stale: 300e3, ...properties }, geometry })])
+  const send = (id: string, properties: object, geometry: object) => client.write([
+    cot.default.from_geojson({ id, type: 'Feature', properties: { stale: 300e3, ...properties }, geometry }),
+  ])
   return {
     send,
     locate: (lat: number, lon: number) => send(uid, {
