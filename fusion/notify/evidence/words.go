@@ -34,7 +34,7 @@ var (
 		state.AttemptTakenOver: "已转人工", state.AttemptDropped: "不再需要",
 	}
 	obstacles = map[state.Obstacle]string{
-		state.NoAddress: "通讯录里没有号码", state.Offline: "不在线，也没有手机号", state.PersonGone: "已停用或已删除",
+		state.NoAddress: "通讯录里没有号码", state.Offline: "不在线或没有回执，也没有手机号", state.PersonGone: "已停用或已删除",
 		state.NoGateway: "没有可用的短信和外线电话", state.NotCalled: "只能电话通知，但按规则不自动呼叫",
 		state.LinesBusy: "线路全忙，没有呼叫过", state.CallsPaused: "没有登记人工联系的结果",
 		state.TextFailed: "短信发送失败", state.GatewayDown: "短信通道不通", state.CallFailed: "电话没能呼出",

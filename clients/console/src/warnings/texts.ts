@@ -33,7 +33,7 @@ const warningsZh = {
   older_all_clear: '{sites} 是旧版本，仍会向当地人员发出解除。请核对该预警的灾种和范围；如涉及当地，立即电话更正。',
   withheld: '另有 {n} 人在仍生效的预警范围内，不再告知解除',
   unreached: {
-    no_address: '通讯录里没有号码', offline: '不在线，也没有手机号', no_gateway: '没有可用的短信和外线电话',
+    no_address: '通讯录里没有号码', offline: '不在线或没有回执，也没有手机号', no_gateway: '没有可用的短信和外线电话',
     lines_busy: '线路全忙，还没有自动呼叫过', calls_paused: '值班员已接手，还没有登记结果',
     not_called: '只能电话通知，但按规则不自动呼叫', text_failed: '短信发送失败', gateway_down: '短信通道不通',
     call_failed: '电话没能呼出', no_answer: '电话无人接听或占线', gateways_shut: '演练已结束，解除通知不再外发',
