@@ -110,12 +110,12 @@ func TestNothingIsDisclosedWholesaleOrForEver(t *testing.T) {
 	dora := s.token("dora")
 	p := s.addPartner(dora, "account").Partner.ID
 	for scope, reason := range map[string]string{
-		`"kinds":["locations"]`:                                       "disclosure_unbounded",
-		`"kinds":["annotations"],"groups":[11001]`:                    "disclosure_unbounded",
-		`"kinds":["recordings"],"groups":[11001]`:                     "disclosure_unbounded",
-		`"kinds":["messages"],"groups":[12001]`:                       "group_unknown",
-		`"kinds":["warnings"],"until":9999999999999`:                  "bad_disclosure_time",
-		`"kinds":["messages","speech"],"groups":[11001],"write":true`: "bad_disclosure",
+		`"kinds":["locations"]`:                          "disclosure_unbounded",
+		`"kinds":["annotations"],"groups":[11001]`:       "disclosure_unbounded",
+		`"kinds":["recordings"],"groups":[11001]`:        "disclosure_unbounded",
+		`"kinds":["messages"],"groups":[12001]`:          "group_unknown",
+		`"kinds":["warnings"],"until":9999999999999`:     "bad_disclosure_time",
+		`"kinds":["messages","speech"],"groups":[11001]`: "bad_disclosure",
 	} {
 		s.want(dora, askFor(p, scope), "4", reason)
 	}
