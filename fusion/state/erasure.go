@@ -24,7 +24,8 @@ type EventErasure struct {
 	Events []uint64      `json:"events"` // at most MaxLimit
 }
 
-const erasedName = "匿名" // "anonymous"
+// ErasedName replaces an erased person's name.
+const ErasedName = "匿名" // "anonymous"
 
 // erasePerson deletes a person with name, log-ins and devices. It also takes the name of somebody who was deleted
 // before. Messages and recordings are evidence, so they stay until retention deletes them.
@@ -36,14 +37,14 @@ func (c *change) erasePerson(k NumberKey) error {
 	u, there := kv.Get[Unit](c, tUnit.Of(n))
 	if !there && kv.Has(c, tRetired.Of(n)) {
 		if kv.Has(c, formerOwnerKey(n)) {
-			c.Save(formerOwnerKey(n), erasedName)
+			c.Save(formerOwnerKey(n), ErasedName)
 		}
 		return nil
 	}
 	if u.Kind != PersonUnit {
 		return missing("unit_unknown", "no person %s", n)
 	}
-	u.Name, u.Org = erasedName, ""
+	u.Name, u.Org = ErasedName, ""
 	c.Save(tUnit.Of(n), u) // the deletion passes this name on
 	if kv.Has(c, tExtension.Of(n)) {
 		if err := c.deleteExtension(NumberKey{Number: n}); err != nil {

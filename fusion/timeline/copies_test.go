@@ -1,6 +1,7 @@
 package timeline_test
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -114,5 +115,21 @@ func TestAClockThatWasSetAfterwardsIsCorrectedByHand(t *testing.T) {
 	correction.Ahead = -p.now()
 	if _, err := p.city.Try(command.TimelineClockSet, correction); fusion.ReasonOf(err) != "bad_clock_correction" {
 		t.Fatal(err)
+	}
+}
+
+func TestACorrectionThatNoMessageFitsIsNamedAsAGap(t *testing.T) {
+	p := newProvince(t)
+	p.run(5 * time.Second)
+	p.write(warden, shared, "水位上涨")
+	p.run(10 * time.Minute)
+	r := p.review(p.county)
+	r.gather(3)
+	for ahead, want := range map[state.Millis]bool{2e3: false, 3600e3: true, -3600e3: true} {
+		p.county.Do(command.TimelineClockSet, state.ClockCorrection{Timeline: r.id, Site: 3, Ahead: ahead})
+		gaps := r.overview().Gaps
+		if slices.ContainsFunc(gaps, func(g timeline.Gap) bool { return g.Reason == "doubtful_clock" }) != want {
+			t.Errorf("%d ms ahead: %+v", ahead, gaps)
+		}
 	}
 }

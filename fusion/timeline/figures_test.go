@@ -152,3 +152,27 @@ func TestAConfirmationThatOnlyTheSiteBelowHasCountsOnceItIsGathered(t *testing.T
 		t.Fatalf("%+v", got)
 	}
 }
+
+func TestASiteThatIsJoiningIsNotCutOff(t *testing.T) {
+	p := newProvince(t)
+	p.Add(4, "玉岩镇").Join(p.county, "")
+	for want, heard := range []state.Millis{0, p.now()} {
+		c := state.Condition{Links: []state.LinkCondition{{Site: 4, State: "cut_off", Heard: heard}}}
+		p.county.Do(command.ConditionReport, state.ConditionReport{Own: &c})
+		p.run(10 * time.Second)
+		if cuts := p.review(p.county).figures().Outages; len(cuts) != want {
+			t.Errorf("heard at %d: %+v", heard, cuts)
+		}
+	}
+}
+
+func TestTheFiguresDoNotNameAnErasedPerson(t *testing.T) {
+	p := newProvince(t)
+	s := p.township
+	list := s.Do(command.NoticeAdd, state.Notice{Kind: state.CallList, Title: "到岗"})
+	s.Do(command.NoticeList, state.NoticeListing{Notice: list, Complete: true,
+		Recipients: []state.Recipient{{Unit: villager, Name: "村民"}}})
+	s.Do(command.PersonErase, state.NumberKey{Number: villager})
+	p.run(time.Minute)
+	wantText(t, "those it missed", p.review(s).figures().Reaches[0].Missed, "[{3 匿名 false }]")
+}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -76,4 +77,22 @@ func (c *siteCopy) gaps(from, to Millis) (gaps []state.TimelineGap) {
 		}
 	}
 	return append(gaps, rest)
+}
+
+// contradictsClock reports whether a site's messages came during the timeline, and a correction makes each of them
+// older than the timeline, or younger than its arrival. One that fits is enough, since the clock may have been set.
+func (r *Reader) contradictsClock(n *names, site fusion.Site, ahead Millis) (contradicts bool) {
+	scanned := 0
+	n.note(n.view.EachMessageCame(r.from, func(came Millis, m state.Message) bool {
+		if scanned++; came >= r.to || scanned > maxScanned {
+			return false
+		}
+		if m.From.Site() != site {
+			return true
+		}
+		written := m.At - ahead
+		contradicts = written < r.from-minute || written > came+minute
+		return contradicts
+	}))
+	return contradicts
 }

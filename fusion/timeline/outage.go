@@ -25,6 +25,7 @@ func (p *reading) outages() error {
 	var last state.Outage
 	return p.view.EachOutage(p.Reader.from, func(x state.Outage) bool {
 		at := max(x.At, p.Reader.from)
+		x.Links = slices.DeleteFunc(x.Links, func(l state.LinkCondition) bool { return p.isJoining(l, x.At) })
 		for _, l := range x.Links {
 			p.addLinkChange(l, last, at)
 		}
@@ -40,6 +41,16 @@ func (p *reading) outages() error {
 		last = x
 		return x.At < p.until+minute
 	})
+}
+
+// isJoining reports whether a site was just enrolled and hasn't been heard yet, which is no cut.
+func (p *reading) isJoining(l state.LinkCondition, at Millis) bool {
+	if l.State != cutOff || l.Heard != 0 {
+		return false
+	}
+	peer, err := p.view.Peer(l.Site)
+	p.note(err)
+	return at < peer.Since+minute
 }
 
 func linkTo(x state.Outage, site fusion.Site) (l state.LinkCondition) {

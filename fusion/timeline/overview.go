@@ -134,6 +134,9 @@ func (r *Reader) addShares(o *Overview, n *names) error {
 		if c == nil && len(r.copies) >= state.MaxGathered {
 			gaps[0].Reason = "beyond_limit"
 		}
+		if s.Entered != nil && r.contradictsClock(n, site, s.Ahead) {
+			gaps = append(gaps, state.TimelineGap{Reason: "doubtful_clock", From: r.from, To: r.to})
+		}
 		o.addGaps(site, s.Name, gaps)
 	}
 	return nil

@@ -107,9 +107,21 @@ func (p *reading) addReceipts(step *Item, s state.RunStep) {
 		}
 		add(unreached, x.Unit, x.Name, step.At, reason)
 	}
-	for _, a := range s.Result.Asked {
-		add(unconfirmed, a.Number, "", step.At, "")
+	people, err := p.deliveries().StepPeople(s)
+	p.note(err)
+	for unit, reached := range people {
+		if reached != delivery.Delivered && reached != delivery.Confirmed {
+			add(unreached, unit, "", step.At, "")
+		} else if reached == delivery.Delivered && summary.NeedsConfirmation {
+			add(unconfirmed, unit, "", step.At, "")
+		}
 	}
+}
+
+// deliveries counts only what the record proves, since being online today says nothing of then.
+func (p *reading) deliveries() *delivery.Reader {
+	nobodyOnline := func(fusion.Number) presence.Entry { return presence.Entry{} }
+	return delivery.NewReader(p.view, delivery.Live{Now: p.now, Presence: nobodyOnline})
 }
 
 // answersTo returns when each person has answered a task, or signed a step's message.
@@ -135,16 +147,16 @@ func (p *reading) answersTo(s state.RunStep) map[fusion.Number]Millis {
 	return answers
 }
 
-// summaryOf names as unreached whomever a failed step was for.
+// summaryOf counts each name in a failed step as unreached. The step never found out whom they stand for.
 func (p *reading) summaryOf(s state.RunStep) (x delivery.Summary, acted bool) {
 	if s.State == state.StepFailed {
 		for _, name := range s.Step.To {
 			x.Unreached = append(x.Unreached, delivery.Unreached{Name: name})
 		}
+		x.People.Unreachable = len(x.Unreached)
 		return x, true
 	}
-	nobodyOnline := delivery.Live{Now: p.now, Presence: func(fusion.Number) presence.Entry { return presence.Entry{} }}
-	list, err := delivery.NewReader(p.view, nobodyOnline).Steps([]state.RunStep{s})
+	list, err := p.deliveries().Steps([]state.RunStep{s})
 	if p.note(err); len(list) == 0 {
 		return x, false
 	}

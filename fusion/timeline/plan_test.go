@@ -18,7 +18,23 @@ func TestAStepThatFailedIsInTheFiguresWithThoseItWasFor(t *testing.T) {
 	s.Do(command.StepProgress, state.StepChange{Run: run, N: 1})
 	s.Do(command.StepProgress, state.StepChange{Run: run, N: 1, Outcome: &state.StepOutcome{Reason: "nobody_named"}})
 	p.run(time.Minute)
-	wantText(t, "those it missed", p.review(s).figures().Reaches[0].Missed, "[{0 县长 false }]")
+	step := p.review(s).figures().Reaches[0]
+	wantText(t, "the step", []any{*step.Item.Coverage, step.Missed}, "[{1 0 0} [{0 县长 false }]]")
+}
+
+func TestATaskHasNotReachedAnotherSitesPersonWithoutAReceipt(t *testing.T) {
+	p := newProvince(t)
+	s := p.county
+	plan := s.Do(command.PlanSet, state.PlanChange{Content: state.PlanContent{Name: "防台风", Steps: []state.Step{
+		{Level: 4, Kind: state.TaskStep, Title: "巡堤", To: []string{"网格员"}, Text: "巡堤", Within: 600}}}})
+	run := s.Do(command.PlanStart, state.RunChange{ID: plan, Level: 4})
+	s.Do(command.StepProgress, state.StepChange{Run: run, N: 1})
+	s.Do(command.StepProgress, state.StepChange{Run: run, N: 1, Outcome: &state.StepOutcome{
+		Meant: []fusion.Number{warden}, Asked: []state.Asked{{Number: warden, Name: "网格员"}}}})
+	p.run(time.Minute)
+	if missed := p.review(s).figures().Reaches[0].Missed; len(missed) != 1 || missed[0].Reached {
+		t.Errorf("%+v", missed)
+	}
 }
 
 func TestATaskCountsItsAnswersAndNotOnlyItsCallList(t *testing.T) {

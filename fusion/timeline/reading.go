@@ -63,6 +63,9 @@ func (p *reading) addOwn(x Item) {
 	} else if p.filter.own {
 		return
 	}
+	if p.has(x.At) && p.nameOf(x.Unit) == state.ErasedName { // lists and calls keep the name of their time
+		x.Who = state.ErasedName
+	}
 	if c := p.copies[x.Site]; c != nil && p.has(x.At) && p.filter.wants(x.Kind) {
 		if x.Kind == Position {
 			_, x.Relayed = c.partAt(x.At)

@@ -212,3 +212,14 @@ func (l *list) addConference(id fusion.ID, s state.RunStep) {
 
 // joinTimeout is how long somebody who is called to a conference has, before the step names them.
 const joinTimeout = state.Millis(45_000)
+
+// StepPeople returns how far a step has come with each person. A Summary names only some of them.
+func (r *Reader) StepPeople(step state.RunStep) (map[fusion.Number]State, error) {
+	l := r.newList()
+	l.addStep(step)
+	states := make(map[fusion.Number]State, len(l.people))
+	for n, p := range l.people {
+		states[n] = p.state
+	}
+	return states, r.firstErr
+}
