@@ -33,8 +33,7 @@ func channelOf(group fusion.ID) fusion.Number {
 	return fusion.Number(1<<30 | binary.BigEndian.Uint32(group[:])>>2)
 }
 
-// appID differs from the device's ID, so that a Mumble app doesn't show the TAK app as connected.
-func (a *mumbleGuest) appID() fusion.ID { return a.device.ID.Derive("mumble") }
+func (a *mumbleGuest) appID() fusion.ID { return partner.VoiceID(a.device) }
 
 func (a *mumbleGuest) Profile() (mumble.Profile, error) {
 	d, err := view(a.server, a.refresh)

@@ -1,12 +1,14 @@
 package api
 
 import (
+	"cmp"
 	"net/http"
 	"time"
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/notify"
+	"github.com/guantong-net/guantong/fusion/partner"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
@@ -32,7 +34,7 @@ func (s *Server) warningSubject() subject {
 			{pattern: "POST /warnings/{id}/update", handler: withIDBody(s.updateWarning),
 				right: identity.Warn, limit: draftBody,
 				summary: "Replace a warning by a new notice. Hazard, colour, area and audience stay unless they are " +
-					"given."},
+					"given. `new_audience` with an empty audience means everybody in the area."},
 			{pattern: "POST /warnings/{id}/extend", handler: withIDBody(s.extendWarning),
 				right: identity.Warn, limit: 1 << 10,
 				summary: "Replace a warning by a new notice with a later end."},
@@ -92,7 +94,10 @@ func (s *Server) previewWarning(r *http.Request, d notify.WarningDraft) (wire.Wa
 		if err == nil && s.deps.Forecast != nil {
 			p.Forecast, err = s.deps.Forecast(v, n)
 		}
-		return p, err
+		forNamed, earlierErr := v.OnlyForNamed(n)
+		partners, partnersErr := partner.WarnedBy(v, n, msOf(s.deps.Now()))
+		p.OnlyHere, p.Partners = forNamed, partners
+		return p, cmp.Or(err, earlierErr, partnersErr)
 	})
 }
 

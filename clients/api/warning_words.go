@@ -62,7 +62,6 @@ func (s *Server) previewedNotice(r *http.Request, v *state.View, d notify.Warnin
 		return state.Notice{}, bad("bad_id", "updates is the ID of a warning")
 	}
 	n, err := w.Update(id, d)
-	n.Audience = d.Audience      // a preview counts the draft's own audience
-	n.Replaces = []fusion.ID{id} // and those who got the earlier messages
+	n.Replaces = []fusion.ID{id} // a preview also counts those who got the earlier messages
 	return n, err
 }

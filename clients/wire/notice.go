@@ -108,6 +108,9 @@ type WarningPreview struct {
 	Unknown  int             `json:"unknown"` // how many of People are included because they may be in the area
 	// LeftOut is how many of People an update leaves out. They are told because they got an earlier message.
 	LeftOut int `json:"left_out,omitempty"`
+	// OnlyHere says that it goes to no other site and no outlet.
+	OnlyHere bool     `json:"only_here,omitempty"`
+	Partners []string `json:"partners,omitempty"` // those whose picture will show it
 	notify.Forecast
 }
 

@@ -25,8 +25,8 @@ func (s *server) openOrders() {
 		Past: store.Past, Find: store.Find, Record: store.Save, Joined: store.Joined, Members: store.Members, Write: store.Write,
 		Telephoned: store.Telephoned, SpareCalls: store.SpareCalls, LeftOut: store.LeftOut, Merged: store.Merged,
 		// The leader takes over the orders of a node that has failed.
-		Orphan:  func(node string) bool { return s.node.Leads() && !s.nodeAlive(node) },
-		UnitOf:  store.UnitOf,
+		Orphan: func(node string) bool { return s.node.Leads() && !s.nodeAlive(node) },
+		UnitOf: store.UnitOf, Partners: store.Partners,
 		AtPage:  s.atConsole,
 		Offline: func(unit fusion.Number) bool { return !s.getsTexts(unit) && store.HasAccount(unit) },
 	})

@@ -181,8 +181,10 @@ func chooseAmong(v *state.View, people []resident, duty dutyroster.Now, n state.
 	return c.onePerPerson(list), nil
 }
 
-// guestStay is how long after its last location a partner's device counts as working here.
-const guestStay = 24 * time.Hour
+// WorksHere reports whether a partner's device counts as working here, by its last location.
+func WorksHere(last state.Fix, now time.Time) bool {
+	return last.At != 0 && now.Sub(time.UnixMilli(int64(last.At))) < 24*time.Hour
+}
 
 // meansGuest reports whether a notice is for a partner's unit: it names it, or follows one that listed it. A real
 // public warning also is, if the unit works here and may be in its area.
@@ -190,8 +192,8 @@ func (c *chooser) meansGuest(p resident) bool {
 	if c.named[p.Unit] || c.earlier[p.Unit].listed {
 		return true
 	}
-	w, worksHere := c.notice.Warning, p.fix.At != 0 && c.now.Sub(time.UnixMilli(int64(p.fix.At))) < guestStay
-	return worksHere && w != nil && w.Scope == warning.Public && c.notice.Exercise == ""
+	w := c.notice.Warning
+	return WorksHere(p.fix, c.now) && w != nil && w.Scope == warning.Public && c.notice.Exercise == ""
 }
 
 func (c *chooser) readNamed(v *state.View) error {
@@ -222,11 +224,20 @@ func (c *chooser) readOrdered(v *state.View) error {
 	}
 	order, err = v.WholeOrder(order)
 	for _, e := range order.Called {
-		if e.State != state.RollAnswered {
+		if e.State != state.RollAnswered && !isPartnersEntry(v, e) {
 			c.named[v.CurrentNumber(e.Unit)] = true
 		}
 	}
 	return cmp.Or(err, c.readRevoked(v, order))
+}
+
+// isPartnersEntry reports whether an entry is a partner's. No call list can confirm that, only a dispatcher.
+func isPartnersEntry(v *state.View, e state.RollEntry) bool {
+	if e.Net == "" {
+		return false
+	}
+	u, _ := v.Unit(e.Unit) // in doubt it is called
+	return u.IsPartners()
 }
 
 func (c *chooser) readRevoked(v *state.View, order state.RollCall) error {
@@ -251,7 +262,7 @@ func (c *chooser) readEarlier(v *state.View) error {
 	if err != nil {
 		return err
 	}
-	return eachEarlier(v, c.notice, func(old state.Notice) (bool, error) {
+	return v.EachEarlier(c.notice, func(old state.Notice) (bool, error) {
 		if lost, err := v.ListWasLost(old); lost || err != nil {
 			c.lost = append(c.lost, old)
 			return true, err
@@ -299,34 +310,6 @@ func toldColour(n state.Notice, r state.Recipient) warning.Colour {
 func onlyByVoice(r state.Recipient) bool {
 	spoken := r.Delivered.Means == state.ByCall || r.Delivered.Means == state.ByOperator
 	return spoken && r.Last(state.ByText).Outcome != state.AttemptSent
-}
-
-// maxEarlier limits how far back the messages of a warning are followed.
-const maxEarlier = 64
-
-// eachEarlier visits the messages that a notice replaces, the latest first. If visit returns true for a
-// message, the messages which that one replaces are visited too.
-func eachEarlier(v *state.View, n state.Notice, visit func(state.Notice) (bool, error)) error {
-	queue := slices.Clone(n.Replaces)
-	for i := 0; i < min(len(queue), maxEarlier); i++ {
-		old, err := v.Notice(queue[i])
-		if err != nil && fusion.FaultOf(err) == fusion.NotFound {
-			continue // retention has deleted it
-		}
-		followReplaced := false
-		if err == nil {
-			followReplaced, err = visit(old)
-		}
-		if err != nil {
-			return err
-		}
-		for _, id := range old.Replaces {
-			if followReplaced && !slices.Contains(queue, id) {
-				queue = append(queue, id)
-			}
-		}
-	}
-	return nil
 }
 
 // recipient returns a person's entry. Its Why is empty if the notice isn't for them.

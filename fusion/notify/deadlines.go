@@ -105,7 +105,7 @@ func (s *Sender) endCause(l *openNotice) (state.NoticeEnd, error) {
 // yet to confirm the notice that it is about, or that notice's latest update.
 func (s *Sender) needsSuperior(v *state.View, call *openNotice) (bool, error) {
 	n, err := v.Notice(call.About)
-	for i := 0; i < maxEarlier && err == nil && !n.ReplacedBy.IsZero(); i++ {
+	for i := 0; i < state.MaxEarlier && err == nil && !n.ReplacedBy.IsZero(); i++ {
 		n, err = v.Notice(n.ReplacedBy)
 	}
 	if err != nil || !n.Open() || n.Kind == state.WarningCancelled {

@@ -35,6 +35,9 @@ type WarningDraft struct {
 
 	Audience state.Audience `json:"audience,omitzero"`
 	Actual   bool           `json:"actual,omitempty"` // the danger is real although the site has an exercise
+
+	// NewAudience gives an update its own Audience even if that is empty, which means everybody in the area.
+	NewAudience bool `json:"new_audience,omitempty"`
 }
 
 // Writer makes the notices that command.NoticeAdd stores. The notice's ID is the request's.
@@ -64,8 +67,11 @@ func (w Writer) Update(id fusion.ID, d WarningDraft) (state.Notice, error) {
 	d.Hazard = cmp.Or(d.Hazard, p.Hazard)
 	d.Colour = cmp.Or(d.Colour, earlier.Colour)
 	d.Actual = earlier.Exercise == ""
-	if a := d.Audience; len(a.Duties)+len(a.Units)+len(a.Groups)+len(a.Announce) == 0 {
+	if a := d.Audience; !d.NewAudience && len(a.Duties)+len(a.Units)+len(a.Groups)+len(a.Announce) == 0 {
 		d.Audience = w.audienceOf(earlier)
+	} else if a.NamedOnly && len(a.Duties) == 0 {
+		// The sites below learn only the duties. Without any, they would pass the update to everybody.
+		d.Audience.Duties = earlier.Audience.Duties
 	}
 	return w.write(d, earlier)
 }

@@ -5,8 +5,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
@@ -40,5 +42,18 @@ func TestAShortTextNamesItsWarningWithoutLosingTheInstruction(t *testing.T) {
 		if got := notify.ShortText(s.issueAtEight(d), state.Recipient{}, notify.OneSMS); got != want {
 			t.Errorf("%q, want %q", got, want)
 		}
+	}
+}
+
+func TestANarrowedUpdateGoesNoFurtherAndNoLessFarThanItsWarning(t *testing.T) {
+	s := newCounty(t)
+	s.do(command.UnitSet, state.Unit{Number: 10001, Name: "镇长", Kind: state.PersonUnit})
+	d := notify.WarningDraft{Hazard: "11B03", Colour: warning.Red, Audience: state.Audience{Duties: []string{"*"}}}
+	id := s.write(func(w notify.Writer) (state.Notice, error) { return w.Issue(d) })
+	d.Audience = state.Audience{NamedOnly: true, Units: []fusion.Number{10001}}
+	n := s.notice(s.write(func(w notify.Writer) (state.Notice, error) { return w.Update(id, d) }))
+	forNamed, err := state.Look(s, func(v *state.View) (bool, error) { return v.OnlyForNamed(n) })
+	if err != nil || forNamed || len(n.Audience.Duties) != 1 {
+		t.Errorf("only for the named: %v, %+v, %v", forNamed, n.Audience, err)
 	}
 }

@@ -171,7 +171,7 @@ func (s *screening) followHeadline() {
 
 // lastLocalChange follows a message through the updates that dispatchers have made to it.
 func (s *screening) lastLocalChange(k knownMessage) knownMessage {
-	for i := 0; i < maxEarlier && !k.replacedBy.IsZero(); i++ {
+	for i := 0; i < state.MaxEarlier && !k.replacedBy.IsZero(); i++ {
 		n, err := s.view.Notice(k.replacedBy)
 		if err != nil || n.Warning == nil || !writtenBySite(n) {
 			break

@@ -57,7 +57,7 @@ type history struct {
 }
 
 func (s *Sender) historyAt(v *state.View, t target, n state.Notice) (h history, err error) {
-	err = eachEarlier(v, n, func(old state.Notice) (bool, error) {
+	err = v.EachEarlier(n, func(old state.Notice) (bool, error) {
 		outlets, err1 := v.NoticeOutlets(old.ID)
 		lost, err2 := v.ListWasLost(old) // a restore from a backup has lost what was sent
 		o := t.findIn(outlets)
@@ -120,7 +120,7 @@ func (s *Sender) targets(v *state.View, n state.Notice) (list []target, err erro
 		return list, nil
 	}
 	groups := slices.Concat(n.Audience.Announce, s.cfg.Announce)
-	err = eachEarlier(v, n, func(old state.Notice) (bool, error) {
+	err = v.EachEarlier(n, func(old state.Notice) (bool, error) {
 		groups = append(groups, old.Audience.Announce...)
 		return true, nil
 	})

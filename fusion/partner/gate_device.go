@@ -23,7 +23,19 @@ type recentSights struct {
 }
 
 // Recent is SeeAs for the many devices of a partner. Its sight may be shared, and must not be changed.
-func (g *Gate) Recent(d state.TAKDevice) (sight Sight, err error) {
+// It lacks the warnings that the device gets as a recipient.
+func (g *Gate) Recent(d state.TAKDevice) (Sight, error) {
+	sight, err := g.sharedSight(d)
+	if err != nil || len(sight.Picture.Warnings) == 0 {
+		return sight, err
+	}
+	return state.Look(g.record, func(v *state.View) (Sight, error) {
+		sight.Picture.Warnings = sight.warningsNotTo(v, d.Unit, state.MillisOf(g.now()))
+		return sight, nil
+	})
+}
+
+func (g *Gate) sharedSight(d state.TAKDevice) (sight Sight, err error) {
 	if groups, _ := state.Find(g.record, (*state.View).MembershipsOf, d.Unit); len(groups) > 0 {
 		return g.SeeAs(d)
 	}

@@ -58,10 +58,13 @@ const (
 // IsNet reports whether a net stands for a partner's site or device.
 func IsNet(net string) bool { return strings.HasPrefix(net, netPrefix) }
 
-// SiteNet returns the net of a partner's site.
+// SiteNet returns the net of a partner's site. In an order's list it also stands for an account.
 func SiteNet(partner fusion.ID) string { return netPrefix + partner.String() }
 
-// DeviceNet returns the net of a partner's device.
+// VoiceID identifies a device's Mumble app. It differs from the device's ID, or the TAK app would count as connected.
+func VoiceID(d state.TAKDevice) fusion.ID { return d.ID.Derive("mumble") }
+
+// DeviceNet returns the net of a partner's device, by its VoiceID.
 func DeviceNet(device fusion.ID) string { return deviceNetPrefix + device.String() }
 
 // Listener is a partner's site or device in one of our groups.

@@ -88,7 +88,7 @@ type DisclosedAnnotation struct {
 	Exercise bool                    `json:"exercise,omitempty"`
 }
 
-// DisclosedWarning is a public warning in force, or a recent all-clear.
+// DisclosedWarning is a public warning in force, or a recent all-clear or expiry.
 type DisclosedWarning struct {
 	ID       fusion.ID    `json:"id"`
 	Title    string       `json:"title"`

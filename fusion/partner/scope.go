@@ -1,6 +1,7 @@
 package partner
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 
@@ -108,4 +109,15 @@ func pointOf(a state.Alert) *state.AnnotationPoint {
 		return nil
 	}
 	return &state.AnnotationPoint{Lat: *a.Lat, Lon: *a.Lon}
+}
+
+// holders lists the partners with a disclosure in force that has a kind, and matches.
+func holders(v *state.View, k state.DisclosedKind, now state.Millis, match func(scope) bool) ([]state.Partner, error) {
+	partners, err := v.Partners()
+	disclosures, listErr := v.Disclosures()
+	return slices.DeleteFunc(partners, func(p state.Partner) bool {
+		return !slices.ContainsFunc(disclosures, func(d state.Disclosure) bool {
+			return d.Partner == p.ID && d.InForce(now) && d.Has(k) && match(scope{DisclosureScope: d.DisclosureScope})
+		})
+	}), cmp.Or(err, listErr)
 }

@@ -23,6 +23,8 @@ type Sight struct {
 	Added map[fusion.ID]bool // the groups that a device has as a member
 	// Speech has the disclosure by which each group's speech is disclosed.
 	Speech map[fusion.ID]fusion.ID
+
+	notices map[fusion.ID]state.Notice // of the picture's warnings
 }
 
 // See returns all that a partner may see now. It returns nothing if any part of the record can't be read.

@@ -69,6 +69,8 @@ type DevicePreview struct {
 	// Locations and Alerts are those of its rescues that the partner's picture lacks.
 	Locations []DisclosedLocation `json:"locations,omitempty"`
 	Alerts    []DisclosedAlert    `json:"alerts,omitempty"`
+	// Warnings are the open warnings and call lists that have it as a recipient, unless the picture has them.
+	Warnings []DisclosedWarning `json:"warnings,omitempty"`
 }
 
 // Preview returns all that a partner and its devices may see now, for a dispatcher.
@@ -82,7 +84,7 @@ func (g *Gate) Preview(partner fusion.ID) (Preview, error) {
 			if d.Partner != partner {
 				continue
 			}
-			if x := s.onlyFor(d); len(x.Messages)+len(x.Groups) > 0 {
+			if x := s.onlyFor(d); len(x.Messages)+len(x.Groups)+len(x.Warnings) > 0 {
 				p.Devices = append(p.Devices, x)
 			}
 		}
@@ -92,6 +94,9 @@ func (g *Gate) Preview(partner fusion.ID) (Preview, error) {
 
 func (s *survey) onlyFor(d state.TAKDevice) DevicePreview {
 	x := DevicePreview{Name: d.Name, Messages: append([]DisclosedMessage{}, s.direct(d.Unit, d.At)...)}
+	x.Warnings = slices.DeleteFunc(s.noticesTo(d), func(w DisclosedWarning) bool {
+		return slices.Contains(s.Picture.Warnings, w)
+	})
 	if groups, err := s.view.MembershipsOf(d.Unit); !s.note(err) || len(groups) == 0 {
 		return x
 	}

@@ -2,11 +2,9 @@ package partner
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/warning"
 )
 
 // shown reads a list if its kind is disclosed, and keeps what any scope shows.
@@ -123,56 +121,4 @@ func (s *survey) pin(x scope) *state.AnnotationPoint {
 		}
 	}
 	return nil
-}
-
-func (s *survey) warnings() (list []DisclosedWarning) {
-	admits := func(x scope, n state.Notice) bool { return x.admitsMark(n.Exercise) }
-	for _, n := range shown(s, state.DisclosedWarnings, s.publicWarnings, admits) {
-		var texts []string
-		for _, part := range n.Warning.Parts {
-			texts = append(texts, part.Text().Description, part.Text().Instruction)
-		}
-		if n.Kind == state.WarningCancelled {
-			texts = nil // they may repeat the warning
-		}
-		list = append(list, DisclosedWarning{ID: s.id("warning", n.ID), Title: n.Title, Colour: n.Colour.String(),
-			Text: strings.TrimSpace(strings.Join(texts, "\n")), At: n.At, Exercise: n.Exercise != ""})
-	}
-	return list
-}
-
-// publicWarnings lists those in force, and the all-clears of the last hour.
-func (s *survey) publicWarnings() (list []state.Notice, _ error) {
-	ids, err := s.view.OpenNotices()
-	for _, id := range ids {
-		n, err := s.view.Notice(id)
-		if !s.note(err) || !n.Kind.Warns() || !isPublic(n) {
-			continue
-		}
-		if end := n.Warning.End(); n.ReplacedBy.IsZero() && (end.IsZero() || state.MillisOf(end) > s.now) {
-			list = append(list, n)
-		}
-	}
-	const allClearShown = state.Millis(3600e3)
-	recent, recentErr := s.view.Notices(s.now-allClearShown, 0, fusion.ID{}, state.MaxLimit)
-	s.note(recentErr)
-	for _, n := range recent {
-		if n.Kind == state.WarningCancelled && isPublic(n) && !slices.ContainsFunc(n.Replaces, s.wasNotPublic) {
-			n.Title, n.Colour = "预警解除："+n.Title, warning.NoColour // "all clear"
-			list = append(list, n)
-		}
-	}
-	return list, err
-}
-
-func (s *survey) wasNotPublic(id fusion.ID) bool {
-	n, err := s.view.Notice(id)
-	return s.note(err) && !isPublic(n)
-}
-
-// isPublic is false for a warning that its author has meant only for some people, whatever its scope says. One that
-// came by an intake was published by its office, whomever we call about it.
-func isPublic(n state.Notice) bool {
-	forSome := n.Audience.NamedOnly || len(n.Audience.Duties) > 0
-	return n.Warning != nil && n.Warning.Scope == warning.Public && (!forSome || n.Source != "")
 }

@@ -12,7 +12,7 @@ type Obstacle string
 // The obstacles.
 const (
 	NoAddress    Obstacle = "no_address"    // the address book has no number
-	Offline      Obstacle = "offline"       // no page or extension is connected, and there is no mobile number
+	Offline      Obstacle = "offline"       // no page, app or extension has answered, and there is no mobile number
 	PersonGone   Obstacle = "gone"          // the person was revoked or deleted, and has no mobile number
 	NoGateway    Obstacle = "no_gateway"    // there is a number, but no gateway for texts and no trunk
 	NotCalled    Obstacle = "not_called"    // only a call could reach the person, and no rule calls them

@@ -36,6 +36,7 @@ const (
 	NotOpened     Reason = "not_opened"    // the page is connected, and hasn't reported an urgent message
 	NoReport      Reason = "no_report"     // a text has left, and no delivery report has come
 	OtherSite     Reason = "other_site"    // only the person's own site can text and call
+	AtPartner     Reason = "at_partner"    // a partner sends no receipts
 	NotShared     Reason = "not_shared"    // the person's site doesn't have the group
 	NotWarned     Reason = "not_warned"    // the warning's own list says why
 	Missing       Reason = "missing"       // a plan's step couldn't find or use what it names
@@ -75,7 +76,7 @@ const (
 
 func (r Reason) advice() Advice {
 	switch r {
-	case Offline, OnlyMobile, OnlyTelephone, Vacant, Expired, NoReport, NotOpened:
+	case Offline, OnlyMobile, OnlyTelephone, Vacant, Expired, NoReport, NotOpened, AtPartner:
 		return Call
 	case OnlyRadio:
 		return UseRadio

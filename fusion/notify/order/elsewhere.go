@@ -61,6 +61,7 @@ func (g *Giver) noteSignalOnAir(group fusion.Number) {
 func (g *Giver) adoptRemote(o *order) {
 	o.answersFrom = g.deps.Now()
 	g.addListeners(o)
+	g.listNewPartners(o)
 	for i, e := range o.roll.Called {
 		o.roll.Called[i].Offline = e.Absent && e.State != state.RollAnswered && g.deps.Offline != nil &&
 			g.deps.Offline(e.Unit)

@@ -48,9 +48,7 @@ func (g *Giver) listNewcomers(o *order, units []fusion.Number) {
 				r.Called = append(r.Called, state.RollEntry{Unit: unit, State: state.RollWaiting, Absent: true})
 			}
 		}
-		if g.deps.Now().UnixMilli()-int64(r.Start) >= g.cfg.Confirm.Milliseconds() { // the time to confirm is over
-			g.markUnconfirmed(r)
-		}
+		g.markIfLate(r)
 	})
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -58,5 +56,12 @@ func (g *Giver) listNewcomers(o *order, units []fusion.Number) {
 		if !a.message.IsZero() { // a newcomer may have signed already
 			o.applyAnswer(a)
 		}
+	}
+}
+
+// markIfLate marks new entries as unconfirmed if the time to confirm is over.
+func (g *Giver) markIfLate(r *state.RollCall) {
+	if g.deps.Now().UnixMilli()-int64(r.Start) >= g.cfg.Confirm.Milliseconds() {
+		g.markUnconfirmed(r)
 	}
 }

@@ -26,6 +26,7 @@ type nodes struct {
 	written   map[fusion.ID]int // messages by ID
 	recordErr error
 	writeErr  error
+	partners  []state.RollEntry
 	deadNode  string
 	events    []talk.FloorEvent
 }
@@ -55,6 +56,11 @@ func (n *nodes) start(t *testing.T, name string) {
 			n.mu.Lock()
 			defer n.mu.Unlock()
 			return n.joined
+		},
+		Partners: func([]fusion.Number, string, time.Time) []state.RollEntry {
+			n.mu.Lock()
+			defer n.mu.Unlock()
+			return n.partners
 		},
 		AtPage: func(unit fusion.Number) bool { return unit == atPage },
 		Write: func(_ context.Context, id fusion.ID, _ switchboard.User, _ []fusion.Number, _ state.RollCall) error {

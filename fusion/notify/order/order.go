@@ -35,6 +35,8 @@ type Deps struct {
 	Members func(group fusion.Number) []fusion.Number // its members, present or not
 	// LeftOut returns those who are meant for a group but can't be members. It may be nil.
 	LeftOut func(group fusion.Number) []fusion.Number
+	// Partners returns the entries of the partners that read an order to some groups. It may be nil.
+	Partners func(groups []fusion.Number, exercise string, now time.Time) []state.RollEntry
 	// Merged gives the present number of those on a list whose entry was merged into another. It may be nil.
 	Merged func([]state.RollEntry) map[fusion.Number]fusion.Number
 	// UnitOf returns the unit of a user. It may be nil.
@@ -218,6 +220,11 @@ func (g *Giver) Give(
 	groups, conversations := g.expandPatches(to)
 	called := g.present(groups, by.Unit)
 	called = append(called, g.absent(groups, also, by.Unit, called)...)
+	exercise := ""
+	if g.deps.Exercise != nil {
+		exercise = g.deps.Exercise()
+	}
+	called = withPartners(called, g.partners(groups, exercise))
 	r := state.RollCall{ID: id, Group: to[0], Lines: 1, By: by.Name, Node: g.cfg.Node,
 		Start: state.Millis(g.deps.Now().UnixMilli()), Order: text, Called: called}
 	if len(to) > 1 {
@@ -238,9 +245,7 @@ func (g *Giver) Give(
 		return r, fusion.E(fusion.CutOff, "shutting_down", "this node is stopping")
 	}
 	o := newOrder(r, groups...)
-	if g.deps.Exercise != nil {
-		o.exercise = g.deps.Exercise()
-	}
+	o.exercise = exercise
 	if err := g.signal(conversations, o); err != nil {
 		return r, err
 	}

@@ -4,8 +4,10 @@ import (
 	"context"
 	"log/slog"
 	"slices"
+	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/partner"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/clock"
 	"github.com/guantong-net/guantong/fusion/state/command"
@@ -99,6 +101,17 @@ func (s Store) Members(group fusion.Number) []fusion.Number {
 func (s Store) LeftOut(group fusion.Number) []fusion.Number {
 	units, _ := state.Find(s.Record, (*state.View).LeftOut, group)
 	return units
+}
+
+// Partners implements Deps.Partners.
+func (s Store) Partners(groups []fusion.Number, exercise string, now time.Time) []state.RollEntry {
+	list, err := state.Look(s.Record, func(v *state.View) ([]state.RollEntry, error) {
+		return partner.Ordered(v, groups, exercise, now)
+	})
+	if err != nil {
+		s.Log.Error("partners may be missing from an order's list", "error", err)
+	}
+	return list
 }
 
 // HasAccount reports whether somebody can log in as a unit.

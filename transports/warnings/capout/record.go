@@ -41,13 +41,12 @@ type Record struct {
 // Current implements Warnings.
 func (r Record) Current() (items []Item, err error) {
 	now := time.Now()
-	add := func(n state.Notice) {
-		// Leave out warnings that concern nobody here, those only for named recipients, and tests.
-		if !n.Elsewhere && !n.Audience.NamedOnly && n.Cause != state.NoticeTest {
-			items = append(items, Item{ID: n.ID, Warning: n.Warning.Warning, Exercise: n.Exercise})
-		}
-	}
 	err = r.View(func(v *state.View) error {
+		add := func(n state.Notice) {
+			if isListed(v, n) {
+				items = append(items, Item{ID: n.ID, Warning: n.Warning.Warning, Exercise: n.Exercise})
+			}
+		}
 		open, err := v.OpenNotices()
 		if err != nil {
 			return err
@@ -70,6 +69,13 @@ func (r Record) Current() (items []Item, err error) {
 		return err
 	})
 	return items, err
+}
+
+// isListed leaves out tests, warnings that concern nobody here, and those only for named people. A warning that a site
+// below shows us because somebody is overdue may be such a one.
+func isListed(v *state.View, n state.Notice) bool {
+	forNamed, _ := v.OnlyForNamed(n) // true in doubt
+	return !forNamed && !n.Elsewhere && n.Watched == 0 && n.Cause != state.NoticeTest
 }
 
 // Signed implements Warnings.

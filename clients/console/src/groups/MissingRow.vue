@@ -15,6 +15,8 @@ import { absence } from './absence'
 const { order, entry: e } = defineProps<{ order: RollCall; entry: RollEntry; reason?: string }>()
 const [people, session] = [usePeople(), useSession()]
 const person = computed(() => people.byNumber.get(e.unit))
+/** The site has no way to ring a partner. */
+const isPartner = computed(() => e.net?.startsWith('partner/'))
 /** The row has room for a few words. Its tooltip has the rest. */
 const firstClause = (text: string) => text.split('，')[0]
 /** Notes that a person has confirmed by voice. A radio without a unit is known by its name and radio net. */
@@ -38,7 +40,7 @@ const tickOff = () =>
       </small>
     </span>
     <button
-      v-if="e.unit && e.unit !== session.unit" class="small on" :title="$t('order.call')"
+      v-if="e.unit && e.unit !== session.unit && !isPartner" class="small on" :title="$t('order.call')"
       :data-testid="`reach-${e.unit}`"
       @click="attempt(() => callPerson(e.unit, !order.exercise))"
     >

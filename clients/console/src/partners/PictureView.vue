@@ -71,6 +71,7 @@ const messagesOf = (g: DisclosedGroup) => picture.value!.messages.filter((m) => 
         <h3>{{ $t('partners.of_device', { name: d.name }) }}</h3>
         <p v-if="d.groups" class="warn">{{ $t('partners.added_to', { names: d.groups.join('、') }) }}</p>
         <p v-for="a in d.alerts" :key="a.id" class="bad">{{ $t('partners.kind.alerts') }}：{{ a.name }} {{ a.text }}</p>
+        <p v-for="w in d.warnings" :key="w.id"><b>{{ withMark(w, w.title) }}</b> {{ w.text }}</p>
         <p v-for="p in d.locations" :key="p.id">{{ p.name }} <span class="dim">{{ degrees(p) }}</span></p>
         <MessageLines :list="d.messages" />
       </section>

@@ -64,6 +64,11 @@ const noSpeech = computed(() => !!preview.value?.no_speech && !form.value.record
 const dropped = computed(() => droppedTexts(form.value)
   .filter((x) => !Object.values(textOf(part.value)).includes(x.text)) // the template may say the same
   .map((x) => ({ ...x, note: t('warnings.form.dropped', { field: t(`warnings.text.${x.field}`), text: x.text }) })))
+/** The writer must know who else reads these words, above all after narrowing the audience. */
+const furtherReaders = computed(() => [
+  form.value.earlier && form.value.reach !== 'all' && t('warnings.form.earlier_readers'),
+  preview.value?.partners && t('warnings.form.partners', { names: preview.value.partners.join('、') }),
+].filter((line) => typeof line === 'string'))
 const isRecording = ref(false)
 const sending = ref(false)
 const refusal = ref('')
@@ -77,7 +82,8 @@ async function issue(): Promise<void> {
   }
   const question = [
     needsSignoff.value && t('signoff.first'),
-    t('warnings.form.ask', summary), t(`warnings.form.${form.value.reach === 'named' ? 'only_here' : 'sites_below'}`),
+    t('warnings.form.ask', summary), t(`warnings.form.${preview.value!.only_here ? 'only_here' : 'sites_below'}`),
+    ...furtherReaders.value,
     preview.value!.left_out && t('warnings.form.left_out', { n: preview.value!.left_out }),
     unreachableCount.value && t('warnings.form.unreachable', { n: unreachableCount.value }),
     noSpeech.value && t('warnings.voice.mute'), ...dropped.value.map((x) => x.note),
@@ -86,7 +92,7 @@ async function issue(): Promise<void> {
   sending.value = true
   try {
     const path = f.earlier ? `/warnings/${f.earlier.id}/update` : '/warnings'
-    const n = await unlessHeld(post<NoticeInfo>(path, requestOf(f, warnings.nameOf, session.unit), f.key))
+    const n = await unlessHeld(post<NoticeInfo>(path, requestOf(f, warnings.nameOf), f.key))
     if (n) { warnings.take(n); warnings.chosen = n.id } else held.forms.set(f.key, f)
     warnings.form = undefined
   } catch (err) {
@@ -134,6 +140,7 @@ async function discard(): Promise<void> {
       </section>
       <section class="panel scroll col">
         <AudienceFields v-model="form" />
+        <p v-for="line in furtherReaders" :key="line" class="warn" data-testid="warning-readers">{{ line }}</p>
         <DeliverySummary v-if="!missingField && unreachableCount" :tally="{}" :unreached="unreachableLines" data-testid="warning-unreached" />
         <VoiceField v-model="form.recording" v-model:busy="isRecording" :mute="preview?.no_speech" :speech="speech" />
         <label class="field"><span>{{ $t('warnings.form.issuer') }}</span><input v-model="form.issuer" :placeholder="session.site?.name" /></label>

@@ -107,17 +107,15 @@ export function draftOf(f: Form, nameOf: (code: string) => string): WarningDraft
   return {
     hazard: f.hazard, colour: f.colour!, ...area(f), place: f.place || placeOf(f, nameOf), issuer: f.issuer, starts: fromField(f.starts),
     ends: fromField(f.ends), ...inherited(f), ...f.texts, recording: f.recording, audience: audienceOf(f), actual: f.actual,
+    // Sent only if there is an audience to replace, since an older node refuses the field during an upgrade.
+    new_audience: Object.keys(f.earlier?.audience ?? {}).length > 0 || undefined,
   }
 }
 
-/** The draft that is sent. self is the dispatcher's unit. */
-export function requestOf(f: Form, nameOf: (code: string) => string, self: Num): WarningDraft {
+/** The draft that is sent. */
+export function requestOf(f: Form, nameOf: (code: string) => string): WarningDraft {
   const d = draftOf(f, nameOf)
   if (!f.earlier) return d
-  const namesAnybody = (a: Audience) => [a.duties, a.units, a.groups, a.announce].some((list) => list?.length)
-  // The server keeps the earlier audience unless the update names one. To reach everybody in the area,
-  // the update names only the writer: named units are added to the people in the area.
-  if (namesAnybody(f.earlier.audience) && !namesAnybody(d.audience)) d.audience.units = [self]
   // An unchanged area is sent empty, so that the server keeps the earlier one. That may have parts that the
   // form can't show, such as rivers.
   return sameArea(f) ? { ...d, divisions: [], polygons: [], circles: [] } : d

@@ -124,6 +124,8 @@ const warningsZh = {
     send_update: '发布更新',
     ask: '{title}\n区域：{place}\n有效至 {at}\n\n立即通知本站点 {n} 人。',
     left_out: '通知对象包括发过原预警、但不在这次范围内的 {n} 人。',
+    earlier_readers: '凡收到过原预警的人员、站点和发布渠道，都会收到这次更新的全文。只给部分人看的内容，请另发一条。',
+    partners: '协同单位{names}也能看到全文。',
     sites_below: '区域内的下级站点另行通知各自的人员。', only_here: '仅通知指定的人，不发往其他站点。',
     unanswered: '服务器没有应答，不确定是否已发出。请再按一次发布，不会重复发送。', discard: '放弃',
     discard_ask: '放弃已经填写的内容？',
@@ -282,7 +284,7 @@ const warningsEn: typeof warningsZh = {
   unchecked: 'The answers of the SMS gateway {names} are not checked. '
     + 'A sent text may have been refused: call to be sure',
   unreached: {
-    no_address: 'no number in the address book', offline: 'offline, and no mobile number',
+    no_address: 'no number in the address book', offline: 'offline or no receipt, and no mobile number',
     lines_busy: 'not called yet, for lack of a line', calls_paused: 'a dispatcher has taken over, and noted no result',
     no_gateway: 'no SMS and no outside line', not_called: 'has only a telephone, and no rule calls it',
     text_failed: 'the text failed', gateway_down: 'texts cannot leave', gone: 'revoked or deleted',
@@ -397,6 +399,9 @@ const warningsEn: typeof warningsZh = {
     send_update: 'Issue the update',
     ask: '{title}\nArea: {place}\nValid until {at}\n\nIt goes to {n} people of this site at once.',
     left_out: 'The recipients include {n} who were sent the earlier warning and are now left out.',
+    earlier_readers: 'All people, sites and outlets that got the warning get this update in full. '
+      + 'Write a new warning for words that only some may read.',
+    partners: 'These partners read it in full too: {names}.',
     sites_below: 'Sites below in the area warn their own people.',
     only_here: 'It is only for the named people, and goes to no other site.',
     unanswered: 'The server did not answer, so it may or may not be sent. Issue it again: it is never sent twice.',

@@ -735,6 +735,7 @@ export type DeliveryReason =
     | 'not_opened'
     | 'no_report'
     | 'other_site'
+    | 'at_partner'
     | 'not_shared'
     | 'not_warned'
     | 'missing'
@@ -792,6 +793,7 @@ export interface DevicePreview {
   messages: DisclosedMessage[]
   locations?: DisclosedLocation[]
   alerts?: DisclosedAlert[]
+  warnings?: DisclosedWarning[]
 }
 
 /** partner.DisclosedAlert */
@@ -4786,6 +4788,7 @@ export interface WarningDraft {
   recording?: Attachment
   audience?: Audience
   actual?: boolean
+  new_audience?: boolean
 }
 
 /** wire.WarningExtension */
@@ -4851,6 +4854,8 @@ export interface WarningPreview {
   people: number
   unknown: number
   left_out?: number
+  only_here?: boolean
+  partners?: string[]
   unreachable: number
   unreached?: Recipient[]
   no_speech?: boolean

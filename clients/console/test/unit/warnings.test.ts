@@ -41,7 +41,7 @@ describe('a notice', () => {
 })
 
 describe('the form', () => {
-  const request = (f: ReturnType<typeof blank>) => requestOf(f, shortCode, 10102)
+  const request = (f: ReturnType<typeof blank>) => requestOf(f, shortCode)
   it('reads pasted codes, and names what it cannot read', () => {
     expect(readCodes('３３１１２４，331124101、331124000000 33112')).toEqual({ codes: ['331124000000', '331124101000'], wrong: ['33112'] })
     expect([contains('331100000000', '331124101201'), contains('331124101000', '331124000000'), contains('', '33')]).toEqual([true, false, true])
@@ -67,7 +67,7 @@ describe('the form', () => {
   it('widens an update from the people with a duty to everybody', () => {
     const f = updating(notice({ audience: { duties: ['*'] } }), 0)
     expect(request(f).audience).toMatchObject({ duties: ['*'], units: [] })
-    expect(request({ ...f, reach: 'all' }).audience).toMatchObject({ duties: [], units: [10102] })
+    expect(request({ ...f, reach: 'all' })).toMatchObject({ audience: { duties: [], units: [] }, new_audience: true })
   })
   it('notices a changed text with another colour', () => {
     const contradictsRed = (headline: string) => contradicts({ ...blank(), colour: 'red', texts: { headline } })

@@ -1,0 +1,134 @@
+package partner
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/notify"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/warning"
+)
+
+// endShown is how long a warning's all-clear or expiry is shown.
+const endShown = state.Millis(3600e3)
+
+func (s *survey) warnings() (list []DisclosedWarning) {
+	admits := func(x scope, n state.Notice) bool { return x.admitsMark(n.Exercise) }
+	s.notices = make(map[fusion.ID]state.Notice)
+	for _, n := range shown(s, state.DisclosedWarnings, s.publicWarnings, admits) {
+		x := s.warning(n)
+		list, s.notices[x.ID] = append(list, x), n
+	}
+	return list
+}
+
+func (s *survey) warning(n state.Notice) DisclosedWarning {
+	x := DisclosedWarning{ID: s.id("warning", n.ID), Title: n.Title, Text: n.Text, Colour: warning.NoColour.String(),
+		At: n.At, Exercise: n.Exercise != ""}
+	if n.Kind.Warns() {
+		var texts []string
+		for _, part := range n.Warning.Parts {
+			texts = append(texts, part.Text().Description, part.Text().Instruction)
+		}
+		x.Text, x.Colour = strings.TrimSpace(strings.Join(texts, "\n")), n.Colour.String()
+	}
+	if n.Kind == state.WarningCancelled {
+		const lifted = "预警解除：" // "all clear"
+		x.Title = lifted + strings.TrimPrefix(n.Title, lifted)
+	}
+	return x
+}
+
+// publicWarnings lists those in force and the recent ends of others, the oldest first.
+func (s *survey) publicWarnings() (list []state.Notice, _ error) {
+	ids, err := s.view.OpenNotices()
+	for _, id := range ids {
+		if n, err := s.view.Notice(id); s.note(err) && s.isInForce(n) && s.isPublic(n) {
+			list = append(list, n)
+		}
+	}
+	recent, recentErr := s.view.Notices(s.now-endShown, 0, fusion.ID{}, state.MaxLimit)
+	for _, n := range recent {
+		isEnd := n.Kind == state.WarningCancelled || n.Kind == state.WarningExpired
+		if isEnd && s.isPublic(n) && !s.isOutdated(n, list) {
+			list = append(list, n)
+		}
+	}
+	slices.SortStableFunc(list, func(a, b state.Notice) int { return cmp.Compare(a.At, b.At) })
+	return list, cmp.Or(err, recentErr)
+}
+
+func (s *survey) isInForce(n state.Notice) bool {
+	return n.Kind.Warns() && (n.Warning.End().IsZero() || state.MillisOf(n.Warning.End()) > s.now)
+}
+
+// isOutdated reports whether an all-clear would stand beside a newer warning of the same hazard.
+func (s *survey) isOutdated(end state.Notice, shown []state.Notice) bool {
+	newer, err := s.view.NewerWarnings(end)
+	s.note(err)
+	return slices.ContainsFunc(shown, func(n state.Notice) bool { return slices.Contains(newer, n.ID) })
+}
+
+// isPublic also holds for every change of a public warning, since that goes to all who got the warning.
+func (s *survey) isPublic(n state.Notice) bool {
+	if n.Kind.Warns() && n.Warning.Scope != warning.Public {
+		return false
+	}
+	followsPublic, err := s.view.AnyEarlier(n, isForEverybody)
+	return s.note(err) && (isForEverybody(n) || followsPublic)
+}
+
+// isForEverybody is false for a warning that its author has meant only for some people, whatever its scope says. One
+// that came by an intake was published by its office. Of one that we only watch, we don't know the audience.
+func isForEverybody(n state.Notice) bool {
+	forSome := n.Audience.NamedOnly || len(n.Audience.Duties) > 0
+	return n.Kind.Warns() && n.Warning.Scope == warning.Public && n.Watched == 0 && (!forSome || n.Source != "")
+}
+
+// WarnedBy names the partners whose picture would show a warning.
+func WarnedBy(v *state.View, n state.Notice, now state.Millis) (names []string, _ error) {
+	if s := (survey{view: v}); !s.isPublic(n) {
+		return nil, s.err
+	}
+	partners, err := holders(v, state.DisclosedWarnings, now, func(x scope) bool { return x.admitsMark(n.Exercise) })
+	for _, p := range partners {
+		names = append(names, p.Name)
+	}
+	return names, err
+}
+
+// listingTime is how long a device waits to be put on a new warning's list.
+const listingTime = state.Millis(3000)
+
+// warningsNotTo leaves out the warnings that a device gets as a recipient, or it would get them twice.
+func (s Sight) warningsNotTo(v *state.View, unit fusion.Number, now state.Millis) []DisclosedWarning {
+	return slices.DeleteFunc(slices.Clone(s.Picture.Warnings), func(w DisclosedWarning) bool {
+		n := s.notices[w.ID]
+		r, listed, _ := v.Recipient(n.ID, unit.Site(), unit) // in doubt it comes twice
+		mayBeListed := n.Listed == 0 && now-n.At < listingTime
+		return mayBeListed || (listed && (n.Open() || r.Reached()))
+	})
+}
+
+// noticesTo lists the open warnings and call lists that have a device as a recipient, in the words that it gets.
+func (s *survey) noticesTo(d state.TAKDevice) (list []DisclosedWarning) {
+	ids, err := s.view.OpenNotices()
+	s.note(err)
+	for _, id := range ids {
+		r, listed, err := s.view.Recipient(id, d.Unit.Site(), d.Unit)
+		if !s.note(err) || !listed {
+			continue
+		}
+		if n, err := s.view.Notice(id); s.note(err) {
+			x := s.warning(n)
+			if t := notify.ForReader(n, r).Part(r.Part).Text(); n.Kind.Warns() {
+				x.Title, x.Text = t.Title(), strings.TrimSpace(t.Description+"\n"+t.Instruction)
+			}
+			list = append(list, x)
+		}
+	}
+	slices.SortStableFunc(list, func(a, b DisclosedWarning) int { return cmp.Compare(a.At, b.At) })
+	return list
+}
