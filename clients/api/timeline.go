@@ -86,7 +86,18 @@ func (s *Server) openTimeline(r *http.Request, q wire.TimelineRequest) (state.Ti
 	return s.saveTimeline(r, x)
 }
 
+// mayChangeTimeline lets an auditor only read what others have made.
+func (s *Server) mayChangeTimeline(r *http.Request, id fusion.ID) error {
+	if t, there := state.Find(s.deps.Record, (*state.View).Timeline, id); there && t.By != callerOf(r).user.Name {
+		return callerOf(r).need(identity.Patch)
+	}
+	return nil
+}
+
 func (s *Server) changeTimeline(r *http.Request, id fusion.ID, q wire.TimelineRequest) (state.Timeline, error) {
+	if err := s.mayChangeTimeline(r, id); err != nil {
+		return state.Timeline{}, err
+	}
 	return s.saveTimeline(r, state.Timeline{ID: id, Title: strings.TrimSpace(q.Title), From: q.From, To: q.To})
 }
 
@@ -103,10 +114,7 @@ func (s *Server) saveTimeline(r *http.Request, x state.Timeline) (state.Timeline
 
 // dropTimeline repeats its command while gathered copies are left.
 func (s *Server) dropTimeline(r *http.Request, id fusion.ID) (_ empty, err error) {
-	// Others' notes go with it, and an auditor only reads what others have made.
-	if t, there := state.Find(s.deps.Record, (*state.View).Timeline, id); there && t.By != callerOf(r).user.Name {
-		err = callerOf(r).need(identity.Patch)
-	}
+	err = s.mayChangeTimeline(r, id)
 	for there := true; there && err == nil; _, there = state.Find(s.deps.Record, (*state.View).Timeline, id) {
 		_, err = s.propose(r.Context(), callerOf(r), s.deps.NewID(), command.TimelineDrop, state.IDKey{ID: id})
 	}

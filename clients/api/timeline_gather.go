@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"net/http"
 	"slices"
 
@@ -13,7 +14,7 @@ import (
 // gatherTimeline asks in several commands if one hasn't room for all sites.
 func (s *Server) gatherTimeline(r *http.Request, id fusion.ID, q wire.GatherRequest) (empty, error) {
 	reader, err := s.readTimeline(id)
-	if err != nil {
+	if err = cmp.Or(err, s.mayChangeTimeline(r, id)); err != nil {
 		return empty{}, err
 	}
 	sites := slices.Compact(slices.Sorted(slices.Values(q.Sites)))
@@ -42,7 +43,8 @@ func (s *Server) dropEnteredClock(r *http.Request, id fusion.ID) (empty, error) 
 }
 
 func (s *Server) correctClock(r *http.Request, x state.ClockCorrection) (_ empty, err error) {
-	if x.Site, err = pathSite(r); err == nil {
+	x.Site, err = pathSite(r)
+	if err = cmp.Or(err, s.mayChangeTimeline(r, x.Timeline)); err == nil {
 		_, err = s.change(r, command.TimelineClockSet, x)
 	}
 	return empty{}, err

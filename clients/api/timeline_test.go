@@ -40,6 +40,8 @@ func TestAnIncidentHasOneTimelineWhichOnlyThoseWhoSeeEverythingRead(t *testing.T
 	s.setRoles("bob", fusion.Auditor)
 	s.want(s.token("bob"), "GET "+path, "2")
 	s.want(s.token("bob"), "DELETE "+path, "403")
+	s.want(s.token("bob"), "PUT "+path, "403")
+	s.want(s.token("bob"), "POST "+path+"/gather", "403")
 	s.want(dora, "DELETE "+path, "2")
 	s.want(dora, "GET "+path+"/items", "404", "timeline_unknown")
 }

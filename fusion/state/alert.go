@@ -114,6 +114,7 @@ func (c *change) checkAlert(a Alert) error {
 }
 
 func (c *change) saveAlert(a Alert) {
+	c.notePress(a)
 	c.Save(tAlert.OfID(a.ID), a)
 	c.emit("alert", a.ID.String(), a)
 	if a.State == AlertCleared && a.Into.IsZero() {
@@ -183,7 +184,7 @@ func (c *change) escalateAlert(x AlertChange) error {
 }
 
 func (c *change) dropAlert(a Alert) {
-	c.Delete(tAlert.OfID(a.ID), tAlertTime.At(int64(a.Raised), a.ID), tAlertOpen.OfID(a.ID))
+	c.Delete(tAlert.OfID(a.ID), tAlertTime.At(int64(a.Raised), a.ID), tAlertOpen.OfID(a.ID), alertPressesKey(a.ID))
 	c.leaveTombstone(a.ID)
 	c.emitDeleted("alert", a.ID.String())
 }

@@ -138,6 +138,7 @@ const (
 	// tTimeline: "t", ID → Timeline; "m", timeline, ID → TimelineMark; "g", timeline, site → Gathering; "o", asker,
 	// its timeline → OwedTimeline; "d", its end → Downtime; "c", timeline → its oldest copy's start; "e", site →
 	// the time of an erasure there; "a", asker.
+	// "p", alert → its list of AlertPress.
 	tTimeline    kv.Table = 0xA7
 	tOutage      kv.Table = 0xA8 // time → Outage
 	tMessageCame kv.Table = 0xA9 // "m", ID of a message → when it came; "t", that time, ID → nothing

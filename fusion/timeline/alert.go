@@ -2,15 +2,21 @@ package timeline
 
 import (
 	"cmp"
+	"fmt"
+	"reflect"
 	"strings"
 
+	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
 // The steps of an alert.
 const (
 	raised       = "raised"
-	raisedByZone = "zone" // nobody has called for help
+	raisedByZone = "zone"  // nobody has called for help
+	raisedAgain  = "again" // a further press, while the alert was open
+	zoneAgain    = "zone_again"
+	withdrawn    = "withdrawn" // cleared by its caller
 	acknowledged = "acknowledged"
 	cleared      = "cleared"
 	madeReal     = "made_real" // an exercise's alert goes on as a real one
@@ -26,10 +32,10 @@ func (p *reading) alerts() error {
 	}
 	return p.view.EachAlert(p.Reader.from-lookAround, func(at Millis, a state.Alert) bool {
 		x := p.alertItem(a)
-		p.addOwn(x)
+		p.addPresses(x, a)
 		p.addAlertStep(x, acknowledged, a.AckedAt, a.AckedBy, "")
 		if a.Into.IsZero() { // otherwise a later press continues it
-			p.addAlertStep(x, cleared, a.ClearedAt, a.ClearedBy, a.Result)
+			p.addAlertStep(x, p.clearingOf(a), a.ClearedAt, a.ClearedBy, a.Result)
 		} else if a.Result == state.MadeReal {
 			p.addAlertStep(x, madeReal, a.ClearedAt, a.ClearedBy, "")
 			x.Key, x.Of, x.Exercise = a.Into.String(), a.Into.String(), "" // a dispatcher has thereby seen the real one
@@ -49,7 +55,7 @@ func (p *reading) alertItem(a state.Alert) Item {
 	}
 	x.happened = p.corrected(x.Site, a.Raised)
 	if x.At = x.happened; x.At < p.Reader.from || x.At > x.Known+minute {
-		x.At, x.Written = x.Known, a.Raised
+		x.At, x.Written = x.Known, x.happened
 	}
 	if x.Written == x.At {
 		x.Written = 0
@@ -58,6 +64,68 @@ func (p *reading) alertItem(a state.Alert) Item {
 		x.Until = p.answeredAt(siteOfUser(a.ClearedBy), a.ClearedAt, x.At)
 	}
 	return x
+}
+
+// addPresses adds an alert as it was raised, and each further press with its own words and place.
+func (p *reading) addPresses(alert Item, a state.Alert) {
+	if alert.At >= p.until || (alert.Until != 0 && alert.Until+lookAround < p.from) {
+		return
+	}
+	presses, err := p.view.AlertPresses(a)
+	p.note(err)
+	for i, press := range presses {
+		x := alert
+		x.Text, x.Place = press.Text, placeOf(press.Lat, press.Lon)
+		if i > 0 {
+			x.Key, x.What = fmt.Sprint(x.Key, " again ", i), raisedAgain
+			x.At, x.Known, x.Written, x.happened = max(press.At, alert.At), press.Came, 0, 0
+			if a.OfZone() {
+				x.What = zoneAgain
+			}
+		}
+		// Presses may reach us merged, so their keys differ from those of their own site.
+		if i == 0 || !p.isGathered(x.Site, x.At) {
+			p.addOwn(x)
+		}
+	}
+}
+
+// pressKnown returns when this site learned what a gathered press says, or 0.
+func (p *reading) pressKnown(x Item) Millis {
+	id, _ := fusion.ParseID(x.Of) // nothing has the zero ID
+	a, err := p.view.Alert(id)
+	if p.note(err); err != nil {
+		return 0
+	}
+	presses, err := p.view.AlertPresses(a)
+	p.note(err)
+	for _, press := range presses {
+		samePlace := reflect.DeepEqual(placeOf(press.Lat, press.Lon), x.Place)
+		if strings.Contains(press.Text, x.Text) && (x.Text != "" || (samePlace && press.Came+sameMoment >= x.At)) {
+			return press.Came
+		}
+	}
+	return 0
+}
+
+// opensAlert and repeatsAlert report whether an item is an alert's first press, or a further one.
+func (x Item) opensAlert() bool {
+	return x.Kind == Alert && (x.What == raised || x.What == raisedByZone)
+}
+func (x Item) repeatsAlert() bool {
+	return x.Kind == Alert && (x.What == raisedAgain || x.What == zoneAgain)
+}
+
+// clearingOf tells a caller who gives up from a dispatcher who clears the alert.
+func (p *reading) clearingOf(a state.Alert) string {
+	byCaller := a.ClearedBy == a.By && !strings.HasPrefix(a.By, "system")
+	if u, err := p.view.User(a.ClearedBy); err == nil { // other sites' users aren't known here
+		byCaller = u.Unit == a.Unit
+	}
+	if byCaller && !a.OfZone() {
+		return withdrawn
+	}
+	return cleared
 }
 
 // addAlertStep adds a step as an item of the site whose dispatcher took it.
@@ -69,7 +137,11 @@ func (p *reading) addAlertStep(alert Item, what string, at Millis, by, text stri
 		text = strings.TrimSpace(text + "\n" + alert.Text) // only its text says whom the step is about
 	}
 	site := siteOfUser(by)
-	p.addOwn(Item{Key: alert.Key + " " + what, Of: alert.Of, Site: site, Kind: Alert, What: what,
-		At: p.answeredAt(site, at, alert.At), Who: p.person(by), To: []string{alert.Who}, Groups: alert.Groups,
-		Text: text, Place: alert.Place, Exercise: alert.Exercise})
+	x := Item{Key: alert.Key + " " + what, Of: alert.Of, Site: site, Kind: Alert, What: what,
+		At: p.answeredAt(site, at, alert.began()), Who: p.person(by), To: []string{alert.Who}, Groups: alert.Groups,
+		Text: text, Place: alert.Place, Exercise: alert.Exercise}
+	if x.At < p.Reader.from && x.At < alert.At { // it came with an alert that is listed at its arrival
+		x.At, x.Written = alert.At, x.At
+	}
+	p.addOwn(x)
 }

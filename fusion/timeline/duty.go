@@ -1,8 +1,6 @@
 package timeline
 
 import (
-	"strings"
-
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 )
@@ -35,8 +33,14 @@ func (p *reading) entries() error {
 		case state.ReportPhonedEntry, state.ReportReceivedEntry, state.ReportWaivedEntry:
 			x.Kind = Report
 		case state.IncidentEntry:
-			if e.Change != nil && e.Change.State != "" {
-				x.What, x.Text = "incident_"+string(e.Change.State), strings.TrimSpace(e.Text+"\n"+e.Change.Result)
+			if e.Change == nil {
+				break
+			}
+			if x.Text = changeText(e.Text, *e.Change); e.Change.State != "" {
+				x.What = "incident_" + string(e.Change.State)
+			}
+			if in, err := p.view.Incident(e.Incident); err == nil && x.What == "incident_open" && at > in.Opened {
+				x.What = "incident_reopened"
 			}
 		}
 		if !e.Corrected.IsZero() {
@@ -72,7 +76,7 @@ func (p *reading) reports() error {
 func (p *reading) addReport(r state.Report) {
 	f := r.Form
 	x := Item{Key: "report " + r.ID.String(), Of: r.ID.String(), Kind: Report, What: string(r.Stage), At: r.At,
-		Unit: r.Unit, Who: r.Office, Incoming: r.Incoming, Text: strings.TrimSpace(f.Title + "\n" + f.Text),
+		Unit: r.Unit, Who: r.Office, Incoming: r.Incoming, Text: formText(f),
 		Place: placeOf(f.Lat, f.Lon), Exercise: r.Exercise, Filed: p.filed[r.Incident.String()]}
 	if !r.Incoming {
 		if x.At, x.Who = r.Signed, r.Signer; r.ToName != "" {

@@ -14,6 +14,8 @@ type Figures struct {
 	Counts map[Kind]int `json:"counts"`
 	// Others counts the items that were left out: real ones in an exercise's timeline, or an exercise's in a real one.
 	Others int `json:"others,omitempty"`
+	// Earlier counts the orders, warnings and steps that were left out because they were given before the timeline.
+	Earlier int `json:"earlier,omitempty"`
 
 	Alerts Answers `json:"alerts"` // until a dispatcher took them
 	Zones  Answers `json:"zones"`  // the same for the alerts of danger zones
@@ -91,6 +93,7 @@ type tally struct {
 	Figures
 	alerts, calls []Item
 	taken         map[string]Millis // by alert
+	withdrawn     map[string]bool
 	reaches       map[string]*Reach
 	spells        map[spellKey]*Spell // the open ones
 }
@@ -103,6 +106,7 @@ type spellKey struct {
 // Figures reads the whole timeline, but for the positions.
 func (r *Reader) Figures(ctx context.Context) (Figures, error) {
 	t := tally{taken: map[string]Millis{}, reaches: map[string]*Reach{}, spells: map[spellKey]*Spell{},
+		withdrawn: map[string]bool{},
 		Figures: Figures{Began: cmp.Or(r.subject.Began, r.from), Counts: map[Kind]int{}, FirstReports: []Item{},
 			Reaches: []*Reach{}, Outages: []*Spell{}}}
 	kinds := slices.DeleteFunc(Kinds(), func(k Kind) bool { return k == Position })
@@ -118,13 +122,17 @@ func (r *Reader) Figures(ctx context.Context) (Figures, error) {
 	})
 	alerts := map[string][]Item{} // by their first step
 	for _, x := range t.alerts {
-		x.Waited = -1
+		x.At, x.Waited = x.began(), -1
 		if at, taken := t.taken[x.Of]; taken {
 			x.Waited = max(at-x.At, 0)
+		} else if t.withdrawn[x.Of] {
+			x.Reason = withdrawn
 		}
 		alerts[x.What] = append(alerts[x.What], x)
 	}
 	t.Alerts, t.Zones, t.Calls = answersOf(alerts[raised]), answersOf(alerts[raisedByZone]), answersOf(t.calls)
+	t.Reaches = slices.DeleteFunc(t.Reaches, func(x *Reach) bool { return x.isEarlier(r.self.Number) })
+	t.Earlier = len(t.reaches) - len(t.Reaches)
 	for _, reach := range t.Reaches {
 		reach.sum()
 	}
@@ -144,14 +152,12 @@ func (r *Reader) endOf(site fusion.Site) Millis {
 }
 
 func (t *tally) add(x Item, began Millis) {
-	t.Counts[x.Kind]++
+	if isOrdersText := x.Kind == Message && x.What == "order"; !isOrdersText {
+		t.Counts[x.Kind]++
+	}
 	switch x.Kind {
 	case Alert:
-		if _, taken := t.taken[x.Of]; x.What == raised || x.What == raisedByZone {
-			t.alerts = append(t.alerts, x)
-		} else if !taken { // clearing takes it too
-			t.taken[x.Of] = x.At
-		}
+		t.addAlert(x)
 	case Call:
 		if x.What != "answered" && x.What != brokeOff {
 			x.Waited = -1
@@ -167,7 +173,9 @@ func (t *tally) add(x Item, began Millis) {
 			t.FirstReports = append(t.FirstReports, x)
 		}
 	case Order, Warning, Receipt:
-		t.addReach(x)
+		if x.What != feedback {
+			t.addReach(x)
+		}
 	case Plan:
 		if x.Coverage != nil {
 			x.Of = x.Key // the receipts name the step, not its run
@@ -175,6 +183,18 @@ func (t *tally) add(x Item, began Millis) {
 		}
 	case Link:
 		t.addSpell(x)
+	}
+}
+
+func (t *tally) addAlert(x Item) {
+	switch _, taken := t.taken[x.Of]; {
+	case x.opensAlert():
+		t.alerts = append(t.alerts, x)
+	case x.What == withdrawn:
+		t.withdrawn[x.Of] = true
+	case taken || x.repeatsAlert():
+	case x.What != cleared || x.Who != "": // a dispatcher's clearing takes it too, but not the server's
+		t.taken[x.Of] = x.began()
 	}
 }
 

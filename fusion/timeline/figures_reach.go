@@ -13,6 +13,8 @@ type Reach struct {
 	Confirmations Delays   `json:"confirmations"`
 	Missed        []Missed `json:"missed"`         // at most maxNamed, the unreached first
 	More          int      `json:"more,omitempty"` // whom the list has no room for
+	// Uncounted is the number of sites that never distributed it. Their people are in no count.
+	Uncounted int `json:"uncounted,omitempty"`
 
 	given    *Coverage // the count of the site that gave an order, which has everybody
 	received Coverage
@@ -60,7 +62,7 @@ func (t *tally) addReach(x Item) {
 	}
 }
 
-// addPerson keeps one outcome of a person whom two sites list: a confirmation, and else their own site's.
+// addPerson keeps one outcome of a person whom two sites list: the better one, and else their own site's.
 func (r *Reach) addPerson(x Item) {
 	key := person{unit: x.Unit}
 	if x.Unit == 0 {
@@ -68,18 +70,44 @@ func (r *Reach) addPerson(x Item) {
 	}
 	now := outcomeAt{x.What, x.Who, x.Reason, x.At, x.Unit.Site() == x.Site}
 	old, known := r.people[key]
-	if !known || (now.what == confirmed && old.what != confirmed) || (now.own && now.what == old.what) {
+	if !known || now.rank() > old.rank() || (now.own && now.what == old.what) {
 		r.people[key] = now
 	}
 }
 
+func (o outcomeAt) rank() int {
+	return slices.Index([]string{unreached, unconfirmed, covered, confirmed}, o.what)
+}
+
+// isEarlier reports whether the timeline has only answers to it, or its late arrival at a site below.
+func (r *Reach) isEarlier(self fusion.Site) bool {
+	return r.Item.Kind == Receipt || (r.Item.Earlier && r.Item.Site != self)
+}
+
+// rank puts whole sites first, and then the people who were never reached.
+func (m Missed) rank() int {
+	switch {
+	case isOfWholeSite(m.Reason):
+		return 0
+	case !m.Reached:
+		return 1
+	}
+	return 2
+}
+
+func isOfWholeSite(reason string) bool { return reason == silentSite || reason == lateSite }
+
 func (r *Reach) sum() {
-	total, confirmations := *cmp.Or(r.given, &r.received), 0
+	total, reached, confirmations := *cmp.Or(r.given, &r.received), 0, 0
 	var waited []Millis
 	for who, o := range r.people {
+		if o.what != unreached {
+			reached++
+		} else if isOfWholeSite(o.reason) {
+			r.Uncounted++
+		}
 		if o.what != confirmed {
-			reached := o.what != unreached && r.Item.Kind != Order
-			r.Missed = append(r.Missed, Missed{who.unit.Site(), o.name, reached, o.reasonShown()})
+			r.Missed = append(r.Missed, Missed{who.unit.Site(), o.name, o.what != unreached, o.reasonShown()})
 			continue
 		}
 		if confirmations++; o.reason != byAuthor {
@@ -88,13 +116,11 @@ func (r *Reach) sum() {
 	}
 	// A site below may have a confirmation that never came to the site that gave the order.
 	total.Confirmed = min(max(total.Confirmed, confirmations), total.Meant)
-	total.Reached, r.Item.Coverage = max(total.Reached, total.Confirmed), &total
+	total.Reached, r.Item.Coverage = min(max(total.Reached, total.Confirmed, reached), total.Meant), &total
 	r.Confirmations = delaysOf(waited)
 	slices.SortFunc(r.Missed, func(a, b Missed) int {
-		if a.Reached != b.Reached {
-			return map[bool]int{true: 1, false: -1}[a.Reached]
-		}
-		return cmp.Or(cmp.Compare(a.Reason, b.Reason), cmp.Compare(a.Site, b.Site), cmp.Compare(a.Name, b.Name))
+		return cmp.Or(a.rank()-b.rank(), cmp.Compare(a.Reason, b.Reason), cmp.Compare(a.Site, b.Site),
+			cmp.Compare(a.Name, b.Name))
 	})
 	r.More = max(len(r.Missed)-maxNamed, 0)
 	r.Missed, r.people = r.Missed[:len(r.Missed)-r.More], nil

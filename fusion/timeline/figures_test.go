@@ -33,7 +33,7 @@ func TestTheFiguresOfASiteAreTheSameAtTheSiteThatGathersIt(t *testing.T) {
 		wantText(t, "the first report", f.FirstReports[0].At-p.began, "10000")
 		order := f.Reaches[0]
 		wantText(t, "the order", []any{*order.Item.Coverage, order.Confirmations, order.Missed},
-			"[{2 1 1} {1 1000 1000 1000} [{3 村民 false }]]")
+			"[{2 2 1} {1 1000 1000 1000} [{3 村民 true }]]")
 	}
 }
 
@@ -146,7 +146,7 @@ func TestAConfirmationThatOnlyTheSiteBelowHasCountsOnceItIsGathered(t *testing.T
 	r := p.review(p.county)
 	r.gather(3)
 	reach := r.figures().Reaches[0]
-	wantText(t, "the order", []any{reach.Item.Coverage.Confirmed, reach.Missed}, "[1 [{2 县长 false }]]")
+	wantText(t, "the order", []any{reach.Item.Coverage.Confirmed, reach.Missed}, "[1 [{2 县长 true }]]")
 	got := r.items(timeline.Filter{Kinds: []timeline.Kind{timeline.Receipt}, Person: "网格员"})
 	if len(got) != 1 || got[0].Reason != "by_word" {
 		t.Fatalf("%+v", got)

@@ -60,10 +60,20 @@ func (c *siteCopy) partAt(at Millis) (x state.TimelinePart, here bool) {
 	return x, here
 }
 
+// isGathered reports whether a site's own share of a moment is here.
+func (r *Reader) isGathered(site fusion.Site, at Millis) (here bool) {
+	if c := r.copies[site]; c != nil {
+		_, here = c.partAt(at)
+	}
+	return here
+}
+
+// sameMoment is by how much two sites may date one thing differently.
+const sameMoment = Millis(2000)
+
 // copyHas reports whether a site has sent an item of about a time. It may have lost one that we still have.
 func (p *reading) copyHas(c *siteCopy, key string, at Millis) bool {
-	const slack = 2000 // two sites date a burst differently
-	for _, moment := range []Millis{at, at - slack, at + slack} {
+	for _, moment := range []Millis{at, at - sameMoment, at + sameMoment} {
 		x, here := c.partAt(moment)
 		if here && p.keys[x.Hash] == nil {
 			p.keys[x.Hash] = make(map[string]bool)
@@ -155,6 +165,9 @@ func (p *reading) list(c *siteCopy, x state.TimelinePart, name string) []Item {
 func (p *reading) compare(x *Item) {
 	if x.Incoming && (x.Kind == Order || x.Kind == Warning) {
 		x.Who = cmp.Or(p.issuer(x), x.Who)
+	}
+	if x.repeatsAlert() {
+		x.Known = p.pressKnown(*x)
 	}
 	id, err := fusion.ParseID(x.Key)
 	if err != nil {

@@ -72,6 +72,8 @@ type Item struct {
 	Bearers []string    `json:"bearers,omitempty"` // that a link has left
 	// Relayed marks a position that came live from a gathered site. It only shows what this site knew.
 	Relayed bool `json:"relayed,omitempty"`
+	// Earlier marks an incoming order or warning that its sender has dated before the timeline.
+	Earlier bool `json:"earlier,omitempty"`
 
 	happened Millis // if that isn't At: another site's time, corrected
 }
@@ -116,11 +118,14 @@ func sortItems(list []Item) {
 
 // rank puts a step behind the item that it answers, if both have the same time.
 func rank(x Item) int {
-	if x.Kind == Receipt || (x.Kind == Alert && x.What != raised) {
+	if x.Kind == Receipt || (x.Kind == Alert && !x.opensAlert()) {
 		return 1
 	}
 	return 0
 }
+
+// began returns when something happened that may be listed at its later arrival.
+func (x Item) began() Millis { return min(cmp.Or(x.Written, x.At), x.At) }
 
 // shift moves all times of an item.
 func (x *Item) shift(by Millis) {

@@ -48,9 +48,9 @@ func (r *Reader) Scene(ctx context.Context, at Millis) ([]Item, error) {
 
 func (r *Reader) scene(ctx context.Context, at Millis, f Filter) ([]Item, error) {
 	f.Kinds = []Kind{Position, Alert}
-	p := r.newReading(r.from-sceneAge, at, math.MaxInt-1, f)
+	p := r.newReading(r.from-lookAround, at, math.MaxInt-1, f)
 	lastPositions := func() error {
-		points, err := p.view.PointsBefore(p.from, at)
+		points, err := p.view.PointsBefore(r.from-sceneAge, at)
 		for _, point := range points {
 			p.addOwn(p.positionItem(point))
 		}
@@ -81,7 +81,7 @@ func (s *scene) follow(items []Item) {
 		switch key := (trackKey{x.Unit, x.Relayed}); {
 		case x.Kind == Position:
 			s.tracks[key] = append(s.tracks[key], x)
-		case x.Kind == Alert && x.What == raised:
+		case x.opensAlert() || x.repeatsAlert():
 			s.alerts = append(s.alerts, x)
 		}
 	}

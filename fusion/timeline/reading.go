@@ -26,11 +26,12 @@ type reading struct {
 	scanned     int
 	lists       map[[2]string][]Item       // of parts, by hash and name
 	keys        map[string]map[string]bool // of parts' items, by hash
+	feedbacks   map[string]bool            // those that are listed
 }
 
 func (r *Reader) newReading(from, until Millis, limit int, f Filter) *reading {
 	return &reading{Reader: r, filter: f, from: from, until: until, limit: limit, items: []Item{}, trimAt: limit + 1,
-		lists: make(map[[2]string][]Item), keys: make(map[string]map[string]bool)}
+		lists: make(map[[2]string][]Item), keys: make(map[string]map[string]bool), feedbacks: make(map[string]bool)}
 }
 
 func (p *reading) read(ctx context.Context, sources ...func() error) error {

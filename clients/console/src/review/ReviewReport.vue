@@ -25,6 +25,7 @@ const answers = computed((): Record<string, TimelineAnswers> => {
 })
 const siteOf = (site?: number) => (site && site !== props.overview.site ? `${names.value.get(site) ?? site} ` : '')
 const unansweredLine = (x: TimelineItem) => `${siteOf(x.site)}${x.what === 'zone' ? x.text : x.who} ${moment(x.at)}`
+  + (x.reason ? `（${reasonOf(x.reason)}）` : '')
 const missed = computed(() => props.figures.reaches.filter((r) => r.missed.length))
 
 const delays = (d: TimelineDelays) => [d.least, d.median, d.longest].map((ms) => (d.count ? duration(ms) : '—'))
@@ -39,10 +40,10 @@ const ofOtherIncident = (x: TimelineItem) =>
   props.overview.timeline.kind === 'incident' && x.site === props.overview.site && !x.filed
 
 /** The names of those who were missed, by what went wrong. */
-function missedBy({ item, missed }: TimelineReach): Map<string, string[]> {
+function missedBy({ missed }: TimelineReach): Map<string, string[]> {
   const byReason = new Map<string, string[]>()
   for (const m of missed) {
-    const outcome = t(`review.what.receipt.${m.reached || item.kind === 'order' ? 'unconfirmed' : 'unreached'}`)
+    const outcome = t(`review.what.receipt.${m.reached ? 'unconfirmed' : 'unreached'}`)
     const why = m.reason ? `${outcome}（${reasonOf(m.reason)}）` : outcome
     byReason.set(why, [...byReason.get(why) ?? [], siteOf(m.site) + m.name])
   }
@@ -114,14 +115,19 @@ const spellLine = (s: TimelineSpell) => [
       <ColumnHeads :names="['at', 'title', 'meant', 'reached', 'confirmed', 'least', 'median', 'longest']" />
       <tbody>
         <tr v-for="r in figures.reaches" :key="r.item.key">
-          <td>{{ moment(r.item.at) }}</td><td class="text">{{ titleOf(r) }}</td><td>{{ r.item.coverage!.meant }}</td>
-          <td>{{ r.item.kind === 'order' ? '—' : share(r.item.coverage!.reached, r.item.coverage!.meant) }}</td>
+          <td>{{ moment(r.item.at) }}</td>
+          <td class="text">
+            {{ titleOf(r) }}<b v-if="r.uncounted" class="bad">{{ $t('review.report.uncounted', { n: r.uncounted }) }}</b>
+          </td>
+          <td>{{ r.item.coverage!.meant }}</td>
+          <td>{{ share(r.item.coverage!.reached, r.item.coverage!.meant) }}</td>
           <td>{{ share(r.item.coverage!.confirmed, r.item.coverage!.meant) }}</td>
           <td v-for="(d, i) in delays(r.confirmations)" :key="i">{{ d }}</td>
         </tr>
       </tbody>
     </table>
     <p class="dim">{{ $t(figures.reaches.length ? 'review.report.reaches_hint' : 'review.report.none') }}</p>
+    <p v-if="figures.earlier" class="warn">{{ $t('review.report.earlier', { n: figures.earlier }) }}</p>
 
     <h2>{{ $t('review.report.missed') }}</h2>
     <div v-for="r in missed" :key="r.item.key" data-testid="report-missed">

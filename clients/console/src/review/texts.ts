@@ -47,12 +47,15 @@ export const zh = {
         conference: '会商', decide: '会商决定', note: '会商记录',
       },
       message: { outside: '来信', order: '撤离令的文字' },
-      alert: { raised: '求救', zone: '危险区告警', made_real: '改为真实险情', acknowledged: '已接警', cleared: '求救解除' },
+      alert: {
+        raised: '求救', again: '再次求救', zone: '危险区告警', zone_again: '危险区再告警', made_real: '改为真实险情',
+        acknowledged: '已接警', cleared: '求救解除', withdrawn: '本人撤销求救',
+      },
       order: { order: '撤离令', roll_call: '点名' },
       warning: {
         alert: '预警', update: '预警更新', extension: '预警延期', cancel: '预警解除', expiry: '预警到期', call_list: '叫应',
       },
-      receipt: { confirmed: '已确认', covered: '替补已确认', unconfirmed: '始终未确认', unreached: '始终未送达' },
+      receipt: { confirmed: '已确认', covered: '替补已确认', unconfirmed: '始终未确认', unreached: '始终未送达', feedback: '反馈' },
       report: {
         first: '初报', follow_up: '续报', final: '终报', report_phoned: '电话报告', report_received: '报告签收',
         report_waived: '无需上报',
@@ -63,7 +66,10 @@ export const zh = {
         step_waiting: '步骤（待执行）', step_running: '步骤（执行中）', step_asked: '步骤（未全部反馈）', step_done: '步骤（已执行）',
         step_failed: '步骤（失败）', step_skipped: '步骤（跳过）', step_cancelled: '步骤（最终未完成）', step_answer: '任务反馈',
       },
-      log: { corrected: '记事（后已更正）', incident_open: '事件立案', incident_closed: '事件办结', report_merged: '事件合并' },
+      log: {
+        corrected: '记事（后已更正）', incident_open: '事件立案', incident_closed: '事件办结', report_merged: '事件合并',
+        incident_reopened: '事件重新打开', order_end: '撤离令结束',
+      },
       link: {
         cut_off: '通信中断', fallback: '改用备用链路', forwarded: '经其他站点转发', one_way: '只能单向传送',
         restored: 'IP 网络恢复', battery: '靠电池供电', mains: '市电恢复', server_down: '服务器停机', server_up: '服务器恢复',
@@ -71,6 +77,9 @@ export const zh = {
     },
     reason: {
       other_site: '属于其他站点，须由其所在站点通知', by_word: '值班员联系后代为登记', author: '发布人本人',
+      after_end: '结束后签收', came_late: '命令结束后才送达', not_heard: '下令时未在收听，也没有文字的送达回执',
+      not_rung: '未能呼叫', at_partner: '协同单位没有回执，也未登记电话核实', person_gone: '此人已停用或已删除',
+      late_site: '整个站点在此预警结束或被更新后才收到', withdrawn: '接警前本人撤销',
       copy_expired: '已过保存期限', copy_erased: '有人的个人信息被清除',
       silent_site: '整个站点没有回音', covered: '替补已确认', gone: '对方已删除文件', unreadable: '内容读不出来',
       too_many: '7 天内向对方汇集的复盘已达 32 份', disk_full: '对方磁盘空间不足', failed: '对方整理时出错',
@@ -138,6 +147,8 @@ export const zh = {
       other_incident: '（属于其他事件）', no_reports: '时段内没有信息报告。',
       reaches: '四、覆盖率与确认用时',
       reaches_hint: '人数是生成报告时的最终结果；最快、中位、最慢是从发出到确认的用时，含值班员联系后代为登记的，不含发布人本人，只计时段内的。',
+      uncounted: '（另有 {n} 个站点未收到，其人员未计入）',
+      earlier: '另有 {n} 条命令、预警或预案步骤在时段开始前发出，未计入；提前开始时间即可计入。',
       missed: '五、未送达、未确认的人员', more: '另有 {n} 人，请在时间线的“回执”中查看。',
       nobody_named: '没有可列出的人员。未汇集站点的人员可能不在此列，请以上表的人数为准。',
       outages: '六、通信中断、供电与停机', server: '服务器', of_which_down: '（其中 {time}有一端服务器停机）',
@@ -213,6 +224,7 @@ export const en: typeof zh = {
       },
       message: { outside: 'Text from outside', order: 'Text of an order' },
       alert: { zone: 'Zone alert', made_real: 'Made real',
+        again: 'Alert repeated', zone_again: 'Zone alert repeated', withdrawn: 'Alert withdrawn by its caller',
         raised: 'Alert', acknowledged: 'Alert taken', cleared: 'Alert cleared' },
       order: { order: 'Order', roll_call: 'Roll-call' },
       warning: {
@@ -221,7 +233,7 @@ export const en: typeof zh = {
       },
       receipt: {
         confirmed: 'Confirmed', covered: 'Deputy confirmed', unconfirmed: 'Never confirmed',
-        unreached: 'Never reached',
+        unreached: 'Never reached', feedback: 'Answer',
       },
       report: {
         first: 'First report', follow_up: 'Follow-up', final: 'Final report', report_phoned: 'Reported by telephone',
@@ -237,7 +249,7 @@ export const en: typeof zh = {
       },
       log: {
         corrected: 'Note (corrected later)', incident_open: 'Incident opened', incident_closed: 'Incident closed',
-        report_merged: 'Incidents merged',
+        report_merged: 'Incidents merged', incident_reopened: 'Incident reopened', order_end: 'Order ended',
       },
       link: {
         cut_off: 'Cut off', fallback: 'On other bearers', forwarded: 'By way of other sites', one_way: 'One way only',
@@ -248,6 +260,10 @@ export const en: typeof zh = {
     reason: {
       other_site: 'only their own site can tell them',
       by_word: 'entered by a dispatcher who was told', author: 'its issuer',
+      after_end: 'signed after its end', came_late: 'it arrived after its end', not_rung: 'never called',
+      not_heard: 'was not listening, and the text has no receipt', person_gone: 'disabled or deleted',
+      at_partner: 'a partner sends no receipts, and nobody ticked it off', withdrawn: 'withdrawn by its caller',
+      late_site: 'the whole site got it after it had ended or was replaced',
       copy_expired: 'past its retention', copy_erased: 'the data of a person was erased',
       silent_site: 'no word from the whole site', covered: 'the deputy confirmed',
       gone: 'the site has deleted the files',
@@ -340,6 +356,8 @@ export const en: typeof zh = {
       first_out: 'First signed', other_incident: ' (of another incident)',
       no_reports: 'There is no incident report in the span.',
       reaches: '4. Coverage, and time to confirm',
+      uncounted: ' (without the people of {n} sites that missed it)',
+      earlier: '{n} orders, warnings or steps from before the start are left out. An earlier start includes them.',
       reaches_hint: 'Counts are as they stand now. Times run from the issue to a confirmation within the span, '
         + 'also one that a dispatcher entered, but not that of the issuer.',
       missed: '5. Never reached, or never confirmed', more: '{n} more: see the receipts in the timeline.',

@@ -53,7 +53,7 @@ export const LATE_MS = 10e3
 
 /** Whether an item can go from one site to another, so that a site can lack it. */
 export const travels = (x: TimelineItem): boolean =>
-  ['speech', 'message', 'picture'].includes(x.kind) || x.what === 'raised'
+  ['speech', 'message', 'picture'].includes(x.kind) || x.what === 'raised' || x.what === 'again'
 
 /** The small print of a row. */
 export function notesOf(x: TimelineItem, ownSite: number): string[] {

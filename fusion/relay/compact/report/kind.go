@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 )
@@ -91,4 +92,15 @@ func (f *Form) Division() string {
 		return ""
 	}
 	return strconv.Itoa(f.Place)
+}
+
+// DetailName returns the Chinese name of a detail, or its key if no kind asks for it.
+func DetailName(key string) string {
+	names := map[string]string{
+		"river": "河流、水库", "water_level": "水位", "loss": "直接经济损失", "rainfall": "雨量", "wind": "风力风向",
+		"volume": "方量", "magnitude": "震级", "burnt_area": "过火面积", "forces": "扑救力量", "company": "事发单位",
+		"cause": "初步原因", "vehicles": "涉事车辆", "underground": "当班下井人数", "substance": "危化品及数量",
+		"disease": "病种或症状", "cases": "发病人数", "crowd": "涉及人数",
+	}
+	return cmp.Or(names[key], key)
 }

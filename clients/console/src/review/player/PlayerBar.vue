@@ -66,7 +66,7 @@ watch(typed, (text) => { const to = fromField(text); if (to) props.player.seek(t
 
 <style scoped>
 .player-bar { display: grid; gap: .6rem; padding: var(--space-2) var(--space-3) var(--space-1); }
-.player-bar :deep(.date input) { width: 11.5rem; }
+.player-bar :deep(.date input) { width: 12.5rem; }
 .track { position: relative; } .track input { display: block; width: 100%; }
 .mark { position: absolute; top: -.95rem; color: var(--mark-orange); }
 </style>

@@ -37,11 +37,18 @@ const people = computed(() => {
       status: talkers.value.has(x.unit) ? t('review.talks') : undefined,
     }))
 })
+/** Only chosen people leave a trail, since everybody's would hide the map. */
+const trails = computed(() => {
+  void scene.changes.value
+  const chosen = filter.person?.trim() && !options.knew ? scene.positions(false).filter(isOfChosenPerson) : []
+  return chosen.map((x) => scene.trailOf(x.unit!).map((point) => point.place!))
+})
 const alerts = computed(() => {
   void scene.changes.value
   return scene.openAlerts(second.value, options.knew).filter(isOfChosenPerson).flatMap((x) => {
     const place = x.place ?? people.value.find((m) => m.id === `u${x.unit}`)?.at
-    return place ? [alertMarker(x.key, place, marked(x, `${t('review.kind.alert')} ${x.who}`), false)] : []
+    const name = x.what?.startsWith('zone') ? t('review.what.alert.zone') : `${t('review.kind.alert')} ${x.who}`
+    return place ? [alertMarker(x.key, place, marked(x, name), false)] : []
   })
 })
 const drawnCount = computed(() => props.overview.annotations.filter((a) => a.at <= second.value).length)
@@ -69,8 +76,10 @@ defineExpose({ holdArea })
     ref="view" v-slot="{ frame, em }" :atlas="ground.atlas" :theme="ground.theme" :imagery="ground.imagery"
     :hidden="ground.hidden" :around="around" renderer="plain" data-testid="review-map"
   >
-    <svg v-if="filter.area" class="over-map" aria-hidden="true">
+    <svg class="over-map" aria-hidden="true">
+      <polyline v-for="(trail, i) in trails" :key="i" :points="trail.map((p) => Object.values(spot(frame, p))).join(' ')" />
       <polygon
+        v-if="filter.area"
         :points="[[0, 1], [2, 1], [2, 3], [0, 3]]
           .map(([lon, lat]) => Object.values(spot(frame, { lon: filter.area![lon], lat: filter.area![lat] })))
           .join(' ')"
@@ -81,4 +90,6 @@ defineExpose({ holdArea })
   </MapView>
 </template>
 
-<style scoped>polygon { fill: none; stroke: var(--accent); stroke-width: 4; stroke-dasharray: 8 6; }</style>
+<style scoped>
+polygon, polyline { fill: none; stroke: var(--accent); stroke-width: 4; } polygon { stroke-dasharray: 8 6; }
+</style>

@@ -2,97 +2,19 @@ package timeline
 
 import (
 	"cmp"
+	"fmt"
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// The outcomes that a receipt tells.
-const (
-	confirmed   = "confirmed"
-	covered     = "covered" // by a deputy
-	unconfirmed = "unconfirmed"
-	unreached   = "unreached"
-)
-
-// The reasons of a confirmation that isn't the person's answer on a device.
-const (
-	byWord   = "by_word" // a dispatcher was told
-	byAuthor = "author"  // issuing a warning confirms it
-)
-
-// receipt starts the item of one person's outcome. A lack stands at the time of the order or the warning.
-func receipt(parent Item, title, what string, unit fusion.Number, name string) Item {
-	who := unit.String()
-	if unit == 0 { // a radio system or a site
-		who = name
-	}
-	return Item{Key: parent.Of + " " + who, Of: parent.Of, Kind: Receipt, What: what,
-		At: parent.At, Unit: unit, Who: name, Groups: parent.Groups, Text: title, Exercise: parent.Exercise}
-}
-
-func (p *reading) orders() error {
-	if !p.filter.wants(Order, Receipt) {
-		return nil
-	}
-	return p.view.EachRollCall(p.Reader.from-lookAround, func(start Millis, r state.RollCall) bool {
-		at := start
-		if r.Site != 0 {
-			at = p.messageKnown(r.Message, start)
-		}
-		if at >= p.Reader.from && at < p.until && (r.End == 0 || at+r.End-start+hour >= p.from) {
-			p.addOrder(r, at)
-		}
-		return start < p.until+lookAround
-	})
-}
-
-func (p *reading) addOrder(r state.RollCall, at Millis) {
-	r, err := p.view.WholeOrder(r)
-	people, doublesErr := p.view.WithoutDoubles(r.Called)
-	p.note(cmp.Or(err, doublesErr))
-	x := Item{Key: "order " + r.ID.String(), Of: r.ID.String(), Kind: Order, What: "order", At: at,
-		Who: p.sender(r.By, r.Message), Text: r.Order, Exercise: r.Exercise, Urgent: r.Order != "",
-		Incoming: r.Site != 0}
-	if _, x.Groups = p.recipients(r.To()...); r.Order == "" {
-		x.What = "roll_call"
-	}
-	r.Called = people
-	x.Coverage = &Coverage{Meant: len(people), Reached: r.Answered(), Confirmed: r.Answered()}
-	p.addOwn(x)
-	if !p.filter.wants(Receipt) {
-		return
-	}
-	for _, e := range people {
-		one := receipt(x, r.Order, unconfirmed, e.Unit, cmp.Or(e.Name, p.nameOf(e.Unit)))
-		if !p.filter.own { // a site above may not gather the person's own site
-			one.Site = e.Unit.Site()
-		}
-		if e.State == state.RollAnswered {
-			one.What, one.At = confirmed, p.answeredAt(confirmedAt(e), e.At, at)
-		}
-		if one.What == confirmed && strings.HasPrefix(e.How, state.RollByWord) {
-			one.Reason, one.Site = byWord, confirmedAt(e)
-		}
-		p.addOwn(one)
-	}
-}
-
-// confirmedAt returns the site whose clock has dated a confirmation.
-func confirmedAt(e state.RollEntry) fusion.Site {
-	if user, spoken := strings.CutPrefix(e.How, state.RollByWord); spoken {
-		return siteOfUser(user)
-	}
-	return e.Unit.Site()
-}
-
 func (p *reading) notices() error {
 	if !p.filter.wants(Warning, Receipt) {
 		return nil
 	}
 	steps := p.stepsOfLists() // scans can't be nested
-	return p.view.EachNotice(p.Reader.from, func(at Millis, n state.Notice) bool {
+	return p.view.EachNotice(p.Reader.from-lookBack, func(at Millis, n state.Notice) bool {
 		if at < p.until && (n.Ended == 0 || n.Ended+day >= p.from) && n.Cause != state.NoticeTest {
 			p.addNotice(n, steps[n.ID])
 		}
@@ -106,6 +28,7 @@ func (p *reading) addNotice(n state.Notice, step string) {
 	x := Item{Key: "notice " + n.ID.String(), Of: n.ID.String(), Kind: Warning, What: string(n.Kind), At: n.At,
 		Who: p.person(n.By), Text: noticeText(n), Exercise: n.Exercise, Urgent: n.Level() <= fusion.Flash,
 		Incoming: siteOfUser(n.By) != 0, Coverage: &Coverage{}}
+	x.Earlier = x.Incoming && n.Warning != nil && state.MillisOf(n.Warning.ID.Sent)+sameMoment < p.Reader.from
 	sites, err := p.view.NoticeSites(n.ID)
 	p.note(err)
 	listed := 0
@@ -121,7 +44,11 @@ func (p *reading) addNotice(n state.Notice, step string) {
 		if x.Incoming {
 			below.Who = x.Who
 		}
+		below.Earlier = n.At < p.Reader.from
 		p.addOwn(below)
+		if s.Listed == 0 && wasOver(n, below.At) {
+			p.addMissedSite(x, n, state.SentSite{Site: s.Site, Name: s.Name}, lateSite)
+		}
 	}
 	if step != "" {
 		x.Filed, x.Of, x.Coverage = p.filed[x.Of], step, nil
@@ -132,13 +59,29 @@ func (p *reading) addNotice(n state.Notice, step string) {
 	}
 }
 
-// noticeText returns the title, and below it the first part's words.
-func noticeText(n state.Notice) string {
-	words := n.Text
-	if texts := n.Part(0).Texts; n.Kind.Warns() && len(texts) > 0 {
-		words = texts[0].Description
+// wasOver reports whether a warning was no longer in force at a time.
+func wasOver(n state.Notice, at Millis) bool {
+	if !n.Kind.Warns() {
+		return false
 	}
-	return strings.TrimSpace(n.Title + "\n" + words)
+	end := n.Warning.End()
+	return (n.Ended != 0 && at >= n.Ended) || (!end.IsZero() && at >= state.MillisOf(end))
+}
+
+func (p *reading) addMissedSite(parent Item, n state.Notice, s state.SentSite, reason string) {
+	x := receipt(parent, n.Title, unreached, 0, cmp.Or(s.Name, p.siteName(s.Site)))
+	x.Reason = reason
+	p.addOwn(x)
+}
+
+// noticeText returns the title, and below it the words of all parts.
+func noticeText(n state.Notice) string {
+	lines := []string{n.Title, n.Text}
+	for i := 0; n.Kind.Warns() && i < len(n.Warning.Parts); i++ {
+		t := n.Part(i).Text()
+		lines = append(lines, t.Description, t.Instruction)
+	}
+	return joined("\n", lines...)
 }
 
 // addRecipients adds the people of the sites below only if withBelow is set, since a province has a million.
@@ -146,9 +89,7 @@ func (p *reading) addRecipients(n state.Notice, parent Item, withBelow bool) {
 	silent, err := p.view.SilentSites(n)
 	p.note(err)
 	for _, s := range silent {
-		x := receipt(parent, n.Title, unreached, 0, cmp.Or(s.Name, p.siteName(s.Site)))
-		x.Reason = "silent_site"
-		p.addOwn(x)
+		p.addMissedSite(parent, n, s, silentSite)
 	}
 	author, err := p.view.User(n.By)
 	p.note(err)
@@ -161,13 +102,16 @@ func (p *reading) addRecipients(n state.Notice, parent Item, withBelow bool) {
 		if !withBelow && r.Site != first {
 			return false
 		}
+		outcomes = append(outcomes, p.feedbackOf(r, parent, n.Title)...)
 		if what, at := outcome(r); what != "" && (what != unreached || parent.Coverage != nil) {
 			x := receipt(parent, n.Title, what, r.Unit, r.Name)
 			if x.Site, x.Reason = r.Site, string(r.Unreachable); at != 0 {
 				x.At, x.Reason = p.answeredAt(r.Site, at, n.At), ""
 			}
-			if what == confirmed && r.Confirmed.Means == state.ByOperator {
-				x.Reason = byWord
+			if x.Reason == string(state.PersonGone) {
+				x.Reason = personGone
+			} else if what == confirmed && r.Confirmed.Means == state.ByOperator {
+				x.Reason, x.Text = byWord, joined("\n", x.Text, r.Confirmed.Note)
 			} else if what == confirmed && r.Unit == author.Unit {
 				x.Reason = byAuthor
 			}
@@ -197,4 +141,34 @@ func outcome(r state.Recipient) (what string, at Millis) {
 		return unconfirmed, 0
 	}
 	return "", 0
+}
+
+// feedbackOf returns a person's answers that lie in the page. Every message of a warning has them, and they are
+// listed once.
+func (p *reading) feedbackOf(r state.Recipient, parent Item, title string) (list []Item) {
+	if r.Answers == (state.Answers{}) {
+		return nil
+	}
+	add := func(a state.Answer, yes, no string) {
+		words := yes
+		if a.Value == 0 {
+			words = no
+		}
+		x := receipt(parent, joined("\n", words, title), feedback, r.Unit, r.Name)
+		x.Key, x.Site, x.At = fmt.Sprint("feedback ", r.Unit, " ", a.At, " ", words), r.Site, p.corrected(r.Site, a.At)
+		if a.Means == state.ByOperator {
+			x.Reason = byWord
+		}
+		if key := fmt.Sprint(x.Site, x.Key); a.At != 0 && p.has(x.At) && !p.feedbacks[key] {
+			p.feedbacks[key], list = true, append(list, x)
+		}
+	}
+	moved := fmt.Sprintf("已转移 %d 人", r.Answers.Moved.Value) // "people moved"
+	if r.Answers.Moved.Whole {
+		moved += "（本辖区合计）" // "in my whole division"
+	}
+	add(r.Answers.AtPost, "已到岗", "未到岗") // "at my post"
+	add(r.Answers.Moved, moved, moved)
+	add(r.Answers.Help, "需要支援", "不需要支援") // "need help"
+	return list
 }
