@@ -43,7 +43,7 @@ func (s *Server) liveReach() (delivery.Live, error) {
 
 func (s *Server) reachBy(sites []wire.SiteState) delivery.Live {
 	live := delivery.Live{Now: msOf(s.deps.Now()), CutOff: make(map[fusion.Site]bool), Presence: s.deps.Presence.Of,
-		Handsets: s.lines().Handsets}
+		Handsets: s.lines().Handsets, Looks: s.isLooking}
 	for _, x := range sites {
 		stoppedAcknowledging := x.Stalled != 0 // although a fast link is up
 		live.CutOff[x.Site] = x.State == "cut_off" || stoppedAcknowledging

@@ -62,6 +62,9 @@ type PartnerInfo struct {
 	Invited bool                     `json:"invited,omitempty"` // a site that hasn't taken our invitation yet
 	Link    *partnerlink.PartnerLink `json:"link,omitempty"`    // only sites have one
 	Away    bool                     `json:"away,omitempty"`    // an account without an open page or a connected TAK app
+	Devices []fusion.Number          `json:"devices,omitempty"` // the units of its TAK devices
+	// Added lists the temporary groups that any of them is a member of.
+	Added []fusion.Number `json:"added,omitempty"`
 }
 
 // atLinks serves a route at the node that has the links. If that doesn't answer, this node says that it has none.
@@ -82,9 +85,24 @@ func (s *Server) listPartners(*http.Request) (page[PartnerInfo], error) {
 		if p.Kind == state.PartnerSite {
 			info.Invited, info.Link = p.Dial == nil && p.KeyHash == nil, new(s.deps.PartnerLinks.State(p.ID))
 		}
+		s.addDevices(&info, devices)
 		list = append(list, info)
 	}
 	return pageOf(list), cmp.Or(err, devicesErr)
+}
+
+func (s *Server) addDevices(info *PartnerInfo, all []state.TAKDevice) {
+	for _, d := range all {
+		if d.Partner != info.ID {
+			continue
+		}
+		info.Devices = append(info.Devices, d.Unit)
+		memberships, _ := state.Find(s.deps.Record, (*state.View).MembershipsOf, d.Unit)
+		for _, m := range memberships {
+			info.Added = append(info.Added, m.Group)
+		}
+	}
+	info.Added = slices.Compact(slices.Sorted(slices.Values(info.Added)))
 }
 
 // addPartner derives the secrets from the request's ID, so a repeated request gets the same ones.

@@ -33,8 +33,10 @@ func (s *Server) noteLooking(id fusion.ID) {
 	x.timers[id] = time.AfterFunc(pagePatience, s.deps.Phones.Enter(id))
 }
 
+func (s *Server) isLooking(partner fusion.ID) bool { return s.deps.Phones.Of(partner).Connections > 0 }
+
 // isAway reports whether nobody of an account would see a message now: no page is open, and no TAK app connected.
 func (s *Server) isAway(p state.Partner, devices []state.TAKDevice) bool {
-	return s.deps.Phones.Of(p.ID).Connections == 0 &&
+	return !s.isLooking(p.ID) &&
 		!slices.ContainsFunc(devices, func(d state.TAKDevice) bool { return d.Partner == p.ID && s.isOnline(d) })
 }

@@ -55,7 +55,7 @@ func (a *takAccount) refresh(v *state.View) (state.TAKDevice, error) {
 		c.user.Name = "TAK " + d.Name
 	case d.User == "":
 		c.unit, err = v.Unit(d.Unit)
-		c.user.Name = "TAK " + c.unit.Name
+		c.user.Name = partner.DeviceUser + c.unit.Name
 	default:
 		if c.user, c.unit, err = accountOf(v, d.User); err == nil {
 			vis, err = visibilityOf(a.server, v, c)

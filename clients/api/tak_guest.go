@@ -106,13 +106,21 @@ func (a takGuest) Write(ctx context.Context, to []fusion.Number, text string) (h
 	if len(to) == 0 {
 		return a.takAccount.Write(ctx, nil, text)
 	}
+	gate := a.server.deps.Partners
+	sight, err := a.sight()
+	isBarred := func(n fusion.Number) bool {
+		g, _ := sight.Picture.Group(partner.OpaqueID(sight.Partner, "group", n))
+		return !g.Write
+	}
+	if err == nil && slices.ContainsFunc(to, isBarred) && (state.Message{Text: text}).HasHelpWords() {
+		held, err = a.takAccount.Write(ctx, nil, text) // from the device's own unit, so that the answer finds it
+		return held, cmp.Or(err, tak.ErrOnlyToDutyRoom)
+	}
 	if alerts, _ := view(a.server, (*state.View).OpenAlerts); slices.ContainsFunc(alerts, a.app.isOwnAlert) {
 		// The text may say where the caller is, so the duty room gets it too, from the caller's own unit.
 		_, copyErr := a.takAccount.Write(ctx, nil, text)
 		defer func() { err = cmp.Or(err, copyErr) }()
 	}
-	gate := a.server.deps.Partners
-	sight, err := a.sight()
 	for _, n := range to {
 		if err == nil {
 			err = gate.Post(ctx, sight, partner.Text{ID: a.server.deps.NewID(), Name: a.device.Name, Text: text,

@@ -2,6 +2,7 @@ package api
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/guantong-net/guantong/clients/mumble"
@@ -65,7 +66,7 @@ func disclosedTexts(sight partner.Sight, d state.TAKDevice) (list []tak.Text) {
 	}
 	team := partner.OpaqueID(sight.Partner, "unit", sight.Partner.Unit)
 	self := partner.OpaqueID(sight.Partner, "unit", d.Unit)
-	for _, x := range lastOf(sight.Picture.Messages, guestTexts) {
+	for _, x := range latestMessages(sight.Picture.Messages) {
 		body := x.Name + "：" + x.Text
 		if x.Files > 0 {
 			body += fmt.Sprintf("（有 %d 个附件，未共享）", x.Files) // "attachments aren't disclosed"
@@ -81,6 +82,20 @@ func disclosedTexts(sight partner.Sight, d state.TAKDevice) (list []tak.Text) {
 				Exercise: markIf(x.Exercise), Urgent: true})
 		}
 	}
+	return list
+}
+
+// latestMessages limits orders, other flash messages and the rest apart, so that chatter pushes no order out.
+func latestMessages(all []partner.DisclosedMessage) (list []partner.DisclosedMessage) {
+	type urgency struct{ order, flash bool }
+	counts := make(map[urgency]int)
+	for _, m := range slices.Backward(all) {
+		u := urgency{m.Order, m.Flash}
+		if counts[u]++; counts[u] <= guestTexts {
+			list = append(list, m)
+		}
+	}
+	slices.Reverse(list)
 	return list
 }
 

@@ -34,7 +34,7 @@ func (l *Links) tellOnce(ctx context.Context, note fusion.ID, from state.Partner
 	m := state.Message{From: from.Unit, To: []fusion.Number{group}, Text: nameOfNotes + "：" + text,
 		Precedence: fusion.Routine, Real: true}
 	if err := l.deps.Record.Write(ctx, command.MessagePost, note, m); err != nil {
-		l.deps.Log.DebugContext(ctx, "a group isn't told of its joint group yet", "partner", from.Name, "error", err)
+		l.deps.Log.DebugContext(ctx, "a group isn't told of its partner yet", "partner", from.Name, "error", err)
 	}
 }
 
@@ -63,10 +63,13 @@ func (k *link) followJoints(ctx context.Context) {
 // tellEnds tells our groups of the joint groups that have ended, for whatever reason. It needs no link.
 func (l *Links) tellEnds(ctx context.Context, p state.Partner, disclosures []state.Disclosure) {
 	for _, d := range disclosures {
-		end := min(d.Until, cmp.Or(d.Ended, d.Until))
-		isNews := d.Partner == p.ID && d.Has(state.DisclosedSpeech) && d.Over(l.now()) && l.now()-end < endTellTime
+		isNews := d.Partner == p.ID && d.Has(state.DisclosedSpeech) && l.hasJustEnded(d)
 		if isNews && len(d.Groups) == 1 && l.wasTold(joinedNote(d.ID)) {
 			l.tellOnce(ctx, d.ID.Derive("ended"), p, d.Groups[0], textEnded)
 		}
 	}
+}
+
+func (l *Links) hasJustEnded(d state.Disclosure) bool {
+	return d.Over(l.now()) && l.now()-min(d.Until, cmp.Or(d.Ended, d.Until)) < endTellTime
 }

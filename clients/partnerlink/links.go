@@ -158,6 +158,7 @@ func (l *Links) Run(ctx context.Context) error {
 			l.deps.Log.Warn("the partners could not be read", "error", err)
 		}
 		for _, p := range partners {
+			l.tellSharedGroups(ctx, p, disclosures)
 			if l.tellEnds(ctx, p, disclosures); p.Dial == nil {
 				continue
 			}

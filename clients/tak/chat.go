@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/guantong-net/guantong/clients/tak/cot"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/partner"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -39,15 +41,32 @@ func (s *session) write(ctx context.Context, room, text string) {
 	case utf8.RuneCountInString(text) > maxText:
 		s.say(textTooLong)
 	case s.confirm(ctx, text):
-	case !known:
+	case known:
+		held, err := s.account.Write(ctx, to, text)
+		s.sayOutcome(text, held, err)
+	case (state.Message{Text: text}).HasHelpWords():
+		held, err := s.account.Write(ctx, nil, text)
+		s.sayOutcome(text, held, cmp.Or(err, ErrOnlyToDutyRoom))
+	default:
 		s.account.Refused(UnknownRoom)
 		s.say(textNoSuchRoom + excerpt(text))
-	default:
-		if held, err := s.account.Write(ctx, to, text); err != nil {
-			s.say(textNotSent + excerpt(text))
-		} else if held {
-			s.say(textHeld)
-		}
+	}
+}
+
+// ErrOnlyToDutyRoom says that a call for help couldn't go where it was addressed, and went to the duty room instead.
+var ErrOnlyToDutyRoom = errors.New("only the duty room got the text")
+
+func (s *session) sayOutcome(text string, held bool, err error) {
+	switch {
+	case errors.Is(err, ErrOnlyToDutyRoom):
+		s.say(textOnlyToDutyRoom + excerpt(text))
+	case errors.Is(err, partner.ErrNotDisclosed):
+		s.say(textReadOnly + textNotSent + excerpt(text))
+	case err != nil:
+		s.say(textNotSent + excerpt(text))
+	}
+	if held {
+		s.say(textHeld)
 	}
 }
 

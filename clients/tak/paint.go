@@ -2,8 +2,11 @@ package tak
 
 import (
 	"context"
+	"fmt"
+	"maps"
 	"reflect"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/guantong-net/guantong/clients/tak/cot"
@@ -35,16 +38,31 @@ func (s *session) paint(ctx context.Context) {
 		}
 		if err == nil { // otherwise the record can't be read now, and the items grow stale
 			s.picture.Store(&p)
-			events := s.difference(shown, itemsOf(&p, s.inbox.contacts(), s.now()))
-			s.send(events...)
-			if p.Guest && slices.ContainsFunc(events, func(e cot.Event) bool { return e.Type == cot.Cancel }) {
-				s.say(textAlertGone) // the app shows it as cancelled, though only its disclosure may have ended
+			callers := callersOf(shown)
+			s.send(s.difference(shown, itemsOf(&p, s.inbox.contacts(), s.now()))...)
+			maps.DeleteFunc(callers, func(uid, _ string) bool { return shown[uid].item != nil })
+			if gone := slices.Compact(slices.Sorted(maps.Values(callers))); p.Guest && len(gone) > 0 {
+				// The app shows them as cancelled, though only their disclosure may have ended.
+				s.say(fmt.Sprintf(textAlertGone, excerpt(strings.Join(gone, "、"))))
 			}
 			if s.takesTexts.Load() {
 				s.show(p.Texts...)
 			}
 		}
 	}
+}
+
+// callersOf says for each shown alert whose it is. That isn't known of one from an earlier connection.
+func callersOf(shown map[string]shownItem) map[string]string {
+	callers := make(map[string]string)
+	for uid, x := range shown {
+		if a, known := x.item.(Alert); known {
+			callers[uid] = marked(a.Name, a.Exercise) + "的"
+		} else if x.kind == cot.Alert {
+			callers[uid] = "此前的" // "earlier"
+		}
+	}
+	return callers
 }
 
 // difference returns the events that turn shown into wanted, removals first, and updates shown.

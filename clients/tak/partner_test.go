@@ -142,3 +142,50 @@ func TestAMarkersRemarksReachTheDutyRoomAndItsTeamSeesIt(t *testing.T) {
 		})
 	})
 }
+
+func TestACallForHelpToAnyRoomComesFromTheDeviceItself(t *testing.T) {
+	r := newRig(t)
+	partner := r.addPartner()
+	r.disclose(partner, false)
+	guest := r.join(r.pack(wire.TAKRequest{Partner: partner}))
+	for text, room := range map[string]string{"有人被困": guest.await(` callsign="一组"`).UID, "救命": "a teammate"} {
+		guest.chat(room, text)
+		guest.await("已改发值班室：" + text)
+		if m := r.message(text); m.From != look(r, (*state.View).TAKDevices)[0].Unit || !m.DutyRoom {
+			t.Errorf("%+v", m)
+		}
+	}
+}
+
+func TestAnAreaDisclosesNoDrawingOfAnotherPartner(t *testing.T) {
+	r := newRig(t)
+	drawer, secret := r.addPartner(), bytes.Repeat([]byte{2}, 32)
+	other := r.Do(command.PartnerAdd, state.Partner{Name: "武警", Kind: state.PartnerAccount, Salt: secret, Hash: secret})
+	r.disclose(drawer, true)
+	r.disclose(other, false)
+	app := r.join(r.pack(wire.TAKRequest{Partner: drawer}))
+	app.send("m", cot.Spot, &cot.Point{Lat: 30, Lon: 120}, cot.Tag("contact", "callsign", "油料点"))
+	app.await("已标到")
+	r.mark("渡口", 30)
+	guest := r.join(r.pack(wire.TAKRequest{Partner: other}))
+	guest.await("渡口")
+	r.mark("码头", 30.1)
+	guest.await("码头")
+	guest.neverGot("油料点")
+}
+
+func TestChatterPushesNoFlashMessageOutOfADevicesBacklog(t *testing.T) {
+	r := newRig(t)
+	partner := r.addPartner()
+	id := r.Do(command.DisclosureAsk, state.Disclosure{DisclosureScope: state.DisclosureScope{
+		Partner: partner, Groups: []fusion.Number{first, second}, Kinds: []state.DisclosedKind{state.DisclosedMessages},
+		Since: 1, Until: state.MillisOf(time.Now().Add(time.Hour))}})
+	r.ok(gateRecord{r.Record}.writeAs(r.ctx, "dora", command.DisclosureApprove, apitest.NewID(),
+		state.DisclosureApproval{ID: id}))
+	r.Do(command.MessagePost, state.Message{From: alice, To: []fusion.Number{first}, Text: "上山", Precedence: fusion.Flash})
+	for range 105 {
+		r.Do(command.MessagePost,
+			state.Message{From: carol, To: []fusion.Number{second}, Text: "好", Precedence: fusion.Routine})
+	}
+	r.join(r.pack(wire.TAKRequest{Partner: partner})).await("上山")
+}

@@ -20,10 +20,13 @@ const (
 	textAge         = "（%d 分钟前）"
 	textLocatedAt   = "定位时间 "
 
+	textReadOnly       = "你方不能在这个组发言，有事请发给值班室。"
+	textOnlyToDutyRoom = "不能发给这个对象，已改发值班室："
+
 	textAlertRaised   = "求救已发出，等待值班员接警。"
 	textAlertUnsure   = "求救可能还没有送到值班室。请同时打电话。"
 	textCancelForDesk = "我已在 TAK 上取消报警，请核实。"
-	textAlertGone     = "有一条求救不再显示：可能已解除，也可能只是共享已结束。请向值班室核实，不要当作人员已安全。"
+	textAlertGone     = "%s求救不再显示：可能已解除，也可能只是共享已结束。请向值班室核实，不要当作人员已安全。"
 	textCancelled     = "已告知值班室。求救由值班员核实后解除。"
 
 	textHowToConfirm = "\n请回复“收到 %s”确认。"

@@ -224,20 +224,11 @@ func (c *chooser) readOrdered(v *state.View) error {
 	}
 	order, err = v.WholeOrder(order)
 	for _, e := range order.Called {
-		if e.State != state.RollAnswered && !isPartnersEntry(v, e) {
+		if e.State != state.RollAnswered && !e.IsPartners() {
 			c.named[v.CurrentNumber(e.Unit)] = true
 		}
 	}
 	return cmp.Or(err, c.readRevoked(v, order))
-}
-
-// isPartnersEntry reports whether an entry is a partner's. No call list can confirm that, only a dispatcher.
-func isPartnersEntry(v *state.View, e state.RollEntry) bool {
-	if e.Net == "" {
-		return false
-	}
-	u, _ := v.Unit(e.Unit) // in doubt it is called
-	return u.IsPartners()
 }
 
 func (c *chooser) readRevoked(v *state.View, order state.RollCall) error {

@@ -151,3 +151,14 @@ func TestAnOpenAlertIsShownHoweverOldItIs(t *testing.T) {
 	s.disclose(inRescue(), state.DisclosedAlerts)
 	s.shows("还在水里", "")
 }
+
+func TestAnAlertKeepsTheLastPlaceOfARevokedDevice(t *testing.T) {
+	s := newSite(t)
+	d := s.addDevice("一号艇")
+	s.do(command.FixSet, state.Fix{Unit: d.Unit, Lat: 30.25, Lon: 120})
+	id := s.do(command.AlertRaise, state.Alert{Unit: d.Unit, Text: "船翻了"})
+	s.do(command.PartnerRemove, state.IDKey{ID: s.partner})
+	if a, _ := state.Find(s, (*state.View).Alert, id); a.Lat == nil || *a.Lat != 30.25 {
+		t.Errorf("%+v", a)
+	}
+}

@@ -1,13 +1,16 @@
 package partner_test
 
 import (
+	"errors"
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/partner"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/testbed/rig/virtual"
 )
 
 func TestAnOrderIsForThePartnersThatReadItAndTheirDevicesAtWork(t *testing.T) {
@@ -32,5 +35,65 @@ func TestAnOrderIsForThePartnersThatReadItAndTheirDevicesAtWork(t *testing.T) {
 		if err != nil || fmt.Sprint(units) != fmt.Sprint(c.want) {
 			t.Errorf("%+v: %+v, %v", c, list, err)
 		}
+	}
+}
+
+func TestAnOpenOrderIsShownFromBeforeTheDisclosureAndBehindAnyChatter(t *testing.T) {
+	s := newSite(t)
+	order := state.RollCall{ID: newID(), Group: rescue, Lines: 1, Start: state.MillisOf(s.now), Order: "上山",
+		Called: []state.RollEntry{{Unit: li}}}
+	m := state.Message{From: wang, To: order.To(), Text: "上山", Precedence: fusion.Flash, Sign: true,
+		At: order.Start - 2*hour}
+	if err := errors.Join(s.Write(t.Context(), command.RollCallSet, order.ID, order),
+		s.Write(t.Context(), command.MessagePost, state.OrderMessageID(order.ID), m)); err != nil {
+		t.Fatal(err)
+	}
+	for range partner.MaxMessages {
+		s.write(rescue, "收到")
+	}
+	s.disclose(state.DisclosureScope{Groups: []fusion.Number{staff}}, state.DisclosedMessages)
+	s.shows("", "上山")
+	s.disclose(inRescue(), state.DisclosedMessages)
+	s.shows("上山", "")
+	order.End, order.Cause = order.Start+1, state.RollStopped
+	s.do(command.RollCallSet, order)
+	s.shows("", "上山")
+}
+
+func TestTheSiteThatGaveAnOrderWaitsForAnotherSitesPartner(t *testing.T) {
+	n := virtual.New()
+	county, township := n.Add(1, "松阳县"), n.Add(2, "古市镇")
+	settle := func() {
+		t.Helper()
+		if err := n.Run(time.Minute); err != nil {
+			t.Fatal(err)
+		}
+	}
+	township.Join(county, "")
+	township.Do(command.UnitSet, state.Unit{Number: 20101, Name: "镇长", Kind: state.PersonUnit})
+	county.Do(command.GroupSet, state.Group{Number: rescue, Name: "救援组", Kind: state.TalkGroup, Open: true})
+	settle()
+	county.Do(command.GroupShare, state.GroupSharing{Group: rescue, Sites: []fusion.Site{2}})
+	scope, secret := inRescue(), make([]byte, 32)
+	scope.Partner = county.Do(command.PartnerAdd,
+		state.Partner{Name: "武警", Kind: state.PartnerAccount, Salt: secret, Hash: secret})
+	scope.Kinds, scope.Until = []state.DisclosedKind{state.DisclosedMessages}, state.MillisOf(n.Now)+hour
+	asked := county.Do(command.DisclosureAsk, state.Disclosure{DisclosureScope: scope})
+	county.Do(command.DisclosureApprove, state.DisclosureApproval{ID: asked})
+	settle()
+	id := newID()
+	message := state.OrderMessageID(id)
+	township.DoAs(message, command.MessagePost,
+		state.Message{From: 20101, To: scope.Groups, Text: "上山", Precedence: fusion.Flash, Sign: true})
+	township.DoAs(id, command.RollCallSet, state.RollCall{ID: id, Group: rescue, Lines: 1, Order: "上山",
+		Message: message, Start: state.MillisOf(n.Now), Called: []state.RollEntry{{Unit: 20101}}})
+	for _, open := range []int{1, 0} {
+		settle()
+		if carried, err := township.State().Carriages(message); err != nil || carried[0].Patched != open {
+			t.Fatalf("%+v, %v; want %d unconfirmed", carried, err, open)
+		}
+		list, _, _ := county.State().RollCall(id)
+		list.Called[0].State = state.RollAnswered
+		county.Do(command.RollCallSet, list)
 	}
 }

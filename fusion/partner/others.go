@@ -37,6 +37,10 @@ func (s *survey) findPartners() {
 	}
 }
 
+// DeviceUser begins the name under which a partner's device acts. Its drawings keep that at other sites, and after
+// the device's end.
+const DeviceUser = "TAK "
+
 // isChosen reports whether a unit's place or alert may be shown. An area alone doesn't choose another partner's
 // device: the army's aren't ours to show to volunteers.
 func (s *survey) isChosen(k state.DisclosedKind, n fusion.Number, alert string) bool {
@@ -51,7 +55,7 @@ func (s *survey) readsGuest(n fusion.Number) bool {
 
 // Partners talk as radio nets, since a burst keeps its net at all nodes and sites.
 const (
-	netPrefix       = "partner/"
+	netPrefix       = state.PartnerNet
 	deviceNetPrefix = netPrefix + "device/"
 )
 

@@ -1,9 +1,9 @@
 package partner
 
 import (
-	"cmp"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -76,8 +76,9 @@ func (x scope) showsAlert(a state.Alert) bool {
 }
 
 // showsAnnotation leaves out pins, which tell of incidents, sites and cameras, and drawings with a point outside.
+// A partner's drawing isn't ours to disclose, until a dispatcher changes it.
 func (x scope) showsAnnotation(a state.Annotation) bool {
-	return a.About == "" && x.admitsMark(a.Exercise) &&
+	return a.About == "" && !strings.HasPrefix(a.By, DeviceUser) && x.admitsMark(a.Exercise) &&
 		!slices.ContainsFunc(a.Points, func(p state.AnnotationPoint) bool { return !x.covers(&p) })
 }
 
@@ -109,15 +110,4 @@ func pointOf(a state.Alert) *state.AnnotationPoint {
 		return nil
 	}
 	return &state.AnnotationPoint{Lat: *a.Lat, Lon: *a.Lon}
-}
-
-// holders lists the partners with a disclosure in force that has a kind, and matches.
-func holders(v *state.View, k state.DisclosedKind, now state.Millis, match func(scope) bool) ([]state.Partner, error) {
-	partners, err := v.Partners()
-	disclosures, listErr := v.Disclosures()
-	return slices.DeleteFunc(partners, func(p state.Partner) bool {
-		return !slices.ContainsFunc(disclosures, func(d state.Disclosure) bool {
-			return d.Partner == p.ID && d.InForce(now) && d.Has(k) && match(scope{DisclosureScope: d.DisclosureScope})
-		})
-	}), cmp.Or(err, listErr)
 }

@@ -45,7 +45,42 @@ func (g *DisclosedGroup) allow(x scope) {
 	}
 }
 
-func (s *survey) messages() (list []DisclosedMessage) {
+// messages has the open orders, however many texts have followed them, and even from before the disclosure.
+func (s *survey) messages() []DisclosedMessage {
+	if len(s.Picture.Groups) == 0 {
+		return nil
+	}
+	list := s.latestMessages()
+	for _, order := range s.openOrders() {
+		if !slices.Contains(list, order) {
+			list = append(list, order)
+		}
+	}
+	slices.SortStableFunc(list, byTime)
+	return list
+}
+
+func (s *survey) openOrders() (list []DisclosedMessage) {
+	const searched = state.Millis(3600e3) // an order ends by itself in half of that
+	scopes := s.scopesOf(state.DisclosedMessages)
+	s.note(s.view.EachRollCall(s.now-searched, func(_ state.Millis, r state.RollCall) bool {
+		m, err := s.view.Message(state.OrderMessageID(r.ID))
+		if r.Order == "" || r.End != 0 || !s.note(err) {
+			return true
+		}
+		for _, g := range s.Picture.Groups {
+			n := s.Groups[g.ID]
+			reads := func(x scope) bool { return slices.Contains(x.Groups, n) && x.admitsMark(m.Exercise) }
+			if slices.Contains(m.To, n) && slices.ContainsFunc(scopes, reads) {
+				list = append(list, s.message(m, g.ID))
+			}
+		}
+		return true
+	}))
+	return list
+}
+
+func (s *survey) latestMessages() (list []DisclosedMessage) {
 	for _, g := range s.Picture.Groups {
 		n := s.Groups[g.ID]
 		read := func() ([]state.Message, error) {

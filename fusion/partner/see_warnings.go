@@ -92,11 +92,18 @@ func WarnedBy(v *state.View, n state.Notice, now state.Millis) (names []string, 
 	if s := (survey{view: v}); !s.isPublic(n) {
 		return nil, s.err
 	}
-	partners, err := holders(v, state.DisclosedWarnings, now, func(x scope) bool { return x.admitsMark(n.Exercise) })
+	partners, err := v.Partners()
+	disclosures, listErr := v.Disclosures()
 	for _, p := range partners {
-		names = append(names, p.Name)
+		shows := func(d state.Disclosure) bool {
+			admitsMark := n.Exercise == "" || d.Exercises
+			return d.Partner == p.ID && d.InForce(now) && d.Has(state.DisclosedWarnings) && admitsMark
+		}
+		if slices.ContainsFunc(disclosures, shows) {
+			names = append(names, p.Name)
+		}
 	}
-	return names, err
+	return names, cmp.Or(err, listErr)
 }
 
 // listingTime is how long a device waits to be put on a new warning's list.

@@ -34,7 +34,7 @@ type Carriage struct {
 	At      Millis        `json:"at"`
 	// Sketched means that a Sketch of the burst was sent.
 	Sketched bool `json:"sketched,omitempty"`
-	// Patched counts the people who got an order there by a patch, and haven't confirmed it.
+	// Patched counts the people who got an order there by a patch or as partners, and haven't confirmed it.
 	Patched int `json:"patched,omitempty"`
 	// Wide marks one entry that stands for very many sites. In a list, Reached of Of sites have the message.
 	// An event has no counts, and is the sign to ask for them.

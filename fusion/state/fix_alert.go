@@ -2,11 +2,13 @@ package state
 
 import (
 	"slices"
+	"time"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 	"github.com/guantong-net/guantong/fusion/state/ledger"
+	"github.com/guantong-net/guantong/fusion/warning"
 )
 
 func (c *change) inDanger(unit fusion.Number) bool {
@@ -50,4 +52,17 @@ func (c *change) sendLastFix(a Alert, follows fusion.ID, to []fusion.Site) {
 	o := op.Op{ID: c.ownOpID(about+" after "+follows.String(), to[0]), Type: op.UnitFixed,
 		Precedence: uint8(fusion.Immediate), Lifetime: maxUrgentLife, Exercise: f.Exercise}
 	c.send(ledger.Letter{Op: o, About: about, Fleeting: true}, fixOp{f.Unit, f.Lat, f.Lon, f.Accuracy, f.At}, to)
+}
+
+// placeOpenAlerts copies a unit's last fix into its alerts that have no place, before that fix is dropped.
+func (c *change) placeOpenAlerts(unit fusion.Number) {
+	f, known := kv.Get[Fix](c, tFix.Of(unit))
+	for _, a := range openAlerts(c) {
+		if known && a.Unit == unit && a.Lat == nil {
+			// "the device is revoked; the place is its last fix, of …"
+			note := "（设备已停用，位置是其" + warning.TimeInWords(time.UnixMilli(int64(f.At))) + "的最后定位）"
+			a.Lat, a.Lon, a.Text = &f.Lat, &f.Lon, addLine(a.Text, note)
+			c.saveAlert(a)
+		}
+	}
 }

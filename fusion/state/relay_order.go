@@ -227,8 +227,8 @@ func (c *change) openOrder(x orderOp, m Message) error {
 // listOrder makes the list of our people to whom another site's order goes, if there are any. The leader then keeps it.
 func (c *change) listOrder(x orderOp, m Message) bool {
 	groups := slices.DeleteFunc(slices.Clone(m.To), func(n fusion.Number) bool { return kindOf(c, n) != "group" })
-	units := c.ownRecipients(m.To)
-	if len(units) == 0 {
+	units, partners := c.ownRecipients(m.To), partnersOrdered(c, groups, m.Exercise, c.at())
+	if len(units)+len(partners) == 0 {
 		return false
 	}
 	r := RollCall{ID: x.ID, Lines: 1, By: m.By, Start: min(x.Start, c.at()), Order: m.Text,
@@ -242,9 +242,13 @@ func (c *change) listOrder(x orderOp, m Message) bool {
 	for _, u := range units[:min(len(units), MaxOrdered)] {
 		r.Called = append(r.Called, RollEntry{Unit: u.Number, State: RollWaiting, Absent: true})
 	}
+	r.Called = append(r.Called, partners[:min(len(partners), MaxOrdered-len(r.Called))]...)
 	tickOffSigned(c, r.Called, m.ID)
 	c.trimRollCalls()
 	c.changeOrder(r, x, c.self().Number, r.Site)
+	if len(partners) > 0 {
+		c.sendOrder(r, r.Site) // the giver doesn't know of them
+	}
 	return true
 }
 

@@ -8,7 +8,7 @@ import (
 )
 
 // An order also goes to the groups that another site has patched to ours. We don't know their members, so that site
-// counts those who haven't confirmed.
+// counts those who haven't confirmed. Its partners count with them.
 
 // unconfirmedByPatch counts the people on our list of another site's order whom its message doesn't mean.
 func (c *change) unconfirmedByPatch(r RollCall) (count int) {
@@ -23,7 +23,7 @@ func (c *change) unconfirmedByPatch(r RollCall) (count int) {
 	}
 	for _, e := range r.Called {
 		means := func(to fusion.Number) bool { return to == e.Unit || kv.Has(c, memberKey(to, e.Unit)) }
-		if e.State != RollAnswered && slices.ContainsFunc(further, means) && !slices.ContainsFunc(m.To, means) {
+		if e.State != RollAnswered && (e.IsPartners() || slices.ContainsFunc(further, means)) && !slices.ContainsFunc(m.To, means) {
 			count++
 		}
 	}

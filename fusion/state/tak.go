@@ -128,6 +128,7 @@ func (c *change) dropTAKDevice(d TAKDevice) {
 		target := c.target
 		u.Revoked = true
 		_ = c.storeUnit(u) // a revocation must not fail, and without its device nothing speaks for the unit
+		c.placeOpenAlerts(u.Number)
 		c.dropFix(u.Number)
 		c.target = target
 	}

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/partner"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -118,7 +117,7 @@ func (p *reading) orderReceipt(order Item, r state.RollCall, e state.RollEntry, 
 	case r.Order == "" && text.delivered == 0 && (e.Absent || (e.State == state.RollWaiting && e.Tries == 0)):
 		x.What, x.Reason = unreached, notRung
 	case !e.Absent && !r.Unheard:
-	case partner.IsNet(e.Net):
+	case e.IsPartners():
 		x.What, x.Reason = unreached, atPartner
 	case text.delivered == 0:
 		x.What, x.Reason = unreached, notHeard

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/partner"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -31,7 +30,7 @@ func (r *Reader) Order(o state.RollCall) (Summary, error) {
 		switch _, listed := l.people[e.Unit]; {
 		case e.State == state.RollAnswered:
 			p.state = Confirmed
-		case e.Absent && partner.IsNet(e.Net):
+		case e.Absent && e.IsPartners():
 			p = unreachable(AtPartner)
 		case e.Absent && radioSystem:
 			p = unreachable(OnlyRadio)
@@ -97,7 +96,7 @@ func (l *list) addOrderMessages(o state.RollCall) (written bool) {
 		}
 	}
 	// An empty group is no fault if the order is meant for people who can't join it.
-	if slices.ContainsFunc(o.Called, func(e state.RollEntry) bool { return e.Unit.InBook() || partner.IsNet(e.Net) }) {
+	if slices.ContainsFunc(o.Called, func(e state.RollEntry) bool { return e.Unit.InBook() || e.IsPartners() }) {
 		l.others = slices.DeleteFunc(l.others, func(x Unreached) bool { return x.Reason == NoMembers })
 	}
 	return written

@@ -30,10 +30,19 @@ func (r *Reader) readPerson(n fusion.Number) *person {
 		return r.readPosition(n)
 	case u.Revoked:
 		return &person{name: u.Label(), obstacle: Revoked}
-	case r.foreign(n) || r.live.Presence(n).GetsTexts():
+	case r.foreign(n) || r.live.Presence(n).GetsTexts() || r.partnerLooks(u):
 		return &person{name: u.Label()}
 	}
 	return &person{name: u.Label(), obstacle: Offline}
+}
+
+func (r *Reader) partnerLooks(u state.Unit) bool {
+	if !u.IsPartners() || r.live.Looks == nil {
+		return false
+	}
+	partners, err := r.view.Partners()
+	r.keepError(err)
+	return slices.ContainsFunc(partners, func(p state.Partner) bool { return p.Unit == u.Number && r.live.Looks(p.ID) })
 }
 
 func (r *Reader) readPosition(n fusion.Number) *person {
@@ -72,6 +81,9 @@ func (r *Reader) readContact(n fusion.Number) (c contactInfo) {
 	if !r.found(err) {
 		return contactInfo{reason: Offline}
 	}
+	if u.IsPartners() {
+		return contactInfo{reason: PartnerAway}
+	}
 	if contact, err := r.view.Contact(n); r.found(err) && len(contact.Mobiles) > 0 {
 		c.mobile = contact.Mobiles[0]
 	}
@@ -93,7 +105,7 @@ func (r *Reader) NeedTextOrCall(units []fusion.Number) (out []fusion.Number, _ e
 		if r.person(n).obstacle != Offline {
 			continue
 		}
-		if c := r.contactOf(n); c.mobile != "" || c.extension || c.reason == OnlyRadio {
+		if c := r.contactOf(n); c.mobile != "" || c.extension || c.reason == OnlyRadio || c.reason == PartnerAway {
 			out, reachable = append(out, n), true
 		} else if c.reason == NoDevice {
 			out = append(out, n)

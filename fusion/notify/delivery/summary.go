@@ -37,6 +37,7 @@ const (
 	NoReport      Reason = "no_report"     // a text has left, and no delivery report has come
 	OtherSite     Reason = "other_site"    // only the person's own site can text and call
 	AtPartner     Reason = "at_partner"    // a partner sends no receipts
+	PartnerAway   Reason = "partner_away"  // a partner's page or device isn't connected now
 	NotShared     Reason = "not_shared"    // the person's site doesn't have the group
 	NotWarned     Reason = "not_warned"    // the warning's own list says why
 	Missing       Reason = "missing"       // a plan's step couldn't find or use what it names
@@ -55,7 +56,7 @@ const (
 	NotSigned    Reason = "not_signed" // the group has no members, and nobody at that site has signed
 	StoreFull    Reason = "store_full"
 	RefusedThere Reason = "refused"       // the site no longer has the recipient or the group
-	PatchedThere Reason = "patched_there" // people in a group that the site has patched haven't confirmed
+	PatchedThere Reason = "patched_there" // the site's partners, or people in a group patched there, haven't confirmed
 	OldRelease   Reason = "old_release"   // the site has it, but its release may not show it
 	EndedThere   Reason = "ended_there"   // the site has stopped, cancelled or replaced a warning that is in force
 )
@@ -76,7 +77,7 @@ const (
 
 func (r Reason) advice() Advice {
 	switch r {
-	case Offline, OnlyMobile, OnlyTelephone, Vacant, Expired, NoReport, NotOpened, AtPartner:
+	case Offline, OnlyMobile, OnlyTelephone, Vacant, Expired, NoReport, NotOpened, AtPartner, PartnerAway:
 		return Call
 	case OnlyRadio:
 		return UseRadio

@@ -218,13 +218,15 @@ func (g *Giver) Give(
 		return state.RollCall{}, err
 	}
 	groups, conversations := g.expandPatches(to)
-	called := g.present(groups, by.Unit)
-	called = append(called, g.absent(groups, also, by.Unit, called)...)
 	exercise := ""
 	if g.deps.Exercise != nil {
 		exercise = g.deps.Exercise()
 	}
-	called = withPartners(called, g.partners(groups, exercise))
+	called, partners := g.present(groups, by.Unit), g.partners(groups, exercise)
+	if exercise != "" {
+		called = withoutOtherPartners(called, partners)
+	}
+	called = withPartners(append(called, g.absent(groups, also, by.Unit, called)...), partners)
 	r := state.RollCall{ID: id, Group: to[0], Lines: 1, By: by.Name, Node: g.cfg.Node,
 		Start: state.Millis(g.deps.Now().UnixMilli()), Order: text, Called: called}
 	if len(to) > 1 {

@@ -26,6 +26,13 @@ func withPartners(list, partners []state.RollEntry) []state.RollEntry {
 	return list
 }
 
+// withoutOtherPartners leaves out the partners that have a seat, but take no part in an exercise.
+func withoutOtherPartners(list, partners []state.RollEntry) []state.RollEntry {
+	return slices.DeleteFunc(list, func(e state.RollEntry) bool {
+		return e.IsPartners() && !slices.ContainsFunc(partners, e.Same)
+	})
+}
+
 // listNewPartners adds those whose disclosure or work here has begun since the order was given.
 func (g *Giver) listNewPartners(o *order) {
 	partners := g.partners(o.groups, o.exercise)

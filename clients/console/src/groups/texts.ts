@@ -65,7 +65,7 @@ export const zh = {
     waiting: '{all} 人中 {n} 人待确认', unconfirmed: '{all} 人中 {n} 人未确认，请逐一联系', absent: '下令时未在线',
     all: '全部 {all} 人已确认', unheard: '撤离信号未能播出，请立即口头下达', unwritten: '撤离令的文字未能发出',
     not_listening: '下令时未收听', call_all: '全部电话叫应', call_list: '查看叫应', uncallable: '不在本次叫应之内，请另行联系：{names}',
-    sites_unreached: '{n} 个站点没有收到，见下方', more: '还有 {n} 人，显示更多',
+    sites_unreached: '{n} 个站点没有收到或还有人未确认，见下方', more: '还有 {n} 人，显示更多',
     what: '正在组内的电台、电话和席位立即响撤离信号，在线的手机和席位收到文字；没有接入组内的话机不会振铃，请另行拨打。'
       + '各方按一次通话键（电话按 *）或签收消息即为确认；尚未确认的电话和电台，每半分钟在讲话间歇再响一次。'
       + '一分钟后列出未确认的人，下令时不在组内的成员也在内。',
@@ -139,7 +139,7 @@ export const en: typeof zh = {
     followed: 'A later order ({at}) to {groups}: {text}',
     end_calls: ' Its call list goes on until you end it there.',
     call_all: 'Call them all', call_list: 'The call list', uncallable: 'Not on this call list: {names}',
-    sites_unreached: '{n} sites don’t have it: see below', more: '{n} more',
+    sites_unreached: '{n} sites lack it or confirmations: see below', more: '{n} more',
     begin: 'Order to evacuate', another: 'Give another order', give: 'Give the order',
     text: 'Everybody evacuate at once', words: 'The order', patched: 'Patched: all of these get it: {groups}',
     sure: 'To everybody in {groups}: “{text}”. The signal sounds at once, and cuts off whoever talks.', end: 'End',

@@ -107,6 +107,7 @@ const ask = () => run(async () => {
         <input v-model="ticked" type="checkbox" :value="k" :data-testid="`kind-${k}`" />
         {{ $t(`partners.with_joint.${k}`) }}
       </label>
+      <small v-if="ticked.includes('alerts')" class="dim">{{ $t('partners.only_known_here') }}</small>
       <label><input v-model="exercises" type="checkbox" /> {{ $t('partners.exercises') }}</label>
       <div class="form two">
         <label v-if="!joint" class="field">

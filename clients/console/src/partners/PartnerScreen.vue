@@ -9,6 +9,7 @@ import WriteForm from './WriteForm.vue'
   <main class="page screen">
     <h1>{{ $t('partners.screen') }}</h1>
     <div class="panel col grow body">
+      <h2 class="sr">{{ $t('partners.shared') }}</h2>
       <PictureView path="/partner/picture">
         <template #group="{ group }"><WriteForm v-if="group.write" :group="group" /></template>
         <template #direct><WriteForm /></template>

@@ -33,6 +33,7 @@ function open(): void {
     <div v-for="m in partners.ordersOf(partner)" :key="m.id" class="row" role="alert" data-testid="partner-order">
       <span class="grow">
         <b class="bad">{{ withMark(m, m.text) }}</b> <small class="dim">{{ stamp(m.at) }} {{ m.name }}</small>
+        <small v-if="partners.list.length > 1" class="warn">{{ ' ' + $t('partners.not_passed_on') }}</small>
       </span>
       <button class="small" @click="partners.seenOrders.add(m.id)">{{ $t('partners.order_seen') }}</button>
     </div>

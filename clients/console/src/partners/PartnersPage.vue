@@ -2,7 +2,9 @@
 import { storeToRefs } from 'pinia'
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { useAlerts } from '../alerts/store'
 import { useMap } from '../map/store'
+import { useRecord } from '../record/store'
 import { ask } from '../ui/ask'
 import { attempt } from '../ui/fault'
 import { stamp } from '../ui/time'
@@ -36,7 +38,12 @@ function asked(): void { asking.value = undefined; wantedTab.value = 'disclosure
 function added(id: ID): void { chosenID.value = id; void load() }
 
 async function remove(p: PartnerInfo): Promise<void> {
-  if (!(await ask(t('partners.remove_sure', { name: p.name }), t('partners.remove'), true))) return
+  const callers = useAlerts().open.filter((a) => p.devices?.includes(a.unit)).map((a) => useRecord().nameOf(a.unit))
+  const question = [
+    callers.length && t('partners.remove_callers', { names: callers.join('、') }),
+    p.devices && t('partners.remove_devices', { n: p.devices.length }), t('partners.remove_sure', { name: p.name }),
+  ].filter(Boolean).join('\n')
+  if (!(await ask(question, t('partners.remove'), true))) return
   await attempt(() => del(`/partners/${p.id}`))
   await load()
 }

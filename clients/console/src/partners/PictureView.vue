@@ -14,7 +14,7 @@ import TopNews from './TopNews.vue'
 /** A partner's picture. The partner's own page and the dispatcher's preview are this same component. */
 const props = defineProps<{ path: string; atlas?: Atlas }>()
 defineSlots<{ group?: (x: { group: DisclosedGroup }) => unknown; direct?: () => unknown }>()
-const { picture, failed } = usePicture(props.path)
+const { picture, failed, onlyOrders } = usePicture(props.path)
 const { gone } = useGoneAlerts(() => picture.value?.alerts)
 const map = ref<{ show: (at: Place) => void }>()
 const MOST_ROWS = 200
@@ -29,6 +29,7 @@ const messagesOf = (g: DisclosedGroup) => picture.value!.messages.filter((m) => 
 
 <template>
   <TopNews v-if="picture" :picture="picture" />
+  <TopNews v-else-if="onlyOrders" :picture="onlyOrders" />
   <p v-if="failed" class="empty bad" role="alert" data-testid="picture-failed">
     {{ $t('partners.hidden', { why: failed }) }}
   </p>

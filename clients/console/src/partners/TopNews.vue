@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { now, stamp } from '../ui/time'
-import type { Picture } from '../wire/types'
+import type { DisclosedMessage, Picture } from '../wire/types'
 import { seen } from './drafts'
 import { withMark } from './mark'
 import { standingOrders } from './orders'
@@ -13,8 +13,11 @@ const RECENT_MS = 3600e3
 const news = computed(() => {
   const { messages, direct = [] } = props.picture
   const others = [...messages.filter((m) => m.flash && !m.order && now.value - m.at < RECENT_MS), ...direct]
-  return [...standingOrders(messages, now.value), ...others.filter((m) => !m.guest).sort((a, b) => b.at - a.at)]
-    .filter((m) => !seen.has(m.id))
+  const orders = standingOrders(messages, now.value)
+  const latestOrder = orders.find((m) => !m.exercise)
+  const rank = (m: DisclosedMessage) => (m.exercise ? 3 : 0) + (m === latestOrder ? 0 : 1) + (m.flash ? 0 : 1)
+  return [...orders, ...others.filter((m) => !m.guest)]
+    .filter((m) => !seen.has(m.id)).sort((a, b) => rank(a) - rank(b) || b.at - a.at)
 })
 </script>
 

@@ -1,7 +1,7 @@
 import { onUnmounted, ref, shallowRef } from 'vue'
 import { explain } from '../ui/fault'
-import { send } from '../wire/http'
-import type { Preview } from '../wire/types'
+import { WireError, send } from '../wire/http'
+import type { DisclosedMessage, Preview } from '../wire/types'
 
 const POLL_MS = 1000
 const TIMEOUT_MS = 4000
@@ -10,6 +10,8 @@ const TIMEOUT_MS = 4000
 export function usePicture(path: string) {
   const picture = shallowRef<Preview>()
   const failed = ref('')
+  /** Orders stay while the network is gone, since people must still carry them out. */
+  const onlyOrders = shallowRef<Preview>()
   let timer: ReturnType<typeof setTimeout> | undefined
   let mounted = true
   let lastText = ''
@@ -21,6 +23,9 @@ export function usePicture(path: string) {
       lastText = text
       failed.value = ''
     } catch (err) {
+      const last = err instanceof WireError && !err.transient ? undefined : picture.value ?? onlyOrders.value
+      const isOrder = (m: DisclosedMessage) => m.order
+      onlyOrders.value = last && { ...last, messages: last.messages.filter(isOrder), direct: last.direct?.filter(isOrder) }
       picture.value = undefined
       lastText = ''
       failed.value = explain(err)
@@ -29,5 +34,5 @@ export function usePicture(path: string) {
   }
   void poll()
   onUnmounted(() => { mounted = false; clearTimeout(timer) })
-  return { picture, failed }
+  return { picture, failed, onlyOrders }
 }

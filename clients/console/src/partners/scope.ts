@@ -38,8 +38,9 @@ export function readersOf(
   for (const p of partners) {
     const reading = disclosures.filter((d) => d.partner === p.id && stageOf(d, to.now) === 'in_force'
       && d.kinds.includes('messages') && d.groups?.some((n) => to.groups.includes(n)))
-    if (!reading.length) continue
-    if (to.marked && !reading.some((d) => d.exercises)) readers.outsideExercise.push(p.name)
+    const isMember = p.added?.some((n) => to.groups.includes(n))
+    if (!reading.length && !isMember) continue
+    if (to.marked && !isMember && !reading.some((d) => d.exercises)) readers.outsideExercise.push(p.name)
     else readers[p.away || (p.link && !p.link.up) ? 'cutOff' : 'reached'].push(p.name)
   }
   return readers

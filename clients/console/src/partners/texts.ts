@@ -4,6 +4,9 @@ export const zh = {
   partners: {
     screen: '贯通 · 协同共享', none: '还没有协同单位。部队、邻省和社会救援队添加后，只能看到经批准共享给他们的内容。',
     add: '添加协同单位', name: '单位名称', remove: '移除',
+    remove_callers: '{names}的求救还没有解除！', remove_devices: '其 {n} 台 TAK 设备将断开，不能再通话、上报位置或求救。',
+    only_known_here: '其他站点的人员，只共享已传到本站的位置和求救；他们在自己站点的组里求救，升级到本站后对方才能看到。',
+    not_passed_on: '其他协同单位收不到此令，如有需要请转达。',
     remove_sure: '移除“{name}”后，所有共享立即停止，其链接或邀请码作废。确定移除？',
     way: {
       account: '对方用浏览器查看（生成专用链接）', invite: '对方也有贯通站点，由我方邀请',
@@ -101,6 +104,11 @@ export const en: typeof zh = {
     screen: 'Guantong · Shared with you',
     none: 'There are no partners yet. A partner sees only what is approved for it.', add: 'Add a partner', name: 'Name',
     remove: 'Remove', remove_sure: 'Remove “{name}”? Its disclosures end, and its secret stops working.',
+    remove_callers: 'Still calling for help: {names}!',
+    remove_devices: 'Its {n} TAK devices are cut off, and can no longer talk, report locations or call for help.',
+    only_known_here: 'Of other sites’ people it gets only the locations and alerts that reach this site. '
+      + 'An alert in a group of their own site does so when it escalates.',
+    not_passed_on: 'Your other partners don’t get this order: pass it on if they need it.',
     way: {
       account: 'It uses a browser (make a link)', invite: 'It has a site, which we invite',
       accept: 'Its site has invited us',

@@ -736,6 +736,7 @@ export type DeliveryReason =
     | 'no_report'
     | 'other_site'
     | 'at_partner'
+    | 'partner_away'
     | 'not_shared'
     | 'not_warned'
     | 'missing'
@@ -2437,6 +2438,8 @@ export interface PartnerInfo {
   invited?: boolean
   link?: PartnerLink
   away?: boolean
+  devices?: Num[]
+  added?: Num[]
 }
 
 /** state.PartnerKind */
@@ -4315,6 +4318,7 @@ export interface TimelineFigures {
   began: number
   counts: Record<string, number>
   others?: number
+  earlier?: number
   alerts: TimelineAnswers
   zones: TimelineAnswers
   calls: TimelineAnswers
@@ -4368,6 +4372,7 @@ export interface TimelineItem {
   signed?: TimelineSignature[]
   bearers?: string[]
   relayed?: boolean
+  earlier?: boolean
 }
 
 /** timeline.Kind */
@@ -4442,6 +4447,7 @@ export interface TimelineReach {
   confirmations: TimelineDelays
   missed: TimelineMissed[]
   more?: number
+  uncounted?: number
 }
 
 /** wire.TimelineRequest */

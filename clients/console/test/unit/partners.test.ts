@@ -20,6 +20,10 @@ describe('the partners that read a group', () => {
     expect(readers([disclosure('a'), disclosure('c', { exercises: true })], true))
       .toEqual({ reached: ['武警'], cutOff: [], outsideExercise: ['蓝天'] })
   })
+  it('names a partner whose device is in a temporary group', () => {
+    const helping = [{ ...partners[0], added: [11001] }]
+    expect(readersOf(helping, [], { groups: [11001], marked: true, now: 1000 }).reached).toEqual(['蓝天'])
+  })
   it('warns of an end that no other disclosure follows', () => {
     const d = disclosure('a')
     expect([[d], [d, disclosure('a', { until: 9e6 })]].map((all) => endsSoon(d, all, 1000))).toEqual([true, false])

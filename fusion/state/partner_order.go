@@ -1,0 +1,37 @@
+package state
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+)
+
+// PartnerNet begins the name of the radio net that stands for a partner or its device.
+const PartnerNet = "partner/"
+
+// partnersOrdered returns an absent entry for each partner that reads an order to some groups.
+func partnersOrdered(r kv.Source, groups []fusion.Number, exercise string, now Millis) (list []RollEntry) {
+	isOrdered := func(n fusion.Number) bool { return slices.Contains(groups, n) }
+	for _, d := range kv.List[Disclosure](r, tDisclosure.Key()) {
+		reads := d.InForce(now) && d.Has(DisclosedMessages) && (exercise == "" || d.Exercises)
+		if !reads || !slices.ContainsFunc(d.Groups, isOrdered) {
+			continue
+		}
+		p, _ := kv.Get[Partner](r, tPartner.OfID(d.Partner))
+		e := RollEntry{Unit: p.Unit, Name: p.Name, Net: PartnerNet + p.ID.String(), State: RollWaiting, Absent: true}
+		if !slices.Contains(list, e) {
+			list = append(list, e)
+		}
+	}
+	return list
+}
+
+// PartnersOrdered returns the entries of the partners that belong on the list of an order to some groups.
+func (v *View) PartnersOrdered(groups []fusion.Number, exercise string, now Millis) ([]RollEntry, error) {
+	return kv.Ask(v.r, func(r kv.Source) []RollEntry { return partnersOrdered(r, groups, exercise, now) })
+}
+
+// IsPartners reports whether an entry stands for a partner or its device, which only a dispatcher ticks off.
+func (e RollEntry) IsPartners() bool { return strings.HasPrefix(e.Net, PartnerNet) }
