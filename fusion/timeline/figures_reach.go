@@ -70,7 +70,8 @@ func (r *Reach) addPerson(x Item) {
 	}
 	now := outcomeAt{x.What, x.Who, x.Reason, x.At, x.Unit.Site() == x.Site}
 	old, known := r.people[key]
-	if !known || now.rank() > old.rank() || (now.own && now.what == old.what) {
+	confirmsAgain := old.what == confirmed && now.at > old.at+sameMoment
+	if !known || now.rank() > old.rank() || (now.own && now.what == old.what && !confirmsAgain) {
 		r.people[key] = now
 	}
 }
@@ -95,7 +96,9 @@ func (m Missed) rank() int {
 	return 2
 }
 
-func isOfWholeSite(reason string) bool { return reason == silentSite || reason == lateSite }
+func isOfWholeSite(reason string) bool {
+	return slices.Contains([]string{silentSite, lateSite, afterSpan, listedNobody, orderLate}, reason)
+}
 
 func (r *Reach) sum() {
 	total, reached, confirmations := *cmp.Or(r.given, &r.received), 0, 0
@@ -103,8 +106,11 @@ func (r *Reach) sum() {
 	for who, o := range r.people {
 		if o.what != unreached {
 			reached++
-		} else if isOfWholeSite(o.reason) {
+		} else if isOfWholeSite(o.reason) && r.Item.Kind != Order { // an order lists the people of all sites
 			r.Uncounted++
+		}
+		if o.reason == hasAnswered {
+			total.Reached++
 		}
 		if o.what != confirmed {
 			r.Missed = append(r.Missed, Missed{who.unit.Site(), o.name, o.what != unreached, o.reasonShown()})

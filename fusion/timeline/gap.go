@@ -49,7 +49,7 @@ func historyFrom(v *state.View) (Millis, error) {
 }
 
 // gaps names the spans of a timeline without a part, and the gaps that the site has named itself. c may be nil.
-func (c *siteCopy) gaps(from, to Millis) (gaps []state.TimelineGap) {
+func (c *siteCopy) gaps(from, to Millis, goesOn bool) (gaps []state.TimelineGap) {
 	var here []state.TimelinePart
 	if c != nil && c.Dropped != "" {
 		return []state.TimelineGap{{Reason: c.Dropped, From: from, To: to}}
@@ -72,7 +72,7 @@ func (c *siteCopy) gaps(from, to Millis) (gaps []state.TimelineGap) {
 	rest := state.TimelineGap{Reason: "not_gathered", From: from, To: to}
 	if len(here) > 0 && len(here) == len(c.Copy.Parts) {
 		// A timeline that goes on is always some seconds ahead of what was gathered.
-		if rest.Reason = "later"; to-from < minute {
+		if rest.Reason = "later"; to-from < sameMoment || (goesOn && to-from < minute) {
 			return gaps
 		}
 	}

@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/notify/delivery"
+	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -32,6 +34,7 @@ func (p *reading) addNotice(n state.Notice, step string) {
 	sites, err := p.view.NoticeSites(n.ID)
 	p.note(err)
 	listed := 0
+	var uncounted tree.Set
 	for _, s := range sites {
 		count := &Coverage{Meant: s.Listed - s.Withheld, Reached: s.Delivered, Confirmed: s.Confirmed}
 		if listed += s.Listed; s.Site == p.self.Number {
@@ -46,16 +49,46 @@ func (p *reading) addNotice(n state.Notice, step string) {
 		}
 		below.Earlier = n.At < p.Reader.from
 		p.addOwn(below)
-		if s.Listed == 0 && wasOver(n, below.At) {
-			p.addMissedSite(x, n, state.SentSite{Site: s.Site, Name: s.Name}, lateSite)
+		if reason := p.whyUncounted(n, s, below.At); reason != "" {
+			uncounted.Add(s.Site)
+			p.addMissedSite(x, n, state.SentSite{Site: s.Site, Name: s.Name}, reason)
 		}
 	}
 	if step != "" {
 		x.Filed, x.Of, x.Coverage = p.filed[x.Of], step, nil
+	} else if p.has(x.At) {
+		p.addForeignMembers(n, x)
 	}
 	p.addOwn(x)
 	if p.filter.wants(Receipt) {
-		p.addRecipients(n, x, listed <= maxScanned && !p.filter.own)
+		p.addRecipients(n, x, listed <= maxScanned && !p.filter.own, uncounted)
+	}
+}
+
+// whyUncounted says why the people of a site that got a notice at some time are in no count, or nothing if they are.
+func (p *reading) whyUncounted(n state.Notice, s state.SiteTally, came Millis) string {
+	switch {
+	case s.Listed == 0 && wasOver(n, came):
+		return lateSite
+	case came >= p.to:
+		return afterSpan
+	case s.Listed == 0 && n.Kind.Warns():
+		return listedNobody
+	}
+	return ""
+}
+
+// addForeignMembers counts and names the members at other sites, to whom a call list doesn't go.
+func (p *reading) addForeignMembers(n state.Notice, parent Item) {
+	foreign, err := p.view.ForeignMembers(n)
+	if p.note(err); len(n.Below) > 0 { // it changes a warning that their sites have
+		return
+	}
+	parent.Coverage.Meant += len(foreign)
+	for _, u := range foreign {
+		x := receipt(parent, n.Title, unreached, u.Number, u.Name)
+		x.Reason = string(delivery.OtherSite)
+		p.addOwn(x)
 	}
 }
 
@@ -85,7 +118,7 @@ func noticeText(n state.Notice) string {
 }
 
 // addRecipients adds the people of the sites below only if withBelow is set, since a province has a million.
-func (p *reading) addRecipients(n state.Notice, parent Item, withBelow bool) {
+func (p *reading) addRecipients(n state.Notice, parent Item, withBelow bool, uncounted tree.Set) {
 	silent, err := p.view.SilentSites(n)
 	p.note(err)
 	for _, s := range silent {
@@ -102,13 +135,18 @@ func (p *reading) addRecipients(n state.Notice, parent Item, withBelow bool) {
 		if !withBelow && r.Site != first {
 			return false
 		}
+		if uncounted.Has(r.Site) {
+			return true
+		}
 		outcomes = append(outcomes, p.feedbackOf(r, parent, n.Title)...)
 		if what, at := outcome(r); what != "" && (what != unreached || parent.Coverage != nil) {
 			x := receipt(parent, n.Title, what, r.Unit, r.Name)
 			if x.Site, x.Reason = r.Site, string(r.Unreachable); at != 0 {
 				x.At, x.Reason = p.answeredAt(r.Site, at, n.At), ""
 			}
-			if x.Reason == string(state.PersonGone) {
+			if what == unreached && answeredSinceListed(r) {
+				x.What, x.Reason = unconfirmed, hasAnswered
+			} else if x.Reason == string(state.PersonGone) {
 				x.Reason = personGone
 			} else if what == confirmed && r.Confirmed.Means == state.ByOperator {
 				x.Reason, x.Text = byWord, joined("\n", x.Text, r.Confirmed.Note)
@@ -143,6 +181,15 @@ func outcome(r state.Recipient) (what string, at Millis) {
 	return "", 0
 }
 
+// answeredSinceListed ignores the answers that a later message has inherited, and a need that the desk has ended.
+func answeredSinceListed(r state.Recipient) bool {
+	last := max(r.Answers.AtPost.At, r.Answers.Moved.At)
+	if r.Answers.Help.Yes() {
+		last = max(last, r.Answers.Help.At)
+	}
+	return last != 0 && last >= r.Listed
+}
+
 // feedbackOf returns a person's answers that lie in the page. Every message of a warning has them, and they are
 // listed once.
 func (p *reading) feedbackOf(r state.Recipient, parent Item, title string) (list []Item) {
@@ -169,6 +216,7 @@ func (p *reading) feedbackOf(r state.Recipient, parent Item, title string) (list
 	}
 	add(r.Answers.AtPost, "已到岗", "未到岗") // "at my post"
 	add(r.Answers.Moved, moved, moved)
-	add(r.Answers.Help, "需要支援", "不需要支援") // "need help"
+	// "need help". Clearing the alert writes a no in the person's name, so the words fit both.
+	add(r.Answers.Help, "需要支援", "求助已结束（值班室解除或本人取消，见其求救记录）")
 	return list
 }

@@ -49,7 +49,22 @@ func (p *reading) addOrder(r state.RollCall, at Millis) {
 		x.Coverage.count(one.What)
 		p.addOwn(one)
 	}
+	p.addLateSites(x, r)
 	p.addOwn(x)
+}
+
+// addLateSites names the sites that an order hadn't reached by its end, since their people could not have known of it.
+func (p *reading) addLateSites(order Item, r state.RollCall) {
+	carried, err := p.view.Carriages(r.Message)
+	p.note(err)
+	for _, c := range carried {
+		arrived := c.State == state.Arrived || c.State == state.Unreadable
+		if inTime := arrived && (r.End == 0 || c.At <= r.End); !inTime && !c.Wide && !c.Site.Terminal() {
+			x := receipt(order, r.Order, unreached, 0, p.siteName(c.Site))
+			x.Reason = orderLate
+			p.addOwn(x)
+		}
+	}
 }
 
 func (c *Coverage) count(outcome string) {

@@ -130,7 +130,7 @@ func (r *Reader) addShares(o *Overview, n *names) error {
 			s.State = "older"
 		}
 		o.Below = append(o.Below, s)
-		gaps := c.gaps(r.from, r.to)
+		gaps := c.gaps(r.from, r.to, r.goesOn)
 		if c == nil && len(r.copies) >= state.MaxGathered {
 			gaps[0].Reason = "beyond_limit"
 		}

@@ -54,6 +54,10 @@ func (p *reading) addStep(s state.RunStep, run state.PlanRun) {
 	x := Item{Key: key, Of: s.Run.String(), Kind: Plan, What: "step_" + string(s.State), At: at,
 		Who: p.person(cmp.Or(s.EndedBy, s.By)), Reason: s.Result.Reason, Exercise: s.Exercise,
 		Text: strings.TrimSpace(s.Step.Title + "\n" + cmp.Or(s.Note, plan.Fill(s.Step.Text, run)))}
+	x.Text = joined("\n", x.Text, labelled("找不到或联系不上", strings.Join(s.Result.Missing, "、"))) // "not found"
+	if s.Step.Kind == state.GroupStep && s.State == state.StepDone {
+		x.Reason = cmp.Or(x.Reason, "listeners_unknown")
+	}
 	p.addReceipts(&x, s)
 	p.addOwn(x)
 	for _, a := range s.Result.Asked {
@@ -67,7 +71,8 @@ func stepKey(s state.RunStep) string { return fmt.Sprint(s.Run, " step ", s.N) }
 
 // tellsPeople reports whether a step has a list of its own. A warning's step has the warning's.
 func tellsPeople(s state.RunStep) bool {
-	return slices.Contains([]state.StepKind{state.MessageStep, state.TaskStep, state.CallStep}, s.Step.Kind)
+	kinds := []state.StepKind{state.MessageStep, state.TaskStep, state.CallStep, state.ConferenceStep}
+	return slices.Contains(kinds, s.Step.Kind)
 }
 
 // addReceipts counts a step's people as the response's board does. Its call list knows only this site's, and none of
@@ -98,8 +103,12 @@ func (p *reading) addReceipts(step *Item, s state.RunStep) {
 	n := summary.People
 	step.Coverage = &Coverage{Meant: n.Meant(), Reached: n.Delivered + n.Confirmed, Confirmed: n.Confirmed}
 	for _, x := range summary.Unreached {
-		reason := "" // the others tell how things stand today
-		if x.Reason == delivery.OtherSite {
+		reason := noReceipt // most others tell how things stand today
+		switch x.Reason {
+		case delivery.Missing:
+			step.Coverage.Meant++
+			reason = string(x.Reason)
+		case delivery.OtherSite, "":
 			reason = string(x.Reason)
 		}
 		if x.Unit != 0 { // the summary's name has the site in front, which the report adds itself
@@ -111,7 +120,7 @@ func (p *reading) addReceipts(step *Item, s state.RunStep) {
 	p.note(err)
 	for unit, reached := range people {
 		if reached != delivery.Delivered && reached != delivery.Confirmed {
-			add(unreached, unit, "", step.At, "")
+			add(unreached, unit, "", step.At, noReceipt)
 		} else if reached == delivery.Delivered && summary.NeedsConfirmation {
 			add(unconfirmed, unit, "", step.At, "")
 		}
@@ -124,12 +133,21 @@ func (p *reading) deliveries() *delivery.Reader {
 	return delivery.NewReader(p.view, delivery.Live{Now: p.now, Presence: nobodyOnline})
 }
 
-// answersTo returns when each person has answered a task, or signed a step's message.
+// answersTo returns when each person has answered a task, joined a conference, or signed a step's message.
 func (p *reading) answersTo(s state.RunStep) map[fusion.Number]Millis {
 	answers := make(map[fusion.Number]Millis)
 	for _, a := range s.Result.Asked {
 		if a.Answered != 0 {
 			answers[a.Number] = a.Answered
+		}
+	}
+	if s.Step.Kind == state.ConferenceStep && len(s.Result.Objects) > 0 {
+		attendees, err := p.view.Attendees(s.Result.Objects[0])
+		p.note(err)
+		for _, a := range attendees {
+			if a.Unit != 0 && a.Called != 0 && len(a.Stays) > 0 {
+				answers[a.Unit] = max(a.Stays[0].Came, s.Began)
+			}
 		}
 	}
 	if s.Step.Kind != state.MessageStep {

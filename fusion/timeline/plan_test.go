@@ -60,5 +60,26 @@ func TestATaskCountsItsAnswersAndNotOnlyItsCallList(t *testing.T) {
 	}
 	task := reaches[0]
 	wantText(t, "the task", []any{*task.Item.Coverage, task.Confirmations.Least, task.Missed},
-		"[{2 1 1} 72000 [{3 村民 false }]]")
+		"[{2 1 1} 72000 [{3 村民 false no_receipt}]]")
+}
+
+func TestAStepCountsANameThatItCouldNotFindAndEachFirstConfirmation(t *testing.T) {
+	p := newProvince(t)
+	s := p.township
+	plan := s.Do(command.PlanSet, state.PlanChange{Content: state.PlanContent{Name: "防台风", Steps: []state.Step{
+		{Level: 4, Kind: state.TaskStep, Title: "巡堤", To: []string{"网格员", "院长"}, Text: "巡堤", Within: 600}}}})
+	run := s.Do(command.PlanStart, state.RunChange{ID: plan, Level: 4})
+	s.Do(command.StepProgress, state.StepChange{Run: run, N: 1})
+	list := p.callWarden(state.Audience{})
+	s.Do(command.StepProgress, state.StepChange{Run: run, N: 1, Outcome: &state.StepOutcome{Notice: list,
+		Missing: []string{"院长"}, Asked: []state.Asked{{Number: warden, Name: "网格员"}}}})
+	p.run(50 * time.Second)
+	s.Do(command.StepAnswer, state.StepChange{Run: run, N: 1, Who: warden, Text: "水位3米"})
+	p.run(time.Minute)
+	s.Do(command.NoticeFind,
+		state.Findings{Items: []state.Finding{{Notice: list, Unit: warden, What: state.FoundConfirmed}}})
+	p.run(time.Minute)
+	task := p.review(s).figures().Reaches[0]
+	wantText(t, "the task", []any{*task.Item.Coverage, task.Confirmations.Longest, task.Missed},
+		"[{2 1 1} 50000 [{0 院长 false missing}]]")
 }

@@ -21,14 +21,19 @@ const (
 
 // Further reasons of receipts.
 const (
-	afterEnd   = "after_end" // signed when the order was over
-	cameLate   = "came_late" // its text arrived when the order was over
-	notHeard   = "not_heard" // nothing shows that the order's signal or text arrived
-	notRung    = "not_rung"  // the roll-call never called the person
-	atPartner  = "at_partner"
-	personGone = "person_gone"
-	silentSite = "silent_site"
-	lateSite   = "late_site" // the warning was over when the site got it
+	afterEnd     = "after_end" // signed when the order was over
+	cameLate     = "came_late" // its text arrived when the order was over
+	notHeard     = "not_heard" // nothing shows that the order's signal or text arrived
+	notRung      = "not_rung"  // the roll-call never called the person
+	atPartner    = "at_partner"
+	personGone   = "person_gone"
+	silentSite   = "silent_site"
+	lateSite     = "late_site"     // the warning was over when the site got it
+	afterSpan    = "after_span"    // the site got it after the timeline's end
+	listedNobody = "listed_nobody" // the site passed it to nobody
+	orderLate    = "order_late"    // the site didn't get the order while it was open
+	hasAnswered  = "has_answered"  // only the person's answer shows that they know of it
+	noReceipt    = "no_receipt"
 )
 
 // receipt starts the item of one person's outcome. A lack stands at the time of the order or the warning.

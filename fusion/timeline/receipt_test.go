@@ -57,9 +57,7 @@ func TestASiteThatGotAWarningAfterItsLiftingStaysNamed(t *testing.T) {
 func TestAnswersToAListFromBeforeTheTimelineAreRows(t *testing.T) {
 	p := newProvince(t)
 	s := p.township
-	list := s.Do(command.NoticeAdd, state.Notice{Kind: state.CallList, Title: "转移"})
-	s.Do(command.NoticeList, state.NoticeListing{Notice: list, Complete: true,
-		Recipients: []state.Recipient{{Unit: warden, Name: "网格员"}}})
+	list := p.callWarden(state.Audience{})
 	p.run(time.Hour)
 	p.began = p.now()
 	s.Do(command.NoticeAnswer,
@@ -83,4 +81,48 @@ func TestAReportsRowHasItsFigures(t *testing.T) {
 			}
 		}
 	}
+}
+
+func (p *province) callWarden(to state.Audience) fusion.ID {
+	list := p.township.Do(command.NoticeAdd, state.Notice{Kind: state.CallList, Title: "转移", Audience: to})
+	p.township.Do(command.NoticeList, state.NoticeListing{Notice: list, Complete: true,
+		Recipients: []state.Recipient{{Unit: warden, Name: "网格员"}}})
+	return list
+}
+
+func TestACallListCountsOtherSitesMembersAndThoseWhoOnlyAnswered(t *testing.T) {
+	p := newProvince(t)
+	p.county.Do(command.MemberSet, state.Member{Group: shared, Unit: chief})
+	p.run(time.Minute)
+	list := p.callWarden(state.Audience{Groups: []fusion.Number{shared}})
+	p.township.Do(command.NoticeAnswer,
+		state.Answering{Notice: list, Unit: warden, Means: state.ByOperator, Said: state.Statement{Moved: new(9)}})
+	p.run(time.Minute)
+	reach := p.review(p.township).figures().Reaches[0]
+	wantText(t, "the list", []any{*reach.Item.Coverage, reach.Missed},
+		"[{2 1 0} [{2 县长 false other_site} {3 网格员 true has_answered}]]")
+}
+
+func TestASiteThatWasCutOffUntilAfterThePeriodIsNamed(t *testing.T) {
+	p := newProvince(t)
+	p.township.Isolate()
+	w := notify.Writer{View: p.county.State(), ID: fusion.ID{3}, Now: p.Now}
+	p.county.Do(command.NoticeAdd, must(w.Issue(notify.WarningDraft{Hazard: "11B01", Colour: warning.Red})))
+	p.run(time.Second)
+	order := state.RollCall{ID: fusion.ID{2}, Group: shared, Lines: 1, Start: p.now(), End: p.now() + 30e3, Order: "撤离",
+		Message: state.OrderMessageID(fusion.ID{2}), Called: []state.RollEntry{{Unit: warden, Absent: true}}}
+	p.county.DoAs(order.Message, command.MessagePost,
+		state.Message{From: chief, To: order.To(), Text: "撤离", Sign: true, Precedence: fusion.Flash})
+	p.county.DoAs(order.ID, command.RollCallSet, order)
+	p.run(2 * time.Minute)
+	p.township.Connect(p.county)
+	p.run(time.Minute)
+	p.township.Do(command.NoticeList,
+		state.NoticeListing{Notice: w.ID, Complete: true, Recipients: []state.Recipient{{Unit: warden, Name: "网格员"}}})
+	p.township.Do(command.NoticeReport, state.IDKey{ID: w.ID})
+	p.run(time.Minute)
+	period := state.Timeline{Title: "前半夜", Kind: state.PeriodTimeline, From: p.began, To: p.began + 60e3}
+	reaches := review{p, p.county, p.county.Do(command.TimelineSet, period)}.figures().Reaches
+	wantText(t, "the warning", reaches[0].Missed, "[{0 古市镇 false after_span}]")
+	wantText(t, "the order", reaches[1].Missed[0], "{0 古市镇 false order_late}")
 }

@@ -51,6 +51,7 @@ function missedBy({ missed }: TimelineReach): Map<string, string[]> {
 }
 const spellLine = (s: TimelineSpell) => [
   period(s.from, s.until), t(`review.what.link.${s.what}`), bearersOf(s.bearers), s.open && t('review.report.still'),
+  s.from <= props.overview.from && t('review.report.already'),
   s.server_down && t('review.report.of_which_down', { time: duration(s.server_down) }),
 ].filter(Boolean).join(' ')
 </script>

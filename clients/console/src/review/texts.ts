@@ -77,6 +77,9 @@ export const zh = {
     },
     reason: {
       other_site: '属于其他站点，须由其所在站点通知', by_word: '值班员联系后代为登记', author: '发布人本人',
+      after_span: '整个站点在本时段结束后才收到', listed_nobody: '整个站点没有通知任何人：区域内无人，或收到时已结束',
+      order_late: '命令结束前未见送达该站点', has_answered: '没有回执，但有过反馈', no_receipt: '没有回执',
+      missing: '找不到或联系不上', listeners_unknown: '只表示组已建立；谁当时在收听没有记录',
       after_end: '结束后签收', came_late: '命令结束后才送达', not_heard: '下令时未在收听，也没有文字的送达回执',
       not_rung: '未能呼叫', at_partner: '协同单位没有回执，也未登记电话核实', person_gone: '此人已停用或已删除',
       late_site: '整个站点在此预警结束或被更新后才收到', withdrawn: '接警前本人撤销',
@@ -146,8 +149,10 @@ export const zh = {
       reports: '三、首报用时（从 {at} 算起）', first_in: '首次接报', first_out: '首次签发上报',
       other_incident: '（属于其他事件）', no_reports: '时段内没有信息报告。',
       reaches: '四、覆盖率与确认用时',
-      reaches_hint: '人数是生成报告时的最终结果；最快、中位、最慢是从发出到确认的用时，含值班员联系后代为登记的，不含发布人本人，只计时段内的。',
-      uncounted: '（另有 {n} 个站点未收到，其人员未计入）',
+      reaches_hint: '人数是生成报告时的最终结果，已汇集站点的则截至汇集时；'
+        + '最快、中位、最慢是从发出到确认的用时，含值班员联系后代为登记的，不含发布人本人，只计时段内的。',
+      already: '（时段开始前已如此）',
+      uncounted: '（另有 {n} 个站点未通知到人，其人员未计入，见第五节）',
       earlier: '另有 {n} 条命令、预警或预案步骤在时段开始前发出，未计入；提前开始时间即可计入。',
       missed: '五、未送达、未确认的人员', more: '另有 {n} 人，请在时间线的“回执”中查看。',
       nobody_named: '没有可列出的人员。未汇集站点的人员可能不在此列，请以上表的人数为准。',
@@ -260,6 +265,10 @@ export const en: typeof zh = {
     reason: {
       other_site: 'only their own site can tell them',
       by_word: 'entered by a dispatcher who was told', author: 'its issuer',
+      after_span: 'the whole site got it after this period', has_answered: 'no receipt, but an answer',
+      listed_nobody: 'the site told nobody: it has nobody in the area, or the warning was over',
+      order_late: 'the site is not known to have got the order before its end', no_receipt: 'no receipt',
+      missing: 'not found', listeners_unknown: 'the group was made; its listeners are not recorded',
       after_end: 'signed after its end', came_late: 'it arrived after its end', not_rung: 'never called',
       not_heard: 'was not listening, and the text has no receipt', person_gone: 'disabled or deleted',
       at_partner: 'a partner sends no receipts, and nobody ticked it off', withdrawn: 'withdrawn by its caller',
@@ -356,9 +365,11 @@ export const en: typeof zh = {
       first_out: 'First signed', other_incident: ' (of another incident)',
       no_reports: 'There is no incident report in the span.',
       reaches: '4. Coverage, and time to confirm',
+      already: '(since before the start)',
       uncounted: ' (without the people of {n} sites that missed it)',
       earlier: '{n} orders, warnings or steps from before the start are left out. An earlier start includes them.',
-      reaches_hint: 'Counts are as they stand now. Times run from the issue to a confirmation within the span, '
+      reaches_hint: 'Gathered sites count as they were at the gathering. '
+        + 'Counts are as they stand now. Times run from the issue to a confirmation within the span, '
         + 'also one that a dispatcher entered, but not that of the issuer.',
       missed: '5. Never reached, or never confirmed', more: '{n} more: see the receipts in the timeline.',
       nobody_named: 'Nobody can be named. People of sites that were not gathered may be absent here, '
