@@ -9,6 +9,7 @@ import (
 	"github.com/guantong-net/guantong/clients/mumble"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -97,7 +98,11 @@ func textOfNotice(n wire.OwnNotice) mumble.Text {
 	if n.Kind == state.WarningCancelled && !strings.Contains(title, "解除") {
 		title = "预警解除：" + title // "all clear"
 	}
-	lines := filter([]string{title, n.Description, n.Instruction}, func(s string) bool { return s != "" })
+	lines := []string{title, n.Description, n.Instruction}
+	if n.Kind.Warns() {
+		lines = append(lines, notify.AreaAndEnd(n.Place, n.Ends))
+	}
+	lines = filter(lines, func(s string) bool { return s != "" })
 	return mumble.Text{ID: n.ID, Kind: mumble.Notice, At: n.At, Body: strings.Join(lines, "\n"), Exercise: n.Exercise,
 		Urgent: true, MustConfirm: n.MustConfirm}
 }

@@ -36,6 +36,7 @@ func (s *Server) ownNotice(v *state.View, id fusion.ID, unit fusion.Number) (x w
 	x = wire.OwnNotice{ID: id, Kind: n.Kind, Hazard: p.Hazard, Colour: p.Colour, Title: t.Title(), Description: t.Description,
 		Instruction: t.Instruction, Issuer: t.Issuer, Exercise: n.Exercise, At: n.At, Ends: state.MillisOf(p.Period.End()), Replaces: n.Replaces,
 		Cause: n.Cause, MustConfirm: r.MustConfirm, Delivered: r.Delivered.At, Read: r.Read.At, Confirmed: r.Confirmed.At}
+	x.Place = t.Place()
 	if n.Kind.TakesAnswers() {
 		x.Answers, x.Division = &r.Answers, r.Division
 	}

@@ -56,7 +56,7 @@ func callListFor(v *state.View, id fusion.ID) (d notify.CallListDraft, err error
 	}
 	d.Audience.NamedOnly = true
 	for _, e := range order.Called {
-		ours := e.Unit.Site() == site.Number || e.Unit.InBook()
+		ours := (e.Unit.Site() == site.Number && !e.IsPartners()) || e.Unit.InBook()
 		if _, gone := v.Unit(e.Unit); gone == nil && ours && e.State != state.RollAnswered {
 			if len(d.Audience.Units) == state.MaxNamed {
 				// All members are listed then, and the order takes those off who have confirmed.

@@ -95,7 +95,7 @@ func (s *Server) previewWarning(r *http.Request, d notify.WarningDraft) (wire.Wa
 			p.Forecast, err = s.deps.Forecast(v, n)
 		}
 		forNamed, earlierErr := v.OnlyForNamed(n)
-		partners, partnersErr := partner.WarnedBy(v, n, msOf(s.deps.Now()))
+		partners, partnersErr := partner.WarnedBy(v, n, people, msOf(s.deps.Now()))
 		p.OnlyHere, p.Partners = forNamed, partners
 		return p, cmp.Or(err, earlierErr, partnersErr)
 	})

@@ -106,7 +106,8 @@ type PartnerPlaces struct {
 	Locations   []partner.DisclosedLocation   `json:"locations"`
 	Alerts      []partner.DisclosedAlert      `json:"alerts"`
 	Annotations []partner.DisclosedAnnotation `json:"annotations"`
-	Orders      []partner.DisclosedMessage    `json:"orders"` // the latest ones, the oldest first
+	Orders      []partner.DisclosedMessage    `json:"orders"`   // the latest ones, the oldest first
+	Warnings    []partner.DisclosedWarning    `json:"warnings"` // the same, if they are red or orange
 }
 
 // Places lists the places in the pictures of all links, by the partners' names.
@@ -115,7 +116,8 @@ func (l *Links) Places() (list []PartnerPlaces) {
 	defer l.mu.Unlock()
 	for id, k := range l.open {
 		if p := k.theirs.Load(); p != nil {
-			list = append(list, PartnerPlaces{id, k.partner.Name, p.Locations, p.Alerts, p.Annotations, ordersIn(p)})
+			list = append(list,
+				PartnerPlaces{id, k.partner.Name, p.Locations, p.Alerts, p.Annotations, ordersIn(p), severeWarningsIn(p)})
 		}
 	}
 	slices.SortFunc(list, func(a, b PartnerPlaces) int { return strings.Compare(a.Name, b.Name) })
@@ -130,6 +132,14 @@ func ordersIn(p *partner.Picture) []partner.DisclosedMessage {
 			list = append(list, m)
 		}
 	}
+	return list[max(0, len(list)-most):]
+}
+
+func severeWarningsIn(p *partner.Picture) []partner.DisclosedWarning {
+	const most = 10
+	list := slices.DeleteFunc(slices.Clone(p.Warnings), func(w partner.DisclosedWarning) bool {
+		return w.Colour != "red" && w.Colour != "orange"
+	})
 	return list[max(0, len(list)-most):]
 }
 

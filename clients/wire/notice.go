@@ -73,6 +73,7 @@ type OwnNotice struct {
 	// Answers is present if the notice takes answers.
 	Answers  *state.Answers   `json:"answers,omitempty"`
 	Division warning.Division `json:"division,omitempty"` // the recipient's, in which the answers count
+	Place    string           `json:"place,omitempty"`    // the name of the warning's area
 }
 
 // NoticeReceipt is sent by a page when a notice was delivered, read or confirmed.
@@ -110,7 +111,7 @@ type WarningPreview struct {
 	LeftOut int `json:"left_out,omitempty"`
 	// OnlyHere says that it goes to no other site and no outlet.
 	OnlyHere bool     `json:"only_here,omitempty"`
-	Partners []string `json:"partners,omitempty"` // those whose picture will show it
+	Partners []string `json:"partners,omitempty"` // those whose picture or devices get it
 	notify.Forecast
 }
 

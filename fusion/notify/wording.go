@@ -3,6 +3,7 @@ package notify
 import (
 	"slices"
 	"strings"
+	"time"
 	"unicode/utf8"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -82,4 +83,16 @@ func WithSpokenHeading(w warning.Warning, p warning.Part) warning.Part {
 // Label returns the beginning of a text as one line that the record takes as a note.
 func Label(text string) string {
 	return fusion.Shorten(oneLine(stripControls(text)), state.MaxName)
+}
+
+// AreaAndEnd says where and until when a part of a warning holds, for readers whose page doesn't show that.
+func AreaAndEnd(place string, end state.Millis) string {
+	var text string
+	if place != "" {
+		text = "区域：" + place + "。"
+	}
+	if end != 0 {
+		text += "有效至" + warning.TimeInWords(time.UnixMilli(int64(end))) + "。"
+	}
+	return text
 }

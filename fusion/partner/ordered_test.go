@@ -38,16 +38,40 @@ func TestAnOrderIsForThePartnersThatReadItAndTheirDevicesAtWork(t *testing.T) {
 	}
 }
 
+// order gives an open order whose text was written at some time.
+func (s *site) order(group fusion.Number, text string, written state.Millis) state.RollCall {
+	s.t.Helper()
+	s.now = s.now.Add(time.Second)
+	r := state.RollCall{ID: newID(), Group: group, Lines: 1, Start: state.MillisOf(s.now), Order: text,
+		Called: []state.RollEntry{{Unit: li}}}
+	r.Message = state.OrderMessageID(r.ID)
+	m := state.Message{From: wang, To: r.To(), Text: text, Precedence: fusion.Flash, Sign: true, At: written}
+	if err := errors.Join(s.Write(s.t.Context(), command.MessagePost, r.Message, m),
+		s.Write(s.t.Context(), command.RollCallSet, r.ID, r)); err != nil {
+		s.t.Fatal(err)
+	}
+	return r
+}
+
+func TestADevicesCallListTellsOfALaterOrderThatItsPartnerReads(t *testing.T) {
+	s := newSite(t)
+	boat, now := s.addDevice("一号艇"), state.MillisOf(s.now)
+	s.disclose(inRescue(), state.DisclosedMessages)
+	first := s.order(staff, "向西", now)
+	s.order(rescue, "向北", now+1000)
+	s.order(staff, "内部", now+2000)
+	latest, err := state.Look(s, func(v *state.View) (string, error) {
+		later, err := v.OrdersAfter(first.ID)
+		return later.LatestFor(v, state.Notice{}, boat.Unit), err
+	})
+	if latest != "向北" {
+		t.Error(latest, err)
+	}
+}
+
 func TestAnOpenOrderIsShownFromBeforeTheDisclosureAndBehindAnyChatter(t *testing.T) {
 	s := newSite(t)
-	order := state.RollCall{ID: newID(), Group: rescue, Lines: 1, Start: state.MillisOf(s.now), Order: "上山",
-		Called: []state.RollEntry{{Unit: li}}}
-	m := state.Message{From: wang, To: order.To(), Text: "上山", Precedence: fusion.Flash, Sign: true,
-		At: order.Start - 2*hour}
-	if err := errors.Join(s.Write(t.Context(), command.RollCallSet, order.ID, order),
-		s.Write(t.Context(), command.MessagePost, state.OrderMessageID(order.ID), m)); err != nil {
-		t.Fatal(err)
-	}
+	order := s.order(rescue, "上山", state.MillisOf(s.now)-2*hour)
 	for range partner.MaxMessages {
 		s.write(rescue, "收到")
 	}

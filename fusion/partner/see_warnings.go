@@ -30,7 +30,7 @@ func (s *survey) warning(n state.Notice) DisclosedWarning {
 	if n.Kind.Warns() {
 		var texts []string
 		for _, part := range n.Warning.Parts {
-			texts = append(texts, part.Text().Description, part.Text().Instruction)
+			texts = append(texts, wordsOf(part))
 		}
 		x.Text, x.Colour = strings.TrimSpace(strings.Join(texts, "\n")), n.Colour.String()
 	}
@@ -39,6 +39,12 @@ func (s *survey) warning(n state.Notice) DisclosedWarning {
 		x.Title = lifted + strings.TrimPrefix(n.Title, lifted)
 	}
 	return x
+}
+
+func wordsOf(p warning.Part) string {
+	t := p.Text()
+	return strings.TrimSpace(t.Description+"\n"+t.Instruction) + "\n" +
+		notify.AreaAndEnd(t.Place(), state.MillisOf(p.Period.End()))
 }
 
 // publicWarnings lists those in force and the recent ends of others, the oldest first.
@@ -87,10 +93,14 @@ func isForEverybody(n state.Notice) bool {
 	return n.Kind.Warns() && n.Warning.Scope == warning.Public && n.Watched == 0 && (!forSome || n.Source != "")
 }
 
-// WarnedBy names the partners whose picture would show a warning.
-func WarnedBy(v *state.View, n state.Notice, now state.Millis) (names []string, _ error) {
-	if s := (survey{view: v}); !s.isPublic(n) {
-		return nil, s.err
+// WarnedBy names the partners that would get a warning: in their picture, or by a device among its recipients.
+func WarnedBy(v *state.View, n state.Notice, to []state.Recipient, now state.Millis) (names []string, _ error) {
+	s := survey{view: v}
+	devices, err := v.TAKDevices()
+	s.note(err)
+	public, listed := s.isPublic(n), make(map[fusion.Number]bool)
+	for _, r := range to {
+		listed[r.Unit] = true
 	}
 	partners, err := v.Partners()
 	disclosures, listErr := v.Disclosures()
@@ -99,11 +109,12 @@ func WarnedBy(v *state.View, n state.Notice, now state.Millis) (names []string, 
 			admitsMark := n.Exercise == "" || d.Exercises
 			return d.Partner == p.ID && d.InForce(now) && d.Has(state.DisclosedWarnings) && admitsMark
 		}
-		if slices.ContainsFunc(disclosures, shows) {
+		gets := func(d state.TAKDevice) bool { return d.Partner == p.ID && listed[d.Unit] }
+		if (public && slices.ContainsFunc(disclosures, shows)) || slices.ContainsFunc(devices, gets) {
 			names = append(names, p.Name)
 		}
 	}
-	return names, cmp.Or(err, listErr)
+	return names, cmp.Or(err, listErr, s.err)
 }
 
 // listingTime is how long a device waits to be put on a new warning's list.
@@ -130,8 +141,8 @@ func (s *survey) noticesTo(d state.TAKDevice) (list []DisclosedWarning) {
 		}
 		if n, err := s.view.Notice(id); s.note(err) {
 			x := s.warning(n)
-			if t := notify.ForReader(n, r).Part(r.Part).Text(); n.Kind.Warns() {
-				x.Title, x.Text = t.Title(), strings.TrimSpace(t.Description+"\n"+t.Instruction)
+			if part := notify.ForReader(n, r).Part(r.Part); n.Kind.Warns() {
+				x.Title, x.Text = part.Text().Title(), wordsOf(part)
 			}
 			list = append(list, x)
 		}

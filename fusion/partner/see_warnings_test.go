@@ -49,7 +49,7 @@ func TestAPublicWarningStaysPublicUntilItsAllClear(t *testing.T) {
 	id := s.warn("雨大", state.Audience{})
 	for _, narrower := range []state.Audience{only(wang), {Duties: []string{"*"}}, only(li)} {
 		id = s.update(id, notify.WarningDraft{Colour: warning.Red, Description: "雨更大", Audience: narrower})
-		s.shows(`雨更大 "red"`, "雨大")
+		s.shows(`雨更大 "red" 区域： 有效至`, "雨大")
 	}
 	s.notice(func(w notify.Writer) (state.Notice, error) { return w.Cancel(id, "雨已停") })
 	s.shows("预警解除 雨已停", "雨更大")
@@ -76,7 +76,7 @@ func TestAWarningThatASiteBelowOnlyShowsUsGoesToNoPartner(t *testing.T) {
 	for site, want := range map[fusion.Site]int{0: 1, 2: 0} {
 		n.Watched = site
 		names, err := state.Look(s, func(v *state.View) ([]string, error) {
-			return partner.WarnedBy(v, n, state.MillisOf(s.now))
+			return partner.WarnedBy(v, n, nil, state.MillisOf(s.now))
 		})
 		if err != nil || len(names) != want {
 			t.Errorf("watched for site %d: %v, %v", site, names, err)

@@ -31,7 +31,7 @@ func (v *View) DueBulletin() (*Bulletin, error) {
 		if to == 0 || !peerOf(r, to).enrolled() || min(clusterVersion(r), releaseOf(r, to).Version) < bulletinsSince {
 			return nil
 		}
-		b := ownBulletin(r, self.Number)
+		b := v.ownBulletin(r, self.Number)
 		sent, ever := kv.Get[sentBulletin](r, sentBulletinKey())
 		same := slices.Equal(b.Items, sent.Bulletin.Items) && b.More == sent.Bulletin.More
 		if same && (!ever || (sent.To == to && sent.Incarnation == self.Incarnation)) {
@@ -42,7 +42,7 @@ func (v *View) DueBulletin() (*Bulletin, error) {
 }
 
 // ownBulletin lists the real responses and warnings that began at this site, the gravest first.
-func ownBulletin(r kv.Source, self fusion.Site) Bulletin {
+func (v *View) ownBulletin(r kv.Source, self fusion.Site) Bulletin {
 	var items []BulletinItem
 	for _, run := range openRuns(r) {
 		if run.Exercise == "" {
@@ -53,7 +53,8 @@ func ownBulletin(r kv.Source, self fusion.Site) Bulletin {
 	for _, k := range kv.Keys(r, tNotice.Named(openNoticeTag), noLimit) {
 		n, _ := kv.Get[Notice](r, noticeKey(k.LastID()))
 		beganHere := n.Watched == 0 && (len(n.Above) == 0 || (n.Escalated && len(n.Above) == 1))
-		if !n.Kind.Warns() || !beganHere || n.Exercise != "" || n.Audience.NamedOnly {
+		forNamed, _ := v.OnlyForNamed(n) // true in doubt
+		if !n.Kind.Warns() || !beganHere || n.Exercise != "" || forNamed {
 			continue
 		}
 		// A feed also brings warnings that go to nobody here.

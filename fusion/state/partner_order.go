@@ -33,5 +33,15 @@ func (v *View) PartnersOrdered(groups []fusion.Number, exercise string, now Mill
 	return kv.Ask(v.r, func(r kv.Source) []RollEntry { return partnersOrdered(r, groups, exercise, now) })
 }
 
+// deviceReads reports whether an order is disclosed to the partner of a device's unit. In doubt it isn't.
+func (v *View) deviceReads(unit fusion.Number, order Message) bool {
+	devices, _ := v.TAKDevices()
+	readers, _ := v.PartnersOrdered(order.To, order.Exercise, order.At)
+	return slices.ContainsFunc(devices, func(d TAKDevice) bool {
+		isItsPartner := func(e RollEntry) bool { return e.Net == PartnerNet+d.Partner.String() }
+		return d.Unit == unit && slices.ContainsFunc(readers, isItsPartner)
+	})
+}
+
 // IsPartners reports whether an entry stands for a partner or its device, which only a dispatcher ticks off.
 func (e RollEntry) IsPartners() bool { return strings.HasPrefix(e.Net, PartnerNet) }

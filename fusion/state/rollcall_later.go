@@ -55,7 +55,11 @@ func (later LaterOrders) LatestFor(v *View, list Notice, unit fusion.Number) str
 		return isMember || to == unit
 	}
 	for _, m := range later {
-		if (m.Exercise == "") == (list.Exercise == "") && (m.sameOpenGroup || slices.ContainsFunc(m.To, includes)) {
+		isMeant := m.sameOpenGroup || slices.ContainsFunc(m.To, includes)
+		if u, _ := v.Unit(unit); u.IsPartners() { // it is in no open group, but reads the disclosed ones
+			isMeant = slices.ContainsFunc(m.To, includes) || v.deviceReads(unit, m.Message)
+		}
+		if (m.Exercise == "") == (list.Exercise == "") && isMeant {
 			return m.Text
 		}
 	}

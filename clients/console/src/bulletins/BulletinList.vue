@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { computed, shallowRef } from 'vue'
+import { usePartners } from '../partners/store'
 import { keepReading } from '../plans/reading'
 import { levelName } from '../plans/words'
 import { now } from '../ui/time'
@@ -9,6 +10,7 @@ import type { BulletinInfo } from '../wire/types'
 
 /** The own warnings and response levels of the sites directly below. They warn nobody here. */
 const ENDED_STAYS_MS = 12 * 3600e3
+const partners = usePartners()
 const list = shallowRef<BulletinInfo[]>([])
 keepReading(async () => { list.value = await all<BulletinInfo>('/bulletins') })
 const rowsOf = (b: BulletinInfo) => [
@@ -21,6 +23,7 @@ const sites = computed(() => list.value.map((b) => ({ ...b, rows: rowsOf(b) })).
 <template>
   <section v-if="sites.length" data-testid="bulletins">
     <h3 class="dim">{{ $t('bulletins.title') }}</h3>
+    <small v-if="partners.list.length" class="warn">{{ $t('bulletins.not_for_partners') }}</small>
     <div v-for="b in sites" :key="b.site">
       <b>{{ b.name }}</b> <small v-if="b.link_down" class="bad">{{ $t('bulletins.link_down') }}</small>
       <p v-for="(x, i) in b.rows" :key="i" :class="x.over ? 'dim' : `tint-${x.colour}`">

@@ -6,7 +6,7 @@ import Icon from '../ui/Icon.vue'
 import { useWarnings } from '../warnings/store'
 import { all, post } from '../wire/http'
 import type { ID, Notice, NoticeInfo, RollCall } from '../wire/types'
-import { MAX_ENTRIES, missing } from './orders'
+import { MAX_ENTRIES, isPartners, missing } from './orders'
 import { callable, nameUncallable } from './uncallable'
 
 /** Starts a call list (叫应) for everybody who hasn't confirmed an order. The server ticks off those who confirm. */
@@ -15,7 +15,7 @@ const warnings = useWarnings()
 const { busy, run } = useBusy()
 const started = ref<ID>()
 const running = computed(() => warnings.open.find((n) => n.id === started.value))
-const units = computed(() => missing(props.order).flatMap((e) => e.unit || []))
+const units = computed(() => missing(props.order).filter((e) => !isPartners(e)).flatMap((e) => e.unit || []))
 const missesUnlisted = computed(() => props.order.called.length >= MAX_ENTRIES && props.open > units.value.length
   && props.order.called.some((e) => callable(e.unit)))
 

@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { computed } from 'vue'
+import { reachWords } from '../delivery/summary'
 import { callPerson } from '../people/call'
 import PersonName from '../people/PersonName.vue'
 import { usePeople } from '../people/store'
@@ -10,13 +11,12 @@ import Icon from '../ui/Icon.vue'
 import { post } from '../wire/http'
 import type { RollCall, RollEntry } from '../wire/types'
 import { absence } from './absence'
+import { isPartners } from './orders'
 
 /** Somebody who hasn't confirmed an order, with village and mobile. `reason` says why it can't reach them. */
 const { order, entry: e } = defineProps<{ order: RollCall; entry: RollEntry; reason?: string }>()
 const [people, session] = [usePeople(), useSession()]
 const person = computed(() => people.byNumber.get(e.unit))
-/** The site has no way to ring a partner. */
-const isPartner = computed(() => e.net?.startsWith('partner/'))
 /** The row has room for a few words. Its tooltip has the rest. */
 const firstClause = (text: string) => text.split('，')[0]
 /** Notes that a person has confirmed by voice. A radio without a unit is known by its name and radio net. */
@@ -33,14 +33,15 @@ const tickOff = () =>
           {{ '\u00a0' }}<Icon v-if="!reason" name="muted" />
           <span class="sr">{{ absence(order, e) }}</span>
         </small>
-        <small v-if="reason" class="bad reason">{{ firstClause(reason) }}</small>
+        <small v-if="reason && !isPartners(e)" class="bad reason">{{ firstClause(reason) }}</small>
       </span>
-      <small class="dim ellipsis">
+      <small v-if="isPartners(e)" class="bad ellipsis">{{ reachWords.reason.at_partner }}</small>
+      <small v-else class="dim ellipsis">
         {{ person?.mobiles[0] }}{{ person?.mobiles[1] ? '…' : '' }} {{ person?.org.split('/').at(-1) }}
       </small>
     </span>
     <button
-      v-if="e.unit && e.unit !== session.unit && !isPartner" class="small on" :title="$t('order.call')"
+      v-if="e.unit && e.unit !== session.unit && !isPartners(e)" class="small on" :title="$t('order.call')"
       :data-testid="`reach-${e.unit}`"
       @click="attempt(() => callPerson(e.unit, !order.exercise))"
     >

@@ -51,3 +51,6 @@ export function ordersAfter(order: RollCall, all: RollCall[]): RollCall[] {
   return all.filter((r) => r.order && r.start > order.start && !!r.exercise === !!order.exercise && overlaps(r))
     .sort(realThenNewest)
 }
+
+/** The site has no way to ring a partner or its device. */
+export const isPartners = (e: RollEntry): boolean => !!e.net?.startsWith('partner/')

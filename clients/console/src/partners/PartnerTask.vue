@@ -35,7 +35,14 @@ function open(): void {
         <b class="bad">{{ withMark(m, m.text) }}</b> <small class="dim">{{ stamp(m.at) }} {{ m.name }}</small>
         <small v-if="partners.list.length > 1" class="warn">{{ ' ' + $t('partners.not_passed_on') }}</small>
       </span>
-      <button class="small" @click="partners.seenOrders.add(m.id)">{{ $t('partners.order_seen') }}</button>
+      <button class="small" @click="partners.seen.add(m.id)">{{ $t('partners.order_seen') }}</button>
+    </div>
+    <div v-for="w in partners.warningsOf(partner)" :key="w.id" class="row" data-testid="partner-warning">
+      <details class="grow">
+        <summary><b class="bad">{{ withMark(w, w.title) }}</b> <small class="dim">{{ stamp(w.at) }}</small></summary>
+        {{ w.text }}
+      </details>
+      <button class="small" @click="partners.seen.add(w.id)">{{ $t('partners.order_seen') }}</button>
     </div>
     <div v-for="a in alerts.slice(0, MOST_ALERTS)" :key="a.id" class="row">
       <span class="grow">

@@ -55,7 +55,7 @@ const messagesOf = (g: DisclosedGroup) => picture.value!.messages.filter((m) => 
         </span>
       </section>
       <section v-for="w in picture.warnings" :key="w.id" class="warning" :class="`tint-${w.colour}`">
-        <h3>{{ withMark(w, w.title) }}</h3>
+        <h3>{{ withMark(w, w.title) }} <small class="dim">{{ stamp(w.at) }}</small></h3>
         <p>{{ w.text }}</p>
       </section>
       <section v-if="picture.direct || $slots.direct" data-testid="picture-direct">

@@ -14,7 +14,7 @@ const news = computed(() => {
   const { messages, direct = [] } = props.picture
   const others = [...messages.filter((m) => m.flash && !m.order && now.value - m.at < RECENT_MS), ...direct]
   const orders = standingOrders(messages, now.value)
-  const latestOrder = orders.find((m) => !m.exercise)
+  const latestOrder = [...orders, ...direct].filter((m) => m.order && !m.exercise).sort((a, b) => b.at - a.at)[0]
   const rank = (m: DisclosedMessage) => (m.exercise ? 3 : 0) + (m === latestOrder ? 0 : 1) + (m.flash ? 0 : 1)
   return [...orders, ...others.filter((m) => !m.guest)]
     .filter((m) => !seen.has(m.id)).sort((a, b) => rank(a) - rank(b) || b.at - a.at)

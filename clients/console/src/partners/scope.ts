@@ -28,20 +28,23 @@ export function endsSoon(d: Disclosure, all: Disclosure[], now: number): boolean
   return stageOf(d, now) === 'in_force' && d.until - now < 15 * 60e3 && !all.some(renews)
 }
 
+export const isOffline = (p: PartnerInfo): boolean => !!p.away || (!!p.link && !p.link.up)
+
 /** The names of the partners that read some groups, by whether a message gets to them now. */
 export interface Readers { reached: string[]; cutOff: string[]; outsideExercise: string[] }
 
 export function readersOf(
-  partners: PartnerInfo[], disclosures: Disclosure[], to: { groups: Num[]; marked: boolean; now: number },
+  partners: PartnerInfo[], disclosures: Disclosure[],
+  to: { groups: Num[]; marked: boolean; now: number; kind?: DisclosedKind },
 ): Readers {
   const readers: Readers = { reached: [], cutOff: [], outsideExercise: [] }
   for (const p of partners) {
     const reading = disclosures.filter((d) => d.partner === p.id && stageOf(d, to.now) === 'in_force'
-      && d.kinds.includes('messages') && d.groups?.some((n) => to.groups.includes(n)))
+      && d.kinds.includes(to.kind ?? 'messages') && d.groups?.some((n) => to.groups.includes(n)))
     const isMember = p.added?.some((n) => to.groups.includes(n))
     if (!reading.length && !isMember) continue
     if (to.marked && !isMember && !reading.some((d) => d.exercises)) readers.outsideExercise.push(p.name)
-    else readers[p.away || (p.link && !p.link.up) ? 'cutOff' : 'reached'].push(p.name)
+    else readers[isOffline(p) ? 'cutOff' : 'reached'].push(p.name)
   }
   return readers
 }

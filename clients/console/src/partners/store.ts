@@ -4,7 +4,7 @@ import { useSession } from '../session/store'
 import { explain } from '../ui/fault'
 import { now } from '../ui/time'
 import { get } from '../wire/http'
-import type { DisclosureList, ID, List, Num, PartnerInfo, PartnerPlaces } from '../wire/types'
+import type { DisclosedKind, DisclosureList, ID, List, Num, PartnerInfo, PartnerPlaces } from '../wire/types'
 import { useGoneAlerts } from './gone'
 import { standingOrders } from './orders'
 import { endsSoon, readersOf, stageOf } from './scope'
@@ -58,10 +58,12 @@ export const usePartners = defineStore('partners', () => {
   const disclosuresOf = (p: PartnerInfo) => disclosures.value?.items.filter((d) => d.partner === p.id) ?? []
   const waiting = (p: PartnerInfo) => disclosuresOf(p).filter((d) => stageOf(d, now.value) === 'waits').length
   const alertsOf = (p: PartnerInfo) => places.value.find((x) => x.partner === p.id)?.alerts ?? []
-  const seenOrders = reactive(new Set<ID>())
+  const seen = reactive(new Set<ID>())
   const ordersOf = (p: PartnerInfo) =>
     standingOrders(places.value.find((x) => x.partner === p.id)?.orders ?? [], now.value)
-      .filter((m) => !seenOrders.has(m.id))
+      .filter((m) => !seen.has(m.id))
+  const warningsOf = (p: PartnerInfo) =>
+    places.value.find((x) => x.partner === p.id)?.warnings?.filter((w) => !seen.has(w.id)) ?? []
   const alertPlaces = computed(() => places.value.flatMap((p) => p.alerts.flatMap((a) => a.point ?? [])))
   const { gone, forget } = useGoneAlerts(() =>
     (failed.value ? undefined : places.value.flatMap((p) => p.alerts.map((a) => ({ ...a, partner: p.partner })))))
@@ -73,13 +75,13 @@ export const usePartners = defineStore('partners', () => {
     now.value - (p.link.since ?? 0) < RECENT_CUT_MS || disclosuresOf(p).some((d) => stageOf(d, now.value) === 'in_force'))
   /** The partners that need a dispatcher. */
   const tasks = computed(() => list.value.filter((p) => waiting(p) || p.link?.offers || isCutOff(p)
-    || [alertsOf, ordersOf, goneAlertsOf, ending].some((of) => of(p).length)))
+    || [alertsOf, ordersOf, warningsOf, goneAlertsOf, ending].some((of) => of(p).length)))
   const urgent = computed(() => list.value.some((p) => p.link?.alerts || ordersOf(p).length))
-  const readers = (groups: Num[], marked: boolean) =>
-    readersOf(list.value, disclosures.value?.items ?? [], { groups, marked, now: now.value })
+  const readers = (groups: Num[], marked: boolean, kind?: DisclosedKind) =>
+    readersOf(list.value, disclosures.value?.items ?? [], { groups, marked, kind, now: now.value })
 
   return {
-    list, disclosures, places, failed, chosenID, tab, tasks, urgent, alertPlaces, seenOrders,
-    load, disclosuresOf, waiting, alertsOf, ordersOf, goneAlertsOf, forget, ending, isCutOff, readers,
+    list, disclosures, places, failed, chosenID, tab, tasks, urgent, alertPlaces, seen,
+    load, disclosuresOf, waiting, alertsOf, ordersOf, warningsOf, goneAlertsOf, forget, ending, isCutOff, readers,
   }
 })

@@ -21,6 +21,7 @@ import type { Form } from './form'
 import { contradicts, draftOf, droppedTexts, lacks, requestOf } from './form'
 import { endOfPart, textOf } from './notice'
 import { usePreview } from './preview'
+import { furtherReaders } from './readers'
 import { useWarnings } from './store'
 import TextFields from './TextFields.vue'
 import { colours } from './fields'
@@ -64,11 +65,7 @@ const noSpeech = computed(() => !!preview.value?.no_speech && !form.value.record
 const dropped = computed(() => droppedTexts(form.value)
   .filter((x) => !Object.values(textOf(part.value)).includes(x.text)) // the template may say the same
   .map((x) => ({ ...x, note: t('warnings.form.dropped', { field: t(`warnings.text.${x.field}`), text: x.text }) })))
-/** The writer must know who else reads these words, above all after narrowing the audience. */
-const furtherReaders = computed(() => [
-  form.value.earlier && form.value.reach !== 'all' && t('warnings.form.earlier_readers'),
-  preview.value?.partners && t('warnings.form.partners', { names: preview.value.partners.join('、') }),
-].filter((line) => typeof line === 'string'))
+const readers = computed(() => furtherReaders(form.value, preview.value?.partners ?? [], !!exercise.value))
 const isRecording = ref(false)
 const sending = ref(false)
 const refusal = ref('')
@@ -83,7 +80,7 @@ async function issue(): Promise<void> {
   const question = [
     needsSignoff.value && t('signoff.first'),
     t('warnings.form.ask', summary), t(`warnings.form.${preview.value!.only_here ? 'only_here' : 'sites_below'}`),
-    ...furtherReaders.value,
+    ...readers.value,
     preview.value!.left_out && t('warnings.form.left_out', { n: preview.value!.left_out }),
     unreachableCount.value && t('warnings.form.unreachable', { n: unreachableCount.value }),
     noSpeech.value && t('warnings.voice.mute'), ...dropped.value.map((x) => x.note),
@@ -140,7 +137,7 @@ async function discard(): Promise<void> {
       </section>
       <section class="panel scroll col">
         <AudienceFields v-model="form" />
-        <p v-for="line in furtherReaders" :key="line" class="warn" data-testid="warning-readers">{{ line }}</p>
+        <p v-for="line in readers" :key="line" class="warn" data-testid="warning-readers">{{ line }}</p>
         <DeliverySummary v-if="!missingField && unreachableCount" :tally="{}" :unreached="unreachableLines" data-testid="warning-unreached" />
         <VoiceField v-model="form.recording" v-model:busy="isRecording" :mute="preview?.no_speech" :speech="speech" />
         <label class="field"><span>{{ $t('warnings.form.issuer') }}</span><input v-model="form.issuer" :placeholder="session.site?.name" /></label>

@@ -2411,6 +2411,7 @@ export interface OwnNotice {
   order_message?: ID
   answers?: Answers
   division?: string
+  place?: string
 }
 
 /** state.Partner */
@@ -2463,6 +2464,7 @@ export interface PartnerPlaces {
   alerts: DisclosedAlert[]
   annotations: DisclosedAnnotation[]
   orders: DisclosedMessage[]
+  warnings: DisclosedWarning[]
 }
 
 /** state.PartnerRefusal */

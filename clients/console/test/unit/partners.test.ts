@@ -37,7 +37,7 @@ describe('the partners that read a group', () => {
 it('puts the partner’s name on each of its things on our map', () => {
   const point = { lat: 30, lon: 120 }
   const places: PartnerPlaces[] = [{
-    partner: 'b', name: '文县', orders: [],
+    partner: 'b', name: '文县', orders: [], warnings: [],
     locations: [{ id: 'u', name: '赵六', at: 0, ...point }],
     alerts: [{ id: 'x', unit: 'u', name: '赵六', raised: 0, point }],
     annotations: [{ id: 'd', kind: 'line', points: [point, point], text: '塌方', at: 0 }],
