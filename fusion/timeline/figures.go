@@ -152,7 +152,7 @@ func (r *Reader) endOf(site fusion.Site) Millis {
 }
 
 func (t *tally) add(x Item, began Millis) {
-	if isOrdersText := x.Kind == Message && x.What == "order"; !isOrdersText {
+	if isOrdersText := x.Kind == Message && x.What == "order"; !isOrdersText && !x.isOfConference() {
 		t.Counts[x.Kind]++
 	}
 	switch x.Kind {

@@ -2,7 +2,6 @@ package timeline
 
 import (
 	"cmp"
-	"fmt"
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -12,11 +11,14 @@ import (
 )
 
 func (p *reading) notices() error {
-	if !p.filter.wants(Warning, Receipt) {
+	if !p.filter.wants(Warning, Receipt, Log) {
 		return nil
 	}
 	steps := p.stepsOfLists() // scans can't be nested
 	return p.view.EachNotice(p.Reader.from-lookBack, func(at Millis, n state.Notice) bool {
+		if p.isGathered(n.Watched, at) { // its own site tells it better
+			return at < p.until
+		}
 		if at < p.until && (n.Ended == 0 || n.Ended+day >= p.from) && n.Cause != state.NoticeTest {
 			p.addNotice(n, steps[n.ID])
 		}
@@ -60,6 +62,10 @@ func (p *reading) addNotice(n state.Notice, step string) {
 		p.addForeignMembers(n, x)
 	}
 	p.addOwn(x)
+	if n.Cause == state.NoticeStopped && n.Watched == 0 {
+		p.addOwn(Item{Key: x.Key + " end", Of: x.Of, Kind: Log, What: "notice_stopped", At: n.Ended, Text: n.Title,
+			Exercise: n.Exercise})
+	}
 	if p.filter.wants(Receipt) {
 		p.addRecipients(n, x, listed <= maxScanned && !p.filter.own, uncounted)
 	}
@@ -139,20 +145,8 @@ func (p *reading) addRecipients(n state.Notice, parent Item, withBelow bool, unc
 			return true
 		}
 		outcomes = append(outcomes, p.feedbackOf(r, parent, n.Title)...)
-		if what, at := outcome(r); what != "" && (what != unreached || parent.Coverage != nil) {
-			x := receipt(parent, n.Title, what, r.Unit, r.Name)
-			if x.Site, x.Reason = r.Site, string(r.Unreachable); at != 0 {
-				x.At, x.Reason = p.answeredAt(r.Site, at, n.At), ""
-			}
-			if what == unreached && answeredSinceListed(r) {
-				x.What, x.Reason = unconfirmed, hasAnswered
-			} else if x.Reason == string(state.PersonGone) {
-				x.Reason = personGone
-			} else if what == confirmed && r.Confirmed.Means == state.ByOperator {
-				x.Reason, x.Text = byWord, joined("\n", x.Text, r.Confirmed.Note)
-			} else if what == confirmed && r.Unit == author.Unit {
-				x.Reason = byAuthor
-			}
+		if what, _ := outcome(r); what != "" && (what != unreached || parent.Coverage != nil) {
+			x := p.noticeReceipt(n, parent, r, author.Unit)
 			if p.has(x.At) {
 				outcomes = append(outcomes, x)
 			}
@@ -162,6 +156,28 @@ func (p *reading) addRecipients(n state.Notice, parent Item, withBelow bool, unc
 	for _, x := range outcomes {
 		p.addOwn(x)
 	}
+}
+
+// noticeReceipt returns a recipient's outcome with its reason. author is the unit of the notice's writer.
+func (p *reading) noticeReceipt(n state.Notice, parent Item, r state.Recipient, author fusion.Number) Item {
+	what, at := outcome(r)
+	x := receipt(parent, n.Title, what, r.Unit, r.Name)
+	if x.Site, x.Reason = r.Site, string(r.Unreachable); at != 0 {
+		x.At, x.Reason = p.answeredAt(r.Site, at, n.At), ""
+	}
+	switch {
+	case what == unreached && answeredSinceListed(r):
+		x.What, x.Reason = unconfirmed, hasAnswered
+	case what == unreached && x.Reason == "" && !n.Open():
+		x.Reason = endedFirst
+	case x.Reason == string(state.PersonGone):
+		x.Reason = personGone
+	case what == confirmed && r.Confirmed.Means == state.ByOperator:
+		x.Reason, x.Text = byWord, joined("\n", x.Text, r.Confirmed.Note)
+	case what == confirmed && r.Unit == author:
+		x.Reason = byAuthor
+	}
+	return x
 }
 
 // outcome returns nothing for somebody who was reached and needn't confirm.
@@ -179,44 +195,4 @@ func outcome(r state.Recipient) (what string, at Millis) {
 		return unconfirmed, 0
 	}
 	return "", 0
-}
-
-// answeredSinceListed ignores the answers that a later message has inherited, and a need that the desk has ended.
-func answeredSinceListed(r state.Recipient) bool {
-	last := max(r.Answers.AtPost.At, r.Answers.Moved.At)
-	if r.Answers.Help.Yes() {
-		last = max(last, r.Answers.Help.At)
-	}
-	return last != 0 && last >= r.Listed
-}
-
-// feedbackOf returns a person's answers that lie in the page. Every message of a warning has them, and they are
-// listed once.
-func (p *reading) feedbackOf(r state.Recipient, parent Item, title string) (list []Item) {
-	if r.Answers == (state.Answers{}) {
-		return nil
-	}
-	add := func(a state.Answer, yes, no string) {
-		words := yes
-		if a.Value == 0 {
-			words = no
-		}
-		x := receipt(parent, joined("\n", words, title), feedback, r.Unit, r.Name)
-		x.Key, x.Site, x.At = fmt.Sprint("feedback ", r.Unit, " ", a.At, " ", words), r.Site, p.corrected(r.Site, a.At)
-		if a.Means == state.ByOperator {
-			x.Reason = byWord
-		}
-		if key := fmt.Sprint(x.Site, x.Key); a.At != 0 && p.has(x.At) && !p.feedbacks[key] {
-			p.feedbacks[key], list = true, append(list, x)
-		}
-	}
-	moved := fmt.Sprintf("已转移 %d 人", r.Answers.Moved.Value) // "people moved"
-	if r.Answers.Moved.Whole {
-		moved += "（本辖区合计）" // "in my whole division"
-	}
-	add(r.Answers.AtPost, "已到岗", "未到岗") // "at my post"
-	add(r.Answers.Moved, moved, moved)
-	// "need help". Clearing the alert writes a no in the person's name, so the words fit both.
-	add(r.Answers.Help, "需要支援", "求助已结束（值班室解除或本人取消，见其求救记录）")
-	return list
 }

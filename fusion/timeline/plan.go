@@ -54,7 +54,7 @@ func (p *reading) addStep(s state.RunStep, run state.PlanRun) {
 	x := Item{Key: key, Of: s.Run.String(), Kind: Plan, What: "step_" + string(s.State), At: at,
 		Who: p.person(cmp.Or(s.EndedBy, s.By)), Reason: s.Result.Reason, Exercise: s.Exercise,
 		Text: strings.TrimSpace(s.Step.Title + "\n" + cmp.Or(s.Note, plan.Fill(s.Step.Text, run)))}
-	x.Text = joined("\n", x.Text, labelled("找不到或联系不上", strings.Join(s.Result.Missing, "、"))) // "not found"
+	x.Text = joined("\n", x.Text, labelled("执行时找不到或未能呼叫", strings.Join(s.Result.Missing, "、"))) // "not found or not rung then"
 	if s.Step.Kind == state.GroupStep && s.State == state.StepDone {
 		x.Reason = cmp.Or(x.Reason, "listeners_unknown")
 	}
@@ -83,6 +83,9 @@ func (p *reading) addReceipts(step *Item, s state.RunStep) {
 	}
 	parent, listed := Item{Of: step.Key, At: step.At, Exercise: step.Exercise}, map[string]bool{}
 	add := func(what string, unit fusion.Number, name string, at Millis, reason string) {
+		if reason == noReceipt && s.Step.Kind == state.ConferenceStep {
+			reason = p.whyNotJoined(unit)
+		}
 		x := receipt(parent, s.Step.Title, what, unit, cmp.Or(name, p.nameOf(unit)))
 		if !listed[x.Key] {
 			listed[x.Key] = true

@@ -33,6 +33,7 @@ const (
 	listedNobody = "listed_nobody" // the site passed it to nobody
 	orderLate    = "order_late"    // the site didn't get the order while it was open
 	hasAnswered  = "has_answered"  // only the person's answer shows that they know of it
+	endedFirst   = "ended_first"   // no receipt came before the notice ended
 	noReceipt    = "no_receipt"
 )
 

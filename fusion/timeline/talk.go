@@ -192,29 +192,3 @@ func (p *reading) wasPlacedAtConsole(c state.CallRecord) bool {
 	p.note(err)
 	return cmp.Or(u.Unit, c.From) == c.From // a deleted user is taken to be the caller
 }
-
-func (p *reading) conferences() error {
-	if !p.filter.wants(Call) {
-		return nil
-	}
-	list, err := p.view.Conferences(state.MaxLimit)
-	for _, c := range list {
-		if c.Start >= p.until || c.Start < p.from-state.MaxTimelineSpan {
-			continue
-		}
-		id := c.ID.String()
-		x := Item{Key: id, Of: id, Site: c.Opener.Site(), Kind: Call, What: "conference", At: c.Start, Until: c.End,
-			Known: c.Start, Unit: c.Opener, Who: p.nameOf(c.Opener), Groups: []string{p.nameOf(c.Group)}, Text: c.Name}
-		x.At = p.corrected(x.Site, c.Start)
-		p.addOwn(x)
-		minutes, err := p.view.Minutes(c.ID)
-		p.note(err)
-		for _, m := range minutes {
-			if site := siteOfUser(m.By); m.Text != "" {
-				p.addOwn(Item{Key: m.ID.String(), Of: id, Site: site, Kind: Call, What: m.Kind,
-					At: p.answeredAt(site, m.At, x.At), Who: p.person(m.By), Groups: x.Groups, Text: m.Text})
-			}
-		}
-	}
-	return err
-}

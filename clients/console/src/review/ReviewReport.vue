@@ -32,7 +32,7 @@ const delays = (d: TimelineDelays) => [d.least, d.median, d.longest].map((ms) =>
 /** Rounds down, so that 100 % means everybody. */
 const share = (n: number, all: number) => (all ? `${n}（${Math.floor((100 * n) / all)}%）` : '—')
 const titleOf = ({ item }: TimelineReach) =>
-  `${labelOf(item)} ${item.text?.split('\n')[0] ?? item.groups?.join('、') ?? ''}`
+  `${siteOf(item.site)}${labelOf(item)} ${item.text?.split('\n')[0] ?? item.groups?.join('、') ?? ''}`
 
 const firstAnswer = (x?: TimelineItem) =>
   (x ? t('review.report.first_answer', { at: moment(x.at), time: duration(x.waited ?? 0) }) : '—')

@@ -44,7 +44,8 @@ export const zh = {
       call: {
         answered: '电话已接', missed: '电话未接', busy: '电话占线', refused: '电话被拒（拒接或无权拨打）', failed: '电话未通',
         broke_off: '电话已接，中途断开',
-        conference: '会商', decide: '会商决定', note: '会商记录',
+        conference: '会商', decide: '会商决定', note: '会商记录', conference_end: '会商结束',
+        joined: '入会', left: '离会', not_joined: '应参会，始终未入会',
       },
       message: { outside: '来信', order: '撤离令的文字' },
       alert: {
@@ -68,7 +69,7 @@ export const zh = {
       },
       log: {
         corrected: '记事（后已更正）', incident_open: '事件立案', incident_closed: '事件办结', report_merged: '事件合并',
-        incident_reopened: '事件重新打开', order_end: '撤离令结束',
+        incident_reopened: '事件重新打开', order_end: '撤离令结束', notice_stopped: '值班员停止发送',
       },
       link: {
         cut_off: '通信中断', fallback: '改用备用链路', forwarded: '经其他站点转发', one_way: '只能单向传送',
@@ -80,6 +81,8 @@ export const zh = {
       after_span: '整个站点在本时段结束后才收到', listed_nobody: '整个站点没有通知任何人：区域内无人，或收到时已结束',
       order_late: '命令结束前未见送达该站点', has_answered: '没有回执，但有过反馈', no_receipt: '没有回执',
       missing: '找不到或联系不上', listeners_unknown: '只表示组已建立；谁当时在收听没有记录',
+      invited: '未入会，是否收到邀请没有记录', invited_elsewhere: '未入会，属于其他站点，可能没有收到邀请',
+      ended_first: '结束、停止或被更新前没有回执',
       after_end: '结束后签收', came_late: '命令结束后才送达', not_heard: '下令时未在收听，也没有文字的送达回执',
       not_rung: '未能呼叫', at_partner: '协同单位没有回执，也未登记电话核实', person_gone: '此人已停用或已删除',
       late_site: '整个站点在此预警结束或被更新后才收到', withdrawn: '接警前本人撤销',
@@ -226,6 +229,7 @@ export const en: typeof zh = {
         answered: 'Call answered', missed: 'Call missed', busy: 'Call busy', refused: 'Call refused',
         failed: 'Call failed', broke_off: 'Call answered, then lost',
         conference: 'Conference', decide: 'Decision', note: 'Minute',
+        conference_end: 'Conference ended', joined: 'Joined', left: 'Left', not_joined: 'Never joined',
       },
       message: { outside: 'Text from outside', order: 'Text of an order' },
       alert: { zone: 'Zone alert', made_real: 'Made real',
@@ -255,6 +259,7 @@ export const en: typeof zh = {
       log: {
         corrected: 'Note (corrected later)', incident_open: 'Incident opened', incident_closed: 'Incident closed',
         report_merged: 'Incidents merged', incident_reopened: 'Incident reopened', order_end: 'Order ended',
+        notice_stopped: 'Stopped by a dispatcher',
       },
       link: {
         cut_off: 'Cut off', fallback: 'On other bearers', forwarded: 'By way of other sites', one_way: 'One way only',
@@ -269,6 +274,8 @@ export const en: typeof zh = {
       listed_nobody: 'the site told nobody: it has nobody in the area, or the warning was over',
       order_late: 'the site is not known to have got the order before its end', no_receipt: 'no receipt',
       missing: 'not found', listeners_unknown: 'the group was made; its listeners are not recorded',
+      invited: 'did not join, and invitations have no receipt', ended_first: 'no receipt before it ended',
+      invited_elsewhere: 'did not join, and their site may have had no invitation',
       after_end: 'signed after its end', came_late: 'it arrived after its end', not_rung: 'never called',
       not_heard: 'was not listening, and the text has no receipt', person_gone: 'disabled or deleted',
       at_partner: 'a partner sends no receipts, and nobody ticked it off', withdrawn: 'withdrawn by its caller',
