@@ -138,3 +138,28 @@ func TestAfterARestoreTheAllClearIsAlsoForThoseWithoutAReceipt(t *testing.T) {
 		}
 	})
 }
+
+func TestAnAllClearIsNotAnnouncedAfterALaterOrderToItsGroup(t *testing.T) {
+	const group, other fusion.Number = 11001, 11002
+	for ordered, want := range map[fusion.Number]string{group: "order_followed", other: ""} {
+		bubble.Test(t, func(t *testing.T) {
+			s := newCounty(t)
+			s.addPerson(state.Contact{Unit: 10001})
+			s.cfg.Announce, s.floorWait = []fusion.Number{group}, 10*time.Second
+			s.start("a")
+			first := s.warn(warning.Red)
+			s.runUntil(time.Minute)
+			allClear := s.write(func(w notify.Writer) (state.Notice, error) { return w.Cancel(first, "") })
+			s.runUntil(65 * time.Second)
+			order := state.RollCall{ID: fusion.ID{9}, Group: ordered, Lines: 1, Start: state.MillisOf(s.now()),
+				Order: "撤离", Called: []state.RollEntry{{Unit: 10001}}}
+			err := s.apply(command.RollCallSet, order.ID, order)
+			s.runUntil(5 * time.Minute)
+			outlets, _ := state.Find(s, (*state.View).NoticeOutlets, allClear)
+			outlets = slices.DeleteFunc(outlets, func(o state.NoticeOutlet) bool { return o.Means != state.ByRadio })
+			if err != nil || len(outlets) != 1 || outlets[0].Reason != want {
+				t.Errorf("after an order to %s: %+v, %v", ordered, outlets, err)
+			}
+		})
+	}
+}

@@ -233,7 +233,7 @@ func (s *Sender) stepOutlet(ctx context.Context, n state.Notice, planned planned
 	if planned.outlet == nil {
 		speech := Speech{Text: SpokenText(n, s.partHere(n)), Recording: recording, Level: n.Level(), Exercise: n.Exercise}
 		s.start(ctx, a, announceTimeout, func(announceCtx context.Context) result {
-			heard, err := s.deps.Means.Announcer.Announce(announceCtx, a.id, planned.group, speech)
+			heard, err := s.announce(announceCtx, a, planned.group, speech)
 			for i := 0; i < len(heard) && err == nil; i++ {
 				s.commitAsync(ctx, state.Finding{Notice: n.ID, Unit: heard[i], What: state.FoundDelivered, Means: state.ByRadio, Via: a.via})
 			}

@@ -44,6 +44,7 @@ type site struct {
 	noTrunk      bool
 	outsideLines func() int
 	outputs      []output
+	floorWait    time.Duration                                           // of an announcement
 	onText       func(gateway string, t notify.Text) error               // nil: every text leaves
 	onCall       func(ctx context.Context, c notify.Call) notify.Outcome // nil: nobody answers
 }
@@ -298,7 +299,10 @@ func (w fakeMeans) TakeOver(_ context.Context, _ fusion.ID, user string, _ fusio
 	return nil
 }
 
-func (w fakeMeans) Announce(_ context.Context, _ fusion.ID, group fusion.Number, s notify.Speech) ([]fusion.Number, error) {
+func (w fakeMeans) Announce(ctx context.Context, _ fusion.ID, group fusion.Number, s notify.Speech) ([]fusion.Number, error) {
+	if w.floorWait > 0 && !jobs.Pause(ctx, w.floorWait) {
+		return nil, ctx.Err()
+	}
 	w.logOutput(w.name, group.String(), s.Text)
 	return []fusion.Number{10001}, nil
 }

@@ -295,8 +295,8 @@ func (g *Giver) present(groups []fusion.Number, by fusion.Number) (list []state.
 			}
 			known := slices.ContainsFunc(list, e.Same)
 			givesOrder := s.Unit != 0 && s.Unit == by
-			playsSignal := s.Unit == 0 && (s.Name == signalName || s.Name == reminderName)
-			if givesOrder || playsSignal || known || len(list) == state.MaxOrdered {
+			isServer := s.Unit == 0 && s.Net == "" && s.Via == "console" // it plays a signal or an announcement
+			if givesOrder || isServer || known || len(list) == state.MaxOrdered {
 				continue
 			}
 			list = append(list, e)

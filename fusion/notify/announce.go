@@ -1,0 +1,56 @@
+package notify
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// orderCheckEvery is much shorter than an order's signal, after which an interrupted announcement starts over.
+const orderCheckEvery = 250 * time.Millisecond
+
+var errOrderFollowed = fusion.E(fusion.Conflict, "order_followed", "the group got an order to evacuate meanwhile")
+
+// announce speaks a notice in a group. An all-clear gives way to a later order, which it would seem to take back.
+func (s *Sender) announce(ctx context.Context, a *attempt, group fusion.Number, x Speech) ([]fusion.Number, error) {
+	if a.notice.Kind != state.WarningCancelled {
+		return s.deps.Means.Announcer.Announce(ctx, a.id, group, x)
+	}
+	if s.orderFollowed(a.notice, group) {
+		return nil, errOrderFollowed
+	}
+	var watching sync.WaitGroup
+	defer watching.Wait()
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	watching.Go(func() {
+		for range jobs.Every(ctx, orderCheckEvery) {
+			if s.orderFollowed(a.notice, group) {
+				stop()
+			}
+		}
+	})
+	heard, err := s.deps.Means.Announcer.Announce(ctx, a.id, group, x)
+	if err != nil && s.orderFollowed(a.notice, group) {
+		err = errOrderFollowed
+	}
+	return heard, err
+}
+
+// orderFollowed reports whether a group has got an order since a notice came. An exercise's holds no real one back.
+func (s *Sender) orderFollowed(n state.Notice, group fusion.Number) (found bool) {
+	_ = s.deps.Record.View(func(v *state.View) error { // the next check tries again
+		return v.EachRollCall(n.At, func(_ state.Millis, r state.RollCall) bool {
+			m, _ := v.Message(r.Message) // it also names the patched groups
+			counts := r.Order != "" && (r.Exercise == "" || n.Exercise != "")
+			found = counts && slices.Contains(slices.Concat(r.To(), m.To), group)
+			return !found
+		})
+	})
+	return found
+}
