@@ -101,6 +101,8 @@ func textOfNotice(n wire.OwnNotice) mumble.Text {
 	lines := []string{title, n.Description, n.Instruction}
 	if n.Kind.Warns() {
 		lines = append(lines, notify.AreaAndEnd(n.Place, n.Ends))
+	} else if n.Kind != state.CallList { // a chat, unlike a page, doesn't show what stays in force
+		lines = append(lines, "其他预警和命令不受影响。") // "other warnings and orders stand"
 	}
 	lines = filter(lines, func(s string) bool { return s != "" })
 	return mumble.Text{ID: n.ID, Kind: mumble.Notice, At: n.At, Body: strings.Join(lines, "\n"), Exercise: n.Exercise,

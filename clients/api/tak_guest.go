@@ -112,11 +112,13 @@ func (a takGuest) Write(ctx context.Context, to []fusion.Number, text string) (h
 		g, _ := sight.Picture.Group(partner.OpaqueID(sight.Partner, "group", n))
 		return !g.Write
 	}
-	if err == nil && slices.ContainsFunc(to, isBarred) && (state.Message{Text: text}).HasHelpWords() {
+	alerts, _ := view(a.server, (*state.View).OpenAlerts)
+	isCalling := slices.ContainsFunc(alerts, a.app.isOwnAlert)
+	if err == nil && slices.ContainsFunc(to, isBarred) && (isCalling || state.Message{Text: text}.HasHelpWords()) {
 		held, err = a.takAccount.Write(ctx, nil, text) // from the device's own unit, so that the answer finds it
 		return held, cmp.Or(err, tak.ErrOnlyToDutyRoom)
 	}
-	if alerts, _ := view(a.server, (*state.View).OpenAlerts); slices.ContainsFunc(alerts, a.app.isOwnAlert) {
+	if isCalling {
 		// The text may say where the caller is, so the duty room gets it too, from the caller's own unit.
 		_, copyErr := a.takAccount.Write(ctx, nil, text)
 		defer func() { err = cmp.Or(err, copyErr) }()

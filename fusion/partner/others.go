@@ -62,6 +62,9 @@ const (
 // IsNet reports whether a net stands for a partner's site or device.
 func IsNet(net string) bool { return strings.HasPrefix(net, netPrefix) }
 
+// IsDeviceNet reports whether a net stands for a partner's device.
+func IsDeviceNet(net string) bool { return strings.HasPrefix(net, deviceNetPrefix) }
+
 // SiteNet returns the net of a partner's site. In an order's list it also stands for an account.
 func SiteNet(partner fusion.ID) string { return netPrefix + partner.String() }
 
@@ -81,7 +84,7 @@ type Listener struct {
 // Hears reports whether a burst is disclosed. Of groups that are patched to the disclosed one, only an order's signal
 // is: the order's text goes to all of them.
 func (l Listener) Hears(info voice.Info) bool {
-	isOtherPartner := IsNet(info.Net) && (!l.Device || !strings.HasPrefix(info.Net, deviceNetPrefix))
+	isOtherPartner := IsNet(info.Net) && (!l.Device || !IsDeviceNet(info.Net))
 	isSignal := info.Talker == 0 && info.Net == "" &&
 		(info.Name == state.OrderSignalName || info.Name == state.OrderReminderName)
 	return (info.Talk.Group == l.Group || isSignal) && !isOtherPartner && (info.Exercise == "" || l.Exercises)

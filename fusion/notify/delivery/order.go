@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/partner"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -30,6 +31,8 @@ func (r *Reader) Order(o state.RollCall) (Summary, error) {
 		switch _, listed := l.people[e.Unit]; {
 		case e.State == state.RollAnswered:
 			p.state = Confirmed
+		case e.Absent && partner.IsDeviceNet(e.Net) && l.person(e.Unit).obstacle == Offline:
+			p = unreachable(PartnerAway)
 		case e.Absent && e.IsPartners():
 			p = unreachable(AtPartner)
 		case e.Absent && radioSystem:

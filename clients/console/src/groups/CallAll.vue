@@ -31,7 +31,8 @@ const start = () => run(async () => {
   const list = await post<NoticeInfo>(`/orders/${props.order.id}/call-list`)
   warnings.take(list)
   started.value = list.id
-  nameUncallable(units.value, list.audience.groups ? units.value.filter(callable) : list.audience.units ?? [])
+  const meant = missing(props.order).flatMap((e) => e.unit || [])
+  nameUncallable(meant, list.audience.groups ? units.value.filter(callable) : list.audience.units ?? [])
 })
 defineExpose({ running })
 </script>

@@ -12,11 +12,15 @@ import { post } from '../wire/http'
 import type { RollCall, RollEntry } from '../wire/types'
 import { absence } from './absence'
 import { isPartners } from './orders'
+import { callable } from './uncallable'
 
 /** Somebody who hasn't confirmed an order, with village and mobile. `reason` says why it can't reach them. */
-const { order, entry: e } = defineProps<{ order: RollCall; entry: RollEntry; reason?: string }>()
+const { order, entry: e, reason = undefined } = defineProps<{ order: RollCall; entry: RollEntry; reason?: string }>()
 const [people, session] = [usePeople(), useSession()]
 const person = computed(() => people.byNumber.get(e.unit))
+/** Partners and other sites' people have long names, and no number for the second line. */
+const reasonBelow = computed(() =>
+  (isPartners(e) ? reason ?? reachWords.value.reason.at_partner : !callable(e.unit) && reason))
 /** The row has room for a few words. Its tooltip has the rest. */
 const firstClause = (text: string) => text.split('，')[0]
 /** Notes that a person has confirmed by voice. A radio without a unit is known by its name and radio net. */
@@ -33,9 +37,9 @@ const tickOff = () =>
           {{ '\u00a0' }}<Icon v-if="!reason" name="muted" />
           <span class="sr">{{ absence(order, e) }}</span>
         </small>
-        <small v-if="reason && !isPartners(e)" class="bad reason">{{ firstClause(reason) }}</small>
+        <small v-if="reason && !reasonBelow" class="bad reason">{{ firstClause(reason) }}</small>
       </span>
-      <small v-if="isPartners(e)" class="bad ellipsis">{{ reachWords.reason.at_partner }}</small>
+      <small v-if="reasonBelow" class="bad ellipsis">{{ reasonBelow }}</small>
       <small v-else class="dim ellipsis">
         {{ person?.mobiles[0] }}{{ person?.mobiles[1] ? '…' : '' }} {{ person?.org.split('/').at(-1) }}
       </small>

@@ -10,6 +10,7 @@ import type { Attachment, NoticeInfo, Num } from '../wire/types'
 import AudienceFields from './AudienceFields.vue'
 import type { Whom } from './form'
 import { audienceOf } from './form'
+import { partnersLeftOut } from './readers'
 import { useWarnings } from './store'
 import VoiceField from './VoiceField.vue'
 
@@ -53,7 +54,10 @@ async function start(): Promise<void> {
         <VoiceField v-model="content.recording" v-model:busy="busy" :speech="speech" />
         <label v-if="session.site?.exercise" class="inline"><input v-model="content.actual" type="checkbox" />{{ $t('warnings.form.actual') }}</label>
       </div>
-      <div class="col"><AudienceFields v-model="whom" call-list /></div>
+      <div class="col">
+        <AudienceFields v-model="whom" call-list />
+        <p v-for="line in partnersLeftOut(whom.groups)" :key="line" class="warn">{{ line }}</p>
+      </div>
     </form>
     <template #actions>
       <ListForecast v-if="!noRecipients && content.title" :draft="{ ...content, audience: audienceOf(whom) }" />

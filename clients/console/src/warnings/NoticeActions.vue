@@ -12,6 +12,7 @@ import { post } from '../wire/http'
 import type { Notice, NoticeInfo } from '../wire/types'
 import { updating } from './form'
 import { changeable, endOf, warns } from './notice'
+import { partnersOffline } from './readers'
 import { useWarnings } from './store'
 import { minute } from './words'
 
@@ -66,6 +67,7 @@ async function stop(): Promise<void> {
         </template>
         <label v-else class="field"><span>{{ $t('warnings.cancel_note') }}</span><textarea v-model="note" rows="2" maxlength="300"></textarea></label>
         <p>{{ $t('warnings.follows') }}</p>
+        <p v-for="line in partnersOffline()" :key="line" class="bad">{{ line }}</p>
         <p v-if="signoffs.needed.warnings && !notice.audience.named_only" class="warn">{{ $t('signoff.first') }}</p>
       </form>
       <template #actions>

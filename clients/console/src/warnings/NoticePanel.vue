@@ -15,6 +15,7 @@ import NoticeDelivery from './NoticeDelivery.vue'
 import NoticeText from './NoticeText.vue'
 import PeopleTab from './PeopleTab.vue'
 import PersonDialog from './PersonDialog.vue'
+import { partnersOffline } from './readers'
 import type { Filter } from './recipients'
 import SpreadTab from './SpreadTab.vue'
 import { useWarnings } from './store'
@@ -53,6 +54,7 @@ function showPeople(f: Filter): void { filter.value = f; tab.value = 'people' }
       <NoticeActions v-if="warnings.writes" :notice="notice" />
     </header>
     <p v-for="f in flagsOf(notice)" :key="f" class="verdict warn" :data-testid="`flag-${f}`">{{ $t(`warnings.flag.${f}`, { site: notice.watched }) }}</p>
+    <p v-for="line in notice.warning && !notice.cause ? partnersOffline() : []" :key="line" class="verdict bad">{{ line }}</p>
     <NoticeDelivery :notice="notice" @open="person = $event" />
     <PlanProposals :notice="notice" />
     <div class="row tabs">
