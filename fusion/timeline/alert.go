@@ -16,6 +16,7 @@ const (
 	raisedByZone = "zone"  // nobody has called for help
 	raisedAgain  = "again" // a further press, while the alert was open
 	zoneAgain    = "zone_again"
+	escalated    = "escalated" // a site above was asked to take it
 	withdrawn    = "withdrawn" // cleared by its caller
 	acknowledged = "acknowledged"
 	cleared      = "cleared"
@@ -33,6 +34,7 @@ func (p *reading) alerts() error {
 	return p.view.EachAlert(p.Reader.from-lookAround, func(at Millis, a state.Alert) bool {
 		x := p.alertItem(a)
 		p.addPresses(x, a)
+		p.addEscalations(x, a)
 		p.addAlertStep(x, acknowledged, a.AckedAt, a.AckedBy, "")
 		if a.Into.IsZero() { // otherwise a later press continues it
 			p.addAlertStep(x, p.clearingOf(a), a.ClearedAt, a.ClearedBy, a.Result)
@@ -87,6 +89,14 @@ func (p *reading) addPresses(alert Item, a state.Alert) {
 		if i == 0 || !p.isGathered(x.Site, x.At) {
 			p.addOwn(x)
 		}
+	}
+}
+
+func (p *reading) addEscalations(alert Item, a state.Alert) {
+	for _, call := range a.Calls {
+		p.addOwn(Item{Key: fmt.Sprint(alert.Key, " to ", call.To), Of: alert.Of, Site: call.From, Kind: Alert,
+			What: escalated, At: p.answeredAt(call.From, call.At, alert.began()), Unit: alert.Unit, Who: alert.Who,
+			To: []string{p.siteName(call.To)}, Groups: alert.Groups, Exercise: alert.Exercise})
 	}
 }
 

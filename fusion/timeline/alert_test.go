@@ -71,3 +71,15 @@ func TestTheMapHasAnAlertThatHasBeenOpenForHours(t *testing.T) {
 	p.began = p.now() - 60e3
 	wantText(t, "the scene", len(must(p.review(p.township).reader().Scene(t.Context(), p.began))), "1")
 }
+
+func TestAnEscalationIsARowButNoAnswer(t *testing.T) {
+	p := newProvince(t)
+	id := p.township.Do(command.AlertRaise, state.Alert{Unit: warden})
+	p.run(time.Minute)
+	p.township.Do(command.AlertEscalate, state.AlertChange{ID: id, Stage: 3})
+	p.run(time.Minute)
+	r := p.review(p.county)
+	r.gather(3)
+	rows := r.want(only(timeline.Alert), "0 alert raised 网格员", "60 alert escalated 网格员")
+	wantText(t, "to whom, and unanswered", []any{rows[1].To, len(r.figures().Alerts.Unanswered)}, "[[松阳县] 1]")
+}

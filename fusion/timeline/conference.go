@@ -29,13 +29,30 @@ func (p *reading) conferences() error {
 		minutes, err := p.view.Minutes(c.ID)
 		p.note(err)
 		for _, m := range minutes {
-			if site := siteOfUser(m.By); m.Text != "" {
-				p.addOwn(Item{Key: m.ID.String(), Of: id, Site: site, Kind: Call, What: m.Kind,
-					At: p.answeredAt(site, m.At, x.At), Who: p.person(m.By), Groups: x.Groups, Text: m.Text})
-			}
+			p.addMinute(x, m)
 		}
 	}
 	return err
+}
+
+// addMinute adds a decision, a note, a removal, or that a site has dropped out or is back.
+func (p *reading) addMinute(opening Item, m state.Minute) {
+	site := siteOfUser(m.By)
+	x := Item{Key: m.ID.String(), Of: opening.Of, Site: site, Kind: Call, What: m.Kind,
+		At: p.answeredAt(site, m.At, opening.At), Who: p.person(m.By), Groups: opening.Groups, Text: m.Text}
+	switch act := state.Act(m.Kind); {
+	case act == state.ActAway:
+		x.Who, x.To, x.Urgent = p.self.Name, []string{p.siteName(siteOfUser("@" + m.Who))}, m.On
+		if !m.On {
+			x.What = "back"
+		}
+	case act == state.ActRemove && m.On:
+		unit, _ := fusion.ParseNumber(m.Who, p.self.Number) // a caller without a unit has only a name
+		x.To = []string{cmp.Or(p.nameOf(unit), strings.TrimPrefix(m.Who, "~"))}
+	case m.Text == "":
+		return
+	}
+	p.addOwn(x)
 }
 
 // addAttendance adds each coming and leaving, the end, and those who were called and never came.
@@ -58,7 +75,7 @@ func (p *reading) addAttendance(opening Item, c state.Conference) {
 				add("left", fmt.Sprint(a.Who, " ", i), stay.Left)
 			}
 		}
-		if len(a.Stays) == 0 && opening.Site == p.self.Number {
+		if len(a.Stays) == 0 && (a.Unit == 0 || a.Unit != c.Opener) && !a.Removed.On && opening.Site == p.self.Number {
 			step.Site, step.Reason = opening.Site, p.whyNotJoined(a.Unit)
 			add("not_joined", a.Who, a.Called)
 		}

@@ -22,9 +22,12 @@ func TestAConferenceTellsWhoCameAndWhoDidNot(t *testing.T) {
 		p.run(10 * time.Second)
 		s.Do(command.ConferenceAttend, state.Attendance{Conference: id, Node: "a", People: people})
 	}
+	p.run(time.Second)
+	s.Do(command.ConferenceAct, state.ConferenceActing{Conference: id, Act: state.ActAway, Site: 2, On: true})
 	p.run(time.Minute)
 	r := p.review(s)
-	r.want(only(timeline.Call), "0 call conference 网格员 防台", "0 call not_joined 村民", "10 call joined 网格员",
-		"20 call left 网格员")
+	rows := r.want(only(timeline.Call), "0 call conference 网格员 防台", "0 call not_joined 村民", "10 call joined 网格员",
+		"20 call left 网格员", "21 call away 古市镇")
+	wantText(t, "the site that dropped out", rows[4].To, "[松阳县]")
 	wantText(t, "telephone calls", r.figures().Counts[timeline.Call], "0")
 }

@@ -192,7 +192,7 @@ func (t *tally) addAlert(x Item) {
 		t.alerts = append(t.alerts, x)
 	case x.What == withdrawn:
 		t.withdrawn[x.Of] = true
-	case taken || x.repeatsAlert():
+	case taken || x.repeatsAlert() || x.What == escalated:
 	case x.What != cleared || x.Who != "": // a dispatcher's clearing takes it too, but not the server's
 		t.taken[x.Of] = x.began()
 	}

@@ -80,7 +80,7 @@ func (c *siteCopy) gaps(from, to Millis, goesOn bool) (gaps []state.TimelineGap)
 }
 
 // contradictsClock reports whether a site's messages came during the timeline, and a correction makes each of them
-// older than the timeline, or younger than its arrival. One that fits is enough, since the clock may have been set.
+// older than the timeline, or younger than its arrival. A single fit is enough: the clock may have been set.
 func (r *Reader) contradictsClock(n *names, site fusion.Site, ahead Millis) (contradicts bool) {
 	scanned := 0
 	n.note(n.view.EachMessageCame(r.from, func(came Millis, m state.Message) bool {

@@ -54,7 +54,8 @@ func (p *reading) addStep(s state.RunStep, run state.PlanRun) {
 	x := Item{Key: key, Of: s.Run.String(), Kind: Plan, What: "step_" + string(s.State), At: at,
 		Who: p.person(cmp.Or(s.EndedBy, s.By)), Reason: s.Result.Reason, Exercise: s.Exercise,
 		Text: strings.TrimSpace(s.Step.Title + "\n" + cmp.Or(s.Note, plan.Fill(s.Step.Text, run)))}
-	x.Text = joined("\n", x.Text, labelled("执行时找不到或未能呼叫", strings.Join(s.Result.Missing, "、"))) // "not found or not rung then"
+	missing := labelled("执行时找不到或未能呼叫", strings.Join(s.Result.Missing, "、")) // "not found or not rung then"
+	x.Text = joined("\n", x.Text, missing)
 	if s.Step.Kind == state.GroupStep && s.State == state.StepDone {
 		x.Reason = cmp.Or(x.Reason, "listeners_unknown")
 	}
