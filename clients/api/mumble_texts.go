@@ -99,14 +99,15 @@ func textOfNotice(n wire.OwnNotice) mumble.Text {
 		title = "预警解除：" + title // "all clear"
 	}
 	lines := []string{title, n.Description, n.Instruction}
+	isOver := n.Kind == state.WarningCancelled || n.Kind == state.WarningExpired
 	if n.Kind.Warns() {
 		lines = append(lines, notify.AreaAndEnd(n.Place, n.Ends))
-	} else if n.Kind != state.CallList { // a chat, unlike a page, doesn't show what stays in force
-		lines = append(lines, "其他预警和命令不受影响。") // "other warnings and orders stand"
+	} else if isOver { // a chat, unlike a page, doesn't show what stays in force
+		lines = append(lines, notify.OthersStand)
 	}
 	lines = filter(lines, func(s string) bool { return s != "" })
 	return mumble.Text{ID: n.ID, Kind: mumble.Notice, At: n.At, Body: strings.Join(lines, "\n"), Exercise: n.Exercise,
-		Urgent: true, MustConfirm: n.MustConfirm}
+		Urgent: true, MustConfirm: n.MustConfirm, AllClear: isOver, Replaces: n.Replaces}
 }
 
 // textOfAlert tells a caller that a dispatcher has taken or cleared the alert, and their group also of its start.

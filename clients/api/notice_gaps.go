@@ -101,7 +101,8 @@ func (s *Server) noticeGaps(v *state.View, id fusion.ID, links []wire.SiteState)
 	silent = slices.DeleteFunc(silent, func(x wire.SilentSite) bool { return x.Behind != 0 && x.Reason == "" })
 	outlets, err3 := v.NoticeOutlets(id)
 	outlets = slices.DeleteFunc(outlets, func(o state.NoticeOutlet) bool {
-		return o.Outcome != state.AttemptFailed && o.Outcome != state.AttemptPostponed
+		failed := o.Outcome == state.AttemptFailed || o.Outcome == state.AttemptPostponed
+		return !failed || o.Reason == state.OrderFollowed
 	})
 	stalled, err4 := v.StalledSites(n, msOf(s.deps.Now()))
 	return wire.NoticeGaps{Notice: id, Silent: silent, Stalled: stalled, Outlets: outlets}, cmp.Or(err1, err2, err3, err4)

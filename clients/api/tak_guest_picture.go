@@ -61,8 +61,12 @@ func disclosedDrawings(sight partner.Sight, d state.TAKDevice) (list []*state.An
 
 func disclosedTexts(sight partner.Sight, d state.TAKDevice) (list []tak.Text) {
 	for _, x := range lastOf(sight.Picture.Warnings, guestTexts) {
-		list = append(list, tak.Text{ID: x.ID, Kind: mumble.Notice, At: x.At, Body: x.Title + "\n" + x.Text,
-			Exercise: markIf(x.Exercise), Urgent: true})
+		t := tak.Text{ID: x.ID, Kind: mumble.Notice, At: x.At, Body: x.Title + "\n" + x.Text,
+			Exercise: markIf(x.Exercise), Urgent: true, AllClear: x.Over}
+		if !x.Replaces.IsZero() {
+			t.Replaces = []fusion.ID{x.Replaces}
+		}
+		list = append(list, t)
 	}
 	team := partner.OpaqueID(sight.Partner, "unit", sight.Partner.Unit)
 	self := partner.OpaqueID(sight.Partner, "unit", d.Unit)

@@ -80,7 +80,9 @@ type Text struct {
 	Exercise    string
 	Urgent      bool // it is read out
 	MustConfirm bool
-	VoiceNote   bool // the app gets only word of it, which is no delivery
+	VoiceNote   bool        // the app gets only word of it, which is no delivery
+	AllClear    bool        // it says that a warning is over
+	Replaces    []fusion.ID // the warning's earlier messages
 }
 
 func (p *Profile) sees(n fusion.Number) bool {

@@ -70,15 +70,24 @@ func urgencyOf(t Text) int {
 	return 1 + slices.Index([]TextKind{Notice, News, Message}, t.Kind)
 }
 
+// isRealOrder also holds for flash messages, which is how partners get orders.
+func isRealOrder(t Text) bool { return !t.ID.IsZero() && t.Kind == Message && t.Exercise == "" }
+
 // enqueue adds an announcement. A less urgent one is interrupted and read out again later, since a warning may take
 // minutes. A full queue drops the oldest of its least urgent texts.
 func (p *player) enqueue(t Text) {
+	for _, id := range t.Replaces {
+		p.withdraw(id)
+	}
 	if !p.current.ID.IsZero() && (p.current.ID == t.ID || urgencyOf(t) > urgencyOf(p.current)) {
 		p.interrupt()
 		p.queue, p.current = slices.Insert(p.queue, 0, p.current), Text{}
 	}
 	p.queue = append(slices.DeleteFunc(p.queue, func(old Text) bool { return old.ID == t.ID }), t)
 	slices.SortStableFunc(p.queue, func(a, b Text) int { return urgencyOf(b) - urgencyOf(a) })
+	if isRealOrder(p.current) || isRealOrder(p.queue[0]) { // an all-clear after it would seem to take it back
+		p.queue = slices.DeleteFunc(p.queue, func(t Text) bool { return t.AllClear })
+	}
 	for len(p.queue) > maxAnnouncements {
 		least := urgencyOf(p.queue[len(p.queue)-1])
 		i := slices.IndexFunc(p.queue, func(t Text) bool { return urgencyOf(t) == least })

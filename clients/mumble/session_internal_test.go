@@ -117,6 +117,17 @@ func TestOrdersAreReadOutFirstAndAnInterruptedWarningAgain(t *testing.T) {
 	}
 }
 
+func TestNeitherALiftedWarningNorItsAllClearIsReadOutAfterAnOrder(t *testing.T) {
+	warning, order := Text{ID: fusion.ID{1}, Kind: Notice}, Text{ID: fusion.ID{2}, Kind: Message}
+	allClear := Text{ID: fusion.ID{3}, Kind: Notice, AllClear: true, Replaces: []fusion.ID{warning.ID}}
+	p := &player{current: warning, interrupt: func() {}}
+	for _, next := range []Text{allClear, order} {
+		if p.enqueue(next); !p.current.ID.IsZero() || !reflect.DeepEqual(p.queue, []Text{next}) {
+			t.Errorf("%+v, and then %+v", p.current, p.queue)
+		}
+	}
+}
+
 func TestASlowSpeechHoldsUpNoOther(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		ready := make(chan struct{})

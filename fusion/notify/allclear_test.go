@@ -145,6 +145,7 @@ func TestAnAllClearIsNotAnnouncedAfterALaterOrderToItsGroup(t *testing.T) {
 		bubble.Test(t, func(t *testing.T) {
 			s := newCounty(t)
 			s.addPerson(state.Contact{Unit: 10001})
+			s.do(command.GroupSet, state.Group{Number: other, Name: "二组", Kind: state.TalkGroup})
 			s.cfg.Announce, s.floorWait = []fusion.Number{group}, 10*time.Second
 			s.start("a")
 			first := s.warn(warning.Red)

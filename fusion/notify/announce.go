@@ -14,7 +14,7 @@ import (
 // orderCheckEvery is much shorter than an order's signal, after which an interrupted announcement starts over.
 const orderCheckEvery = 250 * time.Millisecond
 
-var errOrderFollowed = fusion.E(fusion.Conflict, "order_followed", "the group got an order to evacuate meanwhile")
+var errOrderFollowed = fusion.E(fusion.Conflict, state.OrderFollowed, "the group got an order to evacuate meanwhile")
 
 // announce speaks a notice in a group. An all-clear gives way to a later order, which it would seem to take back.
 func (s *Sender) announce(ctx context.Context, a *attempt, group fusion.Number, x Speech) ([]fusion.Number, error) {
@@ -45,10 +45,15 @@ func (s *Sender) announce(ctx context.Context, a *attempt, group fusion.Number, 
 // orderFollowed reports whether a group has got an order since a notice came. An exercise's holds no real one back.
 func (s *Sender) orderFollowed(n state.Notice, group fusion.Number) (found bool) {
 	_ = s.deps.Record.View(func(v *state.View) error { // the next check tries again
+		texts, _ := v.Messages(state.MessageFilter{With: group, Since: n.At})
+		found = slices.ContainsFunc(texts, func(m state.Message) bool { // the order of a joint group's other side
+			from, _ := v.Unit(m.From)
+			return from.IsPartners() && m.Precedence == fusion.Flash && m.Exercise == ""
+		})
 		return v.EachRollCall(n.At, func(_ state.Millis, r state.RollCall) bool {
 			m, _ := v.Message(r.Message) // it also names the patched groups
 			counts := r.Order != "" && (r.Exercise == "" || n.Exercise != "")
-			found = counts && slices.Contains(slices.Concat(r.To(), m.To), group)
+			found = found || (counts && slices.Contains(slices.Concat(r.To(), m.To), group))
 			return !found
 		})
 	})

@@ -175,7 +175,7 @@ func (s *Sender) planOutlets(v *state.View, notice *openNotice, now time.Time) (
 		stored := t.findIn(outlets)
 		// After a failure an outlet isn't tried again, but a group is, a few times.
 		givenUp := stored.Outcome == state.AttemptFailed && (t.outlet != nil || stored.Tries >= maxAnnounceTries)
-		done := stored.Outcome == state.AttemptSent || givenUp
+		done := stored.Outcome == state.AttemptSent || givenUp || stored.Reason == state.OrderFollowed
 		if !s.goesTo(t, notice.Notice, h) || (done && !h.grewAfter(stored, s.deps.Now())) {
 			continue
 		}

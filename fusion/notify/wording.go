@@ -96,3 +96,6 @@ func AreaAndEnd(place string, end state.Millis) string {
 	}
 	return text
 }
+
+// OthersStand follows the end of a warning: "Other warnings and orders are not affected."
+const OthersStand = "其他预警和命令不受影响。"

@@ -94,6 +94,8 @@ type DisclosedWarning struct {
 	Title    string       `json:"title"`
 	Text     string       `json:"text,omitempty"`
 	Colour   string       `json:"colour"`
+	Over     bool         `json:"over,omitempty"`    // it is an all-clear or an expiry
+	Replaces fusion.ID    `json:"replaces,omitzero"` // the warning's message before this one
 	At       state.Millis `json:"at"`
 	Exercise bool         `json:"exercise,omitempty"`
 }

@@ -34,11 +34,21 @@ func (s *survey) warning(n state.Notice) DisclosedWarning {
 		}
 		x.Text, x.Colour = strings.TrimSpace(strings.Join(texts, "\n")), n.Colour.String()
 	}
+	if len(n.Replaces) > 0 {
+		x.Replaces = s.id("warning", n.Replaces[0])
+	}
+	if x.Over = isEnd(n); x.Over {
+		x.Text = strings.TrimSpace(x.Text + "\n" + notify.OthersStand)
+	}
 	if n.Kind == state.WarningCancelled {
 		const lifted = "预警解除：" // "all clear"
 		x.Title = lifted + strings.TrimPrefix(n.Title, lifted)
 	}
 	return x
+}
+
+func isEnd(n state.Notice) bool {
+	return n.Kind == state.WarningCancelled || n.Kind == state.WarningExpired
 }
 
 func wordsOf(p warning.Part) string {
@@ -57,8 +67,7 @@ func (s *survey) publicWarnings() (list []state.Notice, _ error) {
 	}
 	recent, recentErr := s.view.Notices(s.now-endShown, 0, fusion.ID{}, state.MaxLimit)
 	for _, n := range recent {
-		isEnd := n.Kind == state.WarningCancelled || n.Kind == state.WarningExpired
-		if isEnd && s.isPublic(n) && !s.isOutdated(n, list) {
+		if isEnd(n) && s.isPublic(n) && !s.isOutdated(n, list) {
 			list = append(list, n)
 		}
 	}

@@ -18,6 +18,9 @@ type NoticeOutlet struct {
 	References []string `json:"references,omitempty"`
 }
 
+// OrderFollowed is why an all-clear isn't announced in a group that got an order meanwhile. That is no failure.
+const OrderFollowed = "order_followed"
+
 // OutletStep claims an attempt or, with an outcome, ends it. A claim fails if there was another attempt since
 // After.
 type OutletStep struct {

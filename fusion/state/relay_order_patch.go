@@ -23,7 +23,8 @@ func (c *change) unconfirmedByPatch(r RollCall) (count int) {
 	}
 	for _, e := range r.Called {
 		means := func(to fusion.Number) bool { return to == e.Unit || kv.Has(c, memberKey(to, e.Unit)) }
-		if e.State != RollAnswered && (e.IsPartners() || slices.ContainsFunc(further, means)) && !slices.ContainsFunc(m.To, means) {
+		isFurther := e.IsPartners() || slices.ContainsFunc(further, means)
+		if e.State != RollAnswered && isFurther && !slices.ContainsFunc(m.To, means) {
 			count++
 		}
 	}

@@ -132,6 +132,9 @@ func (l *list) addFailedOutlets(n state.Notice) {
 	outlets, err := l.view.NoticeOutlets(n.ID)
 	l.keepError(err)
 	for _, o := range outlets {
+		if o.Reason == state.OrderFollowed {
+			continue
+		}
 		triedAgain := o.UnderWay() && o.Tries > 1
 		if o.Outcome == state.AttemptFailed || o.Outcome == state.AttemptPostponed || triedAgain {
 			l.noteOther(0, l.outletName(o), NotPublished)

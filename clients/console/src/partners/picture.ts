@@ -25,7 +25,8 @@ export function usePicture(path: string) {
     } catch (err) {
       const last = err instanceof WireError && !err.transient ? undefined : picture.value ?? onlyOrders.value
       const isOrder = (m: DisclosedMessage) => m.order
-      onlyOrders.value = last && { ...last, messages: last.messages.filter(isOrder), direct: last.direct?.filter(isOrder) }
+      onlyOrders.value = last
+        && { ...last, messages: last.messages.filter(isOrder), direct: last.direct?.filter(isOrder) }
       picture.value = undefined
       lastText = ''
       failed.value = explain(err)

@@ -60,6 +60,7 @@ const warningsZh = {
     no_answer: '请找其身边的人或派人上门', terminal_silent: '请用电台呼叫或派人上门；链路恢复后会自动送达',
     gone: '请向其队伍核实去向', unlisted: '请用电话或电台向其值班室核实', foreign: '请电话通知该站点值班室',
     site: '请用电话或电台通知其值班室，并请其转告下级', outlet: '请电话通知对方值班员', radio: '请在该通话组里口头播报',
+    order_followed: '不要补播，以撤离令为准',
   },
   failure: {
     ...outlets.zh.failure,
@@ -126,7 +127,8 @@ const warningsZh = {
     ask: '{title}\n区域：{place}\n有效至 {at}\n\n立即通知本站点 {n} 人。',
     left_out: '通知对象包括发过原预警、但不在这次范围内的 {n} 人。',
     earlier_readers: '凡收到过原预警的人员、站点和发布渠道，都会收到这次更新的全文。只给部分人看的内容，请另发一条。',
-    partners: '全文也发给协同单位{names}（或其设备）。', partners_offline: '{names}不在线，现在收不到，请电话通知。',
+    partners: '全文也发给协同单位{names}；未共享“公开预警”的，只发到其设备。',
+    partners_offline: '{names}不在线，现在收不到，请电话通知。',
     partners_hear: '播报的通话组里有协同单位{names}：正在收听语音的会听到，只开网页或 TAK 的听不到。',
     partners_left_out: '协同单位{names}不是组员，收不到这条的文字；如有需要，请在组里另发消息或电话通知。',
     partners_miss: '协同单位{names}不在线，现在收不到公开预警及其变更，请电话通知。',
@@ -307,6 +309,7 @@ const warningsEn: typeof warningsZh = {
     flash_read: 'old release: the flash message was read, but nobody is called',
   },
   advice: {
+    order_followed: 'Do not announce it: the order stands',
     no_address: 'Send somebody, and enter a number', offline: 'Use the radio or send somebody',
     lines_busy: 'Use your own mobile. Calls are queued only while the notice is being sent',
     calls_paused: 'Keep trying, and note the result. Automatic calls pause for 5 minutes',

@@ -60,7 +60,8 @@ export const stalledSite = (s: StalledSite): UnreachedLine => ({
 })
 
 export const unreachedOutlet = (o: Attempt): UnreachedLine => ({
-  key: `${o.means}-${o.via}`, name: meansOf(o), reason: failureOf(o), advice: word('advice', o.means),
+  key: `${o.means}-${o.via}`, name: meansOf(o), reason: failureOf(o),
+  advice: word('advice', o.reason === 'order_followed' ? o.reason : o.means),
 })
 
 /** A member of a named group who belongs to another site. */

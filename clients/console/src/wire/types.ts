@@ -887,6 +887,8 @@ export interface DisclosedWarning {
   title: string
   text?: string
   colour: string
+  over?: boolean
+  replaces?: ID
   at: number
   exercise?: boolean
 }
