@@ -2,6 +2,7 @@ package state
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -38,14 +39,9 @@ func (c *change) notePress(a Alert) {
 	if !there || (!pressedHere && a.sameTextAndPlace(old)) || !c.clusterReached(TimelinesSince) || c.isTerminal() {
 		return
 	}
-	press := AlertPress{At: c.at(), Came: c.at(), Lat: a.Lat, Lon: a.Lon}
+	press := AlertPress{At: c.at(), Came: c.at(), Text: NewLines(old.Text, a.Text), Lat: a.Lat, Lon: a.Lon}
 	if pressedHere && a.Pressed > cmp.Or(old.Pressed, old.Raised) {
 		press.At = min(a.Pressed, c.at())
-	}
-	for line := range strings.SplitSeq(a.Text, "\n") {
-		if !strings.Contains(old.Text, line) {
-			press.Text = addLine(press.Text, line)
-		}
 	}
 	list, octets := alertPresses(c, old), 0
 	for _, x := range list {
@@ -55,6 +51,12 @@ func (c *change) notePress(a Alert) {
 		press.Text, list = addLine(list[last].Text, press.Text), list[:last]
 	}
 	c.Save(alertPressesKey(a.ID), append(list, press))
+}
+
+// NewLines returns the lines of an alert's text that an earlier text lacks.
+func NewLines(earlier, text string) string {
+	isOld := func(line string) bool { return strings.Contains(earlier, line) }
+	return strings.Join(slices.DeleteFunc(strings.Split(text, "\n"), isOld), "\n")
 }
 
 func alertPresses(r kv.Source, a Alert) []AlertPress {

@@ -31,9 +31,13 @@ func (p *reading) alerts() error {
 	if !p.filter.wants(Alert) {
 		return nil
 	}
+	inherited := make(map[fusion.ID]string) // a zone's next alert repeats the lines of the one that was taken
 	return p.view.EachAlert(p.Reader.from-lookAround, func(at Millis, a state.Alert) bool {
 		x := p.alertItem(a)
-		p.addPresses(x, a)
+		p.addPresses(x, a, inherited[a.ID])
+		if a.OfZone() {
+			inherited[a.Into] = a.Text
+		}
 		p.addEscalations(x, a)
 		p.addAlertStep(x, acknowledged, a.AckedAt, a.AckedBy, "")
 		if a.Into.IsZero() { // otherwise a later press continues it
@@ -69,7 +73,7 @@ func (p *reading) alertItem(a state.Alert) Item {
 }
 
 // addPresses adds an alert as it was raised, and each further press with its own words and place.
-func (p *reading) addPresses(alert Item, a state.Alert) {
+func (p *reading) addPresses(alert Item, a state.Alert, inherited string) {
 	if alert.At >= p.until || (alert.Until != 0 && alert.Until+lookAround < p.from) {
 		return
 	}
@@ -77,7 +81,7 @@ func (p *reading) addPresses(alert Item, a state.Alert) {
 	p.note(err)
 	for i, press := range presses {
 		x := alert
-		x.Text, x.Place = press.Text, placeOf(press.Lat, press.Lon)
+		x.Text, x.Place = cmp.Or(state.NewLines(inherited, press.Text), press.Text), placeOf(press.Lat, press.Lon)
 		if i > 0 {
 			x.Key, x.What = fmt.Sprint(x.Key, " again ", i), raisedAgain
 			x.At, x.Known, x.Written, x.happened = max(press.At, alert.At), press.Came, 0, 0

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/timeline"
@@ -82,4 +83,18 @@ func TestAnEscalationIsARowButNoAnswer(t *testing.T) {
 	r.gather(3)
 	rows := r.want(only(timeline.Alert), "0 alert raised 网格员", "60 alert escalated 网格员")
 	wantText(t, "to whom, and unanswered", []any{rows[1].To, len(r.figures().Alerts.Unanswered)}, "[[松阳县] 1]")
+}
+
+func TestTheReportNamesThoseInAZoneWhomNobodyHasTaken(t *testing.T) {
+	p := newProvince(t)
+	enter := func(name string) fusion.ID {
+		defer p.run(time.Second)
+		return p.township.Do(command.AlertRaise, state.Alert{Unit: warden, Device: state.ZoneDevice + "1", Text: name})
+	}
+	first := enter("渔民")
+	enter("村民")
+	wantText(t, "at first", p.review(p.township).figures().Zones.Unanswered[0].Text, "渔民\n村民")
+	p.township.Do(command.AlertAck, state.AlertChange{ID: first})
+	enter("游客")
+	wantText(t, "after the taking", p.review(p.township).figures().Zones.Unanswered[0].Text, "游客")
 }

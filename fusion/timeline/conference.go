@@ -75,7 +75,7 @@ func (p *reading) addAttendance(opening Item, c state.Conference) {
 				add("left", fmt.Sprint(a.Who, " ", i), stay.Left)
 			}
 		}
-		if len(a.Stays) == 0 && (a.Unit == 0 || a.Unit != c.Opener) && !a.Removed.On && opening.Site == p.self.Number {
+		if len(a.Stays) == 0 && (a.Unit == 0 || a.Unit != c.Opener) && opening.Site == p.self.Number {
 			step.Site, step.Reason = opening.Site, p.whyNotJoined(a.Unit)
 			add("not_joined", a.Who, a.Called)
 		}

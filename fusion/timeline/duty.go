@@ -43,6 +43,9 @@ func (p *reading) entries() error {
 				x.What = "incident_reopened"
 			}
 		}
+		if in, err := p.view.Incident(e.Incident); err == nil && e.Kind != state.IncidentEntry {
+			x.Text = joined("\n", x.Text, labelled("事件", in.Title)) // "incident": several are open at once
+		}
 		if !e.Corrected.IsZero() {
 			x.What = "corrected"
 		}

@@ -94,6 +94,7 @@ type tally struct {
 	alerts, calls []Item
 	taken         map[string]Millis // by alert
 	withdrawn     map[string]bool
+	added         map[string]string // the words of further presses
 	reaches       map[string]*Reach
 	spells        map[spellKey]*Spell // the open ones
 }
@@ -106,7 +107,7 @@ type spellKey struct {
 // Figures reads the whole timeline, but for the positions.
 func (r *Reader) Figures(ctx context.Context) (Figures, error) {
 	t := tally{taken: map[string]Millis{}, reaches: map[string]*Reach{}, spells: map[spellKey]*Spell{},
-		withdrawn: map[string]bool{},
+		withdrawn: map[string]bool{}, added: map[string]string{},
 		Figures: Figures{Began: cmp.Or(r.subject.Began, r.from), Counts: map[Kind]int{}, FirstReports: []Item{},
 			Reaches: []*Reach{}, Outages: []*Spell{}}}
 	kinds := slices.DeleteFunc(Kinds(), func(k Kind) bool { return k == Position })
@@ -122,7 +123,7 @@ func (r *Reader) Figures(ctx context.Context) (Figures, error) {
 	})
 	alerts := map[string][]Item{} // by their first step
 	for _, x := range t.alerts {
-		x.At, x.Waited = x.began(), -1
+		x.At, x.Waited, x.Text = x.began(), -1, joined("\n", x.Text, t.added[x.Of])
 		if at, taken := t.taken[x.Of]; taken {
 			x.Waited = max(at-x.At, 0)
 		} else if t.withdrawn[x.Of] {
@@ -192,7 +193,9 @@ func (t *tally) addAlert(x Item) {
 		t.alerts = append(t.alerts, x)
 	case x.What == withdrawn:
 		t.withdrawn[x.Of] = true
-	case taken || x.repeatsAlert() || x.What == escalated:
+	case x.repeatsAlert():
+		t.added[x.Of] = joined("\n", t.added[x.Of], x.Text)
+	case taken || x.What == escalated:
 	case x.What != cleared || x.Who != "": // a dispatcher's clearing takes it too, but not the server's
 		t.taken[x.Of] = x.began()
 	}

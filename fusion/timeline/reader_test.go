@@ -188,3 +188,11 @@ func TestOnlyItsWriterDeletesAMarkAndATimelineTakesItsMarksAlong(t *testing.T) {
 		t.Fatalf("%+v", marks)
 	}
 }
+
+func TestARowOfTheDutyLogNamesItsIncident(t *testing.T) {
+	p := newProvince(t)
+	incident := p.township.Do(command.IncidentOpen, state.IncidentOpening{Title: "树倒"})
+	p.township.Do(command.EntryAdd, state.Entry{Kind: state.NoteEntry, Text: "无伤亡", Incident: incident})
+	p.run(time.Second)
+	wantText(t, "its text", p.review(p.township).items(timeline.Filter{Words: "无伤亡"})[0].Text, "无伤亡\n事件：树倒")
+}
