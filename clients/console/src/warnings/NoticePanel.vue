@@ -8,6 +8,7 @@ import { attempt } from '../ui/fault'
 import { go } from '../ui/view'
 import type { Notice, Recipient } from '../wire/types'
 import CoverageTab from './CoverageTab.vue'
+import { ordersAfter } from './later_orders'
 import { endOf, flagsOf } from './notice'
 import NoticeActions from './NoticeActions.vue'
 import NoticeBadge from './NoticeBadge.vue'
@@ -55,6 +56,9 @@ function showPeople(f: Filter): void { filter.value = f; tab.value = 'people' }
     </header>
     <p v-for="f in flagsOf(notice)" :key="f" class="verdict warn" :data-testid="`flag-${f}`">{{ $t(`warnings.flag.${f}`, { site: notice.watched }) }}</p>
     <p v-for="line in notice.warning && !notice.cause ? partnersOffline() : []" :key="line" class="verdict bad">{{ line }}</p>
+    <p v-for="o in ordersAfter(notice)" :key="o.id" class="verdict bad" data-testid="notice-later-order">
+      {{ $t('warnings.later_order', { text: o.order }) }}
+    </p>
     <NoticeDelivery :notice="notice" @open="person = $event" />
     <PlanProposals :notice="notice" />
     <div class="row tabs">
