@@ -12,6 +12,7 @@ import (
 	"github.com/guantong-net/guantong/clients/sdk"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/notify/delivery"
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
@@ -86,12 +87,7 @@ func (unreachableDesk) Place(context.Context, fusion.ID, api.Actor, wire.Placing
 func TestATelephoneOfAnotherSiteIsLeftToThatSiteToRing(t *testing.T) {
 	h := apitest.New(t, apitest.Options{Desk: unreachableDesk{}})
 	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
-	key := ed25519.NewKeyFromSeed(bytes.Repeat([]byte{9}, ed25519.SeedSize))
-	h.Do(command.PeerSet, state.Peer{Site: 9, Name: "县", CA: []byte{1}, Key: key.Public().(ed25519.PublicKey)})
-	// Site 9 defines its unit 90821. The payload's keys are 1: number, 2: name, 3: kind.
-	o := op.Op{ID: fusion.ID{7}, Origin: 9, Incarnation: 1 << 32, HLC: 5, At: 5, Type: op.UnitDefined, Version: 1, Audience: []op.Sequence{{Site: 1, Seq: 1}},
-		Payload: must[[]byte](t)(op.MarshalPayload(map[int]any{1: 90821, 2: "县话机", 3: "person"}))}
-	h.Do(command.RelayTake, state.RelayTaking{From: 9, Letters: []state.RelayLetter{{Dest: 1, Data: must[[]byte](t)(op.Seal(&o, op.Key(key)))}}})
+	addTelephoneOfSite9(t, h)
 	dora := login(t, h, "dora")
 	x := must[state.Conference](t)(dora.OpenConference(t.Context(), sdk.NewID(), wire.ConferenceRequest{Name: "会商", Sites: []fusion.Site{9}}))
 	call := wire.ConferenceDeed{Act: state.ActCall, Number: "90821"}
@@ -100,4 +96,30 @@ func TestATelephoneOfAnotherSiteIsLeftToThatSiteToRing(t *testing.T) {
 	h.Do(command.ConferenceAct, state.ConferenceActing{Conference: x.ID, Act: state.ActAway, Site: 9, On: true})
 	_, err := dora.Act(t.Context(), x.ID, sdk.NewID(), call)
 	wantReason(t, err, "not_reachable")
+}
+
+func addTelephoneOfSite9(t *testing.T, h *apitest.House) {
+	key := ed25519.NewKeyFromSeed(bytes.Repeat([]byte{9}, ed25519.SeedSize))
+	h.Do(command.PeerSet, state.Peer{Site: 9, Name: "县", CA: []byte{1}, Key: key.Public().(ed25519.PublicKey)})
+	// Site 9 defines its unit 90821. The payload's keys are 1: number, 2: name, 3: kind.
+	o := op.Op{ID: fusion.ID{7}, Origin: 9, Incarnation: 1 << 32, HLC: 5, At: 5, Type: op.UnitDefined, Version: 1,
+		Audience: []op.Sequence{{Site: 1, Seq: 1}},
+		Payload:  must[[]byte](t)(op.MarshalPayload(map[int]any{1: 90821, 2: "县话机", 3: "person"}))}
+	h.Do(command.RelayTake, state.RelayTaking{From: 9,
+		Letters: []state.RelayLetter{{Dest: 1, Data: must[[]byte](t)(op.Seal(&o, op.Key(key)))}}})
+}
+
+func TestAPlansConferenceIsSharedWithTheSitesOfItsPeople(t *testing.T) {
+	r := newPlanSite(t, `
+- {level: IV, do: conference, title: 会商, to: [领导, "90821"]}
+- {level: IV, do: conference, title: 碰头, to: [领导]}
+- {level: IV, do: conference, title: 碰头, to: ["90821"]}`)
+	addTelephoneOfSite9(t, r.House)
+	run := r.start(4)
+	r.runAndExpect(run, "done done done")
+	steps := must[[]delivery.Summary](t)(r.dora.StepDeliveries(t.Context(), run))
+	leftOut := func(u delivery.Unreached) bool { return u.Unit == 90821 && u.Reason == delivery.NotShared }
+	if slices.ContainsFunc(steps[0].Unreached, leftOut) || !slices.ContainsFunc(steps[2].Unreached, leftOut) {
+		t.Errorf("%+v", steps)
+	}
 }

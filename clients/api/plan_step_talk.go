@@ -8,6 +8,7 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/input"
 	"github.com/guantong-net/guantong/fusion/plan"
+	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/video"
@@ -97,13 +98,17 @@ func (w *stepWork) confer() (err error) {
 	}
 	units := slices.DeleteFunc(slices.Clone(w.units), fusion.Number.InBook)
 	x, running := w.runningConference(w.step.Step.Title)
-	if running && len(units) > 0 {
+	q := wire.ConferenceRequest{Name: plan.Title(w.step), Units: units, Sites: w.sitesOf(units)}
+	if !running {
+		x, err = w.server.openConference(w.request, w.id, q)
+	}
+	// Other sites ring their people for a call, and not for the opening.
+	if err == nil && len(units) > 0 && (running || len(q.Sites) > 0) {
 		b := w.batch()
+		b.id = w.id.Derive("calls")
 		b.addMembers(x.Group, units)
 		b.add("call", command.ConferenceAct, state.ConferenceActing{Conference: x.ID, Act: state.ActCall, Units: units})
 		err = b.commit(w.request.Context())
-	} else if !running {
-		x, err = w.server.openConference(w.request, w.id, wire.ConferenceRequest{Name: plan.Title(w.step), Units: units})
 	}
 	if err != nil {
 		return err
@@ -115,6 +120,23 @@ func (w *stepWork) confer() (err error) {
 		}
 	}
 	return nil
+}
+
+// sitesOf lists the other sites of some people. An exercise stays here, since a conference doesn't carry its mark.
+func (w *stepWork) sitesOf(units []fusion.Number) (sites []fusion.Site) {
+	if w.step.Exercise != "" {
+		return nil
+	}
+	for _, n := range units {
+		site := n.Site()
+		if site.Terminal() || slices.Contains(sites, site) || len(sites) == op.MaxAudience-1 {
+			continue
+		}
+		if p, enrolled := state.Find(w.server.deps.Record, (*state.View).Peer, site); enrolled && p.Cut == 0 {
+			sites = append(sites, site)
+		}
+	}
+	return sites
 }
 
 // ring calls somebody into a conference: at the console, by extension, or else at the first mobile number.

@@ -177,6 +177,8 @@ func (l *list) addConference(id fusion.ID, s state.RunStep) {
 	}
 	attendees, err := l.view.Attendees(id)
 	l.keepError(err)
+	sharers, err := l.view.Sharers(conference.Group)
+	l.keepError(err)
 	owners := make(map[string]fusion.Number) // somebody who is called on a mobile attends under its digits
 	for _, a := range attendees {
 		contact, err := l.view.Contact(a.Unit)
@@ -194,6 +196,8 @@ func (l *list) addConference(id fusion.ID, s state.RunStep) {
 			p.state = Confirmed
 		case a.Unit != 0 && a.Unit == conference.Opener && conference.By == s.By: // a step doesn't ring its starter
 			continue
+		case conference.End == 0 && a.Unit != 0 && l.foreign(a.Unit) && !slices.Contains(sharers, a.Unit.Site()):
+			p = unreachable(NotShared)
 		case a.Unit != 0 && slices.Contains(s.Result.Missing, l.person(a.Unit).name):
 			p = unreachable(cmp.Or(l.person(a.Unit).obstacle, NoAnswer))
 		case conference.End != 0 || l.live.Now-a.Called > joinTimeout:
