@@ -164,3 +164,20 @@ func TestAnAllClearIsNotAnnouncedAfterALaterOrderToItsGroup(t *testing.T) {
 		})
 	}
 }
+
+func TestSomebodyWhoAnsweredWithoutAReceiptGetsTheAllClear(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newCounty(t)
+		s.do(command.UnitSet, state.Unit{Number: 10001, Name: "网格员", Kind: state.PersonUnit})
+		s.start("a")
+		red := s.warn(warning.Red)
+		s.runUntil(time.Minute)
+		s.do(command.NoticeAnswer,
+			state.Answering{Notice: red, Unit: 10001, Said: state.Statement{AtPost: new(true)}, Means: state.ByPage})
+		allClear := s.write(func(w notify.Writer) (state.Notice, error) { return w.Cancel(red, "") })
+		s.runUntil(2 * time.Minute)
+		if r := s.recipient(allClear, 10001); r.Why != state.GotEarlier {
+			t.Errorf("not listed: %+v", r)
+		}
+	})
+}

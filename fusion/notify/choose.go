@@ -268,7 +268,8 @@ func (c *chooser) readEarlier(v *state.View) error {
 			}
 			r.Unit = v.CurrentNumber(r.Unit)
 			prior := c.earlier[r.Unit]
-			prior.attempted = prior.attempted || receiptsLost || r.Sent.At != 0 || r.Texts+r.Calls > 0
+			hasAnswered := r.Answers != state.Answers{} // which a program may do without a receipt
+			prior.attempted = prior.attempted || receiptsLost || r.Sent.At != 0 || r.Texts+r.Calls > 0 || hasAnswered
 			prior.byVoice = prior.byVoice || onlyByVoice(r)
 			if !prior.listed && r.Late() {
 				prior.overdue, prior.overdueColour = r.Overdue, old.Part(r.Part).Colour

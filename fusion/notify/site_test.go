@@ -299,7 +299,9 @@ func (w fakeMeans) TakeOver(_ context.Context, _ fusion.ID, user string, _ fusio
 	return nil
 }
 
-func (w fakeMeans) Announce(ctx context.Context, _ fusion.ID, group fusion.Number, s notify.Speech) ([]fusion.Number, error) {
+func (w fakeMeans) Announce(
+	ctx context.Context, _ fusion.ID, group fusion.Number, s notify.Speech,
+) ([]fusion.Number, error) {
 	if w.floorWait > 0 && !jobs.Pause(ctx, w.floorWait) {
 		return nil, ctx.Err()
 	}
