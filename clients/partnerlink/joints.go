@@ -94,8 +94,8 @@ func (k *link) hear(ctx context.Context, j *joint, f *frame) error {
 		j.end()
 	case kind == unheardFrame:
 		k.unheard.Add(1)
-		// "We didn't hear all of what was just said, since our floor was taken. Please say it again."
-		k.tellGroup(j.ours, "刚才的讲话我方未能听全（话权被占用），请重讲。")
+		// "We didn't hear all of what was just said, since our floor was taken. Say it again if it still holds."
+		k.tellGroup(j.ours, "刚才的讲话我方未能听全（话权被占用）。如仍有效，请重讲。")
 	}
 	return nil
 }

@@ -4,7 +4,7 @@ import type { Atlas } from '../map/atlas'
 import type { Place } from '../map/geo'
 import { clock, day, stamp } from '../ui/time'
 import type { DisclosedGroup, DisclosedIncident } from '../wire/types'
-import { useGoneAlerts } from './gone'
+import { useGoneAlerts, useGoneDangers } from './gone'
 import { withMark } from './mark'
 import MessageLines from './MessageLines.vue'
 import { usePicture } from './picture'
@@ -16,6 +16,7 @@ const props = defineProps<{ path: string; atlas?: Atlas }>()
 defineSlots<{ group?: (x: { group: DisclosedGroup }) => unknown; direct?: () => unknown }>()
 const { picture, failed, onlyOrders } = usePicture(props.path)
 const { gone } = useGoneAlerts(() => picture.value?.alerts)
+const goneDangers = useGoneDangers(() => picture.value)
 const map = ref<{ show: (at: Place) => void }>()
 const MOST_ROWS = 200
 const hasPlaces = computed(() => {
@@ -40,6 +41,7 @@ const messagesOf = (g: DisclosedGroup) => picture.value!.messages.filter((m) => 
         {{ $t('partners.from_until', { site: picture.site, until: `${day(picture.until)} ${clock(picture.until)}` }) }}
       </span>
       <b v-if="picture.incomplete" class="bad">{{ $t('partners.incomplete') }}</b>
+      <b v-for="kind in goneDangers" :key="kind" class="warn">{{ $t(`partners.gone.${kind}`) }}</b>
       <b v-for="a in gone" :key="a.id" class="warn">{{ $t('partners.alert_gone', { name: withMark(a, a.name) }) }}</b>
       <section v-for="a in picture.alerts" :key="a.id" class="alert">
         <h3>{{ $t('partners.kind.alerts') }}：{{ withMark(a, a.name) }}</h3>

@@ -55,6 +55,11 @@ export const zh = {
     read_each_other: '{names}也在这些通话组里，双方能互相看到消息、听到讲话。',
     direct: '与{site}值班室的私信（24 小时内）', of_device: '仅设备“{name}”可见',
     added_to: '已被编入临时组：{names}。它能收听和查看这些组；救援期间还能看到求救和组员的位置。', order_seen: '已看到',
+    gone: {
+      order: '有撤离令不再显示。这不表示命令已取消，请电话核实。',
+      warning: '有预警不再显示。这不表示预警已解除，请电话核实。',
+      zone: '有危险区不再显示：可能已撤销，也可能只是共享已结束，进入前请电话核实。',
+    },
     alert_gone: '{name}的求救不再显示：可能已解除，也可能只是共享已结束，请电话核实。',
     ends_soon: '共享（{kinds}）将于 {at} 到期，如仍需要请重新申请', in_area: '范围内还有{name}的 {n} 人，不在以上人数之内，请电话通知',
     put_away: '收起', more_news: '另有 {n} 条', earlier: '更早的 {n} 条', gone_incident: '（已办结或已合并，不再更新）',
@@ -166,6 +171,11 @@ export const en: typeof zh = {
     direct: 'With the duty room of {site} alone (24 h)', of_device: 'Only for the device “{name}”',
     added_to: 'It hears and reads these temporary groups, and in a rescue sees their members and alerts: {names}',
     order_seen: 'Seen', put_away: 'Put away', more_news: '{n} more', earlier: '{n} earlier ones',
+    gone: {
+      order: 'An order to evacuate is no longer shown. It may still stand: telephone to ask.',
+      warning: 'A warning is no longer shown. It may still be in force: telephone to ask.',
+      zone: 'A danger zone is no longer shown. It may still be one: telephone before you go in.',
+    },
     alert_gone: 'The alert of {name} has gone: it may be cleared, or only its disclosure has ended. Telephone to ask.',
     ends_soon: 'A disclosure ({kinds}) ends at {at}: ask for a new one if it is needed',
     in_area: '{name} has {n} more people here, who aren’t counted: telephone them',

@@ -155,7 +155,8 @@ export const zh = {
       other_incident: '（属于其他事件）', no_reports: '时段内没有信息报告。',
       reaches: '四、覆盖率与确认用时',
       reaches_hint: '人数是生成报告时的最终结果，已汇集站点的则截至汇集时；'
-        + '最快、中位、最慢是从发出到确认的用时，含值班员联系后代为登记的，不含发布人本人，只计时段内的。',
+        + '最快、中位、最慢是从发出到确认的用时，含值班员联系后代为登记的，不含发布人本人，只计时段内的。'
+        + '不要求确认的消息和预警，确认数可以为 0。',
       already: '（时段开始前已如此）',
       uncounted: '（另有 {n} 个站点未通知到人，其人员未计入，见第五节）',
       earlier: '另有 {n} 条命令、预警或预案步骤在时段开始前发出，未计入；提前开始时间即可计入。',
@@ -381,7 +382,8 @@ export const en: typeof zh = {
       earlier: '{n} orders, warnings or steps from before the start are left out. An earlier start includes them.',
       reaches_hint: 'Gathered sites count as they were at the gathering. '
         + 'Counts are as they stand now. Times run from the issue to a confirmation within the span, '
-        + 'also one that a dispatcher entered, but not that of the issuer.',
+        + 'also one that a dispatcher entered, but not that of the issuer. '
+        + 'A message or warning that asks for no confirmation may have none.',
       missed: '5. Never reached, or never confirmed', more: '{n} more: see the receipts in the timeline.',
       nobody_named: 'Nobody can be named. People of sites that were not gathered may be absent here, '
         + 'so go by the counts.',

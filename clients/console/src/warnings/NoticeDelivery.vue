@@ -10,6 +10,7 @@ import { useSites } from '../sites/store'
 import { attempt } from '../ui/fault'
 import { now } from '../ui/time'
 import { deliveryOf, endedThere, stateOfOutlet, stateOfSite, withheld } from './delivery'
+import { ordersAfter } from './later_orders'
 import { lifts } from './own'
 import { useRecipients } from './paging'
 import { useReading } from './reading'
@@ -82,9 +83,11 @@ const olderSites = computed(() => useSites().list
   .filter((s) => props.notice.below?.includes(s.site) && (s.cluster_version ?? 0) < WITHHOLDS_SINCE_VERSION)
   .map((s) => s.name).join('、'))
 watch(newerWarningID, (id) => { if (id && !useSites().loaded) void useSites().load() }, { immediate: true })
-/** The usual advice is to pass a notice on, which may be fatal for an all-clear that a newer warning has overtaken. */
-const withAdvice = (lines: UnreachedLine[]) =>
-  (newerWarningID.value ? lines.map((x) => ({ ...x, advice: word('advice', 'overtaken') })) : lines)
+/** The usual advice is to pass a notice on, which may be fatal for an all-clear that a danger has followed. */
+function withAdvice(lines: UnreachedLine[]): UnreachedLine[] {
+  const caution = ordersAfter(props.notice).length ? 'ordered_since' : newerWarningID.value && 'overtaken'
+  return caution ? lines.map((x) => ({ ...x, advice: word('advice', caution) })) : lines
+}
 /** The wait for SMS delivery reports. A mobile that is off or has no network causes neither report nor refusal. */
 const REPORT_WITHIN_MS = 45_000
 const smsReportsDue = computed(() => {

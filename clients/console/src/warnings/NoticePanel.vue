@@ -55,7 +55,9 @@ function showPeople(f: Filter): void { filter.value = f; tab.value = 'people' }
       <NoticeActions v-if="warnings.writes" :notice="notice" />
     </header>
     <p v-for="f in flagsOf(notice)" :key="f" class="verdict warn" :data-testid="`flag-${f}`">{{ $t(`warnings.flag.${f}`, { site: notice.watched }) }}</p>
-    <p v-for="line in notice.warning && !notice.cause ? partnersOffline() : []" :key="line" class="verdict bad">{{ line }}</p>
+    <p v-for="line in notice.warning && !notice.cause ? partnersOffline() : []" :key="line" class="verdict bad">
+      {{ line }}
+    </p>
     <p v-for="o in ordersAfter(notice)" :key="o.id" class="verdict bad" data-testid="notice-later-order">
       {{ $t('warnings.later_order', { text: o.order }) }}
     </p>

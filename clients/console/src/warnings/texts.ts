@@ -61,7 +61,7 @@ const warningsZh = {
     no_answer: '请找其身边的人或派人上门', terminal_silent: '请用电台呼叫或派人上门；链路恢复后会自动送达',
     gone: '请向其队伍核实去向', unlisted: '请用电话或电台向其值班室核实', foreign: '请电话通知该站点值班室',
     site: '请用电话或电台通知其值班室，并请其转告下级', outlet: '请电话通知对方值班员', radio: '请在该通话组里口头播报',
-    order_followed: '不要补播，以撤离令为准',
+    order_followed: '不要补播，以撤离令为准', ordered_since: '先看撤离令：凡命令涉及的，不要转告或补播解除',
   },
   failure: {
     ...outlets.zh.failure,
@@ -312,6 +312,7 @@ const warningsEn: typeof warningsZh = {
   },
   advice: {
     order_followed: 'Do not announce it: the order stands',
+    ordered_since: 'See the order first: give no all-clear to those whom it concerns',
     no_address: 'Send somebody, and enter a number', offline: 'Use the radio or send somebody',
     lines_busy: 'Use your own mobile. Calls are queued only while the notice is being sent',
     calls_paused: 'Keep trying, and note the result. Automatic calls pause for 5 minutes',

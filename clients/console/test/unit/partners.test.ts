@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
 import { nextTick, shallowRef } from 'vue'
-import { useGoneAlerts } from '../../src/partners/gone'
+import { useGoneAlerts, useGoneDangers } from '../../src/partners/gone'
 import { partnerDrawings, partnerMarkers, partnerOf } from '../../src/partners/markers'
 import { endsSoon, readersOf } from '../../src/partners/scope'
-import type { DisclosedAlert, Disclosure, PartnerInfo, PartnerPlaces } from '../../src/wire/types'
+import type { DisclosedAlert, Disclosure, PartnerInfo, PartnerPlaces, Picture } from '../../src/wire/types'
 
 describe('the partners that read a group', () => {
   const partners = [
@@ -56,4 +56,16 @@ it('names an alert that has left the picture, but not one that a cut hides or a 
     await nextTick()
   }
   expect(gone.value.map((a) => a.name)).toEqual(['王五'])
+})
+
+it('says that an order or a warning is withdrawn, but nothing of a warning that is lifted', async () => {
+  const picture = (rest: object) => ({ messages: [], warnings: [], annotations: [], ...rest }) as unknown as Picture
+  const messages = [{ id: 'o', order: true, at: Date.now() }]
+  const shown = shallowRef(picture({ messages, warnings: [{ id: 'rain' }, { id: 'wind' }] }))
+  const gone = useGoneDangers(() => shown.value)
+  const after = async (next: object) => { shown.value = picture(next); await nextTick(); return gone.value }
+  const allClear = { id: 'clear', replaces: 'rain', over: true }
+  expect(await after({ messages, warnings: [allClear, { id: 'wind' }] })).toEqual([])
+  expect(await after({ messages, warnings: [{ id: 'wind' }] })).toEqual([])
+  expect(await after({})).toEqual(['order', 'warning'])
 })

@@ -77,7 +77,9 @@ defineExpose({ holdArea })
     :hidden="ground.hidden" :around="around" renderer="plain" data-testid="review-map"
   >
     <svg class="over-map" aria-hidden="true">
-      <polyline v-for="(trail, i) in trails" :key="i" :points="trail.map((p) => Object.values(spot(frame, p))).join(' ')" />
+      <polyline
+        v-for="(trail, i) in trails" :key="i" :points="trail.map((p) => Object.values(spot(frame, p))).join(' ')"
+      />
       <polygon
         v-if="filter.area"
         :points="[[0, 1], [2, 1], [2, 3], [0, 3]]
