@@ -62,6 +62,15 @@ func (g *group) sideWithout(neighbour fusion.Site) (sum Interest) {
 	return sum
 }
 
+func (g *group) sitesBeyond(neighbours tree.Set) (sites tree.Set) {
+	for s, side := range g.sides {
+		if neighbours.Has(s) {
+			sites = sites.Or(side.Sites.Set)
+		}
+	}
+	return sites
+}
+
 func (g *group) branchTo(neighbour fusion.Site) *Branch {
 	b := &Branch{Say: g.sideWithout(neighbour), Upstream: neighbour == g.upstream}
 	b.Say.Joins, b.Say.Admits = b.Upstream, g.admitted.Has(neighbour)

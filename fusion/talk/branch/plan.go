@@ -18,6 +18,7 @@ type Heard struct {
 	Interests map[fusion.Number]map[fusion.Site]Interest
 	Live      tree.Set // the neighbours that answer
 	Paired    tree.Set // those of them that are outside the tree; this site states their interests for them
+	TooThin   tree.Set // those of them whose link has no room for speech
 }
 
 // Branch is one group on the link to one neighbour.
@@ -36,6 +37,7 @@ type Plan struct {
 	Passing  map[fusion.Number]Definition // the groups that this site passes on without sharing them
 	Present  map[fusion.Number]tree.Set   // the sites that are connected to each conference
 	Hearing  map[fusion.Number]int        // the listeners beyond all branches of each group
+	TooThin  tree.Set                     // as in Heard
 }
 
 // Planner makes a site's plans, one at a time. The zero value is ready for use.
@@ -52,7 +54,7 @@ func (p *Planner) Plan(m *Map, heard Heard) *Plan {
 		p.m, p.top, p.behind = m, m.top(), make(map[fusion.Site]tree.Set)
 	}
 	plan := &Plan{Branches: make(map[fusion.Site]map[fusion.Number]*Branch), Hearing: make(map[fusion.Number]int),
-		Passing: make(map[fusion.Number]Definition), Present: make(map[fusion.Number]tree.Set)}
+		Passing: make(map[fusion.Number]Definition), Present: make(map[fusion.Number]tree.Set), TooThin: heard.TooThin}
 	numbers := slices.AppendSeq(slices.Collect(maps.Keys(m.Groups)), maps.Keys(heard.Interests))
 	slices.Sort(numbers)
 	unanswered := make(map[fusion.Site]int)
@@ -80,14 +82,19 @@ func (plan *Plan) add(n fusion.Number, g *group, paired tree.Set) {
 	if !g.shared && g.definition.known() {
 		plan.Passing[n] = g.definition
 	}
+	var unheard tree.Set
 	if g.definition.Duplex {
-		plan.Present[n] = g.sideWithout(0).Sites.Set
+		unheard = g.sitesBeyond(plan.TooThin)
+		plan.Present[n] = g.sideWithout(0).Sites.Minus(unheard)
 	}
 	for neighbour := range g.admitted.Or(tree.SetOf(g.upstream)).Minus(paired).All() {
 		if plan.Branches[neighbour] == nil {
 			plan.Branches[neighbour] = make(map[fusion.Number]*Branch)
 		}
 		b := g.branchTo(neighbour)
+		if !b.Upstream { // upstream, the list also says whose speech is admitted
+			b.Say.Sites.Set = b.Say.Sites.Minus(unheard)
+		}
 		plan.Branches[neighbour][n] = b
 		plan.Hearing[n] += b.Hearing
 	}

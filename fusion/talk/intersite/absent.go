@@ -30,7 +30,7 @@ func (l *session) reportAbsent() {
 		}
 		otherSites := l.bridge.cfg.Holders(key.group)
 		away := slices.DeleteFunc(slices.Clone(otherSites), func(s fusion.Site) bool {
-			return s == l.site || l.bridge.Hears(s) || l.plan.Present[key.group].Has(s)
+			return s == l.site || l.bridge.converses(s) || l.plan.Present[key.group].Has(s)
 		})
 		slices.Sort(away)
 		away = away[:min(len(away), maxAway)]

@@ -199,6 +199,22 @@ func TestAConferenceCrossesTheTreeAndNamesMissingSites(t *testing.T) {
 	})
 }
 
+func TestAConferenceMissesASiteWhoseLinkIsTooThinForSpeech(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		p := newProvince(t, 0, homeTown, sibling, farTown)
+		link := p.links[ends{homeTown, county}]
+		for _, rate := range []int64{4_000, 1_000_000} {
+			link.setRate(rate)
+			link.other.setRate(rate)
+			time.Sleep(time.Minute)
+			near, far := p.sites[homeTown].bridge.Partners(conference), p.sites[farTown].bridge.Partners(conference)
+			if want := rate > 4_000; near[farTown] != want || far[homeTown] != want || !far[sibling] {
+				t.Errorf("at %d bit/s the home hears %v, and the far end %v", rate, near, far)
+			}
+		}
+	})
+}
+
 func TestASiteOnTheWayMayHaveItsLinksAtDifferentNodes(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		p := newProvince(t, 0, homeTown, sibling)

@@ -197,14 +197,14 @@ func (b *Bridge) Status() []Status {
 func (b *Bridge) Partners(group fusion.Number) map[fusion.Site]bool {
 	out := make(map[fusion.Site]bool)
 	home := group.Site()
-	reached, missing := home == b.cfg.Self || b.Hears(home), b.Misses(group)
+	reached, missing := home == b.cfg.Self || b.converses(home), b.Misses(group)
 	present, inTree := b.plan.Load().Present[group]
 	for _, site := range b.cfg.Holders(group) {
 		switch {
 		case inTree:
 			out[site] = present.Has(site)
 		case home == b.cfg.Self:
-			out[site] = b.Hears(site)
+			out[site] = b.converses(site)
 		default:
 			out[site] = reached && !slices.Contains(missing, site)
 		}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
@@ -28,6 +29,7 @@ type linkInfo struct {
 	Interests interests     `cbor:"6,keyasint,omitempty"`
 	Standby   bool          `cbor:"7,keyasint,omitempty"`
 	Silent    []fusion.Site `cbor:"8,keyasint,omitempty"`
+	TooThin   bool          `cbor:"9,keyasint,omitempty"`
 
 	node    string
 	number  uint64 // its number at that node
@@ -137,6 +139,21 @@ func (b *Bridge) siteLinks() []linkInfo {
 	return list
 }
 
+// tooThin returns the neighbours whose first link answers, but has no room for speech.
+func tooThin(links []linkInfo) (sites tree.Set) {
+	var seen tree.Set
+	for _, link := range links {
+		if link.TooThin && !seen.Has(link.Site) {
+			sites.Add(link.Site)
+		}
+		seen.Add(link.Site)
+	}
+	return sites
+}
+
+// converses reports whether a neighbour answers on a link with room for speech.
+func (b *Bridge) converses(s fusion.Site) bool { return b.Hears(s) && !b.plan.Load().TooThin.Has(s) }
+
 // hasBetterLink reports whether this site has a better link to the same neighbour.
 func (b *Bridge) hasBetterLink(l *session) bool {
 	b.mu.Lock()
@@ -186,7 +203,7 @@ func (b *Bridge) linkChanged(l *session) {
 
 func (l *session) info() linkInfo {
 	return linkInfo{Site: l.site, Delay: l.delay, Bearer: l.bearer, Away: *l.away.Load(), node: l.bridge.cfg.Node,
-		number: l.number, Standby: l.standby.Load(), suspect: l.suspect.Load()}
+		number: l.number, Standby: l.standby.Load(), TooThin: l.tooThin.Load(), suspect: l.suspect.Load()}
 }
 
 // usable reports whether speech may use a link: the neighbour answers, and hasn't been silent lately.

@@ -120,7 +120,7 @@ func (b *Bridge) compareLinks() (links []linkInfo, disputed tree.Set) {
 
 // heard adds up the nodes' listeners, and takes each neighbour's interests from the first link that has them.
 func (b *Bridge) heard(m *branch.Map, links []linkInfo) branch.Heard {
-	h := branch.Heard{Interests: make(map[fusion.Number]map[fusion.Site]branch.Interest)}
+	h := branch.Heard{Interests: make(map[fusion.Number]map[fusion.Site]branch.Interest), TooThin: tooThin(links)}
 	for _, link := range slices.Backward(links) {
 		if m.Cut.Has(link.Site) {
 			continue

@@ -102,6 +102,7 @@ type session struct {
 
 	answers atomic.Bool // a copy of up for other goroutines
 	standby atomic.Bool // speech uses another link
+	tooThin atomic.Bool // not one burst fits
 	// The neighbour is late, or doesn't hear us: another link takes over, if there is one.
 	suspect                     atomic.Bool
 	groups                      atomic.Int32
@@ -232,7 +233,9 @@ func (l *session) checkLink(ctx context.Context, now time.Time) {
 	suspectAfter := l.bridge.cfg.Quiet*2/3 + l.delay/4 // shorter than silenceLimit
 	suspect := l.up && (now.Sub(l.heardAt) > suspectAfter || !l.hearsUs)
 	standby := l.up && l.decideStandby()
-	if suspect != l.suspect.Load() || standby != l.standby.Load() {
+	tooThin := l.up && capacity(l.out.live()) == 0
+	if suspect != l.suspect.Load() || standby != l.standby.Load() || tooThin != l.tooThin.Load() {
+		l.tooThin.Store(tooThin)
 		l.suspect.Store(suspect)
 		l.standby.Store(standby)
 		l.bridge.linkChanged(l)

@@ -8,6 +8,7 @@ export const zh = {
   roll_call: '正在点名，请应答', present: '到', report: '点名已应答。有情况请按住讲话',
   invited: '邀请您参加会商', join: '加入', later: '稍后', leave: '离开', in_conference: '会商中', hand: '举手', hand_up: '已举手',
   open_mic: '要发言请先打开话筒', silenced: '主持人已将您静音，要发言请举手', running: (name: string) => `${name} 正在会商，点此加入`,
+  sites_away: (n: number) => `有 ${n} 个站点话音不通，互相听不到`,
   failed: (why: string) => `没有接通（${why}）`,
   why: {
     unreachable: '没有网络，没有接通', not_reachable: '对方不在线', no_answer: '对方没有接听', busy: '对方正忙', lost: '通话已中断',
@@ -27,6 +28,7 @@ export const en: typeof zh = {
   report: 'Roll-call answered. Hold the key to report', invited: 'You are called to a conference', join: 'Join',
   later: 'Later', leave: 'Leave', in_conference: 'In conference', hand: 'Raise hand', hand_up: 'Hand is up',
   open_mic: 'Turn the microphone on to speak', silenced: 'The chair has muted you. Raise your hand to speak',
+  sites_away: (n) => `Other sites that can't hear or be heard: ${n}`,
   running: (name) => `${name} is in conference. Tap to join`, failed: (why) => `Not connected (${why})`,
   why: {
     unreachable: 'No network: not connected', not_reachable: 'They are offline', no_answer: 'Nobody answered',

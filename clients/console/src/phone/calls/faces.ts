@@ -78,7 +78,8 @@ export function inConference(): Face | undefined {
   if (!c) return undefined
   const [speaker, hand] = [useFloor().states.get(String(c.group))?.name, !!conference.me?.hand.on]
   const toggleHand = () => conference.raiseHand(!hand)
-  const advice = mic ? '' : w().open_mic
+  const micAdvice = mic ? '' : w().open_mic
+  const advice = c.away?.length ? w().sites_away(c.away.length) : micAdvice
   return {
     id: c.id, kind: 'group', name: c.name, hint: silenced ? w().silenced : advice,
     state: trouble(conference.seated) ?? (speaker ? `${speaker} ${words.value.talk.says}` : w().in_conference),
