@@ -31,8 +31,7 @@ func (a *mumbleAccount) Waiting() ([]mumble.Text, error) {
 			list = append(list, t)
 		}
 	}
-	slices.SortStableFunc(list, func(a, b mumble.Text) int { return cmp.Compare(a.At, b.At) })
-	return list, cmp.Or(err1, err2, err3, err4)
+	return mumble.OldestFirst(list), cmp.Or(err1, err2, err3, err4)
 }
 
 func (a *mumbleAccount) waitingNotices() (list []mumble.Text, _ error) {
@@ -82,12 +81,19 @@ func waitingMessage(v *state.View, vis *visibility, m state.Message) (mumble.Tex
 	return textOfMessage(v, vis, m)
 }
 
-// waitingOrders finds the open orders, however many messages have followed them.
+// waitingOrders finds the open orders, however many messages have followed them. Each later order comes along, even
+// an ended or confirmed one, since it may have ruled their destination out.
 func (a *mumbleAccount) waitingOrders(v *state.View) (list []mumble.Text, _ error) {
 	orders, err := v.RollCalls(mumbleOrders)
+	vis, followsOrder := a.vis.Load(), false
 	for _, o := range slices.Backward(orders) {
-		if t, ok := waitingOrder(v, a.vis.Load(), o); ok && o.End == 0 {
-			list = append(list, t)
+		if t, ok := waitingOrder(v, vis, o); ok && o.End == 0 {
+			list, followsOrder = append(list, t), followsOrder || o.Order != ""
+		} else if m, seen := messageOfOrder(v, vis, o); seen && followsOrder {
+			if t, ok := textOfMessage(v, vis, m); ok {
+				t.MustConfirm = false
+				list = append(list, t)
+			}
 		}
 	}
 	return list, err
@@ -103,10 +109,17 @@ func waitingOrder(v *state.View, vis *visibility, o state.RollCall) (mumble.Text
 	if o.End != 0 || slices.ContainsFunc(o.Called, confirmed) {
 		return mumble.Text{}, false
 	}
-	for _, id := range state.OrderMessageIDs(o.ID) {
-		if m, err := visibleMessage(v, vis, id); err == nil {
-			return waitingMessage(v, vis, m)
-		}
+	if m, seen := messageOfOrder(v, vis, o); seen {
+		return waitingMessage(v, vis, m)
 	}
 	return mumble.Text{}, false
+}
+
+func messageOfOrder(v *state.View, vis *visibility, o state.RollCall) (_ state.Message, seen bool) {
+	for _, id := range state.OrderMessageIDs(o.ID) {
+		if m, err := visibleMessage(v, vis, id); err == nil {
+			return m, o.Order != ""
+		}
+	}
+	return state.Message{}, false
 }

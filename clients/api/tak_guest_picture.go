@@ -86,7 +86,7 @@ func disclosedTexts(sight partner.Sight, d state.TAKDevice) (list []tak.Text) {
 				Exercise: markIf(x.Exercise), Urgent: true})
 		}
 	}
-	return list
+	return mumble.OldestFirst(list)
 }
 
 // latestMessages limits orders, other flash messages and the rest apart, so that chatter pushes no order out.

@@ -93,3 +93,18 @@ func TestASecondCallFromARescueStaysInTheTeam(t *testing.T) {
 	r.ok(a.Write(rescue, "救命 水涨了"))
 	mate.shows("〔一组〕alice 紧急求救。救命 水涨了")
 }
+
+func TestAnOpenOrderComesWithTheEndedOneThatCorrectedIt(t *testing.T) {
+	r := newRig(t, mumble.Settings{})
+	var order state.RollCall
+	for i, text := range []string{"撤到中学", "改撤到山顶"} {
+		order = state.RollCall{ID: apitest.NewID(), Group: first, Lines: 1, Order: text,
+			Start: state.MillisOf(time.Now()) + state.Millis(i), Called: []state.RollEntry{{Unit: bob}}}
+		r.doAs(state.OrderMessageID(order.ID), command.MessagePost,
+			state.Message{From: dora, To: []fusion.Number{first}, Text: text, Sign: true, Precedence: fusion.Flash})
+		r.doAs(order.ID, command.RollCallSet, order)
+	}
+	order.End, order.Cause = order.Start+1, state.RollStopped
+	r.doAs(apitest.NewID(), command.RollCallSet, order)
+	r.app(bob).shows("撤离令：改撤到山顶")
+}

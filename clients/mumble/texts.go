@@ -32,7 +32,7 @@ const (
 	textRescueOver      = "“%s”的求救已解除。"
 	textGroupEnded      = "通话组“%s”已结束。"
 	textGroupLeft       = "你已不在“%s”，听不到该组。"
-	textUndisclosed     = "“%s”现在不再共享给你方，听不到该组。"
+	textUndisclosed     = "现在听不到“%s”：已不再共享给你方，或服务器有故障。有事请打电话。"
 	textMerged          = "你的人员记录已合并到“%s”（%s）。如果应用没有自动重连，请重新连接。"
 	textRenumbered      = "你的账号已改属“%s”（%s）。如果应用没有自动重连，请重新连接。"
 	textEnded           = "此链接已停用：链接被撤销或重领，手机登记已结束，或账号已停用、改了密码。" +

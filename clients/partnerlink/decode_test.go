@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/partner"
@@ -91,4 +92,13 @@ func FuzzInvitation(f *testing.F) {
 			t.Errorf("%q", i.Addresses)
 		}
 	})
+}
+
+func TestALateTextSaysWhenItWasWritten(t *testing.T) {
+	m := partner.DisclosedMessage{Text: "走西桥", At: 1000}
+	for came, want := range map[int64]string{3000: "走西桥", 90_000: "［写于 1月1日 08:00:01］走西桥"} {
+		if got := textOf(m, m.Group, time.UnixMilli(came)).Text; got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/partner"
+	"github.com/guantong-net/guantong/fusion/state"
 )
 
 // copyTexts posts the partner's messages in the joint groups. It reads them from the picture, so those that were
@@ -40,7 +41,7 @@ func (k *link) copyNewTexts(ctx context.Context, before map[fusion.ID]bool) map[
 			case before[m.ID]:
 				done[m.ID] = true
 			case !stalled:
-				err := k.deps.Gate.Post(ctx, *ours, textOf(m, p.ours))
+				err := k.deps.Gate.Post(ctx, *ours, textOf(m, p.ours, k.deps.Now()))
 				fault := fusion.FaultOf(err)
 				done[m.ID] = err == nil || fault == fusion.BadRequest || fault == fusion.NotAllowed
 				stalled = !done[m.ID]
@@ -53,8 +54,9 @@ func (k *link) copyNewTexts(ctx context.Context, before map[fusion.ID]bool) map[
 	return done
 }
 
-func textOf(m partner.DisclosedMessage, group fusion.ID) partner.Text {
+func textOf(m partner.DisclosedMessage, group fusion.ID, now time.Time) partner.Text {
 	const roomForNotes = 40 // characters
+	m.Text = partner.Dated(m.Text, m.At, state.MillisOf(now))
 	if text := []rune(m.Text); len(text) > partner.MaxText-roomForNotes {
 		m.Text = string(text[:partner.MaxText-roomForNotes]) + "……［过长，已截断］" // "too long, cut"
 	}

@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/guantong-net/guantong/clients/mumble"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/state"
 )
@@ -25,8 +26,8 @@ func (s *session) follow(ctx context.Context) {
 	case <-ctx.Done():
 		return
 	}
-	s.takesTexts.Store(true)
 	s.showWaiting()
+	s.takesTexts.Store(true)
 	for {
 		events, err := record.Next(ctx, last)
 		if err == nil && events[0].Seq == last+1 {
@@ -44,7 +45,7 @@ func (s *session) follow(ctx context.Context) {
 
 func (s *session) showWaiting() {
 	texts, _ := s.account.Waiting() // a part is better than nothing, and the rest stays undelivered
-	s.show(texts...)
+	s.show(mumble.OldestFirst(append(texts, s.picture.Load().Texts...))...)
 }
 
 func (s *session) showEvents(events []state.Event) {

@@ -121,3 +121,16 @@ func TestTheSiteThatGaveAnOrderWaitsForAnotherSitesPartner(t *testing.T) {
 		county.Do(command.RollCallSet, list)
 	}
 }
+
+func TestAnOpenOrderComesWithTheEndedOneThatCorrectedIt(t *testing.T) {
+	s := newSite(t)
+	before := state.MillisOf(s.now) - 2*hour
+	s.order(rescue, "撤到中学", before)
+	for group, text := range map[fusion.Number]string{rescue: "改撤到山顶", staff: "内部"} {
+		later := s.order(group, text, before+1000)
+		later.End, later.Cause = later.Start+1, state.RollStopped
+		s.do(command.RollCallSet, later)
+	}
+	s.disclose(inRescue(), state.DisclosedMessages)
+	s.shows("改撤到山顶", "内部")
+}

@@ -2,6 +2,7 @@ package partner
 
 import (
 	"slices"
+	"time"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -60,12 +61,13 @@ func (s *survey) messages() []DisclosedMessage {
 	return list
 }
 
+// openOrders also has the ended orders that followed an open one, since they may have ruled its destination out.
 func (s *survey) openOrders() (list []DisclosedMessage) {
 	const searched = state.Millis(3600e3) // an order ends by itself in half of that
 	scopes := s.scopesOf(state.DisclosedMessages)
 	s.note(s.view.EachRollCall(s.now-searched, func(_ state.Millis, r state.RollCall) bool {
 		m, err := s.view.Message(state.OrderMessageID(r.ID))
-		if r.Order == "" || r.End != 0 || !s.note(err) {
+		if r.Order == "" || (r.End != 0 && len(list) == 0) || !s.note(err) {
 			return true
 		}
 		for _, g := range s.Picture.Groups {
@@ -115,6 +117,7 @@ func (s *survey) message(m state.Message, group fusion.ID) DisclosedMessage {
 	if m.Outside != nil {
 		x.Text = MaskNumbers(m.Text)
 	}
+	x.Text = Dated(x.Text, m.Written, m.At)
 	// A partner sees no precedence, and an order's own words may not say what it is.
 	if isOrder, err := s.view.IsOrder(m, state.MaxLimit); s.note(err) && isOrder {
 		x.Text, x.Order, x.Flash = "【撤离令：立即撤离】"+x.Text, true, true
@@ -122,4 +125,14 @@ func (s *survey) message(m state.Message, group fusion.ID) DisclosedMessage {
 		x.Text, x.Flash = "【特急】"+x.Text, true
 	}
 	return x
+}
+
+// Dated puts the time of writing in front of a text that comes late. Among newer ones it would read as the latest.
+func Dated(text string, written, came state.Millis) string {
+	const prompt = 10 * time.Second
+	at := time.UnixMilli(int64(written))
+	if written == 0 || time.UnixMilli(int64(came)).Sub(at).Abs() <= prompt { // Abs: the writer's clock may be fast
+		return text
+	}
+	return at.In(fusion.Beijing()).Format("［写于 1月2日 15:04:05］") + text
 }
