@@ -126,6 +126,7 @@ func (c *change) contentHere(k ContentKey) error {
 		if err := c.storeFile(Attachment{Hash: x.Hash, Name: x.Name, Type: x.Type, Size: x.Size}); err != nil {
 			return err
 		}
+		c.noteFileCame(x.Hash)
 	}
 	for _, ref := range kv.Keys(c, tAwaitOf.Named(k.Hash), noLimit) {
 		c.Delete(ref)

@@ -133,7 +133,8 @@ func worthOf(r kv.Source, id fusion.ID) (FileWorth, bool) {
 // storedFile describes a file whose content is synced.
 type storedFile struct {
 	Attachment
-	At Millis `json:"at"`
+	At   Millis `json:"at"`
+	Came Millis `json:"came,omitempty"` // from another site
 }
 
 // storeFile records that a file's content is synced. If it is stored again, its grace period starts again.
@@ -149,7 +150,7 @@ func (c *change) storeFile(a Attachment) error {
 	if there {
 		c.Delete(fileTimeKey(old))
 	}
-	f := storedFile{Attachment: a, At: max(c.at(), Millis(c.counters.HLC>>hlcCounterBits))}
+	f := storedFile{Attachment: a, At: max(c.at(), Millis(c.counters.HLC>>hlcCounterBits)), Came: old.Came}
 	c.Set(fileTimeKey(f), kv.Present)
 	c.Save(k, f)
 	return nil

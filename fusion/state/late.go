@@ -190,7 +190,10 @@ func (c *change) placeBurst(b, old Burst, exists bool) {
 func (c *change) arriveBurst(announced Burst) {
 	c.Delete(announcedKey(announced.ID))
 	stored, there := kv.Get[Burst](c, tBurst.OfID(announced.ID))
-	announced.Arrived = c.at()
+	announced.Arrived, announced.SketchCame = c.at(), stored.SketchCame
+	if stored.Thin && c.clusterReached(TimelinesSince) {
+		announced.SketchCame = stored.Arrived
+	}
 	haveRecording := there && !stored.OnItsWay() && !stored.Thin
 	if haveRecording && !announced.Fuller(stored) {
 		c.Delete(tFileRef.Named(announced.File).ID(announced.ID))

@@ -37,3 +37,17 @@ func (v *View) MessageCame(id fusion.ID) (Millis, error) {
 func (v *View) EachMessageCame(from Millis, visit func(came Millis, m Message) bool) error {
 	return oldest(v, messagesCameKey(), from, tMessage.OfID, visit)
 }
+
+// noteFileCame dates an attachment, which a thin link brings long after its message.
+func (c *change) noteFileCame(hash string) {
+	if f, there := kv.Get[storedFile](c, tFile.Named(hash)); there && c.clusterReached(TimelinesSince) {
+		f.Came = c.at()
+		c.Save(tFile.Named(hash), f)
+	}
+}
+
+// FileCame returns when another site's attachment was all here. It is 0 for ours, and if an older release took it.
+func (v *View) FileCame(hash string) (Millis, error) {
+	f, _, err := kv.Find[storedFile](v.r, tFile.Named(hash))
+	return f.Came, err
+}

@@ -288,6 +288,8 @@ type Burst struct {
 	Arrived Millis `json:"arrived,omitempty"`
 	// Thin: only a low-rate copy has come, by a thin bearer (低码率话音). The full recording follows.
 	Thin bool `json:"thin,omitempty"`
+	// SketchCame is when the low-rate copy came that the full recording has replaced.
+	SketchCame Millis `json:"-" cbor:"sketch_came,omitempty"`
 }
 
 // CallRecord is the log entry of a telephone call or private call.

@@ -97,10 +97,14 @@ func (p *reading) addPresses(alert Item, a state.Alert, inherited string) {
 }
 
 func (p *reading) addEscalations(alert Item, a state.Alert) {
+	var text string
+	if a.OfZone() {
+		text = alert.Text // only that says which alert it is
+	}
 	for _, call := range a.Calls {
 		p.addOwn(Item{Key: fmt.Sprint(alert.Key, " to ", call.To), Of: alert.Of, Site: call.From, Kind: Alert,
 			What: escalated, At: p.answeredAt(call.From, call.At, alert.began()), Unit: alert.Unit, Who: alert.Who,
-			To: []string{p.siteName(call.To)}, Groups: alert.Groups, Exercise: alert.Exercise})
+			To: []string{p.siteName(call.To)}, Groups: alert.Groups, Text: text, Exercise: alert.Exercise})
 	}
 }
 

@@ -29,7 +29,7 @@ func (p *reading) entries() error {
 				return true
 			}
 		case state.NodeDownEntry, state.NodeUpEntry:
-			x.Kind = Link
+			x.Kind, x.Reason = Link, "as_noticed"
 		case state.ReportPhonedEntry, state.ReportReceivedEntry, state.ReportWaivedEntry:
 			x.Kind = Report
 		case state.IncidentEntry:

@@ -176,3 +176,26 @@ func TestTheFiguresDoNotNameAnErasedPerson(t *testing.T) {
 	p.run(time.Minute)
 	wantText(t, "those it missed", p.review(s).figures().Reaches[0].Missed, "[{3 匿名 false }]")
 }
+
+func TestAGatheredFirstReportBelongsToTheIncidentThatItIsFiledUnderHere(t *testing.T) {
+	p := newProvince(t)
+	var last fusion.ID
+	for _, title := range []string{"滑坡", "泄漏"} {
+		form := state.ReportForm{Kind: "11A01", Title: title, Occurred: p.began}
+		last = p.township.Do(command.ReportDraft, state.ReportDrafting{Form: form})
+		draft := must(p.township.State().Report(last))
+		p.township.Do(command.ReportSign, state.ReportSigning{ID: last, Revision: draft.Revision})
+		p.run(time.Minute)
+	}
+	leak := state.Timeline{Title: "泄漏", Kind: state.IncidentTimeline, From: p.began, To: p.now(),
+		About: must(p.county.State().Report(last)).Incident}
+	r := review{p, p.county, p.county.Do(command.TimelineSet, leak)}
+	r.gather(3)
+	var filed []bool
+	for _, x := range r.figures().FirstReports {
+		if x.Site == 3 {
+			filed = append(filed, x.Filed)
+		}
+	}
+	wantText(t, "filed", filed, "[false true]")
+}

@@ -169,6 +169,9 @@ func (p *reading) compare(x *Item) {
 	if x.repeatsAlert() {
 		x.Known = p.pressKnown(*x)
 	}
+	if x.Kind == Report {
+		x.Filed = p.isFiledReport(x.Of)
+	}
 	id, err := fusion.ParseID(x.Key)
 	if err != nil {
 		return
@@ -190,7 +193,15 @@ func (p *reading) compare(x *Item) {
 	}
 	for i := range min(len(files), len(x.Files)) {
 		x.Files[i].Ref = cmp.Or(x.Files[i].Ref, files[i].Ref)
+		x.Files[i].Came, x.Files[i].Awaited = files[i].Came, files[i].Awaited
 	}
+}
+
+// isFiledReport reports whether a report has come here, and lies under the timeline's incident.
+func (p *reading) isFiledReport(of string) bool {
+	id, _ := fusion.ParseID(of) // nothing has the zero ID
+	r, err := p.view.Report(id)
+	return err == nil && p.filed[r.Incident.String()]
 }
 
 // issuer names who gave a gathered order or warning, if that was here. The site below may know only their log-in.

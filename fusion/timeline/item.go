@@ -70,6 +70,9 @@ type Item struct {
 	// Signed has the first maxSigned signatures of a message that asked for them; Coverage counts all.
 	Signed  []Signature `json:"signed,omitempty"`
 	Bearers []string    `json:"bearers,omitempty"` // that a link has left
+	// LateAt has the first maxLateSites sites that got speech or a message late, or never; LateSites counts all.
+	LateAt    []LateSite `json:"late_at,omitempty"`
+	LateSites int        `json:"late_sites,omitempty"`
 	// Relayed marks a position that came live from a gathered site. It only shows what this site knew.
 	Relayed bool `json:"relayed,omitempty"`
 	// Earlier marks an incoming order or warning that its sender has dated before the timeline.
@@ -105,6 +108,9 @@ type File struct {
 	// Ref is burst:ID, file:HASH, part:HASH:NUMBER or video:SOURCE:FROM:TO:NODE, or a path in an export. It is empty
 	// if the file isn't here.
 	Ref string `json:"ref,omitempty"`
+	// Came is when another site's attachment was all here. Awaited: it hasn't come, unless by a gathering.
+	Came    Millis `json:"came,omitempty"`
+	Awaited bool   `json:"awaited,omitempty"`
 }
 
 func sortItems(list []Item) {

@@ -105,7 +105,7 @@ func decodeList(data []byte, site fusion.Site, hash string) (list []Item, err er
 		}
 		x.Site, x.Known, x.Relayed, x.Filed = site, 0, false, false
 		for i, f := range x.Files {
-			if x.Files[i].Ref = ""; isNumber(f.Ref) {
+			if x.Files[i] = (File{Name: f.Name, Type: f.Type, Size: f.Size}); isNumber(f.Ref) {
 				x.Files[i].Ref = "part:" + strings.TrimPrefix(hash, hashPrefix) + ":" + f.Ref
 			}
 		}

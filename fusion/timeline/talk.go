@@ -33,6 +33,7 @@ func (p *reading) bursts() error {
 			x.What, x.Of = "in_call", b.Call.String()
 			x.Filed = p.filed[id]
 		}
+		p.addCarriage(&x, b.ID)
 		p.addOwn(x)
 		return true
 	})
@@ -41,7 +42,7 @@ func (p *reading) bursts() error {
 // burstKnown returns when this site could hear a burst.
 func burstKnown(b state.Burst, spoken Millis) Millis {
 	if b.Late {
-		return b.Arrived
+		return cmp.Or(b.SketchCame, b.Arrived)
 	}
 	return spoken
 }
@@ -106,6 +107,8 @@ func (p *reading) messageItem(m state.Message, at Millis) Item {
 	}
 	if x.Site != p.self.Number {
 		x.Known, x.happened = p.messageKnown(m.ID, at), p.corrected(x.Site, m.At)
+	} else {
+		p.addCarriage(&x, m.ID)
 	}
 	return x
 }
@@ -142,9 +145,10 @@ func (f File) isPicture() bool {
 
 func (p *reading) files(list []state.Attachment) (files []File) {
 	for _, a := range list {
-		f := File{Name: a.Name, Type: a.Type, Size: a.Size}
 		_, awaited, err := p.view.Content(a.Hash)
-		if p.note(err); !awaited {
+		came, cameErr := p.view.FileCame(a.Hash)
+		f := File{Name: a.Name, Type: a.Type, Size: a.Size, Came: came, Awaited: awaited}
+		if p.note(cmp.Or(err, cameErr)); !awaited {
 			f.Ref = "file:" + strings.TrimPrefix(a.Hash, hashPrefix)
 		}
 		files = append(files, f)

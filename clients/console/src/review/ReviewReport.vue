@@ -36,8 +36,10 @@ const titleOf = ({ item }: TimelineReach) =>
 
 const firstAnswer = (x?: TimelineItem) =>
   (x ? t('review.report.first_answer', { at: moment(x.at), time: duration(x.waited ?? 0) }) : '—')
-const ofOtherIncident = (x: TimelineItem) =>
-  props.overview.timeline.kind === 'incident' && x.site === props.overview.site && !x.filed
+function incidentNote(x: TimelineItem): string {
+  if (props.overview.timeline.kind !== 'incident' || x.filed) return ''
+  return t(x.site === props.overview.site ? 'review.report.other_incident' : 'review.report.unfiled')
+}
 
 /** The names of those who were missed, by what went wrong. */
 function missedBy({ missed }: TimelineReach): Map<string, string[]> {
@@ -70,6 +72,7 @@ const spellLine = (s: TimelineSpell) => [
     </p>
 
     <h2>{{ $t('review.report.scope') }}</h2>
+    <p v-if="overview.timeline.kind !== 'period'">{{ $t('review.report.whole_span') }}</p>
     <p v-for="s in gathered" :key="s.site">
       {{ $t('review.report.gathered', { name: s.name, at: moment(s.came!) }) }}{{ clockOf(s) }}
     </p>
@@ -101,8 +104,7 @@ const spellLine = (s: TimelineSpell) => [
         <tr v-for="x in figures.first_reports" :key="x.site + x.key">
           <td>{{ names.get(x.site) }}</td>
           <td class="text">
-            {{ $t(x.incoming ? 'review.report.first_in' : 'review.report.first_out')
-            }}{{ ofOtherIncident(x) ? $t('review.report.other_incident') : '' }}
+            {{ $t(x.incoming ? 'review.report.first_in' : 'review.report.first_out') }}{{ incidentNote(x) }}
           </td>
           <td>{{ moment(x.at) }}</td><td>{{ duration(x.at - figures.began) }}</td>
           <td class="text">{{ labelOf(x) }} {{ x.text?.split('\n')[0] }}（{{ partiesOf(x) }}）</td>

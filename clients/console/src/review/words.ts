@@ -36,6 +36,7 @@ export const bearersOf = (bearers: string[] = []): string =>
   bearers.map((b) => firstOf([`sites.bearer.${b}`], b)).join('、')
 
 export function partiesOf(x: TimelineItem): string {
+  if (x.what === 'away' || x.what === 'back') return `${x.groups?.[0] ?? ''} · ${x.who} ↔ ${x.to?.[0]}`
   const to = x.kind === 'receipt' ? [] : [...x.groups ?? [], ...x.to ?? []]
   return [x.who, to.join('、')].filter(Boolean).join(x.kind === 'link' ? ' ↔ ' : ' → ')
 }
@@ -55,6 +56,21 @@ export const LATE_MS = 10e3
 export const travels = (x: TimelineItem): boolean =>
   ['speech', 'message', 'picture'].includes(x.kind) || x.what === 'raised' || x.what === 'again'
 
+function lateSitesOf({ kind, at, late_at: sites = [], late_sites: all = 0 }: TimelineItem): string {
+  const list = sites.map(({ name, after, never }) => {
+    if (never) return t('review.late.never', { name })
+    return after ? t('review.late.since', { name, at: moment(at + after) }) : name
+  }).join('、')
+  const names = all > sites.length ? t('review.many_sites', { names: list, n: all }) : list
+  return names && t(kind === 'speech' ? 'review.late.speech' : 'review.late.message', { names })
+}
+
+function lateFilesOf({ files = [], known }: TimelineItem): string {
+  if (files.some((f) => f.awaited)) return t('review.late.awaited')
+  const came = Math.max(0, ...files.map((f) => f.came ?? 0))
+  return known && came - known > LATE_MS ? t('review.late.files', { at: moment(came) }) : ''
+}
+
 /** The small print of a row. */
 export function notesOf(x: TimelineItem, ownSite: number): string[] {
   return [
@@ -66,7 +82,10 @@ export function notesOf(x: TimelineItem, ownSite: number): string[] {
     x.bearers?.length && t('review.bearers', { names: bearersOf(x.bearers) }),
     reasonOf(x.reason),
     x.written && t('review.written', { at: moment(x.written) }),
-    x.known && x.known - x.at > LATE_MS && t('review.known', { at: moment(x.known) }),
+    x.known && x.known - x.at > LATE_MS
+    && t(x.kind === 'speech' ? 'review.late.recording' : 'review.known', { at: moment(x.known) }),
+    lateFilesOf(x),
+    lateSitesOf(x),
     !x.known && travels(x) && x.site !== ownSite && t('review.never_known'),
   ].filter((note): note is string => !!note)
 }

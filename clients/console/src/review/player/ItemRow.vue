@@ -7,6 +7,7 @@ import { idOf } from '../source'
 import { labelOf, notesOf, partiesOf } from '../words'
 import ItemFile from './ItemFile.vue'
 import type { Player } from './player'
+import { cameBy } from './scene'
 
 const props = defineProps<{ item: TimelineItem; player: Player; ownSite: number; siteName?: string }>()
 const id = computed(() => idOf(props.item))
@@ -41,7 +42,10 @@ function hear(): void {
       </div>
       <p v-if="item.text" class="text">{{ item.text }}</p>
       <div v-if="!isSpeech && item.files" class="row">
-        <ItemFile v-for="(file, i) in item.files" :key="i" :file="file" :source="player.source" />
+        <template v-for="(file, i) in item.files" :key="i">
+          <ItemFile v-if="!player.options.knew || cameBy(file, player.at.value)" :file="file" :source="player.source" />
+          <small v-else class="warn">{{ $t('review.late.file', { name: file.name }) }}</small>
+        </template>
       </div>
       <small v-if="notes" class="dim">{{ notes }}</small>
     </div>
@@ -52,5 +56,5 @@ function hear(): void {
 .item { display: flex; gap: var(--space-2); align-items: baseline; padding: .3rem var(--space-2); }
 .sounding { background: var(--talk-bg); }
 .words { flex: 1; min-width: 0; } .head { gap: .1rem .4rem; } .parties { overflow-wrap: anywhere; }
-.text { margin: .1rem 0 0; max-height: 9em; overflow: auto; white-space: pre-wrap; overflow-wrap: anywhere; }
+.text { margin: .1rem 0 0; max-height: 24em; overflow: auto; white-space: pre-wrap; overflow-wrap: anywhere; }
 </style>

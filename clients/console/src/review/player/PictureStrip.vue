@@ -6,7 +6,7 @@ import { idOf } from '../source'
 import { moment } from '../words'
 import ItemFile from './ItemFile.vue'
 import type { Player } from './player'
-import { knownAt } from './scene'
+import { cameBy, knownAt } from './scene'
 import VideoTile from './VideoTile.vue'
 
 /** The pictures of the moment: the latest photos, and the cameras that were being recorded. */
@@ -16,7 +16,8 @@ const PHOTO_STAYS_MS = 60e3
 const hiddenPhotos = reactive(new Set<string>())
 const [MAX_PHOTOS, MAX_VIDEOS] = [3, 2]
 const second = computed(() => Math.ceil(at.value / 1000) * 1000)
-const photoOf = (x: TimelineItem) => x.files?.find((f) => f.ref && f.type.startsWith('image/'))
+const photoOf = (x: TimelineItem) =>
+  x.files?.find((f) => f.ref && f.type.startsWith('image/') && (!options.knew || cameBy(f, second.value)))
 const isShown = (x: TimelineItem) => photoOf(x) && x.at > second.value - PHOTO_STAYS_MS && !hiddenPhotos.has(idOf(x))
   && (!options.knew || knownAt(x, second.value))
 const photos = computed(() => rows.items.value.slice(0, passed.value).filter(isShown).slice(-MAX_PHOTOS).reverse())

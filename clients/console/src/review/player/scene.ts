@@ -1,10 +1,11 @@
 import { shallowRef } from 'vue'
-import type { TimelineItem } from '../../wire/types'
+import type { TimelineFile, TimelineItem } from '../../wire/types'
 import { idOf } from '../source'
 
 export type Scene = ReturnType<typeof createScene>
 
 export const knownAt = (x: TimelineItem, at: number): boolean => !!x.known && x.known <= at
+export const cameBy = (f: TimelineFile, at: number): boolean => !f.awaited && (f.came ?? 0) <= at
 
 /** A trail has the latest points that were played, and crosses no gap. */
 const [TRAIL_POINTS, GAP_MS] = [120, 600e3]
