@@ -80,8 +80,9 @@ func (s *Server) listPartners(*http.Request) (page[PartnerInfo], error) {
 	partners, err := view(s, (*state.View).Partners)
 	devices, devicesErr := view(s, (*state.View).TAKDevices)
 	var list []PartnerInfo
+	unserved := s.servesPartners() != nil
 	for _, p := range partners {
-		info := PartnerInfo{Partner: p, Away: p.Kind == state.PartnerAccount && s.isAway(p, devices)}
+		info := PartnerInfo{Partner: p, Away: p.Kind == state.PartnerAccount && (unserved || s.isAway(p, devices))}
 		if p.Kind == state.PartnerSite {
 			info.Invited, info.Link = p.Dial == nil && p.KeyHash == nil, new(s.deps.PartnerLinks.State(p.ID))
 		}
@@ -152,6 +153,9 @@ func (s *Server) linkAddresses(r *http.Request) []string {
 }
 
 func (s *Server) previewPartner(_ *http.Request, id fusion.ID) (partner.Preview, error) {
+	if err := s.servesPartners(); err != nil {
+		return partner.Preview{}, err
+	}
 	return s.deps.Partners.Preview(id)
 }
 

@@ -51,10 +51,14 @@ func (s *Server) admitPartner(r *http.Request) (state.Partner, error) {
 	case !s.partnerRate.allow(p.ID.String() + r.Method): // many open pages mustn't keep anybody from writing
 		return p, s.deps.Partners.Refuse(p.ID, partner.ErrTooMuch)
 	}
+	return p, s.servesPartners()
+}
+
+func (s *Server) servesPartners() error {
 	if node, _ := s.deps.PartnerLinks.Leader(); node == "" || s.deps.Away() {
-		return p, fusion.E(fusion.CutOff, reasonBehind, "this node cannot show what is new")
+		return fusion.E(fusion.CutOff, reasonBehind, "this node cannot show what is new")
 	}
-	return p, nil
+	return nil
 }
 
 // notePartnerAstray counts a partner's request to a route that is for users.

@@ -134,7 +134,9 @@ func TestAnEndedDisclosureStaysEndedAndIsInTheDutyLog(t *testing.T) {
 func TestANodeThatLagsServesNoPartner(t *testing.T) {
 	t.Parallel()
 	s := strictSite{House: phoneSite(t, apitest.Options{}), t: t}
-	secret := s.addPartner(s.token("dora"), "account").Secret
+	dora := s.token("dora")
+	p := s.addPartner(dora, "account")
 	s.House = apitest.New(t, apitest.Options{Beside: s.House, Away: func() bool { return true }})
-	s.want(secret, "GET /partner/picture", "503")
+	s.want(p.Secret, "GET /partner/picture", "503")
+	s.want(dora, "GET /partners/"+p.Partner.ID.String()+"/preview", "503")
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/guantong-net/guantong/clients/mumble"
 	"github.com/guantong-net/guantong/clients/tak"
 	"github.com/guantong-net/guantong/clients/tak/cot"
 	"github.com/guantong-net/guantong/fusion"
@@ -22,7 +23,7 @@ const electionTime = state.Millis(5000)
 // recentSight is empty at a node that lags, which may not know of a withdrawal. The device can still call for help.
 func (a takGuest) recentSight(d state.TAKDevice) (partner.Sight, error) {
 	s, now := a.server, msOf(a.server.deps.Now())
-	if leader, _ := s.deps.PartnerLinks.Leader(); leader != "" && !s.deps.Away() {
+	if s.servesPartners() == nil {
 		a.ledAt.Store(int64(now))
 	}
 	sight, err := s.deps.Partners.Recent(d)
@@ -66,7 +67,7 @@ func (a takGuest) Waiting() (list []tak.Text, _ error) {
 		return list, err
 	}
 	notices, err := a.app.waitingNotices()
-	return append(list, notices...), err
+	return mumble.OldestFirst(append(list, notices...)), err
 }
 
 func (a takGuest) isRecipient(m state.Message) bool {

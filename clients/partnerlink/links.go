@@ -106,8 +106,9 @@ type PartnerPlaces struct {
 	Locations   []partner.DisclosedLocation   `json:"locations"`
 	Alerts      []partner.DisclosedAlert      `json:"alerts"`
 	Annotations []partner.DisclosedAnnotation `json:"annotations"`
-	Orders      []partner.DisclosedMessage    `json:"orders"`   // the latest ones, the oldest first
-	Warnings    []partner.DisclosedWarning    `json:"warnings"` // the same, if they are red or orange
+	Orders      []partner.DisclosedMessage    `json:"orders"`             // the latest ones, the oldest first
+	Warnings    []partner.DisclosedWarning    `json:"warnings"`           // the same, if they are red or orange
+	Replaced    []fusion.ID                   `json:"replaced,omitempty"` // the warnings that were lifted or changed
 }
 
 // Places lists the places in the pictures of all links, by the partners' names.
@@ -116,8 +117,8 @@ func (l *Links) Places() (list []PartnerPlaces) {
 	defer l.mu.Unlock()
 	for id, k := range l.open {
 		if p := k.theirs.Load(); p != nil {
-			list = append(list,
-				PartnerPlaces{id, k.partner.Name, p.Locations, p.Alerts, p.Annotations, ordersIn(p), severeWarningsIn(p)})
+			list = append(list, PartnerPlaces{id, k.partner.Name, p.Locations, p.Alerts, p.Annotations, ordersIn(p),
+				severeWarningsIn(p), replacedIn(p)})
 		}
 	}
 	slices.SortFunc(list, func(a, b PartnerPlaces) int { return strings.Compare(a.Name, b.Name) })
@@ -125,7 +126,7 @@ func (l *Links) Places() (list []PartnerPlaces) {
 }
 
 func ordersIn(p *partner.Picture) []partner.DisclosedMessage {
-	const most = 3
+	const most = 20
 	list := []partner.DisclosedMessage{}
 	for _, m := range p.Messages {
 		if m.Order && !m.Guest {
@@ -141,6 +142,15 @@ func severeWarningsIn(p *partner.Picture) []partner.DisclosedWarning {
 		return w.Colour != "red" && w.Colour != "orange"
 	})
 	return list[max(0, len(list)-most):]
+}
+
+func replacedIn(p *partner.Picture) (list []fusion.ID) {
+	for _, w := range p.Warnings {
+		if !w.Replaces.IsZero() {
+			list = append(list, w.Replaces)
+		}
+	}
+	return list
 }
 
 // Count returns the number of links.

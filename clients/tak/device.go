@@ -14,28 +14,28 @@ type device struct {
 	mu sync.Mutex
 	// sent has the type of each item that the device was ever sent, by uid. A deleted item stays, since its
 	// deletion may have been lost with the connection.
-	sent map[string]string
+	sent map[string]shownItem
 }
 
 func newDevice(isFeed bool) *device {
 	d := &device{events: rate.NewLimiter(eventRate, eventBurst), octets: rate.NewLimiter(octetRate, octetBurst),
-		drawings: rate.NewLimiter(drawRate, drawBurst), sent: make(map[string]string)}
+		drawings: rate.NewLimiter(drawRate, drawBurst), sent: make(map[string]shownItem)}
 	if isFeed {
 		d.events = rate.NewLimiter(feedRate, feedBurst)
 	}
 	return d
 }
 
-func (d *device) noteSent(uid, kind string) {
+func (d *device) noteSent(uid string, x shownItem) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if len(d.sent) >= maxSentItems {
 		clear(d.sent) // items that are still shown come back when they are renewed
 	}
-	d.sent[uid] = kind
+	d.sent[uid] = shownItem{kind: x.kind, zone: x.zone}
 }
 
-func (d *device) everSent() map[string]string {
+func (d *device) everSent() map[string]shownItem {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return maps.Clone(d.sent)

@@ -2,11 +2,8 @@ package tak
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"reflect"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/guantong-net/guantong/clients/tak/cot"
@@ -17,15 +14,13 @@ import (
 type shownItem struct {
 	item  item // nil: it was sent over an earlier connection
 	kind  string
+	zone  bool      // it is a danger zone
 	renew time.Time // zero: never
 }
 
 // paint keeps the device's map equal to its picture, and ends the connection when the device ends.
 func (s *session) paint(ctx context.Context) {
-	shown := make(map[string]shownItem)
-	for uid, kind := range s.device.everSent() {
-		shown[uid] = shownItem{kind: kind}
-	}
+	shown := s.device.everSent()
 	jobs.Poke(s.repaint)
 	for range jobs.EveryOrPoked(ctx, paintEvery, s.repaint) {
 		p, err := s.account.Picture()
@@ -37,32 +32,17 @@ func (s *session) paint(ctx context.Context) {
 			return
 		}
 		if err == nil { // otherwise the record can't be read now, and the items grow stale
-			s.picture.Store(&p)
-			callers := callersOf(shown)
+			before, dangers := s.picture.Swap(&p), dangersOf(shown)
 			s.send(s.difference(shown, itemsOf(&p, s.inbox.contacts(), s.now()))...)
-			maps.DeleteFunc(callers, func(uid, _ string) bool { return shown[uid].item != nil })
-			if gone := slices.Compact(slices.Sorted(maps.Values(callers))); p.Guest && len(gone) > 0 {
-				// The app shows them as cancelled, though only their disclosure may have ended.
-				s.say(fmt.Sprintf(textAlertGone, excerpt(strings.Join(gone, "、"))))
+			maps.DeleteFunc(dangers, func(uid string, _ shownItem) bool { return shown[uid].item != nil })
+			if p.Guest {
+				s.tellOfGone(dangers, before.Groups, p.Groups)
 			}
 			if s.takesTexts.Load() {
 				s.show(p.Texts...)
 			}
 		}
 	}
-}
-
-// callersOf says for each shown alert whose it is. That isn't known of one from an earlier connection.
-func callersOf(shown map[string]shownItem) map[string]string {
-	callers := make(map[string]string)
-	for uid, x := range shown {
-		if a, known := x.item.(Alert); known {
-			callers[uid] = marked(a.Name, a.Exercise) + "的"
-		} else if x.kind == cot.Alert {
-			callers[uid] = "此前的" // "earlier"
-		}
-	}
-	return callers
 }
 
 // difference returns the events that turn shown into wanted, removals first, and updates shown.
@@ -76,12 +56,13 @@ func (s *session) difference(shown map[string]shownItem, wanted []item) (events 
 			continue
 		}
 		e := x.event(now)
-		fresh := shownItem{item: x, kind: e.Type}
+		d, isDrawing := x.(drawing)
+		fresh := shownItem{item: x, kind: e.Type, zone: isDrawing && d.Danger}
 		if _, ages := x.(Unit); !ages {
 			fresh.renew = now.Add(e.Stale.Sub(now) / 2)
 		}
 		shown[uid], updates = fresh, append(updates, e)
-		s.device.noteSent(uid, e.Type)
+		s.device.noteSent(uid, fresh)
 	}
 	for uid, old := range shown {
 		if !stays[uid] {

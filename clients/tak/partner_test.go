@@ -189,3 +189,17 @@ func TestChatterPushesNoFlashMessageOutOfADevicesBacklog(t *testing.T) {
 	}
 	r.join(r.pack(wire.TAKRequest{Partner: partner})).await("上山")
 }
+
+func TestADeviceIsToldThatAWithdrawnZoneMayStillBeOne(t *testing.T) {
+	r := newRig(t)
+	partner := r.addPartner()
+	guest := r.join(r.pack(wire.TAKRequest{Partner: partner, Name: "一号艇"}))
+	r.Do(command.AnnotationSet, state.AnnotationChange{ID: apitest.NewID(), Shape: state.AnnotationShape{
+		Kind: "area", Text: "河滩", Danger: true,
+		Points: []state.AnnotationPoint{{Lat: 30, Lon: 120}, {Lat: 30, Lon: 120.1}, {Lat: 30.1, Lon: 120}}}})
+	disclosure := r.disclose(partner, false)
+	guest.await("河滩")
+	r.Do(command.DisclosureWithdraw, state.IDKey{ID: disclosure})
+	guest.await("收不到“一组”")
+	guest.await("“河滩”危险区不再显示")
+}

@@ -26,8 +26,11 @@ const (
 	textAlertRaised   = "求救已发出，等待值班员接警。"
 	textAlertUnsure   = "求救可能还没有送到值班室。请同时打电话。"
 	textCancelForDesk = "我已在 TAK 上取消报警，请核实。"
-	textAlertGone     = "%s求救不再显示：可能已解除，也可能只是共享已结束。请向值班室核实，不要当作人员已安全。"
 	textCancelled     = "已告知值班室。求救由值班员核实后解除。"
+
+	textAlertGone = "%s求救不再显示：可能已解除，也可能只是共享已结束或中断。请向值班室核实，不要当作人员已安全。"
+	textZoneGone  = "%s危险区不再显示：可能已撤销，也可能只是共享已结束或中断。请向值班室核实，不要当作已安全。"
+	textGroupGone = "现在收不到%s的消息和命令：共享已结束或中断。已收到的命令并未因此取消，有事请打电话。"
 
 	textHowToConfirm = "\n请回复“收到 %s”确认。"
 	textConfirmed    = "已确认："

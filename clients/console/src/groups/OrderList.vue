@@ -101,7 +101,9 @@ const someMissing = computed(() =>
     <b v-if="order.unheard" class="bad" role="alert" data-testid="order-unheard">{{ $t('order.unheard') }}</b>
     <b v-if="order.unwritten" class="bad" role="alert">{{ $t('order.unwritten') }}</b>
     <small v-if="groupsOf(order).some((n) => record.groups.get(n)?.open)" class="warn">{{ $t('folders.open_order') }}</small>
-    <ReadersLine what="order" :to="reached(groupsOf(order), record.patchOf)" :marked="!!order.exercise" />
+    <ReadersLine
+      what="order" :to="reached(groupsOf(order), record.patchOf)" :marked="!!order.exercise" :unsent="order.unwritten"
+    />
     <b v-if="order.called.length >= MAX_ENTRIES" class="bad">{{ $t('folders.list_full', { n: MAX_ENTRIES }) }}</b>
     <b v-if="signalOnly" class="warn" data-testid="order-signal-only">{{ reachWords.order.signalOnly(signalOnly) }}</b>
     <OrderCalls v-if="session.has('admit_call')" :order="order" :signal-only="deliveries.summaries.get(order.id)?.signal_only" />

@@ -60,6 +60,10 @@ function open(): void {
       <small class="grow warn">{{ $t('partners.alert_gone', { name: withMark(a, a.name) }) }}</small>
       <button class="small" @click="partners.forget(a.id)">{{ $t('partners.order_seen') }}</button>
     </div>
+    <div v-for="kind in partners.goneDangersOf(partner)" :key="kind" class="row">
+      <small class="grow warn">{{ $t(`partners.gone.${kind}`) }}</small>
+      <button class="small" @click="partners.forgetDangers(partner.id, kind)">{{ $t('partners.order_seen') }}</button>
+    </div>
     <small v-for="d in partners.ending(partner)" :key="d.id" class="warn">
       {{ $t('partners.ends_soon', { kinds: kindsInWords(d), at: stamp(d.until) }) }}
     </small>

@@ -16,7 +16,12 @@ const props = defineProps<{ path: string; atlas?: Atlas }>()
 defineSlots<{ group?: (x: { group: DisclosedGroup }) => unknown; direct?: () => unknown }>()
 const { picture, failed, onlyOrders } = usePicture(props.path)
 const { gone } = useGoneAlerts(() => picture.value?.alerts)
-const goneDangers = useGoneDangers(() => picture.value)
+const goneDangers = useGoneDangers(() => picture.value && [{
+  ...picture.value, partner: props.path, orders: picture.value.messages.filter((m) => m.order),
+  replaced: picture.value.warnings.flatMap((w) => w.replaces ?? []),
+}])
+const warnings = computed(() =>
+  [...picture.value?.warnings ?? []].sort((a, b) => Number(!!a.over) - Number(!!b.over) || b.at - a.at))
 const map = ref<{ show: (at: Place) => void }>()
 const MOST_ROWS = 200
 const hasPlaces = computed(() => {
@@ -41,7 +46,7 @@ const messagesOf = (g: DisclosedGroup) => picture.value!.messages.filter((m) => 
         {{ $t('partners.from_until', { site: picture.site, until: `${day(picture.until)} ${clock(picture.until)}` }) }}
       </span>
       <b v-if="picture.incomplete" class="bad">{{ $t('partners.incomplete') }}</b>
-      <b v-for="kind in goneDangers" :key="kind" class="warn">{{ $t(`partners.gone.${kind}`) }}</b>
+      <b v-for="kind in goneDangers.kindsOf(path)" :key="kind" class="warn">{{ $t(`partners.gone.${kind}`) }}</b>
       <b v-for="a in gone" :key="a.id" class="warn">{{ $t('partners.alert_gone', { name: withMark(a, a.name) }) }}</b>
       <section v-for="a in picture.alerts" :key="a.id" class="alert">
         <h3>{{ $t('partners.kind.alerts') }}：{{ withMark(a, a.name) }}</h3>
@@ -56,7 +61,7 @@ const messagesOf = (g: DisclosedGroup) => picture.value!.messages.filter((m) => 
           <template v-if="x.level && x.level <= 4"> · {{ $t(`partners.level.${x.level}`) }}</template>
         </span>
       </section>
-      <section v-for="w in picture.warnings" :key="w.id" class="warning" :class="`tint-${w.colour}`">
+      <section v-for="w in warnings" :key="w.id" class="warning" :class="`tint-${w.colour}`">
         <h3>{{ withMark(w, w.title) }} <small class="dim">{{ stamp(w.at) }}</small></h3>
         <p>{{ w.text }}</p>
       </section>

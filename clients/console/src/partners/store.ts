@@ -5,11 +5,12 @@ import { explain } from '../ui/fault'
 import { now } from '../ui/time'
 import { get } from '../wire/http'
 import type { DisclosedKind, DisclosureList, ID, List, Num, PartnerInfo, PartnerPlaces } from '../wire/types'
-import { useGoneAlerts } from './gone'
+import { useGoneAlerts, useGoneDangers } from './gone'
 import { standingOrders } from './orders'
 import { endsSoon, readersOf, stageOf } from './scope'
 
 const [POLL_MS, IDLE_POLL_MS] = [1500, 15000]
+const MOST_ORDERS = 3
 
 /** The partners, what is disclosed to them, and the places that their sites show us. */
 export const usePartners = defineStore('partners', () => {
@@ -61,13 +62,15 @@ export const usePartners = defineStore('partners', () => {
   const seen = reactive(new Set<ID>())
   const ordersOf = (p: PartnerInfo) =>
     standingOrders(places.value.find((x) => x.partner === p.id)?.orders ?? [], now.value)
-      .filter((m) => !seen.has(m.id))
+      .slice(0, MOST_ORDERS).filter((m) => !seen.has(m.id))
   const warningsOf = (p: PartnerInfo) =>
     places.value.find((x) => x.partner === p.id)?.warnings?.filter((w) => !seen.has(w.id)) ?? []
   const alertPlaces = computed(() => places.value.flatMap((p) => p.alerts.flatMap((a) => a.point ?? [])))
   const { gone, forget } = useGoneAlerts(() =>
     (failed.value ? undefined : places.value.flatMap((p) => p.alerts.map((a) => ({ ...a, partner: p.partner })))))
   const goneAlertsOf = (p: PartnerInfo) => (p.link?.up ? gone.value.filter((a) => a.partner === p.id) : [])
+  const goneDangers = useGoneDangers(() => (failed.value ? undefined : places.value))
+  const goneDangersOf = (p: PartnerInfo) => (p.link?.up ? goneDangers.kindsOf(p.id) : [])
   const ending = (p: PartnerInfo) => disclosuresOf(p).filter((d) => endsSoon(d, disclosuresOf(p), now.value))
   /** A cut takes the partner's alerts off the desk, which must not look like their end. */
   const RECENT_CUT_MS = 3600e3
@@ -75,7 +78,7 @@ export const usePartners = defineStore('partners', () => {
     now.value - (p.link.since ?? 0) < RECENT_CUT_MS || disclosuresOf(p).some((d) => stageOf(d, now.value) === 'in_force'))
   /** The partners that need a dispatcher. */
   const tasks = computed(() => list.value.filter((p) => waiting(p) || p.link?.offers || isCutOff(p)
-    || [alertsOf, ordersOf, warningsOf, goneAlertsOf, ending].some((of) => of(p).length)))
+    || [alertsOf, ordersOf, warningsOf, goneAlertsOf, goneDangersOf, ending].some((of) => of(p).length)))
   const urgent = computed(() => list.value.some((p) => p.link?.alerts || ordersOf(p).length))
   const readers = (groups: Num[], marked: boolean, kind?: DisclosedKind) =>
     readersOf(list.value, disclosures.value?.items ?? [], { groups, marked, kind, now: now.value })
@@ -83,5 +86,6 @@ export const usePartners = defineStore('partners', () => {
   return {
     list, disclosures, places, failed, chosenID, tab, tasks, urgent, alertPlaces, seen,
     load, disclosuresOf, waiting, alertsOf, ordersOf, warningsOf, goneAlertsOf, forget, ending, isCutOff, readers,
+    goneDangersOf, forgetDangers: goneDangers.forget,
   }
 })

@@ -64,8 +64,10 @@ export const zh = {
     ends_soon: '共享（{kinds}）将于 {at} 到期，如仍需要请重新申请', in_area: '范围内还有{name}的 {n} 人，不在以上人数之内，请电话通知',
     put_away: '收起', more_news: '另有 {n} 条', earlier: '更早的 {n} 条', gone_incident: '（已办结或已合并，不再更新）',
     taken_there: '对方调度员已受理', untaken_there: '对方尚未受理，请电话联系', on_map: '地图', more_alerts: '另有 {n} 条求救',
-    cut_hides: '看不到对方的求救和位置，联合通话组不通，请电话联系。', n_wait: '{n} 项共享等待批准',
+    cut_hides: '看不到对方的求救、命令、预警和位置，联合通话组不通，请电话联系。', n_wait: '{n} 项共享等待批准',
     readers: {
+      no_quorum: '多数节点通信中断：协同单位{names}现在收不到文字，也听不到语音，请电话通知',
+      unsent: '此令的文字还没有发出，协同单位{names}看不到，请立即电话通知',
       message: {
         reached: '协同单位{names}能看到此消息（没有回执）', cutOff: '协同单位{names}不在线，现在收不到，请电话告知',
         outsideExercise: '{names}收不到演练消息；要让对方收到，请按真实消息发送',
@@ -93,6 +95,7 @@ export const zh = {
     too_many_partners: '协同单位最多 32 个，请先移除不用的', bad_partner: '协同单位的类型不对',
     bad_partner_address: '请填写 1 至 8 个“地址:端口”', bad_invitation: '邀请码不完整，请重新复制',
     partner_identity: '另一个站点试图使用此邀请码', partner_invitation_old: '邀请码已超过 24 小时',
+    behind: '服务器节点故障，暂时不能提供最新内容',
     partner_link_down: '与对方的连接中断', partner_too_much: '发送过多过快',
     partner_malformed: '内容为空、过长或无法识别', not_disclosed: '请求的内容未共享',
     bad_disclosure: '共享内容的组合不对', bad_disclosure_time: '共享须在 30 天内结束',
@@ -184,6 +187,8 @@ export const en: typeof zh = {
     more_alerts: '{n} more alerts', n_wait: '{n} disclosures wait for approval',
     cut_hides: 'Its alerts and locations are hidden, and joint groups are apart. Telephone it.',
     readers: {
+      no_quorum: 'Without a quorum, {names} get neither texts nor speech: telephone them',
+      unsent: 'The order’s text has not left, so {names} cannot see it: telephone them at once',
       message: {
         reached: 'Partners read this, without receipts: {names}', cutOff: 'Offline, so telephone them: {names}',
         outsideExercise: 'Send it as real, or these partners won’t get it: {names}',
@@ -219,6 +224,7 @@ export const en: typeof zh = {
     bad_invitation: 'The invitation is not whole: copy it again',
     partner_identity: 'Another site tried to use the invitation',
     partner_invitation_old: 'The invitation is older than 24 hours',
+    behind: 'This server cannot show what is new',
     partner_link_down: 'There is no link to the partner', partner_too_much: 'Too much was sent',
     partner_malformed: 'It is empty, too long or unreadable', not_disclosed: 'That is not disclosed',
     bad_disclosure: 'These choices do not fit together', bad_disclosure_time: 'A disclosure ends within 30 days',

@@ -8,7 +8,7 @@ import { attempt } from '../ui/fault'
 import { go } from '../ui/view'
 import type { Notice, Recipient } from '../wire/types'
 import CoverageTab from './CoverageTab.vue'
-import { ordersAfter } from './later_orders'
+import { ordersAfter, wordsOfOrder } from './later_orders'
 import { endOf, flagsOf } from './notice'
 import NoticeActions from './NoticeActions.vue'
 import NoticeBadge from './NoticeBadge.vue'
@@ -59,7 +59,7 @@ function showPeople(f: Filter): void { filter.value = f; tab.value = 'people' }
       {{ line }}
     </p>
     <p v-for="o in ordersAfter(notice)" :key="o.id" class="verdict bad" data-testid="notice-later-order">
-      {{ $t('warnings.later_order', { text: o.order }) }}
+      {{ $t('warnings.later_order', wordsOfOrder(o)) }}
     </p>
     <NoticeDelivery :notice="notice" @open="person = $event" />
     <PlanProposals :notice="notice" />

@@ -1,4 +1,6 @@
+import { groupsOf } from '../groups/orders'
 import { useRecord } from '../record/store'
+import { stamp } from '../ui/time'
 import type { Notice, RollCall } from '../wire/types'
 
 const MOST = 3
@@ -9,3 +11,6 @@ export function ordersAfter(n: Notice): RollCall[] {
   return [...useRecord().rollcalls.values()].filter((r) => r.order && r.start >= n.at && (!r.exercise || n.exercise))
     .sort((a, b) => b.start - a.start).slice(0, MOST)
 }
+
+export const wordsOfOrder = (r: RollCall) =>
+  ({ text: r.order, at: stamp(r.start), groups: groupsOf(r).map((n) => useRecord().nameOf(n)).join('、') })

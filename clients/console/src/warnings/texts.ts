@@ -9,7 +9,7 @@ const warningsZh = {
   drill: '【演练】', until: '有效至 {at}', from: '来自 {source}', overdue: '超时 {n}', orphan: '未收到原预警',
   elsewhere: '不涉及本地', later: '查看最新一条', earlier: '查看上一条', extend: '延期', cancel: '解除预警',
   stop: '停止发送', more_hours: '+{n} 小时', cancel_note: '解除原因（随通知发出，可不填）',
-  later_order: '此后下达了撤离令“{text}”。对该命令涉及的人，不要转告解除，以撤离令为准。',
+  later_order: '此后 {at} 向{groups}下达了撤离令“{text}”。对该命令涉及的人，不要转告解除，以撤离令为准。',
   follows: '将通知收到过这条预警的人（含仍在共享的协同单位）；只能用电话找到的人会接到电话。通知不到的人会列在页面最上方。',
   stop_warning: '停止发送“{title}”？\n本站点不再发短信、打电话，预警从各人的页面上消失，但不会通知任何人。'
     + '险情已过，请用“解除预警”。',
@@ -261,7 +261,7 @@ const warningsEn: typeof warningsZh = {
   orphan: 'original never came', elsewhere: 'not for us', later: 'Show the latest', earlier: 'Show the one before',
   extend: 'Extend', cancel: 'Lift', stop: 'Stop sending', more_hours: '+{n} h',
   cancel_note: 'Reason (optional; it is sent too)',
-  later_order: 'An order has followed: “{text}”. Do not pass this all-clear on to its people.',
+  later_order: 'An order to {groups} followed at {at}: “{text}”. Do not pass this all-clear on to its people.',
   follows: 'It goes to everybody who got this warning, by a call if nothing else reaches them. '
     + 'Those not reached are named at the top.',
   stop_warning: 'Stop sending "{title}"?\nTexts and calls end at this site, and pages stop showing it, '

@@ -2467,6 +2467,7 @@ export interface PartnerPlaces {
   annotations: DisclosedAnnotation[]
   orders: DisclosedMessage[]
   warnings: DisclosedWarning[]
+  replaced?: ID[]
 }
 
 /** state.PartnerRefusal */
@@ -4337,6 +4338,8 @@ export interface TimelineFile {
   type: string
   size: number
   ref?: string
+  came?: number
+  awaited?: boolean
 }
 
 /** timeline.Gap */
@@ -4375,6 +4378,8 @@ export interface TimelineItem {
   coverage?: TimelineCoverage
   signed?: TimelineSignature[]
   bearers?: string[]
+  late_at?: TimelineLateSite[]
+  late_sites?: number
   relayed?: boolean
   earlier?: boolean
 }
@@ -4394,6 +4399,13 @@ export type TimelineKind =
     | 'log'
     | 'link'
     | 'position'
+
+/** timeline.LateSite */
+export interface TimelineLateSite {
+  name: string
+  after?: number
+  never?: boolean
+}
 
 /** timeline.Mark */
 export interface TimelineMark {

@@ -3,7 +3,7 @@ import { nextTick, shallowRef } from 'vue'
 import { useGoneAlerts, useGoneDangers } from '../../src/partners/gone'
 import { partnerDrawings, partnerMarkers, partnerOf } from '../../src/partners/markers'
 import { endsSoon, readersOf } from '../../src/partners/scope'
-import type { DisclosedAlert, Disclosure, PartnerInfo, PartnerPlaces, Picture } from '../../src/wire/types'
+import type { DisclosedAlert, Disclosure, PartnerInfo, PartnerPlaces } from '../../src/wire/types'
 
 describe('the partners that read a group', () => {
   const partners = [
@@ -59,13 +59,14 @@ it('names an alert that has left the picture, but not one that a cut hides or a 
 })
 
 it('says that an order or a warning is withdrawn, but nothing of a warning that is lifted', async () => {
-  const picture = (rest: object) => ({ messages: [], warnings: [], annotations: [], ...rest }) as unknown as Picture
-  const messages = [{ id: 'o', order: true, at: Date.now() }]
-  const shown = shallowRef(picture({ messages, warnings: [{ id: 'rain' }, { id: 'wind' }] }))
-  const gone = useGoneDangers(() => shown.value)
-  const after = async (next: object) => { shown.value = picture(next); await nextTick(); return gone.value }
-  const allClear = { id: 'clear', replaces: 'rain', over: true }
-  expect(await after({ messages, warnings: [allClear, { id: 'wind' }] })).toEqual([])
-  expect(await after({ messages, warnings: [{ id: 'wind' }] })).toEqual([])
+  const places = (rest: object) => [{ partner: 'a', orders: [], warnings: [], annotations: [], ...rest }]
+  const orders = [{ id: 'o', at: Date.now() }]
+  const shown = shallowRef(places({ orders, warnings: [{ id: 'rain' }, { id: 'wind' }] }))
+  const { kindsOf } = useGoneDangers(() => shown.value)
+  const after = async (next: object) => { shown.value = places(next); await nextTick(); return kindsOf('a') }
+  expect(await after({ orders, warnings: [{ id: 'clear', over: true }, { id: 'wind' }], replaced: ['rain'] }))
+    .toEqual([])
+  expect(await after({ orders, warnings: [{ id: 'wind' }] })).toEqual([])
   expect(await after({})).toEqual(['order', 'warning'])
+  expect(kindsOf('b')).toEqual([])
 })

@@ -1,0 +1,57 @@
+package tak
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/guantong-net/guantong/clients/tak/cot"
+)
+
+// dangersOf returns the alerts and danger zones among the shown items.
+func dangersOf(shown map[string]shownItem) map[string]shownItem {
+	dangers := make(map[string]shownItem)
+	for uid, x := range shown {
+		if x.zone || x.kind == cot.Alert {
+			dangers[uid] = x
+		}
+	}
+	return dangers
+}
+
+// tellOfGone warns a partner's device, whose app shows as over what may only be no longer disclosed.
+func (s *session) tellOfGone(dangers map[string]shownItem, before, now []Group) {
+	var callers, zones, groups []string
+	for _, x := range dangers {
+		if x.zone {
+			zones = append(zones, x.name())
+		} else {
+			callers = append(callers, x.name())
+		}
+	}
+	for _, g := range before {
+		if !slices.ContainsFunc(now, func(other Group) bool { return other.Key == g.Key }) {
+			groups = append(groups, "“"+g.Name+"”")
+		}
+	}
+	s.sayOf(groups, textGroupGone)
+	s.sayOf(zones, textZoneGone)
+	s.sayOf(callers, textAlertGone)
+}
+
+func (s *session) sayOf(names []string, format string) {
+	if slices.Sort(names); len(names) > 0 {
+		s.say(fmt.Sprintf(format, excerpt(strings.Join(slices.Compact(names), "、"))))
+	}
+}
+
+// name isn't known of an item from an earlier connection.
+func (x shownItem) name() string {
+	switch item := x.item.(type) {
+	case Alert:
+		return marked(item.Name, item.Exercise) + "的"
+	case drawing:
+		return "“" + marked(item.Text, item.Exercise != "") + "”"
+	}
+	return "此前的" // "earlier"
+}
