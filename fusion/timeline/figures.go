@@ -169,7 +169,8 @@ func (t *tally) add(x Item, began Millis) {
 	case Report:
 		same := func(y Item) bool { return y.Site == x.Site && y.Incoming == x.Incoming && y.Filed == x.Filed }
 		isReport := x.What == "first" || x.What == "follow_up" || x.What == "final"
-		if isReport && x.At >= began && !slices.ContainsFunc(t.FirstReports, same) {
+		counts := x.At >= began || x.Filed // the report that opened the incident was signed before that
+		if isReport && counts && !slices.ContainsFunc(t.FirstReports, same) {
 			x.Files = nil
 			t.FirstReports = append(t.FirstReports, x)
 		}

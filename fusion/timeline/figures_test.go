@@ -181,7 +181,7 @@ func TestAGatheredFirstReportBelongsToTheIncidentThatItIsFiledUnderHere(t *testi
 	p := newProvince(t)
 	var last fusion.ID
 	for _, title := range []string{"滑坡", "泄漏"} {
-		form := state.ReportForm{Kind: "11A01", Title: title, Occurred: p.began}
+		form := state.ReportForm{Kind: "11A01", Title: title}
 		last = p.township.Do(command.ReportDraft, state.ReportDrafting{Form: form})
 		draft := must(p.township.State().Report(last))
 		p.township.Do(command.ReportSign, state.ReportSigning{ID: last, Revision: draft.Revision})
@@ -191,11 +191,11 @@ func TestAGatheredFirstReportBelongsToTheIncidentThatItIsFiledUnderHere(t *testi
 		About: must(p.county.State().Report(last)).Incident}
 	r := review{p, p.county, p.county.Do(command.TimelineSet, leak)}
 	r.gather(3)
-	var filed []bool
+	var filed []string
 	for _, x := range r.figures().FirstReports {
-		if x.Site == 3 {
-			filed = append(filed, x.Filed)
+		if x.Site == 3 && x.Filed {
+			filed = append(filed, x.Text[:len("泄漏")])
 		}
 	}
-	wantText(t, "filed", filed, "[false true]")
+	wantText(t, "filed", filed, "[泄漏]")
 }

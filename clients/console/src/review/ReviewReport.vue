@@ -106,7 +106,8 @@ const spellLine = (s: TimelineSpell) => [
           <td class="text">
             {{ $t(x.incoming ? 'review.report.first_in' : 'review.report.first_out') }}{{ incidentNote(x) }}
           </td>
-          <td>{{ moment(x.at) }}</td><td>{{ duration(x.at - figures.began) }}</td>
+          <td>{{ moment(x.at) }}</td>
+          <td>{{ x.at < figures.began ? $t('review.report.before_start') : duration(x.at - figures.began) }}</td>
           <td class="text">{{ labelOf(x) }} {{ x.text?.split('\n')[0] }}（{{ partiesOf(x) }}）</td>
         </tr>
       </tbody>

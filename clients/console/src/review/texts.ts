@@ -160,7 +160,7 @@ export const zh = {
       zones: '危险区告警到接警', unanswered_zones: '时段内无人处理的危险区告警 {n} 起：',
       reports: '三、首报用时（从 {at} 算起）', first_in: '首次接报', first_out: '首次签发上报',
       other_incident: '（属于其他事件）', unfiled: '（本站未归入本事件，可能属于其他事件）',
-      whole_span: '除另有注明的，各项数字统计整个时段，含同期的其他事件。', no_reports: '时段内没有信息报告。',
+      before_start: '早于开始', whole_span: '除另有注明的，各项数字统计整个时段，含同期的其他事件。', no_reports: '时段内没有信息报告。',
       reaches: '四、覆盖率与确认用时',
       reaches_hint: '人数是生成报告时的最终结果，已汇集站点的则截至汇集时；'
         + '最快、中位、最慢是从发出到确认的用时，含值班员联系后代为登记的，不含发布人本人，只计时段内的。'
@@ -390,7 +390,7 @@ export const en: typeof zh = {
       zones: 'Alerts of danger zones', unanswered_zones: '{n} alerts of zones not taken within the span: ',
       first_in: 'First received',
       first_out: 'First signed', other_incident: ' (of another incident)',
-      unfiled: ' (not filed here under this incident)',
+      unfiled: ' (not filed here under this incident)', before_start: 'before it',
       whole_span: 'Unless marked, the figures count the whole span, with its other incidents.',
       no_reports: 'There is no incident report in the span.',
       reaches: '4. Coverage, and time to confirm',
