@@ -120,6 +120,8 @@ func (in Wants) apply(m *Machine) {
 			m.wants[w.Hash] = &download{Want: w, order: m.lastOrder, retryAt: make(map[LinkID]time.Time)}
 		} else if w.Precedence.Above(old.Precedence) && old.link == nil {
 			old.Precedence = w.Precedence
+		} else if m.hasFasterLink(old) {
+			m.cancelDownload(old) // startDownloads resumes it there
 		}
 	}
 	for h, d := range m.wants {
@@ -128,6 +130,16 @@ func (in Wants) apply(m *Machine) {
 			delete(m.wants, h)
 		}
 	}
+}
+
+// hasFasterLink reports whether a much faster link to the same neighbour could take a running download over.
+func (m *Machine) hasFasterLink(d *download) bool {
+	const muchFaster = 4
+	if d.link == nil {
+		return false
+	}
+	best := m.bestSource(d)
+	return best != nil && best.neighbour == d.link.neighbour && best.profile.Rate > muchFaster*d.link.profile.Rate
 }
 
 // cancelDownload tells a neighbour to send no more of a content.
