@@ -1,7 +1,6 @@
 package mumble
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -84,12 +83,6 @@ type Text struct {
 	VoiceNote   bool        // the app gets only word of it, which is no delivery
 	AllClear    bool        // it says that a warning is over
 	Replaces    []fusion.ID // the warning's earlier messages
-}
-
-// OldestFirst sorts texts, since a chat's last line reads as what holds now.
-func OldestFirst(list []Text) []Text {
-	slices.SortStableFunc(list, func(a, b Text) int { return cmp.Compare(a.At, b.At) })
-	return list
 }
 
 func (p *Profile) sees(n fusion.Number) bool {

@@ -18,6 +18,7 @@ const (
 
 // inbox has the texts that were sent to an app.
 type inbox struct {
+	sequence    Sequence
 	shown       []shownText
 	read        position // as far as the app has reported
 	countsPongs bool
@@ -85,6 +86,9 @@ func (s *session) show(t Text) {
 	i := in.indexOf(t.ID)
 	if i >= 0 && in.shown[i].checksum == checksum {
 		return
+	}
+	if !forOthers {
+		t.Body = in.sequence.Place(t)
 	}
 	s.send(protocol.TextMessage, s.messageOf(t))
 	if i >= 0 {

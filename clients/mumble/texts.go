@@ -51,6 +51,8 @@ const (
 	textExpiring      = "讲话时间还剩 %d 秒。"
 	textNobodyHears   = "组内现在没有人在听。"
 
+	textWrittenAt          = "（写于%s，迟到）"
+	textLaterOrder         = "\n注意，此后%s还有：%s"
 	textAge                = "（%d 分钟前）"
 	textHowToConfirm       = "\n请回复“收到”确认。"
 	textHowToConfirmByCode = "\n请回复“收到 %s”确认。"

@@ -21,6 +21,9 @@ type inbox struct {
 	texts   map[string]Text // by the ID that the app knows
 	order   []string
 	writers []contact
+
+	showing  sync.Mutex // held until a text is sent, so that sequence has the order in which the app gets them
+	sequence mumble.Sequence
 }
 
 func (b *inbox) add(id string, t Text) (isNew bool) {
@@ -61,6 +64,8 @@ func (b *inbox) contacts() []contact {
 }
 
 func (s *session) show(texts ...Text) {
+	s.inbox.showing.Lock()
+	defer s.inbox.showing.Unlock()
 	for _, t := range texts {
 		s.showOnce(t)
 	}
@@ -72,7 +77,7 @@ func (s *session) showOnce(t Text) {
 	if !s.inbox.add(id, t) {
 		return
 	}
-	from, body, writer := contact{uidDutyRoom, nameDutyRoom}, t.Body, cmp.Or(t.Sender, t.From.String())
+	from, body, writer := contact{uidDutyRoom, nameDutyRoom}, s.inbox.sequence.Place(t), cmp.Or(t.Sender, t.From.String())
 	groups := s.picture.Load().Groups
 	if i := slices.IndexFunc(groups, func(g Group) bool { return g.Number == t.Group }); i >= 0 {
 		from = contact{uidPrefix + groups[i].Key, groups[i].Name}

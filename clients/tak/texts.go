@@ -16,7 +16,7 @@ const (
 	textHeld        = "消息已暂存在服务器，恢复后送出。"
 	textTooLong     = "消息超过 1000 字，没有发出。"
 	textHeldRefused = "暂存的消息没有送出，请重发："
-	textNoSuchRoom  = "不能发给这个对象。请在联系人中选择通话组或值班室。没有发出："
+	textNoSuchRoom  = "现在不能发给这个对象，它可能已停用，或共享已中断。请在联系人中另选通话组或值班室。没有发出："
 	textAge         = "（%d 分钟前）"
 	textLocatedAt   = "定位时间 "
 

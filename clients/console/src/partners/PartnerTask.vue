@@ -5,6 +5,7 @@ import Icon from '../ui/Icon.vue'
 import { stamp } from '../ui/time'
 import { go } from '../ui/view'
 import type { PartnerInfo } from '../wire/types'
+import LaterOrder from './LaterOrder.vue'
 import LinkChip from './LinkChip.vue'
 import { withMark } from './mark'
 import { kindsInWords } from './scope'
@@ -13,7 +14,8 @@ import { usePartners } from './store'
 /** A partner that needs a dispatcher: it has alerts or orders, is cut off, or waits for our word. */
 const props = defineProps<{ partner: PartnerInfo }>()
 const [partners, map] = [usePartners(), useMap()]
-const MOST_ALERTS = 3
+const [MOST_ALERTS, MOST_ORDERS] = [3, 3]
+const orders = computed(() => partners.ordersOf(props.partner))
 const alerts = computed(() => [...partners.alertsOf(props.partner)].sort((a, b) => Number(!!a.taken) - Number(!!b.taken)))
 
 function open(): void {
@@ -25,18 +27,22 @@ function open(): void {
 </script>
 
 <template>
-  <article class="panel col" :class="{ urgent: partner.link?.alerts || partners.ordersOf(partner).length }" data-testid="partner-task">
+  <article class="panel col" :class="{ urgent: partner.link?.alerts || orders.length }" data-testid="partner-task">
     <div class="row">
       <Icon name="site" /><b class="grow">{{ $t('tak.of_partner', { name: partner.name }) }}</b>
       <button class="small" @click="open">{{ $t('tasks.handle') }}</button>
     </div>
-    <div v-for="m in partners.ordersOf(partner)" :key="m.id" class="row" role="alert" data-testid="partner-order">
+    <div v-for="m in orders.slice(0, MOST_ORDERS)" :key="m.id" class="row" role="alert" data-testid="partner-order">
       <span class="grow">
         <b class="bad">{{ withMark(m, m.text) }}</b> <small class="dim">{{ stamp(m.at) }} {{ m.name }}</small>
+        <LaterOrder :after="m" :among="partners.allOrdersOf(partner)" />
         <small v-if="partners.list.length > 1" class="warn">{{ ' ' + $t('partners.not_passed_on') }}</small>
       </span>
       <button class="small" @click="partners.seen.add(m.id)">{{ $t('partners.order_seen') }}</button>
     </div>
+    <b v-if="orders.length > MOST_ORDERS" class="bad">
+      {{ $t('partners.more_news', { n: orders.length - MOST_ORDERS }) }}
+    </b>
     <div v-for="w in partners.warningsOf(partner)" :key="w.id" class="row" data-testid="partner-warning">
       <details class="grow">
         <summary><b class="bad">{{ withMark(w, w.title) }}</b> <small class="dim">{{ stamp(w.at) }}</small></summary>

@@ -3,6 +3,7 @@ import { computed } from 'vue'
 import { now, stamp } from '../ui/time'
 import type { DisclosedMessage, Picture } from '../wire/types'
 import { seen } from './drafts'
+import LaterOrder from './LaterOrder.vue'
 import { withMark } from './mark'
 import { standingOrders } from './orders'
 
@@ -24,7 +25,10 @@ const news = computed(() => {
 <template>
   <div v-if="news.length" class="scroll col news" role="alert" tabindex="0" data-testid="picture-news">
     <div v-for="m in news.slice(0, MOST)" :key="m.id" class="row" :class="{ flash: m.flash }">
-      <b class="grow">{{ withMark(m, m.text) }} <small>{{ stamp(m.at) }} {{ m.name }}</small></b>
+      <b class="grow">
+        {{ withMark(m, m.text) }} <small>{{ stamp(m.at) }} {{ m.name }}</small>
+        <LaterOrder :after="m" :among="[...picture.messages, ...picture.direct ?? []]" />
+      </b>
       <button class="small" @click="seen.add(m.id)">{{ $t('partners.put_away') }}</button>
     </div>
     <b v-if="news.length > MOST">{{ $t('partners.more_news', { n: news.length - MOST }) }}</b>

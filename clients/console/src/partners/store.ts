@@ -10,7 +10,6 @@ import { standingOrders } from './orders'
 import { endsSoon, readersOf, stageOf } from './scope'
 
 const [POLL_MS, IDLE_POLL_MS] = [1500, 15000]
-const MOST_ORDERS = 3
 
 /** The partners, what is disclosed to them, and the places that their sites show us. */
 export const usePartners = defineStore('partners', () => {
@@ -60,9 +59,8 @@ export const usePartners = defineStore('partners', () => {
   const waiting = (p: PartnerInfo) => disclosuresOf(p).filter((d) => stageOf(d, now.value) === 'waits').length
   const alertsOf = (p: PartnerInfo) => places.value.find((x) => x.partner === p.id)?.alerts ?? []
   const seen = reactive(new Set<ID>())
-  const ordersOf = (p: PartnerInfo) =>
-    standingOrders(places.value.find((x) => x.partner === p.id)?.orders ?? [], now.value)
-      .slice(0, MOST_ORDERS).filter((m) => !seen.has(m.id))
+  const allOrdersOf = (p: PartnerInfo) => places.value.find((x) => x.partner === p.id)?.orders ?? []
+  const ordersOf = (p: PartnerInfo) => standingOrders(allOrdersOf(p), now.value).filter((m) => !seen.has(m.id))
   const warningsOf = (p: PartnerInfo) =>
     places.value.find((x) => x.partner === p.id)?.warnings?.filter((w) => !seen.has(w.id)) ?? []
   const alertPlaces = computed(() => places.value.flatMap((p) => p.alerts.flatMap((a) => a.point ?? [])))
@@ -86,6 +84,6 @@ export const usePartners = defineStore('partners', () => {
   return {
     list, disclosures, places, failed, chosenID, tab, tasks, urgent, alertPlaces, seen,
     load, disclosuresOf, waiting, alertsOf, ordersOf, warningsOf, goneAlertsOf, forget, ending, isCutOff, readers,
-    goneDangersOf, forgetDangers: goneDangers.forget,
+    allOrdersOf, goneDangersOf, forgetDangers: goneDangers.forget,
   }
 })

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { nextTick, shallowRef } from 'vue'
 import { useGoneAlerts, useGoneDangers } from '../../src/partners/gone'
 import { partnerDrawings, partnerMarkers, partnerOf } from '../../src/partners/markers'
+import { orderAfter } from '../../src/partners/orders'
 import { endsSoon, readersOf } from '../../src/partners/scope'
 import type { DisclosedAlert, Disclosure, PartnerInfo, PartnerPlaces } from '../../src/wire/types'
 
@@ -69,4 +70,11 @@ it('says that an order or a warning is withdrawn, but nothing of a warning that 
   expect(await after({ orders, warnings: [{ id: 'wind' }] })).toEqual([])
   expect(await after({})).toEqual(['order', 'warning'])
   expect(kindsOf('b')).toEqual([])
+})
+
+it('finds the latest real order to any of an order’s groups', () => {
+  const order = (at: number, group: string, text: string, exercise = false) =>
+    ({ id: group + at, from: '', name: '', order: true, at, group, text, exercise })
+  const all = [order(1, 'a', '东'), order(1, 'b', '东'), order(2, 'b', '西'), order(3, 'c', '南'), order(4, 'a', '北', true)]
+  expect(all.map((m) => orderAfter(m, all)?.text)).toEqual(['西', '西', undefined, undefined, undefined])
 })

@@ -1,0 +1,66 @@
+package mumble
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// A chat's last line reads as what holds now, but after a cut or a lost quorum texts come in any order.
+
+// OldestFirst sorts texts that are shown together.
+func OldestFirst(list []Text) []Text {
+	slices.SortStableFunc(list, func(a, b Text) int { return cmp.Compare(a.At, b.At) })
+	return list
+}
+
+// Sequence follows the texts that one app is shown. Its zero value is ready for use.
+type Sequence struct {
+	newest state.Millis
+	orders []Text // the newest few, with flash messages
+}
+
+// Place returns a text's words. One that others have overtaken gets its time, and the later orders after it. It isn't
+// called outdated, since another site's clock may be wrong.
+func (s *Sequence) Place(t Text) string {
+	const (
+		keptOrders = 2
+		crossing   = state.Millis(3000) // by so much, ordinary texts cross all the time
+	)
+	if t.At == 0 || (t.Kind != Message && !t.AllClear) {
+		return t.Body
+	}
+	var later string
+	for _, order := range s.orders {
+		if order.At > t.At && order.Body != t.Body {
+			later += fmt.Sprintf(textLaterOrder, timeOf(order), quote(order.Body))
+		}
+	}
+	body := t.Body
+	if later != "" || t.At+crossing < s.newest {
+		body += fmt.Sprintf(textWrittenAt, timeOf(t)) + later
+	}
+	s.newest = max(s.newest, t.At)
+	if t.Urgent && isRealOrder(t) {
+		isSame := func(old Text) bool { return old.ID == t.ID || old.Body == t.Body } // as in two groups
+		s.orders = OldestFirst(append(slices.DeleteFunc(s.orders, isSame), t))
+		s.orders = s.orders[max(0, len(s.orders)-keptOrders):]
+	}
+	return body
+}
+
+func timeOf(t Text) string {
+	return time.UnixMilli(int64(t.At)).In(fusion.Beijing()).Format("15时04分05秒")
+}
+
+func quote(text string) string {
+	const octets = 450
+	if len(text) > octets {
+		return fusion.Shorten(text, octets) + "……"
+	}
+	return text
+}
