@@ -102,9 +102,14 @@ func (p *reading) addEscalations(alert Item, a state.Alert) {
 		text = alert.Text // only that says which alert it is
 	}
 	for _, call := range a.Calls {
+		var reason string
+		if call.From != p.self.Number { // the site that is called dates the call by its arrival
+			reason = "at_arrival"
+		}
 		p.addOwn(Item{Key: fmt.Sprint(alert.Key, " to ", call.To), Of: alert.Of, Site: call.From, Kind: Alert,
 			What: escalated, At: p.answeredAt(call.From, call.At, alert.began()), Unit: alert.Unit, Who: alert.Who,
-			To: []string{p.siteName(call.To)}, Groups: alert.Groups, Text: text, Exercise: alert.Exercise})
+			To: []string{p.siteName(call.To)}, Groups: alert.Groups, Text: text, Reason: reason,
+			Exercise: alert.Exercise})
 	}
 }
 

@@ -9,7 +9,7 @@ import (
 // LateSite is a site that didn't hear speech live, or didn't get a message at once.
 type LateSite struct {
 	Name string `json:"name"`
-	// After is how many milliseconds later its word came that it has all of it. It is 0 if that time isn't recorded.
+	// After is how many milliseconds later its word came that it has the text or a recording; 0: not recorded.
 	After Millis `json:"after,omitempty"`
 	Never bool   `json:"never,omitempty"` // no such word has come
 }
@@ -23,6 +23,9 @@ const (
 func (p *reading) addCarriage(x *Item, id fusion.ID) {
 	list, err := p.view.Carriages(id)
 	p.note(err)
+	if len(list) > 0 && x.Kind != Speech && len(x.Files) > 0 {
+		x.Reason = "files_untracked" // a site's receipt is only for the text
+	}
 	isDated := len(list) < op.MaxAudience // of more sites, the record has only the last one's time
 	for _, c := range list {
 		s := LateSite{Never: !hasCome(x.Kind, c.State)}

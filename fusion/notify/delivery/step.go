@@ -101,7 +101,8 @@ func (l *list) addMissing(s state.RunStep) {
 	}
 	if s.Step.Kind == state.ConferenceStep {
 		for n := range l.people {
-			listed[l.person(n).name] = true
+			u, _ := l.view.Unit(n) // another site's person may have become known only by joining
+			listed[l.person(n).name], listed[n.String()], listed[u.Name] = true, true, true
 		}
 	}
 	for _, name := range s.Result.Missing {

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/notify/delivery"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/warning"
@@ -87,9 +88,12 @@ func TestAConferenceStepDoesNotWaitForItsStarter(t *testing.T) {
 		state.ConferenceOpening{Group: 19001, Name: "会商", Opener: sender, Called: []fusion.Number{sender, 10002}})
 	step := state.RunStep{State: state.StepDone, Step: state.Step{Kind: state.ConferenceStep}}
 	step.Result.Objects = []fusion.ID{id}
+	step.Result.Missing = []string{"10002"} // unknown then, and called later
 	for by, want := range map[string]int{s.by: 1, "another": 2} {
 		step.By = by
-		if got, err := s.reader().Steps([]state.RunStep{step}); err != nil || got[0].People.Meant() != want {
+		got, err := s.reader().Steps([]state.RunStep{step})
+		isMissing := func(u delivery.Unreached) bool { return u.Reason == delivery.Missing }
+		if err != nil || got[0].People.Meant() != want || slices.ContainsFunc(got[0].Unreached, isMissing) {
 			t.Errorf("started by %s: %+v, %v", by, got, err)
 		}
 	}

@@ -12,7 +12,7 @@ export const zh = {
     ack: '我来处理', clear: '解除', clear_sure: '解除{who}的紧急求救？解除后，所有席位都不再显示此求救。',
     talk_hint: '接手此求救，并把讲话键对准求救人', stage2: '无人确认；如设有值班电话，已尝试呼叫', stage3: '仍无人确认，请立即处理',
     may_not_hear: '不能确定{name}在组内听得到。喊话没有回应，请立即打电话或发消息。',
-    way: '逐级上报（发出时间）：{sites}', no_answer: '（未回应）', person_of: '{site} {person}',
+    way: '逐级上报（发出或收到的时间）：{sites}', no_answer: '（未回应）', person_of: '{site} {person}',
     state: { raised: '未确认', acknowledged: '已确认', cleared: '已解除' },
   },
 }

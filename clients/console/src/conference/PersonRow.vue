@@ -61,6 +61,7 @@ const whyAbsent = computed(() => {
       <small v-if="!person.there" :class="whyAbsent === 'unreached' ? 'bad' : 'dim'">
         {{ $t(`conference.${whyAbsent}`) }}
       </small>
+      <small v-else-if="conference.away?.includes(person.site ?? 0)" class="bad">{{ $t('conference.unheard') }}</small>
       <small v-else-if="person.silent" class="dim">{{ $t('conference.muted') }}</small>
       <small v-else-if="person.speaks" class="good">{{ $t('conference.speaks') }}</small>
       <small v-else-if="person.talked" class="dim">{{ $t('conference.talked', { t: span(person.talked * 1000) }) }}</small>
