@@ -48,14 +48,19 @@ func (s *survey) resolve(d state.Disclosure) scope {
 	return x
 }
 
-// isClosed reports whether an incident is over. A merged one goes on as part of another.
+// isClosed reports whether an incident is over. A merged one goes on as part of another, and ends with that.
 func (s *survey) isClosed(incident fusion.ID) bool {
-	in, err := s.view.Incident(incident)
-	if !s.note(err) || in.State != state.IncidentClosed {
-		return false
+	const maxMerges = 16
+	for range maxMerges {
+		if in, err := s.view.Incident(incident); !s.note(err) || in.State != state.IncidentClosed {
+			return err != nil
+		}
+		chain, err := s.view.ReportChain(incident)
+		if incident = chain.MergedInto; !s.note(err) || incident.IsZero() {
+			break
+		}
 	}
-	chain, err := s.view.ReportChain(incident)
-	return !s.note(err) || chain.MergedInto.IsZero()
+	return true
 }
 
 func (x scope) admitsMark(exercise string) bool { return exercise == "" || x.Exercises || x.seesMarked }

@@ -142,13 +142,17 @@ func TestMaskingHidesTelephoneNumbersButNoCoordinates(t *testing.T) {
 	}
 }
 
-func TestAMergedIncidentIsNotShownAsClosed(t *testing.T) {
+func TestAMergedIncidentLastsAsLongAsTheOneThatItJoined(t *testing.T) {
 	s := newSite(t)
 	first := s.do(command.IncidentOpen, state.IncidentOpening{Title: "滑坡"})
 	second := s.do(command.IncidentOpen, state.IncidentOpening{Title: "堰塞湖"})
-	s.disclose(state.DisclosureScope{Incident: first}, state.DisclosedIncident)
+	s.disclose(state.DisclosureScope{Incident: first}, state.DisclosedIncident, state.DisclosedLocations)
+	s.do(command.IncidentFile, state.IncidentItem{Incident: first, Kind: state.UnitItem, Key: wang.String()})
+	s.do(command.FixSet, state.Fix{Unit: wang, Lat: 30.25, Lon: 120})
 	s.do(command.ReportMerge, state.ReportMerging{Incident: first, Into: second})
-	s.shows("滑坡 merged", "堰塞湖 closed")
+	s.shows("滑坡 merged 30.25", "堰塞湖 closed")
+	s.do(command.IncidentSet, state.IncidentChange{ID: second, State: state.IncidentClosed, Result: "已处置"})
+	s.shows("滑坡 closed", "堰塞湖 merged 30.25")
 }
 
 func TestAClosedIncidentChoosesNobody(t *testing.T) {
