@@ -10,7 +10,7 @@ type Filter struct {
 	Kinds  []Kind
 	Group  string      // part of a group's name
 	Person string      // part of the name of a sender or a recipient, or a sender's number
-	Words  string      // part of the text
+	Words  string      // part of the text, or of a group's name
 	Area   *[4]float64 // west, south, east, north
 	Only   string      // real, exercise or filed
 
@@ -36,7 +36,7 @@ func (f *Filter) matches(x *Item) bool {
 	case !f.wants(x.Kind),
 		f.Group != "" && !anyContains(x.Groups, f.Group),
 		f.Person != "" && !x.concerns(f.Person),
-		f.Words != "" && !contains(x.Text, f.Words):
+		f.Words != "" && !contains(x.Text, f.Words) && !anyContains(x.Groups, f.Words):
 		return false
 	case x.Kind == Link: // a broken link concerns everything
 		return true

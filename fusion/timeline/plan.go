@@ -94,8 +94,13 @@ func (p *reading) addReceipts(step *Item, s state.RunStep) {
 			p.addOwn(x)
 		}
 	}
+	starter, _ := p.view.User(s.By) // the site itself starts some
 	for unit, at := range p.answersTo(s) {
-		add(confirmed, unit, "", at, "")
+		if unit == starter.Unit && s.Step.Kind == state.ConferenceStep {
+			add(confirmed, unit, "", at, byAuthor)
+		} else {
+			add(confirmed, unit, "", at, "")
+		}
 	}
 	if !p.has(step.At) {
 		return
@@ -147,9 +152,10 @@ func (p *reading) answersTo(s state.RunStep) map[fusion.Number]Millis {
 	}
 	if s.Step.Kind == state.ConferenceStep && len(s.Result.Objects) > 0 {
 		attendees, err := p.view.Attendees(s.Result.Objects[0])
-		p.note(err)
+		meant, meantErr := p.deliveries().StepPeople(s)
+		p.note(cmp.Or(err, meantErr))
 		for _, a := range attendees {
-			if a.Unit != 0 && a.Called != 0 && len(a.Stays) > 0 {
+			if _, isMeant := meant[a.Unit]; isMeant && len(a.Stays) > 0 {
 				answers[a.Unit] = max(a.Stays[0].Came, s.Began)
 			}
 		}

@@ -68,6 +68,7 @@ func (r *Reader) allAnswered(lists []fusion.ID) bool {
 // It reports whether there are any; there are none for messages that retention has deleted.
 func (l *list) addStep(s state.RunStep) bool {
 	var messages []state.Message
+	var attending []string
 	for _, id := range s.Result.Objects {
 		switch s.Step.Kind {
 		case state.MessageStep, state.TaskStep:
@@ -77,10 +78,10 @@ func (l *list) addStep(s state.RunStep) bool {
 		case state.CallStep, state.WarningStep:
 			l.addNotice(id)
 		case state.ConferenceStep:
-			l.addConference(id, s)
+			attending = l.addConference(id, s)
 		}
 	}
-	l.addMissing(s)
+	l.addMissing(s, attending)
 	if s.Step.Kind == state.GroupStep {
 		l.addOutOfGroups(s.Result.Groups)
 	}
@@ -94,22 +95,28 @@ func (l *list) addStep(s state.RunStep) bool {
 }
 
 // addMissing names what a step couldn't find or use, except for the people whom it lists anyway.
-func (l *list) addMissing(s state.RunStep) {
+func (l *list) addMissing(s state.RunStep, attending []string) {
 	listed := make(map[string]bool)
 	for _, a := range s.Result.Asked {
 		listed[a.Name] = true
 	}
-	if s.Step.Kind == state.ConferenceStep {
-		for n := range l.people {
-			u, _ := l.view.Unit(n) // another site's person may have become known only by joining
-			listed[l.person(n).name], listed[n.String()], listed[u.Name] = true, true, true
-		}
+	for _, name := range attending {
+		listed[name] = true
 	}
 	for _, name := range s.Result.Missing {
 		if !listed[name] {
 			l.noteOther(0, name, Missing)
 		}
 	}
+}
+
+// namesOf lists how a plan may name an attendee, who may be of another site and unknown here.
+func (l *list) namesOf(a state.Attendee) []string {
+	if a.Unit == 0 {
+		return nil
+	}
+	u, _ := l.view.Unit(a.Unit)
+	return []string{l.person(a.Unit).name, u.Name, a.Name, a.Unit.String()}
 }
 
 // addOutOfGroups names the people who don't hear a new group: they have no page open, or their site doesn't share
@@ -170,11 +177,11 @@ func (l *list) addAsked(s state.RunStep) {
 }
 
 // addConference lists those who were called to a conference. Joining counts as confirmation. The step's
-// Missing names the people to whom no call could be made.
-func (l *list) addConference(id fusion.ID, s state.RunStep) {
+// Missing names the people to whom no call could be made. It returns the names of those whom it lists.
+func (l *list) addConference(id fusion.ID, s state.RunStep) (names []string) {
 	conference, err := l.view.Conference(id)
 	if !l.found(err) {
-		return
+		return nil
 	}
 	attendees, err := l.view.Attendees(id)
 	l.keepError(err)
@@ -188,10 +195,11 @@ func (l *list) addConference(id fusion.ID, s state.RunStep) {
 			owners[state.Person(0, digits)] = a.Unit
 		}
 	}
+	isMissing := func(name string) bool { return slices.Contains(s.Result.Missing, name) }
 	for _, a := range attendees {
 		p := progress{state: Sent}
 		switch {
-		case a.Called == 0: // came without being called
+		case a.Called == 0 && !slices.ContainsFunc(l.namesOf(a), isMissing): // came unasked
 			continue
 		case len(a.Stays) > 0: // has joined
 			p.state = Confirmed
@@ -206,6 +214,7 @@ func (l *list) addConference(id fusion.ID, s state.RunStep) {
 		}
 		if unit := cmp.Or(a.Unit, owners[a.Who]); unit != 0 {
 			l.note(unit, p)
+			names = append(names, l.namesOf(a)...)
 			continue
 		}
 		l.countedOnly.add(p.state, 1)
@@ -213,6 +222,7 @@ func (l *list) addConference(id fusion.ID, s state.RunStep) {
 			l.noteOther(0, a.Name, p.reason)
 		}
 	}
+	return names
 }
 
 // joinTimeout is how long somebody who is called to a conference has, before the step names them.

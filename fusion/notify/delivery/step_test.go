@@ -135,3 +135,22 @@ func TestAStepFollowsItsWarningUntilItIsLifted(t *testing.T) {
 		}
 	}
 }
+
+func TestSomebodyWhomAStepMissedCountsOnceTheyJoinByThemselves(t *testing.T) {
+	s := newSite(t)
+	s.addMember(10002, "镇长", state.PersonUnit)
+	s.addMember(10003, "旁听", state.PersonUnit)
+	s.do(command.GroupSet,
+		state.Group{Number: 19001, Name: "会商", Kind: state.TemporaryGroup, Precedence: fusion.Routine, Ends: 1 << 42})
+	id := s.doAs(s.nextID(), command.ConferenceOpen, state.ConferenceOpening{Group: 19001, Name: "会商"})
+	s.do(command.ConferenceAttend, state.Attendance{Conference: id, Node: "a",
+		People: []state.Presence{{Unit: 10002, Name: "镇长"}, {Unit: 10003, Name: "旁听"}}})
+	for _, name := range []string{"镇长", "10002"} {
+		step := state.RunStep{State: state.StepDone, Step: state.Step{Kind: state.ConferenceStep}}
+		step.Result.Objects, step.Result.Missing = []fusion.ID{id}, []string{name}
+		got, err := s.reader().Steps([]state.RunStep{step})
+		if err != nil || got[0].People != (delivery.Counts{Confirmed: 1}) || len(got[0].Unreached) > 0 {
+			t.Errorf("named as %s: %+v, %v", name, got, err)
+		}
+	}
+}

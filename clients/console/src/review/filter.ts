@@ -15,7 +15,7 @@ function belongs(x: TimelineItem, only: Filter['only']): boolean {
 }
 
 export const matches = (x: TimelineItem, f: Filter): boolean =>
-  f.kinds.includes(x.kind) && contains(x.groups ?? [], f.group) && contains([x.text], f.words)
+  f.kinds.includes(x.kind) && contains(x.groups ?? [], f.group) && contains([x.text, ...x.groups ?? []], f.words)
   && (contains([x.who, ...x.to ?? [], x.kind === 'alert' ? x.text : ''], f.person)
     || String(x.unit) === f.person?.trim())
   && inArea(x, f.area) && belongs(x, f.only)

@@ -157,7 +157,8 @@ export const zh = {
     report: {
       title: '{title} 复盘报告', counts: '记录条数：{counts}。', none: '无', real_left_out: '同期 {n} 条实战记录不计入本报告。',
       exercise_left_out: '同期 {n} 条演练记录不计入本报告。', scope: '一、资料范围', gathered: '{name}：{at} 汇集，',
-      no_gaps: '没有已知的缺漏。', answers: '二、应答用时', alerts: '求救到接警', calls: '席位来电到接听',
+      no_gaps: '没有已知的缺漏。汇集来的内容截至发起汇集之时。',
+      answers: '二、应答用时', alerts: '求救到接警', calls: '席位来电到接听',
       first_answer: '{at} 发起，用时 {time}', unanswered_alerts: '时段内无人接警 {n} 起：', unanswered_calls: '未接 {n} 次：',
       zones: '危险区告警到接警', unanswered_zones: '时段内无人处理的危险区告警 {n} 起：',
       reports: '三、首报用时（从 {at} 算起）', first_in: '首次接报', first_out: '首次签发上报',
@@ -175,7 +176,7 @@ export const zh = {
       outages: '六、通信中断、供电与停机', server: '服务器', of_which_down: '（其中 {time}有一端服务器停机）',
       power: '供电', still: '（时段结束时仍未恢复）', no_outages: '没有记录到中断。',
       outages_hint: '“异常”指没有 IP 网络、没有市电或服务器停机。一条链路的两端各按自己所见列出。'
-        + '对端未汇集时，它的停机只显示为通信中断。约 20 秒以内的中断可能没有记录，起止时间也可能差约 20 秒。'
+        + '对端未汇集时，它的停机只显示为通信中断。约 30 秒以内的中断可能没有记录，起止时间也可能差约 30 秒。'
         + '多节点站点中单个节点的故障不在此表，持续 20 秒以上的见时间线的“日志”。',
       marks: '七、批注',
     },
@@ -389,7 +390,8 @@ export const en: typeof zh = {
       real_left_out: '{n} real items are not counted.',
       exercise_left_out: '{n} items of an exercise are not counted.', scope: '1. Sources',
       gathered: '{name}: gathered {at}; ',
-      no_gaps: 'No gaps are known.', answers: '2. Time to answer', alerts: 'Alerts', calls: 'Calls to positions',
+      no_gaps: 'No gaps are known. Gathered sites count up to when they were asked.',
+      answers: '2. Time to answer', alerts: 'Alerts', calls: 'Calls to positions',
       first_answer: 'raised {at}, after {time}', unanswered_alerts: '{n} not taken within the span: ',
       unanswered_calls: '{n} not answered: ', reports: '3. Time to the first report (from {at})',
       zones: 'Alerts of danger zones', unanswered_zones: '{n} alerts of zones not taken within the span: ',
@@ -412,10 +414,10 @@ export const en: typeof zh = {
       outages: '6. Links, power and servers', server: 'Server',
       of_which_down: '(for {time} of it a server at one end was down)',
       power: 'Power', still: '(not over at the end)', no_outages: 'No outage is recorded.',
-      outages_hint: 'Times may be 20 s off. A single node’s failure is only in the log, once it lasts 20 s. '
+      outages_hint: 'Times may be 30 s off. A single node’s failure is only in the log, once it lasts 20 s. '
         + 'Degraded: without the IP network, mains or server. Each end of a link lists it as it saw it. '
         + 'A server that was down shows only as a cut unless its site was gathered. '
-        + 'An outage of less than about 20 s may be missing.',
+        + 'An outage of less than about 30 s may be missing.',
       marks: '7. Notes',
     },
   },
