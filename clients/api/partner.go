@@ -40,7 +40,7 @@ func (s *Server) partnerSubject() subject {
 			{pattern: "GET /partners/places", handler: answer(s.listPartnerPlaces).through(s.atLinks), right: right,
 				canWait: true, summary: "The locations, alerts, drawings and orders that all partners' sites show us now."},
 			{pattern: "GET " + screenPartnersPath, guard: screenLink,
-				handler: answer(s.listPartnerPlaces).through(s.atLinks).through(s.withPlaces),
+				handler: answer(s.listScreensPartners).through(s.atLinks).through(s.withPlaces),
 				summary: "The same for a situation screen's map. The screen's link must allow `places`."},
 			{pattern: "GET /disclosures", handler: answer(s.listDisclosures), right: right,
 				summary: "The disclosures that wait or are in force, and some that have ended."},
@@ -161,6 +161,15 @@ func (s *Server) previewPartner(_ *http.Request, id fusion.ID) (partner.Preview,
 
 func (s *Server) listPartnerPlaces(*http.Request) (page[partnerlink.PartnerPlaces], error) {
 	return pageOf(s.deps.PartnerLinks.Places()), nil
+}
+
+// listScreensPartners leaves out flash messages, to which a screen's link gives no right.
+func (s *Server) listScreensPartners(*http.Request) (page[partnerlink.PartnerPlaces], error) {
+	list := s.deps.PartnerLinks.Places()
+	for i := range list {
+		list[i].Flashes = nil
+	}
+	return pageOf(list), nil
 }
 
 func (s *Server) getReceived(_ *http.Request, id fusion.ID) (partner.Picture, error) {

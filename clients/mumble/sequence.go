@@ -24,11 +24,11 @@ type Sequence struct {
 	orders []Text // the newest few, with flash messages
 }
 
-// Place returns a text's words. One that others have overtaken gets its time, and the later orders after it. It isn't
+// Place returns a text's words. An overtaken text gets its time, and the later orders after it. It isn't
 // called outdated, since another site's clock may be wrong.
 func (s *Sequence) Place(t Text) string {
 	const (
-		keptOrders = 2
+		keptOrders = 5
 		crossing   = state.Millis(3000) // by so much, ordinary texts cross all the time
 	)
 	if t.At == 0 || (t.Kind != Message && !t.AllClear) {

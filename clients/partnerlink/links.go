@@ -108,6 +108,7 @@ type PartnerPlaces struct {
 	Annotations []partner.DisclosedAnnotation `json:"annotations"`
 	Orders      []partner.DisclosedMessage    `json:"orders"`             // the latest ones, the oldest first
 	Warnings    []partner.DisclosedWarning    `json:"warnings"`           // the same, if they are red or orange
+	Flashes     []partner.DisclosedMessage    `json:"flashes,omitempty"`  // the latest others, which may correct an order
 	Replaced    []fusion.ID                   `json:"replaced,omitempty"` // the warnings that were lifted or changed
 }
 
@@ -117,19 +118,21 @@ func (l *Links) Places() (list []PartnerPlaces) {
 	defer l.mu.Unlock()
 	for id, k := range l.open {
 		if p := k.theirs.Load(); p != nil {
-			list = append(list, PartnerPlaces{id, k.partner.Name, p.Locations, p.Alerts, p.Annotations, ordersIn(p),
-				severeWarningsIn(p), replacedIn(p)})
+			list = append(list, PartnerPlaces{Partner: id, Name: k.partner.Name, Locations: p.Locations,
+				Alerts: p.Alerts, Annotations: p.Annotations, Warnings: severeWarningsIn(p), Replaced: replacedIn(p),
+				Orders:  latestIn(p, func(m partner.DisclosedMessage) bool { return m.Order }),
+				Flashes: latestIn(p, func(m partner.DisclosedMessage) bool { return m.Flash && !m.Order })})
 		}
 	}
 	slices.SortFunc(list, func(a, b PartnerPlaces) int { return strings.Compare(a.Name, b.Name) })
 	return list
 }
 
-func ordersIn(p *partner.Picture) []partner.DisclosedMessage {
+func latestIn(p *partner.Picture, wanted func(partner.DisclosedMessage) bool) []partner.DisclosedMessage {
 	const most = 20
 	list := []partner.DisclosedMessage{}
 	for _, m := range p.Messages {
-		if m.Order && !m.Guest {
+		if wanted(m) && !m.Guest {
 			list = append(list, m)
 		}
 	}

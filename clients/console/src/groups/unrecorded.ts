@@ -19,7 +19,8 @@ export const useOpenOrders = defineStore('open-orders', () => {
   const unrecorded = ref<RollCall[]>([])
   const isUnrecorded = (id: ID) => unrecorded.value.some((r) => r.id === id)
   // `record.watched` holds the recorded roll-calls and orders whose whole list this person may see.
-  const open = computed(() => openOrders([...record.watched.filter((r) => !isUnrecorded(r.id)), ...unrecorded.value]))
+  const all = computed(() => [...record.watched.filter((r) => !isUnrecorded(r.id)), ...unrecorded.value])
+  const open = computed(() => openOrders(all.value))
 
   /** The unrecorded orders when the connection broke. Their node may have died with them. */
   const atRisk = reactive(new Map<ID, RollCall>())
@@ -40,5 +41,5 @@ export const useOpenOrders = defineStore('open-orders', () => {
   }, POLL_MS)
   onScopeDispose(() => clearInterval(timer))
   session.whenOther(() => { unrecorded.value = []; atRisk.clear() }) // another user logs in
-  return { open, lost, isUnrecorded, refresh, dismiss }
+  return { all, open, lost, isUnrecorded, refresh, dismiss }
 })

@@ -5,7 +5,7 @@ import Icon from '../ui/Icon.vue'
 import { stamp } from '../ui/time'
 import { go } from '../ui/view'
 import type { PartnerInfo } from '../wire/types'
-import LaterOrder from './LaterOrder.vue'
+import OrderSequel from './OrderSequel.vue'
 import LinkChip from './LinkChip.vue'
 import { withMark } from './mark'
 import { kindsInWords } from './scope'
@@ -32,10 +32,10 @@ function open(): void {
       <Icon name="site" /><b class="grow">{{ $t('tak.of_partner', { name: partner.name }) }}</b>
       <button class="small" @click="open">{{ $t('tasks.handle') }}</button>
     </div>
-    <div v-for="m in orders.slice(0, MOST_ORDERS)" :key="m.id" class="row" role="alert" data-testid="partner-order">
+    <div v-for="(m, i) in orders.slice(0, MOST_ORDERS)" :key="m.id" class="row" role="alert" data-testid="partner-order">
       <span class="grow">
         <b class="bad">{{ withMark(m, m.text) }}</b> <small class="dim">{{ stamp(m.at) }} {{ m.name }}</small>
-        <LaterOrder :after="m" :among="partners.allOrdersOf(partner)" />
+        <OrderSequel :after="m" :among="partners.urgentTextsOf(partner)" :above="orders.slice(0, i)" />
         <small v-if="partners.list.length > 1" class="warn">{{ ' ' + $t('partners.not_passed_on') }}</small>
       </span>
       <button class="small" @click="partners.seen.add(m.id)">{{ $t('partners.order_seen') }}</button>

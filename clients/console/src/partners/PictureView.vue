@@ -110,7 +110,8 @@ h3, p { margin: 0 0 var(--space-1); } p { white-space: pre-wrap; }
 .warning { border-left: .4rem solid var(--tint); }
 .place { display: flex; flex-wrap: wrap; gap: 0 var(--space-2); width: 100%; text-align: left; }
 @media (max-width: 700px) {
-  .picture { flex-direction: column-reverse; }
+  .picture { flex-direction: column; overflow: auto; }
+  .lists { flex: none; }
   .map { flex: 0 0 40vh; }
 }
 </style>

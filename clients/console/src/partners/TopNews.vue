@@ -3,9 +3,9 @@ import { computed } from 'vue'
 import { now, stamp } from '../ui/time'
 import type { DisclosedMessage, Picture } from '../wire/types'
 import { seen } from './drafts'
-import LaterOrder from './LaterOrder.vue'
+import OrderSequel from './OrderSequel.vue'
 import { withMark } from './mark'
-import { standingOrders } from './orders'
+import { once, standingOrders } from './orders'
 
 /** Keeps orders, flash messages and the duty room's messages above everything else, until they are put away. */
 const props = defineProps<{ picture: Picture }>()
@@ -17,17 +17,18 @@ const news = computed(() => {
   const orders = standingOrders(messages, now.value)
   const latestOrder = [...orders, ...direct].filter((m) => m.order && !m.exercise).sort((a, b) => b.at - a.at)[0]
   const rank = (m: DisclosedMessage) => (m.exercise ? 3 : 0) + (m === latestOrder ? 0 : 1) + (m.flash ? 0 : 1)
-  return [...orders, ...others.filter((m) => !m.guest)]
+  return [...orders, ...once(others.filter((m) => !m.guest))]
     .filter((m) => !seen.has(m.id)).sort((a, b) => rank(a) - rank(b) || b.at - a.at)
 })
 </script>
 
 <template>
-  <div v-if="news.length" class="scroll col news" role="alert" tabindex="0" data-testid="picture-news">
-    <div v-for="m in news.slice(0, MOST)" :key="m.id" class="row" :class="{ flash: m.flash }">
+  <!-- The key scrolls a new first card into view. -->
+  <div v-if="news.length" :key="news[0].id" class="scroll col news" role="alert" tabindex="0" data-testid="picture-news">
+    <div v-for="(m, i) in news.slice(0, MOST)" :key="m.id" class="row" :class="{ flash: m.flash }">
       <b class="grow">
         {{ withMark(m, m.text) }} <small>{{ stamp(m.at) }} {{ m.name }}</small>
-        <LaterOrder :after="m" :among="[...picture.messages, ...picture.direct ?? []]" />
+        <OrderSequel :after="m" :among="[...picture.messages, ...picture.direct ?? []]" :above="news.slice(0, i)" />
       </b>
       <button class="small" @click="seen.add(m.id)">{{ $t('partners.put_away') }}</button>
     </div>

@@ -24,7 +24,7 @@ export function usePicture(path: string) {
       failed.value = ''
     } catch (err) {
       const last = err instanceof WireError && !err.transient ? undefined : picture.value ?? onlyOrders.value
-      const isOrder = (m: DisclosedMessage) => m.order
+      const isOrder = (m: DisclosedMessage) => m.order || m.flash // a flash message may correct one
       onlyOrders.value = last
         && { ...last, messages: last.messages.filter(isOrder), direct: last.direct?.filter(isOrder) }
       picture.value = undefined

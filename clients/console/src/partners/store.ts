@@ -59,8 +59,9 @@ export const usePartners = defineStore('partners', () => {
   const waiting = (p: PartnerInfo) => disclosuresOf(p).filter((d) => stageOf(d, now.value) === 'waits').length
   const alertsOf = (p: PartnerInfo) => places.value.find((x) => x.partner === p.id)?.alerts ?? []
   const seen = reactive(new Set<ID>())
-  const allOrdersOf = (p: PartnerInfo) => places.value.find((x) => x.partner === p.id)?.orders ?? []
-  const ordersOf = (p: PartnerInfo) => standingOrders(allOrdersOf(p), now.value).filter((m) => !seen.has(m.id))
+  const urgentTextsOf = (p: PartnerInfo) =>
+    places.value.filter((x) => x.partner === p.id).flatMap((x) => [...x.orders, ...x.flashes ?? []])
+  const ordersOf = (p: PartnerInfo) => standingOrders(urgentTextsOf(p), now.value).filter((m) => !seen.has(m.id))
   const warningsOf = (p: PartnerInfo) =>
     places.value.find((x) => x.partner === p.id)?.warnings?.filter((w) => !seen.has(w.id)) ?? []
   const alertPlaces = computed(() => places.value.flatMap((p) => p.alerts.flatMap((a) => a.point ?? [])))
@@ -84,6 +85,6 @@ export const usePartners = defineStore('partners', () => {
   return {
     list, disclosures, places, failed, chosenID, tab, tasks, urgent, alertPlaces, seen,
     load, disclosuresOf, waiting, alertsOf, ordersOf, warningsOf, goneAlertsOf, forget, ending, isCutOff, readers,
-    allOrdersOf, goneDangersOf, forgetDangers: goneDangers.forget,
+    urgentTextsOf, goneDangersOf, forgetDangers: goneDangers.forget,
   }
 })

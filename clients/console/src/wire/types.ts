@@ -2467,6 +2467,7 @@ export interface PartnerPlaces {
   annotations: DisclosedAnnotation[]
   orders: DisclosedMessage[]
   warnings: DisclosedWarning[]
+  flashes?: DisclosedMessage[]
   replaced?: ID[]
 }
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { nextTick, shallowRef } from 'vue'
 import { useGoneAlerts, useGoneDangers } from '../../src/partners/gone'
 import { partnerDrawings, partnerMarkers, partnerOf } from '../../src/partners/markers'
-import { orderAfter } from '../../src/partners/orders'
+import { ordersAfter } from '../../src/partners/orders'
 import { endsSoon, readersOf } from '../../src/partners/scope'
 import type { DisclosedAlert, Disclosure, PartnerInfo, PartnerPlaces } from '../../src/wire/types'
 
@@ -72,9 +72,12 @@ it('says that an order or a warning is withdrawn, but nothing of a warning that 
   expect(kindsOf('b')).toEqual([])
 })
 
-it('finds the latest real order to any of an order’s groups', () => {
-  const order = (at: number, group: string, text: string, exercise = false) =>
-    ({ id: group + at, from: '', name: '', order: true, at, group, text, exercise })
-  const all = [order(1, 'a', '东'), order(1, 'b', '东'), order(2, 'b', '西'), order(3, 'c', '南'), order(4, 'a', '北', true)]
-  expect(all.map((m) => orderAfter(m, all)?.text)).toEqual(['西', '西', undefined, undefined, undefined])
+it('finds all real orders and flash messages that followed an order in any of its groups', () => {
+  const order = (at: number, group: string, text: string, rest = {}) =>
+    ({ id: group + at, from: '', name: '', order: true, flash: true, at, group, text, ...rest })
+  const all = [
+    order(1, 'a', '东'), order(1, 'b', '东'), order(2, 'b', '西'), order(3, 'c', '南'),
+    order(4, 'a', '北', { exercise: true }), order(5, 'a', '待命', { order: false }), order(5, 'b', '待命', { order: false }),
+  ]
+  expect(ordersAfter(all[0], all).map((m) => m.text)).toEqual(['西', '待命'])
 })
