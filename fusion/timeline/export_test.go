@@ -12,8 +12,10 @@ import (
 	"testing"
 	"testing/fstest"
 
+	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/timeline"
 	"github.com/guantong-net/guantong/fusion/timeline/export"
 )
 
@@ -97,4 +99,23 @@ func TestAnExportCountsTheFilesThatItLacksAndNoAttachmentCanRun(t *testing.T) {
 	folder := p.review(p.township).exported(false)
 	wantText(t, "files", []any{must(fs.Glob(folder, "files/*")), must(export.Verify(folder)).Manifest.Absent},
 		"[[files/000002.bin] 1]")
+}
+
+func TestAMaskedExportHasNoMobileNumberInKeysOrFileNames(t *testing.T) {
+	p := newProvince(t)
+	const number = "13905781234"
+	photo := p.photo(p.township, "photo")
+	photo.Name = number + ".jpg"
+	p.write(warden, patrol, "", photo)
+	p.township.DoAs(fusion.ID{2}, command.RollCallSet, state.RollCall{ID: fusion.ID{2}, Group: patrol, Lines: 1,
+		Start: p.now(), Order: "撤离", Called: []state.RollEntry{{Name: number, State: state.RollAnswered, At: p.now()}}})
+	r := p.review(p.township)
+	if key := r.items(only(timeline.Receipt))[0].Key; !strings.Contains(key, number) {
+		t.Fatalf("the key %q has nothing to mask", key)
+	}
+	for name, f := range r.exported(true) {
+		if strings.Contains(name+string(f.Data), number) {
+			t.Errorf("%s has the number", name)
+		}
+	}
 }

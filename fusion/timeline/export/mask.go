@@ -1,9 +1,14 @@
 package export
 
 import (
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/base32"
 	"reflect"
 	"regexp"
 	"slices"
+
+	"github.com/guantong-net/guantong/fusion/timeline"
 )
 
 const (
@@ -19,26 +24,42 @@ var mobileNumber = regexp.MustCompile(
 // new field can't be forgotten.
 func (w *writer) mask(x any) {
 	if w.Mask {
-		maskTexts(reflect.ValueOf(x))
+		w.maskTexts(reflect.ValueOf(x))
 	}
 }
 
-func maskTexts(v reflect.Value) {
+func (w *writer) maskTexts(v reflect.Value) {
 	switch v.Kind() {
 	case reflect.String:
 		v.SetString(mobileNumber.ReplaceAllString(v.String(), "$1****$2"))
 	case reflect.Pointer:
-		maskTexts(v.Elem())
+		w.maskTexts(v.Elem())
 	case reflect.Slice:
 		for i := range v.Len() {
-			maskTexts(v.Index(i))
+			w.maskTexts(v.Index(i))
 		}
 	case reflect.Struct:
+		if x, isItem := v.Addr().Interface().(*timeline.Item); isItem {
+			x.Key, x.Of = w.maskKey(x.Key), w.maskKey(x.Of)
+		}
 		for field, value := range v.Fields() {
 			isID := slices.Contains([]string{"Key", "Of", "Ref", "ID", "Hash", "Signer"}, field.Name)
 			if field.IsExported() && !isID {
-				maskTexts(value)
+				w.maskTexts(value)
 			}
 		}
 	}
+}
+
+// maskKey replaces a key that names somebody by their number, and keeps it unique. Without the salt, trying the four
+// hidden digits would find them.
+func (w *writer) maskKey(key string) string {
+	if !mobileNumber.MatchString(key) {
+		return key
+	}
+	if w.salt == "" {
+		w.salt = rand.Text()
+	}
+	sum := sha256.Sum256([]byte(w.salt + key))
+	return base32.StdEncoding.EncodeToString(sum[:15])
 }

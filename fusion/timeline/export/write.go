@@ -67,6 +67,7 @@ type writer struct {
 	places places
 	items  int
 	paths  map[string]string // of the files that are written, by their Ref
+	salt   string            // of masked keys; it is written nowhere
 }
 
 // Write writes the ZIP file, and returns the hash of its manifest.
