@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/clients/mumble"
+	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -23,6 +24,7 @@ func (a *mumbleAccount) Waiting() ([]mumble.Text, error) {
 	messages, err1 := view(a.server, a.waitingMessages)
 	orders, err2 := view(a.server, a.waitingOrders)
 	list := append(messages, orders...)
+	list = append(list, a.flashesAfter(orders, list)...)
 	notices, err3 := a.waitingNotices()
 	list = append(list, notices...)
 	alerts, err4 := view(a.server, (*state.View).OpenAlerts)
@@ -97,6 +99,32 @@ func (a *mumbleAccount) waitingOrders(v *state.View) (list []mumble.Text, _ erro
 		}
 	}
 	return list, err
+}
+
+// flashesAfter returns the flash messages that followed waiting orders, even delivered ones, unless they are listed.
+func (a *mumbleAccount) flashesAfter(orders, listed []mumble.Text) (list []mumble.Text) {
+	taken, searched := map[fusion.ID]bool{}, map[fusion.Number]bool{0: true}
+	for _, t := range listed {
+		taken[t.ID] = true
+	}
+	_ = a.server.deps.Record.View(func(v *state.View) error { // the orders are shown in any case
+		for _, order := range orders { // the oldest first
+			if searched[order.Group] {
+				continue
+			}
+			searched[order.Group] = true
+			flashes, _ := v.FlashesAfter(order.At, order.Group)
+			for _, m := range flashes[:min(len(flashes), mumbleBacklog)] {
+				if t, ok := textOfMessage(v, a.vis.Load(), m); ok && !taken[t.ID] {
+					_, waits := waitingMessage(v, a.vis.Load(), m)
+					t.MustConfirm = t.MustConfirm && waits
+					list, taken[t.ID] = append(list, t), true
+				}
+			}
+		}
+		return nil
+	})
+	return list
 }
 
 // waitingOrder returns an order's text, unless the order has ended or the person has confirmed it by any means.

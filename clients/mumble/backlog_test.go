@@ -28,6 +28,8 @@ func TestAnOrderIsNamedAndOutlastsAnyNumberOfMessages(t *testing.T) {
 		Start: state.MillisOf(time.Now()), Called: []state.RollEntry{{Unit: bob, State: state.RollWaiting}}})
 	a.shows("撤离令：到高处")
 	a.Close()
+	r.doAs(apitest.NewID(), command.MessagePost, state.Message{From: dora, To: []fusion.Number{first}, Text: "别上北坡",
+		Precedence: fusion.Flash, At: state.MillisOf(time.Now()) + 1})
 	for range 201 {
 		r.post(first, "水位", false)
 	}
@@ -38,6 +40,7 @@ func TestAnOrderIsNamedAndOutlastsAnyNumberOfMessages(t *testing.T) {
 	}
 	b := r.app(bob)
 	b.shows("撤离令：到高处")
+	b.shows("别上北坡")
 	b.shows("桥断了")
 	b.shows("条更早的消息")
 	r.ok(b.Ping(r.ctx), b.Write(first, "收到"))

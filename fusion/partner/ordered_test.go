@@ -134,3 +134,18 @@ func TestAnOpenOrderComesWithTheEndedOneThatCorrectedIt(t *testing.T) {
 	s.disclose(inRescue(), state.DisclosedMessages)
 	s.shows("改撤到山顶", "内部")
 }
+
+func TestAnOpenOrderKeepsTheFlashMessagesThatFollowedIt(t *testing.T) {
+	s := newSite(t)
+	now := state.MillisOf(s.now)
+	s.order(rescue, "沿河堤", now-3*hour)
+	for text, at := range map[string]state.Millis{"内部": now - 2*hour, "决口": now} {
+		s.do(command.MessagePost,
+			state.Message{From: wang, To: []fusion.Number{rescue}, Text: text, Precedence: fusion.Flash, At: at})
+	}
+	for range partner.MaxMessages {
+		s.write(rescue, "收到")
+	}
+	s.disclose(inRescue(), state.DisclosedMessages)
+	s.shows("沿河堤 决口 可能更正了", "内部")
+}

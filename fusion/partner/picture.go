@@ -11,6 +11,7 @@ const (
 	MaxMessages = 100  // of each group; the newest are shown
 
 	maxTextOctets  = 512 << 10 // of all messages together
+	maxFlashes     = 20        // that are kept behind a group's open order
 	maxAlertOctets = 600
 )
 

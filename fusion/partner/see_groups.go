@@ -51,34 +51,13 @@ func (s *survey) messages() []DisclosedMessage {
 	if len(s.Picture.Groups) == 0 {
 		return nil
 	}
-	list := s.latestMessages()
-	for _, order := range s.openOrders() {
-		if !slices.Contains(list, order) {
-			list = append(list, order)
+	list, orders := s.latestMessages(), s.openOrders()
+	for _, m := range append(orders, s.flashesAfter(orders)...) {
+		if !slices.Contains(list, m) {
+			list = append(list, m)
 		}
 	}
 	slices.SortStableFunc(list, byTime)
-	return list
-}
-
-// openOrders also has the ended orders that followed an open one, since they may have ruled its destination out.
-func (s *survey) openOrders() (list []DisclosedMessage) {
-	const searched = state.Millis(3600e3) // an order ends by itself in half of that
-	scopes := s.scopesOf(state.DisclosedMessages)
-	s.note(s.view.EachRollCall(s.now-searched, func(_ state.Millis, r state.RollCall) bool {
-		m, err := s.view.Message(state.OrderMessageID(r.ID))
-		if r.Order == "" || (r.End != 0 && len(list) == 0) || !s.note(err) {
-			return true
-		}
-		for _, g := range s.Picture.Groups {
-			n := s.Groups[g.ID]
-			reads := func(x scope) bool { return slices.Contains(x.Groups, n) && x.admitsMark(m.Exercise) }
-			if slices.Contains(m.To, n) && slices.ContainsFunc(scopes, reads) {
-				list = append(list, s.message(m, g.ID))
-			}
-		}
-		return true
-	}))
 	return list
 }
 

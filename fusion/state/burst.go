@@ -15,7 +15,8 @@ func burstSubject() subject {
 		commands: commands{
 			command.BurstIndex: onCommand[Burst]{
 				run: (*change).indexBurst, class: Holdable,
-				files: func(x Burst) []string { return []string{x.File} },
+				files:   func(x Burst) []string { return []string{x.File} },
+				version: func(x Burst) uint32 { return needs(TimelinesSince, x.SketchCame != 0) },
 			},
 			command.BurstSketch: onCommand[Sketch]{run: (*change).sendSketch},
 		},

@@ -21,3 +21,12 @@ func (v *View) IsOrder(m Message, limit int) (bool, error) {
 		return is
 	})
 }
+
+// FlashesAfter lists the flash messages that followed an order in a group, among its latest MaxLimit messages. Any of
+// them may have corrected it, so they go wherever the order is shown again.
+func (v *View) FlashesAfter(order Millis, group fusion.Number) ([]Message, error) {
+	list, err := v.Messages(MessageFilter{With: group, Since: order, Limit: MaxLimit})
+	return slices.DeleteFunc(list, func(m Message) bool {
+		return m.At <= order || !m.Precedence.Above(fusion.Immediate)
+	}), err
+}

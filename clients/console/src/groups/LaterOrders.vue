@@ -2,17 +2,28 @@
 import { computed } from 'vue'
 import { useRecord } from '../record/store'
 import { clock } from '../ui/time'
-import type { ID } from '../wire/types'
+import type { ID, Message } from '../wire/types'
 import { groupsOf, ordersAfter } from './orders'
 import { useOpenOrders } from './unrecorded'
 
 /** Names the orders that followed one, so that no dispatcher reads an outdated destination out. */
 const props = defineProps<{ order: ID }>()
 const [record, orders] = [useRecord(), useOpenOrders()]
+const given = computed(() => record.rollcalls.get(props.order) ?? orders.all.find((r) => r.id === props.order))
+const MOST_FLASHES = 3
+/** A correction may also come as a flash message. */
+const flashes = computed(() => {
+  const order = given.value
+  if (!order) return []
+  const isOrder = (m: Message) => m.sign && orders.all.some((r) => r.order === m.text)
+  return [...record.messages.values()].filter((m) => m.at > order.start && m.precedence.startsWith('flash')
+    && (!m.exercise || order.exercise) && m.to.some((n) => groupsOf(order).includes(n)) && !isOrder(m))
+    .sort((a, b) => b.at - a.at).slice(0, MOST_FLASHES)
+})
 const later = computed(() => {
-  const order = record.rollcalls.get(props.order) ?? orders.all.find((r) => r.id === props.order)
+  const order = given.value
   const lines = (order ? ordersAfter(order, orders.all) : [])
-    .map((r) => ({ at: clock(r.start).slice(0, 5), groups: groupsOf(r).map(record.nameOf).join('、'), text: r.order,
+    .map((r) => ({ at: clock(r.start), groups: groupsOf(r).map(record.nameOf).join('、'), text: r.order,
       own: groupsOf(r).some((n) => groupsOf(order!).includes(n)) }))
   // Of other groups the newest is enough. In its own, an addition may have followed the correction.
   const newestOf = (groups: string) => lines.find((x) => x.groups === groups)
@@ -24,6 +35,9 @@ const later = computed(() => {
 <template>
   <b v-for="(line, i) in later" :key="i" :class="line.own ? 'bad' : 'dim'" data-testid="later-order">
     {{ $t(line.own ? 'order.followed' : 'order.followed_elsewhere', line) }}
+  </b>
+  <b v-for="m in flashes" :key="m.id" class="bad">
+    {{ $t('order.followed_by_flash', { at: clock(m.at), text: m.text }) }}
   </b>
 </template>
 

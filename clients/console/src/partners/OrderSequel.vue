@@ -5,11 +5,12 @@ import type { DisclosedMessage } from '../wire/types'
 import { withMark } from './mark'
 import { isSame, ordersAfter } from './orders'
 
-/** Counts what has followed an order, and quotes what isn't shown above it: a correction may have been put away. */
+/** Counts what has followed an order, and quotes it unless it is all above: a correction may have been put away. */
 const props = defineProps<{ after: DisclosedMessage; among: DisclosedMessage[]; above: DisclosedMessage[] }>()
 const MOST = 8
 const later = computed(() => ordersAfter(props.after, props.among))
-const quoted = computed(() => later.value.filter((m) => !props.above.some((shown) => isSame(m, shown))).slice(-MOST))
+const isAbove = (m: DisclosedMessage) => props.above.some((shown) => isSame(m, shown))
+const quoted = computed(() => (later.value.every(isAbove) ? [] : later.value.slice(-MOST)))
 </script>
 
 <template>

@@ -38,7 +38,7 @@ function open(): void {
         <OrderSequel :after="m" :among="partners.urgentTextsOf(partner)" :above="orders.slice(0, i)" />
         <small v-if="partners.list.length > 1" class="warn">{{ ' ' + $t('partners.not_passed_on') }}</small>
       </span>
-      <button class="small" @click="partners.seen.add(m.id)">{{ $t('partners.order_seen') }}</button>
+      <button class="small" @click="partners.putAway(partner, m)">{{ $t('partners.order_seen') }}</button>
     </div>
     <b v-if="orders.length > MOST_ORDERS" class="bad">
       {{ $t('partners.more_news', { n: orders.length - MOST_ORDERS }) }}

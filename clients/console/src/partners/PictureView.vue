@@ -109,6 +109,7 @@ h3, p { margin: 0 0 var(--space-1); } p { white-space: pre-wrap; }
 .alert { background: var(--bad-bg); }
 .warning { border-left: .4rem solid var(--tint); }
 .place { display: flex; flex-wrap: wrap; gap: 0 var(--space-2); width: 100%; text-align: left; }
+.place > b { flex-basis: auto; }
 @media (max-width: 700px) {
   .picture { flex-direction: column; overflow: auto; }
   .lists { flex: none; }

@@ -32,8 +32,8 @@ const news = computed(() => {
       </b>
       <button class="small" @click="seen.add(m.id)">{{ $t('partners.put_away') }}</button>
     </div>
-    <b v-if="news.length > MOST">{{ $t('partners.more_news', { n: news.length - MOST }) }}</b>
   </div>
+  <b v-if="news.length > MOST" role="status">{{ $t('partners.more_news', { n: news.length - MOST }) }}</b>
 </template>
 
 <style scoped>

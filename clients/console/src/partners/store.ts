@@ -4,9 +4,11 @@ import { useSession } from '../session/store'
 import { explain } from '../ui/fault'
 import { now } from '../ui/time'
 import { get } from '../wire/http'
-import type { DisclosedKind, DisclosureList, ID, List, Num, PartnerInfo, PartnerPlaces } from '../wire/types'
+import type {
+  DisclosedKind, DisclosedMessage, DisclosureList, ID, List, Num, PartnerInfo, PartnerPlaces,
+} from '../wire/types'
 import { useGoneAlerts, useGoneDangers } from './gone'
-import { standingOrders } from './orders'
+import { ordersAfter, standingOrders } from './orders'
 import { endsSoon, readersOf, stageOf } from './scope'
 
 const [POLL_MS, IDLE_POLL_MS] = [1500, 15000]
@@ -61,7 +63,12 @@ export const usePartners = defineStore('partners', () => {
   const seen = reactive(new Set<ID>())
   const urgentTextsOf = (p: PartnerInfo) =>
     places.value.filter((x) => x.partner === p.id).flatMap((x) => [...x.orders, ...x.flashes ?? []])
-  const ordersOf = (p: PartnerInfo) => standingOrders(urgentTextsOf(p), now.value).filter((m) => !seen.has(m.id))
+  /** An order that was put away comes back with a flash message that may correct it. */
+  const withFlashes = (p: PartnerInfo, m: DisclosedMessage) =>
+    [m, ...ordersAfter(m, urgentTextsOf(p)).filter((x) => !x.order)]
+  const ordersOf = (p: PartnerInfo) =>
+    standingOrders(urgentTextsOf(p), now.value).filter((m) => withFlashes(p, m).some((x) => !seen.has(x.id)))
+  const putAway = (p: PartnerInfo, m: DisclosedMessage) => { for (const x of withFlashes(p, m)) seen.add(x.id) }
   const warningsOf = (p: PartnerInfo) =>
     places.value.find((x) => x.partner === p.id)?.warnings?.filter((w) => !seen.has(w.id)) ?? []
   const alertPlaces = computed(() => places.value.flatMap((p) => p.alerts.flatMap((a) => a.point ?? [])))
@@ -85,6 +92,6 @@ export const usePartners = defineStore('partners', () => {
   return {
     list, disclosures, places, failed, chosenID, tab, tasks, urgent, alertPlaces, seen,
     load, disclosuresOf, waiting, alertsOf, ordersOf, warningsOf, goneAlertsOf, forget, ending, isCutOff, readers,
-    urgentTextsOf, goneDangersOf, forgetDangers: goneDangers.forget,
+    urgentTextsOf, putAway, goneDangersOf, forgetDangers: goneDangers.forget,
   }
 })
