@@ -70,6 +70,7 @@ type Item struct {
 	// Signed has the first maxSigned signatures of a message that asked for them; Coverage counts all.
 	Signed  []Signature `json:"signed,omitempty"`
 	Bearers []string    `json:"bearers,omitempty"` // that a link has left
+	Unasked []string    `json:"unasked,omitempty"` // who joined a step's conference without being called
 	// LateAt has the first maxLateSites sites that got speech or a message late, or never; LateSites counts all.
 	LateAt    []LateSite `json:"late_at,omitempty"`
 	LateSites int        `json:"late_sites,omitempty"`

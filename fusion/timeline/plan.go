@@ -116,7 +116,9 @@ func (p *reading) addReceipts(step *Item, s state.RunStep) {
 		switch x.Reason {
 		case delivery.Missing:
 			step.Coverage.Meant++
-			reason = string(x.Reason)
+			if reason = string(x.Reason); s.Step.Kind == state.ConferenceStep {
+				reason = "not_invited"
+			}
 		case delivery.OtherSite, "":
 			reason = string(x.Reason)
 		}
@@ -127,6 +129,7 @@ func (p *reading) addReceipts(step *Item, s state.RunStep) {
 	}
 	people, err := p.deliveries().StepPeople(s)
 	p.note(err)
+	step.Unasked = p.cameUnasked(s, people)
 	for unit, reached := range people {
 		if reached != delivery.Delivered && reached != delivery.Confirmed {
 			add(unreached, unit, "", step.At, noReceipt)
@@ -134,6 +137,26 @@ func (p *reading) addReceipts(step *Item, s state.RunStep) {
 			add(unconfirmed, unit, "", step.At, "")
 		}
 	}
+}
+
+// cameUnasked names those in a step's conference whom it didn't call. A name that it couldn't use may mean them.
+func (p *reading) cameUnasked(s state.RunStep, called map[fusion.Number]delivery.State) (names []string) {
+	if s.Step.Kind != state.ConferenceStep || len(s.Result.Objects) == 0 {
+		return nil
+	}
+	attendees, err := p.view.Attendees(s.Result.Objects[0])
+	p.note(err)
+	for _, a := range attendees {
+		if _, wasCalled := called[a.Unit]; wasCalled || a.Called != 0 || len(a.Stays) == 0 {
+			continue
+		}
+		name := a.Name
+		if known := p.nameOf(a.Unit); name == "" || known == state.ErasedName {
+			name = known
+		}
+		names = append(names, p.siteName(cmp.Or(a.Site, p.self.Number))+" "+name)
+	}
+	return names
 }
 
 // deliveries counts only what the record proves, since being online today says nothing of then.

@@ -134,9 +134,10 @@ const spellLine = (s: TimelineSpell) => [
     <p v-if="figures.earlier" class="warn">{{ $t('review.report.earlier', { n: figures.earlier }) }}</p>
 
     <h2>{{ $t('review.report.missed') }}</h2>
-    <div v-for="r in missed" :key="r.item.key" data-testid="report-missed">
+    <div v-for="r in missed" :key="r.item.key" class="missed" data-testid="report-missed">
       <h3>{{ moment(r.item.at) }} {{ titleOf(r) }}</h3>
       <p v-for="[why, people] in missedBy(r)" :key="why"><b>{{ why }} {{ people.length }}：</b>{{ people.join('、') }}</p>
+      <p v-if="r.item.unasked">{{ $t('review.unasked', { names: r.item.unasked.join('、') }) }}</p>
       <p v-if="r.more">{{ $t('review.report.more', { n: r.more }) }}</p>
     </div>
     <p v-if="!missed.length">{{ $t('review.report.nobody_named') }}</p>
@@ -169,6 +170,8 @@ h1 { font-size: var(--type-title); margin-bottom: var(--space-2); text-align: ce
 h2 { margin: var(--space-4) 0 var(--space-1); break-after: avoid; }
 h3 { margin: var(--space-2) 0 0; break-after: avoid; }
 p { margin: .2rem 0; } :deep(th) { position: static; } :deep(th), td { padding: .25rem .4rem; }
+.missed p { word-break: keep-all; overflow-wrap: anywhere; }
+table { width: 100%; }
 tr { break-inside: avoid; }
 td { white-space: nowrap; } .text { white-space: pre-wrap; overflow-wrap: anywhere; }
 .signer { margin-top: var(--space-4); font-size: var(--type-small); }

@@ -86,6 +86,7 @@ export const zh = {
       invited: '未入会，是否收到邀请没有记录', invited_elsewhere: '未入会，属于其他站点，可能没有收到邀请',
       files_untracked: '附件没有回执：其他站点何时收到，见该站自己的复盘',
       at_arrival: '可能是收到的时间；汇集该站点后为发出的时间',
+      not_invited: '按这个名称没有找到人，邀请未发出；不表示此人没有自行入会',
       as_noticed: '这是记入日志的时间，实际发生得更早',
       ended_first: '结束、停止或被更新前没有回执',
       after_end: '结束后签收', came_late: '命令结束后才送达', not_heard: '下令时未在收听，也没有文字的送达回执',
@@ -97,7 +98,7 @@ export const zh = {
     },
     unit: { d: '{n} 天', h: '{n} 小时', m: '{n} 分', s: '{n} 秒' },
     waited: '振铃 {time}', incoming: '收到', bearers: '靠 {names}', written: '写于 {at}', known: '本站 {at} 才得知',
-    never_known: '当时未到本站',
+    never_known: '当时未到本站', unasked: '另有自行入会、未计入人数的：{names}',
     late: {
       speech: '未实时听全：{names}', message: '未及时确认收到文字：{names}', since: '{name}（{at} 回执）',
       never: '{name}（未见回执）', recording: '本站未实时听全，{at} 收到录音',
@@ -293,6 +294,7 @@ export const en: typeof zh = {
       invited: 'did not join, and invitations have no receipt',
       files_untracked: 'attachments have no receipt: each site’s own review says when it had them',
       at_arrival: 'this may be when it arrived; gather its site for the time of sending',
+      not_invited: 'nobody was found by this name, so no invitation left; they may have joined by themselves',
       as_noticed: 'this is when it was logged; it happened earlier',
       ended_first: 'no receipt before it ended',
       invited_elsewhere: 'did not join, and their site may have had no invitation',
@@ -309,7 +311,7 @@ export const en: typeof zh = {
     unit: { d: '{n} d', h: '{n} h', m: '{n} min', s: '{n} s' },
     waited: 'rang {time}', incoming: 'received', bearers: 'by {names}', written: 'written {at}',
     known: 'known here only at {at}',
-    never_known: 'did not come here then',
+    never_known: 'did not come here then', unasked: 'Also joined, uncalled and uncounted: {names}',
     late: {
       speech: 'not all heard live at {names}', message: 'its text not confirmed at once by {names}',
       since: '{name} (receipt {at})', never: '{name} (no receipt)',

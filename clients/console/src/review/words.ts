@@ -54,7 +54,7 @@ export const LATE_MS = 10e3
 
 /** Whether an item can go from one site to another, so that a site can lack it. */
 export const travels = (x: TimelineItem): boolean =>
-  ['speech', 'message', 'picture'].includes(x.kind) || x.what === 'raised' || x.what === 'again'
+  ['speech', 'message', 'picture'].includes(x.kind) || ['raised', 'again', 'zone', 'zone_again'].includes(x.what ?? '')
 
 function lateSitesOf({ kind, at, late_at: sites = [], late_sites: all = 0 }: TimelineItem): string {
   const list = sites.map(({ name, after, never }) => {
@@ -79,6 +79,7 @@ export function notesOf(x: TimelineItem, ownSite: number): string[] {
     x.incoming && ['order', 'warning', 'report'].includes(x.kind) && t('review.incoming'),
     x.what === 'server_down' && x.until && duration(x.until - x.at),
     coverageOf(x),
+    x.unasked && t('review.unasked', { names: x.unasked.join('、') }),
     x.bearers?.length && t('review.bearers', { names: bearersOf(x.bearers) }),
     reasonOf(x.reason),
     x.written && t('review.written', { at: moment(x.written) }),

@@ -4379,6 +4379,7 @@ export interface TimelineItem {
   coverage?: TimelineCoverage
   signed?: TimelineSignature[]
   bearers?: string[]
+  unasked?: string[]
   late_at?: TimelineLateSite[]
   late_sites?: number
   relayed?: boolean
