@@ -82,3 +82,19 @@ func TestAnAccountIsAwayUntilItLooks(t *testing.T) {
 		return !strings.Contains(s.await("/partners", "蓝天"), "away")
 	})
 }
+
+func TestAFlashMessageCrossesAsFlashAndPassesChatter(t *testing.T) {
+	a, b := newSite(t), newSite(t)
+	join(a, b, "青川", "文县")
+	m := state.Message{From: 12001, To: []fusion.Number{group}, Precedence: fusion.Routine}
+	for i := range 99 {
+		m.Text = fmt.Sprint("水位", i)
+		a.Do(command.MessagePost, m)
+	}
+	m.Text, m.Precedence = "塌方", fusion.Flash
+	a.Do(command.MessagePost, m)
+	got := b.await("/messages", "塌方")
+	if !strings.Contains(got, `"precedence":"flash"`) || strings.Contains(got, "水位98") {
+		t.Error(got)
+	}
+}

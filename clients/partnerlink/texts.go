@@ -34,17 +34,19 @@ func (k *link) copyTexts(ctx context.Context) error {
 func (k *link) copyNewTexts(ctx context.Context, before map[fusion.ID]bool) map[fusion.ID]bool {
 	ours, theirs, done := k.ours.Load(), k.theirs.Load(), map[fusion.ID]bool{}
 	for _, p := range pairs(ours, theirs) {
-		stalled := false // later messages wait, to keep the order
+		var stalled, flashStalled bool // later messages wait, to keep the sequence; only flash ones pass chatter
 		for _, m := range theirs.Messages {
 			switch {
 			case m.Group != p.theirs || m.Guest || (m.Exercise && !p.exercises):
 			case before[m.ID]:
 				done[m.ID] = true
-			case !stalled:
+			case !stalled || (m.Flash && !flashStalled):
 				err := k.deps.Gate.Post(ctx, *ours, textOf(m, p.ours, k.deps.Now()))
 				fault := fusion.FaultOf(err)
 				done[m.ID] = err == nil || fault == fusion.BadRequest || fault == fusion.NotAllowed
-				stalled = !done[m.ID]
+				if !done[m.ID] {
+					stalled, flashStalled = true, m.Flash
+				}
 				if backlog := m.At < k.State(k.partner.ID).Since; !backlog || !errors.Is(err, partner.ErrTooMuch) {
 					k.refuse(err)
 				}
@@ -63,5 +65,6 @@ func textOf(m partner.DisclosedMessage, group fusion.ID, now time.Time) partner.
 	if m.Files > 0 {
 		m.Text += fmt.Sprintf("［%d 个附件未共享］", min(m.Files, 99)) // "attachments not shared"
 	}
-	return partner.Text{ID: m.ID, Group: group, Name: m.Name, Text: m.Text, Exercise: m.Exercise, Order: m.Order}
+	return partner.Text{ID: m.ID, Group: group, Name: m.Name, Text: m.Text, Exercise: m.Exercise,
+		Flash: m.Order || m.Flash}
 }

@@ -3,6 +3,7 @@ package notify
 import (
 	"context"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -13,6 +14,9 @@ import (
 
 // orderCheckEvery is much shorter than an order's signal, after which an interrupted announcement starts over.
 const orderCheckEvery = 250 * time.Millisecond
+
+// OrderMark stands before an order's text wherever a partner gets it.
+const OrderMark = "【撤离令：立即撤离】"
 
 var errOrderFollowed = fusion.E(fusion.Conflict, state.OrderFollowed, "the group got an order to evacuate meanwhile")
 
@@ -48,7 +52,8 @@ func (s *Sender) orderFollowed(n state.Notice, group fusion.Number) (found bool)
 		texts, _ := v.Messages(state.MessageFilter{With: group, Since: n.At})
 		found = slices.ContainsFunc(texts, func(m state.Message) bool { // the order of a joint group's other side
 			from, _ := v.Unit(m.From)
-			return from.IsPartners() && m.Precedence == fusion.Flash && m.Exercise == ""
+			isOrder := m.Precedence == fusion.Flash && strings.Contains(m.Text, OrderMark)
+			return from.IsPartners() && isOrder && m.Exercise == ""
 		})
 		return v.EachRollCall(n.At, func(_ state.Millis, r state.RollCall) bool {
 			m, _ := v.Message(r.Message) // it also names the patched groups

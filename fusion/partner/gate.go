@@ -49,8 +49,8 @@ type Text struct {
 	Exercise bool      `json:"exercise,omitempty"`
 	// Device is set if a device writes. Each has its own limit, so that a faulty one can't silence the others.
 	Device fusion.ID `json:"-"`
-	// Order is set for the order of a joint group's other side, which our people must not overlook.
-	Order bool `json:"-"`
+	// Flash is set for an order of a joint group's other side, and for a flash message, which may correct one.
+	Flash bool `json:"-"`
 }
 
 // Gate takes partners' texts, and records what they were refused. A node has one.
@@ -101,7 +101,11 @@ func (g *Gate) Post(ctx context.Context, s Sight, t Text) error {
 	if _, known := state.Find(g.record, (*state.View).Message, id); known {
 		return nil
 	}
-	if !g.allowText(cmp.Or(t.Device, s.Partner.ID)) {
+	writer := cmp.Or(t.Device, s.Partner.ID)
+	if t.Flash { // chatter mustn't use up an order's allowance
+		writer = writer.Derive("flash")
+	}
+	if !g.allowText(writer) {
 		return ErrTooMuch
 	}
 	m := state.Message{From: s.Partner.Unit, To: []fusion.Number{s.Groups[t.Group]}, Precedence: fusion.Routine,
@@ -109,7 +113,7 @@ func (g *Gate) Post(ctx context.Context, s Sight, t Text) error {
 	if !mayWrite { // also a call for help, which is never refused
 		m.To, m.DutyRoom = []fusion.Number{state.DutyRoom(m.From)}, true
 	}
-	if t.Order {
+	if t.Flash {
 		m.Precedence = fusion.Flash
 	}
 	if t.Exercise {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -99,7 +100,7 @@ func (s *survey) message(m state.Message, group fusion.ID) DisclosedMessage {
 	x.Text = Dated(x.Text, m.Written, m.At)
 	// A partner sees no precedence, and an order's own words may not say what it is.
 	if isOrder, err := s.view.IsOrder(m, state.MaxLimit); s.note(err) && isOrder {
-		x.Text, x.Order, x.Flash = "【撤离令：立即撤离】"+x.Text, true, true
+		x.Text, x.Order, x.Flash = notify.OrderMark+x.Text, true, true
 	} else if m.Precedence.Above(fusion.Immediate) {
 		x.Text, x.Flash = "【特急】"+x.Text, true
 	}
