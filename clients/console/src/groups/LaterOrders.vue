@@ -3,6 +3,7 @@ import { computed } from 'vue'
 import { useRecord } from '../record/store'
 import { clock } from '../ui/time'
 import type { ID, Message } from '../wire/types'
+import { useFlashesAfter } from './flashes'
 import { groupsOf, ordersAfter } from './orders'
 import { useOpenOrders } from './unrecorded'
 
@@ -10,16 +11,11 @@ import { useOpenOrders } from './unrecorded'
 const props = defineProps<{ order: ID }>()
 const [record, orders] = [useRecord(), useOpenOrders()]
 const given = computed(() => record.rollcalls.get(props.order) ?? orders.all.find((r) => r.id === props.order))
-const MOST_FLASHES = 3
+const MOST_FLASHES = 20
+const urgent = useFlashesAfter(() => given.value)
+const isOrder = (m: Message) => m.sign && orders.all.some((r) => r.order === m.text)
 /** A correction may also come as a flash message. */
-const flashes = computed(() => {
-  const order = given.value
-  if (!order) return []
-  const isOrder = (m: Message) => m.sign && orders.all.some((r) => r.order === m.text)
-  return [...record.messages.values()].filter((m) => m.at > order.start && m.precedence.startsWith('flash')
-    && (!m.exercise || order.exercise) && m.to.some((n) => groupsOf(order).includes(n)) && !isOrder(m))
-    .sort((a, b) => b.at - a.at).slice(0, MOST_FLASHES)
-})
+const flashes = computed(() => urgent.value.filter((m) => !isOrder(m)).slice(0, MOST_FLASHES))
 const later = computed(() => {
   const order = given.value
   const lines = (order ? ordersAfter(order, orders.all) : [])
