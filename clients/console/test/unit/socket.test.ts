@@ -23,11 +23,13 @@ describe('the socket against a server', () => {
     vi.stubGlobal('WebSocket', class extends WS { constructor(u: string) { super(u, { headers: { cookie, origin: url } }) } })
     received.length = downReasons.length = ups = 0
     after = -1
-    socket = new Socket({
-      hello: () => ({ after, client: 'test' }), message: (m) => received.push(m), up: () => { ups++ }, down: (r) => downReasons.push(r),
-    }, nodes = new Nodes(url))
-    socket.start()
-    await vi.waitFor(() => expect(ups).toBe(1))
+    await new Promise((up) => {
+      socket = new Socket({
+        hello: () => ({ after, client: 'test' }), message: (m) => received.push(m), up: () => up(++ups),
+        down: (r) => downReasons.push(r),
+      }, nodes = new Nodes(url))
+      socket.start()
+    })
   })
   afterEach(async () => { socket.stop(); vi.unstubAllGlobals(); await mock.close() })
   const events = () => received.filter((m) => m.t === 'event').map((m) => m.seq)
