@@ -5,10 +5,12 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/guantong-net/guantong/clients/mumble"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -23,7 +25,12 @@ const (
 func (a *mumbleAccount) Waiting() ([]mumble.Text, error) {
 	messages, err1 := view(a.server, a.waitingMessages)
 	orders, err2 := view(a.server, a.waitingOrders)
-	list := append(messages, orders...)
+	joint, jointErr := view(a.server, a.waitingJointOrders)
+	orders = mumble.OldestFirst(append(orders, joint...))
+	isJoint := func(t mumble.Text) bool {
+		return slices.ContainsFunc(joint, func(order mumble.Text) bool { return order.ID == t.ID })
+	}
+	list := append(slices.DeleteFunc(messages, isJoint), orders...)
 	list = append(list, a.flashesAfter(orders, list)...)
 	notices, err3 := a.waitingNotices()
 	list = append(list, notices...)
@@ -33,7 +40,7 @@ func (a *mumbleAccount) Waiting() ([]mumble.Text, error) {
 			list = append(list, t)
 		}
 	}
-	return mumble.OldestFirst(list), cmp.Or(err1, err2, err3, err4)
+	return mumble.OldestFirst(list), cmp.Or(err1, err2, jointErr, err3, err4)
 }
 
 func (a *mumbleAccount) waitingNotices() (list []mumble.Text, _ error) {
@@ -99,6 +106,24 @@ func (a *mumbleAccount) waitingOrders(v *state.View) (list []mumble.Text, _ erro
 		}
 	}
 	return list, err
+}
+
+// waitingJointOrders finds the last hour's orders of joint groups' other sides. Here they are only messages.
+func (a *mumbleAccount) waitingJointOrders(v *state.View) (list []mumble.Text, _ error) {
+	partners, err := v.Partners()
+	for _, p := range partners {
+		if p.Kind != state.PartnerSite {
+			continue
+		}
+		flashes, readErr := v.FlashesAfter(msOf(a.server.deps.Now().Add(-time.Hour)), p.Unit)
+		err = cmp.Or(err, readErr)
+		for _, m := range flashes {
+			if t, waits := waitingMessage(v, a.vis.Load(), m); waits && strings.Contains(m.Text, notify.OrderMark) {
+				list = append(list, t)
+			}
+		}
+	}
+	return lastOf(mumble.OldestFirst(list), mumbleOrders), err
 }
 
 // flashesAfter returns the flash messages that followed waiting orders, even delivered ones, unless they are listed.

@@ -7,6 +7,7 @@ import (
 	"github.com/guantong-net/guantong/clients/internal/apitest"
 	"github.com/guantong-net/guantong/clients/mumble"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/clock"
 	"github.com/guantong-net/guantong/fusion/state/command"
@@ -110,4 +111,21 @@ func TestAnOpenOrderComesWithTheEndedOneThatCorrectedIt(t *testing.T) {
 	order.End, order.Cause = order.Start+1, state.RollStopped
 	r.doAs(apitest.NewID(), command.RollCallSet, order)
 	r.app(bob).shows("撤离令：改撤到山顶")
+}
+
+func TestTheOrderOfAJointGroupsOtherSideOutlastsChatter(t *testing.T) {
+	r := newRig(t, mumble.Settings{})
+	id, secret := apitest.NewID(), make([]byte, 32)
+	r.doAs(id, command.PartnerAdd, state.Partner{Name: "闽北", Kind: state.PartnerSite, Salt: secret, Hash: secret})
+	p, _ := state.Find(r.Record, (*state.View).Partner, id)
+	for i, text := range []string{notify.OrderMark + "走东桥", "改走西岭"} {
+		r.doAs(apitest.NewID(), command.MessagePost, state.Message{From: p.Unit, To: []fusion.Number{first}, Text: text,
+			Precedence: fusion.Flash, At: state.MillisOf(time.Now()) + state.Millis(i)})
+	}
+	for range 201 {
+		r.post(first, "水位", false)
+	}
+	b := r.app(bob)
+	b.shows("走东桥")
+	b.shows("改走西岭")
 }

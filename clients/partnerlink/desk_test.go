@@ -97,4 +97,5 @@ func TestAFlashMessageCrossesAsFlashAndPassesChatter(t *testing.T) {
 	if !strings.Contains(got, `"precedence":"flash"`) || strings.Contains(got, "水位98") {
 		t.Error(got)
 	}
+	a.await("/partners/places", "塌方") // it may correct an order of the other side
 }

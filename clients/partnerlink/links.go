@@ -108,7 +108,7 @@ type PartnerPlaces struct {
 	Annotations []partner.DisclosedAnnotation `json:"annotations"`
 	Orders      []partner.DisclosedMessage    `json:"orders"`             // the latest ones, the oldest first
 	Warnings    []partner.DisclosedWarning    `json:"warnings"`           // the same, if they are red or orange
-	Flashes     []partner.DisclosedMessage    `json:"flashes,omitempty"`  // the latest others, which may correct an order
+	Flashes     []partner.DisclosedMessage    `json:"flashes,omitempty"`  // of both sides, since any may correct an order
 	Replaced    []fusion.ID                   `json:"replaced,omitempty"` // the warnings that were lifted or changed
 }
 
@@ -120,7 +120,7 @@ func (l *Links) Places() (list []PartnerPlaces) {
 		if p := k.theirs.Load(); p != nil {
 			list = append(list, PartnerPlaces{Partner: id, Name: k.partner.Name, Locations: p.Locations,
 				Alerts: p.Alerts, Annotations: p.Annotations, Warnings: severeWarningsIn(p), Replaced: replacedIn(p),
-				Orders:  latestIn(p, func(m partner.DisclosedMessage) bool { return m.Order }),
+				Orders:  latestIn(p, func(m partner.DisclosedMessage) bool { return m.Order && !m.Guest }),
 				Flashes: latestIn(p, func(m partner.DisclosedMessage) bool { return m.Flash && !m.Order })})
 		}
 	}
@@ -132,7 +132,7 @@ func latestIn(p *partner.Picture, wanted func(partner.DisclosedMessage) bool) []
 	const most = 20
 	list := []partner.DisclosedMessage{}
 	for _, m := range p.Messages {
-		if wanted(m) && !m.Guest {
+		if wanted(m) {
 			list = append(list, m)
 		}
 	}

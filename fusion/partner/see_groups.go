@@ -101,8 +101,8 @@ func (s *survey) message(m state.Message, group fusion.ID) DisclosedMessage {
 	// A partner sees no precedence, and an order's own words may not say what it is.
 	if isOrder, err := s.view.IsOrder(m, state.MaxLimit); s.note(err) && isOrder {
 		x.Text, x.Order, x.Flash = notify.OrderMark+x.Text, true, true
-	} else if m.Precedence.Above(fusion.Immediate) {
-		x.Text, x.Flash = "【特急】"+x.Text, true
+	} else if x.Flash = m.Precedence.Above(fusion.Immediate); x.Flash && !x.Guest { // a guest's came with its mark
+		x.Text = "【特急】" + x.Text
 	}
 	return x
 }

@@ -46,7 +46,7 @@ func (s *survey) flashesAfter(orders []DisclosedMessage) (list []DisclosedMessag
 			reads := func(x scope) bool { return slices.Contains(x.Groups, n) && x.admitsMark(m.Exercise) }
 			shows := func(x scope) bool { return x.showsMessage(m, n) }
 			switch x := s.message(m, order.Group); {
-			case x.Order || x.Guest || !slices.ContainsFunc(scopes, reads):
+			case x.Order || (x.Guest && !s.readsGuest(m.From)) || !slices.ContainsFunc(scopes, reads):
 			case m.At >= s.Since[x.Group] && slices.ContainsFunc(scopes, shows):
 				list = append(list, x)
 			default:

@@ -22,11 +22,11 @@ func (v *View) IsOrder(m Message, limit int) (bool, error) {
 	})
 }
 
-// FlashesAfter lists the flash messages that followed an order in a group, among its latest MaxLimit messages. Any of
-// them may have corrected it, so they go wherever the order is shown again.
-func (v *View) FlashesAfter(order Millis, group fusion.Number) ([]Message, error) {
-	list, err := v.Messages(MessageFilter{With: group, Since: order, Limit: MaxLimit})
+// FlashesAfter lists the flash messages since a time, among the latest MaxLimit messages of a group or a unit. Any of
+// them may have corrected an order, so they go wherever that is shown again.
+func (v *View) FlashesAfter(at Millis, with fusion.Number) ([]Message, error) {
+	list, err := v.Messages(MessageFilter{With: with, Since: at, Limit: MaxLimit})
 	return slices.DeleteFunc(list, func(m Message) bool {
-		return m.At <= order || !m.Precedence.Above(fusion.Immediate)
+		return m.At <= at || !m.Precedence.Above(fusion.Immediate)
 	}), err
 }

@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { computed } from 'vue'
+import { usePartners } from '../partners/store'
 import { useRecord } from '../record/store'
 import { clock } from '../ui/time'
 import type { ID, Message } from '../wire/types'
@@ -9,13 +10,20 @@ import { useOpenOrders } from './unrecorded'
 
 /** Names the orders that followed one, so that no dispatcher reads an outdated destination out. */
 const props = defineProps<{ order: ID }>()
-const [record, orders] = [useRecord(), useOpenOrders()]
+const [record, orders, partners] = [useRecord(), useOpenOrders(), usePartners()]
 const given = computed(() => record.rollcalls.get(props.order) ?? orders.all.find((r) => r.id === props.order))
 const MOST_FLASHES = 20
 const urgent = useFlashesAfter(() => given.value)
 const isOrder = (m: Message) => m.sign && orders.all.some((r) => r.order === m.text)
 /** A correction may also come as a flash message. */
-const flashes = computed(() => urgent.value.filter((m) => !isOrder(m)).slice(0, MOST_FLASHES))
+const flashes = computed(() => urgent.value.filter((m) => !isOrder(m)).slice(0, MOST_FLASHES).map((m) => {
+  const names = (got: boolean) =>
+    groupsOf(given.value!).filter((n) => m.to.includes(n) === got).map(record.nameOf).join('、')
+  return {
+    id: m.id, at: clock(m.at), who: record.nameOf(m.from), text: m.text, groups: names(true), others: names(false),
+    stopsHere: partners.list.length > 1 && partners.list.some((p) => p.unit === m.from),
+  }
+}))
 const later = computed(() => {
   const order = given.value
   const lines = (order ? ordersAfter(order, orders.all) : [])
@@ -33,7 +41,9 @@ const later = computed(() => {
     {{ $t(line.own ? 'order.followed' : 'order.followed_elsewhere', line) }}
   </b>
   <b v-for="m in flashes" :key="m.id" class="bad">
-    {{ $t('order.followed_by_flash', { at: clock(m.at), text: m.text }) }}
+    {{ $t('order.followed_by_flash', m) }}
+    <span v-if="m.others" class="warn">{{ $t('order.flash_missed', m) }}</span>
+    <span v-if="m.stopsHere" class="warn">{{ $t('partners.not_passed_on') }}</span>
   </b>
 </template>
 

@@ -51,7 +51,7 @@ export const zh = {
   order: {
     as_message: '【撤离令】{words}', to_sites: '该组没有成员，撤离令改用特急消息发往各站值班台，不鸣撤离信号。请在这里查看签收。',
     followed_elsewhere: '仅对同时属于 {groups} 的人，{at} 另有命令：{text}',
-    followed_by_flash: '此后（{at}）组内有特急消息：{text}',
+    followed_by_flash: '此后（{at}）{who} 向 {groups} 发来特急消息：{text}', flash_missed: '（这条没有发给 {others}）',
     followed: '此后（{at}）对 {groups} 有新命令：{text}',
     end_calls: '已发起的电话叫应不随之停止，请在“叫应”中另行结束。',
     begin: '下达撤离令', another: '再下达一道撤离令', give: '下达', text: '全体立即撤离', words: '撤离令内容',
@@ -137,7 +137,7 @@ export const en: typeof zh = {
     as_message: 'Evacuation order: {words}',
     to_sites: 'The group has no members. Each site’s desk gets a flash message to sign, without the signal.',
     followed_elsewhere: 'Only for those who are also in {groups}, ordered at {at}: {text}',
-    followed_by_flash: 'A later flash message ({at}): {text}',
+    followed_by_flash: 'A later flash message ({at}) of {who} to {groups}: {text}', flash_missed: '(not sent to {others})',
     followed: 'A later order ({at}) to {groups}: {text}',
     end_calls: ' Its call list goes on until you end it there.',
     call_all: 'Call them all', call_list: 'The call list', uncallable: 'Not on this call list: {names}',

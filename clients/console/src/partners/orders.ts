@@ -15,6 +15,6 @@ export const standingOrders = (messages: DisclosedMessage[], now: number): Discl
 /** The orders and flash messages that followed a message in its groups, the oldest first. Any may have corrected it. */
 export function ordersAfter(m: DisclosedMessage, all: DisclosedMessage[]): DisclosedMessage[] {
   const groups = all.filter((copy) => isSame(copy, m)).map((copy) => copy.group)
-  const counts = (x: DisclosedMessage) => (x.order || x.flash) && !x.guest && (!x.exercise || m.exercise)
+  const counts = (x: DisclosedMessage) => (x.order || x.flash) && (!x.exercise || m.exercise)
   return once(all.filter((x) => counts(x) && x.at > m.at && groups.includes(x.group))).sort((a, b) => a.at - b.at)
 }
