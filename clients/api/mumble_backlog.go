@@ -127,28 +127,40 @@ func (a *mumbleAccount) waitingJointOrders(v *state.View) (list []mumble.Text, _
 }
 
 // flashesAfter returns the flash messages that followed waiting orders, even delivered ones, unless they are listed.
+// Such a message may be an order to further groups, whose flash messages then come too.
 func (a *mumbleAccount) flashesAfter(orders, listed []mumble.Text) (list []mumble.Text) {
-	taken, searched := map[fusion.ID]bool{}, map[fusion.Number]bool{0: true}
+	vis, taken, searched := a.vis.Load(), map[fusion.ID]bool{}, map[fusion.Number]bool{}
 	for _, t := range listed {
 		taken[t.ID] = true
 	}
 	_ = a.server.deps.Record.View(func(v *state.View) error { // the orders are shown in any case
-		for _, order := range orders { // the oldest first
-			if searched[order.Group] {
-				continue
-			}
-			searched[order.Group] = true
-			flashes, _ := v.FlashesAfter(order.At, order.Group)
-			for _, m := range flashes[:min(len(flashes), mumbleBacklog)] {
-				if t, ok := textOfMessage(v, a.vis.Load(), m); ok && !taken[t.ID] {
-					_, waits := waitingMessage(v, a.vis.Load(), m)
-					t.MustConfirm = t.MustConfirm && waits
-					list, taken[t.ID] = append(list, t), true
+		for queue := slices.Clone(orders); len(queue) > 0; queue = mumble.OldestFirst(queue[1:]) {
+			for _, group := range append([]fusion.Number{queue[0].Group}, queue[0].Groups...) {
+				if searched[group] || !vis.groups[group] {
+					continue
+				}
+				searched[group] = true
+				for _, t := range flashesIn(v, vis, group, queue[0].At) {
+					if queue = append(queue, t); !taken[t.ID] {
+						list, taken[t.ID] = append(list, t), true
+					}
 				}
 			}
 		}
 		return nil
 	})
+	return list
+}
+
+func flashesIn(v *state.View, vis *visibility, group fusion.Number, since state.Millis) (list []mumble.Text) {
+	flashes, _ := v.FlashesAfter(since, group)
+	for _, m := range flashes[:min(len(flashes), mumbleBacklog)] {
+		if t, ok := textOfMessage(v, vis, m); ok {
+			_, waits := waitingMessage(v, vis, m)
+			t.MustConfirm = t.MustConfirm && waits
+			list = append(list, t)
+		}
+	}
 	return list
 }
 

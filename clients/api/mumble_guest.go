@@ -61,6 +61,11 @@ func (a *mumbleGuest) Profile() (mumble.Profile, error) {
 	a.channels.Store(&groupOf)
 	for _, t := range disclosedTexts(sight, a.device) {
 		if c, talks := channel[t.Group]; t.Group == 0 || ((talks || t.Urgent) && t.At >= a.since) {
+			for _, g := range sight.Picture.Groups {
+				if !talks && sight.Groups[g.ID] == t.Group { // without a channel, nothing else names the group
+					t.Body = "〔" + g.Name + "〕" + t.Body
+				}
+			}
 			t.Group = c
 			p.Texts = append(p.Texts, t)
 		}

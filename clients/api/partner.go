@@ -163,11 +163,11 @@ func (s *Server) listPartnerPlaces(*http.Request) (page[partnerlink.PartnerPlace
 	return pageOf(s.deps.PartnerLinks.Places()), nil
 }
 
-// listScreensPartners leaves out flash messages, to which a screen's link gives no right.
+// listScreensPartners leaves out groups and flash messages, to which a screen's link gives no right.
 func (s *Server) listScreensPartners(*http.Request) (page[partnerlink.PartnerPlaces], error) {
 	list := s.deps.PartnerLinks.Places()
 	for i := range list {
-		list[i].Flashes = nil
+		list[i].Flashes, list[i].Groups = nil, nil
 	}
 	return pageOf(list), nil
 }

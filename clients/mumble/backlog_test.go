@@ -118,9 +118,16 @@ func TestTheOrderOfAJointGroupsOtherSideOutlastsChatter(t *testing.T) {
 	id, secret := apitest.NewID(), make([]byte, 32)
 	r.doAs(id, command.PartnerAdd, state.Partner{Name: "闽北", Kind: state.PartnerSite, Salt: secret, Hash: secret})
 	p, _ := state.Find(r.Record, (*state.View).Partner, id)
-	for i, text := range []string{notify.OrderMark + "走东桥", "改走西岭"} {
-		r.doAs(apitest.NewID(), command.MessagePost, state.Message{From: p.Unit, To: []fusion.Number{first}, Text: text,
-			Precedence: fusion.Flash, At: state.MillisOf(time.Now()) + state.Millis(i)})
+	const own = 10777
+	r.doAs(apitest.NewID(), command.GroupSet, state.Group{Number: own, Name: "丁队", Kind: state.TalkGroup})
+	r.doAs(apitest.NewID(), command.MemberSet, state.Member{Group: own, Unit: bob})
+	for i, m := range []state.Message{
+		{From: p.Unit, To: []fusion.Number{first}, Text: notify.OrderMark + "走东桥"},
+		{From: dora, To: []fusion.Number{first, own}, Text: "改走西岭"},
+		{From: dora, To: []fusion.Number{own}, Text: "西岭滑坡"},
+	} {
+		m.Precedence, m.At = fusion.Flash, state.MillisOf(time.Now())-1000+state.Millis(i)
+		r.doAs(apitest.NewID(), command.MessagePost, m)
 	}
 	for range 201 {
 		r.post(first, "水位", false)
@@ -128,4 +135,5 @@ func TestTheOrderOfAJointGroupsOtherSideOutlastsChatter(t *testing.T) {
 	b := r.app(bob)
 	b.shows("走东桥")
 	b.shows("改走西岭")
+	b.shows("西岭滑坡")
 }

@@ -106,9 +106,10 @@ type PartnerPlaces struct {
 	Locations   []partner.DisclosedLocation   `json:"locations"`
 	Alerts      []partner.DisclosedAlert      `json:"alerts"`
 	Annotations []partner.DisclosedAnnotation `json:"annotations"`
-	Orders      []partner.DisclosedMessage    `json:"orders"`             // the latest ones, the oldest first
-	Warnings    []partner.DisclosedWarning    `json:"warnings"`           // the same, if they are red or orange
-	Flashes     []partner.DisclosedMessage    `json:"flashes,omitempty"`  // of both sides, since any may correct an order
+	Orders      []partner.DisclosedMessage    `json:"orders"`            // the latest ones, the oldest first
+	Warnings    []partner.DisclosedWarning    `json:"warnings"`          // the same, if they are red or orange
+	Flashes     []partner.DisclosedMessage    `json:"flashes,omitempty"` // of both sides, since any may correct an order
+	Groups      []partner.DisclosedGroup      `json:"groups,omitempty"`
 	Replaced    []fusion.ID                   `json:"replaced,omitempty"` // the warnings that were lifted or changed
 }
 
@@ -118,7 +119,7 @@ func (l *Links) Places() (list []PartnerPlaces) {
 	defer l.mu.Unlock()
 	for id, k := range l.open {
 		if p := k.theirs.Load(); p != nil {
-			list = append(list, PartnerPlaces{Partner: id, Name: k.partner.Name, Locations: p.Locations,
+			list = append(list, PartnerPlaces{Partner: id, Name: k.partner.Name, Groups: p.Groups, Locations: p.Locations,
 				Alerts: p.Alerts, Annotations: p.Annotations, Warnings: severeWarningsIn(p), Replaced: replacedIn(p),
 				Orders:  latestIn(p, func(m partner.DisclosedMessage) bool { return m.Order && !m.Guest }),
 				Flashes: latestIn(p, func(m partner.DisclosedMessage) bool { return m.Flash && !m.Order })})

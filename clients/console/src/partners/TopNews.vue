@@ -5,14 +5,15 @@ import type { DisclosedMessage, Picture } from '../wire/types'
 import { seen } from './drafts'
 import OrderSequel from './OrderSequel.vue'
 import { withMark } from './mark'
-import { once, standingOrders } from './orders'
+import { once, standingOrders, urgentWithGroups } from './orders'
 
 /** Keeps orders, flash messages and the duty room's messages above everything else, until they are put away. */
 const props = defineProps<{ picture: Picture }>()
 const MOST = 3
 const RECENT_MS = 3600e3
+const urgent = computed(() => urgentWithGroups(props.picture))
 const news = computed(() => {
-  const { messages, direct = [] } = props.picture
+  const [messages, direct] = [urgent.value, props.picture.direct ?? []]
   const others = [...messages.filter((m) => m.flash && !m.order && now.value - m.at < RECENT_MS), ...direct]
   const orders = standingOrders(messages, now.value)
   const latestOrder = [...orders, ...direct].filter((m) => m.order && !m.exercise).sort((a, b) => b.at - a.at)[0]
@@ -28,7 +29,7 @@ const news = computed(() => {
     <div v-for="(m, i) in news.slice(0, MOST)" :key="m.id" class="row" :class="{ flash: m.flash }">
       <b class="grow">
         {{ withMark(m, m.text) }} <small>{{ stamp(m.at) }} {{ m.name }}</small>
-        <OrderSequel :after="m" :among="[...picture.messages, ...picture.direct ?? []]" :above="news.slice(0, i)" />
+        <OrderSequel :after="m" :among="[...urgent, ...picture.direct ?? []]" :above="news.slice(0, i)" />
       </b>
       <button class="small" @click="seen.add(m.id)">{{ $t('partners.put_away') }}</button>
     </div>

@@ -1,4 +1,4 @@
-import type { DisclosedMessage } from '../wire/types'
+import type { DisclosedMessage, Picture } from '../wire/types'
 
 /** A picture doesn't say when an order ends, so it stands out for this long. */
 export const STANDS_MS = 3600e3
@@ -17,4 +17,13 @@ export function ordersAfter(m: DisclosedMessage, all: DisclosedMessage[]): Discl
   const groups = all.filter((copy) => isSame(copy, m)).map((copy) => copy.group)
   const counts = (x: DisclosedMessage) => (x.order || x.flash) && (!x.exercise || m.exercise)
   return once(all.filter((x) => counts(x) && x.at > m.at && groups.includes(x.group))).sort((a, b) => a.at - b.at)
+}
+
+/** A picture's orders and flash messages, with their groups in front: a correction may be for only one of them. */
+export function urgentWithGroups({ messages, groups }: Pick<Picture, 'messages' | 'groups'>): DisclosedMessage[] {
+  const urgent = messages.filter((m) => m.order || m.flash)
+  return urgent.map((m) => {
+    const names = urgent.filter((copy) => isSame(copy, m)).map((copy) => groups.find((g) => g.id === copy.group)?.name)
+    return { ...m, text: `〔${names.join('、')}〕${m.text}` }
+  })
 }

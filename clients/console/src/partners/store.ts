@@ -8,7 +8,7 @@ import type {
   DisclosedKind, DisclosedMessage, DisclosureList, ID, List, Num, PartnerInfo, PartnerPlaces,
 } from '../wire/types'
 import { useGoneAlerts, useGoneDangers } from './gone'
-import { ordersAfter, standingOrders } from './orders'
+import { ordersAfter, standingOrders, urgentWithGroups } from './orders'
 import { endsSoon, readersOf, stageOf } from './scope'
 
 const [POLL_MS, IDLE_POLL_MS] = [1500, 15000]
@@ -62,7 +62,8 @@ export const usePartners = defineStore('partners', () => {
   const alertsOf = (p: PartnerInfo) => places.value.find((x) => x.partner === p.id)?.alerts ?? []
   const seen = reactive(new Set<ID>())
   const urgentTextsOf = (p: PartnerInfo) =>
-    places.value.filter((x) => x.partner === p.id).flatMap((x) => [...x.orders, ...x.flashes ?? []])
+    places.value.filter((x) => x.partner === p.id)
+      .flatMap((x) => urgentWithGroups({ messages: [...x.orders, ...x.flashes ?? []], groups: x.groups ?? [] }))
   /** An order that was put away comes back with a flash message that may correct it. */
   const withFlashes = (p: PartnerInfo, m: DisclosedMessage) =>
     [m, ...ordersAfter(m, urgentTextsOf(p)).filter((x) => !x.order)]

@@ -6,7 +6,7 @@ export const zh = {
     add: '添加协同单位', name: '单位名称', remove: '移除',
     remove_callers: '{names}的求救还没有解除！', remove_devices: '其 {n} 台 TAK 设备将断开，不能再通话、上报位置或求救。',
     only_known_here: '其他站点的人员，只共享已传到本站的位置和求救；他们在自己站点的组里求救，升级到本站后对方才能看到。',
-    not_passed_on: '其他协同单位收不到此令，如有需要请转达。',
+    not_passed_on: '其他协同单位收不到这一条，如有需要请转达。',
     remove_sure: '移除“{name}”后，所有共享立即停止，其链接或邀请码作废。确定移除？',
     way: {
       account: '对方用浏览器查看（生成专用链接）', invite: '对方也有贯通站点，由我方邀请',

@@ -2468,6 +2468,7 @@ export interface PartnerPlaces {
   orders: DisclosedMessage[]
   warnings: DisclosedWarning[]
   flashes?: DisclosedMessage[]
+  groups?: DisclosedGroup[]
   replaced?: ID[]
 }
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { nextTick, shallowRef } from 'vue'
 import { useGoneAlerts, useGoneDangers } from '../../src/partners/gone'
 import { partnerDrawings, partnerMarkers, partnerOf } from '../../src/partners/markers'
-import { ordersAfter } from '../../src/partners/orders'
+import { ordersAfter, urgentWithGroups } from '../../src/partners/orders'
 import { endsSoon, readersOf } from '../../src/partners/scope'
 import type { DisclosedAlert, Disclosure, PartnerInfo, PartnerPlaces } from '../../src/wire/types'
 
@@ -80,4 +80,6 @@ it('finds all real orders and flash messages that followed an order in any of it
     order(4, 'a', '北', { exercise: true }), order(5, 'a', '待命', { order: false }), order(5, 'b', '待命', { order: false }),
   ]
   expect(ordersAfter(all[0], all).map((m) => m.text)).toEqual(['西', '待命'])
+  const named = urgentWithGroups({ messages: all, groups: [{ id: 'a', name: '一组' }, { id: 'b', name: '二组' }] })
+  expect(ordersAfter(named[0], named).map((m) => m.text)).toEqual(['〔二组〕西', '〔一组、二组〕待命'])
 })
