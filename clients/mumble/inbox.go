@@ -88,7 +88,11 @@ func (s *session) show(t Text) {
 		return
 	}
 	if !forOthers {
-		t.Body = in.sequence.Place(t)
+		var group string
+		if c := s.channels[t.Group]; c != nil {
+			group = c.Name
+		}
+		t.Body = in.sequence.Place(t, group)
 	}
 	s.send(protocol.TextMessage, s.messageOf(t))
 	if i >= 0 {

@@ -21,12 +21,13 @@ func OldestFirst(list []Text) []Text {
 // Sequence follows the texts that one app is shown. Its zero value is ready for use.
 type Sequence struct {
 	newest state.Millis
-	orders []Text // the newest few, with flash messages
+	orders []Text                   // the newest few, with flash messages
+	groups map[fusion.Number]string // the names of theirs
 }
 
 // Place returns a text's words. An overtaken text gets its time, and the later orders after it. It isn't
-// called outdated, since another site's clock may be wrong.
-func (s *Sequence) Place(t Text) string {
+// called outdated, since another site's clock may be wrong. group is the name of the text's group, if it has one.
+func (s *Sequence) Place(t Text, group string) string {
 	const (
 		keptOrders = 5
 		crossing   = state.Millis(3000) // by so much, ordinary texts cross all the time
@@ -37,7 +38,7 @@ func (s *Sequence) Place(t Text) string {
 	var later string
 	for _, order := range s.orders {
 		if order.At > t.At && order.Body != t.Body {
-			later += fmt.Sprintf(textLaterOrder, timeOf(order), quote(order.Body))
+			later += fmt.Sprintf(textLaterOrder, timeOf(order), s.labelOf(order)+quote(order.Body))
 		}
 	}
 	body := t.Body
@@ -46,11 +47,23 @@ func (s *Sequence) Place(t Text) string {
 	}
 	s.newest = max(s.newest, t.At)
 	if t.Urgent && isRealOrder(t) {
-		isSame := func(old Text) bool { return old.ID == t.ID || old.Body == t.Body } // as in two groups
+		if s.groups == nil {
+			s.groups = make(map[fusion.Number]string)
+		}
+		s.groups[t.Group] = group
+		isSame := func(old Text) bool { return old.ID == t.ID }
 		s.orders = OldestFirst(append(slices.DeleteFunc(s.orders, isSame), t))
 		s.orders = s.orders[max(0, len(s.orders)-keptOrders):]
 	}
 	return body
+}
+
+// labelOf keeps another group's order from reading as a correction for this one.
+func (s *Sequence) labelOf(order Text) string {
+	if name := s.groups[order.Group]; name != "" {
+		return "〔" + name + "〕"
+	}
+	return ""
 }
 
 func timeOf(t Text) string {

@@ -9,7 +9,7 @@ import (
 )
 
 func TestAnOvertakenTextEndsWithTheLaterOrders(t *testing.T) {
-	const north, south = "\n注意，此后08时00分02秒还有：去北坡", "\n注意，此后08时00分03秒还有：去南坡"
+	const north, south = "\n注意，此后08时00分02秒还有：〔一组〕去北坡", "\n注意，此后08时00分03秒还有：〔一组〕去南坡"
 	var s mumble.Sequence
 	for _, c := range []struct {
 		second      byte
@@ -22,7 +22,7 @@ func TestAnOvertakenTextEndsWithTheLaterOrders(t *testing.T) {
 		{4, false, "收到", ""},
 	} {
 		got := s.Place(mumble.Text{ID: fusion.ID{c.second}, Kind: mumble.Message, At: 1000 * state.Millis(c.second),
-			Body: c.body, Urgent: c.isOrder})
+			Body: c.body, Group: first, Urgent: c.isOrder}, "一组")
 		if got != c.body+c.added {
 			t.Errorf("got %q, want %q", got, c.body+c.added)
 		}

@@ -52,13 +52,24 @@ func (s *session) showEvents(events []state.Event) {
 	for _, e := range events {
 		switch e.Data.(type) {
 		case state.Message, state.RollCall, state.Alert, state.Concerned:
-			if t, ok := s.account.TextOf(e); ok {
-				s.show(t)
-			}
+			s.showEvent(e)
 		}
 		if e.Type == "tak_device" && e.Key == s.id.String() {
 			jobs.Poke(s.repaint)
 		}
+	}
+}
+
+// showEvent also brings an order's corrections to somebody who joins its group later, and so gets it by its list.
+func (s *session) showEvent(e state.Event) {
+	t, ok := s.account.TextOf(e)
+	if !ok {
+		return
+	}
+	_, wasShown := s.inbox.text(chatID(t))
+	s.show(t)
+	if r, isList := e.Data.(state.RollCall); isList && r.Order != "" && !wasShown {
+		s.showWaiting()
 	}
 }
 

@@ -71,17 +71,21 @@ func (s *session) show(texts ...Text) {
 	}
 }
 
+// chatID depends on the words, since a roll-call changes its text, and apps drop an ID that they know.
+func chatID(t Text) string { return t.ID.Derive(t.Body).String() }
+
 // showOnce sends a text from its group, its writer or the duty room, unless it was sent already.
 func (s *session) showOnce(t Text) {
-	id := t.ID.Derive(t.Body).String() // a roll-call changes its text, and apps drop an ID that they know
+	id := chatID(t)
 	if !s.inbox.add(id, t) {
 		return
 	}
-	from, body, writer := contact{uidDutyRoom, nameDutyRoom}, s.inbox.sequence.Place(t), cmp.Or(t.Sender, t.From.String())
+	from, group, writer := contact{uidDutyRoom, nameDutyRoom}, "", cmp.Or(t.Sender, t.From.String())
 	groups := s.picture.Load().Groups
 	if i := slices.IndexFunc(groups, func(g Group) bool { return g.Number == t.Group }); i >= 0 {
-		from = contact{uidPrefix + groups[i].Key, groups[i].Name}
+		from, group = contact{uidPrefix + groups[i].Key, groups[i].Name}, groups[i].Name
 	}
+	body := s.inbox.sequence.Place(t, group)
 	switch {
 	case t.From == 0:
 	case t.Group == 0 && len(t.Groups) == 0:

@@ -1,0 +1,34 @@
+package tak_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/guantong-net/guantong/clients/internal/apitest"
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+)
+
+func TestSomebodyWhoJoinsAGroupGetsItsOrderWithTheCorrection(t *testing.T) {
+	r := newRig(t)
+	const late = 10777
+	app, now := r.appOf(alice), state.MillisOf(time.Now())
+	r.Do(command.GroupSet, state.Group{Number: late, Name: "丁队", Kind: state.TalkGroup})
+	order := state.RollCall{ID: apitest.NewID(), Group: late, Lines: 1, Order: "走北桥", Start: now,
+		Called: []state.RollEntry{{Unit: carol}}}
+	m := state.Message{From: carol, To: order.To(), Text: order.Order, Sign: true, Precedence: fusion.Flash, At: now - 2}
+	r.DoAs(order.ID, command.RollCallSet, order)
+	r.DoAs(state.OrderMessageID(order.ID), command.MessagePost, m)
+	m.Text, m.Sign, m.At = "改走隧道", false, now-1
+	r.Do(command.MessagePost, m)
+	r.post(wire.MessageRequest{To: []fusion.Number{first}, Text: "水位"})
+	app.await("水位") // the order's events have passed
+	r.Do(command.MemberSet, state.Member{Group: late, Unit: alice})
+	app.await(` callsign="丁队"`)
+	order.Called = append(order.Called, state.RollEntry{Unit: alice})
+	r.Do(command.RollCallSet, order)
+	app.await("走北桥")
+	app.await("改走隧道")
+}
