@@ -133,6 +133,8 @@ func TestAnOpenOrderComesWithTheEndedOneThatCorrectedIt(t *testing.T) {
 	}
 	s.disclose(inRescue(), state.DisclosedMessages)
 	s.shows("改撤到山顶", "内部")
+	s.disclose(state.DisclosureScope{Groups: []fusion.Number{staff}}, state.DisclosedMessages)
+	s.shows("改撤到山顶", "内部")
 }
 
 func TestAnOpenOrderKeepsTheFlashMessagesThatFollowedIt(t *testing.T) {

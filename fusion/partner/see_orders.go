@@ -7,7 +7,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// openOrders also has the ended orders that followed an open one, since they may have ruled its destination out.
+// openOrders also has the ended orders that followed an open one in its group, since they may have corrected it.
 func (s *survey) openOrders() (list []DisclosedMessage) {
 	const searched = state.Millis(3600e3) // an order ends by itself in half of that
 	scopes := s.scopesOf(state.DisclosedMessages)
@@ -19,7 +19,8 @@ func (s *survey) openOrders() (list []DisclosedMessage) {
 		for _, g := range s.Picture.Groups {
 			n := s.Groups[g.ID]
 			reads := func(x scope) bool { return slices.Contains(x.Groups, n) && x.admitsMark(m.Exercise) }
-			if slices.Contains(m.To, n) && slices.ContainsFunc(scopes, reads) {
+			matters := r.End == 0 || slices.ContainsFunc(list, func(x DisclosedMessage) bool { return x.Group == g.ID })
+			if matters && slices.Contains(m.To, n) && slices.ContainsFunc(scopes, reads) {
 				list = append(list, s.message(m, g.ID))
 			}
 		}
