@@ -78,7 +78,7 @@ func (q *query) messagePage(v *state.View, vis *visibility, p messageParties, li
 	if q.flag("unread_texts") {
 		return q.unreadTexts(v, vis, limit)
 	}
-	f := state.MessageFilter{With: p.party, Limit: limit}
+	f := state.MessageFilter{With: p.party, Limit: limit, Flash: q.flag("flash")}
 	if err := q.readPageStart(v, &f); err != nil {
 		return page[state.Message]{}, err
 	}

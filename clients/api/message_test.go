@@ -85,6 +85,19 @@ func TestUnreadCallsForHelpComeInPages(t *testing.T) {
 	}
 }
 
+func TestFlashMessagesAreListedWithoutTheChatter(t *testing.T) {
+	h := apitest.New(t, apitest.Options{})
+	for p := fusion.FlashOverride; p.Valid(); p++ {
+		h.Do(command.MessagePost, state.Message{From: 12001, To: []fusion.Number{group1}, Text: "水位", Precedence: p})
+	}
+	for user, want := range map[string]int{"bob": 2, "carol": 0} {
+		_, text := bearerRequest(t, h, "GET", "/messages?flash=1&limit=3", login(t, h, user).Token(), "")
+		if strings.Count(text, "水位") != want || strings.Count(text, `"precedence":"flash`) != want {
+			t.Errorf("%s got %s", user, text)
+		}
+	}
+}
+
 func TestAMailboxKnowsWhatWasReadAndHowFarOnesOwnHaveCome(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
 	alice, bob, dora := login(t, h, "alice"), login(t, h, "bob"), login(t, h, "dora")

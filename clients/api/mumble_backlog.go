@@ -56,9 +56,9 @@ func (a *mumbleAccount) waitingNotices() (list []mumble.Text, _ error) {
 // waitingMessages lists the messages other than orders, and says how many it has left out.
 func (a *mumbleAccount) waitingMessages(v *state.View) (list []mumble.Text, _ error) {
 	vis, since := a.vis.Load(), msOf(a.server.deps.Now().Add(-mumbleBacklogAge))
-	recent, err := visibleMessages(v, vis, state.MessageFilter{Since: since, Limit: mumbleSearched})
+	recent, err := recentMessages(v, vis, since)
 	ordinary := 0
-	for _, m := range recent.Items {
+	for _, m := range recent {
 		if t, read := textOfReadPlea(vis, m); read {
 			t.Urgent = false // it comes again at each log-in
 			list = append(list, t)
@@ -80,6 +80,19 @@ func (a *mumbleAccount) waitingMessages(v *state.View) (list []mumble.Text, _ er
 	}
 	slices.Reverse(list)
 	return list, err
+}
+
+// recentMessages lists the latest messages, and then the flash messages that those have buried.
+func recentMessages(v *state.View, vis *visibility, since state.Millis) ([]state.Message, error) {
+	f := state.MessageFilter{Since: since, Limit: mumbleSearched}
+	latest, err := visibleMessages(v, vis, f)
+	if err != nil || latest.Next == "" {
+		return latest.Items, err
+	}
+	oldest := latest.Items[len(latest.Items)-1]
+	f.BeforeHLC, f.BeforeSeq, f.Flash, f.Limit = oldest.HLC, oldest.Seq, true, mumbleBacklog
+	buried, err := visibleMessages(v, vis, f)
+	return append(latest.Items, buried.Items...), err
 }
 
 func waitingMessage(v *state.View, vis *visibility, m state.Message) (mumble.Text, bool) {

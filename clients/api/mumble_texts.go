@@ -54,7 +54,7 @@ func textOfMessage(v *state.View, vis *visibility, m state.Message) (mumble.Text
 	if !slices.ContainsFunc(m.To, vis.isOwn) {
 		t.Groups = m.To
 	}
-	if isOrder, _ := v.IsOrder(m, mumbleOrders); isOrder { // after a failure it is still shown as a flash message
+	if t.Order, _ = v.IsOrder(m, mumbleOrders); t.Order { // after a failure it is still shown as a flash message
 		t.Body = "撤离令：" + t.Body // "order to evacuate"
 	}
 	isSound := func(a state.Attachment) bool { return strings.HasPrefix(a.Type, "audio/") }

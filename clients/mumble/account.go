@@ -80,6 +80,7 @@ type Text struct {
 	Exercise    string
 	Urgent      bool // it is read out
 	MustConfirm bool
+	Order       bool        // its body says that it is an order to evacuate
 	VoiceNote   bool        // the app gets only word of it, which is no delivery
 	AllClear    bool        // it says that a warning is over
 	Replaces    []fusion.ID // the warning's earlier messages

@@ -21,8 +21,12 @@ func OldestFirst(list []Text) []Text {
 // Sequence follows the texts that one app is shown. Its zero value is ready for use.
 type Sequence struct {
 	newest state.Millis
-	orders []Text                   // the newest few, with flash messages
-	groups map[fusion.Number]string // the names of theirs
+	orders []shownOrder // the newest few, with flash messages
+}
+
+type shownOrder struct {
+	Text
+	groups string
 }
 
 // Place returns a text's words. An overtaken text gets its time, and the later orders after it. It isn't
@@ -38,7 +42,7 @@ func (s *Sequence) Place(t Text, group string) string {
 	var later string
 	for _, order := range s.orders {
 		if order.At > t.At && order.Body != t.Body {
-			later += fmt.Sprintf(textLaterOrder, timeOf(order), s.labelOf(order)+quote(order.Body))
+			later += fmt.Sprintf(textLaterOrder, timeOf(order.Text), order.label()+quote(order.Body))
 		}
 	}
 	body := t.Body
@@ -47,23 +51,20 @@ func (s *Sequence) Place(t Text, group string) string {
 	}
 	s.newest = max(s.newest, t.At)
 	if t.Urgent && isRealOrder(t) {
-		if s.groups == nil {
-			s.groups = make(map[fusion.Number]string)
-		}
-		s.groups[t.Group] = group
-		isSame := func(old Text) bool { return old.ID == t.ID }
-		s.orders = OldestFirst(append(slices.DeleteFunc(s.orders, isSame), t))
+		isSame := func(old shownOrder) bool { return old.ID == t.ID }
+		s.orders = append(slices.DeleteFunc(s.orders, isSame), shownOrder{t, group})
+		slices.SortStableFunc(s.orders, func(a, b shownOrder) int { return cmp.Compare(a.At, b.At) })
 		s.orders = s.orders[max(0, len(s.orders)-keptOrders):]
 	}
 	return body
 }
 
-// labelOf keeps another group's order from reading as a correction for this one.
-func (s *Sequence) labelOf(order Text) string {
-	if name := s.groups[order.Group]; name != "" {
-		return "〔" + name + "〕"
+// label keeps another group's order from reading as a correction for this one.
+func (o shownOrder) label() string {
+	if o.groups == "" {
+		return ""
 	}
-	return ""
+	return "〔" + o.groups + "〕"
 }
 
 func timeOf(t Text) string {

@@ -2,6 +2,7 @@ package tak
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"time"
 
@@ -69,7 +70,8 @@ func (s *session) showEvent(e state.Event) {
 	_, wasShown := s.inbox.text(chatID(t))
 	s.show(t)
 	if r, isList := e.Data.(state.RollCall); isList && r.Order != "" && !wasShown {
-		s.showWaiting()
+		texts, _ := s.account.Waiting() // as in showWaiting
+		s.show(slices.DeleteFunc(texts, func(t Text) bool { return !t.Urgent && !t.MustConfirm })...)
 	}
 }
 

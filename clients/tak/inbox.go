@@ -6,12 +6,15 @@ import (
 	"crypto/rand"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
 	"github.com/guantong-net/guantong/clients/mumble"
 	"github.com/guantong-net/guantong/clients/tak/cot"
+	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -85,7 +88,14 @@ func (s *session) showOnce(t Text) {
 	if i := slices.IndexFunc(groups, func(g Group) bool { return g.Number == t.Group }); i >= 0 {
 		from, group = contact{uidPrefix + groups[i].Key, groups[i].Name}, groups[i].Name
 	}
-	body := s.inbox.sequence.Place(t, group)
+	names := namesOf(groups, t.Groups)
+	if len(names) > 1 { // the app files it under one, but a correction may be for another
+		group = strings.Join(names, "、")
+	}
+	body := flashMark(t) + s.inbox.sequence.Place(t, group)
+	if len(names) > 1 {
+		body = "〔" + group + "〕" + body
+	}
 	switch {
 	case t.From == 0:
 	case t.Group == 0 && len(t.Groups) == 0:
@@ -102,6 +112,24 @@ func (s *session) showOnce(t Text) {
 		body += fmt.Sprintf(textHowToConfirm, codeOf(t))
 	}
 	s.send(s.chat(id, from, marked(body, t.Exercise != "")))
+}
+
+func namesOf(groups []Group, numbers []fusion.Number) (names []string) {
+	for _, g := range groups {
+		if slices.Contains(numbers, g.Number) {
+			names = append(names, g.Name)
+		}
+	}
+	return names
+}
+
+// flashMark makes a flash message stand out, since an app shows all chats alike.
+func flashMark(t Text) string {
+	isMarked := t.Order || strings.Contains(t.Body, notify.FlashMark) || strings.Contains(t.Body, notify.OrderMark)
+	if t.Kind != mumble.Message || !t.Urgent || isMarked {
+		return ""
+	}
+	return notify.FlashMark
 }
 
 // say sends one of the gateway's own texts.

@@ -32,3 +32,16 @@ func TestSomebodyWhoJoinsAGroupGetsItsOrderWithTheCorrection(t *testing.T) {
 	app.await("走北桥")
 	app.await("改走隧道")
 }
+
+func TestAFlashMessageIsMarkedAndNamesItsGroupsBehindAnyChatter(t *testing.T) {
+	r := newRig(t)
+	r.Do(command.GroupSet, state.Group{Number: 10777, Name: "丁队", Kind: state.TalkGroup})
+	r.Do(command.MemberSet, state.Member{Group: 10777, Unit: alice})
+	m := state.Message{From: carol, To: []fusion.Number{first, 10777}, Text: "改走隧道", Precedence: fusion.Flash}
+	r.Do(command.MessagePost, m)
+	m.Text, m.Precedence = "水位", fusion.Routine
+	for range 210 {
+		r.Do(command.MessagePost, m)
+	}
+	r.appOf(alice).await("丁队", "〕【特急】改走隧道")
+}

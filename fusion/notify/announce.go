@@ -18,6 +18,9 @@ const orderCheckEvery = 250 * time.Millisecond
 // OrderMark stands before an order's text wherever a partner gets it.
 const OrderMark = "【撤离令：立即撤离】"
 
+// FlashMark stands before a flash message where nothing else shows its precedence.
+const FlashMark = "【特急】"
+
 var errOrderFollowed = fusion.E(fusion.Conflict, state.OrderFollowed, "the group got an order to evacuate meanwhile")
 
 // announce speaks a notice in a group. An all-clear gives way to a later order, which it would seem to take back.

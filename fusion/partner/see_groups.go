@@ -102,7 +102,7 @@ func (s *survey) message(m state.Message, group fusion.ID) DisclosedMessage {
 	if isOrder, err := s.view.IsOrder(m, state.MaxLimit); s.note(err) && isOrder {
 		x.Text, x.Order, x.Flash = notify.OrderMark+x.Text, true, true
 	} else if x.Flash = m.Precedence.Above(fusion.Immediate); x.Flash && !x.Guest { // a guest's came with its mark
-		x.Text = "【特急】" + x.Text
+		x.Text = notify.FlashMark + x.Text
 	}
 	return x
 }

@@ -25,8 +25,6 @@ func (v *View) IsOrder(m Message, limit int) (bool, error) {
 // FlashesAfter lists the flash messages since a time, among the latest MaxLimit messages of a group or a unit. Any of
 // them may have corrected an order, so they go wherever that is shown again.
 func (v *View) FlashesAfter(at Millis, with fusion.Number) ([]Message, error) {
-	list, err := v.Messages(MessageFilter{With: with, Since: at, Limit: MaxLimit})
-	return slices.DeleteFunc(list, func(m Message) bool {
-		return m.At <= at || !m.Precedence.Above(fusion.Immediate)
-	}), err
+	list, err := v.Messages(MessageFilter{With: with, Since: at, Limit: MaxLimit, Flash: true})
+	return slices.DeleteFunc(list, func(m Message) bool { return m.At <= at }), err
 }

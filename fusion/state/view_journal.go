@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
@@ -19,6 +20,8 @@ type MessageFilter struct {
 	BeforeHLC uint64        // with BeforeSeq: continues a list behind this message
 	BeforeSeq uint64
 	Limit     int // 0: DefaultLimit
+	// Flash takes only the flash messages among the latest MaxLimit. Chatter must not bury an order's correction.
+	Flash bool
 }
 
 // Messages lists messages by their hybrid logical clocks, the newest first.
@@ -38,8 +41,9 @@ func (v *View) Messages(f MessageFilter) ([]Message, error) {
 		from = slices.Clone(prefix).U64(uint64(f.Before)<<hlcCounterBits - 1).U64(math.MaxUint64)
 	}
 	return kv.Ask(v.r, func(r kv.Source) (out []Message) {
+		searched := 0
 		kv.Scan(r, prefix, from, descending, func(k kv.Key, id []byte) bool {
-			if len(out) == clampLimit(f.Limit) {
+			if searched++; searched > MaxLimit || len(out) == clampLimit(f.Limit) {
 				return false
 			}
 			// The key ends with the message's HLC and its Seq.
@@ -48,12 +52,27 @@ func (v *View) Messages(f MessageFilter) ([]Message, error) {
 			if tooOld {
 				return false
 			}
-			m, _ := kv.Get[Message](r, tMessage.OfID(fusion.ID(id)))
-			out = append(out, m)
+			if key := tMessage.OfID(fusion.ID(id)); !f.Flash || isFlash(r, key) {
+				m, _ := kv.Get[Message](r, key)
+				out = append(out, m)
+			}
 			return true
 		})
 		return out
 	})
+}
+
+// isFlash decodes only a message's precedence, since most messages are passed over.
+func isFlash(r kv.Source, message kv.Key) bool {
+	var m struct {
+		Precedence fusion.Precedence `json:"precedence"`
+	}
+	data, err := r.Get(message)
+	if err == nil && data != nil {
+		err = command.UnmarshalLoose(data, &m)
+	}
+	r.Fail(err)
+	return data != nil && m.Precedence.Above(fusion.Immediate)
 }
 
 // Message returns a message.

@@ -4,7 +4,7 @@ import { usePartners } from '../partners/store'
 import { useRecord } from '../record/store'
 import { clock } from '../ui/time'
 import type { ID, Message } from '../wire/types'
-import { useFlashesAfter } from './flashes'
+import { MOST_FLASHES, useFlashesAfter } from './flashes'
 import { groupsOf, ordersAfter } from './orders'
 import { useOpenOrders } from './unrecorded'
 
@@ -12,7 +12,6 @@ import { useOpenOrders } from './unrecorded'
 const props = defineProps<{ order: ID }>()
 const [record, orders, partners] = [useRecord(), useOpenOrders(), usePartners()]
 const given = computed(() => record.rollcalls.get(props.order) ?? orders.all.find((r) => r.id === props.order))
-const MOST_FLASHES = 20
 const urgent = useFlashesAfter(() => given.value)
 const isOrder = (m: Message) => m.sign && orders.all.some((r) => r.order === m.text)
 /** A correction may also come as a flash message. */
@@ -45,6 +44,7 @@ const later = computed(() => {
     <span v-if="m.others" class="warn">{{ $t('order.flash_missed', m) }}</span>
     <span v-if="m.stopsHere" class="warn">{{ $t('partners.not_passed_on') }}</span>
   </b>
+  <small v-if="flashes.length" class="warn">{{ $t('order.flash_not_called') }}</small>
 </template>
 
 <style scoped>

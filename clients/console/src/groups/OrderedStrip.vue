@@ -8,6 +8,7 @@ import Icon from '../ui/Icon.vue'
 import { stamp } from '../ui/time'
 import type { ID, RollCall } from '../wire/types'
 import { useOrdered } from './ordered'
+import OrderedSequel from './OrderedSequel.vue'
 import { groupsOf } from './orders'
 import RealMark from '../plans/RealMark.vue'
 import { writerOf } from '../warnings/words'
@@ -33,6 +34,7 @@ async function confirm(r: RollCall) {
         <FromBackup :at="r.start" :text="$t('ordered.from_backup')" :resent="$t('ordered.resent')" />
         <b class="text">{{ r.order }}</b>
         <span>{{ $t('ordered.by', { by: writerOf(r.by), at: stamp(r.start), group: whom(r) }) }}</span>
+        <OrderedSequel :order="r" />
       </div>
       <button data-testid="ordered-confirm" :disabled="busy === r.id" @click="confirm(r)">{{ $t('ordered.confirm') }}</button>
     </div>

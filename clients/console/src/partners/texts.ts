@@ -56,7 +56,7 @@ export const zh = {
     direct: '与{site}值班室的私信（24 小时内）', of_device: '仅设备“{name}”可见',
     added_to: '已被编入临时组：{names}。它能收听和查看这些组；救援期间还能看到求救和组员的位置。', order_seen: '已看到',
     gone: {
-      order: '有撤离令不再显示。这不表示命令已取消，请电话核实。',
+      order: '有撤离令连同它的更正不再显示。这不表示命令已取消，请电话核实。',
       warning: '有预警不再显示。这不表示预警已解除，请电话核实。',
       zone: '有危险区不再显示：可能已撤销，也可能只是共享已结束，进入前请电话核实。',
     },
@@ -177,7 +177,7 @@ export const en: typeof zh = {
     added_to: 'It hears and reads these temporary groups, and in a rescue sees their members and alerts: {names}',
     order_seen: 'Seen', put_away: 'Put away', more_news: '{n} more', earlier: '{n} earlier ones',
     gone: {
-      order: 'An order to evacuate is no longer shown. It may still stand: telephone to ask.',
+      order: 'An order to evacuate is no longer shown, nor are its corrections. It may still stand: telephone to ask.',
       warning: 'A warning is no longer shown. It may still be in force: telephone to ask.',
       zone: 'A danger zone is no longer shown. It may still be one: telephone before you go in.',
     },

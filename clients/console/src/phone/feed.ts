@@ -22,6 +22,7 @@ const KEEP = { message: 200, burst: 100, roll_call: 50, alert: 50, former_group:
 /** Events that others follow, but that aren't kept here. */
 const PASSED_ON = ['report', 'member', 'annotation', 'layer', 'base_map']
 const INITIAL_LIMIT = 60
+const FLASH_LIMIT = 20
 const SAVE_MS = 3000
 const RETRY_MS = 10000
 /** The degraded states in which speech isn't recorded. */
@@ -163,9 +164,15 @@ export const useFeed = defineStore('feed', () => {
     reply.receipts?.forEach(keepOwnReceipt)
     adoptFormer()
   }
+  /** Chatter may have buried a flash message that corrects an order. */
+  async function loadMessages(): Promise<void> {
+    await loadPage('/messages' + query({ limit: INITIAL_LIMIT, receipts: 1 }), messages)
+    if (messages.size < INITIAL_LIMIT) return
+    await loadPage('/messages' + query({ limit: FLASH_LIMIT, receipts: 1, flash: 1 }), messages)
+  }
   const loadRecent = (): Promise<void>[] => [
     loadPage('/roll-calls' + query({ from: Date.now() - STANDS_MS, limit: INITIAL_LIMIT }), orders), loadPage('/alerts?open=1', alerts),
-    loadPage('/messages' + query({ limit: INITIAL_LIMIT, receipts: 1 }), messages),
+    loadMessages(),
   ]
   /** Loads recent orders, alerts and messages, such as those from before the user joined a group. */
   const loadSaid = () => Promise.allSettled(loadRecent()).then(saveSoon)

@@ -7,6 +7,7 @@ import { useAlerts } from '../alerts/store'
 import SupportLine from '../alerts/SupportLine.vue'
 import { isMissedAt } from '../calls/direction'
 import { useCalls } from '../calls/store'
+import LaterOrders from '../groups/LaterOrders.vue'
 import LiveDelivery from '../delivery/LiveDelivery.vue'
 import { useDeliveries } from '../delivery/store'
 import { missing, openOrders, totalsOf } from '../groups/orders'
@@ -138,6 +139,7 @@ async function confirm() {
         data-testid="handover-orders"
       >
         {{ r.order }} · {{ record.personOf(r.by) }} {{ stamp(r.start) }} · {{ orderProgressText(r) }}
+        <LaterOrders :order="r.id" />
         <LiveDelivery :id="r.id" />
       </HandoverPart>
       <HandoverPart
