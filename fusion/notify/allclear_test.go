@@ -181,3 +181,23 @@ func TestSomebodyWhoAnsweredWithoutAReceiptGetsTheAllClear(t *testing.T) {
 		}
 	})
 }
+
+func TestATAKDeviceGetsTheAllClearWithoutAReceipt(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s, secret := newCounty(t), make([]byte, 32)
+		s.do(command.PartnerAdd, state.Partner{Name: "武警", Kind: state.PartnerAccount, Salt: secret, Hash: secret})
+		partners, _ := state.Look(s, (*state.View).Partners)
+		s.do(command.TAKAdd, state.TAKDevice{Name: "一班", Partner: partners[0].ID})
+		devices, _ := state.Look(s, (*state.View).TAKDevices)
+		device := devices[0].Unit
+		s.do(command.FixSet, state.Fix{Unit: device, Lat: 28, Lon: 120})
+		s.start("a")
+		red := s.warn(warning.Red)
+		s.runUntil(time.Minute)
+		allClear := s.write(func(w notify.Writer) (state.Notice, error) { return w.Cancel(red, "") })
+		s.runUntil(2 * time.Minute)
+		if r := s.recipient(allClear, device); r.Why != state.GotEarlier {
+			t.Errorf("not listed: %+v", r)
+		}
+	})
+}

@@ -250,7 +250,8 @@ func (c *chooser) readRevoked(v *state.View, order state.RollCall) error {
 // readEarlier reads the lists of all earlier messages: an update may be replaced before it has reached everybody.
 func (c *chooser) readEarlier(v *state.View) error {
 	site, err := v.Site()
-	if err != nil {
+	withTAK, takErr := unitsWithTAK(v)
+	if err := cmp.Or(err, takErr); err != nil {
 		return err
 	}
 	return v.EachEarlier(c.notice, func(old state.Notice) (bool, error) {
@@ -269,7 +270,8 @@ func (c *chooser) readEarlier(v *state.View) error {
 			r.Unit = v.CurrentNumber(r.Unit)
 			prior := c.earlier[r.Unit]
 			hasAnswered := r.Answers != state.Answers{} // which a program may do without a receipt
-			prior.attempted = prior.attempted || receiptsLost || r.Sent.At != 0 || r.Texts+r.Calls > 0 || hasAnswered
+			mayHaveIt := receiptsLost || hasAnswered || withTAK[r.Unit]
+			prior.attempted = prior.attempted || mayHaveIt || r.Sent.At != 0 || r.Texts+r.Calls > 0
 			prior.byVoice = prior.byVoice || onlyByVoice(r)
 			if !prior.listed && r.Late() {
 				prior.overdue, prior.overdueColour = r.Overdue, old.Part(r.Part).Colour
@@ -288,6 +290,17 @@ func (c *chooser) readEarlier(v *state.View) error {
 			return true
 		})
 	})
+}
+
+// unitsWithTAK returns those who may have a warning without our knowing, since not every TAK app sends receipts.
+func unitsWithTAK(v *state.View) (map[fusion.Number]bool, error) {
+	devices, err := v.TAKDevices()
+	units := make(map[fusion.Number]bool, len(devices))
+	for _, d := range devices {
+		user, _ := v.User(d.User) // a partner's device has none
+		units[cmp.Or(d.Unit, user.Unit)] = true
+	}
+	return units, err
 }
 
 // toldColour is no colour for somebody who was told that they are outside the area.
