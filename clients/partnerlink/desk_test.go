@@ -70,6 +70,7 @@ func TestAnOrderInAJointGroupIsUrgentAtTheOtherSite(t *testing.T) {
 	if messages := b.await("/messages", "撤离令"); !strings.Contains(messages, `"precedence":"flash"`) {
 		t.Error(messages)
 	}
+	b.await("/entries", "协同单位 青川 → 一组")
 }
 
 func TestAnAccountIsAwayUntilItLooks(t *testing.T) {

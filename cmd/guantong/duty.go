@@ -1,13 +1,16 @@
 package main
 
 import (
+	"cmp"
 	"context"
+	"slices"
 	"sync"
 
 	"github.com/guantong-net/guantong/cluster/overview"
 	"github.com/guantong-net/guantong/fusion/duty/deadline"
 	"github.com/guantong-net/guantong/fusion/duty/outage"
 	"github.com/guantong-net/guantong/fusion/people/presence"
+	"github.com/guantong-net/guantong/fusion/state"
 )
 
 // watchDeadlines keeps the countdowns of reports right when the clock jumps.
@@ -24,10 +27,23 @@ func (s *server) watchOutages(ctx context.Context) error {
 	return outage.New(s.node, s.outages, s.log).Run(ctx)
 }
 
-// outages returns which nodes and links to other sites have failed.
+// outages returns which nodes and links to other sites or partners have failed.
 func (s *server) outages() (map[outage.Thing]bool, error) {
 	sites, err := s.sites.All()
-	return overview.Outages(s.nodes.All(), sites), err
+	failed := overview.Outages(s.nodes.All(), sites)
+	partners, partnersErr := state.Look(s.node, (*state.View).Partners)
+	for _, p := range partners {
+		if link := s.partnerLinks.State(p.ID); link.Since != 0 || s.disclosesToSite(p) {
+			failed[outage.Thing{Link: true, Name: state.PartnerLabel + p.Name}] = !link.Up
+		}
+	}
+	return failed, cmp.Or(err, partnersErr)
+}
+
+func (s *server) disclosesToSite(p state.Partner) bool {
+	all, _ := state.Look(s.node, (*state.View).Disclosures) // the next check tries again
+	inForce := func(d state.Disclosure) bool { return d.Partner == p.ID && d.InForce(state.MillisOf(s.now())) }
+	return p.Kind == state.PartnerSite && slices.ContainsFunc(all, inForce)
 }
 
 // vacatePositions frees the positions of people who have left their console.

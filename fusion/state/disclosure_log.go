@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 	"github.com/guantong-net/guantong/fusion/warning"
 )
@@ -46,3 +47,18 @@ func (c *change) describeDisclosure(d Disclosure) string {
 	inWords := func(t Millis) string { return warning.TimeInWords(time.UnixMilli(int64(t))) }
 	return strings.Join(append(parts, inWords(d.Since)+"至"+inWords(d.Until)), "；")
 }
+
+// logPartnersFlash writes the orders and corrections of a joint group's other side into the duty log.
+func (c *change) logPartnersFlash(m Message) {
+	if !m.Precedence.Above(fusion.Immediate) || len(m.To) != 1 {
+		return
+	}
+	from, _ := kv.Get[Unit](c, tUnit.Of(m.From))
+	if to, isGroup := kv.Get[Group](c, tGroup.Of(m.To[0])); isGroup && from.IsPartners() {
+		c.putEntry(Entry{ID: m.ID.Derive("entry"), Kind: NoteEntry, At: c.at(), By: c.cmd.By, Exercise: m.Exercise,
+			Text: PartnerLabel + from.Name + " → " + to.Name + "：" + m.Text})
+	}
+}
+
+// PartnerLabel stands before a partner's name in the duty log, where it could be taken for a site's.
+const PartnerLabel = "协同单位 "

@@ -3,6 +3,7 @@ package timeline
 import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
+	"strings"
 )
 
 // lookBack is how long before a timeline an incident or a response may have begun, and still add to it after its end.
@@ -25,7 +26,10 @@ func (p *reading) entries() error {
 		case state.ReportInEntry, state.ReportSentEntry: // the reports themselves say more
 			return true
 		case state.LinkDownEntry, state.LinkUpEntry:
-			if x.Kind = Link; at >= history {
+			if strings.HasPrefix(e.Text, state.PartnerLabel) { // no site is cut off by that
+				words := map[state.EntryKind]string{state.LinkDownEntry: "：连接中断", state.LinkUpEntry: "：连接恢复"}
+				x.What, x.Text = string(state.NoteEntry), e.Text+words[e.Kind]
+			} else if x.Kind = Link; at >= history {
 				return true
 			}
 		case state.NodeDownEntry, state.NodeUpEntry:
