@@ -38,7 +38,7 @@ func (k *link) copyNewTexts(ctx context.Context, before map[fusion.ID]bool) map[
 		for _, m := range theirs.Messages {
 			switch {
 			case m.Group != p.theirs || m.Guest || (m.Exercise && !p.exercises):
-			case before[m.ID]:
+			case before[m.ID], !m.StandsFor.IsZero() && k.wasTold(partner.MessageID(k.partner, m.StandsFor)):
 				done[m.ID] = true
 			case !stalled || (m.Flash && !flashStalled):
 				err := k.deps.Gate.Post(ctx, *ours, textOf(m, p.ours, k.deps.Now()))

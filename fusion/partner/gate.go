@@ -97,7 +97,7 @@ func (g *Gate) Post(ctx context.Context, s Sight, t Text) error {
 	case t.ID.IsZero() || strings.TrimSpace(t.Text) == "" || utf8.RuneCountInString(t.Text) > MaxText:
 		return ErrMalformed
 	}
-	id := OpaqueID(s.Partner, "text", t.ID)
+	id := MessageID(s.Partner, t.ID)
 	if _, known := state.Find(g.record, (*state.View).Message, id); known {
 		return nil
 	}
@@ -121,6 +121,9 @@ func (g *Gate) Post(ctx context.Context, s Sight, t Text) error {
 	}
 	return g.record.Write(ctx, command.MessagePost, id, m)
 }
+
+// MessageID returns the ID that a partner's text has in our record.
+func MessageID(p state.Partner, text fusion.ID) fusion.ID { return OpaqueID(p, "text", text) }
 
 // ExerciseMark marks what a partner says in an exercise.
 const ExerciseMark = "联合演练"

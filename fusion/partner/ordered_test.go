@@ -137,6 +137,16 @@ func TestAnOpenOrderComesWithTheEndedOneThatCorrectedIt(t *testing.T) {
 	s.shows("改撤到山顶", "内部")
 }
 
+func TestAPartnerIsNotWarnedOfItsOwnFlashMessage(t *testing.T) {
+	s := newSite(t)
+	now := state.MillisOf(s.now)
+	s.order(rescue, "沿河堤", now-3*hour)
+	s.do(command.MessagePost, state.Message{From: s.see().Partner.Unit, To: []fusion.Number{rescue}, Text: "对方的令",
+		Precedence: fusion.Flash, At: now - 2*hour})
+	s.disclose(inRescue(), state.DisclosedMessages)
+	s.shows("沿河堤", "可能更正了")
+}
+
 func TestAnOpenOrderKeepsTheFlashMessagesThatFollowedIt(t *testing.T) {
 	s := newSite(t)
 	now := state.MillisOf(s.now)

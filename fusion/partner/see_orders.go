@@ -50,9 +50,9 @@ func (s *survey) flashesAfter(orders []DisclosedMessage) (list []DisclosedMessag
 			case x.Order || (x.Guest && !s.readsGuest(m.From)) || !slices.ContainsFunc(scopes, reads):
 			case m.At >= s.Since[x.Group] && slices.ContainsFunc(scopes, shows):
 				list = append(list, x)
-			default:
+			case m.From != s.Partner.Unit: // it knows its own
 				list = append(list, DisclosedMessage{ID: x.ID.Derive("withheld"), Group: x.Group, Name: "值班室",
-					Text: withheld, At: x.At, Flash: true, Exercise: x.Exercise})
+					Text: withheld, At: x.At, Flash: true, Exercise: x.Exercise, StandsFor: x.ID})
 			}
 		}
 	}

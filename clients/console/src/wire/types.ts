@@ -879,6 +879,7 @@ export interface DisclosedMessage {
   order?: boolean
   guest?: boolean
   exercise?: boolean
+  stands_for?: ID
 }
 
 /** partner.DisclosedWarning */
