@@ -103,14 +103,16 @@ func waitingMessage(v *state.View, vis *visibility, m state.Message) (mumble.Tex
 	return textOfMessage(v, vis, m)
 }
 
-// waitingOrders finds the open orders, however many messages have followed them. Each later order comes along, even
+// waitingOrders finds the open and the missed orders, behind any chatter. Each later order comes along, even
 // an ended or confirmed one, since it may have ruled their destination out.
 func (a *mumbleAccount) waitingOrders(v *state.View) (list []mumble.Text, _ error) {
 	orders, err := v.RollCalls(mumbleOrders)
-	vis, followsOrder := a.vis.Load(), false
+	vis, followsOrder, since := a.vis.Load(), false, msOf(a.server.deps.Now().Add(-mumbleBacklogAge))
 	for _, o := range slices.Backward(orders) {
 		if t, ok := waitingOrder(v, vis, o); ok && o.End == 0 {
 			list, followsOrder = append(list, t), followsOrder || o.Order != ""
+		} else if t, ok := missedOrder(v, vis, o); ok && o.Start >= since {
+			list, followsOrder = append(list, t), true
 		} else if m, seen := messageOfOrder(v, vis, o); seen && followsOrder {
 			if t, ok := textOfMessage(v, vis, m); ok {
 				t.MustConfirm = false
@@ -185,6 +187,18 @@ func waitingOrder(v *state.View, vis *visibility, o state.RollCall) (mumble.Text
 	}
 	confirmed := func(e state.RollEntry) bool { return e.Unit == vis.unit.Number && e.State == state.RollAnswered }
 	if o.End != 0 || slices.ContainsFunc(o.Called, confirmed) {
+		return mumble.Text{}, false
+	}
+	if m, seen := messageOfOrder(v, vis, o); seen {
+		return waitingMessage(v, vis, m)
+	}
+	return mumble.Text{}, false
+}
+
+// missedOrder returns a real order that ended without the person's confirmation. Its end calls no evacuation off.
+func missedOrder(v *state.View, vis *visibility, o state.RollCall) (mumble.Text, bool) {
+	missing := func(e state.RollEntry) bool { return e.Unit == vis.unit.Number && e.State != state.RollAnswered }
+	if o.End == 0 || o.Exercise != "" || !slices.ContainsFunc(o.Called, missing) {
 		return mumble.Text{}, false
 	}
 	if m, seen := messageOfOrder(v, vis, o); seen {

@@ -54,8 +54,9 @@ func (a *takAccount) isCalling(open []state.Alert) bool {
 
 func (a *takAccount) Draw(ctx context.Context, x state.TAKDrawing) (isNew bool, err error) {
 	x.Device = a.device.ID
-	old, _ := getObject(a.server, (*state.View).Annotation, x.Annotation())           // there may be none
-	repeated := len(x.Groups) == 0 && reflect.DeepEqual(old.AnnotationShape, x.Shape) // apps repeat their markers
+	old, _ := getObject(a.server, (*state.View).Annotation, x.Annotation()) // there may be none
+	// Apps repeat their markers. One of an exercise may have become real meanwhile.
+	repeated := len(x.Groups) == 0 && old.Exercise == "" && reflect.DeepEqual(old.AnnotationShape, x.Shape)
 	if err := a.check(); err != nil || repeated {
 		return false, err
 	}

@@ -49,19 +49,25 @@ func (a takGuest) Picture() (tak.Picture, error) {
 }
 
 func (a takGuest) Waiting() (list []tak.Text, _ error) {
-	filter := state.MessageFilter{With: a.device.Unit, Limit: mumbleBacklog,
+	latest := state.MessageFilter{With: a.device.Unit, Limit: mumbleBacklog,
 		Since: max(a.device.At, msOf(a.server.deps.Now().Add(-mumbleBacklogAge)))}
 	err := a.server.deps.Record.View(func(v *state.View) error {
 		if _, err := a.refresh(v); err != nil {
 			return err
 		}
-		messages, err := v.Messages(filter)
+		messages, err := v.Messages(latest)
+		alerts, alertsErr := v.OpenAlerts()
+		for _, x := range filter(alerts, a.app.isOwnAlert) {
+			if t, isTaken := textOfAlert(v, a.app.vis.Load(), x); isTaken {
+				list = append(list, t)
+			}
+		}
 		for _, m := range slices.Backward(messages) {
 			if t, waits := waitingMessage(v, a.app.vis.Load(), m); waits && a.isRecipient(m) {
 				list = append(list, fromDutyRoom(t))
 			}
 		}
-		return err
+		return cmp.Or(err, alertsErr)
 	})
 	if err != nil {
 		return list, err

@@ -11,7 +11,7 @@ import (
 // raise calls for help in the name of the certificate, whoever the event names. An app repeats its alert every few
 // seconds. That is no new press while the alert is open, but it is one after a dispatcher has cleared it.
 func (s *session) raise(ctx context.Context, e cot.Event) {
-	if s.alerted.Load() {
+	if s.device.alerted.Load() {
 		if p, err := s.account.Picture(); err == nil && p.Calling {
 			return
 		}
@@ -19,7 +19,7 @@ func (s *session) raise(ctx context.Context, e cot.Event) {
 	const maxKind = 60 // octets
 	kind := fusion.Label(e.Detail.Child("emergency").Attr("type"), maxKind)
 	held, err := s.account.Alert(ctx, s.picture.Load().alertGroup(), "TAK "+cmp.Or(kind, "SOS"), e.Point)
-	s.alerted.Store(true)
+	s.device.alerted.Store(true)
 	if err != nil || held {
 		s.say(textAlertUnsure)
 		return
@@ -39,7 +39,7 @@ func (p *Picture) alertGroup() fusion.Number {
 
 // cancelAlert tells the duty room. Only a dispatcher ends an alert, since a key may be pressed by mistake.
 func (s *session) cancelAlert(ctx context.Context) {
-	s.alerted.Store(false)
+	s.device.alerted.Store(false)
 	if p, err := s.account.Picture(); err != nil || !p.Calling {
 		return
 	}

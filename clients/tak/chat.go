@@ -87,15 +87,22 @@ func (s *session) recipients(room string) (to []fusion.Number, known bool) {
 // answer matches 收到 ("received"), with or without a code.
 var answer = regexp.MustCompile(`^收到[\pP\s\pZ]*(\d{3})?[\pP\s]*$`)
 
+// answerWithNews matches a confirmation that goes on with a report, which is also a message.
+var answerWithNews = regexp.MustCompile(`^收到[\pP\s\pZ]*(\d{3})[\pP\s\pZ]`)
+
 // codeOf returns the digits that confirm a text. A bare 收到 could have crossed a newer order.
 func codeOf(t Text) string {
 	id := t.ID.Derive("code")
 	return fmt.Sprintf("%03d", binary.BigEndian.Uint32(id[:])%1000)
 }
 
-// confirm reports whether a text was a confirmation with a code, and so is no message.
+// confirm reports whether a text was only a confirmation with a code, and so is no message.
 func (s *session) confirm(ctx context.Context, text string) bool {
 	match := answer.FindStringSubmatch(text)
+	hasNews := match == nil
+	if hasNews {
+		match = answerWithNews.FindStringSubmatch(text)
+	}
 	if match == nil {
 		return false
 	}
@@ -115,5 +122,5 @@ func (s *session) confirm(ctx context.Context, text string) bool {
 	default:
 		s.say(textConfirmed + excerpt(waiting[i].Body))
 	}
-	return code != ""
+	return code != "" && !hasNews
 }

@@ -3,6 +3,7 @@ package tak
 import (
 	"maps"
 	"sync"
+	"sync/atomic"
 
 	"golang.org/x/time/rate"
 )
@@ -10,6 +11,8 @@ import (
 // device is what this node keeps between a device's connections, so that connecting again resets no limit.
 type device struct {
 	events, octets, drawings *rate.Limiter
+
+	alerted atomic.Bool // an alert was raised, and the app hasn't cancelled it
 
 	mu sync.Mutex
 	// sent has the type of each item that the device was ever sent, by uid. A deleted item stays, since its

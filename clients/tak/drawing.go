@@ -69,63 +69,85 @@ func (s *session) takeDrawing(e cot.Event) {
 	case e.Type != cot.Delete && shape.Check() != nil:
 		s.enqueue(func(context.Context) { s.say(fmt.Sprintf(textNotDrawn, cmp.Or(shape.Text, nameDrawing))) })
 	default:
-		to, remarks := s.addressedGroups(e), remarksOf(e)
+		x := sentDrawing{uid: uid, shape: shape, remarks: remarksOf(e), isCasevac: e.Type == casevac}
+		x.address(e.Detail.Child("marti").Children, s.picture.Load(), s.inbox.contacts())
 		s.enqueue(func(ctx context.Context) {
-			s.draw(ctx, uid, shape, to)
-			s.passRemarks(ctx, uid, shape, remarks)
+			s.passRemarks(ctx, x) // first, since they may say that this is no exercise
+			s.draw(ctx, x)
 		})
 	}
 }
 
-// remarksOf returns what the user has written into a marker, for which an annotation has no room.
-func remarksOf(e cot.Event) string {
-	const casevac = "b-r-f-h-c"
-	text := e.Detail.Child("remarks").Text
-	if e.Type == casevac {
-		text = textCasevac + e.Detail.Child("_medevac_").Attr("medline_remarks") + " " + text
-	}
-	return fusion.Shorten(strings.TrimSpace(text), maxText)
+// sentDrawing is a marker or a shape as a device has sent it. Without points it is deleted.
+type sentDrawing struct {
+	uid, remarks   string
+	shape          state.AnnotationShape
+	isCasevac      bool
+	groups, people []fusion.Number
+	toContacts     bool // it is addressed to others than groups and the duty room
 }
 
-// passRemarks writes a marker's remarks to the duty room, once: apps repeat their markers.
-func (s *session) passRemarks(ctx context.Context, uid string, shape state.AnnotationShape, remarks string) {
-	if remarks == "" || len(shape.Points) == 0 || !s.inbox.add("remarks "+uid+" "+remarks, Text{}) {
+func (x sentDrawing) name() string { return cmp.Or(x.shape.Text, nameDrawing) }
+
+// inWords serves those who have no map, or don't get the drawing.
+func (x sentDrawing) inWords() string {
+	at := x.shape.Points[0]
+	return strings.TrimSuffix(fmt.Sprintf("“%s”（%.5f, %.5f）：%s", x.name(), at.Lat, at.Lon, x.remarks), "：")
+}
+
+// address finds the groups and the people to whom the user has sent a drawing.
+func (x *sentDrawing) address(dests []cot.Element, p *Picture, writers []contact) {
+	names := func(c contact) bool {
+		before := len(dests)
+		dests = slices.DeleteFunc(dests, func(dest cot.Element) bool {
+			return dest.Attr("callsign") == c.name || dest.Attr("uid") == c.id
+		})
+		return len(dests) < before
+	}
+	for _, g := range p.Groups {
+		if names(contact{uidPrefix + g.Key, g.Name}) {
+			x.groups = append(x.groups, g.Number)
+		}
+	}
+	if names(contact{uidDutyRoom, nameDutyRoom}) {
+		x.remarks = cmp.Or(x.remarks, textSeeMap)
+	}
+	if x.toContacts = len(dests) > 0; p.Guest || !x.toContacts {
 		return
 	}
-	at := shape.Points[0]
-	text := fmt.Sprintf("“%s”（%.5f, %.5f）：%s", cmp.Or(shape.Text, nameDrawing), at.Lat, at.Lon, remarks)
-	if _, err := s.account.Write(ctx, nil, text); err != nil {
-		s.say(textNotSent + excerpt(text))
+	for _, u := range p.Units {
+		writers = append(writers, contact{u.uid(), marked(u.Name, u.Exercise)})
+	}
+	for _, c := range writers {
+		if n, ours := numberOf(c.id); ours && names(c) {
+			x.people = append(x.people, n)
+		}
 	}
 }
 
-func (s *session) draw(ctx context.Context, uid string, shape state.AnnotationShape, to []fusion.Number) {
-	name := cmp.Or(shape.Text, nameDrawing)
-	isNew, err := s.account.Draw(ctx, state.TAKDrawing{UID: uid, Shape: shape, Groups: to})
-	if err != nil {
-		s.say(fmt.Sprintf(textNotDrawn, name))
-		return
+func (s *session) draw(ctx context.Context, x sentDrawing) {
+	isNew, err := s.account.Draw(ctx, state.TAKDrawing{UID: x.uid, Shape: x.shape, Groups: x.groups})
+	switch deletes := len(x.shape.Points) == 0; {
+	case err != nil && deletes:
+		s.say(textNotDeleted)
+	case err != nil:
+		s.say(fmt.Sprintf(textNotDrawn, x.name()))
+	case !deletes:
+		if isNew {
+			s.say(fmt.Sprintf(textDrawn, x.name()))
+		}
+		s.tellAddressed(ctx, x)
 	}
-	if isNew {
-		s.say(fmt.Sprintf(textDrawn, name))
-	}
-	if len(to) > 0 && len(shape.Points) > 0 {
-		text := fmt.Sprintf(textDrawnForAll, name)
+}
+
+func (s *session) tellAddressed(ctx context.Context, x sentDrawing) {
+	if to := slices.Concat(x.groups, x.people); len(to) > 0 {
+		text := textDrawnForAll + x.inWords()
 		if _, err := s.account.Write(ctx, to, text); err != nil {
-			s.say(textNotSent + text)
+			s.say(textNotSent + excerpt(text))
 		}
 	}
-}
-
-// addressedGroups lists the groups to which the user has sent a drawing.
-func (s *session) addressedGroups(e cot.Event) (to []fusion.Number) {
-	for _, g := range s.picture.Load().Groups {
-		names := func(dest cot.Element) bool {
-			return dest.Attr("callsign") == g.Name || dest.Attr("uid") == uidPrefix+g.Key
-		}
-		if slices.ContainsFunc(e.Detail.Child("marti").Children, names) {
-			to = append(to, g.Number)
-		}
+	if x.toContacts {
+		s.say(textOnlyByGroup)
 	}
-	return to
 }

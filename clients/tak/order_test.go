@@ -1,6 +1,7 @@
 package tak_test
 
 import (
+	"regexp"
 	"testing"
 	"time"
 
@@ -44,4 +45,20 @@ func TestAFlashMessageIsMarkedAndNamesItsGroupsBehindAnyChatter(t *testing.T) {
 		r.Do(command.MessagePost, m)
 	}
 	r.appOf(alice).await("丁队", "〕【特急】改走隧道")
+}
+
+func TestAnOrderThatEndedWhileADeviceWasAwayComesAndIsConfirmedWithAReport(t *testing.T) {
+	r := newRig(t)
+	order := state.RollCall{ID: apitest.NewID(), Group: first, Lines: 1, Order: "走南路",
+		Start: state.MillisOf(time.Now()), Called: []state.RollEntry{{Unit: alice}}}
+	r.DoAs(order.ID, command.RollCallSet, order)
+	r.DoAs(state.OrderMessageID(order.ID), command.MessagePost,
+		state.Message{From: carol, To: order.To(), Text: order.Order, Sign: true, Precedence: fusion.Flash})
+	order.End, order.Cause = order.Start+1, state.RollStopped
+	r.Do(command.RollCallSet, order)
+	app := r.appOf(alice)
+	text := app.await("撤离令：走南路").Detail.Child("remarks").Text
+	app.chat("guantong-duty", regexp.MustCompile(`收到 \d{3}`).FindString(text)+"，还有两人")
+	app.await("已确认")
+	r.message("还有两人")
 }

@@ -26,7 +26,6 @@ type session struct {
 	introduced chan struct{}            // poked then
 	repaint    chan struct{}
 	inbox      inbox
-	alerted    atomic.Bool // an alert was raised, and the app hasn't cancelled it
 	takesTexts atomic.Bool
 	lastScold  atomic.Int64
 
@@ -34,6 +33,8 @@ type session struct {
 	pings, alerts, positions, changes lane
 
 	writing sync.Mutex
+
+	passedRemarks map[string]string // by the marker's uid; only the jobs of changes use it
 }
 
 // selfName is what an app calls itself. It is used only to address the app, and gives no rights.

@@ -16,7 +16,7 @@ const (
 	textHeld        = "消息已暂存在服务器，恢复后送出。"
 	textTooLong     = "消息超过 1000 字，没有发出。"
 	textHeldRefused = "暂存的消息没有送出，请重发："
-	textNoSuchRoom  = "现在不能发给这个对象，它可能已停用，或共享已中断。请在联系人中另选通话组或值班室。没有发出："
+	textNoSuchRoom  = "现在不能发给这个对象，它可能已停用，或共享已中断；协同单位的设备不能私聊。请在联系人中另选通话组或值班室。没有发出："
 	textAge         = "（%d 分钟前）"
 	textLocatedAt   = "定位时间 "
 
@@ -28,8 +28,8 @@ const (
 	textCancelForDesk = "我已在 TAK 上取消报警，请核实。"
 	textCancelled     = "已告知值班室。求救由值班员核实后解除。"
 
-	textAlertGone = "%s求救不再显示：可能已解除，也可能只是共享已结束或中断。请向值班室核实，不要当作人员已安全。"
-	textZoneGone  = "%s危险区不再显示：可能已撤销，也可能只是共享已结束或中断。请向值班室核实，不要当作已安全。"
+	textAlertGone = "%s求救不再显示：可能已解除，也可能只是超出共享范围，或共享已结束、中断。请向值班室核实，不要当作人员已安全。"
+	textZoneGone  = "%s危险区不再显示：可能已撤销，也可能只是超出共享范围，或共享已结束、中断。请向值班室核实，不要当作已安全。"
 	textGroupGone = "现在收不到%s的消息和命令：共享已结束或中断。已收到的命令并未因此取消，有事请打电话。"
 
 	textHowToConfirm = "\n请回复“收到 %s”确认。"
@@ -39,7 +39,12 @@ const (
 	textStillWaits   = "这条回复没有确认“%s”。请回复“收到 %s”确认。"
 
 	textDrawn       = "“%s”已标到共用的地图上，值班室和本站人员都能看到。"
-	textDrawnForAll = "我在地图上标了“%s”。"
+	textDrawnForAll = "我在地图上标了"
+	textOnlyByGroup = "发给个人的标绘，其他单位的设备看不到。要让他们看到，请发到共同的通话组。"
+	textRemarksSent = "“%s”的位置和说明已发给值班室。"
+	textSeeMap      = "请看地图。"
+	textCut         = "……［过长，已截断］"
+	textNotDeleted  = "这个标绘没有从共用的地图上删除：它可能已设为危险区。请告诉值班室。"
 	textCasevac     = "请求后送伤员（CASEVAC）。"
 	textNotDrawn    = "“%s”没有标到地图上：图形无效、标绘太多、没有权限，或暂时不能保存。"
 	textNotYours    = "别人的位置和标绘不能在这里修改，请告诉值班室。"

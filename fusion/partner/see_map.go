@@ -30,15 +30,16 @@ func (s *survey) locations() (list []DisclosedLocation) {
 	return list
 }
 
-// placedAlerts puts an alert without a place where its caller last was, or no area would have it.
+// placedAlerts puts an alert where its caller last was, if they have moved or it has no place.
 func (s *survey) placedAlerts() ([]state.Alert, error) {
 	const maxAge = state.Millis(3600e3)
 	list, err := s.view.OpenAlerts()
 	for i, a := range list {
-		if pointOf(a) != nil {
-			continue
-		}
-		if f, err := s.view.Fix(a.Unit); s.note(err) && f.At >= a.Raised-maxAge {
+		switch f, err := s.view.Fix(a.Unit); {
+		case !s.note(err):
+		case a.MovedTo(f):
+			list[i].Lat, list[i].Lon, list[i].Text = &f.Lat, &f.Lon, state.MovedNote+a.Text
+		case pointOf(a) == nil && f.At >= a.Raised-maxAge:
 			list[i].Lat, list[i].Lon = &f.Lat, &f.Lon
 			list[i].Text = "（位置取自最后一次定位）" + a.Text // "the place is the last known one"
 		}

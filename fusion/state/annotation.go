@@ -56,7 +56,10 @@ func (a Annotation) shown() bool { return len(a.Points) > 0 }
 
 func (a Annotation) auditTarget() string { return strings.TrimSpace(a.ID.String() + " " + a.Text) }
 
-func (c *change) setAnnotation(x AnnotationChange) error {
+func (c *change) setAnnotation(x AnnotationChange) error { return c.putAnnotation(x, false) }
+
+// putAnnotation keeps a known annotation's mark of an exercise, unless markAnew is set.
+func (c *change) putAnnotation(x AnnotationChange, markAnew bool) error {
 	c.target = x.ID.String()
 	if x.ID.IsZero() {
 		return bad("bad_id", "an annotation's ID is not zero")
@@ -69,8 +72,10 @@ func (c *change) setAnnotation(x AnnotationChange) error {
 	a := Annotation{ID: x.ID, AnnotationShape: x.Shape, Site: old.Site, Exercise: old.Exercise}
 	if !known {
 		a.Site = c.self().Number
-		if !x.Real {
-			a.Exercise = c.self().Exercise
+	}
+	if !known || markAnew {
+		if a.Exercise = c.self().Exercise; x.Real {
+			a.Exercise = ""
 		}
 	}
 	if a.About != "" && a.About != old.About {

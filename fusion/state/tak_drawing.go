@@ -71,7 +71,8 @@ func (c *change) drawByTAK(x TAKDrawing) error {
 	if len(d.Drawings) >= MaxTAKDrawings || (added > 0 && crowded) {
 		return conflict("too_many_annotations", "this device or the map has too many annotations: delete some first")
 	}
-	if err := c.setAnnotation(AnnotationChange{ID: id, Shape: x.Shape}); err != nil {
+	isReal := c.drawsForReal(d) || deniesExercise(x.Shape.Text)
+	if err := c.putAnnotation(AnnotationChange{ID: id, Shape: x.Shape, Real: isReal}, isReal || !old.shown()); err != nil {
 		return err
 	}
 	if !old.shown() { // a drawing that was deleted and is made anew has no groups yet
@@ -81,4 +82,10 @@ func (c *change) drawByTAK(x TAKDrawing) error {
 	d.send(x, c.at())
 	c.Save(tTAK.OfID(d.ID), d)
 	return nil
+}
+
+// drawsForReal reports whether a device's drawings are no part of the present exercise, whose end would delete them.
+func (c *change) drawsForReal(d TAKDevice) bool {
+	user, _ := kv.Get[User](c, tUser.Named(d.User))
+	return !d.Partner.IsZero() || c.saidNoExercise(user.Unit) || c.inRealDanger(user.Unit)
 }

@@ -1,0 +1,68 @@
+package tak_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/guantong-net/guantong/clients/tak/cot"
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+)
+
+func TestAnAlertFollowsItsCallerAndHelpersAreTold(t *testing.T) {
+	r := newRig(t)
+	partner := r.addPartner()
+	r.disclose(partner, false)
+	guest, helper := r.join(r.pack(wire.TAKRequest{Partner: partner})), r.appOf(carol)
+	caller := r.appOf(alice)
+	guest.await(` callsign="alice"`) // her first location is older than the alert
+	caller.alert()
+	guest.await(cot.Alert, `lat="30.2"`)
+	alert := look(r, (*state.View).OpenAlerts)[0]
+	r.Do(command.GroupSet, state.Group{Number: 10777, Name: "支援", Kind: state.TemporaryGroup, Alert: alert.ID,
+		Ends: state.MillisOf(time.Now().Add(time.Hour))})
+	r.Do(command.MemberSet, state.Member{Group: 10777, Unit: carol})
+	helper.await("值班室派你支援 alice")
+	r.Do(command.FixSet, state.Fix{Unit: alice, Lat: 30.4, Lon: 120})
+	guest.await(cot.Alert, `lat="30.4"`)
+	helper.await(cot.Alert, `lat="30.4"`)
+}
+
+func TestACasevacBringsItsFormAndEachChange(t *testing.T) {
+	r := newRig(t)
+	app := r.appOf(alice)
+	for _, urgent := range []string{"3", "3", "6"} {
+		form := cot.Tag("_medevac_", "urgent", urgent, "routine", "0", "hoist", "true", "epw", "1").
+			With(cot.Tag("zMistsMap").With(cot.Tag("zMist", "i", "骨折")))
+		app.send("m", "b-r-f-h-c", &cot.Point{Lat: 30, Lon: 120}, form)
+	}
+	if r.message("危急伤员 6；需绞车；epw 1；伤情 骨折"); len(r.messages()) != 2 {
+		t.Errorf("%+v", r.messages())
+	}
+}
+
+func TestAMarkerToAPersonAlsoComesInWords(t *testing.T) {
+	r := newRig(t)
+	a, b := r.appOf(alice), r.appOf(bob)
+	a.await(`callsign="bob"`)
+	a.send("m", cot.Spot, &cot.Point{Lat: 30, Lon: 120}, cot.Tag("contact", "callsign", "接应点"),
+		cot.Tag("remarks").WithText("走南侧"), cot.Tag("marti").With(cot.Tag("dest", "callsign", "bob")))
+	b.await("“接应点”（30.00000, 120.00000）：走南侧")
+	a.await("其他单位的设备看不到")
+}
+
+func TestRealMarkersGetNoMarkOfAnExercise(t *testing.T) {
+	r := newRig(t)
+	partner := r.addPartner()
+	r.disclose(partner, true)
+	guest, own, watcher := r.join(r.pack(wire.TAKRequest{Partner: partner})), r.appOf(alice), r.appOf(bob)
+	r.Do(command.ExerciseBegin, state.ExerciseBeginning{Name: "防汛"})
+	at := &cot.Point{Lat: 30, Lon: 120}
+	guest.send("m", cot.Spot, at, cot.Tag("contact", "callsign", "塌方"))
+	watcher.await(`callsign="塌方"`)
+	own.send("m", cot.Spot, at, cot.Tag("contact", "callsign", "伤员"))
+	watcher.await(cot.Spot, "演练", "伤员")
+	own.send("m", cot.Spot, at, cot.Tag("contact", "callsign", "伤员"), cot.Tag("remarks").WithText("不是演练"))
+	watcher.await(`callsign="伤员"`)
+}
