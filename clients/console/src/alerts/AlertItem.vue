@@ -112,6 +112,7 @@ function showOnMap(): void { map.chosen = undefined; map.show([place.value!], `a
         <PlaceWords :at="place" />{{ place.fix ? $t('alerts.last_place', { at: stamp(place.fix.at) }) : '' }}
       </button>
       <span v-else class="dim">{{ $t('alerts.no_place') }}</span>
+      <b v-if="place?.left"> · {{ $t('alerts.moved') }} <PlaceWords :at="place.left" /></b>
       <span v-if="a.state === 'acknowledged'" class="acked">
         · ✓
         {{ $t('alerts.acked', { by: takerName(a), at: stamp(a.acked_at ?? 0), pos: record.nameOf(a.acked_position) }) }}

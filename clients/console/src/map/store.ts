@@ -1,5 +1,6 @@
 import { defineStore } from 'pinia'
 import { computed, effectScope, onScopeDispose, reactive, ref, shallowRef, toRaw, watch } from 'vue'
+import { movedTo } from '../alerts/moved'
 import { senderName } from '../alerts/zone'
 import { marked } from '../plans/marked'
 import { keepLoading } from '../record/jobs'
@@ -45,11 +46,11 @@ export const useMap = defineStore('map', () => {
   /** The current time, rounded down to 10 s. */
   const coarseNow = computed(() => Math.floor(now.value / 10e3) * 10e3)
 
-  /** The location of an alert: where it was raised, else the last location of its unit. */
-  function placeOf(a: Alert): (Place & { fix?: Fix }) | undefined {
-    if (typeof a.lat === 'number' && typeof a.lon === 'number') return { lat: a.lat, lon: a.lon }
+  /** The location of an alert: where it was raised, or its unit's last one if it has none or the caller has `left`. */
+  function placeOf(a: Alert): (Place & { fix?: Fix; left?: Place }) | undefined {
+    const raised = typeof a.lat === 'number' && typeof a.lon === 'number' ? { lat: a.lat, lon: a.lon } : undefined
     const fix = record.fixes.get(a.unit)
-    return fix && { lat: fix.lat, lon: fix.lon, fix }
+    return fix && (!raised || movedTo(a, fix)) ? { lat: fix.lat, lon: fix.lon, fix, left: raised } : raised
   }
   const alerts = computed<Point[]>(() => [...record.alerts.values()].flatMap((a) => {
     const at = a.state !== 'cleared' && placeOf(a)

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { useAnnotations } from '../annotations/store'
 import { useDuty } from '../duty/store'
 import { useMap } from '../map/store'
 import { useRecord } from '../record/store'
@@ -31,7 +32,12 @@ const status = computed((): [key: string, tone: string] => {
   if (!link || !props.item.kinds.includes('speech')) return ['in_force', 'good']
   return link.joined?.some((n) => props.item.groups?.includes(n)) ? ['joined', 'good'] : ['unjoined', 'warn']
 })
-const areaName = computed(() => t('partners.area_of', { n: props.item.area?.length }))
+/** A disclosure keeps only the corners, so the name is known while the drawing is unchanged. */
+const areaName = computed(() => {
+  const corners = JSON.stringify(props.item.area)
+  const drawing = useAnnotations().list.find((a) => a.kind === 'area' && JSON.stringify(a.points) === corners)
+  return t('partners.area_of', { n: props.item.area?.length }) + (drawing?.text ?? '')
+})
 const bounds = computed(() => {
   const d = props.item
   const title = duty.open.find((x) => x.id === d.incident)?.title ?? t('partners.gone_incident')

@@ -1,15 +1,15 @@
 <script setup lang="ts">
-import { ref, watch } from 'vue'
+import { ref, toRef, watch } from 'vue'
 import { explain } from '../ui/fault'
 import { post } from '../wire/http'
 import { newID } from '../wire/id'
 import type { DisclosedGroup } from '../wire/types'
-import { drafts, writer } from './drafts'
+import { drafts, failures, writer } from './drafts'
 
 /** A partner's account writes in a group, or else to the duty room. The text stays until the site has accepted it. */
 const props = defineProps<{ group?: DisclosedGroup }>()
 const key = props.group?.id ?? 'direct'
-const [busy, exercise, failed] = [ref(false), ref(false), ref('')]
+const [busy, exercise, failed] = [ref(false), ref(false), toRef(failures, key)]
 /** The same text keeps its ID, so a second try after a lost answer adds nothing. */
 let id = newID()
 watch(() => drafts[key], () => { id = newID() })

@@ -32,7 +32,7 @@ const isNamed = (x: { left: number }) => now.value - x.left < NAMED_MS
 export const useGoneAlerts = <T extends DisclosedAlert>(alerts: () => T[] | undefined) =>
   useGone(alerts, (a) => a.unit)
 
-type Dangers = Pick<PartnerPlaces, 'partner' | 'orders' | 'warnings' | 'annotations' | 'replaced'>
+type Dangers = Pick<PartnerPlaces, 'partner' | 'orders' | 'warnings' | 'annotations' | 'replaced' | 'groups'>
 
 /** The kinds of real dangers that have left each partner's picture. Their texts stay withdrawn. */
 export function useGoneDangers(pictures: () => Dangers[] | undefined) {
@@ -41,6 +41,7 @@ export function useGoneDangers(pictures: () => Dangers[] | undefined) {
     ...p.warnings.filter((w) => !w.over).map((w) => ({ ...w, kind: 'warning', until: Infinity })),
     ...(p.replaced ?? []).map((id) => ({ id, kind: 'warning', until: 0, exercise: false })), // accounted for
     ...p.annotations.filter((a) => a.danger).map((a) => ({ ...a, kind: 'zone', until: Infinity })),
+    ...(p.groups ?? []).map(({ id }) => ({ id, kind: 'group', until: Infinity, exercise: false })),
   ].filter((x) => !x.exercise).map(({ id, kind, until }) => ({ id, kind, until, partner: p.partner }))
   const { gone, forget } = useGone(() => pictures()?.flatMap(dangersOf), (x) => x.id)
   const of = (partner: ID) => gone.value.filter((x) => x.partner === partner && now.value < x.until)

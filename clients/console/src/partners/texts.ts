@@ -57,15 +57,17 @@ export const zh = {
     added_to: '已被编入临时组：{names}。它能收听和查看这些组；救援期间还能看到求救和组员的位置。', order_seen: '已看到',
     gone: {
       order: '有撤离令连同它的更正不再显示。这不表示命令已取消，请电话核实。',
+      group: '有通话组的共享已结束，此后收不到它的消息和命令。',
       warning: '有预警不再显示。这不表示预警已解除，请电话核实。',
-      zone: '有危险区不再显示：可能已撤销，也可能只是共享已结束，进入前请电话核实。',
+      zone: '有危险区不再显示：可能已撤销，也可能只是超出共享范围或共享已结束，进入前请电话核实。',
     },
     later_orders: '注意，此后还有 {n} 条命令或特急消息，可能有更正',
-    alert_gone: '{name}的求救不再显示：可能已解除，也可能只是共享已结束，请电话核实。',
+    alert_gone: '{name}的求救不再显示：可能已解除，也可能只是超出共享范围或共享已结束，请电话核实。',
     ends_soon: '共享（{kinds}）将于 {at} 到期，如仍需要请重新申请', in_area: '范围内还有{name}的 {n} 人，不在以上人数之内，请电话通知',
     put_away: '收起', more_news: '另有 {n} 条', earlier: '更早的 {n} 条',
     gone_incident: '（已办结或已合并；合并的，原有人员的位置和求救继续共享，到并入的事件办结为止）',
     taken_there: '对方调度员已受理', untaken_there: '对方尚未受理，请电话联系', on_map: '地图', more_alerts: '另有 {n} 条求救',
+    cut_from: '与协同单位“{name}”的连接中断', handover_until: '{at} 到期',
     cut_hides: '看不到对方的求救、命令、预警和位置，联合通话组不通，请电话联系。', n_wait: '{n} 项共享等待批准',
     readers: {
       no_quorum: '多数节点通信中断：协同单位{names}现在收不到文字，也听不到语音，请电话通知',
@@ -103,7 +105,7 @@ export const zh = {
     bad_disclosure: '共享内容的组合不对', bad_disclosure_time: '共享须在 30 天内结束',
     disclosure_unbounded: '请先选择事件、通话组或区域', disclosure_unknown: '没有这项共享',
     disclosure_over: '这项共享已结束', disclosure_approved: '这项共享已获批准',
-    too_many_disclosures: '共享最多 100 项，请先撤回不用的', joint_group_exists: '其中一个通话组已与对方联合',
+    too_many_disclosures: '共享最多 100 项，请先撤回不用的', joint_group_exists: '其中一个通话组已与对方联合。要延长，请先电话约好，撤回后重新建立',
     second_person_needed: '须由另一名调度员批准',
   },
 }
@@ -178,6 +180,7 @@ export const en: typeof zh = {
     order_seen: 'Seen', put_away: 'Put away', more_news: '{n} more', earlier: '{n} earlier ones',
     gone: {
       order: 'An order to evacuate is no longer shown, nor are its corrections. It may still stand: telephone to ask.',
+      group: 'A group is no longer disclosed, so its texts and orders won’t come.',
       warning: 'A warning is no longer shown. It may still be in force: telephone to ask.',
       zone: 'A danger zone is no longer shown. It may still be one: telephone before you go in.',
     },
@@ -188,6 +191,7 @@ export const en: typeof zh = {
     gone_incident: '(closed or merged; a merged one’s people stay disclosed until the other is closed)',
     taken_there: 'Its dispatcher has taken it', untaken_there: 'Not taken there: telephone them', on_map: 'Map',
     more_alerts: '{n} more alerts', n_wait: '{n} disclosures wait for approval',
+    cut_from: 'The link to the partner “{name}” is down', handover_until: 'ends at {at}',
     cut_hides: 'Its alerts and locations are hidden, and joint groups are apart. Telephone it.',
     readers: {
       no_quorum: 'Without a quorum, {names} get neither texts nor speech: telephone them',
@@ -234,7 +238,7 @@ export const en: typeof zh = {
     disclosure_unbounded: 'Choose an incident, a group or an area', disclosure_unknown: 'There is no such disclosure',
     disclosure_over: 'The disclosure has ended', disclosure_approved: 'It is approved already',
     too_many_disclosures: '100 disclosures are open: withdraw one',
-    joint_group_exists: 'One of the groups is joined with this partner already',
+    joint_group_exists: 'One of the groups is joined with this partner already. To prolong that, set it up anew',
     second_person_needed: 'Another dispatcher must approve it',
   },
 }

@@ -11,6 +11,7 @@ import LaterOrders from '../groups/LaterOrders.vue'
 import LiveDelivery from '../delivery/LiveDelivery.vue'
 import { useDeliveries } from '../delivery/store'
 import { missing, openOrders, totalsOf } from '../groups/orders'
+import { usePartners } from '../partners/store'
 import { useRecord } from '../record/store'
 import { nameWithSite } from '../sites/person'
 import { useSession } from '../session/store'
@@ -25,6 +26,7 @@ import { useDuty } from '../duty/store'
 import { textOf } from '../messages/text'
 import HandoverNotices from './HandoverNotices.vue'
 import HandoverPart from './HandoverPart.vue'
+import HandoverPartners from './HandoverPartners.vue'
 import HandoverPlans from './HandoverPlans.vue'
 import HandoverReports from './HandoverReports.vue'
 import { awaitedNames, failures, loadSigning, notes, toSign, unopened, unsignedOf } from './open'
@@ -54,7 +56,9 @@ const messagesToCheck = ref<Message[]>([])
 const incomingUnsigned = computed(() => toSign(messagesToCheck.value, props.position))
 /** Messages from this position that somebody lacks, or hasn't signed for. */
 const outgoingUnconfirmed = computed(() => unsignedOf(messagesToCheck.value, props.position))
-const faultTitles = ref<string[]>([])
+const [siteFaults, partners] = [ref<string[]>([]), usePartners()]
+const faultTitles = computed(() =>
+  siteFaults.value.concat(partners.list.filter(partners.isCutOff).map(({ name }) => t('partners.cut_from', { name }))))
 const unreadThreads = ref<string[]>([])
 const waitingCalls = computed(() => [...calls.waiting, ...calls.list.filter((c) => c.state === 'held')])
 const previousNotes = ref<Handover[]>([])
@@ -74,7 +78,7 @@ function orderProgressText(r: RollCall): string {
 onMounted(async () => {
   await attempt(async () => {
     previousNotes.value = notes((await get<List<Handover>>(`/positions/${props.position.number}/handovers`)).items ?? [])
-    faultTitles.value = await failures()
+    siteFaults.value = await failures()
     messagesToCheck.value = await loadSigning(props.position)
     unreadThreads.value = await unopened()
   })
@@ -134,6 +138,7 @@ async function confirm() {
       </HandoverPart>
       <HandoverPlans />
       <HandoverReports />
+      <HandoverPartners />
       <HandoverPart
         v-slot="{ row: r }" icon="siren" level="bad" :title="$t('handover.orders', { n: orders.length })" :rows="orders" :none="$t('handover.no_orders')"
         data-testid="handover-orders"
