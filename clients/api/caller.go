@@ -34,6 +34,8 @@ type caller struct {
 	unapproved bool // a separate administrator who may not hand out access now
 
 	disclosed fusion.Number // the group that a partner's device alerts, though it is no member
+
+	writesReal bool // its message tells of a real drawing, and so is no part of an exercise
 }
 
 func (c *caller) may(r identity.Right) bool { return c.rights.Has(r) }

@@ -67,7 +67,7 @@ func (s *Server) postMessage(r *http.Request, read bodyReader[wire.MessageReques
 	}
 	s.followMerges(q.To)
 	m := state.Message{From: c.unit.Number, To: q.To, Text: q.Text, Attachments: q.Attachments, Precedence: q.Precedence,
-		Lifetime: q.Lifetime, Sign: q.Sign, Written: s.writtenAt(q.Age), Real: q.Real}
+		Lifetime: q.Lifetime, Sign: q.Sign, Written: s.writtenAt(q.Age), Real: q.Real || c.writesReal}
 	// The duty room is the site's dispatchers. It gets a phone's message if that has no valid recipient.
 	fromPhone := !c.session.Phone.IsZero()
 	m.DutyRoom = fromPhone && s.hasClusterVersion(state.DutyRoomSince)

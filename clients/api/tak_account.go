@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"sync/atomic"
@@ -116,7 +117,9 @@ func (a *takAccount) Waiting() ([]tak.Text, error) {
 	if err := a.check(); err != nil {
 		return nil, err
 	}
-	return a.app.Waiting()
+	list, err := a.app.Waiting()
+	cleared, clearedErr := view(a.server, a.clearedAlert)
+	return append(cleared, list...), cmp.Or(err, clearedErr)
 }
 
 func (a *takAccount) TextOf(e state.Event) (tak.Text, bool) {

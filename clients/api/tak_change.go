@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/guantong-net/guantong/clients/tak"
 	"github.com/guantong-net/guantong/clients/tak/cot"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
@@ -18,6 +19,17 @@ func (a *takAccount) Write(ctx context.Context, to []fusion.Number, text string)
 		return false, err
 	}
 	return a.app.Write(ctx, to, text)
+}
+
+func (a *takAccount) WriteReal(ctx context.Context, to []fusion.Number, text string) (held bool, err error) {
+	if err := a.check(); err != nil {
+		return false, err
+	}
+	vis, c := *a.app.vis.Load(), *a.caller()
+	c.writesReal, vis.caller = true, &c
+	app := mumbleAccount{server: a.server, device: a.app.device, remote: a.app.remote}
+	app.vis.Store(&vis)
+	return app.Write(ctx, to, text)
 }
 
 func (a *takAccount) Locate(ctx context.Context, p cot.Point) error {
@@ -52,14 +64,18 @@ func (a *takAccount) isCalling(open []state.Alert) bool {
 	return slices.ContainsFunc(open, func(x state.Alert) bool { return x.Device == key })
 }
 
-func (a *takAccount) Draw(ctx context.Context, x state.TAKDrawing) (isNew bool, err error) {
+func (a *takAccount) Draw(ctx context.Context, x state.TAKDrawing) (tak.Drawn, error) {
 	x.Device = a.device.ID
 	old, _ := getObject(a.server, (*state.View).Annotation, x.Annotation()) // there may be none
 	// Apps repeat their markers. One of an exercise may have become real meanwhile.
 	repeated := len(x.Groups) == 0 && old.Exercise == "" && reflect.DeepEqual(old.AnnotationShape, x.Shape)
-	if err := a.check(); err != nil || repeated {
-		return false, err
+	err := a.check()
+	if err == nil && !repeated {
+		_, err = a.server.change(a.app.request(ctx), command.TAKDraw, x)
 	}
-	_, err = a.server.change(a.app.request(ctx), command.TAKDraw, x)
-	return old.ID.IsZero(), err
+	drawn, gone := getObject(a.server, (*state.View).Annotation, x.Annotation())
+	if gone != nil {
+		drawn = old
+	}
+	return tak.Drawn{New: old.ID.IsZero(), Real: !drawn.ID.IsZero() && drawn.Exercise == ""}, err
 }

@@ -43,8 +43,12 @@ func (a takGuest) Picture() (tak.Picture, error) {
 		return tak.Picture{}, err
 	}
 	p := disclosedPicture(sight, d)
-	alerts, err := view(a.server, (*state.View).OpenAlerts)
-	p.Name, p.Calling = a.caller().unit.Name, a.isCalling(alerts)
+	err = a.server.deps.Record.View(func(v *state.View) error {
+		alerts, err := v.OpenAlerts()
+		p.Name, p.Calling = a.caller().unit.Name, a.isCalling(alerts)
+		addTasks(v, &p, alerts)
+		return err
+	})
 	return p, err
 }
 
@@ -73,7 +77,8 @@ func (a takGuest) Waiting() (list []tak.Text, _ error) {
 		return list, err
 	}
 	notices, err := a.app.waitingNotices()
-	return mumble.OldestFirst(append(list, notices...)), err
+	cleared, clearedErr := view(a.server, a.clearedAlert)
+	return mumble.OldestFirst(slices.Concat(list, notices, cleared)), cmp.Or(err, clearedErr)
 }
 
 func (a takGuest) isRecipient(m state.Message) bool {
@@ -139,11 +144,16 @@ func (a takGuest) Write(ctx context.Context, to []fusion.Number, text string) (h
 	return false, gate.Refuse(a.device.Partner, err)
 }
 
+// WriteReal is Write, since all that a partner's device writes is real.
+func (a takGuest) WriteReal(ctx context.Context, to []fusion.Number, text string) (held bool, err error) {
+	return a.Write(ctx, to, text)
+}
+
 // Draw lets a partner draw while it may write in some group, and send drawings to those in which it may.
-func (a takGuest) Draw(ctx context.Context, x state.TAKDrawing) (isNew bool, err error) {
+func (a takGuest) Draw(ctx context.Context, x state.TAKDrawing) (tak.Drawn, error) {
 	sight, err := a.sight()
 	if err != nil {
-		return false, err
+		return tak.Drawn{}, err
 	}
 	var writable []fusion.Number
 	for _, g := range sight.Picture.Groups {
@@ -153,7 +163,7 @@ func (a takGuest) Draw(ctx context.Context, x state.TAKDrawing) (isNew bool, err
 	}
 	isBarred := func(n fusion.Number) bool { return !slices.Contains(writable, n) }
 	if len(writable) == 0 || slices.ContainsFunc(x.Groups, isBarred) {
-		return false, a.server.deps.Partners.Refuse(a.device.Partner, partner.ErrNotDisclosed)
+		return tak.Drawn{}, a.server.deps.Partners.Refuse(a.device.Partner, partner.ErrNotDisclosed)
 	}
 	return a.takAccount.Draw(ctx, x)
 }

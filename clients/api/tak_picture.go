@@ -56,10 +56,14 @@ func (a *takAccount) readPicture(v *state.View) (tak.Picture, error) {
 	alerts, err3 := v.OpenAlerts()
 	p.Calling = a.isCalling(alerts)
 	for _, x := range alerts {
-		if vis.alert(x) && !vis.isOwn(x.Unit) {
-			addAlert(&p, followed(x, fixes), labelOfUnit(v, x.Unit), slices.Contains(vis.helped, x.Unit))
+		if x = followed(x, fixes); vis.alert(x) && !vis.isOwn(x.Unit) && x.Lat != nil && x.Lon != nil {
+			p.Alerts = append(p.Alerts, tak.Alert{ID: x.ID, UnitKey: tak.KeyOf(x.Unit), Name: labelOfUnit(v, x.Unit),
+				Text: x.Text, Lat: *x.Lat, Lon: *x.Lon, Exercise: x.Exercise != ""})
 		}
 	}
+	addTasks(v, &p, alerts)
+	site, _ := v.Site()
+	p.Exercise = site.Exercise
 	annotations, err4 := a.server.cfg.TAK.shared.allAnnotations(v)
 	for i, x := range annotations {
 		if x.About == "" && (x.Danger || !slices.Contains(d.Drawings, x.ID)) { // a pin means nothing without its thing
@@ -75,17 +79,6 @@ func followed(x state.Alert, fixes []state.Fix) state.Alert {
 		x.Lat, x.Lon, x.Text = &fixes[i].Lat, &fixes[i].Lon, state.MovedNote+x.Text
 	}
 	return x
-}
-
-func addAlert(p *tak.Picture, x state.Alert, caller string, isHelper bool) {
-	if x.Lat != nil && x.Lon != nil {
-		p.Alerts = append(p.Alerts, tak.Alert{ID: x.ID, UnitKey: tak.KeyOf(x.Unit), Name: caller, Text: x.Text,
-			Lat: *x.Lat, Lon: *x.Lon, Exercise: x.Exercise != ""})
-	}
-	if isHelper { // "the duty room sends you to help"
-		p.Texts = append(p.Texts, tak.Text{ID: x.ID.Derive("help"), Exercise: x.Exercise, Urgent: true,
-			Body: "值班室派你支援 " + caller + " 的紧急求救。" + x.Text})
-	}
 }
 
 func labelOfUnit(v *state.View, n fusion.Number) string {

@@ -25,12 +25,20 @@ type Account interface {
 	Locate(context.Context, cot.Point) error
 	// Write posts a message; without recipients, to the duty room. held means that only this node has it yet.
 	Write(ctx context.Context, to []fusion.Number, text string) (held bool, err error)
+	// WriteReal posts a message that is no part of an exercise.
+	WriteReal(ctx context.Context, to []fusion.Number, text string) (held bool, err error)
 	// Alert calls for help. The group may be 0, and the place nil.
 	Alert(ctx context.Context, group fusion.Number, text string, at *cot.Point) (held bool, err error)
 	// Draw sets or deletes one of the device's own drawings. The account fills in the device.
-	Draw(context.Context, state.TAKDrawing) (isNew bool, err error)
+	Draw(context.Context, state.TAKDrawing) (Drawn, error)
 	// Refused writes to the audit that the device has broken a rule.
 	Refused(reason string)
+}
+
+// Drawn describes a drawing in the record.
+type Drawn struct {
+	New  bool
+	Real bool // it is no part of an exercise
 }
 
 // Text is something to show in the app's chat. A TAK app is told the same as a Mumble app.
@@ -43,6 +51,7 @@ type Picture struct {
 	Feed     bool          // it only reports what others track, and sees nothing
 	Guest    bool          // it is a partner's, and writes only to its groups and the duty room
 	Calling  bool          // its own alert is open
+	Exercise string        // the one that marks what it sends
 	Groups   []Group
 	Units    []Unit
 	Alerts   []Alert

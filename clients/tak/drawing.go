@@ -71,20 +71,17 @@ func (s *session) takeDrawing(e cot.Event) {
 	default:
 		x := sentDrawing{uid: uid, shape: shape, remarks: remarksOf(e), isCasevac: e.Type == casevac}
 		x.address(e.Detail.Child("marti").Children, s.picture.Load(), s.inbox.contacts())
-		s.enqueue(func(ctx context.Context) {
-			s.passRemarks(ctx, x) // first, since they may say that this is no exercise
-			s.draw(ctx, x)
-		})
+		s.enqueue(func(ctx context.Context) { s.draw(ctx, x) })
 	}
 }
 
 // sentDrawing is a marker or a shape as a device has sent it. Without points it is deleted.
 type sentDrawing struct {
-	uid, remarks   string
-	shape          state.AnnotationShape
-	isCasevac      bool
-	groups, people []fusion.Number
-	toContacts     bool // it is addressed to others than groups and the duty room
+	uid, remarks      string
+	shape             state.AnnotationShape
+	isCasevac, isReal bool
+	groups, people    []fusion.Number
+	toContacts        bool // it is addressed to others than groups and the duty room
 }
 
 func (x sentDrawing) name() string { return cmp.Or(x.shape.Text, nameDrawing) }
@@ -126,14 +123,17 @@ func (x *sentDrawing) address(dests []cot.Element, p *Picture, writers []contact
 }
 
 func (s *session) draw(ctx context.Context, x sentDrawing) {
-	isNew, err := s.account.Draw(ctx, state.TAKDrawing{UID: x.uid, Shape: x.shape, Groups: x.groups})
+	drawn, err := s.account.Draw(ctx, state.TAKDrawing{UID: x.uid, Shape: x.shape, Groups: x.groups,
+		Real: state.Message{Text: x.shape.Text + " " + x.remarks}.DeniesExercise()})
+	x.isReal = drawn.Real
+	s.passRemarks(ctx, x) // also if it isn't drawn
 	switch deletes := len(x.shape.Points) == 0; {
 	case err != nil && deletes:
 		s.say(textNotDeleted)
 	case err != nil:
 		s.say(fmt.Sprintf(textNotDrawn, x.name()))
 	case !deletes:
-		if isNew {
+		if drawn.New {
 			s.say(fmt.Sprintf(textDrawn, x.name()))
 		}
 		s.tellAddressed(ctx, x)
@@ -143,11 +143,19 @@ func (s *session) draw(ctx context.Context, x sentDrawing) {
 func (s *session) tellAddressed(ctx context.Context, x sentDrawing) {
 	if to := slices.Concat(x.groups, x.people); len(to) > 0 {
 		text := textDrawnForAll + x.inWords()
-		if _, err := s.account.Write(ctx, to, text); err != nil {
+		if _, err := s.writeAbout(ctx, x, to, text); err != nil {
 			s.say(textNotSent + excerpt(text))
 		}
 	}
 	if x.toContacts {
 		s.say(textOnlyByGroup)
 	}
+}
+
+// writeAbout posts a message that is as real as its drawing.
+func (s *session) writeAbout(ctx context.Context, x sentDrawing, to []fusion.Number, text string) (held bool, _ error) {
+	if x.isReal && s.picture.Load().Exercise != "" {
+		return s.account.WriteReal(ctx, to, text)
+	}
+	return s.account.Write(ctx, to, text)
 }

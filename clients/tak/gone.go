@@ -19,6 +19,12 @@ func dangersOf(shown map[string]shownItem) map[string]shownItem {
 	return dangers
 }
 
+// goesOnIn reports whether a further press continues an alert under another ID.
+func (x shownItem) goesOnIn(p *Picture) bool {
+	old, isAlert := x.item.(Alert)
+	return isAlert && slices.ContainsFunc(p.Alerts, func(a Alert) bool { return a.UnitKey == old.UnitKey })
+}
+
 // tellOfGone warns a partner's device, whose app shows as over what may only be no longer disclosed.
 func (s *session) tellOfGone(dangers map[string]shownItem, before, now []Group) {
 	var callers, zones, groups []string

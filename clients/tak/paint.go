@@ -2,6 +2,7 @@ package tak
 
 import (
 	"context"
+	"fmt"
 	"maps"
 	"reflect"
 	"time"
@@ -21,6 +22,7 @@ type shownItem struct {
 // paint keeps the device's map equal to its picture, and ends the connection when the device ends.
 func (s *session) paint(ctx context.Context) {
 	shown := s.device.everSent()
+	var toldExercise string
 	jobs.Poke(s.repaint)
 	for range jobs.EveryOrPoked(ctx, paintEvery, s.repaint) {
 		p, err := s.account.Picture()
@@ -34,15 +36,28 @@ func (s *session) paint(ctx context.Context) {
 		if err == nil { // otherwise the record can't be read now, and the items grow stale
 			before, dangers := s.picture.Swap(&p), dangersOf(shown)
 			s.send(s.difference(shown, itemsOf(&p, s.inbox.contacts(), s.now()))...)
-			maps.DeleteFunc(dangers, func(uid string, _ shownItem) bool { return shown[uid].item != nil })
+			maps.DeleteFunc(dangers, func(uid string, x shownItem) bool { return shown[uid].item != nil || x.goesOnIn(&p) })
 			if p.Guest {
 				s.tellOfGone(dangers, before.Groups, p.Groups)
 			}
 			if s.takesTexts.Load() {
 				s.show(p.Texts...)
+				toldExercise = s.tellOfExercise(toldExercise, p.Exercise)
 			}
 		}
 	}
+}
+
+// tellOfExercise says when one begins and ends, and returns the present one.
+func (s *session) tellOfExercise(told, present string) string {
+	switch present {
+	case told:
+	case "":
+		s.say(textExerciseOver)
+	default:
+		s.say(fmt.Sprintf(textExercise, present))
+	}
+	return present
 }
 
 // difference returns the events that turn shown into wanted, removals first, and updates shown.

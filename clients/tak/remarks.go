@@ -29,7 +29,7 @@ func remarksOf(e cot.Event) string {
 	return text
 }
 
-// filledFields lists a CASEVAC's fields and those of its patients. One that we don't know keeps its own name.
+// filledFields lists a CASEVAC's fields and those of its patients. An unknown field keeps its own name.
 func filledFields(form cot.Element) (list []string) {
 	labels := casevacLabels()
 	for attr := range slices.Chunk(form.Attrs, 2) {
@@ -69,29 +69,36 @@ func casevacLabels() map[string]string {
 	}
 }
 
-// passRemarks writes a marker's remarks to the duty room when they change: apps repeat their markers. For a CASEVAC
-// a new place is such a change.
+// passRemarks writes a marker's remarks to the duty room when they change: apps repeat their markers. It also
+// reports that a CASEVAC was moved or deleted.
 func (s *session) passRemarks(ctx context.Context, x sentDrawing) {
-	if x.remarks == "" || len(x.shape.Points) == 0 {
+	last, known := s.passedRemarks[x.uid]
+	var text string
+	switch deletes := len(x.shape.Points) == 0; {
+	case deletes && last.isCasevac:
+		x.shape.Text, text = last.shape.Text, fmt.Sprintf(textCasevacDeleted, last.name())
+	case deletes, x.remarks == "", x.repeats(last):
 		return
+	case known:
+		text = textUpdate + x.inWords()
+	default:
+		text = x.inWords()
 	}
-	news := x.remarks
-	if x.isCasevac {
-		news = x.inWords()
-	}
-	if s.passedRemarks[x.uid] == news {
-		return
-	}
-	held, err := s.account.Write(ctx, nil, x.inWords())
-	if s.sayOutcome(x.inWords(), held, err); err != nil {
+	held, err := s.writeAbout(ctx, x, nil, text)
+	if s.sayOutcome(text, held, err); err != nil {
 		return
 	}
 	if s.passedRemarks == nil || len(s.passedRemarks) >= maxPassedRemarks {
-		s.passedRemarks = make(map[string]string)
+		s.passedRemarks = make(map[string]sentDrawing)
 	}
-	if s.passedRemarks[x.uid] = news; !held {
+	if s.passedRemarks[x.uid] = x; !held {
 		s.say(fmt.Sprintf(textRemarksSent, x.name()))
 	}
+}
+
+func (x sentDrawing) repeats(last sentDrawing) bool {
+	return len(last.shape.Points) > 0 && x.remarks == last.remarks && x.isReal == last.isReal &&
+		(!x.isCasevac || x.inWords() == last.inWords())
 }
 
 const maxPassedRemarks = 256

@@ -27,6 +27,23 @@ func TestAnAlertFollowsItsCallerAndHelpersAreTold(t *testing.T) {
 	r.Do(command.FixSet, state.Fix{Unit: alice, Lat: 30.4, Lon: 120})
 	guest.await(cot.Alert, `lat="30.4"`)
 	helper.await(cot.Alert, `lat="30.4"`)
+	for _, d := range look(r, (*state.View).TAKDevices) {
+		if d.Unit != 0 {
+			r.Do(command.MemberSet, state.Member{Group: 10777, Unit: d.Unit})
+		}
+	}
+	guest.await("值班室派你支援 alice")
+
+	r.ok(r.desk.Call(r.ctx, "POST", "/alerts/"+alert.ID.String()+"/ack", wire.AlertDeed{}, nil),
+		r.desk.Call(r.ctx, "POST", "/alerts/"+alert.ID.String()+"/clear", wire.AlertDeed{}, nil))
+	r.join(r.pack(wire.TAKRequest{Unit: alice, Name: "备用"})).await("你的求救已解除")
+	returned := r.join(r.pack(wire.TAKRequest{Unit: carol, Name: "备用"}))
+	returned.await("支援结束")
+	caller.alert()
+	returned.await(cot.Alert)
+	r.mark("下一幅", 30)
+	returned.await("下一幅")
+	returned.neverGot("派你支援")
 }
 
 func TestACasevacBringsItsFormAndEachChange(t *testing.T) {
@@ -65,4 +82,8 @@ func TestRealMarkersGetNoMarkOfAnExercise(t *testing.T) {
 	watcher.await(cot.Spot, "演练", "伤员")
 	own.send("m", cot.Spot, at, cot.Tag("contact", "callsign", "伤员"), cot.Tag("remarks").WithText("不是演练"))
 	watcher.await(`callsign="伤员"`)
+	own.await("真实险情请写明")
+	own.send("m", cot.Spot, at, cot.Tag("remarks").WithText("增至三人"),
+		cot.Tag("marti").With(cot.Tag("dest", "callsign", "一组")))
+	guest.await("增至三人")
 }

@@ -34,7 +34,7 @@ type session struct {
 
 	writing sync.Mutex
 
-	passedRemarks map[string]string // by the marker's uid; only the jobs of changes use it
+	passedRemarks map[string]sentDrawing // by the marker's uid; only the jobs of changes use it
 }
 
 // selfName is what an app calls itself. It is used only to address the app, and gives no rights.

@@ -38,15 +38,21 @@ const (
 	textNoSuchCode   = "没有这个编号的待确认消息：可能已确认、已结束，或编号有误。"
 	textStillWaits   = "这条回复没有确认“%s”。请回复“收到 %s”确认。"
 
+	textUpdate         = "更新："
+	textCasevacDeleted = "我删除了后送请求“%s”的标绘，请核实是否仍需后送。"
+
+	textExercise     = "演练“%s”进行中：你发出的内容会标为演练。真实险情请写明“不是演练”。"
+	textExerciseOver = "演练已结束。"
+
 	textDrawn       = "“%s”已标到共用的地图上，值班室和本站人员都能看到。"
 	textDrawnForAll = "我在地图上标了"
 	textOnlyByGroup = "发给个人的标绘，其他单位的设备看不到。要让他们看到，请发到共同的通话组。"
-	textRemarksSent = "“%s”的位置和说明已发给值班室。"
+	textRemarksSent = "“%s”的情况已发给值班室。"
 	textSeeMap      = "请看地图。"
 	textCut         = "……［过长，已截断］"
 	textNotDeleted  = "这个标绘没有从共用的地图上删除：它可能已设为危险区。请告诉值班室。"
 	textCasevac     = "请求后送伤员（CASEVAC）。"
-	textNotDrawn    = "“%s”没有标到地图上：图形无效、标绘太多、没有权限，或暂时不能保存。"
+	textNotDrawn    = "“%s”没有标到地图上：图形无效、标绘太多、没有权限、已被设为危险区，或暂时不能保存。"
 	textNotYours    = "别人的位置和标绘不能在这里修改，请告诉值班室。"
 )
 

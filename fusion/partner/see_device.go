@@ -1,8 +1,6 @@
 package partner
 
 import (
-	"slices"
-
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 )
@@ -30,11 +28,7 @@ func (s *survey) addGroupsOf(d state.TAKDevice) {
 
 // addRescue shows the caller's alert and where the helpers are, until that alert is cleared.
 func (s *survey) addRescue(g state.Group) {
-	alert, err := s.view.Alert(g.Alert)
-	for seen := []fusion.ID{}; err == nil && !alert.Into.IsZero() && !slices.Contains(seen, alert.Into); {
-		seen = append(seen, alert.Into)
-		alert, err = s.view.Alert(alert.Into) // a later press continues it
-	}
+	alert, err := s.view.AlertOfRescue(g)
 	if !s.note(err) || alert.ClearedAt != 0 {
 		return
 	}

@@ -20,6 +20,9 @@ var (
 	exerciseQuestion = regexp.MustCompile(`(是|如果?|若)(不是在?|非)演[练习]|不是在?演[练习]([吗吧么?？]|的话)`)
 )
 
+// DeniesExercise reports whether a message says that this is no exercise.
+func (m Message) DeniesExercise() bool { return deniesExercise(m.Text) }
+
 func deniesExercise(text string) bool {
 	if !strings.Contains(text, "演") { // every message is checked, and the patterns are slow
 		return false

@@ -16,6 +16,7 @@ type TAKDrawing struct {
 	UID    string          `json:"uid"` // the device's name for it
 	Shape  AnnotationShape `json:"shape"`
 	Groups []fusion.Number `json:"groups,omitempty"` // to which it is sent, besides those of earlier changes
+	Real   bool            `json:"real,omitempty"`   // its words say that this is no exercise
 }
 
 // SentDrawing is an annotation that a device has sent to groups, or to its own team of a partner. Partners see it as the
@@ -71,7 +72,7 @@ func (c *change) drawByTAK(x TAKDrawing) error {
 	if len(d.Drawings) >= MaxTAKDrawings || (added > 0 && crowded) {
 		return conflict("too_many_annotations", "this device or the map has too many annotations: delete some first")
 	}
-	isReal := c.drawsForReal(d) || deniesExercise(x.Shape.Text)
+	isReal := x.Real || c.drawsForReal(d)
 	if err := c.putAnnotation(AnnotationChange{ID: id, Shape: x.Shape, Real: isReal}, isReal || !old.shown()); err != nil {
 		return err
 	}
