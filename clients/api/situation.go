@@ -178,6 +178,9 @@ func (s *Server) gatherSituation() (out wire.Situation, err error) {
 	}
 	live.Reach = s.reachBy(live.Sites)
 	live.Held, _ = s.deps.Held.Messages(maxHeldOnConnect) // the rest is worth showing without them
+	if s.deps.Problems != nil {
+		live.Problems = s.deps.Problems()
+	}
 	status := s.status()
 	here := situation.WithoutFaults(status)
 	if len(status.Degraded) == 0 && status.Problems.Count > 0 { // the screen mustn't say that all is well

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion/duty/problem"
 )
 
 func TestStatusIsDegradedByEverythingThatShouldWorkAndDoesNot(t *testing.T) {
@@ -25,6 +26,7 @@ func TestStatusIsDegradedByEverythingThatShouldWorkAndDoesNot(t *testing.T) {
 			Live{Nodes: []wire.NodeState{{State: "serving", Reachable: true, Status: lowDisk}}},
 			[]string{"node_degraded"},
 		},
+		"a partner's link": {Live{Problems: []problem.Problem{{Kind: PartnerCutOff}}}, []string{"link_down"}},
 		"one link of two": {
 			Live{Sites: []wire.SiteState{{State: "reachable", Links: fibreDown}}},
 			[]string{"link_down"},

@@ -8,6 +8,7 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/duty/problem"
 	"github.com/guantong-net/guantong/fusion/notify/delivery"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/video"
@@ -25,10 +26,11 @@ type Live struct {
 	Nodes     []wire.NodeState // including the status of the node that serves the request
 	Gateways  []wire.GatewayState
 	Calls     []wire.CallInfo
-	Talks     []wire.TalkState // groups in which somebody talks
-	Seen      []state.Seen     // when units were last online, as this node knows it
-	Alerts    []state.Alert    // those that sound, and aren't recorded yet
-	Held      []state.Message  // those that this node holds without a quorum
+	Talks     []wire.TalkState  // groups in which somebody talks
+	Seen      []state.Seen      // when units were last online, as this node knows it
+	Alerts    []state.Alert     // those that sound, and aren't recorded yet
+	Held      []state.Message   // those that this node holds without a quorum
+	Problems  []problem.Problem // only they tell every node of the links to partners
 	Reach     delivery.Live
 	LoggedOut map[string]bool // users who left on purpose
 	Sources   []video.Info    // in an order that is the same at every node
@@ -199,6 +201,17 @@ func (g *collector) incidents() error {
 	return err
 }
 
+func (g *collector) isFollowed(order state.RollCall) bool {
+	m, err := g.view.Message(state.OrderMessageID(order.ID))
+	mayCorrect := func(later state.Message) bool {
+		return later.Text != m.Text && (later.Exercise == "" || m.Exercise != "")
+	}
+	return err == nil && slices.ContainsFunc(order.To(), func(group fusion.Number) bool {
+		later, _ := g.view.FlashesAfter(m.At, group) // the order is shown in any case
+		return group != 0 && slices.ContainsFunc(later, mayCorrect)
+	})
+}
+
 // orders lists the open orders, with the people who haven't confirmed.
 func (g *collector) orders() error {
 	all, err := g.view.RollCalls(0) // 0: the default limit
@@ -210,6 +223,7 @@ func (g *collector) orders() error {
 		}
 		x := wire.SituationItem{ID: r.ID.String(), State: "waiting", What: r.Order, Where: g.names(r.To()),
 			By: g.person(r.By), Since: r.Start, Of: len(r.Called), Count: len(r.Called) - r.Answered()}
+		x.Followed = g.isFollowed(r)
 		for _, e := range r.Called {
 			if e.State == state.RollSilent {
 				x.State = "late"

@@ -39,7 +39,7 @@ func (g *collector) sites() {
 		}
 	}
 	g.add("site", g.withSitesBelow(unreachable))
-	g.add("link", oldestFirst(links))
+	g.add("link", oldestFirst(append(links, g.partnerLinks()...)))
 }
 
 // nodes lists this site's nodes that aren't serving, and the troubles of the others.

@@ -96,6 +96,8 @@ type SituationItem struct {
 	Exercise string `json:"exercise,omitempty"`
 	// SignalOnly names the first telephones and radios that have confirmed an order without its text.
 	SignalOnly []string `json:"signal_only,omitempty"`
+	// Followed says that an order or a flash message has followed an order in its groups, and may have corrected it.
+	Followed bool `json:"followed,omitempty"`
 	// Figures has an incident's moved, trapped, injured, missing and dead, as far as they were reported.
 	Figures map[string]int `json:"figures,omitempty"`
 	// Zone marks an alert that a danger zone has raised.

@@ -4,12 +4,13 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/clients/partnerlink"
+	"github.com/guantong-net/guantong/clients/situation"
 	"github.com/guantong-net/guantong/fusion/duty/problem"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
 var partnerCutOff = problem.Kind{
-	Name: "partner_cut_off", Urgent: true,
+	Name: situation.PartnerCutOff, Urgent: true,
 	What: problem.Say("与协同单位“{0}”的连接中断", "The link to the partner “{0}” is down"),
 	Why:  problem.Say("对方看不到共享内容，联合通话组互相听不到。", "It sees nothing, and joint groups don't hear each other."),
 	Do: problem.Say("电话告知对方，并在“协同单位”页查看原因。不再需要时撤回共享。",
@@ -64,11 +65,13 @@ func (s *server) partnerProblems() []problem.Problem {
 func problemsOfPartner(
 	p state.Partner, all []state.Disclosure, link partnerlink.PartnerLink, now state.Millis,
 ) (list []problem.Problem) {
-	const refusalShown = state.Millis(3600e3)
+	const refusalShown, cutShown = state.Millis(3600e3), state.Millis(3600e3)
 	has := func(is func(state.Disclosure) bool) bool {
 		return slices.ContainsFunc(all, func(d state.Disclosure) bool { return d.Partner == p.ID && is(d) })
 	}
-	if p.Kind == state.PartnerSite && !link.Up && has(func(d state.Disclosure) bool { return d.InForce(now) }) {
+	justCut := link.Since != 0 && now-link.Since < cutShown // the partner may be the only one that discloses
+	inUse := justCut || has(func(d state.Disclosure) bool { return d.InForce(now) })
+	if p.Kind == state.PartnerSite && !link.Up && inUse {
 		list = append(list, partnerCutOff.Of(p.Name))
 	}
 	if p.Refused != nil && now-p.Refused.At < refusalShown {

@@ -54,6 +54,12 @@ const messagesOf = (g: DisclosedGroup) => picture.value!.messages.filter((m) => 
         <span>{{ stamp(a.raised) }} · {{ $t(a.taken ? 'partners.taken' : 'partners.untaken') }}</span>
         <span v-if="a.point"> · {{ degrees(a.point) }}</span>
       </section>
+      <button
+        v-for="z in picture.annotations.filter((a) => a.danger).slice(0, MOST_ROWS)" :key="z.id"
+        class="plain small place" @click="map?.show(z.points[0])"
+      >
+        <b class="grow bad">{{ withMark(z, $t('annotations.zone', { name: z.text ?? '' })) }}</b>
+      </button>
       <section v-for="x in picture.incidents" :key="x.id">
         <h3>{{ withMark(x, x.title) }}</h3>
         <span class="dim">

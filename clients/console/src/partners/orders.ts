@@ -8,9 +8,10 @@ export const isSame = (a: DisclosedMessage, b: DisclosedMessage): boolean => a.a
 export const once = (list: DisclosedMessage[]): DisclosedMessage[] =>
   list.filter((m, i) => list.findIndex((other) => isSame(m, other)) === i)
 
-/** The orders to evacuate that still stand out, the newest first. */
+/** The orders to evacuate that still stand out: real ones first, and of those the newest. */
 export const standingOrders = (messages: DisclosedMessage[], now: number): DisclosedMessage[] =>
   once(messages.filter((m) => m.order && now - m.at < STANDS_MS)).reverse()
+    .sort((a, b) => Number(!!a.exercise) - Number(!!b.exercise))
 
 /** The orders and flash messages that followed a message in its groups, the oldest first. Any may have corrected it. */
 export function ordersAfter(m: DisclosedMessage, all: DisclosedMessage[]): DisclosedMessage[] {

@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { computed } from 'vue'
+import { useDuty } from '../duty/store'
 import { withMark } from '../partners/mark'
 import { standingOrders } from '../partners/orders'
 import OrderSequel from '../partners/OrderSequel.vue'
@@ -10,7 +11,7 @@ import { now, stamp } from '../ui/time'
 import HandoverPart from './HandoverPart.vue'
 
 /** The hand-over's partners: what is disclosed to each, and what is open at its site. */
-const [partners, record] = [usePartners(), useRecord()]
+const [partners, record, duty] = [usePartners(), useRecord(), useDuty()]
 const rows = computed(() => partners.list.map((p) => ({
   name: p.name, cut: partners.isCutOff(p), offers: p.link?.offers, alerts: partners.alertsOf(p),
   texts: partners.urgentTextsOf(p), orders: standingOrders(partners.urgentTextsOf(p), now.value),
@@ -38,6 +39,8 @@ const rows = computed(() => partners.list.map((p) => ({
       <li v-if="p.offers" class="warn">{{ $t('partners.offers', { list: p.offers.join('、') }) }}</li>
       <li v-for="d in p.disclosures" :key="d.id">
         {{ kindsInWords(d) }} {{ d.groups?.map(record.nameOf).join('、') }}
+        {{ duty.open.find((x) => x.id === d.incident)?.title }}
+        {{ d.area && $t('partners.area_of', { n: d.area.length }) }}
         · {{ $t('partners.handover_until', { at: stamp(d.until) }) }}
         <b v-if="!d.approved" class="warn">{{ $t('partners.stage.waits') }}</b>
       </li>

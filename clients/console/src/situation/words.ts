@@ -50,7 +50,7 @@ export function detail(x: SituationItem): string {
     alert: [say(`alert_${x.state}`, { by: x.by }), x.where, x.what],
     incident: [x.state && say(`level_${x.state}`), x.where, ...figuresOf(x), x.by],
     order: [
-      orderProgress(x),
+      orderProgress(x), x.followed && say('order_followed'),
       names, x.signal_only && say('signal_only', { names: x.signal_only.join('、') }), x.where,
     ],
     warning: [

@@ -32,7 +32,7 @@ const announced = ref<{ id: string; text: string }[]>([])
 /** A number whose name isn't known is left out: read aloud, it tells nothing. */
 function alertText(a: Alert): string {
   const names = [record.units.has(a.unit) && nameWithSite(a.unit), record.groups.get(a.group ?? 0)?.name]
-  return marked(a, `${t('alerts.title')}：${names.filter(Boolean).join(' ')}`)
+  return marked(a, `${t('alerts.title')}：${names.filter(Boolean).join(' ') || (a.text ?? '')}`)
 }
 const urgent = () => [
   ...ordered.open.map((r) => ({ id: r.id, text: marked(r, `${t('ordered.title')}：${r.order}`) })),

@@ -3828,6 +3828,7 @@ export interface SituationItem {
   overdue?: number
   exercise?: string
   signal_only?: string[]
+  followed?: boolean
   figures?: Record<string, number>
   zone?: boolean
   behind?: number
