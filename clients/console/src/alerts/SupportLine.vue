@@ -22,9 +22,9 @@ const teams = computed(() => {
   const atDesks = [props.alert.acked_by, ...record.positionList.map((p) => p.occupant)]
   const others = [props.alert.unit, ...atDesks.map((user) => record.people.get(user ?? ''))]
   const helpers = people.membersOf.get(group.value ?? 0)?.filter((unit) => !others.includes(unit)) ?? []
-  const offline = helpers.filter((unit) => !status.online(unit) && !isElsewhere(unit)).length
+  const offline = helpers.filter((unit) => !status.online(unit) && !isElsewhere(unit)).map(record.nameOf).join('、')
   const names = leftOut.of([group.value ?? 0]).map((unit) => nameWithSite(unit)).join('、')
-  return teamNames(helpers) + (offline ? t('alerts.support_offline', { n: offline }) : '')
+  return teamNames(helpers) + (offline ? t('alerts.support_offline', { names: offline }) : '')
     + (names && t('alerts.support_left_out', { names }))
 })
 </script>

@@ -1,7 +1,7 @@
 // Texts of alerts at the desk.
 export const zh = {
   alerts: {
-    team: '{name} {n} 人', support_offline: '（其中 {n} 人不在线，请电话通知）', support_left_out: '；不在组内，请另行联系：{names}',
+    team: '{name} {n} 人', support_offline: '（{names}不在线，请电话通知）', support_left_out: '；不在组内，请另行联系：{names}',
     support_logged: '为{who}的求救建组支援：{teams}',
     support: '支援组：{teams}',
     count: '共 {all} 条求救，{untaken} 条未确认',
@@ -19,7 +19,7 @@ export const zh = {
 
 export const en: typeof zh = {
   alerts: {
-    team: '{name} ({n})', support_offline: ' ({n} offline: telephone them)',
+    team: '{name} ({n})', support_offline: ' ({names} offline: telephone them)',
     support_left_out: '; not in the group, contact them otherwise: {names}',
     support_logged: 'In a group to help {who}: {teams}',
     support: 'In the helpers’ group: {teams}',

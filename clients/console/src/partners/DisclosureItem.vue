@@ -54,7 +54,9 @@ const approve = () => run(async () => {
   emit('changed')
 })
 const withdraw = () => run(async () => {
-  if (await ask(t('partners.withdraw_sure'), t('partners.withdraw'), true)) await del(`/disclosures/${props.item.id}`)
+  const isJoint = props.partner.link && props.item.kinds.includes('speech')
+  const question = (isJoint ? t('partners.ends_joint') : '') + t('partners.withdraw_sure')
+  if (await ask(question, t('partners.withdraw'), true)) await del(`/disclosures/${props.item.id}`)
   emit('changed')
 })
 </script>
