@@ -67,9 +67,11 @@ func (a *takAccount) isCalling(open []state.Alert) bool {
 func (a *takAccount) Draw(ctx context.Context, x state.TAKDrawing) (tak.Drawn, error) {
 	x.Device = a.device.ID
 	old, _ := getObject(a.server, (*state.View).Annotation, x.Annotation()) // there may be none
+	d, err := view(a.server, a.refresh)
+	isStale := func(s state.SentDrawing) bool { return s.Annotation == old.ID && !reflect.DeepEqual(s.Shape, x.Shape) }
 	// Apps repeat their markers. One of an exercise may have become real meanwhile.
-	repeated := len(x.Groups) == 0 && old.Exercise == "" && reflect.DeepEqual(old.AnnotationShape, x.Shape)
-	err := a.check()
+	repeated := len(x.Groups) == 0 && old.Exercise == "" && reflect.DeepEqual(old.AnnotationShape, x.Shape) &&
+		!slices.ContainsFunc(d.Sent, isStale)
 	if err == nil && !repeated {
 		_, err = a.server.change(a.app.request(ctx), command.TAKDraw, x)
 	}
@@ -77,5 +79,6 @@ func (a *takAccount) Draw(ctx context.Context, x state.TAKDrawing) (tak.Drawn, e
 	if gone != nil {
 		drawn = old
 	}
-	return tak.Drawn{New: old.ID.IsZero(), Real: !drawn.ID.IsZero() && drawn.Exercise == ""}, err
+	return tak.Drawn{New: old.ID.IsZero(), Real: !drawn.ID.IsZero() && drawn.Exercise == "",
+		Earlier: d.GroupsOf(old.ID)}, err
 }

@@ -49,6 +49,9 @@ func (a takGuest) Picture() (tak.Picture, error) {
 		addTasks(v, &p, alerts)
 		return err
 	})
+	for i, id := range p.Cleared {
+		p.Cleared[i] = partner.OpaqueID(sight.Partner, "alert", id)
+	}
 	return p, err
 }
 

@@ -56,7 +56,9 @@ func (a *takAccount) readPicture(v *state.View) (tak.Picture, error) {
 	alerts, err3 := v.OpenAlerts()
 	p.Calling = a.isCalling(alerts)
 	for _, x := range alerts {
-		if x = followed(x, fixes); vis.alert(x) && !vis.isOwn(x.Unit) && x.Lat != nil && x.Lon != nil {
+		if !vis.alert(x) {
+			p.Hidden = append(p.Hidden, x.ID)
+		} else if x = followed(v, x); !vis.isOwn(x.Unit) && x.Lat != nil && x.Lon != nil {
 			p.Alerts = append(p.Alerts, tak.Alert{ID: x.ID, UnitKey: tak.KeyOf(x.Unit), Name: labelOfUnit(v, x.Unit),
 				Text: x.Text, Lat: *x.Lat, Lon: *x.Lon, Exercise: x.Exercise != ""})
 		}
@@ -74,9 +76,9 @@ func (a *takAccount) readPicture(v *state.View) (tak.Picture, error) {
 }
 
 // followed moves an alert along with its caller.
-func followed(x state.Alert, fixes []state.Fix) state.Alert {
-	if i := slices.IndexFunc(fixes, x.MovedTo); i >= 0 {
-		x.Lat, x.Lon, x.Text = &fixes[i].Lat, &fixes[i].Lon, state.MovedNote+x.Text
+func followed(v *state.View, x state.Alert) state.Alert {
+	if f, err := v.Fix(x.Unit); err == nil && x.MovedTo(f) {
+		x.Lat, x.Lon, x.Text = &f.Lat, &f.Lon, state.MovedNote+x.Text
 	}
 	return x
 }

@@ -30,6 +30,7 @@ func addTasks(v *state.View, p *tak.Picture, open []state.Alert) {
 			continue
 		default: // "the rescue is over"
 			t.At, t.Body = alert.ClearedAt, "支援结束：值班室已解除 "+name+" 的求救。"
+			p.Cleared = append(p.Cleared, alert.ID)
 		}
 		p.Texts = append(p.Texts, t)
 	}

@@ -37,8 +37,9 @@ type Account interface {
 
 // Drawn describes a drawing in the record.
 type Drawn struct {
-	New  bool
-	Real bool // it is no part of an exercise
+	New     bool
+	Real    bool            // it is no part of an exercise
+	Earlier []fusion.Number // the groups to which it was sent before
 }
 
 // Text is something to show in the app's chat. A TAK app is told the same as a Mumble app.
@@ -55,6 +56,8 @@ type Picture struct {
 	Groups   []Group
 	Units    []Unit
 	Alerts   []Alert
+	Hidden   []fusion.ID         // open alerts that it isn't shown; a guest's picture names none
+	Cleared  []fusion.ID         // alerts whose end Texts tell of
 	Drawings []*state.Annotation // without its own
 	Texts    []Text              // those that no event brings
 }

@@ -81,7 +81,9 @@ type sentDrawing struct {
 	shape             state.AnnotationShape
 	isCasevac, isReal bool
 	groups, people    []fusion.Number
-	toContacts        bool // it is addressed to others than groups and the duty room
+	earlier           []fusion.Number // the further groups that got an earlier version
+	addressed         bool            // otherwise it is for everybody
+	toContacts        bool            // it is addressed to others than groups and the duty room
 }
 
 func (x sentDrawing) name() string { return cmp.Or(x.shape.Text, nameDrawing) }
@@ -94,6 +96,7 @@ func (x sentDrawing) inWords() string {
 
 // address finds the groups and the people to whom the user has sent a drawing.
 func (x *sentDrawing) address(dests []cot.Element, p *Picture, writers []contact) {
+	x.addressed = len(dests) > 0
 	names := func(c contact) bool {
 		before := len(dests)
 		dests = slices.DeleteFunc(dests, func(dest cot.Element) bool {
@@ -124,8 +127,13 @@ func (x *sentDrawing) address(dests []cot.Element, p *Picture, writers []contact
 
 func (s *session) draw(ctx context.Context, x sentDrawing) {
 	drawn, err := s.account.Draw(ctx, state.TAKDrawing{UID: x.uid, Shape: x.shape, Groups: x.groups,
-		Real: state.Message{Text: x.shape.Text + " " + x.remarks}.DeniesExercise()})
+		Addressed: x.addressed, Real: state.Message{Text: x.shape.Text + " " + x.remarks}.DeniesExercise()})
 	x.isReal = drawn.Real
+	for _, g := range s.picture.Load().Groups {
+		if slices.Contains(drawn.Earlier, g.Number) && !slices.Contains(x.groups, g.Number) {
+			x.earlier = append(x.earlier, g.Number)
+		}
+	}
 	s.passRemarks(ctx, x) // also if it isn't drawn
 	switch deletes := len(x.shape.Points) == 0; {
 	case err != nil && deletes:
@@ -141,14 +149,19 @@ func (s *session) draw(ctx context.Context, x sentDrawing) {
 }
 
 func (s *session) tellAddressed(ctx context.Context, x sentDrawing) {
-	if to := slices.Concat(x.groups, x.people); len(to) > 0 {
-		text := textDrawnForAll + x.inWords()
-		if _, err := s.writeAbout(ctx, x, to, text); err != nil {
-			s.say(textNotSent + excerpt(text))
-		}
+	s.tellOf(ctx, x, slices.Concat(x.groups, x.people), textDrawnForAll+x.inWords())
+	if x.addressed && len(x.earlier) > 0 {
+		s.say(fmt.Sprintf(textNotToEarlier, strings.Join(namesOf(s.picture.Load().Groups, x.earlier), "、")))
 	}
 	if x.toContacts {
 		s.say(textOnlyByGroup)
+	}
+}
+
+func (s *session) tellOf(ctx context.Context, x sentDrawing, to []fusion.Number, text string) {
+	if len(to) > 0 {
+		held, err := s.writeAbout(ctx, x, to, text)
+		s.sayOutcome(text, held, err)
 	}
 }
 

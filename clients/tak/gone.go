@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/guantong-net/guantong/clients/tak/cot"
+	"github.com/guantong-net/guantong/fusion"
 )
 
 // dangersOf returns the alerts and danger zones among the shown items.
@@ -43,6 +44,17 @@ func (s *session) tellOfGone(dangers map[string]shownItem, before, now []Group) 
 	s.sayOf(groups, textGroupGone)
 	s.sayOf(zones, textZoneGone)
 	s.sayOf(callers, textAlertGone)
+}
+
+// tellOfHidden warns somebody who has left an open alert's group, since the app shows the alert as cancelled.
+func (s *session) tellOfHidden(gone map[string]shownItem, hidden []fusion.ID) {
+	var callers []string
+	for _, id := range hidden {
+		if x, wasShown := gone[Alert{ID: id}.uid()]; wasShown {
+			callers = append(callers, x.name())
+		}
+	}
+	s.sayOf(callers, textAlertHidden)
 }
 
 func (s *session) sayOf(names []string, format string) {

@@ -36,9 +36,16 @@ func (s *session) paint(ctx context.Context) {
 		if err == nil { // otherwise the record can't be read now, and the items grow stale
 			before, dangers := s.picture.Swap(&p), dangersOf(shown)
 			s.send(s.difference(shown, itemsOf(&p, s.inbox.contacts(), s.now()))...)
-			maps.DeleteFunc(dangers, func(uid string, x shownItem) bool { return shown[uid].item != nil || x.goesOnIn(&p) })
+			maps.DeleteFunc(dangers, func(uid string, x shownItem) bool {
+				return shown[uid].item != nil || x.goesOnIn(&p)
+			})
+			for _, id := range p.Cleared {
+				delete(dangers, Alert{ID: id}.uid())
+			}
 			if p.Guest {
 				s.tellOfGone(dangers, before.Groups, p.Groups)
+			} else {
+				s.tellOfHidden(dangers, p.Hidden)
 			}
 			if s.takesTexts.Load() {
 				s.show(p.Texts...)

@@ -88,6 +88,9 @@ func (s *session) passRemarks(ctx context.Context, x sentDrawing) {
 	if s.sayOutcome(text, held, err); err != nil {
 		return
 	}
+	if !x.addressed { // their last word would be the old remarks
+		s.tellOf(ctx, x, x.earlier, text)
+	}
 	if s.passedRemarks == nil || len(s.passedRemarks) >= maxPassedRemarks {
 		s.passedRemarks = make(map[string]sentDrawing)
 	}
@@ -97,7 +100,8 @@ func (s *session) passRemarks(ctx context.Context, x sentDrawing) {
 }
 
 func (x sentDrawing) repeats(last sentDrawing) bool {
-	return len(last.shape.Points) > 0 && x.remarks == last.remarks && x.isReal == last.isReal &&
+	reachesMore := last.addressed && !x.addressed && len(last.earlier) > 0
+	return !reachesMore && len(last.shape.Points) > 0 && x.remarks == last.remarks && x.isReal == last.isReal &&
 		(!x.isCasevac || x.inWords() == last.inWords())
 }
 

@@ -33,6 +33,9 @@ func TestAnAlertFollowsItsCallerAndHelpersAreTold(t *testing.T) {
 		}
 	}
 	guest.await("值班室派你支援 alice")
+	r.Do(command.MemberDelete, state.Member{Group: 10777, Unit: carol})
+	helper.await("alice的求救尚未解除")
+	r.Do(command.MemberSet, state.Member{Group: 10777, Unit: carol})
 
 	r.ok(r.desk.Call(r.ctx, "POST", "/alerts/"+alert.ID.String()+"/ack", wire.AlertDeed{}, nil),
 		r.desk.Call(r.ctx, "POST", "/alerts/"+alert.ID.String()+"/clear", wire.AlertDeed{}, nil))
@@ -86,4 +89,39 @@ func TestRealMarkersGetNoMarkOfAnExercise(t *testing.T) {
 	own.send("m", cot.Spot, at, cot.Tag("remarks").WithText("增至三人"),
 		cot.Tag("marti").With(cot.Tag("dest", "callsign", "一组")))
 	guest.await("增至三人")
+}
+
+func TestAGroupGetsAMarkersChangeUnlessThatIsForOthers(t *testing.T) {
+	r := newRig(t)
+	partner := r.addPartner()
+	r.disclose(partner, false)
+	guest, own := r.join(r.pack(wire.TAKRequest{Partner: partner})), r.appOf(alice)
+	send := func(name, remarks string, to ...cot.Element) { // outside the disclosed area
+		own.send("m", cot.Spot, &cot.Point{Lat: 35, Lon: 120}, cot.Tag("contact", "callsign", name),
+			cot.Tag("remarks").WithText(remarks), cot.Tag("marti").With(to...))
+	}
+	send("北桥", "可通行", cot.Tag("dest", "callsign", "一组"))
+	guest.await(cot.Spot, "北桥")
+	send("内部", "内部", cot.Tag("dest", "callsign", "值班室"))
+	own.await("没有发给此前收到它的“一组”")
+	r.mark("下一幅", 30)
+	guest.await("下一幅")
+	send("断桥", "禁止通行")
+	guest.await("更新：", "禁止通行")
+	guest.await(cot.Spot, "断桥")
+	guest.neverGot("内部")
+}
+
+func TestARevokedCallersAlertKeepsTheLastLocation(t *testing.T) {
+	r := newRig(t)
+	r.pack(wire.TAKRequest{Partner: r.addPartner()})
+	d := look(r, (*state.View).TAKDevices)[0]
+	r.Do(command.AlertRaise, state.Alert{Unit: d.Unit, Device: "phone 1", Lat: new(30.2), Lon: new(120.0)})
+	raised := look(r, (*state.View).OpenAlerts)[0].Raised
+	r.until("the clock has moved", func() bool { return state.MillisOf(time.Now()) > raised })
+	r.Do(command.FixSet, state.Fix{Unit: d.Unit, Lat: 30.4, Lon: 120})
+	r.Do(command.TAKRevoke, state.IDKey{ID: d.ID})
+	if a := look(r, (*state.View).OpenAlerts)[0]; *a.Lat != 30.4 {
+		t.Errorf("the alert is at %v", *a.Lat)
+	}
 }

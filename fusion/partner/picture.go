@@ -114,7 +114,7 @@ type DisclosedMessage struct {
 	Order    bool         `json:"order,omitempty"` // it is an order to evacuate
 	Guest    bool         `json:"guest,omitempty"` // a partner wrote it, maybe this one
 	Exercise bool         `json:"exercise,omitempty"`
-	// StandsFor is set if this is only word of a withheld message. The partner may have that from an earlier disclosure.
+	// StandsFor is set if this is only word of a withheld message. The partner may have got that earlier.
 	StandsFor fusion.ID `json:"stands_for,omitzero"`
 }
 

@@ -78,7 +78,7 @@ func (s *survey) sentDrawings(known []state.Annotation) (list []state.Annotation
 		listed[a.ID] = true
 	}
 	for _, d := range s.devices {
-		for _, sent := range d.Sent {
+		for _, sent := range slices.Backward(d.Sent) { // the newest version first
 			if listed[sent.Annotation] || (d.Unit != 0 && !s.readsGuest(d.Unit)) {
 				continue
 			}
@@ -88,7 +88,7 @@ func (s *survey) sentDrawings(known []state.Annotation) (list []state.Annotation
 				return slices.ContainsFunc(scopes, shows) && to.At >= s.Since[s.id("group", to.Group)]
 			}
 			if s.note(err) && (d.Partner == s.Partner.ID || slices.ContainsFunc(sent.To, reads)) {
-				a.AnnotationShape = sent.Shape
+				a.AnnotationShape, listed[a.ID] = sent.Shape, true
 				list = append(list, a)
 			}
 		}

@@ -54,11 +54,11 @@ func (c *change) sendLastFix(a Alert, follows fusion.ID, to []fusion.Site) {
 	c.send(ledger.Letter{Op: o, About: about, Fleeting: true}, fixOp{f.Unit, f.Lat, f.Lon, f.Accuracy, f.At}, to)
 }
 
-// placeOpenAlerts copies a unit's last fix into its alerts that have no place, before that fix is dropped.
+// placeOpenAlerts copies a unit's last fix into its alerts that have no place or an old one, before that fix is dropped.
 func (c *change) placeOpenAlerts(unit fusion.Number) {
 	f, known := kv.Get[Fix](c, tFix.Of(unit))
 	for _, a := range openAlerts(c) {
-		if known && a.Unit == unit && a.Lat == nil {
+		if known && a.Unit == unit && (a.Lat == nil || a.MovedTo(f)) {
 			// "the device is revoked; the place is its last fix, of …"
 			note := "（设备已停用，位置是其" + warning.TimeInWords(time.UnixMilli(int64(f.At))) + "的最后定位）"
 			a.Lat, a.Lon, a.Text = &f.Lat, &f.Lon, addLine(a.Text, note)

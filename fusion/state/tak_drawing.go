@@ -1,6 +1,7 @@
 package state
 
 import (
+	"reflect"
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -15,33 +16,60 @@ type TAKDrawing struct {
 	Device fusion.ID       `json:"device"`
 	UID    string          `json:"uid"` // the device's name for it
 	Shape  AnnotationShape `json:"shape"`
-	Groups []fusion.Number `json:"groups,omitempty"` // to which it is sent, besides those of earlier changes
+	Groups []fusion.Number `json:"groups,omitempty"` // to which it is sent
 	Real   bool            `json:"real,omitempty"`   // its words say that this is no exercise
+	// Addressed keeps this change from the groups of earlier changes, since the user has chosen whom it is for.
+	Addressed bool `json:"addressed,omitempty"`
 }
 
 // SentDrawing is an annotation that a device has sent to groups, or to its own team of a partner. Partners see it as the
-// device has drawn it, since a dispatcher who changes it doesn't mean them.
+// device has drawn it, since a dispatcher who changes it doesn't mean them. Groups may have different versions.
 type SentDrawing struct {
 	Annotation fusion.ID       `json:"annotation"`
 	Shape      AnnotationShape `json:"shape"`
 	To         []GroupSince    `json:"to"`
 }
 
+// maxSentVersions limits the versions of one drawing. The groups of an older one lose the drawing.
+const maxSentVersions = 4
+
 // send notes a drawing's shape and further groups, and forgets the drawings that are gone.
 func (d *TAKDevice) send(x TAKDrawing, at Millis) {
 	sent := SentDrawing{Annotation: x.Annotation(), Shape: x.Shape}
-	d.Sent = slices.DeleteFunc(d.Sent, func(old SentDrawing) bool {
-		if old.Annotation == sent.Annotation {
-			sent.To = slices.DeleteFunc(old.To, func(g GroupSince) bool { return slices.Contains(x.Groups, g.Group) })
+	var others, versions []SentDrawing
+	for _, old := range d.Sent {
+		if old.Annotation != sent.Annotation {
+			if slices.Contains(d.Drawings, old.Annotation) {
+				others = append(others, old)
+			}
+			continue
 		}
-		return old.Annotation == sent.Annotation || !slices.Contains(d.Drawings, old.Annotation)
-	})
+		old.To = slices.DeleteFunc(old.To, func(g GroupSince) bool { return slices.Contains(x.Groups, g.Group) })
+		if !x.Addressed || reflect.DeepEqual(old.Shape, x.Shape) {
+			sent.To = append(sent.To, old.To...)
+		} else if len(old.To) > 0 {
+			versions = append(versions, old)
+		}
+	}
+	d.Sent = append(others, versions[max(0, len(versions)+1-maxSentVersions):]...)
 	for _, n := range x.Groups {
 		sent.To = append(sent.To, GroupSince{Group: n, At: at})
 	}
 	if sent.To = sent.To[max(0, len(sent.To)-MaxRecipients):]; len(sent.To) > 0 || !d.Partner.IsZero() {
 		d.Sent = append(d.Sent, sent)
 	}
+}
+
+// GroupsOf returns the groups to which the device has sent a drawing.
+func (d TAKDevice) GroupsOf(annotation fusion.ID) (groups []fusion.Number) {
+	for _, sent := range d.Sent {
+		for _, to := range sent.To {
+			if sent.Annotation == annotation {
+				groups = append(groups, to.Group)
+			}
+		}
+	}
+	return groups
 }
 
 // Annotation returns the annotation's ID. It depends on the device, so no device can change another's.
@@ -72,8 +100,8 @@ func (c *change) drawByTAK(x TAKDrawing) error {
 	if len(d.Drawings) >= MaxTAKDrawings || (added > 0 && crowded) {
 		return conflict("too_many_annotations", "this device or the map has too many annotations: delete some first")
 	}
-	isReal := x.Real || c.drawsForReal(d)
-	if err := c.putAnnotation(AnnotationChange{ID: id, Shape: x.Shape, Real: isReal}, isReal || !old.shown()); err != nil {
+	next := AnnotationChange{ID: id, Shape: x.Shape, Real: x.Real || c.drawsForReal(d)}
+	if err := c.putAnnotation(next, next.Real || !old.shown()); err != nil {
 		return err
 	}
 	if !old.shown() { // a drawing that was deleted and is made anew has no groups yet
