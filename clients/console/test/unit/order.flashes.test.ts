@@ -9,10 +9,10 @@ import type { Message, RollCall } from '../../src/wire/types'
 it('keeps the flash messages after an order that the desk never loaded, or has dropped', async () => {
   setActivePinia(createPinia())
   const message = (id: string, at: number, precedence = 'flash') => ({ id, at, precedence, to: [11001] }) as Message
-  const first = { items: [message('chatter', 30, 'routine')], next: 'more' }
-  const second = { items: [message('old', 20), message('before', 5)] }
+  const latest = { items: [message('chatter', 30, 'routine')], next: 'more' }
+  const onlyFlashes = { items: [message('old', 20), message('before', 5)] }
   vi.stubGlobal('fetch', (url: string) =>
-    Promise.resolve(new Response(JSON.stringify(url.includes('cursor=more') ? second : first))))
+    Promise.resolve(new Response(JSON.stringify(url.includes('flash=1') ? onlyFlashes : latest))))
   useLink().up = true
   const [scope, { messages }] = [effectScope(), useRecord()]
   const flashes = scope.run(() => useFlashesAfter(() => ({ id: 'o', group: 11001, start: 10 }) as RollCall))!
