@@ -110,6 +110,14 @@ func TestAGroupGetsAMarkersChangeUnlessThatIsForOthers(t *testing.T) {
 	guest.await("更新：", "禁止通行")
 	guest.await(cot.Spot, "断桥")
 	guest.neverGot("内部")
+
+	for _, d := range look(r, (*state.View).TAKDevices) {
+		r.Do(command.TAKRevoke, state.IDKey{ID: d.ID})
+	}
+	r.mark("停用之后", 30)
+	next := r.join(r.pack(wire.TAKRequest{Partner: partner, Name: "备用"}))
+	next.await("停用之后")
+	next.await(cot.Spot, "断桥")
 }
 
 func TestARevokedCallersAlertKeepsTheLastLocation(t *testing.T) {

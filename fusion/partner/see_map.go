@@ -77,9 +77,11 @@ func (s *survey) sentDrawings(known []state.Annotation) (list []state.Annotation
 	for _, a := range known {
 		listed[a.ID] = true
 	}
-	for _, d := range s.devices {
+	former, err := s.view.FormerTAKDevices()
+	s.note(err)
+	for _, d := range append(former, s.devices...) {
 		for _, sent := range slices.Backward(d.Sent) { // the newest version first
-			if listed[sent.Annotation] || (d.Unit != 0 && !s.readsGuest(d.Unit)) {
+			if listed[sent.Annotation] || (!d.Partner.IsZero() && s.Partner.Kind != state.PartnerAccount) {
 				continue
 			}
 			a, err := s.view.Annotation(sent.Annotation)

@@ -104,6 +104,7 @@ func dutyLayouts() []recordLayout {
 		{tIncidentItem, "", renumbered[IncidentItem]},
 		{tLayer, "", renumbered[Layer]},
 		{tAnnotation, "a", renumbered[storedAnnotation]},
+		{tAnnotation, "d", renumbered[TAKDevice]},
 		{tZoneVisits, "", renumbered[ZoneVisits]},
 		{tPartner, "", renumbered[Partner]},
 		{tDisclosure, "", renumbered[Disclosure]},
