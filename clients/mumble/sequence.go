@@ -39,13 +39,7 @@ func (s *Sequence) Place(t Text, group string) string {
 	if t.At == 0 || (t.Kind != Message && !t.AllClear) {
 		return t.Body
 	}
-	var later string
-	for _, order := range s.orders {
-		if order.At > t.At && order.Body != t.Body {
-			later += fmt.Sprintf(textLaterOrder, timeOf(order.Text), order.label()+quote(order.Body))
-		}
-	}
-	body := t.Body
+	body, later := t.Body, s.Later(t)
 	if later != "" || t.At+crossing < s.newest {
 		body += fmt.Sprintf(textWrittenAt, timeOf(t)) + later
 	}
@@ -57,6 +51,16 @@ func (s *Sequence) Place(t Text, group string) string {
 		s.orders = s.orders[max(0, len(s.orders)-keptOrders):]
 	}
 	return body
+}
+
+// Later quotes the orders and flash messages that were shown and are newer than a text.
+func (s *Sequence) Later(t Text) (later string) {
+	for _, order := range s.orders {
+		if order.At > t.At && order.Body != t.Body {
+			later += fmt.Sprintf(textLaterOrder, timeOf(order.Text), order.label()+quote(order.Body))
+		}
+	}
+	return later
 }
 
 // label keeps another group's order from reading as a correction for this one.

@@ -22,13 +22,12 @@ func dangersOf(shown map[string]shownItem) map[string]shownItem {
 
 // goesOnIn reports whether a further press continues an alert under another ID.
 func (x shownItem) goesOnIn(p *Picture) bool {
-	old, isAlert := x.item.(Alert)
-	return isAlert && slices.ContainsFunc(p.Alerts, func(a Alert) bool { return a.UnitKey == old.UnitKey })
+	return slices.ContainsFunc(p.Alerts, func(a Alert) bool { return a.UnitKey == x.caller })
 }
 
 // tellOfGone warns a partner's device, whose app shows as over what may only be no longer disclosed.
-func (s *session) tellOfGone(dangers map[string]shownItem, before, now []Group) {
-	var callers, zones, groups []string
+func (s *session) tellOfGone(dangers map[string]shownItem) {
+	var callers, zones []string
 	for _, x := range dangers {
 		if x.zone {
 			zones = append(zones, x.name())
@@ -36,14 +35,30 @@ func (s *session) tellOfGone(dangers map[string]shownItem, before, now []Group) 
 			callers = append(callers, x.name())
 		}
 	}
-	for _, g := range before {
-		if !slices.ContainsFunc(now, func(other Group) bool { return other.Key == g.Key }) {
-			groups = append(groups, "“"+g.Name+"”")
-		}
-	}
-	s.sayOf(groups, textGroupGone)
 	s.sayOf(zones, textZoneGone)
 	s.sayOf(callers, textAlertGone)
+}
+
+// tellOfGroups names the groups that a device has lost, and those that are back. It keeps their keys in lost.
+func (s *session) tellOfGroups(before []Group, now *Picture, lost map[string]bool) {
+	var gone, back []string
+	for _, g := range before {
+		if !slices.ContainsFunc(now.Groups, func(other Group) bool { return other.Key == g.Key }) {
+			gone, lost[g.Key] = append(gone, "“"+g.Name+"”"), true
+		}
+	}
+	for _, g := range now.Groups {
+		if lost[g.Key] {
+			back = append(back, "“"+g.Name+"”")
+			delete(lost, g.Key)
+		}
+	}
+	if now.Guest {
+		s.sayOf(gone, textGroupGone)
+	} else {
+		s.sayOf(gone, textGroupLeft)
+	}
+	s.sayOf(back, textGroupBack)
 }
 
 // tellOfHidden warns somebody who has left an open alert's group, since the app shows the alert as cancelled.

@@ -58,7 +58,10 @@ func TestAnOrderThatEndedWhileADeviceWasAwayComesAndIsConfirmedWithAReport(t *te
 	r.Do(command.RollCallSet, order)
 	app := r.appOf(alice)
 	text := app.await("撤离令：走南路").Detail.Child("remarks").Text
+	r.Do(command.MessagePost, state.Message{From: carol, To: order.To(), Text: "改走隧道", Precedence: fusion.Flash,
+		At: state.MillisOf(time.Now()) + 1})
+	app.await("改走隧道")
 	app.chat("guantong-duty", regexp.MustCompile(`收到 \d{3}`).FindString(text)+"，还有两人")
-	app.await("已确认")
+	app.await("已确认", "改走隧道")
 	r.message("还有两人")
 }

@@ -13,16 +13,17 @@ import (
 
 // shownItem is an item as a device has it.
 type shownItem struct {
-	item  item // nil: it was sent over an earlier connection
-	kind  string
-	zone  bool      // it is a danger zone
-	renew time.Time // zero: never
+	item   item // nil: it was sent over an earlier connection
+	kind   string
+	zone   bool      // it is a danger zone
+	caller string    // an alert's UnitKey
+	renew  time.Time // zero: never
 }
 
 // paint keeps the device's map equal to its picture, and ends the connection when the device ends.
 func (s *session) paint(ctx context.Context) {
 	shown := s.device.everSent()
-	var toldExercise string
+	toldExercise, lostGroups := "", map[string]bool{}
 	jobs.Poke(s.repaint)
 	for range jobs.EveryOrPoked(ctx, paintEvery, s.repaint) {
 		p, err := s.account.Picture()
@@ -42,8 +43,9 @@ func (s *session) paint(ctx context.Context) {
 			for _, id := range p.Cleared {
 				delete(dangers, Alert{ID: id}.uid())
 			}
+			s.tellOfGroups(before.Groups, &p, lostGroups)
 			if p.Guest {
-				s.tellOfGone(dangers, before.Groups, p.Groups)
+				s.tellOfGone(dangers)
 			} else {
 				s.tellOfHidden(dangers, p.Hidden)
 			}
@@ -79,7 +81,8 @@ func (s *session) difference(shown map[string]shownItem, wanted []item) (events 
 		}
 		e := x.event(now)
 		d, isDrawing := x.(drawing)
-		fresh := shownItem{item: x, kind: e.Type, zone: isDrawing && d.Danger}
+		alert, _ := x.(Alert)
+		fresh := shownItem{item: x, kind: e.Type, zone: isDrawing && d.Danger, caller: alert.UnitKey}
 		if _, ages := x.(Unit); !ages {
 			fresh.renew = now.Add(e.Stale.Sub(now) / 2)
 		}

@@ -31,10 +31,13 @@ const (
 	textAlertGone   = "%s求救不再显示：可能已解除，也可能只是超出共享范围，或共享已结束、中断。请向值班室核实，不要当作人员已安全。"
 	textAlertHidden = "%s求救尚未解除，但你已不在相关的组里，所以不再显示。是否继续支援，请问值班室。"
 	textZoneGone    = "%s危险区不再显示：可能已撤销，也可能只是超出共享范围，或共享已结束、中断。请向值班室核实，不要当作已安全。"
+	textGroupLeft   = "你已不在%s里，发往那里的消息只有值班室能收到。"
+	textGroupBack   = "你又能收到%s的消息了。"
 	textGroupGone   = "现在收不到%s的消息和命令：共享已结束或中断。已收到的命令并未因此取消，有事请打电话。"
 
 	textHowToConfirm = "\n请回复“收到 %s”确认。"
 	textConfirmed    = "已确认："
+	textAnotherWaits = "\n还有更新的一条（编号 %s）没有确认。"
 	textNotConfirmed = "确认尚未送达，请稍后再回复“收到 %s”。"
 	textNoSuchCode   = "没有这个编号的待确认消息：可能已确认、已结束，或编号有误。"
 	textStillWaits   = "这条回复没有确认“%s”。请回复“收到 %s”确认。"
