@@ -1,6 +1,8 @@
 package mumble_test
 
 import (
+	"regexp"
+	"strings"
 	"testing"
 	"time"
 
@@ -136,4 +138,18 @@ func TestTheOrderOfAJointGroupsOtherSideOutlastsChatter(t *testing.T) {
 	b.shows("走东桥")
 	b.shows("改走西岭")
 	b.shows("西岭滑坡")
+}
+
+func TestAReminderEndsWithTheCorrection(t *testing.T) {
+	r := newRig(t, mumble.Settings{})
+	a := r.app(alice)
+	r.post(first, "走河堤", true)
+	r.doAs(apitest.NewID(), command.MessagePost, state.Message{From: dora, To: []fusion.Number{first}, Text: "改走隧道",
+		Precedence: fusion.Flash, At: r.message("走河堤").At + 1})
+	a.shows("改走隧道")
+	r.ok(a.Write(first, "收到 000"))
+	a.shows("还有一条待确认：走河堤")
+	if texts := a.Screen().Texts; !regexp.MustCompile(`待确认：走河堤.*改走隧道`).MatchString(strings.Join(texts, "\n")) {
+		t.Error(texts)
+	}
 }

@@ -121,7 +121,7 @@ func (s *session) remindOf(list []Text) {
 	if len(list) > 1 {
 		text += fmt.Sprintf(textMoreWait, len(list)-1)
 	}
-	s.tell(strings.ReplaceAll(text, "\n", " "))
+	s.tell(strings.ReplaceAll(text+s.inbox.sequence.Later(t), "\n", " "))
 }
 
 // unconfirmed lists the shown texts that wait for a confirmation: real ones first, and then the newest.
@@ -139,7 +139,7 @@ func (s *session) unconfirmed(in *inbox, person fusion.Number) []Text {
 
 func (s *session) confirm(ctx context.Context, t Text) bool {
 	err := s.account.Receipt(ctx, t, state.Signed)
-	if what := marked(excerpt(t.Body), t.Exercise); err != nil {
+	if what := marked(excerpt(t.Body), t.Exercise) + s.inbox.sequence.Later(t); err != nil {
 		s.signal(s.gateway.sounds.denied, fmt.Sprintf(textNotConfirmed, codeOf(t), what))
 	} else {
 		s.player.confirmed = appendUpTo(s.player.confirmed, t.ID, maxAnnouncements)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -18,8 +19,9 @@ func OldestFirst(list []Text) []Text {
 	return list
 }
 
-// Sequence follows the texts that one app is shown. Its zero value is ready for use.
+// Sequence follows the texts that one app is shown. Its zero value is ready for concurrent use.
 type Sequence struct {
+	mu     sync.Mutex
 	newest state.Millis
 	orders []shownOrder // the newest few, with flash messages
 }
@@ -40,6 +42,8 @@ func (s *Sequence) Place(t Text, group string) string {
 		return t.Body
 	}
 	body, later := t.Body, s.Later(t)
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	if later != "" || t.At+crossing < s.newest {
 		body += fmt.Sprintf(textWrittenAt, timeOf(t)) + later
 	}
@@ -53,8 +57,11 @@ func (s *Sequence) Place(t Text, group string) string {
 	return body
 }
 
-// Later quotes the orders and flash messages that were shown and are newer than a text.
+// Later quotes the orders and flash messages that were shown and are newer than a text. It ends every reply that
+// quotes the text, or that would be the last word on it.
 func (s *Sequence) Later(t Text) (later string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	for _, order := range s.orders {
 		if order.At > t.At && order.Body != t.Body {
 			later += fmt.Sprintf(textLaterOrder, timeOf(order.Text), order.label()+quote(order.Body))

@@ -114,25 +114,18 @@ func (s *session) confirm(ctx context.Context, text string) bool {
 	case code == "":
 		if last := len(waiting) - 1; last >= 0 {
 			s.say(fmt.Sprintf(textStillWaits, excerpt(waiting[last].Body), codeOf(waiting[last])) +
-				s.laterThan(waiting[last]))
+				s.inbox.sequence.Later(waiting[last]))
 		}
 	case i < 0 && err == nil:
 		s.say(textNoSuchCode)
 	case i < 0 || s.account.Receipt(ctx, waiting[i], state.Signed) != nil:
 		s.say(fmt.Sprintf(textNotConfirmed, code))
 	default:
-		reply := textConfirmed + excerpt(waiting[i].Body) + s.laterThan(waiting[i])
+		reply := textConfirmed + excerpt(waiting[i].Body) + s.inbox.sequence.Later(waiting[i])
 		if last := len(waiting) - 1; i < last {
 			reply += fmt.Sprintf(textAnotherWaits, codeOf(waiting[last]))
 		}
 		s.say(reply)
 	}
 	return code != "" && !hasNews
-}
-
-// laterThan keeps a reply that quotes an order from being the last word on it.
-func (s *session) laterThan(t Text) string {
-	s.inbox.showing.Lock()
-	defer s.inbox.showing.Unlock()
-	return s.inbox.sequence.Later(t)
 }

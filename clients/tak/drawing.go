@@ -77,13 +77,14 @@ func (s *session) takeDrawing(e cot.Event) {
 
 // sentDrawing is a marker or a shape as a device has sent it. Without points it is deleted.
 type sentDrawing struct {
-	uid, remarks      string
-	shape             state.AnnotationShape
-	isCasevac, isReal bool
-	groups, people    []fusion.Number
-	earlier           []fusion.Number // the further groups that got an earlier version
-	addressed         bool            // otherwise it is for everybody
-	toContacts        bool            // it is addressed to others than groups and the duty room
+	uid, remarks        string
+	shape               state.AnnotationShape
+	isCasevac, isReal   bool
+	isUpdate, isRefused bool // what the map has made of it
+	groups, people      []fusion.Number
+	earlier             []fusion.Number // the further groups that got an earlier version
+	addressed           bool            // otherwise it is for everybody
+	toContacts          bool            // it is addressed to others than groups and the duty room
 }
 
 func (x sentDrawing) name() string { return cmp.Or(x.shape.Text, nameDrawing) }
@@ -128,7 +129,7 @@ func (x *sentDrawing) address(dests []cot.Element, p *Picture, writers []contact
 func (s *session) draw(ctx context.Context, x sentDrawing) {
 	drawn, err := s.account.Draw(ctx, state.TAKDrawing{UID: x.uid, Shape: x.shape, Groups: x.groups,
 		Addressed: x.addressed, Real: state.Message{Text: x.shape.Text + " " + x.remarks}.DeniesExercise()})
-	x.isReal = drawn.Real
+	x.isReal, x.isUpdate, x.isRefused = drawn.Real, err == nil && !drawn.New, err != nil
 	for _, g := range s.picture.Load().Groups {
 		if slices.Contains(drawn.Earlier, g.Number) && !slices.Contains(x.groups, g.Number) {
 			x.earlier = append(x.earlier, g.Number)

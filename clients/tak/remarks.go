@@ -79,10 +79,13 @@ func (s *session) passRemarks(ctx context.Context, x sentDrawing) {
 		x.shape.Text, text = last.shape.Text, fmt.Sprintf(textCasevacDeleted, last.name())
 	case deletes, x.remarks == "", x.repeats(last):
 		return
-	case known:
+	case known, x.isUpdate:
 		text = textUpdate + x.inWords()
 	default:
 		text = x.inWords()
+	}
+	if x.isRefused {
+		text += textNotOnMap
 	}
 	held, err := s.writeAbout(ctx, x, nil, text)
 	if s.sayOutcome(text, held, err); err != nil {

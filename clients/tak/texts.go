@@ -33,7 +33,7 @@ const (
 	textZoneGone    = "%s危险区不再显示：可能已撤销，也可能只是超出共享范围，或共享已结束、中断。请向值班室核实，不要当作已安全。"
 	textGroupLeft   = "你已不在%s里，发往那里的消息只有值班室能收到。"
 	textGroupBack   = "你又能收到%s的消息了。"
-	textGroupGone   = "现在收不到%s的消息和命令：共享已结束或中断。已收到的命令并未因此取消，有事请打电话。"
+	textGroupGone   = "现在收不到%s的消息和命令：这个组或其共享已结束，或已中断。已收到的命令并未因此取消，有事请打电话。"
 
 	textHowToConfirm = "\n请回复“收到 %s”确认。"
 	textConfirmed    = "已确认："
@@ -43,10 +43,11 @@ const (
 	textStillWaits   = "这条回复没有确认“%s”。请回复“收到 %s”确认。"
 
 	textNotToEarlier   = "这一次没有发给此前收到它的“%s”。如有改动，请也发给他们。"
+	textNotOnMap       = "（地图没有更新，以这条消息为准）"
 	textUpdate         = "更新："
 	textCasevacDeleted = "我删除了后送请求“%s”的标绘，请核实是否仍需后送。"
 
-	textExercise     = "演练“%s”进行中：你发出的内容会标为演练。真实险情请写明“不是演练”。"
+	textExercise     = "演练“%s”进行中：你发出的内容会标为演练，未参演的协同单位收不到。真实险情请写明“不是演练”。"
 	textExerciseOver = "演练已结束。"
 
 	textDrawn       = "“%s”已标到共用的地图上，值班室和本站人员都能看到。"
