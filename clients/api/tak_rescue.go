@@ -22,6 +22,8 @@ func addTasks(v *state.View, p *tak.Picture, open []state.Alert) {
 		name := cmp.Or(partner.MaskNumbers(caller.Name), "求救人")
 		t := tak.Text{ID: alert.ID.Derive(listed.Key), Group: g.Number, Exercise: alert.Exercise}
 		switch callsAgain := slices.ContainsFunc(open, func(x state.Alert) bool { return x.Unit == alert.Unit }); {
+		case alert.Unit == p.Unit && alert.ClearedAt != 0: // clearedAlert tells the caller
+			continue
 		case noRescue != nil, alert.Unit == p.Unit: // "you were put into this group"
 			t.Body = "值班室已把你编入临时组“" + listed.Name + "”，请在这个组里联系。"
 		case alert.ClearedAt == 0: // "the duty room sends you to help"

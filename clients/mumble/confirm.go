@@ -49,20 +49,20 @@ func (s *session) remindAtPress(pressed time.Time) {
 	s.commit(func(context.Context) { s.remindOf(in.withoutOthers(s.unconfirmed(in, 0))) })
 }
 
-// codeOf returns three digits for a text. A person who repeats them has it, even if their app can't prove that.
-func codeOf(t Text) string { return strconv.Itoa(100 + int(crc32.ChecksumIEEE(t.ID[:])%900)) }
+// CodeOf returns three digits for a text. A person who repeats them has it, even if their app can't prove that.
+func CodeOf(t Text) string { return strconv.Itoa(100 + int(crc32.ChecksumIEEE(t.ID[:])%900)) }
 
 // repeatsCode reports whether an answer begins with 收到 and the code of a text.
 func repeatsCode(answer string, t Text) bool {
 	m := leadingCode.FindStringSubmatch(input.Compact(answer))
-	return m != nil && m[1] == codeOf(t)
+	return m != nil && m[1] == CodeOf(t)
 }
 
 func (in *inbox) howToConfirm(t Text) string {
 	if in.answersProbes() {
 		return textHowToConfirm
 	}
-	return fmt.Sprintf(textHowToConfirmByCode, codeOf(t))
+	return fmt.Sprintf(textHowToConfirmByCode, CodeOf(t))
 }
 
 // confirmByWord confirms the text that an answer means: the one with its code, or else the last that had arrived.
@@ -117,7 +117,7 @@ func (s *session) remindOf(list []Text) {
 		return
 	}
 	t := list[0]
-	text := fmt.Sprintf(textAlsoWaits, marked(t.Body, t.Exercise), cmp.Or(t.Sender, nameDutyRoom), codeOf(t))
+	text := fmt.Sprintf(textAlsoWaits, marked(t.Body, t.Exercise), cmp.Or(t.Sender, nameDutyRoom), CodeOf(t))
 	if len(list) > 1 {
 		text += fmt.Sprintf(textMoreWait, len(list)-1)
 	}
@@ -140,7 +140,7 @@ func (s *session) unconfirmed(in *inbox, person fusion.Number) []Text {
 func (s *session) confirm(ctx context.Context, t Text) bool {
 	err := s.account.Receipt(ctx, t, state.Signed)
 	if what := marked(excerpt(t.Body), t.Exercise) + s.inbox.sequence.Later(t); err != nil {
-		s.signal(s.gateway.sounds.denied, fmt.Sprintf(textNotConfirmed, codeOf(t), what))
+		s.signal(s.gateway.sounds.denied, fmt.Sprintf(textNotConfirmed, CodeOf(t), what))
 	} else {
 		s.player.confirmed = appendUpTo(s.player.confirmed, t.ID, maxAnnouncements)
 		s.signal(s.gateway.sounds.done, textConfirmed+what)

@@ -3,7 +3,6 @@ package tak
 import (
 	"cmp"
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"regexp"
@@ -11,6 +10,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/guantong-net/guantong/clients/mumble"
 	"github.com/guantong-net/guantong/clients/tak/cot"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/partner"
@@ -90,13 +90,8 @@ var answer = regexp.MustCompile(`^收到[\pP\s\pZ]*(\d{3})?[\pP\s]*$`)
 // answerWithNews matches a confirmation that goes on with a report, which is also a message.
 var answerWithNews = regexp.MustCompile(`^收到[\pP\s\pZ]*(\d{3})[\pP\s\pZ]`)
 
-// codeOf returns the digits that confirm a text. A bare 收到 could have crossed a newer order.
-func codeOf(t Text) string {
-	id := t.ID.Derive("code")
-	return fmt.Sprintf("%03d", binary.BigEndian.Uint32(id[:])%1000)
-}
-
-// confirm reports whether a text was only a confirmation with a code, and so is no message.
+// confirm reports whether a text was only a confirmation with a code, and so is no message. A bare 收到 confirms
+// nothing, since it could have crossed a newer order.
 func (s *session) confirm(ctx context.Context, text string) bool {
 	match := answer.FindStringSubmatch(text)
 	hasNews := match == nil
@@ -109,11 +104,11 @@ func (s *session) confirm(ctx context.Context, text string) bool {
 	code := match[1]
 	waiting, err := s.account.Waiting()
 	waiting = slices.DeleteFunc(waiting, func(t Text) bool { return !t.MustConfirm })
-	i := slices.IndexFunc(waiting, func(t Text) bool { return codeOf(t) == code })
+	i := slices.IndexFunc(waiting, func(t Text) bool { return mumble.CodeOf(t) == code })
 	switch {
 	case code == "":
 		if last := len(waiting) - 1; last >= 0 {
-			s.say(fmt.Sprintf(textStillWaits, excerpt(waiting[last].Body), codeOf(waiting[last])) +
+			s.say(fmt.Sprintf(textStillWaits, excerpt(waiting[last].Body), mumble.CodeOf(waiting[last])) +
 				s.inbox.sequence.Later(waiting[last]))
 		}
 	case i < 0 && err == nil:
@@ -123,7 +118,7 @@ func (s *session) confirm(ctx context.Context, text string) bool {
 	default:
 		reply := textConfirmed + excerpt(waiting[i].Body) + s.inbox.sequence.Later(waiting[i])
 		if last := len(waiting) - 1; i < last {
-			reply += fmt.Sprintf(textAnotherWaits, codeOf(waiting[last]))
+			reply += fmt.Sprintf(textAnotherWaits, mumble.CodeOf(waiting[last]))
 		}
 		s.say(reply)
 	}

@@ -69,7 +69,8 @@ func (s *session) takeDrawing(e cot.Event) {
 	case e.Type != cot.Delete && shape.Check() != nil:
 		s.enqueue(func(context.Context) { s.say(fmt.Sprintf(textNotDrawn, cmp.Or(shape.Text, nameDrawing))) })
 	default:
-		x := sentDrawing{uid: uid, shape: shape, remarks: remarksOf(e), isCasevac: e.Type == casevac}
+		x := sentDrawing{uid: uid, shape: shape, place: placeInWords(e, shape), remarks: remarksOf(e),
+			isCasevac: e.Type == casevac}
 		x.address(e.Detail.Child("marti").Children, s.picture.Load(), s.inbox.contacts())
 		s.enqueue(func(ctx context.Context) { s.draw(ctx, x) })
 	}
@@ -77,7 +78,7 @@ func (s *session) takeDrawing(e cot.Event) {
 
 // sentDrawing is a marker or a shape as a device has sent it. Without points it is deleted.
 type sentDrawing struct {
-	uid, remarks        string
+	uid, place, remarks string
 	shape               state.AnnotationShape
 	isCasevac, isReal   bool
 	isUpdate, isRefused bool // what the map has made of it
@@ -91,8 +92,7 @@ func (x sentDrawing) name() string { return cmp.Or(x.shape.Text, nameDrawing) }
 
 // inWords serves those who have no map, or don't get the drawing.
 func (x sentDrawing) inWords() string {
-	at := x.shape.Points[0]
-	return strings.TrimSuffix(fmt.Sprintf("“%s”（%.5f, %.5f）：%s", x.name(), at.Lat, at.Lon, x.remarks), "：")
+	return strings.TrimSuffix(fmt.Sprintf("“%s”（%s）：%s", x.name(), x.place, x.remarks), "：")
 }
 
 // address finds the groups and the people to whom the user has sent a drawing.
@@ -135,6 +135,9 @@ func (s *session) draw(ctx context.Context, x sentDrawing) {
 			x.earlier = append(x.earlier, g.Number)
 		}
 	}
+	if fusion.ReasonOf(err) == "not_yours" { // it has become a danger zone, which may have grown
+		x.remarks = textZoneChanged + x.remarks
+	}
 	s.passRemarks(ctx, x) // also if it isn't drawn
 	switch deletes := len(x.shape.Points) == 0; {
 	case err != nil && deletes:
@@ -154,7 +157,9 @@ func (s *session) tellAddressed(ctx context.Context, x sentDrawing) {
 	if x.addressed && len(x.earlier) > 0 {
 		s.say(fmt.Sprintf(textNotToEarlier, strings.Join(namesOf(s.picture.Load().Groups, x.earlier), "、")))
 	}
-	if x.toContacts {
+	if x.toContacts && s.picture.Load().Guest {
+		s.say(textNoRemarksToPeople)
+	} else if x.toContacts {
 		s.say(textOnlyByGroup)
 	}
 }

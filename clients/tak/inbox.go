@@ -109,7 +109,7 @@ func (s *session) showOnce(t Text) {
 		body = fmt.Sprintf(textAge, int(age.Minutes())) + body
 	}
 	if t.MustConfirm {
-		body += fmt.Sprintf(textHowToConfirm, codeOf(t))
+		body += fmt.Sprintf(textHowToConfirm, mumble.CodeOf(t))
 	}
 	s.send(s.chat(id, from, marked(body, t.Exercise != "")))
 }

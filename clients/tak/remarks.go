@@ -23,10 +23,22 @@ func remarksOf(e cot.Event) string {
 		}
 		text = strings.TrimSpace(textCasevac + form + " " + text)
 	}
+	text = strings.TrimSpace(text + " " + strings.Join(waypointsOf(e), "；"))
 	if characters := []rune(text); len(characters) > maxText {
 		return string(characters[:maxText]) + textCut
 	}
 	return text
+}
+
+// waypointsOf lists the points of a route that have a name or remarks.
+func waypointsOf(e cot.Event) (list []string) {
+	for _, link := range e.Detail.Children {
+		name, remarks := strings.TrimSpace(link.Attr("callsign")), strings.TrimSpace(link.Attr("remarks"))
+		if p := pointOf(link); p != nil && name+remarks != "" {
+			list = append(list, "途经 "+name+"（"+degrees(p.Lat, p.Lon)+"）"+remarks)
+		}
+	}
+	return list
 }
 
 // filledFields lists a CASEVAC's fields and those of its patients. An unknown field keeps its own name.
@@ -105,7 +117,7 @@ func (s *session) passRemarks(ctx context.Context, x sentDrawing) {
 func (x sentDrawing) repeats(last sentDrawing) bool {
 	reachesMore := last.addressed && !x.addressed && len(last.earlier) > 0
 	return !reachesMore && len(last.shape.Points) > 0 && x.remarks == last.remarks && x.isReal == last.isReal &&
-		(!x.isCasevac || x.inWords() == last.inWords())
+		((!x.isCasevac && !x.isRefused) || x.inWords() == last.inWords())
 }
 
 const maxPassedRemarks = 256

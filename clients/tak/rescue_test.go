@@ -133,3 +133,14 @@ func TestARevokedCallersAlertKeepsTheLastLocation(t *testing.T) {
 		t.Errorf("the alert is at %v", *a.Lat)
 	}
 }
+
+func TestAShapesMessageSaysWhichPointsItGives(t *testing.T) {
+	r := newRig(t)
+	app := r.appOf(alice)
+	app.send("c", cot.Circle, &cot.Point{Lat: 30, Lon: 120}, cot.Tag("remarks").WithText("搜索"),
+		cot.Tag("shape").With(cot.Tag("ellipse", "major", "1000")))
+	r.message("（圆心 30.00000, 120.00000，半径 1000 米）：搜索")
+	app.send("r", cot.Route, nil, cot.Tag("link", "point", "30,120"),
+		cot.Tag("link", "point", "31,120", "callsign", "断桥", "remarks", "车辆不能过"))
+	r.message("终点 31.00000, 120.00000）：途经 断桥（31.00000, 120.00000）车辆不能过")
+}

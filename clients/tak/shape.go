@@ -2,6 +2,7 @@ package tak
 
 import (
 	"cmp"
+	"fmt"
 	"math"
 	"strconv"
 	"strings"
@@ -40,13 +41,41 @@ func shapeOf(e cot.Event) (state.AnnotationShape, bool) {
 	return s, true
 }
 
+// placeInWords says which points of a shape it gives, since people who have only the text go there.
+func placeInWords(e cot.Event, s state.AnnotationShape) string {
+	if len(s.Points) == 0 {
+		return ""
+	}
+	first, last := s.Points[0], s.Points[len(s.Points)-1]
+	switch {
+	case e.Type == cot.Circle:
+		return fmt.Sprintf("圆心 %s，半径 %.0f 米", degrees(e.Point.Lat, e.Point.Lon), radiusOf(e))
+	case s.Kind == "point":
+		return degrees(first.Lat, first.Lon)
+	case s.Kind == "area":
+		return "范围见地图，其一角在 " + degrees(first.Lat, first.Lon)
+	}
+	return "起点 " + degrees(first.Lat, first.Lon) + "，终点 " + degrees(last.Lat, last.Lon)
+}
+
+func degrees(lat, lon float64) string { return fmt.Sprintf("%.5f, %.5f", lat, lon) }
+
+func pointOf(link cot.Element) *cot.Point {
+	lat, rest, _ := strings.Cut(link.Attr("point"), ",")
+	lon, _, _ := strings.Cut(rest, ",")
+	return cot.ParsePoint(lat, lon)
+}
+
+func radiusOf(e cot.Event) float64 {
+	radius, _ := cot.Number(e.Detail.Child("shape").Child("ellipse").Attr("major"))
+	return radius
+}
+
 // corners returns none if one is unreadable, since the shape would be another one.
 func corners(e cot.Event) (list []state.AnnotationPoint) {
 	for _, child := range e.Detail.Children {
-		if text := child.Attr("point"); child.Name == "link" && text != "" {
-			lat, rest, _ := strings.Cut(text, ",")
-			lon, _, _ := strings.Cut(rest, ",")
-			p := cot.ParsePoint(lat, lon)
+		if child.Name == "link" && child.Attr("point") != "" {
+			p := pointOf(child)
 			if p == nil {
 				return nil
 			}
@@ -57,7 +86,7 @@ func corners(e cot.Event) (list []state.AnnotationPoint) {
 }
 
 func ring(e cot.Event) (list []state.AnnotationPoint) {
-	radius, _ := cot.Number(e.Detail.Child("shape").Child("ellipse").Attr("major"))
+	radius := radiusOf(e)
 	for bearing := 0.0; bearing < 360 && radius > 0 && e.Point != nil; bearing += 10 {
 		list = append(list, away(*e.Point, radius, bearing))
 	}

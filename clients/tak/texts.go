@@ -42,10 +42,12 @@ const (
 	textNoSuchCode   = "没有这个编号的待确认消息：可能已确认、已结束，或编号有误。"
 	textStillWaits   = "这条回复没有确认“%s”。请回复“收到 %s”确认。"
 
-	textNotToEarlier   = "这一次没有发给此前收到它的“%s”。如有改动，请也发给他们。"
-	textNotOnMap       = "（地图没有更新，以这条消息为准）"
-	textUpdate         = "更新："
-	textCasevacDeleted = "我删除了后送请求“%s”的标绘，请核实是否仍需后送。"
+	textNotToEarlier      = "这一次没有发给此前收到它的“%s”。如有改动，请也发给他们。"
+	textNotOnMap          = "（地图没有更新，以这条消息为准）"
+	textZoneChanged       = "我想修改这个危险区，请核实。"
+	textNoRemarksToPeople = "对方收不到这个标绘的说明，也未必看得到它。请发到共同的通话组。"
+	textUpdate            = "更新："
+	textCasevacDeleted    = "我删除了后送请求“%s”的标绘，请核实是否仍需后送。"
 
 	textExercise     = "演练“%s”进行中：你发出的内容会标为演练，未参演的协同单位收不到。真实险情请写明“不是演练”。"
 	textExerciseOver = "演练已结束。"
