@@ -44,6 +44,9 @@ func (s *session) write(ctx context.Context, room, text string) {
 	case known:
 		held, err := s.account.Write(ctx, to, text)
 		s.sayOutcome(text, held, err)
+		if s.picture.Load().Exercise != "" && (state.Message{Text: text}).DeniesExercise() {
+			s.say(textStillMarked)
+		}
 	case (state.Message{Text: text}).HasHelpWords():
 		held, err := s.account.Write(ctx, nil, text)
 		s.sayOutcome(text, held, cmp.Or(err, ErrOnlyToDutyRoom))

@@ -109,8 +109,12 @@ func (s *session) passRemarks(ctx context.Context, x sentDrawing) {
 	if s.passedRemarks == nil || len(s.passedRemarks) >= maxPassedRemarks {
 		s.passedRemarks = make(map[string]sentDrawing)
 	}
+	reply := fmt.Sprintf(textRemarksSent, x.name())
+	if !x.addressed && len(x.earlier) == 0 { // as after a dispatcher has deleted it
+		reply += textToNoGroup
+	}
 	if s.passedRemarks[x.uid] = x; !held {
-		s.say(fmt.Sprintf(textRemarksSent, x.name()))
+		s.say(reply)
 	}
 }
 

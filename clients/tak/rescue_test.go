@@ -89,6 +89,8 @@ func TestRealMarkersGetNoMarkOfAnExercise(t *testing.T) {
 	own.send("m", cot.Spot, at, cot.Tag("remarks").WithText("增至三人"),
 		cot.Tag("marti").With(cot.Tag("dest", "callsign", "一组")))
 	guest.await("增至三人")
+	own.chat("guantong-duty", "不是演练")
+	own.await("仍标为演练")
 }
 
 func TestAGroupGetsAMarkersChangeUnlessThatIsForOthers(t *testing.T) {
@@ -140,6 +142,7 @@ func TestAShapesMessageSaysWhichPointsItGives(t *testing.T) {
 	app.send("c", cot.Circle, &cot.Point{Lat: 30, Lon: 120}, cot.Tag("remarks").WithText("搜索"),
 		cot.Tag("shape").With(cot.Tag("ellipse", "major", "1000")))
 	r.message("（圆心 30.00000, 120.00000，半径 1000 米）：搜索")
+	app.await("通话组没有收到这些说明")
 	app.send("r", cot.Route, nil, cot.Tag("link", "point", "30,120"),
 		cot.Tag("link", "point", "31,120", "callsign", "断桥", "remarks", "车辆不能过"))
 	r.message("终点 31.00000, 120.00000）：途经 断桥（31.00000, 120.00000）车辆不能过")

@@ -46,11 +46,13 @@ const (
 	textNotOnMap          = "（地图没有更新，以这条消息为准）"
 	textZoneChanged       = "我想修改这个危险区，请核实。"
 	textNoRemarksToPeople = "对方收不到这个标绘的说明，也未必看得到它。请发到共同的通话组。"
+	textToNoGroup         = "通话组没有收到这些说明，如有需要请发到组里。"
 	textUpdate            = "更新："
 	textCasevacDeleted    = "我删除了后送请求“%s”的标绘，请核实是否仍需后送。"
 
 	textExercise     = "演练“%s”进行中：你发出的内容会标为演练，未参演的协同单位收不到。真实险情请写明“不是演练”。"
-	textExerciseOver = "演练已结束。"
+	textExerciseOver = "演练已结束，标为演练的标绘随之删除。其中真实的请重新发送。"
+	textStillMarked  = "你此前在演练中发的标绘和后送请求仍标为演练，其中真实的请重新发送。"
 
 	textDrawn       = "“%s”已标到共用的地图上，值班室和本站人员都能看到。"
 	textDrawnForAll = "我在地图上标了"
