@@ -1,9 +1,10 @@
 package timeline
 
 import (
+	"strings"
+
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
-	"strings"
 )
 
 // lookBack is how long before a timeline an incident or a response may have begun, and still add to it after its end.
