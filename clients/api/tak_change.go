@@ -79,6 +79,15 @@ func (a *takAccount) Draw(ctx context.Context, x state.TAKDrawing) (tak.Drawn, e
 	if gone != nil {
 		drawn = old
 	}
-	return tak.Drawn{New: old.ID.IsZero(), Real: !drawn.ID.IsZero() && drawn.Exercise == "",
-		Earlier: d.GroupsOf(old.ID)}, err
+	return tak.Drawn{New: old.ID.IsZero(), Real: !drawn.ID.IsZero() && drawn.Exercise == ""}, err
+}
+
+func (a *takAccount) Told() ([]state.ToldDrawing, error) {
+	return getObject(a.server, (*state.View).ToldDrawings, a.device.ID)
+}
+
+func (a *takAccount) NoteTold(ctx context.Context, x state.ToldDrawing) error {
+	x.Device = a.device.ID
+	_, err := a.server.change(a.app.request(ctx), command.TAKTell, x)
+	return err
 }

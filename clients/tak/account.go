@@ -31,15 +31,18 @@ type Account interface {
 	Alert(ctx context.Context, group fusion.Number, text string, at *cot.Point) (held bool, err error)
 	// Draw sets or deletes one of the device's own drawings. The account fills in the device.
 	Draw(context.Context, state.TAKDrawing) (Drawn, error)
+	// Told lists who has got a message about the device's drawings.
+	Told() ([]state.ToldDrawing, error)
+	// NoteTold records that for one drawing.
+	NoteTold(context.Context, state.ToldDrawing) error
 	// Refused writes to the audit that the device has broken a rule.
 	Refused(reason string)
 }
 
 // Drawn describes a drawing in the record.
 type Drawn struct {
-	New     bool
-	Real    bool            // it is no part of an exercise
-	Earlier []fusion.Number // the groups to which it was sent before
+	New  bool
+	Real bool // it is no part of an exercise
 }
 
 // Text is something to show in the app's chat. A TAK app is told the same as a Mumble app.

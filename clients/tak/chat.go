@@ -45,7 +45,7 @@ func (s *session) write(ctx context.Context, room, text string) {
 		held, err := s.account.Write(ctx, to, text)
 		s.sayOutcome(text, held, err)
 		if s.picture.Load().Exercise != "" && (state.Message{Text: text}).DeniesExercise() {
-			s.say(textStillMarked)
+			s.tellOfMarkedCasevacs(ctx)
 		}
 	case (state.Message{Text: text}).HasHelpWords():
 		held, err := s.account.Write(ctx, nil, text)

@@ -138,7 +138,7 @@ func TestAMarkersRemarksReachTheDutyRoomAndItsTeamSeesIt(t *testing.T) {
 	mate.await(cot.Spot, "塌方")
 	r.until("the duty room has the remarks", func() bool {
 		return slices.ContainsFunc(r.messages(), func(m state.Message) bool {
-			return m.DutyRoom && m.Text == "“塌方”（35.00000, 120.00000）：三人被困"
+			return m.DutyRoom && m.Text == "我在地图上标了“塌方”（35.00000, 120.00000）：三人被困"
 		})
 	})
 }

@@ -2,8 +2,6 @@ package tak
 
 import (
 	"cmp"
-	"context"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -80,48 +78,3 @@ func casevacLabels() map[string]string {
 		"z": "伤员号", "m": "致伤原因", "i": "伤情", "s": "体征", "t": "已做处置",
 	}
 }
-
-// passRemarks writes a marker's remarks to the duty room when they change: apps repeat their markers. It also
-// reports that a CASEVAC was moved or deleted.
-func (s *session) passRemarks(ctx context.Context, x sentDrawing) {
-	last, known := s.passedRemarks[x.uid]
-	var text string
-	switch deletes := len(x.shape.Points) == 0; {
-	case deletes && last.isCasevac:
-		x.shape.Text, text = last.shape.Text, fmt.Sprintf(textCasevacDeleted, last.name())
-	case deletes, x.remarks == "", x.repeats(last):
-		return
-	case known, x.isUpdate:
-		text = textUpdate + x.inWords()
-	default:
-		text = x.inWords()
-	}
-	if x.isRefused {
-		text += textNotOnMap
-	}
-	held, err := s.writeAbout(ctx, x, nil, text)
-	if s.sayOutcome(text, held, err); err != nil {
-		return
-	}
-	if !x.addressed { // their last word would be the old remarks
-		s.tellOf(ctx, x, x.earlier, text)
-	}
-	if s.passedRemarks == nil || len(s.passedRemarks) >= maxPassedRemarks {
-		s.passedRemarks = make(map[string]sentDrawing)
-	}
-	reply := fmt.Sprintf(textRemarksSent, x.name())
-	if !x.addressed && len(x.earlier) == 0 { // as after a dispatcher has deleted it
-		reply += textToNoGroup
-	}
-	if s.passedRemarks[x.uid] = x; !held {
-		s.say(reply)
-	}
-}
-
-func (x sentDrawing) repeats(last sentDrawing) bool {
-	reachesMore := last.addressed && !x.addressed && len(last.earlier) > 0
-	return !reachesMore && len(last.shape.Points) > 0 && x.remarks == last.remarks && x.isReal == last.isReal &&
-		((!x.isCasevac && !x.isRefused) || x.inWords() == last.inWords())
-}
-
-const maxPassedRemarks = 256

@@ -10,6 +10,7 @@ import (
 	"github.com/guantong-net/guantong/clients/tak/cot"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/fusion/state"
 )
 
 // session is one device's connection.
@@ -34,7 +35,7 @@ type session struct {
 
 	writing sync.Mutex
 
-	passedRemarks map[string]sentDrawing // by the marker's uid; only the jobs of changes use it
+	unnoted map[fusion.ID]state.ToldDrawing // what the record hasn't taken; only the jobs of changes use it
 }
 
 // selfName is what an app calls itself. It is used only to address the app, and gives no rights.

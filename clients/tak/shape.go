@@ -44,7 +44,7 @@ func shapeOf(e cot.Event) (state.AnnotationShape, bool) {
 // placeInWords says which points of a shape it gives, since people who have only the text go there.
 func placeInWords(e cot.Event, s state.AnnotationShape) string {
 	if len(s.Points) == 0 {
-		return ""
+		return "位置不明"
 	}
 	first, last := s.Points[0], s.Points[len(s.Points)-1]
 	switch {

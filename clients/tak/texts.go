@@ -7,9 +7,11 @@ import (
 
 // The gateway's own texts.
 const (
-	nameDutyRoom = "值班室"
-	nameDanger   = "危险区 "
-	nameDrawing  = "标绘"
+	nameDutyRoom  = "值班室"
+	nameDanger    = "危险区 "
+	nameDrawing   = "标绘"
+	nameLostGroup = "你已不在其中的组"
+	nameChosen    = "所选联系人"
 
 	textEnded       = "此数据包已停用，不能再收发消息或求救。遇险请打电话。"
 	textNotSent     = "没有发出："
@@ -42,28 +44,45 @@ const (
 	textNoSuchCode   = "没有这个编号的待确认消息：可能已确认、已结束，或编号有误。"
 	textStillWaits   = "这条回复没有确认“%s”。请回复“收到 %s”确认。"
 
-	textNotToEarlier      = "这一次没有发给此前收到它的“%s”。如有改动，请也发给他们。"
-	textNotOnMap          = "（地图没有更新，以这条消息为准）"
-	textZoneChanged       = "我想修改这个危险区，请核实。"
-	textNoRemarksToPeople = "对方收不到这个标绘的说明，也未必看得到它。请发到共同的通话组。"
-	textToNoGroup         = "通话组没有收到这些说明，如有需要请发到组里。"
-	textUpdate            = "更新："
-	textCasevacDeleted    = "我删除了后送请求“%s”的标绘，请核实是否仍需后送。"
-
 	textExercise     = "演练“%s”进行中：你发出的内容会标为演练，未参演的协同单位收不到。真实险情请写明“不是演练”。"
 	textExerciseOver = "演练已结束，标为演练的标绘随之删除。其中真实的请重新发送。"
 	textStillMarked  = "你此前在演练中发的标绘和后送请求仍标为演练，其中真实的请重新发送。"
+)
 
-	textDrawn       = "“%s”已标到共用的地图上，值班室和本站人员都能看到。"
-	textDrawnForAll = "我在地图上标了"
-	textOnlyByGroup = "发给个人的标绘，其他单位的设备看不到。要让他们看到，请发到共同的通话组。"
-	textRemarksSent = "“%s”的情况已发给值班室。"
-	textSeeMap      = "请看地图。"
-	textCut         = "……［过长，已截断］"
-	textNotDeleted  = "这个标绘没有从共用的地图上删除：它可能已设为危险区。请告诉值班室。"
-	textCasevac     = "请求后送伤员（CASEVAC）。"
-	textNotDrawn    = "“%s”没有标到地图上：图形无效、标绘太多、没有权限、已被设为危险区，或暂时不能保存。"
-	textNotYours    = "别人的位置和标绘不能在这里修改，请告诉值班室。"
+// What the sender of a drawing is told.
+const (
+	textDrawn             = "“%s”已标到共用的地图上，值班室和本站人员都能看到。"
+	textRemarksSent       = "“%s”的情况已发给%s。"
+	textDeletionSent      = "删除“%s”的消息已发给%s。"
+	textToNoGroup         = "通话组没有收到这些说明，如有需要请发到组里。"
+	textNotToEarlier      = "“%s”的最新情况没有发给%s，如有需要请另行告知。"
+	textOnlyByGroup       = "发给个人的标绘，其他单位的设备看不到。要让他们看到，请发到共同的通话组。"
+	textNoRemarksToPeople = "对方收不到这个标绘的说明，也未必看得到它。请发到共同的通话组。"
+	textNotYours          = "别人的位置和标绘不能在这里修改，请告诉值班室。"
+	textNotDeleted        = "这个标绘没有从共用的地图上删除：%s。"
+	textNotDrawn          = "“%s”没有标到地图上：%s。"
+
+	whyBadShape  = "没有位置、图形无效，或顶点太多"
+	whyZone      = "它已被设为危险区，只有值班室能修改"
+	whyCrowded   = "标绘太多，请先删除不用的"
+	whyReadOnly  = "你方不能在这个组发言，或共享已结束"
+	whyNotStored = "服务器暂时不能保存，请稍后重发"
+)
+
+// What is written about a drawing in its sender's name.
+const (
+	textDrawnForAll    = "我在地图上标了"
+	textUpdate         = "更新："
+	textRenamed        = "原“%s”改为"
+	textNowReal        = "此前标为演练，现按真实情况再报："
+	textZoneChanged    = "请值班室核实并修改危险区（地图上仍是原范围）："
+	textNotOnMap       = "（地图没有更新，以这条消息为准）"
+	textKeepsMoving    = "（它在不断移动，此后的位置请看地图）"
+	textDeleted        = "我删除了标绘“%s”。"
+	textCut            = "……［过长，已截断］"
+	textCasevac        = "请求后送伤员（CASEVAC）。"
+	textCasevacDeleted = "我删除了后送请求“%s”的标绘，请核实是否仍需后送伤员。"
+	textCasevacsMarked = "我已声明不是演练，但此前的后送请求%s仍标为演练，请核实其中的伤员是否真实。"
 )
 
 func refusalText(reason string) string {

@@ -127,6 +127,7 @@ func (c *change) deleteGroup(k NumberKey) error {
 // stays until later commands have removed its members.
 func (c *change) dropGroup(n fusion.Number) {
 	c.undiscloseGroup(n)
+	c.forgetToldGroup(n)
 	c.unshare(n)
 	c.dropOverlay(n)       // our edit of it, if it is another site's group
 	c.dropRequests(n, nil) // all other sites' requests to edit it

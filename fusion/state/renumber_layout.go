@@ -105,6 +105,8 @@ func dutyLayouts() []recordLayout {
 		{tLayer, "", renumbered[Layer]},
 		{tAnnotation, "a", renumbered[storedAnnotation]},
 		{tAnnotation, "d", renumbered[TAKDevice]},
+		{tAnnotation, "w", renumbered[[]ToldDrawing]},
+		{tAnnotation, "g NUMBER", nil},
 		{tZoneVisits, "", renumbered[ZoneVisits]},
 		{tPartner, "", renumbered[Partner]},
 		{tDisclosure, "", renumbered[Disclosure]},

@@ -60,18 +60,6 @@ func (d *TAKDevice) send(x TAKDrawing, at Millis) {
 	}
 }
 
-// GroupsOf returns the groups to which the device has sent a drawing.
-func (d TAKDevice) GroupsOf(annotation fusion.ID) (groups []fusion.Number) {
-	for _, sent := range d.Sent {
-		for _, to := range sent.To {
-			if sent.Annotation == annotation {
-				groups = append(groups, to.Group)
-			}
-		}
-	}
-	return groups
-}
-
 // Annotation returns the annotation's ID. It depends on the device, so no device can change another's.
 func (x TAKDrawing) Annotation() fusion.ID { return x.Device.Derive("drawing " + x.UID) }
 
@@ -104,8 +92,11 @@ func (c *change) drawByTAK(x TAKDrawing) error {
 	if err := c.putAnnotation(next, next.Real || !old.shown()); err != nil {
 		return err
 	}
-	if !old.shown() { // a drawing that was deleted and is made anew has no groups yet
+	if !old.shown() { // it may have been deleted, and its old versions with it
 		d.Sent = slices.DeleteFunc(d.Sent, func(s SentDrawing) bool { return s.Annotation == id })
+		if !x.Addressed {
+			d.Sent = append(d.Sent, SentDrawing{Annotation: id, To: toldGroups(c, x)})
+		}
 	}
 	d.Drawings = append(d.Drawings, id)
 	d.send(x, c.at())

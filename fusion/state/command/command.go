@@ -230,6 +230,7 @@ const (
 	TAKAdd    Type = 800 // state.TAKDevice
 	TAKRevoke Type = 801 // state.IDKey
 	TAKDraw   Type = 802 // state.TAKDrawing
+	TAKTell   Type = 803 // state.ToldDrawing
 
 	BaseMapAdd  Type = 481 // state.MapFile
 	BaseMapSet  Type = 482 // state.MapChange

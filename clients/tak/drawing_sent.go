@@ -1,0 +1,136 @@
+package tak
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/guantong-net/guantong/clients/tak/cot"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/partner"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// sentDrawing is a marker or a shape as a device has sent it.
+type sentDrawing struct {
+	state.TAKDrawing
+	place, remarks string
+	isCasevac      bool
+	people         []fusion.Number
+	toDutyRoom     bool
+	toContacts     bool // it is addressed to others than groups and the duty room
+
+	isMarked bool  // it belongs to an exercise
+	refusal  error // why the map doesn't have it
+}
+
+// takeDrawing handles a marker, a shape, or the deletion of one.
+func (s *session) takeDrawing(e cot.Event) {
+	shape, isDrawing := shapeOf(e)
+	change := state.TAKDrawing{Device: s.id, UID: e.UID, Shape: shape}
+	if e.Type == cot.Delete { // its shape is empty
+		change.UID, isDrawing = e.Detail.Child("link").Attr("uid"), true
+	}
+	switch {
+	case !isDrawing:
+	case !s.device.drawings.Allow() && e.Type != casevac:
+		s.refuse(OverLimit)
+	case strings.HasPrefix(change.UID, uidPrefix):
+		s.enqueue(func(context.Context) { s.say(textNotYours) })
+	case e.Type == cot.Delete:
+		s.enqueue(func(ctx context.Context) { s.erase(ctx, change) })
+	default:
+		x := sentDrawing{TAKDrawing: change, place: placeInWords(e, shape), remarks: remarksOf(e),
+			isCasevac: e.Type == casevac}
+		x.Real = state.Message{Text: shape.Text + " " + x.remarks}.DeniesExercise()
+		x.address(e.Detail.Child("marti").Children, s.picture.Load(), s.inbox.contacts())
+		s.enqueue(func(ctx context.Context) { s.draw(ctx, x) })
+	}
+}
+
+func (x sentDrawing) name() string { return cmp.Or(x.Shape.Text, nameDrawing) }
+
+// address finds the groups and the people to whom the user has sent a drawing.
+func (x *sentDrawing) address(dests []cot.Element, p *Picture, writers []contact) {
+	x.Addressed = len(dests) > 0
+	names := func(c contact) bool {
+		before := len(dests)
+		dests = slices.DeleteFunc(dests, func(dest cot.Element) bool {
+			return dest.Attr("callsign") == c.name || dest.Attr("uid") == c.id
+		})
+		return len(dests) < before
+	}
+	for _, g := range p.Groups {
+		if names(contact{uidPrefix + g.Key, g.Name}) {
+			x.Groups = append(x.Groups, g.Number)
+		}
+	}
+	x.toDutyRoom = names(contact{uidDutyRoom, nameDutyRoom})
+	if x.toContacts = len(dests) > 0; p.Guest || !x.toContacts {
+		return
+	}
+	for _, u := range p.Units {
+		writers = append(writers, contact{u.uid(), marked(u.Name, u.Exercise)})
+	}
+	for _, c := range writers {
+		if n, ours := numberOf(c.id); ours && names(c) {
+			x.people = append(x.people, n)
+		}
+	}
+}
+
+// draw puts a drawing on the map. Its words go out even if that fails.
+func (s *session) draw(ctx context.Context, x sentDrawing) {
+	var drawn Drawn
+	p := s.picture.Load()
+	if x.refusal = x.Shape.Check(); x.refusal == nil {
+		drawn, x.refusal = s.account.Draw(ctx, x.TAKDrawing)
+	}
+	x.isMarked = !drawn.Real && !x.Real && (x.refusal == nil || p.Exercise != "")
+	if x.refusal != nil {
+		s.say(fmt.Sprintf(textNotDrawn, x.name(), x.whyRefused()))
+	} else if drawn.New {
+		s.say(fmt.Sprintf(textDrawn, x.name()))
+	}
+	s.tellOfDrawing(ctx, x)
+	if x.toContacts && p.Guest {
+		s.say(textNoRemarksToPeople)
+	} else if x.toContacts {
+		s.say(textOnlyByGroup)
+	}
+}
+
+func (s *session) erase(ctx context.Context, x state.TAKDrawing) {
+	_, err := s.account.Draw(ctx, x)
+	if err != nil && fusion.ReasonOf(err) != "annotation_unknown" {
+		s.say(fmt.Sprintf(textNotDeleted, reasonInWords(err)))
+	}
+	if !isZone(err) {
+		s.tellOfDeletion(ctx, x)
+	}
+}
+
+// isZone reports whether a change was refused because a dispatcher has made the drawing a danger zone.
+func isZone(refusal error) bool { return fusion.ReasonOf(refusal) == "not_yours" }
+
+func (x sentDrawing) whyRefused() string {
+	if x.Shape.Check() != nil {
+		return whyBadShape
+	}
+	return reasonInWords(x.refusal)
+}
+
+func reasonInWords(refusal error) string {
+	switch {
+	case isZone(refusal):
+		return whyZone
+	case fusion.ReasonOf(refusal) == "too_many_annotations":
+		return whyCrowded
+	case errors.Is(refusal, partner.ErrNotDisclosed):
+		return whyReadOnly
+	}
+	return whyNotStored
+}
