@@ -3,6 +3,7 @@ package notify
 import (
 	"cmp"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -250,17 +251,18 @@ func (c *chooser) readRevoked(v *state.View, order state.RollCall) error {
 // readEarlier reads the lists of all earlier messages: an update may be replaced before it has reached everybody.
 func (c *chooser) readEarlier(v *state.View) error {
 	site, err := v.Site()
-	withTAK, takErr := unitsWithTAK(v)
-	if err := cmp.Or(err, takErr); err != nil {
+	if err != nil {
 		return err
 	}
+	readTAK := sync.OnceValues(func() (map[fusion.Number]bool, error) { return unitsWithTAK(v) })
 	return v.EachEarlier(c.notice, func(old state.Notice) (bool, error) {
 		if lost, err := v.ListWasLost(old); lost || err != nil {
 			c.lost = append(c.lost, old)
 			return true, err
 		}
 		receiptsLost, err := v.OlderThanRestore(old)
-		if err != nil {
+		withTAK, takErr := readTAK()
+		if err := cmp.Or(err, takErr); err != nil {
 			return false, err
 		}
 		return true, v.EachRecipient(old.ID, site.Number, 0, func(r state.Recipient) bool {
