@@ -19,7 +19,7 @@ const (
 	mumbleBacklogAge = 12 * time.Hour
 	mumbleBacklog    = 20  // messages that are neither urgent nor to be confirmed
 	mumbleSearched   = 200 // latest messages
-	mumbleOrders     = 20  // latest orders and roll-calls
+	mumbleOrders     = 100 // latest orders and roll-calls
 )
 
 func (a *mumbleAccount) Waiting() ([]mumble.Text, error) {

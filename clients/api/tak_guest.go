@@ -70,6 +70,10 @@ func (a takGuest) Waiting() (list []tak.Text, _ error) {
 			}
 		}
 		for _, m := range slices.Backward(messages) {
+			if t, read := textOfReadPlea(a.app.vis.Load(), m); read {
+				t.Urgent = false // it comes again at each log-in
+				list = append(list, t)
+			}
 			if t, waits := waitingMessage(v, a.app.vis.Load(), m); waits && a.isRecipient(m) {
 				list = append(list, fromDutyRoom(t))
 			}
@@ -91,8 +95,9 @@ func (a takGuest) isRecipient(m state.Message) bool {
 func (a takGuest) TextOf(e state.Event) (tak.Text, bool) {
 	m, isMessage := e.Data.(state.Message)
 	alert, isAlert := e.Data.(state.Alert)
-	_, isNotice := e.Data.(state.Concerned) // it has a text only for those on its list
-	if isNotice || (isMessage && a.isRecipient(m)) || (isAlert && alert.Unit == a.device.Unit) {
+	_, isNotice := e.Data.(state.Concerned)                                    // it has a text only for those on its list
+	isOwnMessage := isMessage && (a.isRecipient(m) || m.From == a.device.Unit) // a writer learns that a plea was seen
+	if isNotice || isOwnMessage || (isAlert && alert.Unit == a.device.Unit) {
 		t, ok := a.takAccount.TextOf(e)
 		return fromDutyRoom(t), ok
 	}

@@ -20,6 +20,8 @@ func (s *session) raise(ctx context.Context, e cot.Event) {
 	kind := fusion.Label(e.Detail.Child("emergency").Attr("type"), maxKind)
 	held, err := s.account.Alert(ctx, s.picture.Load().alertGroup(), "TAK "+cmp.Or(kind, "SOS"), e.Point)
 	s.device.alerted.Store(true)
+	s.catchingUp.Lock()
+	defer s.catchingUp.Unlock()
 	if err != nil || held {
 		s.say(textAlertUnsure)
 		return

@@ -87,7 +87,7 @@ func (s *session) draw(ctx context.Context, x sentDrawing) {
 	var drawn Drawn
 	p := s.picture.Load()
 	if x.refusal = x.Shape.Check(); x.refusal == nil {
-		drawn, x.refusal = s.account.Draw(ctx, x.TAKDrawing)
+		drawn, x.refusal = s.changeMap(ctx, x.TAKDrawing)
 	}
 	x.isMarked = !drawn.Real && !x.Real && (x.refusal == nil || p.Exercise != "")
 	if x.refusal != nil {
@@ -104,13 +104,20 @@ func (s *session) draw(ctx context.Context, x sentDrawing) {
 }
 
 func (s *session) erase(ctx context.Context, x state.TAKDrawing) {
-	_, err := s.account.Draw(ctx, x)
+	_, err := s.changeMap(ctx, x)
 	if err != nil && fusion.ReasonOf(err) != "annotation_unknown" {
 		s.say(fmt.Sprintf(textNotDeleted, reasonInWords(err)))
 	}
 	if !isZone(err) {
 		s.tellOfDeletion(ctx, x)
 	}
+}
+
+// changeMap gives up early, so that without a quorum the drawing's messages still have time.
+func (s *session) changeMap(ctx context.Context, x state.TAKDrawing) (Drawn, error) {
+	ctx, cancel := context.WithTimeout(ctx, commitTime/3)
+	defer cancel()
+	return s.account.Draw(ctx, x)
 }
 
 // isZone reports whether a change was refused because a dispatcher has made the drawing a danger zone.

@@ -45,6 +45,8 @@ func (s *session) follow(ctx context.Context) {
 }
 
 func (s *session) showWaiting() {
+	s.catchingUp.Lock()
+	defer s.catchingUp.Unlock()
 	texts, _ := s.account.Waiting() // a part is better than nothing, and the rest stays undelivered
 	s.show(mumble.OldestFirst(append(texts, s.picture.Load().Texts...))...)
 }

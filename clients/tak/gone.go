@@ -82,9 +82,9 @@ func (s *session) sayOf(names []string, format string) {
 func (x shownItem) name() string {
 	switch item := x.item.(type) {
 	case Alert:
-		return marked(item.Name, item.Exercise) + "的"
+		return marked(item.Name, item.Exercise)
 	case drawing:
 		return "“" + marked(item.Text, item.Exercise != "") + "”"
 	}
-	return "此前的" // "earlier"
+	return "此前" // "earlier"
 }

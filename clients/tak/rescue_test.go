@@ -61,4 +61,27 @@ func TestARevokedCallersAlertKeepsTheLastLocation(t *testing.T) {
 	if a := look(r, (*state.View).OpenAlerts)[0]; *a.Lat != 30.4 {
 		t.Errorf("the alert is at %v", *a.Lat)
 	}
+	r.join(r.pack(wire.TAKRequest{Partner: d.Partner, Name: "队友"})).await(cot.Alert, "设备已停用")
+}
+
+func TestAnAlertStaysWhenItsCallerLeavesTheDisclosedArea(t *testing.T) {
+	r := newRig(t)
+	partner := r.addPartner()
+	r.disclose(partner, false)
+	guest := r.join(r.pack(wire.TAKRequest{Partner: partner}))
+	r.Do(command.AlertRaise, state.Alert{Unit: alice, Device: "phone 1", Lat: new(30.2), Lon: new(120.0)})
+	raised := look(r, (*state.View).OpenAlerts)[0].Raised
+	r.until("the clock has moved", func() bool { return state.MillisOf(time.Now()) > raised })
+	r.Do(command.FixSet, state.Fix{Unit: alice, Lat: 35, Lon: 120})
+	guest.await(cot.Alert, `lat="30.2"`, "已离开此处")
+	guest.neverGot(`lat="35"`)
+}
+
+func TestAPartnersDeviceLearnsThatItsPleaWasSeen(t *testing.T) {
+	r := newRig(t)
+	guest := r.join(r.pack(wire.TAKRequest{Partner: r.addPartner()}))
+	guest.chat("guantong-duty", "三人被困")
+	m := r.message("三人被困")
+	r.ok(r.desk.Call(r.ctx, "POST", "/messages/"+m.ID.String()+"/receipts", map[string]any{"state": "read"}, nil))
+	guest.await("值班员已看到你的消息：三人被困")
 }

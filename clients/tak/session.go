@@ -34,6 +34,8 @@ type session struct {
 	pings, alerts, positions, changes lane
 
 	writing sync.Mutex
+	// catchingUp keeps word of an earlier alert's end from coming after that of a new alert.
+	catchingUp sync.Mutex
 
 	unnoted map[fusion.ID]state.ToldDrawing // what the record hasn't taken; only the jobs of changes use it
 }

@@ -17,12 +17,18 @@ func (s *survey) findPartners() {
 	s.note(err)
 	s.devices, err = s.view.TAKDevices()
 	s.note(err)
+	s.former, err = s.view.FormerTAKDevices()
+	s.note(err)
+	revoked := slices.DeleteFunc(slices.Clone(s.former), func(d state.TAKDevice) bool {
+		u, err := s.view.Unit(d.Unit) // its number may be another's by now
+		return !s.note(err) || !u.Revoked || u.Name != d.Name
+	})
 	own := map[fusion.Number]bool{}
 	s.others, s.accounts = map[fusion.Number]bool{}, map[fusion.Number]bool{}
 	for _, p := range partners {
 		s.accounts[p.Unit] = p.Kind == state.PartnerAccount
 	}
-	for _, d := range s.devices {
+	for _, d := range append(revoked, s.devices...) {
 		if !d.Partner.IsZero() {
 			s.accounts[d.Unit], s.others[d.Unit] = true, d.Partner != s.Partner.ID
 		}

@@ -93,6 +93,7 @@ type survey struct {
 	err    error
 
 	devices  []state.TAKDevice
+	former   []state.TAKDevice      // ended ones, which have left drawings or alerts
 	others   map[fusion.Number]bool // the devices of other partners
 	accounts map[fusion.Number]bool // the units of all accounts, and of their devices
 }

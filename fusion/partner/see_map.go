@@ -37,6 +37,8 @@ func (s *survey) placedAlerts() ([]state.Alert, error) {
 	for i, a := range list {
 		switch f, err := s.view.Fix(a.Unit); {
 		case !s.note(err):
+		case a.MovedTo(f) && !s.showsAlertAt(a, f): // it would vanish as if it were over
+			list[i].Text = "（求救人已离开此处，现位置超出共享范围，请问值班室）" + a.Text
 		case a.MovedTo(f):
 			list[i].Lat, list[i].Lon, list[i].Text = &f.Lat, &f.Lon, state.MovedNote+a.Text
 		case pointOf(a) == nil && f.At >= a.Raised-maxAge:
@@ -45,6 +47,11 @@ func (s *survey) placedAlerts() ([]state.Alert, error) {
 		}
 	}
 	return list, err
+}
+
+func (s *survey) showsAlertAt(a state.Alert, f state.Fix) bool {
+	a.Lat, a.Lon = &f.Lat, &f.Lon
+	return slices.ContainsFunc(s.scopesOf(state.DisclosedAlerts), func(x scope) bool { return x.showsAlert(a) })
 }
 
 func (s *survey) alerts() (list []DisclosedAlert) {
@@ -77,9 +84,7 @@ func (s *survey) sentDrawings(known []state.Annotation) (list []state.Annotation
 	for _, a := range known {
 		listed[a.ID] = true
 	}
-	former, err := s.view.FormerTAKDevices()
-	s.note(err)
-	for _, d := range append(former, s.devices...) {
+	for _, d := range slices.Concat(s.former, s.devices) {
 		for _, sent := range slices.Backward(d.Sent) { // the newest version first
 			if listed[sent.Annotation] || (!d.Partner.IsZero() && s.Partner.Kind != state.PartnerAccount) {
 				continue

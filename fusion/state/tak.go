@@ -136,7 +136,7 @@ func (c *change) dropTAKDevice(d TAKDevice) {
 	if d.Hash != nil {
 		c.Delete(mumbleSecretKey(d.Hash))
 	}
-	c.keepSentDrawings(d)
+	c.keepAsFormer(d)
 	c.Delete(tTAK.OfID(d.ID), toldDrawingsKey(d.ID))
 	c.emitDeleted("tak_device", d.ID.String())
 	c.leaveTombstone(d.ID)

@@ -109,25 +109,3 @@ func (c *change) drawsForReal(d TAKDevice) bool {
 	user, _ := kv.Get[User](c, tUser.Named(d.User))
 	return !d.Partner.IsZero() || c.saidNoExercise(user.Unit) || c.inRealDanger(user.Unit)
 }
-
-func formerDevicesKey() kv.Key { return tAnnotation.Named("d") }
-
-// keepSentDrawings lets an ending device's drawings stay with their groups. It forgets the former devices whose
-// drawings are all gone.
-func (c *change) keepSentDrawings(d TAKDevice) {
-	isShown := func(sent SentDrawing) bool {
-		stored, _ := kv.Get[storedAnnotation](c, annotationKey(sent.Annotation))
-		return stored.Latest.Annotation.shown()
-	}
-	for _, former := range kv.List[TAKDevice](c, formerDevicesKey()) {
-		if !slices.ContainsFunc(former.Sent, isShown) {
-			c.Delete(formerDevicesKey().ID(former.ID))
-		}
-	}
-	if slices.ContainsFunc(d.Sent, isShown) {
-		c.Save(formerDevicesKey().ID(d.ID), TAKDevice{ID: d.ID, Partner: d.Partner, Sent: d.Sent})
-	}
-}
-
-// FormerTAKDevices lists the ended devices that have left drawings, with only their partners and those drawings.
-func (v *View) FormerTAKDevices() ([]TAKDevice, error) { return all[TAKDevice](v, formerDevicesKey()) }
