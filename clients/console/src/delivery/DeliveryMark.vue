@@ -3,15 +3,19 @@ import type { DeliveryState } from '../wire/types'
 import { toneOf } from './delivery'
 import { deliveryWords } from './words'
 
-defineProps<{ state: DeliveryState; count?: number; reason?: string; needsConfirmation?: boolean }>()
+defineProps<{
+  state: DeliveryState; count?: number; reason?: string; needsConfirmation?: boolean; unverified?: boolean
+}>()
 
 const signs: Record<DeliveryState, string> = { waiting: '…', sent: '→', delivered: '✓', confirmed: '✓✓', unreachable: '✕' }
 </script>
 
 <template>
   <span class="delivery" :class="toneOf(state, needsConfirmation)" :data-delivery="state">
-    <span aria-hidden="true">{{ signs[state] }}</span>
-    {{ deliveryWords.state[state] }}{{ count === undefined ? '' : ` ${count}` }}{{ reason ? ` · ${reason}` : '' }}
+    <span aria-hidden="true">{{ unverified ? '?' : signs[state] }}</span>
+    {{
+      unverified ? deliveryWords.unverified : deliveryWords.state[state]
+    }}{{ count === undefined ? '' : ` ${count}` }}{{ reason ? ` · ${reason}` : '' }}
   </span>
 </template>
 

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
-import type { Counts } from '../wire/types'
+import type { Counts, DeliveryState } from '../wire/types'
 import DeliveryMark from './DeliveryMark.vue'
 import { deliveryStates, meantOf, worstOf, type UnreachedLine } from './delivery'
 import { deliveryWords } from './words'
@@ -25,7 +25,9 @@ const named = computed(() => {
   return all.filter((who) => !props.namedAbove?.includes(who.key)).slice(0, shownAtFirst)
 })
 const folded = computed(() => (props.unreached?.length ?? 0) + (props.more ?? 0) - named.value.length)
-const states = computed(() => deliveryStates.filter((state) => props.tally[state]))
+const unverified = computed(() => props.unreached?.filter((who) => who.unverified).length ?? 0)
+const countOf = (state: DeliveryState) => (props.tally[state] ?? 0) - (state === 'unreachable' ? unverified.value : 0)
+const states = computed(() => deliveryStates.filter((state) => countOf(state) > 0))
 const worst = computed(() => (props.unreached?.length ? 'unreachable' : worstOf(props.tally)))
 </script>
 
@@ -34,19 +36,21 @@ const worst = computed(() => (props.unreached?.length ? 'unreachable' : worstOf(
     <ul v-if="unreached?.length">
       <li v-for="who in named" :key="who.key" :data-unreached="who.key">
         <b>{{ who.name }}</b>
-        <DeliveryMark state="unreachable" :reason="who.reason" />
+        <DeliveryMark state="unreachable" :reason="who.reason" :unverified="who.unverified" />
         <span>{{ who.advice }}</span>
         <slot name="action" :who="who"></slot>
       </li>
-      <li v-if="folded">
+      <li v-if="folded && (named.length || folded > unverified)">
         <button class="plain small more-names" @click="unfolded += AT_ONCE; emit('unfold')">
           {{ named.length ? deliveryWords.more(folded) : deliveryWords.why }}
         </button>
       </li>
     </ul>
-    <p v-if="states.length">
+    <p v-if="states.length || unverified">
+      <DeliveryMark v-if="unverified" state="unreachable" :count="unverified" unverified />
       <DeliveryMark
-        v-for="state in states" :key="state" :state="state" :count="tally[state]" :needs-confirmation="needsConfirmation"
+        v-for="state in states" :key="state" :state="state" :count="countOf(state)"
+        :needs-confirmation="needsConfirmation"
       />
       <small>{{ deliveryWords.meant(meantOf(tally)) }}</small>
     </p>

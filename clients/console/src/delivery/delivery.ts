@@ -7,6 +7,8 @@ export interface UnreachedLine {
   reason: string
   /** The advice for the sender. */
   advice: string
+  /** A partner may well have the text, but only a call can tell. */
+  unverified?: boolean
 }
 
 /** The states in the order in which they are shown, the worst first. */

@@ -16,6 +16,7 @@ export function inWords(x: Unreached): UnreachedLine {
     key: x.site ? `site-${x.site}` : x.unit ?? x.name,
     name: x.people ? words.withPeople(name, x.people) : name,
     reason: words.reason[wasOffline ? 'was_offline' : x.reason] ?? x.reason,
+    unverified: x.reason === 'at_partner' || undefined,
     advice: [words.advice[x.advice], x.telephone].filter(Boolean).join(x.advice === 'call' ? ' ' : ' · '),
   }
 }

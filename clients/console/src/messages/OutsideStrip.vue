@@ -7,6 +7,7 @@ import { stamp } from '../ui/time'
 import { go } from '../ui/view'
 import type { ID, Message } from '../wire/types'
 import AttachedSound from './AttachedSound.vue'
+import { foldCopies } from './copies'
 import { inTurns, useOutside } from './outside'
 import { useMessages } from './store'
 import { textOf } from './text'
@@ -28,9 +29,15 @@ watch(() => outside.unread, (_, before) => {
   }
 })
 onUnmounted(() => justRead.forEach((row) => clearTimeout(row.timer)))
-const rows = computed(() => inTurns([...outside.unread, ...[...justRead.values()].map((row) => row.m)]))
+const copies = computed(() => foldCopies([...outside.unread, ...[...justRead.values()].map((row) => row.m)]))
+const rows = computed(() => inTurns([...copies.value.keys()]))
+const unread = computed(() => [...copies.value.keys()].filter((m) => !justRead.has(m.id)))
+/** A row in view may be outdated by one that isn't. */
+const latestOf = computed(() => new Map(unread.value.map((m) => [m.from, m.at])))
+const hasSequel = (m: Message) => !m.outside && (latestOf.value.get(m.from) ?? 0) > m.at
+const read = (m: Message) => Promise.all([m, ...copies.value.get(m) ?? []].map(outside.read))
 /** Only three rows are in view, so the heading names everybody, the latest first. */
-const writers = computed(() => [...new Set([...outside.unread].sort((a, b) => b.at - a.at).map(outside.senderOf))])
+const writers = computed(() => [...new Set([...unread.value].reverse().map(outside.senderOf))])
 
 /** Opens the thread for an answer. A plea that was sent to another person is answered to its writer. */
 function open(m: Message) {
@@ -46,13 +53,14 @@ function open(m: Message) {
     data-testid="outside-strip"
   >
     <b v-if="rows.length > 1" class="count ellipsis" data-testid="outside-count">
-      {{ $t('warnings.outside.unread', { n: outside.unread.reduce((n, m) => n + (m.outside?.texts ?? 1), 0) }) }}
+      {{ $t('warnings.outside.unread', { n: unread.reduce((n, m) => n + (m.outside?.texts ?? 1), 0) }) }}
       · {{ writers.join('、') }}
     </b>
     <article v-for="m in rows" :key="m.id" :data-testid="`outside-${m.id}`">
       <span v-if="m.exercise" class="chip">{{ $t('exercise.tag') }}</span>
       <RealMark :mark="m.exercise" />
       <b>{{ outside.senderOf(m) }}</b>
+      <span v-if="hasSequel(m)" class="chip bad">{{ $t('warnings.outside.sequel') }}</span>
       <p class="grow">{{ textOf(m) || m.attachments?.[0]?.name }}</p>
       <AttachedSound v-if="m.attachments?.[0]?.type.startsWith('audio/')" class="sound" :file="m.attachments[0]" />
       <b v-if="!record.messages.has(m.id)" class="bad">{{ $t('warnings.outside.held') }}</b>
@@ -61,7 +69,7 @@ function open(m: Message) {
       <button v-if="justRead.has(m.id)" class="small" disabled>
         {{ $t('duty.text_read', { who: record.personOf(justRead.get(m.id)?.by) }) }}
       </button>
-      <button v-else class="small primary" data-testid="outside-read" @click="outside.read(m)">
+      <button v-else class="small primary" data-testid="outside-read" @click="read(m)">
         {{ $t('warnings.outside.read') }}
       </button>
     </article>

@@ -17,7 +17,7 @@ export const zh = {
     by_call: '正在单呼{name}。接通后直接讲话，不要按空格键。', unanswered: '{name}没有接听，可再拨其手机 {number}',
     find_member: '查找本组成员', already: '已是本组成员：{names}',
     activity: { standby: '待命', en_route: '出动', on_scene: '到场', needs_support: '需要支援' },
-    pair: '对讲 {name}', others: '未在组内收听 {n} 人', mobile_only: '手机网页不在线 请拨打手机', mobile_unknown: '手机网页不在线 没有手机号',
+    pair: '对讲 {name}', others: '未在组内收听 {n} 人', mobile_only: '终端不在线 请拨打手机', mobile_unknown: '终端不在线 没有手机号',
     app_only: '应用在线 不能单呼',
     elsewhere: '其他站点人员，请在组内呼叫或致电其站点',
     via: {
@@ -62,8 +62,8 @@ export const en: typeof zh = {
     unanswered: '{name} didn’t answer. Their mobile is {number}',
     find_member: 'Find a member', already: 'Members already: {names}',
     activity: { standby: 'Standby', en_route: 'En route', on_scene: 'On scene', needs_support: 'Needs support' },
-    others: '{n} not listening', mobile_only: 'The phone’s page is offline: call the mobile',
-    mobile_unknown: 'The phone’s page is offline; no mobile number',
+    others: '{n} not listening', mobile_only: 'The device is offline: call the mobile',
+    mobile_unknown: 'The device is offline; no mobile number',
     app_only: 'Online by an app, which takes no calls',
     elsewhere: 'At another site: talk in the group, or call that site',
     via: {

@@ -202,7 +202,7 @@ const warningsZh = {
   },
   outside: {
     title: '短信和北斗来信', stranger: '陌生号码', gathered: '{name}（{n} 条）', read: '已看到',
-    unread: '{n} 条来信未查看，请逐条看完', held: '尚未记录，请笔录',
+    unread: '{n} 条来信未查看，请逐条看完', held: '尚未记录，请笔录', sequel: '另有新消息',
     no_reply: '在这里写的消息不会发到来信人的手机上。要答复，请拨打来信中的号码；北斗卡号请用北斗终端回复。',
   },
   list: { new: '发起叫应', title: '事由', text: '要求（可不填）', start: '开始叫应' },
@@ -496,7 +496,7 @@ const warningsEn: typeof warningsZh = {
   },
   outside: {
     title: 'Texts from outside', stranger: 'Unknown number', gathered: '{name} ({n} texts)', read: 'Seen',
-    unread: '{n} texts are unread', held: 'Not recorded yet: write it down',
+    unread: '{n} texts are unread', held: 'Not recorded yet: write it down', sequel: 'More has followed',
     no_reply: 'A message written here does not reach the telephone that sent a text. To answer, call its number, '
       + 'or write to a Beidou card from a Beidou terminal.',
   },

@@ -205,3 +205,18 @@ it('shows each person’s first plea before anybody’s second', async () => {
   expect(at('outside-strip').textContent).toMatch(/10302、.*10301.*救命0.*救命3.*救命1.*救命2/s)
   hide()
 })
+
+it('gives a plea and its copy to a group one row, and says that more has followed', async () => {
+  useSession().me!.rights = ['talk_anywhere']
+  const plea = { ...message('routine'), text: '伤员三人', plea: {} }
+  await receive({ ...plea, to: [10001], duty_room: true })
+  await receive({ ...plea, id: 'b', at: 2, seq: 2 }, 2)
+  await receive({ ...plea, id: 'c', at: 3, seq: 3, text: '伤员六人' }, 3)
+  vi.stubGlobal('fetch', () => Promise.resolve(new Response('{"held":true}')))
+  const hide = show(OutsideStrip)
+  expect(at('outside-strip').textContent).toMatch(/2 条.*另有新消息.*伤员三人.*伤员六人/s)
+  expect(at('outside-b')).toBeNull()
+  at('outside-read').click()
+  await vi.waitFor(() => expect(at('outside-strip').textContent).not.toContain('伤员三人'))
+  hide()
+})

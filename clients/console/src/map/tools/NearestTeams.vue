@@ -5,6 +5,7 @@ import { useAlerts } from '../../alerts/store'
 import { helpedBy, sendSupport, supportOf } from '../../alerts/support'
 import { useCard } from '../../card/store'
 import { aimWhenMade, muster } from '../../groups/muster'
+import { useMessages } from '../../messages/store'
 import { usePeople } from '../../people/store'
 import { useRecord } from '../../record/store'
 import { useSession } from '../../session/store'
@@ -14,10 +15,12 @@ import Icon from '../../ui/Icon.vue'
 import { now } from '../../ui/time'
 import type { Num } from '../../wire/types'
 import type { Place } from '../geo'
+import { coordinates, way } from '../geo'
 import { ageOf } from '../marker'
 import PlaceWords from '../PlaceWords.vue'
 import { useMap } from '../store'
 import { ago, wayInWords } from '../words'
+import { useTools } from './store'
 import type { Team } from './teams'
 import { nearestTeams } from './teams'
 
@@ -30,6 +33,11 @@ const { busy, run } = useBusy()
 const [LISTED, IN_SIGHT, TICKED] = [8, 5, 3]
 
 const alert = computed(() => useAlerts().open.find((a) => a.unit === props.needy))
+const MOVED_METRES = 100
+const movedTo = computed(() => {
+  const place = alert.value && map.placeOf(alert.value)
+  return place && way(props.at, place).metres > MOVED_METRES ? place : undefined
+})
 const hasSupport = !!alert.value && !!supportOf(alert.value)
 const joinText = `map.nearest.${hasSupport ? 'add' : props.needy ? 'join_with' : 'join'}`
 const cannotHelp = new Set([props.needy, useSession().unit, ...useAlerts().open.map((a) => a.unit)])
@@ -54,13 +62,20 @@ onMounted(() => {
   map.region = [props.at, ...shown.map((team) => team.people[0].at)]
 })
 
+/** Without an alert, nothing else shows the teams which place is meant. */
+function tellPlace(group: Num): Num {
+  const text = t('map.nearest.place', { at: coordinates(props.at) })
+  useMessages().send({ to: [group], text, precedence: 'routine', attachments: [], lifetime: 0, sign: false }, true)
+  return group
+}
+
 const join = () => run(async () => {
   const helpers = ticked.value.flatMap((i) => teams[i].people.map((p) => p.unit))
   const whom = props.needy ? record.nameOf(props.needy) : (await map.landmarkOf(props.at))?.text ?? ''
   const name = t('map.nearest.name', { whom })
   await aimWhenMade(alert.value
     ? sendSupport(alert.value, name, helpers)
-    : muster(name, props.needy ? [props.needy, ...helpers] : helpers))
+    : muster(name, props.needy ? [props.needy, ...helpers] : helpers).then(tellPlace))
   emit('done')
 })
 </script>
@@ -69,6 +84,9 @@ const join = () => run(async () => {
   <small class="dim">
     <b>{{ record.nameOf(needy) }}</b> <PlaceWords :at="at" /> · {{ $t('map.nearest.straight') }}
   </small>
+  <button v-if="movedTo" class="small warn" @click="useTools().findNearest(movedTo, needy)">
+    {{ $t('map.nearest.moved', { way: wayInWords(at, movedTo) }) }}
+  </button>
   <p v-if="!teams.length" class="warn">{{ $t('map.nearest.none') }}</p>
   <ul class="scroll">
     <li v-for="(team, i) in teams" :key="i" data-testid="nearest-team">

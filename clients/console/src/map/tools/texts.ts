@@ -26,6 +26,7 @@ export const zh = {
       order: '向这 {n} 人下达撤离令', near: '{name}一带', elsewhere: '{n} 人属于其他站点，是否在线不详',
     },
     nearest: {
+      moved: '求救人已移动（{way}），按新位置重新查找', place: '需要支援的地点：{at}。是否前往、如何行动，请听值班室安排。',
       find: '就近支援', straight: '直线距离，在线的在前', none: '没有其他报告过位置的人员。', and: '{name}等 {n} 人',
       join: '与这 {n} 支队伍建组对讲', join_with: '把{name}和这 {n} 支队伍建组对讲', name: '支援{whom}', add: '增派这 {n} 支队伍',
       tick: '请勾选要派出的队伍',
@@ -64,6 +65,8 @@ export const en: typeof zh = {
       order: 'Order these {n} to evacuate', near: 'Near {name}', elsewhere: '{n} of other sites may be online too',
     },
     nearest: {
+      moved: 'The caller has moved ({way}): search from there',
+      place: 'Help is needed at {at}. The duty room will say whether and how to go.',
       find: 'Nearest teams', straight: 'straight lines, online first', none: 'Nobody else has reported a location.',
       and: '{name} ({n} people)', join: 'Talk with these {n} teams', join_with: 'Talk with {name} and these {n} teams',
       name: 'Help {whom}', add: 'Add these {n} teams', helping: 'helps {name}', elsewhere: 'other site',
