@@ -22,12 +22,15 @@ const SOUND_EVERY_MS = 10_000
 const DISTRESS = /救|困|埋|伤|死|淹|塌|失联|进水|水进|出不来|快来|支援|危险(?!区)|着火|sos|help/i
 const DENIED = /(?:没有?|未发现|无)(?:人员?|群众)?(?:(?:被困|受伤|失联|伤亡)[和或及、]?)+|不需要支援/g
 
-/** Real messages come before an exercise's, and likely calls for help before the rest. */
-const need = (m: Message) => (m.exercise ? 0 : 2) + (m.plea || DISTRESS.test(m.text.replace(DENIED, '')) ? 1 : 0)
+const inDistress = (m: Message) => DISTRESS.test(m.text.replace(DENIED, ''))
 
-/** Among messages of equal need, those of senders in the address book come first, and then the oldest. */
+/** Real messages come before an exercise's, and likely calls for help before the rest. */
+const need = (m: Message) => (m.exercise ? 0 : 2) + (m.plea || inDistress(m) ? 1 : 0)
+
+/** Among messages of equal need, words of distress come first, then senders in the address book, and then the oldest. */
 export const byNeed = (a: Message, b: Message): number =>
-  need(b) - need(a) || Number(!!b.outside?.name) - Number(!!a.outside?.name) || a.at - b.at
+  need(b) - need(a) || Number(inDistress(b)) - Number(inDistress(a))
+  || Number(!!b.outside?.name) - Number(!!a.outside?.name) || a.at - b.at
 
 /** Gives each writer a row before anybody gets a second one, so that one person's pleas can't hide another's. */
 export function inTurns(all: Message[]): Message[] {
