@@ -135,6 +135,10 @@ func (a *mumbleAccount) Write(ctx context.Context, to []fusion.Number, text stri
 		_, copyErr := a.Write(ctx, nil, text)
 		defer func() { err = cmp.Or(err, copyErr) }()
 	}
+	return a.post(ctx, to, text)
+}
+
+func (a *mumbleAccount) post(ctx context.Context, to []fusion.Number, text string) (held bool, err error) {
 	reply, err := a.server.postMessage(a.request(ctx), func(q *wire.MessageRequest) error {
 		q.To, q.Text = to, text
 		return nil

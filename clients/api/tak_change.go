@@ -21,15 +21,15 @@ func (a *takAccount) Write(ctx context.Context, to []fusion.Number, text string)
 	return a.app.Write(ctx, to, text)
 }
 
-func (a *takAccount) WriteReal(ctx context.Context, to []fusion.Number, text string) (held bool, err error) {
+func (a *takAccount) Tell(ctx context.Context, to []fusion.Number, text string, isReal bool) (held bool, err error) {
 	if err := a.check(); err != nil {
 		return false, err
 	}
 	vis, c := *a.app.vis.Load(), *a.caller()
-	c.writesReal, vis.caller = true, &c
+	c.writesReal, vis.caller = isReal, &c
 	app := mumbleAccount{server: a.server, device: a.app.device, remote: a.app.remote}
 	app.vis.Store(&vis)
-	return app.Write(ctx, to, text)
+	return app.post(ctx, to, text)
 }
 
 func (a *takAccount) Locate(ctx context.Context, p cot.Point) error {
@@ -69,9 +69,11 @@ func (a *takAccount) Draw(ctx context.Context, x state.TAKDrawing) (tak.Drawn, e
 	old, _ := getObject(a.server, (*state.View).Annotation, x.Annotation()) // there may be none
 	d, err := view(a.server, a.refresh)
 	isStale := func(s state.SentDrawing) bool { return s.Annotation == old.ID && !reflect.DeepEqual(s.Shape, x.Shape) }
+	original, known := d.Original(x.Annotation())
+	changed := !known || original.Differs(x.Shape)
 	// Apps repeat their markers. One of an exercise may have become real meanwhile.
-	repeated := len(x.Groups) == 0 && old.Exercise == "" && reflect.DeepEqual(old.AnnotationShape, x.Shape) &&
-		!slices.ContainsFunc(d.Sent, isStale)
+	repeated := !changed && original.Colour == x.Shape.Colour && !old.ID.IsZero() && old.Exercise == "" &&
+		len(x.Groups) == 0 && !slices.ContainsFunc(d.Sent, isStale)
 	if err == nil && !repeated {
 		_, err = a.server.change(a.app.request(ctx), command.TAKDraw, x)
 	}
@@ -79,7 +81,9 @@ func (a *takAccount) Draw(ctx context.Context, x state.TAKDrawing) (tak.Drawn, e
 	if gone != nil {
 		drawn = old
 	}
-	return tak.Drawn{New: old.ID.IsZero(), Real: !drawn.ID.IsZero() && drawn.Exercise == ""}, err
+	return tak.Drawn{New: old.ID.IsZero(), Real: !drawn.ID.IsZero() && drawn.Exercise == "", Changed: changed,
+		Corrected: d.IsCorrected(old), Restored: err == nil && known && !original.Marked && old.ID.IsZero(),
+		Zone: old.Danger}, err
 }
 
 func (a *takAccount) Told() ([]state.ToldDrawing, error) {

@@ -126,7 +126,6 @@ func (a takGuest) Write(ctx context.Context, to []fusion.Number, text string) (h
 	if len(to) == 0 {
 		return a.takAccount.Write(ctx, nil, text)
 	}
-	gate := a.server.deps.Partners
 	sight, err := a.sight()
 	isBarred := func(n fusion.Number) bool {
 		g, _ := sight.Picture.Group(partner.OpaqueID(sight.Partner, "group", n))
@@ -143,6 +142,16 @@ func (a takGuest) Write(ctx context.Context, to []fusion.Number, text string) (h
 		_, copyErr := a.takAccount.Write(ctx, nil, text)
 		defer func() { err = cmp.Or(err, copyErr) }()
 	}
+	return a.Tell(ctx, to, text, true)
+}
+
+// Tell is always real, like all that a partner's device writes.
+func (a takGuest) Tell(ctx context.Context, to []fusion.Number, text string, _ bool) (held bool, _ error) {
+	if len(to) == 0 {
+		return a.takAccount.Write(ctx, nil, text)
+	}
+	gate := a.server.deps.Partners
+	sight, err := a.sight()
 	for _, n := range to {
 		if err == nil {
 			err = gate.Post(ctx, sight, partner.Text{ID: a.server.deps.NewID(), Name: a.device.Name, Text: text,
@@ -152,12 +161,8 @@ func (a takGuest) Write(ctx context.Context, to []fusion.Number, text string) (h
 	return false, gate.Refuse(a.device.Partner, err)
 }
 
-// WriteReal is Write, since all that a partner's device writes is real.
-func (a takGuest) WriteReal(ctx context.Context, to []fusion.Number, text string) (held bool, err error) {
-	return a.Write(ctx, to, text)
-}
-
-// Draw lets a partner draw while it may write in some group, and send drawings to those in which it may.
+// Draw lets a partner draw while it may write in some group, and send drawings to those in which it may. It may
+// always take its own drawings back.
 func (a takGuest) Draw(ctx context.Context, x state.TAKDrawing) (tak.Drawn, error) {
 	sight, err := a.sight()
 	if err != nil {
@@ -170,7 +175,7 @@ func (a takGuest) Draw(ctx context.Context, x state.TAKDrawing) (tak.Drawn, erro
 		}
 	}
 	isBarred := func(n fusion.Number) bool { return !slices.Contains(writable, n) }
-	if len(writable) == 0 || slices.ContainsFunc(x.Groups, isBarred) {
+	if (len(writable) == 0 && len(x.Shape.Points) > 0) || slices.ContainsFunc(x.Groups, isBarred) {
 		return tak.Drawn{}, a.server.deps.Partners.Refuse(a.device.Partner, partner.ErrNotDisclosed)
 	}
 	return a.takAccount.Draw(ctx, x)

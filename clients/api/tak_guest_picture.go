@@ -38,15 +38,15 @@ func disclosedPicture(sight partner.Sight, d state.TAKDevice) tak.Picture {
 }
 
 func disclosedDrawings(sight partner.Sight, d state.TAKDevice) (list []*state.Annotation) {
-	own := make(map[fusion.ID]bool)
+	own := make(map[fusion.ID]fusion.ID)
 	for _, id := range d.Drawings {
-		own[partner.OpaqueID(sight.Partner, "annotation", id)] = true
+		own[partner.OpaqueID(sight.Partner, "annotation", id)] = id
 	}
 	for _, x := range sight.Picture.Annotations {
-		if x.Danger || !own[x.ID] {
-			list = append(list, &state.Annotation{ID: x.ID, Exercise: markIf(x.Exercise),
-				AnnotationShape: state.AnnotationShape{Kind: x.Kind, Points: x.Points, Text: x.Text, Symbol: x.Symbol,
-					Colour: x.Colour, Danger: x.Danger}})
+		shape := state.AnnotationShape{Kind: x.Kind, Points: x.Points, Text: x.Text, Symbol: x.Symbol,
+			Colour: x.Colour, Danger: x.Danger}
+		if lacksDrawing(d, state.Annotation{ID: own[x.ID], AnnotationShape: shape}) {
+			list = append(list, &state.Annotation{ID: x.ID, Exercise: markIf(x.Exercise), AnnotationShape: shape})
 		}
 	}
 	for _, x := range sight.Picture.Incidents {

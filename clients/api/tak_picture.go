@@ -68,17 +68,21 @@ func (a *takAccount) readPicture(v *state.View) (tak.Picture, error) {
 	p.Exercise = site.Exercise
 	annotations, err4 := a.server.cfg.TAK.shared.allAnnotations(v)
 	for i, x := range annotations {
-		if x.About == "" && (x.Danger || !slices.Contains(d.Drawings, x.ID)) { // a pin means nothing without its thing
+		if x.About == "" && lacksDrawing(d, x) { // a pin means nothing without its thing
 			p.Drawings = append(p.Drawings, &annotations[i])
 		}
 	}
 	return p, cmp.Or(err1, err2, err3, err4)
 }
 
-// followed moves an alert along with its caller.
+// lacksDrawing is false for a device's own drawing, until a dispatcher changes it.
+func lacksDrawing(d state.TAKDevice, x state.Annotation) bool {
+	return x.Danger || !slices.Contains(d.Drawings, x.ID) || d.IsCorrected(x)
+}
+
 func followed(v *state.View, x state.Alert) state.Alert {
-	if f, err := v.Fix(x.Unit); err == nil && x.MovedTo(f) {
-		x.Lat, x.Lon, x.Text = &f.Lat, &f.Lon, state.MovedNote+x.Text
+	if f, err := v.Fix(x.Unit); err == nil {
+		return x.Following(f)
 	}
 	return x
 }

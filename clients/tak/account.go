@@ -25,8 +25,8 @@ type Account interface {
 	Locate(context.Context, cot.Point) error
 	// Write posts a message; without recipients, to the duty room. held means that only this node has it yet.
 	Write(ctx context.Context, to []fusion.Number, text string) (held bool, err error)
-	// WriteReal posts a message that is no part of an exercise.
-	WriteReal(ctx context.Context, to []fusion.Number, text string) (held bool, err error)
+	// Tell is Write without a caller's copy to the duty room. A real message is no part of an exercise.
+	Tell(ctx context.Context, to []fusion.Number, text string, isReal bool) (held bool, err error)
 	// Alert calls for help. The group may be 0, and the place nil.
 	Alert(ctx context.Context, group fusion.Number, text string, at *cot.Point) (held bool, err error)
 	// Draw sets or deletes one of the device's own drawings. The account fills in the device.
@@ -41,8 +41,12 @@ type Account interface {
 
 // Drawn describes a drawing in the record.
 type Drawn struct {
-	New  bool
-	Real bool // it is no part of an exercise
+	New       bool
+	Real      bool // it is no part of an exercise
+	Changed   bool // its name or place differs from what the device sent before
+	Corrected bool // a dispatcher had renamed or moved it
+	Restored  bool // a dispatcher had deleted it
+	Zone      bool // a dispatcher has made it a danger zone
 }
 
 // Text is something to show in the app's chat. A TAK app is told the same as a Mumble app.

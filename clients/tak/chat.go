@@ -10,6 +10,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"golang.org/x/text/width"
+
 	"github.com/guantong-net/guantong/clients/mumble"
 	"github.com/guantong-net/guantong/clients/tak/cot"
 	"github.com/guantong-net/guantong/fusion"
@@ -96,6 +98,7 @@ var answerWithNews = regexp.MustCompile(`^收到[\pP\s\pZ]*(\d{3})[\pP\s\pZ]`)
 // confirm reports whether a text was only a confirmation with a code, and so is no message. A bare 收到 confirms
 // nothing, since it could have crossed a newer order.
 func (s *session) confirm(ctx context.Context, text string) bool {
+	text = width.Fold.String(text)
 	match := answer.FindStringSubmatch(text)
 	hasNews := match == nil
 	if hasNews {

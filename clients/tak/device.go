@@ -35,7 +35,7 @@ func (d *device) noteSent(uid string, x shownItem) {
 	if len(d.sent) >= maxSentItems {
 		clear(d.sent) // items that are still shown come back when they are renewed
 	}
-	d.sent[uid] = shownItem{kind: x.kind, zone: x.zone, caller: x.caller}
+	d.sent[uid] = shownItem{kind: x.kind, zone: x.zone, over: x.over, caller: x.caller}
 }
 
 func (d *device) everSent() map[string]shownItem {

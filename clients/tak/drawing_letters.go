@@ -36,11 +36,7 @@ func (s *session) post(ctx context.Context, all letters) (accepted, stored []rea
 				to = append(to, numberOfReader(r))
 			}
 		}
-		write := s.account.Write
-		if !l.to[0].Marked && s.picture.Load().Exercise != "" {
-			write = s.account.WriteReal
-		}
-		held, err := write(ctx, to, l.text)
+		held, err := s.account.Tell(ctx, to, l.text, !l.to[0].Marked && s.picture.Load().Exercise != "")
 		if s.sayOutcome(l.text, held, err); err != nil {
 			continue
 		}

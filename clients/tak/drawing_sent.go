@@ -23,6 +23,7 @@ type sentDrawing struct {
 	toDutyRoom     bool
 	toContacts     bool // it is addressed to others than groups and the duty room
 
+	drawn    Drawn
 	isMarked bool  // it belongs to an exercise
 	refusal  error // why the map doesn't have it
 }
@@ -84,17 +85,19 @@ func (x *sentDrawing) address(dests []cot.Element, p *Picture, writers []contact
 
 // draw puts a drawing on the map. Its words go out even if that fails.
 func (s *session) draw(ctx context.Context, x sentDrawing) {
-	var drawn Drawn
 	p := s.picture.Load()
 	if x.refusal = x.Shape.Check(); x.refusal == nil {
-		drawn, x.refusal = s.changeMap(ctx, x.TAKDrawing)
+		x.drawn, x.refusal = s.changeMap(ctx, x.TAKDrawing)
 	}
-	x.isMarked = !drawn.Real && !x.Real && (x.refusal == nil || p.Exercise != "")
+	x.isMarked = !x.drawn.Real && !x.Real && (x.refusal == nil || p.Exercise != "")
 	if x.refusal != nil {
 		s.say(fmt.Sprintf(textNotDrawn, x.name(), x.whyRefused()))
-	} else if drawn.New {
+	} else if x.drawn.Restored {
+		s.say(fmt.Sprintf(textDrawnAgain, x.name()))
+	} else if x.drawn.New {
 		s.say(fmt.Sprintf(textDrawn, x.name()))
 	}
+	x.toDutyRoom = x.toDutyRoom || x.drawn.Restored || (p.Calling && x.Addressed) // it may say where a caller is
 	s.tellOfDrawing(ctx, x)
 	if x.toContacts && p.Guest {
 		s.say(textNoRemarksToPeople)
@@ -104,12 +107,12 @@ func (s *session) draw(ctx context.Context, x sentDrawing) {
 }
 
 func (s *session) erase(ctx context.Context, x state.TAKDrawing) {
-	_, err := s.changeMap(ctx, x)
+	drawn, err := s.changeMap(ctx, x)
 	if err != nil && fusion.ReasonOf(err) != "annotation_unknown" {
 		s.say(fmt.Sprintf(textNotDeleted, reasonInWords(err)))
 	}
-	if !isZone(err) {
-		s.tellOfDeletion(ctx, x)
+	if !drawn.Zone {
+		s.tellOfDeletion(ctx, x, err != nil && !drawn.New)
 	}
 }
 
@@ -120,9 +123,6 @@ func (s *session) changeMap(ctx context.Context, x state.TAKDrawing) (Drawn, err
 	return s.account.Draw(ctx, x)
 }
 
-// isZone reports whether a change was refused because a dispatcher has made the drawing a danger zone.
-func isZone(refusal error) bool { return fusion.ReasonOf(refusal) == "not_yours" }
-
 func (x sentDrawing) whyRefused() string {
 	if x.Shape.Check() != nil {
 		return whyBadShape
@@ -132,8 +132,8 @@ func (x sentDrawing) whyRefused() string {
 
 func reasonInWords(refusal error) string {
 	switch {
-	case isZone(refusal):
-		return whyZone
+	case fusion.ReasonOf(refusal) == "not_yours":
+		return whyTakenOver
 	case fusion.ReasonOf(refusal) == "too_many_annotations":
 		return whyCrowded
 	case errors.Is(refusal, partner.ErrNotDisclosed):

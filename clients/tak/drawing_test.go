@@ -143,7 +143,7 @@ func TestAGroupFollowsAMarkerThatADispatcherHadDeleted(t *testing.T) {
 	for lat := 36.0; lat <= 42; lat++ {
 		own.draw(cot.Spot, "集合点", lat)
 	}
-	guest.await("更新：“集合点”（36.00000")
+	guest.await("更新：“集合点”（36.00000", "值班室删除过")
 	guest.await("40.00000", "此后的位置请看地图")
 	guest.await(cot.Spot, `lat="42"`)
 	own.send("x", cot.Delete, nil, cot.Tag("link", "uid", "m"))
@@ -190,4 +190,49 @@ func TestADenialAsksTheDutyRoomAboutEarlierCasevacs(t *testing.T) {
 			t.Errorf("%+v", m)
 		}
 	}
+}
+
+func TestADeviceUndoesNoCorrection(t *testing.T) {
+	r := newRig(t)
+	partner := r.addPartner()
+	r.disclose(partner, false)
+	guest, own := r.join(r.pack(wire.TAKRequest{Partner: partner})), r.appOf(alice)
+	expect := func(step string, lat float64) {
+		own.finish(step)
+		if a := look(r, (*state.View).Annotations)[0]; a.Text != "有高压线" || a.Points[0].Lat != lat {
+			t.Errorf("%s: %+v", step, a)
+		}
+	}
+	own.draw(cot.Spot, "起降点", 35, "一组")
+	guest.await(cot.Spot, "起降点")
+	a := look(r, (*state.View).Annotations)[0]
+	a.Text, a.Points[0].Lat = "有高压线", 36
+	r.Do(command.AnnotationSet, state.AnnotationChange{ID: a.ID, Shape: a.AnnotationShape})
+	own.await(cot.Spot, "有高压线")
+	guest.await(cot.Spot, "（值班室已修改，请核实）起降点")
+	own.draw(cot.Spot, "起降点", 35)
+	own.draw(cot.Spot, "起降点", 35, "一组")
+	expect("repeated", 36)
+	own.draw(cot.Spot, "起降点", 37)
+	expect("moved", 37)
+	own.await("已发给值班室、“一组”")
+	own.send("x", cot.Delete, nil, cot.Tag("link", "uid", "m"))
+	expect("deleted", 37)
+	guest.await("仍在地图上")
+	guest.neverGot("高压线")
+}
+
+func TestACallersCasevacReachesTheDutyRoomOnceAndStaysRealInAnExercise(t *testing.T) {
+	r := newRig(t)
+	own := r.appOf(alice)
+	own.alert()
+	own.await("求救已发出")
+	own.draw(casevac, "一号", 35, "一组")
+	if own.finish("先到这里"); len(r.messages()) != 3 {
+		t.Errorf("%+v", r.messages())
+	}
+	r.Do(command.ExerciseBegin, state.ExerciseBeginning{Name: "防汛"})
+	own.await("演练前的标绘")
+	own.draw(casevac, "一号", 36)
+	own.await("这次没有标为演练")
 }

@@ -30,7 +30,7 @@ func (x sentDrawing) chooses(r reader) bool {
 // readers adds this version's new readers to the earlier ones. The duty room comes first.
 func (x sentDrawing) readers(earlier []reader) []reader {
 	all := slices.Clone(earlier)
-	if x.toDutyRoom || x.remarks != "" || isZone(x.refusal) {
+	if x.toDutyRoom || x.remarks != "" || (x.drawn.Changed && (x.drawn.Zone || x.drawn.Corrected)) {
 		all = append(all, reader{})
 	}
 	for _, n := range x.Groups {
@@ -60,7 +60,7 @@ func (x sentDrawing) newsFor(old reader) (next reader, isNews bool) {
 func (x sentDrawing) inWords(old, next reader) string {
 	text := strings.TrimSuffix(fmt.Sprintf("“%s”（%s）：%s", x.name(), x.place, x.remarks), "：")
 	switch {
-	case isZone(x.refusal):
+	case x.drawn.Zone:
 		return textZoneChanged + text
 	case old.Marked && !next.Marked:
 		text = textNowReal + text
@@ -71,9 +71,15 @@ func (x sentDrawing) inWords(old, next reader) string {
 	case x.refusal == nil && !x.isCasevac:
 		text = textDrawnForAll + text
 	}
-	if x.refusal != nil {
+	switch {
+	case x.refusal != nil:
 		text += textNotOnMap
-	} else if next.Moves == maxMoves {
+	case x.drawn.Corrected:
+		text += textWasCorrected
+	case x.drawn.Restored:
+		text += textWasDeleted
+	}
+	if next.Moves == maxMoves {
 		text += textKeepsMoving
 	}
 	return text
@@ -86,7 +92,7 @@ func (s *session) tellOfDrawing(ctx context.Context, x sentDrawing) {
 	)
 	p, told := s.picture.Load(), s.told(x.TAKDrawing)
 	for _, old := range x.readers(told.Readers) {
-		isMeant := isDutyRoom(old) || x.chooses(old) || (!x.Addressed && !isZone(x.refusal))
+		isMeant := isDutyRoom(old) || x.chooses(old) || (!x.Addressed && !x.drawn.Zone)
 		switch next, isNews := x.newsFor(old); {
 		case !isNews:
 		case isMeant && p.reaches(old):
@@ -97,11 +103,7 @@ func (s *session) tellOfDrawing(ctx context.Context, x sentDrawing) {
 	}
 	got, stored := s.post(ctx, letters)
 	if len(stored) > 0 {
-		reply := fmt.Sprintf(textRemarksSent, x.name(), p.namesOf(stored))
-		if !x.Addressed && len(x.readers(told.Readers)) == 1 && isDutyRoom(stored[0]) {
-			reply += textToNoGroup
-		}
-		s.say(reply)
+		s.say(fmt.Sprintf(textRemarksSent, x.name(), p.namesOf(stored)) + x.advice(p, told.Readers))
 	}
 	if len(outdated) > 0 && (x.Addressed || len(letters) > 0) {
 		s.say(fmt.Sprintf(textNotToEarlier, x.name(), p.namesOf(outdated)))
@@ -112,12 +114,30 @@ func (s *session) tellOfDrawing(ctx context.Context, x sentDrawing) {
 	}
 }
 
+// advice says what the sender may not expect of a drawing's messages.
+func (x sentDrawing) advice(p *Picture, earlier []reader) (text string) {
+	mayWrite := slices.ContainsFunc(p.Groups, func(g Group) bool { return g.Member })
+	if all := x.readers(earlier); mayWrite && !x.Addressed && len(all) == 1 && isDutyRoom(all[0]) {
+		text += textToNoGroup
+	}
+	if x.drawn.Corrected && x.refusal == nil {
+		text += textCorrectionStays
+	}
+	if !x.isMarked && p.Exercise != "" {
+		text += textSentAsReal
+	}
+	return text
+}
+
 // tellOfDeletion calls the drawing by the name that each reader knows, since a later one may not be meant for them.
-func (s *session) tellOfDeletion(ctx context.Context, x state.TAKDrawing) {
+func (s *session) tellOfDeletion(ctx context.Context, x state.TAKDrawing, staysOnMap bool) {
 	var letters letters
 	p, told, format := s.picture.Load(), s.told(x), textDeleted
 	if told.Casevac {
 		format = textCasevacDeleted
+	}
+	if staysOnMap {
+		format += textStaysOnMap
 	}
 	for _, r := range told.Readers {
 		if endedWithExercise := r.Marked && p.Exercise == ""; !endedWithExercise && p.reaches(r) {

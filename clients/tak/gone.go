@@ -13,7 +13,7 @@ import (
 func dangersOf(shown map[string]shownItem) map[string]shownItem {
 	dangers := make(map[string]shownItem)
 	for uid, x := range shown {
-		if x.zone || x.kind == cot.Alert {
+		if x.zone || (x.kind == cot.Alert && !x.over) {
 			dangers[uid] = x
 		}
 	}

@@ -16,6 +16,7 @@ type shownItem struct {
 	item   item // nil: it was sent over an earlier connection
 	kind   string
 	zone   bool      // it is a danger zone
+	over   bool      // the device was told that this alert is cleared
 	caller string    // an alert's UnitKey
 	renew  time.Time // zero: never
 }
@@ -42,6 +43,7 @@ func (s *session) paint(ctx context.Context) {
 			})
 			for _, id := range p.Cleared {
 				delete(dangers, Alert{ID: id}.uid())
+				s.device.noteSent(Alert{ID: id}.uid(), shownItem{kind: cot.Alert, over: true})
 			}
 			s.tellOfGroups(before.Groups, &p, lostGroups)
 			if p.Guest {

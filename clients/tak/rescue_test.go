@@ -85,3 +85,10 @@ func TestAPartnersDeviceLearnsThatItsPleaWasSeen(t *testing.T) {
 	r.ok(r.desk.Call(r.ctx, "POST", "/messages/"+m.ID.String()+"/receipts", map[string]any{"state": "read"}, nil))
 	guest.await("值班员已看到你的消息：三人被困")
 }
+
+func TestAnAlertWithoutAPlaceIsShownAtItsCallersLocation(t *testing.T) {
+	r := newRig(t)
+	caller, mate := r.appOf(alice), r.appOf(bob)
+	caller.send("sos", cot.Alert, nil)
+	mate.await(cot.Alert, `lat="30.1"`)
+}

@@ -44,7 +44,8 @@ const (
 	textNoSuchCode   = "没有这个编号的待确认消息：可能已确认、已结束，或编号有误。"
 	textStillWaits   = "这条回复没有确认“%s”。请回复“收到 %s”确认。"
 
-	textExercise     = "演练“%s”进行中：你发出的内容会标为演练，未参演的协同单位收不到。真实险情请写明“不是演练”。"
+	textExercise = "演练“%s”进行中：你的消息和新建的标绘会标为演练，未参演的协同单位收不到。真实险情请写明“不是演练”。" +
+		"演练前的标绘、求救仍是真实的：改动这些标绘，或在真实求救期间发消息，都不标演练。"
 	textExerciseOver = "演练已结束，标为演练的标绘随之删除。其中真实的请重新发送。"
 	textStillMarked  = "你此前在演练中发的标绘和后送请求仍标为演练，其中真实的请重新发送。"
 )
@@ -52,6 +53,9 @@ const (
 // What the sender of a drawing is told.
 const (
 	textDrawn             = "“%s”已标到共用的地图上，值班室和本站人员都能看到。"
+	textDrawnAgain        = "“%s”曾被值班室删除，现已重新标上。请向值班室核实是否还需要它。"
+	textCorrectionStays   = "值班室修改过它，地图上保留值班室写的名称。"
+	textSentAsReal        = "它是真实的标绘，这次没有标为演练；演练请另建标绘。"
 	textRemarksSent       = "“%s”的情况已发给%s。"
 	textDeletionSent      = "删除“%s”的消息已发给%s。"
 	textToNoGroup         = "通话组没有收到这些说明，如有需要请发到组里。"
@@ -63,9 +67,9 @@ const (
 	textNotDrawn          = "“%s”没有标到地图上：%s。"
 
 	whyBadShape  = "没有位置、图形无效，或顶点太多"
-	whyZone      = "它已被设为危险区，只有值班室能修改"
+	whyTakenOver = "值班室已修改它，或已把它设为危险区，请告诉值班室"
 	whyCrowded   = "标绘太多，请先删除不用的"
-	whyReadOnly  = "你方不能在这个组发言，或共享已结束"
+	whyReadOnly  = "你方没有可发言的通话组，或不能在所选的组发言"
 	whyNotStored = "服务器暂时不能保存，请稍后重发"
 )
 
@@ -77,6 +81,9 @@ const (
 	textNowReal        = "此前标为演练，现按真实情况再报："
 	textZoneChanged    = "请值班室核实并修改危险区（地图上仍是原范围）："
 	textNotOnMap       = "（地图没有更新，以这条消息为准）"
+	textWasCorrected   = "（值班室修改过这个标绘，这里是发送人的版本，请核对）"
+	textWasDeleted     = "（值班室删除过这个标绘，现已重新标上，请核对）"
+	textStaysOnMap     = "（它仍在地图上，须由值班室删除）"
 	textKeepsMoving    = "（它在不断移动，此后的位置请看地图）"
 	textDeleted        = "我删除了标绘“%s”。"
 	textCut            = "……［过长，已截断］"

@@ -32,18 +32,14 @@ func (s *survey) locations() (list []DisclosedLocation) {
 
 // placedAlerts puts an alert where its caller last was, if they have moved or it has no place.
 func (s *survey) placedAlerts() ([]state.Alert, error) {
-	const maxAge = state.Millis(3600e3)
 	list, err := s.view.OpenAlerts()
 	for i, a := range list {
 		switch f, err := s.view.Fix(a.Unit); {
 		case !s.note(err):
 		case a.MovedTo(f) && !s.showsAlertAt(a, f): // it would vanish as if it were over
 			list[i].Text = "（求救人已离开此处，现位置超出共享范围，请问值班室）" + a.Text
-		case a.MovedTo(f):
-			list[i].Lat, list[i].Lon, list[i].Text = &f.Lat, &f.Lon, state.MovedNote+a.Text
-		case pointOf(a) == nil && f.At >= a.Raised-maxAge:
-			list[i].Lat, list[i].Lon = &f.Lat, &f.Lon
-			list[i].Text = "（位置取自最后一次定位）" + a.Text // "the place is the last known one"
+		default:
+			list[i] = a.Following(f)
 		}
 	}
 	return list, err
@@ -95,12 +91,20 @@ func (s *survey) sentDrawings(known []state.Annotation) (list []state.Annotation
 				return slices.ContainsFunc(scopes, shows) && to.At >= s.Since[s.id("group", to.Group)]
 			}
 			if s.note(err) && (d.Partner == s.Partner.ID || slices.ContainsFunc(sent.To, reads)) {
+				if d.IsCorrected(a) || a.Danger { // the correction isn't disclosed, but nobody should rely on the original
+					sent.Shape.Text = withCorrectedNote(sent.Shape.Text)
+				}
 				a.AnnotationShape, listed[a.ID] = sent.Shape, true
 				list = append(list, a)
 			}
 		}
 	}
 	return list
+}
+
+func withCorrectedNote(name string) string {
+	text := []rune("（值班室已修改，请核实）" + name)
+	return string(text[:min(len(text), state.MaxAnnotationText)])
 }
 
 func (s *survey) incidents() (list []DisclosedIncident) {

@@ -17,5 +17,14 @@ func (a Alert) MovedTo(f Fix) bool {
 	return degrees*metresPerDegree > scatter+f.Accuracy
 }
 
-// MovedNote stands before the text of an alert that is shown where its caller has moved to.
-const MovedNote = "（求救后已移动，位置取自最后一次定位）"
+// Following puts an alert at its caller's last location, if they have moved or it has no place, and says so.
+func (a Alert) Following(f Fix) Alert {
+	const maxAge = Millis(3600e3)
+	switch {
+	case a.MovedTo(f):
+		a.Lat, a.Lon, a.Text = &f.Lat, &f.Lon, "（求救后已移动，位置取自最后一次定位）"+a.Text
+	case (a.Lat == nil || a.Lon == nil) && f.At >= a.Raised-maxAge:
+		a.Lat, a.Lon, a.Text = &f.Lat, &f.Lon, "（位置取自最后一次定位）"+a.Text
+	}
+	return a
+}

@@ -39,6 +39,8 @@ type TAKDevice struct {
 	Drawings []fusion.ID   `json:"-" cbor:"drawings,omitempty"` // the annotations that it has made
 	Sent     []SentDrawing `json:"-" cbor:"sent,omitempty"`     // those of them that it has sent to groups
 	Added    []GroupSince  `json:"-" cbor:"added,omitempty"`    // a partner's device's groups; some may have ended
+	// Originals keeps its repetitions from undoing what dispatchers have corrected.
+	Originals []OriginalDrawing `json:"-" cbor:"originals,omitempty"`
 	// Hash is the SHA-256 of the secret with which a partner's device logs in by Mumble.
 	Hash []byte `json:"-" cbor:"hash,omitempty"`
 }

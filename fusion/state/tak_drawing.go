@@ -74,7 +74,11 @@ func (c *change) drawByTAK(x TAKDrawing) error {
 	switch {
 	case old.Danger, x.Shape.Danger, x.Shape.About != "":
 		return conflict("not_yours", "only dispatchers change danger zones and pins")
+	case len(x.Shape.Points) == 0 && d.IsCorrected(old):
+		return conflict("not_yours", "only dispatchers delete what they have corrected")
 	case len(x.Shape.Points) == 0:
+		d.forgetOriginal(id)
+		c.Save(tTAK.OfID(d.ID), d)
 		return c.deleteAnnotation(IDKey{ID: id})
 	}
 	d.Drawings = slices.DeleteFunc(d.Drawings, func(other fusion.ID) bool {
@@ -88,9 +92,11 @@ func (c *change) drawByTAK(x TAKDrawing) error {
 	if len(d.Drawings) >= MaxTAKDrawings || (added > 0 && crowded) {
 		return conflict("too_many_annotations", "this device or the map has too many annotations: delete some first")
 	}
-	next := AnnotationChange{ID: id, Shape: x.Shape, Real: x.Real || c.drawsForReal(d)}
-	if err := c.putAnnotation(next, next.Real || !old.shown()); err != nil {
-		return err
+	next := AnnotationChange{ID: id, Shape: d.keepCorrections(old, x.Shape), Real: x.Real || c.drawsForReal(d)}
+	if turnsReal := next.Real && old.Exercise != ""; turnsReal || !reflect.DeepEqual(next.Shape, old.AnnotationShape) {
+		if err := c.putAnnotation(next, next.Real || !old.shown()); err != nil {
+			return err
+		}
 	}
 	if !old.shown() { // it may have been deleted, and its old versions with it
 		d.Sent = slices.DeleteFunc(d.Sent, func(s SentDrawing) bool { return s.Annotation == id })
@@ -99,6 +105,9 @@ func (c *change) drawByTAK(x TAKDrawing) error {
 		}
 	}
 	d.Drawings = append(d.Drawings, id)
+	stored, _ = kv.Get[storedAnnotation](c, annotationKey(id))
+	c.target = stored.Latest.Annotation.auditTarget()
+	d.noteOriginal(id, x.Shape, stored.Latest.Annotation.Exercise != "")
 	d.send(x, c.at())
 	c.Save(tTAK.OfID(d.ID), d)
 	return nil

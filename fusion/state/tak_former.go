@@ -27,7 +27,7 @@ func (c *change) keepAsFormer(d TAKDevice) {
 	}
 	if u, _ := kv.Get[Unit](c, tUnit.Of(d.Unit)); leavesSomething(d) {
 		c.Save(formerDevicesKey().ID(d.ID),
-			TAKDevice{ID: d.ID, Name: u.Name, Partner: d.Partner, Unit: d.Unit, Sent: d.Sent})
+			TAKDevice{ID: d.ID, Name: u.Name, Partner: d.Partner, Unit: d.Unit, Sent: d.Sent, Originals: d.Originals})
 	}
 }
 
