@@ -46,8 +46,8 @@ func (s *session) write(ctx context.Context, room, text string) {
 	case known:
 		held, err := s.account.Write(ctx, to, text)
 		s.sayOutcome(text, held, err)
-		if s.picture.Load().Exercise != "" && (state.Message{Text: text}).DeniesExercise() {
-			s.tellOfMarkedCasevacs(ctx)
+		if err == nil {
+			s.explainMark(ctx, to, text)
 		}
 	case (state.Message{Text: text}).HasHelpWords():
 		held, err := s.account.Write(ctx, nil, text)
@@ -55,6 +55,19 @@ func (s *session) write(ctx context.Context, room, text string) {
 	default:
 		s.account.Refused(UnknownRoom)
 		s.say(textNoSuchRoom + excerpt(text))
+	}
+}
+
+// explainMark follows a text that was written during an exercise, if real danger may be at hand.
+func (s *session) explainMark(ctx context.Context, to []fusion.Number, text string) {
+	p := s.picture.Load()
+	toGroup := slices.ContainsFunc(p.Groups, func(g Group) bool { return slices.Contains(to, g.Number) })
+	switch {
+	case p.Exercise == "":
+	case state.Message{Text: text}.DeniesExercise():
+		s.tellOfMarkedCasevacs(ctx)
+	case toGroup && !p.Calling && slices.ContainsFunc(p.Alerts, func(a Alert) bool { return !a.Exercise }):
+		s.say(textWasMarked)
 	}
 }
 
@@ -92,8 +105,8 @@ func (s *session) recipients(room string) (to []fusion.Number, known bool) {
 // answer matches 收到 ("received"), with or without a code.
 var answer = regexp.MustCompile(`^收到[\pP\s\pZ]*(\d{3})?[\pP\s]*$`)
 
-// answerWithNews matches a confirmation that goes on with a report, which is also a message.
-var answerWithNews = regexp.MustCompile(`^收到[\pP\s\pZ]*(\d{3})[\pP\s\pZ]`)
+// answerWithNews matches an answer that goes on with a report, which is also a message.
+var answerWithNews = regexp.MustCompile(`^收到[\pP\s\pZ]*(\d{3})?[\pP\s\pZ]`)
 
 // confirm reports whether a text was only a confirmation with a code, and so is no message. A bare 收到 confirms
 // nothing, since it could have crossed a newer order.

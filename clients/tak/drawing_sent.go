@@ -20,6 +20,7 @@ type sentDrawing struct {
 	place, remarks string
 	isCasevac      bool
 	people         []fusion.Number
+	unknown        []string // the names that fit no contact, or several
 	toDutyRoom     bool
 	toContacts     bool // it is addressed to others than groups and the duty room
 
@@ -57,28 +58,24 @@ func (x sentDrawing) name() string { return cmp.Or(x.Shape.Text, nameDrawing) }
 // address finds the groups and the people to whom the user has sent a drawing.
 func (x *sentDrawing) address(dests []cot.Element, p *Picture, writers []contact) {
 	x.Addressed = len(dests) > 0
-	names := func(c contact) bool {
-		before := len(dests)
-		dests = slices.DeleteFunc(dests, func(dest cot.Element) bool {
-			return dest.Attr("callsign") == c.name || dest.Attr("uid") == c.id
-		})
-		return len(dests) < before
-	}
-	for _, g := range p.Groups {
-		if names(contact{uidPrefix + g.Key, g.Name}) {
-			x.Groups = append(x.Groups, g.Number)
-		}
-	}
-	x.toDutyRoom = names(contact{uidDutyRoom, nameDutyRoom})
-	if x.toContacts = len(dests) > 0; p.Guest || !x.toContacts {
+	if !x.Addressed {
 		return
 	}
-	for _, u := range p.Units {
-		writers = append(writers, contact{u.uid(), marked(u.Name, u.Exercise)})
-	}
-	for _, c := range writers {
-		if n, ours := numberOf(c.id); ours && names(c) {
-			x.people = append(x.people, n)
+	contacts := p.contacts(writers)
+	for _, dest := range dests {
+		uid, found := addressee(dest, contacts)
+		switch i := slices.IndexFunc(p.Groups, func(g Group) bool { return uidPrefix+g.Key == uid }); {
+		case !found:
+			x.unknown = append(x.unknown, "“"+cmp.Or(dest.Attr("callsign"), nameChosen)+"”")
+		case uid == uidDutyRoom:
+			x.toDutyRoom = true
+		case i < 0:
+			x.toContacts = true
+			if n, ours := numberOf(uid); ours && !p.Guest {
+				x.people = append(x.people, n)
+			}
+		case !slices.Contains(x.Groups, p.Groups[i].Number):
+			x.Groups = append(x.Groups, p.Groups[i].Number)
 		}
 	}
 }
@@ -99,6 +96,7 @@ func (s *session) draw(ctx context.Context, x sentDrawing) {
 	}
 	x.toDutyRoom = x.toDutyRoom || x.drawn.Restored || (p.Calling && x.Addressed) // it may say where a caller is
 	s.tellOfDrawing(ctx, x)
+	s.sayOf(x.unknown, textNoSuchContact)
 	if x.toContacts && p.Guest {
 		s.say(textNoRemarksToPeople)
 	} else if x.toContacts {

@@ -236,3 +236,17 @@ func TestACallersCasevacReachesTheDutyRoomOnceAndStaysRealInAnExercise(t *testin
 	own.draw(casevac, "一号", 36)
 	own.await("这次没有标为演练")
 }
+
+func TestAMarkerGoesToNoNamesake(t *testing.T) {
+	r := newRig(t)
+	r.Do(command.GroupSet, state.Group{Number: 11777, Name: "一组", Kind: state.TalkGroup})
+	r.Do(command.MemberSet, state.Member{Group: 11777, Unit: alice})
+	own := r.appOf(alice)
+	own.await(`callsign="一组 #11001"`)
+	own.draw(cot.Spot, "北桥", 35, "一组")
+	own.await("没有发给“一组”")
+	own.draw(cot.Spot, "北桥", 35, "一组 #11777")
+	if m := r.message("北桥"); m.To[0] != 11777 || len(r.messages()) != 1 {
+		t.Errorf("%+v", r.messages())
+	}
+}

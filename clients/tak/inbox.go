@@ -84,7 +84,7 @@ func (s *session) showOnce(t Text) {
 		return
 	}
 	from, group, writer := contact{uidDutyRoom, nameDutyRoom}, "", cmp.Or(t.Sender, t.From.String())
-	groups := s.picture.Load().Groups
+	groups := s.groupsWith(t.Group)
 	if i := slices.IndexFunc(groups, func(g Group) bool { return g.Number == t.Group }); i >= 0 {
 		from, group = contact{uidPrefix + groups[i].Key, groups[i].Name}, groups[i].Name
 	}
@@ -112,6 +112,18 @@ func (s *session) showOnce(t Text) {
 		body += fmt.Sprintf(textHowToConfirm, mumble.CodeOf(t))
 	}
 	s.send(s.chat(id, from, marked(body, t.Exercise != "")))
+}
+
+// groupsWith reads the groups anew if it lacks one, since a new group's first text comes before the next picture.
+func (s *session) groupsWith(n fusion.Number) []Group {
+	groups := s.picture.Load().Groups
+	if n == 0 || slices.ContainsFunc(groups, func(g Group) bool { return g.Number == n }) {
+		return groups
+	}
+	jobs.Poke(s.repaint)
+	p, _ := s.account.Picture() // otherwise the text comes from the duty room
+	p.makeNamesUnique()
+	return p.Groups
 }
 
 func namesOf(groups []Group, numbers []fusion.Number) (names []string) {

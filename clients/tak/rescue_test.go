@@ -92,3 +92,16 @@ func TestAnAlertWithoutAPlaceIsShownAtItsCallersLocation(t *testing.T) {
 	caller.send("sos", cot.Alert, nil)
 	mate.await(cot.Alert, `lat="30.1"`)
 }
+
+func TestAHelperLearnsThatAnExerciseHasMarkedTheirText(t *testing.T) {
+	r := newRig(t)
+	caller, mate := r.appOf(alice), r.appOf(bob)
+	caller.alert()
+	mate.await(cot.Alert)
+	r.Do(command.ExerciseBegin, state.ExerciseBeginning{Name: "防汛"})
+	mate.await("每条都要写")
+	mate.chat("guantong-11001", "别走东边")
+	if mate.await("这条消息标为了演练"); r.message("别走东边").Exercise == "" {
+		t.Error("it has no mark")
+	}
+}

@@ -47,6 +47,7 @@ func newSession(g *Gateway, conn *tls.Conn, id fusion.ID, account Account, first
 	s := &session{gateway: g, conn: conn, id: id, account: account, isFeed: first.Feed,
 		introduced: make(chan struct{}, 1), repaint: make(chan struct{}, 1),
 		pings: make(lane, 1), alerts: make(lane, 1), positions: make(lane, 1), changes: make(lane, maxQueued)}
+	first.makeNamesUnique()
 	s.picture.Store(&first)
 	return s
 }

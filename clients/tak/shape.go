@@ -53,9 +53,18 @@ func placeInWords(e cot.Event, s state.AnnotationShape) string {
 	case s.Kind == "point":
 		return degrees(first.Lat, first.Lon)
 	case s.Kind == "area":
-		return "范围见地图，其一角在 " + degrees(first.Lat, first.Lon)
+		return extentInWords(s.Points)
 	}
 	return "起点 " + degrees(first.Lat, first.Lon) + "，终点 " + degrees(last.Lat, last.Lon)
+}
+
+func extentInWords(corners []state.AnnotationPoint) string {
+	low, high := corners[0], corners[0]
+	for _, p := range corners {
+		low.Lat, low.Lon = min(low.Lat, p.Lat), min(low.Lon, p.Lon)
+		high.Lat, high.Lon = max(high.Lat, p.Lat), max(high.Lon, p.Lon)
+	}
+	return fmt.Sprintf("区域在纬度 %.5f 至 %.5f、经度 %.5f 至 %.5f 之间", low.Lat, high.Lat, low.Lon, high.Lon)
 }
 
 func degrees(lat, lon float64) string { return fmt.Sprintf("%.5f, %.5f", lat, lon) }
