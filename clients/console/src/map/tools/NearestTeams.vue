@@ -3,6 +3,7 @@ import { computed, onMounted, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useAlerts } from '../../alerts/store'
 import { helpedBy, sendSupport, supportOf } from '../../alerts/support'
+import { useAnnotations } from '../../annotations/store'
 import { useCard } from '../../card/store'
 import { aimWhenMade, muster } from '../../groups/muster'
 import { useMessages } from '../../messages/store'
@@ -20,6 +21,7 @@ import { ageOf } from '../marker'
 import PlaceWords from '../PlaceWords.vue'
 import { useMap } from '../store'
 import { ago, wayInWords } from '../words'
+import { contains, shapeOf } from './area'
 import { useTools } from './store'
 import type { Team } from './teams'
 import { nearestTeams } from './teams'
@@ -64,7 +66,8 @@ onMounted(() => {
 
 /** Without an alert, nothing else shows the teams which place is meant. */
 function tellPlace(group: Num): Num {
-  const text = t('map.nearest.place', { at: coordinates(props.at) })
+  const inZone = useAnnotations().list.some((a) => a.danger && contains(shapeOf('polygon', a.points), props.at))
+  const text = t('map.nearest.place', { at: coordinates(props.at) + (inZone ? t('map.nearest.in_zone') : '') })
   useMessages().send({ to: [group], text, precedence: 'routine', attachments: [], lifetime: 0, sign: false }, true)
   return group
 }
