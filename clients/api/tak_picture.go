@@ -65,7 +65,8 @@ func (a *takAccount) readPicture(v *state.View) (tak.Picture, error) {
 	}
 	addTasks(v, &p, alerts)
 	site, _ := v.Site()
-	p.Exercise = site.Exercise
+	p.Exercise, p.LastExercise = site.Exercise, a.lastExercise(v)
+	p.InDanger = slices.ContainsFunc(alerts, func(x state.Alert) bool { return x.Unit == p.Unit && x.Exercise == "" })
 	annotations, err4 := a.server.cfg.TAK.shared.allAnnotations(v)
 	for i, x := range annotations {
 		if x.About == "" && lacksDrawing(d, x) { // a pin means nothing without its thing
@@ -73,6 +74,15 @@ func (a *takAccount) readPicture(v *state.View) (tak.Picture, error) {
 		}
 	}
 	return p, cmp.Or(err1, err2, err3, err4)
+}
+
+// lastExercise is zero if it ended before the device was made, or so long ago that its end is no news.
+func (a *takAccount) lastExercise(v *state.View) state.Exercise {
+	since := max(a.device.At, msOf(a.server.deps.Now().AddDate(0, 0, -7)))
+	if list, _ := v.Exercises(0, 0, fusion.ID{}, 1); len(list) > 0 && (list[0].Ended == 0 || list[0].Ended >= since) {
+		return list[0]
+	}
+	return state.Exercise{}
 }
 
 // lacksDrawing is false for a device's own drawing, until a dispatcher changes it.

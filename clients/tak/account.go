@@ -67,6 +67,9 @@ type Picture struct {
 	Cleared  []fusion.ID         // alerts whose end Texts tell of
 	Drawings []*state.Annotation // without its own
 	Texts    []Text              // those that no event brings
+
+	InDanger     bool           // the person has a real alert open
+	LastExercise state.Exercise // the present one, or one that has ended lately
 }
 
 // Group is a group whose messages a device gets.

@@ -48,6 +48,7 @@ func (s *session) write(ctx context.Context, room, text string) {
 		s.sayOutcome(text, held, err)
 		if err == nil {
 			s.explainMark(ctx, to, text)
+			s.copyCaveat(ctx, to, text)
 		}
 	case (state.Message{Text: text}).HasHelpWords():
 		held, err := s.account.Write(ctx, nil, text)
@@ -55,19 +56,6 @@ func (s *session) write(ctx context.Context, room, text string) {
 	default:
 		s.account.Refused(UnknownRoom)
 		s.say(textNoSuchRoom + excerpt(text))
-	}
-}
-
-// explainMark follows a text that was written during an exercise, if real danger may be at hand.
-func (s *session) explainMark(ctx context.Context, to []fusion.Number, text string) {
-	p := s.picture.Load()
-	toGroup := slices.ContainsFunc(p.Groups, func(g Group) bool { return slices.Contains(to, g.Number) })
-	switch {
-	case p.Exercise == "":
-	case state.Message{Text: text}.DeniesExercise():
-		s.tellOfMarkedCasevacs(ctx)
-	case toGroup && !p.Calling && slices.ContainsFunc(p.Alerts, func(a Alert) bool { return !a.Exercise }):
-		s.say(textWasMarked)
 	}
 }
 
@@ -142,4 +130,13 @@ func (s *session) confirm(ctx context.Context, text string) bool {
 		s.say(reply)
 	}
 	return code != "" && !hasNews
+}
+
+// copyCaveat brings the duty room a confirmation's further words, which the order's card doesn't show.
+func (s *session) copyCaveat(ctx context.Context, to []fusion.Number, text string) {
+	match := answerWithNews.FindStringSubmatch(width.Fold.String(text))
+	if hasCopy := len(to) == 0 || s.picture.Load().Calling; !hasCopy && match != nil && match[1] != "" {
+		held, err := s.account.Write(ctx, nil, text)
+		s.sayOutcome(text, held, err)
+	}
 }

@@ -1,6 +1,7 @@
 package tak_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/guantong-net/guantong/clients/tak/cot"
@@ -185,7 +186,7 @@ func TestADenialAsksTheDutyRoomAboutEarlierCasevacs(t *testing.T) {
 	own.draw(casevac, "一号", 35)
 	own.chat("guantong-duty", "不是演练")
 	own.draw(casevac, "一号", 35)
-	for _, text := range []string{"后送请求“一号”仍标为演练", "现按真实情况再报：“一号”"} {
+	for _, text := range []string{"后送请求“一号”仍标为演练", "请核实是否真实）“一号”"} {
 		if m := r.message(text); m.Exercise != "" || m.Plea == nil {
 			t.Errorf("%+v", m)
 		}
@@ -249,4 +250,26 @@ func TestAMarkerGoesToNoNamesake(t *testing.T) {
 	if m := r.message("北桥"); m.To[0] != 11777 || len(r.messages()) != 1 {
 		t.Errorf("%+v", r.messages())
 	}
+}
+
+func TestARealCallersMarkedCasevacDoesNotGoUnnoticed(t *testing.T) {
+	r := newRig(t)
+	pack := r.pack(wire.TAKRequest{Unit: alice})
+	r.Do(command.ExerciseBegin, state.ExerciseBeginning{Name: "防汛"})
+	own := r.join(pack)
+	own.alert()
+	own.await("求救已发出")
+	own.draw(casevac, "坠崖", 35)
+	own.finish("先到这里")
+	r.Do(command.AlertReal, state.IDKey{ID: look(r, (*state.View).OpenAlerts)[0].ID})
+	if a := look(r, (*state.View).OpenAlerts)[0]; !strings.Contains(a.Text, "后送请求标为演练") {
+		t.Errorf("%+v", a)
+	}
+	own.await("按真实险情处理", "仍标为演练")
+
+	r.Do(command.ExerciseEnd, state.IDKey{ID: look(r, (*state.View).PresentExercise).ID})
+	own = r.join(pack)
+	own.await("演练“防汛”已结束")
+	own.draw(casevac, "坠崖", 35)
+	own.await("不再标为演练")
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// A drawing also travels as a message, for those who have no map. Whoever has got such a message gets another when it
-// no longer holds, unless the user has chosen others for that change. Apps repeat their markers, which sends nothing.
+// A drawing also travels as a message, for those who have no map. Its readers get another when it no longer
+// holds, unless the user has chosen others for that change. Apps repeat their markers, which sends nothing.
 
 type reader = state.DrawingReader
 
@@ -123,7 +123,9 @@ func (x sentDrawing) advice(p *Picture, earlier []reader) (text string) {
 	if x.drawn.Corrected && x.refusal == nil {
 		text += textCorrectionStays
 	}
-	if !x.isMarked && p.Exercise != "" {
+	if wasMarked := slices.ContainsFunc(earlier, func(r reader) bool { return r.Marked }); wasMarked && !x.isMarked {
+		text += textNoLongerMarked
+	} else if !x.isMarked && p.Exercise != "" {
 		text += textSentAsReal
 	}
 	return text
@@ -151,21 +153,6 @@ func (s *session) tellOfDeletion(ctx context.Context, x state.TAKDrawing, staysO
 	if len(told.Readers) > 0 {
 		told.Readers = nil
 		s.noteTold(ctx, told, len(stored) < len(got))
-	}
-}
-
-// tellOfMarkedCasevacs follows the user's 不是演练. Only people can tell which of the earlier casualties it means.
-func (s *session) tellOfMarkedCasevacs(ctx context.Context) {
-	var names []string
-	all, _ := s.account.Told() // the user is asked to send them again in any case
-	for _, told := range all {
-		if i := slices.IndexFunc(told.Readers, isDutyRoom); told.Casevac && i >= 0 && told.Readers[i].Marked {
-			names = append(names, "“"+told.Readers[i].Name+"”")
-		}
-	}
-	if s.say(textStillMarked); len(names) > 0 {
-		text := fmt.Sprintf(textCasevacsMarked, excerpt(strings.Join(names, "、")))
-		s.post(ctx, letters{{text: text, to: []reader{{}}}})
 	}
 }
 

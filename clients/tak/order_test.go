@@ -63,7 +63,7 @@ func TestAnOrderThatEndedWhileADeviceWasAwayComesAndIsConfirmedWithAReport(t *te
 	r.Do(command.MessagePost, state.Message{From: carol, To: order.To(), Text: "改走隧道", Precedence: fusion.Flash,
 		At: state.MillisOf(time.Now()) + 1})
 	app.await("改走隧道")
-	app.chat("guantong-duty", width.Widen.String(regexp.MustCompile(`收到 \d{3}`).FindString(text))+"，还有两人")
+	app.chat("guantong-11001", width.Widen.String(regexp.MustCompile(`收到 \d{3}`).FindString(text))+"，还有两人")
 	app.await("已确认", "改走隧道")
-	r.message("还有两人")
+	r.until("the duty room has the report", func() bool { return r.message("还有两人").DutyRoom })
 }

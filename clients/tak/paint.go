@@ -2,7 +2,6 @@ package tak
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"reflect"
 	"time"
@@ -24,7 +23,7 @@ type shownItem struct {
 // paint keeps the device's map equal to its picture, and ends the connection when the device ends.
 func (s *session) paint(ctx context.Context) {
 	shown := s.device.everSent()
-	toldExercise, lostGroups := "", map[string]bool{}
+	toldExercise, lostGroups := exerciseNews{}, map[string]bool{}
 	jobs.Poke(s.repaint)
 	for range jobs.EveryOrPoked(ctx, paintEvery, s.repaint) {
 		p, err := s.account.Picture()
@@ -54,22 +53,10 @@ func (s *session) paint(ctx context.Context) {
 			}
 			if s.takesTexts.Load() {
 				s.show(p.Texts...)
-				toldExercise = s.tellOfExercise(toldExercise, p.Exercise)
+				s.tellOfExercise(&toldExercise, &p)
 			}
 		}
 	}
-}
-
-// tellOfExercise says when one begins and ends, and returns the present one.
-func (s *session) tellOfExercise(told, present string) string {
-	switch present {
-	case told:
-	case "":
-		s.say(textExerciseOver)
-	default:
-		s.say(fmt.Sprintf(textExercise, present))
-	}
-	return present
 }
 
 // difference returns the events that turn shown into wanted, removals first, and updates shown.

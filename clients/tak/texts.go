@@ -44,18 +44,23 @@ const (
 	textNoSuchCode   = "没有这个编号的待确认消息：可能已确认、已结束，或编号有误。"
 	textStillWaits   = "这条回复没有确认“%s”。请回复“收到 %s”确认。"
 
-	textExercise = "演练“%s”进行中：你的消息和新建的标绘会标为演练，未参演的协同单位收不到。真实险情请写明“不是演练”，每条都要写。" +
-		"演练前的标绘及其改动仍是真实的。你本人正在真实求救时，你发的内容也是真实的。"
-	textWasMarked    = "现在有真实求救，而你这条消息标为了演练，未参演的协同单位收不到。如与真实救援有关，请加上“不是演练”重发。"
-	textExerciseOver = "演练已结束，标为演练的标绘随之删除。其中真实的请重新发送。"
-	textStillMarked  = "你此前在演练中发的标绘和后送请求仍标为演练，其中真实的请重新发送。"
+	textExercise = "演练“%s”进行中：你的消息和新建的标绘会标为演练，未参演的协同单位收不到（同在临时组的除外）。" +
+		"真实险情请写明“不是演练”，每条都要写。" +
+		"演练前的标绘及其改动仍是真实的。你本人正在真实求救时，你新发的内容也是真实的。"
+	textWasMarked = "现在有真实求救，而你这条消息标为了演练，未参演的协同单位收不到（同在临时组的除外）。" +
+		"如与真实救援有关，请加上“不是演练”重发。"
+	textExerciseOver = "演练“%s”已结束，此后你发的内容都是真实的。标为演练的标绘和后送请求已从共用的地图上删除：" +
+		"真实的请重新发送，其余的请在本机删除。"
+	textInDanger    = "你的求救按真实险情处理。"
+	textStillMarked = "你此前在演练中发的标绘和后送请求仍标为演练，其中真实的请重新发送。"
 )
 
-// What the sender of a drawing is told.
+// Replies to a drawing's sender.
 const (
 	textDrawn             = "“%s”已标到共用的地图上，值班室和本站人员都能看到。"
 	textDrawnAgain        = "“%s”曾被值班室删除，现已重新标上。请向值班室核实是否还需要它。"
 	textCorrectionStays   = "值班室修改过它，地图上保留值班室写的名称。"
+	textNoLongerMarked    = "这次它不再标为演练。如果它只是演练内容，请马上告诉值班室。"
 	textSentAsReal        = "它是真实的标绘，这次没有标为演练；演练请另建标绘。"
 	textRemarksSent       = "“%s”的情况已发给%s。"
 	textDeletionSent      = "删除“%s”的消息已发给%s。"
@@ -75,12 +80,12 @@ const (
 	whyNotStored = "服务器暂时不能保存，请稍后重发"
 )
 
-// What is written about a drawing in its sender's name.
+// Parts of the messages that go out in the name of a drawing's sender.
 const (
 	textDrawnForAll    = "我在地图上标了"
 	textUpdate         = "更新："
 	textRenamed        = "原“%s”改为"
-	textNowReal        = "此前标为演练，现按真实情况再报："
+	textNowReal        = "（此前标为演练，这次没有演练标记，请核实是否真实）"
 	textZoneChanged    = "请值班室核实并修改危险区（地图上仍是原范围）："
 	textNotOnMap       = "（地图没有更新，以这条消息为准）"
 	textWasCorrected   = "（值班室修改过这个标绘，这里是发送人的版本，请核对）"

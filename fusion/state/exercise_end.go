@@ -89,6 +89,9 @@ func (c *change) replaceByRealAlert(old Alert, id fusion.ID) {
 	actual := old
 	actual.Exercise, actual.Pressed = "", cmp.Or(old.Pressed, old.Raised)
 	actual.Text = strings.ReplaceAll(old.Text, mayBeRealNote, "")
+	if c.hasMarkedDrawings(old.Unit) {
+		actual.Text = addLine(actual.Text, markedDrawingsNote)
+	}
 	c.replaceAlert(old, actual, id)
 	old, _ = kv.Get[Alert](c, tAlert.OfID(old.ID))
 	old.ClearedBy, old.Result = c.cmd.By, MadeReal

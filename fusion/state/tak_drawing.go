@@ -118,3 +118,17 @@ func (c *change) drawsForReal(d TAKDevice) bool {
 	user, _ := kv.Get[User](c, tUser.Named(d.User))
 	return !d.Partner.IsZero() || c.saidNoExercise(user.Unit) || c.inRealDanger(user.Unit)
 }
+
+// markedDrawingsNote stands in an alert that has turned out to be real. Only people can tell which drawings are too.
+const markedDrawingsNote = "（此人此前的标绘或后送请求标为演练，随演练结束删除，请核实是否真实）"
+
+func (c *change) hasMarkedDrawings(unit fusion.Number) bool {
+	isMarked := func(id fusion.ID) bool {
+		stored, _ := kv.Get[storedAnnotation](c, annotationKey(id))
+		return stored.Latest.Annotation.shown() && stored.Latest.Annotation.Exercise != ""
+	}
+	return slices.ContainsFunc(kv.List[TAKDevice](c, tTAK.Key()), func(d TAKDevice) bool {
+		user, _ := kv.Get[User](c, tUser.Named(d.User))
+		return user.Unit == unit && slices.ContainsFunc(d.Drawings, isMarked)
+	})
+}

@@ -77,7 +77,7 @@ const exerciseZh = {
   banner: '演练 · {name} · 演练', mark: '演练 {name}', label: '演练名称', hint: '例如：2026 年度防汛演练',
   start: '开始演练', stop: '结束演练', tag: '演练', real: '非演练', real_now: '非演练：{what}',
   real_more: '{what} 等 {n} 项', real_alert: '{who} 的紧急求救',
-  end_ask: '结束演练？演练中的预案、预警、撤离令和导调求救随之结束，各网关恢复正常。',
+  end_ask: '结束演练？演练中的预案、预警、撤离令和导调求救随之结束，标为演练的标绘（含后送请求）随之删除，各网关恢复正常。',
   end_refused: '演练没有结束：{why}。此时发出的撤离令仍标为“演练”；真实情况请用通话和电话口头下达，并说明“这不是演练”。',
   end_keeps: '人员发出的求救可能是真的，不会自动解除，请逐条核实。',
   in_force: '当前有真实情况：{what}。演练期间，未参加演练的网关不转发本站的话音、撤离信号和消息。请确认仍要演练。',
@@ -196,7 +196,8 @@ const exerciseEn: typeof exerciseZh = {
   real: 'NOT AN EXERCISE', real_now: 'NOT AN EXERCISE: {what}', real_more: '{what} ({n} in all)',
   real_alert: 'Emergency of {who}',
   end_ask: 'End the exercise? Its plans, warnings, orders and scripted alerts end too, '
-    + 'and all gateways work as usual again. ',
+    + 'and all gateways work as usual again. '
+    + 'Its drawings and CASEVACs are deleted. ',
   end_refused: 'The exercise has not ended: {why}. Orders are still marked as part of it. Give real ones by voice '
     + 'and telephone, and say that this is no exercise.',
   end_keeps: 'Alerts that people have raised may be real. They stay open: check each one.',
