@@ -27,7 +27,7 @@ const inDistress = (m: Message) => DISTRESS.test(m.text.replace(DENIED, ''))
 /** Real messages come before an exercise's, and likely calls for help before the rest. */
 const need = (m: Message) => (m.exercise ? 0 : 2) + (m.plea || inDistress(m) ? 1 : 0)
 
-/** Among messages of equal need, words of distress come first, then senders in the address book, and then the oldest. */
+/** Among messages of equal need, words of distress come first, then senders in the address book, then the oldest. */
 export const byNeed = (a: Message, b: Message): number =>
   need(b) - need(a) || Number(inDistress(b)) - Number(inDistress(a))
   || Number(!!b.outside?.name) - Number(!!a.outside?.name) || a.at - b.at

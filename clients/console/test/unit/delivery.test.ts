@@ -26,4 +26,10 @@ describe('a delivery', () => {
     const text = render({ tally: { confirmed: 2, unreachable: 1 }, unreached }).textContent ?? ''
     expect(text.replace(/\s+/g, '')).toBe('古市镇✕无法送达·链路中断请电话通知✕无法送达1✓✓已确认2共3')
   })
+
+  it('counts a partner that may have the text apart from those who are not reached', () => {
+    const unreached = [{ key: 3, name: '武警', reason: '没有回执', advice: '请打电话', unverified: true }]
+    const text = render({ tally: { unreachable: 2 }, unreached }).textContent ?? ''
+    expect(text.replace(/\s+/g, '')).toBe('武警?待核实·没有回执请打电话?待核实1✕无法送达1共2')
+  })
 })

@@ -40,6 +40,7 @@ const movedTo = computed(() => {
   const place = alert.value && map.placeOf(alert.value)
   return place && way(props.at, place).metres > MOVED_METRES ? place : undefined
 })
+const hadAlert = !!alert.value
 const hasSupport = !!alert.value && !!supportOf(alert.value)
 const joinText = `map.nearest.${hasSupport ? 'add' : props.needy ? 'join_with' : 'join'}`
 const cannotHelp = new Set([props.needy, useSession().unit, ...useAlerts().open.map((a) => a.unit)])
@@ -87,6 +88,7 @@ const join = () => run(async () => {
   <small class="dim">
     <b>{{ record.nameOf(needy) }}</b> <PlaceWords :at="at" /> · {{ $t('map.nearest.straight') }}
   </small>
+  <p v-if="hadAlert && !alert" class="warn">{{ $t('map.nearest.cleared') }}</p>
   <button v-if="movedTo" class="small warn" @click="useTools().findNearest(movedTo, needy)">
     {{ $t('map.nearest.moved', { way: wayInWords(at, movedTo) }) }}
   </button>

@@ -27,6 +27,7 @@ export const zh = {
     },
     nearest: {
       moved: '求救人已移动（{way}），按新位置重新查找', place: '需要支援的地点：{at}。是否前往、如何行动，请听值班室安排。',
+      cleared: '这条求救已解除，下面按打开时的位置排列。',
       in_zone: '（在危险区内，未经同意不要进入）',
       find: '就近支援', straight: '直线距离，在线的在前', none: '没有其他报告过位置的人员。', and: '{name}等 {n} 人',
       join: '与这 {n} 支队伍建组对讲', join_with: '把{name}和这 {n} 支队伍建组对讲', name: '支援{whom}', add: '增派这 {n} 支队伍',
@@ -68,6 +69,7 @@ export const en: typeof zh = {
     nearest: {
       moved: 'The caller has moved ({way}): search from there',
       place: 'Help is needed at {at}. The duty room will say whether and how to go.',
+      cleared: 'This alert is cleared. The list is for its earlier place.',
       in_zone: ' (in a danger zone: don’t enter without leave)',
       find: 'Nearest teams', straight: 'straight lines, online first', none: 'Nobody else has reported a location.',
       and: '{name} ({n} people)', join: 'Talk with these {n} teams', join_with: 'Talk with {name} and these {n} teams',
