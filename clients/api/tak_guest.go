@@ -95,8 +95,9 @@ func (a takGuest) isRecipient(m state.Message) bool {
 func (a takGuest) TextOf(e state.Event) (tak.Text, bool) {
 	m, isMessage := e.Data.(state.Message)
 	alert, isAlert := e.Data.(state.Alert)
-	_, isNotice := e.Data.(state.Concerned)                                    // it has a text only for those on its list
-	isOwnMessage := isMessage && (a.isRecipient(m) || m.From == a.device.Unit) // a writer learns that a plea was seen
+	_, isNotice := e.Data.(state.Concerned) // it has a text only for those on its list
+	// A writer learns that their plea was seen.
+	isOwnMessage := isMessage && (a.isRecipient(m) || m.From == a.device.Unit)
 	if isNotice || isOwnMessage || (isAlert && alert.Unit == a.device.Unit) {
 		t, ok := a.takAccount.TextOf(e)
 		return fromDutyRoom(t), ok

@@ -273,3 +273,14 @@ func TestARealCallersMarkedCasevacDoesNotGoUnnoticed(t *testing.T) {
 	own.draw(casevac, "坠崖", 35)
 	own.await("不再标为演练")
 }
+
+func TestASenderLearnsThatAGroupTheyLeftMissesAChange(t *testing.T) {
+	r := newRig(t)
+	own := r.appOf(alice)
+	own.draw(cot.Spot, "集结点", 35, "一组")
+	own.finish("先到这里")
+	r.Do(command.MemberDelete, state.Member{Group: first, Unit: alice})
+	own.await("你已不在“一组”")
+	own.draw(cot.Spot, "集结点", 36)
+	own.await("没有发给你已不在其中的组")
+}

@@ -46,7 +46,8 @@ func (x sentDrawing) readers(earlier []reader) []reader {
 // newsFor returns a reader as they are once told of this version, and whether it is news to them.
 func (x sentDrawing) newsFor(old reader) (next reader, isNews bool) {
 	next = reader{Group: old.Group, Person: old.Person, Name: x.name(), Marked: x.isMarked,
-		Words: x.Device.Derive(x.name() + "\n" + x.remarks), Place: x.Device.Derive(fmt.Sprintf("%.4f", x.Shape.Points))}
+		Words: x.Device.Derive(x.name() + "\n" + x.remarks),
+		Place: x.Device.Derive(fmt.Sprintf("%.4f", x.Shape.Points))}
 	if next.Words != old.Words || next.Marked != old.Marked || x.chooses(old) {
 		return next, true
 	}
@@ -105,7 +106,7 @@ func (s *session) tellOfDrawing(ctx context.Context, x sentDrawing) {
 	if len(stored) > 0 {
 		s.say(fmt.Sprintf(textRemarksSent, x.name(), p.namesOf(stored)) + x.advice(p, told.Readers))
 	}
-	if len(outdated) > 0 && (x.Addressed || len(letters) > 0) {
+	if len(outdated) > 0 && (x.Addressed || x.drawn.Changed || len(letters) > 0) {
 		s.say(fmt.Sprintf(textNotToEarlier, x.name(), p.namesOf(outdated)))
 	}
 	if len(got) > 0 {

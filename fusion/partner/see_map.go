@@ -91,7 +91,7 @@ func (s *survey) sentDrawings(known []state.Annotation) (list []state.Annotation
 				return slices.ContainsFunc(scopes, shows) && to.At >= s.Since[s.id("group", to.Group)]
 			}
 			if s.note(err) && (d.Partner == s.Partner.ID || slices.ContainsFunc(sent.To, reads)) {
-				if d.IsCorrected(a) || a.Danger { // the correction isn't disclosed, but nobody should rely on the original
+				if d.IsCorrected(a) || a.Danger { // nobody should rely on the original now
 					sent.Shape.Text = withCorrectedNote(sent.Shape.Text)
 				}
 				a.AnnotationShape, listed[a.ID] = sent.Shape, true

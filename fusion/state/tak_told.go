@@ -49,7 +49,8 @@ func (c *change) noteToldDrawing(x ToldDrawing) error {
 		}
 	}
 	var kept []ToldDrawing
-	others := slices.DeleteFunc(toldDrawings(c, x.Device), func(o ToldDrawing) bool { return o.Annotation == x.Annotation })
+	others := slices.DeleteFunc(toldDrawings(c, x.Device),
+		func(o ToldDrawing) bool { return o.Annotation == x.Annotation })
 	room := maxDrawingReaders
 	for _, told := range slices.Insert(others, 0, x) {
 		if room -= len(told.Readers); room >= 0 && len(told.Readers) > 0 {
