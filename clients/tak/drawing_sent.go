@@ -86,7 +86,7 @@ func (s *session) draw(ctx context.Context, x sentDrawing) {
 	if x.refusal = x.Shape.Check(); x.refusal == nil {
 		x.drawn, x.refusal = s.changeMap(ctx, x.TAKDrawing)
 	}
-	x.isMarked = !x.drawn.Real && !x.Real && (x.refusal == nil || p.Exercise != "")
+	x.isMarked = s.belongsToExercise(x)
 	if x.refusal != nil {
 		s.say(fmt.Sprintf(textNotDrawn, x.name(), x.whyRefused()))
 	} else if x.drawn.Restored {
@@ -102,6 +102,19 @@ func (s *session) draw(ctx context.Context, x sentDrawing) {
 	} else if x.toContacts {
 		s.say(textOnlyByGroup)
 	}
+}
+
+// belongsToExercise goes by the earlier messages if the map has refused the drawing, so that a real one stays real.
+func (s *session) belongsToExercise(x sentDrawing) bool {
+	switch p := s.picture.Load(); {
+	case x.drawn.Real, x.Real:
+		return false
+	case x.refusal == nil:
+		return true
+	case p.Exercise == "", p.InDanger:
+		return false
+	}
+	return !slices.ContainsFunc(s.told(x.TAKDrawing).Readers, func(r reader) bool { return !r.Marked })
 }
 
 func (s *session) erase(ctx context.Context, x state.TAKDrawing) {

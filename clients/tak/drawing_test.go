@@ -284,3 +284,26 @@ func TestASenderLearnsThatAGroupTheyLeftMissesAChange(t *testing.T) {
 	own.draw(cot.Spot, "集结点", 36)
 	own.await("没有发给你已不在其中的组")
 }
+
+func TestARealCasevacStaysRealWhenItLosesItsPlace(t *testing.T) {
+	r := newRig(t)
+	own := r.appOf(alice)
+	own.draw(casevac, "一号", 35)
+	own.finish("先到这里")
+	r.Do(command.ExerciseBegin, state.ExerciseBeginning{Name: "防汛"})
+	own.await("演练前的标绘")
+	own.send("m", casevac, nil)
+	if m := r.message("位置不明"); m.Exercise != "" {
+		t.Errorf("%+v", m)
+	}
+}
+
+func TestTheDutyRoomGetsEveryMoveThatTheMapRefuses(t *testing.T) {
+	r := newRig(t)
+	guest := r.join(r.pack(wire.TAKRequest{Partner: r.addPartner()}))
+	guest.draw(cot.Spot, "塌方", 35, "值班室")
+	for lat := 36.0; lat <= 42; lat++ {
+		guest.draw(cot.Spot, "塌方", lat)
+	}
+	r.message("（42.00000")
+}

@@ -51,7 +51,7 @@ func (x sentDrawing) newsFor(old reader) (next reader, isNews bool) {
 	if next.Words != old.Words || next.Marked != old.Marked || x.chooses(old) {
 		return next, true
 	}
-	if !x.isCasevac {
+	if !x.isCasevac && x.refusal == nil { // nobody can watch a refused change on the map
 		next.Moves = old.Moves + 1
 	}
 	return next, next.Place != old.Place && next.Moves <= maxMoves
