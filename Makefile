@@ -11,7 +11,7 @@ export GOFLAGS += -trimpath
 export CGO_ENABLED := 0
 
 # What the tests need besides Go, Node and npm, by its Debian name.
-DEBIAN := chromium firefox-esr pulseaudio baresip sox sip-tester kamailio linphone-cli ffmpeg opus-tools espeak-ng tshark python3-cbor2 nut-server prometheus libnss3-tools pebble knot fonts-noto-cjk libhamlib-utils codec2 direwolf qemu-user openssl \
+DEBIAN := chromium firefox-esr pulseaudio baresip sox sip-tester kamailio linphone-cli ffmpeg opus-tools espeak-ng tshark python3-cbor2 nut-server prometheus libnss3-tools pebble knot fonts-noto-cjk libhamlib-utils codec2 direwolf qemu-user openssl nats-server etcd-server \
 	libnet-smpp-perl rsyslog python3-gi gir1.2-gst-plugins-bad-1.0 gir1.2-gst-rtsp-server-1.0 gstreamer1.0-nice gstreamer1.0-libav gstreamer1.0-plugins-base gstreamer1.0-plugins-good gstreamer1.0-plugins-bad gstreamer1.0-plugins-ugly
 
 # The linter, by its exact version.
@@ -123,6 +123,8 @@ check-go test-calm test-desk test-race: export TMPDIR ?= $(or $(MEMORY),/tmp)
 # Many tests wait for timers, so more of them run at once than there are cores.
 check-go:
 	$(TEST) -short -p 4 -parallel 4 -timeout 5m ./...
+
+test-calm test-race: export GUANTONG_TEST_ALL := 1
 
 test-go: test-calm
 	@$(MAKE) --no-print-directory test-race

@@ -18,7 +18,7 @@ import (
 
 // GStreamer sends pictures by WHIP, and another GStreamer watches them by WHEP.
 func TestGStreamerSendsByWHIPAndWatchesByWHEP(t *testing.T) {
-	needs.Programs(t, "/usr/bin/python3") // with GStreamer
+	needs.GStreamer(t, "GstWebRTC", "webrtcbin", "nicesrc", "x264enc", "avdec_h264", "rtph264pay", "opusenc")
 	media := newVideoServer(t)
 	h := apitest.New(t, apitest.Options{Pictures: media.open})
 	alice, bob := login(t, h, "alice"), login(t, h, "bob")

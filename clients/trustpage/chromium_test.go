@@ -54,6 +54,7 @@ func serveSite(t *testing.T, name string) (plain, secure int) {
 // The test installs the CA by the page's own download and command.
 func TestChromiumTrustsTheSiteByWhatThePageSays(t *testing.T) {
 	needs.Browser(t)
+	needs.Programs(t, "certutil")
 	ctx, cancel := context.WithTimeout(t.Context(), 4*time.Minute)
 	defer cancel()
 	must := func(err error) {

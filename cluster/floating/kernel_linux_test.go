@@ -17,14 +17,15 @@ import (
 // enterNetNamespace moves the test's thread into its own network namespace with the veth pair v0 and v1.
 func enterNetNamespace(t *testing.T) {
 	t.Helper()
-	needs.Namespaces(t)
+	needs.Root(t)
+	needs.Programs(t, "ip")
 	runtime.LockOSThread() // not unlocked: the thread ends with the test
 	if err := unix.Unshare(unix.CLONE_NEWNET); err != nil {
-		t.Skip("no right to make a network namespace:", err)
+		t.Fatal(err)
 	}
 	for _, words := range [][]string{{"link", "add", "v0", "type", "veth", "peer", "name", "v1"}, {"link", "set", "v0", "up"}, {"link", "set", "v1", "up"}} {
 		if out, err := exec.CommandContext(t.Context(), "ip", words...).CombinedOutput(); err != nil {
-			t.Skipf("ip %v: %v: %s", words, err, out)
+			t.Fatalf("ip %v: %v: %s", words, err, out)
 		}
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/video"
 	"github.com/guantong-net/guantong/fusion/video/frame"
+	"github.com/guantong-net/guantong/testbed/check/needs"
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
@@ -56,6 +57,7 @@ func requestClip(t *testing.T, a *realSite, requester, cameraNode *siteNode) (aw
 // startCamera runs a camera at a node until the test ends.
 func startCamera(t *testing.T, n *siteNode, group fusion.Number) fusion.ID {
 	t.Helper()
+	needs.Programs(t, "ffmpeg")
 	out, err := exec.CommandContext(t.Context(), "ffmpeg", "-loglevel", "error", "-nostdin", "-f", "lavfi", "-i", "testsrc=size=320x240:rate=10:duration=2", "-c:v", "libx264", "-preset", "ultrafast", "-x264-params", "aud=1", "-f", "h264", "-").Output()
 	if err != nil {
 		t.Fatal(err)

@@ -17,6 +17,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/warning"
+	"github.com/guantong-net/guantong/testbed/check/needs"
 	"github.com/guantong-net/guantong/testbed/check/speech"
 	"github.com/guantong-net/guantong/testbed/peer"
 )
@@ -35,6 +36,7 @@ type exerciseSite struct {
 }
 
 func newExerciseSite(t *testing.T) *exerciseSite {
+	needs.Browser(t)
 	r := newRealSite(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	t.Cleanup(cancel)

@@ -16,12 +16,14 @@ import (
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/talk"
+	"github.com/guantong-net/guantong/testbed/check/needs"
 	"github.com/guantong-net/guantong/testbed/check/speech"
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
 // A phone enrols by its link and talks to a console. The console sends the same speech back, and the phone plays it.
 func TestSpeechGoesThroughThePhonesPageBothWays(t *testing.T) {
+	needs.Browser(t)
 	t.Parallel()
 	r := newRealSite(t)
 	n := r.startFirstNode()

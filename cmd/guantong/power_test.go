@@ -8,12 +8,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/guantong-net/guantong/testbed/check/needs"
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
 // The UPS reports in the words of Network UPS Tools: OL is on mains, OB on battery, LB low battery. Say also
 // takes the charge in percent and the remaining runtime.
 func TestALeaderWhoseUPSRunsLowHandsOverAndSaysSo(t *testing.T) {
+	needs.Programs(t, "/lib/nut/upsd")
 	t.Parallel()
 	nut, err := peer.StartNUT(t.Context(), t.TempDir(), "OL CHRG")
 	if err != nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/guantong-net/guantong/clients/sdk/media"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/talk"
+	"github.com/guantong-net/guantong/testbed/check/needs"
 	"github.com/guantong-net/guantong/testbed/check/speech"
 	"github.com/guantong-net/guantong/testbed/peer"
 )
@@ -246,6 +247,7 @@ func (r *realSite) talkAcrossNodeFailure(t *testing.T, victim, survivor *siteNod
 // no browser.
 func (r *realSite) browse(t *testing.T, n *siteNode) *peer.Chromium {
 	t.Helper()
+	needs.Browser(t)
 	sample, err := speech.Load("pilot")
 	if err != nil {
 		t.Fatal(err)

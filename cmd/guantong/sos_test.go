@@ -11,6 +11,7 @@ import (
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/testbed/check/needs"
 	"github.com/guantong-net/guantong/testbed/check/speech"
 	"github.com/guantong-net/guantong/testbed/peer"
 )
@@ -40,6 +41,7 @@ func TestAPhonesCallForHelpReachesTheDeskWhateverBecameOfItsGroups(t *testing.T)
 }
 
 func newSOSScene(t *testing.T) *sosScene {
+	needs.Browser(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 6*time.Minute)
 	t.Cleanup(cancel)
 	r := newRealSite(t)
@@ -61,6 +63,7 @@ func newSOSScene(t *testing.T) *sosScene {
 
 // enrol opens the phone's page at a node, in the group of everybody.
 func (s *sosScene) enrol(n *siteNode, c peer.ChromiumConfig) {
+	needs.Browser(s.t)
 	sample, err := speech.Load("pilot")
 	s.must(err)
 	c.Dir, c.Microphone, c.Width, c.Height, c.Touch, c.Deaf = s.t.TempDir(), sample, 360, 640, true, true

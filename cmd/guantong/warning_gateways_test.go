@@ -17,6 +17,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/warning"
 	"github.com/guantong-net/guantong/fusion/warning/capxml"
+	"github.com/guantong-net/guantong/testbed/check/needs"
 	"github.com/guantong-net/guantong/testbed/check/speech"
 	"github.com/guantong-net/guantong/testbed/fake/outside"
 	"github.com/guantong-net/guantong/testbed/peer"
@@ -110,6 +111,7 @@ func (o *gatewayScene) feed() string {
 // telephone starts a baresip that answers by itself. It plays silence, because it sends DTMF keys only while
 // it has audio to send.
 func (o *gatewayScene) telephone() *peer.Baresip {
+	needs.Programs(o.t, "baresip", "espeak-ng")
 	quiet, account := filepath.Join(o.t.TempDir(), "quiet.wav"), o.node.Phones[0]
 	o.check(speech.SaveWAV(quiet, speech.Sound{Rate: 8000, Samples: make([]float64, 120*8000)}))
 	b, err := peer.StartBaresip(o.t.Context(), context.WithoutCancel(o.t.Context()), o.t.TempDir(),

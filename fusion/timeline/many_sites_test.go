@@ -9,12 +9,11 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/testbed/check/needs"
 )
 
 func TestSitesBeyondTheLimitOfAGatheringAreNamed(t *testing.T) {
-	if testing.Short() {
-		t.Skip("a tree of 258 sites")
-	}
+	needs.Time(t, "it makes a tree of 258 sites")
 	p := newProvince(t)
 	sites := []fusion.Site{2, 3}
 	for n := fusion.Site(4); len(sites) <= state.MaxGathered; n++ {

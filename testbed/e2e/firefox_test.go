@@ -12,6 +12,7 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 	"github.com/guantong-net/guantong/testbed/check/hearing"
+	"github.com/guantong-net/guantong/testbed/check/needs"
 	"github.com/guantong-net/guantong/testbed/check/speech"
 	"github.com/guantong-net/guantong/testbed/peer"
 	"github.com/guantong-net/guantong/testbed/rig/load"
@@ -28,6 +29,7 @@ type firefoxPage struct {
 
 func openFirefox(t *testing.T, b *bench, p person, g fusion.Number) *firefoxPage {
 	t.Helper()
+	needs.Programs(t, "firefox-esr", "pulseaudio")
 	sentence, err := speech.Load("pilot")
 	if err != nil {
 		t.Fatal(err)

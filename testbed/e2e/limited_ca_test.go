@@ -61,6 +61,7 @@ func (b *bench) websiteWithSiteKey(t *testing.T, name string) (url string) {
 
 func TestChromiumTrustsALimitedCAOnlyForTheSite(t *testing.T) {
 	needs.Browser(t)
+	needs.Programs(t, "certutil")
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
 	defer cancel()
 	b := ownServer(t)

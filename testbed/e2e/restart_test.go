@@ -15,6 +15,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/testbed/check/needs"
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
@@ -114,6 +115,7 @@ func TestKilledServerContinuesAfterARestart(t *testing.T) {
 // checkReplay reads a recording as a whole and in part, and checks it with ffprobe and ffmpeg.
 func checkReplay(t *testing.T, b *bench, id fusion.ID) {
 	t.Helper()
+	needs.Programs(t, "ffprobe", "ffmpeg")
 	path := "/api/v1/bursts/" + id.String() + "/audio"
 	whole, err := b.admin.Raw(t.Context(), http.MethodGet, path, nil, nil)
 	if err != nil || !bytes.HasPrefix(whole, []byte("OggS")) {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/testbed/check/needs"
 	"github.com/guantong-net/guantong/testbed/check/speech"
 	"github.com/guantong-net/guantong/testbed/peer"
 )
@@ -27,6 +28,7 @@ func element(id string) string { return fmt.Sprintf(`document.querySelector('[da
 
 func openDesk(t *testing.T, b *bench, p person) *deskPage {
 	t.Helper()
+	needs.Browser(t)
 	sentence, err := speech.Load("pilot")
 	if err != nil {
 		t.Fatal(err)

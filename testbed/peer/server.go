@@ -56,14 +56,23 @@ type ServerConfig struct {
 // Account is a telephone's account as the first start prints it, or a user's.
 type Account struct{ User, Password string }
 
-// BuildServer builds this module's guantong command into dir and returns its path. A drill calls it once, for
-// all its servers.
-func BuildServer(ctx context.Context, dir string) (string, error) {
-	out := filepath.Join(dir, "guantong")
-	cmd := exec.CommandContext(ctx, "go", "build", "-ldflags=-s -w", "-o", out, "github.com/guantong-net/guantong/cmd/guantong")
+// BuildServer is Build for the server.
+func BuildServer(ctx context.Context, dir string) (string, error) { return Build(ctx, dir, "guantong") }
+
+// Build builds one of this module's commands into dir and returns its path. If the folder $GUANTONG_PROGRAMS has the
+// command, Build returns that instead: the Makefile links it once for the tests of all packages.
+func Build(ctx context.Context, dir, command string) (string, error) {
+	if shared := os.Getenv("GUANTONG_PROGRAMS"); shared != "" {
+		if path, err := exec.LookPath(filepath.Join(shared, command)); err == nil {
+			return path, nil
+		}
+	}
+	const commands = "github.com/guantong-net/guantong/cmd/"
+	out := filepath.Join(dir, command)
+	cmd := exec.CommandContext(ctx, "go", "build", "-ldflags=-s -w", "-o", out, commands+command)
 	cmd.Env = append(os.Environ(), "CGO_ENABLED=0") // as in releases
 	if output, err := cmd.CombinedOutput(); err != nil {
-		return "", fmt.Errorf("peer: build the server: %w: %s", err, output)
+		return "", fmt.Errorf("peer: build %s: %w: %s", command, err, output)
 	}
 	return out, nil
 }

@@ -18,7 +18,6 @@ import (
 
 func linphone(t *testing.T, p peer.Phone) *linphoneProgram {
 	t.Helper()
-	needs.Programs(t, "linphonec")
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 	defer cancel()
 	l, err := startLinphone(ctx, context.WithoutCancel(t.Context()), t.TempDir(), p)
@@ -38,6 +37,7 @@ func linphone(t *testing.T, p peer.Phone) *linphoneProgram {
 // that run. Whatever its configuration says, linphone chooses its address by the route to a public one.
 func inOwnNetwork(t *testing.T) bool {
 	t.Helper()
+	needs.Programs(t, "linphonec", "unshare", "ip")
 	needs.Namespaces(t)
 	const mark = "GUANTONG_TEST_ALONE"
 	if os.Getenv(mark) != "" {
@@ -51,9 +51,6 @@ func inOwnNetwork(t *testing.T) bool {
 		cmd := exec.CommandContext(t.Context(), "unshare", append(flags, args...)...)
 		cmd.Env = append(os.Environ(), mark+"=1")
 		return cmd.CombinedOutput()
-	}
-	if out, err := run("ip", "link", "set", "lo", "up"); err != nil {
-		t.Skipf("no right to make a network namespace: %v: %s", err, out)
 	}
 	self, err := os.Executable()
 	if err != nil {

@@ -130,7 +130,7 @@ func maskSecrets(got, want any) any {
 
 func TestAnIndependentDecoderReadsEveryShapeThatWeWrite(t *testing.T) {
 	const python = "/usr/bin/python3"
-	needs.Programs(t, python) // with cbor2
+	needs.Python(t, "cbor2")
 	shapes := append(append(bundleShapes(t), securityShapes(t)...), reportShapes()...)
 	var in bytes.Buffer
 	for _, s := range shapes {

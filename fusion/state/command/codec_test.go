@@ -89,7 +89,7 @@ func TestGoldenVectors(t *testing.T) {
 // TestAnotherDecoderReadsTheSame checks the golden vectors with Debian's python3-cbor2: the fields are the
 // same, and the encoding is canonical.
 func TestAnotherDecoderReadsTheSame(t *testing.T) {
-	needs.Programs(t, "/usr/bin/python3") // with cbor2
+	needs.Python(t, "cbor2")
 	out, err := exec.CommandContext(t.Context(), "/usr/bin/python3", filepath.Join("testdata", "check.py"), filepath.Join("testdata", "vectors.json")).CombinedOutput()
 	if err != nil {
 		t.Fatalf("this test needs the Debian package python3-cbor2: %v\n%s", err, out)

@@ -1,55 +1,47 @@
 package needs
 
 import (
+	"net"
 	"os"
-	"os/exec"
-	"strings"
 	"testing"
 )
 
-// Programs marks a test that starts other programs, given by name or by path. A missing program fails the
-// test, so that a full run can't pass by leaving tests out.
-func Programs(t testing.TB, programs ...string) {
-	t.Helper()
-	skipIfShort(t, strings.Join(programs, ", "))
-	for _, program := range programs {
-		if _, err := exec.LookPath(program); err != nil {
-			t.Fatalf(`this test needs %s, which "make deps" installs: %v`, program, err)
-		}
-	}
-}
-
-// Browser marks a test that starts Chromium.
-func Browser(t testing.TB) {
-	t.Helper()
-	Programs(t, "chromium")
-}
-
-// Root marks a test that only root can run. It is skipped for other users.
-func Root(t testing.TB) {
-	t.Helper()
-	skipIfShort(t, "root")
-	if os.Geteuid() != 0 {
-		t.Skip("needs root")
-	}
-}
-
-// Namespaces marks a test that makes network or mount namespaces. Machines differ in who may do that, so the
-// test itself decides what a refusal means.
-func Namespaces(t testing.TB) {
-	t.Helper()
-	skipIfShort(t, "the right to make namespaces")
-}
-
-// Time marks a test that needs only Go, but is too slow for "make check". The reason says what takes the time.
+// Time marks a test that needs only Go, but is too slow for "make test". The reason says what takes the time.
 func Time(t testing.TB, reason string) {
 	t.Helper()
 	skipIfShort(t, "time: "+reason)
 }
 
+// IPv6 marks a test that uses the address ::1, which many containers lack.
+func IPv6(t testing.TB) {
+	t.Helper()
+	require(t, "IPv6", func() error {
+		socket, err := net.ListenPacket("udp6", "[::1]:0")
+		if err != nil {
+			return err
+		}
+		return socket.Close()
+	})
+}
+
+// require ends the test unless the probe finds what it needs. A skip reads "needs WHAT" or "needs WHAT: DETAIL",
+// which the summary of a run relies on.
+func require(t testing.TB, need string, probe func() error) {
+	t.Helper()
+	skipIfShort(t, need)
+	err := probe()
+	if err == nil {
+		return
+	}
+	if os.Getenv("GUANTONG_TEST_ALL") != "" {
+		t.Fatalf(`needs %s: %v ("make deps" installs the programs for all tests)`, need, err)
+	}
+	t.Skipf("needs %s: %v", need, err)
+}
+
 func skipIfShort(t testing.TB, need string) {
 	t.Helper()
 	if testing.Short() {
-		t.Skip("needs " + need)
+		t.Skipf("needs %s", need)
 	}
 }

@@ -2,26 +2,37 @@ package needs_test
 
 import (
 	"flag"
+	"fmt"
 	"os"
+	"runtime"
 	"strconv"
+	"strings"
+	"sync"
 	"testing"
 
 	"github.com/guantong-net/guantong/testbed/check/needs"
 )
 
-// recorder notes how a mark first tried to end a test.
+// recorder notes how a mark ends a test.
 type recorder struct {
 	testing.TB
-	outcome string
+	outcome, message string
 }
 
-func (r *recorder) Skip(...any)           { r.end("skipped") }
-func (r *recorder) Fatalf(string, ...any) { r.end("failed") }
+func (r *recorder) Skipf(format string, args ...any)  { r.end("skipped", fmt.Sprintf(format, args...)) }
+func (r *recorder) Fatalf(format string, args ...any) { r.end("failed", fmt.Sprintf(format, args...)) }
 
-func (r *recorder) end(outcome string) {
-	if r.outcome == "runs" {
-		r.outcome = outcome
-	}
+func (r *recorder) end(outcome, message string) {
+	r.outcome, r.message = outcome, message
+	runtime.Goexit()
+}
+
+func record(t *testing.T, mark func(testing.TB)) *recorder {
+	r := &recorder{TB: t, outcome: "runs"}
+	var test sync.WaitGroup
+	test.Go(func() { mark(r) })
+	test.Wait()
+	return r
 }
 
 func setShort(t *testing.T, short bool) {
@@ -33,28 +44,43 @@ func setShort(t *testing.T, short bool) {
 
 func TestOnlyAShortRunSkipsMarkedTests(t *testing.T) {
 	defer setShort(t, testing.Short())
-	present, missing := os.Args[0], "guantong-no-such-program"
-	asRoot := "runs"
-	if os.Geteuid() != 0 {
-		asRoot = "skipped"
-	}
-	for _, c := range []struct {
-		name string
-		mark func(testing.TB)
-		full string
-	}{
-		{"a program that is there", func(t testing.TB) { needs.Programs(t, present) }, "runs"},
-		{"a missing program", func(t testing.TB) { needs.Programs(t, present, missing) }, "failed"},
-		{"root", needs.Root, asRoot},
-		{"namespaces", needs.Namespaces, "runs"},
-		{"time", func(t testing.TB) { needs.Time(t, "it waits") }, "runs"},
+	for name, mark := range map[string]func(testing.TB){
+		"a program that is there": func(t testing.TB) { needs.Programs(t, os.Args[0]) },
+		"time":                    func(t testing.TB) { needs.Time(t, "it waits") },
 	} {
-		for short, want := range map[bool]string{true: "skipped", false: c.full} {
+		for short, want := range map[bool]string{true: "skipped", false: "runs"} {
 			setShort(t, short)
-			r := &recorder{TB: t, outcome: "runs"}
-			c.mark(r)
-			if r.outcome != want {
-				t.Errorf("%s, short=%v: got %q, want %q", c.name, short, r.outcome, want)
+			if r := record(t, mark); r.outcome != want {
+				t.Errorf("%s, short=%v: got %q, want %q", name, short, r.outcome, want)
+			}
+		}
+	}
+}
+
+func TestAShortRunIsTheSameForEveryUserAndMachine(t *testing.T) {
+	defer setShort(t, testing.Short())
+	setShort(t, true)
+	t.Setenv("GUANTONG_TEST_ALL", "1")
+	for i, mark := range []func(testing.TB){needs.Root, needs.LoopDevice, needs.Namespaces, needs.IPv6, needs.Browser} {
+		if r := record(t, mark); r.outcome != "skipped" {
+			t.Errorf("mark %d: %s", i, r.outcome)
+		}
+	}
+}
+
+func TestAMissingProgramIsNamedAndFailsOnlyTheFullRun(t *testing.T) {
+	defer setShort(t, testing.Short())
+	setShort(t, false)
+	const missing = "guantong_lacks_this"
+	for name, mark := range map[string]func(testing.TB){
+		"program":       func(t testing.TB) { needs.Programs(t, os.Args[0], missing) },
+		"Python module": func(t testing.TB) { needs.Python(t, missing) },
+		"Perl module":   func(t testing.TB) { needs.Perl(t, missing) },
+	} {
+		for all, want := range map[string]string{"": "skipped", "1": "failed"} {
+			t.Setenv("GUANTONG_TEST_ALL", all)
+			if r := record(t, mark); r.outcome != want || !strings.Contains(r.message, missing) {
+				t.Errorf("%s: %s with %q, want %s", name, r.outcome, r.message, want)
 			}
 		}
 	}

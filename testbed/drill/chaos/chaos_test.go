@@ -59,6 +59,8 @@ func TestShortRun(t *testing.T) {
 	}
 	c := site.Config{Binary: binary, Dir: t.TempDir(), Nodes: 3}
 	if site.Unshared() {
+		needs.LoopDevice(t)
+		needs.Programs(t, "ip")
 		c.Apart, c.Disk = true, 256<<20
 	}
 	s, err := site.Start(ctx, ctx, c)

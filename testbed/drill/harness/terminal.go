@@ -36,11 +36,9 @@ type Terminal struct {
 // NewTerminal prepares a terminal in a folder of this name. The first call builds its program.
 func (d *Drill) NewTerminal(ctx context.Context, folder string, unit fusion.Number) (*Terminal, error) {
 	if d.fieldProgram == "" {
-		d.fieldProgram = filepath.Join(d.Dir, "guantong-field")
-		cmd := exec.CommandContext(ctx, "go", "build", "-o", d.fieldProgram, "github.com/guantong-net/guantong/cmd/guantong-field")
-		cmd.Env = append(os.Environ(), "CGO_ENABLED=0")
-		if out, err := cmd.CombinedOutput(); err != nil {
-			return nil, fmt.Errorf("build guantong-field: %w: %s", err, out)
+		var err error
+		if d.fieldProgram, err = peer.Build(ctx, d.Dir, "guantong-field"); err != nil {
+			return nil, err
 		}
 	}
 	t := &Terminal{binary: d.fieldProgram, Dir: filepath.Join(d.Dir, folder), life: d.Life, Unit: unit}

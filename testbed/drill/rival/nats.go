@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 
 	"github.com/guantong-net/guantong/testbed/peer"
 )
@@ -33,12 +34,16 @@ func StartNATS(ctx, life context.Context, program string, p Places) (*NATS, erro
 	if syncAlways {
 		n.version += ", sync_interval: always"
 	} else {
-		n.version += ", its folders synchronous (chattr +S)"
+		how := ", its folders synchronous (chattr +S)"
 		for _, data := range p.Data {
-			if err := makeSynchronous(data); err != nil {
+			err := makeSynchronous(data)
+			if errors.Is(err, errors.ErrUnsupported) || errors.Is(err, syscall.ENOTTY) { // tmpfs, for example
+				how = ", without syncing: this file system has no synchronous folders"
+			} else if err != nil {
 				return nil, err
 			}
 		}
+		n.version += how
 	}
 	if err := n.start(ctx, life, binary, syncAlways, p); err != nil {
 		n.Close()

@@ -3,7 +3,6 @@ package rival
 import (
 	"bytes"
 	"context"
-	"errors"
 	"testing"
 	"time"
 
@@ -29,20 +28,16 @@ func FuzzProtoField(f *testing.F) {
 	})
 }
 
-// TestRivalsAcknowledge writes to each rival that is installed.
 func TestRivalsAcknowledge(t *testing.T) {
-	needs.Time(t, "it starts three nodes of each rival")
 	for name, start := range map[string]func(ctx context.Context, p Places) (Record, error){
 		"etcd":        func(ctx context.Context, p Places) (Record, error) { return StartEtcd(ctx, ctx, "etcd", p) },
 		"nats-server": func(ctx context.Context, p Places) (Record, error) { return StartNATS(ctx, ctx, "nats-server", p) },
 	} {
 		t.Run(name, func(t *testing.T) {
+			needs.Programs(t, name)
 			ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 			defer cancel()
 			r, err := start(ctx, Places{Dir: t.TempDir(), Data: []string{t.TempDir(), t.TempDir(), t.TempDir()}})
-			if errors.Is(err, ErrNotInstalled) {
-				t.Skip(err)
-			}
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -23,7 +23,7 @@ var script string
 // before and after its response. Each mobile replies with "救命 " and the text that it got, the last part first.
 func Start(t testing.TB) (address string) {
 	t.Helper()
-	needs.Programs(t, "perl")
+	needs.Perl(t, "Net::SMPP")
 	cmd := exec.CommandContext(t.Context(), "perl", "-e", script)
 	cmd.Stderr = t.Output()
 	out, err := cmd.StdoutPipe()

@@ -14,10 +14,7 @@ import (
 // that it starts, so the test must not run in parallel or start them in subtests.
 func Small(t testing.TB, size string) string {
 	t.Helper()
-	needs.Namespaces(t)
-	if os.Geteuid() != 0 {
-		t.Fatal("mounting a small disk needs root")
-	}
+	needs.Root(t)
 	runtime.LockOSThread() // never unlocked: the thread ends with the test, and its namespace with it
 	if err := syscall.Unshare(syscall.CLONE_NEWNS); err != nil {
 		t.Fatal(err)

@@ -30,7 +30,7 @@ func write(t *testing.T, path, text string, sync bool) {
 }
 
 func TestCutLosesOnlyUnsyncedData(t *testing.T) {
-	needs.Root(t)
+	needs.LoopDevice(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 	defer cancel()
 	dir := t.TempDir()
@@ -67,7 +67,7 @@ func TestCutLosesOnlyUnsyncedData(t *testing.T) {
 }
 
 func TestCloseReleasesTheLoopDevice(t *testing.T) {
-	needs.Root(t)
+	needs.LoopDevice(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 	defer cancel()
 	d, err := New(ctx, t.TempDir(), 64<<20)

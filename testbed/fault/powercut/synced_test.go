@@ -30,7 +30,7 @@ func TestReportedSyncsSurviveACut(t *testing.T) {
 	if logPath := os.Getenv(logFileEnv); logPath != "" {
 		t.Fatal(keepSyncing(logPath, os.Getenv(progressFileEnv)))
 	}
-	needs.Root(t)
+	needs.LoopDevice(t)
 	d, err := powercut.New(t.Context(), t.TempDir(), 64<<20)
 	if err != nil {
 		t.Fatal(err)

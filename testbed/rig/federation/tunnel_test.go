@@ -37,10 +37,8 @@ const seconds = 2
 // TestSpeechCrossesATunnel has two nodes of one site, and a second site. They reach each other only through a
 // tunnel with an MTU of 1280 that silently drops larger packets.
 func TestSpeechCrossesATunnel(t *testing.T) {
-	needs.Namespaces(t)
-	if !site.Unshared() {
-		t.Skip("this test makes network namespaces: run it as root")
-	}
+	needs.Root(t)
+	needs.Programs(t, "ip")
 	binary, err := peer.BuildServer(t.Context(), t.TempDir())
 	if err != nil {
 		t.Fatal(err)

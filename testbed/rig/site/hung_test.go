@@ -16,10 +16,8 @@ import (
 // A site with one node has no other leader when its disk hangs. People go on talking in the same sessions,
 // and writing works again when the disk answers.
 func TestSingleNodeTalksWhileItsDiskHangs(t *testing.T) {
-	needs.Namespaces(t)
-	if !site.Unshared() {
-		t.Skip("namespaces and disks of our own are root's")
-	}
+	needs.LoopDevice(t)
+	needs.Programs(t, "ip")
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
 	defer cancel()
 	binary, err := peer.BuildServer(ctx, t.TempDir())

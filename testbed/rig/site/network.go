@@ -248,6 +248,8 @@ func Rerun() (status int, done bool) {
 	switch {
 	case errors.As(err, &exit):
 		return exit.ExitCode(), true
+	case errors.Is(err, os.ErrPermission): // root in a container
+		return 0, false
 	case err != nil:
 		fmt.Fprintln(os.Stderr, err)
 		return 1, true

@@ -43,10 +43,8 @@ func post(ctx context.Context, n *site.Node) error {
 }
 
 func TestSiteSurvivesEachFault(t *testing.T) {
-	needs.Namespaces(t)
-	if !site.Unshared() {
-		t.Skip("namespaces and disks of our own are root's")
-	}
+	needs.LoopDevice(t)
+	needs.Programs(t, "ip")
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
 	binary, err := peer.BuildServer(ctx, t.TempDir())
