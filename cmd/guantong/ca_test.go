@@ -83,6 +83,9 @@ func TestASiteOfAnEarlierReleaseChangesToALimitedCA(t *testing.T) {
 		if err := os.Rename(unpack(t, name), n.Data()); err != nil {
 			t.Fatal(err)
 		}
+		if _, err := os.Stat(filepath.Join(n.Data(), "keys", "limited-ca.pem")); err == nil {
+			continue // this release has made the change
+		}
 		site := r.command(n, "ca")
 		n.User, n.Pass = "unused", "unused" // or the start would wait for the first passwords
 		r.start(n)

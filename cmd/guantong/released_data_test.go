@@ -156,7 +156,7 @@ func collectAnswers(t *testing.T, s *server, paths map[string]any) map[string]an
 	if !found || err != nil {
 		t.Fatal(found, err)
 	}
-	get := func(path string) []byte {
+	getAs := func(token, path string) []byte {
 		r := httptest.NewRequest(http.MethodGet, "/api/v1"+path, nil)
 		r.Header.Set("Authorization", "Bearer "+token)
 		answer := httptest.NewRecorder()
@@ -166,6 +166,7 @@ func collectAnswers(t *testing.T, s *server, paths map[string]any) map[string]an
 		}
 		return answer.Body.Bytes()
 	}
+	get := func(path string) []byte { return getAs(token, path) }
 	sum := func(path string) any { return fmt.Sprintf("%x", sha256.Sum256(get(path))) }
 	out, bursts, contents := map[string]any{"state": s.stateHash(t)}, map[string]any{}, map[string]any{}
 	for path := range paths {
@@ -173,10 +174,16 @@ func collectAnswers(t *testing.T, s *server, paths map[string]any) map[string]an
 			continue
 		}
 		var answer any
-		if err := decodeExact(get(path), &answer); err != nil {
-			t.Errorf("%s: %v", path, err)
+		if decodeExact(get(path), &answer) != nil {
+			answer = sum(path) // a map's tile, for example
 		}
 		out[path] = answer
+	}
+	if secrets, ok := paths["bearers"].(map[string]any); ok { // each must still open its path
+		for path, secret := range secrets {
+			getAs(secret.(string), path)
+		}
+		out["bearers"] = secrets
 	}
 	list, _ := state.Look(s.node, func(v *state.View) ([]state.Burst, error) { return v.Bursts(state.BurstFilter{}) })
 	for _, b := range list {

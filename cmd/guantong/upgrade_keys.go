@@ -25,10 +25,13 @@ const upgradedSuffix = ".upgraded"
 
 // releaseAt names the first release that can use the data of an old cluster version.
 func releaseAt(clusterVersion uint32) string {
-	if clusterVersion <= firstReleasedVersion {
+	switch {
+	case clusterVersion <= firstReleasedVersion:
 		return "b87ba9f"
+	case clusterVersion <= 9:
+		return "9821d353"
 	}
-	return "9821d353"
+	return "e2173af6"
 }
 
 // removeNewKeys rewrites the configuration without the keys at which a release would refuse to start.

@@ -20,44 +20,12 @@ const releasedFields = "testdata/released-fields.txt"
 
 // opFieldsSince gives the cluster version of each op, and field of an op, that came after the last release. An
 // older site holds such an op back, so the sender must do without it there, or be able to wait. A name is the
-// op's type number, followed by the CBOR keys that lead to the field.
-var opFieldsSince = map[string]uint32{
-	"op 105":  10, // the conditions of sites
-	"op 6 14": 10, // an alert's first press, which goes only to members of the tree
-	"op 124":  10, // a bulletin, which goes only to a parent of version 10
-
-	"op 3 6": 10, "op 33 6": 10, // people with undialled IDs
-	"op 62": 10,              // the warnings that a moved site holds
-	"op 63": 10, "op 64": 10, // what goes back to a restored site
-	"op 76": 10, "op 77": 10, "op 78": 10, "op 84": 10, "op 85": 10, "op 86": 10, "op 87": 10, "op 88": 10,
-	"op 89": 10, "op 90": 10, "op 91": 10, "op 92": 10, "op 93": 10,
-	"op 1 10": 10, "op 2 10": 10, "op 31 1 10": 10, "op 31 2 10": 10, // the sites of a wide group
-	"op 1 11": 10, "op 2 11": 10, "op 31 1 11": 10, "op 31 2 11": 10, // its older sites
-	"op 60 8": 10,                // a warning that goes back to a restored site
-	"op 27 6": 10, "op 27 7": 10, // a receipt for a report's brief, and its title
-	"op 130": 10, "op 131": 10, "op 132": 10, "op 133": 10, // timelines, which go only to members of the tree
-	"op 110": 10, "op 111": 10, // lookups, which go only to members of the tree
-	// The obstacles and stand-ins of a notice's evidence.
-	"op 61 2 10": 10, "op 61 2 11": 10, "op 61 2 12": 10,
-	"op 61 2 5 10": 10, "op 61 2 5 11": 10, "op 61 2 5 12": 10,
-	"op 61 3 22 9": 10, "op 61 3 22 10": 10, "op 61 3 25": 10, "op 61 3 26": 10, "op 61 3 27": 10,
-	"op 61 2 6":     10,                   // why a notice has ended at a site
-	"op 61 3 22 11": 10, "op 61 3 28": 10, // a recipient's changed numbers, which are never sent
-	"op 61 3 60": 10, "op 61 60": 10, // answers and names of divisions, only for sites that read them
-}
+// op's type number, followed by the CBOR keys that lead to the field, such as "op 6 14".
+var opFieldsSince = map[string]uint32{}
 
 // neverProposed lists the new fields that no proposer fills: the payload's type also serves as a stored object, or for
-// another command.
-var neverProposed = []string{
-	"command 142 peer uninvited", "command 170 exercise", "command 300 escalated", "command 305 attempt 10",
-	"command 302 recipients 22 9", "command 302 recipients 22 10",
-	"command 302 recipients 25", "command 302 recipients 26", "command 302 recipients 27",
-	"command 302 recipients 60",
-	"command 302 recipients 22 11", "command 302 recipients 28", "command 305 attempt 11",
-	"command 424 outcome meant", "command 425 outcome meant", "command 427 outcome meant",
-	"command 424 outcome notice", "command 425 outcome notice", "command 427 outcome notice",
-	"command 300 signoff",
-}
+// another command. A name reads like "command 170 exercise".
+var neverProposed = []string{}
 
 // field is a payload or a field in it.
 type field struct {
@@ -154,7 +122,7 @@ func TestANewFieldOfACommandNeedsANewClusterVersion(t *testing.T) {
 			data, err := command.Marshal(payload.Interface())
 			since := New().Since(command.Command{Type: typ, Payload: data})
 			if err != nil || since <= version || since > ClusterVersion {
-				t.Errorf("%s (%s) may be proposed at cluster version %d, and the last release has %d: %v",
+				t.Errorf("%s (%s) may be proposed at cluster version %d, but a release has closed version %d: %v",
 					f.name, rule.payload, since, version, err)
 			}
 		}

@@ -8,8 +8,8 @@ import (
 )
 
 // ClusterVersion is the newest cluster version whose commands this program knows. DESIGN.md lists what each
-// version has added. A release that adds a command, or a field of one, raises it by one and names what is new
-// in the command's declaration: see onCommand.
+// version has added. A release closes its version. The first new command, op or field after it raises the
+// version by one, and each names that version in its declaration: see onCommand.
 //
 // The site has a version of its own, in its state. It is raised when every node has announced that it knows
 // the new one; until then nobody proposes the new commands, since an old node would have to stop.
