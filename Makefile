@@ -1,4 +1,4 @@
-# Guantong 贯通. Two commands do everything: make run, make test. make check gives a quick answer.
+# Guantong 贯通: make demo, make run, make test, make test-all. testbed/README.md explains the tests.
 GO      ?= go
 VERSION := $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
 LDFLAGS := -X main.version=$(VERSION)
@@ -10,28 +10,42 @@ export GOFLAGS += -trimpath
 # Only the race detector needs cgo. Without it the programs, the linters and the tests share what is compiled.
 export CGO_ENABLED := 0
 
-# What the tests need besides Go, Node and npm, by its Debian name.
-DEBIAN := chromium firefox-esr pulseaudio baresip sox sip-tester kamailio linphone-cli ffmpeg opus-tools espeak-ng tshark python3-cbor2 nut-server prometheus libnss3-tools pebble knot fonts-noto-cjk libhamlib-utils codec2 direwolf qemu-user openssl nats-server etcd-server \
-	libnet-smpp-perl rsyslog python3-gi gir1.2-gst-plugins-bad-1.0 gir1.2-gst-rtsp-server-1.0 gstreamer1.0-nice gstreamer1.0-libav gstreamer1.0-plugins-base gstreamer1.0-plugins-good gstreamer1.0-plugins-bad gstreamer1.0-plugins-ugly
+# The compiler, the linker and vet end after seconds, so collecting their garbage is mostly wasted time.
+LESS_GC := env GOGC=400 GOMEMLIMIT=2GiB
+TOOLS   := -toolexec='$(LESS_GC)'
+BUILD   := $(GO) build $(TOOLS)
 
-# The linter, by its exact version.
-STATICCHECK := honnef.co/go/tools/cmd/staticcheck@v0.8.2
+# Node's tools collect less often too with a larger young generation.
+export NODE_OPTIONS ?= --max-semi-space-size=64
 
-.PHONY: run build programs page console package lint format vet staticcheck fuzz deps cross clean
-.PHONY: check check-go check-console lint-console test test-go test-calm test-race test-console test-desk test-package
+MAKEFLAGS += --no-print-directory
 
-# run builds the console and the server and starts one node with everything embedded in ./data.
-run: build
-	./bin/guantong serve
+.PHONY: run demo build programs page console package clean deps fuzz cross
+.PHONY: check lint format vet staticcheck lint-console check-page
+.PHONY: test test-short test-console test-all test-calm test-large test-race test-alone test-desk test-package
+.PHONY: test-programs test-path calculations real-time
+
+# run starts one node with everything embedded in ./data.
+run:
+	@echo 'Compiling the server. The first time, Go downloads and compiles its libraries, which takes some minutes.'
+	@$(MAKE) page
+	@$(BUILD) -ldflags '$(LDFLAGS)' -o bin/ ./cmd/guantong
+	exec bin/guantong serve
+
+# demo starts an invented county in a typhoon.
+demo:
+	@echo 'Compiling the server, the field terminal and the demonstration. The first time takes some minutes.'
+	@$(BUILD) -ldflags '$(LDFLAGS)' -o bin/ ./cmd/guantong ./cmd/guantong-field ./cmd/guantong-demo
+	@exec bin/guantong-demo
 
 build: page programs
 
 programs:
-	$(GO) build -ldflags '$(LDFLAGS)' -o bin/ ./cmd/...
+	$(BUILD) -ldflags '$(LDFLAGS)' -o bin/ ./cmd/...
 
 # The built page is committed, so Node is needed only when the page's sources have changed.
 page:
-	@$(GO) test -run ThePage ./$(CONSOLE) >/dev/null 2>&1 || $(MAKE) console
+	@$(GO) test -vet=off -run ThePage ./$(CONSOLE) >/dev/null 2>&1 || $(MAKE) console
 
 # console builds the page anew. Commit clients/console/dist and dist.sha256 with the sources.
 console:
@@ -41,40 +55,7 @@ console:
 package: page
 	cmd/guantong/packaging/build -release amd64 arm64 loong64
 
-# check is the quick answer, and needs only Go and Node. It leaves out the tests that testbed/check/needs marks.
-check:
-	@$(MAKE) --no-print-directory -j4 check-console check-go lint-console lint
-
-# npm writes this file at the end of an installation.
-INSTALLED := $(CONSOLE)/node_modules/.package-lock.json
-
-$(INSTALLED): $(CONSOLE)/package-lock.json
-	cd $(CONSOLE) && npm ci --no-audit --no-fund --silent
-
-check-console: $(INSTALLED)
-	cd $(CONSOLE) && npm test
-
-# The caches lie in node_modules, so new packages empty them. ESLint's cache misses a finding that a changed type
-# causes in an unchanged file; test-console uses no cache and finds it.
-CACHE := $(CURDIR)/$(CONSOLE)/node_modules/.cache
-
-lint-console: $(INSTALLED)
-	cd $(CONSOLE) && npm run --silent check -- --incremental --tsBuildInfoFile '$(CACHE)/types.json'
-	cd $(CONSOLE) && npm run --silent lint -- --cache --cache-strategy content --cache-location '$(CACHE)/eslint.json'
-	cd $(CONSOLE) && npm run --silent compat
-
-# test installs what is missing and runs everything. The tests of test-desk and test-race keep real time, so nothing runs beside them.
-test: deps programs
-	@$(MAKE) --no-print-directory -j2 test-console lint cross test-calm
-	@$(MAKE) --no-print-directory test-desk test-race
-
-deps:
-	@.ci/deps $(DEBIAN)
-
-lint: format vet staticcheck
-
-format:
-	@test -z "$$(gofmt -l $$(git ls-files '*.go'))" || { echo 'not gofmt-clean:'; gofmt -l $$(git ls-files '*.go'); exit 1; }
+clean:'; gofmt -l $$(git ls-files '*.go'); exit 1; }
 
 vet:
 	$(GO) vet ./...
@@ -124,20 +105,27 @@ check-go test-calm test-desk test-race: export TMPDIR ?= $(or $(MEMORY),/tmp)
 check-go:
 	$(TEST) -short -p 4 -parallel 4 -timeout 5m ./...
 
-test-calm test-race: export GUANTONG_TEST_ALL := 1
+test-calm test-large test-race: export GUANTONG_TEST_ALL := 1
 
 test-go: test-calm
 	@$(MAKE) --no-print-directory test-race
 
 test-calm:
 	$(TEST) -timeout 12m $(CALM:%=./%/...)
-	$(TEST) -timeout 12m -run 'ALongRecording|TheFilledTable' ./fusion/journal ./cluster/store
+	$(TEST) -timeout 12m -run 'ALongRecording|TheFilledTable'
+
+# These two leave themselves out under the race detector.
+test-large:
+	@$(TEST) -timeout 40m -run 'ALongRecording|TheFilledTable' ./fusion/journal ./cluster/store
 
 test-race:
-	CGO_ENABLED=1 $(TEST) -race -timeout 6m -run '^$(ALONE)$$' ./testbed/e2e
+	CGO_ENABLED=1 $(TEST) -race -gcflags=./...=-dwarf=false -timeout 6m -run '^$(ALONE)$$' ./testbed/e2e
 	CGO_ENABLED=1 $(TEST) -race -p 3 -parallel 4 -timeout 25m -skip '^$(ALONE)$$' $(LONG:%=./%) $$($(GO) list ./... | grep -v $(foreach p,$(CALM),-e '/$p$$' -e '/$p/') $(foreach p,$(LONG),-e '/$p$$'))
 
-# cross proves that the programs build for the other machines that they go to.
+# cross proves that the programs build for the other machines that they go to. Nobody runs these builds, so our
+# packages are compiled without inlining and tables for debuggers.
+CROSS := $(BUILD) $(STRIP) -gcflags='./...=-l -dwarf=false' -o /dev/null
+
 cross:
 	GOOS=linux GOARCH=arm64 $(GO) build -o /dev/null ./cmd/guantong ./cmd/guantong-field
 	GOOS=linux GOARCH=arm GOARM=7 $(GO) build -o /dev/null ./cmd/guantong-field
@@ -153,3 +141,167 @@ fuzz:
 
 clean:
 	rm -rf bin $(CONSOLE)/node_modules
+
+# ---- What all tests share
+
+# The tests' programs, and the output of each run as JSON.
+OUT := $(CURDIR)/bin/test
+
+# Property tests make the same random choices each time. RAPID_SEED=0 lets them make new ones.
+export RAPID_SEED ?= 1
+
+# Tests need no tables for debuggers, which take the linker half its time.
+STRIP := -ldflags='-s -w'
+
+# Many tests wait for timers, so more of them run at once than there are cores.
+TEST = bin/test/summary run bin/test/$@.json $(GO) test -json -vet=off $(TOOLS) $(STRIP) -parallel 4 $(TESTFLAGS)
+VITEST = --reporter=default --reporter=json --outputFile='$(OUT)/vitest-$@.json'
+
+# These wait for elections, outages and people most of the time, so they begin first.
+LONG := cmd/guantong testbed/e2e cluster transports/telephone
+
+# A node gives up when one write takes a second, as it may on a shared disk. So tests write to memory if there is room.
+MEMORY := $(shell findmnt -nbo AVAIL,OPTIONS /dev/shm 2>/dev/null | awk '$$1 > 16e9 && !/noexec/ { print "/dev/shm"; exit }')
+
+RUNS := test-short test-calm test-large test-race test-alone test-desk
+$(RUNS): export TMPDIR ?= $(or $(MEMORY),/tmp)
+$(RUNS): export GUANTONG_PROGRAMS := $(OUT)
+$(RUNS): test-programs
+
+test-programs:
+	@echo 'Compiling the server for the tests.'
+	@$(BUILD) $(STRIP) -o '$(OUT)/' ./cmd/guantong ./cmd/guantong-field ./testbed/check/summary
+
+# npm writes this file at the end of an installation.
+INSTALLED := $(CONSOLE)/node_modules/.package-lock.json
+
+$(INSTALLED): $(CONSOLE)/package-lock.json
+	cd $(CONSOLE) && npm ci --no-audit --no-fund --silent
+
+# ---- The first tier: only Go and Node, for any user
+
+test:
+	@$(MAKE) -j2 test-short test-console
+	@echo; echo "The console's unit tests passed."
+	@bin/test/summary left-out bin/test/test-short.json
+	@echo '"make test-all" runs those too, with the long forms, the linters, the race detector and other processors.'
+
+test-console: $(INSTALLED)
+	cd $(CONSOLE) && npm test --silent -- $(VITEST)
+
+test-short: test-path
+	@PATH='$(OUT)/path' $(TEST) -short -p 4 $(LONG:%=./%) ./...
+
+# The server uses ffmpeg, espeak-ng and others if it finds them. Short tests find only these programs, so they behave
+# alike on all machines, and a test that lacks its mark fails on all of them.
+BASIC := sh env cat cp echo false head ls sleep test true
+
+test-path:
+	@rm -rf '$(OUT)/path' && mkdir -p '$(OUT)/path'
+	@ln -s "$$($(GO) env GOROOT)/bin/go" '$(OUT)/path'
+	@ln -s $(foreach p,$(BASIC),$(firstword $(wildcard $(addsuffix /$p,$(subst :, ,$(PATH)))))) '$(OUT)/path'
+
+# ---- The second tier: everything
+
+# What it needs besides Go, Node and npm, by its Debian name.
+DEBIAN := chromium firefox-esr pulseaudio baresip sox sip-tester kamailio linphone-cli ffmpeg opus-tools espeak-ng tshark python3-cbor2 nut-server prometheus libnss3-tools pebble knot fonts-noto-cjk libhamlib-utils codec2 direwolf qemu-user openssl nats-server etcd-server \
+	libnet-smpp-perl rsyslog python3-gi gir1.2-gst-plugins-bad-1.0 gir1.2-gst-rtsp-server-1.0 gstreamer1.0-nice gstreamer1.0-libav gstreamer1.0-plugins-base gstreamer1.0-plugins-good gstreamer1.0-plugins-bad gstreamer1.0-plugins-ugly
+
+deps:
+	@.ci/deps $(DEBIAN)
+
+test-all: deps
+	@$(MAKE) test
+	@$(MAKE) -o test-programs -j2 real-time calculations
+	@$(MAKE) -o test-programs test-alone
+	@echo; bin/test/summary left-out bin/test/test-*.json
+
+real-time:
+	@$(MAKE) -o test-programs test-desk
+	@$(MAKE) -o test-programs test-race
+
+# These get only the CPU time that the tests in real time leave.
+calculations:
+	@nice -n 19 $(MAKE) -o test-programs ESLINT_CACHE= lint check-page test-calm test-large cross
+
+test-calm test-large test-race test-alone: export GUANTONG_TEST_ALL := 1
+
+# These packages and their tests start no goroutine (a test of package fusion sees to it): the race detector has nothing to find there, and makes what calculates slow.
+CALM := fusion/bearer fusion/drawing fusion/floor fusion/journal/ogg fusion/relay/op fusion/relay/bundle \
+	fusion/relay/compact fusion/relay/queue fusion/relay/tree fusion/relay/locations fusion/state fusion/voice/codec fusion/voice/dsp fusion/voice/jitter \
+	fusion/voice/tone fusion/warning testbed/check/hearing testbed/check/speech testbed/rig/virtual transports/trunk370/dmr
+
+test-calm:
+	@$(TEST) -timeout 40m $(CALM:%=./%/...) ./fusion/journal ./cluster/store
+
+# This test runs by itself. Firefox records nine tracks in real time, and a page that gets no CPU leaves its node.
+ALONE := TestFirefoxConsole
+
+# By default the race detector sleeps for a second at the end of each package. Tables for debuggers are left
+# out of our packages only, so the libraries are shared with a plain "go test -race".
+RACE = CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(TEST) -race
+
+test-race:
+	@$(RACE) -p 3 -timeout 25m -skip '^$(ALONE)$$' $(LONG:%=./%) \
+	  $$($(GO) list ./... | grep -v $(foreach p,$(CALM),-e '/$p$$' -e '/$p/'))
+
+test-alone:
+	@$(RACE) -run '^$(ALONE)$$' ./testbed/e2e
+
+# test-desk uses the working screen and a phone in Chromium.
+test-desk: $(INSTALLED)
+	cd $(CONSOLE) && npm run --silent offline -- $(VITEST)
+	cd $(CONSOLE) && npm run --silent typhoon -- '$(OUT)/guantong' && npm run --silent member -- '$(OUT)/guantong'
+
+check-page: $(INSTALLED)
+	cd $(CONSOLE) && node_modules/.bin/vite build --logLevel warn --outDir ../../bin/page
+	@diff -rq bin/page $(CONSOLE)/dist && cmp bin/page.sha256 $(CONSOLE)/dist.sha256 || \
+	  { echo 'The committed page is not what its sources give. Run "make console" and commit $(CONSOLE)/dist and dist.sha256.'; exit 1; }
+
+# cross proves that the programs build for the other machines that they go to.
+cross:
+	GOOS=linux GOARCH=arm64 $(CROSS) ./cmd/guantong ./cmd/guantong-field
+	GOOS=linux GOARCH=arm GOARM=7 $(CROSS) ./cmd/guantong-field
+
+# ---- Linters and type checks: only Go and Node
+
+check: test
+	@$(MAKE) -j2 lint
+
+lint: format vet staticcheck lint-console
+
+format:
+	@test -z "$$(gofmt -l $$(git ls-files '*.go'))" || { echo 'not gofmt-clean:'; gofmt -l $$(git ls-files '*.go'); exit 1; }
+
+vet:
+	$(GO) vet $(TOOLS) ./...
+
+staticcheck:
+	$(LESS_GC) GOMEMLIMIT=4GiB $(GO) run honnef.co/go/tools/cmd/staticcheck@v0.8.2 ./...
+
+# The caches lie in node_modules, so new packages empty them. ESLint's cache misses a finding that a changed type
+# causes in an unchanged file, so test-all does without it.
+CACHE := $(CURDIR)/$(CONSOLE)/node_modules/.cache
+ESLINT_CACHE := --cache --cache-strategy content --cache-location '$(CACHE)/eslint.json'
+
+lint-console: $(INSTALLED)
+	cd $(CONSOLE) && npm run --silent check -- --incremental --tsBuildInfoFile '$(CACHE)/types.json'
+	cd $(CONSOLE) && npm run --silent lint -- $(ESLINT_CACHE)
+	cd $(CONSOLE) && npm run --silent compat
+
+# ---- In neither tier
+
+# test-package installs the server by "go install" and as a package in a bare Debian, and talks there. It needs root.
+test-package: package
+	@.ci/deps debootstrap ffmpeg iproute2
+	cmd/guantong/packaging/test bin/guantong_*_$$(dpkg --print-architecture).deb
+	cmd/guantong/packaging/test-rpm bin/guantong-*.$$(uname -m).rpm
+
+# fuzz gives every fuzz target FUZZTIME.
+FUZZTIME ?= 10s
+fuzz:
+	@for p in $$($(GO) list ./...); do \
+	  for f in $$($(GO) test -list '^Fuzz' $$p 2>/dev/null | grep '^Fuzz'); do \
+	    echo "$$p $$f"; $(GO) test -run '^$$' -fuzz "^$$f\$$" -fuzztime $(FUZZTIME) $$p || exit 1; \
+	  done; \
+	done

@@ -176,8 +176,8 @@ func forbidden(pkgPath, imp string) string {
 		return "a pure package imports pure ones only"
 	case within(pkgPath, "clients") && inModule && within(target, "cluster"):
 		return "clients import no cluster"
-	case inModule && within(target, "testbed") && !within(pkgPath, "testbed", "cmd/guantong-drill"):
-		return "only tests and the drill import testbed"
+	case inModule && within(target, "testbed") && !within(pkgPath, "testbed", "cmd/guantong-drill", "cmd/guantong-demo"):
+		return "only tests, the drills and the demonstration import testbed"
 	case within(pkgPath, "transports") && inModule && within(target, "transports") && target != "transports" &&
 		!within(target, "transports/serial", "transports/sipstack", "transports/httpgate", network(pkgPath)):
 		return "transports do not import one another"

@@ -33,7 +33,7 @@ export default defineConfig({
   },
   server: { proxy: { '^/(api|trust)/': { target: process.env.GUANTONG_URL ?? 'https://localhost:8443', secure: false, ws: true } } },
   test: {
-    environment: 'happy-dom', setupFiles: ['test/unit/setup.ts'], include: ['test/unit/**/*.test.ts'],
+    environment: 'happy-dom', setupFiles: ['test/unit/setup.ts'], include: ['test/**/*.test.ts'],
     // Each file has its own globals and modules, but no process of its own that loads happy-dom again.
     // Node doesn't free those modules, so a worker is replaced when it has grown.
     pool: 'vmThreads', poolOptions: { vmThreads: { memoryLimit: '512MB' } },

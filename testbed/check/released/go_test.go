@@ -15,7 +15,7 @@ import (
 
 const module = "github.com/guantong-net/guantong/"
 
-// public lists the packages for others' programs. The README names them, too.
+// public lists the packages for others' programs. fusion/PACKAGES.md names them, too.
 var public = []string{
 	"clients/sdk", "clients/sdk/media", "clients/wire", "fusion", "fusion/bearer", "transports", "transports/contract",
 }

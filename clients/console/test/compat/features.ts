@@ -39,3 +39,12 @@ export function lacking(feature: string, prefixes: string[] = []): string[] {
 }
 
 export const isMissing = (feature: string, prefixes: string[] = []): boolean => lacking(feature, prefixes).length > 0
+
+/** Keeps a function's answers. The scripts use the same names many thousand times. */
+export function remembered<T>(find: (name: string) => T): (name: string) => T {
+  const answers = new Map<string, T>()
+  return (name) => {
+    if (!answers.has(name)) answers.set(name, find(name))
+    return answers.get(name)!
+  }
+}

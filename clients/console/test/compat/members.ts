@@ -1,5 +1,5 @@
 import ts from 'typescript'
-import { childrenOf, entry, isMissing } from './features'
+import { childrenOf, entry, isMissing, remembered } from './features'
 
 interface Member { owner: string; feature: string }
 
@@ -19,8 +19,8 @@ export const globalFeature = (name: string): string | undefined =>
   [`api.${name}`, `javascript.builtins.${name}`, `api.Window.${name}`].find((f) => entry(f))
 
 /** Whether some browser lacks a member of this name. Only then is the slow look-up of the type worthwhile. */
-export const mayBeMissing = (name: string): boolean =>
-  !!members.get(name)?.some((m) => isMissing(m.feature)) || isMissing(globalFeature(name) ?? '')
+export const mayBeMissing = remembered((name) =>
+  !!members.get(name)?.some((m) => isMissing(m.feature)) || isMissing(globalFeature(name) ?? ''))
 
 export const membersNamed = (name: string): string[] => (members.get(name) ?? []).map((m) => m.feature)
 

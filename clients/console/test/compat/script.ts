@@ -3,7 +3,7 @@ import { transformSync } from 'esbuild'
 import ts from 'typescript'
 import { target } from '../../build/browsers'
 import type { Finding } from './features'
-import { entry, isMissing } from './features'
+import { childrenOf, isMissing, remembered } from './features'
 import { globalFeature, isOurs, mayBeMissing, memberFeature, membersNamed } from './members'
 import { patternFeatures } from './pattern'
 import { checkStyle } from './style'
@@ -73,6 +73,11 @@ function statementsOf({ fileName, statements }: ts.SourceFile): readonly ts.Stat
   return ts.isFunctionExpression(wrapper) ? wrapper.body.statements : statements
 }
 
+/** The browser's functions of a name for which MDN lists single options. */
+const functionsWithOptions = remembered((name) => [`api.${name}`, ...membersNamed(name)]
+  .flatMap((f) => [f, `${f}.options_parameter`])
+  .filter((f) => childrenOf(f).some((k) => /^options_.+_parameter$/.test(k))))
+
 class Scripts {
   private checker: ts.TypeChecker
   /** The names of the pages' own methods. A call on an object of unknown type is taken for one of these. */
@@ -137,12 +142,10 @@ class Scripts {
       return checkStyle('', first, 'selectorList').map((f) => f.feature)
     }
     if (first && /^create(Element|ElementBlock|BaseVNode)$/.test(name)) return [`html.elements.${first}`]
-    const functions = [`api.${name}`, ...membersNamed(name)]
-    return functions.flatMap((f) => [f, `${f}.options_parameter`]).flatMap((f) => this.optionFeatures(f, call))
+    return functionsWithOptions(name).flatMap((f) => this.optionFeatures(f, call))
   }
 
   private optionFeatures(feature: string, call: ts.CallExpression | ts.NewExpression): string[] {
-    if (!Object.keys(entry(feature) ?? {}).some((k) => /^options_.+_parameter$/.test(k))) return []
     const options = call.arguments?.flatMap((a) => this.checker.getTypeAtLocation(a).getProperties().filter(isOurs)) ?? []
     return options.flatMap(({ name, valueDeclaration: d }) => {
       const option = `${feature}.options_${name}_parameter`

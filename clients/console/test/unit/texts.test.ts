@@ -74,14 +74,11 @@ describe('the texts', () => {
   it('has the same keys and the same arguments in both languages', () => {
     const args = (s: string) => [...s.matchAll(/\{(\w+)\}/g)].map((m) => m[1]).sort().join()
     const english = new Map(flatten(en))
-    for (const [k, v] of flatten(zh)) {
-      expect(english.has(k), k).toBe(true)
-      expect(args(english.get(k)!), k).toBe(args(v))
-    }
+    expect(flatten(zh).filter(([k, v]) => !english.has(k) || args(english.get(k)!) !== args(v))).toEqual([])
     expect(english.size).toBe(keys.size)
   })
   it('has no special characters of the formatter', () => {
-    for (const [k, v] of [...flatten(zh), ...flatten(en)]) expect(/[|@]/.test(v), k).toBe(false)
+    expect([...flatten(zh), ...flatten(en)].filter(([, v]) => /[|@]/.test(v))).toEqual([])
   })
   it('has no keys with dots', () => { for (const [k] of flatten(zh)) expect(k).toMatch(/^[\w-]+(\.[\w-]+)*$/) })
 })

@@ -1,11 +1,11 @@
 // @vitest-environment node
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { launch } from '../browser/launch'
 import * as data from '../mock/data'
 import { CODE } from '../mock/phones'
 import { Mock } from '../mock/server'
 import { receipts, warn } from '../mock/warnings'
+import { launch } from './launch'
 
 /** A GIF of one pixel. */
 const photo = Buffer.from('R0lGODlhAQABAAAAACwAAAAAAQABAAA=', 'base64')
