@@ -65,10 +65,10 @@ func (c *Caller) Call(ctx context.Context, call notify.Call) (notify.Outcome, er
 		return "", err
 	}
 	speech, err := c.deps.Voice.Sound(ctx, call.Speech)
-	sounds := callSounds{speech: speech, closing: c.deps.Voice.prompts.confirmed}
+	sounds := callSounds{speech: speech, closing: c.deps.Voice.prompts.confirmed()}
 	if err != nil && fusion.ReasonOf(err) == state.NoSpeech { // the telephone must still ring
 		// A built-in sentence replaces the text that can't be read out.
-		speech = c.deps.Voice.withExerciseMark(c.deps.Voice.prompts.unspoken, call.Exercise != "")
+		speech = c.deps.Voice.withExerciseMark(c.deps.Voice.prompts.unspoken(), call.Exercise != "")
 		err = nil
 		// A key press may not count as a confirmation here, so it is answered by the same sentence, not by
 		// 已确认 (confirmed).

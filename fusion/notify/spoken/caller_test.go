@@ -131,7 +131,7 @@ func TestSomeCallsAreNeverDialled(t *testing.T) {
 func TestWithoutASpeechProgramTheTelephoneStillRings(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s, unspoken := newSite(t, 0), false
-		s.caller.deps.Voice.prompts.unspoken = silence(time.Second)
+		s.caller.deps.Voice.prompts.unspoken = silentPrompt(time.Second)
 		result := s.call(t.Context(), notify.Call{Unit: 10801, Speech: notify.Speech{Text: "转移"}, Unspoken: func() { unspoken = true }})
 		l := <-s.dialled
 		s.board.Answered(l, false)
@@ -145,7 +145,7 @@ func TestWithoutASpeechProgramTheTelephoneStillRings(t *testing.T) {
 		if chimeAndTwice := 3200 * time.Millisecond; (l.listened() - chimeAndTwice).Abs() > 100*time.Millisecond {
 			t.Errorf("the caller spoke for %s, want the chime and the built-in sentence twice", l.listened())
 		}
-		if length := len(newVoice().prompts.unspoken); length < samples(3*time.Second) {
+		if length := len(newVoice().prompts.unspoken()); length < samples(3*time.Second) {
 			t.Errorf("the built-in sentence has %d samples", length)
 		}
 	})

@@ -21,7 +21,7 @@ func (c *Caller) TestCall(ctx context.Context, id fusion.ID, to switchboard.Targ
 	prompts := c.deps.Voice.prompts
 	to.From = c.cfg.From
 	return c.dial(ctx, notify.Call{ID: id, Ring: ring}, to,
-		callSounds{speech: prompts.testCall, closing: prompts.confirmed, talker: CheckupName})
+		callSounds{speech: prompts.testCall(), closing: prompts.confirmed(), talker: CheckupName})
 }
 
 // RadioCheck asks a group's listeners to answer. It has the lowest rank, so it interrupts nobody.
@@ -36,6 +36,6 @@ func (a Announcer) RadioCheck(ctx context.Context, group fusion.Number) (err err
 		return err
 	}
 	defer x.seat.Leave()
-	_, err = x.speak(ctx, slices.Concat(chime(), a.Voice.prompts.testRadio))
+	_, err = x.speak(ctx, slices.Concat(chime(), a.Voice.prompts.testRadio()))
 	return err
 }

@@ -57,7 +57,7 @@ func (c *Caller) converse(ctx context.Context, r *robot, sounds callSounds, hear
 		} else {
 			s.play(sounds.speech, func(p progress) bool { return p.confirmed })
 		}
-		s.play(c.deps.Voice.prompts.keys, keyPressed)
+		s.play(c.deps.Voice.prompts.keys(), keyPressed)
 		s.play(silence(keyWait), keyPressed)
 		s.readBack(c.deps.Voice)
 		if r.snapshot().repeats > repeatsBefore && extra < maxRepeats {

@@ -17,7 +17,7 @@ func (s *script) askAnswers(v *Voice, speech []int16) {
 		}
 		answered := func(p progress) bool { return p.keypad.entering || len(p.keypad.said) > s.readUpTo }
 		pressed := func(p progress) bool { return answered(p) || p.repeats > before.repeats }
-		s.play(v.prompts.menu, pressed)
+		s.play(v.prompts.menu(), pressed)
 		s.play(silence(keyWait), pressed)
 		switch p := s.robot.snapshot(); {
 		case !pressed(p):
@@ -34,7 +34,7 @@ func (s *script) askAnswers(v *Voice, speech []int16) {
 func (s *script) awaitNumber(v *Voice) {
 	digits := ""
 	typed := func(p progress) bool { return !p.keypad.entering || p.keypad.digits != digits }
-	s.play(v.prompts.number, typed)
+	s.play(v.prompts.number(), typed)
 	for {
 		s.play(silence(2*keyWait), typed)
 		p := s.robot.snapshot()
@@ -57,17 +57,17 @@ func (s *script) readBack(v *Voice) {
 		switch {
 		case p.over():
 		case said.NeedsHelp():
-			s.play(v.prompts.help, never)
+			s.play(v.prompts.help(), never)
 		case said.Moved != nil:
 			pcm, err := v.Sound(s.ctx, notify.Speech{Text: fmt.Sprintf("已转移%d人", *said.Moved)})
 			if err != nil {
-				pcm = v.prompts.confirmed
+				pcm = v.prompts.confirmed()
 			}
 			s.play(pcm, never)
 		case *said.AtPost:
-			s.play(v.prompts.atPost, never)
+			s.play(v.prompts.atPost(), never)
 		default:
-			s.play(v.prompts.away, never)
+			s.play(v.prompts.away(), never)
 		}
 	}
 }

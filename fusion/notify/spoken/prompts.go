@@ -4,6 +4,7 @@ import (
 	"embed"
 	"errors"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion/voice/codec"
@@ -15,34 +16,38 @@ import (
 //go:embed prompts/*.g722
 var promptFiles embed.FS
 
+// prompt returns some words. It decodes them at the first call: decoding all would delay the server's start.
+type prompt func() []int16
+
 // prompts are built in, so that recordings work without a speech program.
 type prompts struct {
-	exercise  []int16 // 这是演练 (this is an exercise)
-	keys      []int16 // 确认收到请按一，再听一遍请按二 (press 1 to confirm, 2 to repeat)
-	confirmed []int16 // 已确认，谢谢 (confirmed, thank you)
-	unspoken  []int16 // 这里是应急值班室…: replaces a text that can't be read out
-	testCall  []int16 // 这是应急值班室的汛前检查…: this is a test of the line
-	testRadio []int16 // 汛前检查，电台测试，听到请回答 (radio check, please answer)
+	exercise  prompt // 这是演练 (this is an exercise)
+	keys      prompt // 确认收到请按一，再听一遍请按二 (press 1 to confirm, 2 to repeat)
+	confirmed prompt // 已确认，谢谢 (confirmed, thank you)
+	unspoken  prompt // 这里是应急值班室…: replaces a text that can't be read out
+	testCall  prompt // 这是应急值班室的汛前检查…: this is a test of the line
+	testRadio prompt // 汛前检查，电台测试，听到请回答 (radio check, please answer)
 
 	// The keys for answers, the request for a number, and the answers as they are read back.
-	menu, number, atPost, away, help []int16
+	menu, number, atPost, away, help prompt
 }
 
 func loadPrompts() (p prompts, err error) {
-	files := map[string]*[]int16{"exercise": &p.exercise, "keys": &p.keys, "confirmed": &p.confirmed,
+	files := map[string]*prompt{"exercise": &p.exercise, "keys": &p.keys, "confirmed": &p.confirmed,
 		"unspoken": &p.unspoken, "test_call": &p.testCall, "test_radio": &p.testRadio,
 		"menu": &p.menu, "number": &p.number, "at_post": &p.atPost, "away": &p.away, "help": &p.help}
-	for name, pcm := range files {
+	for name, field := range files {
 		data, readErr := promptFiles.ReadFile("prompts/" + name + ".g722")
 		decoder, codecErr := codec.NewDecoder(codec.G722)
 		if err := errors.Join(readErr, codecErr); err != nil {
 			return p, err
 		}
-		for frame := range slices.Chunk(data, codec.FrameSamples/2) {
-			if *pcm, err = decoder.Decode(*pcm, frame); err != nil {
-				return p, err
+		*field = sync.OnceValue(func() (pcm []int16) {
+			for frame := range slices.Chunk(data, codec.FrameSamples/2) {
+				pcm, _ = decoder.Decode(pcm, frame) // any octets are valid G.722
 			}
-		}
+			return pcm
+		})
 	}
 	return p, nil
 }
@@ -50,7 +55,10 @@ func loadPrompts() (p prompts, err error) {
 // ExerciseMark returns the words 这是演练 (this is an exercise) at codec.PCMRate.
 func ExerciseMark() ([]int16, error) {
 	p, err := loadPrompts()
-	return p.exercise, err
+	if err != nil {
+		return nil, err
+	}
+	return p.exercise(), nil
 }
 
 func samples(d time.Duration) int { return int(d * codec.PCMRate / time.Second) }

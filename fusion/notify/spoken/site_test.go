@@ -82,7 +82,7 @@ func newSite(t *testing.T, talkLimit time.Duration) *site {
 	s.caller = NewCaller(CallSettings{Readings: 2, From: "0", Trunks: []string{"full", "pstn"}}, CallerDeps{
 		Board: s.board, Talks: s.talks, Voice: newVoice(), Admits: func(trunk, exercise string) bool { return trunk == exercise },
 	})
-	s.caller.deps.Voice.prompts = prompts{keys: silence(keysPromptLength), confirmed: silence(confirmedPromptLength)}
+	s.caller.deps.Voice.prompts = shortPrompts()
 	t.Cleanup(func() { s.board.Close(); s.talks.Close(); sw.Close() })
 	return s
 }
@@ -181,4 +181,13 @@ func speak(seat talk.Seat, pcm []int16) {
 	m := must(newSoundSender(seat, codec.Params{ID: codec.G722}))
 	defer m.close()
 	must(m.send(pcm, func() bool { return false }))
+}
+
+func silentPrompt(d time.Duration) prompt { return func() []int16 { return silence(d) } }
+
+func shortPrompts() prompts {
+	none := silentPrompt(0)
+	return prompts{keys: silentPrompt(keysPromptLength), confirmed: silentPrompt(confirmedPromptLength),
+		exercise: none, unspoken: none, testCall: none, testRadio: none,
+		menu: none, number: none, atPost: none, away: none, help: none}
 }

@@ -131,7 +131,7 @@ func (v *Voice) render(ctx context.Context, src source) (pcm []int16, err error)
 // withExerciseMark puts 这是演练 ("this is an exercise") around the speech of an exercise.
 func (v *Voice) withExerciseMark(pcm []int16, exercise bool) []int16 {
 	if exercise {
-		return slices.Concat(v.prompts.exercise, pcm, v.prompts.exercise)
+		return slices.Concat(v.prompts.exercise(), pcm, v.prompts.exercise())
 	}
 	return pcm
 }

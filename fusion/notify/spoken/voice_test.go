@@ -70,7 +70,7 @@ func TestARecordingInAnExerciseIsMarked(t *testing.T) {
 	v := newVoice()
 	real := must(v.Sound(t.Context(), recorded))
 	marked := must(v.Sound(t.Context(), notify.Speech{Recording: recorded.Recording, Exercise: "防汛"}))
-	if len(v.prompts.exercise) == 0 || !slices.Equal(marked, slices.Concat(v.prompts.exercise, real, v.prompts.exercise)) {
+	if mark := v.prompts.exercise(); len(mark) == 0 || !slices.Equal(marked, slices.Concat(mark, real, mark)) {
 		t.Error("the recording isn't enclosed by the exercise prompt")
 	}
 }
