@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"cmp"
 	_ "embed"
 	"errors"
@@ -183,7 +184,15 @@ func loadConfig(path string) (config, error) {
 }
 
 func loadDefaults() (c config, err error) {
-	if err := yamlfile.Decode(defaultConfig, &c); err != nil {
+	// Nine tenths of the text are comments, which the parser reads slowly.
+	var settings []byte
+	for line := range bytes.Lines(defaultConfig) {
+		if bytes.HasPrefix(bytes.TrimSpace(line), []byte("#")) {
+			line = []byte("\n") // errors keep their line numbers
+		}
+		settings = append(settings, line...)
+	}
+	if err := yamlfile.Decode(settings, &c); err != nil {
 		return c, fmt.Errorf("built-in configuration: %w", err)
 	}
 	return c, nil

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"go.yaml.in/yaml/v3"
+
+	"github.com/guantong-net/guantong/fusion/input/yamlfile"
 )
 
 func writeConfig(t *testing.T, text string) string {
@@ -28,6 +30,16 @@ func TestTheManualIsTheDefaultsAndIsGood(t *testing.T) {
 	}
 	if c.Site.Number != 1 || c.Disk.Reserve != 512<<20 || c.Retention.Messages != 180*24*time.Hour {
 		t.Errorf("%+v", c)
+	}
+}
+
+func TestTheDefaultsAreTheSameWithTheirComments(t *testing.T) {
+	var want config
+	if err := yamlfile.Decode(defaultConfig, &want); err != nil {
+		t.Fatal(err)
+	}
+	if got, err := loadDefaults(); err != nil || !reflect.DeepEqual(got, want) {
+		t.Errorf("got %+v, want %+v: %v", got, want, err)
 	}
 }
 
