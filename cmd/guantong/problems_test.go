@@ -57,6 +57,10 @@ warnings_out:
 	if text := r.command(n, "status", "-json=false", "-lang", "en"); !strings.Contains(text, "北斗 is unplugged") {
 		t.Error(text)
 	}
+	var st nodeStatus
+	if err := json.Unmarshal([]byte(r.command(n, "status")), &st); err != nil || st.Record.Role != "leader" {
+		t.Errorf("the status as JSON: %+v, %v", st, err)
+	}
 
 	name := filepath.Join(dir, "support.zip")
 	r.command(n, "support", name)

@@ -136,9 +136,7 @@ func (e *testConsole) longestGap() (longest time.Duration) {
 
 // pickTwoNodes returns the leader and a follower if leaderFirst is set, and otherwise two followers.
 func (r *realSite) pickTwoNodes(leaderFirst bool) (talker, listener *siteNode) {
-	r.until(20*time.Second, "a leader", func() bool { return r.leader() != nil })
-	l := r.leader()
-	others := slices.DeleteFunc(slices.Clone(r.nodes), func(n *siteNode) bool { return n == l })
+	l, others := r.awaitLeader()
 	if leaderFirst {
 		return l, others[0]
 	}

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"crypto/rand"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net"
@@ -43,6 +42,12 @@ type realSite struct {
 func newRealSite(t *testing.T) *realSite {
 	t.Helper()
 	needs.Time(t, "it builds the server and starts real nodes")
+	return newShortRunSite(t)
+}
+
+// newShortRunSite is newRealSite for the few tests that show the server's main job under -short too.
+func newShortRunSite(t *testing.T) *realSite {
+	t.Helper()
 	binary, err := serverBinary()
 	if err != nil {
 		t.Fatal(err)
@@ -150,10 +155,10 @@ func (r *realSite) command(n *siteNode, words ...string) string {
 	return strings.TrimSpace(out.String())
 }
 
+// status is empty if the node doesn't answer. Tests poll it, so it doesn't read the configuration as the
+// command does.
 func (r *realSite) status(n *siteNode) (st nodeStatus) {
-	var out bytes.Buffer
-	_ = run(r.t.Context(), []string{"status", "-config", n.config}, &out, &bytes.Buffer{})
-	_ = json.Unmarshal(out.Bytes(), &st)
+	_ = config{Data: n.Data()}.ask(r.t.Context(), controlTimeout, "status", &st)
 	return st
 }
 
@@ -191,6 +196,13 @@ func (r *realSite) leader() *siteNode {
 		}
 	}
 	return nil
+}
+
+// awaitLeader waits until a node leads, and returns it with the others.
+func (r *realSite) awaitLeader() (leader *siteNode, followers []*siteNode) {
+	r.t.Helper()
+	r.until(20*time.Second, "a leader", func() bool { leader = r.leader(); return leader != nil })
+	return leader, slices.DeleteFunc(slices.Clone(r.nodes), func(n *siteNode) bool { return n == leader })
 }
 
 // post sends one message by one node.
@@ -273,7 +285,11 @@ func (r *realSite) messageCounts(n *siteNode) map[string]int {
 // newThreeNodeSite starts a site of three voters.
 func newThreeNodeSite(t *testing.T) *realSite {
 	t.Helper()
-	r := newRealSite(t)
+	return newRealSite(t).startThreeNodes()
+}
+
+func (r *realSite) startThreeNodes() *realSite {
+	r.t.Helper()
 	first := r.startFirstNode()
 	second := r.join("node-2")
 	r.until(20*time.Second, "node-2 to be told why it does not vote", func() bool {
@@ -324,8 +340,7 @@ func (r *realSite) underLoad(f func()) {
 // measureFailover disrupts the leader, and returns it with the ms until another node acknowledged a message.
 func (r *realSite) measureFailover(disrupt func(leader *siteNode)) (*siteNode, float64) {
 	r.t.Helper()
-	r.until(20*time.Second, "a leader", func() bool { return r.leader() != nil })
-	leader := r.leader()
+	leader, _ := r.awaitLeader()
 	ctx, cancel := context.WithTimeout(r.t.Context(), 20*time.Second)
 	defer cancel()
 	begun := time.Now()

@@ -165,17 +165,8 @@ func (e *testConsole) speak(t *testing.T, from, to int, halfway func()) {
 func TestOneBurstIsHeardAtAllNodesAndOutlivesItsArbiter(t *testing.T) {
 	t.Parallel()
 	r := newThreeNodeSite(t)
-	r.until(20*time.Second, "a leader", func() bool { return r.leader() != nil })
-	leader := r.leader()
-	var talker, other *siteNode
-	for _, n := range r.nodes {
-		if n != leader && talker == nil {
-			talker = n
-		} else if n != leader {
-			other = n
-		}
-	}
-	speaker, atLeader, atThird := r.listen(talker), r.listen(leader), r.listen(other)
+	leader, followers := r.awaitLeader()
+	speaker, atLeader, atThird := r.listen(followers[0]), r.listen(leader), r.listen(followers[1])
 	talks := []fusion.Talk{fusion.GroupTalk(firstGroup)}
 	begun := time.Now()
 	if _, err := speaker.session.Press(t.Context(), sdk.Press{Talks: talks}); err != nil {
@@ -209,4 +200,44 @@ func TestOneBurstIsHeardAtAllNodesAndOutlivesItsArbiter(t *testing.T) {
 	if _, err := atThird.await(t.Context(), talk.Granted); err != nil {
 		t.Fatalf("no floor under the new leader: %v", err)
 	}
+}
+
+// speakUntil repeats one marked packet until a condition holds.
+func (e *testConsole) speakUntil(t *testing.T, mark byte, what string, ok func() bool) {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	for range jobs.NowAndEvery(ctx, 20*time.Millisecond) {
+		if err := e.media.Send([]byte{opusTOC, 1, 2, mark}, samplesPerPacket, false); err != nil {
+			t.Fatal(err)
+		}
+		if ok() {
+			return
+		}
+	}
+	t.Fatalf("waited a minute for %s", what)
+}
+
+// This test counts no packets, so it holds on a busy machine too: there a node drops speech that is late.
+func TestAListenerGoesOnHearingWhenTheLeaderIsKilled(t *testing.T) {
+	t.Parallel()
+	r := newShortRunSite(t).startThreeNodes()
+	consoles := make(map[*siteNode]*testConsole)
+	for _, n := range r.nodes {
+		consoles[n] = r.listen(n)
+	}
+	leader, followers := r.awaitLeader()
+	talker, listener := consoles[followers[0]], consoles[followers[1]]
+	press := sdk.Press{Talks: []fusion.Talk{fusion.GroupTalk(firstGroup)}}
+	if _, err := talker.session.Press(t.Context(), press); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := talker.await(t.Context(), talk.Granted); err != nil {
+		t.Fatal(err)
+	}
+	talker.speakUntil(t, 1, "speech under the first leader", func() bool { return listener.hasHeard(1) })
+	leader.Kill()
+	talker.speakUntil(t, 2, "speech after the leader's death", func() bool { return listener.hasHeard(2) })
+	talker.speakUntil(t, 2, "another leader", func() bool { return r.leader() != nil })
+	talker.speakUntil(t, 3, "speech under the new leader", func() bool { return listener.hasHeard(3) })
 }
