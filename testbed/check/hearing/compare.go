@@ -35,8 +35,10 @@ func ComparePatiently(ref, rec speech.Sound, band Band) Verdict {
 
 func compare(ref, rec speech.Sound, band Band, reach float64) Verdict {
 	best := Verdict{Head: ref.Seconds() * 1000, Tail: ref.Seconds() * 1000}
-	for i, p := range Align(ref, rec) {
-		if v := compareAt(ref, rec, band, p, reach); i == 0 || v.Spectral > best.Spectral {
+	narrowRef, narrowRec, wideRec := ref.Resample(alignRate), rec.Resample(alignRate), rec.Resample(melRate)
+	for i, p := range Align(narrowRef, narrowRec) {
+		v := compareAt(ref, wideRec, band, p, lags(narrowRef, narrowRec, p.Start, reach))
+		if i == 0 || v.Spectral > best.Spectral {
 			best = v
 		}
 		if best.whole() {
@@ -51,9 +53,8 @@ func (v Verdict) whole() bool {
 	return v.Spectral >= 0.8 && len(v.Missing) == 0 && v.Head == 0 && v.Tail == 0
 }
 
-func compareAt(ref, rec speech.Sound, band Band, at Place, reach float64) Verdict {
-	v := Verdict{Start: at.Start, Like: at.Like}
-	v.Lags = lags(ref, rec, v.Start, reach)
+func compareAt(ref, rec speech.Sound, band Band, at Place, lags []Lag) Verdict {
+	v := Verdict{Start: at.Start, Like: at.Like, Lags: lags}
 	heard := Follow(ref, rec, v.Start, v.Lags, melRate)
 	v.Spectral, v.STOI = Spectral(ref, heard, band), STOI(ref, heard)
 	for _, s := range Syllables(ref, heard, band) {

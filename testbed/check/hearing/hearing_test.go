@@ -28,6 +28,14 @@ func names() []string {
 	return out
 }
 
+// references returns the sentences for tests that compare many recordings with each. A short run takes one.
+func references() []string {
+	if testing.Short() {
+		return names()[:1]
+	}
+	return names()
+}
+
 // noisy adds white noise at a signal-to-noise ratio in dB.
 func noisy(s speech.Sound, snr float64) speech.Sound {
 	r := rand.New(rand.NewPCG(1, 2))
@@ -48,7 +56,7 @@ func TestSTOIOfTheReferenceItselfIsOne(t *testing.T) {
 }
 
 func TestSTOIFallsAsNoiseGrows(t *testing.T) {
-	for _, n := range names() {
+	for _, n := range references() {
 		s, last := load(t, n), 1.0
 		for _, snr := range []float64{30, 20, 10, 5, 0, -5, -10, -20} {
 			got := STOI(s, noisy(s, snr))
@@ -91,8 +99,7 @@ func TestSTOIIgnoresLoudness(t *testing.T) {
 }
 
 func TestSentencesAreNotConfused(t *testing.T) {
-	needs.Time(t, "it compares many recordings")
-	for _, said := range names() {
+	for _, said := range references() {
 		for _, heard := range names() {
 			v := Compare(load(t, said), noisy(load(t, heard).Lead(0.7), 30), Telephone())
 			t.Logf("%s in a recording of %s: %v", said, heard, v)
@@ -117,10 +124,13 @@ func TestSilenceIsNotHeard(t *testing.T) {
 }
 
 func TestClippedEndsAreMeasured(t *testing.T) {
-	needs.Time(t, "it compares many recordings")
-	for _, n := range names() {
+	cuts := []float64{0, 100, 20, 40, 250} // ms
+	if testing.Short() {
+		cuts = cuts[:2]
+	}
+	for _, n := range references() {
 		s := load(t, n)
-		for _, ms := range []float64{0, 20, 40, 100, 250} {
+		for _, ms := range cuts {
 			head := append([]float64(nil), s.Samples...)
 			clear(head[:int(ms*16)])
 			tail := append([]float64(nil), s.Samples...)
@@ -137,8 +147,7 @@ func TestClippedEndsAreMeasured(t *testing.T) {
 }
 
 func TestLostSyllablesAreFound(t *testing.T) {
-	needs.Time(t, "it compares many recordings")
-	for _, n := range names() {
+	for _, n := range references() {
 		s := load(t, n)
 		for i, y := range Syllables(s, s, Telephone()) {
 			cut := append([]float64(nil), s.Samples...)
@@ -230,7 +239,7 @@ func TestPercentile(t *testing.T) {
 // TestPauseIsNoLostSyllable inserts a pause, like a jitter buffer while packets are late. A
 // part that is cut out must still be reported as missing.
 func TestPauseIsNoLostSyllable(t *testing.T) {
-	for _, n := range names() {
+	for _, n := range references() {
 		s := load(t, n)
 		at, cut := len(s.Samples)/2, s.Rate*35/100
 		paused := speech.Sound{Rate: s.Rate, Samples: append(append(append([]float64(nil), s.Samples[:at]...), make([]float64, cut)...), s.Samples[at:]...)}

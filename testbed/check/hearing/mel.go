@@ -36,8 +36,8 @@ func newMelGram(s speech.Sound, band Band) melGram {
 		row := make([]float64, melBands)
 		for j, f := range filters {
 			e := 1e-9
-			for i, g := range f {
-				e += g * p[i]
+			for i, g := range f.gains {
+				e += g * p[f.firstBin+i]
 			}
 			row[j] = 10 * math.Log10(e)
 		}
@@ -46,21 +46,27 @@ func newMelGram(s speech.Sound, band Band) melGram {
 	return out
 }
 
+// melFilter has the gains of the few bins that it passes.
+type melFilter struct {
+	firstBin int
+	gains    []float64
+}
+
 // melFilters returns triangular filters, equally spaced on the mel scale.
-func melFilters(band Band) [][]float64 {
+func melFilters(band Band) []melFilter {
 	mel := func(hz float64) float64 { return 2595 * math.Log10(1+hz/700) }
 	hz := func(m float64) float64 { return 700 * (math.Pow(10, m/2595) - 1) }
 	low, step := mel(band.Low), (mel(band.High)-mel(band.Low))/(melBands+1)
-	out := make([][]float64, melBands)
+	out := make([]melFilter, melBands)
 	for j := range out {
 		a, b, c := hz(low+float64(j)*step), hz(low+float64(j+1)*step), hz(low+float64(j+2)*step)
-		out[j] = make([]float64, melFFT/2+1)
-		for i := range out[j] {
+		out[j].firstBin = int(a * melFFT / melRate)
+		for i := out[j].firstBin; i <= min(int(c*melFFT/melRate), melFFT/2); i++ {
 			f := float64(i) * melRate / melFFT
-			out[j][i] = math.Max(0, math.Min((f-a)/(b-a), (c-f)/(c-b)))
+			out[j].gains = append(out[j].gains, max(0, min((f-a)/(b-a), (c-f)/(c-b))))
 		}
-		if energy(out[j]) == 0 { // narrower than a bin
-			out[j][int(math.Round(b*melFFT/melRate))] = 1
+		if energy(out[j].gains) == 0 { // narrower than a bin
+			out[j] = melFilter{int(math.Round(b * melFFT / melRate)), []float64{1}}
 		}
 	}
 	return out
