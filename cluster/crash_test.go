@@ -126,7 +126,11 @@ func writeOne(n *cluster.Node, i int) error {
 func TestAnAcknowledgedMessageSurvivesKill9AndIsThereOnce(t *testing.T) {
 	dir := t.TempDir()
 	acked := make(map[fusion.ID]bool)
-	for round := range 6 {
+	kills := 6
+	if testing.Short() {
+		kills = 2
+	}
+	for round := range kills {
 		cmd := child(t, "write", dir)
 		out, err := cmd.StdoutPipe()
 		if err != nil {
@@ -143,7 +147,7 @@ func TestAnAcknowledgedMessageSurvivesKill9AndIsThereOnce(t *testing.T) {
 		}
 		checkAcked(t, dir, acked)
 	}
-	t.Logf("%d acknowledged messages over 6 kills", len(acked))
+	t.Logf("%d acknowledged messages over %d kills", len(acked), kills)
 }
 
 // killAfter kills the child after a number of acknowledgements, and collects those that it still printed.

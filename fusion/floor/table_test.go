@@ -13,8 +13,6 @@ import (
 	"text/tabwriter"
 
 	"pgregory.net/rapid"
-
-	"github.com/guantong-net/guantong/testbed/check/needs"
 )
 
 var update = flag.Bool("update", false, "write TABLE.md anew")
@@ -42,15 +40,17 @@ func TestTableIsPrinted(t *testing.T) {
 // TestTable checks that the table has a row for every state and input, and that random walks take every
 // possible row, from each of its states and inputs, and no other row.
 func TestTable(t *testing.T) {
-	needs.Time(t, "it makes thousands of random walks")
 	checkComplete(t, transitions)
 
 	seen := map[seenRow]int{}
+	walk := func() { rapid.Check(t, func(t *rapid.T) { newWalker(t, seen).walk(60) }) }
+	if testing.Short() { // these walks find wrong rows, but are too few to take every row
+		seeded(t, "1", "200", walk)
+		return
+	}
 	missing := unseen(seen)
 	for seed := 1; len(missing) > 0 && seed <= 30; seed++ {
-		seeded(t, strconv.Itoa(seed), "4000", func() {
-			rapid.Check(t, func(t *rapid.T) { newWalker(t, seen).walk(60) })
-		})
+		seeded(t, strconv.Itoa(seed), "4000", walk)
 		missing = unseen(seen)
 	}
 	for _, m := range missing {

@@ -9,24 +9,33 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
-	"github.com/guantong-net/guantong/testbed/check/needs"
+	"github.com/guantong-net/guantong/testbed/rig/virtual"
 )
 
 func TestSitesBeyondTheLimitOfAGatheringAreNamed(t *testing.T) {
-	needs.Time(t, "it makes a tree of 258 sites")
 	p := newProvince(t)
 	sites := []fusion.Site{2, 3}
-	for n := fusion.Site(4); len(sites) <= state.MaxGathered; n++ {
-		parent := p.city
-		if n >= 20 {
-			parent = p.Sites[4+n%16]
-		}
-		p.Add(n, fmt.Sprint("乡镇", n)).Join(parent, "")
-		if sites = append(sites, n); n == 19 {
-			p.run(20 * time.Second)
-		}
+	add := func() *virtual.Site {
+		n := fusion.Site(len(sites) + 2)
+		sites = append(sites, n)
+		return p.Add(n, fmt.Sprint("乡镇", n))
 	}
-	p.run(30 * time.Second)
+	// Only the city has to know all sites, so the others stop once their parents have listed them.
+	p.county.Isolate()
+	for len(sites) <= state.MaxGathered {
+		county := add()
+		for range 16 {
+			add().Join(county, "")
+		}
+		p.run(3 * time.Second)
+		for _, township := range county.Isolate() {
+			township.LoseQuorum()
+		}
+		county.Join(p.city, "")
+		p.run(3 * time.Second)
+		county.Isolate()
+		county.LoseQuorum()
+	}
 	r := p.review(p.city)
 	for some := range slices.Chunk(sites[:state.MaxGathered], state.MaxGatheredAtOnce) {
 		p.city.Do(command.TimelineGather, state.GatherRequest{Timeline: r.id, Sites: some, From: p.began, To: p.now()})

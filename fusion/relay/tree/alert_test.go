@@ -79,7 +79,7 @@ func TestAnEndReachesACountyWithoutTheCityAndTheTownship(t *testing.T) {
 }
 
 func TestARestoredSiteGetsItsOpenAlertsBackFromAbove(t *testing.T) {
-	for _, restored := range []fusion.Site{township, county} {
+	for _, restored := range firstIfShort(township, county) {
 		p := newProvince(t, 2, 2, 2)
 		restore := p.Sites[restored].Backup()
 		id := p.Sites[township].Do(command.AlertRaise, state.Alert{Unit: fusion.NewNumber(township, 1)})

@@ -31,8 +31,33 @@ type province struct {
 	t testing.TB
 }
 
-// newProvince makes a tree in which each site of a level has so many children.
+// enrolled has one province of each shape, for short runs. The tests of this package aren't parallel.
+var enrolled = make(map[string]*province)
+
+// newProvince makes a tree in which each site of a level has so many children. Enrolling several levels takes
+// half of a test's time, so a short run does it once and copies their records.
 func newProvince(t testing.TB, children ...int) *province {
+	if !testing.Short() || len(children) == 1 {
+		return enrolProvince(t, children)
+	}
+	shape := fmt.Sprint(children)
+	if enrolled[shape] == nil {
+		enrolled[shape] = enrolProvince(t, children)
+	}
+	p := &province{enrolled[shape].Copy(), t}
+	p.run(time.Second)
+	return p
+}
+
+// firstIfShort returns the cases of a long calculation. A short run takes only the first.
+func firstIfShort[T any](cases ...T) []T {
+	if testing.Short() {
+		return cases[:1]
+	}
+	return cases
+}
+
+func enrolProvince(t testing.TB, children []int) *province {
 	p := &province{virtual.New(), t}
 	level := []*virtual.Site{p.add(centre)}
 	for _, n := range children {
@@ -99,7 +124,7 @@ func (p *province) wantConfirmed(from fusion.Site, id fusion.ID, except ...fusio
 }
 
 func TestAMessageToAllCrossesEachLinkOnce(t *testing.T) {
-	for _, townships := range []int{2, 16} { // the larger group is a wide one
+	for _, townships := range firstIfShort(2, 16) { // the larger group is a wide one
 		p := newProvince(t, 2, 2, townships)
 		copies := 0
 		p.Taken = func(_, _ fusion.Site, letter state.RelayLetter) {
@@ -134,7 +159,7 @@ func TestTheAuthorSeesWhoIsCutOffUntilTheyReturn(t *testing.T) {
 }
 
 func TestAnExtraLinkLeadsRoundADeadCounty(t *testing.T) {
-	for _, other := range []fusion.Site{cousin, centre, farTownship} {
+	for _, other := range firstIfShort(cousin, centre, farTownship) {
 		p := newProvince(t, 2, 2, 2)
 		p.Sites[township].Enrol(p.Sites[other])
 		p.run(20 * time.Second)
@@ -181,7 +206,7 @@ func TestASiteJoinsOrMovesAndIsInItsSubtreesGroups(t *testing.T) {
 }
 
 func TestAStolenSiteIsCutOutEverywhereAndStaysOut(t *testing.T) {
-	for _, by := range []fusion.Site{county, centre} {
+	for _, by := range firstIfShort(county, centre) {
 		p := newProvince(t, 2, 2, 2)
 		p.Sites[township].Enrol(p.Sites[cousin])
 		p.run(20 * time.Second)
@@ -344,7 +369,7 @@ func TestAFurtherPressReachesEverySiteThatWasAsked(t *testing.T) {
 }
 
 func TestARestoredSiteGetsAgainWhatItHadConfirmed(t *testing.T) {
-	for _, restored := range []fusion.Site{city, township} {
+	for _, restored := range firstIfShort(city, township) {
 		p := newProvince(t, 2, 2, 2)
 		restore := p.Sites[restored].Backup()
 		id := p.flash(farTownship)
@@ -356,7 +381,7 @@ func TestARestoredSiteGetsAgainWhatItHadConfirmed(t *testing.T) {
 }
 
 func TestNothingIsLostWhileLinksComeAndGo(t *testing.T) {
-	for seed := range uint64(2) {
+	for _, seed := range firstIfShort[uint64](0, 1) {
 		p, random := newProvince(t, 2, 2, 2), rand.New(rand.NewPCG(seed, 0))
 		links := [][2]fusion.Site{{township, cousin}, {nextCounty, centre}, {sibling, farTownship}}
 		for _, l := range links {

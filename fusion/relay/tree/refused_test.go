@@ -18,7 +18,7 @@ func (p *province) wantCarriage(from fusion.Site, id fusion.ID, want state.Carri
 }
 
 func TestTheAuthorLearnsThatItsRecipientIsGone(t *testing.T) {
-	for _, from := range []fusion.Site{county, centre} {
+	for _, from := range firstIfShort(county, centre) {
 		p := newProvince(t, 2, 2, 2)
 		person := p.enrol(everybody, township, 101)
 		p.run(10 * time.Second)

@@ -143,7 +143,7 @@ func TestANewCountyGetsItsTownshipsGroups(t *testing.T) {
 }
 
 func TestAnOrderThatEndedDuringACutEndsWhenThatIsUndone(t *testing.T) {
-	for _, giver := range []fusion.Site{centre, county} {
+	for _, giver := range firstIfShort(centre, county) {
 		p := newProvince(t, 2, 2, 2)
 		p.enrol(everybody, township, 101)
 		p.order(giver)
@@ -454,7 +454,7 @@ func TestAnOrderNamesANewServerOnlyIfThatLacksIt(t *testing.T) {
 }
 
 func TestAnOrphansMessageGoesAsSoonAsItHasAParentAgain(t *testing.T) {
-	for _, parent := range []fusion.Site{county, city} {
+	for _, parent := range firstIfShort(county, city) {
 		p := newProvince(t, 2, 2, 2)
 		p.Sites[township].Enrol(p.Sites[cousin])
 		p.run(time.Minute)

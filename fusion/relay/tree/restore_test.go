@@ -40,7 +40,7 @@ func (p *province) wantMembers(group fusion.Number, want ...fusion.Number) {
 }
 
 func TestARestoredSiteGetsItsGroupsMembersBack(t *testing.T) {
-	for _, restored := range []fusion.Site{centre, county, township} {
+	for _, restored := range firstIfShort(centre, county, township) {
 		p := newProvince(t, 2, 2, 2)
 		stays, left, leaves := p.enrol(everybody, cousin, 101), p.enrol(everybody, sibling, 101), p.enrol(everybody, city, 101)
 		p.run(10 * time.Second)

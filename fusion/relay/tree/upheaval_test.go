@@ -35,7 +35,7 @@ type written struct {
 }
 
 func TestNothingIsLostWhileTheTreeChanges(t *testing.T) {
-	for _, seed := range []uint64{1, 5, 11, 62} {
+	for _, seed := range firstIfShort[uint64](1, 5, 11, 62) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			u := &upheaval{province: newProvince(t, 2, 1, 2), random: rand.New(rand.NewPCG(seed, 0)),
 				parents:  map[fusion.Site]fusion.Site{2: 1, 3: 1, 4: 2, 5: 3, 6: 4, 7: 4, 8: 5, 9: 5},
