@@ -29,7 +29,8 @@ func TestCommandsAndMetricsOfEveryReleaseWork(t *testing.T) {
 	}
 	released.Hold(t, "metrics.txt", released.Lists{"metrics": metrics})
 
-	settings["power.ups"] = ""
+	// Later data has another site, whose address a running server would dial.
+	settings = loopbackConfig(t, unpack(t, "testdata/releases/b87ba9f/data.tar.gz"))
 	dir := t.TempDir()
 	if err := os.WriteFile(filepath.Join(dir, "key"), []byte(strings.Repeat("0f", 32)), 0o600); err != nil {
 		t.Fatal(err)
