@@ -54,6 +54,7 @@ console:
 # package writes a .deb, an .rpm and a .tar.gz for each processor into bin, with checksums. It needs rpmbuild.
 package: page
 	cmd/guantong/packaging/build -release amd64 arm64 loong64
+
 clean:
 	rm -rf bin $(CONSOLE)/node_modules
 

@@ -13,12 +13,22 @@ function preferences(): Record<string, string | number | boolean> {
   return Object.fromEntries([...lines].map((m) => [JSON.parse(m[1]) as string, JSON.parse(m[2]) as string | number | boolean]))
 }
 
+const disabledFeatures = [
+  // Each window would load the address bar's pop-ups as two hidden pages, for two seconds of CPU time.
+  'WebUIOmniboxPopup', 'WebUIOmniboxAimPopup',
+  // Playwright disables these, and our switch replaces its own.
+  'AvoidUnnecessaryBeforeUnloadCheckSync', 'DestroyProfileOnBrowserClose', 'DialMediaRouteProvider',
+  'GlobalMediaControls', 'HttpsUpgrades', 'LensOverlay', 'MediaRouter', 'PaintHolding', 'ThirdPartyStoragePartitioning',
+  'BlockOriginHeaderModificationOnRedirect', 'AvoidCorsURLLoaderRestartOnRedirect', 'Translate', 'OptimizationHints',
+  'NetworkTimeServiceQuerying', 'AimEnabled',
+]
+
 /** If a switch is given twice, Chromium uses the last one. */
 const settings = (more: string[]) => ({
   executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium',
   args: [
     '--lang=zh-CN', '--no-sandbox', '--disable-gpu', '--use-fake-ui-for-media-stream', '--use-fake-device-for-media-stream',
-    '--autoplay-policy=no-user-gesture-required', ...more,
+    '--autoplay-policy=no-user-gesture-required', `--disable-features=${disabledFeatures.join()}`, ...more,
   ],
 })
 
