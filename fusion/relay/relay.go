@@ -156,7 +156,7 @@ func New(cfg Config) *Relay {
 		links: make(map[queue.LinkID]*openLink), fetch: newFetchState(), probes: make(map[uint64]awaitedProbe),
 		clockNotes: make(chan arrivedClockNote, maxClockNotes),
 		letters: queue.NewLetters(queue.LettersConfig{Self: cfg.Self, Key: cfg.Key, Record: cfg.Record,
-			Borders: cfg.Borders}),
+			Borders: cfg.Borders, Came: logArrivals(cfg.Log)}),
 	}
 }
 

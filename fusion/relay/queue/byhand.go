@@ -10,6 +10,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
+// ByFile stands for the bearer of a letter that came on a stick or through a one-way directory.
+const ByFile = "file"
+
 // Owed lists everything that a destination must get now, from this site or through it: first our
 // acknowledgements, then the other letters by precedence. It is for bearers without links, such as files.
 func (q *Letters) Owed(dest fusion.Site) ([]Letter, error) {
@@ -63,6 +66,9 @@ func (q *Letters) Inspect(bundles [][]byte) ([]Inspected, error) {
 		recorded, err := q.inRecord(&x)
 		if err != nil {
 			return nil, err
+		}
+		if !recorded {
+			q.reportArrival(x, ByFile)
 		}
 		out = append(out, Inspected{Letter: x.letter, There: recorded, content: x.content})
 	}

@@ -99,6 +99,15 @@ func (q *Letters) handleArrived(a Arrived) {
 	}
 	x.arrivedAt = q.now
 	q.batchOf(a.Neighbour).add(x)
+	if l := q.machine.link(a.Link); l != nil {
+		q.reportArrival(x, l.profile.Name)
+	}
+}
+
+func (q *Letters) reportArrival(x arrival, bearer string) {
+	if o, isOp := x.content.(*op.Op); isOp && x.letter.Dest == q.cfg.Self && q.cfg.Came != nil {
+		q.cfg.Came(o, bearer)
+	}
 }
 
 func (q *Letters) batchOf(neighbour fusion.Site) *batch {

@@ -31,6 +31,8 @@ type LettersConfig struct {
 	Key     op.Signer // the site's
 	Record  Record
 	Borders map[fusion.Site]Border // the rules for bundles of foreign nodes
+	// Came is told of each op for this site that the record lacks, with the bearer that brought it. It may be nil.
+	Came func(o *op.Op, bearer string)
 }
 
 // stream identifies a sequence of op numbers: of one of our incarnations to a destination, or of an origin's
