@@ -1,13 +1,10 @@
 package peer
 
 import (
-	"encoding/binary"
 	"errors"
 	"fmt"
-	"io"
+	"math/rand/v2"
 	"net"
-	"os"
-	"path/filepath"
 
 	"golang.org/x/sys/unix"
 )
@@ -15,21 +12,17 @@ import (
 // FreePorts returns n ports of loopback that are free for UDP and TCP. Nothing else takes them before the
 // intended program starts, since they are below the ports for speech and those that the kernel chooses.
 func FreePorts(n int) ([]int, error) {
-	lock, err := lockPorts()
-	if err != nil {
-		return nil, err
-	}
-	defer func() { _ = lock.Close() }()
 	var out []int
-	for tries := 0; len(out) < n; tries++ {
-		if tries > 20*n {
+	for i, start := 0, rand.IntN(portRange); len(out) < n; i++ {
+		if i == portRange {
 			return nil, errors.New("peer: no free ports on loopback")
 		}
-		port, err := lock.next()
-		if err != nil {
-			return nil, err
-		}
-		if isFree(port) {
+		port := firstPort + (start+i)%portRange
+		switch err := reserve(port); {
+		case errors.Is(err, unix.EADDRINUSE):
+		case err != nil:
+			return nil, fmt.Errorf("peer: reserve a port: %w", err)
+		case isFree(port):
 			out = append(out, port)
 		}
 	}
@@ -45,33 +38,17 @@ const (
 	rtpRangeSize = 2000
 )
 
-// portLock is a locked file that the machine's tests share. It stores the last port given out. Ports are
-// given in order: with random ones, two tests could get the same port before either opened it.
-type portLock struct{ *os.File }
-
-func lockPorts() (portLock, error) {
-	name := filepath.Join(os.TempDir(), fmt.Sprintf("guantong-ports-%d", os.Getuid()))
-	f, err := os.OpenFile(name, os.O_RDWR|os.O_CREATE, 0o600)
+// reserve keeps other callers of FreePorts off a port until this process ends. The name of an abstract socket
+// does that for all users of the machine, and leaves no file.
+func reserve(port int) error {
+	socket, err := unix.Socket(unix.AF_UNIX, unix.SOCK_STREAM|unix.SOCK_CLOEXEC, 0)
 	if err != nil {
-		return portLock{}, fmt.Errorf("peer: ports: %w", err)
+		return err
 	}
-	if err := unix.Flock(int(f.Fd()), unix.LOCK_EX); err != nil { // until the file is closed
-		return portLock{}, errors.Join(fmt.Errorf("peer: ports: %w", err), f.Close())
+	if err := unix.Bind(socket, &unix.SockaddrUnix{Name: fmt.Sprint("@guantong-port-", port)}); err != nil {
+		return errors.Join(err, unix.Close(socket))
 	}
-	return portLock{f}, nil
-}
-
-func (t portLock) next() (int, error) {
-	var last [4]byte
-	if _, err := t.ReadAt(last[:], 0); err != nil && !errors.Is(err, io.EOF) {
-		return 0, fmt.Errorf("peer: ports: %w", err)
-	}
-	n := binary.LittleEndian.Uint32(last[:]) + 1
-	binary.LittleEndian.PutUint32(last[:], n)
-	if _, err := t.WriteAt(last[:], 0); err != nil {
-		return 0, fmt.Errorf("peer: ports: %w", err)
-	}
-	return firstPort + int(n%portRange), nil
+	return nil
 }
 
 func isFree(port int) bool {
