@@ -127,6 +127,15 @@ func (t *BeidouTerminal) Change(f func(*BeidouCard)) {
 	f(&t.card)
 }
 
+// ReportCard tells the host about the card without being asked, so that it notices a change at once.
+func (t *BeidouTerminal) ReportCard() {
+	for _, query := range []string{"CCICA", "CCICR"} {
+		for _, x := range t.answer(beidou.NewSentence(query)) {
+			t.write(x)
+		}
+	}
+}
+
 // Serve talks to the host on a port until the port is closed.
 func (t *BeidouTerminal) Serve(port io.ReadWriter) error {
 	t.mu.Lock()
@@ -315,12 +324,15 @@ func (t *BeidouTerminal) receive(from uint32, coding string, payload []byte) {
 	t.write(beidou.Sentence{Name: "BDTCI", Fields: fields})
 }
 
-// Type sends a text in GB 18030 to another card, as from a handset without a host.
-func (t *BeidouTerminal) Type(to uint32, words []byte) {
+// Type sends a text in GB 18030 to another card, as from a handset without a host. It reports whether the
+// card could send.
+func (t *BeidouTerminal) Type(to uint32, words []byte) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	before := t.lastSent
 	// A mixed payload begins with A4.
 	t.handleSendRequest("TXA", []byte(strconv.FormatUint(uint64(to), 10)), codingMixed, fmt.Appendf(nil, "A4%X", words))
+	return !t.lastSent.Equal(before)
 }
 
 // Report reports the position of another card to the host, as a commander's terminal does.

@@ -110,8 +110,10 @@ const clockTick = 10 * time.Millisecond
 
 // Usage returns the process's usage from /proc (proc(5): utime and stime are fields 14 and 15 of stat,
 // resident pages field 2 of statm).
-func (p *Process) Usage() (Usage, error) {
-	pid := p.PID()
+func (p *Process) Usage() (Usage, error) { return UsageOf(p.PID()) }
+
+// UsageOf is Usage for any process.
+func UsageOf(pid int) (Usage, error) {
 	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	if err != nil {
 		return Usage{}, fmt.Errorf("peer: usage: %w", err)
@@ -130,9 +132,10 @@ func (p *Process) Usage() (Usage, error) {
 
 // Log keeps the last 4 MiB of a process's output.
 type Log struct {
-	mu    sync.Mutex
-	text  []byte
-	grown chan struct{} // closed by the next Write; nil if nobody waits
+	mu      sync.Mutex
+	text    []byte
+	dropped int           // octets before text
+	grown   chan struct{} // closed by the next Write; nil if nobody waits
 }
 
 const maxLog = 4 << 20
@@ -143,7 +146,7 @@ func (l *Log) Write(b []byte) (int, error) {
 	defer l.mu.Unlock()
 	l.text = append(l.text, b...)
 	if over := len(l.text) - maxLog; over > 0 {
-		l.text = l.text[over:]
+		l.text, l.dropped = l.text[over:], l.dropped+over
 	}
 	if l.grown != nil {
 		close(l.grown)
@@ -157,6 +160,16 @@ func (l *Log) String() string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return string(l.text)
+}
+
+// Lines returns the whole lines from an offset of the output on, and the offset for the next call.
+func (l *Log) Lines(offset int) (lines string, next int) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	offset = max(offset, l.dropped)
+	rest := l.text[offset-l.dropped:]
+	rest = rest[:bytes.LastIndexByte(rest, '\n')+1]
+	return string(rest), offset + len(rest)
 }
 
 // Tail returns the last n octets.

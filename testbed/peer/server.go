@@ -11,7 +11,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -210,56 +209,20 @@ func (s *Server) Replace(binary string) error {
 // API returns a client that isn't logged in.
 func (s *Server) API() *API { return NewAPI(s.HTTP, s.Trust) }
 
-// These match lines of the first start's output: "  user NAME password SECRET", and the same for "telephone".
-var (
-	firstAdmin = regexp.MustCompile(`^\s+user\s+(\S+)\s+password (\S+)`)
-	firstPhone = regexp.MustCompile(`^\s+telephone\s+(\S+)\s+password (\S+)`)
-)
-
 // readCredentials reads the accounts from the output of the first start. Later starts print none.
 func (s *Server) readCredentials(ctx context.Context) error {
 	if s.User != "" {
 		return nil
 	}
-	adminPrinted := func(text string) bool {
-		for line := range strings.Lines(text) {
-			if firstAdmin.MatchString(line) {
-				return strings.HasSuffix(text, "\n") // otherwise the last line isn't complete yet
-			}
-		}
-		return false
-	}
-	if err := s.Log().Wait(ctx, adminPrinted); err != nil {
-		return fmt.Errorf("peer: the first start printed no administrator: %w", err)
-	}
-	// The log may list an account twice: the server creates the site again if its first attempt wasn't
-	// committed. Only the last password is valid.
-	for line := range strings.Lines(s.Log().String()) {
-		if m := firstPhone.FindStringSubmatch(line); m != nil {
-			s.Phones = slices.DeleteFunc(s.Phones, func(a Account) bool { return a.User == m[1] })
-			s.Phones = append(s.Phones, Account{m[1], m[2]})
-		}
-		if m := firstAdmin.FindStringSubmatch(line); m != nil && (s.User == "" || s.User == m[1]) {
-			s.User, s.Pass = m[1], m[2]
-		}
-	}
-	return nil
+	admin, phones, err := FirstAccounts(ctx, s.Log())
+	s.User, s.Pass, s.Phones = admin.User, admin.Password, phones
+	return err
 }
 
 // FirstLogin logs the first administrator in and changes the password, which the server requires first.
 func (s *Server) FirstLogin(ctx context.Context) (*API, error) {
-	session, reply, err := s.API().Login(ctx, s.User, s.Pass)
-	if err != nil {
-		return nil, err
-	}
-	if reply.Me == nil || !reply.Me.User.MustChange {
-		return session, nil
-	}
-	newPassword := s.Pass + "-drill-2"
-	if err := session.Call(ctx, http.MethodPost, "/me/password", map[string]string{"old": s.Pass, "new": newPassword}, nil); err != nil {
-		return nil, err
-	}
-	s.Pass = newPassword
-	session, _, err = s.API().Login(ctx, s.User, s.Pass)
+	admin := Account{s.User, s.Pass}
+	session, err := s.API().FirstLogin(ctx, &admin)
+	s.Pass = admin.Password
 	return session, err
 }

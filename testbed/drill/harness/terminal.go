@@ -1,12 +1,10 @@
 package harness
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"os"
 	"os/exec"
@@ -29,8 +27,7 @@ type Terminal struct {
 	Process     *peer.Process
 	Unit        fusion.Number
 	More        string // additional lines of its configuration
-	http        http.Client
-	Peak        int64 // the most resident memory in any of its runs, in octets
+	Peak        int64  // the most resident memory in any of its runs, in octets
 }
 
 // NewTerminal prepares a terminal in a folder of this name. The first call builds its program.
@@ -128,9 +125,6 @@ func (t *Terminal) NotePeak() {
 	}
 }
 
-// errRefused means that the terminal refused a request, so that repeating it is useless.
-var errRefused = errors.New("refused")
-
 // call sends JSON to the terminal's local API.
 func (t *Terminal) call(ctx context.Context, method, path string, body, answer any) error {
 	data, err := json.Marshal(body)
@@ -142,34 +136,7 @@ func (t *Terminal) call(ctx context.Context, method, path string, body, answer a
 
 // Request sends any data to the terminal's local API. The answer is JSON; nil drops it.
 func (t *Terminal) Request(ctx context.Context, method, path string, data []byte, answer any) error {
-	address, err1 := os.ReadFile(filepath.Join(t.data(), "api-address"))
-	token, err2 := os.ReadFile(filepath.Join(t.data(), "api-token"))
-	if err := errors.Join(err1, err2); err != nil {
-		return err
-	}
-	r, err := http.NewRequestWithContext(ctx, method, "http://"+string(address)+path, bytes.NewReader(data))
-	if err != nil {
-		return err
-	}
-	r.Header.Set("Authorization", "Bearer "+string(token))
-	res, err := t.http.Do(r)
-	if err != nil {
-		return err
-	}
-	data, err = io.ReadAll(res.Body)
-	if err := errors.Join(err, res.Body.Close()); err != nil {
-		return err
-	}
-	if res.StatusCode >= 500 {
-		return fmt.Errorf("%s %s: %s: %s", method, path, res.Status, data)
-	}
-	if res.StatusCode != http.StatusOK {
-		return fmt.Errorf("%w: %s %s: %s: %s", errRefused, method, path, res.Status, data)
-	}
-	if answer == nil {
-		return nil
-	}
-	return json.Unmarshal(data, answer)
+	return peer.AskTerminal(ctx, t.data(), method, path, data, answer)
 }
 
 // TerminalMessage is a message as the terminal's API shows it.
@@ -188,7 +155,7 @@ func (t *Terminal) Send(ctx context.Context, id fusion.ID, to fusion.Number, tex
 	m := map[string]any{"id": id, "to": []fusion.Number{to}, "text": text, "precedence": p}
 	return Poll(ctx, 10*time.Millisecond, func() (bool, error) {
 		err := t.call(ctx, http.MethodPost, "/v1/messages", m, nil)
-		if errors.Is(err, errRefused) {
+		if errors.Is(err, peer.ErrTerminalRefused) {
 			return false, err
 		}
 		return err == nil, nil
