@@ -86,7 +86,7 @@ var owners = map[string][]string{
 	"github.com/chromedp":           {"testbed"},
 	"modernc.org/sqlite":            {"fusion/basemap/mbtiles"},
 
-	"github.com/bluenviron/gortsplib":   {"transports/camera/rtsp"},
+	"github.com/bluenviron/gortsplib":   {"transports/camera/rtsp", "testbed/fake/ipcamera"},
 	"github.com/bluenviron/gohlslib":    {"clients/hls"},
 	"github.com/datarhei/gosrt":         {"transports/camera/srt"},
 	"github.com/bluenviron/mediacommon": {"transports/camera", "fusion/video/recorder", "fusion/journal/mp4"},
