@@ -19,6 +19,7 @@ export default defineConfig(
   },
   {
     files: ['{clients/api,testbed}/**/*.js'],
+    ignores: ['testbed/demo/**'],
     languageOptions: { sourceType: 'script' },
     // The pages of tests use what these scripts declare.
     rules: { 'no-unused-vars': ['error', { vars: 'local' }] },
