@@ -10,6 +10,7 @@ import (
 	"github.com/guantong-net/guantong/testbed/drill/review"
 	"github.com/guantong-net/guantong/testbed/drill/servers"
 	"github.com/guantong-net/guantong/testbed/drill/sites"
+	"github.com/guantong-net/guantong/testbed/drill/tour"
 )
 
 // scenarios lists all drills and benchmarks, in the order in which "list" prints them.
@@ -137,6 +138,9 @@ var scenarios = []harness.Scenario{
 	{Kind: "run", Name: "partners", Prepare: harness.Plain(partners.Run),
 		What: "a site of another tree and an account see only what is disclosed, and a joint group talks although " +
 			"both sites have the same numbers"},
+	{Kind: "run", Name: "demo", Prepare: tour.Prepare,
+		What: "the demonstration's tour in Chromium: speech goes on while the leader is killed, and a township's " +
+			"messages arrive once by fibre, satellite, shortwave, Beidou and stick"},
 	{Kind: "run", Name: "s3", Prepare: servers.RunS3,
 		What: "a site backs itself up to SeaweedFS, loses its disk, and is restored from there with its configuration"},
 	{Kind: "run", Name: "courier", Needs: harness.OwnMounts, Prepare: sites.BuiltinScenario("courier"),
