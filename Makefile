@@ -20,7 +20,7 @@ export NODE_OPTIONS ?= --max-semi-space-size=64
 
 MAKEFLAGS += --no-print-directory
 
-.PHONY: run demo build programs page console package clean deps fuzz cross
+.PHONY: run demo picture build programs page console package clean deps fuzz cross
 .PHONY: check lint format vet staticcheck lint-console check-page
 .PHONY: test test-short test-console test-all test-calm test-large test-race test-alone test-desk test-package
 .PHONY: test-programs test-path calculations real-time
@@ -37,6 +37,11 @@ demo:
 	@echo 'Compiling the server, the field terminal and the demonstration. The first time takes some minutes.'
 	@$(BUILD) -ldflags '$(LDFLAGS)' -o bin/ ./cmd/guantong ./cmd/guantong-field ./cmd/guantong-demo
 	@exec bin/guantong-demo
+
+# picture takes the README's picture from the demonstration's tour. It needs Chromium.
+picture:
+	rm -rf bin/tour && $(GO) run ./cmd/guantong-drill run demo -keep bin/tour
+	cp bin/tour/step-5-en.png testbed/demo/picture.png
 
 build: page programs
 
@@ -204,6 +209,7 @@ lint-console: $(INSTALLED)
 	cd $(CONSOLE) && npm run --silent check -- --incremental --tsBuildInfoFile '$(CACHE)/types.json'
 	cd $(CONSOLE) && npm run --silent lint -- $(ESLINT_CACHE)
 	cd $(CONSOLE) && npm run --silent compat
+	$(CONSOLE)/node_modules/.bin/tsc -p testbed/demo/page
 
 # ---- In neither tier
 

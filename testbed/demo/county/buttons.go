@@ -84,6 +84,13 @@ func killLeader(ctx context.Context, county *site, p *patrol, switches controls)
 	if leader == nil {
 		return refuse(Text{"县里正在选举主节点，请稍后再试。", "The county is electing a leader. Try again in a moment."})
 	}
+	// The radio would die with its node. A real site would have a second one.
+	if leader == county.deviceNode() {
+		leader = county.nodes[0]
+		if _, err := county.deviceNode().operate(ctx, "handover", leader.id); err != nil {
+			return err
+		}
+	}
 	p.countAloud()
 	jobs.Pause(ctx, 3*time.Second)
 	return switches.use(ctx, "kill-"+leader.id, true)
