@@ -23,7 +23,7 @@ MAKEFLAGS += --no-print-directory
 .PHONY: run demo picture build programs page console package clean deps fuzz cross
 .PHONY: check lint format vet staticcheck lint-console check-page
 .PHONY: test test-short test-console test-all test-calm test-large test-race test-alone test-desk test-package
-.PHONY: test-programs test-path calculations real-time
+.PHONY: test-programs test-path calculations
 
 # run starts one node with everything embedded in ./data.
 run:
@@ -110,8 +110,10 @@ test:
 test-console: $(INSTALLED)
 	cd $(CONSOLE) && npm test --silent -- $(VITEST)
 
+PACKAGES := $(LONG:%=./%) ./...
+
 test-short: test-path
-	@PATH='$(OUT)/path' $(TEST) -short -p 4 $(LONG:%=./%) ./...
+	@PATH='$(OUT)/path' $(TEST) -short -p 4 $(PACKAGES)
 
 # The server uses ffmpeg, espeak-ng and others if it finds them. Short tests find only these programs, so they behave
 # alike on all machines, and a test that lacks its mark fails on all of them.
@@ -133,13 +135,9 @@ deps:
 
 test-all: deps
 	@$(MAKE) test
-	@$(MAKE) -o test-programs -j2 real-time calculations
-	@$(MAKE) -o test-programs test-alone
+	@$(MAKE) -o test-programs -j2 test-race calculations
+	@$(MAKE) -o test-programs -j1 test-desk test-alone
 	@echo; bin/test/summary left-out bin/test/test-*.json
-
-real-time:
-	@$(MAKE) -o test-programs test-desk
-	@$(MAKE) -o test-programs test-race
 
 # These get only the CPU time that the tests in real time leave.
 calculations:
@@ -169,7 +167,8 @@ test-race:
 test-alone:
 	@$(RACE) -run '^$(ALONE)$$' ./testbed/e2e
 
-# test-desk uses the working screen and a phone in Chromium.
+# test-desk uses the working screen and a phone in Chromium. It runs alone: Playwright starts the browser in a new
+# session, and nice has no effect between sessions.
 test-desk: $(INSTALLED)
 	cd $(CONSOLE) && npm run --silent offline -- $(VITEST)
 	cd $(CONSOLE) && npm run --silent typhoon -- '$(OUT)/guantong' && npm run --silent member -- '$(OUT)/guantong'
