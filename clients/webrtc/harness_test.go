@@ -72,7 +72,7 @@ func (w *eventRecorder) Closed(reason string) { w.closed <- reason }
 func startServer(t testing.TB, cfg Config) *Server {
 	t.Helper()
 	if cfg.Listen == "" {
-		cfg.Listen = "[::1]:0"
+		cfg.Listen = "127.0.0.1:0"
 	}
 	s, err := New(cfg)
 	if err != nil {

@@ -7,9 +7,11 @@ import (
 	"testing"
 
 	"github.com/guantong-net/guantong/clients/internal/udp"
+	"github.com/guantong-net/guantong/testbed/check/needs"
 )
 
 func TestAWildcardSocketKeepsTheOrderAndAnswersFromTheAskedAddress(t *testing.T) {
+	needs.IPv6(t)
 	s, err := New(Config{Listen: "[::]:0"})
 	if err != nil {
 		t.Fatal(err)

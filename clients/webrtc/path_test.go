@@ -11,6 +11,7 @@ import (
 
 	"github.com/guantong-net/guantong/clients/internal/udp"
 	"github.com/guantong-net/guantong/fusion/voice"
+	"github.com/guantong-net/guantong/testbed/check/needs"
 )
 
 // roamingClient is a client with keys and a fake clock. The test sends its STUN checks, from any number of
@@ -100,6 +101,7 @@ func (rc *roamingClient) wantSpeechAt(at *net.UDPConn) {
 
 // Firefox nominates while it connects, and later renews consent by plain checks every 4 to 6 s.
 func TestMediaFollowsFirefoxToItsNewAddress(t *testing.T) {
+	needs.IPv6(t)
 	rc := newRoamingClient(t)
 	before, after, v6 := rc.socket("127.0.0.1"), rc.socket("127.0.0.1"), rc.socket("::1")
 	rc.check(0, before, true)
@@ -147,6 +149,7 @@ func TestMediaStaysOnThePathThatChromiumNominates(t *testing.T) {
 }
 
 func TestMediaDoesNotFlapBetweenTwoPathsThatAreNominatedInTurn(t *testing.T) {
+	needs.IPv6(t)
 	rc := newRoamingClient(t)
 	one, two := rc.socket("127.0.0.1"), rc.socket("::1")
 	rc.check(0, one, true)

@@ -18,6 +18,7 @@ import (
 	"github.com/guantong-net/guantong/cluster/mux"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/nodes/pki"
+	"github.com/guantong-net/guantong/testbed/check/needs"
 )
 
 // testTimeout is generous, because a busy machine may pause for seconds.
@@ -325,6 +326,7 @@ func TestPathsCarryAStreamAndDatagramsBetweenNodes(t *testing.T) {
 }
 
 func TestNodesConnectOverIPv4AndIPv6(t *testing.T) {
+	needs.IPv6(t)
 	a := authority(t)
 	for _, listen := range []string{"127.0.0.1:0", "[::1]:0", linkLocal(t)} {
 		if listen == "" {
