@@ -127,7 +127,7 @@ test-path:
 # ---- The second tier: everything
 
 # What it needs besides Go, Node and npm, by its Debian name.
-DEBIAN := chromium firefox-esr pulseaudio baresip sox sip-tester kamailio linphone-cli ffmpeg opus-tools espeak-ng tshark python3-cbor2 nut-server prometheus libnss3-tools pebble knot fonts-noto-cjk libhamlib-utils codec2 direwolf qemu-user openssl nats-server etcd-server \
+DEBIAN := chromium firefox-esr pulseaudio baresip sox sip-tester kamailio linphone-cli ffmpeg opus-tools espeak-ng tshark python3-cbor2 nut-server prometheus libnss3-tools pebble knot fonts-noto-cjk libhamlib-utils codec2 direwolf qemu-user openssl nats-server etcd-server iproute2 \
 	libnet-smpp-perl rsyslog python3-gi gir1.2-gst-plugins-bad-1.0 gir1.2-gst-rtsp-server-1.0 gstreamer1.0-nice gstreamer1.0-libav gstreamer1.0-plugins-base gstreamer1.0-plugins-good gstreamer1.0-plugins-bad gstreamer1.0-plugins-ugly
 
 deps:
@@ -145,20 +145,27 @@ calculations:
 
 test-calm test-large test-race test-alone: export GUANTONG_TEST_ALL := 1
 
+# Debian puts nats-server there, and only root looks there.
+test-race: export PATH := $(PATH):/usr/sbin
+
 # These packages and their tests start no goroutine (a test of package fusion sees to it): the race detector has nothing to find there, and makes what calculates slow.
 CALM := fusion/bearer fusion/drawing fusion/floor fusion/journal/ogg fusion/relay/op fusion/relay/bundle \
 	fusion/relay/compact fusion/relay/queue fusion/relay/tree fusion/relay/locations fusion/state fusion/voice/codec fusion/voice/dsp fusion/voice/jitter \
 	fusion/voice/tone fusion/warning testbed/check/hearing testbed/check/speech testbed/rig/virtual transports/trunk370/dmr
 
 test-calm:
-	@$(TEST) -timeout 40m $(CALM:%=./%/...) ./fusion/journal ./cluster/store
+	@$(TEST) -timeout 40m $(CALM:%=./%/...)
+
+# These two leave themselves out under the race detector.
+test-large:
+	@$(TEST) -timeout 40m -run 'ALongRecording|TheFilledTable' ./fusion/journal ./cluster/store
 
 # This test runs by itself. Firefox records nine tracks in real time, and a page that gets no CPU leaves its node.
 ALONE := TestFirefoxConsole
 
 # By default the race detector sleeps for a second at the end of each package. Tables for debuggers are left
 # out of our packages only, so the libraries are shared with a plain "go test -race".
-RACE = CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(TEST) -race
+RACE = CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(TEST) -race -gcflags=./...=-dwarf=false
 
 test-race:
 	@$(RACE) -p 3 -timeout 25m -skip '^$(ALONE)$$' $(LONG:%=./%) \
@@ -178,7 +185,10 @@ check-page: $(INSTALLED)
 	@diff -rq bin/page $(CONSOLE)/dist && cmp bin/page.sha256 $(CONSOLE)/dist.sha256 || \
 	  { echo 'The committed page is not what its sources give. Run "make console" and commit $(CONSOLE)/dist and dist.sha256.'; exit 1; }
 
-# cross proves that the programs build for the other machines that they go to.
+# cross proves that the programs build for the other machines that they go to. Nobody runs these builds, so our
+# packages are compiled without inlining and tables for debuggers.
+CROSS := $(BUILD) $(STRIP) -gcflags='./...=-l -dwarf=false' -o /dev/null
+
 cross:
 	GOOS=linux GOARCH=arm64 $(CROSS) ./cmd/guantong ./cmd/guantong-field
 	GOOS=linux GOARCH=arm GOARM=7 $(CROSS) ./cmd/guantong-field
@@ -197,7 +207,7 @@ vet:
 	$(GO) vet $(TOOLS) ./...
 
 staticcheck:
-	$(LESS_GC) GOMEMLIMIT=4GiB $(GO) run honnef.co/go/tools/cmd/staticcheck@v0.8.2 ./...
+	GOGC=400 GOMEMLIMIT=4GiB $(GO) run honnef.co/go/tools/cmd/staticcheck@v0.8.2 ./...
 
 # The caches lie in node_modules, so new packages empty them. ESLint's cache misses a finding that a changed type
 # causes in an unchanged file, so test-all does without it.
