@@ -36,7 +36,7 @@ func TestListNamesEveryScenario(t *testing.T) {
 }
 
 func TestInAShortNightNoHelpIsLostAndNothingIsGreenerThanTheTruth(t *testing.T) {
-	needs.Time(t, "it runs a drill with real nodes")
+	needs.Browser(t)
 	t.Setenv(harness.HasMounts, "1") // a short night mounts nothing, so it can run in this process
 	var progress bytes.Buffer
 	args := []string{"run", "night", "-short", "-actions", "0"}
