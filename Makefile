@@ -163,9 +163,8 @@ test-large:
 # This test runs by itself. Firefox records nine tracks in real time, and a page that gets no CPU leaves its node.
 ALONE := TestFirefoxConsole
 
-# By default the race detector sleeps for a second at the end of each package. Tables for debuggers are left
-# out of our packages only, so the libraries are shared with a plain "go test -race".
-RACE = CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(TEST) -race -gcflags=./...=-dwarf=false
+# By default the race detector sleeps for a second at the end of each package.
+RACE = CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(TEST) -race
 
 test-race:
 	@$(RACE) -p 3 -timeout 25m -skip '^$(ALONE)$$' $(LONG:%=./%) \
