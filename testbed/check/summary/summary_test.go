@@ -33,8 +33,8 @@ no JSON
 
 func TestATestIsLeftOutUnlessSomeRunPassesIt(t *testing.T) {
 	short, printed, err := play(t, `
-{"Action":"output","Package":"a","Test":"Slow","Output":"    a_test.go:7: needs time: it waits\n"}
-{"Action":"skip","Package":"a","Test":"Slow"}
+{"Action":"output","Package":"a","Test":"Text","Output":"    a_test.go:7: needs Net::SMPP: not found\n"}
+{"Action":"skip","Package":"a","Test":"Text"}
 {"Action":"output","Package":"a","Test":"Film","Output":"    a_test.go:9: needs ffmpeg\n"}
 {"Action":"skip","Package":"a","Test":"Film"}
 {"Action":"skip","Package":"a","Test":"Unmarked"}
@@ -47,7 +47,8 @@ func TestATestIsLeftOutUnlessSomeRunPassesIt(t *testing.T) {
 	}
 	long, _, _ := play(t, `{"Action":"pass","Package":"a","Test":"Film"}`, "0")
 	var got strings.Builder
-	const want = "1 Go tests and subtests passed. 2 were left out, because they need:\n  something else (1), time (1)\n"
+	const want = "1 Go tests and subtests passed. 2 were left out, because they need:\n" +
+		"  Net::SMPP (1), something else (1)\n"
 	if err := leftOut(&got, []string{short, long}); err != nil || got.String() != want {
 		t.Errorf("error %v, output:\n%s", err, &got)
 	}

@@ -10,7 +10,7 @@ import (
 )
 
 // skipMessage matches how package needs skips a test.
-var skipMessage = regexp.MustCompile(`\.go:\d+: needs ([^:\n]+)`)
+var skipMessage = regexp.MustCompile(`\.go:\d+: needs (.+?)(: |\n)`)
 
 const lineWidth = 100
 
