@@ -72,16 +72,25 @@ func (s *server) certificate() (tls.Certificate, error) {
 	if cert, err := s.loadPair(chainFile, keyFile); err == nil && a.Fits(cert, names, time.Now()) {
 		return cert, nil
 	}
-	chain, key, err := a.Issue(names, time.Now())
-	if err != nil {
-		return tls.Certificate{}, err
+	p := s.unsavedCert
+	if cert, err := tls.X509KeyPair(p.chain, p.key); err != nil || !a.Fits(cert, names, time.Now()) {
+		if p.chain, p.key, err = a.Issue(names, time.Now()); err != nil {
+			return tls.Certificate{}, err
+		}
 	}
-	err = errors.Join(s.vault.WriteFile(keyFile, key), osdir.WriteFile(chainFile, chain))
-	if err != nil && !errors.Is(err, syscall.ENOSPC) { // if the disk is full, use the certificate without saving it
+	switch err := errors.Join(s.vault.WriteFile(keyFile, p.key), osdir.WriteFile(chainFile, p.chain)); {
+	case errors.Is(err, syscall.ENOSPC): // a new one at each check would lock out clients that accepted this one
+		s.unsavedCert = p
+	case err != nil:
 		return tls.Certificate{}, err
+	default:
+		s.unsavedCert = pemPair{}
 	}
-	return tls.X509KeyPair(chain, key)
+	return tls.X509KeyPair(p.chain, p.key)
 }
+
+// pemPair is a certificate's chain with its key.
+type pemPair struct{ chain, key []byte }
 
 // autoRenew keeps a certificate up to date while the server runs.
 func (s *server) autoRenew(owner string, get func() (tls.Certificate, error)) (pki.Shown, error) {

@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/guantong-net/guantong/testbed/fault/disk"
 )
 
 func TestASiteThatHasLostItsCAIsNotGivenAnother(t *testing.T) {
@@ -34,5 +36,25 @@ func TestASiteThatHasLostItsCAIsNotGivenAnother(t *testing.T) {
 	}
 	if restored, err := s.openAuthority(); err != nil || restored.Fingerprint() != a.Fingerprint() {
 		t.Error(err)
+	}
+}
+
+// This test doesn't run in parallel: see disk.Small.
+func TestACertificateStaysWhileTheDiskIsFullAndIsSavedLater(t *testing.T) {
+	s := &server{cfg: config{Data: disk.Small(t, "1m")}, log: slog.New(slog.DiscardHandler)}
+	var err error
+	if s.authority, err = s.openAuthority(); err != nil {
+		t.Fatal(err)
+	}
+	filler := disk.Fill(t, s.cfg.Data, 0)
+	first, err1 := s.certificate()
+	second, err2 := s.certificate()
+	if err := errors.Join(err1, err2, os.Remove(filler)); err != nil || !first.Leaf.Equal(second.Leaf) {
+		t.Fatalf("the certificate didn't stay: %v", err)
+	}
+	_, err1 = s.certificate()
+	saved, err2 := s.loadPair(s.keyFile("server.pem"), s.keyFile("server.key"))
+	if err := errors.Join(err1, err2); err != nil || !first.Leaf.Equal(saved.Leaf) {
+		t.Errorf("the certificate wasn't saved: %v", err)
 	}
 }

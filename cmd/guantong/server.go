@@ -80,6 +80,7 @@ type server struct {
 	key              []byte       // seals the data directory; nil: it isn't sealed
 	vault            sealed.Vault // reads and writes sealed files
 	authority        *pki.Authority
+	unsavedCert      pemPair        // while the disk is full
 	cert             pki.Shown      // for browsers and telephones
 	port             *nodePort      // nil: no other nodes
 	power            *power.Monitor // nil: no UPS is configured
