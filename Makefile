@@ -160,7 +160,7 @@ test-calm:
 test-large:
 	@$(TEST) -timeout 40m -run 'ALongRecording|TheFilledTable' ./fusion/journal ./cluster/store
 
-# This test runs by itself. Firefox records nine tracks in real time, and a page that gets no CPU leaves its node.
+# This test runs by itself. Firefox records speech in real time, and a page that gets no CPU leaves its node.
 ALONE := TestFirefoxConsole
 
 # By default the race detector sleeps for a second at the end of each package.

@@ -36,7 +36,8 @@ func openFirefox(t *testing.T, b *bench, p person, g fusion.Number) *firefoxPage
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	t.Cleanup(cancel)
-	browser, err := peer.StartFirefox(t.Context(), peer.FirefoxConfig{Dir: t.TempDir(), Microphone: sentence.Loop(0, 1)})
+	config := peer.FirefoxConfig{Dir: t.TempDir(), Microphone: sentence.Loop(0, 1), Sparing: true}
+	browser, err := peer.StartFirefox(t.Context(), config)
 	if err != nil {
 		t.Fatal(err)
 	}
