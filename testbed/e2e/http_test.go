@@ -80,13 +80,18 @@ func TestEveryRouteNeedsALogin(t *testing.T) {
 		"post /api/v1/login/alert": true, // it takes a password
 	}
 	checked := 0
+	var client *peer.API
 	for path, methods := range doc.Paths {
 		at := strings.NewReplacer("{id}", "0123456789abcdef0123456789abcdef", "{n}", "10001", "{unit}", "10100", "{name}", "admin", "{hash}", "sha256:00").Replace(path)
 		for method := range methods {
 			if public[method+" "+path] {
 				continue
 			}
-			for token, a := range map[string]*peer.API{"none": b.apiFrom(1), "a wrong one": b.apiFrom(1).With(strings.Repeat("A", 43))} {
+			if checked%10 == 0 { // few handshakes, and no address comes near its limit of requests
+				client = b.apiFrom(byte(100 + checked/10))
+			}
+			wrong := client.With(strings.Repeat("A", 43))
+			for token, a := range map[string]*peer.API{"none": client, "a wrong one": wrong} {
 				_, err := a.Raw(t.Context(), strings.ToUpper(method), at, http.Header{"Content-Type": {"application/json"}}, bytes.NewReader(nil))
 				status, code := 401, "login"
 				forScreen := strings.HasPrefix(path, "/api/v1/situation") && !strings.Contains(path, "/links")

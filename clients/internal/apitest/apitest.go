@@ -324,6 +324,10 @@ func New(t testing.TB, opt Options) *House {
 }
 
 func (h *House) serve() {
+	certificate, err := sharedCertificate()
+	if err != nil {
+		h.T.Fatal(err)
+	}
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan error, 2)
 	go func() { done <- h.API.Run(ctx) }()
@@ -331,7 +335,8 @@ func (h *House) serve() {
 	srv := httptest.NewUnstartedServer(h.API.Handler())
 	h.net = &network{Listener: srv.Listener, conns: make(map[*freezableConn]bool)}
 	srv.Listener = h.net
-	srv.TLS = &tls.Config{MinVersion: tls.VersionTLS13, GetCertificate: h.partnerLinks.Certificate}
+	srv.TLS = &tls.Config{MinVersion: tls.VersionTLS13, GetCertificate: h.partnerLinks.Certificate,
+		Certificates: []tls.Certificate{certificate}}
 	srv.StartTLS()
 	h.URL, h.Client, h.Certificate = srv.URL, srv.Client(), srv.Certificate()
 	h.stop = sync.OnceFunc(func() {
