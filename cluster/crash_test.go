@@ -238,7 +238,7 @@ func childFillsDisk(dir string) error {
 	if err := syscall.Mount("", "/", "", syscall.MS_REC|syscall.MS_PRIVATE, ""); err != nil {
 		return fmt.Errorf("make mounts private: %w", err)
 	}
-	if err := syscall.Mount("tmpfs", dir, "tmpfs", 0, "size=384m"); err != nil {
+	if err := syscall.Mount("tmpfs", dir, "tmpfs", 0, "size=288m"); err != nil {
 		return fmt.Errorf("mount tmpfs: %w", err)
 	}
 	cfg := cluster.Config{Dir: dir + "/node", Reserve: 192 << 20, WriteDeadline: longWriteDeadline}

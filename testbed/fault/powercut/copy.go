@@ -8,6 +8,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+
+	"golang.org/x/sys/unix"
 )
 
 // Copy copies a folder in the state in which kill -9 would leave it now, including data that was written but
@@ -56,9 +58,15 @@ func copyFile(from, to string) error {
 }
 
 // copyBlocks copies all blocks except those that contain only zeros, and returns the file's size.
-func copyBlocks(in io.Reader, out io.WriterAt) (at int64, err error) {
+func copyBlocks(in io.ReadSeeker, out io.WriterAt) (at int64, err error) {
 	block, zeros := make([]byte, 64<<10), make([]byte, 64<<10)
 	for {
+		// A database's files are mostly holes, and reading those takes long.
+		if at, err = in.Seek(at, unix.SEEK_DATA); errors.Is(err, unix.ENXIO) {
+			return in.Seek(0, io.SeekEnd)
+		} else if err != nil {
+			return 0, err
+		}
 		n, err := io.ReadFull(in, block)
 		if !bytes.Equal(block[:n], zeros[:n]) {
 			if _, err := out.WriteAt(block[:n], at); err != nil {
