@@ -176,6 +176,7 @@ func TestAnEmergencyCallThatWaitsIsKeptAndHearsWhy(t *testing.T) {
 // An exchange that has restarted has forgotten the ringing call: it gets the INVITE again and rings again. If
 // the exchange is gone, the call is given up, so that it can take another way.
 func TestAFarEndThatRingsForLongIsAskedWhetherItIsStillThere(t *testing.T) {
+	t.Parallel()
 	for _, gone := range []bool{false, true} {
 		conn, err := net.ListenPacket("udp", "127.0.0.2:0")
 		if err != nil {
@@ -233,6 +234,7 @@ func TestAFarEndThatRingsForLongIsAskedWhetherItIsStillThere(t *testing.T) {
 
 // An exchange whose own way out is dead may answer only "trying" for ever.
 func TestAnExchangeThatOnlyTriesIsGivenUp(t *testing.T) {
+	t.Parallel()
 	conn, err := net.ListenPacket("udp", "127.0.0.2:0")
 	if err != nil {
 		t.Fatal(err)

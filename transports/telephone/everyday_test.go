@@ -54,6 +54,7 @@ func TestASlowTelephoneListsNoMissedCall(t *testing.T) {
 // A key with a lamp shows that the colleague's telephone rings, picks up the call, and then shows that it has
 // ended there.
 func TestALampShowsWhatItsKeyPicksUp(t *testing.T) {
+	t.Parallel()
 	d := newOfficeTest(t)
 	called, picker := d.colleague("1003"), d.colleague("1002")
 	picker.to, picker.id = "<sip:1003@127.0.0.1>", "lamp"
@@ -139,6 +140,7 @@ func TestForwardingComesBeforeBusy(t *testing.T) {
 // An exchange accepts connections but answers slowly on them. It gets the same call over UDP, not a second
 // one.
 func TestASlowExchangeRingsOnce(t *testing.T) {
+	t.Parallel()
 	g, b, s := serveTrunk(t, Trunk{Headers: map[string]string{"X-Site": strings.Repeat("x", 1000)}})
 	l, err := net.Listen("tcp", g.addr)
 	if err != nil {

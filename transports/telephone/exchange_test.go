@@ -85,6 +85,7 @@ func TestAnAnswerMayBeLongerThanAPacket(t *testing.T) {
 
 // If the connection ends without an answer, the call goes over UDP.
 func TestALongRequestGoesByTCPWhereTheExchangeHasIt(t *testing.T) {
+	t.Parallel()
 	for _, listensTCP := range []bool{true, false} {
 		g, _, s := serveTrunk(t, Trunk{Headers: map[string]string{"X-Site": strings.Repeat("x", 1000)}})
 		overTCP := make(chan string, 1)
@@ -285,6 +286,7 @@ func TestTheNumberThatWasDialledBehindARegisteredTrunk(t *testing.T) {
 // An exchange that knows us by our address is asked whether it is up. If it never answers that, its silence
 // doesn't count.
 func TestAnExchangeThatIsAwayIsMissedWithoutARegistration(t *testing.T) {
+	t.Parallel()
 	for _, answers := range []bool{true, false} {
 		var up atomic.Bool
 		up.Store(answers)

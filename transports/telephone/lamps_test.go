@@ -11,6 +11,7 @@ import (
 
 // A person has two telephones with many keys. One of them has restarted and subscribes again.
 func TestANewLampTakesThePlaceOfTheTelephonesOldestOne(t *testing.T) {
+	t.Parallel()
 	l := lamps{all: make(map[string]*lamp)}
 	for i := range maxLampsPerPhone + 1 {
 		for _, phone := range []string{"old", "new"} {

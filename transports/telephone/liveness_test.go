@@ -74,6 +74,7 @@ func (c *settableClock) now() time.Time {
 
 // The call of a telephone that dies after the clock was set back ends as soon as any other.
 func TestAClockThatIsSetBackKeepsNoDeadTelephone(t *testing.T) {
+	t.Parallel()
 	b, clock := newSwitchboard(t), &settableClock{}
 	s := serveWith(t, Config{UDP: "127.0.0.1:0", Timers: Timers{PeerSilence: 500 * time.Millisecond, PingTimeout: 500 * time.Millisecond}},
 		Deps{Accounts: accountList{extension(11001, "1001")}, Incoming: b, Events: b, Now: clock.now})

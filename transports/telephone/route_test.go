@@ -35,6 +35,7 @@ func (g *gateway) ack(t *testing.T) *sip.Request {
 
 // An exchange keeps the line busy for half a minute if its refusal isn't acknowledged.
 func TestARefusalIsAcknowledgedAgain(t *testing.T) {
+	t.Parallel()
 	g, b, s := serveTrunk(t, Trunk{})
 	_, reply := g.dial(t, s)
 	reply(486, "", "")

@@ -8,6 +8,7 @@ import (
 )
 
 func TestACallOutlastsTheChangeAndRemovalOfItsTrunk(t *testing.T) {
+	t.Parallel()
 	far, near := newSwitchboard(t), newSwitchboard(t)
 	exchange := serve(t, Config{UDP: "127.0.0.1:0"}, accountList{extension(11001, "1001")}, far, far)
 	s := serve(t, Config{UDP: "127.0.0.1:0"}, accountList{}, near, near)
