@@ -37,3 +37,29 @@ func TestALinkThatIsBackWithLittle(t *testing.T) {
 		}
 	})
 }
+
+// A spare link is in use for a moment when it comes up, until the sites agree that it stands by.
+func TestPicturesGoOnAfterASpareLinkHasComeAndGone(t *testing.T) {
+	for name, atAnotherNode := range map[string]bool{"at the same node": false, "at another node": true} {
+		t.Run(name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				a, b, _, _, _ := twoSites(t, 0, 300_000)
+				viewer, _ := b.watch(damCamera)
+				time.Sleep(5 * time.Second)
+				other := b
+				if atAnotherNode {
+					other = newNode(t, b.identity)
+				}
+				forward, back := connect(a, other, satellite, satelliteDelay, 0)
+				time.Sleep(2 * time.Second)
+				forward.disconnect(a, other, back)
+				time.Sleep(5 * time.Second)
+				from := time.Now()
+				time.Sleep(2 * time.Second)
+				if n, _ := viewer.since(from); n < fps {
+					t.Errorf("%d pictures in 2 s: %+v", n, viewer.lastShown())
+				}
+			})
+		})
+	}
+}

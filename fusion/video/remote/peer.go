@@ -39,6 +39,7 @@ type peer struct {
 
 	mu             sync.Mutex
 	link           Way           // nil: there is no link
+	spares         []Way         // earlier links that are still up, the latest last
 	room           bearer.Live   // the rate and datagram size that pictures may use now
 	delay          time.Duration // one way
 	longDelay      bool
@@ -100,6 +101,16 @@ func (p *peer) up(link Way) {
 	p.controlMu.Lock()
 	defer p.controlMu.Unlock()
 	p.mu.Lock()
+	if p.link != nil && p.link != link {
+		p.spares = append(p.spares, p.link)
+	}
+	p.mu.Unlock()
+	p.use(link)
+}
+
+// use changes over to a link. p.controlMu is held.
+func (p *peer) use(link Way) {
+	p.mu.Lock()
 	p.link, p.controlSentAt, p.confirmedLife = link, time.Time{}, 0
 	p.refreshLink()
 	wanted := make([]item, 0, len(p.theirStreams.entries))
@@ -117,17 +128,27 @@ func (p *peer) up(link Way) {
 	}
 }
 
-// down removes the link and ends all streams to the neighbour, so that their sources can stop. If another
-// link has already replaced this one, it does nothing and returns false.
+// down removes a link, and reports whether it was the last. Then all streams to the neighbour end, so that their
+// sources can stop.
 func (p *peer) down(link Way) bool {
+	p.controlMu.Lock()
+	defer p.controlMu.Unlock()
 	p.mu.Lock()
+	p.spares = slices.DeleteFunc(p.spares, func(w Way) bool { return w == link })
 	if p.link != link {
 		p.mu.Unlock()
 		return false
 	}
+	if last := len(p.spares) - 1; last >= 0 {
+		spare := p.spares[last]
+		p.spares = p.spares[:last]
+		p.mu.Unlock()
+		p.use(spare)
+		return false
+	}
 	p.link, p.room = nil, bearer.Live{}
 	p.mu.Unlock()
-	p.endStreams()
+	p.endStreamsLocked()
 	return true
 }
 

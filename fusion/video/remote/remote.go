@@ -177,7 +177,7 @@ func (x *Exchange) Up(n Neighbour, w Way) {
 	x.wake()
 }
 
-// Down says that a link is down. It has no effect if another one has replaced it.
+// Down says that a link is down. The latest of those that are still up is used.
 func (x *Exchange) Down(n Neighbour, w Way) {
 	if p := x.peer(n); p != nil && p.down(w) {
 		x.updateAllSources()

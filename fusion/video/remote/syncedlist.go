@@ -3,7 +3,6 @@ package remote
 import (
 	"bytes"
 	"cmp"
-	"maps"
 	"slices"
 	"time"
 
@@ -106,6 +105,9 @@ func (l *syncedList) next(now time.Time, octets int, ackTimeout time.Duration) *
 
 // acknowledge takes an acknowledgement of everything up to a revision.
 func (l *syncedList) acknowledge(rev uint64, now time.Time, ackTimeout time.Duration) {
+	if rev == 0 && l.acked > 0 { // it has heard another node of our site meanwhile, and started again
+		l.resendAll()
+	}
 	if rev <= l.acked || rev > l.head {
 		return
 	}
@@ -122,7 +124,6 @@ func (l *syncedList) acknowledge(rev uint64, now time.Time, ackTimeout time.Dura
 
 // resendAll sends everything again, since the other side has forgotten it.
 func (l *syncedList) resendAll() {
-	maps.DeleteFunc(l.entries, func(_ fusion.ID, entry listEntry) bool { return entry.body == nil })
 	l.order = l.order[:0]
 	for key, entry := range l.entries {
 		l.order = append(l.order, revision{entry.rev, key})
@@ -153,7 +154,8 @@ func newReplica(limit int) replica {
 // has sent all.
 func (r *replica) restart() { r.received, r.generation = 0, r.generation+1 }
 
-// apply applies a page and returns the changed items. An item without a body was removed.
+// apply applies a page and returns the items that are changed, or repeated after a restart. An item without a body
+// was removed.
 func (r *replica) apply(p *page) (changed []item) {
 	if p.After > r.received || p.Upto <= r.received || p.Head < p.Upto {
 		return nil // an earlier page is missing, or this one is a duplicate or malformed
@@ -169,7 +171,7 @@ func (r *replica) apply(p *page) (changed []item) {
 		default:
 			r.entries[i.Key] = replicaEntry{i.Body, r.generation}
 		}
-		if !bytes.Equal(old.body, i.Body) {
+		if !bytes.Equal(old.body, i.Body) || (known && old.generation != r.generation) {
 			changed = append(changed, i)
 		}
 	}
