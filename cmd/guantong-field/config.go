@@ -30,6 +30,7 @@ type config struct {
 	KeyFile    string          `yaml:"key_file"`
 	Listen     string          `yaml:"listen"`
 	Home       []string        `yaml:"home"`
+	DialFrom   string          `yaml:"dial_from"`
 	DutyNumber string          `yaml:"duty_number"`
 	KeepDays   int             `yaml:"keep_days"`
 	Largest    int64           `yaml:"largest"`

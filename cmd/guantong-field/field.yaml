@@ -13,6 +13,9 @@ listen: 127.0.0.1:7480
 # Where the home site's nodes are reached, host:port, instead of what the credential says.
 home: []
 
+# The address of this machine from which the home site is dialled, without a port. Empty: any.
+dial_from: ""
+
 # The duty room's telephone number. The screen gives it when an alert can't get through.
 duty_number: ""
 

@@ -179,8 +179,8 @@ func (d *device) openBearers(id identity) (err error) {
 	if wall := time.Now(); wall.UnixMilli() < id.Credential.Made { // the clock is earlier than the enrolment
 		d.log.Warn("this machine's clock is wrong: the last time that is known is taken instead", "clock", wall)
 	}
-	if d.dialSocket, err = internet.NewOutlet(); err != nil {
-		return err
+	if d.dialSocket, err = internet.NewOutletAt(d.cfg.DialFrom); err != nil {
+		return fmt.Errorf("dial_from %q: %w", d.cfg.DialFrom, err)
 	}
 	home := d.terminal.Home()
 	peer := transports.Peer{Site: home.Site, CA: home.CA, Addresses: home.Addresses}

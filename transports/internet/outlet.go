@@ -26,8 +26,11 @@ const (
 )
 
 // NewOutlet opens a UDP socket.
-func NewOutlet() (*Outlet, error) {
-	socket, err := net.ListenPacket("udp", ":0")
+func NewOutlet() (*Outlet, error) { return NewOutletAt("") }
+
+// NewOutletAt opens a UDP socket at one of this machine's addresses; "" stands for all.
+func NewOutletAt(host string) (*Outlet, error) {
+	socket, err := net.ListenPacket("udp", net.JoinHostPort(host, "0"))
 	if err != nil {
 		return nil, fmt.Errorf("open outlet: %w", err)
 	}

@@ -19,6 +19,7 @@ const terminalSettings = `# The field terminal of the demonstration. "guantong-f
 data: ./data
 listen: 127.0.0.1:0
 home: [%s]
+dial_from: 127.0.0.1
 beidou:
   port: %q
   home: %d
