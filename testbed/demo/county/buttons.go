@@ -2,9 +2,10 @@ package county
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
-	"sync/atomic"
+	"sync"
 	"time"
 
 	"github.com/guantong-net/guantong/clients/sdk"
@@ -43,12 +44,21 @@ func listControls(c *County) controls {
 	return append(all, writeButtons(c)...)
 }
 
-// writeButtons have each place write to the county. The texts are numbered, so that a double would show.
+// writeButtons have each place write to the county. The texts are numbered, so that losses and doubles show.
 func writeButtons(c *County) (all controls) {
-	var count atomic.Int64
+	var numbering sync.Mutex
+	written := 0
 	add := func(place, news string, write func(ctx context.Context, text string) error) {
-		all = append(all, newButton("write-"+place, unlisted, Text{"发消息", "Send a message"},
-			func(ctx context.Context) error { return write(ctx, fmt.Sprintf("演示%d：%s", count.Add(1), news)) }))
+		press := func(ctx context.Context) error {
+			numbering.Lock()
+			defer numbering.Unlock()
+			err := write(ctx, fmt.Sprintf("演示%d：%s", written+1, news))
+			if _, refused := errors.AsType[Refusal](err); !refused {
+				written++
+			}
+			return err
+		}
+		all = append(all, newButton("write-"+place, unlisted, Text{"发消息", "Send a message"}, press))
 	}
 	for _, s := range c.sites.except(countyID) {
 		add(s.id, "水位上涨，请注意防范", func(ctx context.Context, text string) error {

@@ -31,7 +31,7 @@ type Reading struct {
 	Rain    bool    `json:"rain,omitempty"`
 	Packet  int     `json:"packet,omitempty"` // octets that may be sent once in each period
 	PeriodS float64 `json:"period_s,omitempty"`
-	Octets  int64   `json:"octets"`            // that have crossed in both directions
+	Octets  int64   `json:"octets"`            // that it has carried both ways, also to a dead machine
 	Packets int     `json:"packets,omitempty"` // short messages or files
 	Ride    float64 `json:"ride,omitempty"`    // up to 1 on the way to the county, up to 2 on the way back
 }

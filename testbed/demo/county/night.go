@@ -38,7 +38,7 @@ func badNight(c *County) []scene {
 			order := map[string]any{"group": inCounty(evacuationGroup), "text": "【演示】各村立即转移到安置点"}
 			return county.call(ctx, http.MethodPost, "/orders", order, nil)
 		}},
-		{Text{"河口镇渔港村求救，一分钟无人处理即报县里", "An SOS at Rivermouth; untaken, it climbs after a minute"},
+		{Text{"河口镇渔港村书记按下求救", "A village head at Rivermouth presses SOS"},
 			callForHelp(c.person("渔港村书记"), "【演示】海水倒灌，五人被困屋顶")},
 		{Text{"后山村用手机报告灾情", "A village head reports from a phone"},
 			reportByPhone(c.person("后山村书记"), state.ReportForm{Kind: landslide, Title: "【演示】后山村山体滑坡",

@@ -4,6 +4,7 @@ import { bearerNames, duration, lang, t } from './words.js'
 
 /** @param {Journey} j */
 function way(j) {
+  if (!j.arrived && !j.tried) return [h('span', {}, t('发送方已保存', 'Stored by its sender'))]
   const tried = j.tried ?? []
   const before = j.arrived && tried.at(-1)?.join() === j.by ? tried.slice(0, -1) : tried
   const steps = before.slice(-4).map((bearers, i, all) => h(j.arrived || i < all.length - 1 ? 'span.past' : 'span', {},

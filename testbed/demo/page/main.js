@@ -49,9 +49,9 @@ document.addEventListener('click', async (event) => {
     open(clicked.href, '_blank', 'noopener,width=400,height=780')
   }
   const task = clicked?.closest('[data-task]')?.getAttribute('data-task')
-  if (task) mark(task, 'begun')
+  if (task) mark(task, { began: Date.now() })
   refusal = await use(clicked?.getAttribute('data-use')?.split(' ') ?? []).catch(String)
-  if (task && refusal) mark(task, '')
+  if (task && refusal) mark(task, {})
   await refresh()
 })
 addEventListener('hashchange', draw)

@@ -62,7 +62,7 @@ function lane(l, p, county) {
   return h(`li.lane.${l.bearer}`, attributes,
     h('b', {}, bearerNames[l.bearer]),
     h('span', {}, note && h('em', {}, `${note} `), (!note || style === 'rain') && properties(l)),
-    h('small', { title: t('模拟器的计数', 'Counted by the emulator') }, counter),
+    h('small', { title: t('线路上传送的总量，含重试', 'All that the line has carried, with retries') }, counter),
     l.ride ? h('progress', { value: l.ride <= 1 ? l.ride : 2 - l.ride }) : h('i', {}))
 }
 

@@ -1,10 +1,10 @@
 import { entrance } from './controls.js'
 import { h } from './dom.js'
-import { t } from './words.js'
+import { bearerNames, t } from './words.js'
 
 /**
- * A task is done when the servers say so. Without `use`, it opens the county's desk.
- * @typedef {{ id: string, label: string, use?: string, done: (view: View) => boolean, result: string }} Task
+ * A task is done when the servers say so: then it has a result. Without `use`, it opens the county's desk.
+ * @typedef {{ id: string, label: string, use?: string, result: (view: View, began: number) => string | false }} Task
  */
 
 /** @type {Bearer[]} */
@@ -12,13 +12,17 @@ const ladder = ['fibre', 'satellite', 'shortwave', 'beidou', 'stick']
 
 /**
  * Leaves Rivermouth one bearer as its best, whatever was switched before, and sends a message.
- * @type {(bearer: Bearer, label: string, result: string, more?: { before?: string, after?: string }) => Task}
+ * @type {(bearer: Bearer, label: string, more?: { before?: string, after?: string }) => Task}
  */
-function sendBy(bearer, label, result, { before = '', after = '' } = {}) {
+function sendBy(bearer, label, { before = '', after = '' } = {}) {
   const cuts = ladder.slice(0, -1).map((b, i) => `${i < ladder.indexOf(bearer) ? '' : '-'}cut-rivermouth-${b}`)
   return {
-    id: bearer, label, result, use: [before, ...cuts, 'write-rivermouth', after].join(' ').trim(),
-    done: (view) => !!view.journeys?.some((j) => j.from === 'rivermouth' && j.arrived && j.by === bearer),
+    id: bearer, label, use: [before, ...cuts, 'write-rivermouth', after].join(' ').trim(),
+    result(view, began) {
+      const own = view.journeys?.filter((j) => j.from === 'rivermouth' && Date.parse(j.written) >= began).at(-1)
+      const by = own?.arrived && own.by && bearerNames[own.by]
+      return !!by && t(`经${by}到达`, `Came by: ${by}`)
+    },
   }
 }
 
@@ -32,8 +36,8 @@ const steps = [{
     'Open the desk, allow microphone and sound, hold the space bar and speak. A patrol reads your words back '
     + 'over its radio. Leave the desk open, and come back here.'),
   tasks: [{
-    id: 'talk', label: t('打开县调度台', "Open the county's desk"), result: t('已发到电台', 'The radio got it'),
-    done: (view) => view.radio.sent > 0,
+    id: 'talk', label: t('打开县调度台', "Open the county's desk"),
+    result: (view) => view.radio.sent > 0 && t('已发到电台', 'Sent to the radio'),
   }],
 }, {
   title: t('断电：通话不停', 'No power: speech goes on'),
@@ -42,16 +46,16 @@ const steps = [{
     + 'goes on, and the other two elect a new leader.'),
   tasks: [{
     id: 'leader', label: t('切断主节点电源', 'Kill the leader'), use: 'kill-leader',
-    result: t('新主节点已接替', 'A new node leads'), done: (view) => countyHas(view, 'off') && countyHas(view, 'leader'),
+    result: (view) => countyHas(view, 'off') && countyHas(view, 'leader') && t('新主节点已接替', 'A new node took over'),
   }],
 }, {
   title: t('断网：改走卫星', 'No fibre: the satellite takes over'),
-  text: t('河口镇给县里发消息。光纤切断后，服务器最多半分钟察觉，消息自动改走卫星。请看“站间消息”。',
-    'Rivermouth writes to the county. After a cut, its server notices within half a minute and takes the satellite. '
-    + 'Watch the list of messages.'),
+  text: t('河口镇给县里发加急消息。光纤切断后，服务器最多半分钟察觉，消息自动改走卫星。请看“站间消息”。',
+    'Rivermouth sends urgent messages to the county. After a cut, its server notices within half a minute and '
+    + 'takes the satellite. Watch the list of messages.'),
   tasks: [
-    sendBy('fibre', t('发一条消息', 'Send a message'), t('经光纤到达', 'Came by fibre'), { before: 'repair' }),
-    sendBy('satellite', t('切断光纤，再发', 'Cut the fibre, and send'), t('经卫星到达', 'Came by satellite')),
+    sendBy('fibre', t('发一条消息', 'Send a message'), { before: 'repair' }),
+    sendBy('satellite', t('切断光纤，再发', 'Cut the fibre, and send')),
   ],
 }, {
   title: t('卫星也断：短波和北斗', 'No dish: shortwave and Beidou'),
@@ -59,10 +63,8 @@ const steps = [{
     'The dish goes too, and the server turns to shortwave at 300 bit/s. A Beidou card sends 78 bytes a minute; '
     + 'this step shortens that minute to 5 s.'),
   tasks: [
-    sendBy('shortwave', t('吹倒天线，再发', 'Lose the dish, and send'), t('经短波到达', 'Came by shortwave'),
-      { before: '-shorten-beidou' }),
-    sendBy('beidou', t('短波故障，再发', 'Break shortwave, and send'), t('经北斗到达', 'Came by Beidou'),
-      { before: 'shorten-beidou' }),
+    sendBy('shortwave', t('吹倒天线，再发', 'Lose the dish, and send'), { before: '-shorten-beidou' }),
+    sendBy('beidou', t('短波故障，再发', 'Break shortwave, and send'), { before: 'shorten-beidou' }),
   ],
 }, {
   title: t('断路：摩托车送U盘', 'No road: a stick on a motorcycle'),
@@ -70,42 +72,45 @@ const steps = [{
     'With no link at all, Rivermouth goes on alone and stores the message for a rider. When the links return, nothing '
     + 'comes twice. Then try "Play a bad night".'),
   tasks: [
-    sendBy('stick', t('全部切断，派摩托车', 'Cut all, send the rider'), t('经U盘到达', 'Came by stick'),
-      { after: 'ride-rivermouth' }),
+    sendBy('stick', t('全部切断，派摩托车', 'Cut all, send the rider'), { after: 'ride-rivermouth' }),
     {
       id: 'repair', label: t('全部恢复', 'Repair everything'), use: 'repair -shorten-beidou',
-      result: t('已同步，无重复', 'Caught up, none twice'),
-      done: (view) => !view.totals.waiting && !view.totals.doubled
-        && view.places.every((p) => !p.waiting && !p.lines?.some((l) => l.bearer !== 'stick' && (l.cut || !l.up))),
+      result: (view) => !view.totals.waiting && !view.totals.doubled
+        && view.places.every((p) => !p.waiting && !p.lines?.some((l) => l.bearer !== 'stick' && (l.cut || !l.up)))
+        && t('补发完毕，无重复', 'Caught up, none twice'),
     },
   ],
 }]
 
 // The tab remembers the tasks through a reload or a change of language.
 const key = (/** @type {string} */ id) => `${location.pathname}${id}`
-const progress = (/** @type {Task} */ task) => sessionStorage.getItem(key(task.id))
+/** @type {(task: Task) => { began?: number, result?: string | false }} */
+const progress = (task) => JSON.parse(sessionStorage.getItem(key(task.id)) ?? '{}')
 
-/** @type {(id: string, state: 'begun' | 'done' | '') => void} */
-export const mark = (id, state) => sessionStorage.setItem(key(id), state)
+/** @type {(id: string, state: ReturnType<typeof progress>) => void} */
+export const mark = (id, state) => sessionStorage.setItem(key(id), JSON.stringify(state))
 
 /** @param {Task} task */
 function taskRow(task) {
   const testid = `task-${task.id}`
-  return h('li', { 'data-task': task.id, 'data-testid': `${testid}-row`, 'data-state': progress(task) ?? '' },
+  const { began, result } = progress(task)
+  return h('li', { 'data-task': task.id, 'data-testid': `${testid}-row`, 'data-state': result && 'done' },
     task.use
       ? h('button', { 'data-use': task.use, 'data-testid': testid }, task.label)
       : entrance('county', task.label, testid),
-    progress(task) === 'done' && h('span.good', {}, `✓ ${task.result}`),
-    progress(task) === 'begun' && h('span.waits', {}, t('等待中…', 'Waiting…')))
+    result ? h('span.good', {}, `✓ ${result}`) : !!began && h('span.waits', {}, t('等待中…', 'Waiting…')))
 }
 
 /** @param {View} view */
 export function tour(view) {
-  for (const task of steps.flatMap((s) => s.tasks)) if (progress(task) && task.done(view)) mark(task.id, 'done')
+  for (const task of steps.flatMap((s) => s.tasks)) {
+    const { began, result } = progress(task)
+    if (began && !result) mark(task.id, { began, result: task.result(view, began) })
+  }
   const at = Math.max(0, steps.findIndex((_, i) => location.hash === `#${i + 1}`))
   return h('section.tour', {},
     h('nav', {}, h('span.dim', {}, t('三分钟导览', 'Three-minute tour')),
-      steps.map((s, i) => h(s.tasks.every((task) => progress(task) === 'done') ? 'a.step.good' : 'a.step',
+      steps.map((s, i) => h(s.tasks.every((task) => progress(task).result) ? 'a.step.good' : 'a.step',
         { 'href': `#${i + 1}`, 'title': s.title, 'aria-current': i === at, 'data-testid': `step-${i + 1}` },
         String(i + 1))),
       h('a.next', { 'href': `#${at + 2}`, 'data-testid': 'next', 'hidden': !steps[at + 1] }, t('下一步 →', 'Next →'))),
