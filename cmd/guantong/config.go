@@ -90,6 +90,8 @@ type config struct {
 	Metrics     metricsConfig            `yaml:"metrics"`
 	Profile     string                   `yaml:"profile" address:"host:port"` // Go's profiler
 
+	ExpectPrograms bool `yaml:"expect_programs"` // a missing optional program is a fault
+
 	path    string        // the file that was read; empty: none
 	reloads *reloadSource // nil unless the command is serve
 }

@@ -22,6 +22,9 @@ func (s *server) watchSpeech(voice *spoken.Voice) {
 		return
 	}
 	s.log.Warn("warnings can't be read out: "+withoutSpeech, "error", voice.Check())
+	if !s.cfg.ExpectPrograms {
+		return
+	}
 	const name = "语音合成" // "speech synthesis"
 	s.gateways.AddShown(name, " (speech)", func() transports.GatewayState {
 		const noSignalMeter = -1

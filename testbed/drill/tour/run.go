@@ -64,6 +64,6 @@ func wholeTour(ctx context.Context, v *visitor, p *program) error {
 }
 
 func glance(ctx context.Context, v *visitor) error {
-	return harness.InTurn(ctx, v.open("open-phone"), v.open("top-county"),
+	return harness.InTurn(ctx, v.open("open-phone"), v.open("top-county"), v.checkNoProgramIsMissed,
 		v.goToStep(5), v.sendBy("stick"), v.countMessages, v.playNight)
 }

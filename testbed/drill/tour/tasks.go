@@ -26,6 +26,17 @@ func (v *visitor) open(link string) task {
 	}
 }
 
+// checkNoProgramIsMissed looks for the faults that a visitor without optional programs would see first.
+func (v *visitor) checkNoProgramIsMissed(ctx context.Context) error {
+	state, err := peer.Eval[string](ctx, v.desk.Page,
+		`Promise.all(['status', 'gateways'].map(x => fetch('/api/v1/' + x).then(r => r.text()))).then(String)`)
+	for _, fault := range []string{`"no_codec2"`, `"kind":"speech"`} {
+		shown := strings.Contains(state, fault)
+		v.Check("the desk shows "+fault, "false", fmt.Sprint(shown), !shown)
+	}
+	return err
+}
+
 func radioIs(state string) harness.PageStep { return harness.AttributeIs("radio", "data-state", state) }
 
 // hearsSpeech waits until the desk plays speech, and begins to time its gaps.
