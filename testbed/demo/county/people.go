@@ -138,5 +138,5 @@ func addDesk(ctx context.Context, s *site) error {
 	); err != nil {
 		return err
 	}
-	return errorOf(s.deviceNode().api.FirstLogin(ctx, &s.visitor))
+	return errorOf(s.usualNode().api.FirstLogin(ctx, &s.visitor))
 }

@@ -9,7 +9,6 @@ import (
 	"net"
 	"net/http"
 	"path/filepath"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -62,9 +61,13 @@ func newSite(plan sitePlan, c Config) (*site, error) {
 // deviceNode is the node with the radios. It isn't the first leader, so that the tour can kill that.
 func (s *site) deviceNode() *node { return s.nodes[len(s.nodes)-1] }
 
+// usualNode gets all requests while it runs, since another node may not have the last change yet. It is the middle
+// one, so that a desk hears the radio across nodes.
+func (s *site) usualNode() *node { return s.nodes[len(s.nodes)/2] }
+
 // liveNode returns a node that runs.
 func (s *site) liveNode() (*node, error) {
-	for _, n := range slices.Backward(s.nodes) {
+	for _, n := range append([]*node{s.usualNode()}, s.nodes...) {
 		if n.running() {
 			return n, nil
 		}
@@ -135,7 +138,8 @@ func (s *site) client() *sdk.Client {
 	}
 	direct := &http.Client{Transport: &http.Transport{TLSClientConfig: s.trust(), DialContext: dial}}
 	const idlePace = 20 * time.Second // between heartbeats, as for a phone in a pocket
-	return sdk.New(urls[0], sdk.Options{HTTP: direct, Dial: dial, Nodes: urls, Pace: idlePace})
+	return sdk.New("https://"+s.usualNode().settings.Console,
+		sdk.Options{HTTP: direct, Dial: dial, Nodes: urls, Pace: idlePace})
 }
 
 // items returns the first page of a list.
