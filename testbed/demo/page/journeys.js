@@ -4,11 +4,10 @@ import { bearerNames, duration, lang, t } from './words.js'
 
 /** @param {Journey} j */
 function way(j) {
-  if (!j.arrived && !j.tried) return [h('span', {}, t('发送方已保存', 'Stored by its sender'))]
-  const tried = j.tried ?? []
+  const tried = j.tried ?? (j.arrived ? [] : [[]])
   const before = j.arrived && tried.at(-1)?.join() === j.by ? tried.slice(0, -1) : tried
   const steps = before.slice(-4).map((bearers, i, all) => h(j.arrived || i < all.length - 1 ? 'span.past' : 'span', {},
-    bearers.map((b) => bearerNames[b]).join(' + ') || t('无链路，本地保存', 'No link: stored')))
+    bearers.map((b) => bearerNames[b]).join(' + ') || t('本地保存', 'Stored')))
   return j.arrived && j.by ? [...steps, h(`b.${j.by}`, {}, bearerNames[j.by])] : steps
 }
 

@@ -5,7 +5,12 @@ import { network } from './network.js'
 import { mark, tour } from './tour.js'
 import { lang, t } from './words.js'
 
+// Each refresh asks every server, so the page slows down while nothing happens.
 const REFRESH_MS = 1000
+const IDLE_REFRESH_MS = 4000
+const IDLE_AFTER_MS = 60e3
+let clickedAt = 0
+let refreshedAt = 0
 
 /** @type {View | undefined} Absent while the demonstration doesn't answer. */
 let view
@@ -28,6 +33,7 @@ function draw() {
 }
 
 async function refresh() {
+  refreshedAt = Date.now()
   view = await fetch('view').then((r) => r.json()).catch(() => undefined)
   draw()
 }
@@ -43,6 +49,7 @@ async function use(ids) {
 }
 
 document.addEventListener('click', async (event) => {
+  clickedAt = Date.now()
   const clicked = event.target instanceof Element ? event.target.closest('a, button') : null
   if (clicked instanceof HTMLAnchorElement && clicked.pathname.endsWith('/phone')) {
     event.preventDefault()
@@ -59,6 +66,7 @@ addEventListener('hashchange', draw)
 document.documentElement.lang = t('zh-CN', 'en')
 document.title = t('贯通演示', 'Guantong demonstration')
 for (;;) {
-  await refresh()
+  const idle = Date.now() - clickedAt > IDLE_AFTER_MS && !view?.totals.waiting
+  if (!idle || Date.now() - refreshedAt >= IDLE_REFRESH_MS) await refresh()
   await new Promise((done) => setTimeout(done, REFRESH_MS))
 }

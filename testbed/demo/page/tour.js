@@ -4,8 +4,18 @@ import { bearerNames, t } from './words.js'
 
 /**
  * A task is done when the servers say so: then it has a result. Without `use`, it opens the county's desk.
- * @typedef {{ id: string, label: string, use?: string, result: (view: View, began: number) => string | false }} Task
+ * @typedef {{ id: string, label: string, use?: string, result: (view: View, began: number) => Result | false }} Task
+ * @typedef {Bearer | keyof typeof results} Result
  */
+
+const results = {
+  radio: t('已发到电台', 'Sent to the radio'),
+  leader: t('新主节点已接替', 'A new node took over'),
+  repaired: t('补发完毕，无重复', 'Caught up, none twice'),
+}
+/** @type {Record<string, string>} */
+const resultTexts = { ...results }
+for (const [bearer, name] of Object.entries(bearerNames)) resultTexts[bearer] = t(`经${name}到达`, `Came by: ${name}`)
 
 /** @type {Bearer[]} */
 const ladder = ['fibre', 'satellite', 'shortwave', 'beidou', 'stick']
@@ -20,8 +30,7 @@ function sendBy(bearer, label, { before = '', after = '' } = {}) {
     id: bearer, label, use: [before, ...cuts, 'write-rivermouth', after].join(' ').trim(),
     result(view, began) {
       const own = view.journeys?.filter((j) => j.from === 'rivermouth' && Date.parse(j.written) >= began).at(-1)
-      const by = own?.arrived && own.by && bearerNames[own.by]
-      return !!by && t(`经${by}到达`, `Came by: ${by}`)
+      return !!own?.arrived && (own.by ?? false)
     },
   }
 }
@@ -37,7 +46,7 @@ const steps = [{
     + 'over its radio. Leave the desk open, and come back here.'),
   tasks: [{
     id: 'talk', label: t('打开县调度台', "Open the county's desk"),
-    result: (view) => view.radio.sent > 0 && t('已发到电台', 'Sent to the radio'),
+    result: (view) => view.radio.sent > 0 && 'radio',
   }],
 }, {
   title: t('断电：通话不停', 'No power: speech goes on'),
@@ -46,7 +55,7 @@ const steps = [{
     + 'goes on, and the other two elect a new leader.'),
   tasks: [{
     id: 'leader', label: t('切断主节点电源', 'Kill the leader'), use: 'kill-leader',
-    result: (view) => countyHas(view, 'off') && countyHas(view, 'leader') && t('新主节点已接替', 'A new node took over'),
+    result: (view) => countyHas(view, 'off') && countyHas(view, 'leader') && 'leader',
   }],
 }, {
   title: t('断网：改走卫星', 'No fibre: the satellite takes over'),
@@ -77,14 +86,14 @@ const steps = [{
       id: 'repair', label: t('全部恢复', 'Repair everything'), use: 'repair -shorten-beidou',
       result: (view) => !view.totals.waiting && !view.totals.doubled
         && view.places.every((p) => !p.waiting && !p.lines?.some((l) => l.bearer !== 'stick' && (l.cut || !l.up)))
-        && t('补发完毕，无重复', 'Caught up, none twice'),
+        && 'repaired',
     },
   ],
 }]
 
 // The tab remembers the tasks through a reload or a change of language.
 const key = (/** @type {string} */ id) => `${location.pathname}${id}`
-/** @type {(task: Task) => { began?: number, result?: string | false }} */
+/** @type {(task: Task) => { began?: number, result?: Result | false }} */
 const progress = (task) => JSON.parse(sessionStorage.getItem(key(task.id)) ?? '{}')
 
 /** @type {(id: string, state: ReturnType<typeof progress>) => void} */
@@ -98,7 +107,7 @@ function taskRow(task) {
     task.use
       ? h('button', { 'data-use': task.use, 'data-testid': testid }, task.label)
       : entrance('county', task.label, testid),
-    result ? h('span.good', {}, `✓ ${result}`) : !!began && h('span.waits', {}, t('等待中…', 'Waiting…')))
+    result ? h('span.good', {}, `✓ ${resultTexts[result]}`) : !!began && h('span.waits', {}, t('等待中…', 'Waiting…')))
 }
 
 /** @param {View} view */
