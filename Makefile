@@ -117,7 +117,7 @@ test-short: test-path
 
 # The server uses ffmpeg, espeak-ng and others if it finds them. Short tests find only these programs, so they behave
 # alike on all machines, and a test that lacks its mark fails on all of them.
-BASIC := sh env cat cp echo false head ls sleep test true
+BASIC := sh env base64 cat cp echo false head ls sleep test true
 
 test-path:
 	@rm -rf '$(OUT)/path' && mkdir -p '$(OUT)/path'
