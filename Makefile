@@ -10,7 +10,7 @@ export GOFLAGS += -trimpath
 # Only the race detector needs cgo. Without it the programs, the linters and the tests share what is compiled.
 export CGO_ENABLED := 0
 
-# The compiler, the linker and vet end after seconds, so collecting their garbage is mostly wasted time.
+# The compiler, the linker, vet and most tests end after seconds, so collecting their garbage is mostly wasted time.
 LESS_GC := env GOGC=400 GOMEMLIMIT=2GiB
 TOOLS   := -toolexec='$(LESS_GC)'
 BUILD   := $(GO) build $(TOOLS)
@@ -35,7 +35,7 @@ run:
 # demo starts an invented county in a typhoon.
 demo:
 	@echo 'Compiling the server, the field terminal and the demonstration. The first time takes some minutes.'
-	@$(BUILD) -ldflags '$(LDFLAGS)' -o bin/ ./cmd/guantong ./cmd/guantong-field ./cmd/guantong-demo
+	@$(BUILD) -ldflags '-s -w $(LDFLAGS)' -o bin/ ./cmd/guantong ./cmd/guantong-field ./cmd/guantong-demo
 	@exec bin/guantong-demo
 
 # picture takes the README's picture from the demonstration's tour. It needs Chromium.
@@ -113,7 +113,7 @@ test-console: $(INSTALLED)
 PACKAGES := $(LONG:%=./%) ./...
 
 test-short: test-path
-	@PATH='$(OUT)/path' $(TEST) -short -p 4 $(PACKAGES)
+	@$(LESS_GC) PATH='$(OUT)/path' $(TEST) -short -p 4 $(PACKAGES)
 
 # The server uses ffmpeg, espeak-ng and others if it finds them. Short tests find only these programs, so they behave
 # alike on all machines, and a test that lacks its mark fails on all of them.
@@ -154,7 +154,7 @@ CALM := fusion/bearer fusion/drawing fusion/floor fusion/journal/ogg fusion/rela
 	fusion/voice/tone fusion/warning testbed/check/hearing testbed/check/speech testbed/rig/virtual transports/trunk370/dmr
 
 test-calm:
-	@$(TEST) -timeout 40m $(CALM:%=./%/...)
+	@$(LESS_GC) $(TEST) -timeout 40m $(CALM:%=./%/...)
 
 # These two leave themselves out under the race detector.
 test-large:
