@@ -9,10 +9,13 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/guantong-net/guantong/testbed/check/needs"
 )
 
 func TestAConfigurationNamesOnlyWhatTheSiteHas(t *testing.T) {
 	t.Parallel()
+	needs.Programs(t, "espeak-ng") // without it the check adds a warning
 	n := newRealSite(t).startFirstNode()
 	check := func(entry int) (string, error) {
 		var out bytes.Buffer
