@@ -407,15 +407,17 @@ func (r *Relay) sync() error {
 func (r *Relay) propose(ctx context.Context) {
 	var inFlight sync.WaitGroup
 	defer inFlight.Wait()
+	tick := time.NewTicker(syncEvery) // on a busy site, a timer that each event restarts would never fire
+	defer tick.Stop()
 	for {
 		p, wakeAt := r.nextProposal()
 		if p != nil {
 			inFlight.Go(func() { r.settle(ctx, p) })
 			continue
 		}
-		wait := syncEvery
+		wait := untilNextEvent
 		if !wakeAt.IsZero() {
-			wait = min(max(wakeAt.Sub(r.cfg.Now()), time.Millisecond), syncEvery)
+			wait = max(wakeAt.Sub(r.cfg.Now()), time.Millisecond)
 		}
 		timer := time.NewTimer(wait)
 		select {
@@ -424,6 +426,8 @@ func (r *Relay) propose(ctx context.Context) {
 			return
 		case <-r.wakeProposer:
 		case <-timer.C:
+			r.handle(queue.Tick{})
+		case <-tick.C:
 			r.handle(r.tickInput())
 		}
 		timer.Stop()

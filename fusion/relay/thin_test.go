@@ -34,14 +34,17 @@ func boxKey(t testing.TB, s fusion.Site) *ecdh.PrivateKey {
 }
 
 // startThin starts two sites that know each other's keys.
-func startThin(t *testing.T, texts *relay.Texts) *pair {
+func startThin(t *testing.T, texts *relay.Texts) *pair { return startThinNodes(t, texts, nil) }
+
+func startThinNodes(t *testing.T, texts *relay.Texts, elsewhere func() []fusion.Site) *pair {
 	p := &pair{}
 	ctx, stop := context.WithCancel(t.Context())
 	var running sync.WaitGroup
 	for i := range 2 {
 		self, other := fusion.Site(i+1), fusion.Site(2-i)
 		p.records[i] = newRecord(t, self, other)
-		p.relays[i] = relay.New(relay.Config{Self: self, Key: siteKey(self), Record: p.records[i], Box: boxKey(t, self), Texts: texts})
+		p.relays[i] = relay.New(relay.Config{Self: self, Key: siteKey(self), Record: p.records[i], Box: boxKey(t, self),
+			Texts: texts, Elsewhere: elsewhere})
 		running.Go(func() { _ = p.relays[i].Run(ctx, func(context.Context) {}) })
 	}
 	t.Cleanup(func() {
@@ -194,6 +197,29 @@ func TestAnOrderOvertakesTheAnnouncementsOfEmergencyCalls(t *testing.T) {
 		announced, err := state.Find(p.records[1], (*state.View).Bursts, state.BurstFilter{})
 		if len(announced) != calls {
 			t.Errorf("%d calls are announced: %v", len(announced), err)
+		}
+	})
+}
+
+func TestABusyNodeUsesItsCardOnceAnotherNodesFibreIsGone(t *testing.T) {
+	texts := new(relay.Texts)
+	bubble.Test(t, func(t *testing.T) {
+		cut := time.Now().Add(10 * time.Second)
+		p := startThinNodes(t, texts, func() []fusion.Site {
+			if time.Now().Before(cut) {
+				return []fusion.Site{2}
+			}
+			return nil
+		})
+		p.connectThin(shortwave, nil)
+		time.Sleep(5 * time.Second)
+		id := p.records[0].do(t, command.MessagePost, numberedMessage(int(fusion.Routine)))
+		for i := range fusion.Number(120) {
+			p.records[0].do(t, command.UnitSet, state.Unit{Number: 10200 + i, Name: "队员", Kind: state.PersonUnit})
+			time.Sleep(time.Second / 2)
+		}
+		if p.records[1].texts(t)[id] == "" {
+			t.Error("the message is still left to the other node")
 		}
 	})
 }
