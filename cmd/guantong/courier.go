@@ -141,6 +141,10 @@ func (s *server) exportCourier(ctx context.Context, path string, to []string) (s
 		if err != nil {
 			return "", err
 		}
+		if p, ok := s.enrolled(n); !ok || len(p.Box) == 0 {
+			return "", fusion.E(fusion.NotFound, "peer_unknown",
+				"nothing was written: site %d isn't enrolled here, and couldn't read the file; see \"site list\"", n)
+		}
 		wanted[n] = true
 	}
 	f, err := newCourierFile(ctx, path)
