@@ -117,6 +117,8 @@ func expand(ctx *Context, coder Coder, now time.Time, ackedTo uint64, body []byt
 		c.Op, err = expandMessage(ctx, coder, now, ackedTo, r, level, rest)
 	case ruleRecorded:
 		c.Op, err = expandRecorded(ctx, coder, now, ackedTo, level, rest)
+	case ruleDense:
+		c.Op, err = expandDense(ctx, coder, level, rest)
 	case ruleWholeOp:
 		c.Op = new(op.Op)
 		err = command.Unmarshal(rest, c.Op)

@@ -235,6 +235,8 @@ func TestAFirstReportFitsTheSmallestBeidouMessage(t *testing.T) {
 
 func FuzzOpen(f *testing.F) {
 	p := newPair(f, false)
+	_, dense := denseAlert(f, p)
+	f.Add(dense)
 	for _, frame := range samples(f, p) {
 		f.Add(frame)
 	}

@@ -34,6 +34,7 @@ const (
 	ruleRecorded rule = 10 // any op from the record, for one site or several
 	ruleProbe    rule = 11 // a Probe
 	ruleClock    rule = 12 // a note about clocks
+	ruleDense    rule = 13 // any op for one site, with its payload in the code of package dense
 	// 14 marks queue.Thin's header before a frame, and 15 a packet of package post.
 )
 
@@ -73,6 +74,7 @@ type Context struct {
 	Station     fusion.Number // sender of the messages of ruleDuty, such as the terminal's own number
 	Desk        fusion.Number // their recipient
 	By          string        // the user in whose name they are sent
+	Dense       bool          // the receiver knows ruleDense; only the sender needs this
 }
 
 func (c *Context) tagSize() int {

@@ -81,6 +81,9 @@ func (s *Sealer) Op(now time.Time, o *op.Op, ackedTo uint64) ([]byte, error) {
 	if best == nil {
 		best = append([]byte{s.ctx.head(ruleWholeOp, o.Level())}, expanded...)
 	}
+	if dense := s.writeDense(now, o, expanded); dense != nil && len(dense) < len(best) {
+		best = dense
+	}
 	return s.finish(best, expanded)
 }
 

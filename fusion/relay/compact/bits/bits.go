@@ -1,5 +1,7 @@
 package bits
 
+import "math/bits"
+
 // Packer writes or reads fields of a few bits. A format's fields are described once, for both.
 type Packer struct {
 	Reading bool
@@ -35,6 +37,34 @@ func (p *Packer) Bits(v *uint64, n int) {
 		*v = *v<<1 | uint64(p.Data[p.pos/8]>>(7-p.pos%8)&1)
 		p.pos++
 	}
+}
+
+// Number reads or writes a number in Elias's delta code: 1 bit for 0, 4 for 1 or 2, and about 9 more than it has for
+// a large one. The largest uint64 doesn't fit.
+func (p *Packer) Number(v *uint64) {
+	n := *v + 1
+	p.Bad = p.Bad || (n == 0 && !p.Reading)
+	length := uint64(bits.Len64(n))
+	width := 0
+	for ; !p.Bad; width++ {
+		more := width < bits.Len64(length)-1
+		if p.Flag(&more); !more {
+			break
+		}
+	}
+	p.belowTop(&length, uint64(width))
+	p.belowTop(&n, length-1)
+	*v = n - 1
+}
+
+// belowTop reads or writes the bits of a number that follow its highest one.
+func (p *Packer) belowTop(v *uint64, width uint64) {
+	if p.Bad = p.Bad || width > 63; p.Bad {
+		return
+	}
+	low := *v &^ (1 << width)
+	p.Bits(&low, int(width))
+	*v = 1<<width | low
 }
 
 // Field is Bits for any unsigned type.

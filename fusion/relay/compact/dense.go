@@ -1,0 +1,69 @@
+package compact
+
+import (
+	"bytes"
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/compact/bits"
+	"github.com/guantong-net/guantong/fusion/relay/compact/dense"
+	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state/clock"
+	"github.com/guantong-net/guantong/fusion/state/command"
+)
+
+// denseTail is the part of an op that package dense codes.
+type denseTail struct {
+	Payload  []byte   `cbor:"1,keyasint"`
+	Lifetime uint32   `cbor:"2,keyasint,omitempty"`
+	By       string   `cbor:"3,keyasint,omitempty"`
+	Exercise string   `cbor:"4,keyasint,omitempty"`
+	Flags    op.Flags `cbor:"5,keyasint,omitempty"`
+}
+
+// denseFields reads or writes the rest. Number and time are whole, so neither gaps nor wrong clocks matter.
+func (p *opCodec) denseFields() dense.Context {
+	p.Number(&p.seq)
+	at, hlcOffset := uint64(p.op.At), p.op.HLC-uint64(clock.At(p.op.At))
+	p.Bits(&at, 42)
+	p.Number(&hlcOffset)
+	p.op.At, p.op.HLC = int64(at), uint64(clock.At(int64(at)))+hlcOffset
+	bits.Field(p.Packer, &p.op.Type, 8)
+	p.opID(rawPayload)
+	return dense.Context{At: p.op.At, Known: []any{p.op.ID, p.op.HLC, p.Incarnation},
+		Bases: [2]uint64{uint64(fusion.NewNumber(p.From.Home(), 0)), uint64(fusion.NewNumber(p.To.Home(), 0))}}
+}
+
+// writeDense encodes an op by ruleDense, without a tag. It returns nil if the receiver couldn't restore it.
+func (s *Sealer) writeDense(now time.Time, o *op.Op, expanded []byte) []byte {
+	if !s.ctx.Dense {
+		return nil
+	}
+	p := opCodec{Context: &s.ctx, Packer: &bits.Packer{}, op: *o, seq: o.SequenceAt(s.ctx.To)}
+	tail, err1 := command.Marshal(denseTail{o.Payload, o.Lifetime, o.By, o.Exercise, o.Flags})
+	texts, err2 := dense.Write(p.Packer, p.denseFields(), s.coder, tail)
+	if cmp.Or(err1, err2) != nil {
+		return nil
+	}
+	frame := slices.Concat([]byte{s.ctx.head(ruleDense, o.Level())}, p.Data, texts)
+	if back, err := expand(&s.ctx, s.coder, now, 0, frame); err != nil || !bytes.Equal(back.canonical, expanded) {
+		return nil
+	}
+	return frame
+}
+
+func expandDense(ctx *Context, coder Coder, level fusion.Precedence, rest []byte) (*op.Op, error) {
+	p := opCodec{Context: ctx, Packer: bits.Read(rest)}
+	data, err := dense.Read(p.Packer, p.denseFields(), coder)
+	var tail denseTail
+	if err := cmp.Or(err, command.Unmarshal(data, &tail)); err != nil {
+		return nil, err
+	}
+	o := p.op
+	o.Origin, o.Incarnation, o.Version, o.Precedence = ctx.From, ctx.Incarnation, 1, uint8(level)
+	o.Payload, o.Lifetime, o.By, o.Exercise, o.Flags = tail.Payload, tail.Lifetime, tail.By, tail.Exercise, tail.Flags
+	o.Audience = []op.Sequence{{Site: ctx.To, Seq: p.seq}}
+	return &o, nil
+}
