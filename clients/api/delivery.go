@@ -2,6 +2,7 @@ package api
 
 import (
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/guantong-net/guantong/clients/wire"
@@ -43,12 +44,32 @@ func (s *Server) liveReach() (delivery.Live, error) {
 
 func (s *Server) reachBy(sites []wire.SiteState) delivery.Live {
 	live := delivery.Live{Now: msOf(s.deps.Now()), CutOff: make(map[fusion.Site]bool), Presence: s.deps.Presence.Of,
-		Handsets: s.lines().Handsets, Looks: s.isLooking}
+		Handsets: s.lines().Handsets, Looks: s.isLooking, Thin: make(map[fusion.Site]fusion.Precedence)}
 	for _, x := range sites {
 		stoppedAcknowledging := x.Stalled != 0 // although a fast link is up
 		live.CutOff[x.Site] = x.State == "cut_off" || stoppedAcknowledging
+		if lowest, onlyThin := thinOnly(x.Links); onlyThin && len(x.Via) == 0 {
+			// An idle thin link is silent. It counts as cut only when an answer is overdue.
+			mayWork := func(l wire.SiteLink) bool { return l.Down == 0 && l.Trouble == "" }
+			live.Thin[x.Site] = lowest
+			live.CutOff[x.Site] = live.CutOff[x.Site] && !slices.ContainsFunc(x.Links, mayWork)
+		}
 	}
 	return live
+}
+
+// thinOnly reports whether all links that are up are thin, and the least urgent precedence that any of them carries.
+func thinOnly(links []wire.SiteLink) (lowest fusion.Precedence, only bool) {
+	for _, l := range links {
+		switch {
+		case l.Down != 0:
+		case l.Lowest == nil:
+			return 0, false
+		default:
+			lowest, only = max(lowest, *l.Lowest), true
+		}
+	}
+	return lowest, only
 }
 
 // readDeliveries runs a query with a Reader that shows what the caller may see.

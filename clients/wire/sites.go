@@ -93,6 +93,10 @@ type SiteLink struct {
 	// Trouble is why the link carries nothing: not_fetched (nobody empties the one-way directory),
 	// disk_reserve, unwritable, site_unknown, or unanswered (the site takes no letters).
 	Trouble string `json:"trouble,omitempty"`
+	// Thin says that it carries only small packets. Lowest is then the least urgent precedence that goes by it,
+	// apart from calls for help.
+	Thin   bool               `json:"thin,omitempty"`
+	Lowest *fusion.Precedence `json:"lowest,omitempty"`
 }
 
 // SiteQueue counts what waits at one precedence.
@@ -123,6 +127,8 @@ type CarriageInfo struct {
 	Passed    []CarriageHop    `json:"passed,omitempty"`
 	Explained string           `json:"explained,omitempty"` // why it takes this route, in one line
 	Reports   []CarriageReport `json:"reports,omitempty"`   // unverified reports by foreign nodes
+	// NeedsFast says that it is held although a thin link is up: it is too large, or not urgent enough.
+	NeedsFast bool `json:"needs_fast,omitempty"`
 }
 
 // CarriageReport is a foreign node's status report on the bundle with the message (RFC 9171).
@@ -138,7 +144,8 @@ type CarriageHop struct {
 	Site    fusion.Site  `json:"site"` // where it leads
 	Node    string       `json:"node"` // our node that has the bearer
 	Bearer  string       `json:"bearer"`
-	Up      bool         `json:"up"`      // false: the message waits until it is up
-	Ahead   int64        `json:"ahead"`   // octets that are sent first
-	Arrives state.Millis `json:"arrives"` // estimated
+	Up      bool         `json:"up"`              // false: the message waits until it is up
+	Ahead   int64        `json:"ahead"`           // octets that are sent first
+	Arrives state.Millis `json:"arrives"`         // estimated
+	Place   int          `json:"place,omitempty"` // in the line of a thin link, from 1
 }

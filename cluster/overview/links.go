@@ -15,7 +15,10 @@ func (c *Sites) Links(peers []state.Peer, silent tree.Set) (links tree.Links) {
 	for _, p := range peers {
 		for _, l := range c.contactWith(p.Site).Links {
 			switch {
-			case p.Cut != 0 || l.Trouble == relay.Unanswered || (!usable(l) && !viaForeignNode(l)):
+			case p.Cut != 0:
+			case l.Thin && l.Down == 0 && !usable(l):
+				links.Untried.Add(p.Site)
+			case l.Trouble == relay.Unanswered || (!usable(l) && !viaForeignNode(l)):
 			case l.Rate > thinRate:
 				links.Fast.Add(p.Site)
 			default:

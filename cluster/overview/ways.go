@@ -149,7 +149,8 @@ func (c *Sites) ask(ctx context.Context, message fusion.ID, sites []fusion.Site)
 }
 
 func carriageHop(node string, h relay.Hop) wire.CarriageHop {
-	return wire.CarriageHop{Site: h.Site, Node: node, Bearer: h.Bearer, Up: h.Up, Ahead: h.Ahead, Arrives: h.Arrives}
+	return wire.CarriageHop{Site: h.Site, Node: node, Bearer: h.Bearer, Up: h.Up, Ahead: h.Ahead, Place: h.Place,
+		Arrives: h.Arrives}
 }
 
 // mergeAnswers combines the nodes' answers. A node that has handed the message on knows best, then one that
@@ -170,6 +171,7 @@ func mergeAnswers(x *wire.CarriageInfo, asked fusion.Site, answers []routeAnswer
 		for _, r := range w.Reports {
 			x.Reports = append(x.Reports, wire.CarriageReport(r))
 		}
+		x.NeedsFast = x.NeedsFast || w.NeedsFast
 		hasRoute := handedOn || len(w.Hops) > 0
 		if x.Explained == "" || hasRoute {
 			x.Explained, x.Passed = w.Explained, nil
@@ -189,6 +191,7 @@ func mergeAnswers(x *wire.CarriageInfo, asked fusion.Site, answers []routeAnswer
 	if len(x.Hops) == 0 && x.Handed == 0 && len(planned) > 0 {
 		x.Hops = []wire.CarriageHop{slices.MinFunc(planned, func(a, b wire.CarriageHop) int { return cmp.Compare(a.Arrives, b.Arrives) })}
 	}
+	x.NeedsFast = x.NeedsFast && len(x.Hops) == 0 && x.Handed == 0
 	slices.SortFunc(x.Reports, func(a, b wire.CarriageReport) int { return cmp.Compare(a.At, b.At) })
 	slices.SortFunc(x.Hops, func(a, b wire.CarriageHop) int { return cmp.Compare(a.Arrives, b.Arrives) })
 }

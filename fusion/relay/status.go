@@ -26,7 +26,9 @@ type LinkStatus struct {
 	Clear   bool   `json:"clear"`             // it isn't encrypted
 	Trouble string `json:"trouble,omitempty"` // why nothing goes by it, as one word
 	// For each precedence: time until all that is queued now is sent.
-	Drains []int64 `json:"drains_ms"`
+	Drains []int64           `json:"drains_ms"`
+	Thin   bool              `json:"thin,omitempty"`
+	Lowest fusion.Precedence `json:"lowest"` // the least urgent that it carries
 }
 
 // SiteStatus describes another site, as this node sees it.
@@ -131,10 +133,12 @@ func (r *Relay) explain(v *state.View, streams []ledger.Stream) (string, error) 
 		if err != nil || len(list) == 0 {
 			return "", err
 		}
-		// A smaller precedence is more urgent.
-		first := slices.MinFunc(list, func(a, b ledger.Outgoing) int { return int(a.Precedence) - int(b.Precedence) })
-		k := queue.Key{Dest: st.Dest, Kind: op.OpLetter, Author: r.cfg.Self, Incarnation: st.Incarnation, Seq: first.Seq}
-		if x, ok := r.letters.Machine().Explain(k); ok {
+		var keys []queue.Key
+		for _, x := range list {
+			keys = append(keys,
+				queue.Key{Dest: st.Dest, Kind: op.OpLetter, Author: r.cfg.Self, Incarnation: st.Incarnation, Seq: x.Seq})
+		}
+		if x, ok := r.letters.Machine().Explain(r.letters.Machine().Foremost(keys)); ok {
 			return x.String(), nil
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/bearer"
 	"github.com/guantong-net/guantong/fusion/relay/compact"
 	"github.com/guantong-net/guantong/fusion/relay/compact/text"
+	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/relay/queue"
 	"github.com/guantong-net/guantong/fusion/state"
 )
@@ -40,7 +41,7 @@ func (r *Relay) UpThin(l ThinLink) {
 		transfers: make(map[uint64]thinTransfer), reportedFull: roomNotReported, result: make(chan error, 1),
 		keyOut: out, keyIn: in}
 	s.codec = queue.NewThin(queue.ThinConfig{Self: r.cfg.Self, Neighbour: l.Neighbour(), Out: out, In: in,
-		Record: r.cfg.Record, Key: r.cfg.Key, Coder: r.cfg.Texts, Dated: s.noteDate})
+		Record: r.cfg.Record, Key: r.cfg.Key, Coder: r.cfg.Texts, Dated: s.noteDate, Sealed: s.logFrame})
 	p.Packet, p.Bundles = p.Frame, true // a packet size marks the link as thin for the Machine
 	r.up(l, p, nil, func(ctx context.Context, c *openLink) {
 		s.open = c
@@ -214,8 +215,8 @@ func (s *thinSession) reportRoom() bool {
 // enqueue passes on what the Machine sends.
 func (s *thinSession) enqueue(x queue.Send) {
 	s.reportedFull = roomNotReported
-	b := x.Bundle
-	frame, level, err := s.codec.Out(s.relay.cfg.Now(), x)
+	b, level := x.Bundle, x.Level
+	frame, err := s.codec.Out(s.relay.cfg.Now(), b.Data)
 	if errors.Is(err, queue.ErrSilent) { // nothing needs to be sent for it
 		s.relay.handle(queue.Left{Link: s.open.id, Transfer: b.Transfer})
 		return
@@ -234,6 +235,12 @@ func (s *thinSession) enqueue(x queue.Send) {
 		return
 	}
 	s.transfers[b.Transfer] = thinTransfer{level, len(frame)}
+}
+
+func (s *thinSession) logFrame(o *op.Op, octets int) {
+	inner := o.Inside()
+	s.relay.log.Debug("an op goes by a thin bearer", "site", s.link.Neighbour(), "bearer", s.link.Profile().Name,
+		"type", inner.Type, "origin", inner.Origin, "octets", octets)
 }
 
 // handleResult handles the result of a packet.

@@ -61,7 +61,8 @@ const Unanswered = "unanswered"
 func (r *Relay) linkStatus(l queue.LinkState, c *openLink, to fusion.Site) LinkStatus {
 	bundles, _ := c.anyLink.(*bundleLink)
 	s := LinkStatus{Bearer: l.Bearer, Remote: c.Remote(), Since: state.MillisOf(l.Since), Ready: l.Ready, Rate: l.Rate, Queue: l.Queue[:],
-		Drain: l.Drained.Milliseconds(), Others: l.Neighbour != to, OneWay: l.OneWay, Clear: bundles != nil && bundles.Clear()}
+		Drain: l.Drained.Milliseconds(), Others: l.Neighbour != to, OneWay: l.OneWay,
+		Clear: bundles != nil && bundles.Clear(), Thin: l.Thin, Lowest: l.Lowest}
 	for _, t := range l.Drains {
 		s.Drains = append(s.Drains, t.Milliseconds())
 	}
@@ -78,6 +79,7 @@ type Hop struct {
 	Bearer  string
 	Up      bool         // false: the message waits for it
 	Ahead   int64        // octets that are sent first
+	Place   int          // in the line of a thin link, from 1; 0: none
 	Arrives state.Millis // approximate time of arrival
 }
 
@@ -88,6 +90,7 @@ type Way struct {
 	Handed    fusion.Site
 	Hops      []Hop        // empty and not handed: it waits, because no bearer is up
 	Passed    []Hop        // bearers that would be slower
+	NeedsFast bool         // links are up, but none of them may carry it
 	Explained string       // the reason in one line
 	Reports   []NodeReport // status reports of foreign nodes
 }
@@ -112,7 +115,7 @@ func (r *Relay) Way(message fusion.ID, to fusion.Site) (Way, bool, error) {
 	now := r.cfg.Now()
 	w.Hops = hops(now, estimate.Chosen)
 	if decision, ok := r.letters.Machine().Explain(k); ok {
-		w.Explained = decision.String()
+		w.Explained, w.NeedsFast = decision.String(), decision.Held != ""
 		if len(w.Hops) > 0 {
 			w.Passed = hops(now, decision.Others)
 		}
@@ -123,7 +126,8 @@ func (r *Relay) Way(message fusion.ID, to fusion.Site) (Way, bool, error) {
 func hops(now time.Time, choices []queue.Choice) (out []Hop) {
 	for _, c := range choices {
 		at := now.Add(c.Expected.Round(time.Millisecond))
-		out = append(out, Hop{Site: c.Neighbour, Bearer: c.Bearer, Up: c.Link != 0, Ahead: c.Ahead, Arrives: state.MillisOf(at)})
+		out = append(out, Hop{Site: c.Neighbour, Bearer: c.Bearer, Up: c.Link != 0, Ahead: c.Ahead, Place: c.Place,
+			Arrives: state.MillisOf(at)})
 	}
 	return out
 }

@@ -34,11 +34,12 @@ func alertSubject() subject {
 		events: events{"alert": eventOf[Alert]},
 		ops: ops{
 			op.AlertChanged: onOp[alertOp]{
+				claim:    alertOp.claim,
 				fromSite: (*change).takeAlert, fromTerminal: (*change).alertOfTerminal,
 				fromHome: (*change).alertFromHome, vital: true,
 				brings: refBy(func(x alertOp) string { return alertRef(x.Alert) }),
 			},
-			op.AlertClimbed: onOp[callsOp]{fromSite: (*change).takeCalls, vital: true},
+			op.AlertClimbed: onOp[callsOp]{claim: callsOp.claim, fromSite: (*change).takeCalls, vital: true},
 		},
 		again: resenders{
 			"alert": resend(tAlert.OfID, (*change).alertAgain),

@@ -33,6 +33,8 @@ type Climb struct {
 	Next   fusion.Site // site above to ask next; 0: none
 	Asked  Millis      // when a site above was last asked; 0: never
 	Silent bool        // that site hasn't confirmed that it has the alert
+	// LeftToParent says that the parent gets the alert by a thin link, which every further call would have to share.
+	LeftToParent bool
 }
 
 // callsOp carries the calls of an alert. They travel beside the alert, not in it: a site of an older version
@@ -58,11 +60,24 @@ func (v *View) Climbs() ([]Climb, error) {
 			x := Climb{Alert: a}
 			if a.State == AlertRaised {
 				x = climbOf(r, a)
+				x.LeftToParent = isLeftToParent(r, a)
 			}
 			out = append(out, x)
 		}
 		return out
 	})
+}
+
+func isLeftToParent(r kv.Source, a Alert) bool {
+	self, _ := kv.Get[Site](r, tSite.Key())
+	above := sitesAbove(r, self.Number)
+	if len(above) == 0 || !thinNeighbours(r, self.Number).Has(above[0]) {
+		return false
+	}
+	parent, next := above[0], routesOf(r).Next
+	hasOtherWay := func(s fusion.Site) bool { return next.Get(s) != parent || kv.Has(r, tPeer.OfSite(s)) }
+	getsIt := a.callsInvolve(parent) || (a.Unit.Site() == self.Number && sharedBy(r, a.Group, parent))
+	return getsIt && !slices.ContainsFunc(above[1:], hasOtherWay)
 }
 
 // climbOf finds the site to ask next: the nearest one above all those that have the alert, unless this site

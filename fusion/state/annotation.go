@@ -25,8 +25,10 @@ func annotationSubject() subject {
 		},
 		events: events{"annotation": eventOf[Annotation]},
 		ops: ops{
-			op.AnnotationChanged: onOp[annotationOp]{fromSite: (*change).takeAnnotation},
-			op.AnnotationRefused: onOp[annotationRefusalOp]{fromSite: (*change).takeAnnotationRefusal},
+			op.AnnotationChanged: onOp[annotationOp]{thin: op.Later, fromSite: (*change).takeAnnotation},
+			op.AnnotationRefused: onOp[annotationRefusalOp]{
+				thin: op.Later, fromSite: (*change).takeAnnotationRefusal,
+			},
 		},
 		again:     resenders{"annotation": resend(annotationKey, (*change).annotationAgain)},
 		lifetimes: retainBy(currentTime, (*change).endAnnotations, obsoleteAnnotations),

@@ -20,7 +20,7 @@ func bulletinSubject() subject {
 			},
 		},
 		events: events{"bulletin": eventOf[SiteBulletin]},
-		ops:    ops{op.BulletinSent: onOp[Bulletin]{fromSite: (*change).takeBulletin, vital: true}},
+		ops:    ops{op.BulletinSent: onOp[Bulletin]{thin: op.State, fromSite: (*change).takeBulletin, vital: true}},
 		again:  resenders{bulletinRef: (*change).bulletinAgain},
 	}
 }

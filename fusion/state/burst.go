@@ -23,12 +23,13 @@ func burstSubject() subject {
 		events: events{"burst": eventOf[Burst]},
 		ops: ops{
 			op.BurstKept: onOp[burstOp]{
+				claim:    burstOp.claim,
 				fromSite: (*change).takeBurst,
 				brings:   refBy(func(x burstOp) string { return burstRef(x.Burst) }),
 				files:    func(x burstOp) []Attachment { return []Attachment{{Hash: x.File, Size: x.Size}} },
 			},
-			op.BurstSketched: onOp[sketchOp]{fromSite: (*change).takeSketch},
-			op.BurstHeard:    onOp[heardOp]{fromSite: (*change).takeHeard},
+			op.BurstSketched: onOp[sketchOp]{thin: op.Words, fromSite: (*change).takeSketch},
+			op.BurstHeard:    onOp[heardOp]{claim: heardOp.claim, fromSite: (*change).takeHeard},
 		},
 		again: resenders{
 			"burst": resend(tBurst.OfID, (*change).burstAgain),

@@ -19,8 +19,11 @@ import (
 func circularSubject() subject {
 	return subject{
 		ops: ops{
-			op.CircularPassed: onOp[op.Parcel]{fromSite: (*change).takeParcel},
-			op.CircularAcked:  onOp[acksOp]{fromSite: (*change).takeCircularAcks, vital: true},
+			op.CircularPassed: onOp[op.Parcel]{thin: op.Words, fromSite: (*change).takeParcel},
+			op.CircularAcked:  onOp[acksOp]{claim: acksOp.claim, fromSite: (*change).takeCircularAcks, vital: true},
+
+			op.CircularVouched: onOp[vouchedOp]{thin: op.Words, fromSite: (*change).takeVouched},
+			op.VouchedReached:  onOp[reachedOp]{claim: reachedOp.claim, fromSite: (*change).takeReached},
 		},
 		retention: retainBy(messageAge, (*change).forgetSentCirculars, sentCircularsBefore),
 	}
@@ -61,6 +64,8 @@ type heldCircular struct {
 	Reached tree.Set     `cbor:"11,keyasint"` // not told yet
 	Own     *ownCircular `cbor:"12,keyasint,omitempty"`
 	Heard   *heardOp     `cbor:"13,keyasint,omitempty"` // it only gathers answers: see addHeard
+	Vouched tree.Set     `cbor:"14,keyasint,omitempty"` // the neighbours that were sent a vouched copy
+	ThinAt  Millis       `cbor:"15,keyasint,omitempty"` // when a parcel was last sent to a neighbour behind a thin link
 }
 
 // pending returns the sites that aren't known to have the circular.
@@ -105,18 +110,20 @@ func (c *change) route(h *heldCircular, again tree.Set) {
 	h.Branches = c.branchesFor(h.pending().Or(again), h)
 	c.withdrawParcels(h, before)
 	var due []op.Branch
+	thin, thinRests := thinNeighbours(c, c.self().Number), h.ThinAt <= c.at() && c.at() < h.ThinAt+thinRepeat
 	for _, b := range h.Branches {
 		fresh := b.For.Minus(op.BranchOf(before, b.Via))
-		if !ledger.Waits(c, b.Via, parcelRef(h.ID)) {
+		if ledger.Waits(c, b.Via, parcelRef(h.ID)) {
+			setIf(&fresh, b.For, !fresh.Empty()) // the new parcel replaces the waiting one
+		} else if !thin.Has(b.Via) || !thinRests {
 			fresh = fresh.Or(b.For.And(again))
-		} else if !fresh.Empty() {
-			fresh = b.For // the new parcel replaces the waiting one
 		}
 		if !fresh.Empty() && c.mayPass(h, b.Via) {
 			due = append(due, op.Branch{Via: b.Via, For: fresh})
+			setIf(&h.ThinAt, c.at(), thin.Has(b.Via))
 		}
 	}
-	c.sendParcel(h, due)
+	c.sendParcel(h, c.vouchOnThinLinks(h, thin, due), ledger.Letter{})
 }
 
 // branchesFor sorts sites by their neighbours. If a site's way leads back onto the path, it stays where it was.
@@ -158,12 +165,13 @@ func (c *change) withdrawParcels(h *heldCircular, before []op.Branch) {
 	for _, b := range before {
 		if op.BranchOf(h.Branches, b.Via).Empty() {
 			c.ledger().Withdraw(b.Via, parcelRef(h.ID))
+			c.ledger().Withdraw(b.Via, vouchedRef(h.ID))
 		}
 	}
 }
 
 // sendParcel sends all neighbours the same op, so that the ledger keeps it once.
-func (c *change) sendParcel(h *heldCircular, branches []op.Branch) {
+func (c *change) sendParcel(h *heldCircular, branches []op.Branch, letter ledger.Letter) {
 	if len(branches) == 0 {
 		return
 	}
@@ -179,5 +187,6 @@ func (c *change) sendParcel(h *heldCircular, branches []op.Branch) {
 	if h.Ends != 0 {
 		o.Lifetime = uint32(max(h.Ends-c.at(), 0)/1000 + 1)
 	}
-	c.ledger().Send(ledger.Letter{Op: o, About: parcelRef(h.ID)}, to)
+	letter.Op, letter.About = o, parcelRef(h.ID)
+	c.ledger().Send(letter, to)
 }

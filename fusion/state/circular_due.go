@@ -14,6 +14,8 @@ const (
 	// The author repeats a circular at doubling times, since a site on the way may have burnt down.
 	firstRepeat = Millis(60_000)
 	lastRepeat  = Millis(24 * 3600_000)
+	// thinRepeat is the least pause before it crosses a thin link again, where its acks may take that long.
+	thinRepeat = 60 * firstRepeat
 	// circularLife is when a circular without a lifetime is given up. An author's definitions never are.
 	circularLife = 30 * lastRepeat
 	// keepPassed is how long a site can still send a circular another way after a neighbour has taken it. For sites
@@ -78,6 +80,7 @@ func (c *change) review(h *heldCircular) {
 		}
 		c.route(h, h.pending())
 		h.Own.Tries++
+		c.tellAuthor(h, tree.Set{})
 		const maxDoublings = 20
 		c.saveHeld(h, c.at()+min(firstRepeat<<min(h.Own.Tries, maxDoublings), lastRepeat))
 	default:
@@ -147,12 +150,12 @@ func (c *change) continueRerouting() {
 			c.Save(reroutingKey(), h.ID)
 			return
 		}
-		before := h.Branches
+		before, parcels := h.Branches, h.Parcels
 		if h.Own != nil && kv.Has(c, hurryingKey()) {
 			h.Own.Tries = 0
 			c.route(&h, h.pending())
 			c.saveHeld(&h, min(h.Due, c.at()+firstRepeat))
-		} else if c.route(&h, tree.Set{}); !slices.Equal(before, h.Branches) {
+		} else if c.route(&h, tree.Set{}); !slices.Equal(before, h.Branches) || h.Parcels != parcels {
 			c.saveHeld(&h, h.Due)
 		}
 	}

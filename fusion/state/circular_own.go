@@ -17,10 +17,13 @@ type ownCircular struct {
 	Stays   bool      `cbor:"3,keyasint,omitempty"`
 	Tries   int       `cbor:"4,keyasint,omitempty"`
 	Noted   Millis    `cbor:"5,keyasint"` // the time in the key of its sentCircular
+	// Mandate is set if the circular passes on a vouched message of a site below.
+	Mandate *mandate `cbor:"6,keyasint,omitempty"`
 }
 
 // splitAudience divides an op's sites into those of a circular, and the neighbours that get the op itself. Neighbours
 // share a circular that goes out anyway, except behind a thin link, which carries a plain op in far fewer octets.
+// But one vouched copy serves our parent and all beyond it.
 func (c *change) splitAudience(t op.Type, to []fusion.Site) (circular tree.Set, direct []fusion.Site) {
 	var far tree.Set
 	if !t.NeighboursOnly() {
@@ -33,7 +36,13 @@ func (c *change) splitAudience(t op.Type, to []fusion.Site) (circular tree.Set, 
 		}
 	}
 	if !far.Empty() && !t.NeighboursOnly() {
-		fast := routesOf(c).Fast.Or(c.treeNeighbours().Minus(linksOf(c, c.self().Number).Thin))
+		self := c.self().Number
+		thin := linksOf(c, self).Thin.Or(thinNeighbours(c, self))
+		if parent := tree.SetOf(treeOf(c).Parents.Get(self)).And(thin); isVouchable(t) && !parent.Empty() &&
+			c.clusterReached(ThinSince) && readVouched(c, far.Or(parent)) {
+			thin = thin.Minus(parent)
+		}
+		fast := routesOf(c).Fast.Or(c.treeNeighbours().Minus(thin))
 		circular = far.Or(tree.SetOf(to...).And(fast))
 	}
 	return circular, slices.DeleteFunc(to, far.Or(circular).Has)
@@ -69,7 +78,7 @@ func (c *change) sendCircular(l ledger.Letter, to tree.Set) {
 		return
 	}
 	if x.Op.Type != op.CircularAcked { // a lost circularAck is made again when its circular is repeated
-		h.Own = &ownCircular{About: l.About, Message: l.Message, Stays: l.Stays}
+		h.Own = &ownCircular{About: l.About, Message: l.Message, Stays: l.Stays, Mandate: mandateIn(&x.Op)}
 		c.noteSent(h, to)
 	}
 	if l.About != "" {
@@ -82,7 +91,7 @@ func (c *change) sendCircular(l ledger.Letter, to tree.Set) {
 
 func (c *change) newHeld(id fusion.ID, o *op.Op) *heldCircular {
 	h := &heldCircular{ID: id, Origin: o.Origin, Precedence: o.Precedence, Ends: Millis(o.Ends()), Came: c.at()}
-	if o.Type == op.BurstKept { // it brings no speech, and mustn't hold up an alert on a thin link
+	if o.Type == op.BurstKept { // it brings no speech, and mustn't hold up an alert
 		h.Precedence = max(h.Precedence, uint8(fusion.Priority))
 	}
 	return h

@@ -57,6 +57,7 @@ func (c *change) takeParcel(p op.Parcel, o *op.Op, _ uint64) error {
 		return err
 	}
 	sites := op.BranchOf(p.Branches, self).And(x.To)
+	c.checkVouched(x.OpFor(self))
 	taken := sites.Has(self) && c.deliver(x.OpFor(self))
 	h, known := heldOf(c, circularID(p.Body))
 	if !known {
@@ -190,23 +191,33 @@ func (c *change) hasLostRevocations(o *op.Op) bool {
 }
 
 func (c *change) confirmCircular(h *heldCircular, sites tree.Set) {
-	c.carryAll(h.Own.Message, sites.And(h.pending()), ledger.Arrived)
+	sites = sites.And(h.pending())
+	c.carryAll(h.Own.Message, sites, ledger.Arrived)
 	h.drop(sites)
+	c.tellAuthor(h, sites)
 	c.noteSent(h, tree.Set{})
 	c.saveHeld(h, h.Due)
 }
 
-// OpInside returns the op that a letter brings for this site: a parcel's circular, or else the op itself. It is nil
-// if the parcel only passes through, or can't be verified.
+// OpInside returns the op that a letter brings for this site: that of a parcel or a vouched copy, or else the op
+// itself. It is nil if the letter only passes through, or can't be verified.
 func (v *View) OpInside(o *op.Op) (*op.Op, error) {
-	if o.Type != op.CircularPassed {
-		return o, nil
-	}
 	return kv.Ask(v.r, func(r kv.Source) *op.Op {
 		self, _ := kv.Get[Site](r, tSite.Key())
-		p, _ := opPayload[op.Parcel](o) // an empty parcel can't be opened
-		if x, err := openParcel(r, p, self.Number); err == nil && x.To.Has(self.Number) {
-			return x.OpFor(self.Number)
+		if o.Type == op.CircularPassed {
+			p, _ := opPayload[op.Parcel](o) // an empty parcel can't be opened
+			x, err := openParcel(r, p, self.Number)
+			if err != nil || !x.To.Has(self.Number) {
+				return nil
+			}
+			o = x.OpFor(self.Number)
+		}
+		if o.Type != op.CircularVouched {
+			return o
+		}
+		x, _ := opPayload[vouchedOp](o)
+		if inner, err := x.open(r, o.Origin, self.Number); err == nil && x.isFor(self.Number) {
+			return inner
 		}
 		return nil
 	})

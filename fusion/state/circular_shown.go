@@ -21,6 +21,9 @@ func deferredAckKey(message *op.Op) kv.Key {
 
 // mayConfirm reports whether a circular's op can be acknowledged now.
 func (c *change) mayConfirm(o *op.Op, h *heldCircular) bool {
+	if c.clusterReached(ThinSince) {
+		o = o.Inside()
+	}
 	if o.Type != op.MessageSent || kv.Has(c, tMessage.OfID(o.ID)) {
 		return true
 	}

@@ -18,7 +18,7 @@ func conditionSubject() subject {
 				run: (*change).reportCondition, since: TreeSince, class: Housekeeping, reserve: wholeReserve,
 			},
 		},
-		ops:   ops{op.ConditionsTold: onOp[conditionsOp]{fromSite: (*change).takeConditions, vital: true}},
+		ops:   ops{op.ConditionsTold: onOp[conditionsOp]{thin: op.Later, fromSite: (*change).takeConditions, vital: true}},
 		again: resenders{conditionsRef: (*change).conditionsAgain},
 	}
 }

@@ -30,10 +30,11 @@ func conferenceSubject() subject {
 		},
 		ops: ops{
 			op.ConferenceOpened: onOp[conferenceOp]{
+				thin:     op.Later,
 				fromSite: (*change).takeConference, brings: refByID(conferenceRef),
 			},
-			op.ConferenceActed:    onOp[actOp]{fromSite: (*change).takeAct},
-			op.ConferenceAttended: onOp[attendOp]{fromSite: (*change).takeAttendance},
+			op.ConferenceActed:    onOp[actOp]{thin: op.Later, fromSite: (*change).takeAct},
+			op.ConferenceAttended: onOp[attendOp]{thin: op.Later, fromSite: (*change).takeAttendance},
 		},
 		retention: retainBy(messageAge, (*change).retainConferences, conferencesBefore),
 	}

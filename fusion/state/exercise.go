@@ -26,7 +26,7 @@ func exerciseSubject() subject {
 		},
 		events: events{"exercise": eventOf[Exercise]},
 		ops: ops{
-			op.ExerciseTold: onOp[exerciseOp]{fromHome: (*change).takeExercise},
+			op.ExerciseTold: onOp[exerciseOp]{thin: op.Words, fromHome: (*change).takeExercise},
 		},
 		retention: retainBy(messageAge, (*change).retainExercises, exercisesBefore),
 	}

@@ -23,7 +23,9 @@ func fixSubject() subject {
 		},
 		events: events{"fix": eventOf[Fix]},
 		ops: ops{
-			op.UnitFixed: onOp[fixOp]{fromSite: (*change).takeFix, fromTerminal: (*change).fixOfTerminal},
+			op.UnitFixed: onOp[fixOp]{
+				claim: fixOp.claim, fromSite: (*change).takeFix, fromTerminal: (*change).fixOfTerminal,
+			},
 		},
 		retention: retainBy(currentTime, (*change).trimFeed, staleFeed),
 	}

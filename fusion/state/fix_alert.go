@@ -11,10 +11,6 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-func (c *change) inDanger(unit fusion.Number) bool {
-	return slices.ContainsFunc(openAlerts(c), func(a Alert) bool { return a.Unit == unit })
-}
-
 // sitesAlerted lists the sites that get a unit's open alerts, some of them twice.
 func (c *change) sitesAlerted(unit fusion.Number) (sites []fusion.Site) {
 	if !c.clusterReached(fixFeedSince) {

@@ -60,7 +60,7 @@ func (c *change) ownSharedFix(f Fix, sites []fusion.Site) (x SharedFix, shared b
 	}
 	self := c.self().Number
 	audience.Add(self) // so the fixes of a group's sites have the same audience, which a batch names once
-	return SharedFix{Fix: f, Audience: audience, Urgent: c.inDanger(f.Unit), Signer: self}, true
+	return SharedFix{Fix: f, Audience: audience, Urgent: hasOpenAlert(c, f.Unit), Signer: self}, true
 }
 
 // feedFix replaces a unit's fix in the feed, unless that is as new.

@@ -79,7 +79,7 @@ func framedSites(r kv.Source) tree.Set {
 func (c *change) beyondFeed(unit fusion.Number, sites []fusion.Site) []fusion.Site {
 	routes, framed, far := routesOf(c), framedSites(c), farSites(c)
 	linked := linksOf(c, c.self().Number).Fast
-	if !far.Empty() && c.inDanger(unit) {
+	if !far.Empty() && hasOpenAlert(c, unit) {
 		far = far.Minus(tree.SetOf(treeOf(c).Above(unit.Site())...))
 	}
 	return slices.DeleteFunc(sites, func(s fusion.Site) bool {

@@ -42,11 +42,15 @@ func groupSubject() subject {
 		},
 		ops: ops{
 			op.GroupDefined: onOp[groupOp]{
+				claim:    groupOp.claim,
 				fromSite: (*change).defineGroup, fromHome: (*change).defineGroup, vital: true, brings: groupRefs,
 			},
-			op.GroupGone:      onOp[groupOp]{fromSite: (*change).endGroup, fromHome: (*change).endGroup, vital: true},
-			op.MembersChanged: onOp[membersOp]{fromSite: (*change).takeMembers, vital: true},
+			op.GroupGone: onOp[groupOp]{
+				thin: op.State, fromSite: (*change).endGroup, fromHome: (*change).endGroup, vital: true,
+			},
+			op.MembersChanged: onOp[membersOp]{claim: membersOp.claim, fromSite: (*change).takeMembers, vital: true},
 			op.GroupReturned: onOp[returnedGroupOp]{
+				thin:     op.State,
 				fromSite: (*change).takeReturnedGroup, vital: true,
 				brings: returnedRefs,
 			},

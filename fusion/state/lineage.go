@@ -26,8 +26,8 @@ func lineageSubject() subject {
 			},
 		},
 		ops: ops{
-			op.RivalsHeard:       onOp[rivalsOp]{fromSite: (*change).takeRivals, vital: true},
-			op.IncarnationChosen: onOp[choiceOp]{fromSite: (*change).takeChoice, vital: true},
+			op.RivalsHeard:       onOp[rivalsOp]{thin: op.State, fromSite: (*change).takeRivals, vital: true},
+			op.IncarnationChosen: onOp[choiceOp]{thin: op.State, fromSite: (*change).takeChoice, vital: true},
 		},
 		again: resenders{
 			rivalsRef: func(c *change, dest fusion.Site, _ string) { c.tellRivals(dest) },

@@ -22,8 +22,8 @@ func lookupSubject() subject {
 			},
 		},
 		ops: ops{
-			op.LookupAsked:    onOp[lookupQuestion]{fromSite: (*change).takeLookupQuestion},
-			op.LookupAnswered: onOp[lookupAnswer]{fromSite: (*change).takeLookupAnswer},
+			op.LookupAsked:    onOp[lookupQuestion]{thin: op.Words, fromSite: (*change).takeLookupQuestion},
+			op.LookupAnswered: onOp[lookupAnswer]{thin: op.Words, fromSite: (*change).takeLookupAnswer},
 		},
 		lifetimes: retainBy(currentTime, (*change).forgetLookups, endedLookups),
 	}

@@ -28,18 +28,21 @@ func messageSubject() subject {
 		},
 		ops: ops{
 			op.MessageSent: onOp[messageOp]{
+				claim:    messageOp.claim,
 				fromSite: (*change).takeMessage, fromTerminal: (*change).postForTerminal, brings: refByID(messageRef),
 				files: func(x messageOp) []Attachment { return x.Attachments },
 			},
 			op.MailSent: onOp[mailOp]{
+				claim:    mailOp.claim,
 				fromHome: (*change).takeMail,
 				files:    func(x mailOp) []Attachment { return x.Attachments },
 			},
 			op.ReceiptMade: onOp[receiptOp]{
+				claim:    receiptOp.claim,
 				fromSite: (*change).takeReceipt, fromTerminal: (*change).receiptOfTerminal,
 				fromHome: (*change).receiptFromHome, vital: true,
 			},
-			op.MessageMissed: onOp[missedOp]{fromSite: (*change).takeMissed, vital: true},
+			op.MessageMissed: onOp[missedOp]{thin: op.State, fromSite: (*change).takeMissed, vital: true},
 		},
 		again: resenders{
 			"message": resend(tMessage.OfID, (*change).messageAgain),
@@ -54,7 +57,7 @@ func messageSubject() subject {
 
 func (m Message) version() uint32 {
 	return max(needs(OutsideSince, m.Outside != nil || m.Plea != nil), needs(DutyRoomSince, m.DutyRoom || m.PassedOn),
-		needs(WrittenSince, m.Written != 0), needs(RealMessageSince, m.Real))
+		needs(WrittenSince, m.Written != 0), needs(RealMessageSince, m.Real), needs(ThinSince, m.Vouch != nil))
 }
 
 // messageReserveUse says how much of a full disk's reserve a message may use. It has a right to the reserve

@@ -184,6 +184,8 @@ type Message struct {
 	DutyRoom bool `json:"duty_room,omitempty"`
 	PassedOn bool `json:"passed_on,omitempty"` // the duty room got it in place of a recipient who couldn't
 	Real     bool `json:"real,omitempty"`      // its sender says that it belongs to no exercise
+
+	Vouch *Vouch `json:"vouch,omitempty"`
 }
 
 // ReceiptState is how far a message has come at a recipient. It only grows.

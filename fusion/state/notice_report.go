@@ -94,9 +94,8 @@ func (c *change) reportEvidence(k IDKey) error {
 
 func evidenceRef(id fusion.ID) string { return "evidence " + id.String() }
 
-// delaysTallies reports whether new tallies wait for the last ones to be acknowledged. A replaced op is still
-// sent, as an empty (void) one, and on a thin link those would leave no room for any tally. The first overdue
-// person is reported at once.
+// delaysTallies reports whether new tallies wait for the last ones to be acknowledged. On a thin link each
+// would displace the one before it, and none arrive. The first overdue person is reported at once.
 func (c *change) delaysTallies(n Notice, u uplink, total Tally) bool {
 	age := c.at() - u.TalliedAt
 	recent := age >= 0 && age < tallyAckTimeout
@@ -116,18 +115,17 @@ func (c *change) sendTallies(n Notice, dest fusion.Site, total Tally) {
 }
 
 // sendRecipients sends changed recipients, and returns the number of the last change that it has covered.
-// People who are overdue or need help get a higher precedence; the others must not keep messages off a thin link.
 func (c *change) sendRecipients(n Notice, u uplink, last uint64) uint64 {
 	changed := recipientChanges(c, n.ID, u.Told, MaxReported)
 	if len(changed) == MaxReported { // more changes may follow
 		last = changed[MaxReported-1].Change
 	}
 	readsAnswers := releaseOf(c, u.Site).Version >= AnswersSince
-	for _, level := range []fusion.Precedence{fusion.Immediate, fusion.Routine} {
+	for _, level := range []fusion.Precedence{fusion.Flash, fusion.Immediate, fusion.Routine} {
 		x := evidenceOp{Notice: n.ID}
 		for _, r := range changed {
 			setIf(&r.Answers, Answers{}, !readsAnswers)
-			if urgent := r.Late() || r.Answers.Help.Yes(); urgent == (level == fusion.Immediate) {
+			if c.levelOfRecipient(r) == level {
 				x.Recipients = append(x.Recipients, r.forSitesAbove())
 			}
 		}
@@ -140,6 +138,17 @@ func (c *change) sendRecipients(n Notice, u uplink, last uint64) uint64 {
 		}
 	}
 	return last
+}
+
+// levelOfRecipient gives those who need help an op of their own, since no other names cross a thin link.
+func (c *change) levelOfRecipient(r Recipient) fusion.Precedence {
+	switch {
+	case r.Answers.Help.Yes() && c.clusterReached(ThinSince):
+		return fusion.Flash
+	case r.Answers.Help.Yes() || r.Late():
+		return fusion.Immediate
+	}
+	return fusion.Routine
 }
 
 // recipientChanges lists the recipients whose last change is after a number, in the order of their changes.

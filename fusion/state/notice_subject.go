@@ -52,14 +52,19 @@ func noticeSubject() subject {
 			"warning_template": eventOf[WarningTemplate],
 		},
 		ops: ops{
-			op.WarningsHeld: onOp[heldWarningsOp]{fromSite: (*change).sendSuccessors, vital: true},
+			op.WarningsHeld: onOp[heldWarningsOp]{thin: op.State, fromSite: (*change).sendSuccessors, vital: true},
 			op.NoticeSent: onOp[noticeOp]{
+				thin:     op.Words,
 				fromSite: (*change).takeNotice, vital: true,
 				brings: refBy(func(x noticeOp) string { return noticeRef(x.noticeID()) }),
 				files:  func(x noticeOp) []Attachment { return Notice{Recording: x.Recording}.Files() },
 			},
-			op.EvidenceReturned: onOp[returnedEvidenceOp]{fromSite: (*change).takeReturnedEvidence, vital: true},
-			op.EvidenceSent:     onOp[evidenceOp]{fromSite: (*change).takeEvidence, vital: true},
+			op.EvidenceReturned: onOp[returnedEvidenceOp]{
+				thin: op.Later, fromSite: (*change).takeReturnedEvidence, vital: true,
+			},
+			op.EvidenceSent: onOp[evidenceOp]{
+				claim: evidenceOp.claim, fromSite: (*change).takeEvidence, vital: true,
+			},
 		},
 		again: resenders{
 			"notice":   resend(noticeKey, (*change).noticeAgain),

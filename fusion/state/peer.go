@@ -31,7 +31,7 @@ func peerSubject() subject {
 			"place": eventOf[SitePlace],
 		},
 		ops: ops{
-			op.SiteDescribed: onOp[siteOp]{fromSite: (*change).describeSite, vital: true},
+			op.SiteDescribed: onOp[siteOp]{thin: op.State, fromSite: (*change).describeSite, vital: true},
 		},
 		retention: expiry{run: (*change).forgetSent, count: countOldSent}, // ledgerDue covers it
 	}

@@ -24,10 +24,11 @@ func pictureSubject() subject {
 		events: events{"picture": eventOf[PictureRequest]},
 		ops: ops{
 			op.PicturesAsked: onOp[pictureOp]{
+				claim:    pictureOp.claim,
 				fromSite: (*change).takePictureRequest,
 				brings:   refBy(func(x pictureOp) string { return pictureRef(x.ID) }),
 			},
-			op.PicturesRefused: onOp[noPictureOp]{fromSite: (*change).takeNoPictures},
+			op.PicturesRefused: onOp[noPictureOp]{thin: op.Words, fromSite: (*change).takeNoPictures},
 		},
 	}
 }

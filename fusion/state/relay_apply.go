@@ -56,6 +56,11 @@ func (c *change) acceptDefinition(n fusion.Number, o *op.Op, seq uint64, gone bo
 	return true, nil
 }
 
+func (x groupOp) group() Group {
+	return Group{Number: x.Number, Name: x.Name, Kind: x.Kind, Priority: x.Priority, Precedence: x.Precedence,
+		TalkLimit: x.TalkLimit, Ends: x.Ends, Open: x.Open}
+}
+
 func (c *change) defineGroup(x groupOp, o *op.Op, seq uint64) error {
 	if !x.Wide.Or(x.Older).Empty() && !c.clusterReached(TreeSince) {
 		return errNeedsUpgrade
@@ -63,8 +68,7 @@ func (c *change) defineGroup(x groupOp, o *op.Op, seq uint64) error {
 	if err := checkNumberFor(c, x.Number, "group"); err != nil {
 		return err
 	}
-	g := Group{Number: x.Number, Name: x.Name, Kind: x.Kind, Priority: x.Priority, Precedence: x.Precedence, TalkLimit: x.TalkLimit,
-		Ends: x.Ends, Open: x.Open}
+	g := x.group()
 	if err := checkGroup(g, 0); err != nil { // time 0: a temporary group may have ended on the way
 		return err
 	}
@@ -123,11 +127,15 @@ func (c *change) defineUnit(x unitOp, o *op.Op, seq uint64) error {
 	if u.Revoked {
 		c.noteRevocation(u.Number)
 	}
+	c.saveForeignUnit(u)
+	return nil
+}
+
+func (c *change) saveForeignUnit(u Unit) {
 	u.Revision = c.nextSeq()
 	c.Save(tUnit.Of(u.Number), u)
 	c.emit("unit", u.Number.String(), u)
 	c.settleUnit(u.Number)
-	return nil
 }
 
 // acceptUnitDefinition is acceptDefinition, but also accepts an unknown unit from a site that asks us to take
@@ -183,6 +191,7 @@ func (c *change) takeMessage(x messageOp, o *op.Op, _ uint64) error {
 	}
 	c.passOnFromSpokesperson(&m)
 	c.noteIfFromBackup(&m, o)
+	m.Vouch = c.vouchFor(o)
 	c.counters.Message++
 	m.Seq = c.counters.Message
 	c.madeObject = true

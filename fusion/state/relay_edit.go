@@ -22,8 +22,8 @@ func groupEditSubject() subject {
 			"request": eventOf[GroupRequest],
 		},
 		ops: ops{
-			op.GroupRequested:  onOp[editOp]{fromSite: (*change).takeRequest},
-			op.RequestAnswered: onOp[answerOp]{fromSite: (*change).takeAnswer},
+			op.GroupRequested:  onOp[editOp]{thin: op.State, fromSite: (*change).takeRequest},
+			op.RequestAnswered: onOp[answerOp]{thin: op.State, fromSite: (*change).takeAnswer},
 		},
 	}
 }

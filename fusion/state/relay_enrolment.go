@@ -16,8 +16,8 @@ import (
 func enrolmentSubject() subject {
 	return subject{
 		ops: ops{
-			op.SharersEnrolled: onOp[enrolmentOp]{fromSite: (*change).takeEnrolment},
-			op.SharersNamed:    onOp[siteNamesOp]{fromSite: (*change).takeSiteNames},
+			op.SharersEnrolled: onOp[enrolmentOp]{thin: op.Later, fromSite: (*change).takeEnrolment},
+			op.SharersNamed:    onOp[siteNamesOp]{thin: op.Later, fromSite: (*change).takeSiteNames},
 		},
 		again: resenders{
 			enrolmentRef: (*change).enrolmentAgain,

@@ -18,7 +18,7 @@ func releaseSubject() subject {
 			command.ReleaseSet: onCommand[ReleaseName]{run: (*change).setRelease, since: 10},
 		},
 		ops: ops{
-			op.ReleaseTold: onOp[releaseOp]{fromSite: (*change).takeRelease},
+			op.ReleaseTold: onOp[releaseOp]{thin: op.State, fromSite: (*change).takeRelease},
 		},
 		again: resenders{
 			releaseRef: func(c *change, dest fusion.Site, _ string) { c.tellRelease([]fusion.Site{dest}) },

@@ -45,12 +45,13 @@ func reportSubject() subject {
 			"report_rules": eventOf[ReportRules],
 		},
 		ops: ops{
-			op.ReportBriefed: onOp[briefOp]{fromSite: (*change).takeBrief},
+			op.ReportBriefed: onOp[briefOp]{thin: op.Words, fromSite: (*change).takeBrief},
 			op.ReportSent: onOp[reportOp]{
+				thin:     op.Words,
 				fromSite: (*change).takeReport,
 				files:    func(x reportOp) []Attachment { return x.Form.Photos },
 			},
-			op.ReportAnswered: onOp[reportReceiptOp]{fromSite: (*change).takeReportReceipt},
+			op.ReportAnswered: onOp[reportReceiptOp]{thin: op.Words, fromSite: (*change).takeReportReceipt},
 		},
 		again: resenders{
 			"report":   resend(reportKey, (*change).reportAgain),

@@ -22,7 +22,7 @@ func rollCallSubject() subject {
 		},
 		events: events{"roll_call": eventOf[RollCall]},
 		ops: ops{
-			op.OrderChanged: onOp[orderOp]{fromSite: (*change).takeOrder, vital: true},
+			op.OrderChanged: onOp[orderOp]{claim: orderOp.claim, fromSite: (*change).takeOrder, vital: true},
 		},
 		again: resenders{
 			"order": (*change).orderAgain,

@@ -50,6 +50,10 @@ type onOp[T any] struct {
 	vital        bool                  // it may use the disk's reserve, whatever its precedence
 	brings       func(*op.Op) []string // the references for which other ops may wait
 	files        func(T) []Attachment  // travel beside it
+
+	// One of these says what it is on a thin link: the first if all its ops are alike.
+	thin  op.Class
+	claim func(T, crossing) op.Claim
 }
 
 // opHandler applies an op, which has the number seq in its origin's stream.

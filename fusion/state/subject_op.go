@@ -18,6 +18,7 @@ type opRule struct {
 	run     func(c *change, o *op.Op, seq uint64) error
 	files   func(*op.Op) ([]Attachment, error)
 	brings  func(*op.Op) []string
+	claim   func(crossing) op.Claim
 	vital   bool
 }
 
@@ -38,6 +39,16 @@ func (d onOp[T]) rule() opRule {
 			return err
 		}
 		return handle(c, x, o, seq)
+	}
+	r.claim = func(o crossing) op.Claim {
+		if d.claim == nil {
+			return op.Claim{Class: d.thin}
+		}
+		var x T
+		if command.UnmarshalLoose(o.Payload, &x) != nil {
+			return op.Claim{Class: op.Words}
+		}
+		return d.claim(x, o)
 	}
 	r.files = func(o *op.Op) ([]Attachment, error) {
 		if d.files == nil {

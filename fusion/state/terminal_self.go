@@ -14,7 +14,7 @@ func terminalSubject() subject {
 	return subject{
 		events: events{"refused": eventOf[SendRefusal]},
 		ops: ops{
-			op.SendRefused: onOp[refusedOp]{fromHome: (*change).takeRefusal},
+			op.SendRefused: onOp[refusedOp]{thin: op.Words, fromHome: (*change).takeRefusal},
 		},
 	}
 }

@@ -41,10 +41,12 @@ func timelineSubject() subject {
 			},
 		},
 		ops: ops{
-			op.ClockAsked:    onOp[clockProbe]{fromSite: (*change).takeClockQuestion},
-			op.ClockTold:     onOp[clockProbe]{fromSite: (*change).takeClockAnswer},
-			op.TimelineAsked: onOp[TimelineQuestion]{fromSite: (*change).takeTimelineQuestion},
-			op.TimelineSent:  onOp[TimelineAnswer]{fromSite: (*change).takeTimeline, files: TimelineAnswer.files},
+			op.ClockAsked:    onOp[clockProbe]{thin: op.Later, fromSite: (*change).takeClockQuestion},
+			op.ClockTold:     onOp[clockProbe]{thin: op.Later, fromSite: (*change).takeClockAnswer},
+			op.TimelineAsked: onOp[TimelineQuestion]{thin: op.Later, fromSite: (*change).takeTimelineQuestion},
+			op.TimelineSent: onOp[TimelineAnswer]{
+				thin: op.Later, fromSite: (*change).takeTimeline, files: TimelineAnswer.files,
+			},
 		},
 		retention: expiry{run: (*change).retainTimelines, due: timelinesAreDue},
 	}

@@ -22,7 +22,7 @@ func treeSubject() subject {
 			},
 		},
 		events: events{"tree": eventOf[TreeSummary]},
-		ops:    ops{op.TreeTold: onOp[treeOp]{fromSite: (*change).takeStatements, vital: true}},
+		ops:    ops{op.TreeTold: onOp[treeOp]{thin: op.Later, fromSite: (*change).takeStatements, vital: true}},
 		again:  resenders{treeRef: func(c *change, dest fusion.Site, _ string) { c.oweAllStatements(dest) }},
 	}
 }

@@ -29,7 +29,12 @@ func (c *change) makeStatements(x TreeStatements) error {
 			return nil
 		}
 	}
-	c.adopt(x.Statements, c.self().Number)
+	self := c.self().Number
+	before := thinNeighbours(c, self)
+	c.adopt(x.Statements, self)
+	if !thinNeighbours(c, self).Minus(before).Empty() {
+		c.rerouteCirculars() // waiting parcels get vouched copies
+	}
 	return nil
 }
 

@@ -49,6 +49,7 @@ func unitSubject() subject {
 		},
 		ops: ops{
 			op.UnitDefined: onOp[unitOp]{
+				claim:    unitOp.claim,
 				fromSite: (*change).defineUnit, fromHome: (*change).defineUnit, vital: true,
 				brings: refBy(func(x unitOp) string { return unitRef(x.Number) }),
 			},

@@ -38,7 +38,9 @@ func (v *View) MessageBranches(message fusion.ID) ([]MessageBranch, error) {
 				return true
 			}
 			for _, b := range h.Branches {
-				list = append(list, MessageBranch{Branch: b, Parcel: ledger.OpAbout(r, b.Via, parcelRef(h.ID))})
+				about := parcelRef(h.ID)
+				setIf(&about, vouchedRef(h.ID), h.Vouched.Has(b.Via))
+				list = append(list, MessageBranch{Branch: b, Parcel: ledger.OpAbout(r, b.Via, about)})
 			}
 			return true
 		})

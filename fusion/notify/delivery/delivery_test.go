@@ -376,3 +376,20 @@ func TestAVacantDutyRoomIsReachedThroughItsDispatchers(t *testing.T) {
 		}
 	}
 }
+
+func TestAMessageOnAThinLinkIsOnItsWayOnlyIfTheLinkTakesIt(t *testing.T) {
+	s := newSite(t)
+	s.enrol(2, "乙镇")
+	s.do(command.GroupShare, state.GroupSharing{Group: group, Sites: []fusion.Site{2}})
+	order := s.post(true, group)
+	plea := s.do(command.MessagePost, state.Message{From: sender, To: []fusion.Number{group}, Text: "救命",
+		Precedence: fusion.Routine})
+	summary := func(id fusion.ID, lowest fusion.Precedence) delivery.Summary {
+		m, _ := state.NewView(s).Message(id)
+		live := delivery.Live{Now: m.At + 50_000, Thin: map[fusion.Site]fusion.Precedence{2: lowest}}
+		return s.summary(delivery.NewReader(state.NewView(s), live), id)
+	}
+	wantSummary(t, summary(order, fusion.Flash), "unreachable false {0 0 0 0 0} 乙镇:needs_fast")
+	wantSummary(t, summary(order, fusion.Routine), "sent false {0 0 0 0 0}")
+	wantSummary(t, summary(plea, fusion.Flash), "sent false {0 0 0 0 0}")
+}

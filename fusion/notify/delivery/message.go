@@ -93,7 +93,7 @@ func (l *list) awaitSignaturesOfSites(m state.Message, sites []fusion.Site) {
 		}
 	}
 	for _, site := range sites {
-		if !signed[site] {
+		if onItsWay := l.sites[site].state == Sent && l.isBehindThinLink(site); !signed[site] && !onItsWay {
 			l.noteSite(site, unsigned)
 		}
 	}
@@ -105,6 +105,9 @@ func (l *list) addSites(m state.Message) {
 	}
 	carried := l.carriages(m.ID, m.From, m.To, m.At) // how far it has come on the way to each site
 	for _, c := range carried {
+		if c.State == state.Waiting && l.needsFastLink(m, c.Site) {
+			l.noteSite(c.Site, unreachable(NeedsFast))
+		}
 		l.noteSite(c.Site, l.carriageProgress(c))
 		if c.State == state.Arrived && c.At < l.newServerAt(c.Site) {
 			l.atFormerServer.Add(c.Site)
@@ -156,6 +159,8 @@ func (l *list) addPerson(m state.Message, n fusion.Number) {
 		l.note(n, unreachable(obstacle))
 	case missed:
 		l.note(n, unreachable(reasonFor(devices)))
+	case l.foreign(n) && !m.Sign && l.isBehindThinLink(n.Site()): // their receipt waits for a fast link
+		l.note(n, progress{state: Sent})
 	case l.foreign(n) && l.live.Now-m.At >= receiptTimeout:
 		l.note(n, unreachable(NoReceipt))
 	case m.IsUrgent() && l.live.Now-m.At >= receiptTimeout:

@@ -52,7 +52,7 @@ func (l Ladder) Step(now time.Time, open []state.Climb) (due []Due, wait time.Du
 // counts from the alert's arrival here, which our own clock has measured.
 func (l Ladder) next(a state.Climb) (time.Time, bool) {
 	switch {
-	case a.State != state.AlertRaised:
+	case a.State != state.AlertRaised, a.LeftToParent && a.Stage+1 >= Parent:
 		return time.Time{}, false
 	case int(a.Stage) < len(l):
 		since := a.Raised

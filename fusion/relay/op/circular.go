@@ -77,10 +77,18 @@ func (p *Parcel) Read(self fusion.Site) (*Circular, error) {
 	if len(p.Body) > MaxCircular || len(p.Path) >= MaxPath {
 		return nil, refuse(ErrTooLarge, "a circular of %d octets has passed %d sites", len(p.Body), len(p.Path))
 	}
-	if err := command.Unmarshal(p.Body, c); err != nil || c.Op.Origin.Terminal() || c.Op.Type.NeighboursOnly() {
+	if err := command.Unmarshal(p.Body, c); err != nil {
 		return nil, refuse(ErrMalformed, "no circular")
 	}
-	return c, c.OpFor(self).check()
+	return c, c.Check(self)
+}
+
+// Check refuses a circular whose op a site can't apply.
+func (c *Circular) Check(self fusion.Site) error {
+	if c.Op.Origin.Terminal() || c.Op.Type.NeighboursOnly() {
+		return refuse(ErrMalformed, "no circular")
+	}
+	return c.OpFor(self).check()
 }
 
 // SignedBy reports whether a parcel's circular was signed with a key.
@@ -93,12 +101,18 @@ func (t Type) NeighboursOnly() bool {
 	return t.FastOnly() || slices.Contains([]Type{CircularPassed, SiteDescribed, ReleaseTold, RivalsHeard, IncarnationChosen}, t)
 }
 
-// Inside returns the op that a parcel carries, unverified. For any other op it returns that op.
+// Inside returns the op that a parcel or a vouched copy carries, unverified. For any other op it returns that op.
 func (o *Op) Inside() *Op {
 	var p Parcel
 	var c Circular
-	if o.Type != CircularPassed || command.Unmarshal(o.Payload, &p) != nil || command.Unmarshal(p.Body, &c) != nil {
-		return o
+	if o.Type == CircularPassed && command.Unmarshal(o.Payload, &p) == nil && command.Unmarshal(p.Body, &c) == nil {
+		o = &c.Op
 	}
-	return &c.Op
+	var vouched struct {
+		Op *Op `cbor:"1,keyasint"`
+	}
+	if o.Type == CircularVouched && command.UnmarshalLoose(o.Payload, &vouched) == nil && vouched.Op != nil {
+		return vouched.Op
+	}
+	return o
 }

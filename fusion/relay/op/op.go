@@ -78,10 +78,13 @@ const (
 	TreeTold       Type = 91 // statements about the tree of sites, for a neighbour
 	CircularPassed Type = 92 // a Parcel, for neighbours
 	CircularAcked  Type = 93 // the sites at or below the sender that have some circulars
+
+	CircularVouched Type = 94 // a circular's op on the sender's word, since a thin link has no room for its signature
+	VouchedReached  Type = 95 // the sites to which the sender has passed on such a message
 )
 
-// FastOnly reports whether ops of this type stay off thin bearers. There, one drawn area could hold up
-// routine messages for hours.
+// FastOnly reports whether the ledger marks ops of this type as being for fast links. The list is closed, since all
+// nodes must store the same. A Claim decides about all other ops.
 func (t Type) FastOnly() bool {
 	return t == AnnotationChanged || t == AnnotationRefused || t == TreeTold || t == ConditionsTold
 }

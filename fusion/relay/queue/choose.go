@@ -2,6 +2,7 @@ package queue
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -13,7 +14,7 @@ import (
 
 // decide chooses the bearer that delivers a letter first. Flash and above gets two.
 func (m *Machine) decide(e *queuedLetter) Decision {
-	d := Decision{Key: e.Key, Precedence: e.Precedence, Size: e.Size}
+	d := Decision{Key: e.Key, Precedence: e.urgency(), Size: e.Size}
 	all := m.choices(e)
 	if len(all) == 0 {
 		return d
@@ -55,7 +56,7 @@ func (m *Machine) choices(e *queuedLetter) []Choice {
 				continue
 			}
 			up[l.profile.Name] = true
-			ahead := l.octetsBefore(e.Precedence)
+			ahead := l.octetsBefore(l.level(e))
 			expected := detour + m.penalty(l, e) + l.routingProfile.expected(ahead, e.Size)
 			all = append(all, Choice{Neighbour: n, Bearer: l.profile.Name, Link: l.id, Ahead: ahead, Expected: expected})
 		}
@@ -122,12 +123,32 @@ func (m *Machine) Explain(k Key) (Decision, bool) {
 		return Decision{}, false
 	}
 	d := e.decision
-	d.Handed = e.confirmedBy()
+	d.Handed, d.Held = e.confirmedBy(), m.whyHeld(e)
 	sentUnconfirmed := e.lastUnconfirmed.Bearer != "" // it went by a link that gives no answers
 	if sentUnconfirmed && len(e.queuedOn)+len(e.activeOn) == 0 {
 		d.Sent, d.Again = e.lastUnconfirmed.Bearer, max(e.retryAt.Sub(m.now), 0)
 	}
 	return d, true
+}
+
+// whyHeld names the rule that keeps a letter off the links that are up.
+func (m *Machine) whyHeld(e *queuedLetter) string {
+	neighbours := m.neighbours(e)
+	for _, l := range m.links {
+		switch {
+		case !slices.Contains(neighbours, l.neighbour):
+		case !l.profile.allows(e):
+			return fmt.Sprintf("%s takes only %s and above (its setting \"lowest\")", l.profile.Name, l.profile.Lowest)
+		case l.profile.isFast():
+		case e.rank.class == op.Later:
+			return fmt.Sprintf("it waits for a fast link, to keep %s free for people's words", l.profile.Name)
+		case !l.profile.accepts(e):
+			return "it is too large for " + l.profile.Name
+		case m.leftToOtherNode(l, e):
+			return "another node has a fast link"
+		}
+	}
+	return ""
 }
 
 // Queue counts the letters that wait at one precedence.
@@ -143,6 +164,8 @@ type LinkState struct {
 	Bearer     string
 	Carries    []fusion.Site // see LinkUp
 	OneWay     bool
+	Thin       bool
+	Lowest     fusion.Precedence
 	Since      time.Time
 	Ready      bool
 	Unanswered bool // the neighbour has stopped taking letters
@@ -157,8 +180,10 @@ func (m *Machine) Links() []LinkState {
 	var out []LinkState
 	for _, l := range m.links {
 		s := LinkState{Link: l.id, Neighbour: l.neighbour, Bearer: l.profile.Name, Carries: l.carries, OneWay: l.profile.OneWay,
-			Since: l.since, Ready: m.reachable(l), Unanswered: l.unanswered(m.now), Rate: l.profile.Rate, Queue: l.queued}
-		s.Drained, s.Drains = l.profile.expected(l.octetsBefore(fusion.Routine), 0), l.drainTimes()
+			Since: l.since, Ready: m.reachable(l), Unanswered: m.unanswered(l), Rate: l.profile.Rate,
+			Thin: l.profile.isThin(), Lowest: l.profile.Lowest}
+		s.Drained = l.profile.expected(l.octetsBefore(fusion.Routine), 0)
+		s.Queue, s.Drains = l.backlog()
 		out = append(out, s)
 	}
 	return out
@@ -171,7 +196,7 @@ func (m *Machine) Waiting(dest fusion.Site) [levels]Queue { return m.waiting[des
 func (m *Machine) countWaiting(n int, e *queuedLetter) {
 	if e.Kind == op.OpLetter {
 		queues := m.waiting[e.Dest]
-		queues[e.Precedence].add(n, int64(e.Size))
+		queues[e.urgency()].add(n, int64(e.Size))
 		m.waiting[e.Dest] = queues
 	}
 }

@@ -1,6 +1,7 @@
 package queue
 
 import (
+	"slices"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -16,13 +17,13 @@ func (m *Machine) Expect(k Key) (Decision, bool) {
 	d := Decision{Key: k, Precedence: e.Precedence, Size: e.Size, Handed: e.confirmedBy()}
 	for _, l := range e.activeOn {
 		remaining := e.Size
-		if t := l.current[e.Precedence]; t != nil && t.letter == e {
+		if t := l.current[l.level(e)]; t != nil && t.letter == e {
 			remaining = len(t.data) - t.offset
 		}
-		d.Chosen = append(d.Chosen, l.choice(m.moreUrgentOctets(l, e), remaining))
+		d.Chosen = append(d.Chosen, l.choice(l.ahead(e), remaining))
 	}
 	for _, l := range e.queuedOn {
-		d.Chosen = append(d.Chosen, l.choice(m.moreUrgentOctets(l, e)+l.octetsOfLevelBefore(e), e.Size))
+		d.Chosen = append(d.Chosen, l.choice(l.ahead(e), e.Size))
 	}
 	if len(d.Chosen) == 0 && e.lastUnconfirmed.Bearer != "" { // it went by a link that gives no answers
 		d.Chosen = append(d.Chosen, e.lastUnconfirmed)
@@ -40,41 +41,59 @@ func (m *Machine) Expect(k Key) (Decision, bool) {
 	return d, true
 }
 
-func (l *link) choice(ahead int64, size int) Choice {
-	return Choice{Neighbour: l.neighbour, Bearer: l.profile.Name, Link: l.id, Ahead: ahead, Expected: l.stall + l.profile.expected(ahead, size)}
+func (l *link) choice(ahead Queue, size int) Choice {
+	c := Choice{Neighbour: l.neighbour, Bearer: l.profile.Name, Link: l.id, Ahead: ahead.Octets,
+		Expected: l.stall + l.profile.expected(ahead.Octets, size)}
+	if l.profile.isThin() {
+		c.Place = ahead.Count + 1
+	}
+	return c
 }
 
-// moreUrgentOctets returns how many octets of higher precedence go before a letter.
-func (m *Machine) moreUrgentOctets(l *link, e *queuedLetter) int64 {
-	if e.Precedence == fusion.FlashOverride {
-		return 0
+// ahead returns what a link sends before a letter that it has queued or begun.
+func (l *link) ahead(e *queuedLetter) (q Queue) {
+	own, queued := int(l.level(e)), slices.Contains(e.queuedOn, l)
+	goesFirst := func(t *outgoing) bool { return t.letter != e && (t.level < own || (t.level == own && queued)) }
+	for level := range own + 1 {
+		if t := l.current[level]; t != nil && goesFirst(t) {
+			q.add(1, int64(len(t.data)-t.offset))
+		}
+		if level < own {
+			q.Count, q.Octets = q.Count+l.queued[level].Count, q.Octets+l.queued[level].Octets
+		}
 	}
-	return l.octetsBefore(e.Precedence - 1) // the next more urgent level, and those above it
-}
-
-// octetsOfLevelBefore returns how many octets of the same precedence go before a letter.
-func (l *link) octetsOfLevelBefore(e *queuedLetter) int64 {
-	n := int64(0)
-	if t := l.current[e.Precedence]; t != nil && t.letter != e {
-		n = int64(len(t.data) - t.offset)
+	for _, t := range l.sent {
+		if l.profile.isThin() && goesFirst(t) { // the device still has it
+			q.add(1, l.size(t.letter))
+		}
 	}
-	for _, s := range l.queue[e.Precedence] {
-		if s.letter == e && s.generation == e.generation { // its present entry, not one from an earlier routing
+	for _, s := range l.queue[own] {
+		if !queued || (s.letter == e && s.stillQueued()) {
 			break
 		}
 		if s.stillQueued() {
-			n += l.size(s.letter)
+			q.add(1, l.size(s.letter))
 		}
 	}
-	return n
+	return q
 }
 
-// drainTimes returns how long it takes to deliver what is queued at each precedence.
-func (l *link) drainTimes() (out [levels]time.Duration) {
+// backlog returns what is queued at each precedence, and how long it takes to deliver that.
+func (l *link) backlog() (queued [levels]Queue, drains [levels]time.Duration) {
 	for level := range levels {
-		if l.queued[level].Octets > 0 || l.current[level] != nil {
-			out[level] = l.profile.expected(l.octetsBefore(fusion.Precedence(level)), 0)
+		drained := l.profile.expected(l.octetsBefore(fusion.Precedence(level)), 0)
+		if l.profile.isFast() {
+			if queued[level] = l.queued[level]; queued[level].Octets > 0 || l.current[level] != nil {
+				drains[level] = drained
+			}
+			continue
+		}
+		for _, s := range l.queue[level] {
+			if s.stillQueued() {
+				queued[s.letter.Precedence].add(1, l.size(s.letter))
+				drains[s.letter.Precedence] = drained
+			}
 		}
 	}
-	return out
+	return queued, drains
 }

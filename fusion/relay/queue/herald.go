@@ -40,6 +40,9 @@ func (h *Herald) Due(now time.Time, v *state.View, links tree.Links) (state.Tree
 	if err != nil {
 		return state.TreeStatements{}, err
 	}
+	if version, _ := v.ClusterVersion(); version < state.ThinSince {
+		links.Untried = tree.Set{}
+	}
 	links = h.settled(now, stated, links)
 	if h.damper.TokensAt(now) < 1 {
 		links = stated
@@ -62,5 +65,6 @@ func (h *Herald) settled(now time.Time, stated, links tree.Links) tree.Links {
 	}
 	h.worseSince = since
 	fast := links.Fast.Or(stated.Fast.And(kept))
-	return tree.Links{Fast: fast, Thin: links.Thin.Or(stated.Thin.And(kept)).Minus(fast)}
+	thin := links.Thin.Or(stated.Thin.And(kept)).Minus(fast)
+	return tree.Links{Fast: fast, Thin: thin, Untried: links.Untried.Minus(fast).Minus(thin)}
 }

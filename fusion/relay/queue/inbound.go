@@ -325,8 +325,7 @@ func (q *Letters) acknowledgeContent(c op.Content, resend bool) {
 	}
 	in, err := state.Look(q.cfg.Record, func(v *state.View) (ledger.Inbox, error) { return v.Inbox(s.site, s.incarnation) })
 	if err == nil { // otherwise it is acknowledged when it is sent again
-		atLeastImmediate := min(fusion.Precedence(levelOf(c)), fusion.Immediate)
-		q.acknowledge(in, resend, atLeastImmediate)
+		q.acknowledge(in, resend, q.ackLevel(c))
 	}
 }
 

@@ -1,6 +1,7 @@
 package queue
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -52,6 +53,8 @@ type (
 	Offer struct{ Letter Letter }
 	// Withdraw removes a letter: it was acknowledged end to end, or must not be sent any more.
 	Withdraw struct{ Key Key }
+	// GiveUp is Withdraw for an op that has expired, or that a later one replaces.
+	GiveUp struct{ Key Key }
 	// LinkUp says that a link to a neighbour is up.
 	LinkUp struct {
 		Link      LinkID
@@ -176,6 +179,7 @@ type Choice struct {
 	Bearer    string
 	Link      LinkID        // 0: the contact is only planned
 	Ahead     int64         // octets that are sent first
+	Place     int           // its place in the line of a thin link, from 1; 0: none. Only Expect counts it
 	Expected  time.Duration // time until delivery
 }
 
@@ -187,6 +191,8 @@ type Decision struct {
 	Chosen     []Choice // none: it waits for a bearer
 	Others     []Choice
 	Handed     fusion.Site // the neighbour that has it already, or 0
+
+	Held string // why no link that is up may carry it; empty: none is up
 
 	Sent  string        // the thin bearer that sent it, while its acknowledgement is awaited; empty: none
 	Again time.Duration // time until it is repeated in that case
@@ -205,7 +211,7 @@ func (d Decision) String() string {
 	case d.Sent != "":
 		return prefix + fmt.Sprintf("sent by %s; not acknowledged yet, else again in %s", d.Sent, d.Again.Round(time.Second))
 	case len(d.Chosen) == 0:
-		return prefix + "held: no bearer is up, and none is planned"
+		return prefix + "held: " + cmp.Or(d.Held, "no bearer is up, and none is planned")
 	}
 	out := prefix + describeChoices(d.Chosen, " and ")
 	if len(d.Others) > 0 {

@@ -44,11 +44,11 @@ type stream struct {
 
 // cursor is how far a stream was read from the record.
 type cursor struct {
-	offered   uint64 // the highest number that was offered to the Machine
-	acked     op.Ranges
-	voids     op.Ranges
-	announced op.Ranges // the numbers for whose sake the void is queued
-	mark      uint64    // counts the voids: a letter with a higher Mark replaces the queued one
+	offered uint64 // the highest number that was offered to the Machine
+	acked   op.Ranges
+	voids   op.Ranges
+	voidDue bool   // the void may use a thin link
+	mark    uint64 // counts the voids: a letter with a higher Mark replaces the queued one
 }
 
 // Letters connects a Machine with the record. It returns the Machine's outputs, except Arrived and Handed,
@@ -101,7 +101,7 @@ func NewLetters(cfg LettersConfig) *Letters {
 		replacing:       make(map[fusion.Site]bool),
 	}
 	q.locations = locations.NewInbox(cfg.Self, q.rejected)
-	q.machine = New(Config{Self: cfg.Self, Load: q.Bundle, WriteFileMessage: q.writeFileMessage})
+	q.machine = New(Config{Self: cfg.Self, Load: q.Bundle, Claim: q.claim, WriteFileMessage: q.writeFileMessage})
 	return q
 }
 
@@ -275,7 +275,11 @@ func (q *Letters) readStream(v *state.View, st ledger.Stream) ([]Input, error) {
 	var inputs []Input
 	for _, r := range append(st.Acked.Minus(c.acked), st.Voids.Minus(c.voids)...) {
 		for seq := r.Low; seq <= r.High && seq <= c.offered; seq++ {
-			inputs = append(inputs, Withdraw{q.opKey(s, seq)})
+			if st.Acked.Has(seq) {
+				inputs = append(inputs, Withdraw{q.opKey(s, seq)})
+			} else {
+				inputs = append(inputs, GiveUp{q.opKey(s, seq)})
+			}
 		}
 	}
 	inputs = append(inputs, q.readVoids(&c, st)...)
@@ -301,24 +305,23 @@ func (q *Letters) readStream(v *state.View, st ledger.Stream) ([]Input, error) {
 	return inputs, nil
 }
 
-// readVoids offers or withdraws a stream's void. Ops that stay off thin bearers cause no void there either:
-// the gaps that they leave hold up no other op.
+// voidDistance is how far our numbers may run ahead of a gap. Short frames count from the first gap, and reach twice
+// as far.
+const voidDistance = 1024
+
+// readVoids offers or withdraws a stream's void. A gap holds up no op, so a void seldom crosses a thin link.
 func (q *Letters) readVoids(c *cursor, st ledger.Stream) []Input {
 	key := Key{Dest: st.Dest, Kind: op.VoidLetter, Author: q.cfg.Self, Incarnation: st.Incarnation}
-	before := c.announced
-	c.announced = st.Voids.Minus(st.FastVoids)
-	fastOnly := len(c.announced) == 0
-	if fastOnly {
-		c.announced = st.Voids
-	}
+	gap, wasDue := st.Acked.Whole()+1, c.voidDue
+	c.voidDue = st.Voids.Has(gap) && st.Last-gap >= voidDistance
 	switch {
-	case len(c.announced.Minus(before)) > 0:
+	case len(st.Voids) == 0 && len(c.voids) > 0:
+		return []Input{Withdraw{key}}
+	case len(st.Voids.Minus(c.voids)) > 0 || c.voidDue != wasDue:
 		c.mark++
 		size := replyBaseSize + replyRangeSize*len(st.Voids)
 		return []Input{Offer{Letter{Key: key, Precedence: fusion.Immediate, Size: size, Mark: c.mark,
-			FastOnly: fastOnly}}}
-	case len(st.Voids) == 0 && len(before) > 0:
-		return []Input{Withdraw{key}}
+			FastOnly: !c.voidDue}}}
 	}
 	return nil
 }
@@ -482,7 +485,7 @@ func (q *Letters) acknowledge(b ledger.Inbox, resend bool, level fusion.Preceden
 	if resend {
 		q.feed(Withdraw{k})
 	}
-	q.feed(Offer{Letter{Key: k, Precedence: level, Size: replyBaseSize + replyRangeSize*len(b.Taken),
+	q.feed(Offer{Letter{Key: k, Precedence: level, Size: replyBaseSize + replyRangeSize*min(len(b.Taken), thinRanges),
 		Mark: b.Taken.Count()}})
 }
 

@@ -3,6 +3,7 @@ package queue
 import (
 	"cmp"
 	"slices"
+	"sort"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -20,6 +21,8 @@ type Config struct {
 	// Load returns a letter's bundle, the same octets each time, or nil if the letter no longer exists. After
 	// an error it is called again later.
 	Load func(Key) ([]byte, error)
+	// Claim returns what an op asks of thin links. If it is nil, all ops are words.
+	Claim func(Key) (op.Claim, error)
 	// WriteFileMessage writes the bundle of a FileMessage. If it is nil, contents go in frames only.
 	WriteFileMessage func(to fusion.Site, x FileMessage) ([]byte, error)
 }
@@ -59,14 +62,22 @@ type queuedLetter struct {
 
 	refusals int    // consecutive answers of "later"
 	lostOn   LinkID // the link of a Beidou card that last sent it without an acknowledgement; 0: none
+
+	claim   *op.Claim // nil until a thin link could carry it
+	rank    rank      // changes only while it is in no queue
+	ownRank rank      // a definition's, while nothing needs it
+	share   *share    // its sender's; may be nil
+	givenUp bool      // it was withdrawn without having arrived
 }
 
-func (e *queuedLetter) flashOrAbove() bool { return e.Precedence.Above(fusion.Immediate) }
+// flashOrAbove includes a call for help that may need a thin link.
+func (e *queuedLetter) flashOrAbove() bool { return e.rank.precedence.Above(fusion.Immediate) }
 
 // queueEntry is an entry in a queue. It is stale once the letter's generation has changed.
 type queueEntry struct {
 	letter     *queuedLetter
 	generation uint64
+	rank       rank // the letter's when it was queued
 }
 
 func (x queueEntry) stillQueued() bool {
@@ -77,6 +88,7 @@ func (x queueEntry) stillQueued() bool {
 type outgoing struct {
 	number uint64
 	letter *queuedLetter
+	level  int
 	digest Digest
 	data   []byte
 	offset int
@@ -148,12 +160,16 @@ type Machine struct {
 	hasSentBlind     bool                        // no other letter can get lost unnoticed
 	scannedAt        time.Time
 	brokenLinks      uint64
+	budget           budget
+	definitions      definitions
 }
 
 // New makes a Machine without letters and links.
 func New(cfg Config) *Machine {
 	return &Machine{
 		cfg:            cfg,
+		budget:         newBudget(),
+		definitions:    definitions{},
 		letters:        make(map[Key]*queuedLetter),
 		waiting:        make(map[fusion.Site][levels]Queue),
 		wants:          make(map[Hash]*download),
@@ -171,6 +187,10 @@ func (m *Machine) Handle(now time.Time, in Input) []Output {
 		m.now = now
 	}
 	m.out = m.out[:0]
+	if m.now.Sub(m.scannedAt) >= scanEvery { // before the input, which may be an op's end with its successor to follow
+		m.budget.forget(m.now)
+		m.definitions.forget()
+	}
 	in.apply(m)
 	if m.now.Sub(m.scannedAt) >= scanEvery {
 		m.scan()
@@ -193,7 +213,7 @@ func (m *Machine) link(id LinkID) *link {
 	return nil
 }
 
-func (Tick) apply(*Machine) {}
+func (Tick) apply(m *Machine) {}
 
 func (in Offer) apply(m *Machine) {
 	old, ok := m.letters[in.Letter.Key]
@@ -204,7 +224,10 @@ func (in Offer) apply(m *Machine) {
 		m.withdraw(old)
 	}
 	m.lastOrder++
-	e := &queuedLetter{Letter: in.Letter, order: m.lastOrder}
+	e := &queuedLetter{Letter: in.Letter, order: m.lastOrder, rank: newRank(op.Words, in.Letter, m.now)}
+	if e.FastOnly {
+		e.rank = newRank(op.Later, in.Letter, m.now)
+	}
 	m.letters[e.Key] = e
 	m.countWaiting(1, e)
 	m.enqueue(e)
@@ -216,11 +239,23 @@ func (in Withdraw) apply(m *Machine) {
 	}
 }
 
+func (in GiveUp) apply(m *Machine) {
+	if e, ok := m.letters[in.Key]; ok {
+		e.givenUp = true
+		if m.withdraw(e); e.claim != nil {
+			m.releaseDefinitions(e)
+		}
+	}
+}
+
 func (m *Machine) withdraw(e *queuedLetter) {
 	m.unqueue(e)
 	m.cancelThinTransfers(e)
 	if !e.withdrawn {
 		m.countWaiting(-1, e)
+		if e.share != nil {
+			e.share.waiting--
+		}
 	}
 	e.withdrawn = true
 	delete(m.letters, e.Key)
@@ -229,7 +264,7 @@ func (m *Machine) withdraw(e *queuedLetter) {
 // unqueue removes a letter from all queues. Transfers that have begun go on.
 func (m *Machine) unqueue(e *queuedLetter) {
 	for _, l := range e.queuedOn {
-		l.queued[e.Precedence].add(-1, l.size(e))
+		l.queued[l.level(e)].add(-1, l.size(e))
 	}
 	e.queuedOn = nil
 	e.generation++
@@ -239,12 +274,14 @@ func (m *Machine) unqueue(e *queuedLetter) {
 func (m *Machine) enqueue(e *queuedLetter) {
 	m.unqueue(e)
 	e.retryAt, e.lastUnconfirmed, e.waitsForThin = time.Time{}, Choice{}, false
+	if m.readClaim(e) {
+		defer m.pullDefinitions(e)
+	}
 	e.decision = m.decide(e)
 	for _, c := range e.decision.Chosen {
 		if l := m.link(c.Link); c.Link != 0 && l != nil && !slices.Contains(e.activeOn, l) { // link 0: only planned
-			if l.delaysAck(e, m.now) {
-				// A thin link pauses between acknowledgements, to save air time.
-				e.retryAt, e.waitsForThin = l.ackPausedUntil, true
+			if until := m.pausedUntil(l, e); m.now.Before(until) {
+				e.retryAt, e.waitsForThin = until, true
 				continue
 			}
 			l.enqueue(e)
@@ -254,8 +291,14 @@ func (m *Machine) enqueue(e *queuedLetter) {
 
 // enqueue adds a letter to the link's queue.
 func (l *link) enqueue(e *queuedLetter) {
-	l.queue[e.Precedence] = append(l.queue[e.Precedence], queueEntry{e, e.generation})
-	l.queued[e.Precedence].add(1, l.size(e))
+	level := l.level(e)
+	queue := l.queue[level]
+	at := len(queue)
+	if l.profile.isThin() {
+		at = sort.Search(at, func(i int) bool { return queue[i].rank.compare(e.rank) > 0 })
+	}
+	l.queue[level] = slices.Insert(queue, at, queueEntry{e, e.generation, e.rank})
+	l.queued[level].add(1, l.size(e))
 	e.queuedOn = append(e.queuedOn, l)
 }
 
@@ -386,8 +429,8 @@ func (in LinkDown) apply(m *Machine) {
 func (l *link) endTransfer(t *outgoing) {
 	t.letter.activeOn = without(t.letter.activeOn, l)
 	delete(l.sent, t.number)
-	if l.current[t.letter.Precedence] == t {
-		l.current[t.letter.Precedence] = nil
+	if l.current[t.level] == t {
+		l.current[t.level] = nil
 	}
 }
 
@@ -487,7 +530,7 @@ func (m *Machine) detour() {
 	for _, e := range unanswered {
 		for _, c := range m.choices(e) {
 			l := m.link(c.Link)
-			if l == nil || slices.Contains(e.activeOn, l) || !m.reachable(l) || l.delaysAck(e, m.now) {
+			if l == nil || slices.Contains(e.activeOn, l) || !m.reachable(l) || m.now.Before(m.pausedUntil(l, e)) {
 				continue
 			}
 			l.enqueue(e)

@@ -43,8 +43,12 @@ func (p *profile) blind() bool { return p.OneWay && p.Bundles && p.isFast() }
 // accepts reports whether a bearer may carry a letter: its precedence is allowed there, and it isn't too
 // large.
 func (p *profile) accepts(e *queuedLetter) bool {
-	fitsThin := !e.FastOnly && p.octets(e.Size) <= compact.MaxFrame/2
-	return e.Precedence <= p.Lowest && (p.isFast() || fitsThin)
+	fitsThin := e.rank.class != op.Later && p.octets(e.Size) <= compact.MaxFrame/2
+	return p.allows(e) && (p.isFast() || fitsThin)
+}
+
+func (p *profile) allows(e *queuedLetter) bool {
+	return e.rank.anyBearer || min(e.Precedence, e.rank.precedence) <= p.Lowest
 }
 
 // octets estimates a letter's size on the bearer.
@@ -89,12 +93,21 @@ func (p *profile) ackTimeout(e *queuedLetter) time.Duration {
 	return wait + (ackPauseFactor+1)*p.airTime(ackOctets)
 }
 
-// delaysAck reports whether an acknowledgement must wait on a thin link until the pause is over or something
-// else is sent. Urgent ones don't wait.
-func (l *link) delaysAck(e *queuedLetter, now time.Time) bool {
-	return l.profile.isThin() && e.Kind == op.AckLetter && !e.flashOrAbove() &&
-		now.Before(l.ackPausedUntil)
+// pausedUntil returns when a letter may go by a link. A thin one pauses between the values of a sum, and between
+// acknowledgements unless they are urgent or something else is sent.
+func (m *Machine) pausedUntil(l *link, e *queuedLetter) time.Time {
+	switch {
+	case l.profile.isFast():
+	case e.Kind == op.AckLetter && !e.flashOrAbove():
+		return l.ackPausedUntil
+	case e.rank.class == op.Sum:
+		return m.budget.sumsAt[topic{e.Dest, e.claim.Subject}]
+	}
+	return time.Time{}
 }
+
+// pause is so long that something short uses a tenth of a thin link's time.
+func (p *profile) pause() time.Duration { return ackPauseFactor * p.airTime(ackOctets) }
 
 // scheduleAcks notes that a transfer begins on a thin link. An acknowledgement starts a pause; anything else
 // takes the waiting acknowledgements along.
@@ -103,7 +116,7 @@ func (m *Machine) scheduleAcks(l *link, e *queuedLetter) {
 		return
 	}
 	if e.Kind == op.AckLetter {
-		l.ackPausedUntil = m.now.Add(ackPauseFactor * l.profile.airTime(ackOctets))
+		l.ackPausedUntil = m.now.Add(l.profile.pause())
 		return
 	}
 	var waiting []*queuedLetter
@@ -159,7 +172,7 @@ func (l *link) octetsInDevice(p fusion.Precedence) (n int64) {
 		return 0
 	}
 	for _, t := range l.sent {
-		if t.letter.Precedence <= p {
+		if t.level <= int(p) {
 			n += l.size(t.letter)
 		}
 	}
@@ -176,6 +189,9 @@ func (in Left) apply(m *Machine) {
 		l.endTransfer(t)
 		if !t.letter.withdrawn { // even a dead link reports withdrawn letters as left, so they are no progress
 			l.progressAt = m.now
+			if e := t.letter; e.rank.class == op.Sum {
+				m.budget.sumsAt[topic{e.Dest, e.claim.Subject}] = m.now.Add(l.profile.pause())
+			}
 		}
 		m.sentUnconfirmed(l, t.letter)
 	}
@@ -235,10 +251,11 @@ func (m *Machine) leftToOtherNode(l *link, e *queuedLetter) bool {
 const thinAliveFor = time.Hour
 
 // reachable reports whether the neighbour is reachable. On a thin link that means that it was heard lately,
-// and no acknowledgement is overdue.
+// and nothing is overdue since: neither an acknowledgement, nor a letter that a modem keeps repeating.
 func (m *Machine) reachable(l *link) bool {
 	if l.profile.isFast() {
 		return l.ready && !l.mute
 	}
-	return !l.ackOverdue && !l.heardAt.IsZero() && m.now.Sub(l.heardAt) < thinAliveFor
+	silent := l.profile.Period == 0 && l.stall > 0 && m.now.Sub(l.heardAt) >= l.stall
+	return !l.ackOverdue && !silent && !l.heardAt.IsZero() && m.now.Sub(l.heardAt) < thinAliveFor
 }

@@ -22,7 +22,8 @@ type ThinConfig struct {
 	Record          Record
 	Key             op.Signer // the site's key, which vouches for what arrives
 	Coder           compact.Coder
-	Dated           func(time.Time) // gets the time of each op that arrives; may be nil
+	Dated           func(time.Time)            // gets the time of each op that arrives; may be nil
+	Sealed          func(o *op.Op, octets int) // gets each op that becomes a frame; may be nil
 }
 
 // Thin converts bundles into short frames of package compact, for one thin link. Frames that arrive become
@@ -31,6 +32,7 @@ type ThinConfig struct {
 type Thin struct {
 	cfg          ThinConfig
 	incarnations map[fusion.Site]uint64 // each site's last known incarnation
+	fresh        []uint64               // the neighbour's numbers that have come since our last acknowledgement
 }
 
 // NewThin makes a Thin for one link.
@@ -61,28 +63,36 @@ type thinHeader struct {
 	ackedIncarnation uint64 // the destination's incarnation that is acknowledged
 }
 
-// Out converts a bundle into a short frame, and returns its level on the thin link. An error means that it
-// can't go this way.
-func (t *Thin) Out(now time.Time, x Send) (frame []byte, level fusion.Precedence, err error) {
-	b, err := bundle.Decode(x.Bundle.Data, bundle.Limits{})
+// Out converts a bundle into a short frame. An error means that it can't go this way.
+func (t *Thin) Out(now time.Time, data []byte) ([]byte, error) {
+	b, err := bundle.Decode(data, bundle.Limits{})
 	if err != nil {
-		return nil, x.Level, err
+		return nil, err
 	}
 	_, content, err := op.Read(b.Payload())
 	if err != nil {
-		return nil, x.Level, err
+		return nil, err
 	}
-	frame, err = t.seal(now, content, fusion.Site(b.Primary.Destination.Node()))
-	return frame, thinLevel(content, x.Level), err
+	return t.seal(now, content, fusion.Site(b.Primary.Destination.Node()))
 }
 
-// thinLevel lets alerts, orders and warnings overtake the announcement of a recording. The announcement takes
-// several packets, and brings no speech.
-func thinLevel(content op.Content, level fusion.Precedence) fusion.Precedence {
-	if o, isOp := content.(*op.Op); isOp && o.Type == op.BurstKept {
-		return max(level, fusion.Priority) // no more urgent than Priority
+// thinRanges is how many ranges an acknowledgement names on a thin link, besides those that have just grown.
+const thinRanges = 6
+
+// maxFresh limits the numbers that a Thin remembers for the next acknowledgement.
+const maxFresh = 256
+
+// shorten keeps an acknowledgement small, although each op that waits for a fast link leaves a gap. The origin adds
+// up what it is told, and an op that it repeats is named again.
+func (t *Thin) shorten(numbers op.Ranges) (kept op.Ranges) {
+	for i, r := range numbers {
+		fresh := slices.ContainsFunc(t.fresh, func(n uint64) bool { return r.Low <= n && n <= r.High })
+		if fresh || i == 0 || i > len(numbers)-thinRanges {
+			kept = append(kept, r)
+		}
 	}
-	return level
+	t.fresh = slices.DeleteFunc(t.fresh, kept.Has)
+	return kept
 }
 
 func (t *Thin) seal(now time.Time, content op.Content, dest fusion.Site) ([]byte, error) {
@@ -90,6 +100,7 @@ func (t *Thin) seal(now time.Time, content op.Content, dest fusion.Site) ([]byte
 	switch c := content.(type) {
 	case *op.Op:
 		h.incarnation = c.Incarnation
+		c.Audience = []op.Sequence{{Site: dest, Seq: c.SequenceAt(dest)}} // only a signature needs the others
 	case *op.Void:
 		h.incarnation = c.Incarnation
 	case *op.Ack:
@@ -97,16 +108,23 @@ func (t *Thin) seal(now time.Time, content op.Content, dest fusion.Site) ([]byte
 		if len(c.Numbers) == 0 {
 			return nil, ErrSilent
 		}
+		if h.from == t.cfg.Self && dest == t.cfg.Neighbour {
+			c.Numbers = t.shorten(c.Numbers)
+		}
 	}
 	if err := t.readAcked(&h); err != nil {
 		return nil, err
 	}
-	s := compact.NewSealer(t.context(h, t.cfg.Out), t.cfg.Coder)
+	ctx := t.context(h, t.cfg.Out)
+	ctx.Dense, _ = state.Find(t.cfg.Record, (*state.View).ReadsDenseFrames, t.cfg.Neighbour)
+	s := compact.NewSealer(ctx, t.cfg.Coder)
 	var frame []byte
 	var err error
 	switch c := content.(type) {
 	case *op.Op:
-		frame, err = s.Op(now, c, h.ackedTo)
+		if frame, err = s.Op(now, c, h.ackedTo); err == nil && t.cfg.Sealed != nil {
+			t.cfg.Sealed(c, len(frame))
+		}
 	case *op.Void:
 		frame, err = s.Void(c)
 	case *op.Ack:
@@ -171,8 +189,13 @@ func (t *Thin) In(now time.Time, frame []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if o, isOp := c.(*op.Op); isOp && t.cfg.Dated != nil {
-		t.cfg.Dated(time.UnixMilli(o.At))
+	if o, isOp := c.(*op.Op); isOp {
+		if h.from == t.cfg.Neighbour && h.to == t.cfg.Self {
+			t.fresh = append(t.fresh[max(0, len(t.fresh)-maxFresh):], o.SequenceAt(h.to))
+		}
+		if t.cfg.Dated != nil {
+			t.cfg.Dated(time.UnixMilli(o.At))
+		}
 	}
 	letter, err := op.Vouch(c, t.cfg.Self, t.cfg.Key)
 	if err != nil {

@@ -110,7 +110,7 @@ func (m *Machine) startTransfer(l *link, level int) *outgoing {
 			continue
 		}
 		l.lastNumber++
-		t := &outgoing{number: l.lastNumber, letter: letter, data: data, digest: digestOf(data)}
+		t := &outgoing{number: l.lastNumber, letter: letter, level: level, data: data, digest: digestOf(data)}
 		if have := l.peerPartials[t.digest]; have < uint64(len(data)) {
 			t.offset = int(have) // resume where an earlier link broke off
 		}
@@ -153,7 +153,7 @@ func (l *link) nextDataFrame(t *outgoing) *frame {
 // sentCompletely makes a transfer wait for the neighbour's answer or, on a thin link, until it has left the
 // device. On other one-way links neither comes, so the transfer ends here.
 func (m *Machine) sentCompletely(l *link, t *outgoing) {
-	l.current[t.letter.Precedence] = nil
+	l.current[t.level] = nil
 	if !l.profile.OneWay || l.profile.isThin() {
 		if len(l.sent) == 0 { // idle time doesn't count as a stall
 			l.progressAt = m.now

@@ -7,9 +7,12 @@ import "time"
 const takeTimeout = 20 * time.Second
 
 // unanswered reports whether a link works, but its neighbour has stopped taking letters. A site without a quorum does so.
-func (l *link) unanswered(now time.Time) bool {
-	waited := now.Sub(l.progressAt) - takeTimeout
-	if l.profile.isThin() || l.profile.Bundles || len(l.sent) == 0 || waited < 0 {
+func (m *Machine) unanswered(l *link) bool {
+	if l.profile.isThin() {
+		return !m.reachable(l) && (l.ackOverdue || l.stall > 0)
+	}
+	waited := m.now.Sub(l.progressAt) - takeTimeout
+	if l.profile.Bundles || len(l.sent) == 0 || waited < 0 {
 		return false
 	}
 	var octets int64 // they may still lie in the bearer's buffer

@@ -91,6 +91,8 @@ func consentText(parent Identity) []byte {
 type Links struct {
 	Fast Set `cbor:"1,keyasint"`
 	Thin Set `cbor:"2,keyasint"` // only by a thin bearer
+	// Untried have only a thin bearer, and haven't answered there lately. No route counts on them.
+	Untried Set `cbor:"3,keyasint,omitempty"`
 }
 
 // Kind says what a statement holds.

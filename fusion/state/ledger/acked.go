@@ -55,6 +55,9 @@ func (l *Ledger) markArrived(p slot, s *stream) {
 	if !e.Fleeting {
 		l.noteSent(p, e)
 	}
+	if !e.Circular.IsZero() {
+		l.Host.Reached(e.Circular, p.Dest)
+	}
 	if e.Message.IsZero() {
 		return
 	}

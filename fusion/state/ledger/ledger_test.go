@@ -20,6 +20,7 @@ type host struct {
 }
 
 func (h *host) Store(fusion.Site) int64                            { return 1 << 20 }
+func (h *host) Reached(fusion.ID, fusion.Site)                     {}
 func (h *host) Met(fusion.Site, uint64)                            {}
 func (h *host) Again(fusion.Site, string)                          {}
 func (h *host) Carry(_ fusion.ID, _ fusion.Site, fate ledger.Fate) { h.fates = append(h.fates, fate) }

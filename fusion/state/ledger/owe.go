@@ -19,7 +19,7 @@ type stream struct {
 	Heard uint64    `cbor:"6,keyasint,omitempty"` // the destination's incarnation that acknowledged last
 	// Again are numbers that the destination has lost, whose subjects are to be sent again.
 	Again op.Ranges `cbor:"7,keyasint,omitempty"`
-	// FastVoids are those of Voids whose ops stayed off thin bearers.
+	// FastVoids are those of Voids whose ops were FastOnly. Nodes of earlier releases need them.
 	FastVoids op.Ranges `cbor:"8,keyasint,omitempty"`
 }
 
@@ -33,8 +33,9 @@ type entry struct {
 	About      string    `cbor:"6,keyasint,omitempty"`  // subject; a later op about the same replaces this one
 	Message    fusion.ID `cbor:"7,keyasint"`            // as in Letter
 	First      bool      `cbor:"8,keyasint,omitempty"`  // evicted first among its precedence
-	FastOnly   bool      `cbor:"9,keyasint,omitempty"`  // see op.Type.FastOnly
+	FastOnly   bool      `cbor:"9,keyasint,omitempty"`  // as in Letter, or by op.Type.FastOnly
 	Fleeting   bool      `cbor:"10,keyasint,omitempty"` // as in Letter
+	Circular   fusion.ID `cbor:"11,keyasint,omitzero"`  // as in Letter
 }
 
 // storedOp is an op as its destinations get it, but unsigned. Any node signs it when it sends it, and always
@@ -52,7 +53,9 @@ type Letter struct {
 	First   bool      // evicted first among its precedence
 	Stays   bool      // never evicted: a definition for which other ops may wait
 
-	Fleeting bool // never sent again to a restored site, so it leaves no sentEntry
+	Fleeting bool      // never sent again to a restored site, so it leaves no sentEntry
+	FastOnly bool      // a shorter op stands in for it on thin links
+	Circular fusion.ID // the circular that it stands in for, whose arrival goes to Host.Reached
 }
 
 // opOverhead estimates the octets of an op besides its payload.
@@ -67,8 +70,8 @@ func (l *Ledger) Send(letter Letter, to []fusion.Site) {
 		o.HLC, o.At = l.HLC, l.At
 	}
 	e := entry{ID: o.ID, Precedence: o.Precedence, Size: len(o.Payload) + opOverhead, Ends: o.Ends(), HLC: o.HLC,
-		About: letter.About, Message: letter.Message, First: letter.First, FastOnly: o.Type.FastOnly(),
-		Fleeting: letter.Fleeting}
+		About: letter.About, Message: letter.Message, First: letter.First, Fleeting: letter.Fleeting,
+		FastOnly: letter.FastOnly || o.Type.FastOnly(), Circular: letter.Circular}
 	for _, s := range to {
 		p := slot{Dest: s, Incarnation: o.Incarnation}
 		st, _ := kv.Get[stream](l, p.streamKey())
@@ -84,6 +87,12 @@ func (l *Ledger) Send(letter Letter, to []fusion.Site) {
 	for _, s := range to {
 		l.evict(s)
 	}
+}
+
+// NextNumber returns the number that the next op for a destination will get.
+func (l *Ledger) NextNumber(dest fusion.Site) uint64 {
+	st, _ := kv.Get[stream](l, slot{Dest: dest, Incarnation: l.Incarnation}.streamKey())
+	return st.Last + 1
 }
 
 // Owes reports whether an op about a subject still waits for a destination's acknowledgement.

@@ -35,7 +35,7 @@ type Outgoing struct {
 	Size       int // octets, approximately
 	Ends       int64
 	HLC        uint64
-	FastOnly   bool // see op.Type.FastOnly
+	FastOnly   bool // it waits for a fast link, whatever its op.Claim
 }
 
 // Inbox describes what our record has from one incarnation of another site.

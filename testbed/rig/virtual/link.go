@@ -67,6 +67,9 @@ func (s *Site) carryOut(out []queue.Output) {
 		if s.uplink != nil {
 			s.uplink.carryOut(x)
 		}
+		for _, c := range s.cards {
+			c.carryOut(x)
+		}
 		switch x := x.(type) {
 		case queue.Send:
 			s.Sent += len(x.Data) + len(x.Bundle.Data)

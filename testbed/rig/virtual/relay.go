@@ -16,7 +16,7 @@ import (
 const maxProposals = 10_000
 
 func (s *Site) handle(in queue.Input) {
-	if x, is := in.(queue.Received); is && s.net.Framed != nil {
+	if x, is := in.(queue.Received); is && s.net.Framed != nil && s.links[x.Link] != nil {
 		s.net.Framed(s.links[x.Link].Number, s.Number, len(x.Data))
 	}
 	s.carryOut(s.letters.Handle(s.net.Now, in))
@@ -61,7 +61,12 @@ func (s *Site) tick() {
 	s.carryOut(s.letters.Handle(s.net.Now, queue.Tick{}))
 	var links tree.Links
 	for _, l := range s.letters.Machine().Links() {
-		if !l.Unanswered {
+		switch {
+		case l.Thin && l.Ready:
+			links.Thin.Add(l.Neighbour)
+		case l.Thin:
+			links.Untried.Add(l.Neighbour)
+		case !l.Unanswered:
 			links.Fast.Add(l.Neighbour)
 		}
 	}

@@ -37,6 +37,7 @@ type Site struct {
 	herald   *queue.Herald
 	links    map[queue.LinkID]*Site
 	uplink   *Uplink // nil: none
+	cards    []*Card
 	commands uint64
 	stamp    uint64
 	busyAt   time.Time

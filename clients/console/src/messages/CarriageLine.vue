@@ -50,16 +50,17 @@ onUnmounted(() => stopFollowing?.())
 
 const marks = {
   arrived: '✓', unseen: '?', expired: '✖', evicted: '✖', refused: '✖', not_enrolled: '✖',
-  taken: '➜', passed: '➜', sending: '➜', written: '➜', planned: '○', held: '○',
+  taken: '➜', passed: '➜', sending: '➜', written: '➜', planned: '○', held: '○', needs_fast: '○',
 }
 const bearerName = (b: string) => (te(`sites.bearer.${b}`) ? t(`sites.bearer.${b}`) : b)
 /** Names all bearers in use. The earliest arrival is shown. */
 function statusText(c: CarriageInfo): string {
   const word = statusKey(c)
   const hops = c.hops ?? []
-  return t(`carriage.${word}`, {
+  const place = hops[0]?.place ?? 0
+  return t(`carriage.${word === 'sending' && place > 1 ? 'in_line' : word}`, {
     at: stamp(c.at), via: c.handed ? sites.nameOf(c.handed) : '', by: [...new Set(hops.map((h) => bearerName(h.bearer)))].join('、'),
-    then: hops[0] ? stamp(hops[0].arrives) : '',
+    then: hops[0] ? stamp(hops[0].arrives) : '', place,
   })
 }
 /** The bearers that were passed over (`c.passed`) because they would take longer. */

@@ -94,6 +94,9 @@ async function toggleDetails() {
       <RealMark v-if="m.real || m.precedence.startsWith('flash')" :mark="m.exercise" />
       <span v-if="m.sign" class="chip warn">{{ $t('messages.sign_wanted') }}</span>
       <span v-if="m.held" class="chip warn" :title="$t('messages.held')">{{ $t('messages.unsynced') }}</span>
+      <span v-if="m.vouch" class="chip" :class="{ bad: m.vouch.refuted }" data-testid="vouch">
+        {{ $t(m.vouch.refuted ? 'messages.refuted' : 'messages.vouched', { name: m.vouch.name }) }}
+      </span>
       <span v-if="m.expired" class="chip bad">{{ $t('messages.expired') }}</span>
       <small class="dim">{{ stamp(m.at) }}</small>
     </header>

@@ -2,6 +2,7 @@
 export const zh = {
   nav: { messages: '消息' },
   messages: {
+    vouched: '由{name}代转，原件待核', refuted: '{name}代转的内容与原件不符，以原件为准',
     ended_group: '已结束的临时组', folder: '这是文件夹，不能直接发送。请压缩成一个文件，或打开后选择里面的文件：{name}',
     empty_file: '文件是空的：{name}', too_long: '超出 {n} 字（最多 {most} 字），请分开发送', title: '消息',
     unsynced: '未同步', held: '已存入本节点，与其他节点恢复联系后自动发出，无需重发', several: '群发',
@@ -30,6 +31,8 @@ export const zh = {
     taken: '已发出，对方已收下，等待确认', passed: '已发出，由 {via} 转发，等待确认',
     sending: '正在经 {by} 发送，预计 {then} 到达', written: '已写入{by}，没有回执时无从得知是否送到',
     planned: '留待 {by} 接通，预计 {then} 到达', held: '留待：对方通信中断，恢复后自动发出', later: '{by}（约 {then}）',
+    in_line: '经 {by} 发送，排在第 {place} 位，预计 {then} 到达',
+    needs_fast: '未发出：现有链路只传较急、较短的消息，网络恢复后自动发出',
     not_by: '未走其他链路，因为更晚到达：{list}',
   },
 }
@@ -37,6 +40,7 @@ export const zh = {
 export const en: typeof zh = {
   nav: { messages: 'Messages' },
   messages: {
+    vouched: 'passed on by {name}; signature to follow', refuted: 'passed on by {name}, but the signed original differs',
     ended_group: 'Temporary group, ended', folder: 'This is a folder. Send its files, or pack them into one: {name}',
     empty_file: 'The file is empty: {name}', too_long: '{n} characters too many (at most {most}): send it in parts',
     title: 'Messages', unsynced: 'not synchronised',
@@ -73,6 +77,8 @@ export const en: typeof zh = {
     sending: 'being sent by {by}, arrives about {then}',
     written: 'written into the {by}; without receipts nobody can tell whether it has arrived',
     planned: 'held for {by}, arrives about {then}', held: 'held: the site is cut off; follows by itself',
+    in_line: 'by {by}, number {place} in line, arrives about {then}',
+    needs_fast: 'not sent: the link that is left takes only more urgent or shorter messages; follows with the network',
     later: '{by} (about {then})', not_by: 'not by others, which would be later: {list}',
   },
 }

@@ -103,6 +103,7 @@ export const zh = {
     broken_off_text: '语音留言（录音被打断，可能没说完）',
     sos_text: '求救时的语音，请收听',
     lost_group: '该组已收不到您的消息。没来得及发出的都改发值班室，点此查看',
+    vouched: (by: string) => `由${by}代转，原件待核`, refuted: (by: string) => `${by}代转的内容与原件不符，以原件为准`,
     duty_room: '值班室', passed_on: '该组已结束或您已不在组内，已转值班室',
   },
   chat: {
@@ -300,6 +301,8 @@ export const en: typeof zh = {
     broken_off_text: 'A voice note that was broken off',
     sos_text: 'Spoken during my call for help. Please listen',
     lost_group: 'This group no longer gets your messages. Unsent ones go to the duty room: tap to see them',
+    vouched: (by: string) => `Passed on by ${by}; signature to follow`,
+    refuted: (by: string) => `Passed on by ${by}, but the signed original differs`,
     duty_room: 'the duty room', passed_on: 'The group has ended, or you have left it. This went to the duty room',
   },
   chat: {

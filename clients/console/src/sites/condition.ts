@@ -107,7 +107,7 @@ export function changed(from: Group, to: Group): (keyof Group)[] {
 
 export type CarriageWord =
   | 'arrived' | 'unseen' | 'expired' | 'evicted' | 'refused' | 'not_enrolled'
-  | 'taken' | 'passed' | 'sending' | 'written' | 'planned' | 'held'
+  | 'taken' | 'passed' | 'sending' | 'written' | 'planned' | 'held' | 'needs_fast'
 
 /** A message's progress towards a site, as one word. */
 export function carried(c: Pick<CarriageInfo, 'site' | 'state'> & Partial<CarriageInfo>): CarriageWord {
@@ -120,6 +120,7 @@ export function carried(c: Pick<CarriageInfo, 'site' | 'state'> & Partial<Carria
   if (c.handed) return 'passed'
   // 'written': the link gives no receipts. 'planned': the link isn't up yet. 'held': there is no route.
   if (c.hops?.some((h) => h.up)) return c.hops.every((h) => !h.arrives) ? 'written' : 'sending'
+  if (c.needs_fast) return 'needs_fast'
   return c.hops?.length ? 'planned' : 'held'
 }
 
@@ -138,5 +139,5 @@ export function mayHide(site: number, text: string, receipts: Iterable<number>):
 
 export const carriageLevel: Record<CarriageWord, Level> = {
   arrived: 'good', unseen: 'warn', expired: 'bad', evicted: 'bad', refused: 'bad', not_enrolled: 'bad',
-  taken: 'dim', passed: 'dim', sending: 'dim', written: 'dim', planned: 'warn', held: 'warn',
+  taken: 'dim', passed: 'dim', sending: 'dim', written: 'dim', planned: 'warn', held: 'warn', needs_fast: 'warn',
 }

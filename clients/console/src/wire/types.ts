@@ -519,6 +519,7 @@ export interface CarriageHop {
   up: boolean
   ahead: number
   arrives: number
+  place?: number
 }
 
 /** wire.CarriageInfo */
@@ -535,6 +536,7 @@ export interface CarriageInfo {
   passed?: CarriageHop[]
   explained?: string
   reports?: CarriageReport[]
+  needs_fast?: boolean
 }
 
 /** wire.CarriageReport */
@@ -742,6 +744,7 @@ export type DeliveryReason =
     | 'missing'
     | 'not_published'
     | 'link_down'
+    | 'needs_fast'
     | 'not_enrolled'
     | 'cut_out'
     | 'orphaned'
@@ -2020,6 +2023,7 @@ export interface Message {
   duty_room?: boolean
   passed_on?: boolean
   real?: boolean
+  vouch?: Vouch
 }
 
 /** wire.MessagePage */
@@ -3657,6 +3661,8 @@ export interface SiteLink {
   one_way: boolean
   clear: boolean
   trouble?: string
+  thin?: boolean
+  lowest?: Precedence
 }
 
 /** wire.SiteName */
@@ -4762,6 +4768,13 @@ export interface VideoTurns {
   from: number
   to: number
   items: VideoTurn[]
+}
+
+/** state.Vouch */
+export interface Vouch {
+  by: number
+  name: string
+  refuted?: boolean
 }
 
 /** state.WarningArrival */

@@ -43,6 +43,9 @@ const isPlayed = computed(() => replay.id === props.entry.id)
       <p><DrillMark :drill="!!m.exercise" />{{ text }}</p>
       <p v-if="feed.exerciseOver(m)" class="dim" data-testid="exercise-over">{{ words.urgent.exercise_over }}</p>
       <FileLink v-for="a in m.attachments ?? []" :key="a.hash" :file="a" />
+      <p v-if="m.vouch" :class="m.vouch.refuted ? 'warn' : 'dim'" data-testid="vouch">
+        {{ words.write[m.vouch.refuted ? 'refuted' : 'vouched'](m.vouch.name) }}
+      </p>
       <p v-if="m.passed_on && entry.mine" class="warn" data-testid="passed-on">{{ words.write.passed_on }}</p>
       <p v-if="m.plea?.read_by && entry.mine" class="good"><b>✓ {{ words.write.seen }}</b></p>
     </article>

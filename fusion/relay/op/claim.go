@@ -1,0 +1,32 @@
+package op
+
+import (
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/tree"
+)
+
+// Class says what an op is on a thin link. See "The budget" in fusion/relay/THIN.md.
+type Class uint8
+
+// The classes, in the order in which they are served.
+const (
+	Help  Class = iota + 1 // a call for help
+	Words                  // somebody wrote it, or waits for it
+	Sum                    // a count that keeps changing
+	State                  // only the newest counts
+	Later                  // it waits for a fast link
+)
+
+// Claim is what an op asks of a thin link.
+type Claim struct {
+	Class   Class
+	Vital   bool          // words from or for somebody who has called for help: they count as flash, and take any bearer
+	Sender  fusion.Number // whose share of the link it uses; 0: nobody's
+	Subject string        // the same in all ops about one call for help, or with one sum
+	Defines string        // the unit or group that it makes known
+	Needs   []string      // the definitions without which it isn't shown in full
+	For     tree.Set      // the sites that get it by this link; empty for a terminal
+	// Written is the time of a definition, in ms since 1970. It is 0 if the ops that need the definition are
+	// repeated until they are shown.
+	Written int64
+}

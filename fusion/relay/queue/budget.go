@@ -1,0 +1,142 @@
+package queue
+
+import (
+	"cmp"
+	"maps"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/op"
+)
+
+// A thin link has five lanes in place of the five precedences. A letter overtakes those of later lanes at each packet.
+// See "The budget" in fusion/relay/THIN.md.
+const (
+	helpLane  = fusion.FlashOverride
+	flashLane = fusion.Flash
+	plainLane = fusion.Priority // priority and routine words
+	lastLane  = fusion.Routine
+)
+
+const (
+	longLetter = 600 // octets from which a letter would hold up its lane for many packets
+	senderCost = 4   // while others wait, a sender gets a quarter of a lane
+	helpBurst  = 3   // calls for help of one sender that go first, until all are acknowledged
+	callMemory = 24 * time.Hour
+)
+
+// rank is a letter's place on thin links.
+type rank struct {
+	class      op.Class
+	precedence fusion.Precedence
+	lane       fusion.Precedence
+	turn       time.Time // the earlier goes first among equals
+	anyBearer  bool      // it ignores Profile.Lowest
+}
+
+func newRank(class op.Class, x Letter, turn time.Time) rank {
+	r := rank{class: class, precedence: x.Precedence, lane: lastLane, turn: turn, anyBearer: class == op.Help}
+	switch long := x.Size >= longLetter; {
+	case class == op.Help && long:
+		r.lane, r.precedence = flashLane, fusion.Flash
+	case class == op.Help:
+		r.lane, r.precedence = helpLane, fusion.Flash
+	case class == op.Words && !(long && x.Precedence == fusion.Routine):
+		r.lane = min(max(x.Precedence, flashLane), plainLane)
+	}
+	return r
+}
+
+func (r rank) compare(s rank) int {
+	return cmp.Or(cmp.Compare(r.lane, s.lane), cmp.Compare(r.class, s.class),
+		cmp.Compare(r.precedence, s.precedence), r.turn.Compare(s.turn))
+}
+
+// topic is a subject or a definition on the way to one site.
+type topic struct {
+	dest fusion.Site
+	name string
+}
+
+type shareKey struct {
+	dest   fusion.Site
+	sender fusion.Number
+	lane   fusion.Precedence
+}
+
+// share is a sender's use of a lane. It ends with the sender's last letter, so a fast link leaves no debt.
+type share struct {
+	waiting, used int
+	nextTurn      time.Time
+}
+
+// budget ranks the letters that may go by thin links.
+type budget struct {
+	shares map[shareKey]*share
+	calls  map[topic]*queuedLetter // the first letter of each call for help
+	sumsAt map[topic]time.Time     // when a sum may go again
+}
+
+func newBudget() budget {
+	return budget{shares: map[shareKey]*share{}, calls: map[topic]*queuedLetter{}, sumsAt: map[topic]time.Time{}}
+}
+
+// admit ranks a letter by its claim. l is a thin link on its way.
+func (b *budget) admit(e *queuedLetter, l *link, now time.Time) {
+	c, class := e.claim, e.claim.Class
+	if class == op.Help && !b.isNewCall(e) {
+		class = op.Words
+	}
+	// The op that needs this definition may have arrived before we kept count, and would never be shown.
+	if class == op.Later && c.Written != 0 && c.Written <= l.since.UnixMilli() {
+		class = op.State
+	}
+	letter := e.Letter
+	if c.Vital {
+		letter.Precedence = min(letter.Precedence, fusion.Flash)
+	}
+	e.rank = newRank(class, letter, now)
+	if (class == op.Help || c.Vital) && c.Sender != 0 && b.shareOf(e).used >= helpBurst {
+		e.rank = newRank(op.Words, e.Letter, now)
+	}
+	e.rank.anyBearer = c.Class == op.Help || c.Vital
+	if c.Sender != 0 {
+		e.share = b.shareOf(e)
+		e.rank.turn = e.share.take(now, senderCost*l.profile.airTime(l.size(e)))
+	}
+}
+
+func (b *budget) isNewCall(e *queuedLetter) bool {
+	t := topic{e.Dest, e.claim.Subject}
+	if first := b.calls[t]; first != nil && !first.givenUp {
+		return false
+	}
+	b.calls[t] = e
+	return true
+}
+
+func (b *budget) shareOf(e *queuedLetter) *share {
+	k := shareKey{e.Dest, e.claim.Sender, e.rank.lane}
+	if s := b.shares[k]; s == nil || s.waiting == 0 {
+		b.shares[k] = &share{}
+	}
+	return b.shares[k]
+}
+
+// take gives out turns like Zhang's VirtualClock.
+func (s *share) take(now time.Time, cost time.Duration) (turn time.Time) {
+	if turn = s.nextTurn; turn.Before(now) {
+		turn = now
+	}
+	s.waiting, s.used, s.nextTurn = s.waiting+1, s.used+1, turn.Add(cost)
+	return turn
+}
+
+// forget drops what no later letter can need.
+func (b *budget) forget(now time.Time) {
+	maps.DeleteFunc(b.shares, func(_ shareKey, s *share) bool { return s.waiting == 0 })
+	maps.DeleteFunc(b.sumsAt, func(_ topic, at time.Time) bool { return at.Before(now) })
+	maps.DeleteFunc(b.calls, func(_ topic, e *queuedLetter) bool {
+		return e.withdrawn && now.Sub(e.rank.turn) > callMemory
+	})
+}

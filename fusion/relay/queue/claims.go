@@ -1,0 +1,106 @@
+package queue
+
+import (
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// readClaim ranks an op once a thin link could carry it, so that a site without one reads no op twice. It reports
+// whether it has done so now.
+func (m *Machine) readClaim(e *queuedLetter) bool {
+	if e.Kind != op.OpLetter || e.FastOnly || e.claim != nil || m.cfg.Claim == nil {
+		return false
+	}
+	i := slices.IndexFunc(m.links, func(l *link) bool {
+		return l.profile.isThin() && (l.neighbour == e.Dest || slices.Contains(m.routes.via(e.Dest), l.neighbour))
+	})
+	if i < 0 {
+		return false
+	}
+	claim, err := m.cfg.Claim(e.Key)
+	if err != nil {
+		return false // it counts as words until it is queued again
+	}
+	m.countWaiting(-1, e)
+	e.claim = &claim
+	m.countWaiting(1, e)
+	m.budget.admit(e, m.links[i], m.now)
+	if claim.Defines != "" {
+		e.ownRank = e.rank
+		m.definitions.of(e, claim.Defines).define(e)
+	}
+	return true
+}
+
+// urgency is the precedence at which people see a letter wait. One that is left for a fast link is no worry.
+func (e *queuedLetter) urgency() fusion.Precedence {
+	if e.FastOnly || (e.claim != nil && e.claim.Class == op.Later) {
+		return fusion.Routine
+	}
+	return e.Precedence
+}
+
+// Foremost returns the one of some letters that goes first. It is zero if all are unknown.
+func (m *Machine) Foremost(keys []Key) Key {
+	var first *queuedLetter
+	for _, k := range keys {
+		if e := m.letters[k]; e != nil && (first == nil || e.rank.compare(first.rank) < 0) {
+			first = e
+		}
+	}
+	if first == nil {
+		return Key{}
+	}
+	return first.Key
+}
+
+// level returns a letter's queue on the link.
+func (l *link) level(e *queuedLetter) fusion.Precedence {
+	if l.profile.isThin() {
+		return e.rank.lane
+	}
+	return e.Precedence
+}
+
+// claim implements Config.Claim.
+func (q *Letters) claim(k Key) (op.Claim, error) {
+	return state.Look(q.cfg.Record, func(v *state.View) (op.Claim, error) {
+		o, err := q.opOf(v, k)
+		if err != nil {
+			return op.Claim{}, err
+		}
+		return v.Claim(o, k.Dest)
+	})
+}
+
+func (q *Letters) opOf(v *state.View, k Key) (*op.Op, error) {
+	if k.Author == q.cfg.Self {
+		o, err := v.OpAt(k.Dest, k.Incarnation, k.Seq)
+		return &o, err
+	}
+	letter, _, err := v.TransitLetter(q.transits[k])
+	if err != nil {
+		return nil, err
+	}
+	_, content, err := op.Read(letter)
+	o, _ := content.(*op.Op) // the key is an op's
+	return o, err
+}
+
+// ackLevel returns the precedence of a letter's acknowledgement. On a thin link only that of flash goes at once,
+// and a call for help counts as flash there.
+func (q *Letters) ackLevel(c op.Content) fusion.Precedence {
+	level := min(fusion.Precedence(levelOf(c)), fusion.Immediate)
+	o, isOp := c.(*op.Op)
+	if !isOp || level != fusion.Immediate || q.machine.hasOwnLink(o.Origin) {
+		return level
+	}
+	claim, _ := state.Look(q.cfg.Record, func(v *state.View) (op.Claim, error) { return v.Claim(o, q.cfg.Self) })
+	if claim.Class == op.Help || claim.Vital {
+		return fusion.Flash
+	}
+	return level
+}
