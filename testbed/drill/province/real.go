@@ -77,7 +77,8 @@ func (d *drill) startUnjoined(ctx context.Context, folder string, s shape, sites
 	for _, n := range sites {
 		started, err := d.StartSite(ctx, site.Config{Dir: fmt.Sprint(folder, "-", n), Nodes: 1,
 			Binary: earlier, Earlier: earlier != "",
-			Announce: silent.LocalAddr().String(), More: fmt.Sprintf("site: {number: %d, name: %s}\n", n, siteName(n))})
+			Announce: silent.LocalAddr().String(),
+			More:     fmt.Sprintf("site: {number: %d, name: %s}\n", n, siteName(n)) + d.devices[n]})
 		if err != nil {
 			return nil, err
 		}

@@ -34,6 +34,7 @@ type drill struct {
 	nats       string
 	profile    string
 	from       string
+	devices    map[fusion.Site]string // more lines for the configurations of real servers
 }
 
 // Run prepares "run province".

@@ -37,11 +37,15 @@ func newShape(sites int) shape {
 	scale := math.Log(float64(sites)) / math.Log(fullSites)
 	cities := int(math.Round(math.Pow(fullCities, scale)))
 	counties := min(int(math.Round(math.Pow(fullCounties, scale))), (sites-1-cities)/2)
+	return shapeOf(cities, counties, sites-1-cities-counties)
+}
+
+func shapeOf(cities, counties, townships int) shape {
 	s := shape{all: []fusion.Site{centre}, parent: make(map[fusion.Site]fusion.Site),
 		code: map[fusion.Site]string{centre: "330000"}}
 	s.cities = s.addLevel(s.all, cities, "%.2s%02d00")
 	s.counties = s.addLevel(s.cities, counties, "%.4s%02d")
-	s.townships = s.addLevel(s.counties, sites-len(s.all), "%s%03d")
+	s.townships = s.addLevel(s.counties, townships, "%s%03d")
 	return s
 }
 
