@@ -20,7 +20,7 @@ const (
 
 const (
 	longLetter = 600 // octets from which a letter would hold up its lane for many packets
-	senderCost = 4   // while others wait, a sender gets a quarter of a lane
+	senderCost = 4   // a letter puts off its sender's next turn by this multiple of its air time
 	helpBurst  = 3   // calls for help of one sender that go first, until all are acknowledged
 	callMemory = 24 * time.Hour
 )

@@ -35,7 +35,7 @@ func (m *Machine) readClaim(e *queuedLetter) bool {
 	return true
 }
 
-// urgency is the precedence at which people see a letter wait. One that is left for a fast link is no worry.
+// urgency is the precedence that status pages show. A letter that is left for a fast link counts as routine.
 func (e *queuedLetter) urgency() fusion.Precedence {
 	if e.FastOnly || (e.claim != nil && e.claim.Class == op.Later) {
 		return fusion.Routine

@@ -40,7 +40,8 @@ func (d *definition) define(e *queuedLetter) {
 	e.rank = d.rankOf(e)
 }
 
-// rankOf returns that of the most urgent letter that needs e. One that has arrived still does: it isn't shown yet.
+// rankOf returns the rank of the most urgent letter that needs e. Acknowledged letters count too, since the
+// receiver can't show them without e.
 func (d *definition) rankOf(e *queuedLetter) rank {
 	d.needers = slices.DeleteFunc(d.needers, func(x *queuedLetter) bool { return x.givenUp })
 	r := e.ownRank
