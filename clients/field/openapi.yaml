@@ -17,7 +17,7 @@ paths:
       responses: {"200": {description: YAML}}
   /v1/status:
     get:
-      summary: How the terminal stands - links, what waits for the home site, open alerts, groups, where it is, the exercise at the site, whether the site has refused it, and the duty_number
+      summary: How the terminal stands - links, what waits for the home site, the host that stands in for it, open alerts, groups, where it is, the exercise at the site, whether the site has refused it, and the duty_number
       responses: {"200": {description: Status}, default: {$ref: "#/components/responses/Fault"}}
   /v1/inbox:
     get:

@@ -46,7 +46,7 @@ const (
 )
 
 // Terminal is a field terminal. In its record and its relay it is a small site of its own, with the number
-// unit.Terminal() and its home site as the only neighbour. It is safe for concurrent use.
+// unit.Terminal() and its home site as its neighbour. It is safe for concurrent use.
 type Terminal struct {
 	cfg     Config
 	unit    fusion.Number
@@ -195,7 +195,9 @@ func (t *Terminal) Run(ctx context.Context, bearers []transports.Bearer, thin []
 // Admit implements bearer.Admit, which sees each new connection. The terminal learns from it whether the site
 // refuses it, and which incarnation it has reached: the real site, or a copy restored from a backup.
 func (t *Terminal) Admit(c bearer.Connection) error {
-	t.refusal.connected(c)
+	if c.Site == t.home.Site {
+		t.refusal.connected(c)
+	}
 	return t.guard.Admit(c)
 }
 

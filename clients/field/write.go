@@ -238,13 +238,15 @@ func (t *Terminal) SetFix(ctx context.Context, by string, f state.Fix) error {
 
 // Status is the state of the terminal.
 type Status struct {
-	Unit   fusion.Number    `json:"unit"`
-	Name   string           `json:"name"`
-	Home   relay.SiteStatus `json:"home"` // links, what waits, and when the site was last heard
-	Alerts []state.Alert    `json:"alerts"`
-	Groups []state.Group    `json:"groups"`
-	Fix    *state.Fix       `json:"fix,omitempty"`
-	Event  uint64           `json:"event"` // the last event, from which callers wait
+	Unit fusion.Number    `json:"unit"`
+	Name string           `json:"name"`
+	Home relay.SiteStatus `json:"home"` // links, what waits, and when the site was last heard
+	// Host is the site that stands in while the home isn't reached, if it has a link.
+	Host   *relay.SiteStatus `json:"host,omitempty"`
+	Alerts []state.Alert     `json:"alerts"`
+	Groups []state.Group     `json:"groups"`
+	Fix    *state.Fix        `json:"fix,omitempty"`
+	Event  uint64            `json:"event"` // the last event, from which callers wait
 	// Exercise is the exercise at the home site, which marks all that is written here meanwhile.
 	Exercise string `json:"exercise,omitempty"`
 	Help
@@ -266,6 +268,8 @@ func (t *Terminal) Status() (Status, error) {
 	for _, x := range sites {
 		if x.Site == t.home.Site {
 			s.Home = x
+		} else if slices.ContainsFunc(x.Links, relay.LinkStatus.Connected) {
+			s.Host = &x
 		}
 	}
 	greeted := slices.ContainsFunc(s.Home.Links, relay.LinkStatus.Connected)

@@ -11,9 +11,11 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/guantong-net/guantong/cluster/frame"
 	"github.com/guantong-net/guantong/cluster/mux"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/nodes/pki"
+	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -37,6 +39,8 @@ type EnrolReply struct {
 	Reason string `cbor:"2,keyasint,omitempty"` // empty if the site was enrolled
 	Detail string `cbor:"3,keyasint,omitempty"`
 	Card   string `cbor:"4,keyasint,omitempty"`
+	// Rolls prove to a field terminal that the site is a member: see Visit.
+	Rolls []tree.Statement `cbor:"5,keyasint,omitempty"`
 }
 
 // Enrol enrols this site at the site that issued the token, and returns that site's card. The card's CA is
@@ -57,18 +61,9 @@ func Enrol(ctx context.Context, t Token, address, card string, now func() time.T
 
 // exchangeCards sends a request, and closes the connection. The caller checks whose card has come back.
 func exchangeCards(ctx context.Context, conn net.Conn, q EnrolRequest) (pki.Card, error) {
-	defer func() { _ = conn.Close() }()
-	stop := context.AfterFunc(ctx, func() { _ = conn.Close() })
-	defer stop()
-	if err := writeFrame(conn, q); err != nil {
-		return pki.Card{}, fmt.Errorf("enrol: %w", err)
-	}
-	var r EnrolReply
-	if err := readFrame(conn, &r); err != nil {
-		return pki.Card{}, fmt.Errorf("enrol: %w", err)
-	}
-	if r.Reason != "" {
-		return pki.Card{}, &fusion.Error{Fault: fusion.Fault(r.Fault), Reason: r.Reason, Detail: r.Detail}
+	r, err := exchange(ctx, conn, q)
+	if err != nil {
+		return pki.Card{}, err
 	}
 	return pki.ReadCard(r.Card)
 }
@@ -85,6 +80,9 @@ type Enroller struct {
 	// Member and Admit serve sites that come without a token. If Admit is nil, they are refused.
 	Member Members
 	Admit  func(ctx context.Context, card pki.Card, from string) error
+	// Guest and Rolls serve other members' field terminals, which Admit then gets too. If Guest is nil, they are refused.
+	Guest Members
+	Rolls func() ([]tree.Statement, error)
 	// Note audits a refusal that no command has recorded. It is called at most once per noteEvery.
 	Note func(ctx context.Context, site fusion.Site, from, reason string)
 	Now  func() time.Time
@@ -110,7 +108,9 @@ func (e *Enroller) answer(ctx context.Context, conn net.Conn) {
 	var r EnrolReply
 	err := readFrame(conn, &q)
 	card, cardErr := pki.ReadCard(q.Card)
-	if err == nil {
+	if err == nil && cardErr == nil && card.Site.Terminal() {
+		r, err = e.host(ctx, conn, q, card)
+	} else if err == nil {
 		r.Card, err = e.enrol(ctx, conn, q, card, cardErr)
 	}
 	if err != nil {
@@ -122,7 +122,7 @@ func (e *Enroller) answer(ctx context.Context, conn net.Conn) {
 		e.Log.InfoContext(ctx, "a site is enrolled", "site", card.Site, "name", card.Name, "from", from)
 	}
 	if conn.SetDeadline(time.Now().Add(requestTimeout)) == nil {
-		_ = writeFrame(conn, r) // a site that has gone can retry with another token
+		_ = frame.Write(conn, r, maxRollsFrame) // a site that has gone can retry with another token
 	}
 }
 

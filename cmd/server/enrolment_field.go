@@ -84,6 +84,9 @@ func (s *siteEnrolment) listTerminals() (string, error) {
 		case len(peer.Links) > 0 && peer.Links[0].Ready:
 			status = peer.Links[0].Bearer
 		}
+		if home := peer.Site.Home(); home != s.cfg.Site.Number {
+			status += fmt.Sprintf(" (a guest from site %d)", home)
+		}
 		fmt.Fprintf(&out, "terminal %s %s: %s, %d wait (%d octets), %d acknowledged, %d taken",
 			peer.Site.Unit(), peer.Name, status, peer.Waiting, peer.Octets, peer.Acked, peer.Taken)
 		if f, found := state.Find(s.node, (*state.View).Fix, peer.Site.Unit()); found {

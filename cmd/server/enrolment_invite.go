@@ -14,6 +14,7 @@ import (
 	"github.com/guantong-net/guantong/cmd/internal/cmdline"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/nodes/pki"
+	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
@@ -114,10 +115,15 @@ func (s *siteEnrolment) mayEnrol() error {
 	return err
 }
 
-// serveEnrolments enrols other sites that present an invitation, or are members of our tree.
+// serveEnrolments enrols other sites that present an invitation, or are members of our tree, and their terminals.
 func (s *siteEnrolment) serveEnrolments(ctx context.Context) error {
 	e := &member.Enroller{
 		Self: s.cfg.Site.Number, Card: s.ownCard, Now: time.Now, Log: s.log, Member: s.treeMember, Admit: s.admitMember,
+		Guest: func(terminal fusion.Site) tree.Identity {
+			id, _ := state.Find(s.node, (*state.View).Guest, terminal)
+			return id
+		},
+		Rolls: func() ([]tree.Statement, error) { return state.Look(s.node, (*state.View).RollsAbove) },
 		Known: func(hash []byte) (bool, error) {
 			return s.awaitKnown(func(v *state.View) (bool, error) { return v.InvitationKnown(hash) })
 		},

@@ -53,9 +53,10 @@ func (s *siteEnrolment) treeMember(site fusion.Site) tree.Identity {
 	return id
 }
 
-// admitMember enrols a site that has run "site link", or was found nearby. It doesn't change an administrator's enrolment.
+// admitMember enrols a site that has run "site link", or was found nearby, or a member's terminal. It doesn't
+// change an administrator's enrolment.
 func (s *siteEnrolment) admitMember(ctx context.Context, card pki.Card, from string) error {
-	if old, _ := state.Find(s.node, (*state.View).Peer, card.Site); old.CA != nil && !old.Uninvited {
+	if old, _ := state.Find(s.node, (*state.View).Peer, card.Site); old.CA != nil && !old.Uninvited && !card.Site.Terminal() {
 		return nil
 	}
 	p := s.peerOf(card)

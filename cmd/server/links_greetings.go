@@ -8,6 +8,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/nodes/clocks"
+	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/transports/internet"
@@ -17,6 +18,7 @@ import (
 type siteGreeter struct {
 	links     *siteLinks
 	addresses func() []string
+	outlook   func() *tree.Outlook
 }
 
 func (s *siteLinks) newSiteGreeter() siteGreeter {
@@ -24,12 +26,19 @@ func (s *siteLinks) newSiteGreeter() siteGreeter {
 		others, err := s.otherNodes(v)
 		all := slices.Concat([]string{s.nodes.port.announce}, s.cfg.Nodes.Spare, slices.Sorted(maps.Values(others)))
 		return all[:min(len(all), internet.MaxAddresses)], err
+	}), cachedView(s.node, func(v *state.View) (*tree.Outlook, error) {
+		peers, err := v.Peers()
+		if !slices.ContainsFunc(peers, func(p state.Peer) bool { return p.Site.Terminal() }) {
+			return nil, err
+		}
+		outlook, err := v.Outlook()
+		return &outlook, err
 	})}
 }
 
 // Greeting implements internet.Greeter.
 func (g siteGreeter) Greeting() internet.Greeting {
-	return internet.Greeting{Addresses: g.addresses(), Clock: g.links.clock.verdict().Site}
+	return internet.Greeting{Addresses: g.addresses(), Clock: g.links.clock.verdict().Site, Outlook: g.outlook()}
 }
 
 // Parted implements internet.Greeter.

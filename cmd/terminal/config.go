@@ -14,6 +14,7 @@ import (
 
 	"github.com/guantong-net/guantong/cmd/internal/devices"
 	"github.com/guantong-net/guantong/fusion/input/yamlfile"
+	"github.com/guantong-net/guantong/transports/internet/nearby"
 )
 
 // defaultConfig is the commented configuration. The terminal takes its defaults from it.
@@ -23,22 +24,24 @@ var defaultConfig []byte
 
 // config is the terminal's configuration. field.yaml explains each key.
 type config struct {
-	Data       string         `yaml:"data"`
-	KeyFile    string         `yaml:"key_file"`
-	Listen     string         `yaml:"listen"`
-	Home       []string       `yaml:"home"`
-	DialFrom   string         `yaml:"dial_from"`
-	DutyNumber string         `yaml:"duty_number"`
-	KeepDays   int            `yaml:"keep_days"`
-	Largest    int64          `yaml:"largest"`
-	Reserve    uint64         `yaml:"reserve"`
-	Position   positionConfig `yaml:"position"`
-	Online     onlineConfig   `yaml:"online"`
-	Camera     cameraConfig   `yaml:"camera"`
-	Sound      soundConfig    `yaml:"sound"`
-	Scale      []string       `yaml:"scale"` // the command that makes a photo smaller
-	Language   string         `yaml:"language"`
-	Log        string         `yaml:"log"`
+	Data       string          `yaml:"data"`
+	KeyFile    string          `yaml:"key_file"`
+	Listen     string          `yaml:"listen"`
+	Home       []string        `yaml:"home"`
+	OtherSites []string        `yaml:"other_sites"`
+	Nearby     nearby.Settings `yaml:"nearby"`
+	DialFrom   string          `yaml:"dial_from"`
+	DutyNumber string          `yaml:"duty_number"`
+	KeepDays   int             `yaml:"keep_days"`
+	Largest    int64           `yaml:"largest"`
+	Reserve    uint64          `yaml:"reserve"`
+	Position   positionConfig  `yaml:"position"`
+	Online     onlineConfig    `yaml:"online"`
+	Camera     cameraConfig    `yaml:"camera"`
+	Sound      soundConfig     `yaml:"sound"`
+	Scale      []string        `yaml:"scale"` // the command that makes a photo smaller
+	Language   string          `yaml:"language"`
+	Log        string          `yaml:"log"`
 
 	Sections yamlfile.Sections `yaml:"-"` // those of the kinds of transports
 	kinds    devices.Kinds     `yaml:"-"`
@@ -133,6 +136,11 @@ func (c config) check() error {
 	for _, h := range c.Home {
 		if _, _, err := net.SplitHostPort(h); err != nil {
 			bad("home: %q is not host:port", h)
+		}
+	}
+	for _, h := range c.OtherSites {
+		if _, _, err := net.SplitHostPort(h); err != nil {
+			bad("other_sites: %q is not host:port", h)
 		}
 	}
 	if c.KeepDays < 1 || c.KeepDays > 3660 {

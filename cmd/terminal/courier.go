@@ -14,14 +14,16 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/nodes/pki"
 	"github.com/guantong-net/guantong/fusion/relay"
+	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/storage/osdir"
 	"github.com/guantong-net/guantong/transports/courier"
 )
 
-// fileCourier implements field.Courier: it writes files for the home site, and reads files from there.
+// fileCourier implements field.Courier: it writes files for the home site and those above it, and reads the home's.
 type fileCourier struct {
 	terminal   *field.Terminal
 	credential pki.Credential
+	sites      *homeSite
 }
 
 // party returns this terminal's reader and writer of courier files. It trusts only the home site's signature.
@@ -49,6 +51,13 @@ func (c fileCourier) Export(ctx context.Context, w io.Writer) (n int, err error)
 	}
 	if err == nil {
 		err = c.terminal.Export(ctx, func(bundle []byte) error { n++; return out.Add(bundle) })
+	}
+	for _, above := range c.sites.outlook().Above { // whoever carries the file may find the home dead
+		if err == nil && above.Box != (tree.Key{}) {
+			if err = out.For(above.Site, above.Box[:]); err == nil {
+				err = c.terminal.Export(ctx, out.Add)
+			}
+		}
 	}
 	if err == nil {
 		err = out.Close()

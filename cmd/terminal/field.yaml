@@ -14,6 +14,16 @@ listen: 127.0.0.1:7480
 # Where the home site's nodes are reached, host:port, instead of what the credential says.
 home: []
 
+# While the home can't be reached, the terminal turns to the site above it. These are the node ports of further members
+# of the tree, host:port, such as a command vehicle's.
+other_sites: []
+
+# The interfaces, such as a mesh radio's, on which the terminal listens for members of the tree. They announce
+# themselves if they have nodes.nearby with the same port.
+nearby:
+  interfaces: []
+  port: 7402
+
 # The address of this machine from which the home site is dialled, without a port. Empty: any.
 dial_from: ""
 

@@ -1,33 +1,39 @@
 package terminal
 
 import (
+	"cmp"
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"sync"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/storage/osdir"
 	"github.com/guantong-net/guantong/transports"
 	"github.com/guantong-net/guantong/transports/internet"
 )
 
-// homeFile keeps the addresses that the home site has told.
+// homeFile keeps what the home site has told.
 const homeFile = "home.json"
 
-// homeSite knows where the home site is reached.
+// homeSite knows where the home site is reached, and who may stand in for it.
 type homeSite struct {
 	file  string
 	given transports.Peer // by the credential or the configuration
 
 	mu        sync.Mutex
 	addresses []string
+	tree      tree.Outlook
+	standIn   transports.Peer // zero: none
 }
 
 type savedHome struct {
-	Given     []string `json:"given"`
-	Addresses []string `json:"addresses"`
+	Given     []string     `json:"given"`
+	Addresses []string     `json:"addresses"`
+	Tree      tree.Outlook `json:"tree,omitzero"`
 }
 
 // openHomeSite continues with the learnt addresses, unless somebody has configured others since.
@@ -38,13 +44,36 @@ func openHomeSite(dir string, given transports.Peer) *homeSite {
 	if json.Unmarshal(data, &saved) == nil && slices.Equal(saved.Given, given.Addresses) {
 		h.addresses = saved.Addresses
 	}
+	h.tree = saved.Tree
 	return h
+}
+
+func (h *homeSite) outlook() tree.Outlook {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.tree
+}
+
+func (h *homeSite) host() transports.Peer {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.standIn
+}
+
+func (h *homeSite) setHost(p transports.Peer) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.standIn = p
 }
 
 func (h *homeSite) peers() []transports.Peer {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return []transports.Peer{{Site: h.given.Site, CA: h.given.CA, Addresses: h.addresses}}
+	peers := []transports.Peer{{Site: h.given.Site, CA: h.given.CA, Addresses: h.addresses}}
+	if h.standIn.Site != 0 {
+		peers = append(peers, h.standIn)
+	}
+	return peers
 }
 
 // Greeting implements internet.Greeter. A terminal has no address, and its clock doesn't count.
@@ -54,19 +83,19 @@ func (*homeSite) Greeting() internet.Greeting { return internet.Greeting{} }
 func (*homeSite) Parted(fusion.Site) {}
 
 // Greeted implements internet.Greeter.
-func (h *homeSite) Greeted(_ fusion.Site, from string, g internet.Greeting) error {
+func (h *homeSite) Greeted(site fusion.Site, from string, g internet.Greeting) error {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	learnt := internet.Learn(h.addresses, g.Addresses, from)
-	if slices.Equal(learnt, h.addresses) {
+	learnt, outlook := internet.Learn(h.addresses, g.Addresses, from), *cmp.Or(g.Outlook, &h.tree)
+	if site != h.given.Site || (slices.Equal(learnt, h.addresses) && reflect.DeepEqual(outlook, h.tree)) {
 		return nil
 	}
-	data, err := json.Marshal(savedHome{h.given.Addresses, learnt})
+	data, err := json.Marshal(savedHome{h.given.Addresses, learnt, outlook})
 	if err == nil {
 		err = osdir.WriteFile(h.file, data)
 	}
 	if err == nil {
-		h.addresses = learnt
+		h.addresses, h.tree = learnt, outlook
 	}
 	return err
 }

@@ -30,6 +30,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/storage/sealed"
 	"github.com/guantong-net/guantong/transports"
 	"github.com/guantong-net/guantong/transports/internet"
+	"github.com/guantong-net/guantong/transports/internet/nearby"
 	"github.com/guantong-net/guantong/transports/kind"
 )
 
@@ -40,6 +41,9 @@ type device struct {
 	log        *slog.Logger
 	store      *store.Store
 	dialSocket *internet.Outlet // the socket from which the internet bearer dials
+	credential pki.Credential
+	sites      *homeSite
+	nearby     *nearby.Finder
 	terminal   *field.Terminal
 	locator    *field.Locator
 	extras     field.Extras
@@ -85,7 +89,7 @@ func openDevice(ctx context.Context, c config, log *slog.Logger) (d *device, err
 	if err != nil {
 		return nil, err
 	}
-	d = &device{cfg: c, vault: vault, log: log}
+	d = &device{cfg: c, vault: vault, log: log, credential: id.Credential}
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, d.close())
@@ -117,7 +121,7 @@ func openDevice(ctx context.Context, c config, log *slog.Logger) (d *device, err
 // openExtras opens the optional parts: courier files, location, photos, speech and camera.
 func (d *device) openExtras(id identity) (err error) {
 	c := d.cfg
-	d.extras.Courier = fileCourier{d.terminal, id.Credential}
+	d.extras.Courier = fileCourier{d.terminal, id.Credential, d.sites}
 	if c.Position.GPSD != "" || len(c.Position.Command) > 0 {
 		d.locator = field.NewLocator(field.LocatorConfig{GPSD: c.Position.GPSD, Command: c.Position.Command, Every: c.Position.Every, Moved: c.Position.Moved, Now: time.Now, Log: d.log},
 			func(ctx context.Context, f state.Fix) error { return d.terminal.SetFix(ctx, "gps", f) })
@@ -182,14 +186,15 @@ func (d *device) openBearers(id identity) (err error) {
 	if len(d.cfg.Home) > 0 {
 		peer.Addresses = d.cfg.Home
 	}
-	site := openHomeSite(d.cfg.Data, peer)
+	d.sites = openHomeSite(d.cfg.Data, peer)
+	d.nearby = nearby.New(nearby.Config{Settings: d.cfg.Nearby, Log: d.log})
 	return d.transports.open(d.cfg, kind.Host{
 		Node: d.cfg.forKinds(home.Site), Log: d.log, Vault: d.vault,
 		Sites: kind.Sites{Self: nodeName, Certificate: cert, Admit: d.terminal.Admit,
-			Peers:  func(string) func() []transports.Peer { return site.peers },
+			Peers:  func(string) func() []transports.Peer { return d.sites.peers },
 			Dials:  func() bool { return true },
 			Failed: func(string) func(fusion.Site, error) { return func(fusion.Site, error) {} }},
-		More: []any{internet.Offer{Greeter: site, Now: now,
+		More: []any{internet.Offer{Greeter: d.sites, Now: now, Nearby: d.nearby.Addresses,
 			Port:      func(string, *tls.Config) internet.Port { return d.dialSocket },
 			Elsewhere: func(fusion.Site, string) bool { return false }}},
 	})
@@ -232,6 +237,10 @@ func (d *device) run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	running.Go(func() { watchdog.Feed(ctx, func() { _, _ = d.terminal.Status() }) }) // reads links and record
+	running.Go(func() { d.keepHost(ctx, d.credential) })
+	if len(d.cfg.Nearby.Interfaces) > 0 {
+		running.Go(func() { d.nearby.Run(ctx) })
+	}
 	if d.locator != nil {
 		running.Go(func() { d.locator.Run(ctx) })
 	}

@@ -32,7 +32,7 @@ func (t *terminals) refresh(v *state.View) error {
 	peers, err := v.Peers()
 	var units []fusion.Number
 	for _, p := range peers {
-		if p.Site.Terminal() && p.Cut == 0 { // it hasn't been cut out of the network
+		if p.Site.Terminal() && !p.IsGuest() && p.Cut == 0 { // it hasn't been cut out of the network
 			units = append(units, p.Site.Unit())
 		}
 	}

@@ -311,7 +311,7 @@ func (c *change) takeCalls(x callsOp, o *op.Op, _ uint64) error {
 	if !there {
 		return errWaits{alertRef(x.Alert)} // apply the op once the alert has come
 	}
-	if !c.aboveOrBelow(o.Origin) && !a.callsInvolve(o.Origin) && a.Unit.Site() != o.Origin {
+	if !c.aboveOrBelow(o.Origin) && !a.callsInvolve(o.Origin) && a.Unit.Site() != o.Origin && !c.mayHaveHosted(a, o.Origin) {
 		return fusion.E(fusion.NotAllowed, "not_concerned", "site %d has nothing to do with alert %s", o.Origin, a.ID)
 	}
 	if len(x.Calls) > maxCalls {

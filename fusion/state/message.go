@@ -136,6 +136,7 @@ func (c *change) checkParties(m Message) (kinds []string, err error) {
 		case terminal && to == DutyRoom(m.From): // always a valid recipient
 		case terminal && kind == "":
 			err = checkNumber(to) // the home site knows all others
+		case kind == "" && c.mayWriteToFarDutyRoom(m.From, to):
 		case kind == "":
 			err = c.unknownRecipient(to)
 		default:

@@ -110,10 +110,10 @@ func (c *change) setPeer(p Peer) error {
 	if err := c.checkTerminal(p, self.Number); err != nil {
 		return err
 	}
-	if p.Uninvited && memberOf(c, p.Site) != p.identity() {
+	if p.Uninvited && !p.IsGuest() && memberOf(c, p.Site) != p.identity() {
 		return ErrNoMember
 	}
-	p.Uninvited = p.Uninvited && (old.Uninvited || !there)
+	p.Uninvited = p.Uninvited && (old.Uninvited || !there || p.IsGuest())
 	if old.OnlyMet() && old.identity() == p.identity() {
 		old.Site = 0 // it is enrolled only now
 	}
@@ -125,7 +125,7 @@ func (c *change) setPeer(p Peer) error {
 		return err
 	}
 	p.Since, p.Cut, p.Incarnation, p.Described = old.Since, 0, old.Incarnation, old.Described
-	if !old.enrolled() {
+	if !old.enrolled() || p.IsGuest() {
 		p.Since = c.at()
 	}
 	if there && !slices.Equal(old.Key, p.Key) {
@@ -146,6 +146,13 @@ func (c *change) setPeer(p Peer) error {
 	if old.enrolled() && !p.Site.Terminal() {
 		c.warnNewcomers(0) // no site is new, but this one's division or parent may have changed
 		return nil
+	}
+	if p.IsGuest() {
+		c.greetGuest(p.Site.Unit())
+		return nil
+	}
+	if self.Number.Terminal() && p.Site != self.Number.Home() {
+		return nil // a host gets no letters of its own
 	}
 	if p.Site.Terminal() {
 		c.greetTerminal(p.Site.Unit())
@@ -200,8 +207,7 @@ func (c *change) savePeer(p Peer) {
 }
 
 func checkPeer(p Peer, self fusion.Site) error {
-	notTerminalsHome := self.Terminal() && p.Site != self.Home()
-	if !p.Site.Valid() || p.Site == self || self == 0 || notTerminalsHome {
+	if !p.Site.Valid() || p.Site == self || self == 0 || (self.Terminal() && p.Site.Terminal()) {
 		return bad("bad_peer", "another site has a number of 1 to %d that is not ours", fusion.MaxSite)
 	}
 	if err := checkName("site's name", p.Name); err != nil {

@@ -142,7 +142,7 @@ func (c *change) checkAlertSender(x alertOp, from fusion.Site) error {
 	if x.Group == 0 {
 		a, there := kv.Get[Alert](c, tAlert.OfID(x.Alert))
 		itsOwn := x.Unit.Site() == from && (a.Unit.Site() == from || a.Unit.Undialled() == x.Unit.Undialled())
-		if there && !a.callsInvolve(from) && !itsOwn && !c.aboveOrBelow(from) { // newForeignAlert checks new ones
+		if there && !a.callsInvolve(from) && !itsOwn && !c.aboveOrBelow(from) && !c.mayHaveHosted(a, from) { // newForeignAlert checks new ones
 			return fusion.E(fusion.NotAllowed, "not_shared", "site %d has nothing to do with alert %s", from, x.Alert)
 		}
 		return nil

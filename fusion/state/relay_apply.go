@@ -186,6 +186,9 @@ func (c *change) takeMessage(x messageOp, o *op.Op, _ uint64) error {
 	if c.assumeParties(x, o); !kv.Has(c, tUnit.Of(m.From)) {
 		return errWaits{unitRef(m.From)}
 	}
+	if err := c.addressOurDutyRoom(&m, o.Origin); err != nil {
+		return err
+	}
 	if err := c.checkAddressedToUs(m, o.Origin); err != nil && !c.passOnForeign(&m, o.Origin) {
 		return err
 	}
@@ -295,7 +298,8 @@ func (c *change) takeReceipt(x receiptOp, o *op.Op, _ uint64) error {
 	if !there {
 		return errWaits{messageRef(x.Message)}
 	}
-	if err := c.checkSentTo(m, x.Recipient, o.Origin); err != nil && !terminal {
+	var err error
+	if x.Recipient, err = c.farReader(m, x.Recipient, o.Origin); err != nil && !terminal {
 		return err
 	}
 	r, _ := kv.Get[Receipt](c, receiptKey(x.Message, x.Recipient))

@@ -26,6 +26,9 @@ func (d onOp[T]) rule() opRule {
 	r := opRule{payload: reflect.TypeFor[T](), brings: d.brings, vital: d.vital}
 	r.run = func(c *change, o *op.Op, seq uint64) error {
 		handle := d.fromSite
+		if c.isFromGuest(o) && o.Type != op.AlertChanged && o.Type != op.MessageSent {
+			return fusion.E(fusion.NotAllowed, "not_its_home", "terminal %s belongs to another site", o.Origin.Unit())
+		}
 		if o.Origin.Terminal() {
 			handle = d.fromTerminal
 		} else if c.isTerminal() {

@@ -37,6 +37,9 @@ func (c *change) checkTerminal(p Peer, self fusion.Site) error {
 	if !p.Site.Terminal() {
 		return nil
 	}
+	if p.IsGuest() && c.clusterReached(GuestsSince) {
+		return c.checkGuest(p)
+	}
 	if p.Site.Home() != self || len(p.Addresses) > 0 || len(p.Via) > 0 {
 		return bad("bad_peer", "terminal %s belongs to site %d, and is not called", p.Site.Unit(), p.Site.Home())
 	}
@@ -73,7 +76,7 @@ func (c *change) greetTerminal(unit fusion.Number) {
 func (c *change) terminals() (out []fusion.Number) {
 	// A terminal is a peer under its unit's number. Those begin at LocalNumbers, above all numbers of sites.
 	kv.Each(c, tPeer.Key(), tPeer.Of(fusion.LocalNumbers), ascending, func(_ kv.Key, p Peer) bool {
-		if p.enrolled() {
+		if p.enrolled() && !p.IsGuest() && p.Site.Home() == c.self().Number {
 			out = append(out, p.Site.Unit())
 		}
 		return true
@@ -83,8 +86,8 @@ func (c *change) terminals() (out []fusion.Number) {
 
 // isOurTerminal reports whether a unit is one of our terminals. In a terminal's own record none is.
 func (c *change) isOurTerminal(unit fusion.Number) bool {
-	p := c.peerOf(unit.Terminal())
-	return p.enrolled()
+	p := c.neighbour(unit.Terminal())
+	return p.enrolled() && !p.IsGuest()
 }
 
 // terminalsReached returns the terminals that numbers reach, directly or as members of groups.
@@ -98,6 +101,9 @@ func (c *change) terminalsReached(to []fusion.Number) []fusion.Number {
 				break
 			}
 		}
+	}
+	if c.clusterReached(GuestsSince) { // a guest gets only what is for itself
+		out = append(out, slices.DeleteFunc(slices.Clone(to), func(n fusion.Number) bool { return !c.hostsTerminal(n) })...)
 	}
 	return out
 }
@@ -127,7 +133,7 @@ func (c *change) mailTerminals(m Message) {
 
 // receiptToTerminal sends a terminal the receipt of a message that it wrote.
 func (c *change) receiptToTerminal(m Message, r Receipt) {
-	if ours := c.isOurTerminal(m.From); !ours || r.Recipient == m.From || r.State < Delivered {
+	if ours := c.isOurTerminal(m.From) || c.hostsTerminal(m.From); !ours || r.Recipient == m.From || r.State < Delivered {
 		return
 	}
 	c.sendReceipt(m, r, m.From.Terminal())
@@ -205,6 +211,9 @@ func (c *change) postForTerminal(x messageOp, o *op.Op, _ uint64) error {
 	if err := checkOwnUnit(x.From, o); err != nil {
 		return err
 	}
+	if c.isFromGuest(o) {
+		return c.messageOfGuest(x, o)
+	}
 	m := Message{ID: o.ID, From: x.From, To: x.To, Text: x.Text, Attachments: x.Attachments, Precedence: o.Level(), Lifetime: int(o.Lifetime), Sign: x.Sign,
 		Exercise: o.Exercise, HLC: o.HLC, At: Millis(o.At), Verdict: c.verdict()}
 	files := func(m Message) error { return c.expectFiles(m, o.Origin) }
@@ -269,6 +278,9 @@ func (c *change) alertOfTerminal(x alertOp, o *op.Op, _ uint64) error {
 	if err := checkOwnUnit(x.Unit, o); err != nil {
 		return err
 	}
+	if c.isFromGuest(o) {
+		return c.alertOfGuest(x, o)
+	}
 	if x.Alert != o.ID {
 		return bad("bad_id", "an alert's ID is its request ID")
 	}
@@ -290,7 +302,7 @@ func (c *change) fixOfTerminal(x fixOp, o *op.Op, _ uint64) error {
 
 // tellRefused tells a terminal that its op was refused, and why: the person who wrote it must know.
 func (c *change) tellRefused(o *op.Op, refusal *fusion.Error) {
-	if !o.Origin.Terminal() {
+	if !o.Origin.Terminal() || c.isFromGuest(o) { // its home may still accept the op
 		return
 	}
 	level := max(o.Precedence, uint8(fusion.Immediate)) // at most immediate: larger is less urgent

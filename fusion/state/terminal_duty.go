@@ -98,6 +98,9 @@ func (c *change) signAsDutyRoom(message fusion.ID) {
 
 // checkTerminalRecipient returns why a recipient can't get the message of a terminal or a phone, or nil.
 func (c *change) checkTerminalRecipient(from, to fusion.Number) error {
+	if c.mayWriteToFarDutyRoom(from, to) {
+		return nil
+	}
 	if kindOf(c, to) == "" {
 		return c.unknownRecipient(to)
 	}

@@ -105,6 +105,11 @@ func (v *View) TreeMember(s fusion.Site) (tree.Identity, error) {
 	return kv.Ask(v.r, func(r kv.Source) tree.Identity { return memberOf(r, s) })
 }
 
+// TreeEntry returns what the tree says of a site. It is zero if the tree lacks the site.
+func (v *View) TreeEntry(s fusion.Site) (tree.Entry, error) {
+	return kv.Ask(v.r, func(r kv.Source) tree.Entry { return entryOf(r, treeOf(r), s) })
+}
+
 // farSites returns the members of our tree that this site has no record of: all but itself and its neighbours.
 func farSites(r kv.Source) tree.Set {
 	members := treeOf(r).Members
@@ -119,12 +124,15 @@ func farSites(r kv.Source) tree.Set {
 	return members.Minus(near)
 }
 
-// peerOf returns another site: a neighbour, which is enrolled here, or else a member of the tree. Only a
-// neighbour has an authority and addresses.
+// peerOf returns another site: a neighbour, which is enrolled here, or else a member of the tree or its
+// terminal. Only a neighbour has an authority and addresses.
 func peerOf(r kv.Source, s fusion.Site) Peer {
 	p, isNeighbour := kv.Get[Peer](r, tPeer.OfSite(s))
-	if isNeighbour || s.Terminal() || !kv.Has(r, treeKey()) {
+	if isNeighbour || !kv.Has(r, treeKey()) {
 		return p
+	}
+	if s.Terminal() {
+		return guestOf(r, s)
 	}
 	self, _ := kv.Get[Site](r, tSite.Key())
 	if t := treeOf(r); t.Members.Has(s) && s != self.Number {

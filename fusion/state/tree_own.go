@@ -90,7 +90,7 @@ func ownRoll(r kv.Source, key op.Key) (roll, old tree.Roll, inTree bool) {
 	old, near := rollOf(r, self.Number), neighbours(r)
 	roll = tree.Roll{
 		Self:     tree.Entry{Identity: id, Name: self.Name, Code: place.Code, Version: clusterVersion(r)},
-		Children: ownChildren(r, id, old, near), Revoked: revocationsAt(r, ownRevocationsKey()),
+		Children: fitTerminals(ownChildren(r, id, old, near)), Revoked: revocationsAt(r, ownRevocationsKey()),
 		Incarnation: self.Incarnation, Backup: int64(restore.Backup),
 	}
 	if i := slices.IndexFunc(near, func(p Peer) bool { return p.Site == place.Parent }); i >= 0 {
@@ -104,6 +104,7 @@ func ownRoll(r kv.Source, key op.Key) (roll, old tree.Roll, inTree bool) {
 		}
 	}
 	addReach(r, &roll)
+	roll.Self.Terminals = ownTerminals(r)
 	moved := old.Self.Site != 0 && old.Parent != roll.Parent
 	roll.Public = old.Public || len(roll.Children) > 0 || len(near) > 1 || moved || restored
 	hasPlace := old.Self.Site != 0 || roll.Parent.Site != 0 || len(roll.Children) > 0

@@ -77,11 +77,11 @@ func (a *adoption) revokerOf(id tree.Identity) tree.Identity {
 func (a *adoption) followUninvited() {
 	for _, p := range kv.List[Peer](a, tPeer.Key()) {
 		switch {
-		case !p.Uninvited || p.enrolled() == a.built.Certifies(p.identity()):
+		case !p.Uninvited || p.enrolled() == a.certifies(p):
 		case p.enrolled():
 			a.cutOut(p)
 			a.appendAudit(Audit{By: "system", Action: "peer.cut", Target: siteName(p.Site), Result: "ok"})
-		default:
+		case !p.IsGuest(): // a guest comes again by itself
 			p.Cut, p.Since = 0, a.at()
 			a.savePeer(p)
 			a.tellRelease([]fusion.Site{p.Site})
@@ -89,6 +89,13 @@ func (a *adoption) followUninvited() {
 			a.appendAudit(Audit{By: "system", Action: "peer.set", Target: siteName(p.Site), Result: "ok"})
 		}
 	}
+}
+
+func (a *adoption) certifies(p Peer) bool {
+	if p.IsGuest() {
+		return slices.Equal(guestOf(a, p.Site).Key, p.Key)
+	}
+	return a.built.Certifies(p.identity())
 }
 
 // warnNewServers sends the warnings in force, which count as sent to the servers that had these numbers before.

@@ -3,6 +3,7 @@ package internet
 import (
 	"bufio"
 	"encoding/binary"
+	"reflect"
 	"slices"
 	"time"
 
@@ -10,6 +11,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/nodes/clocks"
+	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
@@ -30,6 +32,8 @@ const (
 type Greeting struct {
 	Addresses []string       `cbor:"1,keyasint,omitempty"` // of its node ports
 	Clock     clocks.Reading `cbor:"2,keyasint"`
+	// Outlook is only for field terminals.
+	Outlook *tree.Outlook `cbor:"3,keyasint,omitempty"`
 }
 
 // Greeter makes and takes greetings.
@@ -102,12 +106,20 @@ func (g *greetings) next(in note) (out note) {
 		out.Asks, g.askedAt = true, now
 	}
 	if in.Asks {
-		g.told, g.toldAt = g.greeter.Greeting(), now
+		g.told, g.toldAt = g.greeting(), now
 		out.Answer = &g.told
-	} else if !g.toldAt.IsZero() && g.greeter.Greeting().differsFrom(g.told, now.Sub(g.toldAt)) {
+	} else if !g.toldAt.IsZero() && g.greeting().differsFrom(g.told, now.Sub(g.toldAt)) {
 		out.News, g.toldAt = true, time.Time{}
 	}
 	return out
+}
+
+func (g *greetings) greeting() Greeting {
+	x := g.greeter.Greeting()
+	if !g.link.peer.Site.Terminal() {
+		x.Outlook = nil
+	}
+	return x
 }
 
 func (g Greeting) differsFrom(old Greeting, age time.Duration) bool {
@@ -117,7 +129,7 @@ func (g Greeting) differsFrom(old Greeting, age time.Duration) bool {
 	}
 	old.Clock.Time, old.Clock.Stepped = g.Clock.Time, g.Clock.Stepped
 	return max(jump, -jump, stepped, -stepped) > clockStep || g.Clock != old.Clock ||
-		!slices.Equal(g.Addresses, old.Addresses)
+		!slices.Equal(g.Addresses, old.Addresses) || !reflect.DeepEqual(g.Outlook, old.Outlook)
 }
 
 func writeNote(stream *quic.Stream, n note) error {

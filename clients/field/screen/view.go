@@ -73,6 +73,9 @@ func (m *Model) top() []string {
 			link = m.texts.link + " " + l.Bearer
 		}
 	}
+	if s.Host != nil {
+		link = fmt.Sprintf(m.texts.hosted, sanitize(s.Host.Name))
+	}
 	words = append(words, link)
 	if s.Home.Waiting > 0 {
 		words = append(words, fmt.Sprintf(m.texts.waits, s.Home.Waiting))

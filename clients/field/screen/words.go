@@ -14,6 +14,7 @@ type catalog struct {
 	dutyRoom, leftGroup, passedOn, lost, order, unsigned, howToSign                                  string
 	signedHere, signedAtHome, marked, nothingToMark, inExercise, exerciseOver                        string
 	takenOver, notTakenOver, hasReport, howToRead, later, moreLater, stands                          string
+	hosted                                                                                           string
 	reasons                                                                                          map[string]string
 	where                                                                                            map[field.Where]string
 	receipt                                                                                          map[state.ReceiptState]string
@@ -42,6 +43,7 @@ func inChinese() *catalog {
 		exerciseOver:  "演练已结束",
 		inExercise:    "演练中：发出的都标为演练，真实险情请写明“不是演练” · %s",
 		dutyRoom:      "值班室",
+		hosted:        "本站连不上，由%s代收",
 		leftGroup:     "本机已不在 %s，现在发往 %s",
 		passedOn:      "已转值班室",
 		lost:          "上一条消息没有人收到。紧急时请按两次 F4。",
@@ -87,6 +89,7 @@ func inEnglish() *catalog {
 		exerciseOver:  "the exercise has ended",
 		inExercise:    "EXERCISE: all you send is marked. If it is real, say so · %s",
 		dutyRoom:      "duty room",
+		hosted:        "%s stands in for the home site",
 		leftGroup:     "No longer in %s: now writing to %s",
 		passedOn:      "passed to the duty room",
 		lost:          "Nobody got your last message. In an emergency press F4 twice.",

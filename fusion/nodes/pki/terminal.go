@@ -68,6 +68,21 @@ func (c Credential) card(a *Authority) (Card, error) {
 	return Card{Site: c.Unit.Terminal(), Name: c.Name, CA: a.Root().Raw, Key: key.Public().(ed25519.PublicKey), Box: box.PublicKey().Bytes()}, nil
 }
 
+// Card returns the card that the terminal shows to other members of the tree, and the key that signs for it.
+func (c Credential) Card() (string, ed25519.PrivateKey, error) {
+	a, err := c.Authority()
+	if err != nil {
+		return "", nil, err
+	}
+	card, cardErr := c.card(a)
+	key, err := a.LetterKey()
+	if err = errors.Join(cardErr, err); err != nil {
+		return "", nil, err
+	}
+	text, err := card.Write(key)
+	return text, key, err
+}
+
 // ReadCredential parses a credential from JSON, and checks that it is complete.
 func ReadCredential(data []byte) (c Credential, err error) {
 	if len(data) > maxCredential {

@@ -38,6 +38,8 @@ type Entry struct {
 	Version uint32 `cbor:"5,keyasint,omitempty"`
 	// Box is its X25519 key for thin links and files, from cluster version 11 on.
 	Box Key `cbor:"6,keyasint,omitzero"`
+	// Terminals are its field terminals, from the same version on.
+	Terminals Terminals `cbor:"7,keyasint,omitzero" json:"-"`
 }
 
 // Revocation cuts a key out of the tree.

@@ -41,6 +41,23 @@ func (t *Tree) Subtree(top fusion.Site, among Set) (sites Set) {
 	return sites
 }
 
+// LevelsBelow returns the members below a site, as many whole levels as have at most so many sites together.
+func (t *Tree) LevelsBelow(top fusion.Site, most int) (sites Set) {
+	for level := SetOf(top); !level.Empty(); sites = sites.Or(level) {
+		above := level
+		level = Set{}
+		for s := range t.Members.All() {
+			if above.Has(t.Parents.Get(s)) {
+				level.Add(s)
+			}
+		}
+		if sites.Len()+level.Len() > most {
+			break
+		}
+	}
+	return sites
+}
+
 // Subtrees returns some sites together with all below them.
 func (t *Tree) Subtrees(tops Set) Set {
 	if tops.Empty() {

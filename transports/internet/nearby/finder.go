@@ -19,6 +19,7 @@ const (
 	announceEvery = 2 * time.Second
 	heardFor      = 4 * announceEvery // an address is forgotten after so long without an announcement
 	maxAddresses  = 8                 // of one site
+	maxUnproved   = 16                // sites, if signatures can't be checked
 	checksASecond = 500               // signatures; a flood takes no more of the processor
 )
 
@@ -40,9 +41,9 @@ func (c Settings) Check(listen string) error {
 type Config struct {
 	Settings
 	Self     fusion.Site
-	Key      ed25519.PrivateKey
+	Key      ed25519.PrivateKey                  // nil: nothing is announced
 	NodePort netip.AddrPort                      // where the node listens
-	KeyOf    func(fusion.Site) ed25519.PublicKey // nil for a site that is no member
+	KeyOf    func(fusion.Site) ed25519.PublicKey // returns nil for a site that is no member; nil: the keys aren't known
 	Log      *slog.Logger
 }
 
@@ -69,7 +70,7 @@ func New(c Config) *Finder {
 func (f *Finder) hear(packet []byte, network netip.Prefix, now time.Time) {
 	a, ok := parse(packet)
 	if !ok || a.site == f.cfg.Self || !network.Contains(a.at.Addr()) || !f.checks.AllowN(now, 1) ||
-		!isSignedBy(f.cfg.KeyOf(a.site), packet) {
+		(f.cfg.KeyOf != nil && !isSignedBy(f.cfg.KeyOf(a.site), packet)) {
 		return
 	}
 	f.mu.Lock()
@@ -77,7 +78,7 @@ func (f *Finder) hear(packet []byte, network netip.Prefix, now time.Time) {
 	known := f.heard[a.site]
 	if i := slices.IndexFunc(known, func(s sighting) bool { return s.at == a.at }); i >= 0 {
 		known[i].last = now
-	} else if len(known) < maxAddresses {
+	} else if len(known) < maxAddresses && (f.cfg.KeyOf != nil || len(f.heard) < maxUnproved) {
 		f.heard[a.site] = append(known, sighting{a.at, now})
 	}
 }

@@ -86,7 +86,7 @@ func listen(ctx context.Context, at netip.AddrPort) (*net.UDPConn, error) {
 
 func (f *Finder) announce(conn *net.UDPConn, own netip.Prefix) {
 	listensAt := f.cfg.NodePort.Addr().Unmap()
-	if conn != nil && (listensAt.IsUnspecified() || listensAt == own.Addr()) {
+	if conn != nil && f.cfg.Key != nil && (listensAt.IsUnspecified() || listensAt == own.Addr()) {
 		packet := announcement{f.cfg.Self, netip.AddrPortFrom(own.Addr(), f.cfg.NodePort.Port())}.sign(f.cfg.Key)
 		_, _ = conn.WriteToUDPAddrPort(packet, f.broadcast(own)) // fails while the interface is down
 	}
