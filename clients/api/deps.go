@@ -28,6 +28,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/people/presence"
 	"github.com/guantong-net/guantong/fusion/plan"
+	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/storage/files"
 	"github.com/guantong-net/guantong/fusion/switchboard"
@@ -130,17 +131,19 @@ type Deps struct {
 	Media     participant.Media // answers offers for speech
 	Video     *video.Switch     // forwards pictures
 	Pictures  pictures.Media    // answers offers for them
-	Files     Files
-	Maps      *basemap.Library
-	Journal   Journal
-	FloorLog  *journal.FloorLog // nil: exports have no floor events
-	Hasher    *identity.Hasher
-	Sessions  *identity.Sessions
-	Throttle  *identity.Throttle
-	Presence  *presence.Board
-	Phones    *gossip.Phones // nil: this is the only node
-	Push      Push           // nil: the site sends no push messages
-	Texters   Texters        // nil: no texts for enrolments
+	// AskSources asks other sites for their sources. It may be nil.
+	AskSources func(tree.Set)
+	Files      Files
+	Maps       *basemap.Library
+	Journal    Journal
+	FloorLog   *journal.FloorLog // nil: exports have no floor events
+	Hasher     *identity.Hasher
+	Sessions   *identity.Sessions
+	Throttle   *identity.Throttle
+	Presence   *presence.Board
+	Phones     *gossip.Phones // nil: this is the only node
+	Push       Push           // nil: the site sends no push messages
+	Texters    Texters        // nil: no texts for enrolments
 	// Texted is delivery.Live.Texted. It may be nil.
 	Texted  func(message fusion.ID, unit fusion.Number) (left, ended bool)
 	Ringing Ringing // nil: no telephone rings for a silent page

@@ -1,18 +1,27 @@
 package api
 
 import (
+	"cmp"
 	"net/http"
+	"strconv"
+	"strings"
 
 	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/dispatch/calls"
+	"github.com/guantong-net/guantong/fusion/relay/tree"
+	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/video"
+	"github.com/guantong-net/guantong/fusion/video/remote"
 )
 
 func (s *Server) videoSubject() subject {
 	return subject{
 		routes: []route{
-			{pattern: "GET /video/sources", handler: answer(s.listSources),
-				summary: "The cameras, screens and drones that you may watch."},
+			{pattern: "GET /video/sources", handler: answer(s.listSources), query: "sites",
+				summary: "The cameras, screens and drones that you may watch. This asks the nearest levels below, up to " +
+					"64 sites, and up to 64 further `sites`, separated by commas. Their sources follow within a round " +
+					"trip, and stay listed for 3 minutes or while somebody watches."},
 			{pattern: "POST /whip", handler: upload(mediaSDP, stream(raw{http.StatusCreated, mediaSDP}, s.whip)),
 				limit: offerLimit, query: "name kind groups",
 				summary: "Send video by WHIP (RFC 9725). It is a source until the session ends, and the same unit " +
@@ -37,6 +46,9 @@ func (s *Server) videoSubject() subject {
 
 func (s *Server) listSources(r *http.Request) (page[wire.VideoSource], error) {
 	vis, err := s.dispatch.Viewer.Now(actorOf(r))
+	if err == nil {
+		err = s.askForSources(r)
+	}
 	if err != nil {
 		return page[wire.VideoSource]{}, err
 	}
@@ -47,6 +59,28 @@ func (s *Server) listSources(r *http.Request) (page[wire.VideoSource], error) {
 		}
 	}
 	return pageOf(list), nil
+}
+
+// askForSources asks the sites that a request names, and the nearest ones below.
+func (s *Server) askForSources(r *http.Request) error {
+	var named tree.Set
+	for text := range strings.FieldsFuncSeq(r.URL.Query().Get("sites"), func(c rune) bool { return c == ',' }) {
+		n, err := strconv.ParseUint(text, 10, 16)
+		if named.Add(fusion.Site(n)); err != nil || named.Len() > remote.MaxAsk {
+			return bad("bad_query", "sites= lists at most %d numbers of sites, separated by commas", remote.MaxAsk)
+		}
+	}
+	if s.deps.AskSources == nil {
+		return nil
+	}
+	return s.deps.Record.View(func(v *state.View) error {
+		site, err := v.Site()
+		t, treeErr := v.Tree()
+		if err = cmp.Or(err, treeErr); err == nil {
+			s.deps.AskSources(t.LevelsBelow(site.Number, remote.MaxAsk).Or(named.And(t.Members)))
+		}
+		return err
+	})
 }
 
 // videoOf turns a source's description into the form for clients.

@@ -73,7 +73,8 @@ func (s *server) openConsole(ctx context.Context) error {
 		Throttle: identity.NewThrottle(identity.ThrottleConfig{Now: time.Now}),
 		Talks:    conversations{s.speech.talks, s.people.directory}, Media: s.speech.openSpeech,
 		Desk: siteCalls{s.telephony.calls, &s.telephony}, Registrations: s.telephony.telephones.All,
-		Video: s.pictures.video, Pictures: s.pictures.openPictures, Recordings: s.pictures.videoRecorder,
+		AskSources: s.pictures.askForSources,
+		Video:      s.pictures.video, Pictures: s.pictures.openPictures, Recordings: s.pictures.videoRecorder,
 		Player: s.pictures.player,
 
 		RollCalls: rollCalls{s.orders.rollCalls, s.orders.giver}, Orders: s.orders.giver, Backlog: s.orders.giver,

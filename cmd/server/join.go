@@ -16,11 +16,11 @@ func (s *server) join() {
 		wantsCodec2: s.equipment.wantsCodec2, noteFloor: s.orders.noteFloor,
 		callToConference: s.telephony.callToConference, conferenceSites: s.links.conferenceSites}
 	s.pictures = sitePictures{core: c, nodes: &s.nodes, storage: &s.storage, people: &s.people,
-		speech: &s.speech}
+		speech: &s.speech, watching: s.links.watching}
 	s.telephony = telephony{core: c, nodes: &s.nodes, people: &s.people, help: &s.help, speech: &s.speech,
-		equipment: &s.equipment}
+		equipment: &s.equipment, bridge: s.links.bridge, storeFile: s.pictures.storeClip}
 	s.links = siteLinks{core: c, clock: &s.clock, nodes: &s.nodes, storage: &s.storage, people: &s.people,
-		help: &s.help, speech: &s.speech, pictures: &s.pictures, equipment: &s.equipment}
+		help: &s.help, speech: &s.speech, pictures: &s.pictures, telephony: &s.telephony, equipment: &s.equipment}
 	s.enrolment = siteEnrolment{core: c, nodes: &s.nodes, links: &s.links}
 	s.equipment = equipment{core: c, clock: &s.clock, nodes: &s.nodes, people: &s.people, help: &s.help,
 		speech: &s.speech, pictures: &s.pictures, telephony: &s.telephony, links: &s.links, warnings: &s.warnings,

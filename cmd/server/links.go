@@ -29,6 +29,7 @@ type siteLinks struct {
 	help      *helpCalls
 	speech    *siteSpeech
 	pictures  *sitePictures
+	telephony *telephony
 	equipment *equipment
 
 	relay            *relay.Relay       // nil: no other sites
@@ -51,15 +52,17 @@ func (s *siteLinks) openRelay(context.Context) error {
 	}
 	s.incarnationGuard, s.nearby = s.newIncarnationGuard(), s.newFinder(signingKey)
 	s.linkErrors = overview.NewLinkErrors(s.cfg.Node, s.nodes.topics(), s.log)
-	var linksTopic *live.Topic // set below: the topic and the intersite bridge refer to each other
+	var linksTopic, tiesTopic *live.Topic // set below: the topics and the intersite bridge refer to each other
 	s.intersite = intersite.New(intersite.Config{
 		Self: s.cfg.Site.Number, Node: s.cfg.Node, Tell: func(m []byte) { linksTopic.Broadcast(m) },
 		Talks: s.speech.talks, Shared: s.people.directory.SharedWith,
 		Holders: s.people.directory.Holders, Map: s.people.directory.Map, Name: s.data.SiteName,
 		Codec2: s.speech.codec2Decoder(), Log: s.log,
-		Beside: intersiteVideo{s.pictures.remoteVideo}, // pictures use the bandwidth that speech leaves
+		Beside:  intersiteVideo{s.pictures.remoteVideo}, // pictures use the bandwidth that speech leaves
+		Watched: s.pictures.remoteVideo.Watched, Calls: s.telephony.ties, Pass: func(d []byte) { tiesTopic.Broadcast(d) },
 	})
 	linksTopic = s.nodes.link.Topic("links", s.intersite.Nodes())
+	tiesTopic = s.nodes.link.Topic("ties", s.intersite.Passed())
 	boxKey, err := s.data.Authority.BoxKey() // the keys of thin bearers are derived from it
 	if err != nil {
 		return err

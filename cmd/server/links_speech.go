@@ -9,6 +9,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/sketch"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/talk/branch"
+	"github.com/guantong-net/guantong/fusion/talk/intersite"
 	"github.com/guantong-net/guantong/fusion/voice/codec2"
 )
 
@@ -19,6 +21,12 @@ func (s *siteLinks) conferenceSites(group fusion.Number) map[fusion.Site]bool {
 	}
 	return s.intersite.Partners(group)
 }
+
+// bridge returns nil if the site has no node port.
+func (s *siteLinks) bridge() *intersite.Bridge { return s.intersite }
+
+// watching returns whose cameras are asked for across each link.
+func (s *siteLinks) watching() branch.Watching { return s.intersite.Watching() }
 
 // sendSketches sends recorded speech at a very low bit rate to sites that only thin bearers reach.
 func (s *siteLinks) sendSketches(ctx context.Context) error {

@@ -93,6 +93,7 @@ func (s *server) laterParts() []part {
 		{speechStage, "remote video", s.pictures.remoteVideo.Run, hasLink},
 		{speechStage, "relay", s.links.runRelay, hasRelay},
 		{speechStage, "intersite", s.links.intersite.Run, hasRelay},
+		{speechStage, "tie lines", s.telephony.ties.Run, hasRelay},
 		{speechStage, "sites", s.links.sites.Run, hasRelay},
 		{speechStage, "sketches", s.links.sendSketches, hasRelay},
 

@@ -12,6 +12,7 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/talk/branch"
 	"github.com/guantong-net/guantong/fusion/video"
 	"github.com/guantong-net/guantong/fusion/video/clips"
 	"github.com/guantong-net/guantong/fusion/video/recorder"
@@ -25,6 +26,8 @@ type sitePictures struct {
 	storage *storage
 	people  *people
 	speech  *siteSpeech
+
+	watching func() branch.Watching
 
 	video         *video.Switch
 	videoRecorder *recorder.Recorder // records video

@@ -6,15 +6,26 @@ import (
 	"github.com/guantong-net/guantong/cluster/live"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/bearer"
+	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/talk/intersite"
 	"github.com/guantong-net/guantong/fusion/video/remote"
 )
 
 // openRemoteVideo exchanges pictures with other nodes and sites. It needs the node port.
 func (s *sitePictures) openRemoteVideo() {
-	if s.nodes.port != nil {
-		s.remoteVideo = remote.New(remote.Config{Self: s.cfg.Site.Number, Switch: s.video,
-			Shared: s.people.directory.Pictures, Shown: s.speech.conferences.Shows, Log: s.log})
+	if s.nodes.port == nil {
+		return
+	}
+	d := s.people.directory
+	s.remoteVideo = remote.New(remote.Config{Self: s.cfg.Site.Number, Switch: s.video, Shared: d.Pictures,
+		Shown: s.speech.conferences.Shows, Enrolled: d.Enrolled, Watching: s.watching,
+		Has: func(n fusion.Number) bool { _, ok := d.Group(n); return ok }, Log: s.log})
+}
+
+// askForSources is the API's AskSources.
+func (s *sitePictures) askForSources(sites tree.Set) {
+	if s.remoteVideo != nil {
+		s.remoteVideo.Ask(sites)
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/tls"
+	"io"
 	"net"
 	"net/netip"
 	"path/filepath"
@@ -13,9 +14,12 @@ import (
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/cluster/overview"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/storage/sealed"
 	"github.com/guantong-net/guantong/fusion/switchboard"
 	"github.com/guantong-net/guantong/fusion/switchboard/budget"
+	"github.com/guantong-net/guantong/fusion/switchboard/tie"
+	"github.com/guantong-net/guantong/fusion/talk/intersite"
 	"github.com/guantong-net/guantong/transports/telephone"
 	"github.com/guantong-net/guantong/transports/telephone/standing"
 )
@@ -29,9 +33,13 @@ type telephony struct {
 	speech    *siteSpeech
 	equipment *equipment
 
+	bridge    func() *intersite.Bridge
+	storeFile func(ctx context.Context, name, kind string, r io.Reader) (state.Attachment, error)
+
 	callLog     *switchboard.Log
 	switchboard *switchboard.Switchboard
 	calls       *switchboard.Site // calls of all nodes
+	ties        *tie.Lines        // to the other sites of the tree
 	sip         *telephone.Server
 	lines       *standing.Lines
 	telephones  *overview.Telephones

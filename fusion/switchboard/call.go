@@ -83,7 +83,7 @@ func (c Call) record(now time.Time) state.CallRecord {
 		r.Result = "missed"
 	case c.Cause == BusyHere:
 		r.Result = "busy"
-	case c.Cause == Failed || c.Cause == NotFound || c.Cause == Overloaded:
+	case c.Cause == Failed || c.Cause == NotFound || c.Cause == Overloaded || (c.Cause == NoWay && c.From.Site == 0):
 		r.Result = "failed"
 	case c.Cause == Refused || c.Cause == NotAllowed:
 		r.Result = "refused"
@@ -94,11 +94,11 @@ func (c Call) record(now time.Time) state.CallRecord {
 }
 
 // brokeOff reports whether a call has ended before its caller may have finished: on hold, after the dispatcher's
-// page had gone, or with its node.
+// page had gone, or with its node or link.
 func (c Call) brokeOff() bool {
 	forDispatchers := c.From.Trunk != "" || c.Position != 0
-	lostWithNode := c.Status == StatusAnswered && c.Cause == NodeLost && forDispatchers
-	return c.Status == StatusHeld || c.unheard || lostWithNode
+	lost := c.Status == StatusAnswered && (c.Cause == NodeLost || c.Cause == NoWay) && forDispatchers
+	return c.Status == StatusHeld || c.unheard || lost
 }
 
 // liveCall is a call with everything that serves it. The switchboard's lock guards it.
@@ -126,6 +126,8 @@ type liveCall struct {
 
 	adopted bool  // it was taken over from a node that is gone
 	robot   Robot // serves the call instead of a console, or nil
+
+	voicemail *voicemailSeat // nil unless the caller is leaving a message
 
 	trunk       string   // by which it was last dialled
 	foundNoLine bool     // that trunk was full
@@ -176,7 +178,7 @@ func (c *liveCall) takeoverState() string {
 	if c.adopting {
 		return c.Carried
 	}
-	if c.robot != nil { // it ends with this node, and the line would hear only silence
+	if c.robot != nil || c.voicemail != nil { // it ends with this node, and the line would hear only silence
 		return ""
 	}
 	all := c.parties()

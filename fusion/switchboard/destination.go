@@ -17,6 +17,9 @@ func (s *Switchboard) destination(dialled string) destination {
 		return destination{kind: ToEmergency, digits: digits, trunks: trunks}
 	}
 	kind, n, ok := s.deps.Directory.Resolve(dialled)
+	if far := s.farNumber(dialled); far != 0 && (kind == ToUnit || isDutyRoom(far)) {
+		return destination{kind: ToSite, number: far}
+	}
 	if !ok || n.Undialled() { // an outside number may have the same digits
 		return destination{}
 	}
@@ -44,6 +47,9 @@ func (s *Switchboard) consoleDestination(n fusion.Number, digits string) destina
 		return s.destination(n.String())
 	}
 	kind, _, ok := s.deps.Directory.Resolve(n.String())
+	if (kind == ToUnit || (!ok && !s.isEmergency(n.String()))) && s.atOtherSite(n) {
+		return destination{kind: ToSite, number: n}
+	}
 	if !ok {
 		return s.destination(n.String()) // emergency numbers may have five digits, too
 	}

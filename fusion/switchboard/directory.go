@@ -17,6 +17,7 @@ const (
 	ToUnit               // a person or telephone of this site
 	ToPosition           // the queue of a position
 	ToEmergency          // an emergency number outside
+	ToSite               // the duty room, a position or a person of another site
 )
 
 // toUnknown is the kind of digits that are no number of this site. They may be an outside number.

@@ -55,6 +55,9 @@ func (s *Switchboard) Place(by User, req CallRequest) (call Call, err error) {
 		if d.kind == ToEmergency {
 			req.To, req.Digits = 0, d.digits
 		}
+		if d.kind == ToSite && (req.Group != 0 || req.RollCall || by.Name == "system") {
+			d.kind = ToUnit // only people use tie lines, and only for a conversation of two
+		}
 		if err = s.checkRequest(by, req, d); err != nil {
 			return
 		}
@@ -69,6 +72,11 @@ func (s *Switchboard) Place(by User, req CallRequest) (call Call, err error) {
 			return
 		}
 		c.Position = by.Position
+		if d.kind == ToSite {
+			s.ringTie(c)
+			s.setStatus(c, StatusDialling)
+			return
+		}
 		s.setStatus(c, StatusDialling)
 		s.setTimeout(c, s.cfg.Unanswered, func() { s.finish(c, NoAnswer) })
 		if req.Digits != "" || s.deps.Dialler.Registered(req.To) {
@@ -118,6 +126,8 @@ func (s *Switchboard) checkRequest(by User, req CallRequest, d destination) erro
 		return fusion.E(fusion.CutOff, "trunk", "no trunk leads outside")
 	case d.kind == ToEmergency, d.kind == ToPosition && req.Group == 0:
 		return nil
+	case d.kind == ToSite:
+		return s.deps.Ties.Check(d.number.Site())
 	case req.To != 0 && d.kind != ToUnit:
 		return fusion.E(fusion.BadRequest, "whom", "%s is not a unit", req.To)
 	case (req.To == 0) == (req.Digits == ""): // neither or both
@@ -307,6 +317,9 @@ func (s *Switchboard) Admit(id fusion.ID, by User, group fusion.Number) error {
 		if p == nil {
 			return fusion.E(fusion.Conflict, "call_state", "the call has no telephone line")
 		}
+		if err := s.checkTieInGroup(p, group); err != nil {
+			return err
+		}
 		opt := s.callOptions(p)
 		if c.By == "" {
 			c.By, c.ByUnit = by.Name, by.Unit
@@ -423,6 +436,9 @@ func (s *Switchboard) checkTransferTarget(p *party, d destination, to TransferTo
 	if d.kind == ToUnit && !s.deps.Dialler.Registered(to.Number) && !s.hasPage(to.Number) {
 		return fusion.E(fusion.Busy, "not_reachable", "%s is not reachable now", to.Number)
 	}
+	if d.kind == ToSite {
+		return s.deps.Ties.Check(d.number.Site())
+	}
 	if to.Number != 0 && to.Number == p.line.Unit() {
 		return fusion.E(fusion.BadRequest, "yourself", "%s is the one who is transferred", to.Number)
 	}
@@ -452,6 +468,10 @@ func (s *Switchboard) handOn(c *liveCall, p *party, by User, d destination, to T
 	c.To, c.Digits, c.returnTo = to.Number, to.Digits, returnTo
 	s.setStatus(c, StatusRinging)
 	s.setTimeout(c, s.cfg.Unanswered, func() { s.handleUnanswered(c, NoAnswer) })
+	if d.kind == ToSite {
+		s.ringTie(c)
+		return
+	}
 	if to.Digits != "" || s.deps.Dialler.Registered(to.Number) {
 		s.ring(c, Target{Unit: to.Number, Digits: to.Digits, Trunk: to.Trunk, From: s.callerID(c)}, func(l *party) {
 			c.called = l

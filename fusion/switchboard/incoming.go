@@ -2,6 +2,7 @@ package switchboard
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -23,6 +24,10 @@ func (s *Switchboard) Incoming(line Line, digits string) {
 		}
 		c := s.newCall(from, StatusRinging)
 		c.calling = s.addLine(c, line)
+		if from.Site != 0 {
+			s.handleTie(c, digits)
+			return
+		}
 		if fromOutside := from.Unit == 0; fromOutside {
 			s.handleOutside(c, digits)
 			return
@@ -79,10 +84,17 @@ func (s *Switchboard) handleInside(c *liveCall, digits string) {
 		s.enqueueIfRoom(c, d.number)
 	case ToUnit:
 		s.toUnit(c, d.number)
+	case ToSite:
+		s.toSite(c, d.number)
 	default:
 		if number, ok := s.pickUpCode(c.From.Unit, digits); ok {
 			c.Digits = digits
 			s.pickUp(c, number)
+			return
+		}
+		_, leadsOutside := s.deps.Directory.Class(c.From.Unit).match(digits)
+		if far := s.farNumber(digits); far != 0 && !leadsOutside {
+			s.toSite(c, far)
 			return
 		}
 		s.callOutside(c, digits)
@@ -297,7 +309,9 @@ func (s *Switchboard) handleUnanswered(c *liveCall, cause Cause) {
 		return
 	}
 	if c.returnTo == 0 { // no position to return to
-		s.finish(c, cause)
+		if cause != NoWay || !s.offerVoicemail(c) {
+			s.finish(c, cause)
+		}
 		return
 	}
 	for _, p := range c.parties() {
@@ -312,6 +326,9 @@ func (s *Switchboard) handleUnanswered(c *liveCall, cause Cause) {
 }
 
 func causeOf(err error) Cause {
+	if errors.Is(err, ErrNoWay) {
+		return NoWay
+	}
 	switch fusion.FaultOf(err) {
 	case fusion.NotFound:
 		return NotFound

@@ -118,6 +118,9 @@ func (s *Switchboard) findLine(c *liveCall) (freed bool, err error) {
 
 // dial waits for the line if one has just been freed.
 func (s *Switchboard) dial(ctx context.Context, to Target, freed bool) (Line, error) {
+	if to.tieFrom != nil {
+		return s.deps.Ties.Dial(to.Unit, *to.tieFrom)
+	}
 	for try := 1; ; try++ {
 		if freed {
 			jobs.Pause(ctx, releaseTime)

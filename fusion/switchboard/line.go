@@ -16,6 +16,9 @@ type Caller struct {
 	Addr   string        // network address, for the audit log
 
 	Withheld bool `json:",omitempty"` // only we and emergency services may see the number
+
+	Site     fusion.Site `json:",omitempty"` // for a tie line: the other site, which vouches for Unit
+	Exercise string      `json:",omitempty"` // for a tie line: the call's exercise there
 }
 
 // Cause says why a line ended or was refused. Transports translate it (SIP: 200 BYE, 486, 480, 403, 404, 488,
@@ -36,6 +39,7 @@ const (
 	Moved      Cause = "moved"     // another node has the line now; the far end isn't told
 	Forwarded  Cause = "forwarded" // the far end was forwarded to another number (Forwarder)
 	Elsewhere  Cause = "elsewhere" // somebody else has taken the call
+	NoWay      Cause = "no_way"    // no link carries speech to the other site
 )
 
 // Tone is what a line hears while it is in no conversation.
@@ -50,6 +54,8 @@ const (
 	OnHold      Tone = "on_hold"      // 通话已保持，请稍候 (on hold, please wait)
 	NotInGroup  Tone = "not_in_group" // 您无权加入该通话组 (you may not join this group)
 	GroupJoined Tone = "group_joined" // 已加入通话组，按星号键讲话，按井号键释放 (* to talk, # to release)
+
+	LeaveMessage Tone = "leave_message" // 到对方站点的链路不通，请留言 (no link leads there; leave a message)
 
 	// InExercise is heard even if somebody talks, and the next prompt waits for its end.
 	InExercise Tone = "exercise" // 这是演练 (this is an exercise)
@@ -118,6 +124,8 @@ type Target struct {
 	Patient bool   // it may ring without a time limit
 	// Automatic says that no person makes the call, so it mustn't take a trunk's last line.
 	Automatic bool
+
+	tieFrom *Caller // the caller, if Unit is at another site
 }
 
 // Incoming gets every new call from the transports. It must not block. It refuses a call with line.Hang.

@@ -63,6 +63,7 @@ type Deps struct {
 	Dialler   Dialler
 	Directory Directory
 	Fence     Fence // nil: there are no exercises
+	Ties      Ties  // nil: there are no other sites
 	Log       *slog.Logger
 	NewID     func() fusion.ID
 	Record    func(state.CallRecord) // stores a call's record; it may take its time
@@ -73,6 +74,9 @@ type Deps struct {
 
 	// Abandoned is told of a telephone's emergency call that ended unanswered. It may be nil, and must not wait.
 	Abandoned func(Call)
+
+	// Voicemail sends a message to a site that couldn't be called. It may take its time, and may be nil.
+	Voicemail func(Voicemail)
 
 	// TakeUp takes over a line of a node that is gone, with the result of its Carrier. It returns the line
 	// once the far end has agreed. If it is nil, lines end with their node.
@@ -114,6 +118,9 @@ type earlyEvents struct {
 func New(cfg Config, d Deps) *Switchboard {
 	if d.Fence == nil {
 		d.Fence = noFence{}
+	}
+	if d.Ties == nil {
+		d.Ties = noTies{}
 	}
 	s := &Switchboard{
 		cfg: cfg.withDefaults(), deps: d, calls: make(map[fusion.ID]*liveCall), lines: make(map[Line]*party),
@@ -270,6 +277,7 @@ func (s *Switchboard) nextPhase(c *liveCall) {
 	}
 	c.timer, c.consoleCheck, c.greetingTimer = nil, nil, nil
 	s.leaveEmergencyQueue(c, false)
+	s.sendVoicemail(c)
 	c.phase++
 }
 
@@ -277,6 +285,9 @@ func (s *Switchboard) nextPhase(c *liveCall) {
 func (s *Switchboard) finish(c *liveCall, cause Cause) {
 	if c.Status == StatusEnded {
 		return
+	}
+	if c.voicemail != nil {
+		cause = NoWay // however the caller has ended the recording
 	}
 	s.nextPhase(c)
 	c.Cause = cause

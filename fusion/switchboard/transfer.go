@@ -70,7 +70,7 @@ func (s *Switchboard) transfer(p *party, digits string) error {
 	if err := s.checkTransferTarget(other, d, to); err != nil {
 		return err
 	}
-	if d.kind != ToUnit { // a position or an emergency number: the call waits there, and never returns
+	if d.kind != ToUnit && d.kind != ToSite { // a position or an emergency number: the call waits there, and never returns
 		tellReferrer(p, Normal)
 		s.handOn(c, other, User{}, d, to)
 		return nil

@@ -16,6 +16,7 @@ import (
 // Times and limits of a source.
 const (
 	linger             = 5 * time.Second         // how long it runs on without viewers
+	restartTime        = 100 * time.Millisecond  // the same after View.Release, since a new view may follow at once
 	minKeyRequestEvery = 500 * time.Millisecond  // shortest time between two requests for a key frame
 	maxKeyAge          = 2 * time.Second         // a kept key frame older than this isn't used for a new still
 	viewerKeyEvery     = 2500 * time.Millisecond // how often one viewer may ask for a key frame
@@ -37,6 +38,7 @@ type Source struct {
 	origin       Origin
 	alwaysOn     bool // the Origin sends even without viewers (interface Brought)
 	stats        *counters
+	passing      atomic.Bool // a copy of info.Passing
 	hasListeners atomic.Bool // somebody listens to its sound; changed with mu held
 
 	mu             sync.Mutex // also held while an Outlet delivers
@@ -97,6 +99,7 @@ func (s *Source) Change(info Info) {
 	info.ID = s.id
 	codecChanged := info.Codec != s.info.Codec
 	s.info = info
+	s.passing.Store(info.Passing)
 	if codecChanged {
 		s.dropKept()
 		s.endIncompatibleViews()

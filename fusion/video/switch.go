@@ -90,7 +90,7 @@ func (sw *Switch) Add(info Info, origin Origin) (*Source, error) {
 		return nil, fusion.E(fusion.BadRequest, "source_without_id", "")
 	}
 	if _, borrowed := origin.(Borrowed); !borrowed {
-		if old := sw.Source(info.ID); old != nil {
+		if old := sw.find(info.ID); old != nil {
 			if _, borrowed := old.origin.(Borrowed); borrowed {
 				old.Remove()
 			}
@@ -98,6 +98,7 @@ func (sw *Switch) Add(info Info, origin Origin) (*Source, error) {
 	}
 	s := &Source{videoSwitch: sw, id: info.ID, origin: origin, stats: &sw.stats, info: info}
 	_, s.alwaysOn = origin.(Brought) // a Brought origin sends even without viewers
+	s.passing.Store(info.Passing)
 	sw.mu.Lock()
 	_, taken := sw.sources[info.ID]
 	full := len(sw.sources) >= MaxSources
@@ -138,6 +139,16 @@ func (sw *Switch) changed() {
 
 // Source returns a source, or nil if there is none.
 func (sw *Switch) Source(id fusion.ID) *Source {
+	if s := sw.find(id); s != nil && !s.passing.Load() {
+		return s
+	}
+	return nil
+}
+
+// Holds reports whether a source is still in the switch.
+func (sw *Switch) Holds(s *Source) bool { return s != nil && sw.find(s.id) == s }
+
+func (sw *Switch) find(id fusion.ID) *Source {
 	sw.mu.Lock()
 	defer sw.mu.Unlock()
 	return sw.sources[id]
@@ -152,12 +163,17 @@ func (sw *Switch) Origin(id fusion.ID) Origin {
 	return nil
 }
 
-// List describes all sources, sorted by folder and name.
-func (sw *Switch) List() []Info {
-	var list []Info
+// All describes the sources in no order, also those that only pass.
+func (sw *Switch) All() (list []Info) {
 	for _, s := range sw.all() {
 		list = append(list, s.Info())
 	}
+	return list
+}
+
+// List describes the sources, sorted by folder and name.
+func (sw *Switch) List() []Info {
+	list := slices.DeleteFunc(sw.All(), func(i Info) bool { return i.Passing })
 	slices.SortFunc(list, func(a, b Info) int {
 		return cmp.Or(cmp.Compare(a.Folder, b.Folder), cmp.Compare(a.Name, b.Name), slices.Compare(a.ID[:], b.ID[:]))
 	})
@@ -188,7 +204,7 @@ func (sw *Switch) WatchLayer(id fusion.ID, sink Sink, layer uint8, bps uint64, m
 }
 
 func (sw *Switch) addView(id fusion.ID, v *View) (*View, error) {
-	s := sw.Source(id)
+	s := sw.find(id)
 	if s == nil {
 		return nil, fusion.E(fusion.NotFound, "source_unknown", "")
 	}

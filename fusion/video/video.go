@@ -66,6 +66,8 @@ type Info struct {
 	Online    bool   // it can be started
 	Powers    Power  // what it can do besides showing pictures
 	SteeredBy string // the user who steers it now, or empty
+	// Passing says that this site only passes the source on. Switch.List and Switch.Source leave it out.
+	Passing bool
 }
 
 // Kind is the kind of a source, by which the console groups them.

@@ -132,6 +132,18 @@ func (v *View) Close() {
 	v.source.endView(v, "closed")
 }
 
+// Release is Close for another switch, which has waited for viewers itself. A Borrowed source doesn't wait again, or
+// the waits would add up along a chain of sites.
+func (v *View) Release() {
+	s := v.source
+	s.mu.Lock()
+	defer s.unlock()
+	s.endView(v, "closed")
+	if _, borrowed := s.origin.(Borrowed); borrowed && len(s.views) == 0 {
+		s.unwatchedSince = s.now().Add(restartTime - linger)
+	}
+}
+
 // findSent finds a packet that the viewer was sent, with the viewer's timestamp. mapping says how the
 // packet was renumbered; its time is the offset from the source's timestamps to the viewer's.
 func (v *View) findSent(viewerSeq uint16) (Packet, bool) {

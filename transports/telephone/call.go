@@ -346,7 +346,7 @@ func codeOf(cause switchboard.Cause) (int, string) {
 		return 403, "Forbidden"
 	case switchboard.NotFound:
 		return 404, "Not Found"
-	case switchboard.Overloaded:
+	case switchboard.Overloaded, switchboard.NoWay:
 		return 503, "Service Unavailable"
 	case switchboard.Failed:
 		return 500, "Server Internal Error"

@@ -42,6 +42,8 @@ func toneClip(t switchboard.Tone) (c clip, loop, ok bool) {
 		return clip{prompt: "trunk_busy", pause: 4 * time.Second}, true, true
 	case switchboard.OnHold:
 		return clip{prompt: "on_hold", pause: 10 * time.Second}, true, true
+	case switchboard.LeaveMessage:
+		return clip{prompt: "leave_message"}, false, true
 	case switchboard.NotInGroup:
 		return clip{prompt: "not_in_group"}, false, true
 	case switchboard.GroupJoined:

@@ -69,5 +69,10 @@ func (d *Dialling) MayPlace(by *dispatch.Actor, p Placing) error {
 	if p.Group != 0 {
 		return by.Need(identity.AdmitCall)
 	}
+	if by.Unit.SelfNamed && p.To.Site() != by.Unit.Number.Site() && p.To != 0 {
+		if _, known := state.Find(d.Record, (*state.View).Unit, p.To); !known {
+			return fusion.E(fusion.NotAllowed, "self_named", "until a dispatcher vouches for you, you call no other site")
+		}
+	}
 	return d.Record.View(func(v *state.View) error { return v.MayContact(by.Unit, p.To) })
 }

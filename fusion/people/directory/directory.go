@@ -45,6 +45,7 @@ type cache struct {
 	groups          map[fusion.Number]talk.GroupConfig
 	shared          map[fusion.Site][]fusion.Number // the groups shared with each site
 	conferenceSites map[fusion.Number][]fusion.Site // the other sites in each conference, by its group
+	enrolled        map[fusion.Site]bool            // the neighbours that weren't cut out
 	speechMap       branch.Map
 	exerciseName    string
 	presentExercise state.Exercise
@@ -105,6 +106,7 @@ func readCache(v *state.View) (*cache, error) {
 	for _, p := range peers {
 		active[p.Site] = p.Cut == 0 // it hasn't been cut out of the network
 	}
+	c.enrolled = active
 	return c, errors.Join(c.addSharedGroups(v, site.Number, list, active), c.addConferenceSites(v, active),
 		c.addMap(v, site.Number, active))
 }
@@ -149,6 +151,9 @@ func (c *cache) addSharedGroups(v *state.View, self fusion.Site, groups []state.
 
 // SharedWith returns the groups that this site shares with a neighbour, or the neighbour with it.
 func (d *Directory) SharedWith(s fusion.Site) []fusion.Number { return d.cache.Load().shared[s] }
+
+// Enrolled reports whether a site is a neighbour.
+func (d *Directory) Enrolled(s fusion.Site) bool { return d.cache.Load().enrolled[s] }
 
 // Holders returns the other sites that take part in a conference, whether or not they are neighbours.
 func (d *Directory) Holders(group fusion.Number) []fusion.Site {

@@ -23,6 +23,8 @@ type Interest struct {
 	// Passes says that the sender doesn't share the group. The answer then has its Definition.
 	Passes     bool       `cbor:"6,keyasint,omitempty"`
 	Definition Definition `cbor:"7,keyasint,omitzero"`
+	// Watches are the sites on the receiver's side whose cameras in the group the sender's side asks for.
+	Watches Sites `cbor:"8,keyasint,omitzero"`
 }
 
 // Valid reports whether an Interest from outside is within its limits.

@@ -1,6 +1,9 @@
 package branch
 
 import (
+	"cmp"
+	"slices"
+
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/tree"
 )
@@ -39,16 +42,43 @@ func (m *Map) upstream(home, top fusion.Site, live tree.Set) fusion.Site {
 	switch {
 	case home == m.Self:
 		return 0
-	case live.Has(home) && (!reached || !live.Has(next)):
-		return home
-	case reached:
-		return next
+	case reached || live.Has(home):
+		return cmp.Or(m.LiveWay(home, live), next)
 	case top != m.Self:
 		return m.Routes.Next.Get(top)
 	case !m.Routes.Fast.Has(next): // the link may be back already, or carry speech although it is thin
 		return next
 	}
 	return 0
+}
+
+// LiveWay returns the neighbour through which speech reaches a site, or 0. live is as for upstream.
+func (m *Map) LiveWay(to fusion.Site, live tree.Set) fusion.Site {
+	if next := m.Routes.Next.Get(to); m.Routes.Fast.Has(to) && live.Has(next) {
+		return next
+	}
+	if live.Has(to) {
+		return to
+	}
+	way := m.treeWay(to)
+	if dead := slices.Index(way, m.Routes.Next.Get(to)); dead >= 0 && m.Routes.Fast.Has(to) {
+		if i := slices.IndexFunc(way[dead:], live.Has); i >= 0 { // an extra link leads past the dead site
+			return way[dead+i]
+		}
+	}
+	return 0
+}
+
+// treeWay lists the sites on the way along the tree to another one, which is the last.
+func (m *Map) treeWay(to fusion.Site) []fusion.Site {
+	up, down := append([]fusion.Site{m.Self}, m.Tree.Above(m.Self)...), append([]fusion.Site{to}, m.Tree.Above(to)...)
+	for i, s := range up {
+		if turn := slices.Index(down, s); turn >= 0 {
+			slices.Reverse(down[:turn])
+			return slices.Concat(up[1:i+1], down[:turn])
+		}
+	}
+	return nil
 }
 
 // behind returns the sites for which a neighbour may join: its subtree, and those whose way here may lead

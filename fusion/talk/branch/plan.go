@@ -19,6 +19,7 @@ type Heard struct {
 	Live      tree.Set // the neighbours that answer
 	Paired    tree.Set // those of them that are outside the tree; this site states their interests for them
 	TooThin   tree.Set // those of them whose link has no room for speech
+	Watched   tree.Set // the sites whose cameras people here ask for
 }
 
 // Branch is one group on the link to one neighbour.
@@ -38,6 +39,8 @@ type Plan struct {
 	Present  map[fusion.Number]tree.Set   // the sites that are connected to each conference
 	Hearing  map[fusion.Number]int        // the listeners beyond all branches of each group
 	TooThin  tree.Set                     // as in Heard
+	Live     tree.Set                     // the neighbours that answer, with room for speech
+	Watching Watching
 }
 
 // Planner makes a site's plans, one at a time. The zero value is ready for use.
@@ -54,7 +57,8 @@ func (p *Planner) Plan(m *Map, heard Heard) *Plan {
 		p.m, p.top, p.behind = m, m.top(), make(map[fusion.Site]tree.Set)
 	}
 	plan := &Plan{Branches: make(map[fusion.Site]map[fusion.Number]*Branch), Hearing: make(map[fusion.Number]int),
-		Passing: make(map[fusion.Number]Definition), Present: make(map[fusion.Number]tree.Set), TooThin: heard.TooThin}
+		Passing: make(map[fusion.Number]Definition), Present: make(map[fusion.Number]tree.Set), TooThin: heard.TooThin,
+		Live: heard.Live.Minus(heard.TooThin), Watching: newWatching()}
 	numbers := slices.AppendSeq(slices.Collect(maps.Keys(m.Groups)), maps.Keys(heard.Interests))
 	slices.Sort(numbers)
 	unanswered := make(map[fusion.Site]int)
@@ -73,6 +77,7 @@ func (p *Planner) Plan(m *Map, heard Heard) *Plan {
 			}
 		}
 		plan.add(n, g, heard.Paired)
+		plan.addWatches(m, n, g, heard)
 	}
 	p.passing = plan.Passing
 	return plan

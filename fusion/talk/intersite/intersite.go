@@ -44,8 +44,11 @@ type Config struct {
 	Node string // this node's ID
 	// Tell sends a message to the other nodes of this site, in order and without blocking. They pass it to
 	// Nodes.Hear. It is nil if there are no other nodes.
-	Tell  func(message []byte)
+	Tell func(message []byte)
+	// Pass does the same for Passed.Hear.
+	Pass  func(datagram []byte)
 	Talks Talks
+	Calls Calls // may be nil
 	// Map returns the tree of sites: the same pointer until something changes. It must not block. If it is nil,
 	// there is no tree.
 	Map func() *branch.Map
@@ -55,7 +58,9 @@ type Config struct {
 	// It is nil without conferences.
 	Holders func(group fusion.Number) []fusion.Site
 	Name    func(fusion.Site) string
-	Beside  Rider         // uses the bandwidth that speech leaves; may be nil
+	Beside  Rider // uses the bandwidth that speech leaves; may be nil
+	// Watched returns the sites whose cameras people at this node ask for. It must not block, and may be nil.
+	Watched func() tree.Set
 	Beat    time.Duration // time between messages while speech may cross; default 500 ms
 	// A neighbour that wasn't heard for so long is gone; a little longer on a slow link; default 1.5 s.
 	Quiet time.Duration
@@ -82,6 +87,7 @@ type Bridge struct {
 
 	plan             atomic.Pointer[branch.Plan]
 	audience         atomic.Pointer[interests] // this node's listeners
+	watched          atomic.Pointer[tree.Set]  // see Config.Watched
 	disputed         atomic.Pointer[tree.Set]  // the neighbours whose links say different things
 	planWake         chan struct{}
 	planStale        atomic.Bool
@@ -100,10 +106,14 @@ func New(cfg Config) *Bridge {
 		noTree := new(branch.Map)
 		cfg.Map = func() *branch.Map { return noTree }
 	}
+	if cfg.Watched == nil {
+		cfg.Watched = func() tree.Set { return tree.Set{} }
+	}
 	b := &Bridge{cfg: cfg, sessions: make(map[*session]bool), nodeLinks: make(map[string][]linkInfo),
 		planWake: make(chan struct{}, 1)}
 	b.plan.Store(new(branch.Plan))
 	b.audience.Store(new(interests))
+	b.watched.Store(new(tree.Set))
 	b.disputed.Store(new(tree.Set))
 	return b
 }
@@ -166,6 +176,9 @@ func (b *Bridge) handleTalkState(s talk.State) {
 }
 
 func countListeners(s talk.State) int { return max(len(s.Seats)-len(s.Deaf), 0) }
+
+// Watching returns whose cameras are asked for across each link.
+func (b *Bridge) Watching() branch.Watching { return b.plan.Load().Watching }
 
 // Status describes how one link carries speech.
 type Status struct {

@@ -52,6 +52,7 @@ type demand struct {
 	arrival int   // order of arrival
 	rate    int64 // bit/s of its packets as they arrive
 	best    int   // the best rung that it may get
+	isCall  bool  // see Rung
 	rung    int   // the result of assignRungs
 }
 
@@ -75,9 +76,17 @@ func assignRungs(l bearer.Live, lastRung int, bursts []*demand) {
 	for _, d := range bursts[:sendable] {
 		d.rung = d.best
 	}
-	for !fits(l, bursts[:sendable]) {
-		if lowered := stepDown(lastRung, bursts[:sendable]); !lowered {
+	for sendable > 0 && !fits(l, bursts[:sendable]) {
+		if stepDown(lastRung, bursts[:sendable]) {
+			continue
+		}
+		if !slices.ContainsFunc(bursts[:sendable], func(d *demand) bool { return d.isCall }) {
 			break
+		}
+		sendable-- // a call needs more than capacity has counted
+		bursts[sendable].rung = notLive
+		for _, d := range bursts[:sendable] {
+			d.rung = d.best
 		}
 	}
 }
@@ -90,7 +99,7 @@ const maxStreams = 64
 func stepDown(lastRung int, bursts []*demand) bool {
 	var found *demand
 	for _, d := range slices.Backward(bursts) {
-		if d.rung >= lastRung {
+		if d.rung >= lastRung || (d.isCall && d.rung >= int(worstRung)) {
 			continue
 		}
 		if found != nil && d.above(found.rank) {
@@ -122,6 +131,9 @@ func capacity(l bearer.Live, lastRung int) int {
 
 // cost returns the bit rate of a burst on its rung.
 func (d *demand) cost(l bearer.Live) int64 {
+	if d.isCall {
+		return Rung(d.rung).cost(l)
+	}
 	if d.rung == passThrough {
 		return streamRate(l, packTime(l, passThrough), max(d.rate, usualOpusRate))
 	}

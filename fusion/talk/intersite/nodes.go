@@ -19,7 +19,7 @@ type Nodes struct{ bridge *Bridge }
 func (b *Bridge) Nodes() Nodes { return Nodes{b} }
 
 // linkInfo is a link on which a neighbour answers, as its node tells the others. An entry for our own site
-// has that node's listeners as its interests, and its silent neighbours.
+// has that node's listeners as its interests, its silent neighbours, and the sites whose cameras it asks for.
 type linkInfo struct {
 	Site      fusion.Site   `cbor:"1,keyasint"`
 	Delay     time.Duration `cbor:"2,keyasint"`
@@ -30,6 +30,7 @@ type linkInfo struct {
 	Standby   bool          `cbor:"7,keyasint,omitempty"`
 	Silent    []fusion.Site `cbor:"8,keyasint,omitempty"`
 	TooThin   bool          `cbor:"9,keyasint,omitempty"`
+	Watched   tree.Set      `cbor:"10,keyasint,omitzero"`
 
 	node    string
 	number  uint64 // its number at that node
@@ -58,6 +59,8 @@ func (link linkInfo) turn() int {
 	}
 	return 0
 }
+
+func byTurn(a, b linkInfo) int { return cmp.Or(a.turn()-b.turn(), a.compare(b)) }
 
 // maxNodeLinks limits the links that another node may list.
 const maxNodeLinks = 4096
@@ -121,8 +124,9 @@ func (b *Bridge) ownLinks(include func(*session) bool) []linkInfo {
 			list = append(list, link)
 		}
 	}
-	if audience, silent := *b.audience.Load(), b.silentHere(); len(audience) > 0 || !silent.Empty() {
-		list = append(list, linkInfo{Site: b.cfg.Self, Interests: audience, Silent: silent.List()})
+	own := linkInfo{Site: b.cfg.Self, Interests: *b.audience.Load(), Silent: b.silentHere().List(), Watched: *b.watched.Load()}
+	if len(own.Interests) > 0 || len(own.Silent) > 0 || !own.Watched.Empty() {
+		list = append(list, own)
 	}
 	return list
 }
@@ -135,7 +139,7 @@ func (b *Bridge) siteLinks() []linkInfo {
 	for _, links := range b.nodeLinks {
 		list = append(list, links...)
 	}
-	slices.SortFunc(list, func(a, b linkInfo) int { return cmp.Or(a.turn()-b.turn(), a.compare(b)) })
+	slices.SortFunc(list, byTurn)
 	return list
 }
 

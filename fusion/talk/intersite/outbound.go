@@ -37,6 +37,7 @@ type outbound struct {
 	burstCount   int    // how many bursts there were so far
 	byID         map[uint16]*stream
 	bursts       map[fusion.ID]*stream
+	calls        map[callKey]*passingCall
 	now          time.Time // time of the packet being sent
 	settledAt    time.Time
 	speechSentAt time.Time     // when speech was last sent
@@ -74,6 +75,7 @@ func (s *outbound) init(l *session) {
 	s.session, s.budget = l, budget{live: l.live}
 	s.lastRung, s.lastRate, s.riseDelay = lowestOpusRung, usualOpusRate, riseAfter
 	s.byID, s.bursts = make(map[uint16]*stream), make(map[fusion.ID]*stream)
+	s.calls = make(map[callKey]*passingCall)
 	s.settle(l.bridge.cfg.Now())
 }
 
@@ -207,7 +209,7 @@ func (s *outbound) reassign(now time.Time) {
 	s.settledAt = now
 	// extra stands for a burst that might begin next. The real bursts are assigned without it.
 	extra := &demand{rank: rank{precedence: fusion.Routine}, arrival: s.burstCount + 1, rate: s.lastRate}
-	all := []*demand{extra}
+	all := append([]*demand{extra}, s.callDemands(now)...)
 	for _, st := range s.byID {
 		if st.onAir {
 			all = append(all, &st.demand)
@@ -221,6 +223,9 @@ func (s *outbound) reassign(now time.Time) {
 	}
 	for _, st := range s.byID {
 		st.pack.maxHeld = s.packTime(st)
+	}
+	for i, d := range all[1:] { // calls use their rungs as they stand, so the trial must not change them
+		all[1+i] = new(*d)
 	}
 	assignRungs(s.budget.live, s.lastRung, all) // the rung for one more burst
 	s.nextRung.Store(int32(min(extra.rung, s.lastRung)))
@@ -243,7 +248,7 @@ func (s *outbound) packTime(st *stream) time.Duration {
 			return longest
 		}
 	}
-	if st.currentRung != passThrough {
+	if st.currentRung != passThrough || len(s.calls) > 0 {
 		return longest
 	}
 	rate := max(st.rate, usualOpusRate)

@@ -61,6 +61,10 @@ func (p *planning) update() {
 		p.audience.Store(&audience)
 		news = true
 	}
+	if watched := p.cfg.Watched(); watched != *p.watched.Load() {
+		p.watched.Store(&watched)
+		news = true
+	}
 	if news {
 		p.announceLinks()
 	}
@@ -127,6 +131,7 @@ func (b *Bridge) heard(m *branch.Map, links []linkInfo) branch.Heard {
 		}
 		own := link.Site == b.cfg.Self
 		h.Live.Add(link.Site)
+		h.Watched = h.Watched.Or(link.Watched)
 		if !own && !link.InTree {
 			h.Paired.Add(link.Site)
 		}

@@ -76,9 +76,9 @@ func (l *session) beatDue(now time.Time) bool {
 	return l.nextBeat.IsZero() || (l.pace != resting && !l.nextBeat.After(now))
 }
 
-// ridden reports whether pictures were sent lately.
+// ridden reports whether pictures or calls were sent lately.
 func (s *outbound) ridden(now time.Time) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return now.Sub(s.riderMaySendAt) < ridesFor
+	return now.Sub(s.riderMaySendAt) < ridesFor || len(s.calls) > 0
 }

@@ -86,6 +86,11 @@ func (s *outbound) speechOctets() float64 {
 			total += peakRate(streamRate(l, st.pack.maxHeld, rate), st.pack.maxHeld)
 		}
 	}
+	for _, call := range s.calls {
+		if call.rung != notLive {
+			total += call.cost(l)
+		}
+	}
 	return float64(total) / 8 * window.Seconds()
 }
 

@@ -488,6 +488,10 @@ func (l *session) handleDatagram(ctx context.Context, d []byte) {
 		l.malformed.Add(1)
 		return
 	}
+	if isRouted(d) {
+		l.handleRouted(d, now)
+		return
+	}
 	if d[0] != kindControl {
 		l.handleSpeech(d, now)
 		return

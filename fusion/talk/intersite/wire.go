@@ -21,6 +21,9 @@ const (
 	kindMarked       = 3 // the same, after a silence
 	kindCodec2       = 4 // speech in Codec2 at 2400 bit/s; each packet is one frame
 	kindCodec2Marked = 5 // the same, after a silence
+	kindRouted       = 6 // see Routed
+	kindOpens        = 7
+	kindNoWay        = 8
 )
 
 const (

@@ -12,7 +12,7 @@
 // Invariants:
 //   - Nothing here waits for a neighbour, and memory is bounded whatever it sends.
 //   - Streams stay within the Room of the Way, and a key frame is sent as evenly as everything else.
-//   - Another site learns only of sources in groups that it shares, and can offer sources only in those
+//   - Another site learns only of sources in groups that it shares or forwards, and can offer sources only in those
 //     groups.
 //   - Packets are passed on in order. Missing ones stay a gap.
 //   - If a link fails, views don't end. Viewers are told, and pictures continue when a link is back.

@@ -118,7 +118,7 @@ func (o *outbound) applyRequest(old, updated *streamRequest) {
 func (o *outbound) closeViews() {
 	for _, v := range o.views {
 		if v != nil {
-			v.Close()
+			v.Release()
 		}
 	}
 }

@@ -8,7 +8,6 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/jobs"
-	"github.com/guantong-net/guantong/fusion/video"
 )
 
 // How often the lists of sources for the neighbours are updated. A province has thousands of cameras, so this
@@ -36,8 +35,9 @@ func (x *Exchange) runListUpdates(ctx context.Context) {
 
 // updateLists updates the lists if needed.
 func (x *Exchange) updateLists() {
+	x.followRequests()
 	last, now := &x.listing, x.cfg.Now()
-	if now.Sub(last.checkedAt) >= sharingCheckEvery || now.Before(last.checkedAt) {
+	if now.Sub(last.checkedAt) >= sharingCheckEvery || now.Before(last.checkedAt) || x.stale.Load() {
 		last.checkedAt = now
 		shared := make(map[fusion.Site][]fusion.Number)
 		for _, p := range x.allPeers() {
@@ -59,6 +59,7 @@ func (x *Exchange) updateLists() {
 		return
 	}
 	x.stale.Store(false)
+	x.renewRequests()
 	x.makeLists(now)
 	last.madeAt, last.took = now, x.cfg.Now().Sub(now)
 }
@@ -67,33 +68,30 @@ func (x *Exchange) updateLists() {
 func (x *Exchange) makeLists(now time.Time) {
 	x.mu.Lock()
 	from := make(map[fusion.ID]Neighbour, len(x.sources))
-	var unreachable []*remoteSource
+	var due []*remoteSource
 	for id, src := range x.sources {
 		if src.lastSender != nil {
 			from[id] = src.lastSender.neighbour
 		}
-		if src.sender == nil && now.Sub(src.lostAt) >= offlineAfter {
-			unreachable = append(unreachable, src)
+		longLost := src.sender == nil && now.Sub(src.lostAt) >= offlineAfter
+		if longLost || src.passes { // a conference may show it now
+			due = append(due, src)
 		}
 	}
 	peers := slices.Collect(maps.Values(x.peers))
 	x.mu.Unlock()
-	for _, src := range unreachable {
+	for _, src := range due {
 		x.updateSource(src)
 	}
 	if len(peers) == 0 {
 		return
 	}
-	infos := x.cfg.Switch.List()
+	infos := x.cfg.Switch.All()
 	for _, p := range peers {
-		var shared []fusion.Number
-		if p.neighbour.Site != ownSite {
-			shared = x.cfg.Shared(p.neighbour.Site)
-		}
 		entries := make(map[fusion.ID][]byte)
 		for _, info := range infos {
 			sender, isRemote := from[info.ID], x.isRemote(info.ID)
-			if x.mayOffer(p.neighbour, &info, shared, sender, isRemote) {
+			if x.mayOffer(p.neighbour, &info, sender, isRemote) {
 				entries[info.ID] = encodeSource(info, p.ourSources.maxBody)
 			}
 		}
@@ -104,25 +102,8 @@ func (x *Exchange) makeLists(now time.Time) {
 
 // isRemote reports whether a source in the switch comes from a neighbour.
 func (x *Exchange) isRemote(id fusion.ID) bool {
-	_, ok := x.cfg.Switch.Origin(id).(*remoteSource)
-	return ok
-}
-
-// mayOffer reports whether a neighbour may know a source, and strips from info what it may not know or use.
-// Nodes of our site learn all sources except those of other nodes. Another site learns those in groups that
-// it shares. Only a group's home site passes on a third site's source, which prevents loops.
-func (x *Exchange) mayOffer(to Neighbour, info *video.Info, shared []fusion.Number, from Neighbour, isRemote bool) bool {
-	// Any other capability can be used only at the source's own node.
-	info.Powers &= video.Steers | video.Records | video.Sounds | video.Plays | video.Roams
-	if to.Site == ownSite {
-		return !isRemote || from.Site != ownSite
-	}
-	info.Powers &= video.Sounds | video.Roams
-	info.SteeredBy = ""
-	info.Groups = intersect(slices.Concat(info.Groups, x.cfg.Shown(info.ID)), shared)
-	if info.Site != ownSite {
-		info.Groups = slices.DeleteFunc(info.Groups, func(g fusion.Number) bool { return g.Site() != x.cfg.Self })
-	}
-	cameFromThere := info.Site == to.Site || from.Site == to.Site
-	return len(info.Groups) > 0 && !cameFromThere
+	x.mu.Lock()
+	r := x.sources[id]
+	x.mu.Unlock()
+	return r != nil && x.cfg.Switch.Holds(r.pushTarget.Load())
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/bearer"
 	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/fusion/talk/branch"
 	"github.com/guantong-net/guantong/fusion/video"
 )
 
@@ -46,9 +47,15 @@ type Config struct {
 	Shared func(with fusion.Site) []fusion.Number
 	// Further groups that a source is being shown to in a conference (会商); must not block; nil: none.
 	Shown func(source fusion.ID) []fusion.Number
-	Life  uint32 // identifies this run of the process, so that neighbours notice a restart
-	Now   func() time.Time
-	Log   *slog.Logger
+	// What is asked for along the tree; must not block; nil: there is no tree.
+	Watching func() branch.Watching
+	// Whether this site has a group; must not block; nil: it has all.
+	Has func(group fusion.Number) bool
+	// Whether a site is a neighbour; must not block; nil: all are.
+	Enrolled func(fusion.Site) bool
+	Life     uint32 // identifies this run of the process, so that neighbours notice a restart
+	Now      func() time.Time
+	Log      *slog.Logger
 }
 
 // Exchange connects our switch with those of the neighbours. Its methods may be called from any goroutine.
@@ -58,6 +65,8 @@ type Exchange struct {
 	wakeup   chan struct{}
 	stale    atomic.Bool // the lists of sources for the neighbours must be updated
 	encoders encoderCache
+	requests requests
+	watching atomic.Pointer[branch.Watching] // as the offers were last judged
 
 	mu      sync.Mutex
 	peers   map[Neighbour]*peer
@@ -77,11 +86,22 @@ func New(cfg Config) *Exchange {
 	if cfg.Shown == nil {
 		cfg.Shown = func(fusion.ID) []fusion.Number { return nil }
 	}
+	if cfg.Watching == nil {
+		cfg.Watching = func() branch.Watching { return branch.Watching{} }
+	}
+	if cfg.Has == nil {
+		cfg.Has = func(fusion.Number) bool { return true }
+	}
+	if cfg.Enrolled == nil {
+		cfg.Enrolled = func(fusion.Site) bool { return true }
+	}
 	if cfg.Life == 0 {
 		cfg.Life = max(uint32(cfg.Now().UnixMilli()), 1)
 	}
-	return &Exchange{cfg: cfg, wakeup: make(chan struct{}, 1), peers: make(map[Neighbour]*peer),
-		sources: make(map[fusion.ID]*remoteSource)}
+	x := &Exchange{cfg: cfg, wakeup: make(chan struct{}, 1), peers: make(map[Neighbour]*peer),
+		sources: make(map[fusion.ID]*remoteSource), requests: requests{at: make(map[fusion.Site]time.Time)}}
+	x.watching.Store(new(branch.Watching))
+	return x
 }
 
 // idleEvery is the time between two checks when nothing is being sent.

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/video"
 )
 
@@ -23,7 +22,8 @@ const offlineAfter = 5 * time.Minute
 type remoteSource struct {
 	exchange *Exchange
 	id       fusion.ID
-	offers   map[*peer]video.Info
+	offers   map[*peer]offer
+	passes   bool        // see video.Info.Passing
 	site     fusion.Site // the site it belongs to, or ownSite; offers that name another site are ignored
 	// The neighbour that sends the pictures if they are wanted; nil if no offering neighbour is reachable.
 	sender     *peer
@@ -218,7 +218,8 @@ func (r *remoteSource) chooseSite() {
 
 // Ranks of the neighbours that offer a source, best first.
 const (
-	rankOwningSite = iota
+	rankAsked = iota // by the route of speech; an extra link may be dear
+	rankOwningSite
 	rankForwardingSite
 	rankNode // another node of our site
 	rankOffline
@@ -228,6 +229,8 @@ func (r *remoteSource) rank(p *peer) int {
 	switch info := r.offers[p]; {
 	case !info.Online:
 		return rankOffline
+	case info.asked:
+		return rankAsked
 	case p.neighbour.Site != ownSite && p.neighbour.Site == info.Site:
 		return rankOwningSite
 	case p.neighbour.Site != ownSite:
@@ -239,15 +242,18 @@ func (r *remoteSource) rank(p *peer) int {
 // handleOffers takes changes of a neighbour's list of sources. p.controlMu is held.
 func (x *Exchange) handleOffers(p *peer, list []item) {
 	for _, i := range list {
-		info, offered := x.acceptOffer(p, i)
 		x.mu.Lock()
-		r := x.sources[i.Key]
+		r, had := x.sources[i.Key], offer{}
+		if r != nil {
+			had = r.offers[p]
+		}
+		info, offered := x.acceptOffer(p, i, had)
 		switch {
 		case r == nil && !offered:
 			x.mu.Unlock()
 			continue
 		case r == nil:
-			r = &remoteSource{exchange: x, id: i.Key, site: info.Site, offers: make(map[*peer]video.Info)}
+			r = &remoteSource{exchange: x, id: i.Key, site: info.Site, offers: make(map[*peer]offer)}
 			x.sources[i.Key] = r
 		}
 		if offered {
@@ -259,30 +265,6 @@ func (x *Exchange) handleOffers(p *peer, list []item) {
 		x.updateSource(r)
 	}
 	x.Changed()
-}
-
-// acceptOffer reads a neighbour's description of a source, and whether to accept it. Another site may offer
-// sources only in groups shared with it. For a third site's source, the neighbour must be the groups' home,
-// since only a group's home site passes such sources on.
-func (x *Exchange) acceptOffer(p *peer, i item) (video.Info, bool) {
-	var s sourceInfo
-	if len(i.Body) == 0 || command.UnmarshalLoose(i.Body, &s) != nil {
-		return video.Info{}, false
-	}
-	info := s.info(i.Key)
-	if p.neighbour.Site == ownSite {
-		return info, true
-	}
-	info.Site = cmp.Or(info.Site, p.neighbour.Site)
-	info.Groups = intersect(info.Groups, x.cfg.Shared(p.neighbour.Site))
-	if info.Site != p.neighbour.Site {
-		info.Groups = slices.DeleteFunc(info.Groups, func(g fusion.Number) bool { return g.Site() != p.neighbour.Site })
-	}
-	return info, len(info.Groups) > 0 && info.Site != x.cfg.Self
-}
-
-func intersect(a, b []fusion.Number) []fusion.Number {
-	return slices.DeleteFunc(slices.Clone(a), func(n fusion.Number) bool { return !slices.Contains(b, n) })
 }
 
 // updateAllSources chooses the sender of each source again.
@@ -315,14 +297,7 @@ func (x *Exchange) updateSource(r *remoteSource) {
 		r.sender = best
 		r.restartStream()
 	}
-	// Use the last sender's description, or else any offer that names the source's site.
-	info, known := r.offers[r.lastSender]
-	for _, other := range r.offers {
-		found := known && info.Site == r.site
-		if other.Site == r.site && !found {
-			info, known = other, true
-		}
-	}
+	info, known := r.describe()
 	upstream := r.upstream
 	if best == nil {
 		upstream = video.Shown{Step: video.Nothing, Why: video.LinkLost}
@@ -336,14 +311,37 @@ func (x *Exchange) updateSource(r *remoteSource) {
 		r.removeLocked()
 		return
 	}
+	info.Passing = x.onlyPasses(info)
+	x.mu.Lock()
+	r.passes = info.Passing
+	x.mu.Unlock()
 	r.updateSwitch(info, upstream)
+}
+
+// describe returns the last sender's description, or else any that names the source's site. It has the groups of
+// all offers, since each link brings only those that cross it. Exchange.mu is held.
+func (r *remoteSource) describe() (info video.Info, known bool) {
+	var groups []fusion.Number
+	for p, o := range r.offers {
+		if o.Site != r.site {
+			continue
+		}
+		if groups = append(groups, o.Groups...); !known || p == r.lastSender {
+			info, known = o.Info, true
+		}
+	}
+	if len(r.offers) > 1 {
+		slices.Sort(groups)
+		info.Groups = slices.Compact(groups)
+	}
+	return info, known
 }
 
 // updateSwitch updates the source in the switch. r.updateMu is held.
 func (r *remoteSource) updateSwitch(info video.Info, upstream video.Shown) {
 	info.Codec = cmp.Or(video.Codec(r.codec.Load()), info.Codec)
 	sw := r.exchange.cfg.Switch
-	if r.source != nil && sw.Source(r.id) != r.source {
+	if r.source != nil && !sw.Holds(r.source) {
 		r.source = nil // a source of this node has replaced it
 	}
 	if r.source == nil {

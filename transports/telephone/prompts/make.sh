@@ -15,6 +15,7 @@ say() {
 say waiting 您好，请稍候，正在为您转接值班席位
 say trunk_busy 线路繁忙，请不要挂机，正在继续为您接通
 say on_hold 通话已保持，请稍候
+say leave_message 到对方的链路不通，请现在留言，说完挂机，链路恢复后送达
 say not_in_group 您无权加入该通话组
 say group_joined 已加入通话组，按星号键讲话，按井号键释放
 say exercise 这是演练
