@@ -5,6 +5,7 @@ import GroupOptions from '../groups/GroupOptions.vue'
 import { exactly, search } from '../record/find'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
+import { useSites } from '../sites/store'
 import { attempt } from '../ui/fault'
 import NameList from '../ui/NameList.vue'
 import { toast } from '../ui/toast'
@@ -29,13 +30,14 @@ onUnmounted(() => { calls.nextIsReal = false })
 /** An emergency number wins over a person here with the same digits. */
 const emergency = computed(() => emergencyNumber(text.value, session.site?.emergency))
 const outside = computed(() => outsideNumber(text.value))
-/** The units and positions that the text may mean. Revoked units count only if nothing else matches. */
+/** The units, positions or duty rooms that the text may mean. Revoked units count only if nothing else matches. */
 const matches = computed(() => {
   if (trunk.value || emergency.value) return []
   const all = [...record.unitList, ...record.positionList]
   const site = session.site?.number ?? 0
-  const exact = exactly(all, text.value, site)
-  const found = exact.length || outside.value ? exact : search(all, text.value, site) // digits are dialled as typed, never completed
+  const exact = exactly([...all, ...useSites().dutyRooms], text.value, site)
+  const partial = () => [all, useSites().dutyRooms].map((list) => search(list, text.value, site)).find((list) => list.length) ?? []
+  const found = exact.length || outside.value ? exact : partial() // digits are dialled as typed, never completed
   const valid = found.filter((o) => !record.units.get(o.number)?.revoked)
   return valid.length ? valid : found
 })

@@ -1,5 +1,6 @@
 import { defineStore } from 'pinia'
 import { computed, reactive, ref, watch } from 'vue'
+import { useCard } from '../card/store'
 import { useFloor } from '../floor/store'
 import { i18n } from '../i18n'
 import { usePeople } from '../people/store'
@@ -8,7 +9,7 @@ import { useSession } from '../session/store'
 import { useRecord } from '../record/store'
 import { dismiss, toast, toasts } from '../ui/toast'
 import { ringWhile } from '../voice/ringer'
-import { all, post } from '../wire/http'
+import { all, post, WireError } from '../wire/http'
 import type { CallInfo, ID, Num, Placing } from '../wire/types'
 import { isMissed, resultOf } from './direction'
 import { CallsHere } from './here'
@@ -87,6 +88,8 @@ export const useCalls = defineStore('calls', () => {
     return betweenOthers ? `${caller} → ${record.nameOf(c.to)}` : caller
   }
 
+  /** No link carries speech to the other site, but a message waits for one. */
+  const offerMessage = (to: Num) => useCard().write(to)
   function applyUpdate(c: CallInfo): void {
     if (c.state === 'ended' && c.cause === 'node_lost' && mine(c)) toast(i18n.global.t('calls.lost'), 'error')
     else if (c.state === 'ended' && live.get(c.id)?.state === 'held' && mine(c)) {
@@ -94,6 +97,7 @@ export const useCalls = defineStore('calls', () => {
     } else if (c.cause === 'failed' && live.get(c.id)?.state === 'answered' && mine(c)) {
       toast(i18n.global.t('calls.dropped', { who: partyOf(c) }), 'error', DROPPED_SHOWN_MS)
     }
+    if (c.cause === 'no_way' && c.to && isMyOutgoing(c) && here.has(c.id)) offerMessage(c.to)
     if (c.state === 'ended') live.delete(c.id)
     else live.set(c.id, c)
     syncAudio(c)
@@ -164,7 +168,10 @@ export const useCalls = defineStore('calls', () => {
   const nextIsReal = ref(false)
   async function place({ real, ...call }: Placing): Promise<CallInfo> {
     const isReal = mayDeclareReal.value && (real || nextIsReal.value || hasRealAlert(call.to))
-    const placed = await here.follow(post<CallInfo>('/calls', isReal ? { ...call, real: true } : call))
+    const placed = await here.follow(post<CallInfo>('/calls', isReal ? { ...call, real: true } : call)).catch((err: unknown) => {
+      if (call.to && !call.group && err instanceof WireError && err.reason === 'no_live_way') offerMessage(call.to)
+      throw err
+    })
     nextIsReal.value = false
     return placed
   }

@@ -3,11 +3,13 @@ import { computed, ref, watch } from 'vue'
 import FoundCard from '../lookup/FoundCard.vue'
 import ThreadView from '../messages/ThreadView.vue'
 import { usePeople } from '../people/store'
+import { isDutyRoom } from '../record/find'
 import { useRecord } from '../record/store'
 import { hasBodyClass, useEvent, useWindow } from '../ui/element'
 import { offerFocus } from '../ui/focus'
 import Icon from '../ui/Icon.vue'
 import { isShown } from '../ui/view'
+import DutyRoomCard from './DutyRoomCard.vue'
 import PersonCard from './PersonCard.vue'
 import { CARD_REM, useCard } from './store'
 
@@ -43,6 +45,7 @@ useEvent('keydown', (e) => {
     </button>
     <PersonCard v-if="person" :person="person" />
     <FoundCard v-else-if="card.found" :person="card.found" />
+    <DutyRoomCard v-else-if="card.number && isDutyRoom(card.number)" :number="card.number" />
     <ThreadView v-else-if="card.number" :number="card.number" />
   </aside>
 </template>

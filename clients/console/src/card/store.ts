@@ -9,7 +9,7 @@ import type { Num } from '../wire/types'
 
 export const CARD_REM = 23
 
-/** The card that is open: a person's, or a group's history. */
+/** The card that is open: a person's, a duty room's, or a group's history. */
 export const useCard = defineStore('card', () => {
   const number = ref<Num>()
   /** A person of a site below, who may have no number. */

@@ -1,13 +1,14 @@
 import { h } from 'vue'
+import { useCard } from '../card/store'
 import { showHealth } from '../health/address'
 import { i18n } from '../i18n'
 import { useMessages } from '../messages/store'
 import { rowOf, type Action, type Matter, type Source } from '../queue/matter'
 import { useQueue } from '../queue/store'
+import { dutyRoomOf } from '../record/find'
 import { useRecord } from '../record/store'
 import { title } from '../situation/words'
 import { useStatus } from '../status/store'
-import { toast } from '../ui/toast'
 import { go } from '../ui/view'
 import { get } from '../wire/http'
 import type { Edits, QueueItem } from '../wire/types'
@@ -17,11 +18,11 @@ import { useSiteNumbers } from './numbers'
 
 const { t } = i18n.global
 
-/** Opens the group that the fewest other sites share with this one. Its messages take any way that is left. */
+/** Opens the group that the fewest other sites share with this one, or else its duty room. Messages take any way that is left. */
 async function writeTo(site: number): Promise<void> {
   const group = (await get<Edits>('/groups/edits')).shared.filter((x) => x.sites.includes(site))
     .sort((a, b) => a.sites.length - b.sites.length || a.group - b.group).at(0)?.group
-  if (!group) { toast(t('links.no_group'), 'warn'); return }
+  if (!group) { useCard().write(dutyRoomOf(site)); return }
   useMessages().writeTo(group)
   go('messages')
 }

@@ -12,7 +12,7 @@ export const zh = {
     left: '还可试：{list}', untried: '{bearer}（未试）', unanswered: '{bearer}（无应答）', stick: '送 U 盘',
     outdated: '读不到链路状态，正在重试', cuts_below: '更下级有 {n} 处通信中断',
     duty_room: '值班室', dial: '拨打', dial_who: '打{who}', write: '发消息', edits: '{n} 项跨站通话组修改待处理', no_number: '本站没有它的电话',
-    no_group: '没有与该站点共用的通话组', ask_parent: '它的上级站点存有其电话',
+    ask_parent: '它的上级站点存有其电话',
   },
 }
 
@@ -32,7 +32,7 @@ export const en: typeof zh = {
     outdated: 'The links can’t be read. Retrying', cuts_below: '1 cut further down | {n} cuts further down',
     duty_room: 'duty room', dial: 'Dial', dial_who: 'Dial {who}', write: 'Write',
     edits: '1 edit of a shared group waits | {n} edits of shared groups wait',
-    no_number: 'No telephone number is known', no_group: 'No group is shared with that site',
+    no_number: 'No telephone number is known',
     ask_parent: 'The site above it has its numbers',
   },
 }

@@ -15,6 +15,7 @@ const props = defineProps<{ person: Found }>()
 const [card, calls, messages, session] = [useCard(), useCalls(), useMessages(), useSession()]
 const { busy, run } = useBusy()
 const dial = (digits: string) => run(() => calls.place({ digits, real: calls.hasRealAlert(props.person.unit) }))
+const call = () => run(async () => calls.place({ to: await adopt(props.person) }))
 async function write(): Promise<void> {
   const { person } = props
   const unit = await adopt(person)
@@ -30,8 +31,11 @@ async function write(): Promise<void> {
     <small class="dim">{{ [...person.path ?? [], ...person.org?.split('/') ?? []].join(' · ') }}</small>
   </header>
   <div class="row ways">
+    <button v-if="person.unit" class="primary" :disabled="busy" data-testid="card-ring" @click="call">
+      <Icon name="phone" /> {{ $t('people.call') }}
+    </button>
     <button
-      v-for="m in person.mobiles" :key="m" class="primary" :disabled="busy || !session.has('dial_out')"
+      v-for="m in person.mobiles" :key="m" :class="{ primary: !person.unit }" :disabled="busy || !session.has('dial_out')"
       :title="$t('people.mobile', { number: m })" data-testid="card-call" @click="dial(m)"
     >
       <Icon name="phone" /> {{ m }}

@@ -20,6 +20,7 @@ import type { Given } from './file'
 import { brought as droppedOrPasted, chosen, pastesFiles } from './file'
 import { useOutsiders } from './outsiders'
 import RealChoice from './RealChoice.vue'
+import RecordKey from './RecordKey.vue'
 import { useMessages } from './store'
 import { upload } from './upload'
 import type { Item } from './writing'
@@ -130,6 +131,7 @@ function paste(e: ClipboardEvent) { if (e.clipboardData && pastesFiles(e.clipboa
         />
         <span class="chip" aria-hidden="true"><Icon name="clip" /> {{ $t('messages.attach') }}</span>
       </label>
+      <RecordKey @recorded="add(chosen([$event]))" />
       <label class="inline">
         {{ $t('precedence.label') }} <select v-model="draft.precedence"><option
           v-for="p in [...precedences].reverse()" :key="p"

@@ -2,10 +2,12 @@
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useAnnotations } from '../annotations/store'
+import { useCard } from '../card/store'
 import { musterBelow } from '../groups/muster'
 import { maintains } from '../health/address'
 import { useMap } from '../map/store'
 import { useMessages } from '../messages/store'
+import { dutyRoomOf } from '../record/find'
 import { useSession } from '../session/store'
 import { useSites } from '../sites/store'
 import { attempt } from '../ui/fault'
@@ -49,6 +51,10 @@ async function writeBelow(): Promise<void> {
         <button v-if="pin" class="plain small pin" :title="$t('network.on_map')" @click="showOnMap">
           <Icon name="place" />
         </button>
+        <button
+          v-if="s.state !== 'here' && sites.members.has(s.site)" class="plain small pin" data-testid="duty-room"
+          @click="useCard().open(dutyRoomOf(s.site))"
+        >{{ $t('links.duty_room') }}</button>
         <button
           v-if="branch.below && (s.below || s.state === 'here') && session.has('patch')"
           class="plain small pin" :disabled="making"

@@ -7,6 +7,7 @@ import { search } from '../record/find'
 import { labelOf } from '../record/label'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
+import { useSites } from '../sites/store'
 import type { Num } from '../wire/types'
 import { picks } from '../ui/enter'
 
@@ -14,7 +15,7 @@ type Kind = 'unit' | 'group' | 'position'
 /** Lets the user search for and pick units, groups or positions. */
 const props = defineProps<{
   modelValue: Num[]; kinds: Kind[]; single?: boolean
-  /** The picked number will be called, so emergency numbers are offered too. */
+  /** The picked number will be called, so emergency numbers and other sites' duty rooms are offered too. */
   calls?: boolean
   /** Also people who are only in the address book. */
   book?: boolean
@@ -33,6 +34,7 @@ const candidates = computed(() => [
   ...(props.kinds.includes('position') ? record.positionList.map((o) => ({ number: o.number, name: o.name, kind: 'position' })) : []),
   ...(props.kinds.includes('group') ? record.groupList.map((o) => ({ number: o.number, name: o.name, kind: 'group' })) : []),
   ...(props.kinds.includes('unit') ? units.value.filter((u) => !u.revoked).map((o) => ({ number: o.number, name: labelOf(o)!, kind: 'unit' })) : []),
+  ...(props.calls ? useSites().dutyRooms.map((o) => ({ ...o, kind: 'position' })) : []),
 ])
 /** The typed emergency number, unless a unit has the same full number: the server would call that unit. */
 const emergency = computed(() => {

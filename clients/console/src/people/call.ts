@@ -3,6 +3,7 @@ import { useCalls } from '../calls/store'
 import { i18n } from '../i18n'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
+import { isElsewhere } from '../sites/person'
 import { attempt } from '../ui/fault'
 import { toast } from '../ui/toast'
 import { WireError } from '../wire/http'
@@ -15,7 +16,7 @@ export async function callPerson(unit: Num, real = false): Promise<void> {
   if (!people.contacts.has(unit) && !people.rings(unit)) await people.loadOne(unit).catch(() => undefined)
   const mobile = useSession().has('dial_out') ? people.mobilesOf(unit).at(0) : undefined
   const isReal = real || calls.nextIsReal || calls.hasRealAlert(unit)
-  if (!mobile || !people.rings(unit)) {
+  if (!mobile || !(people.rings(unit) || isElsewhere(unit))) { // only their own site knows what rings there
     await calls.place({ ...(mobile ? { digits: mobile } : { to: unit }), real: isReal })
     return
   }

@@ -2,6 +2,7 @@ import { defineStore } from 'pinia'
 import { computed, ref, shallowReactive, shallowRef, watchEffect } from 'vue'
 import { stands } from '../groups/orders'
 import { STANDS_MS, askInbox, waitingMessages } from '../record/inbox'
+import { isDutyRoom } from '../record/find'
 import { labelOf } from '../record/label'
 import { Resume } from '../record/resume'
 import { useLink } from '../session/link'
@@ -392,12 +393,13 @@ export const useFeed = defineStore('feed', () => {
   /** A sender's name, with their site unless it is ours. Every site has a 值班员 (duty officer). */
   function senderOf(from: Num | undefined): string {
     const site = otherSite(from ?? 0, unit)
-    return site ? `${siteNames.get(site) ?? words.value.urgent.other_site} ${nameOf(from)}` : nameOf(from)
+    if (!from || !site) return nameOf(from)
+    return `${siteNames.get(site) ?? words.value.urgent.other_site} ${isDutyRoom(from) ? words.value.chat.duty_room : nameOf(from)}`
   }
 
   return {
     groups, units, fixes, messages, alerts, orders, notices, bursts, receipts, heard, since, joinedAt, loaded, exercise, list,
-    conferences, conferenceGroups, attendance, calls, statuses, formerGroups, came, site: ownSite,
+    conferences, conferenceGroups, attendance, calls, statuses, formerGroups, came, siteNames, site: ownSite,
     inbox, loadInbox, loadCallers, loadFixes, loadConference,
     recording, incarnation, dropped, watch, open, save, after, hear, nameOf, senderOf, exerciseOver, wipe, loadGroups, loadSaid,
   }

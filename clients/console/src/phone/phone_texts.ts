@@ -111,7 +111,7 @@ export const zh = {
     duty_room: '值班室', passed_on: '该组已结束或您已不在组内，已转值班室',
   },
   chat: {
-    duty_room: '值班室', back: '返回', history: '本组的消息和讲话', find: '查找', draft: '[草稿]', attach: '照片、录音和快速报告',
+    duty_room: '值班室', back: '返回', history: '本组的消息和讲话', find: '查找会话或其他站点的值班室', draft: '[草稿]', attach: '照片、录音和快速报告',
     earlier: '查看更早的记录', not_loaded: '没有取到，有网络时再点一次', copy_to: (who: string) => `同时发给 ${who}`,
   },
   call: call.zh,
@@ -322,7 +322,7 @@ export const en: typeof zh = {
     duty_room: 'the duty room', passed_on: 'The group has ended, or you have left it. This went to the duty room',
   },
   chat: {
-    duty_room: 'Duty room', back: 'Back', history: 'This group’s messages and speech', find: 'Find', draft: '[Draft]',
+    duty_room: 'Duty room', back: 'Back', history: 'This group’s messages and speech', find: 'Find a chat or a duty room', draft: '[Draft]',
     attach: 'Photos, voice notes and quick reports', earlier: 'Show earlier ones',
     not_loaded: 'Not loaded. Tap again when there is a network', copy_to: (who) => `With a copy to ${who}`,
   },

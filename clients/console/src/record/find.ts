@@ -15,6 +15,8 @@ export const undialled = (n: Num | undefined): boolean => !!n && n > UNDIALLED_B
 /** A site's number 0000, which stands for its duty room. */
 export const dutyRoomOf = (site: number): Num => site * 10000
 
+export const isDutyRoom = (n: Num): boolean => n > 0 && n < 20_000_000 && n % 10000 === 0
+
 /** The site that owns a number or an undialled ID. */
 export const siteOf = (n: Num): number => Math.floor(undialled(n) ? (n - UNDIALLED_BASE) / 1_000_000 : n / 10000)
 

@@ -11,7 +11,7 @@ import { useSession } from '../session/store'
 import { useLink } from '../session/link'
 import { overtakingAlerts } from './behind'
 import { DirectoryChanges } from './directory'
-import { inBook } from './find'
+import { inBook, isDutyRoom, siteOf } from './find'
 import { STANDS_MS, askInbox, waitingMessages, waitsForReader } from './inbox'
 import { labelOf } from './label'
 import { LOAD_AGAIN_MS, failures as runJobs, mayPass as isTransient, type Failure, type Job } from './jobs'
@@ -314,11 +314,15 @@ export const useRecord = defineStore('record', () => {
   const unitList = computed(() => everybody.value.filter((u) => !inBook(u.number)))
   const positionList = computed(() => [...positions.values()].sort((a, b) => a.number - b.number))
 
-  /** The name for any number: a group, unit or position. */
+  /** The names of other sites. The store of sites fills it. */
+  const siteNames = reactive(new Map<number, string>())
+  const dutyRoomName = (n: Num) =>
+    (isDutyRoom(n) && siteNames.has(siteOf(n)) ? i18n.global.t('sites.duty_room', { site: siteNames.get(siteOf(n)) }) : undefined)
+  /** The name for any number: a group, unit, position or duty room. */
   function nameOf(n: Num | undefined): string {
     if (!n) return ''
     return groups.get(n)?.name ?? labelOf(units.get(currentNumber(n)) ?? units.get(n))
-      ?? positions.get(n)?.name ?? formerNames.get(n) ?? String(n)
+      ?? positions.get(n)?.name ?? formerNames.get(n) ?? dutyRoomName(n) ?? String(n)
   }
   /** nameOf for thousands of units at once. It depends on the tables as a whole, not on each entry. */
   function naming(): (n: Num) => string {
@@ -341,7 +345,7 @@ export const useRecord = defineStore('record', () => {
   const patchOf = (group: Num): Patch | undefined => [...patches.values()].find((p) => p.groups.includes(group))
 
   return {
-    statuses,
+    statuses, siteNames,
     groups, units, users, extensions, positions, members, patches, alerts, messages, receipts, bursts, calls, rollcalls, conferences, attendees, minutes,
     contents, carriages, overlays, requests, shared, loaded, failed, behind, groupList, watched, currentNumber, isGone,
     everybody, unitList, positionList, connect, after, watch, clear, load, personOf, people, fixes, layers, lost, loadBursts, loadMembers, needMembers,

@@ -11,9 +11,9 @@ import { useSites } from '../sites/store'
 import { offerFocus } from '../ui/focus'
 import Icon from '../ui/Icon.vue'
 import type { Result } from './results'
-import { findActions, findGroups, findPeople, findPlaces, placeResult } from './results'
+import { findActions, findDutyRooms, findGroups, findPeople, findPlaces, placeResult } from './results'
 
-/** The one search: people, groups, places and actions. */
+/** The one search: people, groups, duty rooms, places and actions. */
 const emit = defineEmits<{ close: [] }>()
 const menu = useMenu()
 const { atlas } = useMap()
@@ -38,7 +38,8 @@ const results = computed(() => {
   const places = [...findPlaces(typed), ...landmarks.value.map((n) => placeResult(n.text, n.at))]
   // A village comes before the people who only live in it.
   const closeness = (r: Result) => Number(r.name === typed) + Number(r.name.includes(typed))
-  return [...findPeople(typed), ...findGroups(typed), ...places, ...actions].sort((a, b) => closeness(b) - closeness(a))
+  return [...findPeople(typed), ...findGroups(typed), ...places, ...findDutyRooms(typed), ...actions]
+    .sort((a, b) => closeness(b) - closeness(a))
     .concat(offerLookup(typed, below.ask))
 })
 function step(by: number): void {

@@ -21,6 +21,7 @@ import { openDialog } from '../queue/dialog'
 import { folded, search } from '../record/find'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
+import { useSites } from '../sites/store'
 import type { IconName } from '../ui/icons'
 import { useUi } from '../ui/ui'
 import { go, isShown } from '../ui/view'
@@ -44,6 +45,11 @@ export function findPeople(text: string): Result[] {
       if (fix && isShown('dispatch')) useMap().show([fix], `u${p.number}`)
     },
   }))
+}
+
+export function findDutyRooms(text: string): Result[] {
+  return useSites().dutyRooms.filter((r) => matches(r.name, text) || String(r.number) === text).slice(0, MAX_OF_KIND)
+    .map((r) => ({ icon: 'site', name: r.name, note: t('search.duty_room'), choose: () => useCard().open(r.number) }))
 }
 
 export function findGroups(text: string): Result[] {

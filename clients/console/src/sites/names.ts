@@ -1,4 +1,4 @@
-import { reactive, shallowRef, watch } from 'vue'
+import { shallowRef, watch } from 'vue'
 import { useRecord } from '../record/store'
 import { get } from '../wire/http'
 import type { List, NetworkName } from '../wire/types'
@@ -10,7 +10,7 @@ const SOON_MS = 3000
 /** The names of all sites of the tree, and which of them are members. */
 export function useSiteNames() {
   const record = useRecord()
-  const names = reactive(new Map<number, string>())
+  const names = record.siteNames
   const members = shallowRef(new Set<number>())
   const planned = new Set<number>()
   let treeSize = 0

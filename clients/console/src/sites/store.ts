@@ -3,6 +3,7 @@ import { computed, reactive, ref } from 'vue'
 import { useLink } from '../session/link'
 import { useSession } from '../session/store'
 import { i18n } from '../i18n'
+import { dutyRoomOf } from '../record/find'
 import { useRecord } from '../record/store'
 import { span } from '../ui/time'
 import { toast } from '../ui/toast'
@@ -91,7 +92,10 @@ export const useSites = defineStore('sites', () => {
     }
   }
   const nameOf = computed(() => (site: number) => names.get(site) ?? `#${site}`)
+  /** The duty rooms of the tree's other members. */
+  const dutyRooms = computed(() => [...members.value].filter((s) => s !== useSession().site?.number)
+    .map(dutyRoomOf).map((number) => ({ number, name: record.nameOf(number) })))
   function clear(): void { fetched.value = []; names.clear(); ways.clear(); loaded.value = false }
 
-  return { list, failed, loaded, names, members, ways, load, follow, followMessage, loadWays, nameOf, clear }
+  return { list, failed, loaded, names, members, dutyRooms, ways, load, follow, followMessage, loadWays, nameOf, clear }
 })

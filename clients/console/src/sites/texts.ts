@@ -34,7 +34,7 @@ export const zh = {
   nav: { sites: '站点' },
   sites: {
     how: '管理员登记上级或下级站点后，这里显示每条链路的状态和待发内容。',
-    title: '站点与链路', live: '话音互通：{n} 个组', own: '本站点', number: '站点号 {n}',
+    duty_room: '{site}值班室', title: '站点与链路', live: '话音互通：{n} 个组', own: '本站点', number: '站点号 {n}',
     state: {
       reachable: '可达', forwarded: '经转发可达', one_way: '单向传送', cut_off: '通信中断', expelled: '已断开关系',
       not_tried: '尚未试通', no_answer: '没有应答', thin: '仅窄带可达', by_files: '靠离线摆渡',
@@ -120,6 +120,7 @@ export const en: typeof zh = {
   nav: { sites: 'Sites' },
   sites: {
     how: 'Once an administrator has enrolled other sites, each link is shown here.',
+    duty_room: '{site} duty room',
     title: 'Sites and links', live: 'heard live: {n} group | heard live: {n} groups', own: 'This site', number: 'site {n}',
     state: {
       reachable: 'reachable', forwarded: 'reachable through another', one_way: 'one way only', cut_off: 'cut off',

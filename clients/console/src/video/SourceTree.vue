@@ -3,6 +3,7 @@ import { computed, onMounted, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
+import SitePicker from '../sites/SitePicker.vue'
 import { useSites } from '../sites/store'
 import { toast } from '../ui/toast'
 import type { VideoSource } from '../wire/types'
@@ -67,6 +68,10 @@ function addPatrolRound(b: Branch): void {
       </button>
     </div>
     <label class="inline"><input v-model="onlineOnly" type="checkbox" />{{ $t('video.only_online') }}</label>
+    <details v-if="sites.members.size > 1" data-testid="source-sites">
+      <summary>{{ $t('video.ask.title') }}</summary>
+      <SitePicker v-model="video.asked" class="scroll" :label="$t('video.ask.hint')" />
+    </details>
     <p v-if="video.failed" class="bad">{{ $t('video.failed') }}</p>
     <ul class="scroll grow">
       <template v-if="found">
@@ -89,5 +94,6 @@ function addPatrolRound(b: Branch): void {
 
 <style scoped>
 .tree { display: flex; flex-direction: column; gap: .45rem; min-height: 0; padding: .6rem; } ul { list-style: none; margin: 0; padding: 0; }
+details .field { max-height: 40vh; }
 .by { display: grid; grid-template-columns: repeat(3, 1fr); gap: .25rem; }
 </style>

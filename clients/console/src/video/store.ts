@@ -1,5 +1,5 @@
 import { defineStore } from 'pinia'
-import { computed, markRaw, reactive, ref, shallowRef } from 'vue'
+import { computed, markRaw, reactive, ref, shallowRef, watch } from 'vue'
 import { i18n } from '../i18n'
 import { useLink } from '../session/link'
 import { Again } from '../wire/again'
@@ -21,6 +21,10 @@ const BROKEN_MS = 3000
 const RETRY_MS = 3000
 /** The pause before a failed list of sources is read again. */
 const LIST_RETRY_MS = 5000
+/** Other sites list their sources for three minutes after they were asked. */
+const ASK_AGAIN_MS = 60000
+/** How many sites one request may name. */
+const MAX_ASKED = 64
 /** How long the connection stays after the last picture was closed. */
 const IDLE_MS = 10000
 
@@ -28,6 +32,8 @@ const IDLE_MS = 10000
 export const useVideo = defineStore('video', () => {
   const link = useLink()
   const sources = shallowRef(new Map<ID, VideoSource>())
+  /** The sites whose sources this user asks for, besides the nearest ones below. */
+  const asked = ref<number[]>([])
   const loaded = ref(false)
   const failed = ref(false)
   const connected = ref(false)
@@ -46,15 +52,19 @@ export const useVideo = defineStore('video', () => {
   let listUsers = 0
   let listStale = true
   let idleTimer: ReturnType<typeof setTimeout> | undefined
+  let askTimer: ReturnType<typeof setTimeout> | undefined
   let lastFrameID = 0
   const readyCallbacks: (() => void)[] = []
 
   async function load(): Promise<void> {
     listStale = false
     listRetry.stop()
+    clearTimeout(askTimer)
+    askTimer = setTimeout(refresh, ASK_AGAIN_MS)
     try {
       const before = sources.value
-      sources.value = new Map((await all<VideoSource>('/video/sources')).map((s) => [s.id, markRaw(s)]))
+      const query = asked.value.length ? `?sites=${asked.value.slice(-MAX_ASKED).join(',')}` : ''
+      sources.value = new Map((await all<VideoSource>(`/video/sources${query}`)).map((s) => [s.id, markRaw(s)]))
       failed.value = false
       loaded.value = true
       listRetry.done()
@@ -129,6 +139,7 @@ export const useVideo = defineStore('video', () => {
     else close()
   })
   link.on('sources', refresh)
+  watch(() => asked.value.join(), refresh)
   link.on('video_slot', (m) => slots.take(m as unknown as VideoSlot))
 
   /** Tells the person who requested pictures by message that they arrive, or why not. */
@@ -157,5 +168,5 @@ export const useVideo = defineStore('video', () => {
   /** Calls f after each new connection. */
   const whenReady = (f: () => void): void => { readyCallbacks.push(f) }
 
-  return { sources, nameOf, loaded, failed, connected, generation, slots, online, load, follow, hold, frame, track, ear, counted, send, limit, whenReady }
+  return { sources, asked, nameOf, loaded, failed, connected, generation, slots, online, load, follow, hold, frame, track, ear, counted, send, limit, whenReady }
 })

@@ -8,10 +8,11 @@ export const zh = {
   },
   video: {
     stream: {
-      title: '推流地址', name: '设备名称', example: '无人机一号', groups: '除调度员外，谁可以看', add: '生成地址', address: '地址',
+      title: '推流地址', name: '设备名称', example: '无人机一号', groups: '哪些通话组可以看（要给上级看，请选共享给上级的组）', add: '生成地址', address: '地址',
       fresh: '请飞手扫码，把地址填入“{name}”的 RTMP 直播。地址只显示这一次。', on: '正在推流', off: '未推流',
       revoke: '撤销', revoke_sure: '撤销“{name}”的推流地址？画面会立即中断。',
     },
+    ask: { title: '调阅更多站点', hint: '只列出共享通话组里的视频源。没看到的站点，请在这里勾选。' },
     title: '视频', sources: '视频源', online_n: '{n} 路在线，共 {all} 路', failed: '视频源列表读取失败，正在重试。',
     none: '还没有视频源。接入摄像机或有人打开摄像头后，会显示在这里。',
     nothing_found: '没有找到。请换个关键词，或少输几个字。', find: '名称、地点、人员、通话组', only_online: '只看在线',
@@ -113,11 +114,12 @@ export const en: typeof zh = {
   },
   video: {
     stream: {
-      title: 'Stream addresses', name: 'Name of the device', example: 'Drone 1', groups: 'Who may watch, besides dispatchers',
+      title: 'Stream addresses', name: 'Name of the device', example: 'Drone 1', groups: 'Groups that may watch. For sites above, choose one shared with them',
       add: 'Make address', address: 'Address', on: 'sending', off: 'not sending', revoke: 'Revoke',
       fresh: 'Let the pilot scan this, and paste it into the RTMP live stream of "{name}". It is shown only once.',
       revoke_sure: 'Revoke the address of "{name}"? Its video ends at once.',
     },
+    ask: { title: 'Sources of more sites', hint: 'Only sources in shared groups are listed. Tick a site that you miss.' },
     title: 'Video', sources: 'Sources', online_n: '{n} of {all} online',
     failed: 'The list of sources cannot be read; trying again.',
     none: 'No source yet. Cameras show up here when they are connected or somebody switches one on.',

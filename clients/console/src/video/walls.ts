@@ -11,7 +11,7 @@ import { useVideo } from './store'
 import type { Patrol, Size, Wall } from './wall'
 import { mended, mendedPatrol, put as place, resize, show, turns } from './wall'
 
-interface Kept { wall: Wall; patrol: Patrol; patrolling: boolean }
+interface Kept { wall: Wall; patrol: Patrol; patrolling: boolean; sites: number[] }
 
 /**
  * The video wall and its patrol, which shows sets of sources in turn in the cells that the user hasn't pinned.
@@ -36,17 +36,18 @@ export const useWalls = defineStore('walls', () => {
     Object.assign(wall, mended(kept.wall))
     Object.assign(patrol, mendedPatrol(kept.patrol))
     patrolling.value = kept.patrolling === true
+    video.asked = Array.isArray(kept.sites) ? kept.sites.filter(Number.isInteger) : []
   }
   const save = keepArranged('video', {
     take: restore,
     text: () => JSON.stringify({
       // Cells that the patrol fills are saved as empty.
       wall: { ...wall, cells: wall.cells.map((c) => (c.pinned || !patrolling.value ? c : { source: '', pinned: false })) }, patrol,
-      patrolling: patrolling.value,
+      patrolling: patrolling.value, sites: video.asked.length ? video.asked : undefined,
     }),
     refused: (err) => toast(i18n.global.t('video.wall_unsaved', { why: explain(err) }), 'warn'),
   })
-  watch([wall, patrol, patrolling], save)
+  watch([wall, patrol, patrolling, () => video.asked], save)
 
   const unpinnedCount = computed(() => wall.cells.slice(0, wall.size).filter((c) => !c.pinned).length)
   const pinned = computed(() => new Set(wall.cells.slice(0, wall.size).filter((c) => c.pinned).map((c) => c.source)))

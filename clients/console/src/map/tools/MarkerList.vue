@@ -2,7 +2,9 @@
 import { useAnnotations } from '../../annotations/store'
 import { useDuty } from '../../duty/store'
 import { showHealth } from '../../health/address'
+import { siteOf } from '../../record/find'
 import { useSession } from '../../session/store'
+import { useSites } from '../../sites/store'
 import LongList from '../../ui/LongList.vue'
 import Picture from '../../video/Picture.vue'
 import { useWalls } from '../../video/walls'
@@ -20,7 +22,7 @@ const pinOf = (m: Marker) => annotations.pins.get(`${m.kind}:${keyOf(m)}`)
 function open(m: Marker): void {
   if (m.kind === 'incident') useDuty().shown = keyOf(m)
   else if (m.kind === 'camera') useWalls().open(keyOf(m))
-  else if (m.kind === 'site') showHealth('sites')
+  else if (m.kind === 'site' && !useSites().dutyRooms.some((r) => siteOf(r.number) === Number(keyOf(m)))) showHealth('sites')
   else tools.open([m])
 }
 </script>

@@ -2,8 +2,10 @@ import { defineStore } from 'pinia'
 import { computed, ref, shallowRef } from 'vue'
 import { useAnnotations } from '../../annotations/store'
 import { useCard } from '../../card/store'
+import { dutyRoomOf } from '../../record/find'
 import { useRecord } from '../../record/store'
 import { useSession } from '../../session/store'
+import { useSites } from '../../sites/store'
 import type { Annotation, Num } from '../../wire/types'
 import type { Place } from '../geo'
 import { way } from '../geo'
@@ -67,14 +69,16 @@ export const useTools = defineStore('map-tools', () => {
     map.show([at], map.selected)
   }
   function edit(a: Annotation): void { begin(a.kind, a.points); edited.value = a }
-  /** Opens a person's card or an annotation's form. Anything else is listed with what can be done about it. */
+  /** Opens the card of a person or a duty room, or an annotation's form. Anything else is listed with what can be done about it. */
   function open(markers: Marker[]): void {
     const [{ id, kind }, second] = markers
     const key = id.slice(1)
     map.selected = second ? '' : id
     const unit = kind === 'alert' ? useRecord().alerts.get(key)?.unit : kind === 'person' && Number(key)
+    const dutyRoom = kind === 'site' && useSites().dutyRooms.find((r) => r.number === dutyRoomOf(Number(key)))
     const annotation = kind === 'annotation' && useAnnotations().all.get(key)
     if (!second && unit) card.open(unit)
+    else if (!second && dutyRoom) card.open(dutyRoom.number)
     else if (!second && annotation) edit(annotation)
     else { begin('inspect'); inspected.value = markers }
   }

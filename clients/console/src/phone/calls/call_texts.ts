@@ -13,6 +13,7 @@ export const zh = {
   why: {
     unreachable: '没有网络，没有接通', not_reachable: '对方不在线', no_answer: '对方没有接听', busy: '对方正忙', lost: '通话已中断',
     too_many_calls: '线路正忙', no_position: '本站点没有值班席位', call_unknown: '对方已挂断', call_state: '已在别处接听',
+    no_live_way: '到对方站点的链路现在不能通话，请发语音或文字留言', site_takes_no_calls: '对方站点还不能接听站间呼叫',
     conference_over: '会商已结束', removed: '主持人已请您离开', conference_locked: '会商已锁定', not_a_member: '您已不在此会商',
   } as Record<string, string>,
 }
@@ -34,6 +35,8 @@ export const en: typeof zh = {
     unreachable: 'No network: not connected', not_reachable: 'They are offline', no_answer: 'Nobody answered',
     busy: 'They are busy', lost: 'The call broke off', too_many_calls: 'All lines are busy',
     no_position: 'This site has no duty position', call_unknown: 'They have hung up', call_state: 'Answered elsewhere',
+    no_live_way: 'No link carries speech to that site now. Leave a voice note or a text',
+    site_takes_no_calls: 'That site takes no calls from other sites yet',
     conference_over: 'The conference has ended', removed: 'The chair has removed you',
     conference_locked: 'The conference is locked', not_a_member: 'You are no longer in this conference',
   },

@@ -12,6 +12,7 @@ const OWN_KEY = 'guantong.call'
 const MUTED_KEY = 'guantong.call_muted'
 /** A new link brings the live calls by itself. Our call is over if it isn't among them after this time. */
 const RETURN_MS = 5000
+const WHY_UNCONNECTED: Record<string, string | undefined> = { busy: 'busy', no_way: 'no_live_way' }
 
 /** The phone's private calls, and the calls into a group by which a roll-call asks for its user. */
 export const usePhoneCalls = defineStore('phone-calls', () => {
@@ -94,7 +95,7 @@ export const usePhoneCalls = defineStore('phone-calls', () => {
     answered.delete(c.id)
     if (c.id !== ownID.value) return
     ownID.value = ''
-    if (!wasConnected) failure.value = { why: c.cause === 'busy' ? 'busy' : 'no_answer', call: c }
+    if (!wasConnected) failure.value = { why: WHY_UNCONNECTED[c.cause ?? ''] ?? 'no_answer', call: c }
     else if (c.cause === 'failed' || c.cause === 'node_lost') failure.value = { why: 'lost', call: c }
   }
   link.on('call', (m) => take(m as unknown as CallInfo))

@@ -7,22 +7,27 @@ import { useRadio } from '../radio'
 import { useView } from '../view'
 import { words } from '../words'
 import ChatAvatar from './ChatAvatar.vue'
+import { useOtherDutyRooms } from './duty_rooms'
 import type { Entry } from './entries'
 import { useChats } from './store'
 import { authorOf, textOf } from './summary'
 
 /** The list of conversations. */
 const [chats, view, radio, compose] = [useChats(), useView(), useRadio(), useCompose()]
-const [SEARCH_THRESHOLD, MAX_SHOWN] = [12, 200]
+const MAX_SHOWN = 200
 const wanted = ref('')
-const rows = computed(() =>
-  chats.list.filter((r) => chats.nameOf(r.chat).includes(wanted.value.trim())).slice(0, MAX_SHOWN))
+const dutyRooms = useOtherDutyRooms(wanted)
+const rows = computed(() => {
+  const known = chats.list.filter((r) => chats.nameOf(r.chat).includes(wanted.value)).slice(0, MAX_SHOWN)
+  const others = dutyRooms.value.filter((chat) => !known.some((r) => r.chat === chat))
+  return [...known, ...others.map((chat) => ({ chat, last: undefined, at: 0, unsent: 0, fresh: 0 }))]
+})
 const isDrill = (e: Entry) => !!(e.message ?? e.burst ?? e.call)?.exercise
 </script>
 
 <template>
   <div class="chats" data-testid="chats">
-    <input v-if="chats.list.length > SEARCH_THRESHOLD" v-model="wanted" type="search" :placeholder="words.chat.find" />
+    <input v-model.trim="wanted" type="search" :placeholder="words.chat.find" :aria-label="words.chat.find" data-testid="chat-find" />
     <button v-for="r in rows" :key="r.chat" :data-testid="`chat-${r.chat}`" @click="view.chat = r.chat">
       <ChatAvatar :kind="chats.kindOf(r.chat)" :name="chats.nameOf(r.chat)" />
       <i v-if="r.fresh" class="count">{{ r.fresh }}</i>
