@@ -12,6 +12,7 @@ import (
 	"github.com/guantong-net/guantong/testbed/drill/radios"
 	"github.com/guantong-net/guantong/testbed/drill/replies"
 	"github.com/guantong-net/guantong/testbed/drill/review"
+	"github.com/guantong-net/guantong/testbed/drill/scene"
 	"github.com/guantong-net/guantong/testbed/drill/servers"
 	"github.com/guantong-net/guantong/testbed/drill/sipradios"
 	"github.com/guantong-net/guantong/testbed/drill/sites"
@@ -139,6 +140,9 @@ var scenarios = []harness.Scenario{
 	{Kind: "run", Name: "thin", Prepare: province.RunThin,
 		What: "townships have only Beidou, shortwave or a stick: what people's words cost and how long they wait, " +
 			"also by a neighbour and round a dead county"},
+	{Kind: "run", Name: "scene", Needs: harness.OwnNetwork, Prepare: scene.Prepare,
+		What: "a township's drone is watched and its desk is called from the province, by satellite; vehicles find " +
+			"each other, and a terminal calls for help while its site is dead"},
 	{Kind: "run", Name: "first-contact", Prepare: harness.Plain(onesite.RunFirstContact),
 		What: "30 telephones of different makes register, call, hold, transfer and talk in a group: which ones " +
 			"are refused or hear nothing, and at which step"},

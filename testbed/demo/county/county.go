@@ -131,6 +131,9 @@ func (c *County) populate(ctx context.Context) error {
 }
 
 func (c *County) bringToLife(ctx context.Context) error {
+	if err := shareScene(ctx, c.sites.byID(cityID), c.sites.byID(rivermouthID)); err != nil {
+		return err
+	}
 	var team []*person
 	for _, p := range c.people {
 		if p.habit == answers || p.habit == ignores {

@@ -19,6 +19,7 @@ let refusal = ''
 const header = () => h('header', {},
   h('h1', {}, '贯通 Guantong'), h('mark', {}, t('演示', 'DEMO')),
   h('p', {}, t('虚构的县，真实的服务器，模拟的链路', 'An invented county: real servers, emulated links')),
+  entrance('city', t('市调度台', "City's desk"), 'top-city'),
   entrance('county', t('县调度台', "County's desk"), 'top-county'),
   entrance('rivermouth', t('乡镇调度台', "Township's desk"), 'top-township'),
   entrance('phone', t('手机', 'Phone')),

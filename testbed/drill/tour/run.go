@@ -61,10 +61,10 @@ func wholeTour(ctx context.Context, v *visitor, p *program) error {
 	}
 	v.AtMost("tour_s", (time.Since(began) - v.shooting).Seconds(), 180)
 	shootNight := func(ctx context.Context) error { return v.shoot(ctx, "night") }
-	return harness.InTurn(ctx, v.countMessages, v.playNight, shootNight, v.open("top-township"), v.open("open-phone"))
+	return harness.InTurn(ctx, v.countMessages, v.watchFromCity, v.open("top-county"), v.playNight, shootNight, v.open("top-township"), v.open("open-phone"))
 }
 
 func glance(ctx context.Context, v *visitor) error {
-	return harness.InTurn(ctx, v.open("open-phone"), v.open("top-county"), v.checkNoProgramIsMissed,
+	return harness.InTurn(ctx, v.open("open-phone"), v.watchFromCity, v.open("top-county"), v.checkNoProgramIsMissed,
 		v.goToStep(5), v.sendBy("stick"), v.countMessages, v.playNight)
 }

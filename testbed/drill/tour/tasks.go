@@ -37,6 +37,16 @@ func (v *visitor) checkNoProgramIsMissed(ctx context.Context) error {
 	return err
 }
 
+// watchFromCity shows the township's camera two levels higher.
+func (v *visitor) watchFromCity(ctx context.Context) error {
+	const camera = `document.querySelector('[data-testid^="source-"][data-online="true"]')`
+	err := errors.Join(v.follow(ctx, "top-city"), v.atDesk(ctx, harness.Click("nav-video"), harness.TypeInto("source-find", "河口水位"),
+		harness.Holds(camera), harness.Evaluate("!"+camera+".click()"),
+		harness.Holds(`[...document.querySelectorAll('video')].some(v => v.videoWidth > 0)`), v.SaveScreenshot("city-video")))
+	v.Check("the city sees the township's camera", "no error", fmt.Sprint(err), err == nil)
+	return err
+}
+
 func radioIs(state string) harness.PageStep { return harness.AttributeIs("radio", "data-state", state) }
 
 // hearsSpeech waits until the desk plays speech, and begins to time its gaps.

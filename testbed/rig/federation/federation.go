@@ -39,6 +39,7 @@ type Tie struct {
 	From, To fusion.Site
 	Bearer   string     // internet or vsat
 	Up, Down link.Shape // from From to To, and back
+	Cut      bool       // from the start
 }
 
 // Config configures a Federation.
@@ -49,6 +50,7 @@ type Config struct {
 	Seed        uint64
 	// OnlyNeighbours enrols only the two sites of each Tie with each other, as operators do by the manual.
 	OnlyNeighbours bool
+	Announce       string // see site.Config
 }
 
 // Federation is a group of running sites. Methods that change something must be used by one goroutine at a
@@ -71,7 +73,7 @@ func Start(ctx, life context.Context, c Config) (*Federation, error) {
 			return f, err
 		}
 		config := site.Config{Binary: cmp.Or(p.Binary, c.Binary), Dir: filepath.Join(c.Dir, fmt.Sprint("site-", p.Number)),
-			Nodes: p.Nodes, More: more, First: p.First, Telephone: p.Telephone}
+			Nodes: p.Nodes, More: more, First: p.First, Telephone: p.Telephone, Announce: c.Announce}
 		if p.Disk {
 			config.Disk = diskSize
 		}
@@ -130,6 +132,9 @@ func (f *Federation) openLink(t Tie) (err error) {
 		to = f.Sites[t.To].Leader().Port() // host:port
 	}
 	f.Links[t.Name], err = link.New(link.Config{To: to, Up: t.Up, Down: t.Down, Seed: f.cfg.Seed})
+	if err == nil && t.Cut {
+		f.Links[t.Name].Cut()
+	}
 	return err
 }
 

@@ -27,12 +27,21 @@ func Unshare(cmd *exec.Cmd) {
 	cmd.SysProcAttr = &syscall.SysProcAttr{Unshareflags: syscall.CLONE_NEWNS | syscall.CLONE_NEWNET, Pdeathsig: syscall.SIGTERM}
 }
 
+// RaiseLoopback makes loopback usable, which is down in a new namespace.
+func RaiseLoopback(ctx context.Context) error {
+	if !Unshared() {
+		return nil
+	}
+	return new(network).ip(ctx, "link set lo up")
+}
+
 // network connects nodes that are "apart", each in its own network namespace. This process's namespace is
 // the router between them, so its routing rules can cut any link.
 type network struct {
 	nodes  int
 	ipv6   bool // IPv6 only
 	tunnel bool // between any two nodes
+	mesh   bool // its bridge exists
 }
 
 // tunnelMTU is the smallest MTU that IPv6 allows. WireGuard and similar tunnels often use it.
@@ -53,7 +62,7 @@ func newNetwork(ctx context.Context, c Config) (*network, error) {
 		return nil, fmt.Errorf("namespaces: %w", err)
 	}
 	w := &network{ipv6: c.IPv6, tunnel: c.Tunnel}
-	if err := w.ip(ctx, "link set lo up"); err != nil {
+	if err := RaiseLoopback(ctx); err != nil {
 		return nil, err
 	}
 	if w.tunnel {
@@ -102,6 +111,10 @@ func (w *network) addNode(ctx context.Context, i int) error {
 	if w.tunnel {
 		lines = append(lines, fmt.Sprintf("route replace %s dev %s mtu lock %d", own.Masked(), w.link(i), tunnelMTU))
 	}
+	return w.ipAll(ctx, lines)
+}
+
+func (w *network) ipAll(ctx context.Context, lines []string) error {
 	for _, line := range lines {
 		if err := w.ip(ctx, line); err != nil {
 			return err
@@ -125,6 +138,9 @@ func (w *network) close() error {
 	var errs []error
 	for i := range w.nodes {
 		errs = append(errs, w.ip(ctx, "link del "+w.link(i)), w.ip(ctx, "netns del "+w.name(i)))
+	}
+	if w.mesh {
+		errs = append(errs, w.ip(ctx, "link del "+meshDevice))
 	}
 	if w.tunnel {
 		errs = append(errs, w.blockICMP(ctx, "del"))
@@ -177,6 +193,9 @@ func (w *network) cut(ctx context.Context, verb string, a, b int) error {
 	)
 }
 
+// place returns the node's index in its network, which other sites may share.
+func (n *Node) place() int { return n.site.firstIndex + n.index }
+
 var errOneNetwork = errors.New("site: the nodes are not apart")
 
 // Cut silently cuts the link between two nodes in both directions. Clients still reach both.
@@ -184,7 +203,7 @@ func (s *Site) Cut(ctx context.Context, a, b *Node) error {
 	if s.net == nil {
 		return errOneNetwork
 	}
-	return s.net.cut(ctx, "add", s.firstIndex+a.index, s.firstIndex+b.index)
+	return s.net.cut(ctx, "add", a.place(), b.place())
 }
 
 // Heal restores a link that was cut.
@@ -192,7 +211,7 @@ func (s *Site) Heal(ctx context.Context, a, b *Node) error {
 	if s.net == nil {
 		return errOneNetwork
 	}
-	return s.net.cut(ctx, "del", s.firstIndex+a.index, s.firstIndex+b.index)
+	return s.net.cut(ctx, "del", a.place(), b.place())
 }
 
 // CutClients silently cuts all clients of this process from all nodes, as a failing radio network does. The nodes
@@ -212,7 +231,7 @@ func (s *Site) cutClients(ctx context.Context, verb string) error {
 	}
 	var errs []error
 	for _, n := range s.Nodes {
-		i := s.firstIndex + n.index
+		i := n.place()
 		errs = append(errs,
 			s.net.ip(ctx, fmt.Sprintf("%srule %s iif lo to %s blackhole priority 90", family, verb, s.net.address(i))),
 			s.net.ip(ctx, fmt.Sprintf("-n %s %srule %s to %s blackhole priority 90", s.net.name(i), family, verb, Outside(s.net.address(i)))))
@@ -230,7 +249,7 @@ func (s *Site) plug(ctx context.Context, n *Node, state string) error {
 	if s.net == nil {
 		return errOneNetwork
 	}
-	return s.net.ip(ctx, fmt.Sprintf("link set %s %s", s.net.link(s.firstIndex+n.index), state))
+	return s.net.ip(ctx, fmt.Sprintf("link set %s %s", s.net.link(n.place()), state))
 }
 
 // Rerun runs this program again in separate namespaces, with the same arguments, if it runs as root and isn't

@@ -26,6 +26,7 @@ type Config struct {
 	Beside *Site    // shares its network, if both are apart; it must be closed last
 	IPv6   bool     // nodes that are apart have IPv6 only
 	Tunnel bool     // nodes that are apart have an MTU of 1280 between them, and no ICMP
+	Mesh   bool     // nodes that are apart look for members of their tree on a mesh radio: see JoinMesh
 	Disk   int64    // octets of each node's own file system; 0: plain folders
 	Names  []string // host names of the consoles, besides their addresses
 	More   string   // more lines for each node's configuration
@@ -134,16 +135,23 @@ func (s *Site) prepare(ctx context.Context, i int) (*Node, error) {
 		return nil, err
 	}
 	n.port = net.JoinHostPort(c.Host, strconv.Itoa(ports[0]))
-	c.More = fmt.Sprintf("node: %s\nnodes:\n  listen: %q\n", n.ID, n.port)
-	if s.cfg.Announce != "" {
-		c.More += fmt.Sprintf("  announce: %q\n", s.cfg.Announce)
-	}
-	c.More += s.cfg.More
+	c.More = fmt.Sprintf("node: %s\nnodes:\n%s%s", n.ID, s.nodeSettings(n.port), s.cfg.More)
 	if i == 0 {
 		c.More += s.cfg.First
 	}
 	n.Server, err = peer.NewServerAt(c)
 	return n, err
+}
+
+// nodeSettings returns the section nodes.
+func (s *Site) nodeSettings(address string) string {
+	switch _, port, _ := net.SplitHostPort(address); {
+	case s.cfg.Mesh && s.net != nil:
+		return fmt.Sprintf("  listen: \":%s\"\n  announce: %q\n  nearby: {interfaces: [%s]}\n", port, address, meshDevice)
+	case s.cfg.Announce != "":
+		return fmt.Sprintf("  listen: %q\n  announce: %q\n", address, s.cfg.Announce)
+	}
+	return fmt.Sprintf("  listen: %q\n", address)
 }
 
 // firstStart starts a node for the first time. The first one founds the site, and the others join it with a
