@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 
 	"github.com/guantong-net/guantong/clients/sdk"
@@ -20,7 +21,13 @@ import (
 func (d *drill) idleCentre(ctx context.Context) error {
 	s := newShape(slices.Max(d.sizes))
 	d.Say("with real servers on two levels, %v", s)
-	t, err := d.startServers(ctx, "centre", s, s.all[:1+len(s.cities)])
+	servers := s.all[:1+len(s.cities)]
+	d.devices = make(map[fusion.Site]string)
+	defer clear(d.devices)
+	for _, n := range servers {
+		d.devices[n] = cameraSettings()
+	}
+	t, err := d.startServers(ctx, "centre", s, servers)
 	if err != nil {
 		return err
 	}
@@ -40,6 +47,15 @@ func (d *drill) idleCentre(ctx context.Context) error {
 		d.AtMost("centre_county_links_lost", float64(below.linksLost.Load()), 0) // or the centre wasn't idle
 	}
 	return cmp.Or(context.Cause(ctx), err)
+}
+
+// cameraSettings gives a site ten cameras in the group of all. Nobody watches, so nothing needs to answer for them.
+func cameraSettings() string {
+	settings := "cameras:\n  called:\n"
+	for i := range 10 {
+		settings += fmt.Sprintf("    - {name: 摄像机%d, address: 'rtsp://127.0.0.1:9/%[1]d', groups: [%d]}\n", i, everybody)
+	}
+	return settings
 }
 
 // reachAll proves that the centre carries the tree: all sites confirm a message.
