@@ -13,44 +13,45 @@ import (
 
 // A host is another member of the tree. It takes the terminal's letters while the home can't be reached.
 
-// SetHost makes a site the host, in place of any other. The zero card means none.
-func (t *Terminal) SetHost(ctx context.Context, host pki.Card) error {
+// SetHosts replaces the hosts whose keys are known, and says which of them get letters now. A card for a thin link
+// needs no CA.
+func (t *Terminal) SetHosts(ctx context.Context, known []pki.Card, via []fusion.Site) error {
 	peers, err := state.Look(t.record, (*state.View).Peers)
-	if err != nil {
-		return err
+	do := func(action command.Type, payload any) {
+		if err == nil {
+			_, err = t.record.Do(ctx, action, fusion.ID{}, "system", payload)
+		}
 	}
-	var home state.Peer
-	var revision uint64
+	old := make(map[fusion.Site]state.Peer)
 	for _, p := range peers {
-		switch {
-		case p.Site == t.home.Site:
-			home = p
-		case p.Site == host.Site:
-			revision = p.Revision
-		case p.Cut == 0:
-			if _, err := t.record.Do(ctx, command.PeerCut, fusion.ID{}, "system", state.PeerKey{Site: p.Site}); err != nil {
-				return err
-			}
+		old[p.Site] = p
+		if p.Site != t.home.Site && p.Cut == 0 && !slices.ContainsFunc(known, func(c pki.Card) bool { return c.Site == p.Site }) {
+			do(command.PeerCut, state.PeerKey{Site: p.Site})
 		}
 	}
-	var via []fusion.Site
-	if host.Site != 0 {
-		p := state.Peer{Site: host.Site, Name: host.Name, CA: host.CA, Key: host.Key, Box: host.Box, Revision: revision}
-		if _, err := t.record.Do(ctx, command.PeerSet, fusion.ID{}, "system", p); err != nil {
-			return err
+	for _, c := range known {
+		if p := old[c.Site]; p.Cut != 0 || !slices.Equal(p.Key, c.Key) || !slices.Equal(p.CA, c.CA) {
+			do(command.PeerSet, state.Peer{Site: c.Site, Name: c.Name, CA: c.CA, Key: c.Key, Box: c.Box, Revision: p.Revision})
 		}
-		via = append(via, host.Site)
 	}
-	if !slices.Equal(home.Via, via) {
+	if home := old[t.home.Site]; !slices.Equal(home.Via, via) {
 		home.Via = via
-		_, err = t.record.Do(ctx, command.PeerSet, fusion.ID{}, "system", home)
+		do(command.PeerSet, home)
 	}
 	return err
 }
 
-// Linked reports whether a link that isn't thin leads to a site.
-func (t *Terminal) Linked(site fusion.Site) bool {
-	sites, _ := t.relay.Status()
-	isFast := func(l relay.LinkStatus) bool { return l.Connected() && !l.Thin }
-	return slices.ContainsFunc(sites, func(x relay.SiteStatus) bool { return x.Site == site && slices.ContainsFunc(x.Links, isFast) })
+// Reach says whether a fast link leads to a site, and whether it has failed to answer on all its links.
+func (t *Terminal) Reach(site fusion.Site) (linked, silent bool) {
+	return t.relay.Reach(site)
+}
+
+// hostOf returns the site that stands in for the home. One on a thin link counts only when it has answered.
+func hostOf(home relay.SiteStatus, all []relay.SiteStatus) *relay.SiteStatus {
+	for _, x := range all {
+		if slices.Contains(home.Via, x.Site) && (slices.ContainsFunc(x.Links, relay.LinkStatus.Connected) || x.Seen > home.Seen && len(x.Links) > 0) {
+			return &x
+		}
+	}
+	return nil
 }

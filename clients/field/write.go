@@ -268,10 +268,9 @@ func (t *Terminal) Status() (Status, error) {
 	for _, x := range sites {
 		if x.Site == t.home.Site {
 			s.Home = x
-		} else if slices.ContainsFunc(x.Links, relay.LinkStatus.Connected) {
-			s.Host = &x
 		}
 	}
+	s.Host = hostOf(s.Home, sites)
 	greeted := slices.ContainsFunc(s.Home.Links, relay.LinkStatus.Connected)
 	s.Help = Help{Refused: t.refusal.isRefused(greeted), DutyNumber: t.cfg.DutyNumber}
 	err = t.record.View(func(v *state.View) (err error) {

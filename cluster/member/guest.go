@@ -14,18 +14,25 @@ import (
 	"github.com/guantong-net/guantong/fusion/nodes/pki"
 	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/transports"
 )
 
 // maxRollsFrame limits an answer that has the rolls of all levels above.
 const maxRollsFrame = maxFrame + tree.MaxDepth*tree.MaxBody
 
 // Visit enrols a field terminal as a guest at whichever member of its home's tree answers at an address, and returns
-// that site's card. The terminal doesn't know the members, so the site proves that it is one.
-func Visit(ctx context.Context, address, card string, key ed25519.PrivateKey, known tree.Outlook, now time.Time) (pki.Card, error) {
+// that site's card. The terminal doesn't know the members, so the site proves that it is one. from may be nil.
+func Visit(ctx context.Context, from net.IP, address, card string, key ed25519.PrivateKey, known tree.Outlook, now time.Time) (pki.Card, error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
+	dialer := transports.Dialer()
+	dialer.LocalAddr = &net.TCPAddr{IP: from}
+	tcp, err := dialer.DialContext(ctx, "tcp", address)
+	if err != nil {
+		return pki.Card{}, fmt.Errorf("visit %s: %w", address, err)
+	}
 	var host pki.NodeName
-	conn, err := dialStranger(ctx, address, mux.Enrol, func(cs tls.ConnectionState) (err error) {
+	conn, err := greetStranger(ctx, tcp, mux.Enrol, func(cs tls.ConnectionState) (err error) {
 		host, err = pki.NodeNameOf(cs.PeerCertificates[0]) // only a claim, until the card proves it
 		return err
 	})

@@ -52,6 +52,10 @@ func dialStranger(ctx context.Context, address, protocol string, verify func(tls
 	if err != nil {
 		return nil, err
 	}
+	return greetStranger(ctx, conn, protocol, verify)
+}
+
+func greetStranger(ctx context.Context, conn net.Conn, protocol string, verify func(tls.ConnectionState) error) (*tls.Conn, error) {
 	tc := tls.Client(conn, &tls.Config{
 		MinVersion: tls.VersionTLS13, NextProtos: []string{protocol}, ServerName: pki.NodeHost,
 		InsecureSkipVerify: true, VerifyConnection: verify,

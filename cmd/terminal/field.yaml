@@ -54,6 +54,7 @@ beidou:
   port: ""          # /dev/serial/by-id/..., or tcp://HOST:PORT of a device server; empty: none
   baud: 115200      # some are set to 19200
   home: 0           # the number of the card at the home site
+  above: {}         # the cards of sites above it, for when the home doesn't answer: {42: 4216930}
   bits: 0           # the size of a message, from the contract. 0: what the card's level says
   frequency: 0      # BDS-3: of the uplink, 1 to 5; 0: 2
   payload_last: false # BDS-3: true if the terminal wants the payload as the last field of $CCTCQ
@@ -65,6 +66,7 @@ shortwave:
   commands: ""      # the command port of such a modem (VARA's commands): tcp://127.0.0.1:8300; empty: a KISS modem
   call: ""          # our call sign (呼号)
   home: ""          # the home site's
+  above: {}         # those of sites above it, for when the home doesn't answer: {42: BG5ABC}
   rate: 300         # bit/s on the air
   delay: 0s         # until the other end has a packet and can answer; 0s: 1s, or 4s for a modem that repeats
   keying: 0s        # of the transmitter before each packet; 0s: 300ms
@@ -79,6 +81,7 @@ shortwave:
 #     command: [python3, /opt/lora/adapter.py]
 #     directory: /      # where it runs
 #     home: "7"         # the home site's address in the adapter's network
+#     above: {42: "1"}  # those of sites above it
 adapters: []
 
 # Push-to-talk needs an IP link to the site's console port, and the log-in of a user who acts as this terminal's unit.

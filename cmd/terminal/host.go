@@ -2,11 +2,13 @@ package terminal
 
 import (
 	"context"
+	"net"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/guantong-net/guantong/cluster/member"
+	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/nodes/pki"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -22,41 +24,56 @@ const (
 
 // keepHost finds another member of the tree while the home can't be reached, and leaves it when the home is back.
 func (d *device) keepHost(ctx context.Context, credential pki.Credential) {
-	d.useHost(ctx, pki.Card{})
+	var host pki.Card
 	homeSeenAt, visitedAt := time.Now(), time.Time{}
-	for now := range jobs.Every(ctx, time.Second) {
-		host := d.sites.host().Site
+	for now := range jobs.NowAndEvery(ctx, time.Second) {
+		homeLinked, homeSilent := d.terminal.Reach(d.terminal.Home().Site)
+		hostLinked, _ := d.terminal.Reach(host.Site)
 		switch {
-		case d.terminal.Linked(d.terminal.Home().Site):
-			if homeSeenAt = now; host != 0 {
-				d.useHost(ctx, pki.Card{})
-			}
+		case homeLinked:
+			homeSeenAt, host = now, pki.Card{}
 		case now.Sub(homeSeenAt) < homeGrace || now.Sub(visitedAt) < visitEvery:
-		case host == 0 || !d.terminal.Linked(host) || now.Sub(visitedAt) > state.GuestStays/3:
+		case !hostLinked || now.Sub(visitedAt) > state.GuestStays/3:
 			if card, found := d.findHost(ctx, credential); found {
-				d.useHost(ctx, card)
+				d.log.WarnContext(ctx, "the home isn't reached, so another site stands in", "site", card.Site, "name", card.Name)
+				host = card
 			}
 			visitedAt = time.Now()
 		}
+		d.useHosts(ctx, host, hostLinked, homeSilent)
 	}
 }
 
-func (d *device) useHost(ctx context.Context, card pki.Card) {
-	if err := d.terminal.SetHost(ctx, card); err != nil {
-		d.log.ErrorContext(ctx, "another site can't stand in for the home", "site", card.Site, "error", err)
+// useHosts sends letters by a host that was visited, if any. Thin links to the sites above are dear, so they get
+// letters only while the home is silent.
+func (d *device) useHosts(ctx context.Context, visited pki.Card, visitedLinked, homeSilent bool) {
+	var known []pki.Card
+	var via []fusion.Site
+	if visited.Site != 0 {
+		if known = append(known, visited); visitedLinked || homeSilent {
+			via = append(via, visited.Site)
+		}
+	}
+	for _, x := range d.sites.outlook().Above {
+		if x.Site != visited.Site && slices.Contains(d.transports.neighbours, x.Site) {
+			if known = append(known, pki.Card{Site: x.Site, Name: x.Name, Key: x.Key[:], Box: x.Box[:]}); homeSilent {
+				via = append(via, x.Site)
+			}
+		}
+	}
+	if err := d.terminal.SetHosts(ctx, known, via); err != nil {
+		d.log.DebugContext(ctx, "other sites can't stand in for the home yet", "error", err)
 		return
 	}
-	if card.Site != d.sites.host().Site && card.Site != 0 {
-		d.log.WarnContext(ctx, "the home isn't reached, so another site stands in", "site", card.Site, "name", card.Name)
-	}
-	d.sites.setHost(transports.Peer{Site: card.Site, CA: card.CA, Addresses: card.Addresses})
+	d.sites.setHost(transports.Peer{Site: visited.Site, CA: visited.CA, Addresses: visited.Addresses})
 }
 
 // findHost asks at all addresses at once, so that dead ones cost no time, and takes the first site that answers.
 func (d *device) findHost(ctx context.Context, credential pki.Credential) (host pki.Card, found bool) {
 	card, key, err := credential.Card()
 	known := d.sites.outlook()
-	if err != nil || known.Root.Site == 0 {
+	status, _ := d.terminal.Status()
+	if err != nil || known.Root.Site == 0 || status.Refused { // a revoked terminal would only fill others' logs
 		return host, false
 	}
 	addresses := slices.Clone(d.cfg.OtherSites)
@@ -74,7 +91,7 @@ func (d *device) findHost(ctx context.Context, credential pki.Credential) (host 
 	answers := make(chan pki.Card, len(addresses))
 	for _, address := range addresses {
 		asking.Go(func() {
-			theirs, err := member.Visit(ctx, address, card, key, known, d.terminal.Record().Now())
+			theirs, err := member.Visit(ctx, net.ParseIP(d.cfg.DialFrom), address, card, key, known, d.terminal.Record().Now())
 			if err != nil {
 				d.log.DebugContext(ctx, "a site doesn't stand in for the home", "address", address, "error", err)
 				theirs = pki.Card{}

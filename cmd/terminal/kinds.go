@@ -28,6 +28,8 @@ type transportParts struct {
 	bearers []transports.Bearer
 	thin    []transports.ThinBearer
 	jobs    []func(context.Context)
+
+	neighbours []fusion.Site // the other ends of the thin links
 }
 
 func (t *transportParts) open(c config, h kind.Host) error {
@@ -44,6 +46,9 @@ func (t *transportParts) open(c config, h kind.Host) error {
 			return err
 		}
 		t.add(parts)
+		for _, n := range spec.Neighbours {
+			t.neighbours = append(t.neighbours, n.Site)
+		}
 	}
 	return nil
 }

@@ -123,6 +123,13 @@ func (r *Relay) siteStatus(v *state.View, p state.Peer) (SiteStatus, error) {
 	return s, err
 }
 
+// Reach is queue.Machine.Reach.
+func (r *Relay) Reach(s fusion.Site) (linked, silent bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.letters.Machine().Reach(s)
+}
+
 // Spare returns the size of the largest op that an idle thin bearer could bring to a site within a time, if
 // no better way leads there: see queue.Machine.Spare.
 func (r *Relay) Spare(to fusion.Site, p fusion.Precedence, within time.Duration) int64 {

@@ -118,7 +118,7 @@ func (c *change) setPeer(p Peer) error {
 		old.Site = 0 // it is enrolled only now
 	}
 	otherKeys := !slices.Equal(old.Key, p.Key) || !slices.Equal(old.CA, p.CA)
-	if old.enrolled() && !p.Site.Terminal() && otherKeys {
+	if old.enrolled() && !p.Site.Terminal() && otherKeys && !isHost(p.Site, self.Number) {
 		return conflict("peer_key_fixed", "site %d is enrolled with another key; cut it out first", p.Site)
 	}
 	if err := c.checkRoomForPeer(p, old); err != nil {
@@ -151,7 +151,7 @@ func (c *change) setPeer(p Peer) error {
 		c.greetGuest(p.Site.Unit())
 		return nil
 	}
-	if self.Number.Terminal() && p.Site != self.Number.Home() {
+	if isHost(p.Site, self.Number) {
 		return nil // a host gets no letters of its own
 	}
 	if p.Site.Terminal() {
@@ -217,7 +217,7 @@ func checkPeer(p Peer, self fusion.Site) error {
 		return err
 	}
 	switch {
-	case len(p.CA) == 0 || len(p.CA) > maxCertificate:
+	case (len(p.CA) == 0 && !isHost(p.Site, self)) || len(p.CA) > maxCertificate:
 		return bad("bad_peer", "its authority's certificate is missing or too long")
 	case len(p.Key) != ed25519.PublicKeySize || (len(p.Box) != 0 && len(p.Box) != boxSize):
 		return bad("bad_peer", "a site's keys are an Ed25519 and an X25519 public key of %d octets each", boxSize)

@@ -16,11 +16,14 @@ import (
 // GuestsSince is the cluster version that added guests.
 const GuestsSince = 11
 
-// GuestStays is how long a site writes to a guest after its last visit. By then it may have gone home.
+// GuestStays is how long a site writes to a guest after its last visit or letter. By then it may have gone home.
 const GuestStays = time.Hour
 
 // IsGuest reports whether a peer is another site's field terminal.
 func (p Peer) IsGuest() bool { return p.Site.Terminal() && p.Uninvited }
+
+// isHost reports whether this is a terminal's record, and a site isn't its home.
+func isHost(s, self fusion.Site) bool { return self.Terminal() && s != self.Home() }
 
 // guestOf returns a terminal as its home has listed it. It is zero for one of ours.
 func guestOf(r kv.Source, s fusion.Site) Peer {
@@ -75,12 +78,16 @@ func fitTerminals(children []tree.Entry) []tree.Entry {
 
 // checkGuest refuses a terminal that its home doesn't list, or that an administrator has cut out here.
 func (c *change) checkGuest(p Peer) error {
-	listed, old := guestOf(c, p.Site), c.neighbour(p.Site)
-	cutHere := old.Cut != 0 && !old.Uninvited && slices.Equal(old.Key, p.Key)
-	if listed.Site == 0 || !slices.Equal(listed.Key, p.Key) || cutHere || len(p.Addresses)+len(p.Via) > 0 {
+	listed := guestOf(c, p.Site)
+	if listed.Site == 0 || !slices.Equal(listed.Key, p.Key) || isCutHere(c, p) || len(p.Addresses)+len(p.Via) > 0 {
 		return ErrNoMember
 	}
 	return nil
+}
+
+func isCutHere(r kv.Source, guest Peer) bool {
+	old, _ := kv.Get[Peer](r, tPeer.OfSite(guest.Site))
+	return old.Cut != 0 && !old.Uninvited && slices.Equal(old.Key, guest.Key)
 }
 
 // greetGuest tells a guest what has become of its alerts. One of them may have come through its home.
@@ -115,6 +122,10 @@ func (c *change) openGuestLetter(dest fusion.Site, content op.Content) {
 	o, isOp := content.(*op.Op)
 	if !isOp || !o.Origin.Terminal() || dest != o.Origin.Home() || !c.clusterReached(GuestsSince) {
 		return
+	}
+	if p := c.neighbour(o.Origin); p.IsGuest() && p.enrolled() { // a thin link knows no visits
+		p.Since = c.at()
+		c.savePeer(p)
 	}
 	own := *o
 	own.Audience = []op.Sequence{{Site: c.self().Number, Seq: o.SequenceAt(dest)}}

@@ -25,6 +25,9 @@ var ErrNoKeys = fusion.E(fusion.NotFound, "peer_unknown",
 
 // strangerOf returns a member as the neighbour that it would become.
 func strangerOf(r kv.Source, s fusion.Site) (Peer, error) {
+	if guest := guestOf(r, s); guest.Site != 0 && !isCutHere(r, guest) {
+		return guest, nil
+	}
 	self, _ := kv.Get[Site](r, tSite.Key())
 	p, t := peerOf(r, s), treeOf(r)
 	box := entryOf(r, t, s).Box
@@ -86,7 +89,11 @@ func (c *change) meet(s fusion.Site) error {
 	if err != nil {
 		return err
 	}
-	p.Since = c.at()
+	if old := c.neighbour(s); !p.IsGuest() {
+		p.Since = c.at()
+	} else if old.Site != 0 && old.identity() != p.identity() {
+		c.forgetServer(s)
+	}
 	c.savePeer(p)
 	c.appendAudit(Audit{By: "system", Action: "peer.set", Target: siteName(s), Result: "ok"})
 	return nil

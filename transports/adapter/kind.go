@@ -3,8 +3,11 @@ package adapter
 import (
 	"context"
 	"errors"
+	"maps"
+	"slices"
 	"time"
 
+	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/duty/problem"
 	"github.com/guantong-net/guantong/fusion/notify/escalation"
 	"github.com/guantong-net/guantong/fusion/notify/handset"
@@ -47,14 +50,19 @@ type terminalSettings struct {
 	Command   []string `yaml:"command"`
 	Directory string   `yaml:"directory"`
 	Home      string   `yaml:"home"` // that site's address
+
+	Above map[fusion.Site]string `yaml:"above"` // those of sites that may stand in for it
 }
 
 func describeAtTerminal(t terminalSettings, n kind.Node) (kind.Device, error) {
 	if t.Home == "" {
 		return kind.Device{Name: t.Name}, errors.New("home: the home site's address in the adapter's network")
 	}
-	return describe(Settings{Name: t.Name, Role: protocol.Packets, Command: t.Command, Directory: t.Directory,
-		Peers: []Peer{{Site: n.Home, Address: t.Home}}}, n)
+	peers := []Peer{{Site: n.Home, Address: t.Home}}
+	for _, site := range slices.Sorted(maps.Keys(t.Above)) {
+		peers = append(peers, Peer{Site: site, Address: t.Above[site]})
+	}
+	return describe(Settings{Name: t.Name, Role: protocol.Packets, Command: t.Command, Directory: t.Directory, Peers: peers}, n)
 }
 
 func (s Settings) people() handset.Config {

@@ -3,7 +3,9 @@ package beidou
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -68,11 +70,12 @@ func (s Settings) open(h kind.Host) (kind.Parts, error) {
 
 // fieldSettings are the section "beidou" of a field terminal. Without a port there is none.
 type fieldSettings struct {
-	Port      string `yaml:"port"`
-	Baud      int    `yaml:"baud"`
-	Home      Number `yaml:"home"` // the home site's card
-	Bits      int    `yaml:"bits"`
-	Frequency int    `yaml:"frequency"`
+	Port      string                 `yaml:"port"`
+	Baud      int                    `yaml:"baud"`
+	Home      Number                 `yaml:"home"`  // the home site's card
+	Above     map[fusion.Site]Number `yaml:"above"` // the cards of sites that may stand in for it
+	Bits      int                    `yaml:"bits"`
+	Frequency int                    `yaml:"frequency"`
 
 	PayloadLast bool `yaml:"payload_last"`
 }
@@ -83,13 +86,18 @@ func (f fieldSettings) describe(n kind.Node) (_ []kind.Device, err error) {
 	}
 	s := Settings{Device: serial.Device{Name: Name, Port: f.Port, Baud: f.Baud}, Bits: f.Bits, Frequency: f.Frequency,
 		PayloadLast: f.PayloadLast, Peers: []peerSettings{{Site: n.Home, Card: f.Home}}}
+	var above []kind.Neighbour
+	for _, site := range slices.Sorted(maps.Keys(f.Above)) {
+		s.Peers = append(s.Peers, peerSettings{Site: site, Card: f.Above[site]})
+		above = append(above, kind.Neighbour{Site: site, Address: f.Above[site].String()})
+	}
 	if portErr := s.Device.Config().Check(); portErr != nil {
 		err = fmt.Errorf("beidou.port: %w", portErr)
 	}
 	if s.Check(0, make(map[Number]fusion.Site)) != nil {
-		err = errors.Join(err, errors.New("beidou: home is the card at the home site, bits up to 14000, frequency 1 to 5"))
+		err = errors.Join(err, errors.New("beidou: home is the card at the home site, above has other cards, bits up to 14000, frequency 1 to 5"))
 	}
-	return []kind.Device{{Name: Name, Open: func(h kind.Host) (kind.Parts, error) {
+	return []kind.Device{{Name: Name, Neighbours: above, Open: func(h kind.Host) (kind.Parts, error) {
 		c := s.Config()
 		c.Cards, c.Log = h.Shared.(*Cards), h.Log
 		t := New(c)

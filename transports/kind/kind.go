@@ -28,7 +28,7 @@ type Kind struct {
 	// Shared creates what its devices share, and what outlasts a reload: see Host.Shared. It is called once, at the
 	// start, also if there is no device yet. It may be nil.
 	Shared func(Host) any
-	// Terminal reads its section at a field terminal, which has one neighbour: Node.Home. Zero: it isn't for terminals.
+	// Terminal reads its section at a field terminal, whose site is Node.Home. Zero: it isn't for terminals.
 	Terminal Settings
 }
 

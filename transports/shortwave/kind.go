@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/duty/problem"
@@ -55,14 +57,19 @@ func (s siteSettings) describe(n kind.Node) (kind.Device, error) {
 // fieldSettings are the radio of a field terminal. Without a port there is none.
 type fieldSettings struct {
 	Settings `yaml:",inline"`
-	Home     string `yaml:"home"` // the home site's call sign
+	Home     string                 `yaml:"home"`  // the home site's call sign
+	Above    map[fusion.Site]string `yaml:"above"` // those of sites that may stand in for it
 }
 
 func (f fieldSettings) describe(n kind.Node) ([]kind.Device, error) {
 	if f.Port == "" {
 		return nil, nil
 	}
-	d, err := f.device([]Station{{Site: n.Home, Call: f.Home}}, "")
+	stations := []Station{{Site: n.Home, Call: f.Home}}
+	for _, site := range slices.Sorted(maps.Keys(f.Above)) {
+		stations = append(stations, Station{Site: site, Call: f.Above[site]})
+	}
+	d, err := f.device(stations, "")
 	if err != nil {
 		err = fmt.Errorf("shortwave: %w", err)
 	}

@@ -218,10 +218,16 @@ func (q *Letters) verify(data []byte) (op.Content, error) {
 }
 
 // mayVouch reports whether a site may vouch for letters that it got over a thin bearer: it must be the
-// terminal's home site or forward for the author. A forwarder may not while the author has its own link to
-// us, so that a compromised site can't forge the author's letters.
+// terminal's home site or one above, or forward for the author. A forwarder may not while the author has its own
+// link to us, so that a compromised site can't forge the author's letters.
 func (q *Letters) mayVouch(by, author fusion.Site) bool {
-	return by == author.Home() || (slices.Contains(q.peers[author].Via, by) && !q.machine.hasOwnLink(author))
+	forwards := slices.Contains(q.peers[author].Via, by) || (author.Terminal() && q.isAbove(by, author.Home()))
+	return by == author.Home() || (forwards && !q.machine.hasOwnLink(author))
+}
+
+func (q *Letters) isAbove(upper, lower fusion.Site) bool {
+	t, err := state.Look(q.cfg.Record, (*state.View).Tree)
+	return err == nil && t.Within(lower, upper)
 }
 
 // mayBeVouchedLater reports whether a letter may be taken later although nobody may vouch for it now.

@@ -1,10 +1,20 @@
 package queue
 
-import "time"
+import (
+	"slices"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+)
 
 // takeTimeout is how long a neighbour may take none of our letters before other ways are preferred. It is far more
 // than an election takes.
 const takeTimeout = 20 * time.Second
+
+// Reach says whether a neighbour has a fast link of its own, and whether it has stopped answering on all its links.
+func (m *Machine) Reach(s fusion.Site) (linked, silent bool) {
+	return m.hasOwnLink(s), !slices.ContainsFunc(m.links, func(l *link) bool { return l.neighbour == s && !m.unanswered(l) })
+}
 
 // unanswered reports whether a link works, but its neighbour has stopped taking letters. A site without a quorum does so.
 func (m *Machine) unanswered(l *link) bool {

@@ -20,19 +20,19 @@ type apart struct {
 
 const countyCode = "331124"
 
-func startApart(ctx context.Context, d *harness.Drill, folder string) (a *apart, err error) {
+func startApart(ctx context.Context, d *harness.Drill, folder, countySettings string) (a *apart, err error) {
 	a = &apart{Drill: d, folder: folder}
-	if a.county, err = a.start(ctx, county); err == nil {
+	if a.county, err = a.start(ctx, county, countySettings); err == nil {
 		_, err = a.county.Command(ctx, "site place "+countyCode)
 	}
 	return a, err
 }
 
 // start starts a site that belongs to no tree.
-func (a *apart) start(ctx context.Context, number fusion.Site) (*site.Node, error) {
+func (a *apart) start(ctx context.Context, number fusion.Site, settings string) (*site.Node, error) {
 	a.started++
 	c := site.Config{Dir: fmt.Sprint(a.folder, "-", a.started), Nodes: 1, Apart: true, Mesh: true,
-		More: fmt.Sprintf("site: {number: %d, name: 站点%[1]d}\n", number)}
+		More: fmt.Sprintf("site: {number: %d, name: 站点%[1]d}\n", number) + settings}
 	if a.county != nil {
 		c.Beside = a.county.Site()
 	}
@@ -47,7 +47,7 @@ func (a *apart) start(ctx context.Context, number fusion.Site) (*site.Node, erro
 
 // join starts a site below the county.
 func (a *apart) join(ctx context.Context, number fusion.Site) (*site.Node, error) {
-	n, err := a.start(ctx, number)
+	n, err := a.start(ctx, number, "")
 	if err != nil {
 		return nil, err
 	}

@@ -31,7 +31,7 @@ func Prepare(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 		}
 		var errs []error // a part that breaks off doesn't cost the figures of the others
 		for _, name := range names {
-			part, cancel := context.WithTimeout(ctx, 5*time.Minute)
+			part, cancel := context.WithTimeout(ctx, 8*time.Minute)
 			end := d.Part()
 			if err := parts[name](part, d); err != nil {
 				errs = append(errs, fmt.Errorf("%s: %w", name, err))

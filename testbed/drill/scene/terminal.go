@@ -19,35 +19,44 @@ import (
 
 const villageText = "村里进水，道路中断"
 
-// village is two field terminals of a township, one of which was stolen.
+// village is the field terminals of a township.
 type village struct {
 	*apart
-	home           *site.Node
-	honest, stolen *harness.Terminal
+	home              *site.Node
+	honest, stolen    *harness.Terminal
+	byBeidou, byStick *harness.Terminal // these lose IP
 }
 
 func playTerminal(ctx context.Context, d *harness.Drill) (err error) {
 	v := &village{}
-	if v.apart, err = startApart(ctx, d, "terminal"); err != nil {
+	atCounty, atTerminal, err := plugInCards(d)
+	if err != nil {
+		return err
+	}
+	if v.apart, err = startApart(ctx, d, "terminal", atCounty); err != nil {
 		return err
 	}
 	if v.home, err = v.join(ctx, township); err != nil {
 		return err
 	}
-	v.honest, err = v.enrol(ctx, 301)
-	stolen, stolenErr := v.enrol(ctx, 302)
-	if v.stolen, err = stolen, errors.Join(err, stolenErr); err != nil {
+	var errs [4]error
+	v.honest, errs[0] = v.enrol(ctx, 301, "")
+	v.stolen, errs[1] = v.enrol(ctx, 302, "")
+	v.byBeidou, errs[2] = v.enrol(ctx, beidouUnit, atTerminal)
+	v.byStick, errs[3] = v.enrol(ctx, 304, "")
+	if err := errors.Join(errs[:]...); err != nil {
 		return err
 	}
-	return harness.InTurn(ctx, v.revoke, v.callForHelp, v.answer, v.bringHomeBack)
+	return harness.InTurn(ctx, v.revoke, v.callForHelp, v.answer, v.callWithoutIP, v.bringHomeBack)
 }
 
-func (v *village) enrol(ctx context.Context, local uint16) (*harness.Terminal, error) {
+func (v *village) enrol(ctx context.Context, local uint16, settings string) (*harness.Terminal, error) {
 	unit := state.Unit{Number: fusion.NewNumber(township, local), Name: fmt.Sprint("村终端", local), Kind: state.TerminalUnit}
 	t, err := v.NewTerminal(ctx, fmt.Sprint("terminal-unit-", local), unit.Number)
 	if err != nil {
 		return nil, err
 	}
+	t.More = settings
 	if err := errors.Join(federation.PutUnit(ctx, v.home.Admin(), unit), t.Enrol(ctx, v.home.Site())); err != nil {
 		return nil, err
 	}
@@ -55,11 +64,19 @@ func (v *village) enrol(ctx context.Context, local uint16) (*harness.Terminal, e
 }
 
 func (v *village) revoke(ctx context.Context) error {
-	if err := harness.Pause(ctx, 5*time.Second); err != nil { // both learn of the county
+	if err := harness.Pause(ctx, 5*time.Second); err != nil { // all learn of the county
+		return err
+	}
+	v.stolen.Kill() // so that it doesn't learn of its revocation, and tries the county
+	if err := errors.Join(loseIP(ctx, v.byBeidou), loseIP(ctx, v.byStick)); err != nil {
 		return err
 	}
 	_, err := v.home.Command(ctx, fmt.Sprintf("field cut %04d", v.stolen.Unit.Local()))
 	return errors.Join(err, harness.Pause(ctx, 5*time.Second))
+}
+
+func raise(ctx context.Context, t *harness.Terminal) error {
+	return t.Request(ctx, http.MethodPost, "/v1/alerts", []byte(`{"text": "三人被困"}`), nil)
 }
 
 func alertsOf(ctx context.Context, at *site.Node, t *harness.Terminal) []state.Alert {
@@ -74,9 +91,7 @@ func countTexts(ctx context.Context, at *site.Node) int {
 
 func (v *village) callForHelp(ctx context.Context) error {
 	v.home.Kill()
-	sos := []byte(`{"text": "三人被困"}`)
-	if err := errors.Join(v.honest.Request(ctx, http.MethodPost, "/v1/alerts", sos, nil),
-		v.stolen.Request(ctx, http.MethodPost, "/v1/alerts", sos, nil),
+	if err := errors.Join(raise(ctx, v.honest), v.stolen.Up(ctx), raise(ctx, v.stolen),
 		v.honest.Send(ctx, sdk.NewID(), fusion.NewNumber(township, 0), villageText, fusion.Immediate)); err != nil {
 		return err
 	}
@@ -87,18 +102,21 @@ func (v *village) callForHelp(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("%w; the terminal's log ends: %s", err, v.honest.Process.Log().Tail(2000))
 	}
-	v.AtMost("sos_at_county_s", took.Seconds(), 20)
+	v.AtMost("sos_at_county_s", took.Seconds(), 30)
 	return v.Soon(ctx, "the message is at the county", 20*time.Second, func() (bool, error) { return countTexts(ctx, v.county) > 0, nil })
 }
 
-func (v *village) answer(ctx context.Context) error {
-	alert := alertsOf(ctx, v.county, v.honest)[0]
+func (v *village) answer(ctx context.Context) error { return v.take(ctx, v.honest, "by IP") }
+
+// take lets the county's dispatcher take a terminal's SOS.
+func (v *village) take(ctx context.Context, t *harness.Terminal, way string) error {
+	alert := alertsOf(ctx, v.county, t)[0]
 	if err := v.county.Admin().Call(ctx, http.MethodPost, "/alerts/"+alert.ID.String()+"/ack", struct{}{}, nil); err != nil {
 		return err
 	}
-	return v.Soon(ctx, "the terminal shows that the county has answered", 10*time.Second, func() (bool, error) {
+	return v.Soon(ctx, "the terminal shows that the county has answered "+way, time.Minute, func() (bool, error) {
 		var page struct{ Items []state.Alert }
-		err := v.honest.Request(ctx, http.MethodGet, "/v1/alerts", nil, &page)
+		err := t.Request(ctx, http.MethodGet, "/v1/alerts", nil, &page)
 		return len(page.Items) == 1 && page.Items[0].State == state.AlertAcknowledged, err
 	})
 }
@@ -110,8 +128,13 @@ func (v *village) bringHomeBack(ctx context.Context) error {
 		return err
 	}
 	for _, at := range []*site.Node{v.county, v.home} {
-		got := fmt.Sprint(len(alertsOf(ctx, at, v.honest)), countTexts(ctx, at), len(alertsOf(ctx, at, v.stolen)))
-		v.Check("alerts, messages and the revoked terminal's alerts at "+at.Host(), "1 1 0", got, got == "1 1 0")
+		counts := []int{countTexts(ctx, at)}
+		for _, t := range []*harness.Terminal{v.honest, v.byBeidou, v.byStick, v.stolen} {
+			counts = append(counts, len(alertsOf(ctx, at, t)))
+		}
+		const want = "[1 1 1 1 0]"
+		got := fmt.Sprint(counts)
+		v.Check("the message, and the alerts by IP, by Beidou, by stick and of the revoked terminal, at "+at.Host(), want, got, got == want)
 	}
 	return nil
 }

@@ -17,13 +17,13 @@ const firstVehicle, secondVehicle fusion.Site = 5, 6
 // playVehicles sends two command vehicles out of the county's reach. A stranger on their mesh claims the second
 // one's number.
 func playVehicles(ctx context.Context, d *harness.Drill) error {
-	a, err := startApart(ctx, d, "vehicles")
+	a, err := startApart(ctx, d, "vehicles", "")
 	if err != nil {
 		return err
 	}
 	one, err1 := a.join(ctx, firstVehicle)
 	other, err2 := a.join(ctx, secondVehicle)
-	stranger, err3 := a.start(ctx, secondVehicle)
+	stranger, err3 := a.start(ctx, secondVehicle, "")
 	if err := errors.Join(err1, err2, err3); err != nil {
 		return err
 	}

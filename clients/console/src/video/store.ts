@@ -168,5 +168,8 @@ export const useVideo = defineStore('video', () => {
   /** Calls f after each new connection. */
   const whenReady = (f: () => void): void => { readyCallbacks.push(f) }
 
-  return { sources, asked, nameOf, loaded, failed, connected, generation, slots, online, load, follow, hold, frame, track, ear, counted, send, limit, whenReady }
+  return {
+    sources, asked, nameOf, loaded, failed, connected, generation, slots, online,
+    load, follow, hold, frame, track, ear, counted, send, limit, whenReady,
+  }
 })
