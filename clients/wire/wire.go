@@ -276,6 +276,8 @@ type CallInfo struct {
 	Since  state.Millis  `json:"since"`
 	Cause  string        `json:"cause,omitempty"` // why it ended
 	Owner  fusion.Number `json:"owner,omitempty"` // the person whose mobile the system has dialled
+	// Away says why the party at another site doesn't hear now, one of: holding, silent.
+	Away string `json:"away,omitempty"`
 
 	Exercise string `json:"exercise,omitempty"` // the exercise (演练) that it belongs to
 }

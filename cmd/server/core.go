@@ -84,13 +84,17 @@ func (s *core) proposeAudit(ctx context.Context, a state.Audit) error {
 // cachedView returns a function that reads a value from the record, at most twice a second. While the record
 // can't be read, the function returns the last value.
 func cachedView[T any](r state.Record, get func(*state.View) (T, error)) func() T {
+	return cachedViewFor(time.Second/2, r, get)
+}
+
+func cachedViewFor[T any](maxAge time.Duration, r state.Record, get func(*state.View) (T, error)) func() T {
 	var mu sync.Mutex
 	var readAt time.Time
 	var last T
 	return func() T {
 		mu.Lock()
 		defer mu.Unlock()
-		if time.Since(readAt) >= time.Second/2 {
+		if time.Since(readAt) >= maxAge {
 			readAt = time.Now()
 			if value, err := state.Look(r, get); err == nil {
 				last = value

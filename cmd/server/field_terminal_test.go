@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -86,6 +87,11 @@ func TestATerminalWithoutAGroupReachesTheDeskGetsAWarningAndIsMissedWhenItsLinkD
 	noError(t, err)
 	desk.click("nav-messages", "thread-10811")
 	desk.shows("body", "水进屋了")
+	r.Until(time.Minute, "a receipt that is not the duty room's signature", func() bool {
+		list, _ := terminal.Messages(state.MessageFilter{Limit: 1}) // empty after an error
+		return len(list) == 1 && len(list[0].Receipts) > 0 &&
+			!slices.ContainsFunc(list[0].Receipts, func(x state.Receipt) bool { return x.Recipient == draft.To[0] })
+	})
 
 	noError(t, admin.Call(t.Context(), http.MethodPut, "/contacts/10811", state.Contact{Unit: 10811, Duty: "护林员"}, nil))
 	red := map[string]string{"hazard": "11B01", "colour": "red"}

@@ -8,7 +8,6 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/nodes/clocks"
-	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/transports/internet"
@@ -18,7 +17,7 @@ import (
 type siteGreeter struct {
 	links     *siteLinks
 	addresses func() []string
-	outlook   func() *tree.Outlook
+	upward    *upward
 }
 
 func (s *siteLinks) newSiteGreeter() siteGreeter {
@@ -26,19 +25,12 @@ func (s *siteLinks) newSiteGreeter() siteGreeter {
 		others, err := s.otherNodes(v)
 		all := slices.Concat([]string{s.nodes.port.announce}, s.cfg.Nodes.Spare, slices.Sorted(maps.Values(others)))
 		return all[:min(len(all), internet.MaxAddresses)], err
-	}), cachedView(s.node, func(v *state.View) (*tree.Outlook, error) {
-		peers, err := v.Peers()
-		if !slices.ContainsFunc(peers, func(p state.Peer) bool { return p.Site.Terminal() }) {
-			return nil, err
-		}
-		outlook, err := v.Outlook()
-		return &outlook, err
-	})}
+	}), &upward{place: cachedViewFor(5*time.Second, s.node, readPlace)}}
 }
 
 // Greeting implements internet.Greeter.
 func (g siteGreeter) Greeting() internet.Greeting {
-	return internet.Greeting{Addresses: g.addresses(), Clock: g.links.clock.verdict().Site, Outlook: g.outlook()}
+	return g.upward.addTo(internet.Greeting{Addresses: g.addresses(), Clock: g.links.clock.verdict().Site})
 }
 
 // Parted implements internet.Greeter.
@@ -52,6 +44,7 @@ func (g siteGreeter) Greeted(site fusion.Site, from string, x internet.Greeting)
 		return nil
 	}
 	s.clock.board.Hear(clocks.Source{Site: site}, x.Clock)
+	g.upward.heard.Store(site, x)
 	learnt := internet.Learn(p.Addresses, x.Addresses, from)
 	if slices.Equal(learnt, p.Addresses) {
 		return nil

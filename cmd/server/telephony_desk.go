@@ -75,6 +75,6 @@ func callInfo(c switchboard.Call) wire.CallInfo {
 		Outside: c.Outside(), To: c.To,
 		Position: c.Position, Group: c.Group, By: c.By, ByUnit: c.ByUnit, Talk: c.Talk, Floor: c.Floor,
 		Since: state.Millis(c.Since.UnixMilli()),
-		Cause: string(c.Cause), Exercise: c.Exercise, Owner: c.Owner,
+		Cause: string(c.Cause), Exercise: c.Exercise, Owner: c.Owner, Away: string(c.Away),
 	}
 }

@@ -47,3 +47,7 @@ func (b tieBoard) Answered(l switchboard.Line, early bool) {
 	b.telephony.switchboard.Answered(l, early)
 }
 func (b tieBoard) Ended(l switchboard.Line, c switchboard.Cause) { b.telephony.switchboard.Ended(l, c) }
+
+func (b tieBoard) SetAway(l switchboard.Line, why switchboard.Away) {
+	b.telephony.switchboard.SetAway(l, why)
+}

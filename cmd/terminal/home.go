@@ -87,6 +87,11 @@ func (h *homeSite) Greeted(site fusion.Site, from string, g internet.Greeting) e
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	learnt, outlook := internet.Learn(h.addresses, g.Addresses, from), *cmp.Or(g.Outlook, &h.tree)
+	for i, x := range outlook.Above { // a home that has restarted may have forgotten them
+		if j := slices.IndexFunc(h.tree.Above, func(old tree.Host) bool { return old.Site == x.Site }); j >= 0 && len(x.Addresses) == 0 {
+			outlook.Above[i].Addresses = h.tree.Above[j].Addresses
+		}
+	}
 	if site != h.given.Site || (slices.Equal(learnt, h.addresses) && reflect.DeepEqual(outlook, h.tree)) {
 		return nil
 	}

@@ -11,7 +11,7 @@ import (
 func TestTheHomeSitesNewAddressesSurviveARestart(t *testing.T) {
 	dir, told := t.TempDir(), []string{"127.0.0.1:1", "127.0.0.1:2"}
 	open := func(address string) *homeSite {
-		return openHomeSite(dir, transports.Peer{Addresses: []string{address}})
+		return openHomeSite(dir, transports.Peer{Site: 1, Addresses: []string{address}})
 	}
 	if err := open(told[0]).Greeted(1, told[0], internet.Greeting{Addresses: told}); err != nil {
 		t.Fatal(err)

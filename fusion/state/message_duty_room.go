@@ -43,6 +43,9 @@ func (c *change) addressOurDutyRoom(m *Message, from fusion.Site) error {
 
 // farReader returns the recipient for whom another site's number gives a receipt.
 func (c *change) farReader(m Message, n fusion.Number, s fusion.Site) (fusion.Number, error) {
+	if c.isTerminal() { // there the duty room's receipt means that a report was taken over
+		return n, nil
+	}
 	err := c.checkSentTo(m, n, s)
 	if room := fusion.NewNumber(s, 0); err != nil && slices.Contains(m.To, room) && c.clusterReached(farDutyRoomSince) {
 		return room, nil

@@ -47,11 +47,15 @@ func (c *change) readAtDesk(m Message, r ReceiptState) {
 	if reader, _ := kv.Get[User](c, tUser.Named(c.cmd.By)); r < Read || !reader.dispatches() {
 		return
 	}
+	c.markRead(m, c.cmd.By)
+}
+
+func (c *change) markRead(m Message, by string) {
 	if m.Plea == nil { // a plea is read by its own button, and not in its thread
 		c.forgetUnopened(m)
 	}
 	if reader := m.deskReader(); reader != nil && *reader == "" {
-		*reader = c.cmd.By
+		*reader = by
 		c.Delete(m.unreadKeys()...)
 		c.saveMessage(m)
 	}

@@ -298,8 +298,11 @@ func (c *change) takeReceipt(x receiptOp, o *op.Op, _ uint64) error {
 	if !there {
 		return errWaits{messageRef(x.Message)}
 	}
+	if c.takeHostsReading(m, x, o.Origin) {
+		return nil
+	}
 	var err error
-	if x.Recipient, err = c.farReader(m, x.Recipient, o.Origin); err != nil && !terminal {
+	if x.Recipient, err = c.farReader(m, x.Recipient, o.Origin); err != nil {
 		return err
 	}
 	r, _ := kv.Get[Receipt](c, receiptKey(x.Message, x.Recipient))

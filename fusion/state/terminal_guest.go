@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/compact/report"
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/state/kv"
@@ -133,18 +134,34 @@ func (c *change) openGuestLetter(dest fusion.Site, content op.Content) {
 	case op.AlertChanged:
 		own.ID = o.ID.Derive("guest") // the home's own op about the alert must still count
 	case op.MessageSent: // under its own ID, so that it is shown once
-		if x, _ := opPayload[messageOp](o); routesOf(c).Fast.Has(dest) && !c.isPlea(o, x) {
-			return
-		}
+	case op.ReceiptMade:
+		c.receiptOfGuest(o)
+		return
 	default:
 		return
 	}
 	c.ledger().Deliver(&own)
 }
 
-// isPlea reports whether a message calls for help. Its home may have died a moment ago, unknown to our routes.
-func (c *change) isPlea(o *op.Op, x messageOp) bool {
-	return Message{Text: x.Text, Verdict: c.verdictOnOp(o, "")}.InDistress()
+// receiptOfGuest shows at once that a guest has got one of our messages. Its home will say the same.
+func (c *change) receiptOfGuest(o *op.Op) {
+	x, err := opPayload[receiptOp](o)
+	if m, _ := kv.Get[Message](c, tMessage.OfID(x.Message)); err == nil && slices.Contains(m.To, x.Recipient) && x.Recipient == o.Origin.Unit() {
+		_ = c.takeReceipt(x, inHomesName(o), 0) // a malformed one is its home's to refuse
+	}
+}
+
+// takeHostsReading reports whether a receipt is from a site that stood in for us. What was read there no longer waits
+// for a reader here.
+func (c *change) takeHostsReading(m Message, x receiptOp, from fusion.Site) bool {
+	if !c.clusterReached(GuestsSince) || c.isTerminal() || !c.isOurTerminal(m.From) || memberOf(c, from).Site == 0 ||
+		!m.DutyRoom || c.checkSentTo(m, x.Recipient, from) == nil || slices.Contains(m.To, fusion.NewNumber(from, 0)) {
+		return false
+	}
+	if last := x.Steps[len(x.Steps)-1]; last.State >= Read {
+		c.markRead(m, foreignName(last.By, from))
+	}
+	return true
 }
 
 func (c *change) isFromGuest(o *op.Op) bool {
@@ -185,7 +202,7 @@ func (c *change) messageOfGuest(x messageOp, o *op.Op) error {
 	if len(here) < len(x.To) {
 		here = append(here, fusion.NewNumber(self, 0))
 		// "[Its terminal can't reach <home>; received on that site's behalf]"
-		if text := "【终端连不上" + c.peerOf(home).Name + "，由本站代收】" + x.Text; len(text) <= MaxText {
+		if text := "【终端连不上" + c.peerOf(home).Name + "，由本站代收】" + report.Readable(x.Text); len(text) <= MaxText {
 			x.Text = text
 		}
 	}

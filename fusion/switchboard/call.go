@@ -49,6 +49,8 @@ type Call struct {
 
 	Emergency string `json:",omitempty"` // the emergency number that was dialled, also if this site answers it
 
+	Away Away `json:",omitempty"` // why the other site's party doesn't hear now
+
 	unheard bool // it has ended after the page of its dispatcher had gone
 }
 

@@ -3,6 +3,7 @@ package internet
 import (
 	"bufio"
 	"encoding/binary"
+	"maps"
 	"reflect"
 	"slices"
 	"time"
@@ -34,6 +35,9 @@ type Greeting struct {
 	Clock     clocks.Reading `cbor:"2,keyasint"`
 	// Outlook is only for field terminals.
 	Outlook *tree.Outlook `cbor:"3,keyasint,omitempty"`
+	// Above has the addresses of the sites above ours. Only the Children get it, for their terminals.
+	Above    map[fusion.Site][]string `cbor:"4,keyasint,omitempty"`
+	Children tree.Set                 `cbor:"-"`
 }
 
 // Greeter makes and takes greetings.
@@ -119,6 +123,9 @@ func (g *greetings) greeting() Greeting {
 	if !g.link.peer.Site.Terminal() {
 		x.Outlook = nil
 	}
+	if !x.Children.Has(g.link.peer.Site) {
+		x.Above = nil
+	}
 	return x
 }
 
@@ -129,7 +136,8 @@ func (g Greeting) differsFrom(old Greeting, age time.Duration) bool {
 	}
 	old.Clock.Time, old.Clock.Stepped = g.Clock.Time, g.Clock.Stepped
 	return max(jump, -jump, stepped, -stepped) > clockStep || g.Clock != old.Clock ||
-		!slices.Equal(g.Addresses, old.Addresses) || !reflect.DeepEqual(g.Outlook, old.Outlook)
+		!slices.Equal(g.Addresses, old.Addresses) || !reflect.DeepEqual(g.Outlook, old.Outlook) ||
+		!maps.EqualFunc(g.Above, old.Above, slices.Equal)
 }
 
 func writeNote(stream *quic.Stream, n note) error {

@@ -20,6 +20,8 @@ const (
 	openingLimit = 4 * time.Second
 	// silenceLimit allows a bearer to notice that its link is dead, and the sites to find another route.
 	silenceLimit = 20 * time.Second
+	// awayAfter is when people are told that the other end is silent.
+	awayAfter = 3 * aliveEvery
 	// An ended line is kept, so that a late datagram doesn't ring again.
 	keptFor = 10 * time.Second
 )
@@ -43,6 +45,7 @@ type line struct {
 	endedAt      time.Time
 	seat         talk.Seat
 	speech       speech
+	away         switchboard.Away // as the switchboard was told
 }
 
 // ID implements switchboard.Line.
@@ -193,6 +196,18 @@ func (l *line) take(st status) {
 	}
 }
 
+// awayAt is called with mu held.
+func (l *line) awayAt(now time.Time) switchboard.Away {
+	switch {
+	case l.theirs.Phase != answered && l.ours.Phase != answered:
+	case now.Sub(l.heardAt) > awayAfter:
+		return switchboard.AwaySilent
+	case l.theirs.Waits:
+		return switchboard.AwayHolding
+	}
+	return ""
+}
+
 // tick does what is due, and reports whether the line can be forgotten.
 func (l *line) tick(now time.Time) (forgotten bool) {
 	l.mu.Lock()
@@ -206,7 +221,12 @@ func (l *line) tick(now time.Time) (forgotten bool) {
 		l.sendStatus(now)
 	}
 	forgotten = over && now.Sub(l.endedAt) > keptFor
+	away, before := l.awayAt(now), l.away
+	l.away = away
 	l.mu.Unlock()
+	if away != before {
+		l.lines.cfg.Board.SetAway(l, away)
+	}
 	if lost {
 		l.Hang(switchboard.NoWay)
 	}

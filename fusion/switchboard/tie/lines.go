@@ -36,6 +36,7 @@ type Board interface {
 	switchboard.Incoming
 	Answered(line switchboard.Line, early bool)
 	Ended(switchboard.Line, switchboard.Cause)
+	SetAway(switchboard.Line, switchboard.Away)
 }
 
 // Site is another member of the tree.
@@ -231,6 +232,8 @@ func (t *Lines) ring(r intersite.Routed, site Site, in *seal, st status) {
 	from := switchboard.Caller{Name: nameAt(site, x.Name), Exercise: fusion.Label(x.Exercise, maxLabel)}
 	if x.From.Addressable() && x.From.Site() == r.From { // a site names only its own people
 		from.Unit = x.From
+	} else if x.From.Addressable() { // it was transferred
+		from.Digits = x.From.String()
 	} else {
 		from.Digits = cmp.Or(fusion.Label(x.Digits, maxLabel), "anonymous")
 	}

@@ -31,6 +31,7 @@ type end struct {
 	sent   []intersite.Routed
 	events []string
 	rung   switchboard.Line
+	away   switchboard.Away
 }
 
 func (e *end) Reaches(fusion.Site) bool { return true }
@@ -62,6 +63,8 @@ func (e *end) Incoming(l switchboard.Line, digits string) {
 
 func (e *end) Answered(_ switchboard.Line, early bool)       { e.note("early ", early) }
 func (e *end) Ended(_ switchboard.Line, c switchboard.Cause) { e.note(c) }
+
+func (e *end) SetAway(_ switchboard.Line, why switchboard.Away) { e.with(func() { e.away = why }) }
 
 func (e *end) want(t *testing.T, events ...any) {
 	t.Helper()
@@ -120,6 +123,29 @@ func TestACallOutlivesLossesAndAnOutageAndRingsOnce(t *testing.T) {
 			}
 		}
 		township.want(t, rings, switchboard.Normal)
+	})
+}
+
+func TestACallerIsToldWhileNobodyHears(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		county, township, _ := call(t, 0, 10101, "secret", "secret")
+		for _, step := range []struct {
+			do   func()
+			want switchboard.Away
+		}{
+			{func() { township.rung.Sit(seat{}, true) }, ""},
+			{func() { township.rung.Play(switchboard.OnHold) }, switchboard.AwayHolding},
+			{func() { township.rung.Play(switchboard.Silence) }, ""},
+			{func() { township.with(func() { township.loss = 1 }) }, switchboard.AwaySilent},
+		} {
+			step.do()
+			time.Sleep(5 * time.Second)
+			county.with(func() {
+				if county.away != step.want {
+					t.Errorf("got %q, want %q", county.away, step.want)
+				}
+			})
+		}
 	})
 }
 

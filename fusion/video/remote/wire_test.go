@@ -247,7 +247,7 @@ func FuzzHear(f *testing.F) {
 		s, _ := sw.Add(video.Info{ID: fusion.ID{1}, Codec: video.H264, Online: true}, nopOrigin{})
 		_, _ = sw.Watch(s.Info().ID, &outbound{peer: p})
 		b := &remoteSource{exchange: x, id: fusion.ID{2},
-			offers: map[*peer]video.Info{p: {ID: fusion.ID{2}, Online: true}}}
+			offers: map[*peer]offer{p: {Info: video.Info{ID: fusion.ID{2}, Online: true}}}}
 		x.sources[b.id] = b
 		x.updateSource(b)
 		b.Start()
@@ -330,7 +330,7 @@ func TestTheRateOfANeighbourStays(t *testing.T) {
 	x.Up(n, discardLink{})
 	p := x.peer(n)
 	b := &remoteSource{exchange: x, id: fusion.ID{2},
-		offers: map[*peer]video.Info{p: {ID: fusion.ID{2}, Codec: video.H264, Online: true}}}
+		offers: map[*peer]offer{p: {Info: video.Info{ID: fusion.ID{2}, Codec: video.H264, Online: true}}}}
 	x.sources[b.id] = b
 	x.updateSource(b)
 	v, err := sw.WatchWithin(b.id, &outbound{peer: p}, 500_000, 2)

@@ -1,6 +1,7 @@
 package scene
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -54,6 +55,20 @@ func (a *apart) join(ctx context.Context, number fusion.Site) (*site.Node, error
 	invitation, err := a.county.Command(ctx, fmt.Sprint("site invite ", number))
 	if err == nil {
 		_, err = n.Command(ctx, fmt.Sprintf("site join %s %s%03d", invitation, countyCode, number))
+	}
+	return n, err
+}
+
+// addCity starts a site above the county.
+func (a *apart) addCity(ctx context.Context) (*site.Node, error) {
+	n, err := a.start(ctx, city, "")
+	if err != nil {
+		return nil, err
+	}
+	_, placeErr := n.Command(ctx, "site place 331100")
+	invitation, err := n.Command(ctx, fmt.Sprint("site invite ", county))
+	if err = cmp.Or(placeErr, err); err == nil {
+		_, err = a.county.Command(ctx, "site join "+invitation+" "+countyCode)
 	}
 	return n, err
 }

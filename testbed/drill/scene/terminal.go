@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/clients/sdk"
+	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/testbed/drill/harness"
@@ -22,7 +23,7 @@ const villageText = "村里进水，道路中断"
 // village is the field terminals of a township.
 type village struct {
 	*apart
-	home              *site.Node
+	city, home        *site.Node
 	honest, stolen    *harness.Terminal
 	byBeidou, byStick *harness.Terminal // these lose IP
 }
@@ -36,6 +37,9 @@ func playTerminal(ctx context.Context, d *harness.Drill) (err error) {
 	if v.apart, err = startApart(ctx, d, "terminal", atCounty); err != nil {
 		return err
 	}
+	if v.city, err = v.addCity(ctx); err != nil {
+		return err
+	}
 	if v.home, err = v.join(ctx, township); err != nil {
 		return err
 	}
@@ -47,7 +51,7 @@ func playTerminal(ctx context.Context, d *harness.Drill) (err error) {
 	if err := errors.Join(errs[:]...); err != nil {
 		return err
 	}
-	return harness.InTurn(ctx, v.revoke, v.callForHelp, v.answer, v.callWithoutIP, v.bringHomeBack)
+	return harness.InTurn(ctx, v.revoke, v.callForHelp, v.answer, v.callWithoutIP, v.bringHomeBack, v.killBoth)
 }
 
 func (v *village) enrol(ctx context.Context, local uint16, settings string) (*harness.Terminal, error) {
@@ -64,7 +68,7 @@ func (v *village) enrol(ctx context.Context, local uint16, settings string) (*ha
 }
 
 func (v *village) revoke(ctx context.Context) error {
-	if err := harness.Pause(ctx, 5*time.Second); err != nil { // all learn of the county
+	if err := harness.Pause(ctx, 15*time.Second); err != nil { // all learn of the sites above
 		return err
 	}
 	v.stolen.Kill() // so that it doesn't learn of its revocation, and tries the county
@@ -106,7 +110,23 @@ func (v *village) callForHelp(ctx context.Context) error {
 	return v.Soon(ctx, "the message is at the county", 20*time.Second, func() (bool, error) { return countTexts(ctx, v.county) > 0, nil })
 }
 
-func (v *village) answer(ctx context.Context) error { return v.take(ctx, v.honest, "by IP") }
+// answer lets the county's dispatcher take the SOS, read the message and reply.
+func (v *village) answer(ctx context.Context) error {
+	admin := v.county.Admin()
+	var reply state.Message
+	text, err := harness.AwaitItem(ctx, admin, "/messages", func(m state.Message) bool { return strings.Contains(m.Text, villageText) })
+	if err != nil {
+		return err
+	}
+	return errors.Join(v.take(ctx, v.honest, "by IP"),
+		admin.Call(ctx, http.MethodPost, "/messages/"+text.ID.String()+"/receipts", map[string]any{"recipient": text.To[0], "state": "read"}, nil),
+		admin.Call(ctx, http.MethodPost, "/messages", wire.MessageRequest{To: []fusion.Number{v.honest.Unit}, Text: "船已出发"}, &reply),
+		v.Soon(ctx, "the county sees that its reply has arrived", 20*time.Second, func() (bool, error) {
+			_, found, err := harness.FindItem(ctx, admin, "/messages/"+reply.ID.String()+"/receipts",
+				func(r state.Receipt) bool { return r.State >= state.Delivered })
+			return found, err
+		}))
+}
 
 // take lets the county's dispatcher take a terminal's SOS.
 func (v *village) take(ctx context.Context, t *harness.Terminal, way string) error {
@@ -127,6 +147,8 @@ func (v *village) bringHomeBack(ctx context.Context) error {
 	}), harness.Pause(ctx, 15*time.Second)); err != nil { // for copies that come by the other way
 		return err
 	}
+	_, waits, err := harness.FindItem(ctx, v.home.Admin(), "/messages", state.Message.WaitsForReader)
+	v.Check("what the county has read waits again at the township", "false", fmt.Sprint(waits, err), !waits && err == nil)
 	for _, at := range []*site.Node{v.county, v.home} {
 		counts := []int{countTexts(ctx, at)}
 		for _, t := range []*harness.Terminal{v.honest, v.byBeidou, v.byStick, v.stolen} {
@@ -137,4 +159,15 @@ func (v *village) bringHomeBack(ctx context.Context) error {
 		v.Check("the message, and the alerts by IP, by Beidou, by stick and of the revoked terminal, at "+at.Host(), want, got, got == want)
 	}
 	return nil
+}
+
+func (v *village) killBoth(ctx context.Context) error {
+	const text = "县里也联系不上"
+	v.home.Kill()
+	v.county.Kill()
+	return errors.Join(v.honest.Send(ctx, sdk.NewID(), fusion.NewNumber(township, 0), text, fusion.Routine),
+		v.Soon(ctx, "with the county dead too, a message reaches the city", time.Minute, func() (bool, error) {
+			_, found, err := harness.FindItem(ctx, v.city.Admin(), "/messages", func(m state.Message) bool { return strings.Contains(m.Text, text) })
+			return found, err
+		}))
 }

@@ -60,7 +60,7 @@ const openMic = computed(() => props.call.state === 'answered' && !props.call.fl
         {{ record.personOf(call.by) }}
       </span>
     </div>
-    <p v-if="mine && lacksParty(call)" class="bad live" role="alert">{{ $t('calls.alone') }}</p>
+    <p v-if="mine && lacksParty(call)" class="bad live" role="alert">{{ $t(call.away === 'holding' ? 'calls.far_holds' : 'calls.alone') }}</p>
     <p v-else-if="openMic" class="warn live">
       <Icon name="mic" /> {{ calls.muted ? $t('calls.muted') : $t('calls.open_mic') }}
     </p>

@@ -9,5 +9,5 @@ const JOINING_MS = 2000
 export function lacksParty(c: CallInfo): boolean {
   const talk = useFloor().states.get(c.talk ?? '')
   const hearing = (talk?.hearing ?? 0) + Number(!!c.floor && !!talk?.burst) // a key's holder isn't counted
-  return c.state === 'answered' && hearing === 1 && now.value - c.since > JOINING_MS
+  return c.state === 'answered' && (!!c.away || (hearing === 1 && now.value - c.since > JOINING_MS))
 }

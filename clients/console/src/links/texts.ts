@@ -11,7 +11,7 @@ export const zh = {
     via: '经{sites}转发', heard: '最近联系 {at}', never: '还没有联系过', urgent: '{n} 件特急内容没有送到',
     left: '还可试：{list}', untried: '{bearer}（未试）', unanswered: '{bearer}（无应答）', stick: '送 U 盘',
     outdated: '读不到链路状态，正在重试', cuts_below: '更下级有 {n} 处通信中断',
-    duty_room: '值班室', dial: '拨打', dial_who: '打{who}', write: '发消息', edits: '{n} 项跨站通话组修改待处理', no_number: '本站没有它的电话',
+    duty_room: '值班室', dial: '拨打', dial_who: '打{who}', write: '发消息', edits: '{n} 项跨站通话组修改待处理', no_number: '未登记该站值班电话',
     ask_parent: '它的上级站点存有其电话',
   },
 }

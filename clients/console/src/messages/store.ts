@@ -1,7 +1,7 @@
 import { defineStore } from 'pinia'
 import { computed, effectScope, reactive, ref, shallowReactive, watch } from 'vue'
 import { i18n } from '../i18n'
-import { inBook, siteOf, undialled } from '../record/find'
+import { dutyRoomOf, inBook, siteOf, undialled } from '../record/find'
 import { useRecord } from '../record/store'
 import { useLink } from '../session/link'
 import { useSession } from '../session/store'
@@ -89,6 +89,8 @@ export const useMessages = defineStore('messages', () => {
   const isMine = (m: Message): boolean => m.from === session.unit || (!!m.by && m.by === session.name)
   /** The threads of a message: its groups, and for direct messages the other party. */
   function threadsOf(m: Message): Num[] {
+    // Two duty rooms have one conversation, whoever sits there.
+    if (m.duty_room && m.from_position && isElsewhere(m.from_position) && !m.passed_on) return [dutyRoomOf(siteOf(m.from_position))]
     const out = new Set<Num>()
     // Another site's message may also go to numbers that aren't known here.
     const known = (m.to ?? [])

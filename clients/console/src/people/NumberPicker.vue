@@ -34,7 +34,7 @@ const candidates = computed(() => [
   ...(props.kinds.includes('position') ? record.positionList.map((o) => ({ number: o.number, name: o.name, kind: 'position' })) : []),
   ...(props.kinds.includes('group') ? record.groupList.map((o) => ({ number: o.number, name: o.name, kind: 'group' })) : []),
   ...(props.kinds.includes('unit') ? units.value.filter((u) => !u.revoked).map((o) => ({ number: o.number, name: labelOf(o)!, kind: 'unit' })) : []),
-  ...(props.calls ? useSites().dutyRooms.map((o) => ({ ...o, kind: 'position' })) : []),
+  ...(props.calls && props.kinds.includes('position') ? useSites().dutyRooms.map((o) => ({ ...o, kind: 'position' })) : []),
 ])
 /** The typed emergency number, unless a unit has the same full number: the server would call that unit. */
 const emergency = computed(() => {

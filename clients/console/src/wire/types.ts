@@ -452,6 +452,7 @@ export interface CallInfo {
   since: number
   cause?: string
   owner?: Num
+  away?: 'holding' | 'silent'
   exercise?: string
 }
 

@@ -61,7 +61,7 @@ export function inCall(): Face | undefined {
   if (!c && !calls.dialling) return undefined
   const party = partyOf(c ?? { from: useAccount().unit, to: calls.dialling })
   const face = { ...party, id: 'call', keys: [end(w().hang, () => calls.hang())] }
-  if (c?.state === 'held') return { ...face, state: w().held }
+  if (c?.state === 'held' || c?.away === 'holding') return { ...face, state: w().held }
   if (c?.state !== 'answered') {
     const numbers = !!c && party.kind === 'duty' && now.value - c.since > OVERDUE_MS
     return { ...face, state: trouble(true) ?? w().calling, numbers }

@@ -1,3 +1,4 @@
+import { isDutyRoom } from '../../record/find'
 import { now } from '../../ui/time'
 import type { Num } from '../../wire/types'
 import { useAccount } from '../account'
@@ -29,7 +30,7 @@ export function useAddress() {
   function copies(chat: Num): Num[] {
     const to = partner(chat)
     const rescue = radio.helpers ?? radio.helping
-    const needsDesk = !feed.groups.has(to) && (!!otherSite(to, account.unit) || (!!emergency.progress && !rescue))
+    const needsDesk = !feed.groups.has(to) && ((!!otherSite(to, account.unit) && !isDutyRoom(to)) || (!!emergency.progress && !rescue))
     return [...rescue ? [rescue] : [], ...needsDesk ? [duty()] : []].filter((n) => n !== to)
   }
   function recipients(chat: Num): Num[] {

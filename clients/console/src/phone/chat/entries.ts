@@ -1,4 +1,4 @@
-import { siteOf } from '../../record/find'
+import { dutyRoomOf, isDutyRoom, siteOf } from '../../record/find'
 import type { Burst, CallRecord, ID, Message, Num } from '../../wire/types'
 import { dutyRoom, otherSite } from '../origin'
 
@@ -15,6 +15,7 @@ export interface Numbers {
   isPosition: (n: Num) => boolean
   /** Whether a message's writer has got or read what the user wrote to the duty room. */
   answersPlea?: (m: Message) => boolean
+  wroteTo?: (n: Num) => boolean
 }
 
 /** The conversations of something that the user has written. */
@@ -27,12 +28,14 @@ export function chatsOfMessage(m: Message, known: Numbers): Num[] {
   const duty = dutyRoom(known.me)
   if (m.from === known.me) {
     // The site has replaced the duty room by its positions.
-    return m.duty_room ? [duty, ...m.to.filter((n) => known.isGroup(n) || known.isPerson(n))] : chatsOfOwn(m.to, known)
+    return m.duty_room ? [duty, ...m.to.filter((n) => known.isGroup(n) || known.isPerson(n) || isDutyRoom(n))] : chatsOfOwn(m.to, known)
   }
   const groups = m.to.filter(known.isGroup)
   if (groups.length && !m.to.includes(known.me)) return groups
   const fromDesk = !!m.from_position && !otherSite(m.from_position, known.me)
   if (fromDesk || m.outside || !m.from) return [...groups, duty]
+  const farRoom = dutyRoomOf(siteOf(m.from))
+  if (m.from_position && known.wroteTo?.(farRoom)) return [...groups, farRoom]
   return [...groups, m.from, ...known.answersPlea?.(m) ? [duty] : []] // a dispatcher may sit at no position
 }
 

@@ -22,7 +22,9 @@ export const useChats = defineStore('chats', () => {
   const known = computed((): Numbers => {
     const positions = new Set([...feed.messages.values()].map((m) => m.from_position))
     const pleas = [...feed.messages.values()].filter((m) => m.duty_room && m.from === account.unit)
+    const addressed = new Set([...feed.messages.values()].filter((m) => m.from === account.unit).flatMap((m) => m.to))
     return {
+      wroteTo: (n) => addressed.has(n),
       answersPlea: (m) => pleas.some((p) => p.to.includes(m.from) || (!!m.by && (p.plea ?? p.unclear)?.read_by === m.by)),
       me: account.unit, isGroup: (n) => feed.groups.has(n) || feed.formerGroups.has(n),
       isPerson: (n) => feed.units.has(n), isPosition: (n) => positions.has(n),
