@@ -54,12 +54,6 @@ func (h *homeSite) outlook() tree.Outlook {
 	return h.tree
 }
 
-func (h *homeSite) host() transports.Peer {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	return h.standIn
-}
-
 func (h *homeSite) setHost(p transports.Peer) {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -20,6 +20,7 @@ const (
 	homeGrace = 3 * time.Second
 	// visitEvery is the time between two searches for a host, and what its link gets to come up.
 	visitEvery = 5 * time.Second
+	headStart  = time.Second
 )
 
 // keepHost finds another member of the tree while the home can't be reached, and leaves it when the home is back.
@@ -68,7 +69,8 @@ func (d *device) useHosts(ctx context.Context, visited pki.Card, visitedLinked, 
 	d.sites.setHost(transports.Peer{Site: visited.Site, CA: visited.CA, Addresses: visited.Addresses})
 }
 
-// findHost asks at all addresses at once, so that dead ones cost no time, and takes the first site that answers.
+// findHost takes the first site that answers. Each address gets a head start on the next, so that the nearest site
+// above wins, and dead ones cost little time.
 func (d *device) findHost(ctx context.Context, credential pki.Credential) (host pki.Card, found bool) {
 	card, key, err := credential.Card()
 	known := d.sites.outlook()
@@ -76,10 +78,11 @@ func (d *device) findHost(ctx context.Context, credential pki.Credential) (host 
 	if err != nil || known.Root.Site == 0 || status.Refused { // a revoked terminal would only fill others' logs
 		return host, false
 	}
-	addresses := slices.Clone(d.cfg.OtherSites)
+	var addresses []string
 	for _, above := range known.Above {
 		addresses = append(addresses, above.Addresses...)
 	}
+	addresses = append(addresses, d.cfg.OtherSites...)
 	for _, site := range d.nearby.Sites() {
 		addresses = append(addresses, d.nearby.Addresses(site)...)
 	}
@@ -87,10 +90,10 @@ func (d *device) findHost(ctx context.Context, credential pki.Credential) (host 
 	defer asking.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	addresses = slices.Compact(slices.Sorted(slices.Values(addresses)))
 	answers := make(chan pki.Card, len(addresses))
-	for _, address := range addresses {
+	for i, address := range addresses {
 		asking.Go(func() {
+			jobs.Pause(ctx, time.Duration(i)*headStart)
 			theirs, err := member.Visit(ctx, net.ParseIP(d.cfg.DialFrom), address, card, key, known, d.terminal.Record().Now())
 			if err != nil {
 				d.log.DebugContext(ctx, "a site doesn't stand in for the home", "address", address, "error", err)
