@@ -19,20 +19,25 @@ import (
 	"github.com/guantong-net/guantong/transports/courier"
 )
 
-// fileCourier implements field.Courier: it writes files for the home site and those above it, and reads the home's.
+// fileCourier implements field.Courier: it exchanges files with the home site and those above it.
 type fileCourier struct {
 	terminal   *field.Terminal
 	credential pki.Credential
 	sites      *homeSite
 }
 
-// party returns this terminal's reader and writer of courier files. It trusts only the home site's signature.
+// party returns this terminal's reader and writer of courier files.
 func (c fileCourier) party() (courier.Party, error) {
 	a, err := c.credential.Authority()
 	home := c.terminal.Home()
 	return courier.Party{Self: c.terminal.Unit().Terminal(), Authority: a, Key: func(from fusion.Site) (ed25519.PublicKey, error) {
+		for _, above := range c.sites.outlook().Above {
+			if above.Site == from {
+				return above.Key[:], nil
+			}
+		}
 		if from != home.Site {
-			return nil, fmt.Errorf("it is of site %d, and not of this terminal's home", from)
+			return nil, fmt.Errorf("it is of site %d, and not of this terminal's home or a site above", from)
 		}
 		return home.Key, nil
 	}}, err

@@ -56,10 +56,12 @@ func (d *device) useHosts(ctx context.Context, visited pki.Card, visitedLinked, 
 		}
 	}
 	for _, x := range d.sites.outlook().Above {
-		if x.Site != visited.Site && slices.Contains(d.transports.neighbours, x.Site) {
-			if known = append(known, pki.Card{Site: x.Site, Name: x.Name, Key: x.Key[:], Box: x.Box[:]}); homeSilent {
-				via = append(via, x.Site)
-			}
+		if x.Site == visited.Site {
+			continue
+		}
+		known = append(known, pki.Card{Site: x.Site, Name: x.Name, Key: x.Key[:], Box: x.Box[:]}) // also for its sticks
+		if homeSilent && slices.Contains(d.transports.neighbours, x.Site) {
+			via = append(via, x.Site)
 		}
 	}
 	if err := d.terminal.SetHosts(ctx, known, via); err != nil {

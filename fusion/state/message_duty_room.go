@@ -37,7 +37,10 @@ func (c *change) addressOurDutyRoom(m *Message, from fusion.Site) error {
 		return missing("no_position", "the site has no position or dispatcher to read the message")
 	}
 	m.To, m.DutyRoom = sortedOnce(append(others, c.fitReaders(readers, max(MaxRecipients-len(others), 1))...)), true
-	*m = c.forDutyRoom(*m, nil)
+	chosen := m.Precedence
+	if *m = c.forDutyRoom(*m, nil); m.Position != 0 { // a desk has chosen its precedence, unlike people in the field
+		m.Precedence = chosen
+	}
 	return nil
 }
 

@@ -44,7 +44,7 @@ func (c *change) awaitReader(m *Message) {
 	}
 	switch {
 	case m.Plea != nil, m.Verdict == VerdictUnderstood && !fromDesk:
-	case m.Verdict == VerdictUnclear && toDutyRoom && (!fromDesk || m.DutyRoom) && !isCodedReport(m.Text):
+	case m.Verdict == VerdictUnclear && toDutyRoom && !fromDesk && !isCodedReport(m.Text):
 		m.Unclear = &Unclear{}
 	case !byDispatcher:
 		c.noteUnopened(*m, to)

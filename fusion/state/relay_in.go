@@ -97,7 +97,7 @@ func (c *change) takeLetters(x RelayTaking) error {
 		} else if c.peerOf(letter.Dest).enrolled() {
 			l.PassOn(x.From, letter.Dest, letter.Data, letter.Hops, content)
 			c.openStrayParcel(letter.Dest, content)
-			c.openGuestLetter(letter.Dest, content)
+			c.openGuestLetter(x.From, letter.Dest, content)
 		}
 	}
 	return nil

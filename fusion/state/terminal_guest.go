@@ -119,12 +119,15 @@ func (c *change) hostsTerminal(unit fusion.Number) bool {
 }
 
 // openGuestLetter shows a guest's alert or message that is on its way to its home.
-func (c *change) openGuestLetter(dest fusion.Site, content op.Content) {
+func (c *change) openGuestLetter(from, dest fusion.Site, content op.Content) {
 	o, isOp := content.(*op.Op)
 	if !isOp || !o.Origin.Terminal() || dest != o.Origin.Home() || !c.clusterReached(GuestsSince) {
 		return
 	}
-	if p := c.neighbour(o.Origin); p.IsGuest() && p.enrolled() { // a thin link knows no visits
+	if from == o.Origin {
+		_ = c.meet(from) // without room for it, its letters are still shown
+	}
+	if p := c.neighbour(o.Origin); p.IsGuest() && p.enrolled() { // thin links and sticks know no visits
 		p.Since = c.at()
 		c.savePeer(p)
 	}

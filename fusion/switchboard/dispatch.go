@@ -466,6 +466,9 @@ func (s *Switchboard) handOn(c *liveCall, p *party, by User, d destination, to T
 		return
 	}
 	c.To, c.Digits, c.returnTo = to.Number, to.Digits, returnTo
+	if d.kind == ToSite {
+		c.Position = 0 // or it would ring at the desk that has passed it on
+	}
 	s.setStatus(c, StatusRinging)
 	s.setTimeout(c, s.cfg.Unanswered, func() { s.handleUnanswered(c, NoAnswer) })
 	if d.kind == ToSite {

@@ -34,6 +34,7 @@ func (l *list) addMessage(m state.Message) {
 		l.awaitSignaturesOfSites(m, l.emptiedSites(m))
 	}
 	l.addReceipts(m)
+	l.dropBypassedSites(m)
 	if len(l.people)+len(l.sites) > 0 {
 		return
 	}
@@ -41,6 +42,21 @@ func (l *list) addMessage(m state.Message) {
 	for _, to := range m.To {
 		if g, err := l.view.Group(to); l.found(err) && !g.Open {
 			l.noteOther(to, g.Name, NoMembers)
+		}
+	}
+}
+
+// dropBypassedSites leaves out a site that isn't reached if its people have the message all the same, as a field
+// terminal may.
+func (l *list) dropBypassedSites(m state.Message) {
+	for s, p := range l.sites {
+		matters := func(to fusion.Number) bool {
+			got := l.people[to].state
+			return slices.Contains(l.sharersOf(to), s) || (to.Site() == s && got != Delivered && got != Confirmed)
+		}
+		isAddressed := func(to fusion.Number) bool { return to.Site() == s }
+		if p.reason == LinkDown && slices.ContainsFunc(m.To, isAddressed) && !slices.ContainsFunc(m.To, matters) {
+			delete(l.sites, s)
 		}
 	}
 }

@@ -129,9 +129,10 @@ func (v *village) answer(ctx context.Context) error {
 }
 
 // take lets the county's dispatcher take a terminal's SOS.
-func (v *village) take(ctx context.Context, t *harness.Terminal, way string) error {
+func (v *village) take(ctx context.Context, t *harness.Terminal, way string, carry ...func(context.Context) error) error {
 	alert := alertsOf(ctx, v.county, t)[0]
-	if err := v.county.Admin().Call(ctx, http.MethodPost, "/alerts/"+alert.ID.String()+"/ack", struct{}{}, nil); err != nil {
+	err := v.county.Admin().Call(ctx, http.MethodPost, "/alerts/"+alert.ID.String()+"/ack", struct{}{}, nil)
+	if err = errors.Join(err, harness.InTurn(ctx, carry...)); err != nil {
 		return err
 	}
 	return v.Soon(ctx, "the terminal shows that the county has answered "+way, time.Minute, func() (bool, error) {

@@ -37,6 +37,12 @@ func loseIP(ctx context.Context, t *harness.Terminal) error {
 	return errors.Join(err, os.WriteFile(file, append(settings, "dial_from: 127.0.0.1\n"...), 0o600), t.Up(ctx))
 }
 
+func (v *village) carryStickBack(ctx context.Context) error {
+	stick := filepath.Join(v.Dir, "stick-back")
+	_, err := v.county.Command(ctx, fmt.Sprint("courier export ", stick, " ", v.byStick.Unit))
+	return errors.Join(err, v.byStick.Operate(ctx, "courier import", stick))
+}
+
 func (v *village) callWithoutIP(ctx context.Context) error {
 	stick := filepath.Join(v.Dir, "stick")
 	began := time.Now()
@@ -48,6 +54,9 @@ func (v *village) callWithoutIP(ctx context.Context) error {
 		return func() (bool, error) { return len(alertsOf(ctx, v.county, t)) > 0, nil }
 	}
 	if err = errors.Join(err, v.Soon(ctx, "the stick's SOS is at the county", 5*time.Second, arrived(v.byStick))); err != nil {
+		return err
+	}
+	if err := v.take(ctx, v.byStick, "by stick", v.carryStickBack); err != nil {
 		return err
 	}
 	if _, ok, err := harness.PollFor(ctx, 4*time.Minute, time.Second, arrived(v.byBeidou)); !ok {

@@ -9,7 +9,7 @@ import Icon from '../ui/Icon.vue'
 import { now, span } from '../ui/time'
 import type { CallInfo } from '../wire/types'
 import { actionsOf, placedByHandler } from './actions'
-import { lacksParty } from './alone'
+import { lacksParty, whyAlone } from './alone'
 import { emergencyName, emergencyNumber } from './emergency'
 import { useCalls } from './store'
 import TalkButton from './TalkButton.vue'
@@ -60,7 +60,7 @@ const openMic = computed(() => props.call.state === 'answered' && !props.call.fl
         {{ record.personOf(call.by) }}
       </span>
     </div>
-    <p v-if="mine && lacksParty(call)" class="bad live" role="alert">{{ $t(call.away === 'holding' ? 'calls.far_holds' : 'calls.alone') }}</p>
+    <p v-if="mine && lacksParty(call)" class="bad live" role="alert">{{ $t(whyAlone(call)) }}</p>
     <p v-else-if="openMic" class="warn live">
       <Icon name="mic" /> {{ calls.muted ? $t('calls.muted') : $t('calls.open_mic') }}
     </p>

@@ -6,7 +6,7 @@ import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import type { CallInfo } from '../wire/types'
 import { actionsOf, heldByColleague } from './actions'
-import { lacksParty } from './alone'
+import { lacksParty, whyAlone } from './alone'
 import { emergencyName, emergencyNumber } from './emergency'
 import { useCalls } from './store'
 import TalkButton from './TalkButton.vue'
@@ -18,7 +18,7 @@ export function useCallMatters(): Source {
   const [calls, record, session] = [useCalls(), useRecord(), useSession()]
   function stateOf(c: CallInfo): string {
     if (calls.waitsOutside(c)) return t('calls.trunk_queue')
-    if (calls.mine(c) && lacksParty(c)) return t('calls.alone')
+    if (calls.mine(c) && lacksParty(c)) return t(whyAlone(c))
     if (calls.mine(c) && c.state === 'answered' && !c.floor) return t(calls.muted ? 'calls.muted' : 'calls.open_mic')
     return dotted(t(`calls.state.${c.state}`), !calls.ringing.includes(c) && !!c.position && record.nameOf(c.position))
   }
@@ -38,7 +38,7 @@ export function useCallMatters(): Source {
       title: dotted(t(waits ? 'calls.incoming' : 'calls.title'), who), since: c.since, exercise: c.exercise,
       line: dotted(emergency ? `${t(emergencyName(emergency))} ${emergency}` : c.digits !== who && c.digits, stateOf(c),
         c.outside && t('calls.unverified')),
-      news: alone ? t('calls.alone') : undefined, next, actions: some(...others, hang !== next && hang),
+      news: alone ? t(whyAlone(c)) : undefined, next, actions: some(...others, hang !== next && hang),
       detail: mine && c.state === 'answered' && c.floor && c.talk ? () => h(TalkButton, { talk: c.talk! }) : undefined,
       more: mine ? () => h(FileButton, { thing: { kind: 'call', key: c.id }, title: who }) : undefined,
       attrs: { 'data-testid': `call-${c.id}`, 'data-state': c.state },

@@ -14,6 +14,7 @@ export const zh = {
     unreachable: '没有网络，没有接通', not_reachable: '对方不在线', no_answer: '对方没有接听', busy: '对方正忙', lost: '通话已中断',
     too_many_calls: '线路正忙', no_position: '本站点没有值班席位', call_unknown: '对方已挂断', call_state: '已在别处接听',
     no_live_way: '到对方站点的链路现在不能通话，请发语音或文字留言', site_takes_no_calls: '对方站点还不能接听站间呼叫',
+    self_named: '您的身份还未核实，只能联系本站值班室和同组的人',
     conference_over: '会商已结束', removed: '主持人已请您离开', conference_locked: '会商已锁定', not_a_member: '您已不在此会商',
   } as Record<string, string>,
 }
@@ -37,6 +38,7 @@ export const en: typeof zh = {
     no_position: 'This site has no duty position', call_unknown: 'They have hung up', call_state: 'Answered elsewhere',
     no_live_way: 'No link carries speech to that site now. Leave a voice note or a text',
     site_takes_no_calls: 'That site takes no calls from other sites yet',
+    self_named: 'Until a dispatcher vouches for you, you reach only your duty room and your groups',
     conference_over: 'The conference has ended', removed: 'The chair has removed you',
     conference_locked: 'The conference is locked', not_a_member: 'You are no longer in this conference',
   },

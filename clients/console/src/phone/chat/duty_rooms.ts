@@ -12,7 +12,7 @@ export function useOtherDutyRooms(wanted: Ref<string>) {
   const [account, feed] = [useAccount(), useFeed()]
   const sites = shallowRef<NetworkName[]>()
   watch(wanted, async () => {
-    if (sites.value) return
+    if (sites.value || feed.units.get(account.unit)?.self_named) return // they reach only their own duty room
     sites.value = []
     sites.value = await get<List<NetworkName>>('/network/names').then((list) => list.items ?? [], () => undefined)
   })
