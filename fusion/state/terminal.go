@@ -10,7 +10,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
-// A field terminal (野外终端) keeps a record of its own; its home site is its only peer. See Field terminals in
+// A field terminal (野外终端) keeps a record of its own; it writes only to its home site. See Field terminals in
 // DESIGN.md.
 
 // mailOp carries a message from the home site to a terminal.

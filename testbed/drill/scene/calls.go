@@ -17,6 +17,7 @@ import (
 	"github.com/guantong-net/guantong/testbed/drill/harness"
 	"github.com/guantong-net/guantong/testbed/peer"
 	"github.com/guantong-net/guantong/testbed/rig/federation"
+	"github.com/guantong-net/guantong/transports/internet"
 )
 
 // Each side beeps at its own pitch, half of the time.
@@ -123,7 +124,7 @@ func (c *callers) callUp(ctx context.Context) error {
 		return err
 	}
 	c.AtMost("ringing_at_province_beyond_links_ms", milliseconds(time.Since(began)-linksDelay), 1000)
-	if err := errors.Join(c.join(ctx), c.connect(ctx, mobile, county), c.converse(ctx, "by_4g", 0.9)); err != nil {
+	if err := errors.Join(c.join(ctx), c.connect(ctx, mobile, county, internet.Name), c.converse(ctx, "by_4g", 0.9)); err != nil {
 		return err
 	}
 	c.Links[mobile].Cut()

@@ -37,7 +37,7 @@ const (
 	countyLink = "county-city"
 	satellite  = "township-county by satellite"
 	mobile     = "township-county by 4G"
-	extraLink  = "township-city"
+	extraLink  = "township-city by satellite"
 )
 
 const (
@@ -73,7 +73,7 @@ func startLevels(ctx context.Context, d *harness.Drill, folder, townshipSettings
 		Seed: d.Seed, OnlyNeighbours: true, Announce: silent.LocalAddr().String(),
 		Places: []federation.Place{
 			{Number: province, Name: "省", Nodes: 1, Code: "330000"},
-			{Number: city, Name: "市", Nodes: 1, Code: "331100", Under: province},
+			{Number: city, Name: "市", Nodes: 1, Code: "331100", Under: province, Up: sky, Down: sky},
 			{Number: county, Name: "县", Nodes: 1, Code: "331124", Under: city, Up: sky, Down: sky},
 			{Number: township, Name: "乡", Nodes: 1, Code: "331124101", Under: county, Up: sky, Down: sky, More: townshipSettings},
 		},
@@ -82,7 +82,7 @@ func startLevels(ctx context.Context, d *harness.Drill, folder, townshipSettings
 			{Name: countyLink, From: county, To: city, Bearer: internet.Name, Up: fibre, Down: fibre},
 			{Name: satellite, From: township, To: county, Bearer: vsat.Name, Up: satelliteAt(sky), Down: satelliteAt(sky)},
 			{Name: mobile, From: township, To: county, Bearer: internet.Name, Up: radio, Down: radio, Cut: true},
-			{Name: extraLink, From: township, To: city, Bearer: internet.Name, Up: satelliteAt(sky), Down: satelliteAt(sky), Cut: true},
+			{Name: extraLink, From: township, To: city, Bearer: vsat.Name, Up: satelliteAt(sky), Down: satelliteAt(sky), Cut: true},
 		}})
 	d.CloseAtEnd(all)
 	if err != nil {
@@ -113,9 +113,9 @@ func (l *levels) addUser(ctx context.Context, at fusion.Site, local uint16, role
 }
 
 // connect brings up one of the township's links that was cut.
-func (l *levels) connect(ctx context.Context, name string, to fusion.Site) error {
+func (l *levels) connect(ctx context.Context, name string, to fusion.Site, bearer string) error {
 	l.Links[name].Heal()
-	_, err := await(ctx, name, func() bool { return isLinked(ctx, l.node(township), to, internet.Name) })
+	_, err := await(ctx, name, func() bool { return isLinked(ctx, l.node(township), to, bearer) })
 	return errors.Join(err, harness.Pause(ctx, 5*time.Second)) // the other sites learn of it
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/talk"
 	"github.com/guantong-net/guantong/testbed/drill/harness"
+	"github.com/guantong-net/guantong/transports/vsat"
 )
 
 const (
@@ -71,7 +72,7 @@ func (f *flight) rain(ctx context.Context) error {
 }
 
 func (f *flight) killCounty(ctx context.Context) error {
-	if err := f.connect(ctx, extraLink, city); err != nil {
+	if err := f.connect(ctx, extraLink, city, vsat.Name); err != nil {
 		return err
 	}
 	extra, _ := f.Links[extraLink].Stats()
@@ -80,7 +81,8 @@ func (f *flight) killCounty(ctx context.Context) error {
 	killed := time.Now()
 	err := f.viewers[0].awaitPicture(ctx, killed.Add(time.Second)) // later than those that were on their way
 	f.AtMost("video_back_s", time.Since(killed).Seconds(), 5)
-	took, movesErr := await(ctx, "moving pictures", func() bool { return f.viewers[0].look().step == "moving" })
-	f.Figure("moving_after_that_s", took.Seconds())
-	return errors.Join(err, movesErr)
+	f.viewers[0].look()
+	err = errors.Join(err, harness.Pause(ctx, watchFor))
+	f.AtLeast("pictures_a_second_by_extra_link", float64(len(f.viewers[0].look().pictures))/watchFor.Seconds(), 12) // of 15
+	return err
 }
