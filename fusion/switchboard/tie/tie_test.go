@@ -66,6 +66,11 @@ func (e *end) Ended(_ switchboard.Line, c switchboard.Cause) { e.note(c) }
 
 func (e *end) SetAway(_ switchboard.Line, why switchboard.Away) { e.with(func() { e.away = why }) }
 
+func (e *end) incoming() (l switchboard.Line) {
+	e.with(func() { l = e.rung })
+	return l
+}
+
 func (e *end) want(t *testing.T, events ...any) {
 	t.Helper()
 	e.with(func() {
@@ -108,7 +113,7 @@ func TestACallOutlivesLossesAndAnOutageAndRingsOnce(t *testing.T) {
 		county, township, line := call(t, 0.4, 10101, "secret", "secret")
 		county.want(t, "early true")
 		township.with(func() { township.loss = 1 })
-		township.rung.Sit(seat{}, true)
+		township.incoming().Sit(seat{}, true)
 		time.Sleep(10 * time.Second)
 		township.with(func() { township.loss = 0.4 })
 		time.Sleep(5 * time.Second)
@@ -133,9 +138,9 @@ func TestACallerIsToldWhileNobodyHears(t *testing.T) {
 			do   func()
 			want switchboard.Away
 		}{
-			{func() { township.rung.Sit(seat{}, true) }, ""},
-			{func() { township.rung.Play(switchboard.OnHold) }, switchboard.AwayHolding},
-			{func() { township.rung.Play(switchboard.Silence) }, ""},
+			{func() { township.incoming().Sit(seat{}, true) }, ""},
+			{func() { township.incoming().Play(switchboard.OnHold) }, switchboard.AwayHolding},
+			{func() { township.incoming().Play(switchboard.Silence) }, ""},
 			{func() { township.with(func() { township.loss = 1 }) }, switchboard.AwaySilent},
 		} {
 			step.do()
@@ -166,7 +171,7 @@ func TestNobodyCallsInAnotherSitesName(t *testing.T) {
 		township.want(t)
 
 		_, township, _ = call(t, 0, 30101, "secret", "secret")
-		if from := township.rung.Caller(); from.Unit != 0 {
+		if from := township.incoming().Caller(); from.Unit != 0 {
 			t.Errorf("site 1 calls as %+v", from)
 		}
 	})
