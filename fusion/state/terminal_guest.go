@@ -154,8 +154,8 @@ func (c *change) receiptOfGuest(o *op.Op) {
 	}
 }
 
-// takeHostsReading reports whether a receipt is from a site that stood in for us. What was read there no longer waits
-// for a reader here.
+// takeHostsReading reports whether a receipt is from a site that stood in for us. A message that its dispatcher has
+// read needs no reader here.
 func (c *change) takeHostsReading(m Message, x receiptOp, from fusion.Site) bool {
 	if !c.clusterReached(GuestsSince) || c.isTerminal() || !c.isOurTerminal(m.From) || memberOf(c, from).Site == 0 ||
 		!m.DutyRoom || c.checkSentTo(m, x.Recipient, from) == nil || slices.Contains(m.To, fusion.NewNumber(from, 0)) {

@@ -47,7 +47,7 @@ type Config struct {
 	Shared func(with fusion.Site) []fusion.Number
 	// Further groups that a source is being shown to in a conference (会商); must not block; nil: none.
 	Shown func(source fusion.ID) []fusion.Number
-	// What is asked for along the tree; must not block; nil: there is no tree.
+	// The requests for cameras along the tree; must not block; nil: there is no tree.
 	Watching func() branch.Watching
 	// Whether this site has a group; must not block; nil: it has all.
 	Has func(group fusion.Number) bool
