@@ -1,6 +1,7 @@
 package disk
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -36,19 +37,27 @@ func Small(t testing.TB, size string) string {
 // Fill fills the disk with a file until only keepFree octets are left. It returns the file's path.
 func Fill(t testing.TB, dir string, keepFree uint64) string {
 	t.Helper()
-	var st syscall.Statfs_t
-	if err := syscall.Statfs(dir, &st); err != nil {
-		t.Fatal(err)
-	}
 	f, err := os.CreateTemp(dir, "filler")
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer f.Close()
-	if n := st.Bavail*uint64(st.Bsize) - keepFree; n > 0 && n < 1<<40 { // n wraps around if less is free already
-		if err := syscall.Fallocate(int(f.Fd()), 0, 0, int64(n)); err != nil {
+	for {
+		var st syscall.Statfs_t
+		if err := syscall.Statfs(dir, &st); err != nil {
 			t.Fatal(err)
 		}
+		spare := int64(st.Bavail)*int64(st.Bsize) - int64(keepFree)
+		if spare <= 0 {
+			return f.Name()
+		}
+		err := syscall.Fallocate(int(f.Fd()), 0, 0, spare)
+		if errors.Is(err, syscall.ENOSPC) {
+			continue // a server on this disk has taken some of the room since it was measured
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		return f.Name()
 	}
-	return f.Name()
 }
