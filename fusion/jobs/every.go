@@ -40,10 +40,17 @@ func Pause(ctx context.Context, d time.Duration) bool {
 
 // EveryOrPoked is like Every, and also yields when poke gets a value.
 func EveryOrPoked(ctx context.Context, d time.Duration, poke <-chan struct{}) iter.Seq[time.Time] {
+	return WhileBusy(ctx, d, poke, func() bool { return true })
+}
+
+// WhileBusy is like EveryOrPoked, but lets a job without work sleep: while busy returns false, only poke wakes it.
+// It calls busy before each wait. The code that gives the job new work must poke it afterwards.
+func WhileBusy(ctx context.Context, d time.Duration, poke <-chan struct{}, busy func() bool) iter.Seq[time.Time] {
 	return func(yield func(time.Time) bool) {
-		tick := time.NewTicker(d)
+		tick := NewTicker(d)
 		defer tick.Stop()
 		for {
+			tick.RunIf(busy())
 			var now time.Time
 			select {
 			case <-ctx.Done():
