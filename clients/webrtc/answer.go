@@ -82,9 +82,10 @@ func (s *Server) answerMedia(line func(string, ...any), x *Session, m offeredMed
 	line("m=audio 9 UDP/TLS/RTP/SAVPF %d", m.pt)
 	s.transportLines(line, x, m, first)
 	line("a=rtpmap:%d opus/48000/2", m.pt)
-	rate := ""                                 // the browser's own choice
-	if f := formatOf(x.offer.ptime); f.Limit { // a client on a thin link
-		rate = fmt.Sprintf(";maxaveragebitrate=%d", f.Bitrate)
+	rate := "" // the browser's own choice
+	if f := formatOf(x.offer.ptime); f.Limit {
+		// A client on a thin link sends at a constant rate, so that others of its kind can take its packets unchanged.
+		rate = fmt.Sprintf(";maxaveragebitrate=%d;cbr=1", f.Bitrate)
 	}
 	line("a=fmtp:%d minptime=10;useinbandfec=1;usedtx=1%s", m.pt, rate)
 	line("a=ptime:%d", x.offer.ptime)

@@ -1,6 +1,7 @@
 package webrtc
 
 import (
+	"cmp"
 	"context"
 	_ "embed"
 	"encoding/binary"
@@ -20,6 +21,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/guantong-net/guantong/fusion/voice"
+	"github.com/guantong-net/guantong/fusion/voice/codec"
 	"github.com/guantong-net/guantong/testbed/check/needs"
 )
 
@@ -57,6 +59,7 @@ func fakeMicrophone(t *testing.T) string {
 type signalling struct {
 	t      *testing.T
 	server *Server
+	ptime  string // a line that is added to each offer
 
 	mu    sync.Mutex
 	pages map[string]*consolePage
@@ -72,6 +75,7 @@ type consolePage struct {
 	up           bool
 	to           []voice.Target // its listeners
 	withoutLevel int            // packets that lack the audio level
+	payloads     [][]byte
 }
 
 func (c *consolePage) Connected() {
@@ -99,6 +103,7 @@ func (c *consolePage) hear(talker *consolePage) {
 func (c *consolePage) Packet(p *voice.Packet) {
 	c.sig.mu.Lock()
 	to := c.to
+	c.payloads = append(c.payloads, slices.Clone(p.Payload))
 	if p.Level == 0 {
 		c.withoutLevel++
 	}
@@ -119,7 +124,7 @@ func (g *signalling) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	c := &consolePage{eventRecorder: newEventRecorder(), name: strings.TrimPrefix(r.URL.Path, "/"), sig: g}
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	x, answer, err := g.server.Open(r.Context(), string(offer), c)
+	x, answer, err := g.server.Open(r.Context(), string(offer)+g.ptime, c)
 	if err != nil {
 		g.t.Errorf("Open: %v\n%s", err, offer)
 		http.Error(w, err.Error(), http.StatusBadRequest)
@@ -227,6 +232,34 @@ func TestTwoChromiumPagesHearEachOther(t *testing.T) {
 		t.Errorf("closed: %s", reason)
 	}
 	t.Logf("server: %+v", s.Stats())
+}
+
+func TestChromiumOnAThinLinkSendsWhatItsListenersTake(t *testing.T) {
+	tab := browser(t)
+	for _, ptime := range []int{longPtime, longestPtime} {
+		g := &signalling{t: t, server: startServer(t, Config{Listen: "[::]:0"}), pages: make(map[string]*consolePage),
+			ptime: fmt.Sprintf("a=ptime:%d\r\n", ptime)}
+		web := httptest.NewServer(g)
+		t.Cleanup(web.Close)
+		url := strings.Replace(web.URL, "127.0.0.1", "localhost", 1) + "/a"
+		if err := cmp.Or(chromedp.Do(tab, chromedp.Navigate(url)), evaluate(tab, `connect()`, new(string))); err != nil {
+			t.Fatal(err)
+		}
+		var sent [][]byte
+		eventually(t, "two seconds of speech", func() bool {
+			g.mu.Lock()
+			defer g.mu.Unlock()
+			sent = g.pages["a"].payloads
+			return len(sent)*ptime >= 2000
+		})
+		limit := formatOf(ptime)
+		for _, p := range sent {
+			length, _ := codec.OpusDuration(p)
+			if length != limit.Packet || 8000*len(p) > limit.Bitrate*ptime {
+				t.Errorf("%d octets for %v, beyond %+v", len(p), length, limit)
+			}
+		}
+	}
 }
 
 // rejoinRepeatedly reconnects a page several times while the other one talks, and waits for speech each time.

@@ -1,6 +1,8 @@
 package webrtc
 
 import (
+	"time"
+
 	"github.com/guantong-net/guantong/fusion/voice"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 )
@@ -24,13 +26,13 @@ func packetTime(asked int) int {
 }
 
 // formatOf gives the coding for a client. Clients with long packets are behind a thin link, so their speech is
-// encoded again for it: 19 kbit/s with all headers, or 9.5 with the longest packets.
+// limited to 19 kbit/s with all headers, or 9.5 with the longest packets.
 func formatOf(ptime int) codec.Params {
 	switch ptime {
 	case longPtime:
-		return codec.Params{ID: codec.Opus, Bitrate: 12_000, Limit: true}
+		return codec.Params{ID: codec.Opus, Bitrate: 12_000, Limit: true, Packet: longPtime * time.Millisecond}
 	case longestPtime:
-		return codec.Params{ID: codec.Opus, Bitrate: 6_000, Limit: true}
+		return codec.Params{ID: codec.Opus, Bitrate: 6_000, Limit: true, Packet: longestPtime * time.Millisecond}
 	}
 	return codec.Params{ID: codec.Opus}
 }
@@ -61,6 +63,8 @@ type packer struct {
 // add takes a packet of the voice switch, and writes a long one into dst if it is complete. n is its length, or 0.
 func (k *packer) add(p *voice.Packet, dst []byte) (joined voice.Packet, n int) {
 	toc, frame, single := onlyFrame(p.Payload)
+	length, _ := codec.OpusDuration(p.Payload) // a malformed packet stays alone
+	single = single && length == voice.FrameTime
 	if k.count > 0 && !(single && k.fits(p, toc, frame)) {
 		joined, n = k.flush(dst)
 	}

@@ -47,6 +47,15 @@ func decoded(t *testing.T, payloads [][]byte) (pcm []int16) {
 	return pcm
 }
 
+func TestATalkersLongPacketIsSentAtOnce(t *testing.T) {
+	const silk60ms = 11 << 3
+	k, dst := &packer{maxFrames: longPtime / defaultPtime}, make([]byte, payloadMax)
+	long := &voice.Packet{Codec: codec.Opus, Payload: []byte{silk60ms, 1, 2, 3}}
+	if _, n := k.add(long, dst); !slices.Equal(dst[:n], long.Payload) {
+		t.Errorf("sent %x", dst[:n])
+	}
+}
+
 func TestLongPacketsSoundLikeTheFramesInThem(t *testing.T) {
 	for _, ptime := range []int{longPtime, longestPtime} {
 		frames := encodeTone(t, ptime, 20)

@@ -1,10 +1,6 @@
 package voice
 
-import (
-	"time"
-
-	"github.com/guantong-net/guantong/fusion/voice/codec"
-)
+import "time"
 
 // A member is one sink (listener) of one stream. A sink that can hear several streams at once, each in a
 // slot, gets what it missed as a pre-roll: the last packets, sent at once. A single-stream sink, such as a
@@ -182,6 +178,3 @@ func (sw *Switch) retire(s *Stream) {
 	s.burst = nil
 	close(s.done)
 }
-
-// passesThrough reports whether a sink takes the stream's packets unchanged.
-func (s *Stream) passesThrough(f codec.Params) bool { return f.ID == s.source && !f.Limit }

@@ -30,6 +30,7 @@ func stoppedTicker(time.Duration) (<-chan time.Time, func()) { return make(chan 
 
 // fixture is a talker and listeners with a clock that is turned by hand.
 type fixture struct {
+	crew    *crew
 	sw      *Switch
 	stream  *Stream
 	packets []*Packet
@@ -41,6 +42,8 @@ func newFixture(tb testing.TB, from codec.ID) *fixture {
 	f := &fixture{}
 	f.sw = New(Config{}, Deps{Ticker: stoppedTicker, Now: f.now})
 	tb.Cleanup(f.sw.Close)
+	f.crew = newCrew(f.sw)
+	tb.Cleanup(f.crew.dismiss)
 	f.stream = f.sw.Open(info(1), from, nil, nil)
 	k := newTalker(tb, f.stream)
 	pcm := voiceLike(time.Second, 1)
@@ -81,7 +84,7 @@ func TestThePathOfAPacketAllocatesNothing(t *testing.T) {
 	}
 	pushAndTick := func() {
 		f.push()
-		f.sw.tick(f.now())
+		f.sw.tick(f.crew, f.now())
 	}
 	for range 300 {
 		pushAndTick()
@@ -101,13 +104,44 @@ func TestAMixAllocatesNothing(t *testing.T) {
 	pushAndTick := func() {
 		other.Push(f.packets[0])
 		f.push()
-		f.sw.tick(f.now())
+		f.sw.tick(f.crew, f.now())
 	}
 	for range 300 {
 		pushAndTick()
 	}
 	if n := testing.AllocsPerRun(300, pushAndTick); n != 0 {
 		t.Errorf("%v allocations a frame of a mix", n)
+	}
+}
+
+func TestManyConversionsAreAllServedWithoutAllocating(t *testing.T) {
+	const talkers = 4 * framesPerHelper
+	f := newFixture(t, codec.PCMA)
+	var streams []*Stream
+	for i := range byte(talkers) {
+		s := f.sw.Open(info(2+i), codec.PCMA, nil, nil)
+		s.Attach(&nullSink{out: &nullOutlet{}, format: codec.Params{ID: codec.G722}}, false)
+		streams = append(streams, s)
+	}
+	pushAndTick := func() {
+		f.push()
+		for _, s := range streams {
+			s.Push(f.packets[(f.pushed-1)%len(f.packets)])
+		}
+		f.sw.tick(f.crew, f.now())
+	}
+	for range 100 {
+		pushAndTick()
+	}
+	before := f.sw.Stats().Encoded
+	for range 50 {
+		pushAndTick()
+	}
+	if got := f.sw.Stats().Encoded - before; got != 50*talkers {
+		t.Errorf("%d frames in 50 ticks of %d talkers", got, talkers)
+	}
+	if n := testing.AllocsPerRun(50, pushAndTick); n != 0 {
+		t.Errorf("%v allocations a tick", n)
 	}
 }
 
@@ -132,7 +166,7 @@ func BenchmarkTranscode(b *testing.B) {
 			b.ReportAllocs()
 			for b.Loop() {
 				f.push()
-				f.sw.tick(f.now())
+				f.sw.tick(f.crew, f.now())
 			}
 		})
 	}

@@ -25,6 +25,8 @@ func (sw *Switch) run() {
 	defer sw.wg.Done()
 	c, stop := sw.deps.Ticker(FrameTime)
 	defer stop()
+	crew := newCrew(sw)
+	defer crew.dismiss()
 	next := sw.deps.Now().Add(FrameTime)
 	for {
 		select {
@@ -41,7 +43,7 @@ func (sw *Switch) run() {
 			if n > 0 {
 				sw.stats.lateTicks.Add(1)
 			}
-			if !sw.tick(next) {
+			if !sw.tick(crew, next) {
 				return
 			}
 			next = next.Add(FrameTime)
@@ -50,7 +52,7 @@ func (sw *Switch) run() {
 }
 
 // tick makes and delivers the next frame of all feeds and mixes. It is false when there are none.
-func (sw *Switch) tick(now time.Time) bool {
+func (sw *Switch) tick(crew *crew, now time.Time) bool {
 	sw.mu.Lock()
 	if len(sw.feeds) == 0 || sw.closed {
 		sw.running = false
@@ -66,12 +68,7 @@ func (sw *Switch) tick(now time.Time) bool {
 		x.tickEncodings = x.encodings
 	}
 	sw.mu.Unlock()
-	for _, f := range feeds {
-		f.serve(sw, now)
-	}
-	for _, x := range mixes {
-		x.serve(sw, now)
-	}
+	crew.serve(feeds, mixes, now)
 	sw.mu.Lock()
 	sw.ticking = false
 	toSettle := sw.parked // members whose End had to wait for this tick

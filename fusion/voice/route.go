@@ -73,18 +73,23 @@ func (sw *Switch) Reformat(sink Sink) {
 			continue
 		}
 		m.format = format
-		switch {
-		case !m.begun || m.exited || s.draining: // it begins with the new format, or is about to end
-		case m.single != nil:
-			sw.reroute(m.single)
-		default:
-			sw.move(m, sw.route(m))
-		}
+		sw.routeAgain(m)
 	}
 	stranded := sw.dismissed // see dismissIfDrained
 	sw.dismissed = nil
 	sw.mu.Unlock()
 	sw.settleAll(stranded)
+}
+
+// routeAgain adapts to a change of a member's format, or of its stream's packets. Switch.mu is held.
+func (sw *Switch) routeAgain(m *member) {
+	switch {
+	case !m.begun || m.exited || m.stream.draining: // it is routed when it begins, or is about to end
+	case m.single != nil:
+		sw.reroute(m.single)
+	default:
+		sw.move(m, sw.route(m))
+	}
 }
 
 // dismissIfDrained dismisses a member whose stream is closed and has nothing left to send. Its sink gets End

@@ -32,6 +32,8 @@ type Stream struct {
 	parked      []*member    // members whose End waits for those deliveries
 	burst       *burst       // buffer of the last packets; nil once retired
 	jitterStats jitter.Stats // of the last shared feed
+	bounds      packetBounds
+	strictest   params // the limits of all members that take the packets unchanged
 	packets     uint64
 	dropped     uint64
 }
@@ -76,6 +78,7 @@ func (s *Stream) Done() <-chan struct{} { return s.done }
 // Push sends one packet to all listeners and to the tap, on the caller's goroutine. It allocates nothing.
 // Packets of another codec, malformed ones, and those after Close are dropped and counted.
 func (s *Stream) Push(p *Packet) {
+	s.keepLimits(p)
 	if !s.admit(p) {
 		s.sw.stats.dropped.Add(1)
 		return

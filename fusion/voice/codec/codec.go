@@ -1,5 +1,7 @@
 package codec
 
+import "time"
+
 // ID identifies the codec of a packet.
 type ID uint8
 
@@ -31,9 +33,12 @@ const FrameSamples = PCMRate / 50
 type Params struct {
 	ID      ID
 	Bitrate int // bit/s, only for Opus; 0 for codecs with a single rate
-	// Limit says that the bearer has no room for more than Bitrate. Opus is then always encoded again, at
-	// this constant rate. Without Limit, Opus from a talker passes unchanged to legs that take Opus.
+	// Limit says that the bearer has no room for more than Bitrate. Opus is then encoded again, at this
+	// constant rate. Without Limit, Opus from a talker passes unchanged to legs that take Opus.
 	Limit bool
+	// Packet lets a talker's Opus pass unchanged in spite of Limit, while each of its packets is at least this
+	// long and keeps to Bitrate. With 0 it never passes.
+	Packet time.Duration
 }
 
 // Clock returns the codec's RTP clock rate in Hz.

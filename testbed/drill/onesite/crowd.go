@@ -22,12 +22,13 @@ const crowdScenes = "idle,talk,access,page,confirm,restart"
 
 // crowdBench is the benchmark crowd.
 type crowdBench struct {
-	drill    *harness.Drill
-	options  crowd.Options
-	nodes    int
-	scenes   []string
-	profiles string                  // folder; empty: none
-	costs    map[string][]costSample // by figure, the smallest crowd first
+	drill       *harness.Drill
+	options     crowd.Options
+	nodes       int
+	scenes      []string
+	profiles    string                  // folder; empty: none
+	wideTalkers bool                    // their speech must be converted for their listeners
+	costs       map[string][]costSample // by figure, the smallest crowd first
 }
 
 // crowdRun measures one size of crowd at a new server.
@@ -52,6 +53,7 @@ func BenchCrowd(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 	fs.IntVar(&b.nodes, "nodes", 1, "nodes of the site; with several, each cost is the busiest one's, and none restarts")
 	fs.BoolVar(&b.options.Released, "released-page", false, "phones do what the released page does")
 	fs.IntVar(&b.options.PacketMS, "ptime", 60, "ms of speech in a packet to a phone: 20 or 60")
+	fs.BoolVar(&b.wideTalkers, "wide-talkers", false, "talkers send 20 ms at 32 kbit/s, whatever their listeners take")
 	return func(ctx context.Context) error {
 		sizes, err := b.readFlags(*phones, *scenes)
 		if err != nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 	"github.com/guantong-net/guantong/testbed/drill/harness"
 	"github.com/guantong-net/guantong/testbed/rig/crowd"
+	"github.com/guantong-net/guantong/testbed/rig/load"
 )
 
 // crowdIdleTime covers two heartbeats of each phone.
@@ -74,7 +75,7 @@ func (r *crowdRun) confirm(ctx context.Context) error {
 
 // restart stops the server, and measures the new process from its launch until all phones are back.
 func (r *crowdRun) restart(ctx context.Context) error {
-	word, err := spokenFrames(0.2)
+	word, err := spokenFrames(0.2, load.OpusFrames)
 	if err := errors.Join(err, r.awaitCalm(ctx), r.server.Stop(harness.StopGrace)); err != nil {
 		return err
 	}

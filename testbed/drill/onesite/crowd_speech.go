@@ -20,12 +20,12 @@ const (
 	accessSpread  = 3 * time.Second // each team's press falls somewhere in this time
 )
 
-func spokenFrames(seconds float64) ([][]byte, error) {
+func spokenFrames(seconds float64, encode func(speech.Sound) ([][]byte, error)) ([][]byte, error) {
 	sentence, err := speech.Load("pilot")
 	if err != nil {
 		return nil, err
 	}
-	return load.OpusFrames(sentence.Loop(0.1, seconds).Cut(0, seconds))
+	return encode(sentence.Loop(0.1, seconds).Cut(0, seconds))
 }
 
 func (r *crowdRun) resetCounters() {
@@ -38,7 +38,7 @@ func (r *crowdRun) resetCounters() {
 
 // talkToAll has the dispatcher speak to the idle crowd in the open group.
 func (r *crowdRun) talkToAll(ctx context.Context) error {
-	frames, err := spokenFrames(6)
+	frames, err := spokenFrames(6, load.OpusFrames)
 	if err := errors.Join(err, r.awaitCalm(ctx)); err != nil {
 		return err
 	}
@@ -80,7 +80,11 @@ func (r *crowdRun) countLosses(spokenMS int64) {
 
 // talkInTeams has one phone of each team speak in every round, so that two teams in five talk at once.
 func (r *crowdRun) talkInTeams(ctx context.Context) error {
-	frames, err := spokenFrames(1.2)
+	encode := load.ThinOpusPackets
+	if r.options.PacketMS == crowd.FrameMS || r.wideTalkers {
+		encode = load.OpusFrames
+	}
+	frames, err := spokenFrames(1.2, encode)
 	if err != nil {
 		return err
 	}

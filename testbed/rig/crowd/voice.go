@@ -15,12 +15,11 @@ import (
 )
 
 const (
-	slots        = 4
-	talkKey      = 8 // its bit in heartbeat.speech, above those of all slots
-	connectTime  = 6 * time.Second
-	pressTime    = 3 * time.Second
-	frameSamples = 960
-	// FrameMS is the length of the packets that Talk sends.
+	slots       = 4
+	talkKey     = 8 // its bit in heartbeat.speech, above those of all slots
+	connectTime = 6 * time.Second
+	pressTime   = 3 * time.Second
+	// FrameMS is the usual length of speech packets.
 	FrameMS = 20
 )
 
@@ -132,10 +131,14 @@ func (l *link) speak(frames [][]byte) error {
 		if conn == nil {
 			return errors.New("the connection was lost during speech")
 		}
-		if err := conn.Send(payload, frameSamples, i == 0); err != nil {
+		length, err := codec.OpusDuration(payload)
+		if err == nil {
+			err = conn.Send(payload, codec.Opus.Ticks(length), i == 0)
+		}
+		if err != nil {
 			return err
 		}
-		due = due.Add(FrameMS * time.Millisecond)
+		due = due.Add(length)
 		jobs.Pause(l.ctx, time.Until(due))
 	}
 	return nil

@@ -2,8 +2,12 @@ package load
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"slices"
 	"time"
+
+	"github.com/thesyncim/gopus"
 
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 	"github.com/guantong-net/guantong/testbed/check/speech"
@@ -25,6 +29,30 @@ func OpusFrames(s speech.Sound) ([][]byte, error) {
 			return nil, fmt.Errorf("load: opus: %w", err)
 		}
 		out = append(out, packet)
+	}
+	return out, nil
+}
+
+// ThinOpusPackets encodes speech as a browser on a thin link does when the server asks: 60 ms at a constant 12 kbit/s.
+func ThinOpusPackets(s speech.Sound) ([][]byte, error) {
+	const rate, frames = 12_000, 3
+	enc, err := gopus.NewEncoder(gopus.EncoderConfig{SampleRate: codec.PCMRate, Channels: 1,
+		Application: gopus.ApplicationVoIP})
+	if err == nil {
+		enc.SetVBR(false)
+		err = errors.Join(enc.SetBitrate(rate), enc.SetFrameSize(frames*codec.FrameSamples))
+	}
+	if err != nil {
+		return nil, fmt.Errorf("load: opus: %w", err)
+	}
+	var out [][]byte
+	for all := s.Frames(codec.PCMRate); len(all) >= frames; all = all[frames:] {
+		packet := make([]byte, codec.MaxPayload)
+		n, err := enc.EncodeInt16(slices.Concat(all[:frames]...), packet)
+		if err != nil {
+			return nil, fmt.Errorf("load: opus: %w", err)
+		}
+		out = append(out, packet[:n])
 	}
 	return out, nil
 }
