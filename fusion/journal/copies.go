@@ -103,7 +103,7 @@ func isPiece(name string) bool {
 
 // settleAll decides about copies until ctx ends. Undecided copies wait for the next start.
 func (r *Recorder) settleAll(ctx context.Context) {
-	for range jobs.Every(ctx, settleEvery) {
+	for range jobs.WhileBusy(ctx, settleEvery, r.copyWake, func() bool { return r.Stats().Copies > 0 }) {
 		r.settleSome(ctx, time.Now())
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/storage/sealed"
 	"github.com/guantong-net/guantong/fusion/talk"
 )
@@ -57,18 +58,20 @@ func (l *FloorLog) Dropped() uint64 { return l.dropped.Load() }
 
 // Run writes until ctx ends and the queue is empty.
 func (l *FloorLog) Run(ctx context.Context) error {
-	tick := time.NewTicker(floorFlush)
+	tick := jobs.NewTicker(floorFlush)
 	defer tick.Stop()
 	d := &dayFile{dir: l.dir, vault: l.vault}
 	defer d.close()
 	for {
 		select {
 		case e := <-l.events:
+			tick.RunIf(true)
 			if err := d.write(e); err != nil {
 				l.dropped.Add(1)
 			}
 		case <-tick.C:
 			d.flush()
+			tick.Stop()
 		case <-ctx.Done():
 			for len(l.events) > 0 {
 				_ = d.write(<-l.events)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/floor"
+	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/journal/ogg"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/storage/osdir"
@@ -31,9 +32,16 @@ const peakCount = 64
 // stopGrace is how long indexing goes on after the recorder was stopped.
 const stopGrace = 5 * time.Second
 
+// Indexing decodes a recording, so it waits while many people talk.
+const (
+	busyBursts      = 16 // on the air at once
+	maxWaitForQuiet = 15 * time.Second
+)
+
 // pendingRecording is a finished recording that must be indexed.
 type pendingRecording struct {
 	name  string
+	due   time.Time    // from then on it doesn't wait for a quiet moment
 	entry *state.Burst // set once it has been read
 }
 
@@ -44,10 +52,11 @@ func (r *Recorder) indexAll(ctx context.Context, stopped <-chan struct{}) {
 	for _, name := range r.recovered {
 		list = append(list, pendingRecording{name: name})
 	}
-	retry := time.NewTicker(retryEvery)
+	retry := jobs.NewTicker(retryEvery)
 	defer retry.Stop()
 	for {
-		list = r.indexSome(ctx, append(list, r.takeFinished()...))
+		list = r.indexDue(ctx, append(list, r.takeFinished()...), time.Now())
+		retry.RunIf(len(list) > 0)
 		select {
 		case <-r.indexWake:
 		case <-retry.C:
@@ -64,11 +73,22 @@ func (r *Recorder) indexAll(ctx context.Context, stopped <-chan struct{}) {
 func (r *Recorder) takeFinished() (list []pendingRecording) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for _, name := range r.finished {
-		list = append(list, pendingRecording{name: name})
-	}
-	r.finished = nil
+	list, r.finished = r.finished, nil
 	return list
+}
+
+// indexDue is indexSome for the recordings that needn't wait for a quiet moment.
+func (r *Recorder) indexDue(ctx context.Context, list []pendingRecording, now time.Time) []pendingRecording {
+	quiet := r.Stats().Active < busyBursts
+	var due, later []pendingRecording
+	for _, p := range list {
+		if quiet || !now.Before(p.due) {
+			due = append(due, p)
+		} else {
+			later = append(later, p)
+		}
+	}
+	return append(r.indexSome(ctx, due), later...)
 }
 
 // indexSome indexes what it can and returns the rest. The first failure ends the round, because without a

@@ -257,6 +257,41 @@ func TestABurstIsIndexedOnceTheRecordPlaneTakesItAgain(t *testing.T) {
 	}
 }
 
+func TestIndexingWaitsWhileManyTalkButNotForLongNorInAnEmergency(t *testing.T) {
+	f := openFixture(t, t.TempDir())
+	begin := func(id byte, emergency bool) talk.Recording {
+		info := burstInfo(codec.Opus)
+		info.Burst, info.Emergency = fusion.ID{id}, emergency
+		return f.Begin(info)
+	}
+	say := func(id byte, emergency bool) []pendingRecording {
+		rec := begin(id, emergency)
+		recordTone(t, rec, codec.Opus, 10)
+		rec.End("released", time.Now())
+		f.drain(time.Now())
+		return f.indexDue(t.Context(), f.takeFinished(), time.Now())
+	}
+	var others []talk.Recording
+	for i := range byte(busyBursts) {
+		others = append(others, begin(100+i, false))
+	}
+	if rest := say(1, true); len(rest) != 0 {
+		t.Error("an emergency waits")
+	}
+	old, recent := say(2, false), say(3, false)
+	if len(old) != 1 || len(recent) != 1 {
+		t.Fatal("a routine burst didn't wait")
+	}
+	if rest := f.indexDue(t.Context(), old, time.Now().Add(maxWaitForQuiet)); len(rest) != 0 {
+		t.Error("it waits beyond the limit")
+	}
+	others[0].End("released", time.Now())
+	f.drain(time.Now())
+	if rest := f.indexDue(t.Context(), recent, time.Now()); len(rest) != 0 || len(f.bursts()) != 3 {
+		t.Errorf("%d of 3 bursts are indexed when it is quiet", len(f.bursts()))
+	}
+}
+
 func TestNothingSaidLeavesNothing(t *testing.T) {
 	f := openFixture(t, t.TempDir())
 	f.Begin(burstInfo(codec.Opus)).End("released", time.Now())

@@ -75,12 +75,13 @@ type Recorder struct {
 	cfg       Config
 	wake      chan struct{}
 	indexWake chan struct{} // signals that finished has entries
+	copyWake  chan struct{} // signals that copies has entries
 	recovered []string      // recordings that were found at the start
 	probedAt  time.Time     // when a broken disk was last tested; belongs to the writer
 
 	mu        sync.Mutex
 	active    []*recording
-	finished  []string // recordings that must be indexed, by file name
+	finished  []pendingRecording
 	seen      recentIDs
 	stopped   bool
 	unindexed map[fusion.ID]int      // how many of our own recordings of a burst aren't indexed yet
@@ -109,6 +110,7 @@ func Open(cfg Config) (*Recorder, error) {
 		cfg.Coders = codec.Builtin{}
 	}
 	r := &Recorder{cfg: cfg, wake: make(chan struct{}, 1), indexWake: make(chan struct{}, 1),
+		copyWake:  make(chan struct{}, 1),
 		unindexed: make(map[fusion.ID]int), copies: make(map[string]*storedCopy), replays: newReplayCache()}
 	for _, d := range []string{liveDir, doneDir, copyDir} {
 		if err := os.MkdirAll(filepath.Join(cfg.Dir, d), 0o700); err != nil {
@@ -127,6 +129,9 @@ func (r *Recorder) Begin(b talk.BurstInfo) talk.Recording {
 	rec := &recording{recorder: r, meta: metaOf(b), began: b.Start, codec: codecNamed(b.Codec)}
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if len(r.active) == 0 {
+		jobs.Poke(r.wake)
+	}
 	if rec.inPieces() { // pieces share their burst's ID, so a repeated ID is expected
 		if !r.stopped {
 			r.active = append(r.active, rec)
@@ -164,18 +169,12 @@ func (r *Recorder) Run(ctx context.Context) error {
 	}
 	defer wg.Wait()
 	defer close(stopped)
-	tick := time.NewTicker(drainEvery)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			r.stop()
-			return nil
-		case <-tick.C:
-		case <-r.wake:
-		}
+	writing := func() bool { return r.Stats().Active > 0 || r.broken.Load() }
+	for range jobs.WhileBusy(ctx, drainEvery, r.wake, writing) {
 		r.drain(time.Now())
 	}
+	r.stop()
+	return nil
 }
 
 // stop ends what is still being recorded.
@@ -196,9 +195,14 @@ func (r *Recorder) finish(name string, m meta) {
 	if isCopy := m.Origin != ""; isCopy {
 		r.copies[name] = &storedCopy{name: name, ended: time.Now()}
 		r.mu.Unlock()
+		jobs.Poke(r.copyWake)
 		return
 	}
-	r.finished = append(r.finished, name)
+	waiting := pendingRecording{name: name}
+	if !m.Emergency {
+		waiting.due = time.Now().Add(maxWaitForQuiet)
+	}
+	r.finished = append(r.finished, waiting)
 	r.unindexed[m.ID]++
 	r.mu.Unlock()
 	jobs.Poke(r.indexWake)
