@@ -187,6 +187,5 @@ var scenarios = []harness.Scenario{
 	{Kind: "bench", Name: "recordings", Prepare: onesite.BenchRecordings,
 		What: "16 cameras of 2 Mbit/s recorded at once: CPU of the server, pictures missing"},
 	{Kind: "bench", Name: "record", Prepare: servers.BenchRecord,
-		What: "messages through the client API of three nodes, beside etcd-server and nats-server where they " +
-			"are installed"},
+		What: "messages through the client API of three nodes, beside etcd and nats-server"},
 }

@@ -48,9 +48,10 @@ type ServerConfig struct {
 	Names  []string // additional names of its console, beside the address
 	More   string   // additional lines of its configuration
 
-	Telephone string // additional lines of its section telephone, indented
-	SecureSIP string // address for SIP over TLS; empty: none
-	Earlier   bool   // Binary is an earlier release, which would refuse newer configuration keys
+	Telephone   string // additional lines of its section telephone, indented
+	SecureSIP   string // address for SIP over TLS; empty: none
+	RequestRate int    // console.request_rate; 0: its default
+	Earlier     bool   // Binary is an earlier release, which would refuse newer configuration keys
 }
 
 // Account is a telephone's account as the first start prints it, or a user's.

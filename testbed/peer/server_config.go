@@ -19,12 +19,16 @@ func (s *Server) config() string {
 		more = noPlainPort + more
 	}
 	names := strings.Join(append([]string{strconv.Quote(s.cfg.Host)}, s.cfg.Names...), ", ")
+	rate := ""
+	if s.cfg.RequestRate > 0 {
+		rate = fmt.Sprintf("  request_rate: %d\n", s.cfg.RequestRate)
+	}
 	return fmt.Sprintf(`# Made by guantong-drill.
 data: %q
 console:
   listen: %q
   names: [%s]
-media:
+%smedia:
   listen: %q
 telephone:
   udp: %q
@@ -39,7 +43,7 @@ desk:
   flash_hour: 0 # a load of messages is of all precedences
 profile: %q
 %s`,
-		s.Data(), s.HTTP, names, s.mediaAddr,
+		s.Data(), s.HTTP, names, rate, s.mediaAddr,
 		s.SIP, s.SIP, s.cfg.SecureSIP, s.rtpLow, s.rtpLow+rtpRangeSize-1, s.cfg.Telephone,
 		cmp.Or(s.reserve, "16MB"), s.Profile, more)
 }

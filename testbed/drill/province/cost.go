@@ -1,8 +1,13 @@
 package province
 
 import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
 	"time"
 
+	"github.com/guantong-net/guantong/testbed/drill/harness"
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
@@ -26,6 +31,21 @@ func costOf(meter func() (cost, error), work func() error) (cost, error) {
 	}
 	after, err := meter()
 	return after.since(before), err
+}
+
+// profiled does some work, and takes profiles of all servers meanwhile if -profiles is given.
+func (t *realTree) profiled(ctx context.Context, name string, work func() error) (err error) {
+	if t.d.profiles == "" {
+		return work()
+	}
+	for n, node := range t.nodes {
+		save, failed := harness.BeginProfiles(ctx, node.Server, filepath.Join(t.d.profiles, fmt.Sprint(name, "-", n)))
+		if failed != nil {
+			return failed
+		}
+		defer func() { err = errors.Join(err, save()) }()
+	}
+	return work()
 }
 
 func cpuOf(processes ...*peer.Process) (c cost, err error) {

@@ -27,12 +27,14 @@ func (t *realTree) flashScene(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	idle, err := t.d.idleCost(ctx, t)
-	if err != nil {
+	var idle cost
+	if err := t.profiled(ctx, "idle", func() error { idle, err = t.d.idleCost(ctx, t); return err }); err != nil {
 		return err
 	}
 	relayed, err := costOf(func() (cost, error) { return t.relayed(ctx) },
-		func() error { return t.d.measureMessages(ctx, "real", t, idle) })
+		func() error {
+			return t.profiled(ctx, "flash", func() error { return t.d.measureMessages(ctx, "real", t, idle) })
+		})
 	if err != nil {
 		return err
 	}

@@ -27,8 +27,8 @@ const (
 
 // positionsScene lets the phones of one group move while nobody looks at a map.
 func (t *realTree) positionsScene(ctx context.Context) error {
-	phones, err := t.addPhones(ctx)
-	if err != nil {
+	var phones []state.Fix
+	if err := t.profiled(ctx, "join", func() (err error) { phones, err = t.addPhones(ctx); return err }); err != nil {
 		return err
 	}
 	if err := t.move(ctx, phones, 1); err != nil { // first positions may cost more than later ones

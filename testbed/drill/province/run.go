@@ -33,6 +33,7 @@ type drill struct {
 	confirming time.Duration
 	nats       string
 	profile    string
+	profiles   string
 	from       string
 	devices    map[fusion.Site]string // more lines for the configurations of real servers
 }
@@ -47,8 +48,9 @@ func Run(h *harness.Drill, fs *flag.FlagSet) harness.Run {
 	fs.IntVar(&d.messages, "messages", 10, "flash messages in the scenes flash, cut and nats")
 	fs.DurationVar(&d.window, "window", time.Minute, "how long a real rate is measured, and how long a cut lasts")
 	fs.DurationVar(&d.confirming, "confirming", 10*time.Minute, "virtual time within which people confirm a warning")
-	fs.StringVar(&d.nats, "nats", "nats-server", "program to compare with")
+	fs.StringVar(&d.nats, "nats", "", "program to compare with; default: the pinned release")
 	fs.StringVar(&d.profile, "profile", "", "file for a CPU profile of the idle centre")
+	fs.StringVar(&d.profiles, "profiles", "", "folder for profiles of the real tree's servers (costs some CPU itself)")
 	fs.StringVar(&d.from, "from", "", "an earlier release's guantong; it adds the real scene upgrade")
 	return func(ctx context.Context) error {
 		if err := cmp.Or(d.readScenes(*scenes), d.readSizes(*sizes)); err != nil {

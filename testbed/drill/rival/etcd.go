@@ -18,10 +18,10 @@ type Etcd struct {
 	keys    atomic.Uint64
 }
 
-// StartEtcd starts a node for each folder of p.Data. The program is a path, or a name in $PATH. ctx limits
-// the start, and the nodes run until life ends.
+// StartEtcd starts a node for each folder of p.Data. The program is a path, a name in $PATH, or empty for the
+// pinned release. ctx limits the start, and the nodes run until life ends.
 func StartEtcd(ctx, life context.Context, program string, p Places) (*Etcd, error) {
-	binary, version, err := findProgram(ctx, program)
+	binary, version, err := findProgram(ctx, program, pinnedEtcd)
 	if err != nil {
 		return nil, err
 	}

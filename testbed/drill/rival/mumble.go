@@ -58,6 +58,9 @@ func StartMumble(ctx, life context.Context, program, dir string, users int) (*Mu
 	}
 	file := filepath.Join(dir, "mumble.ini")
 	config := fmt.Appendf(nil, mumbleConfig, ports[0], users+1, id.cert, id.key, filepath.Join(dir, "mumble.sqlite"))
+	if os.Geteuid() == 0 { // it would change to a user who can't read our folder
+		config = append(config, "uname=root\n"...)
+	}
 	if err := os.WriteFile(file, config, 0o600); err != nil {
 		return nil, fmt.Errorf("rival: mumble: %w", err)
 	}

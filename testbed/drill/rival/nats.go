@@ -8,7 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"syscall"
 
 	"github.com/guantong-net/guantong/testbed/peer"
 )
@@ -22,40 +21,33 @@ type NATS struct {
 	conns []*natsConn // in order of node
 }
 
-// StartNATS starts a node for each folder of p.Data. The program is a path, or a name in $PATH. ctx limits
-// the start, and the nodes run until life ends.
+// StartNATS starts a node for each folder of p.Data. The program is a path, a name in $PATH, or empty for the
+// pinned release. ctx limits the start, and the nodes run until life ends.
 func StartNATS(ctx, life context.Context, program string, p Places) (*NATS, error) {
-	binary, version, err := findProgram(ctx, program)
+	binary, version, err := findProgram(ctx, program, pinnedNATS)
 	if err != nil {
 		return nil, err
 	}
-	n := &NATS{cluster: cluster{version: version}}
-	syncAlways := supportsSyncAlways(n.version)
-	if syncAlways {
-		n.version += ", sync_interval: always"
-	} else {
-		how := ", its folders synchronous (chattr +S)"
-		for _, data := range p.Data {
-			err := makeSynchronous(data)
-			if errors.Is(err, errors.ErrUnsupported) || errors.Is(err, syscall.ENOTTY) { // tmpfs, for example
-				how = ", without syncing: this file system has no synchronous folders"
-			} else if err != nil {
-				return nil, err
-			}
-		}
-		n.version += how
-	}
-	if err := n.start(ctx, life, binary, syncAlways, p); err != nil {
+	n := &NATS{cluster: cluster{version: withSyncing(version)}}
+	if err := n.start(ctx, life, binary, supportsSyncAlways(version), p); err != nil {
 		n.Close()
 		return nil, n.explain(err)
 	}
 	return n, nil
 }
 
+// withSyncing adds to a version whether it syncs each write, without which its figures can't be compared.
+func withSyncing(version string) string {
+	if supportsSyncAlways(version) {
+		return version + ", sync_interval: always"
+	}
+	return version + ", which can't sync each write"
+}
+
 // supportsSyncAlways reports whether a version knows sync_interval: always, which came with 2.10.
 func supportsSyncAlways(version string) bool {
 	var major, minor int
-	_, err := fmt.Sscanf(version[strings.LastIndexByte(version, 'v')+1:], "%d.%d", &major, &minor)
+	_, err := fmt.Sscanf(version, "nats-server: v%d.%d", &major, &minor)
 	return err == nil && (major > 2 || (major == 2 && minor >= 10))
 }
 

@@ -2,7 +2,6 @@ package rival
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -38,11 +37,11 @@ const outbox = "OUTBOX"
 
 // StartNATSTree starts all nodes. ctx limits the start, and they run until life ends.
 func StartNATSTree(ctx, life context.Context, c TreeConfig) (*NATSTree, error) {
-	binary, version, err := findProgram(ctx, c.Program)
+	binary, version, err := findProgram(ctx, c.Program, pinnedNATS)
 	if err != nil {
 		return nil, err
 	}
-	t := &NATSTree{cluster: cluster{version: version}, Uplinks: make(map[int]*link.Stream), cfg: c}
+	t := &NATSTree{cluster: cluster{version: withSyncing(version)}, Uplinks: make(map[int]*link.Stream), cfg: c}
 	if t.deadEnd, err = link.NewStream(0, "", 0); err != nil {
 		return nil, err
 	}
@@ -114,8 +113,6 @@ func (t *NATSTree) writeConfig(i, port int, id *identity) (file string, err erro
 	var syncing, remotes string
 	if supportsSyncAlways(t.version) {
 		syncing = "sync_interval: always"
-	} else if err := errors.Join(os.MkdirAll(data, 0o700), makeSynchronous(data)); err != nil {
-		return "", err
 	}
 	if up := t.Uplinks[i]; up != nil {
 		remotes = fmt.Sprintf("remotes: [{ url: %q, %s }]", "nats-leaf://"+up.Address(), secure)

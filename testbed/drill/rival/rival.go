@@ -13,12 +13,8 @@ import (
 	"math/big"
 	"net"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"strings"
 	"time"
-
-	"golang.org/x/sys/unix"
 
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/testbed/peer"
@@ -42,40 +38,6 @@ type Record interface {
 type Places struct {
 	Dir  string   // for configuration and certificates
 	Data []string // one for each node; they must exist
-}
-
-// makeSynchronous sets an attribute of a folder (chattr +S) that new files inherit: each write to them
-// returns only when it is on the disk.
-func makeSynchronous(folder string) error {
-	f, err := os.Open(folder)
-	if err != nil {
-		return fmt.Errorf("rival: synchronous: %w", err)
-	}
-	defer f.Close()
-	flags, err := unix.IoctlGetInt(int(f.Fd()), unix.FS_IOC_GETFLAGS)
-	if err == nil {
-		err = unix.IoctlSetPointerInt(int(f.Fd()), unix.FS_IOC_SETFLAGS, flags|syncFlag)
-	}
-	if err != nil {
-		return fmt.Errorf("rival: %s cannot be made synchronous: %w", folder, err)
-	}
-	return nil
-}
-
-// syncFlag is FS_SYNC_FL of include/uapi/linux/fs.h.
-const syncFlag = 0x8
-
-// findProgram finds a program, and returns its path and the first line that it prints for --version.
-func findProgram(ctx context.Context, program string) (path, version string, err error) {
-	if path, err = exec.LookPath(program); err != nil {
-		return "", "", fmt.Errorf("%w: %w", ErrNotInstalled, err)
-	}
-	output, err := exec.CommandContext(ctx, path, "--version").Output()
-	if err != nil {
-		return "", "", fmt.Errorf("rival: %s: %w", program, err)
-	}
-	version, _, _ = strings.Cut(strings.TrimSpace(string(output)), "\n")
-	return path, version, nil
 }
 
 // identity is a key and a self-signed certificate for all nodes.

@@ -54,8 +54,8 @@ func BenchRecord(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 	fs.IntVar(&r.seconds, "seconds", 5, "of each measurement")
 	fs.IntVar(&r.rounds, "rounds", 3, "of all measurements in turns; the medians count")
 	fs.StringVar(&r.profile, "profile", "", "beginning of file names for CPU profiles of our nodes at the most writers (costs some CPU itself)")
-	fs.StringVar(&r.etcd, "etcd", "etcd", "program to compare with")
-	fs.StringVar(&r.nats, "nats", "nats-server", "program to compare with")
+	fs.StringVar(&r.etcd, "etcd", "", "program to compare with; default: the pinned release")
+	fs.StringVar(&r.nats, "nats", "", "program to compare with; default: the pinned release")
 	return r.run
 }
 
@@ -133,6 +133,7 @@ func (d *recordBench) contenders(ctx context.Context, maxWriters int) (all []*co
 			return all, err
 		}
 		d.Say("%s: %s", r.name, record.Version())
+		d.Report.Page.Notes = append(d.Report.Page.Notes, record.Version())
 		d.AtEnd(record.Close)
 		all = append(all, &contender{name: r.name, nodes: record.Nodes(), write: record.Write, samples: map[int][]sample{}})
 	}
@@ -153,9 +154,9 @@ func (d *recordBench) places(name string) (rival.Places, error) {
 }
 
 // startGuantong starts a Guantong site. Each writer is a client with its own address. The first connects to
-// the leader, the others are spread over all nodes.
+// the leader, the others are spread over all nodes. They share one user, whose limit of requests is lifted.
 func (d *recordBench) startGuantong(ctx context.Context, maxWriters int) (*contender, error) {
-	s, err := d.StartSite(ctx, site.Config{Nodes: d.nodes})
+	s, err := d.StartSite(ctx, site.Config{Nodes: d.nodes, RequestRate: 1_000_000})
 	if err != nil {
 		return nil, err
 	}
@@ -287,8 +288,9 @@ func median(all []sample, field func(sample) float64) float64 {
 	return harness.P50(v)
 }
 
-// minRatioToNATS is the least ratio of Guantong's rate to that of nats-server, by number of writers.
-var minRatioToNATS = map[int]float64{1: 1, 16: 1, 128: 1}
+// minRatios has the least ratio of Guantong's rate to another program's, by number of writers. nats-server only
+// appends, while Guantong checks rights and indexes.
+var minRatios = map[string]map[int]float64{"etcd": {1: 1, 16: 1, 128: 1}, "nats": {1: 1, 16: 0.7, 128: 0.4}}
 
 // compare reports the medians of all rounds.
 func (d *recordBench) compare(all []*contender, counts []int) error {
@@ -312,7 +314,7 @@ func (d *recordBench) compare(all []*contender, counts []int) error {
 		for _, w := range counts {
 			ratio := median(all[0].samples[w], rate) / median(c.samples[w], rate)
 			name := fmt.Sprintf("ratio_to_%s_%d", c.name, w)
-			if want, ok := minRatioToNATS[w]; ok && c.name == "nats" {
+			if want, ok := minRatios[c.name][w]; ok {
 				d.AtLeast(name, ratio, want)
 				continue
 			}

@@ -32,7 +32,8 @@ type Config struct {
 	More   string   // more lines for each node's configuration
 	First  string   // more lines for the node that founds the site
 
-	Telephone string // more lines for the section telephone, indented
+	Telephone   string // more lines for the section telephone, indented
+	RequestRate int    // console.request_rate; 0: its default
 
 	Earlier  bool   // Binary is an earlier release
 	Announce string // the address that a lone node tells other sites; empty: its own
@@ -126,7 +127,7 @@ func (s *Site) prepare(ctx context.Context, i int) (*Node, error) {
 		return nil, err
 	}
 	c := peer.ServerConfig{Binary: s.cfg.Binary, Dir: dir, Data: data, Host: "127.0.0.1", Names: s.cfg.Names,
-		Earlier: s.cfg.Earlier, Telephone: s.cfg.Telephone}
+		Earlier: s.cfg.Earlier, Telephone: s.cfg.Telephone, RequestRate: s.cfg.RequestRate}
 	if s.net != nil {
 		c.Host, c.Within = s.net.address(s.firstIndex+i).String(), s.net.within(s.firstIndex+i)
 	}
