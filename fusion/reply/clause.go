@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"strings"
 	"unicode"
+	"unicode/utf8"
 )
 
 // fold gives each character one form: half width, lower case, simplified. It drops those that nobody sees, and
@@ -13,6 +14,8 @@ func fold(text string) string {
 		switch {
 		case c >= '！' && c <= '～':
 			return unicode.ToLower(c - '！' + '!')
+		case c >= '一' && c <= '鿿':
+			return c
 		case c == '\n':
 			return ';'
 		case unicode.IsSpace(c):
@@ -60,14 +63,26 @@ var (
 	smile = regexp.MustCompile(`[\\o]?\(?[\^∩][_\-ov▽ω]?[\^∩]\)?[/o]?|:-?\)`)
 )
 
-// clausesOf splits a folded text.
+// replace applies a pattern whose every match has one of the needed characters. Most texts have none, and patterns
+// are slow.
+func replace(text string, pattern *regexp.Regexp, needed, with string) string {
+	if !strings.ContainsAny(text, needed) {
+		return text
+	}
+	return pattern.ReplaceAllString(text, with)
+}
+
+// clausesOf splits a folded text. One that is too long to be understood has no clauses.
 func clausesOf(text string) (clauses [][]rune) {
-	text = labelThen.ReplaceAllString(signs.Replace(smile.ReplaceAllString(text, politeSign)), "$1")
+	if utf8.RuneCountInString(text) > maxUnderstood {
+		return nil
+	}
+	text = replace(signs.Replace(replace(text, smile, "^∩:", politeSign)), labelThen, ":", "$1")
 	text = oneThen.ReplaceAllString(text, "1,$1")
 	for range 2 { // the blanks around one digit overlap
-		text = blankAtNumber.ReplaceAllString(text, "$1$2$3$4")
+		text = replace(text, blankAtNumber, " ", "$1$2$3$4")
 	}
-	all := []rune(joinHazards(householdsThen.ReplaceAllString(text, "户$1")))
+	all := []rune(joinHazards(replace(text, householdsThen, "户", "户$1")))
 	start := 0
 	for i := range len(all) + 1 {
 		if i == len(all) || endsClause(all, i) {

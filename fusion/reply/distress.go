@@ -55,12 +55,13 @@ var (
 	inEnglish = regexp.MustCompile(`\bs[. ]?o[. ]?s\b|\bhelp\b`)
 	// typedSOS matches a text that opens with a call for help, or has one that can mean nothing else.
 	typedSOS  = regexp.MustCompile(`^[\pP\s]*(?:(?:s[. ]?o[. ]?s)+(?:[^a-z]|$)|(?:紧急)?求救|呼救|救人|就命|mayday|help[\pP\s]*$)`)
+	noCry     = strings.NewReplacer(" ", "", "救命之恩", "")
 	cryOfHelp = newLexicon("救命 救我 救救 🆘")
 )
 
 // isSOS reports whether a folded text is an explicit call for help.
 func isSOS(text string) bool {
-	return typedSOS.MatchString(text) || cryOfHelp.foundIn(strings.NewReplacer(" ", "", "救命之恩", "").Replace(text))
+	return typedSOS.MatchString(text) || cryOfHelp.foundIn(noCry.Replace(text))
 }
 
 // inDistress reports whether a folded text has words of distress that it doesn't deny.

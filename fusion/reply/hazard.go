@@ -28,7 +28,7 @@ type Warning struct {
 }
 
 // joinHazards keeps 台风、暴雨预警 in one clause.
-func joinHazards(text string) string { return listedHazard.ReplaceAllString(text, "${1}和") }
+func joinHazards(text string) string { return replace(text, listedHazard, "、", "${1}和") }
 
 func warningsIn(text string) (named []Warning) {
 	for _, m := range namedWarning.FindAllStringSubmatch(text, -1) {

@@ -4,7 +4,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"unicode/utf8"
 )
 
 const (
@@ -57,6 +56,25 @@ func Read(text string) Meaning {
 	return m
 }
 
+// Triage is Read for callers that only sort a text. If it isn't understood, only Distress is set, and the rest of
+// the text isn't parsed.
+func Triage(text string) Meaning {
+	text = fold(text[:min(len(text), maxSearched)])
+	if isSOS(text) || inDistress(text) {
+		return Meaning{Distress: true}
+	}
+	var phrases []phrase
+	for _, clause := range clausesOf(text) {
+		found := parse(clause)
+		if found == nil {
+			return Meaning{}
+		}
+		phrases = append(phrases, found...)
+	}
+	m, _ := meaningOf(phrases)
+	return m
+}
+
 // Distress is Read(text).Distress, for callers that need no more. It costs less.
 func Distress(text string) bool {
 	text = fold(text[:min(len(text), maxSearched)])
@@ -83,9 +101,6 @@ func ReadCoded(text string) (code string, m Meaning) {
 
 // phrasesOf returns the phrases of the clauses that the grammar knows, and whether that is all of them.
 func phrasesOf(text string) (phrases []phrase, whole bool) {
-	if utf8.RuneCountInString(text) > maxUnderstood {
-		return nil, false
-	}
 	whole = true
 	for _, clause := range clausesOf(text) {
 		found := parse(clause)

@@ -214,6 +214,19 @@ func TestACodeFollowsTheWordThatConfirms(t *testing.T) {
 	}
 }
 
+func TestTriageSortsAsReadDoes(t *testing.T) {
+	for _, text := range []string{"", "收到", "收到，我不走", "我不走，收到", "好的 有人掉河里了", "SOS", "未到岗",
+		"应转50人，已转42人，未转8人", "已转移 35 人 ^_^", "台风、暴雨预警收到", strings.Repeat("收到", 80)} {
+		got, want := reply.Triage(text), reply.Read(text)
+		if !want.Understood {
+			want = reply.Meaning{Distress: want.Distress}
+		}
+		if !reflect.DeepEqual(got, want) {
+			t.Errorf("%q: %+v, want %+v", text, got, want)
+		}
+	}
+}
+
 func FuzzRead(f *testing.F) {
 	for _, text := range []string{"已到岗，全村已转移一百零五人，需要支援", "石门村收到[抱拳]", "收到 123，1,200人", "\xff1 ",
 		strings.Repeat("好", 63), strings.Repeat("马上通知", 16), "又转移5人，累计九万九千人"} {

@@ -2,7 +2,6 @@ package reply
 
 import (
 	"math/bits"
-	"slices"
 	"strings"
 )
 
@@ -22,19 +21,44 @@ func (p positions) each(visit func(int) bool) {
 // at once, so no text makes it backtrack.
 type rule func(clause []rune, from positions) positions
 
-// lexicon is a list of words, by their first characters.
-type lexicon map[rune][][]rune
+// lexicon is a list of words, as a tree of their characters.
+type lexicon struct {
+	next     map[rune]*lexicon
+	maybe    [4]uint64 // a bit for the last octet of each character in next, which spares most lookups
+	endsWord bool
+}
 
 // newLexicon reads words that blanks separate. Brackets hold choices: 收(到|悉)(了|) is four words.
-func newLexicon(list string) lexicon {
-	l := lexicon{}
+func newLexicon(list string) *lexicon {
+	root := &lexicon{}
 	for pattern := range strings.FieldsSeq(list) {
 		for _, word := range expand(pattern) {
-			characters := []rune(word)
-			l[characters[0]] = append(l[characters[0]], characters)
+			root.add(word)
 		}
 	}
-	return l
+	return root
+}
+
+func (l *lexicon) add(word string) {
+	for _, c := range word {
+		if l.next == nil {
+			l.next = make(map[rune]*lexicon)
+		}
+		if l.next[c] == nil {
+			l.next[c] = &lexicon{}
+			l.maybe[byte(c)/64] |= 1 << (byte(c) % 64)
+		}
+		l = l.next[c]
+	}
+	l.endsWord = true
+}
+
+// after returns the rest of the words that begin with c, or nil.
+func (l *lexicon) after(c rune) *lexicon {
+	if l.maybe[byte(c)/64]&(1<<(byte(c)%64)) == 0 {
+		return nil
+	}
+	return l.next[c]
 }
 
 func expand(pattern string) (all []string) {
@@ -50,18 +74,22 @@ func expand(pattern string) (all []string) {
 }
 
 // foundIn reports whether one of the words is anywhere in a text, which may have any length.
-func (l lexicon) foundIn(text string) bool {
-	characters := []rune(text)
-	for i, c := range characters {
-		if slices.ContainsFunc(l[c], func(word []rune) bool { return begins(characters[i:], word) }) {
+func (l *lexicon) foundIn(text string) bool {
+	for i := range text {
+		if l.begins(text[i:]) {
 			return true
 		}
 	}
 	return false
 }
 
-func begins(text, word []rune) bool {
-	return len(text) >= len(word) && slices.Equal(text[:len(word)], word)
+func (l *lexicon) begins(text string) bool {
+	for _, c := range text {
+		if l = l.after(c); l == nil || l.endsWord {
+			return l != nil
+		}
+	}
+	return false
 }
 
 // words matches one word of a list: see newLexicon.
@@ -69,9 +97,9 @@ func words(list string) rule {
 	l := newLexicon(list)
 	return func(clause []rune, from positions) (ends positions) {
 		for i := range (from &^ (1 << len(clause))).each {
-			for _, word := range l[clause[i]] {
-				if begins(clause[i:], word) {
-					ends |= 1 << (i + len(word))
+			for rest := l; i < len(clause) && rest != nil; i++ {
+				if rest = rest.after(clause[i]); rest != nil && rest.endsWord {
+					ends |= 1 << (i + 1)
 				}
 			}
 		}

@@ -64,7 +64,7 @@ func verdictsInLetter(letter RelayLetter) []command.Verdict {
 
 // judge leaves a message with a file or a figure to a human. Nothing reads the file, and nothing here counts.
 func judge(id fusion.ID, text string, files []Attachment) command.Verdict {
-	said := reply.Read(text)
+	said := reply.Triage(text)
 	return command.Verdict{Text: id, Verdict: string(VerdictOf(said, len(files) > 0 || said.HasFigure))}
 }
 
