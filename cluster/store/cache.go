@@ -6,140 +6,175 @@ import (
 	"sync/atomic"
 )
 
-// A readCache holds what was read from badger. Each posted message reads some twenty things that rarely
-// change, both when it is proposed and when it is applied. Values of a table (all keys with the same first
-// octet) are kept until a transaction writes to that table.
+// A readCache holds what was read from badger, and follows the writes. Each posted message reads some twenty
+// records, both when it is proposed and when it is applied.
 //
-// A transaction notes the cache's version when it begins. The cache of a table is valid for it only if
-// nothing was written to the table since that version, and nothing is being written now.
+// A transaction notes the cache's version before it begins, and may use what hasn't changed since. A commit changes
+// the cache before badger, so no transaction that sees the commit finds an older value here.
 
 const (
-	minQuietTxns   = 16      // transactions that must pass without a write to a table before it is cached
-	maxCacheSize   = 2 << 20 // octets in all; beyond that the whole cache is dropped
-	maxCachedValue = 4 << 10 // octets of one value
-	maxCachedScan  = 64      // records of one scan
-	cacheOverhead  = 64      // estimated octets per cached item, besides its content
+	generationSize = 3 << 20  // octets of values that make a generation
+	maxCachedValue = 64 << 10 // octets of one value
+	maxScansSize   = 2 << 20  // octets of all scans; beyond that they are dropped
+	maxCachedScan  = 64       // records of one scan
+	cacheOverhead  = 96       // estimated octets per cached item, besides its content
 )
 
 type readCache struct {
-	version atomic.Uint64 // number of finished writing transactions
-	mu      sync.RWMutex
-	size    int
-	tables  [256]tableCache
-	gaps    gapSet // these outlast writes to their table
+	version atomic.Uint64 // number of finished commits
+
+	mu sync.RWMutex
+	// A value that isn't used for a whole generation is dropped.
+	young, old map[string]cachedValue
+	youngSize  int
+	// The latest versions among the values of each generation, and among those that were dropped.
+	youngUpTo, oldUpTo, dropped uint64
+	tables                      [256]tableCache
+	scansSize                   int
+	gaps                        gapSet // these outlast writes to their table
 }
 
-// tableCache is the cache of one table.
+type cachedValue struct {
+	value []byte // nil means that there is no such key
+	since uint64 // the version from which it holds
+}
+
+// tableCache is about one table: all keys with the same first octet.
 type tableCache struct {
-	changed uint64 // readCache.version after the last write to the table
-	writing bool
-	values  map[string][]byte // a nil value means that there is no such key
-	scans   map[string][]keyValue
+	changed  uint64                // the version of the last write
+	followed bool                  // it has had values in the cache; most indexes are only scanned
+	missed   uint64                // the version of the last write that isn't among the values
+	scans    map[string][]keyValue // until the next write
 }
 
 type keyValue struct{ key, value []byte }
 
-// validAt tells whether the cache is valid for a transaction that began at a version. The caller holds mu.
-func (t *tableCache) validAt(at uint64) bool { return !t.writing && t.changed <= at }
+// validAt tells whether the table's scans hold for a transaction that began at a version. The caller holds mu.
+func (t *tableCache) validAt(at uint64) bool { return t.changed <= at }
 
 // get returns the value of a key if it is cached. at is the version at which the transaction began.
-func (m *readCache) get(at uint64, key []byte) (v []byte, hit, shouldCache bool) {
+func (m *readCache) get(at uint64, key []byte) (v []byte, hit bool) {
 	m.mu.RLock()
-	defer m.mu.RUnlock()
-	t := &m.tables[key[0]]
-	if !t.validAt(at) {
-		return nil, false, false
+	x, found := m.young[string(key)]
+	aging := false
+	if !found {
+		x, aging = m.old[string(key)]
 	}
-	v, hit = t.values[string(key)]
-	return v, hit, at-t.changed >= minQuietTxns
+	m.mu.RUnlock()
+	if aging {
+		m.renew(string(key))
+	}
+	return x.value, (found || aging) && x.since <= at
 }
 
+func (m *readCache) renew(key string) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if x, aging := m.old[key]; aging {
+		m.keep(key, x)
+	}
+}
+
+// put keeps what a transaction has read, unless a later write may have changed it.
 func (m *readCache) put(at uint64, key, v []byte) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	t := &m.tables[key[0]]
-	if !t.validAt(at) || len(v) > maxCachedValue || !m.reserve(len(key)+len(v)) {
-		return
+	_, inYoung := m.young[string(key)]
+	_, inOld := m.old[string(key)]
+	if !inYoung && !inOld && max(t.missed, m.dropped) <= at && len(v) <= maxCachedValue {
+		t.followed = true
+		m.keep(string(key), cachedValue{slices.Clip(v), at})
 	}
-	if t.values == nil {
-		t.values = make(map[string][]byte)
+}
+
+// keep puts a value into the young generation. The caller holds mu.
+func (m *readCache) keep(key string, x cachedValue) {
+	if m.young == nil || m.youngSize > generationSize {
+		m.young, m.old, m.youngSize = make(map[string]cachedValue), m.young, 0
+		m.dropped, m.oldUpTo = max(m.dropped, m.oldUpTo), m.youngUpTo
 	}
-	t.values[string(key)] = slices.Clip(v)
+	delete(m.old, key)
+	m.youngUpTo = max(m.youngUpTo, x.since)
+	m.young[key] = x
+	m.youngSize += len(key) + cap(x.value) + cacheOverhead
 }
 
 // scan is like get, but for the result of a Scan.
-func (m *readCache) scan(at uint64, table byte, cacheKey string) (all []keyValue, hit, shouldCache bool) {
+func (m *readCache) scan(at uint64, table byte, cacheKey []byte) (all []keyValue, hit, shouldCache bool) {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
 	t := &m.tables[table]
 	if !t.validAt(at) {
 		return nil, false, false
 	}
-	all, hit = t.scans[cacheKey]
-	return all, hit, at-t.changed >= minQuietTxns
+	all, hit = t.scans[string(cacheKey)]
+	return all, hit, true
 }
 
-func (m *readCache) putScan(at uint64, table byte, cacheKey string, all []keyValue) {
-	size := len(cacheKey)
+func (m *readCache) putScan(at uint64, table byte, cacheKey []byte, all []keyValue) {
+	size := len(cacheKey) + cacheOverhead
 	for _, r := range all {
-		size += len(r.key) + len(r.value)
+		size += len(r.key) + len(r.value) + cacheOverhead
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	t := &m.tables[table]
-	if !t.validAt(at) || size > maxCachedScan*maxCachedValue || !m.reserve(size) {
+	if !t.validAt(at) || size > maxScansSize/8 {
 		return
+	}
+	if m.scansSize += size; m.scansSize > maxScansSize {
+		for i := range m.tables {
+			m.tables[i].scans = nil
+		}
+		m.scansSize = size
 	}
 	if t.scans == nil {
 		t.scans = make(map[string][]keyValue)
 	}
-	t.scans[cacheKey] = all
+	t.scans[string(cacheKey)] = all
 }
 
-// reserve adds to the size of the cache, and drops everything if it gets too big. The caller holds mu.
-func (m *readCache) reserve(size int) bool {
-	m.size += size + cacheOverhead
-	if m.size > maxCacheSize {
-		for i := range m.tables {
-			m.tables[i].values, m.tables[i].scans = nil, nil
+// beginCommit notes the changes of the next version. Call endCommit when badger has them, or has failed.
+func (m *readCache) beginCommit(changes []change) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	next := m.version.Load() + 1
+	for _, c := range changes {
+		t := &m.tables[c.key[0]]
+		t.changed, t.scans = next, nil
+		if c.value != nil {
+			m.gaps.split(c.key)
 		}
-		m.size = 0
-		return false
+		if t.followed && len(c.value) <= maxCachedValue {
+			m.keep(c.key, cachedValue{slices.Clip(c.value), next})
+			continue
+		}
+		t.missed = next
+		delete(m.young, c.key)
+		delete(m.old, c.key)
 	}
-	return true
 }
 
-// beginWrite marks tables that a transaction is changing. Call endWrite when the transaction ends.
-func (m *readCache) beginWrite(tables ...byte) {
+// endCommit lets the transactions that begin from now on see a commit's changes.
+func (m *readCache) endCommit(failed bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	for _, i := range tables {
-		m.tables[i] = tableCache{changed: m.tables[i].changed, writing: true}
+	if version := m.version.Add(1); failed {
+		m.young, m.old, m.dropped = nil, nil, version
 	}
 }
 
-// endWrite marks the end of a writing transaction. Transactions that begin from now on see its changes.
-func (m *readCache) endWrite(tables ...byte) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	version := m.version.Load() + 1
-	for _, i := range tables {
-		m.tables[i] = tableCache{changed: version}
-	}
-	m.version.Store(version)
-}
-
-// scanCacheKey returns the cache key of a Scan. Its last octet tells the four kinds of scan apart.
-func scanCacheKey(prefix, from []byte, reverse bool) string {
-	name := make([]byte, 0, len(prefix)+len(from)+2)
+// appendScanKey appends the cache key of a Scan. Its last octet tells the four kinds of scan apart.
+func appendScanKey(name, prefix, from []byte, reverse bool) []byte {
 	name = append(append(append(name, byte(len(prefix))), prefix...), from...)
 	switch {
 	case reverse && from == nil:
-		return string(append(name, 3))
+		return append(name, 3)
 	case reverse:
-		return string(append(name, 2))
+		return append(name, 2)
 	case from == nil:
-		return string(append(name, 1))
+		return append(name, 1)
 	}
-	return string(append(name, 0))
+	return append(name, 0)
 }

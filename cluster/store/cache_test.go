@@ -25,16 +25,9 @@ func openTemp(t testing.TB) *Store {
 	return s
 }
 
-// idle lets enough transactions pass without a write that reads are cached.
-func (s *Store) idle() {
-	for range minQuietTxns {
-		s.current.cache.endWrite()
-	}
-}
-
 // checkCache compares what a transaction reads through the cache with what badger has for it.
 func (t *Tx) checkCache(key, from string, reverse bool) error {
-	got, err := t.Get([]byte(key))
+	got, err := t.committed.Get([]byte(key))
 	want, err2 := t.get(stateKey([]byte(key)))
 	if err != nil || err2 != nil || string(got) != string(want) || (got == nil) != (want == nil) {
 		return fmt.Errorf("%s: %q %v, badger has %q %v", key, got, err, want, err2)
@@ -50,7 +43,7 @@ func (t *Tx) checkCache(key, from string, reverse bool) error {
 		})
 		return list
 	}
-	cached := read(t.Scan)
+	cached := read(t.committed.Scan)
 	direct := read(func(prefix, from []byte, reverse bool, visit func(key, value []byte) (bool, error)) error {
 		_, err := t.scan(prefix, from, reverse, visit)
 		return err
@@ -71,7 +64,7 @@ func TestCachedReadsMatchBadger(t *testing.T) {
 		var open []*Tx
 		for i := range 25 {
 			switch rapid.IntRange(0, 9).Draw(t, "what") {
-			case 0: // write, and sometimes roll back
+			case 0, 1: // write, and sometimes roll back
 				if err := s.Update(func(tx *Tx) error {
 					k := key.Draw(t, "written")
 					if err := tx.checkCache(k, "", false); err != nil {
@@ -91,12 +84,10 @@ func TestCachedReadsMatchBadger(t *testing.T) {
 				}); err != nil && err != errAltered {
 					t.Fatal(err)
 				}
-			case 1, 2:
-				s.idle()
-			case 3: // begin a reader
-				open = append(open, &Tx{
-					cache: &s.current.cache, cacheVersion: s.current.cache.version.Load(), txn: s.current.badger.NewTransaction(false),
-				})
+			case 2:
+				s.current.cache.youngSize = generationSize + 1 // the next value begins a generation
+			case 3, 4: // begin a reader
+				open = append(open, &Tx{committed: s.current.begin(false)})
 			default: // read with one of the open readers
 				if len(open) == 0 {
 					continue
@@ -106,7 +97,7 @@ func TestCachedReadsMatchBadger(t *testing.T) {
 					rapid.SampledFrom([]string{"", k}).Draw(t, "from"), rapid.Bool().Draw(t, "reverse")); err != nil {
 					t.Fatal(err)
 				}
-				cacheUsed = cacheUsed || s.current.cache.tables['a'].values != nil && s.current.cache.tables['b'].scans != nil
+				cacheUsed = cacheUsed || len(s.current.cache.old) > 0 && s.current.cache.tables['b'].scans != nil
 			}
 		}
 		for _, tx := range open {
@@ -141,7 +132,6 @@ func TestCachedReadsMatchBadgerDuringWrites(t *testing.T) {
 		if err := s.Update(func(tx *Tx) error { return tx.Set([]byte("a1"), fmt.Append(nil, i)) }); err != nil {
 			t.Fatal(err)
 		}
-		s.idle()
 	}
 	close(done)
 	reading.Wait()
@@ -149,9 +139,8 @@ func TestCachedReadsMatchBadgerDuringWrites(t *testing.T) {
 
 func TestCacheIsBounded(t *testing.T) {
 	s := openTemp(t)
-	s.current.cache.version.Store(minQuietTxns)
 	if err := s.View(func(tx *Tx) error {
-		for i := range 3 * maxCacheSize / 1000 {
+		for i := range 5 * generationSize / 1000 {
 			if _, err := tx.Get([]byte("a" + strings.Repeat("x", 900) + fmt.Sprint(i))); err != nil {
 				return err
 			}
@@ -160,16 +149,16 @@ func TestCacheIsBounded(t *testing.T) {
 	}); err != nil {
 		t.Fatal(err)
 	}
-	if s.current.cache.size > maxCacheSize || len(s.current.cache.tables['a'].values) > maxCacheSize/900 {
-		t.Errorf("%d octets, %d values", s.current.cache.size, len(s.current.cache.tables['a'].values))
+	if n := len(s.current.cache.young) + len(s.current.cache.old); n > 2*generationSize/900 {
+		t.Errorf("%d values", n)
 	}
 }
 
 func TestDeletingAMissingKeyWritesNothing(t *testing.T) {
 	err := openTemp(t).Update(func(tx *Tx) error {
 		err := tx.Delete([]byte("missing"))
-		if tx.size > 0 || len(tx.dirtyTables) > 0 {
-			t.Errorf("%d octets were written to tables %q", tx.size, tx.dirtyTables)
+		if changes, _ := tx.flush(); tx.size > 0 || len(changes) > 0 {
+			t.Errorf("%d octets were written: %v", tx.size, changes)
 		}
 		return err
 	})

@@ -11,7 +11,7 @@ const seekCost = 4
 
 // scanOverGaps has the results of scan, but jumps over tombstones and old versions if it goes forward. The
 // transaction must have a cache, and the prefix must not be empty.
-func (t *Tx) scanOverGaps(prefix, from []byte, reverse bool,
+func (t *committed) scanOverGaps(prefix, from []byte, reverse bool,
 	visit func(key, value []byte) (bool, error),
 ) (reachedEnd bool, err error) {
 	if reverse || from != nil && !bytes.HasPrefix(from, prefix) {
@@ -40,7 +40,7 @@ func prefixEnd(prefix []byte) string {
 // A cursor goes forward through the records with a prefix. It asks badger for all versions, because badger
 // would otherwise step over every tombstone up to the record after the next.
 type cursor struct {
-	tx       *Tx
+	tx       *committed
 	prefix   []byte
 	end      string           // the first key after the prefix
 	position []byte           // the least key that the next record can have

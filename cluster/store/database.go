@@ -4,18 +4,31 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/dgraph-io/badger/v4"
+
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
 // database is one badger directory and the cache of its content.
 type database struct {
-	badger *badger.DB
-	dir    string
-	sync   bool         // every commit is synced before it returns
-	users  atomic.Int64 // running reads, plus one while this is the current database
-	cache  readCache
+	badger  *badger.DB
+	dir     string
+	sync    bool         // every commit is synced before it returns
+	users   atomic.Int64 // running reads, plus one while this is the current database
+	cache   readCache
+	decoded *kv.DecodeCache
+
+	readMu sync.Mutex
+	latest *sharedRead // nil if nobody has read since the last commit
+
+	written         bool                 // the open memory table isn't empty
+	resting         *badger.StreamWriter // set while the compactors rest
+	restingSize     atomic.Int64         // of its files meanwhile; otherwise 0
+	compactingUntil time.Time
 
 	memTableUsed int64  // estimated size of the open memory table
 	nextLog      string // the name that the next memory table's log will get
@@ -34,7 +47,7 @@ func openDatabase(o Options, dir string) (*database, error) {
 	if err != nil {
 		return nil, err
 	}
-	d := &database{badger: db, dir: dir, sync: o.SyncWrites}
+	d := &database{badger: db, dir: dir, sync: o.SyncWrites, decoded: kv.NewDecodeCache()}
 	d.users.Store(1)
 	if err := d.inspect(); err != nil { // fails if transactions were lost
 		return nil, errors.Join(err, db.Close())
@@ -64,9 +77,26 @@ func openCurrent(o Options) (*database, error) {
 
 var errHalfLoaded = fmt.Errorf("%w: it was being replaced when it stopped", ErrDamaged)
 
-// begin starts a read-only transaction.
-func (d *database) begin() *Tx {
+// begin starts a transaction, which the caller must discard.
+func (d *database) begin(writable bool) committed {
 	// Read before badger's transaction starts, so that the cache is never older.
 	version := d.cache.version.Load()
-	return &Tx{txn: d.badger.NewTransaction(false), cache: &d.cache, cacheVersion: version}
+	return committed{txn: d.badger.NewTransaction(writable), cache: &d.cache, cacheVersion: version, decoded: d.decoded}
+}
+
+func (d *database) size() (octets int64) {
+	files, _ := os.ReadDir(d.dir)
+	for _, f := range files {
+		if fi, err := f.Info(); err == nil {
+			octets += fi.Size()
+		}
+	}
+	return octets
+}
+
+// close closes a database that nobody writes to any more.
+func (d *database) close() error {
+	d.outdateRead()
+	d.wake()
+	return d.badger.Close()
 }

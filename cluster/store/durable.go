@@ -32,13 +32,17 @@ func ringSlot(seq uint64) string {
 
 // commit commits a transaction. The caller holds mu.
 func (d *database) commit(tx *Tx) error {
+	changes, err := tx.flush()
+	if err != nil {
+		return err
+	}
 	d.seq++
 	if err := errors.Join(tx.SetMetaUint(metaSeq, d.seq), tx.SetMetaUint(ringSlot(d.seq), d.seq)); err != nil {
 		d.seq--
 		return err
 	}
 	if d.sync {
-		return d.finish(tx)
+		return d.finish(tx, changes)
 	}
 	// Sync before badger switches to another memory table, and twice per turn of the ring.
 	if d.memTableUsed+tx.size >= memTableSize || d.seq%(ringSize/2) == 0 {
@@ -46,15 +50,19 @@ func (d *database) commit(tx *Tx) error {
 			return fmt.Errorf("store: sync: %w", err)
 		}
 	}
-	if err := d.finish(tx); err != nil {
+	if err := d.finish(tx, changes); err != nil {
 		return err
 	}
 	d.memTableUsed += tx.size
 	return d.syncOnTableSwitch(tx.size)
 }
 
-func (d *database) finish(tx *Tx) error {
-	if err := tx.txn.Commit(); err != nil {
+func (d *database) finish(tx *Tx, changes []change) error {
+	d.cache.beginCommit(changes)
+	err := tx.txn.Commit()
+	d.cache.endCommit(err != nil)
+	d.outdateRead()
+	if d.written = err == nil; err != nil {
 		d.seq--
 		return fmt.Errorf("store: commit: %w", wrapSet(err))
 	}
@@ -131,7 +139,7 @@ func (s *Store) Sync() error {
 func (d *database) inspect() error {
 	d.predictNextLog(d.memTableLogs())
 	d.memTableUsed = emptyTableSize // badger begins a new table at every start
-	tx := d.begin()
+	tx := &Tx{committed: d.begin(false)}
 	defer tx.txn.Discard()
 	if loading, err := tx.Meta(metaLoading); err != nil {
 		return err

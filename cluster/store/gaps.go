@@ -37,8 +37,12 @@ func (s *gapSet) merge(g gap) {
 	s.insert(g)
 }
 
-// split takes a key out of its gap, if it is in one.
+// split takes a key of the state out of its gap, if it is in one.
 func (s *gapSet) split(key string) {
+	if s.size == 0 {
+		return
+	}
+	key = string(rune(spaceState)) + key
 	if g, ok := s.next(key); ok && g.start <= key {
 		s.remove(g)
 		s.insert(gap{g.start, key, g.since})
@@ -77,11 +81,4 @@ func (m *readCache) putGap(at uint64, table byte, start, end string) {
 	if t := &m.tables[table]; t.validAt(at) {
 		m.gaps.merge(gap{start, end, t.changed})
 	}
-}
-
-// splitGap makes room for a key that is being set. Call beginWrite first, or a reader could close the gap again.
-func (m *readCache) splitGap(key []byte) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.gaps.split(string(key))
 }

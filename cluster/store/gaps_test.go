@@ -24,8 +24,8 @@ func randomKey(r *rand.Rand) string {
 	return string(key)
 }
 
-// check compares a random scan with the model. It calls during at each record.
-func (m model) check(t *testing.T, r *rand.Rand, tx *Tx, during func()) {
+// check compares a random scan with the model.
+func (m model) check(t *testing.T, r *rand.Rand, tx *Tx) {
 	key := randomKey(r)
 	prefix, reverse, limit := key[:1+r.IntN(len(key))], r.IntN(8) == 0, 1+r.IntN(12)
 	var from []byte
@@ -44,9 +44,11 @@ func (m model) check(t *testing.T, r *rand.Rand, tx *Tx, during func()) {
 	want = want[:min(limit, len(want))]
 	err := tx.Scan([]byte(prefix), from, reverse, func(k, v []byte) (bool, error) {
 		got = append(got, string(k)+"="+string(v))
-		during()
 		return len(got) < limit, nil
 	})
+	if v, err := tx.Get([]byte(key)); err != nil || string(v) != m[key] {
+		t.Errorf("%q is %q (%v), want %q", key, v, err, m[key])
+	}
 	if err != nil || !slices.Equal(got, want) {
 		t.Errorf("scan of %q from %q, reverse %v: %q (%v), want %q", prefix, from, reverse, got, err, want)
 	}
@@ -87,7 +89,7 @@ func (h *history) modelOf(tx *Tx) model {
 
 func (h *history) read(r *rand.Rand, tx *Tx) {
 	for range 3 {
-		h.modelOf(tx).check(h.t, r, tx, func() {})
+		h.modelOf(tx).check(h.t, r, tx)
 	}
 }
 
@@ -95,13 +97,16 @@ func (h *history) view(r *rand.Rand) {
 	noError(h.t, h.store.View(func(tx *Tx) error { h.read(r, tx); return nil }))
 }
 
-// update makes state n by random writes, some of them within scans. A quarter of the updates are aborted.
+// update makes state n by random writes between scans. A quarter of the updates are aborted.
 func (h *history) update(r *rand.Rand, n uint64) {
 	aborted := errors.New("aborted")
 	err := h.store.Update(func(tx *Tx) error {
 		m := maps.Clone(h.modelOf(tx))
 		for range r.IntN(4) {
-			m.check(h.t, r, tx, func() { m.write(h.t, r, tx) })
+			m.check(h.t, r, tx)
+			for range r.IntN(4) {
+				m.write(h.t, r, tx)
+			}
 			m.write(h.t, r, tx)
 			h.view(r)
 		}

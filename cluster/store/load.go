@@ -27,6 +27,7 @@ func (s *Store) Load(r io.Reader) error {
 	s.swapMu.Lock()
 	s.current = next
 	s.swapMu.Unlock()
+	s.restLater(compactionTime)
 	s.reportStep("replaced")
 	if old.users.Add(-1) == 0 { // otherwise its last reader retires it
 		s.retire(old)
@@ -114,7 +115,7 @@ func (s *Store) reportStep(step string) {
 func (s *Store) retire(old *database) {
 	s.retireMu.Lock()
 	defer s.retireMu.Unlock()
-	err := old.badger.Close()
+	err := old.close()
 	s.reportStep("closed")
 	if !s.closed {
 		err = errors.Join(err, discard(s.options.Dir, old.dir))

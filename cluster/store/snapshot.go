@@ -38,7 +38,7 @@ func (s *Store) Snapshot() *Reading {
 func (r *Reading) Close() { r.close() }
 
 // View reads the snapshot.
-func (r *Reading) View(f func(*Tx) error) error { return f(&Tx{txn: r.txn}) }
+func (r *Reading) View(f func(*Tx) error) error { return f(&Tx{committed: committed{txn: r.txn}}) }
 
 // Save writes all records, including the metadata.
 func (r *Reading) Save(w io.Writer) error {

@@ -1,17 +1,18 @@
 package store
 
 import (
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"log/slog"
 	"os"
 	"path/filepath"
-	"slices"
 	"sync"
+	"time"
 
 	"github.com/dgraph-io/badger/v4"
 	"github.com/dgraph-io/badger/v4/options"
+
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
 // The store is a badger database with a read cache in front. Load replaces the whole state by building a
@@ -43,6 +44,7 @@ type Store struct {
 
 	mu                 sync.Mutex // held by writers
 	seqAtMemoryRelease uint64     // the last transaction's number when Release last tried to free memory
+	restTimer          *time.Timer
 
 	swapMu  sync.RWMutex
 	current *database // changed only with both mu and swapMu held
@@ -99,7 +101,11 @@ func Open(o Options) (*Store, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open store: %w", err)
 	}
-	return &Store{options: o, current: d}, nil
+	s := &Store{options: o, current: d}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.restLater(compactionTime) // the last run may have left them work
+	return s, nil
 }
 
 // acquireDB returns the current database. It stays open until releaseDB.
@@ -121,9 +127,9 @@ func (s *Store) releaseDB(d *database) {
 func (s *Store) View(f func(*Tx) error) error {
 	d := s.acquireDB()
 	defer s.releaseDB(d)
-	tx := d.begin()
-	defer tx.txn.Discard()
-	return f(tx)
+	r := d.read()
+	defer r.release()
+	return f(&Tx{committed: r.committed})
 }
 
 // Update runs f in a writing transaction. If f fails, nothing is written. After ErrTooBig, split the
@@ -132,21 +138,26 @@ func (s *Store) View(f func(*Tx) error) error {
 func (s *Store) Update(f func(*Tx) error) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	return s.update(f)
+}
+
+func (s *Store) update(f func(*Tx) error) error {
 	if err := s.checkRoom(); err != nil {
 		return err
 	}
 	d := s.current
 	const writable = true
-	txn := d.badger.NewTransaction(writable)
-	defer txn.Discard()
-	tx := &Tx{txn: txn, cache: &d.cache, cacheVersion: d.cache.version.Load()}
-	defer func() { d.cache.endWrite(tx.dirtyTables...) }()
+	tx := &Tx{committed: d.begin(writable)}
+	defer tx.txn.Discard()
+	tx.writes = kv.NewOverlay(&tx.committed)
 	if err := f(tx); err != nil {
 		return err
 	}
 	if err := s.checkRoom(); err != nil { // f may have taken long
 		return err
 	}
+	d.wake()
+	defer s.restLater(restAfter)
 	return d.commit(tx)
 }
 
@@ -169,7 +180,10 @@ func (s *Store) Close() error {
 		return nil
 	}
 	s.closed = true
-	err := s.current.badger.Close()
+	if s.restTimer != nil {
+		s.restTimer.Stop()
+	}
+	err := s.current.close()
 	if err == nil {
 		_, err = settle(s.options.Dir) // moves a database that Load has built to the usual directory
 	}
@@ -179,204 +193,12 @@ func (s *Store) Close() error {
 	return nil
 }
 
-// Tx is a transaction. Its keys are those of the state; Meta and SetMeta access the metadata. Use it from one
-// goroutine, and run only one Scan at a time if it writes.
-type Tx struct {
-	txn  *badger.Txn
-	size int64 // estimated size of its writes in the memory table
-
-	cache        *readCache // nil reads only from badger
-	cacheVersion uint64     // of the cache when the transaction began
-	dirtyTables  []byte     // the tables that it writes to; a table is all keys with the same first octet
-}
-
-func stateKey(key []byte) []byte { return append([]byte{spaceState}, key...) }
-func metaKey(name string) []byte { return append([]byte{spaceMeta}, name...) }
-
-// Get returns the value of a key, or nil if there is none.
-func (t *Tx) Get(key []byte) ([]byte, error) {
-	if t.cache == nil || len(key) == 0 {
-		return t.get(stateKey(key))
-	}
-	v, hit, shouldCache := t.cache.get(t.cacheVersion, key)
-	if hit {
-		return v, nil
-	}
-	v, err := t.get(stateKey(key))
-	if err == nil && shouldCache {
-		t.cache.put(t.cacheVersion, key, v)
-	}
-	return v, err
-}
-
-// Meta returns a metadata value, or nil if there is none.
-func (t *Tx) Meta(name string) ([]byte, error) { return t.get(metaKey(name)) }
-
-func (t *Tx) get(key []byte) ([]byte, error) {
-	item, err := t.txn.Get(key)
-	if errors.Is(err, badger.ErrKeyNotFound) {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, fmt.Errorf("store: get: %w", err)
-	}
-	v, err := item.ValueCopy(nil)
-	if err != nil {
-		return nil, fmt.Errorf("store: get: %w", err)
-	}
-	if v == nil {
-		v = []byte{} // nil would mean that the key is missing
-	}
-	return v, nil
-}
-
-// Set writes a value.
-func (t *Tx) Set(key, value []byte) error {
-	t.markDirty(key)
-	key = stateKey(key)
-	if t.cache != nil {
-		t.cache.splitGap(key)
-	}
-	return t.set(key, value)
-}
-
-// markDirty records that the transaction writes to the table of a key.
-func (t *Tx) markDirty(key []byte) {
-	if t.cache != nil && len(key) > 0 && !slices.Contains(t.dirtyTables, key[0]) {
-		t.dirtyTables = append(t.dirtyTables, key[0])
-		t.cache.beginWrite(key[0])
-	}
-}
-
-// SetMeta writes a metadata value.
-func (t *Tx) SetMeta(name string, value []byte) error { return t.set(metaKey(name), value) }
-
-// SetMetaUint writes a number as metadata.
-func (t *Tx) SetMetaUint(name string, v uint64) error {
-	return t.SetMeta(name, binary.BigEndian.AppendUint64(nil, v))
-}
-
-// MetaUint reads a metadata number, or 0 if there is none.
-func (t *Tx) MetaUint(name string) (uint64, error) {
-	v, err := t.Meta(name)
-	if err != nil || len(v) != 8 {
-		return 0, err
-	}
-	return binary.BigEndian.Uint64(v), nil
-}
-
-// entryOverhead is what an entry takes in badger's memory table besides key and value: 16 octets for its
-// skip-list node and on average 6 for that node's links, 8 for the version, 3 for the value's header, 7 for
-// alignment, and a margin.
-const entryOverhead = 48
-
-func (t *Tx) set(key, value []byte) error {
-	t.size += int64(len(key) + len(value) + entryOverhead)
-	return wrapSet(t.txn.Set(key, value))
-}
-
-// Delete removes a key, whether or not it exists.
-func (t *Tx) Delete(key []byte) error {
-	// Badger would keep a tombstone even for a missing key, and every scan of its prefix would step over it.
-	if _, err := t.txn.Get(stateKey(key)); errors.Is(err, badger.ErrKeyNotFound) {
-		return nil
-	}
-	t.markDirty(key)
-	t.size += int64(len(key) + entryOverhead)
-	return wrapSet(t.txn.Delete(stateKey(key)))
-}
-
-func wrapSet(err error) error {
-	if errors.Is(err, badger.ErrTxnTooBig) {
-		return ErrTooBig
-	}
-	if err != nil {
-		return fmt.Errorf("store: set: %w", err)
-	}
-	return nil
-}
-
-// Scan calls visit for the keys with a prefix, in order or in reverse, until visit returns false. It starts at
-// the key from, or visits all if from is nil. Key and value are valid only within visit.
-func (t *Tx) Scan(prefix, from []byte, reverse bool, visit func(key, value []byte) (bool, error)) error {
-	// The cache needs a table, which is the first octet, and a prefix whose length fits into one octet.
-	if t.cache == nil || len(prefix) == 0 || len(prefix) > 255 {
-		_, err := t.scan(prefix, from, reverse, visit)
-		return err
-	}
-	cacheKey := scanCacheKey(prefix, from, reverse)
-	entries, hit, shouldCache := t.cache.scan(t.cacheVersion, prefix[0], cacheKey)
-	if hit {
-		for _, r := range entries {
-			if more, err := visit(r.key, r.value); err != nil || !more {
-				return err
-			}
-		}
-		return nil
-	}
-	if !shouldCache {
-		_, err := t.scanOverGaps(prefix, from, reverse, visit)
-		return err
-	}
-	reachedEnd, err := t.scanOverGaps(prefix, from, reverse, func(key, value []byte) (bool, error) {
-		if len(entries) <= maxCachedScan { // one entry beyond the limit shows that the scan is too long to cache
-			entries = append(entries, keyValue{slices.Clone(key), slices.Clone(value)})
-		}
-		return visit(key, value)
-	})
-	if reachedEnd && len(entries) <= maxCachedScan {
-		t.cache.putScan(t.cacheVersion, prefix[0], cacheKey, entries)
-	}
-	return err
-}
-
-// scan is Scan without the cache. It tells whether it reached the end.
-func (t *Tx) scan(prefix, from []byte, reverse bool, visit func(key, value []byte) (bool, error)) (reachedEnd bool, err error) {
-	o := badger.DefaultIteratorOptions
-	o.PrefetchSize, o.PrefetchValues = 16, false
-	o.Reverse = reverse
-	o.Prefix = stateKey(prefix)
-	it := t.txn.NewIterator(o)
-	defer it.Close()
-	for it.Seek(seekKey(prefix, from, reverse)); it.Valid(); it.Next() {
-		if more, err := visitItem(it.Item(), visit); err != nil || !more {
-			return false, err
-		}
-	}
-	return true, nil
-}
-
-func visitItem(item *badger.Item, visit func(key, value []byte) (bool, error)) (more bool, err error) {
-	err = item.Value(func(v []byte) (err error) {
-		more, err = visit(item.Key()[1:], v) // without the namespace
-		return err
-	})
-	return more, err
-}
-
-func seekKey(prefix, from []byte, reverse bool) []byte {
-	switch {
-	case from != nil:
-		return stateKey(from)
-	case reverse:
-		return append(stateKey(prefix), afterAll...)
-	}
-	return stateKey(prefix)
-}
-
-// afterAll sorts after everything that can follow a prefix in our keys.
-var afterAll = []byte("\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff")
-
 // Size returns how many octets the store's files take.
 func (s *Store) Size() int64 {
-	var n int64
 	d := s.acquireDB()
 	defer s.releaseDB(d)
-	files, _ := os.ReadDir(d.dir)
-	for _, f := range files {
-		if fi, err := f.Info(); err == nil {
-			n += fi.Size()
-		}
+	if size := d.restingSize.Load(); size > 0 {
+		return size
 	}
-	return n
+	return d.size()
 }

@@ -1,6 +1,7 @@
 package kv
 
 import (
+	"maps"
 	"slices"
 	"testing"
 )
@@ -24,7 +25,7 @@ func TestMemoryScansTheSameKeysAsAnOverlay(t *testing.T) {
 					got = append(got, string(key))
 					return true, nil
 				})
-				if want := sortedKeys(m.records, prefix, from, reverse); err != nil || !slices.Equal(got, want) {
+				if want := sortedKeys(slices.Collect(maps.Keys(m.records)), prefix, from, reverse); err != nil || !slices.Equal(got, want) {
 					t.Errorf("prefix %q from %q, reverse %t: %q, want %q (%v)", prefix, from, reverse, got, want, err)
 				}
 			}

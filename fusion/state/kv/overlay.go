@@ -3,6 +3,7 @@ package kv
 import (
 	"bytes"
 	"cmp"
+	"iter"
 	"maps"
 	"slices"
 	"sort"
@@ -24,15 +25,21 @@ const (
 type Overlay struct {
 	base   Reader
 	writes map[string][]byte // a nil value is a deletion
-	tables [256]bool         // tables with writes: a scan of another table needn't sort thousands of them
-	size   int
-	failed error // the first failure of the store, or to encode a record
+	tables [256]bool         // those with writes
+	// scanned has the written keys of each such table that was scanned, so that a scan needn't look at all writes.
+	scanned map[byte][]string
+	decoded *DecodeCache
+	size    int
+	failed  error // the first failure of the store, or to encode a record
 }
 
 // NewOverlay makes an Overlay without writes.
 func NewOverlay(base Reader) *Overlay {
-	return &Overlay{base: base, writes: make(map[string][]byte, 16)}
+	return &Overlay{base: base, writes: make(map[string][]byte), decoded: decodeCacheOf(base)}
 }
+
+// DecodeCache returns that of the store, or nil.
+func (o *Overlay) DecodeCache() *DecodeCache { return o.decoded }
 
 // Get implements Reader.
 func (o *Overlay) Get(key []byte) ([]byte, error) {
@@ -43,18 +50,25 @@ func (o *Overlay) Get(key []byte) ([]byte, error) {
 }
 
 // Set writes a record. Neither key nor value may change afterwards.
-func (o *Overlay) Set(key, value []byte) {
+func (o *Overlay) Set(key, value []byte) { o.write(string(key), value) }
+
+func (o *Overlay) write(key string, value []byte) {
 	o.size += len(key) + len(value) + writeOverhead
 	o.tables[key[0]] = true
-	o.writes[string(key)] = value
+	before := len(o.writes)
+	o.writes[key] = value
+	if keys := o.scanned[key[0]]; keys != nil && len(o.writes) > before {
+		o.scanned[key[0]] = append(keys, key)
+	}
 }
+
+// Writes yields the writes in any order. A nil value is a deletion.
+func (o *Overlay) Writes() iter.Seq2[string, []byte] { return maps.All(o.writes) }
 
 // Delete deletes records, or does nothing if they don't exist.
 func (o *Overlay) Delete(keys ...Key) {
 	for _, k := range keys {
-		o.size += len(k) + writeOverhead
-		o.tables[k[0]] = true
-		o.writes[string(k)] = nil
+		o.write(string(k), nil)
 	}
 }
 
@@ -95,11 +109,7 @@ func (o *Overlay) Written() int {
 func (o *Overlay) Merge(into *Overlay) {
 	into.Fail(o.failed)
 	for k, v := range o.writes {
-		if v == nil {
-			into.Delete([]byte(k))
-		} else {
-			into.Set([]byte(k), v)
-		}
+		into.write(k, v)
 	}
 }
 
@@ -131,7 +141,10 @@ func (o *Overlay) CheckSize() error {
 func (o *Overlay) Scan(prefix, from []byte, reverse bool, visit func(key, value []byte) (bool, error)) error {
 	var ownKeys []string
 	if len(prefix) == 0 || o.tables[prefix[0]] {
-		ownKeys = sortedKeys(o.writes, string(prefix), string(from), reverse)
+		ownKeys = sortedKeys(o.keysNear(prefix), string(prefix), string(from), reverse)
+	}
+	if len(ownKeys) == 0 {
+		return o.base.Scan(prefix, from, reverse, visit)
 	}
 	stopped := false
 	// emit visits one of the collected writes. It skips a deletion.
@@ -168,6 +181,28 @@ func (o *Overlay) Scan(prefix, from []byte, reverse bool, visit func(key, value 
 	return err
 }
 
+// keysNear returns the written keys of a prefix's table, or all for an empty prefix.
+func (o *Overlay) keysNear(prefix []byte) []string {
+	if len(prefix) == 0 {
+		return slices.Collect(maps.Keys(o.writes))
+	}
+	table := prefix[0]
+	keys := o.scanned[table]
+	if keys != nil {
+		return keys
+	}
+	for k := range o.writes {
+		if k[0] == table {
+			keys = append(keys, k)
+		}
+	}
+	if o.scanned == nil {
+		o.scanned = make(map[byte][]string)
+	}
+	o.scanned[table] = keys
+	return keys
+}
+
 func sortsBefore(own string, base []byte, reverse bool) bool {
 	c := bytes.Compare([]byte(own), base)
 	if reverse {
@@ -177,9 +212,9 @@ func sortsBefore(own string, base []byte, reverse bool) bool {
 }
 
 // sortedKeys returns the keys that a Scan with these arguments visits, in its order.
-func sortedKeys(writes map[string][]byte, prefix, from string, reverse bool) []string {
+func sortedKeys(written []string, prefix, from string, reverse bool) []string {
 	var keys []string
-	for k := range writes {
+	for _, k := range written {
 		if !strings.HasPrefix(k, prefix) {
 			continue
 		}

@@ -21,8 +21,7 @@ func Get[T any](r Source, k Key) (v T, found bool) {
 		r.Fail(err)
 		return v, false
 	}
-	found = Decode(r, k, data, &v)
-	return v, found
+	return decodeAs[T](r, k, data)
 }
 
 // Decode decodes a record.
@@ -49,8 +48,8 @@ func Scan(r Source, prefix, from Key, reverse bool, visit func(k Key, data []byt
 // Each is like Scan, but decodes the records.
 func Each[T any](r Source, prefix, from Key, reverse bool, visit func(k Key, v T) bool) {
 	Scan(r, prefix, from, reverse, func(k Key, data []byte) bool {
-		var v T
-		return Decode(r, k, data, &v) && visit(k, v)
+		v, ok := decodeAs[T](r, k, data)
+		return ok && visit(k, v)
 	})
 }
 
