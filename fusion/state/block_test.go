@@ -68,6 +68,28 @@ func TestBlocksTakeFewerRecordsThanSingleEntries(t *testing.T) {
 	}
 }
 
+func TestBlocksWaitForTheEndOfAStormWhileSearchFindsEverything(t *testing.T) {
+	s := sampleSite(t)
+	s.do(command.VersionRaise, state.VersionChange{Version: state.BatchSince})
+	post := func(count int, pause int64) {
+		for range count {
+			m := messageTo(10002)
+			m.Text = "水位上涨"
+			s.now += pause - 1000 // each command takes a second by itself
+			s.do(command.MessagePost, m)
+		}
+	}
+	post(800, 0)
+	if records, found := indexRecords(t, s), searchSeqs(t, s, "上涨"); records != 0 || len(found) != 800 {
+		t.Errorf("in the storm: %d records of the index, %d messages found", records, len(found))
+	}
+	post(3, 2000)
+	const recordsOfABlock = 3 + 2 // its pairs, its list of them, and its end
+	if records, found := indexRecords(t, s), searchSeqs(t, s, "上涨"); records != 3*recordsOfABlock || len(found) != 803 {
+		t.Errorf("after it: %d records of the index, %d messages found", records, len(found))
+	}
+}
+
 // One site raises its version in the middle of the test, the other never does.
 func TestBlocksFindWhatSingleEntriesFind(t *testing.T) {
 	r := rand.New(rand.NewPCG(2, 1))

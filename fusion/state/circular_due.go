@@ -62,6 +62,7 @@ func (c *change) continueTreeWork() {
 	c.continueRepetition()
 	c.continueReturns()
 	c.continueVoiding()
+	c.sendDueMemberBatches()
 	c.sendEarlyMembers()
 }
 

@@ -73,8 +73,8 @@ func (c *change) treeNeighbours() (sites tree.Set) {
 	return sites
 }
 
-// sendCircular writes a few records, however many sites there are.
-func (c *change) sendCircular(l ledger.Letter, to tree.Set) {
+// sendCircular writes a few records, however many sites there are. It returns the circular's ID.
+func (c *change) sendCircular(l ledger.Letter, to tree.Set) fusion.ID {
 	self := c.self()
 	last, _ := kv.Get[uint64](c, lastCircularKey())
 	c.Save(lastCircularKey(), last+1)
@@ -89,7 +89,7 @@ func (c *change) sendCircular(l ledger.Letter, to tree.Set) {
 	c.carryAll(l.Message, to, ledger.Waiting)
 	if len(body) > op.MaxCircular {
 		c.carryAll(l.Message, to, ledger.Evicted)
-		return
+		return h.ID
 	}
 	if x.Op.Type != op.CircularAcked { // a lost circularAck is made again when its circular is repeated
 		h.Own = &ownCircular{About: l.About, Message: l.Message, Stays: l.Stays, Mandate: mandateIn(&x.Op),
@@ -102,6 +102,7 @@ func (c *change) sendCircular(l ledger.Letter, to tree.Set) {
 	c.Save(parcelKey(h.ID), op.Parcel{Body: body})
 	c.route(h, to)
 	c.saveHeld(h, c.at()+firstRepeat)
+	return h.ID
 }
 
 func (c *change) newHeld(id fusion.ID, o *op.Op) *heldCircular {

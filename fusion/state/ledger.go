@@ -118,8 +118,12 @@ func (c *change) refuseOp(o *op.Op, tried *change, refusal *fusion.Error) {
 	inner.storeResult(Result{Fault: uint8(refusal.Fault), Reason: refusal.Reason, Detail: refusal.Detail})
 	inner.tellRefused(o, refusal)
 	c.tellMessageRefused(o)
-	c.appendAudit(Audit{By: cmd.By, Action: "relay.refused", Target: o.ID.String(), Result: refusal.Reason, From: "site " + siteName(o.Origin),
-		Detail: refusal.Detail})
+	c.auditRefusedOp(o, refusal)
+}
+
+func (c *change) auditRefusedOp(o *op.Op, refusal *fusion.Error) {
+	c.appendAudit(Audit{By: foreignName(o.By, o.Origin), Action: "relay.refused", Target: o.ID.String(),
+		Result: refusal.Reason, From: "site " + siteName(o.Origin), Detail: refusal.Detail})
 }
 
 func foreignName(name string, s fusion.Site) string { return name + "@" + siteName(s) }

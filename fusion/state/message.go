@@ -230,6 +230,7 @@ func (c *change) indexMessage(m Message) {
 		c.Set(k, m.ID[:])
 	}
 	c.indexHeeded(m)
+	c.noteMessagePace()
 	c.index().Add(m.Seq, m.Text)
 	c.noteUrgentMessage(m)
 	c.noteMessageCame(m)

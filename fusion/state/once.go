@@ -25,6 +25,7 @@ type counters struct {
 	Tail    uint64 `cbor:"9,keyasint,omitempty"`
 	Weight  uint64 `cbor:"10,keyasint,omitempty"` // octets of the messages' texts from Tail on
 	Transit int    `cbor:"11,keyasint,omitempty"` // letters of other sites that this site forwards
+	Pace    Millis `cbor:"12,keyasint,omitempty"` // see noteMessagePace
 }
 
 // outcome is the stored result of a request ID.

@@ -120,7 +120,9 @@ func (c *change) shareMember(m Member) {
 	add := memberAdd{Tag: c.opID("member " + memberName(m.Group, m.Unit)), HLC: c.cmd.HLC, Talk: m.Talk, Priority: m.Priority}
 	x := c.replaceMember(m.Group, m.Unit, []memberAdd{add})
 	x.Adds = []addOp{add.opFor(m.Unit)}
-	c.tellMembers(x, m.Group.Site())
+	if !c.batchMember(x) {
+		c.tellMembers(x, m.Group.Site())
+	}
 }
 
 // unshareMember records that a unit was removed here, with all its known additions, and tells the other
@@ -144,6 +146,7 @@ func (c *change) replaceMember(group, unit fusion.Number, adds []memberAdd) memb
 	for _, a := range set.Adds {
 		x.Gone = append(x.Gone, goneOp{Unit: unit, Tag: a.Tag})
 	}
+	c.unbatchMember(group, unit)
 	set.Adds = adds
 	c.saveMemberSet(k, set)
 	return x
@@ -167,10 +170,7 @@ func (c *change) tellMembers(x membersOp, home fusion.Site) {
 	} else if len(x.Adds) > 0 {
 		c.awaitEcho(x.Group)
 	}
-	all := c.sharers(x.Group)
-	for _, a := range x.Adds { // all sites that share the group must know the new members
-		c.tellUnit(a.Unit, uint8(fusion.Priority), all)
-	}
+	c.tellNewMembers(x.Adds, c.sharers(x.Group))
 	c.sendMembers(x, sites)
 }
 

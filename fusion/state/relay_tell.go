@@ -123,14 +123,21 @@ func (c *change) tellUnit(n fusion.Number, level uint8, sites []fusion.Site) {
 
 // tellAnyUnit is tellUnit for units of any site: a terminal learns of all of them from its home site.
 func (c *change) tellAnyUnit(n fusion.Number, level uint8, sites []fusion.Site) {
-	u, there := kv.Get[Unit](c, tUnit.Of(n))
-	if !there {
-		return
+	if u, there := kv.Get[Unit](c, tUnit.Of(n)); there {
+		c.sendUnit(u, level, c.sitesLacking(u, level, sites))
 	}
-	var need []fusion.Site
-	awaiting := awaitingCircular(c, unitRef(n))
+}
+
+// sitesLacking returns the sites that might get an op of some precedence before a unit.
+func (c *change) sitesLacking(u Unit, level uint8, sites []fusion.Site) (need []fusion.Site) {
+	n := u.Number
+	awaiting, awaitingBatch := awaitingCircular(c, unitRef(n)), c.awaitingBatch(n)
 	haveIt, far := c.farSitesWith(u, level, awaiting), farSites(c).Or(oneSided(c))
 	for _, s := range sites {
+		if awaitingBatch.Has(s) { // no op can pull a batch across a thin link
+			need = append(need, s)
+			continue
+		}
 		if haveIt.Has(s) {
 			continue
 		}
@@ -142,22 +149,27 @@ func (c *change) tellAnyUnit(n fusion.Number, level uint8, sites []fusion.Site) 
 			need = append(need, s)
 		}
 	}
-	c.sendUnit(u, level, need)
+	return need
 }
 
 func (c *change) sendUnit(u Unit, level uint8, sites []fusion.Site) {
 	if len(sites) == 0 {
 		return
 	}
+	c.noteUnitSent(u, level, sites)
+	c.send(ledger.Letter{Op: op.Op{ID: c.opID(unitRef(u.Number)), Type: op.UnitDefined, Precedence: level}, About: unitRef(u.Number), Stays: true},
+		unitPayload(u), sites)
+}
+
+func (c *change) noteUnitSent(u Unit, level uint8, sites []fusion.Site) {
 	c.noteFarUnit(u, level, c.farAddressees(sites))
+	c.leaveBatch(u.Number, tree.SetOf(sites...))
 	notesAll := !c.clusterReached(TreeSince)
 	for _, s := range sites {
 		if notesAll || kv.Has(c, tPeer.OfSite(s)) {
 			c.Save(toldKey(u.Number).Site(s), sentUnit{Revision: u.Revision, Precedence: level})
 		}
 	}
-	c.send(ledger.Letter{Op: op.Op{ID: c.opID(unitRef(u.Number)), Type: op.UnitDefined, Precedence: level}, About: unitRef(u.Number), Stays: true},
-		unitPayload(u), sites)
 }
 
 func unitPayload(u Unit) unitOp {

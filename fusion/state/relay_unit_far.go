@@ -13,6 +13,9 @@ type farUnit struct {
 	Sent  [fusion.Routine + 1]tree.Set `cbor:"2,keyasint"`
 	Ever  tree.Set                     `cbor:"3,keyasint"` // the sites that were sent any revision
 	Noted uint64                       `cbor:"4,keyasint"` // the last event at that time
+	// Batch is the circular that has it among other units. The sites in Batched have been sent it only that way.
+	Batch   fusion.ID `cbor:"5,keyasint,omitzero"`
+	Batched tree.Set  `cbor:"6,keyasint,omitzero"`
 }
 
 func (c *change) farUnit(n fusion.Number) farUnit {
@@ -65,4 +68,26 @@ func (c *change) noteFarUnit(u Unit, level uint8, sites tree.Set) {
 	}
 	x.Ever, x.Noted = x.Ever.Or(sites), c.counters.Event
 	c.Save(tToldFar.Of(u.Number), x)
+}
+
+func (c *change) noteBatch(n fusion.Number, batch fusion.ID, sites tree.Set) {
+	x, _ := kv.Get[farUnit](c, tToldFar.Of(n))
+	x.Batch, x.Batched = batch, sites
+	c.Save(tToldFar.Of(n), x)
+}
+
+func (c *change) leaveBatch(n fusion.Number, sites tree.Set) {
+	if x, _ := kv.Get[farUnit](c, tToldFar.Of(n)); !x.Batched.And(sites).Empty() {
+		c.noteBatch(n, x.Batch, x.Batched.Minus(sites))
+	}
+}
+
+// awaitingBatch returns the sites that are to get a unit in a batch, and haven't confirmed that.
+func (c *change) awaitingBatch(n fusion.Number) tree.Set {
+	x, _ := kv.Get[farUnit](c, tToldFar.Of(n))
+	if x.Batched.Empty() {
+		return x.Batched
+	}
+	h, _ := heldOf(c, x.Batch)
+	return x.Batched.And(h.pending())
 }

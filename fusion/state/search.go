@@ -23,11 +23,22 @@ type Query struct {
 // index returns the search index, for the command that is being applied.
 func (c *change) index() *search.Index {
 	return &search.Index{Overlay: c.Overlay, Tail: &c.counters.Tail, Weight: &c.counters.Weight,
-		Last: c.counters.Message, Text: func(seq uint64) (string, bool) {
+		Last: c.counters.Message, Storm: c.inStorm(), Text: func(seq uint64) (string, bool) {
 			m, there := messageBySeq(c, seq)
 			return m.Text, there
 		}}
 }
+
+// A storm is more than 200 messages a second, for a second or more. Each message counts for stormPace of time.
+const stormPace, stormBegins, stormEnds = Millis(5), Millis(1000), Millis(2000)
+
+func (c *change) noteMessagePace() {
+	if c.clusterReached(BatchSince) {
+		c.counters.Pace = min(max(c.counters.Pace, c.at())+stormPace, c.at()+stormEnds)
+	}
+}
+
+func (c *change) inStorm() bool { return c.counters.Pace > c.at()+stormBegins }
 
 // Search finds messages by their text, the newest first. It reads a limited number of candidates: next says
 // where to continue, and is 0 after the oldest message.

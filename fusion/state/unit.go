@@ -53,9 +53,11 @@ func unitSubject() subject {
 				fromSite: (*change).defineUnit, fromHome: (*change).defineUnit, vital: true,
 				brings: refBy(func(x unitOp) string { return unitRef(x.Number) }),
 			},
+			op.UnitsDefined: onOp[unitsOp]{thin: op.Later, fromSite: (*change).defineUnits, brings: unitsBrought},
 		},
 		again: resenders{
-			"unit": resendNumber((*change).unitAgain),
+			"unit":  resendNumber((*change).unitAgain),
+			"units": (*change).unitsAgain,
 		},
 	}
 }

@@ -57,6 +57,11 @@ func thinNeighbours(r kv.Source, self fusion.Site) tree.Set {
 
 // readVouched reports whether all of some members have a release that reads a vouchedOp.
 func readVouched(r kv.Source, sites tree.Set) bool {
+	return sitesAtVersion(r, sites, ThinSince) == sites
+}
+
+// sitesAtVersion returns those of some sites whose parents list them with a cluster version, or a later one.
+func sitesAtVersion(r kv.Source, sites tree.Set, version uint32) tree.Set {
 	t := treeOf(r)
 	var parents, able tree.Set
 	for s := range sites.All() {
@@ -67,11 +72,11 @@ func readVouched(r kv.Source, sites tree.Set) bool {
 		entries = append(entries, rollOf(r, s).Children...)
 	}
 	for _, e := range entries {
-		if e.Version >= ThinSince {
+		if e.Version >= version {
 			able.Add(e.Site)
 		}
 	}
-	return sites.Minus(able).Empty()
+	return sites.And(able)
 }
 
 // vouchedCopy returns what crosses a thin link in place of a parcel. It is nil if the parcel itself must cross.

@@ -87,6 +87,8 @@ const (
 	CircularVouched  Type = 94 // a circular's op on the sender's word, since a thin link has no room for its signature
 	VouchedReached   Type = 95 // the sites to which the sender has passed on such a message
 	SignaturesSummed Type = 96 // who has signed a message, in place of their receipts
+
+	UnitsDefined Type = 97 // several units of the sender
 )
 
 // FastOnly reports whether the ledger marks ops of this type as being for fast links. The list is closed, since all

@@ -400,6 +400,11 @@ func (q *Letters) Next(now time.Time) (p *Proposal, wake time.Time) {
 		}
 		return b.propose(s, now), time.Time{}
 	}
+	if due := time.UnixMilli(int64(q.membersDue)); q.membersDue != 0 && now.Before(due) {
+		wakeBy(due)
+	} else if q.membersDue != 0 {
+		q.unblocked, q.membersDue = true, 0
+	}
 	if q.unblocked && !q.continuing && !now.Before(q.continueAt) { // an empty batch makes the record go on
 		q.unblocked, q.continuing = false, true
 		return &Proposal{Type: command.RelayTake, Payload: state.RelayTaking{From: q.cfg.Self}, from: q.cfg.Self}, time.Time{}

@@ -10,15 +10,20 @@ import (
 // block is the index of consecutive messages while it is built. Its keys are grams: pairs of adjacent
 // characters.
 type block struct {
-	first    uint64          // sequence number of its first message
-	end      blockEnd        // its last message (Last), and the number of its messages (Left)
-	weight   uint64          // the sum of weightOf for its messages
-	postings map[gram][]byte // the messages with each gram, as varint deltas of sequence numbers
-	last     map[gram]uint64 // the last message with each gram
+	first    uint64   // sequence number of its first message
+	end      blockEnd // its last message (Last), and the number of its messages (Left)
+	weight   uint64   // the sum of weightOf for its messages
+	postings map[gram]*posting
+}
+
+// posting lists the messages with a gram.
+type posting struct {
+	deltas []byte // of their sequence numbers, as varints
+	last   uint64
 }
 
 func (x *Index) buildBlock(first, to uint64) *block {
-	b := &block{first: first, postings: make(map[gram][]byte), last: make(map[gram]uint64)}
+	b := &block{first: first, postings: make(map[gram]*posting)}
 	for seq := first; seq <= to; seq++ {
 		if text, exists := x.Text(seq); exists {
 			if added := b.add(seq, text); !added {
@@ -32,26 +37,31 @@ func (x *Index) buildBlock(first, to uint64) *block {
 
 // add adds a message. It returns false if the block is full. An empty block takes any message.
 func (b *block) add(seq uint64, text string) bool {
-	all, newGrams := grams(text), 0
-	for _, g := range all {
-		if b.postings[g] == nil {
-			newGrams++
-		}
-	}
-	if len(b.postings) > 0 && len(b.postings)+newGrams > blockGrams {
+	all := grams(text)
+	if len(b.postings) > 0 && !b.hasRoom(all) {
 		return false
 	}
 	for _, g := range all {
-		last, known := b.last[g]
-		if !known {
-			last = b.first
+		p := b.postings[g]
+		if p == nil {
+			p = &posting{last: b.first}
+			b.postings[g] = p
 		}
-		b.postings[g] = binary.AppendUvarint(b.postings[g], seq-last)
-		b.last[g] = seq
+		p.deltas, p.last = binary.AppendUvarint(p.deltas, seq-p.last), seq
 	}
 	b.end.Left++
 	b.weight += weightOf(text)
 	return true
+}
+
+func (b *block) hasRoom(grams []gram) bool {
+	excess := len(b.postings) + len(grams) - blockGrams
+	for i := 0; i < len(grams) && excess > 0; i++ {
+		if b.postings[grams[i]] != nil {
+			excess--
+		}
+	}
+	return excess <= 0
 }
 
 // isOneLongMessage reports whether the block is a single long message. Writing such a block may need more

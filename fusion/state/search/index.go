@@ -15,6 +15,7 @@ const (
 	blockGrams     = 4000     // in a block; its first message may have more
 	maxPriorWrites = 1000     // a command that has written more records doesn't write a block
 	longText       = 8 << 10  // octets; see Index.Fits
+	maxPostponed   = 16_000   // messages that a storm leaves unindexed; one search can read them all
 	gramSize       = 8        // octets of a stored gram
 )
 
@@ -24,6 +25,7 @@ type Index struct {
 	Tail        *uint64 // the first message that isn't in a block yet; 0 until Begin
 	Weight      *uint64 // octets of the messages' texts from Tail on
 	Last        uint64  // the last message
+	Storm       bool    // messages come so fast that blocks should wait
 	Text        func(seq uint64) (text string, ok bool)
 }
 
@@ -65,7 +67,8 @@ func (x *Index) Fill() {
 		return
 	}
 	enoughWaits := x.Last >= *x.Tail+blockMessages-1 || *x.Weight >= blockOctets
-	if !enoughWaits || x.Len() > maxPriorWrites {
+	postponed := x.Storm && x.Last < *x.Tail+maxPostponed
+	if !enoughWaits || postponed || x.Len() > maxPriorWrites {
 		return
 	}
 	first := *x.Tail
@@ -76,7 +79,7 @@ func (x *Index) Fill() {
 	}
 	gramList := make([]byte, 0, gramSize*len(b.postings))
 	for _, g := range slices.Sorted(maps.Keys(b.postings)) {
-		x.Set(g.blockKey(first), b.postings[g])
+		x.Set(g.blockKey(first), b.postings[g].deltas)
 		gramList = binary.BigEndian.AppendUint64(gramList, uint64(g))
 	}
 	x.Set(tBlock.Seq(first), gramList)

@@ -177,7 +177,11 @@ func (t *realTree) settle(ctx context.Context) error {
 const pollEvery = 500 * time.Millisecond
 
 func await(ctx context.Context, what string, done func() (bool, error)) error {
-	_, ok, err := harness.PollFor(ctx, patience, pollEvery, done)
+	return awaitEvery(ctx, pollEvery, what, done)
+}
+
+func awaitEvery(ctx context.Context, every time.Duration, what string, done func() (bool, error)) error {
+	_, ok, err := harness.PollFor(ctx, patience, every, done)
 	if err == nil && !ok {
 		err = fmt.Errorf("waited %v in vain for %s", patience, what)
 	}

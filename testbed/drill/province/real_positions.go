@@ -84,7 +84,8 @@ func (t *realTree) addPhones(ctx context.Context) ([]state.Fix, error) {
 }
 
 func (t *realTree) awaitMembers(ctx context.Context, at fusion.Site, count int) error {
-	return await(ctx, fmt.Sprint(count, " members at site ", at), func() (bool, error) {
+	const often = 50 * time.Millisecond // it waits once for each site, so the pauses add up
+	return awaitEvery(ctx, often, fmt.Sprint(count, " members at site ", at), func() (bool, error) {
 		members, err := harness.FirstPage[state.Member](ctx, t.nodes[at].Admin(), "/groups/"+patrol.String()+"/members")
 		return len(members) == count, err
 	})
