@@ -110,6 +110,18 @@ func TestSnapshotWaitsUntilTheLogIsAsLargeEvenAcrossRestarts(t *testing.T) {
 	}
 }
 
+func TestSnapshotWaitsUntilAStormIsOver(t *testing.T) {
+	n := newCheckpointedNode(t)
+	postLongTexts(t, n.Node, 5<<20/longTextSize)
+	if compact(t, n.Node, n.cfg.Dir) {
+		t.Fatal("a snapshot was written in a storm")
+	}
+	postLongTexts(t, n.Node, 1)
+	if !compact(t, n.Node, n.cfg.Dir) {
+		t.Fatal("no snapshot followed")
+	}
+}
+
 func TestStartSkipsTheLogBeforeACheckpointAndDamageThereCausesASnapshot(t *testing.T) {
 	n := newCheckpointedNode(t)
 	mustSucceed(t, n.Close())

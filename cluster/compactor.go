@@ -16,6 +16,8 @@ const (
 	trailingEntries = 10_240
 	// logEntryOverhead is about what an entry takes on the disk besides its command, in octets.
 	logEntryOverhead = 48
+	// A snapshot waits while the log grows by more than stormOctets between two requests, up to maxPostponedLog.
+	stormOctets, maxPostponedLog = 4 << 20, 128 << 20
 )
 
 // compactor answers Raft's regular request for a snapshot. It either writes one and trims the log, or writes
@@ -27,7 +29,8 @@ type compactor struct {
 	trailing    atomic.Uint64 // trailingEntries, except in tests
 	demanded    atomic.Bool   // the next request gets a snapshot
 
-	logOctetsAtSnapshot int64 // fsm.logOctets at the latest snapshot; only Raft's snapshot goroutine uses it
+	// fsm.logOctets at the latest snapshot, and at the latest request. Only Raft's snapshot goroutine uses them.
+	logOctetsAtSnapshot, logOctetsAtRequest int64
 }
 
 // openCompactor gives the fsm its compactor, and returns the snapshots with which Raft starts.
@@ -63,7 +66,9 @@ func (r compaction) Persist(to raft.SnapshotSink) error {
 	if err != nil {
 		return err
 	}
-	if grown := r.logOctets - c.logOctetsAtSnapshot; !r.alone && !c.snapshotDue(base, grown) {
+	storm := r.logOctets-c.logOctetsAtRequest > stormOctets
+	c.logOctetsAtRequest = r.logOctets
+	if grown := r.logOctets - c.logOctetsAtSnapshot; !r.alone && !c.snapshotDue(base, grown, storm) {
 		if err := r.store.Sync(); err != nil {
 			return err
 		}
@@ -78,8 +83,13 @@ func (r compaction) Persist(to raft.SnapshotSink) error {
 
 // snapshotDue reports whether the log has outgrown the latest snapshot, or the two can't bring another node
 // up to date. A mark is outgrown at once.
-func (c *compactor) snapshotDue(base *raft.SnapshotMeta, logOctets int64) bool {
-	return c.demanded.Load() || base == nil || logOctets >= base.Size || !c.logHolds(base) || c.log.HasUnreadable()
+func (c *compactor) snapshotDue(base *raft.SnapshotMeta, logOctets int64, storm bool) bool {
+	if c.demanded.Load() || base == nil || !c.logHolds(base) || c.log.HasUnreadable() {
+		return true
+	}
+	const maxMark = 1 << 10 // octets, with the encryption's
+	postponed := storm && base.Size > maxMark && logOctets < maxPostponedLog
+	return logOctets >= base.Size && !postponed
 }
 
 // latestSnapshot returns the latest snapshot that isn't known to be damaged, or nil.
