@@ -16,6 +16,7 @@ import (
 
 	"github.com/guantong-net/guantong/cluster/raftlog"
 	"github.com/guantong-net/guantong/cluster/store"
+	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -355,15 +356,14 @@ const releaseEvery = 5 * time.Second
 
 // releaseMemory gives the memory of the store's tables back to the system until ctx ends.
 func (n *Node) releaseMemory(ctx context.Context) {
-	ticker := time.NewTicker(releaseEvery)
-	defer ticker.Stop()
+	ticker := jobs.NewTicker(ctx, releaseEvery)
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case <-n.done:
 			return
-		case <-ticker.C:
+		case <-ticker.Next():
 		}
 		if err := n.store.Release(); err != nil {
 			n.log.DebugContext(ctx, "the store's memory stays", "error", err)

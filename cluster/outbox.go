@@ -34,6 +34,7 @@ type outbox struct {
 	store        *store.Store
 	heldCount    atomic.Int64
 	refusedCount atomic.Uint64
+	added        chan struct{}
 
 	mu       sync.Mutex
 	watchers jobs.Watchers[func(HeldNews)]
@@ -45,7 +46,7 @@ func (n *Node) openOutbox() error {
 	if err != nil {
 		return fmt.Errorf("open outbox: %w", err)
 	}
-	n.outbox = &outbox{store: s}
+	n.outbox = &outbox{store: s, added: make(chan struct{}, 1)}
 	return s.View(func(tx *store.Tx) error {
 		const reverse = false
 		return tx.Scan(nil, nil, reverse, func(_, _ []byte) (bool, error) {
@@ -133,6 +134,7 @@ func (n *Node) hold(cmd command.Command, data []byte) error {
 	}
 	if isNew {
 		n.outbox.heldCount.Add(1)
+		jobs.Poke(n.outbox.added)
 		n.outbox.notify(HeldNews{Command: cmd})
 	}
 	return nil
@@ -157,15 +159,16 @@ func (n *Node) Held() int {
 // drainOutbox proposes the held commands in the order of the clock whenever there is a leader.
 func (n *Node) drainOutbox(ctx context.Context) {
 	var logged repeats
-	ticker := time.NewTicker(drainEvery)
-	defer ticker.Stop()
+	ticker := jobs.NewTicker(ctx, drainEvery)
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case <-n.done:
 			return
-		case <-ticker.C:
+		case <-ticker.NextIf(n.Held() > 0):
+		case <-n.outbox.added:
+			continue
 		}
 		if n.Held() == 0 || (n.Leader() == "" && !n.isCopy()) || n.fsm.outdated() {
 			continue

@@ -13,6 +13,7 @@ import (
 
 	"github.com/guantong-net/guantong/cluster/member"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
@@ -59,15 +60,14 @@ type lastAnswer struct {
 
 // reconcileNodes keeps Raft's configuration and the state's list of nodes in line while this node leads.
 func (n *Node) reconcileNodes(ctx context.Context) {
-	ticker := time.NewTicker(reconcileEvery)
-	defer ticker.Stop()
+	ticker := jobs.NewTicker(ctx, reconcileEvery)
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case <-n.done:
 			return
-		case <-ticker.C:
+		case <-ticker.Next():
 		case <-n.membership.wake:
 		}
 		n.handOverIfFull(ctx)

@@ -290,18 +290,15 @@ func (p *pacer) add(v *VideoSession) {
 
 // pace runs the pacer until ctx ends.
 func (s *Server) pace(ctx context.Context) {
-	clock := newPausableTicker(paceEvery)
-	defer clock.Stop()
-	for {
+	clock := jobs.NewTicker(ctx, paceEvery)
+	for waiting := false; ; {
 		select {
 		case <-ctx.Done():
 			return
 		case <-s.pacer.woken:
-			clock.resume()
-		case <-clock.C:
-			if !s.sendAllDue(s.cfg.Now()) {
-				clock.pause()
-			}
+			waiting = true
+		case <-clock.NextIf(waiting):
+			waiting = s.sendAllDue(s.cfg.Now())
 		}
 	}
 }

@@ -123,50 +123,21 @@ func (s *Server) Run(ctx context.Context) error {
 // housekeeping checks all sessions once a second, and those that are being set up more often. So an idle server
 // hardly wakes up.
 func (s *Server) housekeeping(ctx context.Context, failed <-chan error) error {
-	slow, fast := time.NewTicker(sweepEvery), newPausableTicker(pendingTick)
-	defer slow.Stop()
-	defer fast.Stop()
-	for {
+	slow, fast := jobs.NewTicker(ctx, sweepEvery), jobs.NewTicker(ctx, pendingTick)
+	for pending := false; ; {
 		select {
 		case <-ctx.Done():
 			return nil
 		case err := <-failed:
 			return fmt.Errorf("webrtc: read: %w", err)
 		case <-s.pendingAdded:
-			fast.resume()
-		case <-fast.C:
-			if !s.advancePending() {
-				fast.pause()
-			}
-		case <-slow.C:
+			pending = true
+		case <-fast.NextIf(pending):
+			pending = s.advancePending()
+		case <-slow.Next():
 			s.sweep()
 		}
 	}
-}
-
-// pausableTicker ticks only while there is something to do. It starts paused.
-type pausableTicker struct {
-	*time.Ticker
-	every   time.Duration
-	running bool
-}
-
-func newPausableTicker(every time.Duration) *pausableTicker {
-	r := &pausableTicker{Ticker: time.NewTicker(every), every: every}
-	r.Stop()
-	return r
-}
-
-func (r *pausableTicker) resume() {
-	if !r.running {
-		r.running = true
-		r.Reset(r.every)
-	}
-}
-
-func (r *pausableTicker) pause() {
-	r.running = false
-	r.Stop()
 }
 
 // closeAll closes every session and accepts no more.

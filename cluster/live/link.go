@@ -7,6 +7,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/guantong-net/guantong/fusion/jobs"
 )
 
 // Link connects this node to the others of its site, by one path (a QUIC connection) to each. It also picks
@@ -29,14 +31,16 @@ type Link struct {
 	bootID          uint64 // random; lets the receivers of heartbeats notice a restart
 	beatsSent       uint64 // heartbeats sent so far
 
-	inbox   inbox         // what waits to be passed to the handlers
-	strayed atomic.Uint64 // frames that were unreadable or couldn't be delivered
+	pathAccepted chan struct{} // wakes a node that was alone
+	inbox        inbox         // what waits to be passed to the handlers
+	strayed      atomic.Uint64 // frames that were unreadable or couldn't be delivered
 }
 
 // New returns a Link. Add the topics before Run.
 func New(cfg Config) *Link {
 	cfg.defaults()
 	l := &Link{cfg: cfg, topics: make(map[string]Handler), peers: make(map[string]*peer), inbox: inbox{wake: make(chan struct{}, 1)}}
+	l.pathAccepted = make(chan struct{}, 1)
 	l.routes.Store(&map[string]route{})
 	l.startedAt, l.bootID = cfg.Now(), l.randomNumber()
 	l.leaderlessSince = l.startedAt
@@ -84,17 +88,27 @@ func (l *Link) Run(ctx context.Context) error {
 	defer cancel()
 	running.Go(func() { l.dispatch(ctx) })
 	running.Go(func() { l.accept(ctx, &running) })
-	ticker := time.NewTicker(l.cfg.Beat / 2) // Beat is the time between heartbeats
-	defer ticker.Stop()
+	ticker := jobs.NewTicker(ctx, l.cfg.Beat/2) // Beat is the time between heartbeats
 	for sendBeats := false; ; sendBeats = !sendBeats {
 		l.tick(ctx, &running, sendBeats)
 		select {
 		case <-ctx.Done():
 			l.closePaths()
 			return nil
-		case <-ticker.C:
+		case <-ticker.NextEvery(l.tickPeriod()):
+		case <-l.pathAccepted:
 		}
 	}
+}
+
+// tickPeriod lets a node sleep that leads a site without other nodes.
+func (l *Link) tickPeriod() time.Duration {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if len(l.peers) == 0 && l.leads && l.arbiter == (Arbiter{Node: l.cfg.Self, Term: l.term}) {
+		return time.Second
+	}
+	return l.cfg.Beat / 2
 }
 
 // closePaths closes all paths, so that their goroutines end.
@@ -119,7 +133,11 @@ func (l *Link) accept(ctx context.Context, running *sync.WaitGroup) {
 		}
 		l.mu.Lock()
 		l.adoptPath(ctx, running, l.peer(path.Node()), path)
+		first := len(l.peers) == 1
 		l.mu.Unlock()
+		if first {
+			jobs.Poke(l.pathAccepted)
+		}
 	}
 }
 

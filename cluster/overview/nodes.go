@@ -72,6 +72,9 @@ func (n *Nodes) Run(ctx context.Context) error {
 	var announcedAt time.Time
 	for now := range jobs.NowAndEvery(ctx, factsEvery) {
 		n.compareWithLeader(now)
+		if len(n.deps.Peers()) == 0 && now.Sub(announcedAt) < announceEvery {
+			continue // nobody listens
+		}
 		n.facts.Set(factsKey, n.ownFacts())
 		n.facts.Each(factsKey, func(node string, f facts, _ bool) { n.deps.Origins.learn(node, f.Origins) })
 		if now.Sub(announcedAt) >= announceEvery {

@@ -54,7 +54,7 @@ type nodePort struct {
 	node           atomic.Pointer[cluster.Node] // nil until the record is open
 
 	knownKeys   *member.KnownKeys
-	recoveredAs atomic.Uint64 // the new incarnation, if another node was recovered without us; else 0
+	recoveredAs chan uint64 // gets the new incarnation, if another node was recovered without us
 }
 
 // openNodePort opens the node port, if one is configured.
@@ -65,7 +65,8 @@ func (s *siteNodes) openNodePort(ctx context.Context) error {
 		}
 		return nil
 	}
-	p := &nodePort{joined: s.data.HasJoined(), self: pki.NodeName{Site: s.cfg.Site.Number, Node: s.cfg.Node}}
+	p := &nodePort{joined: s.data.HasJoined(), self: pki.NodeName{Site: s.cfg.Site.Number, Node: s.cfg.Node},
+		recoveredAs: make(chan uint64, 1)}
 	var err error
 	if p.self.Incarnation, err = s.data.Incarnation(); err != nil {
 		return err

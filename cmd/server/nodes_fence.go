@@ -39,7 +39,10 @@ func (p *nodePort) noteRecovery(name pki.NodeName, pin string) {
 	// A copy's key gets into the record if it asks to rejoin, but never as a voter's.
 	isVotersKey := joined.Key == pin && joined.Role == state.NodeVoter
 	if isVotersKey || p.knownKeys.Has(pin) {
-		p.recoveredAs.Store(name.Incarnation)
+		select {
+		case p.recoveredAs <- name.Incarnation:
+		default:
+		}
 	}
 }
 
@@ -53,13 +56,13 @@ func (s *siteNodes) watchFence(ctx context.Context) error {
 		defer asking.Wait()
 		defer cancel()
 	}
-	for range jobs.Every(ctx, time.Second/4) {
-		if newer := s.port.recoveredAs.Load(); newer != 0 {
-			fence := datadir.FenceError{Own: s.port.self.Incarnation, Newer: newer}
-			return errors.Join(fence, s.data.SaveFence(fence))
-		}
+	select {
+	case newer := <-s.port.recoveredAs:
+		fence := datadir.FenceError{Own: s.port.self.Incarnation, Newer: newer}
+		return errors.Join(fence, s.data.SaveFence(fence))
+	case <-ctx.Done():
+		return nil
 	}
-	return nil
 }
 
 // askFormerNodes lets a recovered node learn whether another one was recovered while it was down. It has no

@@ -108,7 +108,7 @@ func serveOnce(ctx context.Context, c config.Config, source siteSource, log *slo
 	}
 	s.orders.giver.Resume(pending.orders)
 	s.help.alarms.Resume(pending.alarms)
-	err = s.run(ctx)
+	err = s.run(jobs.WithPulse(ctx))
 	pending.orders, pending.alarms = s.orders.giver.Backlog(), s.help.alarms.Unrecorded()
 	return true, errors.Join(err, s.close())
 }

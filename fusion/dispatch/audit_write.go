@@ -4,24 +4,23 @@ import (
 	"context"
 	"time"
 
+	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // Run writes the entries until ctx ends.
 func (a *Auditor) Run(ctx context.Context) {
-	tick := time.NewTicker(refusalPeriod)
-	defer tick.Stop()
-	retry := time.NewTicker(time.Second)
-	defer retry.Stop()
+	tick := jobs.NewTicker(ctx, refusalPeriod)
+	retry := jobs.NewTicker(ctx, time.Second)
 	for {
 		select {
 		case <-ctx.Done():
 			a.drain(ctx)
 			return
-		case <-tick.C:
+		case <-tick.Next():
 			a.flush()
-		case <-retry.C:
+		case <-retry.Next():
 		case <-a.wake:
 		}
 		a.write(ctx)

@@ -20,6 +20,18 @@ func NowAndEvery(ctx context.Context, d time.Duration) iter.Seq[time.Time] {
 	}
 }
 
+// EveryAndAtEnd is like Every, and yields once more when ctx ends, for a job that saves something.
+func EveryAndAtEnd(ctx context.Context, d time.Duration) iter.Seq[time.Time] {
+	return func(yield func(time.Time) bool) {
+		for now := range Every(ctx, d) {
+			if !yield(now) {
+				return
+			}
+		}
+		yield(time.Now())
+	}
+}
+
 // Poke wakes a goroutine that waits for c, which has room for one value. It doesn't block.
 func Poke(c chan<- struct{}) {
 	select {
@@ -47,15 +59,13 @@ func EveryOrPoked(ctx context.Context, d time.Duration, poke <-chan struct{}) it
 // It calls busy before each wait. The code that gives the job new work must poke it afterwards.
 func WhileBusy(ctx context.Context, d time.Duration, poke <-chan struct{}, busy func() bool) iter.Seq[time.Time] {
 	return func(yield func(time.Time) bool) {
-		tick := NewTicker(d)
-		defer tick.Stop()
+		tick := NewTicker(ctx, d)
 		for {
-			tick.RunIf(busy())
 			var now time.Time
 			select {
 			case <-ctx.Done():
 				return
-			case now = <-tick.C:
+			case now = <-tick.NextIf(busy()):
 			case <-poke:
 				now = time.Now()
 			}

@@ -58,20 +58,19 @@ func (l *FloorLog) Dropped() uint64 { return l.dropped.Load() }
 
 // Run writes until ctx ends and the queue is empty.
 func (l *FloorLog) Run(ctx context.Context) error {
-	tick := jobs.NewTicker(floorFlush)
-	defer tick.Stop()
+	tick := jobs.NewTicker(ctx, floorFlush)
 	d := &dayFile{dir: l.dir, vault: l.vault}
 	defer d.close()
-	for {
+	for unflushed := false; ; {
 		select {
 		case e := <-l.events:
-			tick.RunIf(true)
+			unflushed = true
 			if err := d.write(e); err != nil {
 				l.dropped.Add(1)
 			}
-		case <-tick.C:
+		case <-tick.NextIf(unflushed):
 			d.flush()
-			tick.Stop()
+			unflushed = false
 		case <-ctx.Done():
 			for len(l.events) > 0 {
 				_ = d.write(<-l.events)

@@ -52,14 +52,12 @@ func (r *Recorder) indexAll(ctx context.Context, stopped <-chan struct{}) {
 	for _, name := range r.recovered {
 		list = append(list, pendingRecording{name: name})
 	}
-	retry := jobs.NewTicker(retryEvery)
-	defer retry.Stop()
+	retry := jobs.NewTicker(ctx, retryEvery)
 	for {
 		list = r.indexDue(ctx, append(list, r.takeFinished()...), time.Now())
-		retry.RunIf(len(list) > 0)
 		select {
 		case <-r.indexWake:
-		case <-retry.C:
+		case <-retry.NextIf(len(list) > 0):
 		case <-stopped:
 			graceCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), stopGrace)
 			defer cancel()

@@ -16,7 +16,10 @@ const recordTimeout = 2 * time.Second
 // announceUnrecordedAlerts announces other sites' alerts that can't get into the record, as happens without a
 // quorum.
 func (r *Relay) announceUnrecordedAlerts(ctx context.Context) {
-	for r.cfg.Sound != nil && jobs.Pause(ctx, time.Second) {
+	if r.cfg.Sound == nil {
+		return
+	}
+	for range jobs.Every(ctx, time.Second) {
 		r.mu.Lock()
 		ops := r.letters.Unrecorded(op.AlertChanged, r.cfg.Now().Add(-recordTimeout))
 		r.mu.Unlock()

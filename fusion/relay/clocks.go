@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/nodes/clocks"
 	"github.com/guantong-net/guantong/fusion/relay/queue"
 )
@@ -49,15 +50,14 @@ func (r *Relay) AskClocksAbove() { r.clocksWanted.Store(true) }
 
 func (r *Relay) compareClocks(ctx context.Context) {
 	c := clockComparer{Relay: r}
-	ticker := time.NewTicker(time.Second)
-	defer ticker.Stop()
+	ticker := jobs.NewTicker(ctx, time.Second)
 	for wall, ticked := r.cfg.Now().Round(0), time.Now(); ; {
 		select {
 		case <-ctx.Done():
 			return
 		case n := <-r.clockNotes:
 			c.take(n)
-		case <-ticker.C:
+		case <-ticker.Next():
 			expected := wall.Add(time.Since(ticked))
 			wall, ticked = r.cfg.Now().Round(0), time.Now()
 			c.ask(wall.Sub(expected).Abs() > exactTrip)

@@ -197,8 +197,7 @@ func (r *Relay) fetchAll(ctx context.Context) {
 	}
 	var proposers sync.WaitGroup
 	defer proposers.Wait()
-	tick := time.NewTicker(syncEvery)
-	defer tick.Stop()
+	tick := jobs.NewTicker(ctx, syncEvery)
 	for {
 		r.writePieces()
 		select {
@@ -209,7 +208,7 @@ func (r *Relay) fetchAll(ctx context.Context) {
 			return
 		case <-r.fetch.wake:
 			continue
-		case <-tick.C:
+		case <-tick.Next():
 		}
 		if err := r.requestMissing(ctx, &proposers); err != nil && ctx.Err() == nil {
 			r.log.WarnContext(ctx, "contents of other sites wait", "error", err)

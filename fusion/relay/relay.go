@@ -352,22 +352,25 @@ func (r *Relay) unstoredOctets() int {
 
 // followRecord reads the record again whenever it has changed.
 func (r *Relay) followRecord(ctx context.Context) {
-	for {
+	changed := make(chan struct{}, 1)
+	r.running.Go(func() { r.awaitEvents(ctx, changed) })
+	for range jobs.EveryOrPoked(ctx, syncEvery, changed) {
 		r.updateProfiles()
-		last, err := state.Look(r.cfg.Record, (*state.View).LastEvent)
-		if err == nil {
-			err = r.sync()
-		}
-		if err != nil && ctx.Err() == nil {
+		if err := r.sync(); err != nil && ctx.Err() == nil {
 			r.log.WarnContext(ctx, "what other sites are owed cannot be read", "error", err)
 		}
-		waitCtx, cancel := context.WithTimeout(ctx, syncEvery)
-		err = r.cfg.Record.Wait(waitCtx, last)
-		if err != nil {
-			<-waitCtx.Done() // if the record is closed, this avoids a busy loop
-		}
-		cancel()
+	}
+}
+
+// awaitEvents pokes changed after each event, but at most once in syncPause.
+func (r *Relay) awaitEvents(ctx context.Context, changed chan<- struct{}) {
+	for {
+		last, _ := state.Look(r.cfg.Record, (*state.View).LastEvent) // sync logs an unreadable record
+		jobs.Poke(changed)
 		if !jobs.Pause(ctx, syncPause) {
+			return
+		}
+		if err := r.cfg.Record.Wait(ctx, last); err != nil && !jobs.Pause(ctx, syncEvery) { // the record may be closed
 			return
 		}
 	}
@@ -415,8 +418,7 @@ func (r *Relay) sync() error {
 func (r *Relay) propose(ctx context.Context) {
 	var inFlight sync.WaitGroup
 	defer inFlight.Wait()
-	tick := time.NewTicker(syncEvery) // on a busy site, a timer that each event restarts would never fire
-	defer tick.Stop()
+	tick := jobs.NewTicker(ctx, syncEvery) // on a busy site, a timer that each event restarts would never fire
 	for {
 		p, wakeAt := r.nextProposal()
 		if p != nil {
@@ -435,7 +437,7 @@ func (r *Relay) propose(ctx context.Context) {
 		case <-r.wakeProposer:
 		case <-timer.C:
 			r.handle(queue.Tick{})
-		case <-tick.C:
+		case <-tick.Next():
 			r.handle(r.tickInput())
 		}
 		timer.Stop()

@@ -29,8 +29,7 @@ func (s *Switchboard) KeepOpenCalls(ctx context.Context, file CallFile, accounte
 		s.deps.Log.WarnContext(ctx, "the calls before the restart aren't known", "error", err)
 	}
 	saved, started := cutOff, time.Now()
-	for running := true; running; {
-		running = jobs.Pause(ctx, saveCallsEvery)
+	for range jobs.EveryAndAtEnd(ctx, saveCallsEvery) {
 		if time.Since(started) >= catchUpTime {
 			s.logCutOff(cutOff, accountedFor)
 			cutOff = nil

@@ -26,6 +26,7 @@ const MaxSources = 20_000
 // Switch knows the sources of a node and passes their pictures to viewers. Its methods may be called from any
 // goroutine.
 type Switch struct {
+	added chan struct{} // wakes Run at the first source
 	deps  Deps
 	stats counters
 
@@ -54,7 +55,7 @@ func New(deps Deps) *Switch {
 	if deps.Now == nil {
 		deps.Now = time.Now
 	}
-	return &Switch{deps: deps, sources: make(map[fusion.ID]*Source)}
+	return &Switch{deps: deps, sources: make(map[fusion.ID]*Source), added: make(chan struct{}, 1)}
 }
 
 // Beat is how often Run calls Tick.
@@ -62,10 +63,16 @@ const Beat = 250 * time.Millisecond
 
 // Run calls Tick regularly until ctx ends.
 func (sw *Switch) Run(ctx context.Context) error {
-	for range jobs.Every(ctx, Beat) {
+	for range jobs.WhileBusy(ctx, Beat, sw.added, sw.hasSources) {
 		sw.Tick()
 	}
 	return nil
+}
+
+func (sw *Switch) hasSources() bool {
+	sw.mu.Lock()
+	defer sw.mu.Unlock()
+	return len(sw.sources) > 0
 }
 
 // Tick does what is due now: steps up, stills, and stopping sources without viewers.
@@ -104,6 +111,9 @@ func (sw *Switch) Add(info Info, origin Origin) (*Source, error) {
 	full := len(sw.sources) >= MaxSources
 	if !taken && !full {
 		sw.sources[info.ID] = s
+	}
+	if len(sw.sources) == 1 {
+		jobs.Poke(sw.added)
 	}
 	sw.mu.Unlock()
 	switch {

@@ -16,6 +16,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/bearer"
+	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/nodes/pki"
 	"github.com/guantong-net/guantong/transports"
 )
@@ -120,7 +121,7 @@ func (b *Bearer) Run(ctx context.Context, up func(transports.Link)) error {
 			return fmt.Errorf("accept from other sites: %w", err)
 		}
 		const outgoing = false
-		b.adopt(conn, outgoing)
+		b.adopt(ctx, conn, outgoing)
 	}
 }
 
@@ -137,8 +138,7 @@ func (b *Bearer) dialAll(ctx context.Context) {
 	var dialling sync.WaitGroup
 	defer dialling.Wait()
 	attempts := make(map[fusion.Site]attempt)
-	ticker := time.NewTicker(b.cfg.Every)
-	defer ticker.Stop()
+	ticker := jobs.NewTicker(ctx, b.cfg.Every)
 	for {
 		if b.cfg.Dials() {
 			for _, p := range b.cfg.Peers() {
@@ -157,7 +157,7 @@ func (b *Bearer) dialAll(ctx context.Context) {
 			}
 		}
 		select {
-		case <-ticker.C:
+		case <-ticker.Next():
 		case <-ctx.Done():
 			return
 		}
@@ -190,7 +190,7 @@ func (b *Bearer) dial(ctx context.Context, p transports.Peer) {
 	const outgoing = true
 	for _, a := range p.Addresses {
 		conn, err := b.port.Dial(ctx, a, b.border.Client(p.Site))
-		if err == nil && b.adopt(conn, outgoing) {
+		if err == nil && b.adopt(ctx, conn, outgoing) {
 			b.pauseIfRefused(ctx, conn, p.Site)
 			return
 		}
@@ -206,7 +206,7 @@ func (b *Bearer) dial(ctx context.Context, p transports.Peer) {
 
 // adopt turns a connection into a link, and passes it on. It keeps only one link for each neighbour. It
 // returns false if the other end isn't admitted.
-func (b *Bearer) adopt(conn *quic.Conn, outgoing bool) bool {
+func (b *Bearer) adopt(ctx context.Context, conn *quic.Conn, outgoing bool) bool {
 	name, err := b.border.Verify(conn.ConnectionState().TLS)
 	if err != nil { // the site was removed during the handshake
 		_ = conn.CloseWithError(notEnrolled, "not enrolled")
@@ -239,7 +239,7 @@ func (b *Bearer) adopt(conn *quic.Conn, outgoing bool) bool {
 		}
 	})
 	if b.cfg.Greeter != nil {
-		b.greeting.Go(func() { l.greet(b.cfg.Greeter) })
+		b.greeting.Go(func() { l.greet(ctx, b.cfg.Greeter) })
 	}
 	b.up(l)
 	return true

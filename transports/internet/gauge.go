@@ -11,6 +11,9 @@ import (
 const (
 	sampleEvery = 50 * time.Millisecond // interval for recording how much was sent
 	gaugeEvery  = 5 * sampleEvery       // interval between two calls of tick
+	// On an idle link that interval is longer, until wakeOctets are sent.
+	idleGaugeEvery = 5 * time.Second
+	wakeOctets     = 4 << 10
 	// Delay that a queue may cause. On a path with a longer round trip, that round trip is the limit.
 	maxQueueDelay   = 60 * time.Millisecond
 	maxDrainPart    = 0.8 // the largest part of the path's rate that is sent to empty a queue
@@ -64,6 +67,11 @@ type sentSample struct {
 func (g *gauge) sample(now time.Time, sent uint64) {
 	g.samples[g.next] = sentSample{now, float64(sent)}
 	g.next = (g.next + 1) % len(g.samples)
+}
+
+// isIdle reports whether less than half of the lowest pace was sent since the last reading.
+func (g *gauge) isIdle(now time.Time, sent uint64) bool {
+	return !g.lastAt.IsZero() && float64(sent-g.last.sent)*8 < now.Sub(g.lastAt).Seconds()*minPace/2
 }
 
 // sentBy returns how much had been sent at a time. It goes back from the newest sample, and interpolates

@@ -2,6 +2,7 @@ package internet
 
 import (
 	"bufio"
+	"context"
 	"encoding/binary"
 	"maps"
 	"reflect"
@@ -11,6 +12,7 @@ import (
 	"github.com/quic-go/quic-go"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/nodes/clocks"
 	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/state/command"
@@ -67,7 +69,7 @@ type greetings struct {
 }
 
 // greet exchanges greetings until the link ends.
-func (l *link) greet(greeter Greeter) {
+func (l *link) greet(ctx context.Context, greeter Greeter) {
 	open := l.conn.AcceptStream
 	if l.outgoing {
 		open = l.conn.OpenStreamSync
@@ -78,13 +80,12 @@ func (l *link) greet(greeter Greeter) {
 	}
 	notes := make(chan note)
 	l.workers.Go(func() { l.readNotes(stream, notes) })
-	ticker := time.NewTicker(greetCheck)
-	defer ticker.Stop()
+	ticker := jobs.NewTicker(ctx, greetCheck)
 	g := greetings{link: l, greeter: greeter}
 	for in := (note{}); writeNote(stream, g.next(in)) == nil; {
 		select {
 		case in = <-notes:
-		case <-ticker.C:
+		case <-ticker.Next():
 			in = note{}
 		case <-l.Done():
 			return

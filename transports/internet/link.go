@@ -32,10 +32,13 @@ type link struct {
 	profile  transports.Profile // assumed; Profile returns what was measured
 	outgoing bool
 
-	sendWait  busyTimer // how long senders have waited for the path
-	mu        sync.Mutex
-	gauge     gauge     // has the path's capacity (0: unknown) and our pace (0: unlimited), in bit/s
-	drainedAt time.Time // for Send: when the path will have carried what was sent
+	sendWait   busyTimer // how long senders have waited for the path
+	mu         sync.Mutex
+	gauge      gauge         // has the path's capacity (0: unknown) and our pace (0: unlimited), in bit/s
+	drainedAt  time.Time     // for Send: when the path will have carried what was sent
+	asleep     bool          // the gauge
+	unmeasured int           // octets sent since its last reading
+	traffic    chan struct{} // wakes it
 
 	streams   [levels]*quic.SendStream // for Send
 	sent      counts                   // for Send: number of frames by level
@@ -73,7 +76,8 @@ const (
 
 func newLink(conn *quic.Conn, peer pki.NodeName, p transports.Profile, outgoing bool) *link {
 	l := &link{conn: conn, peer: peer, profile: p, outgoing: outgoing, readable: make(chan struct{}, 1),
-		speech: make(chan liveDatagram, maxQueuedSpeech), pictures: make(chan []byte, maxQueuedPictures)}
+		traffic: make(chan struct{}, 1),
+		speech:  make(chan liveDatagram, maxQueuedSpeech), pictures: make(chan []byte, maxQueuedPictures)}
 	for i := range l.received {
 		l.received[i] = make(chan arrival, readAhead)
 	}
@@ -106,24 +110,38 @@ func (l *link) Answers() (progress uint64, roundTrip time.Duration) {
 	return quicnet.Acknowledged(l.conn), roundTrip + airTime
 }
 
-// measure feeds QUIC's statistics to the gauge until the link ends.
+// measure feeds QUIC's statistics to the gauge until the link ends. It sleeps while too little is sent to measure.
 func (l *link) measure() {
-	ticker := time.NewTicker(sampleEvery)
-	defer ticker.Stop()
-	for n := 1; ; n++ {
+	ticker := jobs.NewTicker(context.Background(), sampleEvery)
+	for n, period := 1, sampleEvery; ; n++ {
 		select {
-		case <-ticker.C:
+		case <-ticker.NextEvery(period):
+		case <-l.traffic:
 		case <-l.Done():
 			return
 		}
 		s, now := l.conn.ConnectionStats(), time.Now()
 		l.mu.Lock()
 		l.gauge.sample(now, s.BytesSent)
-		if n%int(gaugeEvery/sampleEvery) == 0 {
+		if l.asleep || n == int(gaugeEvery/sampleEvery) {
+			idle := l.unmeasured < wakeOctets && l.gauge.isIdle(now, s.BytesSent)
 			l.gauge.tick(now, reading{sent: s.BytesSent, lost: s.BytesLost, smoothedRTT: s.SmoothedRTT,
 				latestRTT: s.LatestRTT, minRTT: s.MinRTT, busy: l.sendWait.busy(now)})
+			n, period, l.asleep, l.unmeasured = 0, sampleEvery, idle, 0
+			if idle {
+				period = idleGaugeEvery
+			}
 		}
 		l.mu.Unlock()
+	}
+}
+
+// noteTraffic wakes the gauge when enough has been sent.
+func (l *link) noteTraffic(octets int) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.unmeasured += octets; l.asleep && l.unmeasured >= wakeOctets {
+		jobs.Poke(l.traffic)
 	}
 }
 
@@ -185,6 +203,7 @@ func (l *link) Send(level fusion.Precedence, frame []byte) error {
 	}
 	l.sent[level]++
 	l.buf = append(l.buf, frame...)
+	l.noteTraffic(len(l.buf))
 	l.sendWait.begin(time.Now())
 	defer func() { l.sendWait.end(time.Now()) }()
 	if _, err := s.Write(l.buf); err != nil {
@@ -368,6 +387,7 @@ func (l *link) sendDatagrams() {
 		if d == nil {
 			return
 		}
+		l.noteTraffic(len(d))
 		_ = quicnet.SendDatagram(l.conn, d) // a datagram that is too large for the path is lost
 	}
 }

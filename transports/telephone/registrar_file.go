@@ -53,8 +53,7 @@ func (s *Server) savedBinding(unit fusion.Number, c Contact) (b *binding, reacha
 // KeepContacts saves the registrations when they have changed, until ctx ends.
 func (s *Server) KeepContacts(ctx context.Context, file ContactFile) {
 	saved, _ := file.Load() // RestoreContacts has logged a failure
-	for running := true; running; {
-		running = jobs.Pause(ctx, saveContactsEvery) // false when ctx ends: save one last time
+	for range jobs.EveryAndAtEnd(ctx, saveContactsEvery) {
 		if current := s.registrar.allContacts(); !maps.EqualFunc(current, saved, slices.Equal) {
 			saved = current
 			if err := file.Save(current); err != nil {

@@ -228,14 +228,13 @@ func (s *Server) Run(ctx context.Context) error {
 	s.reads.Go(func() { _ = tp.ServeTLS(s.opened["tls"]) })
 	s.tendTrunks(ctx)
 	var err error
-	tick := time.NewTicker(time.Second)
-	defer tick.Stop()
+	tick := jobs.NewTicker(ctx, time.Second)
 	for err == nil && ctx.Err() == nil {
 		select {
 		case <-ctx.Done():
 		case err = <-failed:
 			err = fmt.Errorf("telephone: listener ended: %w", orClosed(err))
-		case <-tick.C:
+		case <-tick.Next():
 			s.tick(s.now())
 			s.tendTrunks(ctx)
 		case <-s.trunks.changed:

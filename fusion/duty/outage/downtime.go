@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	leaderCheck = 250 * time.Millisecond
+	leaderCheck = time.Second
 	// noteEvery is how much too early a downtime may begin after a crash.
 	noteEvery = 10 * time.Second
 	// leastDowntime is longer than an election, which nobody calls an outage.

@@ -110,8 +110,7 @@ func (g *Giver) storeChanges(ctx context.Context, o *order) {
 	defer expiry.Stop()
 	retry := time.NewTimer(0)
 	defer retry.Stop()
-	poll := time.NewTicker(adoptEvery)
-	defer poll.Stop()
+	poll := jobs.NewTicker(ctx, adoptEvery)
 	knownMembers := g.accountedFor(o)
 	for {
 		select {
@@ -123,7 +122,7 @@ func (g *Giver) storeChanges(ctx context.Context, o *order) {
 		case <-expiry.C:
 			o.update(g.end(state.RollDone))
 			continue
-		case <-poll.C:
+		case <-poll.Next():
 			r, _, err := g.deps.Find(o.roll.ID)
 			if err == nil && r.End != 0 {
 				return // another node or site has ended it, or its exercise is over

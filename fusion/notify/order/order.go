@@ -122,13 +122,12 @@ func (g *Giver) Run(ctx context.Context) error {
 	g.backlog = nil
 	g.mu.Unlock()
 	g.adopt(func(node string) bool { return node == g.cfg.Node })
-	poll := time.NewTicker(adoptEvery)
-	defer poll.Stop()
+	poll := jobs.NewTicker(ctx, adoptEvery)
 	for ctx.Err() == nil {
 		select {
 		case <-g.presses.Ready():
 			g.pressed(g.presses.Take())
-		case <-poll.C:
+		case <-poll.Next():
 			// A node that was behind may learn only now that a list is its own.
 			g.adopt(func(node string) bool { return node == g.cfg.Node || g.deps.Orphan(node) })
 		case <-ctx.Done():

@@ -54,8 +54,7 @@ func (k *Keeper) Run(ctx context.Context, talks Talks) error {
 		}
 	})
 	defer unsubscribe()
-	tick := time.NewTicker(checkEvery)
-	defer tick.Stop()
+	tick := jobs.NewTicker(ctx, checkEvery)
 	for {
 		select {
 		case <-ctx.Done():
@@ -63,7 +62,7 @@ func (k *Keeper) Run(ctx context.Context, talks Talks) error {
 		case a := <-k.acts: // a participant has raised or lowered a hand
 			k.write(ctx, "a hand is not written down", func(ctx context.Context) error { return k.deps.Act(ctx, a) })
 			continue
-		case <-tick.C:
+		case <-tick.Next():
 		case <-k.wake:
 			if !jobs.Pause(ctx, gatherFor) {
 				return nil

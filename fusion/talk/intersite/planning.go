@@ -36,12 +36,14 @@ type planning struct {
 // keepPlan keeps the plan up to date until ctx ends.
 func (b *Bridge) keepPlan(ctx context.Context) {
 	p := planning{Bridge: b, attendedAt: make(map[fusion.Number]time.Time)}
-	ticker := time.NewTicker(mapCheckEvery)
-	defer ticker.Stop()
-	for p.update(); jobs.Pause(ctx, planPause); p.update() {
+	ticker := jobs.NewTicker(ctx, mapCheckEvery)
+	for {
+		if planned := p.update(); planned {
+			jobs.Pause(ctx, planPause)
+		}
 		select {
 		case <-b.planWake:
-		case <-ticker.C:
+		case <-ticker.Next():
 		case <-ctx.Done():
 			return
 		}
@@ -54,7 +56,8 @@ func (b *Bridge) replan() {
 	jobs.Poke(b.planWake)
 }
 
-func (p *planning) update() {
+// update reports whether it has made a new plan.
+func (p *planning) update() bool {
 	m := p.cfg.Map()
 	news := p.interestsChanged.Swap(false)
 	if audience := p.countAudience(m); !maps.Equal(audience, *p.audience.Load()) {
@@ -69,7 +72,7 @@ func (p *planning) update() {
 		p.announceLinks()
 	}
 	if stale := p.planStale.Swap(false); !stale && !news && m == p.lastMap {
-		return
+		return false
 	}
 	p.lastMap = m
 	links, disputed := p.compareLinks()
@@ -84,6 +87,7 @@ func (p *planning) update() {
 	for _, l := range p.allSessions() {
 		jobs.Poke(l.wake)
 	}
+	return true
 }
 
 // countAudience returns the shared groups that are attended at this node.

@@ -96,15 +96,14 @@ func (r *Runner) Films(source fusion.ID) bool {
 
 // Run serves requests until ctx ends.
 func (r *Runner) Run(ctx context.Context) error {
-	tick := time.NewTicker(pollEvery)
-	defer tick.Stop()
+	tick := jobs.NewTicker(ctx, pollEvery)
 	for {
 		for r.Serve(ctx) { // until no request can be answered
 		}
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-tick.C:
+		case <-tick.Next():
 		case <-r.wake:
 		}
 	}

@@ -13,7 +13,8 @@ import (
 // How often the lists of sources for the neighbours are updated. A province has thousands of cameras, so this
 // happens only when needed, and takes at most a tenth of the time.
 const (
-	listCheckEvery    = 100 * time.Millisecond // how often to check whether an update is needed
+	listCheckEvery    = 250 * time.Millisecond // how often to check whether an update is needed
+	listPause         = 50 * time.Millisecond  // gathers the changes that come together
 	sharingCheckEvery = time.Second            // how often to check which groups are shared with whom
 	listEvery         = 10 * time.Second       // longest time between two updates
 	listPauseFactor   = 10                     // updates start at least this many times their duration apart
@@ -28,7 +29,10 @@ type listing struct {
 
 // runListUpdates updates the lists until ctx ends. It has its own goroutine, so pictures don't wait for it.
 func (x *Exchange) runListUpdates(ctx context.Context) {
-	for range jobs.Every(ctx, listCheckEvery) {
+	for range jobs.EveryOrPoked(ctx, listCheckEvery, x.changed) {
+		if x.stale.Load() {
+			jobs.Pause(ctx, listPause)
+		}
 		x.updateLists()
 	}
 }

@@ -63,7 +63,8 @@ type Config struct {
 type Exchange struct {
 	cfg      Config
 	wakeup   chan struct{}
-	stale    atomic.Bool // the lists of sources for the neighbours must be updated
+	changed  chan struct{} // signals that stale was set
+	stale    atomic.Bool   // the lists of sources for the neighbours must be updated
 	encoders encoderCache
 	requests requests
 	watching atomic.Pointer[branch.Watching] // as the offers were last judged
@@ -98,7 +99,8 @@ func New(cfg Config) *Exchange {
 	if cfg.Life == 0 {
 		cfg.Life = max(uint32(cfg.Now().UnixMilli()), 1)
 	}
-	x := &Exchange{cfg: cfg, wakeup: make(chan struct{}, 1), peers: make(map[Neighbour]*peer),
+	x := &Exchange{cfg: cfg, wakeup: make(chan struct{}, 1), changed: make(chan struct{}, 1),
+		peers:   make(map[Neighbour]*peer),
 		sources: make(map[fusion.ID]*remoteSource), requests: requests{at: make(map[fusion.Site]time.Time)}}
 	x.watching.Store(new(branch.Watching))
 	return x
@@ -113,16 +115,22 @@ func (x *Exchange) Run(ctx context.Context) error {
 	defer unsubscribe()
 	var listUpdater sync.WaitGroup
 	listUpdater.Go(func() { x.runListUpdates(ctx) })
-	t := time.NewTimer(idleEvery)
+	t, idle := time.NewTimer(idleEvery), jobs.NewTicker(ctx, idleEvery)
 	defer t.Stop()
 	for {
-		t.Reset(max(x.tick().Sub(x.cfg.Now()), time.Millisecond))
+		idleUntil := x.cfg.Now().Add(idleEvery)
+		if next := x.tick(); next.Before(idleUntil) {
+			t.Reset(max(next.Sub(x.cfg.Now()), time.Millisecond))
+		} else {
+			t.Stop()
+		}
 		select {
 		case <-ctx.Done():
 			listUpdater.Wait()
 			x.shutDown()
 			return nil
 		case <-t.C:
+		case <-idle.Next():
 		case <-x.wakeup:
 		}
 	}
@@ -162,7 +170,10 @@ func (x *Exchange) allPeers() []*peer {
 
 // Changed says that the switch's sources have changed, or whom they are shown to (Config.Shown). It takes no
 // lock.
-func (x *Exchange) Changed() { x.stale.Store(true) }
+func (x *Exchange) Changed() {
+	x.stale.Store(true)
+	jobs.Poke(x.changed)
+}
 
 // From returns the neighbour that a source comes from, or came from last. The zero Neighbour means a source
 // of this node, or an unknown one.
