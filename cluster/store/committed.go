@@ -15,11 +15,11 @@ type committed struct {
 	txn          *badger.Txn
 	cache        *readCache // nil reads only from badger
 	cacheVersion uint64     // of the cache when the transaction began
-	decoded      *kv.DecodeCache
+	decoded      kv.DecodeCache
 }
 
 // DecodeCache lets package kv keep this store's records decoded.
-func (t *committed) DecodeCache() *kv.DecodeCache { return t.decoded }
+func (t *committed) DecodeCache() kv.DecodeCache { return t.decoded }
 
 // Get implements kv.Reader.
 func (t *committed) Get(key []byte) ([]byte, error) {

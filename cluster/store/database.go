@@ -10,6 +10,7 @@ import (
 
 	"github.com/dgraph-io/badger/v4"
 
+	"github.com/guantong-net/guantong/cluster/store/decoded"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
@@ -20,7 +21,7 @@ type database struct {
 	sync    bool         // every commit is synced before it returns
 	users   atomic.Int64 // running reads, plus one while this is the current database
 	cache   readCache
-	decoded *kv.DecodeCache
+	decoded kv.DecodeCache
 
 	readMu sync.Mutex
 	latest *sharedRead // nil if nobody has read since the last commit
@@ -47,7 +48,7 @@ func openDatabase(o Options, dir string) (*database, error) {
 	if err != nil {
 		return nil, err
 	}
-	d := &database{badger: db, dir: dir, sync: o.SyncWrites, decoded: kv.NewDecodeCache()}
+	d := &database{badger: db, dir: dir, sync: o.SyncWrites, decoded: decoded.New()}
 	d.users.Store(1)
 	if err := d.inspect(); err != nil { // fails if transactions were lost
 		return nil, errors.Join(err, db.Close())

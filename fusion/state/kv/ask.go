@@ -10,7 +10,7 @@ type query struct {
 
 func (q *query) Fail(err error) { q.failed = cmp.Or(q.failed, err) }
 
-func (q *query) DecodeCache() *DecodeCache { return decodeCacheOf(q.Reader) }
+func (q *query) DecodeCache() DecodeCache { return decodeCacheOf(q.Reader) }
 
 // Ask calls read, and returns its result and the first error of the store.
 func Ask[T any](r Reader, read func(Source) T) (T, error) {

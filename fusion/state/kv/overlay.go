@@ -28,7 +28,7 @@ type Overlay struct {
 	tables [256]bool         // those with writes
 	// scanned has the written keys of each such table that was scanned, so that a scan needn't look at all writes.
 	scanned map[byte][]string
-	decoded *DecodeCache
+	decoded DecodeCache
 	size    int
 	failed  error // the first failure of the store, or to encode a record
 }
@@ -39,7 +39,7 @@ func NewOverlay(base Reader) *Overlay {
 }
 
 // DecodeCache returns that of the store, or nil.
-func (o *Overlay) DecodeCache() *DecodeCache { return o.decoded }
+func (o *Overlay) DecodeCache() DecodeCache { return o.decoded }
 
 // Get implements Reader.
 func (o *Overlay) Get(key []byte) ([]byte, error) {

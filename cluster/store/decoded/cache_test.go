@@ -1,16 +1,18 @@
-package kv
+package decoded
 
 import (
 	"reflect"
 	"testing"
+
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
 type cachingMemory struct {
-	*Memory
-	cache *DecodeCache
+	*kv.Memory
+	cache *Cache
 }
 
-func (m cachingMemory) DecodeCache() *DecodeCache { return m.cache }
+func (m cachingMemory) DecodeCache() kv.DecodeCache { return m.cache }
 
 type nested struct {
 	Name   string
@@ -28,11 +30,11 @@ func sample() nested {
 }
 
 func TestEachReaderOfACachedRecordGetsItsOwn(t *testing.T) {
-	m := cachingMemory{NewMemory(), NewDecodeCache()}
-	o, k := NewOverlay(m), Table('a').Key()
+	m := cachingMemory{kv.NewMemory(), New()}
+	o, k := kv.NewOverlay(m), kv.Table('a').Key()
 	o.Save(k, sample())
 	for range 4 {
-		got, _ := Get[nested](o, k)
+		got, _ := kv.Get[nested](o, k)
 		if !reflect.DeepEqual(got, sample()) {
 			t.Fatalf("got %+v", got)
 		}
@@ -41,7 +43,7 @@ func TestEachReaderOfACachedRecordGetsItsOwn(t *testing.T) {
 	if p, _ := m.cache.placeOf(o.Encode(sample())); p.record.Load() == nil {
 		t.Error("the record was never kept")
 	}
-	if other, _ := Get[map[string]any](o, k); other["Name"] != "a" {
+	if other, _ := kv.Get[map[string]any](o, k); other["Name"] != "a" {
 		t.Errorf("the same octets as another type: %v", other)
 	}
 }

@@ -1,4 +1,4 @@
-package kv
+package decoded
 
 import (
 	"reflect"
@@ -12,15 +12,6 @@ type unsharer func(reflect.Value)
 type copier struct {
 	possible bool     // false for interfaces, recursive types and unexported references
 	unshare  unsharer // nil if an assignment is enough
-}
-
-func copyOf[T any](value *T, unshare unsharer) T {
-	if unshare == nil {
-		return *value
-	}
-	own := *value
-	unshare(reflect.ValueOf(&own).Elem())
-	return own
 }
 
 // newCopier makes the copier of a type that is a part of the outer ones.
