@@ -80,7 +80,7 @@ var owners = map[string][]string{
 	"github.com/pion/ice":           {"clients/webrtc", "clients/sdk"},
 	"github.com/pion/dtls":          {"clients/webrtc", "clients/sdk"},
 	"github.com/pion/stun":          {"clients/webrtc", "clients/sdk"},
-	"github.com/thesyncim/gopus":    {"fusion/voice/codec"},
+	"github.com/thesyncim/gopus":    {"fusion/voice/codec", "testbed/rig/load"}, // which plays browsers
 	"github.com/quic-go/quic-go":    {"cluster/mux", "transports/internet"},
 	"github.com/emiago/sipgo":       {"transports/telephone", "transports/camera", "transports/sipstack", "testbed"},
 	"go.bug.st/serial":              {"transports/serial"},
