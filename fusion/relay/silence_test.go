@@ -42,22 +42,25 @@ func TestSitesToWhichALinkLeadsOnlyLaterHearOfOneAnother(t *testing.T) {
 }
 
 func TestWhatWasSentInAnOutageArrivesSoonAfterIt(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
-		p, h := startPair(t), oneWayHub()
-		p.connectHub(h)
-		time.Sleep(10 * time.Second)
-		p.wantTrouble(t, "before", "")
-		h.setDown(true)
-		for i := range 20 {
-			p.records[0].do(t, command.MessagePost, numberedMessage(i))
-		}
-		time.Sleep(3 * time.Minute)
-		p.wantTrouble(t, "in the outage", relay.Unanswered)
-		h.setDown(false)
-		time.Sleep(30 * time.Second)
-		p.wantAll(t, 20)
-		p.wantTrouble(t, "after it", "")
-	})
+	// The messages are repeated after three minutes, so some outages end just after that.
+	for outage := 178 * time.Second; outage < 198*time.Second; outage += time.Second {
+		bubble.Test(t, func(t *testing.T) {
+			p, h := startPair(t), oneWayHub()
+			p.connectHub(h)
+			time.Sleep(10 * time.Second)
+			p.wantTrouble(t, "before", "")
+			h.setDown(true)
+			for i := range 20 {
+				p.records[0].do(t, command.MessagePost, numberedMessage(i))
+			}
+			time.Sleep(outage)
+			p.wantTrouble(t, "in the outage", relay.Unanswered)
+			h.setDown(false)
+			time.Sleep(30 * time.Second)
+			p.wantAll(t, 20)
+			p.wantTrouble(t, "after it", "")
+		})
+	}
 }
 
 func TestWhatIsHeardAfterALongOutageHasAllSentAgain(t *testing.T) {

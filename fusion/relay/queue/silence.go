@@ -28,7 +28,8 @@ type silence struct {
 // noteHeard notes that something came from a neighbour, or from a site behind a foreign node. Letters that
 // seem to be lost are sent again at once.
 func (m *Machine) noteHeard(site fusion.Site) {
-	before := m.lastHeard[site]
+	before, s := m.lastHeard[site], m.silences[site]
+	isBack := s != nil && m.now.Sub(s.since) >= silentAfter
 	m.lastHeard[site] = m.now
 	delete(m.silences, site)
 	if !m.hasSentBlind || m.now.Sub(m.checkedForLoss[site]) < scanEvery {
@@ -37,8 +38,13 @@ func (m *Machine) noteHeard(site fusion.Site) {
 	m.checkedForLoss[site] = m.now
 	var lost []*queuedLetter
 	for _, e := range m.letters {
-		if (e.Dest == site || e.handedTo == site) && e.awaitsForeignAck() && m.seemsLost(e, before) {
+		if (e.Dest != site && e.handedTo != site) || !e.awaitsForeignAck() {
+			continue
+		}
+		if m.seemsLost(e, before) {
 			lost = append(lost, e)
+		} else if due := e.sentAt.Add(ackTimeout); isBack && e.Kind != op.AckLetter && due.Before(e.retryAt) {
+			e.retryAt = due // it may have gone out in the outage's last seconds, and nothing more may be heard
 		}
 	}
 	m.enqueueAll(lost)
