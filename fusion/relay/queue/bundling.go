@@ -24,43 +24,68 @@ const (
 // Bundle returns a letter's bundle, or nil if the letter is no longer owed. An op always gives the same
 // octets; voids and acknowledgements have the latest numbers.
 // A void is a letter that names sequence numbers whose ops will never come.
-func (q *Letters) Bundle(k Key) (data []byte, err error) {
-	data, err = state.Look(q.cfg.Record, func(v *state.View) ([]byte, error) { return q.writeBundle(v, k) })
+func (q *Letters) Bundle(k Key) ([]byte, error) {
+	return q.write(func(v *state.View) ([]byte, error) {
+		if k.Author != q.cfg.Self {
+			return q.writeTransit(v, k)
+		}
+		c, letter, err := q.seal(v, k)
+		if letter == nil {
+			return nil, err
+		}
+		return wrapInBundle(q.now, q.cfg.Self, letter, c, k, noHops)
+	})
+}
+
+// letter is like Bundle for one of our own letters, and leaves the bundle out.
+func (q *Letters) letter(k Key) ([]byte, error) {
+	return q.write(func(v *state.View) ([]byte, error) {
+		_, letter, err := q.seal(v, k)
+		return letter, err
+	})
+}
+
+func (q *Letters) write(from func(*state.View) ([]byte, error)) ([]byte, error) {
+	data, err := state.Look(q.cfg.Record, from)
 	if fusion.FaultOf(err) == fusion.NotFound && err != nil {
 		return nil, nil
 	}
 	return data, err
 }
 
-func (q *Letters) writeBundle(v *state.View, k Key) ([]byte, error) {
-	if k.Author != q.cfg.Self {
-		return q.writeTransit(v, k)
+// seal signs one of our own letters. It returns none if that is no longer owed.
+func (q *Letters) seal(v *state.View, k Key) (op.Content, []byte, error) {
+	c, err := q.contentOf(v, k)
+	if c == nil || err != nil {
+		return nil, nil, err
 	}
+	letter, err := op.Seal(c, q.cfg.Key)
+	return c, letter, err
+}
+
+func (q *Letters) contentOf(v *state.View, k Key) (op.Content, error) {
 	switch k.Kind {
 	case op.OpLetter:
 		x, err := v.OpAt(k.Dest, k.Incarnation, k.Seq)
-		if err != nil {
-			return nil, err
-		}
-		return q.signAndWrap(&x, k, noHops)
+		return &x, err
 	case op.VoidLetter:
 		streams, err := v.Streams(k.Dest)
 		for _, s := range streams {
 			if s.Incarnation == k.Incarnation && len(s.Voids) > 0 {
-				return q.signAndWrap(&op.Void{Origin: q.cfg.Self, Incarnation: k.Incarnation, Dest: k.Dest,
-					Numbers: fittingRanges(s.Voids)}, k, noHops)
+				return &op.Void{Origin: q.cfg.Self, Incarnation: k.Incarnation, Dest: k.Dest,
+					Numbers: fittingRanges(s.Voids)}, nil
 			}
 		}
 		return nil, err
 	case op.AckLetter:
-		return q.writeAck(v, k)
+		return q.ackOf(v, k)
 	}
 	return nil, nil
 }
 
-// writeAck acknowledges the numbers of an origin's incarnation. Incarnation 0 says that we have nothing from
+// ackOf acknowledges the numbers of an origin's incarnation. Incarnation 0 says that we have nothing from
 // that origin.
-func (q *Letters) writeAck(v *state.View, k Key) ([]byte, error) {
+func (q *Letters) ackOf(v *state.View, k Key) (op.Content, error) {
 	inbox, err := v.Inbox(k.Dest, k.Incarnation)
 	if err != nil || (len(inbox.Taken) == 0 && k.Incarnation != 0) {
 		return nil, err
@@ -69,8 +94,8 @@ func (q *Letters) writeAck(v *state.View, k Key) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return q.signAndWrap(&op.Ack{By: q.cfg.Self, Origin: k.Dest, Incarnation: k.Incarnation,
-		Numbers: fittingRanges(inbox.Taken), ByIncarnation: self.Incarnation}, k, noHops)
+	return &op.Ack{By: q.cfg.Self, Origin: k.Dest, Incarnation: k.Incarnation,
+		Numbers: fittingRanges(inbox.Taken), ByIncarnation: self.Incarnation}, nil
 }
 
 // fittingRanges returns as many ranges as fit into a letter. On a fast link each acknowledgement names them
@@ -88,14 +113,6 @@ func creationSequence(kind op.Kind, dest fusion.Site, n uint64) uint64 {
 	}
 	middle := (n << destBits) & (1<<kindShift - 1)
 	return uint64(kind)<<kindShift | middle | uint64(dest)
-}
-
-func (q *Letters) signAndWrap(c op.Content, k Key, hops uint8) ([]byte, error) {
-	letter, err := op.Seal(c, q.cfg.Key)
-	if err != nil {
-		return nil, err
-	}
-	return wrapInBundle(q.now, q.cfg.Self, letter, c, k, hops)
 }
 
 // writeTransit returns the bundle of a letter that we forward for another site.

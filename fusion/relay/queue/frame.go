@@ -29,6 +29,9 @@ const (
 // locationsFrame is a piece of a batch of locations. Only members of the tree know it.
 const locationsFrame frameKind = 20
 
+// letterFrame is a whole transfer: a letter without a bundle. See letterFramesTransfer.
+const letterFrame frameKind = 21
+
 // frameVersion is the version of the protocol between two sites.
 const frameVersion = 1
 
@@ -55,7 +58,7 @@ type frame struct {
 	digest   Digest            // data, when first
 	total    uint64            // data, when first; request
 	offset   uint64            // data, request
-	data     []byte            // data, chunk
+	data     []byte            // data, chunk, letter
 	later    bool              // refused: it may be sent again; unavailable: it may be asked for again
 	hash     Hash              // request
 	level    uint8             // request: the content's precedence
@@ -88,7 +91,7 @@ func (f *frame) append(b []byte) []byte {
 		b = binary.AppendUvarint(binary.AppendUvarint(binary.AppendUvarint(b, uint64(f.site)), f.total), f.offset)
 	case locationsFrame:
 		b = append(append(b, boolOctet(f.last)), f.data...)
-	case chunkFrame:
+	case chunkFrame, letterFrame:
 		b = append(binary.AppendUvarint(b, f.transfer), f.data...)
 	default:
 		b = binary.AppendUvarint(b, f.transfer)
@@ -137,7 +140,7 @@ func parseFrame(b []byte) (f frame, ok bool) {
 	case locationsFrame:
 		f.last = r.Take(1)[0]&1 != 0
 		f.data, r.Rest = r.Rest, nil
-	case chunkFrame:
+	case chunkFrame, letterFrame:
 		f.transfer = r.uint()
 		f.data, r.Rest = r.Rest, nil
 	case takenFrame, dropFrame, stopFrame:

@@ -56,20 +56,12 @@ const (
 // only answered.
 func (q *Letters) handleArrived(a Arrived) {
 	x := arrival{link: a.Link, transfer: a.Transfer}
-	data, fragmented := q.reassemble(a)
-	if fragmented {
-		x.link, x.transfer = 0, 0 // the fragments were answered already
-		if data == nil {          // there is no whole bundle yet
-			return
-		}
-	}
-	b, reason := q.unwrap(a.Neighbour, data)
-	if reason == "" && q.isFileMessage(b) {
-		q.takeFileMessage(x, b)
+	reason, mayRetry := "", false
+	if a.Bare {
+		reason, mayRetry = q.openOwnLetter(a.Bundle, &x)
+	} else if b, refusal, isLetter := q.takeBundle(a, &x); !isLetter {
 		return
-	}
-	mayRetry := false
-	if reason == "" {
+	} else if reason = refusal; reason == "" {
 		reason, mayRetry = q.openLetter(b, &x)
 	}
 	if reason != "" {
@@ -111,6 +103,24 @@ func (q *Letters) handleArrived(a Arrived) {
 			q.feed(cameToAll{l.id})
 		}
 	}
+}
+
+// takeBundle deals with fragments and messages about files. For anything else it returns the bundle, or the reason
+// why that is refused.
+func (q *Letters) takeBundle(a Arrived, x *arrival) (b *bundle.Bundle, reason string, isLetter bool) {
+	data, fragmented := q.reassemble(a)
+	if fragmented {
+		x.link, x.transfer = 0, 0 // the fragments were answered already
+		if data == nil {          // there is no whole bundle yet
+			return nil, "", false
+		}
+	}
+	b, reason = q.unwrap(a.Neighbour, data)
+	if reason == "" && q.isFileMessage(b) {
+		q.takeFileMessage(*x, b)
+		return nil, "", false
+	}
+	return b, reason, true
 }
 
 func (q *Letters) reportArrival(x arrival, bearer string) {
@@ -178,8 +188,26 @@ func (q *Letters) openLetter(b *bundle.Bundle, x *arrival) (reason string, later
 	if !forLetterService || !fusion.Site(dest.Node()).Valid() {
 		return "bundle_for_no_one", false
 	}
-	x.letter.Dest = fusion.Site(b.Primary.Destination.Node())
-	x.letter.Data = slices.Clone(b.Payload())
+	if to := fusion.Site(dest.Node()); to != q.cfg.Self {
+		if reason, later = q.checkLetter(to, slices.Clone(b.Payload()), x); reason != "" {
+			return reason, later
+		}
+		return q.openTransit(b, x)
+	}
+	return q.openOwnLetter(slices.Clone(b.Payload()), x)
+}
+
+// openOwnLetter is openLetter for a letter to this site.
+func (q *Letters) openOwnLetter(data []byte, x *arrival) (reason string, later bool) {
+	if reason, later = q.checkLetter(q.cfg.Self, data, x); reason == "" && !q.mayWriteToUs(op.Author(x.content)) {
+		return "site_unknown", true
+	}
+	return reason, later
+}
+
+// checkLetter verifies that a letter is genuine and meant for a site, and stores it in x.
+func (q *Letters) checkLetter(dest fusion.Site, data []byte, x *arrival) (reason string, later bool) {
+	x.letter.Dest, x.letter.Data = dest, data
 	var err error
 	x.content, err = q.verify(x.letter.Data)
 	if errors.Is(err, op.ErrNoKey) {
@@ -191,13 +219,7 @@ func (q *Letters) openLetter(b *bundle.Bundle, x *arrival) (reason string, later
 	if sequenceAt(x.content, x.letter.Dest) == 0 {
 		return "letter_not_for_it", false
 	}
-	if x.letter.Dest == q.cfg.Self {
-		if !q.mayWriteToUs(op.Author(x.content)) {
-			return "site_unknown", true
-		}
-		return "", false
-	}
-	return q.openTransit(b, x)
+	return "", false
 }
 
 // verify checks a letter's signature. We vouch for letters that reached us over a thin bearer, since those

@@ -144,6 +144,7 @@ type (
 		Transfer  uint64
 		Neighbour fusion.Site
 		Bundle    []byte
+		Bare      bool // Bundle is only its letter, which is for this site
 	}
 	// Handed says that a neighbour has a letter in its record, or that the letter was repeated often enough.
 	Handed struct {

@@ -102,8 +102,9 @@ func NewLetters(cfg LettersConfig) *Letters {
 		replacing:       make(map[fusion.Site]bool),
 	}
 	q.locations = locations.NewInbox(cfg.Self, q.rejected)
-	q.machine = New(Config{Self: cfg.Self, Load: q.Bundle, Claim: q.claim, WriteFileMessage: q.writeFileMessage,
-		ReadsSigned: func(s fusion.Site) bool { return readsSigned(cfg.Record, s) }})
+	q.machine = New(Config{Self: cfg.Self, Load: q.Bundle, LoadLetter: q.letter, Claim: q.claim,
+		WriteFileMessage: q.writeFileMessage,
+		ReadsSigned:      func(s fusion.Site) bool { return readsSigned(cfg.Record, s) }})
 	return q
 }
 

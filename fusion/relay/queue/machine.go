@@ -21,6 +21,9 @@ type Config struct {
 	// Load returns a letter's bundle, the same octets each time, or nil if the letter no longer exists. After
 	// an error it is called again later.
 	Load func(Key) ([]byte, error)
+	// LoadLetter is like Load for one of our own letters, without its bundle. If it is nil, all letters travel
+	// in bundles, both ways.
+	LoadLetter func(Key) ([]byte, error)
 	// Claim returns what an op asks of thin links. If it is nil, all ops are words.
 	Claim func(Key) (op.Claim, error)
 	// ReadsSigned reports whether a neighbour knows signed frames on thin links. If it is nil, none does.
@@ -103,6 +106,7 @@ type outgoing struct {
 	digest Digest
 	data   []byte
 	offset int
+	bare   bool      // data is a letter without a bundle
 	began  bool      // its first frame was sent
 	sentAt time.Time // when all of it was sent
 	riders []rider
@@ -128,6 +132,7 @@ type link struct {
 	carries              []fusion.Site // for a foreign node: the sites that it reaches
 	since                time.Time
 	ready                bool      // the neighbour's first frame (Hello) has come, or none is expected
+	readsLetterFrames    bool      // the neighbour has said so
 	mute                 bool      // see Mute
 	hasRoom              bool      // it can take a frame
 	fullLevels           int       // how many of the least urgent levels have no room even so
@@ -404,6 +409,7 @@ func (in LinkUp) apply(m *Machine) {
 			hello.partials = append(hello.partials, partialTransfer{p.digest, uint64(len(p.data))})
 		}
 		l.queueControl(&hello)
+		m.offerLetterFrames(l)
 	}
 	m.releaseForNewLink(l)
 	m.requeue()

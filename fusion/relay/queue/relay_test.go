@@ -1,6 +1,7 @@
 package queue_test
 
 import (
+	"bytes"
 	"fmt"
 	"maps"
 	"slices"
@@ -44,6 +45,7 @@ func TestAMessageGoesAcrossAndIsAcknowledged(t *testing.T) {
 func runRandomFaults(t *testing.T, rt *rapid.T, f *federation, pairs [][2]int) {
 	posted := make(map[fusion.ID]string)
 	profiles := []bearer.Profile{wiredProfile(), {Name: "vsat", Rate: 10_000, Delay: 300 * time.Millisecond, Frame: 100, Lowest: fusion.Routine},
+		{Name: "fibre", Rate: 1_000_000, Delay: 10 * time.Millisecond, Frame: 1000, Lowest: fusion.Routine},
 		{Name: "radio", Rate: 1200, Delay: time.Second, Packet: 78, Bundles: true, Lowest: fusion.Priority}}
 	pick := func(name string) *site { return rapid.SampledFrom(f.sites).Draw(rt, name) }
 	anyEnd := func() *linkEnd {
@@ -114,6 +116,31 @@ func runRandomFaults(t *testing.T, rt *rapid.T, f *federation, pairs [][2]int) {
 		}
 		if len(got) != len(posted) {
 			rt.Fatalf("site %d has %d messages of %d", s.number, len(got), len(posted))
+		}
+	}
+}
+
+func TestOnlyANeighbourThatSaysSoGetsLettersWithoutBundles(t *testing.T) {
+	const stopFrame, letterFrame = 9, 21
+	for _, says := range []bool{true, false} {
+		f := newFederation(t, 2, nil)
+		a, b := f.sites[0], f.sites[1]
+		wired := wiredProfile()
+		wired.Frame = 1000
+		back := f.connect(a, b, wired).other
+		for !says && len(back.outbox[0]) < 2 { // its Hello, and the frame that an earlier release doesn't send
+			b.handle(queue.Room{Link: back.id})
+		}
+		back.outbox[0] = slices.DeleteFunc(back.outbox[0], func(x queue.Send) bool { return x.Data[0] == stopFrame })
+		f.runUntilSettled()
+		id := a.do(command.MessagePost, groupMessage("水位上涨", fusion.Routine))
+		a.sync()
+		f.runUntilSettled()
+		bare := slices.ContainsFunc(f.sentFrames, func(x queue.Send) bool {
+			return x.Data[0] == letterFrame && bytes.Contains(x.Data, []byte("水位上涨"))
+		})
+		if b.messages()[id] != "水位上涨" || bare != says {
+			t.Errorf("it says so: %t; sent bare: %t; it has %v", says, bare, b.messages())
 		}
 	}
 }

@@ -75,7 +75,8 @@ func (m *Machine) send(l *link, p fusion.Precedence, f *frame) {
 	if t := l.current[p]; l.profile.Bundles {
 		m.emit(Send{Link: l.id, Level: p, Bundle: f.bundle(), ToAll: t != nil && len(t.riders) > 0})
 	} else {
-		m.emit(Send{Link: l.id, Level: p, Data: f.append(nil), Urgent: f.kind == dataFrame && p.Above(fusion.Immediate)})
+		urgent := (f.kind == dataFrame || f.kind == letterFrame) && p.Above(fusion.Immediate)
+		m.emit(Send{Link: l.id, Level: p, Data: f.append(nil), Urgent: urgent})
 	}
 }
 
@@ -99,7 +100,7 @@ func (m *Machine) startTransfer(l *link, level int) *outgoing {
 			m.withdraw(letter)
 			continue
 		}
-		data, err := m.cfg.Load(letter.Key)
+		data, bare, err := m.load(l, letter)
 		if err != nil {
 			m.unqueue(letter)
 			letter.retryAt = m.now.Add(shortRetry)
@@ -110,8 +111,9 @@ func (m *Machine) startTransfer(l *link, level int) *outgoing {
 			continue
 		}
 		l.lastNumber++
-		t := &outgoing{number: l.lastNumber, letter: letter, level: level, data: data, digest: digestOf(data)}
-		if have := l.peerPartials[t.digest]; have < uint64(len(data)) {
+		t := &outgoing{number: l.lastNumber, letter: letter, level: level, data: data, digest: digestOf(data),
+			bare: bare}
+		if have := l.peerPartials[t.digest]; !bare && have < uint64(len(data)) {
 			t.offset = int(have) // resume where an earlier link broke off
 		}
 		letter.activeOn = append(letter.activeOn, l)
@@ -142,7 +144,9 @@ func (l *link) nextDataFrame(t *outgoing) *frame {
 	f := &frame{kind: dataFrame, transfer: t.number, first: !t.began, digest: t.digest, total: uint64(len(t.data)),
 		offset: uint64(t.offset)}
 	n := len(t.data) - t.offset
-	if !l.profile.Bundles {
+	if t.bare {
+		f.kind = letterFrame
+	} else if !l.profile.Bundles {
 		n = min(n, l.profile.Frame-frameOverhead)
 	}
 	f.data = t.data[t.offset : t.offset+n]
@@ -257,6 +261,8 @@ func (in Received) apply(m *Machine) {
 		m.handleHello(l, f)
 	case dataFrame:
 		m.handleData(l, f)
+	case letterFrame:
+		m.handleLetterFrame(l, f)
 	case takenFrame:
 		if t := l.sent[f.transfer]; t != nil {
 			l.endTransfer(t)
@@ -285,6 +291,7 @@ func (in Received) apply(m *Machine) {
 	case unavailableFrame:
 		m.handleUnavailable(l, f)
 	case stopFrame:
+		l.readsLetterFrames = l.readsLetterFrames || (f.transfer == letterFramesTransfer && !l.profile.dataOnly())
 		if u := l.findUpload(f.transfer); u != nil {
 			l.removeUpload(u)
 		}
@@ -388,7 +395,8 @@ func (m *Machine) handleData(l *link, f frame) {
 		return
 	}
 	transfer.complete = true
-	m.emit(Arrived{Link: l.id, Transfer: f.transfer, Neighbour: l.neighbour, Bundle: transfer.data})
+	m.emit(Arrived{Link: l.id, Transfer: f.transfer, Neighbour: l.neighbour, Bundle: transfer.data,
+		Bare: f.kind == letterFrame})
 	transfer.data = nil
 }
 
