@@ -83,9 +83,17 @@ func TestBlocksWaitForTheEndOfAStormWhileSearchFindsEverything(t *testing.T) {
 	if records, found := indexRecords(t, s), searchSeqs(t, s, "上涨"); records != 0 || len(found) != 800 {
 		t.Errorf("in the storm: %d records of the index, %d messages found", records, len(found))
 	}
-	post(3, 2000)
+	expire := func() state.ExpireChange { return state.ExpireChange{Now: state.Millis(s.now)} }
+	if must[bool](t)(s.view().ExpireDue(expire())) {
+		t.Error("retention has work during the storm")
+	}
+	if s.now += 2000; !must[bool](t)(s.view().ExpireDue(expire())) {
+		t.Error("retention has no work after the storm")
+	}
+	s.do(command.Expire, expire())
+	post(2, 2000)
 	const recordsOfABlock = 3 + 2 // its pairs, its list of them, and its end
-	if records, found := indexRecords(t, s), searchSeqs(t, s, "上涨"); records != 3*recordsOfABlock || len(found) != 803 {
+	if records, found := indexRecords(t, s), searchSeqs(t, s, "上涨"); records != 3*recordsOfABlock || len(found) != 802 {
 		t.Errorf("after it: %d records of the index, %d messages found", records, len(found))
 	}
 }

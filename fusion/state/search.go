@@ -29,6 +29,23 @@ func (c *change) index() *search.Index {
 		}}
 }
 
+// searchSubject lets retention write the blocks of the index that a storm has left.
+func searchSubject() subject {
+	return subject{retention: expiry{run: (*change).catchUpIndex, due: indexLags}}
+}
+
+func indexLags(r kv.Source, x ExpireChange) bool {
+	n, _ := kv.Get[counters](r, tCounters.Key())
+	return clusterVersion(r) >= BatchSince && n.Pace <= x.Now && search.Lags(n.Tail, n.Message)
+}
+
+func (c *change) catchUpIndex(x ExpireChange, _ *int) error {
+	if indexLags(c, x) {
+		c.index().Fill()
+	}
+	return nil
+}
+
 // A storm is more than 200 messages a second, for a second or more. Each message counts for stormPace of time.
 const stormPace, stormBegins, stormEnds = Millis(5), Millis(1000), Millis(2000)
 

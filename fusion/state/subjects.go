@@ -4,7 +4,7 @@ package state
 // need the same order to come to the same state. Add a new subject at the end.
 var declared = newRulebook(
 	relaySubject(),
-	messageSubject(),
+	messageSubject(), searchSubject(),
 	groupSubject(),
 	alertSubject(),
 	callSubject(),

@@ -15,7 +15,7 @@ const (
 	blockGrams     = 4000     // in a block; its first message may have more
 	maxPriorWrites = 1000     // a command that has written more records doesn't write a block
 	longText       = 8 << 10  // octets; see Index.Fits
-	maxPostponed   = 16_000   // messages that a storm leaves unindexed; one search can read them all
+	maxPostponed   = 100_000  // messages that a storm leaves unindexed
 	gramSize       = 8        // octets of a stored gram
 )
 
@@ -34,6 +34,9 @@ type blockEnd struct {
 	Last uint64 `cbor:"1,keyasint"`
 	Left uint64 `cbor:"2,keyasint"`
 }
+
+// Lags reports whether more than one block waits to be written.
+func Lags(tail, last uint64) bool { return tail > 0 && last >= tail+2*blockMessages }
 
 // usesBlocks reports whether Begin was called. Until then, messages are indexed one by one.
 func (x *Index) usesBlocks() bool { return *x.Tail > 0 }
