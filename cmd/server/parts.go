@@ -68,6 +68,7 @@ func (s *server) consoleParts() []part {
 		{consoleStage, "key contacts", s.health.history.ReportContacts, hasRelay},
 		{consoleStage, "registrations", s.telephony.keepContacts, always},
 		{consoleStage, "fence", s.nodes.watchFence, hasNodePort},
+		{consoleStage, "spare heap", releaseHeap, always},
 		{consoleStage, "battery", s.watchBattery, s.power.shedder != nil},
 	}
 }
