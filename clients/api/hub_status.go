@@ -14,17 +14,26 @@ import (
 	"github.com/guantong-net/guantong/fusion/people/identity"
 )
 
+// loneStatusEvery is how often a node without others works out its status, if its problems stay the same.
+const loneStatusEvery = 2 * time.Second
+
 // broadcastStatus sends the node's status regularly, and at once when something has become better or worse.
 func (h *hub) broadcastStatus(ctx context.Context) {
-	var sentAt time.Time
-	sentTroubles := ""
+	var sentAt, lookedAt time.Time
+	sentTroubles, seenProblems := "", 0
 	for range jobs.Every(ctx, 500*time.Millisecond) {
 		h.server.overload.Note(admission.Backlog())
 		if h.len() == 0 {
 			h.status.Store(nil)
-			sentAt = time.Time{}
+			sentAt, lookedAt = time.Time{}, time.Time{}
 			continue
 		}
+		// A lone node has no quorum or other nodes to lose, so only its problems are worth looking at so often.
+		problems := h.problemCount()
+		if h.onlyNode.Load() && problems == seenProblems && time.Since(lookedAt) < loneStatusEvery {
+			continue
+		}
+		lookedAt, seenProblems = time.Now(), problems
 		st := h.server.status()
 		h.onlyNode.Store(len(st.Nodes) <= 1)
 		troubles := fmt.Sprint(st.Degraded, st.Problems)
@@ -34,6 +43,13 @@ func (h *hub) broadcastStatus(ctx context.Context) {
 		sentAt, sentTroubles = time.Now(), troubles
 		h.publishStatus(h.server.encodeStatus(st))
 	}
+}
+
+func (h *hub) problemCount() int {
+	if list := h.server.deps.Problems; list != nil {
+		return len(list())
+	}
+	return 0
 }
 
 // encodedStatus is a status message, encoded once for many clients.

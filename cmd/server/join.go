@@ -16,7 +16,7 @@ func (s *server) join() {
 		wantsCodec2: s.equipment.wantsCodec2, noteFloor: s.orders.noteFloor,
 		callToConference: s.telephony.callToConference, conferenceSites: s.links.conferenceSites}
 	s.pictures = sitePictures{core: c, nodes: &s.nodes, storage: &s.storage, people: &s.people,
-		speech: &s.speech, watching: s.links.watching}
+		speech: &s.speech, watching: s.links.watching, replan: s.links.replan}
 	s.telephony = telephony{core: c, nodes: &s.nodes, people: &s.people, help: &s.help, speech: &s.speech,
 		equipment: &s.equipment, bridge: s.links.bridge, storeFile: s.pictures.storeClip}
 	s.links = siteLinks{core: c, clock: &s.clock, nodes: &s.nodes, storage: &s.storage, people: &s.people,

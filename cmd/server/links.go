@@ -60,7 +60,9 @@ func (s *siteLinks) openRelay(context.Context) error {
 		Codec2: s.speech.codec2Decoder(), Log: s.log,
 		Beside:  intersiteVideo{s.pictures.remoteVideo}, // pictures use the bandwidth that speech leaves
 		Watched: s.pictures.remoteVideo.Watched, Calls: s.telephony.ties, Pass: func(d []byte) { tiesTopic.Broadcast(d) },
+		Planned: s.pictures.remoteVideo.Review,
 	})
+	s.people.directory.Subscribe(s.intersite.Review) // both last as long as the server
 	linksTopic = s.nodes.link.Topic("links", s.intersite.Nodes())
 	tiesTopic = s.nodes.link.Topic("ties", s.intersite.Passed())
 	boxKey, err := s.data.Authority.BoxKey() // the keys of thin bearers are derived from it

@@ -50,3 +50,9 @@ func (s *siteLinks) sendSketches(ctx context.Context) error {
 		},
 	})
 }
+
+func (s *siteLinks) replan() {
+	if s.intersite != nil {
+		s.intersite.Review()
+	}
+}

@@ -28,6 +28,7 @@ type sitePictures struct {
 	speech  *siteSpeech
 
 	watching func() branch.Watching
+	replan   func() // tells the other sites whose cameras are asked for
 
 	video         *video.Switch
 	videoRecorder *recorder.Recorder // records video

@@ -26,6 +26,7 @@ func (s *sitePictures) openRemoteVideo() {
 func (s *sitePictures) askForSources(sites tree.Set) {
 	if s.remoteVideo != nil {
 		s.remoteVideo.Ask(sites)
+		s.replan()
 	}
 }
 

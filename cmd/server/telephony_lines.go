@@ -3,6 +3,7 @@ package server
 import (
 	"context"
 	"math"
+	"time"
 
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/switchboard/budget"
@@ -12,11 +13,20 @@ import (
 
 // keepLineBudget tells the other nodes of this node's outside lines, and keeps each trunk's last line free.
 func (s *telephony) keepLineBudget(ctx context.Context) error {
-	for range jobs.Every(ctx, budget.ShareEvery) {
+	for tick, idle := jobs.NewTicker(ctx, budget.ShareEvery), false; ; {
+		period := budget.ShareEvery
+		if len(s.equipment.present().Telephone.Trunks) == 0 && idle {
+			period = time.Second // a reload may bring trunks, and a satellite phone needs no budget while it rests
+		}
+		select {
+		case <-tick.NextEvery(period):
+		case <-ctx.Done():
+			return nil
+		}
 		s.switchboard.FreeLastLines()
-		s.lineBudget.Share()
+		use := s.lineBudget.Share()
+		idle = len(use.Held) == 0 && use.Waiting == budget.Counts{}
 	}
-	return nil
 }
 
 // trunkLines returns a SIP trunk's lines, and what the other nodes hold of them.

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/switchboard"
@@ -33,6 +34,7 @@ type Config struct {
 
 // Directory implements switchboard.Directory, and telephone.Accounts for the SIP registrar.
 type Directory struct {
+	watchers  jobs.Watchers[func()] // guarded by refreshMu
 	cfg       atomic.Pointer[Config]
 	record    state.Record
 	online    func(fusion.Number) bool // whether a unit is at a console
@@ -68,9 +70,15 @@ func (d *Directory) Refresh() error {
 	c, err := state.Look(d.record, readCache)
 	if err == nil {
 		d.cache.Store(c)
+		for f := range d.watchers.All {
+			f()
+		}
 	}
 	return err
 }
+
+// Subscribe calls f after each Refresh. f must not block.
+func (d *Directory) Subscribe(f func()) (cancel func()) { return d.watchers.Add(&d.refreshMu, f) }
 
 func readCache(v *state.View) (*cache, error) {
 	c := &cache{groups: make(map[fusion.Number]talk.GroupConfig), shared: make(map[fusion.Site][]fusion.Number), conferenceSites: make(map[fusion.Number][]fusion.Site)}

@@ -61,6 +61,7 @@ type Config struct {
 	Beside  Rider // uses the bandwidth that speech leaves; may be nil
 	// Watched returns the sites whose cameras people at this node ask for. It must not block, and may be nil.
 	Watched func() tree.Set
+	Planned func()        // is called after each new plan; it must not block, and may be nil
 	Beat    time.Duration // time between messages while speech may cross; default 500 ms
 	// A neighbour that wasn't heard for so long is gone; a little longer on a slow link; default 1.5 s.
 	Quiet time.Duration
@@ -108,6 +109,9 @@ func New(cfg Config) *Bridge {
 	}
 	if cfg.Watched == nil {
 		cfg.Watched = func() tree.Set { return tree.Set{} }
+	}
+	if cfg.Planned == nil {
+		cfg.Planned = func() {}
 	}
 	b := &Bridge{cfg: cfg, sessions: make(map[*session]bool), nodeLinks: make(map[string][]linkInfo),
 		planWake: make(chan struct{}, 1)}

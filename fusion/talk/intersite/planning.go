@@ -16,8 +16,8 @@ import (
 // Every node makes the site's plan by itself, from the links and listeners of all nodes.
 
 const (
-	planPause     = 20 * time.Millisecond  // least time between two plans
-	mapCheckEvery = 250 * time.Millisecond // how often Config.Map is read
+	planPause   = 20 * time.Millisecond // least time between two plans
+	reviewEvery = time.Second           // how often it is checked for what has run out
 	// A group counts as attended for so long after the last one has left, since a page may only be reloading.
 	attendedFor = 5 * time.Second
 )
@@ -36,13 +36,13 @@ type planning struct {
 // keepPlan keeps the plan up to date until ctx ends.
 func (b *Bridge) keepPlan(ctx context.Context) {
 	p := planning{Bridge: b, attendedAt: make(map[fusion.Number]time.Time)}
-	ticker := jobs.NewTicker(ctx, mapCheckEvery)
-	for {
-		if planned := p.update(); planned {
-			jobs.Pause(ctx, planPause)
-		}
+	ticker := jobs.NewTicker(ctx, reviewEvery)
+	for wokenAt := time.Now(); ; {
+		p.update()
 		select {
 		case <-b.planWake:
+			jobs.Pause(ctx, time.Until(wokenAt.Add(planPause)))
+			wokenAt = time.Now()
 		case <-ticker.Next():
 		case <-ctx.Done():
 			return
@@ -50,14 +50,16 @@ func (b *Bridge) keepPlan(ctx context.Context) {
 	}
 }
 
+// Review says that Config.Map or Config.Watched may have a new answer. It doesn't block.
+func (b *Bridge) Review() { jobs.Poke(b.planWake) }
+
 // replan asks for a new plan.
 func (b *Bridge) replan() {
 	b.planStale.Store(true)
 	jobs.Poke(b.planWake)
 }
 
-// update reports whether it has made a new plan.
-func (p *planning) update() bool {
+func (p *planning) update() {
 	m := p.cfg.Map()
 	news := p.interestsChanged.Swap(false)
 	if audience := p.countAudience(m); !maps.Equal(audience, *p.audience.Load()) {
@@ -72,7 +74,7 @@ func (p *planning) update() bool {
 		p.announceLinks()
 	}
 	if stale := p.planStale.Swap(false); !stale && !news && m == p.lastMap {
-		return false
+		return
 	}
 	p.lastMap = m
 	links, disputed := p.compareLinks()
@@ -87,7 +89,7 @@ func (p *planning) update() bool {
 	for _, l := range p.allSessions() {
 		jobs.Poke(l.wake)
 	}
-	return true
+	p.cfg.Planned()
 }
 
 // countAudience returns the shared groups that are attended at this node.

@@ -13,11 +13,10 @@ import (
 // How often the lists of sources for the neighbours are updated. A province has thousands of cameras, so this
 // happens only when needed, and takes at most a tenth of the time.
 const (
-	listCheckEvery    = 250 * time.Millisecond // how often to check whether an update is needed
-	listPause         = 50 * time.Millisecond  // gathers the changes that come together
-	sharingCheckEvery = time.Second            // how often to check which groups are shared with whom
-	listEvery         = 10 * time.Second       // longest time between two updates
-	listPauseFactor   = 10                     // updates start at least this many times their duration apart
+	listPause         = 50 * time.Millisecond // gathers the changes that come together
+	sharingCheckEvery = time.Second           // how often to check which groups are shared with whom
+	listEvery         = 10 * time.Second      // longest time between two updates
+	listPauseFactor   = 10                    // updates start at least this many times their duration apart
 )
 
 // listing says when the lists were last made, and for which groups. Only runListUpdates' goroutine uses it.
@@ -29,11 +28,13 @@ type listing struct {
 
 // runListUpdates updates the lists until ctx ends. It has its own goroutine, so pictures don't wait for it.
 func (x *Exchange) runListUpdates(ctx context.Context) {
-	for range jobs.EveryOrPoked(ctx, listCheckEvery, x.changed) {
+	for range jobs.EveryOrPoked(ctx, sharingCheckEvery, x.changed) {
 		if x.stale.Load() {
 			jobs.Pause(ctx, listPause)
 		}
-		x.updateLists()
+		if x.updateLists(); x.stale.Load() { // the update had to wait
+			jobs.Poke(x.changed)
+		}
 	}
 }
 
@@ -41,7 +42,7 @@ func (x *Exchange) runListUpdates(ctx context.Context) {
 func (x *Exchange) updateLists() {
 	x.followRequests()
 	last, now := &x.listing, x.cfg.Now()
-	if now.Sub(last.checkedAt) >= sharingCheckEvery || now.Before(last.checkedAt) || x.stale.Load() {
+	if now.Sub(last.checkedAt) >= sharingCheckEvery/2 || now.Before(last.checkedAt) || x.stale.Load() {
 		last.checkedAt = now
 		shared := make(map[fusion.Site][]fusion.Number)
 		for _, p := range x.allPeers() {

@@ -193,9 +193,12 @@ func (p *peer) sendRequest(id fusion.ID, request *streamRequest) {
 
 // tick does what is due and returns when to call it again.
 func (p *peer) tick(now time.Time) time.Time {
-	nextTick := now.Add(idleEvery)
+	nextTick := now.Add(sleepEvery)
 	p.mu.Lock()
 	streams := slices.Clone(p.inbound)
+	if len(streams)+len(p.outbound) > 0 {
+		nextTick = now.Add(idleEvery)
+	}
 	p.mu.Unlock()
 	for _, i := range streams {
 		if next := i.tick(now); next.Before(nextTick) {

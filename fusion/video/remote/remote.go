@@ -109,16 +109,19 @@ func New(cfg Config) *Exchange {
 // idleEvery is the time between two checks when nothing is being sent.
 const idleEvery = 250 * time.Millisecond
 
+// sleepEvery is the same without any stream.
+const sleepEvery = time.Second
+
 // Run sends what is due until ctx ends.
 func (x *Exchange) Run(ctx context.Context) error {
 	unsubscribe := x.cfg.Switch.Subscribe(x.Changed)
 	defer unsubscribe()
 	var listUpdater sync.WaitGroup
 	listUpdater.Go(func() { x.runListUpdates(ctx) })
-	t, idle := time.NewTimer(idleEvery), jobs.NewTicker(ctx, idleEvery)
+	t, idle := time.NewTimer(sleepEvery), jobs.NewTicker(ctx, sleepEvery)
 	defer t.Stop()
 	for {
-		idleUntil := x.cfg.Now().Add(idleEvery)
+		idleUntil := x.cfg.Now().Add(sleepEvery)
 		if next := x.tick(); next.Before(idleUntil) {
 			t.Reset(max(next.Sub(x.cfg.Now()), time.Millisecond))
 		} else {
@@ -153,7 +156,7 @@ func (x *Exchange) shutDown() {
 // tick does what is due and returns when to call it again.
 func (x *Exchange) tick() time.Time {
 	now := x.cfg.Now()
-	at := now.Add(idleEvery)
+	at := now.Add(sleepEvery)
 	for _, p := range x.allPeers() {
 		if next := p.tick(now); next.Before(at) {
 			at = next
@@ -174,6 +177,9 @@ func (x *Exchange) Changed() {
 	x.stale.Store(true)
 	jobs.Poke(x.changed)
 }
+
+// Review says that Config.Watching may have a new answer. It takes no lock.
+func (x *Exchange) Review() { jobs.Poke(x.changed) }
 
 // From returns the neighbour that a source comes from, or came from last. The zero Neighbour means a source
 // of this node, or an unknown one.

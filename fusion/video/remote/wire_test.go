@@ -176,7 +176,7 @@ func TestListsAreMadeWhenThereIsNeed(t *testing.T) {
 	x.Up(Neighbour{Site: 2}, discardLink{})
 	run := func(d time.Duration) int {
 		rebuilds = 0
-		for end := now.Add(d); now.Before(end); now = now.Add(listCheckEvery) {
+		for end := now.Add(d); now.Before(end); now = now.Add(listPause) {
 			x.updateLists()
 		}
 		return rebuilds
