@@ -132,10 +132,10 @@ func (w *network) blockICMP(ctx context.Context, verb string) error {
 	)
 }
 
-// close removes the nodes' namespaces and links, so that the next site can use their names.
+// close removes the nodes' namespaces, links and cuts, so that the next site can use their names and addresses.
 func (w *network) close() error {
 	ctx := context.Background()
-	var errs []error
+	errs := []error{w.ip(ctx, w.family()+"rule flush priority 100")}
 	for i := range w.nodes {
 		errs = append(errs, w.ip(ctx, "link del "+w.link(i)), w.ip(ctx, "netns del "+w.name(i)))
 	}
@@ -153,6 +153,14 @@ func (w *network) close() error {
 
 func (w *network) name(i int) string { return fmt.Sprintf("node%d", i+1) }
 func (w *network) link(i int) string { return fmt.Sprintf("to-node%d", i+1) }
+
+// family is the option of ip that names the nodes' kind of address.
+func (w *network) family() string {
+	if w.ipv6 {
+		return "-6 "
+	}
+	return ""
+}
 
 func (w *network) address(i int) netip.Addr {
 	if w.ipv6 {
@@ -183,10 +191,7 @@ func (w *network) ip(ctx context.Context, line string) error {
 
 // cut silently drops everything between two nodes if verb is "add", and lets it pass again if verb is "del".
 func (w *network) cut(ctx context.Context, verb string, a, b int) error {
-	family := ""
-	if w.ipv6 {
-		family = "-6 "
-	}
+	family := w.family()
 	return errors.Join(
 		w.ip(ctx, fmt.Sprintf("%srule %s from %s to %s blackhole priority 100", family, verb, w.address(a), w.address(b))),
 		w.ip(ctx, fmt.Sprintf("%srule %s from %s to %s blackhole priority 100", family, verb, w.address(b), w.address(a))),
@@ -225,10 +230,7 @@ func (s *Site) cutClients(ctx context.Context, verb string) error {
 	if s.net == nil {
 		return errOneNetwork
 	}
-	family := ""
-	if s.net.ipv6 {
-		family = "-6 "
-	}
+	family := s.net.family()
 	var errs []error
 	for _, n := range s.Nodes {
 		i := n.place()
