@@ -72,7 +72,7 @@ func replace(text string, pattern *regexp.Regexp, needed, with string) string {
 	return pattern.ReplaceAllString(text, with)
 }
 
-// clausesOf splits a folded text. One that is too long to be understood has no clauses.
+// clausesOf splits a folded text. A text that is too long to be understood has no clauses.
 func clausesOf(text string) (clauses [][]rune) {
 	if utf8.RuneCountInString(text) > maxUnderstood {
 		return nil
