@@ -21,7 +21,7 @@ func (s *survey) groups() (list []DisclosedGroup) {
 			}
 			// An earlier group's messages lie under the same number, and the record doesn't say where they end.
 			if reused, err := s.view.NumberWasOfGroup(n); s.note(err) && reused {
-				x.Since = max(x.Since, x.asked)
+				x.Since = max(x.Since, x.asked+1) // its last message may have the same millisecond
 			}
 			id := s.id("group", n)
 			i := slices.IndexFunc(list, func(other DisclosedGroup) bool { return other.ID == id })
