@@ -52,15 +52,24 @@ func New(ctx context.Context, s Settings, d Deps) (_ *Gateway, err error) {
 	if g.sounds, err = newSounds(d.Speak); err != nil {
 		return nil, err
 	}
-	if g.listener, err = transports.ListenTCP(ctx, s.Listen); err != nil {
-		return nil, err
-	}
-	if !s.TLSOnly {
-		if g.socket, err = listenUDP(g.Addr()); err != nil {
-			return nil, errors.Join(err, g.listener.Close())
+	const tries = 20 // with port 0, a number that is free for TCP may be taken for UDP
+	for range tries {
+		if err = g.listen(ctx); err == nil {
+			return g, nil
 		}
 	}
-	return g, nil
+	return nil, err
+}
+
+// listen opens a TCP and a UDP port with the same number.
+func (g *Gateway) listen(ctx context.Context) (err error) {
+	if g.listener, err = transports.ListenTCP(ctx, g.settings.Listen); err != nil || g.settings.TLSOnly {
+		return err
+	}
+	if g.socket, err = listenUDP(g.Addr()); err != nil {
+		return errors.Join(err, g.listener.Close())
+	}
+	return nil
 }
 
 // Addr returns the address at which the gateway listens.
