@@ -144,6 +144,7 @@ func TestSpeechEndsAlthoughRoutesFormARing(t *testing.T) {
 			m := *p.sites[n].tree.Load()
 			m.Routes = tree.Routes{Next: tree.Table{0, 0, 0, byte(next)}, Fast: p.tree.Members}
 			p.sites[n].tree.Store(&m)
+			p.sites[n].bridge.Review()
 		}
 		users := p.users(cousin, county, nextCounty, city)
 		p.wantHeard(users, cousin, county, nextCounty, city)
@@ -158,6 +159,7 @@ func TestASiteThatNoLongerSharesAGroupGetsNoSpeech(t *testing.T) {
 		m := *p.sites[homeTown].tree.Load() // only the home site knows
 		m.Groups = map[fusion.Number]branch.Definition{shared: {Sharers: branch.Sites{Set: tree.SetOf(homeTown, farTown)}}}
 		p.sites[homeTown].tree.Store(&m)
+		p.sites[homeTown].bridge.Review()
 		time.Sleep(time.Second)
 		p.wantHeard(users, homeTown, farTown)
 		p.wantHeard(users, sibling)
@@ -220,6 +222,7 @@ func TestASiteOnTheWayMayHaveItsLinksAtDifferentNodes(t *testing.T) {
 		p := newProvince(t, 0, homeTown, sibling)
 		s := newSite(t, t.Context(), county) // a new server
 		s.tree.Store(p.sites[county].tree.Load())
+		s.bridge.Review()
 		var nodes [3]*intersite.Bridge
 		nodes[2] = s.bridge
 		for i, name := range []string{"n2", "n3"} {

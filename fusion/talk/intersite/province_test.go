@@ -82,6 +82,7 @@ func (p *province) settle() {
 			m.Groups = map[fusion.Number]branch.Definition{shared: {Sharers: all}, conference: {Sharers: all, Duplex: true}}
 		}
 		s.tree.Store(m)
+		s.bridge.Review()
 	}
 	time.Sleep(5 * time.Second)
 }
