@@ -54,7 +54,8 @@ type Server struct {
 	convertedMaps *dispatch.Uploads // maps that were made here, so that they needn't be read again
 	exports       *quota.Tally      // running exports
 	whipSessions  whipSessions
-	tasks         jobs.Group // requests, WebSockets and the goroutines that they started
+	workers       jobs.Workers // for the deep calls of WebSockets
+	tasks         jobs.Group   // requests, WebSockets and the goroutines that they started
 	machine       *state.Machine
 	mapSlot       chan struct{} // full while a map is being read
 

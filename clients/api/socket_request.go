@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"net/http"
-	"runtime"
 	"strconv"
 	"strings"
 
@@ -47,26 +46,16 @@ func (c *conn) request(ctx context.Context, f clientFrame) error {
 	id := f.ID
 	serve := func() {
 		defer c.server.recoverSocket()
-		growStack()
 		w := &socketReply{header: make(http.Header), status: http.StatusOK}
 		c.server.socketMux.ServeHTTP(w, r)
 		c.requests.Add(-1)
 		c.respond(id, r, w)
 	}
-	if c.requests.Add(1) > maxSocketRequests || !c.server.tasks.Go(serve) {
+	if c.requests.Add(1) > maxSocketRequests || !c.server.tasks.GoOn(&c.server.workers, serve) {
 		c.requests.Add(-1)
 		return errUseHTTP
 	}
 	return nil
-}
-
-// growStack gives a new goroutine at once the stack that a request needs. Growing it in steps, deep in the
-// calls, copies every frame each time.
-//
-//go:noinline
-func growStack() {
-	var frame [16 << 10]byte
-	runtime.KeepAlive(&frame)
 }
 
 func (c *conn) respond(id *int64, r *http.Request, w *socketReply) {

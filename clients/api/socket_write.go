@@ -45,11 +45,18 @@ func (c *conn) write(ctx context.Context) {
 				return
 			}
 		case <-c.events.wake:
-			if !c.putEvents() {
+			if !c.onWorker(c.putEvents) {
 				return
 			}
 		}
 	}
+}
+
+// onWorker keeps the record's deep calls off the writer's stack. Each garbage collection shrinks the stacks of a crowd's
+// idle writers, and each event would grow them again.
+func (c *conn) onWorker(put func() bool) (ok bool) {
+	c.server.workers.Do(func() { ok = put() })
+	return ok
 }
 
 // put writes a message at once. Like the other put methods, it returns false only if the socket is broken.

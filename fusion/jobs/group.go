@@ -27,6 +27,18 @@ func (g *Group) Go(f func()) bool {
 	return true
 }
 
+// GoOn is Go with one of some Workers.
+func (g *Group) GoOn(w *Workers, f func()) bool {
+	if !g.begin() {
+		return false
+	}
+	w.Go(func() {
+		defer g.end()
+		f()
+	})
+	return true
+}
+
 // Do runs f and returns when f is done. After Close it returns false and doesn't run f.
 func (g *Group) Do(f func()) bool {
 	if !g.begin() {
