@@ -7,13 +7,14 @@ package queue
 // number, so earlier releases ignore it.
 const letterFramesTransfer = clockTransfer + 1
 
-func (m *Machine) offerLetterFrames(l *link) {
+func (m *Machine) offerShortForms(l *link) {
 	if m.cfg.LoadLetter != nil {
 		l.queueControl(&frame{kind: stopFrame, transfer: letterFramesTransfer})
+		l.queueControl(&frame{kind: stopFrame, transfer: deflateTransfer})
 	}
 }
 
-// load returns what a transfer carries: a bare letter if the link takes it, or else a bundle.
+// load returns what a transfer carries: a bare letter if the link takes it, or else a bundle, maybe deflated.
 func (m *Machine) load(l *link, e *queuedLetter) (data []byte, bare bool, err error) {
 	room := l.profile.Frame - frameOverhead
 	if l.readsLetterFrames && m.cfg.LoadLetter != nil && e.Author == m.cfg.Self && e.Dest == l.neighbour && e.Size <= room {
@@ -21,7 +22,9 @@ func (m *Machine) load(l *link, e *queuedLetter) (data []byte, bare bool, err er
 			return data, true, err
 		}
 	}
-	data, err = m.cfg.Load(e.Key)
+	if data, err = m.cfg.Load(e.Key); l.readsDeflated {
+		data = deflate(data)
+	}
 	return data, false, err
 }
 

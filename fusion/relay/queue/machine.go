@@ -133,6 +133,7 @@ type link struct {
 	since                time.Time
 	ready                bool      // the neighbour's first frame (Hello) has come, or none is expected
 	readsLetterFrames    bool      // the neighbour has said so
+	readsDeflated        bool      // likewise
 	mute                 bool      // see Mute
 	hasRoom              bool      // it can take a frame
 	fullLevels           int       // how many of the least urgent levels have no room even so
@@ -409,7 +410,7 @@ func (in LinkUp) apply(m *Machine) {
 			hello.partials = append(hello.partials, partialTransfer{p.digest, uint64(len(p.data))})
 		}
 		l.queueControl(&hello)
-		m.offerLetterFrames(l)
+		m.offerShortForms(l)
 	}
 	m.releaseForNewLink(l)
 	m.requeue()

@@ -128,7 +128,7 @@ func TestOnlyANeighbourThatSaysSoGetsLettersWithoutBundles(t *testing.T) {
 		wired := wiredProfile()
 		wired.Frame = 1000
 		back := f.connect(a, b, wired).other
-		for !says && len(back.outbox[0]) < 2 { // its Hello, and the frame that an earlier release doesn't send
+		for !says && len(back.outbox[0]) < 3 { // its Hello, and the frames that an earlier release doesn't send
 			b.handle(queue.Room{Link: back.id})
 		}
 		back.outbox[0] = slices.DeleteFunc(back.outbox[0], func(x queue.Send) bool { return x.Data[0] == stopFrame })

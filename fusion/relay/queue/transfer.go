@@ -292,6 +292,7 @@ func (in Received) apply(m *Machine) {
 		m.handleUnavailable(l, f)
 	case stopFrame:
 		l.readsLetterFrames = l.readsLetterFrames || (f.transfer == letterFramesTransfer && !l.profile.dataOnly())
+		l.readsDeflated = l.readsDeflated || (f.transfer == deflateTransfer && !l.profile.dataOnly())
 		if u := l.findUpload(f.transfer); u != nil {
 			l.removeUpload(u)
 		}
@@ -389,13 +390,14 @@ func (m *Machine) handleData(l *link, f frame) {
 	if len(transfer.data) < transfer.total {
 		return
 	}
-	if digestOf(transfer.data) != transfer.digest {
+	bundle, readable := inflate(transfer.data)
+	if digestOf(transfer.data) != transfer.digest || !readable {
 		delete(l.incoming, f.transfer)
 		l.refuse(f.transfer)
 		return
 	}
 	transfer.complete = true
-	m.emit(Arrived{Link: l.id, Transfer: f.transfer, Neighbour: l.neighbour, Bundle: transfer.data,
+	m.emit(Arrived{Link: l.id, Transfer: f.transfer, Neighbour: l.neighbour, Bundle: bundle,
 		Bare: f.kind == letterFrame})
 	transfer.data = nil
 }
