@@ -1,10 +1,14 @@
 package api
 
 import (
+	"context"
 	"net/http"
 	"strings"
+	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/dispatch"
+	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
@@ -26,9 +30,10 @@ func (s *Server) groupSubject() subject {
 				summary: "The last names of groups and people that are gone, for those who may read all records."},
 			{pattern: "GET /groups/{n}/seats", handler: withNumber(s.listSeats), query: "limit cursor q", canWait: true,
 				summary: "Who is in a group's conversation now."},
-			{pattern: "GET /groups/{n}/members", handler: withNumber(s.listMembers), query: "limit cursor q",
+			{pattern: "GET /groups/{n}/members", handler: withNumber(s.listMembers), query: "limit cursor q numbers",
 				summary: "The members of a group. Use `limit` and `cursor` for pages, and `q` to search names and " +
-					"numbers."},
+					"numbers. In a large group of many sites, this asks far sites for their members' units, and " +
+					"waits up to 2 s for them. With `numbers=1` it doesn't."},
 			{pattern: "PUT /groups/{n}/members/{unit}", handler: withReader(s.putMember), right: identity.AdminObjects,
 				summary: "Add a unit to a group, or change its right to talk there."},
 			{pattern: "DELETE /groups/{n}/members/{unit}", handler: answer(s.deleteMember),
@@ -70,6 +75,7 @@ func (s *Server) putGroup(r *http.Request, read bodyReader[state.Group]) (state.
 }
 
 func (s *Server) listMembers(r *http.Request, n fusion.Number) (page[state.Member], error) {
+	q := query{r: r}
 	members, err := viewAs(s, actorOf(r), func(v *state.View, vis *visibility) ([]state.Member, error) {
 		if !vis.SeesGroup(n) {
 			return nil, fusion.E(fusion.NotFound, "group_unknown", "there is no such group")
@@ -82,7 +88,29 @@ func (s *Server) listMembers(r *http.Request, n fusion.Number) (page[state.Membe
 	if err != nil {
 		return page[state.Member]{}, err
 	}
+	if !q.flag("numbers") {
+		s.fetchNames(r.Context(), actorOf(r), n)
+	}
 	return pageByQuery(r, members, memberRow)
+}
+
+// namesPatience limits the wait for far members' units. Those that come later are events.
+const namesPatience = 2 * time.Second
+
+// fetchNames asks far sites for the units of a group's members. If that fails, people go by their numbers.
+func (s *Server) fetchNames(ctx context.Context, by *dispatch.Actor, group fusion.Number) {
+	ctx, cancel := context.WithTimeout(ctx, namesPatience)
+	defer cancel()
+	if names, _ := getObject(s, (*state.View).NamesOf, group); !names.Ask ||
+		s.commit.Propose(ctx, by, s.deps.NewID(), command.NamesAsk, state.NumberKey{Number: group}) != nil {
+		return
+	}
+	for {
+		names, _ := getObject(s, (*state.View).NamesOf, group)
+		if !names.Lacking || !jobs.Pause(ctx, namesPatience/20) {
+			return
+		}
+	}
 }
 
 // memberOf reads the group and the unit in the path.

@@ -160,6 +160,9 @@ func kindOf(r kv.Source, n fusion.Number) string {
 			return k.kind
 		}
 	}
+	if kv.Any(r, tMembership.Of(n)) { // a far member who is known only by number
+		return "unit"
+	}
 	return ""
 }
 

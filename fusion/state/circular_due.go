@@ -62,7 +62,7 @@ func (c *change) continueTreeWork() {
 	c.continueRepetition()
 	c.continueReturns()
 	c.continueVoiding()
-	c.sendDueMemberBatches()
+	c.sendDueBatches()
 	c.sendEarlyMembers()
 }
 

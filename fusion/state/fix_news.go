@@ -56,6 +56,7 @@ func (c *change) takeFixNews(x FixNews) error {
 		if s.Audience.Has(self) {
 			c.extendTrack(s.Fix)
 			c.saveFix(s.Fix)
+			c.askNameOnMap(s.Fix.Unit)
 		}
 	}
 	for _, w := range x.Watches {

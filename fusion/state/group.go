@@ -32,6 +32,7 @@ func groupSubject() subject {
 			command.MembersMove: onCommand[MembersMove]{
 				run: (*change).moveMembers, since: MoveSince, audit: "member.move",
 			},
+			command.NamesAsk:  onCommand[NumberKey]{run: (*change).askNamesCommand, since: BatchSince},
 			command.PatchSet:  onCommand[Patch]{run: (*change).setPatch, audit: "patch.set"},
 			command.PatchPart: onCommand[IDKey]{run: (*change).partPatch, audit: "patch.part"},
 		},
@@ -49,6 +50,7 @@ func groupSubject() subject {
 				thin: op.State, fromSite: (*change).endGroup, fromHome: (*change).endGroup, vital: true,
 			},
 			op.MembersChanged: onOp[membersOp]{claim: membersOp.claim, fromSite: (*change).takeMembers, vital: true},
+			op.NamesAsked:     onOp[namesAskedOp]{thin: op.Later, fromSite: (*change).takeNamesAsked},
 			op.GroupReturned: onOp[returnedGroupOp]{
 				thin:     op.State,
 				fromSite: (*change).takeReturnedGroup, vital: true,
@@ -56,7 +58,8 @@ func groupSubject() subject {
 			},
 		},
 		again: resenders{
-			"group": resendNumber((*change).groupAgain),
+			"group":        resendNumber((*change).groupAgain),
+			"member_names": resendNumber((*change).namesAskedAgain),
 		},
 		lifetimes: retainBy(currentTime, (*change).dropExpiredGroups, expiredGroups),
 	}
@@ -149,6 +152,7 @@ func (c *change) dropGroup(n fusion.Number) {
 	c.forgetLeftOut(n)
 	c.Delete(kv.Keys(c, emptiedSitesKey(n), noLimit)...)
 	c.dropPositionGroup(n)
+	c.forgetNames(n)
 	c.emitDeleted("group", n.String())
 	c.endConferenceOf(n)
 }
@@ -158,7 +162,10 @@ func (c *change) setMember(m Member) error {
 	if !kv.Has(c, tGroup.Of(m.Group)) || isEnding(c, m.Group) {
 		return missing("group_unknown", "no group %s", m.Group)
 	}
-	if err := c.checkHasNumber(m.Unit); err != nil {
+	if kindOf(c, m.Unit) != "unit" {
+		return missing("unit_unknown", "no unit %s", m.Unit)
+	}
+	if err := checkReachable(m.Unit); err != nil {
 		return err
 	}
 	if err := checkPriority(m.Priority); err != nil {

@@ -111,13 +111,13 @@ func (c *change) assignMember(unit fusion.Number, from, to Group) error {
 
 // checkNewMember refuses a unit that would get nothing of a group, even as its member.
 func checkNewMember(r kv.Source, group, unit fusion.Number) error {
-	u, there := kv.Get[Unit](r, tUnit.Of(unit))
+	u, there := unitOrMember(r, unit)
 	switch {
 	case !there:
 		return missing("unit_unknown", "no unit %s", unit)
 	case u.Revoked:
 		return conflict("member_revoked", "unit %s is revoked", unit)
-	case kv.Has(r, tCopy.Of(unit)) && !sharedBy(r, group, unit.Site()):
+	case isForeignUnit(r, unit) && !sharedBy(r, group, unit.Site()):
 		return conflict("member_elsewhere", "group %s isn't shared with the site of unit %s", group, unit)
 	}
 	return checkReachable(unit)

@@ -76,7 +76,7 @@ func (c *change) defineGroup(x groupOp, o *op.Op, seq uint64) error {
 		return err
 	}
 	self := c.self()
-	before := c.sharers(g.Number)
+	before, hadManySites := c.sharers(g.Number), hasManySites(c, g.Number)
 	if len(x.Sites) > op.MaxAudience {
 		return bad("bad_payload", "a group of %d sites", len(x.Sites))
 	}
@@ -91,10 +91,11 @@ func (c *change) defineGroup(x groupOp, o *op.Op, seq uint64) error {
 	c.tellEnrolments()
 	known := kv.Has(c, tGroup.Of(g.Number))
 	c.defineCopy(g)
-	if revived := c.cancelEnding(g.Number); known && !revived {
-		return nil
+	// Members who wait for their names needn't if the group has many sites now, or if theirs is new to us.
+	mayEndWaits := hasManySites(c, g.Number) && (!hadManySites || c.awaitsUnitsOf(g.Number, without(x.Sites, before...)))
+	if revived := c.cancelEnding(g.Number); !known || revived || mayEndWaits {
+		c.settleMembers(g.Number)
 	}
-	c.settleMembers(g.Number)
 	return nil
 }
 

@@ -23,6 +23,9 @@ type introduction struct {
 // introducedAtOnce keeps the commands for a large group short, since a call for help waits behind each.
 const introducedAtOnce = 100
 
+// introducedInOneOp is smaller than a batch, since sites that can't read one get an op for each unit.
+const introducedInOneOp = 20
+
 func introductionsKey() kv.Key { return tEdit.Named("i") }
 
 // introduceMembers sends our units among a group's members to other sites. Later commands send those that this one
@@ -47,14 +50,20 @@ func (c *change) introduceFrom(group fusion.Number, x introduction) fusion.Numbe
 		}
 		return len(units) <= left
 	})
-	for _, unit := range units {
-		if left--; left < 0 || !c.Roomy() {
-			return unit
+	sites, atOnce := c.needingNames(group, x.Sites), 1
+	if hasManySites(c, group) {
+		atOnce = introducedInOneOp
+	}
+	for some := range slices.Chunk(units, atOnce) {
+		if left -= len(some); left < 0 || !c.Roomy() {
+			return some[0]
 		}
-		for _, s := range x.Anew {
-			c.Delete(toldKey(unit).Site(s))
+		for _, unit := range some {
+			for _, s := range x.Anew {
+				c.Delete(toldKey(unit).Site(s))
+			}
 		}
-		c.tellUnit(unit, uint8(fusion.Priority), x.Sites)
+		c.tellUnits(some, sites)
 	}
 	return 0
 }

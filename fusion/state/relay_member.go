@@ -170,7 +170,11 @@ func (c *change) tellMembers(x membersOp, home fusion.Site) {
 	} else if len(x.Adds) > 0 {
 		c.awaitEcho(x.Group)
 	}
-	c.tellNewMembers(x.Adds, c.sharers(x.Group))
+	var units []fusion.Number
+	for _, a := range x.Adds {
+		units = append(units, a.Unit)
+	}
+	c.tellUnits(units, c.needingNames(x.Group, c.sharers(x.Group)))
 	c.sendMembers(x, sites)
 }
 
@@ -317,7 +321,7 @@ func (c *change) removeTag(group fusion.Number, g goneOp, from stamp) {
 }
 
 // settleMember makes a unit a member, or removes it, according to its additions. A unit that isn't known here
-// yet must wait.
+// yet must wait, except in a group of many sites.
 func (c *change) settleMember(group, unit fusion.Number) {
 	set, _ := kv.Get[memberSet](c, memberSetKey(group, unit))
 	if !kv.Has(c, tGroup.Of(group)) || isEnding(c, group) {
@@ -332,7 +336,7 @@ func (c *change) settleMember(group, unit fusion.Number) {
 		c.dropMember(group, unit)
 		return
 	}
-	if !kv.Has(c, tUnit.Of(unit)) {
+	if !wasMember && !kv.Has(c, tUnit.Of(unit)) && !c.mayLackName(group, unit) {
 		c.Set(memberWaitKey(unit, group), kv.Present)
 		return
 	}
@@ -347,8 +351,12 @@ func (c *change) settleMember(group, unit fusion.Number) {
 	}
 	c.Delete(memberWaitKey(unit, group))
 	c.saveMember(m, wasMember)
-	if !wasMember { // another site may have added one of our units
-		c.tellUnit(unit, uint8(fusion.Priority), c.sharers(group))
+	switch {
+	case wasMember:
+	case unit.Site() == c.self().Number: // another site has added one of our units
+		c.tellUnit(unit, uint8(fusion.Priority), c.needingNames(group, c.sharers(group)))
+	default:
+		c.askNameOfNewMember(group, unit)
 	}
 }
 

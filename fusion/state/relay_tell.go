@@ -217,6 +217,7 @@ func (c *change) relayMessage(m Message) {
 	}
 	c.tellUnit(m.From, uint8(m.Precedence), sites)
 	c.sendMessage(m, sites)
+	c.askNamesFor(m)
 }
 
 func (c *change) sendMessage(m Message, sites []fusion.Site) {
@@ -255,7 +256,7 @@ func (c *change) relayReceipt(m Message, r Receipt) {
 	} else if r.Recipient.Site() != self.Number {
 		return
 	}
-	if home == self.Number || r.State < Delivered {
+	if home == self.Number || r.State < Delivered || c.batchReceipt(m, r, home) {
 		return
 	}
 	c.sendReceipt(m, r, home)
@@ -265,15 +266,22 @@ func (c *change) sendReceipt(m Message, r Receipt, to fusion.Site) {
 	if peers := c.addressees([]fusion.Site{to}); len(peers) == 0 {
 		return
 	}
-	level := max(uint8(m.Precedence), uint8(fusion.Immediate)) // at most immediate: larger is less urgent
-	c.tellUnitTo(r.Recipient, level, to)
+	c.tellUnitTo(r.Recipient, receiptLevel(m), to)
+	about := receiptRef(r)
+	o := op.Op{ID: c.opID(about), Type: op.ReceiptMade, Precedence: receiptLevel(m), Exercise: m.Exercise}
+	letter := ledger.Letter{Op: o, About: about, FastOnly: c.sumSignatures(m, r, to)}
+	c.send(letter, receiptPayload(r), []fusion.Site{to})
+}
+
+// receiptLevel is at most immediate: a larger level is less urgent.
+func receiptLevel(m Message) uint8 { return uint8(max(m.Precedence, fusion.Immediate)) }
+
+func receiptPayload(r Receipt) receiptOp {
 	x := receiptOp{Message: r.Message, Recipient: r.Recipient}
 	for _, s := range r.Steps {
 		x.Steps = append(x.Steps, stepOp(s))
 	}
-	about := receiptRef(r)
-	o := op.Op{ID: c.opID(about), Type: op.ReceiptMade, Precedence: level, Exercise: m.Exercise}
-	c.send(ledger.Letter{Op: o, About: about, FastOnly: c.sumSignatures(m, r, to)}, x, []fusion.Site{to})
+	return x
 }
 
 func receiptRef(r Receipt) string {

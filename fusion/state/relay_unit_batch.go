@@ -1,7 +1,6 @@
 package state
 
 import (
-	"errors"
 	"slices"
 	"strings"
 
@@ -17,27 +16,27 @@ type unitsOp struct {
 	Units []unitOp `cbor:"1,keyasint"`
 }
 
-// tellNewMembers sends our units among some additions to the sites that lack them. Those that a circular serves get
-// them in one op, if they can read it.
-func (c *change) tellNewMembers(adds []addOp, sites []fusion.Site) {
-	if len(adds) > 1 && len(adds) <= maxMemberBatch && c.clusterReached(BatchSince) {
+// tellUnits sends our own among some units to the sites that lack them. Those that a circular serves get them in one
+// op, if they can read it.
+func (c *change) tellUnits(units []fusion.Number, sites []fusion.Site) {
+	if len(units) > 1 && len(units) <= maxBatch && c.clusterReached(BatchSince) {
 		readers := sitesAtVersion(c, tree.SetOf(c.addressees(sites)...), BatchSince)
 		circular, _ := c.splitAudience(op.UnitsDefined, readers.List())
-		c.sendUnits(adds, circular)
+		c.sendUnits(units, circular)
 		sites = slices.DeleteFunc(slices.Clone(sites), circular.Has)
 	}
-	for _, a := range adds {
-		c.tellUnit(a.Unit, uint8(fusion.Priority), sites)
+	for _, n := range units {
+		c.tellUnit(n, uint8(fusion.Priority), sites)
 	}
 }
 
-func (c *change) sendUnits(adds []addOp, sites tree.Set) {
+func (c *change) sendUnits(numbers []fusion.Number, sites tree.Set) {
 	var units []Unit
 	var x unitsOp
 	var to tree.Set
 	about := "units"
-	for _, a := range adds {
-		u, there := kv.Get[Unit](c, tUnit.Of(a.Unit))
+	for _, n := range numbers {
+		u, there := kv.Get[Unit](c, tUnit.Of(n))
 		if !there || u.Number.Site() != c.self().Number {
 			continue
 		}
@@ -62,14 +61,11 @@ func (c *change) defineUnits(x unitsOp, o *op.Op, seq uint64) error {
 	if !c.clusterReached(BatchSince) {
 		return errNeedsUpgrade
 	}
-	if len(x.Units) > maxMemberBatch {
-		return bad("bad_payload", "an op defines at most %d units", maxMemberBatch)
+	if len(x.Units) > maxBatch {
+		return bad("bad_payload", "an op defines at most %d units", maxBatch)
 	}
 	for _, u := range x.Units {
-		err := c.defineUnit(u, o, seq)
-		if refusal, refused := errors.AsType[*fusion.Error](err); refused { // it doesn't hold up the others
-			c.auditRefusedOp(o, refusal)
-		} else if err != nil {
+		if err := c.auditRefusedPart(o, c.defineUnit(u, o, seq)); err != nil {
 			return err
 		}
 	}

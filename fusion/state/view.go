@@ -103,9 +103,15 @@ func (v *View) EachUnit(visit func(Unit)) error {
 	})
 }
 
-// Unit returns a unit.
+// Unit returns a unit. A far site's member whose name hasn't come yet has the number as its name.
 func (v *View) Unit(n fusion.Number) (Unit, error) {
-	return one[Unit](v, tUnit.Of(n), "unit_unknown", "unit")
+	u, err := one[Unit](v, tUnit.Of(n), "unit_unknown", "unit")
+	if fusion.FaultOf(err) == fusion.NotFound {
+		if member, _ := kv.Ask(v.r, func(r kv.Source) Unit { u, _ := unitOrMember(r, n); return u }); member.Number != 0 {
+			return member, nil
+		}
+	}
+	return u, err
 }
 
 // KindOf returns what a number belongs to: "group", "unit", "position", or "" if it is free.

@@ -44,7 +44,7 @@ func (v *View) ReachableUnits(group, after fusion.Number, limit int) (units []Un
 			return !more
 		})
 		for i, u := range list {
-			list[i], _ = kv.Get[Unit](r, tUnit.Of(u.Number))
+			list[i], _ = unitOrMember(r, u.Number)
 		}
 		return list
 	})

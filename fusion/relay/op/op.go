@@ -89,6 +89,8 @@ const (
 	SignaturesSummed Type = 96 // who has signed a message, in place of their receipts
 
 	UnitsDefined Type = 97 // several units of the sender
+	NamesAsked   Type = 98 // a request for the destination's units in a group
+	ReceiptsMade Type = 99 // several receipts for one message
 )
 
 // FastOnly reports whether the ledger marks ops of this type as being for fast links. The list is closed, since all

@@ -39,12 +39,16 @@ type batch struct {
 	urgent     bool      // propose without waiting for the interval
 	inFlight   []arrival // the letters of the proposal that is under way
 	proposedAt time.Time // when the last one was made
+	notBefore  time.Time // see ackPatience
 	limit      int       // letters in the next proposal, after one that was too large for the record; 0: no limit
 }
 
 const (
 	batchOctets   = 256 << 10   // a batch of this size is proposed at once
 	batchInterval = time.Second // time between proposals for one neighbour
+	// ackPatience is how long an acknowledgement waits for the answer that often follows it, so that both take one
+	// write to the disk.
+	ackPatience = 100 * time.Millisecond
 	// foreignBatchInterval is the same for a foreign node. One of them, HDTN, stops reading while a few of
 	// its bundles have no answer.
 	foreignBatchInterval = 100 * time.Millisecond
@@ -152,6 +156,9 @@ func (q *Letters) takeFileMessage(x arrival, b *bundle.Bundle) {
 }
 
 func (b *batch) add(x arrival) {
+	if _, isAck := x.content.(*op.Ack); isAck && len(b.letters) == 0 {
+		b.notBefore = x.arrivedAt.Add(ackPatience)
+	}
 	b.letters = append(b.letters, x)
 	b.octets += len(x.letter.Data)
 	if c, ok := x.content.(*op.Op); ok && c.Level() <= fusion.Immediate { // immediate or more urgent
@@ -416,16 +423,20 @@ func (q *Letters) Next(now time.Time) (p *Proposal, wake time.Time) {
 			interval = foreignBatchInterval
 		}
 		full := b.octets >= batchOctets || len(b.letters) >= state.MaxLetters
-		if due := b.proposedAt.Add(interval); !b.urgent && !full && now.Before(due) {
+		due := b.proposedAt.Add(interval)
+		if due.Before(b.notBefore) {
+			due = b.notBefore
+		}
+		if !b.urgent && !full && now.Before(due) {
 			wakeBy(due)
 			continue
 		}
 		return b.propose(s, now), time.Time{}
 	}
-	if due := time.UnixMilli(int64(q.membersDue)); q.membersDue != 0 && now.Before(due) {
+	if due := time.UnixMilli(int64(q.batchesDue)); q.batchesDue != 0 && now.Before(due) {
 		wakeBy(due)
-	} else if q.membersDue != 0 {
-		q.unblocked, q.membersDue = true, 0
+	} else if q.batchesDue != 0 {
+		q.unblocked, q.batchesDue = true, 0
 	}
 	if q.unblocked && !q.continuing && !now.Before(q.continueAt) { // an empty batch makes the record go on
 		q.unblocked, q.continuing = false, true

@@ -66,7 +66,7 @@ type Letters struct {
 	awaitingRemoval   map[ledger.TransitKey]bool // such transits, until the record has removed them
 	removalProposedAt time.Time                  // when the record was last asked to forget some
 	unblocked         bool                       // the record has ops that waited for others and can be applied now
-	membersDue        state.Millis               // from then on the record has gathered members to send; 0: it has none
+	batchesDue        state.Millis               // from then on the record has a batch of members or receipts to send; 0: it has none
 	continuing        bool                       // a proposal for that is under way
 	continueAt        time.Time                  // the earliest time for the next, after one has failed
 	rejected          map[string]uint64          // refused bundles, by reason
@@ -229,11 +229,11 @@ func (q *Letters) read(v *state.View) ([]Input, error) {
 	left, leftErr := v.Unblocked()
 	due, dueErr := v.CircularsDue(state.MillisOf(q.now))
 	answersDue, answersErr := v.LookupsDue(state.MillisOf(q.now))
-	membersDue, membersErr := v.NewMembersDue(state.MillisOf(q.now))
-	if err := errors.Join(routesErr, movesErr, leftErr, dueErr, answersErr, membersErr); err != nil {
+	batchesDue, batchesErr := v.BatchesDue(state.MillisOf(q.now))
+	if err := errors.Join(routesErr, movesErr, leftErr, dueErr, answersErr, batchesErr); err != nil {
 		return inputs, err
 	}
-	q.unblocked, q.membersDue = left || due || answersDue, membersDue
+	q.unblocked, q.batchesDue = left || due || answersDue, batchesDue
 	for _, p := range peers {
 		if isCutOut(p) {
 			continue

@@ -59,6 +59,7 @@ const (
 
 	MembersMove Type = 540 // state.MembersMove
 	EmblemSet   Type = 541 // state.Emblem
+	NamesAsk    Type = 542 // state.NumberKey: a group, of whose members far sites are to send the names
 
 	TreeState Type = 550 // state.TreeStatements
 	ReachSet  Type = 551 // state.Reach

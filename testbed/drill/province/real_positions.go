@@ -80,13 +80,34 @@ func (t *realTree) addPhones(ctx context.Context) ([]state.Fix, error) {
 		}
 	}
 	t.d.Figure("members_known_s", time.Since(began).Seconds())
-	return phones, t.settle(ctx)
+	return phones, errors.Join(t.measureNames(ctx, phones), t.settle(ctx))
 }
 
+// measureNames lets a township open the list of members, which must bring it all their names.
+func (t *realTree) measureNames(ctx context.Context, phones []state.Fix) error {
+	admin, began := t.nodes[t.townships[0]].Admin(), time.Now()
+	if _, err := harness.FirstPage[state.Member](ctx, admin, "/groups/"+patrol.String()+"/members"); err != nil {
+		return err
+	}
+	err := awaitEvery(ctx, often, "the members' names", func() (bool, error) {
+		units, err := harness.FirstPage[state.Unit](ctx, admin, "/units")
+		named := make(map[fusion.Number]bool)
+		for _, u := range units {
+			named[u.Number] = true
+		}
+		return !slices.ContainsFunc(phones, func(f state.Fix) bool { return !named[f.Unit] }), err
+	})
+	t.d.Figure("members_named_s", time.Since(began).Seconds())
+	return err
+}
+
+// often is the pause between looks at a list of members. The drill waits once for each site, so the pauses add up.
+const often = 50 * time.Millisecond
+
 func (t *realTree) awaitMembers(ctx context.Context, at fusion.Site, count int) error {
-	const often = 50 * time.Millisecond // it waits once for each site, so the pauses add up
+	path := "/groups/" + patrol.String() + "/members?numbers=1" // as a desk's count of members
 	return awaitEvery(ctx, often, fmt.Sprint(count, " members at site ", at), func() (bool, error) {
-		members, err := harness.FirstPage[state.Member](ctx, t.nodes[at].Admin(), "/groups/"+patrol.String()+"/members")
+		members, err := harness.FirstPage[state.Member](ctx, t.nodes[at].Admin(), path)
 		return len(members) == count, err
 	})
 }

@@ -15,7 +15,7 @@ const box = ref<HTMLElement>()
 const observer = new IntersectionObserver((entries) => {
   if (entries.some((e) => e.isIntersecting)) {
     observer.disconnect()
-    void record.needMembers(props.group)
+    void record.needMembers(props.group, 'numbers')
   }
 })
 onMounted(() => observer.observe(box.value!))

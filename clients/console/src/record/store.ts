@@ -231,15 +231,19 @@ export const useRecord = defineStore('record', () => {
     for (const o of e.overlays) overlays.set(o.group, o)
     for (const r of e.requests) requests.set(`${r.group}/${r.site}`, r)
   }
-  async function loadMembers(group: Num): Promise<void> {
-    await loadList<Member>(`/groups/${group}/members`, (m) => members.set(`${m.group}/${m.unit}`, m))
+  /** A count needs only numbers, which spares far sites from sending their people's names. */
+  type MemberDetail = 'names' | 'numbers'
+  async function loadMembers(group: Num, detail: MemberDetail = 'names'): Promise<void> {
+    const path = `/groups/${group}/members${detail === 'numbers' ? '?numbers=1' : ''}`
+    await loadList<Member>(path, (m) => members.set(`${m.group}/${m.unit}`, m))
   }
-  const groupsWithMembers = new Set<Num>()
+  const groupsWithMembers = new Map<Num, MemberDetail>()
   /** Loads a group's members once. Later changes arrive as events. */
-  async function needMembers(group: Num): Promise<void> {
-    if (groupsWithMembers.has(group)) return
-    groupsWithMembers.add(group)
-    try { await loadMembers(group) } catch { groupsWithMembers.delete(group) }
+  async function needMembers(group: Num, detail: MemberDetail = 'names'): Promise<void> {
+    const loaded = groupsWithMembers.get(group)
+    if (loaded === 'names' || loaded === detail) return
+    groupsWithMembers.set(group, detail)
+    try { await loadMembers(group, detail) } catch { groupsWithMembers.delete(group) }
   }
   /** Reads a list page by page, newest first, up to max, with the receipts and carriages of its items. */
   async function readPages<T>(path: string, q: Parameters<typeof query>[0], max: number, keep: (v: T) => void): Promise<T[]> {
