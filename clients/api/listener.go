@@ -47,7 +47,7 @@ func (l *listener) Accept() (net.Conn, error) {
 		if fromProxy {
 			c = proxyproto.NewConn(c, proxyproto.WithPolicy(proxyproto.USE), proxyproto.SetReadHeaderTimeout(headerWait))
 		}
-		return &countedConn{Conn: c, leave: leave}, nil
+		return &countedConn{Conn: c, leave: leave, cork: cork{to: c}}, nil
 	}
 }
 
@@ -63,6 +63,7 @@ type countedConn struct {
 	ofPhone     atomic.Bool
 	idleInCrowd atomic.Bool
 	turn        atomic.Pointer[func()] // ends the turn of its TLS handshake
+	cork        cork                   // takes all writes
 	begun       bool                   // the first octet has been read
 	plain       string                 // what has been read, if it isn't TLS
 }
@@ -142,6 +143,14 @@ func (c *countedConn) SetReadDeadline(t time.Time) error {
 		t = time.Now().Add(crowdIdleWait)
 	}
 	return c.Conn.SetReadDeadline(t)
+}
+
+// corkOf returns nil for a connection that didn't come through Serve.
+func corkOf(c net.Conn) *cork {
+	if counted, is := belowTLS(c).(*countedConn); is {
+		return &counted.cork
+	}
+	return nil
 }
 
 func belowTLS(c net.Conn) net.Conn {

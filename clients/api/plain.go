@@ -42,7 +42,7 @@ func (c *countedConn) Write(p []byte) (int, error) {
 			return len(p), err
 		}
 	}
-	return c.Conn.Write(p)
+	return c.cork.Write(p)
 }
 
 // httpsURL gives the HTTPS address for a plain request, or "" if that can't be told.

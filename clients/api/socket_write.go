@@ -19,12 +19,10 @@ func (c *conn) write(ctx context.Context) {
 	defer c.stop()
 	retry := time.NewTimer(time.Hour) // putLive sets it when some live state has to wait
 	defer retry.Stop()
-	for {
+	for ok := true; ok; {
 		select { // the queue comes first
 		case data := <-c.out:
-			if !c.put(*data) {
-				return
-			}
+			ok = c.putReady(data, retry)
 			continue
 		default:
 		}
@@ -33,23 +31,48 @@ func (c *conn) write(ctx context.Context) {
 			c.flushAndBye()
 			return
 		case data := <-c.out:
-			if !c.put(*data) {
-				return
-			}
+			ok = c.putReady(data, retry)
 		case <-c.live.wake:
-			if !c.putLive(retry) {
-				return
-			}
+			ok = c.corked(func() bool { return c.putLive(retry) })
 		case <-retry.C:
-			if !c.putLive(retry) {
-				return
-			}
+			ok = c.corked(func() bool { return c.putLive(retry) })
 		case <-c.events.wake:
-			if !c.onWorker(c.putEvents) {
-				return
-			}
+			ok = c.onWorker(c.putEvents)
 		}
 	}
+}
+
+// putReady sends a queued message together with those behind it, and with the live state that has changed.
+func (c *conn) putReady(first *[]byte, retry *time.Timer) bool {
+	if len(c.out)+len(c.live.wake) == 0 {
+		return c.put(*first)
+	}
+	return c.corked(func() bool {
+		ok := c.put(*first)
+		for ok && len(c.out) > 0 {
+			ok = c.put(*<-c.out)
+		}
+		select {
+		case <-c.live.wake:
+			return ok && c.putLive(retry)
+		default:
+			return ok
+		}
+	})
+}
+
+// corked makes one write of what put sends.
+func (c *conn) corked(put func() bool) bool {
+	below := corkOf(c.ws.NetConn())
+	below.hold()
+	ok := put()
+	c.writeMu.Lock()
+	defer c.writeMu.Unlock()
+	if below.release() != nil {
+		c.socket.abort()
+		return false
+	}
+	return ok
 }
 
 // onWorker keeps the record's deep calls off the writer's stack. Each garbage collection shrinks the stacks of a crowd's
