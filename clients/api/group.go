@@ -1,14 +1,10 @@
 package api
 
 import (
-	"context"
 	"net/http"
 	"strings"
-	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/dispatch"
-	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
@@ -32,7 +28,7 @@ func (s *Server) groupSubject() subject {
 				summary: "Who is in a group's conversation now."},
 			{pattern: "GET /groups/{n}/members", handler: withNumber(s.listMembers), query: "limit cursor q numbers",
 				summary: "The members of a group. Use `limit` and `cursor` for pages, and `q` to search names and " +
-					"numbers. In a large group of many sites, this asks far sites for their members' units, and " +
+					"numbers. In a large group of many sites, this asks far sites for their members' names, and " +
 					"waits up to 2 s for them. With `numbers=1` it doesn't."},
 			{pattern: "PUT /groups/{n}/members/{unit}", handler: withReader(s.putMember), right: identity.AdminObjects,
 				summary: "Add a unit to a group, or change its right to talk there."},
@@ -89,28 +85,18 @@ func (s *Server) listMembers(r *http.Request, n fusion.Number) (page[state.Membe
 		return page[state.Member]{}, err
 	}
 	if !q.flag("numbers") {
-		s.fetchNames(r.Context(), actorOf(r), n)
+		s.fetchNames(r, n)
 	}
-	return pageByQuery(r, members, memberRow)
-}
-
-// namesPatience limits the wait for far members' units. Those that come later are events.
-const namesPatience = 2 * time.Second
-
-// fetchNames asks far sites for the units of a group's members. If that fails, people go by their numbers.
-func (s *Server) fetchNames(ctx context.Context, by *dispatch.Actor, group fusion.Number) {
-	ctx, cancel := context.WithTimeout(ctx, namesPatience)
-	defer cancel()
-	if names, _ := getObject(s, (*state.View).NamesOf, group); !names.Ask ||
-		s.commit.Propose(ctx, by, s.deps.NewID(), command.NamesAsk, state.NumberKey{Number: group}) != nil {
-		return
-	}
-	for {
-		names, _ := getObject(s, (*state.View).NamesOf, group)
-		if !names.Lacking || !jobs.Pause(ctx, namesPatience/20) {
-			return
-		}
-	}
+	return view(s, func(v *state.View) (page[state.Member], error) {
+		searches := q.text("q") != ""
+		return pageByQuery(r, members, func(m state.Member) entry {
+			if !searches {
+				return numbered(m.Unit)
+			}
+			u, _ := v.Unit(m.Unit)
+			return numbered(m.Unit, u.Name)
+		})
+	})
 }
 
 // memberOf reads the group and the unit in the path.

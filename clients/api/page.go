@@ -24,7 +24,6 @@ func numbered(n fusion.Number, words ...string) entry {
 func groupRow(g state.Group) entry         { return numbered(g.Number, g.Name) }
 func unitRow(u state.Unit) entry           { return numbered(u.Number, u.Name, u.Org) }
 func extensionRow(e state.Extension) entry { return numbered(e.Unit, e.Username) }
-func memberRow(m state.Member) entry       { return numbered(m.Unit) }
 func fixRow(f state.Fix) entry             { return numbered(f.Unit) }
 func userRow(u state.User) entry           { return entry{u.Name, u.Name + " " + u.Unit.String()} }
 func personRow(p wire.Person) entry        { return entry{p.User, p.User + " " + p.Unit.String()} }

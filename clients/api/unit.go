@@ -18,8 +18,9 @@ func (s *Server) unitSubject() subject {
 	return subject{
 		routes: []route{
 			{pattern: "GET /units", handler: answer(s.listUnits).through(s.wholeOrPage),
-				query:   "limit cursor q",
-				summary: "All units. Use `limit` and `cursor` for pages, and `q` to search names and numbers."},
+				query: "limit cursor q",
+				summary: "All units. Use `limit` and `cursor` for pages, and `q` to search names and numbers. A far " +
+					"site's member of a large group has its number as its name, until a search has fetched that."},
 			{pattern: "GET /units/{n}", handler: withNumber(s.getUnit),
 				summary: "One unit, with the `revision` that a change needs."},
 			{pattern: "PUT /units/{n}", handler: withReader(s.putUnit), right: identity.AdminObjects, query: "instead",
@@ -51,6 +52,9 @@ func (s *Server) unitSubject() subject {
 }
 
 func (s *Server) listUnits(r *http.Request) (page[state.Unit], error) {
+	if r.URL.Query().Get("q") != "" {
+		s.fetchAllNames(r)
+	}
 	units, err := viewAs(s, actorOf(r), func(v *state.View, vis *visibility) ([]state.Unit, error) { return visibleUnits(vis, v) })
 	if err != nil {
 		return page[state.Unit]{}, err

@@ -30,7 +30,7 @@ func (u *unitListCache) get(s *Server) (body, gzipped []byte, err error) {
 		if err != nil || (u.built && s.hub.sameUnits(u.seq, lastEvent)) { // the cache stays while no unit has changed
 			return err
 		}
-		units, err := v.Units()
+		units, err := v.UnitsWithUnnamed()
 		if err != nil {
 			return err
 		}

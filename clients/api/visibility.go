@@ -23,7 +23,7 @@ func seesUnit(vis *visibility, v *state.View, u state.Unit) (bool, error) {
 // visibleUnits lists all units, or a self-named caller's teammates and the dispatchers.
 func visibleUnits(vis *visibility, v *state.View) ([]state.Unit, error) {
 	if !vis.Unit.SelfNamed {
-		return v.Units()
+		return v.UnitsWithUnnamed()
 	}
 	known := []fusion.Number{vis.Unit.Number}
 	users, err := v.Users()

@@ -192,6 +192,9 @@ func (c *change) saveMember(m Member, existed bool) {
 		c.Set(tMembership.Of(m.Unit).Number(m.Group), kv.Present)
 	}
 	c.Save(memberKey(m.Group, m.Unit), m)
+	if !existed && !kv.Has(c, tUnit.Of(m.Unit)) {
+		c.emit("unit", m.Unit.String(), unnamedUnit(m.Unit))
+	}
 	if !existed {
 		c.tellTerminalJoined(m.Group, m.Unit)
 	}
@@ -230,6 +233,9 @@ func (c *change) dropMember(group, unit fusion.Number) {
 	c.Delete(tMembership.Of(unit).Number(group))
 	c.tellTerminalLeft(group, unit)
 	c.emitDeleted("member", memberName(group, unit))
+	if unit.Site() != c.self().Number && kindOf(c, unit) == "" { // it was unnamed, and this was its last group
+		c.emitDeleted("unit", unit.String())
+	}
 }
 
 // setPatch makes a patch, or changes its groups. A group is in at most one patch, so there can be no loops.

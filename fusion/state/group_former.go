@@ -69,7 +69,7 @@ func (c *change) noteFormerMember(group, unit fusion.Number) {
 	if !there || c.at()-urgent.LastAt >= followsLeaverFor || kv.Has(c, tConferenceOf.Of(group)) {
 		return
 	}
-	u, _ := unitOrMember(c, unit)
+	u, _ := unitOrUnnamed(c, unit)
 	if u.Revoked || !c.Roomy() { // the removal itself must not fail for its size
 		return
 	}

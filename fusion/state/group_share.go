@@ -94,7 +94,7 @@ func sharersOf(r kv.Source, group fusion.Number) []fusion.Site {
 
 // checkOwnNumber refuses a change of another site's definition, which only its home site may change.
 func (c *change) checkOwnNumber(n fusion.Number) error {
-	if kv.Has(c, tCopy.Of(n)) {
+	if kv.Has(c, tCopy.Of(n)) || isUnnamed(c, n) {
 		return fusion.E(fusion.NotAllowed, "foreign_definition", "number %s belongs to site %d, which alone changes it", n, n.Site())
 	}
 	return nil

@@ -111,7 +111,7 @@ func (c *change) assignMember(unit fusion.Number, from, to Group) error {
 
 // checkNewMember refuses a unit that would get nothing of a group, even as its member.
 func checkNewMember(r kv.Source, group, unit fusion.Number) error {
-	u, there := unitOrMember(r, unit)
+	u, there := unitOrUnnamed(r, unit)
 	switch {
 	case !there:
 		return missing("unit_unknown", "no unit %s", unit)

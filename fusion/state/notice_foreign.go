@@ -33,7 +33,7 @@ func (v *View) ForeignMembers(n Notice) (foreign []Unit, _ error) {
 	slices.Sort(members)
 	return kv.Ask(v.r, func(r kv.Source) []Unit {
 		for _, number := range slices.Compact(members) {
-			if u, _ := unitOrMember(r, number); isForeignUnit(r, number) && !u.Revoked {
+			if u, _ := unitOrUnnamed(r, number); isForeignUnit(r, number) && !u.Revoked {
 				foreign = append(foreign, u)
 			}
 		}

@@ -75,7 +75,7 @@ func (c *change) toBeTold(r RollCall) []fusion.Number {
 	var ours, others []fusion.Number
 	for _, e := range entries {
 		n := currentNumber(c, e.Unit)
-		u, known := unitOrMember(c, n)
+		u, known := unitOrUnnamed(c, n)
 		isMember := func(group fusion.Number) bool { return kv.Has(c, memberKey(group, n)) }
 		switch {
 		case !known || u.Revoked || n.InBook() || e.Net != "" || slices.ContainsFunc(groups, isMember):

@@ -50,7 +50,7 @@ func (c *change) introduceFrom(group fusion.Number, x introduction) fusion.Numbe
 		}
 		return len(units) <= left
 	})
-	sites, atOnce := c.needingNames(group, x.Sites), 1
+	atOnce := 1
 	if hasManySites(c, group) {
 		atOnce = introducedInOneOp
 	}
@@ -63,7 +63,7 @@ func (c *change) introduceFrom(group fusion.Number, x introduction) fusion.Numbe
 				c.Delete(toldKey(unit).Site(s))
 			}
 		}
-		c.tellUnits(some, sites)
+		c.tellMemberUnits(group, some, x.Sites)
 	}
 	return 0
 }

@@ -174,7 +174,7 @@ func (c *change) tellMembers(x membersOp, home fusion.Site) {
 	for _, a := range x.Adds {
 		units = append(units, a.Unit)
 	}
-	c.tellUnits(units, c.needingNames(x.Group, c.sharers(x.Group)))
+	c.tellMemberUnits(x.Group, units, c.sharers(x.Group))
 	c.sendMembers(x, sites)
 }
 
@@ -354,7 +354,7 @@ func (c *change) settleMember(group, unit fusion.Number) {
 	switch {
 	case wasMember:
 	case unit.Site() == c.self().Number: // another site has added one of our units
-		c.tellUnit(unit, uint8(fusion.Priority), c.needingNames(group, c.sharers(group)))
+		c.tellMemberUnits(group, []fusion.Number{unit}, c.sharers(group))
 	default:
 		c.askNameOfNewMember(group, unit)
 	}

@@ -56,6 +56,31 @@ func (c *change) needingNames(group fusion.Number, sites []fusion.Site) []fusion
 	})
 }
 
+// tellMemberUnits sends our units among a group's members to those of some sites that need them. All need to know who
+// is revoked, or their orders would wait for that person.
+func (c *change) tellMemberUnits(group fusion.Number, units []fusion.Number, sites []fusion.Site) {
+	needing := c.needingNames(group, sites)
+	c.tellUnits(units, needing)
+	if len(needing) == len(sites) {
+		return
+	}
+	for _, n := range units {
+		if u, _ := kv.Get[Unit](c, tUnit.Of(n)); u.Revoked {
+			c.tellUnit(n, uint8(fusion.Priority), without(sites, needing...))
+		}
+	}
+}
+
+// sitesListing returns the sites that may know one of our units only by number.
+func (c *change) sitesListing(unit fusion.Number) (sites []fusion.Site) {
+	for _, k := range kv.Keys(c, tMembership.Of(unit), noLimit) {
+		if hasManySites(c, k.LastNumber()) {
+			sites = append(sites, c.sharers(k.LastNumber())...)
+		}
+	}
+	return sites
+}
+
 // mayLackName reports whether a unit can be a member here before its definition has come.
 func (c *change) mayLackName(group, unit fusion.Number) bool {
 	return unit.Site() != c.self().Number && c.sharedWith(group, unit.Site()) && hasManySites(c, group)
@@ -67,19 +92,6 @@ func (c *change) awaitsUnitsOf(group fusion.Number, sites []fusion.Site) bool {
 	return !added.Empty() && slices.ContainsFunc(kv.Keys(c, memberSetsKey(group), noLimit), func(k kv.Key) bool {
 		return added.Has(k.LastNumber().Site())
 	})
-}
-
-// unitOrMember returns a unit, or a stand-in for a member who is known here only by number.
-func unitOrMember(r kv.Source, n fusion.Number) (Unit, bool) {
-	if u, known := kv.Get[Unit](r, tUnit.Of(n)); known || !kv.Any(r, tMembership.Of(n)) {
-		return u, known
-	}
-	return Unit{Number: n, Name: n.String(), Kind: PersonUnit}, true
-}
-
-// isForeignUnit reports whether a unit or a member belongs to another site.
-func isForeignUnit(r kv.Source, n fusion.Number) bool {
-	return kv.Has(r, tCopy.Of(n)) || !kv.Has(r, tUnit.Of(n))
 }
 
 // sitesOwingNames returns the sites of the members who are known here only by number.
@@ -101,13 +113,25 @@ type Names struct {
 // NamesOf returns what this site lacks of the names of a group's members.
 func (v *View) NamesOf(group fusion.Number) (Names, error) {
 	return kv.Ask(v.r, func(r kv.Source) Names {
-		if !hasManySites(r, group) && !hasManyMembers(r, group) {
+		if clusterVersion(r) < BatchSince || !kv.Has(r, tCopy.Of(group)) { // its home gets all names
 			return Names{}
 		}
 		asked, wanted := kv.Get[namesAsked](r, namesAskedKey(group))
 		owing := sitesOwingNames(r, group)
 		return Names{Lacking: !owing.Empty(),
 			Ask: !owing.Minus(asked.Sites).Empty() || (!wanted && hasManySites(r, group))}
+	})
+}
+
+// GroupsLackingNames lists the groups that have members who are known here only by number.
+func (v *View) GroupsLackingNames() ([]fusion.Number, error) {
+	return kv.Ask(v.r, func(r kv.Source) (groups []fusion.Number) {
+		for _, k := range kv.Keys(r, tGroup.Key(), noLimit) {
+			if n := k.LastNumber(); kv.Has(r, tCopy.Of(n)) && !sitesOwingNames(r, n).Empty() {
+				groups = append(groups, n)
+			}
+		}
+		return groups
 	})
 }
 

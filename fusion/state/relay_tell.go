@@ -186,6 +186,7 @@ func (c *change) retellUnit(u Unit) {
 	level := fusion.Priority
 	if u.Revoked {
 		level = fusion.FlashOverride
+		sites = slices.Compact(slices.Sorted(slices.Values(append(sites, c.sitesListing(u.Number)...))))
 	}
 	c.sendUnit(u, uint8(level), sites)
 }

@@ -82,7 +82,7 @@ func (r RollCall) unlistedNow(s kv.Source) (units []fusion.Number) {
 	}
 	for _, group := range m.To {
 		for _, k := range kv.Keys(s, tMember.Of(group), noLimit) {
-			if u, _ := unitOrMember(s, k.LastNumber()); !u.Revoked {
+			if u, _ := unitOrUnnamed(s, k.LastNumber()); !u.Revoked {
 				add(u.Number)
 			}
 		}

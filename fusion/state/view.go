@@ -107,8 +107,8 @@ func (v *View) EachUnit(visit func(Unit)) error {
 func (v *View) Unit(n fusion.Number) (Unit, error) {
 	u, err := one[Unit](v, tUnit.Of(n), "unit_unknown", "unit")
 	if fusion.FaultOf(err) == fusion.NotFound {
-		if member, _ := kv.Ask(v.r, func(r kv.Source) Unit { u, _ := unitOrMember(r, n); return u }); member.Number != 0 {
-			return member, nil
+		if unnamed, _ := kv.Ask(v.r, func(r kv.Source) bool { return isUnnamed(r, n) }); unnamed {
+			return unnamedUnit(n), nil
 		}
 	}
 	return u, err

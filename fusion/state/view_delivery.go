@@ -44,7 +44,7 @@ func (v *View) ReachableUnits(group, after fusion.Number, limit int) (units []Un
 			return !more
 		})
 		for i, u := range list {
-			list[i], _ = unitOrMember(r, u.Number)
+			list[i], _ = unitOrUnnamed(r, u.Number)
 		}
 		return list
 	})

@@ -49,6 +49,9 @@ func TestFarSitesKnowALargeGroupsMembersByNumberUntilTheyAsk(t *testing.T) {
 	p.wantMembers(everybody, append(members, people...)...)
 	p.wantNamed(people[49], p.nearTownship()...)
 	far := p.Sites[farTownship]
+	if all, _ := far.State().UnitsWithUnnamed(); len(all) != 1+len(members)+len(people) {
+		t.Errorf("%d units are listed", len(all))
+	}
 	if names, _ := far.State().NamesOf(everybody); !names.Lacking || !names.Ask {
 		t.Errorf("before asking: %+v", names)
 	}
@@ -100,6 +103,28 @@ func TestAMemberWhoIsKnownByNumberCanBeWrittenToChangedAndRemoved(t *testing.T) 
 	far.Do(command.MemberDelete, state.Member{Group: everybody, Unit: person})
 	p.run(5 * time.Second)
 	p.wantMembers(everybody, members...)
+}
+
+func TestOnlyItsOwnSiteRevokesAnUnnamedMemberAndAllSitesLearnOfIt(t *testing.T) {
+	p, _ := crowdedProvince(t)
+	person := p.enrol(everybody, township, 101)
+	p.run(5 * time.Second)
+	for _, at := range []fusion.Site{farTownship, township} {
+		u, _ := p.Sites[at].State().Unit(person)
+		u.Revoked = true
+		if _, err := p.Sites[at].Try(command.UnitSet, u); (fusion.ReasonOf(err) == "foreign_definition") != (at != township) {
+			t.Errorf("at site %d: %v", at, err)
+		}
+	}
+	revokedBefore := state.Unit{Number: person + 1, Name: "已离队", Kind: state.PersonUnit, Revoked: true}
+	p.Sites[township].Do(command.UnitSet, revokedBefore)
+	p.Sites[township].Do(command.MemberSet, state.Member{Group: everybody, Unit: revokedBefore.Number})
+	p.run(5 * time.Second)
+	for _, n := range []fusion.Number{person, revokedBefore.Number} {
+		if u, err := p.Sites[farTownship].State().Unit(n); err != nil || !u.Revoked {
+			t.Errorf("%+v, %v", u, err)
+		}
+	}
 }
 
 func TestARestoredSiteStillSendsNamesToThoseWhoHaveAsked(t *testing.T) {

@@ -93,7 +93,7 @@ func (t *realTree) measureNames(ctx context.Context, phones []state.Fix) error {
 		units, err := harness.FirstPage[state.Unit](ctx, admin, "/units")
 		named := make(map[fusion.Number]bool)
 		for _, u := range units {
-			named[u.Number] = true
+			named[u.Number] = u.Name != u.Number.String()
 		}
 		return !slices.ContainsFunc(phones, func(f state.Fix) bool { return !named[f.Unit] }), err
 	})

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed, onUnmounted, ref } from 'vue'
+import { computed, onUnmounted, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import GroupOptions from '../groups/GroupOptions.vue'
 import { exactly, search } from '../record/find'
@@ -26,6 +26,8 @@ const group = ref<Num>(0)
 const halfDuplex = ref(false)
 // The checkbox that marks a call as real during an exercise must not stay ticked once it is out of sight.
 onUnmounted(() => { calls.nextIsReal = false })
+
+watch(text, record.needNames)
 
 /** An emergency number wins over a person here with the same digits. */
 const emergency = computed(() => emergencyNumber(text.value, session.site?.emergency))

@@ -1,11 +1,13 @@
 <script setup lang="ts">
-import { ref } from 'vue'
+import { ref, watch } from 'vue'
 import GroupList from '../groups/GroupList.vue'
 import OrgTree from '../people/OrgTree.vue'
+import { useRecord } from '../record/store'
 
 /** The talk groups and the organisation, as two tabs. */
 const tabs = { groups: 'groups.title', people: 'people.tree' }
 const tab = ref<keyof typeof tabs>('groups')
+watch(tab, useRecord().needNames)
 /** People are dragged into groups. The timer is for Chromium, which cancels a drag whose source is hidden at once. */
 const showGroups = () => setTimeout(() => { tab.value = 'groups' })
 </script>

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed, ref } from 'vue'
+import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { emergencyName, emergencyNumber } from '../calls/emergency'
 import { useFolders } from '../groups/folders'
@@ -28,6 +28,7 @@ const record = useRecord()
 const session = useSession()
 const folders = useFolders()
 const text = ref('')
+watch(text, record.needNames)
 
 const units = computed(() => (props.book ? record.everybody : record.unitList))
 const candidates = computed(() => [

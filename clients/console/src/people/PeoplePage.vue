@@ -12,9 +12,11 @@ import ReachButtons from './ReachButtons.vue'
 import StateOf from './StateOf.vue'
 import { usePeople } from './store'
 import InviteDialog from '../phone/invite/InviteDialog.vue'
+import { useRecord } from '../record/store'
 
 const people = usePeople()
 const session = useSession()
+onMounted(useRecord().needNames)
 const text = ref('')
 const branch = ref('')
 const onlineOnly = ref(false)

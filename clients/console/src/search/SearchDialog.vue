@@ -7,6 +7,7 @@ import { foundResult, offerLookup } from '../lookup/results'
 import type { Name } from '../map/drawing'
 import { useMap } from '../map/store'
 import { usePeople } from '../people/store'
+import { useRecord } from '../record/store'
 import { useSites } from '../sites/store'
 import { offerFocus } from '../ui/focus'
 import Icon from '../ui/Icon.vue'
@@ -24,6 +25,7 @@ const landmarks = shallowRef<Name[]>([])
 const below = useLookup()
 const { asked, progress, failed } = below
 onMounted(() => { offerFocus(field.value); void usePeople().load().catch(() => undefined); void useSites().load() })
+onMounted(useRecord().needNames)
 watch(text, async (typed) => {
   current.value = 0
   below.forget()
