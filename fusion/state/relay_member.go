@@ -336,7 +336,7 @@ func (c *change) settleMember(group, unit fusion.Number) {
 		c.dropMember(group, unit)
 		return
 	}
-	if !wasMember && !kv.Has(c, tUnit.Of(unit)) && !c.mayLackName(group, unit) {
+	if !wasMember && kindOf(c, unit) != "unit" && !c.mayLackName(group, unit) {
 		c.Set(memberWaitKey(unit, group), kv.Present)
 		return
 	}
@@ -355,8 +355,9 @@ func (c *change) settleMember(group, unit fusion.Number) {
 	case wasMember:
 	case unit.Site() == c.self().Number: // another site has added one of our units
 		c.tellMemberUnits(group, []fusion.Number{unit}, c.sharers(group))
-	default:
+	case isUnnamed(c, unit):
 		c.askNameOfNewMember(group, unit)
+		c.settleUnit(unit) // smaller groups may wait for it
 	}
 }
 

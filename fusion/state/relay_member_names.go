@@ -94,10 +94,10 @@ func (c *change) awaitsUnitsOf(group fusion.Number, sites []fusion.Site) bool {
 	})
 }
 
-// sitesOwingNames returns the sites of the members who are known here only by number.
+// sitesOwingNames returns those of a group's sites that have members who are known here only by number.
 func sitesOwingNames(r kv.Source, group fusion.Number) (sites tree.Set) {
 	for _, k := range kv.Keys(r, tMember.Of(group), noLimit) {
-		if n := k.LastNumber(); !sites.Has(n.Site()) && !kv.Has(r, tUnit.Of(n)) {
+		if n := k.LastNumber(); !sites.Has(n.Site()) && !kv.Has(r, tUnit.Of(n)) && sharedBy(r, group, n.Site()) {
 			sites.Add(n.Site())
 		}
 	}
@@ -177,7 +177,7 @@ func (c *change) askNamesFor(m Message) {
 
 // askNameOfNewMember keeps the names whole once somebody here has needed them.
 func (c *change) askNameOfNewMember(group, unit fusion.Number) {
-	if kv.Has(c, namesAskedKey(group)) && hasManyMembers(c, group) && !kv.Has(c, tUnit.Of(unit)) {
+	if kv.Has(c, namesAskedKey(group)) && hasManyMembers(c, group) && c.sharedWith(group, unit.Site()) {
 		c.askNames(group, tree.SetOf(unit.Site()))
 	}
 }
@@ -187,8 +187,10 @@ func (c *change) askNameOnMap(unit fusion.Number) {
 	if kv.Has(c, tUnit.Of(unit)) || !c.Roomy() {
 		return
 	}
-	for _, k := range kv.Keys(c, tMembership.Of(unit), 1) {
-		c.askNames(k.LastNumber(), tree.SetOf(unit.Site()))
+	for _, k := range kv.Keys(c, tMembership.Of(unit), noLimit) {
+		if c.sharedWith(k.LastNumber(), unit.Site()) {
+			c.askNames(k.LastNumber(), tree.SetOf(unit.Site()))
+		}
 	}
 }
 

@@ -105,6 +105,20 @@ func TestAMemberWhoIsKnownByNumberCanBeWrittenToChangedAndRemoved(t *testing.T) 
 	p.wantMembers(everybody, members...)
 }
 
+func TestAnUnnamedMemberAlsoCountsInAGroupOfTwoOtherSites(t *testing.T) {
+	p, _ := crowdedProvince(t)
+	person := p.enrol(everybody, township, 101)
+	p.run(5 * time.Second)
+	home, small := p.Sites[farTownship], fusion.NewNumber(farTownship, 200)
+	home.Do(command.GroupSet, state.Group{Number: small, Name: "抢险", Kind: state.TalkGroup})
+	home.Do(command.MemberSet, state.Member{Group: small, Unit: person})
+	home.Do(command.GroupShare, state.GroupSharing{Group: small, Sites: []fusion.Site{otherCity}})
+	p.run(5 * time.Second)
+	if _, err := p.Sites[otherCity].State().Member(small, person); err != nil {
+		t.Error(err)
+	}
+}
+
 func TestOnlyItsOwnSiteRevokesAnUnnamedMemberAndAllSitesLearnOfIt(t *testing.T) {
 	p, _ := crowdedProvince(t)
 	person := p.enrol(everybody, township, 101)

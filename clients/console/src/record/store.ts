@@ -245,13 +245,14 @@ export const useRecord = defineStore('record', () => {
     groupsWithMembers.set(group, detail)
     try { await loadMembers(group, detail) } catch { groupsWithMembers.delete(group) }
   }
+  /** A far site's member goes by number until somebody here looks for people. */
+  const unnamed = computed(() => [...units.values()].filter((u) => u.name === String(u.number) && !u.revision))
   let fetchingNames = false
-  /** A far site's member goes by number until somebody here looks for people. Any search makes the server fetch names. */
+  /** Any search makes the server fetch the names. */
   async function needNames(): Promise<void> {
-    const unnamed = [...units.values()].find((u) => u.name === String(u.number) && !u.revision)
-    if (!unnamed || fetchingNames) return
+    if (!unnamed.value.length || fetchingNames) return
     fetchingNames = true
-    try { await get(`/units?limit=1&q=${unnamed.number}`) } catch { /* The numbers stay. */ } finally { fetchingNames = false }
+    try { await get(`/units?limit=1&q=${unnamed.value[0].number}`) } catch { /* The numbers stay. */ } finally { fetchingNames = false }
   }
   /** Reads a list page by page, newest first, up to max, with the receipts and carriages of its items. */
   async function readPages<T>(path: string, q: Parameters<typeof query>[0], max: number, keep: (v: T) => void): Promise<T[]> {
@@ -360,7 +361,7 @@ export const useRecord = defineStore('record', () => {
     statuses, siteNames,
     groups, units, users, extensions, positions, members, patches, alerts, messages, receipts, bursts, calls, rollcalls, conferences, attendees, minutes,
     contents, carriages, overlays, requests, shared, loaded, failed, behind, groupList, watched, currentNumber, isGone,
-    everybody, unitList, positionList, connect, after, watch, clear, load, personOf, people, fixes, layers, lost, loadBursts, loadMembers, needMembers, needNames,
+    everybody, unitList, positionList, connect, after, watch, clear, load, personOf, people, fixes, layers, lost, loadBursts, loadMembers, needMembers, needNames, unnamed,
     loadMessages, loadOwnMessages, loadReceipts, nameOf, naming, patchOf,
   }
 })

@@ -16,7 +16,7 @@ import { findActions, findDutyRooms, findGroups, findPeople, findPlaces, placeRe
 
 /** The one search: people, groups, duty rooms, places and actions. */
 const emit = defineEmits<{ close: [] }>()
-const menu = useMenu()
+const [menu, record] = [useMenu(), useRecord()]
 const { atlas } = useMap()
 const text = ref('')
 const current = ref(0)
@@ -25,7 +25,7 @@ const landmarks = shallowRef<Name[]>([])
 const below = useLookup()
 const { asked, progress, failed } = below
 onMounted(() => { offerFocus(field.value); void usePeople().load().catch(() => undefined); void useSites().load() })
-onMounted(useRecord().needNames)
+onMounted(record.needNames)
 watch(text, async (typed) => {
   current.value = 0
   below.forget()
@@ -77,7 +77,9 @@ function choose(result?: Result): void {
     </ul>
     <p v-if="failed" class="bad" role="alert">{{ failed }}</p>
     <LookupProgress v-if="asked" :lookup="progress" @mousedown.prevent />
-    <p v-else-if="!results.length" class="empty">{{ $t('ui.nobody') }}</p>
+    <p v-else-if="!results.length" class="empty">
+      {{ record.unnamed.length ? $t('search.unnamed', { n: record.unnamed.length }) : $t('ui.nobody') }}
+    </p>
   </div>
 </template>
 
