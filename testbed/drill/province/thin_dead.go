@@ -60,7 +60,7 @@ func (t *thinTree) deadCounty(ctx context.Context, by string, devices map[fusion
 	err := cmp.Or(t.addPerson(ctx, caller, callers[0]),
 		harness.AddMember(ctx, t.nodes[darkTownship].Admin(), everybody, caller), t.settle(ctx))
 	t.nodes[thinCounty].Kill()
-	if err = cmp.Or(err, t.awaitLinks(ctx, thinCity, thinCounty), t.awaitLinks(ctx, darkTownship, thinCounty)); err != nil {
+	if err = cmp.Or(err, t.awaitDeadCounty(ctx, thinCity), t.awaitDeadCounty(ctx, darkTownship)); err != nil {
 		return err
 	}
 	open, err := t.sendErrands(ctx)
@@ -85,6 +85,14 @@ func (t *thinTree) deadCounty(ctx context.Context, by string, devices map[fusion
 		t.d.Figure("dead_county_sm", t.sent(thinCity, began)+t.sent(darkTownship, began))
 	}
 	return err
+}
+
+// awaitDeadCounty waits until a site's routes avoid the county. That is up to 4 s after its link has ended.
+func (t *thinTree) awaitDeadCounty(ctx context.Context, at fusion.Site) error {
+	return await(ctx, fmt.Sprint("the routes of site ", at), func() (bool, error) {
+		unreachable, err := harness.Metric(ctx, t.nodes[at].Admin(), "tree_sites_unreachable")
+		return unreachable > 0, err
+	})
 }
 
 func (t *thinTree) sendErrands(ctx context.Context) (all []errand, err error) {
