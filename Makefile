@@ -20,7 +20,7 @@ export NODE_OPTIONS ?= --max-semi-space-size=64
 
 MAKEFLAGS += --no-print-directory
 
-.PHONY: run demo picture build programs page console package clean deps fuzz cross
+.PHONY: run demo picture build programs page console package clean deps fuzz cross audit
 .PHONY: check lint format vet staticcheck lint-console check-page
 .PHONY: test test-short test-console test-all test-calm test-large test-race test-alone test-desk test-package
 .PHONY: test-programs test-path calculations
@@ -229,6 +229,12 @@ test-package: package
 	@.ci/deps debootstrap ffmpeg iproute2
 	cmd/guantong/packaging/test bin/guantong_*_$$(dpkg --print-architecture).deb
 	cmd/guantong/packaging/test-rpm bin/guantong-*.$$(uname -m).rpm
+
+# audit asks the public databases for known vulnerabilities in the Go code that we call, and in the pages' libraries.
+# It needs a network.
+audit:
+	$(GO) run golang.org/x/vuln/cmd/govulncheck@v1.10.0 ./...
+	cd $(CONSOLE) && npm audit --omit=dev
 
 # fuzz gives every fuzz target FUZZTIME.
 FUZZTIME ?= 10s

@@ -5,7 +5,8 @@ import (
 	"sync"
 	"sync/atomic"
 
-	lru "github.com/hashicorp/golang-lru"
+	"github.com/guantong-net/guantong/fusion"
+	lru "github.com/hashicorp/golang-lru/v2"
 	"golang.org/x/time/rate"
 )
 
@@ -13,9 +14,9 @@ import (
 type device struct {
 	events, octets, drawings *rate.Limiter
 
-	beacon   atomic.Pointer[string] // the words of the last alert, until the app cancels it
-	warnedAt atomic.Int64           // when it was last told of lost beacons, in Unix milliseconds
-	passedOn *lru.Cache             // the versions of unknown events whose words the duty room has
+	beacon   atomic.Pointer[string]          // the words of the last alert, until the app cancels it
+	warnedAt atomic.Int64                    // when it was last told of lost beacons, in Unix milliseconds
+	passedOn *lru.Cache[fusion.ID, struct{}] // the versions of unknown events whose words the duty room has
 
 	mu sync.Mutex
 	// sent has the type of each item that the device was ever sent, by uid. A deleted item stays, since its
@@ -26,7 +27,7 @@ type device struct {
 func newDevice(isFeed bool) *device {
 	d := &device{events: rate.NewLimiter(eventRate, eventBurst), octets: rate.NewLimiter(octetRate, octetBurst),
 		drawings: rate.NewLimiter(drawRate, drawBurst), sent: make(map[string]shownItem)}
-	d.passedOn, _ = lru.New(maxRemembered) // fails only for a size below 1
+	d.passedOn, _ = lru.New[fusion.ID, struct{}](maxRemembered) // fails only for a size below 1
 	if isFeed {
 		d.events = rate.NewLimiter(feedRate, feedBurst)
 	}

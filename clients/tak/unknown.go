@@ -36,7 +36,7 @@ func (s *session) takeUnknown(e cot.Event) {
 	}
 	s.enqueue(func(ctx context.Context) {
 		if !isRepetition() && s.passOn(ctx, x, unknownInWords(e)) {
-			s.device.passedOn.Add(version, nil)
+			s.device.passedOn.Add(version, struct{}{})
 		}
 	})
 }

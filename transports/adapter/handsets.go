@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	lru "github.com/hashicorp/golang-lru"
+	lru "github.com/hashicorp/golang-lru/v2"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/notify"
@@ -40,8 +40,8 @@ type handsets struct {
 	health     *health
 	sender     *sender
 	intake     *intake
-	receipts   *lru.Cache  // handset.Text.Delivered, by the text's ID
-	refusals   *quota.Rate // by handset
+	receipts   *lru.Cache[protocol.Word, func(bool)] // handset.Text.Delivered, by the text's ID
+	refusals   *quota.Rate                           // by handset
 	characters atomic.Int64
 }
 
@@ -50,7 +50,7 @@ func newHandsets(s Settings, log *slog.Logger) (*Adapter, *handsets) {
 	h := &handsets{settings: s, health: a.health, sender: newSender(a.health),
 		refusals: quota.NewRate(1/refusedPause.Seconds(), 1, time.Now)}
 	h.intake = newIntake(s.carriers(), a.health, h.store)
-	h.receipts, _ = lru.New(maxAwaited) // fails only for a size below 1
+	h.receipts, _ = lru.New[protocol.Word, func(bool)](maxAwaited) // fails only for a size below 1
 	a.role = h
 	return a, h
 }
@@ -74,7 +74,7 @@ func (h *handsets) hear(s *session, m protocol.Message) {
 	switch {
 	case m.Type == protocol.Receipt:
 		if delivered, found := h.receipts.Peek(m.Of); found && h.receipts.Remove(m.Of) {
-			delivered.(func(bool))(*m.Arrived)
+			delivered(*m.Arrived)
 		}
 		s.reply(m.ID, nil)
 	case m.Type == protocol.Place && h.intake.carriers.of(m.From) == 0:

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	lru "github.com/hashicorp/golang-lru"
+	lru "github.com/hashicorp/golang-lru/v2"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/inbox"
@@ -38,7 +38,7 @@ type intake struct {
 	health   *health
 
 	help, texts, places lane
-	stored              *lru.Cache
+	stored              *lru.Cache[fusion.ID, struct{}]
 
 	mu      sync.Mutex
 	storing map[fusion.ID]bool
@@ -63,7 +63,7 @@ func newIntake(c carriers, h *health, store func(context.Context, protocol.Messa
 	}
 	in := &intake{store: store, carriers: c, health: h, help: newLane(), texts: newLane(), places: newLane(),
 		storing: make(map[fusion.ID]bool)}
-	in.stored, _ = lru.New(maxRemembered) // fails only for a size below 1
+	in.stored, _ = lru.New[fusion.ID, struct{}](maxRemembered) // fails only for a size below 1
 	return in
 }
 
@@ -137,7 +137,7 @@ func (in *intake) keep(ctx context.Context, x arrival) {
 	defer cancel()
 	err := in.store(ctx, x.Message)
 	if err == nil {
-		in.stored.Add(x.key, nil)
+		in.stored.Add(x.key, struct{}{})
 	} else {
 		in.health.notStored(err)
 		final := x.Type == protocol.Place && isCallersFault(err) // a text may be a call for help

@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/hashicorp/golang-lru/simplelru"
+	"github.com/hashicorp/golang-lru/v2/simplelru"
 
 	"github.com/guantong-net/guantong/fusion/basemap/tile"
 )
@@ -28,13 +28,13 @@ type Cache struct {
 	now   func() time.Time
 
 	mu    sync.Mutex
-	sizes *simplelru.LRU // file name → octets
+	sizes *simplelru.LRU[string, int64] // file name → octets
 	used  int64
 }
 
 // OpenCache opens a cache of at most limit octets. room fails if the disk can't spare more.
 func OpenCache(dir string, limit int64, room func(octets int64) error, now func() time.Time) (*Cache, error) {
-	sizes, err := simplelru.NewLRU(math.MaxInt, nil)
+	sizes, err := simplelru.NewLRU[string, int64](math.MaxInt, nil)
 	return &Cache{dir: dir, limit: limit, room: room, now: now, sizes: sizes}, cmp.Or(err, os.MkdirAll(dir, 0o700))
 }
 
@@ -59,14 +59,14 @@ func (c *Cache) use(name string, size int64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if old, known := c.sizes.Peek(name); known {
-		c.used -= old.(int64)
+		c.used -= old
 	}
 	size = (size/blockSize + 1) * blockSize
 	c.sizes.Add(name, size)
 	for c.used += size; c.used > c.limit; {
 		oldest, freed, _ := c.sizes.RemoveOldest()
-		c.used -= freed.(int64)
-		_ = os.Remove(filepath.Join(c.dir, oldest.(string))) // if it stays, the next Load finds it
+		c.used -= freed
+		_ = os.Remove(filepath.Join(c.dir, oldest)) // if it stays, the next Load finds it
 	}
 }
 

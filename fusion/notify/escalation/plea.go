@@ -3,7 +3,7 @@ package escalation
 import (
 	"time"
 
-	lru "github.com/hashicorp/golang-lru"
+	lru "github.com/hashicorp/golang-lru/v2"
 	"golang.org/x/time/rate"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -22,15 +22,15 @@ const (
 // alert is shown without the record, and waits in memory until there is room.
 type RefusedPleas struct {
 	raise   func(device, key string, alert func() state.Alert)
-	raised  *lru.Cache // IDs of texts, since their senders repeat them
-	senders *lru.Cache // a *rate.Limiter for each
+	raised  *lru.Cache[fusion.ID, struct{}] // IDs of texts, since their senders repeat them
+	senders *lru.Cache[string, *rate.Limiter]
 }
 
 // NewRefusedPleas makes RefusedPleas. raise is Alarms.RaiseOf.
 func NewRefusedPleas(raise func(device, key string, alert func() state.Alert)) *RefusedPleas {
 	p := &RefusedPleas{raise: raise}
-	p.raised, _ = lru.New(rememberedPleas) // fails only for a size below 1
-	p.senders, _ = lru.New(rememberedPleas)
+	p.raised, _ = lru.New[fusion.ID, struct{}](rememberedPleas) // fails only for a size below 1
+	p.senders, _ = lru.New[string, *rate.Limiter](rememberedPleas)
 	return p
 }
 
@@ -44,7 +44,7 @@ func (p *RefusedPleas) Raise(id fusion.ID, m state.Message) {
 	if p.raised.Contains(id) || !p.allow(sender) {
 		return
 	}
-	p.raised.Add(id, nil)
+	p.raised.Add(id, struct{}{})
 	alert := state.Alert{ID: id.Derive("refused plea"), Unit: m.From, Device: sender, Exercise: m.Exercise,
 		Text: fusion.Shorten(m.Text, maxPleaOctets) + "（磁盘已满，消息转为求救）"}
 	p.raise(sender, id.String(), func() state.Alert { return alert })
@@ -53,7 +53,7 @@ func (p *RefusedPleas) Raise(id fusion.ID, m state.Message) {
 func (p *RefusedPleas) allow(sender string) bool {
 	limiter := rate.NewLimiter(rate.Every(pleaEvery), pleaBurst)
 	if old, known, _ := p.senders.PeekOrAdd(sender, limiter); known {
-		limiter = old.(*rate.Limiter)
+		limiter = old
 	}
 	return limiter.Allow()
 }

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	lru "github.com/hashicorp/golang-lru"
+	lru "github.com/hashicorp/golang-lru/v2"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/inbox"
@@ -89,7 +89,7 @@ type Desk struct {
 	units map[string]fusion.Number // by number, without leading zeros
 	work  *jobs.Backlog[any, func(context.Context) error]
 
-	replies *lru.Cache // whether the latest texts confirmed a warning, by their IDs
+	replies *lru.Cache[fusion.ID, bool] // whether the latest texts confirmed a warning, by their IDs
 
 	outbox  *inbox.Outbox
 	inboxes map[fusion.Number]*inbox.Inbox // only offerUnsent uses them
@@ -111,7 +111,7 @@ func New(cfg Config, d Deps) *Desk {
 		inboxes: make(map[fusion.Number]*inbox.Inbox),
 		work:    jobs.NewBacklog[any, func(context.Context) error](maxWork),
 		outbox:  inbox.NewOutbox(d.Sent, d.Log.With("gateway", cfg.Name))}
-	o.replies, _ = lru.New(maxReplies) // fails only for a size below 1
+	o.replies, _ = lru.New[fusion.ID, bool](maxReplies) // fails only for a size below 1
 	for _, p := range cfg.People {
 		o.units[strings.TrimLeft(p.Number, "0")] = p.Unit
 	}

@@ -111,7 +111,7 @@ func (o *Desk) confirm(ctx context.Context, x incoming) (bool, error) {
 	}
 	id := o.idOf(x)
 	if confirmed, repeated := o.replies.Get(id); repeated {
-		return confirmed.(bool), nil
+		return confirmed, nil
 	}
 	confirmed, err := o.deps.Replied(ctx, x.from, x.text, o.outbox.LastSent(o.unitAt(x.from).String()))
 	if err == nil && x.key != "" {

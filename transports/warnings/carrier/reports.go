@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/hashicorp/golang-lru/simplelru"
+	"github.com/hashicorp/golang-lru/v2/simplelru"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/transports/warnings/carrier/pdu"
@@ -32,8 +32,8 @@ func (g *Gateway) takeReport(r pdu.Report) {
 // names its ID, and more than once.
 type reports struct {
 	mu      sync.Mutex
-	awaited *simplelru.LRU // *sentText, by the ID of each part
-	early   *simplelru.LRU // earlyReport, by ID
+	awaited *simplelru.LRU[string, *sentText]   // by the ID of each part
+	early   *simplelru.LRU[string, earlyReport] // by ID
 }
 
 type sentText struct {
@@ -47,8 +47,8 @@ type earlyReport struct {
 }
 
 func newReports() *reports {
-	awaited, _ := simplelru.NewLRU(maxAwaitedReports, nil) // only a size of 0 is an error
-	early, _ := simplelru.NewLRU(maxEarlyReports, nil)
+	awaited, _ := simplelru.NewLRU[string, *sentText](maxAwaitedReports, nil) // only a size of 0 is an error
+	early, _ := simplelru.NewLRU[string, earlyReport](maxEarlyReports, nil)
 	return &reports{awaited: awaited, early: early}
 }
 
@@ -59,11 +59,11 @@ func (r *reports) expect(ids []string, began time.Time, onReport func(pdu.Report
 	for _, id := range ids {
 		r.mu.Lock()
 		r.awaited.Add(id, text)
-		found, _ := r.early.Peek(id)
+		report, came := r.early.Peek(id)
 		r.early.Remove(id)
 		r.mu.Unlock()
 		// An older report is about another text: operators use IDs again after a restart.
-		if report, ok := found.(earlyReport); ok && !report.at.Before(began) {
+		if came && !report.at.Before(began) {
 			r.settle(report.Report)
 		}
 	}
@@ -79,13 +79,12 @@ func (r *reports) settle(report pdu.Report) {
 func (r *reports) note(report pdu.Report) *sentText {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	found, ok := r.awaited.Peek(report.ID)
+	text, ok := r.awaited.Peek(report.ID)
 	if !ok {
 		r.early.Add(report.ID, earlyReport{report, time.Now()})
 		return nil
 	}
 	r.awaited.Remove(report.ID)
-	text := found.(*sentText)
 	if text.open == 0 {
 		return nil
 	}

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	lru "github.com/hashicorp/golang-lru"
+	lru "github.com/hashicorp/golang-lru/v2"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/notify"
@@ -26,7 +26,7 @@ const (
 type Outlet struct {
 	*Robot
 	notify.Filter
-	taken *lru.Cache // how many messages of each publication the group has; a robot can't tell repetitions
+	taken *lru.Cache[fusion.ID, int] // how many messages of each publication the group has; a robot can't tell repetitions
 }
 
 // NewOutlet reads the robot's address and secret.
@@ -35,15 +35,14 @@ func NewOutlet(s OutletSettings, log *slog.Logger) (*Outlet, error) {
 	if err != nil {
 		return nil, err
 	}
-	taken, err := lru.New(maxRemembered)
+	taken, err := lru.New[fusion.ID, int](maxRemembered)
 	return &Outlet{r, s.Filter, taken}, err
 }
 
 // Publish implements notify.Outlet. Its references name the warning and its place, since a cancellation may not.
 func (o *Outlet) Publish(ctx context.Context, p notify.Publication) (titles []string, err error) {
 	messages := o.messages(markOf(p), textOf(p))
-	remembered, _ := o.taken.Get(p.ID)
-	before, _ := remembered.(int)
+	before, _ := o.taken.Get(p.ID)
 	taken, err := o.send(ctx, messages[min(before, len(messages)):])
 	o.taken.Add(p.ID, before+taken)
 	if mayHaveIt := before+taken > 0 || fusion.FaultOf(err) == fusion.CutOff; mayHaveIt {
