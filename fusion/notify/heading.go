@@ -28,6 +28,8 @@ var (
 	timeAndVerb   = regexp.MustCompile(`^(?:` + timeForm + `)?(?:发布|更新)?`)
 	changeAtStart = regexp.MustCompile(`^` + changeForm)
 	changeAtEnd   = regexp.MustCompile(changeForm + `$`)
+	// changedColour finds the earlier colour in 将大雾红色预警信号降级为黄色.
+	changedColour = regexp.MustCompile(`(.色)(?:预警)?(?:信号)?已?(?:[升降]级?|[上下]调|调整|变更|更新|改发?)[为至]`)
 	timeOfIssue   = regexp.MustCompile(`\d[时分点]\p{Han}{0,4}(?:发布|更新|解除|变更)|\d分将|:\d\d发布`)
 	liftingTitle  = regexp.MustCompile(`^(.*?)(` + timeForm + `)解除(.+)$`) // as the record writes it
 )

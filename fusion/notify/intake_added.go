@@ -52,8 +52,7 @@ func (s *screening) enlarge(p *warning.Part, added []KnownDivision, note string)
 func (s *screening) keepAddedDivisions() error {
 	for i, p := range s.Warning.Parts {
 		earlier := s.addedEarlier(p)
-		liftsNamedPlace := s.Warning.Lifts() && namesLiftedTownship(p)
-		if len(earlier) == 0 || len(p.Area) == 0 || liftsNamedPlace {
+		if len(earlier) == 0 || len(p.Area) == 0 || s.liftsSomePlaces() {
 			continue
 		}
 		known, err := s.namedDivisions()

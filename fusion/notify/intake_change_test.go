@@ -37,9 +37,13 @@ func TestAChangeForOneTownshipLeavesTheCountysWarning(t *testing.T) {
 		for _, related := range []string{"", "q0"} {
 			withIntake(t, func(s intakeSite) {
 				orange := s.expect(s.qweather(0, "发布雷电橙色", ""), "", 3)
-				s.expect(described(words, s.qweather(1, "更新雷电"+colour, related)), "", 3)
-				told := map[string]int{"黄色": 0, "红色": 3} // a graver warning holds a lifting back
-				s.expect(s.qweather(2, "解除雷电"+colour, ""), "", told[colour])
+				change := described(words, s.qweather(1, "更新雷电"+colour, related))
+				if colour == "黄色" {
+					s.expect(change, "held partial", 0)
+				} else { // a rise can't wait
+					s.expect(change, "", 3)
+					s.expect(s.qweather(2, "解除雷电红色", ""), "", 3)
+				}
 				if !s.notice(orange).Open() {
 					s.t.Errorf("%s has ended the orange warning", words)
 				}
@@ -54,6 +58,7 @@ func TestCAPWithoutReferencesChangesItsOwnWarningByWords(t *testing.T) {
 		red := s.expect(first, "", 2)
 		r := s.following(first, warning.Alert, "将东岭镇、西溪乡暴雨红色预警信号降级为黄色。")
 		r.Warning.Refers, r.Warning.Parts[0].Colour = nil, warning.Yellow
+		r.Warning.Parts[0].Texts[0].Headline = "云溪县气象台发布暴雨黄色预警"
 		if yellow := s.expect(r, "", 2); s.notice(red).ReplacedBy != yellow {
 			s.t.Error("red is still in force")
 		}

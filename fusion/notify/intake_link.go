@@ -90,7 +90,7 @@ func (s *screening) duplicateOf(twin knownMessage) verdict {
 	return closedAs(state.ArrivalDuplicate)
 }
 
-// succeeds reports whether a message replaces an earlier one by its headline. A milder first issue doesn't, since it
+// succeeds reports whether a message seems to replace an earlier one by its headline. A milder first issue doesn't, since it
 // may be for other townships.
 func succeeds(later, w warning.Warning) bool {
 	if w.Lifts() || !later.ID.Sent.After(w.ID.Sent) || !sameOffice(later, w) || !covers(later, w, warning.Inside) {
@@ -99,15 +99,13 @@ func succeeds(later, w warning.Warning) bool {
 	p, old := later.Parts[0], w.Parts[0]
 	t := p.Text()
 	switch {
-	case changesOnlyAPart(later):
-		return false
 	case warning.HeadlineLifts(t.Headline, old):
 		return true
 	case later.Lifts():
-		afterPlace := namesLiftedTownship(p) && old.HazardName() != "" && strings.HasSuffix(t.Event, old.HazardName())
+		afterPlace := p.Hazard == "" && old.HazardName() != "" && strings.HasSuffix(t.Event, old.HazardName())
 		return (sameEvent(p, old) || afterPlace) && (p.Colour == warning.NoColour || p.Colour == old.Colour)
 	}
-	saysUpdate := warning.ReadHeadline(t.Headline).Kind == warning.Update || saysItChanges(p, old)
+	saysUpdate := warning.ReadHeadline(t.Headline).Kind == warning.Update
 	return sameEvent(p, old) && (saysUpdate || !w.Colour().Above(later.Colour()))
 }
 
@@ -150,7 +148,7 @@ func (s *screening) followHeadline() {
 		// No sender can refer to another's message.
 		lacksReferences := s.Warning.Original.Listed || s.liftsByWords || k.ID.Sender != s.Warning.ID.Sender
 		waitingCopy := k.undecided() && sameMessage(s.Warning, k.Warning)
-		byHeadline := lacksReferences && !linked && !waitingCopy && succeeds(s.Warning, k.Warning)
+		byHeadline := lacksReferences && !linked && !waitingCopy && succeeds(s.Warning, k.Warning) && !s.outlasts(k)
 		otherSender := k.ID.Sender != s.Warning.ID.Sender && s.Warning.Replaces(k.Warning)
 		if current && (byHeadline || otherSender) {
 			s.referTo(k.ID)
@@ -161,12 +159,25 @@ func (s *screening) followHeadline() {
 			ended = append(ended, k.Warning)
 		}
 	}
-	s.ambiguous = len(ended) > 1
+	unnamed := func(w warning.Warning) bool { return !s.endsByName(s.read(s.Warning), w) }
+	s.ambiguous = len(ended) > 1 && (slices.ContainsFunc(ended, unnamed) || repeatsASignal(ended))
+	if s.Warning.Lifts() {
+		s.followNamedSignals()
+	}
 	s.followSameMinute()
 	s.followStatus()
 	s.followTwins()
 	s.followTheRest()
 	s.followReferences()
+}
+
+// repeatsASignal reports whether two warnings have the same name. They are then for different places.
+func repeatsASignal(list []warning.Warning) bool {
+	names := make(map[string]bool)
+	for _, w := range list {
+		names[w.Parts[0].Name()] = true
+	}
+	return len(names) < len(list)
 }
 
 // lastLocalChange follows a message through the updates that dispatchers have made to it.

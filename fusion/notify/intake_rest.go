@@ -3,7 +3,6 @@ package notify
 import (
 	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/warning"
@@ -15,42 +14,38 @@ var wholeArea = regexp.MustCompile(`全[县区市]|所有乡镇`)
 
 const staysNote = "the message changes the warning only for some townships, so the earlier one stays in force"
 
-// outlasts reports whether a warning still holds for the rest of its area. A rise for one township is no all-clear for
-// the county.
+// outlasts reports whether a warning may still hold for the rest of its area, although a message replaces it. A rise
+// for one township is no all-clear for the county. A downgrade is held instead, unless its codes say where it applies.
 func (s *screening) outlasts(k knownMessage) bool {
 	w := s.Warning
-	if !k.inForce() || w.Lifts() || bySite(w) || slices.ContainsFunc(w.Parts, lacksDivisions) ||
-		covers(w, k.Warning, warning.Inside) {
+	if !k.inForce() || w.Lifts() || bySite(w) || bySite(k.Warning) {
 		return false
 	}
+	r, rises := s.read(w), w.Colour().Above(k.Colour())
+	if slices.ContainsFunc(w.Parts, lacksDivisions) || covers(w, k.Warning, warning.Inside) {
+		return rises && !s.statesPlainly(r, k.Warning)
+	}
 	wide := func(p warning.Part) bool { return slices.ContainsFunc(p.Area.Divisions(), isCountyOrMore) }
-	keeps := func(p warning.Part) bool { return keepsColour(k.Colour(), p) }
-	return saysSomeStays(w) || slices.ContainsFunc(w.Parts, keeps) ||
-		(w.Colour().Above(k.Colour()) && slices.ContainsFunc(k.Parts, wide) && !slices.ContainsFunc(w.Parts, wide))
-}
-
-// keepsColour reports whether a clause of a part says that another colour stays: 西溪乡维持橙色预警.
-func keepsColour(c warning.Colour, p warning.Part) bool {
-	return c != p.Colour && slices.ContainsFunc(keepingClause.FindAllString(p.Text().Description, -1),
-		func(clause string) bool { return strings.Contains(clause, c.Name()) })
+	leavesTheCounty := slices.ContainsFunc(k.Parts, wide) && !slices.ContainsFunc(w.Parts, wide)
+	return (rises && leavesTheCounty) || !s.endsWholly(w, r, k.Warning)
 }
 
 // keepTheRest drops the references to warnings that stay.
 func (s *screening) keepTheRest() {
 	w := s.Warning
-	byWords := changesOnlyAPart(w)
-	if !byWords && !s.ends(s.outlasts) {
+	if !s.ends(s.outlasts) {
 		return
 	}
+	kept := slices.DeleteFunc(slices.Clone(s.known), func(k knownMessage) bool {
+		return !k.inForce() || !w.Replaces(k.Warning) || s.outlasts(k)
+	})
 	// An update without references would look as if its warning had been missed.
 	if s.ends(func(k knownMessage) bool { return k.inForce() && k.ID.Identifier != w.ID.Identifier }) {
 		s.Warning.Kind = warning.Alert
 	}
 	s.Warning.Refers = nil
-	for _, k := range s.known {
-		if !byWords && k.inForce() && w.Replaces(k.Warning) && !s.outlasts(k) {
-			s.referTo(k.ID)
-		}
+	for _, k := range kept {
+		s.referTo(k.ID)
 	}
 	s.changes.Partial = true
 	s.Notes.Add(staysNote)
@@ -59,12 +54,12 @@ func (s *screening) keepTheRest() {
 // followTheRest also ends a warning that stayed. A lifting may mean only the townships' colour, so it is held.
 func (s *screening) followTheRest() {
 	w := s.Warning
-	if len(w.Parts) != 1 || saysSomeStays(w) {
+	if len(w.Parts) != 1 || s.mayKeepSome(w) {
 		return
 	}
 	for _, k := range s.known {
 		if !k.inForce() || w.Replaces(k.Warning) || !sameSignal(w, k.Warning) ||
-			!covers(w, k.Warning, warning.Inside) || keepsColour(k.Colour(), w.Parts[0]) {
+			!covers(w, k.Warning, warning.Inside) {
 			continue
 		}
 		saysSo := wholeArea.MatchString(w.Parts[0].Text().Description) || w.Parts[0].Colour == k.Colour()
@@ -74,8 +69,8 @@ func (s *screening) followTheRest() {
 		}) {
 			s.referTo(k.ID)
 			s.ambiguous = true
-			if w.Lifts() && w.Parts[0].Colour != k.Colour() { // the dispatcher and the readers see this note
-				s.Warning.Note += k.Parts[0].Name() + "一并解除。"
+			if w.Lifts() && w.Parts[0].Colour != k.Colour() {
+				s.Notes.Add("it would also end this warning: %s", k.Parts[0].Name())
 			}
 		}
 	}

@@ -1,10 +1,12 @@
 package notify_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
 	"github.com/guantong-net/guantong/fusion/notify"
+	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
@@ -13,6 +15,7 @@ func TestAMessageForTheWholeCountyEndsTheWarningThatStayed(t *testing.T) {
 	at := func(r notify.Received, colour warning.Colour, code warning.Division) notify.Received {
 		p := &r.Warning.Parts[0]
 		p.Colour, p.Area = colour, warning.Area{{Divisions: []warning.Division{code}}}
+		p.Texts[0].Headline = "云溪县气象台发布暴雨" + colour.Name() + "预警"
 		return r
 	}
 	for _, last := range []warning.Kind{warning.Update, warning.Cancel} {
@@ -27,10 +30,12 @@ func TestAMessageForTheWholeCountyEndsTheWarningThatStayed(t *testing.T) {
 			if r = s.following(r, last, "降雨减弱。"); last == warning.Update {
 				s.expect(at(r, warning.Yellow, county), "", 3)
 			} else {
-				s.must(s.release(s.expect(at(r, warning.Red, county), "held ambiguous", 0)))
-				if s.settle(); !strings.Contains(s.lastText(), "暴雨橙色预警一并解除") {
-					s.t.Error(s.lastText())
+				held := s.expect(at(r, warning.Red, county), "held ambiguous", 0)
+				if notes := fmt.Sprint(s.arrivals(state.ArrivalHeld)[0].Notes); !strings.Contains(notes, "暴雨橙色预警") {
+					s.t.Errorf("the dispatcher isn't told what else would end: %s", notes)
 				}
+				s.must(s.release(held))
+				s.settle()
 			}
 			if s.notice(orange).Open() || s.notice(red).Open() {
 				s.t.Errorf("after the %s a warning is still in force", last)

@@ -31,7 +31,8 @@ type screening struct {
 	areaAssumed  bool
 	liftsByWords bool // only its headline makes it a lifting
 	known        []knownMessage
-	ambiguous    bool // a lifting without references fits several warnings
+	places       map[string]warning.Division // ours, by name
+	ambiguous    bool                        // a lifting without references fits several warnings
 
 	taken  Taken
 	closes []state.ArrivalClosing // the arrivals that need no decision any more
@@ -53,7 +54,7 @@ func (s *screening) run(v *state.View) error {
 	if s.taken.Repeated {
 		return nil
 	}
-	if err := s.readKnown(); err != nil {
+	if err := cmp.Or(s.readKnown(), s.readPlaces()); err != nil {
 		return err
 	}
 	result, err := s.decide()
@@ -127,7 +128,6 @@ func (s *screening) decide() (verdict, error) {
 		}
 	}
 	s.closeEarlier(result)
-	s.noteChangeOfColour()
 	if result.passes() {
 		assumeEnd(&s.Warning, s.clocks.own, &s.Notes)
 	}
@@ -152,6 +152,8 @@ func (s *screening) forWarning(place verdict) verdict {
 		return verdict{} // its notice goes to nobody
 	case !age.passes():
 		return heldAs(state.ArrivalMaybeOld)
+	case s.mayEndTooMuch(knownMessage.inForce):
+		return s.holdDoubted()
 	case place.passes() && s.Settings.Rule == ruleHold:
 		return heldAs(state.ArrivalByRule)
 	}
@@ -166,8 +168,8 @@ func (s *screening) forLifting(place verdict) verdict {
 		return verdict{state.ArrivalShown, state.ArrivalByRule}
 	case lifts && s.ambiguous:
 		return heldAs(state.ArrivalAmbiguous)
-	case s.liftsOnlyAPart(knownMessage.inForce), lifts && s.copiesDoubtedLifting():
-		return heldAs(state.ArrivalPartial)
+	case s.mayEndTooMuch(knownMessage.inForce), lifts && s.copiesDoubtedLifting():
+		return s.holdDoubted()
 	case lifts && !sameSource && s.Settings.Rule == ruleHold:
 		return heldAs(state.ArrivalByRule)
 	case lifts:

@@ -21,7 +21,7 @@ func (s *screening) addNamedTownships() error {
 	for i, p := range s.Warning.Parts {
 		coded := slices.DeleteFunc(p.Area.Divisions(), isCountyOrMore)
 		// A lifting's text may name the townships that stay warned.
-		keepsItsCodes := s.Warning.Lifts() && (len(s.Warning.Refers) > 0 || namesLiftedTownship(p))
+		keepsItsCodes := s.Warning.Lifts() && (len(s.Warning.Refers) > 0 || s.liftsSomePlaces())
 		if len(coded) == 0 || bySite(s.Warning) || keepsItsCodes {
 			continue
 		}

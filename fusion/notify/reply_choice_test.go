@@ -39,7 +39,7 @@ func TestATextKeepsTheDowngradeOfItsHeadline(t *testing.T) {
 			s.t.Error(s.lastText())
 		}
 		s.expect(described("台风加强。", s.qweather(2, "发布台风红色", "")), "", 3)
-		if !strings.HasSuffix(s.lastText(), "台风红色预警（由橙色升级）：台风加强。") {
+		if !strings.HasSuffix(s.lastText(), "台风红色预警：台风加强。") { // the office hasn't called it a rise
 			s.t.Error(s.lastText())
 		}
 	})
