@@ -19,10 +19,11 @@ func (s *Server) rosterSubject() subject {
 		{pattern: "PUT /roster", handler: withBody(asRequest1(s, s.domain.rosters.Set)), limit: maxImport,
 			summary: "Make or replace a duty roster, given its revision. Without shifts it is deleted."},
 		{pattern: "POST /roster/import", handler: upload("application/octet-stream", answer(s.importRosters)),
-			query: "check partial name day night choose", limit: maxImport, timeout: importTimeout,
-			summary: "Import duty rosters from .xlsx or CSV. `check=1` only reads them. A file with unclear people " +
-				"or dates is applied only with `partial=1`. `day` and `night` are when shifts begin (08:00, 20:00). " +
-				"Each `choose=UNIT:ROSTER/TEXT` settles a doubt."},
+			query: "check partial name day night choose heading", limit: maxImport, timeout: importTimeout,
+			summary: "Import duty rosters from .xlsx or CSV. `check=1` only reads them. A file with unclear people, " +
+				"dates or notes is applied only with `partial=1`. `day` and `night` are when shifts begin (08:00, 20:00). " +
+				"Each `choose=UNIT:ROSTER/TEXT` settles a doubt. Each `heading=MEANING=TEXT` reads the heading of " +
+				"a `column` doubt as another, such as 日期, 夜班, 值班员 16:00-24:00 or 不导入."},
 		{pattern: "GET /absences", handler: answer(s.listAbsences), summary: "The absences that haven't ended."},
 		{pattern: "POST /absences", handler: withBody(asRequest1(s, s.domain.rosters.AddAbsence)), limit: 1 << 10,
 			summary: "Note that a person is away, so that their stand-in or deputy is called."},

@@ -49,6 +49,13 @@ func (s *Server) rosterOptions(q *query) dutyroster.Options {
 			q.fail("choose")
 		}
 	}
+	o.Headings = make(map[string]string)
+	for _, pair := range q.r.URL.Query()["heading"] {
+		meaning, written, found := strings.Cut(pair, "=")
+		if o.Headings[written] = meaning; !found {
+			q.fail("heading")
+		}
+	}
 	return o
 }
 

@@ -2,6 +2,7 @@ package dutyroster
 
 import (
 	"cmp"
+	"errors"
 	"maps"
 	"slices"
 	"time"
@@ -17,14 +18,16 @@ type Options struct {
 	Name       string                   // of the roster, instead of the title's
 	Day, Night time.Duration            // when those shifts begin; a whole day's begins at Day
 	Chosen     map[string]fusion.Number // people, by a doubt's roster, a slash and its text
-	Now        time.Time
+	// Headings are read in place of the file's, by its own text, or by # and the column's number if it has none.
+	Headings map[string]string
+	Now      time.Time
 }
 
 // RosterImport is what a file says.
 type RosterImport struct {
 	Rosters    []state.DutyRoster `json:"rosters,omitempty"` // the rosters in the file
 	Doubts     []RosterDoubt      `json:"doubts,omitempty"`  // what a person must look at
-	Incomplete bool               `json:"incomplete"`        // people or rows are left out
+	Incomplete bool               `json:"incomplete"`        // something is left out or may be misread, so it needs consent
 	Applied    bool               `json:"applied"`           // the rosters were stored
 }
 
@@ -52,47 +55,57 @@ type shiftKey struct {
 // Read reads the rosters in a workbook or a CSV file. A roster without a name gets the site's.
 func Read(file []byte, people People, site string, o Options) (RosterImport, error) {
 	sheets, err := spreadsheet.Open(file)
-	r := &reader{Options: o, people: people, site: site, shifts: map[string][]state.RosterShift{},
-		places: map[shiftKey]int{}}
+	newReader := func() *reader {
+		return &reader{Options: o, people: people, site: site, shifts: map[string][]state.RosterShift{},
+			places: map[shiftKey]int{}}
+	}
+	r := newReader()
 	for _, sheet := range sheets {
-		found, sheetErr := r.readSheet(sheet)
-		// CSV has a nameless sheet for each possible separator, and only one of them has headings.
-		if isCSV := sheet.Name == ""; (isCSV && found) || (!isCSV && sheetErr != nil) {
-			err = sheetErr
+		if sheet.Name != "" {
+			if _, err = r.readSheet(sheet); err != nil {
+				break
+			}
+			continue
+		}
+		// CSV has a nameless sheet for each possible separator, and only one of them has a table.
+		try := newReader()
+		if found, sheetErr := try.readSheet(sheet); found {
+			r, err = try, sheetErr
 			break
+		} else if len(try.out.Doubts) > len(r.out.Doubts) {
+			r = try
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(r.shifts)) {
 		x := state.DutyRoster{Name: name, Shifts: r.shifts[name]}
 		r.out.Rosters, err = append(r.out.Rosters, x), cmp.Or(err, x.Check())
+		r.noteIfPast(x)
 	}
 	if err == nil && len(r.shifts) == 0 && !r.out.Incomplete {
-		err = fusion.E(fusion.BadRequest, "no_roster", "no table has rows under 日期 and a post such as 值班员")
+		err = fusion.E(fusion.BadRequest, "no_roster", "no table has both dates and people of the address book")
 	}
 	return r.out, err
 }
 
+var errTooLarge = fusion.E(fusion.BadRequest, "roster_too_large",
+	"a file has at most %d cells, %d turns of duty and %d rosters", maxCells, maxTurns, state.MaxRosters)
+
+// readSheet reports whether the sheet has a table with known headings.
 func (r *reader) readSheet(sheet spreadsheet.Sheet) (found bool, _ error) {
 	s := sheetReader{reader: r, sheet: sheet.Name, title: calendar{today: r.Now.In(fusion.Beijing())}}
 	s.readTitle(input.Compact(sheet.Name))
-	for row, err := range sheet.Rows() {
-		if s.line = row.Number; sheet.Hidden {
-			break
-		}
-		if err != nil {
-			return s.columns != nil, err
-		}
-		s.readRow(row)
-		r.cells += max(len(row.Cells), len(s.columns))
-		if r.cells > maxCells || r.turns > maxTurns || len(r.shifts) > state.MaxRosters {
-			return true, fusion.E(fusion.BadRequest, "roster_too_large",
-				"a file has at most %d cells, %d turns of duty and %d rosters", maxCells, maxTurns, state.MaxRosters)
+	rows, err := s.load(sheet)
+	if !sheet.Hidden {
+		rows = s.survey(rows)
+		for _, row := range rows {
+			s.readRow(row)
+			if r.cells += len(s.columns); r.cells > 2*maxCells || r.turns > maxTurns || len(r.shifts) > state.MaxRosters {
+				return true, errTooLarge
+			}
 		}
 	}
-	if s.columns == nil && s.line > 0 && sheet.Name != "" {
-		s.doubt(RosterDoubt{Kind: "sheet", Text: sheet.Name})
-	}
-	return s.columns != nil, nil
+	s.reportUnread(rows)
+	return s.found || errors.Is(err, errTooLarge), err
 }
 
 // add puts a person, or nobody for 0, into some shifts.

@@ -22,9 +22,11 @@ func testPeople() People {
 	return all
 }
 
-func read(file string) (RosterImport, error) {
-	return Read([]byte(file), testPeople(), "县", Options{Day: 8 * time.Hour, Night: 20 * time.Hour,
-		Now: time.Date(2026, 9, 1, 0, 0, 0, 0, time.UTC)})
+func read(file string) (RosterImport, error) { return readAs(file, nil) }
+
+func readAs(file string, headings map[string]string) (RosterImport, error) {
+	return Read([]byte(file), testPeople(), "县", Options{Day: 8 * time.Hour, Night: 20 * time.Hour, Headings: headings,
+		Now: time.Date(2026, 6, 20, 0, 0, 0, 0, time.UTC)})
 }
 
 func summary(x RosterImport) string {

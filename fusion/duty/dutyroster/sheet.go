@@ -10,6 +10,7 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/input"
 	"github.com/guantong-net/guantong/fusion/input/spreadsheet"
+	"github.com/guantong-net/guantong/fusion/state"
 )
 
 // sheetReader reads the tables of one sheet.
@@ -18,10 +19,17 @@ type sheetReader struct {
 	sheet, place string
 	title        calendar
 	calendars    map[string]*calendar // by place, post and column
-	columns      []column
-	headings     []string // their first row, until the next row is read
-	above        []string // the row before, completed
+	teams        map[string]string    // their members' names, from a legend
+	threeShifts  bool
+	found        bool              // it has a table
+	strays       []spreadsheet.Row // with people, outside of any table
 	line         int
+
+	// The table that is being read has dates down a column, or else across a row.
+	columns  []column
+	headings []string // their first row, until the next row is read
+	above    []string // the row before, completed
+	across   acrossTable
 }
 
 var (
@@ -30,33 +38,67 @@ var (
 	unitRow  = regexp.MustCompile(`^(?:填报)?单位(?:名称)?(?:\(盖章\))?:(.+)`)
 )
 
+// textsOf returns a row's cells without the empty ones, and a merged cell once.
+func textsOf(cells []string) []string {
+	return slices.Compact(slices.DeleteFunc(slices.Clone(cells), func(c string) bool { return c == "" }))
+}
+
 func (s *sheetReader) readRow(row spreadsheet.Row) {
 	s.line = row.Number
-	cells := slices.Clone(row.Cells[:min(len(row.Cells), maxColumns)])
-	for i := range cells {
-		cells[i] = fusion.Shorten(cells[i], maxCell)
-	}
-	texts := slices.Compact(slices.DeleteFunc(slices.Clone(cells), func(c string) bool { return c == "" }))
-	first, headings := input.Compact(cellAt(texts, 0)), s.headings
+	cells, texts := row.Cells, textsOf(row.Cells)
+	first, headings, renamed := input.Compact(cellAt(texts, 0)), s.headings, s.renamed(cells)
 	s.headings = nil
 	if headings != nil && s.continuesHeadings(headings, cells) {
-		s.columns = columnsOf(headings, cells)
+		s.columns = columnsOf(headings, renamed)
 		return
 	}
-	isDateHeading := func(c string) bool {
-		return dateHeading.MatchString(remark.ReplaceAllString(input.Compact(c), ""))
-	}
 	switch unit := unitRow.FindStringSubmatch(first); {
-	case slices.ContainsFunc(texts, isDateHeading) && columnsOf(cells, nil) != nil:
-		s.columns, s.headings, s.above = columnsOf(cells, nil), cells, nil
+	case first == "":
+	case s.readAcrossHeading(cells):
+		s.columns = nil
+	case !s.namesPeople(cells) && columnsOf(renamed, nil) != nil:
+		s.columns, s.headings, s.above, s.across = columnsOf(renamed, nil), renamed, nil, acrossTable{}
+		s.found = true
 	case unit != nil:
 		s.readTitle(unit[1])
-	case noteRow.MatchString(first) || first == "":
-	case len(texts) == 1 && !s.people.knows(first) && (titleRow.MatchString(first) || placeIn(first) == first):
+	case noteRow.MatchString(first):
+		s.readNote(strings.Join(texts, " "))
+	case len(texts) == 1 && s.isTitle(first):
 		s.readTitle(first)
-	case s.columns != nil:
+	case s.columns != nil || s.beginWithoutHeadings(cells):
 		s.readShifts(s.completed(cells))
+	case s.across.begun():
+		s.readAcross(cells)
+	case s.namesPeople(cells):
+		s.strays = append(s.strays, row)
 	}
+}
+
+func (s *sheetReader) isTitle(text string) bool {
+	namesItsMonth := monthWord.MatchString(text) && !isDate(text) && !s.people.namedIn(text)
+	return !s.people.knows(text) && (titleRow.MatchString(text) || placeIn(text) == text || namesItsMonth)
+}
+
+// renamed returns a row of headings as the user has explained them.
+func (s *sheetReader) renamed(cells []string) []string {
+	cells = slices.Clone(cells)
+	for i := range cells {
+		cells[i] = cmp.Or(s.Headings[nameOfColumn(cells[i], i)], cells[i])
+	}
+	return cells
+}
+
+func nameOfColumn(heading string, i int) string {
+	return cmp.Or(fusion.Label(input.Compact(heading), state.MaxName), "#"+strconv.Itoa(i+1))
+}
+
+// beginWithoutHeadings starts a table all of whose columns the user has named.
+func (s *sheetReader) beginWithoutHeadings(cells []string) bool {
+	if !s.found && s.namesPeople(cells) {
+		s.columns = columnsOf(s.renamed(make([]string, len(cells))), nil)
+		s.found = s.columns != nil
+	}
+	return s.columns != nil
 }
 
 func (s *sheetReader) readTitle(text string) {
@@ -66,10 +108,23 @@ func (s *sheetReader) readTitle(text string) {
 }
 
 func (s *sheetReader) continuesHeadings(upper, cells []string) bool {
-	at := s.nearest(dateColumn, 0)
+	at := s.dayColumn(0)
 	isHeading := func(c string) bool { x := columnOf(c, ""); return x.kind != unknownColumn && x.roster == "" }
-	return (cellAt(cells, at) == "" || columnOf(cells[at], "").kind == dateColumn) &&
+	return (cellAt(cells, at) == "" || columnOf(cells[at], "").kind == s.columns[at].kind) &&
 		slices.ContainsFunc(cells, isHeading) && columnsOf(upper, cells) != nil
+}
+
+// unheaded returns a column that has a meaning only if the user has given it one.
+func (s *sheetReader) unheaded(i int) column { return columnOf(s.Headings[nameOfColumn("", i)], "") }
+
+// dayColumn returns the column that says on which days the people of column i are on duty.
+func (s *sheetReader) dayColumn(i int) int {
+	for _, kind := range []columnKind{dateColumn, weekdayColumn} {
+		if at := s.nearest(kind, i); at >= 0 {
+			return at
+		}
+	}
+	return s.nearest(monthColumn, i)
 }
 
 // nearest returns the last column of a kind before column i, or else the first behind it, or -1.
@@ -85,13 +140,19 @@ func (s *sheetReader) nearest(kind columnKind, i int) int {
 
 // completed fills in 同上, and the cells that were merged before the table was saved as CSV.
 func (s *sheetReader) completed(cells []string) []string {
+	for len(s.columns) < len(cells) { // beyond the headings
+		s.columns = append(s.columns, s.unheaded(len(s.columns)))
+	}
 	full := make([]string, len(s.columns))
 	for i, c := range s.columns {
 		full[i] = cellAt(cells, i)
-		sameDay := cellAt(cells, s.nearest(dateColumn, i)) == "" && cellAt(cells, s.nearest(placeColumn, i)) == ""
+		sameDay := cellAt(cells, s.dayColumn(i)) == "" && cellAt(cells, s.nearest(placeColumn, i)) == ""
 		leadsAllDay := sameDay && strings.Contains(c.post, "领导")
-		merged := c.kind == dateColumn || c.kind == placeColumn || leadsAllDay ||
-			(sameDay && (c.kind == hoursColumn || c.kind == postNameColumn))
+		merged := c.kind == dateColumn || c.kind == placeColumn || c.kind == monthColumn || leadsAllDay ||
+			(sameDay && (c.kind == hoursColumn || c.kind == postNameColumn || c.kind == endColumn || c.kind == weekdayColumn))
+		if full[i] == "" && !merged && strings.Contains(c.post, "领导") && cellAt(s.above, i) != "" {
+			s.doubt(RosterDoubt{Kind: "empty", Text: c.heading}) // CSV doesn't say whether the cells were merged
+		}
 		if (full[i] == "" && merged) || full[i] == "同上" || full[i] == "〃" {
 			full[i] = cellAt(s.above, i)
 		}
@@ -102,43 +163,38 @@ func (s *sheetReader) completed(cells []string) []string {
 
 func (s *sheetReader) readShifts(cells []string) {
 	for i, c := range s.columns {
-		if c.kind == unknownColumn && cells[i] != "" {
-			s.doubt(RosterDoubt{Kind: "column", Text: cmp.Or(c.heading, "#"+strconv.Itoa(i+1))})
-		}
-		if c.kind == peopleColumn {
+		switch {
+		case c.kind == peopleColumn:
 			s.readCell(cells, i)
+		case cells[i] != "":
+			s.accountFor(c, nameOfColumn(c.heading, i), cells[i])
 		}
 	}
 }
 
+// readCell reads the people of a cell, with the dates, hours, post and place that its row gives.
 func (s *sheetReader) readCell(cells []string, i int) {
 	c := s.columns[i]
 	beside := func(kind columnKind) string { return cellAt(cells, s.nearest(kind, i)) }
-	roster := cmp.Or(c.roster, input.Name(beside(placeColumn)), s.Name, s.place, s.site)
+	t := turn{roster: cmp.Or(c.roster, input.Name(beside(placeColumn))), post: c.post, people: cells[i],
+		heading: c.heading, shift: beside(hoursColumn), date: beside(dateColumn)}
 	if post := beside(postNameColumn); post != "" && c.post == defaultPost {
-		c.post = postIn(post)
+		t.post = postIn(post)
 	}
-	key, date, shift := roster+"/"+c.post+strconv.Itoa(i), beside(dateColumn), beside(hoursColumn)
+	if i+1 < len(cells) && s.columns[i+1].kind == telephoneColumn {
+		t.telephones = cells[i+1]
+	}
+	if end := beside(endColumn); end != "" {
+		t.date += "至" + end
+	}
+	t.days = s.daysOf(s.calendarOf(t.roster+"/"+t.post+strconv.Itoa(i)),
+		dateCells{month: beside(monthColumn), date: t.date, weekday: beside(weekdayColumn)})
+	s.readTurn(t)
+}
+
+func (s *sheetReader) calendarOf(key string) *calendar {
 	if s.calendars[key] == nil {
 		s.calendars[key] = new(s.title)
 	}
-	days, mentions := s.calendars[key].days(date), s.people.Mentions(cells[i])
-	if days == nil {
-		s.doubt(RosterDoubt{Kind: "date", Text: date})
-		return
-	}
-	if _, known := s.hoursIn(shift); !known && !wholeDay.MatchString(shift) {
-		s.doubt(RosterDoubt{Kind: "hours", Text: shift})
-	}
-	if i+1 < len(cells) && s.columns[i+1].kind == telephoneColumn {
-		numbers, _ := input.Telephones(cells[i+1])
-		giveNumbers(mentions, numbers)
-	}
-	if mentions == nil {
-		mentions = []Mention{{}} // the shift stays, as a gap
-	}
-	for _, m := range mentions {
-		h, _ := s.hoursIn(m.Remark, m.label, c.heading, shift, date)
-		s.add(roster, c.post, h.shiftsOn(days, date), s.identify(m, roster))
-	}
+	return s.calendars[key]
 }

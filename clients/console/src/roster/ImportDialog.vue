@@ -17,8 +17,12 @@ const record = useRecord()
 const { busy, run } = useBusy()
 const options = reactive({ name: '', day: '08:00', night: '20:00' })
 const chosen = ref<Record<string, Num | undefined>>({})
+/** What the user says that unknown headings mean. Once asked, a heading stays in sight. */
+const headings = ref<Record<string, string>>({})
+const asked = reactive(new Map<string, RosterDoubt>())
+const MEANINGS = ['日期', '结束日期', '月份', '星期', '班次', '岗位', '乡镇', '带班领导', '值班员', '白班', '夜班', '16:00-24:00', '不导入']
 const preview = shallowRef<RosterImport>()
-/** The doubts before any choice, so that a choice stays in sight and can be changed. */
+/** The open doubts and the settled ones, so that a choice stays in sight and can be changed. */
 const doubts = shallowRef<RosterDoubt[]>([])
 const failed = ref('')
 const keyOf = (d: RosterDoubt) => `${d.roster}/${d.text}`
@@ -27,6 +31,7 @@ let newest = 0
 async function upload(flags: Record<string, string>): Promise<RosterImport> {
   const q = new URLSearchParams({ ...options, ...flags })
   for (const [key, unit] of Object.entries(chosen.value)) if (unit) q.append('choose', `${unit}:${key}`)
+  for (const [text, meaning] of Object.entries(headings.value)) if (meaning) q.append('heading', `${meaning}=${text}`)
   const headers = { 'Content-Type': 'application/octet-stream', 'Idempotency-Key': newID() }
   const reply = await send('POST', `/roster/import?${q.toString()}`, props.file, headers, 120000)
   return await reply.json() as RosterImport
@@ -36,13 +41,16 @@ async function check(): Promise<void> {
   try {
     const reply = await upload({ check: '1' })
     if (request !== newest) return
-    if (!Object.values(chosen.value).some(Boolean)) doubts.value = reply.doubts ?? []
+    const found = reply.doubts ?? []
+    for (const d of found) if (d.kind === 'column') asked.set(d.text, d)
+    const settled = doubts.value.filter((d) => chosen.value[keyOf(d)])
+    doubts.value = [...settled, ...found.filter((d) => d.kind !== 'column')].sort((a, b) => a.line - b.line)
     preview.value = reply
     failed.value = ''
   } catch (err) { if (request === newest) failed.value = explain(err) }
 }
 watch(() => options.name, () => { chosen.value = {} })
-watch([options, chosen], check, { immediate: true, deep: true })
+watch([options, chosen, headings], check, { immediate: true, deep: true })
 const apply = () => run(async () => {
   preview.value = await upload({ partial: preview.value?.incomplete ? '1' : '0' })
   if (preview.value.applied) emit('saved', preview.value.rosters![0].name)
@@ -59,6 +67,11 @@ const apply = () => run(async () => {
       </div>
       <p v-if="failed" class="bad" role="alert">{{ failed }}</p>
       <p v-else class="dim">{{ $t(preview ? 'roster.preview' : 'ui.loading') }}</p>
+      <label v-for="[text, d] in asked" :key="text" class="row">
+        <span class="grow" :class="headings[text] ? 'dim' : 'warn'">{{ d.sheet }} {{ $t('roster.doubt.column', { text }) }}</span>
+        <input v-model.lazy.trim="headings[text]" list="roster-meanings" maxlength="30" :placeholder="$t('roster.meaning')" />
+      </label>
+      <datalist id="roster-meanings"><option v-for="m in MEANINGS" :key="m" :value="m" /></datalist>
       <div v-for="d in doubts" :key="d.kind + keyOf(d)" class="row">
         <span class="grow" :class="chosen[keyOf(d)] ? 'dim' : 'warn'">
           {{ d.sheet }} {{ $t('roster.line', { n: d.line }) }}{{ $t(`roster.doubt.${d.kind}`, { text: d.text }) }}
