@@ -89,7 +89,9 @@ type Mux struct {
 	listeners map[string]*protocolListener // by protocol
 	limit     limits
 	refusals  refusalLog
-	stats     Stats
+
+	foreignAnswers, foreignCallers recent
+	stats                          Stats
 }
 
 // Open opens the port. Connections of a protocol are refused until Listener was called for it.
@@ -195,6 +197,7 @@ func (m *Mux) handshake(conn net.Conn, source netip.Addr) {
 	ctx, cancel := context.WithTimeout(m.ctx, m.cfg.Handshake)
 	err := tc.HandshakeContext(ctx)
 	cancel()
+	m.noteCaller(conn.RemoteAddr(), tc.ConnectionState().NegotiatedProtocol, err)
 	m.mu.Lock()
 	m.limit.handshakeDone(source)
 	l := m.listeners[tc.ConnectionState().NegotiatedProtocol]
@@ -268,7 +271,8 @@ func (m *Mux) Dial(ctx context.Context, address, node, protocol string) (*tls.Co
 		GetClientCertificate: m.cfg.Certificate.Client, RootCAs: m.cfg.Roots, ServerName: pki.NodeHost, NextProtos: offered,
 		MinVersion: tls.VersionTLS13, VerifyConnection: m.admit(node), Time: m.cfg.Now,
 	})
-	if err := tc.HandshakeContext(ctx); err != nil {
+	err = tc.HandshakeContext(ctx)
+	if m.noteAnswer(address, err); err != nil {
 		return nil, errors.Join(fmt.Errorf("reach node %s at %s: %w", node, address, err), conn.Close())
 	}
 	return tc, nil

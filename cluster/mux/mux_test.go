@@ -238,6 +238,20 @@ func TestAServerOfAnotherCAIsNotTrusted(t *testing.T) {
 	}
 }
 
+func TestBothEndsNoticeANodeThatWasSetUpAsAnotherSite(t *testing.T) {
+	emptied, fellow := open(t, authority(t), named("node-1"), nil), open(t, authority(t), named("node-2"), nil)
+	if _, err := fellow.Dial(t.Context(), emptied.Addr().String(), "node-1", mux.Raft); err == nil {
+		t.Fatal("it was trusted")
+	}
+	awaitRefusals(t, emptied, 1)
+	if got := fellow.ForeignAnswers(); len(got) != 1 || got[0] != emptied.Addr().String() {
+		t.Errorf("answers: %v", got)
+	}
+	if got := emptied.ForeignCallers(); len(got) != 1 || got[0] != "127.0.0.1" {
+		t.Errorf("callers: %v", got)
+	}
+}
+
 func TestGarbageAndSilentConnectionsAreClosed(t *testing.T) {
 	a := authority(t)
 	// On a busy machine the handshake of a real node may take a second.

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"maps"
 	"net"
 	"slices"
 	"time"
@@ -39,14 +40,46 @@ var nodeCopied = problem.Kind{
 		"Stop the copy. To add a server, run guantong init -join with an empty data directory and a name of its own."),
 }
 
+var nodeForeign = problem.Kind{
+	Name: "node_foreign", Urgent: true,
+	What: problem.Say("节点 {0} 的地址 {1} 上应答的是另一个站点", "Another site answers at {1}, the address of node {0}"),
+	Why: problem.Say("多半是它丢了数据，又被建成了新站点。连到它的人听不到别人。",
+		"It has probably lost its data, and was set up anew. People there hear nobody."),
+	Do: problem.Say("停止它，移走其数据目录，再按手册 replace-server.md 重新加入。",
+		"Stop it, move its data directory away, and let it join again: see replace-server.md."),
+}
+
+var siteSecond = problem.Kind{
+	Name: "site_second", Urgent: true,
+	What: problem.Say("{0} 把本机当作它那个站点的节点来呼叫", "{0} calls this server as a node of its own site"),
+	Why: problem.Say("本机多半丢了数据，又被建成了第二个站点。连到本机的人听不到别人。",
+		"This server has probably lost its data, and was set up as a second site. People here hear nobody."),
+	Do: nodeForeign.Do,
+}
+
+// foreignProblems reports a node that was set up as a site of its own, at whichever end this one is.
+func (s *siteNodes) foreignProblems() (list []problem.Problem) {
+	recorded, answers := s.recordedAddresses(), s.port.mux.ForeignAnswers()
+	for _, node := range slices.Sorted(maps.Keys(recorded)) {
+		if slices.Contains(answers, recorded[node]) {
+			list = append(list, nodeForeign.Of(node, recorded[node]))
+		}
+	}
+	if callers := s.port.mux.ForeignCallers(); len(callers) > 0 && len(recorded) <= 1 {
+		list = append(list, siteSecond.Of(callers[0]))
+	}
+	return list
+}
+
 // moveGrace is how long a node may take to tell its new address.
 const moveGrace = 8 * time.Second
 
-// addressProblems reports a move that isn't complete, and copies of nodes.
+// addressProblems reports a move that isn't complete, copies of nodes, and nodes that became sites.
 func (s *siteNodes) addressProblems() (list []problem.Problem) {
 	if s.port == nil {
 		return nil
 	}
+	list = s.foreignProblems()
 	for _, c := range s.greeter.Copies() {
 		list = append(list, nodeCopied.Of(c.Node, c.Address, c.Original))
 	}
