@@ -18,8 +18,9 @@ func (s *Server) annotationSubject() subject {
 	drawers := admitDrawers(quota.NewRate(annotationRate, annotationBurst, s.deps.Now))
 	return subject{
 		routes: []route{
-			{pattern: "GET /annotations", handler: listOf(s, (*state.View).Annotations, nil, nil),
-				summary: "The annotations (标绘) on the map, including those of other sites."},
+			{pattern: "GET /annotations", handler: listOf(s, (*state.View).Annotations, (*visibility).SeesAnnotation, nil),
+				summary: "The annotations (标绘) on the map, including those of other sites. A self-named person " +
+					"gets only danger zones, hazards, blocked roads, shelters, assembly points and first aid."},
 			{pattern: "PUT /annotations/{id}", handler: withReader(s.putAnnotation).through(drawers), limit: 64 << 10,
 				summary: "Create or replace an annotation, under an ID of your choice. It has at most 500 points " +
 					"and 100 characters. You need the right `talk_anywhere` or `admin_objects`."},
@@ -30,7 +31,7 @@ func (s *Server) annotationSubject() subject {
 					"which may be its deletion."},
 		},
 		events: eventRules{
-			"annotation": seenBy[state.Annotation](everybody),
+			"annotation": seenIf((*visibility).SeesAnnotation),
 		},
 	}
 }

@@ -109,6 +109,9 @@ func (s *Server) serve(rt route, w http.ResponseWriter, r *http.Request) error {
 			return err
 		}
 		r = r.WithContext(withCaller(r.Context(), c))
+		if rt.handler.onlyJSON && !isMutating(r.Method) && s.domain.masks.MasksTextsFor(&c.Actor) {
+			w = maskingWriter{w}
+		}
 	}
 	if limit > 0 && r.ContentLength > limit {
 		return cmp.Or(rt.tooLarge, readError(&http.MaxBytesError{Limit: limit}))

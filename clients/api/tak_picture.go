@@ -70,7 +70,7 @@ func (a *takAccount) readPicture(v *state.View) (tak.Picture, error) {
 	p.InDanger = slices.ContainsFunc(alerts, func(x state.Alert) bool { return x.Unit == p.Unit && x.Exercise == "" })
 	annotations, err4 := a.server.cfg.TAK.shared.allAnnotations(v)
 	for i, x := range annotations {
-		if x.About == "" && lacksDrawing(d, x) { // a pin means nothing without its thing
+		if x.About == "" && vis.SeesAnnotation(x) && lacksDrawing(d, x) { // a pin means nothing without its thing
 			p.Drawings = append(p.Drawings, &annotations[i])
 		}
 	}

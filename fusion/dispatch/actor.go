@@ -61,8 +61,10 @@ func (a *Actor) SeesContacts() bool {
 	return a.May(identity.TalkAnywhere) || a.May(identity.AdminObjects)
 }
 
-// Signs reports whether a request for a sign-off names the actor as a signer.
-func (a *Actor) Signs(x state.Signoff) bool { return slices.Contains(x.Signers, a.Unit.Number) }
+// Signs reports whether a request for a sign-off names the actor as a signer. A signer's program is none.
+func (a *Actor) Signs(x state.Signoff) bool {
+	return !a.ByKey && slices.Contains(x.Signers, a.Unit.Number)
+}
 
 // IsStaff reports whether the actor sees anything by a right or a position.
 func (a *Actor) IsStaff() bool { return len(a.Rights) > 0 || a.Position != nil }

@@ -83,5 +83,12 @@ func (vis *Visibility) SeesReport(r state.Report) bool { return vis.SeesAll() ||
 // SeesLayer reports whether the actor may see a layer of the map.
 func (vis *Visibility) SeesLayer(state.Layer) bool { return !vis.Unit.SelfNamed }
 
+// SeesAnnotation reports whether the actor may see a drawing. A team's code may have reached anybody, so the self-named
+// see only what protects them.
+func (vis *Visibility) SeesAnnotation(x state.Annotation) bool {
+	return !vis.Unit.SelfNamed || x.Danger ||
+		slices.Contains([]string{"shelter", "hazard", "blocked", "assembly", "medical"}, x.Symbol)
+}
+
 // SeesSignoff reports whether the actor may read a request for a sign-off.
 func (vis *Visibility) SeesSignoff(x state.Signoff) bool { return vis.SeesAll() || vis.Signs(x) }

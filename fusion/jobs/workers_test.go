@@ -7,11 +7,12 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
-// synctest fails a test whose goroutines don't end, so this also shows that idle workers do.
+// A bubble fails a test whose goroutines don't end, so this also shows that idle workers do.
 func TestNoJobWaitsForABusyWorker(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		var w jobs.Workers
 		var all sync.WaitGroup
 		for range 2 {

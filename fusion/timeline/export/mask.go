@@ -5,20 +5,11 @@ import (
 	"crypto/sha256"
 	"encoding/base32"
 	"reflect"
-	"regexp"
 	"slices"
 
+	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/timeline"
 )
-
-const (
-	digit = `[0-9０-９]`
-	gap   = `[-－—.\x{a0}\x{3000} ]?`
-)
-
-// mobileNumber also matches inside longer numbers, since people write them with 86, 0086 or 0 in front.
-var mobileNumber = regexp.MustCompile(
-	`([1１][3-9３-９]` + digit + `)(?:` + gap + digit + `){4}((?:` + gap + digit + `){4})`)
 
 // mask hides the middle of mobile numbers, if the export is to. It goes through all texts that x points to, so that a
 // new field can't be forgotten.
@@ -31,7 +22,7 @@ func (w *writer) mask(x any) {
 func (w *writer) maskTexts(v reflect.Value) {
 	switch v.Kind() {
 	case reflect.String:
-		v.SetString(mobileNumber.ReplaceAllString(v.String(), "$1****$2"))
+		v.SetString(fusion.MobileInText.ReplaceAllString(v.String(), "$1****$3"))
 	case reflect.Pointer:
 		w.maskTexts(v.Elem())
 	case reflect.Slice:
@@ -54,7 +45,7 @@ func (w *writer) maskTexts(v reflect.Value) {
 // maskKey replaces a key that names somebody by their number, and keeps it unique. Without the salt, trying the four
 // hidden digits would find them.
 func (w *writer) maskKey(key string) string {
-	if !mobileNumber.MatchString(key) {
+	if !fusion.MobileInText.MatchString(key) {
 		return key
 	}
 	if w.salt == "" {
