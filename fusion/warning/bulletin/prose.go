@@ -7,7 +7,7 @@ package bulletin
 type position struct {
 	besideStatement bool
 	signs           bool // a signature has begun: 值班员：张三
-	asks            bool // a request has begun, and goes on to the sentence's end
+	asks            bool // a request has begun, and goes on to the next statement or the sentence's end
 }
 
 const longestName = 3 // characters
@@ -22,13 +22,14 @@ func (r *Reader) readProse(clause words, at *position) {
 	foresees := !eases && !at.asks && ((clause.has(severeWord) && clause.has(goesOnWord, foreseenWord)) ||
 		(clause.has(rainWord) && clause.has(goesOnWord)))
 	local := clause.has(partWord, placeWord)
-	// Only a request, an easing or a measurement may single out a place: 北部山区仍按原级别防御 is none.
+	// Only a request, an easing or a measurement may single out a place, unlike 北部山区仍按原级别防御.
 	singlesOut := local && (clause.has(conditionWord) || (!eases && clause.has(goesOnWord)) ||
 		(!eases && !at.asks && clause.has(unknownWord, foreseenWord)))
 	at.signs = at.signs || clause.has(courtesyWord)
-	known := (at.signs && len(clause) <= longestName) || at.asks || eases || clause.has(weatherWord, rainWord, severeWord, courtesyWord) || clause.isSignature()
+	known := (at.signs && len(clause) <= longestName) || at.asks || eases ||
+		clause.has(weatherWord, rainWord, severeWord, courtesyWord) || clause.isSignature()
 	switch {
-	case !known, singlesOut,
+	case !known, singlesOut, local && len(clause.without(partWord, placeWord, joinWord)) == 0,
 		at.besideStatement && !at.asks && clause.has(conditionWord),
 		at.besideStatement && eases && clause.has(partWord):
 		r.doubt(clause.String(), false)

@@ -111,7 +111,10 @@ func (r *Reader) readSentence(sentence string, advice bool) {
 	for _, clause := range clauses {
 		if !clause.isStatement() {
 			r.readProse(clause, &at)
-		} else if !r.readStatement(clause) {
+			continue
+		}
+		at.asks, at.signs = advice, false // what follows a statement may limit it
+		if !r.readStatement(clause) {
 			r.doubt(clause.String(), true)
 		}
 	}
