@@ -52,9 +52,12 @@ var nodeForeign = problem.Kind{
 var siteSecond = problem.Kind{
 	Name: "site_second", Urgent: true,
 	What: problem.Say("{0} 把本机当作它那个站点的节点来呼叫", "{0} calls this server as a node of its own site"),
-	Why: problem.Say("本机多半丢了数据，又被建成了第二个站点。连到本机的人听不到别人。",
-		"This server has probably lost its data, and was set up as a second site. People here hear nobody."),
-	Do: nodeForeign.Do,
+	Why: problem.Say("本机可能丢了数据，又被建成了第二个站点。若是这样，连到本机的人听不到别人。",
+		"This server may have lost its data and become a second site. People here would then hear nobody."),
+	// The caller has proved nothing, so a healthy site may see this too.
+	Do: problem.Say("先在对方机器上运行 guantong doctor。只有它也报告本机是另一个站点时，才照它的提示处理；否则不要动本机数据。",
+		"Run guantong doctor on that machine. Follow its advice only if it reports this server as another site. "+
+			"Otherwise leave this server's data alone."),
 }
 
 // foreignProblems reports a node that was set up as a site of its own, at whichever end this one is.
