@@ -61,7 +61,7 @@ func (a *Actor) SeesContacts() bool {
 	return a.May(identity.TalkAnywhere) || a.May(identity.AdminObjects)
 }
 
-// Signs reports whether a request for a sign-off names the actor as a signer. A signer's program is none.
+// Signs reports whether a request for a sign-off names the actor as a signer. An API key never signs.
 func (a *Actor) Signs(x state.Signoff) bool {
 	return !a.ByKey && slices.Contains(x.Signers, a.Unit.Number)
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning/bulletin"
 )
 
-// A message lowers or ends a warning by itself only if all its words are understood, and are about the whole warning.
+// A message lowers or ends a warning by itself only if each clause is understood, and is about the whole warning.
 
 const doubtNote = "these words aren't understood, so the warning stands: "
 

@@ -91,7 +91,7 @@ func (c *change) defineGroup(x groupOp, o *op.Op, seq uint64) error {
 	c.tellEnrolments()
 	known := kv.Has(c, tGroup.Of(g.Number))
 	c.defineCopy(g)
-	// Members who wait for their names needn't if the group has many sites now, or if theirs is new to us.
+	// A group of many sites takes members without names, so additions that have waited may count now.
 	mayEndWaits := hasManySites(c, g.Number) && (!hadManySites || c.awaitsUnitsOf(g.Number, without(x.Sites, before...)))
 	if revived := c.cancelEnding(g.Number); !known || revived || mayEndWaits {
 		c.settleMembers(g.Number)

@@ -11,7 +11,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// No cell is dropped in silence. One that may say who is on duty when stops the import until somebody has looked at it.
+// The import stops for an unread cell that may name a person or a time of duty, until the user has checked it.
 
 // longestName is in characters.
 const longestName = 6

@@ -19,7 +19,7 @@ const (
 	maxInflation = 16
 )
 
-// deflate returns the bundle itself if that is no longer.
+// deflate returns the bundle itself if deflating doesn't shorten it.
 func deflate(bundle []byte) []byte {
 	if len(bundle) < minDeflated {
 		return bundle
