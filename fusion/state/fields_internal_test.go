@@ -21,9 +21,7 @@ const releasedFields = "testdata/released-fields.txt"
 // opFieldsSince gives the cluster version of each op, and field of an op, that came after the last release. An
 // older site holds such an op back, so the sender must do without it there, or be able to wait. A name is the
 // op's type number, followed by the CBOR keys that lead to the field, such as "op 6 14".
-var opFieldsSince = map[string]uint32{"op 94": ThinSince, "op 95": ThinSince, "op 96": ThinSince, "op 97": BatchSince,
-	"op 98": BatchSince, "op 99": BatchSince,
-	"op 6 16": FieldsSince, "op 6 15": QueueSince, "op 137": QueueSince, "op 138": QueueSince, "op 145": keyContactsSince}
+var opFieldsSince = map[string]uint32{}
 
 // neverProposed lists the new fields that no proposer fills: the payload's type also serves as a stored object, or for
 // another command. A name reads like "command 170 exercise".

@@ -13,7 +13,7 @@ import (
 //
 // The site has a version of its own, in its state. It is raised when every node has announced that it knows
 // the new one; until then nobody proposes the new commands, since an old node would have to stop.
-const ClusterVersion = 11
+const ClusterVersion = 12
 
 // VersionChange raises the site's cluster version.
 type VersionChange struct {
