@@ -26,6 +26,9 @@ var pastReleases = []PastRelease{
 		"  0.4：短波也传普通消息。名单和通话组里的已读回执不再走窄带链路。",
 		"  0.4: Shortwave carries routine messages too. "+
 			"Lists of names and read receipts in groups wait for a fast link.")},
+	{"0.4", "a761fb67e", 11, problem.Say(
+		"  0.5：备份失败时，升级不会自动确认。",
+		"  0.5: An upgrade doesn't confirm itself while backups fail.")},
 }
 
 // ReleaseAt returns the first release that can use the data of an old cluster version.

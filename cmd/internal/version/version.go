@@ -7,7 +7,7 @@ import (
 )
 
 // Release is the number of the release that this source is, or will become.
-const Release = "0.4"
+const Release = "0.5"
 
 // Of returns the release's number and the build, such as "0.4+f2f1f1fdb". It is one word, since scripts make file
 // names of it. The build is linked, which a linker flag sets, or else the module's version: a tag, or the commit
