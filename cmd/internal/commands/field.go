@@ -9,6 +9,7 @@ import (
 	"github.com/guantong-net/guantong/cmd/internal/cmdline"
 	"github.com/guantong-net/guantong/cmd/internal/config"
 	"github.com/guantong-net/guantong/cmd/internal/controlapi"
+	"github.com/guantong-net/guantong/fusion/storage/osdir"
 )
 
 func fieldCommand() cmdline.Command {
@@ -44,7 +45,7 @@ func writeCredential(file string, enrol func() (string, error)) error {
 		return errors.Join(err, f.Close(), os.Remove(file))
 	}
 	_, err = f.WriteString(credential)
-	if err := errors.Join(err, f.Sync(), f.Close()); err != nil {
+	if err := errors.Join(err, osdir.Close(f)); err != nil {
 		return fmt.Errorf("the terminal is enrolled, but its credential is not written; enrol it again: %w", err)
 	}
 	return nil

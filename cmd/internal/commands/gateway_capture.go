@@ -15,6 +15,7 @@ import (
 	"github.com/guantong-net/guantong/cmd/internal/cmdline"
 	"github.com/guantong-net/guantong/cmd/internal/config"
 	"github.com/guantong-net/guantong/cmd/internal/controlapi"
+	"github.com/guantong-net/guantong/fusion/storage/osdir"
 	"github.com/guantong-net/guantong/transports/capture"
 )
 
@@ -68,7 +69,7 @@ func saveCapture(server *bufio.Reader, file string, out io.Writer) error {
 	}
 	_, _ = fmt.Fprintln(out, "Capturing: use the device now. Ctrl-C ends the capture and keeps the file.")
 	last, counts, err := copyEvents(f, header, server)
-	if err := errors.Join(err, f.Close()); err != nil {
+	if err := errors.Join(err, osdir.Close(f)); err != nil {
 		return fmt.Errorf("%s is incomplete: %w", file, err)
 	}
 	_, err = fmt.Fprintf(out, "Saved %s (%s): %d pieces from the device, %d to it, %d lost.\n"+

@@ -14,6 +14,7 @@ import (
 	"github.com/guantong-net/guantong/cmd/internal/cmdline"
 	"github.com/guantong-net/guantong/cmd/internal/config"
 	"github.com/guantong-net/guantong/cmd/internal/controlapi"
+	"github.com/guantong-net/guantong/fusion/storage/osdir"
 	"github.com/guantong-net/guantong/transports"
 )
 
@@ -50,7 +51,7 @@ func saveTestReport(file string, reply controlapi.TestReply) error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(printTestReport(f, reply), f.Close())
+	return errors.Join(printTestReport(f, reply), osdir.Close(f))
 }
 
 // testGateway asks the running server to test a gateway, and prints the progress.

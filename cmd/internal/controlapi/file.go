@@ -3,8 +3,12 @@ package controlapi
 import (
 	"context"
 	"errors"
+	"math"
 	"os"
 	"path/filepath"
+	"syscall"
+
+	"github.com/guantong-net/guantong/fusion/storage/osdir"
 )
 
 // File is a file under construction. It gets its final name when it is complete.
@@ -23,15 +27,34 @@ func CreateFile(ctx context.Context, path string) (File, error) {
 	return File{f, path}, err
 }
 
-// Commit gives the file its name.
+// maxFileSize is the limit of FAT32, which most sticks have.
+const maxFileSize = math.MaxUint32
+
+// Room returns how many octets the file can take.
+func (f File) Room() int64 {
+	var disk syscall.Statfs_t
+	if f.finalPath == "" || syscall.Fstatfs(int(f.Fd()), &disk) != nil || disk.Blocks == 0 { // it doesn't say
+		return maxFileSize
+	}
+	// The file system needs some blocks for the name, and to list the file's own.
+	blocks := max(int64(disk.Bavail-disk.Bavail/256)-2, 0)
+	return min(blocks*int64(disk.Bsize), maxFileSize)
+}
+
+// Commit gives the file its name. Once it has returned, the stick may be pulled.
 func (f File) Commit() error {
-	if f.finalPath == "" {
+	err := f.Sync()
+	if f.finalPath == "" && errors.Is(err, syscall.EINVAL) { // a pipe has nothing to sync
 		return nil
 	}
-	if err := f.Sync(); err != nil {
+	if err != nil || f.finalPath == "" {
 		return err
 	}
-	return os.Rename(f.Name(), f.finalPath)
+	if err := os.Rename(f.Name(), f.finalPath); err != nil {
+		return err
+	}
+	// FAT keeps a file's size beside its name, so the file is synced once more.
+	return errors.Join(f.Sync(), osdir.Sync(filepath.Dir(f.finalPath)))
 }
 
 // Discard closes the file, and removes it unless it is a pipe or a device.

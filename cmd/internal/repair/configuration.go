@@ -20,6 +20,7 @@ import (
 	"github.com/guantong-net/guantong/cmd/internal/config"
 	"github.com/guantong-net/guantong/cmd/internal/language"
 	"github.com/guantong-net/guantong/fusion/input/yamlfile"
+	"github.com/guantong-net/guantong/fusion/storage/osdir"
 )
 
 // configurationEntry holds the configuration's files by name, as JSON. Earlier releases accept this name, and
@@ -99,7 +100,7 @@ func restoreConfiguration(ctx context.Context, opt backup.Options, dir string, o
 		return language.Errorf("备份中没有配置：原服务器没有配置文件，或是 0.2 及更早的版本",
 			"the backup has no configuration: its server ran without one, or ran release 0.2 or earlier")
 	}
-	if err := os.MkdirAll(dir, 0o750); err != nil {
+	if err := osdir.MkdirAll(dir, 0o750); err != nil {
 		return err
 	}
 	root, err := os.OpenRoot(dir)
@@ -137,5 +138,10 @@ func restoreConfigurationFile(root *os.Root, name string, content []byte) error 
 	if err := root.MkdirAll(filepath.Dir(name), 0o750); err != nil {
 		return err
 	}
-	return errors.Join(root.WriteFile(name, content, 0o640), root.Chmod(name, 0o640))
+	f, err := root.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o640)
+	if err != nil {
+		return err
+	}
+	_, err = f.Write(content)
+	return errors.Join(err, f.Chmod(0o640), osdir.Close(f))
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/guantong-net/guantong/cmd/internal/controlapi"
 	"github.com/guantong-net/guantong/cmd/internal/language"
 	"github.com/guantong-net/guantong/fusion/duty/problem"
+	"github.com/guantong-net/guantong/fusion/storage/osdir"
 )
 
 // Command declares "support". It works without a running server too, and with a broken configuration.
@@ -41,7 +42,7 @@ func writeFile(ctx context.Context, call cmdline.Call) error {
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(writeSupport(ctx, c, flaw, file), file.Close()); err != nil {
+	if err := errors.Join(writeSupport(ctx, c, flaw, file), osdir.Close(file)); err != nil {
 		return errors.Join(err, os.Remove(name))
 	}
 	return call.Print(name+problem.Say("：不含密码、密钥和消息内容，含设备名称和网络地址。",

@@ -12,6 +12,7 @@ import (
 	"github.com/guantong-net/guantong/cmd/internal/cmdline"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/input"
+	"github.com/guantong-net/guantong/fusion/storage/osdir"
 	"github.com/guantong-net/guantong/fusion/warning"
 	"github.com/guantong-net/guantong/transports/warnings/broadcast"
 )
@@ -112,7 +113,7 @@ func (c *converter) writePackets(w warning.Warning, o packetOptions) (err error)
 		return errors.New(errorText(err) + remedies[fusion.ReasonOf(err)])
 	}
 	c.printNotes(notes)
-	if err := os.MkdirAll(o.folder, 0o755); err != nil {
+	if err := osdir.MkdirAll(o.folder, 0o755); err != nil {
 		return err
 	}
 	for _, p := range packets {
@@ -154,7 +155,7 @@ func create(path string, data []byte) error {
 		return err
 	}
 	_, err = f.Write(data)
-	if err = errors.Join(err, f.Close()); err != nil {
+	if err = errors.Join(err, osdir.Close(f)); err != nil {
 		return errors.Join(err, os.Remove(path))
 	}
 	return nil

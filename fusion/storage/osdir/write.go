@@ -31,3 +31,24 @@ func Sync(dir string) error {
 	}
 	return errors.Join(d.Sync(), d.Close())
 }
+
+// Close closes a new file. Once Close has returned, the file and its name survive a power cut or a pulled stick.
+func Close(f *os.File) error {
+	return errors.Join(f.Sync(), f.Close(), Sync(filepath.Dir(f.Name())))
+}
+
+// MkdirAll is os.MkdirAll for directories that must survive a power cut.
+func MkdirAll(dir string, perm os.FileMode) error {
+	dir = filepath.Clean(dir)
+	parent := filepath.Dir(dir)
+	if _, err := os.Stat(dir); !errors.Is(err, os.ErrNotExist) || parent == dir {
+		return os.MkdirAll(dir, perm) // it exists, or this says what is wrong
+	}
+	if err := MkdirAll(parent, perm); err != nil {
+		return err
+	}
+	if err := os.MkdirAll(dir, perm); err != nil {
+		return err
+	}
+	return Sync(parent)
+}
