@@ -103,6 +103,7 @@ func (s *server) laterParts() []part {
 		{journalStage, "floor log", s.storage.floorLog.Run, always},
 		{journalStage, "alarms", s.help.alarms.Run, always},
 		{journalStage, "open calls", s.telephony.keepOpenCalls, always},
+		{journalStage, "voicemail", s.telephony.voicemail.Run, always},
 		{journalStage, "prune", s.storage.prune, always},
 
 		{recordStage, "record", s.node.Run, always},

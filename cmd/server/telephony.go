@@ -19,6 +19,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/switchboard"
 	"github.com/guantong-net/guantong/fusion/switchboard/budget"
 	"github.com/guantong-net/guantong/fusion/switchboard/tie"
+	"github.com/guantong-net/guantong/fusion/switchboard/voicemail"
 	"github.com/guantong-net/guantong/fusion/talk/intersite"
 	"github.com/guantong-net/guantong/transports/telephone"
 	"github.com/guantong-net/guantong/transports/telephone/standing"
@@ -37,6 +38,7 @@ type telephony struct {
 	storeFile func(ctx context.Context, name, kind string, r io.Reader) (state.Attachment, error)
 
 	callLog     *switchboard.Log
+	voicemail   *voicemail.Box
 	switchboard *switchboard.Switchboard
 	calls       *switchboard.Site // calls of all nodes
 	ties        *tie.Lines        // to the other sites of the tree

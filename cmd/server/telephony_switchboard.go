@@ -17,6 +17,7 @@ import (
 func (s *telephony) openSwitchboard() {
 	s.callLog = switchboard.NewLog(s.node, newID, s.log)
 	s.openTies()
+	s.openVoicemail()
 	c := s.cfg.Desk.Config
 	c.PickUp = string(s.cfg.Telephone.PickUp)
 	s.switchboard = switchboard.New(c, switchboard.Deps{
@@ -25,7 +26,7 @@ func (s *telephony) openSwitchboard() {
 		Dialling: func() { s.lineBudget.Share() },
 		OnPhone:  func(unit fusion.Number) bool { return s.people.presence.There(unit, presence.Mobile) },
 		Log:      s.log, NewID: newID, Record: s.callLog.Add, TakeUp: s.takeUpLine,
-		Abandoned: s.help.emergencyCallAbandoned, Ties: s.ties, Voicemail: s.sendVoicemail,
+		Abandoned: s.help.emergencyCallAbandoned, Ties: s.ties, Voicemail: s.voicemail.Record,
 	})
 }
 

@@ -79,8 +79,8 @@ type Deps struct {
 	// Abandoned is told of a telephone's emergency call that ended unanswered. It may be nil, and must not wait.
 	Abandoned func(Call)
 
-	// Voicemail sends a message to a site that couldn't be called. It may take its time, and may be nil.
-	Voicemail func(Voicemail)
+	// Voicemail begins a message to a site that couldn't be called. It may take its time, and may be nil.
+	Voicemail func(Voicemail) Recording
 
 	// TakeUp takes over a line of a node that is gone, with the result of its Carrier. It returns the line
 	// once the far end has agreed. If it is nil, lines end with their node.

@@ -15,8 +15,8 @@ import (
 
 // The name and type of the attachment.
 const (
-	FileName = "电话留言.ogg"
-	FileType = "audio/ogg"
+	fileName = "电话留言.ogg"
+	fileType = "audio/ogg"
 )
 
 const (
@@ -26,8 +26,8 @@ const (
 	oggSamples = 960    // of a frame, at 48 kHz
 )
 
-// Message returns the message for a call. Its text crosses thin links, which the speech may not.
-func Message(x switchboard.Voicemail, speech []state.Attachment) state.Message {
+// message returns the message for a call. Its text crosses thin links, which the speech may not.
+func message(x switchboard.Voicemail, speech []state.Attachment) state.Message {
 	text := "【电话未接通】链路不通，没有留言。请设法联系。"
 	if len(speech) > 0 {
 		text = "【电话留言】链路不通，电话未接通。留言见附件。"
@@ -36,8 +36,15 @@ func Message(x switchboard.Voicemail, speech []state.Attachment) state.Message {
 		Precedence: fusion.Immediate, Sign: true, Exercise: x.Exercise}
 }
 
-// Encode returns speech as a file, without the silence at its ends. It returns nil if nobody has spoken.
-func Encode(speech []voice.Packet) ([]byte, error) {
+// announcement stands in for a message whose speech can't be stored yet.
+func announcement(x switchboard.Voicemail) state.Message {
+	m := message(x, nil)
+	m.Text = "【电话未接通】链路不通，留言随后送达。请设法联系。"
+	return m
+}
+
+// encode returns speech as a file, without the silence at its ends. It returns nil if nobody has spoken.
+func encode(speech []voice.Packet) ([]byte, error) {
 	frames := slices.Collect(slices.Chunk(decode(speech), codec.FrameSamples))
 	frames = slices.DeleteFunc(frames, func(f []int16) bool { return len(f) < codec.FrameSamples })
 	first, last := -1, 0
