@@ -27,6 +27,12 @@ import (
 // unpack puts the data of a release into a folder of its own.
 func unpack(t *testing.T, name string) string {
 	t.Helper()
+	return filepath.Join(extract(t, name), "data")
+}
+
+// extract returns a new folder with the contents of an archive.
+func extract(t *testing.T, name string) string {
+	t.Helper()
 	f, err := os.Open(name)
 	if err != nil {
 		t.Fatal(err)
@@ -40,21 +46,35 @@ func unpack(t *testing.T, name string) string {
 	for in := tar.NewReader(unzipped); ; {
 		h, err := in.Next()
 		if errors.Is(err, io.EOF) {
-			return filepath.Join(dir, "data")
+			return dir
 		}
 		path := filepath.Join(dir, h.Name)
 		if err == nil && h.FileInfo().IsDir() {
 			err = os.MkdirAll(path, 0o700)
 		} else if err == nil {
-			var b []byte
-			if b, err = io.ReadAll(in); err == nil {
-				err = os.WriteFile(path, b, 0o600)
-			}
+			err = writeSparse(path, in, h.Size)
 		}
 		if err != nil {
 			t.Fatal(err)
 		}
 	}
+}
+
+// writeSparse leaves holes for zeros, since a killed server leaves 200 MB of them.
+func writeSparse(path string, in io.Reader, size int64) error {
+	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE, 0o600)
+	if err != nil {
+		return err
+	}
+	const blockSize = 64 << 10
+	block, zeros := make([]byte, blockSize), make([]byte, blockSize)
+	for at := int64(0); at < size && err == nil; at += blockSize {
+		n := min(blockSize, size-at)
+		if _, err = io.ReadFull(in, block[:n]); err == nil && !bytes.Equal(block[:n], zeros[:n]) {
+			_, err = f.WriteAt(block[:n], at)
+		}
+	}
+	return errors.Join(err, f.Truncate(size), f.Close())
 }
 
 // openServer returns a server whose parts exist but don't run, so that its data stays unchanged.

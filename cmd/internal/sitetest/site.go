@@ -38,14 +38,22 @@ func (r *Site) Prepare(id, extraConfig string) *Node {
 	return n
 }
 
-// Start starts a node, which is killed when the test ends.
-func (r *Site) Start(n *Node) {
+// Start starts nodes together, since none is ready without a quorum. They are killed when the test ends.
+func (r *Site) Start(nodes ...*Node) {
 	r.T.Helper()
-	if err := n.Start(r.T.Context(), context.WithoutCancel(r.T.Context())); err != nil {
-		r.T.Fatal(err)
+	for _, n := range nodes {
+		if err := n.Launch(context.WithoutCancel(r.T.Context())); err != nil {
+			r.T.Fatal(err)
+		}
+		r.T.Cleanup(n.Process.Kill)
 	}
-	p := n.Process
-	r.T.Cleanup(p.Kill)
+	ctx, cancel := context.WithTimeout(r.T.Context(), 2*time.Minute)
+	defer cancel()
+	for _, n := range nodes {
+		if err := n.Ready(ctx); err != nil {
+			r.T.Fatal(err)
+		}
+	}
 }
 
 // StartFirstNode starts the first node and logs in its administrator.
