@@ -69,7 +69,7 @@ func TestAnUnattendedUpgradeFinishesAfterItsBackup(t *testing.T) {
 }
 
 func TestEachReleaseHasUpgradeNotesAndAWayBack(t *testing.T) {
-	page, err := os.ReadFile("../guantong/manual/operate/upgrade.md")
+	page, err := os.ReadFile("../guantong/CHANGELOG.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -80,18 +80,18 @@ func TestEachReleaseHasUpgradeNotesAndAWayBack(t *testing.T) {
 	for _, file := range released.Files(t, "data.tar.gz") {
 		commit := filepath.Base(filepath.Dir(file))
 		if !strings.Contains(string(page), "\n| "+numbers[commit]+" | "+commit+" |") {
-			t.Errorf("release %s is missing in pastReleases or in the manual's table", commit)
+			t.Errorf("release %s is missing in pastReleases or in the changelog's table", commit)
 		}
 	}
 	if !strings.Contains(string(page), "\n## Release "+build.Release+"\n") {
-		t.Errorf("the manual has no notes for release %s", build.Release)
+		t.Errorf("the changelog has no notes for release %s", build.Release)
 	}
 }
 
 func TestTheStatusOfAnUpgradeNamesReleasesAndTheirChanges(t *testing.T) {
 	t.Parallel()
 	text := language.Lines(openUpgradedServer(t).upgrade.describeUpgrade(), "en")
-	for _, want := range []string{"from 0.2 to", "upgrade.md", "0.3: ", "is held for a dispatcher", "0.4: "} {
+	for _, want := range []string{"from 0.2 to", "CHANGELOG.md", "0.3: ", "is held for a dispatcher", "0.4: "} {
 		if !strings.Contains(text, want) {
 			t.Errorf("%q is missing in:\n%s", want, text)
 		}

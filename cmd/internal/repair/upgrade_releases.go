@@ -10,7 +10,7 @@ type PastRelease struct {
 	Number         string
 	Commit         string // names its folder in each testdata/releases
 	clusterVersion uint32
-	nextChanges    problem.Phrase // the main differences in the next release's behaviour; upgrade.md has all
+	nextChanges    problem.Phrase // the main differences in the next release's behaviour; CHANGELOG.md has all
 }
 
 // pastReleases lists the releases before this program's, oldest first.
@@ -45,8 +45,8 @@ func releasesSince(clusterVersion uint32) []PastRelease {
 
 // ChangesSince names what behaves differently after an upgrade from an old cluster version.
 func ChangesSince(clusterVersion uint32) []problem.Phrase {
-	lines := []problem.Phrase{problem.Say("以下行为有变化，完整清单见手册 upgrade.md：",
-		"Some things behave differently. The manual's upgrade.md lists them all:")}
+	lines := []problem.Phrase{problem.Say("以下行为有变化，完整清单见手册 CHANGELOG.md：",
+		"Some things behave differently. The manual's CHANGELOG.md lists them all:")}
 	for _, r := range releasesSince(clusterVersion) {
 		lines = append(lines, r.nextChanges)
 	}

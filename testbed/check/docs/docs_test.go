@@ -24,9 +24,9 @@ func TestTheDocumentation(t *testing.T) {
 
 // checkManual wants each page in the index. No link may leave the manual, which is installed without the sources.
 func checkManual(t *testing.T, tr *tree) {
-	const index, folder = "cmd/guantong/MANUAL.md", "cmd/guantong/manual"
+	const index, changelog, folder = "cmd/guantong/MANUAL.md", "cmd/guantong/CHANGELOG.md", "cmd/guantong/manual"
 	inManual := func(name string) bool {
-		return name == index || strings.HasPrefix(name, folder+"/") && path.Ext(name) == ".md"
+		return name == index || name == changelog || strings.HasPrefix(name, folder+"/") && path.Ext(name) == ".md"
 	}
 	indexed := map[string]bool{index: true}
 	for _, l := range tr.pages[index].links {
