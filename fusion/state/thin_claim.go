@@ -102,7 +102,7 @@ func (x messageOp) claim(o crossing) op.Claim {
 	c := op.Claim{Class: op.Words, Sender: x.From, Needs: definitionsOf(x.From, x.To...)}
 	m := Message{From: x.From, To: x.To, Position: x.Position, Text: x.Text}
 	if c.Vital = isWithCaller(o, m, o.to); m.HasHelpWords() || (!c.Vital && m.CallsForHelp()) {
-		c.Class, c.Subject = op.Help, messageRef(o.ID)
+		c.Class, c.Subject, c.Chat = op.Help, messageRef(o.ID), !m.HasHelpWords()
 	} else if ours, _ := kv.Get[Message](o, tMessage.OfID(o.ID)); ours.Exercise == "" {
 		c.Leads = !ours.Order.IsZero() || !ours.CallsOff.IsZero()
 	}

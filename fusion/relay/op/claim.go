@@ -21,6 +21,7 @@ const (
 type Claim struct {
 	Class   Class
 	Vital   bool          // words from or for somebody who has called for help: they count as flash, and take any bearer
+	Chat    bool          // it counts as Help only because it is for the duty room: it has no words of distress
 	Leads   bool          // an order to evacuate, its call-off, or the answer to an SOS: it goes first among its precedence
 	Sender  fusion.Number // whose share of the link it uses; 0: nobody's
 	Subject string        // the same in all ops about one call for help, or with one sum

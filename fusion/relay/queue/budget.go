@@ -21,7 +21,7 @@ const (
 const (
 	longLetter = 600 // octets from which a letter would hold up its lane for many packets
 	senderCost = 4   // a letter puts off its sender's next turn by this multiple of its air time
-	helpBurst  = 3   // calls for help of one sender that go first, until all are acknowledged
+	helpBurst  = 3   // calls for help of one sender that go before flash, until all are acknowledged
 	callMemory = 24 * time.Hour
 	lead       = 24 * time.Hour // see op.Claim.Leads
 )
@@ -113,8 +113,12 @@ func (b *budget) admit(e *queuedLetter, l *link, now time.Time) {
 		letter.Precedence = min(letter.Precedence, fusion.Flash)
 	}
 	e.rank = newRank(class, letter, now)
-	if (class == op.Help || c.Vital) && c.Sender != 0 && b.shareOf(e).used >= helpBurst {
-		e.rank = newRank(op.Words, e.Letter, now)
+	// A flood from one caller mustn't hold up an order or a red warning, so its rest takes turns with those.
+	if class == op.Help && c.Sender != 0 && b.shareOf(e).used >= helpBurst {
+		if !c.Chat {
+			letter.Precedence = min(letter.Precedence, fusion.Flash)
+		}
+		e.rank = newRank(op.Words, letter, now)
 	}
 	e.rank.anyBearer = c.Class == op.Help || c.Vital
 	if c.Sender != 0 {

@@ -106,11 +106,27 @@ func TestANewCallForHelpGoesBeforeNewsOfAnOlderOne(t *testing.T) {
 func TestOneSenderCannotFillAThinLink(t *testing.T) {
 	q := newCardQueue(t, fusion.Routine)
 	for _, name := range []string{"1", "2", "3", "4", "5", "6"} {
-		q.offer(name, fusion.Routine, op.Claim{Class: op.Help, Subject: name, Sender: 10001})
+		q.offer(name, fusion.Routine, op.Claim{Class: op.Help, Chat: true, Subject: name, Sender: 10001})
 	}
 	q.offer("plea", fusion.Routine, op.Claim{Class: op.Help, Sender: 10002})
 	q.offer("chat", fusion.Routine, op.Claim{Class: op.Words, Sender: 10003})
 	q.wantSent("1 plea 2 3 4 chat 5 6")
+}
+
+func TestACallersFurtherTextsStayUrgentAndHoldUpNoOrder(t *testing.T) {
+	for _, c := range []op.Claim{{Class: op.Help, Sender: 10001}, {Class: op.Words, Vital: true, Sender: 10001}} {
+		q := newCardQueue(t, fusion.Routine)
+		q.offer("report", fusion.Immediate, op.Claim{Class: op.Words, Sender: 10003})
+		for _, c.Subject = range []string{"1", "2", "3", "4", "5"} {
+			q.offer(c.Subject, fusion.Routine, c)
+		}
+		q.offer("order", fusion.Flash, op.Claim{Class: op.Words, Leads: true, Sender: 10004})
+		if c.Vital {
+			q.wantSent("order 1 2 3 4 5 report")
+		} else {
+			q.wantSent("1 2 3 order 4 5 report")
+		}
+	}
 }
 
 func TestAnOrderPassesTheWarningsOfItsPrecedence(t *testing.T) {
