@@ -32,7 +32,7 @@ type Settings struct {
 
 // lowest returns the lowest precedence that may use the phone.
 func (s Settings) lowest() (p fusion.Precedence, err error) {
-	err = p.UnmarshalText([]byte(cmp.Or(s.Lowest, fusion.Priority.String())))
+	err = p.UnmarshalText([]byte(cmp.Or(s.Lowest, fusion.Routine.String())))
 	return p, err
 }
 

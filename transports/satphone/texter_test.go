@@ -14,6 +14,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/notify/handset"
 	"github.com/guantong-net/guantong/testbed/peer"
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
+	"github.com/guantong-net/guantong/transports/satphone"
 )
 
 // networkTimeout is the code of a temporary +CMS ERROR.
@@ -67,4 +68,10 @@ func TestAWarningThatIsGivenUpDoesNotLeaveLater(t *testing.T) {
 			t.Errorf("%v; sent %v", err, s.modem.Sent())
 		}
 	})
+}
+
+func TestWithTheSmallestConfigurationRoutineTextsGoToo(t *testing.T) {
+	if c, err := (satphone.Settings{}).Config(); err != nil || c.Lowest != fusion.Routine {
+		t.Errorf("lowest: %v, %v", c.Lowest, err)
+	}
 }
