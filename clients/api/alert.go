@@ -26,7 +26,8 @@ func (s *Server) alertSubject() subject {
 			{pattern: "POST /alerts/{id}/clear", handler: s.changeAlert(s.dispatch.Alerts.Clear).onlyByHTTP(),
 				limit: entryBody,
 				summary: "Clear an alert, with its result. That needs the right `talk_anywhere`, but people may " +
-					"clear their own alert for a minute, until somebody acknowledges it."},
+					"clear their own alert for a minute, until somebody acknowledges it. Give `press` and " +
+					"`presses`, so that a press that you haven't seen isn't cleared with it."},
 		},
 		events: eventRules{
 			"alert": seenIf((*visibility).SeesAlert),
@@ -74,7 +75,8 @@ func (s *Server) changeAlert(
 	change func(context.Context, *dispatch.Actor, fusion.ID, state.AlertChange) (state.Alert, error),
 ) handler {
 	return withKeyAndID(s, func(r *http.Request, id, alert fusion.ID, q wire.AlertDeed) (state.Alert, error) {
-		return change(r.Context(), actorOf(r), id, state.AlertChange{ID: alert, Position: q.Position, Result: q.Result})
+		x := state.AlertChange{ID: alert, Position: q.Position, Result: q.Result, Press: q.Press, Presses: q.Presses}
+		return change(r.Context(), actorOf(r), id, x)
 	})
 }
 

@@ -35,6 +35,10 @@ func (s *Server) exerciseSubject() subject {
 				right: identity.Exercise, limit: 1 << 10,
 				summary: "Declare an alert with an exercise's mark real. A new alert without the mark takes its " +
 					"place; its ID is the Idempotency-Key."},
+			{pattern: "POST /alerts/{id}/play", handler: s.changeAlert(s.dispatch.Alerts.DeclarePlay),
+				right: identity.Exercise, limit: 1 << 10,
+				summary: "Take an alert as a part of the present exercise, and give it the exercise's mark. Until then " +
+					"every alert that isn't scripted is real."},
 			{pattern: "GET /exercises/{id}/injects", handler: withID(s.listInjects), right: identity.Exercise,
 				summary: "The events of the scenario with their times, for the director only."},
 			{pattern: "POST /exercises/{id}/injects/{inject}/play", handler: s.changeInject(false),

@@ -222,7 +222,13 @@ func (c *Client) Alerts(ctx context.Context) ([]state.Alert, error) {
 	return list[state.Alert](ctx, c, "/alerts", url.Values{"open": {"1"}}, noLimit)
 }
 
-// ClearAlert ends an alert.
+// ClearSeenAlert ends an alert with a result. It is refused if the caller has pressed again since you read the alert.
+func (c *Client) ClearSeenAlert(ctx context.Context, seen state.Alert, result string) (state.Alert, error) {
+	q := wire.AlertDeed{Result: result, Press: seen.LastPress(), Presses: max(seen.Presses, 1)}
+	return post[state.Alert](ctx, c, "/alerts/"+seen.ID.String()+"/clear", NewID(), q)
+}
+
+// ClearAlert ends an alert with all its presses, also those that you haven't seen. Prefer ClearSeenAlert.
 func (c *Client) ClearAlert(ctx context.Context, id fusion.ID) (state.Alert, error) {
 	return post[state.Alert](ctx, c, "/alerts/"+id.String()+"/clear", NewID(), struct{}{})
 }

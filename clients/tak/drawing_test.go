@@ -259,6 +259,7 @@ func TestARealCallersMarkedCasevacDoesNotGoUnnoticed(t *testing.T) {
 	own := r.join(pack)
 	own.alert()
 	own.await("求救已发出")
+	r.Do(command.AlertPlay, state.AlertChange{ID: look(r, (*state.View).OpenAlerts)[0].ID})
 	own.draw(casevac, "坠崖", 35)
 	own.finish("先到这里")
 	r.Do(command.AlertReal, state.IDKey{ID: look(r, (*state.View).OpenAlerts)[0].ID})
@@ -272,6 +273,20 @@ func TestARealCallersMarkedCasevacDoesNotGoUnnoticed(t *testing.T) {
 	own.await("演练“防汛”已结束")
 	own.draw(casevac, "坠崖", 35)
 	own.await("不再标为演练")
+}
+
+func TestAnSOSTellsOfItsCallersEarlierCasevacThatAnExerciseHasMarked(t *testing.T) {
+	r := newRig(t)
+	pack := r.pack(wire.TAKRequest{Unit: alice})
+	r.Do(command.ExerciseBegin, state.ExerciseBeginning{Name: "防汛"})
+	own := r.join(pack)
+	own.draw(casevac, "坠崖", 35)
+	own.finish("先到这里")
+	own.alert()
+	own.await("求救已发出")
+	if a := look(r, (*state.View).OpenAlerts)[0]; a.Exercise != "" || !strings.Contains(a.Text, "后送请求标为演练") {
+		t.Errorf("%+v", a)
+	}
 }
 
 func TestASenderLearnsThatAGroupTheyLeftMissesAChange(t *testing.T) {

@@ -61,4 +61,9 @@ type EntryRequest struct {
 type AlertDeed struct {
 	Position fusion.Number `json:"position,omitempty"` // the dispatch position that acts
 	Result   string        `json:"result,omitempty"`   // when it ends: the outcome
+	// Press is the last press that you have seen: the last of the alert's `gathered`, or else its `id`. An end is
+	// refused if another has come.
+	Press fusion.ID `json:"press,omitzero"`
+	// Presses is the alert's `presses` as you have seen it, or 1 if it had none. An end is refused if more have come.
+	Presses int `json:"presses,omitempty"`
 }

@@ -115,7 +115,7 @@ func TestRealAndExerciseAreToldApartAtTheDeskThePhoneAndTheLargeScreen(t *testin
 	s.click(s.desk, "own-confirm")
 	s.checkRealCallList()
 
-	// From here on everything belongs to the exercise, except the alert that the dispatcher declares real.
+	// From here on everything belongs to the exercise, except an alert. It is marked as play, and then real again.
 	s.call("POST", "/orders", map[string]any{"groups": []fusion.Number{firstGroup}, "text": "立即撤离"}, nil)
 	awaitText(t, s.phone, testID("own-warning")+" "+testID("emergency"), "紧急")
 	s.click(s.phone, "confirm")
@@ -130,7 +130,8 @@ func TestRealAndExerciseAreToldApartAtTheDeskThePhoneAndTheLargeScreen(t *testin
 	s.call("POST", "/exercises/"+x.ID.String()+"/injects/1/play", nil, nil)
 	var marked state.Alert
 	s.call("POST", "/alerts", wire.AlertRequest{Text: "有人落水"}, &marked)
-	s.click(s.desk, "alert-"+marked.ID.String(), "alert-"+marked.ID.String()+"-real", "ask-yes")
+	s.click(s.desk, "alert-"+marked.ID.String(), "alert-"+marked.ID.String()+"-play", "ask-yes")
+	s.click(s.desk, "alert-"+marked.ID.String()+"-real", "ask-yes")
 	realRow, exerciseRow := testID("matter")+":has("+testID("real")+")", testID("matter")+":has(.chip.exercise)"
 	awaitText(t, s.desk, realRow, "有人落水")
 

@@ -14,7 +14,7 @@ import (
 
 // Take acknowledges an alert for the actor's position. It needs the right TalkAnywhere.
 func (x *Alerts) Take(ctx context.Context, a *Actor, id fusion.ID, q state.AlertChange) (state.Alert, error) {
-	q.Result = ""
+	q.Result, q.Press, q.Presses = "", fusion.ID{}, 0
 	return x.change(ctx, a, id, command.AlertAck, q)
 }
 
@@ -40,7 +40,7 @@ func (x *Alerts) TakeOfCaller(ctx context.Context, a *Actor, caller fusion.Numbe
 }
 
 // Clear ends an alert with its result. Dispatchers may clear any. Other people may undo their own as long as
-// nobody has taken it.
+// nobody has taken it. It is refused if the alert has a press that q doesn't know of.
 func (x *Alerts) Clear(ctx context.Context, a *Actor, id fusion.ID, q state.AlertChange) (state.Alert, error) {
 	if err := x.mayClear(a, q.ID); err != nil {
 		return state.Alert{}, err
@@ -52,7 +52,23 @@ func (x *Alerts) Clear(ctx context.Context, a *Actor, id fusion.ID, q state.Aler
 	if version < state.DutyLogSince { // older nodes don't know results, but the alert must still end
 		q.Result = ""
 	}
+	if !a.May(identity.TalkAnywhere) {
+		q.Presses = 1 // undoing one press must not end the next
+	}
+	if version < state.HelpSince { // the record can't check it yet
+		alert, _ := state.Find(x.commit.Record, (*state.View).Alert, q.ID)
+		if err := alert.CheckSeen(q); err != nil {
+			return state.Alert{}, err
+		}
+		q.Press, q.Presses = fusion.ID{}, 0
+	}
 	return x.change(ctx, a, id, command.AlertClear, q)
+}
+
+// DeclarePlay takes an alert as a part of the present exercise. It needs the right Exercise.
+func (x *Alerts) DeclarePlay(ctx context.Context, a *Actor, id fusion.ID, q state.AlertChange) (state.Alert, error) {
+	q.Result = ""
+	return x.change(ctx, a, id, command.AlertPlay, q)
 }
 
 func (x *Alerts) change(

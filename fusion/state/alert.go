@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -22,16 +23,20 @@ func alertSubject() subject {
 			},
 			command.AlertAck: onCommand[AlertChange]{
 				run: (*change).ackAlert, audit: "alert.acknowledge", class: Lasting, reserve: alertReserveUse,
+				version: AlertChange.since,
 			},
 			command.AlertClear: onCommand[AlertChange]{
 				run: (*change).clearAlert, audit: "alert.clear", class: Lasting, reserve: alertReserveUse,
-				version: func(x AlertChange) uint32 { return needs(DutyLogSince, x.Result != "") },
+				version: func(x AlertChange) uint32 { return max(needs(DutyLogSince, x.Result != ""), x.since()) },
 			},
 			command.AlertEscalate: onCommand[AlertChange]{
-				run: (*change).escalateAlert, class: Housekeeping, reserve: alertReserveUse,
+				run: (*change).escalateAlert, class: Housekeeping, reserve: alertReserveUse, version: AlertChange.since,
 			},
 			command.AlertReal: onCommand[IDKey]{
 				run: (*change).declareReal, since: 10, audit: "exercise.real", reserve: wholeReserve,
+			},
+			command.AlertPlay: onCommand[AlertChange]{
+				run: (*change).declarePlay, since: HelpSince, audit: "exercise.play", reserve: wholeReserve,
 			},
 		},
 		events: events{"alert": eventOf[Alert]},
@@ -51,6 +56,13 @@ func alertSubject() subject {
 		retention: retainBy(messageAge, (*change).retainAlerts, alertsBefore),
 	}
 }
+
+// HelpSince is the cluster version from which the end of an alert names the last press that it saw, an alert during an
+// exercise is real unless it is scripted or judged to be play, a report's text counts the injured, and danger zones
+// cross thin links.
+const HelpSince = 12
+
+func (x AlertChange) since() uint32 { return needs(HelpSince, x.Presses != 0 || !x.Press.IsZero()) }
 
 // parentStage is the stage at which the parent site is asked. Each further stage asks a site above that.
 const parentStage = 3
@@ -160,7 +172,7 @@ func (c *change) clearAlert(x AlertChange) error {
 	if err != nil || a.State == AlertCleared {
 		return err
 	}
-	if err := checkText(x.Result); err != nil {
+	if err := cmp.Or(checkText(x.Result), a.CheckSeen(x)); err != nil {
 		return err
 	}
 	a.State, a.ClearedAt, a.ClearedBy, a.Result = AlertCleared, c.at(), c.cmd.By, x.Result

@@ -43,7 +43,7 @@ type Carried string
 // The things that are carried.
 const (
 	CarriedPlea       Carried = "plea"       // texts with words of distress
-	CarriedCasualties Carried = "casualties" // reports of people who are dead, missing, trapped or badly hurt
+	CarriedCasualties Carried = "casualties" // reports of people who are dead, missing, trapped or injured
 	CarriedUnread     Carried = "unread"     // all other unread texts, and missed calls
 )
 

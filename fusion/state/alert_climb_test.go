@@ -91,10 +91,14 @@ func (b *siteChain) advance(d time.Duration) {
 	}
 }
 
-func (b *siteChain) raise(n fusion.Site) fusion.ID {
+func (b *siteChain) raise(n fusion.Site) fusion.ID { return b.raiseMarked(n, "") }
+
+// raiseMarked raises an alert with an exercise's mark, as it is left from before an upgrade.
+func (b *siteChain) raiseMarked(n fusion.Site, exercise string) fusion.ID {
 	s := b.site(n)
 	s.now = b.now - 1000
-	return s.do(command.AlertRaise, state.Alert{Unit: fusion.NewNumber(n, 1), Group: fusion.NewNumber(n, 100), Text: "塌方"})
+	return s.do(command.AlertRaise,
+		state.Alert{Unit: fusion.NewNumber(n, 1), Group: fusion.NewNumber(n, 100), Text: "塌方", Exercise: exercise})
 }
 
 func (b *siteChain) ack(n fusion.Site, id fusion.ID) {
@@ -289,7 +293,7 @@ func TestAnAlertThatIsDeclaredRealGoesAtOnceAsFarAsTheMarkedOneHadClimbed(t *tes
 		b.setCut(true, 3, 1)
 		b.site(3).do(command.ExerciseBegin, state.ExerciseBeginning{Name: "防汛"})
 		b.now = b.site(3).now + 1000
-		marked := b.raise(3)
+		marked := b.raiseMarked(3, "防汛")
 		b.advance(time.Duration(3-climbed) * 65 * time.Second)
 		b.site(3).now = b.now - 1000
 		actual := b.site(3).do(command.AlertReal, state.IDKey{ID: marked})

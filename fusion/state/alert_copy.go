@@ -105,7 +105,7 @@ func (c *change) withLastFix(x alertOp, parent fusion.Site) alertOp {
 	f, known := kv.Get[Fix](c, tFix.Of(x.Unit))
 	if known && x.Lat == nil && !thinNeighbours(c, c.self().Number).Has(parent) {
 		note := "（位置是其" + warning.TimeInWords(time.UnixMilli(int64(f.At))) + "的最后定位）" // "(the last fix, of …)"
-		x.Lat, x.Lon, x.Text = &f.Lat, &f.Lon, addLine(x.Text, note)
+		x.Lat, x.Lon, x.Text = &f.Lat, &f.Lon, AddLine(x.Text, note)
 	}
 	return x
 }

@@ -26,6 +26,24 @@ func (a Alert) Holds(request fusion.ID) bool {
 	return a.ID == request || slices.Contains(a.Gathered, request)
 }
 
+// LastPress returns the request ID of the latest press that has come.
+func (a Alert) LastPress() fusion.ID {
+	if len(a.Gathered) == 0 {
+		return a.ID
+	}
+	return a.Gathered[len(a.Gathered)-1]
+}
+
+// CheckSeen refuses to end an open alert for somebody who hasn't seen all its presses. The count reveals one that
+// another node has put before the last, and one at another site, whose ID doesn't come here.
+func (a Alert) CheckSeen(x AlertChange) error {
+	unseen := (!x.Press.IsZero() && x.Press != a.LastPress()) || (x.Presses != 0 && a.Presses > x.Presses)
+	if unseen && a.State != AlertCleared {
+		return conflict("alert_pressed_again", "the caller has called for help again; read the alert first")
+	}
+	return nil
+}
+
 // AlertOfRequest returns the alert that holds a request. A gathered request is only found among the open alerts
 // and those that ended within the last day.
 func (v *View) AlertOfRequest(request fusion.ID) (Alert, error) {
@@ -87,12 +105,12 @@ func (a Alert) withPress(press Alert) Alert {
 		a.Lat, a.Lon = press.Lat, press.Lon
 	}
 	a.Presses, a.Pressed = max(a.Presses, 1)+1, max(latest, press.Raised) // Presses is 0 after a single press
-	a.Text = addLine(a.Text, press.Text)
+	a.Text = AddLine(a.Text, press.Text)
 	return a
 }
 
-// addLine appends a text unless it is there already. The oldest lines make room for it.
-func addLine(text, line string) string {
+// AddLine appends a line to an alert's text unless it is there already. The oldest lines make room for it.
+func AddLine(text, line string) string {
 	if strings.Contains(text, line) {
 		return text
 	}
@@ -111,7 +129,7 @@ func addLines(earlier, later string) string {
 		return later
 	}
 	for line := range strings.SplitSeq(later, "\n") {
-		earlier = addLine(earlier, line)
+		earlier = AddLine(earlier, line)
 	}
 	return earlier
 }
@@ -163,10 +181,17 @@ func (c *change) closeAsReplaced(a Alert, next fusion.ID) Alert {
 	return a
 }
 
+// unseenBeforeEnd is how long before another site's end of an untaken alert a press counts as unseen. That site isn't
+// told of a press without news, and its console holds the end back for a while.
+const unseenBeforeEnd = Millis(60_000)
+
 // keepLaterPress raises an alert anew if another site took or cleared it without having seen its latest press:
 // before that was made, or while it was on its way.
 func (c *change) keepLaterPress(before, a Alert, onItsWay bool) {
 	acted := cmp.Or(a.AckedAt, a.ClearedAt)
+	if a.AckedAt == 0 && len(a.Gathered) > 0 && c.clusterReached(HelpSince) {
+		acted -= unseenBeforeEnd
+	}
 	if before.State != AlertRaised || a.State == AlertRaised || (a.Pressed <= acted && !onItsWay) {
 		return
 	}
@@ -196,6 +221,9 @@ func (c *change) takePress(before Alert, x alertOp, from fusion.Site) Alert {
 	a := before.updatedBy(x)
 	if treeOf(c).Members.Has(home) { // a restore there may have lost lines that we have
 		a.Text = addLines(before.Text, a.Text)
+	}
+	if !a.sameTextAndPlace(before) && c.clusterReached(HelpSince) { // so that an end here must have seen it
+		a.Presses = max(a.Presses, 1) + 1
 	}
 	for _, call := range a.Calls {
 		if call.From == self && !a.sameTextAndPlace(before) {

@@ -122,6 +122,43 @@ func TestAClearAtAnotherSiteDoesNotEndALaterPress(t *testing.T) {
 	}
 }
 
+// A node that was cut off has seen other presses than the record has when its end is applied there.
+func TestAnEndIsRefusedWhereThePressesAreNotThoseThatItsAuthorSaw(t *testing.T) {
+	s := federated(t, 1)
+	first, elsewhere := s.do(command.AlertRaise, pressAt(27)), s.do(command.AlertRaise, pressAt(28))
+	s.refused("alert_pressed_again", command.AlertClear, state.AlertChange{ID: first, Press: fusion.ID{9}, Presses: 2})
+	last := s.do(command.AlertRaise, pressAt(29))
+	s.refused("alert_pressed_again", command.AlertClear, state.AlertChange{ID: first, Press: elsewhere})
+	s.refused("alert_pressed_again", command.AlertClear, state.AlertChange{ID: first, Press: last, Presses: 2})
+	s.do(command.AlertClear, state.AlertChange{ID: first, Press: last, Presses: 3})
+	if open := s.openAlerts(); len(open) != 0 {
+		t.Errorf("still open: %+v", open)
+	}
+}
+
+func TestAnEndAtAnotherSiteClearsNoPressThatItsAuthorHasNotSeen(t *testing.T) {
+	a, b := federated(t, 1, 2), federated(t, 2, 1)
+	share(a, 2)
+	first := a.do(command.AlertRaise, pressAt(27))
+	exchange(a, b)
+	a.do(command.AlertRaise, pressAt(28))
+	exchange(a, b)
+	b.refused("alert_pressed_again", command.AlertClear, state.AlertChange{ID: first, Presses: 1})
+
+	a.do(command.AlertRaise, pressAt(28)) // without news, so the other site isn't told
+	b.now = a.now + 5000
+	b.do(command.AlertClear, state.AlertChange{ID: first, Presses: 2})
+	exchange(a, b)
+	next := b.onlyAlert()
+	if next.ID == first || a.onlyAlert().ID != next.ID {
+		t.Errorf("%+v", next)
+	}
+	b.do(command.AlertClear, state.AlertChange{ID: next.ID, Presses: 1})
+	if exchange(a, b); len(a.openAlerts())+len(b.openAlerts()) != 0 {
+		t.Errorf("still open: %+v", a.openAlerts())
+	}
+}
+
 func TestAnAlertInAGroupThatHasEndedAtItsHomeSiteIsShownThere(t *testing.T) {
 	a, b := federated(t, 1, 2), federated(t, 2, 1)
 	share(a, 2)

@@ -48,7 +48,7 @@ func (c *change) notePress(a Alert) {
 		octets += len(x.Text)
 	}
 	if last := len(list) - 1; len(list) == maxAlertPresses || octets > maxAlertPressOctets {
-		press.Text, list = addLine(list[last].Text, press.Text), list[:last]
+		press.Text, list = AddLine(list[last].Text, press.Text), list[:last]
 	}
 	c.Save(alertPressesKey(a.ID), append(list, press))
 }

@@ -40,6 +40,9 @@ func (v *View) UntakenAlertsIn(ops []*op.Op) ([]Alert, error) {
 func (v *View) ExerciseOfAlert(a Alert) (string, error) {
 	return kv.Ask(v.r, func(r kv.Source) string {
 		site, _ := kv.Get[Site](r, tSite.Key())
+		if a.Unit.Site() == site.Number && clusterVersion(r) >= HelpSince {
+			return a.ownMark()
+		}
 		exercise, _ := currentExercise(r)
 		// Came is set only if the alert arrived later than its key was pressed.
 		pressedBefore := a.Came != 0 && a.Raised < exercise.Began

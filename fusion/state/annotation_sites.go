@@ -98,7 +98,7 @@ type AnnotationSite struct {
 	Name string      `json:"name"` // the site's name
 	Has  bool        `json:"has"`  // it has our version
 	// Why it lacks it is one of: waiting (for a fast link or the acknowledgement), release (it isn't known to
-	// show annotations), full (it had no room).
+	// show annotations), full (it had no room), sketch (it has only this danger zone's outline).
 	Why string `json:"why,omitempty"`
 }
 
@@ -126,6 +126,9 @@ func (s storedAnnotation) whyMissingAt(r kv.Source, site fusion.Site) string {
 		return "release"
 	case slices.Contains(s.Full, site):
 		return "full"
+	case slices.Contains(s.Sketched, site) && !ledger.Waits(r, site, zoneSketchRef(s.id())) &&
+		owesAnnotation(r, site, s.id()):
+		return "sketch"
 	case !slices.Contains(s.Sharers, site) || owesAnnotation(r, site, s.id()):
 		return "waiting"
 	}

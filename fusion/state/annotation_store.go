@@ -39,6 +39,8 @@ type storedAnnotation struct {
 	Full     []fusion.Site     `cbor:"5,keyasint,omitempty"` // those of them that had no room for it
 	Adopted  Millis            `cbor:"6,keyasint"`           // when this site got Latest
 	MadeHere bool              `cbor:"7,keyasint,omitempty"` // Latest or an earlier version names this site
+	WasZone  bool              `cbor:"8,keyasint,omitempty"` // an earlier version was a danger zone
+	Sketched []fusion.Site     `cbor:"9,keyasint,omitempty"` // the sites that were sent a sketch of Latest
 }
 
 // annotationUsage counts what the limits apply to.
@@ -95,8 +97,9 @@ func (c *change) adoptVersion(stored *storedAnnotation, v annotationVersion) {
 	}
 	if old.Danger && !a.Danger {
 		c.Delete(tZoneVisits.OfID(a.ID))
+		stored.WasZone = c.clusterReached(HelpSince)
 	}
-	stored.Latest, stored.Adopted = v, c.at()
+	stored.Latest, stored.Adopted, stored.Sketched = v, c.at(), nil
 	if a.Site == c.self().Number {
 		stored.Up, stored.Down, stored.MadeHere = true, true, true
 		c.indexIfTemporary(a)

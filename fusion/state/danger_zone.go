@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
@@ -26,7 +27,7 @@ func dangerZoneSubject() subject {
 		command.ZoneVisitsSet: onCommand[ZoneVisits]{
 			run: (*change).setZoneVisits, since: annotationsSince, class: Housekeeping, repeatable: true,
 		},
-	}}
+	}, ops: ops{op.ZoneSketched: onOp[zoneSketchOp]{thin: op.Words, fromSite: (*change).takeZoneSketch}}}
 }
 
 // ZoneVisits lists this site's people who were reported in a danger zone, and haven't left it.

@@ -106,7 +106,7 @@ func (c *change) replaceByRealAlert(old Alert, id fusion.ID) {
 	actual.Exercise, actual.Pressed = "", cmp.Or(old.Pressed, old.Raised)
 	actual.Text = frozenWithoutDoubt(old.Text)
 	if c.hasMarkedDrawings(old.Unit) {
-		actual.Text = addLine(actual.Text, markedDrawingsNote)
+		actual.Text = AddLine(actual.Text, markedDrawingsNote)
 	}
 	c.replaceAlert(old, actual, id)
 	old, _ = kv.Get[Alert](c, tAlert.OfID(old.ID))

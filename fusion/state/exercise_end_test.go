@@ -50,6 +50,7 @@ func TestAlertDuringAnExerciseCanBeDeclaredRealUnlessItIsScripted(t *testing.T) 
 	s, _, scripted := siteInExercise(t, state.ClusterVersion)
 	s.refused("alert_scripted", command.AlertReal, state.IDKey{ID: scripted})
 	marked := s.do(command.AlertRaise, state.Alert{Unit: 10001, Text: "落水"})
+	s.do(command.AlertPlay, state.AlertChange{ID: marked})
 	actual := must[state.Alert](t)(s.view().Alert(s.do(command.AlertReal, state.IDKey{ID: marked})))
 	if actual.Exercise != "" || actual.State != state.AlertRaised || actual.Text != "落水" || actual.Unit != 10001 {
 		t.Errorf("the real alert: %+v", actual)
@@ -74,6 +75,7 @@ func TestTheWordsOfSomebodyWithARealAlertAreRealDuringAnExercise(t *testing.T) {
 	}
 	allMarked := [4]string{"防汛", "防汛", "防汛", "防汛"}
 	marked := s.do(command.AlertRaise, state.Alert{Unit: 10001})
+	s.do(command.AlertPlay, state.AlertChange{ID: marked})
 	before := marks()
 	actual := s.do(command.AlertReal, state.IDKey{ID: marked})
 	during := marks()
@@ -124,19 +126,24 @@ func TestAnUnansweredEmergencyCallIsRealDuringAnExercise(t *testing.T) {
 }
 
 func TestAnAlertHasTheSameMarkBeforeAndAfterItIsRecorded(t *testing.T) {
-	s, _, _ := siteInExercise(t, state.ClusterVersion)
-	for device, want := range map[string]string{state.OutsideText + "13800000000": "", "phone": "防汛"} {
-		a := state.Alert{Unit: 10001, Device: device}
+	for _, x := range []struct {
+		version      uint32
+		device, want string
+	}{
+		{state.HelpSince - 1, state.OutsideText + "13800000000", ""}, {state.HelpSince - 1, "phone", "防汛"},
+		{state.ClusterVersion, "phone", ""},
+	} {
+		s, _, _ := siteInExercise(t, x.version)
+		a := state.Alert{Unit: 10001, Device: x.device}
 		before := must[string](t)(s.view().ExerciseOfAlert(a))
-		id := s.do(command.AlertRaise, a)
-		if after := must[state.Alert](t)(s.view().Alert(id)).Exercise; before != want || after != want {
-			t.Errorf("%s: marked %q, then %q", device, before, after)
+		if after := alertOf(s, s.do(command.AlertRaise, a)).Exercise; before != x.want || after != x.want {
+			t.Errorf("%+v: marked %q, then %q", x, before, after)
 		}
 	}
 }
 
-func TestAnAlertThatWasPressedBeforeAnExerciseBeganIsReal(t *testing.T) {
-	s, id, _ := siteInExercise(t, state.ClusterVersion)
+func TestAnAlertThatWasPressedBeforeAnExerciseBeganIsRealInAnOlderLogToo(t *testing.T) {
+	s, id, _ := siteInExercise(t, state.HelpSince-1)
 	began := must[state.Exercise](t)(s.view().Exercise(id)).Began
 	for pressed, mark := range map[state.Millis]string{began - 1: "", began: "防汛"} {
 		raised := s.do(command.AlertRaise, state.Alert{Unit: 10001, Raised: pressed, Came: began})

@@ -115,6 +115,9 @@ func (c *change) deliverInject(i Inject) error {
 		if len(i.To) > 0 {
 			a.Group = i.To[0]
 		}
+		if c.clusterReached(HelpSince) {
+			a.Exercise = c.self().Exercise
+		}
 		return c.raiseAlert(a)
 	}
 	m := Message{From: i.From, To: i.To, Text: i.Text, Precedence: fusion.Immediate, Sign: true}

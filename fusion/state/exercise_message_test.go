@@ -56,10 +56,10 @@ func TestWhatATerminalSendsBeforeItHearsOfTheExerciseMayBeReal(t *testing.T) {
 	}
 }
 
-func TestTheRedKeyOfARadioThatTakesNoPartIsReal(t *testing.T) {
+func TestARedKeyIsRealAndItsAlertSaysIfTheRadioTakesPartInAnExercise(t *testing.T) {
 	home, _ := withTerminal(t)
 	home.do(command.ExerciseBegin, state.ExerciseBeginning{Name: "防汛", Gateways: []string{"消防"}})
-	for gateway, want := range map[string]string{"消防": "【演练】（演练期间收到，可能是真实险情，请核实）", "林业": ""} {
+	for gateway, want := range map[string]string{"消防": "（演练期间收到，可能是真实险情，请核实）", "林业": ""} {
 		id := home.do(command.AlertRaise, state.Alert{Unit: 10001, Device: state.RadioDevice(7, gateway)})
 		if a := must[state.Alert](t)(home.view().Alert(id)); state.MarkedText(a.Exercise, a.Text) != want {
 			t.Errorf("%s: %+v", gateway, a)

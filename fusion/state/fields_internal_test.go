@@ -21,7 +21,9 @@ const releasedFields = "testdata/released-fields.txt"
 // opFieldsSince gives the cluster version of each op, and field of an op, that came after the last release. An
 // older site holds such an op back, so the sender must do without it there, or be able to wait. A name is the
 // op's type number, followed by the CBOR keys that lead to the field, such as "op 6 14".
-var opFieldsSince = map[string]uint32{}
+var opFieldsSince = map[string]uint32{
+	"op 160": HelpSince,
+}
 
 // neverProposed lists the new fields that no proposer fills: the payload's type also serves as a stored object, or for
 // another command. A name reads like "command 170 exercise".

@@ -57,7 +57,7 @@ func (c *change) placeOpenAlerts(unit fusion.Number) {
 		if known && a.Unit == unit && (a.Lat == nil || a.MovedTo(f)) {
 			// "the device is revoked; the place is its last fix, of …"
 			note := "（设备已停用，位置是其" + warning.TimeInWords(time.UnixMilli(int64(f.At))) + "的最后定位）"
-			a.Lat, a.Lon, a.Text = &f.Lat, &f.Lon, addLine(a.Text, note)
+			a.Lat, a.Lon, a.Text = &f.Lat, &f.Lon, AddLine(a.Text, note)
 			c.saveAlert(a)
 		}
 	}

@@ -65,7 +65,7 @@ func TestASuccessorClimbsAtOnceBehindManyAlerts(t *testing.T) {
 	b.setCut(true, 3, 1)
 	b.site(3).do(command.ExerciseBegin, state.ExerciseBeginning{Name: "防汛"})
 	b.now = b.site(3).now + 1000
-	marked := b.raise(3)
+	marked := b.raiseMarked(3, "防汛")
 	b.advance(130 * time.Second)
 	middle := b.site(2)
 	middle.now = b.now

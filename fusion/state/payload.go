@@ -81,6 +81,9 @@ type AlertChange struct {
 	Stage    uint8         `json:"stage,omitempty"`
 	// Result is how the alert ended, if this clears it. It is empty before cluster version 5.
 	Result string `json:"result,omitempty"`
+	// Press is the last press that its author has seen, and Presses how many. Zero names none. See Alert.CheckSeen.
+	Press   fusion.ID `json:"press,omitzero"`
+	Presses int       `json:"presses,omitempty"`
 }
 
 // KeepChange flags a message or a burst, so that retention doesn't delete it, or removes the flag.

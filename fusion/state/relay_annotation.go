@@ -29,6 +29,8 @@ func annotationRef(id fusion.ID) string { return "annotation " + id.String() }
 func (c *change) saveAndSendAnnotation(stored storedAnnotation, sites []fusion.Site) {
 	sites = slices.DeleteFunc(sites, func(s fusion.Site) bool { return !showsAnnotations(c, s) })
 	stored.Sharers, stored.Full = append(without(stored.Sharers, sites...), sites...), without(stored.Full, sites...)
+	sketched := c.sitesToSketchFor(stored, sites)
+	stored.Sketched = append(without(stored.Sketched, sketched...), sketched...)
 	c.Save(annotationKey(stored.id()), stored)
 	if len(sites) == 0 {
 		return
@@ -39,7 +41,11 @@ func (c *change) saveAndSendAnnotation(stored storedAnnotation, sites []fusion.S
 	}
 	o := op.Op{ID: c.ownOpID(about+stored.Latest.Command.String(), sites[0]), Type: op.AnnotationChanged,
 		Precedence: uint8(fusion.Routine), Exercise: stored.Latest.Annotation.Exercise}
+	if len(sketched) > 0 { // on a fast link the sketch mustn't overtake it
+		o.Precedence = uint8(zoneLevel(x.Version.Annotation))
+	}
 	c.send(ledger.Letter{Op: o, About: about, Stays: true}, x, sites)
+	c.sendZoneSketch(x, sketched)
 }
 
 func (c *change) annotationAgain(stored storedAnnotation, dest fusion.Site) {

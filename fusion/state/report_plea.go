@@ -2,6 +2,8 @@ package state
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -11,12 +13,22 @@ import (
 // PleaID is the ID of the message that announces a report's call for help.
 func (r Report) PleaID() fusion.ID { return r.ID.Derive("plea") }
 
+// casualtyCounts are the counts of a form that tell of people in danger, the most pressing first.
+func casualtyCounts() []casualtyCount {
+	return []casualtyCount{{"trapped", "被困"}, {"missing", "失联"}, {"severe", "重伤"}, {"injured", "受伤"}, {"dead", "死亡"}}
+}
+
+type casualtyCount struct{ key, word string }
+
+// HasCasualties reports whether a form counts people who are trapped, missing, injured or dead.
+func (f ReportForm) HasCasualties() bool {
+	return slices.ContainsFunc(casualtyCounts(), func(x casualtyCount) bool { return f.Counts[x.key] > 0 })
+}
+
 // AsText returns the words of a form as the text of a message.
 func (f ReportForm) AsText() string {
 	text := "【报灾】" + f.Title + "：" // "[disaster report]"
-	for _, count := range []struct{ key, word string }{
-		{"trapped", "被困"}, {"missing", "失联"}, {"severe", "重伤"}, {"dead", "死亡"},
-	} {
+	for _, count := range casualtyCounts() {
 		if n := f.Counts[count.key]; n > 0 {
 			text += fmt.Sprintf("%s %d 人。", count.word, n)
 		}
@@ -33,6 +45,10 @@ func (r Report) asPlea(written Millis, v TextVerdict) Message {
 // Dispatchers see only the title of a waiting report, and somebody in danger may write 救命 ("help") in its
 // text.
 func (c *change) announcePlea(r Report, written Millis) {
+	if !c.clusterReached(HelpSince) {
+		r.Form.Counts = maps.Clone(r.Form.Counts)
+		delete(r.Form.Counts, "injured")
+	}
 	m := r.asPlea(written, c.verdict())
 	if clusterVersion(c) < DutyRoomSince || !m.InDistress() || kv.Has(c, tMessage.OfID(r.PleaID())) {
 		return

@@ -201,7 +201,7 @@ func TestATerminalLearnsWhichOfItsWordsTheSiteHasMarked(t *testing.T) {
 	for _, id := range []fusion.ID{early, late} {
 		home.do(command.ReceiptAdd, state.ReceiptChange{Message: id, Recipient: 10002, State: state.Delivered})
 	}
-	home.do(command.AlertAck, state.AlertChange{ID: alert})
+	home.do(command.AlertPlay, state.AlertChange{ID: alert})
 	exchange(home, terminal)
 	v := terminal.view()
 	marks := []string{must[state.Message](t)(v.Message(early)).Exercise, must[state.Message](t)(v.Message(late)).Exercise,

@@ -60,7 +60,7 @@ func TestAZonesAlertIsNoCallForHelp(t *testing.T) {
 func TestAnExercisesAlertThatWasMadeRealHasThatStep(t *testing.T) {
 	p := newProvince(t)
 	p.township.Do(command.ExerciseBegin, state.ExerciseBeginning{Name: "防汛"})
-	alert := p.township.Do(command.AlertRaise, state.Alert{Unit: warden, Text: "落水"})
+	alert := p.township.Do(command.AlertRaise, state.Alert{Unit: warden, Text: "落水", Exercise: "防汛"})
 	p.run(6 * time.Second)
 	p.township.Do(command.AlertReal, state.IDKey{ID: alert})
 	p.run(time.Minute)

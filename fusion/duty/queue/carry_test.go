@@ -217,6 +217,15 @@ func TestOnlyAReportOfCasualtiesClimbs(t *testing.T) {
 	c.above.wantUntaken(0)
 }
 
+func TestAReportOfInjuredPeopleClimbsFromAnEmptyDesk(t *testing.T) {
+	c := newCounty(t)
+	c.below.report(c.below.addPerson(1), map[string]int{"injured": 12})
+	c.run(100 * time.Second)
+	if a := c.above.wantUntaken(1); a.Carries != state.CarriedCasualties || !strings.Contains(a.Text, "受伤 12 人") {
+		t.Errorf("the county has %+v", a)
+	}
+}
+
 func TestAMissedCallClimbsUntilItIsReturned(t *testing.T) {
 	c := newCounty(t)
 	now := state.MillisOf(c.Now)

@@ -8,8 +8,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// outlivedNote follows the words of a part that has outlived its exercise: "sent during the exercise, please verify".
-const outlivedNote = "（演练期间发出，请核实）"
+// unmarkedNote follows the words of a part that has lost its mark: "sent during the exercise, please verify".
+const unmarkedNote = "（演练期间发出，请核实）"
 
 // afterExercise makes a part real if it still waits when its exercise has ended, since nobody has judged that it
 // was play. A scenario's message is known to be play, and no longer climbs.
@@ -21,17 +21,28 @@ func (r *reader) afterExercise(p QueuePart) QueuePart {
 			p.mark = fusion.ID{}
 		}
 	default:
-		p.Exercise, p.outlived = "", true
+		p.Exercise, p.unmarked = "", true
 		p.matter = p.personsMatter()
 	}
 	return p
 }
 
+// realUnlessScripted makes words of distress real during this site's exercise, as an SOS is.
+func (r *reader) realUnlessScripted(p QueuePart) QueuePart {
+	if r.isOfOurExercise(p) && !r.isScripted(p) {
+		p.Exercise, p.unmarked = "", true
+	}
+	return p
+}
+
+func (r *reader) isOfOurExercise(p QueuePart) bool {
+	return p.Exercise != "" && cmp.Or(p.site, p.Unit.Site(), r.site.Number) == r.site.Number
+}
+
 // exerciseOver reports whether a part belongs to an exercise of this site that has ended. It goes by the time too,
 // since the next exercise may have the same name. The end of another site's exercise isn't known here.
 func (r *reader) exerciseOver(p QueuePart) bool {
-	isOurs := cmp.Or(p.site, p.Unit.Site(), r.site.Number) == r.site.Number
-	return p.Exercise != "" && isOurs && (r.site.Exercise == "" || p.Since < r.exercise.Began)
+	return r.isOfOurExercise(p) && (r.site.Exercise == "" || p.Since < r.exercise.Began)
 }
 
 // isScripted reports whether a scenario has sent a part. If the scenario can't be read, a person may have.

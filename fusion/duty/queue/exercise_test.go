@@ -72,12 +72,15 @@ func TestAnUnreadPleaFromBeforeAnExerciseStaysReal(t *testing.T) {
 	}
 }
 
-func TestACarrierOutlastsItsExerciseLikeAnSOS(t *testing.T) {
+func TestWordsOfDistressAreRealDuringAnExerciseAndAfterIt(t *testing.T) {
 	c := newCounty(t)
 	exercise := c.below.beginExercise()
 	c.below.write(c.below.addPerson(1), buried)
 	c.run(45 * time.Second)
 	raised := c.below.wantUntaken(1)
+	if raised.Exercise != "" || !strings.HasSuffix(raised.Text, "（演练期间发出，请核实）") {
+		t.Errorf("the township has %+v", raised)
+	}
 	c.below.endExercise(exercise)
 	c.run(35 * time.Second)
 	if a := c.above.wantUntaken(1); a.ID != raised.ID {

@@ -15,7 +15,7 @@ type Kind string
 const (
 	SOS         Kind = "sos"
 	Plea        Kind = "plea"         // an unread text with words of distress
-	Casualties  Kind = "casualties"   // a report of dead, missing, trapped or badly hurt people that nobody has taken over
+	Casualties  Kind = "casualties"   // a report of dead, missing, trapped or injured people that nobody has taken over
 	Zone        Kind = "zone"         // people are in a danger zone
 	Support     Kind = "support"      // a person has set the status "needs support"
 	Order       Kind = "order"        // people have yet to confirm an order to evacuate
@@ -90,7 +90,7 @@ type QueuePart struct {
 	site      fusion.Site // the site below that has sent a report
 	carried   bool        // a carrier has had it
 	carriedIn fusion.ID   // that carrier's matter
-	outlived  bool        // it counts as real, since it still waited when its exercise ended
+	unmarked  bool        // it was sent during an exercise, but counts as real
 	summary   string      // what a carrier says of it, if that is more than Words
 }
 

@@ -86,7 +86,7 @@ func (r *reader) add(p QueuePart) {
 		a = r.latest(id)
 		p.carried, p.carriedIn, p.Stage, p.TakenBy = true, a.Matter(), a.Stage, takerOf(a)
 	}
-	if a.Exercise == "" { // a marked carrier outlasts its exercise, like an SOS, and its parts stay with it
+	if a.Exercise == "" { // a marked carrier outlasts its exercise, and its parts stay with it
 		p = r.afterExercise(p)
 	}
 	r.parts = append(r.parts, p)

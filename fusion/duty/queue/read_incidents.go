@@ -1,19 +1,12 @@
 package queue
 
 import (
-	"slices"
-
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
 func incidentsMatter(incident fusion.ID) fusion.ID {
 	return matterOf(IncidentObject, incident.String(), "")
-}
-
-func hasCasualties(f state.ReportForm) bool {
-	counts := func(key string) bool { return f.Counts[key] > 0 }
-	return slices.ContainsFunc([]string{"dead", "missing", "trapped", "severe"}, counts)
 }
 
 // reports runs after texts, since a report with words of distress is announced by a text.
@@ -24,7 +17,7 @@ func (r *reader) reports() error {
 		p := QueuePart{Kind: Report, Object: ReportObject, Key: x.ID.String(), Since: x.At, Unit: x.Unit, Who: x.Office,
 			Incident: x.Incident, Words: x.Form.Title, Lat: x.Form.Lat, Lon: x.Form.Lon, Exercise: x.Exercise,
 			matter: incidentsMatter(x.Incident), site: x.Site}
-		if hasCasualties(x.Form) {
+		if x.Form.HasCasualties() {
 			p.Kind, p.summary = Casualties, x.Form.AsText()
 			if r.isRecent(x.At) {
 				p.mark = x.ID

@@ -76,6 +76,7 @@ func (r *reader) addText(m state.Message) {
 	}
 	if m.Plea != nil || m.InDistress() {
 		p.Kind = Plea
+		p = r.realUnlessScripted(p)
 	}
 	p.Lat, p.Lon = r.lastFix(m.From)
 	p.matter = p.personsMatter()

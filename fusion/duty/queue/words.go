@@ -54,8 +54,8 @@ func (p QueuePart) line(octets int) string {
 		words = cmp.Or(strings.Join(slices.DeleteFunc(strings.Split(words, "\n"), isCalm), " "), words)
 	}
 	words = fusion.Shorten(strings.Join(strings.Fields(words), " "), octets)
-	if p.outlived {
-		words += outlivedNote
+	if p.unmarked {
+		words += unmarkedNote
 	}
 	if writer := strings.TrimSpace(p.Who + " " + p.Number); writer != "" {
 		return writer + "：" + words

@@ -80,6 +80,8 @@ const (
 	AnnotationChanged Type = 89 // an annotation (标绘) was drawn, changed or deleted
 	AnnotationRefused Type = 90 // the sender has no room for an annotation
 
+	ZoneSketched Type = 160 // a danger zone's outline or its end, short enough for a thin link
+
 	TreeTold       Type = 91 // statements about the tree of sites, for a neighbour
 	CircularPassed Type = 92 // a Parcel, for neighbours
 	CircularAcked  Type = 93 // the sites at or below the sender that have some circulars

@@ -1,6 +1,7 @@
 package queue_test
 
 import (
+	"reflect"
 	"testing"
 	"time"
 
@@ -10,8 +11,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-func TestRedrawingNeitherUsesAThinLinkNorHoldsUpAMessage(t *testing.T) {
-	t.Parallel()
+// cutOffFederation has two sites that have met, and have only a thin link left.
+func cutOffFederation(t *testing.T) *federation {
 	f := newFederation(t, 2, nil)
 	a, b := f.sites[0], f.sites[1]
 	for _, s := range f.sites {
@@ -24,6 +25,13 @@ func TestRedrawingNeitherUsesAThinLinkNorHoldsUpAMessage(t *testing.T) {
 	wire.cut()
 	f.connect(a, b, bearer.Profile{Name: "radio", Rate: 300, Packet: 78, Bundles: true, Lowest: fusion.Routine})
 	f.sentFrames = nil
+	return f
+}
+
+func TestRedrawingNeitherUsesAThinLinkNorHoldsUpAMessage(t *testing.T) {
+	t.Parallel()
+	f := cutOffFederation(t)
+	a, b := f.sites[0], f.sites[1]
 	point := state.AnnotationShape{Kind: "point", Points: []state.AnnotationPoint{{Lat: 28, Lon: 120}}}
 	for range 3 {
 		a.do(command.AnnotationSet, state.AnnotationChange{ID: fusion.ID{1}, Shape: point})
@@ -44,5 +52,19 @@ func TestRedrawingNeitherUsesAThinLinkNorHoldsUpAMessage(t *testing.T) {
 	f.runUntilSettled()
 	if _, err := state.NewView(b.record).Annotation(fusion.ID{1}); err != nil {
 		t.Error(err)
+	}
+}
+
+func TestADangerZoneCrossesAThinLink(t *testing.T) {
+	t.Parallel()
+	f := cutOffFederation(t)
+	zone := state.AnnotationShape{Kind: "area", Text: "滑坡危险区", Danger: true, Points: []state.AnnotationPoint{
+		{Lat: 28.1234, Lon: 120.7012}, {Lat: 28.1301, Lon: 120.7105}, {Lat: 28.1222, Lon: 120.7199}, {Lat: 28.117, Lon: 120.71}}}
+	f.sites[0].do(command.AnnotationSet, state.AnnotationChange{ID: fusion.ID{1}, Shape: zone})
+	f.sites[0].sync()
+	f.runFor(time.Minute)
+	got, err := state.NewView(f.sites[1].record).Annotation(fusion.ID{1})
+	if err != nil || !reflect.DeepEqual(got.AnnotationShape, zone) {
+		t.Errorf("%+v, %v", got, err)
 	}
 }

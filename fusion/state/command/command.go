@@ -183,6 +183,7 @@ const (
 	ExerciseEnd   Type = 429 // state.IDKey
 	InjectPlay    Type = 430 // state.InjectChange
 	AlertReal     Type = 450 // state.IDKey: an alert with an exercise's mark is real
+	AlertPlay     Type = 451 // state.AlertChange: an alert is only play in the present exercise
 
 	CheckupBegin   Type = 680 // state.CheckupStart
 	CheckupReport  Type = 681 // state.CheckupReport
