@@ -21,6 +21,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/basemap"
 	"github.com/guantong-net/guantong/fusion/dispatch"
 	"github.com/guantong-net/guantong/fusion/duty/problem"
+	"github.com/guantong-net/guantong/fusion/help"
 	"github.com/guantong-net/guantong/fusion/journal"
 	"github.com/guantong-net/guantong/fusion/nodes/gossip"
 	"github.com/guantong-net/guantong/fusion/notify"
@@ -147,8 +148,8 @@ type Deps struct {
 	// Texted is delivery.Live.Texted. It may be nil.
 	Texted  func(message fusion.ID, unit fusion.Number) (left, ended bool)
 	Ringing Ringing // nil: no telephone rings for a silent page
-	// RefusedPlea gets each typed call for help that the disk has refused. It may be nil.
-	RefusedPlea func(fusion.ID, state.Message)
+	// Help gets what would be refused for a lost log-in or a full disk.
+	Help *help.Gate
 	// Warnings stores and distributes a warning from a file.
 	Warnings func(context.Context, notify.Received) (notify.Taken, error)
 	// PreviewSpeech reads a text as a call would. If it is nil, nothing can be read.

@@ -8,13 +8,15 @@ import (
 
 	"github.com/guantong-net/guantong/clients/account"
 	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/dispatch"
+	"github.com/guantong-net/guantong/fusion/help"
 )
 
 // loginAlertText tells the dispatcher why the person doesn't answer at a console.
 const loginAlertText = "从登录页求救：本人无法登录，请电话联系"
 
-// alertWithoutSession raises the alert of a user who is locked, at a wrong address, or without a one-time code.
+// alertWithoutSession raises the alert of a user who is locked, disabled, at a wrong address, or has no one-time code.
 // A right and a wrong password get the same reply, work and delays, so that a lock still stops guessing.
 func (s *Server) alertWithoutSession(r *http.Request, q wire.LoginAlert) (empty, error) {
 	if err := s.checkPage(r); err != nil {
@@ -38,17 +40,33 @@ func (s *Server) alertWithoutSession(r *http.Request, q wire.LoginAlert) (empty,
 	}
 	ctx := context.WithoutCancel(r.Context())
 	s.tasks.Go(func() {
-		if !matches || user.Disabled || unit.Revoked {
+		if !matches {
 			s.audit.Login(cmp.Or(user.Name, "(unknown)"), address, account.ErrWrongPassword)
 			return
 		}
 		ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 		defer cancel()
-		c := &dispatch.Actor{User: user, Unit: unit, Address: address}
-		if _, err := s.dispatch.Alerts.Raise(ctx, c, s.deps.NewID(), dispatch.Alert{Text: loginAlertText}); err != nil {
+		c, call := &dispatch.Actor{User: user, Unit: unit, Address: address}, dispatch.Alert{Text: loginAlertText}
+		if user.Disabled || unit.Revoked {
+			s.deps.Help.Hear(help.Call{Device: "ended user " + name, Unit: unit.Number, Claims: "已停用账号 " + name,
+				Key: true, Note: loginAlertText}) // "disabled account"
+		} else if _, err := s.dispatch.Alerts.Raise(ctx, c, s.deps.NewID(), call); err != nil {
 			s.deps.Log.Warn("an alert from the log-in page sounds, but is not recorded", "user", name, "error", err)
 		}
 		s.audit.Action(c, "login.alert", name, "")
 	})
 	return empty{}, nil
+}
+
+// alertOfEndedPhone tells the phone nothing about the site, not even what has become of its alert.
+func (s *Server) alertOfEndedPhone(r *http.Request, id fusion.ID, q wire.PhoneAlert) (wire.PhoneAlertReply, error) {
+	if err := s.checkPage(r); err != nil {
+		return wire.PhoneAlertReply{}, err
+	}
+	call, err := s.domain.enrolments.CallOf(actorOf(r), id, q)
+	if err != nil {
+		return wire.PhoneAlertReply{}, err
+	}
+	raised, err := s.deps.Help.HearAndStore(r.Context(), call)
+	return wire.PhoneAlertReply{Raised: raised}, err
 }

@@ -113,6 +113,8 @@ func camelCase(text string) string {
 // operationIDs has the names that the rule would get wrong.
 var operationIDs = map[string]string{
 	"POST /alerts":                       "raiseAlert",
+	"POST /alerts/{id}/play":             "markAlertAsPlay",
+	"POST /phones/alert":                 "raiseAlertOfEndedPhone",
 	"POST /alerts/{id}/real":             "markAlertReal",
 	"POST /arrivals/{id}/dismiss":        "dismissArrival",
 	"POST /calls/{id}/dismiss":           "dismissCall",

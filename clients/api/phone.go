@@ -34,6 +34,9 @@ func (s *Server) phoneSubject() subject {
 			{pattern: "POST /phones/session", handler: withWriter(s.phoneSession), guard: anybody, limit: 1 << 10,
 				summary: "Log in an enrolled phone. If the request carries the phone's session, that session is " +
 					"extended."},
+			{pattern: "POST /phones/alert", handler: withKey(s, s.alertOfEndedPhone), guard: anybody, limit: 32 << 10,
+				summary: "Call for help from a phone that can no longer log in. The emergency key, or words of " +
+					"distress, raise an alert that is marked as unverified. The phone gets no session."},
 			{pattern: "GET /phones",
 				handler: listOf(s, (*state.View).EnrolledPhones, func(vis *visibility, p state.EnrolledPhone) bool {
 					return enrolment.ManagesPhone(vis.Actor, p)

@@ -104,7 +104,7 @@ func New(cfg Config, d Deps) (*Server, error) {
 	s.dispatch = dispatch.New(dispatch.Deps{Record: d.Record, Current: d.Current, Stamp: d.Stamp, Orders: d.Orders,
 		Sound:       func(a state.Alert) { s.hub.each(func(c *conn) { c.soundEarly(a) }) },
 		AuditLost:   func(entries int) { s.counters.auditLost.Add(float64(entries)) },
-		RefusedPlea: d.RefusedPlea, NewID: d.NewID, Now: d.Now, Log: d.Log,
+		RefusedPlea: d.Help.DiskRefused, NewID: d.NewID, Now: d.Now, Log: d.Log,
 		FlashHour: cfg.FlashHour, SeparateAdmins: cfg.Rules.SeparateAdmins, TeamPlaces: cfg.TeamPlaces})
 	s.commit, s.audit = s.dispatch.Committer, s.dispatch.Auditor
 	s.inboxes = inbox.New(inbox.Deps{Dispatch: s.dispatch, Held: d.Held, NewID: d.NewID, Now: d.Now})

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/inbox"
+	"github.com/guantong-net/guantong/fusion/help"
 	"github.com/guantong-net/guantong/fusion/relay/compact/report"
 	"github.com/guantong-net/guantong/fusion/state"
 )
@@ -13,7 +13,7 @@ import (
 // isSOS reports whether a draft is a typed call for help. The words of a coded report are about other people.
 func (d Draft) isSOS() bool {
 	_, isReport := report.Parse(strings.TrimSpace(d.Text))
-	return !isReport && inbox.IsSOS(d.Text)
+	return !isReport && help.IsSOS(d.Text)
 }
 
 // raiseTyped raises an alert with a draft's words, in the first of its groups. A repeated request raises it once.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/guantong-net/guantong/clients/mumble/protocol"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/inbox"
+	"github.com/guantong-net/guantong/fusion/help"
 	"github.com/guantong-net/guantong/fusion/talk"
 )
 
@@ -33,7 +33,7 @@ func (s *session) read() {
 			}
 		case limit.Wait(s.ctx) != nil && !limit.Allow(): // after the end, only the rest of the burst is read
 			return
-		case t == protocol.TextMessage && inbox.IsSOS(typedText(m)):
+		case t == protocol.TextMessage && help.IsSOS(typedText(m)):
 			s.callForHelp(s.key.channel(), typedText(m))
 		case t == protocol.TextMessage && s.ctx.Err() != nil:
 			s.notSent(typedText(m))

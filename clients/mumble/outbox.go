@@ -7,6 +7,7 @@ import (
 	"github.com/guantong-net/guantong/clients/mumble/protocol"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/dispatch"
+	"github.com/guantong-net/guantong/fusion/help"
 	"github.com/guantong-net/guantong/fusion/inbox"
 )
 
@@ -31,7 +32,7 @@ func (s *session) takeText(m protocol.Message) {
 
 // notSent handles a text that finds no room. A plea becomes an alert without a group, since it may be private.
 func (s *session) notSent(text string) {
-	if inbox.IsPlea(text) {
+	if help.MayBe(text) {
 		s.callForHelp(0, text)
 	} else {
 		s.answer(inbox.NotSent(text))

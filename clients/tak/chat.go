@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/guantong-net/guantong/clients/tak/cot"
+	"github.com/guantong-net/guantong/fusion/help"
 	"github.com/guantong-net/guantong/fusion/inbox"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/partner"
@@ -32,14 +33,14 @@ func (s *session) takeChat(e cot.Event) {
 	switch {
 	case !isNew:
 		return
-	case inbox.IsSOS(in.Text):
+	case help.IsSOS(in.Text):
 		s.takeTypedSOS(e)
 		return
 	case !s.device.events.Allow():
 		s.refuse(OverLimit)
 		return
 	case s.claimsAnother(sender) || s.claimsAnother(e.Detail.Child("link").Attr("uid")):
-		if s.refuse(FalseIdentity); !inbox.IsPlea(in.Text) {
+		if s.refuse(FalseIdentity); !help.MayBe(in.Text) {
 			return
 		}
 		room = uidDutyRoom // under the certificate's name

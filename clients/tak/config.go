@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/help"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -44,6 +45,7 @@ type Deps struct {
 	}
 	// Keep tries an alert until it is stored, and doesn't wait: escalation.Alarms.RaiseOf.
 	Keep      func(device, key string, alert func() state.Alert)
+	Help      func(help.Call) bool // gets what a device sends that may not log in: help.Gate.Hear
 	Authority *Authority
 	NewKey    func() (*rsa.PrivateKey, error) // makes a device's key; nil: a random one
 	Now       func() time.Time

@@ -101,6 +101,7 @@ func (g *Gateway) logIn(ctx context.Context, conn *tls.Conn) (*session, error) {
 	}
 	account, err := g.deps.LogIn(ctx, id, conn.RemoteAddr().String())
 	if err != nil {
+		g.hearEnded(conn, id)
 		return nil, err
 	}
 	first, err := account.Picture()

@@ -1,6 +1,7 @@
 package tak_test
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -103,5 +104,19 @@ func TestAHelperLearnsThatAnExerciseHasMarkedTheirText(t *testing.T) {
 	mate.chat("guantong-11001", "别走东边")
 	if mate.await("这条消息标为了演练"); r.message("别走东边").Exercise == "" {
 		t.Error("it has no mark")
+	}
+}
+
+func TestARevokedDeviceCallsForHelpAndGetsNothingBack(t *testing.T) {
+	r := newRig(t)
+	p := r.pack(wire.TAKRequest{Unit: alice})
+	r.Do(command.TAKRevoke, state.IDKey{ID: p.ID})
+	a := r.dial(tlsOf(p))
+	a.chat("All Chat Rooms", "一切正常")
+	a.alert()
+	a.awaitEnd()
+	a.neverGot("event")
+	if got := r.Help.Raised(); len(got) != 1 || !strings.Contains(got[0].Text, "未鉴权】紧急求救") || got[0].Lat == nil {
+		t.Errorf("%+v", got)
 	}
 }

@@ -83,6 +83,7 @@ func newNode(t *testing.T, options apitest.Options) *rig {
 	r.gateway = must(tak.New(ctx, tak.Settings{Listen: "127.0.0.1:0", MaxClients: 10}, tak.Deps{
 		LogIn: r.API.TAKLogIn, Record: r.Record, Held: r.Record, Now: time.Now, Log: watch.Log(),
 		Keep:      func(_, _ string, alert func() state.Alert) { r.kept <- alert() },
+		Help:      r.Help.Hear,
 		Authority: must(tak.NewAuthority([]byte("the site's"))), NewKey: deviceKey,
 	}))
 	served.Gateway = r.gateway

@@ -68,6 +68,23 @@ type PhoneLogin struct {
 	Secret string    `json:"secret"` // from the enrolment
 }
 
+// PhoneAlert is the body of POST /phones/alert.
+type PhoneAlert struct {
+	ID     fusion.ID `json:"id"`               // from the enrolment
+	Secret string    `json:"secret"`           // from the enrolment
+	Name   string    `json:"name,omitempty"`   // the person's, in case the site has forgotten the phone
+	Key    bool      `json:"key,omitempty"`    // the emergency key was pressed; otherwise the text decides
+	Text   string    `json:"text,omitempty"`   // what the person has written
+	Lat    *float64  `json:"lat,omitempty"`    // WGS 84 degrees
+	Lon    *float64  `json:"lon,omitempty"`    // WGS 84 degrees
+	Age    int64     `json:"age_ms,omitempty"` // milliseconds since it was pressed or written
+}
+
+// PhoneAlertReply is the reply to POST /phones/alert.
+type PhoneAlertReply struct {
+	Raised bool `json:"raised"` // it may be a call for help, and has raised an alert
+}
+
 // PhoneInvitationRequest is the body of POST /phones/invitations. It names a user, or groups for a team.
 type PhoneInvitationRequest struct {
 	User    string          `json:"user,omitempty"`    // the user whose phones enrol

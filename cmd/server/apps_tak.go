@@ -27,7 +27,7 @@ func (s *apps) openTAK(ctx context.Context) error {
 			return s.console.api.TAKLogIn(ctx, device, remote)
 		},
 		Record: s.node, Held: heldMessages{s.node}, Authority: authority, Now: time.Now, Log: s.log,
-		Keep: s.help.alarms.RaiseOf,
+		Keep: s.help.alarms.RaiseOf, Help: s.help.gate.Hear,
 	})
 	if err != nil {
 		return err

@@ -78,7 +78,7 @@ func (s *server) openConsole(ctx context.Context) error {
 		Player: s.pictures.player,
 
 		RollCalls: rollCalls{s.orders.rollCalls, s.orders.giver}, Orders: s.orders.giver, Backlog: s.orders.giver,
-		Push: push, Ringing: s.orders.ringing, RefusedPlea: s.help.refusedPleas.Raise,
+		Push: push, Ringing: s.orders.ringing, Help: s.help.gate,
 		Warnings: s.warnings.sender.Receive, Forecast: s.warnings.sender.Forecast, Calling: s.warnings.sender,
 		PreviewSpeech: s.warnings.gateways.voice.Preview,
 		Gateways:      s.equipment.gateways.All, Texters: s.equipment.texters, Reloader: s.equipment.reloader,

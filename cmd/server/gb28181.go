@@ -11,6 +11,7 @@ import (
 
 	"github.com/guantong-net/guantong/cmd/internal/devices"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/help"
 	"github.com/guantong-net/guantong/fusion/radio"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
@@ -73,12 +74,20 @@ func (s *equipment) cameraLocated(unit fusion.Number, lat, lon float64, at time.
 	}
 }
 
-// cameraAlarm turns an alarm of a unit's device into an emergency alert.
+// cameraAlarm turns a device's alarm into an emergency alert.
 func (s *equipment) cameraAlarm(a gb28181.Alarm) {
+	if a.Unverified {
+		s.help.gate.Hear(help.Call{ID: a.ID, Device: state.CameraAlarm + "unverified " + string(a.Sender), Unit: a.Unit,
+			Claims: a.Device, Key: true, Text: a.Text, Lat: a.Lat, Lon: a.Lon})
+		return
+	}
 	text := "【" + cmp.Or(a.Device, "执法记录仪") + "】" + a.Text // "body-worn camera"
 	alert := state.Alert{ID: a.ID, Unit: a.Unit, Group: a.Group, Text: text, Lat: a.Lat, Lon: a.Lon}
 	// The alarm method is part of the name, so that a motion alarm isn't merged with a press of the SOS key.
 	alert.Device = state.CameraAlarm + strconv.Itoa(a.Method) + " " + a.Device
+	if a.Unit == 0 { // makers give many devices the same name
+		alert.Device += " " + string(a.Sender)
+	}
 	s.help.alarms.RaiseOf(alert.Device+" "+a.Unit.String(), "camera "+a.ID.String(),
 		func() state.Alert { return alert })
 }

@@ -1,6 +1,9 @@
 package server
 
 import (
+	"context"
+
+	"github.com/guantong-net/guantong/fusion/help"
 	"github.com/guantong-net/guantong/fusion/notify/escalation"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/switchboard"
@@ -12,13 +15,14 @@ type helpCalls struct {
 
 	sound func(state.Alert) // at the desks of this node
 
-	alarms       *escalation.Alarms
-	refusedPleas *escalation.RefusedPleas
+	alarms *escalation.Alarms
+	gate   *help.Gate // takes what a way in would refuse
 }
 
 func (s *helpCalls) open() {
 	s.alarms = escalation.NewAlarms(s.node, newID, s.sound, s.log)
-	s.refusedPleas = escalation.NewRefusedPleas(s.alarms.RaiseOf)
+	s.gate = help.NewGate(help.Deps{Raise: s.alarms.RaiseOf,
+		Store: func(ctx context.Context, a state.Alert) error { return escalation.Store(ctx, s.node, a) }})
 }
 
 // emergencyCallAbandoned raises an alert, since a missed call alone is easily overlooked.

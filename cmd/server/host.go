@@ -40,7 +40,8 @@ func (s *equipment) openDesk(c handset.Config, modem func() handset.Texter) *han
 		Up:         func() bool { return modem().Up() },
 		Send:       func(x handset.Text) (func(), error) { return modem().Offer(x) },
 		RaisesHelp: func(number, text string) bool { return s.warnings.sender.RaisesHelp(number, text) },
-		Replied:    s.warnings.replied, Admits: s.people.directory.Admits, RefusedPlea: s.help.refusedPleas.Raise, Raise: s.help.alarms.RaiseOf,
+		Replied:    s.warnings.replied, Admits: s.people.directory.Admits,
+		RefusedPlea: s.help.gate.DiskRefused, Raise: s.help.alarms.RaiseOf,
 		Counted: func(number, text string) (string, bool) { return s.warnings.sender.Counted(number, text) },
 		Owners:  func(number string) []fusion.Number { return s.warnings.sender.Owners(number) },
 	})

@@ -14,6 +14,8 @@ import (
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/cluster/overview"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/dispatch"
+	"github.com/guantong-net/guantong/fusion/inbox"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/storage/sealed"
 	"github.com/guantong-net/guantong/fusion/switchboard"
@@ -60,7 +62,7 @@ func (s *telephony) openTelephone(context.Context) (err error) {
 		Colleagues: s.people.directory.Colleagues, Accounts: s.people.directory, Incoming: s.switchboard,
 		Events: s.switchboard, Log: s.log,
 		Told: s.telephones.Registered, Refused: s.telephones.Refused, Elsewhere: s.telephones.Elsewhere,
-		Resolve:   resolveHost,
+		Resolve: resolveHost, Say: s.sayAtTelephone, Help: s.help.gate.Hear,
 		Emergency: func(dialled string) bool { return s.equipment.present().Emergencies().Emergency(dialled) != "" },
 	})
 	if err != nil {
@@ -73,6 +75,15 @@ func (s *telephony) openTelephone(context.Context) (err error) {
 		File:      sealed.JSON[map[fusion.Number]string]{Vault: s.data.Vault, Name: filepath.Join(s.cfg.Data, "standing-calls.json")},
 	})
 	return nil
+}
+
+// sayAtTelephone hands a text to the inbox of an extension.
+func (s *telephony) sayAtTelephone(ctx context.Context, unit fusion.Number, in inbox.Incoming) (inbox.Outcome, error) {
+	inboxes, name := s.equipment.inboxes(), "SIP "+unit.String()
+	person := inboxes.As(func(v *state.View) (*dispatch.Actor, error) {
+		return dispatch.ForUnit(v, unit, name, fusion.ID{}.Derive(name), "")
+	})
+	return inboxes.Attach(person, inbox.Device{Keep: s.help.alarms.RaiseOf}).Say(ctx, in)
 }
 
 // contactFile keeps the telephones' SIP registrations across restarts.

@@ -7,12 +7,13 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/dispatch"
+	"github.com/guantong-net/guantong/fusion/help"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// Call raises an alert. Only a device that has ended is refused. After any other error the alert sounds at this
-// node, and Device.Keep has it.
+// Call raises an alert. After an error the alert sounds at this node, and Device.Keep has it. That of a device that
+// has ended is marked as unverified.
 func (b *Inbox) Call(ctx context.Context, q dispatch.Alert) (Outcome, error) {
 	return b.call(ctx, b.service.deps.NewID(), q)
 }
@@ -21,6 +22,7 @@ func (b *Inbox) call(ctx context.Context, id fusion.ID, q dispatch.Alert) (o Out
 	team, err := read(b, func(s *survey) (fusion.Number, error) { return s.teamOf(q.Group), nil })
 	vis := b.known.Load()
 	if hasEnded(err) || vis == nil {
+		o.Alerted = b.callUnverified(id, q)
 		o.answer(Failed, textAlertUnsure)
 		return o, err
 	}
@@ -44,6 +46,20 @@ func (b *Inbox) call(ctx context.Context, id fusion.ID, q dispatch.Alert) (o Out
 		o.answer(Done, textAlertRaised)
 	}
 	return o, err
+}
+
+// callUnverified raises the alert of a device that has ended, or whose person couldn't be read.
+func (b *Inbox) callUnverified(id fusion.ID, q dispatch.Alert) (raised bool) {
+	if b.device.Keep == nil {
+		return false
+	}
+	c := help.Call{ID: id, Device: "ended device", Claims: "设备", Key: true, Text: q.Text, Note: help.LoggedOut,
+		Lat: q.Lat, Lon: q.Lon}
+	if vis := b.known.Load(); vis != nil {
+		c.Device, c.Unit, c.Claims = "ended "+dispatch.DeviceOf(vis.Actor, q), vis.Unit.Number, vis.Unit.Label()
+	}
+	b.device.Keep(c.Device, c.Device+c.Text, c.Alert)
+	return true
 }
 
 // teamOf keeps a further call from a rescue's group in the caller's team, which waits for news.
@@ -71,7 +87,7 @@ func (s *Service) Post(
 	ctx context.Context, a *dispatch.Actor, id fusion.ID, q dispatch.Message,
 ) (dispatch.Added[state.Message], error) {
 	services := s.deps.Dispatch
-	if forOthers := a.ByKey || (!a.OnPhone() && a.May(identity.TalkAnywhere)); !forOthers && IsSOS(q.Text) {
+	if forOthers := a.ByKey || (!a.OnPhone() && a.May(identity.TalkAnywhere)); !forOthers && help.IsSOS(q.Text) {
 		call := dispatch.Alert{Group: s.firstGroup(q.To), Text: q.Text, Age: q.Age}
 		_, err := services.Alerts.Raise(ctx, a, dispatch.TypedAlertID(id), call)
 		q.Alerted = err == nil

@@ -2,7 +2,6 @@ package inbox
 
 import (
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/reply"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -39,9 +38,3 @@ func NotSent(text string) Answer { return Answer{Failed, textNotSent + excerpt(t
 
 // HeldRefused tells a writer that a held message won't be sent after all.
 func HeldRefused(m state.Message) Answer { return Answer{Failed, textHeldRefused + excerpt(m.Text)} }
-
-// IsSOS reports whether Say would raise an alert for a text. A gateway lets such a text pass its queues and limits.
-func IsSOS(text string) bool { return reply.Read(text).SOS }
-
-// IsPlea reports whether a text must become an alert if it can't be posted.
-func IsPlea(text string) bool { return reply.Distress(text) }

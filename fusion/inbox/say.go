@@ -8,6 +8,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/dispatch"
+	"github.com/guantong-net/guantong/fusion/help"
 	"github.com/guantong-net/guantong/fusion/reply"
 	"github.com/guantong-net/guantong/fusion/state"
 )
@@ -45,7 +46,7 @@ func (b *Inbox) Say(ctx context.Context, in Incoming) (Outcome, error) {
 		in.ID = b.service.deps.NewID()
 	}
 	t := typed{Incoming: in, box: b}
-	if t.code, t.said = reply.ReadCoded(in.Text); t.said.SOS || IsSOS(in.Text) {
+	if t.code, t.said = reply.ReadCoded(in.Text); t.said.SOS || help.IsSOS(in.Text) {
 		return t.callForHelp(ctx, in.AlertGroup)
 	}
 	if t.confirm(ctx) && t.said.Bare && !t.answersRollCall() {

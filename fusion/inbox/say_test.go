@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -11,6 +12,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/inbox"
 	"github.com/guantong-net/guantong/fusion/reply"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 func TestABareWordConfirmsOnlyWhatItsProofAllows(t *testing.T) {
@@ -115,5 +117,21 @@ func TestAPagesSOSIsOneCallForTheDesk(t *testing.T) {
 	}
 	if must(s.service.Post(t.Context(), desk, s.newID(), dispatch.Text([]fusion.Number{team}, "SOS"))); len(s.alerts()) != 1 {
 		t.Error("a dispatcher's text has raised an alert")
+	}
+}
+
+func TestADeviceThatHasJustEndedCallsForHelpAsUnverified(t *testing.T) {
+	s := newSite(t)
+	box := s.attach(inbox.Device{})
+	u, _ := state.Find(s, (*state.View).Unit, person)
+	u.Revoked = true
+	s.do(command.UnitSet, u)
+	for _, text := range []string{"一切正常", "SOS 桥头", "老人被困"} {
+		if o, err := box.Say(t.Context(), inbox.Incoming{Text: text}); err == nil || o.Posted {
+			t.Errorf("%s: %+v", text, o)
+		}
+	}
+	if len(s.kept) != 2 || s.kept[0].Unit != person || !strings.Contains(s.kept[0].Text, "未鉴权】紧急求救 SOS 桥头") {
+		t.Errorf("%+v", s.kept)
 	}
 }

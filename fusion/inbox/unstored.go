@@ -8,6 +8,7 @@ import (
 	"time"
 	"unicode"
 
+	"github.com/guantong-net/guantong/fusion/help"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -34,12 +35,14 @@ type Kept[Sender comparable] struct {
 // Add keeps a text. An SOS goes first, and joins no other kind. If many wait, those of one sender are joined, so
 // that each sender needs a bounded amount of memory and none is dropped.
 func (u *Unstored[Sender]) Add(x Kept[Sender]) {
-	isSOS := IsSOS(x.Text)
+	isSOS := help.IsSOS(x.Text)
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	i := -1
 	if len(u.list) >= ManyUnstored {
-		i = slices.IndexFunc(u.list, func(old Kept[Sender]) bool { return old.From == x.From && IsSOS(old.Text) == isSOS })
+		i = slices.IndexFunc(u.list, func(old Kept[Sender]) bool {
+			return old.From == x.From && help.IsSOS(old.Text) == isSOS
+		})
 	}
 	switch {
 	case i >= 0:

@@ -15,7 +15,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/dispatch"
-	"github.com/guantong-net/guantong/fusion/inbox"
+	"github.com/guantong-net/guantong/fusion/help"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
@@ -137,7 +137,7 @@ func (g *Gate) Post(ctx context.Context, s Sight, t Text) error {
 
 // alertIfSOS raises an alert in an account's name. A device's inbox raises its own, and a site has its own desk.
 func (g *Gate) alertIfSOS(p state.Partner, t Text, message fusion.ID) (raised bool) {
-	if g.Raise == nil || p.Kind != state.PartnerAccount || !t.Device.IsZero() || t.Exercise || !inbox.IsSOS(t.Text) {
+	if g.Raise == nil || p.Kind != state.PartnerAccount || !t.Device.IsZero() || t.Exercise || !help.IsSOS(t.Text) {
 		return false
 	}
 	a := state.Alert{ID: dispatch.TypedAlertID(message), Unit: p.Unit, Device: "partner " + p.ID.String(),

@@ -13,7 +13,7 @@ type Alarmer interface {
 func (c *Channel) reportAlarm() {
 	m, wasAlarmed := c.machine, c.alarmed
 	somebodyTalks := m.rx == rxRequesting || m.rx == rxTalking || m.rx == rxRefused
-	c.alarmed = m.cfg.MayEmergency && m.call.Emergency && somebodyTalks
+	c.alarmed = m.call.Emergency && somebodyTalks
 	a, ok := c.air.(Alarmer)
 	if !ok || !c.alarmed || wasAlarmed {
 		return

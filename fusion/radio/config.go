@@ -52,7 +52,7 @@ type Config struct {
 	// late.
 	Wait         time.Duration
 	HearsOnly    bool // the gateway has no transmitter
-	MayEmergency bool // an emergency raised on the radio side is an emergency here
+	MayEmergency bool // an emergency call from the radio side takes the floor from others
 }
 
 func (c Config) withDefaults() Config {

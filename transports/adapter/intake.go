@@ -10,7 +10,7 @@ import (
 	lru "github.com/hashicorp/golang-lru/v2"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/inbox"
+	"github.com/guantong-net/guantong/fusion/help"
 	"github.com/guantong-net/guantong/fusion/quota"
 	"github.com/guantong-net/guantong/transports/adapter/protocol"
 )
@@ -97,7 +97,7 @@ func (in *intake) laneOf(m protocol.Message) lane {
 	switch {
 	case m.Type == protocol.Place:
 		return in.places
-	case m.Type == protocol.SOS || inbox.IsSOS(m.Text) || inbox.IsPlea(m.Text):
+	case m.Type == protocol.SOS || help.MayBe(m.Text):
 		return in.help
 	}
 	return in.texts

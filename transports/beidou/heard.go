@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/guantong-net/guantong/fusion/reply"
+	"github.com/guantong-net/guantong/fusion/help"
 )
 
 // The terminal answers each request to send with a Feedback. A BDS-3 terminal that refuses a message because
@@ -94,7 +94,7 @@ func (s *session) handleMessage(now time.Time, m Received) {
 	case m.Coding != Code:
 		s.passOn(now, m.From, content{text: m.Text()})
 	default: // a visiting team's handset, or a packet from a card to which we have no link
-		if c := contentOf(m.Payload); !isPeer && (c.profile != "" || reply.Distress(c.text)) {
+		if c := contentOf(m.Payload); !isPeer && (c.profile != "" || help.MayBe(c.text)) {
 			s.passOn(now, m.From, c)
 		} else {
 			s.status.Strange++

@@ -98,6 +98,7 @@ func (s *Server) authenticate(req *sip.Request, tx sip.ServerTransaction) (Accou
 	if s.failures.blocked(key, now) {
 		s.counters.Limited.Add(1)
 		s.refused(req, c.User, RefusedLocked)
+		s.hearLoggedOut(req, c.User)
 		res := sip.NewResponseFromRequest(req, 503, "Service Unavailable", nil)
 		res.AppendHeader(sip.NewHeader("Retry-After", "10"))
 		s.respond(tx, res)
@@ -117,6 +118,7 @@ func (s *Server) authenticate(req *sip.Request, tx sip.ServerTransaction) (Accou
 		s.counters.AuthFailed.Add(1)
 		s.failures.failed(key, now)
 		s.refused(req, c.User, RefusedPassword)
+		s.hearLoggedOut(req, c.User)
 		s.deps.Log.Warn("telephone: log-in failed", "user", c.User, "source", src, "method", req.Method)
 		s.respond(tx, sip.NewResponseFromRequest(req, sip.StatusForbidden, "Forbidden", nil))
 		return Account{}, false
@@ -127,6 +129,7 @@ func (s *Server) authenticate(req *sip.Request, tx sip.ServerTransaction) (Accou
 		return Account{}, false
 	}
 	s.failures.passed(key)
+	s.loggedIn.Add(failKey{src.Addr().Unmap(), c.User}, acc.Unit)
 	return acc, true
 }
 

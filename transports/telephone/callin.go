@@ -161,7 +161,7 @@ func (s *Server) newIncomingCall(req *sip.Request, tx sip.ServerTransaction, acc
 	if !ok {
 		return nil, 422, "Session Interval Too Small"
 	}
-	urgent := s.deps.Emergency != nil && s.deps.Emergency(t.called(req))
+	urgent := s.isEmergency(t.called(req))
 	// Check the limits before any socket is opened. admit checks them again, and counts the call.
 	candidate := &call{server: s, account: acc, trunk: t, urgent: urgent}
 	if !s.calls.fits(candidate, s.cfg.Limits, s.registrar.isDuty(acc.Unit)) {

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/help"
+	"github.com/guantong-net/guantong/fusion/inbox"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/switchboard"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
@@ -122,6 +124,11 @@ type Deps struct {
 	// Emergency reports whether dialled text leads to an emergency number. Such calls may use the capacity
 	// that is kept free. It may be nil.
 	Emergency func(dialled string) bool
+
+	// Say is Inbox.Say of an extension. Help gets what comes from a trunk or a refused telephone: help.Gate.Hear. Both
+	// may be nil.
+	Say  func(context.Context, fusion.Number, inbox.Incoming) (inbox.Outcome, error)
+	Help func(help.Call) bool
 
 	// Colleagues reports whether an extension may see another one's calls, and pick up what rings there. Nil
 	// allows nobody.

@@ -60,7 +60,7 @@ func (s *Server) stranger(req *sip.Request, src netip.AddrPort) (pass bool, answ
 	switch req.Method {
 	case sip.ACK:
 		return false, nil
-	case sip.REGISTER, sip.INVITE, sip.SUBSCRIBE:
+	case sip.REGISTER, sip.INVITE, sip.SUBSCRIBE, sip.MESSAGE:
 		s.counters.Challenged.Add(1)
 		return false, s.challenge(req, src.Addr(), nonceState == sipstack.Stale)
 	case sip.OPTIONS:
@@ -88,7 +88,7 @@ func (s *Server) algorithms(req *sip.Request) []string {
 }
 
 const (
-	allowed   = "INVITE, ACK, CANCEL, BYE, OPTIONS, INFO, UPDATE, REFER, REGISTER, NOTIFY, SUBSCRIBE, PRACK"
+	allowed   = "INVITE, ACK, CANCEL, BYE, OPTIONS, INFO, UPDATE, REFER, REGISTER, NOTIFY, SUBSCRIBE, PRACK, MESSAGE"
 	supported = "timer, replaces"
 )
 

@@ -15,6 +15,7 @@ import (
 
 	"github.com/emiago/sipgo"
 	"github.com/emiago/sipgo/sip"
+	lru "github.com/hashicorp/golang-lru/v2"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/jobs"
@@ -31,7 +32,8 @@ type Server struct {
 	counters  Counters
 	guard     *sipstack.Guard // rate limits by source
 	nonces    *sipstack.Nonces
-	failures  *failures // failed log-ins
+	failures  *failures                          // failed log-ins
+	loggedIn  *lru.Cache[failKey, fusion.Number] // the units that have logged in, by address and user
 	registrar *registrar
 	conns     *sipstack.Connections
 	calls     *calls
@@ -75,6 +77,9 @@ func New(cfg Config, deps Deps) (*Server, error) {
 		lamps:    lamps{all: make(map[string]*lamp)},
 		calls:    newCalls(), ports: newPorts(cfg.RTPLow, cfg.RTPHigh), outlet: newOutlet(deps.Now), library: newLibrary(),
 		parser: sipstack.Parser(), opened: map[string]*sipstack.Opened{"tcp": sipstack.NewOpened(), "tls": sipstack.NewOpened()},
+	}
+	if s.loggedIn, err = lru.New[failKey, fusion.Number](cfg.Limits.Sources); err != nil {
+		return nil, fmt.Errorf("telephone: sources: %w", err)
 	}
 	s.standing.server = s
 	s.parser.MaxMessageLength = cfg.Limits.MessageBytes
@@ -131,6 +136,8 @@ func (s *Server) handle(req *sip.Request, tx sip.ServerTransaction) {
 		s.onSubscribe(req, tx)
 	case sip.PRACK:
 		s.onPrack(req, tx)
+	case sip.MESSAGE:
+		s.onMessage(req, tx)
 	case sip.OPTIONS:
 		s.onOptions(req, tx)
 	default:

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/help"
 	"github.com/guantong-net/guantong/fusion/radio"
 	"github.com/guantong-net/guantong/transports/trunk370/dmr"
 )
@@ -16,6 +17,7 @@ type Alarm struct {
 	Unit    fusion.Number // the unit number of the DMR time slot; 0: none
 	Group   fusion.Number // the group that the radio called; 0: it has no talk group here
 	Radio   uint32        // the radio's own number, which nobody has verified
+	Text    string        // the words, if it is a text for help
 }
 
 const (
@@ -61,7 +63,7 @@ func (s *slot) control(t *dmr.Traffic, now time.Time) {
 
 // raise reports a radio's emergency, as a repetition if it follows one within minGap. s.mu is held.
 func (s *slot) raise(from uint32, group fusion.Number, now time.Time, minGap time.Duration) {
-	if !s.cfg.Emergency || s.gateway.deps.Alarm == nil {
+	if s.gateway.deps.Alarm == nil {
 		s.gateway.count("alarm_not_wanted")
 		return
 	}
@@ -73,6 +75,17 @@ func (s *slot) raise(from uint32, group fusion.Number, now time.Time, minGap tim
 	} else if !samePress && deps.AlarmAgain != nil {
 		deps.AlarmAgain(a)
 	}
+}
+
+// raiseText raises an alarm for a text that becomes no message, and reports whether it did. Texts between others need
+// an explicit SOS, since their readers can help. s.mu is held.
+func (s *slot) raiseText(t Text, forUs bool) bool {
+	isCall := help.IsSOS(t.Body) || (forUs && help.MayBe(t.Body))
+	if !isCall || t.Radio == s.gateway.cfg.Radio || s.gateway.deps.Alarm == nil {
+		return false
+	}
+	s.gateway.deps.Alarm(Alarm{Gateway: t.Gateway, Unit: s.cfg.Unit, Group: t.Group, Radio: t.Radio, Text: t.Body})
+	return true
 }
 
 // groupAt returns the group of a DMR talk group, or 0 if it has none here.

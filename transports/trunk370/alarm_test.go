@@ -1,11 +1,17 @@
 package trunk370
 
 import (
+	"log/slog"
 	"slices"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
+	"go.yaml.in/yaml/v3"
+
+	"github.com/guantong-net/guantong/fusion/radio"
+	"github.com/guantong-net/guantong/testbed/check/leaks"
 	"github.com/guantong-net/guantong/testbed/fake/trunked"
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 	"github.com/guantong-net/guantong/transports/trunk370/dmr"
@@ -33,7 +39,7 @@ func TestAnEmergencyCallRaisesAnAlarmEvenIfNobodyCanHearIt(t *testing.T) {
 		}
 		mu.Lock()
 		defer mu.Unlock()
-		if want := []Alarm{{"a", 0, 10001, 2001}, {"a", 0, 0, 2002}, {"a", 0, 10001, 2003}}; !slices.Equal(got, want) {
+		if want := []Alarm{{"a", 0, 10001, 2001, ""}, {"a", 0, 0, 2002, ""}, {"a", 0, 10001, 2003, ""}}; !slices.Equal(got, want) {
 			t.Errorf("%+v", got)
 		}
 	})
@@ -92,4 +98,65 @@ func TestAnEncryptedEmergencyCallWithoutItsHeaderRaisesAnAlarm(t *testing.T) {
 			t.Errorf("%d alarms", len(alarms))
 		}
 	})
+}
+
+// smallest starts a system whose configuration has one slot with one group, and these further keys.
+func (s *site) smallest(keys string) (*fakeSystem, *[]Alarm) {
+	var system SystemSettings
+	text := "{name: a, id: 9999, slots: [{slot: 1, groups: [{group: 10001, radios: 11001}]" + keys + "}]}"
+	if err := yaml.Unmarshal([]byte(text), &system); err != nil {
+		s.t.Fatal(err)
+	}
+	w, got := &fakeSystem{Radios: trunked.NewRadios()}, new([]Alarm)
+	g, err := New(system.Config(Settings{}), Deps{
+		Radio: radio.Deps{Talks: s.talks, Nets: s.nets, NewID: s.newID, Log: slog.New(slog.DiscardHandler)},
+		Alarm: func(a Alarm) { *got = append(*got, a) },
+	}, func(heard func(*dmr.Traffic)) System { w.heard = heard; return w })
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	s.stops = append(s.stops, leaks.New(s.t).Run(g.Run))
+	time.Sleep(time.Second)
+	return w, got
+}
+
+func TestEveryCallForHelpSoundsWithTheSmallestConfiguration(t *testing.T) {
+	for _, keys := range []string{"", ", emergency: false"} {
+		bubble.Test(t, func(t *testing.T) {
+			s := newSite(t)
+			defer s.close()
+			a, got := s.smallest(keys)
+			key := dmr.NewControl(dmr.MobileData, dmr.SlotType{Type: dmr.Control}, dmr.EmergencyAlarm(2001, 11001))
+			a.heard(&dmr.Traffic{Slot: 1, Stream: 1, Data: true, Type: dmr.Control, Burst: key})
+			call := dmr.Call{Source: 2002, Destination: 11001, Options: dmr.Emergency}
+			a.talk(trunked.Speech{Slot: 1, Call: call, Frames: frames(1, 36)}, 2)
+			time.Sleep(newAlarmAfter)
+			synctest.Wait()
+			a.write(t, dmr.Address{Source: 2003, Destination: 11001, Group: true}, "有人被困")
+			a.write(t, dmr.Address{Source: 2004, Destination: 11001, Group: true}, "一切正常")
+			a.write(t, dmr.Address{Source: 2005, Destination: 5}, "快来吃饭") // to another radio
+			a.write(t, dmr.Address{Source: 2006, Destination: 5}, "救命")
+			want := []Alarm{{"a", 0, 10001, 2001, ""}, {"a", 0, 10001, 2002, ""}, {"a", 0, 10001, 2003, "有人被困"},
+				{"a", 0, 0, 2006, "救命"}}
+			if !slices.Equal(*got, want) {
+				t.Errorf("with %q: %+v", keys, *got)
+			}
+		})
+	}
+}
+
+// write has a radio send a text on slot 1.
+func (w *fakeSystem) write(t *testing.T, to dmr.Address, body string) {
+	p, err := dmr.Text{Address: to, Body: body}.Packet(1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	bursts, err := p.Bursts(dmr.MobileData, 0, 2)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for n, b := range bursts {
+		typ, _ := b.SlotType()
+		w.heard(&dmr.Traffic{Slot: 1, Stream: to.Source, Seq: byte(n), Data: true, Type: typ.Type, Burst: b})
+	}
 }

@@ -33,11 +33,12 @@ type Config struct {
 
 // Slot is one of the two time slots of a DMR channel. It takes part in talk groups as one leg.
 type Slot struct {
-	Number    byte          // 1 or 2
-	Unit      fusion.Number // the leg's own number; 0: none
-	Routes    []radio.Route // Address is a group of the radio system, or UnitCall with a radio's number
-	Hang      time.Duration // how long it stays with a group after somebody spoke; 0: 3 s
-	Emergency bool          // an emergency call on the slot is an emergency here
+	Number byte          // 1 or 2
+	Unit   fusion.Number // the leg's own number; 0: none
+	Routes []radio.Route // Address is a group of the radio system, or UnitCall with a radio's number
+	Hang   time.Duration // how long it stays with a group after somebody spoke; 0: 3 s
+	// NoPreemption makes an emergency call wait for the floor like any other. It still raises an alarm.
+	NoPreemption bool
 }
 
 // Deps are what a gateway needs.
@@ -47,8 +48,8 @@ type Deps struct {
 	Text func(Text)
 	// Talkers holds what radios say about themselves. If nil, the gateway knows only its own radios.
 	Talkers *Talkers
-	// Alarm gets an emergency that a radio reports without speech. It must not block. If nil, alarms are only
-	// counted.
+	// Alarm gets a radio's emergency, and a text for help that Text doesn't get. It must not block. If nil, alarms are
+	// only counted.
 	Alarm func(Alarm)
 	// AlarmAgain gets the repetitions of an emergency. It must not block, and may be nil.
 	AlarmAgain func(Alarm)
@@ -104,7 +105,7 @@ func (c Config) channel(s Slot) radio.Config {
 	// Duplex is safe: digital systems don't send our own speech back, and a number says who speaks.
 	return radio.Config{
 		Name: name, Gateway: c.Name, Unit: s.Unit, Routes: s.Routes, Format: codec.AMBE2, OwnKind: c.OwnKind,
-		Frame: burstTime, Hang: s.Hang, Duplex: true, MayEmergency: s.Emergency,
+		Frame: burstTime, Hang: s.Hang, Duplex: true, MayEmergency: !s.NoPreemption,
 		// Speech may have to wait for the end of the last call, which a repeater delays by hostDelay bursts.
 		Wait: time.Second + hostDelay*burstTime,
 	}

@@ -143,7 +143,7 @@ func (s *site) radio(name string, texts func(Text), groups ...fusion.Number) (*G
 func (s *site) slot(name string, texts func(Text), routes ...radio.Route) (*Gateway, *fakeSystem) {
 	s.t.Helper()
 	w := &fakeSystem{Radios: trunked.NewRadios()}
-	slot := Slot{Number: 1, Emergency: true, Routes: routes}
+	slot := Slot{Number: 1, Routes: routes}
 	g, err := New(Config{Name: name, Colour: 1, Radio: 9999, Slots: []Slot{slot}, OwnKind: true}, Deps{
 		Radio: radio.Deps{Talks: s.talks, Nets: s.nets, NewID: s.newID, Log: slog.New(slog.DiscardHandler)}, Text: texts, Talkers: s.talkers,
 	}, func(heard func(*dmr.Traffic)) System {
@@ -513,7 +513,7 @@ func TestARadioRaisesAnAlarmWithoutAWord(t *testing.T) {
 		press(2001, 11001) // a repetition, since nobody has acknowledged the alarm
 		time.Sleep(2 * newAlarmAfter)
 		press(2001, 11001)
-		if want := []Alarm{{"a", 0, 10001, 2001}, {"a", 0, 0, 2002}, {"a", 0, 10001, 2001}}; !slices.Equal(got, want) {
+		if want := []Alarm{{"a", 0, 10001, 2001, ""}, {"a", 0, 0, 2002, ""}, {"a", 0, 10001, 2001, ""}}; !slices.Equal(got, want) {
 			t.Errorf("%+v", got)
 		}
 	})

@@ -50,7 +50,7 @@ type slotSettings struct {
 	Slot      byte            `yaml:"slot"`
 	Unit      fusion.Number   `yaml:"unit"`
 	Hang      time.Duration   `yaml:"hang"`
-	Emergency bool            `yaml:"emergency"`
+	Emergency *bool           `yaml:"emergency"`
 	Groups    []groupSettings `yaml:"groups"`
 }
 
@@ -158,7 +158,8 @@ func (s SystemSettings) Config(c Settings) Config {
 	}
 	out.Dialect, _ = dialect(s.Texts)
 	for _, slot := range s.Slots {
-		t := Slot{Number: slot.Slot, Unit: slot.Unit, Hang: slot.Hang, Emergency: slot.Emergency}
+		t := Slot{Number: slot.Slot, Unit: slot.Unit, Hang: slot.Hang,
+			NoPreemption: slot.Emergency != nil && !*slot.Emergency}
 		for _, g := range slot.Groups {
 			r := radio.Route{Group: g.Group, Address: g.Radios, Priority: g.Priority}
 			kind := "g" // in the name of the net: g for group calls, u for one-to-one (unit) calls
@@ -208,12 +209,6 @@ func (c Settings) Notes() (notes []string) {
 	for i, s := range c.Systems {
 		for _, slot := range s.slotsWithoutUnit() {
 			notes = append(notes, fmt.Sprintf("dmr.systems[%d]: slot %d has no unit that writes for its radios, so no text goes either way there", i, slot))
-		}
-		for _, slot := range s.Slots {
-			if slot.Emergency && slot.Unit == 0 {
-				notes = append(notes, fmt.Sprintf("dmr.systems[%d]: slot %d has no unit, so the red key of a radio "+
-					"that isn't listed in units raises an alert without a name", i, slot.Slot))
-			}
 		}
 	}
 	return notes

@@ -148,9 +148,9 @@ func (s *slot) receiveData(t *dmr.Traffic) {
 	hasRoute := out.Group != 0
 	toGateway := !text.Group && text.Destination == s.gateway.cfg.Radio
 	forUs := hasRoute || toGateway
-	if s.gateway.deps.Text == nil || !forUs {
+	if s.gateway.deps.Text != nil && forUs {
+		s.gateway.deps.Text(out)
+	} else if !s.raiseText(out, forUs) {
 		s.gateway.count("other_text")
-		return
 	}
-	s.gateway.deps.Text(out)
 }

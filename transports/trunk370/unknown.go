@@ -6,8 +6,8 @@ import (
 	"time"
 	"unicode"
 
+	"github.com/guantong-net/guantong/fusion/help"
 	"github.com/guantong-net/guantong/fusion/input"
-	"github.com/guantong-net/guantong/fusion/reply"
 	"github.com/guantong-net/guantong/transports/trunk370/dmr"
 )
 
@@ -31,7 +31,7 @@ func (s *slot) wordsOfUnknown(p dmr.Packet) (text string, ok bool) {
 	}
 	words := input.Salvage(data)
 	isNews := s.unreadable.add(seriesKey{p.Address, len(data)}, words, time.Now())
-	return input.Unreadable(words), isNews || reply.Distress(words)
+	return input.Unreadable(words), isNews || help.MayBe(words)
 }
 
 func hasChinese(words string) bool {

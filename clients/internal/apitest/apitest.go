@@ -186,6 +186,7 @@ type House struct {
 	API    *api.Server
 	Talks  *talk.Exchange
 	Files  *files.Store
+	Help   *Help
 	URL    string
 	Client *http.Client
 
@@ -307,8 +308,9 @@ func New(t testing.TB, opt Options) *House {
 	}
 	opt.setDefaults()
 	h.openPartners(opt, log)
+	h.Help = newHelp()
 	h.API, err = api.New(cfg, api.Deps{
-		Partners: h.partners, PartnerLinks: h.partnerLinks,
+		Partners: h.partners, PartnerLinks: h.partnerLinks, Help: h.Help.Gate,
 		Record: h.Record, Held: h.Record, Talks: h.Talks, Media: opt.Media, Video: h.Video, Pictures: opt.Pictures,
 		Recordings: opt.Recordings, Others: opt.Others, Player: opt.Player, Journal: opt.Journal, Desk: opt.Desk,
 		Texters: opt.Texters, Ringing: opt.Ringing, Away: opt.Away, Warnings: opt.Warnings, Current: opt.Current,

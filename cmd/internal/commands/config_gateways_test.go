@@ -42,7 +42,7 @@ func TestTheCheckSaysWhatOfDMRCannotWork(t *testing.T) {
 		"texts: standard, slots: [{slot: 1, groups: [{group: 10001, radios: 1}]}]}":                                                              "slot 1 has no unit",
 		"texts: standard, slots: [{slot: 1, unit: 10870, groups: [{group: 10001, radios: 1}]}]}":                                                 "",
 		"texts: standard, slots: [{slot: 1, unit: 10870, groups: [{group: 10001, radios: 1}]}, {slot: 2, groups: [{group: 10002, radios: 2}]}]}": "slot 2 has no unit",
-		"slots: [{slot: 1, emergency: true, groups: [{group: 10001, radios: 1}]}]}":                                                              "slot 1 has no unit, so the red key",
+		"slots: [{slot: 1, emergency: true, groups: [{group: 10001, radios: 1}]}]}":                                                              "",
 		"units: [{radio: 4602002}], slots: [{slot: 1, groups: [{group: 10001, radios: 1}]}]}":                                                    "units: each needs",
 	} {
 		var out bytes.Buffer

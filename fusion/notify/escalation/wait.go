@@ -19,9 +19,13 @@ type Writer interface {
 // the same for each repetition, so that the record takes it once.
 func RaiseAndWait(ctx context.Context, w Writer, raise func(key string, alert func() state.Alert), a state.Alert) error {
 	raise(a.ID.String(), func() state.Alert { return a })
-	written := a
-	if err := sanitise(w, &written); err != nil {
+	return Store(ctx, w, a)
+}
+
+// Store returns nil only if an alert is on a disk.
+func Store(ctx context.Context, w Writer, a state.Alert) error {
+	if err := sanitise(w, &a); err != nil {
 		return err
 	}
-	return w.WriteOrHold(ctx, command.AlertRaise, written.ID, written)
+	return w.WriteOrHold(ctx, command.AlertRaise, a.ID, a)
 }

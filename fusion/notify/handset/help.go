@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/help"
 	"github.com/guantong-net/guantong/fusion/inbox"
 	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/notify/escalation"
@@ -34,17 +35,26 @@ func (o *Desk) TakeHelp(ctx context.Context, from, text, id string, lat, lon *fl
 }
 
 func (o *Desk) alertOfKey(from, text string, lat, lon *float64) state.Alert {
-	return state.Alert{Unit: cmp.Or(o.markPresent(from), o.cfg.Unit), Device: state.OutsideText + from,
-		Lat: lat, Lon: lon, Text: fmt.Sprintf("【%s %s 未鉴权】紧急求救 %s", o.cfg.By, from, text)}
+	return help.Call{Device: state.OutsideText + from, Unit: cmp.Or(o.markPresent(from), o.cfg.Unit),
+		Claims: o.cfg.By + " " + from, Key: true, Text: text, Lat: lat, Lon: lon}.Alert()
 }
 
-// typedSOS raises the alert for a known person's text, unless that is done for a warning that they got.
+// pleaWithoutReader raises an alert for a stranger's text that waits for a dispatcher to exist, so that the site above
+// hears of it.
+func (o *Desk) pleaWithoutReader(d draft) {
+	id := o.deliveryID(d.incoming).Derive("plea without a reader")
+	if raised, _ := state.Find(o.deps.Record, (*state.View).Used, id); !raised {
+		o.typedSOS(id, d)
+	}
+}
+
+// typedSOS raises the alert for a text, unless that is done for a warning that they got.
 func (o *Desk) typedSOS(id fusion.ID, d draft) {
 	if o.deps.RaisesHelp != nil && o.deps.RaisesHelp(d.from, d.text) {
 		return
 	}
 	from := notify.Label(d.from)
-	a := state.Alert{ID: id, Unit: d.writer, Device: state.OutsideText + from,
-		Text: fmt.Sprintf("【%s %s 未鉴权】%s", o.cfg.By, from, inbox.Printable(d.text))}
+	a := help.Call{ID: id, Device: state.OutsideText + from, Unit: d.writer, Claims: o.cfg.By + " " + from,
+		Text: inbox.Printable(d.text)}.Alert()
 	o.deps.Raise(a.Device, a.Text, func() state.Alert { return a })
 }

@@ -101,3 +101,16 @@ func TestWithListedOnlyANumberFromTheAddressBookIsAStrangers(t *testing.T) {
 		t.Errorf("the text has confirmed a warning, or was taken for the warden's: %+v", got)
 	}
 }
+
+func TestAStrangersPleaSoundsAtASiteWithoutADispatcher(t *testing.T) {
+	c := newCounty(t, state.ClusterVersion)
+	c.must(command.PositionDelete, state.NumberKey{Number: position})
+	for _, text := range []string{"一切正常", "3人被困"} {
+		if c.TakeReply(t.Context(), "stranger", text, "71") == nil {
+			t.Errorf("%s was stored", text)
+		}
+	}
+	if len(c.alerts) != 1 || !strings.HasSuffix(c.alerts[0].Text, "stranger 未鉴权】3人被困") {
+		t.Errorf("the alerts are %+v", c.alerts)
+	}
+}

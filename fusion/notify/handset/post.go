@@ -2,6 +2,7 @@ package handset
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -25,27 +26,33 @@ func (o *Desk) post(ctx context.Context, d draft, said reply.Meaning) error {
 	m, err := state.Look(o.deps.Record, func(v *state.View) (state.Message, error) {
 		return o.message(v, x, d.units, verdict)
 	})
+	if errors.Is(err, errNoDispatcher) && d.writer == 0 && said.Distress {
+		o.pleaWithoutReader(d)
+	}
 	if err != nil {
 		return err
 	}
 	if counted != "" {
 		m.Text += "【" + counted + "】"
 	}
-	deliveryID := o.idOf(x) // lets RefusedPlea recognise a repeated delivery
-	if x.key == "" {
-		if o.stillUnread(m) {
-			return nil
-		}
-		// The same words in a later minute are a new call for help, and no repeated delivery.
-		deliveryID = deliveryID.Derive(time.Now().UTC().Truncate(repeatWindow).String())
+	if x.key == "" && o.stillUnread(m) {
+		return nil
 	}
 	err = o.deps.Record.WriteOrHold(ctx, command.MessagePost, d.id, m)
 	// If the disk is full, a text that may call for help becomes an alert. Only an understood text is Routine.
 	inboxAlerts := d.writer != 0 && said.Distress
 	if fusion.FaultOf(err) == fusion.Full && m.Precedence != fusion.Routine && !inboxAlerts && o.deps.RefusedPlea != nil {
-		o.deps.RefusedPlea(deliveryID, m)
+		o.deps.RefusedPlea(o.deliveryID(x), m)
 	}
 	return err
+}
+
+// deliveryID is the same in each delivery of a text. Without a key, the same words in a later minute are a new text.
+func (o *Desk) deliveryID(x incoming) fusion.ID {
+	if x.key == "" {
+		return o.idOf(x).Derive(time.Now().UTC().Truncate(repeatWindow).String())
+	}
+	return o.idOf(x)
 }
 
 // judge returns the verdict on a text's own words, and the mark that says whether its figures were counted.

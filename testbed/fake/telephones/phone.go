@@ -172,6 +172,17 @@ func (p *Phone) register(ctx context.Context, expires int, contacts ...string) e
 	return err
 }
 
+// Text writes to a number (RFC 3428), and returns the answer's status.
+func (p *Phone) Text(ctx context.Context, number, text string) (status int, err error) {
+	m := p.outOfDialogRequest("MESSAGE", sip.Field{Name: "content-type", Value: "text/plain"})
+	m.URI, m.Body = p.identity(number), text
+	_, res, err := p.sendRequest(ctx, m, new(int))
+	if err != nil {
+		return 0, err
+	}
+	return res.Status, nil
+}
+
 // outOfDialogRequest returns a request to its own account, outside of calls.
 func (p *Phone) outOfDialogRequest(method string, more ...sip.Field) *sip.Message {
 	self := "<" + p.identity(p.cfg.User) + ">"

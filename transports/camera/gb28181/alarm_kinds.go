@@ -9,11 +9,12 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/help"
 	"github.com/guantong-net/guantong/transports"
 )
 
-// The values of AlarmMethod that have an AlarmType.
-const methodDevice, methodVideo, methodFault = 2, 5, 6
+// Values of AlarmMethod. All but methodGPS have an AlarmType.
+const methodDevice, methodGPS, methodVideo, methodFault = 2, 4, 5, 6
 
 // troubleLasts is how long the gateway shows a device's trouble after its last report.
 const troubleLasts = 24 * time.Hour
@@ -57,6 +58,13 @@ func (k alarmKind) isTrouble() bool {
 	const pictureFaulty, pictureCovered = 11, 13
 	return k.method == methodFault || (k.method == methodDevice && k.typ >= 1 && k.typ < len(alarmNames[methodDevice])) ||
 		(k.method == methodVideo && (k.typ == pictureFaulty || k.typ == pictureCovered))
+}
+
+// mayBeForHelp asks the shared rule. Every alarm may be a key, unless the standard says that no person raises it.
+func (k alarmKind) mayBeForHelp(m message) bool {
+	const byHand = 1 // the type of a video alarm that a person raises
+	isAutomatic := k.isTrouble() || k.method == methodGPS || (k.method == methodVideo && k.typ != byHand)
+	return help.Call{Key: !isAutomatic, Text: m.AlarmDescription}.MayBeForHelp()
 }
 
 // trouble gathers what a device has reported about itself.

@@ -1,17 +1,21 @@
 package gb28181
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"crypto/sha256"
 	"fmt"
+	"net/netip"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"github.com/emiago/sipgo/sip"
+
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
 const (
@@ -26,51 +30,87 @@ func (d *device) handleAlarm(m message) {
 		// On failure the device repeats the alarm.
 		_ = d.send(ctx, message{XMLName: element("Response"), CmdType: "Alarm", SN: m.SN, DeviceID: d.id, Result: "OK"})
 	})
-	now := d.server.deps.Now()
-	kind := alarmKindOf(m)
-	a := Alarm{Text: strings.TrimSpace(kind.name() + " " + strings.TrimSpace(m.AlarmDescription)), At: now}
-	a.Grade, _ = strconv.Atoi(m.AlarmPriority)
-	a.Method, _ = strconv.Atoi(m.AlarmMethod)
+	a, kind := alarmOf(m, d.server.deps.Now())
+	mayBeForHelp := kind.mayBeForHelp(m)
 	if !d.assignUnit(&a, m.DeviceID) {
-		return
+		if !mayBeForHelp {
+			return
+		}
+		a.Device, a.Unverified = string(d.id), true
 	}
-	if kind.isTrouble() && !(state.Message{Text: m.AlarmDescription}).HasHelpWords() {
-		d.noteTrouble(kind, now)
+	if kind.isTrouble() && !mayBeForHelp {
+		d.noteTrouble(kind, a.At)
 		d.logUnraised(m, a, "the device reports trouble of its own")
 		return
 	}
 	// Grade 1 is the most serious; an unknown grade is 0. cfg.Alarms is the last grade that raises an alert.
-	alertsOff := d.server.cfg.Alarms == 0
-	if alertsOff || a.Grade > d.server.cfg.Alarms {
+	if alertsOff := d.server.cfg.Alarms == 0; !mayBeForHelp && (alertsOff || a.Grade > d.server.cfg.Alarms) {
 		d.server.bad.lowGrade.Add(1)
 		d.logUnraised(m, a, "it is of no grade that raises an alert")
 		return
 	}
 	if a.Unit == 0 {
-		d.server.bad.unitless.Add(1)
-		d.server.mu.Lock()
-		d.server.lastUnitless = strings.TrimSpace(fmt.Sprintf("%s %s %s", a.Device,
-			now.In(fusion.Beijing()).Format("01-02 15:04:05"), clipText(a.Text)))
-		d.server.mu.Unlock()
-		d.logUnraised(m, a, "nobody carries the device, and it has no alert_unit")
-		return
+		if d.noteUnitless(a); !mayBeForHelp {
+			d.logUnraised(m, a, "nobody carries the device, and it has no alert_unit")
+			return
+		}
 	}
 	if !d.isNews(m.DeviceID, kind, a) {
 		d.server.bad.alarms.Add(1)
 		return
 	}
+	d.server.raise(d.id, m, a)
+}
+
+func alarmOf(m message, now time.Time) (Alarm, alarmKind) {
+	kind := alarmKindOf(m)
+	a := Alarm{Text: strings.TrimSpace(kind.name() + " " + strings.TrimSpace(m.AlarmDescription)), At: now}
+	a.Grade, _ = strconv.Atoi(m.AlarmPriority)
+	a.Method, _ = strconv.Atoi(m.AlarmMethod)
 	if lat, lon, ok := parsePosition(m.Longitude, m.Latitude); ok {
 		a.Lat, a.Lon = &lat, &lon
 	}
+	return a, kind
+}
+
+func (s *Server) raise(sender ID, m message, a Alarm) {
 	// A device repeats an unconfirmed alarm with another serial number (SN), so the ID leaves out the SN.
 	// Without the device's time a repetition looks like a new alarm, and two alerts are better than none.
-	at := cmp.Or(m.AlarmTime, now.Format(time.RFC3339))
+	at := cmp.Or(m.AlarmTime, a.At.Format(time.RFC3339))
 	sum := sha256.Sum256(fmt.Appendf(nil, "gb28181 alarm/1\x00%s\x00%s\x00%s\x00%s\x00%s",
-		d.id, m.DeviceID, at, m.AlarmMethod, a.Text))
-	a.ID = fusion.ID(sum[:16])
-	if d.server.deps.Alarm != nil {
-		d.server.deps.Alarm(a)
+		sender, m.DeviceID, at, m.AlarmMethod, a.Text))
+	a.ID, a.Sender = fusion.ID(sum[:16]), sender
+	if s.deps.Alarm != nil {
+		s.deps.Alarm(a)
 	}
+}
+
+// hearRefused raises what may be a call for help in a request that is refused: its device's registration or password
+// has ended, or it sends too much. The device must have registered from that address.
+func (s *Server) hearRefused(req *sip.Request, from netip.Addr) {
+	id := ID(sipstack.User(req.From().Address))
+	s.mu.Lock()
+	visit, hasVisited := s.visits[id]
+	s.mu.Unlock()
+	if !hasVisited || visit.From != from || !bytes.Contains(req.Body(), []byte("Alarm")) {
+		return
+	}
+	m, _, err := decode(document(req))
+	isAlarm := err == nil && m.CmdType == "Alarm" && (req.Method == sip.NOTIFY || m.XMLName.Local == "Notify")
+	if a, kind := alarmOf(m, s.deps.Now()); isAlarm && kind.mayBeForHelp(m) {
+		cfg := s.configured[id]
+		a.Unit, a.Device, a.Unverified = cmp.Or(cfg.Unit, cfg.AlertUnit), cmp.Or(cfg.Name, string(id)), true
+		s.raise(id, m, a)
+	}
+}
+
+// noteUnitless shows the administrator that a device lacks a unit.
+func (d *device) noteUnitless(a Alarm) {
+	d.server.bad.unitless.Add(1)
+	d.server.mu.Lock()
+	defer d.server.mu.Unlock()
+	d.server.lastUnitless = strings.TrimSpace(fmt.Sprintf("%s %s %s", a.Device,
+		a.At.In(fusion.Beijing()).Format("01-02 15:04:05"), clipText(a.Text)))
 }
 
 // isNews reports whether an alarm is more than a quick repetition. Each input, kind and grade has its own

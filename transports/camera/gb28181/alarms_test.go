@@ -3,8 +3,11 @@ package gb28181
 import (
 	"fmt"
 	"log/slog"
+	"net/netip"
 	"testing"
 	"time"
+
+	"github.com/emiago/sipgo/sip"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/video"
@@ -85,29 +88,56 @@ func TestARedKeyIsNotHeldBack(t *testing.T) {
 }
 
 // An alarm of a device that nobody carries, such as a box at a dam, raises the alert of its configured unit.
-// Without one it is counted, logged and shown.
+// Without one it sounds all the same, and the gateway shows what is missing.
 func TestAnAlarmOfWhatNobodyCarries(t *testing.T) {
 	const box, input, foreign = "34020000001340000001", "34020000001340000002", "34020000001340000003"
 	x := newFixture(t, Config{Alarms: 4, Devices: []Device{{ID: deviceID, Name: "大坝录像机"}, {ID: input, Name: "闸门", AlertUnit: 10810, AlertGroup: group}, {ID: foreign, AlertUnit: 10811}}})
 	x.device.addEntry(&catalogue{listedCameras: make(map[ID]bool)}, deviceItem{DeviceID: box})
 	x.device.addEntry(&catalogue{listedCameras: make(map[ID]bool)}, deviceItem{DeviceID: input})
 	x.alarm(box, 1, deviceAlarm, "水位超限")
-	if len(x.alarms) != 0 || x.server.bad.unitless.Load() != 1 {
+	if len(x.alarms) != 1 || x.alarms[0].Device != "大坝录像机" || x.server.bad.unitless.Load() != 1 {
 		t.Errorf("%+v, %d counted", x.alarms, x.server.bad.unitless.Load())
 	}
 	if f := x.server.State().Facts; f[len(f)-1] != (transports.Fact{Name: "alarm_of_nobody",
 		Value: "大坝录像机 08-01 08:00:00 水位超限"}) {
 		t.Errorf("the gateways page says %+v", f)
 	}
-	// An alarm for an ID outside the recorder's catalogue is refused; one for its own input raises the alert.
+	// An alarm for an ID outside the recorder's catalogue isn't believed; one for its own input raises that unit's alert.
+	x.alarms = nil
 	x.alarm(foreign, 1, deviceAlarm, "冒充")
 	x.alarm(input, 1, deviceAlarm, "水位超限")
-	if len(x.alarms) != 1 || x.alarms[0].Unit != 10810 || x.alarms[0].Group != group || x.alarms[0].Device != "闸门" ||
-		x.server.bad.wrongDevice.Load() != 1 {
+	if len(x.alarms) != 2 || x.alarms[0].Unit != 0 || !x.alarms[0].Unverified || x.alarms[1].Unit != 10810 ||
+		x.alarms[1].Group != group || x.alarms[1].Device != "闸门" || x.server.bad.wrongDevice.Load() != 1 {
 		t.Errorf("%+v, %d claims", x.alarms, x.server.bad.wrongDevice.Load())
 	}
-	if _, alerts := x.device.neededReports(); !alerts {
-		t.Error("the recorder's alarms wouldn't be subscribed to")
+}
+
+func TestWithTheSmallestConfigurationAKeySoundsAndAMovementDoesNot(t *testing.T) {
+	for _, grades := range []int{0, 1, 4} {
+		x := newFixture(t, Config{Alarms: grades})
+		x.alarm(deviceID, 1, videoAlarm, "移动侦测")
+		x.alarm(deviceID, 4, deviceAlarm, "")
+		x.alarm(deviceID, 4, videoAlarm, "有人落水")
+		if len(x.alarms) != 2 || x.alarms[0].Method != deviceAlarm || x.alarms[1].Text != "有人落水" {
+			t.Errorf("alarms: %d: %+v", grades, x.alarms)
+		}
+	}
+}
+
+func TestTheKeyOfADeviceWhoseRegistrationHasEndedSoundsFromItsOwnAddress(t *testing.T) {
+	x := newFixture(t, Config{Devices: []Device{{ID: deviceID, Unit: 10801}}})
+	own := netip.MustParseAddrPort("127.0.0.1:5060")
+	x.server.recordVisit(deviceID, own.Addr(), "the old password", x.now)
+	req := sip.NewRequest(sip.MESSAGE, sip.Uri{User: serverID})
+	req.AppendHeader(&sip.FromHeader{Address: sip.Uri{User: deviceID}})
+	req.SetBody([]byte("<Notify><CmdType>Alarm</CmdType><AlarmMethod>2</AlarmMethod></Notify>"))
+	for _, from := range []netip.AddrPort{netip.MustParseAddrPort("127.0.0.2:5060"), own} {
+		if pass, answer := x.server.screenStranger(req, from); pass || answer.StatusCode != 403 {
+			t.Errorf("from %s: it passes, or gets %v", from, answer)
+		}
+	}
+	if len(x.alarms) != 1 || !x.alarms[0].Unverified || x.alarms[0].Unit != 10801 {
+		t.Errorf("%+v", x.alarms)
 	}
 }
 

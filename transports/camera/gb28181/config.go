@@ -34,7 +34,7 @@ type Config struct {
 	Silence  time.Duration `yaml:"silence"` // a device is lost after this long without a sign of life [3 min]
 	Cameras  int           `yaml:"cameras"` // maximum number of cameras of one device [2000]
 	Accepted int           `yaml:"-"`       // maximum number of devices [5000]
-	// Alarms of the grades 1 (the highest) to this one raise alerts; at most 4; 0: none.
+	// Automatic alarms of the grades 1 (the highest) to this one raise alerts; at most 4; 0: none. A key always does.
 	Alarms int `yaml:"alarms"`
 }
 
@@ -99,13 +99,16 @@ type Deps struct {
 	Now    func() time.Time
 }
 
-// Alarm is an alarm of a device that somebody carries, or for which the configuration names a unit.
+// Alarm is an alarm that raises an alert.
 type Alarm struct {
 	ID     fusion.ID // the same when the device repeats the alarm
-	Unit   fusion.Number
-	Device string        // the device's name if nobody carries it
-	Group  fusion.Number // the group to call; 0: none
-	Grade  int           // 1 (the highest) to 4; 0: unknown
+	Sender ID        // the device that has sent it
+	// Unverified says that the sender's request was refused, or names another device.
+	Unverified bool
+	Unit       fusion.Number // 0: the configuration names none
+	Device     string        // the device's name if nobody carries it
+	Group      fusion.Number // the group to call; 0: none
+	Grade      int           // 1 (the highest) to 4; 0: unknown
 	// 1 telephone, 2 device, 3 message, 4 GPS, 5 video, 6 device fault, 7 other; 0: unknown.
 	Method   int
 	Text     string // the name of its type, and the device's own text

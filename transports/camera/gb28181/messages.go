@@ -150,6 +150,7 @@ func (s *Server) senderOf(req *sip.Request, tx sip.ServerTransaction) *device {
 	switch {
 	case flood:
 		s.bad.flood.Add(1)
+		s.hearRefused(req, src.Addr())
 		s.answer(tx, req, 503, "Too many messages", sip.NewHeader("Retry-After", "10"))
 		return nil
 	case !registered:
@@ -158,6 +159,7 @@ func (s *Server) senderOf(req *sip.Request, tx sip.ServerTransaction) *device {
 			return d
 		}
 		s.bad.strangers.Add(1)
+		s.hearRefused(req, src.Addr())
 		s.answer(tx, req, 403, "Not registered") // this makes the device register again
 		return nil
 	}

@@ -38,13 +38,11 @@ func (d *device) refreshSubscriptions() {
 	if !d.id.isCamera() {
 		wanted["Catalog"] = message{CmdType: "Catalog"}
 	}
-	carried, alerts := d.neededReports()
-	if carried {
+	if d.isCarried() {
 		wanted["presence"] = message{CmdType: "MobilePosition", Interval: seconds(positionEvery)}
 	}
-	if alerts { // "0" selects all priorities and all methods
-		wanted["Alarm"] = message{CmdType: "Alarm", StartPriority: "0", EndPriority: "0", AlarmMethod: "0"}
-	}
+	// Any device may have an emergency key. "0" selects all priorities and all methods.
+	wanted["Alarm"] = message{CmdType: "Alarm", StartPriority: "0", EndPriority: "0", AlarmMethod: "0"}
 	now, at := d.server.deps.Now(), d.hop()
 	for event, m := range wanted {
 		d.server.mu.Lock()
@@ -57,24 +55,18 @@ func (d *device) refreshSubscriptions() {
 	}
 }
 
-// neededReports reports whether somebody carries the device or a camera behind it, and whether their alarms
-// can raise alerts.
-func (d *device) neededReports() (carried, alerts bool) {
+// isCarried reports whether somebody carries the device, or a camera or an alarm box behind it.
+func (d *device) isCarried() bool {
 	d.server.mu.Lock()
 	defer d.server.mu.Unlock()
-	include := func(c Device) {
-		hasCarrier := c.Unit != 0
-		carried = carried || hasCarrier
-		alerts = alerts || hasCarrier || c.AlertUnit != 0
-	}
-	include(d.cfg)
+	carried := d.cfg.Unit != 0
 	for id := range d.cameras {
-		include(d.server.configured[id])
+		carried = carried || d.server.configured[id].Unit != 0
 	}
 	for id := range d.alarmBoxes {
-		include(d.server.configured[id])
+		carried = carried || d.server.configured[id].Unit != 0
 	}
-	return carried, alerts
+	return carried
 }
 
 func (d *device) subscribe(ctx context.Context, event string, m message) {

@@ -54,9 +54,9 @@ func TestARecordersCamerasAreFollowed(t *testing.T) {
 	x := newSite(t, Config{Secret: password}, 1)
 	d := x.registered(gbcamera.Config{ID: "34020000001180000001", Name: "大坝", Cameras: []string{first, second}})
 	x.waitForSources(2)
-	x.waitFor("its catalogue is followed", func() bool { return d.Follows("Catalog") })
-	if d.Follows("MobilePosition") || d.Follows("Alarm") {
-		t.Error("subscribed to locations or alarms of a recorder that nobody carries")
+	x.waitFor("its catalogue and alarms are followed", func() bool { return d.Follows("Catalog") && d.Follows("Alarm") })
+	if d.Follows("MobilePosition") {
+		t.Error("subscribed to locations of a recorder that nobody carries")
 	}
 	for _, c := range []struct {
 		camera, event string

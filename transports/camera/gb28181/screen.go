@@ -59,6 +59,7 @@ func (s *Server) screenStranger(req *sip.Request, src netip.AddrPort) (pass bool
 		return false, s.challenge(req, src.Addr(), nonceState == sipstack.Stale)
 	}
 	s.bad.strangers.Add(1)
+	s.hearRefused(req, src.Addr())
 	if req.Method == sip.ACK { // an ACK is never answered
 		return false, nil
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/inbox"
 	"github.com/guantong-net/guantong/fusion/input"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -120,14 +121,15 @@ func (r *Reports) move(ctx context.Context, unit fusion.Number, f trunk370.Fix) 
 
 // Alarmed raises an alert for a radio's alarm.
 func (r *Reports) Alarmed(a trunk370.Alarm) {
-	r.deps.Raise(fmt.Sprintf("radio %s %d %s", a.Gateway, a.Radio, a.Group), func() state.Alert { return r.alert(a) })
+	key := fmt.Sprintf("radio %s %d %s%s", a.Gateway, a.Radio, a.Group, a.Text)
+	r.deps.Raise(key, func() state.Alert { return r.alert(a) })
 }
 
 // typedSOS raises an alert with a text's words. unit is that of its slot.
 func (r *Reports) typedSOS(id fusion.ID, t trunk370.Text, unit fusion.Number) {
 	r.deps.Raise(id.String(), func() state.Alert {
-		a := r.alert(trunk370.Alarm{Gateway: t.Gateway, Unit: unit, Group: t.Group, Radio: t.Radio})
-		a.ID, a.Text = id, fmt.Sprintf("【%s】电台 %d（号码未鉴权）：%s", t.Gateway, t.Radio, t.Body)
+		a := r.alert(trunk370.Alarm{Gateway: t.Gateway, Unit: unit, Group: t.Group, Radio: t.Radio, Text: t.Body})
+		a.ID = id
 		return a
 	})
 }
@@ -157,6 +159,9 @@ func (r *Reports) hasOpenAlert(a trunk370.Alarm) bool {
 func (r *Reports) alert(a trunk370.Alarm) state.Alert {
 	// In English: "[gateway] radio N has raised an emergency alarm (number not verified)".
 	out := state.Alert{Group: a.Group, Text: fmt.Sprintf("【%s】电台 %d 发出紧急告警（号码未鉴权）", a.Gateway, a.Radio)}
+	if a.Text != "" {
+		out.Text = fmt.Sprintf("【%s】电台 %d（号码未鉴权）：%s", a.Gateway, a.Radio, inbox.Printable(a.Text))
+	}
 	out.Device = state.RadioDevice(a.Radio, a.Gateway)
 	candidates := append([]fusion.Number{r.unitCarrying(a.Radio), a.Unit}, r.unitsAt(theRepeater)...)
 	for _, unit := range candidates {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/dispatch"
+	"github.com/guantong-net/guantong/fusion/help"
 	"github.com/guantong-net/guantong/fusion/inbox"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -31,7 +32,7 @@ func (r *Texts) take(ctx context.Context, x inbox.Kept[trunk370.Text]) error {
 	routes := r.routesOf(t)
 	if len(routes) == 0 {
 		r.deps.Log.Warn("a radio's text becomes no message: its slot has no unit", "gateway", t.Gateway, "radio", t.Radio)
-		if inbox.IsPlea(t.Body) {
+		if help.MayBe(t.Body) {
 			reports.typedSOS(id, t, 0)
 		}
 		return nil

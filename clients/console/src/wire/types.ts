@@ -94,6 +94,8 @@ export interface AlertCall {
 export interface AlertDeed {
   position?: Num
   result?: string
+  press?: ID
+  presses?: number
 }
 
 /** wire.AlertRequest */
@@ -163,7 +165,7 @@ export interface AnnotationSite {
   site: number
   name: string
   has: boolean
-  why?: 'waiting' | 'release' | 'full'
+  why?: 'waiting' | 'release' | 'full' | 'sketch'
 }
 
 /** state.Answer */
@@ -2733,6 +2735,23 @@ export interface PersonalCode {
   org?: string
   code?: string
   refusal?: string
+}
+
+/** wire.PhoneAlert */
+export interface PhoneAlert {
+  id: ID
+  secret: string
+  name?: string
+  key?: boolean
+  text?: string
+  lat?: number
+  lon?: number
+  age_ms?: number
+}
+
+/** wire.PhoneAlertReply */
+export interface PhoneAlertReply {
+  raised: boolean
 }
 
 /** wire.PhoneInvitation */
