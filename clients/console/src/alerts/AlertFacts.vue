@@ -4,6 +4,7 @@ import PlaceLink from '../map/PlaceLink.vue'
 import PlaceWords from '../map/PlaceWords.vue'
 import { useMap } from '../map/store'
 import { usePeople } from '../people/store'
+import DeclarePlay from '../plans/DeclarePlay.vue'
 import DeclareReal from '../plans/DeclareReal.vue'
 import EndExercise from '../plans/EndExercise.vue'
 import { useSession } from '../session/store'
@@ -55,4 +56,5 @@ const mayLeaveByThinLink = computed(() => !isElsewhere(a.unit) && sites.list.som
   <div v-else-if="session.site?.exercise && session.has('talk_anywhere')" data-testid="answer-marked">
     <b>{{ $t('exercise.answer_marked') }}</b> <EndExercise class="small primary" />
   </div>
+  <DeclarePlay v-if="!a.exercise" :alert="a" />
 </template>

@@ -1,18 +1,28 @@
 <script setup lang="ts">
 import { computed, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
 import { useDraft } from '../ui/draft'
 import Modal from '../ui/Modal.vue'
+import { toast } from '../ui/toast'
 import type { ID } from '../wire/types'
+import { pressesOf } from './presses'
 import { useAlerts } from './store'
 import { ofZone, senderName } from './zone'
 
 /** Closes an alert for everybody and records the result. The usual results take one click, which can be undone. */
 const props = defineProps<{ id: ID }>()
 const emit = defineEmits<{ close: [] }>()
+const { t } = useI18n()
 const alerts = useAlerts()
 const [result, draft] = useDraft(`result ${props.id}`, () => '')
 const alert = computed(() => alerts.open.find((a) => a.id === props.id))
 watch(alert, (open) => { if (!open) emit('close') }) // a colleague may close it too
+// The dialog covers the row, so its user wouldn't see the words of a new press.
+watch(() => alert.value && pressesOf(alert.value), (presses, before) => {
+  if (!presses || !before) return
+  toast(t('alerts.pressed_again'), 'error')
+  emit('close')
+})
 /** A usual result keeps what was typed. */
 function clear(usual = ''): void {
   alerts.clear(alert.value!, [usual, result.value.trim()].filter(Boolean).join('：'))

@@ -12,6 +12,8 @@ import { useVoice } from '../voice/store'
 import { WireError, post } from '../wire/http'
 import { newID } from '../wire/id'
 import type { Alert, ID, Num } from '../wire/types'
+import { locate } from './locate'
+import { pressesOf, seenOf } from './presses'
 import { refusedForGood, sendAlert } from './send'
 import { alertWords, helpNumbers } from './words'
 import { senderName } from './zone'
@@ -19,7 +21,6 @@ import { senderName } from './zone'
 /** An emergency raised here that the server hasn't accepted yet. `failed` is why the last try failed. */
 export interface Raising { id: ID; group?: Num; tries: number; failed?: string }
 const RETRY_MS = 1000
-const LOCATE_TIMEOUT_MS = 1500
 /** After so many failed attempts, the person is told to telephone. */
 const TRIES_BEFORE_WARNING = 5
 const WARNING_TOAST_MS = 3600e3
@@ -27,7 +28,7 @@ const WARNING_TOAST_MS = 3600e3
 /** An alert's stage begins at 0, and rises while nobody takes the alert. */
 const isEscalated = (a: Alert): boolean => a.stage >= 1
 /** Grows with each stage, and with each further press of the emergency key. */
-const urgency = (a: Alert): number => a.stage + (a.presses ?? 1)
+const urgency = (a: Alert): number => a.stage + pressesOf(a)
 
 /** Emergency alerts: the open ones, the audible alarm, and raising one until it gets through. */
 export const useAlerts = defineStore('alerts', () => {
@@ -82,9 +83,11 @@ export const useAlerts = defineStore('alerts', () => {
   watch(sendersTalks, (talks, before) => {
     for (const talk of talks) if (!before.includes(talk)) listenToGroup({ group: Number(talk) })
   })
+  /** Ends an alert as this desk has seen it. The server refuses if its caller has pressed again meanwhile. */
   function clear(a: Alert, result: string): void {
-    const path = `/alerts/${a.id}/clear`
-    postWithUndo({ about: path, path, body: { result }, words: i18n.global.t('alerts.ending', { who: senderName(a), result }) })
+    const [path, seen] = [`/alerts/${a.id}/clear`, seenOf(a)]
+    const words = i18n.global.t('alerts.ending', { who: senderName(a), result })
+    postWithUndo({ about: `${path} ${seen.presses}`, path, body: { result, ...seen }, words })
   }
 
   /** Raises an alert and retries until the server has it. Adds the location if it is known in time. */
@@ -162,20 +165,4 @@ export async function askForPlace(): Promise<void> {
   if (!navigator.geolocation || !window.isSecureContext || !navigator.permissions) return
   const p = await navigator.permissions.query({ name: 'geolocation' })
   if (p.state === 'prompt') navigator.geolocation.getCurrentPosition(() => undefined, () => undefined, { timeout: 60000 })
-}
-
-/** This desk's location, or {} without permission or after LOCATE_TIMEOUT_MS. */
-function locate(): Promise<{ lat?: number; lon?: number }> {
-  if (!navigator.geolocation || !window.isSecureContext) return Promise.resolve({})
-  return new Promise((resolve) => {
-    const timer = setTimeout(() => resolve({}), LOCATE_TIMEOUT_MS)
-    const done = (v: { lat?: number; lon?: number }) => { clearTimeout(timer); resolve(v) }
-    void (navigator.permissions?.query({ name: 'geolocation' }) ?? Promise.resolve({ state: 'denied' })).then((p) => {
-      // Without permission the browser would now open a dialog between a person and their emergency.
-      if (p.state !== 'granted') { done({}); return }
-      navigator.geolocation.getCurrentPosition((g) => done({
-        lat: g.coords.latitude, lon: g.coords.longitude,
-      }), () => done({}), { maximumAge: 60000, timeout: LOCATE_TIMEOUT_MS })
-    }, () => done({}))
-  })
 }

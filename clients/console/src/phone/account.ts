@@ -19,6 +19,8 @@ export interface Phone {
   id: ID; secret: string; user: string; unit: Num; name: string; group?: Num; invited?: string; formerly?: Num[]
 }
 const PHONE_KEY = 'guantong.phone'
+/** The enrolment that the site has ended. Its secret still raises an unverified alert. */
+const FORMER_KEY = 'guantong.former_phone'
 /** Set until a new phone listens to its groups. An order may have turned one of them on before. */
 export const NEW_PHONE_KEY = 'guantong.new_phone'
 const DUTY_KEY = 'guantong.duty'
@@ -46,6 +48,12 @@ export const useAccount = defineStore('account', () => {
   const session = useSession()
   const stored = remembered<Partial<Phone>>(PHONE_KEY, {})
   const phone = ref<Phone | undefined>(stored.secret ? stored as Phone : undefined)
+  const ended = remembered<Partial<Phone>>(FORMER_KEY, {})
+  const former = ref<Phone | undefined>(ended.secret ? ended as Phone : undefined)
+  function keepFormer(p: Phone | undefined): void {
+    former.value = p
+    if (p) localStorage.setItem(FORMER_KEY, JSON.stringify(p)); else localStorage.removeItem(FORMER_KEY)
+  }
   const drafts = useDrafts()
   if (phone.value) { // the page opens without a log-in too
     drafts.open(phone.value.user)
@@ -91,18 +99,19 @@ export const useAccount = defineStore('account', () => {
   function keep(p: Phone): void {
     localStorage.setItem(PHONE_KEY, JSON.stringify(p))
     phone.value = p
+    keepFormer(undefined)
     drafts.open(p.user)
   }
   /** `samePerson`: the present user, who is self-named, becomes the one who enrols. */
   async function enrol(who: Omit<PhoneRequest, 'code'>, samePerson = false): Promise<void> {
     const { code, request } = invitation.value
-    const former = samePerson ? phone.value : undefined
-    const replaces = former && { id: former.id, secret: former.secret }
-    const keptGroup = former && Number(useFloor().selected[0])
+    const earlier = samePerson ? phone.value : undefined
+    const replaces = earlier && { id: earlier.id, secret: earlier.secret }
+    const keptGroup = earlier && Number(useFloor().selected[0])
     const fresh = await post<Phone>('/phones', { code, ...who, replaces }, request)
     if (phone.value) { quit(); await nextTick() } // the page wipes the last user's data first
     localStorage.setItem(NEW_PHONE_KEY, '')
-    const formerly = former && [...former.formerly ?? [], former.unit]
+    const formerly = earlier && [...earlier.formerly ?? [], earlier.unit]
     keep({ ...fresh, invited: code.slice(-CODE_SUFFIX_LENGTH), formerly, group: keptGroup || fresh.group })
     leaveInvitation()
   }
@@ -147,6 +156,7 @@ export const useAccount = defineStore('account', () => {
   function forgetEnrolment(why = ''): void {
     retry.stop()
     localStorage.removeItem(PHONE_KEY)
+    keepFormer(why ? phone.value : undefined)
     phone.value = undefined
     disabled.value = false
     fault.value = why
@@ -160,7 +170,7 @@ export const useAccount = defineStore('account', () => {
     forgetEnrolment()
   }
   return {
-    phone, invitation, fault, switching, entering, disabled, duty, unit,
+    phone, former, invitation, fault, switching, entering, disabled, duty, unit,
     open, invite, decline, leaveInvitation, enrol, fail, enter, quit,
   }
 })

@@ -39,10 +39,7 @@ export const useEmergency = defineStore('emergency', () => {
     .filter((a) => a.unit === account.unit && a.state !== 'cleared').sort((a, b) => b.raised - a.raised)[0])
   /** The delivery state of the call for help. 'confirmed' means that a dispatcher has taken it. */
   const progress = computed(() => progressOf(outbox.items, openAlert.value))
-  /**
-   * During an exercise even a real alert is marked as exercise. So an alert counts as real until a dispatcher
-   * has taken it and left the mark on.
-   */
+  /** An alert counts as real until a dispatcher has taken it as a part of an exercise. */
   const mayBeReal = computed(() => !!progress.value && (progress.value.state !== 'confirmed' || !openAlert.value?.exercise))
   const overdue = computed(() => !!progress.value?.at && progress.value.state !== 'confirmed' && now.value - progress.value.at > OVERDUE_MS)
   /** The alert that a dispatcher has cleared, until the user has seen that. */
@@ -78,7 +75,7 @@ export const useEmergency = defineStore('emergency', () => {
     part.value = alarm.part(performance.now())
     if (alarm.fires(performance.now())) void raise()
     if (part.value < 1) animationFrame = requestAnimationFrame(advanceHold)
-    else beginTalking() // also if the press is too soon after the last to count as another alert
+    else if (account.phone) beginTalking() // also if the press is too soon after the last to count as another alert
   }
   function beginTalking(): void {
     const withHelpers = !!radio.helpers

@@ -10,6 +10,7 @@ import { keepAwake } from './awake'
 import { reportBattery } from './battery'
 import { usePhoneConference } from './calls/conference'
 import { useLine } from './calls/line'
+import { useEnded } from './ended'
 import { useFeed } from './feed'
 import { useFilm } from './film'
 import { useKeys } from './keys'
@@ -40,6 +41,7 @@ export function run(): void {
   useReporting()
   useLine()
   useOfflineTalk()
+  useEnded()
   const tabs = useTabs()
   talkBack()
   void reportBattery()
@@ -103,7 +105,7 @@ function shutDown(): void {
   void keepAwake(false)
   void useNotices().turnOff()
   useFloor().emergencyTalks.clear()
-  void useOutbox().refuseAlerts('phone_revoked')
+  if (!useAccount().former) void useOutbox().refuseAlerts('phone_revoked')
   void useFeed().wipe()
   void useReporting().wipe()
 }

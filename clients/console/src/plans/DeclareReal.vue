@@ -9,7 +9,7 @@ import { attempt } from '../ui/fault'
 import { post } from '../wire/http'
 import type { Alert } from '../wire/types'
 
-/** Removes an alert's exercise mark. During an exercise every alert is marked, even if the danger is real. */
+/** Removes an alert's exercise mark. A dispatcher may have judged wrongly, and older sites mark every alert. */
 const props = defineProps<{ alert: Alert }>()
 const { t } = useI18n()
 const [record, session] = [useRecord(), useSession()]

@@ -81,13 +81,14 @@ const exerciseZh = {
   end_keeps: '人员发出的求救可能是真的，不会自动解除，请逐条核实。',
   in_force: '当前有真实情况：{what}。演练期间，未参加演练的网关不转发本站的话音、撤离信号和消息。请确认仍要演练。',
   start_anyway: '仍要开始演练',
-  answer_marked: '有真实求救。演练不结束，本站的讲话和群发消息都会标为“演练”，也到不了未参加演练的电台和电话。'
-    + '回复前请先结束演练。',
+  answer_marked: '这条求救按真实险情处理。演练不结束，本站的讲话和群发消息都会标为“演练”，也到不了未参加演练的电台和电话。'
+    + '如属实，回复前请先结束演练。',
   message_marked: '这条消息会标为“演练”，也不经未参加演练的网关发出。', message_real: '这条消息将作为真实消息发出。',
   send_real: '真实情况，不是演练',
   order_marked: '演练进行中：这道撤离令会标为“演练”，也不经未参加演练的网关发出。如是真实险情，请先结束演练。',
   incident_marked: '演练进行中：由不带“演练”标记的消息、求救、电话或撤离令建立的事件是真实事件，其余标为“演练”。',
   declare: '是真实险情', declare_ask: '{who} 的求救是真实险情？它将去掉“演练”标记并重新鸣响。',
+  play: '是演练', play_ask: '已核实 {who} 的求救只是演练？它将加上“演练”标记并停止鸣响。',
   declare_elsewhere: '可能是真实险情，请电话联系其所在站点核实',
   by_hand: {
     warning: '人工发布的预警', call_list: '人工发起的叫应', order: '人工下达的撤离令', roll_call: '点名',
@@ -95,7 +96,8 @@ const exerciseZh = {
   },
   refusals: {
     alert_scripted: '这是演练脚本中的导调事件，不是真实险情', alert_over: '这条求救已经解除',
-    alert_elsewhere: '请由求救所在的站点核实',
+    alert_elsewhere: '请由求救所在的站点核实', alert_pressed_again: '求救人又按了一次，请先看新的内容',
+    alert_carries: '这条告警代表没人看的消息或报灾，请先查看',
   },
 }
 
@@ -207,13 +209,14 @@ const exerciseEn: typeof exerciseZh = {
   start_anyway: 'Start anyway',
   message_marked: 'This message is marked as exercise, and leaves only by the gateways that take part.',
   message_real: 'This message goes as a real one.', send_real: 'Send as real',
-  answer_marked: 'An SOS is real. During the exercise speech and group messages are marked as part of it, and miss '
-    + 'the radios and telephones that take no part. End it before you answer.',
+  answer_marked: 'This SOS counts as real. During the exercise speech and group messages are marked as part of it, and miss '
+    + 'the radios and telephones that take no part. If it is real, end the exercise before you answer.',
   order_marked: 'An exercise goes on: this order is marked as part of it, and leaves only by gateways that take part. '
     + 'If the danger is real, end the exercise first.',
   incident_marked: 'An exercise goes on. An incident is real if it is opened from a message, SOS, call or order '
     + 'without the mark. Any other is marked.',
   declare: 'Declare real', declare_ask: 'Is the SOS of {who} real? It loses the exercise’s mark and sounds again.',
+  play: 'It is play', play_ask: 'Have you checked that the SOS of {who} is play? It gets the mark and stops sounding.',
   declare_elsewhere: 'It may be real: call its site to check',
   by_hand: {
     warning: 'warning, by hand', call_list: 'call list, by hand', order: 'order, by hand', roll_call: 'roll-call',
@@ -222,6 +225,8 @@ const exerciseEn: typeof exerciseZh = {
   refusals: {
     alert_scripted: 'This is an event of the exercise’s scenario, not a real one', alert_over: 'The SOS has ended',
     alert_elsewhere: 'The site where it was raised has to check it',
+    alert_pressed_again: 'The caller has pressed again; read that first',
+    alert_carries: 'This alert stands for unread texts or reports; read those',
   },
 }
 

@@ -4,6 +4,7 @@ import { sendAlert } from '../../src/alerts/send'
 import { useAlerts } from '../../src/alerts/store'
 import { useAccount } from '../../src/phone/account'
 import EmergencyState from '../../src/phone/EmergencyState.vue'
+import EnrolView from '../../src/phone/EnrolView.vue'
 import { useFeed } from '../../src/phone/feed'
 import type { Item, ItemState } from '../../src/phone/outbox/item'
 import { memory } from '../../src/phone/outbox/shelf'
@@ -15,6 +16,7 @@ import { useRecord } from '../../src/record/store'
 import { useSession } from '../../src/session/store'
 import { useSettings } from '../../src/ui/settings'
 import { toasts } from '../../src/ui/toast'
+import { sendHeld } from '../../src/ui/undo'
 import type { Alert, Me, Message, SiteInfo, Report } from '../../src/wire/types'
 import { at, show } from './page'
 
@@ -54,7 +56,7 @@ it('sends a phone\'s alert, and nothing else, while the WebSocket is down', asyn
   await vi.waitFor(() => expect([sent, outbox.items.length]).toEqual([['alert'], 1]))
 })
 
-it('tells the user of a disabled account that nobody was alerted', async () => {
+it('tells the user of a disabled account that nobody was alerted if the site refuses that too', async () => {
   vi.stubGlobal('fetch', () => Promise.resolve(refusal('not_allowed', 'user_disabled', 403)))
   const [account, outbox] = [useAccount(), useOutbox()]
   account.phone = { id: ID, secret: 's', user: 'li', unit: 10001, name: '李' }
@@ -63,8 +65,45 @@ it('tells the user of a disabled account that nobody was alerted', async () => {
   vi.useFakeTimers() // it would try to log in again
   await account.enter()
   const hide = show(EmergencyState)
-  expect(at('sos-refused').textContent).toMatch(/没有人收到.*110.*119/s)
+  await vi.waitFor(() => expect(at('sos-refused').textContent).toMatch(/没有人收到.*110.*119/s))
   hide()
+})
+
+it('calls for help from a revoked phone, by its key and by a text, until the site has it', async () => {
+  const calls: { key: boolean; text?: string; secret: string }[] = []
+  vi.stubGlobal('fetch', (url: string, init: { body: string }) => {
+    if (!url.endsWith('/phones/alert')) return Promise.resolve(refusal('not_allowed', 'phone_revoked', 403))
+    calls.push(JSON.parse(init.body) as typeof calls[0])
+    return Promise.resolve(calls.length === 1 ? refusal('busy', 'busy', 503) : new Response('{"raised":true}'))
+  })
+  const [account, outbox] = [useAccount(), useOutbox()]
+  account.phone = { id: ID, secret: 's', user: 'li', unit: 10001, name: '李' }
+  outbox.use(memory(), () => Promise.resolve('gone'))
+  await outbox.write({ kind: 'message', to: [], text: '老人被困', precedence: 'routine', files: 0, fit: false })
+  await outbox.write({ kind: 'alert' })
+  vi.useFakeTimers()
+  await account.enter()
+  const hide = show(EnrolView)
+  await vi.advanceTimersByTimeAsync(5000)
+  expect(calls.map((c) => [c.secret, c.key, c.text])).toEqual([['s', true, undefined], ['s', true, undefined], ['s', false, '老人被困']])
+  expect(at('sos-refused').textContent).toMatch(/送到服务器.*收不到回复.*110/s)
+  expect([account.phone, outbox.items.length, at('emergency').tagName]).toEqual([undefined, 1, 'BUTTON'])
+  hide()
+})
+
+it('names the last press that the desk has seen when it ends an alert', async () => {
+  const bodies: unknown[] = []
+  vi.stubGlobal('fetch', (_: string, init: { body: string }) => {
+    bodies.push(JSON.parse(init.body))
+    return Promise.resolve(refusal('conflict', 'alert_pressed_again', 409))
+  })
+  const a = { id: 'a', unit: 10002, state: 'raised', raised: 1, stage: 1 } as Alert
+  useAlerts().clear(a, '误报')
+  useRecord().alerts.set('a', { ...a, presses: 2 })
+  await sendHeld()
+  expect(bodies).toEqual([{ result: '误报', press: 'a', presses: 1 }])
+  expect(toasts.map((t) => t.text).join()).toContain('又按了一次')
+  toasts.splice(0)
 })
 
 it('sounds again at a desk that silenced an alert when its key is pressed again', async () => {

@@ -171,7 +171,7 @@ export const useOutbox = defineStore('outbox', () => {
   /** After a reconnect the node may be another one, without the held items. Their IDs prevent duplicates. */
   function resendHeld(): void { for (const i of items.value) if (i.state === 'held') void update(i, { state: 'waiting' }).then(kick) }
 
-  /** Marks waiting alerts as refused when the enrolment ends. Otherwise they might be sent days later. */
+  /** Marks waiting alerts as refused when they have no way to the site. Otherwise they might be sent days later. */
   async function refuseAlerts(reason: string): Promise<void> {
     for (const i of waiting.value) if (i.task.kind === 'alert') await update(i, { state: 'refused', reason })
   }
