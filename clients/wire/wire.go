@@ -358,6 +358,7 @@ type Power struct {
 	UPS       string       `json:"ups"`                  // name@host:port
 	Known     bool         `json:"known"`                // false: the UPS doesn't answer; Fault says why
 	OnBattery bool         `json:"on_battery,omitempty"` // mains has failed
+	Testing   bool         `json:"testing,omitempty"`    // the UPS is draining its battery to test it
 	Low       bool         `json:"low,omitempty"`        // the battery is nearly empty
 	Replace   bool         `json:"replace,omitempty"`    // the battery is worn out
 	Charge    *int         `json:"charge,omitempty"`     // %

@@ -123,8 +123,11 @@ func stateFromVars(vars map[string]string) (State, error) {
 			s.Forced = true
 		case "RB":
 			s.Replace = true
+		case "CAL":
+			s.Testing = true
 		}
 	}
+	s.OnBattery = s.OnBattery && !s.Testing // a test drains the battery on purpose, while mains is there
 	if v, err := strconv.ParseFloat(vars["battery.charge"], 64); err == nil && v >= 0 && v <= 100 {
 		s.Charge = int(v)
 	}

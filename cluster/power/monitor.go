@@ -30,6 +30,7 @@ type Config struct {
 type State struct {
 	Known     bool          // false: there was no answer for too long; Fault says why
 	OnBattery bool          // mains has failed
+	Testing   bool          // the UPS is testing or calibrating its battery (CAL)
 	Low       bool          // the battery is nearly empty
 	Replace   bool          // the battery is worn out
 	Forced    bool          // upsmon is shutting down this machine (FSD)

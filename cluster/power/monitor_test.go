@@ -88,6 +88,25 @@ func TestMonitorFollowsTheUPS(t *testing.T) {
 	})
 }
 
+func TestASelfTestOfTheUPSStopsNothing(t *testing.T) {
+	for status, want := range map[string]Level{
+		"OB CAL": Everything, "CAL OB LB": Everything, "OL CAL LB": Everything,
+		"OB LB CAL FSD": Stopped, "OB": Stopped,
+	} {
+		bubble.Test(t, func(t *testing.T) {
+			m := monitor(t, serveStatus(func() string { return status }))
+			run(t, m)
+			synctest.Wait()
+			s := m.State()
+			ladder := Ladder{Video: 90, Text: 80, Stop: 75} // all above the battery's charge
+			got := ladder.Look(s, time.Now())
+			if got.Level != want || got.Next != want || s.Critical() || s.Testing != strings.Contains(status, "CAL") {
+				t.Errorf("%s: %+v at %+v, want %v", status, got, s, want)
+			}
+		})
+	}
+}
+
 func TestFaultyAnswersAreLimitedAndReported(t *testing.T) {
 	for name, serve := range map[string]func(net.Conn){
 		"it hangs":         func(c net.Conn) { _, _ = io.Copy(io.Discard, c) },

@@ -40,7 +40,7 @@ func (s *powerSupply) status() (*wire.Power, []string) {
 	}
 	st := s.monitor.State()
 	p := &wire.Power{UPS: s.cfg.Power.UPS, Known: st.Known, OnBattery: st.OnBattery, Low: st.Low, Replace: st.Replace,
-		Text: st.Status, Fault: st.Fault}
+		Testing: st.Testing, Text: st.Status, Fault: st.Fault}
 	if st.Charge >= 0 { // a negative charge or runtime is unknown
 		p.Charge = &st.Charge
 	}

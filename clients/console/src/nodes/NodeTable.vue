@@ -30,7 +30,7 @@ function power({ power: p }: Status): string {
   if (!p.known) return t('degraded.ups_unknown')
   const left = p.runtime_s === undefined ? '' : t('nodes.battery_left', { n: Math.floor(p.runtime_s / 60) })
   if (p.on_battery) return t('nodes.battery', { n: p.charge ?? '?' }) + left
-  return t('nodes.mains') + (p.charge === undefined ? '' : ` (${p.charge}%)`)
+  return t(p.testing ? 'nodes.ups_test' : 'nodes.mains') + (p.charge === undefined ? '' : ` (${p.charge}%)`)
 }
 const dotted = (...words: unknown[]) => words.filter(Boolean).join(' · ')
 const stateDetails = (n: NodeState) => dotted(!n.reachable && n.heard && t('sites.heard', { at: stamp(n.heard) }),

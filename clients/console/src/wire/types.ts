@@ -3026,6 +3026,7 @@ export interface Power {
   ups: string
   known: boolean
   on_battery?: boolean
+  testing?: boolean
   low?: boolean
   replace?: boolean
   charge?: number
