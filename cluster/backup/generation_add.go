@@ -35,7 +35,7 @@ func (s Series) Add(ctx context.Context, opt Options, source Source, upgrade boo
 	}
 	for name := range checked {
 		hasTurn := crc32.ChecksumIEEE([]byte(name))%rereadEvery == uint32(g.Number%rereadEvery)
-		checked[name] = opt.stored.present[name] && !hasTurn
+		checked[name] = opt.stored.present[name] && !hasTurn && !upgrade // an upgrade's only way back is read whole
 	}
 	res, names, err := writeAndReadBack(ctx, opt, source, checked)
 	if errors.Is(err, ErrDamaged) { // the second round replaces the damaged objects

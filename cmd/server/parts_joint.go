@@ -67,6 +67,7 @@ func (s *server) runBackups(ctx context.Context) error {
 	if !s.rehearsal { // a copy must not displace the real site's generations
 		running.Go(func() { s.backups.schedule.Run(ctx) })
 		running.Go(func() { s.upgrade.backUpForUpgrade(ctx) })
+		running.Go(func() { s.upgrade.confirmAfterWait(ctx) })
 	}
 	s.upgrade.follow(ctx)
 	<-ctx.Done()

@@ -32,8 +32,9 @@ type upgrade struct {
 	agreed atomic.Bool
 	others *gossip.Table[upgradeProgress]
 
-	mu  sync.Mutex
-	own upgradeProgress
+	mu            sync.Mutex
+	own           upgradeProgress
+	confirmations int // under way: an operator's, and the one after the wait
 }
 
 // upgradeProgress is how far one node is.
@@ -43,6 +44,7 @@ type upgradeProgress struct {
 	Waited     time.Duration `json:"waited"` // running time, so that a wrong clock can't end the wait
 	Tried      bool          `json:"tried,omitempty"`
 	Backup     string        `json:"backup,omitempty"` // its target and generation
+	WaitOver   bool          `json:"wait_over,omitempty"`
 	Confirming bool          `json:"confirming,omitempty"`
 	Undone     bool          `json:"undone,omitempty"`
 }

@@ -35,8 +35,7 @@ func (s *upgrade) answerUpgrade(ctx context.Context, words []string) (string, er
 	return language.Lines(s.describeUpgrade(), words[1]), nil
 }
 
-// confirm returns when the site has the new cluster version. A confirmation that fails is withdrawn, so that
-// it doesn't finish the upgrade at some later time.
+// confirm carries out an operator's confirmation, which also overrides an undo at this node.
 func (s *upgrade) confirm(ctx context.Context, withoutBackup bool) error {
 	from := s.data.SiteVersion()
 	if !datadir.IsOldVersion(from) || s.rehearsal {
@@ -54,11 +53,30 @@ func (s *upgrade) confirm(ctx context.Context, withoutBackup bool) error {
 		return err
 	}
 	wasUndone := s.progress().Undone
-	s.change(func(p *upgradeProgress) { p.Confirming, p.Tried, p.Undone = true, true, false })
-	defer s.change(func(p *upgradeProgress) {
-		p.Confirming, p.Undone = false, p.Undone || wasUndone
-		s.agreed.Store(false)
-	})
+	s.change(func(p *upgradeProgress) { p.Tried, p.Undone = true, false })
+	if err := s.awaitNewVersion(ctx); err != nil {
+		s.change(func(p *upgradeProgress) { p.Undone = p.Undone || wasUndone })
+		return err
+	}
+	auditing, stop := context.WithTimeout(context.WithoutCancel(ctx), controlapi.Timeout) // the operator may have gone
+	defer stop()
+	s.auditOperator(auditing, "site.upgrade_confirm", repair.ReleaseAt(from).Number+" → "+s.cfg.Program.Version, "ok")
+	return nil
+}
+
+// awaitNewVersion asks all nodes to agree, and returns when the site has the new cluster version. A confirmation
+// that fails is withdrawn, so that it doesn't finish the upgrade later, when its backup is old.
+func (s *upgrade) awaitNewVersion(ctx context.Context) error {
+	count := func(n int) {
+		s.change(func(p *upgradeProgress) {
+			s.confirmations += n
+			if p.Confirming = s.confirmations > 0; !p.Confirming {
+				s.agreed.Store(false)
+			}
+		})
+	}
+	count(+1)
+	defer count(-1)
 	waiting, cancel := context.WithTimeout(ctx, controlapi.Timeout)
 	defer cancel()
 	for s.data.SiteVersion() < state.ClusterVersion && jobs.Pause(waiting, upgradeTick) {
@@ -67,9 +85,6 @@ func (s *upgrade) confirm(ctx context.Context, withoutBackup bool) error {
 		return fmt.Errorf("not confirmed, because a node isn't ready; confirm again when it is:\n%s",
 			language.Lines(s.describeNodeUpgrades(), "en"))
 	}
-	auditing, stop := context.WithTimeout(context.WithoutCancel(ctx), controlapi.Timeout) // the operator may have gone
-	defer stop()
-	s.auditOperator(auditing, "site.upgrade_confirm", repair.ReleaseAt(from).Number+" → "+s.cfg.Program.Version, "ok")
 	return nil
 }
 
@@ -138,8 +153,11 @@ func (p upgradeProgress) describe(node string, wait time.Duration) problem.Phras
 	case !p.Tried:
 		line = problem.Say("  {0}：正在备份", "  {0}: is making its backup")
 	case p.Backup == "":
-		line = problem.Say("  {0}：再运行 {1}后自动完成；备份失败，见 guantong backup status",
-			"  {0}: finishes by itself in {1}; its backup FAILED, see guantong backup status")
+		line = problem.Say("  {0}：备份失败，见 guantong backup status；没有备份不会自动完成",
+			"  {0}: its backup FAILED, see guantong backup status; the upgrade won't finish without one")
+	case p.WaitOver:
+		line = problem.Say("  {0}：等待期已满，所有节点就绪且新备份成功后完成；上次备份：{2}",
+			"  {0}: has waited, and finishes when all nodes are ready and a new backup succeeds; last backup: {2}")
 	}
 	return line.With(node, max(0, wait-p.Waited), p.Backup)
 }

@@ -42,10 +42,9 @@ func TestAnInterruptedConfirmationIsWithdrawn(t *testing.T) {
 	t.Parallel()
 	s := openUpgradedServer(t)
 	for _, undone := range []bool{false, true} {
-		left := time.Hour
 		if undone { // an undone upgrade doesn't finish even when its time is over
 			s.upgrade.stop(t.Context())
-			left = 0
+			s.upgrade.change(func(p *upgradeProgress) { p.WaitOver = true })
 		}
 		wait, result := answerOnce(t, s, s.control.listener.Accept), make(chan error, 1)
 		ctx, interrupt := context.WithCancel(t.Context())
@@ -58,7 +57,7 @@ func TestAnInterruptedConfirmationIsWithdrawn(t *testing.T) {
 			t.Errorf("the operator reads: %v", err)
 		}
 		wait()
-		if s.upgrade.decide(t.Context(), left); !s.upgrade.holds(s.data.SiteVersion()) {
+		if s.upgrade.decide(t.Context()); !s.upgrade.holds(s.data.SiteVersion()) || s.upgrade.haveAllWaited() {
 			t.Fatalf("undone %v: the upgrade goes on: %+v", undone, s.upgrade.progress())
 		}
 	}
@@ -73,7 +72,7 @@ func TestAConfirmationThatWaitsForItsBackupEndsWithItsOperator(t *testing.T) {
 		_, err := io.WriteString(operator, "upgrade confirm en\n")
 		return errors.Join(err, operator.Close())
 	})
-	s.upgrade.decide(t.Context(), 0)
+	s.upgrade.decide(t.Context())
 	if err != nil || !s.upgrade.holds(s.data.SiteVersion()) || len(s.backups.problems()) > 0 {
 		t.Errorf("%v, %+v, %v", err, s.upgrade.progress(), s.backups.problems())
 	}

@@ -66,6 +66,47 @@ func TestAnUnattendedUpgradeFinishesAfterItsBackup(t *testing.T) {
 	if out := r.Command(n, "restore", "-check", "-from", n.Data()+".backups"); !strings.Contains(out, "-upgrade") {
 		t.Error(out)
 	}
+	if out := r.Command(n, "restore", "-list", "-from", n.Data()+".backups"); strings.Count(out, "-upgrade") != 2 {
+		t.Errorf("want a backup from the start, and a fresh one from the end of the wait:\n%s", out)
+	}
+}
+
+func TestAnUnattendedUpgradeWaitsUntilABackupSucceeds(t *testing.T) {
+	t.Parallel()
+	r, blocked := newRealSite(t), writeConfig(t, "a file where the backups' folder should be")
+	to := filepath.Join(blocked, "backups")
+	n := r.startOnOldData("upgrade: {trial: true, wait: 0s}\nbackup: {to: [" + to + "]}\n")
+	r.Until(time.Minute, "two attempts to confirm", func() bool {
+		return strings.Count(n.Log().Tail(1<<20), "the upgrade stays unconfirmed") >= 2
+	})
+	if v, out := r.Status(n).Record.Version, r.Command(n, "upgrade", "status"); v != 9 || !strings.Contains(out, "FAILED") {
+		t.Fatalf("cluster version %d without a backup:\n%s", v, out)
+	}
+	noError(t, os.Remove(blocked))
+	r.Until(time.Minute, "the new version", func() bool { return r.Status(n).Record.Version == state.ClusterVersion })
+	if out := r.Command(n, "restore", "-list", "-from", to); !strings.Contains(out, "-upgrade") {
+		t.Error(out)
+	}
+}
+
+func TestRepairsOfAStoppedNodeLeaveAnUpgradeUnconfirmed(t *testing.T) {
+	t.Parallel()
+	r := newRealSite(t)
+	for release, want := range map[string]uint32{
+		"a761fb67e": 11,
+		"9821d353":  state.ClusterVersion, // its format has no room for the new CA
+	} {
+		n := r.Prepare("node-1", "upgrade: {trial: true}\n")
+		n.User = "unused" // or the start would wait for the first passwords
+		noError(t, os.Rename(unpack(t, "testdata/releases/"+release+"/data.tar.gz"), n.Data()))
+		r.Command(n, "recover", "-force")
+		r.Command(n, "ca", "replace", "-force")
+		r.Start(n)
+		if got := r.Status(n).Record.Version; got != want {
+			t.Errorf("%s: cluster version %d, want %d", release, got, want)
+		}
+		n.Kill()
+	}
 }
 
 func TestEachReleaseHasUpgradeNotesAndAWayBack(t *testing.T) {

@@ -21,14 +21,14 @@ const SingleNodeWriteDeadline = 10 * time.Second
 // RecordConfig returns the configuration with which offline commands open the record, without other nodes.
 func (d *Dir) RecordConfig() cluster.Config {
 	return cluster.Config{Dir: filepath.Join(d.Config.Data, "record"), NodeID: d.Config.Node, Key: d.RecordKey(),
-		Logger: d.Log, Reserve: uint64(d.Config.Disk.Reserve), WriteDeadline: SingleNodeWriteDeadline}
+		Logger: d.Log, Reserve: uint64(d.Config.Disk.Reserve), WriteDeadline: SingleNodeWriteDeadline,
+		Holds: IsOldVersion} // only a running server finishes an upgrade, after its backup
 }
 
 // OpenRecord opens the record without a port for other nodes, for a command of a stopped server.
 func (d *Dir) OpenRecord(ctx context.Context) (err error) {
 	c := d.RecordConfig()
 	c.Retention = d.Config.Retention
-	c.Holds = IsOldVersion // only a running server finishes an upgrade
 	d.Record, err = cluster.Open(ctx, c)
 	return err
 }
