@@ -76,7 +76,7 @@ var ErrWrongKey = fmt.Errorf("wrong key: the backup was encrypted with another o
 	"(%w; with the right key it means %w)", sealed.ErrSealed, ErrDamaged)
 
 // ErrNoKey means that a sealed backup was read without a key.
-var ErrNoKey = errors.New("the backup is encrypted: its key is needed (-key FILE)")
+var ErrNoKey = errors.New("the backup is encrypted: its key is needed. Type it into a file, and add -key FILE")
 
 // ErrNone means that a directory holds no complete backup.
 var ErrNone = errors.New("backup: there is no finished backup in the directory")

@@ -138,10 +138,10 @@ func (w *writer) prepare() error {
 	if _, err := os.Stat(filepath.Join(w.dir, manifestName)); err != nil {
 		return nil // there is no earlier backup
 	}
-	// A damaged backup may be overwritten, but not one that is sealed with another key.
+	// A damaged or unencrypted backup may be overwritten, but not one that is sealed with another key.
 	_, err = Open(Options{Dir: w.dir, Key: w.key})
 	merelyDamaged := errors.Is(err, ErrDamaged) && !errors.Is(err, sealed.ErrSealed)
-	if err != nil && !merelyDamaged {
+	if err != nil && !merelyDamaged && !errors.Is(err, sealed.ErrNotSealed) {
 		return fmt.Errorf("the backup that is there: %w", err)
 	}
 	return nil

@@ -48,7 +48,7 @@ func (s *backups) answerBackup(ctx context.Context, conn net.Conn, words []strin
 	if err != nil {
 		return replies.Encode(controlapi.BackupReply{Error: err.Error()})
 	}
-	return replies.Encode(controlapi.BackupReply{Done: &res})
+	return replies.Encode(controlapi.BackupReply{Done: &res, Unencrypted: s.schedule.Status().Unencrypted})
 }
 
 // writeBackup writes and audits a backup. words is the request: "backup ESCAPED_DIR [HEX_KEY]".
@@ -61,11 +61,9 @@ func (s *backups) writeBackup(ctx context.Context, words []string, onProgress fu
 	if err != nil {
 		return res, err
 	}
-	key := s.data.Key // the backup of a sealed (encrypted) site is sealed by the same key
-	if len(words) == 3 && words[2] != "" {
-		if key, err = hex.DecodeString(words[2]); err != nil {
-			return res, errors.New("the key cannot be read")
-		}
+	key, err := s.manualKey(dir, strings.Join(words[2:], ""))
+	if err != nil {
+		return res, err
 	}
 	data, err := filepath.Abs(s.cfg.Data)
 	insideData := dir == data || strings.HasPrefix(dir, data+string(filepath.Separator))
@@ -96,6 +94,23 @@ func (s *backups) writeBackup(ctx context.Context, words []string, onProgress fu
 			"this user can reach, such as /srv/backup, or write a file yourself: guantong backup -to - >FILE", err)
 	}
 	return res, err
+}
+
+// manualKey returns the key that the operator has named, else that of a sealed site, else that of automatic backups.
+func (s *backups) manualKey(to, named string) ([]byte, error) {
+	switch {
+	case named != "":
+		key, err := hex.DecodeString(named)
+		if err != nil {
+			return nil, errors.New("the key cannot be read")
+		}
+		return key, nil
+	case s.data.Key != nil:
+		return s.data.Key, nil
+	case controlapi.IsStream(to):
+		return s.schedule.KeyForManual("")
+	}
+	return s.schedule.KeyForManual(to)
 }
 
 func (s *backups) backupSource(ctx context.Context) (backup.Source, error) {

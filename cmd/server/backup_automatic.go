@@ -10,7 +10,6 @@ import (
 	"github.com/guantong-net/guantong/cmd/internal/config"
 	"github.com/guantong-net/guantong/cmd/internal/repair"
 	"github.com/guantong-net/guantong/fusion/duty/problem"
-	"github.com/guantong-net/guantong/fusion/storage/sealed"
 )
 
 // backups makes this node's backups, by the schedule and on request.
@@ -19,6 +18,7 @@ type backups struct {
 	nodes   *siteNodes
 	storage *storage
 
+	keys     backupKeys
 	schedule *schedule.Keeper
 }
 
@@ -35,21 +35,15 @@ func defaultBackupDir(c config.Config) (string, error) {
 
 func (s *backups) open(context.Context) error {
 	dir, err := defaultBackupDir(s.cfg)
+	s.keys = newBackupKeys(s.data, s.nodes.topics())
 	s.schedule = schedule.New(schedule.Config{
 		Settings: s.cfg.Backup, Default: dir, Data: s.cfg.Data, Spare: uint64(s.cfg.Disk.Reserve + s.cfg.Disk.Warn),
 		Site: s.cfg.Site.Number, Node: s.cfg.Node, Release: s.cfg.Program.Version,
-		Source: s.backupSource, Key: s.automaticBackupKey, CaughtUp: func() bool { return s.nodes.overview.CaughtUp() },
+		Source: s.backupSource, Key: s.keys.choose, CaughtUp: func() bool { return s.nodes.overview.CaughtUp() },
 		Topics: s.nodes.topics(), Now: time.Now, Log: s.log,
 	})
 	repair.RemoveRehearsals(s.data)
 	return err
-}
-
-func (s *backups) automaticBackupKey() ([]byte, error) {
-	if s.cfg.Backup.KeyFile == "" {
-		return s.data.Key, nil
-	}
-	return sealed.ReadKey(s.cfg.Backup.KeyFile)
 }
 
 func (s *backups) problems() []problem.Problem {

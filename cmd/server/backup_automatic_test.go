@@ -12,6 +12,8 @@ import (
 
 	"github.com/guantong-net/guantong/cluster/backup"
 	"github.com/guantong-net/guantong/cluster/backup/schedule"
+	"github.com/guantong-net/guantong/cmd/internal/sitetest"
+	"github.com/guantong-net/guantong/fusion/storage/sealed"
 )
 
 func TestARehearsalRestoresTheLastBackupAndFindsDamage(t *testing.T) {
@@ -33,6 +35,41 @@ func TestARehearsalRestoresTheLastBackupAndFindsDamage(t *testing.T) {
 	}
 	if left, _ := filepath.Glob(filepath.Join(s.cfg.Data, "rehearsing-*")); len(left) > 0 {
 		t.Error("left behind:", left)
+	}
+}
+
+func TestAnUpgradedSiteKeepsRestorableBackupsAndEncryptsThemOnceItsKeyIsShown(t *testing.T) {
+	t.Parallel()
+	s := openBackedUpServer(t, flatConfig{"data": unpack(t, "testdata/releases/a761fb67e/data.tar.gz")})
+	stick := sitetest.OtherDisk(t)
+	command := func(args ...string) (string, error) {
+		var out strings.Builder
+		err := new(Program).run(t.Context(), args, &out, io.Discard)
+		return out.String(), err
+	}
+	backUp := func() {
+		_, err := s.backups.writeBackup(t.Context(), []string{"backup", stick}, nil)
+		noError(t, err)
+	}
+	check := []string{"restore", "-data", t.TempDir(), "-from", stick, "-check"}
+	backUp()
+	if _, err := command(check...); err != nil || !s.backups.schedule.Status().Unencrypted {
+		t.Fatalf("before anybody has the key: %v, %v", err, s.backups.problems())
+	}
+	shown, err := command("backup", "key", "-config", s.cfg.Path)
+	noError(t, err)
+	backUp()
+	if _, err := command(check...); !errors.Is(err, backup.ErrNoKey) {
+		t.Errorf("without the key: %v", err)
+	}
+	words := strings.Fields(shown)
+	_, err = command(append(check, "-key", writeConfig(t, words[len(words)-1]))...)
+	noError(t, err)
+	objects, _ := filepath.Glob(filepath.Join(stick, "objects", "*", "*"))
+	for _, name := range objects {
+		if content, _ := os.ReadFile(name); !strings.HasPrefix(string(content), sealed.Magic) {
+			t.Errorf("%s is left unencrypted", name)
+		}
 	}
 }
 

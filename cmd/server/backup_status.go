@@ -8,6 +8,7 @@ import (
 	"github.com/guantong-net/guantong/cluster/backup/schedule"
 	"github.com/guantong-net/guantong/cmd/internal/cmdline"
 	"github.com/guantong-net/guantong/cmd/internal/language"
+	"github.com/guantong-net/guantong/cmd/internal/repair"
 	"github.com/guantong-net/guantong/fusion/duty/problem"
 )
 
@@ -33,6 +34,9 @@ func (s *backups) answerBackups(ctx context.Context, words []string) (string, er
 	for _, node := range s.schedule.Site() {
 		for _, t := range node.Targets {
 			lines = append(lines, describeBackupTarget(node.Node, t)...)
+		}
+		if node.Unencrypted {
+			lines = append(lines, repair.UnencryptedNote)
 		}
 	}
 	if s.cfg.Backup.Every == 0 {

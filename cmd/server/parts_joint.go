@@ -66,6 +66,7 @@ func (s *server) runBackups(ctx context.Context) error {
 	var running jobs.Group
 	if !s.rehearsal { // a copy must not displace the real site's generations
 		running.Go(func() { s.backups.schedule.Run(ctx) })
+		running.Go(func() { s.backups.keys.share(ctx) })
 		running.Go(func() { s.upgrade.backUpForUpgrade(ctx) })
 		running.Go(func() { s.upgrade.confirmAfterWait(ctx) })
 	}

@@ -83,7 +83,7 @@ func (k *Keeper) write(ctx context.Context, t *target, forUpgrade bool) error {
 	}
 	k.cfg.Log.InfoContext(ctx, "backed up and read back", "to", t.Name(), "generation", g.Name(), "behind", res.About.Behind)
 	made := TargetStatus{Name: t.Name(), Generation: g.Name(), Made: k.cfg.Now().Round(0), Release: k.cfg.Release,
-		Octets: res.Octets, Missing: res.Missing, Mount: where.mount, OnDataDisk: where.device == deviceOf(k.cfg.Data)}
+		Octets: res.Octets, Missing: res.Missing, Mount: where.mount, OnDataDisk: k.isOnDataDisk(where)}
 	if res.About.Behind {
 		made.Reaches = g.At
 	}
@@ -101,15 +101,17 @@ func isFull(err error) bool {
 // prepare chooses the place for temporary files: a directory's own disk, or the data directory for a bucket.
 func (k *Keeper) prepare(t *target, folder string) (opt backup.Options, where place, err error) {
 	opt.Random = rand.Reader
-	if opt.Key, err = k.cfg.Key(); err != nil {
+	if t.Dir != "" {
+		if where, err = k.locate(t); err != nil {
+			return opt, where, err
+		}
+	}
+	if opt.Key, err = k.key(!k.isOnDataDisk(where), k.statusOf(t).Generation != ""); err != nil {
 		return opt, where, err
 	}
 	if t.Dir == "" {
 		opt.Dir, opt.Room = filepath.Join(k.cfg.Data, fmt.Sprint("uploading-", t.index)), room(k.cfg.Data, k.cfg.Spare)
 		return opt, where, nil
-	}
-	if where, err = k.locate(t); err != nil {
-		return opt, where, err
 	}
 	hasRoom := room(t.Dir, otherSpare)
 	if k.isVital(where) {

@@ -96,9 +96,12 @@ func (k *Keeper) locate(t *target) (place, error) {
 	return p, nil
 }
 
+// isOnDataDisk is false for the zero place, which a bucket has.
+func (k *Keeper) isOnDataDisk(p place) bool { return p.device != 0 && p.device == deviceOf(k.cfg.Data) }
+
 // isVital reports whether a place is on the disk of the system or of the data.
 func (k *Keeper) isVital(p place) bool {
-	return p.mount == "/" || p.mount == "/var" || p.device == deviceOf(k.cfg.Data)
+	return p.mount == "/" || p.mount == "/var" || k.isOnDataDisk(p)
 }
 
 // room returns a check that fails if a write would leave fewer than spare octets free.

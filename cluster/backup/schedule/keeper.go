@@ -26,8 +26,8 @@ type Config struct {
 	Release string // a new release makes a backup at once
 
 	Source   func(context.Context) (backup.Source, error)
-	Key      func() ([]byte, error)
-	CaughtUp func() bool // whether this node has the leader's record
+	Key      func(leavesDisk bool) ([]byte, error) // nil if there is none, or a backup on the data's disk needs none
+	CaughtUp func() bool                           // whether this node has the leader's record
 	Topics   gossip.Open
 	Now      func() time.Time
 	Log      *slog.Logger
@@ -93,6 +93,7 @@ func (k *Keeper) Run(ctx context.Context) {
 	k.change(func(*Status) {}) // saves and shares it
 	for range jobs.Every(ctx, lookEvery) {
 		k.followSite()
+		k.noticeKey()
 	}
 }
 

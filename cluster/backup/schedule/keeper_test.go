@@ -8,11 +8,13 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/guantong-net/guantong/cluster/backup"
+	"github.com/guantong-net/guantong/fusion/duty/problem"
 	"github.com/guantong-net/guantong/fusion/input/yamlfile"
 )
 
@@ -42,7 +44,7 @@ func newRig(t *testing.T, to ...Target) *rig {
 	}
 	r.Keeper = New(Config{Settings: Settings{To: to, Every: day, Keep: 2}, Default: t.TempDir(), Data: t.TempDir(),
 		Site: 1, Node: "node-1", Log: slog.New(slog.DiscardHandler),
-		Source: source, Key: func() ([]byte, error) { return nil, nil },
+		Source: source, Key: func(bool) ([]byte, error) { return nil, nil },
 		CaughtUp: func() bool { return r.stuckAt.IsZero() }, Now: func() time.Time { return r.now }})
 	return r
 }
@@ -140,6 +142,38 @@ func TestWithoutAScheduleAWeekWithoutABackupIsAProblem(t *testing.T) {
 	r.after(time.Minute, 0, "backup_old")
 	r.NoteManual(r.now)
 	r.after(0, 0, "")
+}
+
+func TestOnlyTheRoutineBackupsOfAnUpgradedNodeLeaveItWithoutAKey(t *testing.T) {
+	bucket := TargetAt("https://127.0.0.1/b")
+	r := newRig(t, bucket, TargetAt("https://127.0.0.1/new"))
+	check := func(when string, wantOld, wantNew, wantStream error) {
+		t.Helper()
+		_, _, old := r.prepare(r.targets[0], "")
+		_, _, added := r.prepare(r.targets[1], "")
+		_, stream := r.KeyForManual("")
+		_, local := r.KeyForManual(t.TempDir())
+		warned := slices.ContainsFunc(r.Problems(), func(p problem.Problem) bool { return p.Kind == "backup_unencrypted" })
+		if old != wantOld || added != wantNew || stream != wantStream || local != nil || warned != (wantOld == nil) {
+			t.Errorf("%s: %v, %v, %v, %v; warned: %v", when, old, added, stream, local, warned)
+		}
+	}
+	check("a new node", ErrNeedsKey, ErrNeedsKey, ErrNeedsKey)
+
+	earlier := `{"targets": [{"name": "` + bucket.Name() + `", "generation": "000001"}]}`
+	if err := os.WriteFile(filepath.Join(r.cfg.Data, statusFile), []byte(earlier), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for range 2 {
+		r.Keeper = New(r.cfg)
+		check("an upgraded node", nil, ErrNeedsKey, nil)
+	}
+
+	withoutKey := r.cfg
+	r.cfg.Key = func(bool) ([]byte, error) { return make([]byte, 32), nil }
+	r.noticeKey()
+	r.Keeper = New(withoutKey)
+	check("a node that has lost its key", ErrNeedsKey, ErrNeedsKey, ErrNeedsKey)
 }
 
 func TestTargetsAreChecked(t *testing.T) {

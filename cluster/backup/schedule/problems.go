@@ -45,6 +45,9 @@ func (k *Keeper) Problems() (list []problem.Problem) {
 			list = append(list, failed.At(k.cfg.Node).From(t.FailedSince))
 		}
 	}
+	if k.status.Unencrypted {
+		list = append(list, backupUnencrypted.Of(k.cfg.Node).At(k.cfg.Node))
+	}
 	now, last, limit := k.cfg.Now(), cmp.Or(k.status.Newest, k.status.Since), cmp.Or(2*k.cfg.Every, oldWithoutSchedule)
 	if now.Sub(last) < limit {
 		k.oldSince = time.Time{}
@@ -59,11 +62,18 @@ func (k *Keeper) Problems() (list []problem.Problem) {
 
 var errNotPruned = errors.New("the backup was made, but old generations weren't removed")
 
-const notPruned = "not_pruned"
+// Causes of a failure, besides those of a bucket.
+const (
+	notPruned = "not_pruned"
+	noKey     = "no_key"
+)
 
 func causeOf(err error) string {
-	if errors.Is(err, errNotPruned) {
+	switch {
+	case errors.Is(err, errNotPruned):
 		return notPruned
+	case errors.Is(err, ErrNeedsKey):
+		return noKey
 	}
 	return s3.CauseOf(err)
 }
@@ -77,6 +87,8 @@ func failureBy(cause string) problem.Kind {
 		kind.Why = problem.Say("新备份可以恢复，但占用的空间会越来越多。", "The new backup can be restored, but they take ever more room.")
 		kind.Do = problem.Say("允许 Guantong 在那里删除文件；对象存储请检查密钥的权限和保留策略。",
 			"Let Guantong delete files there. For a bucket, check the key's rights and the retention policy.")
+	case noKey:
+		kind.Do = backupUnencrypted.Do
 	case s3.BucketInPath:
 		kind.Do = problem.Say("在 backup.to 的这一项里加上 bucket_in_host: true。",
 			"Add bucket_in_host: true to this entry of backup.to.")
@@ -102,6 +114,8 @@ func explain(err error) problem.Phrase {
 		cause.Zh = "旧备份删不掉（{0}）"
 	case errors.Is(err, errUnmounted):
 		cause.Zh = "备份盘已拔出或未挂载"
+	case errors.Is(err, ErrNeedsKey):
+		cause.Zh = "存到别处的备份必须加密，但还没有密钥"
 	case errors.Is(err, errGone):
 		cause.Zh = "目录不见了，请挂载备份盘或重建目录"
 	case errors.Is(err, errInData):

@@ -27,6 +27,7 @@ func TestABucketsRefusalGetsAdviceByItsCause(t *testing.T) {
 		}))
 		t.Cleanup(service.Close)
 		r := newRig(t, Target{Bucket: s3.Settings{URL: service.URL + "/bucket", Region: "r", KeyID: "k", SecretFile: secret}})
+		r.cfg.Key = func(bool) ([]byte, error) { return make([]byte, 32), nil }
 		r.after(0, 0, "backup_failed")
 		if p := r.Problems()[0]; !strings.Contains(p.Do.En, advice) || !strings.Contains(p.What.En, "its own words") {
 			t.Errorf("%s: %+v", code, p)

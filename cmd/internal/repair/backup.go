@@ -29,10 +29,10 @@ func BackupCommand() cmdline.Command {
 	return cmdline.Command{
 		Name: "backup", Summary: "Back up the running site.",
 		Details: "It needs -to. A second run resumes or updates the backup there.",
-		Example: "guantong backup -to /mnt/stick/guantong -key backup.key",
+		Example: "guantong backup -to /mnt/stick/guantong",
 		Flags: []cmdline.Flag{
 			cmdline.String(&b.to, "to DIR", "a directory, a pipe or a tape; or - for standard output"),
-			cmdline.String(&b.keyFile, "key FILE", "encrypt the backup with this key"),
+			cmdline.String(&b.keyFile, "key FILE", "encrypt the backup with this key instead of the site's"),
 		},
 		Run: cmdline.Configured(b.write),
 		Commands: []cmdline.Command{{
@@ -41,8 +41,20 @@ func BackupCommand() cmdline.Command {
 		}, {
 			Name: "now", Summary: "Make this node's automatic backup now.",
 			Example: "guantong backup now", Run: b.automatic("now"),
+		}, {
+			Name: "key", Summary: "Show the key that encrypts backups, to be written down.",
+			Details: "A site without one gets it now. From then on, a restore from another disk needs it.",
+			Example: "guantong backup key", Run: cmdline.Configured(showBackupKey),
 		}},
 	}
+}
+
+func showBackupKey(_ context.Context, c config.Config, call cmdline.Call) error {
+	d := datadir.New(c, nil)
+	if _, err := os.Stat(d.KeyFile("ca.pem")); err != nil {
+		return fmt.Errorf("no site in %s: %w", c.Data, err)
+	}
+	return d.HandOutBackupKey(call.Out)
 }
 
 // automatic returns the action of "backup status" or "backup now".
@@ -65,7 +77,7 @@ func (b *manualBackup) automatic(verb string) cmdline.Action {
 func (b *manualBackup) write(ctx context.Context, c config.Config, call cmdline.Call) error {
 	switch {
 	case b.to == "":
-		return cmdline.Usagef("say status, now, or -to DIR")
+		return cmdline.Usagef("say status, now, key, or -to DIR")
 	case strings.Contains(b.to, "://"):
 		return errors.New("backup: name a bucket in backup.to of the configuration, then run guantong backup now")
 	case b.to != standardStream:

@@ -1,9 +1,12 @@
 package repair_test
 
 import (
+	"bytes"
 	"errors"
+	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -60,6 +63,68 @@ func TestAnAutomaticBackupCountsAtAllNodesAndRestoresTheConfiguration(t *testing
 	r.Restart(first)
 	if got := len(r.MessageCounts(first)); got != len(written) {
 		t.Errorf("%d messages of %d", got, len(written))
+	}
+}
+
+var shownKey = regexp.MustCompile(`[0-9a-f]{8}(-[0-9a-f]{8}){7}`)
+
+func showsAPrivateKey(t *testing.T, path string) (found bool) {
+	t.Helper()
+	err := filepath.WalkDir(path, func(name string, e fs.DirEntry, err error) error {
+		if err != nil || e.IsDir() {
+			return err
+		}
+		content, err := os.ReadFile(name)
+		found = found || bytes.Contains(content, []byte("PRIVATE KEY"))
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return found
+}
+
+func TestBackupsThatLeaveAnyNodesDiskOpenOnlyWithTheKeyFromSetUp(t *testing.T) {
+	t.Parallel()
+	r, stick := sitetest.New(t), sitetest.OtherDisk(t)
+	automatic, manual, local := filepath.Join(stick, "automatic"), filepath.Join(stick, "manual"), t.TempDir()
+	first := r.StartFirstNodeWith("backup: {to: [" + automatic + "]}\n")
+	paper := writeSecret(t, shownKey.FindString(first.Log().Tail(1<<20)))
+	second := r.Join("node-2")
+	written := r.PostMessages(first, 3)
+	r.Command(first, "backup", "now")
+	r.Until(time.Minute, "the key at the other node", func() bool { return r.Try(second, "backup", "-to", manual) == nil })
+	stream := writeSecret(t, r.Command(second, "backup", "-to", "-"))
+	r.Command(second, "backup", "-to", local)
+	r.Command(second, "restore", "-check", "-from", automatic) // a node that still runs needs no paper
+	first.Kill()
+	second.Kill()
+
+	r.Command(r.Prepare("node-1", ""), "restore", "-from", local)
+	for _, from := range []string{automatic, manual, stream} {
+		spare := r.Prepare("node-1", "")
+		if out := r.MustFail(spare, "restore", "-from", from); !strings.Contains(out, "-key") || showsAPrivateKey(t, from) {
+			t.Errorf("%s isn't encrypted: %s", from, out)
+		}
+		r.Command(spare, "restore", "-from", from, "-key", paper)
+		spare.User, spare.Pass = first.User, first.Pass
+		r.Restart(spare)
+		if got := len(r.MessageCounts(spare)); got != len(written) {
+			t.Errorf("%s: %d messages of %d", from, got, len(written))
+		}
+		r.Command(spare, "backup", "-to", manual) // the restored site goes on with the same key
+		spare.Kill()
+	}
+}
+
+func TestReplacingTheCAHandsOutANewBackupKey(t *testing.T) {
+	t.Parallel()
+	r := sitetest.New(t)
+	n := r.Prepare("node-1", "")
+	stolen := shownKey.FindString(r.Command(n, "init"))
+	renewed := shownKey.FindString(r.Command(n, "ca", "replace", "-force"))
+	if now := shownKey.FindString(r.Command(n, "backup", "key")); stolen == "" || renewed == stolen || now != renewed {
+		t.Errorf("%q, then %q, and now %q", stolen, renewed, now)
 	}
 }
 

@@ -90,7 +90,7 @@ func openSmallFile(d *datadir.Dir, name string) (io.ReadCloser, error) {
 // smallFiles lists the small files that a backup contains. The node's own keys are left out, because a
 // restored server is a new node.
 func smallFiles(d *datadir.Dir) ([]string, error) {
-	out := []string{"keys/ca.pem", "keys/ca.key", configurationEntry}
+	out := []string{"keys/ca.pem", "keys/ca.key", "keys/" + datadir.BackupKeyFile, configurationEntry}
 	logs, err := os.ReadDir(filepath.Join(d.Config.Data, "journal"))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err

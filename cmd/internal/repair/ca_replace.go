@@ -3,6 +3,7 @@ package repair
 import (
 	"context"
 	"errors"
+	"io"
 	"os"
 
 	"github.com/guantong-net/guantong/cluster"
@@ -27,17 +28,17 @@ func ReplaceCACommand() cmdline.Command {
 				return cmdline.Usagef("all other nodes, sites, field terminals and smartphones must be enrolled " +
 					`again afterwards. Read "A stolen server" in the manual, and say -force`)
 			}
-			return call.Print(replaceCA(ctx, c))
+			return call.Print(replaceCA(ctx, c, call.Out))
 		}),
 	}
 }
 
-func replaceCA(ctx context.Context, c config.Config) (string, error) {
+func replaceCA(ctx context.Context, c config.Config, out io.Writer) (string, error) {
 	err := withStoppedSite(c, func(d *datadir.Dir) error {
 		if err := beginReplacement(ctx, d); err != nil {
 			return err
 		}
-		return replaceKeys(ctx, d)
+		return replaceKeys(ctx, d, out)
 	})
 	if err != nil {
 		return "", err
@@ -67,11 +68,11 @@ func beginReplacement(ctx context.Context, d *datadir.Dir) error {
 	return d.SetUnfinished(datadir.UnfinishedRepair{Command: name})
 }
 
-func replaceKeys(ctx context.Context, d *datadir.Dir) (err error) {
+func replaceKeys(ctx context.Context, d *datadir.Dir, out io.Writer) (err error) {
 	if d.Authority, err = d.NewAuthority(d.KeyFile("ca.pem"), d.KeyFile("ca.key")); err != nil {
 		return err
 	}
-	for _, file := range []string{"sessions.json", "acme.json"} {
+	for _, file := range []string{"sessions.json", "acme.json", datadir.BackupKeyFile} {
 		if err := os.RemoveAll(d.KeyFile(file)); err != nil {
 			return err
 		}
@@ -97,6 +98,9 @@ func replaceKeys(ctx context.Context, d *datadir.Dir) (err error) {
 		return err
 	}
 	if err := d.AddFirstLimitedCA(ctx); err != nil {
+		return err
+	}
+	if err := d.HandOutBackupKey(out); err != nil {
 		return err
 	}
 	return d.MarkFinished()

@@ -39,15 +39,17 @@ func refuseUnsealing(d *datadir.Dir, opt backup.Options, about backup.About) err
 		d.Config.Data, sealed.KeyVariable)
 }
 
-// backupKey returns the key of a backup: the named one, else that of automatic backups if it fits, else that of
-// the data directory. It returns nil if the backup isn't sealed.
+// backupKey returns the key of a backup: the named one, else the configured or the site's backup key if it fits,
+// else that of the data directory. It returns nil if the backup isn't sealed.
 func backupKey(d *datadir.Dir, keyFile string, opt backup.Options) ([]byte, error) {
 	if keyFile != "" {
 		return sealed.ReadKey(keyFile)
 	}
-	if opt.Key, _ = sealed.ReadKey(d.Config.Backup.KeyFile); opt.Key != nil {
-		if _, err := backup.Open(opt); err == nil {
-			return opt.Key, nil
+	for _, file := range []string{d.Config.Backup.KeyFile, d.KeyFile(datadir.BackupKeyFile)} {
+		if opt.Key, _ = sealed.ReadKey(file); opt.Key != nil {
+			if _, err := backup.Open(opt); err == nil {
+				return opt.Key, nil
+			}
 		}
 	}
 	key, err := d.Config.SealKey()

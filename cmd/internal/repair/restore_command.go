@@ -30,7 +30,7 @@ func RestoreCommand() cmdline.Command {
 		Flags: []cmdline.Flag{
 			cmdline.String(&source.from, "from SOURCE",
 				"a directory, file, pipe or tape; https://HOST/BUCKET; or - for standard input"),
-			cmdline.String(&source.keyFile, "key FILE", "the key that encrypted the backup"),
+			cmdline.String(&source.keyFile, "key FILE", "a file with the key that encrypted the backup, as it was written down"),
 			cmdline.Bool(&r.list, "list", "only list the generations of automatic backups"),
 			cmdline.String(&source.generation, "generation NAME", "take this generation instead of the newest"),
 			cmdline.Bool(&r.check, "check", "only verify the backup, and write nothing"),

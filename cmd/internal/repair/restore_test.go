@@ -47,7 +47,7 @@ func backUpNewSite(t *testing.T, settings string) string {
 	keeper := schedule.New(schedule.Config{
 		Settings: c.Backup, Default: backups, Data: c.Data, Site: c.Site.Number, Node: c.Node,
 		Source: func(ctx context.Context) (backup.Source, error) { return BackupSource(ctx, d, nil) },
-		Key:    func() ([]byte, error) { return nil, nil }, Now: time.Now, Log: d.Log,
+		Key:    func(bool) ([]byte, error) { return nil, nil }, Now: time.Now, Log: d.Log,
 	})
 	if _, err := keeper.BackUp(t.Context(), false); err != nil {
 		t.Fatal(err)

@@ -30,7 +30,7 @@ func restoreCauseZh(err error) string {
 	case errors.Is(err, cmdline.ErrUsage):
 		return "用法：guantong restore -from 目录；其他选项见 guantong help restore"
 	case errors.Is(err, backup.ErrNoKey):
-		return "备份已加密：请用 -key 指定密钥文件"
+		return "备份已加密：请把抄下的备份密钥写入一个文件，用 -key 指定"
 	case errors.Is(err, backup.ErrWrongKey):
 		return "密钥不对：请用 -key 指定备份时的密钥文件。如果密钥无误，则备份已损坏"
 	case errors.Is(err, sealed.ErrNotSealed):

@@ -27,8 +27,9 @@ var pastReleases = []PastRelease{
 		"  0.4: Shortwave carries routine messages too. "+
 			"Lists of names and read receipts in groups wait for a fast link.")},
 	{"0.4", "a761fb67e", 11, problem.Say(
-		"  0.5：备份失败时，升级不会自动确认。",
-		"  0.5: An upgrade doesn't confirm itself while backups fail.")},
+		"  0.5：存到别处的备份要加密，请运行 guantong backup key 并抄下密钥。备份失败时，升级不会自动确认。",
+		"  0.5: Backups that leave the disk get encrypted: run guantong backup key, and write the key down. "+
+			"An upgrade doesn't confirm itself while backups fail.")},
 }
 
 // ReleaseAt returns the first release that can use the data of an old cluster version.

@@ -40,7 +40,13 @@ func (u *session) changeSite(ctx context.Context, c config.Config, draft configD
 	if _, err := io.WriteString(u.out, text); err != nil {
 		return err
 	}
-	return errors.Join(draft.commit(), datadir.New(c, nil).ForgetRehearsedSite())
+	d := datadir.New(c, nil)
+	if u.backup != "" || u.endTrial {
+		if err := d.HandOutBackupKey(u.out); err != nil {
+			return err
+		}
+	}
+	return errors.Join(draft.commit(), d.ForgetRehearsedSite())
 }
 
 // storedSite returns the site in the data directory. Its number is 0 if there is none.

@@ -58,6 +58,9 @@ func Found(ctx context.Context, node *cluster.Node, hasher *identity.Hasher, cfg
 	if err := showPasswords(out, f.passwords); err != nil {
 		return err
 	}
+	if err := datadir.New(cfg, nil).HandOutBackupKey(out); err != nil {
+		return err
+	}
 	res, err := node.Propose(ctx, cmd)
 	if err == nil {
 		err = res.Err()

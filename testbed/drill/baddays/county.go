@@ -51,6 +51,13 @@ func (m *machine) found() *machine {
 	return m
 }
 
+// paperKey is where the administrator has typed the backup key.
+const paperKey = "/etc/guantong/paper.key"
+
+func (m *machine) writeKeyDown() {
+	m.run("guantong backup key | grep -E '^ +[0-9a-f-]+$' >%s", paperKey)
+}
+
 func (m *machine) addDispatcher(name string) {
 	m.passwords[name] = "First-of-all-9053"
 	user := state.User{Name: name, Unit: dispatcherUnit, Roles: []fusion.Role{fusion.Dispatcher}}

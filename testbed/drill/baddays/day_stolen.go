@@ -48,13 +48,14 @@ func (d *day) stolenServer() {
 	d.isSound(city)
 	stolen.notices("^(no_quorum|server_down)/node-3")
 
+	a.writeKeyDown()
 	a.run("guantong backup now") // a restore must take this one, although the old one is beside it
 	for _, m := range []*machine{a, b, c} {
 		m.kill()
 	}
 	a.replaceDisk()
-	a.run("guantong restore -from %s -configuration /etc/guantong; guantong restore -from %[1]s",
-		"/var/backups/guantong")
+	a.run("guantong restore -from %s -key %s -configuration /etc/guantong; guantong restore -from %[1]s -key %[2]s",
+		"/var/backups/guantong", paperKey)
 	a.start()
 	a.accepts(renewed)
 	a.countLost()

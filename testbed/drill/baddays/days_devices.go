@@ -52,6 +52,7 @@ func (d *day) weekWithoutBackup() {
 	m.run("install -d -o guantong /media/stick/guantong")
 	m.configure("backup: {to: [/media/stick/guantong]}")
 	m.found().run("guantong backup now")
+	m.writeKeyDown()
 	d.isSound(m)
 	m.run("umount /media/stick")
 	m.setClock(7 * 24 * time.Hour)
@@ -61,7 +62,7 @@ func (d *day) weekWithoutBackup() {
 	d.isSound(m)
 	m.stop()
 	m.replaceDisk()
-	m.run("guantong restore -from /media/stick/guantong")
+	m.run("guantong restore -from /media/stick/guantong -key %s", paperKey)
 	m.start()
 	m.countLost()
 }
