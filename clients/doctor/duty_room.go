@@ -15,6 +15,11 @@ var (
 		Why:  say("求救不会被任何人看到或听到。", "No human would see or hear a call for help."),
 		Do: say("在“管理”中添加调度员账号和席位；或接好值班电话、填写 problems.mobiles、加入上级站点。",
 			"Add a dispatcher's account and a position. Or add a duty telephone, problems.mobiles or a site above.")}
+	dutyPhoneUnseen = problem.Kind{Name: "duty_phone_unseen",
+		What: say("{1}的值班电话 {0} 从未上线", "Duty telephone {0} of {1} has never been online"),
+		Why:  dutyPhoneDown.Why,
+		Do: say("接好话机并完成注册；不用的，在“管理”中把它从席位上去掉。",
+			"Connect and register it. If it isn't used, remove it from the position.")}
 	peopleUnreachable = problem.Kind{Name: "people_unreachable",
 		What: say("通讯录中有 {1} 人用任何方式都联系不上", "No means reaches {1} people in the address book"),
 		Why:  say("他们收不到预警和叫应。", "They would get no warning and no call."),
@@ -48,6 +53,11 @@ func Readiness(d DutyRoom, unreachable int) (list []problem.Problem) {
 		list = append(list, peopleUnreachable.Of("", unreachable))
 	}
 	return list
+}
+
+// UnseenDutyPhone returns the problem of a position whose duty telephone has never registered.
+func UnseenDutyPhone(p state.Position) problem.Problem {
+	return dutyPhoneUnseen.Of(p.DutyPhone.String(), p.Name)
 }
 
 // UntakenHelp returns one problem while the duty telephones ring for a real alert, so that the duty mobiles are told.

@@ -83,7 +83,21 @@ func (r *Readiness) Problems() []problem.Problem {
 	if cmp.Or(err, openErr) != nil || !r.Record.Leads() {
 		return nil
 	}
-	return append(doctor.Readiness(d, int(r.unreachable.Load())), doctor.UntakenHelp(open)...)
+	return slices.Concat(doctor.Readiness(d, int(r.unreachable.Load())), r.unseenDutyPhones(), doctor.UntakenHelp(open))
+}
+
+// unseenDutyPhones leaves out trial sites, which come with a duty telephone that few people connect.
+func (r *Readiness) unseenDutyPhones() (list []problem.Problem) {
+	if site, err := state.Look(r.Record, (*state.View).Site); err != nil || site.Trial {
+		return nil
+	}
+	positions, _ := state.Look(r.Record, (*state.View).Positions) // the status tells of a record that can't be read
+	for _, p := range positions {
+		if p.DutyPhone != 0 && !r.hasRegistered(p.DutyPhone) {
+			list = append(list, doctor.UnseenDutyPhone(p))
+		}
+	}
+	return list
 }
 
 // probes gives the checkup a failed line for each way in which the site would fail its people.

@@ -26,6 +26,17 @@ func TestASiteWithoutADeskHasAProblem(t *testing.T) {
 	r.Until(time.Minute, "doctor to name it", func() bool { return r.DoctorNames(n, "nobody_takes_sos") })
 }
 
+func TestADutyTelephoneThatWasNeverOnlineIsAProblemAfterTheTrial(t *testing.T) {
+	t.Parallel()
+	r := sitetest.New(t)
+	n := r.StartFirstNode()
+	if r.DoctorNames(n, "duty_phone_unseen") {
+		t.Error("a trial site's sample telephone is a problem")
+	}
+	r.Command(n, "setup", "-end-trial", "-name", "松阳县应急管理局")
+	r.Until(time.Minute, "doctor to name it", func() bool { return r.DoctorNames(n, "duty_phone_unseen") })
+}
+
 func TestACheckupFailsWithoutADeskAndForAPersonWhomNothingReaches(t *testing.T) {
 	t.Parallel()
 	r := sitetest.New(t)
