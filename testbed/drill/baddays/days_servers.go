@@ -93,6 +93,7 @@ func (d *day) upgradeAndBack() {
 	}
 	m.stop()
 	changeTo(d.deb)
+	m.writeKeyDown() // the changelog's step: the data has a disk of its own
 	m.notices("^upgrade_")
 	m.stop()
 	m.run("guantong upgrade undo")
