@@ -13,6 +13,9 @@ func (s *Server) localAddr(peer netip.Addr) netip.Addr {
 	if s.cfg.Advertise.IsValid() {
 		return s.cfg.Advertise
 	}
+	if s.ports.host.IsValid() {
+		return s.ports.host
+	}
 	return sipstack.OwnAddress(peer)
 }
 

@@ -177,3 +177,17 @@ func TestSpeechGoesOnFromAnotherPort(t *testing.T) {
 		}
 	}
 }
+
+func TestSpeechListensOnlyAtTheAddressOfSIP(t *testing.T) {
+	b := newSwitchboard(t)
+	rtp, rtcp, err := serve(t, Config{UDP: "127.0.0.1:0"}, accountList{}, b, b).ports.pair()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []*net.UDPConn{rtp, rtcp} {
+		if at := c.LocalAddr().(*net.UDPAddr); !at.IP.IsLoopback() {
+			t.Errorf("it listens at %s", at)
+		}
+		_ = c.Close()
+	}
+}

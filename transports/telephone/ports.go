@@ -3,13 +3,16 @@ package telephone
 import (
 	"fmt"
 	"net"
+	"net/netip"
 	"sync"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
 // ports hands out pairs of sockets: RTP on an even port and RTCP on the next one (RFC 3550 §11).
 type ports struct {
+	host      netip.Addr // zero: all addresses
 	low, high uint16
 
 	mu   sync.Mutex
@@ -35,10 +38,10 @@ func (p *ports) pair() (rtp, rtcp *net.UDPConn, err error) {
 		if p.used[port] {
 			continue
 		}
-		if rtp, err = net.ListenUDP("udp", &net.UDPAddr{Port: int(port)}); err != nil {
+		if rtp, err = net.ListenUDP("udp", sipstack.MediaAddress(p.host, port)); err != nil {
 			continue
 		}
-		if rtcp, err = net.ListenUDP("udp", &net.UDPAddr{Port: int(port) + 1}); err != nil {
+		if rtcp, err = net.ListenUDP("udp", sipstack.MediaAddress(p.host, port+1)); err != nil {
 			_ = rtp.Close()
 			continue
 		}

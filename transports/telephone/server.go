@@ -81,6 +81,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 	if s.loggedIn, err = lru.New[failKey, fusion.Number](cfg.Limits.Sources); err != nil {
 		return nil, fmt.Errorf("telephone: sources: %w", err)
 	}
+	s.ports.host = sipstack.BoundHost(cfg.Advertise, cfg.UDP, cfg.TCP, cfg.TLS)
 	s.standing.server = s
 	s.parser.MaxMessageLength = cfg.Limits.MessageBytes
 	s.guard = sipstack.NewGuard(cfg.Limits.guardLimits(), s.now)

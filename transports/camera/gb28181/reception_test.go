@@ -3,6 +3,7 @@ package gb28181
 import (
 	"errors"
 	"net"
+	"net/netip"
 	"testing"
 	"time"
 
@@ -72,5 +73,18 @@ func TestPortsComeInPairs(t *testing.T) {
 	if c, err := net.ListenUDP("udp", &net.UDPAddr{Port: int(l.port) + 1}); err == nil {
 		_ = c.Close()
 		t.Error("the RTCP port wasn't bound")
+	}
+}
+
+func TestMediaListensOnlyAtItsHost(t *testing.T) {
+	l, err := openRTPConn(&ports{host: netip.MustParseAddr("127.0.0.1"), low: 43_010, high: 43_030}, UDP)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.close()
+	for _, c := range []*net.UDPConn{l.udp, l.rtcp} {
+		if at := c.LocalAddr().(*net.UDPAddr); !at.IP.IsLoopback() {
+			t.Errorf("it listens at %s", at)
+		}
 	}
 }

@@ -48,6 +48,7 @@ func mediaForOffer(d description) Media {
 // ports hands out ports for media in pairs: an even one for RTP and the next one for RTCP (RFC 3550 §11). A
 // pair that was just used comes last, so that late packets don't reach another call.
 type ports struct {
+	host      netip.Addr // zero: all addresses
 	low, high uint16
 
 	mu   sync.Mutex
@@ -104,18 +105,19 @@ func openRTPConn(p *ports, m Media) (*rtpConn, error) {
 	l := &rtpConn{media: m, connected: make(chan struct{})}
 	err := p.allocate(func(port int) (err error) {
 		l.port = uint16(port)
+		at := sipstack.MediaAddress(p.host, l.port)
 		switch m {
 		case TCPPassive:
-			l.listener, err = transports.ListenTCP(context.Background(), fmt.Sprintf(":%d", port))
+			l.listener, err = transports.ListenTCP(context.Background(), at.String())
 		case UDP:
-			if l.rtcp, err = net.ListenUDP("udp", &net.UDPAddr{Port: port + 1}); err != nil {
+			if l.rtcp, err = net.ListenUDP("udp", sipstack.MediaAddress(p.host, l.port+1)); err != nil {
 				return err
 			}
-			if l.udp, err = net.ListenUDP("udp", &net.UDPAddr{Port: port}); err != nil {
+			if l.udp, err = net.ListenUDP("udp", at); err != nil {
 				_ = l.rtcp.Close()
 			}
 		default: // With TCPActive the peer never uses the port, but no other call may announce it.
-			l.udp, err = net.ListenUDP("udp", &net.UDPAddr{Port: port})
+			l.udp, err = net.ListenUDP("udp", at)
 		}
 		return err
 	})

@@ -85,7 +85,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 		dialogs: make(map[string]*dialog), visits: make(map[ID]Visit), questions: make(map[string]*question),
 		since: deps.Now(), guard: sipstack.NewGuard(cfg.limits(), deps.Now),
 		lockouts: lockouts{locks: make(map[lockoutKey]*lockout), places: make(map[ID][]netip.Prefix)},
-		ports:    ports{low: cfg.Low, high: cfg.High},
+		ports:    ports{host: sipstack.BoundHost(cfg.Advertise, cfg.Listen), low: cfg.Low, high: cfg.High},
 	}
 	s.nonces = sipstack.NewNonces(nonceLife, maxNonces)
 	s.sn = sipstack.Random() >> 40 // a random start of 24 bits
@@ -328,6 +328,9 @@ func (s *Server) spawn(f func(ctx context.Context)) bool {
 func (s *Server) localAddr(peer netip.Addr) netip.Addr {
 	if s.cfg.Advertise.IsValid() {
 		return s.cfg.Advertise
+	}
+	if s.ports.host.IsValid() {
+		return s.ports.host
 	}
 	return sipstack.OwnAddress(peer)
 }
