@@ -311,6 +311,7 @@ type Status struct {
 	// Degraded gives reasons: disk_low, disk_reserve, disk_full, no_quorum, clock_untrusted, recorder_failed,
 	// map_missing (the node lacks a base map, and can't copy it), out_of_tree (a site above was cut out),
 	// sites_orphaned (below a site that was cut out), child_unenrolled (it joined after our backup),
+	// child_unadopted (a neighbour names us as its parent, without our consent),
 	// number_contested (at the top of the tree: several servers claim one site's number),
 	// peer_keyless (a card or a radio names an unknown site), site_unplaced (it gets files, but no warnings),
 	// acme_overdue (renewal fails), acme_missing (no valid certificate from ACME), ca_lacks_name (of this node),

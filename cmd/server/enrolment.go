@@ -10,7 +10,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/guantong-net/guantong/cluster/member"
 	"github.com/guantong-net/guantong/cmd/internal/cmdline"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/nodes/pki"
@@ -28,7 +27,8 @@ type siteEnrolment struct {
 // answerSite carries out an operator's command about other sites.
 func (s *siteEnrolment) answerSite(ctx context.Context, words []string) (string, error) {
 	if len(words) >= 2 && words[0] == "place" { // a lone site needs its division too
-		return s.placeSite(ctx, words[1:])
+		placed, err := s.placeSite(ctx, words[1:])
+		return placed + s.adoptionLine(), err
 	}
 	if s.nodes.port == nil {
 		return "", errNoPort
@@ -46,6 +46,8 @@ func (s *siteEnrolment) answerSite(ctx context.Context, words []string) (string,
 		return s.cutSite(ctx, n)
 	case (len(words) == 2 || len(words) == 3) && words[0] == "join":
 		return s.joinTree(ctx, words[1:])
+	case len(words) == 2 && words[0] == "adopt":
+		return s.adoptSite(ctx, words[1])
 	case len(words) == 2 && words[0] == "link":
 		return s.linkWith(ctx, words[1])
 	case len(words) == 3 && words[0] == "follow":
@@ -55,7 +57,7 @@ func (s *siteEnrolment) answerSite(ctx context.Context, words []string) (string,
 	case len(words) >= 2 && words[0] == "invite":
 		return s.inviteSite(ctx, words[1:])
 	case len(words) == 2 && words[0] == "enrol":
-		return s.enrolAt(ctx, words[1])
+		return s.enrolAt(ctx, words[1], nil)
 	case len(words) >= 2 && words[0] == "share":
 		return s.shareGroup(ctx, words[1], words[2:])
 	case len(words) == 1 && words[0] == "list":
@@ -116,10 +118,8 @@ func (s *siteEnrolment) admitSite(ctx context.Context, text string, options []st
 		return "", err
 	}
 	wait := false
-	p := member.PeerOf(card)
-	p.Addresses = nil
-	old, _ := state.Find(s.node, (*state.View).Peer, card.Site)
-	p.Revision, p.Store = old.Revision, old.Store // a known site keeps its limit for waiting ops (Store)
+	p := s.peerOf(card)
+	p.Addresses, p.Via = nil, nil
 	for _, word := range options {
 		via, isVia := strings.CutPrefix(word, "via=")
 		switch {
@@ -143,7 +143,8 @@ func (s *siteEnrolment) admitSite(ctx context.Context, text string, options []st
 	if err := s.data.WriteAsOperator(ctx, command.PeerSet, p); err != nil {
 		return "", err
 	}
-	return fmt.Sprintf("site %d %s is enrolled; compare by telephone: %s", p.Site, p.Name, card.Fingerprint()), nil
+	enrolled := fmt.Sprintf("site %d %s is enrolled; compare by telephone: %s", p.Site, p.Name, card.Fingerprint())
+	return enrolled + s.applicantLine(p.Site), nil
 }
 
 // placeSite records the code of this site's division, or "none", and the site above it.

@@ -1,7 +1,6 @@
 package server
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -13,6 +12,7 @@ import (
 	"github.com/guantong-net/guantong/cluster/member"
 	"github.com/guantong-net/guantong/cmd/internal/cmdline"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/dispatch"
 	"github.com/guantong-net/guantong/fusion/nodes/pki"
 	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -26,10 +26,16 @@ const invitationLifetime = 24 * time.Hour
 const maxPeerAddresses = 8
 
 // inviteSite makes a token that enrols one other site once. The words are the site's number and, optionally,
-// how long the token is valid: "7 2h".
+// how long the token is valid, and that the site may not join below us: "7 2h neighbour".
 func (s *siteEnrolment) inviteSite(ctx context.Context, words []string) (string, error) {
 	site, err := siteNumber(words[0])
-	if err := cmp.Or(err, s.checkDepth()); err != nil {
+	asNeighbour := words[len(words)-1] == "neighbour"
+	if asNeighbour {
+		words = words[:len(words)-1]
+	} else if err == nil {
+		err = s.checkDepth()
+	}
+	if err != nil {
 		return "", err
 	}
 	lifetime := invitationLifetime
@@ -43,7 +49,7 @@ func (s *siteEnrolment) inviteSite(ctx context.Context, words []string) (string,
 		return "", err
 	}
 	expires := time.Now().Add(lifetime)
-	x := state.SiteInvitation{Hash: t.Hash(), Site: site, Expires: state.Millis(expires.UnixMilli())}
+	x := state.SiteInvitation{Hash: t.Hash(), Site: site, Expires: state.MillisOf(expires), AsNeighbour: asNeighbour}
 	if err := s.data.WriteAsOperator(ctx, command.SiteInvite, x); err != nil {
 		return "", err
 	}
@@ -52,7 +58,8 @@ func (s *siteEnrolment) inviteSite(ctx context.Context, words []string) (string,
 
 // enrolAt enrols this site at the site that issued the token, and that site here. The two exchange their
 // cards, which hold a site's name, public keys and addresses.
-func (s *siteEnrolment) enrolAt(ctx context.Context, invitation string) (string, error) {
+// If place isn't nil, our card names that place instead of our present one.
+func (s *siteEnrolment) enrolAt(ctx context.Context, invitation string, place *state.SitePlace) (string, error) {
 	token, address, err := member.ParseSiteInvitation(invitation)
 	if err != nil {
 		return "", err
@@ -64,11 +71,14 @@ func (s *siteEnrolment) enrolAt(ctx context.Context, invitation string) (string,
 	if err := s.mayEnrol(); err != nil {
 		return "", err
 	}
-	encodedCard, err := s.ownCard()
+	ourCard, key, err := s.card()
 	if err != nil {
 		return "", err
 	}
-	ourCard, err := pki.ReadCard(encodedCard)
+	if place != nil {
+		ourCard.Code, ourCard.Parent = place.Code, place.Parent
+	}
+	encodedCard, err := ourCard.Write(key)
 	if err != nil {
 		return "", err
 	}
@@ -85,11 +95,13 @@ func (s *siteEnrolment) enrolAt(ctx context.Context, invitation string) (string,
 		theirCard.Fingerprint(), ourCard.Fingerprint()), nil
 }
 
-// peerOf returns the site of a card. A known one keeps its limit for waiting ops, and its forwarding sites.
+// peerOf returns the site of a card. A known one keeps its limit for waiting ops, and its forwarding sites. A
+// new one is a mere neighbour, whatever its card says.
 func (s *siteEnrolment) peerOf(card pki.Card) state.Peer {
 	p := member.PeerOf(card)
 	old, _ := state.Find(s.node, (*state.View).Peer, p.Site)
 	p.Revision, p.Store, p.Via = old.Revision, old.Store, old.Via
+	p.AsNeighbour = dispatch.HasClusterVersion(s.node, state.ConsentSince) // before, the upgrade marks it
 	return p
 }
 

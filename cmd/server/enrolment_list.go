@@ -18,7 +18,7 @@ func (s *siteEnrolment) listSites() (string, error) {
 		fmt.Fprintf(&out, "site %d %s%s: %s, %d links, %d wait (%d octets), %d acknowledged, %d taken", peer.Site,
 			peer.Name, describePlace(peer), describeReach(peer), linksUp(peer), peer.Waiting, peer.Octets, peer.Acked, peer.Taken)
 		out.WriteString(releaseLines(peer) + s.incarnationLines(peer) + s.lossLines(peer) + linkErrorLines(peer))
-		out.WriteString(linkLines(peer))
+		out.WriteString(s.applicantLine(peer.Site) + linkLines(peer))
 		if peer.Explained != "" {
 			fmt.Fprintf(&out, "\n  %s", peer.Explained)
 		}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"slices"
 	"time"
 
 	"github.com/guantong-net/guantong/cluster/member"
@@ -78,7 +79,8 @@ func (s *siteEnrolment) joinTree(ctx context.Context, words []string) (string, e
 	if err := cmp.Or(err, state.CheckCode(place.Code)); err != nil { // before the token is used up
 		return "", err
 	}
-	enrolled, err := s.enrolAt(ctx, words[0])
+	place.Parent = token.Site
+	enrolled, err := s.enrolAt(ctx, words[0], &place)
 	if err != nil {
 		return "", err
 	}
@@ -88,6 +90,38 @@ func (s *siteEnrolment) joinTree(ctx context.Context, words []string) (string, e
 			token.Site, err)
 	}
 	return enrolled + "\n" + placed, nil
+}
+
+// adoptSite lets an enrolled site be our child.
+func (s *siteEnrolment) adoptSite(ctx context.Context, number string) (string, error) {
+	n, err := siteNumber(number)
+	if err := cmp.Or(err, s.checkDepth()); err != nil {
+		return "", err
+	}
+	if err := s.data.WriteAsOperator(ctx, command.SiteAdopt, state.PeerKey{Site: n}); err != nil {
+		return "", err
+	}
+	return fmt.Sprintf("site %d is below this one while it names this one as its parent", n), nil
+}
+
+// applicantLine is for a neighbour that names this site as its parent, and isn't adopted.
+func (s *siteEnrolment) applicantLine(n fusion.Site) string {
+	if applicants, _ := state.Look(s.node, (*state.View).Applicants); !slices.Contains(applicants, n) {
+		return ""
+	}
+	return fmt.Sprintf("\n  it asks for a place below this site. If it belongs there, run: guantong site adopt %d", n)
+}
+
+// adoptionLine is for a site whose parent doesn't list it yet.
+func (s *siteEnrolment) adoptionLine() string {
+	place, _ := state.Look(s.node, (*state.View).Place)
+	t, err := state.Look(s.node, (*state.View).Tree)
+	self := s.cfg.Site.Number
+	if err != nil || place.Parent == 0 || t.Parents.Get(self) == place.Parent {
+		return ""
+	}
+	return fmt.Sprintf("\n  that holds once site %d agrees, by an invitation or by: guantong site adopt %d",
+		place.Parent, self)
 }
 
 // cutSite cuts a site out, and says how far that holds.

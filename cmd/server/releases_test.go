@@ -56,6 +56,7 @@ func TestASiteOfUnknownReleaseIsNamedBeforeSendingAndIsNotGreen(t *testing.T) {
 	r.Command(county, "site", "place", "331124")
 	r.Command(town, "site", "place", "331124100", "under", "1")
 	r.Command(county, "site", "admit", r.Command(town, "site", "card"))
+	r.Command(county, "site", "adopt", "7")
 	r.Command(county, "site", "share", "0001", "7")
 	r.Until(time.Minute, "the county to tell its release", func() bool { return r.sites(county)[0].Waiting >= 3 })
 	b := r.checkOlderSiteHints(t, county)

@@ -34,9 +34,7 @@ func TestATownshipReachesAnotherCountyThroughTheTree(t *testing.T) {
 	})
 	n := town.Nodes[0]
 	town.Until(time.Minute, "the group and its sites", func() bool {
-		groups := callAPI[struct{ Items []state.Group }](t, n, http.MethodGet, "/groups", nil).Items
-		return slices.ContainsFunc(groups, func(g state.Group) bool { return g.Number == 10001 }) &&
-			!strings.Contains(town.Command(n, "site", "list"), "do not reach")
+		return town.hasGroup(t, 10001) && !strings.Contains(town.Command(n, "site", "list"), "do not reach")
 	})
 	m := callAPI[state.Message](t, n, http.MethodPost, "/messages",
 		wire.MessageRequest{To: []fusion.Number{10001}, Text: "山洪来了", Precedence: fusion.Flash})
@@ -58,4 +56,42 @@ func TestATownshipReachesAnotherCountyThroughTheTree(t *testing.T) {
 		t.Errorf("a site that was cut out links again: %v", err)
 	}
 	county.Until(time.Minute, "the cut", func() bool { return county.siteHasState(county.Nodes[0], 4, "expelled") })
+}
+
+// hasGroup reports whether a site knows a group.
+func (r *realSite) hasGroup(t *testing.T, n fusion.Number) bool {
+	groups := callAPI[struct{ Items []state.Group }](t, r.Nodes[0], http.MethodGet, "/groups", nil).Items
+	return slices.ContainsFunc(groups, func(g state.Group) bool { return g.Number == n })
+}
+
+func TestANeighbourBecomesAChildOnlyWhenItIsAdopted(t *testing.T) {
+	t.Parallel()
+	county := newRealSite(t)
+	top := county.StartFirstNode()
+	placeSite(county, "331124")
+	town, enrolled, joined := joinBelow(county, "2", "331124101"), newOtherSite(county, "3", ""), newOtherSite(county, "4", "")
+	placeSite(enrolled, "331124102")
+	placeSite(joined, "331124103")
+	enrolWith(county, enrolled, 3)
+	enrolled.Command(enrolled.Nodes[0], "site", "place", "331124102", "under", "1")
+	joined.Command(joined.Nodes[0], "site", "join", county.Command(top, "site", "invite", "4", "neighbour"))
+	county.Until(time.Minute, "both to ask, and the township to be below", func() bool {
+		list := county.Command(top, "site", "list")
+		return strings.Contains(list, "site adopt 3") && strings.Contains(list, "site adopt 4") &&
+			strings.Contains(county.Command(top, "site", "tree"), "\n  2 ")
+	})
+	county.Command(top, "site", "share", "10001", "below=1")
+	town.Until(time.Minute, "the group", func() bool { return town.hasGroup(t, 10001) })
+	county.Until(time.Minute, "the problem", func() bool {
+		return slices.Contains(callAPI[wire.Status](t, top, http.MethodGet, "/status", nil).Degraded, "child_unadopted")
+	})
+	tree := county.Command(top, "site", "tree")
+	if strings.Contains(tree, "\n  3 ") || strings.Contains(tree, "\n  4 ") || enrolled.hasGroup(t, 10001) || joined.hasGroup(t, 10001) {
+		t.Fatalf("a neighbour has made itself a child:\n%s", tree)
+	}
+	county.Command(top, "site", "adopt", "3")
+	enrolled.Until(time.Minute, "the group", func() bool { return enrolled.hasGroup(t, 10001) })
+	if list := county.Command(top, "site", "list"); strings.Contains(list, "site adopt 3") || joined.hasGroup(t, 10001) {
+		t.Errorf("after the adoption of site 3:\n%s", list)
+	}
 }

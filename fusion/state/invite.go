@@ -16,6 +16,8 @@ type SiteInvitation struct {
 	By      string      `json:"by"`
 	At      Millis      `json:"at"`
 	Used    Millis      `json:"used,omitempty"` // 0: not used
+	// AsNeighbour keeps the site from joining as our child.
+	AsNeighbour bool `json:"as_neighbour,omitempty"`
 }
 
 // SiteEnrolling enrols another site that presents a token and its card.
@@ -84,6 +86,13 @@ func (c *change) enrolInvited(x SiteEnrolling) error {
 	x.Peer.Revision, x.Peer.Store, x.Peer.Via = old.Revision, old.Store, old.Via
 	t.Used = c.at()
 	c.Save(k, t)
+	if c.clusterReached(ConsentSince) {
+		// The invitation is our consent, but only for now: a site that enrols as a neighbour stays one.
+		if x.Peer.AsNeighbour = t.AsNeighbour || x.Peer.Parent != c.self().Number; !x.Peer.AsNeighbour {
+			c.Delete(mereNeighbourKey(x.Peer.Site))
+			c.detail = "as a site below"
+		}
+	}
 	return c.setPeer(x.Peer)
 }
 

@@ -73,12 +73,17 @@ func (c *change) orphansFor(n Notice, earlier []Notice) (sites []fusion.Site) {
 // ones.
 func (c *change) peersBelow() []Peer {
 	self := c.self().Number
-	far := farSites(c)
+	far, placed := farSites(c), treeOf(c).Listed.Or(c.outOfSight())
+	for _, e := range orphansOf(c) {
+		placed.Add(e.Site)
+	}
+	// A mere neighbour may name any site below us as its parent. Only that parent's roll can confirm it.
+	onlyClaims := func(p Peer) bool { return p.enrolled() && isMereNeighbour(c, p.Site) && !placed.Has(p.Site) }
 	enrolled := slices.DeleteFunc(kv.List[Peer](c, tPeer.Key()), func(p Peer) bool {
 		if p.OnlyMet() && p.enrolled() {
 			far.Add(p.Site)
 		}
-		return p.OnlyMet()
+		return p.OnlyMet() || onlyClaims(p)
 	})
 	return slices.DeleteFunc(append(enrolled, c.bypassedSites(far)...), func(p Peer) bool {
 		return p.Site.Terminal() || !slices.Contains(sitesAbove(c, p.Site), self)

@@ -19,11 +19,20 @@ func peerSubject() subject {
 		commands: commands{
 			command.PeerSet: onCommand[Peer]{
 				run: (*change).setPeer, audit: "peer.set",
-				version: func(p Peer) uint32 { return needs(TreeSince, p.Uninvited) },
+				version: func(p Peer) uint32 {
+					return max(needs(TreeSince, p.Uninvited), needs(ConsentSince, p.AsNeighbour))
+				},
 			},
-			command.PeerCut:      onCommand[PeerKey]{run: (*change).cutPeer, audit: "peer.cut", reserve: wholeReserve},
-			command.SiteInvite:   onCommand[SiteInvitation]{run: (*change).inviteSite, audit: "peer.invite"},
-			command.SiteEnrol:    onCommand[SiteEnrolling]{run: (*change).enrolInvited, audit: "peer.enrol"},
+			command.PeerCut: onCommand[PeerKey]{run: (*change).cutPeer, audit: "peer.cut", reserve: wholeReserve},
+			command.SiteInvite: onCommand[SiteInvitation]{
+				run: (*change).inviteSite, audit: "peer.invite",
+				version: func(x SiteInvitation) uint32 { return needs(ConsentSince, x.AsNeighbour) },
+			},
+			command.SiteEnrol: onCommand[SiteEnrolling]{
+				run: (*change).enrolInvited, audit: "peer.enrol",
+				version: func(x SiteEnrolling) uint32 { return needs(ConsentSince, x.Peer.AsNeighbour) },
+			},
+			command.SiteAdopt:    onCommand[PeerKey]{run: (*change).adoptSite, since: ConsentSince, audit: "peer.adopt"},
 			command.SitePlaceSet: onCommand[SitePlace]{run: (*change).setPlace, audit: "site.place"},
 		},
 		events: events{
@@ -63,6 +72,8 @@ type Peer struct {
 	// Uninvited says that it was enrolled only because the tree vouches for its key. It can't become our child, or
 	// a stolen site could move away from the parent that is about to cut it out.
 	Uninvited bool `json:"-" cbor:"uninvited,omitempty"`
+	// AsNeighbour keeps a newly enrolled site from becoming our child until it is adopted. It isn't stored here.
+	AsNeighbour bool `json:"-" cbor:"as_neighbour,omitempty"`
 }
 
 // PeerKey names another site.
@@ -123,6 +134,13 @@ func (c *change) setPeer(p Peer) error {
 	}
 	if err := c.checkRoomForPeer(p, old); err != nil {
 		return err
+	}
+	if p.AsNeighbour && (!old.enrolled() || old.Uninvited) {
+		own := rollOf(c, self.Number)
+		c.markMereNeighbour(p, &own)
+	}
+	if p.AsNeighbour = false; !p.Uninvited {
+		p.Parent = c.acceptedParent(p.Site, p.Parent)
 	}
 	p.Since, p.Cut, p.Incarnation, p.Described = old.Since, 0, old.Incarnation, old.Described
 	if !old.enrolled() || p.IsGuest() {
@@ -264,7 +282,7 @@ func (c *change) forgetPeer(s fusion.Site) {
 	limit := maxExpire
 	c.ledger().Forget(s, &limit)
 	c.forgetServer(s)
-	c.Delete(tPeer.OfSite(s))
+	c.Delete(tPeer.OfSite(s), mereNeighbourKey(s))
 	c.emitDeleted("peer", siteName(s))
 }
 

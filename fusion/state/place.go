@@ -129,6 +129,12 @@ func (c *change) describeSite(x siteOp, o *op.Op, seq uint64) error {
 	if !p.enrolled() || !c.isLaterOp(o, seq, p.Described) {
 		return nil
 	}
+	if asksToBeChild(c, p.Site) {
+		c.Save(mereNeighbourKey(p.Site), mereNeighbour{})
+	}
+	if !p.Uninvited {
+		x.Parent = c.acceptedParent(p.Site, x.Parent)
+	}
 	if x.Parent == c.self().Number {
 		c.queueAnnotations(o.Origin)
 	}

@@ -29,6 +29,9 @@ func peer(s fusion.Site) state.Peer {
 func federated(t testing.TB, self fusion.Site, others ...fusion.Site) *site {
 	s := federatedV1(t, self, others...)
 	s.do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
+	for _, o := range others { // each may become its child
+		s.do(command.SiteAdopt, state.PeerKey{Site: o})
+	}
 	return s
 }
 

@@ -155,6 +155,7 @@ func (a *adoption) adoptOwnRoll(roll, old tree.Roll) {
 		for _, x := range roll.Revoked {
 			a.keepRevocation(x)
 		}
+		a.keepAdoptions(roll)
 	} else if roll.Parent != old.Parent {
 		a.exchangeAllStatements(roll.Parent.Site)
 		if !a.built.Certifies(roll.Parent) { // our administrator has chosen another tree, or none

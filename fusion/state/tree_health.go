@@ -19,6 +19,8 @@ type TreeHealth struct {
 	LacksChild bool // the tree has a child of ours that isn't enrolled here, since our backup was older
 	// HasUnplaced says that files go to a site that has never told its place, and so gets no warnings.
 	HasUnplaced bool
+	// HasApplicants says that a neighbour names this site as its parent, and isn't adopted. It gets no warnings.
+	HasApplicants bool
 }
 
 // orphansAlarmFor is short, since a township may never return, or a thief may have invented it.
@@ -31,8 +33,9 @@ func (v *View) TreeHealth() (TreeHealth, error) {
 	routes, err3 := v.Routes()
 	orphans, err4 := v.Orphans()
 	unplaced, err5 := kv.Ask(v.r, hasUnplaced)
-	if err := cmp.Or(err1, err2, err3, err4, err5); err != nil || t.Root.Site == 0 {
-		return TreeHealth{HasUnplaced: unplaced}, err
+	asking, err6 := v.Applicants()
+	if err := cmp.Or(err1, err2, err3, err4, err5, err6); err != nil || t.Root.Site == 0 {
+		return TreeHealth{HasUnplaced: unplaced, HasApplicants: len(asking) > 0}, err
 	}
 	return kv.Ask(v.r, func(r kv.Source) TreeHealth {
 		own := rollOf(r, self.Number)
@@ -46,6 +49,7 @@ func (v *View) TreeHealth() (TreeHealth, error) {
 			IsOrphan:   slices.ContainsFunc(orphans, func(e tree.Entry) bool { return e.Site == self.Number }),
 			HasOrphans: slices.ContainsFunc(orphansWithin(r, orphansAlarmFor), isOurs),
 			LacksChild: slices.ContainsFunc(own.Children, isLacking), HasUnplaced: unplaced,
+			HasApplicants: len(asking) > 0,
 		}
 	})
 }

@@ -111,8 +111,8 @@ func ownRoll(r kv.Source, key op.Key) (roll, old tree.Roll, inTree bool) {
 	return roll, old, hasPlace && roll.Self.Version >= TreeSince
 }
 
-// ownChildren lists the neighbours that name us as their parent. A child stays until another parent has it: a stolen
-// site mustn't escape its revocation by leaving, and our backup may be older than a child.
+// ownChildren lists the neighbours that name us as their parent with our consent. A child stays until another parent has
+// it: a stolen site mustn't escape its revocation by leaving, and our backup may be older than a child.
 func ownChildren(r kv.Source, self tree.Identity, old tree.Roll, near []Peer) []tree.Entry {
 	t, children := treeOf(r), make(map[fusion.Site]tree.Entry)
 	hasMoved := func(id tree.Identity) bool {
@@ -128,8 +128,12 @@ func ownChildren(r kv.Source, self tree.Identity, old tree.Roll, near []Peer) []
 		if its := rollOf(r, p.Site); its.Self.Identity == e.Identity {
 			e, namesUs = its.Self, its.Parent == self
 		}
-		if namesUs && !p.Uninvited {
+		switch {
+		case p.Uninvited:
+		case !isMereNeighbour(r, p.Site) && namesUs:
 			children[p.Site] = e
+		case isMereNeighbour(r, p.Site) && children[p.Site].Identity == e.Identity: // cut out, and back as a neighbour
+			delete(children, p.Site)
 		}
 	}
 	return slices.SortedFunc(maps.Values(children), func(a, b tree.Entry) int { return cmp.Compare(a.Site, b.Site) })

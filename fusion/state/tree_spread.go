@@ -170,6 +170,8 @@ func (c *change) fitFor(to fusion.Site, owed owedStatements) owedStatements {
 	switch {
 	case !members.Has(to) && to == c.place().Parent: // our roll applies for a place there
 		return owedStatements{Rolls: owed.Rolls.And(own), WantsAll: owed.WantsAll}
+	case !members.Has(to) && isMereNeighbour(c, to) && rollOf(c, to).Parent.Site == c.self().Number:
+		return owedStatements{} // it only asks for a place
 	case !members.Has(to) && rollOf(c, to).Parent.Site == 0: // a former member must hear why it is out
 		return owedStatements{}
 	case !rollOf(c, to).Public: // it has no choice of routes

@@ -79,6 +79,9 @@ func (c *change) raiseVersion(v VersionChange) error {
 	if old < LineageSince && v.Version >= LineageSince {
 		c.beginLineages()
 	}
+	if old < ConsentSince && v.Version >= ConsentSince {
+		c.beginConsent()
+	}
 	limit := maxExpire
 	c.fillOrderIndexes(&limit) // Expire does the rest
 	for later := old + 1; later <= v.Version; later++ {

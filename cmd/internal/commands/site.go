@@ -8,8 +8,8 @@ import (
 func siteCommand() cmdline.Command {
 	unwrap := member.Unwrap // mail and chat programs break cards and tokens into lines
 	return requests("site", "Enrol other sites, share groups with them, and show their links.", []cmdline.Command{{
-		Name: "invite", Words: "SITE [DURATION]",
-		Summary: "Print a token with which that site can enrol once, before the token expires.",
+		Name: "invite", Words: "SITE [DURATION] [neighbour]",
+		Summary: "Print a token with which that site can join below ours, or enrol as a neighbour only.",
 		Example: "guantong site invite 42 2h",
 	}, {
 		Name: "enrol", Words: "TOKEN@HOST:7400", Mend: unwrap,
@@ -19,6 +19,9 @@ func siteCommand() cmdline.Command {
 		Name: "join", Words: "TOKEN@HOST:7400 [CODE]", Mend: unwrap,
 		Summary: "Enrol with the inviting site, and take it as our parent in the tree. CODE is our division's.",
 		Example: "guantong site join TOKEN@192.0.2.1:7400 331124",
+	}, {
+		Name: "adopt", Words: "SITE", Summary: "Let an enrolled site be below ours in the tree.",
+		Example: "guantong site adopt 43",
 	}, {
 		Name: "link", Words: "HOST:7400",
 		Summary: "Make an extra link with any site of our tree, without an invitation.",

@@ -71,6 +71,7 @@ func (s *Status) Own() wire.Status {
 		{province.IsOrphan, "out_of_tree"},
 		{province.HasOrphans, "sites_orphaned"},
 		{province.LacksChild, "child_unenrolled"},
+		{province.HasApplicants, "child_unadopted"},
 		{province.IsRoot && province.Contested > 0, "number_contested"},
 		{s.Relay != nil && len(s.Relay.Keyless()) > 0, "peer_keyless"},
 		{province.HasUnplaced, "site_unplaced"},

@@ -104,6 +104,7 @@ const (
 	SiteEnrol        Type = 142 // state.SiteEnrolling: that site presents the token
 	EditAnswer       Type = 143 // state.RequestAnswer: answer to another site's edit of our group
 	FixSet           Type = 145 // state.Fix: position of a unit
+	SiteAdopt        Type = 146 // state.PeerKey: that site may be a child of this one
 	SiteLost         Type = 160 // state.Lost: a person reports another site lost
 	SiteFound        Type = 161 // state.PeerKey: it was heard again, or the report is withdrawn
 	LayerAdd         Type = 162 // state.Layer: a map drawing

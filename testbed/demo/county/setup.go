@@ -132,6 +132,15 @@ func enrol(ctx context.Context, county, other *site, addresses []any) error {
 	); err != nil {
 		return err
 	}
+	parent, child := county, other
+	if county.parent == other.number {
+		parent, child = other, county
+	}
+	if child.parent == parent.number {
+		if _, err := parent.operate(ctx, "site adopt", child.number); err != nil {
+			return err
+		}
+	}
 	groups := []state.Group{sdk.NewGroup(other.liaisonGroup(), other.name.ZH+"联络组")}
 	if other.isTownship() {
 		groups = append(groups, sdk.NewGroup(other.villageGroup(), other.name.ZH+"各村"))

@@ -26,7 +26,7 @@ func (c *countryside) enrol(ctx context.Context, county *virtual.Site) error {
 	if err != nil {
 		return err
 	}
-	card, err1 := cardOf(county, authority)
+	card, err1 := cardOf(county, place, authority)
 	invitation, err2 := city.Command(ctx, fmt.Sprint("site invite ", county.Number))
 	token, _, err3 := member.ParseSiteInvitation(invitation)
 	if err := cmp.Or(err1, err2, err3); err != nil {
@@ -42,14 +42,14 @@ func (c *countryside) enrol(ctx context.Context, county *virtual.Site) error {
 		transports.Peer{Site: place.Parent, CA: cityCard.CA, Addresses: []string{city.Port()}})
 }
 
-func cardOf(s *virtual.Site, authority *pki.Authority) (string, error) {
+func cardOf(s *virtual.Site, place state.SitePlace, authority *pki.Authority) (string, error) {
 	box, err := authority.BoxKey()
 	if err != nil {
 		return "", err
 	}
 	key := ed25519.PrivateKey(s.Key)
-	return pki.Card{Site: s.Number, Name: siteName(s.Number), CA: authority.Root().Raw,
-		Key: key.Public().(ed25519.PublicKey), Box: box.PublicKey().Bytes()}.Write(key)
+	return pki.Card{Site: s.Number, Name: siteName(s.Number), CA: authority.Root().Raw, Code: place.Code,
+		Parent: place.Parent, Key: key.Public().(ed25519.PublicKey), Box: box.PublicKey().Bytes()}.Write(key)
 }
 
 func (c *countryside) dial(ctx context.Context, county *virtual.Site, ca *pki.Authority, city transports.Peer) error {

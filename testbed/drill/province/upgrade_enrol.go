@@ -50,8 +50,9 @@ func (u *upgrade) enrolInPairs(ctx context.Context) error {
 			return err
 		}
 		u.uplinks[n] = up
-		if err := errors.Join(u.admit(ctx, n, parent, up.Address()), u.admit(ctx, parent, n, "wait"),
-			u.command(ctx, n, "site place %s under %d", u.code[n], parent)); err != nil {
+		if err := errors.Join(u.command(ctx, n, "site place %s under %d", u.code[n], parent),
+			u.admit(ctx, n, parent, up.Address()), u.admit(ctx, parent, n, "wait"),
+			federation.Adopt(ctx, u.nodes[parent].Site(), n)); err != nil {
 			return err
 		}
 	}

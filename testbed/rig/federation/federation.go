@@ -167,6 +167,12 @@ func (f *Federation) enrol(ctx context.Context) error {
 				if err := Insist(ctx, f.Sites[a.Number], "site admit "+cards[b.Number]+" "+route); err != nil {
 					return err
 				}
+				if b.Under != a.Number {
+					continue
+				}
+				if err := Adopt(ctx, f.Sites[a.Number], b.Number); err != nil {
+					return err
+				}
 			}
 		}
 	}
@@ -220,6 +226,15 @@ func Insist(ctx context.Context, s *site.Site, line string) error {
 		return last == nil
 	})
 	return errors.Join(err, last)
+}
+
+// Adopt lets an admitted site be the child of another. It does nothing unless that site's card has asked for it, so an
+// earlier release, which lacks the command, can be the parent too.
+func Adopt(ctx context.Context, parent *site.Site, child fusion.Site) error {
+	if list, err := parent.Nodes[0].Command(ctx, "site list"); err != nil || !strings.Contains(list, "site adopt") {
+		return err
+	}
+	return Insist(ctx, parent, fmt.Sprint("site adopt ", child))
 }
 
 // Close ends all processes and links.
