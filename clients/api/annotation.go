@@ -19,7 +19,8 @@ func (s *Server) annotationSubject() subject {
 	return subject{
 		routes: []route{
 			{pattern: "GET /annotations", handler: listOf(s, (*state.View).Annotations, (*visibility).SeesAnnotation, nil),
-				summary: "The annotations (标绘) on the map, including those of other sites. A self-named person " +
+				summary: "The annotations (标绘) on the map, including those of other sites. One with `only` " +
+					"is for its addressees and the duty room. A self-named person " +
 					"gets only danger zones, hazards, blocked roads, shelters, assembly points and first aid."},
 			{pattern: "PUT /annotations/{id}", handler: withReader(s.putAnnotation).through(drawers), limit: 64 << 10,
 				summary: "Create or replace an annotation, under an ID of your choice. It has at most 500 points " +

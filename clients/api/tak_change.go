@@ -30,6 +30,9 @@ func (a *takAccount) isCalling(open []state.Alert) bool {
 
 func (a *takAccount) Draw(ctx context.Context, x state.TAKDrawing) (tak.Drawn, error) {
 	x.Device = a.device.ID
+	if !dispatch.HasClusterVersion(a.server.deps.Record, state.AddresseesSince) {
+		x.People = nil
+	}
 	old, _ := getObject(a.server, (*state.View).Annotation, x.Annotation()) // there may be none
 	d, err := view(a.server, a.refresh)
 	isStale := func(s state.SentDrawing) bool { return s.Annotation == old.ID && !reflect.DeepEqual(s.Shape, x.Shape) }
@@ -37,7 +40,7 @@ func (a *takAccount) Draw(ctx context.Context, x state.TAKDrawing) (tak.Drawn, e
 	changed := !known || original.Differs(x.Shape)
 	// Apps repeat their markers. One of an exercise may have become real meanwhile.
 	repeated := !changed && original.Colour == x.Shape.Colour && !old.ID.IsZero() && old.Exercise == "" &&
-		len(x.Groups) == 0 && !slices.ContainsFunc(d.Sent, isStale)
+		len(x.Groups)+len(x.People) == 0 && (x.Addressed || old.IsForAll()) && !slices.ContainsFunc(d.Sent, isStale)
 	if err == nil && !repeated {
 		err = a.server.commit.Propose(ctx, a.caller(), a.server.deps.NewID(), command.TAKDraw, x)
 	}
@@ -47,7 +50,7 @@ func (a *takAccount) Draw(ctx context.Context, x state.TAKDrawing) (tak.Drawn, e
 	}
 	return tak.Drawn{New: old.ID.IsZero(), Real: !drawn.ID.IsZero() && drawn.Exercise == "", Changed: changed,
 		Corrected: d.IsCorrected(old), Restored: err == nil && known && !original.Marked && old.ID.IsZero(),
-		Zone: old.Danger}, err
+		Zone: old.Danger, ForAll: drawn.IsForAll(), Narrowed: drawn.HidesFromSome(old)}, err
 }
 
 func (a *takAccount) Told() ([]state.ToldDrawing, error) {

@@ -2,6 +2,7 @@ package situation
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
@@ -18,6 +19,7 @@ type mapper struct {
 // Map gathers everything that a screen draws on its map. Of live, it uses Sites, Alerts and Reach.Presence.
 func Map(v *state.View, live Live, now state.Millis) (wire.SituationMap, error) {
 	annotations, err := v.Annotations()
+	annotations = slices.DeleteFunc(annotations, func(a state.Annotation) bool { return !a.IsForAll() })
 	layers, layersErr := v.Layers()
 	m := mapper{collector: collector{Live: live, view: v}, pins: newestPins(annotations), drawn: wire.SituationMap{
 		People: []wire.SituationPerson{}, Alerts: []wire.SituationAlert{}, Incidents: []wire.SituationIncident{},

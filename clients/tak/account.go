@@ -41,6 +41,8 @@ type Drawn struct {
 	Corrected bool // a dispatcher had renamed or moved it
 	Restored  bool // a dispatcher had deleted it
 	Zone      bool // a dispatcher has made it a danger zone
+	ForAll    bool // everybody sees it, not only its addressees
+	Narrowed  bool // some who saw it before no longer do
 }
 
 // Picture is all that a device may see. Its keys go to the device, and its numbers don't.

@@ -20,7 +20,6 @@ type sentDrawing struct {
 	place, remarks string
 	isCasevac      bool
 	hasPhoto       bool
-	people         []fusion.Number
 	unknown        []string // the names that fit no contact, or several
 	toDutyRoom     bool
 	toContacts     bool // it is addressed to others than groups and the duty room
@@ -74,7 +73,7 @@ func (x *sentDrawing) address(dests []cot.Element, p *Picture, writers []contact
 		case i < 0:
 			x.toContacts = true
 			if n, ours := numberOf(uid); ours && !p.Guest {
-				x.people = append(x.people, n)
+				x.People = append(x.People, n)
 			}
 		case !slices.Contains(x.Groups, p.Groups[i].Number):
 			x.Groups = append(x.Groups, p.Groups[i].Number)
@@ -93,8 +92,12 @@ func (s *session) draw(ctx context.Context, x sentDrawing) {
 		s.say(fmt.Sprintf(textNotDrawn, x.name(), x.whyRefused()))
 	} else if x.drawn.Restored {
 		s.say(fmt.Sprintf(textDrawnAgain, x.name()))
-	} else if x.drawn.New {
+	} else if x.drawn.New && x.drawn.ForAll {
 		s.say(fmt.Sprintf(textDrawn, x.name()))
+	} else if x.drawn.New {
+		s.say(fmt.Sprintf(textDrawnForSome, x.name()))
+	} else if x.drawn.Narrowed {
+		s.say(fmt.Sprintf(textNarrowed, x.name()))
 	}
 	if x.hasPhoto && x.drawn.New {
 		s.say(textNoPhoto)

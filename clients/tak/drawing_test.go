@@ -106,6 +106,53 @@ func (a *app) draw(kind, name string, lat float64, to ...string) {
 	a.send("m", kind, &cot.Point{Lat: lat, Lon: 125}, cot.Tag("contact", "callsign", name), dests)
 }
 
+// viewersOf lists the users whose map has a text.
+func (r *rig) viewersOf(text string) string {
+	var names []string
+	for _, name := range []string{"alice", "bob", "carol", "dora"} {
+		drawings := must(r.logIn(name).Raw(r.ctx, "GET", "/api/v1/annotations", nil, nil))
+		if strings.Contains(string(drawings), text) {
+			names = append(names, name)
+		}
+	}
+	return strings.Join(names, " ")
+}
+
+func TestOnlyItsAddresseesAndTheDutyRoomSeeAMarker(t *testing.T) {
+	r := newRig(t)
+	partner := r.addPartner()
+	r.disclose(partner, false)
+	own, outsider, guest := r.appOf(alice), r.appOf(carol), r.join(r.pack(wire.TAKRequest{Partner: partner}))
+	send := func(name string, to ...cot.Element) { // inside the disclosed area
+		own.send("m", cot.Spot, &cot.Point{Lat: 30, Lon: 120}, cot.Tag("contact", "callsign", name), cot.Tag("marti").With(to...))
+		own.finish("已标 " + name[:3])
+	}
+	want := func(name, viewers string) {
+		t.Helper()
+		if got := r.viewersOf(name); got != viewers {
+			t.Errorf("%s is seen by %q, want %q", name, got, viewers)
+		}
+	}
+	send("遗体", cot.Tag("dest", "callsign", "值班室"))
+	own.await("只有值班室和本站的接收人能看到")
+	want("遗体", "alice dora")
+	if events := must(r.logIn("carol").Raw(r.ctx, "GET", "/api/v1/events?after=0", nil, nil)); strings.Contains(string(events), "遗体") {
+		t.Errorf("carol's events: %s", events)
+	}
+	send("北桥", cot.Tag("dest", "callsign", "一组"))
+	want("北桥", "alice bob dora")
+	send("塌方")
+	want("塌方", "alice bob carol dora")
+	shown := outsider.await(cot.Spot, "塌方")
+	guest.await(cot.Spot, "塌方")
+	send("伤员", cot.Tag("dest", "callsign", "值班室"))
+	own.await("其他人的地图上已没有它")
+	want("伤员", "alice dora")
+	outsider.awaitRemoval(shown)
+	outsider.neverGot("遗体", "北桥", "伤员")
+	guest.neverGot("遗体", "伤员")
+}
+
 // finish waits until all that the app has sent is handled.
 func (a *app) finish(word string) {
 	a.chat("guantong-duty", word)

@@ -24,7 +24,7 @@ func isDutyRoom(r reader) bool              { return numberOfReader(r) == 0 }
 
 // chooses reports whether the user has sent this version to a reader by name.
 func (x sentDrawing) chooses(r reader) bool {
-	return slices.Contains(x.Groups, r.Group) || slices.Contains(x.people, r.Person) || (x.toDutyRoom && isDutyRoom(r))
+	return slices.Contains(x.Groups, r.Group) || slices.Contains(x.People, r.Person) || (x.toDutyRoom && isDutyRoom(r))
 }
 
 // readers adds this version's new readers to the earlier ones. The duty room comes first.
@@ -36,7 +36,7 @@ func (x sentDrawing) readers(earlier []reader) []reader {
 	for _, n := range x.Groups {
 		all = append(all, reader{Group: n})
 	}
-	for _, n := range x.people {
+	for _, n := range x.People {
 		all = append(all, reader{Person: n})
 	}
 	slices.SortStableFunc(all, func(a, b reader) int { return cmp.Compare(numberOfReader(a), numberOfReader(b)) })

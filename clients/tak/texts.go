@@ -50,6 +50,8 @@ const (
 // Replies to a drawing's sender.
 const (
 	textDrawn             = "“%s”已标到共用的地图上，值班室和本站人员都能看到。"
+	textDrawnForSome      = "“%s”已标到地图上，只有值班室和本站的接收人能看到。"
+	textNarrowed          = "“%s”现在只有值班室和这次的接收人能看到，其他人的地图上已没有它。要让大家看到，请广播。"
 	textDrawnAgain        = "“%s”曾被值班室删除，现已重新标上。请向值班室核实是否还需要它。"
 	textCorrectionStays   = "值班室修改过它，地图上保留值班室写的名称。"
 	textNoLongerMarked    = "这次它不再标为演练。如果它只是演练内容，请马上告诉值班室。"

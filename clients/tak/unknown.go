@@ -49,7 +49,7 @@ func (s *session) passOn(ctx context.Context, x sentDrawing, text string) bool {
 	if s.sayOutcome(text, held, err); err == nil && !held {
 		s.say(textOnlyWords + excerpt(text))
 	}
-	if to := slices.Concat(x.Groups, x.people); len(to) > 0 {
+	if to := slices.Concat(x.Groups, x.People); len(to) > 0 {
 		held, err := s.account.Tell(ctx, to, text, false)
 		s.sayOutcome(text, held, err)
 	}

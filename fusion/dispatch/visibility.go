@@ -83,9 +83,15 @@ func (vis *Visibility) SeesReport(r state.Report) bool { return vis.SeesAll() ||
 // SeesLayer reports whether the actor may see a layer of the map.
 func (vis *Visibility) SeesLayer(state.Layer) bool { return !vis.Unit.SelfNamed }
 
-// SeesAnnotation reports whether the actor may see a drawing. A team's code may have reached anybody, so the self-named
-// see only what protects them.
+// SeesAnnotation reports whether the actor may see a drawing, as they would a message to its addressees. A team's code
+// may have reached anybody, so the self-named see only what protects them.
 func (vis *Visibility) SeesAnnotation(x state.Annotation) bool {
+	if slices.ContainsFunc(x.Only, vis.IsOwn) {
+		return true
+	}
+	if !x.IsForAll() && !vis.HearsAny(x.Only) {
+		return false
+	}
 	return !vis.Unit.SelfNamed || x.Danger ||
 		slices.Contains([]string{"shelter", "hazard", "blocked", "assembly", "medical"}, x.Symbol)
 }

@@ -81,9 +81,9 @@ func (x scope) showsAlert(a state.Alert) bool {
 }
 
 // showsAnnotation leaves out pins, which tell of incidents, sites and cameras, and drawings with a point outside.
-// A partner's drawing isn't ours to disclose, until a dispatcher changes it.
+// A partner's drawing isn't ours to disclose, until a dispatcher changes it. Nor is one for chosen addressees.
 func (x scope) showsAnnotation(a state.Annotation) bool {
-	return a.About == "" && !strings.HasPrefix(a.By, DeviceUser) && x.admitsMark(a.Exercise) &&
+	return a.IsForAll() && a.About == "" && !strings.HasPrefix(a.By, DeviceUser) && x.admitsMark(a.Exercise) &&
 		!slices.ContainsFunc(a.Points, func(p state.AnnotationPoint) bool { return !x.covers(&p) })
 }
 

@@ -45,6 +45,17 @@ type Annotation struct {
 	At   Millis      `json:"at" cbor:"13,keyasint"`   // when that was
 	// Exercise is the exercise's name; empty: it is real.
 	Exercise string `json:"exercise,omitempty" cbor:"14,keyasint,omitempty"`
+	// Only lists its author, and the groups and people to whom a TAK app has sent it. Besides the duty room only they
+	// see it, and it stays at this site. Empty: it is for everybody.
+	Only []fusion.Number `json:"only,omitempty" cbor:"15,keyasint,omitempty"`
+}
+
+// IsForAll is false for an annotation that only its addressees and the duty room may see.
+func (a Annotation) IsForAll() bool { return len(a.Only) == 0 }
+
+// HidesFromSome reports whether somebody who saw an earlier version may not see this one.
+func (a Annotation) HidesFromSome(old Annotation) bool {
+	return old.shown() && !a.IsForAll() && (old.IsForAll() || len(without(old.Only, a.Only...)) > 0)
 }
 
 // AnnotationChange makes an annotation, or replaces its shape.
@@ -59,10 +70,17 @@ func (a Annotation) shown() bool { return len(a.Points) > 0 }
 
 func (a Annotation) auditTarget() string { return strings.TrimSpace(a.ID.String() + " " + a.Text) }
 
-func (c *change) setAnnotation(x AnnotationChange) error { return c.putAnnotation(x, false) }
+// setAnnotation keeps a drawing's addressees, unless it becomes a danger zone or a pin: those concern everybody.
+func (c *change) setAnnotation(x AnnotationChange) error {
+	stored, _ := kv.Get[storedAnnotation](c, annotationKey(x.ID))
+	if old := stored.Latest.Annotation; old.shown() && !x.Shape.Danger && x.Shape.About == "" {
+		return c.putAnnotation(x, old.Only, false)
+	}
+	return c.putAnnotation(x, nil, false)
+}
 
 // putAnnotation keeps a known annotation's mark of an exercise, unless markAnew is set.
-func (c *change) putAnnotation(x AnnotationChange, markAnew bool) error {
+func (c *change) putAnnotation(x AnnotationChange, only []fusion.Number, markAnew bool) error {
 	c.target = x.ID.String()
 	if x.ID.IsZero() {
 		return bad("bad_id", "an annotation's ID is not zero")
@@ -72,7 +90,7 @@ func (c *change) putAnnotation(x AnnotationChange, markAnew bool) error {
 	}
 	stored, known := kv.Get[storedAnnotation](c, annotationKey(x.ID))
 	old := stored.Latest.Annotation
-	a := Annotation{ID: x.ID, AnnotationShape: x.Shape, Site: old.Site, Exercise: old.Exercise}
+	a := Annotation{ID: x.ID, AnnotationShape: x.Shape, Site: old.Site, Exercise: old.Exercise, Only: only}
 	if !known {
 		a.Site = c.self().Number
 	}

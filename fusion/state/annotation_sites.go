@@ -18,7 +18,7 @@ func annotationCursorsKey() kv.Key { return tAnnotation.Named("c") }
 func (s storedAnnotation) isFor(p Peer, self, parent fusion.Site) bool {
 	a := s.Latest.Annotation
 	inReach := a.Site == self || (s.Up && p.Site == parent) || (s.Down && p.Parent == self)
-	return p.enrolled() && !p.Site.Terminal() && (inReach || slices.Contains(s.Sharers, p.Site))
+	return p.enrolled() && !p.Site.Terminal() && ((inReach && a.IsForAll()) || slices.Contains(s.Sharers, p.Site))
 }
 
 // annotationAudience lists the enrolled sites that get an annotation from us.
@@ -111,6 +111,9 @@ func (v *View) AnnotationSites(id fusion.ID) ([]AnnotationSite, error) {
 	}
 	return kv.Ask(v.r, func(r kv.Source) []AnnotationSite {
 		list := []AnnotationSite{}
+		if a := stored.Latest.Annotation; a.shown() && !a.IsForAll() {
+			return list
+		}
 		for _, s := range annotationAudience(r, stored) {
 			p, _ := kv.Get[Peer](r, tPeer.OfSite(s))
 			why := stored.whyMissingAt(r, s)

@@ -106,6 +106,9 @@ func (c *change) adoptVersion(stored *storedAnnotation, v annotationVersion) {
 	}
 	if a.shown() {
 		c.countAnnotation(a, 1)
+		if a.HidesFromSome(old) {
+			c.emitDeleted("annotation", a.ID.String())
+		}
 		c.emit("annotation", a.ID.String(), a)
 		return
 	}

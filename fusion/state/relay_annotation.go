@@ -35,7 +35,7 @@ func (c *change) saveAndSendAnnotation(stored storedAnnotation, sites []fusion.S
 	if len(sites) == 0 {
 		return
 	}
-	x, about := annotationOp{Version: stored.Latest, Down: stored.Down}, annotationRef(stored.id())
+	x, about := annotationOp{Version: stored.Latest.forOtherSites(), Down: stored.Down}, annotationRef(stored.id())
 	if stored.Up {
 		x.Above = c.place().Parent
 	}
@@ -48,6 +48,14 @@ func (c *change) saveAndSendAnnotation(stored storedAnnotation, sites []fusion.S
 	c.sendZoneSketch(x, sketched)
 }
 
+// forOtherSites turns a version that is only for its addressees into a deletion. Other sites may show an earlier one.
+func (v annotationVersion) forOtherSites() annotationVersion {
+	if !v.Annotation.IsForAll() {
+		v.Annotation.AnnotationShape, v.Annotation.Only = AnnotationShape{}, nil
+	}
+	return v
+}
+
 func (c *change) annotationAgain(stored storedAnnotation, dest fusion.Site) {
 	c.saveAndSendAnnotation(stored, []fusion.Site{dest})
 }
@@ -55,8 +63,8 @@ func (c *change) annotationAgain(stored storedAnnotation, dest fusion.Site) {
 func (v annotationVersion) check() error {
 	a := v.Annotation
 	timesValid := a.At >= 0 && v.Order >= max(a.At, 1) && v.Order <= maxReportTime
-	if a.ID.IsZero() || a.Site < 1 || a.Site > fusion.MaxSite || !timesValid {
-		return bad("bad_payload", "an annotation has an ID, a site and a time")
+	if a.ID.IsZero() || a.Site < 1 || a.Site > fusion.MaxSite || !timesValid || !a.IsForAll() {
+		return bad("bad_payload", "an annotation has an ID, a site, a time and no addressees")
 	}
 	err := cmp.Or(checkLabel("name", a.By), checkLabel("exercise", a.Exercise))
 	if deleted := !a.shown() && cmp.Or(a.Kind, a.Text, a.Symbol, a.Colour, a.About) == ""; deleted {

@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -60,10 +61,10 @@ func sharedBy(r kv.Source, group fusion.Number, s fusion.Site) bool {
 	return kv.Has(r, tShare.Of(group).Site(s)) || wideSharersOf(r, group).Has(s)
 }
 
-// without returns a list of sites without some of them.
-func without(all []fusion.Site, excluded ...fusion.Site) []fusion.Site {
+// without returns a list without some of its items.
+func without[T cmp.Ordered](all []T, excluded ...T) []T {
 	sorted := slices.Sorted(slices.Values(excluded))
-	return slices.DeleteFunc(slices.Clone(all), func(s fusion.Site) bool {
+	return slices.DeleteFunc(slices.Clone(all), func(s T) bool {
 		_, found := slices.BinarySearch(sorted, s)
 		return found
 	})

@@ -13,8 +13,10 @@ import (
 func takSubject() subject {
 	return subject{
 		commands: commands{
-			command.TAKAdd:  onCommand[TAKDevice]{run: (*change).addTAKDevice, since: 10, audit: "tak.add"},
-			command.TAKDraw: onCommand[TAKDrawing]{run: (*change).drawByTAK, since: 10, audit: "tak.draw"},
+			command.TAKAdd: onCommand[TAKDevice]{run: (*change).addTAKDevice, since: 10, audit: "tak.add"},
+			command.TAKDraw: onCommand[TAKDrawing]{
+				run: (*change).drawByTAK, since: 10, audit: "tak.draw", version: TAKDrawing.version,
+			},
 			command.TAKTell: onCommand[ToldDrawing]{run: (*change).noteToldDrawing, since: 10},
 			command.TAKShow: onCommand[TAKItemsChange]{run: (*change).changeTAKItems, since: TAKShownSince},
 			command.TAKRevoke: onCommand[IDKey]{

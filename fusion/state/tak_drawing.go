@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"reflect"
 	"slices"
 
@@ -19,7 +20,28 @@ type TAKDrawing struct {
 	Groups []fusion.Number `json:"groups,omitempty"` // to which it is sent
 	Real   bool            `json:"real,omitempty"`   // its words say that this is no exercise
 	// Addressed keeps this change from the groups of earlier changes, since the user has chosen whom it is for.
-	Addressed bool `json:"addressed,omitempty"`
+	Addressed bool            `json:"addressed,omitempty"`
+	People    []fusion.Number `json:"people,omitempty"` // to whom it is sent
+}
+
+// AddresseesSince is the cluster version from which only its addressees see a drawing that was sent to some.
+const AddresseesSince = 12
+
+func (x TAKDrawing) version() uint32 { return needs(AddresseesSince, len(x.People) > 0) }
+
+// audienceOf returns Annotation.Only for a device's drawing. Those who see it already keep it while its shape stays.
+func (c *change) audienceOf(x TAKDrawing, d TAKDevice, old Annotation, next AnnotationShape) []fusion.Number {
+	sameShape := reflect.DeepEqual(next, old.AnnotationShape)
+	if !x.Addressed || !c.clusterReached(AddresseesSince) || (sameShape && old.IsForAll()) {
+		return nil
+	}
+	user, _ := kv.Get[User](c, tUser.Named(d.User))
+	only := slices.Concat([]fusion.Number{cmp.Or(d.Unit, user.Unit)}, x.Groups, x.People)
+	if sameShape {
+		only = append(only, without(old.Only, only...)...)
+	}
+	only = only[:min(len(only), maxDrawingReaders)]
+	return slices.Compact(slices.Sorted(slices.Values(only)))
 }
 
 // SentDrawing is an annotation that a device has sent to groups, or to its own team of a partner. Partners see it as the
@@ -96,8 +118,9 @@ func (c *change) drawByTAK(x TAKDrawing) error {
 		return conflict("too_many_annotations", "this device or the map has too many annotations: delete some first")
 	}
 	next := AnnotationChange{ID: id, Shape: d.keepCorrections(old, x.Shape), Real: x.Real || c.drawsForReal(d)}
-	if turnsReal := next.Real && old.Exercise != ""; turnsReal || !reflect.DeepEqual(next.Shape, old.AnnotationShape) {
-		if err := c.putAnnotation(next, next.Real || !old.shown()); err != nil {
+	only, turnsReal := c.audienceOf(x, d, old, next.Shape), next.Real && old.Exercise != ""
+	if turnsReal || !reflect.DeepEqual(next.Shape, old.AnnotationShape) || !slices.Equal(only, old.Only) {
+		if err := c.putAnnotation(next, only, next.Real || !old.shown()); err != nil {
 			return err
 		}
 	}

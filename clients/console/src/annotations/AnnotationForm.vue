@@ -63,7 +63,8 @@ const remove = () => run(async () => {
     {{ $t('annotations.saved', {
       site: edited.site === session.site?.number ? '' : sites.nameOf(edited.site), by: edited.by, at: stamp(edited.at),
     }) }}
-    <UnsharedLine v-if="session.has('see_status')" :id="id" />
+    <b v-if="edited.only" class="warn" data-testid="annotation-only"> · {{ $t('annotations.only') }}</b>
+    <UnsharedLine v-else-if="session.has('see_status')" :id="id" />
   </small>
   <p v-if="!annotations.writes">{{ form.text }}</p>
   <form v-else class="col" @submit.prevent="save">

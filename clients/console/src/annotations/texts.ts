@@ -2,6 +2,7 @@
 export const zh = {
   annotations: {
     text: '名称或说明', about: '标的是什么', in_colour: '颜色', redraw: '重画', choose: '圈选其中人员', saved: '{site} {by} {at} 保存',
+    only: '仅值班室和发送人选定的接收人可见',
     unshared: '尚未同步到：{names}', remove_sure: '删除此标绘？各席位和其他站点都将不再显示。',
     sketched: '略图已送达：{names}',
     danger: '设为危险区：区内有人即告警，并通知本人', zone: '【危险区】{name}',
@@ -26,6 +27,7 @@ export const en: typeof zh = {
   annotations: {
     text: 'Name or note', about: 'What is here?', in_colour: 'Colour', redraw: 'Redraw', choose: 'People in it',
     saved: 'Saved by {site} {by}, {at}', unshared: 'Not yet at {names}', sketched: 'Its outline is at {names}',
+    only: 'Only the duty room and its addressees see it',
     remove_sure: 'Delete this drawing at all desks and sites?',
     danger: 'Danger zone: raise an alarm and warn anybody inside', zone: '[Danger zone] {name}',
     of: { incident: 'Incidents', site: 'Sites', camera: 'Cameras' },
