@@ -133,7 +133,9 @@ func (s *Server) refresh(c *caller) error {
 		if err != nil {
 			return err
 		}
-		return s.applyRules(v, c)
+		err = s.applyRules(v, c)
+		c.Masked = s.domain.masks.MasksTextsFor(&c.Actor)
+		return err
 	})
 	switch {
 	case err != nil && c.ByKey && (err == error(errLogin) || fusion.FaultOf(err) == fusion.NotFound):

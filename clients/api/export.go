@@ -19,7 +19,7 @@ func (s *Server) export(w http.ResponseWriter, r *http.Request) error {
 	}
 	c := actorOf(r)
 	q := query{r: r}
-	set := journal.ExportSet{Site: site, From: q.millis("from"), To: q.millis("to"), By: c.User.Name,
+	set := journal.ExportSet{Site: site, From: q.millis("from"), To: q.millis("to"), By: c.User.Name, Mask: c.Masked,
 		At: state.Millis(s.deps.Now().UnixMilli()), Floor: s.deps.FloorLog, EachRecipients: s.domain.notices.EachRecipients}
 	if set.Groups, err = s.groupsIn(r); err != nil {
 		return err

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/dispatch"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/notify/silentphone"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -166,11 +165,6 @@ func (f *eventFeed) next(s *Server, vis *visibility, until uint64) (frames [][]b
 	f.mu.Lock()
 	f.after = after
 	f.mu.Unlock()
-	if s.domain.masks.MasksTextsFor(vis.Actor) {
-		for i, frame := range frames {
-			frames[i] = dispatch.MaskJSON(frame)
-		}
-	}
 	if wantsBatches := f.fixDelay > 0; wantsBatches {
 		frames = joinFrames(frames)
 	}

@@ -78,7 +78,8 @@ func (s *Server) listIncidents(r *http.Request) (page[state.Incident], error) {
 		return page[state.Incident]{}, q.err
 	}
 	open, err := view(s, (*state.View).OpenIncidents)
-	return searchPage(open, incidentRow, q.text("q"), q.text("cursor"), cmp.Or(limit, state.MaxLimit)), err
+	return searchPage(open, readableBy(r, incidentRow), q.text("q"), q.text("cursor"),
+		cmp.Or(limit, state.MaxLimit)), err
 }
 
 // listOpenItems lists what belongs to all open incidents. A page has only whole incidents.

@@ -59,7 +59,16 @@ func pageByQuery[T any](r *http.Request, items []T, entryOf func(T) entry) (page
 	if limit == 0 && q.text("q") == "" {
 		return pageOf(items), nil
 	}
-	return searchPage(items, entryOf, q.text("q"), q.text("cursor"), limit), nil
+	return searchPage(items, readableBy(r, entryOf), q.text("q"), q.text("cursor"), limit), nil
+}
+
+// readableBy lets a search look only at what the caller may read.
+func readableBy[T any](r *http.Request, entryOf func(T) entry) func(T) entry {
+	by := actorOf(r)
+	return func(x T) entry {
+		e := entryOf(x)
+		return entry{e.key, by.Readable(e.text)}
+	}
 }
 
 // searchPage gives the items that contain text. With a limit they are sorted, and begin after afterKey. A

@@ -85,6 +85,7 @@ func (s *Server) serve(rt route, w http.ResponseWriter, r *http.Request) error {
 		_ = rc.SetReadDeadline(deadline) // an httptest.ResponseRecorder doesn't support it
 		_ = rc.SetWriteDeadline(deadline.Add(5 * time.Second))
 	}
+	masked := rt.guard == screenLink // visitors see a screen
 	if rt.guard == screenLink {
 		if err := s.admitScreen(r); err != nil {
 			return err
@@ -109,12 +110,13 @@ func (s *Server) serve(rt route, w http.ResponseWriter, r *http.Request) error {
 			return err
 		}
 		r = r.WithContext(withCaller(r.Context(), c))
-		if rt.handler.onlyJSON && !isMutating(r.Method) && s.domain.masks.MasksTextsFor(&c.Actor) {
-			w = maskingWriter{w}
-		}
+		masked = c.Masked
 	}
 	if limit > 0 && r.ContentLength > limit {
 		return cmp.Or(rt.tooLarge, readError(&http.MaxBytesError{Limit: limit}))
+	}
+	if masked && !isMutating(r.Method) {
+		return rt.handler.serveMasked(w, r)
 	}
 	err := rt.handler.serve(w, r)
 	if c := callerOf(r); c != nil && err != nil && isMutating(r.Method) && fusion.FaultOf(err) == fusion.NotAllowed {

@@ -168,7 +168,7 @@ func TestTheSituationNamesWhatIsUrgentTheWorstFirst(t *testing.T) {
 		"incident  未定级  0 0 []",
 		"order late  一组 2 3 [bob DMR 2]",
 		"call queued 119  0 0 []",
-		"call queued 渔船 13800000000 值班席 0 0 []",
+		"call queued 渔船 138****0000 值班席 0 0 []",
 		"unsigned  alice 值班席 1 0 []",
 		"person phone carol  0 0 []",
 	}, "\n") + "\n"

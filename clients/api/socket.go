@@ -65,6 +65,7 @@ type conn struct {
 	askedToMove time.Time              // only balance uses it
 
 	login    socketLogin
+	masked   atomic.Bool  // see dispatch.Actor.Masked
 	requests atomic.Int32 // that are being served
 
 	pressAlerts pressAlerts // for the alerts that emergency presses of the talk key raise
@@ -258,6 +259,7 @@ func (c *conn) currentVisibility() (*visibility, error) {
 		return nil, err
 	}
 	c.refreshed, c.visibility, c.rightsStale = fresh, vis, false
+	c.masked.Store(fresh.Masked)
 	return vis, nil
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/dispatch"
+	"github.com/guantong-net/guantong/fusion/people/mask"
 	"github.com/guantong-net/guantong/fusion/people/presence"
 	"github.com/guantong-net/guantong/fusion/state"
 )
@@ -84,6 +85,9 @@ func (c *conn) onWorker(put func() bool) (ok bool) {
 
 // put writes a message at once. Like the other put methods, it returns false only if the socket is broken.
 func (c *conn) put(data []byte) bool {
+	if c.masked.Load() {
+		data = mask.JSON(data)
+	}
 	c.writeMu.Lock()
 	defer c.writeMu.Unlock()
 	now := time.Now()

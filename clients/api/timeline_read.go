@@ -55,7 +55,8 @@ func (q *query) timelineFilter() timeline.Filter {
 		}
 		return strings.TrimSpace(q.text(name))
 	}
-	f := timeline.Filter{Group: text("group"), Person: text("person"), Words: text("words"), Only: text("only")}
+	f := timeline.Filter{Group: text("group"), Person: text("person"), Words: text("words"), Only: text("only"),
+		Masked: actorOf(q.r).Masked}
 	for kind := range strings.FieldsFuncSeq(text("kinds"), func(r rune) bool { return r == ',' }) {
 		if f.Kinds = append(f.Kinds, timeline.Kind(kind)); !slices.Contains(timeline.Kinds(), timeline.Kind(kind)) {
 			failChoice(q, "kinds", timeline.Kinds())

@@ -74,7 +74,7 @@ func (s *Server) getUnit(r *http.Request, n fusion.Number) (state.Unit, error) {
 
 // wholeOrPage answers a request for all units with the list that is already encoded.
 func (s *Server) wholeOrPage(w http.ResponseWriter, r *http.Request, servePage serveFunc) error {
-	if q := r.URL.Query(); q.Get("limit") == "" && q.Get("q") == "" && !actorOf(r).Unit.SelfNamed {
+	if q, by := r.URL.Query(), actorOf(r); q.Get("limit") == "" && q.Get("q") == "" && !by.Unit.SelfNamed && !by.Masked {
 		return s.units.serve(s, w, r)
 	}
 	return servePage(w, r)

@@ -59,7 +59,16 @@ func (x ledgerReader) read(id fusion.ID) (evidence.CallLedger, error) {
 	if err != nil {
 		return evidence.CallLedger{}, err
 	}
-	return f.Ledger(), nil
+	ledger := f.Ledger()
+	ledger.Title = x.actor.Readable(ledger.Title)
+	for _, t := range ledger.Tables {
+		for _, row := range t.Rows {
+			for i, cell := range row {
+				row[i] = x.actor.Readable(cell)
+			}
+		}
+	}
+	return ledger, nil
 }
 
 // people lists the chosen recipients, with their numbers as the address book would show them to the actor.

@@ -18,11 +18,13 @@ type Actor struct {
 	Rights   identity.Rights
 	Phone    fusion.ID // the enrolled phone, or another device that has a phone's limits; zero at a console
 	ByKey    bool      // a program acts, with an API key
+	Key      fusion.ID // that key
 	Address  string    // for the audit
 
 	Restraint  *fusion.Error // why rights are withheld, or nil
 	Separated  bool          // administrators' duties are separated (三员分立)
 	Unapproved bool          // a separate administrator who may not hand out access now
+	Masked     bool          // reads what others wrote, but not the mobile numbers in it
 }
 
 // May reports whether the actor has a right.

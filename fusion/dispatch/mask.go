@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion/people/identity"
+	"github.com/guantong-net/guantong/fusion/people/mask"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -24,6 +25,19 @@ func maskNumber(number string) string {
 // MasksFor reports whether an actor gets masked numbers. Dispatchers never do: they may have to dial by hand.
 func (s *Masks) MasksFor(by *Actor) bool {
 	return s.Rules.MaskNumbers && !by.May(identity.TalkAnywhere)
+}
+
+// MasksTextsFor reports whether an actor reads others' messages and logs, but not the mobile numbers in them.
+func (s *Masks) MasksTextsFor(by *Actor) bool {
+	return s.MasksFor(by) && (by.May(identity.ReplayAll) || by.May(identity.Export))
+}
+
+// Readable returns a text as the actor gets it. A search looks only at that, or its hits would tell the hidden digits.
+func (a *Actor) Readable(text string) string {
+	if a.Masked {
+		return mask.Text(text)
+	}
+	return text
 }
 
 // Masked returns an entry of the address book as an actor may see it.

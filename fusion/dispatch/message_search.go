@@ -3,9 +3,11 @@ package dispatch
 import (
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/search"
 )
 
 // MessageParties selects messages. A number that is 0 selects all.
@@ -44,7 +46,10 @@ func (vis *Visibility) MessagesFrom(v *state.View, f state.MessageFilter, p Mess
 
 // SearchMessages finds messages that the actor may see.
 func (vis *Visibility) SearchMessages(v *state.View, q state.Query, p MessageParties) (MessagePage, error) {
-	q.Keep = func(m state.Message) bool { return vis.SeesMessage(m) && p.match(m) }
+	words := search.Fold(q.Text)
+	q.Keep = func(m state.Message) bool {
+		return vis.SeesMessage(m) && p.match(m) && strings.Contains(search.Fold(vis.Readable(m.Text)), words)
+	}
 	found, next, err := v.Search(q)
 	out := MessagePage{Items: found}
 	if next > 0 {

@@ -10,12 +10,14 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"path"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/input"
+	"github.com/guantong-net/guantong/fusion/people/mask"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/talk"
 )
@@ -27,6 +29,7 @@ type ExportSet struct {
 	Groups   []fusion.Number // none: all
 	By       string          // the user who exports
 	At       state.Millis
+	Mask     bool // hide mobile numbers in all texts and in the names of files
 
 	Bursts   []state.Burst
 	Messages []state.Message
@@ -90,7 +93,7 @@ type manifestEntry struct {
 // conferences, roll-calls, orders, warnings, floor events, and a manifest with each file's hash. The manifest also
 // names recordings that this node lacks and files that it can read only in part.
 func (r *Recorder) Export(ctx context.Context, w io.Writer, set ExportSet) error {
-	e := &exporter{zip: zip.NewWriter(w), log: r.cfg.Log, manifest: manifest{
+	e := &exporter{zip: zip.NewWriter(w), log: r.cfg.Log, mask: set.Mask, manifest: manifest{
 		Format: "guantong-export-1", Site: set.Site, From: set.From, To: set.To, Groups: set.Groups, By: set.By, At: set.At, HashedBy: "sha256", Missing: slices.Clone(set.Missing),
 	}}
 	if set.Sheet != nil {
@@ -157,6 +160,7 @@ func (e *exporter) finish(ctx context.Context, set ExportSet) error {
 type exporter struct {
 	zip      *zip.Writer
 	log      *slog.Logger
+	mask     bool
 	manifest manifest
 }
 
@@ -168,6 +172,9 @@ const (
 
 // add stores one file. Audio and pictures aren't compressed, because they wouldn't shrink.
 func (e *exporter) add(name string, at time.Time, deflate bool, write func(io.Writer) error) error {
+	if e.mask {
+		name, write = masked(name, write)
+	}
 	h := &zip.FileHeader{Name: name, Method: zip.Store, Modified: at}
 	if deflate {
 		h.Method = zip.Deflate
@@ -188,6 +195,24 @@ func (e *exporter) add(name string, at time.Time, deflate bool, write func(io.Wr
 	e.manifest.Files = append(e.manifest.Files,
 		manifestEntry{Name: name, Size: counter.count, Hash: "sha256:" + hex.EncodeToString(hash.Sum(nil)), Damaged: err != nil})
 	return nil
+}
+
+// masked hides the mobile numbers in a file's name, and in its content if that is text.
+func masked(name string, write func(io.Writer) error) (string, func(io.Writer) error) {
+	name = strings.ReplaceAll(mask.Text(name), "*", "x") // Windows allows no * in a name
+	text := mask.Writer{Mask: mask.JSON}
+	switch kind := path.Ext(name); {
+	case strings.HasPrefix(name, "attachments/"):
+		return name, write
+	case kind == ".csv":
+		text.Mask = mask.Plain
+	case kind != ".json" && kind != ".jsonl":
+		return name, write
+	}
+	return name, func(w io.Writer) error {
+		text.To = w
+		return cmp.Or(write(&text), text.Flush())
+	}
 }
 
 // countingWriter counts what is written, and remembers whether writing itself failed.

@@ -3,6 +3,8 @@ package timeline
 import (
 	"slices"
 	"strings"
+
+	"github.com/guantong-net/guantong/fusion/people/mask"
 )
 
 // Filter selects items. Zero fields match all. The page of an export has the same rules in review/filter.ts.
@@ -13,6 +15,7 @@ type Filter struct {
 	Words  string      // part of the text, or of a group's name
 	Area   *[4]float64 // west, south, east, north
 	Only   string      // real, exercise or filed
+	Masked bool        // it doesn't look at the digits that a mask hides
 
 	own    bool // only what happened at this site
 	locate bool // give speech and messages their author's place
@@ -32,6 +35,9 @@ func anyContains(list []string, part string) bool {
 
 // matches checks all but the area, since an item's place may take a search.
 func (f *Filter) matches(x *Item) bool {
+	if f.Masked && f.Group+f.Person+f.Words != "" {
+		x = x.masked()
+	}
 	switch {
 	case !f.wants(x.Kind),
 		f.Group != "" && !anyContains(x.Groups, f.Group),
@@ -43,6 +49,17 @@ func (f *Filter) matches(x *Item) bool {
 	}
 	return (f.Only != "real" || x.Exercise == "") && (f.Only != "exercise" || x.Exercise != "") &&
 		(f.Only != "filed" || x.Filed)
+}
+
+// masked returns a copy whose searched texts are masked.
+func (x Item) masked() *Item {
+	x.Text, x.Who, x.To, x.Groups = mask.Text(x.Text), mask.Text(x.Who), slices.Clone(x.To), slices.Clone(x.Groups)
+	for _, names := range [][]string{x.To, x.Groups} {
+		for i, name := range names {
+			names[i] = mask.Text(name)
+		}
+	}
+	return &x
 }
 
 func (f *Filter) inArea(p *Place) bool {
