@@ -166,7 +166,10 @@ func (s *Server) listPartnerPlaces(*http.Request) (page[partnerlink.PartnerPlace
 func (s *Server) listScreensPartners(*http.Request) (page[partnerlink.PartnerPlaces], error) {
 	list := s.deps.PartnerLinks.Places()
 	for i := range list {
-		list[i].Flashes, list[i].Groups = nil, nil
+		list[i].Flashes, list[i].Groups, list[i].Alerts = nil, nil, slices.Clone(list[i].Alerts)
+		for j := range list[i].Alerts {
+			list[i].Alerts[j].Text = ""
+		}
 	}
 	return pageOf(list), nil
 }

@@ -2,6 +2,7 @@ package api_test
 
 import (
 	"encoding/json"
+	"net/http"
 	"slices"
 	"strings"
 	"testing"
@@ -35,10 +36,26 @@ func TestTheScreenHasTheDesksQueueWithoutTextsAndLocations(t *testing.T) {
 		t.Fatalf("the screen has %+v, and the desk %s", screen, body)
 	}
 	shown := string(must[[]byte](t)(json.Marshal(screen)))
-	for text, want := range map[string]bool{"落水": true, "起火": true, "门牌": false, "28.4567": false} {
+	for text, want := range map[string]bool{"落水": false, "起火": true, "门牌": false, "28.4567": false} {
 		if strings.Contains(shown, text) != want {
 			t.Errorf("the screen has %q: want %t: %s", text, want, shown)
 		}
+	}
+}
+
+func TestTheScreenShowsACallForHelpWithoutItsWords(t *testing.T) {
+	t.Parallel()
+	h, _ := dutyHouse(t)
+	must[state.Message](t)(login(t, h, "bob").Send(t.Context(), sdk.NewID(),
+		sdk.Message{To: []fusion.Number{dutyPosition}, Text: "救命，我家门牌 77 号"}))
+	must[state.Alert](t)(login(t, h, "alice").Raise(t.Context(), sdk.NewID(), wire.AlertRequest{Text: "门牌 78 号"}))
+	h.Do(command.ReportGive, state.FieldReport{Unit: carolUnit, Stage: state.FirstReport,
+		Form: state.ReportForm{Kind: "FIRE", Title: "起火，户主13912340001", Counts: map[string]int{"trapped": 2}}})
+	link := createLink(t, h, `{"name":"大厅"}`).Secret
+	code, shown := bearerRequest(t, h, "GET", "/situation", link, "")
+	if code != http.StatusOK || strings.Contains(shown, "门牌") || strings.Contains(shown, "13912340001") ||
+		!strings.Contains(shown, "139****0001") || situationOf(t, h, link).Queue.Lives != 3 {
+		t.Errorf("%d %s", code, shown)
 	}
 }
 

@@ -33,7 +33,7 @@ func leadOf(x queue.QueueItem) queue.QueuePart {
 }
 
 // forVisitors copies what everybody in the room may read. It leaves out locations, telephone numbers, callers, and the
-// words of texts and of warnings that aren't issued yet.
+// words of texts, of calls for help, and of warnings that aren't issued yet.
 func (g *collector) forVisitors(p queue.QueuePart) queue.QueuePart {
 	shown := queue.QueuePart{Kind: p.Kind, Object: p.Object, Key: p.Key, Since: p.Since, Incident: p.Incident,
 		Count: p.Count, Total: p.Total, Colour: p.Colour, Step: p.Step, Due: p.Due, Exercise: p.Exercise,
@@ -44,8 +44,10 @@ func (g *collector) forVisitors(p queue.QueuePart) queue.QueuePart {
 	switch p.Object {
 	case queue.OrderObject: // an order often says only at its end what to do
 		shown.Words = p.Words
-	case queue.AlertObject, queue.ReportObject, queue.IncidentObject, queue.NoticeObject:
-		if !p.Carrier { // a carrier quotes texts
+	case queue.ReportObject, queue.IncidentObject, queue.NoticeObject:
+		shown.Words = shortened(p.Words)
+	case queue.AlertObject:
+		if p.Kind == queue.Zone { // any other alert quotes what a person has written
 			shown.Words = shortened(p.Words)
 		}
 	}

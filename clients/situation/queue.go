@@ -11,8 +11,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// waiting shows the duty room's queue, also in the rows that released screens know. The words and numbers of texts
-// and calls stay off the screen, which visitors see.
+// waiting shows the duty room's queue, also in the rows that released screens know. The words and numbers of texts,
+// calls for help and calls stay off the screen, which visitors see.
 func (g *collector) waiting() error {
 	parts, err := queue.Parts(g.view, queue.Live{Now: g.out.Time, Alerts: g.Alerts, Held: g.Held, Dark: g.darkSites()})
 	items := queue.Gather(parts)
@@ -46,15 +46,15 @@ func rowsOf(parts []queue.QueuePart, row func(queue.QueuePart) wire.SituationIte
 // alertRows puts the untaken alerts first, since a screen counts those from the first rows that it gets.
 func (g *collector) alertRows(parts []queue.QueuePart) []wire.SituationItem {
 	rows := rowsOf(parts, func(p queue.QueuePart) wire.SituationItem {
-		x := wire.SituationItem{ID: p.Key, State: string(state.AlertRaised), Who: p.Who, What: p.Words,
+		x := wire.SituationItem{ID: p.Key, State: string(state.AlertRaised), Who: p.Who,
 			Where: g.name(p.Group), By: g.person(p.TakenBy), Since: p.Since, Exercise: p.Exercise}
 		if p.TakenBy != "" {
 			x.State = string(state.AlertAcknowledged)
 		}
 		if p.Carrier {
-			x.What, x.Carries = "", string(p.Kind)
+			x.Carries = string(p.Kind)
 		} else if x.Zone = p.Kind == queue.Zone; x.Zone {
-			x.Who = zoneName
+			x.Who, x.What = zoneName, p.Words
 		}
 		return x
 	})
