@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"net/http"
 	"slices"
 	"strconv"
@@ -22,14 +23,6 @@ func (s *Server) listRuns(r *http.Request) (page[state.PlanRun], error) {
 	return pageOf(open), err
 }
 
-// changeStep commits a command about the step in the path.
-func (s *Server) changeStep(r *http.Request, t command.Type, x state.StepChange) (_ empty, err error) {
-	if x.N, err = pathIndex(r, "step"); err != nil {
-		return empty{}, err
-	}
-	return s.do(r, t, x)
-}
-
 func pathIndex(r *http.Request, name string) (int, error) {
 	n, err := strconv.ParseUint(r.PathValue(name), 10, 16)
 	if err != nil {
@@ -39,12 +32,20 @@ func pathIndex(r *http.Request, name string) (int, error) {
 }
 
 func (s *Server) skipStep(r *http.Request, run fusion.ID, q noteBody) (empty, error) {
-	return s.changeStep(r, command.StepSkip, state.StepChange{Run: run, Text: q.Note})
+	n, err := pathIndex(r, "step")
+	if err != nil {
+		return empty{}, err
+	}
+	return s.do(r, command.StepSkip, state.StepChange{Run: run, N: n, Text: q.Note})
 }
 
-// repeatStep adds the step in the path once more: StepAdd without a step of its own copies that one.
 func (s *Server) repeatStep(r *http.Request, run fusion.ID) (empty, error) {
-	return s.changeStep(r, command.StepAdd, state.StepChange{Run: run})
+	n, pathErr := pathIndex(r, "step")
+	request, err := s.requestID(r)
+	if err := cmp.Or(pathErr, err); err != nil {
+		return empty{}, err
+	}
+	return empty{}, s.domain.runs.RepeatStep(r.Context(), actorOf(r), request, run, n)
 }
 
 // answerStep reports a task as done. People answer for themselves. A dispatcher may also enter the answer

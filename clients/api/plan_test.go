@@ -274,3 +274,27 @@ func TestOnlyTheDirectorKnowsTheScenario(t *testing.T) {
 		t.Errorf("%+v", review)
 	}
 }
+
+func TestStepsHaveOnlyTheRightsOfTheKeyThatStartedThem(t *testing.T) {
+	r := newPlanSite(t, `
+- {level: IV, do: warning, title: 避险, hazard: 台风, colour: 红色, text: 不要外出, divisions: [331124], lasts: 6h}`)
+	s := strictSite{House: r.House, t: t}
+	plansOnly := s.newKey(`{"name":"预案","user":"dora","rights":["plans"]}`).Secret
+	mayWarn := s.newKey(`{"name":"预警","user":"dora","rights":["plans","warn"]}`)
+	s.want(plansOnly, fmt.Sprintf(`POST /plan-runs {"plan":%q,"level":4}`, r.plan.ID), "2")
+	run := must[[]state.PlanRun](t)(state.Look(r.Record, (*state.View).OpenRuns))[0].ID
+	repeat := func(token string, step int) {
+		s.want(token, fmt.Sprintf("POST /plan-runs/%s/steps/%d/repeat", run, step), "2")
+	}
+	r.runAndExpect(run, "failed:right_missing")
+	repeat(plansOnly, 1)
+	r.runAndExpect(run, "failed:right_missing failed:right_missing")
+	repeat(mayWarn.Secret, 2)
+	s.want(s.token("dave"), "DELETE /keys/"+mayWarn.Key.ID.String(), "2")
+	r.runAndExpect(run, "failed:right_missing failed:right_missing failed:key_ended")
+	if n := count(r, (*state.View).OpenNotices); n != 0 {
+		t.Fatalf("the keys have issued %d warnings", n)
+	}
+	repeat(s.newKey(`{"name":"预警二","user":"dora","rights":["plans","warn"]}`).Secret, 3)
+	r.runAndExpect(run, "failed:right_missing failed:right_missing failed:key_ended done")
+}

@@ -57,7 +57,7 @@ func (s *Server) limitToKey(v *state.View, c *caller) error {
 	if k.Expires != 0 && k.Expires <= msOf(s.deps.Now()) {
 		return errLogin
 	}
-	c.Rights, c.encoder = c.Rights.Only(k.Rights), k.Encoder
+	c.Rights, c.Key, c.encoder = c.Rights.Only(k.Rights), k.ID, k.Encoder
 	return err
 }
 

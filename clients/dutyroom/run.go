@@ -68,6 +68,7 @@ func (r *Runs) changeRun(
 func (r *Runs) commitLevel(
 	ctx context.Context, by *dispatch.Actor, id, run fusion.ID, t command.Type, x state.RunChange,
 ) (wire.RunInfo, error) {
+	x.Key = r.keyOf(by)
 	request := state.Signoff{Object: run, Level: &x, Starts: t == command.PlanStart}
 	if err := r.Signoffs.Hold(ctx, by, id, request); err != nil {
 		return wire.RunInfo{}, err
@@ -93,5 +94,18 @@ func (r *Runs) AddStep(ctx context.Context, by *dispatch.Actor, request, run fus
 	if err := plan.CheckStep(step); err != nil {
 		return err
 	}
-	return r.Commit.Propose(ctx, by, request, command.StepAdd, state.StepChange{Run: run, Step: &step})
+	return r.Commit.Propose(ctx, by, request, command.StepAdd, state.StepChange{Run: run, Step: &step, Key: r.keyOf(by)})
+}
+
+// RepeatStep adds a run's step once more, with the rights of the actor who repeats it.
+func (r *Runs) RepeatStep(ctx context.Context, by *dispatch.Actor, request, run fusion.ID, n int) error {
+	return r.Commit.Propose(ctx, by, request, command.StepAdd, state.StepChange{Run: run, N: n, Key: r.keyOf(by)})
+}
+
+// keyOf returns the API key that limits an actor's steps, or zero.
+func (r *Runs) keyOf(by *dispatch.Actor) (key fusion.ID) {
+	if version, err := state.Look(r.Record, (*state.View).ClusterVersion); err != nil || version >= state.StepKeysSince {
+		key = by.Key
+	}
+	return key
 }

@@ -20,6 +20,26 @@ func ForUser(v *state.View, name string) (*Actor, error) {
 	return a, err
 }
 
+// ErrKeyEnded refuses work that a program has started with an API key that is revoked or expired by now.
+var ErrKeyEnded = fusion.E(fusion.NotAllowed, "key_ended", "the API key that started this is no longer valid")
+
+// ForKey is ForUser for a program. It has only the rights of its key, and takes no position.
+func ForKey(v *state.View, key fusion.ID, now state.Millis) (*Actor, error) {
+	k, err := v.ProgramKeyByID(key)
+	switch {
+	case err != nil && fusion.FaultOf(err) != fusion.NotFound:
+		return nil, err
+	case err != nil, k.Expires != 0 && k.Expires <= now:
+		return nil, ErrKeyEnded
+	}
+	a, err := enabledUser(v, k.User)
+	if err != nil {
+		return nil, err
+	}
+	a.ByKey, a.Key, a.Rights = true, key, identity.RightsOf(a.User.Roles).Only(k.Rights)
+	return a, nil
+}
+
 // ForDevice returns a user's device. Like an enrolled phone, it has none of the user's rights, its writes are
 // limited, and its repeated calls for help make one alert. The device's ID must not be zero.
 func ForDevice(v *state.View, user string, device fusion.ID, address string) (*Actor, error) {

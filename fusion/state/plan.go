@@ -17,17 +17,25 @@ func planSubject() subject {
 			command.PlanDelete: onCommand[IDKey]{run: (*change).deletePlan, since: 9, audit: "plan.delete"},
 			command.PlanStart: onCommand[RunChange]{
 				run: (*change).startPlan, since: 9, audit: "plan.start", reserve: wholeReserve,
+				version: RunChange.version,
 			},
 			command.RunLevel: onCommand[RunChange]{
 				run: (*change).setRunLevel, since: 9, audit: "plan.level", reserve: wholeReserve,
+				version: RunChange.version,
 			},
-			command.StepAdd:  onCommand[StepChange]{run: (*change).addStep, since: 9, audit: "step.add"},
-			command.StepSkip: onCommand[StepChange]{run: (*change).skipStep, since: 9, audit: "step.skip"},
+			command.StepAdd: onCommand[StepChange]{
+				run: (*change).addStep, since: 9, audit: "step.add", version: StepChange.version,
+			},
+			command.StepSkip: onCommand[StepChange]{
+				run: (*change).skipStep, since: 9, audit: "step.skip", version: StepChange.version,
+			},
 			command.StepProgress: onCommand[StepChange]{
 				run: (*change).progressStep, since: 9, class: Housekeeping, reserve: wholeReserve,
 				version: StepChange.version,
 			},
-			command.StepAnswer: onCommand[StepChange]{run: (*change).answerStep, since: 9, audit: "step.answer"},
+			command.StepAnswer: onCommand[StepChange]{
+				run: (*change).answerStep, since: 9, audit: "step.answer", version: StepChange.version,
+			},
 		},
 		events: events{
 			"plan":      eventOf[Plan],

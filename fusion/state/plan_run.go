@@ -37,8 +37,14 @@ type RunChange struct {
 	Level uint8     `json:"level"`          // 4 (IV) to 1
 	Note  string    `json:"note,omitempty"` // the reason for the decision
 	// Exercise is the one that the user believes to be running; "": none. If nil, it isn't checked.
-	Exercise *string `json:"exercise,omitempty"`
+	Exercise *string   `json:"exercise,omitempty"`
+	Key      fusion.ID `json:"-" cbor:"key,omitzero"` // see RunStep.Key
 }
+
+// StepKeysSince is the cluster version from which a step remembers the API key that has started it.
+const StepKeysSince = 12
+
+func (x RunChange) version() uint32 { return needs(StepKeysSince, !x.Key.IsZero()) }
 
 // Limits of runs.
 const (
@@ -121,7 +127,7 @@ func (c *change) changeLevel(r PlanRun, x RunChange, steps []Step) error {
 	c.closeSteps(r)
 	for _, s := range steps {
 		if s.RunsOnChange(before, x.Level) {
-			c.appendStep(&r, RunStep{Step: s}, s.After)
+			c.appendStep(&r, RunStep{Step: s, Key: x.Key}, s.After)
 		}
 	}
 	if r.Ended == 0 && r.Steps > MaxRunSteps {

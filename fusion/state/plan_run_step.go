@@ -16,10 +16,11 @@ import (
 type StepChange struct {
 	Run     fusion.ID     `json:"run"`
 	N       int           `json:"n,omitempty"`
-	Step    *Step         `json:"step,omitempty"`    // StepAdd: a new step; nil repeats step N
-	Outcome *StepOutcome  `json:"outcome,omitempty"` // StepProgress: the step is over; nil: it begins
-	Who     fusion.Number `json:"who,omitempty"`     // StepAnswer: whose answer it is
-	Text    string        `json:"text,omitempty"`    // the answer, or why the step is skipped
+	Step    *Step         `json:"step,omitempty"`        // StepAdd: a new step; nil repeats step N
+	Outcome *StepOutcome  `json:"outcome,omitempty"`     // StepProgress: the step is over; nil: it begins
+	Who     fusion.Number `json:"who,omitempty"`         // StepAnswer: whose answer it is
+	Text    string        `json:"text,omitempty"`        // the answer, or why the step is skipped
+	Key     fusion.ID     `json:"-" cbor:"key,omitzero"` // StepAdd: see RunStep.Key
 }
 
 func runStepsKey(run fusion.ID) kv.Key { return tPlan.Named("s").ID(run) }
@@ -83,6 +84,7 @@ func (c *change) addStep(x StepChange) error {
 	if err := s.Step.Check(); err != nil {
 		return err
 	}
+	s.Key = x.Key
 	c.appendStep(&r, s, after)
 	c.saveRun(r)
 	return nil
@@ -203,5 +205,5 @@ func pendingRunSteps(r kv.Source) (out []RunStep) {
 
 // version returns the cluster version that the command needs.
 func (x StepChange) version() uint32 {
-	return needs(DeliverySince, x.Outcome != nil && x.Outcome.namesPeople())
+	return max(needs(DeliverySince, x.Outcome != nil && x.Outcome.namesPeople()), needs(StepKeysSince, !x.Key.IsZero()))
 }

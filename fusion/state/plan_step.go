@@ -146,6 +146,8 @@ type RunStep struct {
 	// Closed: its level is over, and what it had opened is closed.
 	Closed   bool   `json:"closed,omitempty"`
 	Exercise string `json:"exercise,omitempty"` // the exercise's name; empty: it is real
+	// Key is the ID of the API key by which that user acted. The step has only the key's rights.
+	Key fusion.ID `json:"-" cbor:"key,omitzero"`
 }
 
 // ID is the same at every node. The request IDs of what the step does follow from it.

@@ -92,6 +92,16 @@ func (v *View) ProgramKeys() ([]ProgramKey, error) {
 	return list, err
 }
 
+// ProgramKeyByID returns a key that hasn't been revoked.
+func (v *View) ProgramKeyByID(id fusion.ID) (ProgramKey, error) {
+	list, err := all[ProgramKey](v, tProgramKey.Key())
+	i := slices.IndexFunc(list, func(k ProgramKey) bool { return k.ID == id })
+	if err != nil || i < 0 {
+		return ProgramKey{}, cmp.Or(err, missing("key_unknown", "there is no such key"))
+	}
+	return list[i], nil
+}
+
 // ProgramKey returns the key whose secret has this hash.
 func (v *View) ProgramKey(hash []byte) (ProgramKey, error) {
 	return one[ProgramKey](v, tProgramKey.Named(string(hash)), "key_unknown", "key")

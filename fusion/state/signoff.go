@@ -15,8 +15,10 @@ func signoffSubject() subject {
 		commands: commands{
 			command.SignoffAsk: onCommand[Signoff]{
 				run: (*change).askSignoff, since: SignoffsSince, audit: "signoff.ask", reserve: wholeReserve,
-				files:   Signoff.hashes,
-				version: func(x Signoff) uint32 { return cmp.Or(x.Notice, &Notice{}).version() },
+				files: Signoff.hashes,
+				version: func(x Signoff) uint32 {
+					return max(cmp.Or(x.Notice, &Notice{}).version(), cmp.Or(x.Level, &RunChange{}).version())
+				},
 			},
 			command.SignoffSign:     onDecision("signoff.sign", (*change).signSignoff),
 			command.SignoffReject:   onDecision("signoff.reject", (*change).rejectSignoff),

@@ -54,8 +54,8 @@ func stepKinds() map[state.StepKind]stepKind {
 	}
 }
 
-// Do does a step of a plan with the rights that its user has now. Every node derives the same request IDs
-// for a step, so nothing happens twice if it is done again.
+// Do does a step of a plan with the rights that its user, or their API key, has now. Every node derives the same
+// request IDs for a step, so nothing happens twice if it is done again.
 func (s *Steps) Do(ctx context.Context, step state.RunStep) (state.StepOutcome, error) {
 	w := &stepWork{steps: s, ctx: ctx, step: step}
 	// The site's secret goes into the ID: somebody who could guess it could use it up, and so stop the step.

@@ -36,7 +36,7 @@ type stepWork struct {
 
 // read finds the step's user, its run, and whom it names.
 func (w *stepWork) read(v *state.View) (err error) {
-	if w.actor, err = dispatch.ForUser(v, w.step.By); errors.Is(err, dispatch.ErrDisabled) {
+	if w.actor, err = w.findActor(v); errors.Is(err, dispatch.ErrDisabled) {
 		return fusion.E(fusion.NotAllowed, "user_disabled", "%s may no longer act: repeat the step", w.step.By)
 	} else if err != nil {
 		return err
@@ -64,6 +64,13 @@ func (w *stepWork) read(v *state.View) (err error) {
 		w.names[n] = names.Name(n)
 	}
 	return nil
+}
+
+func (w *stepWork) findActor(v *state.View) (*dispatch.Actor, error) {
+	if w.step.Key.IsZero() {
+		return dispatch.ForUser(v, w.step.By)
+	}
+	return dispatch.ForKey(v, w.step.Key, state.MillisOf(w.steps.Now()))
 }
 
 var errNobody = fusion.E(fusion.NotFound, "nobody_named", "the step names nobody who can be reached here")
