@@ -124,9 +124,9 @@ func TestChangesAndImportsOfAPublicWarningWaitToo(t *testing.T) {
 	named.Audience = state.Audience{NamedOnly: true, Units: []fusion.Number{bobUnit}}
 	internal := must[wire.NoticeInfo](t)(s.dora.Warn(ctx, sdk.NewID(), named))
 	internal = must[wire.NoticeInfo](t)(s.dora.UpdateWarning(ctx, sdk.NewID(), internal.ID, named))
-	wider := notify.WarningDraft{Audience: state.Audience{Duties: []string{"*"}}}
+	wider := notify.WarningDraft{Audience: state.Audience{Duties: []string{"*"}, Units: named.Audience.Units}}
 	x := wire.SignoffInfo{Object: internal.ID}
-	for _, d := range []notify.WarningDraft{wider, named, named} {
+	for _, d := range []notify.WarningDraft{wider, {Description: "雨更大"}} {
 		x = s.held(s.dora.UpdateWarning(ctx, sdk.NewID(), x.Object, d))
 		s.decide(s.phone.SignSignoff, x)
 	}

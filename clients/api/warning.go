@@ -35,7 +35,8 @@ func (s *Server) warningSubject() subject {
 			{pattern: "POST /warnings/{id}/update", handler: withIDBody(asRequest2(s, s.domain.warnings.Update)),
 				right: identity.Warn, limit: draftBody,
 				summary: "Replace a warning by a new notice. Hazard, colour, area and audience stay unless they are " +
-					"given. `new_audience` with an empty audience means everybody in the area."},
+					"given. `new_audience` with an empty audience means everybody in the area. " +
+					"An audience that leaves out earlier recipients is refused."},
 			{pattern: "POST /warnings/{id}/extend", handler: withIDBody(asRequest2(s, s.domain.warnings.Extend)),
 				right: identity.Warn, limit: 1 << 10,
 				summary: "Replace a warning by a new notice with a later end."},

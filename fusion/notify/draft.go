@@ -69,11 +69,33 @@ func (w Writer) Update(id fusion.ID, d WarningDraft) (state.Notice, error) {
 	d.Actual = earlier.Exercise == ""
 	if a := d.Audience; !d.NewAudience && len(a.Duties)+len(a.Units)+len(a.Groups)+len(a.Announce) == 0 {
 		d.Audience = w.audienceOf(earlier)
-	} else if a.NamedOnly && len(a.Duties) == 0 {
-		// The sites below learn only the duties. Without any, they would pass the update to everybody.
-		d.Audience.Duties = earlier.Audience.Duties
+	} else if leavesOut(a, w.audienceOf(earlier)) {
+		return earlier, refuse("audience_narrowed",
+			"an update goes to all who got the warning; issue a new warning for a text that only some may read")
 	}
 	return w.write(d, earlier)
+}
+
+// leavesOut reports whether an audience is meant for some only, and lacks any of an earlier one.
+func leavesOut(next, earlier state.Audience) bool {
+	switch {
+	case !next.NamedOnly && len(next.Duties) == 0:
+		return false
+	case !hasAll(next.Units, earlier.Units), !hasAll(next.Groups, earlier.Groups):
+		return true
+	case earlier.NamedOnly:
+		return false
+	}
+	hasDuties := slices.Contains(next.Duties, "*") || hasAll(next.Duties, earlier.Duties)
+	return next.NamedOnly || len(earlier.Duties) == 0 || !hasDuties
+}
+
+func hasAll[T comparable](list, wanted []T) bool {
+	has := make(map[T]bool, len(list))
+	for _, x := range list {
+		has[x] = true
+	}
+	return !slices.ContainsFunc(wanted, func(x T) bool { return !has[x] })
 }
 
 // Extend writes an update that only gives a warning a later end.

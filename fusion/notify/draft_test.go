@@ -45,15 +45,30 @@ func TestAShortTextNamesItsWarningWithoutLosingTheInstruction(t *testing.T) {
 	}
 }
 
-func TestANarrowedUpdateGoesNoFurtherAndNoLessFarThanItsWarning(t *testing.T) {
+func TestAnUpdateForFewerPeopleThanItsWarningIsRefused(t *testing.T) {
 	s := newCounty(t)
 	s.do(command.UnitSet, state.Unit{Number: 10001, Name: "镇长", Kind: state.PersonUnit})
-	d := notify.WarningDraft{Hazard: "11B03", Colour: warning.Red, Audience: state.Audience{Duties: []string{"*"}}}
-	id := s.write(func(w notify.Writer) (state.Notice, error) { return w.Issue(d) })
-	d.Audience = state.Audience{NamedOnly: true, Units: []fusion.Number{10001}}
-	n := s.notice(s.write(func(w notify.Writer) (state.Notice, error) { return w.Update(id, d) }))
-	forNamed, err := state.Look(s, func(v *state.View) (bool, error) { return v.OnlyForNamed(n) })
-	if err != nil || forNamed || len(n.Audience.Duties) != 1 {
-		t.Errorf("only for the named: %v, %+v, %v", forNamed, n.Audience, err)
+	s.do(command.UnitSet, state.Unit{Number: 10002, Name: "村长", Kind: state.PersonUnit})
+	var everybody state.Audience
+	officials, mayors := state.Audience{Duties: []string{"*"}}, state.Audience{Duties: []string{"镇长"}}
+	one := state.Audience{NamedOnly: true, Units: []fusion.Number{10001}}
+	two := state.Audience{NamedOnly: true, Units: []fusion.Number{10001, 10002}}
+	for _, c := range []struct {
+		earlier, next state.Audience
+		refused       bool
+	}{
+		{everybody, one, true}, {everybody, officials, true}, {officials, mayors, true}, {officials, one, true},
+		{two, one, true}, {two, officials, true},
+		{one, two, false}, {mayors, mayors, false}, {mayors, officials, false}, {two, everybody, false},
+	} {
+		d := notify.WarningDraft{Hazard: "11B03", Colour: warning.Red, Audience: c.earlier}
+		id := s.write(func(w notify.Writer) (state.Notice, error) { return w.Issue(d) })
+		d.Audience, d.NewAudience = c.next, true
+		_, err := state.Look(s, func(v *state.View) (state.Notice, error) {
+			return notify.Writer{View: v, ID: s.newID(), Now: s.now()}.Update(id, d)
+		})
+		if (err != nil) != c.refused || (err != nil && fusion.ReasonOf(err) != "audience_narrowed") {
+			t.Errorf("%+v: %v", c, err)
+		}
 	}
 }

@@ -66,7 +66,21 @@ func TestADevicesCallListTellsOfALaterOrderThatItsPartnerReads(t *testing.T) {
 	}
 }
 
-func TestAStandingOrderIsShownFromBeforeTheDisclosureAndBehindAnyChatter(t *testing.T) {
+// withEarlierOrders is inRescue with the orders from before the disclosure.
+func withEarlierOrders() state.DisclosureScope {
+	return state.DisclosureScope{Groups: []fusion.Number{rescue}, EarlierOrders: true}
+}
+
+func TestAPartnerOnlyLearnsThatAnOrderFromBeforeTheDisclosureStands(t *testing.T) {
+	s := newSite(t)
+	s.order(rescue, "上山", state.MillisOf(s.now)-2*hour)
+	s.disclose(inRescue(), state.DisclosedMessages)
+	s.shows("撤离令仍在执行", "上山")
+	s.order(rescue, "过桥", state.MillisOf(s.now))
+	s.shows("撤离令仍在执行 过桥", "上山")
+}
+
+func TestAnEarlierOrderIsShownOnRequestAndBehindAnyChatter(t *testing.T) {
 	s := newSite(t)
 	order := s.order(rescue, "上山", state.MillisOf(s.now)-2*hour)
 	for range partner.MaxMessages {
@@ -74,7 +88,7 @@ func TestAStandingOrderIsShownFromBeforeTheDisclosureAndBehindAnyChatter(t *test
 	}
 	s.disclose(state.DisclosureScope{Groups: []fusion.Number{staff}}, state.DisclosedMessages)
 	s.shows("", "上山")
-	s.disclose(inRescue(), state.DisclosedMessages)
+	s.disclose(withEarlierOrders(), state.DisclosedMessages)
 	s.shows("上山", "")
 	order.End, order.Cause = order.Start+1, state.RollStopped
 	s.do(command.RollCallSet, order)
@@ -88,7 +102,7 @@ func TestAnEarlierGroupsStandingOrderIsNotShownUnderItsNumber(t *testing.T) {
 	s.order(rescue, "上山", state.MillisOf(s.now))
 	s.do(command.GroupDelete, state.NumberKey{Number: rescue})
 	s.addGroup(rescue, "新组")
-	s.disclose(inRescue(), state.DisclosedMessages)
+	s.disclose(withEarlierOrders(), state.DisclosedMessages)
 	s.order(rescue, "过桥", state.MillisOf(s.now)+1000)
 	s.shows("新组 过桥", "上山")
 }
@@ -143,7 +157,7 @@ func TestAnOpenOrderComesWithTheEndedOneThatCorrectedIt(t *testing.T) {
 			s.do(command.OrderCallOff, state.OrderCallOff{Order: later.ID, From: wang, Text: "已解除"})
 		}
 	}
-	s.disclose(inRescue(), state.DisclosedMessages)
+	s.disclose(withEarlierOrders(), state.DisclosedMessages)
 	s.shows("改撤到山顶", "内部")
 	s.disclose(state.DisclosureScope{Groups: []fusion.Number{staff}}, state.DisclosedMessages)
 	s.shows("改撤到山顶", "内部")
@@ -155,7 +169,7 @@ func TestAPartnerIsNotWarnedOfItsOwnFlashMessage(t *testing.T) {
 	s.order(rescue, "沿河堤", now-3*hour)
 	s.do(command.MessagePost, state.Message{From: s.see().Partner.Unit, To: []fusion.Number{rescue}, Text: "对方的令",
 		Precedence: fusion.Flash, At: now - 2*hour})
-	s.disclose(inRescue(), state.DisclosedMessages)
+	s.disclose(withEarlierOrders(), state.DisclosedMessages)
 	s.shows("沿河堤", "可能更正了")
 }
 
@@ -170,7 +184,7 @@ func TestAnOpenOrderKeepsTheFlashMessagesThatFollowedIt(t *testing.T) {
 	for range partner.MaxMessages {
 		s.write(rescue, "收到")
 	}
-	s.disclose(inRescue(), state.DisclosedMessages)
+	s.disclose(withEarlierOrders(), state.DisclosedMessages)
 	s.shows("沿河堤 决口 可能更正了", "内部")
 }
 

@@ -15,7 +15,7 @@ func (s *survey) addGroupsOf(d state.TAKDevice) {
 		}
 		s.Added[s.id("group", g.Number)] = true
 		x := scope{seesMarked: true, DisclosureScope: state.DisclosureScope{Groups: []fusion.Number{g.Number},
-			Kinds: []state.DisclosedKind{state.DisclosedMessages}, Since: added.At, Write: true}}
+			Kinds: []state.DisclosedKind{state.DisclosedMessages}, Since: added.At, Write: true, EarlierOrders: true}}
 		if _, noConference := s.view.ConferenceOf(g.Number); m.Talk && noConference != nil {
 			x.Kinds = append(x.Kinds, state.DisclosedSpeech)
 		}

@@ -46,7 +46,7 @@ func (s *survey) ordersToDevices() (list []DisclosedMessage) {
 	for _, n := range slices.Sorted(maps.Keys(since)) {
 		open := s.openIn(n)
 		for _, m := range slices.Concat(open.orders, open.later, open.others) {
-			if x := s.message(m, fusion.ID{}); m.At >= since[n] && (x.Order || !x.CallsOff.IsZero()) {
+			if x := s.groupMessage(m, fusion.ID{}); m.At >= since[n] && (x.Order || !x.CallsOff.IsZero()) {
 				x.Text = "（发给你方在临时组内的设备）" + x.Text // "to your devices in a temporary group"
 				list = append(list, x)
 			}

@@ -7,6 +7,7 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/inbox"
 	"github.com/guantong-net/guantong/fusion/notify"
+	"github.com/guantong-net/guantong/fusion/people/mask"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -66,7 +67,7 @@ func (s *survey) latestIn(group fusion.ID) (list []DisclosedMessage) {
 		page = page[:MaxMessages]
 	}
 	for _, m := range slices.Backward(page) {
-		if x := s.message(m, group); s.shows(m, x) {
+		if x := s.groupMessage(m, group); s.shows(m, x) {
 			list = append(list, x)
 		}
 	}
@@ -100,6 +101,14 @@ func (s *survey) fit(lists ...[]DisclosedMessage) []DisclosedMessage {
 	}
 	slices.SortStableFunc(all, byTime)
 	return all
+}
+
+// groupMessage is message for a text that wasn't written to the partner. That gets only its own mobile numbers whole.
+func (s *survey) groupMessage(m state.Message, group fusion.ID) DisclosedMessage {
+	if m.From != s.Partner.Unit && m.Outside == nil { // message hides all numbers in a text from outside
+		m.Text = mask.Text(m.Text)
+	}
+	return s.message(m, group)
 }
 
 func (s *survey) message(m state.Message, group fusion.ID) DisclosedMessage {

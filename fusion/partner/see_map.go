@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/people/mask"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -69,7 +70,8 @@ func (s *survey) annotations() (list []DisclosedAnnotation) {
 	all := shown(s, state.DisclosedAnnotations, s.view.Annotations, scope.showsAnnotation)
 	for _, a := range append(all, s.sentDrawings(all)...) {
 		list = append(list, DisclosedAnnotation{ID: s.id("annotation", a.ID), Kind: a.Kind, Points: a.Points,
-			Text: a.Text, Symbol: a.Symbol, Colour: a.Colour, Danger: a.Danger, At: a.At, Exercise: a.Exercise != ""})
+			Text: mask.Text(a.Text), Symbol: a.Symbol, Colour: a.Colour, Danger: a.Danger, At: a.At,
+			Exercise: a.Exercise != ""})
 	}
 	return list
 }

@@ -43,41 +43,59 @@ func (s *survey) openIn(n fusion.Number) (open openMessages) {
 	return open
 }
 
-// openInGroup has a group's standing orders even from before the disclosure, and what followed them. Of such a
-// follower from before the disclosure, the partner learns only that there is one.
-func (s *survey) openInGroup(group fusion.ID) (orders, others []DisclosedMessage) {
+// A partner may work where an order holds, so it learns that there is a message even if it may not read it.
+const (
+	// "An order from before the disclosure still stands in this group: telephone at once."
+	withheldOrder = "【特急】本组有一条撤离令仍在执行。它早于共享起点，内容未共享，请立即电话核实。"
 	// "A flash message from before the disclosure may have corrected the order: telephone at once."
-	const withheld = "【特急】这条消息早于共享起点，内容未共享。它可能更正了此前的命令，请立即电话核实。"
+	withheldLater = "【特急】这条消息早于共享起点，内容未共享。它可能更正了此前的命令，请立即电话核实。"
+)
+
+// openInGroup has a group's standing orders, and what followed them. Of those from before the disclosure, the partner
+// reads only the orders, and only if the disclosure says so.
+func (s *survey) openInGroup(group fusion.ID) (orders, others []DisclosedMessage) {
 	n := s.Groups[group]
 	open, scopes := s.openIn(n), s.scopesOf(state.DisclosedMessages)
 	reused, err := s.view.NumberWasOfGroup(n)
 	reused = !s.note(err) || reused
-	reads := func(m state.Message) bool {
-		covers := func(x scope) bool { return slices.Contains(x.Groups, n) && x.admitsMark(m.Exercise) }
-		mayBeAnothers := reused && m.At < s.Since[group] // an earlier group had the same number
-		return !mayBeAnothers && slices.ContainsFunc(scopes, covers)
+	covering := func(m state.Message) []scope {
+		if reused && m.At < s.Since[group] { // an earlier group had the same number
+			return nil
+		}
+		return slices.DeleteFunc(slices.Clone(scopes), func(x scope) bool {
+			return !slices.Contains(x.Groups, n) || !x.admitsMark(m.Exercise)
+		})
 	}
+	readsOrder := false
 	for _, m := range open.orders {
-		if reads(m) {
-			orders = append(orders, s.message(m, group))
+		x, by := s.groupMessage(m, group), covering(m)
+		if slices.ContainsFunc(by, func(d scope) bool { return d.EarlierOrders || m.At >= d.Since }) {
+			orders, readsOrder = append(orders, x), true
+		} else if len(by) > 0 {
+			orders = append(orders, standIn(x, withheldOrder))
 		}
 	}
-	hasOrders := len(orders) > 0
 	for _, m := range open.later {
-		switch x := s.message(m, group); {
-		case s.shows(m, x):
+		x := s.groupMessage(m, group)
+		isNews := m.From != s.Partner.Unit && (!x.Guest || s.readsGuest(m.From)) // it knows its own
+		if s.shows(m, x) {
 			orders = append(orders, x)
-		case hasOrders && reads(m) && m.From != s.Partner.Unit && (!x.Guest || s.readsGuest(m.From)): // it knows its own
-			orders = append(orders, DisclosedMessage{ID: x.ID.Derive("withheld"), Group: group, Name: "值班室",
-				Text: withheld, At: x.At, Flash: true, Exercise: x.Exercise, StandsFor: x.ID})
+		} else if readsOrder && isNews && len(covering(m)) > 0 {
+			orders = append(orders, standIn(x, withheldLater))
 		}
 	}
 	for _, m := range open.others {
-		if x := s.message(m, group); s.shows(m, x) {
+		if x := s.groupMessage(m, group); s.shows(m, x) {
 			others = append(others, x)
 		}
 	}
 	return orders, others
+}
+
+// standIn returns word of a message in place of that message.
+func standIn(x DisclosedMessage, text string) DisclosedMessage {
+	return DisclosedMessage{ID: x.ID.Derive("withheld"), Group: x.Group, Name: "值班室", Text: text, At: x.At,
+		Flash: true, Exercise: x.Exercise, StandsFor: x.ID}
 }
 
 // shows reports whether a disclosure covers a group's message. x is that message as the partner would get it.

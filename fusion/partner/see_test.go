@@ -194,3 +194,15 @@ func TestAWarningForSomePeopleIsNotPublicNorIsItsAllClear(t *testing.T) {
 		})
 	}
 }
+
+func TestAPartnerGetsNoWholeMobileNumberFromGroupsAndDrawings(t *testing.T) {
+	s := newSite(t)
+	s.disclose(state.DisclosureScope{Groups: []fusion.Number{rescue}, Area: square()},
+		state.DisclosedMessages, state.DisclosedAnnotations)
+	s.write(rescue, "户主13912340001")
+	s.order(rescue, "联系13912340002", state.MillisOf(s.now))
+	s.do(command.AnnotationSet, state.AnnotationChange{ID: newID(),
+		Shape: state.AnnotationShape{Kind: "area", Points: square(), Text: "房东13912340003"}})
+	s.write(s.see().Partner.Unit, "请回电13800000004")
+	s.shows("139****0001 139****0002 139****0003 13800000004", "1391234")
+}

@@ -19,6 +19,9 @@ func (s *survey) warnings() (list []DisclosedWarning) {
 	s.notices = make(map[fusion.ID]state.Notice)
 	for _, n := range shown(s, state.DisclosedWarnings, s.publicWarnings, admits) {
 		x := s.warning(n)
+		if n.Kind.Warns() && !s.hasPublicWords(n) {
+			x.Title, x.Text = withheldUpdate(n.Part(0))
+		}
 		list, s.notices[x.ID] = append(list, x), n
 	}
 	return list
@@ -44,6 +47,25 @@ func (s *survey) warning(n state.Notice) DisclosedWarning {
 		x.Title = n.LiftedTitle()
 	}
 	return x
+}
+
+// hasPublicWords is false for an update of a public warning that was written for some people. An extension has the
+// words of the message that it extends.
+func (s *survey) hasPublicWords(n state.Notice) bool {
+	public := isForEverybody(n)
+	if !public && n.Kind == state.WarningExtended {
+		s.note(s.view.EachEarlier(n, func(old state.Notice) (bool, error) {
+			public = public || isForEverybody(old)
+			return old.Kind == state.WarningExtended, nil
+		}))
+	}
+	return public
+}
+
+// withheldUpdate keeps such a warning in force for the partner: "It was updated, in words that aren't shared: telephone."
+func withheldUpdate(p warning.Part) (title, text string) {
+	return p.HazardName() + "预警已更新",
+		"更新的内容未共享，请电话向值班室了解。\n" + notify.AreaAndEnd(p.Text().Place(), state.MillisOf(p.Period.End()))
 }
 
 func isEnd(n state.Notice) bool {
@@ -106,7 +128,7 @@ func WarnedBy(v *state.View, n state.Notice, to []state.Recipient, now state.Mil
 	s := survey{view: v}
 	devices, err := v.TAKDevices()
 	s.note(err)
-	public, listed := s.isPublic(n), make(map[fusion.Number]bool)
+	public, listed := s.isPublic(n) && (isEnd(n) || s.hasPublicWords(n)), make(map[fusion.Number]bool)
 	for _, r := range to {
 		listed[r.Unit] = true
 	}

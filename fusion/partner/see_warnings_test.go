@@ -47,12 +47,16 @@ func TestAPublicWarningStaysPublicUntilItsAllClear(t *testing.T) {
 	s := newSite(t)
 	s.disclose(state.DisclosureScope{}, state.DisclosedWarnings)
 	id := s.warn("雨大", state.Audience{})
-	for _, narrower := range []state.Audience{only(wang), {Duties: []string{"*"}}, only(li)} {
-		id = s.update(id, notify.WarningDraft{Colour: warning.Red, Description: "雨更大", Audience: narrower})
-		s.shows(`雨更大 "red" 区域： 有效至`, "雨大")
-	}
+	id = s.update(id, notify.WarningDraft{Colour: warning.Red, Description: "雨更大"})
+	s.shows(`雨更大 "red" 区域： 有效至`, "雨大")
+	id = s.notice(func(w notify.Writer) (state.Notice, error) { // as release 0.4 could store it
+		n, err := w.Update(id, notify.WarningDraft{Description: "内部"})
+		n.Audience = only(wang)
+		return n, err
+	})
+	s.shows(`预警已更新 未共享 "red" 区域： 有效至`, "内部 雨更大")
 	s.notice(func(w notify.Writer) (state.Notice, error) { return w.Cancel(id, "雨已停") })
-	s.shows("预警解除 雨已停", "雨更大")
+	s.shows("预警解除 雨已停", "内部")
 	s.warn("又下雨", state.Audience{})
 	s.shows("又下雨", "预警解除")
 }

@@ -45,7 +45,12 @@ type DisclosureScope struct {
 	Joins fusion.ID `json:"joins,omitzero"`
 	// Exercises also discloses what has an exercise's mark.
 	Exercises bool `json:"exercises,omitempty"`
+	// EarlierOrders also discloses the groups' orders that were given before Since, and still stand.
+	EarlierOrders bool `json:"earlier_orders,omitempty"`
 }
+
+// earlierOrdersSince is the cluster version that added DisclosureScope.EarlierOrders.
+const earlierOrdersSince = 12
 
 // Disclosure (共享授权) lets a partner see something for a time, once it is approved. It never changes, but ends.
 type Disclosure struct {

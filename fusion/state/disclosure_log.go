@@ -41,6 +41,9 @@ func (c *change) describeDisclosure(d Disclosure) string {
 	if d.Write {
 		parts = append(parts, "对方可发言")
 	}
+	if d.EarlierOrders {
+		parts = append(parts, "含此前下达、仍在执行的撤离令")
+	}
 	if d.Exercises {
 		parts = append(parts, "含演练内容")
 	}

@@ -27,6 +27,7 @@ func partnerSubject() subject {
 			},
 			command.DisclosureAsk: onCommand[Disclosure]{
 				run: (*change).askDisclosure, since: PartnersSince, audit: "partner.ask",
+				version: func(d Disclosure) uint32 { return needs(earlierOrdersSince, d.EarlierOrders) },
 			},
 			command.DisclosureApprove: onCommand[DisclosureApproval]{
 				run: (*change).approveDisclosure, since: PartnersSince, audit: "partner.approve",

@@ -22,7 +22,7 @@ const [incident, area, groups] = [ref(''), ref(''), ref<Num[]>([])]
 /** Those who talk together must learn of each other's calls for help, so a joint group has them unless unticked. */
 const ticked = ref<DisclosedKind[]>(props.joint ? ['alerts'] : [])
 const [hours, hoursBack] = [ref(12), ref(1)]
-const [write, talk, exercises] = [ref(false), ref(false), ref(false)]
+const [write, talk, exercises, earlierOrders] = [ref(false), ref(false), ref(false), ref(false)]
 const { busy, run } = useBusy()
 
 const choice = computed(() => ({
@@ -50,6 +50,7 @@ const ask = () => run(async () => {
     ...choice.value, partner: props.partner.id, kinds: chosenKinds.value, joins: props.joins?.id,
     since: props.joint ? 0 : now.value - hoursBack.value * HOUR_MS, until: now.value + hours.value * HOUR_MS,
     write: writes.value, exercises: exercises.value,
+    earlier_orders: (earlierOrders.value && chosenKinds.value.includes('messages')) || undefined,
   }
   const made = await post<Disclosure>('/disclosures', scope)
   emit('close')
@@ -108,6 +109,10 @@ const ask = () => run(async () => {
         {{ $t(`partners.with_joint.${k}`) }}
       </label>
       <small v-if="ticked.includes('alerts')" class="dim">{{ $t('partners.only_known_here') }}</small>
+      <label v-if="chosenKinds.includes('messages')">
+        <input v-model="earlierOrders" type="checkbox" data-testid="disclosure-earlier-orders" />
+        {{ $t('partners.earlier_orders') }}
+      </label>
       <label><input v-model="exercises" type="checkbox" /> {{ $t('partners.exercises') }}</label>
       <div class="form two">
         <label v-if="!joint" class="field">

@@ -45,7 +45,7 @@ const bounds = computed(() => {
     d.incident && `${t('partners.incident')} ${title}`,
     d.groups?.length && `${t('partners.groups')} ${d.groups.map((n) => record.nameOf(n)).join('、')}`,
     d.write && t('partners.write'), !props.partner.link && d.kinds.includes('speech') && t('partners.talk'),
-    d.exercises && t('partners.exercises'),
+    d.earlier_orders && t('partners.earlier_orders'), d.exercises && t('partners.exercises'),
   ].filter(Boolean).join(' · ')
 })
 

@@ -6,10 +6,13 @@ import type { Whom } from './form'
 
 /** Chooses who gets a warning. A call list has no area, and isn't announced. */
 const whom = defineModel<Whom>({ required: true })
-const props = defineProps<{ callList?: boolean }>()
+const props = defineProps<{ callList?: boolean; narrowest?: Whom['reach'] }>()
 const record = useRecord()
 /** all: everybody in the area. duty: those who have a duty. named: only the chosen groups and people. */
-const reaches = computed((): Whom['reach'][] => (props.callList ? ['duty', 'named'] : ['all', 'duty', 'named']))
+const reaches = computed(() => {
+  const all: Whom['reach'][] = props.callList ? ['duty', 'named'] : ['all', 'duty', 'named']
+  return all.slice(0, all.indexOf(props.narrowest ?? 'named') + 1)
+})
 const named = computed({
   get: () => [...whom.value.groups, ...whom.value.units],
   set: (list) => Object.assign(whom.value, { groups: list.filter((n) => record.groups.has(n)), units: list.filter((n) => !record.groups.has(n)) }),

@@ -21,7 +21,7 @@ import AreaFields from './AreaFields.vue'
 import AudienceFields from './AudienceFields.vue'
 import { overlaps } from './division'
 import type { Form } from './form'
-import { contradicts, draftOf, droppedTexts, lacks, requestOf } from './form'
+import { contradicts, draftOf, droppedTexts, lacks, reachOf, requestOf } from './form'
 import { endOfPart, textOf } from './notice'
 import { usePreview } from './preview'
 import { furtherReaders } from './readers'
@@ -146,7 +146,7 @@ async function discard(): Promise<void> {
         <TextFields v-model="form.texts" :preview="preview" />
       </section>
       <section class="panel scroll col">
-        <AudienceFields v-model="form" />
+        <AudienceFields v-model="form" :narrowest="form.earlier && reachOf(form.earlier)" />
         <p v-for="line in readers" :key="line" class="warn" data-testid="warning-readers">{{ line }}</p>
         <DeliverySummary v-if="!missingField && unreachableCount" :tally="{}" :unreached="unreachableLines" data-testid="warning-unreached" />
         <VoiceField v-model="form.recording" v-model:busy="isRecording" :mute="preview?.no_speech" :speech="speech" />

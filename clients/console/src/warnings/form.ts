@@ -38,15 +38,20 @@ const worstPart = (n: Notice) => partsOf(n).find((p) => p.colour === n.colour &&
 /** A part's hazard as a draft names it. */
 const hazardOf = (p?: WarningPart): string => (p?.hazard === OTHER ? FREE + (textOf(p).event ?? '') : p?.hazard ?? '')
 
+/** Whom a warning has reached. Its update may reach more people, but not fewer. */
+export function reachOf({ audience }: Notice): Whom['reach'] {
+  const reachInArea = audience.duties?.length ? 'duty' : 'all'
+  return audience.named_only ? 'named' : reachInArea
+}
+
 /** The form for an update of a warning. */
 export function updating(n: Notice, now: number): Form {
-  const { duties = [], units = [], groups = [], announce = [], named_only } = n.audience
-  const reachInArea = duties.length ? 'duty' : 'all'
+  const { duties = [], units = [], groups = [], announce = [] } = n.audience
   return {
     ...blank(), ...(JSON.parse(JSON.stringify({ ...areaOf(n), units, groups, announce })) as Partial<Form>),
     earlier: n, hazard: hazardOf(worstPart(n)), colour: n.colour === 'unknown' ? undefined : n.colour,
     actual: !n.exercise,
-    ends: endOf(n) > now ? toField(endOf(n)) : '', reach: named_only ? 'named' : reachInArea,
+    ends: endOf(n) > now ? toField(endOf(n)) : '', reach: reachOf(n),
     duties: duties.filter((d) => d !== ANY_DUTY).join('、'),
   }
 }

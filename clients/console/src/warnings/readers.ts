@@ -32,7 +32,6 @@ export function furtherReaders(f: Form, warned: string[], marked: boolean): stri
   const offline = partners.list.filter((p) => warned.includes(p.name) && isOffline(p)).map((p) => p.name)
   const hearing = partners.readers([...f.announce, ...f.earlier?.audience.announce ?? []], marked, 'speech')
   return [
-    ...(f.earlier && f.reach !== 'all' ? [t('warnings.form.earlier_readers')] : []),
     ...linesOf({ partners: warned, partners_offline: offline, partners_hear: [...hearing.reached, ...hearing.cutOff] }),
     ...partnersLeftOut([...f.groups, ...f.announce], warned),
   ]

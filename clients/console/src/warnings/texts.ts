@@ -129,7 +129,6 @@ const warningsZh = {
     send_update: '发布更新',
     ask: '{title}\n区域：{place}\n有效至 {at}\n\n立即通知本站点 {n} 人。',
     left_out: '通知对象包括发过原预警、但不在这次范围内的 {n} 人。',
-    earlier_readers: '凡收到过原预警的，都会收到这次更新的全文。',
     partners: '全文也发给协同单位{names}；未共享“公开预警”的，只发到其设备。',
     partners_offline: '{names}不在线，现在收不到，请电话通知。',
     partners_hear: '播报的通话组里有协同单位{names}：正在收听语音的会听到，只开网页或 TAK 的听不到。',
@@ -235,6 +234,7 @@ const warningsZh = {
     notice_release: '交回叫应', template_set: '修改预警模板',
   },
   reason: {
+    audience_narrowed: '更新会发给收到过原预警的所有人，不能缩小通知对象。只给部分人看的内容，请另发一条预警',
     warning_replaced: '这条预警刚被别人更新或解除，请先查看最新一条',
     bad_period: '结束时间须晚于现在和开始时间；延期须晚于原来的结束时间', nobody_named: '请至少指定一个人或通话组',
     call_taken: '另一位值班员正在联系此人', already_reached: '此人已经叫应，不必再打',
@@ -418,7 +418,6 @@ const warningsEn: typeof warningsZh = {
       + '{title}\nArea: {place}\nValid until {at}\n\nIt goes to {n} people of this site at once.',
     left_out: 'The recipients include {n} who got the earlier warning and is now left out. | '
       + 'The recipients include {n} who got the earlier warning and are now left out.',
-    earlier_readers: 'Everybody who got the warning gets this update in full.',
     partners: 'These partners or their devices get it in full too: {names}.',
     partners_offline: 'Offline, so telephone them: {names}.',
     partners_hear: 'These partners hear the announcement if their voice is connected: {names}.',
@@ -540,6 +539,7 @@ const warningsEn: typeof warningsZh = {
     template_set: 'Changed a template',
   },
   reason: {
+    audience_narrowed: 'An update goes to all who got the warning. Issue a new one for a text that only some may read',
     warning_replaced: 'Somebody has just updated or lifted this warning. Look at the latest one first',
     bad_period: 'The end must be after now and after the start, and an extension must end later than the warning',
     nobody_named: 'Name at least one person or group', call_taken: 'Another dispatcher is calling this person',

@@ -4,7 +4,7 @@ import { worker } from '../../src/map/drawings'
 import { urgent } from '../../src/phone/urgent'
 import { deliveryOf } from '../../src/warnings/delivery'
 import { condition, contains, percent, readCodes, shortCode } from '../../src/warnings/division'
-import { blank, contradicts, droppedTexts, lacks, requestOf, updating } from '../../src/warnings/form'
+import { blank, contradicts, droppedTexts, lacks, reachOf, requestOf, updating } from '../../src/warnings/form'
 import { endOf, flagsOf } from '../../src/warnings/notice'
 import { refresh, standing } from '../../src/warnings/own'
 import { board, fold, matches } from '../../src/warnings/recipients'
@@ -68,6 +68,10 @@ describe('the form', () => {
     const f = updating(notice({ audience: { duties: ['*'] } }), 0)
     expect(request(f).audience).toMatchObject({ duties: ['*'], units: [] })
     expect(request({ ...f, reach: 'all' })).toMatchObject({ audience: { duties: [], units: [] }, new_audience: true })
+  })
+  it('knows how far an update must reach at least', () => {
+    const audiences = [{}, { duties: ['*'] }, { named_only: true, units: [10001] }]
+    expect(audiences.map((audience) => reachOf(notice({ audience })))).toEqual(['all', 'duty', 'named'])
   })
   it('notices a changed text with another colour', () => {
     const contradictsRed = (headline: string) => contradicts({ ...blank(), colour: 'red', texts: { headline } })
