@@ -221,7 +221,7 @@ type Config struct {
 	Handsets   []fusion.Number       // the units with a Beidou or satellite handset
 	// SatelliteNumbers are the telephone numbers of those handsets that can be called.
 	SatelliteNumbers map[fusion.Number][]string
-	MetricsToken     string        // for reading /metrics from other machines
+	MetricsToken     string        // for reading /metrics without a log-in
 	RatePerSource    float64       // requests a second, of a user, or of an address without a log-in [500]
 	Burst            int           // requests at once, above that rate [2000]
 	Heartbeat        time.Duration // [400 ms]

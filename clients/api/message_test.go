@@ -3,7 +3,6 @@ package api_test
 import (
 	"encoding/json"
 	"fmt"
-	"io"
 	"net/http"
 	"slices"
 	"strings"
@@ -25,11 +24,9 @@ func TestAMessageThatIsTooLongEndsTheConnectionAndIsCounted(t *testing.T) {
 		t.Fatal("an offer of 200 KiB was answered")
 	}
 	<-s.Done()
-	text := ""
+	text, token := "", login(t, h, "dora").Token()
 	for range 200 { // the count follows a moment after the client's error
-		res := must[*http.Response](t)(h.Client.Get(h.URL + "/metrics"))
-		text = string(must[[]byte](t)(io.ReadAll(res.Body)))
-		_ = res.Body.Close()
+		_, text = readMetrics(t, h, token)
 		if strings.Contains(text, `guantong_api_ws_messages_total{t="bad"} 1`) {
 			return
 		}

@@ -51,12 +51,6 @@ func TestOnlyOurProxiesNameTheClient(t *testing.T) {
 		if _, got := c.ask(c.preamble, "/", c.header); got != c.want {
 			t.Errorf("%q %q: the client is %s, want %s", c.preamble, c.header, got, c.want)
 		}
-		if status, _ := c.ask(c.preamble, "/metrics", c.header); status != http.StatusForbidden {
-			t.Errorf("%q %q: the metrics answer %d", c.preamble, c.header, status)
-		}
-	}
-	if status, _ := direct("", "/metrics", ""); status != http.StatusOK {
-		t.Errorf("the metrics answer this machine %d", status)
 	}
 }
 

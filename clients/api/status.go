@@ -33,7 +33,8 @@ func (s *Server) statusSubject() subject {
 			{pattern: "GET /readyz", handler: download("text/plain", s.readyz), root: true, guard: anybody,
 				summary: "Answers only while the node can do its work."},
 			{pattern: "GET /metrics", handler: download("text/plain", s.metrics), root: true, guard: anybody,
-				summary: "Prometheus metrics. Ask from loopback, or with the metrics token."},
+				summary: "Prometheus metrics. The bearer token is the metrics token, or that of a log-in or an API key " +
+					"with the right `see_status`."},
 			{pattern: "GET /openapi.yaml", handler: download("application/yaml", s.describe),
 				root: true, guard: anybody,
 				summary: "This description."},
@@ -88,8 +89,11 @@ func (s *Server) describe(w http.ResponseWriter, _ *http.Request) error {
 func (s *Server) metrics(w http.ResponseWriter, r *http.Request) error {
 	tok, _ := token(r)
 	tokenOK := s.cfg.MetricsToken != "" && subtle.ConstantTimeCompare([]byte(tok), []byte(s.cfg.MetricsToken)) == 1
-	if !tokenOK && !isLoopback(r) {
-		return fusion.E(fusion.NotAllowed, "metrics", "metrics need the token, except from this machine if it is no proxy")
+	if !tokenOK { // loopback proves nothing: a proxy on this machine may have passed the request on
+		if c, err := s.identify(r); err != nil || s.admit(route{right: identity.SeeStatus}, r, c) != nil {
+			return fusion.E(fusion.NotAllowed, "metrics",
+				"metrics need the token in metrics.token_file, or an API key with the right see_status")
+		}
 	}
 	promhttp.HandlerFor(s.deps.Metrics, promhttp.HandlerOpts{}).ServeHTTP(w, r)
 	return nil
