@@ -133,6 +133,7 @@ export interface Annotation {
   by: string
   at: number
   exercise?: string
+  only?: Num[]
 }
 
 /** state.AnnotationPoint */
@@ -928,6 +929,7 @@ export interface Disclosure {
   write?: boolean
   joins?: ID
   exercises?: boolean
+  earlier_orders?: boolean
   by: string
   at: number
   approved?: Signature
@@ -954,6 +956,7 @@ export interface DisclosureScope {
   write?: boolean
   joins?: ID
   exercises?: boolean
+  earlier_orders?: boolean
 }
 
 /** dutyroster.DutyPost */
