@@ -317,7 +317,7 @@ func (b *bench) apiFrom(lastOctet byte) *peer.API {
 // first counts.
 func (b *bench) metric(t *testing.T, prefix string) float64 {
 	t.Helper()
-	raw, err := b.API().Raw(t.Context(), http.MethodGet, "/metrics", nil, nil)
+	raw, err := b.admin.Raw(t.Context(), http.MethodGet, "/metrics", nil, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
