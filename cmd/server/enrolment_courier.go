@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"strconv"
 	"strings"
 
@@ -20,7 +21,13 @@ func (s *siteEnrolment) answerCourier(ctx context.Context, words []string) (stri
 	}
 	switch {
 	case len(words) >= 2 && words[0] == "export":
-		return s.exportCourier(ctx, words[1], words[2:])
+		return s.exportCourier(ctx, words[1], words[2:], math.MaxInt64)
+	case len(words) >= 3 && words[0] == "export-within": // the command copies from a pipe, and knows the room
+		room, err := strconv.ParseInt(words[2], 10, 64)
+		if err != nil {
+			return "", err
+		}
+		return s.exportCourier(ctx, words[1], words[3:], room)
 	case len(words) == 2 && words[0] == "import":
 		return s.importCourier(ctx, words[1])
 	}
@@ -28,8 +35,9 @@ func (s *siteEnrolment) answerCourier(ctx context.Context, words []string) (stri
 }
 
 // exportCourier writes the bundles that other sites are owed to a file: all of them, or those for the named
-// sites. The file appears only when it is complete.
-func (s *siteEnrolment) exportCourier(ctx context.Context, path string, to []string) (summary string, err error) {
+// sites. The file appears only when it is complete, and takes at most room octets.
+func (s *siteEnrolment) exportCourier(ctx context.Context, path string, to []string, room int64,
+) (summary string, err error) {
 	named := make([]fusion.Site, len(to))
 	for i, word := range to {
 		if named[i], err = parseDestination(word); err != nil {
@@ -54,7 +62,7 @@ func (s *siteEnrolment) exportCourier(ctx context.Context, path string, to []str
 	if err != nil {
 		return "", err
 	}
-	if summary, err = s.links.stick().Write(ctx, w, peers); err != nil {
+	if summary, err = s.links.stick().Write(ctx, w, peers, min(room, f.Room())); err != nil {
 		return "", err
 	}
 	if err := errors.Join(w.Close(), b.Flush()); err != nil {

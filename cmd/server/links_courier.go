@@ -17,18 +17,14 @@ func (s *siteLinks) stick() courier.Stick {
 
 // courier returns this site's reader and writer of courier files.
 func (s *siteLinks) courier() courier.Party {
-	return courier.Party{
-		Self: s.cfg.Site.Number, Authority: s.data.Authority,
-		Import: s.stick().Answering(s.relay.Import), PassOn: s.stick().Answering(s.relay.PassOn),
-		Key: func(from fusion.Site) (ed25519.PublicKey, error) {
-			peer, ok := s.enrolled(from)
-			if !ok {
-				return nil, fusion.E(fusion.NotAllowed, "site_unknown",
-					"the file is of site %d, which is not enrolled here, or was cut out", from)
-			}
-			return peer.Key, nil
-		},
-	}
+	return s.stick().Party(s.cfg.Site.Number, s.data.Authority, func(from fusion.Site) (ed25519.PublicKey, error) {
+		peer, ok := s.enrolled(from)
+		if !ok {
+			return nil, fusion.E(fusion.NotAllowed, "site_unknown",
+				"the file is of site %d, which is not enrolled here, or was cut out", from)
+		}
+		return peer.Key, nil
+	})
 }
 
 // enrolled returns another site. It reports false if the site isn't enrolled here or was cut out.

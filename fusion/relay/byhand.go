@@ -13,10 +13,15 @@ import (
 
 // Selection filters an export. Each method reports whether to include an item.
 type Selection interface {
-	Letter(x queue.Letter) bool               // x.Mark is its version: a higher one replaces a lower one
+	Letter(x queue.Letter) bool // x.Mark is its version: a higher one replaces a lower one
+	ContentSelection
+}
+
+// ContentSelection filters the contents of an export.
+type ContentSelection interface {
 	Content(hash queue.Hash, size int64) bool // an attachment or a recording
 	// Lacks is for the list of contents that we lack from that site. mark is its hash, or 0 if it is empty.
-	Lacks(mark uint64) bool
+	Lacks(mark uint64, octets int) bool
 }
 
 // selectAll selects everything, for an export that is carried by hand.
@@ -24,7 +29,7 @@ type selectAll struct{}
 
 func (selectAll) Letter(queue.Letter) bool       { return true }
 func (selectAll) Content(queue.Hash, int64) bool { return true }
-func (selectAll) Lacks(uint64) bool              { return true }
+func (selectAll) Lacks(uint64, int) bool         { return true }
 
 // Export calls emit with every bundle that a site is owed, to be carried there without a link. A bundle stays
 // owed until it is acknowledged.
@@ -34,12 +39,7 @@ func (r *Relay) Export(ctx context.Context, to fusion.Site, emit func(bundle []b
 
 // ExportSome is Export for a selection.
 func (r *Relay) ExportSome(ctx context.Context, to fusion.Site, selection Selection, emit func(bundle []byte) error) error {
-	if err := r.sync(); err != nil {
-		return err
-	}
-	r.mu.Lock()
-	owed, err := r.letters.Owed(to)
-	r.mu.Unlock()
+	owed, err := r.owed(to)
 	if err != nil {
 		return fmt.Errorf("export for site %d: %w", to, err)
 	}
@@ -51,11 +51,8 @@ func (r *Relay) ExportSome(ctx context.Context, to fusion.Site, selection Select
 		if !selection.Letter(x) {
 			continue
 		}
-		k := x.Key
-		keys = append(keys, k)
-		r.mu.Lock()
-		data, err := r.letters.Bundle(k)
-		r.mu.Unlock()
+		keys = append(keys, x.Key)
+		data, err := r.Bundle(x.Key)
 		if err == nil && data != nil {
 			err = emit(data)
 		}
@@ -63,10 +60,26 @@ func (r *Relay) ExportSome(ctx context.Context, to fusion.Site, selection Select
 			return fmt.Errorf("export for site %d: %w", to, err)
 		}
 	}
-	if err := r.exportContents(ctx, to, keys, selection, emit); err != nil {
+	if err := r.ExportContents(ctx, to, keys, selection, emit); err != nil {
 		return fmt.Errorf("export contents for site %d: %w", to, err)
 	}
 	return nil
+}
+
+func (r *Relay) owed(to fusion.Site) ([]queue.Letter, error) {
+	if err := r.sync(); err != nil {
+		return nil, err
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.letters.Owed(to)
+}
+
+// Bundle returns a letter's bundle, or nil if the letter is no longer owed.
+func (r *Relay) Bundle(k queue.Key) ([]byte, error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.letters.Bundle(k)
 }
 
 // Imported is the result of an import.
@@ -75,6 +88,7 @@ type Imported struct {
 	Known    int            `json:"known"`              // in the record already
 	Contents int            `json:"contents,omitempty"` // attachments and recordings that are complete now
 	Passed   int            `json:"passed,omitempty"`   // taken for other sites: see PassOn
+	Left     int            `json:"-"`                  // envelopes that this site can't bring nearer to their readers
 	Rejected map[string]int `json:"rejected,omitempty"` // by reason
 }
 

@@ -46,9 +46,10 @@ const (
 	maxContentBundle      = exportPieceSize + 1<<10
 )
 
-// exportContents adds contents to an export: those that the exported ops name, and those that the site has
+// ExportContents adds contents to an export: those that the exported ops name, and those that the site has
 // said it lacks. It also adds the list of what we lack from that site.
-func (r *Relay) exportContents(ctx context.Context, to fusion.Site, owed []queue.Key, selection Selection, emit func([]byte) error) error {
+func (r *Relay) ExportContents(ctx context.Context, to fusion.Site, owed []queue.Key, selection ContentSelection,
+	emit func([]byte) error) error {
 	if r.cfg.Files == nil {
 		return nil
 	}
@@ -63,10 +64,12 @@ func (r *Relay) exportContents(ctx context.Context, to fusion.Site, owed []queue
 		}
 		return emit(data)
 	}
-	if selection.Lacks(hashOfList(lacks)) {
-		if err := write(contentPayload{Lacks: lacks}, 0); err != nil {
-			return err
-		}
+	wanted, err := r.contentBundle(to, contentPayload{Lacks: lacks}, 0)
+	if err == nil && selection.Lacks(hashOfList(lacks), len(wanted)) {
+		err = emit(wanted)
+	}
+	if err != nil {
+		return err
 	}
 	list, err := r.referencedBy(owed)
 	if err != nil {
@@ -78,10 +81,12 @@ func (r *Relay) exportContents(ctx context.Context, to fusion.Site, owed []queue
 	done := make(map[queue.Hash]bool)
 	budget, n := int64(maxExportOctets), uint64(0)
 	for _, x := range list {
-		if done[x.Hash] || x.Size > budget || !selection.Content(x.Hash, x.Size) {
+		if done[x.Hash] {
 			continue
 		}
-		done[x.Hash] = true
+		if done[x.Hash] = true; x.Size > budget || !selection.Content(x.Hash, x.Size) {
+			continue
+		}
 		for offset := int64(0); offset < x.Size; {
 			data, err := r.readAt(ctx, nameOf(x.Hash), offset, int(min(exportPieceSize, x.Size-offset)))
 			if ctx.Err() != nil {

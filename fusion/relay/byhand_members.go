@@ -1,6 +1,7 @@
 package relay
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -40,27 +41,39 @@ func (r *Relay) prepareFile(ctx context.Context, meeting state.Meeting) (err err
 	return err
 }
 
-// lettersOnly leaves out contents, which their destination requests later.
-type lettersOnly struct{ selectAll }
-
-func (lettersOnly) Content(queue.Hash, int64) bool { return false }
-func (lettersOnly) Lacks(uint64) bool              { return false }
-
-// ExportForMembers is Export for the part of a stick that any member may pass on.
-func (r *Relay) ExportForMembers(ctx context.Context, sites tree.Set, emit func(bundle []byte) error) error {
-	r.mu.Lock()
-	neighbours, err := r.letters.ForMembers(sites)
-	r.mu.Unlock()
-	for to := range neighbours.All() {
-		if err == nil {
-			err = r.ExportSome(ctx, to, lettersOnly{}, emit)
+// OwedTo lists what a site is owed, for a stick.
+func (r *Relay) OwedTo(ctx context.Context, to fusion.Site, who queue.Readership) (list []queue.StickLetter, _ error) {
+	owed, err := r.owed(to)
+	for _, x := range owed {
+		if err = cmp.Or(err, ctx.Err()); err != nil {
+			break
+		}
+		var letter queue.StickLetter
+		r.mu.Lock()
+		letter, err = r.letters.ForStick(x, who)
+		r.mu.Unlock()
+		if letter.Octets > 0 {
+			list = append(list, letter)
 		}
 	}
-	return err
+	return list, err
 }
 
-// PassOn is Import for the bundles of ExportForMembers. It leaves out those for which this site has no way.
+// ForMembers lists the neighbours whose letters a stick for some sites offers to any member.
+func (r *Relay) ForMembers(sites tree.Set) (tree.Set, error) {
+	if err := r.sync(); err != nil {
+		return tree.Set{}, err
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.letters.ForMembers(sites)
+}
+
+// PassOn is Import for the bundles that any member may read. It leaves out those for which this site has no way.
 func (r *Relay) PassOn(ctx context.Context, from fusion.Site, bundles [][]byte) (Imported, error) {
+	if err := r.sync(); err != nil {
+		return Imported{}, err
+	}
 	r.mu.Lock()
 	bundles = r.letters.Passable(from, bundles)
 	r.mu.Unlock()

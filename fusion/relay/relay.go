@@ -16,6 +16,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/bearer"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/nodes/clocks"
+	"github.com/guantong-net/guantong/fusion/relay/envelope"
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/relay/queue"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -158,7 +159,7 @@ func New(cfg Config) *Relay {
 		links: make(map[queue.LinkID]*openLink), fetch: newFetchState(), probes: make(map[uint64]awaitedProbe),
 		clockNotes: make(chan arrivedClockNote, maxClockNotes),
 		letters: queue.NewLetters(queue.LettersConfig{Self: cfg.Self, Key: cfg.Key, Record: cfg.Record,
-			Borders: cfg.Borders, Came: logArrivals(cfg.Log)}),
+			Borders: cfg.Borders, Came: logArrivals(cfg.Log), OpenEnvelope: envelope.Opener(cfg.Box)}),
 	}
 }
 

@@ -98,6 +98,7 @@ func (c *change) saveHeld(h *heldCircular, due Millis) {
 		c.Set(tCircularDue.At(int64(h.Due), h.ID), kv.Present)
 		return
 	}
+	c.withdrawCopies(h, h.Copied.Or(carriedSites(c)))
 	c.Delete(heldCircularsKey().ID(h.ID), parcelKey(h.ID))
 	if h.Own != nil {
 		c.Delete(circularsAboutKey(h.Own.About).ID(h.ID))

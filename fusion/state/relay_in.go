@@ -2,6 +2,7 @@ package state
 
 import (
 	"errors"
+	"slices"
 	"strconv"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -18,7 +19,7 @@ func relaySubject() subject {
 			// Lasting: the letters were acknowledged, so they won't come again. Duplicates are ignored.
 			command.RelayTake: onCommand[RelayTaking]{
 				run: (*change).takeLetters, class: Lasting,
-				files: RelayTaking.sketches,
+				files: RelayTaking.sketches, version: RelayTaking.version,
 			},
 			command.RelayForwarded: onCommand[RelayForwarding]{
 				run: (*change).dropForwarded, class: Housekeeping, reserve: wholeReserve,
@@ -42,6 +43,12 @@ type RelayLetter struct {
 	Dest fusion.Site `json:"dest"`
 	Data []byte      `json:"data"`
 	Hops uint8       `json:"hops,omitempty"` // number of sites it has passed, if we forward it
+	// Envelope is the ID of the kept envelope that it was in, or zero.
+	Envelope fusion.ID `json:"envelope,omitzero"`
+}
+
+func (x RelayTaking) version() uint32 {
+	return needs(EnvelopesSince, slices.ContainsFunc(x.Letters, func(l RelayLetter) bool { return !l.Envelope.IsZero() }))
 }
 
 // RelayForwarding lists letters that have arrived in the record of the next site.
@@ -87,6 +94,10 @@ func (c *change) takeLetters(x RelayTaking) error {
 		if err != nil {
 			return bad("bad_letter", "%v", err)
 		}
+		sealed := !letter.Envelope.IsZero()
+		if sealed {
+			c.Delete(envelopesKey().ID(letter.Envelope))
+		}
 		author := c.peerOf(op.Author(content))
 		if !author.enrolled() || (letter.Dest == l.Self && c.meet(author.Site) != nil) { // only neighbours have streams
 			continue // it was cut out in the meantime
@@ -95,8 +106,12 @@ func (c *change) takeLetters(x RelayTaking) error {
 		if letter.Dest == l.Self {
 			c.takeLetter(l, content)
 		} else if c.peerOf(letter.Dest).enrolled() {
-			l.PassOn(x.From, letter.Dest, letter.Data, letter.Hops, content)
-			c.openStrayParcel(letter.Dest, content)
+			if !sealed { // otherwise its destination gets an envelope of its own, if it may read it
+				l.PassOn(x.From, letter.Dest, letter.Data, letter.Hops, content)
+			}
+			if sealed || !routesOf(c).Fast.Has(letter.Dest) {
+				c.openStrayParcel(letter.Dest, content)
+			}
 			c.openGuestLetter(x.From, letter.Dest, content)
 		}
 	}

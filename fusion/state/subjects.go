@@ -68,4 +68,5 @@ var declared = newRulebook(
 	copySubject(),
 	keyContactsSubject(),
 	streamKeySubject(),
+	envelopeSubject(),
 )

@@ -42,8 +42,10 @@ func alertsForStick(r kv.Source, x Meeting) []Alert {
 	// A parent that died behind a thin link seems reachable for an hour, but whoever drives past it knows better.
 	setIf(&reachable, routesOf(r).Fast, x.Site != t.Parents.Get(self.Number))
 	return slices.DeleteFunc(openAlerts(r), func(a Alert) bool {
-		next := climbOf(r, a).Next
-		return a.State != AlertRaised || next == 0 || reachable.Has(next) || len(a.Calls) >= maxCalls
+		x := climbOf(r, a)
+		// A link that has just broken still seems to be up, so only a confirmation shows that the way works.
+		confirmed := (x.Asked != 0 && !x.Silent) || clusterVersion(r) < EnvelopesSince
+		return a.State != AlertRaised || x.Next == 0 || (reachable.Has(x.Next) && confirmed) || len(a.Calls) >= maxCalls
 	})
 }
 
@@ -61,6 +63,7 @@ func reportsForStick(r kv.Source, x Meeting) []Report {
 // copyForSticks also gives a circular to each site that files are carried to, for the sites that a neighbour has taken
 // it for without being known to reach them. A file for a site below serves only its subtree.
 func (c *change) copyForSticks(h *heldCircular) {
+	c.withdrawCopies(h, h.Copied.Minus(carriedSites(c)))
 	carried := carriedSites(c).Minus(h.Copied)
 	if carried.Empty() {
 		return
@@ -78,6 +81,19 @@ func (c *change) copyForSticks(h *heldCircular) {
 	}
 }
 
+// withdrawCopies gives up the parcels for sites that have nobody to serve. A stick gave them only an envelope, and a
+// link would now bring them the plain parcel.
+func (c *change) withdrawCopies(h *heldCircular, sites tree.Set) {
+	if sites.Empty() || !c.clusterReached(EnvelopesSince) {
+		return
+	}
+	for to := range sites.All() {
+		if op.BranchOf(h.Branches, to).Empty() {
+			c.ledger().Withdraw(to, parcelRef(h.ID))
+		}
+	}
+}
+
 // openStrayParcel serves those that we reach from a parcel for another site, since that one may be dead.
 func (c *change) openStrayParcel(dest fusion.Site, content op.Content) {
 	o, isOp := content.(*op.Op)
@@ -87,7 +103,7 @@ func (c *change) openStrayParcel(dest fusion.Site, content op.Content) {
 	self, routes := c.self().Number, routesOf(c)
 	p, _ := opPayload[op.Parcel](o) // an unreadable one has no branches
 	served := op.BranchOf(p.Branches, dest).And(routes.Reachable.Or(routes.Detour))
-	if routes.Fast.Has(dest) || served.Empty() {
+	if served.Empty() {
 		return
 	}
 	p.Branches = []op.Branch{{Via: self, For: served.Minus(tree.SetOf(dest))}}

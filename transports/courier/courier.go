@@ -125,7 +125,7 @@ func (w *Writer) flush() error {
 		return err
 	}
 	w.head.Dest, w.head.Count = w.dest, uint32(len(w.bundles))
-	if w.dest == memberLetters {
+	if w.dest == memberLetters || w.dest == memberEnvelopes {
 		w.head.Count = 0 // they are counted for their own destinations
 	}
 	w.bundles, w.octets = nil, 0

@@ -31,6 +31,9 @@ func Describe(path string, out io.Writer) error {
 			first = h
 		}
 		if err == nil {
+			if h.Dest == memberEnvelopes {
+				h.Dest = memberLetters
+			}
 			count[h.Dest] += h.Count
 			octets[h.Dest] += len(p.Sealed)
 			continue

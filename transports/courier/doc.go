@@ -7,7 +7,8 @@
 // amount. Packets are independent, so the complete packets of a truncated file can still be used. The last
 // packet is marked as such. Importing a file twice does no harm, because bundles are numbered.
 //
-// Party writes and reads such files for a site or a field terminal.
+// Party writes and reads such files for a site or a field terminal. Stick decides what a site's file holds: see
+// "Sticks" in fusion/relay/THIN.md.
 //
 // Gap runs a node's one-way directory. Its Outlet and Inlet exchange the same files through a one-way gateway
 // (网闸) that watches a directory. Files appear only when complete. Received files are deleted or moved to a

@@ -10,12 +10,21 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// A stick may end up at another site than it was written for. So its letters follow once more, under a key that
-// each member of the tree can open. Earlier releases skip these packets as being for other sites.
+// A stick may end up at another site than it was written for. So its letters follow once more, under a key that each
+// member of the tree can open. Those with words are in envelopes there, which only their readers can open. A release
+// that doesn't know one of these packets skips it as being for another site.
 const (
-	memberKeys    fusion.Site = fusion.MaxSite + 1 // Header.Dest of the packet with the key
-	memberLetters fusion.Site = fusion.MaxSite + 2
+	memberKeys      fusion.Site = fusion.MaxSite + 1 // Header.Dest of the packet with the key
+	memberLetters   fusion.Site = fusion.MaxSite + 2
+	memberEnvelopes fusion.Site = fusion.MaxSite + 3
 )
+
+// BeginEnvelopes says that each Add that follows has a relay.Envelopes. Call it after ForMembers.
+func (w *Writer) BeginEnvelopes() error {
+	err := w.flush()
+	w.dest = memberEnvelopes
+	return err
+}
 
 // ForMembers makes the bundles that follow readable with each of some sites' keys.
 func (w *Writer) ForMembers(boxes map[fusion.Site][]byte) error {

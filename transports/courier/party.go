@@ -10,10 +10,12 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // Authority has the keys of a Party. *pki.Authority implements it.
@@ -32,6 +34,8 @@ type Party struct {
 	Import Importer
 	// PassOn does so with the bundles for other members of the tree. It may be nil.
 	PassOn Importer
+	// Envelopes takes or passes on the letters that only some members can read. It is nil if PassOn is.
+	Envelopes func(ctx context.Context, from fusion.Site, e relay.Envelopes) (relay.Imported, error)
 }
 
 // Importer takes some bundles of a file.
@@ -81,6 +85,7 @@ type reading struct {
 	box, memberKey *ecdh.PrivateKey
 	sum            relay.Imported
 	others         int
+	direct         bool // the file has a part for this party
 }
 
 func (r *reading) take(ctx context.Context, h Header, packet *Packet) error {
@@ -92,19 +97,45 @@ func (r *reading) take(ctx context.Context, h Header, packet *Packet) error {
 	switch {
 	case h.Dest == r.Self:
 		got, err = r.Import.from(ctx, h.From, packet, r.box)
-		r.sum.Taken, r.sum.Known, r.sum.Contents = r.sum.Taken+got.Taken, r.sum.Known+got.Known, r.sum.Contents+got.Contents
+		r.direct = true
 	case h.Dest == memberKeys && r.PassOn != nil:
 		r.memberKey, err = packet.memberKey(r.Self, r.box)
 	case h.Dest == memberLetters && r.memberKey != nil:
 		got, err = r.PassOn.from(ctx, h.From, packet, r.memberKey)
-		r.sum.Passed += got.Taken
+		got = relay.Imported{Passed: got.Taken, Rejected: got.Rejected}
+	case h.Dest == memberEnvelopes && r.memberKey != nil:
+		got, err = Importer(r.takeEnvelopes).from(ctx, h.From, packet, r.memberKey)
 	default:
 		r.others += int(h.Count)
 	}
+	r.count(got)
+	return err
+}
+
+func (r *reading) count(got relay.Imported) {
+	r.sum.Taken, r.sum.Known, r.sum.Contents = r.sum.Taken+got.Taken, r.sum.Known+got.Known, r.sum.Contents+got.Contents
+	r.sum.Passed, r.sum.Left = r.sum.Passed+got.Passed, r.sum.Left+got.Left
 	for reason, n := range got.Rejected {
 		r.sum.Rejected[reason] += n
 	}
-	return err
+}
+
+// takeEnvelopes counts its results itself.
+func (r *reading) takeEnvelopes(ctx context.Context, from fusion.Site, all [][]byte) (none relay.Imported, _ error) {
+	for _, data := range all {
+		var e relay.Envelopes
+		if err := command.Unmarshal(data, &e); err != nil {
+			return none, errors.Join(ErrBad, err)
+		}
+		if r.direct && e.Keys[r.Self] != nil { // our own part had these
+			e.Letters = slices.DeleteFunc(e.Letters, func(x relay.SealedLetter) bool { return x.Dest == r.Self })
+		}
+		got, err := r.Envelopes(ctx, from, e)
+		if r.count(got); err != nil {
+			return none, err
+		}
+	}
+	return none, nil
 }
 
 func (take Importer) from(ctx context.Context, s fusion.Site, p *Packet, box *ecdh.PrivateKey) (relay.Imported, error) {
@@ -129,6 +160,9 @@ func (p Party) ReadFile(ctx context.Context, path string) (summary string, err e
 	summary = fmt.Sprintf("%d bundles were taken, %d were here already, %d are for other sites", sum.Taken, sum.Known, others)
 	if sum.Passed > 0 {
 		summary += fmt.Sprintf("; this site passes %d on", sum.Passed)
+	}
+	if sum.Left > 0 {
+		summary += fmt.Sprintf("; it can't pass %d on, so take the stick further", sum.Left)
 	}
 	if sum.Contents > 0 {
 		summary += fmt.Sprintf("; %d attachments and recordings are whole now", sum.Contents)

@@ -3,12 +3,12 @@ package courier
 import (
 	"cmp"
 	"context"
+	"crypto/ed25519"
 	"fmt"
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay"
-	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -47,58 +47,18 @@ func (s Stick) Receivers(ctx context.Context, named []fusion.Site) ([]state.Peer
 	return peers, nil
 }
 
-// Write writes what some sites are owed, and returns a line for people about each.
-func (s Stick) Write(ctx context.Context, w *Writer, to []state.Peer) (summary string, _ error) {
-	var sites tree.Set
-	for _, p := range to {
-		m := manifest{w: w, record: s.Record}
-		if err := w.For(p.Site, p.Box); err != nil {
-			return "", err
-		}
-		if err := s.Relay.Export(ctx, p.Site, m.add); err != nil {
-			return "", err
-		}
-		sites.Add(p.Site)
-		summary += fmt.Sprintf("for site %d %s: %d bundles (%s)\n", p.Site, p.Name, m.bundles, m.kinds())
-	}
-	m := manifest{w: w, record: s.Record}
-	err := s.Relay.ExportForMembers(ctx, sites, func(bundle []byte) error {
-		if m.bundles == 0 {
-			return cmp.Or(s.sealForMembers(w), m.add(bundle))
-		}
-		return m.add(bundle)
-	})
-	if m.bundles > 0 {
-		summary += fmt.Sprintf("any member of the tree can take or pass on %d letters (%s)\n", m.bundles, m.kinds())
-	}
-	return summary, err
+// Party returns this site as a reader and writer of sticks. The answers to a stick go back by file too, if they have
+// no better way. key is Party.Key.
+func (s Stick) Party(self fusion.Site, a Authority, key func(fusion.Site) (ed25519.PublicKey, error)) Party {
+	return Party{Self: self, Authority: a, Key: key, Import: answering(s, s.Relay.Import),
+		PassOn: answering(s, s.Relay.PassOn), Envelopes: answering(s, s.Relay.TakeEnvelopes)}
 }
 
-func (s Stick) sealForMembers(w *Writer) error {
-	entries, err1 := state.Look(s.Record, (*state.View).TreeSites)
-	peers, err2 := state.Look(s.Record, (*state.View).Peers)
-	if err := cmp.Or(err1, err2); err != nil {
-		return err
-	}
-	boxes := make(map[fusion.Site][]byte)
-	for _, e := range entries {
-		if e.Box != (tree.Key{}) {
-			boxes[e.Site] = e.Box[:]
-		}
-	}
-	for _, p := range peers {
-		if p.Cut != 0 {
-			delete(boxes, p.Site)
-		}
-	}
-	return w.ForMembers(boxes)
-}
-
-// Answering makes an Importer send the answers back by file too, if they have no better way.
-func (s Stick) Answering(take Importer) Importer {
-	return func(ctx context.Context, from fusion.Site, bundles [][]byte) (relay.Imported, error) {
-		got, err := take(ctx, from, bundles)
-		if got.Taken > 0 {
+func answering[T any](s Stick, take func(context.Context, fusion.Site, T) (relay.Imported, error),
+) func(context.Context, fusion.Site, T) (relay.Imported, error) {
+	return func(ctx context.Context, from fusion.Site, letters T) (relay.Imported, error) {
+		got, err := take(ctx, from, letters)
+		if got.Taken+got.Passed > 0 {
 			_ = s.Relay.CarryTo(ctx, from) // an earlier release gets them along the tree
 		}
 		return got, err

@@ -90,7 +90,7 @@ func (t *Turns) Content(hash queue.Hash, _ int64) bool {
 
 // Lacks implements relay.Selection. It reports whether to write the list of the contents that we lack. mark
 // is the list's version, and 0 for an empty list.
-func (t *Turns) Lacks(mark uint64) bool {
+func (t *Turns) Lacks(mark uint64, _ int) bool {
 	was := t.missingList
 	unchanged, empty := was.mark == mark, mark == 0
 	nothingToSay := unchanged && (empty || !t.due(was, mark))

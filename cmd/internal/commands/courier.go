@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"path/filepath"
+	"strconv"
 	"strings"
 
 	"github.com/guantong-net/guantong/cmd/internal/cmdline"
@@ -48,9 +49,9 @@ func carry(action string) cmdline.Action {
 	})
 }
 
-func askCourier(ctx context.Context, c config.Config, action, path string, sites []string) (string, error) {
+func askCourier(ctx context.Context, c config.Config, action, path string, words []string) (string, error) {
 	server := controlapi.At(c.Data).Within(controlapi.CourierTimeout)
-	return server.Request(ctx, append([]string{"courier", action, path}, sites...)...)
+	return server.Request(ctx, append([]string{"courier", action, path}, words...)...)
 }
 
 // exportAsRoot writes a file where only root may write, such as on a stick that root mounted. The server
@@ -62,7 +63,7 @@ func exportAsRoot(ctx context.Context, c config.Config, path string, sites []str
 	}
 	pipe, closePipe, err := controlapi.PipeTo(c, f, filepath.Base(path))
 	if err == nil {
-		text, err = askCourier(ctx, c, "export", pipe, sites)
+		text, err = askCourier(ctx, c, "export-within", pipe, append([]string{strconv.FormatInt(f.Room(), 10)}, sites...))
 		err = errors.Join(err, closePipe())
 	}
 	if err == nil {

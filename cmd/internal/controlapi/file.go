@@ -3,7 +3,6 @@ package controlapi
 import (
 	"context"
 	"errors"
-	"math"
 	"os"
 	"path/filepath"
 	"syscall"
@@ -27,18 +26,12 @@ func CreateFile(ctx context.Context, path string) (File, error) {
 	return File{f, path}, err
 }
 
-// maxFileSize is the limit of FAT32, which most sticks have.
-const maxFileSize = math.MaxUint32
-
 // Room returns how many octets the file can take.
 func (f File) Room() int64 {
-	var disk syscall.Statfs_t
-	if f.finalPath == "" || syscall.Fstatfs(int(f.Fd()), &disk) != nil || disk.Blocks == 0 { // it doesn't say
-		return maxFileSize
+	if f.finalPath == "" {
+		return osdir.MaxFileSize
 	}
-	// The file system needs some blocks for the name, and to list the file's own.
-	blocks := max(int64(disk.Bavail-disk.Bavail/256)-2, 0)
-	return min(blocks*int64(disk.Bsize), maxFileSize)
+	return osdir.Room(filepath.Dir(f.finalPath))
 }
 
 // Commit gives the file its name. Once it has returned, the stick may be pulled.

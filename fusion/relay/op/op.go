@@ -90,6 +90,8 @@ const (
 	VouchedReached   Type = 95 // the sites to which the sender has passed on such a message
 	SignaturesSummed Type = 96 // who has signed a message, in place of their receipts
 
+	EnvelopePassed Type = 155 // a letter from a stick, which the sender can't read
+
 	UnitsDefined Type = 97 // several units of the sender
 	NamesAsked   Type = 98 // a request for the destination's units in a group
 	ReceiptsMade Type = 99 // several receipts for one message

@@ -16,6 +16,9 @@ import (
 // ByFile stands for the bearer of a letter that came on a stick or through a one-way directory.
 const ByFile = "file"
 
+// noNeighbour has brought such a letter.
+const noNeighbour = 0
+
 // Owed lists everything that a destination must get now, from this site or through it: first our
 // acknowledgements, then the other letters by precedence. It is for bearers without links, such as files.
 func (q *Letters) Owed(dest fusion.Site) ([]Letter, error) {
@@ -59,7 +62,6 @@ func (q *Letters) Inspect(bundles [][]byte) ([]Inspected, error) {
 	out := make([]Inspected, 0, len(bundles))
 	for _, data := range bundles {
 		var x arrival
-		const noNeighbour = 0
 		reason, _ := q.open(noNeighbour, data, &x)
 		if reason != "" {
 			q.rejected[reason]++
@@ -100,7 +102,6 @@ func (q *Letters) Passable(from fusion.Site, bundles [][]byte) [][]byte {
 	if err != nil {
 		return nil
 	}
-	routes := &q.machine.routes.Tree
 	return slices.DeleteFunc(bundles, func(data []byte) bool {
 		b, err := bundle.Decode(data, bundle.Limits{})
 		if err != nil {
@@ -110,10 +111,15 @@ func (q *Letters) Passable(from fusion.Site, bundles [][]byte) [][]byte {
 			return true // an earlier stick of ours took it there
 		}
 		dest := fusion.Site(b.Primary.Destination.Node())
-		isAbove := t.Within(from, dest) || t.Within(q.cfg.Self, dest)
-		return !isAbove && q.servedBy(b, dest).Empty() &&
-			(!routes.Open.Has(dest) || routes.Next.Get(dest) == from || routes.Guessed.Has(dest))
+		return !q.bringsNearer(t, from, dest) && q.servedBy(b, dest).Empty()
 	})
+}
+
+// bringsNearer reports whether this site should take a stick's letter for another one.
+func (q *Letters) bringsNearer(t *tree.Tree, from, dest fusion.Site) bool {
+	routes := &q.machine.routes.Tree
+	isAbove := t.Within(from, dest) || t.Within(q.cfg.Self, dest)
+	return isAbove || (routes.Open.Has(dest) && routes.Next.Get(dest) != from && !routes.Guessed.Has(dest))
 }
 
 // servedBy returns the sites within our reach that a parcel for another site is meant for.
@@ -128,7 +134,7 @@ func (q *Letters) servedBy(b *bundle.Bundle, dest fusion.Site) tree.Set {
 }
 
 // ForMembers lists the neighbours whose letters a stick for some sites offers to any member: those sites, the ones
-// above us, and the first on the way to each, unless a fast way leads there.
+// above us, and the first on the way to each. A link that seems to be up may have just broken.
 func (q *Letters) ForMembers(sites tree.Set) (neighbours tree.Set, _ error) {
 	t, err := state.Look(q.cfg.Record, (*state.View).Tree)
 	if err != nil || sites.And(t.Members).Empty() {
@@ -137,7 +143,7 @@ func (q *Letters) ForMembers(sites tree.Set) (neighbours tree.Set, _ error) {
 	routes := &q.machine.routes.Tree
 	for s := range sites.Or(tree.SetOf(t.Above(q.cfg.Self)...)).And(t.Members).All() {
 		for _, n := range []fusion.Site{s, routes.Next.Get(s)} {
-			if isAdmitted(q.peers[n]) && !routes.Fast.Has(n) {
+			if isAdmitted(q.peers[n]) {
 				neighbours.Add(n)
 			}
 		}

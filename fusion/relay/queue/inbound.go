@@ -314,6 +314,11 @@ func (q *Letters) keyOf(s fusion.Site) ed25519.PublicKey {
 // inRecord reports whether a letter is already in the record.
 func (q *Letters) inRecord(x *arrival) (recorded bool, err error) {
 	err = q.cfg.Record.View(func(v *state.View) error {
+		if id := x.letter.Envelope; !id.IsZero() {
+			_, waits, err := v.Envelope(id)
+			recorded = !waits
+			return err
+		}
 		// A letter for another site is stored whole, to be forwarded.
 		if x.letter.Dest != q.cfg.Self {
 			k, _ := ledger.TransitOf(x.letter.Dest, x.content)

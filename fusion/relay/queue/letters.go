@@ -33,6 +33,8 @@ type LettersConfig struct {
 	Borders map[fusion.Site]Border // the rules for bundles of foreign nodes
 	// Came is told of each op for this site that the record lacks, with the bearer that brought it. It may be nil.
 	Came func(o *op.Op, bearer string)
+	// OpenEnvelope decrypts a state.Envelope with the site's key. It may be nil.
+	OpenEnvelope func(wrapped, sealed []byte) ([]byte, error)
 }
 
 // stream identifies a sequence of op numbers: of one of our incarnations to a destination, or of an origin's
@@ -79,6 +81,8 @@ type Letters struct {
 	fileMessageCount uint32              // how many FileMessages were written
 
 	replacing map[fusion.Site]bool // neighbours whose new incarnation wasn't met yet
+
+	opened map[fusion.ID]time.Time // when the record's envelopes were last opened
 
 	locations       *locations.Inbox
 	locationsReadAt time.Time
@@ -198,7 +202,7 @@ func (q *Letters) Sync(now time.Time) ([]Output, error) {
 			q.out = append(q.out, Break{Link: l.Link, Reason: "the site is not enrolled, or was cut out"})
 		}
 	}
-	err = q.syncLocations()
+	err = errors.Join(q.openEnvelopes(), q.syncLocations())
 	return q.out, err
 }
 

@@ -85,7 +85,7 @@ func TestASiteBehindAOneWayGateJoinsWithOneStick(t *testing.T) {
 
 func TestAParentLearnsOfANewDish(t *testing.T) {
 	p, dishes := newProvince(t, 1), []string{"vsat://198.51.100.7:7401"}
-	p.Sites[city].Do(command.ReachSet, state.Reach{Node: "node-2", Box: p.Sites[city].Key[32:], Dishes: dishes})
+	p.Sites[city].Do(command.ReachSet, state.Reach{Node: "node-2", Box: p.Sites[city].Box().PublicKey().Bytes(), Dishes: dishes})
 	p.run(10 * time.Second)
 	if got, err := p.Sites[centre].State().Dishes(city); !slices.Equal(got, dishes) {
 		t.Errorf("%q, %v", got, err)

@@ -268,6 +268,8 @@ const (
 	TrackPolicySet  Type = 770 // state.TrackPolicy
 	FixesTake       Type = 560 // state.FixNews: locations from other sites, and who looks at them
 
+	EnvelopePass Type = 895 // state.EnvelopePassing
+
 	AlertCarry  Type = 845 // state.Carrying
 	CarriedTidy Type = 846 // state.CarriedTidying
 	CopyWake    Type = 847 // state.IDKey: an alert of which this site has a quiet copy

@@ -1,6 +1,8 @@
 package virtual
 
 import (
+	"cmp"
+	"crypto/ecdh"
 	"crypto/ed25519"
 	"crypto/sha256"
 	"encoding/binary"
@@ -9,6 +11,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/envelope"
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/relay/queue"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -54,16 +57,23 @@ func (n *Network) Add(number fusion.Site, name string) *Site {
 		links: make(map[queue.LinkID]*Site)}
 	n.Sites[number] = s
 	s.Do(command.SiteSet, state.Site{Number: number, Name: name, Realm: "guantong", Incarnation: 1<<32 | n.planned})
-	s.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
+	s.Do(command.VersionRaise, state.VersionChange{Version: cmp.Or(n.Version, state.ClusterVersion)})
 	s.start()
 	return s
 }
 
 func (s *Site) start() {
-	s.letters = queue.NewLetters(queue.LettersConfig{Self: s.Number, Key: s.Key, Record: s})
+	s.letters = queue.NewLetters(queue.LettersConfig{Self: s.Number, Key: s.Key, Record: s,
+		OpenEnvelope: envelope.Opener(s.Box())})
 	s.herald = queue.NewHerald(s.Number, s.Key)
 	s.Do(command.ReleaseSet, state.ReleaseName{Name: "virtual"})
-	s.Do(command.ReachSet, state.Reach{Node: "node-1", Box: s.Key[ed25519.SeedSize:]})
+	s.Do(command.ReachSet, state.Reach{Node: "node-1", Box: s.Box().PublicKey().Bytes()})
+}
+
+// Box returns the key that decrypts sticks.
+func (s *Site) Box() *ecdh.PrivateKey {
+	key, _ := ecdh.X25519().NewPrivateKey(s.Key[:ed25519.SeedSize]) // any 32 octets will do
+	return key
 }
 
 // State returns a view of the record.
@@ -118,7 +128,7 @@ func (s *Site) admit(other *Site) {
 	s.net.fail(errors.Join(err1, err2))
 	old, _ := s.State().Peer(other.Number) // an unknown site has revision 0
 	s.Do(command.PeerSet, state.Peer{Site: other.Number, Name: site.Name, CA: []byte{1}, Key: other.Key[ed25519.SeedSize:],
-		Code: place.Code, Parent: place.Parent, Revision: old.Revision})
+		Box: other.Box().PublicKey().Bytes(), Code: place.Code, Parent: place.Parent, Revision: old.Revision})
 }
 
 // Join does what "guantong site join" does.
