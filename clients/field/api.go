@@ -38,8 +38,8 @@ const (
 
 // Courier writes and reads files that are carried by hand (离线摆渡).
 type Courier interface {
-	// Export writes all bundles that the home site is owed, and counts them.
-	Export(ctx context.Context, w io.Writer) (bundles int, err error)
+	// Export writes the bundles that the home site is owed, the most urgent that fit into room octets, and counts them.
+	Export(ctx context.Context, w io.Writer, room int64) (bundles int, err error)
 	// Import reads the bundles for this terminal from a file.
 	Import(ctx context.Context, r io.Reader) (relay.Imported, error)
 }

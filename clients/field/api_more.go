@@ -1,6 +1,7 @@
 package field
 
 import (
+	"cmp"
 	"errors"
 	"io"
 	"net/http"
@@ -142,6 +143,11 @@ func (a *API) exportCourier(w http.ResponseWriter, r *http.Request) {
 		a.refuse(w, r, errNoCourier)
 		return
 	}
+	room, err := strconv.ParseInt(cmp.Or(r.URL.Query().Get("room"), strconv.Itoa(maxCourierFile)), 10, 64)
+	if err != nil || room < 0 {
+		a.refuse(w, r, fusion.E(fusion.BadRequest, "bad_courier", "room must be a number of bytes"))
+		return
+	}
 	f, err := os.CreateTemp("", "guantong-courier-*")
 	if err != nil {
 		a.refuse(w, r, err)
@@ -149,7 +155,7 @@ func (a *API) exportCourier(w http.ResponseWriter, r *http.Request) {
 	}
 	// The temporary file isn't needed any more.
 	defer func() { _ = errors.Join(f.Close(), os.Remove(f.Name())) }()
-	n, err := a.extras.Courier.Export(r.Context(), f)
+	n, err := a.extras.Courier.Export(r.Context(), f, room)
 	if err == nil {
 		_, err = f.Seek(0, io.SeekStart)
 	}

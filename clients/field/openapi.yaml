@@ -188,6 +188,8 @@ paths:
   /v1/courier:
     get:
       summary: A sealed file of all that the home site is owed, to be carried there by hand (guantong courier import)
+      parameters:
+        - {name: room, in: query, description: "bytes that the file may have, 1 GiB by default; the most urgent goes first", schema: {type: integer}}
       responses: {"200": {description: the file, content: {application/octet-stream: {}}}, default: {$ref: "#/components/responses/Fault"}}
     post:
       summary: Take what such a file of the home site (guantong courier export) holds for this terminal

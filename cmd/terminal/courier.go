@@ -44,31 +44,39 @@ func (c fileCourier) party() (courier.Party, error) {
 }
 
 // Export implements field.Courier.
-func (c fileCourier) Export(ctx context.Context, w io.Writer) (n int, err error) {
+func (c fileCourier) Export(ctx context.Context, w io.Writer, room int64) (n int, err error) {
 	p, err := c.party()
 	if err != nil {
 		return 0, err
 	}
-	out, err := p.Begin(w)
-	if err == nil {
-		home := c.terminal.Home()
-		err = out.For(home.Site, home.Box) // Box is the public key that the file is encrypted to
-	}
-	if err == nil {
-		err = c.terminal.Export(ctx, func(bundle []byte) error { n++; return out.Add(bundle) })
-	}
-	for _, above := range c.sites.outlook().Above { // whoever carries the file may find the home dead
-		if err == nil && above.Box != (tree.Key{}) {
-			if err = out.For(above.Site, above.Box[:]); err == nil {
-				err = c.terminal.Export(ctx, out.Add)
-			}
+	home := c.terminal.Home()
+	boxes := map[fusion.Site][]byte{home.Site: home.Box} // the public keys that the file is encrypted to
+	for _, above := range c.sites.outlook().Above {      // whoever carries the file may find the home dead
+		if above.Box != (tree.Key{}) {
+			boxes[above.Site] = above.Box[:]
 		}
 	}
-	if err == nil {
-		err = out.Close()
+	out, err := p.Begin(w)
+	if err != nil {
+		return 0, err
 	}
-	return n, err
+	for reader, box := range boxes {
+		if err := out.For(reader, box); err != nil {
+			return 0, err
+		}
+		n = 0
+		add := courier.Portion(room, len(boxes), func(bundle []byte) error { n++; return out.Add(bundle) })
+		if err := c.terminal.Export(ctx, add); err != nil {
+			return 0, err
+		}
+	}
+	if n == 0 { // there is always an acknowledgement
+		return 0, errStickFull
+	}
+	return n, out.Close()
 }
+
+var errStickFull = fusion.E(fusion.Full, "disk_full", "nothing was written: the stick is full")
 
 // Import implements field.Courier.
 func (c fileCourier) Import(ctx context.Context, r io.Reader) (relay.Imported, error) {
@@ -100,14 +108,11 @@ func (p Program) courierCommand(ctx context.Context, args []string, out io.Write
 	}
 	switch {
 	case len(rest) == 1 && args[0] == "export":
-		data, err := callAPIRaw(ctx, c, http.MethodGet, "/v1/courier", nil)
-		if err != nil {
-			return err
+		path := filepath.Clean(rest[0])
+		summary, err := exportTo(ctx, c, path, osdir.Room(filepath.Dir(path)))
+		if err == nil {
+			_, err = fmt.Fprintln(out, summary)
 		}
-		if err := osdir.WriteFile(filepath.Clean(rest[0]), data); err != nil {
-			return err
-		}
-		_, err = fmt.Fprintf(out, "%s is written; it stays owed until the home site has acknowledged it, whichever way\n", rest[0])
 		return err
 	case len(rest) == 1 && args[0] == "import":
 		data, err := os.ReadFile(rest[0])
@@ -122,4 +127,17 @@ func (p Program) courierCommand(ctx context.Context, args []string, out io.Write
 		return err
 	}
 	return fmt.Errorf("courier export|import FILE: %w", errUsage)
+}
+
+// exportTo writes a file of at most room octets, and returns lines for people.
+func exportTo(ctx context.Context, c config, path string, room int64) (summary string, _ error) {
+	data, err := callAPIRaw(ctx, c, http.MethodGet, "/v1/courier", nil)
+	if needed := int64(len(data)); needed > room {
+		summary = courier.TooSmall("photos first, and then the least urgent messages", needed, room)
+		data, err = callAPIRaw(ctx, c, http.MethodGet, fmt.Sprint("/v1/courier?room=", room), nil)
+	}
+	if err == nil {
+		err = osdir.WriteFile(path, data)
+	}
+	return summary + path + " is written; it stays owed until the home site has acknowledged it, whichever way", err
 }
