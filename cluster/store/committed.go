@@ -10,12 +10,35 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-// committed reads the state as one commit has left it. If its transaction only reads, goroutines may share it.
+// committed reads the state as one commit has left it. If its transaction only reads, goroutines may use copies.
 type committed struct {
 	txn          *badger.Txn
 	cache        *readCache // nil reads only from badger
 	cacheVersion uint64     // of the cache when the transaction began
 	decoded      kv.DecodeCache
+	verifier     *verifier
+	readErr      error // the first read that couldn't be verified
+}
+
+// view runs f on its own copy of t. It fails if a read did, even if f has taken that for a missing record.
+func (t committed) view(f func(*Tx) error) error {
+	if err := t.verifier.unreadable(); err != nil {
+		return err
+	}
+	tx := &Tx{committed: t}
+	if err := f(tx); err != nil {
+		return err
+	}
+	return tx.readErr
+}
+
+// verify checks the blocks from which badger has answered.
+func (t *committed) verify(s span) error {
+	err := t.verifier.verifySpan(s)
+	if t.readErr == nil {
+		t.readErr = err
+	}
+	return err
 }
 
 // DecodeCache lets package kv keep this store's records decoded.
@@ -36,7 +59,11 @@ func (t *committed) Get(key []byte) ([]byte, error) {
 	return v, err
 }
 
-func (t *committed) get(key []byte) ([]byte, error) {
+func (t *committed) get(key []byte) (v []byte, err error) {
+	defer t.verifier.explainPanic(&err)
+	if err := t.verify(span{from: key, to: key, single: true}); err != nil {
+		return nil, err
+	}
 	item, err := t.txn.Get(key)
 	if errors.Is(err, badger.ErrKeyNotFound) {
 		return nil, nil
@@ -44,7 +71,7 @@ func (t *committed) get(key []byte) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("store: get: %w", err)
 	}
-	v, err := item.ValueCopy(nil)
+	v, err = item.ValueCopy(nil)
 	if err != nil {
 		return nil, fmt.Errorf("store: get: %w", err)
 	}
@@ -89,18 +116,31 @@ func (t *committed) Scan(prefix, from []byte, reverse bool, visit func(key, valu
 
 // scan is Scan without the cache. It tells whether it reached the end.
 func (t *committed) scan(prefix, from []byte, reverse bool, visit func(key, value []byte) (bool, error)) (reachedEnd bool, err error) {
+	defer t.verifier.explainPanic(&err)
 	o := badger.DefaultIteratorOptions
 	o.PrefetchSize, o.PrefetchValues = 16, false
 	o.Reverse = reverse
 	o.Prefix = stateKey(prefix)
 	it := t.txn.NewIterator(o)
 	defer it.Close()
-	for it.Seek(seekKey(prefix, from, reverse)); it.Valid(); it.Next() {
-		if more, err := visitItem(it.Item(), visit); err != nil || !more {
-			return false, err
+	start, end := seekKey(prefix, from, reverse), o.Prefix
+	if !reverse {
+		end = []byte(prefixEnd(o.Prefix))
+	}
+	more := true
+	for it.Seek(start); it.Valid(); it.Next() {
+		if more, err = visitItem(it.Item(), visit); err != nil || !more {
+			end = it.Item().Key()
+			break
 		}
 	}
-	return true, nil
+	if reverse {
+		start, end = end, start
+	}
+	if err := t.verify(span{from: start, to: end, reverse: reverse}); err != nil {
+		return false, err
+	}
+	return more && err == nil, err
 }
 
 func visitItem(item *badger.Item, visit func(key, value []byte) (bool, error)) (more bool, err error) {

@@ -17,15 +17,20 @@ func (t *committed) scanOverGaps(prefix, from []byte, reverse bool,
 	if reverse || from != nil && !bytes.HasPrefix(from, prefix) {
 		return t.scan(prefix, from, reverse, visit)
 	}
+	defer t.verifier.explainPanic(&err)
 	c := cursor{tx: t, prefix: stateKey(prefix), position: seekKey(prefix, from, reverse)}
 	c.end = prefixEnd(c.prefix)
 	defer c.close()
+	more := true
 	for item := c.next(); item != nil; item = c.next() {
-		if more, err := visitItem(item, visit); err != nil || !more {
-			return false, err
+		if more, err = visitItem(item, visit); err != nil || !more {
+			break
 		}
 	}
-	return true, nil
+	if c.verify(); c.err != nil {
+		return false, c.err
+	}
+	return more && err == nil, err
 }
 
 // prefixEnd returns the first key after all those with a prefix. There is one, since no namespace is 0xff.
@@ -46,12 +51,17 @@ type cursor struct {
 	position []byte           // the least key that the next record can have
 	passed   []byte           // buffer of passKey
 	it       *badger.Iterator // nil until the first seek
+	sought   []byte           // where the iterator's unverified way began; nil if there is none
+	err      error            // of verifying
 }
 
 // next returns the next record, or nil at the end. It remembers the gap before it, if that will save work.
 func (c *cursor) next() *badger.Item {
 	item, cost := c.find()
 	if cost > seekCost {
+		if c.verify(); c.err != nil { // a bad block looks like a gap
+			return nil
+		}
 		end := c.end
 		if item != nil {
 			end = string(item.Key())
@@ -107,14 +117,32 @@ func (c *cursor) passKey() (cost int) {
 
 // seek moves to a key. It returns false instead if the key is after the prefix.
 func (c *cursor) seek(key []byte) bool {
+	c.verify()
 	if string(key) >= c.end {
+		c.sought = nil
 		return false
 	}
+	c.sought = bytes.Clone(key)
 	if c.it == nil {
 		c.it = c.tx.txn.NewIterator(badger.IteratorOptions{Prefix: c.prefix, AllVersions: true})
 	}
 	c.it.Seek(key)
 	return true
+}
+
+// verify checks the blocks that the iterator has passed since the last seek or check. Those in gaps aren't read.
+func (c *cursor) verify() {
+	if c.sought == nil || c.err != nil {
+		return
+	}
+	var reached []byte
+	if c.it.Valid() {
+		reached = c.it.Item().Key()
+	} else {
+		reached = []byte(c.end)
+	}
+	c.err = c.tx.verify(span{from: c.sought, to: reached})
+	c.sought = append(c.sought[:0], reached...)
 }
 
 func (c *cursor) close() {

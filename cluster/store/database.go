@@ -6,6 +6,7 @@ import (
 	"os"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"time"
 
 	"github.com/dgraph-io/badger/v4"
@@ -16,12 +17,15 @@ import (
 
 // database is one badger directory and the cache of its content.
 type database struct {
-	badger  *badger.DB
-	dir     string
-	sync    bool         // every commit is synced before it returns
-	users   atomic.Int64 // running reads, plus one while this is the current database
-	cache   readCache
-	decoded kv.DecodeCache
+	badger    *badger.DB
+	dir       string
+	sync      bool         // every commit is synced before it returns
+	users     atomic.Int64 // running reads, plus one while this is the current database
+	readOnly  bool         // it is damaged, or the disk is full
+	witnessed bool         // see witnessFile
+	verifier  *verifier
+	cache     readCache
+	decoded   kv.DecodeCache
 
 	readMu sync.Mutex
 	latest *sharedRead // nil if nobody has read since the last commit
@@ -30,6 +34,8 @@ type database struct {
 	resting         *badger.StreamWriter // set while the compactors rest
 	restingSize     atomic.Int64         // of its files meanwhile; otherwise 0
 	compactingUntil time.Time
+	held            bool   // the compactors rest even between writes, since the tables aren't verified
+	onTableSwitch   func() // is called when badger has begun another memory table
 
 	memTableUsed int64  // estimated size of the open memory table
 	nextLog      string // the name that the next memory table's log will get
@@ -41,19 +47,53 @@ func openDatabase(o Options, dir string) (*database, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
 	}
-	if err := removeEmptyLogs(dir); err != nil {
+	const readOnly = false
+	return openChecked(o, dir, readOnly)
+}
+
+// openChecked opens a database after its preflight. A damaged one is opened only for reading, so that no compaction
+// spreads the damage.
+func openChecked(o Options, dir string, readOnly bool) (*database, error) {
+	if err := awaitUnlocked(dir); err != nil {
 		return nil, err
 	}
-	db, err := openBadger(badgerOptions(o, dir))
+	d := &database{dir: dir, sync: o.SyncWrites, witnessed: o.OnLoss != nil, verifier: newVerifier(dir, o.Key),
+		decoded: decoded.New()}
+	d.users.Store(1) // the Store itself
+	unlisted, err := d.verifier.preflight()
+	if err == nil {
+		err = removeEmptyLogs(dir)
+	}
 	if err != nil {
 		return nil, err
 	}
-	d := &database{badger: db, dir: dir, sync: o.SyncWrites, decoded: decoded.New()}
-	d.users.Store(1)
-	if err := d.inspect(); err != nil { // fails if transactions were lost
-		return nil, errors.Join(err, db.Close())
+	if d.readOnly = readOnly || d.verifier.damage() != nil; d.readOnly {
+		d.badger, err = openBadgerReadOnly(o, d)
+	} else if err = removeCutStatistics(dir); err == nil {
+		d.badger, err = openBadger(badgerOptions(o, dir))
 	}
-	return d, nil
+	if err != nil {
+		return nil, errors.Join(d.verifier.damage(), err)
+	}
+	if unlisted > 0 {
+		err = d.checkVersion(unlisted)
+	}
+	if err == nil {
+		err = d.inspect() // fails if transactions were lost
+	}
+	if err == nil {
+		return d, nil
+	}
+	if confined := d.verifier.damage() != nil && d.verifier.unreadable() == nil; !confined {
+		return nil, errors.Join(err, d.close())
+	}
+	if d.readOnly {
+		return d, nil
+	}
+	if err := d.close(); err != nil {
+		return nil, err
+	}
+	return openChecked(o, dir, true) // the damage came to light only now
 }
 
 // openCurrent opens the current database. If an earlier release stopped while it was loading a state into it,
@@ -63,8 +103,14 @@ func openCurrent(o Options) (*database, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := os.RemoveAll(o.Dir + spareSuffix); err != nil {
+		return nil, err
+	}
 	d, err := openDatabase(o, dir)
 	if !errors.Is(err, errHalfLoaded) || !o.Reloads {
+		if errors.Is(err, ErrDamaged) && (o.Heals || o.OnLoss != nil) {
+			return standIn(o, dir, err)
+		}
 		return d, err
 	}
 	if o.Logger != nil {
@@ -82,14 +128,17 @@ var errHalfLoaded = fmt.Errorf("%w: it was being replaced when it stopped", ErrD
 func (d *database) begin(writable bool) committed {
 	// Read before badger's transaction starts, so that the cache is never older.
 	version := d.cache.version.Load()
-	return committed{txn: d.badger.NewTransaction(writable), cache: &d.cache, cacheVersion: version, decoded: d.decoded}
+	return committed{txn: d.badger.NewTransaction(writable), cache: &d.cache, cacheVersion: version, decoded: d.decoded,
+		verifier: d.verifier}
 }
 
+// size counts the blocks of the files, since badger's logs are sparse.
 func (d *database) size() (octets int64) {
 	files, _ := os.ReadDir(d.dir)
 	for _, f := range files {
 		if fi, err := f.Info(); err == nil {
-			octets += fi.Size()
+			const blockSize = 512 // stat(2)
+			octets += fi.Sys().(*syscall.Stat_t).Blocks * blockSize
 		}
 	}
 	return octets
@@ -97,6 +146,7 @@ func (d *database) size() (octets int64) {
 
 // close closes a database that nobody writes to any more.
 func (d *database) close() error {
+	d.verifier.closed.Store(true)
 	d.outdateRead()
 	d.wake()
 	return d.badger.Close()

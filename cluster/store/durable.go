@@ -41,17 +41,17 @@ func (d *database) commit(tx *Tx) error {
 		d.seq--
 		return err
 	}
-	if d.sync {
-		return d.finish(tx, changes)
-	}
 	// Sync before badger switches to another memory table, and twice per turn of the ring.
-	if d.memTableUsed+tx.size >= memTableSize || d.seq%(ringSize/2) == 0 {
+	if !d.sync && (d.memTableUsed+tx.size >= memTableSize || d.seq%(ringSize/2) == 0) {
 		if err := d.badger.Sync(); err != nil {
 			return fmt.Errorf("store: sync: %w", err)
 		}
 	}
 	if err := d.finish(tx, changes); err != nil {
 		return err
+	}
+	if d.witnessed {
+		d.witness()
 	}
 	d.memTableUsed += tx.size
 	return d.syncOnTableSwitch(tx.size)
@@ -62,7 +62,11 @@ func (d *database) finish(tx *Tx, changes []change) error {
 	err := tx.txn.Commit()
 	d.cache.endCommit(err != nil)
 	d.outdateRead()
-	if d.written = err == nil; err != nil {
+	d.written = err == nil
+	if d.held {
+		d.pause()
+	}
+	if err != nil {
 		d.seq--
 		return fmt.Errorf("store: commit: %w", wrapSet(err))
 	}
@@ -78,6 +82,7 @@ func (d *database) syncOnTableSwitch(size int64) error {
 		return nil // badger still uses the same table
 	}
 	d.memTableUsed = size
+	d.onTableSwitch()
 	tables := d.memTableLogs()
 	d.predictNextLog(tables)
 	for _, t := range tables[:max(len(tables)-1, 0)] {
@@ -124,6 +129,9 @@ func syncFile(name string) error {
 func (s *Store) Sync() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if err := s.current.verifier.damage(); err != nil {
+		return err
+	}
 	for _, t := range s.current.memTableLogs() {
 		if err := syncFile(t); err != nil {
 			return fmt.Errorf("store: sync: %w", err)
@@ -157,7 +165,7 @@ func (d *database) inspect() error {
 			return err
 		}
 		if found != seq {
-			return fmt.Errorf("%w: transaction %d of %d is not there", ErrDamaged, seq, last)
+			return d.verifier.condemn(0, fmt.Errorf("transaction %d of %d is not there", seq, last))
 		}
 	}
 	return nil

@@ -19,20 +19,30 @@ const loadCheck = 1 << 20
 func (s *Store) Load(r io.Reader) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	return s.load(r)
+}
+
+// load is Load for a caller that holds mu.
+func (s *Store) load(r io.Reader) error {
 	next, err := s.build(r)
 	if err != nil {
 		return errors.Join(fmt.Errorf("load state: %w", err), os.RemoveAll(s.options.Dir+buildingSuffix))
 	}
+	s.replace(next)
+	return nil
+}
+
+// replace makes a database the current one. The caller holds mu.
+func (s *Store) replace(next *database) {
 	old := s.current
 	s.swapMu.Lock()
 	s.current = next
 	s.swapMu.Unlock()
-	s.restLater(compactionTime)
+	s.attend(next)
 	s.reportStep("replaced")
 	if old.users.Add(-1) == 0 { // otherwise its last reader retires it
 		s.retire(old)
 	}
-	return nil
 }
 
 // build creates a database from a saved state, syncs it, and makes it the current one on the disk.
@@ -45,6 +55,11 @@ func (s *Store) build(r io.Reader) (*database, error) {
 		return nil, err
 	}
 	s.reportStep("written")
+	return s.install(dir)
+}
+
+// install syncs a closed database, and makes it the current one on the disk.
+func (s *Store) install(dir string) (*database, error) {
 	if err := syncTree(dir); err != nil {
 		return nil, err
 	}

@@ -1,10 +1,13 @@
 package store
 
 import (
+	"fmt"
+	"os"
 	"strings"
 	"time"
 
 	"github.com/dgraph-io/badger/v4"
+	"golang.org/x/sys/unix"
 )
 
 // How long a directory's lock is waited for.
@@ -23,4 +26,20 @@ func openBadger(o badger.Options) (*badger.DB, error) {
 		}
 		time.Sleep(lockPause)
 	}
+}
+
+// awaitUnlocked fails if another process writes to a directory, whose changing files could look damaged.
+func awaitUnlocked(dir string) error {
+	f, err := os.Open(dir)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	for left := lockAttempts; unix.Flock(int(f.Fd()), unix.LOCK_SH|unix.LOCK_NB) != nil; left-- {
+		if left == 0 {
+			return fmt.Errorf("%s is in use by another process", dir)
+		}
+		time.Sleep(lockPause)
+	}
+	return unix.Flock(int(f.Fd()), unix.LOCK_UN)
 }

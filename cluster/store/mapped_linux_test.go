@@ -34,9 +34,11 @@ func TestPagedOutTablesAreStillReadable(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer s.Close()
-	if err := s.current.badger.Flatten(1); err != nil {
-		t.Fatal(err)
-	}
+	s.mu.Lock()
+	noError(t, s.current.finishHold())
+	s.current.wake() // Flatten expects running compactors
+	noError(t, s.current.badger.Flatten(1))
+	s.mu.Unlock()
 	read := func() (n int) {
 		err := s.View(func(tx *Tx) error {
 			return tx.Scan(nil, nil, false, func(_, v []byte) (bool, error) {

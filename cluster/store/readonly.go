@@ -19,13 +19,10 @@ func OpenReadOnly(o Options) (*Store, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open store: %w", err)
 	}
-	d := &database{dir: dir}
-	if d.badger, err = openBadgerReadOnly(o, d); err != nil {
+	const readOnly = true
+	d, err := openChecked(o, dir, readOnly)
+	if err != nil {
 		return nil, fmt.Errorf("open store: %w", err)
-	}
-	d.users.Store(1)                    // the Store itself
-	if err := d.inspect(); err != nil { // fails if transactions were lost
-		return nil, errors.Join(fmt.Errorf("open store: %w", err), d.badger.Close())
 	}
 	return &Store{options: o, current: d}, nil
 }

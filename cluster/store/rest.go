@@ -27,7 +27,7 @@ func (s *Store) rest() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	d := s.current
-	if s.closed || d.resting != nil {
+	if s.closed || d.resting != nil || d.readOnly || d.verifier.damage() != nil {
 		return
 	}
 	// With an empty memory table and tables at level 0, preparing would compact the whole database.
@@ -40,8 +40,7 @@ func (s *Store) rest() {
 		return
 	}
 	if !d.needsCompaction() {
-		d.resting = d.badger.NewStreamWriter()
-		_ = d.resting.PrepareIncremental() // it complains of the memory table after it has stopped them
+		d.stopCompactors()
 	}
 	if d.needsCompaction() { // preparing waits for a full memory table to be written, which may be one table too many
 		d.wake()
@@ -50,6 +49,11 @@ func (s *Store) rest() {
 		return
 	}
 	d.restingSize.Store(d.size())
+}
+
+func (d *database) stopCompactors() {
+	d.resting = d.badger.NewStreamWriter()
+	_ = d.resting.PrepareIncremental() // it complains of the memory table after it has stopped them
 }
 
 // wake must precede each write, and the closing of the database.

@@ -1,8 +1,7 @@
 package store
 
 import (
-	"bufio"
-	"crypto/sha256"
+	"bytes"
 	"io"
 	"sync"
 )
@@ -25,28 +24,31 @@ func (s *Store) Rewrite(edit Edit) error {
 	return s.Load(edited)
 }
 
+// Purge writes a small store anew, so that its files no longer hold deleted records. Writers wait meanwhile.
+func (s *Store) Purge() error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	var saved bytes.Buffer
+	reading := s.Snapshot()
+	err := reading.Save(&saved)
+	if reading.Close(); err != nil {
+		return err
+	}
+	return s.load(&saved)
+}
+
 // editSaved copies a saved state, with its records edited.
 func editSaved(w io.Writer, r io.Reader, edit Edit) error {
-	sum := sha256.New()
-	out := bufio.NewWriter(io.MultiWriter(w, sum))
-	_, _ = out.WriteString(saveMagic) // a bufio.Writer keeps its error until Flush
-	err := loadRecords(r, func(key, value []byte) error {
-		if key[0] != spaceState {
-			return saveRecord(out, key, value)
-		}
-		key, value, err := edit(key[1:], value)
-		if err != nil || value == nil {
-			return err
-		}
-		return saveRecord(out, stateKey(key), value)
+	return writeSaved(w, func(save func(key, value []byte) error) error {
+		return loadRecords(r, func(key, value []byte) error {
+			if key[0] != spaceState {
+				return save(key, value)
+			}
+			key, value, err := edit(key[1:], value)
+			if err != nil || value == nil {
+				return err
+			}
+			return save(stateKey(key), value)
+		})
 	})
-	if err != nil {
-		return err
-	}
-	_ = out.WriteByte(0)
-	if err := out.Flush(); err != nil {
-		return err
-	}
-	_, err = w.Write(sum.Sum(nil))
-	return err
 }

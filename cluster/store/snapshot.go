@@ -3,6 +3,7 @@ package store
 import (
 	"bufio"
 	"bytes"
+	"context"
 	"crypto/sha256"
 	"encoding/binary"
 	"errors"
@@ -23,46 +24,73 @@ const maxRecord = 2 << 20
 // Reading is a consistent snapshot of the state, which even outlives a Load. Making one is instant, and it
 // holds no lock.
 type Reading struct {
-	txn   *badger.Txn
-	close func()
+	txn      *badger.Txn
+	verifier *verifier
+	close    func()
 }
 
 // Snapshot takes a Reading. The caller must close it.
 func (s *Store) Snapshot() *Reading {
 	d := s.acquireDB()
 	txn := d.badger.NewTransaction(false)
-	return &Reading{txn: txn, close: sync.OnceFunc(func() { txn.Discard(); s.releaseDB(d) })}
+	return &Reading{txn: txn, verifier: d.verifier, close: sync.OnceFunc(func() { txn.Discard(); s.releaseDB(d) })}
 }
 
 // Close ends the Reading.
 func (r *Reading) Close() { r.close() }
 
 // View reads the snapshot.
-func (r *Reading) View(f func(*Tx) error) error { return f(&Tx{committed: committed{txn: r.txn}}) }
+func (r *Reading) View(f func(*Tx) error) error {
+	return committed{txn: r.txn, verifier: r.verifier}.view(f)
+}
 
-// Save writes all records, including the metadata.
+// Save writes all records, including the metadata. If the store is damaged, it fails before it has written the final
+// hash.
 func (r *Reading) Save(w io.Writer) error {
+	err := writeSaved(w, func(visit func(key, value []byte) error) (err error) {
+		defer r.verifier.explainPanic(&err)
+		const reverse, maxAge, fullSpeed = false, 0, 0
+		if err := r.verifier.damage(); err != nil {
+			return err
+		}
+		if err := eachRecord(r.txn, reverse, visit); err != nil {
+			return err
+		}
+		return r.verifier.verifyTables(context.Background(), maxAge, fullSpeed)
+	})
+	if err != nil {
+		return fmt.Errorf("save state: %w", err)
+	}
+	return nil
+}
+
+// writeSaved writes the records that each visits as a saved state.
+func writeSaved(w io.Writer, each func(visit func(key, value []byte) error) error) error {
 	sum := sha256.New()
 	out := bufio.NewWriterSize(io.MultiWriter(w, sum), 64<<10)
 	_, _ = out.WriteString(saveMagic) // a bufio.Writer keeps its error until Flush
-	o := badger.DefaultIteratorOptions
-	o.PrefetchSize = 64
-	it := r.txn.NewIterator(o)
+	if err := each(func(key, value []byte) error { return saveRecord(out, key, value) }); err != nil {
+		return err
+	}
+	_ = out.WriteByte(0)
+	if err := out.Flush(); err != nil {
+		return err
+	}
+	_, err := w.Write(sum.Sum(nil))
+	return err
+}
+
+// eachRecord visits the content, unverified.
+func eachRecord(txn *badger.Txn, reverse bool, visit func(key, value []byte) error) error {
+	it := txn.NewIterator(badger.IteratorOptions{Reverse: reverse})
 	defer it.Close()
 	for it.Rewind(); it.Valid(); it.Next() {
 		if isInternal(it.Item().Key()) {
 			continue
 		}
-		if err := it.Item().Value(func(v []byte) error { return saveRecord(out, it.Item().Key(), v) }); err != nil {
-			return fmt.Errorf("save state: %w", err)
+		if err := it.Item().Value(func(v []byte) error { return visit(it.Item().Key(), v) }); err != nil {
+			return err
 		}
-	}
-	_ = out.WriteByte(0)
-	if err := out.Flush(); err != nil {
-		return fmt.Errorf("save state: %w", err)
-	}
-	if _, err := w.Write(sum.Sum(nil)); err != nil {
-		return fmt.Errorf("save state: %w", err)
 	}
 	return nil
 }

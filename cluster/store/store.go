@@ -29,14 +29,20 @@ type Options struct {
 	// Reloads says that the owner can load the state again. A state half loaded by an earlier release is then
 	// dropped.
 	Reloads bool
-	Step    func(name string) // tests: called at each step of Load; may be nil
+	// Heals says that the owner replaces a damaged store. Open then returns one, and Store.Damage says why. Without
+	// Heals and OnLoss it does so only if a part can be read.
+	Heals bool
+	// OnLoss makes Open go on with the readable records of a damaged store, and is told first. It needs SyncWrites.
+	OnLoss   func(cause error)
+	OnDamage func()            // is called when damage is found after Open; must not block; may be nil
+	Step     func(name string) // tests: called at each step of Load; may be nil
 }
 
 // ErrTooBig means that a transaction is larger than badger accepts. Nothing of it was written.
 var ErrTooBig = errors.New("store: transaction too big")
 
-// ErrDamaged means that the store has lost data, or was being replaced when the program stopped.
-var ErrDamaged = errors.New("store: incomplete")
+// ErrDamaged means that the store has lost data, or holds other data than was written.
+var ErrDamaged = errors.New("stored data is damaged")
 
 // Store is an open store. It is safe for concurrent use; Updates run one at a time.
 type Store struct {
@@ -56,6 +62,7 @@ type Store struct {
 const (
 	memTableSize   = 8 << 20
 	valueThreshold = 1 << 20 // larger values would go to the value log
+	levelZeroStall = 4       // with so many tables at level 0, badger waits for a compaction
 )
 
 // The first octet of every key in badger is its namespace.
@@ -69,12 +76,13 @@ func badgerOptions(o Options, dir string) badger.Options {
 		WithLogger(badgerLog{o.Logger}).
 		WithSyncWrites(o.SyncWrites).
 		WithMemTableSize(memTableSize).WithNumMemtables(2).
-		WithNumLevelZeroTables(2).WithNumLevelZeroTablesStall(4).
+		WithNumLevelZeroTables(2).WithNumLevelZeroTablesStall(levelZeroStall).
 		WithNumCompactors(2).
 		WithBaseTableSize(2 << 20).
 		WithBlockCacheSize(8 << 20).WithIndexCacheSize(8 << 20).
 		WithValueLogFileSize(32 << 20).
 		WithValueThreshold(valueThreshold).
+		WithChecksumVerificationMode(options.OnBlockRead).WithVerifyValueChecksum(true).
 		WithDetectConflicts(false).
 		WithMetricsEnabled(false).
 		WithCompression(options.None).
@@ -103,9 +111,28 @@ func Open(o Options) (*Store, error) {
 	}
 	s := &Store{options: o, current: d}
 	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.restLater(compactionTime) // the last run may have left them work
+	s.attend(d)
+	s.mu.Unlock()
+	if o.OnLoss != nil {
+		if err := s.salvage(); err != nil {
+			return nil, errors.Join(fmt.Errorf("open store: %w", err), s.Close())
+		}
+	}
 	return s, nil
+}
+
+// attend looks after the compactors and the damage of a database that has become the current one. The caller holds mu.
+func (s *Store) attend(d *database) {
+	report := func() {
+		go s.holdDamaged(d)
+		if s.options.OnDamage != nil {
+			s.options.OnDamage()
+		}
+	}
+	d.verifier.report.Store(&report)
+	d.onTableSwitch = func() { s.holdIfUnverified(d) }
+	s.holdIfUnverified(d)
+	s.restLater(compactionTime) // the last run may have left them work
 }
 
 // acquireDB returns the current database. It stays open until releaseDB.
@@ -129,7 +156,7 @@ func (s *Store) View(f func(*Tx) error) error {
 	defer s.releaseDB(d)
 	r := d.read()
 	defer r.release()
-	return f(&Tx{committed: r.committed})
+	return r.committed.view(f)
 }
 
 // Update runs f in a writing transaction. If f fails, nothing is written. After ErrTooBig, split the
@@ -146,12 +173,23 @@ func (s *Store) update(f func(*Tx) error) error {
 		return err
 	}
 	d := s.current
+	if err := d.verifier.damage(); err != nil {
+		return err
+	}
+	if d.held && d.memTableUsed >= memTableSize {
+		if err := d.finishHold(); err != nil {
+			return err
+		}
+	}
 	const writable = true
 	tx := &Tx{committed: d.begin(writable)}
 	defer tx.txn.Discard()
 	tx.writes = kv.NewOverlay(&tx.committed)
 	if err := f(tx); err != nil {
 		return err
+	}
+	if tx.readErr != nil {
+		return tx.readErr
 	}
 	if err := s.checkRoom(); err != nil { // f may have taken long
 		return err
@@ -182,6 +220,9 @@ func (s *Store) Close() error {
 	s.closed = true
 	if s.restTimer != nil {
 		s.restTimer.Stop()
+	}
+	if d := s.current; d.held && d.needsCompaction() {
+		_ = d.finishHold() // closing wakes the compactors; the next Open learns of any damage
 	}
 	err := s.current.close()
 	if err == nil {

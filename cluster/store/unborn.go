@@ -27,3 +27,14 @@ func removeEmptyLogs(dir string) error {
 	}
 	return nil
 }
+
+// removeCutStatistics removes badger's statistics of the value log if their file is cut, since badger would panic.
+// Nothing here uses them.
+func removeCutStatistics(dir string) error {
+	const wholeSize = 1 << 20
+	path := filepath.Join(dir, "DISCARD")
+	if info, err := os.Stat(path); err != nil || info.Size() >= wholeSize {
+		return nil
+	}
+	return os.Remove(path)
+}

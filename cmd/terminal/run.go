@@ -40,6 +40,7 @@ type device struct {
 	vault      sealed.Vault
 	log        *slog.Logger
 	store      *store.Store
+	damaged    chan struct{}    // gets a value when the store finds damage
 	dialSocket *internet.Outlet // the socket from which the internet bearer dials
 	credential pki.Credential
 	sites      *homeSite
@@ -89,14 +90,18 @@ func openDevice(ctx context.Context, c config, log *slog.Logger) (d *device, err
 	if err != nil {
 		return nil, err
 	}
-	d = &device{cfg: c, vault: vault, log: log, credential: id.Credential}
+	d = &device{cfg: c, vault: vault, log: log, credential: id.Credential, damaged: make(chan struct{}, 1)}
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, d.close())
 		}
 	}()
 	guard := store.NewGuard(c.Reserve, store.FreeAt(c.Data), time.Now)
-	d.store, err = store.Open(store.Options{Dir: filepath.Join(c.Data, "record"), Key: vault.Key("record"), SyncWrites: true, Guard: guard, Logger: log})
+	d.store, err = store.Open(store.Options{Dir: filepath.Join(c.Data, "record"), Key: vault.Key("record"), SyncWrites: true, Guard: guard, Logger: log,
+		OnDamage: func() { jobs.Poke(d.damaged) },
+		OnLoss: func(cause error) {
+			log.Error("the terminal goes on with the readable part of its data", "error", cause)
+		}})
 	if err != nil {
 		return d, err
 	}
@@ -250,7 +255,14 @@ func (d *device) run(ctx context.Context) error {
 	if d.extras.Talk != nil {
 		running.Go(func() { d.extras.Talk.Run(ctx) })
 	}
-	return d.terminal.Run(ctx, d.transports.bearers, d.transports.thin)
+	running.Go(func() {
+		select {
+		case <-d.damaged: // the service manager starts the terminal again, which saves what can be read
+			cancel()
+		case <-ctx.Done():
+		}
+	})
+	return errors.Join(d.terminal.Run(ctx, d.transports.bearers, d.transports.thin), d.store.Damage())
 }
 
 func (d *device) close() error {

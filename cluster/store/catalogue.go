@@ -1,0 +1,137 @@
+package store
+
+import (
+	"bytes"
+	"crypto/aes"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"sort"
+
+	"github.com/dgraph-io/badger/v4"
+	badgertable "github.com/dgraph-io/badger/v4/table"
+
+	"github.com/guantong-net/guantong/fusion/storage/osdir"
+)
+
+// catalogue lists the tables that badger's manifest named at one moment. It never changes.
+type catalogue struct {
+	manifest  fs.FileInfo // nil if the database is new
+	tables    map[uint64]*table
+	runs      [][]*table // the tables of a run are sorted and don't overlap
+	levelZero int        // number of tables there
+}
+
+// span is the keys that one read has covered, including both ends.
+type span struct {
+	from, to []byte
+	single   bool // it was a Get
+	reverse  bool
+}
+
+// readCatalogue reads the manifest, and loads the tables that the previous catalogue lacks.
+func readCatalogue(dir string, key []byte, previous *catalogue) (*catalogue, error) {
+	info, manifest, err := readManifest(dir)
+	if err != nil {
+		return nil, err
+	}
+	keys, err := readDataKeys(dir, key)
+	if err != nil {
+		return nil, err
+	}
+	c := &catalogue{manifest: info, tables: make(map[uint64]*table)}
+	levels := make(map[uint8][]*table)
+	for id, entry := range manifest.Tables {
+		t := previous.tables[id]
+		if t == nil {
+			if t, err = loadTable(dir, id, keys, entry.KeyID); err != nil {
+				return nil, fmt.Errorf("%s: %w", badgertable.IDToFilename(id), err)
+			}
+		}
+		c.tables[id] = t
+		if entry.Level == 0 {
+			c.runs, c.levelZero = append(c.runs, []*table{t}), c.levelZero+1
+		} else {
+			levels[entry.Level] = append(levels[entry.Level], t)
+		}
+	}
+	for _, run := range levels {
+		slices.SortFunc(run, func(a, b *table) int { return bytes.Compare(a.firstKey, b.firstKey) })
+		c.runs = append(c.runs, run)
+	}
+	return c, nil
+}
+
+func readManifest(dir string) (info fs.FileInfo, m badger.Manifest, err error) {
+	f, err := os.Open(filepath.Join(dir, badger.ManifestFilename))
+	if errors.Is(err, fs.ErrNotExist) && len(filesOfKind(dir, "*.sst")) == 0 {
+		return nil, m, nil
+	}
+	if err != nil {
+		return nil, m, err
+	}
+	defer f.Close()
+	if info, err = f.Stat(); err == nil {
+		m, _, err = badger.ReplayManifestFile(f, 0, badger.Options{})
+	}
+	if err != nil {
+		return nil, m, fmt.Errorf("%s: %w", badger.ManifestFilename, err)
+	}
+	return info, m, nil
+}
+
+func readDataKeys(dir string, key []byte) (*badger.KeyRegistry, error) {
+	keys, err := badger.OpenKeyRegistry(badger.KeyRegistryOptions{Dir: dir, ReadOnly: true, EncryptionKey: key})
+	if err == nil {
+		return keys, nil
+	}
+	// Badger's error has lost its type, so find out whether the file can be read at all.
+	if _, readErr := os.ReadFile(filepath.Join(dir, badger.KeyRegistryFileName)); osdir.IsEnvironmental(readErr) {
+		return nil, readErr
+	}
+	return nil, fmt.Errorf("%s: %w", badger.KeyRegistryFileName, err)
+}
+
+func loadTable(dir string, id uint64, keys *badger.KeyRegistry, keyID uint64) (*table, error) {
+	t := &table{id: id, path: badgertable.NewFilename(id, dir)}
+	key, err := keys.DataKey(keyID)
+	if err == nil && key != nil {
+		t.cipher, err = aes.NewCipher(key.Data)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return t, t.load()
+}
+
+func filesOfKind(dir, pattern string) []string {
+	names, _ := fs.Glob(os.DirFS(dir), pattern) // our patterns are valid
+	return names
+}
+
+// isCurrent tells whether the manifest is still the one that was read.
+func (c *catalogue) isCurrent(dir string) bool {
+	info, err := os.Stat(filepath.Join(dir, badger.ManifestFilename))
+	return err == nil && c.manifest != nil && info.Size() == c.manifest.Size() &&
+		info.ModTime().Equal(c.manifest.ModTime())
+}
+
+// overlapping returns the tables of a run that may hold keys of a span.
+func overlapping(run []*table, s span) []*table {
+	from := sort.Search(len(run), func(i int) bool { return bytes.Compare(run[i].firstKey, s.from) > 0 })
+	to := from
+	for to < len(run) && bytes.Compare(run[to].firstKey, s.to) <= 0 {
+		to++
+	}
+	return run[max(from-1, 0):to]
+}
+
+func (c *catalogue) size() (octets int64) {
+	for _, t := range c.tables {
+		octets += t.size
+	}
+	return octets
+}

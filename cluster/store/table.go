@@ -1,0 +1,218 @@
+package store
+
+import (
+	"bytes"
+	"crypto/aes"
+	"crypto/cipher"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"sort"
+	"sync/atomic"
+	"time"
+
+	"github.com/dgraph-io/badger/v4/fb"
+	"github.com/dgraph-io/badger/v4/pb"
+	"github.com/dgraph-io/badger/v4/y"
+	"google.golang.org/protobuf/proto"
+)
+
+// Badger takes a bad block for the end of its table, and ends the process at a bad index. So we check its checksums
+// ourselves. A table's file holds its blocks, then the index, the index's length and its checksum.
+
+// table is one of badger's immutable files.
+type table struct {
+	id         uint64
+	path       string
+	cipher     cipher.Block // nil if it isn't encrypted
+	firstKey   []byte
+	maxVersion uint64
+	size       int64
+
+	verifiedAt atomic.Int64               // by verifier.now; 0 if never
+	cached     atomic.Pointer[tableIndex] // only while reads use the table
+}
+
+// tableIndex says where a table's blocks are, and when each was last verified.
+type tableIndex struct {
+	*fb.TableIndex
+	verifiedAt []atomic.Int64
+}
+
+var errChecksum = errors.New("the checksum is wrong")
+
+// load reads what badger reads when it opens a table: the index and the last block.
+func (t *table) load() error {
+	return t.withFile(func(f *os.File) error {
+		index, size, err := t.readIndex(f)
+		if err != nil {
+			return err
+		}
+		t.firstKey, t.maxVersion, t.size = bytes.Clone(index.firstKey(0)), index.MaxVersion(), size
+		return t.verifyBlocks(f, index, len(index.verifiedAt)-1, len(index.verifiedAt))
+	})
+}
+
+// verify reads the whole table.
+func (t *table) verify() error {
+	t.cached.Store(nil)
+	return t.withFile(func(f *os.File) error {
+		index, _, err := t.readIndex(f)
+		if err != nil {
+			return err
+		}
+		return t.verifyBlocks(f, index, 0, len(index.verifiedAt))
+	})
+}
+
+// verifySpan verifies the blocks that badger needs for a span, except those verified within trustBlockFor.
+func (t *table) verifySpan(s span, now time.Duration) error {
+	index, err := t.index()
+	if err != nil {
+		return err
+	}
+	if filter := y.Filter(index.BloomFilterBytes()); s.single && len(filter) > 0 && !filter.MayContain(y.Hash(s.from)) {
+		return nil
+	}
+	blocks := len(index.verifiedAt)
+	from := max(sort.Search(blocks, func(i int) bool { return bytes.Compare(index.firstKey(i), s.from) >= 0 })-1, 0)
+	to := from + 1
+	for to < blocks && bytes.Compare(index.firstKey(to), s.to) <= 0 {
+		to++
+	}
+	if s.reverse { // seeking backward first looks at the next block
+		to = min(to+1, blocks)
+	}
+	for from < to && isWithin(&index.verifiedAt[from], now, trustBlockFor) {
+		from++
+	}
+	if from == to {
+		return nil
+	}
+	if err := t.withFile(func(f *os.File) error { return t.verifyBlocks(f, index, from, to) }); err != nil {
+		return err
+	}
+	for i := from; i < to; i++ {
+		index.verifiedAt[i].Store(int64(now))
+	}
+	return nil
+}
+
+func isWithin(at *atomic.Int64, now, limit time.Duration) bool {
+	then := time.Duration(at.Load())
+	return then != 0 && now-then < limit
+}
+
+func (t *table) index() (*tableIndex, error) {
+	index := t.cached.Load()
+	if index != nil {
+		return index, nil
+	}
+	err := t.withFile(func(f *os.File) (err error) {
+		index, _, err = t.readIndex(f)
+		return err
+	})
+	t.cached.Store(index)
+	return index, err
+}
+
+func (t *table) withFile(read func(*os.File) error) error {
+	f, err := os.Open(t.path)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	return read(f)
+}
+
+func (t *table) readIndex(f *os.File) (index *tableIndex, size int64, err error) {
+	if size, err = f.Seek(0, io.SeekEnd); err != nil {
+		return nil, 0, err
+	}
+	const maxFooter = 64 // octets of two lengths and a checksum
+	footer := make([]byte, min(size, maxFooter))
+	if _, err := f.ReadAt(footer, size-int64(len(footer))); err != nil {
+		return nil, 0, err
+	}
+	rest, sum, ok := cutLast(footer)
+	if !ok || len(rest) < 4 {
+		return nil, 0, fmt.Errorf("index: %w", errChecksum)
+	}
+	length, end := int64(binary.BigEndian.Uint32(rest[len(rest)-4:])), size-int64(len(footer)-len(rest)+4)
+	if length <= aes.BlockSize || length > end {
+		return nil, 0, fmt.Errorf("index: %w", errChecksum)
+	}
+	data := make([]byte, length)
+	if _, err := f.ReadAt(data, end-length); err != nil {
+		return nil, 0, err
+	}
+	if !matches(data, sum) {
+		return nil, 0, fmt.Errorf("index: %w", errChecksum)
+	}
+	root := fb.GetRootAsTableIndex(t.decrypt(data), 0)
+	return &tableIndex{root, make([]atomic.Int64, root.OffsetsLength())}, size, nil
+}
+
+// verifyBlocks checks the blocks from one number up to another, which is left out.
+func (t *table) verifyBlocks(f *os.File, index *tableIndex, from, to int) error {
+	const blocksPerRead = 64
+	var buffer []byte
+	for ; from < to; from += blocksPerRead {
+		last := min(from+blocksPerRead, to) - 1
+		start, _ := index.place(from)
+		_, end := index.place(last)
+		if cap(buffer) < end-start {
+			buffer = make([]byte, end-start)
+		}
+		if _, err := f.ReadAt(buffer[:end-start], int64(start)); err != nil {
+			return err
+		}
+		for i := from; i <= last; i++ {
+			begin, end := index.place(i)
+			if content, sum, ok := cutLast(t.decrypt(buffer[begin-start : end-start])); !ok || !matches(content, sum) {
+				return fmt.Errorf("block at octet %d: %w", begin, errChecksum)
+			}
+		}
+	}
+	return nil
+}
+
+// decrypt works in place. The initialization vector follows the data.
+func (t *table) decrypt(data []byte) []byte {
+	if t.cipher == nil {
+		return data
+	}
+	data, vector := data[:len(data)-aes.BlockSize], data[len(data)-aes.BlockSize:]
+	cipher.NewCTR(t.cipher, vector).XORKeyStream(data, data)
+	return data
+}
+
+// cutLast splits off the last field of data, which its length follows.
+func cutLast(data []byte) (rest, field []byte, ok bool) {
+	end := len(data) - 4
+	if end < 0 || int64(binary.BigEndian.Uint32(data[end:])) > int64(end) {
+		return nil, nil, false
+	}
+	start := end - int(binary.BigEndian.Uint32(data[end:]))
+	return data[:start], data[start:end], true
+}
+
+func matches(data, encodedSum []byte) bool {
+	var sum pb.Checksum
+	return len(data) > 0 && proto.Unmarshal(encodedSum, &sum) == nil && sum.Algo == pb.Checksum_CRC32C &&
+		y.CalculateChecksum(data, sum.Algo) == sum.Sum
+}
+
+func (x *tableIndex) firstKey(block int) []byte {
+	var b fb.BlockOffset
+	x.Offsets(&b, block)
+	return y.ParseKey(b.KeyBytes())
+}
+
+func (x *tableIndex) place(block int) (start, end int) {
+	var b fb.BlockOffset
+	x.Offsets(&b, block)
+	return int(b.Offset()), int(b.Offset() + b.Len())
+}
