@@ -393,12 +393,28 @@ func TestBackupNeedsItsOwnDirectoryOrDisk(t *testing.T) {
 	}
 }
 
-func TestDamagedFileOfTheNodeFailsTheBackup(t *testing.T) {
-	r := newFakeSite(t, 1)
+func TestDamagedFileOfTheNodeIsNamedAndTheRestIsBackedUp(t *testing.T) {
+	r := newFakeSite(t, 3)
 	h := slices.Sorted(maps.Keys(r.files))[0]
 	r.files[h] += "x"
-	if _, err := backup.Write(t.Context(), options(t.TempDir(), nil), r.source()); err == nil || !strings.Contains(err.Error(), h) {
-		t.Error(err)
+	res, err := backup.Write(t.Context(), options(t.TempDir(), nil), r.source())
+	if err != nil || res.Files != 2 || !slices.Equal(res.Lacks, []string{h}) {
+		t.Errorf("%+v, %v", res, err)
+	}
+}
+
+func TestAFileThatTheNodeHasLostStaysInTheBackupAndComesBack(t *testing.T) {
+	r, dir := newFakeSite(t, 1), t.TempDir()
+	if _, err := backup.Write(t.Context(), options(dir, key), r.source()); err != nil {
+		t.Fatal(err)
+	}
+	r.lost = slices.Collect(maps.Keys(r.files))[0]
+	clear(r.files)
+	source := r.source()
+	source.Mend = func(in io.Reader) error { return r.restore("mended", in) }
+	res, err := backup.Write(t.Context(), options(dir, key), source)
+	if err != nil || res.Files != 1 || res.Missing != 0 || hashOf(r.restored["mended"]) != r.lost {
+		t.Errorf("%+v, %v, %d octets came back", res, err, len(r.restored["mended"]))
 	}
 }
 
@@ -409,8 +425,8 @@ func TestDamagedFileLeavesOtherFilesInTheBackup(t *testing.T) {
 		t.Fatal(err)
 	}
 	r.files[hashOf("new")] = slices.Collect(maps.Values(r.files))[0]
-	if _, err := backup.Write(t.Context(), options(dir, nil), r.source()); err == nil || !strings.Contains(err.Error(), hashOf("new")) {
-		t.Error(err)
+	if res, err := backup.Write(t.Context(), options(dir, nil), r.source()); err != nil || res.Missing != 1 {
+		t.Errorf("%+v, %v", res, err)
 	}
 	if _, err := backup.Check(t.Context(), options(dir, nil)); err != nil {
 		t.Errorf("the previous backup is damaged: %v", err)

@@ -207,10 +207,12 @@ func (t *hashCounter) Write(p []byte) (int, error) {
 
 func (t *hashCounter) hash() string { return hashPrefix + hex.EncodeToString(t.sum.Sum(nil)) }
 
+var errWrongHash = errors.New("the copy is damaged")
+
 // match returns an error if the content's hash isn't wantHash.
 func (t *hashCounter) match(wantHash string) error {
 	if got := t.hash(); got != wantHash {
-		return fmt.Errorf("the copy is damaged: it holds %s", got)
+		return fmt.Errorf("%w: it holds %s", errWrongHash, got)
 	}
 	return nil
 }

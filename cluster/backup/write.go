@@ -29,6 +29,7 @@ type Source struct {
 	About   About // all fields except Format, Index and Term
 	Reading func() (Reading, error)
 	File    func(hash string) (io.ReadCloser, error) // fusion.NotFound: the node doesn't have it
+	Mend    func(io.Reader) error                    // takes back a file that the node lacks and the backup has; may be nil
 	Extra   func() ([]string, error)                 // small files, by their slashed path in the data directory
 	Open    func(name string) (io.ReadCloser, error) // opens one of these, decrypted
 }
@@ -217,10 +218,15 @@ func (w *writer) writeExtras() error {
 	return nil
 }
 
-// writeFile backs up one file, unless the backup has it already.
+// writeFile backs up one file, unless the backup has it already. A file without a good copy is listed as missing.
 func (w *writer) writeFile(hash string) error {
-	r, err := w.source.File(hash)
-	if err != nil && fusion.FaultOf(err) == fusion.NotFound {
+	size, err := w.copy(hash)
+	lacking := errors.Is(err, errWrongHash) || err != nil && fusion.FaultOf(err) == fusion.NotFound
+	if lacking && w.stream == nil && w.has(hash) {
+		size, err = w.keepEarlierCopy(hash)
+		lacking = errors.Is(err, ErrDamaged)
+	}
+	if lacking {
 		w.result.Missing++
 		if len(w.result.Lacks) < maxListedMissing {
 			w.result.Lacks = append(w.result.Lacks, hash)
@@ -228,10 +234,6 @@ func (w *writer) writeFile(hash string) error {
 		return w.manifest.add(Entry{Kind: Missing, Name: hash})
 	}
 	if err != nil {
-		return err
-	}
-	size, err := w.copy(hash, r)
-	if err := errors.Join(err, r.Close()); err != nil {
 		return fmt.Errorf("file %s: %w", hash, err)
 	}
 	w.referenced[w.objectPath(hash)] = true
@@ -243,10 +245,17 @@ func (w *writer) writeFile(hash string) error {
 	return w.manifest.add(Entry{Kind: File, Name: hash, Size: size, Hash: hash})
 }
 
-func (w *writer) copy(hash string, r io.Reader) (size int64, err error) {
+func (w *writer) copy(hash string) (size int64, err error) {
+	r, err := w.source.File(hash)
+	if err != nil {
+		return 0, err
+	}
+	defer func() { err = errors.Join(err, r.Close()) }()
 	if w.has(hash) {
-		w.result.Reused++
-		return w.sizeOf(hash, r)
+		if size, err = measure(hash, r); err == nil {
+			w.result.Reused++
+		}
+		return size, err
 	}
 	if err := w.opt.Room(0); err != nil {
 		return 0, err
@@ -257,19 +266,27 @@ func (w *writer) copy(hash string, r io.Reader) (size int64, err error) {
 	})
 }
 
-// sizeOf returns the size of a file that the backup has already. If the node's copy was damaged since, it
-// measures the one in the backup.
-func (w *writer) sizeOf(hash string, r io.Reader) (int64, error) {
-	size, err := measure(hash, r)
-	if err == nil || w.stream != nil {
-		return size, err
+// keepEarlierCopy measures the backup's copy of a file that the node has lost since, and gives it back to the node.
+func (w *writer) keepEarlierCopy(hash string) (size int64, err error) {
+	read := func(use func(io.Reader) error) error {
+		stored, err := w.open(w.objectPath(hash))
+		if err != nil {
+			return err
+		}
+		return errors.Join(use(stored), stored.Close())
 	}
-	stored, openErr := w.open(w.objectPath(hash))
-	if openErr != nil {
-		return 0, errors.Join(err, openErr)
+	err = read(func(r io.Reader) (err error) {
+		size, err = measure(hash, r)
+		return err
+	})
+	if errors.Is(err, errWrongHash) || errors.Is(err, sealed.ErrSealed) {
+		return 0, fmt.Errorf("%w: %w", ErrDamaged, err)
 	}
-	size, err = measure(hash, stored)
-	return size, errors.Join(err, stored.Close())
+	if err == nil && w.source.Mend != nil {
+		_ = read(w.source.Mend) // the node goes on reporting the file if this fails
+	}
+	w.result.Reused++
+	return size, err
 }
 
 // sweep removes objects that the new manifest doesn't name, and temporary files.

@@ -9,6 +9,7 @@
 //   - Damage to an incomplete content by a power failure does no harm, because the hash is checked before
 //     the content counts.
 //   - A content has the hash and length that its uploader announced, or it is refused and deleted.
+//   - A content is verified before it is opened. The store lacks a damaged one.
 //   - Nothing is written that would use the disk's reserve (Config.Room).
 //
 // The package owns its directory. cmd, clients and cluster/filesync import it.

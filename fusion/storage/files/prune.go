@@ -15,6 +15,7 @@ import (
 // second hard link, because package journal still needs them.
 func (s *Store) Prune(ctx context.Context, referenced func(name string) (bool, error)) (removed int, freed int64, err error) {
 	cutoff := s.cfg.Now().Add(-s.cfg.StaleAfter)
+	s.pruneDamaged(referenced)
 	var failed error
 	err = s.Walk(func(name string, size int64, at time.Time) bool {
 		if at.After(cutoff) {

@@ -37,6 +37,8 @@ type Config struct {
 	Room func(octets int64) error
 	// UploadRoom is the same for users' uploads, which stop earlier. May be nil.
 	UploadRoom func(octets int64) error
+	// OnDamage is told of a damaged content, which the store then lacks. May be nil.
+	OnDamage func(name string, cause error)
 }
 
 func (c Config) withDefaults() Config {
@@ -88,7 +90,8 @@ type Store struct {
 	names     namer
 	contentMu sync.Mutex // held while a content is moved to its place or removed
 
-	durability durability
+	durability   durability
+	verification verification
 
 	mu      sync.Mutex
 	uploads map[fusion.ID]*upload
@@ -108,6 +111,7 @@ func Open(cfg Config) (*Store, error) {
 	if err := s.resumeUploads(); err != nil {
 		return nil, fmt.Errorf("open file store: %w", err)
 	}
+	s.countDamaged()
 	return s, nil
 }
 
@@ -140,13 +144,16 @@ func (s *Store) Has(name string) (size int64, ok bool) {
 	return size, err == nil
 }
 
-// OpenFile opens a content. The caller closes it.
+// OpenFile verifies and opens a content. The caller closes it. A damaged content is NotFound.
 func (s *Store) OpenFile(name string) (*sealed.File, error) {
 	path, err := s.contentPath(name)
 	if err != nil {
 		return nil, err
 	}
-	f, err := s.cfg.Vault.OpenFile(path)
+	var f *sealed.File
+	if err = s.verifyUnlessTrusted(name, path); err == nil {
+		f, err = s.cfg.Vault.OpenFile(path)
+	}
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, fusion.E(fusion.NotFound, "file_unknown", "the content of %s is not on this node", name)
 	}
@@ -233,6 +240,7 @@ func (s *Store) moveIntoStore(path, name string) error {
 	if err := os.Rename(path, to); err != nil {
 		return err
 	}
+	s.dropDamaged(to)
 	return s.makeDurable(name, to)
 }
 
