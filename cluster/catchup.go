@@ -44,14 +44,14 @@ func (n *Node) catchUp(snaps snapshots) (toLoad *raft.SnapshotMeta, err error) {
 // checkAndAlignLog is alignLog for a snapshot that the state already includes. It fails if the log has lost
 // entries.
 func (n *Node) checkAndAlignLog(snap *raft.SnapshotMeta) error {
-	if err := n.checkLog(snap.Index); err != nil {
+	if err := n.checkLog(snap.Index); err != nil && !n.upkeep.refilling.Load() {
 		return err
 	}
 	return n.alignLog(snap)
 }
 
 // prepareLoadOrReplay handles a state that is older than a snapshot. If the snapshot has content, it is
-// verified, and the caller must load it. A lone node writes snapshots without content (markOnly); for those
+// verified, and the caller must load it. For a snapshot without content (markOnly),
 // the missing entries are replayed from the log.
 func (n *Node) prepareLoadOrReplay(snaps snapshots, meta *raft.SnapshotMeta) (mustLoad bool, err error) {
 	from := n.fsm.Applied() + 1
@@ -76,7 +76,7 @@ func (n *Node) prepareLoadOrReplay(snaps snapshots, meta *raft.SnapshotMeta) (mu
 	if first == 0 || from < first {
 		return false, fmt.Errorf("%w, the state ends at %d, and the log begins at %d", errNoState, from-1, first)
 	}
-	return false, n.replay(from, meta.Index)
+	return false, n.replayInto(n.fsm, from, meta.Index)
 }
 
 // alignLog makes sure that the log continues where a snapshot ends. If the power failed while a snapshot was

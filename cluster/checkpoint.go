@@ -47,7 +47,7 @@ func (n *Node) resumeAtCheckpoint(c *compactor) (*startSnapshots, error) {
 			start.checkpoint.Store(meta)
 			break
 		}
-		if err := os.RemoveAll(filepath.Join(n.cfg.Dir, checkpointDir, "snapshots", meta.ID)); err != nil {
+		if err := os.RemoveAll(filepath.Join(n.cfg.Dir, checkpointDir, snapshotDir, meta.ID)); err != nil {
 			return nil, fmt.Errorf("remove checkpoint: %w", err)
 		}
 	}

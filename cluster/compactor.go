@@ -26,7 +26,7 @@ type compactor struct {
 	log         *raftlog.Log
 	snapshots   raft.SnapshotStore
 	checkpoints raft.SnapshotStore
-	trailing    atomic.Uint64 // trailingEntries, except in tests
+	trailing    atomic.Uint64 // trailingEntries; 0 during a purge
 	demanded    atomic.Bool   // the next request gets a snapshot
 
 	// fsm.logOctets at the latest snapshot, and at the latest request. Only Raft's snapshot goroutine uses them.
@@ -68,7 +68,7 @@ func (r compaction) Persist(to raft.SnapshotSink) error {
 	}
 	storm := r.logOctets-c.logOctetsAtRequest > stormOctets
 	c.logOctetsAtRequest = r.logOctets
-	if grown := r.logOctets - c.logOctetsAtSnapshot; !r.alone && !c.snapshotDue(base, grown, storm) {
+	if grown := r.logOctets - c.logOctetsAtSnapshot; !r.isMark && !c.snapshotDue(base, grown, storm) {
 		if err := r.store.Sync(); err != nil {
 			return err
 		}
@@ -109,7 +109,8 @@ func (c *compactor) logHolds(meta *raft.SnapshotMeta) bool {
 }
 
 // trimLog removes the entries before a snapshot, except the trailing ones. The snapshot's last entry stays:
-// after a checkpoint, Raft needs its term to go on with a node that has installed the snapshot.
+// after a checkpoint, Raft needs its term to go on with a node that has installed the snapshot. Only a purge
+// removes it too, and the next request then gets a snapshot.
 func (c *compactor) trimLog(snapshotIndex uint64) error {
 	first, err1 := c.log.FirstIndex()
 	last, err2 := c.log.LastIndex()
@@ -117,6 +118,9 @@ func (c *compactor) trimLog(snapshotIndex uint64) error {
 		return fmt.Errorf("trim log: %w", err)
 	}
 	keepFrom := min(snapshotIndex, last+1-min(last, c.trailing.Load()))
+	if c.trailing.Load() == 0 {
+		keepFrom = snapshotIndex + 1
+	}
 	if first == 0 || first >= keepFrom { // 0: the log is empty
 		return nil
 	}

@@ -37,8 +37,8 @@ type Config struct {
 	Join      bool
 	// ReadOnly opens the applied state for View only. The node doesn't run Raft.
 	ReadOnly bool
-	// Serves marks a server's node, as opposed to a tool's. It opens even on a full disk, and keeps a
-	// ballast file, which it deletes to make room when the disk fills up.
+	// Serves marks a server's node, as opposed to a tool's. It checks and repairs its data, opens even on a
+	// full disk, and keeps a ballast file, which it deletes to make room when the disk fills up.
 	Serves bool
 	// Peers sends requests to other nodes; nil if the node is alone. Hold is how long a proposal waits for a
 	// leader; default 10 s.
@@ -125,7 +125,7 @@ func (c *Config) raft(alone bool) *raft.Config {
 	r.HeartbeatTimeout, r.ElectionTimeout, r.LeaderLeaseTimeout = c.Election, c.Election, c.Election*2/3
 	snapshotInterval := 30 * time.Second
 	if alone {
-		snapshotInterval = 5 * time.Second // its snapshots have no content, so they are cheap, and shorten the next start
+		snapshotInterval = 5 * time.Second // most are cheap checkpoints, which shorten the next start
 		r.HeartbeatTimeout, r.ElectionTimeout, r.LeaderLeaseTimeout = aloneTimeout, aloneTimeout, aloneTimeout
 	}
 	// Followers learn of a commit within this time; a shorter one costs CPU on an idle node.

@@ -137,3 +137,28 @@ func JoinLog(dir string, from uint64, terms []uint64, snap Point) (first, last u
 	last, err2 := n.raftlog.LastIndex()
 	return first, last, errors.Join(err, err1, err2, closeAll())
 }
+
+// CompareStates makes all nodes compare their states now. This node must lead.
+func (n *Node) CompareStates() error { return n.markEntry() }
+
+// EditState changes values or deletes records behind the log's back, by an ordinary transaction.
+func (n *Node) EditState(edit store.Edit) error {
+	return n.store.Update(func(tx *store.Tx) error {
+		changed := map[string][]byte{}
+		err := tx.Scan(nil, nil, false, func(key, value []byte) (bool, error) {
+			_, edited, err := edit(key, value)
+			if !bytes.Equal(edited, value) {
+				changed[string(key)] = edited
+			}
+			return true, err
+		})
+		for key, value := range changed {
+			if value == nil {
+				err = errors.Join(err, tx.Delete([]byte(key)))
+			} else {
+				err = errors.Join(err, tx.Set([]byte(key), value))
+			}
+		}
+		return err
+	})
+}

@@ -21,17 +21,21 @@ const metaApplied = "applied"
 // fsm applies the committed log to the state. It never skips an entry: if it can't apply one, it stops for
 // good. Raft calls it from one goroutine.
 type fsm struct {
-	machine      *state.Machine
-	store        *store.Store
-	events       *eventLog
-	observeStamp func(stamp uint64)
-	alone        func() bool      // whether no other node could need a snapshot
-	awaitRoom    func(error) bool // waits until a full disk has room again; false if the node is closed first
-	version      atomic.Uint32    // the site's cluster version, which limits what may be proposed
-	closed       <-chan struct{}  // closed when the node is
-	loading      sync.Mutex       // held while a snapshot is loaded, so that nothing is applied meanwhile
-	compactor    *compactor
-	logOctets    int64 // of the entries after the snapshot that the node started with; guarded by loading
+	machine       *state.Machine
+	store         *store.Store
+	events        *eventLog
+	observeStamp  func(stamp uint64)
+	marksOnly     func() bool      // whether a snapshot may be without content
+	keepsNewer    func() bool      // whether the leader may send a snapshot that is older than the state
+	atCompareMark func()           // is called when the state ends at a marked entry; may be nil
+	awaitRepair   func(error) bool // waits until a damaged state is replaced; false if it won't be
+	awaitRoom     func(error) bool // waits until a full disk has room again; false if the node is closed first
+	version       atomic.Uint32    // the site's cluster version, which limits what may be proposed
+	closed        <-chan struct{}  // closed when the node is
+	loading       sync.Mutex       // held while a snapshot is loaded, so that nothing is applied meanwhile
+	note          appliedNote
+	compactor     *compactor
+	logOctets     int64 // of the entries after the snapshot that the node started with; guarded by loading
 
 	mu             sync.Mutex
 	applied        uint64
@@ -50,7 +54,16 @@ func (f *fsm) ApplyBatch(logs []*raft.Log) []any {
 		f.logOctets += int64(len(l.Data)) + logEntryOverhead
 	}
 	out := make([]any, len(logs))
-	f.applyRange(logs, out)
+	for from, to := 0, 1; to <= len(logs); to++ {
+		marked := f.atCompareMark != nil && isMarked(logs[to-1])
+		if marked || to == len(logs) {
+			f.applyRange(logs[from:to], out[from:to])
+			from = to
+		}
+		if marked && f.Applied() == logs[to-1].Index {
+			f.atCompareMark()
+		}
+	}
 	return out
 }
 
@@ -64,7 +77,7 @@ func (f *fsm) applyRange(logs []*raft.Log, out []any) {
 		return
 	}
 	err := f.transact(logs, out)
-	for err != nil && fusion.FaultOf(err) == fusion.Full && f.awaitRoom(err) {
+	for err != nil && f.awaitRemedy(err) {
 		err = f.transact(logs, out)
 	}
 	// Halving also isolates an unknown command, so that every entry before it is still applied.
@@ -77,6 +90,14 @@ func (f *fsm) applyRange(logs []*raft.Log, out []any) {
 	if err != nil {
 		fill(out, f.stop(err))
 	}
+}
+
+// awaitRemedy waits until the cause of an error is gone. It returns false if it stays.
+func (f *fsm) awaitRemedy(err error) bool {
+	if f.store.Damage() != nil || errors.Is(err, store.ErrDamaged) {
+		return f.awaitRepair(err)
+	}
+	return fusion.FaultOf(err) == fusion.Full && f.awaitRoom(err)
 }
 
 func fill(out []any, err error) {
@@ -111,6 +132,7 @@ func (f *fsm) transact(logs []*raft.Log, out []any) error {
 	if err != nil {
 		return err
 	}
+	f.note.write(last)
 	f.mu.Lock()
 	f.applied = last
 	f.wakeWaiters()

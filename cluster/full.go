@@ -21,7 +21,7 @@ var ErrRoomAgain = errors.New("cluster: the disk has room again")
 // and refuses every command. Raft gets an empty log in memory and no members, so it takes no part in elections.
 func (n *Node) openFull(full error) (err error) {
 	n.diskFullErr = full
-	n.store, err = store.OpenReadOnly(store.Options{Dir: filepath.Join(n.cfg.Dir, "state"), Key: n.cfg.Key, Logger: n.log})
+	n.store, err = store.OpenReadOnly(store.Options{Dir: filepath.Join(n.cfg.Dir, stateDir), Key: n.cfg.Key, Logger: n.log})
 	if err != nil {
 		return errors.Join(full, err)
 	}

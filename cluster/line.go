@@ -46,8 +46,23 @@ func (l *gatedTransport) rejectIfNoSpace(rpc raft.RPC, size int64) bool {
 	return true
 }
 
-// AppendEntries implements raft.Transport.
+// maxAppendOctets limits the entries of one call, which must end within transportTimeout. Raft limits only their number.
+const maxAppendOctets = 512 << 10
+
+// firstThatFit returns the entries that fit into one call, and at least one.
+func firstThatFit(entries []*raft.Log) []*raft.Log {
+	octets := 0
+	for i, e := range entries {
+		if octets += len(e.Data); octets > maxAppendOctets && i > 0 {
+			return entries[:i]
+		}
+	}
+	return entries
+}
+
+// AppendEntries implements raft.Transport. Raft goes on after the last entry that args holds afterwards.
 func (l *gatedTransport) AppendEntries(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
+	args.Entries = firstThatFit(args.Entries)
 	if err := l.Transport.AppendEntries(id, target, args, resp); err != nil || len(args.Entries) == 0 || !resp.Success {
 		return err
 	}

@@ -18,10 +18,18 @@ import (
 	"github.com/guantong-net/guantong/cluster/store"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/storage/osdir"
 )
 
 // ErrNoTransport means that the site has several nodes, but Config has no Transport to reach them.
 var ErrNoTransport = errors.New("cluster: the site has several nodes, and this one was given no way to reach them")
+
+// The folders of a node.
+const (
+	stateDir    = "state"
+	logDir      = "log"
+	snapshotDir = "snapshots" // Raft names it
+)
 
 // ErrClosed means that the node was closed.
 var ErrClosed = errors.New("cluster: closed")
@@ -34,6 +42,7 @@ type Node struct {
 	store          *store.Store
 	raftlog        *raftlog.Log
 	wal            io.Closer // the files below raftlog
+	logErr         error     // why they couldn't be opened
 	raft           *raft.Raft
 	transport      *gatedTransport
 	machine        *state.Machine
@@ -48,6 +57,7 @@ type Node struct {
 	barrierTerm atomic.Uint64 // the term in which everything of earlier terms is known to be applied
 	membership  membership
 	leadership  leadership
+	upkeep      upkeep
 	outbox      *outbox
 	restoring   atomic.Bool // a snapshot is being loaded while the node serves an older state
 
@@ -74,28 +84,25 @@ func Open(ctx context.Context, cfg Config) (*Node, error) {
 		proposalTokens: make(chan struct{}, cfg.MaxPending), guard: store.NewGuard(cfg.Reserve, cfg.Free, cfg.Now)}
 	n.membership.wake = make(chan struct{}, 1)
 	if err := n.open(ctx); err != nil {
-		return nil, errors.Join(fmt.Errorf("open node: %w", err), n.Close())
+		return nil, errors.Join(fmt.Errorf("open node: %w", n.planRepair(err)), n.Close())
 	}
 	return n, nil
 }
 
 func (n *Node) open(ctx context.Context) error {
+	n.upkeep.open(n.cfg)
 	if n.cfg.Serves { // a server, unlike a tool, starts even on a full disk
 		if full := n.checkCritical(); full != nil {
 			return n.openFull(full)
 		}
 	}
-	if err := n.openStore(); err != nil || n.cfg.ReadOnly {
+	if err := n.openStore(n.cfg.Serves); err != nil || n.cfg.ReadOnly {
 		return err
 	}
-	logDir := filepath.Join(n.cfg.Dir, "log")
-	err := raftlog.CheckTail(logDir)
-	if err != nil {
-		return fmt.Errorf("%w: log %w", store.ErrDamaged, err)
+	if err := n.openLog(); err != nil {
+		return err
 	}
-	n.raftlog, n.wal, err = raftlog.Open(raftlog.Options{Dir: logDir, Deadline: n.cfg.WriteDeadline,
-		Key: n.cfg.Key, Logger: newHCLog(n.log), Under: n.cfg.wrapLog})
-	if err != nil {
+	if err := n.checkRefillable(); err != nil {
 		return err
 	}
 	if n.needsOutbox() {
@@ -105,21 +112,60 @@ func (n *Node) open(ctx context.Context) error {
 	}
 	onlyVoter, err := n.openRaft()
 	defer n.raftlog.Forget() // frees the entries that were cached for Raft's start
-	if err != nil || !onlyVoter {
+	if err == nil && n.upkeep.hopeless && n.othersHaveMajority(ctx) {
+		return n.store.Damage() // planRepair asks for their state
+	}
+	if err == nil && n.cfg.Serves {
+		n.startRepairs()
+	}
+	if err == nil && onlyVoter {
+		err = n.awaitLeadership(ctx)
+	}
+	if err != nil {
 		return err
 	}
-	return n.awaitLeadership(ctx)
+	return n.awaitCurrentIfBehind(ctx)
 }
 
-func (n *Node) openStore() error {
-	var err error
+// openStore opens the state. With repairs it rebuilds a damaged one.
+func (n *Node) openStore(repairs bool) error {
+	err := n.finishDiscard()
+	if err != nil {
+		return err
+	}
 	n.store, err = store.Open(store.Options{
-		Dir: filepath.Join(n.cfg.Dir, "state"), Key: n.cfg.Key, Guard: n.guard, Logger: n.log, Reloads: true, Step: n.cfg.loadStep,
+		Dir: filepath.Join(n.cfg.Dir, stateDir), Key: n.cfg.Key, Guard: n.guard, Logger: n.log, Reloads: true,
+		Heals: repairs, OnDamage: n.stateDamaged, Step: n.cfg.loadStep,
 	})
 	if err != nil {
 		return err
 	}
+	if repairs {
+		return n.readOrRebuildState()
+	}
 	return n.readState()
+}
+
+func (n *Node) logOptions() raftlog.Options {
+	return raftlog.Options{Dir: filepath.Join(n.cfg.Dir, logDir), Deadline: n.cfg.WriteDeadline, Key: n.cfg.Key,
+		Logger: newHCLog(n.log), Under: n.cfg.wrapLog}
+}
+
+// openLog opens the log, unless a repair has done so. It doesn't try again after a failure, which leaves it locked.
+func (n *Node) openLog() error {
+	if n.raftlog != nil || n.logErr != nil {
+		return n.logErr
+	}
+	o := n.logOptions()
+	if n.logErr = raftlog.CheckTail(o.Dir); n.logErr == nil {
+		n.raftlog, n.wal, n.logErr = raftlog.Open(o)
+	}
+	if n.logErr == nil {
+		n.raftlog.Abstain(n.upkeep.refilling.Load)
+	} else if !osdir.IsEnvironmental(n.logErr) {
+		n.logErr = fmt.Errorf("%w: log: %w", store.ErrDamaged, n.logErr)
+	}
+	return n.logErr
 }
 
 // readState prepares the events, the clocks and the fsm from the open store.
@@ -134,17 +180,18 @@ func (n *Node) readState() error {
 	}
 	n.tenure.next()
 	n.fsm = &fsm{
-		observeStamp: n.clock.observe, alone: n.alone, machine: n.machine, store: n.store, events: n.events, applied: applied,
+		observeStamp: n.clock.observe, marksOnly: n.marksOnly, machine: n.machine, store: n.store, events: n.events, applied: applied,
 		awaitRoom: func(full error) bool { return n.awaitRoom(full, n.checkCritical) },
-		stopped:   make(chan struct{}), closed: n.done,
+		stopped:   make(chan struct{}), closed: n.done, awaitRepair: n.pauseForRepair, atCompareMark: n.keepForHashing,
+		keepsNewer: n.upkeep.refilling.Load, note: n.upkeep.applied,
 	}
-	return n.ignoreIfOutdated(n.fsm.readVersion())
+	return n.ignoreIfHalted(n.fsm.readVersion())
 }
 
-// ignoreIfOutdated drops an error that only means that this program is older than its site. The node then
-// serves the state that it has, as an island that applies nothing, until it is upgraded.
-func (n *Node) ignoreIfOutdated(err error) error {
-	if n.fsm.outdated() {
+// ignoreIfHalted drops an error that only means that this program is older than its site, or that a part of the
+// state is beyond repair. The node then serves the state that it has, and applies nothing.
+func (n *Node) ignoreIfHalted(err error) error {
+	if n.fsm.outdated() || n.fsm.beyondRepair() {
 		return nil
 	}
 	return err
@@ -162,6 +209,7 @@ func (n *Node) openRaft() (onlyVoter bool, err error) {
 	if err != nil {
 		return false, err
 	}
+	n.upkeep.snapshots = snaps
 	toLoad, err := n.catchUp(snaps) // the snapshot that must be loaded into the state, or nil
 	if err != nil {
 		return false, err
@@ -171,6 +219,9 @@ func (n *Node) openRaft() (onlyVoter bool, err error) {
 		return false, err
 	}
 	if err := n.preloadLog(start); err != nil {
+		return false, err
+	}
+	if err := n.checkTerm(start); err != nil {
 		return false, err
 	}
 	hasState, err := raft.HasExistingState(n.raftlog, n.raftlog, snaps)
@@ -186,7 +237,8 @@ func (n *Node) openRaft() (onlyVoter bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	onlyVoter = len(voters) == 1 && voters[0] == raft.ServerID(n.cfg.NodeID)
+	// A log that is being filled again may end at a time when this node was alone.
+	onlyVoter = len(voters) == 1 && voters[0] == raft.ServerID(n.cfg.NodeID) && !n.upkeep.refilling.Load()
 	if n.cfg.Transport == nil && hasOtherNodes {
 		return false, ErrNoTransport
 	}
@@ -195,14 +247,18 @@ func (n *Node) openRaft() (onlyVoter bool, err error) {
 	if _, ok := trans.(raft.WithPreVote); !ok {
 		conf.PreVoteDisabled = true
 	}
+	goneBack := n.hasGoneBack()
 	switch {
 	case toLoad == nil: // the state needs no snapshot
-	case onlyVoter || n.fsm.Applied() == 0: // there is no old state to serve, or no other node that could lead meanwhile
+	case onlyVoter || goneBack || n.fsm.Applied() == 0: // there is no old state to serve, or no other node that could lead meanwhile
 		if err := n.restore(snaps, toLoad); err != nil {
 			return false, err
 		}
 	default: // serve the old state while the snapshot loads
 		n.restoreLater(snaps, toLoad)
+	}
+	if goneBack {
+		n.replayToNote()
 	}
 	n.transport = newGatedTransport(trans, n.raftlog, n.guard.Check)
 	n.raft, err = raft.NewRaft(conf, n.fsm, n.raftlog, n.raftlog, start, n.transport)
@@ -238,7 +294,7 @@ func (n *Node) openSnapshotFiles(dir string) (raft.SnapshotStore, error) {
 	if err != nil {
 		return nil, err
 	}
-	return files, removeUnfinished(dir)
+	return summedSnapshots{files, filepath.Join(dir, snapshotDir)}, removeUnfinished(dir)
 }
 
 func (n *Node) openSnapshots() (snapshots, error) {
@@ -283,6 +339,11 @@ func (n *Node) alone() bool {
 	return f.Error() == nil && len(f.Configuration().Servers) == 1
 }
 
+// marksOnly reports whether a snapshot may be a mere mark: no other node needs it, and a server lacks the room.
+func (n *Node) marksOnly() bool {
+	return n.alone() && (!n.cfg.Serves || n.guard.Check(int(n.store.Size())) != nil)
+}
+
 // awaitLeadership waits until this node, which is the only voter, leads and has applied its log.
 func (n *Node) awaitLeadership(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
@@ -299,7 +360,7 @@ func (n *Node) awaitLeadership(ctx context.Context) error {
 	go func() { result <- barrier.Error() }()
 	select {
 	case err := <-result:
-		return errors.Join(err, n.ignoreIfOutdated(n.fsm.failed()))
+		return errors.Join(err, n.ignoreIfHalted(n.fsm.failed()))
 	case <-ctx.Done():
 		return fmt.Errorf("lead: %w", ctx.Err())
 	}
@@ -327,6 +388,7 @@ func (n *Node) Run(ctx context.Context) error {
 	}
 	workers.Go(func() { n.releaseMemory(ctx) })
 	workers.Go(func() { n.runRetention(ctx) })
+	n.keepData(ctx, workers.Go)
 	n.RaiseVersionIfAlone(ctx)
 	stopped := n.fsm.stopped // closed when the state stops applying commands
 	for {
@@ -338,11 +400,13 @@ func (n *Node) Run(ctx context.Context) error {
 		case <-n.raftlog.Failed():
 			n.awaitDisk(ctx) // the only voter waits for its disk, since reopening would block on it
 			return n.raftlog.Err()
+		case err := <-n.upkeep.reopen:
+			return err
 		case <-stopped:
-			if !n.fsm.outdated() {
-				return n.fsm.failed()
+			if err := n.ignoreIfHalted(n.fsm.failed()); err != nil {
+				return err
 			}
-			n.log.ErrorContext(ctx, "this node goes on as an island until it is upgraded", "error", n.fsm.failed())
+			n.log.ErrorContext(ctx, "this node goes on as an island until it is upgraded or repaired", "error", n.fsm.failed())
 			stopped = nil // disables this case, so that the error is logged once
 		case <-ticker.C:
 			n.resetReserve()
@@ -384,6 +448,8 @@ func (n *Node) Close() error {
 		if n.raft != nil {
 			errs = append(errs, n.raft.Shutdown().Error())
 		}
+		n.upkeep.rebuilding.Lock() // a running rebuild ends soon, because done is closed
+		defer n.upkeep.rebuilding.Unlock()
 		if n.wal != nil {
 			errs = append(errs, n.closeLog())
 		}
@@ -397,6 +463,7 @@ func (n *Node) Close() error {
 		if n.store != nil {
 			errs = append(errs, n.store.Close())
 		}
+		n.upkeep.applied.close()
 	})
 	return errors.Join(errs...)
 }

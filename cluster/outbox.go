@@ -42,7 +42,8 @@ type outbox struct {
 
 // openOutbox opens the outbox, which may hold commands of an earlier run.
 func (n *Node) openOutbox() error {
-	s, err := store.Open(store.Options{Dir: filepath.Join(n.cfg.Dir, outboxDir), Key: n.cfg.Key, SyncWrites: true, Guard: n.guard, Logger: n.log})
+	s, err := store.Open(store.Options{Dir: filepath.Join(n.cfg.Dir, outboxDir), Key: n.cfg.Key, SyncWrites: true, Guard: n.guard, Logger: n.log,
+		OnLoss: n.outboxLost, OnDamage: n.outboxDamaged})
 	if err != nil {
 		return fmt.Errorf("open outbox: %w", err)
 	}

@@ -190,6 +190,9 @@ func (n *Node) checkServing() error {
 	if n.fsm.outdated() {
 		return fusion.E(fusion.CutOff, "outdated", "this node's program is older than its site: it has to be upgraded, until then it is an island: %v", n.fsm.failed())
 	}
+	if n.fsm.beyondRepair() { // Full, since calls for help then sound unrecorded, and other sites keep their letters
+		return fusion.E(fusion.Full, "data_damaged", "%v", n.fsm.failed())
+	}
 	if err := n.fsm.failed(); err != nil {
 		return fusion.E(fusion.Broken, "state_stopped", "%v", err)
 	}

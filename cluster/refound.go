@@ -24,11 +24,15 @@ type Point struct{ Index, Term uint64 }
 // whole log, including entries that may never have had a quorum, and returns the last entry as the recovery
 // point. It can be repeated after a failure. Call Begin afterwards.
 func Refound(ctx context.Context, cfg Config) (Point, error) {
-	n, closeAll, err := openOffline(cfg)
+	const repairs = true
+	n, closeAll, err := openStopped(cfg, repairs)
 	if err != nil {
 		return Point{}, fmt.Errorf("refound: %w", err)
 	}
 	p, err := n.refound(ctx)
+	if err == nil {
+		err = n.forgetDiscarded()
+	}
 	if err := errors.Join(err, closeAll()); err != nil {
 		return Point{}, fmt.Errorf("refound: %w", err)
 	}
@@ -47,6 +51,12 @@ func StoredNodes(cfg Config) ([]state.Node, error) {
 
 // openOffline opens a node's state and log without starting Raft.
 func openOffline(cfg Config) (*Node, func() error, error) {
+	const repairs = false
+	return openStopped(cfg, repairs)
+}
+
+// openStopped is openOffline, and can rebuild a damaged state.
+func openStopped(cfg Config, repairs bool) (*Node, func() error, error) {
 	if err := cfg.defaults(); err != nil {
 		return nil, nil, err
 	}
@@ -55,16 +65,13 @@ func openOffline(cfg Config) (*Node, func() error, error) {
 	}
 	n := &Node{cfg: cfg, log: cfg.Logger, machine: cfg.machineOrNew(), done: make(chan struct{}), started: cfg.Now(),
 		guard: store.NewGuard(cfg.Reserve, cfg.Free, cfg.Now)}
-	if err := n.openStore(); err != nil {
-		if n.store != nil {
-			err = errors.Join(err, n.store.Close())
-		}
-		return nil, nil, err
+	n.upkeep.open(cfg)
+	err := n.openStore(repairs)
+	if err == nil && n.raftlog == nil { // without CheckTail, since a recovery uses what is left of the log
+		n.raftlog, n.wal, err = raftlog.Open(n.logOptions())
 	}
-	var err error
-	n.raftlog, n.wal, err = raftlog.Open(raftlog.Options{Dir: filepath.Join(cfg.Dir, "log"), Deadline: cfg.WriteDeadline, Key: cfg.Key, Logger: newHCLog(n.log), Under: cfg.wrapLog})
 	if err != nil {
-		return nil, nil, errors.Join(err, n.store.Close())
+		return nil, nil, errors.Join(err, n.Close())
 	}
 	return n, func() error { return errors.Join(n.wal.Close(), n.store.Close()) }, nil
 }
@@ -144,7 +151,7 @@ func (n *Node) replayTo(ctx context.Context, last uint64) error {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		if err := n.replay(i, i); err != nil {
+		if err := n.replayInto(n.fsm, i, i); err != nil {
 			return err
 		}
 	}
@@ -166,8 +173,8 @@ func (n *Node) resetLogTo(snaps raft.SnapshotStore, p Point) error {
 	if err != nil {
 		return err
 	}
-	// A lone node's snapshot has no content: it only marks the point up to which the state is on the disk.
-	if err := (&snapshot{store: n.store, alone: true}).Persist(sink); err != nil {
+	// The state may still be rewritten, so the snapshot only marks its point. The server then writes a whole one.
+	if err := (&snapshot{store: n.store, isMark: true}).Persist(sink); err != nil {
 		return err
 	}
 	term, err := n.raftlog.GetUint64(currentTermKey)

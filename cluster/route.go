@@ -304,6 +304,7 @@ func (n *Node) Progress() forward.Progress {
 	return forward.Progress{
 		Applied: n.fsm.Applied(), Last: last, Term: n.raft.CurrentTerm(), Knows: n.offeredVersion(),
 		Fsync: uint64(disk.P99.Microseconds()), Appends: uint64(disk.Samples), Low: n.cfg.Low != nil && n.cfg.Low(),
+		Digest: n.ownDigest(),
 		// A full disk is reported a little above the reserve, so that leadership doesn't move back and forth.
 		Full: n.guard.Check(int(n.guard.Reserve()/4)) != nil,
 	}

@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"bufio"
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -12,8 +13,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// A snapshot begins with a line that says what follows. A lone node writes only a mark, because its state is
-// on the disk anyway: writing the whole state every few thousand commands would wear out a vehicle's flash.
+// A snapshot begins with a line that says what follows. A mark only says that the state is on the disk up to its
+// entry. A lone node writes one in a repair tool, or if it lacks room.
 const (
 	markOnly   = "guantong snapshot mark 1\n"
 	wholeState = "guantong snapshot state 1\n"
@@ -26,7 +27,7 @@ func (f *fsm) Snapshot() (raft.FSMSnapshot, error) {
 	if err := f.failed(); err != nil {
 		return nil, err
 	}
-	s := &snapshot{store: f.store, reading: f.store.Snapshot(), alone: f.alone()}
+	s := &snapshot{store: f.store, reading: f.store.Snapshot(), isMark: f.marksOnly()}
 	return compaction{snapshot: s, compactor: f.compactor, logOctets: f.logOctets}, nil
 }
 
@@ -35,7 +36,17 @@ func (f *fsm) Snapshot() (raft.FSMSnapshot, error) {
 func (f *fsm) Restore(r io.ReadCloser) error {
 	f.loading.Lock()
 	defer f.loading.Unlock()
-	return f.restore(r)
+	if !f.keepsNewer() {
+		return f.restore(r)
+	}
+	// The state has outlived its log, and mustn't go back. The metadata comes first in a snapshot.
+	in := bufio.NewReader(r)
+	head, _ := in.Peek(in.Size())
+	applied, err := store.SavedUint(bytes.NewReader(bytes.TrimPrefix(head, []byte(wholeState))), metaApplied)
+	if err == nil && applied <= f.Applied() && f.store.Damage() == nil {
+		return r.Close()
+	}
+	return f.restore(wrappedFile{in, r})
 }
 
 // restore loads a snapshot. The caller holds loading.
@@ -62,6 +73,7 @@ func (f *fsm) restore(r io.ReadCloser) error {
 	}); err != nil {
 		return f.stop(err)
 	}
+	f.note.write(max(applied, f.note.atStart))
 	f.mu.Lock()
 	f.applied = applied
 	f.wakeWaiters()
@@ -90,7 +102,7 @@ func (r abortableReader) Read(p []byte) (int, error) {
 type snapshot struct {
 	store   *store.Store
 	reading *store.Reading
-	alone   bool
+	isMark  bool
 }
 
 // Persist implements raft.FSMSnapshot. The log is trimmed when Persist returns, so the state must be synced
@@ -109,7 +121,7 @@ func (s *snapshot) write(sink io.Writer) error {
 	if err := s.store.Sync(); err != nil {
 		return err
 	}
-	if s.alone {
+	if s.isMark {
 		_, err := io.WriteString(sink, markOnly)
 		return err
 	}
@@ -136,23 +148,6 @@ func (n *Node) preloadLog(snaps raft.SnapshotStore) error {
 	}
 	if err := n.raftlog.Recall(from, last); err != nil {
 		return fmt.Errorf("%w: log %w", store.ErrDamaged, err)
-	}
-	return nil
-}
-
-// replay applies a range of log entries to the state, without Raft.
-func (n *Node) replay(from, to uint64) error {
-	for i := from; i <= to; i++ {
-		var entry raft.Log
-		if err := n.raftlog.GetLog(i, &entry); err != nil {
-			return fmt.Errorf("catch up at %d: %w", i, err)
-		}
-		if entry.Type != raft.LogCommand {
-			continue
-		}
-		if err, failed := n.fsm.Apply(&entry).(error); failed {
-			return fmt.Errorf("catch up at %d: %w", i, err)
-		}
 	}
 	return nil
 }

@@ -18,8 +18,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/storage/sealed"
 )
 
-// A snapshot's first line says what follows: the whole state (wholeState), or nothing (markOnly). A lone node
-// writes only such a mark, because its state is on its disk anyway.
+// A snapshot's first line says what follows: the whole state (wholeState), or nothing (markOnly).
 
 // snapshots wraps Raft's snapshot files. It encrypts them if there is a key, and decrypts them for other
 // nodes, which have keys of their own. It checks that a snapshot is complete before it is accepted, and before
@@ -37,7 +36,7 @@ const unfinishedSuffix = ".tmp"
 // removeUnfinished removes snapshots that were being written when the node stopped. Raft ignores them but
 // never deletes them.
 func removeUnfinished(dir string) error {
-	dir = filepath.Join(dir, "snapshots")
+	dir = filepath.Join(dir, snapshotDir)
 	entries, err := os.ReadDir(dir)
 	for _, e := range entries {
 		if strings.HasSuffix(e.Name(), unfinishedSuffix) {
@@ -54,6 +53,13 @@ func (s snapshots) List() ([]*raft.SnapshotMeta, error) {
 		_, damaged := s.damaged.Load(m.ID)
 		return damaged
 	}), err
+}
+
+func (s snapshots) anyDamaged() bool {
+	for range s.damaged.Range {
+		return true
+	}
+	return false
 }
 
 // snapshotPurpose is the purpose that encrypted snapshots are bound to.
@@ -146,11 +152,11 @@ func (s snapshots) open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
 	if err != nil {
 		return nil, nil, errors.Join(err, body.Close())
 	}
-	return &plain, decryptedFile{r, body}, nil
+	return &plain, wrappedFile{r, body}, nil
 }
 
-// decryptedFile reads the decrypted stream and closes the file below it.
-type decryptedFile struct {
+// wrappedFile reads a decrypted or buffered stream, and closes the file below it.
+type wrappedFile struct {
 	io.Reader
 	io.Closer
 }

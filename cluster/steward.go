@@ -84,8 +84,8 @@ func (n *Node) reconcileNodes(ctx context.Context) {
 // reconcileOnce asks every node for its progress and makes the membership changes that are due. It makes
 // several in a row, because voters are added in pairs.
 func (n *Node) reconcileOnce(ctx context.Context) error {
-	if n.fsm.outdated() || n.restoring.Load() {
-		// This program is too old for the site, or is loading a snapshot. It applies nothing, so it can't answer.
+	if n.fsm.outdated() || n.restoring.Load() || n.store.Damage() != nil {
+		// This node is too old for the site, loads a snapshot or is damaged. It applies nothing, so it can't answer.
 		return n.Handover(ctx, mostAdvancedVoter)
 	}
 	if err := n.updateAddresses(); err != nil {
@@ -218,7 +218,7 @@ func (n *Node) carryOut(ctx context.Context, site member.Site, step member.Step)
 	return nil
 }
 
-// addNode adds a node without a vote. A lone node's snapshots have no content (see markOnly), so it first takes
+// addNode adds a node without a vote. A lone node's snapshots may have no content (see markOnly), so it first takes
 // one of the whole state, which the new node may need.
 func (n *Node) addNode(site member.Site, id string) error {
 	alreadyPending := n.membership.joinPending.Swap(true)

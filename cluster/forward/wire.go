@@ -48,6 +48,14 @@ type Progress struct {
 	Appends uint64 `cbor:"6,keyasint,omitempty"` // number of those writes
 	Low     bool   `cbor:"7,keyasint,omitempty"` // its battery is nearly empty
 	Full    bool   `cbor:"8,keyasint,omitempty"` // its disk is at or near its reserve
+
+	Digest *Digest `cbor:"9,keyasint,omitempty"` // nil if its program doesn't compare states
+}
+
+// Digest is the hash of a node's state at a log entry. Index 0 asks the leader to choose an entry.
+type Digest struct {
+	Index uint64 `cbor:"1,keyasint,omitempty"`
+	Sum   []byte `cbor:"2,keyasint,omitempty"`
 }
 
 // Committed is the result of a command with its index and term in the log. The proposer's node thus learns at

@@ -29,6 +29,7 @@ type Log struct {
 	tail          tail                            // the newest entries
 	aheadAllowed  atomic.Pointer[func() bool]     // whether StoreLogs may return before the disk has written
 	holdTermUntil atomic.Pointer[<-chan struct{}] // set by HoldTerm
+	abstains      atomic.Pointer[func() bool]     // set by Abstain
 	unreadable    atomic.Uint64                   // the entry at which a read last failed; 0 if none
 
 	mu     sync.Mutex
@@ -116,8 +117,19 @@ const currentTerm = "CurrentTerm"
 // cluster/DESIGN.md.
 func (l *Log) HoldTerm(until <-chan struct{}) { l.holdTermUntil.Store(&until) }
 
+// lastVoteTerm is the key under which Raft stores the term of its last vote.
+const lastVoteTerm = "LastVoteTerm"
+
+var errAbstains = errors.New("raftlog: this node has lost entries, and doesn't vote until it has them again")
+
+// Abstain refuses to store a vote while the function returns true. Raft then votes neither for others nor for itself.
+func (l *Log) Abstain(while func() bool) { l.abstains.Store(&while) }
+
 // SetUint64 implements raft.StableStore.
 func (l *Log) SetUint64(key []byte, value uint64) error {
+	if abstains := l.abstains.Load(); abstains != nil && string(key) == lastVoteTerm && (*abstains)() {
+		return errAbstains
+	}
 	err := l.write(func() error { return l.stable.SetUint64(key, value) })
 	until := l.holdTermUntil.Load()
 	if err == nil || until == nil || string(key) != currentTerm {

@@ -9,7 +9,6 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
-	wal "github.com/hashicorp/raft-wal"
 )
 
 // segmentSize is the disk space that each segment of the log reserves.
@@ -30,7 +29,7 @@ func Open(o Options) (*Log, io.Closer, error) {
 	if err := os.MkdirAll(o.Dir, 0o700); err != nil {
 		return nil, nil, fmt.Errorf("open raft log: %w", err)
 	}
-	w, err := wal.Open(o.Dir, wal.WithSegmentSize(segmentSize), wal.WithLogger(o.Logger))
+	w, err := openGuarded(o)
 	if err != nil {
 		return nil, nil, fmt.Errorf("open raft log: %w", err)
 	}
