@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"sync"
 	"syscall"
 
 	"github.com/guantong-net/guantong/cluster"
@@ -30,6 +31,9 @@ type Dir struct {
 
 	lock        *os.File
 	unsavedCert pemPair // while the disk is full
+
+	spareMu sync.Mutex
+	mended  error // see CheckSmallFiles
 }
 
 // New returns the directory that a configuration names, and touches nothing. A nil log is silent.
@@ -59,6 +63,7 @@ func (d *Dir) OpenForRepair() error {
 		return errors.Join(inUse, f.Close())
 	}
 	d.lock = f
+	d.renewSparesIfKept() // mends the files that are read next
 	return d.openSeal()
 }
 
@@ -78,5 +83,6 @@ func (d *Dir) Unlock() error {
 	if d.lock == nil {
 		return nil
 	}
+	d.renewSparesIfKept()
 	return errors.Join(d.restoreOwner(), d.lock.Close())
 }
