@@ -58,6 +58,9 @@ var scenarios = []harness.Scenario{
 	{Kind: "run", Name: "snapshot-cut", Needs: harness.OwnNetwork, Prepare: servers.RunSnapshotCut,
 		What: "a node is killed and loses power while a snapshot brings it up to date: it starts unattended, " +
 			"nothing is lost, nobody is logged out"},
+	{Kind: "run", Name: "rot", Prepare: servers.RunRot,
+		What: "200 damages to every kind of stored file, at a lone server and at one of three: no answer or backup " +
+			"is wrong, and each damage heals"},
 	{Kind: "run", Name: "kill-transfer", Prepare: sites.RunKillTransfer,
 		What: "two sites on a thin link are killed again and again during transfers: everything arrives exactly " +
 			"once"},
