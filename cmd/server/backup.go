@@ -114,7 +114,15 @@ func (s *backups) manualKey(to, named string) ([]byte, error) {
 }
 
 func (s *backups) backupSource(ctx context.Context) (backup.Source, error) {
-	return repair.BackupSource(ctx, s.data, func(hash string) (io.ReadCloser, error) {
+	source, err := repair.BackupSource(ctx, s.data, func(hash string) (io.ReadCloser, error) {
 		return s.storage.library().Open(context.Background(), hash)
 	})
+	source.Mend = func(file io.Reader) error {
+		err := s.storage.uploadRoom(0)
+		if err == nil {
+			_, err = s.storage.files.Take(file)
+		}
+		return err
+	}
+	return source, err
 }

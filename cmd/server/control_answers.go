@@ -40,7 +40,7 @@ func (s *server) openControl(ctx context.Context) error {
 			"capture": s.equipment.answerCapture,
 		},
 		commands: map[string]commandHandler{
-			"state":   s.storage.stateHash,
+			"state":   afterName(s.storage.answerState),
 			"reload":  s.equipment.answerReload,
 			"unknown": s.people.unknownNumbers,
 			"backups": afterName(s.backups.answerBackups),
@@ -56,7 +56,7 @@ func (s *server) openControl(ctx context.Context) error {
 		other: s.nodes.answerNode,
 		timeouts: map[string]time.Duration{
 			"courier": controlapi.CourierTimeout, "backups": controlapi.BackupTimeout,
-			"upgrade": controlapi.BackupTimeout,
+			"upgrade": controlapi.BackupTimeout, "state": controlapi.BackupTimeout,
 		},
 	}}
 	return s.control.open(ctx)

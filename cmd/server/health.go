@@ -78,6 +78,7 @@ func (s *server) problemChecks(checks *health.Checks) []problem.Check {
 		s.warnings.voiceProblems,
 		s.health.reports.Problems,
 		s.backups.problems,
+		s.storage.damageProblems,
 		s.upgrade.problems,
 		s.nodes.addressProblems,
 		s.clock.problems,

@@ -105,6 +105,7 @@ func (s *server) laterParts() []part {
 		{journalStage, "open calls", s.telephony.keepOpenCalls, always},
 		{journalStage, "voicemail", s.telephony.voicemail.Run, always},
 		{journalStage, "prune", s.storage.prune, always},
+		{journalStage, "scrub", s.storage.scrubFiles, always},
 
 		{recordStage, "record", s.node.Run, always},
 		{recordStage, "files", s.storage.followFiles, always},

@@ -92,7 +92,9 @@ type backlog struct {
 func serveOnce(ctx context.Context, c config.Config, source siteSource, log *slog.Logger, out io.Writer, first bool,
 	pending *backlog) (served bool, err error) {
 	started := watchdog.Excuse(ctx)
-	s, err := newServer(ctx, c, source, pending.reloads, log, out)
+	s, err := newServerOrRepair(ctx, c, log, func() (*server, error) {
+		return newServer(ctx, c, source, pending.reloads, log, out)
+	})
 	started()
 	if err != nil {
 		return false, err

@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"fmt"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/guantong-net/guantong/cluster/filesync"
@@ -32,7 +33,7 @@ func (s *storage) openFiles(context.Context) (err error) {
 	s.files, err = files.Open(files.Config{
 		Dir: filepath.Join(s.cfg.Data, "files"), Vault: s.data.Vault, Now: time.Now, Rand: rand.Reader,
 		Room:       func(octets int64) error { return s.node.Guard().Check(int(octets)) },
-		UploadRoom: s.uploadRoom,
+		UploadRoom: s.uploadRoom, OnDamage: s.fileDamaged,
 	})
 	if err == nil {
 		s.fileSync = s.newFileSync()
@@ -74,12 +75,25 @@ func (s *storage) openRecorder(coders codec.Coders, programs *codec2.Programs) (
 	return nil
 }
 
+// answerState answers the command "state".
+func (s *storage) answerState(ctx context.Context, words []string) (string, error) {
+	switch strings.Join(words, " ") {
+	case "hash":
+		return s.stateHash()
+	case "verify":
+		return s.verifyNow(ctx)
+	case "purge":
+		if err := s.node.Purge(ctx); err != nil {
+			return "", err
+		}
+		return "this node's record no longer holds what was deleted", nil
+	}
+	return "", fmt.Errorf("%q: %w", words, cmdline.ErrUsage)
+}
+
 // stateHash returns the last log entry in this node's state, and the state's hash. Nodes that have applied
 // the same entries have the same hash.
-func (s *storage) stateHash(_ context.Context, words []string) (string, error) {
-	if len(words) != 2 || words[1] != "hash" {
-		return "", fmt.Errorf("%q: %w", words, cmdline.ErrUsage)
-	}
+func (s *storage) stateHash() (string, error) {
 	r, err := s.node.Reading()
 	if err != nil {
 		return "", err

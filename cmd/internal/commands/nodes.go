@@ -62,8 +62,19 @@ func nodeCommand() cmdline.Command {
 }
 
 func stateCommand() cmdline.Command {
-	return requests("state", "Compare the nodes' records.", cmdline.Command{
+	patiently := func(verb string) cmdline.Action {
+		return cmdline.AtServer(func(ctx context.Context, c config.Config, call cmdline.Call) error {
+			return call.Print(controlapi.At(c.Data).Within(controlapi.BackupTimeout).Request(ctx, "state", verb))
+		})
+	}
+	return requests("state", "Check, compare or purge this node's stored data.", []cmdline.Command{{
 		Name: "hash", Summary: "Print this node's last applied log entry and the hash of its state.",
 		Details: "Nodes that have applied the same entries have the same hash.", Example: "guantong state hash",
-	})
+	}, {
+		Name: "verify", Summary: "Read all stored data now, and repair what is damaged.",
+		Details: "The server does this slowly each day.", Example: "guantong state verify", Run: patiently("verify"),
+	}, {
+		Name: "purge", Summary: "Write the record anew, so that deleted data leaves this node's disk now.",
+		Details: "The server does this each week.", Example: "guantong state purge", Run: patiently("purge"),
+	}}...)
 }

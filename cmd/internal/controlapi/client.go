@@ -19,7 +19,7 @@ const Socket = "control.sock"
 const (
 	Timeout        = 30 * time.Second // most commands; it leaves time to elect another leader
 	CourierTimeout = time.Hour        // writing or reading a courier's file
-	BackupTimeout  = 24 * time.Hour   // a command that makes a backup
+	BackupTimeout  = 24 * time.Hour   // a command that makes a backup, or reads as much
 )
 
 // Client asks the server that runs on a data directory.

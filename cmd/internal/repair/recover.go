@@ -41,6 +41,14 @@ func RecoverCommand() cmdline.Command {
 	}
 }
 
+// RecoverAlone makes a site's only node a new incarnation after it has lost its log.
+func RecoverAlone(ctx context.Context, c config.Config) error {
+	return withStoppedSite(c, func(d *datadir.Dir) error {
+		_, err := recoverSite(ctx, d)
+		return err
+	})
+}
+
 func recoverSite(ctx context.Context, d *datadir.Dir) (repair datadir.UnfinishedRepair, err error) {
 	if err := d.OpenForRepair(); err != nil {
 		return repair, err
