@@ -63,6 +63,9 @@ func (s Settings) withOperator() Settings {
 	o.answer.NoCredit = append(o.answer.NoCredit, s.Answer.NoCredit...)
 	o.callback.TokenFile, o.callback.URL = s.Callback.TokenFile, s.Callback.URL
 	s.URL, s.Region, s.Answer, s.Callback = cmp.Or(s.URL, o.url), cmp.Or(s.Region, o.region), o.answer, o.callback
+	if s.Kind == kindTencent && s.Callback.TokenFile == "" { // or a reply that asks for help would reach nobody
+		s.Pull.Every = cmp.Or(s.Pull.Every, usualPullEvery)
+	}
 	s.Templates = slices.Clone(s.Templates)
 	for i, t := range s.Templates {
 		s.Templates[i].Characters = cmp.Or(t.Characters, o.variableLength)
@@ -104,7 +107,7 @@ func (s Settings) checkAccount() error {
 
 // Notes lists what a built-in gateway won't be able to do, although its settings are valid.
 func (s Settings) Notes() (notes []string) {
-	if s.Kind != "" && s.Callback.TokenFile == "" && s.Pull.Every == 0 {
+	if s.Kind != "" && s.Callback.TokenFile == "" && s.withOperator().Pull.Every <= 0 {
 		notes = append(notes, "without pull or callback, no delivery report and no reply arrives")
 	}
 	var missing []notify.Purpose

@@ -95,7 +95,7 @@ func (g *Gateway) openCallback() (err error) {
 }
 
 func (g *Gateway) openQueues() error {
-	if g.cfg.Pull.Every == 0 || g.operator.queues == nil {
+	if g.cfg.Pull.Every <= 0 || g.operator.queues == nil {
 		return nil
 	}
 	queues, err := g.operator.queues(g)

@@ -61,6 +61,26 @@ func TestRefusalsComeInTheOperatorsWords(t *testing.T) {
 	}
 }
 
+func TestEachOperatorSendsWithItsSmallestConfiguration(t *testing.T) {
+	for kind, took := range map[string]string{kindMAS: `{"rspcod":"success","msgGroup":"7"}`, kindAliyun: aliyunTook,
+		kindTencent: tencentTook, kindHuawei: huaweiTook} {
+		s := account(t, kind, serve(t, func(*http.Request) (int, string) { return 200, took }))
+		s.Callback, s.Pull, s.Templates = CallbackSettings{}, PullSettings{}, s.Templates[1:]
+		if kind == kindMAS {
+			s.Templates = nil
+		}
+		g := start(t, s, nil)
+		if err := g.Send(t.Context(), notify.Text{To: mobile, Text: "撤离", Purpose: notify.ForWarning}); err != nil {
+			t.Errorf("%s: %v", kind, err)
+		}
+		// The others need a queue's name or a token, which only the account's owner knows.
+		hearsReplies, saysSo := len(g.pullers) > 0, strings.Contains(fmt.Sprint(s.Notes()), "no reply arrives")
+		if hearsReplies != (kind == kindTencent) || saysSo == hearsReplies {
+			t.Errorf("%s hears replies: %t, with the notes %q", kind, hearsReplies, s.Notes())
+		}
+	}
+}
+
 func TestAnOperatorThatHangsIsDownOnceItsTextIsWithdrawn(t *testing.T) {
 	ctx, withdraw := context.WithCancelCause(t.Context())
 	defer withdraw(nil)

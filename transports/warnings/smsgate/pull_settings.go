@@ -9,18 +9,20 @@ import (
 
 // PullSettings say how reports and replies are fetched, which needs no public address. All but Every are for 阿里云.
 type PullSettings struct {
-	Every    time.Duration `yaml:"every"`   // 0: never
+	Every    time.Duration `yaml:"every"`   // negative: never; 0: never, but see withOperator
 	Reports  string        `yaml:"reports"` // the name of a queue
 	Replies  string        `yaml:"replies"`
 	URL      string        `yaml:"url"`       // of the queues
 	TokenURL string        `yaml:"token_url"` // of the service that issues their keys
 }
 
+const usualPullEvery = 5 * time.Second
+
 var queueName = regexp.MustCompile(`^[A-Za-z0-9-]{1,256}$`)
 
 func (s Settings) checkPull() error {
 	p := s.Pull
-	if p == (PullSettings{}) {
+	if p == (PullSettings{}) || p.Every < 0 {
 		return nil
 	}
 	errs := checkRules([]rule{
