@@ -43,6 +43,7 @@ func (s *warningDesk) openWarningGateways() ([]transports.Gateway, error) {
 	inDeps := capin.Deps{Log: s.log, Receive: func(ctx context.Context, r notify.Received) (notify.Taken, error) {
 		return s.sender.Receive(ctx, r)
 	}, Turns: capin.NewTurns(s.cfg.Node, s.nodes.topics())}
+	inDeps.Listed = func(ctx context.Context, l notify.List) error { return s.sender.ReceiveList(ctx, l) }
 	broadcastDeps := broadcast.Deps{Numbers: s.broadcastNumbers(), Open: s.storage.library().Open,
 		Played: s.logBroadcast, Log: s.log}
 	broadcastDeps.Failed = func(ctx context.Context, name, reference string, cause error) error {

@@ -90,6 +90,9 @@ func (s *Sender) arrivalOf(ctx context.Context, r Received, taken Taken) (state.
 	return a, nil
 }
 
+// listEntryType is the media type of an original that was an entry of a service's list.
+const listEntryType = "application/json"
+
 // storeOriginal stores the file in which a warning came, if there is one.
 func (s *Sender) storeOriginal(o warning.Original, id fusion.ID) (*state.Attachment, error) {
 	if len(o.Data) == 0 {
@@ -106,7 +109,7 @@ func (s *Sender) storeOriginal(o warning.Original, id fusion.ID) (*state.Attachm
 	const tarMagicOffset = 257
 	switch {
 	case o.Listed:
-		a.Name, a.Type = id.String()+".json", "application/json"
+		a.Name, a.Type = id.String()+".json", listEntryType
 	case bytes.HasPrefix(o.Data, []byte("PK")):
 		a.Name, a.Type = id.String()+".zip", "application/zip"
 	case bytes.HasPrefix(o.Data[min(len(o.Data), tarMagicOffset):], []byte("ustar")):

@@ -32,6 +32,7 @@ func (s *screening) age() verdict {
 		return verdict{}
 	case slices.ContainsFunc(all, current.After) && (end.IsZero() || len(ours) == 0):
 		return verdict{} // our clocks are wrong, but won't end it early
+	case end.IsZero() && s.Warning.Original.Listed && old.Year() >= firstYear: // its service still lists it
 	case witnessed && len(ours) > 0 && !slices.ContainsFunc(all, old.After):
 		return foldedAs(state.ArrivalOld)
 	}
@@ -42,19 +43,6 @@ func (s *screening) age() verdict {
 func (s *screening) justEnded() bool {
 	sent, period := s.Warning.ID.Sent, warning.Period{Expires: s.Warning.End()}
 	return period.Over(sent) && period.Over(s.clocks.own) && s.clocks.own.Sub(sent).Abs() < issuerAhead
-}
-
-// assumeEnd gives an end to an entry of a service's list, because such lists often drop a warning without lifting it.
-func assumeEnd(w *warning.Warning, now time.Time, notes *warning.Notes) {
-	if !w.Original.Listed || w.Lifts() || !w.End().IsZero() {
-		return
-	}
-	from := w.ID.Sent
-	if now.Sub(from) > assumedLife/2 { // our clock may be ahead
-		from = now
-	}
-	setEnd(w, from.Add(assumedLife))
-	notes.Add("the service names no end; the warning is valid for a day, unless it is lifted")
 }
 
 func setEnd(w *warning.Warning, end time.Time) {

@@ -18,8 +18,8 @@ type ReleaseDraft struct {
 
 const maxReleasedDivisions = 200
 
-// Release prepares an arrival for distribution. A warning that is over by this clock, or has no end, is valid from
-// now for its own span, or else for a day.
+// Release prepares an arrival for distribution. A warning that is over by this clock is valid from now for its own
+// span.
 func (w Writer) Release(id fusion.ID, d ReleaseDraft) (state.ArrivalRelease, error) {
 	a, err1 := w.View.Arrival(id)
 	place, err2 := w.View.Place()
@@ -43,11 +43,8 @@ func (w Writer) Release(id fusion.ID, d ReleaseDraft) (state.ArrivalRelease, err
 	if !message.Lifts() && !message.Touches(state.DivisionOf(place.Code)) {
 		return state.ArrivalRelease{}, refuse("area_elsewhere", "the area lies outside this site's; choose another")
 	}
-	if end := message.End(); !message.Lifts() && !end.After(w.Now) {
-		span := assumedLife
-		if !end.IsZero() {
-			span = min(max(end.Sub(message.ID.Sent), shortestHold), longestHold)
-		}
+	if end := message.End(); !message.Lifts() && !end.IsZero() && !end.After(w.Now) {
+		span := min(max(end.Sub(message.ID.Sent), shortestHold), longestHold)
 		setEnd(&message, slices.MaxFunc([]time.Time{w.Now, message.ID.Sent}, time.Time.Compare).Add(span))
 	}
 	message, _, err := fit(message)

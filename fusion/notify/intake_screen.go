@@ -23,7 +23,7 @@ func (v verdict) passes() bool                 { return v.state == "" }
 
 // screening decides about one received message. See "Intake" in DESIGN.md.
 type screening struct {
-	Received // its warning gains an area, references and an end
+	Received // its warning gains an area and references
 	view     *state.View
 	clocks   knownTimes
 
@@ -128,9 +128,6 @@ func (s *screening) decide() (verdict, error) {
 		}
 	}
 	s.closeEarlier(result)
-	if result.passes() {
-		assumeEnd(&s.Warning, s.clocks.own, &s.Notes)
-	}
 	return result, err
 }
 

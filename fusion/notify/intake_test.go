@@ -156,12 +156,12 @@ func TestADescriptionOfElementsGivesWayToTheHeadline(t *testing.T) {
 	})
 }
 
-func TestAnEntryOfTheNationalListWarnsItsCountyForADay(t *testing.T) {
+func TestAnEntryOfTheNationalListWarnsItsCounty(t *testing.T) {
 	withIntake(t, func(s intakeSite) {
 		n := s.notice(s.expect(s.file("json-1.json"), "", 3))
 		got := fmt.Sprintln(n.Part(0).Hazard.Name(), n.Colour, n.Part(0).Area.Divisions(),
-			n.Warning.End().Sub(filesSent))
-		if got != "暴雨 red [331124000000] 24h0m0s\n" || !n.Warning.ID.Sent.Equal(filesSent) {
+			n.Warning.End().IsZero())
+		if got != "暴雨 red [331124000000] true\n" || !n.Warning.ID.Sent.Equal(filesSent) {
 			s.t.Errorf("%s sent %v", got, n.Warning.ID.Sent)
 		}
 		s.expect(s.nmc(330000, 0, "发布山洪灾害橙色"), "held unplaced", 0)
@@ -205,7 +205,7 @@ func TestAWrongClockFoldsNoWarningAway(t *testing.T) {
 		}
 		r := s.file("json-1.json")
 		r.SourceTime = s.now()
-		s.expect(r, "folded old", 0)
+		s.expect(r, "held maybe_old", 0) // it has no end, and its service still lists it
 		r.SourceTime = filesSent
 		s.expect(r, "", 3)
 	})

@@ -55,6 +55,9 @@ func (s *Sender) standingOf(n state.Notice) (standing, time.Time) {
 	if !n.Kind.Warns() || n.Warning.End().IsZero() {
 		return inForce, s.deps.Now()
 	}
+	if n.Warning.OnlyEnds() { // by any clock
+		return lifeOver, s.deps.Now()
+	}
 	s.lives.mu.Lock()
 	defer s.lives.mu.Unlock()
 	if s.lives.byID == nil {

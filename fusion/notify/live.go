@@ -91,7 +91,7 @@ func (s *Sender) toMonotonic(at state.Millis) time.Time {
 	if time.Since(s.began) > startupPeriod {
 		age = min(age, maxAge)
 	}
-	return time.Now().Add(-min(age, longestLife))
+	return time.Now().Add(-min(age, LongestLife))
 }
 
 // maxChangesPerRound limits the changes of one notice that a round reads.
@@ -289,7 +289,7 @@ func (s *Sender) readChanges(v *state.View, notice *openNotice) error {
 
 // How long notices stay open if nothing else ends them.
 const (
-	longestLife  = 30 * 24 * time.Hour // a warning without an end
+	LongestLife  = 30 * 24 * time.Hour // a warning without an end
 	callListLife = 24 * time.Hour
 	endingLife   = 6 * time.Hour // a cancellation or an expiry
 )
@@ -303,7 +303,7 @@ func (l *openNotice) hasExpired() bool {
 	case !l.Kind.Warns():
 		return age >= endingLife
 	case l.Warning.End().IsZero():
-		return age >= longestLife
+		return age >= LongestLife
 	}
 	return l.standing != inForce
 }

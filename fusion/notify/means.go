@@ -71,6 +71,7 @@ type Text struct {
 	SendCut    bool
 
 	wording shortWording // the parts of a notice's Text
+	brief   bool         // see isBrief
 }
 
 // ErrCut means that a text has left without some of its essentials, so that it doesn't count as sent.

@@ -54,6 +54,8 @@ type history struct {
 	alsoReplaced []warning.ID
 	// lastArrival is when the last of the earlier messages arrived at this site.
 	lastArrival state.Millis
+	// ending is the update that has only ended the warning, if there is one. It was never open to be published.
+	ending *state.StoredWarning
 }
 
 func (s *Sender) historyAt(v *state.View, t target, n state.Notice) (h history, err error) {
@@ -67,6 +69,9 @@ func (s *Sender) historyAt(v *state.View, t target, n state.Notice) (h history, 
 		h.underWay = h.underWay || o.UnderWay()
 		h.references = append(h.references, o.References...)
 		h.lastArrival = max(h.lastArrival, old.At)
+		if n.Kind == state.WarningExpired && old.Warning != nil && old.Warning.OnlyEnds() {
+			h.ending = old.Warning
+		}
 		tried := o.Tries > 0 || sentBeforeRestore
 		if tried && n.Warning != nil && old.Warning != nil && !n.Warning.Replaces(old.Warning.Warning) {
 			h.alsoReplaced = append(h.alsoReplaced, old.Warning.ID)
@@ -95,8 +100,8 @@ const NothingSent = "nothing_sent"
 func (s *Sender) goesTo(t target, n state.Notice, h history) bool {
 	public := n.Warning != nil && !n.Audience.NamedOnly && !n.Elsewhere // Elsewhere: it concerns nobody here
 	switch {
-	case n.Kind == state.WarningExpired:
-		return false
+	case n.Kind == state.WarningExpired: // an outlet knows any other end from the warning itself
+		return t.outlet != nil && h.received && h.ending != nil
 	case h.received && (!confidential(n) || n.Kind == state.WarningCancelled):
 		return true
 	case n.Kind == state.WarningCancelled && !n.Orphan: // we know its warning, and the target didn't get that
@@ -243,7 +248,8 @@ func (s *Sender) stepOutlet(ctx context.Context, n state.Notice, planned planned
 		return nil
 	}
 	s.start(ctx, a, publishTimeout, func(ctx context.Context) result {
-		references, err := planned.outlet.Publish(ctx, Publication{ID: publicationID, Warning: n.Warning.Warning,
+		w := cmp.Or(n.Warning, planned.earlier.ending).Warning
+		references, err := planned.outlet.Publish(ctx, Publication{ID: publicationID, Warning: w,
 			Earlier: planned.earlier.references, AlsoReplaces: planned.earlier.alsoReplaced,
 			Exercise: n.Exercise, Recording: recording, LiftingWords: n.Text})
 		r := resultOf(state.AttemptSent, err)

@@ -84,6 +84,7 @@ type Sender struct {
 	stats    Stats
 
 	receiving sync.Mutex // two sources may bring the same warning at once
+	unlisted  unlisted
 
 	lives lives
 

@@ -237,6 +237,24 @@ func TestAFieldTerminalGetsAWarningByDefaultAndIsNamedUntilItHasIt(t *testing.T)
 	})
 }
 
+func TestOnlyABriefWarningGivesUpOnATerminal(t *testing.T) {
+	for hours, want := range map[int]int{6: 24 * 3600, 72: 0} {
+		bubble.Test(t, func(t *testing.T) {
+			s := newCounty(t)
+			s.addTerminal(10811)
+			s.start("a", "sms")
+			s.write(func(w notify.Writer) (state.Notice, error) {
+				ends := state.MillisOf(w.Now.Add(time.Duration(hours) * time.Hour))
+				return w.Issue(notify.WarningDraft{Hazard: "11B03", Colour: warning.Red, Ends: ends})
+			})
+			s.runUntil(5 * time.Second)
+			if got := s.messagesOf(10811); len(got) != 1 || got[0].Lifetime != want {
+				t.Errorf("a warning for %d hours: %+v", hours, got)
+			}
+		})
+	}
+}
+
 func TestASilentTerminalsUserGetsATextAndMayStillSignAtTheTerminal(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newCounty(t)

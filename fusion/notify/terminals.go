@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -24,7 +25,7 @@ const (
 	terminalsName  = "野外终端"
 	authorName     = "预警发布" // "warning service"
 	terminalLength = 2 * OneSMS
-	terminalLife   = 24 * 3600 // seconds for which the message waits
+	briefLife      = 24 * time.Hour // of a text that is soon out of date; any other waits like a routine message
 )
 
 // refresh reads which units are terminals.
@@ -64,8 +65,10 @@ func (t *terminals) Send(ctx context.Context, x Text) error {
 	if err != nil {
 		return err
 	}
-	m := state.Message{From: from, To: []fusion.Number{to}, Precedence: x.Level, Lifetime: terminalLife, Exercise: x.Exercise}
-	m.Text = x.Text
+	m := state.Message{From: from, To: []fusion.Number{to}, Precedence: x.Level, Exercise: x.Exercise, Text: x.Text}
+	if x.brief || x.Purpose == ForCheckup {
+		m.Lifetime = int(briefLife / time.Second)
+	}
 	if asksForReply := x.wording.ask != ""; asksForReply {
 		m.Text, m.Sign = x.wording.words, true
 	}
@@ -76,6 +79,11 @@ func (t *terminals) Send(ctx context.Context, x Text) error {
 		m.Text = "【真实情况，不是演练】" + m.Text
 	}
 	return t.record.WriteAs(ctx, command.MessagePost, x.ID, "system", "", m)
+}
+
+// isBrief reports whether a notice is a warning that ends within briefLife of its writing.
+func isBrief(n state.Notice) bool {
+	return n.Kind.Warns() && !n.Warning.End().IsZero() && n.Warning.End().Sub(writtenAt(n)) <= briefLife
 }
 
 // Author returns the unit in whose name the server warns people by message.

@@ -177,7 +177,7 @@ func (s *Sender) route(notice *openNotice, p *person, choice gatewayChoice, earl
 	t.Text.Text = t.wording.String()
 	t.describe(notice.Notice, *p)                         // a copy, since the gateway reads it while the rounds go on
 	t.SendCut = len(t.others) == 0 || p.textsBy(best) > 0 // a part is better than nothing
-	t.Expires = time.Now().Add(textTimeout)
+	t.Expires, t.brief = time.Now().Add(textTimeout), isBrief(notice.Notice)
 	return t, true
 }
 

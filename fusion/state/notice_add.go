@@ -291,14 +291,25 @@ func (c *change) endNotice(x NoticeEnding) error {
 	}
 	n.Ended, n.Cause = c.at(), x.Cause
 	c.closeNotice(n)
-	own, _ := kv.Get[SiteTally](c, siteTallyKey(n.ID, c.self().Number))
-	if x.Cause == NoticeExpired && own.Listed > 0 {
+	if x.Cause == NoticeExpired && c.warnedAnybody(n) {
 		// "Warning expired: …", "Please keep watching for new warnings."
 		c.beginNotice(Notice{ID: n.ID.Derive("expiry"), Kind: WarningExpired, Title: c.expiryTitle(n),
 			Text:   "请继续留意最新预警。",
 			Colour: n.Colour, Exercise: n.Exercise, Replaces: []fusion.ID{n.ID}}, Notice{})
 	}
 	return nil
+}
+
+// warnedAnybody reports whether a warning had recipients here. An update that only ends it has none of its own.
+func (c *change) warnedAnybody(n Notice) bool {
+	ids := []fusion.ID{n.ID}
+	if n.Warning != nil && n.Warning.OnlyEnds() && c.clusterReached(DurationsSince) {
+		ids = append(ids, n.Replaces...)
+	}
+	return slices.ContainsFunc(ids, func(id fusion.ID) bool {
+		own, _ := kv.Get[SiteTally](c, siteTallyKey(id, c.self().Number))
+		return own.Listed > 0
+	})
 }
 
 func (c *change) notice(id fusion.ID) (Notice, error) {

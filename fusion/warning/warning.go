@@ -116,6 +116,12 @@ func (w Warning) End() (last time.Time) {
 	return last
 }
 
+// OnlyEnds reports whether the message is an update that ends at its own time. It makes its warning expire, and
+// gives no all-clear.
+func (w Warning) OnlyEnds() bool {
+	return w.Kind == Update && !w.End().IsZero() && w.End().Equal(w.ID.Sent)
+}
+
 // Touches reports whether some part may concern a division. The empty division may be anywhere.
 func (w Warning) Touches(d Division) bool {
 	return d == "" || len(w.Parts) == 0 || slices.ContainsFunc(w.Parts, func(p Part) bool { return p.Area.CoversDivision(d) != Outside })

@@ -33,11 +33,21 @@ func must[T any](v T, err error) T {
 type record struct {
 	mu       sync.Mutex
 	taken    []string
+	lists    []int // the length of each
 	calls    int
 	noQuorum bool
 }
 
-func (r *record) deps() Deps { return Deps{Receive: r.receive, Log: slog.New(slog.DiscardHandler)} }
+func (r *record) deps() Deps {
+	return Deps{Receive: r.receive, Listed: r.listed, Log: slog.New(slog.DiscardHandler)}
+}
+
+func (r *record) listed(_ context.Context, l notify.List) error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.lists = append(r.lists, len(l.Warnings))
+	return nil
+}
 
 func (r *record) receive(_ context.Context, x notify.Received) (notify.Taken, error) {
 	r.mu.Lock()

@@ -161,7 +161,7 @@ func (d *Directory) takeOne(ctx context.Context, f *watchedFile) error {
 		f.err = err
 		return nil
 	}
-	if _, err = d.take(ctx, f.info.Name(), messages); httpgate.Passing(err) {
+	if _, err = d.takeRead(ctx, f.info.Name(), data, messages); httpgate.Passing(err) {
 		return err // a temporary error: the next scan tries again
 	}
 	f.err, f.handled = err, true

@@ -7,7 +7,8 @@
 //   - A file is acknowledged, moved or remembered only after the record has its warnings.
 //   - The record takes each warning once. So any number of nodes may watch one directory or poll one feed,
 //     without agreeing on anything.
-//   - A warning never ends because its source is empty, silent or away.
+//   - A warning never ends because its source is silent or away. Only a service's list that was read whole can
+//     show that the service has dropped it.
 //
 // Imported by cmd.
 package capin

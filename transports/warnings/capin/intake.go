@@ -18,6 +18,7 @@ import (
 // Deps are what the gateways of this package need.
 type Deps struct {
 	Receive func(context.Context, notify.Received) (notify.Taken, error) // see notify.Sender
+	Listed  func(context.Context, notify.List) error                     // see notify.Sender.ReceiveList
 	Turns   *Turns                                                       // nil: this node polls every feed
 	Log     *slog.Logger
 }
@@ -103,7 +104,35 @@ func (in intake) takeFile(ctx context.Context, source string, data []byte) ([]ou
 		in.refuse(source, err)
 		return nil, err
 	}
-	return in.take(ctx, source, messages)
+	return in.takeRead(ctx, source, data, messages)
+}
+
+// takeRead is take for all messages of a file that was handed to us. A file in JSON is a service's list.
+func (in intake) takeRead(
+	ctx context.Context, source string, data []byte, messages []capxml.Result,
+) ([]outcome, error) {
+	all, err := in.take(ctx, source, messages)
+	if err == nil && warningfile.IsJSON(data) {
+		in.noteList(ctx, messages)
+	}
+	return all, err
+}
+
+// noteList tells what a service lists now. An entry that can't be read may be any warning, so such a list ends none.
+func (in intake) noteList(ctx context.Context, messages []capxml.Result) {
+	list := notify.List{Source: in.Name()}
+	for _, m := range messages {
+		if m.Err != nil {
+			return
+		}
+		list.Warnings = append(list.Warnings, m.Warning)
+	}
+	ctx, cancel := context.WithTimeout(ctx, takeWithin)
+	defer cancel()
+	if err := in.deps.Listed(ctx, list); err != nil { // the next list tries again
+		in.deps.Log.WarnContext(ctx, "warnings that are no longer listed stay in force", "gateway", in.Name(),
+			"error", err)
+	}
 }
 
 func (in intake) refuse(source string, err error) {

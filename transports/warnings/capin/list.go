@@ -51,15 +51,18 @@ func (r *round) readList(ctx context.Context, first []byte) error {
 	if r.cfg.Service != "" { // one place may have no warning for weeks
 		r.lastNewsAt = r.now
 	}
-	entries, pages, fault := len(messages), warningfile.Pages(first), r.takeEntries(ctx, messages)
+	all, pages, fault := messages, warningfile.Pages(first), r.takeEntries(ctx, messages)
 	for page := 2; page <= min(pages, maxPages) && err == nil && !httpgate.Passing(fault); page++ {
 		messages, err = r.readPage(ctx, page)
-		entries, fault = entries+len(messages), cmp.Or(err, r.takeEntries(ctx, messages), fault)
+		all, fault = append(all, messages...), cmp.Or(err, r.takeEntries(ctx, messages), fault)
 	}
-	r.Show("entries", strconv.Itoa(entries))
+	r.Show("entries", strconv.Itoa(len(all)))
 	if fault == nil && pages > maxPages {
 		return fusion.E(fusion.BadRequest, "answer_too_large",
 			"only %d of %d pages are read; raise pageSize in the url", maxPages, pages)
+	}
+	if fault == nil {
+		r.noteList(ctx, all)
 	}
 	return fault
 }

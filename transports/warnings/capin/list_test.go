@@ -85,3 +85,23 @@ func TestQWeathersTokenIsSignedWithTheKeyInTheFile(t *testing.T) {
 		t.Errorf("%s %s", part(0), part(1))
 	}
 }
+
+func TestOnlyAListThatWasReadWholeShowsWhatIsNoLongerListed(t *testing.T) {
+	const page = `{"data":{"page":{"totalPage":2,"list":[{"alertid":"a%s","issuetime":"2999/01/01 08:00","title":"雨"}]}}}`
+	for second, want := range map[string]string{
+		fmt.Sprintf(page, "2"):                       "[2]",
+		`{"data":{"page":{"list":[{"name":"暴雨"}]}}}`: "[]",
+		"busy": "[]",
+	} {
+		p := listFixture(t, FeedSettings{}, func(w http.ResponseWriter, r *http.Request) {
+			body := second
+			if r.FormValue("pageNo") == "" {
+				body = fmt.Sprintf(page, "1")
+			}
+			_, _ = io.WriteString(w, body)
+		})
+		if p.pollAfter(0); fmt.Sprint(p.lists) != want {
+			t.Errorf("with the second page %s, lists of %v entries", second, p.lists)
+		}
+	}
+}

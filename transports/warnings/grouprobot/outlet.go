@@ -60,6 +60,8 @@ func markOf(p notify.Publication) (mark string) {
 	switch {
 	case p.Warning.Lifts():
 		return mark + "【预警解除】"
+	case p.Warning.OnlyEnds():
+		return mark + "【预警到期】"
 	case p.Warning.Kind == warning.Update:
 		return mark + "【预警更新】"
 	}
@@ -70,7 +72,11 @@ func textOf(p notify.Publication) string {
 	w := p.Warning
 	var lines []string
 	for _, part := range w.Parts {
-		lines = append(lines, linesOf(part, w.Lifts())...)
+		if w.OnlyEnds() { // its words would tell people to act
+			lines = append(lines, "已到期："+titleOf(part), "请继续留意最新预警。")
+		} else {
+			lines = append(lines, linesOf(part, w.Lifts())...)
+		}
 	}
 	if len(lines) == 0 {
 		lines = []string{"已解除：" + cmp.Or(strings.Join(p.Earlier, "；"), w.ID.Sender+" 此前发布的一条预警")}

@@ -16,6 +16,8 @@ func TestAGroupReadsAWarningAndItsEnd(t *testing.T) {
 	g, w := newGroup(t, "wecom", "预警"), outside.Rainstorm("rain", time.Date(2026, 7, 1, 0, 0, 0, 0, time.UTC))
 	bare := outside.Following(w, warning.Cancel)
 	bare.Parts = nil
+	ending := outside.Following(w, warning.Update)
+	ending.Parts[0].Period.Expires = ending.ID.Sent
 	var earlier []string
 	for _, c := range []struct {
 		message warning.Warning
@@ -24,6 +26,7 @@ func TestAGroupReadsAWarningAndItsEnd(t *testing.T) {
 		{w, "【预警】暴雨红色预警\n请立即转移。\n区域：全县\n有效期至：7月1日11:00\n发布单位：县气象台\n发布时间：7月1日08:00"},
 		{bare, "【预警解除】已解除：全县暴雨红色预警（县气象台）\n发布时间：7月1日08:01"},
 		{outside.Following(w, warning.Cancel), "【预警解除】已解除：暴雨红色预警\n区域：全县\n发布单位：县气象台\n发布时间：7月1日08:01"},
+		{ending, "【预警到期】已到期：暴雨红色预警\n请继续留意最新预警。\n发布时间：7月1日08:01"},
 	} {
 		p := notify.Publication{ID: fusion.ID{}.Derive(c.want), Warning: c.message, Earlier: earlier}
 		var err error
