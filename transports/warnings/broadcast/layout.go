@@ -11,7 +11,8 @@ type Layout string
 
 // The layouts.
 const (
-	// Simple has no information file, signatures in ASN.1 DER, and SHA-1 digests. An empty Layout means the same.
+	// Simple has no information file, signatures in ASN.1 DER, and SHA-1 digests. So has an Envelope without a
+	// Layout.
 	Simple Layout = "simple"
 	// Standard follows GD/J 081 to 083 of 2018.
 	Standard Layout = "gdj"

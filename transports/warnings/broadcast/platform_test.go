@@ -1,6 +1,7 @@
 package broadcast_test
 
 import (
+	"bytes"
 	"context"
 	"log/slog"
 	"net/http/httptest"
@@ -103,20 +104,20 @@ func TestOnlyThePlatformsOwnConsentCounts(t *testing.T) {
 	}
 }
 
-func TestADrawnAreaIsBroadcastOnlyWithConfiguredDivisions(t *testing.T) {
-	p, w := platform(t), outside.Rainstorm("a", time.Now())
-	part := &w.Parts[0]
-	part.Hazard, part.Period.Expires, part.Area = "", time.Time{}, warning.Area{{Circles: []warning.Circle{{Metres: 500}}}}
-	g, _ := gateway(t, p, noChange)
-	if _, err := g.Publish(t.Context(), notify.Publication{Warning: w}); fusion.ReasonOf(err) != "no_divisions" {
-		t.Errorf("without divisions: %v", err)
-	}
-	g, _ = gateway(t, p, func(s *broadcast.Settings) { s.Divisions = []string{"331124"} })
-	if _, err := g.Publish(t.Context(), notify.Publication{Warning: w}); err != nil {
-		t.Fatal(err)
-	}
-	if got := p.Got()[0].Warning.Parts[0]; got.Hazard != "11B03" || got.Area.Divisions()[0] != "331124000000" || got.Period.End().IsZero() {
-		t.Errorf("%+v", got)
+func TestADrawnAreaIsBroadcastInOurOwnDivisionOrTheConfiguredOnes(t *testing.T) {
+	for want, configured := range map[warning.Division][]string{"331124000000": nil, "331124100000": {"331124100"}} {
+		p, w := platform(t), outside.Rainstorm("a", time.Now())
+		part := &w.Parts[0]
+		part.Hazard, part.Period.Expires = "", time.Time{}
+		part.Area = warning.Area{{Circles: []warning.Circle{{Metres: 500}}}}
+		g, _ := gateway(t, p, func(s *broadcast.Settings) { s.Divisions = configured })
+		if _, err := g.Publish(t.Context(), notify.Publication{Warning: w}); err != nil {
+			t.Fatal(err)
+		}
+		got := p.Got()[0].Warning.Parts[0]
+		if got.Hazard != "11B03" || got.Area.Divisions()[0] != want || got.Period.End().IsZero() {
+			t.Errorf("%+v", got)
+		}
 	}
 }
 
@@ -180,5 +181,30 @@ func TestACancellationWithNothingToStopIsNotSent(t *testing.T) {
 	w := outside.Following(outside.Rainstorm("a", time.Now()), warning.Cancel)
 	if _, err := g.Publish(t.Context(), notify.Publication{Warning: w}); fusion.ReasonOf(err) != notify.NothingSent {
 		t.Error(err)
+	}
+}
+
+func TestTheSmallestConfigurationPlaysAnyHazardWhileItIsInForce(t *testing.T) {
+	p := platform(t)
+	g, _ := gateway(t, p, func(s *broadcast.Settings) { s.PlatformKeyFile = "" })
+	w := outside.Rainstorm("a", time.Now())
+	w.Parts[0].Hazard, w.Parts[0].Texts[0].Event, w.Parts[0].Period = "", "堤坝管涌", warning.Period{}
+	playing, err := g.Publish(t.Context(), notify.Publication{ID: fusion.ID{1}, Warning: w})
+	if err != nil {
+		t.Fatal(err)
+	}
+	play := p.Got()[0].Warning
+	hasInformationFile := bytes.Contains(play.Original.Data, []byte("EBDI_"))
+	if left := time.Until(play.End()); left < notify.LongestLife-time.Minute || !hasInformationFile {
+		t.Errorf("it plays for %v; in the layout of GD/J: %t", left, hasInformationFile)
+	}
+
+	ending := outside.Following(w, warning.Update)
+	ending.Parts[0].Period.Expires = ending.ID.Sent
+	if _, err := g.Publish(t.Context(), notify.Publication{ID: fusion.ID{2}, Warning: ending, Earlier: playing}); err != nil {
+		t.Fatal(err)
+	}
+	if got := p.Got(); len(got) != 2 || got[1].Warning.Kind != warning.Cancel {
+		t.Errorf("its expiry brings %d more packets, and no cancellation alone", len(got)-1)
 	}
 }

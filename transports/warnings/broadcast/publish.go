@@ -18,9 +18,8 @@ import (
 )
 
 const (
-	defaultPlayTime = time.Hour // how long a warning is played that names no end
-	maxRecent       = 256
-	maxSound        = 4 << 20
+	maxRecent = 256
+	maxSound  = 4 << 20
 )
 
 // Publish returns references: the IDs of the messages that may be playing. They come back as Earlier with the
@@ -47,7 +46,7 @@ func (p *Platform) Publish(ctx context.Context, pub notify.Publication) (playing
 	pub.Earlier = slices.DeleteFunc(slices.Clone(pub.Earlier), func(r string) bool { return strings.HasPrefix(r, cancelPrefix) })
 	for i, part := range pub.Warning.Parts {
 		// Play nothing for the end of a warning, or for a colour below the configured lowest one.
-		if pub.Warning.Lifts() || part.AllClear || !p.Severe(part) {
+		if pub.Warning.Lifts() || pub.Warning.OnlyEnds() || part.AllClear || !p.Severe(part) {
 			continue
 		}
 		id, sendErr := p.send(ctx, pub.ID.Derive("play "+strconv.Itoa(i)), func(e Envelope) (warning.Warning, Envelope) {
@@ -104,8 +103,9 @@ func (p *Platform) withDefaults(part warning.Part, now time.Time) warning.Part {
 	if part.Period.Effective.IsZero() {
 		part.Period.Effective = now
 	}
-	if part.Period.End().IsZero() {
-		part.Period.Expires = slices.MaxFunc([]time.Time{now, part.Period.Effective}, time.Time.Compare).Add(defaultPlayTime)
+	if part.Period.End().IsZero() { // it is played while it is in force: its lifting or expiry cancels it
+		start := slices.MaxFunc([]time.Time{now, part.Period.Effective}, time.Time.Compare)
+		part.Period.Expires = start.Add(notify.LongestLife)
 	}
 	// If the area's division codes are missing or were partly unreadable, add the configured divisions.
 	uncoded := func(z warning.Zone) bool { return len(z.Divisions) == 0 || z.LostDivisions }

@@ -1,6 +1,7 @@
 package broadcast
 
 import (
+	"cmp"
 	"crypto/ecdsa"
 	"crypto/rand"
 	"errors"
@@ -27,10 +28,10 @@ type Settings struct {
 	// PlatformKeyFile has the platform's public key or certificate. Without it, answers aren't verified and
 	// results aren't taken.
 	PlatformKeyFile string        `yaml:"platform_key_file"`
-	Divisions       []string      `yaml:"divisions"` // for a warning whose area has no codes; empty: it is refused
+	Divisions       []string      `yaml:"divisions"` // for a warning whose area has no codes; empty: that of From
 	Heartbeat       time.Duration `yaml:"heartbeat"` // [30 s]; negative: none
 
-	Layout     Layout         `yaml:"layout"` // [simple]
+	Layout     Layout         `yaml:"layout"` // [gdj]
 	Signs      Coverage       `yaml:"signs"`  // [file]
 	Signer     SignerSettings `yaml:"signer"` // instead of KeyFile
 	EventCodes EventCodes     `yaml:"event_codes"`
@@ -69,8 +70,10 @@ func (s Settings) checkSigning() error {
 	if err := s.Signer.check(); err != nil {
 		return fmt.Errorf("signer: %w", err)
 	}
-	return s.Layout.Check(Signer{Certificate: s.Certificate, Covers: s.Signs})
+	return s.layout().Check(Signer{Certificate: s.Certificate, Covers: s.Signs})
 }
+
+func (s Settings) layout() Layout { return cmp.Or(s.Layout, Standard) }
 
 func (s Settings) checkResults() error {
 	u, err := url.Parse(s.ResultsURL)
@@ -84,6 +87,10 @@ func (s Settings) checkResults() error {
 }
 
 func (s Settings) divisions() ([]warning.Division, []string) {
+	if own, err := ParseResource(s.From); err == nil && len(s.Divisions) == 0 {
+		divisions, _ := warning.ParseDivisions(own.division()) // a test ID may have no real code
+		return divisions, nil
+	}
 	return warning.ParseDivisions(strings.Join(s.Divisions, ","))
 }
 
@@ -92,7 +99,7 @@ func (s Settings) keys() (e Envelope, theirs *ecdsa.PublicKey, err error) {
 	e.From, _ = ParseResource(s.From) // Check has parsed both
 	e.To, _ = ParseResource(s.To)
 	e.Signer = Signer{Certificate: s.Certificate, Random: rand.Reader, Covers: s.Signs}
-	e.Layout, e.URL, e.EventCodes = s.Layout, s.ResultsURL, s.EventCodes
+	e.Layout, e.URL, e.EventCodes = s.layout(), s.ResultsURL, s.EventCodes
 	var file []byte
 	if s.KeyFile != "" {
 		if file, err = os.ReadFile(s.KeyFile); err == nil {
