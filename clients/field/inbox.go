@@ -84,14 +84,15 @@ type recentMail struct {
 
 func readMail(v *state.View, unit fusion.Number, clock state.Millis) (recentMail, error) {
 	mail := recentMail{groups: make(map[fusion.Number]bool)}
-	for m, err := range v.AllMessages(state.MessageFilter{}) {
+	for m, err := range v.MessagesByArrival() {
 		if err != nil {
 			return mail, err
 		}
 		if m.From == unit {
 			continue
 		}
-		if mail.newest = max(mail.newest, m.At); m.At < min(clock, mail.newest)-inbox.UrgentLifetime {
+		mail.newest = max(mail.newest, m.HereSince())
+		if m.HereSince() < min(clock, mail.newest)-inbox.UrgentLifetime {
 			break
 		}
 		mail.addGroups(m, unit)

@@ -23,7 +23,7 @@ func (s *survey) backlog() (news []Item) {
 		if s.device.Thin && !s.vis.IsOwn(n) {
 			continue
 		}
-		for _, it := range s.readMailbox(n) {
+		for _, it := range append(s.readMailbox(n), s.readLate(n)...) {
 			switch {
 			case seen[it.ID]:
 			case it.Kind == News:
@@ -59,6 +59,20 @@ func (s *survey) readMailbox(n fusion.Number) (list []Item) {
 		}
 		f.BeforeHLC, f.BeforeSeq = page[pageSize-1].HLC, page[pageSize-1].Seq
 	}
+}
+
+// readLate returns what has come lately, though a cut link or a slow clock has put it far back in the mailbox.
+func (s *survey) readLate(n fusion.Number) (list []Item) {
+	count := 0
+	for m, err := range s.v.LateMessagesTo(n) {
+		if count++; !s.ok(err) || s.now-m.Came >= Lifetime || (count > pageSize && !s.vis.IsOwn(n)) {
+			break
+		}
+		if it, waits := s.ordinary(m); waits {
+			list = append(list, it)
+		}
+	}
+	return list
 }
 
 func (s *survey) ordinary(m state.Message) (Item, bool) {

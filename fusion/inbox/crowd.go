@@ -16,12 +16,13 @@ func (r *Reader) UrgentSince(
 ) (map[fusion.Number][]Item, error) {
 	v = v.KeepingLists()
 	alerts, err1 := v.OpenAlerts()
-	alerts = dispatch.Filter(alerts, func(a state.Alert) bool { return a.State == state.AlertRaised && a.Raised >= since })
+	isNew := func(a state.Alert) bool { return a.State == state.AlertRaised && a.HereSince() >= since }
+	alerts = dispatch.Filter(alerts, isNew)
 	people, err2 := addressedSince(v, since, alerts)
 	if err := cmp.Or(err1, err2); err != nil {
 		return nil, err
 	}
-	isDue := func(it Item) bool { return it.Waits && it.Urgent && (it.Kind == Alert || it.At >= since) }
+	isDue := func(it Item) bool { return it.Waits && it.Urgent && (it.Kind == Alert || it.hereSince() >= since) }
 	due := make(map[fusion.Number][]Item)
 	for _, unit := range dispatch.Filter(people, asked) {
 		vis, err := r.visibilityOf(v, unit)
@@ -47,6 +48,15 @@ func addressedSince(v *state.View, since state.Millis, alerts []state.Alert) (nu
 			return nil, err
 		}
 		numbers = append(numbers, m.To...)
+	}
+	err := v.EachMessageCame(since, func(_ state.Millis, m state.Message) bool { // whatever time its site gave it
+		if m.Precedence.Above(fusion.Immediate) {
+			numbers = append(numbers, m.To...)
+		}
+		return true
+	})
+	if err != nil {
+		return nil, err
 	}
 	for _, n := range slices.Compact(slices.Sorted(slices.Values(numbers))) {
 		members, err := v.Members(n)

@@ -52,8 +52,9 @@ type Guest interface {
 	AlertGroup(wanted fusion.Number) fusion.Number
 }
 
-// How long messages stay open, on every device. An order stays open while it stands, and a message to be confirmed
-// that names the person until they do. A message's own lifetime may end it sooner.
+// How long messages stay open after they came to this site, on every device. An order stays open while it stands, its
+// call-off until those who got the order have it, and a message to be confirmed that names the person until they
+// do. A message's own lifetime may end it sooner.
 const (
 	Lifetime       = state.Millis(24 * 3600e3) // ordinary messages, and news
 	UrgentLifetime = state.Millis(72 * 3600e3) // flash messages, and a group's messages to be confirmed

@@ -103,3 +103,11 @@ func (it Item) seq() uint64 {
 func Waiting(list []Item) []Item {
 	return dispatch.Filter(list, func(it Item) bool { return it.Waits })
 }
+
+// hereSince returns the time from which an item's wait for a device counts.
+func (it Item) hereSince() state.Millis {
+	if it.Message != nil {
+		return it.Message.HereSince()
+	}
+	return it.At
+}

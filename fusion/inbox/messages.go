@@ -13,8 +13,9 @@ import (
 func (s *survey) gets(m state.Message) bool {
 	isMailbox := func(n fusion.Number) bool { return slices.Contains(s.mailboxes, n) }
 	tooOrdinary := s.device.Thin && !m.MustBeHeeded() && !slices.ContainsFunc(m.To, s.vis.IsOwn)
+	isForHolder := m.At >= s.device.Since || (m.MustBeHeeded() && m.Came >= s.device.Since)
 	return !s.vis.IsOwn(m.From) && slices.ContainsFunc(m.To, isMailbox) && s.vis.SeesMessage(m) &&
-		m.At >= s.device.Since && !tooOrdinary
+		isForHolder && !tooOrdinary
 }
 
 // message returns a message's item. It doesn't read an order's list.
@@ -116,7 +117,7 @@ func byTime(a, b state.Message) int {
 // heededItems returns the orders that stand, and the flash messages and messages to be confirmed that wait.
 func (s *survey) heededItems() []Item {
 	list, settled := s.standingOrders()
-	messages := s.heeded(max(s.now-UrgentLifetime, s.from), s.from)
+	messages := s.withMissedCallOffs(s.heeded(max(s.now-UrgentLifetime, s.from), s.from))
 	for _, m := range messages {
 		if !m.CallsOff.IsZero() {
 			settled[m.CallsOff] = true
@@ -127,7 +128,7 @@ func (s *survey) heededItems() []Item {
 			continue
 		}
 		it := s.message(m)
-		isOpen := it.Waits && (it.Confirm || s.now-m.At < UrgentLifetime)
+		isOpen := it.Waits && (it.Confirm || s.now-m.HereSince() < UrgentLifetime || s.hadItsOrder(m))
 		if it.Kind == Order {
 			isOpen = !settled[it.Order] && s.stands(&it)
 			settled[it.Order] = true

@@ -57,10 +57,46 @@ func (s *survey) order(r state.RollCall) (Item, bool) {
 func (s *survey) stands(it *Item) bool {
 	r, there, err := s.v.RollCall(it.Order)
 	if !s.ok(err) || !there { // a partner's order has no list
-		return s.now-it.At < state.OrderLapsesAfter
+		return s.now-it.hereSince() < state.OrderLapsesAfter
 	}
 	s.addEntry(it, r)
 	return r.Stands(s.now)
+}
+
+// maxCallOffs limits the call-offs to one group or person that are looked at beyond UrgentLifetime.
+const maxCallOffs = 20
+
+// withMissedCallOffs adds the older call-offs of orders that the person has got, and may still obey.
+func (s *survey) withMissedCallOffs(oldestFirst []state.Message) []state.Message {
+	if s.from != 0 {
+		return oldestFirst
+	}
+	for _, n := range s.mailboxes {
+		count := 0
+		for m, err := range s.v.CallOffsTo(n) {
+			if count++; !s.ok(err) || count > maxCallOffs {
+				break
+			}
+			if i, listed := slices.BinarySearchFunc(oldestFirst, m, byTime); !listed && s.gets(m) && s.hadItsOrder(m) {
+				oldestFirst = slices.Insert(oldestFirst, i, m)
+			}
+		}
+	}
+	return oldestFirst
+}
+
+// hadItsOrder reports whether a message calls off an order that has reached a device of the person.
+func (s *survey) hadItsOrder(callOff state.Message) bool {
+	if callOff.CallsOff.IsZero() {
+		return false
+	}
+	for _, id := range state.OrderMessageIDs(callOff.CallsOff) {
+		if m, err := s.v.Message(id); err == nil && s.gets(m) {
+			_, reached := s.progress(m)
+			return reached >= state.Delivered
+		}
+	}
+	return false
 }
 
 // addEntry notes a confirmation by other means, such as the talk key or a dispatcher's word.

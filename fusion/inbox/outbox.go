@@ -119,7 +119,7 @@ func (o *Outbox) due(s *survey, to string) ([]Item, error) {
 // person is never past: twice is better than not at all.
 func (s *survey) isPast(it Item, began state.Millis) bool {
 	const takeover = state.Millis(30 * 60e3)
-	if !it.Pressing() || it.At >= began-takeover {
+	if !it.Pressing() || it.hereSince() >= began-takeover {
 		return false
 	}
 	r, listed, err := s.v.RollCall(it.Order)

@@ -300,8 +300,8 @@ func (c *change) sendCalls(a Alert, to []fusion.Site) {
 		x.Calls = append(x.Calls, callOp{From: y.From, To: y.To, At: y.At, Had: y.Had})
 	}
 	about := "calls " + a.ID.String()
-	c.send(ledger.Letter{Op: op.Op{ID: c.opID(about), Type: op.AlertClimbed, Precedence: uint8(fusion.Immediate), Lifetime: maxUrgentLife,
-		Exercise: a.Exercise}, About: about}, x, to)
+	c.send(ledger.Letter{Op: op.Op{ID: c.opID(about), Type: op.AlertClimbed, Precedence: uint8(fusion.Immediate),
+		Lifetime: c.urgentLife(), Exercise: a.Exercise}, About: about}, x, to)
 }
 
 // takeCalls applies the calls that another site knows of. A time in the future becomes now, so that a clock

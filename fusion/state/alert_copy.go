@@ -112,7 +112,7 @@ func (c *change) withLastFix(x alertOp, parent fusion.Site) alertOp {
 
 func (c *change) copyLetter(a Alert, t op.Type, about string) ledger.Letter {
 	return ledger.Letter{About: about, Op: op.Op{ID: c.opID(about), Type: t, Precedence: uint8(fusion.Flash),
-		Lifetime: maxUrgentLife, Exercise: a.Exercise}}
+		Lifetime: c.urgentLife(), Exercise: a.Exercise}}
 }
 
 // askToTake asks a site above to take an alert. Over a thin link it only names the copy that the site has.

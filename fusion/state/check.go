@@ -22,7 +22,6 @@ const (
 	maxSecret        = 512
 	maxPriority      = 7
 	maxTalkLimit     = 3600            // seconds
-	maxUrgentLife    = 72 * 3600       // seconds: lifetime of messages of flash and above
 	maxLifetime      = 366 * 24 * 3600 // seconds
 )
 

@@ -16,7 +16,7 @@ const (
 	lastRepeat  = Millis(24 * 3600_000)
 	// thinRepeat is the least pause before it crosses a thin link again, where its acks may take that long.
 	thinRepeat = 60 * firstRepeat
-	// circularLife is when a circular without a lifetime is given up. An author's definitions never are.
+	// circularLife is when a circular without a lifetime is given up. Definitions and call-offs never are.
 	circularLife = 30 * lastRepeat
 	// keepPassed is how long a site can still send a circular another way after a neighbour has taken it. For sites
 	// below, whose acks it sees, that is keepPassedDown.

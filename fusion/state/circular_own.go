@@ -84,7 +84,7 @@ func (c *change) sendCircular(l ledger.Letter, to tree.Set) fusion.ID {
 		x.Op.HLC, x.Op.At = c.cmd.HLC, c.cmd.At
 	}
 	body := c.Encode(x)
-	h := c.newHeld(circularID(body), &x.Op)
+	h := c.newHeld(circularID(body), &x.Op, Millis(l.Came))
 	c.withdrawCirculars(l.About, to)
 	c.carryAll(l.Message, to, ledger.Waiting)
 	if len(body) > op.MaxCircular {
@@ -105,8 +105,9 @@ func (c *change) sendCircular(l ledger.Letter, to tree.Set) fusion.ID {
 	return h.ID
 }
 
-func (c *change) newHeld(id fusion.ID, o *op.Op) *heldCircular {
-	h := &heldCircular{ID: id, Origin: o.Origin, Precedence: o.Precedence, Ends: Millis(o.Ends()), Came: c.at()}
+func (c *change) newHeld(id fusion.ID, o *op.Op, came Millis) *heldCircular {
+	ends := Millis(o.Ends(int64(came)))
+	h := &heldCircular{ID: id, Origin: o.Origin, Precedence: o.Precedence, Ends: ends, Came: c.at()}
 	if o.Type == op.BurstKept { // it brings no speech, and mustn't hold up an alert
 		h.Precedence = max(h.Precedence, uint8(fusion.Priority))
 	}

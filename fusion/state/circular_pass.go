@@ -61,7 +61,7 @@ func (c *change) takeParcel(p op.Parcel, o *op.Op, _ uint64) error {
 	taken := sites.Has(self) && c.deliver(x.OpFor(self))
 	h, known := heldOf(c, circularID(p.Body))
 	if !known {
-		h = c.newHeld(circularID(p.Body), &x.Op)
+		h = c.newHeld(circularID(p.Body), &x.Op, c.cameAfter(Millis(x.Op.At)))
 		c.Save(parcelKey(h.ID), op.Parcel{Body: p.Body, Signature: p.Signature})
 	}
 	h.Path, h.Came = append(p.Path, o.Origin), c.at()

@@ -46,7 +46,7 @@ func (c *change) sendLastFix(a Alert, follows fusion.ID, to []fusion.Site) {
 	}
 	about := "lastfix " + f.Unit.String() // a routine fix mustn't replace it
 	o := op.Op{ID: c.ownOpID(about+" after "+follows.String(), to[0]), Type: op.UnitFixed,
-		Precedence: uint8(fusion.Immediate), Lifetime: maxUrgentLife, Exercise: f.Exercise}
+		Precedence: uint8(fusion.Immediate), Lifetime: c.urgentLife(), Exercise: f.Exercise}
 	c.send(ledger.Letter{Op: o, About: about, Fleeting: true}, fixOp{f.Unit, f.Lat, f.Lon, f.Accuracy, f.At}, to)
 }
 

@@ -341,5 +341,5 @@ func expiredGroups(r kv.Source, now Millis, _ int) []Group {
 }
 
 func isOver(r kv.Source, g Group, now Millis) bool {
-	return (g.Kind == TemporaryGroup && g.Ends <= now) || isEnding(r, g.Number)
+	return (g.Kind == TemporaryGroup && endOfGroup(r, g) <= now) || isEnding(r, g.Number)
 }

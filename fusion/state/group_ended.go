@@ -16,14 +16,14 @@ func (c *change) keepGroupName(n fusion.Number) {
 
 // endedGroupName returns the name of a group that has ended, and "" for any other number.
 func (c *change) endedGroupName(n fusion.Number) string {
-	if g, there := kv.Get[Group](c, tGroup.Of(n)); there && g.endedBy(c.at()) {
+	if g, there := kv.Get[Group](c, tGroup.Of(n)); there && c.hasEnded(g) {
 		return g.Name
 	}
 	return formerName(c, n)
 }
 
-func (g Group) endedBy(now Millis) bool {
-	return g.Kind == TemporaryGroup && g.Ends != 0 && g.Ends <= now
+func (c *change) hasEnded(g Group) bool {
+	return g.Kind == TemporaryGroup && g.Ends != 0 && endOfGroup(c, g) <= c.at()
 }
 
 // formerName returns the name of the last group with a number, unless the number is in use again.

@@ -27,7 +27,7 @@ type urgentMessages struct {
 }
 
 // followsLeaverFor is the age up to which an urgent message follows a member who leaves.
-const followsLeaverFor = Millis(maxUrgentLife * 1000)
+const followsLeaverFor = Millis(72 * 3600e3)
 
 func urgentMessagesKey(group fusion.Number) kv.Key { return tFormerMember.Named("m").Number(group) }
 func formerMembersKey(group fusion.Number) kv.Key  { return tFormerMember.Named("g").Number(group) }
@@ -47,7 +47,7 @@ func (m Message) IsUrgent() bool { return m.Sign || !fusion.Immediate.Above(m.Pr
 // IsFor reports whether a message is still meant for a former member.
 func (m Message) IsFor(f FormerMember) bool {
 	return m.IsUrgent() && slices.Contains(m.To, f.Group) &&
-		f.FirstSeq <= m.Seq && m.Seq <= f.LastSeq && f.Left-m.At < followsLeaverFor
+		f.FirstSeq <= m.Seq && m.Seq <= f.LastSeq && f.Left-m.HereSince() < followsLeaverFor
 }
 
 func (c *change) noteUrgentMessage(m Message) {

@@ -45,7 +45,7 @@ func TestMessagesAreChecked(t *testing.T) {
 	s.refused("bad_id", command.MessagePost, with(func(m *state.Message) { m.ID = fusion.ID{1} }))
 	s.refused("bad_precedence", command.MessagePost, with(func(m *state.Message) { m.Precedence = 9 }))
 	s.refused("bad_lifetime", command.MessagePost, with(func(m *state.Message) { m.Lifetime = -1 }))
-	s.refused("bad_lifetime", command.MessagePost, with(func(m *state.Message) { m.Precedence, m.Lifetime = fusion.Flash, 73*3600 }))
+	s.refused("bad_lifetime", command.MessagePost, with(func(m *state.Message) { m.Precedence, m.Lifetime = fusion.Flash, 367*24*3600 }))
 	s.refused("file_unknown", command.MessagePost, with(func(m *state.Message) {
 		m.Attachments = []state.Attachment{{Hash: fileHash('b'), Name: "x"}}
 	}))

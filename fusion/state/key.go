@@ -141,7 +141,7 @@ const (
 	// "p", alert → its list of AlertPress.
 	tTimeline    kv.Table = 0xA7
 	tOutage      kv.Table = 0xA8 // time → Outage
-	tMessageCame kv.Table = 0xA9 // "m", ID of a message → when it came; "t", that time, ID → nothing
+	tMessageCame kv.Table = 0xA9 // "m", a message's ID → when it came; "t", that time, ID → nothing; see lateKeys
 )
 
 // The tables of tracks.
@@ -212,7 +212,7 @@ const tMissed kv.Table = 0xCD
 const (
 	tRollIndex     kv.Table = 0xF6 // see the keys in order_index.go, and untoldKey
 	tStandingOrder kv.Table = 0xF7 // group or unit, start, ID → nothing
-	tHeeded        kv.Table = 0xF8 // number of a recipient, HLC, seq → ID
+	tHeeded        kv.Table = 0xF8 // number of a recipient, HLC or later arrival, seq → ID
 	tOrderDue      kv.Table = 0xF9 // when an order needs upkeep, ID → nothing
 )
 

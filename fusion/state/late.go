@@ -83,7 +83,7 @@ func (c *change) relayBurst(b Burst) {
 func (c *change) sendBurst(b Burst, sites []fusion.Site) {
 	o := op.Op{ID: c.opID(burstRef(b.ID)), Type: op.BurstKept, Precedence: uint8(b.Precedence), Exercise: b.Exercise}
 	if b.Precedence.Above(fusion.Immediate) {
-		o.Lifetime = maxUrgentLife
+		o.Lifetime = c.urgentLife()
 	}
 	c.send(ledger.Letter{Op: o, About: burstRef(b.ID), Message: b.ID},
 		burstOp{Burst: b.ID, Groups: b.Groups, Talker: b.Talker, Name: b.Name, Start: b.Start,

@@ -32,7 +32,7 @@ func MessageOf(cmd command.Command) (Message, error) {
 // postMessage accepts a message. Each unit and position in To gets a receipt at once. Members of a group get
 // theirs when they receive the message (addReceipt), so a message to 2000 people is one record until then.
 func (c *change) postMessage(m Message) error {
-	m.Verdict = cmp.Or(m.Verdict, c.verdict())
+	m.Verdict, m.Came = cmp.Or(m.Verdict, c.verdict()), 0
 	if m.DutyRoom { // a phone's message: the duty room may stand in for its recipients
 		return c.postForPhone(m)
 	}
@@ -85,8 +85,7 @@ func (c *change) acceptMessage(m Message, checkFiles func(Message) error) error 
 	return c.takeCoded(m) // files a report if the text is a coded one
 }
 
-// checkMessage validates a message. It also sorts the recipients, and gives a flash message its default
-// lifetime.
+// checkMessage validates a message. It also sorts the recipients.
 func (c *change) checkMessage(m *Message) error {
 	if err := c.checkMessageText(m.Text); err != nil {
 		return err
@@ -103,16 +102,8 @@ func (c *change) checkMessage(m *Message) error {
 		return bad("empty_message", "a message has text or a file")
 	case len(m.To) == 0 || len(m.To) > MaxRecipients:
 		return bad("bad_recipients", "a message goes to 1 to %d recipients", MaxRecipients)
-	case m.Lifetime < 0 || m.Lifetime > maxLifetime:
-		return bad("bad_lifetime", "a lifetime is 0 to %d seconds", maxLifetime)
-	case !m.Precedence.Above(fusion.Immediate): // the cases below concern only flash and above
-		return nil
-	case m.Lifetime > maxUrgentLife:
-		return bad("bad_lifetime", "flash and above live 72 hours at most")
-	case m.Lifetime == 0:
-		m.Lifetime = maxUrgentLife
 	}
-	return nil
+	return c.checkLifetime(m)
 }
 
 // checkParties checks the sender and the recipients, and returns each recipient's kind.
@@ -218,11 +209,7 @@ func messageIndexKeys(m Message) []kv.Key {
 	if m.WaitsForReader() {
 		out = append(out, m.unreadKeys()...)
 	}
-	return out
-}
-
-func (m Message) lifetimeKey() kv.Key {
-	return tLifetime.Key().Time(int64(m.At + Millis(m.Lifetime)*1000)).U64(m.Seq)
+	return append(out, m.lateKeys()...)
 }
 
 func (c *change) indexMessage(m Message) {

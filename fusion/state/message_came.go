@@ -1,6 +1,8 @@
 package state
 
 import (
+	"iter"
+
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
@@ -10,6 +12,33 @@ import (
 
 func messageCameKey(id fusion.ID) kv.Key { return tMessageCame.Named("m").ID(id) }
 func messagesCameKey() kv.Key            { return tMessageCame.Named("t") }
+
+func lateMessagesKey(to fusion.Number) kv.Key { return tMessageCame.Named("l").Number(to) }
+
+// lateKeys files an ordinary message by its arrival, if that is far from its place in a mailbox.
+func (m Message) lateKeys() (keys []kv.Key) {
+	if !m.MustBeHeeded() && m.Came-Millis(m.HLC>>hlcCounterBits) > maxClockAhead {
+		for _, to := range m.To {
+			keys = append(keys, lateMessagesKey(to).U64(m.Seq))
+		}
+	}
+	return keys
+}
+
+// LateMessagesTo visits the ordinary messages to a group, unit or position that came long after their stamps, the
+// last to come first. MessagesToHeed has the others.
+func (v *View) LateMessagesTo(to fusion.Number) iter.Seq2[Message, error] {
+	return walk(v, lateMessagesKey(to), nil, descending, loadMessage)
+}
+
+// MessagesByArrival visits all messages, the last to come first.
+func (v *View) MessagesByArrival() iter.Seq2[Message, error] {
+	return walk(v, tMessageSeq.Key(), nil, descending, loadMessage)
+}
+
+func loadMessage(s kv.Source, _ kv.Key, id []byte) (Message, bool) {
+	return kv.Get[Message](s, tMessage.OfID(fusion.ID(id)))
+}
 
 func (c *change) noteMessageCame(m Message) {
 	ours, filedAhead := m.From.Site() == c.self().Number, Millis(m.HLC>>hlcCounterBits)-m.At > maxClockAhead

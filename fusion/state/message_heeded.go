@@ -13,14 +13,24 @@ func (m Message) MustBeHeeded() bool {
 	return m.Sign || m.Precedence.Above(fusion.Immediate) || !m.Order.IsZero()
 }
 
-// heededKeys returns a message's keys in tHeeded.
+// heededKeys returns a message's keys in tHeeded, and in the index of call-offs.
 func (c *change) heededKeys(m Message) (keys []kv.Key) {
-	if m.MustBeHeeded() && c.clusterReached(OrdersStandSince) {
-		for _, to := range m.To {
-			keys = append(keys, tHeeded.Of(to).U64(m.HLC).U64(m.Seq))
+	if !m.MustBeHeeded() || !c.clusterReached(OrdersStandSince) {
+		return nil
+	}
+	stamp := max(m.HLC, uint64(m.Came)<<hlcCounterBits)
+	for _, to := range m.To {
+		keys = append(keys, tHeeded.Of(to).U64(stamp).U64(m.Seq))
+		if !m.CallsOff.IsZero() && c.clusterReached(DurationsSince) {
+			keys = append(keys, callOffsKey(to).U64(m.Seq))
 		}
 	}
 	return keys
+}
+
+// CallOffsTo visits the messages that call an order off for a group or unit, the last to come first.
+func (v *View) CallOffsTo(to fusion.Number) iter.Seq2[Message, error] {
+	return walk(v, callOffsKey(to), nil, descending, loadHeeded(to))
 }
 
 func (c *change) indexHeeded(m Message) {
@@ -29,8 +39,8 @@ func (c *change) indexHeeded(m Message) {
 	}
 }
 
-// MessagesToHeed visits the messages to a group, unit or position that MustBeHeeded, the oldest first, from a time of
-// their hybrid logical clocks on. It includes expired ones, and reads no receipts.
+// MessagesToHeed visits the messages to a group, unit or position that MustBeHeeded, and were stamped or came
+// since a time, in that order. It includes expired ones, and reads no receipts.
 func (v *View) MessagesToHeed(to fusion.Number, since Millis) iter.Seq2[Message, error] {
 	return func(yield func(Message, error) bool) {
 		prefix, err := kv.Ask(v.r, func(s kv.Source) kv.Key { return heededIndex(s, to) })

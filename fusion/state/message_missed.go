@@ -121,7 +121,7 @@ func (c *change) sendMissed(x missedOp, exercise string, home fusion.Site) {
 		about += "/carriage"
 	}
 	o := op.Op{ID: c.ownOpID(about, home), Type: op.MessageMissed, Precedence: uint8(fusion.Immediate),
-		Lifetime: maxUrgentLife, Exercise: exercise}
+		Lifetime: c.urgentLife(), Exercise: exercise}
 	c.send(ledger.Letter{Op: o, About: about}, x, []fusion.Site{home})
 }
 

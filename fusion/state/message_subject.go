@@ -64,7 +64,7 @@ func (m Message) version() uint32 {
 	return max(needs(OutsideSince, m.Outside != nil || m.Plea != nil), needs(DutyRoomSince, m.DutyRoom || m.PassedOn),
 		needs(WrittenSince, m.Written != 0), needs(RealMessageSince, m.Real), needs(ThinSince, m.Vouch != nil),
 		needs(VerdictSince, m.Verdict != "" || m.Unclear != nil), needs(FieldsSince, !m.Writer.IsZero()),
-		needs(OrdersStandSince, !m.Order.IsZero() || !m.CallsOff.IsZero()))
+		needs(OrdersStandSince, !m.Order.IsZero() || !m.CallsOff.IsZero()), needs(DurationsSince, m.Came != 0))
 }
 
 // messageReserveUse says how much of a full disk's reserve a message may use. It has a right to the reserve
@@ -78,7 +78,8 @@ func messageReserveUse(cmd command.Command) ReserveUse {
 }
 
 func (m Message) files() ([]string, FileWorth) {
-	return hashesOf(m.Attachments), FileWorth{Urgent: m.Precedence.Above(fusion.Immediate), Keep: m.Keep, At: m.At}
+	worth := FileWorth{Urgent: m.Precedence.Above(fusion.Immediate), Keep: m.Keep, At: m.HereSince()}
+	return hashesOf(m.Attachments), worth
 }
 
 func (c *change) messageArrived(id fusion.ID) bool {
@@ -109,23 +110,7 @@ func (c *change) receiptAgain(dest fusion.Site, name string) {
 	})
 }
 
-func lifetimesOver(r kv.Source, now Millis, limit int) []kv.Key {
-	return kv.Until(r, tLifetime, int64(now), limit, nil)
-}
-
-func (c *change) endLifetimes(now Millis, limit *int) {
-	c.EachUntil(tLifetime, int64(now), limit, nil, func(k kv.Key) {
-		id := kv.IDAt(c, k)
-		c.Delete(k)
-		if m, there := kv.Get[Message](c, tMessage.OfID(id)); there {
-			m.Expired = true
-			c.Save(tMessage.OfID(m.ID), m)
-			c.emit("message", m.ID.String(), m)
-		}
-	})
-}
-
-// messagesBefore lists the messages from before until that aren't flagged.
+// messagesBefore lists the messages that were written and came before until, and aren't flagged.
 func messagesBefore(r kv.Source, until Millis, limit int) (due []fusion.ID) {
 	kv.Scan(r, tMessageTime.Key(), nil, ascending, func(_ kv.Key, id []byte) bool {
 		m, there := kv.Get[Message](r, tMessage.OfID(fusion.ID(id)))
@@ -135,7 +120,9 @@ func messagesBefore(r kv.Source, until Millis, limit int) (due []fusion.ID) {
 		if Millis(m.HLC>>hlcCounterBits) >= until || len(due) >= limit {
 			return false
 		}
-		due = append(due, m.ID)
+		if m.Came < until {
+			due = append(due, m.ID)
+		}
 		return true
 	})
 	return due

@@ -184,6 +184,8 @@ type Message struct {
 	Verdict TextVerdict `json:"verdict,omitempty"` // understood, unclear (it needs a human) or distress
 	// Written is when it was written, if it then waited for a network.
 	Written Millis `json:"written,omitempty"`
+	// Came is when it came from another site or a terminal, if that is after At. Its lifetime counts from then.
+	Came Millis `json:"came,omitempty"`
 	// DutyRoom says that the duty room got it. In a command it lets the duty room stand in for recipients.
 	DutyRoom bool `json:"duty_room,omitempty"`
 	PassedOn bool `json:"passed_on,omitempty"` // the duty room got it in place of a recipient who couldn't

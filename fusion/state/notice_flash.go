@@ -126,7 +126,7 @@ func (c *change) highestFreeNumber() fusion.Number {
 // sendFlash sends the message without storing it: our own dispatchers have the warning.
 func (c *change) sendFlash(n Notice, route flashRoute, id fusion.ID, to []fusion.Site) {
 	c.tellUnit(route.Unit, uint8(fusion.Flash), to)
-	o := op.Op{ID: id, Type: op.MessageSent, Precedence: uint8(fusion.Flash), Lifetime: maxUrgentLife,
+	o := op.Op{ID: id, Type: op.MessageSent, Precedence: uint8(fusion.Flash), Lifetime: c.urgentLife(),
 		Exercise: n.Exercise, By: "system"}
 	x := messageOp{From: route.Unit, To: []fusion.Number{route.Group}, Text: flashText(n)}
 	c.send(ledger.Letter{Op: o, About: flashRef(n.ID)}, x, to)

@@ -31,7 +31,7 @@ func (r RollCall) Stands(now Millis) bool {
 		return true
 	}
 	exerciseMayBeOver := r.Exercise != "" && r.End != 0
-	return !exerciseMayBeOver && now-r.Start < OrderLapsesAfter
+	return !exerciseMayBeOver && now-r.HereSince() < OrderLapsesAfter
 }
 
 // willBeCalledOff reports whether we would learn of a new order's call-off. An older site can't call an order off,

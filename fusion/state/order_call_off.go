@@ -46,8 +46,8 @@ func (c *change) callOffOrder(x OrderCallOff) error {
 	if blank(x.Text) {
 		return bad("empty_message", "a call-off has a text")
 	}
-	m := Message{From: x.From, Position: x.Position, Text: x.Text, Precedence: fusion.Flash, Lifetime: maxUrgentLife,
-		Exercise: r.Exercise, CallsOff: r.ID}
+	m := Message{From: x.From, Position: x.Position, Text: x.Text, Precedence: fusion.Flash,
+		Lifetime: int(c.urgentLife()), Exercise: r.Exercise, CallsOff: r.ID}
 	if _, err := c.checkParties(m); err != nil {
 		return err
 	}

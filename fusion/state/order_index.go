@@ -20,6 +20,9 @@ func standingOrdersKey() kv.Key               { return tRollIndex.Named("s") }  
 func longestRollCallKey() kv.Key              { return tRollIndex.Named("d") }             // → the longest End - Start
 func indexProgressKey() kv.Key                { return tRollIndex.Named("f") }             // → indexProgress
 
+// callOffsKey is followed by the Seq of a call-off's message, and leads to its ID.
+func callOffsKey(to fusion.Number) kv.Key { return tRollIndex.Named("c").Number(to) }
+
 // under returns a list's key in an index that is sorted like tRollCall.
 func (r RollCall) under(prefix kv.Key) kv.Key { return prefix.Time(int64(r.Start)).ID(r.ID) }
 
@@ -59,7 +62,7 @@ func (c *change) indexStanding(r RollCall, stands bool) {
 		return
 	}
 	if !wasStanding && !r.UntilCalledOff {
-		c.Set(tOrderDue.At(int64(r.Start+OrderLapsesAfter), r.ID), kv.Present)
+		c.Set(tOrderDue.At(int64(r.HereSince()+OrderLapsesAfter), r.ID), kv.Present)
 	}
 	c.setPresent(r.under(standingOrdersKey()), stands)
 	for _, n := range r.addressees(c) {

@@ -80,8 +80,8 @@ func (c *change) sendAlertAbout(a Alert, id fusion.ID, about string, to []fusion
 	} else if toRaiser && c.clusterReached(GatherSince) {
 		level = fusion.FlashOverride // the person who raised the alert waits for this answer
 	}
-	letter := ledger.Letter{About: about,
-		Op: op.Op{ID: id, Type: op.AlertChanged, Precedence: uint8(level), Lifetime: maxUrgentLife, Exercise: a.Exercise}}
+	letter := ledger.Letter{About: about, Op: op.Op{ID: id, Type: op.AlertChanged, Precedence: uint8(level),
+		Lifetime: c.urgentLife(), Exercise: a.Exercise}}
 	// Outside the tree a shorter text would replace the whole one.
 	if brief := a.briefText(); brief != a.Text && len(without(to, treeOf(c).Members.List()...)) == 0 {
 		if whole := letter; a.State == AlertRaised {

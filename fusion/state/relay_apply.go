@@ -16,6 +16,7 @@ type copyOf struct {
 	Seq         uint64 `cbor:"2,keyasint"`
 	Gone        bool   `cbor:"3,keyasint,omitempty"`
 	HLC         uint64 `cbor:"4,keyasint,omitempty"` // since cluster version 10
+	Late        Millis `cbor:"5,keyasint,omitempty"` // see noteLateGroup
 }
 
 // isOlder reports whether an op is older than the known definition. Numbers can be compared only within one sequence.
@@ -75,6 +76,7 @@ func (c *change) defineGroup(x groupOp, o *op.Op, seq uint64) error {
 	if ok, err := c.acceptDefinition(g.Number, o, seq, false); err != nil || !ok {
 		return err
 	}
+	c.noteLateGroup(g, Millis(o.At))
 	self := c.self()
 	before, hadManySites := c.sharers(g.Number), hasManySites(c, g.Number)
 	if len(x.Sites) > op.MaxAudience {
@@ -177,7 +179,7 @@ func (c *change) takeMessage(x messageOp, o *op.Op, _ uint64) error {
 	}
 	m := Message{ID: o.ID, From: x.From, By: by, Position: x.Position, To: x.To, Text: x.Text, Attachments: x.Attachments,
 		Precedence: o.Level(), Lifetime: int(o.Lifetime), Sign: x.Sign, Exercise: o.Exercise, HLC: o.HLC, At: Millis(o.At)}
-	m.HLC, m.Verdict = c.sortStamp(m.HLC), c.verdict()
+	m.HLC, m.Verdict, m.Came = c.sortStamp(m.HLC), c.verdict(), c.cameAfter(m.At)
 	if err := c.checkMessage(&m); err != nil {
 		return err
 	}

@@ -107,7 +107,7 @@ func (c *change) takeLetters(x RelayTaking) error {
 			c.takeLetter(l, content)
 		} else if c.peerOf(letter.Dest).enrolled() {
 			if !sealed { // otherwise its destination gets an envelope of its own, if it may read it
-				l.PassOn(x.From, letter.Dest, letter.Data, letter.Hops, content)
+				l.PassOn(x.From, letter.Dest, letter.Data, letter.Hops, content, int64(c.cameAfter(0)))
 			}
 			if sealed || !routesOf(c).Fast.Has(letter.Dest) {
 				c.openStrayParcel(letter.Dest, content)

@@ -51,7 +51,8 @@ func (c *change) sendEarlyMembers() {
 		})
 		if len(x.Adds) > 0 {
 			about := "early " + groupRef(group)
-			o := op.Op{ID: c.answerID(about), Type: op.MembersChanged, Precedence: uint8(fusion.Immediate), Lifetime: maxUrgentLife}
+			o := op.Op{ID: c.answerID(about), Type: op.MembersChanged, Precedence: uint8(fusion.Immediate),
+				Lifetime: c.urgentLife()}
 			others := tree.SetOf(without(c.sharers(group), group.Site())...).And(treeOf(c).Members)
 			c.send(ledger.Letter{Op: o, About: about}, x, others.List())
 		}

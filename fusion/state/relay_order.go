@@ -163,7 +163,7 @@ func (c *change) sendOrderOp(r RollCall, x orderOp, about string, to []fusion.Si
 		level = fusion.Flash // until it comes, that site's desks have only a message, and its telephones hear nothing
 	}
 	o := op.Op{ID: c.ownOpID(about, to[0]), Type: op.OrderChanged, Precedence: uint8(level),
-		Lifetime: maxUrgentLife, Exercise: r.Exercise}
+		Lifetime: c.urgentLife(), Exercise: r.Exercise}
 	c.send(ledger.Letter{Op: o, About: about}, x, to)
 }
 
@@ -232,7 +232,7 @@ func (c *change) listOrder(x orderOp, m Message) bool {
 		return false
 	}
 	r := RollCall{ID: x.ID, Lines: 1, By: m.By, Start: min(x.Start, c.at()), Order: m.Text,
-		Message: m.ID, Exercise: m.Exercise, Site: m.From.Site()}
+		Message: m.ID, Exercise: m.Exercise, Site: m.From.Site(), Came: c.cameAfter(x.Start)}
 	if len(groups) > 0 {
 		r.Group = groups[0]
 	}

@@ -51,6 +51,9 @@ func (c *change) takeEarlyCallOff(order fusion.ID) {
 		}
 		if c.nameOrder(&m); m.CallsOff == order {
 			c.Save(tMessage.OfID(m.ID), m)
+			if c.clusterReached(DurationsSince) {
+				c.indexHeeded(m)
+			}
 			c.takeCallOff(m)
 		}
 	}

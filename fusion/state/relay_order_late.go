@@ -8,13 +8,16 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
+// repeatsOrderEndFor is how long a site that returns to the tree is told that an order's calling has ended.
+const repeatsOrderEndFor = Millis(72 * 3600e3)
+
 // sendOpenOrders sends our open orders in a group, or in any if that is 0, to members that have just come into the tree
 // or the group. If the command has no room left, they stay named as not reached.
 func (c *change) sendOpenOrders(sites tree.Set, group fusion.Number) {
 	if sites.Empty() {
 		return
 	}
-	for _, k := range currentRollCallKeys(c, c.at()-maxUrgentLife*1000) {
+	for _, k := range currentRollCallKeys(c, c.at()-repeatsOrderEndFor) {
 		r, _ := kv.Get[RollCall](c, k)
 		if !r.IsOrder() || !r.givenHere() || !c.Roomy() {
 			continue
@@ -38,7 +41,7 @@ func (c *change) sendOpenOrders(sites tree.Set, group fusion.Number) {
 
 // repeatOrderEnd is for the sites that had an order, and may have been cut out when it ended.
 func (c *change) repeatOrderEnd(r RollCall, sites tree.Set) {
-	if c.at()-r.End > maxUrgentLife*1000 {
+	if c.at()-r.End > repeatsOrderEndFor {
 		return
 	}
 	if to := tree.SetOf(c.carriedTo(r.Message)...).And(sites).List(); len(to) > 0 {

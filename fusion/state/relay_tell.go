@@ -228,9 +228,10 @@ func (c *change) sendMessage(m Message, sites []fusion.Site) {
 
 func (c *change) messageLetter(m Message) (ledger.Letter, messageOp) {
 	asked := c.answersRequest(m)
-	o := op.Op{ID: m.ID, HLC: m.HLC, At: int64(m.At), Type: op.MessageSent, Precedence: uint8(m.Precedence), Lifetime: uint32(m.Lifetime),
-		Exercise: m.Exercise, By: m.By}
-	return ledger.Letter{Op: o, Message: m.ID},
+	o := op.Op{ID: m.ID, HLC: m.HLC, At: int64(m.At), Type: op.MessageSent, Precedence: uint8(m.Precedence),
+		Lifetime: m.opLifetime(), Exercise: m.Exercise, By: m.By}
+	stays := !m.CallsOff.IsZero() && c.clusterReached(DurationsSince) // its order stands until it comes
+	return ledger.Letter{Op: o, Message: m.ID, Came: int64(m.Came), Stays: stays},
 		messageOp{From: m.From, Position: m.Position, To: m.To, Text: m.Text, Attachments: m.relayedAttachments(),
 			Sign: m.Sign, Asked: asked, Long: m.long()}
 }

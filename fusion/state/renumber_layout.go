@@ -88,6 +88,8 @@ func trafficLayouts() []recordLayout {
 		{tFile, "", renumbered[storedFile]},
 		{tRollCall, "", renumbered[RollCall]},
 		{tRollIndex, "t", renumbered[untold]},
+		{tRollIndex, "c NUMBER", nil},
+		{tMessageCame, "l NUMBER", nil},
 		{tStandingOrder, "NUMBER", nil},
 		{tHeeded, "NUMBER", nil},
 		{tUnlisted, "", renumbered[[]fusion.Number]},
@@ -153,7 +155,7 @@ func tablesWithoutNumbers() []kv.Table {
 		tArrival, tCarried, tMissedCall,
 		tFileTime, tFileRef, tConferenceTime, tAttendees, tEntryTime, tIncidentTime, tIncidentOpen, tIncidentItems,
 		tRunTime, tExerciseTime, tAnnotationDeleted, tNoticeTime, tRelease, tCheckup, tLogin, tProgramKey,
-		tHandOut, tTimeline, tOutage, tMessageCame, tOrderDue,
+		tHandOut, tTimeline, tOutage, tOrderDue,
 	)
 }
 

@@ -72,6 +72,8 @@ type RollCall struct {
 	// Site is the other site that gave the order; the list then has only our people. It is set by Apply alone.
 	Site fusion.Site `json:"site,omitempty"`
 
+	// Came is when another site's order came, if that is after Start. Its calling counts from then.
+	Came Millis `json:"came,omitempty"`
 	// UntilCalledOff says that the order stands until it is called off. Any other order stands for 24 hours at most,
 	// and that of an exercise only until End. Apply alone sets this field and the next two.
 	UntilCalledOff bool   `json:"until_called_off,omitempty"`
@@ -122,7 +124,7 @@ const groupsSince = 5
 // At returns the roll-call in a form that nodes of a cluster version can read.
 func (r RollCall) At(version uint32) RollCall {
 	r.Exercise, r.Site = "", 0
-	r.UntilCalledOff, r.CalledOff, r.CalledOffBy = false, 0, ""
+	r.UntilCalledOff, r.CalledOff, r.CalledOffBy, r.Came = false, 0, "", 0
 	if version < groupsSince {
 		r.Groups = nil
 	}
@@ -155,7 +157,8 @@ func OrderText(typed string) (string, error) {
 
 func (r RollCall) version() uint32 {
 	return max(needs(DeliverySince, r.hasSharingFields()), needs(groupsSince, len(r.Groups) > 0),
-		needs(OrdersStandSince, r.UntilCalledOff || r.CalledOff != 0 || r.CalledOffBy != ""))
+		needs(OrdersStandSince, r.UntilCalledOff || r.CalledOff != 0 || r.CalledOffBy != ""),
+		needs(DurationsSince, r.Came != 0))
 }
 
 // hasSharingFields reports whether a list has a field that came with the lists of other sites' orders.
@@ -245,7 +248,7 @@ func (c *change) setRollCall(r RollCall) error {
 	if there && old.End != 0 {
 		return conflict("roll_call_over", "the roll-call has ended")
 	}
-	r.Exercise, r.Site = old.Exercise, old.Site
+	r.Exercise, r.Site, r.Came = old.Exercise, old.Site, old.Came
 	r.UntilCalledOff, r.CalledOff, r.CalledOffBy = old.UntilCalledOff, 0, ""
 	if !there {
 		r.Exercise, r.UntilCalledOff = c.markOfOrder(), c.willBeCalledOff(r)

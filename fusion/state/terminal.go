@@ -126,8 +126,8 @@ func (c *change) mailTerminals(m Message) {
 		c.tellAnyUnit(m.From, uint8(m.Precedence), dest)
 		o := op.Op{ID: c.opID("mail " + m.ID.String() + " to " + unit.String()), HLC: m.HLC, At: int64(m.At), Type: op.MailSent,
 			Precedence: uint8(m.Precedence),
-			Lifetime:   uint32(m.Lifetime), Exercise: m.Exercise, By: m.By}
-		c.send(ledger.Letter{Op: o}, x, dest)
+			Lifetime:   m.opLifetime(), Exercise: m.Exercise, By: m.By}
+		c.send(ledger.Letter{Op: o, Came: int64(m.Came)}, x, dest)
 	}
 }
 
@@ -173,7 +173,7 @@ func (c *change) groupToTerminal(g Group, unit fusion.Number) {
 	c.send(ledger.Letter{Op: op.Op{ID: c.opID(ref + " to " + unit.String()), Type: op.GroupDefined, Precedence: uint8(fusion.Immediate)},
 		About: ref, Stays: true},
 		groupOp{Number: g.Number, Name: g.Name, Kind: g.Kind, Priority: g.Priority, Precedence: g.Precedence, TalkLimit: g.TalkLimit,
-			Ends: g.Ends}, []fusion.Site{unit.Terminal()})
+			Ends: endOfGroup(c, g)}, []fusion.Site{unit.Terminal()})
 }
 
 // tellTerminalJoined tells a terminal that it has joined a group.
@@ -215,7 +215,7 @@ func (c *change) postForTerminal(x messageOp, o *op.Op, _ uint64) error {
 		return c.messageOfGuest(x, o)
 	}
 	m := Message{ID: o.ID, From: x.From, To: x.To, Text: x.Text, Attachments: x.Attachments, Precedence: o.Level(), Lifetime: int(o.Lifetime), Sign: x.Sign,
-		Exercise: o.Exercise, HLC: o.HLC, At: Millis(o.At), Verdict: c.verdict()}
+		Exercise: o.Exercise, HLC: o.HLC, At: Millis(o.At), Came: c.cameAfter(Millis(o.At)), Verdict: c.verdict()}
 	files := func(m Message) error { return c.expectFiles(m, o.Origin) }
 	if clusterVersion(c) >= DutyRoomSince {
 		return c.postOrPassOn(m, o, files)

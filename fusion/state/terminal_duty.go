@@ -104,7 +104,7 @@ func (c *change) checkTerminalRecipient(from, to fusion.Number) error {
 	if kindOf(c, to) == "" {
 		return c.unknownRecipient(to)
 	}
-	if g, _ := kv.Get[Group](c, tGroup.Of(to)); g.endedBy(c.at()) {
+	if g, _ := kv.Get[Group](c, tGroup.Of(to)); c.hasEnded(g) {
 		return missing("recipient_unknown", "group %s has ended", to)
 	}
 	if u, _ := kv.Get[Unit](c, tUnit.Of(to)); u.Kind == PhoneUnit && devicesOf(c, u) == HasExtension {
@@ -169,6 +169,8 @@ func (c *change) hastenAnswer(m *Message) {
 	isTheirs := func(a Alert) bool { return a.Unit == m.To[0] }
 	if fusion.Flash.Above(m.Precedence) && slices.ContainsFunc(openAlerts(c), isTheirs) {
 		m.Precedence = fusion.Flash
-		m.Lifetime = min(m.Lifetime, maxUrgentLife) // or the terminal would refuse it
+		if !c.clusterReached(DurationsSince) {
+			m.Lifetime = min(m.Lifetime, oldUrgentLife) // or the terminal would refuse it
+		}
 	}
 }

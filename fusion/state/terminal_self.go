@@ -42,6 +42,7 @@ func (c *change) takeMail(x mailOp, o *op.Op, _ uint64) error {
 	}
 	m := Message{ID: x.Message, From: x.From, By: o.By, Position: x.Position, To: x.To, Text: x.Text, Attachments: x.Attachments, Precedence: o.Level(),
 		Lifetime: int(o.Lifetime), Sign: x.Sign, Exercise: o.Exercise, HLC: o.HLC, At: Millis(o.At)}
+	m.Came = c.cameAfter(m.At)
 	if err := c.checkMessage(&m); err != nil || m.ID.IsZero() {
 		return cmp.Or(err, bad("bad_message", "a message has an ID"))
 	}

@@ -176,7 +176,8 @@ func (c *change) sendVouched(payload []byte, circular fusion.ID, to []fusion.Sit
 	o := op.Op{ID: compact.PayloadID(c.self().Number, payload), Type: op.CircularVouched, Payload: payload}
 	inner := o.Inside()
 	o.HLC, o.At, o.Precedence, o.Lifetime = inner.HLC, inner.At, inner.Precedence, inner.Lifetime
-	letter := ledger.Letter{Op: o, About: vouchedRef(circular), Circular: circular, Fleeting: true}
+	letter := ledger.Letter{Op: o, About: vouchedRef(circular), Circular: circular, Fleeting: true,
+		Came: int64(c.cameAfter(Millis(o.At)))}
 	if n := min(len(to), op.MaxAudience); n > 1 && !ledger.Holds(c, o.ID) {
 		c.ledger().Send(letter, to[:n])
 		to = to[n:]

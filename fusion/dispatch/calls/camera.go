@@ -77,7 +77,7 @@ func (c *Cameras) PushedSource(vis *dispatch.Visibility, source, message fusion.
 		if err != nil {
 			return err
 		}
-		age := c.Now().Sub(time.UnixMilli(int64(m.At)))
+		age := c.Now().Sub(time.UnixMilli(int64(m.HereSince())))
 		pastLifetime := m.Lifetime > 0 && age > time.Duration(m.Lifetime)*time.Second
 		expired := m.Expired || age > pushGrantLife || pastLifetime
 		if !vis.SeesMessage(m) || expired || !strings.Contains(m.Text, "video:"+source.String()) {

@@ -47,7 +47,8 @@ func (o *Desk) textOf(p Person, box *inbox.Inbox, it inbox.Item, done func(error
 	x := Text{To: p.Number, Text: o.device().Render(it, it.Writer()+"：", state.MillisOf(now)), Level: it.Level,
 		Expires: now.Add(queueTime), Done: done}
 	if m := it.Message; it.Kind == inbox.Message && m.Lifetime > 0 {
-		if end := time.UnixMilli(int64(m.At)).Add(time.Duration(m.Lifetime) * time.Second); end.Before(x.Expires) {
+		end := time.UnixMilli(int64(m.HereSince())).Add(time.Duration(m.Lifetime) * time.Second)
+		if end.Before(x.Expires) {
 			x.Expires = end
 		}
 	}

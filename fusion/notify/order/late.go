@@ -21,7 +21,8 @@ const (
 )
 
 func takesLatePress(r state.RollCall, at time.Time) bool {
-	return r.End != 0 && r.Stands(state.MillisOf(at)) && at.Sub(time.UnixMilli(int64(r.Start))) < latePressFor
+	age := at.Sub(time.UnixMilli(int64(r.HereSince())))
+	return r.End != 0 && r.Stands(state.MillisOf(at)) && age < latePressFor
 }
 
 // pressedLate confirms the ended orders that a press answers. Only Run calls it.

@@ -82,7 +82,7 @@ func (g *Giver) listRadios(o *order) {
 
 // markIfLate marks new entries as unconfirmed if the time to confirm is over.
 func (g *Giver) markIfLate(r *state.RollCall) {
-	if g.deps.Now().UnixMilli()-int64(r.Start) >= g.cfg.Confirm.Milliseconds() {
+	if g.deps.Now().UnixMilli()-int64(r.HereSince()) >= g.cfg.Confirm.Milliseconds() {
 		g.markUnconfirmed(r)
 	}
 }

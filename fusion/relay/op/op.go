@@ -138,7 +138,7 @@ type Op struct {
 	Type        Type
 	Version     uint8  // version of the payload's format
 	Precedence  uint8  // a fusion.Precedence
-	Lifetime    uint32 // seconds from At; 0: no limit
+	Lifetime    uint32 // seconds; 0: no limit
 	Audience    []Sequence
 	Exercise    string // the exercise (演练) that it belongs to; empty: none
 	By          string // the user who caused it
@@ -149,12 +149,13 @@ type Op struct {
 // Level returns the op's precedence.
 func (o *Op) Level() fusion.Precedence { return fusion.Precedence(o.Precedence) }
 
-// Ends returns when the op's lifetime is over, in ms since 1970 UTC, or 0 if it has no limit.
-func (o *Op) Ends() int64 {
+// Ends returns when the op's lifetime is over, in ms since 1970 UTC, or 0 if it has no limit. It counts from
+// came if that is later than the op's own time, which a slow clock may have given it.
+func (o *Op) Ends(came int64) int64 {
 	if o.Lifetime == 0 {
 		return 0
 	}
-	return o.At + int64(o.Lifetime)*1000
+	return max(o.At, came) + int64(o.Lifetime)*1000
 }
 
 // SequenceAt returns the op's number at a site, or 0 if the op isn't for that site.

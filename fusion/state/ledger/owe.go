@@ -51,7 +51,8 @@ type Letter struct {
 	About   string    // subject; a later op about the same replaces this one
 	Message fusion.ID // message or burst whose progress goes to Host.Carry, or zero
 	First   bool      // evicted first among its precedence
-	Stays   bool      // never evicted: a definition for which other ops may wait
+	Stays   bool      // never given up: a definition for which other ops may wait, or a call-off
+	Came    int64     // when an op that another clock has dated came here, in ms; 0: our clock has dated it
 
 	Fleeting bool      // never sent again to a restored site, so it leaves no sentEntry
 	FastOnly bool      // a shorter op stands in for it on thin links
@@ -69,8 +70,8 @@ func (l *Ledger) Send(letter Letter, to []fusion.Site) {
 	if o.HLC == 0 { // an op without a stamp gets the command's
 		o.HLC, o.At = l.HLC, l.At
 	}
-	e := entry{ID: o.ID, Precedence: o.Precedence, Size: len(o.Payload) + opOverhead, Ends: o.Ends(), HLC: o.HLC,
-		About: letter.About, Message: letter.Message, First: letter.First, Fleeting: letter.Fleeting,
+	e := entry{ID: o.ID, Precedence: o.Precedence, Size: len(o.Payload) + opOverhead, Ends: o.Ends(letter.Came),
+		HLC: o.HLC, About: letter.About, Message: letter.Message, First: letter.First, Fleeting: letter.Fleeting,
 		FastOnly: letter.FastOnly || o.Type.FastOnly(), Circular: letter.Circular}
 	for _, s := range to {
 		p := slot{Dest: s, Incarnation: o.Incarnation}

@@ -66,10 +66,13 @@ func (k TransitKey) key() kv.Key {
 }
 
 // PassOn stores a letter for a site that is reached through ours. from is the neighbour that brought it, hops
-// the number of sites that it has passed.
-func (l *Ledger) PassOn(from, dest fusion.Site, data []byte, hops uint8, content op.Content) {
+// the number of sites that it has passed. came is as in Letter.
+func (l *Ledger) PassOn(from, dest fusion.Site, data []byte, hops uint8, content op.Content, came int64) {
 	k, t := TransitOf(dest, content)
 	t.From, t.Data, t.Hops = from, data, hops
+	if o, isOp := content.(*op.Op); isOp {
+		t.Ends = o.Ends(came)
+	}
 	if k.Author == dest {
 		return
 	}
@@ -132,7 +135,7 @@ func TransitOf(dest fusion.Site, content op.Content) (TransitKey, transit) {
 	switch x := content.(type) {
 	case *op.Op:
 		return TransitKey{dest, uint8(op.OpLetter), x.Origin, x.Incarnation, x.SequenceAt(dest)},
-			transit{Precedence: x.Precedence, Ends: x.Ends(), HLC: x.HLC}
+			transit{Precedence: x.Precedence, HLC: x.HLC}
 	case *op.Void:
 		return TransitKey{dest, uint8(op.VoidLetter), x.Origin, x.Incarnation, x.Numbers.Highest()},
 			transit{Precedence: uint8(fusion.Immediate), HLC: x.Numbers.Highest()}

@@ -72,7 +72,7 @@ func Profile(ctx context.Context, s *peer.Server, what string) ([]byte, error) {
 }
 
 // BundleSample returns a bundle with 100 octets of text between the two sites with the highest numbers. Its
-// lifetime is 72 hours, as for a message of the precedence flash.
+// lifetime is 72 hours.
 func BundleSample(now time.Time) *bundle.Bundle {
 	site := uint32(fusion.MaxSite)
 	return bundle.New(bundle.Primary{

@@ -6,7 +6,7 @@ import { now } from '../ui/time'
 import { post, WireError } from '../wire/http'
 import type { ID, RollCall } from '../wire/types'
 import { entryOf, realThenNewest, stands } from './orders'
-import { STANDS_MS } from '../record/inbox'
+import { hereSince, STANDS_MS } from '../record/inbox'
 
 const HOUR_MS = 3600e3
 
@@ -18,7 +18,8 @@ export const useOrdered = defineStore('ordered', () => {
   const done = reactive(new Set<ID>())
   /** Rounded, so that the list below is recomputed once an hour instead of every second. */
   const startOfHour = computed(() => Math.floor(now.value / HOUR_MS) * HOUR_MS)
-  const asks = (r: RollCall) => r.start > startOfHour.value - STANDS_MS || stands(r, startOfHour.value)
+  const asks = (r: RollCall) =>
+    hereSince(r.start, r.came) > startOfHour.value - STANDS_MS || stands(r, startOfHour.value)
   const ownOrders = computed(() => [...record.rollcalls.values()]
     .filter((r) => r.order && !r.called_off && asks(r) && entryOf(r, session.unit)))
   /** A closed list takes no confirmations, but its message can still be signed for. */

@@ -1,5 +1,5 @@
 import { meantOf } from '../delivery/delivery'
-import { STANDS_MS } from '../record/inbox'
+import { hereSince, STANDS_MS } from '../record/inbox'
 import type { Counts, Num, Patch, RollCall, RollEntry } from '../wire/types'
 
 /** The most people that the server puts on an order's list. */
@@ -16,7 +16,8 @@ export const openOrders = (all: Iterable<RollCall>): RollCall[] =>
   [...all].filter((r) => r.order && !r.end).sort(realThenNewest)
 /** Whether people must still obey an order, confirmed or not. The server's rule is `RollCall.Stands`. */
 export const stands = (r: RollCall, now: number): boolean =>
-  !!r.order && !r.called_off && (!!r.until_called_off || (!(r.exercise && r.end) && now - r.start < STANDS_MS))
+  !!r.order && !r.called_off
+  && (!!r.until_called_off || (!(r.exercise && r.end) && now - hereSince(r.start, r.came) < STANDS_MS))
 export const standingOrders = (all: Iterable<RollCall>, now: number): RollCall[] =>
   [...all].filter((r) => stands(r, now)).sort(realThenNewest)
 /** The standing orders that have a person on their list. */

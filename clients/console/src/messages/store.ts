@@ -2,6 +2,7 @@ import { defineStore } from 'pinia'
 import { computed, effectScope, reactive, ref, shallowReactive, watch } from 'vue'
 import { i18n } from '../i18n'
 import { dutyRoomOf, inBook, siteOf, undialled } from '../record/find'
+import { FLASH_MS, hereSince } from '../record/inbox'
 import { useRecord } from '../record/store'
 import { useLink } from '../session/link'
 import { useSession } from '../session/store'
@@ -158,7 +159,9 @@ export const useMessages = defineStore('messages', () => {
    * thread. For dispatchers, so is a plea, and a text to the duty room.
    */
   const needsButton = (m: Message) => waitsForReader(m) && !isOrdinary(m) && (!!m.outside || session.has('talk_anywhere'))
-  const soundsRepeatedly = (m: Message) => flash.includes(m.precedence) || (!!m.plea && !session.has('talk_anywhere'))
+  const isRecent = (m: Message) => Date.now() - hereSince(m.at, m.came) < FLASH_MS
+  const soundsRepeatedly = (m: Message) =>
+    (flash.includes(m.precedence) && isRecent(m)) || (!!m.plea && !session.has('talk_anywhere'))
   /** Flash messages (特提) that nobody has looked at, and pleas if the user isn't a dispatcher. They sound repeatedly. */
   const sounding = computed(() => [
     ...record.messages.values(), ...held.values(),

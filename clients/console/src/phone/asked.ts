@@ -1,7 +1,7 @@
 import { defineStore } from 'pinia'
 import { computed, reactive, ref, shallowRef, watch } from 'vue'
 import { useFloor } from '../floor/store'
-import { STANDS_MS } from '../record/inbox'
+import { hereSince, STANDS_MS } from '../record/inbox'
 import { now } from '../ui/time'
 import { lifts as isAllClear, standing } from '../warnings/own'
 import type { ID, Num, OwnNotice } from '../wire/types'
@@ -113,7 +113,7 @@ export const useAsked = defineStore('asked', () => {
 
   /** Other people's calls for help that are dismissed here and still open. Those being helped have a line of their own. */
   const dismissedAlerts = computed(() => [...feed.alerts.values()].filter((a) => a.state !== 'cleared' && done.has(a.id)
-    && a.raised > startOfMinute.value - STANDS_MS && !helping.value.includes(a.id)))
+    && hereSince(a.raised, a.came) > startOfMinute.value - STANDS_MS && !helping.value.includes(a.id)))
   const crowdedAlerts = computed(() => manyAlerts(unconfirmed.value, helping.value))
   function dismissAlerts(): void { for (const u of crowdedAlerts.value) markDone(u.id) }
   function reopenAlerts(): void { for (const a of dismissedAlerts.value) done.delete(a.id) }

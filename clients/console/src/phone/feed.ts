@@ -1,7 +1,7 @@
 import { defineStore } from 'pinia'
 import { computed, ref, shallowReactive, shallowRef, watchEffect } from 'vue'
 import { stands } from '../groups/orders'
-import { STANDS_MS, askInbox, waitingMessages } from '../record/inbox'
+import { hereSince, STANDS_MS, askInbox, waitingMessages } from '../record/inbox'
 import { isDutyRoom } from '../record/find'
 import { labelOf } from '../record/label'
 import { Resume } from '../record/resume'
@@ -317,14 +317,16 @@ export const useFeed = defineStore('feed', () => {
     if (kind === 'alert') return alerts.get(id)?.state !== 'cleared'
     if (kind === 'roll_call') {
       const r = orders.get(id)
-      return !!r?.order && (!r.end || stands(r, now.value) || now.value - r.start < STANDS_MS) // an ended order may still be unconfirmed
+      // An ended order may still be unconfirmed.
+      return !!r?.order && (!r.end || stands(r, now.value) || now.value - hereSince(r.start, r.came) < STANDS_MS)
     }
     const m = messages.get(id)
     if (!m || m.from === unit) return false
     if (inbox.value.items.some((x) => x.id === id && x.waits)) return true
     const urgentOrPersonal = m.precedence !== 'routine' || !!m.sign || m.to.includes(unit)
     const enough = m.sign ? ['signed'] : ['read', 'signed']
-    return urgentOrPersonal && now.value - m.at < STANDS_MS && !enough.includes(receipts.get(m.id)?.state ?? '')
+    return urgentOrPersonal && now.value - hereSince(m.at, m.came) < STANDS_MS
+      && !enough.includes(receipts.get(m.id)?.state ?? '')
   }
   async function save(): Promise<void> {
     if (!loaded.value || !user) return

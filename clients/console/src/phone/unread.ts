@@ -1,6 +1,6 @@
 import { defineStore } from 'pinia'
 import { computed, watch } from 'vue'
-import { STANDS_MS } from '../record/inbox'
+import { hereSince, STANDS_MS } from '../record/inbox'
 import { useSession } from '../session/store'
 import { useVoice } from '../voice/store'
 import type { Message } from '../wire/types'
@@ -23,7 +23,7 @@ export const useUnread = defineStore('unread', () => {
     return !getsAll && (!groups.length || groups.some((g) => !g.open))
   }
   /** A private message may have waited for the phone's enrolment. */
-  const isNews = (m: Message) => m.at > feed.since - (m.to.includes(account.unit) ? STANDS_MS : 0)
+  const isNews = (m: Message) => hereSince(m.at, m.came) > feed.since - (m.to.includes(account.unit) ? STANDS_MS : 0)
   /** Messages that fill the screen don't count, since they are confirmed there. */
   const isUnread = (m: Message): boolean => m.from !== account.unit && isNews(m) && !feed.heard.has(m.id)
     && (!fillsScreen(m) || feed.exerciseOver(m)) && !['read', 'signed'].includes(feed.receipts.get(m.id)?.state ?? '')

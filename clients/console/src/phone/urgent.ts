@@ -1,5 +1,5 @@
 import { entryOf, groupsOf, missing, realThenNewest, stands } from '../groups/orders'
-import { STANDS_MS } from '../record/inbox'
+import { hereSince, STANDS_MS } from '../record/inbox'
 import { lifts, standing as currentNotices } from '../warnings/own'
 import type { Alert, ID, InboxItem, Message, Num, OwnNotice, Receipt, RollCall } from '../wire/types'
 
@@ -64,7 +64,7 @@ export function urgent(known: Known, unit: Num, now: number): Urgent[] {
     const ownEntry = entryOf(o, unit)
     if (ownEntry?.how === 'voided') voided.add(o.id)
     if (!ownEntry || o.called_off || ownEntry.state === 'answered' || signed(o.message)) continue
-    if (!isRecent(o.start) && !stands(o, now)) continue
+    if (!isRecent(hereSince(o.start, o.came)) && !stands(o, now)) continue
     // For an order from another site (`o.site`), the order's own end stands for the end of its exercise.
     const exerciseEnded = o.site ? o.exercise && o.end : exerciseOver?.({ exercise: o.exercise, at: o.start })
     if (exerciseEnded) continue
@@ -74,7 +74,7 @@ export function urgent(known: Known, unit: Num, now: number): Urgent[] {
     })
   }
   for (const a of alerts) {
-    if (a.state === 'cleared' || a.unit === unit || !isRecent(a.raised)) continue
+    if (a.state === 'cleared' || a.unit === unit || !isRecent(hereSince(a.raised, a.came))) continue
     const place = a.lat !== undefined && a.lon !== undefined ? { lat: a.lat, lon: a.lon } : undefined
     out.push({
       id: a.id, kind: 'alert', text: a.text ?? '', by: a.by ?? '', from: a.unit, at: a.raised, groups: a.group ? [a.group] : [], place, drill: !!a.exercise,
@@ -86,8 +86,9 @@ export function urgent(known: Known, unit: Num, now: number): Urgent[] {
     if (m.calls_off && (done.has(m.id) || signed(m.id))) knownOff.add(m.calls_off)
     if (orderMessages.has(m.id) || m.from === unit || m.expired) continue
     const item = open.find((x) => x.id === m.id)
-    if (signed(m.id) || !(item ? item.waits : isRecent(m.at)) || exerciseOver?.(m)) continue
-    if (m.at < since - LOOKBACK_MS && !m.to.includes(unit) && !item?.order) continue
+    const came = hereSince(m.at, m.came)
+    if (signed(m.id) || !(item ? item.waits : isRecent(came)) || exerciseOver?.(m)) continue
+    if (came < since - LOOKBACK_MS && !m.to.includes(unit) && !item?.order) continue
     const read = receipts.get(m.id)?.state === 'read'
     if (m.sign || (flash.includes(m.precedence) && !read)) {
       out.push({

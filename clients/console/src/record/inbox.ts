@@ -5,6 +5,11 @@ import type { InboxItem, List, Message } from '../wire/types'
 
 /** After this time an order lapses if nobody would call it off. */
 export const STANDS_MS = 24 * 3600e3
+/** How long an unread flash message sounds. The server lets it wait for a device as long. */
+export const FLASH_MS = 72 * 3600e3
+
+/** The time from which a wait counts. Another site's clock may be slow, so a later arrival here wins. */
+export const hereSince = (written: number, came = 0): number => Math.max(written, came)
 
 /** The dispatcher who first read a plea, an unclear text or a text from outside. */
 export const readerOf = (m?: Message): string | undefined => (m?.plea ?? m?.unclear ?? m?.outside)?.read_by

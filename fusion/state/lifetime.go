@@ -1,0 +1,101 @@
+package state
+
+import (
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+)
+
+// A lifetime is a duration, and each site counts it on its own clock. See "Lifetimes" in DESIGN.md.
+
+// DurationsSince is the cluster version from which a lifetime counts from the arrival at this site, and nothing
+// ends sooner because it is urgent.
+const DurationsSince = 12
+
+// oldUrgentLife is the longest lifetime of flash and above before DurationsSince, in seconds.
+const oldUrgentLife = 72 * 3600
+
+// urgentLife returns the lifetime of an urgent message or op whose writer has set none.
+func (c *change) urgentLife() uint32 {
+	if c.clusterReached(DurationsSince) {
+		return 0
+	}
+	return oldUrgentLife
+}
+
+// cameAfter returns the present time if it is later than a time by another clock, and else 0. Nothing shows
+// whether that clock is slow or the way was long, so neither may use up a lifetime.
+func (c *change) cameAfter(written Millis) Millis {
+	if c.at() <= written || !c.clusterReached(DurationsSince) {
+		return 0
+	}
+	return c.at()
+}
+
+// HereSince returns the time from which a message's lifetime and its wait for a device count.
+func (m Message) HereSince() Millis { return max(m.At, m.Came) }
+
+// HereSince returns the time from which an order's calling and its lapse count.
+func (r RollCall) HereSince() Millis { return max(r.Start, r.Came) }
+
+// HereSince returns the time from which an alert's wait for its caller's group counts.
+func (a Alert) HereSince() Millis { return max(a.Raised, a.Came) }
+
+// checkLifetime validates a message's lifetime. Before DurationsSince it gives a flash message one.
+func (c *change) checkLifetime(m *Message) error {
+	switch {
+	case m.Lifetime < 0 || m.Lifetime > maxLifetime:
+		return bad("bad_lifetime", "a lifetime is 0 to %d seconds", maxLifetime)
+	case !m.Precedence.Above(fusion.Immediate) || c.clusterReached(DurationsSince):
+	case m.Lifetime > oldUrgentLife:
+		return bad("bad_lifetime", "flash and above live 72 hours at most")
+	case m.Lifetime == 0:
+		m.Lifetime = oldUrgentLife
+	}
+	return nil
+}
+
+// opLifetime leaves out a lifetime for which a site or terminal of release 0.4 would refuse the message.
+func (m Message) opLifetime() uint32 {
+	if m.Precedence.Above(fusion.Immediate) && m.Lifetime > oldUrgentLife {
+		return 0
+	}
+	return uint32(m.Lifetime)
+}
+
+func (m Message) lifetimeKey() kv.Key {
+	return tLifetime.Key().Time(int64(m.HereSince() + Millis(m.Lifetime)*1000)).U64(m.Seq)
+}
+
+func lifetimesOver(r kv.Source, now Millis, limit int) []kv.Key {
+	return kv.Until(r, tLifetime, int64(now), limit, nil)
+}
+
+func (c *change) endLifetimes(now Millis, limit *int) {
+	c.EachUntil(tLifetime, int64(now), limit, nil, func(k kv.Key) {
+		id := kv.IDAt(c, k)
+		c.Delete(k)
+		if m, there := kv.Get[Message](c, tMessage.OfID(id)); there {
+			m.Expired = true
+			c.Save(tMessage.OfID(m.ID), m)
+			c.emit("message", m.ID.String(), m)
+		}
+	})
+}
+
+// endOfGroup returns when a temporary group ends by this site's clock. Its home site also tells of its end.
+func endOfGroup(r kv.Source, g Group) Millis {
+	if g.Ends == 0 {
+		return 0
+	}
+	copied, _ := kv.Get[copyOf](r, tCopy.Of(g.Number))
+	return g.Ends + copied.Late
+}
+
+// noteLateGroup lets another site's temporary group last as long here as it had left when it was sent.
+func (c *change) noteLateGroup(g Group, sent Millis) {
+	if late := c.cameAfter(sent) - sent; g.Kind == TemporaryGroup && late > maxClockAhead {
+		copied, _ := kv.Get[copyOf](c, tCopy.Of(g.Number))
+		copied.Late = late
+		c.Save(tCopy.Of(g.Number), copied)
+	}
+}

@@ -1,0 +1,152 @@
+package state_test
+
+import (
+	"testing"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/ledger"
+)
+
+const oneHour, oneDay = 3600_000, 24 * 3600_000 // ms
+
+// after lets some ms pass at a site, and ends what is over by then.
+func (s *site) after(ms int64) {
+	s.now += ms
+	s.tidy(0)
+}
+
+func (s *site) hasExpired(id fusion.ID) bool {
+	return must[state.Message](s.t)(s.view().Message(id)).Expired
+}
+
+func flashFor(lifetime int) state.Message {
+	return state.Message{From: 10001, To: []fusion.Number{10100}, Text: "立即转移", Precedence: fusion.Flash,
+		Lifetime: lifetime}
+}
+
+func TestALifetimeCountsFromTheArrivalIfTheWritersClockIsSlow(t *testing.T) {
+	county, town := countyAndTownship(t)
+	town.after(14 * oneDay)
+	id := county.do(command.MessagePost, flashFor(3600))
+	exchange(county, town)
+	if town.after(oneHour - 60_000); town.hasExpired(id) {
+		t.Error("it has expired within its hour")
+	}
+	if town.after(120_000); !town.hasExpired(id) {
+		t.Error("it outlives its hour")
+	}
+}
+
+func TestATerminalAndItsHomeCountALifetimeEachOnItsOwnClock(t *testing.T) {
+	home, terminal := withTerminal(t)
+	terminal.do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
+	terminal.after(14 * oneDay)
+	m := flashFor(3600)
+	m.From = 10002
+	down := home.do(command.MessagePost, m)
+	exchange(home, terminal)
+	if terminal.after(60_000); terminal.hasExpired(down) {
+		t.Error("the home site's message has expired on arrival")
+	}
+	home.after(28 * oneDay)
+	m.From = fieldUnit
+	up := terminal.do(command.MessagePost, m)
+	exchange(home, terminal)
+	if home.after(60_000); home.hasExpired(up) {
+		t.Error("the terminal's message has expired on arrival")
+	}
+}
+
+func TestASiteOnTheWayCountsALifetimeOnItsOwnClock(t *testing.T) {
+	city := federated(t, 3, 1, 2)
+	o := op.Op{Type: op.MessageSent, Precedence: uint8(fusion.Flash), At: city.now - 14*oneDay, Lifetime: 3600}
+	letter := rawLetter(t, 1, 2, 1, o, map[int]any{1: 10001, 3: []int{20001}, 4: "立即转移"})
+	city.do(command.RelayTake, state.RelayTaking{From: 1, Letters: []state.RelayLetter{{Dest: 2, Data: letter}}})
+	if list := must[[]ledger.Transit](t)(city.view().Transits(2, 10)); len(list) != 1 || list[0].Ends != city.now+oneHour {
+		t.Errorf("at %d it forwards %+v", city.now, list)
+	}
+}
+
+func TestRetentionKeepsAMessageThatHasJustComeWhateverItsDate(t *testing.T) {
+	county, town := countyAndTownship(t)
+	town.after(4000 * oneDay)
+	id := county.do(command.MessagePost, flashFor(0))
+	exchange(county, town)
+	town.tidy(state.Millis(town.now - 30*oneDay))
+	if _, err := town.view().Message(id); err != nil {
+		t.Fatal(err)
+	}
+	town.tidy(state.Millis(town.now + 1))
+	if _, err := town.view().Message(id); err == nil {
+		t.Error("retention never deletes it")
+	}
+}
+
+func TestUrgentThingsOutlastALongCut(t *testing.T) {
+	county, town := countyAndTownship(t)
+	order := county.giveOrder()
+	exchange(county, town)
+	flash, long := county.do(command.MessagePost, flashFor(0)), county.do(command.MessagePost, flashFor(90*24*3600))
+	sos := county.do(command.AlertRaise, state.Alert{Unit: 10002, Group: 10100})
+	county.callOff(order.ID)
+	county.after(40 * oneDay)
+	town.after(40 * oneDay)
+	exchange(county, town)
+	if town.after(oneDay); town.hasExpired(flash) || town.hasExpired(long) {
+		t.Error("a flash message has expired")
+	}
+	if _, err := town.view().Alert(sos); err != nil {
+		t.Errorf("the call for help: %v", err)
+	}
+	if r := town.order(order.ID); r.Stands(state.Millis(town.now)) {
+		t.Errorf("the order stands after its call-off: %+v", r)
+	}
+}
+
+// Release 0.4 refuses a flash message that is to live longer than 72 hours.
+func TestASiteAtAnEarlierVersionTakesFlashMessagesOfAnyLifetime(t *testing.T) {
+	county, town := federated(t, 1, 2), federatedV1(t, 2, 1)
+	town.do(command.VersionRaise, state.VersionChange{Version: state.DurationsSince - 1})
+	share(county, 2)
+	for _, lifetime := range []int{0, 90 * 24 * 3600} {
+		id := county.do(command.MessagePost, flashFor(lifetime))
+		exchange(county, town)
+		if m := must[state.Message](t)(town.view().Message(id)); m.Lifetime != 72*3600 || m.Came != 0 {
+			t.Errorf("%+v", m)
+		}
+	}
+}
+
+func TestAnOrderOfASiteWithASlowClockCountsFromItsArrival(t *testing.T) {
+	county, town := countyAndTownship(t)
+	town.after(14 * oneDay)
+	before := state.Millis(town.now)
+	order := county.giveOrder()
+	exchange(county, town)
+	r := town.order(order.ID)
+	town.do(command.RollCallSet, r.At(state.ClusterVersion))
+	if r = town.order(order.ID); r.HereSince() < before {
+		t.Errorf("its calling began %d ms before it came", before-r.HereSince())
+	}
+}
+
+func TestATemporaryGroupOfASiteWithASlowClockLastsItsTime(t *testing.T) {
+	county, town := countyAndTownship(t)
+	town.after(14 * oneDay)
+	const group = 19001
+	county.do(command.GroupSet, state.Group{Number: group, Name: "抢险", Kind: state.TemporaryGroup,
+		Ends: state.Millis(county.now + oneHour)})
+	county.do(command.GroupShare, state.GroupSharing{Group: group, Sites: []fusion.Site{2}})
+	exchange(county, town)
+	town.after(oneHour - 60_000)
+	if _, err := town.view().Group(group); err != nil {
+		t.Fatal(err)
+	}
+	town.after(120_000)
+	if _, err := town.view().Group(group); err == nil {
+		t.Error("it outlives its hour")
+	}
+}
