@@ -208,3 +208,14 @@ func TestTheSmallestConfigurationPlaysAnyHazardWhileItIsInForce(t *testing.T) {
 		t.Errorf("its expiry brings %d more packets, and no cancellation alone", len(got)-1)
 	}
 }
+
+func TestASerialNumberThatFitsNoStandardPacketGetsTheSimpleLayout(t *testing.T) {
+	p := platform(t)
+	g, _ := gateway(t, p, func(s *broadcast.Settings) { s.Certificate = "0123456789abcdef" })
+	if _, err := g.Publish(t.Context(), notify.Publication{Warning: outside.Rainstorm("a", time.Now())}); err != nil {
+		t.Fatal(err)
+	}
+	if bytes.Contains(p.Got()[0].Warning.Original.Data, []byte("EBDI_")) {
+		t.Error("it has the layout of GD/J")
+	}
+}

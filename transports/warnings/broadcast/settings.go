@@ -73,7 +73,12 @@ func (s Settings) checkSigning() error {
 	return s.layout().Check(Signer{Certificate: s.Certificate, Covers: s.Signs})
 }
 
-func (s Settings) layout() Layout { return cmp.Or(s.Layout, Standard) }
+func (s Settings) layout() Layout {
+	if s.Certificate != "" && certificateNumber(s.Certificate) == nil { // GD/J has no room for such a serial number
+		return cmp.Or(s.Layout, Simple)
+	}
+	return cmp.Or(s.Layout, Standard)
+}
 
 func (s Settings) checkResults() error {
 	u, err := url.Parse(s.ResultsURL)
