@@ -1356,6 +1356,7 @@ export interface GivenOrder {
   groups?: Num[]
   exercise?: string
   site?: number
+  came?: number
   until_called_off?: boolean
   called_off?: number
   called_off_by?: string
@@ -2133,6 +2134,7 @@ export interface Message {
   unclear?: Unclear
   verdict?: TextVerdict
   written?: number
+  came?: number
   duty_room?: boolean
   passed_on?: boolean
   real?: boolean
@@ -3649,6 +3651,7 @@ export interface RollCall {
   groups?: Num[]
   exercise?: string
   site?: number
+  came?: number
   until_called_off?: boolean
   called_off?: number
   called_off_by?: string
