@@ -9,6 +9,7 @@ import { useSession } from '../session/store'
 import { isElsewhere } from '../sites/person'
 import { useDraft } from '../ui/draft'
 import { explain } from '../ui/fault'
+import { serverTime } from '../ui/time'
 import { toast } from '../ui/toast'
 import { useVoice } from '../voice/store'
 import { post, WireError } from '../wire/http'
@@ -159,9 +160,9 @@ export const useMessages = defineStore('messages', () => {
    * thread. For dispatchers, so is a plea, and a text to the duty room.
    */
   const needsButton = (m: Message) => waitsForReader(m) && !isOrdinary(m) && (!!m.outside || session.has('talk_anywhere'))
-  const isRecent = (m: Message) => Date.now() - hereSince(m.at, m.came) < FLASH_MS
+  const isOld = (m: Message) => (serverTime() ?? 0) - hereSince(m.at, m.came) >= FLASH_MS
   const soundsRepeatedly = (m: Message) =>
-    (flash.includes(m.precedence) && isRecent(m)) || (!!m.plea && !session.has('talk_anywhere'))
+    (flash.includes(m.precedence) && !isOld(m)) || (!!m.plea && !session.has('talk_anywhere'))
   /** Flash messages (特提) that nobody has looked at, and pleas if the user isn't a dispatcher. They sound repeatedly. */
   const sounding = computed(() => [
     ...record.messages.values(), ...held.values(),

@@ -9,6 +9,7 @@ import { useQueue } from '../../src/queue/store'
 import { useRecord } from '../../src/record/store'
 import { useLink } from '../../src/session/link'
 import { useSession } from '../../src/session/store'
+import { setServerTime } from '../../src/ui/time'
 import { useVoice } from '../../src/voice/store'
 import type { Incoming } from '../../src/wire/socket'
 import type { Group, Me, Message } from '../../src/wire/types'
@@ -239,4 +240,12 @@ it('shows a plea without its copy to a group, and takes both with what has follo
   at('outside-read').click()
   await vi.waitFor(() => expect(useOutside().unread).toEqual([]))
   hide()
+})
+
+it('sounds a flash message for three days from its arrival, whatever its date', async () => {
+  const day = 24 * 3600e3
+  setServerTime(14 * day)
+  await receive({ ...message('flash'), came: 12 * day })
+  await receive({ ...message('flash'), id: 'b', came: 10 * day }, 2)
+  expect(useMessages().flashes.map((m) => m.id)).toEqual(['a'])
 })
