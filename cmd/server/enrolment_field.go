@@ -101,18 +101,26 @@ func (s *siteEnrolment) listTerminals() (string, error) {
 	return strings.TrimSuffix(out.String(), "\n"), err
 }
 
-// cutTerminal revokes a terminal's keys. It names the log-ins that stay, since their owner may use them elsewhere.
-func (s *siteEnrolment) cutTerminal(ctx context.Context, unit fusion.Number) (string, error) {
-	if err := s.data.WriteAsOperator(ctx, command.PeerCut, state.PeerKey{Site: unit.Terminal()}); err != nil {
+// cutTerminal revokes a terminal's keys, and disables its log-ins. A person's stay, since they are used elsewhere too.
+func (s *siteEnrolment) cutTerminal(ctx context.Context, n fusion.Number) (string, error) {
+	if err := s.data.WriteAsOperator(ctx, command.PeerCut, state.PeerKey{Site: n.Terminal()}); err != nil {
 		return "", err
 	}
-	lines := []string{fmt.Sprintf("terminal %s is cut out: its messages are refused, and nothing is kept for it", unit)}
-	users, _ := state.Find(s.node, (*state.View).UsersOf, unit)
+	lines := []string{fmt.Sprintf("terminal %s is cut out: its messages are refused, and nothing is kept for it", n)}
+	unit, _ := state.Find(s.node, (*state.View).Unit, n)
+	users, _ := state.Find(s.node, (*state.View).UsersOf, n)
 	for _, u := range users {
-		if !u.Disabled {
-			lines = append(lines, fmt.Sprintf("WARNING: it can still hear and talk if it has the log-in %q: "+
-				"give that user a new password, or disable it", u.Name))
+		if u.Disabled {
+			continue
 		}
+		u.Disabled = true
+		if unit.Kind == state.TerminalUnit &&
+			s.data.WriteAsOperator(ctx, command.UserSet, state.UserChange{User: u}) == nil {
+			lines = append(lines, fmt.Sprintf("its log-in is disabled; for a new terminal run guantong user reset %s", u.Name))
+			continue
+		}
+		lines = append(lines, fmt.Sprintf("WARNING: it can still hear and talk if it has the log-in %q: "+
+			"give that user a new password, or disable it", u.Name))
 	}
 	return strings.Join(lines, "\n"), nil
 }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/clients/field"
+	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/nodes/pki"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -74,6 +75,26 @@ func (r *realSite) linkTerminal(t *testing.T, n *siteNode) (_ *field.Terminal, c
 	cut = sync.OnceFunc(func() { cancel(); running.Wait(); _ = outlet.Close() })
 	t.Cleanup(cut)
 	return terminal, cut
+}
+
+func TestATerminalThatIsCutOutLosesItsLogIn(t *testing.T) {
+	t.Parallel()
+	r := newRealSite(t)
+	n := r.StartFirstNode()
+	r.linkTerminal(t, n)
+	user := wire.UserPut{User: state.User{Name: "team", Unit: 10811, Roles: []fusion.Role{"unit"}},
+		Password: "shan-ding-shao-suo-26"}
+	callAPI[wire.UserPut](t, n, http.MethodPut, "/users/team", user)
+	session, _, err := n.API().Login(t.Context(), "team", user.Password)
+	noError(t, err)
+	noError(t, session.Call(t.Context(), http.MethodGet, "/me", nil, nil))
+	r.Command(n, "field", "cut", "0811")
+	r.Until(10*time.Second, "its session to end", func() bool {
+		return session.Call(t.Context(), http.MethodGet, "/me", nil, nil) != nil
+	})
+	if _, _, err := n.API().Login(t.Context(), "team", user.Password); err == nil {
+		t.Error("the finder can log in")
+	}
 }
 
 func TestATerminalWithoutAGroupReachesTheDeskGetsAWarningAndIsMissedWhenItsLinkDies(t *testing.T) {

@@ -18,7 +18,8 @@ func fieldCommand() cmdline.Command {
 		Summary: "Write a field terminal's credential. This revokes the unit's earlier one.",
 		Example: "guantong field enrol 201 /mnt/stick/terminal-201", Run: cmdline.AtServer(enrolTerminal),
 	}, {
-		Name: "cut", Words: "UNIT", Summary: "Revoke a field terminal's keys.", Example: "guantong field cut 201",
+		Name: "cut", Words: "UNIT", Summary: "Revoke a field terminal's keys, and disable its log-in.",
+		Example: "guantong field cut 201",
 	}, {
 		Name: "list", Summary: "List the field terminals and their links.", Example: "guantong field list",
 	}}...)
