@@ -27,6 +27,15 @@ var clocksDiffer = problem.Kind{
 		"Check both against a mobile phone, and set the wrong one."),
 }
 
+var stickDateOff = problem.Kind{
+	Name: "stick_date_off",
+	What: problem.Say("{1} {0} 最近一个 U 盘文件的时间比节点 {4} 的时钟{2} {3}",
+		"Compared with the clock of node {4}, the last stick of {1} {0} is dated {3} {2}"),
+	Why: whyClocksMatter,
+	Do: problem.Say("如果 U 盘在路上没有走这么久，请对照手机核实两边的时间，校正不准的一个。",
+		"Unless the stick was so long on its way, check both clocks against a mobile phone, and set the wrong one."),
+}
+
 var clockNotSet = problem.Kind{
 	Name: "clock_not_set",
 	What: problem.Say("节点 {0} 无法按 clock.from 校时：{1}", "Node {0} can't set its clock by clock.from: {1}"),
@@ -46,6 +55,9 @@ func (s *nodeClock) problems() (list []problem.Problem) {
 	}
 	for _, d := range v.Undecided {
 		list = append(list, s.describe(clocksDiffer, d))
+	}
+	for _, d := range s.board.OddFiles() {
+		list = append(list, s.describe(stickDateOff, d))
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -17,7 +17,7 @@ func (s *siteLinks) stick() courier.Stick {
 
 // courier returns this site's reader and writer of courier files.
 func (s *siteLinks) courier() courier.Party {
-	return s.stick().Party(s.cfg.Site.Number, s.data.Authority, func(from fusion.Site) (ed25519.PublicKey, error) {
+	p := s.stick().Party(s.cfg.Site.Number, s.data.Authority, func(from fusion.Site) (ed25519.PublicKey, error) {
 		peer, ok := s.enrolled(from)
 		if !ok {
 			return nil, fusion.E(fusion.NotAllowed, "site_unknown",
@@ -25,6 +25,8 @@ func (s *siteLinks) courier() courier.Party {
 		}
 		return peer.Key, nil
 	})
+	p.Dated = s.clock.board.HearFile
+	return p
 }
 
 // enrolled returns another site. It reports false if the site isn't enrolled here or was cut out.

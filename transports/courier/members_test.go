@@ -6,6 +6,7 @@ import (
 	"crypto/ed25519"
 	"errors"
 	"testing"
+	"time"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay"
@@ -44,6 +45,26 @@ func TestOnlyListedMembersPassOnAnUndamagedStick(t *testing.T) {
 		damaged[at] ^= 1
 		if _, err := read(2, member, damaged); err == nil {
 			t.Errorf("damage at %d isn't noticed", at)
+		}
+	}
+}
+
+func TestOnlyAFileWithNewsTellsItsDate(t *testing.T) {
+	writer, reader, written := newKeys(t), newKeys(t), time.UnixMilli(946684800e3)
+	var stick bytes.Buffer
+	w, _ := courier.NewWriter(&stick, 1, writer.sign, fusion.ID{1}, written.UnixMilli())
+	if err := errors.Join(w.For(2, reader.box.PublicKey().Bytes()), w.Add([]byte("letter")), w.Close()); err != nil {
+		t.Fatal(err)
+	}
+	for got, want := range map[*relay.Imported]time.Time{{Taken: 1}: written, {Known: 1}: {}} {
+		var told time.Time
+		_, _, err := courier.Party{Self: 2, Authority: reader,
+			Key:    func(fusion.Site) (ed25519.PublicKey, error) { return writer.sign.Public().(ed25519.PublicKey), nil },
+			Import: func(context.Context, fusion.Site, [][]byte) (relay.Imported, error) { return *got, nil },
+			Dated:  func(_ fusion.Site, at time.Time) { told = at },
+		}.Read(t.Context(), bytes.NewReader(stick.Bytes()))
+		if err != nil || !told.Equal(want) {
+			t.Errorf("after %+v it tells %v: %v", got, told, err)
 		}
 	}
 }

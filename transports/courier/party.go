@@ -36,6 +36,8 @@ type Party struct {
 	PassOn Importer
 	// Envelopes takes or passes on the letters that only some members can read. It is nil if PassOn is.
 	Envelopes func(ctx context.Context, from fusion.Site, e relay.Envelopes) (relay.Imported, error)
+	// Dated is told the date of a site's file that has brought news. It may be nil.
+	Dated func(from fusion.Site, written time.Time)
 }
 
 // Importer takes some bundles of a file.
@@ -68,6 +70,7 @@ func (p Party) Read(ctx context.Context, file io.Reader) (sum relay.Imported, ot
 	for {
 		h, packet, err := in.Next()
 		if errors.Is(err, io.EOF) {
+			r.tellDate(in.first)
 			return r.sum, r.others, nil
 		}
 		if err == nil {
@@ -110,6 +113,13 @@ func (r *reading) take(ctx context.Context, h Header, packet *Packet) error {
 	}
 	r.count(got)
 	return err
+}
+
+// tellDate leaves out a file without news: it may have lain in a drawer for weeks.
+func (r *reading) tellDate(h Header) {
+	if r.Dated != nil && r.sum.Taken+r.sum.Passed > 0 && !h.From.Terminal() {
+		r.Dated(h.From, time.UnixMilli(h.At))
+	}
 }
 
 func (r *reading) count(got relay.Imported) {

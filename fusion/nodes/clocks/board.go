@@ -64,7 +64,8 @@ type Board struct {
 	mu       sync.Mutex
 	readings map[Source]heard
 	above    map[fusion.Site]heardAbove
-	agreed   int64 // wall clock less uptime, in ms, when all clocks last agreed
+	files    map[fusion.Site]heard // the date of the latest courier file
+	agreed   int64                 // wall clock less uptime, in ms, when all clocks last agreed
 }
 
 type heard struct {
@@ -76,7 +77,7 @@ type heard struct {
 // NewBoard returns an empty board.
 func NewBoard(cfg Config) *Board {
 	return &Board{cfg: cfg, readings: make(map[Source]heard), above: make(map[fusion.Site]heardAbove),
-		agreed: cfg.Wall().Add(-cfg.Uptime()).UnixMilli()}
+		files: make(map[fusion.Site]heard), agreed: cfg.Wall().Add(-cfg.Uptime()).UnixMilli()}
 }
 
 // Hear notes what a clock shows now.
