@@ -25,6 +25,7 @@ type exerciseDrill struct {
 	*outsideWorld
 	chief        *sdk.Client
 	plan         fusion.ID
+	inExercise   bool
 	promptFrames []int64 // frames of speech that a telephone hears on joining a group: in an exercise, and for real
 }
 
@@ -83,9 +84,9 @@ func (v *exerciseDrill) traffic(ctx context.Context,
 	during func() error) (leaving map[string]int, last time.Duration, err error) {
 	before, began := v.counts(), time.Now()
 	run, err := v.chief.StartPlan(ctx, sdk.NewID(), wire.RunRequest{Plan: v.plan, Level: 4})
-	// The chief (All[0]) talks in the group, and the body camera raises an alarm.
+	// The chief (All[0]) talks in the group.
 	const emergency = false
-	if err := errors.Join(err, v.All[0].Say(ctx, harness.BeepsSaid, emergency), v.body.Alarm(ctx, "落水")); err != nil {
+	if err := errors.Join(err, v.All[0].Say(ctx, harness.BeepsSaid, emergency), v.pressAlarmKey(ctx)); err != nil {
 		return nil, 0, err
 	}
 	for _, trunk := range []string{"pstn", "sat"} {
@@ -111,6 +112,14 @@ func (v *exerciseDrill) traffic(ctx context.Context,
 	return leaving, last, errors.Join(err, during())
 }
 
+// pressAlarmKey has the body camera call for help. Its key is always real, so in an exercise only the scenario does.
+func (v *exerciseDrill) pressAlarmKey(ctx context.Context) error {
+	if v.inExercise {
+		return nil
+	}
+	return v.body.Alarm(ctx, "落水")
+}
+
 // exercise makes the traffic in an exercise, and goes on watching for a moment after its end.
 func (v *exerciseDrill) exercise(ctx context.Context, q wire.ExerciseRequest, during func(state.Exercise) error) (map[string]int, error) {
 	x, err := v.chief.BeginExercise(ctx, sdk.NewID(), q)
@@ -118,6 +127,8 @@ func (v *exerciseDrill) exercise(ctx context.Context, q wire.ExerciseRequest, du
 		return nil, err
 	}
 	v.Drill.Say("the exercise %s begins", q.Name)
+	v.inExercise = true
+	defer func() { v.inExercise = false }()
 	leaving, _, err := v.traffic(ctx, func() error { return during(x) })
 	before := v.counts()
 	if err := errors.Join(err, v.chief.EndExercise(ctx, x.ID), harness.Pause(ctx, 5*time.Second)); err != nil {
