@@ -36,10 +36,12 @@ type smallSite struct {
 	invitation wire.PhoneInvitation
 }
 
-func newSmallSite(t *testing.T) *smallSite {
+func newSmallSite(t *testing.T) *smallSite { return newSmallSiteWith(t, "") }
+
+func newSmallSiteWith(t *testing.T, extraConfig string) *smallSite {
 	t.Helper()
 	s := &smallSite{realSite: newRealSite(t), disk: disk.Small(t, "128m")}
-	s.node = s.Prepare("node-1", "")
+	s.node = s.Prepare("node-1", extraConfig)
 	if err := os.Symlink(s.disk, s.node.Data()); err != nil {
 		t.Fatal(err)
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/guantong-net/guantong/cmd/internal/config"
 	"github.com/guantong-net/guantong/cmd/internal/devices"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/inbox"
 	"github.com/guantong-net/guantong/fusion/nodes/gossip"
 	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/notify/handset"
@@ -40,6 +41,7 @@ type equipment struct {
 	reloaded    atomic.Pointer[config.Config] // nil until the first reload
 	reloader    *reloader
 	reloads     *reloadSource
+	spool       *inbox.Spool
 	texted      *handset.Outcomes
 	radioNets   *radio.Nets
 	trialSwitch *video.Switch // see cameraSpec
@@ -49,6 +51,7 @@ type equipment struct {
 // openGateways creates the configured gateways and devices.
 func (s *equipment) openGateways(context.Context) error {
 	s.openRadioNets()
+	s.openSpool()
 	s.texted = handset.NewOutcomes(s.nodes.topics(), s.log)
 	list, err := s.warnings.openWarningGateways()
 	if err != nil {

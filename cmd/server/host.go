@@ -1,6 +1,7 @@
 package server
 
 import (
+	"context"
 	"crypto/sha256"
 	"fmt"
 	"path/filepath"
@@ -18,7 +19,7 @@ func (s *equipment) host() kind.Host {
 	h := kind.Host{
 		Node: s.cfg.ForKinds(), Log: s.log, NewID: newID, Vault: s.data.Vault, Record: s.node, Topics: s.nodes.topics(),
 		Radio: s.radioDeps(), Desk: s.openDesk, Raise: s.help.alarms.Raise, Time: s.clock.beidouTime(),
-		Texts: kind.Texts{Inboxes: s.inboxes, Sent: s.sentTexts, Admits: s.people.directory.Admits},
+		Texts: kind.Texts{Inboxes: s.inboxes, Sent: s.sentTexts, Spool: s.spool, Admits: s.people.directory.Admits},
 		Lines: s.telephony.lines,
 		Calls: kind.Calls{Events: s.telephony.switchboard, Incoming: s.telephony.switchboard},
 	}
@@ -40,11 +41,19 @@ func (s *equipment) openDesk(c handset.Config, modem func() handset.Texter) *han
 		Up:         func() bool { return modem().Up() },
 		Send:       func(x handset.Text) (func(), error) { return modem().Offer(x) },
 		RaisesHelp: func(number, text string) bool { return s.warnings.sender.RaisesHelp(number, text) },
-		Replied:    s.warnings.replied, Admits: s.people.directory.Admits,
+		Replied:    s.warnings.replied, Admits: s.people.directory.Admits, Spool: s.spool,
 		RefusedPlea: s.help.gate.DiskRefused, Raise: s.help.alarms.RaiseOf,
 		Counted: func(number, text string) (string, bool) { return s.warnings.sender.Counted(number, text) },
 		Owners:  func(number string) []fusion.Number { return s.warnings.sender.Owners(number) },
 	})
+}
+
+// openSpool gives the texts of a gateway that no longer exists to the duty room, as a stranger's.
+func (s *equipment) openSpool() {
+	file := sealed.JSON[[]inbox.Spooled]{Vault: s.data.Vault, Name: filepath.Join(s.cfg.Data, "spool.json")}
+	s.spool = inbox.OpenSpool(file, func(ctx context.Context, x inbox.Spooled) error {
+		return s.openDesk(handset.Config{Name: x.Gateway, By: x.Gateway, ListedOnly: true}, nil).TakeSpooled(ctx, x)
+	}, s.log)
 }
 
 // inboxes serves gateways, which are opened before the console.

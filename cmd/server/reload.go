@@ -3,7 +3,6 @@ package server
 import (
 	"cmp"
 	"context"
-	"sync"
 	"time"
 
 	"github.com/guantong-net/guantong/clients/wire"
@@ -20,8 +19,7 @@ type reloader struct {
 	requests  chan reloadRequest
 
 	// Only Run uses these.
-	waiting  *waitingReload
-	draining sync.WaitGroup // texts that stopped modems have left behind
+	waiting *waitingReload
 }
 
 type reloadRequest struct {
@@ -41,7 +39,6 @@ func newReloader(s *equipment) *reloader {
 
 // Run serves requests and SIGHUP until ctx ends.
 func (r *reloader) Run(ctx context.Context) error {
-	defer r.draining.Wait()
 	if len(r.Last().Waiting) > 0 { // the server has started over meanwhile
 		r.reload(ctx, reloadRequest{by: "system"})
 	}
@@ -98,7 +95,6 @@ func (r *reloader) reload(ctx context.Context, q reloadRequest) {
 		result.Applied = config.ChangedKeys(*s.present(), plan.cfg)
 		result.Changes = s.replaceDevices(ctx, plan)
 		r.source.reloaded = &plan.cfg
-		r.draining.Go(func() { plan.devices.Drain(ctx) })
 		s.log.InfoContext(ctx, "the configuration was reloaded", "keys", result.Applied,
 			"gateways", len(result.Changes), "need_restart", result.Restart)
 	}

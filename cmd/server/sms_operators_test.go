@@ -2,13 +2,17 @@ package server
 
 import (
 	"bytes"
+	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"os"
+	"path/filepath"
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion/notify"
@@ -64,4 +68,45 @@ func TestAReloadAddsOperatorsThatTakeOverAndPullReplies(t *testing.T) {
 	s.awaitAPIText("/notices/"+n.ID.String(), `"delivered":1`)
 	reported.Store(true)
 	s.awaitAPIText("/messages", "桥断了")
+}
+
+// This test doesn't run in parallel: see disk.Small.
+func TestAReplyThatAFullDiskRefusesOutlastsACrash(t *testing.T) {
+	var waits atomic.Bool
+	tencent := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		set, item := r.Header.Get("X-Tc-Action"), ""
+		if set == "PullSmsReplyStatus" && waits.Swap(false) {
+			item = `{"SubscriberNumber":"13900000700","ReplyContent":"我家平安"}`
+		}
+		_, _ = fmt.Fprintf(w, `{"Response":{"%sSet":[%s]}}`, set, item)
+	}))
+	t.Cleanup(tencent.Close)
+	secret, err := outside.TokenFile(t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := newSmallSiteWith(t, fmt.Sprintf(`warnings_out:
+  sms_gateways:
+    - {name: qq, kind: tencent, url: %q, key_id: k, secret_file: %q, sign: 应急, sender: 1400000001,
+       pull: {every: 1s}, templates: [{for: [other], id: 1, characters: 200, variables: {1: "{text}"}}]}
+`, tencent.URL, secret))
+	isStored := func() bool {
+		return bytes.Contains(callAPI[json.RawMessage](t, s.node, http.MethodGet, "/messages", nil), []byte("我家平安"))
+	}
+	filler := s.fill(12 << 20)
+	waits.Store(true)
+	s.Until(time.Minute, "the reply to be on the disk", func() bool {
+		spool, _ := os.ReadFile(filepath.Join(s.disk, "spool.json")) // there is none at first
+		return bytes.Contains(spool, []byte("我家平安"))
+	})
+	if isStored() {
+		t.Fatal("the record has taken it")
+	}
+	s.node.Kill()
+	if err := os.Remove(filler); err != nil {
+		t.Fatal(err)
+	}
+	s.Start(s.node)
+	s.reconnect()
+	s.Until(time.Minute, "the reply to be a message", isStored)
 }

@@ -63,6 +63,7 @@ func Offered[T any](h Host) (T, error) {
 type Texts struct {
 	Inboxes func() *inbox.Service             // is called only once the device runs
 	Sent    func(gateway string) inbox.Memory // remembers what was sent, across restarts
+	Spool   *inbox.Spool                      // keeps texts on the disk until the record has them
 	Admits  func(gateway, mark string) bool   // reports whether a gateway takes part in an exercise
 }
 

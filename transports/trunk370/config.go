@@ -44,8 +44,9 @@ type Slot struct {
 // Deps are what a gateway needs.
 type Deps struct {
 	Radio radio.Deps
-	// Text gets a text message from a radio. It must not block. If nil, texts are only counted.
-	Text func(Text)
+	// Text gets a text message from a radio. It must not block. Its call of kept acknowledges the text to the radio.
+	// If nil, texts are only counted.
+	Text func(t Text, kept func())
 	// Talkers holds what radios say about themselves. If nil, the gateway knows only its own radios.
 	Talkers *Talkers
 	// Alarm gets a radio's emergency, and a text for help that Text doesn't get. It must not block. If nil, alarms are

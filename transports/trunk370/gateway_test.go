@@ -69,6 +69,7 @@ type fakeSystem struct {
 	*trunked.Radios
 	heard func(*dmr.Traffic)
 	down  atomic.Bool
+	sent  atomic.Int32 // bursts
 	host  hostQueue
 }
 
@@ -105,6 +106,7 @@ func (w *fakeSystem) Run(ctx context.Context) error {
 }
 
 func (w *fakeSystem) Send(t *dmr.Traffic) error {
+	w.sent.Add(1)
 	w.host.take(t)
 	w.Hear(*t, true)
 	return nil
@@ -144,8 +146,12 @@ func (s *site) slot(name string, texts func(Text), routes ...radio.Route) (*Gate
 	s.t.Helper()
 	w := &fakeSystem{Radios: trunked.NewRadios()}
 	slot := Slot{Number: 1, Routes: routes}
+	var keep func(Text, func())
+	if texts != nil {
+		keep = func(t Text, kept func()) { texts(t); kept() }
+	}
 	g, err := New(Config{Name: name, Colour: 1, Radio: 9999, Slots: []Slot{slot}, OwnKind: true}, Deps{
-		Radio: radio.Deps{Talks: s.talks, Nets: s.nets, NewID: s.newID, Log: slog.New(slog.DiscardHandler)}, Text: texts, Talkers: s.talkers,
+		Radio: radio.Deps{Talks: s.talks, Nets: s.nets, NewID: s.newID, Log: slog.New(slog.DiscardHandler)}, Text: keep, Talkers: s.talkers,
 	}, func(heard func(*dmr.Traffic)) System {
 		w.heard = heard
 		return w
@@ -488,6 +494,43 @@ func TestTextsGoBothWaysAndOnce(t *testing.T) {
 		}
 		if faults := a.Faults(); len(faults) > 0 {
 			t.Error(faults)
+		}
+	})
+}
+
+func TestATextIsAcknowledgedOnlyOnceItIsKept(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newSite(t)
+		defer s.close()
+		g, a := s.radio("a", nil, 10001)
+		var kept func()
+		g.deps.Text = func(_ Text, f func()) { kept = f }
+		p, err := dmr.Text{Address: dmr.Address{Source: 2002, Destination: 9999}, Dialect: 1, Body: "水位上涨"}.Packet(1)
+		p.Format, p.Service, p.Wanted = dmr.Confirmed, dmr.IP, true
+		bursts, err2 := p.Bursts(dmr.MobileData, 1, 2)
+		if err != nil || err2 != nil {
+			t.Fatal(err, err2)
+		}
+		send := func(stream uint32) {
+			for n, b := range bursts {
+				typ, _ := b.SlotType()
+				a.heard(&dmr.Traffic{Slot: 1, Stream: stream, Seq: byte(n), Data: true, Type: typ.Type, Burst: b,
+					Call: dmr.Call{Source: 2002, Destination: 9999, Unit: true}})
+			}
+		}
+		isAnswered := func() bool {
+			time.Sleep(duplicateWindow / 3)
+			return a.sent.Swap(0) > 0
+		}
+		send(1)
+		if send(2); isAnswered() {
+			t.Error("it is acknowledged before it is kept")
+		}
+		if kept(); !isAnswered() {
+			t.Error("it isn't acknowledged")
+		}
+		if send(3); !isAnswered() {
+			t.Error("its repetition isn't acknowledged")
 		}
 	})
 }

@@ -3,6 +3,7 @@ package trunk370
 import (
 	"bytes"
 	"math/rand/v2"
+	"sync/atomic"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -53,7 +54,8 @@ type queuedPacket struct {
 // lastText is the last text received. Radios repeat a text if they think that it got lost.
 type lastText struct {
 	dmr.Packet
-	at time.Time
+	at   time.Time
+	kept *atomic.Bool // it may be acknowledged
 }
 
 // repeatedBy reports whether a packet repeats the last text. If a person writes the same words twice, the
@@ -106,21 +108,26 @@ func (s *slot) queue(p queuedPacket, urgent bool) error {
 	}
 }
 
-// receiveData handles a burst of data. When a packet is complete, it acknowledges it if the sender asks for
-// that, and passes on its text. s.mu is held.
+// acknowledge answers a packet for our own number, if its sender asks for that.
+func (s *slot) acknowledge(p dmr.Packet) {
+	if p.Format != dmr.Confirmed || p.Group || p.Destination != s.gateway.cfg.Radio {
+		return
+	}
+	answer := dmr.Packet{
+		Address: dmr.Address{Source: p.Destination, Destination: p.Source},
+		Format:  dmr.Response, Service: p.Service, Sequence: p.Sequence, Answer: dmr.Acknowledged,
+	}
+	if s.queue(queuedPacket{Packet: answer}, true) != nil {
+		s.gateway.count("not_acknowledged")
+	}
+}
+
+// receiveData handles a burst of data, and passes on the text of a complete packet. A text is acknowledged only once
+// it is kept, since the radio then shows it as delivered. s.mu is held.
 func (s *slot) receiveData(t *dmr.Traffic) {
 	p, ok := s.data.Add(t.Type, &t.Burst)
 	if !ok {
 		return
-	}
-	if p.Format == dmr.Confirmed && !p.Group && p.Destination == s.gateway.cfg.Radio {
-		answer := dmr.Packet{
-			Address: dmr.Address{Source: p.Destination, Destination: p.Source},
-			Format:  dmr.Response, Service: p.Service, Sequence: p.Sequence, Answer: dmr.Acknowledged,
-		}
-		if s.queue(queuedPacket{Packet: answer}, true) != nil {
-			s.gateway.count("not_acknowledged")
-		}
 	}
 	text, ok := dmr.ReadText(p)
 	if !ok {
@@ -129,12 +136,20 @@ func (s *slot) receiveData(t *dmr.Traffic) {
 	}
 	switch {
 	case !ok:
+		s.acknowledge(p)
 		return
 	case s.text.repeatedBy(&p):
-		s.text.at = time.Now()
+		if s.text.at = time.Now(); s.text.kept.Load() {
+			s.acknowledge(p)
+		}
 		return
 	}
-	s.text = lastText{p, time.Now()}
+	last := lastText{p, time.Now(), new(atomic.Bool)}
+	s.text = last
+	kept := func() {
+		last.kept.Store(true)
+		s.acknowledge(last.Packet)
+	}
 	out := Text{Gateway: s.gateway.cfg.Name, Slot: s.cfg.Number, Radio: text.Source, Body: text.Body}
 	address := text.Destination
 	if !text.Group {
@@ -149,8 +164,10 @@ func (s *slot) receiveData(t *dmr.Traffic) {
 	toGateway := !text.Group && text.Destination == s.gateway.cfg.Radio
 	forUs := hasRoute || toGateway
 	if s.gateway.deps.Text != nil && forUs {
-		s.gateway.deps.Text(out)
-	} else if !s.raiseText(out, forUs) {
+		s.gateway.deps.Text(out, kept)
+		return
+	}
+	if kept(); !s.raiseText(out, forUs) {
 		s.gateway.count("other_text")
 	}
 }

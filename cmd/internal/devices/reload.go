@@ -1,7 +1,6 @@
 package devices
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"reflect"
@@ -96,17 +95,6 @@ func (p Plan) WaitsFor() (names []string) {
 		}
 	}
 	return names
-}
-
-// Drain stores the texts that the plan's stopped devices have left behind. It returns when they are stored.
-func (p Plan) Drain(ctx context.Context) {
-	var draining sync.WaitGroup
-	defer draining.Wait()
-	for _, d := range p.stops {
-		if d.Parts.Desk != nil {
-			draining.Go(func() { d.Parts.Desk.Drain(ctx) })
-		}
-	}
 }
 
 // Apply carries a plan out, and returns the names of the gateways concerned. The old devices stop first, since new

@@ -51,6 +51,7 @@ type Deps struct {
 	Send   func(Text) (withdraw func(), err error) // is Texter.Offer; it is called only after Run
 	Up     func() bool                             // the gateway could send now
 	Sent   inbox.Memory                            // remembers what was sent
+	Spool  *inbox.Spool                            // keeps the texts of Later
 	// Inboxes is called only when the server runs.
 	Inboxes func() *inbox.Service
 	// Admits reports whether a message with an exercise's mark may leave through a gateway.
@@ -93,7 +94,6 @@ type Desk struct {
 
 	outbox  *inbox.Outbox
 	inboxes map[fusion.Number]*inbox.Inbox // only offerUnsent uses them
-	pending inbox.Unstored[string]         // by number
 }
 
 const (
@@ -120,6 +120,7 @@ func New(cfg Config, d Deps) *Desk {
 
 // Run processes what the gateway reports, and looks for messages to the people behind it, until ctx ends.
 func (o *Desk) Run(ctx context.Context) {
+	o.Resume()
 	var offering sync.WaitGroup
 	defer offering.Wait()
 	offering.Go(func() { // a call for help mustn't wait for a round of all handsets
@@ -128,8 +129,6 @@ func (o *Desk) Run(ctx context.Context) {
 			o.shareOutcomes()
 		}
 	})
-	tick := time.NewTicker(pollInterval)
-	defer tick.Stop()
 	for {
 		select {
 		case <-ctx.Done():
@@ -140,8 +139,6 @@ func (o *Desk) Run(ctx context.Context) {
 				o.deps.Log.WarnContext(ctx, "what came from outside was not taken", "gateway", o.cfg.Name, "error", err)
 			}
 			cancel()
-		case <-tick.C:
-			_ = o.takePending(ctx) // the first attempt has logged the cause
 		}
 	}
 }

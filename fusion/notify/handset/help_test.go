@@ -63,7 +63,7 @@ func TestAPleaThatCannotBeStoredRaisesOneAlertHoweverOftenItIsTried(t *testing.T
 	}
 	c.Later("known", "3人被困")
 	for range 3 {
-		if c.takePending(t.Context()) == nil {
+		if c.Flush(t.Context()) == nil {
 			t.Fatal("the text was stored")
 		}
 	}

@@ -21,12 +21,13 @@ import (
 type incoming struct {
 	from, text string
 	// key is the same in each delivery of one text: its time, or the operator's ID. It is empty if there is none.
-	key string
-	at  time.Time
+	key     string
+	at      time.Time
+	firstID fusion.ID // from before the text was marked; zero: see idOf
 }
 
 func timedText(from, text string, at time.Time) incoming {
-	return incoming{from, text, strconv.FormatInt(at.UnixMilli(), 10), at}
+	return incoming{from: from, text: text, key: strconv.FormatInt(at.UnixMilli(), 10), at: at}
 }
 
 // Take takes a text as a confirmation, an alert, a message, or several of these. It returns nil only if the text
@@ -43,7 +44,7 @@ func (o *Desk) TakeReply(ctx context.Context, from, text, id string) error {
 
 // TakeText is Take for a text that has both an ID and a time.
 func (o *Desk) TakeText(ctx context.Context, from, text, id string, at time.Time) error {
-	return o.take(ctx, incoming{from, text, id, at})
+	return o.take(ctx, incoming{from: from, text: text, key: id, at: at})
 }
 
 func (o *Desk) take(ctx context.Context, x incoming) error {
@@ -124,7 +125,7 @@ func (o *Desk) confirm(ctx context.Context, x incoming) (bool, error) {
 func (o *Desk) idOf(x incoming) fusion.ID {
 	sum := sha256.Sum256(fmt.Appendf(nil, "text from outside/1\x00%s\x00%s\x00%s\x00%s",
 		o.cfg.Name, x.from, x.key, x.text))
-	return fusion.ID(sum[:16])
+	return cmp.Or(x.firstID, fusion.ID(sum[:16]))
 }
 
 // Located records the location that a person's handset reports, without waiting.

@@ -4,28 +4,36 @@ import (
 	"context"
 	"time"
 
+	"github.com/guantong-net/guantong/fusion/help"
 	"github.com/guantong-net/guantong/fusion/inbox"
-	"github.com/guantong-net/guantong/fusion/jobs"
 )
 
-// Later queues a text of a device that doesn't store texts. It is tried until the record has it.
-func (o *Desk) Later(from, text string) {
-	o.pending.Add(inbox.Kept[string]{From: from, Text: text, At: time.Now()})
-	o.work.Put("texts", o.takePending)
+// Later takes a text of a device that doesn't store texts, without waiting. It stays on the disk until the record
+// has it.
+func (o *Desk) Later(from, text string) { o.LaterText(from, text, "", time.Now()) }
+
+// LaterText is Later for a text that has an ID and a time.
+func (o *Desk) LaterText(from, text, id string, at time.Time) {
+	o.deps.Spool.Add(inbox.Spooled{Gateway: o.cfg.Name, From: from, ID: id, Text: text, At: at}, nil)
 }
 
-// takePending tries the queued texts, and returns the last error.
-func (o *Desk) takePending(ctx context.Context) error {
-	return o.pending.Try(ctx, func(ctx context.Context, x inbox.Kept[string]) error {
-		return o.Take(ctx, x.From, x.Text, x.At)
-	})
+// Resume begins to take the texts of Later, also those from before a restart. Run calls it.
+func (o *Desk) Resume() { o.deps.Spool.Serve(o.cfg.Name, o.TakeSpooled) }
+
+// Flush returns when the texts of Later are on the disk, and were tried. An error says why some still wait.
+func (o *Desk) Flush(ctx context.Context) error {
+	o.Resume()
+	return o.deps.Spool.Flush(ctx, o.cfg.Name)
 }
 
-// Drain tries the queued texts until the record has them all. Call it after Run, when a gateway is removed.
-func (o *Desk) Drain(ctx context.Context) {
-	for range jobs.NowAndEvery(ctx, pollInterval) {
-		if o.takePending(ctx) == nil {
-			return
-		}
+// TakeSpooled implements inbox.TakeSpooled.
+func (o *Desk) TakeSpooled(ctx context.Context, s inbox.Spooled) error {
+	x := timedText(s.From, s.Text, s.At)
+	if s.ID != "" {
+		x.key = s.ID
 	}
+	if !help.IsSOS(s.Text) { // more words could hide it
+		x.firstID, x.text = o.idOf(x), inbox.LateMark(s.At)+s.Text
+	}
+	return o.take(ctx, x)
 }

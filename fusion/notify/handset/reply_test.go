@@ -50,6 +50,7 @@ func newCounty(t *testing.T, version uint32) *county {
 	inboxes := inboxtest.New(c)
 	c.Desk = New(Config{Name: "sms", By: "短信"}, Deps{
 		Inboxes: func() *inbox.Service { return inboxes }, Sent: &inboxtest.Memory{}, Up: func() bool { return true },
+		Spool:  inboxtest.Spool(t.TempDir()),
 		Raise:  func(_, _ string, alert func() state.Alert) { c.alerts = append(c.alerts, alert()) },
 		Heard:  func(fusion.Number, string) {},
 		Record: c, Log: slog.New(slog.DiscardHandler),
@@ -274,31 +275,45 @@ func TestWithoutAPositionTextsGoToTheDispatchers(t *testing.T) {
 
 func TestABeidouTextWaitsUntilTheRecordTakesIt(t *testing.T) {
 	c := newCounty(t, state.OutsideSince)
-	c.writeErr = errors.New("the disk is full")
+	dir := t.TempDir()
+	c.writeErr, c.deps.Spool = errors.New("the disk is full"), inboxtest.Spool(dir)
 	c.Later("stranger", "救命")
-	if err := c.work.Take()(t.Context()); err == nil {
+	if err := c.Flush(t.Context()); err == nil {
 		t.Fatal("the text was taken")
 	}
-	c.writeErr = nil
-	err := c.takePending(t.Context())
-	if got := c.messages(); err != nil || len(got) != 1 || c.pending.Len() != 0 {
+	c.writeErr, c.deps.Spool = nil, inboxtest.Spool(dir) // a restart
+	err := c.Flush(t.Context())
+	if got := c.messages(); err != nil || len(got) != 1 || c.deps.Spool.Len() != 0 {
 		t.Errorf("%+v, %v", got, err)
+	}
+}
+
+func TestATextThatHasWaitedLongSaysSoAndConfirmsNoWarning(t *testing.T) {
+	c := newCounty(t, state.ClusterVersion)
+	for range 2 { // a crash makes the spool offer it again
+		c.LaterText("known", "收到", "7", time.Unix(60, 0))
+		if err := c.Flush(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if got := c.messages(); len(got) != 1 || !strings.HasSuffix(got[0].Text, "（1月1日08时01分发出）收到") {
+		t.Errorf("%+v", got)
 	}
 }
 
 func TestManyWaitingTextsAreJoinedBySenderAndNoSenderIsDropped(t *testing.T) {
 	c := newCounty(t, state.OutsideSince)
-	for i := range 3 * inbox.ManyUnstored {
+	for i := range 3 * inbox.ManySpooled {
 		c.Later("stranger", fmt.Sprintf("水位 %d 厘米", i))
 	}
 	c.Later("known", "救命")
-	if c.pending.Len() != inbox.ManyUnstored+1 {
-		t.Errorf("%d texts wait", c.pending.Len())
+	if c.deps.Spool.Len() != inbox.ManySpooled+1 {
+		t.Errorf("%d texts wait", c.deps.Spool.Len())
 	}
-	if err := c.takePending(t.Context()); err != nil {
+	if err := c.Flush(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	for _, text := range []string{"known 未鉴权】救命", fmt.Sprintf("水位 %d 厘米", 3*inbox.ManyUnstored-1)} {
+	for _, text := range []string{"known 未鉴权】救命", fmt.Sprintf("水位 %d 厘米", 3*inbox.ManySpooled-1)} {
 		if !slices.ContainsFunc(c.messages(), func(m state.Message) bool { return strings.Contains(m.Text, text) }) {
 			t.Errorf("no message has %q", text)
 		}

@@ -3,6 +3,8 @@ package inboxtest
 import (
 	"context"
 	"crypto/rand"
+	"log/slog"
+	"path/filepath"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -10,6 +12,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/inbox"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/storage/sealed"
 )
 
 // Record is a record that always has a quorum. memstate.Record implements it.
@@ -49,4 +52,10 @@ func (m *Memory) Load() (map[string]int64, error) { return m.stored, nil }
 func (m *Memory) Save(stored map[string]int64) error {
 	m.stored = stored
 	return nil
+}
+
+// Spool opens the spool in a directory. The texts of a gateway that nobody serves stay in it.
+func Spool(dir string) *inbox.Spool {
+	file := sealed.JSON[[]inbox.Spooled]{Name: filepath.Join(dir, "spool.json")}
+	return inbox.OpenSpool(file, nil, slog.New(slog.DiscardHandler))
 }

@@ -50,7 +50,7 @@ func openAll(s trunk370.Settings, h kind.Host) (parts kind.Parts, err error) {
 		parts.Gateways = append(parts.Gateways, trunk370.NewDoor("dmr", s.Listen, connector.Master))
 	}
 	texts := NewTexts(TextDeps{Record: h.Record, Inboxes: h.Texts.Inboxes, Sent: h.Texts.Sent("DMR radios"),
-		Admits: h.Texts.Admits, Log: h.Log})
+		Spool: h.Texts.Spool, Admits: h.Texts.Admits, Log: h.Log})
 	parts.Jobs = append(parts.Jobs, func(ctx context.Context) { _ = texts.Run(ctx) }) // it never fails
 	talkers := trunk370.NewTalkers()                                                  // what radios say about themselves
 	for _, system := range s.Systems {

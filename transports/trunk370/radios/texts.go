@@ -20,6 +20,7 @@ type TextDeps struct {
 	Record  Record
 	Inboxes func() *inbox.Service // is called only after Run
 	Sent    inbox.Memory          // remembers what was sent
+	Spool   *inbox.Spool
 	// Admits reports whether a gateway takes part in an exercise.
 	Admits func(gateway, mark string) bool
 	Log    *slog.Logger
@@ -29,12 +30,10 @@ type TextDeps struct {
 // message of its slot's unit and names the radio, whose number is only a claim. An answer to that unit goes to
 // the radio that wrote last.
 type Texts struct {
-	deps     TextDeps
-	routes   []route
-	reports  map[string]*Reports // by gateway
-	outbox   *inbox.Outbox
-	incoming inbox.Unstored[trunk370.Text] // a sender is a text without its body
-	heard    chan struct{}
+	deps    TextDeps
+	routes  []route
+	reports map[string]*Reports // by gateway
+	outbox  *inbox.Outbox
 
 	mu         sync.Mutex
 	lastAuthor map[fusion.Number]author // by the unit of a slot: the radio that wrote last
@@ -71,7 +70,7 @@ const pollEvery = time.Second
 // NewTexts makes Texts. Call Add before Run.
 func NewTexts(d TextDeps) *Texts {
 	return &Texts{deps: d, reports: make(map[string]*Reports), outbox: inbox.NewOutbox(d.Sent, d.Log),
-		heard: make(chan struct{}, 1), lastAuthor: make(map[fusion.Number]author)}
+		lastAuthor: make(map[fusion.Number]author)}
 }
 
 // Add adds the groups of a system. A slot without a unit can't write, so it is left out.
@@ -91,25 +90,11 @@ func (r *Texts) Run(ctx context.Context) error {
 	if len(r.reports) == 0 {
 		return nil
 	}
-	var out sync.WaitGroup
-	defer out.Wait()
-	out.Go(func() {
-		for range jobs.Every(ctx, pollEvery) {
-			r.offerUnsent()
-		}
-	})
-	retry := time.NewTicker(2 * pollEvery)
-	defer retry.Stop()
-	for {
-		select {
-		case <-r.heard:
-			if err := r.incoming.Try(ctx, r.take); err != nil {
-				r.deps.Log.Warn("a radio's text is not stored yet", "waiting", r.incoming.Len(), "error", err)
-			}
-		case <-retry.C:
-			_ = r.incoming.Try(ctx, r.take) // the first attempt has logged the cause
-		case <-ctx.Done():
-			return nil
-		}
+	for gateway := range r.reports {
+		r.deps.Spool.Serve(gateway, r.take)
 	}
+	for range jobs.Every(ctx, pollEvery) {
+		r.offerUnsent()
+	}
+	return nil
 }

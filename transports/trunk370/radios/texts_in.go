@@ -10,24 +10,24 @@ import (
 	"github.com/guantong-net/guantong/fusion/dispatch"
 	"github.com/guantong-net/guantong/fusion/help"
 	"github.com/guantong-net/guantong/fusion/inbox"
-	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/transports/trunk370"
 )
 
-// Hear takes a text from a gateway, without waiting. It is tried until the record has it.
-func (r *Texts) Hear(t trunk370.Text) {
-	text := inbox.Printable(t.Body)
-	t.Body = ""
-	r.incoming.Add(inbox.Kept[trunk370.Text]{From: t, Text: text, At: time.Now()})
-	jobs.Poke(r.heard)
+// spooledVia has a text's slot and group.
+const spooledVia = "slot %d group %d"
+
+// Hear is trunk370.Deps.Text. The text stays on the disk until the record has it.
+func (r *Texts) Hear(t trunk370.Text, kept func()) {
+	r.deps.Spool.Add(inbox.Spooled{Gateway: t.Gateway, From: fmt.Sprint(t.Radio),
+		Via: fmt.Sprintf(spooledVia, t.Slot, uint32(t.Group)), Text: t.Body, At: time.Now()}, kept)
 }
 
 // take hands a text to the inbox of the radio's carrier, or else to that of its slot.
-func (r *Texts) take(ctx context.Context, x inbox.Kept[trunk370.Text]) error {
-	t, reports := x.From, r.reports[x.From.Gateway]
-	t.Body = x.Text
+func (r *Texts) take(ctx context.Context, x inbox.Spooled) error {
+	t, reports := trunk370.Text{Gateway: x.Gateway, Body: x.Text}, r.reports[x.Gateway]
+	_, _ = fmt.Sscanf(x.From+" "+x.Via, "%d "+spooledVia, &t.Radio, &t.Slot, &t.Group) // otherwise it has no route
 	id := fusion.ID{}.Derive(fmt.Sprint("radio's text ", t, x.At.UnixNano()))
 	routes := r.routesOf(t)
 	if len(routes) == 0 {
@@ -54,7 +54,9 @@ func (r *Texts) take(ctx context.Context, x inbox.Kept[trunk370.Text]) error {
 	in := inbox.Incoming{ID: id, Text: t.Body, To: []fusion.Number{rt.group},
 		Alert: func(id fusion.ID) { reports.typedSOS(id, t, rt.unit) },
 		Post: func(ctx context.Context, verdict state.TextVerdict) (bool, error) {
-			return false, r.post(ctx, id, t, messageOf(t, rt, carrier), verdict)
+			shown := t
+			shown.Body = inbox.LateMark(x.At) + t.Body
+			return false, r.post(ctx, id, t, messageOf(shown, rt, carrier), verdict)
 		}}
 	_, answer, err := r.outbox.Say(ctx, box, in, x.At, addressees...)
 	if answer != "" { // without it, the order's list still shows the radio as unconfirmed

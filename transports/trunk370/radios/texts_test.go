@@ -33,6 +33,7 @@ type air struct {
 	t        *testing.T
 	texts    *Texts
 	memory   inboxtest.Memory
+	dir      string // of the spool
 	isAway   bool
 	writeErr error
 	sent     []string
@@ -44,7 +45,7 @@ func newAir(t *testing.T) *air {
 	if err != nil {
 		t.Fatal(err)
 	}
-	a := &air{Record: r, t: t}
+	a := &air{Record: r, t: t, dir: t.TempDir()}
 	a.do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	for n, name := range map[fusion.Number]string{chief: "场长", ranger: "护林员", 10870: "时隙一", 10880: "时隙二"} {
 		a.do(command.UnitSet, state.Unit{Number: n, Name: name, Kind: state.PersonUnit})
@@ -59,7 +60,8 @@ func newAir(t *testing.T) *air {
 func (a *air) restart() {
 	inboxes, log := inboxtest.New(a), slog.New(slog.DiscardHandler)
 	a.texts = NewTexts(TextDeps{Record: a, Inboxes: func() *inbox.Service { return inboxes }, Sent: &a.memory,
-		Admits: state.Exercise{}.Admits, Log: log})
+		Spool: inboxtest.Spool(a.dir), Admits: state.Exercise{}.Admits, Log: log})
+	a.texts.deps.Spool.Serve("dmr", a.texts.take)
 	cfg := trunk370.Config{Slots: []trunk370.Slot{
 		{Number: 1, Unit: 10870, Routes: []radio.Route{{Group: 10001}, {Group: 10003}}},
 		{Number: 2, Unit: 10880, Routes: []radio.Route{{Group: 10002}, {Group: 10003}}},
@@ -122,8 +124,23 @@ func (a *air) receive() (sent []string) {
 }
 
 func (a *air) hear(slot byte, group fusion.Number, radio uint32, body string) error {
-	a.texts.Hear(trunk370.Text{Gateway: "dmr", Slot: slot, Group: group, Radio: radio, Body: body})
-	return a.texts.incoming.Try(a.t.Context(), a.texts.take)
+	a.texts.Hear(trunk370.Text{Gateway: "dmr", Slot: slot, Group: group, Radio: radio, Body: body}, nil)
+	return a.texts.deps.Spool.Flush(a.t.Context(), "dmr")
+}
+
+func TestARadiosTextThatCannotBeStoredOutlastsARestart(t *testing.T) {
+	a := newAir(t)
+	a.writeErr = fusion.E(fusion.Full, "disk_full", "the disk is at its reserve")
+	if err := a.hear(2, 10003, rangersRadio, "水位正常"); err == nil {
+		t.Fatal("the text was stored")
+	}
+	a.writeErr = nil
+	a.restart()
+	err := a.texts.deps.Spool.Flush(t.Context(), "dmr")
+	got := a.messages()
+	if err != nil || len(got) != 1 || got[0].From != 10880 || got[0].To[0] != 10003 || !strings.Contains(got[0].Text, "护林员") {
+		t.Errorf("%+v, %v", got, err)
+	}
 }
 
 func (a *air) messages() []state.Message {

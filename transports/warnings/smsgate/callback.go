@@ -38,7 +38,7 @@ func (g *Gateway) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		var reports []Report
 		for _, item := range items {
 			// Keep the first error, but prefer a temporary one, so that the operator sends the callback again.
-			failed := g.take(r.Context(), item, "", &reports)
+			failed := g.take(r.Context(), item, g.deps.Reply, &reports)
 			if err == nil || httpgate.Passing(failed) {
 				err = failed
 			}
@@ -98,8 +98,11 @@ func itemsOf(body []byte, query string, jsonIn ...string) ([]any, error) {
 	return []any{item}, nil
 }
 
-// take passes a reply on, with mark before its text, or adds a report to a list.
-func (g *Gateway) take(ctx context.Context, item any, mark string, reports *[]Report) error {
+// takeReply is Deps.Reply, or stands in for it.
+type takeReply func(ctx context.Context, from, text, id string) error
+
+// take passes a reply on, or adds a report to a list.
+func (g *Gateway) take(ctx context.Context, item any, reply takeReply, reports *[]Report) error {
 	c := g.cfg.Callback
 	id, status, from, text := field(item, c.ID), field(item, c.Status), field(item, c.From), field(item, c.Text)
 	statusIn := func(values []string) bool {
@@ -128,7 +131,7 @@ func (g *Gateway) take(ctx context.Context, item any, mark string, reports *[]Re
 	if c.ReplyID != "" {
 		replyID = field(item, c.ReplyID)
 	}
-	return g.deps.Reply(ctx, from, mark+text, replyID)
+	return reply(ctx, from, text, replyID)
 }
 
 func smallNumber(digits string) uint8 {

@@ -1,7 +1,6 @@
 package smsgate
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -25,10 +24,17 @@ type Deps struct {
 	// Reply takes a text that somebody has sent. After an error the gateway is asked to send it again.
 	// id is the operator's ID of the text, or empty.
 	Reply  func(ctx context.Context, from, text, id string) error
+	Spool  Spool  // only for an operator that hands replies over once
 	Memory Memory // may be nil
 	Log    *slog.Logger
 	// Share passes reports to the TakeShared of this gateway at the other nodes. It may be nil.
 	Share func([]Report)
+}
+
+// Spool keeps replies on the disk until the record has them. *handset.Desk implements it.
+type Spool interface {
+	LaterText(from, text, id string, at time.Time)
+	Flush(context.Context) error
 }
 
 // Gateway is a notify.Texter, a transports.Gateway, and the http.Handler for the operator's callbacks.
@@ -48,7 +54,6 @@ type Gateway struct {
 	operator      operator // zero: the settings describe it
 	callbackToken string   // only if the operator is told it with each text
 	pullers       []*puller
-	unsaved       chan pulled // replies that the record couldn't take, and that the operator won't repeat
 }
 
 // New reads the gateway's secrets.
@@ -102,15 +107,11 @@ func (g *Gateway) openQueues() error {
 	for _, q := range queues {
 		g.pullers = append(g.pullers, &puller{queue: q})
 	}
-	g.unsaved = make(chan pulled, maxUnsaved)
 	return err
 }
 
-// Succeed makes a new gateway take the delivery reports for the texts of the one that it replaces, and its
-// unsaved replies.
-func (g *Gateway) Succeed(old *Gateway) {
-	g.reports, g.unsaved = old.reports, cmp.Or(old.unsaved, g.unsaved)
-}
+// Succeed makes a new gateway take the delivery reports for the texts of the one that it replaces.
+func (g *Gateway) Succeed(old *Gateway) { g.reports = old.reports }
 
 // Address implements notify.Texter.
 func (g *Gateway) Address(p notify.Person, _ string) (number string, characters int) {

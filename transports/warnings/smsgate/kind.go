@@ -41,8 +41,8 @@ func (s Settings) open(h kind.Host) (kind.Parts, error) {
 	replies := h.Desk(handset.Config{Name: s.Name, By: "短信", Unit: s.Unit, Inbox: s.Inbox}, nil)
 	file := filepath.Join(h.Data, "keys", "sms-"+fusion.ID{}.Derive(s.Name).String()+".json")
 	g, err := New(s, Deps{Memory: sealed.JSON[Failure]{Vault: h.Vault, Name: file}, Reply: replies.TakeReply,
-		Share: exchange.sharer(s.Name), Log: h.Log})
+		Spool: replies, Share: exchange.sharer(s.Name), Log: h.Log})
 	return kind.Parts{Gateways: []transports.Gateway{g}, Texter: g, Handler: g,
-		Jobs:    []func(context.Context){func(context.Context) { exchange.add(g) }}, // not on trial
+		Jobs:    []func(context.Context){func(context.Context) { exchange.add(g); replies.Resume() }}, // not on trial
 		Succeed: func(old kind.Parts) { g.Succeed(old.Texter.(*Gateway)) }}, err
 }

@@ -7,15 +7,14 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/inbox"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/transports/httpgate"
 )
 
 const (
-	pullPause  = 50 * time.Millisecond // between the batches of a full queue
-	pullGrace  = 2 * time.Second       // for a batch that is under way when the gateway stops
-	maxUnsaved = 10_000                // replies that wait for the record
-	lateAfter  = 20 * time.Minute      // more than the error of a clock whose signatures operators accept
+	pullPause = 50 * time.Millisecond // between the batches of a full queue
+	pullGrace = 2 * time.Second       // for a batch that is under way when the gateway stops
 )
 
 // queue is where an operator keeps reports or replies for us. One goroutine uses it.
@@ -32,18 +31,18 @@ type pulled struct {
 	receipt string // empty: the operator won't hand it over again
 }
 
-// lateMark returns the words that precede a reply which has waited long. They keep it from confirming a warning
-// that was sent in the meantime.
-func (p pulled) lateMark() string {
-	if at := time.Unix(p.seconds, 0); p.seconds > 0 && time.Since(at) > lateAfter {
-		return at.In(fusion.Beijing()).Format("（1月2日15时04分发出）") // "sent at …"
+// sent returns the operator's time only for a reply that has waited long, since its clock may differ from ours.
+func (p pulled) sent() time.Time {
+	if at := time.Unix(p.seconds, 0); p.seconds > 0 && inbox.LateMark(at) != "" {
+		return at
 	}
-	return ""
+	return time.Now()
 }
 
 type puller struct {
 	queue
-	failures int // in a row
+	failures int  // in a row
+	spooled  bool // replies may wait in the spool
 	fault    atomic.Pointer[error]
 }
 
@@ -63,7 +62,7 @@ func (g *Gateway) keepPulling(ctx context.Context, p *puller) {
 // pull takes one batch, and reports whether more may be waiting.
 func (g *Gateway) pull(ctx context.Context, p *puller) (more bool) {
 	items, err := p.fetch(ctx)
-	receipts, unsaved := g.takePulled(ctx, append(g.drainUnsaved(), items...))
+	receipts, unsaved := g.takePulled(ctx, p, items)
 	if len(receipts) > 0 {
 		err = p.acknowledge(ctx, receipts)
 	}
@@ -76,38 +75,32 @@ func (g *Gateway) pull(ctx context.Context, p *puller) (more bool) {
 	return err == nil && len(items) > 0
 }
 
-func (g *Gateway) drainUnsaved() (items []pulled) {
-	for {
-		select {
-		case item := <-g.unsaved:
-			items = append(items, item)
-		default:
-			return items
-		}
-	}
-}
-
 // takePulled returns the receipts of the items that are dealt with, and why the others aren't.
-func (g *Gateway) takePulled(ctx context.Context, items []pulled) (receipts []string, unsaved error) {
+func (g *Gateway) takePulled(ctx context.Context, p *puller, items []pulled) (receipts []string, unsaved error) {
 	var reports []Report
 	for _, item := range items {
-		err := g.take(ctx, item.fields, item.lateMark(), &reports)
+		err := g.take(ctx, item.fields, func(ctx context.Context, from, text, id string) error {
+			if item.receipt != "" {
+				return g.deps.Reply(ctx, from, inbox.LateMark(item.sent())+text, id)
+			}
+			g.deps.Spool.LaterText(from, text, id, item.sent())
+			p.spooled = true
+			return nil
+		}, &reports)
 		if err != nil {
 			g.Refused("a report or reply", err)
 		}
-		if !httpgate.Passing(err) {
-			if item.receipt != "" {
-				receipts = append(receipts, item.receipt)
-			}
-		} else if unsaved = err; item.receipt == "" {
-			select {
-			case g.unsaved <- item:
-			default:
-				g.deps.Log.Error("a reply is lost, since too many wait for the record", "gateway", g.Name())
-			}
+		if httpgate.Passing(err) {
+			unsaved = err
+		} else if item.receipt != "" {
+			receipts = append(receipts, item.receipt)
 		}
 	}
 	g.settle(reports)
+	if p.spooled { // the next batch stays at the operator meanwhile
+		err := g.deps.Spool.Flush(ctx)
+		p.spooled, unsaved = err != nil, cmp.Or(err, unsaved)
+	}
 	return receipts, unsaved
 }
 

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/guantong-net/guantong/fusion/inbox"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/reply"
 	"github.com/guantong-net/guantong/testbed/check/leaks"
@@ -21,7 +22,7 @@ import (
 
 func noQuorum(context.Context, string, string, string) error { return errors.New("no quorum") }
 
-func TestAReplyThatComesOnlyOnceOutlastsAFailureAndAReload(t *testing.T) {
+func TestAReplyThatComesOnlyOnceGoesToTheDiskFirst(t *testing.T) {
 	var handedOver atomic.Bool
 	now := time.Now().Unix()
 	s := account(t, kindTencent, serve(t, func(r *http.Request) (int, string) {
@@ -40,16 +41,31 @@ func TestAReplyThatComesOnlyOnceOutlastsAFailureAndAReload(t *testing.T) {
 	s.Callback.TokenFile = ""
 	old, g := start(t, s, nil), start(t, s, nil)
 	got := sendAndWatch(t, old)
-	g.deps.Reply, old.deps.Reply = old.deps.Reply, noQuorum
-	old.pull(t.Context(), old.pullers[1])
+	var kept fakeSpool
+	old.deps.Spool, g.deps.Spool = &kept, &kept
+	if old.pull(t.Context(), old.pullers[1]) || old.pullers[1].failures != 1 {
+		t.Error("replies that wait for the record are no failure")
+	}
 	g.Succeed(old)
 	for _, p := range g.pullers {
 		g.pull(t.Context(), p)
 	}
 	const late = "（1月1日08时01分发出）收到"
-	if fmt.Sprint(*got) != fmt.Sprintf("[139救命%d 139%s60 true]", now, late) || reply.Read(late).Confirms {
-		t.Errorf("%q", *got)
+	if fmt.Sprint(kept, *got) != fmt.Sprintf("[139救命%d 139%s60 flush] [true]", now, late) || reply.Read(late).Confirms {
+		t.Errorf("%q, %q", kept, *got)
 	}
+}
+
+// fakeSpool lists its calls. Its record takes nothing.
+type fakeSpool []string
+
+func (s *fakeSpool) LaterText(from, text, id string, at time.Time) {
+	*s = append(*s, from+inbox.LateMark(at)+text+id)
+}
+
+func (s *fakeSpool) Flush(context.Context) error {
+	*s = append(*s, "flush")
+	return errors.New("the disk is at its reserve")
 }
 
 func TestAQueuedReplyIsDeletedOnlyOnceItIsKept(t *testing.T) {
