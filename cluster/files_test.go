@@ -7,7 +7,6 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -103,12 +102,7 @@ func withFile(text string, a state.Attachment) state.Message {
 
 func proposeOrHold(t *testing.T, n *cluster.Node, typ command.Type, payload any) (held bool, err error) {
 	t.Helper()
-	return proposeOrHoldWithID(t, n, fusion.ID{}, typ, payload)
-}
-
-func proposeOrHoldWithID(t *testing.T, n *cluster.Node, id fusion.ID, typ command.Type, payload any) (held bool, err error) {
-	t.Helper()
-	cmd, err := n.Command(typ, id, "zhang", payload)
+	cmd, err := n.Command(typ, fusion.ID{}, "zhang", payload)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -174,8 +168,8 @@ func TestIslandSendsFilesBeforeTheirCommands(t *testing.T) {
 				t.Fatalf("%v: held %t, %v", step.payload, held, err)
 			}
 		}
-		if held, err := proposeOrHold(t, isolated, command.MessagePost, withFile("not here", elsewhere)); held || fusion.ReasonOf(err) != "files_not_here" {
-			t.Errorf("a message whose file this node lacks: held %t, %v; want files_not_here", held, err)
+		if held, err := proposeOrHold(t, isolated, command.FileStored, elsewhere); held || fusion.ReasonOf(err) != "files_not_here" {
+			t.Errorf("a file that this node lacks: held %t, %v; want files_not_here", held, err)
 		}
 		if files, err := isolated.HeldFiles(); err != nil || len(files) != 2 || !files[here.Hash] {
 			t.Errorf("held files: %v, %v", files, err)
@@ -199,70 +193,44 @@ func TestIslandSendsFilesBeforeTheirCommands(t *testing.T) {
 	})
 }
 
-// refusingDisk refuses to spread one file until it has been asked a number of times.
+// refusingDisk refuses to spread one file.
 type refusingDisk struct {
 	nodeDisk
-	name     string
-	refusals *atomic.Int32 // how many are left
+	name string
 }
 
 func (s refusingDisk) Spread(ctx context.Context, names []string, voters []filesync.Peer) error {
-	if names[0] == s.name && s.refusals.Add(-1) >= 0 {
+	if names[0] == s.name {
 		return fusion.E(fusion.CutOff, "files_not_spread", "the other disks are full")
 	}
 	return s.nodeDisk.Spread(ctx, names, voters)
 }
 
-func TestCommandWaitingForFilesDoesNotBlockOthers(t *testing.T) {
-	// Room may appear between the file's own command and the message that names it.
-	for _, refusalsLeft := range []int32{1, 2} {
-		bubble.Test(t, func(t *testing.T) {
-			dir := t.TempDir()
-			w := newTestNetwork()
-			d := &disks{network: w, files: make(map[string]map[string]bool)}
-			large, refusals := attachment("a"), new(atomic.Int32)
-			refusals.Store(1 << 30)
-			w.files = func(id string) cluster.Files { return refusingDisk{nodeDisk{d, id}, large.Hash, refusals} }
-			first := w.open(t, dir, 1)
-			nodes := []*cluster.Node{first, w.join(t, dir, first, 2), w.join(t, dir, first, 3)}
-			defer runAll(t, nodes)()
-			eventually(t, "three voters", func() bool { return voters(nodes[0]) == 3 && voters(nodes[2]) == 3 })
-			addFixtures(t, nodes[1])
-			d.put("node-2", large.Hash)
-			id := fusion.ID{7}
-			mustHold := func(requestID fusion.ID, typ command.Type, payload any) {
-				t.Helper()
-				if held, err := proposeOrHoldWithID(t, nodes[1], requestID, typ, payload); !held || err != nil {
-					t.Fatalf("held %t, %v", held, err)
-				}
+func TestWordsDoNotWaitForAFileThatOtherDisksRefuse(t *testing.T) {
+	dir := t.TempDir()
+	bubble.Test(t, func(t *testing.T) {
+		w, large := newTestNetwork(), attachment("a")
+		d := &disks{network: w, files: make(map[string]map[string]bool)}
+		w.files = func(id string) cluster.Files { return refusingDisk{nodeDisk{d, id}, large.Hash} }
+		first := w.open(t, dir, 1)
+		nodes := []*cluster.Node{first, w.join(t, dir, first, 2), w.join(t, dir, first, 3)}
+		defer runAll(t, nodes)()
+		eventually(t, "three voters", func() bool { return voters(nodes[0]) == 3 && voters(nodes[2]) == 3 })
+		addFixtures(t, nodes[1])
+		d.put("node-2", large.Hash)
+		for _, step := range []struct {
+			typ     command.Type
+			payload any
+		}{{command.FileStored, large}, {command.MessagePost, withFile("large", large)}} {
+			if held, err := proposeOrHold(t, nodes[1], step.typ, step.payload); !held || err != nil {
+				t.Fatalf("%v: held %t, %v", step.payload, held, err)
 			}
-			// The file, its message and that message's receipt must wait. The last message must overtake them.
-			mustHold(fusion.ID{6}, command.FileStored, large)
-			mustHold(id, command.MessagePost, withFile("large", large))
-			w.isolate("node-2", true)
-			mustHold(fusion.ID{8}, command.ReceiptAdd, state.ReceiptChange{Message: id, Recipient: 10002, State: state.Read})
-			mustHold(fusion.ID{9}, command.MessagePost, message("behind it"))
-			w.isolate("node-2", false)
-			eventually(t, "what is behind it", func() bool {
-				return nodes[1].Held() == 3 && countText(t, nodes[1], localRead, "behind it") == 1
-			})
-			refusals.Store(refusalsLeft)
-			eventually(t, "the outbox to be empty", func() bool { return nodes[1].Held() == 0 })
-			if got := countText(t, nodes[1], currentRead, "large"); got != 1 {
-				t.Errorf("the message with the file was applied %d times, want once", got)
-			}
-			err := nodes[1].ViewCurrent(t.Context(), func(v *state.View) error {
-				r, err := v.Receipt(id, 10002)
-				if err == nil && r.State != state.Read {
-					t.Errorf("its receipt: %+v", r)
-				}
-				return err
-			})
-			if err != nil {
-				t.Error(err)
-			}
-		})
-	}
+		}
+		eventually(t, "the outbox to be empty", func() bool { return nodes[1].Held() == 0 })
+		if got := countText(t, nodes[0], currentRead, "large"); got != 1 || nodes[1].Alone() {
+			t.Errorf("the site has the message %d times; the node is alone: %t", got, nodes[1].Alone())
+		}
+	})
 }
 
 // A lone node has nobody to copy a file from, so the file must be on its own disk.

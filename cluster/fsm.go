@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/hashicorp/raft"
 
@@ -35,6 +36,7 @@ type fsm struct {
 	loading       sync.Mutex       // held while a snapshot is loaded, so that nothing is applied meanwhile
 	note          appliedNote
 	compactor     *compactor
+	handIn        handIn
 	logOctets     int64 // of the entries after the snapshot that the node started with; guarded by loading
 
 	mu             sync.Mutex
@@ -159,6 +161,9 @@ func (f *fsm) applyOne(tx *store.Tx, l *raft.Log) (entryResult, []state.Event, e
 		return entryResult{}, nil, fmt.Errorf("log entry %d: %w", l.Index, err)
 	}
 	f.observeStamp(cmd.HLC)
+	if cmd.Flags&command.HandedIn != 0 {
+		f.handIn.note(time.Now())
+	}
 	res, events, err := f.machine.Apply(tx, cmd, l.Index)
 	return entryResult{res, cmd.Type == command.VersionRaise}, events, err
 }

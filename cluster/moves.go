@@ -6,7 +6,6 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // Moves knows where nodes really are. Package greeting finds that out.
@@ -21,16 +20,10 @@ type Moves interface {
 
 func (n *Node) isCopy() bool { return n.cfg.Moves != nil && n.cfg.Moves.Original() != "" }
 
-// isForOriginal reports whether a holdable command must bypass our log. The copy of a lone node leads, but nobody
-// reads its record. Its findings about recipients are not the site's.
-func (n *Node) isForOriginal(cmd command.Command) bool {
-	return n.isCopy() && cmd.Type != command.NoticeFind
-}
-
 // routeHeld sends a held command to the site.
 func (n *Node) routeHeld(ctx context.Context, data []byte) (state.Result, error) {
 	if !n.isCopy() {
-		return n.route(ctx, data, n.cfg.Hold)
+		return n.route(ctx, data, holdAfter)
 	}
 	ctx, cancel := context.WithTimeout(ctx, n.cfg.Hold)
 	defer cancel()

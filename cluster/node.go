@@ -59,6 +59,7 @@ type Node struct {
 	leadership  leadership
 	upkeep      upkeep
 	outbox      *outbox
+	island      islandState
 	restoring   atomic.Bool // a snapshot is being loaded while the node serves an older state
 
 	shares         shares    // how much of the disk reserve each author has used
@@ -83,7 +84,11 @@ func Open(ctx context.Context, cfg Config) (*Node, error) {
 	n := &Node{cfg: cfg, log: cfg.Logger, machine: cfg.machineOrNew(), done: make(chan struct{}), started: cfg.Now(),
 		proposalTokens: make(chan struct{}, cfg.MaxPending), guard: store.NewGuard(cfg.Reserve, cfg.Free, cfg.Now)}
 	n.membership.wake = make(chan struct{}, 1)
-	if err := n.open(ctx); err != nil {
+	err := n.open(ctx)
+	if err == nil && cfg.Serves && n.Held() > 0 && n.store.Damage() == nil {
+		err = n.goAlone() // no job may act on a state that lacks the outbox
+	}
+	if err != nil {
 		return nil, errors.Join(fmt.Errorf("open node: %w", n.planRepair(err)), n.Close())
 	}
 	return n, nil
@@ -384,7 +389,7 @@ func (n *Node) Run(ctx context.Context) error {
 		workers.Go(func() { n.reconcileNodes(ctx) })
 	}
 	if n.outbox != nil {
-		workers.Go(func() { n.drainOutbox(ctx) })
+		workers.Go(func() { n.tendOutbox(ctx) })
 	}
 	workers.Go(func() { n.releaseMemory(ctx) })
 	workers.Go(func() { n.runRetention(ctx) })
@@ -454,6 +459,7 @@ func (n *Node) Close() error {
 			errs = append(errs, n.closeLog())
 		}
 		if n.outbox != nil {
+			n.closeIsland()
 			errs = append(errs, n.outbox.store.Close())
 		}
 		if n.fsm != nil {
@@ -483,9 +489,19 @@ func (n *Node) closeLog() error {
 	}
 }
 
-// View answers queries from one consistent state: everything that this node has applied. The View is valid
-// only within f.
+// View answers queries from one consistent state: everything that this node has applied, which without a quorum
+// includes its outbox. The View is valid only within f.
 func (n *Node) View(f func(*state.View) error) error {
+	if x := n.island.current.Load(); x != nil {
+		if open, err := x.record.View(f); open {
+			return err
+		}
+	}
+	return n.viewCommitted(f)
+}
+
+// viewCommitted is View without what the site hasn't committed.
+func (n *Node) viewCommitted(f func(*state.View) error) error {
 	return n.store.View(func(tx *store.Tx) error { return f(state.NewView(tx)) })
 }
 

@@ -9,7 +9,7 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
-func TestAHeldAlertThatTheSiteRefusesIsRaisedAgain(t *testing.T) {
+func TestAHeldAlertIsRaisedThoughItsGroupIsGoneMeanwhile(t *testing.T) {
 	dir := t.TempDir()
 	bubble.Test(t, func(t *testing.T) {
 		w, nodes := openThreeNodes(t, dir)
@@ -18,8 +18,9 @@ func TestAHeldAlertThatTheSiteRefusesIsRaisedAgain(t *testing.T) {
 		addFixtures(t, nodes[0])
 		alone := nodes[2]
 		w.isolate(alone.Status().NodeID, true)
-		// An ID that isn't the request's is refused at every cluster version.
-		cmd, err := alone.Command(command.AlertRaise, fusion.ID{}, "zhang", state.Alert{ID: fusion.ID{1}, Unit: 10001, Text: "被困"})
+		propose(t, nodes[0], command.GroupDelete, state.NumberKey{Number: 10100})
+		alert := state.Alert{Unit: 10001, Group: 10100, Text: "被困"}
+		cmd, err := alone.Command(command.AlertRaise, fusion.ID{}, "zhang", alert)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -48,7 +48,8 @@ func (n *Node) Command(t command.Type, id fusion.ID, by string, payload any) (co
 // by the state: see Result.Err. A command without a stamp gets one of this node's clock.
 //
 // With several nodes the command goes to the leader, and Propose waits up to Config.Hold for one. Files that
-// the command names are first copied to a majority of the voters.
+// the command names are first copied to a majority of the voters. A server without a quorum holds the command
+// as ProposeOrHold does, unless its class needs one.
 //
 // If ctx ends first, its error is returned and the outcome is unknown. Other errors are typed:
 //   - CutOff no_leader: not proposed.
@@ -59,8 +60,21 @@ func (n *Node) Command(t command.Type, id fusion.ID, by string, payload any) (co
 //   - Busy, BadRequest.
 //   - Broken: the node can't serve.
 func (n *Node) Propose(ctx context.Context, cmd command.Command) (state.Result, error) {
+	if !n.cfg.Serves || !n.mayHold(cmd) {
+		return n.commit(ctx, cmd)
+	}
+	const needsResult = true
+	res, _, err := n.proposeOrHold(ctx, cmd, needsResult)
+	return res, err
+}
+
+// commit is Propose for a command that needs a quorum.
+func (n *Node) commit(ctx context.Context, cmd command.Command) (state.Result, error) {
 	data, err := n.prepare(&cmd)
 	if err != nil {
+		return state.Result{}, err
+	}
+	if err := n.awaitReunion(ctx); err != nil {
 		return state.Result{}, err
 	}
 	if err := n.spreadFiles(ctx, cmd); err != nil && !n.mayProposeWithoutFiles(cmd, err) {

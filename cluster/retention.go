@@ -42,7 +42,7 @@ func (n *Node) applyRetention(ctx context.Context, steps int) error {
 		Audit:      state.Millis(now.Add(-n.cfg.Retention.Audit).UnixMilli()),
 	}
 	err := n.expireAll(ctx, change, steps)
-	return errors.Join(err, n.View(func(v *state.View) error { return n.noteBacklog(v, change) }))
+	return errors.Join(err, n.viewCommitted(func(v *state.View) error { return n.noteBacklog(v, change) }))
 }
 
 // expireAll takes steps until nothing is due, or the next round is. It rests as long as each step took, so that
@@ -62,7 +62,7 @@ func (n *Node) expireAll(ctx context.Context, change state.ExpireChange, steps i
 func (n *Node) expireSome(ctx context.Context, change state.ExpireChange) (wasDue bool, _ error) {
 	var due bool
 	var trim uint64
-	err := n.View(func(v *state.View) error {
+	err := n.viewCommitted(func(v *state.View) error {
 		var err error
 		if due, err = v.ExpireDue(change); err != nil {
 			return err

@@ -279,7 +279,7 @@ func (n *Node) ViewCurrent(ctx context.Context, f func(*state.View) error) error
 	if err := n.fsm.awaitApplied(ctx, index); err != nil {
 		return cmp.Or(n.checkServing(), err)
 	}
-	return n.View(f)
+	return n.viewCommitted(f)
 }
 
 // Age is how long ago this node last heard from the leader, and so how outdated a View may be. It is 0 on the

@@ -18,7 +18,7 @@ import (
 // was recovered without it.
 type Salvage struct {
 	First, Last uint64            // first and last entry of its log; 0 if it is empty
-	Commands    int               // passed to the callback; those in batches count one by one
+	Commands    int               // passed to the callback; a batch that is taken apart counts by its commands
 	Skipped     []command.Command // not proposed again, as they depend on the current state (state.Defining)
 	Held        int               // of Commands, those from its outbox
 	// LostFrom and LostTo are entries that the state has applied but the log no longer holds, so they can't
@@ -116,7 +116,11 @@ func (n *Node) logMatchesAt(at Point, s *Salvage) bool {
 }
 
 func (s *Salvage) add(cmd command.Command, visit func(command.Command) error) error {
-	switch class := state.ClassOf(cmd.Type); {
+	switch class := state.ClassOf(cmd); {
+	case class.IsKept():
+		s.Commands++
+		cmd.Flags |= command.HandedIn
+		return visit(cmd)
 	case cmd.Type == command.Batch:
 		var b state.BatchChange
 		if err := command.Unmarshal(cmd.Payload, &b); err != nil {
@@ -131,9 +135,6 @@ func (s *Salvage) add(cmd command.Command, visit func(command.Command) error) er
 			}
 		}
 		return nil
-	case class == state.Lasting || class == state.Holdable: // these only add something, such as a message
-		s.Commands++
-		return visit(cmd)
 	case class == state.Defining && len(s.Skipped) < maxSkipped:
 		cmd.Payload = nil
 		s.Skipped = append(s.Skipped, cmd)

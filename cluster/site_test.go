@@ -251,8 +251,6 @@ func TestAPartitionedLeaderLosesNothingAndItsOutboxIsAppliedOnce(t *testing.T) {
 			id := old.Status().NodeID
 			w.isolate(id, true)
 			text := fmt.Sprint("held ", round)
-			var news []cluster.HeldNews
-			stop := old.WatchHeld(func(h cluster.HeldNews) { news = append(news, h) })
 			cmd, err := old.Command(command.MessagePost, fusion.ID{}, "zhang", message(text))
 			if err != nil {
 				t.Fatal(err)
@@ -260,19 +258,8 @@ func TestAPartitionedLeaderLosesNothingAndItsOutboxIsAppliedOnce(t *testing.T) {
 			if _, held, err := old.ProposeOrHold(t.Context(), cmd); err != nil || !held || old.Held() != 1 {
 				t.Fatalf("round %d: held %v, %v", round, held, err)
 			}
-			stop()
-			var kept []fusion.ID
-			if err := old.EachHeld(func(c command.Command) bool { kept = append(kept, c.ID); return true }); err != nil || len(kept) != 1 || kept[0] != cmd.ID {
-				t.Fatalf("round %d: EachHeld gave %v, %v", round, kept, err)
-			}
-			if len(news) != 1 || news[0].Command.ID != cmd.ID || news[0].Refused != "" {
-				t.Fatalf("round %d: WatchHeld gave %+v", round, news)
-			}
-			if m, err := state.MessageOf(news[0].Command); err != nil || m.Text != text || m.By != "zhang" || m.ID != cmd.ID {
-				t.Fatalf("round %d: %+v, %v", round, m, err)
-			}
-			if m, _ := state.HeldMessage(news[0].Command); m.Verdict != state.VerdictUnclear {
-				t.Fatalf("round %d: the node's verdict is %q", round, m.Verdict)
+			if m, _ := state.Find(old, (*state.View).Message, cmd.ID); m.Text != text || m.By != "zhang" {
+				t.Fatalf("round %d: the node shows %+v", round, m)
 			}
 			if err := old.ViewCurrent(t.Context(), func(*state.View) error { return nil }); fusion.FaultOf(err) != fusion.CutOff {
 				t.Fatalf("ViewCurrent without a quorum: got %v, want CutOff", err)

@@ -49,6 +49,9 @@ func (n *Node) Leader() string {
 	return string(id)
 }
 
+// NoLeaderFault is Status.Fault of a node that lacks only a leader.
+const NoLeaderFault = "cut_off: no_leader"
+
 // Leads reports whether this node leads.
 func (n *Node) Leads() bool { return n.raft.State() == raft.Leader }
 
@@ -83,7 +86,7 @@ func (n *Node) Status() Status {
 	} else if n.isCopy() {
 		s.Fault = "node_copied: this is a copy, so stop it; the real " + s.NodeID + " is at " + n.cfg.Moves.Original()
 	} else if s.Leader == "" {
-		s.Fault = "cut_off: no_leader"
+		s.Fault = NoLeaderFault
 	}
 	return s
 }

@@ -120,7 +120,7 @@ func (n *Node) memberView() (member.Site, error) {
 		_, address := addressOf(v.Address)
 		s.Servers = append(s.Servers, member.Server{ID: string(v.ID), Address: address, Votes: v.Suffrage == raft.Voter})
 	}
-	err := n.View(func(v *state.View) (err error) {
+	err := n.viewCommitted(func(v *state.View) (err error) {
 		s.Nodes, err = v.Nodes()
 		return err
 	})
@@ -288,7 +288,7 @@ func (n *Node) handoverError(f raft.Future) error {
 // Nodes lists the site's nodes with what this node knows about them. Only the leader knows their lag.
 func (n *Node) Nodes() ([]NodeStatus, error) {
 	var nodes []state.Node
-	err := n.View(func(v *state.View) (err error) {
+	err := n.viewCommitted(func(v *state.View) (err error) {
 		nodes, err = v.Nodes()
 		return err
 	})

@@ -4,6 +4,7 @@ import (
 	"context"
 	"sync"
 
+	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -34,6 +35,17 @@ func (b *eventLog) post(events []state.Event) {
 		b.ring = b.ring[:kept]
 	}
 	b.last = events[len(events)-1].Seq
+	b.wakeLocked()
+}
+
+// wake makes the watchers look again.
+func (b *eventLog) wake() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.wakeLocked()
+}
+
+func (b *eventLog) wakeLocked() {
 	close(b.changed)
 	b.changed = make(chan struct{})
 }
@@ -43,8 +55,7 @@ func (b *eventLog) reset(last uint64) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.ring, b.last = nil, last
-	close(b.changed)
-	b.changed = make(chan struct{})
+	b.wakeLocked()
 }
 
 // since returns the events after a sequence number. behind means that they are only in the store. If none
@@ -76,10 +87,13 @@ func (n *Node) Watch(after uint64) *Watch { return &Watch{node: n, after: after}
 
 // Next returns the next events, at least one, and waits if there are none. The events are shared: don't
 // change them. Errors: Conflict events_trimmed if some are no longer kept (start over from a View);
-// events_ahead if the site has no such number yet; that of ctx; ErrClosed.
+// events_ahead if the site has no such number, as after provisional events; that of ctx; ErrClosed.
 func (w *Watch) Next(ctx context.Context) ([]state.Event, error) {
 	for {
 		events, behind, changed := w.node.events.since(w.after, watchBatch)
+		if x := w.node.island.current.Load(); x != nil {
+			behind, changed = true, x.record.Changed()
+		}
 		if behind {
 			var err error
 			if events, err = w.fromStore(); err != nil {
@@ -122,17 +136,30 @@ func (n *Node) Wait(ctx context.Context, after uint64) error {
 	return err
 }
 
-// Follow calls f with each event from now on, after it has called begin once. It returns the error that ends
-// it: that of begin, or one of Next.
+// Follow calls f with each event from now on, after it has called begin once. When a provisional record ends, it
+// goes back to the site's events, which tell of the same things again. It returns the error that ends it: that of
+// begin, or one of Next.
 func (n *Node) Follow(ctx context.Context, begin func() error, f func(state.Event)) error {
-	last, err := state.Look(n, (*state.View).LastEvent)
+	var last, committed uint64
+	err := n.View(func(v *state.View) (err error) {
+		if last, err = v.LastEvent(); err == nil {
+			committed, err = v.LastCommittedEvent()
+		}
+		return err
+	})
 	if err == nil {
 		err = begin()
 	}
 	for w := n.Watch(last); err == nil; {
 		var events []state.Event
 		events, err = w.Next(ctx)
+		if state.IsProvisionalEvent(w.after) && fusion.ReasonOf(err) == "events_ahead" {
+			w.after, err = committed, nil
+		}
 		for _, e := range events {
+			if !state.IsProvisionalEvent(e.Seq) {
+				committed = e.Seq
+			}
 			f(e)
 		}
 	}

@@ -111,7 +111,7 @@ func (c *conn) beat(ping []byte, current pace) {
 func (c *conn) ownPing(next time.Duration) []byte {
 	ping := fmt.Appendf(nil, `{"t":"ping","next":%d`, next.Milliseconds())
 	if c.events.ownOnly {
-		if seq, awake := c.server.hub.subscriptions.progress(c); !awake && seq > c.pingedSeq {
+		if seq, awake := c.server.hub.subscriptions.progress(c); !awake && seq > c.pingedSeq && c.events.takes(seq) {
 			ping, c.pingedSeq = fmt.Appendf(ping, `,"seq":%d`, seq), seq
 		}
 		if url := c.moveTo.Swap(nil); url != nil {

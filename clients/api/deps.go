@@ -22,6 +22,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/dispatch"
 	"github.com/guantong-net/guantong/fusion/duty/problem"
 	"github.com/guantong-net/guantong/fusion/help"
+	"github.com/guantong-net/guantong/fusion/inbox"
 	"github.com/guantong-net/guantong/fusion/journal"
 	"github.com/guantong-net/guantong/fusion/nodes/gossip"
 	"github.com/guantong-net/guantong/fusion/notify"
@@ -40,15 +41,6 @@ import (
 
 // Record is the site's record, as this node offers it.
 type Record = dispatch.Record
-
-// Held gives the messages that this node has accepted without a quorum. Its methods don't block for long.
-type Held interface {
-	// Messages gives up to limit held messages, the newest first.
-	Messages(limit int) ([]state.Message, error)
-	// Subscribe calls f with each newly held message, and with each one that the site has refused after all,
-	// with the reason. f must not block.
-	Subscribe(f func(m state.Message, refused string)) (cancel func())
-}
 
 // Talks are the live conversations.
 type Talks interface {
@@ -123,7 +115,7 @@ type Journal interface {
 // be nil.
 type Deps struct {
 	Record    Record
-	Held      Held
+	Refusals  inbox.Refusals
 	Talks     Talks
 	Desk      Desk
 	RollCalls RollCalls

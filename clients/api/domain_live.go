@@ -21,7 +21,7 @@ type liveRules struct {
 
 func newLiveRules(s *Server, reach *dutyroom.Reach) (d liveRules) {
 	d.masks = &dispatch.Masks{Rules: s.cfg.Rules, Audit: s.audit}
-	d.temporaries = &groups.Temporaries{Record: s.deps.Record, Commit: s.commit, Now: s.deps.Now}
+	d.temporaries = &groups.Temporaries{Node: s.cfg.Node, Record: s.deps.Record, Commit: s.commit, Now: s.deps.Now}
 	d.cameras = &calls.Cameras{Video: s.deps.Video, Record: s.deps.Record, Log: s.deps.Log, Now: s.deps.Now,
 		Viewer: s.dispatch.Viewer}
 	d.dialling = &calls.Dialling{Emergency: s.emergencyPlan, Record: s.deps.Record}

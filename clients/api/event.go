@@ -10,9 +10,9 @@ import (
 func (s *Server) eventSubject() subject {
 	return subject{
 		routes: []route{
-			{pattern: "GET /events", handler: answer(s.listEvents), query: "after limit cursor",
+			{pattern: "GET /events", handler: answer(s.listEvents), query: "after limit cursor provisional",
 				summary: "The stored events after a sequence number. A list shorter than `limit` ends with the " +
-					"newest event."},
+					"newest event. `provisional` adds those that only this node has, without a quorum."},
 			{pattern: "GET /ws", handler: stream(raw{status: http.StatusSwitchingProtocols}, s.socket),
 				timeout: noTimeout, query: "gather own urgent paged",
 				summary: "Open the WebSocket. PROTOCOL.md describes its messages."},
@@ -23,6 +23,7 @@ func (s *Server) eventSubject() subject {
 func (s *Server) listEvents(r *http.Request) (page[state.Event], error) {
 	q := query{r: r}
 	after, limit := uint64(q.integer("after")), q.limit()
+	provisional := q.flag("provisional")
 	if c := q.text("cursor"); c != "" {
 		after = uint64(q.integer("cursor"))
 	}
@@ -30,12 +31,14 @@ func (s *Server) listEvents(r *http.Request) (page[state.Event], error) {
 		return page[state.Event]{}, q.err
 	}
 	return viewAs(s, actorOf(r), func(v *state.View, vis *visibility) (page[state.Event], error) {
-		return s.events(v, vis, after, limit)
+		return s.events(v, vis, after, limit, provisional)
 	})
 }
 
 // events lists the events that the caller may see. A list shorter than the limit reaches to the last event.
-func (s *Server) events(v *state.View, vis *visibility, after uint64, limit int) (page[state.Event], error) {
+func (s *Server) events(
+	v *state.View, vis *visibility, after uint64, limit int, provisional bool,
+) (page[state.Event], error) {
 	out := pageOf[state.Event](nil)
 	for {
 		some, err := v.Events(after, limit)
@@ -43,7 +46,9 @@ func (s *Server) events(v *state.View, vis *visibility, after uint64, limit int)
 			return out, err
 		}
 		for _, e := range some {
-			after = e.Seq
+			if after = e.Seq; state.IsProvisionalEvent(after) && !provisional {
+				return out, nil
+			}
 			seen, err := s.eventRules.seen(vis, v, e)
 			if err != nil {
 				return out, err

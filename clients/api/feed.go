@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/notify/silentphone"
@@ -34,6 +35,10 @@ type eventFeed struct {
 	urgent bool // something urgent was sent; only the writer uses it
 
 	idle atomic.Bool // nobody looks at the client's page: it doesn't need locations
+
+	// provisional says that the client gets the events of a node without a quorum, and reloads when they end. Other
+	// clients get each event once, when the site has it.
+	provisional atomic.Bool
 
 	ownOnly  bool          // the client wants no events about other units, no presence and no seats
 	fixDelay time.Duration // 0: the client wants fixes at once
@@ -74,7 +79,8 @@ func (f *eventFeed) wakeWriter() {
 	jobs.Poke(f.wake)
 }
 
-func (f *eventFeed) begin(after uint64) {
+func (f *eventFeed) begin(after uint64, provisional bool) {
+	f.provisional.Store(provisional)
 	f.mu.Lock()
 	f.after, f.started = after, true
 	f.mu.Unlock()
@@ -94,6 +100,18 @@ func (f *eventFeed) unwanted(vis *visibility, e state.Event) bool {
 		return f.ownOnly && unit != vis.Unit.Number
 	}
 	return e.Type == "fix" && f.idle.Load()
+}
+
+// takes reports whether the client may be told an event's number.
+func (f *eventFeed) takes(seq uint64) bool {
+	return f.provisional.Load() || !state.IsProvisionalEvent(seq)
+}
+
+// heldFrameOf shows a message that the site doesn't have yet.
+func heldFrameOf(m state.Message) []byte {
+	m.Seq = 0
+	data, _ := encodeFrame(heldFrame{"held", wire.HeldMessage{Message: m}}) // a test encodes every frame
+	return data
 }
 
 func (f *eventFeed) begun() bool {
@@ -138,6 +156,10 @@ func (f *eventFeed) next(s *Server, vis *visibility, until uint64) (frames [][]b
 			after = e.Seq
 			before := len(frames)
 			switch {
+			case !f.takes(e.Seq):
+				if m, isMessage := e.Data.(state.Message); isMessage && seen {
+					frames = appendFrame(frames, heldFrameOf(m))
+				}
 			case seen && e.Type == "contact" && s.domain.masks.MasksFor(vis.Actor):
 				frames = appendFrame(frames, frameOf(s.domain.masks.MaskedEvent(vis.Actor, e.Event)))
 			case seen:
@@ -165,7 +187,7 @@ func (f *eventFeed) next(s *Server, vis *visibility, until uint64) (frames [][]b
 	f.mu.Lock()
 	f.after = after
 	f.mu.Unlock()
-	if wantsBatches := f.fixDelay > 0; wantsBatches {
+	if wantsBatches := f.fixDelay > 0; wantsBatches && f.takes(after) { // a batch has only events
 		frames = joinFrames(frames)
 	}
 	return append(appendFrame(nil, names), frames...), len(list) == feedBatch && after < until, nil
@@ -215,7 +237,7 @@ func appendFrame(frames [][]byte, f []byte) [][]byte {
 // fromRecord reads events that the hub no longer keeps.
 func fromRecord(v *state.View, after uint64) ([]encodedEvent, error) {
 	events, err := v.Events(after, feedBatch)
-	if fusion.ReasonOf(err) == "events_ahead" {
+	if fusion.ReasonOf(err) == "events_ahead" && !state.IsProvisionalEvent(after) {
 		return nil, nil // this node is behind the one from which the client came
 	}
 	if err != nil {

@@ -13,7 +13,7 @@ func TestPositionsWaitForOthersAndNothingElseDoes(t *testing.T) {
 	const onlyFixes, otherEvent = true, false
 	bubble.Test(t, func(t *testing.T) {
 		f := newEventFeed(maxFixDelay)
-		f.begin(0)
+		f.begin(0, true)
 		<-f.wake
 		began := time.Now()
 		f.poke(onlyFixes)
@@ -28,7 +28,7 @@ func TestPositionsWaitForOthersAndNothingElseDoes(t *testing.T) {
 			t.Errorf("another event was delayed by %v", time.Since(began))
 		}
 		unbatched := newEventFeed(0)
-		unbatched.begin(0)
+		unbatched.begin(0, true)
 		<-unbatched.wake
 		unbatched.poke(onlyFixes)
 		if <-unbatched.wake; time.Since(began) != 0 {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"slices"
+	"sort"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -18,6 +19,9 @@ import (
 
 // ringSize is how many of the latest events are kept in memory.
 const ringSize = 2048
+
+// reasonEventsLost ends a connection whose events can't be continued.
+const reasonEventsLost = "events_lost"
 
 // encodedEvent is a durable event with its message, which is encoded once for all connections.
 type encodedEvent struct {
@@ -57,9 +61,10 @@ type hub struct {
 	onlyNode atomic.Bool // clients have no other node to go to
 
 	ringMu         sync.RWMutex
-	ring           []encodedEvent // the latest events, consecutive; nil until follow has begun
-	last           uint64         // the last event that was read
-	lastUnitChange uint64         // the last event that may have changed the list of units
+	ring           []encodedEvent // all events after ringAfter; nil until follow has begun
+	ringAfter      uint64
+	last           uint64 // the last event that was read
+	lastUnitChange uint64 // the last event that may have changed the list of units
 
 	removed map[string]state.Mark // people removed from conferences, by the event's key; only changesRemoval uses it
 }
@@ -148,7 +153,7 @@ func (h *hub) run(ctx context.Context) {
 		h.server.deps.Presence.Subscribe(h.publishPresence),
 		h.server.deps.Desk.Subscribe(h.publishCall),
 		h.server.deps.Video.Subscribe(h.publishSources),
-		h.server.deps.Held.Subscribe(h.publishHeld),
+		h.server.deps.Refusals(h.publishRefusal),
 	} {
 		defer cancel()
 	}
@@ -182,17 +187,15 @@ func (h *hub) follow(ctx context.Context) error {
 	h.ringMu.RUnlock()
 	if !begun {
 		var err error
-		if last, err = view(h.server, (*state.View).LastEvent); err != nil {
+		if last, err = h.begin(); err != nil {
 			return err
 		}
-		recent := h.eventsUpTo(last)
-		h.ringMu.Lock()
-		h.last, h.lastUnitChange, h.ring = last, last, recent
-		h.ringMu.Unlock()
-		h.subscriptions.beginAfter(last)
 		close(h.begun)
 	}
 	fresh, err := h.server.deps.Record.Next(ctx, last)
+	if fusion.FaultOf(err) == fusion.Conflict {
+		return h.beginAgain()
+	}
 	if err != nil {
 		return err
 	}
@@ -205,11 +208,36 @@ func (h *hub) follow(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	rechecked := h.recheck(fresh, fresh[0].Seq != last+1) // first, so that nobody reads the events with older rights
+	rechecked := h.recheck(fresh, !state.EventFollows(last, fresh[0].Seq)) // first, so that nobody reads the events with older rights
 	h.append(fresh)
 	h.react(fresh)
 	h.server.domain.book.Follow(fresh)
 	h.subscriptions.dispatch(fresh, audiences, rechecked)
+	return nil
+}
+
+// begin starts the ring at the record's last event, and returns that.
+func (h *hub) begin() (last uint64, err error) {
+	if last, err = view(h.server, (*state.View).LastEvent); err != nil {
+		return 0, err
+	}
+	recent := h.eventsUpTo(last)
+	h.ringMu.Lock()
+	h.last, h.lastUnitChange, h.ring, h.ringAfter = last, last, recent, last-uint64(len(recent))
+	h.ringMu.Unlock()
+	h.subscriptions.beginAfter(last)
+	return last, nil
+}
+
+// beginAgain follows the record after its events have broken off, as they do when a provisional record ends. The
+// clients reconnect, and learn then whether they must reload.
+func (h *hub) beginAgain() error {
+	h.each(func(c *conn) { c.close(reasonEventsLost) }) // before they can read on with older rights
+	if _, err := h.begin(); err != nil {
+		return err
+	}
+	h.server.checkSessions()
+	h.each(func(c *conn) { c.close(reasonEventsLost) }) // those that came meanwhile
 	return nil
 }
 
@@ -230,14 +258,15 @@ func (h *hub) append(fresh []state.Event) {
 	h.ringMu.Lock()
 	defer h.ringMu.Unlock()
 	for _, e := range fresh {
-		if e.Type == "unit" || e.Seq != h.last+1 { // a gap may hide a change of units
+		if e.Type == "unit" || !state.EventFollows(h.last, e.Seq) { // a gap may hide a change of units
 			h.lastUnitChange = e.Seq
 		}
 		h.ring = append(h.ring, newEncodedEvent(e))
 		h.last = e.Seq
 	}
 	if len(h.ring) > ringSize { // drop a quarter at once, so that copying is rare
-		h.ring = append([]encodedEvent(nil), h.ring[len(h.ring)-ringSize*3/4:]...)
+		dropped := len(h.ring) - ringSize*3/4
+		h.ringAfter, h.ring = h.ring[dropped-1].Seq, slices.Clone(h.ring[dropped:])
 	}
 }
 
@@ -259,10 +288,10 @@ func (h *hub) eventsAfter(seq uint64, limit int) (list []encodedEvent, ok bool) 
 	if seq >= h.last { // a client that is level with the hub, or ahead of it, has missed nothing
 		return nil, true
 	}
-	if len(h.ring) == 0 || h.ring[0].Seq > seq+1 {
+	if seq < h.ringAfter {
 		return nil, false
 	}
-	from := int(seq + 1 - h.ring[0].Seq)
+	from := sort.Search(len(h.ring), func(i int) bool { return h.ring[i].Seq > seq })
 	return h.ring[from:min(len(h.ring), from+limit)], true
 }
 

@@ -110,9 +110,9 @@ func (h *hub) publishCall(i wire.CallInfo) {
 	}
 }
 
-func (h *hub) publishHeld(m state.Message, refused string) {
+func (h *hub) publishRefusal(m state.Message, reason string) {
 	for _, c := range h.subscriptions.ofParties(m.By, append([]fusion.Number{m.From}, m.To...)...) {
-		c.live.hold(m, refused)
+		c.live.refusal(m, reason)
 	}
 }
 

@@ -21,7 +21,7 @@ const talkEvery = 100 * time.Millisecond
 // sourcesEvery is the shortest time between two notices to a client that the list of cameras has changed.
 const sourcesEvery = time.Second
 
-// maxHeld is how many held messages may wait to be sent to one client.
+// maxHeld is how many refused messages may wait to be sent to one client.
 const maxHeld = 1000
 
 // live holds changes that are still to be sent to one client and aren't durable. It keeps only the newest
@@ -70,12 +70,11 @@ func (l *live) call(i wire.CallInfo)      { l.set(func() { l.calls[i.ID] = i }) 
 func (l *live) status(st *encodedStatus)  { l.set(func() { l.newStatus = st }) }
 func (l *live) cameras()                  { l.set(func() { l.sourcesChanged = true }) }
 
-// hold queues a held message for the client. If too many wait already, the client gets this one when the site
-// has it.
-func (l *live) hold(m state.Message, refused string) {
+// refusal queues the news that the site has refused a held message.
+func (l *live) refusal(m state.Message, reason string) {
 	l.set(func() {
 		if len(l.held) < maxHeld {
-			l.held[m.ID] = heldFrame{"held", wire.HeldMessage{Message: m, Refused: refused}}
+			l.held[m.ID] = heldFrame{"held", wire.HeldMessage{Message: m, Refused: reason}}
 		}
 	})
 }

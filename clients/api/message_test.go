@@ -131,16 +131,14 @@ func TestWithoutAQuorumWhatOnlyAddsIsHeldAndSaidSo(t *testing.T) {
 	}
 }
 
-// Users at a node without a quorum see new messages at once, marked as held. When the site has a message,
-// they get it once.
-func TestAMessageThatIsHeldIsShownAtItsNodeAtOnceAndOnce(t *testing.T) {
+// A program gets each event once, so it is shown a held message apart from the events.
+func TestAProgramIsShownAHeldMessageAtOnceAndGetsItsEventOnce(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
-	alice := login(t, h, "alice")
-	open := func(who string) (held chan sdk.HeldMessage, events chan sdk.Event) {
+	open := func(who string, after int64) (s *sdk.Session, held chan sdk.HeldMessage, events chan sdk.Event) {
 		held, events = make(chan sdk.HeldMessage, 16), make(chan sdk.Event, 16)
-		must[*sdk.Session](t)(login(t, h, who).Open(t.Context(), newEventsOnly, sdk.Handler{
+		s = must[*sdk.Session](t)(login(t, h, who).Open(t.Context(), after, sdk.Handler{
 			Held: func(m sdk.HeldMessage) { held <- m }, Event: func(e sdk.Event) { events <- e }}))
-		return held, events
+		return s, held, events
 	}
 	next := func(c chan sdk.HeldMessage) (m sdk.HeldMessage) {
 		select {
@@ -150,39 +148,69 @@ func TestAMessageThatIsHeldIsShownAtItsNodeAtOnceAndOnce(t *testing.T) {
 		}
 		return m
 	}
-	bob, events := open("bob")
-	stranger, _ := open("carol")
+	session, bob, events := open("bob", newEventsOnly)
+	_, stranger, _ := open("carol", newEventsOnly)
+	alice, id := login(t, h, "alice"), sdk.NewID()
 	h.Record.Answers(nil, true)
-	id := sdk.NewID()
-	write := func() {
-		must[state.Message](t)(alice.Send(t.Context(), id, sdk.Message{To: []fusion.Number{group1}, Text: "断网"}))
-	}
-	write()
-	if m := next(bob); m.Message.ID != id || m.Message.Text != "断网" || m.Message.By != "alice" || m.Message.HLC == 0 || m.Message.At == 0 || m.Message.Seq != 0 || m.Refused != "" {
+	must[state.Message](t)(alice.Send(t.Context(), id, sdk.Message{To: []fusion.Number{group1}, Text: "断网"}))
+	if m := next(bob); m.Message.ID != id || m.Message.Text != "断网" || m.Message.By != "alice" || m.Message.Seq != 0 {
 		t.Errorf("shown %+v", m)
 	}
-	late, _ := open("bob")
-	if m := next(late); m.Message.ID != id {
-		t.Errorf("a client that connected later got %+v", m)
+	if _, late, _ := open("bob", newEventsOnly); next(late).Message.ID != id {
+		t.Error("a client that connected later wasn't shown the message")
 	}
-	// The quorum returns. The message is committed, and new connections no longer get it as held.
+	h.Record.TellRefusal(state.Message{ID: sdk.NewID(), To: []fusion.Number{group1}, From: 11010}, "recipient_unknown")
+	if m := next(bob); m.Refused != "recipient_unknown" {
+		t.Errorf("want a refused message: %+v", m)
+	}
+	if len(stranger) != 0 || len(events) != 0 {
+		t.Errorf("carol got %d messages of another group, and bob %d events", len(stranger), len(events))
+	}
 	h.Record.Answers(nil, false)
-	write()
-	for e := range events {
-		if e.Type == "message" {
-			if e.Key != id.String() {
-				t.Errorf("the site has %s", e.Key)
+	<-session.Done()
+	_, _, events = open("bob", int64(session.Welcome.Seq))
+	if e := <-events; e.Type != "message" || e.Key != id.String() || state.IsProvisionalEvent(e.Seq) {
+		t.Errorf("after the quorum has returned: %+v", e)
+	}
+}
+
+func TestAPageFollowsAProvisionalRecordAndReloadsAfterIt(t *testing.T) {
+	h := apitest.New(t, apitest.Options{})
+	alice := login(t, h, "alice")
+	type frame struct {
+		T, Type string
+		Seq     int64
+		Error   struct{ Reason string }
+	}
+	open := func(after int64) (next func(kinds ...string) frame) {
+		ws := openSocket(t, h, alice)
+		if err := ws.WriteJSON(map[string]any{"t": "hello", "after": after, "client": "guantong-page"}); err != nil {
+			t.Fatal(err)
+		}
+		return func(kinds ...string) (f frame) {
+			for !slices.Contains(kinds, f.T) {
+				if err := ws.ReadJSON(&f); err != nil {
+					t.Fatal(err)
+				}
 			}
-			break
+			return f
 		}
 	}
-	after, _ := open("bob")
-	h.Record.TellHeld(state.Message{ID: sdk.NewID(), To: []fusion.Number{group1}, From: 11010}, "recipient_unknown")
-	if m := next(after); m.Refused != "recipient_unknown" {
-		t.Errorf("want the refused message first, not the committed one: %+v", m)
+	next := open(newEventsOnly)
+	next("welcome")
+	h.Record.Answers(nil, true)
+	must[state.Message](t)(alice.Send(t.Context(), sdk.NewID(), sdk.Message{To: []fusion.Number{group1}, Text: "断网"}))
+	e := next("event")
+	if e.Type != "message" || !state.IsProvisionalEvent(uint64(e.Seq)) {
+		t.Fatalf("the page got %+v", e)
 	}
-	if len(stranger) != 0 {
-		t.Error("carol got a held message of another group")
+	if f := open(e.Seq)("welcome", "error"); f.T != "welcome" {
+		t.Errorf("the page can't resume at the same node: %+v", f)
+	}
+	h.Record.Answers(nil, false)
+	next("bye")
+	if f := open(e.Seq)("welcome", "error"); f.Error.Reason != "events_ahead" {
+		t.Errorf("the page isn't told to reload: %+v", f)
 	}
 }
 
@@ -195,7 +223,7 @@ func TestAnAlertThatWaitsSoundsAtTheConsolesOfThisNodeAtOnce(t *testing.T) {
 		sounds <- a
 	}}))
 	alice := login(t, h, "alice")
-	for _, refused := range []error{nil, fusion.E(fusion.Full, "disk_reserve", "full"), fusion.E(fusion.Broken, "log_failed", "broken")} {
+	for _, refused := range []error{fusion.E(fusion.Full, "disk_reserve", "full"), fusion.E(fusion.Broken, "log_failed", "broken"), nil} {
 		h.Record.Answers(refused, refused == nil)
 		id := sdk.NewID()
 		if _, err := alice.Raise(t.Context(), id, wire.AlertRequest{Text: "溃口"}); (err != nil) != (refused != nil) {

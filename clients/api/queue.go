@@ -34,7 +34,6 @@ func (s *Server) readQueue() ([]queue.QueueItem, error) {
 		return nil, err
 	}
 	live := queue.Live{Now: msOf(s.deps.Now())}
-	live.Held, _ = s.deps.Held.Messages(maxHeldOnConnect) // the rest is worth showing without them
 	parts, err := view(s, func(v *state.View) (_ []queue.QueuePart, err error) {
 		if live.Dark, err = situation.DarkSites(v, sites); err != nil {
 			return nil, err

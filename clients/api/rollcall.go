@@ -43,7 +43,7 @@ func (s *Server) rollCallSubject() subject {
 					"its people name them. It is for those who see the order's whole list."},
 			{pattern: "GET /unrecorded-orders", handler: answer(s.listUnrecordedOrders),
 				summary: "The orders that this node couldn't store yet, or only in an earlier state, because its " +
-					"disk is full or it has no quorum."},
+					"disk is full."},
 		},
 		events: eventRules{
 			"roll_call": seenIf((*visibility).SeesRollCall),

@@ -107,7 +107,7 @@ func New(cfg Config, d Deps) (*Server, error) {
 		RefusedPlea: d.Help.DiskRefused, NewID: d.NewID, Now: d.Now, Log: d.Log,
 		FlashHour: cfg.FlashHour, SeparateAdmins: cfg.Rules.SeparateAdmins, TeamPlaces: cfg.TeamPlaces})
 	s.commit, s.audit = s.dispatch.Committer, s.dispatch.Auditor
-	s.inboxes = inbox.New(inbox.Deps{Dispatch: s.dispatch, Held: d.Held, NewID: d.NewID, Now: d.Now})
+	s.inboxes = inbox.New(inbox.Deps{Dispatch: s.dispatch, Refusals: d.Refusals, NewID: d.NewID, Now: d.Now})
 	s.whipSessions.all = make(map[fusion.ID]*whipSession)
 	s.hub = newHub(s)
 	var err error

@@ -139,7 +139,6 @@ func (s *Server) gatherSituation() (out wire.Situation, err error) {
 		return out, err
 	}
 	live.Reach = s.domain.reach.By(live.Sites)
-	live.Held, _ = s.deps.Held.Messages(maxHeldOnConnect) // the rest is worth showing without them
 	if s.deps.Problems != nil {
 		live.Problems = s.deps.Problems()
 	}

@@ -425,14 +425,17 @@ func (c *conn) hello(ctx context.Context, f clientFrame) error {
 	}
 	isOwnPage := f.Client == pageClientName // the console or a phone's page, not another program
 	startAfter, err := view(c.server, func(v *state.View) (uint64, error) {
-		last, err := v.LastEvent()
+		last, err := v.LastCommittedEvent()
+		if isOwnPage {
+			last, err = v.LastEvent()
+		}
 		if err != nil || f.After == nil || *f.After < 0 { // without After, the client wants only new events
 			return last, err
 		}
 		after := uint64(*f.After)
 		slightlyAhead := after > last && after-last <= maxAhead
 		sameIncarnation := f.Incarnation != 0 && f.Incarnation == info.Incarnation // 0: the client names none
-		if slightlyAhead && sameIncarnation {
+		if slightlyAhead && sameIncarnation && !state.IsProvisionalEvent(after) {
 			return after, nil // another node told the client events that this one doesn't have yet
 		}
 		otherIncarnation := f.Incarnation != 0 && f.Incarnation != info.Incarnation
@@ -460,16 +463,15 @@ func (c *conn) hello(ctx context.Context, f clientFrame) error {
 	}
 	c.send(welcomeFrame{"welcome", f.ID, welcome, c.events.ownOnly})
 	c.sendInitialState()
-	c.events.begin(startAfter)
+	c.events.begin(startAfter, isOwnPage)
 	c.live.set(func() {}) // wake the writer, which sends no live state before hello
 	return nil
 }
 
-// sendInitialState queues the whole live state, the held messages, and the alerts that nobody has taken.
+// sendInitialState queues the whole live state, and the alerts that nobody has taken.
 func (c *conn) sendInitialState() {
 	const includeEnded = false
 	c.sendLiveState(includeEnded)
-	c.sendHeld()
 	c.soundUnrecorded()
 	open, err := view(c.server, (*state.View).OpenAlerts)
 	if err != nil {

@@ -192,7 +192,7 @@ func (c *conn) putEvents() bool {
 	list, more, err := c.events.next(c.server, vis, dispatched)
 	if err != nil {
 		c.server.deps.Log.Warn("events cannot be sent", "error", err)
-		c.close("events_lost")
+		c.close(reasonEventsLost)
 		return true
 	}
 	for _, frame := range list {

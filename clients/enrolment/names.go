@@ -60,6 +60,9 @@ const maxNamesBehind = 5000
 
 func (x *nameIndex) catchUp(v *state.View) error {
 	last, err := v.LastEvent()
+	if state.IsProvisionalEvent(x.seq) && x.seq > last { // the node is back on the site's record
+		x.units = nil
+	}
 	for err == nil && x.units != nil && x.seq < last {
 		before := x.seq
 		events, _ := v.Events(x.seq, state.MaxLimit) // they may be trimmed

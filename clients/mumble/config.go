@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/inbox"
 	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/people/directory"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -39,9 +40,7 @@ type Deps struct {
 		state.Record
 		Next(ctx context.Context, after uint64) ([]state.Event, error)
 	}
-	Held interface { // messages that this node has accepted without a quorum
-		Subscribe(func(m state.Message, refused string)) (cancel func())
-	}
+	Refusals inbox.Refusals
 	// Keep tries an alert until it is stored, and doesn't wait: escalation.Alarms.RaiseOf.
 	Keep        func(device, key string, alert func() state.Alert)
 	Talks       directory.Joiner

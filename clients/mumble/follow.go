@@ -16,16 +16,10 @@ import (
 
 // follow passes the record's events after last to the sessions that they concern, until ctx ends.
 func (g *Gateway) follow(ctx context.Context, last uint64) {
-	defer g.deps.Held.Subscribe(func(m state.Message, refused string) {
-		if refused == "" {
-			g.dispatch([]state.Event{{Type: "message", Data: m}})
-		} else {
-			g.reportRefused(m)
-		}
-	})()
+	defer g.deps.Refusals(func(m state.Message, _ string) { g.reportRefused(m) })()
 	for {
 		events, err := g.deps.Record.Next(ctx, last)
-		if err == nil && events[0].Seq == last+1 {
+		if err == nil && state.EventFollows(last, events[0].Seq) {
 			last = events[len(events)-1].Seq
 			g.dispatch(events)
 			continue

@@ -8,6 +8,7 @@ import (
 	"github.com/guantong-net/guantong/clients/mumble"
 	"github.com/guantong-net/guantong/clients/mumble/protocol"
 	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
@@ -57,12 +58,12 @@ func TestAWarningIsConfirmedOnlyWhenTheRecordSaysSo(t *testing.T) {
 		Rules:      []state.CallRule{{Confirm: true, Rounds: 1}},
 		Recipients: []state.Recipient{{Unit: alice, Name: "alice", Rule: 1}}})
 	a.shows("暴雨红色预警")
-	r.Record.Answers(nil, true)
+	r.Record.Answers(fusion.E(fusion.Full, "disk_reserve", "full"), false)
 	r.ok(a.Ping(r.ctx), a.Write(0, "收到"))
 	if a.shows("确认尚未送达"); a.Screen().Shows("已确认") {
-		t.Error("it is confirmed without a quorum")
+		t.Error("it is confirmed though nothing is stored")
 	}
-	r.Record.Answers(nil, false)
+	r.Record.Answers(nil, true) // a node without a quorum stores it
 	r.ok(a.Write(0, "收到"))
 	a.shows("已确认")
 	r.ok(r.Record.View(func(v *state.View) error {

@@ -74,7 +74,7 @@ func newRig(t *testing.T, settings mumble.Settings) *rig {
 	r.Talks = newTalks(t, book)
 	watch := leaks.New(t)
 	deps := mumble.Deps{
-		LogIn: r.API.MumbleLogIn, Record: r.Record, Held: r.Record, Talks: r.Talks,
+		LogIn: r.API.MumbleLogIn, Record: r.Record, Refusals: r.Record.Refusals, Talks: r.Talks,
 		Membership:  book.Membership,
 		Speak:       func(context.Context, notify.Speech) ([]int16, error) { return make([]int16, 640), nil },
 		Certificate: func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return cert, nil },

@@ -30,7 +30,6 @@ type Live struct {
 	Talks     []wire.TalkState  // groups in which somebody talks
 	Seen      []state.Seen      // when units were last online, as this node knows it
 	Alerts    []state.Alert     // those that sound, and aren't recorded yet
-	Held      []state.Message   // those that this node holds without a quorum
 	Problems  []problem.Problem // only they tell every node of the links to partners
 	Reach     delivery.Live
 	LoggedOut map[string]bool // users who left on purpose

@@ -14,7 +14,7 @@ import (
 // waiting shows the duty room's queue, also in the rows that released screens know. The words and numbers of texts,
 // calls for help and calls stay off the screen, which visitors see.
 func (g *collector) waiting() error {
-	parts, err := queue.Parts(g.view, queue.Live{Now: g.out.Time, Alerts: g.Alerts, Held: g.Held, Dark: g.darkSites()})
+	parts, err := queue.Parts(g.view, queue.Live{Now: g.out.Time, Alerts: g.Alerts, Dark: g.darkSites()})
 	items := queue.Gather(parts)
 	g.matters(items)
 	byObject := map[string][]queue.QueuePart{}

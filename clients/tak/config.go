@@ -40,9 +40,6 @@ type Deps struct {
 		state.Record
 		Next(ctx context.Context, after uint64) ([]state.Event, error)
 	}
-	Held interface { // messages that this node has accepted without a quorum
-		Subscribe(func(m state.Message, refused string)) (cancel func())
-	}
 	// Keep tries an alert until it is stored, and doesn't wait: escalation.Alarms.RaiseOf.
 	Keep      func(device, key string, alert func() state.Alert)
 	Help      func(help.Call) bool // gets what a device sends that may not log in: help.Gate.Hear

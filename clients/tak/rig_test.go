@@ -81,7 +81,7 @@ func newNode(t *testing.T, options apitest.Options) *rig {
 	options.Config = api.Config{TAK: served, TeamPlaces: true}
 	r := &rig{ctx: ctx, House: apitest.New(t, options), kept: make(chan state.Alert, 16)}
 	r.gateway = must(tak.New(ctx, tak.Settings{Listen: "127.0.0.1:0", MaxClients: 10}, tak.Deps{
-		LogIn: r.API.TAKLogIn, Record: r.Record, Held: r.Record, Now: time.Now, Log: watch.Log(),
+		LogIn: r.API.TAKLogIn, Record: r.Record, Now: time.Now, Log: watch.Log(),
 		Keep:      func(_, _ string, alert func() state.Alert) { r.kept <- alert() },
 		Help:      r.Help.Hear,
 		Authority: must(tak.NewAuthority([]byte("the site's"))), NewKey: deviceKey,

@@ -16,7 +16,7 @@ const (
 
 	textEnded     = "此数据包已停用，不能再收发消息或求救。遇险请打电话。"
 	textNotSent   = "没有发出："
-	textHeld      = "消息已暂存在服务器，恢复后送出。"
+	textHeld      = "消息已送出。部分服务器中断，有些人要稍后才能收到。"
 	textTooLong   = "消息超过 1000 字，没有发出。"
 	textLocatedAt = "定位时间 "
 

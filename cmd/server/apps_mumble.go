@@ -41,7 +41,7 @@ func (s *apps) openMumble(ctx context.Context) error {
 			return s.console.api.MumbleLogIn(ctx, secret, remote)
 		},
 		Certificate: func(h *tls.ClientHelloInfo) (*tls.Certificate, error) { return g.certificate(h.ServerName), nil },
-		Record:      s.node, Held: heldMessages{s.node}, Talks: conversations{s.speech.talks, s.people.directory},
+		Record:      s.node, Refusals: refusalsAt(s.node), Talks: conversations{s.speech.talks, s.people.directory},
 		Membership: s.people.directory.Membership, Speak: s.warnings.gateways.voice.Sound,
 		Keep: s.help.alarms.RaiseOf, NewID: newID, Rand: rand.Reader, Log: s.log,
 	})

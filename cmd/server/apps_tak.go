@@ -26,7 +26,7 @@ func (s *apps) openTAK(ctx context.Context) error {
 		LogIn: func(ctx context.Context, device fusion.ID, remote string) (tak.Account, error) {
 			return s.console.api.TAKLogIn(ctx, device, remote)
 		},
-		Record: s.node, Held: heldMessages{s.node}, Authority: authority, Now: time.Now, Log: s.log,
+		Record: s.node, Authority: authority, Now: time.Now, Log: s.log,
 		Keep: s.help.alarms.RaiseOf, Help: s.help.gate.Hear,
 	})
 	if err != nil {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/guantong-net/guantong/clients/api"
 	webconsole "github.com/guantong-net/guantong/clients/console"
+	"github.com/guantong-net/guantong/cluster"
 	"github.com/guantong-net/guantong/cluster/forward"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/input"
@@ -62,7 +63,7 @@ func (s *server) openConsole(ctx context.Context) error {
 		push = s.orders.push
 	}
 	c.api, err = api.New(cfg, api.Deps{
-		Record: s.node, Current: s.node.ViewCurrent, Held: heldMessages{s.node}, Stamp: s.stamp, Ready: s.ready,
+		Record: s.node, Current: s.node.ViewCurrent, Refusals: refusalsAt(s.node), Stamp: s.stamp, Ready: s.ready,
 		Files: s.storage.library(), Maps: s.storage.baseMaps, Journal: s.storage.recorder,
 		FloorLog: s.storage.floorLog,
 		Others:   otherNodes, Origins: s.nodes.origins.All, Nodes: s.nodes.overview.All, Away: s.nodes.overview.Away,
@@ -138,7 +139,8 @@ func (s *server) stamp() (hlc uint64, at int64) {
 }
 
 func (s *server) ready() error {
-	if st := s.node.Status(); st.Fault != "" {
+	// A proxy mustn't take the last server out of service.
+	if st := s.node.Status(); st.Fault != "" && !(st.Fault == cluster.NoLeaderFault && s.node.StandsIn()) {
 		return fusion.E(fusion.CutOff, "not_ready", "%s", st.Fault)
 	}
 	return nil

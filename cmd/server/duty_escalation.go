@@ -15,15 +15,13 @@ import (
 func (s *dutyJobs) openEscalation(context.Context) error {
 	s.dutyRinger = escalation.NewDutyRinger(escalation.DutyDeps{
 		Open:  func() ([]state.Alert, error) { return state.Look(s.node, (*state.View).OpenAlerts) },
-		Leads: s.node.Leads, Phones: s.people.directory.DutyPhones, Place: s.telephony.switchboard.Place,
-		Call: s.telephony.calls.Call,
-		Held: s.dueWithoutQuorum, Hang: s.telephony.switchboard.Hang, NewID: newID, Now: time.Now, Log: s.log,
+		Leads: s.node.InCharge, Phones: s.people.directory.DutyPhones, Place: s.telephony.switchboard.Place,
+		Call: s.telephony.calls.Call, Hang: s.telephony.switchboard.Hang, NewID: newID, Now: time.Now, Log: s.log,
 	})
-	s.telephony.calls.Subscribe(s.dutyRinger.CallChanged) // both last as long as the server
 	s.escalation = escalation.NewWatch(s.cfg.Alerts.Ladder(), escalation.Deeds{
 		// A climb is an open alert with the next step of its escalation beyond this site.
 		Open:  func() ([]state.Climb, error) { return state.Look(s.node, (*state.View).Climbs) },
-		Leads: s.node.Leads, Escalate: s.escalate, RingDutyPhones: s.dutyRinger.Ring, CallParent: s.callParent,
+		Leads: s.node.InCharge, Escalate: s.escalate, RingDutyPhones: s.dutyRinger.Ring, CallParent: s.callParent,
 		Now: time.Now, Log: s.log,
 	})
 	return nil

@@ -13,7 +13,7 @@ import (
 // runPlans does the steps of plans (预案) and plays the scenarios of exercises, until ctx ends.
 func (s *dutyJobs) runPlans(ctx context.Context) error {
 	node := s.node
-	runner := plan.NewRunner(plan.Deps{Record: node, Leads: node.Leads, Do: s.console.api.DoStep, Now: time.Now,
+	runner := plan.NewRunner(plan.Deps{Record: node, Leads: node.InCharge, Do: s.console.api.DoStep, Now: time.Now,
 		Log: s.log})
 	g, ctx := errgroup.WithContext(ctx)
 	g.Go(func() error { return runner.Run(ctx) })

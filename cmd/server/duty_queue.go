@@ -3,12 +3,10 @@ package server
 import (
 	"context"
 	"sync"
-	"time"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/duty/queue"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/switchboard"
 )
 
@@ -25,23 +23,6 @@ func (s *dutyJobs) runEscalation(ctx context.Context) error {
 func (s *dutyJobs) queueTimes() queue.Times {
 	a := s.cfg.Alerts
 	return queue.Times{Plea: a.Plea, Unread: a.Unread, SOS: a.Duty, Parent: a.Parent}
-}
-
-// dueWithoutQuorum returns the calls for help in this node's outbox that have waited too long.
-func (s *dutyJobs) dueWithoutQuorum() []state.Alert {
-	live := queue.Live{Now: state.MillisOf(time.Now())}
-	_ = s.node.EachHeld(func(c command.Command) bool { // soundHeldAlerts logs an outbox that can't be read
-		if a, is := state.HeldAlert(c); is {
-			live.Alerts = append(live.Alerts, a)
-		} else if m, is := (heldMessages{s.node}).message(c); is {
-			live.Held = append(live.Held, m)
-		}
-		return true
-	})
-	due, _ := state.Look(s.node, func(v *state.View) ([]state.Alert, error) {
-		return s.queueTimes().DueWithoutQuorum(v, live), nil
-	})
-	return due
 }
 
 func (s *dutyJobs) queueLinks() (map[fusion.Site]queue.Link, error) {

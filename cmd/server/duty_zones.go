@@ -11,7 +11,7 @@ import (
 
 // watchDangerZones reports the people in danger zones, until ctx ends.
 func (s *dutyJobs) watchDangerZones(ctx context.Context) error {
-	return dangerzone.Watch{Record: s.node, Leads: s.node.Leads, Author: s.warnings.sender.Author, Log: s.log,
+	return dangerzone.Watch{Record: s.node, Leads: s.node.InCharge, Author: s.warnings.sender.Author, Log: s.log,
 		Checked: s.zonesChecked}.Run(ctx)
 }
 
@@ -38,7 +38,7 @@ var tracksFull = problem.Kind{
 
 // locationProblems names what fails of tracks and danger zones.
 func (s *dutyJobs) locationProblems() (list []problem.Problem) {
-	if err := s.zoneFailure.Load(); err != nil && *err != nil && s.node.Leads() {
+	if err := s.zoneFailure.Load(); err != nil && *err != nil && s.node.InCharge() {
 		list = append(list, zonesUnwatched.Of((*err).Error()))
 	}
 	const day = 24 * 3600e3

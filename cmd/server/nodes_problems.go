@@ -14,8 +14,8 @@ var addressChanged = problem.Kind{
 	Name: "address_changed", Urgent: true,
 	What: problem.Say("节点 {0} 的地址已由 {1} 变为 {2}，其他节点尚未确认",
 		"Node {0} has moved from {1} to {2}, and the other nodes haven't confirmed that"),
-	Why: problem.Say("节点互相找不到时，消息只能暂存。",
-		"While the nodes don't find each other, messages are only held."),
+	Why: problem.Say("节点互相找不到时，各自单独运行，互相看不到对方的消息和求救。",
+		"While the nodes don't find each other, each works alone, and lacks the others' messages and SOS calls."),
 	Do: problem.Say("启动所有节点，然后在任一节点上为其余每个节点执行 guantong node address 节点名 新地址:端口，"+
 		"并检查防火墙。不要执行 recover。",
 		"Start all nodes. At one of them run guantong node address NODE HOST:PORT for each of the others, "+

@@ -47,7 +47,7 @@ func (s *orderDesk) open() {
 		Write:      store.Write,
 		Telephoned: store.Telephoned, SpareCalls: store.SpareCalls, LeftOut: store.LeftOut, Merged: store.Merged,
 		// The leader takes over the orders of a node that has failed.
-		Orphan: func(node string) bool { return s.node.Leads() && !s.nodes.alive(node) },
+		Orphan: func(node string) bool { return s.node.InCharge() && !s.nodes.alive(node) },
 		UnitOf: store.UnitOf, Partners: store.Partners, Recent: store.Recent, ConfirmLate: store.ConfirmLate,
 		AtPage:  s.people.atConsole,
 		Radios:  s.radiosOf,

@@ -23,7 +23,7 @@ func (s *orderDesk) wakeSilentPhones(ctx context.Context) error {
 		cfg.Lines = noCalls
 	}
 	d := silentphone.Deps{
-		Record: s.node, Leads: s.node.Leads, Listening: s.people.atConsole, Registered: s.telephony.sip.Registered,
+		Record: s.node, Leads: s.node.InCharge, Listening: s.people.atConsole, Registered: s.telephony.sip.Registered,
 		Place: s.callSilentPhone, Call: s.telephony.calls.Call, Hang: s.telephony.switchboard.Hang,
 		Talking: s.speech.isTalking, Trunk: s.telephony.spareTrunk,
 		WarningWaits: s.warnings.sender.WaitsForLine, Now: time.Now, Log: s.log,

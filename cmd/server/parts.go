@@ -46,7 +46,6 @@ func (s *server) consoleParts() []part {
 		{consoleStage, "positions", s.people.vacatePositions, always},
 		{consoleStage, "warnings", s.warnings.sender.Run, always},
 		{consoleStage, "alerts and notices", s.followAlertsAndNotices, always},
-		{consoleStage, "held alerts", s.duty.soundHeldAlerts, always},
 		{consoleStage, "escalation", s.duty.runEscalation, always},
 		{consoleStage, "duty telephones", s.duty.dutyRinger.Run, always},
 		{consoleStage, "silent phones", s.orders.wakeSilentPhones, always},

@@ -35,7 +35,7 @@ type warningDesk struct {
 // openWarningSender creates the sender of warnings. It needs the gateways.
 func (s *warningDesk) openWarningSender(context.Context) error {
 	s.sender = notify.New(s.cfg.Warnings, notify.Deps{
-		Node: s.cfg.Node, Record: s.node, Means: s.gateways.means, Leads: s.node.Leads, Alive: s.nodes.alive,
+		Node: s.cfg.Node, Record: s.node, Means: s.gateways.means, Leads: s.node.InCharge, Alive: s.nodes.alive,
 		Listening: s.people.getsTexts, Registered: s.telephony.sip.Registered, Store: s.storage.files.Take,
 		NewID: newID, Now: time.Now, Log: s.log,
 		OtherClocks: s.clock.board.Times, ClocksAbove: s.clock.board.Above, AskClocks: s.askClocksAbove,

@@ -122,7 +122,7 @@ func (t *typed) sign(ctx context.Context, it Item, others []asked) bool {
 	what := marked(orderMark(it)+excerpt(it.Text), it) + t.box.shown.quoteLater(it)
 	if err := t.box.Mark(ctx, it, state.Signed); err != nil {
 		t.outcome.answer(Failed, fmt.Sprintf(textNotConfirmed, it.Code(), what))
-		return false // without a quorum, this node's desks still see a message
+		return false // the desk then sees it as a message
 	}
 	t.outcome.Confirmed = it.ID
 	t.outcome.answer(Done, textConfirmed+what)

@@ -12,8 +12,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// maxHeld limits the held messages that wait for a slow device. A further one comes when the record has it.
-const maxHeld = 64
+// maxRefusals limits the refused messages that wait for a slow device.
+const maxRefusals = 64
 
 // Follow yields what waits, and then what the record brings, until ctx ends. An item may come again, so pass each
 // batch to Show. With an error comes what could be read. Follow goes on after it, unless the device has ended.
@@ -23,11 +23,11 @@ func (b *Inbox) Follow(ctx context.Context) iter.Seq2[[]Item, error] {
 		defer running.Wait()
 		ctx, stop := context.WithCancel(ctx)
 		defer stop()
-		held, recorded := make(chan reading, maxHeld), make(chan reading)
-		if source := b.service.deps.Held; source != nil {
-			defer source.Subscribe(func(m state.Message, refused string) {
+		refused, recorded := make(chan reading, maxRefusals), make(chan reading)
+		if refusals := b.service.deps.Refusals; refusals != nil {
+			defer refusals(func(m state.Message, _ string) {
 				select {
-				case held <- func() ([]Item, error) { return b.ofHeld(m, refused != "") }:
+				case refused <- func() ([]Item, error) { return b.ofRefused(m), nil }:
 				default:
 				}
 			})()
@@ -37,7 +37,7 @@ func (b *Inbox) Follow(ctx context.Context) iter.Seq2[[]Item, error] {
 			var next reading
 			select {
 			case next = <-recorded:
-			case next = <-held:
+			case next = <-refused:
 			case <-ctx.Done():
 				return
 			}
@@ -66,7 +66,7 @@ func (b *Inbox) followRecord(ctx context.Context, out chan<- reading) {
 		send(b.Waiting)
 		for ctx.Err() == nil {
 			events, err := record.Next(ctx, last)
-			if err != nil || events[0].Seq != last+1 { // events are missing, as after a snapshot
+			if err != nil || !state.EventFollows(last, events[0].Seq) { // events are missing, as after a snapshot
 				break
 			}
 			last = events[len(events)-1].Seq
@@ -118,14 +118,10 @@ func (b *Inbox) OfEvent(e state.Event) ([]Item, error) {
 	})
 }
 
-// ofHeld is OfEvent for a message that this node holds without a quorum. If the site has refused it after all, its
-// writer is told.
-func (b *Inbox) ofHeld(m state.Message, refused bool) ([]Item, error) {
-	if !refused {
-		return b.OfEvent(state.Event{Type: "message", Data: m})
-	}
+// ofRefused tells a writer that the site has refused a held message.
+func (b *Inbox) ofRefused(m state.Message) []Item {
 	if vis := b.known.Load(); vis == nil || !vis.IsOwn(m.From) {
-		return nil, nil
+		return nil
 	}
-	return []Item{{ID: m.ID.Derive("refused"), Text: HeldRefused(m).Text, Level: fusion.Routine, Waits: true}}, nil
+	return []Item{{ID: m.ID.Derive("refused"), Text: HeldRefused(m).Text, Level: fusion.Routine, Waits: true}}
 }

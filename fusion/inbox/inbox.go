@@ -10,14 +10,16 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// Deps is what a Service needs. Held may be nil.
+// Refusals calls tell with each message that this node had held without a quorum, and that the site has refused
+// after all. tell must not block.
+type Refusals func(tell func(m state.Message, reason string)) (cancel func())
+
+// Deps is what a Service needs. Refusals may be nil.
 type Deps struct {
 	Dispatch dispatch.Services
-	Held     interface { // messages that this node has accepted without a quorum
-		Subscribe(func(m state.Message, refused string)) (cancel func())
-	}
-	NewID func() fusion.ID
-	Now   func() time.Time
+	Refusals Refusals
+	NewID    func() fusion.ID
+	Now      func() time.Time
 }
 
 // Service makes the inboxes of a node's devices.

@@ -12,7 +12,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-var errUnrecorded = fusion.E(fusion.CutOff, "no_quorum", "the record doesn't have the receipt yet")
+var errUnrecorded = fusion.E(fusion.CutOff, "unrecorded", "the record doesn't have the receipt yet")
 
 // Mark records how far an item has come: Delivered, Read or Signed. It returns nil only if the record has that, or
 // if the item takes no such receipt.
@@ -41,12 +41,8 @@ func (b *Inbox) Mark(ctx context.Context, it Item, reached state.ReceiptState) e
 		return b.confirmOnList(ctx, a, it.Order, state.RollEntry{Unit: it.Recipient, How: how})
 	}
 	x := state.ReceiptChange{Message: it.ID, Recipient: it.Recipient, State: reached}
-	added, err := services.Receipts.ForMessage(ctx, a, id, x)
-	switch {
-	case ticked: // the list has it, though a radio system can't sign
+	if _, err = services.Receipts.ForMessage(ctx, a, id, x); ticked { // the list has it, though a radio system can't sign
 		return nil
-	case added.IsHeld():
-		return errUnrecorded
 	}
 	return err
 }
@@ -54,7 +50,7 @@ func (b *Inbox) Mark(ctx context.Context, it Item, reached state.ReceiptState) e
 // tickOff notes on an order's list that the proof is only a typed reply. It goes before the signature, which would
 // count as more. It reports whether the list has taken it.
 func (b *Inbox) tickOff(ctx context.Context, a *dispatch.Actor, order fusion.ID) bool {
-	const withoutQuorum = 5 * time.Second
+	const patience = 5 * time.Second
 	entries, err := read(b, func(s *survey) (entries []state.RollEntry, _ error) {
 		r, _, err := s.v.RollCall(order)
 		for _, e := range r.Called {
@@ -67,7 +63,7 @@ func (b *Inbox) tickOff(ctx context.Context, a *dispatch.Actor, order fusion.ID)
 	if err != nil || len(entries) == 0 {
 		return false
 	}
-	ctx, cancel := context.WithTimeout(ctx, withoutQuorum)
+	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	return b.confirmOnList(ctx, a, order, entries...) == nil
 }
@@ -97,8 +93,7 @@ func (b *Inbox) confirmOnList(
 	return committer.Propose(ctx, a, id, command.RollCallSet, r)
 }
 
-// markNotice reads a confirmation back, since a batch of findings also succeeds when it is only held, or when the
-// record skips one.
+// markNotice reads a confirmation back, since a batch of findings also succeeds when the record skips one.
 func (b *Inbox) markNotice(ctx context.Context, a *dispatch.Actor, id fusion.ID, reached state.ReceiptState) error {
 	receipts, means, unit := b.service.deps.Dispatch.Receipts, b.device.Means, a.Unit.Number
 	switch {

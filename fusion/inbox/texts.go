@@ -50,7 +50,7 @@ const (
 
 	textToDutyRoom     = "已发往值班室。"
 	textOnlyToDutyRoom = "不能发给这个对象，已改发值班室："
-	textHeld           = "消息已暂存在服务器，恢复后送出。"
+	textHeld           = "消息已送出。部分服务器中断，有些人要稍后才能收到。"
 	textHeldRefused    = "暂存的消息没有送出，请重发："
 	textNotSent        = "没有发出，请稍后重发："
 	textReadOnly       = "你方不能在这个组发言，有事请发给值班室。没有发出："
@@ -58,7 +58,7 @@ const (
 		"请在联系人中另选通话组或值班室。没有发出："
 
 	textPleaPosted   = "消息已发出，但不是紧急求救。遇险请发送 SOS。"
-	textPleaHeld     = "消息暂存在服务器，还没有送出，也不是紧急求救。遇险请发送 SOS。"
+	textPleaHeld     = "部分服务器中断，值班员可能还没有看到。这不是紧急求救，遇险请发送 SOS。"
 	textAddedToAlert = "消息已发往值班室。你的求救仍然有效。"
 	textAlertRaised  = "求救已发出，等待值班员接警。"
 	textSayWhere     = "请说明你的位置。"

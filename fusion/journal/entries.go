@@ -41,14 +41,17 @@ func (e Entries) Add(ctx context.Context, b state.Burst) error {
 		return err
 	}
 	found := false
-	err = e.Record.ViewCurrent(ctx, func(v *state.View) error {
+	look := func(v *state.View) error {
 		old, err := v.Burst(b.ID)
 		found = err == nil && sameBurst(old, b)
 		if fusion.FaultOf(err) == fusion.NotFound {
 			return nil
 		}
 		return err
-	})
+	}
+	if err = e.Record.View(look); err == nil && !found { // only a miss needs a quorum: this node may be behind
+		err = e.Record.ViewCurrent(ctx, look)
+	}
 	if err != nil || found {
 		return err
 	}

@@ -22,21 +22,23 @@ func alertSubject() subject {
 				},
 			},
 			command.AlertAck: onCommand[AlertChange]{
-				run: (*change).ackAlert, audit: "alert.acknowledge", class: Lasting, reserve: alertReserveUse,
+				run: (*change).ackAlert, audit: "alert.acknowledge", class: Holdable, reserve: alertReserveUse,
 				version: AlertChange.since,
 			},
 			command.AlertClear: onCommand[AlertChange]{
-				run: (*change).clearAlert, audit: "alert.clear", class: Lasting, reserve: alertReserveUse,
+				run: (*change).clearAlert, audit: "alert.clear", class: Holdable, reserve: alertReserveUse,
 				version: func(x AlertChange) uint32 { return max(needs(DutyLogSince, x.Result != ""), x.since()) },
 			},
 			command.AlertEscalate: onCommand[AlertChange]{
-				run: (*change).escalateAlert, class: Housekeeping, reserve: alertReserveUse, version: AlertChange.since,
+				run: (*change).escalateAlert, class: FollowUp, reserve: alertReserveUse, version: AlertChange.since,
 			},
 			command.AlertReal: onCommand[IDKey]{
 				run: (*change).declareReal, since: 10, audit: "exercise.real", reserve: wholeReserve,
+				class: Holdable,
 			},
 			command.AlertPlay: onCommand[AlertChange]{
 				run: (*change).declarePlay, since: HelpSince, audit: "exercise.play", reserve: wholeReserve,
+				class: Holdable,
 			},
 		},
 		events: events{"alert": eventOf[Alert]},

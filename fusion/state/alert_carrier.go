@@ -29,10 +29,10 @@ const carrierDevice = "queue " // the matter's ID follows
 func carrierSubject() subject {
 	return subject{commands: commands{
 		command.AlertCarry: onCommand[Carrying]{
-			run: (*change).carry, since: QueueSince, class: Housekeeping, reserve: wholeReserve,
+			run: (*change).carry, since: QueueSince, class: FollowUp, reserve: wholeReserve,
 		},
 		command.CarriedTidy: onCommand[CarriedTidying]{
-			run: (*change).tidyCarried, since: QueueSince, class: Housekeeping, reserve: wholeReserve, repeatable: true,
+			run: (*change).tidyCarried, since: QueueSince, class: FollowUp, reserve: wholeReserve, repeatable: true,
 		},
 	}}
 }

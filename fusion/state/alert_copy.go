@@ -19,7 +19,7 @@ func copySubject() subject {
 	return subject{
 		commands: commands{
 			command.CopyWake: onCommand[IDKey]{
-				run: (*change).wakeCopy, since: QueueSince, class: Housekeeping, reserve: wholeReserve,
+				run: (*change).wakeCopy, since: QueueSince, class: FollowUp, reserve: wholeReserve,
 			},
 		},
 		ops: ops{

@@ -1,15 +1,12 @@
 package state
 
 import (
-	"cmp"
-
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/op"
-	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-// These functions work out alerts that aren't in the record yet, for example while there is no quorum.
+// These functions work out alerts that aren't in the record yet, for example while the disk is full.
 
 // UntakenAlertsIn returns the alerts that some ops of other sites would open here, unless one of the ops says that
 // somebody has taken them. It returns no more than one site may open.
@@ -52,13 +49,4 @@ func (v *View) ExerciseOfAlert(a Alert) (string, error) {
 		}
 		return site.Exercise
 	})
-}
-
-// HeldAlert returns the alert that a command will raise when there is a quorum again.
-func HeldAlert(cmd command.Command) (a Alert, is bool) {
-	if cmd.Type != command.AlertRaise || command.UnmarshalLoose(cmd.Payload, &a) != nil {
-		return a, false
-	}
-	a.ID, a.By, a.Raised = cmd.ID, cmd.By, cmp.Or(a.Raised, Millis(cmd.At))
-	return a, true
 }

@@ -17,10 +17,11 @@ func annotationSubject() subject {
 	return subject{
 		commands: commands{
 			command.AnnotationSet: onCommand[AnnotationChange]{
-				run: (*change).setAnnotation, since: annotationsSince, audit: "annotation.set",
+				run: (*change).setAnnotation, since: annotationsSince, audit: "annotation.set", class: Holdable,
 			},
 			command.AnnotationDelete: onCommand[IDKey]{
 				run: (*change).deleteAnnotation, since: annotationsSince, audit: "annotation.delete",
+				class: Holdable,
 			},
 		},
 		events: events{"annotation": eventOf[Annotation]},

@@ -20,13 +20,16 @@ func arrivalSubject() subject {
 				run: (*change).addArrival, since: ArrivalsSince, reserve: wholeReserve,
 				files:   func(a WarningArrival) []string { return hashesOf(a.Notice().Files()) },
 				version: func(a WarningArrival) uint32 { return a.Intake.version() },
+				class:   Holdable,
 			},
 			command.ArrivalRelease: onCommand[ArrivalRelease]{
 				run: (*change).releaseArrival, since: ArrivalsSince, audit: "notice.pass_on", reserve: wholeReserve,
 				version: func(x ArrivalRelease) uint32 { return x.Intake.version() },
+				class:   Holdable,
 			},
 			command.ArrivalClose: onCommand[ArrivalClosing]{
 				run: (*change).closeArrival, since: ArrivalsSince, audit: "notice.dismiss", reserve: wholeReserve,
+				class: Holdable,
 			},
 		},
 		events:    events{"arrival": eventOf[WarningArrival]},

@@ -18,7 +18,7 @@ func burstSubject() subject {
 				files:   func(x Burst) []string { return []string{x.File} },
 				version: func(x Burst) uint32 { return needs(TimelinesSince, x.SketchCame != 0) },
 			},
-			command.BurstSketch: onCommand[Sketch]{run: (*change).sendSketch},
+			command.BurstSketch: onCommand[Sketch]{run: (*change).sendSketch, class: FollowUp},
 		},
 		events: events{"burst": eventOf[Burst]},
 		ops: ops{

@@ -79,7 +79,7 @@ func (c *change) sendCircular(l ledger.Letter, to tree.Set) fusion.ID {
 	last, _ := kv.Get[uint64](c, lastCircularKey())
 	c.Save(lastCircularKey(), last+1)
 	x := op.Circular{Op: l.Op, Number: last + 1, To: to}
-	x.Op.Origin, x.Op.Incarnation, x.Op.Version = self.Number, self.Incarnation, opVersion
+	x.Op.Origin, x.Op.Incarnation, x.Op.Version = self.Number, c.sendingIncarnation(), opVersion
 	if x.Op.HLC == 0 {
 		x.Op.HLC, x.Op.At = c.cmd.HLC, c.cmd.At
 	}

@@ -25,7 +25,7 @@ const (
 func dangerZoneSubject() subject {
 	return subject{commands: commands{
 		command.ZoneVisitsSet: onCommand[ZoneVisits]{
-			run: (*change).setZoneVisits, since: annotationsSince, class: Housekeeping, repeatable: true,
+			run: (*change).setZoneVisits, since: annotationsSince, class: FollowUp, repeatable: true,
 		},
 	}, ops: ops{op.ZoneSketched: onOp[zoneSketchOp]{thin: op.Words, fromSite: (*change).takeZoneSketch}}}
 }

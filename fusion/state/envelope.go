@@ -18,7 +18,7 @@ func envelopeSubject() subject {
 	return subject{
 		commands: commands{
 			command.EnvelopePass: onCommand[EnvelopePassing]{
-				run: (*change).passEnvelopes, since: EnvelopesSince, class: Lasting, reserve: envelopeReserve,
+				run: (*change).passEnvelopes, since: EnvelopesSince, class: Holdable, reserve: envelopeReserve,
 			},
 		},
 		ops: ops{

@@ -19,7 +19,7 @@ func exerciseSubject() subject {
 				run: (*change).beginExercise, since: 9, audit: "exercise.begin",
 			},
 			command.ExerciseEnd: onCommand[IDKey]{
-				run: (*change).endExercise, since: 9, audit: "exercise.end", reserve: wholeReserve,
+				run: (*change).endExercise, since: 9, audit: "exercise.end", reserve: wholeReserve, class: Holdable,
 			},
 			// Not audited: the audit must not reveal the scenario.
 			command.InjectPlay: onCommand[InjectChange]{run: (*change).playInject, since: 9, class: Housekeeping},

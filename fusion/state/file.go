@@ -20,9 +20,10 @@ func fileSubject() subject {
 			command.ContentHere: onCommand[ContentKey]{
 				run:   (*change).contentHere,
 				files: func(x ContentKey) []string { return []string{x.Hash} },
+				class: FollowUp,
 			},
-			command.ContentAt:   onCommand[ContentProgress]{run: (*change).noteProgress},
-			command.ContentGone: onCommand[ContentKey]{run: (*change).contentGone},
+			command.ContentAt:   onCommand[ContentProgress]{run: (*change).noteProgress, class: Passing},
+			command.ContentGone: onCommand[ContentKey]{run: (*change).contentGone, class: FollowUp},
 		},
 		events:    events{"content": eventOf[Content]},
 		retention: retainBy(fileAge, (*change).retainFiles, filesBefore),

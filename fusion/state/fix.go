@@ -16,9 +16,9 @@ import (
 func fixSubject() subject {
 	return subject{
 		commands: commands{
-			command.FixSet: onCommand[Fix]{run: (*change).setFix, class: Housekeeping, repeatable: true},
+			command.FixSet: onCommand[Fix]{run: (*change).setFix, class: Passing, repeatable: true},
 			command.FixesTake: onCommand[FixNews]{
-				run: (*change).takeFixNews, since: fixFeedSince, class: Housekeeping, repeatable: true,
+				run: (*change).takeFixNews, since: fixFeedSince, class: Passing, repeatable: true,
 			},
 		},
 		events: events{"fix": eventOf[Fix]},

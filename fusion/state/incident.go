@@ -17,15 +17,18 @@ func incidentSubject() subject {
 			command.IncidentOpen: onCommand[IncidentOpening]{
 				run: (*change).openIncident, since: 5, audit: "incident.open",
 				version: func(x IncidentOpening) uint32 { return needs(RealCallSince, x.RealCall) },
+				class:   Holdable,
 			},
 			command.IncidentSet: onCommand[IncidentChange]{
-				run: (*change).setIncident, since: 5, audit: "incident.set",
+				run: (*change).setIncident, since: 5, audit: "incident.set", class: Holdable,
 			},
-			command.IncidentFile: onCommand[IncidentItem]{run: (*change).fileItem, since: 5},
+			command.IncidentFile: onCommand[IncidentItem]{run: (*change).fileItem, since: 5, class: Holdable},
 			command.IncidentUnfile: onCommand[IncidentItem]{
 				run: (*change).unfileItem, since: 5, audit: "incident.unfile",
 			},
-			command.PositionIncident: onCommand[PositionIncidentChange]{run: (*change).setPositionIncident, since: 5},
+			command.PositionIncident: onCommand[PositionIncidentChange]{
+				run: (*change).setPositionIncident, since: 5, class: Holdable,
+			},
 		},
 		events: events{
 			"incident":      eventOf[Incident],

@@ -18,8 +18,8 @@ type host struct{ *change }
 // ledger returns the account with the other sites, for the command that is being applied.
 func (c *change) ledger() *ledger.Ledger {
 	self := c.self()
-	return &ledger.Ledger{Overlay: c.Overlay, Host: host{c}, Self: self.Number, Incarnation: self.Incarnation, HLC: c.cmd.HLC, At: c.cmd.At,
-		Forwarding: &c.counters.Transit, AsBeforeTree: !c.clusterReached(TreeSince)}
+	return &ledger.Ledger{Overlay: c.Overlay, Host: host{c}, Self: self.Number, Incarnation: c.sendingIncarnation(),
+		HLC: c.cmd.HLC, At: c.cmd.At, Forwarding: &c.counters.Transit, AsBeforeTree: !c.clusterReached(TreeSince)}
 }
 
 // send sends an op to other sites, as far as they are addressees.
@@ -61,6 +61,9 @@ func (h host) Store(s fusion.Site) int64 { return cmp.Or(h.peerOf(s).Store, Defa
 
 // Met implements ledger.Host: it notes the incarnation of a site whose op has come.
 func (h host) Met(s fusion.Site, incarnation uint64) {
+	if h.isProvisionalSender(incarnation) {
+		return
+	}
 	if tracksLineage(h, s) {
 		h.noteOpIncarnation(s, incarnation)
 	} else if ledger.Newer(incarnation, h.peerOf(s).Incarnation) {

@@ -16,10 +16,10 @@ func loginSubject() subject {
 	return subject{
 		commands: commands{
 			command.LoginRefused: onCommand[LoginRefusal]{
-				run: (*change).refuseLogin, since: LoginsSince, class: Housekeeping, reserve: reserveShare,
+				run: (*change).refuseLogin, since: LoginsSince, class: Passing, reserve: reserveShare,
 			},
 			command.LoginUnlock: onCommand[NameKey]{
-				run: (*change).unlockLogin, since: LoginsSince, class: Housekeeping, reserve: reserveShare,
+				run: (*change).unlockLogin, since: LoginsSince, class: FollowUp, reserve: reserveShare,
 			},
 			command.AdminApprove: onCommand[Approval]{
 				run: (*change).approveAdmin, since: LoginsSince, audit: "user.approve", reserve: reserveShare,

@@ -89,6 +89,7 @@ func (m *Machine) apply(tx kv.Tx, cmd command.Command) (Result, []Event, error) 
 	counts := c.counters
 	err := m.rules.commands[cmd.Type].run(c)
 	if err == nil {
+		c.unblockHandedIn()
 		err = c.finishCommand(nil)
 	}
 	if refusal := (*fusion.Error)(nil); c.Failed() == nil && errors.As(err, &refusal) {
@@ -134,14 +135,16 @@ func (c *change) emitDeleted(kind, objectKey string) {
 }
 
 func (c *change) appendEvent(e Event) {
-	c.counters.Event++
+	c.counters.Event = c.nextSeq()
 	e.Seq, e.At = c.counters.Event, c.at()
 	c.events = append(c.events, e)
 	c.saveEvent(e)
 }
 
 // nextSeq returns the sequence number of the next event. It becomes the revision of the object in that event.
-func (c *change) nextSeq() uint64 { return c.counters.Event + 1 }
+func (c *change) nextSeq() uint64 {
+	return max(c.counters.Event+1, c.counters.Provisional.firstEvent())
+}
 
 // at returns the wall-clock time that the command carries.
 func (c *change) at() Millis { return Millis(c.cmd.At) }

@@ -3,29 +3,8 @@ package state
 import (
 	"slices"
 
-	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
-
-// HeldMessage returns the message that a command will give when there is a quorum again, so that desks can show it
-// meanwhile. A report gives one if it reads like a call for help.
-func HeldMessage(cmd command.Command) (Message, bool) {
-	if cmd.Type != command.ReportGive {
-		m, err := MessageOf(cmd)
-		return m, err == nil
-	}
-	var x FieldReport
-	if command.UnmarshalLoose(cmd.Payload, &x) != nil {
-		return Message{}, false
-	}
-	m := Report{ID: cmd.ID, Unit: x.Unit, Form: x.Form}.asPlea(x.Written, verdictOn(cmd, cmd.ID))
-	if !m.InDistress() {
-		return Message{}, false
-	}
-	m.To, m.By, m.HLC, m.At = []fusion.Number{DutyRoom(x.Unit)}, cmd.By, cmd.HLC, Millis(cmd.At)
-	return m, true
-}
 
 // ExerciseOfMessage returns the exercise's mark that a held message will have when it is recorded: see staysReal.
 func (v *View) ExerciseOfMessage(m Message) (string, error) {

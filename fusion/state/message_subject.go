@@ -20,7 +20,7 @@ func messageSubject() subject {
 			command.ReceiptAdd: onCommand[ReceiptChange]{
 				run: (*change).addReceipt, class: Holdable, reserve: reserveShare,
 			},
-			command.ObjectKeep: onCommand[KeepChange]{run: (*change).keepObject, audit: "object.keep", class: Lasting},
+			command.ObjectKeep: onCommand[KeepChange]{run: (*change).keepObject, audit: "object.keep", class: Holdable},
 		},
 		events: events{
 			"message": eventOf[Message],

@@ -13,13 +13,13 @@ func noticeSubject() subject {
 			command.NoticeAdd: onCommand[Notice]{
 				run: (*change).addNotice, since: 9, audit: "notice.add", reserve: wholeReserve,
 				files:   func(x Notice) []string { return hashesOf(x.Files()) },
-				version: Notice.version,
+				version: Notice.version, class: Holdable,
 			},
 			command.NoticeEnd: onCommand[NoticeEnding]{
-				run: (*change).endNotice, since: 9, audit: "notice.end", reserve: wholeReserve,
+				run: (*change).endNotice, since: 9, audit: "notice.end", reserve: wholeReserve, class: Holdable,
 			},
 			command.NoticeList: onCommand[NoticeListing]{
-				run: (*change).listRecipients, since: 9, class: Housekeeping, reserve: wholeReserve,
+				run: (*change).listRecipients, since: 9, class: FollowUp, reserve: wholeReserve,
 			},
 			command.NoticeFind: onCommand[Findings]{
 				run: (*change).noteFindings, since: 9, class: Holdable, reserve: wholeReserve,
@@ -29,17 +29,17 @@ func noticeSubject() subject {
 				run: (*change).noteAnswers, since: 10, class: Holdable, reserve: alertReserveUse,
 			},
 			command.DivisionName: onCommand[DivisionNaming]{
-				run: (*change).nameDivisions, since: 10, class: Housekeeping,
+				run: (*change).nameDivisions, since: 10, class: FollowUp,
 			},
 			command.NoticeClaim: onCommand[Claims]{
-				run: (*change).claimAttempts, since: 9, class: Housekeeping, reserve: wholeReserve,
+				run: (*change).claimAttempts, since: 9, class: FollowUp, reserve: wholeReserve,
 			},
 			command.NoticeOutlet: onCommand[OutletStep]{
-				run: (*change).stepOutlet, since: 9, class: Housekeeping, reserve: wholeReserve,
+				run: (*change).stepOutlet, since: 9, class: FollowUp, reserve: wholeReserve,
 				version: func(x OutletStep) uint32 { return needs(ObstaclesSince, x.Attempt.Reason != "") },
 			},
 			command.NoticeReport: onCommand[IDKey]{
-				run: (*change).reportEvidence, since: 9, class: Housekeeping, reserve: wholeReserve,
+				run: (*change).reportEvidence, since: 9, class: FollowUp, reserve: wholeReserve,
 			},
 			command.TemplateSet: onCommand[WarningTemplate]{
 				run: (*change).setTemplate, since: 9, audit: "template.set",

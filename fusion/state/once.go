@@ -26,6 +26,8 @@ type counters struct {
 	Weight  uint64 `cbor:"10,keyasint,omitempty"` // octets of the messages' texts from Tail on
 	Transit int    `cbor:"11,keyasint,omitempty"` // letters of other sites that this site forwards
 	Pace    Millis `cbor:"12,keyasint,omitempty"` // see noteMessagePace
+
+	Provisional provisional `cbor:"13,keyasint,omitzero"`
 }
 
 // outcome is the stored result of a request ID.

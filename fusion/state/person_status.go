@@ -19,8 +19,12 @@ const (
 func personStatusSubject() subject {
 	return subject{
 		commands: commands{
-			command.PersonStatusSet: onCommand[PersonStatus]{run: (*change).setPersonStatus, since: personStatusSince},
-			command.SupportHandle:   onCommand[SupportHandling]{run: (*change).handleSupport, since: personStatusSince},
+			command.PersonStatusSet: onCommand[PersonStatus]{
+				run: (*change).setPersonStatus, since: personStatusSince, class: Holdable,
+			},
+			command.SupportHandle: onCommand[SupportHandling]{
+				run: (*change).handleSupport, since: personStatusSince, class: Holdable,
+			},
 		},
 		events: events{"person_status": eventOf[PersonStatus]},
 	}

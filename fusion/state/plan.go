@@ -17,24 +17,24 @@ func planSubject() subject {
 			command.PlanDelete: onCommand[IDKey]{run: (*change).deletePlan, since: 9, audit: "plan.delete"},
 			command.PlanStart: onCommand[RunChange]{
 				run: (*change).startPlan, since: 9, audit: "plan.start", reserve: wholeReserve,
-				version: RunChange.version,
+				version: RunChange.version, class: Holdable,
 			},
 			command.RunLevel: onCommand[RunChange]{
 				run: (*change).setRunLevel, since: 9, audit: "plan.level", reserve: wholeReserve,
-				version: RunChange.version,
+				version: RunChange.version, class: Holdable,
 			},
 			command.StepAdd: onCommand[StepChange]{
-				run: (*change).addStep, since: 9, audit: "step.add", version: StepChange.version,
+				run: (*change).addStep, since: 9, audit: "step.add", version: StepChange.version, class: Holdable,
 			},
 			command.StepSkip: onCommand[StepChange]{
-				run: (*change).skipStep, since: 9, audit: "step.skip", version: StepChange.version,
+				run: (*change).skipStep, since: 9, audit: "step.skip", version: StepChange.version, class: Holdable,
 			},
 			command.StepProgress: onCommand[StepChange]{
-				run: (*change).progressStep, since: 9, class: Housekeeping, reserve: wholeReserve,
+				run: (*change).progressStep, since: 9, class: FollowUp, reserve: wholeReserve,
 				version: StepChange.version,
 			},
 			command.StepAnswer: onCommand[StepChange]{
-				run: (*change).answerStep, since: 9, audit: "step.answer", version: StepChange.version,
+				run: (*change).answerStep, since: 9, audit: "step.answer", version: StepChange.version, class: Holdable,
 			},
 		},
 		events: events{

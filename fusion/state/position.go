@@ -15,7 +15,7 @@ func positionSubject() subject {
 			command.PositionSet:    onCommand[Position]{run: (*change).setPosition, audit: "position.set"},
 			command.PositionDelete: onCommand[NumberKey]{run: (*change).deletePosition, audit: "position.delete"},
 			command.PositionTake: onCommand[HandoverChange]{
-				run: (*change).takePosition, audit: "position.take", reserve: reserveShare,
+				run: (*change).takePosition, audit: "position.take", reserve: reserveShare, class: Holdable,
 			},
 			command.PositionGroups: onCommand[PositionGroups]{
 				run: (*change).setPositionGroups, since: 5, audit: "position.groups",

@@ -141,7 +141,7 @@ const fromBackupNote = "（发出后对方服务器曾故障恢复，此内容�
 // noteIfFromBackup warns of an order that another site gave before its restore. What replaced it may be lost.
 func (c *change) noteIfFromBackup(m *Message, o *op.Op) {
 	present := c.peerOf(o.Origin).Incarnation
-	restoredSince := ledger.Newer(present, o.Incarnation) && !IsRecovery(present)
+	restoredSince := ledger.Newer(present, o.Incarnation) && !IsRecovery(present) && !c.isProvisionalSender(o.Incarnation)
 	isOrder := m.Sign && m.Precedence.Above(fusion.Immediate)
 	if restoredSince && isOrder && clusterVersion(c) >= BackupTimeSince && len(m.Text)+len(fromBackupNote) <= MaxText {
 		m.Text += fromBackupNote

@@ -37,6 +37,11 @@ func (c *change) acceptDefinition(n fusion.Number, o *op.Op, seq uint64, gone bo
 	}
 	peer := c.peerOf(o.Origin)
 	was, there := kv.Get[copyOf](c, tCopy.Of(n))
+	if c.isProvisionalSender(o.Incarnation) { // it changes no definition, but may use a temporary group's number again
+		if there = there && !(was.Gone && n.Local() >= firstStandIn); there {
+			return false, nil
+		}
+	}
 	// A restored site may still send a definition from its earlier incarnation, which waited in the backup.
 	// Accept it unless another incarnation has defined the number: it won't come again, and messages depend
 	// on it.

@@ -16,13 +16,13 @@ import (
 func relaySubject() subject {
 	return subject{
 		commands: commands{
-			// Lasting: the letters were acknowledged, so they won't come again. Duplicates are ignored.
+			// Holdable: the letters were acknowledged, so they won't come again. Duplicates are ignored.
 			command.RelayTake: onCommand[RelayTaking]{
-				run: (*change).takeLetters, class: Lasting,
+				run: (*change).takeLetters, class: Holdable,
 				files: RelayTaking.sketches, version: RelayTaking.version,
 			},
 			command.RelayForwarded: onCommand[RelayForwarding]{
-				run: (*change).dropForwarded, class: Housekeeping, reserve: wholeReserve,
+				run: (*change).dropForwarded, class: FollowUp, reserve: wholeReserve,
 			},
 			command.GapSettle: onCommand[PeerKey]{run: (*change).settleGap, since: 10, audit: "peer.settle"},
 		},
@@ -125,6 +125,9 @@ func (c *change) takeLetter(l *ledger.Ledger, content op.Content) {
 	acksOurOps := isAck && a.Origin == l.Self
 	if acksOurOps && tracksLineage(c, a.By) && !c.noteAckIncarnation(a) {
 		return
+	}
+	if o, isOp := content.(*op.Op); isOp && c.isHandedIn() && !c.isProvisional() {
+		c.retryRefused(o)
 	}
 	l.Take(content)
 }

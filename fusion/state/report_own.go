@@ -98,7 +98,9 @@ func (c *change) draft(id fusion.ID, revision uint64) (Report, error) {
 	case err != nil:
 	case r.State != ReportDrafted:
 		err = conflict("report_signed", "the report is no draft any more; correct it with a follow-up")
-	case r.Revision != revision:
+	case c.isProvisional() && !c.clusterReached(HandInSince):
+		err = fusion.E(fusion.CutOff, "no_quorum", "until the upgrade is confirmed, changing a draft needs a quorum")
+	case r.Revision != revision && !c.isHandedIn():
 		err = conflict("revision_conflict", "the draft was changed by somebody else: revision %d, you saw %d", r.Revision, revision)
 	}
 	return r, err

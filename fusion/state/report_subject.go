@@ -14,9 +14,14 @@ func reportSubject() subject {
 			command.ReportDraft: onCommand[ReportDrafting]{
 				run: (*change).draftReport, since: 9, audit: "report.draft",
 				files: func(x ReportDrafting) []string { return hashesOf(x.Form.Photos) },
+				class: Holdable,
 			},
-			command.ReportDiscard: onCommand[IDKey]{run: (*change).discardReport, since: 9, audit: "report.discard"},
-			command.ReportSign:    onCommand[ReportSigning]{run: (*change).signReport, since: 9, audit: "report.sign"},
+			command.ReportDiscard: onCommand[IDKey]{
+				run: (*change).discardReport, since: 9, audit: "report.discard", class: Holdable,
+			},
+			command.ReportSign: onCommand[ReportSigning]{
+				run: (*change).signReport, since: 9, audit: "report.sign", class: Holdable,
+			},
 			command.ReportGive: onCommand[FieldReport]{
 				run: (*change).takeFieldReport, since: 9, class: Holdable,
 				reserve: shareIf(func(x FieldReport) bool { return x.Form.callsForHelp() }),
@@ -29,9 +34,14 @@ func reportSubject() subject {
 			},
 			command.ReportReceive: onCommand[ReportReceiving]{
 				run: (*change).receiveReport, since: 9, audit: "report.receive", reserve: reserveShare,
+				class: Holdable,
 			},
-			command.ReportPhone: onCommand[ReportNote]{run: (*change).notePhonedReport, since: 9, audit: "report.phone"},
-			command.ReportWaive: onCommand[ReportNote]{run: (*change).waiveReport, since: 9, audit: "report.waive"},
+			command.ReportPhone: onCommand[ReportNote]{
+				run: (*change).notePhonedReport, since: 9, audit: "report.phone", class: Holdable,
+			},
+			command.ReportWaive: onCommand[ReportNote]{
+				run: (*change).waiveReport, since: 9, audit: "report.waive", class: Holdable,
+			},
 			command.ReportMerge: onCommand[ReportMerging]{run: (*change).mergeReports, since: 9, audit: "report.merge"},
 			command.ReportTimes: onCommand[ReportTiming]{
 				run: (*change).setReportTimes, since: 9, audit: "report.times",

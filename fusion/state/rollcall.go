@@ -17,13 +17,14 @@ func rollCallSubject() subject {
 			command.RollCallSet: onCommand[RollCall]{
 				run:     (*change).setRollCall,
 				reserve: reserveIf(RollCall.IsOrder),
-				version: RollCall.version,
+				version: RollCall.version, class: Holdable,
 			},
 			command.OrderCallOff: onCommand[OrderCallOff]{
 				run: (*change).callOffOrder, since: OrdersStandSince, audit: "order.call_off", reserve: wholeReserve,
+				class: Holdable,
 			},
 			command.OrderConfirm: onCommand[OrderConfirmation]{
-				run: (*change).confirmStandingOrder, since: OrdersStandSince, class: Lasting, reserve: wholeReserve,
+				run: (*change).confirmStandingOrder, since: OrdersStandSince, class: Holdable, reserve: wholeReserve,
 			},
 		},
 		events: events{"roll_call": eventOf[RollCall]},

@@ -15,7 +15,7 @@ func signoffSubject() subject {
 		commands: commands{
 			command.SignoffAsk: onCommand[Signoff]{
 				run: (*change).askSignoff, since: SignoffsSince, audit: "signoff.ask", reserve: wholeReserve,
-				files: Signoff.hashes,
+				files: Signoff.hashes, class: Holdable,
 				version: func(x Signoff) uint32 {
 					return max(cmp.Or(x.Notice, &Notice{}).version(), cmp.Or(x.Level, &RunChange{}).version())
 				},

@@ -27,7 +27,9 @@ func onDecision(audit string, decide func(*change, Signoff, Signature) error) on
 		}
 		return decide(c, x, c.signature(d.Note))
 	}
-	return onCommand[SignoffDecision]{run: run, since: SignoffsSince, audit: audit, reserve: wholeReserve}
+	return onCommand[SignoffDecision]{
+		run: run, since: SignoffsSince, audit: audit, reserve: wholeReserve, class: Holdable,
+	}
 }
 
 // CheckWaiting refuses a request that a signer has rejected.

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"slices"
 
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
@@ -16,16 +17,34 @@ const (
 	// Defining commands, such as those on rights, depend on the site's current state. They need a quorum, and
 	// after a recovery the operators are told to make them again.
 	Defining Class = iota
-	// Housekeeping commands are made by the site itself, so nobody needs to hear of a lost one.
+	// Housekeeping commands are made by the site itself. They need a quorum, and nobody needs to hear of a lost one.
 	Housekeeping
-	// Lasting commands only add something, and are proposed again after a recovery.
-	Lasting
-	// Holdable commands are lasting, and a node also accepts them without a quorum: a late arrival does no harm.
+	// Holdable commands are people's work, such as a message or a warning. A node without a quorum carries them out,
+	// and holds them in its outbox. After a recovery they are proposed again.
 	Holdable
+	// FollowUp commands are what the site does about that work, such as sending a text. They are held too, so that it
+	// isn't done again. Nobody needs to hear of a refused one.
+	FollowUp
+	// Passing commands, such as locations, are soon outdated. A node without a quorum applies them, and keeps none.
+	Passing
 )
 
-// ClassOf returns the class of a type of command.
-func ClassOf(t command.Type) Class { return declared.commands[t].class }
+// NeedsQuorum reports whether a node refuses such commands while it is cut off from its site.
+func (c Class) NeedsQuorum() bool { return c == Defining || c == Housekeeping }
+
+// IsKept reports whether such commands must reach the site's record, however late.
+func (c Class) IsKept() bool { return c == Holdable || c == FollowUp }
+
+// ClassOf returns the class of a command. A batch is holdable if all its commands are kept, or if it opens a
+// temporary group for a node without a quorum.
+func ClassOf(cmd command.Command) Class {
+	inner, _ := commandsIn(cmd) // a batch that can't be read is refused when it is applied
+	isNotKept := func(x command.Command) bool { return !ClassOf(x).IsKept() }
+	if len(inner) > 0 && (!slices.ContainsFunc(inner, isNotKept) || opensStandInGroup(inner)) {
+		return Holdable
+	}
+	return declared.commands[cmd.Type].class
+}
 
 // commandRule is an onCommand with functions that decode the payload.
 type commandRule struct {

@@ -15,10 +15,12 @@ func takSubject() subject {
 		commands: commands{
 			command.TAKAdd: onCommand[TAKDevice]{run: (*change).addTAKDevice, since: 10, audit: "tak.add"},
 			command.TAKDraw: onCommand[TAKDrawing]{
-				run: (*change).drawByTAK, since: 10, audit: "tak.draw", version: TAKDrawing.version,
+				run: (*change).drawByTAK, since: 10, audit: "tak.draw", version: TAKDrawing.version, class: Holdable,
 			},
-			command.TAKTell: onCommand[ToldDrawing]{run: (*change).noteToldDrawing, since: 10},
-			command.TAKShow: onCommand[TAKItemsChange]{run: (*change).changeTAKItems, since: TAKShownSince},
+			command.TAKTell: onCommand[ToldDrawing]{run: (*change).noteToldDrawing, since: 10, class: FollowUp},
+			command.TAKShow: onCommand[TAKItemsChange]{
+				run: (*change).changeTAKItems, since: TAKShownSince, class: FollowUp,
+			},
 			command.TAKRevoke: onCommand[IDKey]{
 				run: (*change).revokeTAKDevice, since: 10, audit: "tak.revoke", reserve: reserveShare,
 			},

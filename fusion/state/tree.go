@@ -18,7 +18,7 @@ func treeSubject() subject {
 	return subject{
 		commands: commands{
 			command.TreeState: onCommand[TreeStatements]{
-				run: (*change).makeStatements, since: TreeSince, class: Housekeeping, reserve: wholeReserve,
+				run: (*change).makeStatements, since: TreeSince, class: Passing, reserve: wholeReserve,
 			},
 			command.ReachSet: onCommand[Reach]{run: (*change).setReach, since: ThinSince, class: Housekeeping},
 			command.PeerMeet: onCommand[Meeting]{run: (*change).meetPeer, since: ThinSince, reserve: wholeReserve},

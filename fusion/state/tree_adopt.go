@@ -196,7 +196,9 @@ func (a *adoption) conclude() {
 		a.voidConfirmations(rekeyed)
 		joined = joined.Or(rekeyed.And(t.Members))
 	}
-	a.spreadStatements(joined)
+	if !a.isProvisional() || a.from != a.site { // the site's other nodes may have the links that this one lacks
+		a.spreadStatements(joined)
+	}
 	a.askForDropped(joined)
 	wasReachable := withinReach(routesOf(a))
 	a.findRoutes(t)

@@ -20,6 +20,9 @@ type TreeStatements struct {
 }
 
 func (c *change) makeStatements(x TreeStatements) error {
+	if c.isProvisional() { // the node routes by the links that it has, but can't move its site in the tree
+		x.Statements = slices.DeleteFunc(x.Statements, func(s tree.Statement) bool { return s.Kind != tree.LinksKind })
+	}
 	for _, s := range x.Statements {
 		if s.By.Site != c.self().Number || !s.Valid() {
 			return tree.ErrMalformed

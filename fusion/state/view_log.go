@@ -16,8 +16,8 @@ func (v *View) CheckEventsAfter(after uint64) error {
 		return err
 	case after < n.Trimmed:
 		return fusion.E(fusion.Conflict, "events_trimmed", "events up to %d are forgotten", n.Trimmed)
-	case after > n.Event:
-		return fusion.E(fusion.Conflict, "events_ahead", "the last event is %d", n.Event)
+	case after > n.Event || n.Provisional.skips(after):
+		return fusion.E(fusion.Conflict, "events_ahead", "this node has no event %d; its last one is %d", after, n.Event)
 	}
 	return nil
 }

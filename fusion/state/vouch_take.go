@@ -129,9 +129,18 @@ func (c *change) deliverVouched(o *op.Op, by fusion.Site) {
 	}
 }
 
+// digestOf leaves out the incarnation, since a site says again under its own what a node without a quorum has said.
 func (c *change) digestOf(o op.Op) fusion.ID {
-	o.Audience = nil
+	if o.Audience = nil; c.clusterReached(HandInSince) {
+		o.Incarnation = 0
+	}
 	return circularID(c.Encode(o))
+}
+
+// isVouchedAs reports whether a mark is that of an op. Marks from before HandInSince include the incarnation.
+func (c *change) isVouchedAs(v *Vouch, o op.Op) bool {
+	o.Audience = nil
+	return v.Digest == c.digestOf(o) || v.Digest == circularID(c.Encode(o))
 }
 
 // vouchFor returns the mark of a message that is being stored, or nil.
@@ -140,7 +149,7 @@ func (c *change) vouchFor(o *op.Op) *Vouch {
 	if !there {
 		return nil
 	}
-	if c.Delete(vouchKey(o.ID)); v.Digest != c.digestOf(*o) {
+	if c.Delete(vouchKey(o.ID)); !c.isVouchedAs(&v, *o) {
 		return nil
 	}
 	return &v
@@ -155,7 +164,7 @@ func (c *change) checkVouched(signed *op.Op) {
 	if m.Vouch == nil || m.Vouch.Refuted || m.From.Site() != signed.Origin {
 		return
 	}
-	if m.Vouch.Digest == c.digestOf(*signed) {
+	if c.isVouchedAs(m.Vouch, *signed) {
 		m.Vouch = nil
 	} else {
 		m.Vouch.Refuted = true

@@ -24,6 +24,7 @@ import (
 	"github.com/guantong-net/guantong/clients/webrtc"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/partner"
 	"github.com/guantong-net/guantong/fusion/people/identity"
@@ -42,19 +43,16 @@ const Password = "correct-horse-42"
 
 // Record is a site's record in memory.
 type Record struct {
-	mu        sync.Mutex // exclusive: kv.Memory sorts its keys when it is read
-	mem       *kv.Memory
-	machine   *state.Machine
-	index     uint64
-	changed   chan struct{}
-	lastEvent uint64
-	refuse    error // the error that Propose gives instead of applying commands
-	holds     bool  // there is no quorum, so ProposeOrHold holds commands
+	mu      sync.Mutex // exclusive: kv.Memory sorts its keys when it is read
+	mem     *kv.Memory // provisional without a quorum
+	machine *state.Machine
+	index   uint64
+	changed chan struct{}
+	refuse  error // the error that Propose gives instead of applying commands
 
-	heldMu      sync.Mutex
-	held        []state.Message
-	heldTypes   []command.Type
-	subscribers []func(state.Message, string)
+	committed *kv.Memory // nil unless the quorum is gone
+	held      []command.Command
+	refusals  jobs.Watchers[func(state.Message, string)]
 }
 
 // NewRecord makes an empty record.
@@ -63,23 +61,42 @@ func NewRecord() *Record {
 }
 
 // Answers sets what happens to commands from now on. If refuse isn't nil, Propose fails with it. If holds is
-// set, ProposeOrHold holds them, as without a quorum.
+// set, the record is provisional, as without a quorum. Afterwards the held commands are committed.
 func (r *Record) Answers(refuse error, holds bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.refuse, r.holds = refuse, holds
+	r.refuse = refuse
+	switch {
+	case holds && r.committed == nil:
+		r.committed, r.mem = r.mem, r.mem.Clone()
+		_ = state.BeginProvisional(r.mem, uint32(r.index)) // memory doesn't fail
+	case !holds && r.committed != nil:
+		r.committed, r.mem = nil, r.committed
+		for _, c := range r.held {
+			_, _ = r.apply(c) // as from an outbox, whose refusals nobody waits for
+		}
+		r.held = nil
+		r.wake()
+	}
 }
 
-// ProposeOrHold applies a command, or holds it without a quorum.
-func (r *Record) ProposeOrHold(ctx context.Context, c command.Command) (state.Result, bool, error) {
+// ProposeOrHold applies a command, and holds it without a quorum.
+func (r *Record) ProposeOrHold(_ context.Context, c command.Command) (_ state.Result, held bool, _ error) {
 	r.mu.Lock()
-	holds, c := r.holds, r.withVerdicts(c)
-	r.mu.Unlock()
-	if holds {
-		r.hold(c)
-		return state.Result{}, true, nil
+	defer r.mu.Unlock()
+	switch {
+	case r.committed != nil && !state.ClassOf(c).NeedsQuorum():
+		res, err := r.apply(c)
+		if held = err == nil && res.Err() == nil; held {
+			r.held = append(r.held, c)
+		}
+		return res, held, err
+	case r.refuse != nil:
+		return state.Result{}, false, r.refuse
+	case r.committed != nil:
+		return state.Result{}, false, fusion.E(fusion.CutOff, "no_leader", "there is no quorum")
 	}
-	res, err := r.Propose(ctx, c)
+	res, err := r.apply(c)
 	return res, false, err
 }
 
@@ -89,66 +106,48 @@ func (r *Record) withVerdicts(c command.Command) command.Command {
 	return state.WithVerdicts(c, version)
 }
 
-// Kept lists the types of all commands that were ever held.
-func (r *Record) Kept() []command.Type {
-	r.heldMu.Lock()
-	defer r.heldMu.Unlock()
-	return append([]command.Type(nil), r.heldTypes...)
-}
-
-func (r *Record) hold(c command.Command) {
-	r.heldMu.Lock()
-	r.heldTypes = append(r.heldTypes, c.Type)
-	r.heldMu.Unlock()
-	m, err := state.MessageOf(c)
-	if err != nil {
-		return
+// Kept lists the types of the held commands.
+func (r *Record) Kept() (types []command.Type) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, c := range r.held {
+		types = append(types, c.Type)
 	}
-	r.heldMu.Lock()
-	r.held = append(r.held, m)
-	r.heldMu.Unlock()
-	r.TellHeld(m, "")
+	return types
 }
 
-// TellHeld tells subscribers that a message is held or was refused.
-func (r *Record) TellHeld(m state.Message, refused string) {
-	r.heldMu.Lock()
-	defer r.heldMu.Unlock()
-	for _, f := range r.subscribers {
-		f(m, refused)
+// Refusals implements inbox.Refusals.
+func (r *Record) Refusals(tell func(state.Message, string)) (cancel func()) {
+	return r.refusals.Add(&r.mu, tell)
+}
+
+// TellRefusal says that the site has refused a held message.
+func (r *Record) TellRefusal(m state.Message, reason string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for tell := range r.refusals.All {
+		tell(m, reason)
 	}
-}
-
-// Messages implements api.Held. It also gives messages that were committed since.
-func (r *Record) Messages(limit int) (list []state.Message, err error) {
-	r.heldMu.Lock()
-	defer r.heldMu.Unlock()
-	return append(list, r.held[:min(limit, len(r.held))]...), nil
-}
-
-// Subscribe implements api.Held.
-func (r *Record) Subscribe(f func(state.Message, string)) (cancel func()) {
-	r.heldMu.Lock()
-	defer r.heldMu.Unlock()
-	r.subscribers = append(r.subscribers, f)
-	return func() {}
 }
 
 // Propose applies a command.
-func (r *Record) Propose(_ context.Context, c command.Command) (state.Result, error) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.refuse != nil {
-		return state.Result{}, r.refuse
-	}
+func (r *Record) Propose(ctx context.Context, c command.Command) (state.Result, error) {
+	res, _, err := r.ProposeOrHold(ctx, c)
+	return res, err
+}
+
+func (r *Record) apply(c command.Command) (state.Result, error) {
 	r.index++
 	res, events, err := r.machine.Apply(r.mem, r.withVerdicts(c), r.index)
-	if err == nil && len(events) > 0 {
-		r.lastEvent = events[len(events)-1].Seq
-		close(r.changed)
-		r.changed = make(chan struct{})
+	if len(events) > 0 {
+		r.wake()
 	}
 	return res, err
+}
+
+func (r *Record) wake() {
+	close(r.changed)
+	r.changed = make(chan struct{})
 }
 
 // View runs a query.
@@ -162,13 +161,10 @@ func (r *Record) View(f func(*state.View) error) error {
 func (r *Record) Next(ctx context.Context, after uint64) (events []state.Event, err error) {
 	for {
 		r.mu.Lock()
-		lastEvent, changed := r.lastEvent, r.changed
+		events, err = state.NewView(r.mem).Events(after, state.MaxLimit)
+		changed := r.changed
 		r.mu.Unlock()
-		if lastEvent > after {
-			err = r.View(func(v *state.View) error {
-				events, err = v.Events(after, state.MaxLimit)
-				return err
-			})
+		if err != nil || len(events) > 0 {
 			return events, err
 		}
 		select {
@@ -311,7 +307,7 @@ func New(t testing.TB, opt Options) *House {
 	h.Help = newHelp()
 	h.API, err = api.New(cfg, api.Deps{
 		Partners: h.partners, PartnerLinks: h.partnerLinks, Help: h.Help.Gate,
-		Record: h.Record, Held: h.Record, Talks: h.Talks, Media: opt.Media, Video: h.Video, Pictures: opt.Pictures,
+		Record: h.Record, Refusals: h.Record.Refusals, Talks: h.Talks, Media: opt.Media, Video: h.Video, Pictures: opt.Pictures,
 		Recordings: opt.Recordings, Others: opt.Others, Player: opt.Player, Journal: opt.Journal, Desk: opt.Desk,
 		Texters: opt.Texters, Ringing: opt.Ringing, Away: opt.Away, Warnings: opt.Warnings, Current: opt.Current,
 		WatchLocations: opt.WatchLocations,

@@ -6,9 +6,6 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// lastTemporary is the highest local number of a temporary group.
-const lastTemporary = 9999
-
 // Plan finds all members, and the alert's group or a free number. repeated is true if this request has
 // made the group before.
 func (t *Temporaries) Plan(
@@ -33,8 +30,12 @@ func (t *Temporaries) Plan(
 		if g, err = v.HelpersOf(q.Alert); err != nil || g.Number != 0 {
 			return err
 		}
+		mayTake, err := v.TemporaryNumbers(t.Node)
+		if err != nil {
+			return err
+		}
 		// The search starts at a number derived from the ID, so a repeated request finds its group again.
-		span := lastTemporary - state.FirstTemporary + 1
+		span := state.LastTemporary - state.FirstTemporary + 1
 		start := int(id[0])<<8 + int(id[1])
 		for i := range span {
 			n := fusion.NewNumber(site.Number, uint16(state.FirstTemporary+(start+i)%span))
@@ -47,7 +48,7 @@ func (t *Temporaries) Plan(
 					return err
 				}
 			}
-			if !repeated && kind == "" { // the number is free
+			if !repeated && kind == "" && mayTake(n.Local()) { // the number is free
 				ends := t.Now().UnixMilli() + int64(q.Minutes)*60_000
 				g = state.Group{Number: n, Name: q.Name, Kind: state.TemporaryGroup, Precedence: fusion.Routine,
 					Ends: state.Millis(ends)}

@@ -12,6 +12,7 @@ import (
 
 // Temporaries makes temporary groups.
 type Temporaries struct {
+	Node   string // this one
 	Record state.Record
 	Commit *dispatch.Committer
 	Now    func() time.Time

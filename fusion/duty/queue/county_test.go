@@ -32,7 +32,7 @@ type desk struct {
 	calls []state.CallRecord // emergency calls that wait
 }
 
-func (d *desk) Leads() bool { return !d.dead }
+func (d *desk) InCharge() bool { return !d.dead }
 
 func (d *desk) Write(_ context.Context, t command.Type, _ fusion.ID, payload any) error {
 	_, err := d.Try(t, payload)

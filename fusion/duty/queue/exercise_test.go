@@ -115,15 +115,3 @@ func TestCasualtiesFromTheExerciseOfASiteBelowKeepTheirMark(t *testing.T) {
 		t.Errorf("the county has %+v", a)
 	}
 }
-
-func TestAPleaThatIsHeldWithoutAQuorumIsRealAfterItsExercise(t *testing.T) {
-	c := newCounty(t)
-	exercise := c.below.beginExercise()
-	held := state.Message{ID: exercise.Derive("held"), From: c.below.addPerson(1), At: state.MillisOf(c.Now),
-		Text: buried, Plea: &state.Plea{}, Exercise: "防汛"}
-	c.below.endExercise(exercise)
-	live := queue.Live{Now: held.At + 1, Held: []state.Message{held}}
-	if due := (queue.Times{}).DueWithoutQuorum(c.below.State(), live); len(due) != 1 || due[0].Exercise != "" {
-		t.Errorf("the duty telephones ring for %+v", due)
-	}
-}

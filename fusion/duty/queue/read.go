@@ -16,8 +16,7 @@ const beforeCarrying = state.Millis(10 * 60_000)
 // Live is what a node knows besides the record.
 type Live struct {
 	Now    state.Millis
-	Alerts []state.Alert   // those that sound, and aren't recorded yet
-	Held   []state.Message // those that the node holds without a quorum
+	Alerts []state.Alert // those that sound, and aren't recorded yet
 	Dark   []Silence
 	// Calls are the emergency calls that wait for an answer. Only the Watch needs them: desks show calls anyway.
 	Calls []state.CallRecord

@@ -51,17 +51,7 @@ func (r *reader) texts() error {
 		}
 		r.addText(m)
 	}
-	r.heldTexts()
 	return nil
-}
-
-func (r *reader) heldTexts() {
-	for _, m := range r.Held {
-		writtenAtDesk := m.Position != 0
-		if recorded, _ := r.view.Used(m.ID); m.WaitsForReader() && !writtenAtDesk && !recorded {
-			r.addText(m)
-		}
-	}
 }
 
 func (r *reader) addText(m state.Message) {

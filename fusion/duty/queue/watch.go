@@ -29,7 +29,7 @@ type Times struct {
 // Record is the site's record. cluster.Node implements it.
 type Record interface {
 	state.Record
-	Leads() bool
+	InCharge() bool
 	Write(ctx context.Context, t command.Type, id fusion.ID, payload any) error
 }
 
@@ -56,9 +56,9 @@ func (w *Watch) Run(ctx context.Context, log *slog.Logger) {
 	}
 }
 
-// Check does all that is due, if this node leads. One failure doesn't keep the rest from being done.
+// Check does all that is due, if this node is in charge. One failure doesn't keep the rest from being done.
 func (w *Watch) Check(ctx context.Context, now time.Time) error {
-	if !w.record.Leads() {
+	if !w.record.InCharge() {
 		return nil
 	}
 	x := round{times: w.times, now: state.MillisOf(now), seenBefore: w.seen, seen: map[fusion.ID]state.Millis{}}

@@ -22,7 +22,6 @@ const (
 // DutyDeps are the functions that a DutyRinger needs.
 type DutyDeps struct {
 	Open   func() ([]state.Alert, error) // the alerts that aren't cleared
-	Held   func() []state.Alert          // the due ones that this node holds without a quorum
 	Leads  func() bool
 	Phones func() []fusion.Number // the duty telephones of all positions
 	Place  func(switchboard.User, switchboard.CallRequest) (switchboard.Call, error)
@@ -35,12 +34,11 @@ type DutyDeps struct {
 
 // DutyRinger rings the duty telephones until every due alert is acknowledged. A telephone rings for one alert
 // at a time, first for the one that it was rung for longest ago. The due alerts come from the record, so
-// another leader or a restarted node continues. Any node rings for those that it holds, until somebody answers.
+// another leader or a restarted node continues.
 type DutyRinger struct {
 	deps   DutyDeps
 	poke   chan struct{}
 	phones map[fusion.Number]*dutyPhone
-	told   map[fusion.ID]bool // the held alerts for which a telephone was answered
 }
 
 // dutyPhone remembers what a telephone was rung for.
@@ -48,7 +46,6 @@ type dutyPhone struct {
 	last        dutyCall
 	lastFailure string                 // why the last call failed; empty if it didn't
 	lastByAlert map[fusion.ID]dutyCall // the last call for each alert that is still due
-	held        []state.Alert          // the held alerts that were due at the last call
 }
 
 // dutyCall is a call to a duty telephone.
@@ -59,8 +56,7 @@ type dutyCall struct {
 
 // NewDutyRinger makes a DutyRinger. It rings only while Run runs.
 func NewDutyRinger(d DutyDeps) *DutyRinger {
-	return &DutyRinger{deps: d, poke: make(chan struct{}, 1), phones: make(map[fusion.Number]*dutyPhone),
-		told: make(map[fusion.ID]bool)}
+	return &DutyRinger{deps: d, poke: make(chan struct{}, 1), phones: make(map[fusion.Number]*dutyPhone)}
 }
 
 // Ring starts the next round soon, and doesn't wait for it.
@@ -82,9 +78,8 @@ func (d *DutyRinger) Run(ctx context.Context) error {
 
 // round rings every free duty telephone for one alert, and stops the ringing if none is due.
 func (d *DutyRinger) round() {
-	held := d.untold()
 	alerts, known := d.recorded()
-	if alerts = append(alerts, held...); !known && len(alerts) == 0 {
+	if !known {
 		return
 	}
 	kept := make(map[fusion.Number]*dutyPhone)
@@ -95,7 +90,7 @@ func (d *DutyRinger) round() {
 		}
 		if kept[n] == nil && len(alerts) > 0 { // one telephone may serve several positions
 			kept[n] = p
-			d.ring(n, p, alerts, held)
+			d.ring(n, p, alerts)
 		}
 		if c, active := d.deps.Call(p.last.call); len(alerts) == 0 && active && c.Answered.IsZero() {
 			_ = d.deps.Hang(c.ID, switchboard.User{Name: c.By, Unit: c.ByUnit}) // fails only if it has just ended
@@ -117,37 +112,8 @@ func (d *DutyRinger) recorded() (alerts []state.Alert, known bool) {
 	return slices.DeleteFunc(alerts, isNotDue), true
 }
 
-// untold returns the held alerts that still need a human. Nobody can take them, so an answer counts for all that were
-// due when the telephone rang.
-func (d *DutyRinger) untold() (alerts []state.Alert) {
-	for _, p := range d.phones {
-		if c, active := d.deps.Call(p.last.call); active && !c.Answered.IsZero() {
-			for _, a := range p.held {
-				d.told[a.ID] = true
-			}
-		}
-	}
-	stillHeld := make(map[fusion.ID]bool)
-	for _, a := range d.deps.Held() {
-		if d.told[a.ID] {
-			stillHeld[a.ID] = true
-		} else {
-			alerts = append(alerts, a)
-		}
-	}
-	d.told = stillHeld
-	return alerts
-}
-
-// CallChanged makes the ringer look at an answered call before that ends. It doesn't block.
-func (d *DutyRinger) CallChanged(c switchboard.Call) {
-	if c.By == "system" && !c.Answered.IsZero() {
-		jobs.Poke(d.poke)
-	}
-}
-
 // ring calls a telephone into an alert's group, unless it is ringing or rang a moment ago.
-func (d *DutyRinger) ring(phone fusion.Number, p *dutyPhone, alerts, held []state.Alert) {
+func (d *DutyRinger) ring(phone fusion.Number, p *dutyPhone, alerts []state.Alert) {
 	now := d.deps.Now()
 	c, active := d.deps.Call(p.last.call)
 	ringing := active && c.Answered.IsZero()
@@ -158,7 +124,7 @@ func (d *DutyRinger) ring(phone fusion.Number, p *dutyPhone, alerts, held []stat
 	if !due {
 		return
 	}
-	p.last, p.held = dutyCall{call: d.deps.NewID(), at: now}, held
+	p.last = dutyCall{call: d.deps.NewID(), at: now}
 	p.lastByAlert[a.ID] = p.last
 	failure := ""
 	call := switchboard.CallRequest{ID: p.last.call, To: phone, Group: a.Group, Exercise: a.Exercise, Real: a.Exercise == ""}

@@ -15,7 +15,6 @@ type dutyRoom struct {
 	*DutyRinger
 	t        *testing.T
 	alerts   []state.Alert
-	held     []state.Alert // with any, the node has no quorum
 	active   map[fusion.ID]switchboard.Call
 	placed   []switchboard.CallRequest
 	placeErr error
@@ -27,8 +26,8 @@ type dutyRoom struct {
 func newDutyRoom(t *testing.T, alerts ...state.Alert) *dutyRoom {
 	r := &dutyRoom{t: t, alerts: alerts, active: make(map[fusion.ID]switchboard.Call), clock: time.Unix(1e9, 0)}
 	r.DutyRinger = NewDutyRinger(DutyDeps{
-		Open: func() ([]state.Alert, error) { return append([]state.Alert(nil), r.alerts...), nil },
-		Held: func() []state.Alert { return r.held }, Leads: func() bool { return r.held == nil },
+		Open:   func() ([]state.Alert, error) { return append([]state.Alert(nil), r.alerts...), nil },
+		Leads:  func() bool { return true },
 		Phones: func() []fusion.Number { return []fusion.Number{10803, 10803} },
 		Place: func(_ switchboard.User, p switchboard.CallRequest) (switchboard.Call, error) {
 			r.tried++
@@ -120,18 +119,4 @@ func TestTheDutyPhoneStopsRingingWhenNoAlertIsDue(t *testing.T) {
 			t.Errorf("answered at %v: %d calls go on", answered, len(r.active))
 		}
 	}
-}
-
-func TestWithoutAQuorumTheDutyPhoneRingsForHeldAlertsUntilItIsAnswered(t *testing.T) {
-	r := newDutyRoom(t)
-	r.held = []state.Alert{{ID: fusion.ID{1}}, {ID: fusion.ID{2}}}
-	r.expect("due", 0, 1)
-	clear(r.active)
-	r.expect("nobody answered", ringInterval, 2)
-	r.active[r.placed[1].ID] = switchboard.Call{Answered: r.clock}
-	r.expect("answered", time.Second, 2)
-	clear(r.active)
-	r.expect("the answer counts for both", ringInterval, 2)
-	r.held = append(r.held, state.Alert{ID: fusion.ID{3}})
-	r.expect("a new one", ringInterval, 3)
 }

@@ -13,8 +13,12 @@ type Type uint16
 // Flags of a command.
 type Flags uint8
 
-// Skippable marks a command that a node may skip if it doesn't know the type.
-const Skippable Flags = 1
+const (
+	// Skippable marks a command that a node may skip if it doesn't know the type.
+	Skippable Flags = 1
+	// HandedIn marks a command that a node has carried out apart from its site, and proposes late.
+	HandedIn Flags = 2
+)
 
 // Command is one change of the record.
 type Command struct {
