@@ -14,7 +14,7 @@ const HOUR_MS = 3600e3
 export const useOrdered = defineStore('ordered', () => {
   const record = useRecord()
   const session = useSession()
-  /** Orders confirmed on this page. The record follows a moment later, or once there is a quorum. */
+  /** Orders confirmed on this page. The record follows a moment later. */
   const done = reactive(new Set<ID>())
   /** Rounded, so that the list below is recomputed once an hour instead of every second. */
   const startOfHour = computed(() => Math.floor(now.value / HOUR_MS) * HOUR_MS)

@@ -1,5 +1,6 @@
 import { defineStore } from 'pinia'
 import { computed, onScopeDispose, reactive, ref } from 'vue'
+import { isProvisional } from '../record/provisional'
 import { useRecord } from '../record/store'
 import { useLink } from '../session/link'
 import { useSession } from '../session/store'
@@ -10,8 +11,6 @@ import { groupsOf, openOrders } from './orders'
 
 /** Orders outside the record send no events, so the node is polled. */
 const POLL_MS = 2000
-/** The degraded states in which the record accepts no writes. */
-const NO_RECORD = ['disk_full', 'no_quorum']
 
 /** The later orders to an order's groups that no inbox can name, since one of the two isn't in the record. */
 export function unknownSequels(given: RollCall, all: RollCall[], isUnrecorded: (id: ID) => boolean): OrderSequel[] {
@@ -31,11 +30,14 @@ export const useOpenOrders = defineStore('open-orders', () => {
   const all = computed(() => [...record.watched.filter((r) => !isUnrecorded(r.id)), ...unrecorded.value])
   const open = computed(() => openOrders(all.value))
 
-  /** The unrecorded orders when the connection broke. Their node may have died with them. */
+  /** The orders that only one node had when the connection broke. It may have died with them. */
   const atRisk = reactive(new Map<ID, RollCall>())
   useLink().on('down', () => { for (const r of unrecorded.value) atRisk.set(r.id, r) })
-  const lost = computed(() => [...atRisk.values()].filter((r) => !isUnrecorded(r.id) && !record.rollcalls.has(r.id)))
-  const dismiss = (id: ID): void => { atRisk.delete(id) }
+  const provisional = reactive(new Map<ID, RollCall>())
+  record.watch((ev) => { if (ev.type === 'roll_call' && ev.data?.order && isProvisional(ev)) provisional.set(ev.key, ev.data) })
+  const lost = computed(() => [...atRisk.values(), ...record.loaded ? provisional.values() : []]
+    .filter((r) => !isUnrecorded(r.id) && !record.rollcalls.has(r.id)))
+  const dismiss = (id: ID): void => { atRisk.delete(id); provisional.delete(id) }
 
   /** After a failure the last list stays. */
   async function refresh(): Promise<void> {
@@ -46,9 +48,9 @@ export const useOpenOrders = defineStore('open-orders', () => {
   }
   const timer = setInterval(() => {
     if (!session.me) return
-    if (unrecorded.value.length || status.status?.degraded?.some((d) => NO_RECORD.includes(d))) void refresh()
+    if (unrecorded.value.length || status.status?.degraded?.includes('disk_full')) void refresh()
   }, POLL_MS)
   onScopeDispose(() => clearInterval(timer))
-  session.whenOther(() => { unrecorded.value = []; atRisk.clear() }) // another user logs in
+  session.whenOther(() => { unrecorded.value = []; atRisk.clear(); provisional.clear() }) // another user logs in
   return { all, open, lost, isUnrecorded, refresh, dismiss }
 })

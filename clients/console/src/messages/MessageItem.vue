@@ -80,7 +80,7 @@ async function toggleDetails() {
 <template>
   <article
     class="msg" :class="{ mine, must: mustSign, urgent: m.precedence.startsWith('flash') }"
-    :data-testid="`message-${m.id}`" :data-receipt="m.held ? 'held' : furthestState"
+    :data-testid="`message-${m.id}`" :data-receipt="messages.held.has(m.id) ? 'held' : furthestState"
     :data-from="m.from"
   >
     <header class="row">
@@ -93,7 +93,7 @@ async function toggleDetails() {
       <span v-if="m.exercise" class="chip">{{ $t('exercise.mark', { name: m.exercise }) }}</span>
       <RealMark v-if="m.real || m.precedence.startsWith('flash')" :mark="m.exercise" />
       <span v-if="m.sign" class="chip warn">{{ $t('messages.sign_wanted') }}</span>
-      <span v-if="m.held" class="chip warn" :title="$t('messages.held')">{{ $t('messages.unsynced') }}</span>
+      <span v-if="messages.held.has(m.id)" class="chip warn" :title="$t('messages.held')">{{ $t('messages.unsynced') }}</span>
       <span v-if="m.vouch" class="chip" :class="{ bad: m.vouch.refuted }" data-testid="vouch">
         {{ $t(m.vouch.refuted ? 'messages.refuted' : 'messages.vouched', { name: m.vouch.name }) }}
       </span>

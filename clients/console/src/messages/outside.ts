@@ -22,7 +22,7 @@ export const useOutside = defineStore('outside', () => {
   const [record, session, messages, voice] = [useRecord(), useSession(), useMessages(), useVoice()]
   const queue = useQueue()
   const { t } = i18n.global
-  /** Messages that were read here while the node had no quorum, so that the record doesn't show it yet. */
+  /** Messages that were read here without a quorum. The next node may not know that. */
   const readHere = reactive(new Set<ID>())
   /** The queue decides. A text that it doesn't know yet goes by its event, so that no plea waits for a request. */
   function waits(m: Message): boolean {
@@ -32,9 +32,7 @@ export const useOutside = defineStore('outside', () => {
   const isText = (m: Message) => queue.placeOf(m.id) !== undefined || waitsForReader(m)
   const unread = computed(() => {
     if (!session.has('talk_anywhere')) return []
-    // A held message is flagged as a plea by its words alone, even if a desk or this user wrote it.
-    const isFalsePlea = (m: Message) => m.plea && (m.from_position || messages.isMine(m))
-    const held = [...messages.held.values()].filter((m) => !record.messages.has(m.id) && !isFalsePlea(m))
+    const held = [...messages.held.values()].filter((m) => !record.messages.has(m.id))
     const texts = [...record.messages.values(), ...held].filter(waits)
     return [...texts, ...messages.flashes.filter(isOrderFromElsewhere)]
   })

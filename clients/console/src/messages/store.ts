@@ -17,6 +17,7 @@ import { newID } from '../wire/id'
 import type { Attachment, HeldMessage, Message, Num, Precedence, Receipt, ReceiptState } from '../wire/types'
 import { isOrdinary, receiptStates, type ShownMessage } from './message'
 import { readerOf, waitsForReader } from '../record/inbox'
+import { isProvisional } from '../record/provisional'
 import type { Writing } from './writing'
 import { blank, isBlank } from './writing'
 
@@ -39,7 +40,7 @@ const TO_SEVERAL = 0
 const RETRY_MS = 2000
 /** How often a flash message sounds until somebody has looked at it. */
 const FLASH_REPEAT_MS = 5000
-/** By this time after a connect, the node has reported what it holds and what was accepted. */
+/** By this time after a connect, the page has loaded what the node has. */
 const RESEND_DELAY_MS = 3000
 /** Faults of a refused message. The site remembers its ID with the refusal, so a retry needs a new ID. */
 const refusals = ['bad_request', 'not_allowed', 'not_found', 'conflict']
@@ -59,7 +60,7 @@ export const useMessages = defineStore('messages', () => {
   const voice = useVoice()
   const link = useLink()
   const outgoing = reactive(new Map<string, Outgoing>())
-  /** Messages accepted by this node without a quorum. Shown until the record has the same IDs. */
+  /** Our messages and calls for help that only a node without a quorum had. They outlast a move to another node. */
   const held = reactive(new Map<string, ShownMessage>())
   /** The number of the open thread. */
   const current = ref<Num>()
@@ -165,7 +166,7 @@ export const useMessages = defineStore('messages', () => {
     (flash.includes(m.precedence) && !isOld(m)) || (!!m.plea && !session.has('talk_anywhere'))
   /** Flash messages (特提) that nobody has looked at, and pleas if the user isn't a dispatcher. They sound repeatedly. */
   const sounding = computed(() => [
-    ...record.messages.values(), ...held.values(),
+    ...record.messages.values(), ...[...held.values()].filter((m) => !record.messages.has(m.id)),
   ].filter((m) => soundsRepeatedly(m) && !m.expired && !silenced.has(m.id) && lacksReadReceipt(m)))
   let flashTimer: ReturnType<typeof setInterval> | undefined
   watch(() => sounding.value.length > 0, (on) => {
@@ -263,9 +264,10 @@ export const useMessages = defineStore('messages', () => {
 
   record.watch((ev) => {
     if (ev.type !== 'message' || !ev.data) return
-    outgoing.delete(ev.key) // a held message is accepted now
-    const wasShownAsHeld = held.delete(ev.key)
+    outgoing.delete(ev.key)
     const m = ev.data
+    const wasShownAsHeld = held.delete(ev.key)
+    if (isProvisional(ev) && (isMine(m) || waitsForReader(m))) held.set(m.id, { ...m, held: true })
     if (isMine(m)) return
     if (!wasShownAsHeld && !readerOf(m)) voice.tones.sound('message')
     void confirmDelivery([m])
@@ -278,29 +280,25 @@ export const useMessages = defineStore('messages', () => {
     found.value = current.value = undefined
   })
 
-  link.on('held', (f) => takeHeld(f as unknown as HeldMessage))
-  // The next node won't have this node's held messages, so drop them. Calls for help and our own messages
-  // stay visible until the site has them.
-  link.on('down', () => { for (const m of [...held.values()]) if (!isMine(m) && !waitsForReader(m)) held.delete(m.id) })
-  /** The held messages that the current node has reported. */
-  const heldByNode = new Set<string>()
+  link.on('held', (f) => takeRefusal(f as unknown as HeldMessage))
   let resendTimer: ReturnType<typeof setTimeout> | undefined
   link.on('down', () => clearTimeout(resendTimer))
   link.on('up', () => {
-    heldByNode.clear()
     clearTimeout(resendTimer)
     resendTimer = setTimeout(() => void resendHeld(), RESEND_DELAY_MS)
   })
   /**
-   * Sends held messages again that the current node doesn't hold, because a refusal is only reported to
+   * Sends held messages again that the current node doesn't have, because a refusal is only reported to
    * connected pages. The ID stays the same, so the site takes each once. Messages with files are left out:
    * another node may hold the files, and the site would refuse the message for good.
    */
   async function resendHeld(): Promise<void> {
+    const isCommitted = (id: string) => record.messages.has(id) && !isProvisional({ seq: record.after() })
+    for (const kept of [held, outgoing]) for (const id of [...kept.keys()].filter(isCommitted)) kept.delete(id)
     const ours = [...held.values()].filter((m) => m.by === session.name).map((m): Outgoing => ({ id: m.id, draft: draftOf(m), at: m.at, trying: false }))
     for (const out of [...ours, ...[...outgoing.values()].filter((o) => o.held)]) {
       const stillPending = held.has(out.id) || outgoing.has(out.id)
-      if (out.draft.attachments.length || heldByNode.has(out.id) || !stillPending) continue
+      if (out.draft.attachments.length || record.messages.has(out.id) || !stillPending) continue
       try {
         const m = await post<ShownMessage>('/messages', out.draft, out.id)
         if (m.held) continue
@@ -315,20 +313,11 @@ export const useMessages = defineStore('messages', () => {
       }
     }
   }
-  /** Takes the node's news that it holds a message, or that the site has refused a held message after all. */
-  function takeHeld({ message: m, refused: reason }: HeldMessage): void {
-    if (reason) {
-      const wasHeld = held.delete(m.id)
-      const known = wasHeld || outgoing.has(m.id)
-      if (known && isMine(m)) giveUp({ id: m.id, draft: draftOf(m), at: m.at, trying: false }, new WireError('bad_request', reason))
-      return
-    }
-    heldByNode.add(m.id)
-    if (record.messages.has(m.id)) return
-    outgoing.delete(m.id) // our own message is now shown in its thread
-    const fresh = !held.has(m.id)
-    held.set(m.id, { ...m, held: true })
-    if (fresh && !isMine(m) && concernsUs(m)) voice.tones.sound('message')
+  /** Takes the node's news that the site has refused a held message after all. */
+  function takeRefusal({ message: m, refused: reason }: HeldMessage): void {
+    const known = held.delete(m.id) || outgoing.has(m.id)
+    if (!reason || !known || !isMine(m)) return
+    giveUp({ id: m.id, draft: draftOf(m), at: m.at, trying: false }, new WireError('bad_request', reason))
   }
 
   return {

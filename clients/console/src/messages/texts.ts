@@ -5,7 +5,7 @@ export const zh = {
     vouched: '由{name}代转，原件待核', refuted: '{name}代转的内容与原件不符，以原件为准',
     ended_group: '已结束的临时组', folder: '这是文件夹，不能直接发送。请压缩成一个文件，或打开后选择里面的文件：{name}',
     empty_file: '文件是空的：{name}', too_long: '超出 {n} 字（最多 {most} 字），请分开发送', title: '消息',
-    unsynced: '未同步', held: '已存入本节点，与其他节点恢复联系后自动发出，无需重发', several: '群发',
+    unsynced: '未同步', held: '已由本节点发出；连在其他节点上的人要等恢复后收到，无需重发', several: '群发',
     several_title: '群发消息', unsigned: '待确认 {n} 条', files: '［附件］', search: '搜索消息内容',
     found: '找到 {n} 条', choose: '请选择左侧的通话组、席位或人员', whole: '显示全文', less: '收起',
     urgent_unseen: '还有 {n} 条紧急消息没看，点此查看',
@@ -46,7 +46,7 @@ export const en: typeof zh = {
     too_long: '{n} character too many (at most {most}): send it in parts | '
       + '{n} characters too many (at most {most}): send it in parts',
     title: 'Messages', unsynced: 'not synchronised',
-    held: 'Held at this node, and sent when the others are back. Don’t send it again.', several: 'To several',
+    held: 'Sent by this node. People at other nodes get it later. Don’t send it again.', several: 'To several',
     several_title: 'Message to several', unsigned: '{n} to confirm', files: '[attachment]', search: 'Search messages',
     found: '{n} found', choose: 'Choose a group, position or person on the left', whole: 'Show all', less: 'Show less',
     urgent_unseen: '{n} urgent message is out of view: show | {n} urgent messages are out of view: show',

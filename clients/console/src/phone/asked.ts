@@ -155,10 +155,6 @@ export const useAsked = defineStore('asked', () => {
       void outbox.write({ kind: 'receipt', message, state: 'delivered' }).catch(() => undefined)
     }
   })
-  // A change of a notice shows that the site has a quorum again. Sent once more, a held answer gets its result.
-  watch(notices, () => {
-    for (const i of outbox.items) if (i.task.kind === 'answer' && i.state === 'held') void outbox.retry(i)
-  })
   // A user who gets a new number is listed anew, but isn't asked twice.
   watch([notices, () => account.unit, () => outbox.loaded], ([all, unit, loaded]) => {
     for (const { id, confirmed } of all) {

@@ -1,5 +1,6 @@
 import { defineStore } from 'pinia'
 import { computed, ref, shallowRef } from 'vue'
+import { isProvisional } from '../record/provisional'
 import { countsOf, filled } from '../reports/typed'
 import { useLink } from '../session/link'
 import { visible } from '../input/text'
@@ -68,7 +69,8 @@ export const useReporting = defineStore('reporting', () => {
     const r = ev.type === 'report' ? ev.data : undefined
     if (!r?.unit || r.unit !== account.unit) return
     sent.value = [r, ...sent.value.filter((x) => x.id !== r.id)].sort((a, b) => b.at - a.at).slice(0, MAX_SENT_SHOWN)
-    for (const i of outbox.items) if (i.task.kind === 'report_photo' && i.task.report === r.id && r.form.photos) void outbox.arrived(i.id)
+    const hasPhotos = r.form.photos && !isProvisional(ev)
+    for (const i of outbox.items) if (i.task.kind === 'report_photo' && i.task.report === r.id && hasPhotos) void outbox.arrived(i.id)
     void persist()
   })
 

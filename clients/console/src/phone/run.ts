@@ -1,5 +1,6 @@
 import { watch } from 'vue'
 import { useFloor } from '../floor/store'
+import { isProvisional } from '../record/provisional'
 import { useLink } from '../session/link'
 import { useSession } from '../session/store'
 import { useVoice } from '../voice/store'
@@ -54,7 +55,7 @@ export function run(): void {
   // An event with an outbox item's ID shows that the site has the item. An alert also lists the IDs of
   // further key presses that were merged into it (`gathered`).
   feed.watch((ev) => {
-    if (ev.gone) return
+    if (ev.gone || isProvisional(ev)) return
     const presses = ev.type === 'alert' ? ev.data?.gathered ?? [] : []
     for (const id of [ev.key, ...presses]) void outbox.arrived(id)
   })

@@ -149,7 +149,7 @@ export const useRecord = defineStore('record', () => {
     for (const ev of step.apply) if (admit(ev)) directory.take(ev)
     while (step.gap !== undefined) {
       try {
-        const page = await get<List<Event>>('/events' + query({ after: step.gap, limit: 500 }))
+        const page = await get<List<Event>>('/events' + query({ after: step.gap, limit: 500, provisional: 1 }))
         const items = page.items ?? []
         step = sequencer.fill(items, items.length < 500)
       } catch { setTimeout(() => void applyAndFillGaps(sequencer.ready()), 1000); return }

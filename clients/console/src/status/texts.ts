@@ -49,7 +49,7 @@ export const zh = {
     alone_ipv6: '{nodes}只公布了 IPv6 地址。请运维为各节点公布域名。',
     degraded_disk_reserve: '语音、求救、预警、撤离令和特急消息照常；其他消息和录音会被拒绝。请立即通知运维。',
     degraded_disk_full: '语音、求救和撤离信号照常；消息、预警和停用账号都办不了。请改用语音或电话，笔录要点，并立即通知运维。',
-    degraded_no_quorum: '语音和求救照常，消息暂存本节点。与其他站点的消息、撤离令、预警和求救上报要等恢复，请用语音或电话联系。',
+    degraded_no_quorum: '通话、求救、消息、撤离令和预警照常，恢复后自动同步。人员、权限和设置暂不能修改。',
     degraded_clock_untrusted: '所示时间可能不准，请以值班钟为准。',
     degraded_overloaded: '手机排队接入（求救者优先），对讲可能卡顿。请通知运维。',
     degraded_recorder_failed: '重要内容请同时笔录，并通知运维。',
@@ -131,8 +131,8 @@ export const en: typeof zh = {
       + 'recordings are refused. Tell operations now.',
     degraded_disk_full: 'Speech, SOS alerts and evacuation signals go on. Messages, warnings and revocations are '
       + 'refused. Speak or telephone, take notes, and tell operations now.',
-    degraded_no_quorum: 'Voice and SOS alerts work, and messages are held here. Nothing written passes to or from '
-      + 'other sites: speak or telephone.',
+    degraded_no_quorum: 'Speech, SOS calls, messages, orders and warnings go on. People, rights and settings '
+      + 'can’t be changed.',
     degraded_clock_untrusted: 'The times shown may be wrong.',
     degraded_overloaded: 'Phones connect in turn (an SOS goes first), and speech may stutter. Tell operations.',
     degraded_recorder_failed: 'Write down what matters, and tell operations.',

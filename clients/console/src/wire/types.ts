@@ -3934,6 +3934,7 @@ export interface SiteLink {
   thin?: boolean
   lowest?: Precedence
   frames?: boolean
+  alone?: boolean
 }
 
 /** wire.SiteName */

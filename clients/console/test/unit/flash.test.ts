@@ -197,17 +197,6 @@ it('sounds once for other messages', async () => {
   hide()
 })
 
-it('sounds for a flash message that the node holds without a quorum', async () => {
-  handlers.held({ t: 'held', message: message('flash-override') })
-  const hide = showQueue(useTextMatters, useOwnMessageMatters)
-  await vi.advanceTimersByTimeAsync(5000)
-  expect([pressing(), tones]).toEqual([[true], 2])
-  await useMessages().read(10100)
-  await vi.advanceTimersByTimeAsync(20000)
-  expect(tones).toBe(2)
-  hide()
-})
-
 it('keeps a message unread when its temporary group has ended', async () => {
   await receive({ ...message('routine'), to: [19674] })
   await receive({ ...message('routine'), id: 'b', to: [10003] })

@@ -19,7 +19,22 @@ const draft = { to: [10100], text: '撤到二号点', attachments: [], precedenc
 const toastTexts = () => toasts.map((t) => t.text)
 
 const handlers: Record<string, (m: Incoming) => void> = {}
-const receive = (m: Incoming) => handlers.held(m)
+const PROVISIONAL = 2 ** 52
+let seq = 0
+/** A node without a quorum tells of something. */
+const provisionally = (type: string, data: { id: string }) =>
+  handlers.event({ t: 'event', seq: PROVISIONAL + ++seq, at: 1, type, key: data.id, data })
+/** Connects to a node that has none of that, and lets the page load its lists. */
+async function connect(): Promise<void> {
+  const before = answer
+  answer = () => json({ items: [] })
+  handlers.down?.({ t: 'down' })
+  useRecord().clear()
+  handlers.welcome({ t: 'welcome', seq: PROVISIONAL + seq })
+  handlers.up?.({ t: 'up' })
+  await settle()
+  answer = before
+}
 beforeEach(() => {
   setActivePinia(createPinia())
   vi.useFakeTimers()
@@ -27,7 +42,7 @@ beforeEach(() => {
   for (const t of Object.keys(handlers)) delete handlers[t]
   ids.length = 0
   vi.stubGlobal('fetch', (_: string, init: RequestInit) => {
-    ids.push((init.headers as Record<string, string>)['Idempotency-Key'])
+    if (init.method === 'POST') ids.push((init.headers as Record<string, string>)['Idempotency-Key'])
     return Promise.resolve(answer())
   })
   const link = useLink()
@@ -38,6 +53,7 @@ beforeEach(() => {
     handlers[t] = (m) => { before?.(m); f(m) }
   }
   useSession().me = { user: { name: 'li' }, unit: { number: 10001 }, rights: [] } as unknown as Me
+  useRecord().connect()
   useRecord().groups.set(10100, { number: 10100, name: '二组' } as Group)
 })
 afterEach(() => { vi.useRealTimers(); vi.unstubAllGlobals() })
@@ -45,43 +61,41 @@ const settle = () => vi.advanceTimersByTimeAsync(0)
 
 it('keeps a held message as unsent if the site refuses it later', async () => {
   const messages = useMessages()
+  await connect()
   answer = () => json({ id: ids[0], held: true })
   messages.send(draft)
   await settle()
-  const message = { ...draft, id: ids[0], from: 10001, by: 'li', hlc: 1, at: 5, seq: 0 }
-  receive({ t: 'held', message })
+  const message = { ...draft, id: ids[0], from: 10001, by: 'li', hlc: 1, at: 5, seq: 1 }
+  provisionally('message', message)
   expect([messages.outgoing.size, messages.held.size, messages.unsent.length]).toEqual([0, 1, 0])
-  receive({ t: 'held', message, refused: 'recipient_unknown' })
+  handlers.held({ t: 'held', message, refused: 'recipient_unknown' })
   expect(messages.held.size).toBe(0)
   expect(messages.unsent.map((o) => o.draft)).toEqual([draft])
-  expect(toastTexts()).toEqual(['发给二组的消息没有发出：收件号码不存在'])
-  receive({ t: 'held', message, refused: 'recipient_unknown' })
+  expect(toastTexts()).toEqual([expect.stringContaining('没有发出：收件号码不存在')])
+  handlers.held({ t: 'held', message, refused: 'recipient_unknown' })
   expect(messages.unsent.length).toBe(1)
 })
 
-it('learns the fate of a held message at another node', async () => {
+it('sends a held message again at a node that lacks it', async () => {
   const messages = useMessages()
-  const message = (id: string) => ({ ...draft, id, from: 10001, by: 'li', hlc: 1, at: 5, seq: 0 })
-  const moveNode = async () => { handlers.down({ t: 'down' }); handlers.up({ t: 'up' }); await settle() }
+  const message = (id: string) => ({ ...draft, id, from: 10001, by: 'li', hlc: 1, at: 5, seq: 1 })
+  await connect()
   answer = () => json({ error: { fault: 'not_found', reason: 'recipient_unknown' } }, 404)
-  receive({ t: 'held', message: message('a') })
-  await moveNode()
-  receive({ t: 'held', message: message('a') }) // this node holds it and will report the result
+  provisionally('message', message('a'))
   await vi.advanceTimersByTimeAsync(5000)
   expect([messages.held.size, ids]).toEqual([1, []])
-  // The next node doesn't hold it, so the page sends it again and gets the refusal.
-  await moveNode()
+  await connect()
   await vi.advanceTimersByTimeAsync(5000)
   expect([messages.held.size, messages.unsent.length, ids]).toEqual([0, 1, ['a']])
-  expect(toastTexts()).toEqual(['发给二组的消息没有发出：收件号码不存在'])
 
-  receive({ t: 'held', message: message('b') })
+  provisionally('message', message('b'))
   // A message with a file isn't sent again, because the file may be held with it.
-  receive({ t: 'held', message: { ...message('c'), attachments: [{ hash: 'sha256:1', name: 'a.jpg', type: 'image/jpeg', size: 1 }] } })
+  const withFile = { ...message('c'), attachments: [{ hash: 'sha256:1', name: 'a.jpg', type: 'image/jpeg', size: 1 }] }
+  provisionally('message', withFile)
   answer = () => json(message('b'))
-  await moveNode()
+  await connect()
   await vi.advanceTimersByTimeAsync(5000)
-  expect([messages.held.size, messages.unsent.length, ids, useRecord().messages.has('b')]).toEqual([1, 1, ['a', 'b'], true])
+  expect([messages.held.size, ids, useRecord().messages.has('b')]).toEqual([1, ['a', 'b'], true])
 })
 
 it('reports a refusal on every page, and retries under a new ID', async () => {
@@ -107,13 +121,17 @@ it('reports a message written aside as sent only after it was accepted', async (
   expect([toastTexts(), messages.unsent.length, new Set(ids).size]).toEqual([['消息已发出'], 0, 1])
 })
 
-it('keeps a held call for help when its node dies', () => {
-  const messages = useMessages()
-  const message = { ...draft, from: 10007, hlc: 1, at: 5, seq: 0, precedence: 'immediate' }
-  receive({ t: 'held', message: { ...message, id: 'help', outside: {} } })
-  receive({ t: 'held', message: { ...message, id: 'other' } })
-  handlers.down({ t: 'down' })
-  expect([...messages.held.keys()]).toEqual(['help'])
+it('keeps a call for help, and names an order, that went with a node without a quorum', async () => {
+  const [messages, orders] = [useMessages(), useOpenOrders()]
+  const message = { ...draft, from: 10007, hlc: 1, at: 5, seq: 1, precedence: 'immediate' }
+  const [help, order] = [{ ...message, id: 'help', outside: {} }, { id: 'r', order: '撤离', called: [] }]
+  await connect()
+  provisionally('message', help)
+  provisionally('message', { ...message, id: 'other' })
+  provisionally('roll_call', order)
+  expect(orders.lost).toEqual([])
+  await connect()
+  expect([[...messages.held.keys()], orders.lost]).toEqual([['help'], [order]])
 })
 
 it('names an unrecorded order that went with its node, until the record has it', async () => {
