@@ -20,8 +20,13 @@ var (
 	siteStalled = problem.Kind{Name: "site_stalled", Urgent: true,
 		What: say("站点 {1} 链路通，但不确认消息", "Site {1} has a link, but acknowledges nothing"),
 		Why:  say("发给它的消息可能没人看到。", "Nobody there may see what is sent."),
-		Do: say("请对方运行 guantong doctor：多为磁盘已满或多数节点停机。",
-			"Have it run guantong doctor: its disk may be full, or most of its nodes down.")}
+		Do:   say("请对方运行 guantong doctor：多为磁盘已满。", "Have it run guantong doctor: its disk may be full.")}
+	siteWithoutQuorum = problem.Kind{Name: "site_no_quorum", Urgent: true,
+		What: say("站点 {1} 多数服务器中断，只靠单台维持", "Site {1} has no quorum, and goes on with a single server"),
+		Why: say("求救、指令和预警照常收发；这台服务器再停，该站点就会失联。",
+			"Calls for help, orders and warnings still cross. If that server stops too, the site is cut off."),
+		Do: say("电话问清对方的供电和机房情况，做好代管的准备。",
+			"Telephone it about its power and its servers, and get ready to act for it.")}
 	linkDown = problem.Kind{Name: "link_down",
 		What: say("到站点 {1} 的 {2} 链路不通", "The {2} link to site {1} carries nothing"),
 		Why:  say("少了一条通路；其他链路再断，就会失去联系。", "If the other links fail too, the site is cut off."),
@@ -55,6 +60,8 @@ func Sites(sites []wire.SiteState, kinds wire.Kinds, now time.Time) (list []prob
 			continue
 		case s.Stalled != 0:
 			list = append(list, siteStalled.Of(number, name).From(timeOf(s.Stalled)))
+		case lacksQuorum(s):
+			list = append(list, siteWithoutQuorum.Of(number, name))
 		case isOlder(s, now):
 			list = append(list, oldRelease.Of(number, name))
 		}
@@ -71,6 +78,14 @@ func Sites(sites []wire.SiteState, kinds wire.Kinds, now time.Time) (list []prob
 		}
 	}
 	return list
+}
+
+// lacksQuorum reports whether every server that answers for a site is alone.
+func lacksQuorum(s wire.SiteState) bool {
+	answers := func(alone bool) bool {
+		return slices.ContainsFunc(s.Links, func(l wire.SiteLink) bool { return l.Connected() && l.Alone == alone })
+	}
+	return answers(true) && !answers(false)
 }
 
 // dialledInVain returns the bearers that keep failing, and have had no link since the nodes started.

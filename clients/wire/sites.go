@@ -107,6 +107,8 @@ type SiteLink struct {
 	Lowest *fusion.Precedence `json:"lowest,omitempty"` // the lowest precedence that it carries
 	// Frames says that it carries our own frames both ways: it is not thin, one-way, or for whole bundles.
 	Frames bool `json:"frames,omitempty"`
+	// Alone says that the server at its other end has no quorum, and does its site's work alone.
+	Alone bool `json:"alone,omitempty"`
 }
 
 // Connected reports whether the link is up, and has Frames. Such a link ends when its site falls silent, so it proves

@@ -193,7 +193,7 @@ func siteLink(node string, l relay.LinkStatus) wire.SiteLink {
 	out := wire.SiteLink{
 		Node: node, Bearer: l.Bearer, Remote: l.Remote, Since: l.Since, Ready: l.Ready, Rate: l.Rate, Queue: siteQueues(l.Queue), Drain: l.Drain,
 		Others: l.Others, OneWay: l.OneWay, Clear: l.Clear, Trouble: l.Trouble, Thin: l.Thin, Relays: l.Relays,
-		Frames: l.CarriesFrames(),
+		Frames: l.CarriesFrames(), Alone: l.Alone,
 	}
 	if l.Thin {
 		out.Lowest = &l.Lowest

@@ -12,7 +12,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// announcePlace keeps this site's statements about the tree of sites up to date, while this node leads.
+// announcePlace keeps this site's statements about the tree of sites up to date, while this node leads or stands in.
 func (s *siteLinks) announcePlace(ctx context.Context) error {
 	key, err := s.data.Authority.LetterKey()
 	if err != nil {
@@ -29,7 +29,7 @@ func (s *siteLinks) announcePlace(ctx context.Context) error {
 		if due, _ := state.Find(s.node, (*state.View).ReachDue, reach); due {
 			_ = s.node.Write(ctx, command.ReachSet, fusion.ID{}, reach) // it stays due until it is written
 		}
-		if !s.node.Leads() {
+		if !s.node.Leads() && !s.node.StandsIn() {
 			continue
 		}
 		links := s.sites.Links(peers(), s.intersite.Silent())

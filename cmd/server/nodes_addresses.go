@@ -8,10 +8,12 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/guantong-net/guantong/cluster/floating"
 	"github.com/guantong-net/guantong/cluster/greeting"
+	"github.com/guantong-net/guantong/cluster/live"
 	"github.com/guantong-net/guantong/cmd/internal/datadir"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -56,7 +58,9 @@ func (s *siteNodes) lookForOriginal(ctx context.Context) error {
 }
 
 // dialsSites reports whether this node makes the links to other sites.
-func (s *siteNodes) dialsSites() bool { return s.node.Leads() && s.greeter.Original() == "" }
+func (s *siteNodes) dialsSites() bool {
+	return (s.node.Leads() || s.node.StandsIn()) && s.greeter.Original() == ""
+}
 
 // recordedAddresses returns the addresses of the site's nodes, by name.
 func (s *siteNodes) recordedAddresses() map[string]string {
@@ -124,11 +128,21 @@ func (s *siteNodes) host(listen string) string {
 	return "localhost"
 }
 
-// holdFloatingAddress keeps the floating address at this node while it leads.
+// holdFloatingAddress keeps the floating address at this node while it leads, or stands in for a dead leader.
 func (s *siteNodes) holdFloatingAddress(ctx context.Context) error {
 	a, err := floating.Parse(s.cfg.Nodes.Floating)
 	if err != nil {
 		return err
 	}
-	return floating.New(a, s.node.Leads, floating.System{}, s.log).Run(ctx)
+	_, port, _ := net.SplitHostPort(s.cfg.Console.Listen) // the configuration is checked
+	claim := floating.Claim{Leads: s.node.Leads, StandsIn: s.isFirstStandIn, Answers: func() bool {
+		return floating.Answers(ctx, net.JoinHostPort(a.Prefix.Addr().String(), port))
+	}}
+	return floating.New(a, claim.Holds, floating.System{}, s.log).Run(ctx)
+}
+
+// isFirstStandIn chooses one among the nodes that go on alone, and reach each other.
+func (s *siteNodes) isFirstStandIn() bool {
+	comesFirst := func(p live.PeerStatus) bool { return p.Up && p.Node < s.cfg.Node }
+	return s.node.StandsIn() && !slices.ContainsFunc(s.peers(), comesFirst)
 }

@@ -30,6 +30,7 @@ type LinkStatus struct {
 	Thin    bool              `json:"thin,omitempty"`
 	Lowest  fusion.Precedence `json:"lowest"`            // the least urgent that it carries
 	Relays  bool              `json:"relays,omitempty"`  // see tree.Links.Relays
+	Alone   bool              `json:"alone,omitempty"`   // the node at its other end has no quorum
 	Bundles bool              `json:"bundles,omitempty"` // it carries only whole bundles, by a standard protocol
 }
 

@@ -66,7 +66,7 @@ func (r *Relay) linkStatus(l queue.LinkState, c *openLink, to fusion.Site) LinkS
 	for _, t := range l.Drains {
 		s.Drains = append(s.Drains, t.Milliseconds())
 	}
-	s.Relays = l.Relays
+	s.Relays, s.Alone = l.Relays, l.Alone
 	viaForeignNode := s.Others
 	if l.Unanswered || (viaForeignNode && !r.letters.Machine().Answers(to)) {
 		s.Trouble = Unanswered

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"net"
 	"slices"
 	"sync"
@@ -69,9 +70,10 @@ type Bearer struct {
 	border *pki.Border // makes the TLS configurations, and verifies the nodes of other sites
 	port   Port
 
-	mu    sync.Mutex
-	links map[fusion.Site]*link
-	up    func(transports.Link)
+	mu        sync.Mutex
+	links     []*link
+	displaced map[pki.NodeName]time.Time // when a node's link last gave way to that of another node of its site
+	up        func(transports.Link)
 
 	greeting sync.WaitGroup
 }
@@ -88,7 +90,7 @@ func New(cfg Config) *Bearer {
 		cfg.Profile = DefaultProfile()
 	}
 	ca := func(s fusion.Site) []byte { return transports.AuthorityOf(cfg.Peers(), s) }
-	return &Bearer{cfg: cfg, links: make(map[fusion.Site]*link),
+	return &Bearer{cfg: cfg, displaced: make(map[pki.NodeName]time.Time),
 		border: &pki.Border{Self: cfg.Self, Certificate: cfg.Certificate, Protocol: Protocol, CA: ca, Now: cfg.Now}}
 }
 
@@ -182,8 +184,10 @@ func (a attempt) goesOn(first string) bool {
 func (b *Bearer) hasLink(s fusion.Site) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.links[s] != nil
+	return slices.ContainsFunc(b.links, linkTo(s))
 }
+
+func linkTo(s fusion.Site) func(*link) bool { return func(l *link) bool { return l.peer.Site == s } }
 
 // dial tries the addresses of a site, one after the other.
 func (b *Bearer) dial(ctx context.Context, p transports.Peer) {
@@ -204,8 +208,7 @@ func (b *Bearer) dial(ctx context.Context, p transports.Peer) {
 	}
 }
 
-// adopt turns a connection into a link, and passes it on. It keeps only one link for each neighbour. It
-// returns false if the other end isn't admitted.
+// adopt turns a connection into a link, and passes it on. It returns false if the other end isn't admitted.
 func (b *Bearer) adopt(ctx context.Context, conn *quic.Conn, outgoing bool) bool {
 	name, err := b.border.Verify(conn.ConnectionState().TLS)
 	if err != nil { // the site was removed during the handshake
@@ -217,31 +220,63 @@ func (b *Bearer) adopt(ctx context.Context, conn *quic.Conn, outgoing bool) bool
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if old := b.links[name.Site]; old != nil {
-		// If both sites dialled, both keep the connection from the lower number. Otherwise the newer one wins.
-		bothDialled := old.peer.Incarnation == name.Incarnation && old.outgoing != outgoing
-		if bothDialled && b.dialledByLower(old) {
-			_ = conn.CloseWithError(normalClose, "another link is kept")
-			return true
-		}
-		old.Close("a newer link is kept")
+	if !b.makeRoomFor(name, outgoing) {
+		_ = conn.CloseWithError(normalClose, "another link is kept")
+		return true
 	}
 	l := newLink(conn, name, b.cfg.Profile, outgoing)
-	b.links[name.Site] = l
+	b.links = append(b.links, l)
 	context.AfterFunc(conn.Context(), func() {
 		b.mu.Lock()
 		defer b.mu.Unlock()
-		if b.links[name.Site] == l {
-			delete(b.links, name.Site)
-			if b.cfg.Greeter != nil {
-				b.cfg.Greeter.Parted(name.Site)
-			}
+		i := slices.Index(b.links, l)
+		if i < 0 {
+			return
+		}
+		b.links = slices.Delete(b.links, i, i+1)
+		if b.cfg.Greeter != nil && !slices.ContainsFunc(b.links, linkTo(name.Site)) {
+			b.cfg.Greeter.Parted(name.Site)
 		}
 	})
 	if b.cfg.Greeter != nil {
 		b.greeting.Go(func() { l.greet(ctx, b.cfg.Greeter) })
 	}
 	b.up(l)
+	return true
+}
+
+// redialWithin is how soon a node dials again whose site is parted: it can't know of the other side's link.
+const redialWithin = 5 * time.Second
+
+// makeRoomFor keeps one link for each neighbour, and one for each side of a parted neighbour. It returns false if
+// the new link must give way. The caller holds mu.
+func (b *Bearer) makeRoomFor(name pki.NodeName, outgoing bool) bool {
+	now := b.cfg.Now()
+	maps.DeleteFunc(b.displaced, func(_ pki.NodeName, at time.Time) bool { return now.Sub(at) > redialWithin })
+	_, insists := b.displaced[name]
+	isRival := func(old *link) bool {
+		isOtherSide := insists && !outgoing && old.peer.Incarnation == name.Incarnation && old.peer != name
+		return old.peer.Site == name.Site && !isOtherSide
+	}
+	for _, old := range b.links {
+		// If both sites dialled, both keep the connection from the lower number. Otherwise the newer one wins.
+		bothDialled := old.peer.Incarnation == name.Incarnation && old.outgoing != outgoing
+		if isRival(old) && bothDialled && b.dialledByLower(old) {
+			if old.peer != name {
+				b.displaced[name] = now
+			}
+			return false
+		}
+	}
+	b.links = slices.DeleteFunc(b.links, func(old *link) bool {
+		if !isRival(old) {
+			return false
+		}
+		if old.Close("a newer link is kept"); old.peer != name {
+			b.displaced[old.peer] = now
+		}
+		return true
+	})
 	return true
 }
 

@@ -39,13 +39,13 @@ func newSite(t *testing.T, number fusion.Site) *site {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return openSite(t, number, a)
+	return openSite(t, number, a, "node-1")
 }
 
-func openSite(t *testing.T, number fusion.Site, a *pki.Authority) *site {
+func openSite(t *testing.T, number fusion.Site, a *pki.Authority, node string) *site {
 	t.Helper()
 	s := &site{number: number, authority: a, links: make(chan transports.Link, 16)}
-	name := pki.NodeName{Site: number, Incarnation: 1, Node: "node-1"}
+	name := pki.NodeName{Site: number, Incarnation: 1, Node: node}
 	key, request, err := pki.NewNodeKey(rand.Reader)
 	if err != nil {
 		t.Fatal(err)
@@ -182,7 +182,7 @@ func TestALeaderStopsDiallingWhileAnotherNodeHasTheLink(t *testing.T) {
 	kept := city.link(t)
 	city.dials.Store(false)
 
-	leader, answers := openSite(t, 2, follower.authority), make(chan bool)
+	leader, answers := openSite(t, 2, follower.authority, "node-2"), make(chan bool)
 	leader.elsewhere.Store(new(func() bool { return <-answers }))
 	stopAnswering := sync.OnceFunc(func() { close(answers) })
 	defer stopAnswering()
@@ -204,4 +204,21 @@ func TestALeaderStopsDiallingWhileAnotherNodeHasTheLink(t *testing.T) {
 	kept.Close("its node has died")
 	stopAnswering()
 	city.link(t)
+}
+
+func TestEachSideOfAPartedSiteKeepsALink(t *testing.T) {
+	city, majority := newSite(t, 1), newSite(t, 2)
+	city.enrol(majority, false)
+	majority.enrol(city, true)
+	displaced := city.link(t)
+	openSite(t, 2, majority.authority, "node-2").enrol(city, true)
+	links := []transports.Link{city.link(t), city.link(t)}
+	<-displaced.Done()
+	select {
+	case <-links[0].Done():
+		t.Error("the majority has displaced the other side in turn")
+	case <-links[1].Done():
+		t.Error("the majority has lost its link again")
+	case <-time.After(500 * time.Millisecond):
+	}
 }

@@ -53,7 +53,8 @@ func (m *Machine) choices(e *queuedLetter) []Choice {
 		}
 		up := make(map[string]bool)
 		for _, l := range m.links {
-			if l.neighbour != n || !l.profile.accepts(e) || !l.usableFor(e.Dest) || m.leftToOtherNode(l, e) {
+			if l.neighbour != n || !l.profile.accepts(e) || !l.usableFor(e.Dest) || m.leftToOtherNode(l, e) ||
+				m.getsOnlyCopies(l) {
 				continue
 			}
 			up[l.profile.Name] = true
@@ -173,6 +174,7 @@ type LinkState struct {
 	Since      time.Time
 	Ready      bool
 	Unanswered bool // the neighbour has stopped taking letters
+	Alone      bool // the neighbour's node has no quorum
 	Relays     bool // see tree.Links.Relays
 	Rate       int64
 	Queue      [levels]Queue
@@ -186,7 +188,7 @@ func (m *Machine) Links() []LinkState {
 	for _, l := range m.links {
 		s := LinkState{Link: l.id, Neighbour: l.neighbour, Bearer: l.profile.Name, Carries: l.carries, OneWay: l.profile.OneWay,
 			Since: l.since, Ready: m.reachable(l), Unanswered: m.unanswered(l), Rate: l.profile.Rate,
-			Thin: l.profile.isThin(), Lowest: l.profile.Lowest}
+			Thin: l.profile.isThin(), Lowest: l.profile.Lowest, Alone: l.alone}
 		s.Drained = l.profile.expected(l.octetsBefore(fusion.Routine), 0)
 		s.Queue, s.Drains = l.backlog()
 		s.Relays = m.relays(l)

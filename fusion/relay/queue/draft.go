@@ -19,18 +19,19 @@ type Draft struct {
 // state.View.WithRelayed.
 func Drafts(before, after *state.View, neighbours []fusion.Site) (drafts []Draft, _ error) {
 	self, err := before.Site()
-	if err != nil {
+	incarnation, sendingErr := before.SendingIncarnation()
+	if err = cmp.Or(err, sendingErr); err != nil {
 		return nil, err
 	}
 	for _, dest := range neighbours {
 		streams, streamsErr := before.Streams(dest)
 		var last uint64
 		for _, s := range streams {
-			if s.Incarnation == self.Incarnation {
+			if s.Incarnation == incarnation {
 				last = s.Last
 			}
 		}
-		added, err := after.Outgoing(dest, self.Incarnation, last+1, pageSize)
+		added, err := after.Outgoing(dest, incarnation, last+1, pageSize)
 		if err = cmp.Or(err, streamsErr); err != nil {
 			return nil, err
 		}

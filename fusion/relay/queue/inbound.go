@@ -77,6 +77,10 @@ func (q *Letters) handleArrived(a Arrived) {
 	if bearer.IsForeign(a.Neighbour) {
 		q.feed(Heard{Site: author})
 	}
+	if q.isMinorityAck(x) {
+		q.confirmTaken(x)
+		return
+	}
 	recorded, err := q.inRecord(&x)
 	if err != nil {
 		q.feed(Reject{Link: a.Link, Transfer: a.Transfer, Later: true})
@@ -524,6 +528,7 @@ func (q *Letters) Settled(now time.Time, p *Proposal, proposeErr error) []Output
 		}
 		return q.out
 	}
+	q.announceQuorum()
 	b := q.batches[p.from]
 	b.inFlight = nil
 	clear(q.recordedCache)                       // the record has changed

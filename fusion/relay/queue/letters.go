@@ -80,7 +80,8 @@ type Letters struct {
 	fileFragments    *bundle.Reassembler // joins fragments of contents, so that they take no room from letters
 	fileMessageCount uint32              // how many FileMessages were written
 
-	replacing map[fusion.Site]bool // neighbours whose new incarnation wasn't met yet
+	replacing   map[fusion.Site]bool // neighbours whose new incarnation wasn't met yet
+	provisional uint64               // the incarnation of the provisional record that was last read; 0: none
 
 	opened map[fusion.ID]time.Time // when the record's envelopes were last opened
 
@@ -222,7 +223,10 @@ func (q *Letters) read(v *state.View) ([]Input, error) {
 	if err != nil {
 		return nil, err
 	}
-	var inputs []Input
+	inputs, err := q.readQuorum(v)
+	if err != nil {
+		return nil, err
+	}
 	for _, p := range peers {
 		inputs = append(inputs, q.noteIncarnation(p.Site, q.peers[p.Site].Incarnation, p.Incarnation)...)
 	}

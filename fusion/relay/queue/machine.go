@@ -134,6 +134,8 @@ type link struct {
 	ready                bool      // the neighbour's first frame (Hello) has come, or none is expected
 	readsLetterFrames    bool      // the neighbour has said so
 	readsDeflated        bool      // likewise
+	alone                bool      // the neighbour's node has no quorum
+	minority             bool      // it is alone, and the rest of its site lives: see updateMinorities
 	mute                 bool      // see Mute
 	hasRoom              bool      // it can take a frame
 	fullLevels           int       // how many of the least urgent levels have no room even so
@@ -186,6 +188,8 @@ type Machine struct {
 	scannedAt        time.Time
 	cameBy           map[fusion.Site]fusion.Site // the neighbour that has brought a site's last letter on a slow detour
 	gathering        bool                        // more offers follow at once, and thin links wait for them
+	alone            bool                        // this node has no quorum
+	majorityAt       map[fusion.Site]time.Time   // when hasMajority last held
 	brokenLinks      uint64
 	budget           budget
 	definitions      definitions
@@ -204,6 +208,7 @@ func New(cfg Config) *Machine {
 		partials:       make(map[fusion.Site][]*incoming),
 		lastHeard:      make(map[fusion.Site]time.Time),
 		silences:       make(map[fusion.Site]*silence),
+		majorityAt:     make(map[fusion.Site]time.Time),
 		checkedForLoss: make(map[fusion.Site]time.Time),
 	}
 }
@@ -320,6 +325,7 @@ func (m *Machine) enqueue(e *queuedLetter) {
 			l.enqueue(e)
 		}
 	}
+	m.copyToAlone(e)
 }
 
 // enqueue adds a letter to the link's queue.
@@ -409,6 +415,9 @@ func (in LinkUp) apply(m *Machine) {
 		for _, p := range m.partials[in.Neighbour] {
 			hello.partials = append(hello.partials, partialTransfer{p.digest, uint64(len(p.data))})
 		}
+		if m.alone { // first, since the Hello makes the neighbour send
+			m.tellQuorum(l)
+		}
 		l.queueControl(&hello)
 		m.offerShortForms(l)
 	}
@@ -442,6 +451,7 @@ func (in LinkDown) apply(m *Machine) {
 	if l == nil {
 		return
 	}
+	m.updateMinorities()
 	m.links = without(m.links, l)
 	if l.ready && !l.profile.isThin() { // a thin link is up while our own device is
 		m.lastHeard[l.neighbour] = m.now
@@ -521,6 +531,7 @@ func (m *Machine) scan() {
 		}
 	}
 	m.enqueueAll(due)
+	m.updateMinorities()
 	m.probe() // repeats a letter to silent sites behind foreign nodes
 	m.detour()
 	m.retryPulls() // repeats overdue requests for contents

@@ -150,7 +150,9 @@ func (t *Thin) readAcked(h *thinHeader) error {
 		streams, err := v.Streams(h.to)
 		for _, s := range streams {
 			if s.Incarnation == h.incarnation {
-				h.ackedTo, h.incarnationKnown = s.Acked.Whole(), len(s.Acked) > 0
+				h.ackedTo = s.Acked.Whole()
+				// The neighbour tries only a few incarnations, the newest first, and a provisional one counts as old.
+				h.incarnationKnown = len(s.Acked) > 0 && !state.IsProvisionalIncarnation(s.Incarnation)
 			}
 		}
 		return err
@@ -306,6 +308,8 @@ func (t *Thin) candidates(h thinHeader) (theirs, ours []uint64, taken map[uint64
 	add(&ours, h.ackedIncarnation)
 	err = t.cfg.Record.View(func(v *state.View) error {
 		self, err1 := v.Site()
+		sending, err4 := v.SendingIncarnation()
+		add(&ours, sending)
 		add(&ours, self.Incarnation)
 		streams, err2 := v.Streams(h.from)
 		for _, s := range slices.Backward(streams) {
@@ -323,7 +327,7 @@ func (t *Thin) candidates(h thinHeader) (theirs, ours []uint64, taken map[uint64
 				add(&theirs, b.Incarnation)
 			}
 		}
-		return errors.Join(err1, err2, err3)
+		return errors.Join(err1, err2, err3, err4)
 	})
 	const maxCandidates = 4
 	return theirs[:min(len(theirs), maxCandidates)], ours[:min(len(ours), maxCandidates)], taken, err

@@ -266,7 +266,9 @@ func (in Received) apply(m *Machine) {
 	case takenFrame:
 		if t := l.sent[f.transfer]; t != nil {
 			l.endTransfer(t)
-			l.progressAt = m.now
+			if l.progressAt = m.now; l.minority {
+				return
+			}
 			m.awaitAck(l, t.letter)
 			t.letter.sentAt = time.Time{} // sentAt is only for unconfirmed letters
 			m.startSilenceTimer(t.letter) // a site behind a foreign node now owes us an acknowledgement
@@ -291,6 +293,7 @@ func (in Received) apply(m *Machine) {
 	case unavailableFrame:
 		m.handleUnavailable(l, f)
 	case stopFrame:
+		m.hearQuorum(l, f.transfer)
 		l.readsLetterFrames = l.readsLetterFrames || (f.transfer == letterFramesTransfer && !l.profile.dataOnly())
 		l.readsDeflated = l.readsDeflated || (f.transfer == deflateTransfer && !l.profile.dataOnly())
 		if u := l.findUpload(f.transfer); u != nil {
@@ -313,6 +316,7 @@ func (m *Machine) handleHello(l *link, f frame) {
 	for _, h := range f.partials {
 		l.peerPartials[h.digest] = h.have
 	}
+	m.updateMinorities()
 	m.emit(Met{Link: l.id, Neighbour: l.neighbour})
 }
 

@@ -47,7 +47,8 @@ type Site struct {
 	tickedAt time.Time
 	wakeAt   time.Time // zero: no wake-up is planned
 	noQuorum bool
-	changed  bool // the record has changed since the queues read it
+	outbox   *outbox // nil unless the record is provisional
+	changed  bool    // the record has changed since the queues read it
 }
 
 // Add makes a site. It gets a new key, even under a number that was used before.
@@ -62,10 +63,14 @@ func (n *Network) Add(number fusion.Site, name string) *Site {
 	return s
 }
 
-func (s *Site) start() {
+func (s *Site) openQueues() {
 	s.letters = queue.NewLetters(queue.LettersConfig{Self: s.Number, Key: s.Key, Record: s,
 		OpenEnvelope: envelope.Opener(s.Box())})
 	s.herald = queue.NewHerald(s.Number, s.Key)
+}
+
+func (s *Site) start() {
+	s.openQueues()
 	s.Do(command.ReleaseSet, state.ReleaseName{Name: "virtual"})
 	s.Do(command.ReachSet, state.Reach{Node: "node-1", Box: s.Box().PublicKey().Bytes()})
 }
@@ -108,8 +113,18 @@ func (s *Site) apply(id fusion.ID, t command.Type, payload any) error {
 	if err != nil {
 		return err
 	}
+	if s.outbox != nil && state.ClassOf(cmd).NeedsQuorum() {
+		return fusion.E(fusion.CutOff, "no_leader", "there is no quorum")
+	}
 	version, _ := s.State().ClusterVersion() // memory doesn't fail
-	res, _, err := state.New().Apply(s.Record, state.WithVerdicts(cmd, version), s.commands)
+	return s.applyCommand(state.WithVerdicts(cmd, version))
+}
+
+func (s *Site) applyCommand(cmd command.Command) error {
+	res, _, err := state.New().Apply(s.Record, cmd, s.commands)
+	if res.Err() == nil {
+		s.outbox.hold(cmd)
+	}
 	s.changed, s.busyAt = true, s.net.Now
 	s.wake(0)
 	return errors.Join(err, res.Err())

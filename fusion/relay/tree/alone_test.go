@@ -1,0 +1,142 @@
+package tree_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/testbed/rig/virtual"
+)
+
+func has(s *virtual.Site, message fusion.ID) bool {
+	_, err := s.State().Message(message)
+	return err == nil
+}
+
+// wantQuiet checks that each site has so many messages, owes nothing, and suspects no site of being a copy.
+func (p *province) wantQuiet(messages int) {
+	p.t.Helper()
+	for n, s := range p.Sites {
+		if list, err := s.State().Messages(state.MessageFilter{}); len(list) != messages {
+			p.t.Errorf("site %d has %+v, want %d messages: %v", n, list, messages, err)
+		}
+		peers, _ := s.State().Peers()
+		for _, peer := range peers {
+			if l, err := s.State().Lineage(peer.Site); err != nil || len(l.Others) > 0 {
+				p.t.Errorf("site %d knows other incarnations of site %d: %+v, %v", n, peer.Site, l, err)
+			}
+			for _, waiting := range s.Letters().Machine().Waiting(peer.Site) {
+				if waiting.Count > 0 {
+					p.t.Errorf("site %d still has %d letters for site %d", n, waiting.Count, peer.Site)
+				}
+			}
+		}
+	}
+}
+
+func callForHelp(s *virtual.Site, from fusion.Site) fusion.ID {
+	id := s.Do(command.AlertRaise, state.Alert{Unit: fusion.NewNumber(from, 1), Device: "phone", Text: "被困"})
+	s.Do(command.AlertEscalate, state.AlertChange{ID: id, Stage: 3})
+	return id
+}
+
+func TestACountyWithoutAQuorumCarriesEverythingBothWays(t *testing.T) {
+	p := newProvince(t, 2, 2, 2)
+	reunite := p.Sites[county].GoAlone()
+	up, down, own, warning := p.flash(township), p.flash(centre), p.flash(county), p.warn()
+	alert := callForHelp(p.Sites[township], township)
+	p.run(15 * time.Second)
+	p.Sites[county].Do(command.AlertEscalate, state.AlertChange{ID: alert, Stage: 3})
+	p.run(5 * time.Second)
+	p.Sites[city].Do(command.AlertAck, state.AlertChange{ID: alert})
+	p.run(time.Minute)
+	check := func() {
+		t.Helper()
+		p.wantConfirmed(township, up)
+		p.wantConfirmed(centre, down)
+		p.wantConfirmed(county, own)
+		for _, s := range []fusion.Site{township, county, city} {
+			open, _ := p.Sites[s].State().OpenAlerts()
+			if _, err := p.Sites[s].State().Notice(warning); err != nil || len(open) != 1 || open[0].AckedAt == 0 {
+				t.Errorf("site %d has the alerts %+v, and the warning: %v", s, open, err)
+			}
+		}
+		p.wantQuiet(3)
+	}
+	check()
+	for _, l := range p.Sites[city].Letters().Machine().Links() {
+		if l.Alone != (l.Neighbour == county) {
+			t.Errorf("the city takes site %d for alone: %t", l.Neighbour, l.Alone)
+		}
+	}
+	reunite()
+	p.run(30 * time.Second)
+	check()
+}
+
+func TestBothSidesOfAPartedCountyAreTold(t *testing.T) {
+	p := newProvince(t, 2, 2, 2)
+	majority := p.Sites[county]
+	node, reunite := majority.Part()
+	// The node's link displaces the majority's for a moment.
+	majority.Disconnect(p.Sites[city])
+	node.Connect(p.Sites[city])
+	early := p.flash(centre)
+	p.run(3 * time.Second)
+	majority.Connect(p.Sites[city])
+	p.run(time.Second)
+	late, ofMajority := p.flash(centre), p.flash(county)
+	alert := callForHelp(node, county)
+	ofNode := node.Do(command.MessagePost, state.Message{From: fusion.NewNumber(county, 1), To: []fusion.Number{everybody},
+		Text: "请签收", Precedence: fusion.Flash, Sign: true})
+	p.run(5 * time.Second)
+	for _, id := range []fusion.ID{early, late} {
+		if !has(node, id) || !has(majority, id) {
+			t.Errorf("a message is at the node: %t, and at the majority: %t", has(node, id), has(majority, id))
+		}
+	}
+	if _, err := p.Sites[city].State().Alert(alert); err != nil {
+		t.Errorf("the node's call for help at the city: %v", err)
+	}
+	// The city answers what the majority doesn't know.
+	p.Sites[city].Do(command.AlertAck, state.AlertChange{ID: alert})
+	reader := fusion.NewNumber(city, 1)
+	p.Sites[city].Do(command.ReceiptAdd, state.ReceiptChange{Message: ofNode, Recipient: reader, State: state.Signed})
+	p.run(5 * time.Second)
+	reunite()
+	p.run(time.Minute)
+	p.wantConfirmed(centre, early)
+	p.wantConfirmed(county, ofMajority)
+	for _, s := range []fusion.Site{city, county} {
+		if open, _ := p.Sites[s].State().OpenAlerts(); len(open) != 1 || open[0].AckedAt == 0 {
+			t.Errorf("site %d has %+v", s, open)
+		}
+	}
+	if r, err := majority.State().Receipt(ofNode, reader); r.State != state.Signed {
+		t.Errorf("the city's signature at the county: %+v, %v", r, err)
+	}
+	p.wantQuiet(4)
+}
+
+func TestANodeWithoutAQuorumIsHeardByBeidou(t *testing.T) {
+	v := &valley{province: newProvince(t, 1, 1, 2)}
+	v.Sites[dark].ConnectByCards(v.Sites[valleyCounty], textCoder)
+	v.run(10 * time.Second)
+	reunite := v.Sites[dark].GoAlone()
+	v.Sites[dark].Disconnect(v.Sites[valleyCounty])
+	v.run(10 * time.Second)
+	alert := callForHelp(v.Sites[dark], dark)
+	v.run(5 * time.Minute)
+	if _, err := v.Sites[valleyCounty].State().Alert(alert); err != nil {
+		t.Errorf("the call for help at the county: %v", err)
+	}
+	up := v.write(fusion.NewNumber(dark, 1), fusion.Flash, "桥断了")
+	down := v.write(fusion.NewNumber(valleyCounty, 1), fusion.Flash, "已派人")
+	v.wantShown(valleyCounty, up, 10)
+	v.wantShown(dark, down, 0)
+	reunite()
+	v.mendFibre()
+	v.wantQuiet(2)
+}
