@@ -6,6 +6,7 @@ import (
 	"github.com/guantong-net/guantong/testbed/drill/desk"
 	"github.com/guantong-net/guantong/testbed/drill/harness"
 	"github.com/guantong-net/guantong/testbed/drill/inbox"
+	"github.com/guantong-net/guantong/testbed/drill/lastserver"
 	"github.com/guantong-net/guantong/testbed/drill/onesite"
 	"github.com/guantong-net/guantong/testbed/drill/partners"
 	"github.com/guantong-net/guantong/testbed/drill/province"
@@ -61,6 +62,9 @@ var scenarios = []harness.Scenario{
 	{Kind: "run", Name: "rot", Prepare: servers.RunRot,
 		What: "200 damages to every kind of stored file, at a lone server and at one of three: no answer or backup " +
 			"is wrong, and each damage heals"},
+	{Kind: "run", Name: "last-server", Needs: harness.OwnNetwork, Prepare: lastserver.Prepare,
+		What: "a county loses two of three nodes, or is only parted: the last one takes SOS calls, gives orders, " +
+			"warns 500 people and is restarted, and afterwards every record has all of it once"},
 	{Kind: "run", Name: "kill-transfer", Prepare: sites.RunKillTransfer,
 		What: "two sites on a thin link are killed again and again during transfers: everything arrives exactly " +
 			"once"},

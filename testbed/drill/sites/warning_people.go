@@ -155,26 +155,8 @@ func (w *warningDrill) enterPeople(ctx context.Context) error {
 		fmt.Fprintf(list, "%s,队员%d,人员,,%s%[2]d,330102,,,%[4]s\n", harness.Local(firstRescuer+i), i, rescuerPrefix, rescueGroup())
 	}
 	admin := w.admin()
-	job, err := admin.BeginImport(ctx, "people.csv", list)
-	awaitState := func(want string) error {
-		return harness.Poll(ctx, 200*time.Millisecond, func() (_ bool, err error) {
-			if job, err = admin.GetImport(ctx, job.ID); err == nil && (job.Errors > 0 || job.Error != "" || job.State == "stopped") {
-				rows, _ := admin.ImportRows(ctx, job.ID, true) // only for the error text
-				err = fmt.Errorf("the import has failed: %+v, %+v", job, rows[:min(len(rows), 3)])
-			}
-			return job.State == want, err
-		})
-	}
+	job, err := harness.Import(ctx, admin, "people.csv", list)
 	if err != nil {
-		return err
-	}
-	if err := awaitState("checked"); err != nil {
-		return err
-	}
-	if _, err := admin.StartImport(ctx, job.ID); err != nil {
-		return err
-	}
-	if err := awaitState("done"); err != nil {
 		return err
 	}
 	w.drill.Say("%d people are in the address book", job.Done)

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
@@ -31,8 +32,23 @@ type SMSGateway struct {
 // NewSMSGateway starts a gateway. decide sees each text, and returns "ok", "later" or why it is refused. It
 // is called from many goroutines; nil takes all texts.
 func NewSMSGateway(decide func(Text) string) *SMSGateway {
+	g := newSMSGateway(decide)
+	g.Start()
+	return g
+}
+
+// NewSMSGatewayOn is NewSMSGateway on another address than loopback.
+func NewSMSGatewayOn(l net.Listener, decide func(Text) string) *SMSGateway {
+	g := newSMSGateway(decide)
+	_ = g.Listener.Close() // it was never used
+	g.Listener = l
+	g.Start()
+	return g
+}
+
+func newSMSGateway(decide func(Text) string) *SMSGateway {
 	g := &SMSGateway{}
-	g.Server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	g.Server = httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		t, code := Text{At: time.Now()}, "ok"
 		if r.Header.Get("Authorization") != "Bearer "+Token || json.NewDecoder(r.Body).Decode(&t) != nil {
 			w.WriteHeader(http.StatusUnauthorized)

@@ -35,6 +35,17 @@ func RaiseLoopback(ctx context.Context) error {
 	return new(network).ip(ctx, "link set lo up")
 }
 
+// AddOutsideAddress gives this process an address that all nodes reach when they are apart, for the systems that it plays.
+func AddOutsideAddress(ctx context.Context) (netip.Addr, error) {
+	a := netip.AddrFrom4([4]byte{10, 77, 0, 1})
+	if !Unshared() {
+		return a, errNoNamespaces
+	}
+	return a, new(network).ipAll(ctx, []string{"link set lo up", fmt.Sprintf("address add %s/32 dev lo", a)})
+}
+
+var errNoNamespaces = errors.New("links can only be cut in namespaces of our own")
+
 // network connects nodes that are "apart", each in its own network namespace. This process's namespace is
 // the router between them, so its routing rules can cut any link.
 type network struct {
@@ -53,7 +64,7 @@ const netnsDir = "/run/netns"
 
 func newNetwork(ctx context.Context, c Config) (*network, error) {
 	if !Unshared() {
-		return nil, errors.New("links can only be cut in namespaces of our own")
+		return nil, errNoNamespaces
 	}
 	if err := os.MkdirAll(netnsDir, 0o755); err != nil {
 		return nil, fmt.Errorf("namespaces: %w", err)
