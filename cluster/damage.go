@@ -109,7 +109,12 @@ func (n *Node) note(latest *atomic.Pointer[Incident], file, cause string) {
 }
 
 // stateDamaged is called by the store.
-func (n *Node) stateDamaged() { jobs.Poke(n.upkeep.damaged) }
+func (n *Node) stateDamaged() {
+	if x := n.island.current.Load(); x != nil {
+		x.damaged.Store(true)
+	}
+	jobs.Poke(n.upkeep.damaged)
+}
 
 // outboxDamaged is called by the outbox's store, which saves its readable commands when it is opened again.
 func (n *Node) outboxDamaged() { n.mustReopen(errors.New("the outbox is damaged")) }

@@ -28,7 +28,7 @@ const (
 type island struct {
 	record   *provisional.Record
 	began    time.Time
-	damaged  bool // its snapshot of the state is; only tendOutbox uses it
+	damaged  atomic.Bool // its snapshot of the state is
 	inCharge atomic.Bool
 	ended    chan struct{}
 }
@@ -84,12 +84,7 @@ func (n *Node) goAlone() error {
 
 // renewIfRepaired gives an island the state that has replaced its damaged one.
 func (n *Node) renewIfRepaired() error {
-	x := n.island.current.Load()
-	if x == nil {
-		return nil
-	}
-	if isDamaged := n.store.Damage() != nil; isDamaged || !x.damaged {
-		x.damaged = isDamaged
+	if x := n.island.current.Load(); x == nil || !x.damaged.Load() || n.store.Damage() != nil {
 		return nil
 	}
 	n.island.mu.Lock()
@@ -121,6 +116,7 @@ func (n *Node) beginIsland() (*island, error) {
 		return nil, fmt.Errorf("go on without a quorum: %w", err)
 	}
 	x := &island{record: record, began: time.Now(), ended: make(chan struct{})}
+	x.damaged.Store(n.store.Damage() != nil)
 	n.island.current.Store(x)
 	n.events.wake()
 	return x, nil
