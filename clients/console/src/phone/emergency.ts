@@ -75,7 +75,7 @@ export const useEmergency = defineStore('emergency', () => {
     part.value = alarm.part(performance.now())
     if (alarm.fires(performance.now())) void raise()
     if (part.value < 1) animationFrame = requestAnimationFrame(advanceHold)
-    else if (account.phone) beginTalking() // also if the press is too soon after the last to count as another alert
+    else if (!account.former) beginTalking() // also if the press is too soon after the last to count as another alert
   }
   function beginTalking(): void {
     const withHelpers = !!radio.helpers
