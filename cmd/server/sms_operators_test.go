@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
-	"path/filepath"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -72,11 +71,20 @@ func TestAReloadAddsOperatorsThatTakeOverAndPullReplies(t *testing.T) {
 
 // This test doesn't run in parallel: see disk.Small.
 func TestAReplyThatAFullDiskRefusesOutlastsACrash(t *testing.T) {
-	var waits atomic.Bool
+	// Replies have a share of the disk's reserve. These fill it twice, so the last one is refused.
+	const replies, last = 80, "我家平安80。"
+	var batch []string
+	for i := range replies {
+		batch = append(batch, fmt.Sprintf(`{"SubscriberNumber":"139000007%02d","ReplyContent":"我家平安%d。%s"}`,
+			i, i+1, strings.Repeat("水位正常", 250)))
+	}
+	var waits, handedOver, askedAgain atomic.Bool
 	tencent := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		set, item := r.Header.Get("X-Tc-Action"), ""
-		if set == "PullSmsReplyStatus" && waits.Swap(false) {
-			item = `{"SubscriberNumber":"13900000700","ReplyContent":"我家平安"}`
+		if set == "PullSmsReplyStatus" && waits.Load() {
+			if askedAgain.Store(handedOver.Swap(true)); !askedAgain.Load() {
+				item = strings.Join(batch, ",")
+			}
 		}
 		_, _ = fmt.Fprintf(w, `{"Response":{"%sSet":[%s]}}`, set, item)
 	}))
@@ -91,14 +99,11 @@ func TestAReplyThatAFullDiskRefusesOutlastsACrash(t *testing.T) {
        pull: {every: 1s}, templates: [{for: [other], id: 1, characters: 200, variables: {1: "{text}"}}]}
 `, tencent.URL, secret))
 	isStored := func() bool {
-		return bytes.Contains(callAPI[json.RawMessage](t, s.node, http.MethodGet, "/messages", nil), []byte("我家平安"))
+		return bytes.Contains(callAPI[json.RawMessage](t, s.node, http.MethodGet, "/messages", nil), []byte(last))
 	}
 	filler := s.fill(12 << 20)
 	waits.Store(true)
-	s.Until(time.Minute, "the reply to be on the disk", func() bool {
-		spool, _ := os.ReadFile(filepath.Join(s.disk, "spool.json")) // there is none at first
-		return bytes.Contains(spool, []byte("我家平安"))
-	})
+	s.Until(time.Minute, "the next pull", askedAgain.Load)
 	if isStored() {
 		t.Fatal("the record has taken it")
 	}
