@@ -3,6 +3,7 @@ package store
 import (
 	"context"
 	"encoding/binary"
+	"time"
 
 	"github.com/dgraph-io/badger/v4"
 )
@@ -10,14 +11,17 @@ import (
 // A compaction would drop the records behind a bad block, and give the rest new checksums. So the compactors are held
 // while a table hasn't been verified lately. They get new work only at the start and when a memory table is full.
 
-// holdIfUnverified holds the compactors, and verifies the tables in the background. The caller holds mu.
-func (s *Store) holdIfUnverified(d *database) {
+// startTime is how long a program that has just opened its store has the disk for itself.
+const startTime = 2 * time.Second
+
+// holdIfUnverified holds the compactors, and verifies the tables after a delay. The caller holds mu.
+func (s *Store) holdIfUnverified(d *database, delay time.Duration) {
 	if d.held || d.readOnly || d.verifier.isFresh() {
 		return
 	}
 	d.held = true
 	d.pause()
-	go func() {
+	time.AfterFunc(delay, func() {
 		err := d.verifier.verifyTables(context.Background(), trustTableFor, 0)
 		s.mu.Lock()
 		defer s.mu.Unlock()
@@ -26,7 +30,7 @@ func (s *Store) holdIfUnverified(d *database) {
 			d.wake()
 			s.restLater(compactionTime)
 		}
-	}()
+	})
 }
 
 // holdDamaged holds the compactors of a damaged database for good.

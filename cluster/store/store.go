@@ -130,8 +130,8 @@ func (s *Store) attend(d *database) {
 		}
 	}
 	d.verifier.report.Store(&report)
-	d.onTableSwitch = func() { s.holdIfUnverified(d) }
-	s.holdIfUnverified(d)
+	d.onTableSwitch = func() { s.holdIfUnverified(d, 0) }
+	s.holdIfUnverified(d, startTime)
 	s.restLater(compactionTime) // the last run may have left them work
 }
 

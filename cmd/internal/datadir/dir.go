@@ -63,7 +63,7 @@ func (d *Dir) OpenForRepair() error {
 		return errors.Join(inUse, f.Close())
 	}
 	d.lock = f
-	d.renewSparesIfKept() // mends the files that are read next
+	_, _ = d.mendSmallFiles() // if it fails, the reader of the damaged file reports it
 	return d.openSeal()
 }
 

@@ -50,8 +50,16 @@ func (d *Dir) renewSparesIfKept() {
 }
 
 func (d *Dir) renewSpares() error {
-	path := filepath.Join(d.Config.Data, spareFile)
-	stored, _ := os.ReadFile(path) // a missing or damaged one is written anew
+	changed, err := d.mendSmallFiles()
+	if changed == nil {
+		return err
+	}
+	return osdir.WriteFile(filepath.Join(d.Config.Data, spareFile), changed)
+}
+
+// mendSmallFiles returns the new content of spareFile, or nil if it stays.
+func (d *Dir) mendSmallFiles() (changed []byte, _ error) {
+	stored, _ := os.ReadFile(filepath.Join(d.Config.Data, spareFile)) // a missing or damaged one is written anew
 	var old map[string]spareCopy
 	if len(stored) > sha256.Size && bytes.Equal(stored, withSum(stored[sha256.Size:])) {
 		_ = json.Unmarshal(stored[sha256.Size:], &old)
@@ -63,7 +71,7 @@ func (d *Dir) renewSpares() error {
 		if kept && now.Written == spare.Written && !osdir.IsEnvironmental(err) && !bytes.Equal(now.Data, spare.Data) {
 			d.mended = errors.Join(d.mended, fmt.Errorf("%s was restored from its spare copy", name))
 			if now, err = restoreSpare(filepath.Join(d.Config.Data, name), spare); err != nil {
-				return fmt.Errorf("mend %s: %w", name, err)
+				return nil, fmt.Errorf("mend %s: %w", name, err)
 			}
 		}
 		if err == nil {
@@ -72,9 +80,9 @@ func (d *Dir) renewSpares() error {
 	}
 	encoded, _ := json.Marshal(copies) // can't fail
 	if encoded = withSum(encoded); bytes.Equal(encoded, stored) {
-		return nil
+		return nil, nil
 	}
-	return osdir.WriteFile(path, encoded)
+	return encoded, nil
 }
 
 func withSum(data []byte) []byte {
