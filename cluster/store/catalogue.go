@@ -13,6 +13,7 @@ import (
 
 	"github.com/dgraph-io/badger/v4"
 	badgertable "github.com/dgraph-io/badger/v4/table"
+	"golang.org/x/sync/errgroup"
 
 	"github.com/guantong-net/guantong/fusion/storage/osdir"
 )
@@ -42,16 +43,13 @@ func readCatalogue(dir string, key []byte, previous *catalogue) (*catalogue, err
 	if err != nil {
 		return nil, err
 	}
-	c := &catalogue{manifest: info, tables: make(map[uint64]*table)}
+	c := &catalogue{manifest: info}
+	if c.tables, err = loadTables(dir, manifest, keys, previous); err != nil {
+		return nil, err
+	}
 	levels := make(map[uint8][]*table)
 	for id, entry := range manifest.Tables {
-		t := previous.tables[id]
-		if t == nil {
-			if t, err = loadTable(dir, id, keys, entry.KeyID); err != nil {
-				return nil, fmt.Errorf("%s: %w", badgertable.IDToFilename(id), err)
-			}
-		}
-		c.tables[id] = t
+		t := c.tables[id]
 		if entry.Level == 0 {
 			c.runs, c.levelZero = append(c.runs, []*table{t}), c.levelZero+1
 		} else {
@@ -63,6 +61,28 @@ func readCatalogue(dir string, key []byte, previous *catalogue) (*catalogue, err
 		c.runs = append(c.runs, run)
 	}
 	return c, nil
+}
+
+// loadTables reads several at a time, since a start after a power cut waits for the disk at each.
+func loadTables(dir string, m badger.Manifest, keys *badger.KeyRegistry, previous *catalogue) (map[uint64]*table, error) {
+	const atOnce = 16
+	tables := make(map[uint64]*table, len(m.Tables))
+	var loading errgroup.Group
+	loading.SetLimit(atOnce)
+	for id, entry := range m.Tables {
+		if tables[id] = previous.tables[id]; tables[id] != nil {
+			continue
+		}
+		t := &table{id: id, path: badgertable.NewFilename(id, dir)}
+		tables[id] = t
+		loading.Go(func() error {
+			if err := t.loadWithKey(keys, entry.KeyID); err != nil {
+				return fmt.Errorf("%s: %w", badgertable.IDToFilename(id), err)
+			}
+			return nil
+		})
+	}
+	return tables, loading.Wait()
 }
 
 func readManifest(dir string) (info fs.FileInfo, m badger.Manifest, err error) {
@@ -95,16 +115,15 @@ func readDataKeys(dir string, key []byte) (*badger.KeyRegistry, error) {
 	return nil, fmt.Errorf("%s: %w", badger.KeyRegistryFileName, err)
 }
 
-func loadTable(dir string, id uint64, keys *badger.KeyRegistry, keyID uint64) (*table, error) {
-	t := &table{id: id, path: badgertable.NewFilename(id, dir)}
+func (t *table) loadWithKey(keys *badger.KeyRegistry, keyID uint64) error {
 	key, err := keys.DataKey(keyID)
 	if err == nil && key != nil {
 		t.cipher, err = aes.NewCipher(key.Data)
 	}
 	if err != nil {
-		return nil, err
+		return err
 	}
-	return t, t.load()
+	return t.load()
 }
 
 func filesOfKind(dir, pattern string) []string {

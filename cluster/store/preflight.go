@@ -73,7 +73,7 @@ func (v *verifier) checkUnlisted(c *catalogue) (unlisted uint64, err error) {
 func loadUnlisted(dir string, id uint64, keys *badger.KeyRegistry, encrypted bool) *table {
 	try := func(keyID uint64) *table {
 		defer func() { _ = recover() }() // the wrong key turns the index into nonsense
-		if t, err := loadTable(dir, id, keys, keyID); err == nil {
+		if t := (&table{id: id, path: badgertable.NewFilename(id, dir)}); t.loadWithKey(keys, keyID) == nil {
 			return t
 		}
 		return nil
