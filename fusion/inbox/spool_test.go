@@ -16,6 +16,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion/inbox"
 	"github.com/guantong-net/guantong/fusion/storage/sealed"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
 // spoolNode has a spool's file, and the texts that its record has taken.
@@ -74,7 +75,7 @@ func spooled(from, text string) inbox.Spooled {
 func TestSpooledTextsOutlastACrashAndAnyWait(t *testing.T) {
 	hang := func(ctx context.Context, _ inbox.Spooled) error { <-ctx.Done(); return ctx.Err() }
 	for _, record := range []inbox.TakeSpooled{refuseText, hang} {
-		synctest.Test(t, func(t *testing.T) {
+		bubble.Test(t, func(t *testing.T) {
 			n := newSpoolNode(t)
 			crashed := n.start(t)
 			crashed.Serve("beidou", record)
@@ -96,7 +97,7 @@ func TestSpooledTextsOutlastACrashAndAnyWait(t *testing.T) {
 }
 
 func TestATextCountsAsKeptOnlyOnADisk(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		n := newSpoolNode(t)
 		dir := filepath.Dir(n.file.Name)
 		if err := os.Remove(dir); err != nil {
@@ -119,7 +120,7 @@ func TestATextCountsAsKeptOnlyOnADisk(t *testing.T) {
 }
 
 func TestTheTextsOfARemovedGatewayAreStillTaken(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		n := newSpoolNode(t)
 		if err := n.file.Save([]inbox.Spooled{spooled("242407", "水位正常")}); err != nil {
 			t.Fatal(err)
@@ -132,7 +133,7 @@ func TestTheTextsOfARemovedGatewayAreStillTaken(t *testing.T) {
 }
 
 func TestADamagedSpoolIsSetAsideAndStopsNoNewText(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		n := newSpoolNode(t)
 		if err := os.WriteFile(n.file.Name, []byte(`[{"text":"水位`), 0o600); err != nil {
 			t.Fatal(err)

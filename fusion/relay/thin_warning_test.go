@@ -26,6 +26,7 @@ func TestARedWarningCrossesBeidouAndItsTallyComesBack(t *testing.T) {
 		county.do(t, command.SitePlaceSet, state.SitePlace{Code: "330324", Parent: 2})
 		p.connectThin(beidou, nil)
 		time.Sleep(15 * time.Minute)
+		city.do(t, command.SiteAdopt, state.PeerKey{Site: 1})
 		n, err := state.Look(city, func(v *state.View) (state.Notice, error) {
 			draft := notify.WarningDraft{Hazard: "11B03", Colour: warning.Red, Issuer: "温州市气象台", Place: "永嘉县", Divisions: []string{"330324"}}
 			return notify.Writer{View: v, ID: fusion.ID{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16}, Now: time.Now()}.Issue(draft)
