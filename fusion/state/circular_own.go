@@ -106,7 +106,7 @@ func (c *change) sendCircular(l ledger.Letter, to tree.Set) fusion.ID {
 }
 
 func (c *change) newHeld(id fusion.ID, o *op.Op, came Millis) *heldCircular {
-	ends := Millis(o.Ends(int64(came)))
+	ends := Millis(o.EndsHere(int64(came)))
 	h := &heldCircular{ID: id, Origin: o.Origin, Precedence: o.Precedence, Ends: ends, Came: c.at()}
 	if o.Type == op.BurstKept { // it brings no speech, and mustn't hold up an alert
 		h.Precedence = max(h.Precedence, uint8(fusion.Priority))

@@ -149,13 +149,20 @@ type Op struct {
 // Level returns the op's precedence.
 func (o *Op) Level() fusion.Precedence { return fusion.Precedence(o.Precedence) }
 
-// Ends returns when the op's lifetime is over, in ms since 1970 UTC, or 0 if it has no limit. It counts from
-// came if that is later than the op's own time, which a slow clock may have given it.
-func (o *Op) Ends(came int64) int64 {
+// Ends returns when the op's lifetime is over by its writer's clock, in ms since 1970 UTC, or 0 if it has no limit.
+func (o *Op) Ends() int64 {
 	if o.Lifetime == 0 {
 		return 0
 	}
-	return max(o.At, came) + int64(o.Lifetime)*1000
+	return o.At + int64(o.Lifetime)*1000
+}
+
+// EndsHere is Ends, but counts from came if that is later: the writer's clock may be slow.
+func (o *Op) EndsHere(came int64) int64 {
+	if o.Lifetime == 0 {
+		return 0
+	}
+	return o.Ends() + max(came-o.At, 0)
 }
 
 // SequenceAt returns the op's number at a site, or 0 if the op isn't for that site.

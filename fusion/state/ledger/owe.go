@@ -70,7 +70,7 @@ func (l *Ledger) Send(letter Letter, to []fusion.Site) {
 	if o.HLC == 0 { // an op without a stamp gets the command's
 		o.HLC, o.At = l.HLC, l.At
 	}
-	e := entry{ID: o.ID, Precedence: o.Precedence, Size: len(o.Payload) + opOverhead, Ends: o.Ends(letter.Came),
+	e := entry{ID: o.ID, Precedence: o.Precedence, Size: len(o.Payload) + opOverhead, Ends: o.EndsHere(letter.Came),
 		HLC: o.HLC, About: letter.About, Message: letter.Message, First: letter.First, Fleeting: letter.Fleeting,
 		FastOnly: letter.FastOnly || o.Type.FastOnly(), Circular: letter.Circular}
 	for _, s := range to {

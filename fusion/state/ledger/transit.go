@@ -71,7 +71,7 @@ func (l *Ledger) PassOn(from, dest fusion.Site, data []byte, hops uint8, content
 	k, t := TransitOf(dest, content)
 	t.From, t.Data, t.Hops = from, data, hops
 	if o, isOp := content.(*op.Op); isOp {
-		t.Ends = o.Ends(came)
+		t.Ends = o.EndsHere(came)
 	}
 	if k.Author == dest {
 		return
