@@ -63,7 +63,8 @@ func (n *Node) hasLostLeader(since time.Duration) bool { return n.Leader() == ""
 // cannotFollow reports whether this node can't apply its site's log: it is outdated, or a copy.
 func (n *Node) cannotFollow() bool { return n.fsm.outdated() || n.isCopy() }
 
-// takeCharge lets an island do the leader's work once no leader is to be expected. A copy never does: its original is alive.
+// takeCharge lets an island do the leader's work once no leader is to be expected. A copy never does, since its
+// original is alive.
 func (n *Node) takeCharge(ctx context.Context) {
 	x := n.island.current.Load()
 	if x == nil || n.isCopy() || !(n.hasLostLeader(takeChargeAfter) || n.fsm.outdated()) {

@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"github.com/guantong-net/guantong/fusion/storage/osdir"
 )
@@ -108,6 +109,9 @@ func (d *Dir) smallFiles() (names []string) {
 
 // readSpare takes the time after the content, so that a write in between can't look like damage.
 func readSpare(path string) (c spareCopy, err error) {
+	if info, err := os.Stat(path); err == nil && isJustWritten(info) {
+		time.Sleep(timeGrain)
+	}
 	f, err := os.Open(path)
 	if err != nil {
 		return c, err
@@ -118,12 +122,18 @@ func readSpare(path string) (c spareCopy, err error) {
 		return c, err
 	}
 	c.Data, err = io.ReadAll(f)
-	if after, statErr := f.Stat(); statErr != nil || !after.ModTime().Equal(before.ModTime()) {
+	if after, statErr := f.Stat(); statErr != nil || !after.ModTime().Equal(before.ModTime()) || isJustWritten(before) {
 		return spareCopy{}, errors.New("it is being written")
 	}
 	c.Written = before.ModTime().UnixNano()
 	return c, err
 }
+
+// timeGrain is more than a tick of the clock that dates files. A second write within one tick gets the same time, and
+// would look like damage.
+const timeGrain = 20 * time.Millisecond
+
+func isJustWritten(info os.FileInfo) bool { return time.Since(info.ModTime()).Abs() < timeGrain }
 
 func restoreSpare(path string, c spareCopy) (spareCopy, error) {
 	info, err := os.Stat(path)
