@@ -9,6 +9,8 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"github.com/dgraph-io/badger/v4"
 )
 
 const people = 2000
@@ -70,9 +72,15 @@ func overwrite(t *testing.T, path string, change func(data []byte) []byte) {
 	}
 }
 
-func zeroMiddleOfFirstTable(t *testing.T, dir string) {
+func zeroMiddleOfLargestTable(t *testing.T, dir string) {
 	t.Helper()
-	overwrite(t, filepath.Join(dir, filesOfKind(dir, "*.sst")[0]), func(data []byte) []byte {
+	var largest os.FileInfo
+	for _, name := range filesOfKind(dir, "*.sst") {
+		if info, err := os.Stat(filepath.Join(dir, name)); err == nil && (largest == nil || info.Size() > largest.Size()) {
+			largest = info
+		}
+	}
+	overwrite(t, filepath.Join(dir, largest.Name()), func(data []byte) []byte {
 		clear(data[len(data)/2:][:4096])
 		return data
 	})
@@ -163,7 +171,7 @@ func TestDamageUnderAnOpenStoreFailsOnlyTheReadsThatTouchIt(t *testing.T) {
 	reported := make(chan struct{}, 2)
 	o.OnDamage = func() { reported <- struct{}{} }
 	s := mustOpen(t, o)
-	zeroMiddleOfFirstTable(t, o.Dir)
+	zeroMiddleOfLargestTable(t, o.Dir)
 	if readable := checkRightOrRefused(t, s, 100); readable == people || readable < people-100 {
 		t.Errorf("%d of %d people can be read", readable, people)
 	}
@@ -192,11 +200,43 @@ func TestSaveFindsDamageThatNoReadHasMet(t *testing.T) {
 	}
 }
 
+const largePerson = 6000 // octets; the store is then larger than verifyAtOpen
+
+// damagedLargeStore returns a closed store with a bad block, and a number of tables at level 0.
+func damagedLargeStore(t *testing.T, levelZero int) Options {
+	t.Helper()
+	o := storeOfPeople(t, Options{}, largePerson)
+	withoutCompactors := func(f func(*badger.DB) error) {
+		db, err := openBadger(badgerOptions(o, o.Dir).WithNumCompactors(0))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := errors.Join(f(db), db.Close()); err != nil {
+			t.Fatal(err)
+		}
+	}
+	addTable := func(db *badger.DB) error {
+		return db.Update(func(txn *badger.Txn) error { return txn.Set(personKey(0), personValue(0, largePerson)) })
+	}
+	withoutCompactors(addTable) // Flatten leaves two tables at level 0 alone
+	withoutCompactors(func(db *badger.DB) error { return db.Flatten(1) })
+	for range levelZero {
+		withoutCompactors(addTable)
+	}
+	zeroMiddleOfLargestTable(t, o.Dir)
+	return o
+}
+
+func TestOpenFindsDamageBeforeACompactionThatIsDue(t *testing.T) {
+	if err := mustOpen(t, damagedLargeStore(t, levelZeroDue)).Damage(); !errors.Is(err, ErrDamaged) {
+		t.Errorf("damage after Open: %v", err)
+	}
+}
+
 // The store is too large to be verified by Open, and is written to at once.
 func TestNoCompactionSpreadsDamage(t *testing.T) {
-	const size = 6000
-	o := storeOfPeople(t, Options{}, size)
-	zeroMiddleOfFirstTable(t, o.Dir)
+	const size = largePerson
+	o := damagedLargeStore(t, 0)
 	s := mustOpen(t, o)
 	if err := addPeople(s, people, 5*people, size); !errors.Is(err, ErrDamaged) {
 		t.Fatalf("writing several memory tables: %v", err)
@@ -253,7 +293,7 @@ func TestSalvageKeepsWhatCanBeReadAndTellsOfTheLoss(t *testing.T) {
 		}
 	}
 	o := storeOfPeople(t, Options{SyncWrites: true, OnLoss: func(cause error) { t.Error(cause) }}, 100)
-	zeroMiddleOfFirstTable(t, o.Dir)
+	zeroMiddleOfLargestTable(t, o.Dir)
 	check(o, people-100)
 
 	o.Dir = filepath.Join(t.TempDir(), "outbox")

@@ -16,7 +16,7 @@ import (
 )
 
 // verifyAtOpen is the size up to which Open verifies a whole database, in octets. A larger one is verified in the
-// background.
+// background, unless a compaction is due.
 const verifyAtOpen = 8 << 20
 
 // preflight checks the files at which badger would end the process, or which it would repair by dropping data.
@@ -34,8 +34,9 @@ func (v *verifier) preflight() (unlisted uint64, err error) {
 	}
 	v.listed.Store(c)
 	err = v.recall()
-	mustCompact := c.levelZero+len(filesOfKind(v.dir, "*.mem")) > levelZeroStall
-	if err == nil && (c.size() <= verifyAtOpen || mustCompact) {
+	// Badger's compactors run from its start, and on a slow machine they find work before they can be held.
+	compactionDue := c.levelZero+len(filesOfKind(v.dir, "*.mem")) >= levelZeroDue
+	if err == nil && (c.size() <= verifyAtOpen || compactionDue) {
 		err = v.verifyTables(context.Background(), trustTableFor, 0)
 	}
 	if errors.Is(err, ErrDamaged) {

@@ -62,6 +62,7 @@ type Store struct {
 const (
 	memTableSize   = 8 << 20
 	valueThreshold = 1 << 20 // larger values would go to the value log
+	levelZeroDue   = 2       // with so many tables at level 0, badger compacts them
 	levelZeroStall = 4       // with so many tables at level 0, badger waits for a compaction
 )
 
@@ -76,7 +77,7 @@ func badgerOptions(o Options, dir string) badger.Options {
 		WithLogger(badgerLog{o.Logger}).
 		WithSyncWrites(o.SyncWrites).
 		WithMemTableSize(memTableSize).WithNumMemtables(2).
-		WithNumLevelZeroTables(2).WithNumLevelZeroTablesStall(levelZeroStall).
+		WithNumLevelZeroTables(levelZeroDue).WithNumLevelZeroTablesStall(levelZeroStall).
 		WithNumCompactors(2).
 		WithBaseTableSize(2 << 20).
 		WithBlockCacheSize(8 << 20).WithIndexCacheSize(8 << 20).
