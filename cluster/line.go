@@ -62,7 +62,9 @@ func firstThatFit(entries []*raft.Log) []*raft.Log {
 
 // AppendEntries implements raft.Transport. Raft goes on after the last entry that args holds afterwards.
 func (l *gatedTransport) AppendEntries(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
-	args.Entries = firstThatFit(args.Entries)
+	if fit := firstThatFit(args.Entries); len(fit) < len(args.Entries) { // heartbeats share their args with a reader
+		args.Entries = fit
+	}
 	if err := l.Transport.AppendEntries(id, target, args, resp); err != nil || len(args.Entries) == 0 || !resp.Success {
 		return err
 	}
