@@ -198,6 +198,9 @@ func (n *Node) awaitReunion(ctx context.Context) error {
 	if x == nil || n.isCopy() {
 		return nil
 	}
+	if n.StandsIn() { // nobody should wait for a leader that has been gone for so long
+		return fusion.E(fusion.CutOff, "no_leader", "this node has no quorum, and this change needs one")
+	}
 	wait, cancel := context.WithTimeout(ctx, n.cfg.Hold)
 	defer cancel()
 	select {

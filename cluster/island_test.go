@@ -2,6 +2,7 @@ package cluster_test
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"sync"
 	"testing"
@@ -166,5 +167,48 @@ func TestAWriterHearsThatTheSiteRefusesAHeldMessage(t *testing.T) {
 		if len(refused) == 0 || <-refused != "recipient_unknown" {
 			t.Error("the refusal wasn't told")
 		}
+	})
+}
+
+func TestAHandedInTakingCoversNoLaterPress(t *testing.T) {
+	dir := t.TempDir()
+	bubble.Test(t, func(t *testing.T) {
+		w, nodes, stop := servingSite(t, dir)
+		defer stop()
+		id, press := fusion.ID{9}, state.Alert{Unit: 10002, Device: "phone"}
+		if err := nodes[2].Write(t.Context(), command.AlertRaise, id, press); err != nil {
+			t.Fatal(err)
+		}
+		w.isolate("node-3", true)
+		propose(t, nodes[2], command.AlertAck, state.AlertChange{ID: id})
+		propose(t, nodes[0], command.AlertRaise, press)
+		w.isolate("node-3", false)
+		eventually(t, "the reunion", func() bool { return !nodes[2].Alone() })
+		if a, _ := state.Find(nodes[2], (*state.View).Alert, id); a.State != state.AlertRaised || a.Presses != 2 {
+			t.Errorf("the second press counts as taken: %+v", a)
+		}
+	})
+}
+
+func TestAHandedInReceiptCountsThoughTheOtherSideHasRefusedItsCopy(t *testing.T) {
+	dir := t.TempDir()
+	bubble.Test(t, func(t *testing.T) {
+		w, nodes, stop := servingSite(t, dir)
+		defer stop()
+		w.isolate("node-3", true)
+		sent, receipt := fusion.ID{8}, fusion.ID{9}
+		read := state.ReceiptChange{Message: sent, Recipient: 10002, State: state.Read}
+		if err := errors.Join(nodes[2].Write(t.Context(), command.MessagePost, sent, message("请回复")),
+			nodes[2].Write(t.Context(), command.ReceiptAdd, receipt, read)); err != nil {
+			t.Fatal(err)
+		}
+		if err := nodes[0].Write(t.Context(), command.ReceiptAdd, receipt, read); err == nil {
+			t.Fatal("the majority knows the message")
+		}
+		w.isolate("node-3", false)
+		eventually(t, "the site to have the receipt", func() bool {
+			r, _ := state.Look(nodes[0], func(v *state.View) (state.Receipt, error) { return v.Receipt(sent, 10002) })
+			return r.State == state.Read
+		})
 	})
 }

@@ -16,7 +16,8 @@ import (
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
-// A program at a node without a quorum is shown a message at once. When there is a quorum again, it gets the event once.
+// A program at a node without a quorum is shown a message at once. When there is a quorum again, it gets the site's
+// event once.
 func TestAMessageAtANodeWithoutAQuorumIsShownThereAtOnceAndOnce(t *testing.T) {
 	t.Parallel()
 	r := newThreeNodeSite(t)
@@ -71,7 +72,7 @@ func TestAMessageAtANodeWithoutAQuorumIsShownThereAtOnceAndOnce(t *testing.T) {
 	eventCount := 0
 	r.Until(20*time.Second, "the site to have it", func() bool {
 		for len(events) > 0 {
-			if e := <-events; e.Type == "message" && e.Key == id.String() {
+			if e := <-events; e.Type == "message" && e.Key == id.String() && !e.Provisional {
 				eventCount++
 			}
 		}

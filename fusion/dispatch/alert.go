@@ -37,7 +37,7 @@ type Alerts struct {
 const alertAttempts = 3
 
 // Raise accepts every call for help, and leaves out the details that don't fit. Without a quorum this node
-// holds the alert. One that isn't recorded still sounds at this node, also if Raise returns an error.
+// holds the alert. One that it can't show still sounds at this node, also if Raise returns an error.
 func (x *Alerts) Raise(ctx context.Context, a *Actor, id fusion.ID, q Alert) (none Added[state.Alert], err error) {
 	var alert state.Alert
 	for range alertAttempts {
@@ -45,7 +45,9 @@ func (x *Alerts) Raise(ctx context.Context, a *Actor, id fusion.ID, q Alert) (no
 		alert = x.Compose(a, q)
 		held, err = x.commit.Submit(ctx, a, id, command.AlertRaise, alert)
 		if held {
-			x.soundFor(a, id, alert)
+			if _, err := x.recorded(a, id); err != nil { // this node can't read its own record
+				x.soundFor(a, id, alert)
+			}
 			return Added[state.Alert]{Held: id}, nil
 		}
 		if err == nil {

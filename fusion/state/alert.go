@@ -158,6 +158,9 @@ func (c *change) ackAlert(x AlertChange) error {
 	if err != nil || a.State != AlertRaised {
 		return err
 	}
+	if c.isHandedIn() && !c.isProvisional() && a.Pressed > c.at() {
+		return conflict("alert_pressed_again", "the caller has pressed again since it was taken at another node")
+	}
 	if x.Position != 0 {
 		if _, err := c.position(x.Position); err != nil {
 			return err

@@ -33,8 +33,8 @@ func groupSubject() subject {
 				run: (*change).moveMembers, since: MoveSince, audit: "member.move",
 			},
 			command.NamesAsk:  onCommand[NumberKey]{run: (*change).askNamesCommand, since: BatchSince},
-			command.PatchSet:  onCommand[Patch]{run: (*change).setPatch, audit: "patch.set"},
-			command.PatchPart: onCommand[IDKey]{run: (*change).partPatch, audit: "patch.part"},
+			command.PatchSet:  onCommand[Patch]{run: (*change).setPatch, audit: "patch.set", class: Holdable},
+			command.PatchPart: onCommand[IDKey]{run: (*change).partPatch, audit: "patch.part", class: Holdable},
 		},
 		events: events{
 			"group":  eventOf[Group],

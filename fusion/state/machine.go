@@ -83,7 +83,7 @@ func (m *Machine) apply(tx kv.Tx, cmd command.Command) (Result, []Event, error) 
 	c := &change{Overlay: kv.NewOverlay(tx), rules: m.rules, cmd: cmd}
 	c.counters, _ = kv.Get[counters](c, tCounters.Key())
 	firstResult, done := storedResult(c, c.counters, cmd)
-	if done || c.Failed() != nil {
+	if (done && !c.retriesRefusal()) || c.Failed() != nil {
 		return firstResult, nil, c.Failed()
 	}
 	counts := c.counters

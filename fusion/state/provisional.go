@@ -80,6 +80,16 @@ func (c *change) isHandedIn() bool {
 	return c.cmd.Flags&command.HandedIn != 0 && c.clusterReached(HandInSince)
 }
 
+// retriesRefusal reports whether a handed-in command was refused here before. Its writer may have sent it to this side
+// too, which then lacked what it refers to.
+func (c *change) retriesRefusal() bool {
+	if !c.isHandedIn() || c.isProvisional() {
+		return false
+	}
+	old, _ := kv.Get[outcome](c, tDone.OfID(c.cmd.ID))
+	return old.Type == c.cmd.Type && old.Result.Err() != nil
+}
+
 // isProvisional reports whether the command is applied to a provisional record.
 func (c *change) isProvisional() bool { return c.counters.Provisional.Incarnation != 0 }
 

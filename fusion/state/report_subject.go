@@ -44,7 +44,7 @@ func reportSubject() subject {
 			},
 			command.ReportMerge: onCommand[ReportMerging]{run: (*change).mergeReports, since: 9, audit: "report.merge"},
 			command.ReportTimes: onCommand[ReportTiming]{
-				run: (*change).setReportTimes, since: 9, audit: "report.times",
+				run: (*change).setReportTimes, since: 9, audit: "report.times", class: Holdable,
 			},
 			command.ReportRules: onCommand[ReportRules]{run: (*change).setReportRules, since: 9, audit: "report.rules"},
 			command.ReportClock: onCommand[ClockJump]{run: (*change).jumpClock, since: 9, audit: "report.clock"},
