@@ -2,8 +2,11 @@ package api
 
 import (
 	"bytes"
+	"cmp"
+	"encoding/json"
 	"reflect"
 	"slices"
+	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -36,8 +39,7 @@ type eventFeed struct {
 
 	idle atomic.Bool // nobody looks at the client's page: it doesn't need locations
 
-	// provisional says that the client gets the events of a node without a quorum, and reloads when they end. Other
-	// clients get each event once, when the site has it.
+	// provisional says that the client gets the numbers of provisional events, and reloads when they end.
 	provisional atomic.Bool
 
 	ownOnly  bool          // the client wants no events about other units, no presence and no seats
@@ -107,11 +109,23 @@ func (f *eventFeed) takes(seq uint64) bool {
 	return f.provisional.Load() || !state.IsProvisionalEvent(seq)
 }
 
-// heldFrameOf shows a message that the site doesn't have yet.
-func heldFrameOf(m state.Message) []byte {
-	m.Seq = 0
-	data, _ := encodeFrame(heldFrame{"held", wire.HeldMessage{Message: m}}) // a test encodes every frame
-	return data
+// forPrograms marks the last frame, a provisional event, and gives it the number of the site's last event. So a
+// program acts on it now, and still resumes where the site will go on. A message also comes as held.
+func forPrograms(v *state.View, frames [][]byte, e state.Event, seen bool) ([][]byte, error) {
+	var fields map[string]json.RawMessage
+	last, err := v.LastCommittedEvent()
+	if err = cmp.Or(err, json.Unmarshal(frames[len(frames)-1], &fields)); err != nil {
+		return nil, err
+	}
+	fields["seq"], fields["provisional"] = strconv.AppendUint(nil, last, 10), json.RawMessage("true")
+	marked, err := json.Marshal(fields)
+	frames = frames[:len(frames)-1]
+	if m, isMessage := e.Data.(state.Message); isMessage && seen {
+		m.Seq = 0
+		held, _ := encodeFrame(heldFrame{"held", wire.HeldMessage{Message: m}}) // a test encodes every frame
+		frames = appendFrame(frames, held)
+	}
+	return append(frames, marked), err
 }
 
 func (f *eventFeed) begun() bool {
@@ -156,10 +170,6 @@ func (f *eventFeed) next(s *Server, vis *visibility, until uint64) (frames [][]b
 			after = e.Seq
 			before := len(frames)
 			switch {
-			case !f.takes(e.Seq):
-				if m, isMessage := e.Data.(state.Message); isMessage && seen {
-					frames = appendFrame(frames, heldFrameOf(m))
-				}
 			case seen && e.Type == "contact" && s.domain.masks.MasksFor(vis.Actor):
 				frames = appendFrame(frames, frameOf(s.domain.masks.MaskedEvent(vis.Actor, e.Event)))
 			case seen:
@@ -171,6 +181,11 @@ func (f *eventFeed) next(s *Server, vis *visibility, until uint64) (frames [][]b
 				frames = appendFrame(frames, frameOf(own))
 			default:
 				frames = appendFrame(frames, f.ownOrderFrame(vis, e.Event))
+			}
+			if len(frames) > before && !f.takes(e.Seq) {
+				if frames, err = forPrograms(v, frames, e.Event, seen); err != nil {
+					return err
+				}
 			}
 			// Note if a recent urgent event goes out, so that conn.probe checks that the client is alive.
 			goesOut := len(frames) > before

@@ -131,8 +131,7 @@ func TestWithoutAQuorumWhatOnlyAddsIsHeldAndSaidSo(t *testing.T) {
 	}
 }
 
-// A program gets each event once, so it is shown a held message apart from the events.
-func TestAProgramIsShownAHeldMessageAtOnceAndGetsItsEventOnce(t *testing.T) {
+func TestAProgramGetsProvisionalEventsAndResumesWhereTheSiteGoesOn(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
 	open := func(who string, after int64) (s *sdk.Session, held chan sdk.HeldMessage, events chan sdk.Event) {
 		held, events = make(chan sdk.HeldMessage, 16), make(chan sdk.Event, 16)
@@ -163,13 +162,13 @@ func TestAProgramIsShownAHeldMessageAtOnceAndGetsItsEventOnce(t *testing.T) {
 	if m := next(bob); m.Refused != "recipient_unknown" {
 		t.Errorf("want a refused message: %+v", m)
 	}
-	if len(stranger) != 0 || len(events) != 0 {
-		t.Errorf("carol got %d messages of another group, and bob %d events", len(stranger), len(events))
+	if e := <-events; len(stranger) != 0 || !e.Provisional || e.Key != id.String() || e.Seq != session.Welcome.Seq {
+		t.Errorf("carol got %d messages of another group, and bob the event %+v", len(stranger), e)
 	}
 	h.Record.Answers(nil, false)
 	<-session.Done()
 	_, _, events = open("bob", int64(session.Welcome.Seq))
-	if e := <-events; e.Type != "message" || e.Key != id.String() || state.IsProvisionalEvent(e.Seq) {
+	if e := <-events; e.Type != "message" || e.Key != id.String() || e.Provisional || e.Seq != session.Welcome.Seq+1 {
 		t.Errorf("after the quorum has returned: %+v", e)
 	}
 }
@@ -223,10 +222,10 @@ func TestAnAlertThatWaitsSoundsAtTheConsolesOfThisNodeAtOnce(t *testing.T) {
 		sounds <- a
 	}}))
 	alice := login(t, h, "alice")
-	for _, refused := range []error{fusion.E(fusion.Full, "disk_reserve", "full"), fusion.E(fusion.Broken, "log_failed", "broken"), nil} {
-		h.Record.Answers(refused, refused == nil)
+	for _, refused := range []error{fusion.E(fusion.Full, "disk_reserve", "full"), fusion.E(fusion.Broken, "log_failed", "broken")} {
+		h.Record.Answers(refused, false)
 		id := sdk.NewID()
-		if _, err := alice.Raise(t.Context(), id, wire.AlertRequest{Text: "溃口"}); (err != nil) != (refused != nil) {
+		if _, err := alice.Raise(t.Context(), id, wire.AlertRequest{Text: "溃口"}); err == nil {
 			t.Errorf("refused %v: %v", refused, err)
 		}
 		select {

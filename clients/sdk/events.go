@@ -12,6 +12,7 @@ import (
 // Events calls f, in order and once, with every durable event whose number is above the argument after (-1: only
 // new events). It reconnects until ctx ends, f returns an error or the session isn't valid any more. The conflict
 // events_trimmed means that the server no longer has the next events: then read the current state anew.
+// Events with Provisional come besides those, and maybe more than once.
 func (c *Client) Events(ctx context.Context, after int64, f func(Event) error) error {
 	pause := 100 * time.Millisecond
 	for {
@@ -64,13 +65,13 @@ func (c *Client) follow(ctx context.Context, after int64, f func(Event) error) (
 	for {
 		select {
 		case e := <-events:
-			if int64(e.Seq) <= after {
+			if int64(e.Seq) <= after && !e.Provisional {
 				continue
 			}
 			if err := f(e); err != nil {
 				return after, callbackError{err}
 			}
-			after = int64(e.Seq)
+			after = max(after, int64(e.Seq))
 		case <-s.Done():
 			return after, s.Err()
 		case <-ctx.Done():

@@ -31,7 +31,7 @@ const (
 // site that has run for long no longer has.
 type RoamConfig struct {
 	After   int64   // the last durable event that the caller knows; -1: only new events
-	Handler Handler // gets the messages of all nodes, durable events once and in order
+	Handler Handler // gets the messages of all nodes, durable events once and in order, but see Event.Provisional
 	// Attach negotiates media for a new session, as media.Line.Attach does. It is called at each new node,
 	// and when media is lost.
 	Attach func(context.Context, *Session) error
@@ -310,7 +310,7 @@ func (r *Roamer) handler() Handler {
 			r.lastEvent = int64(e.Seq)
 		}
 		r.mu.Unlock()
-		if fresh && r.cfg.Handler.Event != nil {
+		if (fresh || e.Provisional) && r.cfg.Handler.Event != nil {
 			r.cfg.Handler.Event(e)
 		}
 	}

@@ -30,6 +30,9 @@ type Event struct {
 	Key  string          `json:"key"`
 	Gone bool            `json:"gone"`
 	Data json.RawMessage `json:"data"`
+	// Provisional says that only a node without a quorum has it. Seq is then that of the site's last event, and the
+	// event comes again when the site has it.
+	Provisional bool `json:"provisional,omitempty"`
 }
 
 // Types of messages.
