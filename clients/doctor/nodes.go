@@ -12,8 +12,8 @@ import (
 var (
 	nodeDown = problem.Kind{Name: "node_down", Urgent: true,
 		What: say("节点 {0} 联系不上", "Node {0} doesn't answer"),
-		Why: say("接在它上面的设备不能用；在线节点不过半时，全站不能记录。",
-			"Its devices are lost, and the site records nothing unless most nodes run."),
+		Why: say("接在它上面的设备不能用；在线节点不过半时，人员、权限和设置不能修改。",
+			"Its devices are lost, and people, rights and settings can be changed only while most nodes run."),
 		Do: say("检查它的电源、网络和服务。机器损坏时见手册 replace-server.md。",
 			"Check its power, network and service. If it is broken, see replace-server.md.")}
 	nodeUnfit = problem.Kind{Name: "node_unfit",

@@ -25,7 +25,7 @@ func ProblemLines(list []problem.Problem) (lines []state.ProblemLine) {
 }
 
 func shownByLinks(kind string) bool {
-	return slices.Contains([]string{"site_cut_off", "site_stalled", "link_down", "old_release"}, kind)
+	return slices.Contains([]string{"site_cut_off", "site_stalled", "site_no_quorum", "link_down", "old_release"}, kind)
 }
 
 // withoutTexts leaves the lines their dates, which tell one problem from another.

@@ -16,6 +16,9 @@ import (
 
 // explainRestoreError puts the Chinese cause above the English error, if errOut is a Chinese terminal.
 func explainRestoreError(err error, errOut io.Writer) error {
+	if errors.Is(err, sealed.ErrNotSealed) {
+		err = fmt.Errorf("this backup isn't encrypted, so leave out -key: %w", err)
+	}
 	if err == nil || !language.ReadsChinese(errOut) {
 		return err
 	}
