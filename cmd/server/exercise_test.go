@@ -138,7 +138,7 @@ func TestRealAndExerciseAreToldApartAtTheDeskThePhoneAndTheLargeScreen(t *testin
 	screen := s.phone
 	openLargeScreen(t, screen, s.node)
 	awaitText(t, screen, testID("exercise-real"), "暴雨红色预警")
-	awaitText(t, screen, realRow, "有人落水")
+	awaitText(t, screen, realRow, "求救") // the large screen shows no words of a call for help
 	awaitText(t, screen, exerciseRow, "后山村滑坡")
 	awaitText(t, screen, exerciseRow, "立即撤离")
 

@@ -202,7 +202,9 @@ func (s *sosScene) checkSOSWhenRevoked() {
 	s.script(onlyFetchScript + `window.fetch = (url, o) => url.endsWith('/alerts') ? Promise.reject(new TypeError('offline')) : window.realFetch(url, o)`)
 	s.pressSOS("waiting")
 	s.call(http.MethodDelete, "/phones/"+s.enrolled.ID.String(), nil)
-	s.awaitPhoneText("sos-refused", "没有人收到")
+	s.awaitPhoneText("sos-refused", "送到服务器")
+	s.awaitPhoneText("sos-refused", "收不到回复")
+	awaitText(s.t, s.desk, fmt.Sprintf(`[data-testid="alert-%s"]`, s.awaitAlert(0).ID), "未鉴权")
 	s.awaitPhoneText("help-numbers", "值班室 0577-67222222")
 	s.awaitPhoneText("help-numbers", "119")
 }
