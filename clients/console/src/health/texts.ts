@@ -24,6 +24,8 @@ export const zh = {
       access_unchecked: '发放的权限未核实',
       admin_listens: '管理员未分权', second_factor_missing: '未启用双因素',
       audit_short: '审计保存期过短', syslog_down: '审计外发中断',
+      child_unadopted: '有站点申请作为下级', data_damaged: '数据损坏', data_lost: '可能丢失了数据', data_repairing: '正在修复数据',
+      disk_unreliable: '磁盘不可靠', files_damaged: '录音或附件损坏', states_differ: '节点数据不一致',
     },
   },
 }
@@ -55,6 +57,9 @@ export const en: typeof zh = {
       access_unchecked: 'access is not checked',
       admin_listens: 'an administrator can listen', second_factor_missing: 'a second factor is missing',
       audit_short: 'the audit is kept too briefly', syslog_down: 'syslog is down',
+      child_unadopted: 'a site asks to be a child', data_damaged: 'data is damaged', data_lost: 'data may be lost',
+      data_repairing: 'data is being repaired', disk_unreliable: 'a disk is unreliable',
+      files_damaged: 'files are damaged', states_differ: 'the nodes’ records differ',
     },
   },
 }

@@ -1,4 +1,4 @@
-import { bearing, isLost, urgent } from '../sites/condition'
+import { bearing, isLost, lacksQuorum, urgent } from '../sites/condition'
 import type { SiteLink, SiteState } from '../wire/types'
 
 /** What gets to a site, the worst first. `forwarded` is text by way of others, whose links we don't see. */
@@ -61,7 +61,8 @@ export function linkOf(site: SiteState): Link {
   return { site, state: liveState(site, best), dark: false, bearers: working.slice(0, site.thin ? undefined : 1), broken, wait, urgent: 0 }
 }
 
-export const isWell = (l: Link): boolean => l.state === 'video' && !l.broken.length && (l.wait ?? 0) < PROMPT_MS
+export const isWell = (l: Link): boolean =>
+  l.state === 'video' && !l.broken.length && (l.wait ?? 0) < PROMPT_MS && !lacksQuorum(l.site)
 
 /** The links to the neighbours, the worst first. A parent that has cut us out counts, since no warning comes from it. */
 export const linksOf = (sites: SiteState[]): Link[] => sites

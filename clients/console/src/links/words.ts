@@ -1,4 +1,5 @@
 import { i18n } from '../i18n'
+import { lacksQuorum } from '../sites/condition'
 import { bearerName } from '../thin/words'
 import { now, stamp } from '../ui/time'
 import type { ThinWay } from '../wire/types'
@@ -16,6 +17,7 @@ export function roughly(ms: number): string {
 /** What can cross. Of a dark site it also says for how long nothing has. */
 export function stateWords({ site, state, dark }: Link): string {
   const since = site.stalled ?? site.heard
+  if (!dark && lacksQuorum(site)) return say('last_server')
   return [say(`state.${state}`), dark && since && state !== 'by_files' && roughly(now.value - since)].filter(Boolean).join(' ')
 }
 

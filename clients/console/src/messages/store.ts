@@ -264,10 +264,10 @@ export const useMessages = defineStore('messages', () => {
 
   record.watch((ev) => {
     if (ev.type !== 'message' || !ev.data) return
-    outgoing.delete(ev.key)
     const m = ev.data
-    const wasShownAsHeld = held.delete(ev.key)
-    if (isProvisional(ev) && (isMine(m) || waitsForReader(m))) held.set(m.id, { ...m, held: true })
+    const [wasSentHere, wasShownAsHeld] = [outgoing.delete(ev.key), held.delete(ev.key)]
+    // An order's text is ours too, but mustn't be sent again without its list.
+    if (isProvisional(ev) && (wasSentHere || wasShownAsHeld || (waitsForReader(m) && !isMine(m)))) held.set(m.id, { ...m, held: true })
     if (isMine(m)) return
     if (!wasShownAsHeld && !readerOf(m)) voice.tones.sound('message')
     void confirmDelivery([m])

@@ -70,7 +70,7 @@ export const useReporting = defineStore('reporting', () => {
     if (!r?.unit || r.unit !== account.unit) return
     sent.value = [r, ...sent.value.filter((x) => x.id !== r.id)].sort((a, b) => b.at - a.at).slice(0, MAX_SENT_SHOWN)
     const hasPhotos = r.form.photos && !isProvisional(ev)
-    for (const i of outbox.items) if (i.task.kind === 'report_photo' && i.task.report === r.id && hasPhotos) void outbox.arrived(i.id)
+    for (const i of outbox.kept) if (i.task.kind === 'report_photo' && i.task.report === r.id && hasPhotos) void outbox.arrived(i.id)
     void persist()
   })
 

@@ -55,9 +55,9 @@ export function run(): void {
   // An event with an outbox item's ID shows that the site has the item. An alert also lists the IDs of
   // further key presses that were merged into it (`gathered`).
   feed.watch((ev) => {
-    if (ev.gone || isProvisional(ev)) return
+    if (ev.gone) return
     const presses = ev.type === 'alert' ? ev.data?.gathered ?? [] : []
-    for (const id of [ev.key, ...presses]) void outbox.arrived(id)
+    for (const id of [ev.key, ...presses]) void outbox.arrived(id, isProvisional(ev))
   })
   window.addEventListener('online', outbox.kick)
   watch(() => account.phone, (phone, before) => {

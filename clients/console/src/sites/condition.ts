@@ -5,12 +5,18 @@ import type { CarriageInfo, Group, SiteLink, SiteState, ThinLine } from '../wire
 import { unshownOf } from './older'
 import { isCutOff } from './reach'
 
+/** Whether every server that answers for a site goes on alone. */
+export function lacksQuorum(s: SiteState): boolean {
+  const connected = s.links.filter((l) => l.ready && l.frames && !l.down)
+  return connected.length > 0 && connected.every((l) => l.alone)
+}
+
 /** A lost connection (通信中断) is only a warning, unless something urgent waits for the site. */
 export function level(s: SiteState): Level {
   if (s.state === 'expelled') return 'dim'
   // Rivals are incarnations that run at the same time. Unshown items are those an older release may not
   // display.
-  const doubtful = s.rivals?.length || s.our_rivals?.length || unshownOf(s).length
+  const doubtful = s.rivals?.length || s.our_rivals?.length || unshownOf(s).length || lacksQuorum(s)
   if (s.state === 'reachable' || s.state === 'forwarded') return doubtful || s.stalled || isThin(s) ? 'warn' : 'good'
   if (s.state === 'one_way') return urgent(s) || s.links.some((l) => l.trouble) ? 'warn' : 'good'
   return isLost(s) || (isCutOff(s) && urgent(s)) ? 'bad' : 'warn'

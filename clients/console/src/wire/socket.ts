@@ -6,6 +6,9 @@ import { answers as answersByHTTP, reach } from './reach'
 import { SocketRequests } from './requests'
 
 /** A message from the server. t: its type. re: the ID of the request that it answers. */
+/** A node ends a connection so when its events begin anew, as when its quorum returns. */
+const EVENTS_LOST = 'events_lost'
+
 export interface Incoming { t: string; re?: number; error?: { fault: string; reason: string; detail?: string }; [k: string]: unknown }
 type Handler = (msg: Incoming) => void
 interface Waiting { resolve: (m: Incoming) => void; reject: (e: Error) => void; cancel: () => void }
@@ -231,6 +234,7 @@ export class Socket {
       if (typeof msg.move === 'string' && this.hooks.canWait?.() && this.nodes.moveTo(msg.move)) this.drop('moved')
       return
     }
+    if (msg.t === 'bye' && msg.reason === EVENTS_LOST) { this.drop(EVENTS_LOST); return }
     if (msg.t === 'wait') { this.awaitTurn(ws, Number(msg.ms), beat); return }
     if (msg.t === 'welcome') {
       this.welcomed = true
@@ -286,7 +290,8 @@ export class Socket {
     if (this.nodes.anchor === this.origin) this.nodes.anchor = ''
     // leave() switches to the next node. That needs the token, since the cookie is valid only at the page's
     // own node.
-    const switchedNode = this.running && this.nodes.token !== '' && this.nodes.leave(this.origin)
+    const nodeIsWell = reason === EVENTS_LOST
+    const switchedNode = this.running && !nodeIsWell && this.nodes.token !== '' && this.nodes.leave(this.origin)
     // Each other node is tried at once. There is a pause only if none has answered.
     const usual = switchedNode && this.attempt < this.nodes.others ? 0 : backoff(Math.max(0, this.attempt - this.nodes.others))
     this.yielding = this.attempt > 0 && this.spreadMs > 0 && !!this.hooks.canWait?.()

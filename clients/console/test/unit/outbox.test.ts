@@ -52,6 +52,7 @@ describe('the outbox', () => {
   let server: Map<string, Task>
   /** Returns the error with which sending an item fails, if any. */
   let fail: ((i: Item) => unknown) | undefined
+  let delivery: 'gone' | 'held'
   const openPage = () => {
     setActivePinia(createPinia())
     useSession().me = { user: { name: 'wang' } as User, unit: { number: 1, name: '', kind: 'person', revision: 1 }, rights: [] }
@@ -61,13 +62,27 @@ describe('the outbox', () => {
       if (err instanceof Error && !(err instanceof LostAnswer)) throw err
       server.set(i.id, i.task)
       if (err) throw new WireError('cut_off', 'unreachable')
-      return 'gone'
+      return delivery
     })
     return outbox
   }
   /** The server accepts the item, but its answer is lost. */
   class LostAnswer extends Error {}
-  beforeEach(() => { disk = new Disk(); server = new Map(); fail = undefined })
+  beforeEach(() => { disk = new Disk(); server = new Map(); fail = undefined; delivery = 'gone' })
+
+  it('keeps a spare of what the last server has taken, and shows only a call for help that no desk has yet', async () => {
+    const outbox = openPage()
+    const [words, alert] = [await outbox.write(text('已到位')), await outbox.write({ kind: 'alert' })]
+    delivery = 'held'
+    useLink().up = true
+    await outbox.load()
+    await vi.waitFor(() => expect(outbox.kept.map((i) => i.state)).toEqual(['held', 'held']))
+    expect(outbox.items.map((i) => i.id)).toEqual([alert])
+    await outbox.arrived(alert, true)
+    expect([outbox.items.length, disk.items.size]).toEqual([0, 2])
+    for (const id of [words, alert]) await outbox.arrived(id)
+    expect(disk.items.size).toBe(0)
+  })
 
   it('says that the disk has refused a text, and lets a call for help pass it', async () => {
     const outbox = openPage()

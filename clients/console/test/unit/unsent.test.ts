@@ -81,17 +81,23 @@ it('sends a held message again at a node that lacks it', async () => {
   const message = (id: string) => ({ ...draft, id, from: 10001, by: 'li', hlc: 1, at: 5, seq: 1 })
   await connect()
   answer = () => json({ error: { fault: 'not_found', reason: 'recipient_unknown' } }, 404)
-  provisionally('message', message('a'))
+  const sendHeld = (m: { id: string }) => {
+    messages.outgoing.set(m.id, { id: m.id, draft, at: 5, trying: false, held: true })
+    provisionally('message', m)
+  }
+  sendHeld(message('a'))
+  const ordersText = { ...message('o'), order: 'r' } // it mustn't be sent again without its list
+  provisionally('message', ordersText)
   await vi.advanceTimersByTimeAsync(5000)
   expect([messages.held.size, ids]).toEqual([1, []])
   await connect()
   await vi.advanceTimersByTimeAsync(5000)
   expect([messages.held.size, messages.unsent.length, ids]).toEqual([0, 1, ['a']])
 
-  provisionally('message', message('b'))
+  sendHeld(message('b'))
   // A message with a file isn't sent again, because the file may be held with it.
   const withFile = { ...message('c'), attachments: [{ hash: 'sha256:1', name: 'a.jpg', type: 'image/jpeg', size: 1 }] }
-  provisionally('message', withFile)
+  sendHeld(withFile)
   answer = () => json(message('b'))
   await connect()
   await vi.advanceTimersByTimeAsync(5000)

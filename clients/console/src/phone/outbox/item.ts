@@ -27,6 +27,8 @@ export interface Item {
   id: ID; at: number; by: string; task: Task; state: ItemState; reason?: string; started?: number
   /** `at` by the server's clock. The phone's clock may be set while the item waits. */
   atServer?: number
+  /** A node without a quorum has it, and its desks show it. The phone keeps it only in case that node dies. */
+  spare?: boolean
 }
 
 /** The reason of an item that the server's disk had no room for. It keeps waiting, and is tried again. */

@@ -16,6 +16,8 @@ import { memory, shelf, spilling } from './shelf'
 
 const lanes: Lane[] = ['help', 'quick', 'files']
 const RETRY_MS = 1000
+/** How long a spare item is offered to nodes that refuse it. */
+const SPARE_MS = 24 * 3600_000
 
 /** went: an item was dealt with. none: nothing is due. failed: sending failed, and is retried later. */
 type SendOutcome = 'went' | 'none' | 'failed'
@@ -44,8 +46,11 @@ export const useOutbox = defineStore('outbox', () => {
   const failures: Record<Lane, number> = { help: 0, quick: 0, files: 0 }
   const retryTimers: Partial<Record<Lane, ReturnType<typeof setTimeout>>> = {}
 
+  const shown = computed(() => items.value.filter((i) => !i.spare))
+  /** The IDs in provisional events. An alert's may come before the reply does. */
+  const seenProvisionally = new Set<ID>()
   /** The items that the user wrote, without the automatic ones. */
-  const written = computed(() => items.value.filter((i) => !isAutomatic(i)))
+  const written = computed(() => shown.value.filter((i) => !isAutomatic(i)))
   const waiting = computed(() => written.value.filter((i) => i.state === 'waiting'))
   /** The items that the server has refused, or has no disk space for. */
   const stuck = computed(() => written.value.filter((i) => i.state === 'refused' || lacksRoom(i)))
@@ -147,7 +152,7 @@ export const useOutbox = defineStore('outbox', () => {
       const delivery = await sendItem(current, files, (part) => { parts.value[current.id] = part }, (smaller) => storage.put(current, smaller))
       failures[lane] = 0
       // 'held': only one node has stored the item, so the phone keeps it until the site has accepted it.
-      if (delivery === 'held') await update(current, { state: 'held' })
+      if (delivery === 'held') await hold(current)
       else await forget(current.id)
       if (current.task.kind === 'report') void drainLane('files') // its photos have waited for it
       return 'went'
@@ -160,14 +165,22 @@ export const useOutbox = defineStore('outbox', () => {
         return 'went'
       }
       if (!refusedForGood(err)) return 'failed'
-      if (isAutomatic(item)) await forget(item.id)
+      if (isAutomatic(item) || (item.spare && Date.now() - item.at > SPARE_MS)) await forget(item.id)
+      else if (item.spare) await hold(item) // this node lacks what it answers, and the other may hand both in yet
       else await update(item, { state: 'refused', reason: err.reason })
       return 'went'
     } finally { inFlight.delete(item.id) }
   }
 
-  /** Drops a held item once an event shows that the site has accepted it. */
-  async function arrived(id: ID): Promise<void> { if (items.value.some((i) => i.id === id && i.state === 'held')) await forget(id) }
+  /** An alert stays visible until its event has come, since nothing else would show that help was called. */
+  const hold = (item: Item): Promise<void> =>
+    update(item, { state: 'held', spare: item.spare || item.task.kind !== 'alert' || seenProvisionally.has(item.id) })
+  /** Takes an event's ID. A held item is dropped once the site has accepted it. */
+  async function arrived(id: ID, provisionally = false): Promise<void> {
+    const item = items.value.find((i) => i.id === id)
+    if (item && provisionally) seenProvisionally.add(id)
+    if (item?.state === 'held') await (provisionally ? hold(item) : forget(id))
+  }
   /** After a reconnect the node may be another one, without the held items. Their IDs prevent duplicates. */
   function resendHeld(): void { for (const i of items.value) if (i.state === 'held') void update(i, { state: 'waiting' }).then(kick) }
 
@@ -181,7 +194,7 @@ export const useOutbox = defineStore('outbox', () => {
   /** For tests. */
   function use(other: Shelf, by: typeof carry): void { storage = spilling(other); sendItem = by }
   return {
-    items, loaded, lasting, parts, written, waiting, stuck, stays,
+    items: shown, kept: items, loaded, lasting, parts, written, waiting, stuck, stays,
     load, write, own, recall, retry, forget, arrived, refuseAlerts, kick, laneOf, use,
   }
 })
