@@ -103,7 +103,7 @@ func (o *order) confirm(now time.Time, matches func(state.RollEntry) bool, how s
 
 // storeChanges stores each change of the list, until the order ends or another node keeps the list.
 func (g *Giver) storeChanges(ctx context.Context, o *order) {
-	start := time.UnixMilli(int64(o.roll.HereSince()))
+	start := time.UnixMilli(int64(o.snapshot().HereSince()))
 	confirmDeadline := time.NewTimer(start.Add(g.cfg.Confirm).Sub(g.deps.Now()))
 	expiry := time.NewTimer(start.Add(g.cfg.Open).Sub(g.deps.Now()))
 	defer confirmDeadline.Stop()
