@@ -138,8 +138,8 @@ func TestRealAndExerciseAreToldApartAtTheDeskThePhoneAndTheLargeScreen(t *testin
 	screen := s.phone
 	openLargeScreen(t, screen, s.node)
 	awaitText(t, screen, testID("exercise-real"), "暴雨红色预警")
-	awaitText(t, screen, realRow, "求救") // the large screen shows no words of a call for help
-	awaitText(t, screen, exerciseRow, "后山村滑坡")
+	awaitText(t, screen, realRow, "求救 · 值班员") // the large screen shows no words of a call for help
+	awaitText(t, screen, exerciseRow, "求救 · 会商室电话")
 	awaitText(t, screen, exerciseRow, "立即撤离")
 
 	// Ending the exercise removes its alert, and keeps the real one.
