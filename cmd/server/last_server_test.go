@@ -131,3 +131,21 @@ func TestAnOrderAndAWarningAtTheLastServerOutliveItsRestart(t *testing.T) {
 		return hasAll(r.Nodes[0]) && r.Status(last).Record.Held == 0
 	})
 }
+
+func TestTheLastServerSendsASitesFirstWarningToAFieldTerminal(t *testing.T) {
+	t.Parallel()
+	r := newThreeNodeSite(t)
+	last := r.Nodes[2]
+	terminal, _ := r.linkTerminal(t, last)
+	admin := last.Session.Load()
+	noError(t, admin.Call(t.Context(), http.MethodPut, "/contacts/10811", state.Contact{Unit: 10811, Duty: "护林员"}, nil))
+	r.Until(20*time.Second, "all nodes to know the terminal", func() bool { return r.AppliedSpread() == 0 })
+	r.Nodes[0].Process.Kill()
+	r.Nodes[1].Process.Kill()
+	r.Until(20*time.Second, "the node to have no leader", func() bool { return r.Status(last).Record.Leader == "" })
+	noError(t, admin.Call(t.Context(), http.MethodPost, "/warnings", map[string]string{"hazard": "11B01", "colour": "red"}, nil))
+	r.Until(time.Minute, "the warning at the terminal", func() bool {
+		list, _ := terminal.Messages(state.MessageFilter{Limit: 1}) // empty after an error
+		return len(list) == 1 && list[0].FromName == state.WarningAuthor && list[0].Sign
+	})
+}

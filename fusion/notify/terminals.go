@@ -15,7 +15,7 @@ import (
 // terminals is the Texter for field terminals (野外终端). They get a message, which waits for their thin link.
 type terminals struct {
 	record   Record
-	from     fusion.Number // 0: the unit named authorName
+	from     fusion.Number // 0: the unit named state.WarningAuthor
 	newID    func() fusion.ID
 	authorMu sync.Mutex // held while that unit is looked up or created
 	enrolled atomic.Pointer[[]fusion.Number]
@@ -23,7 +23,6 @@ type terminals struct {
 
 const (
 	terminalsName  = "野外终端"
-	authorName     = "预警发布" // "warning service"
 	terminalLength = 2 * OneSMS
 	briefLife      = 24 * time.Hour // of a text that is soon out of date; any other waits like a routine message
 )
@@ -104,11 +103,11 @@ func (t *terminals) author(ctx context.Context) (fusion.Number, error) {
 	return u.Number, err
 }
 
-// findAuthor returns the unit named authorName, or a new one. It searches from the highest number down, since
+// findAuthor returns the unit named state.WarningAuthor, or a new one. It searches from the highest number down, since
 // administrators assign numbers from the lowest up.
 func findAuthor(v *state.View) (state.Unit, error) {
 	site, err := v.Site()
-	author := state.Unit{Name: authorName, Kind: state.GatewayUnit, Org: site.Name}
+	author := state.Unit{Name: state.WarningAuthor, Kind: state.GatewayUnit, Org: site.Name}
 	for local := uint16(fusion.LocalNumbers - 1); local > 0 && err == nil; local-- {
 		n := fusion.NewNumber(site.Number, local)
 		var kind string
@@ -119,7 +118,7 @@ func findAuthor(v *state.View) (state.Unit, error) {
 		if kind != "unit" {
 			continue
 		}
-		if u, _ := v.Unit(n); u.Name == authorName && u.Kind == state.GatewayUnit && !u.Revoked {
+		if u, _ := v.Unit(n); u.Name == state.WarningAuthor && u.Kind == state.GatewayUnit && !u.Revoked {
 			return u, nil
 		}
 	}

@@ -26,8 +26,10 @@ type flashRoute struct {
 	Group fusion.Number `cbor:"2,keyasint,omitempty"`
 }
 
+// WarningAuthor names the unit that writes a site's warnings where they go as messages.
+const WarningAuthor = "预警发布" // "warning issuer"
+
 const (
-	flashUnitName  = "预警发布" // "warning issuer"
 	flashGroupName = "预警通知" // "warning notices"
 	flashSharers   = op.MaxAudience - 1
 )
@@ -78,9 +80,9 @@ func (c *change) continuesFlash(n Notice, s fusion.Site) bool {
 // and used the number for something else.
 func (c *change) openFlashRoute(i int) (flashRoute, error) {
 	route, _ := kv.Get[flashRoute](c, flashRouteKey(i))
-	if u, _ := kv.Get[Unit](c, tUnit.Of(route.Unit)); u.Revoked || !strings.Contains(u.Name, flashUnitName) {
+	if u, _ := kv.Get[Unit](c, tUnit.Of(route.Unit)); u.Revoked || !strings.Contains(u.Name, WarningAuthor) {
 		route.Unit = c.highestFreeNumber()
-		if err := c.setUnit(Unit{Number: route.Unit, Name: flashUnitName, Kind: GatewayUnit, Org: c.self().Name}); err != nil {
+		if err := c.setUnit(Unit{Number: route.Unit, Name: WarningAuthor, Kind: GatewayUnit, Org: c.self().Name}); err != nil {
 			return route, err
 		}
 	}

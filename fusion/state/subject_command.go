@@ -43,7 +43,20 @@ func ClassOf(cmd command.Command) Class {
 	if len(inner) > 0 && (!slices.ContainsFunc(inner, isNotKept) || opensStandInGroup(inner)) {
 		return Holdable
 	}
+	if makesWarningAuthor(cmd) {
+		return FollowUp
+	}
 	return declared.commands[cmd.Type].class
+}
+
+// makesWarningAuthor reports whether the site makes the unit in whose name it warns people. Its first warning may
+// come on a night without a quorum.
+func makesWarningAuthor(cmd command.Command) bool {
+	if cmd.Type != command.UnitSet || cmd.By != "system" {
+		return false
+	}
+	u, err := payload[Unit](cmd)
+	return err == nil && u.Revision == 0 && u.Kind == GatewayUnit && u.Name == WarningAuthor
 }
 
 // commandRule is an onCommand with functions that decode the payload.
