@@ -18,7 +18,7 @@ const people = 2000
 func personKey(i int) []byte { return fmt.Appendf(nil, "u%06d", i) }
 
 func personValue(i, size int) []byte {
-	return append(fmt.Appendf(nil, "139%08d", i), make([]byte, size)...)
+	return append(fmt.Appendf(nil, "139%08d", i), bytes.Repeat([]byte{'x'}, size)...)
 }
 
 func mustOpen(t *testing.T, o Options) *Store {
