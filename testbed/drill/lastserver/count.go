@@ -111,8 +111,23 @@ func (r *round) countWarning(ctx context.Context, desk *session) (missing, doubl
 		}
 		names[x.Name] = names[x.Name] || x.Unit.Site() == countySite
 	}
-	missing = max(r.people-len(list), 0) + max(r.witness.tally().texted-n.Tally.Sent, 0) + max(wardens+replies-n.Tally.Confirmed, 0)
+	missing = max(r.people-len(list), 0) + max(r.witness.tally().texted-n.Tally.Sent, 0) + missingAnswers(list)
 	return missing, doubled
+}
+
+// missingAnswers counts the people who have confirmed by a key or a reply, and whom the evidence doesn't show so.
+func missingAnswers(list []state.Recipient) (missing int) {
+	for i := range wardens + replies {
+		means := state.ByText
+		if i < wardens {
+			means = state.ByCall
+		}
+		isShown := func(x state.Recipient) bool { return x.Name == nameOf(pages+i) && x.Confirmed.Means == means }
+		if !slices.ContainsFunc(list, isShown) {
+			missing++
+		}
+	}
+	return missing
 }
 
 // tidy ends what the round has begun, so that the next one finds an empty desk.

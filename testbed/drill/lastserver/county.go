@@ -31,6 +31,8 @@ const (
 
 	// The ladder is short, so that a call for help climbs two sites within a round.
 	ladder = "alerts: {sound: 2s, duty_phones: 4s, parent: 6s}\n"
+	// Only those on duty are called, and so soon that the restart cuts their calls.
+	callRule = `warnings: {rules: [{name: 责任人, colours: [red], duties: ["*"], confirm: true, unread: 2s, again: 2m, rounds: 10}]}` + "\n"
 )
 
 // The city shares commandGroup with all sites. crewGroup is the county's own.
@@ -85,7 +87,7 @@ func (d *drill) startOperators(ctx context.Context) (county site.Config, _ error
 	plain := strings.Replace(sms.Settings(smsOperator, token), "{", "{plain: true, ", 1) // it isn't on loopback
 	return site.Config{
 		Telephone: fmt.Sprintf("  trunks: [{name: pstn, hosts: [%q], max_calls: %d}]\n", exchange.Address(), 2*wardens),
-		More:      fmt.Sprintf("warnings_out: {sms_gateways: [%s]}\n", plain),
+		More:      callRule + fmt.Sprintf("warnings_out: {sms_gateways: [%s]}\n", plain),
 	}, nil
 }
 
@@ -151,6 +153,7 @@ func (d *drill) staff(ctx context.Context) (err error) {
 	return err
 }
 
+func nameOf(person int) string   { return fmt.Sprint("居民", person) }
 func mobileOf(person int) string { return fmt.Sprintf("139%08d", person) }
 
 // populate enters the county's people. The first have a page, the next are on duty, and the rest have only a mobile.
@@ -171,7 +174,7 @@ func (d *drill) populate(ctx context.Context) error {
 	list := []string{"姓名,职务,手机,区划代码"}
 	for i := pages; i < d.people; i++ {
 		duty := map[bool]string{true: "镇长"}[i < pages+wardens]
-		list = append(list, fmt.Sprintf("居民%d,%s,%s,%s", i, duty, mobileOf(i), division))
+		list = append(list, fmt.Sprintf("%s,%s,%s,%s", nameOf(i), duty, mobileOf(i), division))
 	}
 	admin := sdk.New("https://"+n.HTTP, sdk.Options{TLS: peer.Pinned(n.Trust)})
 	admin.SetToken(n.Admin().Token())

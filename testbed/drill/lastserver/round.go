@@ -230,8 +230,8 @@ func (r *round) awaitAnswers(ctx context.Context) error {
 		}
 	}
 	r.await(ctx, "the dispatcher sees the answers", func() bool {
-		n, _ := r.atLast.Notice(ctx, r.warning)
-		return n.Tally.Confirmed >= wardens+replies
+		list, _ := r.atLast.Recipients(ctx, r.warning, nil)
+		return missingAnswers(list) == 0
 	})
 	st := r.last.Status().Record
 	r.Check(r.name+": the node has worked alone", fmt.Sprint(r.name != "quorum"), fmt.Sprintf("%d held", st.Held),
