@@ -2,6 +2,7 @@ package api
 
 import (
 	"net/http"
+	"slices"
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion/people/identity"
@@ -43,9 +44,16 @@ func (s *Server) info() (wire.SiteInfo, error) {
 	case state.Restored:
 		info.Restore = &wire.Restore{Backup: origin.Backup, At: origin.At}
 	case state.Recovered:
-		info.Recovered = origin.At
+		if nodes, _ := view(s, (*state.View).Nodes); !allAreBack(nodes) {
+			info.Recovered = origin.At
+		}
 	}
 	return info, err
+}
+
+// allAreBack reports whether a recovered site has its other nodes again, and with them what only they had.
+func allAreBack(nodes []state.Node) bool {
+	return len(nodes) > 1 && !slices.ContainsFunc(nodes, func(n state.Node) bool { return n.Role == state.NodeRemoved })
 }
 
 type exerciseBody struct {

@@ -81,7 +81,7 @@ type SiteInfo struct {
 	Incarnation uint64 `json:"incarnation"`
 	// Restore is set if this incarnation began with a backup.
 	Restore *Restore `json:"restore,omitempty"`
-	// Recovered is when the site went on with one node after its quorum was lost, if this incarnation began so.
+	// Recovered is when the site went on with one node after its quorum was lost, until the others are back.
 	Recovered state.Millis `json:"recovered,omitempty"`
 	// Kinds names the bearers, gateways and handsets that this server knows.
 	Kinds *Kinds `json:"kinds,omitempty"`

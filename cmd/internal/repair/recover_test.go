@@ -83,6 +83,10 @@ func TestASiteThatLostItsQuorumGoesOnAndTheOthersComeBackWithWhatOnlyTheyHad(t *
 	}
 	r.Until(30*time.Second, "three voters", func() bool { return r.Voters(survivor) == 3 })
 	r.Until(30*time.Second, "all to have the same", func() bool { return r.AppliedSpread() == 0 })
+	site = wire.SiteInfo{}
+	if err := survivor.Session.Load().Call(t.Context(), http.MethodGet, "/site", nil, &site); err != nil || site.Recovered != 0 {
+		t.Errorf("the desks still ask for the nodes to rejoin: %v", err)
+	}
 	for _, n := range r.Nodes {
 		counts := r.MessageCounts(n)
 		for _, id := range acked {
