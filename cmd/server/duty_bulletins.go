@@ -38,7 +38,7 @@ func (s *dutyJobs) sendBulletins(ctx context.Context) error {
 }
 
 func (s *dutyJobs) sendDueBulletin(ctx context.Context) error {
-	if !s.node.Leads() {
+	if !s.node.InCharge() {
 		return nil
 	}
 	due, err := state.Look(s.node, (*state.View).DueBulletin)

@@ -17,7 +17,7 @@ func bulletinSubject() subject {
 	return subject{
 		commands: commands{
 			command.BulletinSend: onCommand[Bulletin]{
-				run: (*change).sendBulletin, since: bulletinsSince, class: Housekeeping, reserve: wholeReserve,
+				run: (*change).sendBulletin, since: bulletinsSince, class: FollowUp, reserve: wholeReserve,
 			},
 		},
 		events: events{"bulletin": eventOf[SiteBulletin]},
@@ -78,11 +78,14 @@ func (c *change) takeBulletin(b Bulletin, o *op.Op, seq uint64) error {
 		return errNeedsUpgrade
 	}
 	old, _ := kv.Get[SiteBulletin](c, siteBulletinsKey().Site(o.Origin))
-	if err := b.check(); err != nil || !c.isLaterOp(o, seq, old.Op) || !isDate(Millis(o.At)) {
+	sender, place, isLater := c.peerOf(o.Origin), Described{o.Incarnation, seq}, c.isLaterOp(o, seq, old.Op)
+	if c.isProvisionalSender(o.Incarnation) { // it has no place in its site's stream, whose next bulletin replaces it
+		place, isLater = Described{Incarnation: sender.Incarnation}, Millis(o.At) >= old.At
+	}
+	if err := b.check(); err != nil || !isLater || !isDate(Millis(o.At)) {
 		return err
 	}
-	x := SiteBulletin{Site: o.Origin, Name: c.peerOf(o.Origin).Name, At: Millis(o.At), InForce: b,
-		Op: Described{o.Incarnation, seq}}
+	x := SiteBulletin{Site: o.Origin, Name: sender.Name, At: Millis(o.At), InForce: b, Op: place}
 	for _, item := range old.InForce.Items {
 		if b.More == 0 && !slices.ContainsFunc(b.Items, item.goesOnAs) {
 			item.Ends = x.At

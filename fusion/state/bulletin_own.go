@@ -92,6 +92,10 @@ func (c *change) sendBulletin(b Bulletin) error {
 	if err := b.check(); err != nil || to == 0 {
 		return err
 	}
+	if c.isHandedIn() && !c.isProvisional() { // the parent has heard both sides of a parted site, so a new one is due
+		c.Save(sentBulletinKey(), sentBulletin{})
+		return nil
+	}
 	c.Save(sentBulletinKey(), sentBulletin{Bulletin: b, To: to, Incarnation: c.self().Incarnation})
 	o := op.Op{ID: c.ownOpID(bulletinRef, to), Type: op.BulletinSent, Precedence: uint8(fusion.Routine)}
 	c.send(ledger.Letter{Op: o, About: bulletinRef, Stays: true}, b, []fusion.Site{to})

@@ -12,7 +12,7 @@ import (
 func TestTheNightsWorkIsKeptAndRightsNeedAQuorum(t *testing.T) {
 	for _, kind := range []command.Type{command.AlertAck, command.AlertEscalate, command.RollCallSet, command.NoticeAdd,
 		command.NoticeClaim, command.ReportSign, command.RelayTake, command.FileStored, command.PlanStart,
-		command.EnvelopePass, command.ReportTimes, command.PatchSet} {
+		command.EnvelopePass, command.ReportTimes, command.PatchSet, command.BulletinSend} {
 		if !state.ClassOf(command.Command{Type: kind}).IsKept() {
 			t.Errorf("neither the outbox nor rejoin keeps commands of type %d", kind)
 		}

@@ -140,3 +140,37 @@ func TestANodeWithoutAQuorumIsHeardByBeidou(t *testing.T) {
 	v.mendFibre()
 	v.wantQuiet(2)
 }
+
+func TestTheCitySeesTheWarningsOfACountyWithoutAQuorum(t *testing.T) {
+	p := newProvince(t, 2, 2, 2)
+	tell := func(s *virtual.Site) {
+		if due, _ := s.State().DueBulletin(); due != nil {
+			s.Do(command.BulletinSend, *due)
+		}
+		p.run(5 * time.Second)
+	}
+	wantInForce := func(n int) {
+		t.Helper()
+		if list, err := p.Sites[city].State().Bulletins(); len(list) != 1 || len(list[0].InForce.Items) != n {
+			t.Errorf("the city has %+v, want %d warnings: %v", list, n, err)
+		}
+	}
+	majority := p.Sites[county]
+	p.warnFrom(county)
+	tell(majority)
+	node, reunite := majority.Part()
+	node.Connect(p.Sites[city])
+	p.run(time.Second)
+	p.Sites[county] = node
+	p.warnFrom(county)
+	tell(node)
+	wantInForce(2)
+
+	p.Sites[county] = majority
+	majority.Do(command.BulletinSend, state.Bulletin{})
+	p.run(5 * time.Second)
+	wantInForce(0)
+	reunite()
+	tell(majority)
+	wantInForce(2)
+}
