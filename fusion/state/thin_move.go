@@ -11,7 +11,9 @@ import (
 // thinMoveSubject declares a dispatcher's changes to the line of a thin link.
 func thinMoveSubject() subject {
 	return subject{commands: commands{
-		command.ThinMove: onCommand[ThinMove]{run: (*change).moveOnThinLink, since: ThinSince, audit: "site.line"},
+		command.ThinMove: onCommand[ThinMove]{
+			run: (*change).moveOnThinLink, since: ThinSince, audit: "site.line", class: Passing,
+		},
 	}}
 }
 
