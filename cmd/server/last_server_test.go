@@ -149,3 +149,18 @@ func TestTheLastServerSendsASitesFirstWarningToAFieldTerminal(t *testing.T) {
 		return len(list) == 1 && list[0].FromName == state.WarningAuthor && list[0].Sign
 	})
 }
+
+// The duty mobiles are texted the list of problems.
+func TestAnUntakenCallForHelpIsAProblemAtTheLastServer(t *testing.T) {
+	t.Parallel()
+	r := newRealSite(t)
+	last := r.StartFirstNodeWith("alerts: {sound: 1s, duty_phones: 2s}\n")
+	others := []*siteNode{r.Join("node-2"), r.Join("node-3")}
+	r.Until(20*time.Second, "three voters", func() bool { return r.Voters(last) == 3 })
+	for _, n := range others {
+		n.Process.Kill()
+	}
+	r.Until(20*time.Second, "the node to have no leader", func() bool { return r.Status(last).Record.Leader == "" })
+	noError(t, last.Session.Load().Call(t.Context(), http.MethodPost, "/alerts", wire.AlertRequest{Text: "被困"}, nil))
+	r.Until(time.Minute, "doctor to name it", func() bool { return r.DoctorNames(last, "help_untaken") })
+}

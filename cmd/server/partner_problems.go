@@ -52,9 +52,9 @@ var partnerAlerts = problem.Kind{
 		"See where it is on the map, and telephone the partner's dispatcher."),
 }
 
-// problems is reported by the node that leads, which has the links.
+// problems is reported by the leader, which has the links, or by a node without a quorum, which has none.
 func (s *partnerSites) problems() []problem.Problem {
-	if !s.node.Leads() {
+	if !s.node.InCharge() {
 		return nil
 	}
 	partners, _ := state.Look(s.node, (*state.View).Partners)

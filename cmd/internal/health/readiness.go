@@ -76,11 +76,11 @@ func (r *Readiness) Run(ctx context.Context) error {
 	return nil
 }
 
-// Problems names the ways in which the site would fail its people. The leader reports them.
+// Problems names the ways in which the site would fail its people. The node in charge reports them.
 func (r *Readiness) Problems() []problem.Problem {
 	d, _, err := r.dutyRoom()
 	open, openErr := state.Look(r.Record, (*state.View).OpenAlerts)
-	if cmp.Or(err, openErr) != nil || !r.Record.Leads() {
+	if cmp.Or(err, openErr) != nil || !r.Record.InCharge() {
 		return nil
 	}
 	return slices.Concat(doctor.Readiness(d, int(r.unreachable.Load())), r.unseenDutyPhones(), doctor.UntakenHelp(open))
