@@ -199,6 +199,6 @@ func (v *View) AckIsNews(a *op.Ack) (bool, error) {
 				return meaning != ackIgnored
 			}
 		}
-		return ledger.AckIsNews(r, a, tracked)
+		return ledger.AckIsNews(r, a, tracked) || needsProbe(r, a)
 	})
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 	"github.com/guantong-net/guantong/fusion/state/ledger"
@@ -56,4 +57,25 @@ func (c *change) retryRefused(o *op.Op) {
 		c.Delete(tDone.OfID(o.ID))
 		c.deliver(o)
 	}
+}
+
+// resendMissed gives a neighbour again what only one of its nodes has taken, without a quorum. Later ops may be
+// waiting there for those, and that node may be dead.
+func (c *change) resendMissed(l *ledger.Ledger, a *op.Ack) {
+	const ackSpread = Millis(60_000) // between the acknowledgement of a parcel and that of its circular
+	if !c.clusterReached(HandInSince) {
+		return
+	}
+	if since := l.RecallMissed(a); since != 0 {
+		c.repeatCirculars(tree.SetOf(a.By), Millis(since)-ackSpread, false)
+	} else if needsProbe(c, a) {
+		c.probe(a.By)
+	}
+}
+
+// needsProbe reports whether only a new op can show if a neighbour has gone back. Behind a thin link the next op does.
+func needsProbe(r kv.Source, a *op.Ack) bool {
+	self, _ := kv.Get[Site](r, tSite.Key())
+	return len(ledger.Missed(r, a)) > 0 && a.Incarnation == self.Incarnation && clusterVersion(r) >= HandInSince &&
+		routesOf(r).Fast.Has(a.By) && !self.Number.Terminal() && !a.By.Terminal() && !ledger.Waits(r, a.By, siteRef)
 }

@@ -129,6 +129,9 @@ func (c *change) takeLetter(l *ledger.Ledger, content op.Content) {
 	if o, isOp := content.(*op.Op); isOp && c.isHandedIn() && !c.isProvisional() {
 		c.retryRefused(o)
 	}
+	if acksOurOps {
+		c.resendMissed(l, a)
+	}
 	l.Take(content)
 }
 

@@ -240,6 +240,17 @@ type Ack struct {
 	ByIncarnation uint64 // the destination's. A new one may have lost what an earlier one acknowledged
 }
 
+// LastRanges is how many of its last ranges an acknowledgement always names. On a thin link it may skip earlier ones.
+const LastRanges = 5
+
+// Lacks returns those of some numbers that the destination didn't have when it wrote the acknowledgement.
+func (a *Ack) Lacks(numbers Ranges) Ranges {
+	if n := len(a.Numbers); n > LastRanges {
+		numbers = numbers.Minus(Span(1, a.Numbers[n-LastRanges].Low))
+	}
+	return numbers.Minus(a.Numbers)
+}
+
 func (a *Ack) check() error {
 	if a.By == a.Origin {
 		return refuse(ErrMalformed, "an acknowledgement of nothing")

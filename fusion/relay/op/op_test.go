@@ -185,3 +185,15 @@ func TestALetterIsVouchedForByWhoMay(t *testing.T) {
 		}
 	}
 }
+
+func TestAShortenedAcknowledgementLacksNothingThatItMayHaveSkipped(t *testing.T) {
+	acked := op.Span(1, 100)
+	whole := op.Ack{Numbers: op.Ranges{{Low: 1, High: 97}, {Low: 101, High: 101}}}
+	if got := whole.Lacks(acked); got.Count() != 3 || !got.Has(98) {
+		t.Errorf("a whole one lacks %v", got)
+	}
+	short := op.Ack{Numbers: op.Span(1, 9).Add(92).Add(94).Add(96).Add(98).Add(100)}
+	if got := short.Lacks(acked); got.Count() != 4 || !got.Has(93) {
+		t.Errorf("a shortened one lacks %v", got)
+	}
+}

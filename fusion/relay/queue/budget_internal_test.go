@@ -200,7 +200,7 @@ func TestAThinAcknowledgementStaysShortAndNamesWhatHasJustCome(t *testing.T) {
 		taken.Insert(2*n + 1)
 	}
 	got := (&Thin{fresh: []uint64{501}}).shorten(taken)
-	if len(got) > thinRanges+1 || !got.Has(1) || !got.Has(501) || !got.Has(1999) || len(got.Minus(taken)) > 0 {
+	if len(got) > op.LastRanges+2 || !got.Has(1) || !got.Has(501) || !got.Has(1999) || len(got.Minus(taken)) > 0 {
 		t.Errorf("%v", got)
 	}
 }

@@ -503,7 +503,7 @@ func (q *Letters) acknowledge(b ledger.Inbox, resend bool, level fusion.Preceden
 	if resend {
 		q.feed(Withdraw{k})
 	}
-	q.feed(Offer{Letter{Key: k, Precedence: level, Size: replyBaseSize + replyRangeSize*min(len(b.Taken), thinRanges),
+	q.feed(Offer{Letter{Key: k, Precedence: level, Size: replyBaseSize + replyRangeSize*min(len(b.Taken), op.LastRanges+1),
 		Mark: b.Taken.Count()}})
 }
 

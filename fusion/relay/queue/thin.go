@@ -83,9 +83,6 @@ func (t *Thin) Out(now time.Time, data []byte) ([]byte, error) {
 	return t.seal(now, content, dest)
 }
 
-// thinRanges is how many ranges an acknowledgement names on a thin link, besides those that have just grown.
-const thinRanges = 6
-
 // maxFresh limits the numbers that a Thin remembers for the next acknowledgement.
 const maxFresh = 256
 
@@ -94,7 +91,7 @@ const maxFresh = 256
 func (t *Thin) shorten(numbers op.Ranges) (kept op.Ranges) {
 	for i, r := range numbers {
 		fresh := slices.ContainsFunc(t.fresh, func(n uint64) bool { return r.Low <= n && n <= r.High })
-		if fresh || i == 0 || i > len(numbers)-thinRanges {
+		if fresh || i == 0 || i >= len(numbers)-op.LastRanges {
 			kept = append(kept, r)
 		}
 	}

@@ -174,3 +174,41 @@ func TestTheCitySeesTheWarningsOfACountyWithoutAQuorum(t *testing.T) {
 	tell(majority)
 	wantInForce(2)
 }
+
+// The last server has acknowledged what only its disk has, among it the names on which later words depend.
+func TestTheOtherNodesGetWhatADeadLastServerTook(t *testing.T) {
+	p := newProvince(t, 2, 2, 2)
+	majority, newcomer := p.Sites[county], fusion.NewNumber(township, 2)
+	node, reunite := majority.Part()
+	neighbours := majority.Isolate()
+	for _, s := range neighbours {
+		node.Connect(s)
+	}
+	p.run(15 * time.Second)
+	p.Sites[township].Do(command.UnitSet, state.Unit{Number: newcomer, Name: "村民", Kind: state.PersonUnit})
+	alert := p.Sites[township].Do(command.AlertRaise, state.Alert{Unit: newcomer, Device: "phone", Text: "被困"})
+	p.Sites[township].Do(command.AlertEscalate, state.AlertChange{ID: alert, Stage: 3})
+	messages := []fusion.ID{p.flash(township), p.flash(city)}
+	p.run(15 * time.Second)
+	hasAll := func(s *virtual.Site) bool {
+		_, err := s.State().Alert(alert)
+		return err == nil && has(s, messages[0]) && has(s, messages[1])
+	}
+	if !hasAll(node) || hasAll(majority) {
+		t.Fatalf("the last server has it all: %t; the others: %t", hasAll(node), hasAll(majority))
+	}
+	node.Isolate()
+	for _, s := range neighbours {
+		majority.Connect(s)
+	}
+	p.run(10 * time.Second)
+	if !hasAll(majority) {
+		t.Error("the other nodes lack what the dead one took")
+	}
+	reunite()
+	p.run(time.Minute)
+	p.wantQuiet(2)
+	if open, err := majority.State().OpenAlerts(); len(open) != 1 {
+		t.Errorf("the county has %+v: %v", open, err)
+	}
+}
