@@ -15,7 +15,9 @@ import (
 func (s *Server) personStatusSubject() subject {
 	changes := quota.NewRate(dutyroom.PersonStatusRate, dutyroom.PersonStatusBurst, s.deps.Now)
 	put := func(r *http.Request, request fusion.ID, q wire.PersonStatusRequest) (state.PersonStatus, error) {
-		if !changes.Allow(actorOf(r).User.Name) {
+		old, _ := getObject(s, (*state.View).PersonStatus, actorOf(r).Unit.Number)
+		callsForHelp := q.Activity == state.NeedsSupport && !old.AwaitsSupport()
+		if !changes.Allow(actorOf(r).User.Name) && !callsForHelp {
 			return state.PersonStatus{}, fusion.E(fusion.Busy, "too_many_requests", "you change your status too often")
 		}
 		return s.domain.statuses.Set(r.Context(), actorOf(r), request, q)
@@ -23,8 +25,8 @@ func (s *Server) personStatusSubject() subject {
 	return subject{
 		routes: []route{
 			{pattern: "PUT /me/status", handler: withKey(s, put), limit: 1 << 10,
-				summary: "Say what you are doing, on average at most every 10 s. Consoles list `needs_support`, " +
-					"but it sounds nowhere: also write to the duty room."},
+				summary: "Say what you are doing, on average at most every 10 s. A new `needs_support` is never " +
+					"refused for that, and escalates like a text for help until a dispatcher has dealt with it."},
 			{pattern: "POST /person-statuses/{n}/handled",
 				handler: withNumberBody(asRequest2(s, s.domain.statuses.HandleSupport)),
 				right:   identity.TalkAnywhere, limit: 1 << 10,

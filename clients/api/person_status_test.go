@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/guantong-net/guantong/clients/dutyroom"
 	"github.com/guantong-net/guantong/clients/internal/apitest"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
@@ -33,6 +34,18 @@ func TestAStatusIsSeenByDispatchersWithTheTimeOfItsChoice(t *testing.T) {
 	if got := listOf[state.PersonStatus](t, h, login(t, h, "bob"), "/person-statuses", nil).Items; len(got) != 0 {
 		t.Errorf("another user sees %+v", got)
 	}
+}
+
+func TestANewNeedForSupportIsTakenHoweverOftenTheStatusHasChanged(t *testing.T) {
+	t.Parallel()
+	now := time.Now()
+	h := phoneSite(t, apitest.Options{Now: func() time.Time { return now }})
+	bob := login(t, h, "bob")
+	for range dutyroom.PersonStatusBurst {
+		wantReply(t, h, bob, "PUT /me/status", `{"activity":"en_route"}`, 200, "en_route")
+	}
+	wantReply(t, h, bob, "PUT /me/status", `{"activity":"needs_support"}`, 200, "needs_support")
+	wantReply(t, h, bob, "PUT /me/status", `{"activity":"needs_support"}`, 429, "too_many_requests")
 }
 
 func TestANeedForSupportIsLoggedAndHandledOnlyAsItWasSeen(t *testing.T) {

@@ -226,6 +226,48 @@ func TestAReportOfInjuredPeopleClimbsFromAnEmptyDesk(t *testing.T) {
 	}
 }
 
+func TestANeedForSupportClimbsWithoutATextUntilItIsDealtWith(t *testing.T) {
+	c := newCounty(t)
+	need := state.PersonStatus{Unit: c.below.addPerson(1), Activity: state.NeedsSupport}
+	c.below.Do(command.FixSet, state.Fix{Unit: need.Unit, Lat: 28.45, Lon: 119.48, At: state.MillisOf(c.Now)})
+	for range 4 { // a program repeats the status
+		c.below.wantUntaken(0)
+		c.below.Do(command.PersonStatusSet, need)
+		c.run(11 * time.Second)
+	}
+	c.below.wantUntaken(1)
+	c.run(32 * time.Second)
+	if a := c.above.wantUntaken(1); a.Text != "村民1：需要支援" || a.Lat == nil || *a.Lat != 28.45 {
+		t.Errorf("the county has %+v", a)
+	}
+	need = must(c.below.State().PersonStatus(need.Unit))
+	c.below.Do(command.SupportHandle, state.SupportHandling{Unit: need.Unit, At: need.At})
+	c.run(5 * time.Second)
+	c.above.wantUntaken(0)
+}
+
+func TestASmartphonesNeedForSupportAndItsTextClimbAsOne(t *testing.T) {
+	c := newCounty(t)
+	person := c.below.addPerson(1)
+	c.below.write(person, "请求支援")
+	c.below.Do(command.PersonStatusSet, state.PersonStatus{Unit: person, Activity: state.NeedsSupport})
+	c.run(80 * time.Second)
+	c.above.wantUntaken(1)
+}
+
+func TestACarrierThatHasJustGotMoreEndsForGoodWhenAllIsRead(t *testing.T) {
+	c := newCounty(t)
+	person := c.below.addPerson(1)
+	first := c.below.write(person, "救命")
+	c.run(45 * time.Second)
+	second := c.below.write(person, "还有三人被困")
+	c.run(3 * time.Second)
+	c.below.read(first)
+	c.below.read(second)
+	c.run(time.Second)
+	c.below.wantUntaken(0)
+}
+
 func TestAMissedCallClimbsUntilItIsReturned(t *testing.T) {
 	c := newCounty(t)
 	now := state.MillisOf(c.Now)

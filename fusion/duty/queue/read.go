@@ -48,7 +48,7 @@ type reader struct {
 // Parts lists all that needs a human. Within a kind the oldest is usually first; Gather sorts them.
 func Parts(v *state.View, live Live) ([]QueuePart, error) {
 	r, err := readClimbing(v, live)
-	others := []func() error{r.supports, r.orders, r.heldWarnings, r.signoffs, r.notices, r.deadlines, r.darkSites}
+	others := []func() error{r.orders, r.heldWarnings, r.signoffs, r.notices, r.deadlines, r.darkSites}
 	for _, read := range others {
 		if err == nil {
 			err = read()
@@ -67,7 +67,7 @@ func readClimbing(v *state.View, live Live) (*reader, error) {
 	r.began, errs[3] = v.CarryingBegan()
 	r.exercise, errs[4] = v.PresentExercise()
 	err := cmp.Or(errs[:]...)
-	for _, read := range []func() error{r.alerts, r.texts, r.reports, r.emergencyCalls, r.missedCalls} {
+	for _, read := range []func() error{r.alerts, r.texts, r.reports, r.emergencyCalls, r.missedCalls, r.supports} {
 		if err == nil {
 			err = read()
 		}

@@ -145,13 +145,15 @@ func (r *reader) cameIn(c state.CallRecord) bool {
 	return c.Outside || c.Position != 0
 }
 
+// supports gives a person's need one mark for as long as it waits, so that repeating the status doesn't delay it.
 func (r *reader) supports() error {
 	all, err := r.view.PersonStatuses()
 	for _, x := range all {
 		if x.AwaitsSupport() && x.Current(r.Now, r.site.Exercise) {
 			p := QueuePart{Kind: Support, Object: UnitObject, Key: x.Unit.String(), Since: x.At, Unit: x.Unit,
-				Who: r.nameOf(x.Unit)}
-			p.matter = p.personsMatter()
+				Who: r.nameOf(x.Unit), summary: "需要支援"} // "needs support"
+			p.Lat, p.Lon = r.lastFix(x.Unit)
+			p.matter, p.mark = p.personsMatter(), p.ownMatter()
 			r.add(p)
 		}
 	}
