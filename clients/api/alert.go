@@ -27,7 +27,8 @@ func (s *Server) alertSubject() subject {
 				limit: entryBody,
 				summary: "Clear an alert, with its result. That needs the right `talk_anywhere`, but people may " +
 					"clear their own alert for a minute, until somebody acknowledges it. Give `press` and " +
-					"`presses`, so that a press that you haven't seen isn't cleared with it."},
+					"`presses`, so that you are refused if there is a press that you haven't seen. Without them, " +
+					"a further press of the last minute becomes a new alert, unless the alert was acknowledged."},
 		},
 		events: eventRules{
 			"alert": seenIf((*visibility).SeesAlert),

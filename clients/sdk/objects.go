@@ -228,7 +228,8 @@ func (c *Client) ClearSeenAlert(ctx context.Context, seen state.Alert, result st
 	return post[state.Alert](ctx, c, "/alerts/"+seen.ID.String()+"/clear", NewID(), q)
 }
 
-// ClearAlert ends an alert with all its presses, also those that you haven't seen. Prefer ClearSeenAlert.
+// ClearAlert ends an alert without naming a press. If nobody has taken it, a further press of the last minute becomes
+// a new alert. Prefer ClearSeenAlert.
 func (c *Client) ClearAlert(ctx context.Context, id fusion.ID) (state.Alert, error) {
 	return post[state.Alert](ctx, c, "/alerts/"+id.String()+"/clear", NewID(), struct{}{})
 }

@@ -26,7 +26,7 @@ func alertSubject() subject {
 				version: AlertChange.since,
 			},
 			command.AlertClear: onCommand[AlertChange]{
-				run: (*change).clearAlert, audit: "alert.clear", class: Holdable, reserve: alertReserveUse,
+				run: (*change).clearSeenPresses, audit: "alert.clear", class: Holdable, reserve: alertReserveUse,
 				version: func(x AlertChange) uint32 { return max(needs(DutyLogSince, x.Result != ""), x.since()) },
 			},
 			command.AlertEscalate: onCommand[AlertChange]{
@@ -64,7 +64,8 @@ func alertSubject() subject {
 // cross thin links.
 const HelpSince = 12
 
-func (x AlertChange) since() uint32 { return needs(HelpSince, x.Presses != 0 || !x.Press.IsZero()) }
+func (x AlertChange) namesPress() bool { return x.Presses != 0 || !x.Press.IsZero() }
+func (x AlertChange) since() uint32    { return needs(HelpSince, x.namesPress()) }
 
 // parentStage is the stage at which the parent site is asked. Each further stage asks a site above that.
 const parentStage = 3

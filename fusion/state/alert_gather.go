@@ -181,9 +181,26 @@ func (c *change) closeAsReplaced(a Alert, next fusion.ID) Alert {
 	return a
 }
 
-// unseenBeforeEnd is how long before another site's end of an untaken alert a press counts as unseen. That site isn't
-// told of a press without news, and its console holds the end back for a while.
+// unseenBeforeEnd is how long before the end of an untaken alert a press counts as unseen, if the end names none.
+// Another site isn't told of a press without news, and a console holds the end back for a while.
 const unseenBeforeEnd = Millis(60_000)
+
+// clearSeenPresses ends an alert. An end that names no press isn't refused, since older programs can't name one.
+// Instead, a further press that has only just come sounds anew.
+func (c *change) clearSeenPresses(x AlertChange) error {
+	before, _ := kv.Get[Alert](c, tAlert.OfID(x.ID))
+	if err := c.clearAlert(x); err != nil {
+		return err
+	}
+	if x.namesPress() || before.State != AlertRaised || len(before.Gathered) == 0 || !c.clusterReached(HelpSince) {
+		return nil
+	}
+	if presses := alertPresses(c, before); c.at()-presses[len(presses)-1].Came < unseenBeforeEnd {
+		cleared, _ := kv.Get[Alert](c, tAlert.OfID(x.ID))
+		c.raiseAnew(cleared)
+	}
+	return nil
+}
 
 // keepLaterPress raises an alert anew if another site took or cleared it without having seen its latest press:
 // before that was made, or while it was on its way.
@@ -195,6 +212,11 @@ func (c *change) keepLaterPress(before, a Alert, onItsWay bool) {
 	if before.State != AlertRaised || a.State == AlertRaised || (a.Pressed <= acted && !onItsWay) {
 		return
 	}
+	c.raiseAnew(a)
+}
+
+// raiseAnew opens an alert for the latest press of one that was taken or cleared.
+func (c *change) raiseAnew(a Alert) {
 	next := a
 	if !kv.Has(c, tGroup.Of(a.Group)) {
 		next.Group = 0

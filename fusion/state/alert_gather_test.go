@@ -136,6 +136,45 @@ func TestAnEndIsRefusedWhereThePressesAreNotThoseThatItsAuthorSaw(t *testing.T) 
 	}
 }
 
+func TestAnEndThatNamesNoPressSucceedsAndAPressThatHasJustComeSoundsAnew(t *testing.T) {
+	for name, c := range map[string]struct {
+		again, taken bool
+		after        int64
+		open         int
+	}{
+		"one press":               {after: 5000},
+		"pressed again":           {again: true, after: 5000, open: 1},
+		"pressed again long ago":  {again: true, after: 61_000},
+		"pressed again and taken": {again: true, taken: true, after: 5000},
+	} {
+		s := federated(t, 1)
+		s.now += 3600_000
+		first := s.do(command.AlertRaise, pressAt(27))
+		if c.again {
+			delayed := pressAt(28)
+			delayed.Raised = 1000 // it counts from its arrival
+			s.do(command.AlertRaise, delayed)
+		}
+		if c.taken {
+			s.do(command.AlertAck, state.AlertChange{ID: first})
+		}
+		s.now += c.after
+		s.do(command.AlertClear, state.AlertChange{ID: first})
+		open := s.openAlerts()
+		if len(open) != c.open {
+			t.Fatalf("%s: %+v", name, open)
+		}
+		for _, a := range open {
+			if a.ID == first || a.State != state.AlertRaised || a.Presses != 2 {
+				t.Errorf("%s: %+v", name, a)
+			}
+			if s.do(command.AlertClear, state.AlertChange{ID: a.ID}); len(s.openAlerts()) != 0 {
+				t.Errorf("%s: the new alert doesn't end", name)
+			}
+		}
+	}
+}
+
 func TestAnEndAtAnotherSiteClearsNoPressThatItsAuthorHasNotSeen(t *testing.T) {
 	a, b := federated(t, 1, 2), federated(t, 2, 1)
 	share(a, 2)

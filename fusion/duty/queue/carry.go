@@ -142,7 +142,11 @@ func (x *round) endCarriers() {
 		takenElsewhere, aboutLives := strings.Contains(a.AckedBy, "@"), a.Carries != state.CarriedUnread
 		done := !waiting[matter] && !(takenElsewhere && aboutLives)
 		if takenHere := a.AckedBy != "" && !takenElsewhere; done || (takenHere && !aboutLives) {
-			x.write(command.AlertClear, state.AlertChange{ID: a.ID, Result: dealtWith})
+			end := state.AlertChange{ID: a.ID, Result: dealtWith}
+			if x.version >= state.HelpSince {
+				end.Press = a.LastPress()
+			}
+			x.write(command.AlertClear, end)
 		}
 	}
 }

@@ -20,7 +20,7 @@ const checkEvery = 2 * time.Second
 
 // Times say how long things wait at the desk.
 type Times struct {
-	Plea   time.Duration // a plea, an emergency call or a report of casualties, until the duty telephones ring
+	Plea   time.Duration // a plea, a need for support, an emergency call or casualties, until the telephones ring
 	Unread time.Duration // any other text or a missed call, likewise
 	SOS    time.Duration // an SOS, likewise
 	Parent time.Duration // an SOS, until the site above is asked
@@ -83,6 +83,7 @@ func (w *Watch) Check(ctx context.Context, now time.Time) error {
 type round struct {
 	times            Times
 	now              state.Millis
+	version          uint32 // of the cluster
 	calls            []state.CallRecord
 	reader           *reader // nil below state.QueueSince
 	copies           []state.QuietCopy
@@ -95,9 +96,8 @@ type step struct {
 	payload any
 }
 
-func (x *round) read(v *state.View) error {
-	version, err := v.ClusterVersion()
-	if err != nil || version < state.QueueSince {
+func (x *round) read(v *state.View) (err error) {
+	if x.version, err = v.ClusterVersion(); err != nil || x.version < state.QueueSince {
 		return err
 	}
 	if x.reader, err = readClimbing(v, Live{Now: x.now, Calls: x.calls}); err == nil {

@@ -27,7 +27,8 @@ export async function carry(item: Item, files: Kept[], onProgress: OnProgress, s
   const unit = useSession().unit
   switch (task.kind) {
     case 'alert': return storeAlert(await sendAlert({ ...task, pressed: item.atServer }, id, item.at))
-    case 'recall': return storeAlert(await post<Alert>(`/alerts/${task.alert}/clear`, { result: words.value.alarm.mistake }, id))
+    case 'recall': return storeAlert(await postWithNewer<Alert>(`/alerts/${task.alert}/clear`,
+      { result: words.value.alarm.mistake }, { press: task.alert, presses: 1 }, id))
     case 'receipt': return outcomeOf(await sendReceipt(task, unit, id))
     case 'notice': return outcomeOf(await post(`/notices/${task.notice}/receipts`, { state: task.state }, id))
     case 'answer':
@@ -69,10 +70,14 @@ function ageOf({ at, atServer }: Item): number {
 /** Posts an item with its age, so that it isn't marked as part of an exercise that began while it waited. */
 async function postAged(path: string, body: object, item: Item): Promise<unknown> {
   const [id, age] = [item.id, ageOf(item)]
-  if (age < FRESH_MS) return post(path, body, id)
-  try { return await post(path, { ...body, age_ms: age }, id) } catch (err) {
+  return age < FRESH_MS ? post(path, body, id) : postWithNewer(path, body, { age_ms: age }, id)
+}
+
+/** Posts a body with further fields, and without them if a node with an older release doesn't know them. */
+async function postWithNewer<T>(path: string, body: object, newer: object, id: string): Promise<T> {
+  try { return await post<T>(path, { ...body, ...newer }, id) } catch (err) {
     if (!(err instanceof WireError) || err.reason !== 'bad_json') throw err
-    return post(path, body, id) // a node with an older release doesn't know the age
+    return post<T>(path, body, id)
   }
 }
 
