@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/help"
 	"github.com/guantong-net/guantong/fusion/inbox"
 	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/people/directory"
@@ -34,7 +35,7 @@ func (s Settings) Check() error {
 
 // Deps has a Gateway's dependencies.
 type Deps struct {
-	// LogIn finds the device that has a secret. An error with the fault NotAllowed means that there is none.
+	// LogIn finds the device that has or had a secret. An error with the fault NotAllowed means that there is none.
 	LogIn  func(ctx context.Context, secret, remote string) (Account, error)
 	Record interface {
 		state.Record
@@ -43,6 +44,7 @@ type Deps struct {
 	Refusals inbox.Refusals
 	// Keep tries an alert until it is stored, and doesn't wait: escalation.Alarms.RaiseOf.
 	Keep        func(device, key string, alert func() state.Alert)
+	Help        func(help.Call) bool // gets what an ended device writes: help.Gate.Hear
 	Talks       directory.Joiner
 	Membership  func(unit, group fusion.Number) (talk.JoinOptions, error)
 	Speak       func(context.Context, notify.Speech) ([]int16, error) // reads a text out, at codec.PCMRate

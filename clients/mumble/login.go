@@ -50,6 +50,8 @@ func (s *session) logIn() error {
 	}
 	s.profile.Store(&p)
 	switch {
+	case hasEnded(err) && s.account != nil:
+		return s.hearEnded(auth)
 	case hasEnded(err):
 		return s.reject(protocol.WrongPassword, textRevoked)
 	case err != nil:

@@ -45,7 +45,7 @@ func (r *rig) isRefused(link wire.MumbleLink, words string) {
 	}
 }
 
-// endsBy checks that a link's app is put out while it talks, and stays out.
+// endsBy checks that a link's app is put out while it talks, and can then only call for help.
 func (r *rig) endsBy(link wire.MumbleLink, end func()) {
 	r.T.Helper()
 	a := r.connect(mumbleapp.Config{Link: link, UDP: true})
@@ -54,7 +54,37 @@ func (r *rig) endsBy(link wire.MumbleLink, end func()) {
 	end()
 	a.await(func(s mumbleapp.Screen) bool { return s.Ended })
 	r.until("alice is gone", func() bool { return r.talker(first) == 0 && !r.Presence.Of(alice).Online })
-	r.isRefused(link, "已停用")
+	a = r.connect(mumbleapp.Config{Link: link})
+	r.ok(a.Write(first, "SOS 桥头"))
+	a.shows("已收到你的求救")
+	if c := <-r.calls; c.Unit != alice || !strings.Contains(c.Alert().Text, "未鉴权】SOS 桥头") {
+		r.T.Errorf("the call is %+v", c)
+	}
+}
+
+func TestARevokedAppCallsForHelpAndGetsNothingOfTheSite(t *testing.T) {
+	withEachApp(t, func(t *testing.T, r *rig) {
+		c := r.config(alice)
+		r.Do(command.MumbleRevoke, state.IDKey{ID: c.Link.ID})
+		c.UDP = false // it gets no key for datagrams
+		revoked, member := r.connect(c), r.app(bob)
+		revoked.shows("此链接已停用")
+		revoked.say("x")
+		r.ok(revoked.Type(first, "都撤了吗"), revoked.Type(first, "救命"))
+		revoked.shows("已收到你的求救")
+		if call := <-r.calls; call.Text != "救命" || call.Claims == "" || len(r.calls) != 0 {
+			t.Errorf("the call is %+v, and %d more", call, len(r.calls))
+		}
+		r.app(alice).say("y")
+		member.hears(first, "y")
+		r.ok(revoked.Ping(r.ctx))
+		revoked.await(func(s mumbleapp.Screen) bool { return len(s.Channels) == 1 && len(revoked.heard) == 0 })
+		if member.Screen().Shows("都撤了吗") {
+			t.Error("its text has reached the group")
+		}
+		c.Link.Secret += "x"
+		r.isRefused(c.Link, "链接无效")
+	})
 }
 
 func TestASecretEndsWithItsPhone(t *testing.T) {

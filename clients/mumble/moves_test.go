@@ -81,6 +81,6 @@ func TestAnAppIsToldWhyAGroupOrItsConnectionEnds(t *testing.T) {
 		r.Do(command.PeopleMerge, state.PeopleMerge{From: carol, Into: bob})
 		c.shows("已合并到“bob”")
 		r.Do(command.MumbleRevoke, state.IDKey{ID: link.ID})
-		a.shows("不能再通话或求救")
+		a.shows("不能再通话")
 	})
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/guantong-net/guantong/clients/mumble/protocol"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/help"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/people/directory"
@@ -44,6 +45,7 @@ type rig struct {
 	ctx     context.Context
 	gateway *mumble.Gateway
 	admin   *peer.API
+	calls   chan help.Call   // for help, of ended devices
 	profile mumbleapp.Config // of the apps that app makes
 }
 
@@ -67,7 +69,8 @@ func newRig(t *testing.T, settings mumble.Settings) *rig {
 	cert := must(mumble.SiteCertificate([]byte("the site's")))
 	fingerprint := fmt.Sprintf("%X", sha1.Sum(cert.Certificate[0]))
 	address := &api.MumbleAddress{Fingerprint: func(string) string { return fingerprint }}
-	r := &rig{ctx: ctx, House: apitest.New(t, apitest.Options{Config: api.Config{Mumble: address}})}
+	r := &rig{ctx: ctx, calls: make(chan help.Call, 9),
+		House: apitest.New(t, apitest.Options{Config: api.Config{Mumble: address}})}
 	r.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	settings.Listen, settings.MaxClients = "127.0.0.64:0", cmp.Or(settings.MaxClients, 100)
 	book := must(directory.New(directory.Config{Site: 1}, r.Record, nil))
@@ -75,7 +78,13 @@ func newRig(t *testing.T, settings mumble.Settings) *rig {
 	watch := leaks.New(t)
 	deps := mumble.Deps{
 		LogIn: r.API.MumbleLogIn, Record: r.Record, Refusals: r.Record.Refusals, Talks: r.Talks,
-		Membership:  book.Membership,
+		Membership: book.Membership,
+		Help: func(c help.Call) bool {
+			if c.MayBeForHelp() {
+				r.calls <- c
+			}
+			return c.MayBeForHelp()
+		},
 		Speak:       func(context.Context, notify.Speech) ([]int16, error) { return make([]int16, 640), nil },
 		Certificate: func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return cert, nil },
 		NewID:       apitest.NewID, Rand: rand.Reader, Log: watch.Log(),

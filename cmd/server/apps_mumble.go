@@ -43,7 +43,7 @@ func (s *apps) openMumble(ctx context.Context) error {
 		Certificate: func(h *tls.ClientHelloInfo) (*tls.Certificate, error) { return g.certificate(h.ServerName), nil },
 		Record:      s.node, Refusals: refusalsAt(s.node), Talks: conversations{s.speech.talks, s.people.directory},
 		Membership: s.people.directory.Membership, Speak: s.warnings.gateways.voice.Sound,
-		Keep: s.help.alarms.RaiseOf, NewID: newID, Rand: rand.Reader, Log: s.log,
+		Keep: s.help.alarms.RaiseOf, Help: s.help.gate.Hear, NewID: newID, Rand: rand.Reader, Log: s.log,
 	})
 	if err != nil {
 		return err

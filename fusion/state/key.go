@@ -153,7 +153,8 @@ const (
 )
 
 // tMumble: "d", ID → MumbleDevice; "u", user/ID → nothing;
-// "s", hash of a secret → ID of a MumbleDevice, or of a partner's TAKDevice.
+// "s", hash of a secret → ID of a MumbleDevice, or of a partner's TAKDevice, which may have ended;
+// "n" → how many have ended; "e", that count modulo maxEndedSecrets → hash of an ended one's secret.
 const tMumble kv.Table = 0xED
 
 // tTAK: ID → TAKDevice.

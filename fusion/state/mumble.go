@@ -117,9 +117,29 @@ func (c *change) revokeMumbleDevice(x IDKey) error {
 }
 
 func (c *change) dropMumbleDevice(d MumbleDevice) {
-	c.Delete(mumbleKey(d.ID), mumbleSecretKey(d.Hash), mumbleUserKey(d.User).ID(d.ID))
+	c.Delete(mumbleKey(d.ID), mumbleUserKey(d.User).ID(d.ID))
+	c.endMumbleSecret(d.Hash)
 	c.emitDeleted("mumble_device", d.ID.String())
 	c.leaveTombstone(d.ID)
+}
+
+// maxEndedSecrets limits the secrets that are still known after their device has ended.
+const maxEndedSecrets = 10_000
+
+// endMumbleSecret keeps a secret known without its device, so that its app can still call for help. The oldest one
+// makes room.
+func (c *change) endMumbleSecret(hash []byte) {
+	if !c.clusterReached(HelpSince) {
+		c.Delete(mumbleSecretKey(hash))
+		return
+	}
+	count, _ := kv.Get[uint64](c, tMumble.Named("n"))
+	place := tMumble.Named("e").U64(count % maxEndedSecrets)
+	if oldest, there := kv.Get[[]byte](c, place); there {
+		c.Delete(mumbleSecretKey(oldest))
+	}
+	c.Save(place, hash)
+	c.Save(tMumble.Named("n"), count+1)
 }
 
 func (c *change) dropMumbleDevices(user string) {
@@ -173,7 +193,8 @@ func (v *View) MumbleDevice(id fusion.ID, now Millis) (MumbleDevice, error) {
 	return d, err
 }
 
-// MumbleDeviceID returns the ID of the device whose secret has this hash. It may be a partner's TAKDevice.
+// MumbleDeviceID returns the ID of the device whose secret has this hash. It may be a partner's TAKDevice, and it
+// may have ended.
 func (v *View) MumbleDeviceID(hash []byte) (fusion.ID, error) {
 	return one[fusion.ID](v, mumbleSecretKey(hash), "mumble_device_unknown", "device")
 }

@@ -141,7 +141,7 @@ func (c *change) dropTAKDevice(d TAKDevice) {
 		c.target = target
 	}
 	if d.Hash != nil {
-		c.Delete(mumbleSecretKey(d.Hash))
+		c.endMumbleSecret(d.Hash)
 	}
 	c.keepAsFormer(d)
 	c.Delete(tTAK.OfID(d.ID), toldDrawingsKey(d.ID), takItemsKey(d.ID))

@@ -89,7 +89,7 @@ func (m *machine) linkScreen() credential {
 func (m *machine) linkMumble() credential {
 	var link wire.MumbleLink
 	m.post("duty", "/mumble/devices", wire.MumbleRequest{}, &link)
-	return credential{"Mumble app", "链接无效", func() error {
+	return credential{"Mumble app", "链接无效|链接已停用", func() error {
 		ctx, cancel := context.WithTimeout(m.ctx, m.patience)
 		defer cancel()
 		shown, err := peer.Certificate(ctx, link.Address) // its user accepts a new fingerprint
@@ -97,10 +97,14 @@ func (m *machine) linkMumble() credential {
 			return err
 		}
 		app, err := mumbleapp.Connect(ctx, mumbleapp.Config{Link: link, TLS: peer.Pinned(shown)})
-		if err == nil {
-			app.Close()
+		if err != nil {
+			return err
 		}
-		return err
+		defer app.Close()
+		if app.Screen().Shows("链接已停用") { // it can only call for help
+			return errors.New("the app shows 链接已停用")
+		}
+		return nil
 	}}
 }
 
