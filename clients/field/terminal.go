@@ -163,6 +163,9 @@ func (t *Terminal) Export(ctx context.Context, each func(bundle []byte) error) e
 	return t.relay.Export(ctx, t.home.Site, each)
 }
 
+// Calls returns the bundles for the home site that may be calls for help, and that it hasn't acknowledged.
+func (t *Terminal) Calls() ([][]byte, error) { return t.relay.OwedCalls(t.home.Site) }
+
 // Import reads bundles of the home site that were carried here by hand. Those that are here already are
 // skipped.
 func (t *Terminal) Import(ctx context.Context, bundles [][]byte) (relay.Imported, error) {

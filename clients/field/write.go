@@ -254,7 +254,7 @@ type Status struct {
 
 // Help tells the user whether an alert can reach anybody, and whom to telephone otherwise.
 type Help struct {
-	Refused    bool   `json:"refused,omitempty"` // the home site refuses this terminal, so nobody is alerted
+	Refused    bool   `json:"refused,omitempty"` // the home site refuses this terminal, so no alert is answered
 	DutyNumber string `json:"duty_number,omitempty"`
 }
 

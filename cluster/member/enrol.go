@@ -31,6 +31,8 @@ type EnrolRequest struct {
 	At      int64       `cbor:"5,keyasint"` // its clock, milliseconds UTC
 	// Proof takes the place of Secret between members of one tree: see Link.
 	Proof []byte `cbor:"6,keyasint,omitempty"`
+	// Calls take the place of all else, and get no answer: see CallForHelp.
+	Calls [][]byte `cbor:"7,keyasint,omitempty"`
 }
 
 // EnrolReply is the answer of the inviting site, which has enrolled the other one by then.
@@ -83,6 +85,8 @@ type Enroller struct {
 	// Guest and Rolls serve other members' field terminals, which Admit then gets too. If Guest is nil, they are refused.
 	Guest Members
 	Rolls func() ([]tree.Statement, error)
+	// Hear gets each bundle of CallForHelp, which it must verify. It may be nil.
+	Hear func(bundle []byte)
 	// Note audits a refusal that no command has recorded. It is called at most once per noteEvery.
 	Note func(ctx context.Context, site fusion.Site, from, reason string)
 	Now  func() time.Time
@@ -107,6 +111,12 @@ func (e *Enroller) answer(ctx context.Context, conn net.Conn) {
 	var q EnrolRequest
 	var r EnrolReply
 	err := readFrame(conn, &q)
+	if err == nil && len(q.Calls) > 0 && e.Hear != nil {
+		for _, bundle := range fitCalls(q.Calls) {
+			e.Hear(bundle)
+		}
+		return
+	}
 	card, cardErr := pki.ReadCard(q.Card)
 	if err == nil && cardErr == nil && card.Site.Terminal() {
 		r, err = e.host(ctx, conn, q, card)

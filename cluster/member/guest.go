@@ -9,12 +9,10 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/cluster/frame"
-	"github.com/guantong-net/guantong/cluster/mux"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/nodes/pki"
 	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/transports"
 )
 
 // maxRollsFrame limits an answer that has the rolls of all levels above.
@@ -25,14 +23,8 @@ const maxRollsFrame = maxFrame + tree.MaxDepth*tree.MaxBody
 func Visit(ctx context.Context, from net.IP, address, card string, key ed25519.PrivateKey, known tree.Outlook, now time.Time) (pki.Card, error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	dialer := transports.Dialer()
-	dialer.LocalAddr = &net.TCPAddr{IP: from}
-	tcp, err := dialer.DialContext(ctx, "tcp", address)
-	if err != nil {
-		return pki.Card{}, fmt.Errorf("visit %s: %w", address, err)
-	}
 	var host pki.NodeName
-	conn, err := greetStranger(ctx, tcp, mux.Enrol, func(cs tls.ConnectionState) (err error) {
+	conn, err := dialEnroller(ctx, from, address, func(cs tls.ConnectionState) (err error) {
 		host, err = pki.NodeNameOf(cs.PeerCertificates[0]) // only a claim, until the card proves it
 		return err
 	})

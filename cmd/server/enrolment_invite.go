@@ -131,6 +131,7 @@ func (s *siteEnrolment) mayEnrol() error {
 func (s *siteEnrolment) serveEnrolments(ctx context.Context) error {
 	e := &member.Enroller{
 		Self: s.cfg.Site.Number, Card: s.ownCard, Now: time.Now, Log: s.log, Member: s.treeMember, Admit: s.admitMember,
+		Hear: s.links.relay.HearRefused,
 		Guest: func(terminal fusion.Site) tree.Identity {
 			id, _ := state.Find(s.node, (*state.View).Guest, terminal)
 			return id

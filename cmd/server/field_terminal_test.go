@@ -13,6 +13,7 @@ import (
 
 	"github.com/guantong-net/guantong/clients/field"
 	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/cluster/member"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/nodes/pki"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -94,6 +95,31 @@ func TestATerminalThatIsCutOutLosesItsLogIn(t *testing.T) {
 	})
 	if _, _, err := n.API().Login(t.Context(), "team", user.Password); err == nil {
 		t.Error("the finder can log in")
+	}
+}
+
+func TestATerminalThatIsCutOutCallsForHelpUnverified(t *testing.T) {
+	t.Parallel()
+	o := &gatewayScene{realSite: newRealSite(t)}
+	o.node = o.StartFirstNode()
+	o.admin = o.node.Session.Load()
+	terminal, _ := o.linkTerminal(t, o.node)
+	o.Command(o.node, "field", "cut", "0811")
+	o.Until(time.Minute, "the terminal to be refused", func() bool {
+		status, _ := terminal.Status() // not refused after an error
+		return status.Refused
+	})
+	_, err := terminal.Raise(t.Context(), "field", fusion.ID{}, state.Alert{Text: "三人被困"})
+	noError(t, err)
+	calls, err := terminal.Calls()
+	noError(t, err)
+	for range 2 {
+		noError(t, member.CallForHelp(t.Context(), nil, o.node.Port, terminal.Home(), calls, time.Now()))
+		o.awaitAlarm("【野外终端 山顶哨所 未鉴权】紧急求救 三人被困")
+	}
+	open := callAPI[struct{ Items []state.Alert }](t, o.node, http.MethodGet, "/alerts?open=1", nil).Items
+	if len(open) != 1 || open[0].Unit != terminal.Unit() || open[0].Presses > 1 {
+		t.Errorf("the open alerts are %+v", open)
 	}
 }
 

@@ -84,7 +84,7 @@ func (s *siteLinks) openRelay(context.Context) error {
 		Files: relayFiles{s.storage.library(), s.storage.checkRoomForOtherSites,
 			&filesync.Resumer{Store: s.storage.files, Keeper: s.storage.fileSync}},
 		Log:   s.log,
-		Sound: s.help.sound, RefusedPlea: s.help.gate.DiskRefused})
+		Sound: s.help.sound, RefusedPlea: s.help.gate.DiskRefused, Help: s.help.gate.Hear})
 	return nil
 }
 

@@ -243,6 +243,7 @@ func (d *device) run(ctx context.Context) error {
 	defer cancel()
 	running.Go(func() { watchdog.Feed(ctx, func() { _, _ = d.terminal.Status() }) }) // reads links and record
 	running.Go(func() { d.keepHost(ctx, d.credential) })
+	running.Go(func() { d.callWhileRefused(ctx) })
 	if len(d.cfg.Nearby.Interfaces) > 0 {
 		running.Go(func() { d.nearby.Run(ctx) })
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/bearer"
+	"github.com/guantong-net/guantong/fusion/help"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/nodes/clocks"
 	"github.com/guantong-net/guantong/fusion/relay/envelope"
@@ -101,8 +102,10 @@ type Config struct {
 	Failed func(site fusion.Site, bearer string, err error)
 	// RefusedPlea gets each typed call for help that the disk has refused. It may be nil.
 	RefusedPlea func(fusion.ID, state.Message)
-	Now         func() time.Time
-	Log         *slog.Logger
+	// Help gets what may be a call for help of a refused terminal: help.Gate.Hear. It may be nil.
+	Help func(help.Call) bool
+	Now  func() time.Time
+	Log  *slog.Logger
 }
 
 const (

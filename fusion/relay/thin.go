@@ -72,12 +72,19 @@ func (r *Relay) upThin(l ThinLink) {
 		return
 	}
 	s, p := &thinSession{relay: r, link: l, keyOut: out, keyIn: in}, l.Profile()
-	cfg := thin.Config{Profile: p, Caller: r.cfg.Self < l.Neighbour(), Epoch: rand.Uint32() | 1, Clock: r.cfg.Now,
-		Tell: r.handle, Codec: queue.NewThin(queue.ThinConfig{Self: r.cfg.Self, Neighbour: l.Neighbour(), Out: out,
-			In: in, Record: r.cfg.Record, Key: r.cfg.Key, Coder: r.cfg.Texts, Dated: s.noteDate, Sealed: s.logFrame})}
+	cfg := thin.Config{Profile: p, Caller: r.cfg.Self < l.Neighbour(), Epoch: rand.Uint32() | 1, Clock: r.cfg.Now}
 	if station, is := l.(stationLink); is {
 		cfg.NetPacket = station.NetPacket()
 	}
+	codec := queue.ThinConfig{Self: r.cfg.Self, Neighbour: l.Neighbour(), Out: out, In: in, Record: r.cfg.Record,
+		Key: r.cfg.Key, Coder: r.cfg.Texts}
+	if r.isCutTerminal(l.Neighbour()) {
+		cfg.Codec = queue.NewThin(codec)
+		r.listenOnly(s, cfg)
+		return
+	}
+	codec.Dated, codec.Sealed = s.noteDate, s.logFrame
+	cfg.Tell, cfg.Codec = r.handle, queue.NewThin(codec)
 	p.Packet, p.Bundles = p.Frame, true // a packet size marks the link as thin for the queue
 	r.up(l, p, nil, func(ctx context.Context, c *openLink) {
 		cfg.Link = c.id

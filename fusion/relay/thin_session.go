@@ -24,6 +24,7 @@ type thinSession struct {
 	end      *thin.End
 	channels []*thinChannel
 	events   chan func() // from the goroutines that wait for the device
+	refused  bool        // see listenOnly
 
 	keyOut, keyIn compact.Key
 	echoed        []uint64 // the nonces of the last probes that were answered
@@ -175,7 +176,7 @@ func (s *thinSession) listen(ctx context.Context, c *thin.Channel, receive func(
 
 func (s *thinSession) handlePacket(c *thin.Channel, packet []byte) {
 	for _, f := range c.Receive(time.Now(), packet) {
-		if s.takeProbe(f) || s.takeClockNote(f) {
+		if !s.refused && (s.takeProbe(f) || s.takeClockNote(f)) {
 			continue
 		}
 		if err := s.end.Take(f); err != nil {

@@ -353,7 +353,7 @@ func TestARefusedTerminalSaysThatNobodyIsAlertedAndWhomToCall(t *testing.T) {
 	f.device.status.Help = field.Help{Refused: true, DutyNumber: "0577-67222222"}
 	f.device.status.Home.Links = []relay.LinkStatus{{Bearer: "beidou", Ready: true}}
 	f.send(screen.Changed{})
-	f.wantShown("站点拒绝本终端", "没有人收到", "值班室 0577-67222222，或拨打 110、119")
+	f.wantShown("站点拒绝本终端", "不知是否有人收到", "值班室 0577-67222222，或拨打 110、119")
 }
 
 func TestAnExerciseAtTheSiteIsShown(t *testing.T) {

@@ -62,7 +62,7 @@ func inChinese() *catalog {
 		marked:        "%d 条%s",
 		nothingToMark: "没有待处理的消息",
 		nobodyAlerted: "没有链路，还没有人接警。",
-		refused:       "站点拒绝本终端（可能已停用）：求救发不出去，没有人收到。",
+		refused:       "站点拒绝本终端（可能已停用）：只发得出求救，且不知是否有人收到。",
 		telephone:     "请另用电话或电台呼叫值班室%s，或拨打 110、119",
 		report:        "如：/report 洪水 失联7 被困35 道路中断 请派冲锋舟；以后 /report 续报 死亡2，最后 /report 终报",
 		help: "回车 发送 · Tab 换组 · F2 讲话/松开 · F4 紧急呼叫（按两次）· /report 报灾 · /to 号码（0：值班室）· " +
@@ -108,7 +108,7 @@ func inEnglish() *catalog {
 		marked:        "%d %s",
 		nothingToMark: "no message waits for that",
 		nobodyAlerted: "No link, and nobody has taken the alert.",
-		refused:       "The site refuses this terminal (revoked?). Nobody is alerted.",
+		refused:       "The site refuses this terminal (revoked?). Only an SOS goes, unconfirmed.",
 		telephone:     "Call the duty room%s, 110 or 119",
 		report:        "such as /report FIRE injured=2 road=cut TEXT; later /report follow_up dead=1, and /report final",
 		help: "Enter send · Tab next group · F2 talk/release · F4 emergency (twice) · /report · /to " +

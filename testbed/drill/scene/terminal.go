@@ -85,7 +85,8 @@ func raise(ctx context.Context, t *harness.Terminal) error {
 
 func alertsOf(ctx context.Context, at *site.Node, t *harness.Terminal) []state.Alert {
 	all, _ := harness.FirstPage[state.Alert](ctx, at.Admin(), "/alerts") // none after an error
-	return slices.DeleteFunc(all, func(a state.Alert) bool { return a.Unit != t.Unit })
+	// A revoked terminal's call for help sounds too, but only as an unverified one.
+	return slices.DeleteFunc(all, func(a state.Alert) bool { return a.Unit != t.Unit || strings.Contains(a.Text, "未鉴权") })
 }
 
 func countTexts(ctx context.Context, at *site.Node) int {

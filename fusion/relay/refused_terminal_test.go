@@ -1,0 +1,133 @@
+package relay_test
+
+import (
+	"bytes"
+	"context"
+	"crypto/ed25519"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/bearer"
+	"github.com/guantong-net/guantong/fusion/help"
+	"github.com/guantong-net/guantong/fusion/relay"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
+)
+
+const team fusion.Number = 10811
+
+// cutTerminal is a site and a field terminal that it has cut out.
+type cutTerminal struct {
+	pair
+	mu    sync.Mutex
+	calls map[string]help.Call // by their texts
+}
+
+func startCutTerminal(t *testing.T, texts *relay.Texts) *cutTerminal {
+	p := &cutTerminal{calls: map[string]help.Call{}}
+	ctx, stop := context.WithCancel(t.Context())
+	var running sync.WaitGroup
+	t.Cleanup(func() { stop(); running.Wait() })
+	sites := []fusion.Site{1, team.Terminal()}
+	for i, self := range sites {
+		r := &record{site: self, mem: kv.NewMemory(), machine: state.New(), changed: make(chan struct{})}
+		r.do(t, command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
+		r.do(t, command.SiteSet, state.Site{Number: self, Name: "站", Realm: "guantong", Incarnation: 1 << 32})
+		r.do(t, command.UnitSet, state.Unit{Number: team, Name: "山口", Kind: state.TerminalUnit})
+		r.do(t, command.PeerSet, peerOf(t, sites[1-i]))
+		p.records[i], p.relays[i] = r, relay.New(relay.Config{Self: self, Key: siteKey(self), Record: r,
+			Box: boxKey(t, self), Texts: texts, Help: p.hear})
+		running.Go(func() { _ = p.relays[i].Run(ctx, func(context.Context) {}) })
+	}
+	p.records[0].do(t, command.PeerCut, state.PeerKey{Site: team.Terminal()})
+	for _, text := range []string{"都撤了吗", "有人落水"} {
+		p.records[1].do(t, command.MessagePost, state.Message{From: team, To: []fusion.Number{10000}, Text: text,
+			Precedence: fusion.Immediate})
+	}
+	p.records[1].do(t, command.AlertRaise, state.Alert{Unit: team, Text: "三人被困", Lat: new(28.45), Lon: new(119.48)})
+	synctest.Wait()
+	return p
+}
+
+func peerOf(t *testing.T, s fusion.Site) state.Peer {
+	return state.Peer{Site: s, Name: "山口", CA: []byte{1}, Box: boxKey(t, s).PublicKey().Bytes(),
+		Key: ed25519.PrivateKey(siteKey(s)).Public().(ed25519.PublicKey)}
+}
+
+func (p *cutTerminal) hear(c help.Call) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if c.MayBeForHelp() {
+		p.calls[c.Text] = c
+	}
+	return c.MayBeForHelp()
+}
+
+func (p *cutTerminal) wantOnlyItsCalls(t *testing.T) {
+	t.Helper()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	sos, plea := p.calls["三人被困"], p.calls["有人落水"]
+	if len(p.calls) != 2 || !sos.Key || sos.Lat == nil || plea.Unit != team || plea.Claims != "野外终端 山口" {
+		t.Errorf("the site has heard %+v", p.calls)
+	}
+	if texts := p.records[0].texts(t); len(texts) != 0 {
+		t.Errorf("the record has %v", texts)
+	}
+}
+
+func TestARevokedTerminalsCallsCrossAThinLinkAndNoLetterGoesBack(t *testing.T) {
+	texts := new(relay.Texts)
+	for _, profile := range []bearer.Profile{beidou, shortwave} {
+		t.Run(profile.Name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				p := startCutTerminal(t, texts)
+				atSite, atTerminal := newThinPipe(1, team.Terminal(), profile, new(trafficMeter).cross)
+				p.relays[0].UpThin(atSite)
+				p.relays[1].UpThin(atTerminal)
+				time.Sleep(10 * time.Minute)
+				p.wantOnlyItsCalls(t)
+				if st, err := p.relays[1].Status(); err != nil || st[0].Acked != 0 || st[0].Taken != 0 {
+					t.Errorf("the terminal has got something: %+v, %v", st, err)
+				}
+				again, _ := state.Find(p.records[0], (*state.View).Peer, team.Terminal())
+				again.Cut = 0
+				p.records[0].do(t, command.PeerSet, again)
+				select {
+				case <-atSite.Done(): // its device offers it again, as an ordinary link
+				case <-time.After(time.Minute):
+					t.Error("the site still only listens to a terminal that is enrolled again")
+				}
+			})
+		})
+	}
+}
+
+func TestOnlyWhatARevokedTerminalHasSignedIsHeard(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		p := startCutTerminal(t, nil)
+		calls, err := p.relays[1].OwedCalls(1)
+		if err != nil || len(calls) != 2 {
+			t.Fatalf("%d calls, %v", len(calls), err)
+		}
+		known, _ := state.Find(p.records[0], (*state.View).Peer, team.Terminal())
+		other := peerOf(t, 7)
+		other.Site, other.Revision = known.Site, known.Revision
+		for _, data := range calls {
+			p.relays[0].HearRefused(data)
+			p.relays[0].HearRefused(data[:len(data)/2])
+			p.relays[0].HearRefused(bytes.Repeat([]byte{0x9f}, 100))
+		}
+		p.wantOnlyItsCalls(t)
+		clear(p.calls)
+		p.records[0].do(t, command.PeerSet, other) // the unit has a new terminal, with another key
+		if p.relays[0].HearRefused(calls[0]); len(p.calls) != 0 {
+			t.Errorf("the site has heard %+v", p.calls)
+		}
+	})
+}
