@@ -88,9 +88,7 @@ func (g *Gateway) handle(s *session, p pdu.Packet) {
 		g.queueReply(delivery{*r.Reply, func(kept bool) { s.answer(p, kept) }})
 		return
 	case r.Report != nil:
-		if r.ReportFrom == "" || g.reports.mayReport(r.ReportFrom, r.Report.ID) {
-			g.takeReport(*r.Report)
-		}
+		g.takeReport(Report{*r.Report, r.ReportFrom})
 	}
 	if s.answer(p, err == nil); r.Logout {
 		s.end(errClosed)

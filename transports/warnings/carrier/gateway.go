@@ -22,6 +22,8 @@ type Deps struct {
 	// Reply takes a text that somebody has sent. After an error the operator is asked to send it again.
 	// id is the operator's ID of the text, or empty.
 	Reply func(ctx context.Context, from, text, id string) error
+	// Share passes reports to the TakeShared of this account at the other nodes. It may be nil.
+	Share func([]Report)
 	Log   *slog.Logger
 }
 

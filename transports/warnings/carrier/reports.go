@@ -18,10 +18,35 @@ const (
 	maxEarlyReports   = 10_000
 )
 
-func (g *Gateway) takeReport(r pdu.Report) {
+// Report is a delivery report as the operator has given it to one node.
+type Report struct {
+	pdu.Report
+	From string // set if it came unmarked, like a reply
+}
+
+// takeReport applies a report, and passes it on if another node may have sent its text.
+func (g *Gateway) takeReport(r Report) {
 	if r.Pending() || r.ID == "" {
 		return
 	}
+	if !g.reports.awaits(r.ID) && g.deps.Share != nil {
+		g.deps.Share([]Report{r})
+	}
+	if g.reports.mayReport(r) {
+		g.applyReport(r.Report)
+	}
+}
+
+// TakeShared takes the reports that another node's gateway has passed on.
+func (g *Gateway) TakeShared(list []Report) {
+	for _, r := range list {
+		if g.reports.mayReport(r) {
+			g.reports.settle(r.Report)
+		}
+	}
+}
+
+func (g *Gateway) applyReport(r pdu.Report) {
 	if !r.Delivered() {
 		g.health.Refused("a message",
 			fusion.E(fusion.NotFound, "sms_undelivered", "%s answered: %s", g.Name(), fusion.Label(r.State, 16)))
@@ -33,13 +58,19 @@ func (g *Gateway) takeReport(r pdu.Report) {
 	g.reports.settle(r)
 }
 
-// mayReport reports whether an unmarked report comes from its text's recipient. One that is early can't be told.
-func (r *reports) mayReport(from, id string) bool {
+func (r *reports) awaits(id string) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	text, ok := r.awaited.Peek(id)
+	return r.awaited.Contains(id)
+}
+
+// mayReport reports whether a report is marked, or comes from its text's recipient. One that is early can't be told.
+func (r *reports) mayReport(x Report) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	text, ok := r.awaited.Peek(x.ID)
 	national := func(number string) string { return chineseMobile.ReplaceAllString(number, "$1") }
-	return ok && national(text.to) == national(from)
+	return x.From == "" || (ok && national(text.to) == national(x.From))
 }
 
 // awaitsInOtherBase reports whether an unknown ID is that of a text, in decimal instead of hexadecimal or the

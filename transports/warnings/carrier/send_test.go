@@ -110,7 +110,7 @@ func TestAReportOutlastsAReload(t *testing.T) {
 		o.stop()
 		o.next(unbind)
 		next.Succeed(o.g)
-		next.takeReport(pdu.Report{ID: "1", State: "DELIVRD"})
+		next.takeReport(Report{Report: pdu.Report{ID: "1", State: "DELIVRD"}})
 		o.wantEvents("delivered true")
 	})
 }
@@ -203,4 +203,17 @@ func TestTheFirstPartLeavesRoomForTheOperatorsSignature(t *testing.T) {
 			t.Errorf("%d characters: %v", characters, octets)
 		}
 	}
+}
+
+func TestAReportThatReachesAnotherNodeOfTheAccountIsPassedOn(t *testing.T) {
+	withOperator(t, Settings{}, func(o *operator) {
+		other, err := New(o.g.cfg, Deps{Share: o.g.TakeShared, Log: o.g.deps.Log})
+		o.check(err, o.exchange(mobile, twoParts, 0, 0))
+		o.g.deps.Share = func(list []Report) { o.Errorf("the sender passes on %v", list) }
+		o.report("1", "DELIVRD")
+		other.takeReport(Report{pdu.Report{ID: "2", State: "UNDELIV"}, "13700002222"}) // not its recipient
+		o.wantEvents()
+		other.takeReport(Report{Report: pdu.Report{ID: "2", State: "DELIVRD"}})
+		o.wantEvents("delivered true")
+	})
 }

@@ -20,7 +20,7 @@ func Kind() kind.Kind {
 		Gateways: kind.Names{"sms_gateway": problem.Say("短信网关", "SMS gateway")},
 		Traits:   map[string]kind.Traits{"sms_gateway": kind.SMSGateway()},
 		Settings: kind.List(describe),
-		Shared:   func(h kind.Host) any { return newReportExchange(h.Topics) },
+		Shared:   func(h kind.Host) any { return kind.NewReportExchange[Report](h.Topics, "sms reports") },
 	}
 }
 
@@ -37,12 +37,13 @@ func describe(s Settings, _ kind.Node) (kind.Device, error) {
 }
 
 func (s Settings) open(h kind.Host) (kind.Parts, error) {
-	exchange := h.Shared.(*reportExchange)
+	exchange := h.Shared.(*kind.ReportExchange[Report])
 	replies := h.Desk(handset.Config{Name: s.Name, By: "短信", Unit: s.Unit, Inbox: s.Inbox}, nil)
 	file := filepath.Join(h.Data, "keys", "sms-"+fusion.ID{}.Derive(s.Name).String()+".json")
 	g, err := New(s, Deps{Memory: sealed.JSON[Failure]{Vault: h.Vault, Name: file}, Reply: replies.TakeReply,
-		Spool: replies, Share: exchange.sharer(s.Name), Log: h.Log})
+		Spool: replies, Share: exchange.Sharer(s.Name), Log: h.Log})
+	resume := func(context.Context) { exchange.Add(s.Name, g.TakeShared); replies.Resume() } // not on trial
 	return kind.Parts{Gateways: []transports.Gateway{g}, Texter: g, Handler: g,
-		Jobs:    []func(context.Context){func(context.Context) { exchange.add(g); replies.Resume() }}, // not on trial
+		Jobs:    []func(context.Context){resume},
 		Succeed: func(old kind.Parts) { g.Succeed(old.Texter.(*Gateway)) }}, err
 }
