@@ -35,7 +35,7 @@ var faults = map[string]struct{ what, do problem.Phrase }{
 	"no_balance": {say("查不到账户余额", "doesn't tell its balance"),
 		say("核对配置中的 balance。", "Check balance in its settings.")},
 	"no_replies": {say("取不到回复和回执", "doesn't hand over replies and reports"),
-		say("核对配置中的 pull，并确认运营商已开通拉取。", "Check pull in its settings, and that the operator allows it.")},
+		say("在配置中设好 pull 或 callback，并确认运营商已开通。", "Set up pull or callback, here and at the operator.")},
 	"b_frames": {say("的画面含 B 帧，会卡顿", "sends B-frames, which stutter"),
 		say("在编码器上关闭 B 帧。", "Turn them off at the encoder.")},
 	"no_results": {say("收不到播发结果", "can't take the platform's results"),

@@ -76,7 +76,8 @@ func (s Settings) withOperator() Settings {
 func (s Settings) checkAccount() error {
 	c := s.Callback
 	if s.Kind == "" {
-		used := s.KeyID+s.Sender+s.Sign+s.Region+c.URL != "" || len(s.Templates) > 0 || s.Pull != PullSettings{}
+		used := s.KeyID+s.Sender+s.Sign+s.Region+c.URL != "" || len(s.Templates) > 0 ||
+			s.Pull != PullSettings{Every: min(s.Pull.Every, 0)}
 		return checkRules([]rule{{used, "key_id, sender, sign, region, templates, pull and callback.url need a kind"}})
 	}
 	if operatorOf(s.Kind).send == nil {
@@ -105,10 +106,16 @@ func (s Settings) checkAccount() error {
 	return errors.Join(errs, s.checkPull())
 }
 
+const noReplies = "without pull or callback, no delivery report and no reply arrives"
+
+func (s Settings) hearsReplies() bool {
+	return s.Callback.TokenFile != "" || s.withOperator().Pull.Every > 0
+}
+
 // Notes lists what a built-in gateway won't be able to do, although its settings are valid.
 func (s Settings) Notes() (notes []string) {
-	if s.Kind != "" && s.Callback.TokenFile == "" && s.withOperator().Pull.Every <= 0 {
-		notes = append(notes, "without pull or callback, no delivery report and no reply arrives")
+	if s.Kind != "" && !s.hearsReplies() {
+		notes = append(notes, noReplies)
 	}
 	var missing []notify.Purpose
 	for _, p := range []notify.Purpose{notify.ForWarning, notify.ForLifting, notify.ForCallList, notify.ForStandIn,

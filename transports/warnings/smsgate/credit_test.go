@@ -43,7 +43,7 @@ func TestTheBalanceIsKnownBeforeAText(t *testing.T) {
 	defer operator.Close()
 	for _, get := range []bool{true, false} {
 		g := start(t, Settings{Peer: httpgate.Peer{Name: "sms", URL: operator.URL}, Format: "form",
-			Answer: AnswerSettings{HTTP: true}, Balance: BalanceSettings{
+			Account: Account{Pull: PullSettings{Every: -1}}, Answer: AnswerSettings{HTTP: true}, Balance: BalanceSettings{
 				URL: operator.URL, Get: get, Fields: map[string]string{"user": "a"}, Amount: "left", Low: 100}}, nil)
 		for _, c := range [][2]string{{`{"msg":"?"}`, transports.FaultNoBalance}, {`{"left":0}`, transports.FaultNoCredit},
 			{"left=99.5", transports.FaultLowCredit}, {`{"left":"1,000"}`, ""}, {"one failure is no fault", ""}} {

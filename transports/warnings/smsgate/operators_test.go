@@ -78,6 +78,13 @@ func TestEachOperatorSendsWithItsSmallestConfiguration(t *testing.T) {
 		if hearsReplies != (kind == kindTencent) || saysSo == hearsReplies {
 			t.Errorf("%s hears replies: %t, with the notes %q", kind, hearsReplies, s.Notes())
 		}
+		if st := g.State(); !st.Up || (st.Fault == "no_replies") == hearsReplies {
+			t.Errorf("%s hears replies: %t, and shows %+v", kind, hearsReplies, st)
+		}
+		s.Pull.Every = -time.Second
+		if st := start(t, s, nil).State(); st.Fault != "" {
+			t.Errorf("%s is to hear no replies, and shows %+v", kind, st)
+		}
 	}
 }
 

@@ -15,6 +15,10 @@ func (g *Gateway) State() transports.GatewayState {
 	if err := g.pullFailure(); err != nil && s.Fault == "" {
 		s.Fault, s.Why = transports.FaultNoReplies, fusion.DetailOf(err)
 	}
+	// A reply may call for help, so only the configuration can say that none is wanted.
+	if wanted := g.cfg.Pull.Every >= 0; wanted && !g.cfg.hearsReplies() && s.Up && s.Fault == "" {
+		s.Fault, s.Why = transports.FaultNoReplies, noReplies
+	}
 	return s
 }
 
