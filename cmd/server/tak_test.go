@@ -31,6 +31,22 @@ func TestTAKPackagesNeedAnAddressThatAppsCanReach(t *testing.T) {
 	}
 }
 
+// takCredentials returns what a device gets from its package.
+func takCredentials(t *testing.T, p wire.TAKPackage) *tls.Config {
+	archive, err := zip.NewReader(bytes.NewReader(p.ZIP), int64(len(p.ZIP)))
+	noError(t, err)
+	file := func(name string) []byte {
+		data, err := fs.ReadFile(archive, "pem/"+name)
+		noError(t, err)
+		return data
+	}
+	certificate, err := tls.X509KeyPair(file("client.pem"), file("client.key"))
+	noError(t, err)
+	config := &tls.Config{Certificates: []tls.Certificate{certificate}, RootCAs: x509.NewCertPool()}
+	config.RootCAs.AppendCertsFromPEM(file("ca.pem"))
+	return config
+}
+
 func TestATAKPackageStillWorksAfterARestart(t *testing.T) {
 	t.Parallel()
 	r := newRealSite(t)
@@ -47,17 +63,7 @@ func TestATAKPackageStillWorksAfterARestart(t *testing.T) {
 	}
 	var p wire.TAKPackage
 	call(http.MethodPost, "/tak/devices", wire.TAKRequest{Name: "ADS-B", Feed: true}, &p)
-	archive, err := zip.NewReader(bytes.NewReader(p.ZIP), int64(len(p.ZIP)))
-	must(err)
-	file := func(name string) []byte {
-		data, err := fs.ReadFile(archive, "pem/"+name)
-		must(err)
-		return data
-	}
-	certificate, err := tls.X509KeyPair(file("client.pem"), file("client.key"))
-	must(err)
-	config := &tls.Config{Certificates: []tls.Certificate{certificate}, RootCAs: x509.NewCertPool()}
-	config.RootCAs.AppendCertsFromPEM(file("ca.pem"))
+	config := takCredentials(t, p)
 
 	n.Process.Kill()
 	r.Restart(n)
