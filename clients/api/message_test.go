@@ -280,3 +280,14 @@ func shiftLog(t *testing.T, h *apitest.House, c *sdk.Client, from, to state.Mill
 	}
 	return log
 }
+
+func TestTheConsolesButtonEndsAnExerciseWithoutAQuorum(t *testing.T) {
+	h := phoneSite(t, apitest.Options{})
+	dora := login(t, h, "dora")
+	wantReply(t, h, dora, "PUT /site/exercise", `{"exercise":"防汛"}`, 200, "防汛")
+	h.Record.Answers(nil, true)
+	wantReply(t, h, dora, "PUT /site/exercise", `{"exercise":""}`, 200, "")
+	if site := must[wire.SiteInfo](t)(dora.Site(t.Context())); site.Exercise != "" {
+		t.Errorf("the exercise %q goes on", site.Exercise)
+	}
+}

@@ -66,7 +66,12 @@ func (s *Server) setExercise(r *http.Request, q exerciseBody) (wire.SiteInfo, er
 		return wire.SiteInfo{}, err
 	}
 	site.Exercise = q.Exercise
-	if _, err := s.change(r, command.SiteSet, site); err != nil {
+	if present, _ := view(s, (*state.View).PresentExercise); q.Exercise == "" && !present.ID.IsZero() {
+		_, err = s.change(r, command.ExerciseEnd, state.IDKey{ID: present.ID}) // unlike a site's change, it needs no quorum
+	} else {
+		_, err = s.change(r, command.SiteSet, site)
+	}
+	if err != nil {
 		return wire.SiteInfo{}, err
 	}
 	return s.siteInfo(r)
