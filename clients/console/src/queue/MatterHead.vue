@@ -21,7 +21,7 @@ const next = computed((): Action | undefined => {
 <template>
   <div class="head" :class="[matter.tone, { whole, flat }]">
     <div class="words grow">
-      <div class="title">
+      <div class="title" :class="{ crowded: !flat && (matter.marks?.length ?? 0) > 1 }">
         <Icon v-if="matter.tone === 'life'" name="siren" class="pulse" />
         <i v-if="matter.colour" class="colour" :class="`tint-${matter.colour}`"></i>
         <span v-if="matter.exercise" class="chip exercise" :title="matter.exercise">{{ $t('queue.exercise') }}</span>
@@ -44,6 +44,7 @@ const next = computed((): Action | undefined => {
 .taken { border-color: var(--accent); } .waiting { border-color: var(--amber); }
 .life { background: var(--alarm); color: var(--alarm-ink); }
 .title { display: flex; gap: .35rem; align-items: center; min-width: 0; } .title > :not(b) { flex: none; }
+.crowded { flex-wrap: wrap; } .crowded b { flex: 1 1 60%; }
 small { color: var(--dim); font-size: var(--type-small); } .life small { color: inherit; }
 .line { display: block; }
 .whole .line { max-height: 7.25em; overflow-y: auto; }
