@@ -309,6 +309,7 @@ type Status struct {
 	Leader  bool         `json:"leader"`   // it leads the site's nodes
 	Quorum  bool         `json:"quorum"`   // it reaches a majority of them
 	// Degraded gives reasons: disk_low, disk_reserve, disk_full, no_quorum, clock_untrusted, recorder_failed,
+	// work_missing (a node that may have gone on alone hasn't come back),
 	// map_missing (the node lacks a base map, and can't copy it), out_of_tree (a site above was cut out),
 	// sites_orphaned (below a site that was cut out), child_unenrolled (it joined after our backup),
 	// child_unadopted (a neighbour names us as its parent, without our consent),

@@ -34,6 +34,7 @@ func (s *server) openHealth(context.Context) error {
 		Journal: s.storage.recorder, Recordings: s.pictures.videoRecorder, FileSync: s.storage.fileSync,
 		BaseMaps: s.storage.baseMaps, Relay: s.links.relay, API: consoleAPI, Clock: s.clock.verdict,
 		Power: s.power.status, CopyAlarms: s.links.copyAlarmStatuses,
+		Absence:     health.NewAbsence(s.nodes.alive, s.nodes.topics()),
 		LacksCodec2: func() bool { return s.speech.codec2 == nil && s.speech.wantsCodec2() },
 		Trust:       func() []string { return s.console.trust.problems() },
 	}

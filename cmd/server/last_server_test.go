@@ -164,3 +164,16 @@ func TestAnUntakenCallForHelpIsAProblemAtTheLastServer(t *testing.T) {
 	noError(t, last.Session.Load().Call(t.Context(), http.MethodPost, "/alerts", wire.AlertRequest{Text: "被困"}, nil))
 	r.Until(time.Minute, "doctor to name it", func() bool { return r.DoctorNames(last, "help_untaken") })
 }
+
+func TestTheOthersSayThatTheLastServersWorkMayBeMissing(t *testing.T) {
+	t.Parallel()
+	r := newThreeNodeSite(t)
+	last, others := r.Nodes[2], r.Nodes[:2]
+	for _, n := range r.Nodes {
+		n.Process.Kill()
+	}
+	r.Start(others...)
+	r.Until(time.Minute, "doctor to name it", func() bool { return r.DoctorNames(others[0], "work_missing") })
+	r.Restart(last)
+	r.Until(time.Minute, "the problem to end", func() bool { return !r.DoctorNames(others[0], "work_missing") })
+}

@@ -31,6 +31,7 @@ type Status struct {
 	Recordings  *recorder.Recorder
 	FileSync    *filesync.Keeper
 	BaseMaps    *basemap.Library
+	Absence     *Absence
 	Relay       *relay.Relay       // nil: no other sites
 	API         func() *api.Server // is opened later
 
@@ -62,6 +63,7 @@ func (s *Status) Own() wire.Status {
 		{st.DiskFree >= st.Reserve && st.DiskFree < uint64(s.Config.Disk.Warn), "disk_low"},
 		{st.DiskFull, "disk_full"},
 		{st.Leader == "" && !st.DiskFull, "no_quorum"},
+		{s.Absence.holds(st, time.Since(s.Started)), "work_missing"},
 		{verdict.Off() || (st.ClockJump && !verdict.Compared), "clock_untrusted"},
 		{s.Journal.Stats().Broken, "recorder_failed"},
 		{s.Recordings.Stats().Broken != nil, "pictures_not_recorded"},

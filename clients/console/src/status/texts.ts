@@ -17,6 +17,7 @@ export const zh = {
     must_rejoin: '需重新加入本站', link_forgotten: '恢复后需重新加入或连接', outside_tree: '尚未入网，只能与邻站互通',
     no_codec2: '未装 Codec2，窄带链路不能传话音', disk_low: '磁盘空间不足',
     disk_reserve: '磁盘已到保留线，只记录紧急事项', no_quorum: '多数节点通信中断', clock_untrusted: '时钟不可信',
+    work_missing: '有服务器没有回来，记录可能不全',
     overloaded: '服务器过载', recorder_failed: '录音失败', on_battery: '市电中断，电池供电', battery_low: '电池即将耗尽',
     ups_unknown: 'UPS 无应答', video_off: '为省电已停视频', text_soon: '即将停止话音', text_only: '为省电只保留文字',
     stop_soon: '即将关机',
@@ -50,6 +51,7 @@ export const zh = {
     degraded_disk_reserve: '语音、求救、预警、撤离令和特急消息照常；其他消息和录音会被拒绝。请立即通知运维。',
     degraded_disk_full: '语音、求救和撤离信号照常；消息、预警和停用账号都办不了。请改用语音或电话，笔录要点，并立即通知运维。',
     degraded_no_quorum: '通话、求救、消息、撤离令和预警照常，恢复后自动同步。人员、权限和设置暂不能修改。',
+    degraded_work_missing: '中断期间在那台服务器上下达或解除的撤离令、发出的预警，这里可能没有。请核对后补发，并请运维启动它。',
     degraded_clock_untrusted: '所示时间可能不准，请以值班钟为准。',
     degraded_overloaded: '手机排队接入（求救者优先），对讲可能卡顿。请通知运维。',
     degraded_recorder_failed: '重要内容请同时笔录，并通知运维。',
@@ -89,6 +91,7 @@ export const en: typeof zh = {
     link_forgotten: 'Must join or link again after its restore',
     no_codec2: 'No Codec2: no speech over thin links', disk_low: 'Disk is low',
     disk_reserve: 'Disk nearly full: only urgent things are recorded', no_quorum: 'Most nodes are unreachable',
+    work_missing: 'A server hasn’t come back, and the record may lack its work',
     overloaded: 'Server overloaded', clock_untrusted: 'Clock not trusted', recorder_failed: 'Speech isn’t recorded',
     on_battery: 'Mains failed, on battery', battery_low: 'Battery nearly empty', ups_unknown: 'UPS doesn’t answer',
     video_off: 'Video off to save power', text_soon: 'Speech will end', text_only: 'Text only to save power',
@@ -133,6 +136,8 @@ export const en: typeof zh = {
       + 'refused. Speak or telephone, take notes, and tell operations now.',
     degraded_no_quorum: 'Speech, SOS calls, messages, orders and warnings go on. People, rights and settings '
       + 'can’t be changed.',
+    degraded_work_missing: 'Orders, call-offs and warnings that were given there during the outage may be missing. '
+      + 'Check and repeat them, and have operations start it.',
     degraded_clock_untrusted: 'The times shown may be wrong.',
     degraded_overloaded: 'Phones connect in turn (an SOS goes first), and speech may stutter. Tell operations.',
     degraded_recorder_failed: 'Write down what matters, and tell operations.',
