@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -20,10 +21,10 @@ import (
 
 // catalogue lists the tables that badger's manifest named at one moment. It never changes.
 type catalogue struct {
-	manifest  fs.FileInfo // nil if the database is new
-	tables    map[uint64]*table
-	runs      [][]*table // the tables of a run are sorted and don't overlap
-	levelZero int        // number of tables there
+	manifest fs.FileInfo // nil if the database is new
+	tables   map[uint64]*table
+	levels   map[uint8][]*table
+	runs     [][]*table // the tables of a run are sorted and don't overlap
 }
 
 // span is the keys that one read has covered, including both ends.
@@ -43,22 +44,20 @@ func readCatalogue(dir string, key []byte, previous *catalogue) (*catalogue, err
 	if err != nil {
 		return nil, err
 	}
-	c := &catalogue{manifest: info}
+	c := &catalogue{manifest: info, levels: make(map[uint8][]*table)}
 	if c.tables, err = loadTables(dir, manifest, keys, previous); err != nil {
 		return nil, err
 	}
-	levels := make(map[uint8][]*table)
 	for id, entry := range manifest.Tables {
-		t := c.tables[id]
-		if entry.Level == 0 {
-			c.runs, c.levelZero = append(c.runs, []*table{t}), c.levelZero+1
-		} else {
-			levels[entry.Level] = append(levels[entry.Level], t)
-		}
+		c.levels[entry.Level] = append(c.levels[entry.Level], c.tables[id])
 	}
-	for _, run := range levels {
+	for level, run := range c.levels {
 		slices.SortFunc(run, func(a, b *table) int { return bytes.Compare(a.firstKey, b.firstKey) })
-		c.runs = append(c.runs, run)
+		if level == 0 { // its tables overlap
+			c.runs = slices.AppendSeq(c.runs, slices.Chunk(run, 1))
+		} else {
+			c.runs = append(c.runs, run)
+		}
 	}
 	return c, nil
 }
@@ -148,8 +147,24 @@ func overlapping(run []*table, s span) []*table {
 	return run[max(from-1, 0):to]
 }
 
-func (c *catalogue) size() (octets int64) {
-	for _, t := range c.tables {
+func (c *catalogue) all() []*table { return slices.Collect(maps.Values(c.tables)) }
+
+// firstCompaction returns the tables that a compaction of level 0 can read. Badger merges that level into the next one
+// that has tables at most. Above a large last level it begins a new one instead.
+func (c *catalogue) firstCompaction() []*table {
+	for _, level := range slices.Sorted(maps.Keys(c.levels)) {
+		if level == 0 {
+			continue
+		}
+		if level < lastLevel || sizeOf(c.levels[level]) <= baseLevelSize {
+			return slices.Concat(c.levels[0], c.levels[level])
+		}
+	}
+	return c.levels[0]
+}
+
+func sizeOf(tables []*table) (octets int64) {
+	for _, t := range tables {
 		octets += t.size
 	}
 	return octets

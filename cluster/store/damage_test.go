@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/dgraph-io/badger/v4"
 )
@@ -202,41 +203,77 @@ func TestSaveFindsDamageThatNoReadHasMet(t *testing.T) {
 
 const largePerson = 6000 // octets; the store is then larger than verifyAtOpen
 
-// damagedLargeStore returns a closed store with a bad block, and a number of tables at level 0.
-func damagedLargeStore(t *testing.T, levelZero int) Options {
+func withoutCompactors(t *testing.T, o Options, f func(*badger.DB) error) {
+	t.Helper()
+	db, err := openBadger(badgerOptions(o, o.Dir).WithNumCompactors(0))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := errors.Join(f(db), db.Close()); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func addToLevelZero(t *testing.T, o Options, tables int) {
+	t.Helper()
+	for range tables {
+		withoutCompactors(t, o, func(db *badger.DB) error {
+			key := append([]byte{spaceState}, personKey(0)...)
+			return db.Update(func(txn *badger.Txn) error { return txn.Set(key, personValue(0, largePerson)) })
+		})
+	}
+}
+
+// largeStore returns a closed store with a number of tables at level 0, and all else at the last level.
+func largeStore(t *testing.T, levelZero int) Options {
 	t.Helper()
 	o := storeOfPeople(t, Options{}, largePerson)
-	withoutCompactors := func(f func(*badger.DB) error) {
-		db, err := openBadger(badgerOptions(o, o.Dir).WithNumCompactors(0))
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := errors.Join(f(db), db.Close()); err != nil {
-			t.Fatal(err)
-		}
-	}
-	addTable := func(db *badger.DB) error {
-		return db.Update(func(txn *badger.Txn) error { return txn.Set(personKey(0), personValue(0, largePerson)) })
-	}
-	withoutCompactors(addTable) // Flatten leaves two tables at level 0 alone
-	withoutCompactors(func(db *badger.DB) error { return db.Flatten(1) })
-	for range levelZero {
-		withoutCompactors(addTable)
-	}
-	zeroMiddleOfLargestTable(t, o.Dir)
+	addToLevelZero(t, o, 1) // Flatten leaves two tables at level 0 alone
+	withoutCompactors(t, o, func(db *badger.DB) error { return db.Flatten(1) })
+	addToLevelZero(t, o, levelZero)
 	return o
 }
 
-func TestOpenFindsDamageBeforeACompactionThatIsDue(t *testing.T) {
-	if err := mustOpen(t, damagedLargeStore(t, levelZeroDue)).Damage(); !errors.Is(err, ErrDamaged) {
-		t.Errorf("damage after Open: %v", err)
+func TestOpenVerifiesAllThatADueCompactionReadsAndLeavesTheRestForLater(t *testing.T) {
+	o := largeStore(t, levelZeroDue)
+	for round, wantLevels := range []int{2, 3} { // the first compaction begins a level, the second merges into it
+		v := newVerifier(o.Dir, nil)
+		_, err := v.preflight()
+		before := v.listed.Load()
+		if err != nil || len(before.levels) != wantLevels || v.isFresh() {
+			t.Fatalf("round %d: %d levels, all verified: %t, %v", round, len(before.levels), v.isFresh(), err)
+		}
+		db, err := openBadger(badgerOptions(o, o.Dir))
+		if err != nil {
+			t.Fatal(err)
+		}
+		for end := time.Now().Add(time.Minute); db.Levels()[0].NumTables > 0 && time.Now().Before(end); {
+			time.Sleep(10 * time.Millisecond)
+		}
+		if err := db.Close(); err != nil {
+			t.Fatal(err)
+		}
+		for id, table := range before.tables {
+			_, err := os.Stat(table.path)
+			if compacted, verified := err != nil, table.verifiedAt.Load() != 0; compacted != verified {
+				t.Errorf("round %d, table %d: compacted %t, verified %t", round, id, compacted, verified)
+			}
+		}
+		addToLevelZero(t, o, levelZeroDue)
 	}
 }
 
 // The store is too large to be verified by Open, and is written to at once.
 func TestNoCompactionSpreadsDamage(t *testing.T) {
+	for _, levelZero := range []int{0, levelZeroDue} {
+		o := largeStore(t, levelZero)
+		zeroMiddleOfLargestTable(t, o.Dir)
+		checkDamageStaysConfined(t, o)
+	}
+}
+
+func checkDamageStaysConfined(t *testing.T, o Options) {
 	const size = largePerson
-	o := damagedLargeStore(t, 0)
 	s := mustOpen(t, o)
 	if err := addPeople(s, people, 5*people, size); !errors.Is(err, ErrDamaged) {
 		t.Fatalf("writing several memory tables: %v", err)

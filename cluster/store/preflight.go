@@ -16,7 +16,7 @@ import (
 )
 
 // verifyAtOpen is the size up to which Open verifies a whole database, in octets. A larger one is verified in the
-// background, unless a compaction is due.
+// background, except for the tables of a compaction that is due.
 const verifyAtOpen = 8 << 20
 
 // preflight checks the files at which badger would end the process, or which it would repair by dropping data.
@@ -34,10 +34,12 @@ func (v *verifier) preflight() (unlisted uint64, err error) {
 	}
 	v.listed.Store(c)
 	err = v.recall()
-	// Badger's compactors run from its start, and on a slow machine they find work before they can be held.
-	compactionDue := c.levelZero+len(filesOfKind(v.dir, "*.mem")) >= levelZeroDue
-	if err == nil && (c.size() <= verifyAtOpen || compactionDue) {
-		err = v.verifyTables(context.Background(), trustTableFor, 0)
+	switch compactionDue := len(c.levels[0])+len(filesOfKind(v.dir, "*.mem")) >= levelZeroDue; {
+	case err != nil:
+	case sizeOf(c.all()) <= verifyAtOpen:
+		err = v.verifyThese(context.Background(), c.all(), trustTableFor, 0)
+	case compactionDue: // on a slow machine, badger's compactors begin it before they can be held
+		err = v.verifyThese(context.Background(), c.firstCompaction(), trustTableFor, 0)
 	}
 	if errors.Is(err, ErrDamaged) {
 		err = v.unreadable()

@@ -61,9 +61,11 @@ type Store struct {
 
 const (
 	memTableSize   = 8 << 20
-	valueThreshold = 1 << 20 // larger values would go to the value log
-	levelZeroDue   = 2       // with so many tables at level 0, badger compacts them
-	levelZeroStall = 4       // with so many tables at level 0, badger waits for a compaction
+	valueThreshold = 1 << 20  // larger values would go to the value log
+	levelZeroDue   = 2        // with so many tables at level 0, badger compacts them
+	levelZeroStall = 4        // with so many tables at level 0, badger waits for a compaction
+	baseLevelSize  = 10 << 20 // of the level that level 0 is merged into
+	lastLevel      = 6
 )
 
 // The first octet of every key in badger is its namespace.
@@ -79,7 +81,7 @@ func badgerOptions(o Options, dir string) badger.Options {
 		WithMemTableSize(memTableSize).WithNumMemtables(2).
 		WithNumLevelZeroTables(levelZeroDue).WithNumLevelZeroTablesStall(levelZeroStall).
 		WithNumCompactors(2).
-		WithBaseTableSize(2 << 20).
+		WithBaseTableSize(2 << 20).WithBaseLevelSize(baseLevelSize).WithMaxLevels(lastLevel + 1).
 		WithBlockCacheSize(8 << 20).WithIndexCacheSize(8 << 20).
 		WithValueLogFileSize(32 << 20).
 		WithValueThreshold(valueThreshold).

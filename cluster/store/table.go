@@ -157,7 +157,7 @@ func (t *table) readIndex(f *os.File) (index *tableIndex, size int64, err error)
 
 // verifyBlocks checks the blocks from one number up to another, which is left out.
 func (t *table) verifyBlocks(f *os.File, index *tableIndex, from, to int) error {
-	const blocksPerRead = 64
+	const blocksPerRead = 8
 	var buffer []byte
 	for ; from < to; from += blocksPerRead {
 		last := min(from+blocksPerRead, to) - 1

@@ -194,7 +194,12 @@ func (v *verifier) verifyTables(ctx context.Context, age time.Duration, rate int
 	if err != nil {
 		return err
 	}
-	for _, t := range c.tables {
+	return v.verifyThese(ctx, c.all(), age, rate)
+}
+
+// verifyThese is verifyTables for some of the tables.
+func (v *verifier) verifyThese(ctx context.Context, tables []*table, age time.Duration, rate int64) error {
+	for _, t := range tables {
 		if v.closed.Load() {
 			return os.ErrClosed
 		}
