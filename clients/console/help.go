@@ -13,10 +13,10 @@ var help embed.FS
 // movedPages maps other addresses of the guides to their pages.
 var movedPages = map[string]string{"/help": "/help/", "/first-hour.html": "/help/dispatcher.html"}
 
-func addHelp(pages map[string]page, edit func(string, []byte) []byte) error {
+func addHelp(pages map[string]lazyPage, edit func(string, []byte) []byte) error {
 	names, err := fs.Glob(help, "help/*")
-	for i := 0; i < len(names) && err == nil; i++ {
-		pages["/"+names[i]], err = readPage(help, names[i], edit)
+	for _, name := range names {
+		pages["/"+name] = readLater(help, name, edit)
 	}
 	pages["/help/"] = pages["/help/index.html"]
 	return err

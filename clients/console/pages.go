@@ -14,12 +14,14 @@ import (
 
 // page is a file of the console.
 type page struct {
-	name string // its extension gives the content type
-	body []byte
-	etag string
-	// gzipped compresses at the first request: doing it for all files would delay the server's start.
+	name    string // its extension gives the content type
+	body    []byte
+	etag    string
 	gzipped func() []byte
 }
+
+// lazyPage reads a page at its first request: reading all would delay the server's start, and take memory.
+type lazyPage func() (page, error)
 
 // Pages serves the console's files. Their names don't change between versions, so browsers ask each
 // time whether their copy is current.
@@ -33,13 +35,13 @@ func servePages(edit func(name string, body []byte) []byte) (http.Handler, error
 	if err != nil {
 		return nil, err
 	}
-	pages := make(map[string]page)
+	pages := make(map[string]lazyPage)
 	err = fs.WalkDir(files, ".", func(name string, e fs.DirEntry, err error) error {
 		if err != nil || e.IsDir() {
 			return err
 		}
-		pages["/"+name], err = readPage(files, name, edit)
-		return err
+		pages["/"+name] = readLater(files, name, edit)
+		return nil
 	})
 	pages["/"], pages["/m"] = pages["/index.html"], pages["/m.html"]
 	if err == nil {
@@ -50,12 +52,18 @@ func servePages(edit func(name string, body []byte) []byte) (http.Handler, error
 			http.Redirect(w, r, to, http.StatusFound)
 			return
 		}
-		if p, found := pages[r.URL.Path]; found {
-			p.serve(w, r)
-			return
+		if read := pages[r.URL.Path]; read != nil {
+			if p, err := read(); err == nil { // an embedded file that was listed can be read
+				p.serve(w, r)
+				return
+			}
 		}
 		http.NotFound(w, r)
 	}), err
+}
+
+func readLater(files fs.FS, name string, edit func(string, []byte) []byte) lazyPage {
+	return sync.OnceValues(func() (page, error) { return readPage(files, name, edit) })
 }
 
 func readPage(files fs.FS, name string, edit func(string, []byte) []byte) (p page, err error) {

@@ -8,6 +8,9 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"runtime/debug"
+
+	"golang.org/x/sys/unix"
 )
 
 // The layout of a raft-wal segment: a file header, then batches of frames. A commit frame with a checksum
@@ -26,24 +29,41 @@ const (
 // CheckTail returns ErrAltered if a complete batch follows an unreadable place. Open would take that place
 // for a torn write and cut off the rest. But only the last batch can be torn, because each is synced before
 // the next one is written. Call CheckTail before Open, which may write there.
-func CheckTail(dir string) error {
+func CheckTail(dir string) (err error) {
 	files, err := filepath.Glob(filepath.Join(dir, "*.wal"))
 	if err != nil || len(files) == 0 {
 		return err
 	}
 	name := files[len(files)-1] // the names begin with the index of the first entry
-	data, err := os.ReadFile(name)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil
-	}
-	if err != nil {
+	data, err := mapFile(name)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("check the log's end: %w", err)
 	}
+	if len(data) == 0 {
+		return nil
+	}
+	defer func() { _ = unix.Munmap(data) }()
+	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true)) // a bad sector is a fault
+	defer explainPanic(&err)
 	committed, end := readThrough(data, fileHeaderSize)
 	if !batchFollows(data, committed, end) {
 		return nil
 	}
 	return fmt.Errorf("%w: %s can't be read at octet %d, and goes on behind it", ErrAltered, filepath.Base(name), end)
+}
+
+// mapFile maps a segment for reading: a copy would stay on the heap of an idle server. An empty file gives nil.
+func mapFile(name string) ([]byte, error) {
+	f, err := os.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	info, err := f.Stat()
+	if err != nil || info.Size() == 0 {
+		return nil, err
+	}
+	return unix.Mmap(int(f.Fd()), 0, int(info.Size()), unix.PROT_READ, unix.MAP_SHARED)
 }
 
 // readThrough reads frames from an offset on until one is invalid. It returns the end of the last commit and
