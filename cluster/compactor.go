@@ -87,7 +87,6 @@ func (c *compactor) snapshotDue(base *raft.SnapshotMeta, logOctets int64, storm 
 	if c.demanded.Load() || base == nil || !c.logHolds(base) || c.log.HasUnreadable() {
 		return true
 	}
-	const maxMark = 1 << 10 // octets, with the encryption's
 	postponed := storm && base.Size > maxMark && logOctets < maxPostponedLog
 	return logOctets >= base.Size && !postponed
 }

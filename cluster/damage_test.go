@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -125,6 +126,36 @@ func TestALoneServerRebuildsItsStateWhileItRuns(t *testing.T) {
 		t.Fatalf("%v, %+v", err, n.Damage())
 	}
 	propose(t, n, command.MessagePost, message("after the repair"))
+	wantAllPeople(t, n)
+}
+
+func TestARestoredServerHealsWithoutWaitingForItsFirstScrub(t *testing.T) {
+	r, err := openServer(t, stoppedLoneServer(t)).Reading()
+	if err != nil {
+		t.Fatal(err)
+	}
+	var saved bytes.Buffer
+	index, term := r.Point()
+	err = r.Save(&saved)
+	r.Close()
+	dir, backup := t.TempDir(), func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(saved.Bytes())), nil }
+	if err := errors.Join(err, cluster.Seed(configAt(dir), cluster.Point{Index: index, Term: term}, backup)); err != nil {
+		t.Fatal(err)
+	}
+	n, started := openServer(t, dir), time.Now()
+	defer run(t, n)()
+	eventually(t, "a whole snapshot alone", func() bool {
+		files, _ := filepath.Glob(filepath.Join(dir, "snapshots/*/state.bin"))
+		data, _ := os.ReadFile(append(files, "")[0])
+		return len(files) == 1 && bytes.Contains(data, []byte("person-100"))
+	})
+	if took := time.Since(started); took > 30*time.Second {
+		t.Errorf("the state had no second copy for %v", took)
+	}
+	spoil(t, dir, "state/*.sst", "person-100")
+	if err := n.Verify(t.Context(), 0); err != nil || n.Damage().Found.At.IsZero() {
+		t.Fatalf("%v, %+v", err, n.Damage())
+	}
 	wantAllPeople(t, n)
 }
 

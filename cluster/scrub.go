@@ -47,6 +47,7 @@ func (n *Node) keepData(ctx context.Context, start func(job func())) {
 }
 
 func (n *Node) scrub(ctx context.Context) {
+	n.replaceMark(ctx)
 	var due time.Time
 	failed := false
 	for range jobs.Every(ctx, scrubCheck) {
@@ -64,6 +65,20 @@ func (n *Node) scrub(ctx context.Context) {
 			n.log.WarnContext(ctx, "stored data is checked again later", "error", err)
 			due = time.Now().Add(scrubRetry)
 		}
+	}
+}
+
+// replaceMark gives the state its second copy at once. A restore, a recovery and release 0.4 leave only a mark.
+func (n *Node) replaceMark(ctx context.Context) {
+	list, err := n.upkeep.snapshots.List()
+	if err != nil || len(list) == 0 || list[0].Size > maxMark {
+		return
+	}
+	if isMark, _, _ := n.upkeep.snapshots.header(list[0].ID); !isMark {
+		return
+	}
+	if err := n.renewHistory(ctx); err != nil && ctx.Err() == nil { // the first scrub tries again
+		n.log.WarnContext(ctx, "the state has no second copy yet", "error", err)
 	}
 }
 

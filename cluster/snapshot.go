@@ -18,6 +18,7 @@ import (
 const (
 	markOnly   = "guantong snapshot mark 1\n"
 	wholeState = "guantong snapshot state 1\n"
+	maxMark    = 1 << 10 // octets, with the encryption's
 )
 
 // Snapshot implements raft.FSM. It only takes a read timestamp, so it costs the same for any size.
