@@ -92,10 +92,7 @@ func TestAnUnattendedUpgradeWaitsUntilABackupSucceeds(t *testing.T) {
 func TestRepairsOfAStoppedNodeLeaveAnUpgradeUnconfirmed(t *testing.T) {
 	t.Parallel()
 	r := newRealSite(t)
-	for release, want := range map[string]uint32{
-		"a761fb67e": 11,
-		"9821d353":  state.ClusterVersion, // its format has no room for the new CA
-	} {
+	for release, want := range map[string]uint32{"a761fb67e": 11, "9821d353": 9} {
 		n := r.Prepare("node-1", "upgrade: {trial: true}\n")
 		n.User = "unused" // or the start would wait for the first passwords
 		noError(t, os.Rename(unpack(t, "testdata/releases/"+release+"/data.tar.gz"), n.Data()))

@@ -50,10 +50,14 @@ func Limits(c config.Config, wanted, consoleURLs []string) (pki.Limits, error) {
 	return limits, nil
 }
 
-// AddFirstLimitedCA limits a CA that was just made. This node is the only one, so it may raise the cluster version.
+// AddFirstLimitedCA limits a CA that was just made. A new site gets its cluster version for that. Data of release 0.2
+// or earlier gets no limited CA, since only a confirmed upgrade may change its format.
 func (d *Dir) AddFirstLimitedCA(ctx context.Context) error {
 	version, err := state.Look(d.Record, (*state.View).ClusterVersion)
 	if err == nil && version < state.LimitedCASince {
+		if IsOldVersion(version) {
+			return nil
+		}
 		err = d.Record.Write(ctx, command.VersionRaise, fusion.ID{}, state.VersionChange{Version: state.ClusterVersion})
 	}
 	limits, limitsErr := Limits(d.Config, pki.PrivateNetworks(), nil)

@@ -50,7 +50,7 @@ func replaceCA(ctx context.Context, c config.Config, out io.Writer) (string, err
 const replaceNote = `The site has a new CA, and this node is its only one.
 All log-ins, smartphones, Mumble and TAK apps, invitations and links of large screens have ended.
 1. Start this node. Join the others again, each with an empty data directory.
-   Repeat "guantong ca limit" if you had used -narrow or further names.
+   Run "guantong ca limit", with -narrow and further names if you had used them.
 2. Have this site cut out at its neighbours, if it isn't yet, and enrol it again. Enrol the field terminals again.
 3. On each device, remove the old CA and install the new one. Invite the smartphones again.
 4. Change all passwords, and the secrets in the configuration.
