@@ -83,6 +83,12 @@ func (d *Dir) HandOutBackupKey(out io.Writer) error {
 	return nil
 }
 
+// LacksBackupKey reports whether this node has no key for its backups, as after an upgrade from release 0.4.
+func (d *Dir) LacksBackupKey() bool {
+	key, err := d.BackupKey()
+	return key == nil && err == nil && d.operatorsBackupKey() == ""
+}
+
 // operatorsBackupKey names the setting whose key encrypts this node's backups instead of the site's key, if any.
 func (d *Dir) operatorsBackupKey() string {
 	if d.Config.Backup.KeyFile != "" {

@@ -21,9 +21,12 @@ func Terminal() string {
 }
 
 // ReadsChinese reports whether w is a Chinese terminal. Scripts read pipes and files, which stay English.
-func ReadsChinese(w io.Writer) bool {
+func ReadsChinese(w io.Writer) bool { return IsTerminal(w) && Terminal() == "zh" }
+
+// IsTerminal reports whether a person reads w.
+func IsTerminal(w io.Writer) bool {
 	file, isFile := w.(*os.File)
-	return isFile && isatty.IsTerminal(file.Fd()) && Terminal() == "zh"
+	return isFile && isatty.IsTerminal(file.Fd())
 }
 
 // For chooses the text for the reader of w.

@@ -44,17 +44,19 @@ func BackupCommand() cmdline.Command {
 		}, {
 			Name: "key", Summary: "Show the key that encrypts backups, to be written down.",
 			Details: "A site without one gets it now. From then on, a restore from another disk needs it.",
-			Example: "guantong backup key", Run: cmdline.Configured(showBackupKey),
+			Example: "guantong backup key",
+			Run: cmdline.Configured(func(_ context.Context, c config.Config, call cmdline.Call) error {
+				return showBackupKey(datadir.New(c, nil), call.Out)
+			}),
 		}},
 	}
 }
 
-func showBackupKey(_ context.Context, c config.Config, call cmdline.Call) error {
-	d := datadir.New(c, nil)
+func showBackupKey(d *datadir.Dir, out io.Writer) error {
 	if _, err := os.Stat(d.KeyFile("ca.pem")); err != nil {
-		return fmt.Errorf("no site in %s: %w", c.Data, err)
+		return fmt.Errorf("no site in %s: %w", d.Config.Data, err)
 	}
-	return d.HandOutBackupKey(call.Out)
+	return d.HandOutBackupKey(out)
 }
 
 // automatic returns the action of "backup status" or "backup now".

@@ -116,6 +116,30 @@ func TestRestoreNeverGuessesAmongSites(t *testing.T) {
 	want("whole: site 12 丙县", "number: 12", "-check", "-generation", "site-12-b/"+generation)
 }
 
+func TestConfirmingAnUpgradeHandsTheFirstBackupKeyToAPersonButNotToAScript(t *testing.T) {
+	d := datadir.New(config.Config{Data: t.TempDir()}, nil)
+	err := errors.Join(os.Mkdir(filepath.Dir(d.KeyFile("ca.pem")), 0o700), os.WriteFile(d.KeyFile("ca.pem"), nil, 0o600))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, c := range []struct {
+		open          func() (r, w *os.File, err error)
+		shown, lacked bool
+	}{{os.Pipe, false, true}, {pty.Open, true, false}, {pty.Open, false, false}} {
+		r, w, err := c.open()
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { _ = errors.Join(r.Close(), w.Close()) })
+		err = handOutFirstBackupKey(d.Config, w)
+		_, _ = io.WriteString(w, "\x00")
+		out, _ := bufio.NewReader(r).ReadString(0)
+		if err != nil || strings.Contains(out, "Write it down") != c.shown || d.LacksBackupKey() != c.lacked {
+			t.Errorf("run %d: %v, %q", i, err, out)
+		}
+	}
+}
+
 func TestRestoreSpeaksChineseOnlyToATerminal(t *testing.T) {
 	t.Setenv("LC_ALL", "zh_CN.UTF-8")
 	backups := backUpNewSite(t, "")

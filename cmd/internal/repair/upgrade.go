@@ -34,6 +34,9 @@ func UpgradeCommand() cmdline.Command {
 		Name: "confirm", Summary: "Make a backup, and finish the upgrade.", Example: "guantong upgrade confirm",
 		Flags: []cmdline.Flag{cmdline.Bool(&force, "force", "confirm without making a backup")},
 		Run: cmdline.AtServer(func(ctx context.Context, c config.Config, call cmdline.Call) error {
+			if err := handOutFirstBackupKey(c, call.Out); err != nil {
+				return err
+			}
 			if force {
 				return call.Print(requestUpgrade(ctx, c, "force"))
 			}
@@ -45,6 +48,15 @@ func UpgradeCommand() cmdline.Command {
 			return undoUpgrade(ctx, c, call.Out)
 		}),
 	}}}
+}
+
+// handOutFirstBackupKey does for an upgraded site what set-up does for a new one. A script gets no key: it would
+// drop it, and nobody could open the backups after the server's loss.
+func handOutFirstBackupKey(c config.Config, out io.Writer) error {
+	if d := datadir.New(c, nil); language.IsTerminal(out) && d.LacksBackupKey() {
+		return showBackupKey(d, out)
+	}
+	return nil
 }
 
 func requestUpgrade(ctx context.Context, c config.Config, verb string) (string, error) {
