@@ -14,6 +14,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -145,7 +146,7 @@ func TestAStreamHoldsAWholeBackup(t *testing.T) {
 		}
 		to := &fakeSite{restored: map[string]string{}}
 		res, err := backup.Read(t.Context(), options(dir, key), to)
-		if err != nil || res.Files != 5 || res.About != wrote.About || to.restored["state"] != r.state || to.restored["keys/ca.pem"] != "CA" {
+		if err != nil || res.Files != 5 || !reflect.DeepEqual(res.About, wrote.About) || to.restored["state"] != r.state || to.restored["keys/ca.pem"] != "CA" {
 			t.Errorf("%+v %v", res, err)
 		}
 		for _, cut := range []int{0, 100, len(whole) / 2, len(whole) - 3000} {

@@ -34,6 +34,9 @@ type About struct {
 	Unsealed bool `json:"unsealed,omitempty"`
 	// Behind means that the node may have lacked the site's latest changes. At is then the time of its last one.
 	Behind bool `json:"behind,omitempty"`
+	// The site's consoles and node ports, as host:port. A restore asks there whether the site still runs.
+	Consoles []string `json:"consoles,omitempty"`
+	Ports    []string `json:"ports,omitempty"`
 }
 
 // Kind is the type of an entry.

@@ -117,6 +117,9 @@ func (s *backups) backupSource(ctx context.Context) (backup.Source, error) {
 	source, err := repair.BackupSource(ctx, s.data, func(hash string) (io.ReadCloser, error) {
 		return s.storage.library().Open(context.Background(), hash)
 	})
+	if err == nil {
+		source.About.Consoles, source.About.Ports, err = repair.SiteAddresses(s.data)
+	}
 	source.Mend = func(file io.Reader) error {
 		err := s.storage.uploadRoom(0)
 		if err == nil {

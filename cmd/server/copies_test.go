@@ -81,7 +81,7 @@ func (r *realSite) awaitDegraded(n *siteNode, reason string, raised bool) {
 func TestANeighbourStaysWithTheLivingSiteUntilAnAdministratorDecides(t *testing.T) {
 	t.Parallel()
 	x := newCountyAndTown(t)
-	spare := x.startSpare("")
+	spare := x.startSpare("", "-force")
 	x.awaitDegraded(x.town, "twin_neighbour", true)
 	x.awaitDegraded(x.county, "twin_site", true)
 	x.awaitDegraded(spare, "not_followed", true)
@@ -123,7 +123,7 @@ func TestTheLivingSiteGetsWhatACopyAcknowledgedWhileItWasAway(t *testing.T) {
 	t.Parallel()
 	x := newCountyAndTown(t)
 	x.county.Kill()
-	spare := x.startSpare("")
+	spare := x.startSpare("", "-force")
 	awaitArrival := x.callForHelp()
 	awaitArrival(spare) // the township follows the copy by itself, as it must after a real loss
 	x.awaitDegraded(x.town, "twin_neighbour", false)

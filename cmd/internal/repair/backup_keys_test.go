@@ -138,7 +138,9 @@ func TestASealedSiteIsRestoredSealedAndAWrongKeyIsNamed(t *testing.T) {
 		}
 	}
 	r, backup := sitetest.New(t), t.TempDir()
-	r.Command(r.StartFirstNodeWith("seal: {key_file: "+right+"}\n"), "backup", "-to", backup)
+	lost := r.StartFirstNodeWith("seal: {key_file: " + right + "}\n")
+	r.Command(lost, "backup", "-to", backup)
+	lost.Kill()
 	fresh := r.Prepare("node-1", "")
 	if out := r.MustFail(fresh, "restore", "-from", backup, "-key", wrong); !strings.HasPrefix(out, "wrong key") {
 		t.Error(out)

@@ -178,3 +178,37 @@ func damageEach(t *testing.T, dir string, f func(object string)) {
 		}
 	}
 }
+
+func TestARestoreMakesNoTwinOfASiteThatStillRuns(t *testing.T) {
+	t.Parallel()
+	r, backup := sitetest.New(t), t.TempDir()
+	first := r.StartFirstNode()
+	r.Command(first, "backup", "-to", backup)
+	spare := r.Prepare("node-1", "")
+	if out := r.MustFail(spare, "restore", "-from", backup); !strings.Contains(out, first.HTTP) {
+		t.Errorf("the refusal doesn't name the console: %s", out)
+	}
+	r.Command(r.Prepare("node-1", ""), "restore", "-from", backup, "-rehearse")
+	first.Kill()
+	if err := os.RemoveAll(first.Data()); err != nil {
+		t.Fatal(err)
+	}
+	first.Trust = nil
+	r.Start(first) // another site at the same addresses is no twin
+	r.Command(spare, "restore", "-from", backup)
+}
+
+func TestTheAuditIsVerifiedInABackupWhileTheServerRuns(t *testing.T) {
+	t.Parallel()
+	r, backup := sitetest.New(t), sitetest.OtherDisk(t)
+	n := r.StartFirstNode()
+	r.Command(n, "backup", "-to", backup)
+	words := strings.Fields(r.Command(n, "audit", "verify", "-from", backup))
+	head := words[len(words)-1]
+	forged := "1:" + strings.Repeat("0", 64)
+	r.MustFail(n, "audit", "verify", "-from", backup, "-since", forged)
+	n.Kill()
+	if out := r.Command(n, "audit", "verify", "-since", head); !strings.Contains(out, "is whole") {
+		t.Errorf("the backup's head %s in the server's own chain: %s", head, out)
+	}
+}

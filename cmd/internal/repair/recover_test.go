@@ -153,7 +153,10 @@ func TestACopyAtADeadNodesAddressStopsNoLivingNode(t *testing.T) {
 	if err := os.RemoveAll(dead.Data()); err != nil {
 		t.Fatal(err)
 	}
-	r.Command(dead, "restore", "-from", backup)
+	if out := r.MustFail(dead, "restore", "-from", backup); !strings.Contains(out, living[0].Port) {
+		t.Errorf("the refusal names no living node: %s", out)
+	}
+	r.Command(dead, "restore", "-from", backup, "-force")
 	r.Start(dead)
 	r.Until(30*time.Second, "a living node to meet the copy", func() bool {
 		return slices.ContainsFunc(living, func(n *sitetest.Node) bool {

@@ -20,6 +20,7 @@ import (
 type restoreOptions struct {
 	rehearse   bool
 	unseal     bool
+	force      bool   // although the site still runs
 	generation string // as the operator has named it
 }
 
@@ -124,6 +125,12 @@ func beginRestore(ctx context.Context, d *datadir.Dir, opt backup.Options, about
 	}
 	from := fmt.Sprintf("%s@%d/%d", opt.Dir, about.Index, about.At) // identifies this backup
 	pending, err := d.Unfinished()
+	if err == nil && pending == nil {
+		err = refuseOtherData(d, entries)
+	}
+	if err == nil && !choices.rehearse && !choices.force {
+		err = refuseTwin(ctx, opt, about)
+	}
 	switch {
 	case err != nil:
 		return datadir.UnfinishedRepair{}, err
@@ -136,13 +143,6 @@ func beginRestore(ctx context.Context, d *datadir.Dir, opt backup.Options, about
 			language.Errorf("%s 中的 %q 尚未完成，不能改用另一份备份",
 				"%s is half way through %q, and this is another backup", d.Config.Data, pending.Command)
 	}
-	for _, f := range entries {
-		if f.Name() != datadir.LockFile && f.Name() != sealed.VaultFile {
-			return datadir.UnfinishedRepair{},
-				language.Errorf("%s 中已有 %s：只能恢复到空的数据目录",
-					"%s holds %s: a backup is restored into an empty data directory", d.Config.Data, f.Name())
-		}
-	}
 	repair := datadir.UnfinishedRepair{Command: "guantong restore -from " + opt.Dir, From: from, ID: newID(),
 		Before: about.Incarnation}
 	if choices.generation != "" {
@@ -151,6 +151,19 @@ func beginRestore(ctx context.Context, d *datadir.Dir, opt backup.Options, about
 	if choices.rehearse {
 		repair.Command += " -rehearse"
 	}
+	if choices.force {
+		repair.Command += " -force"
+	}
 	repair.Incarnation = datadir.NextIncarnation(about.Incarnation)
 	return repair, d.SetUnfinished(repair)
+}
+
+func refuseOtherData(d *datadir.Dir, entries []os.DirEntry) error {
+	for _, f := range entries {
+		if f.Name() != datadir.LockFile && f.Name() != sealed.VaultFile {
+			return language.Errorf("%s 中已有 %s：只能恢复到空的数据目录",
+				"%s holds %s: a backup is restored into an empty data directory", d.Config.Data, f.Name())
+		}
+	}
+	return nil
 }

@@ -38,6 +38,7 @@ func RestoreCommand() cmdline.Command {
 				"restore only the configuration, into this directory"),
 			cmdline.Bool(&r.options.rehearse, "rehearse",
 				"restore for a rehearsal: the site will have no links and no gateways"),
+			cmdline.Bool(&r.options.force, "force", "restore although one of the site's servers still answers"),
 			cmdline.Bool(&r.options.unseal, "unsealed", "restore an encrypted backup without encryption"),
 			cmdline.String(&bucket.KeyID, "key-id ID", "S3: the access key; by default the one in backup.to"),
 			cmdline.String(&bucket.SecretFile, "secret-file FILE", "S3: the file with that key's secret"),
