@@ -87,12 +87,12 @@ func (c *change) returnAlerts(s fusion.Site) {
 // isReturnedAlert reports whether a site above gives us one of our own alerts back after a restore.
 func (c *change) isReturnedAlert(x alertOp, from fusion.Site) bool {
 	self := c.self().Number
-	return x.Unit.Site() == self && x.ClearedAt == 0 && c.awaitsReturns() && slices.Contains(sitesAbove(c, self), from)
+	return x.Unit.Site() == self && x.ClearedAt == 0 && c.awaitsReturns(from) && slices.Contains(sitesAbove(c, self), from)
 }
 
 // takeLostPresses gives one of our open alerts the words and the place that came after our backup.
 func (c *change) takeLostPresses(a Alert, x alertOp, from fusion.Site) Alert {
-	restore, _ := c.recentRestore()
+	restore := c.lastRestore()
 	above := Alert{Text: x.Text, Lat: x.Lat, Lon: x.Lon}.Mended()
 	if a.State == AlertCleared || a.Raised >= restore.At {
 		return a

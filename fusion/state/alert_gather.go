@@ -66,10 +66,10 @@ func (c *change) alertOfDevice(press Alert) (Alert, bool) {
 	if press.Device == "" {
 		return Alert{}, false
 	}
-	restore, _ := c.recentRestore()
+	restore := c.lastRestore()
 	for _, a := range openAlerts(c) {
 		// An alert that a site above has returned names no device.
-		returned := a.Device == "" && a.Raised < restore.At && a.Came >= restore.At && c.awaitsReturns()
+		returned := a.Device == "" && a.Raised < restore.At && a.Came >= restore.At && c.awaitsReturns(c.place().Parent)
 		if (a.Device == press.Device || returned) && a.Unit == press.Unit && a.Exercise == press.Exercise {
 			a.Device = press.Device
 			return a, true

@@ -20,10 +20,7 @@ type noticeReturn struct {
 	Cancelled  bool      `cbor:"2,keyasint,omitempty"` // that message is a cancellation
 }
 
-const (
-	returnPeriod    = Millis(7 * 24 * 3600e3) // how long after a restore a site takes messages back
-	returnClockSkew = Millis(3600e3)          // how far an issuer's clock may be ahead
-)
+const returnClockSkew = Millis(3600e3) // how far an issuer's clock may be ahead
 
 // cameFrom reports whether a site above has sent us a message. Notice.Above alone doesn't tell: it also lists
 // a parent to which we have escalated the notice. By ends in "@" and a site if the notice came from there.
@@ -55,10 +52,9 @@ func (c *change) returnNotice(n Notice, dest fusion.Site) {
 	}
 }
 
-// mayHaveLost reports whether a recent restore can have cost this site a message.
-func (c *change) mayHaveLost(w warning.Warning) bool {
-	r, recent := c.recentRestore()
-	return recent && Millis(w.ID.Sent.UnixMilli()) < r.At+returnClockSkew
+// mayHaveLost reports whether a restore can have cost this site a message that another one returns.
+func (c *change) mayHaveLost(w warning.Warning, from fusion.Site) bool {
+	return c.mayReturn(from) && Millis(w.ID.Sent.UnixMilli()) < c.lastRestore().At+returnClockSkew
 }
 
 // takeReturned stores a message that this site has lost. It is distributed again only if it still applies.
@@ -66,7 +62,7 @@ func (c *change) takeReturned(n Notice, x noticeReturn, from fusion.Site) error 
 	switch {
 	case kv.Has(c, noticeKey(n.ID)):
 		return nil
-	case n.Warning == nil || n.Warning.Status == warning.Test || !c.mayHaveLost(n.Warning.Warning):
+	case n.Warning == nil || n.Warning.Status == warning.Test || !c.mayHaveLost(n.Warning.Warning, from):
 		return fusion.E(fusion.NotAllowed, "not_above", "site %d returns a warning that no recent restore lost", from)
 	}
 	n.By, n.At = c.cmd.By, c.at()

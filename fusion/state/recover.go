@@ -101,6 +101,7 @@ func (c *change) recoverSite(r Recovery) error {
 	if kv.Has(c, treeKey()) {
 		c.noteBackup()
 	}
+	c.beginReturnDays()
 	r.At = c.at()
 	c.Save(tRecovery.Seq(r.Incarnation), r)
 	site.Incarnation = r.Incarnation

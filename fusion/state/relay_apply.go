@@ -263,7 +263,7 @@ func (c *change) checkAddressedToUs(m Message, origin fusion.Site) error {
 		} else if kind != "" && to.Site() == self.Number {
 			return nil
 		}
-		mayReturn := to.Site() == self.Number && c.awaitsReturns()
+		mayReturn := to.Site() == self.Number && c.awaitsReturns(origin)
 		if kind == "" && (mayReturn || (to.Site() != self.Number && unknownGroup == 0)) {
 			unknownGroup = to
 		}

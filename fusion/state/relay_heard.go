@@ -16,6 +16,9 @@ func (c *change) noteHeard(s fusion.Site) {
 		return
 	}
 	c.endLostOnContact(s)
+	if firstToday := at/returnDay != c.at()/returnDay; firstToday {
+		c.countReturnDay(s)
+	}
 	if at < c.at() || c.fromWrongClock(at) {
 		c.Save(k, c.at())
 	}

@@ -26,7 +26,7 @@ func (c *change) sendOpenOrders(sites tree.Set, group fusion.Number) {
 			c.repeatOrderEnd(r, sites)
 			continue
 		}
-		if restore, _ := c.recentRestore(); r.Start < restore.Backup {
+		if r.Start < c.lastRestore().Backup {
 			continue // it may have ended after the backup
 		}
 		m, _ := kv.Get[Message](c, tMessage.OfID(r.Message))

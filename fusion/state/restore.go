@@ -30,16 +30,15 @@ type pendingReturn struct {
 	Next   fusion.Number `cbor:"4,keyasint,omitempty"` // the first unit that is left
 }
 
-// recentRestore returns this site's restore or recovery, for as long as it takes things back.
-func (c *change) recentRestore() (Recovery, bool) {
-	r, restored := kv.Get[Recovery](c, tRecovery.Seq(c.self().Incarnation))
-	return r, restored && c.at()-r.At < returnPeriod
+// lastRestore returns the restore or recovery that began this incarnation, or the zero value.
+func (c *change) lastRestore() Recovery {
+	r, _ := kv.Get[Recovery](c, tRecovery.Seq(c.self().Incarnation))
+	return r
 }
 
-// awaitsReturns reports whether the tree may still return groups and people to this site.
-func (c *change) awaitsReturns() bool {
-	_, recent := c.recentRestore()
-	return recent && kv.Has(c, restoreEventKey())
+// awaitsReturns reports whether a site of the tree may still return groups and people to this one.
+func (c *change) awaitsReturns(from fusion.Site) bool {
+	return c.mayReturn(from) && kv.Has(c, restoreEventKey())
 }
 
 // BackupNumbers are the dialled numbers of a site's own people and lasting groups in its backup.

@@ -34,7 +34,7 @@ func (c *change) returnEvidence(p pendingReturn) (next fusion.Number) {
 // takeReturnedEvidence restores confirmations, and the recipients who were entered after the backup. Without those,
 // our tally would say that everybody has confirmed.
 func (c *change) takeReturnedEvidence(x returnedEvidenceOp, o *op.Op, _ uint64) error {
-	if err := c.checkReturn(o.Origin, len(x.Recipients)); err != nil || !c.awaitsReturns() {
+	if err := c.checkReturn(o.Origin, len(x.Recipients)); err != nil || !c.awaitsReturns(o.Origin) {
 		return err
 	}
 	if o.Origin != c.place().Parent {

@@ -68,7 +68,7 @@ func (c *change) returnGroup(p pendingReturn) (next fusion.Number) {
 }
 
 func (c *change) takeReturnedGroup(x returnedGroupOp, o *op.Op, _ uint64) error {
-	if err := c.checkReturn(o.Origin, max(len(x.Units), len(x.Members))); err != nil || !c.awaitsReturns() {
+	if err := c.checkReturn(o.Origin, max(len(x.Units), len(x.Members))); err != nil || !c.awaitsReturns(o.Origin) {
 		return err
 	}
 	group := x.Group.Number
@@ -104,7 +104,7 @@ func (c *change) isInSharedSubtree(group fusion.Number, s fusion.Site) bool {
 
 // reviveGroup stores a group that was made after the backup, unless it has ended or was deleted since it came back.
 func (c *change) reviveGroup(x returnedGroupOp) {
-	restore, _ := c.recentRestore()
+	restore := c.lastRestore()
 	g := groupFields(x.Group)
 	if x.Defined < restore.Backup || cmp.Or(checkNumber(g.Number), checkGroup(g, c.at())) != nil || !c.reviveOnce(g.Number) {
 		return
@@ -142,7 +142,7 @@ func (c *change) reviveOnce(n fusion.Number) bool {
 // lostMembers returns the additions and removals that we passed on after our backup, and that no other site has
 // returned yet. A site that was offline may still hold earlier additions, which we have removed since.
 func (c *change) lostMembers(x returnedGroupOp) membersOp {
-	restore, _ := c.recentRestore()
+	restore := c.lastRestore()
 	event, _ := kv.Get[uint64](c, restoreEventKey())
 	isLost := func(from stamp, tag fusion.ID, kind string) bool {
 		inBackup := from.Incarnation == restore.Before && from.Revision <= event ||

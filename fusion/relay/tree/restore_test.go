@@ -61,6 +61,19 @@ func TestARestoredSiteGetsItsGroupsMembersBack(t *testing.T) {
 	}
 }
 
+func TestASiteThatIsCutOffForWeeksStillReturnsWhatARestoreHasLost(t *testing.T) {
+	p := newProvince(t, 1)
+	restore := p.Sites[centre].Backup()
+	lost := p.enrol(everybody, centre, 101)
+	p.run(time.Minute)
+	p.Sites[city].Isolate()
+	restore()
+	p.run(20 * 24 * time.Hour)
+	p.Sites[city].Connect(p.Sites[centre])
+	p.run(5 * time.Minute)
+	p.wantMembers(everybody, lost)
+}
+
 func TestALongListComesBackInParts(t *testing.T) {
 	p := newProvince(t, 1)
 	restore := p.Sites[centre].Backup()
