@@ -30,9 +30,10 @@ func (s *sitePictures) openRecordings(context.Context) (err error) {
 	cfg := recorder.Config{
 		Dir: filepath.Join(s.cfg.Data, "video"), Vault: s.data.Vault, Switch: s.video, Film: c.Film, Age: c.Age,
 		Space: int64(c.Space), Kept: int64(c.Kept), Log: s.log,
-		Trust: func() error { return s.node.TrustClock() },
-		Room:  func(octets int64) error { return s.node.Guard().Check(int(octets + int64(s.cfg.Disk.Warn))) },
-		Freed: func() { s.node.Guard().Forget() }, // the next check measures the free space anew
+		OnDamage: func(cause error) { s.node.NoteDamage(cause) },
+		Trust:    func() error { return s.node.TrustClock() },
+		Room:     func(octets int64) error { return s.node.Guard().Check(int(octets + int64(s.cfg.Disk.Warn))) },
+		Freed:    func() { s.node.Guard().Forget() }, // the next check measures the free space anew
 	}
 	// A source is recorded if the configuration says so, a conference shows it, or a requested clip needs it.
 	cfg.Always = func(i video.Info) bool {

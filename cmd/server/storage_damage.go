@@ -109,7 +109,9 @@ func (s *storage) scrubFiles(ctx context.Context) error {
 	s.checkSmallFiles()
 	for wait := firstScrubAfter; jobs.Pause(ctx, wait); wait = scrubPause {
 		s.checkSmallFiles()
-		if err := s.files.Scrub(ctx, cluster.ScrubRate); err != nil && ctx.Err() == nil {
+		err := s.files.Scrub(ctx, cluster.ScrubRate)
+		_, mapsErr := s.baseMaps.Scrub(ctx, cluster.ScrubRate) // a damaged map is a problem by itself
+		if err = errors.Join(err, mapsErr); err != nil && ctx.Err() == nil {
 			s.log.WarnContext(ctx, "some files were not verified", "error", err)
 		}
 	}
@@ -133,6 +135,11 @@ func (s *storage) verifyNow(ctx context.Context) (string, error) {
 	s.checkSmallFiles()
 	if err := errors.Join(s.node.Verify(ctx, fullSpeed), s.files.Scrub(ctx, fullSpeed)); err != nil {
 		return "", err
+	}
+	if n, err := s.baseMaps.Scrub(ctx, fullSpeed); err != nil {
+		return "", err
+	} else if n > 0 {
+		return "", fmt.Errorf("%d base maps are damaged. They come back from another node; without one, upload them again", n)
 	}
 	if n := s.files.Damaged(); n > 0 {
 		return "", fmt.Errorf("%d recordings or attachments are damaged. They come back from another node, "+

@@ -15,7 +15,7 @@ func (s *storage) openBaseMaps(context.Context) (err error) {
 		CacheSize: int64(s.cfg.Maps.Cache), CopyRate: int64(s.cfg.Nodes.FilesRate), Record: s.node,
 		// Maps stop well before photos and recordings would.
 		Room: func(octets int64) error { return s.uploadRoom(octets + int64(s.cfg.Disk.Warn)/2) },
-		Now:  time.Now, Log: s.log,
+		Now:  time.Now, Log: s.log, OnDamage: s.node.NoteDamage,
 	}
 	if s.nodes.port != nil {
 		c.Others = s.nodes.requests()

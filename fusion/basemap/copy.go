@@ -69,7 +69,7 @@ func (c *copier) attemptAt(id fusion.ID) attempt {
 func (c *copier) advance(ctx context.Context, files []state.MapFile) {
 	attempts := make(map[fusion.ID]attempt)
 	for _, f := range files {
-		c.shelf.verify(ctx, f)
+		c.shelf.verifyIfDoubted(ctx, f)
 		if c.shelf.hasIntact(f) {
 			continue
 		}

@@ -35,6 +35,7 @@ type Config struct {
 	Record    Record
 	Others    Others                   // nil: there are no other nodes
 	Room      func(octets int64) error // fails if the disk can't spare that much
+	OnDamage  func(cause error)        // is told of a damaged file; may be nil
 	Now       func() time.Time
 	Log       *slog.Logger
 }
@@ -54,6 +55,7 @@ type Library struct {
 // Open opens the folder of maps. It starts nothing; Run does.
 func Open(cfg Config) (l *Library, err error) {
 	l = &Library{cfg: cfg, shelf: newShelf(cfg.Dir), shifting: make(chan struct{}, 1)}
+	l.shelf.onDamage = cfg.OnDamage
 	l.copier = newCopier(cfg, l.shelf)
 	if l.overview, err = pmtiles.Open(overview.File(), overview.File().Size()); err != nil {
 		return nil, err

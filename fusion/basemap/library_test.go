@@ -119,6 +119,21 @@ func TestADamagedCopyIsReplacedFromAnotherNode(t *testing.T) {
 	s.wantCopy(a, 2, "here")
 }
 
+func TestAScrubFindsADamagedMapAndHasItCopiedAgain(t *testing.T) {
+	s := newSite(t)
+	a := s.start("a")
+	id := s.add(a, yongjia(), tiles.PNG(t), "wgs84")
+	s.wantCopy(s.start("b"), 3, "here")
+	before := must(a.Scrub(t.Context(), 0))
+	succeed(writeAt(a.shelf.path(id), 6000, strings.NewReader("rot")))
+	found := must(a.Scrub(t.Context(), 0))
+	s.wantCopy(a, 1, "copying")
+	s.wantCopy(a, 2, "here")
+	if after := must(a.Scrub(t.Context(), 0)); before != 0 || found != 1 || after != 0 {
+		t.Errorf("damaged files: %d, then %d, then %d", before, found, after)
+	}
+}
+
 func TestTheOnlyFileIsFoundDamagedAndCopiedEverMoreRarely(t *testing.T) {
 	s := newSite(t)
 	a, b := s.start("a"), s.start("b")

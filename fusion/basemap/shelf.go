@@ -27,6 +27,7 @@ const (
 // shelf is the folder of finished files. Each is named by its map's ID.
 type shelf struct {
 	dir      string
+	onDamage func(cause error)       // may be nil
 	removeAt map[fusion.ID]time.Time // when a file goes if the record doesn't list it; only sweep uses it
 
 	mu         sync.Mutex

@@ -1,11 +1,18 @@
 package basemap
 
 import (
+	"cmp"
 	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"io"
+	"os"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/basemap/intake"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/storage/files"
+	"github.com/guantong-net/guantong/fusion/storage/osdir"
 )
 
 var errFileDamaged = fusion.E(fusion.Broken, "map_file_damaged", "this node's file is damaged")
@@ -40,14 +47,47 @@ func (s *shelf) doubt(id fusion.ID) {
 	}
 }
 
-// verify compares a doubted file with its hash.
-func (s *shelf) verify(ctx context.Context, f state.MapFile) {
-	if s.conditionOf(f.ID) != doubted {
+// verifyIfDoubted compares a doubted file with its hash.
+func (s *shelf) verifyIfDoubted(ctx context.Context, f state.MapFile) {
+	if s.conditionOf(f.ID) == doubted {
+		const fullSpeed = 0
+		s.verify(ctx, f, fullSpeed)
+	}
+}
+
+// verify compares a file with its hash, at a rate in octets a second.
+func (s *shelf) verify(ctx context.Context, f state.MapFile, rate int64) {
+	file, err := os.Open(s.path(f.ID))
+	if err != nil {
+		return // a lacking file is copied anyway
+	}
+	defer func() { _ = file.Close() }()
+	sum := sha256.New()
+	if _, err = io.Copy(sum, files.Paced(ctx, file, rate)); ctx.Err() != nil || osdir.IsEnvironmental(err) {
 		return
 	}
-	if hash, _, err := intake.Hash(ctx, s.path(f.ID)); err == nil && hash == f.Content.Hash {
+	if err == nil && hex.EncodeToString(sum.Sum(nil)) == f.Content.Hash {
 		s.setCondition(f.ID, trusted)
-	} else if ctx.Err() == nil {
-		s.setCondition(f.ID, damaged)
+		return
 	}
+	s.setCondition(f.ID, damaged)
+	if s.onDamage != nil {
+		s.onDamage(fmt.Errorf("base map %s: %w", f.Label.Name, errFileDamaged))
+	}
+}
+
+// Scrub verifies this node's files, and returns how many are damaged. Those are copied from another node. rate is in
+// octets a second; 0 is full speed.
+func (l *Library) Scrub(ctx context.Context, rate int64) (bad int, _ error) {
+	list, err := l.files()
+	for _, f := range list {
+		if l.shelf.conditionOf(f.ID) != damaged {
+			l.shelf.verify(ctx, f, rate)
+		}
+		if l.shelf.conditionOf(f.ID) == damaged {
+			bad++
+			l.Changed()
+		}
+	}
+	return bad, cmp.Or(err, ctx.Err())
 }

@@ -77,7 +77,7 @@ type manifest struct {
 	HashedBy string          `json:"hashed_by"`
 	Files    []manifestEntry `json:"files"`
 	// Recordings and attachments that this node lacks; video@NODE: pictures of a node that couldn't be
-	// reached.
+	// reached; floor-DAY.jsonl: damaged lines of that day's floor log.
 	Missing []string `json:"missing,omitempty"`
 }
 
@@ -245,8 +245,10 @@ func (e *exporter) addFloorLog(set ExportSet) error {
 	}
 	return e.add("floor.jsonl", time.UnixMilli(int64(set.At)), compressed, func(w io.Writer) error {
 		enc := json.NewEncoder(w)
-		return set.Floor.Between(time.UnixMilli(int64(set.From)), time.UnixMilli(int64(set.To)), set.Groups,
+		damaged, err := set.Floor.Between(time.UnixMilli(int64(set.From)), time.UnixMilli(int64(set.To)), set.Groups,
 			func(ev talk.FloorEvent) error { return enc.Encode(ev) })
+		e.manifest.Missing = append(e.manifest.Missing, damaged...)
+		return err
 	})
 }
 

@@ -2,10 +2,12 @@ package journal
 
 import (
 	"bufio"
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"os"
 	"path/filepath"
 	"slices"
@@ -20,8 +22,8 @@ import (
 )
 
 // FloorLog records what happens at the floors: who was granted, refused, queued or interrupted. Each day
-// (UTC) has a file of JSON lines. The log belongs to one node and isn't replicated. If the disk is too slow,
-// entries are dropped and counted.
+// (UTC) has a file of JSON lines with checksums. The log belongs to one node and isn't replicated. If the disk is
+// too slow, entries are dropped and counted.
 type FloorLog struct {
 	dir     string
 	vault   sealed.Vault
@@ -108,10 +110,29 @@ func (d *dayFile) write(e talk.FloorEvent) error {
 	if err != nil {
 		return err
 	}
-	if _, err = d.w.Write(append(b, '\n')); err != nil {
+	if _, err = d.w.Write(append(withChecksum(b), '\n')); err != nil {
 		d.drop()
 	}
 	return err
+}
+
+// checksumField is a line's last field. Release 0.4 wrote none, and ignores it.
+const checksumField = `,"crc32":"`
+
+// withChecksum adds the checksum of a JSON object's fields to them.
+func withChecksum(object []byte) []byte {
+	fields := object[:len(object)-len("}")]
+	return fmt.Appendf(slices.Clip(fields), `%s%08x"}`, checksumField, crc32.ChecksumIEEE(fields))
+}
+
+// parseFloorLine returns false for a damaged line.
+func parseFloorLine(line []byte) (e talk.FloorEvent, ok bool) {
+	fields, _, summed := bytes.Cut(line, []byte(checksumField))
+	if summed && !bytes.Equal(line, withChecksum(append(slices.Clip(fields), '}'))) {
+		return e, false
+	}
+	ok = json.Unmarshal(line, &e) == nil
+	return e, ok
 }
 
 func (d *dayFile) flush() {
@@ -134,27 +155,32 @@ func (d *dayFile) drop() {
 }
 
 // Between calls f in order for each event of [from, to) in the groups, or in all groups if none is named. It
-// skips damaged lines.
-func (l *FloorLog) Between(from, to time.Time, groups []fusion.Number, f func(talk.FloorEvent) error) error {
+// skips damaged lines, and returns the names of their files.
+func (l *FloorLog) Between(from, to time.Time, groups []fusion.Number,
+	f func(talk.FloorEvent) error) (damaged []string, _ error) {
 	names, err := l.files()
 	if err != nil {
-		return fmt.Errorf("read floor log: %w", err)
+		return nil, fmt.Errorf("read floor log: %w", err)
 	}
 	for _, name := range names { // go by the existing files, since the span may be of any length
 		day, err := time.Parse(time.DateOnly, strings.TrimSuffix(strings.TrimPrefix(filepath.Base(name), floorPrefix), floorSuffix))
 		if err != nil || !day.Before(to) || !day.Add(24*time.Hour).After(from) {
 			continue
 		}
-		if err := l.readDay(name, func(e talk.FloorEvent) error {
+		whole, err := l.readDay(name, func(e talk.FloorEvent) error {
 			if e.At.Before(from) || !e.At.Before(to) || !inGroups(groups, e.Talk.Group) {
 				return nil
 			}
 			return f(e)
-		}); err != nil {
-			return fmt.Errorf("read floor log: %w", err)
+		})
+		if err != nil {
+			return damaged, fmt.Errorf("read floor log: %w", err)
+		}
+		if !whole {
+			damaged = append(damaged, filepath.Base(name))
 		}
 	}
-	return nil
+	return damaged, nil
 }
 
 // files lists the log's files, oldest first.
@@ -162,26 +188,24 @@ func (l *FloorLog) files() ([]string, error) {
 	return filepath.Glob(filepath.Join(l.dir, floorPrefix+"*"+floorSuffix))
 }
 
-func (l *FloorLog) readDay(name string, f func(talk.FloorEvent) error) error {
+func (l *FloorLog) readDay(name string, f func(talk.FloorEvent) error) (whole bool, _ error) {
 	file, err := os.Open(name)
 	if errors.Is(err, os.ErrNotExist) {
-		return nil
+		return true, nil
 	}
 	if err != nil {
-		return err
+		return false, err
 	}
 	defer func() { _ = file.Close() }()
 	lines := bufio.NewScanner(l.vault.LogReader(file, FloorPurpose))
-	for lines.Scan() {
-		var e talk.FloorEvent
-		if json.Unmarshal(lines.Bytes(), &e) != nil {
-			continue
-		}
-		if err := f(e); err != nil {
-			return err
+	for whole = true; lines.Scan(); {
+		if e, ok := parseFloorLine(lines.Bytes()); !ok {
+			whole = whole && len(lines.Bytes()) == 0
+		} else if err := f(e); err != nil {
+			return whole, err
 		}
 	}
-	return lines.Err()
+	return whole, lines.Err()
 }
 
 func inGroups(groups []fusion.Number, g fusion.Number) bool {

@@ -8,6 +8,7 @@ import (
 	"math"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
@@ -211,6 +212,51 @@ func TestALongRecordingIsMeasuredWhole(t *testing.T) {
 	}
 }
 
+func TestTheFloorLogNamesADamagedFileAndReturnsNoWrongLine(t *testing.T) {
+	at := time.Date(2026, 3, 1, 8, 0, 0, 0, time.UTC)
+	encrypted, err := sealed.OpenVault(t.TempDir(), keyOf(t), rand.Reader)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, vault := range []sealed.Vault{{}, encrypted} {
+		d := &dayFile{dir: t.TempDir(), vault: vault}
+		written := []talk.FloorEvent{{At: at, Kind: "granted", Unit: 10101}, {At: at, Kind: "denied", Unit: 10102}}
+		for _, e := range written {
+			if err := d.write(e); err != nil {
+				t.Fatal(err)
+			}
+			d.close()
+		}
+		read := func() (events int, damaged []string) {
+			damaged, err := NewFloorLog(d.dir, vault).Between(time.Time{}, at.AddDate(9000, 0, 0), nil,
+				func(e talk.FloorEvent) error {
+					if events++; !slices.Contains(written, e) {
+						t.Errorf("a wrong event: %+v", e)
+					}
+					return nil
+				})
+			if err != nil {
+				t.Fatal(err)
+			}
+			return events, damaged
+		}
+		if events, damaged := read(); events != len(written) || damaged != nil {
+			t.Fatalf("without damage: %d events, %v", events, damaged)
+		}
+		good, _ := os.ReadFile(floorFile(d.dir, at))
+		for i := range good {
+			bad := slices.Clone(good)
+			bad[i] ^= 1
+			if err := os.WriteFile(floorFile(d.dir, at), bad, 0o600); err != nil {
+				t.Fatal(err)
+			}
+			if events, damaged := read(); events != len(written) && len(damaged) != 1 {
+				t.Errorf("a flipped bit at octet %d leaves %d events, unnoticed", i, events)
+			}
+		}
+	}
+}
+
 func TestTheFloorLogGoesOnAfterATornLineAndAFailedWrite(t *testing.T) {
 	dir := t.TempDir()
 	at := time.Date(2026, 3, 1, 8, 0, 0, 0, time.UTC)
@@ -233,12 +279,12 @@ func TestTheFloorLogGoesOnAfterATornLineAndAFailedWrite(t *testing.T) {
 	}
 	d.close()
 	var kinds string
-	err = NewFloorLog(dir, vault).Between(at.Add(-time.Hour), at.Add(time.Hour), nil, func(e talk.FloorEvent) error { kinds += e.Kind; return nil })
+	_, err = NewFloorLog(dir, vault).Between(at.Add(-time.Hour), at.Add(time.Hour), nil, func(e talk.FloorEvent) error { kinds += e.Kind; return nil })
 	if err != nil || kinds != "02" {
 		t.Errorf("read %q, %v", kinds, err)
 	}
 	kinds = "" // an export may span millions of years
-	err = NewFloorLog(dir, vault).Between(time.Time{}, time.UnixMilli(math.MaxInt64), nil, func(e talk.FloorEvent) error { kinds += e.Kind; return nil })
+	_, err = NewFloorLog(dir, vault).Between(time.Time{}, time.UnixMilli(math.MaxInt64), nil, func(e talk.FloorEvent) error { kinds += e.Kind; return nil })
 	if err != nil || kinds != "02" {
 		t.Errorf("read %q of all times, %v", kinds, err)
 	}

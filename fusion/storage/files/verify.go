@@ -83,7 +83,7 @@ func (s *Store) verify(ctx context.Context, name, path string, rate int64) error
 	f, err := s.cfg.Vault.OpenFile(path)
 	if err == nil {
 		var got string
-		if got, _, err = hashOf(&pacedReader{ctx: ctx, from: f, rate: rate}, sha256.New()); err == nil && got != name {
+		if got, _, err = hashOf(Paced(ctx, f, rate), sha256.New()); err == nil && got != name {
 			err = errors.New("its hash is wrong")
 		}
 		_ = f.Close() // it was only read
@@ -171,7 +171,11 @@ func (s *Store) Scrub(ctx context.Context, rate int64) error {
 	return failed
 }
 
-// pacedReader reads at a rate in octets a second, or at full speed if that is 0.
+// Paced reads until ctx ends, at a rate in octets a second, or at full speed if that is 0.
+func Paced(ctx context.Context, from io.Reader, rate int64) io.Reader {
+	return &pacedReader{ctx, from, rate}
+}
+
 type pacedReader struct {
 	ctx  context.Context
 	from io.Reader

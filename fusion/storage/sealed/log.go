@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"bytes"
 	"encoding/base64"
-	"errors"
 	"io"
 )
 
@@ -43,7 +42,10 @@ func (l logWriter) Write(p []byte) (n int, err error) {
 	return n, nil
 }
 
-// LogReader returns the text of such a log. It skips damaged and altered lines.
+// lostLine stands for a damaged line. It is a line of its own, since the damaged one may have begun within another.
+const lostLine = "\n(lost)\n"
+
+// LogReader returns the text of such a log. For a damaged or altered line it returns the line "(lost)".
 func (v Vault) LogReader(r io.Reader, purpose string) io.Reader {
 	if !v.Sealed() {
 		return r
@@ -62,15 +64,15 @@ type logReader struct {
 func (l *logReader) Read(p []byte) (int, error) {
 	for len(l.text) == 0 {
 		line, err := l.lines.ReadSlice('\n')
-		if err != nil && !errors.Is(err, bufio.ErrBufferFull) {
-			return 0, err // a last line without its end is incomplete
+		if err != nil && len(line) == 0 {
+			return 0, err
 		}
 		ciphertext, err := base64.StdEncoding.AppendDecode(nil, bytes.TrimSuffix(line, []byte("\n")))
-		if err != nil {
-			continue
+		if err == nil && len(ciphertext) > 0 {
+			l.text, err = l.vault.Open(l.purpose, ciphertext)
 		}
-		if l.text, err = l.vault.Open(l.purpose, ciphertext); err != nil {
-			l.text = nil
+		if err != nil {
+			l.text = []byte(lostLine)
 		}
 	}
 	n := copy(p, l.text)

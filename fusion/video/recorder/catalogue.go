@@ -14,8 +14,10 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/storage/osdir"
 	"github.com/guantong-net/guantong/fusion/storage/sealed"
 	"github.com/guantong-net/guantong/fusion/video"
 )
@@ -23,9 +25,10 @@ import (
 // catalogue knows all films (the MP4 files of recordings). Their names contain all that is needed, so reading
 // the directories is enough.
 type catalogue struct {
-	dir   string
-	vault sealed.Vault
-	log   *slog.Logger
+	dir      string
+	vault    sealed.Vault
+	log      *slog.Logger
+	onDamage func(cause error) // may be nil
 
 	mu     sync.Mutex
 	films  map[fusion.ID][]*film // by their start
@@ -253,16 +256,37 @@ func (s *catalogue) load(m *film) error {
 	}
 	f, err := s.vault.OpenFile(m.path())
 	if err != nil {
-		return err
+		return s.blame(m, err)
 	}
 	defer func() { _ = f.Close() }()
-	if _, m.fragments, _, err = scan(f, skipChecksums); err != nil {
-		return err
+	head, fragments, _, err := scan(f, skipChecksums)
+	if err == nil && checksumOf(head) != m.headChecksum {
+		err = errChecksum
 	}
+	if err != nil {
+		return s.blame(m, err)
+	}
+	if n := len(fragments); n == 0 || m.start+ticksToMS(fragments[n-1].time+int64(fragments[n-1].span)) != m.end {
+		_ = s.blame(m, errors.New("it ends too soon")) // its beginning still plays
+	}
+	m.fragments = fragments
 	s.loaded = append(s.loaded, m)
 	if len(s.loaded) > maxLoaded {
 		s.loaded[0].fragments = nil
 		s.loaded = s.loaded[1:]
 	}
 	return nil
+}
+
+// blame reports that a film can't be read as it was written, and returns the error for its reader.
+func (s *catalogue) blame(m *film, cause error) error {
+	if errors.Is(cause, os.ErrNotExist) || osdir.IsEnvironmental(cause) {
+		return cause
+	}
+	err := fusion.E(fusion.Broken, "recording_damaged", "the recording of %s from %s is damaged: %v", m.source,
+		time.UnixMilli(m.start).Format(time.DateTime), cause)
+	if s.onDamage != nil && !m.blamed.Swap(true) {
+		s.onDamage(err)
+	}
+	return err
 }

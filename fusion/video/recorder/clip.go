@@ -111,6 +111,9 @@ type Clip struct {
 
 	open *sealed.File
 	path string
+
+	loaded     []byte // one part, verified and with its times in the clip; nil: none
+	loadedPart int
 }
 
 // part is a fragment of a film and its place in the clip.
@@ -195,8 +198,12 @@ func (c *Clip) begin() error {
 	if err != nil {
 		return err
 	}
-	if c.head, err = readHead(f); err != nil {
-		return errors.Join(err, c.Close())
+	first := c.parts[0].film
+	if c.head, err = readHead(f); err == nil && checksumOf(c.head) != first.headChecksum {
+		err = errChecksum
+	}
+	if err != nil {
+		return errors.Join(first.catalogue.blame(first, err), c.Close())
 	}
 	fragments := make([]fragment, len(c.parts))
 	for i, p := range c.parts {
@@ -265,40 +272,39 @@ func (c *Clip) Read(b []byte) (int, error) {
 	if !found {
 		i--
 	}
+	if c.loaded == nil || c.loadedPart != i {
+		var err error
+		if c.loaded, err = c.load(i); err != nil {
+			return 0, err
+		}
+		c.loadedPart = i
+	}
+	n := copy(b, c.loaded[c.readOffset-c.parts[i].at:])
+	c.readOffset += int64(n)
+	return n, nil
+}
+
+// load reads a part whole, so that no octet of a damaged one is handed out.
+func (c *Clip) load(i int) ([]byte, error) {
 	p := c.parts[i]
 	p.film.catalogue.mu.Lock()
 	f, err := c.file(p.film)
 	p.film.catalogue.mu.Unlock()
 	if err != nil {
-		return 0, err
+		return nil, err
 	}
-	offsetInFragment := c.readOffset - p.at
-	if _, err := f.Seek(p.fragment.at+offsetInFragment, io.SeekStart); err != nil {
-		return 0, err
+	data, err := p.fragment.read(f, c.loaded)
+	if err != nil {
+		return nil, p.film.catalogue.blame(p.film, err)
 	}
-	b = b[:min(int64(len(b)), p.fragment.size-offsetInFragment)]
-	n, err := f.Read(b)
 	// The stored fragment has its number and times within the film. Replace them by those within the clip.
-	patch(b[:n], offsetInFragment, numberAt, binary.BigEndian.AppendUint32(nil, uint32(i+1)))
-	patch(b[:n], offsetInFragment, timeAt, binary.BigEndian.AppendUint64(nil, uint64(p.time)))
+	binary.BigEndian.PutUint32(data[numberAt:], uint32(i+1))
+	binary.BigEndian.PutUint64(data[timeAt:], uint64(p.time))
 	if hasSound := p.fragment.soundAt > 0; hasSound {
 		at := max(0, p.fragment.soundTime+soundTicks(p.time-p.fragment.time))
-		patch(b[:n], offsetInFragment, int64(p.fragment.soundAt), binary.BigEndian.AppendUint64(nil, uint64(at)))
+		binary.BigEndian.PutUint64(data[p.fragment.soundAt:], uint64(at))
 	}
-	c.readOffset += int64(n)
-	if n > 0 {
-		err = nil
-	}
-	return n, err
-}
-
-// patch overwrites the part of b that a value overlaps. Both offsets count from the start of the fragment.
-func patch(b []byte, bufferOffset, valueOffset int64, value []byte) {
-	for i, v := range value {
-		if j := valueOffset + int64(i) - bufferOffset; j >= 0 && j < int64(len(b)) {
-			b[j] = v
-		}
-	}
+	return data, nil
 }
 
 // Close implements io.Closer.

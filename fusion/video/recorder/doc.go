@@ -13,6 +13,7 @@
 //   - The path of a packet only copies it into bounded memory. A slow disk costs pictures of the recording,
 //     which are counted, but never affects viewers.
 //   - Pictures are on disk after a few seconds. A power cut costs at most the last fragment.
+//   - A clip hands out only fragments whose checksum is right.
 //   - Recordings never use the disk space reserved for the record (Config.Room), nor more than their own
 //     limit. The oldest ones are deleted first, except those that somebody protects from deletion.
 //

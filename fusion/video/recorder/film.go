@@ -8,6 +8,8 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
+	"sync/atomic"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/storage/osdir"
@@ -22,6 +24,7 @@ type fragment struct {
 	time int64  // ticks since the start of the film
 	span uint32 // duration in ticks
 	key  bool   // it begins with a key frame
+	sum  uint32 // CRC-32 of moof and mdat
 
 	soundAt   uint32 // offset in the fragment of its sound's time; 0: no sound
 	soundTime int64  // that time, since the start of the film and in units of video.SoundClock
@@ -63,27 +66,43 @@ func markOf(p fragment, data []byte) []byte {
 	return b
 }
 
-// readMark reads the mark at an offset, and returns the fragment after it and its checksum. b may be longer
-// than the mark.
-func readMark(b []byte, at int64) (p fragment, sum uint32, ok bool) {
+// readMark reads the mark at an offset, and returns the fragment after it. b may be longer than the mark.
+func readMark(b []byte, at int64) (p fragment, ok bool) {
 	if len(b) < markSize || string(b[markTypeAt:markTimeAt]) != "free"+markMagic {
-		return p, 0, false
+		return p, false
 	}
 	size := int64(binary.BigEndian.Uint32(b))
 	switch {
 	case size == markSizeWithSound && len(b) >= markSizeWithSound:
 		p.soundAt, p.soundTime = binary.BigEndian.Uint32(b[markSize:]), int64(binary.BigEndian.Uint64(b[markSize+4:]))
 	case size != markSize:
-		return p, 0, false
+		return p, false
 	}
 	p = fragment{soundAt: p.soundAt, soundTime: p.soundTime, at: at + size,
 		time: int64(binary.BigEndian.Uint64(b[markTimeAt:])), span: binary.BigEndian.Uint32(b[markSpanAt:]),
 		key: binary.BigEndian.Uint32(b[markFlagsAt:])&keyFrameFlag != 0}
-	p.size = int64(binary.BigEndian.Uint32(b[markLengthAt:]))
+	p.size, p.sum = int64(binary.BigEndian.Uint32(b[markLengthAt:])), binary.BigEndian.Uint32(b[markChecksumAt:])
 	// The 64-bit times that Clip.Read patches must lie inside the fragment.
-	videoValid := p.time >= 0 && p.size > timeAt+8
+	videoValid := p.time >= 0 && p.size > timeAt+8 && p.size <= 4*maxFragmentOctets
 	soundValid := p.soundTime >= 0 && (p.soundAt == 0 || int64(p.soundAt)+8 < p.size)
-	return p, binary.BigEndian.Uint32(b[markChecksumAt:]), videoValid && soundValid
+	return p, videoValid && soundValid
+}
+
+var errChecksum = errors.New("its checksum is wrong")
+
+// read reads a fragment into a buffer, and verifies it. The mark has no checksum, but the fragment repeats its time.
+func (p *fragment) read(f io.ReadSeeker, buffer []byte) ([]byte, error) {
+	data := slices.Grow(buffer[:0], int(p.size))[:p.size]
+	if _, err := f.Seek(p.at, io.SeekStart); err != nil {
+		return nil, err
+	}
+	if _, err := io.ReadFull(f, data); err != nil {
+		return nil, err
+	}
+	if crc32.ChecksumIEEE(data) != p.sum || int64(binary.BigEndian.Uint64(data[timeAt:])) != p.time {
+		return nil, errChecksum
+	}
+	return data, nil
 }
 
 // film is one MP4 file of a recording: a head (ftyp and moov), then fragments. catalogue.mu guards the first
@@ -97,6 +116,8 @@ type film struct {
 	protected    bool   // from deletion; also called kept
 	live         bool   // it is being written
 	fragments    []fragment
+
+	blamed atomic.Bool // its damage was reported
 
 	// Only for the writer.
 	catalogue *catalogue
@@ -163,7 +184,7 @@ func (m *film) append(p fragment, data []byte) error {
 	if err := m.file.Sync(); err != nil {
 		return err
 	}
-	p.at, p.size = m.at+p.markSize(), int64(len(data))
+	p.at, p.size, p.sum = m.at+p.markSize(), int64(len(data)), crc32.ChecksumIEEE(data)
 	m.at += int64(len(b))
 	m.catalogue.mu.Lock()
 	defer m.catalogue.mu.Unlock()
@@ -232,23 +253,15 @@ func scan(f io.ReadSeeker, verify bool) (head []byte, fragments []fragment, end 
 		if _, err := io.ReadFull(f, b[:]); err != nil { // there is always more data after a mark
 			return head, fragments, end, ignoreEOF(err)
 		}
-		p, sum, ok := readMark(b[:], end)
+		p, ok := readMark(b[:], end)
 		if !ok {
 			return head, fragments, end, nil
 		}
 		if verify {
-			if _, err := f.Seek(p.at, io.SeekStart); err != nil {
-				return head, fragments, end, err
-			}
-			if p.size > 4*maxFragmentOctets { // an implausible length: the mark is damaged
+			if data, err = p.read(f, data); errors.Is(err, errChecksum) {
 				return head, fragments, end, nil
-			}
-			data = append(data[:0], make([]byte, p.size)...)
-			if _, err := io.ReadFull(f, data); err != nil {
+			} else if err != nil {
 				return head, fragments, end, ignoreEOF(err)
-			}
-			if crc32.ChecksumIEEE(data) != sum {
-				return head, fragments, end, nil
 			}
 		}
 		fragments, end = append(fragments, p), p.at+p.size

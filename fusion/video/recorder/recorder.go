@@ -37,8 +37,10 @@ type Config struct {
 	// Trust returns an error while nothing may be deleted because of its age, for example after the clock has
 	// jumped. It may be nil.
 	Trust func() error
-	Log   *slog.Logger
-	Now   func() time.Time // nil: time.Now
+	// OnDamage is told once of each film that is found damaged. It may be nil.
+	OnDamage func(cause error)
+	Log      *slog.Logger
+	Now      func() time.Time // nil: time.Now
 	// Steady is a clock that is never set, with any starting point. Nil uses the monotonic reading of Now.
 	Steady func() time.Duration
 }
@@ -91,7 +93,7 @@ func Open(cfg Config) (*Recorder, error) {
 	cfg.Log = cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
 	r := &Recorder{cfg: cfg, opened: cfg.Now(), wanted: make(map[fusion.ID]bool),
 		captures: make(map[fusion.ID]*capture), fetches: make(map[fusion.ID]*fetch)}
-	r.catalogue.dir, r.catalogue.vault, r.catalogue.log = cfg.Dir, cfg.Vault, cfg.Log
+	r.catalogue.dir, r.catalogue.vault, r.catalogue.log, r.catalogue.onDamage = cfg.Dir, cfg.Vault, cfg.Log, cfg.OnDamage
 	wanted, err := r.catalogue.read()
 	if err != nil {
 		return nil, fmt.Errorf("open recordings: %w", err)

@@ -317,6 +317,51 @@ func TestACrashCostsThePieceThatWasBeingMade(t *testing.T) {
 	}
 }
 
+func TestADamagedFilmIsReportedAndHandsOutNoWrongOctet(t *testing.T) {
+	dir, reports := t.TempDir(), 0
+	cut := cutter{recorder: open(t, Config{Dir: dir}), info: video.Info{ID: id, Codec: video.H264}, requestKeyFrame: func() {}}
+	cut.record(tenSecondsOfVideo(t, video.H264, "-bf", "0"), 0, 10)
+	m, third := cut.film, cut.film.fragments[2]
+	cut.endFilm()
+	play := func(from float64) ([]byte, error) {
+		clip, err := open(t, Config{Dir: dir, OnDamage: func(error) { reports++ }}).Open(id, at(from), at(10))
+		if err != nil {
+			return nil, err
+		}
+		defer func() { _ = clip.Close() }()
+		return io.ReadAll(clip)
+	}
+	whole, err1 := play(0)
+	stored, err2 := os.ReadFile(m.path())
+	if err := errors.Join(err1, err2); err != nil || reports != 0 {
+		t.Fatalf("without damage: %d reports, %v", reports, err)
+	}
+	damage := func(at int64) {
+		flipped := bytes.Clone(stored)
+		flipped[at] ^= 1
+		if reports = 0; os.WriteFile(m.path(), flipped, 0o600) != nil {
+			t.Fatal("the film can't be written")
+		}
+	}
+	mark := third.at - third.markSize()
+	for what, at := range map[string]int64{"head": 40, "time": mark + markTimeAt + 7, "picture": third.at + third.size - 1} {
+		damage(at)
+		if got, err := play(0); fusion.ReasonOf(err) != "recording_damaged" || reports != 1 {
+			t.Errorf("%s: %d reports, %v", what, reports, err)
+		} else if what == "picture" && !bytes.HasPrefix(whole, got) {
+			t.Error("a damaged picture was handed out")
+		}
+	}
+	damage(third.at)
+	if _, err := play(6.5); err != nil {
+		t.Errorf("behind the damage: %v", err)
+	}
+	damage(mark + markTypeAt)
+	if got, err := play(0); err != nil || len(got) >= len(whole) || reports != 1 {
+		t.Errorf("a lost mark: %d of %d octets, %d reports, %v", len(got), len(whole), reports, err)
+	}
+}
+
 // TestWhatIsBeingRecordedCanBeKept protects a recording while it is being made.
 func TestWhatIsBeingRecordedCanBeKept(t *testing.T) {
 	r := open(t, Config{Film: time.Minute, Now: func() time.Time { return at(300) }})
