@@ -61,7 +61,7 @@ var scenarios = []harness.Scenario{
 			"nothing is lost, nobody is logged out"},
 	{Kind: "run", Name: "rot", Prepare: servers.RunRot,
 		What: "200 damages to every kind of stored file, at a lone server and at one of three: no answer or backup " +
-			"is wrong, and each damage heals"},
+			"is wrong, and each damage heals, or is noticed if the file has no second copy"},
 	{Kind: "run", Name: "last-server", Needs: harness.OwnNetwork, Prepare: lastserver.Prepare,
 		What: "a county loses two of three nodes, or is only parted: the last one takes SOS calls, gives orders, " +
 			"warns 500 people and is restarted, and afterwards every record has all of it once"},

@@ -19,6 +19,7 @@ import (
 	"github.com/guantong-net/guantong/testbed/check/delivery"
 	"github.com/guantong-net/guantong/testbed/check/hearing"
 	"github.com/guantong-net/guantong/testbed/drill/harness"
+	"github.com/guantong-net/guantong/testbed/fake/ipcamera"
 	"github.com/guantong-net/guantong/testbed/peer"
 	"github.com/guantong-net/guantong/testbed/rig/site"
 )
@@ -49,6 +50,7 @@ type rotDrill struct {
 	site   *site.Site
 	ledger *delivery.Ledger
 	people map[fusion.Number]string
+	camera ipcamera.Camera
 
 	silent, badBackups []string
 	refusals           int
@@ -96,7 +98,7 @@ func (d *rotDrill) playSite(ctx context.Context, nodes int) error {
 	}
 	d.AtLeast("healed_share"+suffix, float64(len(seconds))/float64(d.damages), 1)
 	d.Figure("healed_s_max"+suffix, hearing.Percentile(seconds, 100))
-	return ctx.Err()
+	return d.playLocalFiles(ctx)
 }
 
 // found starts a site with people, messages and files, a snapshot and a backup.
@@ -104,6 +106,9 @@ func (d *rotDrill) found(ctx context.Context, nodes int) (err error) {
 	c := site.Config{Dir: fmt.Sprint("site-of-", nodes), Nodes: nodes, RequestRate: 100_000}
 	if d.sealed {
 		c.More = fmt.Sprintf("seal: {key_file: %q}\n", d.keyFile)
+	}
+	if c.First, err = d.configureCamera(); err != nil {
+		return err
 	}
 	if d.site, err = d.StartSite(ctx, c); err != nil {
 		return err
