@@ -149,6 +149,14 @@ func (v *village) bringHomeBack(ctx context.Context) error {
 	}), harness.Pause(ctx, 15*time.Second)); err != nil { // for copies that come by the other way
 		return err
 	}
+	if err := v.Soon(ctx, "the revoked terminal's call sounds at the township, unverified", time.Minute, func() (bool, error) {
+		_, sounds, err := harness.FindItem(ctx, v.home.Admin(), "/alerts", func(a state.Alert) bool {
+			return a.Unit == v.stolen.Unit && strings.Contains(a.Text, "未鉴权")
+		})
+		return sounds, err
+	}); err != nil {
+		return err
+	}
 	_, waits, err := harness.FindItem(ctx, v.home.Admin(), "/messages", state.Message.WaitsForReader)
 	v.Check("what the county has read waits again at the township", "false", fmt.Sprint(waits, err), !waits && err == nil)
 	for _, at := range []*site.Node{v.county, v.home} {
