@@ -194,6 +194,24 @@ func TestAdaptersWithTheirSmallestConfigurationHearCallsForHelpOfAnyHandset(t *t
 	o.awaitAlarm("电台 4602002 发出紧急告警（号码未鉴权）")
 }
 
+// talkingRadio is a sound card at a radio that receives a tone of one second, and then a second of silence.
+const talkingRadio = `
+import math, struct, sys, time
+tone = b"".join(struct.pack("<h", int(8000 * math.sin(i * math.pi / 8))) for i in range(320))
+while True:
+    for frame in [tone] * 50 + [bytes(640)] * 50:
+        sys.stdout.buffer.write(frame)
+        sys.stdout.flush()
+        time.sleep(0.02)
+`
+
+func TestAnAnalogueRadioWithItsSmallestConfigurationIsHeardInItsGroup(t *testing.T) {
+	t.Parallel()
+	needs.Python(t, "math")
+	o := startWith(t, `analogue: [{name: 防汛台, groups: [0001], record: [python3, -c, %q]}]`, talkingRadio)
+	o.awaitAPIText("/bursts", "防汛台")
+}
+
 func TestAVoiceServiceWithItsSmallestConfigurationReadsWarningsOut(t *testing.T) {
 	t.Parallel()
 	file, sound := filepath.Join(t.TempDir(), "a.wav"), speech.Sound{Rate: 16000, Samples: make([]float64, 1600)}
