@@ -65,7 +65,7 @@ type Config struct {
 	wrapLog  func(raft.LogStore) raft.LogStore // tests: a disk that fails on demand
 	loadStep func(string)                      // tests: is told each step of loading a snapshot
 	machine  *state.Machine                    // tests: a state machine of another version
-	uptime   func() time.Duration              // tests: uptime of a node whose wall clock jumps
+	clocks   func() (time.Time, time.Duration) // tests: a wall clock that jumps, and the uptime
 }
 
 func (c *Config) machineOrNew() *state.Machine {

@@ -19,9 +19,9 @@ func (c Config) UnderLog(f func(raft.LogStore) raft.LogStore) Config {
 	return c
 }
 
-// Uptime replaces the node's uptime, independently of its wall clock.
-func (c Config) Uptime(f func() time.Duration) Config {
-	c.uptime = f
+// Clocks gives the node an uptime that is independent of its wall clock.
+func (c Config) Clocks(f func() (wall time.Time, uptime time.Duration)) Config {
+	c.clocks = f
 	return c
 }
 
@@ -162,3 +162,6 @@ func (n *Node) EditState(edit store.Edit) error {
 		return err
 	})
 }
+
+// Retention returns how long the node keeps things.
+func (n *Node) Retention() Retention { return n.cfg.Retention }

@@ -450,6 +450,7 @@ func (n *Node) Close() error {
 			_ = n.Handover(context.Background(), anyVoter) // if it fails, the others elect a leader themselves
 		}
 		close(n.done)
+		n.saveJumps()
 		if n.raft != nil {
 			errs = append(errs, n.raft.Shutdown().Error())
 		}
@@ -493,7 +494,7 @@ func (n *Node) closeLog() error {
 // includes its outbox. The View is valid only within f.
 func (n *Node) View(f func(*state.View) error) error {
 	if x := n.island.current.Load(); x != nil {
-		if open, err := x.record.View(f); open {
+		if open, err := x.record.View(n.withJumps(f)); open {
 			return err
 		}
 	}
@@ -502,7 +503,15 @@ func (n *Node) View(f func(*state.View) error) error {
 
 // viewCommitted is View without what the site hasn't committed.
 func (n *Node) viewCommitted(f func(*state.View) error) error {
-	return n.store.View(func(tx *store.Tx) error { return f(state.NewView(tx)) })
+	return n.store.View(func(tx *store.Tx) error { return n.withJumps(f)(state.NewView(tx)) })
+}
+
+// withJumps lets a query allow for the jumps of this node's clock.
+func (n *Node) withJumps(f func(*state.View) error) func(*state.View) error {
+	return func(v *state.View) error {
+		v.Jumps = n.usableJumps()
+		return f(v)
+	}
 }
 
 // Guard returns the node's disk guard, for other packages that write to the same disk.

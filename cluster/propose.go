@@ -176,6 +176,9 @@ func (n *Node) encode(cmd *command.Command) ([]byte, error) {
 		return nil, err
 	}
 	current := n.fsm.version.Load()
+	if len(cmd.Jumps) == 0 { // or another node has dated it
+		cmd.Jumps = n.usableJumps().Recent(cmd.At)
+	}
 	*cmd = state.WithVerdicts(*cmd, current)
 	if needed := n.machine.Since(*cmd); needed > current {
 		return nil, fusion.E(fusion.Busy, "not_all_upgraded", "it needs cluster version %d, the site is at %d: "+

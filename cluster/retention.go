@@ -34,12 +34,10 @@ func (n *Node) applyRetention(ctx context.Context, steps int) error {
 		n.retentionBacklog.Store(0)
 		return clockErr
 	}
-	now := n.cfg.Now()
+	now, keep := n.cfg.Now().UnixMilli(), n.cfg.Retention
+	ago := func(age time.Duration) state.Millis { return state.Millis(n.Jumps().Ago(now, age.Milliseconds())) }
 	change := state.ExpireChange{
-		Now:        state.Millis(now.UnixMilli()),
-		Messages:   state.Millis(now.Add(-n.cfg.Retention.Messages).UnixMilli()),
-		Recordings: state.Millis(now.Add(-n.cfg.Retention.Recordings).UnixMilli()),
-		Audit:      state.Millis(now.Add(-n.cfg.Retention.Audit).UnixMilli()),
+		Now: state.Millis(now), Messages: ago(keep.Messages), Recordings: ago(keep.Recordings), Audit: ago(keep.Audit),
 	}
 	err := n.expireAll(ctx, change, steps)
 	return errors.Join(err, n.viewCommitted(func(v *state.View) error { return n.noteBacklog(v, change) }))

@@ -1,15 +1,18 @@
 package cluster
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/clock"
 )
 
 const (
@@ -27,6 +30,64 @@ type wallClock struct {
 	jump    moment        // the first reading after a jump; zero if there was none
 	waited  time.Duration // how long the node ran with the jumped clock in earlier runs
 	savedAt time.Duration // uptime at which the file was last written
+
+	steps stepLog
+}
+
+// stepLog has the jumps that the node has seen. It has its own lock, since every view asks and no disk may hold it up.
+type stepLog struct {
+	mu      sync.Mutex
+	last    moment      // the latest reading; zero before the file was read
+	jumps   clock.Jumps // never changed in place
+	unsaved bool
+}
+
+// note compares a reading with the last one. The caller holds the lock.
+func (l *stepLog) note(now moment) {
+	if by := l.last.driftUntil(now); !l.last.wall.IsZero() && by.Abs().Milliseconds() >= clock.MinJump {
+		jump := clock.Jump{From: now.wall.Add(-by).UnixMilli(), By: by.Milliseconds()}
+		kept := l.jumps[max(0, len(l.jumps)+1-clock.MaxJumps):]
+		l.jumps, l.unsaved = append(slices.Clip(kept), jump), true
+	}
+	l.last = now
+}
+
+// Jumps returns the steps of the node's wall clock up to now. The caller mustn't change them.
+func (n *Node) Jumps() clock.Jumps {
+	l := &n.wall.steps
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.note(n.moment())
+	return l.jumps
+}
+
+// usableJumps returns the jumps that the site's cluster version lets a command carry.
+func (n *Node) usableJumps() clock.Jumps {
+	if n.fsm == nil || n.fsm.version.Load() < state.DurationsSince {
+		return nil
+	}
+	return n.Jumps()
+}
+
+// takeUnsaved reports whether the clock has jumped since the last call.
+func (l *stepLog) takeUnsaved() (jumps clock.Jumps, unsaved bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	unsaved, l.unsaved = l.unsaved, false
+	return l.jumps, unsaved
+}
+
+// resume goes on from the last run. A later time than then may be the time that the node was off, so only an
+// earlier one is a jump.
+func (l *stepLog) resume(jumps clock.Jumps, shown time.Time, now moment) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.jumps, l.last = jumps, now
+	if shown.After(now.wall) {
+		l.last.wall = shown
+		l.note(now)
+		l.unsaved = false // the next start finds it again
+	}
 }
 
 // moment is a reading of the wall clock, and the node's uptime at that moment.
@@ -44,6 +105,8 @@ func (m moment) driftUntil(now moment) time.Duration {
 type wallState struct {
 	Believed time.Time     `json:"believed"`
 	Waited   time.Duration `json:"waited"`
+	Shown    time.Time     `json:"shown,omitzero"` // the clock's time, believed or not
+	Jumps    clock.Jumps   `json:"jumps,omitempty"`
 }
 
 // openWall starts with the last trusted time from the file. Without a file it takes the time of the last
@@ -68,22 +131,25 @@ func (n *Node) openWall(v *state.View) error {
 	if b, err := os.ReadFile(w.file); err == nil && json.Unmarshal(b, &s) == nil && !s.Believed.IsZero() {
 		w.trusted.wall, w.waited = s.Believed, s.Waited
 	}
+	w.steps.resume(s.Jumps, cmp.Or(s.Shown, w.trusted.wall), now)
 	w.update(now)
 	return nil
 }
 
 // moment reads the clocks. Round(0) strips Go's monotonic reading, which would hide jumps of the wall clock.
 func (n *Node) moment() moment {
-	now := n.cfg.Now()
-	if n.cfg.uptime != nil {
-		return moment{wall: now.Round(0), uptime: n.cfg.uptime()}
+	if n.cfg.clocks != nil {
+		wall, uptime := n.cfg.clocks()
+		return moment{wall, uptime}
 	}
+	now := n.cfg.Now()
 	return moment{wall: now.Round(0), uptime: now.Sub(n.started)}
 }
 
 // TrustClock returns an error while nothing may be deleted by age: the wall clock jumped ahead by more than a
 // week, and the node hasn't run for a day since.
 func (n *Node) TrustClock() error {
+	n.Jumps() // notes a new one, for the file
 	now := n.moment()
 	w := &n.wall
 	w.mu.Lock()
@@ -97,6 +163,18 @@ func (n *Node) TrustClock() error {
 	}
 	return fmt.Errorf("cluster: the clock has gone ahead by %d days, to %s: is that right? Nothing is removed by its age until the node has run with it for a day",
 		int(ahead/day), now.wall.UTC().Format(time.DateTime))
+}
+
+// saveJumps writes the file if the clock has jumped since it was last written.
+func (n *Node) saveJumps() {
+	n.Jumps()
+	l := &n.wall.steps
+	l.mu.Lock()
+	unsaved := l.unsaved
+	l.mu.Unlock()
+	if unsaved {
+		_ = n.TrustClock() // it logs a failed write
+	}
 }
 
 // update notes a jump of the clock, and accepts it after a day. It returns how far the clock is ahead of the
@@ -129,11 +207,12 @@ func (w *wallClock) jumpedWhileRunning() bool {
 	return w.jump.uptime > w.trusted.uptime && w.trusted.driftUntil(w.jump) > 0
 }
 
-// save writes the file once an hour. It syncs the new file before renaming it: with a torn file the next
+// save writes the file once an hour, and after a jump. It syncs the new file before renaming it: with a torn file the next
 // start would fall back to the time of the last event, which may be in the wrong year. An outdated file does
 // no harm.
 func (w *wallClock) save(now moment) error {
-	if w.savedAt != 0 && now.uptime-w.savedAt < wallSaveEvery {
+	jumps, jumped := w.steps.takeUnsaved()
+	if !jumped && w.savedAt != 0 && now.uptime-w.savedAt < wallSaveEvery {
 		return nil
 	}
 	w.savedAt = max(now.uptime, 1) // 0 means never saved
@@ -141,6 +220,7 @@ func (w *wallClock) save(now moment) error {
 	if !w.jump.wall.IsZero() { // the clock is in doubt: save the time that it would show without the jump
 		s = wallState{Believed: w.trusted.wall.Add(now.uptime - w.trusted.uptime), Waited: w.waited + now.uptime - w.jump.uptime}
 	}
+	s.Shown, s.Jumps = now.wall, jumps
 	b, err := json.Marshal(s)
 	if err != nil {
 		return err

@@ -1,28 +1,53 @@
 package cluster_test
 
 import (
+	"slices"
+	"sync"
 	"testing"
 	"time"
 
 	"github.com/guantong-net/guantong/cluster"
+	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // fakeClock is a wall clock that people change, and an uptime that only grows.
 type fakeClock struct {
+	mu     sync.Mutex
 	wall   time.Time
 	uptime time.Duration
 }
 
-func (c *fakeClock) advance(d time.Duration) { c.wall, c.uptime = c.wall.Add(d), c.uptime+d }
+func (c *fakeClock) advance(d time.Duration) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.wall, c.uptime = c.wall.Add(d), c.uptime+d
+}
+
+func (c *fakeClock) set(t time.Time) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.wall = t
+}
+
+func (c *fakeClock) read() (time.Time, time.Duration) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.wall, c.uptime
+}
+
+func (c *fakeClock) now() time.Time {
+	wall, _ := c.read()
+	return wall
+}
 
 func (c *fakeClock) open(t *testing.T, dir string) *cluster.Node {
 	t.Helper()
 	c.uptime = 0
 	cfg := configAt(dir)
-	cfg.Now = func() time.Time { return c.wall }
+	cfg.Now = c.now
 	cfg.Retention.Every = time.Hour // the ticker keeps real time, and its round mustn't run beside the test's own
-	n, err := cluster.Open(t.Context(), cfg.Uptime(func() time.Duration { return c.uptime }))
+	n, err := cluster.Open(t.Context(), cfg.Clocks(c.read))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -47,7 +72,7 @@ func TestAWrongYearRemovesNothingForADay(t *testing.T) {
 	c.advance(48 * time.Hour)
 	checkRetention("two days up", 1, true)
 
-	c.wall = c.wall.AddDate(1, 0, 0)
+	c.set(c.now().AddDate(1, 0, 0))
 	c.advance(time.Minute)
 	propose(t, n, command.MessagePost, message("of the wrong year"))
 	checkRetention("a wrong year", 2, false)
@@ -62,21 +87,60 @@ func TestAWrongYearRemovesNothingForADay(t *testing.T) {
 	n = c.open(t, dir)
 	checkRetention("a new start", 2, false)
 
-	c.wall = c.wall.AddDate(-1, 0, 0)
+	c.set(c.now().AddDate(-1, 0, 0))
 	checkRetention("set right", 2, true)
-	c.wall = c.wall.AddDate(1, 0, 0)
+	c.set(c.now().AddDate(1, 0, 0))
 	checkRetention("wrong again", 2, false)
 	c.advance(23 * time.Hour)
 	checkRetention("not yet a day", 2, false)
 	// Each further jump restarts the day of waiting.
-	c.wall = c.wall.AddDate(1, 0, 0)
+	c.set(c.now().AddDate(1, 0, 0))
 	c.advance(2 * time.Hour)
 	checkRetention("another year", 2, false)
-	c.wall = c.wall.AddDate(-1, 0, 0)
+	c.set(c.now().AddDate(-1, 0, 0))
 	c.advance(time.Hour)
 	checkRetention("back to the first one", 2, false)
 	c.advance(24 * time.Hour)
-	checkRetention("a day of it", 1, true)
+	checkRetention("a day of it", 2, true)
+	c.advance(n.Retention().Messages - 72*time.Hour)
+	checkRetention("when the first one is really old", 1, true)
+}
+
+func TestAJumpOfTheClockUsesUpNoLifetime(t *testing.T) {
+	for _, jump := range []time.Duration{3 * time.Hour, 6 * 24 * time.Hour} {
+		c, dir := &fakeClock{wall: time.Date(2026, 5, 12, 8, 0, 0, 0, time.UTC)}, t.TempDir()
+		n := c.open(t, dir)
+		addFixtures(t, n)
+		propose(t, n, command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
+		post := func(text string, lifetime time.Duration) {
+			m := message(text)
+			m.Lifetime = int(lifetime.Seconds())
+			propose(t, n, command.MessagePost, m)
+		}
+		wantExpired := func(after time.Duration, want ...string) {
+			t.Helper()
+			c.advance(after)
+			if err := n.Retain(); err != nil {
+				t.Fatal(err)
+			}
+			for _, m := range messages(t, n) {
+				if m.Expired != slices.Contains(want, m.Text) {
+					t.Errorf("jump of %v: %q has expired: %t", jump, m.Text, m.Expired)
+				}
+			}
+		}
+		post("before", 2*time.Hour)
+		c.advance(time.Hour)
+		c.set(c.now().Add(jump))
+		post("after", 10*time.Minute)
+		if err := n.Close(); err != nil {
+			t.Fatal(err)
+		}
+		n = c.open(t, dir)
+		wantExpired(9 * time.Minute)
+		wantExpired(50*time.Minute, "after")
+		wantExpired(2*time.Minute, "after", "before")
+	}
 }
 
 func TestNodeOffForLongExpiresDataAfterADayOfRunning(t *testing.T) {
@@ -89,7 +153,7 @@ func TestNodeOffForLongExpiresDataAfterADayOfRunning(t *testing.T) {
 		if err := n.Close(); err != nil {
 			t.Fatal(err)
 		}
-		c.wall = c.wall.AddDate(1, 0, 0)
+		c.set(c.now().AddDate(1, 0, 0))
 		n = c.open(t, dir)
 		for hours := 0; hours <= 10; hours += 2 {
 			err := n.Retain()
@@ -120,7 +184,7 @@ func TestNodeWithAnEmptyClockBatteryCanWrite(t *testing.T) {
 	if err := n.Close(); err != nil {
 		t.Fatal(err)
 	}
-	c.wall = time.Unix(0, 0)
+	c.set(time.Unix(0, 0))
 	n = c.open(t, dir)
 	propose(t, n, command.MessagePost, message("after"))
 }

@@ -42,7 +42,7 @@ func (s *orderDesk) open() {
 	})
 	s.giver = order.New(order.Config{Node: s.cfg.Node}, order.Deps{
 		Talks: conversations{s.speech.talks, s.people.directory}, // an order may follow its group's creation at once
-		NewID: newID, Now: time.Now, Log: s.log, Exercise: s.people.directory.RecordedExercise,
+		NewID: newID, Now: time.Now, Jumps: s.node.Jumps, Log: s.log, Exercise: s.people.directory.RecordedExercise,
 		Past: store.Past, Find: store.Find, Record: store.Save, Joined: store.Joined, Members: store.Members,
 		Write:      store.Write,
 		Telephoned: store.Telephoned, SpareCalls: store.SpareCalls, LeftOut: store.LeftOut, Merged: store.Merged,

@@ -46,7 +46,8 @@ func (s *storage) pruneOnce(ctx context.Context) {
 		s.log.Info("uploads given up", "uploads", n)
 	}
 	if keep := s.cfg.Retention.Recordings; keep > 0 {
-		if err := s.floorLog.Trim(time.Now().Add(-keep)); err != nil {
+		before := s.node.Jumps().Ago(time.Now().UnixMilli(), keep.Milliseconds())
+		if err := s.floorLog.Trim(time.UnixMilli(before)); err != nil {
 			s.log.Error("floor log not trimmed", "error", err)
 		}
 	}

@@ -37,7 +37,7 @@ func (s *warningDesk) openWarningSender(context.Context) error {
 	s.sender = notify.New(s.cfg.Warnings, notify.Deps{
 		Node: s.cfg.Node, Record: s.node, Means: s.gateways.means, Leads: s.node.InCharge, Alive: s.nodes.alive,
 		Listening: s.people.getsTexts, Registered: s.telephony.sip.Registered, Store: s.storage.files.Take,
-		NewID: newID, Now: time.Now, Log: s.log,
+		NewID: newID, Now: time.Now, Jumps: s.node.Jumps, Log: s.log,
 		OtherClocks: s.clock.board.Times, ClocksAbove: s.clock.board.Above, AskClocks: s.askClocksAbove,
 		Raise: s.help.alarms.RaiseOf,
 		Push: func(ctx context.Context, unit fusion.Number, notice fusion.ID, text, exercise string) {

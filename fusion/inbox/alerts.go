@@ -34,7 +34,7 @@ func (s *survey) isOwnAlert(x state.Alert) bool { return s.vis.IsOwn(x.Unit) }
 
 // pastEnd tells a caller who may have been away that their last alert is over, so that they don't wait for help.
 func (s *survey) pastEnd() []Item {
-	recent, err := state.Collect(s.v.AlertsIn(max(s.now-Lifetime, s.device.Since), 0))
+	recent, err := state.Collect(s.v.AlertsIn(max(s.v.Ago(Lifetime, s.now), s.device.Since), 0))
 	i := slices.IndexFunc(recent, s.isOwnAlert)
 	if !s.ok(err) || i < 0 {
 		return nil

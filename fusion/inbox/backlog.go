@@ -44,7 +44,7 @@ func (s *survey) backlog() (news []Item) {
 
 // readMailbox goes back through a group until a whole page has nothing that waits. It reads all of the person's own.
 func (s *survey) readMailbox(n fusion.Number) (list []Item) {
-	f := state.MessageFilter{With: n, Since: s.now - Lifetime, Limit: pageSize}
+	f := state.MessageFilter{With: n, Since: s.v.Ago(Lifetime, s.now), Limit: pageSize}
 	for {
 		page, err := s.v.Messages(f)
 		before := len(list)
@@ -65,7 +65,7 @@ func (s *survey) readMailbox(n fusion.Number) (list []Item) {
 func (s *survey) readLate(n fusion.Number) (list []Item) {
 	count := 0
 	for m, err := range s.v.LateMessagesTo(n) {
-		if count++; !s.ok(err) || s.now-m.Came >= Lifetime || (count > pageSize && !s.vis.IsOwn(n)) {
+		if count++; !s.ok(err) || s.v.Age(m.Came, s.now) >= Lifetime || (count > pageSize && !s.vis.IsOwn(n)) {
 			break
 		}
 		if it, waits := s.ordinary(m); waits {

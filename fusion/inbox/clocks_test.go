@@ -10,6 +10,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/inbox"
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/clock"
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
@@ -56,6 +57,25 @@ func TestMessagesWaitFromTheirArrivalWhateverTheirDate(t *testing.T) {
 		flash, ordinary bool
 	}{{23 * time.Hour, true, true}, {71 * time.Hour, true, false}, {73 * time.Hour, false, false}} {
 		s.ahead = c.after
+		_, flash := app.item("立即转移")
+		if _, ordinary := app.item("带上药品"); flash != c.flash || ordinary != c.ordinary {
+			t.Errorf("after %v the flash message is open: %t, the ordinary one: %t", c.after, flash, ordinary)
+		}
+	}
+}
+
+func TestMessagesWaitOverAJumpOfOurOwnClock(t *testing.T) {
+	const year = 365 * 24 * time.Hour
+	s := newSite(t)
+	neighbour, app := s.newSlowNeighbour(), s.attach(inbox.Device{Proof: inbox.ByArrival, Backlog: 5})
+	neighbour.write("立即转移", fusion.Flash)
+	neighbour.write("带上药品", fusion.Routine)
+	s.jumps = clock.Jumps{{From: time.Now().UnixMilli(), By: year.Milliseconds()}}
+	for _, c := range []struct {
+		after           time.Duration
+		flash, ordinary bool
+	}{{23 * time.Hour, true, true}, {71 * time.Hour, true, false}, {73 * time.Hour, false, false}} {
+		s.ahead = year + c.after
 		_, flash := app.item("立即转移")
 		if _, ordinary := app.item("带上药品"); flash != c.flash || ordinary != c.ordinary {
 			t.Errorf("after %v the flash message is open: %t, the ordinary one: %t", c.after, flash, ordinary)

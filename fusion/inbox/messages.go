@@ -117,7 +117,7 @@ func byTime(a, b state.Message) int {
 // heededItems returns the orders that stand, and the flash messages and messages to be confirmed that wait.
 func (s *survey) heededItems() []Item {
 	list, settled := s.standingOrders()
-	messages := s.withMissedCallOffs(s.heeded(max(s.now-UrgentLifetime, s.from), s.from))
+	messages := s.withMissedCallOffs(s.heeded(max(s.v.Ago(UrgentLifetime, s.now), s.from), s.from))
 	for _, m := range messages {
 		if !m.CallsOff.IsZero() {
 			settled[m.CallsOff] = true
@@ -128,7 +128,7 @@ func (s *survey) heededItems() []Item {
 			continue
 		}
 		it := s.message(m)
-		isOpen := it.Waits && (it.Confirm || s.now-m.HereSince() < UrgentLifetime || s.hadItsOrder(m))
+		isOpen := it.Waits && (it.Confirm || s.v.Age(m.HereSince(), s.now) < UrgentLifetime || s.hadItsOrder(m))
 		if it.Kind == Order {
 			isOpen = !settled[it.Order] && s.stands(&it)
 			settled[it.Order] = true

@@ -106,7 +106,7 @@ func (o *Outbox) due(s *survey, to string) ([]Item, error) {
 	s.had = func(m state.Message) bool { return m.Text == "" || o.sent().has(to, m.ID) }
 	open := s.heededItems()
 	if s.err == nil {
-		o.sent().forget(to, s.now-UrgentLifetime-Lifetime, open)
+		o.sent().forget(to, s.v.Ago(UrgentLifetime+Lifetime, s.now), open)
 	}
 	return s.finish(dispatch.Filter(append(open, s.backlog()...), func(it Item) bool {
 		isText := it.LeftOut > 0 || (it.IsMessage() && !s.isPast(it, o.sent().began))

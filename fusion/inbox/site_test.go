@@ -14,6 +14,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/inbox"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/clock"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/testbed/rig/memstate"
 )
@@ -32,10 +33,18 @@ type site struct {
 	service  *inbox.Service
 	alerting *dispatch.Alerts
 	ids      atomic.Uint64
-	ahead    time.Duration         // of the node's clock
+	ahead    time.Duration // of the node's clock
+	jumps    clock.Jumps
 	refused  map[command.Type]bool // by a full disk
 	kept     []state.Alert
 	changed  chan struct{}
+}
+
+func (s *site) View(f func(*state.View) error) error {
+	return s.Record.View(func(v *state.View) error {
+		v.Jumps = s.jumps
+		return f(v)
+	})
 }
 
 func must[T any](v T, err error) T {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/clock"
 	"github.com/guantong-net/guantong/fusion/warning"
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
@@ -33,6 +34,29 @@ func TestAWarningLastsByTheParentsClock(t *testing.T) {
 		s.runUntil(61 * time.Minute)
 		if cause := s.notice(id).Cause; cause != state.NoticeExpired {
 			t.Errorf("cause %q after its end", cause)
+		}
+	})
+}
+
+func TestAWarningOutlastsAWrongYearAndARestart(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		const year = 365 * 24 * time.Hour
+		s := newCounty(t)
+		s.addPerson(state.Contact{Unit: 10001, Division: "331124101000"})
+		first := s.start("a", "sms")
+		id := s.receive(warning.Alert)
+		s.runUntil(10 * time.Minute)
+		jumps := clock.Jumps{{From: s.now().UnixMilli(), By: year.Milliseconds()}}
+		s.skew.Store(int64(year))
+		s.runUntil(20 * time.Minute)
+		first.kill()
+		s.jumps = func() clock.Jumps { return jumps }
+		s.start("a", "sms")
+		if s.runUntil(59 * time.Minute); s.notice(id).Cause != "" {
+			t.Fatalf("it has ended within its hour: %s", s.notice(id).Cause)
+		}
+		if s.runUntil(61 * time.Minute); s.notice(id).Cause != state.NoticeExpired {
+			t.Errorf("cause %q after its end", s.notice(id).Cause)
 		}
 	})
 }

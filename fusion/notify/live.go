@@ -87,6 +87,9 @@ func (s *Sender) updateAttempt(old *seenAttempt, a state.Attempt) {
 // clock. The wall clock is trusted for its age only just after a start: later, anything new must be recent.
 func (s *Sender) toMonotonic(at state.Millis) time.Time {
 	const startupPeriod, maxAge = time.Minute, 5 * time.Second
+	if s.deps.Jumps != nil {
+		at = state.Millis(s.deps.Jumps().Start(int64(at)))
+	}
 	age := max(0, s.deps.Now().Sub(time.UnixMilli(int64(at))))
 	if time.Since(s.began) > startupPeriod {
 		age = min(age, maxAge)

@@ -14,6 +14,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/nodes/clocks"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/clock"
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
@@ -41,7 +42,8 @@ type Deps struct {
 	Push  func(ctx context.Context, unit fusion.Number, notice fusion.ID, text, exercise string)
 	Store func(io.Reader) (hash string, err error) // stores a file at this node
 	NewID func() fusion.ID
-	Now   func() time.Time // the wall clock, which may jump
+	Now   func() time.Time   // the wall clock, which may jump
+	Jumps func() clock.Jumps // of that clock; it may be nil
 	Log   *slog.Logger
 	// OtherClocks returns the times of the other nodes and of the sites above. May be nil.
 	OtherClocks func() []time.Time

@@ -18,6 +18,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/clock"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 	"github.com/guantong-net/guantong/fusion/warning"
@@ -32,6 +33,7 @@ type site struct {
 	skew  atomic.Int64 // of the wall clock
 
 	otherClocks func() []time.Time
+	jumps       func() clock.Jumps
 
 	recordMu sync.Mutex
 	machine  *state.Machine
@@ -234,12 +236,12 @@ func (s *site) start(name string, gateways ...string) *node {
 	}
 	n.Sender = notify.New(s.cfg, notify.Deps{
 		Node: name, Record: n, Means: means, NewID: s.newID, Now: s.now, Log: slog.New(slog.DiscardHandler),
-		OtherClocks: s.otherClocks,
-		Raise:       func(_, _ string, alert func() state.Alert) { s.logOutput("alert", "", alert().Text) },
-		Leads:       func() bool { return s.firstAlive(func(*node) bool { return true }) == n },
-		Alive:       func(name string) bool { return s.firstAlive(func(n *node) bool { return n.name == name }) != nil },
-		Listening:   func(unit fusion.Number) bool { return slices.Contains(s.pages, unit) },
-		Registered:  func(unit fusion.Number) bool { return slices.Contains(s.extensions, unit) },
+		OtherClocks: s.otherClocks, Jumps: s.jumps,
+		Raise:      func(_, _ string, alert func() state.Alert) { s.logOutput("alert", "", alert().Text) },
+		Leads:      func() bool { return s.firstAlive(func(*node) bool { return true }) == n },
+		Alive:      func(name string) bool { return s.firstAlive(func(n *node) bool { return n.name == name }) != nil },
+		Listening:  func(unit fusion.Number) bool { return slices.Contains(s.pages, unit) },
+		Registered: func(unit fusion.Number) bool { return slices.Contains(s.extensions, unit) },
 		Push: func(_ context.Context, unit fusion.Number, _ fusion.ID, text, _ string) {
 			s.logOutput("push", unit.String(), text)
 		},

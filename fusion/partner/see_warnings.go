@@ -97,7 +97,7 @@ func (s *survey) publicWarnings() (list []state.Notice, _ error) {
 }
 
 func (s *survey) isInForce(n state.Notice) bool {
-	return n.Kind.Warns() && (n.Warning.End().IsZero() || state.MillisOf(n.Warning.End()) > s.now)
+	return n.Kind.Warns() && (n.Warning.End().IsZero() || s.view.TimeLeft(state.MillisOf(n.Warning.End()), s.now) > 0)
 }
 
 // isOutdated reports whether an all-clear would stand beside a newer warning of the same hazard.

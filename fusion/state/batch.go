@@ -39,7 +39,7 @@ func (c *change) runInBatch(cmd command.Command) error {
 	if done {
 		return res.Err()
 	}
-	cmd.Verdicts = c.cmd.Verdicts
+	cmd.Verdicts, cmd.Jumps = c.cmd.Verdicts, c.cmd.Jumps
 	inner := &change{Overlay: c.Overlay, rules: c.rules, cmd: cmd, counters: c.counters}
 	if err := r.run(inner); err != nil {
 		return err

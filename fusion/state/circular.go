@@ -1,7 +1,6 @@
 package state
 
 import (
-	"cmp"
 	"crypto/sha256"
 	"maps"
 	"slices"
@@ -93,7 +92,9 @@ func heldOf(r kv.Source, id fusion.ID) (*heldCircular, bool) {
 func (c *change) saveHeld(h *heldCircular, due Millis) {
 	c.Delete(tCircularDue.At(int64(h.Due), h.ID))
 	if len(h.Branches) > 0 || !h.Reached.Empty() {
-		h.Due = min(due, cmp.Or(h.Ends, due))
+		if h.Due = due; h.Ends != 0 {
+			h.Due = min(due, c.at()+c.moment().until(h.Ends))
+		}
 		c.Save(heldCircularsKey().ID(h.ID), h)
 		c.Set(tCircularDue.At(int64(h.Due), h.ID), kv.Present)
 		return
@@ -193,7 +194,7 @@ func (c *change) sendParcel(h *heldCircular, branches []op.Branch, letter ledger
 	o := op.Op{ID: c.answerID(parcelRef(h.ID) + "/" + strconv.Itoa(h.Parcels)), Type: op.CircularPassed,
 		Precedence: h.Precedence, Payload: c.Encode(p)}
 	if h.Ends != 0 {
-		o.Lifetime = uint32(max(h.Ends-c.at(), 0)/1000 + 1)
+		o.Lifetime = uint32(max(c.moment().until(h.Ends), 0)/1000 + 1)
 	}
 	letter.Op, letter.About = o, parcelRef(h.ID)
 	c.ledger().Send(letter, to)

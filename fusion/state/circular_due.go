@@ -69,9 +69,9 @@ func (c *change) continueTreeWork() {
 func (c *change) review(h *heldCircular) {
 	c.tellReached(h)
 	h.Came = min(h.Came, c.at())
-	age := c.at() - h.Came
+	age := c.moment().since(h.Came)
 	switch stays := h.Own != nil && h.Own.Stays; {
-	case (h.Ends != 0 && h.Ends <= c.at()) || (age > circularLife && !stays):
+	case (h.Ends != 0 && c.moment().until(h.Ends) <= 0) || (age > circularLife && !stays):
 		c.abandon(h, h.pending(), ledger.Expired)
 		c.saveHeld(h, 0)
 	case h.Own != nil:

@@ -41,8 +41,8 @@ type expiry struct {
 
 // retainBy makes an expiry. until picks the cut-off time from the command, run deletes the objects that are
 // due by then, and list finds them.
-func retainBy[T any](until func(ExpireChange) Millis, run func(*change, Millis, *int),
-	list func(r kv.Source, until Millis, limit int) []T) expiry {
+func retainBy[Time, T any](until func(ExpireChange) Time, run func(*change, Time, *int),
+	list func(r kv.Source, until Time, limit int) []T) expiry {
 	return expiry{
 		run: func(c *change, x ExpireChange, limit *int) error {
 			run(c, until(x), limit)
@@ -54,15 +54,17 @@ func retainBy[T any](until func(ExpireChange) Millis, run func(*change, Millis, 
 }
 
 // These functions pick a cut-off time for retainBy. Each returns a point in time, not a duration.
-func currentTime(x ExpireChange) Millis  { return x.Now }
-func messageAge(x ExpireChange) Millis   { return x.Messages }
-func recordingAge(x ExpireChange) Millis { return x.Recordings }
-func auditAge(x ExpireChange) Millis     { return x.Audit }
-func fileAge(x ExpireChange) Millis      { return x.Now - fileGrace }
+func currentMoment(x ExpireChange) moment { return moment{x.Now, x.jumps} }
+func currentTime(x ExpireChange) Millis   { return x.Now }
+func messageAge(x ExpireChange) Millis    { return x.Messages }
+func recordingAge(x ExpireChange) Millis  { return x.Recordings }
+func auditAge(x ExpireChange) Millis      { return x.Audit }
+func fileAge(x ExpireChange) Millis       { return x.Now - fileGrace }
 
 // expire ends lifetimes and deletes what retention no longer keeps, up to its limits. The next Expire does
 // the rest.
 func (c *change) expire(x ExpireChange) error {
+	x.jumps = c.cmd.Jumps
 	limit := maxExpire
 	if x.Limit > 0 {
 		limit = min(limit, x.Limit)
@@ -80,6 +82,7 @@ func (c *change) expire(x ExpireChange) error {
 
 // ExpireDue reports whether an Expire would find anything to do, so that an idle site writes nothing.
 func (v *View) ExpireDue(x ExpireChange) (bool, error) {
+	x.jumps = v.Jumps.Recent(int64(x.Now))
 	return kv.Ask(v.r, func(r kv.Source) bool {
 		return slices.ContainsFunc(declared.expiries, func(e expiry) bool { return e.due != nil && e.due(r, x) })
 	})
@@ -87,6 +90,7 @@ func (v *View) ExpireDue(x ExpireChange) (bool, error) {
 
 // ExpireBacklog counts the objects that are due, up to a limit. A kind that can't be counted counts as one.
 func (v *View) ExpireBacklog(x ExpireChange, limit int) (int, error) {
+	x.jumps = v.Jumps.Recent(int64(x.Now))
 	return kv.Ask(v.r, func(r kv.Source) (n int) {
 		for _, e := range declared.expiries {
 			switch {

@@ -61,7 +61,7 @@ func groupSubject() subject {
 			"group":        resendNumber((*change).groupAgain),
 			"member_names": resendNumber((*change).namesAskedAgain),
 		},
-		lifetimes: retainBy(currentTime, (*change).dropExpiredGroups, expiredGroups),
+		lifetimes: retainBy(currentMoment, (*change).dropExpiredGroups, expiredGroups),
 	}
 }
 
@@ -307,7 +307,7 @@ func (c *change) dropPatch(p Patch) {
 
 // dropExpiredGroups deletes temporary groups that have ended, and counts limit down. A group is left for a
 // later command if this one may not write enough records for all its members.
-func (c *change) dropExpiredGroups(now Millis, limit *int) {
+func (c *change) dropExpiredGroups(now moment, limit *int) {
 	for _, g := range kv.List[Group](c, tGroup.Key()) {
 		if isOver(c, g, now) && *limit != 0 && c.hasRoomForEndOf(g.Number) {
 			c.leavePatch(g.Number)
@@ -334,12 +334,12 @@ func (c *change) leavePatch(n fusion.Number) {
 	c.emit("patch", p.ID.String(), p)
 }
 
-func expiredGroups(r kv.Source, now Millis, _ int) []Group {
+func expiredGroups(r kv.Source, now moment, _ int) []Group {
 	return slices.DeleteFunc(kv.List[Group](r, tGroup.Key()), func(g Group) bool {
 		return !isOver(r, g, now)
 	})
 }
 
-func isOver(r kv.Source, g Group, now Millis) bool {
-	return (g.Kind == TemporaryGroup && endOfGroup(r, g) <= now) || isEnding(r, g.Number)
+func isOver(r kv.Source, g Group, now moment) bool {
+	return (g.Kind == TemporaryGroup && endOfGroup(r, g, now) <= now.at) || isEnding(r, g.Number)
 }

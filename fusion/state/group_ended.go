@@ -23,7 +23,7 @@ func (c *change) endedGroupName(n fusion.Number) string {
 }
 
 func (c *change) hasEnded(g Group) bool {
-	return g.Kind == TemporaryGroup && g.Ends != 0 && endOfGroup(c, g) <= c.at()
+	return g.Kind == TemporaryGroup && g.Ends != 0 && endOfGroup(c, g, c.moment()) <= c.at()
 }
 
 // formerName returns the name of the last group with a number, unless the number is in use again.

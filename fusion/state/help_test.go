@@ -5,6 +5,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/clock"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
@@ -21,6 +22,7 @@ type site struct {
 	now          int64  // ms since 1970
 	commandCount uint64 // makes the request IDs
 	events       []state.Event
+	jumps        clock.Jumps // of now
 }
 
 // A fileHash is "sha256:" and 64 hexadecimal digits. Tests cut telephones' password digests from it.
@@ -43,6 +45,7 @@ func (s *site) command(typ command.Type, payload any) command.Command {
 	if err != nil {
 		s.t.Fatal(err)
 	}
+	cmd.Jumps = s.jumps.Recent(s.now)
 	return cmd
 }
 
@@ -86,7 +89,11 @@ func (s *site) lastEvent() uint64 {
 	return last
 }
 
-func (s *site) view() *state.View { return state.NewView(s.mem) }
+func (s *site) view() *state.View {
+	v := state.NewView(s.mem)
+	v.Jumps = s.jumps
+	return v
+}
 
 func (s *site) hash() string {
 	s.t.Helper()

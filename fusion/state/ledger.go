@@ -19,7 +19,8 @@ type host struct{ *change }
 func (c *change) ledger() *ledger.Ledger {
 	self := c.self()
 	return &ledger.Ledger{Overlay: c.Overlay, Host: host{c}, Self: self.Number, Incarnation: c.sendingIncarnation(),
-		HLC: c.cmd.HLC, At: c.cmd.At, Forwarding: &c.counters.Transit, AsBeforeTree: !c.clusterReached(TreeSince)}
+		HLC: c.cmd.HLC, At: c.cmd.At, Jumps: c.cmd.Jumps, Forwarding: &c.counters.Transit,
+		AsBeforeTree: !c.clusterReached(TreeSince)}
 }
 
 // send sends an op to other sites, as far as they are addressees.
@@ -75,7 +76,8 @@ func (h host) Met(s fusion.Site, incarnation uint64) {
 // leaves only its outcome and an audit entry.
 func (h host) Apply(o *op.Op, seq uint64, note string) ledger.Outcome {
 	c := h.change
-	cmd := command.Command{Version: command.Version, Type: command.RelayTake, ID: o.ID, HLC: c.cmd.HLC, At: c.cmd.At, By: foreignName(o.By, o.Origin)}
+	cmd := command.Command{Version: command.Version, Type: command.RelayTake, ID: o.ID, HLC: c.cmd.HLC, At: c.cmd.At,
+		Jumps: c.cmd.Jumps, By: foreignName(o.By, o.Origin)}
 	var author fusion.Site
 	if seq&op.CircularBit != 0 {
 		author = o.Origin

@@ -2,6 +2,7 @@ package state
 
 import (
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state/clock"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
@@ -13,6 +14,31 @@ const DurationsSince = 12
 
 // oldUrgentLife is the longest lifetime of flash and above before DurationsSince, in seconds.
 const oldUrgentLife = 72 * 3600
+
+// moment is a reading of a wall clock, with that clock's recent jumps.
+type moment struct {
+	at    Millis
+	jumps clock.Jumps
+}
+
+func (c *change) moment() moment { return moment{c.at(), c.cmd.Jumps} }
+
+// since returns how long ago a time of this site was.
+func (m moment) since(t Millis) Millis { return m.at - Millis(m.jumps.Start(int64(t))) }
+
+// until returns how long it is to a deadline of this site.
+func (m moment) until(t Millis) Millis {
+	return Millis(m.jumps.End(int64(t), clock.LongestWait)) - m.at
+}
+
+// Age returns how long ago a time of this site was. A jump of the node's clock doesn't count.
+func (v *View) Age(t, now Millis) Millis { return moment{now, v.Jumps}.since(t) }
+
+// TimeLeft returns how long it is to a deadline of this site. A jump of the node's clock doesn't count.
+func (v *View) TimeLeft(t, now Millis) Millis { return moment{now, v.Jumps}.until(t) }
+
+// Ago returns the time from which to search for all that is younger than an age.
+func (v *View) Ago(age, now Millis) Millis { return Millis(v.Jumps.Ago(int64(now), int64(age))) }
 
 // urgentLife returns the lifetime of an urgent message or op whose writer has set none.
 func (c *change) urgentLife() uint32 {
@@ -66,12 +92,23 @@ func (m Message) lifetimeKey() kv.Key {
 	return tLifetime.Key().Time(int64(m.HereSince() + Millis(m.Lifetime)*1000)).U64(m.Seq)
 }
 
-func lifetimesOver(r kv.Source, now Millis, limit int) []kv.Key {
-	return kv.Until(r, tLifetime, int64(now), limit, nil)
+func lifetimesOver(r kv.Source, now moment, limit int) []kv.Key {
+	return kv.Until(r, tLifetime, int64(now.at), limit, stillLives(r, now))
 }
 
-func (c *change) endLifetimes(now Millis, limit *int) {
-	c.EachUntil(tLifetime, int64(now), limit, nil, func(k kv.Key) {
+// stillLives tells the keys of tLifetime that are due only because the clock has jumped.
+func stillLives(r kv.Source, now moment) func(kv.Key) bool {
+	if len(now.jumps) == 0 {
+		return nil
+	}
+	return func(k kv.Key) bool {
+		m, there := kv.Get[Message](r, tMessage.OfID(kv.IDAt(r, k)))
+		return there && now.since(m.HereSince()) < Millis(m.Lifetime)*1000
+	}
+}
+
+func (c *change) endLifetimes(now moment, limit *int) {
+	c.EachUntil(tLifetime, int64(now.at), limit, stillLives(c, now), func(k kv.Key) {
 		id := kv.IDAt(c, k)
 		c.Delete(k)
 		if m, there := kv.Get[Message](c, tMessage.OfID(id)); there {
@@ -83,12 +120,13 @@ func (c *change) endLifetimes(now Millis, limit *int) {
 }
 
 // endOfGroup returns when a temporary group ends by this site's clock. Its home site also tells of its end.
-func endOfGroup(r kv.Source, g Group) Millis {
+func endOfGroup(r kv.Source, g Group, now moment) Millis {
 	if g.Ends == 0 {
 		return 0
 	}
 	copied, _ := kv.Get[copyOf](r, tCopy.Of(g.Number))
-	return g.Ends + copied.Late
+	const longest = 7 * 24 * 3600e3 // ms
+	return Millis(now.jumps.End(int64(g.Ends+copied.Late), longest))
 }
 
 // noteLateGroup lets another site's temporary group last as long here as it had left when it was sent.

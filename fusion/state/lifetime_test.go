@@ -6,6 +6,7 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/clock"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
@@ -16,6 +17,12 @@ const oneHour, oneDay = 3600_000, 24 * 3600_000 // ms
 func (s *site) after(ms int64) {
 	s.now += ms
 	s.tidy(0)
+}
+
+// jump sets a site's clock ahead, and ends what is over by then.
+func (s *site) jump(ms int64) {
+	s.jumps = append(s.jumps, clock.Jump{From: s.now, By: ms})
+	s.after(ms)
 }
 
 func (s *site) hasExpired(id fusion.ID) bool {
@@ -37,6 +44,37 @@ func TestALifetimeCountsFromTheArrivalIfTheWritersClockIsSlow(t *testing.T) {
 	}
 	if town.after(120_000); !town.hasExpired(id) {
 		t.Error("it outlives its hour")
+	}
+}
+
+func TestASitesOwnWrongYearEndsNothing(t *testing.T) {
+	county, town := countyAndTownship(t)
+	const group = 10150
+	county.do(command.GroupSet, state.Group{Number: group, Name: "转移", Kind: state.TemporaryGroup,
+		Ends: state.Millis(county.now + 2*oneHour)})
+	id := county.do(command.MessagePost, flashFor(3600))
+	county.jump(365 * oneDay)
+	county.after(oneHour - 60_000)
+	exchange(county, town)
+	_, sent := town.view().Message(id)
+	if _, kept := county.view().Group(group); sent != nil || kept != nil || county.hasExpired(id) {
+		t.Errorf("the letter: %v; the group: %v; the message has expired: %t", sent, kept, county.hasExpired(id))
+	}
+	county.after(oneHour + 120_000)
+	if _, err := county.view().Group(group); err == nil || !county.hasExpired(id) {
+		t.Error("the group or the message outlives its time")
+	}
+}
+
+func TestASiteOnTheWayKeepsALetterOverAJumpOfItsClock(t *testing.T) {
+	city := federated(t, 3, 1, 2)
+	o := op.Op{Type: op.MessageSent, Precedence: uint8(fusion.Flash), At: city.now, Lifetime: 3600}
+	letter := rawLetter(t, 1, 2, 1, o, map[int]any{1: 10001, 3: []int{20001}, 4: "立即转移"})
+	city.do(command.RelayTake, state.RelayTaking{From: 1, Letters: []state.RelayLetter{{Dest: 2, Data: letter}}})
+	ends := city.now + oneHour
+	city.jump(3 * oneDay)
+	if list := must[[]ledger.Transit](t)(city.view().Transits(2, 10)); len(list) != 1 || list[0].Ends != ends+3*oneDay {
+		t.Errorf("at %d it forwards %+v", city.now, list)
 	}
 }
 

@@ -55,7 +55,7 @@ func messageSubject() subject {
 			"missed":   resend(tMessage.OfID, (*change).missedAgain),
 		},
 		holder:    holds[Message]{key: tMessage.OfID, files: Message.files, arrived: (*change).messageArrived},
-		lifetimes: retainBy(currentTime, (*change).endLifetimes, lifetimesOver),
+		lifetimes: retainBy(currentMoment, (*change).endLifetimes, lifetimesOver),
 		retention: retainBy(messageAge, (*change).retainMessages, messagesBefore),
 	}
 }

@@ -55,7 +55,7 @@ func (c *change) lastMessage(n Notice) Notice {
 
 func (c *change) unexpired(n Notice) bool {
 	end := n.Warning.End()
-	return end.IsZero() || end.UnixMilli() > int64(c.at())
+	return end.IsZero() || c.moment().until(MillisOf(end)) > 0
 }
 
 // predecessors lists the messages that a notice replaces, directly or not, the latest first. It goes no

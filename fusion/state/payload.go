@@ -2,6 +2,7 @@ package state
 
 import (
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state/clock"
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
@@ -99,6 +100,8 @@ type ExpireChange struct {
 	Recordings Millis `json:"recordings"`
 	Audit      Millis `json:"audit"`
 	Limit      int    `json:"limit"` // at most so many objects; 0: maxExpire
+
+	jumps clock.Jumps // of the command or the view
 }
 
 // BatchChange applies several commands as one. Inner commands keep their own IDs.

@@ -166,5 +166,5 @@ func ledgerDue(r kv.Source, x ExpireChange) bool {
 			cut = append(cut, p.Site)
 		}
 	}
-	return ledger.Due(r, int64(x.Now), int64(x.Messages), all, cut)
+	return ledger.Due(r, int64(x.Now), int64(x.Messages), x.jumps, all, cut)
 }

@@ -173,7 +173,7 @@ func (c *change) groupToTerminal(g Group, unit fusion.Number) {
 	c.send(ledger.Letter{Op: op.Op{ID: c.opID(ref + " to " + unit.String()), Type: op.GroupDefined, Precedence: uint8(fusion.Immediate)},
 		About: ref, Stays: true},
 		groupOp{Number: g.Number, Name: g.Name, Kind: g.Kind, Priority: g.Priority, Precedence: g.Precedence, TalkLimit: g.TalkLimit,
-			Ends: endOfGroup(c, g)}, []fusion.Site{unit.Terminal()})
+			Ends: endOfGroup(c, g, c.moment())}, []fusion.Site{unit.Terminal()})
 }
 
 // tellTerminalJoined tells a terminal that it has joined a group.

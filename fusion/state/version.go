@@ -27,7 +27,7 @@ func (m *Machine) Version() uint32 { return m.version }
 // the highest version of its commands.
 func (m *Machine) Since(cmd command.Command) uint32 {
 	r, known := m.rules.commands[cmd.Type]
-	since := max(needs(VerdictSince, len(cmd.Verdicts) > 0), 1)
+	since := max(needs(VerdictSince, len(cmd.Verdicts) > 0), needs(DurationsSince, len(cmd.Jumps) > 0), 1)
 	if !known {
 		return since
 	}

@@ -47,7 +47,10 @@ func (o *Desk) textOf(p Person, box *inbox.Inbox, it inbox.Item, done func(error
 	x := Text{To: p.Number, Text: o.device().Render(it, it.Writer()+"：", state.MillisOf(now)), Level: it.Level,
 		Expires: now.Add(queueTime), Done: done}
 	if m := it.Message; it.Kind == inbox.Message && m.Lifetime > 0 {
-		end := time.UnixMilli(int64(m.HereSince())).Add(time.Duration(m.Lifetime) * time.Second)
+		age, _ := state.Look(o.deps.Record, func(v *state.View) (state.Millis, error) { // 0 after an error
+			return v.Age(m.HereSince(), state.MillisOf(now)), nil
+		})
+		end := now.Add(time.Duration(m.Lifetime)*time.Second - time.Duration(age)*time.Millisecond)
 		if end.Before(x.Expires) {
 			x.Expires = end
 		}

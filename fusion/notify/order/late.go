@@ -20,8 +20,8 @@ const (
 	lateTimeout  = 10 * time.Second
 )
 
-func takesLatePress(r state.RollCall, at time.Time) bool {
-	age := at.Sub(time.UnixMilli(int64(r.HereSince())))
+func (g *Giver) takesLatePress(r state.RollCall, at time.Time) bool {
+	age := at.Sub(g.startOf(r))
 	return r.End != 0 && r.Stands(state.MillisOf(at)) && age < latePressFor
 }
 
@@ -31,7 +31,7 @@ func (g *Giver) pressedLate(a answer) {
 		return
 	}
 	for _, r := range g.recordedLists(a.at) {
-		if !takesLatePress(r, a.at) {
+		if !g.takesLatePress(r, a.at) {
 			continue
 		}
 		if entries := a.lateEntries(r); len(entries) > 0 && g.soundsIn(r, a.group) {

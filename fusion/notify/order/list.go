@@ -101,9 +101,18 @@ func (o *order) confirm(now time.Time, matches func(state.RollEntry) bool, how s
 	})
 }
 
+// startOf returns when an order began at this site, by today's clock.
+func (g *Giver) startOf(r state.RollCall) time.Time {
+	start := int64(r.HereSince())
+	if g.deps.Jumps != nil {
+		start = g.deps.Jumps().Start(start)
+	}
+	return time.UnixMilli(start)
+}
+
 // storeChanges stores each change of the list, until the order ends or another node keeps the list.
 func (g *Giver) storeChanges(ctx context.Context, o *order) {
-	start := time.UnixMilli(int64(o.snapshot().HereSince()))
+	start := g.startOf(o.snapshot())
 	confirmDeadline := time.NewTimer(start.Add(g.cfg.Confirm).Sub(g.deps.Now()))
 	expiry := time.NewTimer(start.Add(g.cfg.Open).Sub(g.deps.Now()))
 	defer confirmDeadline.Stop()

@@ -11,6 +11,7 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/clock"
 	"github.com/guantong-net/guantong/fusion/switchboard"
 	"github.com/guantong-net/guantong/fusion/talk"
 )
@@ -69,6 +70,7 @@ type Deps struct {
 	Exercise func() string
 	NewID    func() fusion.ID
 	Now      func() time.Time
+	Jumps    func() clock.Jumps // of that clock; it may be nil
 	Log      *slog.Logger
 }
 

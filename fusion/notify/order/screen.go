@@ -22,8 +22,8 @@ const (
 // onScreen returns the order that a unit's page showed at a press in a group, or zero. Only Run calls it.
 func (g *Giver) onScreen(unit, group fusion.Number, at time.Time) fusion.ID {
 	shown := slices.DeleteFunc(g.latestLists(at), func(r state.RollCall) bool {
-		age := at.Sub(time.UnixMilli(int64(r.HereSince())))
-		answerable := age >= reactionTime && (age <= g.cfg.Open || takesLatePress(r, at))
+		age := at.Sub(g.startOf(r))
+		answerable := age >= reactionTime && (age <= g.cfg.Open || g.takesLatePress(r, at))
 		return !answerable || r.CalledOff != 0 || !waitsFor(r, unit, at) || !g.soundsIn(r, group)
 	})
 	if len(shown) == 0 {

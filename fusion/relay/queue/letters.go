@@ -306,7 +306,7 @@ func (q *Letters) readStream(v *state.View, st ledger.Stream) ([]Input, error) {
 		for _, x := range list {
 			letter := Letter{Key: q.opKey(s, x.Seq), Op: x.ID, Precedence: x.Precedence, Size: x.Size, FastOnly: x.FastOnly}
 			if x.Ends > 0 {
-				letter.Ends = time.UnixMilli(int64(x.Ends))
+				letter.Ends = q.now.Add(time.UnixMilli(x.Ends).Sub(q.now)) // on the monotonic clock, which doesn't jump
 			}
 			inputs = append(inputs, Offer{letter})
 			c.offered = x.Seq

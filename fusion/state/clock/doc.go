@@ -5,5 +5,7 @@
 // the same stamp twice and never goes back, whatever the wall clock does. A foreign stamp that is more than
 // MaxAhead ahead of the wall clock is refused.
 //
+// Jumps keep the steps of a wall clock out of ages and deadlines.
+//
 // The caller passes the wall clock's time in, stores the latest stamp, and prevents concurrent calls.
 package clock

@@ -2,6 +2,7 @@ package command
 
 import (
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state/clock"
 )
 
 // Version is the format version of the envelope.
@@ -33,6 +34,8 @@ type Command struct {
 	Payload []byte    `cbor:"9,keyasint"` // CBOR of the payload, see Type
 	// Verdicts are on the texts in the payload, since cluster version 11.
 	Verdicts []Verdict `cbor:"10,keyasint,omitempty"`
+	// Jumps are the recent ones of the proposer's wall clock, since cluster version 12.
+	Jumps clock.Jumps `cbor:"11,keyasint,omitempty"`
 }
 
 // Verdict is what the proposing node has made of a text: see state.WithVerdicts.

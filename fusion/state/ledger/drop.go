@@ -3,6 +3,7 @@ package ledger
 import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state/clock"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
@@ -107,11 +108,10 @@ func (l *Ledger) waitingSize(dest fusion.Site) (size int64) {
 func (l *Ledger) expireOps(now int64, match func(slot) bool, limit int) {
 	var due []slot
 	kv.Scan(l, tOutExpiry.Key(), nil, false, func(k kv.Key, _ []byte) bool {
-		ends := int64(k[:tableSize+u64Size].LastU64())
-		if ends > now || len(due) >= limit {
+		if endInKey(k) > now || len(due) >= limit {
 			return false
 		}
-		if p := slotOf(k); match(p) {
+		if p := slotOf(k); match(p) && endOf(endInKey(k), l.Jumps) <= now {
 			due = append(due, p)
 		}
 		return true
@@ -123,7 +123,22 @@ func (l *Ledger) expireOps(now int64, match func(slot) bool, limit int) {
 
 // Expire gives up ops whose lifetime has ended, as a step of retention.
 func (l *Ledger) Expire(now int64, limit *int) {
-	l.EachUntil(tOutExpiry, now, limit, nil, func(k kv.Key) { l.giveUp(slotOf(k), op.Expired) })
+	l.EachUntil(tOutExpiry, now, limit, stillRuns(now, l.Jumps), func(k kv.Key) { l.giveUp(slotOf(k), op.Expired) })
+}
+
+func endInKey(k kv.Key) int64 { return int64(k[:tableSize+u64Size].LastU64()) }
+
+// endOf returns the end of a letter's lifetime by today's clock, or 0 if it has none.
+func endOf(ends int64, jumps clock.Jumps) int64 {
+	if ends == 0 {
+		return 0
+	}
+	return jumps.End(ends, clock.LongestWait)
+}
+
+// stillRuns tells the keys of tOutExpiry that are due only because the clock has jumped.
+func stillRuns(now int64, jumps clock.Jumps) func(kv.Key) bool {
+	return func(k kv.Key) bool { return endOf(endInKey(k), jumps) > now }
 }
 
 // Withdraw gives up the op about a subject that waits for a site, if there is one.

@@ -3,6 +3,7 @@ package ledger
 import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state/clock"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
@@ -11,10 +12,11 @@ type Ledger struct {
 	*kv.Overlay // the command's writes
 	Host        Host
 	Self        fusion.Site
-	Incarnation uint64 // of this site
-	HLC         uint64 // stamp of the command
-	At          int64  // its time, in ms since 1970
-	Forwarding  *int   // number of letters of other sites that this site forwards
+	Incarnation uint64      // of this site
+	HLC         uint64      // stamp of the command
+	At          int64       // its time, in ms since 1970
+	Jumps       clock.Jumps // of the clock that At is from
+	Forwarding  *int        // number of letters of other sites that this site forwards
 	// AsBeforeTree keeps needless writes of earlier releases. They count towards Roomy, on which all nodes must agree.
 	AsBeforeTree bool
 

@@ -5,14 +5,18 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state/clock"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
 // View answers queries on one consistent state of the ledger.
-type View struct{ reader kv.Reader }
+type View struct {
+	reader kv.Reader
+	Jumps  clock.Jumps // of the wall clock of the node that reads
+}
 
 // NewView makes a View on a Reader.
-func NewView(r kv.Reader) View { return View{r} }
+func NewView(r kv.Reader) View { return View{reader: r} }
 
 // Stream describes what we owe one destination from one of our incarnations.
 type Stream struct {
@@ -86,7 +90,7 @@ func (v View) Outgoing(dest fusion.Site, incarnation, from uint64, limit int) ([
 		first := tOut.OfSite(dest).U64(incarnation).U64(from)
 		kv.Each(r, prefix, first, false, func(k kv.Key, e entry) bool {
 			out = append(out, Outgoing{Seq: k.LastU64(), ID: e.ID, Precedence: fusion.Precedence(e.Precedence),
-				Size: e.Size, Ends: e.Ends, HLC: e.HLC, FastOnly: e.FastOnly})
+				Size: e.Size, Ends: endOf(e.Ends, v.Jumps), HLC: e.HLC, FastOnly: e.FastOnly})
 			return len(out) < limit
 		})
 		return out
@@ -165,7 +169,7 @@ func (v View) Transits(dest fusion.Site, limit int) ([]Transit, error) {
 	return kv.Ask(v.reader, func(r kv.Source) (out []Transit) {
 		kv.Each(r, tTransit.OfSite(dest), nil, false, func(k kv.Key, t transit) bool {
 			x := Transit{TransitKey: TransitKey{Dest: dest, Kind: k[transitKindOffset]}, From: t.From,
-				Precedence: fusion.Precedence(t.Precedence), Ends: t.Ends, HLC: t.HLC, Size: len(t.Data)}
+				Precedence: fusion.Precedence(t.Precedence), Ends: endOf(t.Ends, v.Jumps), HLC: t.HLC, Size: len(t.Data)}
 			x.Author = k[:transitAuthorEnd].LastSite()
 			x.Incarnation = k[:transitIncarnationEnd].LastU64()
 			// Only an op's key ends with a number. Other letters keep their Seq in the field HLC.
@@ -200,8 +204,8 @@ func Waits(r kv.Source, to fusion.Site, about string) bool {
 
 // Due reports whether retention would find anything to do: ops whose lifetime has ended by now, notes of ops
 // that the given sites acknowledged before until, or anything that waits for the sites that were cut out.
-func Due(r kv.Source, now, until int64, sites, cut []fusion.Site) bool {
-	anyExpired := len(kv.Until(r, tOutExpiry, now, 1, nil)) > 0
+func Due(r kv.Source, now, until int64, jumps clock.Jumps, sites, cut []fusion.Site) bool {
+	anyExpired := len(kv.Until(r, tOutExpiry, now, 1, stillRuns(now, jumps))) > 0
 	hasOldNotes := func(s fusion.Site) bool { return len(oldSent(r, s, until, 1)) > 0 }
 	hasWaiting := func(s fusion.Site) bool { return kv.Any(r, tOut.OfSite(s)) || kv.Any(r, tTransit.OfSite(s)) }
 	return anyExpired || slices.ContainsFunc(sites, hasOldNotes) || slices.ContainsFunc(cut, hasWaiting)
