@@ -122,7 +122,7 @@ func (l *Links) Places() (list []PartnerPlaces) {
 			list = append(list, PartnerPlaces{Partner: id, Name: k.partner.Name, Groups: p.Groups, Locations: p.Locations,
 				Alerts: p.Alerts, Annotations: p.Annotations, Warnings: severeWarningsIn(p), Replaced: replacedIn(p),
 				Orders:  latestIn(p, func(m partner.DisclosedMessage) bool { return m.Order && !m.Guest }),
-				Flashes: latestIn(p, func(m partner.DisclosedMessage) bool { return m.Flash && !m.Order })})
+				Flashes: flashesIn(p)})
 		}
 	}
 	slices.SortFunc(list, func(a, b PartnerPlaces) int { return strings.Compare(a.Name, b.Name) })
@@ -138,6 +138,17 @@ func latestIn(p *partner.Picture, wanted func(partner.DisclosedMessage) bool) []
 		}
 	}
 	return list[max(0, len(list)-most):]
+}
+
+// flashesIn returns the latest flash messages, and before them the older call-offs: without its call-off an order
+// would seem to stand.
+func flashesIn(p *partner.Picture) []partner.DisclosedMessage {
+	latest := latestIn(p, func(m partner.DisclosedMessage) bool { return m.Flash && !m.Order })
+	older := slices.DeleteFunc(slices.Clone(p.Messages), func(m partner.DisclosedMessage) bool {
+		isIt := func(x partner.DisclosedMessage) bool { return x.ID == m.ID }
+		return m.CallsOff.IsZero() || slices.ContainsFunc(latest, isIt)
+	})
+	return append(older, latest...)
 }
 
 func severeWarningsIn(p *partner.Picture) []partner.DisclosedWarning {

@@ -117,7 +117,7 @@ func byTime(a, b state.Message) int {
 // heededItems returns the orders that stand, and the flash messages and messages to be confirmed that wait.
 func (s *survey) heededItems() []Item {
 	list, settled := s.standingOrders()
-	messages := s.withMissedCallOffs(s.heeded(max(s.v.Ago(UrgentLifetime, s.now), s.from), s.from))
+	messages := s.withOlderOwed(s.heeded(max(s.v.Ago(UrgentLifetime, s.now), s.from), s.from))
 	for _, m := range messages {
 		if !m.CallsOff.IsZero() {
 			settled[m.CallsOff] = true

@@ -57,19 +57,32 @@ func (s *survey) order(r state.RollCall) (Item, bool) {
 func (s *survey) stands(it *Item) bool {
 	r, there, err := s.v.RollCall(it.Order)
 	if !s.ok(err) || !there { // a partner's order has no list
-		return s.now-it.hereSince() < state.OrderLapsesAfter
+		isIt := func(m state.Message) bool { return m.ID == it.Order }
+		return s.v.Age(it.hereSince(), s.now) < state.OrderLapsesAfter || slices.ContainsFunc(s.lastingOrders(), isIt)
 	}
 	s.addEntry(it, r)
 	return r.Stands(s.now)
 }
 
+func (s *survey) lastingOrders() []state.Message {
+	orders, err := s.v.LastingPartnersOrders(s.mailboxes, s.now)
+	s.ok(err)
+	return orders
+}
+
 // maxCallOffs limits the call-offs to one group or person that are looked at beyond UrgentLifetime.
 const maxCallOffs = 20
 
-// withMissedCallOffs adds the older call-offs of orders that the person has got, and may still obey.
-func (s *survey) withMissedCallOffs(oldestFirst []state.Message) []state.Message {
+// withOlderOwed adds the older orders of partners that stand, and the older call-offs of orders that the person has
+// got, and may still obey.
+func (s *survey) withOlderOwed(oldestFirst []state.Message) []state.Message {
 	if s.from != 0 {
 		return oldestFirst
+	}
+	for _, m := range s.lastingOrders() {
+		if i, listed := slices.BinarySearchFunc(oldestFirst, m, byTime); !listed && s.gets(m) {
+			oldestFirst = slices.Insert(oldestFirst, i, m)
+		}
 	}
 	for _, n := range s.mailboxes {
 		count := 0
@@ -90,7 +103,8 @@ func (s *survey) hadItsOrder(callOff state.Message) bool {
 	if callOff.CallsOff.IsZero() {
 		return false
 	}
-	for _, id := range state.OrderMessageIDs(callOff.CallsOff) {
+	partnersOrder := callOff.CallsOff // it is named by its message
+	for _, id := range append([]fusion.ID{partnersOrder}, state.OrderMessageIDs(callOff.CallsOff)...) {
 		if m, err := s.v.Message(id); err == nil && s.gets(m) {
 			_, reached := s.progress(m)
 			return reached >= state.Delivered

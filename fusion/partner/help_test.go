@@ -86,7 +86,7 @@ func (s *site) addPartner(name string) fusion.ID {
 func (s *site) ask(x state.DisclosureScope, kinds ...state.DisclosedKind) fusion.ID {
 	s.t.Helper()
 	now := state.MillisOf(s.now)
-	x.Partner, x.Kinds, x.Since, x.Until = s.partner, kinds, now-hour, now+hour
+	x.Partner, x.Kinds, x.Since, x.Until = s.partner, kinds, now-hour, max(x.Until, now+hour)
 	return s.do(command.DisclosureAsk, state.Disclosure{DisclosureScope: x})
 }
 

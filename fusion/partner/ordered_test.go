@@ -3,10 +3,12 @@ package partner_test
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/inbox"
 	"github.com/guantong-net/guantong/fusion/partner"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
@@ -205,6 +207,45 @@ func TestAPartnersOrderAndItsCallOffAreKnownByTheirFields(t *testing.T) {
 		if err != nil || stands != c.stands {
 			t.Errorf("after %q an order stands: %v, %v", c.text.Text, stands, err)
 		}
+	}
+}
+
+func TestAPartnersOrderStandsAsLongAsItsCallOffCanCome(t *testing.T) {
+	for _, end := range []string{"call-off", "withdrawal"} {
+		t.Run(end, func(t *testing.T) {
+			s := newSite(t)
+			const week = 7 * 24 * time.Hour
+			share := s.disclose(state.DisclosureScope{Groups: []fusion.Number{rescue}, Write: true,
+				Until: state.MillisOf(s.now.Add(2 * week))}, state.DisclosedMessages)
+			post := func(text partner.Text) {
+				text.Group, text.Flash = partner.OpaqueID(s.see().Partner, "group", rescue), true
+				if err := s.gate.Post(t.Context(), s.see(), text); err != nil {
+					t.Fatal(err)
+				}
+			}
+			wantStanding := func(want bool) {
+				t.Helper()
+				_ = s.View(func(v *state.View) error {
+					under, _ := v.UnderOrder(rescue, "", state.MillisOf(s.now))
+					items, _ := inbox.OpenIn(v, rescue, state.MillisOf(s.now))
+					open := slices.ContainsFunc(items, func(it inbox.Item) bool { return it.Kind == inbox.Order })
+					if under != want || open != want {
+						t.Errorf("%s: it stands: %t, is open: %t; want %t", end, under, open, want)
+					}
+					return nil
+				})
+			}
+			order := newID()
+			post(partner.Text{ID: order, Text: "上山", Order: true})
+			s.now = s.now.Add(week)
+			wantStanding(true)
+			if end == "call-off" {
+				post(partner.Text{ID: newID(), Text: "可以返回", CallsOff: order})
+			} else {
+				s.do(command.DisclosureWithdraw, state.IDKey{ID: share})
+			}
+			wantStanding(false)
+		})
 	}
 }
 

@@ -34,13 +34,14 @@ func (r RollCall) Stands(now Millis) bool {
 	return !exerciseMayBeOver && now-r.HereSince() < OrderLapsesAfter
 }
 
-// willBeCalledOff reports whether we would learn of a new order's call-off. An older site can't call an order off,
-// and no site tells of the end of its exercise.
+// willBeCalledOff reports whether a new order stands until its call-off. No site tells of the end of its exercise.
+// An older site can't call its order off, so our desk does.
 func (c *change) willBeCalledOff(r RollCall) bool {
 	if !r.IsOrder() || !c.clusterReached(OrdersStandSince) {
 		return false
 	}
-	return r.givenHere() || (r.Exercise == "" && releaseOf(c, r.Site).Version >= OrdersStandSince)
+	return r.givenHere() ||
+		(r.Exercise == "" && (c.clusterReached(DurationsSince) || releaseOf(c, r.Site).Version >= OrdersStandSince))
 }
 
 // IsPartnersOrder reports whether a message is an order of a joint group's other side. Such an order has no list.
@@ -55,21 +56,13 @@ func (v *View) UnderOrder(n fusion.Number, exercise string, now Millis) (bool, e
 		}
 	}
 	return kv.Ask(v.r, func(s kv.Source) bool {
-		return slices.ContainsFunc(append(groupsOfUnit(s, n), n), func(group fusion.Number) bool {
-			return partnersOrderStands(s, group, exercise, now)
-		})
-	})
-}
-
-func partnersOrderStands(s kv.Source, group fusion.Number, exercise string, now Millis) bool {
-	standing := make(map[fusion.ID]bool)
-	for _, m := range heededSince(s, group, now-OrderLapsesAfter) {
-		if m.IsPartnersOrder() && (m.Exercise == "" || exercise != "") {
-			standing[m.ID] = true
+		groups := append(groupsOfUnit(s, n), n)
+		orders := lastingPartnersOrders(s, groups, now)
+		for _, g := range groups {
+			orders = append(orders, partnersOrdersSince(s, g, v.Ago(OrderLapsesAfter, now))...)
 		}
-		delete(standing, m.CallsOff)
-	}
-	return len(standing) > 0
+		return slices.ContainsFunc(orders, func(m Message) bool { return m.Exercise == "" || exercise != "" })
+	})
 }
 
 func groupsOfUnit(s kv.Source, unit fusion.Number) (groups []fusion.Number) {

@@ -45,3 +45,36 @@ func (v *View) deviceReads(unit fusion.Number, order Message) bool {
 
 // IsPartners reports whether an entry stands for a partner or its device, which only a dispatcher ticks off.
 func (e RollEntry) IsPartners() bool { return strings.HasPrefix(e.Net, PartnerNet) }
+
+// partnersOrdersSince lists the partners' orders to a group that have come since a time, and aren't called off.
+func partnersOrdersSince(r kv.Source, group fusion.Number, since Millis) (orders []Message) {
+	for _, m := range heededSince(r, group, since) {
+		if m.IsPartnersOrder() {
+			orders = append(orders, m)
+		}
+		orders = slices.DeleteFunc(orders, func(order Message) bool { return order.ID == m.CallsOff })
+	}
+	return orders
+}
+
+// lastingPartnersOrders lists the real orders to some groups whose call-off can still come, since the disclosure by
+// which they came is in force.
+func lastingPartnersOrders(r kv.Source, groups []fusion.Number, now Millis) (orders []Message) {
+	for _, d := range openDisclosures(r) {
+		for _, g := range d.Groups {
+			if !d.Write || !d.InForce(now) || !slices.Contains(groups, g) {
+				continue
+			}
+			p, _ := kv.Get[Partner](r, tPartner.OfID(d.Partner))
+			isOther := func(m Message) bool { return m.From != p.Unit || m.Exercise != "" }
+			orders = append(orders, slices.DeleteFunc(partnersOrdersSince(r, g, d.At), isOther)...)
+		}
+	}
+	return orders
+}
+
+// LastingPartnersOrders lists the partners' orders to some groups that stand however old they are. Any other order of
+// a partner stands for OrderLapsesAfter.
+func (v *View) LastingPartnersOrders(groups []fusion.Number, now Millis) ([]Message, error) {
+	return kv.Ask(v.r, func(r kv.Source) []Message { return lastingPartnersOrders(r, groups, now) })
+}

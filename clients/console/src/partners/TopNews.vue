@@ -14,8 +14,10 @@ const RECENT_MS = 3600e3
 const urgent = computed(() => urgentWithGroups(props.picture))
 const news = computed(() => {
   const [messages, direct] = [urgent.value, props.picture.direct ?? []]
-  const others = [...messages.filter((m) => m.flash && !m.order && now.value - m.at < RECENT_MS), ...direct]
   const orders = standingOrders(messages, now.value)
+  const isNews = (m: DisclosedMessage) =>
+    now.value - m.at < RECENT_MS || (!!m.calls_off && orders.every((order) => order.at < m.at))
+  const others = [...messages.filter((m) => m.flash && !m.order && isNews(m)), ...direct]
   const latestOrder = [...orders, ...direct].filter((m) => m.order && !m.exercise).sort((a, b) => b.at - a.at)[0]
   const rank = (m: DisclosedMessage) => (m.exercise ? 3 : 0) + (m === latestOrder ? 0 : 1) + (m.flash ? 0 : 1)
   return [...orders, ...once(others.filter((m) => !m.guest))]

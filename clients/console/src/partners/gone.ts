@@ -1,7 +1,6 @@
 import { computed, shallowRef, watch } from 'vue'
 import { now } from '../ui/time'
 import type { DisclosedAlert, ID, PartnerPlaces } from '../wire/types'
-import { STANDS_MS } from './orders'
 
 const NAMED_MS = 10 * 60e3
 
@@ -32,12 +31,12 @@ const isNamed = (x: { left: number }) => now.value - x.left < NAMED_MS
 export const useGoneAlerts = <T extends DisclosedAlert>(alerts: () => T[] | undefined) =>
   useGone(alerts, (a) => a.unit)
 
-type Dangers = Pick<PartnerPlaces, 'partner' | 'orders' | 'warnings' | 'annotations' | 'replaced' | 'groups'>
+type Dangers = Pick<PartnerPlaces, 'partner' | 'orders' | 'warnings' | 'annotations' | 'replaced' | 'groups' | 'flashes'>
 
 /** The kinds of real dangers that have left each partner's picture. Their texts stay withdrawn. */
 export function useGoneDangers(pictures: () => Dangers[] | undefined) {
   const dangersOf = (p: Dangers) => [
-    ...p.orders.map((m) => ({ ...m, kind: 'order', until: m.at + STANDS_MS })),
+    ...p.orders.map((m) => ({ ...m, kind: 'order', until: p.flashes?.some((x) => x.calls_off === m.id) ? 0 : Infinity })),
     ...p.warnings.filter((w) => !w.over).map((w) => ({ ...w, kind: 'warning', until: Infinity })),
     ...(p.replaced ?? []).map((id) => ({ id, kind: 'warning', until: 0, exercise: false })), // accounted for
     ...p.annotations.filter((a) => a.danger).map((a) => ({ ...a, kind: 'zone', until: Infinity })),

@@ -1,16 +1,20 @@
 import type { DisclosedMessage, Picture } from '../wire/types'
 
-/** A picture doesn't say when an order ends, so it stands out for this long. */
-export const STANDS_MS = 3600e3
+/** A picture doesn't say when an exercise ends, so its order stands out for this long. */
+const EXERCISE_MS = 3600e3
 
 /** A message to two groups is in a picture twice. */
 export const isSame = (a: DisclosedMessage, b: DisclosedMessage): boolean => a.at === b.at && a.text === b.text
 export const once = (list: DisclosedMessage[]): DisclosedMessage[] =>
   list.filter((m, i) => list.findIndex((other) => isSame(m, other)) === i)
 
-/** The orders to evacuate that still stand out: real ones first, and of those the newest. */
+const isCalledOff = (order: DisclosedMessage, all: DisclosedMessage[]): boolean =>
+  all.some((copy) => isSame(copy, order) && all.some((m) => m.calls_off === copy.id))
+
+/** The orders to evacuate that aren't called off: real ones first, and of those the newest. */
 export const standingOrders = (messages: DisclosedMessage[], now: number): DisclosedMessage[] =>
-  once(messages.filter((m) => m.order && now - m.at < STANDS_MS)).reverse()
+  once(messages.filter((m) => m.order && !isCalledOff(m, messages) && (!m.exercise || now - m.at < EXERCISE_MS)))
+    .reverse()
     .sort((a, b) => Number(!!a.exercise) - Number(!!b.exercise))
 
 /** The orders and flash messages that followed a message in its groups, the oldest first. Any may have corrected it. */

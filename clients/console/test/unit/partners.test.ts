@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest'
 import { nextTick, shallowRef } from 'vue'
 import { useGoneAlerts, useGoneDangers } from '../../src/partners/gone'
 import { partnerDrawings, partnerMarkers, partnerOf } from '../../src/partners/markers'
-import { ordersAfter, urgentWithGroups } from '../../src/partners/orders'
+import { ordersAfter, standingOrders, urgentWithGroups } from '../../src/partners/orders'
 import { endsSoon, readersOf } from '../../src/partners/scope'
-import type { DisclosedAlert, Disclosure, PartnerInfo, PartnerPlaces } from '../../src/wire/types'
+import type { DisclosedAlert, DisclosedMessage, Disclosure, PartnerInfo, PartnerPlaces } from '../../src/wire/types'
 
 describe('the partners that read a group', () => {
   const partners = [
@@ -82,4 +82,14 @@ it('finds all real orders and flash messages that followed an order in any of it
   expect(ordersAfter(all[0], all).map((m) => m.text)).toEqual(['西', '待命'])
   const named = urgentWithGroups({ messages: all, groups: [{ id: 'a', name: '一组' }, { id: 'b', name: '二组' }] })
   expect(ordersAfter(named[0], named).map((m) => m.text)).toEqual(['〔二组〕西', '〔一组、二组〕待命'])
+})
+
+it('a partner’s order stands out until its call-off, whatever its date', () => {
+  const message = (id: string, more: Partial<DisclosedMessage>) =>
+    ({ id, group: 'g', text: id, at: 1, flash: true, ...more }) as DisclosedMessage
+  const [order, drill] = [message('a', { order: true }), message('b', { order: true, exercise: true })]
+  const copy = { ...order, id: 'a2', group: 'h' }
+  const week = 7 * 24 * 3600e3
+  expect(standingOrders([order, copy, drill], week)).toEqual([order])
+  expect(standingOrders([order, copy, drill, message('c', { calls_off: 'a2' })], 2)).toEqual([drill])
 })
