@@ -45,7 +45,8 @@ func (v *View) CircularsDue(now Millis) (bool, error) {
 func treeWorkLeft(r kv.Source) bool {
 	return kv.Has(r, treeKey()) && (kv.Has(r, reroutingKey()) || kv.Any(r, circularAcksKey()) || kv.Any(r, repetitionsKey()) ||
 		kv.Any(r, resharingKey()) || kv.Any(r, returnsKey()) || kv.Has(r, redirectingKey()) ||
-		kv.Any(r, voidingKey()) || kv.Any(r, formerListsKey()) || len(neighboursAwaitingStatements(r)) > 0)
+		kv.Any(r, voidingKey()) || kv.Any(r, formerListsKey()) || kv.Has(r, unaskedWarningsKey()) ||
+		len(neighboursAwaitingStatements(r)) > 0)
 }
 
 // continueTreeWork does as much as one command has room for.
@@ -62,6 +63,7 @@ func (c *change) continueTreeWork() {
 	c.continueRepetition()
 	c.continueReturns()
 	c.continueVoiding()
+	c.continueAsking()
 	c.sendDueBatches()
 	c.sendEarlyMembers()
 }

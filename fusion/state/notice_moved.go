@@ -18,8 +18,17 @@ type heldWarningsOp struct {
 
 const (
 	maxHeldWarnings = 2  // in one op, so that one command has room for the answers
-	maxHeldAsked    = 64 // in all; the most severe come first
+	maxHeldAsked    = 64 // by one command; the most severe come first
 )
+
+// unaskedWarnings are the held warnings that later commands ask after.
+type unaskedWarnings struct {
+	Notices []fusion.ID   `cbor:"1,keyasint"`
+	Above   []fusion.Site `cbor:"2,keyasint"`
+	Parent  fusion.Site   `cbor:"3,keyasint"`
+}
+
+func unaskedWarningsKey() kv.Key { return tTree.Named("H") } // unaskedWarnings
 
 // followWayUp tells the sites above which warnings are in force here, if our parent is new or is now bypassed. The
 // old parent may have died with their liftings, and a new or restored one knows nothing of them.
@@ -33,16 +42,33 @@ func (a *adoption) followWayUp(rekeyed, wasReachable tree.Set) {
 	if sameWay && (bypassing(wasReachable) || !bypassing(withinReach(routesOf(a)))) {
 		return
 	}
-	var held []fusion.ID
+	held := unaskedWarnings{Above: above.List(), Parent: parent}
 	for _, n := range a.warningsForSitesBelow() {
-		if len(n.Above) > 0 && len(held) < maxHeldAsked {
-			held = append(held, n.ID)
+		if len(n.Above) > 0 {
+			held.Notices = append(held.Notices, n.ID)
 		}
 	}
-	for batch := range slices.Chunk(held, maxHeldWarnings) {
+	a.askAfterWarnings(held)
+}
+
+// askAfterWarnings asks after the first warnings, and leaves the others to continueAsking.
+func (c *change) askAfterWarnings(x unaskedWarnings) {
+	count := min(len(x.Notices), maxHeldAsked)
+	for batch := range slices.Chunk(x.Notices[:count], maxHeldWarnings) {
 		about := "held " + batch[0].String()
-		o := op.Op{ID: a.ownOpID(about, parent), Type: op.WarningsHeld, Precedence: uint8(fusion.Immediate)}
-		a.send(ledger.Letter{Op: o, About: about}, heldWarningsOp{batch}, above.List())
+		o := op.Op{ID: c.ownOpID(about, x.Parent), Type: op.WarningsHeld, Precedence: uint8(fusion.Immediate)}
+		c.send(ledger.Letter{Op: o, About: about}, heldWarningsOp{batch}, x.Above)
+	}
+	if x.Notices = x.Notices[count:]; len(x.Notices) > 0 && c.clusterReached(DurationsSince) {
+		c.Save(unaskedWarningsKey(), x)
+	} else if kv.Has(c, unaskedWarningsKey()) {
+		c.Delete(unaskedWarningsKey())
+	}
+}
+
+func (c *change) continueAsking() {
+	if x, there := kv.Get[unaskedWarnings](c, unaskedWarningsKey()); there && c.Roomy() {
+		c.askAfterWarnings(x)
 	}
 }
 

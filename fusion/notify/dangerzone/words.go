@@ -34,6 +34,9 @@ func (n news) alertText(w wording, people []finding, now state.Millis) string {
 	if len(people) > maxNames {
 		list += "等，其余见地图"
 	}
+	if len(n.visits.Visits) == state.MaxZoneVisits { // "the limit is reached: further people raise no alert"
+		list += fmt.Sprintf("。区内已达 %d 人上限，其余人员不再告警，请缩小区域或另行通知", state.MaxZoneVisits)
+	}
 	what := fmt.Sprintf(w.desk, n.zoneName())
 	return fmt.Sprintf("%s%s 有 %d 人%s：%s。", state.ZoneHeading, clock(now, time.TimeOnly), len(people), what, list)
 }

@@ -92,3 +92,33 @@ func TestAWarningEndsAtASiteThatHasMoved(t *testing.T) {
 		}
 	}
 }
+
+func TestASiteThatHasMovedLearnsOfTheLiftingsOfManyWarnings(t *testing.T) {
+	p := newProvince(t, 2, 2, 2)
+	var ids []fusion.ID
+	for range 70 { // more than one command asks after
+		ids = append(ids, p.warn())
+		p.run(time.Second)
+	}
+	p.run(10 * time.Second)
+	inForce := func() (count int) {
+		for _, id := range ids {
+			if n, err := p.Sites[township].State().Notice(id); err == nil && n.Open() {
+				count++
+			}
+		}
+		return count
+	}
+	if got := inForce(); got != len(ids) {
+		t.Fatalf("%d warnings have come", got)
+	}
+	p.Sites[centre].Do(command.PeerCut, state.PeerKey{Site: county})
+	p.Sites[county].Isolate()
+	for _, id := range ids {
+		p.follow(centre, id, warning.Cancel, "330000")
+	}
+	p.Sites[township].Join(p.Sites[nextCounty], "331124")
+	if p.run(time.Minute); inForce() != 0 {
+		t.Errorf("%d are still in force", inForce())
+	}
+}
