@@ -55,7 +55,7 @@ func (ks *Keys) Add(
 	secret := KeyPrefix + base64.RawURLEncoding.EncodeToString(raw[:])
 	hash := sha256.Sum256([]byte(secret))
 	k := state.ProgramKey{Name: strings.TrimSpace(q.Name), User: q.User, Rights: rights, Encoder: q.Encoder,
-		Expires: q.Expires, Address: address, Hash: hash[:]}
+		RightsOnly: q.RightsOnly, Expires: q.Expires, Address: address, Hash: hash[:]}
 	// The key's ID hides the request's, which yields the secret.
 	if err := ks.Commit.Propose(ctx, by, request.Derive("key"), command.ProgramKeyAdd, k); err != nil {
 		return none, err

@@ -23,10 +23,11 @@ const cookieName = "guantong"
 // caller is the actor behind a request, with its session.
 type caller struct {
 	dispatch.Actor
-	session *identity.Session
-	cookie  bool // the session came in a cookie, so the Origin must be ours
-	rules   wire.LoginRules
-	encoder bool // its key may only send pictures
+	session    *identity.Session
+	cookie     bool // the session came in a cookie, so the Origin must be ours
+	rules      wire.LoginRules
+	encoder    bool // its key may only send pictures
+	rightsOnly bool // see state.ProgramKey
 }
 
 // again returns the caller's session with nothing read from the record yet.

@@ -58,6 +58,7 @@ func (s *Server) limitToKey(v *state.View, c *caller) error {
 		return errLogin
 	}
 	c.Rights, c.Key, c.encoder = c.Rights.Only(k.Rights), k.ID, k.Encoder
+	c.rightsOnly = k.RightsOnly && !k.Encoder
 	return err
 }
 
@@ -70,7 +71,21 @@ func (c *caller) admitKey(rt route) error {
 	if forPeople || (c.encoder && first != "whip" && rt.pattern != "POST /alerts") {
 		return fusion.E(fusion.NotAllowed, "not_for_key", "this API key may not do that")
 	}
+	if c.rightsOnly && !c.hasRightFor(rt) {
+		return fusion.E(fusion.NotAllowed, "not_for_key",
+			"this API key has only its ticked rights: make one that may also act in its user's groups")
+	}
 	return nil
+}
+
+// hasRightFor reports whether a key's rights cover a route. A route that names no right is open to any member, so it
+// needs the right to be in every group, or to read them all. A call for help is never refused.
+func (c *caller) hasRightFor(rt route) bool {
+	switch {
+	case rt.right != "", c.May(identity.TalkAnywhere), rt.pattern == "GET /me", rt.pattern == "POST /alerts":
+		return true
+	}
+	return c.May(identity.ReplayAll) && strings.HasPrefix(rt.pattern, "GET ") && rt.pattern != "GET /ws"
 }
 
 // checkKeySessions ends the connections of some users' keys, if those are no longer valid.

@@ -44,6 +44,23 @@ func TestAKeyLastsAndHasOnlyItsRights(t *testing.T) {
 	s.want(encoder, "POST /whip", "401")
 }
 
+func TestAKeyActsInItsUsersGroupsOnlyIfItWasMadeSo(t *testing.T) {
+	s := newStrictSite(t, identity.Rules{})
+	keyWith := func(fields string) string { return s.newKey(`{"name":"x","user":"dora",` + fields + `}`).Secret }
+	status := keyWith(`"rights":["see_status"],"rights_only":true`)
+	for _, request := range []string{"GET /messages", "POST /messages {}", "GET /ws", "GET /events", "GET /me/inbox"} {
+		s.want(status, request, "403", "not_for_key")
+	}
+	s.want(status, "GET /me", "2", `"rights":["see_status"]`)
+	s.want(status, "POST /alerts {}", "2")
+	reader := keyWith(`"rights":["replay_all"],"rights_only":true`)
+	s.want(reader, "GET /messages", "2")
+	s.want(reader, "POST /messages {}", "403", "not_for_key")
+	s.want(reader, "GET /ws", "403", "not_for_key")
+	s.want(keyWith(`"rights":["talk_anywhere"],"rights_only":true`), "GET /messages", "2")
+	s.want(keyWith(`"rights":[]`), "GET /messages", "2") // as the scripts of release 0.4 make it
+}
+
 func TestRevokingAKeyEndsItsConnectionAtAnotherNode(t *testing.T) {
 	s := newStrictSite(t, identity.Rules{})
 	other := apitest.New(t, apitest.Options{Beside: s.House})

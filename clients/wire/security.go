@@ -39,6 +39,8 @@ type ProgramKeyRequest struct {
 	Encoder bool         `json:"encoder,omitempty"` // it may only send video by WHIP, and raise alerts
 	Address string       `json:"address,omitempty"` // it works only from this IP address; empty: from any
 	Expires state.Millis `json:"expires,omitempty"` // when it ends; 0: never
+	// RightsOnly keeps it from what its user may do without any right, such as reading and talking in their groups.
+	RightsOnly bool `json:"rights_only,omitempty"`
 }
 
 // ProgramKeyReply shows a key's secret, once.

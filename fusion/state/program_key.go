@@ -18,6 +18,7 @@ func programKeySubject() subject {
 		commands: commands{
 			command.ProgramKeyAdd: onCommand[ProgramKey]{
 				run: (*change).addProgramKey, since: LoginsSince, audit: "key.add",
+				version: func(k ProgramKey) uint32 { return needs(rightsOnlySince, k.RightsOnly) },
 			},
 			command.ProgramKeyRevoke: onCommand[IDKey]{
 				run: (*change).revokeProgramKey, since: LoginsSince, audit: "key.revoke", reserve: wholeReserve,
@@ -38,7 +39,12 @@ type ProgramKey struct {
 	Hash    []byte    `json:"-" cbor:"hash"`     // SHA-256 of the secret
 	By      string    `json:"by"`                // the user who made it
 	At      Millis    `json:"at"`                // when it was made
+	// RightsOnly keeps it from what its user may do without any right, such as reading and talking in their groups.
+	RightsOnly bool `json:"rights_only,omitempty"`
 }
+
+// rightsOnlySince is the cluster version that added ProgramKey.RightsOnly.
+const rightsOnlySince = 12
 
 const maxProgramKeys = 500
 
@@ -60,6 +66,9 @@ func (c *change) addProgramKey(k ProgramKey) error {
 		return conflict("too_many_keys", "the site has %d keys: revoke one first", maxProgramKeys)
 	}
 	c.detail = fmt.Sprintf("account: %s; rights: %s; encoder: %t", k.User, cmp.Or(rights, "-"), k.Encoder)
+	if k.RightsOnly {
+		c.detail += "; not in the account's groups"
+	}
 	if k.Address != "" {
 		c.detail += "; address: " + k.Address
 	}

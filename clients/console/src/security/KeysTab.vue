@@ -14,6 +14,7 @@ const { t } = useI18n()
 const record = useRecord()
 const keys = ref<ProgramKey[]>([])
 const form = reactive({ name: '', user: '', address: '', encoder: false, rights: [] as string[] })
+const inGroups = ref(false)
 const until = ref('')
 const possible = ref<string[]>([])
 const fresh = ref<ProgramKeyReply>()
@@ -25,13 +26,17 @@ watch(() => form.user, (user) => attempt(async () => {
   const rights = record.users.has(user) ? await all<string>(`/keys/rights/${encodeURIComponent(user)}`) : []
   if (user === form.user) possible.value = rights
 }))
-const allows = (k: ProgramKey) => (k.encoder ? t('program_keys.encoder')
-  : k.rights?.map((r) => t(`right.${r}`)).join('、') || t('program_keys.member'))
+function allows(k: ProgramKey): string {
+  if (k.encoder) return t('program_keys.encoder')
+  const rights = k.rights?.map((r) => t(`right.${r}`)) ?? []
+  return (k.rights_only ? rights : [t('program_keys.member'), ...rights]).join('、') || '—'
+}
 
 async function create() {
   busy.value = true
   await attempt(async () => {
-    fresh.value = await post<ProgramKeyReply>('/keys', { ...form, expires: fromField(until.value) })
+    const request = { ...form, rights_only: !inGroups.value && !form.encoder, expires: fromField(until.value) }
+    fresh.value = await post<ProgramKeyReply>('/keys', request)
     form.name = ''
   })
   busy.value = false
@@ -61,6 +66,9 @@ async function revoke(k: ProgramKey) {
       </label>
       <label class="field"><span>{{ $t('situation.until') }}</span><DateField v-model="until" /></label>
       <label class="row"><input v-model="form.encoder" type="checkbox" />{{ $t('program_keys.encoder') }}</label>
+      <label class="row">
+        <input v-model="inGroups" type="checkbox" data-testid="key-groups" />{{ $t('program_keys.member') }}
+      </label>
       <label v-for="r in possible" :key="r" class="row">
         <input v-model="form.rights" type="checkbox" :value="r" />{{ $t(`right.${r}`) }}
       </label>

@@ -19,7 +19,7 @@ export const zh = {
   program_keys: {
     title: '接入密钥',
     hint: '每个程序单用一个用户，审计记在其名下。',
-    name: '用途', user: '所属用户的登录名', encoder: '仅推送视频（WHIP）', member: '仅限所在通话组',
+    name: '用途', user: '所属用户的登录名', encoder: '仅推送视频（WHIP）', member: '在所在通话组收发消息、讲话',
     create: '生成密钥', fresh: '“{name}”的密钥只显示这一次：', sure: '撤销“{name}”？使用它的程序会立即断开。',
     none: '还没有接入密钥', address: '仅限此 IP 地址使用',
   },
@@ -89,7 +89,8 @@ export const en: typeof zh = {
   program_keys: {
     title: 'API keys', address: 'Only from this IP address',
     hint: 'Give each program its own user: the audit names it.',
-    name: 'Purpose', user: 'Acts as user', encoder: 'Only sends video (WHIP)', member: 'Only its own groups',
+    name: 'Purpose', user: 'Acts as user', encoder: 'Only sends video (WHIP)',
+    member: 'Reads, writes and talks in the user’s groups',
     create: 'Create key', fresh: 'The key of “{name}” is shown only now:',
     sure: 'Revoke “{name}”? Its program is disconnected at once.', none: 'No keys yet',
   },

@@ -3109,6 +3109,7 @@ export interface ProgramKey {
   address?: string
   by: string
   at: number
+  rights_only?: boolean
 }
 
 /** wire.ProgramKeyReply */
@@ -3125,6 +3126,7 @@ export interface ProgramKeyRequest {
   encoder?: boolean
   address?: string
   expires?: number
+  rights_only?: boolean
 }
 
 /** files.Promise */
