@@ -191,7 +191,7 @@ func (s *sosScene) checkSOSOffline() {
 	again := s.awaitAlert(2)
 	s.awaitPhoneText("ptt", "紧急呼叫")
 	s.must(s.phone.MouseUp(s.ctx, "emergency"))
-	s.call(http.MethodPost, "/alerts/"+again.ID.String()+"/clear", nil)
+	s.call(http.MethodPost, "/alerts/"+again.ID.String()+"/clear", wire.AlertDeed{Presses: again.Presses})
 	s.awaitPhoneText("sos", "值班员已结束")
 	s.must(s.phone.Until(s.ctx, `!document.querySelector('[data-testid="end-emergency"]')`),
 		s.phone.Click(s.ctx, "sos-close"), s.phone.Click(s.ctx, "regrouped"))

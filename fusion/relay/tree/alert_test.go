@@ -45,7 +45,7 @@ func TestAPressAndAnEndGoRoundADeadCounty(t *testing.T) {
 	if a, _ := p.Sites[centre].State().Alert(id); len(a.Calls) != 3 {
 		t.Errorf("the news counts as a call: %+v", a.Calls)
 	}
-	p.Sites[township].Do(command.AlertClear, state.AlertChange{ID: id})
+	p.Sites[township].Do(command.AlertClear, state.AlertChange{ID: id, Presses: 2})
 	p.wantRaised()
 }
 
