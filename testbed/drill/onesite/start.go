@@ -124,10 +124,15 @@ func resident(ctx context.Context, s *peer.Server) (float64, error) {
 // loaders is the number of parallel writers, so that a whole batch shares an fsync.
 const loaders = 512
 
+// checkpointWithin is how long a lone node may take to write its next checkpoint. Without the wait, chance would decide
+// how much of the load the next start reads from the log.
+const checkpointWithin = 11 * time.Second
+
 // loadMessages writes messages into the record of a stopped server. They take the same way as in the server,
-// through the log with every fsync and Apply, only without HTTP.
+// through the log with every fsync, snapshot and Apply, only without HTTP.
 func loadMessages(ctx context.Context, d *harness.Drill, data string, messages int) error {
-	n, err := cluster.Open(ctx, cluster.Config{Dir: filepath.Join(data, "record"), NodeID: "node-1", WriteDeadline: time.Minute})
+	n, err := cluster.Open(ctx, cluster.Config{Dir: filepath.Join(data, "record"), NodeID: "node-1",
+		WriteDeadline: time.Minute, Serves: true})
 	if err != nil {
 		return fmt.Errorf("load: %w", err)
 	}
@@ -135,7 +140,7 @@ func loadMessages(ctx context.Context, d *harness.Drill, data string, messages i
 	begun := time.Now()
 	var left atomic.Int64
 	left.Store(int64(messages))
-	writing, ctx := errgroup.WithContext(ctx)
+	writing, writeCtx := errgroup.WithContext(ctx)
 	for i := range loaders {
 		writing.Go(func() (err error) {
 			r := rand.New(rand.NewPCG(d.Seed, uint64(1000+i)))
@@ -143,7 +148,7 @@ func loadMessages(ctx context.Context, d *harness.Drill, data string, messages i
 				if rest%250_000 == 0 {
 					d.Say("%d messages are still to be written", rest)
 				}
-				err = loadOne(ctx, n, r)
+				err = loadOne(writeCtx, n, r)
 			}
 			return err
 		})
@@ -153,6 +158,7 @@ func loadMessages(ctx context.Context, d *harness.Drill, data string, messages i
 	d.Figure("loaded_messages", float64(messages))
 	d.Figure("load_commits_s", float64(messages)/took)
 	d.Figure("state_mb", float64(n.Status().StateSize)/1e6)
+	harness.Sleep(ctx, checkpointWithin)
 	return errors.Join(err, n.Close())
 }
 
