@@ -71,7 +71,7 @@ func (n *Node) scrub(ctx context.Context) {
 // replaceMark gives the state its second copy at once. A restore, a recovery and release 0.4 leave only a mark.
 func (n *Node) replaceMark(ctx context.Context) {
 	list, err := n.upkeep.snapshots.List()
-	if err != nil || len(list) == 0 || list[0].Size > maxMark {
+	if err != nil || len(list) == 0 || list[0].Size > maxMark { // opening a snapshot reads all of it
 		return
 	}
 	if isMark, _, _ := n.upkeep.snapshots.header(list[0].ID); !isMark {

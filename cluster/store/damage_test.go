@@ -263,6 +263,17 @@ func TestOpenVerifiesAllThatADueCompactionReadsAndLeavesTheRestForLater(t *testi
 	}
 }
 
+func TestOpenVerifiesAStoreWholeIfLevelZeroIsFull(t *testing.T) {
+	o := largeStore(t, levelZeroStall)
+	zeroMiddleOfLargestTable(t, o.Dir)
+	if err := os.WriteFile(filepath.Join(o.Dir, "00001.mem"), nil, 0o600); err != nil { // a kill leaves one
+		t.Fatal(err)
+	}
+	if err := mustOpen(t, o).Damage(); !errors.Is(err, ErrDamaged) {
+		t.Errorf("damage after Open: %v", err)
+	}
+}
+
 // The store is too large to be verified by Open, and is written to at once.
 func TestNoCompactionSpreadsDamage(t *testing.T) {
 	for _, levelZero := range []int{0, levelZeroDue} {

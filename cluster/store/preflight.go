@@ -34,11 +34,11 @@ func (v *verifier) preflight() (unlisted uint64, err error) {
 	}
 	v.listed.Store(c)
 	err = v.recall()
-	switch compactionDue := len(c.levels[0])+len(filesOfKind(v.dir, "*.mem")) >= levelZeroDue; {
+	switch levelZero := len(c.levels[0]) + len(filesOfKind(v.dir, "*.mem")); {
 	case err != nil:
-	case sizeOf(c.all()) <= verifyAtOpen:
+	case sizeOf(c.all()) <= verifyAtOpen, levelZero > levelZeroStall: // a stall lets further compactions begin
 		err = v.verifyThese(context.Background(), c.all(), trustTableFor, 0)
-	case compactionDue: // on a slow machine, badger's compactors begin it before they can be held
+	case levelZero >= levelZeroDue: // on a slow machine, badger's compactors begin it before they can be held
 		err = v.verifyThese(context.Background(), c.firstCompaction(), trustTableFor, 0)
 	}
 	if errors.Is(err, ErrDamaged) {
