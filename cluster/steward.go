@@ -98,7 +98,7 @@ func (n *Node) reconcileOnce(ctx context.Context) error {
 			return err
 		}
 		n.pollProgress(ctx, site.Servers)
-		site.Ready, site.Low = n.readyNodes(), n.lowBatteryNodes()
+		site.Ready, site.Silent, site.Low = n.readyNodes(), n.silentNodes(), n.lowBatteryNodes()
 		step := member.Next(site)
 		if step.Deed == member.Nothing {
 			return n.raiseVersion(ctx, site.Servers) // to the cluster version that all nodes know
@@ -180,6 +180,17 @@ func (n *Node) readyNodes() map[string]bool {
 		if !s.caughtUpSince.IsZero() && now.Sub(s.caughtUpSince) >= caughtUpFor {
 			out[id] = true
 		}
+	}
+	return out
+}
+
+// silentNodes returns the nodes that didn't answer the last poll.
+func (n *Node) silentNodes() map[string]bool {
+	out := make(map[string]bool)
+	n.membership.mu.Lock()
+	defer n.membership.mu.Unlock()
+	for id, s := range n.membership.answers {
+		out[id] = !s.answered
 	}
 	return out
 }

@@ -46,6 +46,7 @@ type Site struct {
 	Servers []Server        // Raft's configuration
 	Nodes   []state.Node    // the nodes in the state; Wish says whether one is to serve, drain or leave
 	Ready   map[string]bool // nodes that answer and have caught up, including the leader
+	Silent  map[string]bool // nodes that don't answer
 	Low     map[string]bool // nodes whose battery is nearly empty
 }
 
@@ -115,11 +116,9 @@ func adjustVoters(s Site) Step {
 			return Step{Deed: Promote, Node: v.ID}
 		}
 	}
-	unreadyFirst := slices.Clone(s.Servers)
-	slices.SortStableFunc(unreadyFirst, func(a, b Server) int {
-		return cmp.Compare(boolToInt(s.Ready[a.ID]), boolToInt(s.Ready[b.ID]))
-	})
-	for _, v := range unreadyFirst { // the change itself needs the votes of the ready nodes
+	unfitFirst := slices.Clone(s.Servers)
+	slices.SortStableFunc(unfitFirst, func(a, b Server) int { return cmp.Compare(s.fitness(a), s.fitness(b)) })
+	for _, v := range unfitFirst { // the change itself needs the votes of the others
 		if v.Votes && !slices.Contains(wanted, v.ID) && v.ID != s.Self {
 			return Step{Deed: Demote, Node: v.ID}
 		}
@@ -129,6 +128,9 @@ func adjustVoters(s Site) Step {
 	}
 	return Step{}
 }
+
+// fitness puts a silent node below one that isn't ready, as none is just after an election.
+func (s Site) fitness(v Server) int { return boolToInt(s.Ready[v.ID]) - boolToInt(s.Silent[v.ID]) }
 
 func boolToInt(b bool) int {
 	if b {
@@ -153,7 +155,7 @@ func Voters(s Site) []string {
 		return cmp.Or( // the minus sorts true before false
 			-cmp.Compare(boolToInt(a.ID == s.Self), boolToInt(b.ID == s.Self)),
 			-cmp.Compare(boolToInt(a.Votes), boolToInt(b.Votes)),
-			-cmp.Compare(boolToInt(s.Ready[a.ID]), boolToInt(s.Ready[b.ID])),
+			-cmp.Compare(s.fitness(a), s.fitness(b)),
 			cmp.Compare(a.ID, b.ID))
 	})
 	count := min(len(eligible), MaxVoters)

@@ -230,3 +230,17 @@ func TestVotersStayOddAndCanAgree(t *testing.T) {
 		}
 	}
 }
+
+func TestRemovingADeadVoterJustAfterAnElectionKeepsTheQuorum(t *testing.T) {
+	w := newWorld(t)
+	for _, id := range []string{"n2", "n3"} {
+		w.join(id)
+		w.Ready[id] = true
+	}
+	w.expectVoters("n1", "n2", "n3")
+	w.Ready, w.Silent = map[string]bool{"n1": true}, map[string]bool{"n3": true}
+	w.wish("n3", state.WishRemove)
+	if step := member.Next(w.Site); step.Deed != member.Demote || step.Node != "n3" {
+		t.Errorf("the first step is %+v", step)
+	}
+}
