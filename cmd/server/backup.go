@@ -18,7 +18,6 @@ import (
 	"github.com/guantong-net/guantong/cluster/backup"
 	"github.com/guantong-net/guantong/cmd/internal/cmdline"
 	"github.com/guantong-net/guantong/cmd/internal/controlapi"
-	"github.com/guantong-net/guantong/cmd/internal/datadir"
 	"github.com/guantong-net/guantong/cmd/internal/repair"
 	"github.com/guantong-net/guantong/fusion"
 )
@@ -74,11 +73,10 @@ func (s *backups) writeBackup(ctx context.Context, words []string, onProgress fu
 	if err != nil {
 		return res, err
 	}
-	opt := backup.Options{Dir: dir, Key: key, Random: rand.Reader,
-		Room: datadir.FreeSpaceCheck(filepath.Dir(dir), uint64(s.cfg.Disk.Reserve)), Note: onProgress}
+	opt := backup.Options{Dir: dir, Key: key, Random: rand.Reader, Note: onProgress}
 	if controlapi.IsStream(dir) {
 		res, err = s.streamBackup(ctx, dir, opt, source)
-	} else {
+	} else if opt.Room, err = s.schedule.RoomForManual(dir, uint64(s.cfg.Disk.Reserve)); err == nil {
 		res, err = backup.Write(ctx, opt, source)
 	}
 	result := "ok"

@@ -113,10 +113,7 @@ func (k *Keeper) prepare(t *target, folder string) (opt backup.Options, where pl
 		opt.Dir, opt.Room = filepath.Join(k.cfg.Data, fmt.Sprint("uploading-", t.index)), room(k.cfg.Data, k.cfg.Spare)
 		return opt, where, nil
 	}
-	hasRoom := room(t.Dir, otherSpare)
-	if k.isVital(where) {
-		hasRoom = room(t.Dir, k.cfg.Spare)
-	}
+	hasRoom := k.roomAt(t.Dir, where, k.cfg.Spare)
 	opt.Dir = filepath.Join(t.Dir, folder, "unfinished")
 	opt.Room = func(octets int64) error {
 		if deviceOf(t.Dir) != where.device {

@@ -104,6 +104,20 @@ func (k *Keeper) isVital(p place) bool {
 	return p.mount == "/" || p.mount == "/var" || k.isOnDataDisk(p)
 }
 
+// roomAt is room for a place. Only a vital disk keeps its reserve, so a small stick takes a backup.
+func (k *Keeper) roomAt(dir string, p place, reserve uint64) func(int64) error {
+	if k.isVital(p) {
+		return room(dir, reserve)
+	}
+	return room(dir, otherSpare)
+}
+
+// RoomForManual returns the check of free space for a backup that an operator writes into a directory.
+func (k *Keeper) RoomForManual(dir string, reserve uint64) (func(int64) error, error) {
+	where, err := placeOf(dir)
+	return k.roomAt(where.mount, where, reserve), err
+}
+
 // room returns a check that fails if a write would leave fewer than spare octets free.
 func room(dir string, spare uint64) func(int64) error {
 	return func(octets int64) error {

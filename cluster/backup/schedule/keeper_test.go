@@ -190,3 +190,14 @@ func TestTargetsAreChecked(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAVitalDiskKeepsItsReserveFromABackup(t *testing.T) {
+	const moreThanAnyDisk = 1 << 60
+	r, dir := newRig(t), t.TempDir()
+	if err := r.roomAt(dir, place{mount: "/media/stick"}, moreThanAnyDisk)(1); err != nil {
+		t.Errorf("a stick: %v", err)
+	}
+	if r.roomAt(dir, place{mount: "/"}, moreThanAnyDisk)(1) == nil {
+		t.Error("the system's disk loses its reserve")
+	}
+}
