@@ -73,6 +73,9 @@ func (c *change) sendBrief(r Report) {
 func (c *change) sendReport(r Report) {
 	about := "report " + r.ID.String()
 	o := op.Op{ID: c.opID(about), Type: op.ReportSent, Precedence: uint8(fusion.Immediate), Exercise: r.Exercise, By: r.SignedBy}
+	if c.isHandedIn() && !c.isProvisional() { // it may follow a report that the other nodes have sent meanwhile
+		o.ID = o.ID.Derive("handed in")
+	}
 	c.send(ledger.Letter{Op: o, About: about, Stays: true}, reportOp{Report: r.ID, Thread: r.Thread, Stage: r.Stage, Number: r.Number,
 		Form: r.Form, Editor: r.Editor, Signer: r.Signer, Signed: r.Signed, Issue: r.Issue, Late: r.Late, ToName: r.ToName},
 		append([]fusion.Site{r.To}, r.Former...))
@@ -164,8 +167,10 @@ func (c *change) takeSiteReport(r Report, o *op.Op) error {
 		if !r.Brief && c.clusterReached(TreeSince) { // its site has moved back to us, and waits for a receipt again
 			c.sendReportReceipt(old)
 		}
+		c.moveToThread(old, r)
 		return nil
 	case there:
+		defer c.moveToThread(old, r)
 		return c.completeBrief(old, r)
 	}
 	if err := c.checkIncoming(r); err != nil {
@@ -177,6 +182,22 @@ func (c *change) takeSiteReport(r Report, o *op.Op) error {
 		c.sendReportReceipt(r)
 	}
 	return c.fileReport(r, kv.IDAt(c, r.threadKey()))
+}
+
+// moveToThread makes one incident of two that the sides of a parted site have each reported first.
+func (c *change) moveToThread(old, r Report) {
+	if r.Brief || r.Thread == old.Thread || !c.clusterReached(HandInSince) {
+		return
+	}
+	ifExists(c, reportKey(r.ID), func(x Report) {
+		x.Thread, x.Stage, x.Number = r.Thread, r.Stage, r.Number
+		c.saveReport(x)
+	})
+	if into := kv.IDAt(c, r.threadKey()); into.IsZero() {
+		c.Set(r.threadKey(), old.Incident[:])
+	} else {
+		_ = c.mergeReports(ReportMerging{Incident: old.Incident, Into: into}) // refused if a dispatcher has dealt with it
+	}
 }
 
 // completeBrief replaces a stored brief by the full report r.

@@ -212,3 +212,27 @@ func TestTheOtherNodesGetWhatADeadLastServerTook(t *testing.T) {
 		t.Errorf("the county has %+v: %v", open, err)
 	}
 }
+
+func TestAnIncidentThatBothSidesOfAPartedCountyReportIsOneAtTheCity(t *testing.T) {
+	p := newProvince(t, 2, 2, 2)
+	majority := p.Sites[county]
+	incident := majority.Do(command.IncidentOpen, state.IncidentOpening{Title: "山洪"})
+	node, reunite := majority.Part()
+	node.Connect(p.Sites[city])
+	var reports []fusion.ID
+	for _, s := range []*virtual.Site{majority, node} {
+		id := s.Do(command.ReportDraft, state.ReportDrafting{Incident: incident, Form: state.ReportForm{Kind: "11A01", Title: "山洪"}})
+		draft, _ := s.State().Report(id)
+		s.Do(command.ReportSign, state.ReportSigning{ID: id, Revision: draft.Revision})
+		p.run(5 * time.Second)
+		reports = append(reports, id)
+	}
+	reunite()
+	p.run(time.Minute)
+	v := p.Sites[city].State()
+	first, _ := v.Report(reports[0])
+	second, _ := v.Report(reports[1])
+	if open, err := v.OpenIncidents(); len(open) != 1 || second.Incident != first.Incident || second.Stage == first.Stage {
+		t.Errorf("the city has %+v, and the reports %+v and %+v: %v", open, first, second, err)
+	}
+}
