@@ -29,8 +29,11 @@ type Salvage struct {
 	Whole bool
 }
 
-// maxSkipped limits the list of commands that are not proposed again.
-const maxSkipped = 10_000
+// Limits of the list of commands that are not proposed again.
+const (
+	maxSkipped        = 10_000
+	maxSkippedPayload = 4 << 10 // octets
+)
 
 // ReadSalvage reads the directory of a stopped, fenced node. It passes each command that has to be proposed
 // again to a callback: those of its log after the point where its site went on, then those of its outbox. If
@@ -49,6 +52,12 @@ func ReadSalvage(ctx context.Context, cfg Config, after Point, visit func(comman
 		return s, fmt.Errorf("salvage the outbox: %w", err)
 	}
 	return s, nil
+}
+
+// ReadOutbox is ReadSalvage for a node that was only removed. Its site has all that its log has committed.
+func ReadOutbox(cfg Config, visit func(command.Command) error) (s Salvage, _ error) {
+	err := salvageOutbox(cfg, &s, visit)
+	return s, err
 }
 
 func (n *Node) salvage(ctx context.Context, after Point, s *Salvage, visit func(command.Command) error) (err error) {
@@ -136,7 +145,9 @@ func (s *Salvage) add(cmd command.Command, visit func(command.Command) error) er
 		}
 		return nil
 	case class == state.Defining && len(s.Skipped) < maxSkipped:
-		cmd.Payload = nil
+		if len(cmd.Payload) > maxSkippedPayload {
+			cmd.Payload = nil
+		}
 		s.Skipped = append(s.Skipped, cmd)
 	}
 	return nil

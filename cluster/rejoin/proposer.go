@@ -1,9 +1,11 @@
 package rejoin
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
+	"strings"
 	"time"
 
 	"github.com/guantong-net/guantong/cluster"
@@ -86,19 +88,28 @@ func (p *Proposer) Propose(ctx context.Context, cmd command.Command) error {
 	}
 }
 
-// describe names a command so that an operator knows what to do again.
+// describe names a command so that an operator knows what to do again. It shows no field that may be a secret.
 func describe(cmd command.Command) string {
-	text := fmt.Sprintf("command %s of type %d by %s", cmd.ID, cmd.Type, cmd.By)
-	if action := state.New().Action(cmd.Type); action != "" {
-		text += " (" + action + ")"
+	words := []string{cmp.Or(state.New().Action(cmd.Type), fmt.Sprint("command of type ", cmd.Type))}
+	var fields map[any]any
+	_ = command.UnmarshalLoose(cmd.Payload, &fields) // without them the action must do
+	for _, name := range []string{"number", "name", "user", "unit", "group", "site", "node", "id", "revoked", "disabled"} {
+		switch value := fields[name].(type) {
+		case string:
+			words = append(words, fmt.Sprintf("%s=%q", name, value))
+		case []byte:
+			words = append(words, fmt.Sprintf("%s=%x", name, value))
+		case uint64, bool:
+			words = append(words, fmt.Sprint(name, "=", value))
+		}
 	}
-	return text
+	return strings.Join(words, " ") + " by " + cmd.By
 }
 
 // Report prints and audits what became of this node's record.
-func (p *Proposer) Report(ctx context.Context, s cluster.Salvage, after cluster.Point, out io.Writer) error {
-	summary := fmt.Sprintf("the site went on after log entry %d; this node's log holds %d to %d: %d commands proposed again (%d held), %d applied or known, %d refused, %d definitions and rights not taken",
-		after.Index, s.First, s.Last, s.Commands, s.Held, p.accepted, len(p.refused), len(s.Skipped))
+func (p *Proposer) Report(ctx context.Context, s cluster.Salvage, out io.Writer) error {
+	summary := fmt.Sprintf("%d commands proposed again (%d held), %d applied or known, %d refused, %d definitions and rights not taken",
+		s.Commands, s.Held, p.accepted, len(p.refused), len(s.Skipped))
 	lines := []string{summary}
 	if s.LostFrom != 0 {
 		lines = append(lines, fmt.Sprintf("log entries %d to %d are on this node's disk no more: what no other node has of them is lost", s.LostFrom, s.LostTo))

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/cluster"
 	"github.com/guantong-net/guantong/cmd/internal/config"
 	"github.com/guantong-net/guantong/cmd/internal/datadir"
 	"github.com/guantong-net/guantong/cmd/internal/sitetest"
@@ -170,5 +171,31 @@ func TestACopyAtADeadNodesAddressStopsNoLivingNode(t *testing.T) {
 			st := r.Status(n).Node
 			return st.Uptime > met+1 && st.Quorum
 		})
+	}
+}
+
+func TestARemovedNodeRejoinsWithWhatItDidAlone(t *testing.T) {
+	t.Parallel()
+	r := sitetest.New(t).StartThreeNodes()
+	first, second, last := r.Nodes[0], r.Nodes[1], r.Nodes[2]
+	first.Kill()
+	second.Kill()
+	r.Until(20*time.Second, "the node to have no leader", func() bool { return r.Status(last).Record.Leader == "" })
+	held := r.PostMessages(last, 1)[0]
+	last.Kill()
+	r.Start(first, second)
+	r.Login(first)
+	r.Until(20*time.Second, "a leader", func() bool { return r.Status(first).Record.Leader != "" })
+	r.Command(first, "node", "remove", last.ID)
+	r.Until(30*time.Second, "the node to be removed", func() bool {
+		return !slices.ContainsFunc(r.Status(first).Record.Nodes, func(n cluster.NodeStatus) bool {
+			return n.ID == last.ID && n.Role != state.NodeRemoved
+		})
+	})
+	r.Command(last, "rejoin", "-join", r.Command(first, "token"))
+	r.Restart(last)
+	r.Until(30*time.Second, "three voters", func() bool { return r.Voters(first) == 3 })
+	if n := r.MessageCounts(first)[held.String()]; n != 1 {
+		t.Errorf("the site has the held message %d times", n)
 	}
 }

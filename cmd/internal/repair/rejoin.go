@@ -25,7 +25,7 @@ const rejoinCommandName = "guantong rejoin"
 func RejoinCommand() cmdline.Command {
 	var invitation string
 	return cmdline.Command{
-		Name: "rejoin", Summary: "Bring back a stopped node after a recovery, with the data that only it has.",
+		Name: "rejoin", Summary: "Bring back a stopped node after a recovery or its removal, with the data that only it has.",
 		Example: "guantong rejoin -join TOKEN@192.0.2.11:7400",
 		Flags: []cmdline.Flag{
 			cmdline.String(&invitation, "join TOKEN@HOST:7400", `required: what "guantong token" prints at the site`),

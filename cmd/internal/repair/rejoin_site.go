@@ -52,8 +52,7 @@ func requestRejoin(ctx context.Context, d *datadir.Dir,
 		return grant, "", err
 	}
 	// Only a part of an incarnation's number counts up, so different incarnations may have the same count.
-	if grant.Incarnation == ownIncarnation ||
-		datadir.IncarnationCount(grant.Incarnation) < datadir.IncarnationCount(ownIncarnation) {
+	if datadir.IncarnationCount(grant.Incarnation) < datadir.IncarnationCount(ownIncarnation) {
 		return grant, "", fmt.Errorf("the site is of incarnation %s, this node of %s: there is nothing to rejoin. "+
 			"Run guantong node remove %s at the site, then guantong serve -join here, with a new token and an empty "+
 			"data directory. Read this node's calls for help at its own desk first: only that directory may have them",
@@ -94,13 +93,18 @@ func proposeSalvage(ctx context.Context, d *datadir.Dir, g member.Grant, address
 		Dial: port.Dialer(mux.Files), Peers: forward.NewClient(port.Dialer(mux.Forward)),
 	}
 	defer func() { _ = proposer.Peers.Close() }()
-	recoveryPoint := cluster.Point{Index: g.FromIndex, Term: g.FromTerm}
-	found, err := cluster.ReadSalvage(ctx, d.RecordConfig(), recoveryPoint,
-		func(cmd command.Command) error { return proposer.Propose(ctx, cmd) })
+	found, err := readSalvage(ctx, d, g, func(cmd command.Command) error { return proposer.Propose(ctx, cmd) })
 	if err != nil {
 		return fmt.Errorf("%w; what was proposed is applied once, the same command goes on", err)
 	}
-	return proposer.Report(ctx, found, recoveryPoint, out)
+	return proposer.Report(ctx, found, out)
+}
+
+func readSalvage(ctx context.Context, d *datadir.Dir, g member.Grant, visit func(command.Command) error) (cluster.Salvage, error) {
+	if own, err := d.Incarnation(); err == nil && own == g.Incarnation { // the node was removed, and nothing recovered
+		return cluster.ReadOutbox(d.RecordConfig(), visit)
+	}
+	return cluster.ReadSalvage(ctx, d.RecordConfig(), cluster.Point{Index: g.FromIndex, Term: g.FromTerm}, visit)
 }
 
 // openCallingPort opens a node port through which the command of a stopped node calls other nodes.
