@@ -173,8 +173,10 @@ func (c *change) newForeignAlert(x alertOp, o *op.Op) (Alert, error) {
 		by = qualifiedName(x.By, o.Origin)
 	}
 	unitless := c.clusterReached(GatherSince) && x.Unit == DutyRoom(x.Unit)
-	if !unitless && !returned && !kv.Has(c, tUnit.Of(x.Unit)) {
-		return Alert{}, errWaits{unitRef(x.Unit)}
+	if !unitless && !returned {
+		if c.assumeSender(x.Unit, o); !kv.Has(c, tUnit.Of(x.Unit)) {
+			return Alert{}, errWaits{unitRef(x.Unit)}
+		}
 	}
 	a := Alert{ID: x.Alert, Unit: x.Unit, By: by, Group: x.Group, Text: x.Text, Lat: x.Lat, Lon: x.Lon, State: AlertRaised, Raised: x.Raised,
 		Exercise: o.Exercise, Came: c.at(), Carries: x.carried()}

@@ -64,8 +64,18 @@ func (c *change) takeVouched(x vouchedOp, o *op.Op, _ uint64) error {
 	return nil
 }
 
+// assumeSender shows a member's text or call for help under its sender's number until the name comes. That may be on
+// a node that took it without a quorum, and has died.
+func (c *change) assumeSender(from fusion.Number, o *op.Op) {
+	isUnknown := !kv.Has(c, tUnit.Of(from)) && !kv.Has(c, tCopy.Of(from))
+	if isUnknown && c.clusterReached(HandInSince) && treeOf(c).Members.Has(o.Origin) {
+		_ = c.assumeUnit(&vouchedOp{Op: *o, Name: from.String()}) // if that fails, the op waits for the definition
+	}
+}
+
 // assumeParties shows a text from beyond a thin link under bare numbers, since the names may take minutes more.
 func (c *change) assumeParties(m messageOp, o *op.Op) {
+	c.assumeSender(m.From, o)
 	if !c.clusterReached(ThinSince) || !treeOf(c).Members.Minus(routesOf(c).Fast).Has(o.Origin) {
 		return
 	}

@@ -236,3 +236,33 @@ func TestAnIncidentThatBothSidesOfAPartedCountyReportIsOneAtTheCity(t *testing.T
 		t.Errorf("the city has %+v, and the reports %+v and %+v: %v", open, first, second, err)
 	}
 }
+
+// Only neighbours send again what a dead last server took.
+func TestAFarSitesWordsDontWaitForANameThatADeadLastServerTook(t *testing.T) {
+	p := newProvince(t, 2, 2, 2)
+	majority, writer := p.Sites[city], fusion.NewNumber(township, 2)
+	node, _ := majority.Part()
+	neighbours := majority.Isolate()
+	for _, s := range neighbours {
+		node.Connect(s)
+	}
+	write := func() fusion.ID {
+		defer p.run(15 * time.Second)
+		return p.Sites[township].Do(command.MessagePost,
+			state.Message{From: writer, To: []fusion.Number{everybody}, Text: "救命", Precedence: fusion.Flash})
+	}
+	p.run(15 * time.Second)
+	p.Sites[township].Do(command.UnitSet, state.Unit{Number: writer, Name: "村民", Kind: state.PersonUnit})
+	p.Sites[township].Do(command.MemberSet, state.Member{Group: everybody, Unit: writer, Talk: true})
+	if !has(node, write()) {
+		t.Fatal("the last server lacks the first text")
+	}
+	node.Isolate()
+	for _, s := range neighbours {
+		majority.Connect(s)
+	}
+	p.run(15 * time.Second)
+	if !has(majority, write()) {
+		t.Error("the other nodes don't show the second text")
+	}
+}
