@@ -24,6 +24,8 @@ type Config struct {
 	Port          *mux.Mux
 	Recorded      func() map[string]string // the addresses of all nodes in the record, by name
 	HasLeader     func() bool
+	Leads         func() bool
+	Removed       func() // is called when the leader says that this node was removed or replaced
 	Clocks        *clocks.Board
 	Original      string                // set if this node was found to be a copy before
 	Copied        func(original string) // is called once, when this node is found to be a copy

@@ -30,6 +30,8 @@ type greeting struct {
 	IsCopy  bool              `cbor:"5,keyasint,omitempty"`
 	// Original, in an answer, tells the caller that it is a copy of the node at this address.
 	Original string `cbor:"6,keyasint,omitempty"`
+	// Removed, in a leader's answer, tells the caller that it is no longer a node of the site.
+	Removed bool `cbor:"7,keyasint,omitempty"`
 }
 
 func (g *Greeter) greeting() greeting {
@@ -54,6 +56,10 @@ func (g *Greeter) call(ctx context.Context, node, address string) (answer greeti
 	if err := frame.Read(conn, &answer, maxFrame); err != nil {
 		return answer, err
 	}
+	if answer.Removed {
+		g.cfg.Removed()
+		return answer, errors.New("this node was removed")
+	}
 	if answer.IsCopy {
 		return answer, errors.New("a copy of the node answers there")
 	}
@@ -73,6 +79,12 @@ func (g *Greeter) answer(conn net.Conn) {
 	defer func() { _ = conn.Close() }()
 	var call greeting
 	if conn.SetDeadline(time.Now().Add(callTimeout)) != nil || frame.Read(conn, &call, maxFrame) != nil {
+		return
+	}
+	if g.cfg.Port.IsFormerNode(conn) {
+		if g.cfg.Leads() { // any other node's record may be behind
+			_ = frame.Write(conn, greeting{Removed: true}, maxFrame)
+		}
 		return
 	}
 	answer := g.greeting()

@@ -8,8 +8,8 @@
 // whom to accept. They can't reach the paths and listeners of the site's nodes.
 //
 // Invariants: a connection needs a node's certificate of this site's CA and incarnation, and the node must
-// not be removed. Only the protocols for joining and enrolling work without one; package member checks their
-// tokens. Connections that are not TLS, too slow, too many from one source, or of an unknown protocol are
+// not be removed, except to greet. Only the protocols for joining and enrolling work without one; package member
+// checks their tokens. Connections that are not TLS, too slow, too many from one source, or of an unknown protocol are
 // closed and counted, and cost at most one limited handshake. Sessions are never resumed, so every connection
 // is checked.
 package mux

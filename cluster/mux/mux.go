@@ -230,7 +230,7 @@ func (m *Mux) serverTLS() *tls.Config {
 	nodes := &tls.Config{
 		GetCertificate: m.cfg.Certificate.Server, MinVersion: tls.VersionTLS13,
 		NextProtos: []string{Greet, Raft, Forward, Files, Ask},
-		ClientAuth: tls.RequireAndVerifyClientCert, ClientCAs: m.cfg.Roots, VerifyConnection: m.admit(anyNode),
+		ClientAuth: tls.RequireAndVerifyClientCert, ClientCAs: m.cfg.Roots, VerifyConnection: m.admitCaller,
 		SessionTicketsDisabled: true, Time: m.cfg.Now,
 	}
 	withoutClientCert := func(protocol string) *tls.Config {
@@ -284,24 +284,52 @@ const anyNode = ""
 // admit returns a check of the node at the other end, whose certificate chain was already verified.
 func (m *Mux) admit(wantNode string) func(tls.ConnectionState) error {
 	return func(cs tls.ConnectionState) error {
-		name, pin, err := peer(cs)
+		name, pin, err := m.identify(cs, wantNode)
 		if err != nil {
 			return err
 		}
-		self := m.cfg.Self
-		switch {
-		case cs.NegotiatedProtocol == "":
-			return errors.New("no protocol was agreed on")
-		case name.Site != self.Site:
-			return fusion.E(fusion.NotAllowed, "other_site", "the node is of site %d, this is site %d", name.Site, self.Site)
-		case name.Incarnation != self.Incarnation:
-			m.noteIncarnation(name, pin)
-			return fusion.E(fusion.NotAllowed, "other_incarnation", "the node is of incarnation %d, this is %d", name.Incarnation, self.Incarnation)
-		case wantNode != anyNode && name.Node != wantNode:
-			return fusion.E(fusion.NotAllowed, "other_node", "it is node %s, not %s", name.Node, wantNode)
-		}
 		return m.cfg.Admit(name, pin)
 	}
+}
+
+// admitCaller lets a former node greet, so that it can be told: see IsFormerNode.
+func (m *Mux) admitCaller(cs tls.ConnectionState) error {
+	if cs.NegotiatedProtocol != Greet {
+		return m.admit(anyNode)(cs)
+	}
+	_, _, err := m.identify(cs, anyNode)
+	return err
+}
+
+// IsFormerNode reports whether Config.Admit refuses the node that has sent a greeting.
+func (m *Mux) IsFormerNode(conn net.Conn) bool {
+	secured, ok := conn.(*tls.Conn)
+	if !ok {
+		return true
+	}
+	err := m.admit(anyNode)(secured.ConnectionState())
+	if err != nil {
+		m.reportRefusal(conn.RemoteAddr().String(), err)
+	}
+	return err != nil
+}
+
+// identify names the node at the other end, if its certificate is of this site and incarnation.
+func (m *Mux) identify(cs tls.ConnectionState, wantNode string) (name pki.NodeName, pin string, err error) {
+	name, pin, err = peer(cs)
+	switch self := m.cfg.Self; {
+	case err != nil:
+	case cs.NegotiatedProtocol == "":
+		err = errors.New("no protocol was agreed on")
+	case name.Site != self.Site:
+		err = fusion.E(fusion.NotAllowed, "other_site", "the node is of site %d, this is site %d", name.Site, self.Site)
+	case name.Incarnation != self.Incarnation:
+		m.noteIncarnation(name, pin)
+		err = fusion.E(fusion.NotAllowed, "other_incarnation", "the node is of incarnation %d, this is %d", name.Incarnation, self.Incarnation)
+	case wantNode != anyNode && name.Node != wantNode:
+		err = fusion.E(fusion.NotAllowed, "other_node", "it is node %s, not %s", name.Node, wantNode)
+	}
+	return name, pin, err
 }
 
 // reportRefusal reports a refusal to Config.Refused if people should know about it.

@@ -54,7 +54,8 @@ type nodePort struct {
 	node           atomic.Pointer[cluster.Node] // nil until the record is open
 
 	knownKeys   *member.KnownKeys
-	recoveredAs chan uint64 // gets the new incarnation, if another node was recovered without us
+	recoveredAs chan uint64   // gets the new incarnation, if another node was recovered without us
+	removed     chan struct{} // the leader has said that this node was removed
 }
 
 // openNodePort opens the node port, if one is configured.
@@ -66,7 +67,7 @@ func (s *siteNodes) openNodePort(ctx context.Context) error {
 		return nil
 	}
 	p := &nodePort{joined: s.data.HasJoined(), self: pki.NodeName{Site: s.cfg.Site.Number, Node: s.cfg.Node},
-		recoveredAs: make(chan uint64, 1)}
+		recoveredAs: make(chan uint64, 1), removed: make(chan struct{}, 1)}
 	var err error
 	if p.self.Incarnation, err = s.data.Incarnation(); err != nil {
 		return err

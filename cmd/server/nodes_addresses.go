@@ -39,6 +39,7 @@ func (s *siteNodes) newGreeter() *greeting.Greeter {
 	return greeting.New(greeting.Config{
 		Self: s.cfg.Node, Address: s.port.announce, Port: s.port.mux, Recorded: s.recordedAddresses, Log: s.log,
 		HasLeader: func() bool { return s.node.Leader() != "" }, Clocks: s.clock.board, Original: mark.Original,
+		Leads: func() bool { return s.node.Leads() }, Removed: func() { jobs.Poke(s.port.removed) },
 		Copied: func(original string) {
 			s.log.Error("this node is a copy: stop it", "node", s.cfg.Node, "original", original)
 			data, _ := json.Marshal(copyMark{incarnation, original}) // can't fail

@@ -60,6 +60,8 @@ func (s *siteNodes) watchFence(ctx context.Context) error {
 	case newer := <-s.port.recoveredAs:
 		fence := datadir.FenceError{Own: s.port.self.Incarnation, Newer: newer}
 		return errors.Join(fence, s.data.SaveFence(fence))
+	case <-s.port.removed: // it would take itself for the last server, and the site's links with that
+		return datadir.FenceError{Own: s.port.self.Incarnation}
 	case <-ctx.Done():
 		return nil
 	}

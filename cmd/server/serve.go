@@ -45,7 +45,7 @@ func serve(ctx context.Context, c config.Config, start commands.Start, out, errO
 		return power.Await(ctx, power.Config{UPS: c.Power.UPS, Log: log}, c.Power.Settle)
 	}, func(ctx context.Context, first bool) (bool, error) {
 		served, err := serveOnce(ctx, reloads.apply(c), source, log, out, first, &pending)
-		if fence, fenced := errors.AsType[datadir.FenceError](err); fenced { // the site was recovered without this node
+		if fence, fenced := errors.AsType[datadir.FenceError](err); fenced { // the site goes on without this node
 			defer watchdog.Excuse(ctx)()
 			log.ErrorContext(ctx, "this node serves nobody", "error", err)
 			err = standAside(ctx, datadir.New(c, log), fence)

@@ -16,10 +16,13 @@ const fenceFile = "fenced.json"
 // FenceError says that the site has left a node behind.
 type FenceError struct {
 	Own   uint64 `json:"own"`   // the node's incarnation
-	Newer uint64 `json:"newer"` // the site's
+	Newer uint64 `json:"newer"` // the site's; 0 if the node was only removed
 }
 
 func (e FenceError) Error() string {
+	if e.Newer == 0 {
+		return "fenced: this node was removed from its site: switch it off, or run guantong rejoin"
+	}
 	return fmt.Sprintf("fenced: the site went on without this node, as incarnation %s: guantong rejoin",
 		state.IncarnationText(e.Newer))
 }

@@ -174,7 +174,7 @@ func TestACopyAtADeadNodesAddressStopsNoLivingNode(t *testing.T) {
 	}
 }
 
-func TestARemovedNodeRejoinsWithWhatItDidAlone(t *testing.T) {
+func TestARemovedNodeServesNobodyAndRejoinsWithWhatItDidAlone(t *testing.T) {
 	t.Parallel()
 	r := sitetest.New(t).StartThreeNodes()
 	first, second, last := r.Nodes[0], r.Nodes[1], r.Nodes[2]
@@ -192,6 +192,7 @@ func TestARemovedNodeRejoinsWithWhatItDidAlone(t *testing.T) {
 			return n.ID == last.ID && n.Role != state.NodeRemoved
 		})
 	})
+	startFenced(r, last).Kill() // or it would go on as the last server, and take the links to other sites
 	r.Command(last, "rejoin", "-join", r.Command(first, "token"))
 	r.Restart(last)
 	r.Until(30*time.Second, "three voters", func() bool { return r.Voters(first) == 3 })
