@@ -13,19 +13,24 @@ const { matters } = defineProps<{ matters: Matter[] }>()
 const queue = useQueue()
 const list = ref<HTMLElement>()
 
-/** A row keeps its first ID as its key, so it isn't drawn anew when the server places it. */
-let keys = new Map<string, string>()
+/**
+ * A row keeps its first ID as its key, so it isn't drawn anew when the server places it, or gives it another ID for
+ * an exercise's mark.
+ */
+let before: { id: string; matter: Matter }[] = []
 const rows = computed(() => {
   const ids = new Set(matters.map((m) => m.id))
-  const inherited = ({ formerly }: Matter) => keys.get(formerly?.find((id) => keys.has(id) && !ids.has(id)) ?? '')
+  const kept = new Map(before.map((row) => [row.matter.id, row.id]))
+  const vacated = new Map(before.filter((row) => !ids.has(row.matter.id))
+    .flatMap((row) => [row.matter.id, ...row.matter.formerly ?? []].map((id) => [id, row.id])))
   const taken = new Set<string>()
-  keys = new Map(matters.map((m) => {
-    let key = keys.get(m.id) ?? inherited(m) ?? m.id
-    while (taken.has(key)) key += '+'
-    taken.add(key)
-    return [m.id, key]
-  }))
-  return matters.map((matter) => ({ id: keys.get(matter.id)!, matter }))
+  before = matters.map((matter) => {
+    let id = kept.get(matter.id) ?? vacated.get(matter.formerly?.find((x) => vacated.has(x)) ?? '') ?? matter.id
+    while (taken.has(id)) id += '+'
+    taken.add(id)
+    return { id, matter }
+  })
+  return before
 })
 const { placed, hold, busy } = usePlaces(rows, (r) => urgency(r.matter))
 const STEP = 100

@@ -49,8 +49,12 @@ export function useAttention(placed: Ref<Row[]>, busy: Ref<boolean>, list: Ref<H
   let [offered, seen] = [idsOf(lives.value), idsOf(lives.value)]
   /** The life that has opened by itself. */
   let newest: string | undefined
-  // The user's choice counts for more than the lives that came before it.
-  watch(() => queue.chosen, (id) => { if (id) offered = idsOf(lives.value) }, { flush: 'sync' })
+  /** The row that the user has chosen. It stays chosen when its matter gets another ID. */
+  let chosenRow: string | undefined
+  watch(() => queue.chosen, (id) => {
+    chosenRow = undefined
+    if (id) offered = idsOf(lives.value) // the user's choice counts for more than the lives that came before it
+  }, { flush: 'sync' })
 
   function openNewLife(): void {
     const fresh = lives.value.filter((r) => !offered.has(r.id))
@@ -65,6 +69,8 @@ export function useAttention(placed: Ref<Row[]>, busy: Ref<boolean>, list: Ref<H
     if (!working) openNewLife()
     const chosen = placed.value.find(({ matter }) => matter.id === queue.chosen)
       ?? placed.value.find(({ matter }) => matter.formerly?.includes(queue.chosen ?? ''))
+      ?? placed.value.find((r) => r.id === chosenRow)
+    chosenRow = chosen?.id
     const inHand = placed.value.find((r) => r.id === open.value && (working || busy.value))
     const opened = lives.value.find((r) => r.id === newest)
     open.value = (chosen ?? (working ? inHand : undefined) ?? opened ?? inHand ?? foremostOf(placed.value))?.id

@@ -242,3 +242,20 @@ it('shows an order to this user whole in the line', () => {
 it('keeps the countdown of a first report that has no receipt', () => {
   expect(dueOf({ sent: 1, receipt_due: 5, due: 9 } as ReportChain)).toEqual({ what: 'receipt', at: 5 })
 })
+
+it('keeps the chosen row open when the server gives its matter another ID', async () => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
+  raise('real')
+  raise('play', { unit: 10003, raised: 2 })
+  await readQueue([sos('real')], [sos('play')])
+  showAll()
+  const row = rows()[1]
+  row.click()
+  await vi.advanceTimersByTimeAsync(TOUCHED_MS)
+  const queue = useQueue()
+  const items = queue.items.map((x) => (x.id === 'item1' ? { ...x, id: 'marked' } : x))
+  vi.stubGlobal('fetch', () => Promise.resolve(Response.json({ items })))
+  await queue.load()
+  await nextTick()
+  expect([row.isConnected, row.dataset.matter, row.getAttribute('aria-current')]).toEqual([true, 'marked', 'true'])
+})
