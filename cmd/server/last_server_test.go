@@ -96,10 +96,8 @@ func TestAnOrderAndAWarningAtTheLastServerOutliveItsRestart(t *testing.T) {
 	r.Until(20*time.Second, "all nodes to know the villager", func() bool { return r.AppliedSpread() == 0 })
 	r.Nodes[0].Process.Kill()
 	r.Nodes[1].Process.Kill()
-	r.Until(20*time.Second, "the last server to be ready", func() bool {
-		_, err := last.API().Raw(t.Context(), http.MethodGet, "/readyz", nil, nil)
-		return err == nil && r.Status(last).Record.Leader == ""
-	})
+	// The dispatcher begins before the node has given up waiting for a leader.
+	r.Until(20*time.Second, "the node to have no leader", func() bool { return r.Status(last).Record.Leader == "" })
 	post := func(path string, body, out any) {
 		t.Helper()
 		if err := last.Session.Load().Call(t.Context(), http.MethodPost, path, body, out); err != nil {
@@ -119,7 +117,10 @@ func TestAnOrderAndAWarningAtTheLastServerOutliveItsRestart(t *testing.T) {
 		return slices.ContainsFunc(orders, isListed) && r.MessageCounts(n)[state.OrderMessageID(order.ID).String()] == 1 &&
 			api.Call(t.Context(), http.MethodGet, "/notices/"+notice.ID.String(), nil, nil) == nil
 	}
-	r.Until(20*time.Second, "the last server to have them", func() bool { return hasAll(last) })
+	r.Until(20*time.Second, "the last server to have them, and to be ready", func() bool {
+		_, err := last.API().Raw(t.Context(), http.MethodGet, "/readyz", nil, nil)
+		return err == nil && hasAll(last)
+	})
 
 	last.Process.Kill()
 	r.Restart(last)

@@ -51,11 +51,28 @@ func (t *Temporaries) Create(
 		return TemporaryReply{}, fusion.E(fusion.BadRequest, "bad_minutes", "a temporary group lasts 1 to %d minutes",
 			MaxMinutes)
 	}
-	shared := len(q.Sites)+len(q.Below) > 0
-	if shared && (q.Partial || !q.Alert.IsZero()) {
+	if q.isShared() && (q.Partial || !q.Alert.IsZero()) {
 		return TemporaryReply{}, fusion.E(fusion.BadRequest, "bad_query",
 			"sites and below can't be combined with partial or alert")
 	}
+	reply, err := t.create(ctx, by, id, q)
+	if fusion.ReasonOf(err) == "no_leader" && t.isAlone() {
+		// The quorum was lost meanwhile, so the group needs one of this node's own numbers.
+		return t.create(ctx, by, id, q)
+	}
+	return reply, err
+}
+
+func (q Temporary) isShared() bool { return len(q.Sites)+len(q.Below) > 0 }
+
+func (t *Temporaries) isAlone() bool {
+	incarnation, err := state.Look(t.Record, (*state.View).SendingIncarnation)
+	return err == nil && state.IsProvisionalIncarnation(incarnation)
+}
+
+func (t *Temporaries) create(
+	ctx context.Context, by *dispatch.Actor, id fusion.ID, q Temporary,
+) (TemporaryReply, error) {
 	g, units, repeated, err := t.Plan(by, id, q)
 	if err != nil {
 		return TemporaryReply{}, err
@@ -68,7 +85,7 @@ func (t *Temporaries) Create(
 		if isNew := g.Revision == 0; isNew {
 			b.Add("group", command.GroupSet, g)
 		}
-		if shared {
+		if q.isShared() {
 			b.Add("share", command.GroupShare, state.GroupSharing{Group: g.Number, Sites: q.Sites, Below: q.Below})
 		}
 		if !q.Partial {
