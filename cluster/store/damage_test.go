@@ -172,6 +172,9 @@ func TestDamageUnderAnOpenStoreFailsOnlyTheReadsThatTouchIt(t *testing.T) {
 	reported := make(chan struct{}, 2)
 	o.OnDamage = func() { reported <- struct{}{} }
 	s := mustOpen(t, o)
+	if n, err := countPeople(s, false, 100); n != people || err != nil { // a block that was good just now isn't trusted
+		t.Fatal(n, err)
+	}
 	zeroMiddleOfLargestTable(t, o.Dir)
 	if readable := checkRightOrRefused(t, s, 100); readable == people || readable < people-100 {
 		t.Errorf("%d of %d people can be read", readable, people)

@@ -9,7 +9,9 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"sort"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -31,14 +33,17 @@ type table struct {
 	maxVersion uint64
 	size       int64
 
-	verifiedAt atomic.Int64               // by verifier.now; 0 if never
-	cached     atomic.Pointer[tableIndex] // only while reads use the table
+	verifiedAt atomic.Int64              // by verifier.now; 0 if never
+	cached     atomic.Pointer[openTable] // only while reads use the table
 }
 
-// tableIndex says where a table's blocks are, and when each was last verified.
-type tableIndex struct {
-	*fb.TableIndex
-	verifiedAt []atomic.Int64
+// tableIndex says where a table's blocks are.
+type tableIndex struct{ *fb.TableIndex }
+
+// openTable is a table that reads use. The garbage collector closes its file, since a read may still have it.
+type openTable struct {
+	file  *os.File
+	index tableIndex
 }
 
 var errChecksum = errors.New("the checksum is wrong")
@@ -51,7 +56,7 @@ func (t *table) load() error {
 			return err
 		}
 		t.firstKey, t.maxVersion, t.size = bytes.Clone(index.firstKey(0)), index.MaxVersion(), size
-		return t.verifyBlocks(f, index, len(index.verifiedAt)-1, len(index.verifiedAt))
+		return t.verifyBlocks(f, index, index.OffsetsLength()-1, index.OffsetsLength())
 	})
 }
 
@@ -63,20 +68,21 @@ func (t *table) verify() error {
 		if err != nil {
 			return err
 		}
-		return t.verifyBlocks(f, index, 0, len(index.verifiedAt))
+		return t.verifyBlocks(f, index, 0, index.OffsetsLength())
 	})
 }
 
-// verifySpan verifies the blocks that badger needs for a span, except those verified within trustBlockFor.
-func (t *table) verifySpan(s span, now time.Duration) error {
-	index, err := t.index()
+// verifySpan verifies the blocks that badger needs for a span.
+func (t *table) verifySpan(s span) error {
+	open, err := t.open()
 	if err != nil {
 		return err
 	}
+	index := open.index
 	if filter := y.Filter(index.BloomFilterBytes()); s.single && len(filter) > 0 && !filter.MayContain(y.Hash(s.from)) {
 		return nil
 	}
-	blocks := len(index.verifiedAt)
+	blocks := index.OffsetsLength()
 	from := max(sort.Search(blocks, func(i int) bool { return bytes.Compare(index.firstKey(i), s.from) >= 0 })-1, 0)
 	to := from + 1
 	for to < blocks && bytes.Compare(index.firstKey(to), s.to) <= 0 {
@@ -85,19 +91,7 @@ func (t *table) verifySpan(s span, now time.Duration) error {
 	if s.reverse { // seeking backward first looks at the next block
 		to = min(to+1, blocks)
 	}
-	for from < to && isWithin(&index.verifiedAt[from], now, trustBlockFor) {
-		from++
-	}
-	if from == to {
-		return nil
-	}
-	if err := t.withFile(func(f *os.File) error { return t.verifyBlocks(f, index, from, to) }); err != nil {
-		return err
-	}
-	for i := from; i < to; i++ {
-		index.verifiedAt[i].Store(int64(now))
-	}
-	return nil
+	return t.verifyBlocks(open.file, index, from, to)
 }
 
 func isWithin(at *atomic.Int64, now, limit time.Duration) bool {
@@ -105,17 +99,21 @@ func isWithin(at *atomic.Int64, now, limit time.Duration) bool {
 	return then != 0 && now-then < limit
 }
 
-func (t *table) index() (*tableIndex, error) {
-	index := t.cached.Load()
-	if index != nil {
-		return index, nil
+func (t *table) open() (*openTable, error) {
+	if open := t.cached.Load(); open != nil {
+		return open, nil
 	}
-	err := t.withFile(func(f *os.File) (err error) {
-		index, _, err = t.readIndex(f)
-		return err
-	})
-	t.cached.Store(index)
-	return index, err
+	f, err := os.Open(t.path)
+	if err != nil {
+		return nil, err
+	}
+	index, _, err := t.readIndex(f)
+	if err != nil {
+		return nil, errors.Join(err, f.Close())
+	}
+	open := &openTable{f, index}
+	t.cached.Store(open)
+	return open, nil
 }
 
 func (t *table) withFile(read func(*os.File) error) error {
@@ -127,46 +125,48 @@ func (t *table) withFile(read func(*os.File) error) error {
 	return read(f)
 }
 
-func (t *table) readIndex(f *os.File) (index *tableIndex, size int64, err error) {
+func (t *table) readIndex(f *os.File) (index tableIndex, size int64, err error) {
 	if size, err = f.Seek(0, io.SeekEnd); err != nil {
-		return nil, 0, err
+		return index, 0, err
 	}
 	const maxFooter = 64 // octets of two lengths and a checksum
 	footer := make([]byte, min(size, maxFooter))
 	if _, err := f.ReadAt(footer, size-int64(len(footer))); err != nil {
-		return nil, 0, err
+		return index, 0, err
 	}
 	rest, sum, ok := cutLast(footer)
 	if !ok || len(rest) < 4 {
-		return nil, 0, fmt.Errorf("index: %w", errChecksum)
+		return index, 0, fmt.Errorf("index: %w", errChecksum)
 	}
 	length, end := int64(binary.BigEndian.Uint32(rest[len(rest)-4:])), size-int64(len(footer)-len(rest)+4)
 	if length <= aes.BlockSize || length > end {
-		return nil, 0, fmt.Errorf("index: %w", errChecksum)
+		return index, 0, fmt.Errorf("index: %w", errChecksum)
 	}
 	data := make([]byte, length)
 	if _, err := f.ReadAt(data, end-length); err != nil {
-		return nil, 0, err
+		return index, 0, err
 	}
 	if !matches(data, sum) {
-		return nil, 0, fmt.Errorf("index: %w", errChecksum)
+		return index, 0, fmt.Errorf("index: %w", errChecksum)
 	}
-	root := fb.GetRootAsTableIndex(t.decrypt(data), 0)
-	return &tableIndex{root, make([]atomic.Int64, root.OffsetsLength())}, size, nil
+	return tableIndex{fb.GetRootAsTableIndex(t.decrypt(data), 0)}, size, nil
 }
 
+// blockBuffers keeps the verifying of each read from making garbage.
+var blockBuffers = sync.Pool{New: func() any { return new([]byte) }}
+
 // verifyBlocks checks the blocks from one number up to another, which is left out.
-func (t *table) verifyBlocks(f *os.File, index *tableIndex, from, to int) error {
+func (t *table) verifyBlocks(f *os.File, index tableIndex, from, to int) error {
 	const blocksPerRead = 8
-	var buffer []byte
+	kept := blockBuffers.Get().(*[]byte)
+	defer blockBuffers.Put(kept)
 	for ; from < to; from += blocksPerRead {
 		last := min(from+blocksPerRead, to) - 1
 		start, _ := index.place(from)
 		_, end := index.place(last)
-		if cap(buffer) < end-start {
-			buffer = make([]byte, end-start)
-		}
-		if _, err := f.ReadAt(buffer[:end-start], int64(start)); err != nil {
+		*kept = slices.Grow((*kept)[:0], end-start)
+		buffer := (*kept)[:end-start]
+		if _, err := f.ReadAt(buffer, int64(start)); err != nil {
 			return err
 		}
 		for i := from; i <= last; i++ {
@@ -205,13 +205,13 @@ func matches(data, encodedSum []byte) bool {
 		y.CalculateChecksum(data, sum.Algo) == sum.Sum
 }
 
-func (x *tableIndex) firstKey(block int) []byte {
+func (x tableIndex) firstKey(block int) []byte {
 	var b fb.BlockOffset
 	x.Offsets(&b, block)
 	return y.ParseKey(b.KeyBytes())
 }
 
-func (x *tableIndex) place(block int) (start, end int) {
+func (x tableIndex) place(block int) (start, end int) {
 	var b fb.BlockOffset
 	x.Offsets(&b, block)
 	return int(b.Offset()), int(b.Offset() + b.Len())

@@ -19,7 +19,6 @@ import (
 )
 
 const (
-	trustBlockFor = time.Second // reads don't verify a block again sooner
 	trustTableFor = time.Minute // compactions and snapshots don't verify a table again sooner
 	relistEvery   = time.Second // reads learn of new tables within this time
 	// damageFile keeps the damage known, even if a compaction has copied it into tables with good checksums.
@@ -164,7 +163,7 @@ func (v *verifier) verifySpan(s span) error {
 	}
 	for _, run := range v.listed.Load().runs {
 		for _, t := range overlapping(run, s) {
-			if err := t.verifySpan(s, now); err != nil {
+			if err := t.verifySpan(s); err != nil {
 				if err := v.blame(t, err); err != nil {
 					return err
 				}
