@@ -17,6 +17,8 @@ const (
 	tendEvery = 200 * time.Millisecond
 	// handInBatch is how many commands leave the outbox with one write to the disk.
 	handInBatch = 64
+	// maxYield is how long a hand-in delays a new command at most.
+	maxYield = 250 * time.Millisecond
 	// A hand-in counts as over when none of its commands has come for handInGap. The site waits maxHandInPause at most.
 	handInGap      = time.Second
 	maxHandInPause = 30 * time.Second
@@ -95,13 +97,35 @@ func (n *Node) handInSome(ctx context.Context) (more bool, _ error) {
 	done := 0
 	for err == nil && done < len(batch) {
 		if err = n.proposeHeld(ctx, batch[done].data); err == nil {
-			done++
+			if done++; done%2 == 0 {
+				n.outbox.admitOne()
+			}
 		}
 	}
 	if removeErr := n.outbox.remove(batch[:done]); removeErr != nil {
 		return false, removeErr
 	}
 	return len(batch) == handInBatch, err
+}
+
+// yieldToHandIn lets one new command into the outbox for two that are handed in. A busy writer would otherwise keep the
+// node an island for ever, since holding is faster than replicating.
+func (n *Node) yieldToHandIn(ctx context.Context) {
+	if n.Held() < handInBatch/2 || n.Leader() == "" || n.cannotFollow() {
+		return
+	}
+	select {
+	case <-n.outbox.room:
+	case <-time.After(maxYield):
+	case <-ctx.Done():
+	}
+}
+
+func (o *outbox) admitOne() {
+	select {
+	case o.room <- struct{}{}:
+	default:
+	}
 }
 
 // ProposeSaved proposes a command that was accepted earlier, by an outbox or before a recovery. It does so even if

@@ -5,8 +5,11 @@ import (
 	"errors"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/hashicorp/raft"
 
 	"github.com/guantong-net/guantong/cluster"
 	"github.com/guantong-net/guantong/fusion"
@@ -17,11 +20,15 @@ import (
 
 // servingSite opens three servers' nodes, with the fixtures.
 func servingSite(t *testing.T, dir string) (_ *testNetwork, _ []*cluster.Node, stop func()) {
+	return servingSiteWith(t, dir, func(*cluster.Config) {})
+}
+
+func servingSiteWith(t *testing.T, dir string, configure func(*cluster.Config)) (*testNetwork, []*cluster.Node, func()) {
 	w := newTestNetwork()
-	w.configure = func(c *cluster.Config) { c.Serves = true }
+	w.configure = func(c *cluster.Config) { c.Serves = true; configure(c) }
 	first := w.open(t, dir, 1)
 	nodes := []*cluster.Node{first, w.join(t, dir, first, 2), w.join(t, dir, first, 3)}
-	stop = runAll(t, nodes)
+	stop := runAll(t, nodes)
 	eventually(t, "three voters", func() bool { return voters(nodes[0]) == 3 && voters(nodes[2]) == 3 })
 	addFixtures(t, nodes[2])
 	return w, nodes, stop
@@ -148,6 +155,31 @@ func TestAnElectionMakesNoIsland(t *testing.T) {
 		}
 		if others[0].Alone() || others[1].Alone() {
 			t.Error("a node of the majority went on alone")
+		}
+	})
+}
+
+func TestABusyWriterDoesNotKeepANodeAlone(t *testing.T) {
+	dir := t.TempDir()
+	bubble.Test(t, func(t *testing.T) {
+		delay := new(atomic.Int64)
+		w, nodes, stop := servingSiteWith(t, dir, func(c *cluster.Config) {
+			*c = c.UnderLog(func(l raft.LogStore) raft.LogStore { return slowLog{l, delay} })
+		})
+		defer stop()
+		w.isolate("node-3", true)
+		for range 100 {
+			propose(t, nodes[2], command.MessagePost, message("水位上涨"))
+		}
+		delay.Store(int64(20 * time.Millisecond))
+		w.isolate("node-3", false)
+		eventually(t, "a leader", func() bool { return nodes[2].Leader() != "" })
+		for written := 0; nodes[2].Alone(); written++ {
+			if written == 400 {
+				t.Fatalf("the node is still alone, and holds %d commands", nodes[2].Held())
+			}
+			propose(t, nodes[2], command.MessagePost, message("水位上涨"))
+			time.Sleep(10 * time.Millisecond)
 		}
 	})
 }

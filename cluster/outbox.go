@@ -30,6 +30,7 @@ type outbox struct {
 	store     *store.Store
 	heldCount atomic.Int64
 	added     chan struct{}
+	room      chan struct{} // lets a new command in during a hand-in: see yieldToHandIn
 
 	mu       sync.Mutex
 	refusals jobs.Watchers[func(cmd command.Command, reason string)]
@@ -45,7 +46,7 @@ func (n *Node) openOutbox() error {
 	if err != nil {
 		return fmt.Errorf("open outbox: %w", err)
 	}
-	n.outbox = &outbox{store: s, added: make(chan struct{}, 1)}
+	n.outbox = &outbox{store: s, added: make(chan struct{}, 1), room: make(chan struct{})}
 	return n.outbox.each(func([]byte) { n.outbox.heldCount.Add(1) })
 }
 
@@ -93,6 +94,7 @@ func (n *Node) proposeOrHold(
 			return res, err == nil, err
 		}
 	}
+	n.yieldToHandIn(ctx)
 	res, applied, err := n.applyAlone(cmd, err != nil || n.cannotFollow())
 	if !applied { // the island has just ended
 		return n.proposeOrHold(ctx, cmd, needsResult)
