@@ -168,19 +168,22 @@ func TestABusyWriterDoesNotKeepANodeAlone(t *testing.T) {
 		})
 		defer stop()
 		w.isolate("node-3", true)
-		for range 100 {
+		for range 200 {
 			propose(t, nodes[2], command.MessagePost, message("水位上涨"))
 		}
 		delay.Store(int64(20 * time.Millisecond))
 		w.isolate("node-3", false)
 		eventually(t, "a leader", func() bool { return nodes[2].Leader() != "" })
-		for written := 0; nodes[2].Alone(); written++ {
+		// The writer stops before the reunion: a goroutine that waits for its lock would stop the bubble's clock.
+		for written := 0; nodes[2].Held() >= 64; written++ {
 			if written == 400 {
 				t.Fatalf("the node is still alone, and holds %d commands", nodes[2].Held())
 			}
 			propose(t, nodes[2], command.MessagePost, message("水位上涨"))
 			time.Sleep(10 * time.Millisecond)
 		}
+		delay.Store(0)
+		eventually(t, "the reunion", func() bool { return !nodes[2].Alone() })
 	})
 }
 
