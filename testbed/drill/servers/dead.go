@@ -191,6 +191,11 @@ func (t *deathDrill) awaitRecovery(ctx context.Context) (*site.Node, error) {
 	if err := t.site.Even(ctx, maxLag); err != nil {
 		return nil, err
 	}
+	// A node that was alone ends its sessions when it has handed in, and their consoles would move to the next victim.
+	holds := func(n *site.Node) bool { return n.Status().Record.Held > 0 }
+	if err := t.site.Await(ctx, "the hand-in", func() bool { return !slices.ContainsFunc(t.site.Nodes, holds) }); err != nil {
+		return nil, err
+	}
 	if l := t.site.Leader(); l != nil {
 		return l, nil
 	}

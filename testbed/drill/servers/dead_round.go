@@ -270,6 +270,9 @@ func (t *deathDrill) measure(fault death, sc *scene, died, ended time.Time, befo
 	for _, c := range sc.listeners {
 		silence, missing := ms(c.Silence(died.Add(-100*time.Millisecond), ended)), c.Missing(len(t.frames))
 		line += fmt.Sprintf(" %s:%.0f/%d", c.Home.ID, silence, missing)
+		if missing > 0 && c.Home != sc.victim && sc.talkerNode != sc.victim {
+			t.drill.Say("  a listener at %s: %s", c.Home.ID, c.Events())
+		}
 		g := &t.gaps
 		switch {
 		case fault.link:
