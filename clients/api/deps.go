@@ -13,6 +13,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/guantong-net/guantong/clients/dutyroom"
+	"github.com/guantong-net/guantong/clients/enrolment"
 	"github.com/guantong-net/guantong/clients/participant"
 	"github.com/guantong-net/guantong/clients/partnerlink"
 	"github.com/guantong-net/guantong/clients/pictures"
@@ -135,7 +137,7 @@ type Deps struct {
 	Throttle   *identity.Throttle
 	Presence   *presence.Board
 	Phones     *gossip.Phones // nil: this is the only node
-	Push       Push           // nil: the site sends no push messages
+	Push       enrolment.Push // nil: the site sends no push messages
 	Texters    Texters        // nil: no texts for enrolments
 	// Texted is delivery.Live.Texted. It may be nil.
 	Texted  func(message fusion.ID, unit fusion.Number) (left, ended bool)
@@ -149,7 +151,7 @@ type Deps struct {
 	// Forecast predicts whom a warning wouldn't reach. If it is nil, previews have no forecast.
 	Forecast func(*state.View, state.Notice) (notify.Forecast, error)
 	// Calling has the default rules for calls, and tests people. It may be nil.
-	Calling Calling
+	Calling dutyroom.Calling
 	// Current is like Record.View, but includes everything that any node has accepted before. Nil means that this
 	// is the only node.
 	Current func(ctx context.Context, f func(*state.View) error) error

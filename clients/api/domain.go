@@ -1,12 +1,9 @@
 package api
 
 import (
-	"github.com/guantong-net/guantong/clients/account"
 	"github.com/guantong-net/guantong/clients/dutyroom"
-	"github.com/guantong-net/guantong/clients/enrolment"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/dispatch/groups"
 	"github.com/guantong-net/guantong/fusion/switchboard/emergency"
 )
 
@@ -37,18 +34,3 @@ func (s *Server) emergencyPlan() emergency.Plan                   { return s.lin
 func (s *Server) trunkNames() []string                            { return s.lines().Trunks }
 func (s *Server) handsetDevices() map[fusion.Number][]wire.Device { return s.lines().HandsetDevices }
 func (s *Server) liveCalls() []wire.CallInfo                      { return s.deps.Desk.Calls() }
-
-// Released names of this package, whose declarations are with their rules.
-type (
-	Temporary      = groups.Temporary
-	TemporaryReply = groups.TemporaryReply
-	TOTPReply      = account.TOTPReply
-	Push           = enrolment.Push
-	Calling        = dutyroom.Calling
-)
-
-// Released constants, likewise.
-const (
-	PushGateway          = dutyroom.PushGateway
-	MinExtensionPassword = account.MinExtensionPassword
-)

@@ -4,17 +4,18 @@ import (
 	"net/http"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/dispatch/groups"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-func (s *Server) addTemporary(r *http.Request, read bodyReader[Temporary]) (TemporaryReply, error) {
-	q := Temporary{Minutes: 120}
+func (s *Server) addTemporary(r *http.Request, read bodyReader[groups.Temporary]) (groups.TemporaryReply, error) {
+	q := groups.Temporary{Minutes: 120}
 	if err := read(&q); err != nil {
-		return TemporaryReply{}, err
+		return groups.TemporaryReply{}, err
 	}
 	id, err := s.requestID(r)
 	if err != nil {
-		return TemporaryReply{}, err
+		return groups.TemporaryReply{}, err
 	}
 	return s.domain.temporaries.Create(r.Context(), actorOf(r), id, q)
 }

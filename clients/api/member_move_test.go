@@ -7,11 +7,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/guantong-net/guantong/clients/api"
 	"github.com/guantong-net/guantong/clients/internal/apitest"
 	"github.com/guantong-net/guantong/clients/sdk"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/dispatch/groups"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
@@ -130,9 +130,9 @@ func TestATemporaryGroupTakesTwoThousandPeople(t *testing.T) {
 }
 
 // makeTemporary creates a temporary group. With the same units it repeats the request.
-func makeTemporary(t *testing.T, h *apitest.House, c *sdk.Client, units []fusion.Number) (g api.TemporaryReply) {
+func makeTemporary(t *testing.T, h *apitest.House, c *sdk.Client, units []fusion.Number) (g groups.TemporaryReply) {
 	t.Helper()
-	body := must[[]byte](t)(json.Marshal(api.Temporary{Name: "圈选", Units: units, Minutes: 10, Partial: true}))
+	body := must[[]byte](t)(json.Marshal(groups.Temporary{Name: "圈选", Units: units, Minutes: 10, Partial: true}))
 	code, reply := bearerRequest(t, h, "POST", "/groups/temporary", c.Token(), string(body))
 	if err := json.Unmarshal([]byte(reply), &g); err != nil || code != http.StatusOK {
 		t.Fatalf("%d %s", code, reply)

@@ -3,6 +3,7 @@ package api
 import (
 	"net/http"
 
+	"github.com/guantong-net/guantong/clients/account"
 	"github.com/guantong-net/guantong/fusion"
 )
 
@@ -24,7 +25,7 @@ func (s *Server) changePassword(r *http.Request, request fusion.ID, q changeBody
 		q.New)
 }
 
-func (s *Server) beginTOTPByBody(r *http.Request, request fusion.ID, q passwordBody) (TOTPReply, error) {
+func (s *Server) beginTOTPByBody(r *http.Request, request fusion.ID, q passwordBody) (account.TOTPReply, error) {
 	return s.domain.credentials.BeginTOTP(r.Context(), actorOf(r), request, q.Password)
 }
 

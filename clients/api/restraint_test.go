@@ -13,6 +13,7 @@ import (
 
 	"github.com/pquerna/otp/totp"
 
+	"github.com/guantong-net/guantong/clients/account"
 	"github.com/guantong-net/guantong/clients/api"
 	"github.com/guantong-net/guantong/clients/internal/apitest"
 	"github.com/guantong-net/guantong/fusion"
@@ -135,7 +136,7 @@ func TestPasswordsAndSecondFactorsFollowTheRules(t *testing.T) {
 	s.want(dave, change("River-rises-7", "River-falls-8"), "2")
 	s.want(dave, change("River-falls-8", "River-rises-7"), "400", "password_former")
 	s.want(dave, "GET /users", "403", "second_factor_needed")
-	var key api.TOTPReply
+	var key account.TOTPReply
 	_ = json.Unmarshal([]byte(s.want(dave, `POST /me/totp {"password":"River-falls-8"}`, "2")), &key)
 	s.want(dave, `POST /me/totp/confirm {"code":"`+must[string](t)(totp.GenerateCode(key.Secret, time.Now()))+`"}`, "2")
 	s.want(dave, "GET /audit?kind=user", "2", "password changed", "second factor added")

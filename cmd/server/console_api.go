@@ -12,6 +12,7 @@ import (
 
 	"github.com/guantong-net/guantong/clients/api"
 	webconsole "github.com/guantong-net/guantong/clients/console"
+	"github.com/guantong-net/guantong/clients/enrolment"
 	"github.com/guantong-net/guantong/cluster"
 	"github.com/guantong-net/guantong/cluster/forward"
 	"github.com/guantong-net/guantong/fusion"
@@ -58,7 +59,7 @@ func (s *server) openConsole(ctx context.Context) error {
 	if s.orders.push, err = s.orders.openPush(); err != nil {
 		return err
 	}
-	var push api.Push // must stay a nil interface if the pointer is nil
+	var push enrolment.Push // must stay a nil interface if the pointer is nil
 	if s.orders.push != nil {
 		push = s.orders.push
 	}

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/guantong-net/guantong/clients/api"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/dispatch/groups"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/notify/delivery"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -28,7 +28,7 @@ func TestAnOrderToANewGroupNamesEverybodyItDoesNotReach(t *testing.T) {
 	t.Parallel()
 	desk := newRealSite(t).StartFirstNode().Session.Load()
 	call := mustCall(t, desk.Call)
-	area := api.Temporary{Name: "圈选", Minutes: 1, Partial: true, Units: []fusion.Number{fusion.FirstInBook}}
+	area := groups.Temporary{Name: "圈选", Minutes: 1, Partial: true, Units: []fusion.Number{fusion.FirstInBook}}
 	call(http.MethodPut, "/units/"+area.Units[0].String(), state.Unit{Name: "户主", Kind: state.PersonUnit}, nil)
 	for i, kind := range []state.UnitKind{state.PersonUnit, state.PhoneUnit, state.GatewayUnit, state.TerminalUnit} {
 		n := fusion.NewNumber(fusion.Number(firstGroup).Site(), uint16(7001+i))

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/guantong-net/guantong/clients/api"
+	"github.com/guantong-net/guantong/clients/dutyroom"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/notify/silentphone"
@@ -50,7 +50,7 @@ func (s *orderDesk) callSilentPhone(by switchboard.User, call switchboard.CallRe
 
 // pushTo sends a push message to a unit's phones, unless it belongs to an exercise in which push takes no part.
 func (s *orderDesk) pushTo(ctx context.Context, unit fusion.Number, item silentphone.Thing) {
-	if s.push == nil || !s.people.directory.Admits(api.PushGateway, item.Exercise) {
+	if s.push == nil || !s.people.directory.Admits(dutyroom.PushGateway, item.Exercise) {
 		return
 	}
 	if item.Exercise != "" {
@@ -76,7 +76,7 @@ func (s *orderDesk) openPush() (*webpush.Phones, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.equipment.gateways.AddShown(api.PushGateway, " (Web Push)", sender.State)
+	s.equipment.gateways.AddShown(dutyroom.PushGateway, " (Web Push)", sender.State)
 	return webpush.NewPhones(sender, s.node, s.people.directory.Name, s.log), nil
 }
 
