@@ -11,7 +11,13 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-func (s *Server) alertSubject() subject {
+// alertRoutes serves calls for help.
+type alertRoutes struct {
+	base
+	alerts *dispatch.Alerts
+}
+
+func (s *alertRoutes) subject() subject {
 	return subject{
 		routes: []route{
 			{pattern: "GET /alerts", handler: answer(s.listAlerts), query: "open limit cursor q",
@@ -20,10 +26,10 @@ func (s *Server) alertSubject() subject {
 			{pattern: "POST /alerts", handler: withKey(s, s.raiseAlert), guard: loggedIn, limit: 32 << 10,
 				summary: "Raise an emergency alert. An invalid group, location or text is left out. Further alerts " +
 					"of one phone or user are added to its open alert, which is the reply."},
-			{pattern: "POST /alerts/{id}/ack", handler: s.changeAlert(s.dispatch.Alerts.Take),
+			{pattern: "POST /alerts/{id}/ack", handler: changeAlert(s, s.alerts.Take),
 				right: identity.TalkAnywhere, limit: 1 << 10,
 				summary: "Acknowledge an alert for your position."},
-			{pattern: "POST /alerts/{id}/clear", handler: s.changeAlert(s.dispatch.Alerts.Clear).onlyByHTTP(),
+			{pattern: "POST /alerts/{id}/clear", handler: changeAlert(s, s.alerts.Clear).onlyByHTTP(),
 				limit: entryBody,
 				summary: "Clear an alert, with its result. That needs the right `talk_anywhere`, but people may " +
 					"clear their own alert for a minute, until somebody acknowledges it. Give `press` and " +
@@ -36,7 +42,7 @@ func (s *Server) alertSubject() subject {
 	}
 }
 
-func (s *Server) listAlerts(r *http.Request) (page[state.Alert], error) {
+func (s *alertRoutes) listAlerts(r *http.Request) (page[state.Alert], error) {
 	q := query{r: r}
 	if !q.flag("open") {
 		return s.listPastAlerts(r)
@@ -48,7 +54,7 @@ func (s *Server) listAlerts(r *http.Request) (page[state.Alert], error) {
 	return visibleList(s, r, (*state.View).OpenAlerts, (*visibility).SeesAlert, row)
 }
 
-func (s *Server) listPastAlerts(r *http.Request) (page[state.Alert], error) {
+func (s *alertRoutes) listPastAlerts(r *http.Request) (page[state.Alert], error) {
 	q := query{r: r}
 	before, limit := q.cursor(), q.limit()
 	if q.err != nil {
@@ -64,16 +70,13 @@ func (s *Server) listPastAlerts(r *http.Request) (page[state.Alert], error) {
 
 func alertID(a state.Alert) fusion.ID { return a.ID }
 
-// Sound sounds an alert that isn't recorded yet. See dispatch.Alerts.Sound.
-func (s *Server) Sound(a state.Alert) { s.dispatch.Alerts.Sound(a) }
-
-func (s *Server) raiseAlert(r *http.Request, id fusion.ID, q wire.AlertRequest) (holdable[state.Alert], error) {
+func (s *alertRoutes) raiseAlert(r *http.Request, id fusion.ID, q wire.AlertRequest) (holdable[state.Alert], error) {
 	x := dispatch.Alert{Group: q.Group, Text: q.Text, Lat: q.Lat, Lon: q.Lon, Age: q.Age, Pressed: q.Pressed}
-	return mayBeHeld(s.dispatch.Alerts.Raise(r.Context(), actorOf(r), id, x))
+	return mayBeHeld(s.alerts.Raise(r.Context(), actorOf(r), id, x))
 }
 
-func (s *Server) changeAlert(
-	change func(context.Context, *dispatch.Actor, fusion.ID, state.AlertChange) (state.Alert, error),
+func changeAlert(
+	s hasBase, change func(context.Context, *dispatch.Actor, fusion.ID, state.AlertChange) (state.Alert, error),
 ) handler {
 	return withKeyAndID(s, func(r *http.Request, id, alert fusion.ID, q wire.AlertDeed) (state.Alert, error) {
 		x := state.AlertChange{ID: alert, Position: q.Position, Result: q.Result, Press: q.Press, Presses: q.Presses}
@@ -83,8 +86,8 @@ func (s *Server) changeAlert(
 
 // soundUnrecorded gives a new connection the alerts that it can't find in the record.
 func (c *conn) soundUnrecorded() {
-	s := c.server
-	alerts, _ := view(s, func(v *state.View) ([]state.Alert, error) { return s.dispatch.Alerts.Unrecorded(v), nil })
+	s := c.hub
+	alerts, _ := view(s, func(v *state.View) ([]state.Alert, error) { return s.alerts.Unrecorded(v), nil })
 	for _, a := range alerts {
 		c.soundEarly(a)
 	}

@@ -24,9 +24,9 @@ type pressAlerts struct {
 
 // alertForPress raises an emergency press's alert in the background, whether or not the press gets the floor.
 func (c *conn) alertForPress(ctx context.Context, vis *visibility, talks []fusion.Talk) {
-	p := dispatch.Press{At: msOf(c.server.deps.Now())}
+	p := dispatch.Press{At: msOf(c.hub.now())}
 	for _, t := range talks {
-		now, _ := c.server.deps.Talks.State(t)
+		now, _ := c.hub.talks.State(t)
 		p.Ongoing = p.Ongoing || slices.Contains(now.Alarms, vis.Unit.Number)
 		if p.Group == 0 {
 			p.Group = t.Group
@@ -40,8 +40,8 @@ func (c *conn) alertForPress(ctx context.Context, vis *visibility, talks []fusio
 	if !alerts.busy.CompareAndSwap(false, true) { // an earlier press's alert is still being raised
 		return
 	}
-	c.server.tasks.Go(func() {
+	c.hub.tasks.Go(func() {
 		defer alerts.busy.Store(false)
-		alerts.done.Store(c.server.dispatch.Alerts.RaiseForPress(ctx, vis.Actor, p))
+		alerts.done.Store(c.hub.alerts.RaiseForPress(ctx, vis.Actor, p))
 	})
 }

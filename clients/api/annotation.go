@@ -14,11 +14,15 @@ import (
 // annotationRate and annotationBurst limit one user's changes (per second, at once): each goes to other sites.
 const annotationRate, annotationBurst = 5, 300
 
-func (s *Server) annotationSubject() subject {
-	drawers := admitDrawers(quota.NewRate(annotationRate, annotationBurst, s.deps.Now))
+// annotationRoutes serves what people draw on the map.
+type annotationRoutes struct{ base }
+
+func (s *annotationRoutes) subject() subject {
+	drawers := admitDrawers(quota.NewRate(annotationRate, annotationBurst, s.now))
 	return subject{
 		routes: []route{
-			{pattern: "GET /annotations", handler: listOf(s, (*state.View).Annotations, (*visibility).SeesAnnotation, nil),
+			{pattern: "GET /annotations",
+				handler: listOf(s, (*state.View).Annotations, (*visibility).SeesAnnotation, nil),
 				summary: "The annotations (标绘) on the map, including those of other sites. One with `only` " +
 					"is for its addressees and the duty room. A self-named person " +
 					"gets only danger zones, hazards, blocked roads, shelters, assembly points and first aid."},
@@ -52,12 +56,14 @@ func admitDrawers(changes *quota.Rate) func(http.ResponseWriter, *http.Request, 
 }
 
 // putAnnotation keeps a danger zone one, unless the request says otherwise: an older client doesn't know the field.
-func (s *Server) putAnnotation(r *http.Request, read bodyReader[state.AnnotationShape]) (state.Annotation, error) {
+func (s *annotationRoutes) putAnnotation(
+	r *http.Request, read bodyReader[state.AnnotationShape],
+) (state.Annotation, error) {
 	id, err := pathID(r, "id")
 	if err != nil {
 		return state.Annotation{}, err
 	}
-	old, _ := state.Find(s.deps.Record, (*state.View).Annotation, id)
+	old, _ := state.Find(s.record, (*state.View).Annotation, id)
 	shape := state.AnnotationShape{Danger: old.Danger}
 	if err := read(&shape); err != nil {
 		return state.Annotation{}, err
@@ -70,7 +76,7 @@ func (s *Server) putAnnotation(r *http.Request, read bodyReader[state.Annotation
 	return changeAndGet(s, r, command.AnnotationSet, x, (*state.View).Annotation, id)
 }
 
-func (s *Server) annotationSites(_ *http.Request, id fusion.ID) (page[state.AnnotationSite], error) {
+func (s *annotationRoutes) annotationSites(_ *http.Request, id fusion.ID) (page[state.AnnotationSite], error) {
 	sites, err := getObject(s, (*state.View).AnnotationSites, id)
 	return pageOf(sites), err
 }

@@ -7,7 +7,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-func (s *Server) arrangementSubject() subject {
+// arrangementRoutes keeps how each user has arranged the console.
+type arrangementRoutes struct{ base }
+
+func (s *arrangementRoutes) subject() subject {
 	return subject{
 		routes: []route{
 			{pattern: "GET /me/arrangements/{name}", handler: answer(s.getArrangement),
@@ -21,13 +24,13 @@ func (s *Server) arrangementSubject() subject {
 
 // getArrangement gives something that the caller has set up on the console, such as a video wall. Nobody sees
 // the arrangements of others.
-func (s *Server) getArrangement(r *http.Request) (state.Arrangement, error) {
+func (s *arrangementRoutes) getArrangement(r *http.Request) (state.Arrangement, error) {
 	return view(s, func(v *state.View) (state.Arrangement, error) {
 		return v.Arrangement(actorOf(r).User.Name, r.PathValue("name"))
 	})
 }
 
-func (s *Server) putArrangement(r *http.Request, a state.Arrangement) (empty, error) {
+func (s *arrangementRoutes) putArrangement(r *http.Request, a state.Arrangement) (empty, error) {
 	a.User = "" // the record fills in the user who gave the command
 	a.Name = r.PathValue("name")
 	return s.do(r, command.ArrangementSet, a)

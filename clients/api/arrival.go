@@ -4,23 +4,29 @@ import (
 	"cmp"
 	"net/http"
 
+	"github.com/guantong-net/guantong/clients/dutyroom"
 	"github.com/guantong-net/guantong/fusion/dispatch"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// arrivalSubject serves the received warnings that were set aside.
-func (s *Server) arrivalSubject() subject {
+// arrivalRoutes serves the received warnings that were set aside.
+type arrivalRoutes struct {
+	base
+	arrivals *dutyroom.Arrivals
+}
+
+func (s *arrivalRoutes) subject() subject {
 	return subject{
 		routes: []route{
 			{pattern: "GET /arrivals", handler: answer(s.listArrivals), query: "state limit cursor",
 				summary: "Received warnings that weren't distributed, the newest first. `state` is held (the " +
 					"default), shown, folded or closed."},
 			{pattern: "POST /arrivals/{id}/release",
-				handler: withIDBody(asRequest2(s, s.domain.arrivals.Release)),
+				handler: withIDBody(asRequest2(s, s.arrivals.Release)),
 				right:   identity.Warn, limit: 8 << 10,
 				summary: "Distribute a received warning, in its own area or in `divisions`. The reply is its notice."},
-			{pattern: "POST /arrivals/{id}/dismiss", handler: withID(asRequest1(s, s.domain.arrivals.Dismiss)),
+			{pattern: "POST /arrivals/{id}/dismiss", handler: withID(asRequest1(s, s.arrivals.Dismiss)),
 				right: identity.Warn, limit: 1 << 10,
 				summary: "Decide not to distribute a received warning. It can still be released later."},
 		},
@@ -28,7 +34,7 @@ func (s *Server) arrivalSubject() subject {
 	}
 }
 
-func (s *Server) listArrivals(r *http.Request) (page[state.WarningArrival], error) {
+func (s *arrivalRoutes) listArrivals(r *http.Request) (page[state.WarningArrival], error) {
 	q := &query{r: r}
 	kept, before, limit := cmp.Or(state.ArrivalState(q.text("state")), state.ArrivalHeld), q.cursor(), q.limit()
 	if err := cmp.Or(actorOf(r).NeedSeesAll(), q.err); err != nil {

@@ -13,7 +13,7 @@ import (
 )
 
 // exportAudit writes page by page, so that years of entries need little memory.
-func (s *Server) exportAudit(w http.ResponseWriter, r *http.Request) error {
+func (s *auditRoutes) exportAudit(w http.ResponseWriter, r *http.Request) error {
 	q := query{r: r}
 	since, until := q.millis("since"), q.millis("until")
 	if q.err != nil {
@@ -25,7 +25,7 @@ func (s *Server) exportAudit(w http.ResponseWriter, r *http.Request) error {
 	out := csv.NewWriter(w)
 	// The BOM tells spreadsheets that this is UTF-8. Number, time, user, action, target, result, detail, address, hash.
 	_ = out.Write([]string{"\uFEFF编号", "时间", "操作人", "操作", "对象", "结果", "说明", "来自", "校验值"})
-	for a, err := range audit.Entries(s.deps.Record) {
+	for a, err := range audit.Entries(s.record) {
 		if cmp.Or(err, out.Error(), r.Context().Err()) != nil {
 			panic(http.ErrAbortHandler) // only this tells the client that the body is incomplete
 		}

@@ -10,7 +10,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-func (s *Server) auditSubject() subject {
+// auditRoutes serves the audit log.
+type auditRoutes struct{ base }
+
+func (s *auditRoutes) subject() subject {
 	return subject{
 		routes: []route{
 			{pattern: "GET /audit", handler: answer(s.listAudit),
@@ -28,7 +31,7 @@ func (s *Server) auditSubject() subject {
 
 // listAudit gives a part of the audit chain in its order, so that it can be verified, or the entries that
 // match a search.
-func (s *Server) listAudit(r *http.Request) (page[state.Audit], error) {
+func (s *auditRoutes) listAudit(r *http.Request) (page[state.Audit], error) {
 	q := query{r: r}
 	f := state.AuditFilter{Since: q.millis("since"), Until: q.millis("until"), Before: uint64(q.integer("cursor")), Limit: q.limit()}
 	from, who := uint64(q.integer("from")), strings.ToLower(strings.TrimSpace(q.text("who")))

@@ -40,7 +40,7 @@ func (a *away) refuses(c *conn, now time.Time) bool {
 // ends.
 func (h *hub) sendAway(ctx context.Context) {
 	for range jobs.Every(ctx, awayEvery) {
-		h.dismiss(h.leaving(h.server.deps.Away()), reasonBehind)
+		h.dismiss(h.leaving(h.isBehind()), reasonBehind)
 	}
 }
 
@@ -51,9 +51,9 @@ func (h *hub) leaving(on bool) (list []*conn) {
 	defer h.mu.Unlock()
 	switch {
 	case on && !h.away.on:
-		h.server.deps.Log.Warn("clients are sent to another node: this one cannot show them what is new", "clients", len(h.conns))
+		h.log.Warn("clients are sent to another node: this one cannot show them what is new", "clients", len(h.conns))
 	case !on && h.away.on:
-		h.server.deps.Log.Info("clients are taken again")
+		h.log.Info("clients are taken again")
 	}
 	h.away.on = on
 	maps.DeleteFunc(h.away.sentAt, func(_ *identity.Session, at time.Time) bool { return now.Sub(at) >= returnWindow })

@@ -21,7 +21,7 @@ func (h *hub) balance(ctx context.Context) {
 		if h.onlyNode.Load() || h.len() <= crowdSize {
 			continue
 		}
-		targets := movesFrom(h.len(), h.server.deps.Nodes())
+		targets := movesFrom(h.len(), h.announced())
 		for _, c := range h.all() {
 			if len(targets) > 0 && c.events.ownOnly && c.pace.idle() && now.Sub(c.askedToMove) > askAgainIn {
 				c.moveTo.Store(&targets[0])

@@ -6,10 +6,13 @@ import (
 	"strings"
 	"time"
 
+	"github.com/guantong-net/guantong/clients/dutyroom"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/basemap"
 	"github.com/guantong-net/guantong/fusion/basemap/tile"
+	"github.com/guantong-net/guantong/fusion/partner"
 	"github.com/guantong-net/guantong/fusion/people/identity"
+	"github.com/guantong-net/guantong/fusion/quota"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
@@ -21,7 +24,14 @@ const (
 	tileCaching = "private, max-age=3600"
 )
 
-func (s *Server) baseMapSubject() subject {
+// baseMapRoutes serves base maps and their tiles.
+type baseMapRoutes struct {
+	base
+	maps    *dutyroom.Maps
+	library *basemap.Library
+}
+
+func (s *baseMapRoutes) subject() subject {
 	return subject{
 		routes: []route{
 			{pattern: "GET /maps", handler: answer(s.listBaseMaps), guard: mapViewer,
@@ -30,25 +40,25 @@ func (s *Server) baseMapSubject() subject {
 			{pattern: "GET /maps/{id}/{z}/{x}/{y}", handler: download(mediaOctets, s.getTile), guard: mapViewer,
 				summary: "A tile in Web Mercator and WGS 84; rows count from the north. Status 204: there is none."},
 			{pattern: "GET /maps/status",
-				handler: answer(asActor0(s.domain.maps.Status)),
+				handler: answer(asActor0(s.maps.Status)),
 				right:   identity.SeeStatus,
 				summary: "The files of base maps, which nodes have them, and each node's unfinished jobs."},
-			{pattern: "PUT /maps/{id}", handler: withIDBody(asRequest2(s, noReply3(s.domain.maps.Label))),
+			{pattern: "PUT /maps/{id}", handler: withIDBody(asRequest2(s, noReply3(s.maps.Label))),
 				right: identity.AdminObjects, limit: mapRequestLimit,
 				summary: "Change a base map's name, role, datum and attribution."},
 			{pattern: "DELETE /maps/{id}", handler: s.byID(command.BaseMapDrop), right: identity.AdminObjects,
 				summary: "Delete a base map or a kept area at all nodes."},
-			{pattern: "POST /maps/uploads", handler: withKey(s, asActor2(s.domain.maps.BeginUpload)),
+			{pattern: "POST /maps/uploads", handler: withKey(s, asActor2(s.maps.BeginUpload)),
 				right: identity.AdminObjects, limit: mapRequestLimit,
 				summary: "Begin or continue the upload of a base map to this node: PMTiles, MBTiles, or a folder " +
 					"of tiles as ZIP or tar, up to 50 GB. The job's `done` is the offset of the next piece."},
 			{pattern: "PATCH /maps/uploads/{id}", handler: upload(mediaOctets, withID(s.appendToMap)),
 				right: identity.AdminObjects, limit: basemap.MaxPiece, timeout: mapPieceTimeout, query: "offset",
 				summary: "Send the next piece, of up to 8 MB. After the last one the node checks and adds the map."},
-			{pattern: "POST /maps/areas/estimate", handler: withBody(asActor1(s.domain.maps.Estimate)),
+			{pattern: "POST /maps/areas/estimate", handler: withBody(asActor1(s.maps.Estimate)),
 				right: identity.SeeStatus, limit: mapRequestLimit,
 				summary: "How many tiles an area of a tile server has."},
-			{pattern: "POST /maps/areas", handler: withKey(s, asActor2(s.domain.maps.Keep)),
+			{pattern: "POST /maps/areas", handler: withKey(s, asActor2(s.maps.Keep)),
 				right: identity.SeeStatus, limit: mapRequestLimit,
 				summary: "Fetch an area of a tile server, for all nodes to keep. For dispatchers and administrators."},
 			{pattern: "POST /maps/jobs/{id}/continue", handler: withID(s.continueMapJob),
@@ -56,7 +66,7 @@ func (s *Server) baseMapSubject() subject {
 				summary: "Continue a stopped job of this node. `insist=1` accepts a map of another region, an " +
 					"area with gaps, or a vector map as WGS 84. It needs the right to begin such a job."},
 			{pattern: "DELETE /maps/jobs/{id}",
-				handler: withID(asActor1(noReply1(s.domain.maps.CancelJob))),
+				handler: withID(asActor1(noReply1(s.maps.CancelJob))),
 				right:   identity.SeeStatus,
 				summary: "End a job of this node, and delete its file. It needs the right to begin such a job."},
 		},
@@ -70,30 +80,43 @@ func isTileRequest(r *http.Request) bool {
 	return isMap && strings.Count(rest, "/") == 3
 }
 
+// guards check who may use a route.
+type guards struct {
+	base
+	callers     *callers
+	sessions    *identity.Sessions
+	screens     *dutyroom.Screens
+	partnerRate *quota.Rate
+	partnerGate *partner.Gate
+	partners    *dutyroom.Partners
+	storm       *stormControl
+	screenRate  *quota.Rate
+}
+
 // admitMapViewer admits a user or a situation screen. A map loads by itself, so its requests neither keep a
 // session alive nor count against a link's rate.
-func (s *Server) admitMapViewer(r *http.Request) error {
-	c, err := s.identifyBy(r, s.deps.Sessions.Peek)
+func (g *guards) admitMapViewer(r *http.Request) error {
+	c, err := g.callers.identifyBy(r, g.sessions.Peek)
 	if err == nil {
-		return s.admit(route{guard: passwordOK}, r, c)
+		return g.admit(route{guard: passwordOK}, r, c)
 	}
-	if link, refused := s.domain.screens.ValidLink(linkHash(r)); refused == nil {
+	if link, refused := g.screens.ValidLink(linkHash(r)); refused == nil {
 		return needPlaces(link)
 	}
 	return err
 }
 
-func (s *Server) listBaseMaps(*http.Request) (page[basemap.Map], error) {
-	list, err := s.deps.Maps.Maps()
+func (s *baseMapRoutes) listBaseMaps(*http.Request) (page[basemap.Map], error) {
+	list, err := s.library.Maps()
 	return pageOf(list), err
 }
 
-func (s *Server) getTile(w http.ResponseWriter, r *http.Request) error {
+func (s *baseMapRoutes) getTile(w http.ResponseWriter, r *http.Request) error {
 	a, err := tile.ParseAddress(r.PathValue("z"), r.PathValue("x"), r.PathValue("y"))
 	if err != nil {
 		return err
 	}
-	data, err := s.deps.Maps.Tile(r.Context(), r.PathValue("id"), a)
+	data, err := s.library.Tile(r.Context(), r.PathValue("id"), a)
 	h := w.Header()
 	if err == nil {
 		h.Set("Cache-Control", tileCaching)

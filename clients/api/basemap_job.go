@@ -8,7 +8,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/basemap"
 )
 
-func (s *Server) appendToMap(r *http.Request, id fusion.ID) (basemap.Job, error) {
+func (s *baseMapRoutes) appendToMap(r *http.Request, id fusion.ID) (basemap.Job, error) {
 	q := query{r: r}
 	offset := q.integer("offset")
 	if q.err != nil {
@@ -18,13 +18,13 @@ func (s *Server) appendToMap(r *http.Request, id fusion.ID) (basemap.Job, error)
 	if err != nil {
 		return basemap.Job{}, readError(err)
 	}
-	return s.deps.Maps.Append(id, offset, piece)
+	return s.library.Append(id, offset, piece)
 }
 
-func (s *Server) continueMapJob(r *http.Request, id fusion.ID) (basemap.Job, error) {
-	if err := s.domain.maps.MayChangeJob(actorOf(r), id); err != nil {
+func (s *baseMapRoutes) continueMapJob(r *http.Request, id fusion.ID) (basemap.Job, error) {
+	if err := s.maps.MayChangeJob(actorOf(r), id); err != nil {
 		return basemap.Job{}, err
 	}
 	q := query{r: r}
-	return s.deps.Maps.Continue(id, q.flag("insist"))
+	return s.library.Continue(id, q.flag("insist"))
 }

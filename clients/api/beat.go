@@ -35,7 +35,7 @@ func paceOf(every time.Duration, lone bool) pace {
 // beat pings the clients that have heard nothing for a while. One goroutine serves them all; see "Heartbeats"
 // in DESIGN.md.
 func (h *hub) beat(ctx context.Context) {
-	every := h.server.cfg.Heartbeat
+	every := h.heartbeat
 	var all []*conn
 	var ping []byte
 	var current pace
@@ -43,7 +43,7 @@ func (h *hub) beat(ctx context.Context) {
 		if p := paceOf(every, h.onlyNode.Load()); p != current {
 			var err error
 			if ping, err = encodeFrame(pingFrame{"ping", p.promise.Milliseconds()}); err != nil {
-				h.server.deps.Log.Error("no heartbeat", "error", err)
+				h.log.Error("no heartbeat", "error", err)
 				return
 			}
 			current = p
@@ -74,10 +74,10 @@ const pingsPerPatience = 4
 // answer again. It never waits: it skips a client that is being written to, or whose socket is full.
 func (c *conn) beat(ping []byte, current pace) {
 	// The tick's time won't do: after a pause of the machine it is long past, and so would the deadline be.
-	now, pingEvery := time.Now(), c.server.cfg.Patience/pingsPerPatience
+	now, pingEvery := time.Now(), c.hub.patience/pingsPerPatience
 	// A client may have asked for an interval of its own, which replaces the site's pace.
 	if own := c.pace.every(); own != 0 {
-		current, pingEvery = pace{promise: own, quietAfter: own - c.server.cfg.Heartbeat}, own
+		current, pingEvery = pace{promise: own, quietAfter: own - c.hub.heartbeat}, own
 	}
 	quiet := now.UnixNano()-c.lastSent.Load() >= int64(current.quietAfter)
 	pingedRecently := now.Sub(c.pinged) < pingEvery
@@ -111,13 +111,13 @@ func (c *conn) beat(ping []byte, current pace) {
 func (c *conn) ownPing(next time.Duration) []byte {
 	ping := fmt.Appendf(nil, `{"t":"ping","next":%d`, next.Milliseconds())
 	if c.events.ownOnly {
-		if seq, awake := c.server.hub.subscriptions.progress(c); !awake && seq > c.pingedSeq && c.events.takes(seq) {
+		if seq, awake := c.hub.subscriptions.progress(c); !awake && seq > c.pingedSeq && c.events.takes(seq) {
 			ping, c.pingedSeq = fmt.Appendf(ping, `,"seq":%d`, seq), seq
 		}
 		if url := c.moveTo.Swap(nil); url != nil {
 			ping = fmt.Appendf(ping, `,"move":%q`, *url)
 		}
-		if spread := c.server.hub.spread(); spread > c.spread { // it mustn't fall as the crowd is dropping out
+		if spread := c.hub.spread(); spread > c.spread { // it mustn't fall as the crowd is dropping out
 			ping, c.spread = fmt.Appendf(ping, `,"spread":%d`, spread.Milliseconds()), spread
 		}
 	}

@@ -67,7 +67,9 @@ func socketPair(t *testing.T) (*conn, *websocket.Conn) {
 		t.Fatal(err)
 	}
 	ours := <-upgraded
-	c := &conn{server: &Server{cfg: Config{}.withDefaults()}, events: newEventFeed(0), ws: ours, socket: rawSocketOf(ours.NetConn())}
+	cfg := Config{}.withDefaults()
+	c := &conn{hub: &hub{hubDeps: hubDeps{heartbeat: cfg.Heartbeat, patience: cfg.Patience}},
+		events: newEventFeed(0), ws: ours, socket: rawSocketOf(ours.NetConn())}
 	_, c.stop = context.WithCancel(t.Context())
 	return c, theirs
 }
@@ -92,9 +94,9 @@ func TestAClientThatIsSentToIsAskedToAnswerAllTheSame(t *testing.T) {
 				}
 			}
 		}()
-		every := c.server.cfg.Heartbeat
+		every := c.hub.heartbeat
 		at := paceOf(every, false)
-		for begun := time.Now(); time.Since(begun) < 2*c.server.cfg.Patience; {
+		for begun := time.Now(); time.Since(begun) < 2*c.hub.patience; {
 			if !c.put([]byte(`{"t":"event"}`)) {
 				t.Fatal("not sent")
 			}
@@ -104,7 +106,7 @@ func TestAClientThatIsSentToIsAskedToAnswerAllTheSame(t *testing.T) {
 		_ = c.ws.Close()
 		last, n := time.Time{}, 0
 		for at := range pings {
-			if n++; !last.IsZero() && at.Sub(last) > c.server.cfg.Patience/2 {
+			if n++; !last.IsZero() && at.Sub(last) > c.hub.patience/2 {
 				t.Errorf("no ping for %v", at.Sub(last))
 			}
 			last = at
@@ -143,7 +145,7 @@ func TestAClientHearsWhatItMayExpect(t *testing.T) {
 				heard <- string(m)
 			}
 		}()
-		every := c.server.cfg.Heartbeat
+		every := c.hub.heartbeat
 		slow, fast := paceOf(every, true), paceOf(every, false)
 		c.lastSent.Store(time.Now().UnixNano())
 		c.pinged = time.Now()
@@ -191,7 +193,7 @@ func TestAnIdlePhoneIsPingedAtItsOwnPace(t *testing.T) {
 			}
 		}()
 		c.pace.set(20_000)
-		every := c.server.cfg.Heartbeat
+		every := c.hub.heartbeat
 		for begun := time.Now(); time.Since(begun) < 10*time.Minute; time.Sleep(every) {
 			c.beat([]byte(ping), paceOf(every, false))
 		}

@@ -11,8 +11,13 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// bulletinSubject shows the own warnings and response levels of the sites directly below.
-func (s *Server) bulletinSubject() subject {
+// bulletinRoutes shows the own warnings and response levels of the sites directly below.
+type bulletinRoutes struct {
+	base
+	siteLinks func() ([]wire.SiteState, error)
+}
+
+func (s *bulletinRoutes) subject() subject {
 	return subject{
 		routes: []route{
 			{pattern: "GET /bulletins", handler: answer(s.listBulletins), right: identity.ReplayAll,
@@ -22,8 +27,8 @@ func (s *Server) bulletinSubject() subject {
 	}
 }
 
-func (s *Server) listBulletins(*http.Request) (page[wire.BulletinInfo], error) {
-	links, linksErr := s.deps.Sites()
+func (s *bulletinRoutes) listBulletins(*http.Request) (page[wire.BulletinInfo], error) {
+	links, linksErr := s.siteLinks()
 	all, err := view(s, (*state.View).Bulletins)
 	var list []wire.BulletinInfo
 	for _, x := range all {

@@ -9,16 +9,31 @@ import (
 	"strings"
 	"time"
 
+	"github.com/guantong-net/guantong/clients/dutyroom"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/input"
+	"github.com/guantong-net/guantong/fusion/journal"
 	"github.com/guantong-net/guantong/fusion/journal/mp4"
 	"github.com/guantong-net/guantong/fusion/notify/delivery"
 	"github.com/guantong-net/guantong/fusion/people/identity"
+	"github.com/guantong-net/guantong/fusion/quota"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-func (s *Server) burstSubject() subject {
+// burstRoutes serves recorded speech, and exports of the journal.
+type burstRoutes struct {
+	base
+	carriages *carriages
+	journal   Journal
+	floorLog  *journal.FloorLog
+	notices   *dutyroom.Notices
+	exports   *quota.Tally
+	archive   *recordingArchive
+	ledgers   *dutyroom.Ledgers
+}
+
+func (s *burstRoutes) subject() subject {
 	return subject{
 		routes: []route{
 			{pattern: "GET /bursts", handler: answer(s.listBursts),
@@ -48,7 +63,7 @@ func (s *Server) burstSubject() subject {
 	}
 }
 
-func (s *Server) listBursts(r *http.Request) (wire.BurstPage, error) {
+func (s *burstRoutes) listBursts(r *http.Request) (wire.BurstPage, error) {
 	q := query{r: r}
 	f := state.BurstFilter{Group: q.number(s, "group"), Talker: q.number(s, "talker"), From: q.millis("from"), To: q.millis("to"), Limit: q.limit()}
 	call := q.id("call")
@@ -102,7 +117,9 @@ func (q *query) burstBefore(v *state.View) (fusion.ID, error) {
 	return fusion.ID{}, bad("bad_query", "event %d is no burst", seq)
 }
 
-func burstPage(v *state.View, vis *visibility, f state.BurstFilter, match func(state.Burst) bool) (page[state.Burst], error) {
+func burstPage(
+	v *state.View, vis *visibility, f state.BurstFilter, match func(state.Burst) bool,
+) (page[state.Burst], error) {
 	read := func(before fusion.ID) ([]state.Burst, error) {
 		f.Before = before
 		return v.Bursts(f)
@@ -120,13 +137,13 @@ func visibleBurst(v *state.View, vis *visibility, id fusion.ID) (state.Burst, er
 	return b, err
 }
 
-func (s *Server) getBurst(r *http.Request, id fusion.ID) (state.Burst, error) {
+func (s *burstRoutes) getBurst(r *http.Request, id fusion.ID) (state.Burst, error) {
 	return viewAs(s, actorOf(r), func(v *state.View, vis *visibility) (state.Burst, error) { return visibleBurst(v, vis, id) })
 }
 
 // burstCarriage tells which other sites heard a burst live, got it later, or don't have it yet.
-func (s *Server) burstCarriage(r *http.Request, id fusion.ID) (page[wire.CarriageInfo], error) {
-	return s.carriagePage(r, delivery.FoldBurst, func(v *state.View, vis *visibility) ([]state.Carriage, error) {
+func (s *burstRoutes) burstCarriage(r *http.Request, id fusion.ID) (page[wire.CarriageInfo], error) {
+	return s.carriages.list(r, delivery.FoldBurst, func(v *state.View, vis *visibility) ([]state.Carriage, error) {
 		b, err := visibleBurst(v, vis, id)
 		if err != nil {
 			return nil, err
@@ -135,7 +152,7 @@ func (s *Server) burstCarriage(r *http.Request, id fusion.ID) (page[wire.Carriag
 	})
 }
 
-func (s *Server) burstAudio(w http.ResponseWriter, r *http.Request) error {
+func (s *burstRoutes) burstAudio(w http.ResponseWriter, r *http.Request) error {
 	id, err := pathID(r, "id")
 	if err != nil {
 		return err
@@ -156,7 +173,7 @@ func (s *Server) burstAudio(w http.ResponseWriter, r *http.Request) error {
 	if format != "" && (format != "mp4" || raw) {
 		return bad("bad_query", "as=mp4 or raw=1 is another form of the recording, not %q", input.Excerpt(format))
 	}
-	f, kind, err := s.deps.Journal.Audio(r.Context(), b, raw)
+	f, kind, err := s.journal.Audio(r.Context(), b, raw)
 	if err != nil {
 		return err
 	}

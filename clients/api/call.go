@@ -12,12 +12,22 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-func (s *Server) callSubject() subject {
+// callRoutes serves telephone calls.
+type callRoutes struct {
+	base
+	desk     Desk
+	dialling *calls.Dialling
+	masks    *dispatch.Masks
+	alerts   *dispatch.Alerts
+}
+
+func (s *callRoutes) subject() subject {
 	return subject{
 		routes: append([]route{
 			{pattern: "GET /calls", handler: answer(s.listCalls),
 				summary: "The calls that are going on."},
-			{pattern: "GET /calls/log", handler: answer(s.listCallLog), query: "number result unreturned from to limit cursor",
+			{pattern: "GET /calls/log", handler: answer(s.listCallLog),
+				query:   "number result unreturned from to limit cursor",
 				summary: "Past calls, the newest first. With `unreturned=1`, the missed calls that wait for a call back."},
 			{pattern: "POST /calls", handler: withBody(s.placeCall), limit: 1 << 10,
 				summary: "Place a call. The site's number followed by 0000 calls the duty room."},
@@ -28,35 +38,30 @@ func (s *Server) callSubject() subject {
 	}
 }
 
-func (s *Server) listCalls(r *http.Request) (page[wire.CallInfo], error) {
-	all := s.deps.Desk.Calls()
+func (s *callRoutes) listCalls(r *http.Request) (page[wire.CallInfo], error) {
+	all := s.desk.Calls()
 	calls, err := viewAs(s, actorOf(r), func(_ *state.View, vis *visibility) ([]wire.CallInfo, error) {
 		return dispatch.Filter(all, seenWith(vis, seesLiveCall)), nil
 	})
 	return pageOf(calls), err
 }
 
-func (s *Server) placeCall(r *http.Request, p wire.Placing) (wire.CallInfo, error) {
+func (s *callRoutes) placeCall(r *http.Request, p wire.Placing) (wire.CallInfo, error) {
 	c := actorOf(r)
-	p.Digits = s.domain.dialling.Digits(p.Digits)
-	if err := s.domain.dialling.MayPlace(c, calls.Placing(p)); err != nil {
+	p.Digits = s.dialling.Digits(p.Digits)
+	if err := s.dialling.MayPlace(c, calls.Placing(p)); err != nil {
 		return wire.CallInfo{}, err
 	}
 	id, err := s.requestID(r)
 	if err != nil {
 		return wire.CallInfo{}, err
 	}
-	call, err := s.deps.Desk.Place(r.Context(), id, c.AtSwitchboard(), p)
+	call, err := s.desk.Place(r.Context(), id, c.AtSwitchboard(), p)
 	if err != nil {
 		return wire.CallInfo{}, err
 	}
-	s.audit.Action(c, "call.place", p.To.String()+s.domain.masks.ShownNumber(p.Digits), call.ID.String())
+	s.audit.Action(c, "call.place", p.To.String()+s.masks.ShownNumber(p.Digits), call.ID.String())
 	return call, nil
-}
-
-func (s *Server) place(ctx context.Context, id fusion.ID, by Actor, p calls.Placing) error {
-	_, err := s.deps.Desk.Place(ctx, id, by, wire.Placing(p))
-	return err
 }
 
 // callBody is the body of a request to act on a call.
@@ -101,10 +106,10 @@ func callActions() []callAction {
 	}
 }
 
-func (s *Server) actOnCall(action callAction) handler {
+func (s *callRoutes) actOnCall(action callAction) handler {
 	return withIDBody(func(r *http.Request, id fusion.ID, b callBody) (callReply, error) {
 		c := actorOf(r)
-		call, exists := s.deps.Desk.Call(id)
+		call, exists := s.desk.Call(id)
 		allowed, err := viewAs(s, c, func(_ *state.View, vis *visibility) (bool, error) {
 			exists = exists && seesLiveCall(vis, call)
 			return mayAct(vis, call), nil
@@ -117,14 +122,14 @@ func (s *Server) actOnCall(action callAction) handler {
 		case !allowed || (action.dispatcherOnly && !c.May(identity.AdmitCall)):
 			return callReply{}, dispatch.Lacks(identity.AdmitCall)
 		}
-		if err := action.do(s.deps.Desk, r.Context(), id, c.AtSwitchboard(), b); err != nil {
+		if err := action.do(s.desk, r.Context(), id, c.AtSwitchboard(), b); err != nil {
 			return callReply{}, err
 		}
 		s.audit.Action(c, "call."+action.name, id.String(), "")
 		if action.name == "answer" || action.name == "pickup" {
-			s.dispatch.Alerts.TakeOfCaller(r.Context(), c, call.From)
+			s.alerts.TakeOfCaller(r.Context(), c, call.From)
 		}
-		call, exists = s.deps.Desk.Call(id)
+		call, exists = s.desk.Call(id)
 		return callReply{call: call, ended: !exists}, nil
 	})
 }
@@ -149,7 +154,7 @@ func mayAct(vis *visibility, c wire.CallInfo) bool {
 	return isParty(vis, c) || vis.May(identity.AdmitCall)
 }
 
-func (s *Server) listCallLog(r *http.Request) (page[state.CallRecord], error) {
+func (s *callRoutes) listCallLog(r *http.Request) (page[state.CallRecord], error) {
 	q := query{r: r}
 	f := state.CallFilter{Number: q.number(s, "number"), Result: q.text("result"), Unreturned: q.flag("unreturned"),
 		From: q.millis("from"), To: q.millis("to"), Before: q.cursor(), Limit: q.limit()}
@@ -170,7 +175,7 @@ func (s *Server) listCallLog(r *http.Request) (page[state.CallRecord], error) {
 
 func callID(c state.CallRecord) fusion.ID { return c.ID }
 
-func (s *Server) callActionRoutes() (routes []route) {
+func (s *callRoutes) callActionRoutes() (routes []route) {
 	for _, a := range callActions() {
 		routes = append(routes,
 			route{pattern: "POST /calls/{id}/" + a.name, handler: s.actOnCall(a), limit: 1 << 10, summary: a.summary})

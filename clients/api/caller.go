@@ -75,13 +75,25 @@ func token(r *http.Request) (tok string, cookie bool) {
 	return c.Value, true
 }
 
-// identify finds the caller of a request. It reads the user's account from the record each time, so that
-// a right that was taken away is gone at the next request.
-func (s *Server) identify(r *http.Request) (*caller, error) {
-	return s.identifyBy(r, s.deps.Sessions.Find)
+// callers finds out who is behind a session and which rights it has now, and ends the sessions that aren't valid.
+type callers struct {
+	base
+	sessions   *identity.Sessions
+	phones     *enrolment.Phones
+	masks      *dispatch.Masks
+	approvals  *account.Approvals
+	loginRules identity.Rules
+
+	keySessions identity.KeySessions
 }
 
-func (s *Server) identifyBy(r *http.Request, find func(token string) (*identity.Session, bool)) (*caller, error) {
+// identify finds the caller of a request. It reads the user's account from the record each time, so that
+// a right that was taken away is gone at the next request.
+func (cs *callers) identify(r *http.Request) (*caller, error) {
+	return cs.identifyBy(r, cs.sessions.Find)
+}
+
+func (cs *callers) identifyBy(r *http.Request, find func(token string) (*identity.Session, bool)) (*caller, error) {
 	tok, cookie := token(r)
 	if tok == "" {
 		return nil, errLogin
@@ -89,7 +101,7 @@ func (s *Server) identifyBy(r *http.Request, find func(token string) (*identity.
 	c := &caller{Actor: dispatch.Actor{Address: addressOf(r.RemoteAddr)}, cookie: cookie}
 	var err error
 	if strings.HasPrefix(tok, account.KeyPrefix) {
-		c.session, err = s.findKey(tok, c.Address)
+		c.session, err = cs.findKey(tok, c.Address)
 	} else if session, found := find(tok); found {
 		c.session = session
 	} else {
@@ -98,7 +110,7 @@ func (s *Server) identifyBy(r *http.Request, find func(token string) (*identity.
 	if err != nil {
 		return nil, err
 	}
-	if err := s.refresh(c); err != nil {
+	if err := cs.refresh(c); err != nil {
 		return nil, err
 	}
 	return c, nil
@@ -107,18 +119,18 @@ func (s *Server) identifyBy(r *http.Request, find func(token string) (*identity.
 // refresh reads the caller's user, unit and rights from the record, and ends its session if that isn't valid
 // any more. A user who is missing from the record may only be unknown to this node yet, so that session ends
 // here alone.
-func (s *Server) refresh(c *caller) error {
+func (cs *callers) refresh(c *caller) error {
 	c.Phone, c.ByKey = c.session.Phone, c.session.ProgramKey != nil
 	epoch := uint64(0)
-	err := s.deps.Record.View(func(v *state.View) error {
+	err := cs.record.View(func(v *state.View) error {
 		u, unit, err := dispatch.AccountOf(v, c.session.User)
 		if err != nil {
 			return err
 		}
-		if epoch = epochOf(u, unit); epoch > s.deps.Sessions.EpochOf(c.session) {
+		if epoch = epochOf(u, unit); epoch > cs.sessions.EpochOf(c.session) {
 			return errLogin
 		}
-		if err := s.domain.phones.CheckEnrolled(v, c.Phone); err != nil {
+		if err := cs.phones.CheckEnrolled(v, c.Phone); err != nil {
 			return err
 		}
 		c.User, c.Unit = u, unit
@@ -127,29 +139,29 @@ func (s *Server) refresh(c *caller) error {
 		}
 		c.Rights = identity.RightsOf(u.Roles)
 		if c.ByKey {
-			err = s.limitToKey(v, c)
+			err = cs.limitToKey(v, c)
 		} else {
 			c.Position, err = dispatch.PositionOf(v, u.Name)
 		}
 		if err != nil {
 			return err
 		}
-		err = s.applyRules(v, c)
-		c.Masked = s.domain.masks.MasksTextsFor(&c.Actor)
+		err = cs.applyRules(v, c)
+		c.Masked = cs.masks.MasksTextsFor(&c.Actor)
 		return err
 	})
 	switch {
 	case err != nil && c.ByKey && (err == error(errLogin) || fusion.FaultOf(err) == fusion.NotFound):
-		s.keySessions.End(c.session)
+		cs.keySessions.End(c.session)
 		return errKeyInvalid
 	case err == error(errLogin): // the session is from before the user's current epoch; see epochOf
-		s.deps.Sessions.EndUser(c.session.User, epoch, "revoked")
+		cs.sessions.EndUser(c.session.User, epoch, "revoked")
 		return errLogin
 	case err == error(enrolment.ErrPhoneRevoked):
-		s.deps.Sessions.EndPhone(c.Phone, "revoked")
+		cs.sessions.EndPhone(c.Phone, "revoked")
 		return errLogin
 	case fusion.FaultOf(err) == fusion.NotFound && err != nil:
-		s.deps.Sessions.Forget(c.session, "revoked")
+		cs.sessions.Forget(c.session, "revoked")
 		return errLogin
 	}
 	return err
@@ -168,7 +180,7 @@ func epochOf(u state.User, unit state.Unit) uint64 {
 
 // checkOrigin refuses requests that a foreign page makes a browser send (CSRF). Browsers always name the
 // Origin when they open a WebSocket or change something.
-func (s *Server) checkOrigin(r *http.Request) error {
+func checkOrigin(r *http.Request) error {
 	foreign := fusion.E(fusion.NotAllowed, "foreign_origin", "this request comes from another page")
 	origin := r.Header.Get("Origin")
 	if origin == "" {

@@ -5,34 +5,42 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion/dispatch/calls"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/video"
 	"github.com/guantong-net/guantong/fusion/video/recorder"
 )
 
-// cameraSubject is what sources can do besides sending pictures.
-func (s *Server) cameraSubject() subject {
+// cameraRoutes serves what sources can do besides sending pictures.
+type cameraRoutes struct {
+	base
+	forwarder  *forwarder
+	cameras    *calls.Cameras
+	recordings Recordings
+}
+
+func (s *cameraRoutes) subject() subject {
 	return subject{
 		routes: []route{
 			{pattern: "POST /video/sources/{id}/steer", handler: withReader(s.steer),
 				right: identity.Steer, limit: 1 << 10,
 				summary: "Steer a camera: move it at some speeds until the next command, or use a preset. Only one " +
 					"user steers at a time."},
-			{pattern: "GET /video/sources/{id}/presets", handler: s.atSource(answer(s.listPresets)),
+			{pattern: "GET /video/sources/{id}/presets", handler: s.forwarder.atSource(answer(s.listPresets)),
 				right:   identity.Steer,
 				summary: "A camera's presets."},
-			{pattern: "GET /video/sources/{id}/recordings", handler: s.atSource(answer(s.listClips)),
+			{pattern: "GET /video/sources/{id}/recordings", handler: s.forwarder.atSource(answer(s.listClips)),
 				right: identity.ReplayAll, query: "from to",
 				summary: "The recordings on a camera's own device."},
-			{pattern: "POST /video/sources/{id}/replay", handler: s.atSource(withReader(s.replayClip)),
+			{pattern: "POST /video/sources/{id}/replay", handler: s.forwarder.atSource(withReader(s.replayClip)),
 				right: identity.ReplayAll, limit: 4 << 10,
 				summary: "Replay a device's own recording as a new source."},
-			{pattern: "POST /video/sources/{id}/download", handler: s.atSource(withReader(s.downloadClip)),
+			{pattern: "POST /video/sources/{id}/download", handler: s.forwarder.atSource(withReader(s.downloadClip)),
 				right: identity.ReplayAll, limit: 4 << 10,
 				summary: "Copy a device's own recording to the site, and protect it from deletion by age. The reply " +
 					"is the first part that the site lacks. It can be played while it is copied."},
-			{pattern: "POST /video/sources/{id}/play", handler: s.atSource(withReader(s.play)),
+			{pattern: "POST /video/sources/{id}/play", handler: s.forwarder.atSource(withReader(s.play)),
 				right: identity.ReplayAll, limit: 1 << 10,
 				summary: "Pause a replay of a device's own recording, change its speed, or seek in it."},
 		},
@@ -46,20 +54,20 @@ const maxPreset = 255
 const maxSpan = 31 * 24 * time.Hour
 
 // camera finds the source that a path names, if the caller may watch it.
-func (s *Server) camera(r *http.Request) (*video.Source, error) {
+func (s *cameraRoutes) camera(r *http.Request) (*video.Source, error) {
 	id, err := pathID(r, "id")
 	if err != nil {
 		return nil, err
 	}
-	vis, err := s.dispatch.Viewer.Now(actorOf(r))
+	vis, err := s.viewer.Now(actorOf(r))
 	if err != nil {
 		return nil, err
 	}
-	return s.domain.cameras.Source(vis, id)
+	return s.cameras.Source(vis, id)
 }
 
 // steer moves a camera. The audit log has who took control and which presets changed, not every movement.
-func (s *Server) steer(r *http.Request, read bodyReader[wire.VideoSteer]) (empty, error) {
+func (s *cameraRoutes) steer(r *http.Request, read bodyReader[wire.VideoSteer]) (empty, error) {
 	src, err := s.camera(r)
 	if err != nil {
 		return empty{}, err
@@ -115,7 +123,7 @@ func commandOf(q wire.VideoSteer) (video.Steer, error) {
 	return cmd, nil
 }
 
-func (s *Server) listPresets(r *http.Request) (page[wire.VideoPreset], error) {
+func (s *cameraRoutes) listPresets(r *http.Request) (page[wire.VideoPreset], error) {
 	src, err := s.camera(r)
 	if err != nil {
 		return page[wire.VideoPreset]{}, err
@@ -132,7 +140,7 @@ func (s *Server) listPresets(r *http.Request) (page[wire.VideoPreset], error) {
 }
 
 // listClips lists what the device itself has recorded.
-func (s *Server) listClips(r *http.Request) (page[wire.VideoClip], error) {
+func (s *cameraRoutes) listClips(r *http.Request) (page[wire.VideoClip], error) {
 	src, err := s.camera(r)
 	if err != nil {
 		return page[wire.VideoClip]{}, err
@@ -158,7 +166,7 @@ func (s *Server) listClips(r *http.Request) (page[wire.VideoClip], error) {
 }
 
 // clip reads which recording of a device the request names.
-func (s *Server) clip(
+func (s *cameraRoutes) clip(
 	r *http.Request, read bodyReader[wire.VideoClip],
 ) (src *video.Source, clip video.Clip, err error) {
 	if src, err = s.camera(r); err != nil {
@@ -177,7 +185,7 @@ func (s *Server) clip(
 
 // downloadClip copies a device's recording into this node's recordings, so that it is played, kept and
 // exported like them.
-func (s *Server) downloadClip(r *http.Request, read bodyReader[wire.VideoClip]) (wire.VideoClip, error) {
+func (s *cameraRoutes) downloadClip(r *http.Request, read bodyReader[wire.VideoClip]) (wire.VideoClip, error) {
 	src, clip, err := s.clip(r, read)
 	if err != nil {
 		return wire.VideoClip{}, err
@@ -185,7 +193,7 @@ func (s *Server) downloadClip(r *http.Request, read bodyReader[wire.VideoClip]) 
 	if clip.To.Sub(clip.From) > recorder.MaxClip {
 		return wire.VideoClip{}, bad("bad_query", "a clip has %d hours at the most", int(recorder.MaxClip.Hours()))
 	}
-	if clip, err = s.deps.Recordings.Fetch(r.Context(), src, clip); err != nil {
+	if clip, err = s.recordings.Fetch(r.Context(), src, clip); err != nil {
 		return wire.VideoClip{}, err
 	}
 	s.audit.Action(actorOf(r), "download", src.Info().Name, clip.From.UTC().Format(time.RFC3339))
@@ -193,7 +201,7 @@ func (s *Server) downloadClip(r *http.Request, read bodyReader[wire.VideoClip]) 
 }
 
 // replayClip makes a new source that shows a device's recording.
-func (s *Server) replayClip(r *http.Request, read bodyReader[wire.VideoClip]) (wire.VideoReplay, error) {
+func (s *cameraRoutes) replayClip(r *http.Request, read bodyReader[wire.VideoClip]) (wire.VideoReplay, error) {
 	src, clip, err := s.clip(r, read)
 	if err != nil {
 		return wire.VideoReplay{}, err
@@ -207,7 +215,7 @@ func (s *Server) replayClip(r *http.Request, read bodyReader[wire.VideoClip]) (w
 }
 
 // play pauses a replay, or changes its speed or time.
-func (s *Server) play(r *http.Request, read bodyReader[wire.VideoPlay]) (empty, error) {
+func (s *cameraRoutes) play(r *http.Request, read bodyReader[wire.VideoPlay]) (empty, error) {
 	src, err := s.camera(r)
 	if err != nil {
 		return empty{}, err

@@ -11,8 +11,13 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// conferenceSubject is conferences (会商).
-func (s *Server) conferenceSubject() subject {
+// conferenceRoutes serves conferences (会商).
+type conferenceRoutes struct {
+	base
+	conferences *calls.Conferences
+}
+
+func (s *conferenceRoutes) subject() subject {
 	return subject{
 		routes: []route{
 			{pattern: "GET /conferences", handler: answer(s.listConferences), query: "limit cursor",
@@ -33,7 +38,7 @@ func (s *Server) conferenceSubject() subject {
 	}
 }
 
-func (s *Server) listConferences(r *http.Request) (page[state.Conference], error) {
+func (s *conferenceRoutes) listConferences(r *http.Request) (page[state.Conference], error) {
 	q := query{r: r}
 	before, limit := q.cursor(), q.limit()
 	if q.err != nil {
@@ -50,12 +55,12 @@ func (s *Server) listConferences(r *http.Request) (page[state.Conference], error
 
 func conferenceID(x state.Conference) fusion.ID { return x.ID }
 
-func (s *Server) getConference(r *http.Request, id fusion.ID) (wire.ConferenceInfo, error) {
+func (s *conferenceRoutes) getConference(r *http.Request, id fusion.ID) (wire.ConferenceInfo, error) {
 	return s.conference(actorOf(r), id)
 }
 
 // conference reads a conference that the caller may see.
-func (s *Server) conference(c *dispatch.Actor, id fusion.ID) (wire.ConferenceInfo, error) {
+func (s *conferenceRoutes) conference(c *dispatch.Actor, id fusion.ID) (wire.ConferenceInfo, error) {
 	return viewAs(s, c, func(v *state.View, vis *visibility) (x wire.ConferenceInfo, err error) {
 		if x.Conference, err = calls.VisibleConference(v, vis, id); err != nil {
 			return x, err
@@ -68,12 +73,16 @@ func (s *Server) conference(c *dispatch.Actor, id fusion.ID) (wire.ConferenceInf
 	})
 }
 
-func (s *Server) openConference(r *http.Request, id fusion.ID, q wire.ConferenceRequest) (state.Conference, error) {
-	return s.domain.conferences.Open(r.Context(), actorOf(r), id, calls.ConferenceRequest(q))
+func (s *conferenceRoutes) openConference(
+	r *http.Request, id fusion.ID, q wire.ConferenceRequest,
+) (state.Conference, error) {
+	return s.conferences.Open(r.Context(), actorOf(r), id, calls.ConferenceRequest(q))
 }
 
-func (s *Server) conferenceAct(r *http.Request, request, id fusion.ID, q wire.ConferenceDeed) (state.Conference, error) {
-	return s.domain.conferences.Act(r.Context(), actorOf(r), request, id, calls.ConferenceDeed(q))
+func (s *conferenceRoutes) conferenceAct(
+	r *http.Request, request, id fusion.ID, q wire.ConferenceDeed,
+) (state.Conference, error) {
+	return s.conferences.Act(r.Context(), actorOf(r), request, id, calls.ConferenceDeed(q))
 }
 
 func seesMinute(vis *visibility, x state.Minute) bool { return vis.HearsAny([]fusion.Number{x.Group}) }

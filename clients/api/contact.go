@@ -13,8 +13,14 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// contactSubject is the address book.
-func (s *Server) contactSubject() subject {
+// contactRoutes serves the address book.
+type contactRoutes struct {
+	base
+	masks *dispatch.Masks
+	lines func() Lines
+}
+
+func (s *contactRoutes) subject() subject {
 	return subject{
 		routes: []route{
 			{pattern: "GET /contacts", handler: answer(s.listContacts),
@@ -41,31 +47,31 @@ func seesContact(vis *visibility, x state.Contact) bool {
 	return vis.SeesContacts() || vis.IsOwn(x.Unit)
 }
 
-func (s *Server) listContacts(r *http.Request) (page[state.Contact], error) {
+func (s *contactRoutes) listContacts(r *http.Request) (page[state.Contact], error) {
 	list, err := visibleList(s, r, (*state.View).Contacts, seesContact, nil)
 	for i, x := range list.Items {
-		list.Items[i] = s.domain.masks.Masked(actorOf(r), x)
+		list.Items[i] = s.masks.Masked(actorOf(r), x)
 	}
-	s.domain.masks.AuditReading(actorOf(r), "")
+	s.masks.AuditReading(actorOf(r), "")
 	return list, err
 }
 
-func (s *Server) getContact(r *http.Request) (state.Contact, error) {
+func (s *contactRoutes) getContact(r *http.Request) (state.Contact, error) {
 	n, err := pathNumber(r, "n")
 	if err != nil {
 		return state.Contact{}, err
 	}
-	s.domain.masks.AuditReading(actorOf(r), n.String())
+	s.masks.AuditReading(actorOf(r), n.String())
 	return viewAs(s, actorOf(r), func(v *state.View, vis *visibility) (state.Contact, error) {
 		if !seesContact(vis, state.Contact{Unit: n}) {
 			return state.Contact{}, vis.Need(identity.TalkAnywhere)
 		}
 		x, err := v.Contact(n)
-		return s.domain.masks.Masked(vis.Actor, x), err
+		return s.masks.Masked(vis.Actor, x), err
 	})
 }
 
-func (s *Server) listTelephones(r *http.Request) (page[string], error) {
+func (s *contactRoutes) listTelephones(r *http.Request) (page[string], error) {
 	x, err := s.getContact(r)
 	if err != nil {
 		return page[string]{}, err
@@ -75,11 +81,11 @@ func (s *Server) listTelephones(r *http.Request) (page[string], error) {
 			x.Mobiles = append(x.Mobiles, number)
 		}
 	}
-	return pageOf(s.domain.masks.Masked(actorOf(r), x).Mobiles), nil
+	return pageOf(s.masks.Masked(actorOf(r), x).Mobiles), nil
 }
 
 // putContact replaces a unit's entry in the address book. An empty one is deleted.
-func (s *Server) putContact(r *http.Request, read bodyReader[state.Contact]) (state.Contact, error) {
+func (s *contactRoutes) putContact(r *http.Request, read bodyReader[state.Contact]) (state.Contact, error) {
 	n, err := pathNumber(r, "n")
 	if err != nil {
 		return state.Contact{}, err
@@ -101,5 +107,5 @@ func (s *Server) putContact(r *http.Request, read bodyReader[state.Contact]) (st
 	}
 	x.Duty = input.Visible(x.Duty)
 	x, err = changeAndGet(s, r, command.ContactSet, x, (*state.View).Contact, n)
-	return s.domain.masks.Masked(actorOf(r), x), err
+	return s.masks.Masked(actorOf(r), x), err
 }

@@ -14,12 +14,12 @@ import (
 )
 
 // exportContacts writes the address book as a CSV table that spreadsheets open and the import reads.
-func (s *Server) exportContacts(w http.ResponseWriter, r *http.Request) error {
+func (s *contactRoutes) exportContacts(w http.ResponseWriter, r *http.Request) error {
 	if !actorOf(r).SeesContacts() {
 		return dispatch.Lacks(identity.TalkAnywhere)
 	}
 	var rows [][]string
-	err := s.deps.Record.View(func(v *state.View) error {
+	err := s.record.View(func(v *state.View) error {
 		units, err := v.Units()
 		for _, u := range units {
 			if err != nil {

@@ -145,7 +145,7 @@ func (q *query) limit() int {
 	return int(min(n, state.MaxLimit))
 }
 
-func (q *query) number(s *Server, name string) fusion.Number {
+func (q *query) number(s hasBase, name string) fusion.Number {
 	text := q.text(name)
 	if text == "" || text == "0" {
 		return 0

@@ -3,12 +3,22 @@ package api
 import (
 	"net/http"
 
+	"github.com/guantong-net/guantong/clients/enrolment"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/nodes/gossip"
+	"github.com/guantong-net/guantong/fusion/quota"
 )
 
-func (s *Server) deviceSubject() subject {
+// deviceRoutes serves people's devices and their batteries.
+type deviceRoutes struct {
+	base
+	batteryReports  *quota.Rate
+	connectedPhones *gossip.Phones
+	devices         *enrolment.Devices
+}
+
+func (s *deviceRoutes) subject() subject {
 	return subject{
 		routes: []route{
 			{pattern: "GET /units/{n}/devices", handler: withNumber(s.listDevices),
@@ -26,7 +36,7 @@ const (
 	batteryBurst = 10
 )
 
-func (s *Server) putBattery(r *http.Request, read bodyReader[wire.BatteryRequest]) (empty, error) {
+func (s *deviceRoutes) putBattery(r *http.Request, read bodyReader[wire.BatteryRequest]) (empty, error) {
 	q := wire.BatteryRequest{Battery: -1} // a missing value must not look like an empty battery
 	if err := read(&q); err != nil {
 		return empty{}, err
@@ -38,11 +48,11 @@ func (s *Server) putBattery(r *http.Request, read bodyReader[wire.BatteryRequest
 	if !s.batteryReports.Allow(c.Phone.String()) {
 		return empty{}, fusion.E(fusion.Busy, "too_many_requests", "this phone reports its battery too often")
 	}
-	s.deps.Phones.SetBattery(c.Phone,
-		gossip.Battery{Percent: q.Battery, Charging: q.Charging, At: s.deps.Now().UnixMilli()})
+	s.connectedPhones.SetBattery(c.Phone,
+		gossip.Battery{Percent: q.Battery, Charging: q.Charging, At: s.now().UnixMilli()})
 	return empty{}, nil
 }
 
-func (s *Server) listDevices(r *http.Request, n fusion.Number) (page[wire.Device], error) {
-	return listOfUnit(s, r, n, s.domain.devices.Of)
+func (s *deviceRoutes) listDevices(r *http.Request, n fusion.Number) (page[wire.Device], error) {
+	return listOfUnit(s, r, n, s.devices.Of)
 }

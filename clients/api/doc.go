@@ -2,8 +2,8 @@
 // other programs log in here, read what they may see, change the record and take part in conversations.
 // openapi.yaml describes the requests, and clients/wire/PROTOCOL.md the WebSocket.
 //
-// Each subject declares its routes, and who may see its events, at the top of its file. subject.go
-// lists them.
+// Each subject is a small type, such as layerRoutes. It declares its routes, and who may see its events, at the top
+// of its file. subjects.go lists them all, each with what it is given.
 //
 // Invariants:
 //   - Every right is checked, here or by the rules, for every request and every event that is sent. The page is never trusted.
@@ -16,7 +16,7 @@
 //   - Pages of the site's other nodes may call here (CORS), with that token and never with a cookie.
 //
 // Handlers only translate. The rules take a dispatch.Actor, and are in fusion/dispatch, or in account, enrolment
-// and dutyroom if they take the types of wire. domain.go joins them.
+// and dutyroom if they take the types of wire. parts.go joins them.
 //
 // Other packages do the work that needs neither HTTP nor rights: participant and pictures for the media of
 // clients, roster for lists of people, situation for its screen.

@@ -14,7 +14,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-func (s *Server) importRosters(r *http.Request) (out dutyroster.RosterImport, _ error) {
+func (s *rosterRoutes) importRosters(r *http.Request) (out dutyroster.RosterImport, _ error) {
 	file, err := io.ReadAll(r.Body)
 	if err != nil {
 		return out, readError(err)
@@ -34,8 +34,8 @@ func (s *Server) importRosters(r *http.Request) (out dutyroster.RosterImport, _ 
 	return out, s.mergeRosters(r, out.Rosters)
 }
 
-func (s *Server) rosterOptions(q *query) dutyroster.Options {
-	o := dutyroster.Options{Name: input.Name(q.text("name")), Now: s.deps.Now(), Chosen: map[string]fusion.Number{}}
+func (s *rosterRoutes) rosterOptions(q *query) dutyroster.Options {
+	o := dutyroster.Options{Name: input.Name(q.text("name")), Now: s.now(), Chosen: map[string]fusion.Number{}}
 	times := dutyroster.TimesIn(cmp.Or(q.text("day"), "08:00") + " " + cmp.Or(q.text("night"), "20:00"))
 	if len(times) == 2 && times[0] < times[1] {
 		o.Day, o.Night = times[0], times[1]
@@ -60,12 +60,12 @@ func (s *Server) rosterOptions(q *query) dutyroster.Options {
 }
 
 // mergeRosters checks all rosters, and then commits each by itself: together they may not fit into a command.
-func (s *Server) mergeRosters(r *http.Request, imported []state.DutyRoster) error {
+func (s *rosterRoutes) mergeRosters(r *http.Request, imported []state.DutyRoster) error {
 	id, err := s.requestID(r)
 	merged := make([]state.DutyRoster, len(imported))
 	for i, x := range imported {
 		old, readErr := getObject(s, (*state.View).DutyRoster, x.Name)
-		merged[i] = dutyroster.Merge(old, x.Shifts, s.deps.Now())
+		merged[i] = dutyroster.Merge(old, x.Shifts, s.now())
 		err = cmp.Or(err, readErr, merged[i].Check())
 	}
 	for i := 0; i < len(merged) && err == nil; i++ {

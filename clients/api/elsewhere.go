@@ -66,56 +66,64 @@ func (s *Server) ForNodes() http.Handler {
 // isForwarded reports whether another node has passed the request on. Then it must be answered here.
 func isForwarded(r *http.Request) bool { return r.Context().Value(forwardedKey{}) != nil }
 
+// forwarder passes a request on to the node that can answer it.
+type forwarder struct {
+	base
+	others   Others
+	sessions *identity.Sessions
+	node     string
+}
+
 // targetNode gives the other node that must answer a request: the one that it names, else the one that has
 // the source. It is empty if that is this node.
-func (s *Server) targetNode(r *http.Request, source fusion.ID) (string, error) {
-	if s.deps.Others == nil || isForwarded(r) {
+func (f *forwarder) targetNode(r *http.Request, source fusion.ID) (string, error) {
+	if f.others == nil || isForwarded(r) {
 		return "", nil
 	}
 	node := r.URL.Query().Get("node")
 	switch {
 	case node == "" && !source.IsZero():
-		return s.deps.Others.Has(source), nil
-	case node == s.cfg.Node || node == "":
+		return f.others.Has(source), nil
+	case node == f.node || node == "":
 		return "", nil
-	case !slices.Contains(s.deps.Others.Names(), node):
+	case !slices.Contains(f.others.Names(), node):
 		return "", fusion.E(fusion.NotFound, "node_unknown", "there is no node %q", input.Excerpt(node))
 	}
 	return node, nil
 }
 
 // atSource serves a route at the node that has the source in its path.
-func (s *Server) atSource(h handler) handler {
+func (f *forwarder) atSource(h handler) handler {
 	return h.through(func(w http.ResponseWriter, r *http.Request, serve serveFunc) error {
 		id, err := pathID(r, "id")
 		if err != nil {
 			return err
 		}
-		return s.serveOrForward(id, serve, w, r)
+		return f.serveOrForward(id, serve, w, r)
 	})
 }
 
 // atNode serves a route at the node that its query names.
-func (s *Server) atNode(h handler) handler {
+func (f *forwarder) atNode(h handler) handler {
 	return h.through(func(w http.ResponseWriter, r *http.Request, serve serveFunc) error {
-		return s.serveOrForward(fusion.ID{}, serve, w, r)
+		return f.serveOrForward(fusion.ID{}, serve, w, r)
 	})
 }
 
-func (s *Server) serveOrForward(source fusion.ID, serve serveFunc, w http.ResponseWriter, r *http.Request) error {
-	node, err := s.targetNode(r, source)
+func (f *forwarder) serveOrForward(source fusion.ID, serve serveFunc, w http.ResponseWriter, r *http.Request) error {
+	node, err := f.targetNode(r, source)
 	switch {
 	case err != nil:
 		return err
 	case node != "":
-		return s.forward(w, r, node)
+		return f.forward(w, r, node)
 	}
 	return serve(w, r)
 }
 
 // forward proxies a request to another node.
-func (s *Server) forward(w http.ResponseWriter, r *http.Request, node string) error {
-	res, err := s.askNode(r.Context(), r, node, r.Method, r.URL.RequestURI(), r.Body)
+func (f *forwarder) forward(w http.ResponseWriter, r *http.Request, node string) error {
+	res, err := f.askNode(r.Context(), r, node, r.Method, r.URL.RequestURI(), r.Body)
 	if err != nil {
 		return err
 	}
@@ -133,7 +141,9 @@ func (s *Server) forward(w http.ResponseWriter, r *http.Request, node string) er
 }
 
 // askNode sends a request to another node on behalf of the client that made r.
-func (s *Server) askNode(ctx context.Context, r *http.Request, node, method, uri string, body io.Reader) (*http.Response, error) {
+func (f *forwarder) askNode(
+	ctx context.Context, r *http.Request, node, method, uri string, body io.Reader,
+) (*http.Response, error) {
 	q, err := http.NewRequestWithContext(ctx, method, uri, body)
 	if err != nil {
 		return nil, fmt.Errorf("ask node %s: %w", node, err)
@@ -142,7 +152,7 @@ func (s *Server) askNode(ctx context.Context, r *http.Request, node, method, uri
 	q.Header.Set("Authorization", "Bearer "+tok)
 	q.Header.Set(fromHeader, r.RemoteAddr)
 	if c := callerOf(r); c != nil { // a situation screen has no session
-		if session, err := json.Marshal(s.deps.Sessions.SavedOf(c.session)); err == nil {
+		if session, err := json.Marshal(f.sessions.SavedOf(c.session)); err == nil {
 			q.Header.Set(sessionHeader, string(session))
 		}
 	}
@@ -152,9 +162,9 @@ func (s *Server) askNode(ctx context.Context, r *http.Request, node, method, uri
 			q.Header.Set(name, v)
 		}
 	}
-	res, err := s.deps.Others.Ask(node, q)
+	res, err := f.others.Ask(node, q)
 	if err != nil {
-		s.deps.Log.Info("another node does not answer", "node", node, "error", err)
+		f.log.Info("another node does not answer", "node", node, "error", err)
 		return nil, fusion.E(fusion.CutOff, "node_away", "node %s does not answer", node)
 	}
 	return res, nil

@@ -12,7 +12,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-func (s *Server) export(w http.ResponseWriter, r *http.Request) error {
+func (s *burstRoutes) export(w http.ResponseWriter, r *http.Request) error {
 	site, err := view(s, (*state.View).Site)
 	if err != nil {
 		return err
@@ -20,7 +20,7 @@ func (s *Server) export(w http.ResponseWriter, r *http.Request) error {
 	c := actorOf(r)
 	q := query{r: r}
 	set := journal.ExportSet{Site: site, From: q.millis("from"), To: q.millis("to"), By: c.User.Name, Mask: c.Masked,
-		At: state.Millis(s.deps.Now().UnixMilli()), Floor: s.deps.FloorLog, EachRecipients: s.domain.notices.EachRecipients}
+		At: state.Millis(s.now().UnixMilli()), Floor: s.floorLog, EachRecipients: s.notices.EachRecipients}
 	if set.Groups, err = s.groupsIn(r); err != nil {
 		return err
 	}
@@ -40,7 +40,7 @@ func (s *Server) export(w http.ResponseWriter, r *http.Request) error {
 		return fusion.E(fusion.Busy, "export_busy", "other exports are under way")
 	}
 	defer leave()
-	err = s.deps.Record.View(func(v *state.View) error {
+	err = s.record.View(func(v *state.View) error {
 		if q.flag("sound") {
 			return dutyroom.GatherSound(v, &set, talker)
 		}
@@ -50,17 +50,17 @@ func (s *Server) export(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if q.flag("video") {
-		s.exportPictures(r, &set)
+		s.archive.exportPictures(r, &set)
 	}
-	if err := s.domain.ledgers.AddToExport(c, &set); err != nil {
+	if err := s.ledgers.AddToExport(c, &set); err != nil {
 		return err
 	}
 	s.audit.Action(c, "export", q.text("groups"), fmt.Sprintf("from %d to %d", set.From, set.To))
 	h := w.Header()
 	h.Set("Content-Type", "application/zip")
 	h.Set("Content-Disposition", fmt.Sprintf("attachment; filename=%q", exportName(set.From, set.To)))
-	if err := s.deps.Journal.Export(r.Context(), w, set); err != nil {
-		s.deps.Log.Error("export broke off", "by", c.User.Name, "error", err)
+	if err := s.journal.Export(r.Context(), w, set); err != nil {
+		s.log.Error("export broke off", "by", c.User.Name, "error", err)
 		panic(http.ErrAbortHandler) // only this tells the client that the body is incomplete
 	}
 	return nil

@@ -3,6 +3,7 @@ package api
 import (
 	"net/http"
 
+	"github.com/guantong-net/guantong/clients/account"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/people/identity"
@@ -10,7 +11,14 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-func (s *Server) extensionSubject() subject {
+// extensionRoutes serves the accounts of telephones.
+type extensionRoutes struct {
+	base
+	extensions    *account.Extensions
+	registrations func() []wire.Registration
+}
+
+func (s *extensionRoutes) subject() subject {
 	return subject{
 		routes: []route{
 			{pattern: "GET /extensions", handler: listOf(s, (*state.View).Extensions, nil, extensionRow),
@@ -34,7 +42,7 @@ func (s *Server) extensionSubject() subject {
 	}
 }
 
-func (s *Server) putExtension(r *http.Request, n fusion.Number, q wire.ExtensionPut) (extensionReply, error) {
+func (s *extensionRoutes) putExtension(r *http.Request, n fusion.Number, q wire.ExtensionPut) (extensionReply, error) {
 	if q.Extension.Unit != 0 && q.Extension.Unit != n {
 		return extensionReply{}, bad("key_mismatch", "the address says %s, the body %s", n, q.Extension.Unit)
 	}
@@ -43,11 +51,11 @@ func (s *Server) putExtension(r *http.Request, n fusion.Number, q wire.Extension
 	if err != nil {
 		return extensionReply{}, err
 	}
-	generated, err := s.domain.extensions.Complete(id, &q)
+	generated, err := s.extensions.Complete(id, &q)
 	if err != nil {
 		return extensionReply{}, err
 	}
-	change, err := s.domain.extensions.Change(q)
+	change, err := s.extensions.Change(q)
 	if err != nil {
 		return extensionReply{}, err
 	}
@@ -73,6 +81,6 @@ func (x extensionReply) form() any {
 	return wire.ExtensionPut(x)
 }
 
-func (s *Server) listRegistrations(_ *http.Request) (page[wire.Registration], error) {
-	return pageOf(s.deps.Registrations()), nil
+func (s *extensionRoutes) listRegistrations(_ *http.Request) (page[wire.Registration], error) {
+	return pageOf(s.registrations()), nil
 }

@@ -16,17 +16,17 @@ import (
 const namesPatience = 2 * time.Second
 
 // fetchNames asks far sites for the names of some groups' members. If that fails, people go by their numbers.
-func (s *Server) fetchNames(r *http.Request, groups ...fusion.Number) {
+func fetchNames(b *base, r *http.Request, groups ...fusion.Number) {
 	ctx, cancel := context.WithTimeout(r.Context(), namesPatience)
 	defer cancel()
 	namesOf := func(group fusion.Number) state.Names {
-		names, _ := getObject(s, (*state.View).NamesOf, group)
+		names, _ := getObject(b, (*state.View).NamesOf, group)
 		return names
 	}
 	var asked []fusion.Number
 	for _, n := range groups {
 		if namesOf(n).Ask &&
-			s.commit.Propose(ctx, actorOf(r), s.deps.NewID(), command.NamesAsk, state.NumberKey{Number: n}) == nil {
+			b.commit.Propose(ctx, actorOf(r), b.newID(), command.NamesAsk, state.NumberKey{Number: n}) == nil {
 			asked = append(asked, n)
 		}
 	}
@@ -38,7 +38,7 @@ func (s *Server) fetchNames(r *http.Request, groups ...fusion.Number) {
 }
 
 // fetchAllNames is fetchNames for a search among all people.
-func (s *Server) fetchAllNames(r *http.Request) {
-	groups, _ := view(s, (*state.View).GroupsLackingNames) // the search itself reports an unreadable record
-	s.fetchNames(r, groups...)
+func fetchAllNames(b *base, r *http.Request) {
+	groups, _ := view(b, (*state.View).GroupsLackingNames) // the search itself reports an unreadable record
+	fetchNames(b, r, groups...)
 }

@@ -137,14 +137,14 @@ func (f *eventFeed) begun() bool {
 // next gives the messages of the next events that the client may see, and advances past them. more tells
 // that further events may follow. It stops at until, since vis may be too old for later events. Only the
 // connection's writer calls it.
-func (f *eventFeed) next(s *Server, vis *visibility, until uint64) (frames [][]byte, more bool, err error) {
+func (f *eventFeed) next(h *hub, vis *visibility, until uint64) (frames [][]byte, more bool, err error) {
 	f.mu.Lock()
 	after := f.after
 	f.mu.Unlock()
 	var senders []fusion.Number
 	var names []byte
-	list, inMemory := s.hub.eventsAfter(after, feedBatch)
-	err = s.deps.Record.View(func(v *state.View) error {
+	list, inMemory := h.eventsAfter(after, feedBatch)
+	err = h.record.View(func(v *state.View) error {
 		if !inMemory {
 			if list, err = fromRecord(v, after); err != nil {
 				return err
@@ -158,20 +158,20 @@ func (f *eventFeed) next(s *Server, vis *visibility, until uint64) (frames [][]b
 				after = e.Seq
 				continue
 			}
-			seen, err := s.eventRules.seen(vis, v, e.Event)
+			seen, err := h.eventRules.seen(vis, v, e.Event)
 			if err != nil {
 				return err
 			}
 			// A client that may not see the whole event may still get its own part of a notice or an order.
-			own, concerns, err := ownNoticeEvent(s.dispatch.OwnNotices, v, e.Event, vis.Unit.Number)
+			own, concerns, err := ownNoticeEvent(h.ownNotices, v, e.Event, vis.Unit.Number)
 			if err != nil {
 				return err
 			}
 			after = e.Seq
 			before := len(frames)
 			switch {
-			case seen && e.Type == "contact" && s.domain.masks.MasksFor(vis.Actor):
-				frames = appendFrame(frames, frameOf(s.domain.masks.MaskedEvent(vis.Actor, e.Event)))
+			case seen && e.Type == "contact" && h.masks.MasksFor(vis.Actor):
+				frames = appendFrame(frames, frameOf(h.masks.MaskedEvent(vis.Actor, e.Event)))
 			case seen:
 				frames = appendFrame(frames, e.frame())
 				if f.ownOnly {
@@ -189,7 +189,7 @@ func (f *eventFeed) next(s *Server, vis *visibility, until uint64) (frames [][]b
 			}
 			// Note if a recent urgent event goes out, so that conn.probe checks that the client is alive.
 			goesOut := len(frames) > before
-			f.urgent = f.urgent || (goesOut && silentphone.Urgent(e.Event) && e.At > millisAgo(s, urgentAge))
+			f.urgent = f.urgent || (goesOut && silentphone.Urgent(e.Event) && e.At > millisAgo(h, urgentAge))
 		}
 		if len(senders) > 0 {
 			names, err = encodeFrame(unitsFrame{T: "units", Units: knownUnits(v, senders)})

@@ -10,13 +10,22 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/dispatch"
 	"github.com/guantong-net/guantong/fusion/input"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/storage/files"
 )
 
-func (s *Server) fileSubject() subject {
+// fileRoutes serves uploads and downloads of attachments.
+type fileRoutes struct {
+	base
+	phoneQuota *dispatch.PhoneQuota
+	files      Files
+	uploads    *dispatch.Uploads
+}
+
+func (s *fileRoutes) subject() subject {
 	return subject{
 		routes: []route{
 			{pattern: "POST /uploads", handler: withKey(s, s.beginUpload), limit: 4 << 10,
@@ -43,13 +52,13 @@ func (s *Server) fileSubject() subject {
 // maxChunk is the largest PATCH of an upload: a whole file.
 const maxChunk = state.MaxFileSize + 1
 
-func (s *Server) beginUpload(r *http.Request, id fusion.ID, p files.Promise) (wire.Upload, error) {
+func (s *fileRoutes) beginUpload(r *http.Request, id fusion.ID, p files.Promise) (wire.Upload, error) {
 	// p announces the file. Its size counts against an enrolled phone's quota, unless the upload can't begin.
-	undo, err := s.dispatch.PhoneQuota.Upload(actorOf(r), p, s.deps.Now())
+	undo, err := s.phoneQuota.Upload(actorOf(r), p, s.now())
 	if err != nil {
 		return wire.Upload{}, err
 	}
-	u, err := s.deps.Files.Begin(id, actorOf(r).User.Name, p)
+	u, err := s.files.Begin(id, actorOf(r).User.Name, p)
 	if err != nil {
 		undo()
 		return wire.Upload{}, err
@@ -58,38 +67,38 @@ func (s *Server) beginUpload(r *http.Request, id fusion.ID, p files.Promise) (wi
 }
 
 // uploadReply gives an upload's state. It notes a complete file in the record first.
-func (s *Server) uploadReply(r *http.Request, u files.Upload) (wire.Upload, error) {
+func (s *fileRoutes) uploadReply(r *http.Request, u files.Upload) (wire.Upload, error) {
 	out := wire.Upload{ID: u.ID, Offset: u.Offset, Size: u.Size, Done: u.Done}
 	if u.Done {
 		a := state.Attachment{Hash: u.Hash, Name: u.Name, Type: u.Type, Size: u.Size}
 		// If this command is held for lack of a quorum, so is any message that names the file.
-		if _, err := s.commit.Submit(r.Context(), actorOf(r), s.deps.NewID(), command.FileStored, a); err != nil {
+		if _, err := s.commit.Submit(r.Context(), actorOf(r), s.newID(), command.FileStored, a); err != nil {
 			return wire.Upload{}, err
 		}
 		out.File = &a
-		s.dispatch.Uploads.Add(u.Owner, u.Hash) // the uploader may download it, even before a message names it
+		s.uploads.Add(u.Owner, u.Hash) // the uploader may download it, even before a message names it
 	}
 	return out, nil
 }
 
-func (s *Server) appendUpload(r *http.Request, id fusion.ID) (wire.Upload, error) {
+func (s *fileRoutes) appendUpload(r *http.Request, id fusion.ID) (wire.Upload, error) {
 	offset, err := strconv.ParseInt(r.Header.Get("Upload-Offset"), 10, 64)
 	if err != nil || offset < 0 {
 		return wire.Upload{}, bad("bad_offset", "the header Upload-Offset must say where the bytes belong")
 	}
-	u, err := s.deps.Files.Append(r.Context(), id, actorOf(r).User.Name, offset, r.Body)
+	u, err := s.files.Append(r.Context(), id, actorOf(r).User.Name, offset, r.Body)
 	if err != nil {
 		return wire.Upload{}, err
 	}
 	return s.uploadReply(r, u)
 }
 
-func (s *Server) uploadState(r *http.Request, id fusion.ID) (wire.Upload, error) {
-	u, err := s.deps.Files.State(id, actorOf(r).User.Name)
+func (s *fileRoutes) uploadState(r *http.Request, id fusion.ID) (wire.Upload, error) {
+	u, err := s.files.State(id, actorOf(r).User.Name)
 	return wire.Upload{ID: u.ID, Offset: u.Offset, Size: u.Size, Done: u.Done}, err
 }
 
-func (s *Server) getFile(w http.ResponseWriter, r *http.Request) error {
+func (s *fileRoutes) getFile(w http.ResponseWriter, r *http.Request) error {
 	hash := r.PathValue("hash")
 	q := query{r: r}
 	name, askedType := q.text("name"), q.text("type")
@@ -101,7 +110,7 @@ func (s *Server) getFile(w http.ResponseWriter, r *http.Request) error {
 			return false, err
 		}
 		if !inTransfer {
-			return true, s.dispatch.Uploads.MaySee(v, vis, hash)
+			return true, s.uploads.MaySee(v, vis, hash)
 		}
 		if seen, err := seesContent(vis, v, x); err != nil || !seen {
 			return false, errors.Join(err, fusion.E(fusion.NotFound, "file_unknown", "there is no such file"))
@@ -111,7 +120,7 @@ func (s *Server) getFile(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	f, err := s.deps.Files.Open(r.Context(), hash)
+	f, err := s.files.Open(r.Context(), hash)
 	if err != nil {
 		return err
 	}
@@ -150,7 +159,7 @@ func dispositionFor(askedType string) (disposition, contentType string) {
 }
 
 // listContents lists the files of other sites that are still being transferred.
-func (s *Server) listContents(r *http.Request) (page[state.Content], error) {
+func (s *fileRoutes) listContents(r *http.Request) (page[state.Content], error) {
 	found, err := viewAs(s, actorOf(r), func(v *state.View, vis *visibility) ([]state.Content, error) {
 		all, err := v.Contents(0)
 		if err != nil {

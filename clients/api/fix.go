@@ -7,10 +7,19 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/dispatch"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-func (s *Server) fixSubject() subject {
+// fixRoutes serves the locations of units.
+type fixRoutes struct {
+	base
+	watchLocations func()
+	locations      *dispatch.Locations
+	teamPlaces     bool
+}
+
+func (s *fixRoutes) subject() subject {
 	return subject{
 		routes: []route{
 			{pattern: "PUT /units/{n}/fix", handler: withReader(s.putFix), limit: 1 << 10,
@@ -28,13 +37,13 @@ func (s *Server) fixSubject() subject {
 
 // listFixes lists the last locations of units. Callers who aren't dispatchers see their own, and their
 // teammates' if the site allows it.
-func (s *Server) listFixes(r *http.Request) (page[state.Fix], error) {
+func (s *fixRoutes) listFixes(r *http.Request) (page[state.Fix], error) {
 	if r.URL.Query().Has("unit") {
 		return s.listOneFix(r)
 	}
 	seesOthers := false
 	list, err := viewAs(s, actorOf(r), func(v *state.View, vis *visibility) ([]state.Fix, error) {
-		mates, err := s.dispatch.Viewer.Teammates(v, vis)
+		mates, err := s.viewer.Teammates(v, vis)
 		if err != nil {
 			return nil, err
 		}
@@ -65,20 +74,13 @@ func fixesOf(v *state.View, units []fusion.Number) (list []state.Fix, _ error) {
 	return list, nil
 }
 
-// watchLocations locks the relay, so it must not be called within a view of the record.
-func (s *Server) watchLocations() {
-	if s.deps.WatchLocations != nil {
-		s.deps.WatchLocations()
-	}
-}
-
 // listOneFix reads no group's members, since thousands of them may ask after an alert.
-func (s *Server) listOneFix(r *http.Request) (page[state.Fix], error) {
+func (s *fixRoutes) listOneFix(r *http.Request) (page[state.Fix], error) {
 	q := query{r: r}
 	unit := q.number(s, "unit")
 	return viewAs(s, actorOf(r), func(v *state.View, vis *visibility) (page[state.Fix], error) {
 		own, err := v.MembershipsOf(vis.Unit.Number)
-		isMate := s.cfg.TeamPlaces && slices.ContainsFunc(own, func(m state.Member) bool {
+		isMate := s.teamPlaces && slices.ContainsFunc(own, func(m state.Member) bool {
 			_, noMember := v.Member(m.Group, unit)
 			return noMember == nil
 		})
@@ -91,11 +93,11 @@ func (s *Server) listOneFix(r *http.Request) (page[state.Fix], error) {
 	})
 }
 
-func (s *Server) putFix(r *http.Request, read bodyReader[state.Fix]) (f state.Fix, _ error) {
+func (s *fixRoutes) putFix(r *http.Request, read bodyReader[state.Fix]) (f state.Fix, _ error) {
 	n, readErr := readNumbered(r, read, &f, func(f *state.Fix) *fusion.Number { return &f.Unit })
 	id, err := s.requestID(r)
 	if err = cmp.Or(readErr, err); err == nil {
-		err = s.dispatch.Locations.Report(r.Context(), actorOf(r), id, f)
+		err = s.locations.Report(r.Context(), actorOf(r), id, f)
 	}
 	if err != nil {
 		return state.Fix{}, err

@@ -8,6 +8,7 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+	"time"
 	"unicode"
 
 	"github.com/guantong-net/guantong/clients/wire"
@@ -20,7 +21,11 @@ var update = flag.Bool("update", false, "write the generated files anew")
 const generatedBy = "Written by `go generate ./clients/api` from the routes and their types. Don't edit it."
 
 // declared gives what a server offers. Its handlers can't run.
-func declared() offer { return offerOf(new(Server).subjects()) }
+func declared() offer {
+	s := &Server{offer: offer{eventRules: eventRules{}}, deps: Deps{Now: time.Now}, parts: parts{hub: new(hub)}}
+	s.declareSubjects()
+	return s.offer
+}
 
 // socketObjects lists what only the WebSocket's messages carry.
 func socketObjects() []any {

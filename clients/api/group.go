@@ -5,15 +5,23 @@ import (
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/dispatch/groups"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-func (s *Server) groupSubject() subject {
+// groupRoutes serves groups and their members.
+type groupRoutes struct {
+	base
+	temporaries *groups.Temporaries
+	talks       Talks
+}
+
+func (s *groupRoutes) subject() subject {
 	return subject{
 		routes: []route{
-			{pattern: "GET /groups", handler: listOf(s, s.dispatch.Viewer.Groups, seesGroupObject, groupRow),
+			{pattern: "GET /groups", handler: listOf(s, s.viewer.Groups, seesGroupObject, groupRow),
 				query: "limit cursor q",
 				summary: "The groups that you may see. Use `limit` and `cursor` for pages, and `q` to search names " +
 					"and numbers."},
@@ -56,10 +64,10 @@ func (s *Server) groupSubject() subject {
 	}
 }
 
-func (s *Server) putGroup(r *http.Request, read bodyReader[state.Group]) (state.Group, error) {
+func (s *groupRoutes) putGroup(r *http.Request, read bodyReader[state.Group]) (state.Group, error) {
 	g := state.Group{Precedence: fusion.Routine, Kind: state.TalkGroup}
 	if n, err := pathNumber(r, "n"); err == nil { // a client that doesn't know this setting must not erase it
-		old, _ := state.Find(s.deps.Record, (*state.View).Group, n)
+		old, _ := state.Find(s.record, (*state.View).Group, n)
 		g.DispatchersAssign, g.Alert = old.DispatchersAssign, old.Alert
 	}
 	n, err := readNumbered(r, read, &g, func(g *state.Group) *fusion.Number { return &g.Number })
@@ -70,7 +78,7 @@ func (s *Server) putGroup(r *http.Request, read bodyReader[state.Group]) (state.
 	return changeAndGet(s, r, command.GroupSet, g, (*state.View).Group, n)
 }
 
-func (s *Server) listMembers(r *http.Request, n fusion.Number) (page[state.Member], error) {
+func (s *groupRoutes) listMembers(r *http.Request, n fusion.Number) (page[state.Member], error) {
 	q := query{r: r}
 	members, err := viewAs(s, actorOf(r), func(v *state.View, vis *visibility) ([]state.Member, error) {
 		if !vis.SeesGroup(n) {
@@ -85,7 +93,7 @@ func (s *Server) listMembers(r *http.Request, n fusion.Number) (page[state.Membe
 		return page[state.Member]{}, err
 	}
 	if !q.flag("numbers") {
-		s.fetchNames(r, n)
+		fetchNames(&s.base, r, n)
 	}
 	return view(s, func(v *state.View) (page[state.Member], error) {
 		searches := q.text("q") != ""
@@ -108,7 +116,7 @@ func memberOf(r *http.Request) (group, unit fusion.Number, err error) {
 	return group, unit, err
 }
 
-func (s *Server) putMember(r *http.Request, read bodyReader[state.Member]) (state.Member, error) {
+func (s *groupRoutes) putMember(r *http.Request, read bodyReader[state.Member]) (state.Member, error) {
 	group, unit, err := memberOf(r)
 	if err != nil {
 		return state.Member{}, err
@@ -127,7 +135,7 @@ func (s *Server) putMember(r *http.Request, read bodyReader[state.Member]) (stat
 	return view(s, func(v *state.View) (state.Member, error) { return v.Member(group, unit) })
 }
 
-func (s *Server) deleteMember(r *http.Request) (empty, error) {
+func (s *groupRoutes) deleteMember(r *http.Request) (empty, error) {
 	group, unit, err := memberOf(r)
 	if err != nil {
 		return empty{}, err
@@ -144,13 +152,13 @@ func seesMember(vis *visibility, m state.Member) bool {
 }
 
 // deleteGroup answers when the group is gone. A large one takes several commands.
-func (s *Server) deleteGroup(r *http.Request, n fusion.Number) (empty, error) {
+func (s *groupRoutes) deleteGroup(r *http.Request, n fusion.Number) (empty, error) {
 	_, err := s.deleteNumber(r, command.GroupDelete, n)
 	for err == nil {
 		if ending, err := getObject(s, (*state.View).GroupEnding, n); err != nil || !ending {
 			return empty{}, err
 		}
-		err = s.commit.Propose(r.Context(), actorOf(r), s.deps.NewID(), command.RelayTake, state.RelayTaking{})
+		err = s.commit.Propose(r.Context(), actorOf(r), s.newID(), command.RelayTake, state.RelayTaking{})
 	}
 	return empty{}, err
 }

@@ -12,9 +12,11 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// groupEditSubject is edits of shared groups. Only a group's home site changes it. Another site keeps its
+// groupEditRoutes serves edits of shared groups. Only a group's home site changes it. Another site keeps its
 // edit as an overlay, and the home site gets that as a request to accept or refuse.
-func (s *Server) groupEditSubject() subject {
+type groupEditRoutes struct{ base }
+
+func (s *groupEditRoutes) subject() subject {
 	return subject{
 		routes: []route{
 			{pattern: "GET /groups/edits", handler: answer(s.listEdits), right: identity.SeeStatus,
@@ -34,9 +36,9 @@ func (s *Server) groupEditSubject() subject {
 
 // listEdits lists the groups that are shared with other sites, edits made here to other sites' groups, and
 // edits to our groups that other sites ask for.
-func (s *Server) listEdits(_ *http.Request) (wire.Edits, error) {
+func (s *groupEditRoutes) listEdits(_ *http.Request) (wire.Edits, error) {
 	out := wire.Edits{Overlays: []state.Overlay{}, Requests: []state.GroupRequest{}, Shared: []state.GroupSharing{}}
-	err := s.deps.Record.View(func(v *state.View) error {
+	err := s.record.View(func(v *state.View) error {
 		overlays, err := v.Overlays()
 		if err != nil {
 			return err
@@ -83,7 +85,7 @@ func mayEdit(c *dispatch.Actor) error {
 }
 
 // answerEdit accepts or refuses another site's request to edit one of our groups.
-func (s *Server) answerEdit(r *http.Request, read bodyReader[wire.EditAnswer]) (empty, error) {
+func (s *groupEditRoutes) answerEdit(r *http.Request, read bodyReader[wire.EditAnswer]) (empty, error) {
 	if err := mayEdit(actorOf(r)); err != nil {
 		return empty{}, err
 	}
@@ -103,7 +105,7 @@ func (s *Server) answerEdit(r *http.Request, read bodyReader[wire.EditAnswer]) (
 }
 
 // endEdit withdraws an edit of another site's group, or clears one that was answered.
-func (s *Server) endEdit(r *http.Request) (empty, error) {
+func (s *groupEditRoutes) endEdit(r *http.Request) (empty, error) {
 	if err := mayEdit(actorOf(r)); err != nil {
 		return empty{}, err
 	}

@@ -8,7 +8,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-func (s *Server) addTemporary(r *http.Request, read bodyReader[groups.Temporary]) (groups.TemporaryReply, error) {
+func (s *groupRoutes) addTemporary(r *http.Request, read bodyReader[groups.Temporary]) (groups.TemporaryReply, error) {
 	q := groups.Temporary{Minutes: 120}
 	if err := read(&q); err != nil {
 		return groups.TemporaryReply{}, err
@@ -17,10 +17,10 @@ func (s *Server) addTemporary(r *http.Request, read bodyReader[groups.Temporary]
 	if err != nil {
 		return groups.TemporaryReply{}, err
 	}
-	return s.domain.temporaries.Create(r.Context(), actorOf(r), id, q)
+	return s.temporaries.Create(r.Context(), actorOf(r), id, q)
 }
 
-func (s *Server) listLeftOut(_ *http.Request, group fusion.Number) (page[fusion.Number], error) {
+func (s *groupRoutes) listLeftOut(_ *http.Request, group fusion.Number) (page[fusion.Number], error) {
 	units, err := view(s, func(v *state.View) ([]fusion.Number, error) { return v.LeftOut(group) })
 	return pageOf(units), err
 }

@@ -59,9 +59,9 @@ func withBody[Q, A any](f func(*http.Request, Q) (A, error)) handler {
 }
 
 // withKey passes the request's ID and its body to f.
-func withKey[Q, A any](s *Server, f func(*http.Request, fusion.ID, Q) (A, error)) handler {
+func withKey[Q, A any](s hasBase, f func(*http.Request, fusion.ID, Q) (A, error)) handler {
 	return withBody(func(r *http.Request, q Q) (none A, _ error) {
-		id, err := s.requestID(r)
+		id, err := s.shared().requestID(r)
 		if err != nil {
 			return none, err
 		}
@@ -70,9 +70,9 @@ func withKey[Q, A any](s *Server, f func(*http.Request, fusion.ID, Q) (A, error)
 }
 
 // withKeyAndID passes the request's ID, the ID in the path and the body to f.
-func withKeyAndID[Q, A any](s *Server, f func(r *http.Request, id, object fusion.ID, q Q) (A, error)) handler {
+func withKeyAndID[Q, A any](s hasBase, f func(r *http.Request, id, object fusion.ID, q Q) (A, error)) handler {
 	return withIDBody(func(r *http.Request, object fusion.ID, q Q) (none A, _ error) {
-		id, err := s.requestID(r)
+		id, err := s.shared().requestID(r)
 		if err != nil {
 			return none, err
 		}

@@ -19,10 +19,10 @@ func asActor0[A any](
 
 // asRequest0 also passes the request's ID.
 func asRequest0[A any](
-	s *Server, f func(context.Context, *dispatch.Actor, fusion.ID) (A, error),
+	s hasBase, f func(context.Context, *dispatch.Actor, fusion.ID) (A, error),
 ) func(*http.Request) (A, error) {
 	return func(r *http.Request) (none A, _ error) {
-		id, err := s.requestID(r)
+		id, err := s.shared().requestID(r)
 		if err != nil {
 			return none, err
 		}
@@ -57,10 +57,10 @@ func asActor1[X, A any](
 
 // asRequest1 also passes the request's ID.
 func asRequest1[X, A any](
-	s *Server, f func(context.Context, *dispatch.Actor, fusion.ID, X) (A, error),
+	s hasBase, f func(context.Context, *dispatch.Actor, fusion.ID, X) (A, error),
 ) func(*http.Request, X) (A, error) {
 	return func(r *http.Request, x X) (none A, _ error) {
-		id, err := s.requestID(r)
+		id, err := s.shared().requestID(r)
 		if err != nil {
 			return none, err
 		}
@@ -82,10 +82,10 @@ func asActor2[X, Y, A any](
 
 // asRequest2 also passes the request's ID.
 func asRequest2[X, Y, A any](
-	s *Server, f func(context.Context, *dispatch.Actor, fusion.ID, X, Y) (A, error),
+	s hasBase, f func(context.Context, *dispatch.Actor, fusion.ID, X, Y) (A, error),
 ) func(*http.Request, X, Y) (A, error) {
 	return func(r *http.Request, x X, y Y) (none A, _ error) {
-		id, err := s.requestID(r)
+		id, err := s.shared().requestID(r)
 		if err != nil {
 			return none, err
 		}

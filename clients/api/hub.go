@@ -3,18 +3,30 @@ package api
 import (
 	"context"
 	"encoding/json"
+	"net/http"
 	"slices"
 	"sort"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"github.com/guantong-net/guantong/clients/enrolment"
+	"github.com/guantong-net/guantong/clients/participant"
+	"github.com/guantong-net/guantong/clients/pictures"
+	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/dispatch"
+	"github.com/guantong-net/guantong/fusion/dispatch/calls"
+	"github.com/guantong-net/guantong/fusion/duty/problem"
+	"github.com/guantong-net/guantong/fusion/inbox"
 	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/fusion/nodes/gossip"
 	"github.com/guantong-net/guantong/fusion/people/identity"
+	"github.com/guantong-net/guantong/fusion/people/presence"
 	"github.com/guantong-net/guantong/fusion/quota"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/talk"
+	"github.com/guantong-net/guantong/fusion/video"
 )
 
 // ringSize is how many of the latest events are kept in memory.
@@ -38,12 +50,50 @@ func (e encodedEvent) frame() []byte {
 	return *e.data
 }
 
+// hubDeps is what the hub and its connections are given.
+type hubDeps struct {
+	base
+	alerts          *dispatch.Alerts
+	talks           Talks
+	tasks           *jobs.Group
+	isBehind        func() bool
+	announced       func() []wire.NodeState
+	eventRules      eventRules
+	ownNotices      *dispatch.OwnNotices
+	masks           *dispatch.Masks
+	presence        *presence.Board
+	desk            Desk
+	videoSwitch     *video.Switch
+	refusals        inbox.Refusals
+	storm           *stormControl
+	book            *enrolment.Book
+	callers         *callers
+	throttle        *identity.Throttle
+	nodeStatus      *statusReporter
+	problems        func() []problem.Problem
+	nodes           *siteNodes
+	counters        *counters
+	speech          participant.Deps
+	pictures        *pictures.Deps
+	connectedPhones *gossip.Phones
+	site            *siteDescriber
+	cameras         *calls.Cameras
+	sessions        *identity.Sessions
+	heartbeat       time.Duration
+	patience        time.Duration
+	maxClients      int
+}
+
 // hub knows every WebSocket. It passes on durable events when they are committed, and live state when it
 // changes.
 type hub struct {
-	server *Server
-	users  *quota.Tally // counts connections per user
-	staff  *quota.Tally // the same for staff, whom a crowd mustn't lock out
+	hubDeps
+	writeBuffers sync.Pool
+	socketMux    http.Handler // serves the requests that come over a WebSocket
+	workers      jobs.Workers // for the deep calls of WebSockets
+
+	users *quota.Tally // counts connections per user
+	staff *quota.Tally // the same for staff, whom a crowd mustn't lock out
 
 	begun chan struct{} // closed when the hub hears of every further change
 
@@ -69,10 +119,10 @@ type hub struct {
 	removed map[string]state.Mark // people removed from conferences, by the event's key; only changesRemoval uses it
 }
 
-func newHub(s *Server) *hub {
-	return &hub{server: s, conns: make(map[*conn]bool), away: away{sentAt: make(map[*identity.Session]time.Time)},
+func newHub(d hubDeps) *hub {
+	return &hub{hubDeps: d, conns: make(map[*conn]bool), away: away{sentAt: make(map[*identity.Session]time.Time)},
 		subscriptions: newSubscriptions(), briefs: make(map[fusion.Talk]talk.State), begun: make(chan struct{}),
-		users: quota.NewTally(maxSocketsPerUser, s.cfg.MaxClients), staff: quota.NewTally(maxSocketsPerUser, s.cfg.MaxClients)}
+		users: quota.NewTally(maxSocketsPerUser, d.maxClients), staff: quota.NewTally(maxSocketsPerUser, d.maxClients)}
 }
 
 func (h *hub) len() int {
@@ -90,7 +140,7 @@ func (h *hub) admit(c *caller) (leave func(), err error) {
 	leave, ok := open.Enter(c.User.Name)
 	if !ok {
 		return nil, fusion.E(fusion.Busy, "too_many_connections", "a user has at most %d connections, and this node %d",
-			maxSocketsPerUser, h.server.cfg.MaxClients)
+			maxSocketsPerUser, h.maxClients)
 	}
 	return leave, nil
 }
@@ -149,11 +199,11 @@ func (h *hub) closeAll(why string) {
 // run passes changes on to all connections until ctx ends.
 func (h *hub) run(ctx context.Context) {
 	for _, cancel := range []func(){
-		h.server.deps.Talks.Subscribe(h.publishTalk),
-		h.server.deps.Presence.Subscribe(h.publishPresence),
-		h.server.deps.Desk.Subscribe(h.publishCall),
-		h.server.deps.Video.Subscribe(h.publishSources),
-		h.server.deps.Refusals(h.publishRefusal),
+		h.talks.Subscribe(h.publishTalk),
+		h.presence.Subscribe(h.publishPresence),
+		h.desk.Subscribe(h.publishCall),
+		h.videoSwitch.Subscribe(h.publishSources),
+		h.refusals(h.publishRefusal),
 	} {
 		defer cancel()
 	}
@@ -162,11 +212,11 @@ func (h *hub) run(ctx context.Context) {
 	wg.Go(func() { h.beat(ctx) }) // pings the clients
 	wg.Go(func() { h.sendAway(ctx) })
 	wg.Go(func() { h.balance(ctx) })
-	wg.Go(func() { h.server.queue.Run(ctx) })
+	wg.Go(func() { h.storm.queue.Run(ctx) })
 	defer wg.Wait()
 	for ctx.Err() == nil {
 		if err := h.follow(ctx); err != nil && ctx.Err() == nil {
-			h.server.deps.Log.Error("events cannot be read", "error", err)
+			h.log.Error("events cannot be read", "error", err)
 			jobs.Pause(ctx, time.Second)
 		}
 	}
@@ -192,16 +242,16 @@ func (h *hub) follow(ctx context.Context) error {
 		}
 		close(h.begun)
 	}
-	fresh, err := h.server.deps.Record.Next(ctx, last)
+	fresh, err := h.record.Next(ctx, last)
 	if fusion.FaultOf(err) == fusion.Conflict {
 		return h.beginAgain()
 	}
 	if err != nil {
 		return err
 	}
-	audiences, err := view(h.server, func(v *state.View) (list [][]topic, _ error) {
+	audiences, err := view(h, func(v *state.View) (list [][]topic, _ error) {
 		for _, e := range fresh {
-			list = append(list, h.server.eventRules.audience(v, e))
+			list = append(list, h.eventRules.audience(v, e))
 		}
 		return list, nil
 	})
@@ -211,14 +261,14 @@ func (h *hub) follow(ctx context.Context) error {
 	rechecked := h.recheck(fresh, !state.EventFollows(last, fresh[0].Seq)) // first, so that nobody reads the events with older rights
 	h.append(fresh)
 	h.react(fresh)
-	h.server.domain.book.Follow(fresh)
+	h.book.Follow(fresh)
 	h.subscriptions.dispatch(fresh, audiences, rechecked)
 	return nil
 }
 
 // begin starts the ring at the record's last event, and returns that.
 func (h *hub) begin() (last uint64, err error) {
-	if last, err = view(h.server, (*state.View).LastEvent); err != nil {
+	if last, err = view(h, (*state.View).LastEvent); err != nil {
 		return 0, err
 	}
 	recent := h.eventsUpTo(last)
@@ -236,7 +286,7 @@ func (h *hub) beginAgain() error {
 	if _, err := h.begin(); err != nil {
 		return err
 	}
-	h.server.checkSessions()
+	h.callers.checkSessions()
 	h.each(func(c *conn) { c.close(reasonEventsLost) }) // those that came meanwhile
 	return nil
 }
@@ -245,7 +295,7 @@ func (h *hub) beginAgain() error {
 func (h *hub) eventsUpTo(last uint64) []encodedEvent {
 	list := []encodedEvent{}
 	for after := last - min(last, ringSize/2); after < last; after = list[len(list)-1].Seq {
-		some, _ := view(h.server, func(v *state.View) ([]encodedEvent, error) { return fromRecord(v, after) })
+		some, _ := view(h, func(v *state.View) ([]encodedEvent, error) { return fromRecord(v, after) })
 		if len(some) == 0 || some[len(some)-1].Seq != after+uint64(len(some)) {
 			return []encodedEvent{} // some are trimmed or unreadable, and the ring must have no gap
 		}
@@ -313,14 +363,14 @@ func (h *hub) react(fresh []state.Event) {
 	for _, e := range fresh {
 		nodesChanged = nodesChanged || e.Type == "node"
 		a, isAlert := e.Data.(state.Alert)
-		if h.server.queue.Len() > 0 {
-			h.server.hurry(e)
+		if h.storm.queue.Len() > 0 {
+			h.storm.hurry(e)
 		}
 		if isAlert && a.State == state.AlertRaised && a.Stage >= 1 { // consoles sound from the first stage of escalation
 			h.each(func(c *conn) { c.sound(a) })
 		}
 	}
 	if nodesChanged {
-		h.publishStatus(h.server.currentStatus())
+		h.publishStatus(h.currentStatus())
 	}
 }

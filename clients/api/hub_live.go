@@ -71,7 +71,7 @@ func (h *hub) publishTalk(st talk.State) {
 
 // answerJoin sends a conversation's state. A brief one comes from memory, or each join would list all seats.
 func (c *conn) answerJoin(re *int64, t fusion.Talk) {
-	h := c.server.hub
+	h := c.hub
 	var st talk.State
 	if c.events.ownOnly {
 		h.briefMu.Lock()
@@ -80,7 +80,7 @@ func (c *conn) answerJoin(re *int64, t fusion.Talk) {
 		st = h.briefs[t]
 	}
 	if st.Talk.IsZero() {
-		st, _ = c.server.deps.Talks.State(t)
+		st, _ = c.hub.talks.State(t)
 	}
 	if c.events.ownOnly {
 		st = briefState(st)
@@ -94,7 +94,7 @@ func (c *conn) answerJoin(re *int64, t fusion.Talk) {
 
 func (c *conn) leave(_ context.Context, f clientFrame) error {
 	c.speech.Leave(f.Talk)
-	c.server.hub.subscriptions.follow(c, topic{talk: f.Talk}, false)
+	c.hub.subscriptions.follow(c, topic{talk: f.Talk}, false)
 	return nil
 }
 

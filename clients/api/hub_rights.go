@@ -20,17 +20,17 @@ func (h *hub) recheck(events []state.Event, afterGap bool) map[*conn]bool {
 		case "user":
 			users = append(users, e.Key)
 			if u, _ := e.Data.(state.User); u.MustChange && u.Epoch > 0 { // the password was reset
-				h.server.deps.Throttle.Clear(u.Name)
+				h.throttle.Clear(u.Name)
 			}
 		case "unit", "member":
-			some, err := view(h.server, func(v *state.View) ([]state.User, error) { return v.UsersOf(lastNumberOf(e.Key)) })
+			some, err := view(h, func(v *state.View) ([]state.User, error) { return v.UsersOf(lastNumberOf(e.Key)) })
 			for _, u := range some {
 				users = append(users, u.Name)
 			}
 			all = all || err != nil
 		case "phone":
 			if p, _ := e.Data.(state.EnrolledPhone); p.Revoked != 0 {
-				h.server.checkPhoneSessions(p.ID)
+				h.callers.checkPhoneSessions(p.ID)
 			}
 		case "group":
 			g, _ := e.Data.(state.Group)
@@ -43,11 +43,11 @@ func (h *hub) recheck(events []state.Event, afterGap bool) map[*conn]bool {
 		}
 	}
 	if len(users) > 0 || afterGap {
-		h.server.checkKeySessions(func(user string) bool { return afterGap || slices.Contains(users, user) })
+		h.callers.checkKeySessions(func(user string) bool { return afterGap || slices.Contains(users, user) })
 	}
 	var list []*conn
 	for _, name := range users {
-		h.server.checkUserSessions(name)
+		h.callers.checkUserSessions(name)
 		list = append(list, h.subscriptions.of(topic{user: name})...)
 	}
 	if all {
@@ -83,37 +83,37 @@ func (h *hub) changesRemoval(e state.Event) bool {
 const maxRemembered = 10_000
 
 // checkSessions finds what no event tells: an enrolment that has run out, or another node's outdated session.
-func (s *Server) checkSessions() {
-	s.checkKeySessions(func(string) bool { return true })
-	for _, id := range s.deps.Sessions.Phones() {
-		s.checkPhoneSessions(id)
+func (cs *callers) checkSessions() {
+	cs.checkKeySessions(func(string) bool { return true })
+	for _, id := range cs.sessions.Phones() {
+		cs.checkPhoneSessions(id)
 	}
-	for _, name := range s.deps.Sessions.Users() {
-		s.checkUserSessions(name)
+	for _, name := range cs.sessions.Users() {
+		cs.checkUserSessions(name)
 	}
 }
 
 // checkUserSessions ends the sessions of a user who is disabled, revoked or in a later epoch. Those of an unknown
 // user end at this node only.
-func (s *Server) checkUserSessions(name string) {
-	epoch, err := view(s, func(v *state.View) (uint64, error) {
+func (cs *callers) checkUserSessions(name string) {
+	epoch, err := view(cs, func(v *state.View) (uint64, error) {
 		u, unit, err := dispatch.AccountOf(v, name)
 		return epochOf(u, unit), err
 	})
 	switch {
 	case err == nil:
-		s.deps.Sessions.EndUser(name, epoch, "revoked")
+		cs.sessions.EndUser(name, epoch, "revoked")
 	case fusion.FaultOf(err) == fusion.NotFound:
-		s.deps.Sessions.ForgetUser(name, "revoked")
+		cs.sessions.ForgetUser(name, "revoked")
 	}
 }
 
 // checkPhoneSessions ends the sessions of a phone that is no longer enrolled, at every node.
-func (s *Server) checkPhoneSessions(id fusion.ID) {
-	if err := s.deps.Record.View(func(v *state.View) error {
-		return s.domain.phones.CheckEnrolled(v,
+func (cs *callers) checkPhoneSessions(id fusion.ID) {
+	if err := cs.record.View(func(v *state.View) error {
+		return cs.phones.CheckEnrolled(v,
 			id)
 	}); err == error(enrolment.ErrPhoneRevoked) {
-		s.deps.Sessions.EndPhone(id, "revoked")
+		cs.sessions.EndPhone(id, "revoked")
 	}
 }

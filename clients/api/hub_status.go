@@ -22,7 +22,7 @@ func (h *hub) broadcastStatus(ctx context.Context) {
 	var sentAt, lookedAt time.Time
 	sentTroubles, seenProblems := "", 0
 	for range jobs.Every(ctx, 500*time.Millisecond) {
-		h.server.overload.Note(admission.Backlog())
+		h.storm.overload.Note(admission.Backlog())
 		if h.len() == 0 {
 			h.status.Store(nil)
 			sentAt, lookedAt = time.Time{}, time.Time{}
@@ -34,19 +34,19 @@ func (h *hub) broadcastStatus(ctx context.Context) {
 			continue
 		}
 		lookedAt, seenProblems = time.Now(), problems
-		st := h.server.status()
+		st := h.nodeStatus.current()
 		h.onlyNode.Store(len(st.Nodes) <= 1)
 		troubles := fmt.Sprint(st.Degraded, st.Problems)
 		if time.Since(sentAt) < statusPeriod && troubles == sentTroubles {
 			continue
 		}
 		sentAt, sentTroubles = time.Now(), troubles
-		h.publishStatus(h.server.encodeStatus(st))
+		h.publishStatus(h.encodeStatus(st))
 	}
 }
 
 func (h *hub) problemCount() int {
-	if list := h.server.deps.Problems; list != nil {
+	if list := h.problems; list != nil {
 		return len(list())
 	}
 	return 0
@@ -59,9 +59,9 @@ type encodedStatus struct {
 	digest  string // the troubles and the nodes; an idle client gets the status only when this changes
 }
 
-func (s *Server) currentStatus() *encodedStatus { return s.encodeStatus(s.status()) }
+func (h *hub) currentStatus() *encodedStatus { return h.encodeStatus(h.nodeStatus.current()) }
 
-func (s *Server) encodeStatus(st wire.Status) *encodedStatus {
+func (h *hub) encodeStatus(st wire.Status) *encodedStatus {
 	reduced := wire.Status{Node: st.Node, Version: st.Version, Time: st.Time, Leader: st.Leader, Quorum: st.Quorum,
 		Degraded: st.Degraded, Nodes: st.Nodes}
 	if st.Problems.Count > 0 {
@@ -75,7 +75,7 @@ func (s *Server) encodeStatus(st wire.Status) *encodedStatus {
 	n.full, errs[0] = encodeFrame(statusFrame{"status", st})
 	n.reduced, errs[1] = encodeFrame(statusFrame{"status", reduced})
 	if err := errors.Join(errs[:]...); err != nil {
-		s.deps.Log.Error("status not sent", "error", err)
+		h.log.Error("status not sent", "error", err)
 		return nil
 	}
 	return n

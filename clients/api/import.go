@@ -26,7 +26,7 @@ const (
 
 // importNow imports a list and answers when it is in the record. startImport imports larger ones in the
 // background.
-func (s *Server) importNow(r *http.Request) (wire.ImportReply, error) {
+func (s *importRoutes) importNow(r *http.Request) (wire.ImportReply, error) {
 	c := actorOf(r)
 	if err := mayImport(c); err != nil {
 		return wire.ImportReply{}, err
@@ -37,7 +37,7 @@ func (s *Server) importNow(r *http.Request) (wire.ImportReply, error) {
 	}
 	id, err := s.requestID(r)
 	if err == nil {
-		err = s.domain.imports.CheckKeyUnused(id)
+		err = s.importRules.CheckKeyUnused(id)
 	}
 	if err != nil {
 		return wire.ImportReply{}, err
@@ -72,7 +72,7 @@ func mayImport(c *dispatch.Actor) error {
 }
 
 // importRows checks a list, and imports it if nothing is wrong.
-func (s *Server) importRows(
+func (s *importRoutes) importRows(
 	ctx context.Context, c *dispatch.Actor, im roster.Import, checkOnly bool,
 ) (out wire.ImportReply, err error) {
 	collect := func(results []roster.Result) {

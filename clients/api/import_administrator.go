@@ -11,11 +11,11 @@ import (
 )
 
 // newImport prepares the import of a list in a caller's name.
-func (s *Server) newImport(c *dispatch.Actor, id fusion.ID, list *roster.List) roster.Import {
+func (s *importRoutes) newImport(c *dispatch.Actor, id fusion.ID, list *roster.List) roster.Import {
 	return roster.Import{
 		Server: roster.Server{
-			Record: s.deps.Record, Machine: s.machine, Emergency: s.lines().Emergency, Classes: s.lines().Classes,
-			Password: s.domain.imports.Password, Hash: s.deps.Hasher.HashMade, Fault: wireFault, Mask: s.domain.masks.ShownNumber,
+			Record: s.record, Machine: s.machine, Emergency: s.lines().Emergency, Classes: s.lines().Classes,
+			Password: s.importRules.Password, Hash: s.hasher.HashMade, Fault: wireFault, Mask: s.masks.ShownNumber,
 		},
 		ID: id, List: list,
 		Administrator: func(v *state.View) (roster.Administrator, error) { return s.administratorNow(v, c) },
@@ -24,12 +24,12 @@ func (s *Server) newImport(c *dispatch.Actor, id fusion.ID, list *roster.List) r
 
 // administrator is a caller as a roster.Administrator.
 type administrator struct {
-	server *Server
+	routes *importRoutes
 	caller *dispatch.Actor
 }
 
 // administratorNow gives the caller with its user's present rights.
-func (s *Server) administratorNow(v *state.View, c *dispatch.Actor) (administrator, error) {
+func (s *importRoutes) administratorNow(v *state.View, c *dispatch.Actor) (administrator, error) {
 	current := *c
 	var err error
 	current.User, current.Unit, err = dispatch.AccountOf(v, c.User.Name)
@@ -51,5 +51,5 @@ func (a administrator) MayGiveRoles(u state.User, site state.Site) error {
 }
 
 func (a administrator) Command(id fusion.ID, t command.Type, payload any) (command.Command, error) {
-	return a.server.commit.Command(a.caller, id, t, payload)
+	return a.routes.commit.Command(a.caller, id, t, payload)
 }

@@ -22,7 +22,7 @@ func (j *importJob) noteMissingGroups(names []string) {
 }
 
 // addImportGroups creates the missing groups of a list, and checks the list again.
-func (s *Server) addImportGroups(r *http.Request, id fusion.ID, q wire.ImportGroupsRequest) (wire.Import, error) {
+func (s *importRoutes) addImportGroups(r *http.Request, id fusion.ID, q wire.ImportGroupsRequest) (wire.Import, error) {
 	j, err := s.localImport(r)
 	if err != nil {
 		return wire.Import{}, err
@@ -32,8 +32,8 @@ func (s *Server) addImportGroups(r *http.Request, id fusion.ID, q wire.ImportGro
 		return j.state(), err
 	}
 	b := s.commit.Batch(actorOf(r), id)
-	err = s.deps.Record.View(func(v *state.View) error {
-		return s.domain.imports.AddGroups(v, b, names, people, q.DispatchersAssign)
+	err = s.record.View(func(v *state.View) error {
+		return s.importRules.AddGroups(v, b, names, people, q.DispatchersAssign)
 	})
 	if err == nil {
 		err = b.Commit(r.Context())

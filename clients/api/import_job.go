@@ -19,7 +19,7 @@ import (
 // "checked" and, when its user starts the import, through "running" (or "waiting" for a retry) to "done".
 // It ends as "refused" if the list can't be used, or as "stopped" if the import breaks off.
 type importJob struct {
-	server *Server
+	routes *importRoutes
 	caller *dispatch.Actor // the list's user, with the rights that apply
 	ctx    context.Context
 	stop   context.CancelFunc
@@ -56,13 +56,13 @@ func (j *importJob) finished() bool {
 func (j *importJob) refuse(err error) {
 	f := wireFault(err)
 	if f.Reason == "internal" { // our own fault, not the list's
-		j.server.deps.Log.Error("import", "error", err)
+		j.routes.log.Error("import", "error", err)
 	}
 	j.change(func(i *wire.Import) { i.State, i.Error, i.Detail = "refused", f.Reason, f.Detail })
 }
 
 func (j *importJob) newImport() roster.Import {
-	im := j.server.newImport(j.caller, j.info.ID, j.list)
+	im := j.routes.newImport(j.caller, j.info.ID, j.list)
 	im.OwnParts = true // parts of a row that this user may not change are left to other administrators
 	im.Again = j.waitToRetry
 	return im
@@ -71,7 +71,7 @@ func (j *importJob) newImport() roster.Import {
 // check reads the file and finds out what an import would do with each row. The sheets here are the
 // worksheets of a spreadsheet, not account sheets.
 func (j *importJob) check(file []byte) {
-	defer j.server.imports.lowerGCPercent()()
+	defer j.routes.imports.lowerGCPercent()()
 	list, err := roster.Read(file, maxPeople, func(rows int) { j.change(func(i *wire.Import) { i.Rows = rows }) })
 	if err != nil {
 		j.refuse(err)
@@ -89,7 +89,7 @@ func (j *importJob) check(file []byte) {
 
 // checkRows compares the list with the record.
 func (j *importJob) checkRows() {
-	defer j.server.imports.lowerGCPercent()()
+	defer j.routes.imports.lowerGCPercent()()
 	if err := j.newImport().Check(j.ctx, j.addResults); err != nil {
 		j.refuse(err)
 		return
@@ -160,7 +160,7 @@ func (j *importJob) begin(c *dispatch.Actor) error {
 	}
 	j.caller = c
 	j.restart("running")
-	if !j.server.tasks.Go(j.run) {
+	if !j.routes.tasks.Go(j.run) {
 		return fusion.E(fusion.Busy, "shutting_down", "this node stops")
 	}
 	return nil
@@ -178,8 +178,8 @@ func (j *importJob) restart(next string) {
 // run imports the list. The record notes the progress, so that another node can report it if this one dies.
 func (j *importJob) run() {
 	defer j.stop()
-	defer j.server.imports.lowerGCPercent()()
-	defer j.change(func(*wire.Import) { j.lastUsed = j.server.deps.Now() })
+	defer j.routes.imports.lowerGCPercent()()
+	defer j.change(func(*wire.Import) { j.lastUsed = j.routes.now() })
 	const atBeginning, atEnd = false, true
 	err := j.makeRoom() // the record keeps only a limited number of imports
 	if err == nil {
@@ -195,7 +195,7 @@ func (j *importJob) run() {
 	if err == nil {
 		err = j.commitProgress(atEnd)
 	}
-	j.server.audit.Action(j.caller, "import", j.info.Name, "")
+	j.routes.audit.Action(j.caller, "import", j.info.Name, "")
 	if err != nil {
 		f := wireFault(err)
 		j.change(func(i *wire.Import) { i.State, i.Error, i.Detail = "stopped", f.Reason, f.Detail })
@@ -212,7 +212,7 @@ func (j *importJob) commitProgress(ended bool) error {
 	}
 	for {
 		ctx, cancel := context.WithTimeout(j.ctx, requestTimeout)
-		err := j.server.commit.Propose(ctx, j.caller, j.info.ID.Derive(what), command.PeopleImport,
+		err := j.routes.commit.Propose(ctx, j.caller, j.info.ID.Derive(what), command.PeopleImport,
 			state.ImportStep{Import: j.progress(0, ended)})
 		cancel()
 		if err == nil || !j.waitToRetry(err) {
@@ -238,7 +238,7 @@ func (j *importJob) stepCommand(results []roster.Result) (command.Command, error
 	}
 	// The ID depends on the first row and the number of rows, so a retry is the same command.
 	id := results[0].Sheet.Request.Derive(fmt.Sprint("step", len(results)))
-	return j.server.commit.Command(j.caller, id, command.PeopleImport, x)
+	return j.routes.commit.Command(j.caller, id, command.PeopleImport, x)
 }
 
 // waitToRetry reports whether to try again after an error, and waits a second first. It tries again while the

@@ -9,7 +9,7 @@ import (
 )
 
 // localImport finds an import whose list is at this node.
-func (s *Server) localImport(r *http.Request) (*importJob, error) {
+func (s *importRoutes) localImport(r *http.Request) (*importJob, error) {
 	j, info, err := s.findImport(r)
 	if err == nil && j == nil {
 		err = fusion.E(fusion.NotFound, "list_gone", "the list %q is at no node any more: choose the file again", info.Name)
@@ -18,7 +18,7 @@ func (s *Server) localImport(r *http.Request) (*importJob, error) {
 }
 
 // startImport imports a checked list in the background.
-func (s *Server) startImport(r *http.Request) (wire.Import, error) {
+func (s *importRoutes) startImport(r *http.Request) (wire.Import, error) {
 	j, err := s.localImport(r)
 	if err != nil {
 		return wire.Import{}, err
@@ -30,7 +30,7 @@ func (s *Server) startImport(r *http.Request) (wire.Import, error) {
 }
 
 // dropImport stops an import, or drops a list that isn't being imported.
-func (s *Server) dropImport(r *http.Request) (empty, error) {
+func (s *importRoutes) dropImport(r *http.Request) (empty, error) {
 	j, err := s.localImport(r)
 	if err != nil {
 		return empty{}, err
@@ -40,7 +40,7 @@ func (s *Server) dropImport(r *http.Request) (empty, error) {
 }
 
 // listImportRows gives rows of a list. With wrong=1 it gives only those with an error or a warning.
-func (s *Server) listImportRows(r *http.Request) (page[wire.ImportLine], error) {
+func (s *importRoutes) listImportRows(r *http.Request) (page[wire.ImportLine], error) {
 	j, err := s.localImport(r)
 	if err != nil {
 		return page[wire.ImportLine]{}, err

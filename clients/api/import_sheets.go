@@ -42,16 +42,16 @@ func (n sheetCount) of(c *dispatch.Actor) int {
 }
 
 // sheetsFor counts the sheets of an import that the caller can print. recount bypasses the cached count.
-func (s *Server) sheetsFor(v *state.View, c *dispatch.Actor, id fusion.ID, recount bool) (int, error) {
+func (s *importRoutes) sheetsFor(v *state.View, c *dispatch.Actor, id fusion.ID, recount bool) (int, error) {
 	s.imports.mu.Lock()
 	n, known := s.imports.sheets[id]
 	s.imports.mu.Unlock()
-	age := s.deps.Now().Sub(n.at)
+	age := s.now().Sub(n.at)
 	fresh := known && age >= 0 && age < sheetCountTTL
 	if fresh && !recount {
 		return n.of(c), nil
 	}
-	n = sheetCount{at: s.deps.Now()}
+	n = sheetCount{at: s.now()}
 	err := v.EachAccountSheet(id, 0, func(x state.AccountSheet) bool {
 		n.total++
 		countIf(&n.users, x.User != "")
@@ -78,7 +78,7 @@ func keepAdministered(c *dispatch.Actor, x *state.AccountSheet) bool {
 
 // listSheets gives account sheets with their passwords until somebody says that they are printed. Any node
 // can make the passwords again from the request ID and the site's key.
-func (s *Server) listSheets(r *http.Request) (page[wire.AccountSheet], error) {
+func (s *importRoutes) listSheets(r *http.Request) (page[wire.AccountSheet], error) {
 	_, info, err := s.findImport(r)
 	if err != nil {
 		return page[wire.AccountSheet]{}, err
@@ -92,14 +92,14 @@ func (s *Server) listSheets(r *http.Request) (page[wire.AccountSheet], error) {
 		return page[wire.AccountSheet]{}, dispatch.ErrUnapproved
 	}
 	out := page[wire.AccountSheet]{Items: []wire.AccountSheet{}}
-	err = s.deps.Record.View(func(v *state.View) error {
+	err = s.record.View(func(v *state.View) error {
 		var failed error
 		err := v.EachAccountSheet(info.ID, after, func(x state.AccountSheet) bool {
 			if !keepAdministered(c, &x) {
 				return true
 			}
 			var sheet wire.AccountSheet
-			sheet, failed = s.domain.imports.AccountSheet(v, x)
+			sheet, failed = s.importRules.AccountSheet(v, x)
 			out.Items = append(out.Items, sheet)
 			if len(out.Items) == limit {
 				out.Next = strconv.Itoa(x.Line)
@@ -116,7 +116,7 @@ func (s *Server) listSheets(r *http.Request) (page[wire.AccountSheet], error) {
 }
 
 // markSheetsPrinted notes that the sheets are printed. Their passwords are never shown again.
-func (s *Server) markSheetsPrinted(r *http.Request) (empty, error) {
+func (s *importRoutes) markSheetsPrinted(r *http.Request) (empty, error) {
 	_, info, err := s.findImport(r)
 	if err != nil {
 		return empty{}, err
@@ -132,7 +132,7 @@ func (s *Server) markSheetsPrinted(r *http.Request) (empty, error) {
 
 // removeSheets removes sheets from the record. Each command removes only some, so it repeats until none is
 // left.
-func (s *Server) removeSheets(ctx context.Context, c *dispatch.Actor, x state.SheetsPrinted) error {
+func (s *importRoutes) removeSheets(ctx context.Context, c *dispatch.Actor, x state.SheetsPrinted) error {
 	for {
 		left, err := view(s, func(v *state.View) (bool, error) { return v.SheetsLeft(x) })
 		if err != nil || !left {
@@ -141,7 +141,7 @@ func (s *Server) removeSheets(ctx context.Context, c *dispatch.Actor, x state.Sh
 			delete(s.imports.sheets, x.Import)
 			return err
 		}
-		if err := s.commit.Propose(ctx, c, s.deps.NewID(), command.SheetsPrinted, x); err != nil {
+		if err := s.commit.Propose(ctx, c, s.newID(), command.SheetsPrinted, x); err != nil {
 			return err
 		}
 	}
@@ -151,13 +151,13 @@ func (s *Server) removeSheets(ctx context.Context, c *dispatch.Actor, x state.Sh
 // oldest import whose passwords have all been replaced. The record drops no import that still has sheets.
 func (j *importJob) makeRoom() error {
 	var stale fusion.ID
-	err := j.server.deps.Record.View(func(v *state.View) error {
+	err := j.routes.record.View(func(v *state.View) error {
 		all, err := v.PeopleImports()
 		if err != nil || len(all) < state.MaxImports {
 			return err
 		}
 		for _, x := range slices.Backward(all) {
-			if isImporting(j.server.importOf(x)) {
+			if isImporting(j.routes.importOf(x)) {
 				continue // it may still make new sheets
 			}
 			hasSheets := false // EachAccountSheet skips sheets whose password was replaced, though they are stored
@@ -173,7 +173,7 @@ func (j *importJob) makeRoom() error {
 		return err
 	}
 	for {
-		err := j.server.removeSheets(j.ctx, j.caller, state.SheetsPrinted{Import: stale, Users: true, Telephones: true})
+		err := j.routes.removeSheets(j.ctx, j.caller, state.SheetsPrinted{Import: stale, Users: true, Telephones: true})
 		if err == nil || !j.waitToRetry(err) {
 			return err
 		}

@@ -13,15 +13,29 @@ import (
 	"sync"
 	"time"
 
+	"github.com/guantong-net/guantong/clients/enrolment"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/dispatch"
 	"github.com/guantong-net/guantong/fusion/input"
+	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-func (s *Server) importSubject() subject {
+// importRoutes serves imports of people from lists.
+type importRoutes struct {
+	base
+	importRules *enrolment.Imports
+	machine     *state.Machine
+	lines       func() Lines
+	hasher      *identity.Hasher
+	masks       *dispatch.Masks
+	tasks       *jobs.Group
+	imports     *imports
+}
+
+func (s *importRoutes) subject() subject {
 	return subject{
 		routes: []route{
 			{pattern: "GET /imports", handler: answer(s.listImports),
@@ -54,6 +68,8 @@ func (s *Server) importSubject() subject {
 					"name, or a new one. `own=1` imports the parts that you have the right to change, and names " +
 					"those left to another administrator."},
 		},
+		sweep: s.imports.sweep,
+		stop:  s.imports.stopAll,
 	}
 }
 
@@ -74,6 +90,10 @@ type imports struct {
 	sheets         map[fusion.ID]sheetCount // a cache of how many account sheets of each import are unprinted
 	activeLists    int                      // lists being read or imported
 	usualGCPercent int
+}
+
+func newImports() *imports {
+	return &imports{jobs: make(map[fusion.ID]*importJob), sheets: make(map[fusion.ID]sheetCount)}
 }
 
 // importGCPercent is the garbage collector's percentage while a list is read or imported.
@@ -182,7 +202,7 @@ func (m *imports) stopAll() {
 }
 
 // uploadList receives a list and checks it in the background. Only startImport imports it.
-func (s *Server) uploadList(r *http.Request) (wire.Import, error) {
+func (s *importRoutes) uploadList(r *http.Request) (wire.Import, error) {
 	c := actorOf(r)
 	if err := mayImport(c); err != nil {
 		return wire.Import{}, err
@@ -201,9 +221,9 @@ func (s *Server) uploadList(r *http.Request) (wire.Import, error) {
 	if _, err := io.Copy(&file, r.Body); err != nil {
 		return wire.Import{}, readError(err)
 	}
-	j := &importJob{server: s, caller: c, lastUsed: s.deps.Now(), outcomes: make(map[string]*wire.ImportRow),
+	j := &importJob{routes: s, caller: c, lastUsed: s.now(), outcomes: make(map[string]*wire.ImportRow),
 		missingGroups: make(map[string]bool)}
-	j.info = wire.Import{ID: id, Name: fileName(r), By: c.User.Name, At: state.Millis(s.deps.Now().UnixMilli()), State: "reading"}
+	j.info = wire.Import{ID: id, Name: fileName(r), By: c.User.Name, At: state.Millis(s.now().UnixMilli()), State: "reading"}
 	j.ctx, j.stop = context.WithCancel(context.WithoutCancel(r.Context()))
 	if err := s.imports.add(j); err != nil {
 		return wire.Import{}, err
@@ -222,7 +242,7 @@ func fileName(r *http.Request) string {
 }
 
 // findImport finds an import at this node or in the record. The job is nil unless this node has the list.
-func (s *Server) findImport(r *http.Request) (*importJob, wire.Import, error) {
+func (s *importRoutes) findImport(r *http.Request) (*importJob, wire.Import, error) {
 	if err := mayImport(actorOf(r)); err != nil {
 		return nil, wire.Import{}, err
 	}
@@ -241,19 +261,19 @@ func (s *Server) findImport(r *http.Request) (*importJob, wire.Import, error) {
 	}
 	j := s.imports.find(id)
 	if j != nil {
-		j.change(func(*wire.Import) { j.lastUsed = s.deps.Now() })
+		j.change(func(*wire.Import) { j.lastUsed = s.now() })
 	}
 	return j, all[i], nil
 }
 
 // allImports lists the imports in the record and this node's lists, the newest first. If onlyID isn't zero,
 // the record's other imports are skipped, and its account sheets are counted without the cache.
-func (s *Server) allImports(c *dispatch.Actor, onlyID fusion.ID) ([]wire.Import, error) {
+func (s *importRoutes) allImports(c *dispatch.Actor, onlyID fusion.ID) ([]wire.Import, error) {
 	onlyOne := !onlyID.IsZero()
 	// Read the jobs before the record: if a job has ended by now, the record has all its account sheets.
 	local := s.imports.states()
 	known := make(map[fusion.ID]wire.Import)
-	err := s.deps.Record.View(func(v *state.View) error {
+	err := s.record.View(func(v *state.View) error {
 		all, err := v.PeopleImports()
 		for _, x := range all {
 			if err != nil {
@@ -278,11 +298,11 @@ func (s *Server) allImports(c *dispatch.Actor, onlyID fusion.ID) ([]wire.Import,
 }
 
 // importOf describes an import from the record. The node that ran it may have died.
-func (s *Server) importOf(x state.PeopleImport) wire.Import {
+func (s *importRoutes) importOf(x state.PeopleImport) wire.Import {
 	i := wire.Import{ID: x.ID, Name: x.Name, By: x.By, At: x.At, State: "done", Rows: x.Rows, Done: x.Done, Errors: x.Failed}
 	if !x.Ended {
 		i.State = "running"
-		sinceProgress := s.deps.Now().UnixMilli() - int64(x.Last)
+		sinceProgress := s.now().UnixMilli() - int64(x.Last)
 		if sinceProgress > importStallTimeout.Milliseconds() {
 			i.State = "stopped"
 		}
@@ -290,7 +310,7 @@ func (s *Server) importOf(x state.PeopleImport) wire.Import {
 	return i
 }
 
-func (s *Server) listImports(r *http.Request) (page[wire.Import], error) {
+func (s *importRoutes) listImports(r *http.Request) (page[wire.Import], error) {
 	if err := mayImport(actorOf(r)); err != nil {
 		return page[wire.Import]{}, err
 	}
@@ -298,7 +318,7 @@ func (s *Server) listImports(r *http.Request) (page[wire.Import], error) {
 	return pageOf(all), err
 }
 
-func (s *Server) getImport(r *http.Request) (wire.Import, error) {
+func (s *importRoutes) getImport(r *http.Request) (wire.Import, error) {
 	_, info, err := s.findImport(r)
 	return info, err
 }

@@ -11,7 +11,13 @@ import (
 // pageBacklog limits the ordinary messages in a page's inbox. The page has them all in its threads.
 const pageBacklog = 50
 
-func (s *Server) inboxSubject() subject {
+// inboxRoutes serves what is open for the caller.
+type inboxRoutes struct {
+	base
+	inboxes *inbox.Service
+}
+
+func (s *inboxRoutes) subject() subject {
 	return subject{routes: []route{
 		{pattern: "GET /me/inbox", handler: answer(s.listInbox), query: "pressing",
 			summary: "All that is open for you and your position, the oldest first: orders that stand, messages to " +
@@ -20,13 +26,13 @@ func (s *Server) inboxSubject() subject {
 	}}
 }
 
-func (s *Server) listInbox(r *http.Request) (page[wire.InboxItem], error) {
+func (s *inboxRoutes) listInbox(r *http.Request) (page[wire.InboxItem], error) {
 	q, device := query{r: r}, inbox.Device{Proof: inbox.ByButton, Backlog: pageBacklog}
 	if q.flag("pressing") {
 		device.Backlog = 0
 	}
 	list, err := viewAs(s, actorOf(r), func(v *state.View, vis *visibility) ([]inbox.Item, error) {
-		return s.inboxes.Open(v, vis, device, msOf(s.deps.Now()))
+		return s.inboxes.Open(v, vis, device, msOf(s.now()))
 	})
 	return pageOf(convert(list, inboxItemOf)), err
 }

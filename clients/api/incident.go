@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"net/http"
 
+	"github.com/guantong-net/guantong/clients/dutyroom"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/dispatch"
@@ -12,14 +13,21 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// incidentSubject is incidents (警情) and the duty log. Callers who may see everything read them; dispatchers write.
-func (s *Server) incidentSubject() subject {
+// incidentRoutes serves incidents (警情) and the duty log. Callers who may see everything read them;
+// dispatchers write.
+type incidentRoutes struct {
+	base
+	incidents *dutyroom.Incidents
+	dutyLog   *dutyroom.DutyLog
+}
+
+func (s *incidentRoutes) subject() subject {
 	return subject{
 		routes: []route{
 			{pattern: "GET /incidents", handler: answer(s.listIncidents), query: "open from to limit cursor q",
 				summary: "Incidents, the newest first. `open=1` gives the open ones, and `q` searches their titles " +
 					"and places."},
-			{pattern: "POST /incidents", handler: withBody(asRequest1(s, s.domain.incidents.Open)),
+			{pattern: "POST /incidents", handler: withBody(asRequest1(s, s.incidents.Open)),
 				right: identity.TalkAnywhere, limit: 4 << 10,
 				summary: "Open an incident. It may begin with a call, an alert or a message."},
 			{pattern: "GET /incidents/items", handler: answer(s.listOpenItems), query: "limit cursor",
@@ -27,14 +35,14 @@ func (s *Server) incidentSubject() subject {
 			{pattern: "GET /incidents/{id}", handler: withID(s.getIncident), query: "limit cursor",
 				summary: "An incident with everything that is filed under it, the latest first. Use `limit` and " +
 					"`cursor` for pages."},
-			{pattern: "PATCH /incidents/{id}", handler: withIDBody(asRequest2(s, s.domain.incidents.Change)),
+			{pattern: "PATCH /incidents/{id}", handler: withIDBody(asRequest2(s, s.incidents.Change)),
 				right: identity.TalkAnywhere, limit: entryBody,
 				summary: "Change the given fields of an incident. The state `closed` needs a result, and `open` " +
 					"reopens it."},
 			{pattern: "GET /incidents/{id}/items", handler: withID(s.listItems),
 				summary: "The IDs of everything that is filed under an incident."},
 			{pattern: "POST /incidents/{id}/items",
-				handler: withIDBody(asRequest2(s, noReply3(s.domain.incidents.File))),
+				handler: withIDBody(asRequest2(s, noReply3(s.incidents.File))),
 				right:   identity.TalkAnywhere, limit: 1 << 10,
 				summary: "File something under an incident. `kind` is message, alert, call, order, entry, burst, " +
 					"conference or unit. `key` is its ID, or a unit's number."},
@@ -42,14 +50,14 @@ func (s *Server) incidentSubject() subject {
 				right:   identity.TalkAnywhere,
 				summary: "Remove something that was filed by mistake."},
 			{pattern: "PUT /positions/{n}/incident",
-				handler: withNumberBody(asRequest2(s, s.domain.incidents.SetAtDesk)),
+				handler: withNumberBody(asRequest2(s, s.incidents.SetAtDesk)),
 				right:   identity.TalkAnywhere, limit: 1 << 10,
 				summary: "Choose the incident that your position works on. Its new messages, orders, calls, patches " +
 					"and conferences are filed there. An empty ID ends that."},
 			{pattern: "GET /entries", handler: answer(s.listEntries), query: "from to limit cursor",
 				summary: "Entries of the duty log, the newest first."},
 			{pattern: "POST /entries",
-				handler: withBody(asRequest1(s, held2(s.domain.dutyLog.Add))),
+				handler: withBody(asRequest1(s, held2(s.dutyLog.Add))),
 				right:   identity.TalkAnywhere, limit: entryBody,
 				summary: "Add an entry to the duty log. Entries can't be changed: `corrects` names an earlier one, " +
 					"which is then struck through."},
@@ -65,7 +73,7 @@ func (s *Server) incidentSubject() subject {
 // entryBody is the largest body with an entry or a result. Their text may contain many JSON escapes.
 const entryBody = 64 << 10
 
-func (s *Server) listIncidents(r *http.Request) (page[state.Incident], error) {
+func (s *incidentRoutes) listIncidents(r *http.Request) (page[state.Incident], error) {
 	q := query{r: r}
 	if !q.flag("open") {
 		return listSpan(s, r, (*state.View).Incidents, incidentID)
@@ -83,7 +91,7 @@ func (s *Server) listIncidents(r *http.Request) (page[state.Incident], error) {
 }
 
 // listOpenItems lists what belongs to all open incidents. A page has only whole incidents.
-func (s *Server) listOpenItems(r *http.Request) (page[state.IncidentItem], error) {
+func (s *incidentRoutes) listOpenItems(r *http.Request) (page[state.IncidentItem], error) {
 	if err := actorOf(r).NeedSeesAll(); err != nil {
 		return page[state.IncidentItem]{}, err
 	}
@@ -107,14 +115,14 @@ func (s *Server) listOpenItems(r *http.Request) (page[state.IncidentItem], error
 	return out, nil
 }
 
-func (s *Server) listEntries(r *http.Request) (page[state.Entry], error) {
+func (s *incidentRoutes) listEntries(r *http.Request) (page[state.Entry], error) {
 	return listSpan(s, r, (*state.View).Entries, entryID)
 }
 
 func incidentID(x state.Incident) fusion.ID { return x.ID }
 func entryID(e state.Entry) fusion.ID       { return e.ID }
 
-func (s *Server) listItems(r *http.Request, id fusion.ID) (page[state.IncidentItem], error) {
+func (s *incidentRoutes) listItems(r *http.Request, id fusion.ID) (page[state.IncidentItem], error) {
 	if err := actorOf(r).NeedSeesAll(); err != nil {
 		return page[state.IncidentItem]{}, err
 	}
@@ -122,11 +130,11 @@ func (s *Server) listItems(r *http.Request, id fusion.ID) (page[state.IncidentIt
 	return pageOf(items), err
 }
 
-func (s *Server) unfileItem(r *http.Request, id fusion.ID) (empty, error) {
+func (s *incidentRoutes) unfileItem(r *http.Request, id fusion.ID) (empty, error) {
 	return s.do(r, command.IncidentUnfile, state.IncidentItem{Incident: id, Kind: state.ItemKind(r.PathValue("kind")), Key: r.PathValue("key")})
 }
 
-func (s *Server) getIncident(r *http.Request, id fusion.ID) (wire.IncidentInfo, error) {
+func (s *incidentRoutes) getIncident(r *http.Request, id fusion.ID) (wire.IncidentInfo, error) {
 	if err := actorOf(r).NeedSeesAll(); err != nil {
 		return wire.IncidentInfo{}, err
 	}

@@ -5,16 +5,34 @@ import (
 	"errors"
 	"io"
 	"net/http"
+	"time"
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/dispatch"
 	"github.com/guantong-net/guantong/fusion/drawing"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-func (s *Server) layerSubject() subject {
+// layerRoutes serves the map's layers.
+type layerRoutes struct {
+	base
+	files   Files
+	uploads *dispatch.Uploads
+
+	maps          sentMaps
+	mapSlot       chan struct{}     // full while a map is being read
+	convertedMaps *dispatch.Uploads // maps that were made here, so that they needn't be read again
+}
+
+func newLayerRoutes(b base, files Files, uploads *dispatch.Uploads) *layerRoutes {
+	return &layerRoutes{base: b, files: files, uploads: uploads, convertedMaps: dispatch.NewUploads(),
+		mapSlot: make(chan struct{}, 1), maps: sentMaps{all: make(map[string]sentMap)}}
+}
+
+func (s *layerRoutes) subject() subject {
 	return subject{
 		routes: []route{
 			{pattern: "GET /layers", handler: listOf(s, (*state.View).Layers, (*visibility).SeesLayer, nil),
@@ -37,6 +55,8 @@ func (s *Server) layerSubject() subject {
 		events: eventRules{
 			"layer": seenIf((*visibility).SeesLayer),
 		},
+		sweep: func(now time.Time) { s.maps.sweep(now.Add(-sentMapAge)) },
+		stop:  func() { s.maps.sweep(s.now().Add(time.Hour)) }, // drops all of them
 	}
 }
 
@@ -49,7 +69,7 @@ func drawableLimits() drawing.Limits {
 }
 
 // readMap turns a map in any known format into GeoJSON and tells what it contains. POST /layers then adds it.
-func (s *Server) readMap(r *http.Request) (wire.LayerFile, error) {
+func (s *layerRoutes) readMap(r *http.Request) (wire.LayerFile, error) {
 	q := query{r: r}
 	// GCJ-02 and BD-09 are the datums of China's public maps; they are shifted against WGS 84.
 	datum := q.text("datum")
@@ -77,8 +97,8 @@ func (s *Server) readMap(r *http.Request) (wire.LayerFile, error) {
 
 // sentMap gives the file in a request. Without a body it gives the file that was sent before under the same
 // ID.
-func (s *Server) sentMap(r *http.Request, q *query) (sentMap, error) {
-	x := sentMap{at: s.deps.Now()}
+func (s *layerRoutes) sentMap(r *http.Request, q *query) (sentMap, error) {
+	x := sentMap{at: s.now()}
 	if q.text("file") != "" {
 		if x.id = q.id("file"); q.err != nil {
 			return x, q.err
@@ -87,7 +107,7 @@ func (s *Server) sentMap(r *http.Request, q *query) (sentMap, error) {
 			return s.maps.take(actorOf(r).User.Name, x.id)
 		}
 	}
-	f, err := s.deps.Files.Scratch(mapBody{r.Body}, drawing.MaxFile)
+	f, err := s.files.Scratch(mapBody{r.Body}, drawing.MaxFile)
 	x.file = f
 	return x, err
 }
@@ -113,7 +133,7 @@ func (b mapBody) Read(p []byte) (int, error) {
 }
 
 // parseMap reads one map at a time, since a large one takes a whole core and much memory.
-func (s *Server) parseMap(ctx context.Context, f io.ReadSeeker, o drawing.Options) (*drawing.Drawing, error) {
+func (s *layerRoutes) parseMap(ctx context.Context, f io.ReadSeeker, o drawing.Options) (*drawing.Drawing, error) {
 	select {
 	case s.mapSlot <- struct{}{}:
 		defer func() { <-s.mapSlot }()
@@ -128,7 +148,7 @@ func (s *Server) parseMap(ctx context.Context, f io.ReadSeeker, o drawing.Option
 }
 
 // storeDrawing stores a drawing's GeoJSON as if the caller had uploaded it.
-func (s *Server) storeDrawing(r *http.Request, d *drawing.Drawing) (state.Attachment, error) {
+func (s *layerRoutes) storeDrawing(r *http.Request, d *drawing.Drawing) (state.Attachment, error) {
 	out, in := io.Pipe()
 	var size int64
 	go func() {
@@ -136,30 +156,30 @@ func (s *Server) storeDrawing(r *http.Request, d *drawing.Drawing) (state.Attach
 		size, err = d.WriteTo(in)
 		_ = in.CloseWithError(err) // a pipe's CloseWithError never fails
 	}()
-	hash, err := s.deps.Files.Take(out)
+	hash, err := s.files.Take(out)
 	_ = out.Close() // nor does its Close
 	if err != nil {
 		return state.Attachment{}, err
 	}
 	a := state.Attachment{Hash: hash, Name: "layer.geojson", Type: "application/geo+json", Size: size}
-	if _, err := s.commit.Submit(r.Context(), actorOf(r), s.deps.NewID(), command.FileStored, a); err != nil {
+	if _, err := s.commit.Submit(r.Context(), actorOf(r), s.newID(), command.FileStored, a); err != nil {
 		return a, err
 	}
-	s.dispatch.Uploads.Add(actorOf(r).User.Name, a.Hash)
+	s.uploads.Add(actorOf(r).User.Name, a.Hash)
 	s.convertedMaps.Add(anyUser, a.Hash)
 	return a, nil
 }
 
 // convertMap reads an uploaded map. If consoles can't draw the file itself, it stores a drawing of it
 // instead.
-func (s *Server) convertMap(r *http.Request, file state.Attachment) (state.Attachment, error) {
-	f, err := s.deps.Files.Open(r.Context(), file.Hash)
+func (s *layerRoutes) convertMap(r *http.Request, file state.Attachment) (state.Attachment, error) {
+	f, err := s.files.Open(r.Context(), file.Hash)
 	if err != nil {
 		return file, err
 	}
 	defer func() { _ = f.Close() }()
 	// Copy the file first: another node may send it slowly, and only one map is read at a time.
-	localCopy, err := s.deps.Files.Scratch(f, file.Size)
+	localCopy, err := s.files.Scratch(f, file.Size)
 	if err != nil {
 		return file, err
 	}
@@ -172,7 +192,7 @@ func (s *Server) convertMap(r *http.Request, file state.Attachment) (state.Attac
 }
 
 // addLayer shows a map on all consoles, below the units.
-func (s *Server) addLayer(r *http.Request, q wire.LayerRequest) (state.Layer, error) {
+func (s *layerRoutes) addLayer(r *http.Request, q wire.LayerRequest) (state.Layer, error) {
 	file, err := view(s, func(v *state.View) (state.Attachment, error) { return v.File(q.Hash) })
 	if err != nil {
 		return state.Layer{}, err

@@ -5,14 +5,39 @@ import (
 	"context"
 	"net/http"
 	"strings"
+	"sync/atomic"
 	"time"
 
+	"github.com/guantong-net/guantong/clients/account"
+	"github.com/guantong-net/guantong/clients/dutyroom"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/dispatch"
+	"github.com/guantong-net/guantong/fusion/help"
+	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/people/identity"
+	"github.com/guantong-net/guantong/fusion/people/presence"
 )
 
-func (s *Server) loginSubject() subject {
+// loginRoutes serves log-ins, passwords and second factors.
+type loginRoutes struct {
+	base
+	nodes        *siteNodes
+	opener       *sessionOpener
+	credentials  *account.Credentials
+	counters     *counters
+	sessions     *identity.Sessions
+	hasOtherPage func(user string, except *identity.Session) bool
+	presence     *presence.Board
+	positions    *dutyroom.Positions
+	throttle     *identity.Throttle
+	hasher       *identity.Hasher
+	tasks        *jobs.Group
+	help         *help.Gate
+	alerts       *dispatch.Alerts
+}
+
+func (s *loginRoutes) subject() subject {
 	return subject{
 		routes: []route{
 			{pattern: "POST /login", handler: withWriter(s.login), guard: anybody, limit: 4 << 10,
@@ -41,10 +66,10 @@ func (s *Server) loginSubject() subject {
 	}
 }
 
-func (s *Server) login(
+func (s *loginRoutes) login(
 	w http.ResponseWriter, r *http.Request, read bodyReader[wire.LoginRequest],
 ) (wire.LoginReply, error) {
-	if err := s.checkPage(r); err != nil {
+	if err := s.nodes.checkPage(r); err != nil {
 		return wire.LoginReply{}, err
 	}
 	var q wire.LoginRequest
@@ -62,29 +87,40 @@ func (s *Server) login(
 	if needsCode {
 		return wire.LoginReply{NeedsTOTP: true}, nil
 	}
-	return s.openSession(w, r, c, fusion.ID{}) // the session belongs to no enrolled phone
+	return s.opener.open(w, r, c, fusion.ID{}) // the session belongs to no enrolled phone
+}
+
+// siteNodes knows the site's nodes, and the origins at which their pages are opened.
+type siteNodes struct {
+	announced func() []wire.NodeState
+	origins   func() []string
+	sockets   func() int
+	node      string
+	extraURLs []string
+
+	nodeList atomic.Pointer[nodeList]
 }
 
 // checkPage refuses a log-in by a page of another site. Programs other than browsers send neither header.
-func (s *Server) checkPage(r *http.Request) error {
+func (s *siteNodes) checkPage(r *http.Request) error {
 	origin := r.Header.Get("Origin")
 	noBrowser := origin == "" && r.Header.Get("Sec-Fetch-Site") == ""
 	if noBrowser || s.isSiteOrigin(origin) {
 		return nil
 	}
-	return s.checkOrigin(r)
+	return checkOrigin(r)
 }
 
 // authenticate checks a log-in and writes the result to the audit log.
-func (s *Server) authenticate(r *http.Request, q wire.LoginRequest) (c *caller, needsCode bool, err error) {
+func (s *loginRoutes) authenticate(r *http.Request, q wire.LoginRequest) (c *caller, needsCode bool, err error) {
 	address := addressOf(r.RemoteAddr)
-	proved, needsCode, err := s.domain.credentials.Verify(r.Context(), address, q)
+	proved, needsCode, err := s.credentials.Verify(r.Context(), address, q)
 	if needsCode {
 		return nil, true, nil
 	}
-	user, _, _, _ := s.domain.credentials.Lookup(q.User) // empty for an unknown name, which may be a password in the wrong field
+	user, _, _, _ := s.credentials.Lookup(q.User) // empty for an unknown name, which may be a password in the wrong field
 	s.audit.Login(cmp.Or(user.Name, "(unknown)"), address, err)
-	s.domain.credentials.CountLogin(r.Context(), user, address, err)
+	s.credentials.CountLogin(r.Context(), user, address, err)
 	if err != nil {
 		s.counters.logins.WithLabelValues(fusion.ReasonOf(err)).Inc()
 		return nil, false, err
@@ -94,7 +130,7 @@ func (s *Server) authenticate(r *http.Request, q wire.LoginRequest) (c *caller, 
 
 // renew extends the caller's session after checking the password again. Nothing in the session stops, so that
 // nobody is cut off while talking.
-func (s *Server) renew(
+func (s *loginRoutes) renew(
 	w http.ResponseWriter, r *http.Request, read bodyReader[wire.RenewRequest],
 ) (wire.RenewReply, error) {
 	var q wire.RenewRequest
@@ -112,21 +148,31 @@ func (s *Server) renew(
 	if needsCode {
 		return wire.RenewReply{NeedsTOTP: true}, nil
 	}
-	expires, ok := s.deps.Sessions.Extend(c.session)
+	expires, ok := s.sessions.Extend(c.session)
 	if !ok {
 		return wire.RenewReply{}, errLogin
 	}
 	s.counters.logins.WithLabelValues("ok").Inc()
 	if c.cookie { // the browser would drop it at the old time
 		tok, _ := token(r)
-		http.SetCookie(w, s.cookie(r, tok, expires))
+		http.SetCookie(w, sessionCookie(r, tok, expires))
 	}
 	return wire.RenewReply{Expires: msOf(expires)}, nil
 }
 
-// openSession begins a session for a caller who has proved its password, or for an enrolled phone.
-func (s *Server) openSession(w http.ResponseWriter, r *http.Request, c *caller, phone fusion.ID) (wire.LoginReply, error) {
-	tok, session, err := s.deps.Sessions.OpenPhone(c.User.Name, c.User.Epoch, phone)
+// sessionOpener ends a log-in, of a user or of a phone.
+type sessionOpener struct {
+	sessions *identity.Sessions
+	callers  *callers
+	counters *counters
+	nodes    *siteNodes
+}
+
+// open begins a session for a caller who has proved its password, or for an enrolled phone.
+func (s *sessionOpener) open(
+	w http.ResponseWriter, r *http.Request, c *caller, phone fusion.ID,
+) (wire.LoginReply, error) {
+	tok, session, err := s.sessions.OpenPhone(c.User.Name, c.User.Epoch, phone)
 	if err != nil {
 		return wire.LoginReply{}, err
 	}
@@ -134,31 +180,31 @@ func (s *Server) openSession(w http.ResponseWriter, r *http.Request, c *caller, 
 }
 
 // welcome answers a log-in with the caller's session.
-func (s *Server) welcome(
+func (s *sessionOpener) welcome(
 	w http.ResponseWriter, r *http.Request, c *caller, tok string, session *identity.Session,
 ) (wire.LoginReply, error) {
 	c.session = session
-	if err := s.refresh(c); err != nil {
+	if err := s.callers.refresh(c); err != nil {
 		return wire.LoginReply{}, err
 	}
 	s.counters.logins.WithLabelValues("ok").Inc()
-	expires := s.deps.Sessions.ExpiresOf(session)
-	http.SetCookie(w, s.cookie(r, tok, expires))
+	expires := s.sessions.ExpiresOf(session)
+	http.SetCookie(w, sessionCookie(r, tok, expires))
 	me := c.me()
-	return wire.LoginReply{Token: tok, Expires: msOf(expires), Me: &me, Nodes: s.nodes()}, nil
+	return wire.LoginReply{Token: tok, Expires: msOf(expires), Me: &me, Nodes: s.nodes.list()}, nil
 }
 
-func (s *Server) cookie(r *http.Request, value string, expires time.Time) *http.Cookie {
+func sessionCookie(r *http.Request, value string, expires time.Time) *http.Cookie {
 	return &http.Cookie{Name: cookieName, Value: value, Path: "/", Expires: expires, HttpOnly: true, Secure: r.TLS != nil || !isLoopback(r),
 		SameSite: http.SameSiteStrictMode}
 }
 
-func (s *Server) logout(w http.ResponseWriter, r *http.Request, _ bodyReader[empty]) (empty, error) {
+func (s *loginRoutes) logout(w http.ResponseWriter, r *http.Request, _ bodyReader[empty]) (empty, error) {
 	c := callerOf(r)
-	s.deps.Sessions.End(c.session, "logged_out")
+	s.sessions.End(c.session, "logged_out")
 	s.audit.Action(&c.Actor, "logout", "", "")
 	s.leavePosition(r.Context(), c)
-	expired := s.cookie(r, "", time.Unix(1, 0))
+	expired := sessionCookie(r, "", time.Unix(1, 0))
 	expired.MaxAge = -1
 	http.SetCookie(w, expired)
 	return empty{}, nil
@@ -166,28 +212,28 @@ func (s *Server) logout(w http.ResponseWriter, r *http.Request, _ bodyReader[emp
 
 // leavePosition frees the position of a caller who logs out, unless the same user has another page open,
 // at this node or at another one (Presence.Away).
-func (s *Server) leavePosition(ctx context.Context, c *caller) {
-	if c.Position == nil || s.hub.hasOtherPage(c.User.Name, c.session) || s.deps.Presence.Away(c.Unit.Number, "console") {
+func (s *loginRoutes) leavePosition(ctx context.Context, c *caller) {
+	if c.Position == nil || s.hasOtherPage(c.User.Name, c.session) || s.presence.Away(c.Unit.Number, "console") {
 		return
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 3*time.Second)
 	defer cancel()
-	if err := s.domain.positions.Free(ctx, &c.Actor); err != nil {
-		s.deps.Log.Warn("a position is not freed at log-out", "position", c.Position.Number.String(), "error", err)
+	if err := s.positions.Free(ctx, &c.Actor); err != nil {
+		s.log.Warn("a position is not freed at log-out", "position", c.Position.Number.String(), "error", err)
 	}
 }
 
-func (s *Server) whoAmI(r *http.Request) (wire.Me, error) { return callerOf(r).me(), nil }
+func (s *loginRoutes) whoAmI(r *http.Request) (wire.Me, error) { return callerOf(r).me(), nil }
 
 // ownToken gives a page its session's token, so that it can continue at another node. Foreign pages can't ask
 // for it, since changing requests with a cookie need our own Origin. A page that sends the token gets the
 // cookie again, because another node may have extended the session.
-func (s *Server) ownToken(w http.ResponseWriter, r *http.Request, _ bodyReader[empty]) (wire.TokenReply, error) {
+func (s *loginRoutes) ownToken(w http.ResponseWriter, r *http.Request, _ bodyReader[empty]) (wire.TokenReply, error) {
 	// An injected script gains nothing by the token, since it could make the same requests without it.
 	tok, cookie := token(r)
-	expires := s.deps.Sessions.ExpiresOf(callerOf(r).session)
-	if !cookie && s.checkOrigin(r) == nil {
-		http.SetCookie(w, s.cookie(r, tok, expires))
+	expires := s.sessions.ExpiresOf(callerOf(r).session)
+	if !cookie && checkOrigin(r) == nil {
+		http.SetCookie(w, sessionCookie(r, tok, expires))
 	}
 	return wire.TokenReply{Token: tok, Expires: msOf(expires)}, nil
 }

@@ -18,8 +18,8 @@ const loginAlertText = "从登录页求救：本人无法登录，请电话联�
 
 // alertWithoutSession raises the alert of a user who is locked, disabled, at a wrong address, or has no one-time code.
 // A right and a wrong password get the same reply, work and delays, so that a lock still stops guessing.
-func (s *Server) alertWithoutSession(r *http.Request, q wire.LoginAlert) (empty, error) {
-	if err := s.checkPage(r); err != nil {
+func (s *loginRoutes) alertWithoutSession(r *http.Request, q wire.LoginAlert) (empty, error) {
+	if err := s.nodes.checkPage(r); err != nil {
 		return empty{}, err
 	}
 	name := strings.ToLower(strings.TrimSpace(q.User))
@@ -27,14 +27,14 @@ func (s *Server) alertWithoutSession(r *http.Request, q wire.LoginAlert) (empty,
 		return empty{}, bad("bad_login", "the user name is too long")
 	}
 	source, address := sourceOf(r.RemoteAddr), addressOf(r.RemoteAddr)
-	if wait := s.deps.Throttle.Allow(source+" alert", name); wait > 0 { // refused log-ins don't delay it
+	if wait := s.throttle.Allow(source+" alert", name); wait > 0 { // refused log-ins don't delay it
 		return empty{}, dispatch.Throttled(wait)
 	}
-	user, unit, secret, err := s.domain.credentials.Lookup(name)
+	user, unit, secret, err := s.credentials.Lookup(name)
 	if err != nil {
 		return empty{}, err
 	}
-	matches, err := s.deps.Hasher.Verify(r.Context(), secret.Password, q.Password, s.deps.Throttle.Known(source, name))
+	matches, err := s.hasher.Verify(r.Context(), secret.Password, q.Password, s.throttle.Known(source, name))
 	if err != nil {
 		return empty{}, err
 	}
@@ -48,10 +48,10 @@ func (s *Server) alertWithoutSession(r *http.Request, q wire.LoginAlert) (empty,
 		defer cancel()
 		c, call := &dispatch.Actor{User: user, Unit: unit, Address: address}, dispatch.Alert{Text: loginAlertText}
 		if user.Disabled || unit.Revoked {
-			s.deps.Help.Hear(help.Call{Device: "ended user " + name, Unit: unit.Number, Claims: "已停用账号 " + name,
+			s.help.Hear(help.Call{Device: "ended user " + name, Unit: unit.Number, Claims: "已停用账号 " + name,
 				Key: true, Note: loginAlertText}) // "disabled account"
-		} else if _, err := s.dispatch.Alerts.Raise(ctx, c, s.deps.NewID(), call); err != nil {
-			s.deps.Log.Warn("an alert from the log-in page sounds, but is not recorded", "user", name, "error", err)
+		} else if _, err := s.alerts.Raise(ctx, c, s.newID(), call); err != nil {
+			s.log.Warn("an alert from the log-in page sounds, but is not recorded", "user", name, "error", err)
 		}
 		s.audit.Action(c, "login.alert", name, "")
 	})
@@ -59,14 +59,16 @@ func (s *Server) alertWithoutSession(r *http.Request, q wire.LoginAlert) (empty,
 }
 
 // alertOfEndedPhone tells the phone nothing about the site, not even what has become of its alert.
-func (s *Server) alertOfEndedPhone(r *http.Request, id fusion.ID, q wire.PhoneAlert) (wire.PhoneAlertReply, error) {
-	if err := s.checkPage(r); err != nil {
+func (s *phoneRoutes) alertOfEndedPhone(
+	r *http.Request, id fusion.ID, q wire.PhoneAlert,
+) (wire.PhoneAlertReply, error) {
+	if err := s.nodes.checkPage(r); err != nil {
 		return wire.PhoneAlertReply{}, err
 	}
-	call, err := s.domain.enrolments.CallOf(actorOf(r), id, q)
+	call, err := s.enrolments.CallOf(actorOf(r), id, q)
 	if err != nil {
 		return wire.PhoneAlertReply{}, err
 	}
-	raised, err := s.deps.Help.HearAndStore(r.Context(), call)
+	raised, err := s.help.HearAndStore(r.Context(), call)
 	return wire.PhoneAlertReply{Raised: raised}, err
 }

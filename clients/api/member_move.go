@@ -19,7 +19,7 @@ type moveRequest struct {
 	To    fusion.Number   `json:"to,omitempty"`   // the group that they join
 }
 
-func (s *Server) moveMembers(r *http.Request, q moveRequest) (empty, error) {
+func (s *groupRoutes) moveMembers(r *http.Request, q moveRequest) (empty, error) {
 	c := actorOf(r)
 	if err := mayEdit(c); err != nil {
 		return empty{}, err
@@ -31,6 +31,6 @@ func (s *Server) moveMembers(r *http.Request, q moveRequest) (empty, error) {
 		state.MembersMove{Units: q.Units, From: q.From, To: q.To, AnyGroup: c.May(identity.AdminObjects)})
 }
 
-func (s *Server) listMemberships(r *http.Request, n fusion.Number) (page[state.Member], error) {
+func (s *groupRoutes) listMemberships(r *http.Request, n fusion.Number) (page[state.Member], error) {
 	return listOfUnit(s, r, n, func(v *state.View, _ state.Unit) ([]state.Member, error) { return v.MembershipsOf(n) })
 }

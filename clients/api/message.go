@@ -7,12 +7,21 @@ import (
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/dispatch"
+	"github.com/guantong-net/guantong/fusion/inbox"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-func (s *Server) messageSubject() subject {
+// messageRoutes serves messages and their receipts.
+type messageRoutes struct {
+	base
+	receipts  *dispatch.Receipts
+	carriages *carriages
+	inboxes   *inbox.Service
+}
+
+func (s *messageRoutes) subject() subject {
 	return subject{
 		routes: []route{
 			{pattern: "GET /messages", handler: answer(s.listMessages),
@@ -29,14 +38,14 @@ func (s *Server) messageSubject() subject {
 			{pattern: "POST /messages", handler: withReader(s.postMessage), limit: messageBody,
 				summary: "Send a message. The reply comes when it is stored. Its ID is the Idempotency-Key. A " +
 					"phone's message goes to the duty room if it has no recipient, or one that can't receive it."},
-			{pattern: "GET /messages/{id}/receipts", handler: withID(asActor1(paged1(s.dispatch.Receipts.OfMessage))),
+			{pattern: "GET /messages/{id}/receipts", handler: withID(asActor1(paged1(s.receipts.OfMessage))),
 				summary: "The receipts of a message."},
 			{pattern: "POST /messages/{id}/receipts", handler: withKeyAndID(s, s.addReceipt), limit: 1 << 10,
 				summary: "Report that a message was delivered, read or signed for."},
 			{pattern: "POST /messages/{id}/keep", handler: withIDBody(s.keepObject),
 				right: identity.Export, limit: 1 << 10,
 				summary: "Protect a message from deletion by age, or end that."},
-			{pattern: "GET /messages/{id}/carriage", handler: withID(s.listCarriage), query: "fold",
+			{pattern: "GET /messages/{id}/carriage", handler: withID(s.carriages.ofMessage), query: "fold",
 				summary: "A message's progress to each other site that gets it. With `fold`, one entry counts 64 " +
 					"or more sites."},
 		},
@@ -51,7 +60,9 @@ func (s *Server) messageSubject() subject {
 // sixteen attachments with their names.
 const messageBody = 192 << 10
 
-func (s *Server) postMessage(r *http.Request, read bodyReader[wire.MessageRequest]) (holdable[state.Message], error) {
+func (s *messageRoutes) postMessage(
+	r *http.Request, read bodyReader[wire.MessageRequest],
+) (holdable[state.Message], error) {
 	q := wire.MessageRequest{Precedence: fusion.Routine}
 	readErr := read(&q)
 	id, err := s.requestID(r)
@@ -67,17 +78,19 @@ type receiptBody struct {
 	State     state.ReceiptState `json:"state"`     // delivered, read or signed
 }
 
-func (s *Server) addReceipt(r *http.Request, id, message fusion.ID, q receiptBody) (holdable[state.Receipt], error) {
+func (s *messageRoutes) addReceipt(
+	r *http.Request, id, message fusion.ID, q receiptBody,
+) (holdable[state.Receipt], error) {
 	x := state.ReceiptChange{Message: message, Recipient: q.Recipient, State: q.State}
-	return mayBeHeld(s.dispatch.Receipts.ForMessage(r.Context(), actorOf(r), id, x))
+	return mayBeHeld(s.receipts.ForMessage(r.Context(), actorOf(r), id, x))
 }
 
 type keepBody struct {
 	Keep bool `json:"keep"` // protects it from deletion by age
 }
 
-func (s *Server) keepObject(r *http.Request, id fusion.ID, q keepBody) (empty, error) {
-	return s.do(r, command.ObjectKeep, state.KeepChange{ID: id, Keep: q.Keep})
+func (b *base) keepObject(r *http.Request, id fusion.ID, q keepBody) (empty, error) {
+	return b.do(r, command.ObjectKeep, state.KeepChange{ID: id, Keep: q.Keep})
 }
 
 func seesReceiptEvent(vis *visibility, v *state.View, r state.Receipt) (bool, error) {

@@ -44,7 +44,7 @@ func (q *query) readPageStart(v *state.View, f *state.MessageFilter) error {
 	return nil
 }
 
-func (s *Server) listMessages(r *http.Request) (wire.MessagePage, error) {
+func (s *messageRoutes) listMessages(r *http.Request) (wire.MessagePage, error) {
 	q := query{r: r}
 	limit, withReceipts := q.limit(), q.flag("receipts")
 	parties := dispatch.MessageParties{Sender: q.number(s, "from"), Party: q.number(s, "to")}

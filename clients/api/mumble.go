@@ -6,6 +6,7 @@ import (
 
 	"github.com/guantong-net/guantong/clients/enrolment"
 	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion/dispatch"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
 )
@@ -18,7 +19,16 @@ type MumbleAddress struct {
 	Fingerprint func(host string) string
 }
 
-func (s *Server) mumbleSubject() subject {
+// mumbleRoutes enrols Mumble apps.
+type mumbleRoutes struct {
+	base
+	apps          *enrolment.Apps
+	phoneQuota    *dispatch.PhoneQuota
+	mumbleLinks   *mumbleLinks
+	mumbleAddress *MumbleAddress
+}
+
+func (s *mumbleRoutes) subject() subject {
 	return subject{
 		routes: []route{
 			{pattern: "GET /mumble/devices", handler: answer(s.listMumbleDevices), query: "unit",
@@ -27,7 +37,7 @@ func (s *Server) mumbleSubject() subject {
 				summary: "Make the link for a Mumble app: your own, or with `admin_users` a unit's. An enrolled " +
 					"phone's new link replaces its last one, and ends with the phone."},
 			{pattern: "DELETE /mumble/devices/{id}",
-				handler: withID(asRequest1(s, noReply2(s.domain.apps.RevokeMumble))),
+				handler: withID(asRequest1(s, noReply2(s.apps.RevokeMumble))),
 				summary: "Revoke a Mumble app's link. The app is disconnected at once."},
 		},
 		events: eventRules{
@@ -36,17 +46,17 @@ func (s *Server) mumbleSubject() subject {
 	}
 }
 
-func (s *Server) listMumbleDevices(r *http.Request) (wire.MumbleDevices, error) {
+func (s *mumbleRoutes) listMumbleDevices(r *http.Request) (wire.MumbleDevices, error) {
 	q, c := query{r: r}, actorOf(r)
-	users, err := s.domain.apps.Owners(c, q.number(s, "unit"))
+	users, err := s.apps.Owners(c, q.number(s, "unit"))
 	if err := cmp.Or(q.err, err); err != nil {
 		return wire.MumbleDevices{}, err
 	}
 	list, err := view(s, func(v *state.View) ([]wire.MumbleDeviceInfo, error) {
-		return s.domain.apps.ListMumble(v, users)
+		return s.apps.ListMumble(v, users)
 	})
 	for i, d := range list {
 		list[i].ThisPhone = c.OnPhone() && d.Phone == c.Phone
 	}
-	return wire.MumbleDevices{Enabled: s.cfg.Mumble != nil && len(users) > 0, Items: list}, err
+	return wire.MumbleDevices{Enabled: s.mumbleAddress != nil && len(users) > 0, Items: list}, err
 }

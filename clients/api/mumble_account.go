@@ -10,10 +10,13 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/guantong-net/guantong/clients/dutyroom"
 	"github.com/guantong-net/guantong/clients/mumble"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/dispatch"
 	"github.com/guantong-net/guantong/fusion/inbox"
+	"github.com/guantong-net/guantong/fusion/nodes/gossip"
+	"github.com/guantong-net/guantong/fusion/partner"
 	"github.com/guantong-net/guantong/fusion/people/presence"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
@@ -22,10 +25,10 @@ import (
 // mumbleAccount implements mumble.Account. An app is treated like an enrolled phone: it has its limits, and none
 // of its user's rights.
 type mumbleAccount struct {
-	server *Server
-	device fusion.ID
-	remote string
-	vis    atomic.Pointer[visibility] // as of the last Profile
+	accounts *appAccounts
+	device   fusion.ID
+	remote   string
+	vis      atomic.Pointer[visibility] // as of the last Profile
 }
 
 var errMumbleEnded = fusion.E(fusion.NotAllowed, "mumble_device_unknown", "this device is unknown, or has ended")
@@ -38,27 +41,41 @@ func endedIfMissing(err error) error {
 	return err
 }
 
-// MumbleLogIn implements mumble.Deps.LogIn.
-func (s *Server) MumbleLogIn(ctx context.Context, secret, remote string) (mumble.Account, error) {
+// appAccounts gives the gateways of TAK and Mumble apps an account for each device.
+type appAccounts struct {
+	base
+	guesses         *dispatch.Guesses
+	phoneQuota      *dispatch.PhoneQuota
+	connectedPhones *gossip.Phones
+	presence        *presence.Board
+	inboxes         *inbox.Service
+	partnerGate     *partner.Gate
+	poster          *dispatch.Poster
+	partners        *dutyroom.Partners
+	watchLocations  func()
+	takGateway      *TAKGateway
+}
+
+func (s *appAccounts) mumbleLogIn(ctx context.Context, secret, remote string) (mumble.Account, error) {
 	hash := sha256.Sum256([]byte(secret))
 	find := func(v *state.View) (fusion.ID, error) { return v.MumbleDeviceID(hash[:]) }
-	id, err := dispatch.FindSiteWide(ctx, s.dispatch.Guesses, addressOf(remote), "mumble", find)
+	id, err := dispatch.FindSiteWide(ctx, s.guesses, addressOf(remote), "mumble", find)
 	if err != nil {
 		return nil, endedIfMissing(err)
 	}
 	if d, err := getObject(s, (*state.View).TAKDevice, id); err == nil {
 		return s.newMumbleGuest(d, remote), nil
 	}
-	return &mumbleAccount{server: s, device: id, remote: remote}, nil
+	return &mumbleAccount{accounts: s, device: id, remote: remote}, nil
 }
 
 func (a *mumbleAccount) Profile() (mumble.Profile, error) {
-	p, err := view(a.server, a.readProfile)
+	p, err := view(a.accounts, a.readProfile)
 	return p, endedIfMissing(err)
 }
 
 func (a *mumbleAccount) readProfile(v *state.View) (p mumble.Profile, _ error) {
-	now := a.server.deps.Now()
+	now := a.accounts.now()
 	d, err := v.MumbleDevice(a.device, msOf(now))
 	if err != nil {
 		return p, err
@@ -67,7 +84,7 @@ func (a *mumbleAccount) readProfile(v *state.View) (p mumble.Profile, _ error) {
 	if err != nil {
 		return p, err
 	}
-	vis, err1 := a.server.dispatch.Viewer.Of(v, c)
+	vis, err1 := a.accounts.viewer.Of(v, c)
 	here, err2 := v.Site()
 	if err := cmp.Or(err1, err2); err != nil {
 		return p, err
@@ -105,22 +122,22 @@ func isOpenRescue(v *state.View, g state.Group) bool {
 }
 
 func (a *mumbleAccount) Enter() (leave func()) {
-	s, c := a.server, a.actor()
-	if s.dispatch.PhoneQuota.Allow(a.device.String()) { // an app that reconnects in a loop mustn't fill the audit
+	s, c := a.accounts, a.actor()
+	if s.phoneQuota.Allow(a.device.String()) { // an app that reconnects in a loop mustn't fill the audit
 		s.audit.Action(c, "mumble.login", a.device.String(), "")
 	}
-	leaveDevice, leaveUnit := s.deps.Phones.Enter(a.device), s.deps.Presence.Enter(c.Unit.Number, presence.Mumble)
+	leaveDevice, leaveUnit := s.connectedPhones.Enter(a.device), s.presence.Enter(c.Unit.Number, presence.Mumble)
 	return func() { leaveDevice(); leaveUnit() }
 }
 
 func (a *mumbleAccount) SaveChannel(ctx context.Context, group fusion.Number) error {
 	x := state.MumbleChannel{Device: a.device, Group: group}
-	return a.server.commit.Propose(ctx, dispatch.System(), a.server.deps.NewID(), command.MumbleEnter, x)
+	return a.accounts.commit.Propose(ctx, dispatch.System(), a.accounts.newID(), command.MumbleEnter, x)
 }
 
 func (a *mumbleAccount) actor() *dispatch.Actor { return a.vis.Load().Actor }
 
 // Inbox goes by the rights of the last Profile, which the session reads again whenever they may have changed.
 func (a *mumbleAccount) Inbox(d inbox.Device) *inbox.Inbox {
-	return a.server.inboxes.Attach(func(*state.View) (*visibility, error) { return a.vis.Load(), nil }, d)
+	return a.accounts.inboxes.Attach(func(*state.View) (*visibility, error) { return a.vis.Load(), nil }, d)
 }

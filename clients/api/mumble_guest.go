@@ -21,8 +21,8 @@ type mumbleGuest struct {
 // guestBacklogAge is short, since many apps read each text out.
 const guestBacklogAge = 10 * time.Minute
 
-func (s *Server) newMumbleGuest(d state.TAKDevice, remote string) *mumbleGuest {
-	return &mumbleGuest{takGuest: takGuest{s.newTAKAccount(d, remote)}, since: msOf(s.deps.Now().Add(-guestBacklogAge))}
+func (s *appAccounts) newMumbleGuest(d state.TAKDevice, remote string) *mumbleGuest {
+	return &mumbleGuest{takGuest: takGuest{s.newTAKAccount(d, remote)}, since: msOf(s.now().Add(-guestBacklogAge))}
 }
 
 // channelOf stands in for a group's number, which partners don't learn. It is above all numbers.
@@ -33,7 +33,7 @@ func channelOf(group fusion.ID) fusion.Number {
 func (a *mumbleGuest) appID() fusion.ID { return partner.VoiceID(a.device) }
 
 func (a *mumbleGuest) Profile() (mumble.Profile, error) {
-	d, err := view(a.server, a.refresh)
+	d, err := view(a.accounts, a.refresh)
 	if err != nil {
 		return mumble.Profile{}, err
 	}
@@ -69,7 +69,7 @@ func (a *mumbleGuest) Profile() (mumble.Profile, error) {
 
 // rescueOf reports whether a group was made for an alert that is still open, or for one that is cleared.
 func (a *mumbleGuest) rescueOf(n fusion.Number) (open, over bool) {
-	_ = a.server.deps.Record.View(func(v *state.View) error { // after a failure it is an ordinary group
+	_ = a.accounts.record.View(func(v *state.View) error { // after a failure it is an ordinary group
 		g, err := v.Group(n)
 		open = isOpenRescue(v, g)
 		over = !open && !g.Alert.IsZero()
@@ -79,11 +79,11 @@ func (a *mumbleGuest) rescueOf(n fusion.Number) (open, over bool) {
 }
 
 func (a *mumbleGuest) Enter() (leave func()) {
-	s, c := a.server, a.caller()
-	if s.dispatch.PhoneQuota.Allow(a.appID().String()) { // an app that reconnects in a loop mustn't fill the audit
+	s, c := a.accounts, a.caller()
+	if s.phoneQuota.Allow(a.appID().String()) { // an app that reconnects in a loop mustn't fill the audit
 		s.audit.Action(c, "mumble.login", a.device.Name, "")
 	}
-	return s.deps.Presence.Enter(c.Unit.Number, presence.Mumble)
+	return s.presence.Enter(c.Unit.Number, presence.Mumble)
 }
 
 // SaveChannel saves nothing: the app is told where its key talks whenever it connects.

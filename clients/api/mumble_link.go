@@ -17,23 +17,25 @@ import (
 
 // addMumbleDevice makes a device and its link. The secret depends on the request's ID and its caller, so a
 // repeated request gets the same one, and nobody else does.
-func (s *Server) addMumbleDevice(r *http.Request, request fusion.ID, q wire.MumbleRequest) (wire.MumbleLink, error) {
+func (s *mumbleRoutes) addMumbleDevice(
+	r *http.Request, request fusion.ID, q wire.MumbleRequest,
+) (wire.MumbleLink, error) {
 	c := actorOf(r)
-	users, err := s.domain.apps.Owners(c, q.Unit)
+	users, err := s.apps.Owners(c, q.Unit)
 	switch {
 	case err != nil:
-	case s.cfg.Mumble == nil:
+	case s.mumbleAddress == nil:
 		err = fusion.E(fusion.Conflict, "mumble_off", "this node serves no Mumble apps; set mumble.listen")
 	case len(users) == 0:
 		err = fusion.E(fusion.NotFound, "user_unknown", "unit %s has no user; add one first", q.Unit)
-	case !s.dispatch.PhoneQuota.Allow(users[0].Name + "/mumble"):
+	case !s.phoneQuota.Allow(users[0].Name + "/mumble"):
 		err = fusion.E(fusion.Busy, "too_many_requests", "this user has got too many links; wait %s", dispatch.PhoneEvery)
 	}
 	if err != nil {
 		return wire.MumbleLink{}, err
 	}
 	id := request.Derive("mumble/" + c.User.Name + "/" + c.Phone.String() + "/" + users[0].Name)
-	secret, hash, err := s.domain.apps.NewSecret(id)
+	secret, hash, err := s.apps.NewSecret(id)
 	if err != nil {
 		return wire.MumbleLink{}, err
 	}
@@ -42,24 +44,30 @@ func (s *Server) addMumbleDevice(r *http.Request, request fusion.ID, q wire.Mumb
 	if err := s.commit.Propose(r.Context(), c, id, command.MumbleAdd, d); err != nil {
 		return wire.MumbleLink{}, err
 	}
-	if _, err := s.domain.apps.Mumble(id); err != nil { // the request is a repetition, and its device was revoked
+	if _, err := s.apps.Mumble(id); err != nil { // the request is a repetition, and its device was revoked
 		return wire.MumbleLink{}, err
 	}
-	return s.mumbleLink(r, id, users[0].Unit.String(), secret), nil
+	return s.mumbleLinks.link(r, id, users[0].Unit.String(), secret), nil
 }
 
-func (s *Server) mumbleLink(r *http.Request, id fusion.ID, user, secret string) wire.MumbleLink {
-	link := url.URL{Scheme: "mumble", User: url.UserPassword(user, secret), Host: s.mumbleHost(r), Path: "/",
+// mumbleLinks makes the links by which Mumble apps connect.
+type mumbleLinks struct {
+	nodes         *siteNodes
+	mumbleAddress *MumbleAddress
+}
+
+func (m *mumbleLinks) link(r *http.Request, id fusion.ID, user, secret string) wire.MumbleLink {
+	link := url.URL{Scheme: "mumble", User: url.UserPassword(user, secret), Host: m.host(r), Path: "/",
 		RawQuery: "version=1.2.0"}
 	return wire.MumbleLink{ID: id, Link: link.String(), Address: link.Host, User: user, Secret: secret,
-		TLSOnly: s.cfg.Mumble.TLSOnly, Fingerprint: s.cfg.Mumble.Fingerprint(link.Hostname())}
+		TLSOnly: m.mumbleAddress.TLSOnly, Fingerprint: m.mumbleAddress.Fingerprint(link.Hostname())}
 }
 
-// mumbleHost returns the host and port for a link. A phone has proved that it reaches the request's host.
-func (s *Server) mumbleHost(r *http.Request) string {
+// host returns the host and port for a link. A phone has proved that it reaches the request's host.
+func (m *mumbleLinks) host(r *http.Request) string {
 	page := url.URL{Host: r.Host}
-	if pages, local := phonePages(r.Host, s.nodes(), s.pageOrigins()); !local && !actorOf(r).OnPhone() {
+	if pages, local := phonePages(r.Host, m.nodes.list(), m.nodes.pageOrigins()); !local && !actorOf(r).OnPhone() {
 		page.Host = strings.TrimPrefix(pages[0], "https://")
 	}
-	return cmp.Or(s.cfg.Mumble.Announce, net.JoinHostPort(page.Hostname(), strconv.Itoa(int(s.cfg.Mumble.Port))))
+	return cmp.Or(m.mumbleAddress.Announce, net.JoinHostPort(page.Hostname(), strconv.Itoa(int(m.mumbleAddress.Port))))
 }

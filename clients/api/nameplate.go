@@ -3,6 +3,7 @@ package api
 import (
 	"io"
 	"net/http"
+	"sync"
 
 	"github.com/guantong-net/guantong/clients/internal/photo"
 	"github.com/guantong-net/guantong/fusion"
@@ -14,7 +15,14 @@ import (
 
 const maxEmblemFile = 16 << 20 // octets, before scaling
 
-func (s *Server) nameplateSubject() subject {
+// nameplateRoutes serves the site's nameplate and emblem.
+type nameplateRoutes struct {
+	base
+
+	emblemMu sync.Mutex // held while an emblem is read, which takes much memory
+}
+
+func (s *nameplateRoutes) subject() subject {
 	return subject{
 		routes: []route{
 			{pattern: "GET /nameplate", handler: answer(s.getNameplate), summary: "The site's name and emblem."},
@@ -34,11 +42,11 @@ func (s *Server) nameplateSubject() subject {
 	}
 }
 
-func (s *Server) getNameplate(*http.Request) (state.Nameplate, error) {
+func (s *nameplateRoutes) getNameplate(*http.Request) (state.Nameplate, error) {
 	return view(s, (*state.View).Nameplate)
 }
 
-func (s *Server) putEmblem(r *http.Request) (state.Nameplate, error) {
+func (s *nameplateRoutes) putEmblem(r *http.Request) (state.Nameplate, error) {
 	if !s.emblemMu.TryLock() {
 		return state.Nameplate{}, fusion.E(fusion.Busy, "too_many_requests", "another emblem is being read")
 	}
@@ -58,6 +66,6 @@ func (s *Server) putEmblem(r *http.Request) (state.Nameplate, error) {
 	return s.getNameplate(r)
 }
 
-func (s *Server) deleteEmblem(r *http.Request) (empty, error) {
+func (s *nameplateRoutes) deleteEmblem(r *http.Request) (empty, error) {
 	return s.do(r, command.EmblemSet, state.Emblem{})
 }

@@ -13,11 +13,11 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// nodeStates gives the state of the site's nodes, this one first.
-func (s *Server) nodeStates() []wire.NodeState {
-	list := s.deps.Nodes()
+// states gives the state of the site's nodes, this one first.
+func (s *siteNodes) states() []wire.NodeState {
+	list := s.announced()
 	if !slices.ContainsFunc(list, func(n wire.NodeState) bool { return n.Here }) {
-		list = append(list, wire.NodeState{Node: s.cfg.Node, Here: true, Reachable: true, State: "serving"})
+		list = append(list, wire.NodeState{Node: s.node, Here: true, Reachable: true, State: "serving"})
 	}
 	slices.SortStableFunc(list, func(a, b wire.NodeState) int {
 		switch {
@@ -31,16 +31,16 @@ func (s *Server) nodeStates() []wire.NodeState {
 	return list
 }
 
-// nodes lists the nodes that a client may use, this one first. It includes nodes that this one can't reach,
+// list lists the nodes that a client may use, this one first. It includes nodes that this one can't reach,
 // since the client may reach them.
-func (s *Server) nodes() []wire.NodeInfo {
+func (s *siteNodes) list() []wire.NodeInfo {
 	out := []wire.NodeInfo{}
-	for _, n := range s.nodeStates() {
+	for _, n := range s.states() {
 		if n.URL != "" && n.Role != string(state.NodeRemoved) && n.Role != string(state.NodeJoining) {
 			out = append(out, wire.NodeInfo{Node: n.Node, URL: n.URL, Media: n.Media, Down: !n.Here && !n.Reachable})
 		}
 	}
-	for _, url := range s.cfg.Nodes {
+	for _, url := range s.extraURLs {
 		url = strings.TrimSuffix(url, "/")
 		if !slices.ContainsFunc(out, func(n wire.NodeInfo) bool { return n.URL == url }) {
 			out = append(out, wire.NodeInfo{URL: url})
@@ -49,11 +49,11 @@ func (s *Server) nodes() []wire.NodeInfo {
 	return out
 }
 
-func (s *Server) listNodes(_ *http.Request) (page[wire.NodeState], error) {
-	list := s.nodeStates()
+func (s *statusRoutes) listNodes(_ *http.Request) (page[wire.NodeState], error) {
+	list := s.nodes.states()
 	for i, n := range list {
 		if n.Here {
-			st := situation.WithoutFaults(s.status())
+			st := situation.WithoutFaults(s.status.current())
 			list[i].Status, list[i].Heard = &st, st.Time
 		}
 	}
@@ -62,17 +62,17 @@ func (s *Server) listNodes(_ *http.Request) (page[wire.NodeState], error) {
 
 // pageOrigins lists the origins of the site's pages: the announced addresses of its nodes, and all names by
 // which people open the console.
-func (s *Server) pageOrigins() (list []string) {
-	for _, n := range s.nodes() {
+func (s *siteNodes) pageOrigins() (list []string) {
+	for _, n := range s.list() {
 		list = append(list, n.URL)
 	}
-	list = append(list, s.deps.Origins()...)
+	list = append(list, s.origins()...)
 	slices.Sort(list)
 	return slices.Compact(list)
 }
 
 // isSiteOrigin reports whether an Origin belongs to this site's pages.
-func (s *Server) isSiteOrigin(origin string) bool {
+func (s *siteNodes) isSiteOrigin(origin string) bool {
 	return origin != "" && slices.Contains(s.pageOrigins(), origin)
 }
 
@@ -81,18 +81,18 @@ type nodeList struct {
 	at    time.Time
 }
 
-// recentNodes lets the welcomes of a crowd share the list for a second.
-func (s *Server) recentNodes() []wire.NodeInfo {
+// recent lets the welcomes of a crowd share the list for a second.
+func (s *siteNodes) recent() []wire.NodeInfo {
 	list := s.nodeList.Load()
-	if list == nil || s.hub.len() <= crowdSize || time.Since(list.at) > time.Second {
-		list = &nodeList{s.nodes(), time.Now()}
+	if list == nil || s.sockets() <= crowdSize || time.Since(list.at) > time.Second {
+		list = &nodeList{s.list(), time.Now()}
 		s.nodeList.Store(list)
 	}
 	return list.nodes
 }
 
 // cors lets pages of the site's other nodes call here. They send a token, so their browsers need no cookie.
-func (s *Server) cors(next http.Handler) http.Handler {
+func (s *siteNodes) cors(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		origin := r.Header.Get("Origin")
 		if origin == "" || !strings.HasPrefix(r.URL.Path, "/api/") {
@@ -121,7 +121,7 @@ func (s *Server) cors(next http.Handler) http.Handler {
 const reachPage = "/reach.html"
 
 // serveReachPage serves the empty page. Browsers must not cache it, since the policy changes with the nodes.
-func (s *Server) serveReachPage(w http.ResponseWriter, r *http.Request) {
+func (s *siteNodes) serveReachPage(w http.ResponseWriter, r *http.Request) {
 	h := w.Header()
 	h.Set("Content-Security-Policy", "default-src 'none'; connect-src 'self'"+s.otherOrigins(r)+"; frame-ancestors 'self'")
 	h.Set("X-Frame-Options", "SAMEORIGIN")
@@ -131,7 +131,7 @@ func (s *Server) serveReachPage(w http.ResponseWriter, r *http.Request) {
 }
 
 // policy gives a page's Content-Security-Policy.
-func (s *Server) policy(r *http.Request) string {
+func (s *siteNodes) policy(r *http.Request) string {
 	if strings.HasPrefix(r.URL.Path, "/api/") {
 		return fmt.Sprintf(contentPolicy, "")
 	}
@@ -139,7 +139,7 @@ func (s *Server) policy(r *http.Request) string {
 }
 
 // otherOrigins lists the site's other origins for a policy's connect-src.
-func (s *Server) otherOrigins(r *http.Request) string {
+func (s *siteNodes) otherOrigins(r *http.Request) string {
 	var list strings.Builder
 	for _, page := range s.pageOrigins() {
 		host, secure := strings.CutPrefix(page, "https://")

@@ -11,18 +11,27 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// noticeSubject is what warnings (预警) and call lists (叫应) share. Callers who may see everything read them.
-func (s *Server) noticeSubject() subject {
+// noticeRoutes serves what warnings (预警) and call lists (叫应) share. Callers who may see everything read them.
+type noticeRoutes struct {
+	base
+	notices    *dutyroom.Notices
+	evidence   *dutyroom.Evidence
+	siteLinks  func() ([]wire.SiteState, error)
+	ownNotices *dispatch.OwnNotices
+	receipts   *dispatch.Receipts
+}
+
+func (s *noticeRoutes) subject() subject {
 	return subject{
 		routes: []route{
 			{pattern: "POST /call-lists",
-				handler: withBody(asRequest1(s, s.domain.notices.StartCallList)),
+				handler: withBody(asRequest1(s, s.notices.StartCallList)),
 				right:   identity.Warn, limit: draftBody,
 				summary: "Call people until they confirm, without a warning."},
-			{pattern: "POST /call-lists/forecast", handler: withBody(asActor1(s.domain.notices.ForecastCallList)),
+			{pattern: "POST /call-lists/forecast", handler: withBody(asActor1(s.notices.ForecastCallList)),
 				right: identity.Warn, limit: draftBody,
 				summary: "How long a call list would take, and whom it wouldn't reach. Nothing is sent."},
-			{pattern: "GET /divisions", handler: answer(asActor0(paged0(s.domain.evidence.Divisions))),
+			{pattern: "GET /divisions", handler: answer(asActor0(paged0(s.evidence.Divisions))),
 				summary: "The divisions of this site, its people and its enrolled sites. Townships and villages are " +
 					"named after their people's organisations."},
 			{pattern: "GET /notices", handler: answer(s.listNotices), query: "open from to limit cursor",
@@ -30,11 +39,11 @@ func (s *Server) noticeSubject() subject {
 			{pattern: "GET /notice-gaps", handler: answer(s.listNoticeGaps),
 				summary: "The open notices that a site hasn't answered or has stopped sending, or that an outlet or " +
 					"a group hasn't taken."},
-			{pattern: "GET /notices/{id}", handler: withID(asActor1(s.domain.notices.Get)),
+			{pattern: "GET /notices/{id}", handler: withID(asActor1(s.notices.Get)),
 				summary: "A notice with its counts by site, the sites that haven't answered, and the results of its " +
 					"outlets and announcements."},
 			{pattern: "POST /notices/{id}/stop",
-				handler: withID(asRequest1(s, s.domain.notices.Stop)),
+				handler: withID(asRequest1(s, s.notices.Stop)),
 				right:   identity.Warn, limit: 1 << 10,
 				summary: "Stop sending and calling for a notice at this site. Nobody is told: to lift a warning, " +
 					"cancel it."},
@@ -51,12 +60,12 @@ func (s *Server) noticeSubject() subject {
 			{pattern: "POST /notices/{id}/recipients/{unit}/confirm", handler: withIDBody(s.confirmByVoice),
 				right: identity.Warn, limit: 4 << 10,
 				summary: "Record that a person of this site has confirmed by voice."},
-			{pattern: "POST /notices/{id}/recipients/{unit}/take", handler: onRecipient(s, s.domain.evidence.TakeCall),
+			{pattern: "POST /notices/{id}/recipients/{unit}/take", handler: onRecipient(s, s.evidence.TakeCall),
 				right: identity.Warn, limit: 1 << 10,
 				summary: "Take over calling a person. A call that is under way (calling) is connected to the caller; " +
 					"otherwise the caller dials. The system doesn't call for five minutes."},
 			{pattern: "POST /notices/{id}/recipients/{unit}/release",
-				handler: onRecipient(s, s.domain.evidence.ReleaseCall),
+				handler: onRecipient(s, s.evidence.ReleaseCall),
 				right:   identity.Warn, limit: 1 << 10,
 				summary: "Let the system call the person again."},
 			{pattern: "GET /me/notices", handler: answer(s.listOwnNotices),
@@ -76,7 +85,7 @@ func (s *Server) noticeSubject() subject {
 // draftBody is the largest body with a warning. It may have a drawn area.
 const draftBody = 256 << 10
 
-func (s *Server) listNotices(r *http.Request) (page[wire.NoticeInfo], error) {
+func (s *noticeRoutes) listNotices(r *http.Request) (page[wire.NoticeInfo], error) {
 	read := (*state.View).Notices
 	if (&query{r: r}).flag("open") {
 		read = dutyroom.OpenNotices

@@ -56,7 +56,7 @@ func readRecipientQuery(r *http.Request) (x dutyroom.RecipientQuery, err error) 
 	return x, err
 }
 
-func (s *Server) listRecipients(r *http.Request, id fusion.ID) (page[state.Recipient], error) {
+func (s *noticeRoutes) listRecipients(r *http.Request, id fusion.ID) (page[state.Recipient], error) {
 	if err := actorOf(r).NeedSeesAll(); err != nil {
 		return page[state.Recipient]{}, err
 	}
@@ -64,7 +64,7 @@ func (s *Server) listRecipients(r *http.Request, id fusion.ID) (page[state.Recip
 	if err != nil {
 		return page[state.Recipient]{}, err
 	}
-	list, next, err := s.domain.evidence.Recipients(actorOf(r), id, q)
+	list, next, err := s.evidence.Recipients(actorOf(r), id, q)
 	out := pageOf(list)
 	if next != nil {
 		out.Next = fmt.Sprintf("%d/%d", next.Site, next.Unit)
@@ -72,7 +72,7 @@ func (s *Server) listRecipients(r *http.Request, id fusion.ID) (page[state.Recip
 	return out, err
 }
 
-func (s *Server) listNoticePlaces(r *http.Request, id fusion.ID) (page[state.PlaceTally], error) {
+func (s *noticeRoutes) listNoticePlaces(r *http.Request, id fusion.ID) (page[state.PlaceTally], error) {
 	if err := actorOf(r).NeedSeesAll(); err != nil {
 		return page[state.PlaceTally]{}, err
 	}
@@ -89,7 +89,7 @@ func (s *Server) listNoticePlaces(r *http.Request, id fusion.ID) (page[state.Pla
 			return page[state.PlaceTally]{}, bad("bad_query", "level is province, city, county, township or village")
 		}
 	}
-	places, err := s.domain.evidence.Places(actorOf(r), id, level, within)
+	places, err := s.evidence.Places(actorOf(r), id, level, within)
 	return pageOf(places), err
 }
 
@@ -101,7 +101,7 @@ func recipientInPath(r *http.Request, notice fusion.ID) (dutyroom.Listed, error)
 
 // onRecipient serves a function that acts on the recipient in the path.
 func onRecipient(
-	s *Server, f func(context.Context, *dispatch.Actor, fusion.ID, dutyroom.Listed) (state.Recipient, error),
+	s hasBase, f func(context.Context, *dispatch.Actor, fusion.ID, dutyroom.Listed) (state.Recipient, error),
 ) handler {
 	act := asRequest1(s, f)
 	return withID(func(r *http.Request, notice fusion.ID) (state.Recipient, error) {
@@ -113,10 +113,10 @@ func onRecipient(
 	})
 }
 
-func (s *Server) confirmByVoice(r *http.Request, notice fusion.ID, q wire.NoticeNote) (state.Recipient, error) {
+func (s *noticeRoutes) confirmByVoice(r *http.Request, notice fusion.ID, q wire.NoticeNote) (state.Recipient, error) {
 	who, err := recipientInPath(r, notice)
 	if err != nil {
 		return state.Recipient{}, err
 	}
-	return asRequest2(s, s.domain.evidence.ConfirmByVoice)(r, who, q.Note)
+	return asRequest2(s, s.evidence.ConfirmByVoice)(r, who, q.Note)
 }

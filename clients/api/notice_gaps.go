@@ -8,11 +8,11 @@ import (
 )
 
 // listNoticeGaps lists the open notices that a site or an outlet lacks. Pages ask for it often.
-func (s *Server) listNoticeGaps(r *http.Request) (page[wire.NoticeGaps], error) {
+func (s *noticeRoutes) listNoticeGaps(r *http.Request) (page[wire.NoticeGaps], error) {
 	if err := actorOf(r).NeedSeesAll(); err != nil {
 		return page[wire.NoticeGaps]{}, err
 	}
-	links, err := s.deps.Sites()
+	links, err := s.siteLinks()
 	if err != nil {
 		return page[wire.NoticeGaps]{}, err
 	}
@@ -20,7 +20,7 @@ func (s *Server) listNoticeGaps(r *http.Request) (page[wire.NoticeGaps], error) 
 		ids, err := v.OpenNotices()
 		for i := 0; i < len(ids) && err == nil; i++ {
 			var x wire.NoticeGaps
-			x, err = s.domain.notices.Gaps(v, ids[i], links)
+			x, err = s.notices.Gaps(v, ids[i], links)
 			if len(x.Silent)+len(x.Stalled)+len(x.Outlets) > 0 {
 				list = append(list, x)
 			}

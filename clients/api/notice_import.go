@@ -17,7 +17,7 @@ import (
 )
 
 // importWarnings takes a file of warnings. With check=1 it only says what would happen.
-func (s *Server) importWarnings(r *http.Request) (page[wire.ImportedWarning], error) {
+func (s *warningRoutes) importWarnings(r *http.Request) (page[wire.ImportedWarning], error) {
 	data, err := io.ReadAll(r.Body)
 	if err != nil {
 		return page[wire.ImportedWarning]{}, readError(err)
@@ -28,12 +28,12 @@ func (s *Server) importWarnings(r *http.Request) (page[wire.ImportedWarning], er
 	}
 	receive := func(ctx context.Context, x notify.Received) (notify.Taken, error) {
 		x.Hold = func(n state.Notice) error {
-			return s.domain.signoffs.Hold(ctx, actorOf(r), s.deps.NewID(), state.Signoff{Notice: &n})
+			return s.signoffs.Hold(ctx, actorOf(r), s.newID(), state.Signoff{Notice: &n})
 		}
-		return s.deps.Warnings(ctx, x)
+		return s.takeWarning(ctx, x)
 	}
 	if (&query{r: r}).flag("check") {
-		receive = s.domain.arrivals.Foresee
+		receive = s.arrivals.Foresee
 	}
 	var list []wire.ImportedWarning
 	for _, m := range messages {

@@ -6,14 +6,20 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/guantong-net/guantong/clients/dutyroom"
 	"github.com/guantong-net/guantong/clients/roster"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/notify/evidence"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 )
 
-// ledgerSubject is the call ledger (叫应台账) of a notice.
-func (s *Server) ledgerSubject() subject {
+// ledgerRoutes serves the call ledger (叫应台账) of a notice.
+type ledgerRoutes struct {
+	base
+	ledgers *dutyroom.Ledgers
+}
+
+func (s *ledgerRoutes) subject() subject {
 	const selection = "site division must_confirm"
 	return subject{routes: []route{
 		{pattern: "GET /notices/{id}/ledger", handler: withID(s.getLedger), query: selection, timeout: time.Minute,
@@ -25,7 +31,7 @@ func (s *Server) ledgerSubject() subject {
 	}}
 }
 
-func (s *Server) getLedger(r *http.Request, id fusion.ID) (none evidence.CallLedger, _ error) {
+func (s *ledgerRoutes) getLedger(r *http.Request, id fusion.ID) (none evidence.CallLedger, _ error) {
 	c, q := actorOf(r), query{r: r}
 	division, divisionErr := roster.ReadDivision(q.text("division"))
 	chosen := evidence.Selection{Site: fusion.Site(q.integer("site")), Division: division,
@@ -33,10 +39,10 @@ func (s *Server) getLedger(r *http.Request, id fusion.ID) (none evidence.CallLed
 	if err := cmp.Or(c.NeedSeesAll(), q.err, divisionErr); err != nil {
 		return none, err
 	}
-	return s.domain.ledgers.Of(c, id, chosen)
+	return s.ledgers.Of(c, id, chosen)
 }
 
-func (s *Server) exportLedger(w http.ResponseWriter, r *http.Request) error {
+func (s *ledgerRoutes) exportLedger(w http.ResponseWriter, r *http.Request) error {
 	id, err := pathID(r, "id")
 	if err != nil {
 		return err

@@ -20,11 +20,11 @@ func ownNoticeEvent(
 	return e, found, err
 }
 
-func (s *Server) listOwnNotices(r *http.Request) (page[wire.OwnNotice], error) {
-	list, err := s.dispatch.OwnNotices.Open(actorOf(r).Unit.Number)
+func (s *noticeRoutes) listOwnNotices(r *http.Request) (page[wire.OwnNotice], error) {
+	list, err := s.ownNotices.Open(actorOf(r).Unit.Number)
 	return pageOf(convert(list, func(x dispatch.OwnNotice) wire.OwnNotice { return wire.OwnNotice(x) })), err
 }
 
-func (s *Server) addNoticeReceipt(r *http.Request, id fusion.ID, q wire.NoticeReceipt) (empty, error) {
-	return empty{}, s.dispatch.Receipts.ForNotice(r.Context(), actorOf(r), id, q.State, state.ByPage)
+func (s *noticeRoutes) addNoticeReceipt(r *http.Request, id fusion.ID, q wire.NoticeReceipt) (empty, error) {
+	return empty{}, s.receipts.ForNotice(r.Context(), actorOf(r), id, q.State, state.ByPage)
 }

@@ -38,22 +38,22 @@ func readNumbered[T any](
 }
 
 // deleteNumbered deletes an object by its number.
-func (s *Server) deleteNumbered(t command.Type) handler {
-	return withNumber(func(r *http.Request, n fusion.Number) (empty, error) { return s.deleteNumber(r, t, n) })
+func (b *base) deleteNumbered(t command.Type) handler {
+	return withNumber(func(r *http.Request, n fusion.Number) (empty, error) { return b.deleteNumber(r, t, n) })
 }
 
-func (s *Server) deleteNumber(r *http.Request, t command.Type, n fusion.Number) (empty, error) {
+func (b *base) deleteNumber(r *http.Request, t command.Type, n fusion.Number) (empty, error) {
 	q := query{r: r}
 	key := state.NumberKey{Number: n, Revision: uint64(q.integer("revision"))}
 	if q.err != nil {
 		return empty{}, q.err
 	}
-	return s.do(r, t, key)
+	return b.do(r, t, key)
 }
 
 // do commits a command under the request's ID.
-func (s *Server) do(r *http.Request, t command.Type, payload any) (empty, error) {
-	_, err := s.change(r, t, payload)
+func (b *base) do(r *http.Request, t command.Type, payload any) (empty, error) {
+	_, err := b.change(r, t, payload)
 	return empty{}, err
 }
 
@@ -61,8 +61,10 @@ func (s *Server) do(r *http.Request, t command.Type, payload any) (empty, error)
 type finder[K, T any] = func(*state.View, K) (T, error)
 
 // changeAndGet commits a command, and gives the object that it has changed.
-func changeAndGet[K, T any](s *Server, r *http.Request, t command.Type, payload any, find finder[K, T], key K) (T, error) {
-	if _, err := s.change(r, t, payload); err != nil {
+func changeAndGet[K, T any](
+	s hasBase, r *http.Request, t command.Type, payload any, find finder[K, T], key K,
+) (T, error) {
+	if _, err := s.shared().change(r, t, payload); err != nil {
 		var none T
 		return none, err
 	}
@@ -70,7 +72,7 @@ func changeAndGet[K, T any](s *Server, r *http.Request, t command.Type, payload 
 }
 
 // getObject gives an object as it is now.
-func getObject[K, T any](s *Server, find finder[K, T], key K) (T, error) {
+func getObject[K, T any](s hasBase, find finder[K, T], key K) (T, error) {
 	return view(s, func(v *state.View) (T, error) { return find(v, key) })
 }
 
@@ -80,7 +82,7 @@ type lister[T any] = func(*state.View) ([]T, error)
 // visibleList gives the objects that pass visible, or all if that is nil. If row isn't nil, the request's
 // query can search and page them.
 func visibleList[T any](
-	s *Server, r *http.Request, read lister[T], visible func(*visibility, T) bool, row func(T) entry,
+	s hasBase, r *http.Request, read lister[T], visible func(*visibility, T) bool, row func(T) entry,
 ) (page[T], error) {
 	items, err := viewAs(s, actorOf(r), func(v *state.View, vis *visibility) ([]T, error) {
 		all, err := read(v)
@@ -96,11 +98,11 @@ func visibleList[T any](
 }
 
 // listOf serves a visibleList.
-func listOf[T any](s *Server, read lister[T], visible func(*visibility, T) bool, row func(T) entry) handler {
+func listOf[T any](s hasBase, read lister[T], visible func(*visibility, T) bool, row func(T) entry) handler {
 	return answer(func(r *http.Request) (page[T], error) { return visibleList(s, r, read, visible, row) })
 }
 
 // byID serves a command that needs only the ID in the path.
-func (s *Server) byID(t command.Type) handler {
-	return withID(func(r *http.Request, id fusion.ID) (empty, error) { return s.do(r, t, state.IDKey{ID: id}) })
+func (b *base) byID(t command.Type) handler {
+	return withID(func(r *http.Request, id fusion.ID) (empty, error) { return b.do(r, t, state.IDKey{ID: id}) })
 }

@@ -30,13 +30,13 @@ func (q orderRequest) allGroups() (groups []fusion.Number) {
 
 // giveOrder gives an order in the caller's name. It has the request's ID, and the roll-calls show who has
 // confirmed it.
-func (s *Server) giveOrder(r *http.Request, id fusion.ID, q orderRequest) (orderReply, error) {
-	given, err := s.dispatch.Orders.Give(r.Context(), actorOf(r), id, q.allGroups(), q.Text, q.Also)
+func (s *rollCallRoutes) giveOrder(r *http.Request, id fusion.ID, q orderRequest) (orderReply, error) {
+	given, err := s.orders.Give(r.Context(), actorOf(r), id, q.allGroups(), q.Text, q.Also)
 	if err != nil {
 		return orderReply{}, err
 	}
 	// An order sounds even without a disk or a quorum. It then waits in this node's memory, the backlog.
-	unrecorded := s.deps.Backlog != nil && !s.deps.Backlog.Recorded(r.Context(), id)
+	unrecorded := s.backlog != nil && !s.backlog.Recorded(r.Context(), id)
 	return orderReply{RollCall: given, Unrecorded: unrecorded}, nil
 }
 
@@ -47,12 +47,12 @@ func (orderReply) forms() []any { return []any{wire.GivenOrder{}, wire.GivenOrde
 func (x orderReply) form() any  { return wire.GivenOrder(x) }
 
 // listUnrecordedOrders gives the orders that the record lacks, or has only in an earlier state.
-func (s *Server) listUnrecordedOrders(r *http.Request) (page[state.RollCall], error) {
+func (s *rollCallRoutes) listUnrecordedOrders(r *http.Request) (page[state.RollCall], error) {
 	var list []state.RollCall
 	vis := &visibility{Actor: actorOf(r)}
 	seesOrders := vis.SeesRollCall(state.RollCall{}) // the right is the same for every order
-	if s.deps.Backlog != nil && seesOrders {
-		list = s.deps.Backlog.Unrecorded()
+	if s.backlog != nil && seesOrders {
+		list = s.backlog.Unrecorded()
 	}
 	return pageOf(list), nil
 }
@@ -64,6 +64,6 @@ type reachedRequest struct {
 	Net  string        `json:"net,omitempty"`  // the radio net
 }
 
-func (s *Server) confirmOrder(r *http.Request, id fusion.ID, q reachedRequest) (empty, error) {
-	return empty{}, s.dispatch.Orders.Confirm(actorOf(r), id, state.RollEntry{Unit: q.Unit, Name: q.Name, Net: q.Net})
+func (s *rollCallRoutes) confirmOrder(r *http.Request, id fusion.ID, q reachedRequest) (empty, error) {
+	return empty{}, s.orders.Confirm(actorOf(r), id, state.RollEntry{Unit: q.Unit, Name: q.Name, Net: q.Net})
 }

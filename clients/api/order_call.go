@@ -11,7 +11,7 @@ import (
 )
 
 // callMissing starts a call list for those who haven't confirmed an order, unless one is running.
-func (s *Server) callMissing(r *http.Request, order fusion.ID) (wire.NoticeInfo, error) {
+func (s *rollCallRoutes) callMissing(r *http.Request, order fusion.ID) (wire.NoticeInfo, error) {
 	id, err := view(s, func(v *state.View) (fusion.ID, error) {
 		lists, next, err := v.OrderCallLists(order)
 		if last := len(lists) - 1; last >= 0 && lists[last].Ended == 0 {
@@ -22,7 +22,7 @@ func (s *Server) callMissing(r *http.Request, order fusion.ID) (wire.NoticeInfo,
 	if err != nil {
 		return wire.NoticeInfo{}, err
 	}
-	return s.domain.notices.Add(r.Context(), actorOf(r), id, func(w notify.Writer) (state.Notice, error) {
+	return s.notices.Add(r.Context(), actorOf(r), id, func(w notify.Writer) (state.Notice, error) {
 		draft, err := callListFor(w.View, order)
 		if err != nil {
 			return state.Notice{}, err
@@ -31,7 +31,7 @@ func (s *Server) callMissing(r *http.Request, order fusion.ID) (wire.NoticeInfo,
 	})
 }
 
-func (s *Server) listOrderCallLists(_ *http.Request, order fusion.ID) (page[state.Notice], error) {
+func (s *rollCallRoutes) listOrderCallLists(_ *http.Request, order fusion.ID) (page[state.Notice], error) {
 	return view(s, func(v *state.View) (page[state.Notice], error) {
 		lists, _, err := v.OrderCallLists(order)
 		return pageOf(lists), err

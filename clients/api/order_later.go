@@ -9,8 +9,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-func (s *Server) listOrderSequels(r *http.Request, order fusion.ID) (wire.OrderSequels, error) {
+func (s *rollCallRoutes) listOrderSequels(r *http.Request, order fusion.ID) (wire.OrderSequels, error) {
 	return viewAs(s, actorOf(r), func(v *state.View, vis *visibility) (wire.OrderSequels, error) {
-		return dutyroom.OrderSequels(v, vis, &s.inboxes.Reader, order, msOf(s.deps.Now()))
+		return dutyroom.OrderSequels(v, vis, &s.inboxes.Reader, order, msOf(s.now()))
 	})
 }

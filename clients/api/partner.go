@@ -10,9 +10,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/guantong-net/guantong/clients/dutyroom"
 	"github.com/guantong-net/guantong/clients/partnerlink"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/dispatch"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
@@ -20,9 +22,22 @@ import (
 
 const partnersPath, screenPartnersPath = "/partners", "/situation/partners"
 
-// partnerSubject is the desk's side of partners. It needs the right of those who join groups, who also see all that
+// partnerRoutes serves the desk's side of partners. It needs the right of those who join groups, who also see all that
 // can be disclosed.
-func (s *Server) partnerSubject() subject {
+type partnerRoutes struct {
+	base
+	partners        *dutyroom.Partners
+	guards          *guards
+	disclosures     *dutyroom.Disclosures
+	partnerLinks    *partnerlink.Links
+	others          Others
+	forwarder       *forwarder
+	partnerPresence *dutyroom.PartnerPresence
+	secret          dispatch.Secret
+	nodes           *siteNodes
+}
+
+func (s *partnerRoutes) subject() subject {
 	const right = identity.Patch
 	return subject{
 		routes: []route{
@@ -33,22 +48,22 @@ func (s *Server) partnerSubject() subject {
 			{pattern: "DELETE /partners/{id}", handler: s.byID(command.PartnerRemove), right: right,
 				summary: "Remove a partner. Its disclosures and its link end."},
 			{pattern: "GET /partners/{id}/preview",
-				handler: withID(asActor1(s.domain.partners.Preview)),
+				handler: withID(asActor1(s.partners.Preview)),
 				right:   right, canWait: true,
 				summary: "Exactly what a partner sees now."},
 			{pattern: "GET /partners/{id}/received",
-				handler: withID(asActor1(s.domain.partners.Received)).through(s.atLinks),
+				handler: withID(asActor1(s.partners.Received)).through(s.atLinks),
 				right:   right,
 				canWait: true, summary: "What a partner's site shows us now. Nothing is kept without a link."},
 			{pattern: "GET /partners/places", handler: answer(s.listPartnerPlaces).through(s.atLinks), right: right,
 				canWait: true, summary: "The locations, alerts, drawings and orders that all partners' sites show us now."},
 			{pattern: "GET " + screenPartnersPath, guard: screenLink,
-				handler: answer(s.listScreensPartners).through(s.atLinks).through(s.withPlaces),
+				handler: answer(s.listScreensPartners).through(s.atLinks).through(s.guards.withPlaces),
 				summary: "The same for a situation screen's map. The screen's link must allow `places`."},
-			{pattern: "GET /disclosures", handler: answer(asActor0(s.domain.disclosures.List)), right: right,
+			{pattern: "GET /disclosures", handler: answer(asActor0(s.disclosures.List)), right: right,
 				summary: "The disclosures that wait or are in force, and some that have ended."},
 			{pattern: "POST /disclosures",
-				handler: withKey(s, asActor2(s.domain.disclosures.Ask)),
+				handler: withKey(s, asActor2(s.disclosures.Ask)),
 				right:   right, limit: 64 << 10,
 				summary: "Ask for a disclosure. It has no effect before it is approved."},
 			{pattern: "POST /disclosures/{id}/approve", handler: withIDBody(s.approveDisclosure), right: right,
@@ -73,24 +88,24 @@ type PartnerInfo struct {
 }
 
 // atLinks serves a route at the node that has the links. If that doesn't answer, this node says that it has none.
-func (s *Server) atLinks(w http.ResponseWriter, r *http.Request, serve serveFunc) error {
-	node, here := s.deps.PartnerLinks.Leader()
-	if here || node == "" || s.deps.Others == nil || isForwarded(r) || s.forward(w, r, node) != nil {
+func (s *partnerRoutes) atLinks(w http.ResponseWriter, r *http.Request, serve serveFunc) error {
+	node, here := s.partnerLinks.Leader()
+	if here || node == "" || s.others == nil || isForwarded(r) || s.forwarder.forward(w, r, node) != nil {
 		return serve(w, r)
 	}
 	return nil
 }
 
-func (s *Server) listPartners(*http.Request) (page[PartnerInfo], error) {
+func (s *partnerRoutes) listPartners(*http.Request) (page[PartnerInfo], error) {
 	partners, err := view(s, (*state.View).Partners)
 	devices, devicesErr := view(s, (*state.View).TAKDevices)
 	var list []PartnerInfo
-	unserved := s.domain.partners.CheckCurrent() != nil
+	unserved := s.partners.CheckCurrent() != nil
 	for _, p := range partners {
 		info := PartnerInfo{Partner: p,
-			Away: p.Kind == state.PartnerAccount && (unserved || s.domain.partnerPresence.IsAway(p, devices))}
+			Away: p.Kind == state.PartnerAccount && (unserved || s.partnerPresence.IsAway(p, devices))}
 		if p.Kind == state.PartnerSite {
-			info.Invited, info.Link = p.Dial == nil && p.KeyHash == nil, new(s.deps.PartnerLinks.State(p.ID))
+			info.Invited, info.Link = p.Dial == nil && p.KeyHash == nil, new(s.partnerLinks.State(p.ID))
 		}
 		s.addDevices(&info, devices)
 		list = append(list, info)
@@ -98,13 +113,13 @@ func (s *Server) listPartners(*http.Request) (page[PartnerInfo], error) {
 	return pageOf(list), cmp.Or(err, devicesErr)
 }
 
-func (s *Server) addDevices(info *PartnerInfo, all []state.TAKDevice) {
+func (s *partnerRoutes) addDevices(info *PartnerInfo, all []state.TAKDevice) {
 	for _, d := range all {
 		if d.Partner != info.ID {
 			continue
 		}
 		info.Devices = append(info.Devices, d.Unit)
-		memberships, _ := state.Find(s.deps.Record, (*state.View).MembershipsOf, d.Unit)
+		memberships, _ := state.Find(s.record, (*state.View).MembershipsOf, d.Unit)
 		for _, m := range memberships {
 			info.Added = append(info.Added, m.Group)
 		}
@@ -113,7 +128,9 @@ func (s *Server) addDevices(info *PartnerInfo, all []state.TAKDevice) {
 }
 
 // addPartner derives the secrets from the request's ID, so a repeated request gets the same ones.
-func (s *Server) addPartner(r *http.Request, id fusion.ID, q wire.PartnerRequest) (reply wire.PartnerReply, err error) {
+func (s *partnerRoutes) addPartner(
+	r *http.Request, id fusion.ID, q wire.PartnerRequest,
+) (reply wire.PartnerReply, err error) {
 	var raw [2 * sha256.Size]byte
 	if _, err := io.ReadFull(s.secret.Rand(id, "partner of "+actorOf(r).User.Name), raw[:]); err != nil {
 		return reply, fmt.Errorf("make a partner's secret: %w", err)
@@ -127,7 +144,7 @@ func (s *Server) addPartner(r *http.Request, id fusion.ID, q wire.PartnerRequest
 		i, err = partnerlink.ParseInvitation(q.Invitation)
 		p.Hash, p.Dial = nil, &state.PartnerDial{Addresses: i.Addresses, Pin: i.Pin, Secret: i.Secret, Key: secret}
 	case q.Kind == state.PartnerSite:
-		i := partnerlink.Invitation{Addresses: q.Addresses, Pin: s.deps.PartnerLinks.Pin(), Secret: secret}
+		i := partnerlink.Invitation{Addresses: q.Addresses, Pin: s.partnerLinks.Pin(), Secret: secret}
 		if len(i.Addresses) == 0 {
 			i.Addresses = s.linkAddresses(r)
 		}
@@ -148,9 +165,9 @@ func (s *Server) addPartner(r *http.Request, id fusion.ID, q wire.PartnerRequest
 }
 
 // linkAddresses lists the address that the caller uses, and those of all nodes, since any may lead.
-func (s *Server) linkAddresses(r *http.Request) []string {
+func (s *partnerRoutes) linkAddresses(r *http.Request) []string {
 	list := []string{r.Host}
-	for _, n := range s.nodes() {
+	for _, n := range s.nodes.list() {
 		if address := strings.TrimPrefix(n.URL, "https://"); !slices.Contains(list, address) {
 			list = append(list, address)
 		}
@@ -158,13 +175,13 @@ func (s *Server) linkAddresses(r *http.Request) []string {
 	return list[:min(len(list), partnerlink.MaxAddresses)]
 }
 
-func (s *Server) listPartnerPlaces(*http.Request) (page[partnerlink.PartnerPlaces], error) {
-	return pageOf(s.deps.PartnerLinks.Places()), nil
+func (s *partnerRoutes) listPartnerPlaces(*http.Request) (page[partnerlink.PartnerPlaces], error) {
+	return pageOf(s.partnerLinks.Places()), nil
 }
 
 // listScreensPartners leaves out groups and flash messages, to which a screen's link gives no right.
-func (s *Server) listScreensPartners(*http.Request) (page[partnerlink.PartnerPlaces], error) {
-	list := s.deps.PartnerLinks.Places()
+func (s *partnerRoutes) listScreensPartners(*http.Request) (page[partnerlink.PartnerPlaces], error) {
+	list := s.partnerLinks.Places()
 	for i := range list {
 		list[i].Flashes, list[i].Groups, list[i].Alerts = nil, nil, slices.Clone(list[i].Alerts)
 		for j := range list[i].Alerts {
@@ -175,7 +192,7 @@ func (s *Server) listScreensPartners(*http.Request) (page[partnerlink.PartnerPla
 }
 
 // approveDisclosure needs the right to export, which a locked or unattended desk has lost.
-func (s *Server) approveDisclosure(r *http.Request, id fusion.ID, q noteBody) (state.Disclosure, error) {
+func (s *partnerRoutes) approveDisclosure(r *http.Request, id fusion.ID, q noteBody) (state.Disclosure, error) {
 	if err := actorOf(r).Need(identity.Export); err != nil {
 		return state.Disclosure{}, err
 	}

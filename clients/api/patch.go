@@ -10,7 +10,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-func (s *Server) patchSubject() subject {
+// patchRoutes serves patches, which join groups.
+type patchRoutes struct{ base }
+
+func (s *patchRoutes) subject() subject {
 	return subject{
 		routes: []route{
 			{pattern: "GET /patches", handler: listOf(s, (*state.View).Patches, seesPatch, nil),
@@ -31,7 +34,7 @@ type patchBody struct {
 	Groups []fusion.Number `json:"groups"` // the groups to join together
 }
 
-func (s *Server) addPatch(r *http.Request, q patchBody) (state.Patch, error) {
+func (s *patchRoutes) addPatch(r *http.Request, q patchBody) (state.Patch, error) {
 	id, err := s.change(r, command.PatchSet, state.Patch{Name: q.Name, Groups: q.Groups})
 	if err != nil {
 		return state.Patch{}, err

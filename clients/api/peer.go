@@ -1,21 +1,31 @@
 package api
 
 import (
+	"context"
 	"net/http"
 	"slices"
 	"strconv"
 
+	"github.com/guantong-net/guantong/clients/dutyroom"
 	"github.com/guantong-net/guantong/clients/network"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/dispatch"
 	"github.com/guantong-net/guantong/fusion/notify/delivery"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// peerSubject is other sites.
-func (s *Server) peerSubject() subject {
+// peerRoutes serves other sites.
+type peerRoutes struct {
+	base
+	sites     *dutyroom.Sites
+	masks     *dispatch.Masks
+	siteLinks func() ([]wire.SiteState, error)
+}
+
+func (s *peerRoutes) subject() subject {
 	return subject{
 		routes: []route{
 			{pattern: "GET /sites", handler: answer(s.listSites), right: identity.SeeStatus,
@@ -49,28 +59,28 @@ func (s *Server) peerSubject() subject {
 	}
 }
 
-func (s *Server) listSites(_ *http.Request) (page[wire.SiteState], error) {
-	list, err := s.domain.sites.States()
+func (s *peerRoutes) listSites(_ *http.Request) (page[wire.SiteState], error) {
+	list, err := s.sites.States()
 	return pageOf(list), err
 }
 
-func (s *Server) listSiteContacts(r *http.Request) (page[state.SiteContacts], error) {
+func (s *peerRoutes) listSiteContacts(r *http.Request) (page[state.SiteContacts], error) {
 	list, err := view(s, (*state.View).SiteContacts)
 	if len(list) > 0 {
-		s.domain.masks.AuditReading(actorOf(r), "sites")
+		s.masks.AuditReading(actorOf(r), "sites")
 	}
 	return pageOf(list), err
 }
 
-func (s *Server) getNetwork(_ *http.Request) (wire.Network, error) {
-	neighbours, err := s.deps.Sites()
+func (s *peerRoutes) getNetwork(_ *http.Request) (wire.Network, error) {
+	neighbours, err := s.siteLinks()
 	if err != nil {
 		return wire.Network{}, err
 	}
 	return view(s, func(v *state.View) (wire.Network, error) { return network.Survey(v, neighbours) })
 }
 
-func (s *Server) listSiteProblems(r *http.Request) (page[state.ProblemLine], error) {
+func (s *peerRoutes) listSiteProblems(r *http.Request) (page[state.ProblemLine], error) {
 	site, err := pathSite(r)
 	if err != nil {
 		return page[state.ProblemLine]{}, err
@@ -79,7 +89,7 @@ func (s *Server) listSiteProblems(r *http.Request) (page[state.ProblemLine], err
 	return pageOf(c.Condition.Lines), err
 }
 
-func (s *Server) listNetworkNames(_ *http.Request) (page[wire.NetworkName], error) {
+func (s *peerRoutes) listNetworkNames(_ *http.Request) (page[wire.NetworkName], error) {
 	list, err := view(s, network.Names)
 	return pageOf(list), err
 }
@@ -93,7 +103,7 @@ func pathSite(r *http.Request) (fusion.Site, error) {
 }
 
 // siteName needs no right: everybody must be able to tell another site's people from ours.
-func (s *Server) siteName(r *http.Request) (wire.SiteName, error) {
+func (s *peerRoutes) siteName(r *http.Request) (wire.SiteName, error) {
 	site, err := pathSite(r)
 	if err != nil {
 		return wire.SiteName{}, err
@@ -106,7 +116,7 @@ func (s *Server) siteName(r *http.Request) (wire.SiteName, error) {
 
 // reportSiteLost notes a person's report that nobody at a site answers by any means (失联). It refuses that for
 // a site that we can reach.
-func (s *Server) reportSiteLost(r *http.Request, read bodyReader[wire.LostRequest]) (empty, error) {
+func (s *peerRoutes) reportSiteLost(r *http.Request, read bodyReader[wire.LostRequest]) (empty, error) {
 	site, err := pathSite(r)
 	if err != nil {
 		return empty{}, err
@@ -115,7 +125,7 @@ func (s *Server) reportSiteLost(r *http.Request, read bodyReader[wire.LostReques
 	if err := read(&q); err != nil {
 		return empty{}, err
 	}
-	list, err := s.deps.Sites()
+	list, err := s.siteLinks()
 	if err != nil {
 		return empty{}, err
 	}
@@ -128,7 +138,7 @@ func (s *Server) reportSiteLost(r *http.Request, read bodyReader[wire.LostReques
 }
 
 // reportSiteFound withdraws such a report.
-func (s *Server) reportSiteFound(r *http.Request) (empty, error) {
+func (s *peerRoutes) reportSiteFound(r *http.Request) (empty, error) {
 	site, err := pathSite(r)
 	if err != nil {
 		return empty{}, err
@@ -136,9 +146,15 @@ func (s *Server) reportSiteFound(r *http.Request) (empty, error) {
 	return s.do(r, command.SiteFound, state.PeerKey{Site: site})
 }
 
-// listCarriage tells how far a message has come on its way to each other site.
-func (s *Server) listCarriage(r *http.Request, id fusion.ID) (page[wire.CarriageInfo], error) {
-	return s.carriagePage(r, delivery.FoldMessage, func(v *state.View, vis *visibility) ([]state.Carriage, error) {
+// carriages tells how far a message or a burst has come on its way to other sites.
+type carriages struct {
+	base
+	ways func(ctx context.Context, list []wire.CarriageInfo) error
+}
+
+// ofMessage tells how far a message has come on its way to each other site.
+func (cs *carriages) ofMessage(r *http.Request, id fusion.ID) (page[wire.CarriageInfo], error) {
+	return cs.list(r, delivery.FoldMessage, func(v *state.View, vis *visibility) ([]state.Carriage, error) {
 		m, err := vis.Message(v, id)
 		if err != nil {
 			return nil, err
@@ -147,14 +163,14 @@ func (s *Server) listCarriage(r *http.Request, id fusion.ID) (page[wire.Carriage
 	})
 }
 
-// carriagePage calls read, and adds the sites' names and the routes. A carriage is the progress of a message
+// list calls read, and adds the sites' names and the routes. A carriage is the progress of a message
 // or burst towards one other site.
-func (s *Server) carriagePage(
+func (cs *carriages) list(
 	r *http.Request, fold func([]state.Carriage) []state.Carriage,
 	read func(*state.View, *visibility) ([]state.Carriage, error),
 ) (page[wire.CarriageInfo], error) {
 	var names map[fusion.Site]string
-	found, err := viewAs(s, actorOf(r), func(v *state.View, vis *visibility) ([]state.Carriage, error) {
+	found, err := viewAs(cs, actorOf(r), func(v *state.View, vis *visibility) ([]state.Carriage, error) {
 		found, err := read(v, vis)
 		if err != nil {
 			return nil, err
@@ -176,7 +192,7 @@ func (s *Server) carriagePage(
 		waits = waits || c.State == state.Waiting
 	}
 	if waits {
-		err = s.deps.Ways(r.Context(), list)
+		err = cs.ways(r.Context(), list)
 	}
 	return pageOf(list), err
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"net/http"
 
+	"github.com/guantong-net/guantong/clients/enrolment"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/dispatch"
@@ -11,18 +12,24 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-func (s *Server) personDataSubject() subject {
+// personDataRoutes shows and erases what the site keeps about a person.
+type personDataRoutes struct {
+	base
+	people *enrolment.People
+}
+
+func (s *personDataRoutes) subject() subject {
 	return subject{
 		routes: []route{
 			{pattern: "POST /me/consent",
-				handler: withBody(asRequest1(s, noReply2(s.domain.people.SetConsent))),
+				handler: withBody(asRequest1(s, noReply2(s.people.SetConsent))),
 				limit:   1 << 10,
 				summary: "Record that you have read the notice, and whether your phone may send its location."},
 			{pattern: "GET /people/{n}/data", handler: withNumber(s.exportPerson),
 				right: identity.Export, timeout: importTimeout,
 				summary: "What the site keeps of a person: one item for each number that they have had. It also " +
 					"needs the right `talk_anywhere`."},
-			{pattern: "DELETE /people/{n}/data", handler: withNumber(asActor1(noReply1(s.domain.people.Erase))),
+			{pattern: "DELETE /people/{n}/data", handler: withNumber(asActor1(noReply1(s.people.Erase))),
 				right: identity.AdminUsers, timeout: importTimeout,
 				summary: "Erase a person's name, numbers, log-ins, devices and locations. Messages and recordings " +
 					"stay until retention deletes them."},
@@ -30,7 +37,7 @@ func (s *Server) personDataSubject() subject {
 	}
 }
 
-func (s *Server) exportPerson(r *http.Request, n fusion.Number) (page[wire.PersonData], error) {
+func (s *personDataRoutes) exportPerson(r *http.Request, n fusion.Number) (page[wire.PersonData], error) {
 	if err := actorOf(r).Need(identity.TalkAnywhere); err != nil {
 		return page[wire.PersonData]{}, err
 	}

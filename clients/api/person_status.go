@@ -12,15 +12,21 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-func (s *Server) personStatusSubject() subject {
-	changes := quota.NewRate(dutyroom.PersonStatusRate, dutyroom.PersonStatusBurst, s.deps.Now)
+// personStatusRoutes serves the status that people give themselves.
+type personStatusRoutes struct {
+	base
+	statuses *dutyroom.Statuses
+}
+
+func (s *personStatusRoutes) subject() subject {
+	changes := quota.NewRate(dutyroom.PersonStatusRate, dutyroom.PersonStatusBurst, s.now)
 	put := func(r *http.Request, request fusion.ID, q wire.PersonStatusRequest) (state.PersonStatus, error) {
 		old, _ := getObject(s, (*state.View).PersonStatus, actorOf(r).Unit.Number)
 		callsForHelp := q.Activity == state.NeedsSupport && !old.AwaitsSupport()
 		if !changes.Allow(actorOf(r).User.Name) && !callsForHelp {
 			return state.PersonStatus{}, fusion.E(fusion.Busy, "too_many_requests", "you change your status too often")
 		}
-		return s.domain.statuses.Set(r.Context(), actorOf(r), request, q)
+		return s.statuses.Set(r.Context(), actorOf(r), request, q)
 	}
 	return subject{
 		routes: []route{
@@ -28,7 +34,7 @@ func (s *Server) personStatusSubject() subject {
 				summary: "Say what you are doing, on average at most every 10 s. A new `needs_support` is never " +
 					"refused for that, and escalates like a text for help until a dispatcher has dealt with it."},
 			{pattern: "POST /person-statuses/{n}/handled",
-				handler: withNumberBody(asRequest2(s, s.domain.statuses.HandleSupport)),
+				handler: withNumberBody(asRequest2(s, s.statuses.HandleSupport)),
 				right:   identity.TalkAnywhere, limit: 1 << 10,
 				summary: "Note that a person's need for support is dealt with. The status stays theirs to change."},
 			{pattern: "GET /person-statuses",

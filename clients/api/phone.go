@@ -2,17 +2,43 @@ package api
 
 import (
 	"net/http"
+	"time"
 
+	"github.com/guantong-net/guantong/clients/account"
 	"github.com/guantong-net/guantong/clients/enrolment"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/help"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// phoneSubject is smartphones that enrol with an invitation. The handlers check who may do what, since that
+// phoneRoutes serves smartphones that enrol with an invitation. The handlers check who may do what, since that
 // depends on whom an invitation is for.
-func (s *Server) phoneSubject() subject {
+type phoneRoutes struct {
+	base
+	nodes          *siteNodes
+	enrolments     *enrolment.Enrolments
+	help           *help.Gate
+	phones         *enrolment.Phones
+	subscriptions  *enrolment.Subscriptions
+	telephones     *enrolment.Telephones
+	invitations    *enrolment.Invitations
+	codes          *enrolment.Codes
+	counters       *counters
+	sessions       *identity.Sessions
+	opener         *sessionOpener
+	book           *enrolment.Book
+	texts          *enrolment.Texts
+	credentials    *account.Credentials
+	trustByLink    func(link string) *wire.SiteTrust
+	keepMessages   time.Duration
+	keepRecordings time.Duration
+	loginRules     identity.Rules
+	trust          *wire.SiteTrust
+}
+
+func (s *phoneRoutes) subject() subject {
 	return subject{
 		routes: []route{
 			{pattern: "POST /phones", handler: withReader(s.enrolPhone), guard: anybody, limit: 4 << 10,
@@ -24,7 +50,7 @@ func (s *Server) phoneSubject() subject {
 				summary: "Text six digits to the person found. They are the `proof` for an enrolment with the same " +
 					"Idempotency-Key, for at least 10 minutes."},
 			{pattern: "GET /phones/waiting",
-				handler: listOf(s, s.domain.phones.Waiting, nil, nil),
+				handler: listOf(s, s.phones.Waiting, nil, nil),
 				right:   identity.Patch,
 				summary: "The phones of self-named people who wait for a dispatcher's decision."},
 			{pattern: "GET /phones/invitations/{id}/codes", handler: withID(s.listPersonalCodes),
@@ -45,20 +71,20 @@ func (s *Server) phoneSubject() subject {
 				summary: "Enrolled phones, the newest first, and some that have ended. You get your own, teams' " +
 					"phones with the right `patch`, and all with `admin_users`. Use `limit` and `cursor` for pages, " +
 					"and `q` to search names and numbers."},
-			{pattern: "GET /phones/push", handler: answer(asActor0(s.domain.subscriptions.Key)),
+			{pattern: "GET /phones/push", handler: answer(asActor0(s.subscriptions.Key)),
 				summary: "The key with which a phone's browser subscribes to push messages. It is empty if the site " +
 					"sends none."},
 			{pattern: "PUT /phones/push",
-				handler: withBody(asRequest1(s, noReply2(s.domain.subscriptions.Set))),
+				handler: withBody(asRequest1(s, noReply2(s.subscriptions.Set))),
 				limit:   4 << 10,
 				summary: "Subscribe this phone to push messages. The body is the browser's PushSubscription."},
-			{pattern: "GET /phones/telephone", handler: answer(asActor0(s.domain.telephones.Get)),
+			{pattern: "GET /phones/telephone", handler: answer(asActor0(s.telephones.Get)),
 				summary: "The telephone that rings when something is urgent and this phone's page is silent."},
 			{pattern: "PUT /phones/telephone",
-				handler: withBody(asRequest1(s, s.domain.telephones.Enter)),
+				handler: withBody(asRequest1(s, s.telephones.Enter)),
 				limit:   1 << 10,
 				summary: "Enter the mobile number that rings. Only members of a team do this themselves."},
-			{pattern: "DELETE /phones/{id}", handler: withID(asRequest1(s, noReply2(s.domain.phones.Revoke))),
+			{pattern: "DELETE /phones/{id}", handler: withID(asRequest1(s, noReply2(s.phones.Revoke))),
 				summary: "Revoke a phone. Its sessions end at once."},
 			{pattern: "GET /phones/invitations", handler: answer(s.listPhoneInvitations),
 				summary: "Invitations, the newest first, and some that have ended. Those that can be used have their " +
@@ -67,7 +93,7 @@ func (s *Server) phoneSubject() subject {
 				summary: "Invite the phones of a user (needs `admin_users`), of a team (`patch`), or of people " +
 					"in the address book (either)."},
 			{pattern: "DELETE /phones/invitations/{id}",
-				handler: withID(asRequest1(s, noReply2(s.domain.invitations.End))),
+				handler: withID(asRequest1(s, noReply2(s.invitations.End))),
 				summary: "Revoke an invitation. Phones that have enrolled stay."},
 		},
 		events: eventRules{
@@ -79,8 +105,8 @@ func (s *Server) phoneSubject() subject {
 
 // enrolPhone enrols the phone that shows an invitation's code. The secret depends on the request's ID, so a
 // phone that lost the answer gets the same one.
-func (s *Server) enrolPhone(r *http.Request, read bodyReader[wire.PhoneRequest]) (wire.PhoneReply, error) {
-	if err := s.checkPage(r); err != nil {
+func (s *phoneRoutes) enrolPhone(r *http.Request, read bodyReader[wire.PhoneRequest]) (wire.PhoneReply, error) {
+	if err := s.nodes.checkPage(r); err != nil {
 		return wire.PhoneReply{}, err
 	}
 	var q wire.PhoneRequest
@@ -92,13 +118,13 @@ func (s *Server) enrolPhone(r *http.Request, read bodyReader[wire.PhoneRequest])
 		return wire.PhoneReply{}, err
 	}
 	id = enrolment.PhoneID(id)
-	invitation, err := s.domain.codes.Open(r.Context(), actorOf(r), q.Code)
+	invitation, err := s.codes.Open(r.Context(), actorOf(r), q.Code)
 	if err != nil {
 		return wire.PhoneReply{}, err
 	}
 	p, err := view(s, func(v *state.View) (state.EnrolledPhone, error) { return v.EnrolledPhone(id) })
 	if err != nil && fusion.FaultOf(err) == fusion.NotFound {
-		p, err = s.domain.enrolments.Enrol(r.Context(), actorOf(r), id, invitation, q)
+		p, err = s.enrolments.Enrol(r.Context(), actorOf(r), id, invitation, q)
 	}
 	if err != nil {
 		return wire.PhoneReply{}, err
@@ -106,7 +132,7 @@ func (s *Server) enrolPhone(r *http.Request, read bodyReader[wire.PhoneRequest])
 	if p.Invitation != invitation.ID {
 		return wire.PhoneReply{}, fusion.E(fusion.Conflict, "id_taken", "this request ID belongs to an earlier request")
 	}
-	secret, err := s.domain.enrolments.PhoneSecret(id)
+	secret, err := s.enrolments.PhoneSecret(id)
 	if err != nil {
 		return wire.PhoneReply{}, err
 	}
@@ -135,30 +161,30 @@ func firstGroup(v *state.View, i state.PhoneInvitation, unit fusion.Number) (fus
 
 // phoneSession logs a phone in. A phone that still has a session keeps it for another term, so that nobody is
 // cut off while talking.
-func (s *Server) phoneSession(
+func (s *phoneRoutes) phoneSession(
 	w http.ResponseWriter, r *http.Request, read bodyReader[wire.PhoneLogin],
 ) (wire.LoginReply, error) {
-	if err := s.checkPage(r); err != nil {
+	if err := s.nodes.checkPage(r); err != nil {
 		return wire.LoginReply{}, err
 	}
 	var q wire.PhoneLogin
 	if err := read(&q); err != nil {
 		return wire.LoginReply{}, err
 	}
-	owner, err := s.domain.phones.Authenticate(r.Context(), actorOf(r), q)
+	owner, err := s.phones.Authenticate(r.Context(), actorOf(r), q)
 	if err != nil {
 		s.counters.logins.WithLabelValues(fusion.ReasonOf(err)).Inc()
 		return wire.LoginReply{}, err
 	}
 	c := &caller{Actor: *owner}
 	if tok, _ := token(r); tok != "" {
-		old, ok := s.deps.Sessions.Find(tok)
-		if ok && old.Phone == q.ID && s.deps.Sessions.EpochOf(old) >= c.User.Epoch {
-			if _, ok := s.deps.Sessions.Extend(old); ok {
-				return s.welcome(w, r, c, tok, old)
+		old, ok := s.sessions.Find(tok)
+		if ok && old.Phone == q.ID && s.sessions.EpochOf(old) >= c.User.Epoch {
+			if _, ok := s.sessions.Extend(old); ok {
+				return s.opener.welcome(w, r, c, tok, old)
 			}
 		}
 	}
 	s.audit.Action(&c.Actor, "phone.login", q.ID.String(), "")
-	return s.openSession(w, r, c, q.ID)
+	return s.opener.open(w, r, c, q.ID)
 }

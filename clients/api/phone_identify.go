@@ -14,28 +14,28 @@ import (
 
 // This file finds out who is behind a phone that shows a code.
 
-func (s *Server) usableCode(r *http.Request, code string) (enrolment.OpenedCode, error) {
-	if err := s.checkPage(r); err != nil {
+func (s *phoneRoutes) usableCode(r *http.Request, code string) (enrolment.OpenedCode, error) {
+	if err := s.nodes.checkPage(r); err != nil {
 		return enrolment.OpenedCode{}, err
 	}
-	i, err := s.domain.codes.Open(r.Context(), actorOf(r), code)
-	return i, cmp.Or(err, i.UsableAt(msOf(s.deps.Now())))
+	i, err := s.codes.Open(r.Context(), actorOf(r), code)
+	return i, cmp.Or(err, i.UsableAt(msOf(s.now())))
 }
 
-func (s *Server) previewEnrolment(r *http.Request, q wire.PhoneRequest) (wire.PhonePreview, error) {
+func (s *phoneRoutes) previewEnrolment(r *http.Request, q wire.PhoneRequest) (wire.PhonePreview, error) {
 	const day = 24 * time.Hour
 	days := func(d time.Duration) int { return int((d + day - 1) / day) }
-	out := wire.PhonePreview{MessageDays: days(s.cfg.KeepMessages), RecordingDays: days(s.cfg.KeepRecordings)}
+	out := wire.PhonePreview{MessageDays: days(s.keepMessages), RecordingDays: days(s.keepRecordings)}
 	i, err := s.usableCode(r, q.Code)
 	var found enrolment.BookMatch
 	if err == nil && i.ForTeam() {
 		out.Team, out.Approve = i.Team, i.Approve
-		found, err = s.domain.book.Find(q)
+		found, err = s.book.Find(q)
 	}
 	if err != nil {
 		return out, err
 	}
-	out.CanText = found.Person.Number != 0 && s.domain.texts.Reaches(found.Mobile)
+	out.CanText = found.Person.Number != 0 && s.texts.Reaches(found.Mobile)
 	return view(s, func(v *state.View) (_ wire.PhonePreview, err error) {
 		if i.User != "" {
 			_, found.Person, err = dispatch.AccountOf(v, i.User)

@@ -19,22 +19,22 @@ func mayInvite(c *dispatch.Actor, i state.PhoneInvitation) bool {
 	return c.May(enrolment.RightToInvite(c, i))
 }
 
-func (s *Server) invitePhones(r *http.Request, q wire.PhoneInvitationRequest) (wire.PhoneInvitation, error) {
-	i, err := s.domain.invitations.Compose(q)
+func (s *phoneRoutes) invitePhones(r *http.Request, q wire.PhoneInvitationRequest) (wire.PhoneInvitation, error) {
+	i, err := s.invitations.Compose(q)
 	if err != nil {
 		return wire.PhoneInvitation{}, err
 	}
 	if err := actorOf(r).Need(enrolment.RightToInvite(actorOf(r), i)); err != nil {
 		return wire.PhoneInvitation{}, err
 	}
-	if u, _, _, _ := s.domain.credentials.Lookup(i.User); s.cfg.Rules.SeparateAdmins && dispatch.OnlyAdministers(u) {
+	if u, _, _, _ := s.credentials.Lookup(i.User); s.loginRules.SeparateAdmins && dispatch.OnlyAdministers(u) {
 		return wire.PhoneInvitation{}, dispatch.ErrSeparate
 	}
 	id, err := s.requestID(r)
 	if err != nil {
 		return wire.PhoneInvitation{}, err
 	}
-	code, err := s.domain.codes.OfInvitation(id)
+	code, err := s.codes.OfInvitation(id)
 	if err != nil {
 		return wire.PhoneInvitation{}, err
 	}
@@ -52,12 +52,12 @@ func (s *Server) invitePhones(r *http.Request, q wire.PhoneInvitationRequest) (w
 }
 
 // withLinks adds the code and its links to an invitation with which phones can still enrol.
-func (s *Server) withLinks(r *http.Request, v *state.View, i state.PhoneInvitation) (wire.PhoneInvitation, error) {
+func (s *phoneRoutes) withLinks(r *http.Request, v *state.View, i state.PhoneInvitation) (wire.PhoneInvitation, error) {
 	out := wire.PhoneInvitation{PhoneInvitation: i}
-	if i.Usable(msOf(s.deps.Now())) != nil || actorOf(r).Unapproved {
+	if i.Usable(msOf(s.now())) != nil || actorOf(r).Unapproved {
 		return out, nil
 	}
-	code, err := s.domain.codes.OfInvitation(i.ID)
+	code, err := s.codes.OfInvitation(i.ID)
 	if err != nil {
 		return out, err
 	}
@@ -65,7 +65,7 @@ func (s *Server) withLinks(r *http.Request, v *state.View, i state.PhoneInvitati
 	if known, err := v.PhoneInvitation(enrolment.HashOfCode(code)); err != nil || known.ID != i.ID {
 		return out, nil
 	}
-	pages, local := phonePages(r.Host, s.nodes(), s.pageOrigins())
+	pages, local := phonePages(r.Host, s.nodes.list(), s.nodes.pageOrigins())
 	out.Local, out.Trust = local, s.trustFor(pages)
 	for _, page := range pages {
 		if len(i.People) > 0 {
@@ -80,7 +80,7 @@ func (s *Server) withLinks(r *http.Request, v *state.View, i state.PhoneInvitati
 	return out, nil
 }
 
-func (s *Server) listPhoneInvitations(r *http.Request) (page[wire.PhoneInvitation], error) {
+func (s *phoneRoutes) listPhoneInvitations(r *http.Request) (page[wire.PhoneInvitation], error) {
 	c := actorOf(r)
 	list, err := view(s, func(v *state.View) (out []wire.PhoneInvitation, err error) {
 		all, err := v.PhoneInvitations()

@@ -8,11 +8,11 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-func (s *Server) listPersonalCodes(r *http.Request, id fusion.ID) (page[wire.PersonalCode], error) {
+func (s *phoneRoutes) listPersonalCodes(r *http.Request, id fusion.ID) (page[wire.PersonalCode], error) {
 	rows, err := view(s, func(v *state.View) (rows []wire.PersonalCode, _ error) {
-		i, err := s.domain.codes.PersonalInvitation(v, actorOf(r), id)
+		i, err := s.codes.PersonalInvitation(v, actorOf(r), id)
 		for _, n := range i.People {
-			row, _ := s.domain.codes.OfPerson(v, actorOf(r), i, n) // the row names the refusal
+			row, _ := s.codes.OfPerson(v, actorOf(r), i, n) // the row names the refusal
 			rows = append(rows, row)
 		}
 		return rows, err

@@ -8,12 +8,21 @@ import (
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/dispatch"
+	"github.com/guantong-net/guantong/fusion/dispatch/calls"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/video"
 )
 
-// pictureRequestSubject is pictures that arrive by message (调取画面).
-func (s *Server) pictureRequestSubject() subject {
+// pictureRequestRoutes serves pictures that arrive by message (调取画面).
+type pictureRequestRoutes struct {
+	base
+	cameras     *calls.Cameras
+	videoSwitch *video.Switch
+	recordings  Recordings
+}
+
+func (s *pictureRequestRoutes) subject() subject {
 	return subject{
 		routes: []route{
 			{pattern: "POST /video/sources/{id}/fetch", handler: withReader(s.fetchPictures), limit: 32 << 10,
@@ -37,7 +46,9 @@ func seesPictureRequest(vis *visibility, r state.PictureRequest) bool {
 
 // fetchPictures asks for a still or a clip. If the source is at another site, that site decides whether the
 // group may see it.
-func (s *Server) fetchPictures(r *http.Request, read bodyReader[wire.PictureAsk]) (state.PictureRequest, error) {
+func (s *pictureRequestRoutes) fetchPictures(
+	r *http.Request, read bodyReader[wire.PictureAsk],
+) (state.PictureRequest, error) {
 	source, err := pathID(r, "id")
 	if err != nil {
 		return state.PictureRequest{}, err
@@ -51,14 +62,14 @@ func (s *Server) fetchPictures(r *http.Request, read bodyReader[wire.PictureAsk]
 		return state.PictureRequest{}, err
 	}
 	c := actorOf(r)
-	if err := s.deps.Record.View(func(v *state.View) error { return dispatch.MayAddress(v, c, q.Group) }); err != nil {
+	if err := s.record.View(func(v *state.View) error { return dispatch.MayAddress(v, c, q.Group) }); err != nil {
 		return state.PictureRequest{}, err
 	}
 	if q.Site, err = s.siteOfSource(c, source, q); err != nil {
 		return state.PictureRequest{}, err
 	}
 	if q.From == 0 { // without a start, the clip ends now
-		q.From = state.Millis(s.deps.Now().Add(-time.Duration(q.Seconds) * time.Second).UnixMilli())
+		q.From = state.Millis(s.now().Add(-time.Duration(q.Seconds) * time.Second).UnixMilli())
 	}
 	x := state.PictureRequest{ID: id.Derive("pictures"), Source: source, Site: q.Site, Group: q.Group, Unit: c.Unit.Number, Text: q.Text, From: q.From, Seconds: q.Seconds, Precedence: q.Precedence}
 	if err := s.commit.Propose(r.Context(), c, id, command.PictureAsk, x); err != nil {
@@ -69,12 +80,14 @@ func (s *Server) fetchPictures(r *http.Request, read bodyReader[wire.PictureAsk]
 
 // siteOfSource gives the site to ask; 0 is ours. If a link has been cut for long, this site no longer knows
 // the source, and the caller names the site.
-func (s *Server) siteOfSource(c *dispatch.Actor, source fusion.ID, q wire.PictureAsk) (fusion.Site, error) {
-	vis, err := s.dispatch.Viewer.Now(c)
+func (s *pictureRequestRoutes) siteOfSource(
+	c *dispatch.Actor, source fusion.ID, q wire.PictureAsk,
+) (fusion.Site, error) {
+	vis, err := s.viewer.Now(c)
 	if err != nil {
 		return 0, err
 	}
-	src, err := s.domain.cameras.Source(vis, source)
+	src, err := s.cameras.Source(vis, source)
 	if err == nil {
 		info := src.Info()
 		ofOtherSite := info.Site != 0
@@ -88,10 +101,10 @@ func (s *Server) siteOfSource(c *dispatch.Actor, source fusion.ID, q wire.Pictur
 		return 0, siteErr
 	}
 	namesOtherSite := q.Site != 0 && q.Site != site.Number
-	if s.deps.Video.Source(source) == nil && namesOtherSite {
+	if s.videoSwitch.Source(source) == nil && namesOtherSite {
 		return q.Site, nil
 	}
-	if info, recorded := s.deps.Recordings.Source(source); recorded && seesRecording(vis, info) {
+	if info, recorded := s.recordings.Source(source); recorded && seesRecording(vis, info) {
 		return 0, nil // our own recordings have the pictures
 	}
 	return 0, err

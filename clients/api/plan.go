@@ -1,16 +1,17 @@
 package api
 
 import (
-	"context"
 	"fmt"
 	"io"
 	"mime"
 	"net/http"
 	"slices"
 
+	"github.com/guantong-net/guantong/clients/dutyroom"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/dispatch"
+	"github.com/guantong-net/guantong/fusion/dispatch/plans"
 	"github.com/guantong-net/guantong/fusion/input"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/plan"
@@ -18,14 +19,22 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// planSubject is plans (预案) and their runs. Callers who may see everything read them.
-func (s *Server) planSubject() subject {
+// planRoutes serves plans (预案) and their runs. Callers who may see everything read them.
+type planRoutes struct {
+	base
+	plans   *dutyroom.Plans
+	runs    *dutyroom.Runs
+	reviews *reviews
+	steps   *plans.Steps
+}
+
+func (s *planRoutes) subject() subject {
 	return subject{
 		routes: []route{
 			{pattern: "GET /plans", handler: listOf(s, (*state.View).Plans, nil, nil), right: identity.ReplayAll,
 				summary: "The newest version of each plan."},
 			{pattern: "POST /plans",
-				handler: withKey(s, asActor2(s.domain.plans.Add)),
+				handler: withKey(s, asActor2(s.plans.Add)),
 				right:   identity.Plans, limit: plan.MaxFile,
 				summary: "Save a new plan."},
 			{pattern: "POST /plans/read", handler: upload("application/yaml", answer(readPlan)),
@@ -39,7 +48,7 @@ func (s *Server) planSubject() subject {
 			{pattern: "GET /plans/{id}", handler: answer(s.chosenPlan), right: identity.ReplayAll, query: "version",
 				summary: "A plan: its newest version, or an earlier one."},
 			{pattern: "PUT /plans/{id}",
-				handler: withIDBody(asRequest2(s, s.domain.plans.Change)),
+				handler: withIDBody(asRequest2(s, s.plans.Change)),
 				right:   identity.Plans, limit: plan.MaxFile,
 				summary: "Save a plan as a new version. Its runs keep the one that they began with."},
 			{pattern: "DELETE /plans/{id}", handler: s.byID(command.PlanDelete), right: identity.Plans,
@@ -55,19 +64,19 @@ func (s *Server) planSubject() subject {
 				right: identity.ReplayAll, query: "open from to limit cursor",
 				summary: "Runs of plans, the newest first. `open=1` gives those that haven't ended."},
 			{pattern: "POST /plan-runs",
-				handler: withKey(s, asActor2(s.domain.runs.Start)),
+				handler: withKey(s, asActor2(s.runs.Start)),
 				right:   identity.Plans, limit: 8 << 10,
 				summary: "Start a plan at a level. Its steps run with the caller's rights."},
-			{pattern: "GET /plan-runs/{id}", handler: withID(asActor1(s.domain.runs.Get)), right: identity.ReplayAll,
+			{pattern: "GET /plan-runs/{id}", handler: withID(asActor1(s.runs.Get)), right: identity.ReplayAll,
 				summary: "A run with its steps."},
-			{pattern: "POST /plan-runs/{id}/level", handler: withIDBody(asRequest2(s, s.domain.runs.SetLevel)),
+			{pattern: "POST /plan-runs/{id}/level", handler: withIDBody(asRequest2(s, s.runs.SetLevel)),
 				right: identity.Plans, limit: 8 << 10,
 				summary: "Raise or lower the level of a run."},
 			{pattern: "POST /plan-runs/{id}/end", handler: withKeyAndID(s, s.endRunWithNote), right: identity.Plans,
 				limit:   8 << 10,
 				summary: "End a run, and do its closing steps."},
 			{pattern: "POST /plan-runs/{id}/steps",
-				handler: withIDBody(asRequest2(s, noReply3(s.domain.runs.AddStep))),
+				handler: withIDBody(asRequest2(s, noReply3(s.runs.AddStep))),
 				right:   identity.Plans,
 				summary: "Add a step to a run, at its present level."},
 			{pattern: "POST /plan-runs/{id}/steps/{step}/skip", handler: withIDBody(s.skipStep),
@@ -78,9 +87,9 @@ func (s *Server) planSubject() subject {
 				summary: "Do a step again, as a new step with the caller's rights."},
 			{pattern: "POST /plan-runs/{id}/steps/{step}/answer", handler: withIDBody(s.answerStep), limit: 8 << 10,
 				summary: "Report a task as done. Answering for somebody else needs the right `plans`."},
-			{pattern: "GET /plan-runs/{id}/review", handler: s.reviewAsJSON(s.reviewRun), right: identity.ReplayAll,
+			{pattern: "GET /plan-runs/{id}/review", handler: s.reviews.asJSON(s.reviewRun), right: identity.ReplayAll,
 				summary: "The review of a run: the time of each step, who was late, and what failed."},
-			{pattern: "GET /plan-runs/{id}/review/file", handler: s.reviewAsFile(s.reviewRun), right: identity.Export,
+			{pattern: "GET /plan-runs/{id}/review/file", handler: s.reviews.asFile(s.reviewRun), right: identity.Export,
 				summary: "The review of a run as a table."},
 			{pattern: "GET /tasks", handler: answer(s.listTasks),
 				summary: "The tasks of running plans that wait for the caller."},
@@ -103,7 +112,7 @@ func readPlan(r *http.Request) (state.PlanContent, error) {
 }
 
 // checkPlan lists the names in a plan that match nobody at this site now.
-func (s *Server) checkPlan(r *http.Request, q wire.PlanRequest) (page[wire.PlanGap], error) {
+func (s *planRoutes) checkPlan(r *http.Request, q wire.PlanRequest) (page[wire.PlanGap], error) {
 	if err := plan.Check(q.Content); err != nil {
 		return page[wire.PlanGap]{}, err
 	}
@@ -117,7 +126,7 @@ func (s *Server) checkPlan(r *http.Request, q wire.PlanRequest) (page[wire.PlanG
 	var gaps []wire.PlanGap
 	for i, step := range q.Content.Steps {
 		if step.Kind == state.CamerasStep {
-			_, missing[i] = s.domain.steps.CamerasNamed(q.Content.Roles, step.To)
+			_, missing[i] = s.steps.CamerasNamed(q.Content.Roles, step.To)
 		}
 		if len(missing[i]) > 0 {
 			gaps = append(gaps, wire.PlanGap{Step: i + 1, Missing: missing[i]})
@@ -126,7 +135,7 @@ func (s *Server) checkPlan(r *http.Request, q wire.PlanRequest) (page[wire.PlanG
 	return pageOf(gaps), nil
 }
 
-func (s *Server) listProposals(_ *http.Request, id fusion.ID) (page[plan.Proposal], error) {
+func (s *planRoutes) listProposals(_ *http.Request, id fusion.ID) (page[plan.Proposal], error) {
 	n, err := getObject(s, (*state.View).Notice, id)
 	if err != nil {
 		return page[plan.Proposal]{}, err
@@ -136,7 +145,7 @@ func (s *Server) listProposals(_ *http.Request, id fusion.ID) (page[plan.Proposa
 }
 
 // chosenPlan reads the plan in the path: its newest version, or the one in the query.
-func (s *Server) chosenPlan(r *http.Request) (state.Plan, error) {
+func (s *planRoutes) chosenPlan(r *http.Request) (state.Plan, error) {
 	q := query{r: r}
 	version := int(q.integer("version"))
 	id, err := pathID(r, "id")
@@ -153,7 +162,7 @@ func (s *Server) chosenPlan(r *http.Request) (state.Plan, error) {
 	})
 }
 
-func (s *Server) listPlanVersions(_ *http.Request, id fusion.ID) (page[wire.PlanVersion], error) {
+func (s *planRoutes) listPlanVersions(_ *http.Request, id fusion.ID) (page[wire.PlanVersion], error) {
 	all, err := view(s, func(v *state.View) ([]state.Plan, error) { return v.PlanVersions(id) })
 	var list []wire.PlanVersion
 	for _, p := range slices.Backward(all) {
@@ -162,7 +171,7 @@ func (s *Server) listPlanVersions(_ *http.Request, id fusion.ID) (page[wire.Plan
 	return pageOf(list), err
 }
 
-func (s *Server) planFile(w http.ResponseWriter, r *http.Request) error {
+func (s *planRoutes) planFile(w http.ResponseWriter, r *http.Request) error {
 	p, err := s.chosenPlan(r)
 	if err != nil {
 		return err
@@ -190,9 +199,4 @@ func example(name, text string) handler {
 func asDownload(w http.ResponseWriter, kind, name string) {
 	w.Header().Set("Content-Type", kind+"; charset=utf-8")
 	w.Header().Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": input.FileName(name, state.MaxFileName)}))
-}
-
-// DoStep does a step of a plan. See plans.Steps.Do.
-func (s *Server) DoStep(ctx context.Context, step state.RunStep) (state.StepOutcome, error) {
-	return s.domain.steps.Do(ctx, step)
 }

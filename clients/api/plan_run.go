@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/guantong-net/guantong/clients/dutyroom"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/dispatch"
@@ -15,7 +16,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-func (s *Server) listRuns(r *http.Request) (page[state.PlanRun], error) {
+func (s *planRoutes) listRuns(r *http.Request) (page[state.PlanRun], error) {
 	if q := (query{r: r}); !q.flag("open") {
 		return listSpan(s, r, (*state.View).PlanRuns, func(x state.PlanRun) fusion.ID { return x.ID })
 	}
@@ -31,7 +32,7 @@ func pathIndex(r *http.Request, name string) (int, error) {
 	return int(n), nil
 }
 
-func (s *Server) skipStep(r *http.Request, run fusion.ID, q noteBody) (empty, error) {
+func (s *planRoutes) skipStep(r *http.Request, run fusion.ID, q noteBody) (empty, error) {
 	n, err := pathIndex(r, "step")
 	if err != nil {
 		return empty{}, err
@@ -39,18 +40,18 @@ func (s *Server) skipStep(r *http.Request, run fusion.ID, q noteBody) (empty, er
 	return s.do(r, command.StepSkip, state.StepChange{Run: run, N: n, Text: q.Note})
 }
 
-func (s *Server) repeatStep(r *http.Request, run fusion.ID) (empty, error) {
+func (s *planRoutes) repeatStep(r *http.Request, run fusion.ID) (empty, error) {
 	n, pathErr := pathIndex(r, "step")
 	request, err := s.requestID(r)
 	if err := cmp.Or(pathErr, err); err != nil {
 		return empty{}, err
 	}
-	return empty{}, s.domain.runs.RepeatStep(r.Context(), actorOf(r), request, run, n)
+	return empty{}, s.runs.RepeatStep(r.Context(), actorOf(r), request, run, n)
 }
 
 // answerStep reports a task as done. People answer for themselves. A dispatcher may also enter the answer
 // of somebody else, named in q.Who.
-func (s *Server) answerStep(r *http.Request, run fusion.ID, q wire.TaskAnswer) (empty, error) {
+func (s *planRoutes) answerStep(r *http.Request, run fusion.ID, q wire.TaskAnswer) (empty, error) {
 	vis := &visibility{Actor: actorOf(r)}
 	n, err := pathIndex(r, "step")
 	if err != nil {
@@ -92,7 +93,7 @@ func awaitedNumber(vis *visibility, step state.RunStep) fusion.Number {
 }
 
 // listTasks lists the tasks of running plans that wait for the caller.
-func (s *Server) listTasks(r *http.Request) (page[state.RunStep], error) {
+func (s *planRoutes) listTasks(r *http.Request) (page[state.RunStep], error) {
 	vis := &visibility{Actor: actorOf(r)}
 	tasks, err := view(s, func(v *state.View) (tasks []state.RunStep, err error) {
 		runs, err := v.OpenRuns()
@@ -113,42 +114,48 @@ func (s *Server) listTasks(r *http.Request) (page[state.RunStep], error) {
 // reviewer makes the review of the run or exercise with an ID.
 type reviewer func(*http.Request, fusion.ID) (plan.Review, error)
 
-func (s *Server) reviewRun(_ *http.Request, id fusion.ID) (plan.Review, error) {
-	return view(s, func(v *state.View) (plan.Review, error) { return plan.ReviewRun(v, id, state.MillisOf(s.deps.Now())) })
+func (s *planRoutes) reviewRun(_ *http.Request, id fusion.ID) (plan.Review, error) {
+	return view(s, func(v *state.View) (plan.Review, error) { return plan.ReviewRun(v, id, state.MillisOf(s.now())) })
 }
 
-// reviewWithDeliveries makes a review, and adds whom its steps have reached.
-func (s *Server) reviewWithDeliveries(review reviewer, r *http.Request, id fusion.ID) (plan.Review, error) {
+// reviews serves the review of a plan's run or of an exercise.
+type reviews struct {
+	base
+	deliveries *dutyroom.Deliveries
+}
+
+// withDeliveries makes a review, and adds whom its steps have reached.
+func (rs *reviews) withDeliveries(review reviewer, r *http.Request, id fusion.ID) (plan.Review, error) {
 	x, err := review(r, id)
 	if err != nil {
 		return x, err
 	}
-	return s.domain.deliveries.AddToReview(actorOf(r), x)
+	return rs.deliveries.AddToReview(actorOf(r), x)
 }
 
-func (s *Server) reviewAsJSON(review reviewer) handler {
+func (rs *reviews) asJSON(review reviewer) handler {
 	return withID(func(r *http.Request, id fusion.ID) (plan.Review, error) {
-		return s.reviewWithDeliveries(review, r, id)
+		return rs.withDeliveries(review, r, id)
 	})
 }
 
-func (s *Server) reviewAsFile(review reviewer) handler {
+func (rs *reviews) asFile(review reviewer) handler {
 	return download("text/csv", func(w http.ResponseWriter, r *http.Request) error {
 		id, err := pathID(r, "id")
 		if err != nil {
 			return err
 		}
-		x, err := s.reviewWithDeliveries(review, r, id)
+		x, err := rs.withDeliveries(review, r, id)
 		if err != nil {
 			return err
 		}
-		s.audit.Action(actorOf(r), "review.export", id.String(), "")
+		rs.audit.Action(actorOf(r), "review.export", id.String(), "")
 		asDownload(w, "text/csv", x.Name+"-复盘.csv") // 复盘: review
 		_ = x.WriteCSV(w)                           // an error means that the client has gone
 		return nil
 	})
 }
 
-func (s *Server) endRunWithNote(r *http.Request, request, run fusion.ID, q noteBody) (wire.RunInfo, error) {
-	return s.domain.runs.End(r.Context(), actorOf(r), request, run, q.Note)
+func (s *planRoutes) endRunWithNote(r *http.Request, request, run fusion.ID, q noteBody) (wire.RunInfo, error) {
+	return s.runs.End(r.Context(), actorOf(r), request, run, q.Note)
 }

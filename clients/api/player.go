@@ -11,12 +11,23 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/dispatch/calls"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// playerSubject serves simple players. They use a session, or a ticket if they can send neither cookie nor header.
-func (s *Server) playerSubject() subject {
+// playerRoutes serves simple players. They use a session, or a ticket if they can send neither cookie nor header.
+type playerRoutes struct {
+	base
+	cameras *calls.Cameras
+	player  Player
+	random  io.Reader
+	callers *callers
+
+	tickets tickets
+}
+
+func (s *playerRoutes) subject() subject {
 	return subject{
 		routes: []route{
 			{pattern: "GET /video/sources/{id}/hls/{file}",
@@ -44,15 +55,15 @@ type Player interface {
 // playTimeout limits one request of a player. A request for a playlist waits for new pictures.
 const playTimeout = time.Minute
 
-func (s *Server) playSource(w http.ResponseWriter, r *http.Request) error {
+func (s *playerRoutes) playSource(w http.ResponseWriter, r *http.Request) error {
 	id, err := pathID(r, "id")
 	if err != nil {
 		return err
 	}
-	if _, err := s.domain.cameras.Info(actorOf(r), id); err != nil {
+	if _, err := s.cameras.Info(actorOf(r), id); err != nil {
 		return err
 	}
-	return s.deps.Player.Serve(w, r, id)
+	return s.player.Serve(w, r, id)
 }
 
 // ticket lets a player watch one source on behalf of the user who asked for it, as long as that user may
@@ -119,7 +130,7 @@ func (t *tickets) end(source fusion.ID, user string) (n int) {
 
 // endTickets revokes the caller's tickets for a source. Callers who may see everything or administer users
 // revoke everybody's. The source itself may be gone.
-func (s *Server) endTickets(r *http.Request, id fusion.ID) (empty, error) {
+func (s *playerRoutes) endTickets(r *http.Request, id fusion.ID) (empty, error) {
 	c := callerOf(r)
 	user := c.session.User
 	if c.May(identity.TalkAnywhere) || c.May(identity.AdminUsers) {
@@ -131,19 +142,19 @@ func (s *Server) endTickets(r *http.Request, id fusion.ID) (empty, error) {
 	return empty{}, nil
 }
 
-func (s *Server) giveTicket(r *http.Request, id fusion.ID) (wire.VideoTicket, error) {
+func (s *playerRoutes) giveTicket(r *http.Request, id fusion.ID) (wire.VideoTicket, error) {
 	c := callerOf(r)
-	info, err := s.domain.cameras.Info(&c.Actor, id)
+	info, err := s.cameras.Info(&c.Actor, id)
 	if err != nil {
 		return wire.VideoTicket{}, err
 	}
 	var key [16]byte
-	if _, err := io.ReadFull(s.deps.Rand, key[:]); err != nil {
+	if _, err := io.ReadFull(s.random, key[:]); err != nil {
 		return wire.VideoTicket{}, fmt.Errorf("ticket: %w", err)
 	}
 	tkt := ticket{source: id, caller: c.again(),
-		until: s.deps.Now().Add(ticketLife)}
-	if !s.tickets.add(hex.EncodeToString(key[:]), tkt, s.deps.Now()) {
+		until: s.now().Add(ticketLife)}
+	if !s.tickets.add(hex.EncodeToString(key[:]), tkt, s.now()) {
 		return wire.VideoTicket{}, fusion.E(fusion.Busy, "too_many_tickets", "")
 	}
 	s.audit.Action(&c.Actor, "player_ticket", info.Name, "")
@@ -151,17 +162,17 @@ func (s *Server) giveTicket(r *http.Request, id fusion.ID) (wire.VideoTicket, er
 		Until: state.Millis(tkt.until.UnixMilli())}, nil
 }
 
-func (s *Server) playTicket(w http.ResponseWriter, r *http.Request) error {
-	tkt, ok := s.tickets.find(r.PathValue("ticket"), s.deps.Now())
+func (s *playerRoutes) playTicket(w http.ResponseWriter, r *http.Request) error {
+	tkt, ok := s.tickets.find(r.PathValue("ticket"), s.now())
 	if !ok {
 		return errLogin
 	}
 	c := *tkt.caller
-	if err := s.refresh(&c); err != nil {
+	if err := s.callers.refresh(&c); err != nil {
 		return err
 	}
-	if _, err := s.domain.cameras.Info(&c.Actor, tkt.source); err != nil {
+	if _, err := s.cameras.Info(&c.Actor, tkt.source); err != nil {
 		return err
 	}
-	return s.deps.Player.Serve(w, r, tkt.source)
+	return s.player.Serve(w, r, tkt.source)
 }

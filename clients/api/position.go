@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"strings"
 
+	"github.com/guantong-net/guantong/clients/dutyroom"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/dispatch"
@@ -13,8 +14,14 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// positionSubject is the dispatchers' positions and their shifts.
-func (s *Server) positionSubject() subject {
+// positionRoutes serves the dispatchers' positions and their shifts.
+type positionRoutes struct {
+	base
+	positions *dutyroom.Positions
+	shiftLogs *dutyroom.ShiftLogs
+}
+
+func (s *positionRoutes) subject() subject {
 	return subject{
 		routes: []route{
 			{pattern: "GET /positions", handler: listOf(s, (*state.View).Positions, nil, nil),
@@ -29,9 +36,9 @@ func (s *Server) positionSubject() subject {
 					"and for administrators."},
 			{pattern: "PUT /positions/{n}/groups", handler: withReader(s.putPositionGroups),
 				summary: "Set the groups that a position's console listens to."},
-			{pattern: "POST /positions/{n}/take", handler: s.withHandover(s.domain.positions.Take),
+			{pattern: "POST /positions/{n}/take", handler: s.withHandover(s.positions.Take),
 				right: identity.AdmitCall, summary: "Take a position."},
-			{pattern: "POST /positions/{n}/leave", handler: s.withHandover(s.domain.positions.Leave),
+			{pattern: "POST /positions/{n}/leave", handler: s.withHandover(s.positions.Leave),
 				right: identity.AdmitCall, summary: "Leave a position."},
 			{pattern: "GET /positions/{n}/handovers", handler: withNumber(s.listHandovers),
 				right: identity.ReplayAll, query: "limit cursor",
@@ -47,7 +54,7 @@ func (s *Server) positionSubject() subject {
 	}
 }
 
-func (s *Server) putPosition(r *http.Request, read bodyReader[state.Position]) (state.Position, error) {
+func (s *positionRoutes) putPosition(r *http.Request, read bodyReader[state.Position]) (state.Position, error) {
 	var p state.Position
 	n, err := readNumbered(r, read, &p, func(p *state.Position) *fusion.Number { return &p.Number })
 	if err != nil {
@@ -63,7 +70,7 @@ type noteBody struct {
 }
 
 // withHandover serves a function that takes a position and the note in the body.
-func (s *Server) withHandover(
+func (s *positionRoutes) withHandover(
 	f func(context.Context, *dispatch.Actor, fusion.ID, fusion.Number, string) (state.Position, error),
 ) handler {
 	act := asRequest2(s, f)
@@ -72,7 +79,7 @@ func (s *Server) withHandover(
 	})
 }
 
-func (s *Server) listHandovers(r *http.Request, n fusion.Number) (page[state.Handover], error) {
+func (s *positionRoutes) listHandovers(r *http.Request, n fusion.Number) (page[state.Handover], error) {
 	q := query{r: r}
 	before, limit := q.cursor(), q.limit()
 	if q.err != nil {
@@ -93,11 +100,11 @@ func seesHandover(vis *visibility, h state.Handover) bool {
 	return vis.SeesAll() || vis.IsOwn(h.Position)
 }
 
-func (s *Server) shiftLog(r *http.Request, n fusion.Number) (wire.ShiftLog, error) {
+func (s *positionRoutes) shiftLog(r *http.Request, n fusion.Number) (wire.ShiftLog, error) {
 	q := query{r: r}
 	from, to := q.millis("from"), q.millis("to")
 	if q.err != nil {
 		return wire.ShiftLog{}, q.err
 	}
-	return s.domain.shiftLogs.Of(actorOf(r), n, from, to)
+	return s.shiftLogs.Of(actorOf(r), n, from, to)
 }

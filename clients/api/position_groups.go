@@ -22,7 +22,7 @@ func ownPosition(r *http.Request) (fusion.Number, error) {
 	return n, c.Need(identity.AdminObjects)
 }
 
-func (s *Server) getPositionGroups(r *http.Request) (state.PositionGroups, error) {
+func (s *positionRoutes) getPositionGroups(r *http.Request) (state.PositionGroups, error) {
 	n, err := ownPosition(r)
 	if err != nil {
 		return state.PositionGroups{}, err
@@ -30,7 +30,7 @@ func (s *Server) getPositionGroups(r *http.Request) (state.PositionGroups, error
 	return getObject(s, (*state.View).PositionGroups, n)
 }
 
-func (s *Server) putPositionGroups(
+func (s *positionRoutes) putPositionGroups(
 	r *http.Request, read bodyReader[state.PositionGroups],
 ) (state.PositionGroups, error) {
 	if _, err := ownPosition(r); err != nil {

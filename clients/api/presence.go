@@ -10,7 +10,7 @@ import (
 
 // listPresence tells for all units, or for the members of a group, who is online and since when the others
 // aren't.
-func (s *Server) listPresence(r *http.Request) (page[wire.Presence], error) {
+func (s *unitRoutes) listPresence(r *http.Request) (page[wire.Presence], error) {
 	q := query{r: r}
 	group := q.number(s, "group")
 	after, limit := fusion.Number(q.integer("cursor")), int(min(q.integer("limit"), state.MaxLimit))
@@ -41,8 +41,8 @@ func (s *Server) listPresence(r *http.Request) (page[wire.Presence], error) {
 }
 
 // presenceIn tells whether a unit is online. The record knows of those who left before this node started.
-func (s *Server) presenceIn(v *state.View, vis *visibility, u state.Unit) (wire.Presence, error) {
-	p := presenceOf(s.deps.Presence.Of(u.Number))
+func (s *unitRoutes) presenceIn(v *state.View, vis *visibility, u state.Unit) (wire.Presence, error) {
+	p := presenceOf(s.presence.Of(u.Number))
 	if p.Online {
 		return p, nil
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/guantong-net/guantong/clients/account"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -15,7 +16,13 @@ import (
 var errKeyInvalid = fusion.E(fusion.NotAllowed, "login",
 	"this API key is unknown, revoked or expired, or its user is disabled")
 
-func (s *Server) programKeySubject() subject {
+// programKeyRoutes serves API keys.
+type programKeyRoutes struct {
+	base
+	keys *account.Keys
+}
+
+func (s *programKeyRoutes) subject() subject {
 	return subject{
 		routes: []route{
 			{pattern: "GET /keys", handler: listOf(s, (*state.View).ProgramKeys, nil, nil), right: identity.AdminUsers,
@@ -23,7 +30,7 @@ func (s *Server) programKeySubject() subject {
 			{pattern: "GET /keys/rights/{name}", handler: answer(s.listKeyRights), right: identity.AdminUsers,
 				summary: "The rights that an API key of this user may have."},
 			{pattern: "POST /keys",
-				handler: withKey(s, asActor2(s.domain.keys.Add)),
+				handler: withKey(s, asActor2(s.keys.Add)),
 				right:   identity.AdminUsers, limit: 4 << 10,
 				summary: "Make an API key that acts as a user, with some of the user's rights. The reply shows its " +
 					"secret once; send that as the bearer token."},
@@ -33,28 +40,28 @@ func (s *Server) programKeySubject() subject {
 	}
 }
 
-func (s *Server) listKeyRights(r *http.Request) (page[string], error) {
-	rights, err := s.domain.keys.PossibleRights(r.PathValue("name"))
+func (s *programKeyRoutes) listKeyRights(r *http.Request) (page[string], error) {
+	rights, err := s.keys.PossibleRights(r.PathValue("name"))
 	return pageOf(rights.Names()), err
 }
 
 // findKey refuses with the reason of errLogin, which clients act on, and names the cause for people.
-func (s *Server) findKey(secret, address string) (*identity.Session, error) {
+func (cs *callers) findKey(secret, address string) (*identity.Session, error) {
 	hash := sha256.Sum256([]byte(secret))
-	k, err := getObject(s, (*state.View).ProgramKey, hash[:])
+	k, err := getObject(cs, (*state.View).ProgramKey, hash[:])
 	if err != nil {
 		return nil, errKeyInvalid
 	}
 	if k.Address != "" && k.Address != address {
 		return nil, fusion.E(fusion.NotAllowed, "login", "this API key is bound to another address than %s", address)
 	}
-	return s.keySessions.Of(k), nil
+	return cs.keySessions.Of(k), nil
 }
 
 // limitToKey leaves a caller only the rights of its key.
-func (s *Server) limitToKey(v *state.View, c *caller) error {
+func (cs *callers) limitToKey(v *state.View, c *caller) error {
 	k, err := v.ProgramKey(c.session.ProgramKey)
-	if k.Expires != 0 && k.Expires <= msOf(s.deps.Now()) {
+	if k.Expires != 0 && k.Expires <= msOf(cs.now()) {
 		return errLogin
 	}
 	c.Rights, c.Key, c.encoder = c.Rights.Only(k.Rights), k.ID, k.Encoder
@@ -89,10 +96,10 @@ func (c *caller) hasRightFor(rt route) bool {
 }
 
 // checkKeySessions ends the connections of some users' keys, if those are no longer valid.
-func (s *Server) checkKeySessions(concerns func(user string) bool) {
-	for _, session := range s.keySessions.All() {
+func (cs *callers) checkKeySessions(concerns func(user string) bool) {
+	for _, session := range cs.keySessions.All() {
 		if concerns(session.User) {
-			_ = s.refresh(&caller{session: session}) // it ends an invalid session
+			_ = cs.refresh(&caller{session: session}) // it ends an invalid session
 		}
 	}
 }

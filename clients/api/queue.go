@@ -4,9 +4,11 @@ import (
 	"net/http"
 	"slices"
 
+	"github.com/guantong-net/guantong/clients/dutyroom"
 	"github.com/guantong-net/guantong/clients/situation"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/dispatch"
 	"github.com/guantong-net/guantong/fusion/duty/queue"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -15,30 +17,37 @@ import (
 // partsInItem limits the parts that GET /queue gives of one item.
 const partsInItem = 20
 
-// queueSubject is the duty room's queue.
-func (s *Server) queueSubject() subject {
+// queueRoutes serves the duty room's queue.
+type queueRoutes struct {
+	base
+	sites  *dutyroom.Sites
+	alerts *dispatch.Alerts
+}
+
+func (s *queueRoutes) subject() subject {
 	q := queueReader(s.readQueue)
 	return subject{routes: []route{
 		{pattern: "GET /queue", handler: answer(q.items), query: "limit cursor", right: identity.TalkAnywhere,
 			summary: "All that needs a human, gathered by person and incident, lives first. An item ends when its " +
 				"parts are read, taken over, returned or cleared by their own routes."},
-		{pattern: "GET /queue/{id}/parts", handler: withID(q.parts), query: "limit cursor", right: identity.TalkAnywhere,
+		{pattern: "GET /queue/{id}/parts", handler: withID(q.parts), query: "limit cursor",
+			right:   identity.TalkAnywhere,
 			summary: "All parts of an item of the queue, the most urgent first."},
 	}}
 }
 
 // readQueue reads the live parts before it opens the record, since some of them read the record too.
-func (s *Server) readQueue() ([]queue.QueueItem, error) {
-	sites, err := s.domain.sites.States()
+func (s *queueRoutes) readQueue() ([]queue.QueueItem, error) {
+	sites, err := s.sites.States()
 	if err != nil {
 		return nil, err
 	}
-	live := queue.Live{Now: msOf(s.deps.Now())}
+	live := queue.Live{Now: msOf(s.now())}
 	parts, err := view(s, func(v *state.View) (_ []queue.QueuePart, err error) {
 		if live.Dark, err = situation.DarkSites(v, sites); err != nil {
 			return nil, err
 		}
-		live.Alerts = s.dispatch.Alerts.Unrecorded(v)
+		live.Alerts = s.alerts.Unrecorded(v)
 		return queue.Parts(v, live)
 	})
 	return queue.Gather(parts), err

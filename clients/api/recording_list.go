@@ -63,7 +63,7 @@ func (s *recordingPage) page(before state.Millis, limit int) wire.VideoRecording
 }
 
 // listRecordings lists the recordings of one source, or of all that the caller may see.
-func (s *Server) listRecordings(r *http.Request) (wire.VideoRecordings, error) {
+func (s *recordingRoutes) listRecordings(r *http.Request) (wire.VideoRecordings, error) {
 	q := query{r: r}
 	from, to := time.UnixMilli(q.integer("from")), time.UnixMilli(q.integer("to"))
 	before, limit := q.millis("cursor"), int(min(q.integer("limit"), maxRecordingsPerPage))
@@ -75,33 +75,41 @@ func (s *Server) listRecordings(r *http.Request) (wire.VideoRecordings, error) {
 		return wire.VideoRecordings{}, q.err
 	}
 	if to.UnixMilli() == 0 {
-		to = s.deps.Now().Add(time.Minute)
+		to = s.now().Add(time.Minute)
 	}
 	seen, err := viewAs(s, actorOf(r), func(_ *state.View, vis *visibility) ([]video.Info, error) {
-		return dispatch.Filter(s.deps.Recordings.Sources(), seenWith(vis, seesRecording)), nil
+		return dispatch.Filter(s.recordings.Sources(), seenWith(vis, seesRecording)), nil
 	})
 	if err != nil {
 		return wire.VideoRecordings{}, err
 	}
-	all := s.recordedElsewhere(r, r.URL.Query())
+	all := s.archive.recordedElsewhere(r, r.URL.Query())
 	for _, info := range seen {
 		if onlySource.IsZero() || info.ID == onlySource {
-			all.list = append(all.list, s.recordedHere(info, from, to)...)
+			all.list = append(all.list, s.archive.recordedHere(info, from, to)...)
 		}
 	}
 	return all.page(before, cmp.Or(limit, maxRecordingsPerPage)), nil
 }
 
+// recordingArchive finds and copies recorded pictures, at this node and at the others.
+type recordingArchive struct {
+	recordings Recordings
+	others     Others
+	forwarder  *forwarder
+	node       string
+}
+
 // recordedHere lists this node's recordings of a source.
-func (s *Server) recordedHere(info video.Info, from, to time.Time) (list []wire.VideoRecording) {
-	for _, span := range s.deps.Recordings.Spans(info.ID, from, to) {
+func (a *recordingArchive) recordedHere(info video.Info, from, to time.Time) (list []wire.VideoRecording) {
+	for _, span := range a.recordings.Spans(info.ID, from, to) {
 		x := wire.VideoRecording{
 			Source: info.ID, Name: info.Name, Folder: info.Folder, Groups: info.Groups, From: state.Millis(span.From.UnixMilli()), To: state.Millis(span.To.UnixMilli()), Size: span.Octets, Kept: span.Kept, Live: span.Live,
 		}
-		if s.deps.Others != nil {
-			x.Node = s.cfg.Node
+		if a.others != nil {
+			x.Node = a.node
 		}
-		if age := s.deps.Recordings.Age(); age > 0 && !span.Kept {
+		if age := a.recordings.Age(); age > 0 && !span.Kept {
 			x.Until = state.Millis(span.To.Add(age).UnixMilli())
 		}
 		list = append(list, x)
@@ -110,17 +118,17 @@ func (s *Server) recordedHere(info video.Info, from, to time.Time) (list []wire.
 }
 
 // recordedElsewhere lists other nodes' recordings of pictures: one page of each node.
-func (s *Server) recordedElsewhere(r *http.Request, q url.Values) (all recordingPage) {
-	if s.deps.Others == nil || isForwarded(r) {
+func (a *recordingArchive) recordedElsewhere(r *http.Request, q url.Values) (all recordingPage) {
+	if a.others == nil || isForwarded(r) {
 		return all
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), nodeListTimeout)
 	defer cancel()
 	var mu sync.Mutex
 	var nodes sync.WaitGroup
-	for _, node := range s.deps.Others.Names() {
+	for _, node := range a.others.Names() {
 		nodes.Go(func() {
-			page, err := s.recordedAtNode(ctx, r, node, q)
+			page, err := a.recordedAtNode(ctx, r, node, q)
 			mu.Lock()
 			defer mu.Unlock()
 			if err != nil {
@@ -135,10 +143,10 @@ func (s *Server) recordedElsewhere(r *http.Request, q url.Values) (all recording
 }
 
 // allRecordedElsewhere lists all recordings of other nodes in the time that a request names.
-func (s *Server) allRecordedElsewhere(r *http.Request) (list []wire.VideoRecording, unreached []string) {
+func (a *recordingArchive) allRecordedElsewhere(r *http.Request) (list []wire.VideoRecording, unreached []string) {
 	q, before := r.URL.Query(), state.Millis(0)
 	for {
-		some := s.recordedElsewhere(r, q)
+		some := a.recordedElsewhere(r, q)
 		page := some.page(before, maxRecordingsPerPage)
 		list, unreached = append(list, page.Items...), append(unreached, page.Unreached...)
 		if page.Next == "" || len(page.Items) == 0 {
@@ -151,8 +159,10 @@ func (s *Server) allRecordedElsewhere(r *http.Request) (list []wire.VideoRecordi
 }
 
 // recordedAtNode asks one node for a page of its recordings.
-func (s *Server) recordedAtNode(ctx context.Context, r *http.Request, node string, q url.Values) (page wire.VideoRecordings, err error) {
-	res, err := s.askNode(ctx, r, node, http.MethodGet, "/api/v1/video/recordings?"+q.Encode(), nil)
+func (a *recordingArchive) recordedAtNode(
+	ctx context.Context, r *http.Request, node string, q url.Values,
+) (page wire.VideoRecordings, err error) {
+	res, err := a.forwarder.askNode(ctx, r, node, http.MethodGet, "/api/v1/video/recordings?"+q.Encode(), nil)
 	if err != nil {
 		return page, err
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/dispatch"
+	"github.com/guantong-net/guantong/fusion/dispatch/calls"
 	"github.com/guantong-net/guantong/fusion/journal"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -21,31 +22,40 @@ import (
 	"github.com/guantong-net/guantong/fusion/video/recorder"
 )
 
-// recordingSubject is recorded pictures.
-func (s *Server) recordingSubject() subject {
+// recordingRoutes serves recorded pictures.
+type recordingRoutes struct {
+	base
+	recordings Recordings
+	archive    *recordingArchive
+	forwarder  *forwarder
+	cameras    *calls.Cameras
+}
+
+func (s *recordingRoutes) subject() subject {
 	return subject{
 		routes: []route{
-			{pattern: "GET /video/sources/{id}/record", handler: s.atSource(withID(s.recordState)),
+			{pattern: "GET /video/sources/{id}/record", handler: s.forwarder.atSource(withID(s.recordState)),
 				summary: "Whether a source is being recorded at its node."},
-			{pattern: "POST /video/sources/{id}/record", handler: s.atSource(s.recordSource(true)),
+			{pattern: "POST /video/sources/{id}/record", handler: s.forwarder.atSource(s.recordSource(true)),
 				right: identity.TalkAnywhere, limit: 1 << 10,
 				summary: "Record a source from now on, also after a restart. It has no effect on a source that is " +
 					"always recorded."},
-			{pattern: "DELETE /video/sources/{id}/record", handler: s.atSource(s.recordSource(false)),
+			{pattern: "DELETE /video/sources/{id}/record", handler: s.forwarder.atSource(s.recordSource(false)),
 				right:   identity.TalkAnywhere,
 				summary: "Stop recording a source."},
 			{pattern: "GET /video/recordings", handler: answer(s.listRecordings), query: "source from to limit cursor",
 				summary: "The video recordings at all nodes of the site, the newest first. Each can be played as one " +
 					"file."},
-			{pattern: "GET /video/recordings/{source}/file", handler: s.atNode(download("video/mp4", s.recordingFile)),
+			{pattern: "GET /video/recordings/{source}/file",
+				handler: s.forwarder.atNode(download("video/mp4", s.recordingFile)),
 				timeout: downloadTimeout, query: "from to node",
 				summary: "A recording as MP4, beginning at a key frame. It has the same clock as talk bursts: second " +
 					"10 of the file is 10 s after `from`. Range requests work."},
-			{pattern: "GET /video/recordings/{source}/turns", handler: s.atNode(answer(s.recordingTurns)),
+			{pattern: "GET /video/recordings/{source}/turns", handler: s.forwarder.atNode(answer(s.recordingTurns)),
 				query: "from to node groups",
 				summary: "The talk bursts during a recording, in the source's groups or in `groups`. Each has its " +
 					"time in the file with the same `from` and `to`."},
-			{pattern: "POST /video/recordings/{source}/keep", handler: s.atNode(withReader(s.keepRecording)),
+			{pattern: "POST /video/recordings/{source}/keep", handler: s.forwarder.atNode(withReader(s.keepRecording)),
 				right: identity.Export, limit: 1 << 10, query: "node",
 				summary: "Protect a period of a recording from deletion by age, or end that."},
 		},
@@ -73,14 +83,14 @@ func seesRecording(vis *visibility, i video.Info) bool {
 	return vis.SeesAll() || vis.IsOwn(i.Unit) || (vis.HearsAny(i.Groups) && !vis.Unit.SelfNamed)
 }
 
-func (s *Server) recordSource(on bool) handler {
+func (s *recordingRoutes) recordSource(on bool) handler {
 	return withID(func(r *http.Request, id fusion.ID) (empty, error) {
 		if on {
 			if err := s.recordable(actorOf(r), id); err != nil {
 				return empty{}, err
 			}
 		}
-		if err := s.deps.Recordings.Record(id, on); err != nil {
+		if err := s.recordings.Record(id, on); err != nil {
 			return empty{}, err
 		}
 		s.audit.Action(actorOf(r), "record_pictures", id.String(), strconv.FormatBool(on))
@@ -88,23 +98,23 @@ func (s *Server) recordSource(on bool) handler {
 	})
 }
 
-func (s *Server) recordState(r *http.Request, id fusion.ID) (wire.RecordState, error) {
+func (s *recordingRoutes) recordState(r *http.Request, id fusion.ID) (wire.RecordState, error) {
 	if err := s.recordable(actorOf(r), id); err != nil {
 		return wire.RecordState{}, err
 	}
 	var st wire.RecordState
-	st.Now, st.Asked = s.deps.Recordings.Recording(id)
+	st.Now, st.Asked = s.recordings.Recording(id)
 	return st, nil
 }
 
 // recordable checks that the caller may watch a source. It may be offline if this node has recorded it
 // before.
-func (s *Server) recordable(c *dispatch.Actor, id fusion.ID) error {
+func (s *recordingRoutes) recordable(c *dispatch.Actor, id fusion.ID) error {
 	_, err := viewAs(s, c, func(_ *state.View, vis *visibility) (bool, error) {
-		if info, recorded := s.deps.Recordings.Source(id); recorded && seesRecording(vis, info) {
+		if info, recorded := s.recordings.Source(id); recorded && seesRecording(vis, info) {
 			return true, nil
 		}
-		_, err := s.domain.cameras.Source(vis, id)
+		_, err := s.cameras.Source(vis, id)
 		return err == nil, err
 	})
 	return err
@@ -112,7 +122,7 @@ func (s *Server) recordable(c *dispatch.Actor, id fusion.ID) error {
 
 // requestedRecording reads the source and the time in a request for a recording, and checks that the caller
 // may see it.
-func (s *Server) requestedRecording(r *http.Request) (info video.Info, from, to time.Time, err error) {
+func (s *recordingRoutes) requestedRecording(r *http.Request) (info video.Info, from, to time.Time, err error) {
 	id, err := pathID(r, "source")
 	if err != nil {
 		return info, from, to, err
@@ -124,7 +134,7 @@ func (s *Server) requestedRecording(r *http.Request) (info video.Info, from, to 
 	}
 	_, err = viewAs(s, actorOf(r), func(_ *state.View, vis *visibility) (bool, error) {
 		var recorded bool
-		if info, recorded = s.deps.Recordings.Source(id); !recorded || !seesRecording(vis, info) {
+		if info, recorded = s.recordings.Source(id); !recorded || !seesRecording(vis, info) {
 			return false, fusion.E(fusion.NotFound, "nothing_recorded", "there is no recording of this source")
 		}
 		return true, nil
@@ -137,21 +147,21 @@ const growingWithin = 30 * time.Second
 
 // recordingFile gives a recording as one MP4 file, in any range. If the recording still grows, it redirects
 // to an address with an end, so that all ranges belong to the same file.
-func (s *Server) recordingFile(w http.ResponseWriter, r *http.Request) error {
+func (s *recordingRoutes) recordingFile(w http.ResponseWriter, r *http.Request) error {
 	info, from, to, err := s.requestedRecording(r)
 	if err != nil {
 		return err
 	}
 	openEnded := to.UnixMilli() == 0
 	if openEnded {
-		to = s.deps.Now().Add(time.Minute)
+		to = s.now().Add(time.Minute)
 	}
-	clip, err := s.deps.Recordings.Open(info.ID, from, to)
+	clip, err := s.recordings.Open(info.ID, from, to)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = clip.Close() }()
-	if to.After(clip.To) && (openEnded || s.deps.Now().Sub(clip.To) < growingWithin) {
+	if to.After(clip.To) && (openEnded || s.now().Sub(clip.To) < growingWithin) {
 		q := url.Values{"from": {fmt.Sprint(clip.From.UnixMilli())}, "to": {fmt.Sprint(clip.To.UnixMilli())}}
 		if node := r.URL.Query().Get("node"); node != "" {
 			q.Set("node", node)
@@ -174,7 +184,7 @@ func (s *Server) recordingFile(w http.ResponseWriter, r *http.Request) error {
 }
 
 // keepRecording protects a recording from deletion by age, or ends that.
-func (s *Server) keepRecording(r *http.Request, read bodyReader[wire.KeepRecording]) (empty, error) {
+func (s *recordingRoutes) keepRecording(r *http.Request, read bodyReader[wire.KeepRecording]) (empty, error) {
 	info, _, _, err := s.requestedRecording(r)
 	if err != nil {
 		return empty{}, err
@@ -184,7 +194,7 @@ func (s *Server) keepRecording(r *http.Request, read bodyReader[wire.KeepRecordi
 		return empty{}, err
 	}
 	from, to := time.UnixMilli(int64(q.From)), time.UnixMilli(int64(q.To))
-	if err := s.deps.Recordings.Keep(info.ID, from, to, q.Keep); err != nil {
+	if err := s.recordings.Keep(info.ID, from, to, q.Keep); err != nil {
 		return empty{}, err
 	}
 	s.audit.Action(actorOf(r), "keep_pictures", info.Name, fmt.Sprintf("from %d to %d: %t", q.From, q.To, q.Keep))
@@ -193,26 +203,26 @@ func (s *Server) keepRecording(r *http.Request, read bodyReader[wire.KeepRecordi
 
 // exportPictures adds the pictures of an export's groups from all nodes. Nodes that can't be reached are
 // listed as missing.
-func (s *Server) exportPictures(r *http.Request, set *journal.ExportSet) {
-	list, unreached := s.allRecordedElsewhere(r)
+func (a *recordingArchive) exportPictures(r *http.Request, set *journal.ExportSet) {
+	list, unreached := a.allRecordedElsewhere(r)
 	for _, node := range unreached {
 		set.Missing = append(set.Missing, "video@"+node)
 	}
-	for _, info := range s.deps.Recordings.Sources() {
-		for _, x := range s.recordedHere(info, timeOf(set.From), timeOf(set.To)) {
+	for _, info := range a.recordings.Sources() {
+		for _, x := range a.recordedHere(info, timeOf(set.From), timeOf(set.To)) {
 			x.Node = "" // tells exportClips that the recording is at this node
 			list = append(list, x)
 		}
 	}
 	for _, x := range list {
 		if dutyroom.AnyChosen(set.Groups, x.Groups) {
-			s.exportClips(r, set, x)
+			a.exportClips(r, set, x)
 		}
 	}
 }
 
 // exportClips adds a recording to an export. Another node's is copied from there.
-func (s *Server) exportClips(r *http.Request, set *journal.ExportSet, x wire.VideoRecording) {
+func (a *recordingArchive) exportClips(r *http.Request, set *journal.ExportSet, x wire.VideoRecording) {
 	name, maxClip, end := x.Name, state.Millis(recorder.MaxClip.Milliseconds()), min(x.To, set.To)
 	if x.Node != "" {
 		name += "@" + x.Node
@@ -223,9 +233,9 @@ func (s *Server) exportClips(r *http.Request, set *journal.ExportSet, x wire.Vid
 			Name: fmt.Sprintf("video/%s-%s.mp4", timeOf(begin).UTC().Format("20060102T150405.000Z"), name), At: timeOf(begin),
 			Write: func(w io.Writer) error {
 				if x.Node == "" {
-					return s.copyPictures(w, x.Source, timeOf(begin), timeOf(to))
+					return a.copyPictures(w, x.Source, timeOf(begin), timeOf(to))
 				}
-				return s.copyFrom(w, r, x.Node, fmt.Sprintf("/api/v1/video/recordings/%s/file?from=%d&to=%d", x.Source, begin, to))
+				return a.copyFrom(w, r, x.Node, fmt.Sprintf("/api/v1/video/recordings/%s/file?from=%d&to=%d", x.Source, begin, to))
 			},
 		})
 	}
@@ -233,9 +243,9 @@ func (s *Server) exportClips(r *http.Request, set *journal.ExportSet, x wire.Vid
 
 // copyFrom copies a file from another node. If the recording still grows there, that node redirects once, to
 // an address with an end.
-func (s *Server) copyFrom(w io.Writer, r *http.Request, node, uri string) error {
+func (a *recordingArchive) copyFrom(w io.Writer, r *http.Request, node, uri string) error {
 	for range 2 {
-		res, err := s.askNode(r.Context(), r, node, http.MethodGet, uri, nil)
+		res, err := a.forwarder.askNode(r.Context(), r, node, http.MethodGet, uri, nil)
 		if err != nil {
 			return err
 		}
@@ -254,8 +264,8 @@ func (s *Server) copyFrom(w io.Writer, r *http.Request, node, uri string) error 
 	return fmt.Errorf("node %s sends us in a circle", node)
 }
 
-func (s *Server) copyPictures(w io.Writer, id fusion.ID, from, to time.Time) error {
-	clip, err := s.deps.Recordings.Open(id, from, to)
+func (a *recordingArchive) copyPictures(w io.Writer, id fusion.ID, from, to time.Time) error {
+	clip, err := a.recordings.Open(id, from, to)
 	if err != nil {
 		return err
 	}

@@ -23,28 +23,37 @@ type Reloader interface {
 
 const reloadPath = "/gateways/reload"
 
-func (s *Server) reloadSubject() subject {
+// reloadRoutes reloads a node's configuration.
+type reloadRoutes struct {
+	forwarder *forwarder
+	reloader  Reloader
+	node      string
+}
+
+func (s *reloadRoutes) subject() subject {
 	return subject{routes: []route{
-		{pattern: "POST " + reloadPath, handler: s.atNode(answer(s.reload)), right: identity.AdminObjects, query: "node",
+		{pattern: "POST " + reloadPath, handler: s.forwarder.atNode(answer(s.reload)), right: identity.AdminObjects,
+			query:   "node",
 			summary: "Make a node read its trunks, text gateways, modems and cameras from its configuration again."},
-		{pattern: "GET " + reloadPath, handler: s.atNode(answer(s.lastReload)), right: identity.AdminObjects, query: "node",
+		{pattern: "GET " + reloadPath, handler: s.forwarder.atNode(answer(s.lastReload)), right: identity.AdminObjects,
+			query:   "node",
 			summary: "The result of a node's last reload, and whether the gateways that it changed work."},
 	}}
 }
 
-func (s *Server) reload(r *http.Request) (wire.Reload, error) {
-	if s.deps.Reloader == nil {
+func (s *reloadRoutes) reload(r *http.Request) (wire.Reload, error) {
+	if s.reloader == nil {
 		return wire.Reload{}, errNotFound
 	}
 	c := actorOf(r)
-	return s.deps.Reloader.Reload(r.Context(), c.User.Name, c.Address)
+	return s.reloader.Reload(r.Context(), c.User.Name, c.Address)
 }
 
-func (s *Server) lastReload(*http.Request) (wire.Reload, error) {
-	if s.deps.Reloader == nil {
-		return wire.Reload{Node: s.cfg.Node}, nil
+func (s *reloadRoutes) lastReload(*http.Request) (wire.Reload, error) {
+	if s.reloader == nil {
+		return wire.Reload{Node: s.node}, nil
 	}
-	return s.deps.Reloader.Last(), nil
+	return s.reloader.Last(), nil
 }
 
 // AuditReload notes a reload in the audit chain. It leaves out the error, which may quote the file.

@@ -13,24 +13,30 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// reportSubject is incident reports (信息报告). Rights are those of incidents, but every unit may report to its site
-// and see what it has reported.
-func (s *Server) reportSubject() subject {
+// reportRoutes serves incident reports (信息报告). Rights are those of incidents, but every unit may report
+// to its site and see what it has reported.
+type reportRoutes struct {
+	base
+	reports      *dutyroom.Reports
+	fieldReports *dutyroom.FieldReports
+}
+
+func (s *reportRoutes) subject() subject {
 	return subject{
 		routes: []route{
 			{pattern: "GET /report-kinds", handler: answer(listReportKinds),
 				summary: "The kinds of incident, with the fields of each one's form."},
-			{pattern: "GET /report-rules", handler: answer(asActor0(s.domain.reports.Rules)),
+			{pattern: "GET /report-rules", handler: answer(asActor0(s.reports.Rules)),
 				summary: "The rules for reports: deadlines by level, who signs, and the wording of the print-out."},
-			{pattern: "PUT /report-rules", handler: withBody(asRequest1(s, s.domain.reports.SetRules)),
+			{pattern: "PUT /report-rules", handler: withBody(asRequest1(s, s.reports.SetRules)),
 				right: identity.AdminObjects, limit: 32 << 10,
 				summary: "Change the rules for reports. Running deadlines change with them."},
 			{pattern: "GET /report-chains", handler: answer(s.listReportChains),
 				summary: "The reports that are due or waiting, for each incident that is being reported."},
-			{pattern: "GET /incidents/{id}/reports", handler: withID(asActor1(s.domain.reports.OfIncident)),
+			{pattern: "GET /incidents/{id}/reports", handler: withID(asActor1(s.reports.OfIncident)),
 				summary: "An incident's reports, the newest first, with its deadlines."},
 			{pattern: "PUT /incidents/{id}/report-times",
-				handler: withIDBody(asRequest2(s, s.domain.reports.SetTimes)),
+				handler: withIDBody(asRequest2(s, s.reports.SetTimes)),
 				right:   identity.TalkAnywhere, limit: 1 << 10,
 				summary: "Schedule regular reports: at an interval in minutes, or at times of the day. An empty body " +
 					"ends them."},
@@ -40,35 +46,35 @@ func (s *Server) reportSubject() subject {
 			{pattern: "POST /incidents/{id}/waive", handler: s.noteOfChain(command.ReportWaive),
 				right: identity.TalkAnywhere, limit: 1 << 10,
 				summary: "Say why the incident needs no report. A higher level starts the deadline again."},
-			{pattern: "POST /incidents/{id}/merge", handler: withIDBody(asRequest2(s, s.domain.reports.Merge)),
+			{pattern: "POST /incidents/{id}/merge", handler: withIDBody(asRequest2(s, s.reports.Merge)),
 				right: identity.TalkAnywhere, limit: 1 << 10,
 				summary: "Close a duplicate incident, and move its reports to the other one. The reply is the other " +
 					"one's chain."},
-			{pattern: "POST /reports", handler: withBody(asRequest1(s, s.domain.reports.Draft)),
+			{pattern: "POST /reports", handler: withBody(asRequest1(s, s.reports.Draft)),
 				right: identity.TalkAnywhere, limit: reportBody,
 				summary: "Begin a draft of this site's next report about an incident. Without an incident, it opens " +
 					"one."},
-			{pattern: "GET /reports/{id}", handler: withID(asActor1(s.domain.reports.Get)),
+			{pattern: "GET /reports/{id}", handler: withID(asActor1(s.reports.Get)),
 				summary: "One report."},
-			{pattern: "PUT /reports/{id}", handler: withIDBody(asRequest2(s, s.domain.reports.Change)),
+			{pattern: "PUT /reports/{id}", handler: withIDBody(asRequest2(s, s.reports.Change)),
 				right: identity.TalkAnywhere, limit: reportBody,
 				summary: "Change a draft."},
 			{pattern: "DELETE /reports/{id}", handler: s.byID(command.ReportDiscard), right: identity.TalkAnywhere,
 				summary: "Discard a draft."},
-			{pattern: "POST /reports/{id}/sign", handler: withIDBody(asRequest2(s, s.domain.reports.Sign)),
+			{pattern: "POST /reports/{id}/sign", handler: withIDBody(asRequest2(s, s.reports.Sign)),
 				right: identity.TalkAnywhere, limit: 1 << 10,
 				summary: "Sign a draft and send it to the site above. The rules may name the users who sign."},
-			{pattern: "POST /reports/{id}/receipt", handler: withIDBody(asRequest2(s, s.domain.reports.Receive)),
+			{pattern: "POST /reports/{id}/receipt", handler: withIDBody(asRequest2(s, s.reports.Receive)),
 				right: identity.TalkAnywhere, limit: entryBody,
 				summary: "Acknowledge an incoming report, or record who confirmed ours by telephone."},
 			{pattern: "GET /field-reports", handler: answer(s.listFieldReports), query: "limit cursor",
 				summary: "The reports that your unit has sent, the newest first."},
 			{pattern: "POST /field-reports",
-				handler: withBody(asRequest1(s, held2(s.domain.fieldReports.Give))),
+				handler: withBody(asRequest1(s, held2(s.fieldReports.Give))),
 				limit:   reportBody,
 				summary: "Send a report from your unit to the site."},
 			{pattern: "POST /field-reports/{id}/photos",
-				handler: withIDBody(asRequest2(s, held3(s.domain.fieldReports.AddPhotos))),
+				handler: withIDBody(asRequest2(s, held3(s.fieldReports.AddPhotos))),
 				limit:   32 << 10,
 				summary: "Add uploaded photos to one of your unit's reports."},
 		},
@@ -86,7 +92,7 @@ const reportBody = 192 << 10
 
 func listReportKinds(*http.Request) (page[report.Kind], error) { return pageOf(report.Kinds()), nil }
 
-func (s *Server) listReportChains(r *http.Request) (page[state.ReportChain], error) {
+func (s *reportRoutes) listReportChains(r *http.Request) (page[state.ReportChain], error) {
 	if err := actorOf(r).NeedSeesAll(); err != nil {
 		return page[state.ReportChain]{}, err
 	}
@@ -94,7 +100,7 @@ func (s *Server) listReportChains(r *http.Request) (page[state.ReportChain], err
 	return pageOf(chains), err
 }
 
-func (s *Server) noteOfChain(t command.Type) handler {
+func (s *reportRoutes) noteOfChain(t command.Type) handler {
 	return withIDBody(func(r *http.Request, id fusion.ID, q wire.ReportNote) (state.ReportChain, error) {
 		return changeAndGet(s, r, t, state.ReportNote{Incident: id, Text: q.Text}, (*state.View).ReportChain, id)
 	})

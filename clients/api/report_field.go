@@ -6,7 +6,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-func (s *Server) listFieldReports(r *http.Request) (page[state.Report], error) {
+func (s *reportRoutes) listFieldReports(r *http.Request) (page[state.Report], error) {
 	q := query{r: r}
 	limit, before := q.limit(), q.cursor()
 	if q.err != nil {

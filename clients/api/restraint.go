@@ -14,7 +14,14 @@ import (
 // A rule for log-ins never ends a session. It withholds rights until its cause is gone, and a dispatcher keeps those
 // for duty. Talking in one's groups and calling for help need no right.
 
-func (s *Server) restraintSubject() subject {
+// restraintRoutes lets a session say that it is attended, or must go on for longer.
+type restraintRoutes struct {
+	base
+	callers  *callers
+	sessions *identity.Sessions
+}
+
+func (s *restraintRoutes) subject() subject {
 	return subject{
 		routes: []route{
 			{pattern: "POST /me/active", handler: answer(s.stayActive), guard: loggedIn, limit: 1 << 10,
@@ -28,8 +35,8 @@ func (s *Server) restraintSubject() subject {
 }
 
 // applyRules applies the site's rules to a caller who has the rights of its roles or its key.
-func (s *Server) applyRules(v *state.View, c *caller) (err error) {
-	rules := s.cfg.Rules
+func (cs *callers) applyRules(v *state.View, c *caller) (err error) {
+	rules := cs.loginRules
 	c.rules = wire.LoginRules{SeparateAdmins: rules.SeparateAdmins}
 	c.Separated = rules.SeparateAdmins
 	if rules.PasswordLength > identity.MinPassword || rules.PasswordKinds > 1 {
@@ -45,22 +52,23 @@ func (s *Server) applyRules(v *state.View, c *caller) (err error) {
 	if rules.LockTries > 0 || rules.PasswordAge > 0 || rules.SeparateAdmins {
 		l, err = v.Login(c.User.Name)
 	}
-	c.Unapproved = rules.SeparateAdmins && dispatch.OnlyAdministers(c.User) && s.domain.approvals.Until(l) == 0 && keepsLogins(v)
-	if c.Restraint = s.restraintOf(v, c, l); c.Restraint != nil {
+	c.Unapproved = rules.SeparateAdmins && dispatch.OnlyAdministers(c.User) &&
+		cs.approvals.Until(l) == 0 && keepsLogins(v)
+	if c.Restraint = cs.restraintOf(v, c, l); c.Restraint != nil {
 		c.Rights = c.Rights.ForDuty()
 	}
 	return err
 }
 
-func (s *Server) restraintOf(v *state.View, c *caller, l state.Login) *fusion.Error {
-	rules, now := s.cfg.Rules, s.deps.Now()
+func (cs *callers) restraintOf(v *state.View, c *caller, l state.Login) *fusion.Error {
+	rules, now := cs.loginRules, cs.now()
 	switch {
 	case c.Rights.Administer() && !rules.AdmitsAdmin(c.Address):
 		return account.ErrAdminAddress
 	case c.ByKey:
-	case s.isIdle(c):
+	case cs.isIdle(c):
 		return account.ErrIdle
-	case s.deps.Sessions.InOvertime(c.session):
+	case cs.sessions.InOvertime(c.session):
 		return account.ErrOvertime
 	case rules.Locked(l, now) && !c.Rights.OfficeOnly(): // the others can't log in, so their sessions are older
 		return account.ErrLocked
@@ -78,39 +86,41 @@ func keepsLogins(v *state.View) bool {
 	return err != nil || version >= state.LoginsSince
 }
 
-func (s *Server) isIdle(c *caller) bool {
-	return c.rules.IdleSeconds > 0 && s.deps.Sessions.Unattended(c.session) >= s.cfg.Rules.Idle
+func (cs *callers) isIdle(c *caller) bool {
+	return c.rules.IdleSeconds > 0 && cs.sessions.Unattended(c.session) >= cs.loginRules.Idle
 }
 
-func (s *Server) noteActivity(c *caller) {
-	if c.rules.IdleSeconds > 0 && !s.isIdle(c) {
-		s.deps.Sessions.NoteActivity(c.session)
+func (cs *callers) noteActivity(c *caller) {
+	if c.rules.IdleSeconds > 0 && !cs.isIdle(c) {
+		cs.sessions.NoteActivity(c.session)
 	}
 }
 
-func (s *Server) stayActive(r *http.Request) (wire.Me, error) {
-	s.noteActivity(callerOf(r))
+func (s *restraintRoutes) stayActive(r *http.Request) (wire.Me, error) {
+	s.callers.noteActivity(callerOf(r))
 	return callerOf(r).me(), nil
 }
 
-func (s *Server) workOvertime(w http.ResponseWriter, r *http.Request, _ bodyReader[empty]) (wire.RenewReply, error) {
+func (s *restraintRoutes) workOvertime(
+	w http.ResponseWriter, r *http.Request, _ bodyReader[empty],
+) (wire.RenewReply, error) {
 	c := callerOf(r)
 	if c.ByKey || !c.May(identity.TalkAnywhere) {
 		return wire.RenewReply{}, account.ErrOvertime
 	}
-	if s.deps.Sessions.Prolong(c.session) {
+	if s.sessions.Prolong(c.session) {
 		s.audit.Action(&c.Actor, "login.overtime", c.User.Name, "")
 	}
-	expires := s.deps.Sessions.ExpiresOf(c.session)
+	expires := s.sessions.ExpiresOf(c.session)
 	if tok, cookie := token(r); cookie {
-		http.SetCookie(w, s.cookie(r, tok, expires))
+		http.SetCookie(w, sessionCookie(r, tok, expires))
 	}
 	return wire.RenewReply{Expires: msOf(expires)}, nil
 }
 
 // recheckRestraints applies to open WebSockets the restraints that begin or end without an event.
-func (s *Server) recheckRestraints() {
-	for _, c := range s.hub.all() {
+func (h *hub) recheckRestraints() {
+	for _, c := range h.all() {
 		c.mu.Lock()
 		vis := c.visibility
 		c.mu.Unlock()
@@ -118,7 +128,7 @@ func (s *Server) recheckRestraints() {
 			continue
 		}
 		fresh := c.caller.again()
-		if s.refresh(fresh) == nil && fresh.Restraint != vis.Restraint {
+		if h.callers.refresh(fresh) == nil && fresh.Restraint != vis.Restraint {
 			c.recheckRights()
 		}
 	}

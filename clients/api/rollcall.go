@@ -3,13 +3,25 @@ package api
 import (
 	"net/http"
 
+	"github.com/guantong-net/guantong/clients/dutyroom"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/dispatch"
+	"github.com/guantong-net/guantong/fusion/inbox"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// rollCallSubject is roll-calls (点名) and orders, which share their list.
-func (s *Server) rollCallSubject() subject {
+// rollCallRoutes serves roll-calls (点名) and orders, which share their list.
+type rollCallRoutes struct {
+	base
+	orders    *dispatch.Orders
+	backlog   OrderBacklog
+	notices   *dutyroom.Notices
+	inboxes   *inbox.Service
+	rollCalls RollCalls
+}
+
+func (s *rollCallRoutes) subject() subject {
 	return subject{
 		routes: []route{
 			{pattern: "GET /roll-calls", handler: answer(s.listRollCalls), query: "from to current limit cursor",
@@ -33,7 +45,8 @@ func (s *Server) rollCallSubject() subject {
 			{pattern: "POST /orders/{id}/reached", handler: withIDBody(s.confirmOrder), limit: 1 << 10,
 				summary: "Confirm an order. With the right `talk_anywhere` you may confirm for a person you have " +
 					"spoken with."},
-			{pattern: "POST /orders/{id}/call-list", handler: withID(s.callMissing), right: identity.Warn, limit: 1 << 10,
+			{pattern: "POST /orders/{id}/call-list", handler: withID(s.callMissing), right: identity.Warn,
+				limit: 1 << 10,
 				summary: "Call this site's people who haven't confirmed an order. A confirmation counts for both. " +
 					"If such a list is running, it is returned."},
 			{pattern: "GET /orders/{id}/call-lists", handler: withID(s.listOrderCallLists), right: identity.Warn,
@@ -69,7 +82,7 @@ func markUnreadWriters(list []state.RollCall, unread map[fusion.Number]bool) {
 }
 
 // startRollCall begins a roll-call in the caller's name, with the request's ID.
-func (s *Server) startRollCall(r *http.Request, id fusion.ID, q rollRequest) (state.RollCall, error) {
+func (s *rollCallRoutes) startRollCall(r *http.Request, id fusion.ID, q rollRequest) (state.RollCall, error) {
 	if len(q.Units) == 0 {
 		var err error
 		if q.Units, err = view(s, func(v *state.View) ([]fusion.Number, error) { return callable(v, q.Group, actorOf(r).Unit.Number) }); err != nil {
@@ -80,12 +93,12 @@ func (s *Server) startRollCall(r *http.Request, id fusion.ID, q rollRequest) (st
 		return state.RollCall{}, bad("nobody_to_call",
 			"group %s has no members who can be called: name the units", q.Group)
 	}
-	start := s.deps.RollCalls.Start
+	start := s.rollCalls.Start
 	if q.Mobiles {
 		if err := actorOf(r).Need(identity.DialOut); err != nil {
 			return state.RollCall{}, err
 		}
-		start = s.deps.RollCalls.StartWithMobiles
+		start = s.rollCalls.StartWithMobiles
 	}
 	call, err := start(r.Context(), id, actorOf(r).AtSwitchboard(), q.Group, q.Units, q.Lines)
 	if err != nil {
@@ -106,8 +119,8 @@ func callable(v *state.View, group, caller fusion.Number) (out []fusion.Number, 
 	return out, err
 }
 
-func (s *Server) stopRollCall(r *http.Request, id fusion.ID) (empty, error) {
-	if err := s.deps.RollCalls.Stop(id); err != nil {
+func (s *rollCallRoutes) stopRollCall(r *http.Request, id fusion.ID) (empty, error) {
+	if err := s.rollCalls.Stop(id); err != nil {
 		return empty{}, err
 	}
 	s.audit.Action(actorOf(r), "roll_call.stop", id.String(), "")

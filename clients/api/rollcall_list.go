@@ -12,17 +12,17 @@ import (
 
 // listRollCalls gives a page of roll-calls and orders. Callers who may not see them get the orders that they
 // must confirm.
-func (s *Server) listRollCalls(r *http.Request) (page[state.RollCall], error) {
+func (s *rollCallRoutes) listRollCalls(r *http.Request) (page[state.RollCall], error) {
 	q := query{r: r}
 	span, limit := state.RollCallSpan{From: q.millis("from"), To: q.millis("to"), Before: q.cursor()}, q.limit()
 	if q.err != nil {
 		return page[state.RollCall]{}, q.err
 	}
 	return viewAs(s, actorOf(r), func(v *state.View, vis *visibility) (page[state.RollCall], error) {
-		lists, current := v.RollCallsIn(span), v.CurrentRollCalls(msOf(s.deps.Now()))
+		lists, current := v.RollCallsIn(span), v.CurrentRollCalls(msOf(s.now()))
 		shown := func(x state.RollCall) (state.RollCall, bool) { return x, true }
 		if !vis.SeesRollCall(state.RollCall{}) { // the right is the same for every roll-call
-			shown, current = vis.OwnOrder, v.StandingOrdersOf(vis.Unit.Number, msOf(s.deps.Now()))
+			shown, current = vis.OwnOrder, v.StandingOrdersOf(vis.Unit.Number, msOf(s.now()))
 		}
 		if q.flag("current") {
 			lists = current

@@ -87,26 +87,26 @@ func (s *Server) serve(rt route, w http.ResponseWriter, r *http.Request) error {
 	}
 	masked := rt.guard == screenLink // visitors see a screen
 	if rt.guard == screenLink {
-		if err := s.admitScreen(r); err != nil {
+		if err := s.guards.admitScreen(r); err != nil {
 			return err
 		}
 	} else if rt.guard == mapViewer {
-		if err := s.admitMapViewer(r); err != nil {
+		if err := s.guards.admitMapViewer(r); err != nil {
 			return err
 		}
 	} else if rt.guard == partnerSecret {
-		p, err := s.admitPartner(r)
+		p, err := s.guards.admitPartner(r)
 		if err != nil {
 			return err
 		}
 		r = r.WithContext(context.WithValue(r.Context(), partnerKey{}, p))
 	} else if rt.guard != anybody {
-		c, err := s.identify(r)
+		c, err := s.callers.identify(r)
 		if err != nil {
-			s.notePartnerAstray(r)
+			s.guards.notePartnerAstray(r)
 			return err
 		}
-		if err := s.admit(rt, r, c); err != nil {
+		if err := s.guards.admit(rt, r, c); err != nil {
 			return err
 		}
 		r = r.WithContext(withCaller(r.Context(), c))
@@ -126,10 +126,10 @@ func (s *Server) serve(rt route, w http.ResponseWriter, r *http.Request) error {
 }
 
 // admit checks that the caller may use the route.
-func (s *Server) admit(rt route, r *http.Request, c *caller) error {
+func (g *guards) admit(rt route, r *http.Request, c *caller) error {
 	var err error
 	if c.cookie && isMutating(r.Method) {
-		err = s.checkOrigin(r)
+		err = checkOrigin(r)
 	}
 	if err == nil && rt.guard == passwordOK && c.mustChange() {
 		err = fusion.E(fusion.NotAllowed, "must_change", "change your password first")
@@ -141,13 +141,13 @@ func (s *Server) admit(rt route, r *http.Request, c *caller) error {
 		err = c.admitKey(rt)
 	}
 	if err == nil && rt.right != "" && isMutating(r.Method) {
-		s.noteActivity(c)
+		g.callers.noteActivity(c)
 	}
 	if err != nil && isMutating(r.Method) {
-		s.audit.Refusal(refusalOf(c, r, err))
+		g.audit.Refusal(refusalOf(c, r, err))
 	}
 	if err == nil && rt.canWait {
-		return s.shed(c)
+		return g.storm.shed(c)
 	}
 	return err
 }
@@ -165,12 +165,12 @@ func (s *Server) mux() http.Handler {
 		mux.Handle(method+" "+path, s.routeHandler(rt))
 	}
 	mux.HandleFunc("/api/", func(w http.ResponseWriter, r *http.Request) { s.refuse(w, r, errNotFound) })
-	s.apiMux, s.socketMux = mux, s.muxForSockets()
-	mux.HandleFunc("GET "+reachPage, s.serveReachPage)
+	s.apiMux = mux
+	mux.HandleFunc("GET "+reachPage, s.nodes.serveReachPage)
 	if s.deps.Console != nil {
 		mux.Handle("/", s.deps.Console)
 	} else {
 		mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) { s.refuse(w, r, errNotFound) })
 	}
-	return s.tasks.Handler(s.behindProxy(s.rateLimit(s.securityHeaders(s.cors(s.recoverPanics(mux))))))
+	return s.tasks.Handler(s.behindProxy(s.rateLimit(s.securityHeaders(s.nodes.cors(s.recoverPanics(mux))))))
 }

@@ -27,14 +27,14 @@ func pagedState(st talk.State) wire.TalkState {
 	return x
 }
 
-func (s *Server) listSeats(r *http.Request, group fusion.Number) (page[wire.SeatInfo], error) {
+func (s *groupRoutes) listSeats(r *http.Request, group fusion.Number) (page[wire.SeatInfo], error) {
 	may, err := viewAs(s, actorOf(r), func(_ *state.View, vis *visibility) (bool, error) {
 		return vis.MayJoin(group), nil
 	})
 	if !may {
 		return page[wire.SeatInfo]{}, cmp.Or[error](err, fusion.E(fusion.NotFound, "group_unknown", "there is no such group"))
 	}
-	st, _ := s.deps.Talks.State(fusion.GroupTalk(group))
+	st, _ := s.talks.State(fusion.GroupTalk(group))
 	devices := make(map[fusion.Number]int)
 	return pageByQuery(r, talkState(st).Seats, func(x wire.SeatInfo) entry {
 		devices[x.Unit]++

@@ -9,117 +9,84 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/guantong-net/guantong/clients/internal/admission"
-	"github.com/guantong-net/guantong/clients/participant"
-	"github.com/guantong-net/guantong/clients/pictures"
+	"github.com/guantong-net/guantong/clients/mumble"
+	"github.com/guantong-net/guantong/clients/tak"
+	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/dispatch"
 	"github.com/guantong-net/guantong/fusion/inbox"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/nodes/gossip"
-	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/quota"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/timeline"
 )
 
-// Server serves clients. Make one with New, start Run, and serve Handler.
+// Server serves clients. Make one with New, start Run, and serve Handler. It joins the subjects and their parts, and
+// gives none of them itself.
 type Server struct {
-	offer // the routes of all subjects, and who may see their events
+	base
+	offer
+	parts
 
-	cfg           Config
-	reloaded      atomic.Pointer[Lines] // nil: those of cfg
-	deps          Deps
-	handler       http.Handler
-	apiMux        http.Handler // only the API's routes
-	socketMux     http.Handler // for requests over a WebSocket
-	tickets       tickets
-	writeBuffers  sync.Pool // of WebSockets
-	rate          *quota.Rate
-	conns         *quota.Tally
-	queue         *admission.Queue
-	nodeList      atomic.Pointer[nodeList]
-	handshakes    *admission.Handshakes
-	overload      admission.Overload
-	counters      *counters
-	dispatch      dispatch.Services
-	inboxes       *inbox.Service
-	domain        domain
-	commit        *dispatch.Committer // dispatch.Committer
-	audit         *dispatch.Auditor   // dispatch.Auditor
-	hub           *hub
-	convertedMaps *dispatch.Uploads // maps that were made here, so that they needn't be read again
-	exports       *quota.Tally      // running exports
-	whipSessions  whipSessions
-	workers       jobs.Workers // for the deep calls of WebSockets
-	tasks         jobs.Group   // requests, WebSockets and the goroutines that they started
-	machine       *state.Machine
-	mapSlot       chan struct{} // full while a map is being read
+	cfg      Config
+	deps     Deps
+	reloaded atomic.Pointer[Lines] // nil: those of cfg
+	secret   dispatch.Secret       // passwords are made from it and the request ID
+	dispatch dispatch.Services
+	inboxes  *inbox.Service
+	rules    rules
+	counters *counters
+	tasks    jobs.Group   // requests, WebSockets and the goroutines that they started
+	exports  *quota.Tally // running exports
 
-	emblemMu       sync.Mutex  // held while an emblem is read, which takes much memory
-	batteryReports *quota.Rate // by phone
-	partnerRate    *quota.Rate // by partner
-
-	keySessions identity.KeySessions
-
-	secret dispatch.Secret // passwords are made from it and the request ID
-
-	speech     participant.Deps
-	pictures   pictures.Deps
-	situations situations
-	imports    imports
-	units      unitListCache
-	maps       sentMaps
+	handler    http.Handler
+	apiMux     http.Handler // only the API's routes
+	rate       *quota.Rate
+	conns      *quota.Tally
+	handshakes *admission.Handshakes
+	storm      *stormControl
 }
 
 // New makes a Server. It starts nothing; Run does.
 func New(cfg Config, d Deps) (*Server, error) {
-	s := &Server{
-		cfg: cfg.withDefaults(), deps: d,
-		convertedMaps: dispatch.NewUploads(), exports: quota.NewTally(2, 2),
-		machine: state.New(),
-		mapSlot: make(chan struct{}, 1), secret: d.Secret,
+	if d.Phones == nil {
+		d.Phones = gossip.SharePhones(gossip.Alone, d.Log)
 	}
+	if d.WatchLocations == nil {
+		d.WatchLocations = func() {}
+	}
+	s := &Server{cfg: cfg.withDefaults(), deps: d, secret: d.Secret, offer: offer{eventRules: eventRules{}},
+		exports: quota.NewTally(2, 2), handshakes: admission.NewHandshakes()}
 	if len(s.secret) == 0 {
 		s.secret = make([]byte, 32)
 		if _, err := io.ReadFull(d.Rand, s.secret); err != nil {
 			return nil, fmt.Errorf("new API server: %w", err)
 		}
 	}
-	s.imports = imports{jobs: make(map[fusion.ID]*importJob), sheets: make(map[fusion.ID]sheetCount)}
-	s.maps.all = make(map[string]sentMap)
 	s.rate = quota.NewRate(s.cfg.RatePerSource, s.cfg.Burst, d.Now)
-	s.situations = newSituations(d.Now)
-	s.batteryReports = quota.NewRate(batteryRate, batteryBurst, d.Now)
-	s.partnerRate = quota.NewRate(partnerRate, partnerBurst, d.Now)
-	if d.Phones == nil {
-		s.deps.Phones = gossip.SharePhones(gossip.Alone, d.Log)
-	}
 	s.conns = quota.NewTally(maxConnsPerSource, max(leastConns, connsPerClient*s.cfg.MaxClients))
-	s.handshakes = admission.NewHandshakes()
-	s.queue = admission.NewQueue(s.handshakes.Backlog)
 	s.dispatch = dispatch.New(dispatch.Deps{Record: d.Record, Current: d.Current, Stamp: d.Stamp, Orders: d.Orders,
 		Sound:       func(a state.Alert) { s.hub.each(func(c *conn) { c.soundEarly(a) }) },
 		AuditLost:   func(entries int) { s.counters.auditLost.Add(float64(entries)) },
 		RefusedPlea: d.Help.DiskRefused, NewID: d.NewID, Now: d.Now, Log: d.Log,
 		FlashHour: cfg.FlashHour, SeparateAdmins: cfg.Rules.SeparateAdmins, TeamPlaces: cfg.TeamPlaces})
-	s.commit, s.audit = s.dispatch.Committer, s.dispatch.Auditor
+	s.base = base{record: d.Record, viewer: s.dispatch.Viewer, commit: s.dispatch.Committer, audit: s.dispatch.Auditor,
+		newID: d.NewID, now: d.Now, log: d.Log}
 	s.inboxes = inbox.New(inbox.Deps{Dispatch: s.dispatch, Refusals: d.Refusals, NewID: d.NewID, Now: d.Now})
-	s.whipSessions.all = make(map[fusion.ID]*whipSession)
-	s.hub = newHub(s)
+	s.storm = &stormControl{base: s.base, queue: admission.NewQueue(s.handshakes.Backlog)}
 	var err error
-	if s.counters, err = newCounters(s, d.Metrics); err != nil {
+	if s.counters, err = newCounters(d.Metrics, d.Sessions.Len, s.Sockets, s.storm.queue.Len); err != nil {
 		return nil, fmt.Errorf("new API server: %w", err)
 	}
-	s.speech = participant.Deps{Talks: d.Talks, Media: d.Media, NewID: d.NewID, Go: s.tasks.Go,
-		Stray: s.counters.strayPackets.Inc}
-	s.pictures = pictures.Deps{Switch: d.Video, Media: d.Pictures, Go: s.tasks.Go}
-	s.domain = newDomain(s)
-	s.offer = offerOf(s.subjects())
-	s.handler = s.mux()
+	s.joinRules()
+	s.joinParts()
+	s.declareSubjects()
+	s.handler, s.hub.socketMux = s.mux(), s.muxForSockets()
 	return s, nil
 }
 
@@ -136,6 +103,47 @@ func (s *Server) Inboxes() *inbox.Service { return s.inboxes }
 // Sockets gives the number of open WebSockets.
 func (s *Server) Sockets() int { return s.hub.len() }
 
+// Sound sounds an alert that isn't recorded yet. See dispatch.Alerts.Sound.
+func (s *Server) Sound(a state.Alert) { s.dispatch.Alerts.Sound(a) }
+
+// DoStep does a step of a plan. See plans.Steps.Do.
+func (s *Server) DoStep(ctx context.Context, step state.RunStep) (state.StepOutcome, error) {
+	return s.rules.steps.Do(ctx, step)
+}
+
+// TimelineSite returns what this node reads timelines from.
+func (s *Server) TimelineSite() timeline.Site {
+	return timeline.Site{
+		Record: s.deps.Record, File: s.deps.Files.Open,
+		KeepMessages: s.cfg.KeepMessages, KeepRecordings: s.cfg.KeepRecordings,
+		Audio: func(ctx context.Context, b state.Burst) (io.ReadSeekCloser, error) {
+			f, _, err := s.deps.Journal.Audio(ctx, b, false)
+			return f, err
+		},
+	}
+}
+
+// Overloaded reports whether the node has lacked CPU for some seconds.
+func (s *Server) Overloaded() bool { return s.storm.overload.On() }
+
+// MumbleLogIn implements mumble.Deps.LogIn.
+func (s *Server) MumbleLogIn(ctx context.Context, secret, remote string) (mumble.Account, error) {
+	return s.appAccounts.mumbleLogIn(ctx, secret, remote)
+}
+
+// TAKLogIn implements tak.Deps.LogIn.
+func (s *Server) TAKLogIn(ctx context.Context, id fusion.ID, remote string) (tak.Account, error) {
+	return s.appAccounts.takLogIn(ctx, id, remote)
+}
+
+// RefusedLogins lists the users who were refused within a day, and haven't logged in since.
+func (s *Server) RefusedLogins(v *state.View) ([]wire.RefusedLogin, error) {
+	return refusedLogins(v, s.cfg.Rules, s.now())
+}
+
+// ClearDelays lets a user try again at once at this node.
+func (s *Server) ClearDelays(user string) { s.deps.Throttle.Clear(user) }
+
 // Run does the work that belongs to no request: it sends events, writes audit entries and ends sessions. It
 // returns when ctx has ended and every connection has been told.
 func (s *Server) Run(ctx context.Context) error {
@@ -147,31 +155,31 @@ func (s *Server) Run(ctx context.Context) error {
 		go func() { f(inner); done <- struct{}{} }()
 	}
 	<-ctx.Done()
-	s.whipSessions.closeAll()
-	close(s.situations.stopped)
-	s.imports.stopAll()
+	for _, stopSubject := range s.stops {
+		stopSubject()
+	}
 	s.hub.closeAll("shutting_down")
 	stop()
 	for range 3 {
 		<-done
 	}
-	s.maps.sweep(s.deps.Now().Add(time.Hour)) // drops all of them
 	return nil
 }
 
-// housekeep ends expired sessions and those of changed users, and drops unused lists of people and maps.
+// housekeep ends expired sessions and those of changed users, and lets the subjects drop what is old.
 func (s *Server) housekeep(ctx context.Context) {
 	var checked time.Time
 	for now := range jobs.Every(ctx, 10*time.Second) {
 		s.hub.each(func(c *conn) { s.deps.Sessions.Touch(c.caller.session) }) // an open WebSocket keeps it alive
 		s.deps.Sessions.Sweep()
-		s.recheckRestraints()
+		s.hub.recheckRestraints()
 		if s.hub.len() <= crowdSize || now.Sub(checked) >= time.Minute { // it reads three records for each phone
-			s.checkSessions()
+			s.callers.checkSessions()
 			checked = now
 		}
-		s.imports.sweep(s.deps.Now())
-		s.maps.sweep(s.deps.Now().Add(-sentMapAge))
+		for _, sweep := range s.sweeps {
+			sweep(s.now())
+		}
 	}
 }
 
@@ -235,7 +243,7 @@ func (s *Server) securityHeaders(next http.Handler) http.Handler {
 		h.Set("X-Content-Type-Options", "nosniff")
 		h.Set("X-Frame-Options", "DENY")
 		h.Set("Referrer-Policy", "no-referrer")
-		h.Set("Content-Security-Policy", s.policy(r))
+		h.Set("Content-Security-Policy", s.nodes.policy(r))
 		h.Set("Permissions-Policy", "microphone=(self), hid=(self), speaker-selection=(self), geolocation=(self), camera=(self), display-capture=(self)")
 		h.Set("Cross-Origin-Opener-Policy", "same-origin")
 		h.Set("Cross-Origin-Resource-Policy", "same-origin")

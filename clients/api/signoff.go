@@ -3,17 +3,23 @@ package api
 import (
 	"net/http"
 
+	"github.com/guantong-net/guantong/clients/dutyroom"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// signoffSubject is the second person's sign-off (签发). Signers need no right, since a phone has none.
-func (s *Server) signoffSubject() subject {
+// signoffRoutes serves the second person's sign-off (签发). Signers need no right, since a phone has none.
+type signoffRoutes struct {
+	base
+	signoffSheets *dutyroom.SignoffSheets
+}
+
+func (s *signoffRoutes) subject() subject {
 	return subject{
 		routes: []route{
-			{pattern: "GET /signoffs", handler: answer(asActor0(s.domain.signoffSheets.List)),
+			{pattern: "GET /signoffs", handler: answer(asActor0(s.signoffSheets.List)),
 				summary: "The warnings and response levels that wait for a sign-off, or were rejected. The request " +
 					"that made one was answered with 409 and `signoff_waits`."},
 			{pattern: "POST /signoffs/{id}/sign", handler: s.decideSignoff(command.SignoffSign), limit: 4 << 10,
@@ -31,7 +37,7 @@ func (s *Server) signoffSubject() subject {
 	}
 }
 
-func (s *Server) decideSignoff(t command.Type) handler {
+func (s *signoffRoutes) decideSignoff(t command.Type) handler {
 	return withIDBody(func(r *http.Request, id fusion.ID, q noteBody) (empty, error) {
 		if c := actorOf(r); c.Restraint != nil && !c.May(identity.Warn) {
 			return empty{}, c.Restraint

@@ -10,7 +10,13 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-func (s *Server) siteSubject() subject {
+// siteRoutes serves this site.
+type siteRoutes struct {
+	base
+	site *siteDescriber
+}
+
+func (s *siteRoutes) subject() subject {
 	return subject{
 		routes: []route{
 			{pattern: "GET /site", handler: answer(s.siteInfo),
@@ -25,21 +31,35 @@ func (s *Server) siteSubject() subject {
 	}
 }
 
-func (s *Server) siteInfo(_ *http.Request) (wire.SiteInfo, error) {
-	return s.info()
+func (s *siteRoutes) siteInfo(_ *http.Request) (wire.SiteInfo, error) {
+	return s.site.info()
 }
 
-func (s *Server) info() (wire.SiteInfo, error) {
+// siteDescriber gathers what a client is told about its site.
+type siteDescriber struct {
+	base
+	nodes      *siteNodes
+	lines      func() Lines
+	version    string
+	node       string
+	telephones wire.TelephoneAddress
+	kinds      wire.Kinds
+	dutyNumber string
+	teamPlaces bool
+}
+
+func (s *siteDescriber) info() (wire.SiteInfo, error) {
 	site, err := view(s, (*state.View).Site)
 	if err != nil {
 		return wire.SiteInfo{}, err
 	}
 	place, err := view(s, (*state.View).Place)
-	info := wire.SiteInfo{Number: site.Number, Name: site.Name, Code: place.Code, Parent: place.Parent, Exercise: site.Exercise, Version: s.cfg.Version, Node: s.cfg.Node,
-		Nodes: s.recentNodes(), Trunks: s.lines().Trunks, Telephones: s.cfg.Telephones,
+	info := wire.SiteInfo{Number: site.Number, Name: site.Name, Code: place.Code, Parent: place.Parent,
+		Exercise: site.Exercise, Version: s.version, Node: s.node,
+		Nodes: s.nodes.recent(), Trunks: s.lines().Trunks, Telephones: s.telephones,
 		Emergency: s.lines().Emergency, Incarnation: site.Incarnation,
-		Kinds: &s.cfg.Kinds, DutyNumber: s.cfg.DutyNumber, TeamHidden: !s.cfg.TeamPlaces}
-	origin, _ := state.Find(s.deps.Record, (*state.View).Recovery, site.Incarnation) // how this incarnation began
+		Kinds: &s.kinds, DutyNumber: s.dutyNumber, TeamHidden: !s.teamPlaces}
+	origin, _ := state.Find(s.record, (*state.View).Recovery, site.Incarnation) // how this incarnation began
 	switch origin.Kind {
 	case state.Restored:
 		info.Restore = &wire.Restore{Backup: origin.Backup, At: origin.At}
@@ -60,7 +80,7 @@ type exerciseBody struct {
 	Exercise string `json:"exercise"` // the name of the exercise to begin; empty: end any
 }
 
-func (s *Server) setExercise(r *http.Request, q exerciseBody) (wire.SiteInfo, error) {
+func (s *siteRoutes) setExercise(r *http.Request, q exerciseBody) (wire.SiteInfo, error) {
 	site, err := view(s, (*state.View).Site)
 	if err != nil {
 		return wire.SiteInfo{}, err

@@ -11,8 +11,8 @@ import (
 )
 
 // withPlaces admits only screens whose link allows the map.
-func (s *Server) withPlaces(w http.ResponseWriter, r *http.Request, serve serveFunc) error {
-	link, err := s.domain.screens.ValidLink(linkHash(r))
+func (g *guards) withPlaces(w http.ResponseWriter, r *http.Request, serve serveFunc) error {
+	link, err := g.screens.ValidLink(linkHash(r))
 	if err != nil {
 		return err
 	}
@@ -29,27 +29,27 @@ func needPlaces(link state.SituationLink) error {
 	return nil
 }
 
-func (s *Server) getSituationMap(*http.Request) (wire.SituationMap, error) {
+func (s *situationRoutes) getSituationMap(*http.Request) (wire.SituationMap, error) {
 	return s.situations.places.get(s, s.gatherSituationMap)
 }
 
-func (s *Server) gatherSituationMap() (wire.SituationMap, error) {
+func (s *situationRoutes) gatherSituationMap() (wire.SituationMap, error) {
 	s.watchLocations()
-	sites, err := s.domain.sites.States()
+	sites, err := s.sites.States()
 	if err != nil {
 		return wire.SituationMap{}, err
 	}
-	live := situation.Live{Sites: sites, Reach: s.domain.reach.By(sites)}
+	live := situation.Live{Sites: sites, Reach: s.reach.By(sites)}
 	return view(s, func(v *state.View) (wire.SituationMap, error) {
-		live.Alerts = s.dispatch.Alerts.Unrecorded(v)
-		return situation.Map(v, live, msOf(s.deps.Now()))
+		live.Alerts = s.alerts.Unrecorded(v)
+		return situation.Map(v, live, msOf(s.now()))
 	})
 }
 
 const mediaGeoJSON = "application/geo+json"
 
 // getSituationLayer finds the file by its layer, so that a link opens no other file.
-func (s *Server) getSituationLayer(w http.ResponseWriter, r *http.Request) error {
+func (s *situationRoutes) getSituationLayer(w http.ResponseWriter, r *http.Request) error {
 	id, err := pathID(r, "id")
 	if err != nil {
 		return err
@@ -58,7 +58,7 @@ func (s *Server) getSituationLayer(w http.ResponseWriter, r *http.Request) error
 	if err != nil {
 		return err
 	}
-	f, err := s.deps.Files.Open(r.Context(), layer.Hash)
+	f, err := s.files.Open(r.Context(), layer.Hash)
 	if err != nil {
 		return err
 	}

@@ -19,7 +19,7 @@ const maxPicturesPerLink, maxScreenPictures = 16, 128
 
 // screenViewer is a situation screen that watches one source. It is a pictures.Client.
 type screenViewer struct {
-	server *Server
+	routes *situationRoutes
 	link   []byte // the hash of its link's secret
 	source fusion.ID
 	wall   *pictures.Wall
@@ -30,7 +30,7 @@ type screenViewer struct {
 // showScreenPicture answers a screen's offer. It never calls Wall.Listen, so no offer gets the source's
 // sound. Screens use WebRTC, because browsers need no library for it, and our HLS carries the sound. A screen
 // has no WebSocket, so each picture is a session of its own.
-func (s *Server) showScreenPicture(w http.ResponseWriter, r *http.Request) error {
+func (s *situationRoutes) showScreenPicture(w http.ResponseWriter, r *http.Request) error {
 	source, err := pathID(r, "id")
 	if err != nil {
 		return err
@@ -39,9 +39,9 @@ func (s *Server) showScreenPicture(w http.ResponseWriter, r *http.Request) error
 	if err != nil {
 		return err
 	}
-	v := &screenViewer{server: s, link: linkHash(r), source: source, ended: make(chan struct{})}
+	v := &screenViewer{routes: s, link: linkHash(r), source: source, ended: make(chan struct{})}
 	v.end = sync.OnceFunc(func() { close(v.ended) })
-	v.wall = pictures.New(&s.pictures, v, v.end)
+	v.wall = pictures.New(s.pictures, v, v.end)
 	if err := v.start(); err != nil {
 		return err
 	}
@@ -62,12 +62,12 @@ func (v *screenViewer) start() error {
 	if err := v.wall.Watch(onlySlot, v.source, largest, fusion.ID{}); err != nil {
 		return err
 	}
-	leave, ok := v.server.situations.viewers.Enter(string(v.link))
+	leave, ok := v.routes.situations.viewers.Enter(string(v.link))
 	if !ok {
 		return fusion.E(fusion.Busy, "too_many_pictures", "screens show at most %d videos by one link, and %d in all",
 			maxPicturesPerLink, maxScreenPictures)
 	}
-	if !v.server.tasks.Go(func() { defer leave(); v.supervise() }) {
+	if !v.routes.tasks.Go(func() { defer leave(); v.supervise() }) {
 		leave()
 		return fusion.E(fusion.CutOff, "shutting_down", "this node stops")
 	}
@@ -83,7 +83,7 @@ func (v *screenViewer) supervise() {
 		select {
 		case <-v.ended:
 			return
-		case <-v.server.situations.stopped:
+		case <-v.routes.situations.stopped:
 			return
 		case <-tick.C:
 		}
@@ -95,12 +95,12 @@ func (v *screenViewer) supervise() {
 
 // May implements pictures.Client. A screen may watch only what the situation lists.
 func (v *screenViewer) May(source, _ fusion.ID) (*video.Source, error) {
-	shown, err := v.server.situationFor(v.link)
+	shown, err := v.routes.situationFor(v.link)
 	if err != nil {
 		return nil, err
 	}
 	listed := slices.ContainsFunc(shown.Pictures, func(p wire.SituationPicture) bool { return p.ID == source })
-	if src := v.server.deps.Video.Source(source); listed && src != nil {
+	if src := v.routes.videoSwitch.Source(source); listed && src != nil {
 		return src, nil
 	}
 	return nil, fusion.E(fusion.NotFound, "source_unknown", "there is no such source for this link")

@@ -31,7 +31,7 @@ func (p *clientPace) every() time.Duration { return time.Duration(p.Load()) }
 func (p *clientPace) idle() bool { return p.every() >= idlePace }
 
 // readTimeout is how long a client may be silent.
-func (c *conn) readTimeout() time.Duration { return max(c.server.cfg.Patience, 3*c.pace.every()) }
+func (c *conn) readTimeout() time.Duration { return max(c.hub.patience, 3*c.pace.every()) }
 
 // changePace handles the message "pace". A client that was idle gets the live state again, since it has
 // missed some.
@@ -54,7 +54,7 @@ const (
 	crowdPace = 1500 * time.Millisecond
 )
 
-func (c *conn) inCrowd() bool { return c.events.ownOnly && c.server.hub.len() > crowdSize }
+func (c *conn) inCrowd() bool { return c.events.ownOnly && c.hub.len() > crowdSize }
 
 // paceForTalking gives a talker the pace that it has asked for, since it must notice a dead node at once.
 func (c *conn) paceForTalking() {
@@ -97,7 +97,7 @@ func (c *conn) trimForIdle(vis *visibility, d dueUpdates) (dueUpdates, error) {
 		return d, nil
 	}
 	kept := d.units[:0]
-	err := c.server.deps.Record.View(func(v *state.View) error {
+	err := c.hub.record.View(func(v *state.View) error {
 		for _, e := range d.units {
 			sharesGroup, err := vis.SharesGroup(v, e.Unit)
 			if err != nil {
@@ -116,7 +116,7 @@ func (c *conn) trimForIdle(vis *visibility, d dueUpdates) (dueUpdates, error) {
 // urgentAge is how old an urgent event may be and still need an answer at once.
 const urgentAge = time.Minute
 
-func millisAgo(s *Server, d time.Duration) state.Millis { return msOf(s.deps.Now().Add(-d)) }
+func millisAgo(s hasBase, d time.Duration) state.Millis { return msOf(s.shared().now().Add(-d)) }
 
 // probe asks an idle client to answer soon, because something urgent was sent. If its page is dead, the person's
 // telephone rings (package silentphone), which mustn't wait for three slow heartbeats.
@@ -129,7 +129,7 @@ func (c *conn) probe() bool {
 	if !c.pace.idle() {
 		return true
 	}
-	_ = c.ws.SetReadDeadline(time.Now().Add(2 * c.server.cfg.Patience)) // a read shows any error
+	_ = c.ws.SetReadDeadline(time.Now().Add(2 * c.hub.patience)) // a read shows any error
 	return c.putFrame(pingFrame{"ping", c.pace.every().Milliseconds()})
 }
 

@@ -36,7 +36,7 @@ const (
 // conn is one WebSocket, with one goroutine that reads and one that writes. Answers and floor messages wait
 // in a bounded queue, live state waits as its newest value, and events stay in the record.
 type conn struct {
-	server     *Server
+	hub        *hub
 	ws         *websocket.Conn
 	id         fusion.ID    // identifies the device in conversations
 	out        chan *[]byte // pointers, since an empty queue takes its room too
@@ -83,25 +83,25 @@ type conn struct {
 	earlyAlerts []fusion.ID // alerts that sounded before they were recorded
 }
 
-// socket accepts a WebSocket. With a cookie it must come from one of our own pages.
-func (s *Server) socket(w http.ResponseWriter, r *http.Request) error {
+// accept accepts a WebSocket. With a cookie it must come from one of our own pages.
+func (h *hub) accept(w http.ResponseWriter, r *http.Request) error {
 	c := callerOf(r)
 	// A page of another node of this site may connect with a token. Any other page must be this node's own.
 	origin := r.Header.Get("Origin")
-	if c.cookie || (origin != "" && !s.isSiteOrigin(origin)) {
-		if err := s.checkOrigin(r); err != nil {
+	if c.cookie || (origin != "" && !h.nodes.isSiteOrigin(origin)) {
+		if err := checkOrigin(r); err != nil {
 			return err
 		}
 	}
 	if !websocket.IsWebSocketUpgrade(r) {
 		return bad("no_websocket", "this address is a WebSocket")
 	}
-	leave, err := s.hub.admit(c)
+	leave, err := h.admit(c)
 	if err != nil {
 		return err
 	}
 	up := websocket.Upgrader{
-		ReadBufferSize: 1 << 10, WriteBufferSize: 4 << 10, WriteBufferPool: &s.writeBuffers,
+		ReadBufferSize: 1 << 10, WriteBufferSize: 4 << 10, WriteBufferPool: &h.writeBuffers,
 		HandshakeTimeout: 5 * time.Second,
 		CheckOrigin:      func(*http.Request) bool { return true }, // checked above
 		Subprotocols:     []string{ownProtocol},
@@ -117,7 +117,7 @@ func (s *Server) socket(w http.ResponseWriter, r *http.Request) error {
 		paged: q.flag("paged"), login: socketLogin{tok, r.Host, r.RemoteAddr}}
 	end := func() { _ = ws.Close(); leave() }
 	// The request's goroutine would keep its buffers and the deep stack of the TLS handshake.
-	if !s.tasks.Go(func() { defer end(); s.serveSocket(ws, c, opt) }) {
+	if !h.tasks.Go(func() { defer end(); h.serveSocket(ws, c, opt) }) {
 		end()
 	}
 	return nil
@@ -133,50 +133,50 @@ type socketOptions struct {
 }
 
 // recoverSocket lets a panic end one connection, and not the server.
-func (s *Server) recoverSocket() {
+func (h *hub) recoverSocket() {
 	if p := recover(); p != nil {
-		s.counters.panics.Inc()
-		s.deps.Log.Error("WebSocket failed", "panic", p)
+		h.counters.panics.Inc()
+		h.log.Error("WebSocket failed", "panic", p)
 	}
 }
 
-func (s *Server) serveSocket(ws *websocket.Conn, who *caller, opt socketOptions) {
-	defer s.recoverSocket()
-	if !s.awaitTurn(ws, who, opt) {
+func (h *hub) serveSocket(ws *websocket.Conn, who *caller, opt socketOptions) {
+	defer h.recoverSocket()
+	if !h.storm.awaitTurn(ws, who, opt) {
 		return
 	}
 	ctx, stop := context.WithCancel(withCaller(context.Background(), who))
 	defer stop()
-	id, fixDelay := s.deps.NewID(), time.Duration(0)
+	id, fixDelay := h.newID(), time.Duration(0)
 	if opt.batchFixes {
 		fixDelay = fixDelayFor(id)
 	}
-	c := &conn{server: s, ws: ws, id: id, out: make(chan *[]byte, queueSize), live: newLive(), events: newEventFeed(fixDelay),
-		done:   make(chan struct{}),
+	c := &conn{hub: h, ws: ws, id: id, out: make(chan *[]byte, queueSize), live: newLive(),
+		events: newEventFeed(fixDelay), done: make(chan struct{}),
 		socket: rawSocketOf(ws.NetConn()), caller: who, rightsStale: true, stop: stop}
 	c.events.ownOnly, c.paged, c.login = opt.ownOnly, opt.paged, opt.login
-	c.speech, c.wall = participant.New(&s.speech, c, who.Unit.Number), pictures.New(&s.pictures, c, nil)
+	c.speech, c.wall = participant.New(&h.speech, c, who.Unit.Number), pictures.New(h.pictures, c, nil)
 	c.stall.talks = c.speech.Pressing
 	defer close(c.done)
 	defer func() { _ = ws.Close() }()
-	if why := s.hub.add(c); why != "" {
+	if why := h.add(c); why != "" {
 		c.bye(why)
 		return
 	}
-	defer s.hub.remove(c)
+	defer h.remove(c)
 	via := "console"
 	if who.OnPhone() {
 		via, c.speech.OneLine = presence.Mobile, true
-		defer s.deps.Phones.Enter(who.Phone)()
+		defer h.connectedPhones.Enter(who.Phone)()
 	}
-	leave := s.deps.Presence.Enter(who.Unit.Number, via)
+	leave := h.presence.Enter(who.Unit.Number, via)
 	defer leave()
 	defer c.speech.End()
 	defer c.wall.End()
 	var wg sync.WaitGroup
 	wg.Go(func() { c.write(ctx) })
 	expel := func() { c.expel(who.session.Why()) }
-	stopWatching := who.session.AfterEnd(func() { s.tasks.Do(expel) })
+	stopWatching := who.session.AfterEnd(func() { h.tasks.Do(expel) })
 	defer stopWatching()
 	c.read(ctx)
 	stop()
@@ -204,13 +204,13 @@ func (c *conn) expel(why string) {
 func (c *conn) send(v any) {
 	data, err := encodeFrame(v)
 	if err != nil {
-		c.server.deps.Log.Error("message not sent", "error", err)
+		c.hub.log.Error("message not sent", "error", err)
 		return
 	}
 	select {
 	case c.out <- &data:
 	default:
-		c.server.counters.slowClients.Inc()
+		c.hub.counters.slowClients.Inc()
 		c.close("too_slow")
 	}
 }
@@ -220,7 +220,7 @@ func (c *conn) reply(id *int64, err error) {
 	if err != nil {
 		f := wireFault(err)
 		if f.Fault == fusion.Broken.String() {
-			c.server.deps.Log.Error("message of a client failed", "error", err)
+			c.hub.log.Error("message of a client failed", "error", err)
 		}
 		c.send(replyFrame{T: "error", Re: id, Error: &f})
 		return
@@ -235,7 +235,7 @@ func (c *conn) recheckRights() {
 	c.mu.Lock()
 	c.rightsStale = true
 	c.mu.Unlock()
-	c.server.tasks.Go(func() {
+	c.hub.tasks.Go(func() {
 		if c.speech.Check(c.rights) != nil {
 			c.expel("revoked")
 		}
@@ -251,10 +251,10 @@ func (c *conn) currentVisibility() (*visibility, error) {
 		return c.visibility, nil
 	}
 	fresh := c.caller.again()
-	if err := c.server.refresh(fresh); err != nil {
+	if err := c.hub.callers.refresh(fresh); err != nil {
 		return nil, err
 	}
-	vis, err := c.server.dispatch.Viewer.Now(&fresh.Actor)
+	vis, err := c.hub.viewer.Now(&fresh.Actor)
 	if err != nil {
 		return nil, err
 	}
@@ -301,7 +301,7 @@ func (c *conn) read(ctx context.Context) {
 	context.AfterFunc(ctx, func() { _ = c.ws.SetReadDeadline(time.Unix(1, 0)) }) // ends a blocked read
 	c.ws.SetReadLimit(maxFrame)
 	c.ws.SetPongHandler(func(string) error { return c.browserAnswered(ctx) })
-	rate := quota.NewRate(frameRate, frameBurst, c.server.deps.Now)
+	rate := quota.NewRate(frameRate, frameBurst, c.hub.now)
 	for ctx.Err() == nil {
 		now := time.Now()
 		c.stall.hear(now)
@@ -311,27 +311,27 @@ func (c *conn) read(ctx context.Context) {
 		kind, data, err := c.ws.ReadMessage()
 		if err != nil {
 			if errors.Is(err, websocket.ErrReadLimit) { // close code 1009 has told the client
-				c.server.counters.frames.WithLabelValues("bad").Inc()
+				c.hub.counters.frames.WithLabelValues("bad").Inc()
 			}
 			return
 		}
 		if !rate.Allow("") { // the limiter is this connection's own, so it needs no key
-			c.server.counters.frames.WithLabelValues("bad").Inc()
+			c.hub.counters.frames.WithLabelValues("bad").Inc()
 			c.close("too_many_messages")
 			return
 		}
 		if kind != websocket.TextMessage {
-			c.server.counters.frames.WithLabelValues("bad").Inc()
+			c.hub.counters.frames.WithLabelValues("bad").Inc()
 			c.reply(nil, bad("bad_message", "messages are text"))
 			continue
 		}
 		if string(data) == `{"t":"pong"}` { // most messages of a crowd; decoding would also grow this stack
-			c.server.counters.frames.WithLabelValues("pong").Inc()
+			c.hub.counters.frames.WithLabelValues("pong").Inc()
 			continue
 		}
 		f, err := decodeFrame(data)
 		if err != nil {
-			c.server.counters.frames.WithLabelValues("bad").Inc()
+			c.hub.counters.frames.WithLabelValues("bad").Inc()
 			c.reply(f.ID, err)
 			continue
 		}
@@ -375,19 +375,19 @@ var handlers = map[string]func(*conn, context.Context, clientFrame) error{
 func (c *conn) handle(ctx context.Context, f clientFrame) {
 	h := handlers[f.T]
 	if h == nil {
-		c.server.counters.frames.WithLabelValues("bad").Inc()
+		c.hub.counters.frames.WithLabelValues("bad").Inc()
 		c.reply(f.ID, bad("bad_message", "there is no message %q; the types are %s", input.Excerpt(f.T),
 			strings.Join(slices.Sorted(maps.Keys(handlers)), ", ")))
 		return
 	}
-	c.server.counters.frames.WithLabelValues(f.T).Inc()
+	c.hub.counters.frames.WithLabelValues(f.T).Inc()
 	if f.T != "hello" && f.T != "pong" && !c.events.begun() {
 		c.reply(f.ID, bad("no_hello", "the first message is hello"))
 		return
 	}
 	err := h(c, ctx, f)
 	if err != nil && fusion.FaultOf(err) == fusion.NotAllowed {
-		c.server.audit.Refusal(state.Audit{By: c.caller.User.Name, Action: "refused",
+		c.hub.audit.Refusal(state.Audit{By: c.caller.User.Name, Action: "refused",
 			Target: input.Excerpt(f.T + " " + f.Talk.String()), Result: fusion.ReasonOf(err), From: c.caller.Address})
 	}
 	switch f.T {
@@ -411,7 +411,7 @@ func (c *conn) hello(ctx context.Context, f clientFrame) error {
 	}
 	// A client that is welcomed before the hub has begun would miss what changes meanwhile.
 	select {
-	case <-c.server.hub.begun:
+	case <-c.hub.begun:
 	case <-ctx.Done():
 		return ctx.Err()
 	}
@@ -419,12 +419,12 @@ func (c *conn) hello(ctx context.Context, f clientFrame) error {
 	if err != nil {
 		return err
 	}
-	info, err := c.server.info()
+	info, err := c.hub.site.info()
 	if err != nil {
 		return err
 	}
 	isOwnPage := f.Client == pageClientName // the console or a phone's page, not another program
-	startAfter, err := view(c.server, func(v *state.View) (uint64, error) {
+	startAfter, err := view(c.hub, func(v *state.View) (uint64, error) {
 		last, err := v.LastCommittedEvent()
 		if isOwnPage {
 			last, err = v.LastEvent()
@@ -457,8 +457,8 @@ func (c *conn) hello(ctx context.Context, f clientFrame) error {
 	} else if c.inCrowd() {
 		c.setPace(quickestPace.Milliseconds())
 	}
-	welcome := wire.Welcome{Seq: startAfter, Site: info, Me: c.me(), Time: msOf(c.server.deps.Now())}
-	if own, set := state.Find(c.server.deps.Record, (*state.View).PersonStatus, vis.Unit.Number); set {
+	welcome := wire.Welcome{Seq: startAfter, Site: info, Me: c.me(), Time: msOf(c.hub.now())}
+	if own, set := state.Find(c.hub.record, (*state.View).PersonStatus, vis.Unit.Number); set {
 		welcome.Status = &own
 	}
 	c.send(welcomeFrame{"welcome", f.ID, welcome, c.events.ownOnly})
@@ -473,7 +473,7 @@ func (c *conn) sendInitialState() {
 	const includeEnded = false
 	c.sendLiveState(includeEnded)
 	c.soundUnrecorded()
-	open, err := view(c.server, (*state.View).OpenAlerts)
+	open, err := view(c.hub, (*state.View).OpenAlerts)
 	if err != nil {
 		return
 	}
@@ -487,24 +487,24 @@ func (c *conn) sendInitialState() {
 // sendLiveState queues presence, calls, conversations and the status. includeEnded adds units that left and
 // conversations that ended, for a client that may have missed that.
 func (c *conn) sendLiveState(includeEnded bool) {
-	for _, i := range c.server.deps.Desk.Calls() {
+	for _, i := range c.hub.desk.Calls() {
 		c.live.call(i)
 	}
 	if c.events.ownOnly { // if there is no status yet, the first one goes to all
-		c.live.set(func() { c.live.newStatus = c.server.hub.status.Load() })
+		c.live.set(func() { c.live.newStatus = c.hub.status.Load() })
 		return
 	}
-	units := c.server.deps.Presence.Online()
+	units := c.hub.presence.Online()
 	if includeEnded {
-		units = c.server.deps.Presence.Known()
+		units = c.hub.presence.Known()
 	}
 	for _, e := range units {
 		c.live.presence(e)
 	}
-	groups, err := view(c.server, (*state.View).Groups)
+	groups, err := view(c.hub, (*state.View).Groups)
 	if err == nil {
 		for _, g := range groups {
-			if x, ok := c.server.deps.Talks.State(fusion.GroupTalk(g.Number)); ok || includeEnded {
+			if x, ok := c.hub.talks.State(fusion.GroupTalk(g.Number)); ok || includeEnded {
 				c.live.talk(shareTalk(x))
 			}
 		}
@@ -512,17 +512,17 @@ func (c *conn) sendLiveState(includeEnded bool) {
 	if includeEnded {
 		c.live.cameras()
 	}
-	c.live.status(c.server.currentStatus())
+	c.live.status(c.hub.currentStatus())
 }
 
 func (c *conn) forceClear(_ context.Context, f clientFrame, vis *visibility) error {
 	if err := vis.Need(identity.ForceClear); err != nil {
 		return err
 	}
-	if err := c.server.deps.Talks.ForceClear(f.Talk, vis.User.Name); err != nil {
+	if err := c.hub.talks.ForceClear(f.Talk, vis.User.Name); err != nil {
 		return err
 	}
-	c.server.audit.RightUsed(vis.Actor, identity.ForceClear, f.Talk.String())
+	c.hub.audit.RightUsed(vis.Actor, identity.ForceClear, f.Talk.String())
 	return nil
 }
 
@@ -531,9 +531,9 @@ func (c *conn) endEmergency(_ context.Context, f clientFrame, vis *visibility) e
 	if !vis.May(identity.ForceClear) {
 		whose = vis.Unit.Number // everybody may end their own
 	}
-	if err := c.server.deps.Talks.EndEmergency(f.Talk, whose, vis.User.Name); err != nil {
+	if err := c.hub.talks.EndEmergency(f.Talk, whose, vis.User.Name); err != nil {
 		return err
 	}
-	c.server.audit.Action(vis.Actor, "end_emergency", f.Talk.String(), "")
+	c.hub.audit.Action(vis.Actor, "end_emergency", f.Talk.String(), "")
 	return nil
 }

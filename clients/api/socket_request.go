@@ -45,13 +45,13 @@ func (c *conn) request(ctx context.Context, f clientFrame) error {
 	}
 	id := f.ID
 	serve := func() {
-		defer c.server.recoverSocket()
+		defer c.hub.recoverSocket()
 		w := &socketReply{header: make(http.Header), status: http.StatusOK}
-		c.server.socketMux.ServeHTTP(w, r)
+		c.hub.socketMux.ServeHTTP(w, r)
 		c.requests.Add(-1)
 		c.respond(id, r, w)
 	}
-	if c.requests.Add(1) > maxSocketRequests || !c.server.tasks.GoOn(&c.server.workers, serve) {
+	if c.requests.Add(1) > maxSocketRequests || !c.hub.tasks.GoOn(&c.hub.workers, serve) {
 		c.requests.Add(-1)
 		return errUseHTTP
 	}

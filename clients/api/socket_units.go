@@ -24,7 +24,7 @@ func (c *conn) listUnits(_ context.Context, f clientFrame) error {
 	if err != nil {
 		return err
 	}
-	return c.server.deps.Record.View(func(v *state.View) error {
+	return c.hub.record.View(func(v *state.View) error {
 		alerts := sync.OnceValues(v.OpenAlerts)
 		allowed := dispatch.Filter(f.Units, func(n fusion.Number) bool {
 			if v.MayContact(vis.Unit, n) == nil {

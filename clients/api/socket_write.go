@@ -79,7 +79,7 @@ func (c *conn) corked(put func() bool) bool {
 // onWorker keeps the record's deep calls off the writer's stack. Each garbage collection shrinks the stacks of a crowd's
 // idle writers, and each event would grow them again.
 func (c *conn) onWorker(put func() bool) (ok bool) {
-	c.server.workers.Do(func() { ok = put() })
+	c.hub.workers.Do(func() { ok = put() })
 	return ok
 }
 
@@ -105,7 +105,7 @@ func (c *conn) put(data []byte) bool {
 func (c *conn) putFrame(v any) bool {
 	data, err := encodeFrame(v)
 	if err != nil {
-		c.server.deps.Log.Error("message not sent", "error", err)
+		c.hub.log.Error("message not sent", "error", err)
 		return true
 	}
 	return c.put(data)
@@ -123,7 +123,7 @@ func (c *conn) putLive(retry *time.Timer) bool {
 	}
 	changes, err := c.trimForIdle(vis, c.live.take(time.Now()))
 	if err != nil {
-		c.server.deps.Log.Warn("live state cannot be sent", "error", err)
+		c.hub.log.Warn("live state cannot be sent", "error", err)
 		return true
 	}
 	if changes.retryIn > 0 {
@@ -154,7 +154,7 @@ func (c *conn) putLive(retry *time.Timer) bool {
 		return false
 	}
 	if vis.Unit.SelfNamed && len(changes.units) > 0 {
-		changes.units, _ = view(c.server, func(v *state.View) ([]presence.Entry, error) {
+		changes.units, _ = view(c.hub, func(v *state.View) ([]presence.Entry, error) {
 			return dispatch.Filter(changes.units, func(e presence.Entry) bool { return seesPresenceOf(vis, v, e.Unit) }), nil
 		})
 	}
@@ -180,7 +180,7 @@ func (c *conn) mayHearOf(vis *visibility, t fusion.Talk) bool {
 
 // putEvents sends the next events. If there are more, the queue and live state get their turn first.
 func (c *conn) putEvents() bool {
-	dispatched, awake := c.server.hub.subscriptions.progress(c)
+	dispatched, awake := c.hub.subscriptions.progress(c)
 	if !awake {
 		return true
 	}
@@ -189,9 +189,9 @@ func (c *conn) putEvents() bool {
 		c.expel("revoked")
 		return true
 	}
-	list, more, err := c.events.next(c.server, vis, dispatched)
+	list, more, err := c.events.next(c.hub, vis, dispatched)
 	if err != nil {
-		c.server.deps.Log.Warn("events cannot be sent", "error", err)
+		c.hub.log.Warn("events cannot be sent", "error", err)
 		c.close(reasonEventsLost)
 		return true
 	}
@@ -203,7 +203,7 @@ func (c *conn) putEvents() bool {
 	if more {
 		c.events.poke(false) // false: at once, without the delay for fixes
 	} else {
-		c.server.hub.subscriptions.sleep(c, vis, dispatched)
+		c.hub.subscriptions.sleep(c, vis, dispatched)
 	}
 	return c.probe() // after an urgent event, an idle client must show that it is alive
 }

@@ -8,7 +8,7 @@ import (
 )
 
 // listSpan gives a page of what was made in a span of time. Only callers who may see everything get it.
-func listSpan[T any](s *Server, r *http.Request, read spanReader[T], id func(T) fusion.ID) (page[T], error) {
+func listSpan[T any](s hasBase, r *http.Request, read spanReader[T], id func(T) fusion.ID) (page[T], error) {
 	if err := actorOf(r).NeedSeesAll(); err != nil {
 		return page[T]{}, err
 	}

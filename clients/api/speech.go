@@ -32,7 +32,9 @@ func (c *conn) rights() (participant.Rights, error) {
 	}, err
 }
 
-func (c *conn) joinOptions(vis *visibility, t fusion.Talk, monitor bool) (opt talk.JoinOptions, fullDuplex bool, err error) {
+func (c *conn) joinOptions(
+	vis *visibility, t fusion.Talk, monitor bool,
+) (opt talk.JoinOptions, fullDuplex bool, err error) {
 	opt = talk.JoinOptions{Name: vis.Unit.Label(), Via: "console", Terminal: c.id, Priority: identity.FloorPriority(vis.User.Roles),
 		Dispatcher: vis.May(identity.BreakIn), Monitor: monitor}
 	if monitor {
@@ -41,9 +43,9 @@ func (c *conn) joinOptions(vis *visibility, t fusion.Talk, monitor bool) (opt ta
 		}
 	}
 	if t.Group == 0 { // the conversation is a call
-		return c.server.callOptions(vis, t, opt)
+		return c.hub.callOptions(vis, t, opt)
 	}
-	err = c.server.deps.Record.View(func(v *state.View) error {
+	err = c.hub.record.View(func(v *state.View) error {
 		if err := calls.GroupOptions(v, vis, t.Group, &opt); err != nil {
 			return err
 		}
@@ -61,9 +63,9 @@ func (c *conn) joinOptions(vis *visibility, t fusion.Talk, monitor bool) (opt ta
 	return opt, fullDuplex, err
 }
 
-func (s *Server) callOptions(vis *visibility, t fusion.Talk, opt talk.JoinOptions) (talk.JoinOptions, bool, error) {
+func (h *hub) callOptions(vis *visibility, t fusion.Talk, opt talk.JoinOptions) (talk.JoinOptions, bool, error) {
 	unknown := fusion.E(fusion.NotFound, "call_unknown", "there is no such call")
-	call, ok := s.deps.Desk.Call(t.Call)
+	call, ok := h.desk.Call(t.Call)
 	if !ok || !seesLiveCall(vis, call) {
 		return opt, false, unknown
 	}
@@ -110,7 +112,7 @@ func (c *conn) join(ctx context.Context, f clientFrame, vis *visibility) error {
 		return err
 	}
 	if newlyJoined && f.Monitor {
-		c.server.audit.RightUsed(vis.Actor, identity.Monitor, f.Talk.String())
+		c.hub.audit.RightUsed(vis.Actor, identity.Monitor, f.Talk.String())
 	}
 	c.answerJoin(f.ID, f.Talk)
 	return nil
@@ -131,13 +133,13 @@ func (c *conn) press(ctx context.Context, f clientFrame, vis *visibility) error 
 		return bad("bad_message", "talks says where the floor is wanted")
 	}
 	if f.Request.IsZero() {
-		f.Request = c.server.deps.NewID()
+		f.Request = c.hub.newID()
 	}
 	var asked []fusion.Talk
 	press := calls.Press{Request: f.Request, Resume: f.Resume, Emergency: f.Emergency, BreakIn: f.BreakIn,
 		Precedence: f.Precedence}
 	err := c.speech.Press(f.Request, f.Talks, func(t fusion.Talk) (talk.Request, error) {
-		q, err := press.FloorRequest(c.server.deps.Record, vis, t)
+		q, err := press.FloorRequest(c.hub.record, vis, t)
 		if err == nil {
 			asked = append(asked, t)
 		}
@@ -145,7 +147,7 @@ func (c *conn) press(ctx context.Context, f clientFrame, vis *visibility) error 
 	})
 	if f.BreakIn {
 		for _, t := range asked {
-			c.server.audit.RightUsed(vis.Actor, identity.BreakIn, t.String())
+			c.hub.audit.RightUsed(vis.Actor, identity.BreakIn, t.String())
 		}
 	}
 	return err

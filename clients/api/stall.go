@@ -23,7 +23,7 @@ func (s *stall) silence(now time.Time) time.Duration { return now.Sub(time.Unix(
 
 // pingBrowser sends a control frame to a silent desk. A browser answers it without the page's help.
 func (c *conn) pingBrowser(now time.Time) error {
-	if !c.stall.excused.Load() || c.stall.silence(now) < c.server.cfg.Patience/3 {
+	if !c.stall.excused.Load() || c.stall.silence(now) < c.hub.patience/3 {
 		return nil
 	}
 	return c.ws.WriteControl(websocket.PingMessage, nil, now.Add(writeWait))
@@ -32,7 +32,7 @@ func (c *conn) pingBrowser(now time.Time) error {
 // browserAnswered gives a stalled page more time. A talker gets none, since its page can't release the key.
 func (c *conn) browserAnswered(ctx context.Context) error {
 	now := time.Now()
-	left := stallPatiences*c.server.cfg.Patience - c.stall.silence(now)
+	left := stallPatiences*c.hub.patience - c.stall.silence(now)
 	if !c.stall.excused.Load() || left <= 0 || c.stall.talks() {
 		return nil
 	}

@@ -20,7 +20,7 @@ func TestOnlyADeskWhoseBrowserAnswersMayStall(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				c, client := socketPair(t)
-				c.server.deps.Now, c.stall.talks = time.Now, func() bool { return x.talks }
+				c.hub.now, c.stall.talks = time.Now, func() bool { return x.talks }
 				c.stall.excused.Store(x.desk)
 				if !x.browserAnswers {
 					client.SetPingHandler(func(string) error { return nil })
@@ -36,7 +36,7 @@ func TestOnlyADeskWhoseBrowserAnswersMayStall(t *testing.T) {
 					kept <- time.Since(begun)
 					c.socket.abort()
 				}()
-				for every := c.server.cfg.Heartbeat; len(kept) == 0; time.Sleep(every) {
+				for every := c.hub.heartbeat; len(kept) == 0; time.Sleep(every) {
 					c.beat([]byte(ping), paceOf(every, true))
 				}
 				if got := <-kept; got != x.kept {

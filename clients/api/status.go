@@ -16,8 +16,20 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// statusSubject is for operators, supervisors and monitoring.
-func (s *Server) statusSubject() subject {
+// statusRoutes is for operators, supervisors and monitoring.
+type statusRoutes struct {
+	nodes        *siteNodes
+	status       *statusReporter
+	ready        func() error
+	callers      *callers
+	guards       *guards
+	registry     *prometheus.Registry
+	gateways     func() []wire.GatewayState
+	problems     func() []problem.Problem
+	metricsToken string
+}
+
+func (s *statusRoutes) subject() subject {
 	return subject{
 		routes: []route{
 			{pattern: "GET /status", handler: answer(s.getStatus), right: identity.SeeStatus,
@@ -32,7 +44,7 @@ func (s *Server) statusSubject() subject {
 				summary: "Answers while the process is serving."},
 			{pattern: "GET /readyz", handler: download("text/plain", s.readyz), root: true, guard: anybody,
 				summary: "Answers only while the node can do its work."},
-			{pattern: "GET /metrics", handler: download("text/plain", s.metrics), root: true, guard: anybody,
+			{pattern: "GET /metrics", handler: download("text/plain", s.serveMetrics), root: true, guard: anybody,
 				summary: "Prometheus metrics. The bearer token is the metrics token, or that of a log-in or an API key " +
 					"with the right `see_status`."},
 			{pattern: "GET /openapi.yaml", handler: download("application/yaml", s.describe),
@@ -48,54 +60,68 @@ func (s *Server) statusSubject() subject {
 //go:embed openapi.yaml
 var openAPI []byte
 
-// status gives the node's present state.
-func (s *Server) status() wire.Status {
-	st := s.deps.Status()
-	st.Node, st.Version, st.Time = s.cfg.Node, s.cfg.Version, msOf(s.deps.Now())
-	st.Consoles = s.hub.len()
-	st.Talking = s.deps.Talks.Talking()
-	st.Calls = len(s.deps.Desk.Calls())
+// statusReporter gathers this node's status.
+type statusReporter struct {
+	base
+	ownStatus func() wire.Status
+	sockets   func() int
+	talks     Talks
+	desk      Desk
+	nodes     *siteNodes
+	node      string
+	version   string
+}
+
+// current gives the node's present state.
+func (s *statusReporter) current() wire.Status {
+	st := s.ownStatus()
+	st.Node, st.Version, st.Time = s.node, s.version, msOf(s.now())
+	st.Consoles = s.sockets()
+	st.Talking = s.talks.Talking()
+	st.Calls = len(s.desk.Calls())
 	if st.Degraded == nil {
 		st.Degraded = []string{}
 	}
-	st.Nodes = s.nodes()
+	st.Nodes = s.nodes.list()
 	return st
 }
 
-func (s *Server) getStatus(_ *http.Request) (wire.Status, error) { return s.status(), nil }
+func (s *statusRoutes) getStatus(_ *http.Request) (wire.Status, error) {
+	return s.status.current(), nil
+}
 
 // healthz answers while the process is serving. readyz answers only if it can do its work. A console whose node
 // is lost asks the others by healthz, so pages of other origins may read it.
-func (s *Server) healthz(w http.ResponseWriter, _ *http.Request) error {
+func (s *statusRoutes) healthz(w http.ResponseWriter, _ *http.Request) error {
 	w.Header().Set("Cross-Origin-Resource-Policy", "cross-origin")
 	_, err := w.Write([]byte("ok\n"))
 	return err
 }
 
-func (s *Server) readyz(w http.ResponseWriter, _ *http.Request) error {
-	if err := s.deps.Ready(); err != nil {
+func (s *statusRoutes) readyz(w http.ResponseWriter, _ *http.Request) error {
+	if err := s.ready(); err != nil {
 		return fusion.E(fusion.CutOff, "not_ready", "%v", err)
 	}
 	_, err := w.Write([]byte("ready\n"))
 	return err
 }
 
-func (s *Server) describe(w http.ResponseWriter, _ *http.Request) error {
+func (s *statusRoutes) describe(w http.ResponseWriter, _ *http.Request) error {
 	w.Header().Set("Content-Type", "application/yaml")
 	_, err := w.Write(openAPI)
 	return err
 }
 
-func (s *Server) metrics(w http.ResponseWriter, r *http.Request) error {
+func (s *statusRoutes) serveMetrics(w http.ResponseWriter, r *http.Request) error {
 	tok, _ := token(r)
-	tokenOK := s.cfg.MetricsToken != "" && subtle.ConstantTimeCompare([]byte(tok), []byte(s.cfg.MetricsToken)) == 1
+	tokenOK := s.metricsToken != "" && subtle.ConstantTimeCompare([]byte(tok), []byte(s.metricsToken)) == 1
 	if !tokenOK { // loopback proves nothing: a proxy on this machine may have passed the request on
-		if c, err := s.identify(r); err != nil || s.admit(route{right: identity.SeeStatus}, r, c) != nil {
+		if c, err := s.callers.identify(r); err != nil || s.guards.admit(route{right: identity.SeeStatus}, r, c) != nil {
 			return fusion.E(fusion.NotAllowed, "metrics",
 				"metrics need the token in metrics.token_file, or an API key with the right see_status")
 		}
 	}
-	promhttp.HandlerFor(s.deps.Metrics, promhttp.HandlerOpts{}).ServeHTTP(w, r)
+	promhttp.HandlerFor(s.registry, promhttp.HandlerOpts{}).ServeHTTP(w, r)
 	return nil
 }
 
@@ -111,7 +137,7 @@ type counters struct {
 	strayPackets prometheus.Counter // speech packets without a floor
 }
 
-func newCounters(s *Server, reg *prometheus.Registry) (*counters, error) {
+func newCounters(reg *prometheus.Registry, sessions, sockets, waiting func() int) (*counters, error) {
 	counter := func(name, help string) prometheus.Counter {
 		return prometheus.NewCounter(prometheus.CounterOpts{Namespace: "guantong", Subsystem: "api", Name: name, Help: help})
 	}
@@ -133,9 +159,9 @@ func newCounters(s *Server, reg *prometheus.Registry) (*counters, error) {
 	}
 	for _, m := range []prometheus.Collector{c.refused, c.logins, c.refusedConns, c.auditLost, c.panics, c.frames,
 		c.slowClients, c.strayPackets,
-		gauge("sessions", "Log-ins that are valid now.", s.deps.Sessions.Len), gauge("websockets",
-			"WebSockets that are open now.", s.hub.len),
-		gauge("websockets_waiting", "WebSockets that wait for their turn.", s.queue.Len)} {
+		gauge("sessions", "Log-ins that are valid now.", sessions),
+		gauge("websockets", "WebSockets that are open now.", sockets),
+		gauge("websockets_waiting", "WebSockets that wait for their turn.", waiting)} {
 		if err := reg.Register(m); err != nil {
 			return nil, err
 		}
@@ -146,17 +172,17 @@ func newCounters(s *Server, reg *prometheus.Registry) (*counters, error) {
 // statusPeriod is how often clients get the status.
 const statusPeriod = 5 * time.Second
 
-func (s *Server) listGateways(_ *http.Request) (page[wire.GatewayState], error) {
-	return pageOf(s.deps.Gateways()), nil
+func (s *statusRoutes) listGateways(_ *http.Request) (page[wire.GatewayState], error) {
+	return pageOf(s.gateways()), nil
 }
 
-func (s *Server) listProblems(r *http.Request) (page[problem.Problem], error) {
+func (s *statusRoutes) listProblems(r *http.Request) (page[problem.Problem], error) {
 	if c := actorOf(r); !c.Rights.Administer() && !c.May(identity.SeeStatus) {
 		return page[problem.Problem]{}, c.Need(identity.SeeStatus)
 	}
 	var list []problem.Problem
-	if s.deps.Problems != nil {
-		list = s.deps.Problems()
+	if s.problems != nil {
+		list = s.problems()
 	}
 	return pageOf(list), nil
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/gorilla/websocket"
 
+	"github.com/guantong-net/guantong/clients/internal/admission"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/quota"
@@ -15,9 +16,17 @@ import (
 // A waiting client is told so at each waitEvery. It gives up if it hears nothing for twice as long.
 const waitEvery = 3 * time.Second
 
+// stormControl keeps a node serving while thousands of phones connect at once.
+type stormControl struct {
+	base
+	queue *admission.Queue
+
+	overload admission.Overload
+}
+
 // awaitTurn holds a client back while the node is busy, and reports whether it is still there. A refusal would only
 // cost another TLS handshake.
-func (s *Server) awaitTurn(ws *websocket.Conn, who *caller, opt socketOptions) bool {
+func (s *stormControl) awaitTurn(ws *websocket.Conn, who *caller, opt socketOptions) bool {
 	if !opt.ownOnly || opt.urgent || len(identity.RightsOf(who.User.Roles)) > 0 {
 		return true
 	}
@@ -46,7 +55,7 @@ func (h *hub) spread() time.Duration {
 	return min(time.Duration(h.len()/crowdSize*crowdSize)*perClient, longest)
 }
 
-func (s *Server) hasOpenAlert(unit fusion.Number) bool {
+func (s *stormControl) hasOpenAlert(unit fusion.Number) bool {
 	open, _ := view(s, (*state.View).OpenAlerts)
 	return slices.ContainsFunc(open, func(a state.Alert) bool { return a.Unit == unit })
 }
@@ -55,12 +64,12 @@ func (s *Server) hasOpenAlert(unit fusion.Number) bool {
 const maxHurried = 200
 
 // hurry lets in those whom an event needs now: a caller for help, a new helper, or the people of an order.
-func (s *Server) hurry(e state.Event) {
+func (s *stormControl) hurry(e state.Event) {
 	switch x := e.Data.(type) {
 	case state.Alert:
 		s.queue.Hurry(x.Unit)
 	case state.Member:
-		if g, _ := state.Find(s.deps.Record, (*state.View).Group, x.Group); !g.Alert.IsZero() {
+		if g, _ := state.Find(s.record, (*state.View).Group, x.Group); !g.Alert.IsZero() {
 			s.queue.Hurry(x.Unit)
 		}
 	case state.RollCall:
@@ -76,13 +85,10 @@ func (s *Server) hurry(e state.Event) {
 const shedSeconds = 10
 
 // shed refuses what can wait while the node is overloaded. Staff and people in distress are served.
-func (s *Server) shed(c *caller) error {
+func (s *stormControl) shed(c *caller) error {
 	if !s.overload.On() || c.IsStaff() || s.hasOpenAlert(c.Unit.Number) {
 		return nil
 	}
 	return quota.Wait{Refusal: fusion.E(fusion.Busy, "overloaded", "this node is overloaded; try again later"),
 		Seconds: shedSeconds}
 }
-
-// Overloaded reports whether the node has lacked CPU for some seconds.
-func (s *Server) Overloaded() bool { return s.overload.On() }

@@ -16,7 +16,7 @@ type emptyRecord struct{ Record }
 func (emptyRecord) View(f func(*state.View) error) error { return f(state.NewView(kv.NewMemory())) }
 
 func TestAnOverloadedNodeShedsOnlyForPhones(t *testing.T) {
-	s, phone := &Server{deps: Deps{Record: emptyRecord{}}}, &caller{}
+	s, phone := &stormControl{base: base{record: emptyRecord{}}}, &caller{}
 	if err := s.shed(phone); err != nil {
 		t.Error(err)
 	}
@@ -35,8 +35,8 @@ func TestAWaitingPhoneIsToldSoUntilItsAlertLetsItIn(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		c, client := socketPair(t)
 		defer c.socket.abort()
-		s, phone := c.server, &caller{Actor: dispatch.Actor{Unit: state.Unit{Number: 10001}}}
-		s.deps.Record, s.queue = emptyRecord{}, admission.NewQueue(func() int { return 1000 })
+		phone := &caller{Actor: dispatch.Actor{Unit: state.Unit{Number: 10001}}}
+		s := &stormControl{base: base{record: emptyRecord{}}, queue: admission.NewQueue(func() int { return 1000 })}
 		for _, opt := range []socketOptions{{}, {ownOnly: true, urgent: true}} {
 			if !s.awaitTurn(c.ws, phone, opt) {
 				t.Errorf("a client with %+v waits", opt)

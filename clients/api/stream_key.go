@@ -10,18 +10,28 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/dispatch"
 	"github.com/guantong-net/guantong/fusion/input"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-func (s *Server) streamKeySubject() subject {
+// streamKeyRoutes serves the keys with which encoders send pictures.
+type streamKeyRoutes struct {
+	base
+	secret          dispatch.Secret
+	streamAddresses func(host string) []string
+}
+
+func (s *streamKeyRoutes) subject() subject {
 	return subject{
 		routes: []route{
-			{pattern: "GET /video/keys", handler: listOf(s, (*state.View).StreamKeys, nil, nil), right: identity.TalkAnywhere,
+			{pattern: "GET /video/keys", handler: listOf(s, (*state.View).StreamKeys, nil, nil),
+				right:   identity.TalkAnywhere,
 				summary: "The keys with which drones and encoders send video by RTMP, the newest first."},
-			{pattern: "POST /video/keys", handler: withKey(s, s.addStreamKey), right: identity.TalkAnywhere, limit: 4 << 10,
+			{pattern: "POST /video/keys", handler: withKey(s, s.addStreamKey), right: identity.TalkAnywhere,
+				limit:   4 << 10,
 				summary: "Make a key for one source. The reply shows its addresses once."},
 			{pattern: "DELETE /video/keys/{id}", handler: s.byID(command.StreamKeyRevoke), right: identity.TalkAnywhere,
 				summary: "Revoke a key. Its stream ends within seconds."},
@@ -30,9 +40,11 @@ func (s *Server) streamKeySubject() subject {
 }
 
 // addStreamKey makes a key. It depends on the request's ID, so a repeated request gets the same one.
-func (s *Server) addStreamKey(r *http.Request, id fusion.ID, q wire.StreamKeyRequest) (out wire.StreamKeyReply, err error) {
-	if s.cfg.StreamAddresses != nil {
-		out.Addresses = s.cfg.StreamAddresses((&url.URL{Host: r.Host}).Hostname())
+func (s *streamKeyRoutes) addStreamKey(
+	r *http.Request, id fusion.ID, q wire.StreamKeyRequest,
+) (out wire.StreamKeyReply, err error) {
+	if s.streamAddresses != nil {
+		out.Addresses = s.streamAddresses((&url.URL{Host: r.Host}).Hostname())
 	}
 	if len(out.Addresses) == 0 {
 		return out, fusion.E(fusion.Conflict, "rtmp_off", "this node takes no RTMP: set cameras.rtmp.listen")

@@ -1,99 +1,43 @@
 package api
 
-import "maps"
+import (
+	"maps"
+	"slices"
+	"time"
+)
 
 // subject declares what the API offers of one kind of object.
 type subject struct {
 	routes []route
 	events eventRules // who may see its events
+
+	sweep func(now time.Time) // drops what it has kept for too long; it may be nil
+	stop  func()              // ends its work when the node stops; it may be nil
 }
 
-// subjects lists them all.
-func (s *Server) subjects() []subject {
-	return []subject{
-		s.loginSubject(),
-		s.arrangementSubject(),
-		s.siteSubject(),
-		s.nameplateSubject(),
-		s.unitSubject(),
-		s.userSubject(),
-		s.restraintSubject(),
-		s.lockSubject(),
-		s.approvalSubject(),
-		s.programKeySubject(),
-		s.personDataSubject(),
-		s.extensionSubject(),
-		s.contactSubject(),
-		s.lookupSubject(),
-		s.importSubject(),
-		s.phoneSubject(),
-		s.deviceSubject(),
-		s.mumbleSubject(),
-		s.takSubject(),
-		s.groupSubject(),
-		s.groupEditSubject(),
-		s.patchSubject(),
-		s.positionSubject(),
-		s.messageSubject(),
-		s.inboxSubject(),
-		s.fileSubject(),
-		s.alertSubject(),
-		s.queueSubject(),
-		s.callSubject(),
-		s.rollCallSubject(),
-		s.conferenceSubject(),
-		s.burstSubject(),
-		s.annotationSubject(),
-		s.fixSubject(),
-		s.trackSubject(),
-		s.timelineSubject(),
-		s.personStatusSubject(),
-		s.layerSubject(),
-		s.baseMapSubject(),
-		s.incidentSubject(),
-		s.reportSubject(),
-		s.warningWordsSubject(),
-		s.warningSubject(),
-		s.arrivalSubject(),
-		s.noticeSubject(),
-		s.answerSubject(),
-		s.deliverySubject(),
-		s.ledgerSubject(),
-		s.planSubject(),
-		s.signoffSubject(),
-		s.bulletinSubject(),
-		s.exerciseSubject(),
-		s.checkupSubject(),
-		s.rosterSubject(),
-		s.videoSubject(),
-		s.streamKeySubject(),
-		s.cameraSubject(),
-		s.reloadSubject(),
-		s.recordingSubject(),
-		s.pictureRequestSubject(),
-		s.playerSubject(),
-		s.situationSubject(),
-		s.partnerSubject(),
-		s.partnerSideSubject(),
-		s.peerSubject(),
-		s.thinSubject(),
-		s.eventSubject(),
-		s.auditSubject(),
-		s.statusSubject(),
-	}
-}
+// declarer is the type to which a subject's routes belong. It has only the fields that its row in subjects.go gives it.
+type declarer interface{ subject() subject }
 
 // offer has the declarations of all subjects.
 type offer struct {
 	routes     []route
 	eventRules eventRules
+	sweeps     []func(time.Time)
+	stops      []func()
 }
 
-func offerOf(subjects []subject) offer {
-	all := offer{eventRules: eventRules{}}
-	for _, x := range subjects {
-		all.routes = append(all.routes, x.routes...)
-		maps.Copy(all.eventRules, x.events)
+// declareSubjects fills the offer. It adds to the map of event rules, which the hub has already.
+func (s *Server) declareSubjects() {
+	for _, d := range slices.Concat(s.peopleSubjects(), s.talkSubjects(), s.dutyRoomSubjects(), s.videoSubjects(),
+		s.siteSubjects()) {
+		x := d.subject()
+		s.routes = append(s.routes, x.routes...)
+		maps.Copy(s.eventRules, x.events)
+		if x.sweep != nil {
+			s.sweeps = append(s.sweeps, x.sweep)
+		}
+		if x.stop != nil {
+			s.stops = append(s.stops, x.stop)
+		}
 	}
-	return all
 }

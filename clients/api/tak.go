@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"slices"
 
+	"github.com/guantong-net/guantong/clients/enrolment"
 	"github.com/guantong-net/guantong/clients/tak"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
@@ -22,12 +23,24 @@ type TAKGateway struct {
 	shared sharedByTAK
 }
 
-func (s *Server) takSubject() subject {
+// takRoutes enrols TAK apps and feeds.
+type takRoutes struct {
+	base
+	apps          *enrolment.Apps
+	mumbleLinks   *mumbleLinks
+	others        Others
+	forwarder     *forwarder
+	takGateway    *TAKGateway
+	mumbleAddress *MumbleAddress
+}
+
+func (s *takRoutes) subject() subject {
 	return subject{
 		routes: []route{
 			{pattern: "GET /tak/devices", handler: answer(s.listTAKDevices), right: identity.AdminUsers,
 				summary: "The TAK apps and feeds that may connect."},
-			{pattern: "POST /tak/devices", handler: withKey(s, s.addTAKDevice), right: identity.AdminUsers, limit: 1 << 10,
+			{pattern: "POST /tak/devices", handler: withKey(s, s.addTAKDevice), right: identity.AdminUsers,
+				limit:   1 << 10,
 				summary: "Make the data package for a TAK app of a person or a partner, or for a feed."},
 			{pattern: "DELETE /tak/devices/{id}", handler: s.byID(command.TAKRevoke), right: identity.AdminUsers,
 				summary: "Revoke a data package. Its device is disconnected at once."},
@@ -40,15 +53,15 @@ func (s *Server) takSubject() subject {
 	}
 }
 
-func (s *Server) listTAKDevices(*http.Request) (wire.TAKDevices, error) {
+func (s *takRoutes) listTAKDevices(*http.Request) (wire.TAKDevices, error) {
 	reply := wire.TAKDevices{Items: []wire.TAKDeviceInfo{}, Partners: []wire.TAKPartner{}}
-	if s.cfg.TAK != nil {
-		reply.Address = s.cfg.TAK.Address()
+	if s.takGateway != nil {
+		reply.Address = s.takGateway.Address()
 	}
 	devices, err1 := view(s, (*state.View).TAKDevices)
 	slices.SortStableFunc(devices, func(a, b state.TAKDevice) int { return cmp.Compare(b.At, a.At) })
 	for _, d := range devices {
-		reply.Items = append(reply.Items, wire.TAKDeviceInfo{TAKDevice: d, Online: s.domain.apps.IsOnline(d)})
+		reply.Items = append(reply.Items, wire.TAKDeviceInfo{TAKDevice: d, Online: s.apps.IsOnline(d)})
 	}
 	partners, err2 := view(s, (*state.View).Partners)
 	for _, p := range partners {
@@ -61,8 +74,8 @@ func (s *Server) listTAKDevices(*http.Request) (wire.TAKDevices, error) {
 
 // addTAKDevice makes a device and its package. The device's ID depends on the caller, so that nobody gets a key for
 // another's device by repeating their request.
-func (s *Server) addTAKDevice(r *http.Request, request fusion.ID, q wire.TAKRequest) (wire.TAKPackage, error) {
-	if s.cfg.TAK == nil {
+func (s *takRoutes) addTAKDevice(r *http.Request, request fusion.ID, q wire.TAKRequest) (wire.TAKPackage, error) {
+	if s.takGateway == nil {
 		return wire.TAKPackage{}, fusion.E(fusion.Conflict, "tak_off", "this node serves no TAK apps; set tak.listen")
 	}
 	c, d := actorOf(r), state.TAKDevice{Name: partner.Label(q.Name, "TAK"), Partner: q.Partner, Feed: q.Feed}
@@ -82,7 +95,7 @@ func (s *Server) addTAKDevice(r *http.Request, request fusion.ID, q wire.TAKRequ
 	id := request.Derive("tak/" + c.User.Name)
 	var secret string
 	if !d.Partner.IsZero() { // our own people get their links as users
-		if secret, d.Hash, err = s.domain.apps.NewSecret(id); err != nil {
+		if secret, d.Hash, err = s.apps.NewSecret(id); err != nil {
 			return wire.TAKPackage{}, err
 		}
 	}
@@ -93,9 +106,9 @@ func (s *Server) addTAKDevice(r *http.Request, request fusion.ID, q wire.TAKRequ
 		return wire.TAKPackage{}, err
 	}
 	p := wire.TAKPackage{ID: id}
-	if secret != "" && s.cfg.Mumble != nil {
-		p.Mumble = new(s.mumbleLink(r, id, "partner", secret))
+	if secret != "" && s.mumbleAddress != nil {
+		p.Mumble = new(s.mumbleLinks.link(r, id, "partner", secret))
 	}
-	p.ZIP, err = s.cfg.TAK.Package(id, site.Name)
+	p.ZIP, err = s.takGateway.Package(id, site.Name)
 	return p, err
 }

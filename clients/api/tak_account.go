@@ -16,19 +16,18 @@ import (
 // takAccount implements tak.Account for a person's app and for a feed. The app has a phone's limits and none of
 // its user's rights. Every method reads the rights anew.
 type takAccount struct {
-	server *Server
-	device state.TAKDevice // as at the log-in; only its drawings change
-	remote string
-	vis    atomic.Pointer[visibility] // as of the last refresh
-	ledAt  atomic.Int64               // of a partner's device: when this node was last known to follow the site
+	accounts *appAccounts
+	device   state.TAKDevice // as at the log-in; only its drawings change
+	remote   string
+	vis      atomic.Pointer[visibility] // as of the last refresh
+	ledAt    atomic.Int64               // of a partner's device: when this node was last known to follow the site
 }
 
 var errTAKEnded = fusion.E(fusion.NotAllowed, "tak_device_unknown", "this device is unknown, or has ended")
 
-// TAKLogIn implements tak.Deps.LogIn.
-func (s *Server) TAKLogIn(ctx context.Context, id fusion.ID, remote string) (tak.Account, error) {
+func (s *appAccounts) takLogIn(ctx context.Context, id fusion.ID, remote string) (tak.Account, error) {
 	find := func(v *state.View) (state.TAKDevice, error) { return v.TAKDevice(id) }
-	d, err := dispatch.FindSiteWide(ctx, s.dispatch.Guesses, addressOf(remote), "tak", find)
+	d, err := dispatch.FindSiteWide(ctx, s.guesses, addressOf(remote), "tak", find)
 	if err != nil {
 		s.audit.Refusal(state.Audit{By: "system", Action: "tak.login", Target: id.String(),
 			Result: fusion.ReasonOf(err), From: addressOf(remote)})
@@ -41,8 +40,8 @@ func (s *Server) TAKLogIn(ctx context.Context, id fusion.ID, remote string) (tak
 	return a, a.check()
 }
 
-func (s *Server) newTAKAccount(d state.TAKDevice, remote string) *takAccount {
-	return &takAccount{server: s, device: d, remote: remote}
+func (s *appAccounts) newTAKAccount(d state.TAKDevice, remote string) *takAccount {
+	return &takAccount{accounts: s, device: d, remote: remote}
 }
 
 // refresh reads the device and its rights.
@@ -59,7 +58,7 @@ func (a *takAccount) refresh(v *state.View) (state.TAKDevice, error) {
 		c.User.Name = partner.DeviceUser + c.Unit.Name
 	default:
 		if c.User, c.Unit, err = dispatch.AccountOf(v, d.User); err == nil {
-			vis, err = a.server.dispatch.Viewer.Of(v, c)
+			vis, err = a.accounts.viewer.Of(v, c)
 		}
 	}
 	if (err != nil && fusion.FaultOf(err) == fusion.NotFound) || c.User.Disabled || c.Unit.Revoked {
@@ -72,31 +71,31 @@ func (a *takAccount) refresh(v *state.View) (state.TAKDevice, error) {
 }
 
 func (a *takAccount) check() error {
-	_, err := view(a.server, a.refresh)
+	_, err := view(a.accounts, a.refresh)
 	return err
 }
 
 func (a *takAccount) caller() *dispatch.Actor { return a.vis.Load().Actor }
 
 func (a *takAccount) Enter() (leave func()) {
-	s, c := a.server, a.caller()
-	if s.dispatch.PhoneQuota.Allow(a.device.ID.String()) { // an app that reconnects in a loop mustn't fill the audit
+	s, c := a.accounts, a.caller()
+	if s.phoneQuota.Allow(a.device.ID.String()) { // an app that reconnects in a loop mustn't fill the audit
 		s.audit.Action(c, "tak.login", a.device.Name, "")
 	}
-	leaveDevice := s.deps.Phones.Enter(a.device.ID)
+	leaveDevice := s.connectedPhones.Enter(a.device.ID)
 	if a.device.Feed {
 		return leaveDevice
 	}
-	leaveUnit := s.deps.Presence.Enter(c.Unit.Number, presence.TAK)
+	leaveUnit := s.presence.Enter(c.Unit.Number, presence.TAK)
 	return func() { leaveDevice(); leaveUnit() }
 }
 
 func (a *takAccount) Refused(reason string) {
 	c := a.caller()
-	a.server.audit.Refusal(state.Audit{By: c.User.Name, Action: "tak.refuse", Target: a.device.Name, Result: reason,
+	a.accounts.audit.Refusal(state.Audit{By: c.User.Name, Action: "tak.refuse", Target: a.device.Name, Result: reason,
 		From: c.Address})
 	if !a.device.Partner.IsZero() {
-		_ = a.server.deps.Partners.Refuse(a.device.Partner, partnerRefusalOf(reason))
+		_ = a.accounts.partnerGate.Refuse(a.device.Partner, partnerRefusalOf(reason))
 	}
 }
 
@@ -113,7 +112,7 @@ func partnerRefusalOf(reason string) error {
 }
 
 func (a *takAccount) Inbox(d inbox.Device) *inbox.Inbox {
-	return a.server.inboxes.Attach(func(v *state.View) (*visibility, error) {
+	return a.accounts.inboxes.Attach(func(v *state.View) (*visibility, error) {
 		_, err := a.refresh(v)
 		return a.vis.Load(), err
 	}, d)

@@ -18,7 +18,7 @@ func (a *takAccount) Tell(ctx context.Context, to []fusion.Number, text string, 
 	}
 	q := dispatch.Text(to, text)
 	q.AboutReal = isReal
-	posted, err := a.server.dispatch.Poster.Post(ctx, a.caller(), a.server.deps.NewID(), q)
+	posted, err := a.accounts.poster.Post(ctx, a.caller(), a.accounts.newID(), q)
 	return posted.IsHeld(), err
 }
 
@@ -30,11 +30,11 @@ func (a *takAccount) isCalling(open []state.Alert) bool {
 
 func (a *takAccount) Draw(ctx context.Context, x state.TAKDrawing) (tak.Drawn, error) {
 	x.Device = a.device.ID
-	if !dispatch.HasClusterVersion(a.server.deps.Record, state.AddresseesSince) {
+	if !dispatch.HasClusterVersion(a.accounts.record, state.AddresseesSince) {
 		x.People = nil
 	}
-	old, _ := getObject(a.server, (*state.View).Annotation, x.Annotation()) // there may be none
-	d, err := view(a.server, a.refresh)
+	old, _ := getObject(a.accounts, (*state.View).Annotation, x.Annotation()) // there may be none
+	d, err := view(a.accounts, a.refresh)
 	isStale := func(s state.SentDrawing) bool { return s.Annotation == old.ID && !reflect.DeepEqual(s.Shape, x.Shape) }
 	original, known := d.Original(x.Annotation())
 	changed := !known || original.Differs(x.Shape)
@@ -42,9 +42,9 @@ func (a *takAccount) Draw(ctx context.Context, x state.TAKDrawing) (tak.Drawn, e
 	repeated := !changed && original.Colour == x.Shape.Colour && !old.ID.IsZero() && old.Exercise == "" &&
 		len(x.Groups)+len(x.People) == 0 && (x.Addressed || old.IsForAll()) && !slices.ContainsFunc(d.Sent, isStale)
 	if err == nil && !repeated {
-		err = a.server.commit.Propose(ctx, a.caller(), a.server.deps.NewID(), command.TAKDraw, x)
+		err = a.accounts.commit.Propose(ctx, a.caller(), a.accounts.newID(), command.TAKDraw, x)
 	}
-	drawn, gone := getObject(a.server, (*state.View).Annotation, x.Annotation())
+	drawn, gone := getObject(a.accounts, (*state.View).Annotation, x.Annotation())
 	if gone != nil {
 		drawn = old
 	}
@@ -54,19 +54,19 @@ func (a *takAccount) Draw(ctx context.Context, x state.TAKDrawing) (tak.Drawn, e
 }
 
 func (a *takAccount) Told() ([]state.ToldDrawing, error) {
-	return getObject(a.server, (*state.View).ToldDrawings, a.device.ID)
+	return getObject(a.accounts, (*state.View).ToldDrawings, a.device.ID)
 }
 
 func (a *takAccount) NoteTold(ctx context.Context, x state.ToldDrawing) error {
 	x.Device = a.device.ID
-	return a.server.commit.Propose(ctx, a.caller(), a.server.deps.NewID(), command.TAKTell, x)
+	return a.accounts.commit.Propose(ctx, a.caller(), a.accounts.newID(), command.TAKTell, x)
 }
 
 func (a *takAccount) Items() ([]state.TAKItem, error) {
-	return getObject(a.server, (*state.View).TAKItems, a.device.ID)
+	return getObject(a.accounts, (*state.View).TAKItems, a.device.ID)
 }
 
 func (a *takAccount) NoteItems(ctx context.Context, x state.TAKItemsChange) error {
 	x.Device = a.device.ID
-	return a.server.commit.Propose(ctx, dispatch.System(), a.server.deps.NewID(), command.TAKShow, x)
+	return a.accounts.commit.Propose(ctx, dispatch.System(), a.accounts.newID(), command.TAKShow, x)
 }

@@ -18,18 +18,18 @@ import (
 const takTargetsPath = "/tak/targets"
 
 // listFeedTargets asks all nodes, since a feed's targets are only at the node that it is connected to.
-func (s *Server) listFeedTargets(r *http.Request) (wire.FeedTargets, error) {
+func (s *takRoutes) listFeedTargets(r *http.Request) (wire.FeedTargets, error) {
 	all := wire.FeedTargets{Feeds: []wire.Feed{}, Items: []wire.FeedTarget{}}
 	devices, err := view(s, (*state.View).TAKDevices)
 	for _, d := range devices {
 		if d.Feed {
-			all.Feeds = append(all.Feeds, wire.Feed{ID: d.ID, Name: d.Name, Online: s.domain.apps.IsOnline(d)})
+			all.Feeds = append(all.Feeds, wire.Feed{ID: d.ID, Name: d.Name, Online: s.apps.IsOnline(d)})
 		}
 	}
-	if s.cfg.TAK != nil {
-		all.Items = append(all.Items, s.cfg.TAK.Targets()...)
+	if s.takGateway != nil {
+		all.Items = append(all.Items, s.takGateway.Targets()...)
 	}
-	if len(all.Feeds) > 0 && s.deps.Others != nil && !isForwarded(r) {
+	if len(all.Feeds) > 0 && s.others != nil && !isForwarded(r) {
 		s.addTargetsElsewhere(r, &all)
 	}
 	all.Items = dispatch.Filter(all.Items, func(t wire.FeedTarget) bool {
@@ -45,12 +45,12 @@ func (s *Server) listFeedTargets(r *http.Request) (wire.FeedTargets, error) {
 	return all, err
 }
 
-func (s *Server) addTargetsElsewhere(r *http.Request, all *wire.FeedTargets) {
+func (s *takRoutes) addTargetsElsewhere(r *http.Request, all *wire.FeedTargets) {
 	ctx, cancel := context.WithTimeout(r.Context(), nodeListTimeout)
 	defer cancel()
 	var mu sync.Mutex
 	var nodes sync.WaitGroup
-	for _, node := range s.deps.Others.Names() {
+	for _, node := range s.others.Names() {
 		nodes.Go(func() {
 			targets, err := s.targetsAtNode(ctx, r, node)
 			mu.Lock()
@@ -64,8 +64,8 @@ func (s *Server) addTargetsElsewhere(r *http.Request, all *wire.FeedTargets) {
 	slices.Sort(all.Unreached)
 }
 
-func (s *Server) targetsAtNode(ctx context.Context, r *http.Request, node string) ([]wire.FeedTarget, error) {
-	res, err := s.askNode(ctx, r, node, http.MethodGet, apiRoot+takTargetsPath, nil)
+func (s *takRoutes) targetsAtNode(ctx context.Context, r *http.Request, node string) ([]wire.FeedTarget, error) {
+	res, err := s.forwarder.askNode(ctx, r, node, http.MethodGet, apiRoot+takTargetsPath, nil)
 	if err != nil {
 		return nil, err
 	}

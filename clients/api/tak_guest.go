@@ -20,11 +20,11 @@ const electionTime = state.Millis(5000)
 
 // recentSight is empty at a node that lags, which may not know of a withdrawal. The device can still call for help.
 func (a takGuest) recentSight(d state.TAKDevice) (partner.Sight, error) {
-	s, now := a.server, msOf(a.server.deps.Now())
-	if s.domain.partners.CheckCurrent() == nil {
+	s, now := a.accounts, msOf(a.accounts.now())
+	if s.partners.CheckCurrent() == nil {
 		a.ledAt.Store(int64(now))
 	}
-	sight, err := s.deps.Partners.Recent(d)
+	sight, err := s.partnerGate.Recent(d)
 	if now-state.Millis(a.ledAt.Load()) > electionTime {
 		sight = partner.Sight{Partner: sight.Partner, Picture: partner.Picture{Site: sight.Picture.Site}}
 	}
@@ -32,7 +32,7 @@ func (a takGuest) recentSight(d state.TAKDevice) (partner.Sight, error) {
 }
 
 func (a takGuest) Picture() (tak.Picture, error) {
-	d, err := view(a.server, a.refresh)
+	d, err := view(a.accounts, a.refresh)
 	if err != nil {
 		return tak.Picture{}, err
 	}
@@ -41,7 +41,7 @@ func (a takGuest) Picture() (tak.Picture, error) {
 		return tak.Picture{}, err
 	}
 	p := disclosedPicture(sight, d)
-	err = a.server.deps.Record.View(func(v *state.View) error {
+	err = a.accounts.record.View(func(v *state.View) error {
 		alerts, err := v.OpenAlerts()
 		p.Name, p.Calling = a.caller().Unit.Name, a.isCalling(alerts)
 		addTasks(v, &p, alerts)
@@ -81,15 +81,15 @@ func (a takGuest) Draw(ctx context.Context, x state.TAKDrawing) (tak.Drawn, erro
 	}
 	isBarred := func(n fusion.Number) bool { return !slices.Contains(writable, n) }
 	if (len(writable) == 0 && len(x.Shape.Points) > 0) || slices.ContainsFunc(x.Groups, isBarred) {
-		return tak.Drawn{}, a.server.deps.Partners.Refuse(a.device.Partner, partner.ErrNotDisclosed)
+		return tak.Drawn{}, a.accounts.partnerGate.Refuse(a.device.Partner, partner.ErrNotDisclosed)
 	}
 	return a.takAccount.Draw(ctx, x)
 }
 
 func (a takGuest) sight() (partner.Sight, error) {
-	d, err := view(a.server, a.refresh)
+	d, err := view(a.accounts, a.refresh)
 	if err != nil {
 		return partner.Sight{}, err
 	}
-	return a.server.deps.Partners.SeeAs(d)
+	return a.accounts.partnerGate.SeeAs(d)
 }

@@ -23,11 +23,11 @@ func (g guestGate) MayWrite(groups []fusion.Number) bool {
 }
 
 func (g guestGate) Post(ctx context.Context, groups []fusion.Number, text string) error {
-	gate := g.server.deps.Partners
+	gate := g.accounts.partnerGate
 	sight, err := g.sight()
 	for _, n := range groups {
 		if err == nil {
-			err = gate.Post(ctx, sight, partner.Text{ID: g.server.deps.NewID(), Name: g.device.Name, Text: text,
+			err = gate.Post(ctx, sight, partner.Text{ID: g.accounts.newID(), Name: g.device.Name, Text: text,
 				Group: partner.OpaqueID(sight.Partner, "group", n), Device: g.device.ID})
 		}
 	}

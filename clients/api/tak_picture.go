@@ -26,9 +26,9 @@ func (x *sharedByTAK) allAnnotations(v *state.View) ([]state.Annotation, error) 
 
 // Picture returns what the person's phone would show.
 func (a *takAccount) Picture() (tak.Picture, error) {
-	p, err := view(a.server, a.readPicture)
+	p, err := view(a.accounts, a.readPicture)
 	if err == nil && len(p.Units) > 0 {
-		a.server.watchLocations()
+		a.accounts.watchLocations()
 	}
 	return p, err
 }
@@ -46,7 +46,7 @@ func (a *takAccount) readPicture(v *state.View) (tak.Picture, error) {
 			p.Groups = append(p.Groups, tak.Group{Key: tak.KeyOf(n), Number: n, Name: g.Name, Member: noMember == nil})
 		}
 	}
-	mates, err1 := a.server.dispatch.Viewer.Teammates(v, vis)
+	mates, err1 := a.accounts.viewer.Teammates(v, vis)
 	others := dispatch.Filter(slices.AppendSeq(slices.Clone(vis.Helped), maps.Keys(mates)),
 		func(n fusion.Number) bool { return n != p.Unit })
 	fixes, err2 := fixesOf(v, others)
@@ -68,7 +68,7 @@ func (a *takAccount) readPicture(v *state.View) (tak.Picture, error) {
 	site, _ := v.Site()
 	p.Exercise, p.LastExercise = site.Exercise, a.lastExercise(v)
 	p.InDanger = slices.ContainsFunc(alerts, func(x state.Alert) bool { return x.Unit == p.Unit && x.Exercise == "" })
-	annotations, err4 := a.server.cfg.TAK.shared.allAnnotations(v)
+	annotations, err4 := a.accounts.takGateway.shared.allAnnotations(v)
 	for i, x := range annotations {
 		if x.About == "" && vis.SeesAnnotation(x) && lacksDrawing(d, x) { // a pin means nothing without its thing
 			p.Drawings = append(p.Drawings, &annotations[i])
@@ -79,7 +79,7 @@ func (a *takAccount) readPicture(v *state.View) (tak.Picture, error) {
 
 // lastExercise is zero if it ended before the device was made, or so long ago that its end is no news.
 func (a *takAccount) lastExercise(v *state.View) state.Exercise {
-	since := max(a.device.At, msOf(a.server.deps.Now().AddDate(0, 0, -7)))
+	since := max(a.device.At, msOf(a.accounts.now().AddDate(0, 0, -7)))
 	if list, _ := v.Exercises(0, 0, fusion.ID{}, 1); len(list) > 0 && (list[0].Ended == 0 || list[0].Ended >= since) {
 		return list[0]
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/dispatch"
 	"github.com/guantong-net/guantong/fusion/notify/delivery"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -21,8 +22,15 @@ type ThinLinks interface {
 	Stages(context.Context) map[delivery.Letter]delivery.Stage
 }
 
-// thinSubject is the way and the wait on thin links.
-func (s *Server) thinSubject() subject {
+// thinRoutes serves the way and the wait on thin links.
+type thinRoutes struct {
+	base
+	poster    *dispatch.Poster
+	thinLinks ThinLinks
+	carriages *carriages
+}
+
+func (s *thinRoutes) subject() subject {
 	return subject{
 		routes: []route{
 			{pattern: "POST /ways", handler: withReader(s.previewWays), limit: messageBody, canWait: true,
@@ -40,7 +48,7 @@ func (s *Server) thinSubject() subject {
 	}
 }
 
-func (s *Server) previewWays(r *http.Request, read bodyReader[wire.WayRequest]) (none page[wire.ThinWay], _ error) {
+func (s *thinRoutes) previewWays(r *http.Request, read bodyReader[wire.WayRequest]) (none page[wire.ThinWay], _ error) {
 	q, c := wire.WayRequest{Precedence: fusion.Routine}, actorOf(r)
 	if err := read(&q); err != nil {
 		return none, err
@@ -48,35 +56,35 @@ func (s *Server) previewWays(r *http.Request, read bodyReader[wire.WayRequest]) 
 	if len(q.To) > state.MaxRecipients {
 		return none, bad("bad_recipients", "a message has at most %d recipients", state.MaxRecipients)
 	}
-	s.dispatch.Poster.FollowMerges(q.To)
+	s.poster.FollowMerges(q.To)
 	// A refusal would be audited at each pause in typing.
 	q.To = slices.DeleteFunc(q.To, func(to fusion.Number) bool {
-		return s.dispatch.Poster.MaySend(c, []fusion.Number{to}, nil) != nil
+		return s.poster.MaySend(c, []fusion.Number{to}, nil) != nil
 	})
-	m := state.Message{ID: s.deps.NewID(), From: c.Unit.Number, By: c.User.Name, To: q.To, Text: q.Text,
-		Precedence: q.Precedence, At: msOf(s.deps.Now())}
+	m := state.Message{ID: s.newID(), From: c.Unit.Number, By: c.User.Name, To: q.To, Text: q.Text,
+		Precedence: q.Precedence, At: msOf(s.now())}
 	if c.Position != nil {
 		m.Position = c.Position.Number
 	}
-	ways, err := s.deps.Thin.Preview(r.Context(), m)
+	ways, err := s.thinLinks.Preview(r.Context(), m)
 	return waysPage(ways), err
 }
 
-func (s *Server) listWays(r *http.Request, id fusion.ID) (page[wire.ThinWay], error) {
+func (s *thinRoutes) listWays(r *http.Request, id fusion.ID) (page[wire.ThinWay], error) {
 	seesAlert, err := viewAs(s, actorOf(r), func(v *state.View, vis *visibility) (bool, error) {
 		a, err := v.Alert(id)
 		return err == nil && vis.SeesAlert(a), nil
 	})
 	var ways []wire.ThinWay
 	if seesAlert {
-		for _, x := range s.deps.Thin.Line(r.Context()).Items {
+		for _, x := range s.thinLinks.Line(r.Context()).Items {
 			if x.Object == id {
 				ways = append(ways, x.Way)
 			}
 		}
 		return waysPage(ways), err
 	}
-	carriages, err := s.listCarriage(r, id)
+	carriages, err := s.carriages.ofMessage(r, id)
 	for _, c := range carriages.Items {
 		if c.Thin != nil {
 			ways = append(ways, *c.Thin)
@@ -92,8 +100,8 @@ func waysPage(ways []wire.ThinWay) page[wire.ThinWay] {
 }
 
 // getThinLine leaves out the words that only pass through this site, since they aren't for its dispatchers.
-func (s *Server) getThinLine(r *http.Request) (wire.ThinLine, error) {
-	line := s.deps.Thin.Line(r.Context())
+func (s *thinRoutes) getThinLine(r *http.Request) (wire.ThinLine, error) {
+	line := s.thinLinks.Line(r.Context())
 	line.Items = foldLetters(line.Items)
 	return viewAs(s, actorOf(r), func(v *state.View, vis *visibility) (wire.ThinLine, error) {
 		for i, x := range line.Items {
@@ -115,8 +123,8 @@ func (s *Server) getThinLine(r *http.Request) (wire.ThinLine, error) {
 }
 
 // moveThinItem moves all letters of an item, or a copy would still cross.
-func (s *Server) moveThinItem(r *http.Request, id fusion.ID, q wire.ThinMoveRequest) (empty, error) {
-	letters := lettersWith(s.deps.Thin.Line(r.Context()).Items, id, q.Site)
+func (s *thinRoutes) moveThinItem(r *http.Request, id fusion.ID, q wire.ThinMoveRequest) (empty, error) {
+	letters := lettersWith(s.thinLinks.Line(r.Context()).Items, id, q.Site)
 	isHelp := slices.ContainsFunc(letters, func(x wire.ThinItem) bool { return x.Help })
 	var moves []state.ThinMove
 	for _, x := range letters {
@@ -140,7 +148,7 @@ func (s *Server) moveThinItem(r *http.Request, id fusion.ID, q wire.ThinMoveRequ
 		return empty{}, err
 	}
 	for _, m := range moves[1:] {
-		err := s.commit.Propose(r.Context(), actorOf(r), s.deps.NewID(), command.ThinMove, m)
+		err := s.commit.Propose(r.Context(), actorOf(r), s.newID(), command.ThinMove, m)
 		if err != nil && fusion.FaultOf(err) != fusion.NotFound { // else it has just been acknowledged
 			return empty{}, err
 		}

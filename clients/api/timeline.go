@@ -1,32 +1,51 @@
 package api
 
 import (
+	"crypto/ed25519"
+	"io/fs"
 	"net/http"
 
+	"github.com/guantong-net/guantong/clients/dutyroom"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/basemap"
+	"github.com/guantong-net/guantong/fusion/dispatch"
 	"github.com/guantong-net/guantong/fusion/people/identity"
+	"github.com/guantong-net/guantong/fusion/quota"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// timelineSubject is the reviews (复盘). Their readers have the right to see everything.
-func (s *Server) timelineSubject() subject {
+// timelineRoutes serves the reviews (复盘). Their readers have the right to see everything.
+type timelineRoutes struct {
+	base
+	timelines  *dutyroom.Timelines
+	exports    *quota.Tally
+	signingKey ed25519.PrivateKey
+	reviewPage fs.FS
+	masks      *dispatch.Masks
+	library    *basemap.Library
+	archive    *recordingArchive
+	recordings Recordings
+	node       string
+}
+
+func (s *timelineRoutes) subject() subject {
 	const all, small = identity.ReplayAll, 1 << 10
 	return subject{routes: []route{
 		{pattern: "GET /timelines", handler: answer(s.listTimelines), right: all,
 			summary: "The timelines of reviews, the one that begins last first."},
 		{pattern: "POST /timelines",
-			handler: withBody(asRequest1(s, s.domain.timelines.Open)),
+			handler: withBody(asRequest1(s, s.timelines.Open)),
 			right:   all, limit: small,
 			summary: "Open the timeline of an incident, a response, an exercise or a period. An existing one is returned."},
 		{pattern: "GET /timelines/{id}", handler: withID(s.timelineOverview), right: all, canWait: true,
 			summary: "A timeline's span, marks, cameras' recordings and gaps, and what the sites below have sent."},
 		{pattern: "PUT /timelines/{id}",
-			handler: withIDBody(asRequest2(s, s.domain.timelines.Change)),
+			handler: withIDBody(asRequest2(s, s.timelines.Change)),
 			right:   all, limit: small,
 			summary: "Change a timeline's title and span."},
 		{pattern: "DELETE /timelines/{id}",
-			handler: withID(asActor1(noReply1(s.domain.timelines.Drop))),
+			handler: withID(asActor1(noReply1(s.timelines.Drop))),
 			right:   all,
 			summary: "Delete a timeline with its marks and gathered copies. What happened stays in the record."},
 		{pattern: "GET /timelines/{id}/items", handler: withID(s.timelineItems), right: all, canWait: true,
@@ -35,7 +54,7 @@ func (s *Server) timelineSubject() subject {
 				"west,south,east,north; `only` is real, exercise or filed."},
 		{pattern: "GET /timelines/{id}/scene", handler: withID(s.timelineScene), right: all, canWait: true, query: "at",
 			summary: "The last positions and the open alerts just before a moment."},
-		{pattern: "GET /timelines/{id}/figures", handler: withID(asActor1(s.domain.timelines.Figures)),
+		{pattern: "GET /timelines/{id}/figures", handler: withID(asActor1(s.timelines.Figures)),
 			right: all, canWait: true,
 			timeout: downloadTimeout,
 			summary: "The figures of the report: times to answer and to confirm, who was missed, and outages."},
@@ -43,13 +62,13 @@ func (s *Server) timelineSubject() subject {
 			timeout: downloadTimeout, query: "type",
 			summary: "A recording or an attachment that a site below has sent. Range requests work."},
 		{pattern: "POST /timelines/{id}/marks",
-			handler: withIDBody(asRequest2(s, noReply3(s.domain.timelines.Mark))),
+			handler: withIDBody(asRequest2(s, noReply3(s.timelines.Mark))),
 			right:   all, limit: 64 * small,
 			summary: "Add a note to a moment."},
 		{pattern: "DELETE /timelines/{id}/marks/{mark}", handler: withID(s.dropTimelineMark), right: all,
 			summary: "Delete one's own note."},
 		{pattern: "POST /timelines/{id}/gather",
-			handler: withKeyAndID(s, asActor3(noReply3(s.domain.timelines.Gather))),
+			handler: withKeyAndID(s, asActor3(noReply3(s.timelines.Gather))),
 			right:   all, limit: 4 * small,
 			summary: "Ask sites below for their share. The question waits for a link. Their answers replace earlier ones."},
 		{pattern: "PUT /timelines/{id}/clocks/{site}", handler: withIDBody(s.enterClock), right: all, limit: small,
@@ -63,12 +82,12 @@ func (s *Server) timelineSubject() subject {
 	}}
 }
 
-func (s *Server) listTimelines(*http.Request) (page[state.Timeline], error) {
+func (s *timelineRoutes) listTimelines(*http.Request) (page[state.Timeline], error) {
 	list, err := view(s, (*state.View).Timelines)
 	return pageOf(list), err
 }
 
-func (s *Server) dropTimelineMark(r *http.Request, id fusion.ID) (empty, error) {
+func (s *timelineRoutes) dropTimelineMark(r *http.Request, id fusion.ID) (empty, error) {
 	mark, err := pathID(r, "mark")
 	if err == nil {
 		_, err = s.change(r, command.TimelineMarkDrop, state.TimelineMark{Timeline: id, ID: mark})

@@ -12,7 +12,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/timeline/export"
 )
 
-func (s *Server) exportTimeline(w http.ResponseWriter, r *http.Request) error {
+func (s *timelineRoutes) exportTimeline(w http.ResponseWriter, r *http.Request) error {
 	x, err := s.timelineExport(r)
 	if err != nil {
 		return err
@@ -28,15 +28,15 @@ func (s *Server) exportTimeline(w http.ResponseWriter, r *http.Request) error {
 	w.Header().Set("Content-Disposition", fmt.Sprintf("attachment; filename=%q", x.Folder+".zip"))
 	hash, err := x.Write(r.Context(), w)
 	if err != nil {
-		s.deps.Log.Error("export broke off", "by", c.User.Name, "error", err)
+		s.log.Error("export broke off", "by", c.User.Name, "error", err)
 		panic(http.ErrAbortHandler) // only this tells the client that the body is incomplete
 	}
 	s.audit.Action(c, "timeline.export", title, "sha256:"+hash)
 	return nil
 }
 
-func (s *Server) timelineExport(r *http.Request) (x export.Export, err error) {
-	if s.deps.SigningKey == nil || s.deps.Viewer == nil {
+func (s *timelineRoutes) timelineExport(r *http.Request) (x export.Export, err error) {
+	if s.signingKey == nil || s.reviewPage == nil {
 		return x, fusion.E(fusion.NotFound, "no_export", "this server makes no exports of reviews")
 	}
 	id, err := pathID(r, "id")
@@ -44,14 +44,14 @@ func (s *Server) timelineExport(r *http.Request) (x export.Export, err error) {
 		return x, err
 	}
 	c, q := actorOf(r), query{r: r}
-	x = export.Export{By: c.User.Name, Who: c.Unit.Name, At: s.deps.Now(),
-		Mask: q.flag("mask") || s.domain.masks.MasksFor(c),
-		Key:  s.deps.SigningKey, Viewer: s.deps.Viewer}
-	if x.Timeline, err = s.domain.timelines.Reader(id); err != nil {
+	x = export.Export{By: c.User.Name, Who: c.Unit.Name, At: s.now(),
+		Mask: q.flag("mask") || s.masks.MasksFor(c),
+		Key:  s.signingKey, Viewer: s.reviewPage}
+	if x.Timeline, err = s.timelines.Reader(id); err != nil {
 		return x, err
 	}
-	if s.deps.Maps != nil {
-		x.Maps = s.deps.Maps
+	if s.library != nil {
+		x.Maps = s.library
 	}
 	if q.flag("video") {
 		x.Video = func(w io.Writer, ref string) error { return s.copyVideo(w, r, ref) }

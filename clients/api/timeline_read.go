@@ -1,45 +1,30 @@
 package api
 
 import (
-	"context"
 	"crypto/ed25519"
 	"fmt"
-	"io"
 	"net/http"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/timeline"
 	"github.com/guantong-net/guantong/fusion/timeline/export"
 )
 
-// TimelineSite returns what this node reads timelines from.
-func (s *Server) TimelineSite() timeline.Site {
-	return timeline.Site{
-		Record: s.deps.Record, File: s.deps.Files.Open,
-		KeepMessages: s.cfg.KeepMessages, KeepRecordings: s.cfg.KeepRecordings,
-		Audio: func(ctx context.Context, b state.Burst) (io.ReadSeekCloser, error) {
-			f, _, err := s.deps.Journal.Audio(ctx, b, false)
-			return f, err
-		},
-	}
-}
-
-func (s *Server) timelineOverview(r *http.Request, id fusion.ID) (timeline.Overview, error) {
-	reader, err := s.domain.timelines.Reader(id)
+func (s *timelineRoutes) timelineOverview(r *http.Request, id fusion.ID) (timeline.Overview, error) {
+	reader, err := s.timelines.Reader(id)
 	if err != nil {
 		return timeline.Overview{}, err
 	}
 	return s.overviewOf(r, reader)
 }
 
-func (s *Server) overviewOf(r *http.Request, reader *timeline.Reader) (timeline.Overview, error) {
+func (s *timelineRoutes) overviewOf(r *http.Request, reader *timeline.Reader) (timeline.Overview, error) {
 	o, err := reader.Overview()
-	if s.deps.SigningKey != nil {
-		o.Signer = export.Fingerprint(s.deps.SigningKey.Public().(ed25519.PublicKey))
+	if s.signingKey != nil {
+		o.Signer = export.Fingerprint(s.signingKey.Public().(ed25519.PublicKey))
 	}
 	s.addVideos(r, &o)
 	return o, err
@@ -74,13 +59,13 @@ func (q *query) timelineFilter() timeline.Filter {
 	return f
 }
 
-func (s *Server) timelineItems(r *http.Request, id fusion.ID) (timeline.Page, error) {
+func (s *timelineRoutes) timelineItems(r *http.Request, id fusion.ID) (timeline.Page, error) {
 	q := query{r: r}
 	from, limit, filter := q.millis("from"), q.limit(), q.timelineFilter()
 	if q.err != nil {
 		return timeline.Page{}, q.err
 	}
-	reader, err := s.domain.timelines.Reader(id)
+	reader, err := s.timelines.Reader(id)
 	if err != nil {
 		return timeline.Page{}, err
 	}
@@ -88,13 +73,13 @@ func (s *Server) timelineItems(r *http.Request, id fusion.ID) (timeline.Page, er
 	return reader.Read(r.Context(), from, limit, filter)
 }
 
-func (s *Server) timelineScene(r *http.Request, id fusion.ID) (page[timeline.Item], error) {
+func (s *timelineRoutes) timelineScene(r *http.Request, id fusion.ID) (page[timeline.Item], error) {
 	q := query{r: r}
 	at := q.millis("at")
 	if q.err != nil {
 		return page[timeline.Item]{}, q.err
 	}
-	reader, err := s.domain.timelines.Reader(id)
+	reader, err := s.timelines.Reader(id)
 	if err != nil {
 		return page[timeline.Item]{}, err
 	}
@@ -103,12 +88,12 @@ func (s *Server) timelineScene(r *http.Request, id fusion.ID) (page[timeline.Ite
 	return pageOf(items), err
 }
 
-func (s *Server) gatheredFile(w http.ResponseWriter, r *http.Request) error {
+func (s *timelineRoutes) gatheredFile(w http.ResponseWriter, r *http.Request) error {
 	id, err := pathID(r, "id")
 	if err != nil {
 		return err
 	}
-	reader, err := s.domain.timelines.Reader(id)
+	reader, err := s.timelines.Reader(id)
 	if err != nil {
 		return err
 	}

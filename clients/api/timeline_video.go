@@ -19,12 +19,12 @@ const (
 )
 
 // addVideos adds the cameras' recordings at all nodes to an overview, or names them as a gap.
-func (s *Server) addVideos(r *http.Request, o *timeline.Overview) {
+func (s *timelineRoutes) addVideos(r *http.Request, o *timeline.Overview) {
 	r = r.Clone(r.Context())
 	r.URL.RawQuery = fmt.Sprintf("from=%d&to=%d", o.From, o.To)
-	list, unreached := s.allRecordedElsewhere(r)
-	for _, info := range s.deps.Recordings.Sources() {
-		list = append(list, s.recordedHere(info, timeOf(o.From), timeOf(o.To))...)
+	list, unreached := s.archive.allRecordedElsewhere(r)
+	for _, info := range s.recordings.Sources() {
+		list = append(list, s.archive.recordedHere(info, timeOf(o.From), timeOf(o.To))...)
 	}
 	for _, x := range list {
 		for at, end := max(x.From, o.From), min(x.To, o.To); at < end; at += videoPiece {
@@ -48,15 +48,15 @@ func (s *Server) addVideos(r *http.Request, o *timeline.Overview) {
 }
 
 // copyVideo copies the recording that a Ref of addVideos names.
-func (s *Server) copyVideo(w io.Writer, r *http.Request, ref string) error {
+func (s *timelineRoutes) copyVideo(w io.Writer, r *http.Request, ref string) error {
 	var from, to state.Millis
 	parts := strings.SplitN(ref, ":", 5)
 	source, err := fusion.ParseID(parts[1])
 	if _, timeErr := fmt.Sscan(parts[2]+" "+parts[3], &from, &to); cmp.Or(err, timeErr) != nil {
 		return cmp.Or(err, timeErr)
 	}
-	if node := parts[4]; node != "" && node != s.cfg.Node {
-		return s.copyFrom(w, r, node, fmt.Sprintf("/api/v1/video/recordings/%s/file?from=%d&to=%d", source, from, to))
+	if node := parts[4]; node != "" && node != s.node {
+		return s.archive.copyFrom(w, r, node, fmt.Sprintf("/api/v1/video/recordings/%s/file?from=%d&to=%d", source, from, to))
 	}
-	return s.copyPictures(w, source, timeOf(from), timeOf(to))
+	return s.archive.copyPictures(w, source, timeOf(from), timeOf(to))
 }

@@ -4,13 +4,20 @@ import (
 	"fmt"
 	"net/http"
 
+	"github.com/guantong-net/guantong/clients/dutyroom"
 	"github.com/guantong-net/guantong/fusion/dispatch"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-func (s *Server) trackSubject() subject {
+// trackRoutes serves the tracks of units.
+type trackRoutes struct {
+	base
+	tracks *dutyroom.Tracks
+}
+
+func (s *trackRoutes) subject() subject {
 	return subject{
 		routes: []route{
 			{pattern: "GET /tracks", handler: answer(s.listTrackPoints), query: "unit from to limit cursor",
@@ -27,7 +34,7 @@ func (s *Server) trackSubject() subject {
 // trackCursor has the time and the unit of a page's last point.
 const trackCursor = "%d-%d"
 
-func (s *Server) listTrackPoints(r *http.Request) (page[state.TrackPoint], error) {
+func (s *trackRoutes) listTrackPoints(r *http.Request) (page[state.TrackPoint], error) {
 	q := query{r: r}
 	unit, limit, cursor := q.number(s, "unit"), q.limit(), q.text("cursor")
 	// The point before the page shows a gap at its start, and the one after it that there are more.
@@ -40,7 +47,7 @@ func (s *Server) listTrackPoints(r *http.Request) (page[state.TrackPoint], error
 	if q.err != nil {
 		return page[state.TrackPoint]{}, q.err
 	}
-	list, err := s.domain.tracks.Read(actorOf(r), unit, span)
+	list, err := s.tracks.Read(actorOf(r), unit, span)
 	if c := actorOf(r); err == nil && unit != c.Unit.Number {
 		s.audit.Reading(c, "track.read", q.text("unit"))
 	}
@@ -54,12 +61,12 @@ func (s *Server) listTrackPoints(r *http.Request) (page[state.TrackPoint], error
 	return out, err
 }
 
-func (s *Server) getTrackPolicy(*http.Request) (state.TrackPolicy, error) {
+func (s *trackRoutes) getTrackPolicy(*http.Request) (state.TrackPolicy, error) {
 	return view(s, (*state.View).TrackPolicy)
 }
 
 // putTrackPolicy begins with an invalid number of days, so that leaving them out doesn't delete all tracks.
-func (s *Server) putTrackPolicy(r *http.Request, read bodyReader[state.TrackPolicy]) (state.TrackPolicy, error) {
+func (s *trackRoutes) putTrackPolicy(r *http.Request, read bodyReader[state.TrackPolicy]) (state.TrackPolicy, error) {
 	p := state.TrackPolicy{Days: -1}
 	if err := read(&p); err != nil {
 		return p, err

@@ -8,18 +8,18 @@ import (
 
 // trustFor moves the links that phones trust already to the front. It returns what a phone must install before
 // it opens the first link, or nil.
-func (s *Server) trustFor(links []string) *wire.SiteTrust {
-	if s.deps.Trust == nil || len(links) == 0 {
-		return s.cfg.Trust
+func (s *phoneRoutes) trustFor(links []string) *wire.SiteTrust {
+	if s.trustByLink == nil || len(links) == 0 {
+		return s.trust
 	}
 	var trusted, others []string
 	for _, link := range links {
-		if s.deps.Trust(link) == nil {
+		if s.trustByLink(link) == nil {
 			trusted = append(trusted, link)
 		} else {
 			others = append(others, link)
 		}
 	}
 	copy(links, slices.Concat(trusted, others))
-	return s.deps.Trust(links[0])
+	return s.trustByLink(links[0])
 }

@@ -10,7 +10,7 @@ import (
 func TestALinkThatNeedsNoCAComesFirst(t *testing.T) {
 	ca := &wire.SiteTrust{Fingerprint: "AB CD"}
 	needed := map[string]*wire.SiteTrust{"a": ca, "b": ca}
-	s := &Server{deps: Deps{Trust: func(link string) *wire.SiteTrust { return needed[link] }}}
+	s := &phoneRoutes{trustByLink: func(link string) *wire.SiteTrust { return needed[link] }}
 	links := []string{"a", "b", "public"}
 	if s.trustFor(links) != nil || !slices.Equal(links, []string{"public", "a", "b"}) {
 		t.Errorf("a CA is needed for %v", links)

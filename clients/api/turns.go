@@ -17,7 +17,7 @@ const longestTurn = time.Hour
 
 // recordingTurns lists what was said during a recording, with times in the file that has the same from and
 // to. That file begins with a key frame, and only this node knows which one.
-func (s *Server) recordingTurns(r *http.Request) (wire.VideoTurns, error) {
+func (s *recordingRoutes) recordingTurns(r *http.Request) (wire.VideoTurns, error) {
 	info, from, to, err := s.requestedRecording(r)
 	if err != nil {
 		return wire.VideoTurns{}, err
@@ -30,9 +30,9 @@ func (s *Server) recordingTurns(r *http.Request) (wire.VideoTurns, error) {
 		groups = info.Groups
 	}
 	if to.UnixMilli() == 0 { // the request names no end
-		to = s.deps.Now().Add(time.Minute)
+		to = s.now().Add(time.Minute)
 	}
-	clip, err := s.deps.Recordings.Open(info.ID, from, to)
+	clip, err := s.recordings.Open(info.ID, from, to)
 	if err != nil {
 		return wire.VideoTurns{}, err
 	}
@@ -56,13 +56,13 @@ func (s *Server) recordingTurns(r *http.Request) (wire.VideoTurns, error) {
 }
 
 // groupsIn reads the groups in a query, if there are any.
-func (s *Server) groupsIn(r *http.Request) (list []fusion.Number, err error) {
+func (b *base) groupsIn(r *http.Request) (list []fusion.Number, err error) {
 	q := query{r: r}
 	text := q.text("groups")
 	if text == "" {
 		return nil, q.err
 	}
-	site, err := view(s, (*state.View).Site)
+	site, err := view(b, (*state.View).Site)
 	if err != nil {
 		return nil, err
 	}

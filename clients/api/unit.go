@@ -5,16 +5,29 @@ import (
 	"net/http"
 	"strings"
 
+	"github.com/guantong-net/guantong/clients/enrolment"
 	"github.com/guantong-net/guantong/clients/roster"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/dispatch"
 	"github.com/guantong-net/guantong/fusion/people/identity"
+	"github.com/guantong-net/guantong/fusion/people/presence"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-func (s *Server) unitSubject() subject {
+// unitRoutes serves units and their presence.
+type unitRoutes struct {
+	base
+	presence  *presence.Board
+	people    *enrolment.People
+	lines     func() Lines
+	sameUnits func(from, to uint64) bool
+
+	units unitListCache
+}
+
+func (s *unitRoutes) subject() subject {
 	return subject{
 		routes: []route{
 			{pattern: "GET /units", handler: answer(s.listUnits).through(s.wholeOrPage),
@@ -30,12 +43,12 @@ func (s *Server) unitSubject() subject {
 				right: identity.AdminObjects, query: "revision",
 				summary: "Delete a unit."},
 			{pattern: "POST /people/vet",
-				handler: withBody(asRequest1(s, noReply2(s.domain.people.Vet))),
+				handler: withBody(asRequest1(s, noReply2(s.people.Vet))),
 				right:   identity.Patch, limit: 1 << 10,
 				summary: "Let a self-named person into the groups that they wait for, and reject their claim to be " +
 					"somebody in the address book. `vouch` also ends their mark and limits."},
 			{pattern: "POST /people/merge",
-				handler: withBody(asRequest1(s, s.domain.people.Merge)),
+				handler: withBody(asRequest1(s, s.people.Merge)),
 				limit:   1 << 10,
 				summary: "Make one person of two entries. It needs `patch` if `from` came with a team's code, " +
 					"`admin_objects` if it has no log-in, and otherwise, or for people with rights, `admin_users`."},
@@ -51,9 +64,9 @@ func (s *Server) unitSubject() subject {
 	}
 }
 
-func (s *Server) listUnits(r *http.Request) (page[state.Unit], error) {
+func (s *unitRoutes) listUnits(r *http.Request) (page[state.Unit], error) {
 	if r.URL.Query().Get("q") != "" {
-		s.fetchAllNames(r)
+		fetchAllNames(&s.base, r)
 	}
 	units, err := viewAs(s, actorOf(r), func(v *state.View, vis *visibility) ([]state.Unit, error) { return visibleUnits(vis, v) })
 	if err != nil {
@@ -63,7 +76,7 @@ func (s *Server) listUnits(r *http.Request) (page[state.Unit], error) {
 }
 
 // getUnit answers for a unit that the caller may not see as for one that doesn't exist.
-func (s *Server) getUnit(r *http.Request, n fusion.Number) (state.Unit, error) {
+func (s *unitRoutes) getUnit(r *http.Request, n fusion.Number) (state.Unit, error) {
 	return viewAs(s, actorOf(r), func(v *state.View, vis *visibility) (state.Unit, error) {
 		if sees, err := seesUnit(vis, v, state.Unit{Number: n}); err != nil || !sees {
 			return state.Unit{}, cmp.Or[error](err, fusion.E(fusion.NotFound, "unit_unknown", "there is no such unit"))
@@ -73,14 +86,14 @@ func (s *Server) getUnit(r *http.Request, n fusion.Number) (state.Unit, error) {
 }
 
 // wholeOrPage answers a request for all units with the list that is already encoded.
-func (s *Server) wholeOrPage(w http.ResponseWriter, r *http.Request, servePage serveFunc) error {
+func (s *unitRoutes) wholeOrPage(w http.ResponseWriter, r *http.Request, servePage serveFunc) error {
 	if q, by := r.URL.Query(), actorOf(r); q.Get("limit") == "" && q.Get("q") == "" && !by.Unit.SelfNamed && !by.Masked {
 		return s.units.serve(s, w, r)
 	}
 	return servePage(w, r)
 }
 
-func (s *Server) putUnit(r *http.Request, read bodyReader[state.Unit]) (state.Unit, error) {
+func (s *unitRoutes) putUnit(r *http.Request, read bodyReader[state.Unit]) (state.Unit, error) {
 	u := state.Unit{Kind: state.PersonUnit}
 	n, err := readNumbered(r, read, &u, func(u *state.Unit) *fusion.Number { return &u.Number })
 	if err != nil {
@@ -90,7 +103,7 @@ func (s *Server) putUnit(r *http.Request, read bodyReader[state.Unit]) (state.Un
 	if q := (query{r: r}); q.text("instead") != "" {
 		var request fusion.ID
 		if request, err = s.requestID(r); err == nil {
-			err = s.domain.people.Renumber(r.Context(), actorOf(r), request, u, fusion.Number(q.integer("instead")))
+			err = s.people.Renumber(r.Context(), actorOf(r), request, u, fusion.Number(q.integer("instead")))
 		}
 	} else {
 		_, err = s.change(r, command.UnitSet, u)
@@ -102,7 +115,7 @@ func (s *Server) putUnit(r *http.Request, read bodyReader[state.Unit]) (state.Un
 }
 
 // freeNumber suggests a number for a new unit, group or position.
-func (s *Server) freeNumber(r *http.Request) (wire.FreeNumber, error) {
+func (s *unitRoutes) freeNumber(r *http.Request) (wire.FreeNumber, error) {
 	q := query{r: r}
 	kind := q.text("kind")
 	if kind == "undialled" {
@@ -129,7 +142,7 @@ func freeOrFull(n fusion.Number, err error) (wire.FreeNumber, error) {
 
 // listOfUnit gives a list about a unit to dispatchers, to the system administrator, and to the unit itself.
 func listOfUnit[T any](
-	s *Server, r *http.Request, n fusion.Number, read func(*state.View, state.Unit) ([]T, error),
+	s hasBase, r *http.Request, n fusion.Number, read func(*state.View, state.Unit) ([]T, error),
 ) (page[T], error) {
 	if c := actorOf(r); n != c.Unit.Number && !c.May(identity.TalkAnywhere) && !c.May(identity.AdminObjects) {
 		return page[T]{}, dispatch.Lacks(identity.TalkAnywhere)

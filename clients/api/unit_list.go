@@ -22,12 +22,12 @@ type unitListCache struct {
 }
 
 // get gives the present list, plain and compressed.
-func (u *unitListCache) get(s *Server) (body, gzipped []byte, err error) {
+func (u *unitListCache) get(s *unitRoutes) (body, gzipped []byte, err error) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	err = s.deps.Record.View(func(v *state.View) error {
+	err = s.record.View(func(v *state.View) error {
 		lastEvent, err := v.LastEvent()
-		if err != nil || (u.built && s.hub.sameUnits(u.seq, lastEvent)) { // the cache stays while no unit has changed
+		if err != nil || (u.built && s.sameUnits(u.seq, lastEvent)) { // the cache stays while no unit has changed
 			return err
 		}
 		units, err := v.UnitsWithUnnamed()
@@ -56,7 +56,7 @@ func (u *unitListCache) encode(units []state.Unit) error {
 	return nil
 }
 
-func (u *unitListCache) serve(s *Server, w http.ResponseWriter, r *http.Request) error {
+func (u *unitListCache) serve(s *unitRoutes, w http.ResponseWriter, r *http.Request) error {
 	body, gzipped, err := u.get(s)
 	if err != nil {
 		return err

@@ -4,14 +4,25 @@ import (
 	"cmp"
 	"net/http"
 
+	"github.com/guantong-net/guantong/clients/account"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/dispatch"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-func (s *Server) userSubject() subject {
+// userRoutes serves users.
+type userRoutes struct {
+	base
+	users      *account.Users
+	secret     dispatch.Secret
+	sessions   *identity.Sessions
+	loginRules identity.Rules
+}
+
+func (s *userRoutes) subject() subject {
 	return subject{
 		routes: []route{
 			{pattern: "GET /people", handler: listOf(s, people, seesLogin, personRow), query: "limit cursor q",
@@ -43,21 +54,21 @@ func people(v *state.View) ([]wire.Person, error) {
 
 // putUser creates or changes a user. A new user without a password gets one, and a given password replaces
 // the old one. Either must be changed at the first log-in.
-func (s *Server) putUser(r *http.Request, q wire.UserPut) (userReply, error) {
+func (s *userRoutes) putUser(r *http.Request, q wire.UserPut) (userReply, error) {
 	name := r.PathValue("name")
 	if q.User.Name != "" && q.User.Name != name {
 		return userReply{}, bad("key_mismatch", "the address says %q, the body %q", name, q.User.Name)
 	}
 	q.User.Name = name
-	if err := cmp.Or(s.domain.users.CheckRoles(actorOf(r), q.User),
-		s.domain.users.CheckAdminUnit(q.User)); err != nil {
+	if err := cmp.Or(s.users.CheckRoles(actorOf(r), q.User),
+		s.users.CheckAdminUnit(q.User)); err != nil {
 		return userReply{}, err
 	}
 	id, err := s.requestID(r)
 	if err != nil {
 		return userReply{}, err
 	}
-	if err := s.cfg.Rules.CheckPassword(q.Password, name); q.Password != "" && err != nil {
+	if err := s.loginRules.CheckPassword(q.Password, name); q.Password != "" && err != nil {
 		return userReply{}, err
 	}
 	change := state.UserChange{User: q.User}
@@ -70,7 +81,7 @@ func (s *Server) putUser(r *http.Request, q wire.UserPut) (userReply, error) {
 		q.Password = generated
 	}
 	if q.Password != "" {
-		if change.Secret, err = s.domain.users.NewSecret(r.Context(), q.Password, name); err != nil {
+		if change.Secret, err = s.users.NewSecret(r.Context(), q.Password, name); err != nil {
 			return userReply{}, err
 		}
 		change.User.MustChange = true
@@ -97,7 +108,7 @@ func (x userReply) form() any {
 	return wire.UserPut(x)
 }
 
-func (s *Server) deleteUser(r *http.Request) (empty, error) {
+func (s *userRoutes) deleteUser(r *http.Request) (empty, error) {
 	name := r.PathValue("name")
 	if name == actorOf(r).User.Name {
 		return empty{}, fusion.E(fusion.Conflict, "own_user", "you cannot delete yourself")
@@ -105,7 +116,7 @@ func (s *Server) deleteUser(r *http.Request) (empty, error) {
 	if _, err := s.change(r, command.UserDelete, state.NameKey{Name: name}); err != nil {
 		return empty{}, err
 	}
-	s.deps.Sessions.EndUser(name, maxEpoch, "revoked") // maxEpoch ends all of the user's sessions
+	s.sessions.EndUser(name, maxEpoch, "revoked") // maxEpoch ends all of the user's sessions
 	return empty{}, nil
 }
 

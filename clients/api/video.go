@@ -6,16 +6,32 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/guantong-net/guantong/clients/pictures"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/dispatch/calls"
+	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/video"
 	"github.com/guantong-net/guantong/fusion/video/remote"
 )
 
-func (s *Server) videoSubject() subject {
+// videoRoutes serves sources of pictures, and WHIP and WHEP.
+type videoRoutes struct {
+	base
+	cameras      *calls.Cameras
+	videoSwitch  *video.Switch
+	askSources   func(tree.Set)
+	whipSessions *whipSessions
+	pictures     *pictures.Deps
+	tasks        *jobs.Group
+	sessions     *identity.Sessions
+	callers      *callers
+}
+
+func (s *videoRoutes) subject() subject {
 	return subject{
 		routes: []route{
 			{pattern: "GET /video/sources", handler: answer(s.listSources), query: "sites",
@@ -41,19 +57,20 @@ func (s *Server) videoSubject() subject {
 				handler: upload(mediaCandidates, stream(raw{status: http.StatusNoContent}, s.trickle)), limit: 16 << 10,
 				summary: "Send ICE candidates. They are ignored, since the server has a fixed address."},
 		},
+		stop: s.whipSessions.closeAll,
 	}
 }
 
-func (s *Server) listSources(r *http.Request) (page[wire.VideoSource], error) {
-	vis, err := s.dispatch.Viewer.Now(actorOf(r))
+func (s *videoRoutes) listSources(r *http.Request) (page[wire.VideoSource], error) {
+	vis, err := s.viewer.Now(actorOf(r))
 	if err == nil {
 		err = s.askForSources(r)
 	}
 	if err != nil {
 		return page[wire.VideoSource]{}, err
 	}
-	shown, list := s.domain.cameras.ShownTo(vis), []wire.VideoSource{}
-	for _, i := range s.deps.Video.List() {
+	shown, list := s.cameras.ShownTo(vis), []wire.VideoSource{}
+	for _, i := range s.videoSwitch.List() {
 		if calls.MayWatch(vis, i) || shown[i.ID] {
 			list = append(list, videoOf(i))
 		}
@@ -62,7 +79,7 @@ func (s *Server) listSources(r *http.Request) (page[wire.VideoSource], error) {
 }
 
 // askForSources asks the sites that a request names, and the nearest ones below.
-func (s *Server) askForSources(r *http.Request) error {
+func (s *videoRoutes) askForSources(r *http.Request) error {
 	var named tree.Set
 	for text := range strings.FieldsFuncSeq(r.URL.Query().Get("sites"), func(c rune) bool { return c == ',' }) {
 		n, err := strconv.ParseUint(text, 10, 16)
@@ -70,14 +87,14 @@ func (s *Server) askForSources(r *http.Request) error {
 			return bad("bad_query", "sites= lists at most %d numbers of sites, separated by commas", remote.MaxAsk)
 		}
 	}
-	if s.deps.AskSources == nil {
+	if s.askSources == nil {
 		return nil
 	}
-	return s.deps.Record.View(func(v *state.View) error {
+	return s.record.View(func(v *state.View) error {
 		site, err := v.Site()
 		t, treeErr := v.Tree()
 		if err = cmp.Or(err, treeErr); err == nil {
-			s.deps.AskSources(t.LevelsBelow(site.Number, remote.MaxAsk).Or(named.And(t.Members)))
+			s.askSources(t.LevelsBelow(site.Number, remote.MaxAsk).Or(named.And(t.Members)))
 		}
 		return err
 	})

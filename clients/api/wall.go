@@ -27,9 +27,9 @@ func (c *conn) May(source, message fusion.ID) (*video.Source, error) {
 	if err != nil {
 		return nil, err
 	}
-	src, err := c.server.domain.cameras.Source(vis, source)
+	src, err := c.hub.cameras.Source(vis, source)
 	if err != nil && !message.IsZero() {
-		return c.server.domain.cameras.PushedSource(vis, source, message)
+		return c.hub.cameras.PushedSource(vis, source, message)
 	}
 	return src, err
 }
@@ -95,10 +95,10 @@ func (c *conn) film(_ context.Context, f clientFrame, vis *visibility) error {
 // filmID gives the ID of what a page films. It stays the same when the session moves to another node, so that
 // viewers continue. A second page of the same session gets new IDs.
 func (c *conn) filmID(what string) fusion.ID {
-	sum := sha256.Sum256(fmt.Appendf(nil, "film %x %s", c.server.deps.Sessions.SavedOf(c.caller.session).Key, what))
+	sum := sha256.Sum256(fmt.Appendf(nil, "film %x %s", c.hub.sessions.SavedOf(c.caller.session).Key, what))
 	id := fusion.ID(sum[:16])
-	if c.server.deps.Video.Source(id) != nil {
-		return c.server.deps.NewID()
+	if c.hub.videoSwitch.Source(id) != nil {
+		return c.hub.newID()
 	}
 	return id
 }

@@ -2,10 +2,13 @@ package api
 
 import (
 	"cmp"
+	"context"
 	"net/http"
 	"time"
 
+	"github.com/guantong-net/guantong/clients/dutyroom"
 	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion/dispatch/plans"
 	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/partner"
 	"github.com/guantong-net/guantong/fusion/people/identity"
@@ -15,12 +18,21 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning/capxml"
 )
 
-// warningSubject issues and changes warnings (预警). Each message of a warning becomes a notice.
-func (s *Server) warningSubject() subject {
+// warningRoutes issues and changes warnings (预警). Each message of a warning becomes a notice.
+type warningRoutes struct {
+	base
+	signoffs    *plans.Signoffs
+	takeWarning func(context.Context, notify.Received) (notify.Taken, error)
+	arrivals    *dutyroom.Arrivals
+	warnings    *dutyroom.Warnings
+	forecast    func(*state.View, state.Notice) (notify.Forecast, error)
+}
+
+func (s *warningRoutes) subject() subject {
 	return subject{
 		routes: []route{
 			{pattern: "POST /warnings",
-				handler: withBody(asRequest1(s, s.domain.warnings.Issue)),
+				handler: withBody(asRequest1(s, s.warnings.Issue)),
 				right:   identity.Warn, limit: draftBody,
 				summary: "Issue a warning. Empty texts come from the template. The notice's ID is the " +
 					"Idempotency-Key."},
@@ -32,15 +44,15 @@ func (s *Server) warningSubject() subject {
 				right: identity.Warn, limit: capxml.MaxArchive, timeout: 2 * time.Minute, query: "check",
 				summary: "Send the warnings in a file: CAP or the national layout, also zipped, or a weather " +
 					"service's JSON. `aside` marks those that aren't sent. `check=1` only lists them."},
-			{pattern: "POST /warnings/{id}/update", handler: withIDBody(asRequest2(s, s.domain.warnings.Update)),
+			{pattern: "POST /warnings/{id}/update", handler: withIDBody(asRequest2(s, s.warnings.Update)),
 				right: identity.Warn, limit: draftBody,
 				summary: "Replace a warning by a new notice. Hazard, colour, area and audience stay unless they are " +
 					"given. `new_audience` with an empty audience means everybody in the area. " +
 					"An audience that leaves out earlier recipients is refused."},
-			{pattern: "POST /warnings/{id}/extend", handler: withIDBody(asRequest2(s, s.domain.warnings.Extend)),
+			{pattern: "POST /warnings/{id}/extend", handler: withIDBody(asRequest2(s, s.warnings.Extend)),
 				right: identity.Warn, limit: 1 << 10,
 				summary: "Replace a warning by a new notice with a later end."},
-			{pattern: "POST /warnings/{id}/cancel", handler: withIDBody(asRequest2(s, s.domain.warnings.Cancel)),
+			{pattern: "POST /warnings/{id}/cancel", handler: withIDBody(asRequest2(s, s.warnings.Cancel)),
 				right: identity.Warn, limit: 4 << 10,
 				summary: "Cancel a warning. The reply is the new notice that tells its recipients."},
 			{pattern: "GET /warning-templates", handler: listOf(s, (*state.View).WarningTemplates, nil, nil),
@@ -59,14 +71,14 @@ func (s *Server) warningSubject() subject {
 	}
 }
 
-func (s *Server) previewWarning(r *http.Request, d notify.WarningDraft) (wire.WarningPreview, error) {
+func (s *warningRoutes) previewWarning(r *http.Request, d notify.WarningDraft) (wire.WarningPreview, error) {
 	return view(s, func(v *state.View) (p wire.WarningPreview, err error) {
-		n, err := s.previewedNotice(r, v, d)
+		n, err := previewedNotice(&s.base, r, v, d)
 		if err != nil {
 			return p, err
 		}
 		n.Kind = state.WarningIssued
-		people, err := notify.Choose(v, n, notify.Config{}, s.deps.Now())
+		people, err := notify.Choose(v, n, notify.Config{}, s.now())
 		p = wire.WarningPreview{Warning: n.Warning.Warning, Exercise: n.Exercise, Notes: n.Notes, People: len(people),
 			Short: notify.ShortText(n, state.Recipient{}, notify.OneSMS), Spoken: notify.SpokenText(n, 0)}
 		for _, x := range people {
@@ -77,28 +89,28 @@ func (s *Server) previewWarning(r *http.Request, d notify.WarningDraft) (wire.Wa
 				p.LeftOut++
 			}
 		}
-		if err == nil && s.deps.Forecast != nil {
-			p.Forecast, err = s.deps.Forecast(v, n)
+		if err == nil && s.forecast != nil {
+			p.Forecast, err = s.forecast(v, n)
 		}
 		forNamed, earlierErr := v.OnlyForNamed(n)
-		partners, partnersErr := partner.WarnedBy(v, n, people, msOf(s.deps.Now()))
+		partners, partnersErr := partner.WarnedBy(v, n, people, msOf(s.now()))
 		p.OnlyHere, p.Partners = forNamed, partners
 		return p, cmp.Or(err, earlierErr, partnersErr)
 	})
 }
 
-func (s *Server) putTemplate(r *http.Request, t state.WarningTemplate) (state.WarningTemplate, error) {
+func (s *warningRoutes) putTemplate(r *http.Request, t state.WarningTemplate) (state.WarningTemplate, error) {
 	if t.Headline == "" {
 		return state.WarningTemplate{}, bad("title_missing", "a template needs a headline")
 	}
 	return s.setTemplate(r, t)
 }
 
-func (s *Server) resetTemplate(r *http.Request) (state.WarningTemplate, error) {
+func (s *warningRoutes) resetTemplate(r *http.Request) (state.WarningTemplate, error) {
 	return s.setTemplate(r, state.WarningTemplate{}) // an empty headline deletes the site's own template
 }
 
-func (s *Server) setTemplate(r *http.Request, t state.WarningTemplate) (state.WarningTemplate, error) {
+func (s *warningRoutes) setTemplate(r *http.Request, t state.WarningTemplate) (state.WarningTemplate, error) {
 	t.Hazard = warning.Hazard(r.PathValue("hazard"))
 	if err := t.Colour.UnmarshalText([]byte(r.PathValue("colour"))); err != nil {
 		return state.WarningTemplate{}, bad("bad_template", "%v", err)

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"context"
 	"net/http"
 	"time"
 
@@ -11,8 +12,13 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-// warningWordsSubject helps to word a warning: hazards, their templates, and how a text sounds.
-func (s *Server) warningWordsSubject() subject {
+// warningWordsRoutes helps to word a warning: hazards, their templates, and how a text sounds.
+type warningWordsRoutes struct {
+	base
+	readAloud func(context.Context, notify.Speech) (notify.SpeechPreview, error)
+}
+
+func (s *warningWordsRoutes) subject() subject {
 	return subject{routes: []route{
 		{pattern: "GET /hazards", handler: answer(listHazards),
 			summary: "The national list of hazards, the common ones first."},
@@ -28,7 +34,7 @@ func listHazards(*http.Request) (page[warning.ListedHazard], error) {
 	return pageOf(warning.HazardList()), nil
 }
 
-func (s *Server) getTemplate(r *http.Request) (state.WarningTemplate, error) {
+func (s *warningWordsRoutes) getTemplate(r *http.Request) (state.WarningTemplate, error) {
 	hazard, coded := warning.ParseHazard(r.PathValue("hazard"))
 	var colour warning.Colour
 	if err := colour.UnmarshalText([]byte(r.PathValue("colour"))); err != nil || !coded || colour == warning.NoColour {
@@ -38,22 +44,22 @@ func (s *Server) getTemplate(r *http.Request) (state.WarningTemplate, error) {
 }
 
 // previewSpeech isn't served over the WebSocket, where its large reply would delay events.
-func (s *Server) previewSpeech(
+func (s *warningWordsRoutes) previewSpeech(
 	_ http.ResponseWriter, r *http.Request, read bodyReader[notify.SpeechDraft],
 ) (none notify.SpeechPreview, _ error) {
 	var d notify.SpeechDraft
 	if err := read(&d); err != nil {
 		return none, err
 	}
-	if s.deps.PreviewSpeech == nil {
+	if s.readAloud == nil {
 		return none, fusion.E(fusion.Conflict, state.NoSpeech, "this node has no voice")
 	}
-	return s.deps.PreviewSpeech(r.Context(), d.Speech())
+	return s.readAloud(r.Context(), d.Speech())
 }
 
 // previewedNotice writes a draft as a new warning, or as an update of the one that the query names.
-func (s *Server) previewedNotice(r *http.Request, v *state.View, d notify.WarningDraft) (state.Notice, error) {
-	w := notify.Writer{View: v, ID: s.deps.NewID(), Now: s.deps.Now()}
+func previewedNotice(b *base, r *http.Request, v *state.View, d notify.WarningDraft) (state.Notice, error) {
+	w := notify.Writer{View: v, ID: b.newID(), Now: b.now()}
 	if !r.URL.Query().Has("updates") {
 		return w.Issue(d)
 	}

@@ -42,9 +42,11 @@ type whipSessions struct {
 	all    map[fusion.ID]*whipSession
 }
 
+func newWHIPSessions() *whipSessions { return &whipSessions{all: make(map[fusion.ID]*whipSession)} }
+
 // whipSession is one program's WHIP or WHEP session. It is a pictures.Client.
 type whipSession struct {
-	server *Server
+	routes *videoRoutes
 	id     fusion.ID // the session's ID in its URL
 	caller *caller
 	ufrag  string // the ICE user name in its offer
@@ -54,7 +56,7 @@ type whipSession struct {
 }
 
 // whip receives a program's pictures. They are a source until the program ends.
-func (s *Server) whip(w http.ResponseWriter, r *http.Request) error {
+func (s *videoRoutes) whip(w http.ResponseWriter, r *http.Request) error {
 	sess, offer, err := s.newWHIPSession(r)
 	if err != nil {
 		return err
@@ -80,13 +82,13 @@ var whipKinds = map[string]video.Kind{"": video.Mobile, "mobile": video.Mobile, 
 
 // whipSource describes the source from the query. The same unit and name give the same source, so that
 // viewers continue after the program has restarted.
-func (s *Server) whipSource(r *http.Request, c *caller) (info video.Info, err error) {
+func (s *videoRoutes) whipSource(r *http.Request, c *caller) (info video.Info, err error) {
 	q := query{r: r}
 	name, kind := cmp.Or(q.text("name"), c.Unit.Label()), q.text("kind")
 	if _, known := whipKinds[kind]; !known || len(name) > 64 {
 		return info, bad("bad_query", "kind is mobile, body, drone, fixed, screen or console, and a name has at most 64 bytes")
 	}
-	vis, err := s.dispatch.Viewer.Now(&c.Actor)
+	vis, err := s.viewer.Now(&c.Actor)
 	if err != nil {
 		return info, err
 	}
@@ -110,7 +112,7 @@ func (s *Server) whipSource(r *http.Request, c *caller) (info video.Info, err er
 }
 
 // whep shows a source to a program.
-func (s *Server) whep(w http.ResponseWriter, r *http.Request) error {
+func (s *videoRoutes) whep(w http.ResponseWriter, r *http.Request) error {
 	id, err := pathID(r, "id")
 	if err != nil {
 		return err
@@ -127,7 +129,7 @@ func (s *Server) whep(w http.ResponseWriter, r *http.Request) error {
 	if q.err != nil || layer < 0 || layer >= video.MaxLayers {
 		return bad("bad_query", "layer is 0 to %d", video.MaxLayers-1)
 	}
-	sess.id = s.deps.NewID()
+	sess.id = s.newID()
 	const onlySlot, withSound = 0, true
 	watchErr := sess.wall.Watch(onlySlot, id, uint8(layer), fusion.ID{})
 	if err := errors.Join(watchErr, sess.wall.Listen(onlySlot, withSound)); err != nil {
@@ -137,15 +139,15 @@ func (s *Server) whep(w http.ResponseWriter, r *http.Request) error {
 }
 
 // newWHIPSession reads a program's offer, and returns a session that hasn't started yet.
-func (s *Server) newWHIPSession(r *http.Request) (*whipSession, string, error) {
+func (s *videoRoutes) newWHIPSession(r *http.Request) (*whipSession, string, error) {
 	offer, err := readOffer(r)
 	if err != nil {
 		return nil, "", err
 	}
-	sess := &whipSession{server: s, caller: callerOf(r), ufrag: sdpAttribute(offer, "ice-ufrag"),
+	sess := &whipSession{routes: s, caller: callerOf(r), ufrag: sdpAttribute(offer, "ice-ufrag"),
 		done: make(chan struct{})}
 	sess.end = sync.OnceFunc(sess.leave)
-	sess.wall = pictures.New(&s.pictures, sess, func() { s.tasks.Go(sess.end) })
+	sess.wall = pictures.New(s.pictures, sess, func() { s.tasks.Go(sess.end) })
 	return sess, offer, nil
 }
 
@@ -168,7 +170,7 @@ func sdpAttribute(text, name string) string {
 }
 
 // startWHIPSession opens the media session and sends its answer.
-func (s *Server) startWHIPSession(
+func (s *videoRoutes) startWHIPSession(
 	w http.ResponseWriter, r *http.Request, sess *whipSession, q webrtc.VideoOffer, kind string,
 ) error {
 	var answer string
@@ -239,7 +241,7 @@ func (a *whipSessions) closeAll() {
 // leave ends a session. Call it only through end, which runs it once.
 func (sess *whipSession) leave() {
 	close(sess.done)
-	sessions := &sess.server.whipSessions
+	sessions := sess.routes.whipSessions
 	sessions.mu.Lock()
 	if sessions.all[sess.id] == sess {
 		delete(sessions.all, sess.id)
@@ -262,7 +264,7 @@ func (sess *whipSession) supervise() {
 			return
 		case <-tick.C:
 		}
-		sess.server.deps.Sessions.Touch(sess.caller.session)
+		sess.routes.sessions.Touch(sess.caller.session)
 		// An internal error (Broken) says nothing about the user's rights, so the session goes on.
 		if _, err := sess.visibility(); err != nil && fusion.FaultOf(err) != fusion.Broken {
 			sess.end()
@@ -275,10 +277,10 @@ func (sess *whipSession) supervise() {
 // visibility gives what the program's user may see now.
 func (sess *whipSession) visibility() (*visibility, error) {
 	fresh := sess.caller.again()
-	if err := sess.server.refresh(fresh); err != nil {
+	if err := sess.routes.callers.refresh(fresh); err != nil {
 		return nil, err
 	}
-	return sess.server.dispatch.Viewer.Now(&fresh.Actor)
+	return sess.routes.viewer.Now(&fresh.Actor)
 }
 
 // May implements pictures.Client.
@@ -287,7 +289,7 @@ func (sess *whipSession) May(source, _ fusion.ID) (*video.Source, error) {
 	if err != nil {
 		return nil, err
 	}
-	return sess.server.domain.cameras.Source(vis, source)
+	return sess.routes.cameras.Source(vis, source)
 }
 
 // Groups implements pictures.Client.
@@ -302,7 +304,7 @@ func (sess *whipSession) Groups(all []fusion.Number) []fusion.Number {
 // Screen implements pictures.Client. WHEP can't say that the source is gone, so the session ends instead.
 func (sess *whipSession) Screen(now wire.VideoSlot) {
 	if now.Source.IsZero() {
-		sess.server.tasks.Go(sess.end)
+		sess.routes.tasks.Go(sess.end)
 	}
 }
 
@@ -310,7 +312,7 @@ func (sess *whipSession) Screen(now wire.VideoSlot) {
 func (sess *whipSession) Rate(int, uint8, uint64) {}
 
 // endWHIPSession ends a session by its URL (RFC 9725 §4.2).
-func (s *Server) endWHIPSession(w http.ResponseWriter, r *http.Request) error {
+func (s *videoRoutes) endWHIPSession(w http.ResponseWriter, r *http.Request) error {
 	sess, err := s.ownWHIPSession(r)
 	if err != nil {
 		return err
@@ -322,7 +324,7 @@ func (s *Server) endWHIPSession(w http.ResponseWriter, r *http.Request) error {
 
 // trickle accepts candidates and ignores them, since the server has a fixed address. An ICE restart needs a
 // new session (RFC 9725 §4.3).
-func (s *Server) trickle(w http.ResponseWriter, r *http.Request) error {
+func (s *videoRoutes) trickle(w http.ResponseWriter, r *http.Request) error {
 	sess, err := s.ownWHIPSession(r)
 	if err != nil {
 		return err
@@ -339,7 +341,7 @@ func (s *Server) trickle(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-func (s *Server) ownWHIPSession(r *http.Request) (*whipSession, error) {
+func (s *videoRoutes) ownWHIPSession(r *http.Request) (*whipSession, error) {
 	id, err := pathID(r, "id")
 	if err != nil {
 		return nil, err
