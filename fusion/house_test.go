@@ -236,7 +236,7 @@ func TestEveryPackageSaysWhatItIsFor(t *testing.T) {
 func TestNoGatewayMakesUpARequest(t *testing.T) {
 	literal := regexp.MustCompile(`http\.Request\{|new\(http\.Request\)|httptest\.NewRequest`)
 	// These pass on a client's real request: from its WebSocket, and to another node.
-	forwarders := []string{"clients/api/socket_request.go", "clients/api/elsewhere.go"}
+	forwarders := []string{"clients/api/socket_request.go", "clients/api/forward.go"}
 	for _, p := range packages(t) {
 		pkgPath := strings.TrimPrefix(p.ImportPath, module)
 		for _, file := range p.GoFiles {

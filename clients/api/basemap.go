@@ -1,6 +1,7 @@
 package api
 
 import (
+	"io"
 	"net/http"
 	"strconv"
 	"strings"
@@ -10,9 +11,7 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/basemap"
 	"github.com/guantong-net/guantong/fusion/basemap/tile"
-	"github.com/guantong-net/guantong/fusion/partner"
 	"github.com/guantong-net/guantong/fusion/people/identity"
-	"github.com/guantong-net/guantong/fusion/quota"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
@@ -80,32 +79,6 @@ func isTileRequest(r *http.Request) bool {
 	return isMap && strings.Count(rest, "/") == 3
 }
 
-// guards check who may use a route.
-type guards struct {
-	base
-	callers     *callers
-	sessions    *identity.Sessions
-	screens     *dutyroom.Screens
-	partnerRate *quota.Rate
-	partnerGate *partner.Gate
-	partners    *dutyroom.Partners
-	storm       *stormControl
-	screenRate  *quota.Rate
-}
-
-// admitMapViewer admits a user or a situation screen. A map loads by itself, so its requests neither keep a
-// session alive nor count against a link's rate.
-func (g *guards) admitMapViewer(r *http.Request) error {
-	c, err := g.callers.identifyBy(r, g.sessions.Peek)
-	if err == nil {
-		return g.admit(route{guard: passwordOK}, r, c)
-	}
-	if link, refused := g.screens.ValidLink(linkHash(r)); refused == nil {
-		return needPlaces(link)
-	}
-	return err
-}
-
 func (s *baseMapRoutes) listBaseMaps(*http.Request) (page[basemap.Map], error) {
 	list, err := s.library.Maps()
 	return pageOf(list), err
@@ -134,4 +107,25 @@ func (s *baseMapRoutes) getTile(w http.ResponseWriter, r *http.Request) error {
 	}
 	_, _ = w.Write(data) // it fails only if the client is gone
 	return nil
+}
+
+func (s *baseMapRoutes) appendToMap(r *http.Request, id fusion.ID) (basemap.Job, error) {
+	q := query{r: r}
+	offset := q.integer("offset")
+	if q.err != nil {
+		return basemap.Job{}, q.err
+	}
+	piece, err := io.ReadAll(r.Body)
+	if err != nil {
+		return basemap.Job{}, readError(err)
+	}
+	return s.library.Append(id, offset, piece)
+}
+
+func (s *baseMapRoutes) continueMapJob(r *http.Request, id fusion.ID) (basemap.Job, error) {
+	if err := s.maps.MayChangeJob(actorOf(r), id); err != nil {
+		return basemap.Job{}, err
+	}
+	q := query{r: r}
+	return s.library.Continue(id, q.flag("insist"))
 }

@@ -3,7 +3,6 @@ package api
 import (
 	"context"
 	"net/http"
-	"net/url"
 	"strings"
 
 	"github.com/gorilla/websocket"
@@ -178,26 +177,40 @@ func epochOf(u state.User, unit state.Unit) uint64 {
 	return u.Epoch
 }
 
-// checkOrigin refuses requests that a foreign page makes a browser send (CSRF). Browsers always name the
-// Origin when they open a WebSocket or change something.
-func checkOrigin(r *http.Request) error {
-	foreign := fusion.E(fusion.NotAllowed, "foreign_origin", "this request comes from another page")
-	origin := r.Header.Get("Origin")
-	if origin == "" {
-		if r.Header.Get("Sec-Fetch-Site") == "same-origin" {
-			return nil
-		}
-		return foreign
+// checkSessions finds what no event tells: an enrolment that has run out, or another node's outdated session.
+func (cs *callers) checkSessions() {
+	cs.checkKeySessions(func(string) bool { return true })
+	for _, id := range cs.sessions.Phones() {
+		cs.checkPhoneSessions(id)
 	}
-	u, err := url.Parse(origin)
-	if err != nil || u.Host == "" {
-		return foreign
+	for _, name := range cs.sessions.Users() {
+		cs.checkUserSessions(name)
 	}
-	secure := u.Scheme == "https" || isLoopback(r)
-	if !secure || !strings.EqualFold(u.Host, r.Host) {
-		return foreign
+}
+
+// checkUserSessions ends the sessions of a user who is disabled, revoked or in a later epoch. Those of an unknown
+// user end at this node only.
+func (cs *callers) checkUserSessions(name string) {
+	epoch, err := view(cs, func(v *state.View) (uint64, error) {
+		u, unit, err := dispatch.AccountOf(v, name)
+		return epochOf(u, unit), err
+	})
+	switch {
+	case err == nil:
+		cs.sessions.EndUser(name, epoch, "revoked")
+	case fusion.FaultOf(err) == fusion.NotFound:
+		cs.sessions.ForgetUser(name, "revoked")
 	}
-	return nil
+}
+
+// checkPhoneSessions ends the sessions of a phone that is no longer enrolled, at every node.
+func (cs *callers) checkPhoneSessions(id fusion.ID) {
+	if err := cs.record.View(func(v *state.View) error {
+		return cs.phones.CheckEnrolled(v,
+			id)
+	}); err == error(enrolment.ErrPhoneRevoked) {
+		cs.sessions.EndPhone(id, "revoked")
+	}
 }
 
 type ctxKey struct{}

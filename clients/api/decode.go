@@ -213,3 +213,24 @@ func pathNumber(r *http.Request, name string) (fusion.Number, error) {
 	}
 	return n, nil
 }
+
+// groupsIn reads the groups in a query, if there are any.
+func (b *base) groupsIn(r *http.Request) (list []fusion.Number, err error) {
+	q := query{r: r}
+	text := q.text("groups")
+	if text == "" {
+		return nil, q.err
+	}
+	site, err := view(b, (*state.View).Site)
+	if err != nil {
+		return nil, err
+	}
+	for _, g := range strings.FieldsFunc(text, func(r rune) bool { return r == ',' }) {
+		n, err := fusion.ParseNumber(g, site.Number)
+		if err != nil {
+			return nil, bad("bad_query", "groups=%q cannot be read", text)
+		}
+		list = append(list, n)
+	}
+	return list, q.err
+}

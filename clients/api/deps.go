@@ -113,6 +113,9 @@ type Journal interface {
 	Export(ctx context.Context, w io.Writer, set journal.ExportSet) error
 }
 
+// Ringing tells which of a unit's telephones can ring when its page is silent.
+type Ringing func(unit fusion.Number) (extension, outside bool)
+
 // Deps is what a Server needs. Only Backlog, FloorLog, Phones, Push, Texters, Ringing, Current, Others and Console may
 // be nil.
 type Deps struct {

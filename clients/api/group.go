@@ -1,9 +1,12 @@
 package api
 
 import (
+	"cmp"
 	"net/http"
+	"strconv"
 	"strings"
 
+	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/dispatch/groups"
 	"github.com/guantong-net/guantong/fusion/people/identity"
@@ -164,3 +167,63 @@ func (s *groupRoutes) deleteGroup(r *http.Request, n fusion.Number) (empty, erro
 }
 
 func seesFormerName(vis *visibility, _ state.FormerName) bool { return vis.SeesAll() }
+
+func (s *groupRoutes) listSeats(r *http.Request, group fusion.Number) (page[wire.SeatInfo], error) {
+	may, err := viewAs(s, actorOf(r), func(_ *state.View, vis *visibility) (bool, error) {
+		return vis.MayJoin(group), nil
+	})
+	if !may {
+		return page[wire.SeatInfo]{}, cmp.Or[error](err, fusion.E(fusion.NotFound, "group_unknown", "there is no such group"))
+	}
+	st, _ := s.talks.State(fusion.GroupTalk(group))
+	devices := make(map[fusion.Number]int)
+	return pageByQuery(r, talkState(st).Seats, func(x wire.SeatInfo) entry {
+		devices[x.Unit]++
+		e := numbered(x.Unit, x.Name)
+		e.key += "." + strconv.Itoa(devices[x.Unit])
+		return e
+	})
+}
+
+func (s *groupRoutes) addTemporary(r *http.Request, read bodyReader[groups.Temporary]) (groups.TemporaryReply, error) {
+	q := groups.Temporary{Minutes: 120}
+	if err := read(&q); err != nil {
+		return groups.TemporaryReply{}, err
+	}
+	id, err := s.requestID(r)
+	if err != nil {
+		return groups.TemporaryReply{}, err
+	}
+	return s.temporaries.Create(r.Context(), actorOf(r), id, q)
+}
+
+func (s *groupRoutes) listLeftOut(_ *http.Request, group fusion.Number) (page[fusion.Number], error) {
+	units, err := view(s, func(v *state.View) ([]fusion.Number, error) { return v.LeftOut(group) })
+	return pageOf(units), err
+}
+
+// maxMoved limits the units of one request, so that its changes fit one command.
+const maxMoved = 200
+
+// moveRequest is the body of POST /members/move.
+type moveRequest struct {
+	Units []fusion.Number `json:"units"`          // the members that move
+	From  fusion.Number   `json:"from,omitempty"` // the group that they leave
+	To    fusion.Number   `json:"to,omitempty"`   // the group that they join
+}
+
+func (s *groupRoutes) moveMembers(r *http.Request, q moveRequest) (empty, error) {
+	c := actorOf(r)
+	if err := mayEdit(c); err != nil {
+		return empty{}, err
+	}
+	if len(q.Units) > maxMoved {
+		return empty{}, bad("bad_move", "a move names at most %d units", maxMoved)
+	}
+	return s.do(r, command.MembersMove,
+		state.MembersMove{Units: q.Units, From: q.From, To: q.To, AnyGroup: c.May(identity.AdminObjects)})
+}
+
+func (s *groupRoutes) listMemberships(r *http.Request, n fusion.Number) (page[state.Member], error) {
+	return listOfUnit(s, r, n, func(v *state.View, _ state.Unit) ([]state.Member, error) { return v.MembershipsOf(n) })
+}

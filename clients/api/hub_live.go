@@ -125,3 +125,19 @@ func (h *hub) publishSources() {
 		c.wall.Revive()
 	})
 }
+
+// livePage limits the seats, or the units' presence, in one message to a client that asked for pages.
+const livePage = 500
+
+func seatlessState(st talk.State) wire.TalkState {
+	st.Seats = nil
+	return talkState(st)
+}
+
+func pagedState(st talk.State) wire.TalkState {
+	more := max(0, len(st.Seats)-livePage)
+	st.Seats = st.Seats[:len(st.Seats)-more]
+	x := talkState(st)
+	x.MoreSeats = more
+	return x
+}

@@ -3,9 +3,7 @@ package api
 import (
 	"slices"
 
-	"github.com/guantong-net/guantong/clients/enrolment"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/dispatch"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -82,38 +80,18 @@ func (h *hub) changesRemoval(e state.Event) bool {
 // maxRemembered limits the attendees whose removal the hub remembers.
 const maxRemembered = 10_000
 
-// checkSessions finds what no event tells: an enrolment that has run out, or another node's outdated session.
-func (cs *callers) checkSessions() {
-	cs.checkKeySessions(func(string) bool { return true })
-	for _, id := range cs.sessions.Phones() {
-		cs.checkPhoneSessions(id)
-	}
-	for _, name := range cs.sessions.Users() {
-		cs.checkUserSessions(name)
-	}
-}
-
-// checkUserSessions ends the sessions of a user who is disabled, revoked or in a later epoch. Those of an unknown
-// user end at this node only.
-func (cs *callers) checkUserSessions(name string) {
-	epoch, err := view(cs, func(v *state.View) (uint64, error) {
-		u, unit, err := dispatch.AccountOf(v, name)
-		return epochOf(u, unit), err
-	})
-	switch {
-	case err == nil:
-		cs.sessions.EndUser(name, epoch, "revoked")
-	case fusion.FaultOf(err) == fusion.NotFound:
-		cs.sessions.ForgetUser(name, "revoked")
-	}
-}
-
-// checkPhoneSessions ends the sessions of a phone that is no longer enrolled, at every node.
-func (cs *callers) checkPhoneSessions(id fusion.ID) {
-	if err := cs.record.View(func(v *state.View) error {
-		return cs.phones.CheckEnrolled(v,
-			id)
-	}); err == error(enrolment.ErrPhoneRevoked) {
-		cs.sessions.EndPhone(id, "revoked")
+// recheckRestraints applies to open WebSockets the restraints that begin or end without an event.
+func (h *hub) recheckRestraints() {
+	for _, c := range h.all() {
+		c.mu.Lock()
+		vis := c.visibility
+		c.mu.Unlock()
+		if vis == nil || (len(vis.Rights) == 0 && vis.Restraint == nil) {
+			continue
+		}
+		fresh := c.caller.again()
+		if h.callers.refresh(fresh) == nil && fresh.Restraint != vis.Restraint {
+			c.recheckRights()
+		}
 	}
 }

@@ -3,6 +3,9 @@ package api
 import (
 	"context"
 	"crypto/tls"
+	"errors"
+	"fmt"
+	"log/slog"
 	"net"
 	"net/http"
 	"net/netip"
@@ -15,6 +18,55 @@ import (
 	"github.com/guantong-net/guantong/clients/internal/admission"
 	"github.com/guantong-net/guantong/fusion/quota"
 )
+
+// headerWait limits the TLS handshake, and then a request's head. It is short, so that handshakes don't pile
+// up when all clients of a dead node arrive at once.
+const headerWait = 5 * time.Second
+
+// idleWait is how long a connection is kept for the next request.
+const idleWait = 2 * time.Minute
+
+// Serve serves a listener until ctx ends, and returns when no request is running. Run must be running too.
+// TLS is 1.3 only. A nil config serves without TLS, which is only for tests.
+func (s *Server) Serve(ctx context.Context, ln net.Listener, tc *tls.Config) error {
+	ln = &listener{Listener: ln, open: s.conns, proxies: s.cfg.Proxies, onRefused: s.counters.refusedConns.Inc}
+	requests, cancelRequests := context.WithCancel(context.WithoutCancel(ctx))
+	defer cancelRequests()
+	srv := &http.Server{
+		Handler: s.handler, ReadHeaderTimeout: headerWait, IdleTimeout: idleWait, MaxHeaderBytes: 16 << 10,
+		ErrorLog:    slog.NewLogLogger(s.deps.Log.Handler(), slog.LevelDebug),
+		BaseContext: func(net.Listener) context.Context { return requests },
+		ConnContext: withConn, ConnState: s.noteIdle,
+	}
+	if tc != nil {
+		tc = tc.Clone()
+		tc.MinVersion = tls.VersionTLS13
+		tc.NextProtos = []string{"http/1.1"} // needed for WebSockets
+		if s.cfg.HTTP2 {
+			tc.NextProtos = []string{"h2", "http/1.1"}
+		}
+		handshakeInTurns(tc, s.handshakes)
+		ln = tls.NewListener(ln, tc)
+	}
+	failed := make(chan error, 1)
+	go func() { failed <- srv.Serve(ln) }()
+	select {
+	case err := <-failed:
+		return fmt.Errorf("serve API: %w", err)
+	case <-ctx.Done():
+	}
+	grace, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
+	defer cancel()
+	if err := srv.Shutdown(grace); err != nil {
+		_ = srv.Close()
+	}
+	cancelRequests()
+	_ = s.tasks.Wait(context.WithoutCancel(ctx)) // also waits for WebSockets, which Shutdown doesn't know
+	if err := <-failed; !errors.Is(err, http.ErrServerClosed) {
+		return fmt.Errorf("serve API: %w", err)
+	}
+	return nil
+}
 
 // listener closes connections beyond the limits before they cost a TLS handshake.
 type listener struct {
@@ -55,7 +107,7 @@ func (l *listener) Accept() (net.Conn, error) {
 // so probes don't wake a phone's radio.
 const keepAliveAfter = idleWait + 30*time.Second
 
-// countedConn leaves the tally when it is closed. It also redirects plain HTTP; see plain.go.
+// countedConn leaves the tally when it is closed. It also redirects plain HTTP; see plain_http.go.
 type countedConn struct {
 	net.Conn
 	leave       func()

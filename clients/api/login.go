@@ -5,7 +5,6 @@ import (
 	"context"
 	"net/http"
 	"strings"
-	"sync/atomic"
 	"time"
 
 	"github.com/guantong-net/guantong/clients/account"
@@ -88,27 +87,6 @@ func (s *loginRoutes) login(
 		return wire.LoginReply{NeedsTOTP: true}, nil
 	}
 	return s.opener.open(w, r, c, fusion.ID{}) // the session belongs to no enrolled phone
-}
-
-// siteNodes knows the site's nodes, and the origins at which their pages are opened.
-type siteNodes struct {
-	announced func() []wire.NodeState
-	origins   func() []string
-	sockets   func() int
-	node      string
-	extraURLs []string
-
-	nodeList atomic.Pointer[nodeList]
-}
-
-// checkPage refuses a log-in by a page of another site. Programs other than browsers send neither header.
-func (s *siteNodes) checkPage(r *http.Request) error {
-	origin := r.Header.Get("Origin")
-	noBrowser := origin == "" && r.Header.Get("Sec-Fetch-Site") == ""
-	if noBrowser || s.isSiteOrigin(origin) {
-		return nil
-	}
-	return checkOrigin(r)
 }
 
 // authenticate checks a log-in and writes the result to the audit log.
@@ -236,4 +214,79 @@ func (s *loginRoutes) ownToken(w http.ResponseWriter, r *http.Request, _ bodyRea
 		http.SetCookie(w, sessionCookie(r, tok, expires))
 	}
 	return wire.TokenReply{Token: tok, Expires: msOf(expires)}, nil
+}
+
+type changeBody struct {
+	Old string `json:"old"` // the present password
+	New string `json:"new"` // the new password
+}
+
+type passwordBody struct {
+	Password string `json:"password"` // the user's password
+}
+
+type codeBody struct {
+	Code string `json:"code"` // a one-time code (TOTP)
+}
+
+func (s *loginRoutes) changePassword(r *http.Request, request fusion.ID, q changeBody) (empty, error) {
+	return empty{}, s.credentials.ChangePassword(r.Context(), actorOf(r), request, callerOf(r).session, q.Old,
+		q.New)
+}
+
+func (s *loginRoutes) beginTOTPByBody(r *http.Request, request fusion.ID, q passwordBody) (account.TOTPReply, error) {
+	return s.credentials.BeginTOTP(r.Context(), actorOf(r), request, q.Password)
+}
+
+func (s *loginRoutes) confirmTOTPByBody(r *http.Request, request fusion.ID, q codeBody) (empty, error) {
+	return empty{}, s.credentials.ConfirmTOTP(r.Context(), actorOf(r), request, q.Code)
+}
+
+func (s *loginRoutes) endTOTPByBody(r *http.Request, request fusion.ID, q passwordBody) (empty, error) {
+	return empty{}, s.credentials.EndTOTP(r.Context(), actorOf(r), request, q.Password)
+}
+
+// loginAlertText tells the dispatcher why the person doesn't answer at a console.
+const loginAlertText = "从登录页求救：本人无法登录，请电话联系"
+
+// alertWithoutSession raises the alert of a user who is locked, disabled, at a wrong address, or has no one-time code.
+// A right and a wrong password get the same reply, work and delays, so that a lock still stops guessing.
+func (s *loginRoutes) alertWithoutSession(r *http.Request, q wire.LoginAlert) (empty, error) {
+	if err := s.nodes.checkPage(r); err != nil {
+		return empty{}, err
+	}
+	name := strings.ToLower(strings.TrimSpace(q.User))
+	if len(name) > 64 {
+		return empty{}, bad("bad_login", "the user name is too long")
+	}
+	source, address := sourceOf(r.RemoteAddr), addressOf(r.RemoteAddr)
+	if wait := s.throttle.Allow(source+" alert", name); wait > 0 { // refused log-ins don't delay it
+		return empty{}, dispatch.Throttled(wait)
+	}
+	user, unit, secret, err := s.credentials.Lookup(name)
+	if err != nil {
+		return empty{}, err
+	}
+	matches, err := s.hasher.Verify(r.Context(), secret.Password, q.Password, s.throttle.Known(source, name))
+	if err != nil {
+		return empty{}, err
+	}
+	ctx := context.WithoutCancel(r.Context())
+	s.tasks.Go(func() {
+		if !matches {
+			s.audit.Login(cmp.Or(user.Name, "(unknown)"), address, account.ErrWrongPassword)
+			return
+		}
+		ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+		defer cancel()
+		c, call := &dispatch.Actor{User: user, Unit: unit, Address: address}, dispatch.Alert{Text: loginAlertText}
+		if user.Disabled || unit.Revoked {
+			s.help.Hear(help.Call{Device: "ended user " + name, Unit: unit.Number, Claims: "已停用账号 " + name,
+				Key: true, Note: loginAlertText}) // "disabled account"
+		} else if _, err := s.alerts.Raise(ctx, c, s.newID(), call); err != nil {
+			s.log.Warn("an alert from the log-in page sounds, but is not recorded", "user", name, "error", err)
+		}
+		s.audit.Action(c, "login.alert", name, "")
+	})
+	return empty{}, nil
 }

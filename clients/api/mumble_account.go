@@ -3,19 +3,17 @@ package api
 import (
 	"cmp"
 	"context"
-	"crypto/sha256"
+	"encoding/binary"
 	"errors"
 	"maps"
 	"slices"
 	"sync/atomic"
 	"time"
 
-	"github.com/guantong-net/guantong/clients/dutyroom"
 	"github.com/guantong-net/guantong/clients/mumble"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/dispatch"
 	"github.com/guantong-net/guantong/fusion/inbox"
-	"github.com/guantong-net/guantong/fusion/nodes/gossip"
 	"github.com/guantong-net/guantong/fusion/partner"
 	"github.com/guantong-net/guantong/fusion/people/presence"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -39,34 +37,6 @@ func endedIfMissing(err error) error {
 		return errMumbleEnded
 	}
 	return err
-}
-
-// appAccounts gives the gateways of TAK and Mumble apps an account for each device.
-type appAccounts struct {
-	base
-	guesses         *dispatch.Guesses
-	phoneQuota      *dispatch.PhoneQuota
-	connectedPhones *gossip.Phones
-	presence        *presence.Board
-	inboxes         *inbox.Service
-	partnerGate     *partner.Gate
-	poster          *dispatch.Poster
-	partners        *dutyroom.Partners
-	watchLocations  func()
-	takGateway      *TAKGateway
-}
-
-func (s *appAccounts) mumbleLogIn(ctx context.Context, secret, remote string) (mumble.Account, error) {
-	hash := sha256.Sum256([]byte(secret))
-	find := func(v *state.View) (fusion.ID, error) { return v.MumbleDeviceID(hash[:]) }
-	id, err := dispatch.FindSiteWide(ctx, s.guesses, addressOf(remote), "mumble", find)
-	if err != nil {
-		return nil, endedIfMissing(err)
-	}
-	if d, err := getObject(s, (*state.View).TAKDevice, id); err == nil {
-		return s.newMumbleGuest(d, remote), nil
-	}
-	return &mumbleAccount{accounts: s, device: id, remote: remote}, nil
 }
 
 func (a *mumbleAccount) Profile() (mumble.Profile, error) {
@@ -141,3 +111,76 @@ func (a *mumbleAccount) actor() *dispatch.Actor { return a.vis.Load().Actor }
 func (a *mumbleAccount) Inbox(d inbox.Device) *inbox.Inbox {
 	return a.accounts.inboxes.Attach(func(*state.View) (*visibility, error) { return a.vis.Load(), nil }, d)
 }
+
+// mumbleGuest implements mumble.Account for the voice of a partner's TAK device, with that device's rights.
+type mumbleGuest struct {
+	takGuest
+	since state.Millis // older messages of groups aren't shown
+}
+
+// guestBacklogAge is short, since many apps read each text out.
+const guestBacklogAge = 10 * time.Minute
+
+// channelOf stands in for a group's number, which partners don't learn. It is above all numbers.
+func channelOf(group fusion.ID) fusion.Number {
+	return fusion.Number(1<<30 | binary.BigEndian.Uint32(group[:])>>2)
+}
+
+func (a *mumbleGuest) appID() fusion.ID { return partner.VoiceID(a.device) }
+
+func (a *mumbleGuest) Profile() (mumble.Profile, error) {
+	d, err := view(a.accounts, a.refresh)
+	if err != nil {
+		return mumble.Profile{}, err
+	}
+	sight, err := a.recentSight(d)
+	if err != nil {
+		return mumble.Profile{}, endedIfMissing(err)
+	}
+	p := mumble.Profile{Device: a.appID(), Unit: a.device.Unit, Name: a.caller().Unit.Name, Site: sight.Picture.Site,
+		Guest: true}
+	channel := map[fusion.Number]fusion.Number{}
+	for _, g := range sight.Picture.Groups {
+		if n, c := sight.Groups[g.ID], channelOf(g.ID); g.Talk {
+			channel[n] = c
+			x := mumble.Group{Number: c, Name: g.Name, Member: true, InExercise: g.Exercises,
+				Disclosed: partner.Listener{Group: n, Device: true, Exercises: g.Exercises || sight.Added[g.ID]}}
+			if sight.Added[g.ID] {
+				x.Rescue, x.RescueOver = a.rescueOf(n)
+			}
+			p.Groups = append(p.Groups, x)
+		}
+	}
+	for _, t := range disclosedTexts(sight, a.device) {
+		if c, talks := channel[t.Group]; t.Group == 0 || ((talks || t.Urgent) && t.At >= a.since) {
+			if !talks { // without a channel, nothing else names the group
+				t.Text, t.GroupNames = t.Heading()+t.Text, nil
+			}
+			t.Group = c
+			p.Texts = append(p.Texts, t)
+		}
+	}
+	return p, nil
+}
+
+// rescueOf reports whether a group was made for an alert that is still open, or for one that is cleared.
+func (a *mumbleGuest) rescueOf(n fusion.Number) (open, over bool) {
+	_ = a.accounts.record.View(func(v *state.View) error { // after a failure it is an ordinary group
+		g, err := v.Group(n)
+		open = isOpenRescue(v, g)
+		over = !open && !g.Alert.IsZero()
+		return err
+	})
+	return open, over
+}
+
+func (a *mumbleGuest) Enter() (leave func()) {
+	s, c := a.accounts, a.caller()
+	if s.phoneQuota.Allow(a.appID().String()) { // an app that reconnects in a loop mustn't fill the audit
+		s.audit.Action(c, "mumble.login", a.device.Name, "")
+	}
+	return s.presence.Enter(c.Unit.Number, presence.Mumble)
+}
+
+// SaveChannel saves nothing: the app is told where its key talks whenever it connects.
+func (a *mumbleGuest) SaveChannel(context.Context, fusion.Number) error { return nil }

@@ -4,14 +4,27 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
-	"github.com/guantong-net/guantong/clients/situation"
 	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 )
+
+// siteNodes knows the site's nodes, and the origins at which their pages are opened.
+type siteNodes struct {
+	announced func() []wire.NodeState
+	origins   func() []string
+	sockets   func() int
+	node      string
+	extraURLs []string
+
+	nodeList atomic.Pointer[nodeList]
+}
 
 // states gives the state of the site's nodes, this one first.
 func (s *siteNodes) states() []wire.NodeState {
@@ -49,17 +62,6 @@ func (s *siteNodes) list() []wire.NodeInfo {
 	return out
 }
 
-func (s *statusRoutes) listNodes(_ *http.Request) (page[wire.NodeState], error) {
-	list := s.nodes.states()
-	for i, n := range list {
-		if n.Here {
-			st := situation.WithoutFaults(s.status.current())
-			list[i].Status, list[i].Heard = &st, st.Time
-		}
-	}
-	return pageOf(list), nil
-}
-
 // pageOrigins lists the origins of the site's pages: the announced addresses of its nodes, and all names by
 // which people open the console.
 func (s *siteNodes) pageOrigins() (list []string) {
@@ -89,6 +91,38 @@ func (s *siteNodes) recent() []wire.NodeInfo {
 		s.nodeList.Store(list)
 	}
 	return list.nodes
+}
+
+// checkPage refuses a log-in by a page of another site. Programs other than browsers send neither header.
+func (s *siteNodes) checkPage(r *http.Request) error {
+	origin := r.Header.Get("Origin")
+	noBrowser := origin == "" && r.Header.Get("Sec-Fetch-Site") == ""
+	if noBrowser || s.isSiteOrigin(origin) {
+		return nil
+	}
+	return checkOrigin(r)
+}
+
+// checkOrigin refuses requests that a foreign page makes a browser send (CSRF). Browsers always name the
+// Origin when they open a WebSocket or change something.
+func checkOrigin(r *http.Request) error {
+	foreign := fusion.E(fusion.NotAllowed, "foreign_origin", "this request comes from another page")
+	origin := r.Header.Get("Origin")
+	if origin == "" {
+		if r.Header.Get("Sec-Fetch-Site") == "same-origin" {
+			return nil
+		}
+		return foreign
+	}
+	u, err := url.Parse(origin)
+	if err != nil || u.Host == "" {
+		return foreign
+	}
+	secure := u.Scheme == "https" || isLoopback(r)
+	if !secure || !strings.EqualFold(u.Host, r.Host) {
+		return foreign
+	}
+	return nil
 }
 
 // cors lets pages of the site's other nodes call here. They send a token, so their browsers need no cookie.
@@ -129,6 +163,11 @@ func (s *siteNodes) serveReachPage(w http.ResponseWriter, r *http.Request) {
 	h.Set("Content-Type", "text/html; charset=utf-8")
 	_, _ = io.WriteString(w, "<!doctype html><title>贯通</title>\n") // it fails only if the browser is gone
 }
+
+// contentPolicy lets the page load only what this node serves, and connect only to this node and (%s) the
+// site's other nodes.
+const contentPolicy = "default-src 'self'; connect-src 'self'%s; img-src 'self' data: blob:; media-src 'self' blob:; " +
+	"style-src 'self' 'unsafe-inline'; worker-src 'self' blob:; object-src 'none'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'"
 
 // policy gives a page's Content-Security-Policy.
 func (s *siteNodes) policy(r *http.Request) string {

@@ -1,14 +1,21 @@
 package api
 
 import (
+	"context"
+	"fmt"
+	"maps"
 	"net/http"
+	"slices"
 
 	"github.com/guantong-net/guantong/clients/dutyroom"
+	"github.com/guantong-net/guantong/clients/roster"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/dispatch"
+	"github.com/guantong-net/guantong/fusion/input"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/warning"
 )
 
 // noticeRoutes serves what warnings (预警) and call lists (叫应) share. Callers who may see everything read them.
@@ -101,4 +108,151 @@ func (s *noticeRoutes) listNotices(r *http.Request) (page[wire.NoticeInfo], erro
 		}
 		return list, err
 	}, func(x wire.NoticeInfo) fusion.ID { return x.ID })
+}
+
+// recipientStates are the values of the query's state.
+var recipientStates = map[string]func(state.Recipient) bool{
+	"":            func(state.Recipient) bool { return true },
+	"unreached":   func(r state.Recipient) bool { return !r.Reached() },
+	"unreachable": func(r state.Recipient) bool { return r.Unreachable != "" },
+	// Covered is when a deputy confirmed in the person's place.
+	"answered":    func(r state.Recipient) bool { return r.Confirmed.At != 0 || r.Covered != 0 },
+	"reached":     state.Recipient.Reached,
+	"unconfirmed": func(r state.Recipient) bool { return r.MustConfirm && !r.Settled() },
+	"confirmed":   func(r state.Recipient) bool { return r.Confirmed.At != 0 },
+	"to_call":     state.Recipient.OnCallList,
+	"calling":     func(r state.Recipient) bool { return r.Tally().Calling > 0 },
+	"overdue":     state.Recipient.Late,
+	"at_post":     func(r state.Recipient) bool { return r.Answers.AtPost.Yes() },
+	"away":        func(r state.Recipient) bool { return r.Answers.AtPost.Given() && !r.Answers.AtPost.Yes() },
+	"moved":       func(r state.Recipient) bool { return r.Answers.Moved.Given() },
+	"help":        func(r state.Recipient) bool { return r.Answers.Help.Yes() },
+}
+
+func readRecipientQuery(r *http.Request) (x dutyroom.RecipientQuery, err error) {
+	q := query{r: r}
+	x = dutyroom.RecipientQuery{Site: fusion.Site(q.integer("site")), State: recipientStates[q.text("state")],
+		Text: input.Visible(q.text("q")), Limit: q.limit()}
+	if x.State == nil {
+		failChoice(&q, "state", slices.Sorted(maps.Keys(recipientStates)))
+	}
+	x.From.Site = x.Site
+	if c := q.text("cursor"); c != "" {
+		if _, err := fmt.Sscanf(c, "%d/%d", &x.From.Site, &x.From.Unit); err != nil {
+			q.fail("cursor")
+		}
+	}
+	if q.err != nil {
+		return x, q.err
+	}
+	x.Division, err = roster.ReadDivision(q.text("division"))
+	return x, err
+}
+
+func (s *noticeRoutes) listRecipients(r *http.Request, id fusion.ID) (page[state.Recipient], error) {
+	if err := actorOf(r).NeedSeesAll(); err != nil {
+		return page[state.Recipient]{}, err
+	}
+	q, err := readRecipientQuery(r)
+	if err != nil {
+		return page[state.Recipient]{}, err
+	}
+	list, next, err := s.evidence.Recipients(actorOf(r), id, q)
+	out := pageOf(list)
+	if next != nil {
+		out.Next = fmt.Sprintf("%d/%d", next.Site, next.Unit)
+	}
+	return out, err
+}
+
+func (s *noticeRoutes) listNoticePlaces(r *http.Request, id fusion.ID) (page[state.PlaceTally], error) {
+	if err := actorOf(r).NeedSeesAll(); err != nil {
+		return page[state.PlaceTally]{}, err
+	}
+	q := query{r: r}
+	within, err := roster.ReadDivision(q.text("division"))
+	if err != nil {
+		return page[state.PlaceTally]{}, err
+	}
+	level := warning.Township
+	// Cycle through the levels until one has this name, or the cycle is back at its start.
+	for name := q.text("level"); name != "" && level.String() != name; {
+		level = (level + 1) % (warning.Village + 1)
+		if level == warning.Township {
+			return page[state.PlaceTally]{}, bad("bad_query", "level is province, city, county, township or village")
+		}
+	}
+	places, err := s.evidence.Places(actorOf(r), id, level, within)
+	return pageOf(places), err
+}
+
+// recipientInPath names the recipient of a notice that a request is about.
+func recipientInPath(r *http.Request, notice fusion.ID) (dutyroom.Listed, error) {
+	unit, err := pathNumber(r, "unit")
+	return dutyroom.Listed{Notice: notice, Unit: unit}, err
+}
+
+// onRecipient serves a function that acts on the recipient in the path.
+func onRecipient(
+	s hasBase, f func(context.Context, *dispatch.Actor, fusion.ID, dutyroom.Listed) (state.Recipient, error),
+) handler {
+	act := asRequest1(s, f)
+	return withID(func(r *http.Request, notice fusion.ID) (state.Recipient, error) {
+		who, err := recipientInPath(r, notice)
+		if err != nil {
+			return state.Recipient{}, err
+		}
+		return act(r, who)
+	})
+}
+
+func (s *noticeRoutes) confirmByVoice(r *http.Request, notice fusion.ID, q wire.NoticeNote) (state.Recipient, error) {
+	who, err := recipientInPath(r, notice)
+	if err != nil {
+		return state.Recipient{}, err
+	}
+	return asRequest2(s, s.evidence.ConfirmByVoice)(r, who, q.Note)
+}
+
+// listNoticeGaps lists the open notices that a site or an outlet lacks. Pages ask for it often.
+func (s *noticeRoutes) listNoticeGaps(r *http.Request) (page[wire.NoticeGaps], error) {
+	if err := actorOf(r).NeedSeesAll(); err != nil {
+		return page[wire.NoticeGaps]{}, err
+	}
+	links, err := s.siteLinks()
+	if err != nil {
+		return page[wire.NoticeGaps]{}, err
+	}
+	list, err := view(s, func(v *state.View) (list []wire.NoticeGaps, err error) {
+		ids, err := v.OpenNotices()
+		for i := 0; i < len(ids) && err == nil; i++ {
+			var x wire.NoticeGaps
+			x, err = s.notices.Gaps(v, ids[i], links)
+			if len(x.Silent)+len(x.Stalled)+len(x.Outlets) > 0 {
+				list = append(list, x)
+			}
+		}
+		return list, err
+	})
+	return pageOf(list), err
+}
+
+// ownNoticeEvent rewrites e as a unit's own view of a notice. It reports false unless e concerns the unit.
+func ownNoticeEvent(
+	notices *dispatch.OwnNotices, v *state.View, e state.Event, unit fusion.Number,
+) (state.Event, bool, error) {
+	own, found, err := notices.OfEvent(v, e, unit)
+	if found {
+		e.Key, e.Data = own.ID.String(), wire.OwnNotice(own)
+	}
+	return e, found, err
+}
+
+func (s *noticeRoutes) listOwnNotices(r *http.Request) (page[wire.OwnNotice], error) {
+	list, err := s.ownNotices.Open(actorOf(r).Unit.Number)
+	return pageOf(convert(list, func(x dispatch.OwnNotice) wire.OwnNotice { return wire.OwnNotice(x) })), err
+}
+
+func (s *noticeRoutes) addNoticeReceipt(r *http.Request, id fusion.ID, q wire.NoticeReceipt) (empty, error) {
+	return empty{}, s.receipts.ForNotice(r.Context(), actorOf(r), id, q.State, state.ByPage)
 }

@@ -3,10 +3,15 @@ package api
 import (
 	"net/http"
 	"slices"
+	"strings"
 
+	"github.com/guantong-net/guantong/clients/dutyroom"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/dispatch"
+	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // orderRequest is an order that everybody in some groups must hear and confirm, such as to withdraw (撤离).
@@ -44,7 +49,8 @@ func (s *rollCallRoutes) giveOrder(r *http.Request, id fusion.ID, q orderRequest
 type orderReply wire.GivenOrder
 
 func (orderReply) forms() []any { return []any{wire.GivenOrder{}, wire.GivenOrder{Unrecorded: true}} }
-func (x orderReply) form() any  { return wire.GivenOrder(x) }
+
+func (x orderReply) form() any { return wire.GivenOrder(x) }
 
 // listUnrecordedOrders gives the orders that the record lacks, or has only in an earlier state.
 func (s *rollCallRoutes) listUnrecordedOrders(r *http.Request) (page[state.RollCall], error) {
@@ -66,4 +72,106 @@ type reachedRequest struct {
 
 func (s *rollCallRoutes) confirmOrder(r *http.Request, id fusion.ID, q reachedRequest) (empty, error) {
 	return empty{}, s.orders.Confirm(actorOf(r), id, state.RollEntry{Unit: q.Unit, Name: q.Name, Net: q.Net})
+}
+
+// callMissing starts a call list for those who haven't confirmed an order, unless one is running.
+func (s *rollCallRoutes) callMissing(r *http.Request, order fusion.ID) (wire.NoticeInfo, error) {
+	id, err := view(s, func(v *state.View) (fusion.ID, error) {
+		lists, next, err := v.OrderCallLists(order)
+		if last := len(lists) - 1; last >= 0 && lists[last].Ended == 0 {
+			return lists[last].ID, err
+		}
+		return next, err
+	})
+	if err != nil {
+		return wire.NoticeInfo{}, err
+	}
+	return s.notices.Add(r.Context(), actorOf(r), id, func(w notify.Writer) (state.Notice, error) {
+		draft, err := callListFor(w.View, order)
+		if err != nil {
+			return state.Notice{}, err
+		}
+		return w.CallList(draft)
+	})
+}
+
+func (s *rollCallRoutes) listOrderCallLists(_ *http.Request, order fusion.ID) (page[state.Notice], error) {
+	return view(s, func(v *state.View) (page[state.Notice], error) {
+		lists, _, err := v.OrderCallLists(order)
+		return pageOf(lists), err
+	})
+}
+
+// callListFor names the missing people of this site. Other sites call their own.
+func callListFor(v *state.View, id fusion.ID) (d notify.CallListDraft, err error) {
+	order, _, err := v.RollCall(id)
+	if err != nil {
+		return d, err
+	}
+	if !order.IsOpenOrder() {
+		return d, fusion.E(fusion.NotFound, "order_unknown", "there is no such open order")
+	}
+	if order, err = v.WholeOrder(order); err != nil {
+		return d, err
+	}
+	site, err := v.Site()
+	d = notify.CallListDraft{Title: "撤离令", Text: order.Order, Actual: order.Exercise == ""} // "order to evacuate"
+	if group, gone := v.Group(order.Group); gone == nil {
+		d.Title = fusion.Label(d.Title+"："+group.Name, state.MaxName)
+	}
+	d.Audience.NamedOnly = true
+	for _, e := range order.Called {
+		ours := (e.Unit.Site() == site.Number && !e.IsPartners()) || e.Unit.InBook()
+		if _, gone := v.Unit(e.Unit); gone == nil && ours && e.State != state.RollAnswered {
+			if len(d.Audience.Units) == state.MaxNamed {
+				// All members are listed then, and the order takes those off who have confirmed.
+				m, err := v.Message(order.Message)
+				d.Audience.Groups = dispatch.Filter(m.To,
+					func(n fusion.Number) bool { kind, _ := v.KindOf(n); return kind == "group" })
+				return d, err
+			}
+			d.Audience.Units = append(d.Audience.Units, e.Unit)
+		}
+	}
+	return d, err
+}
+
+// callOffOrder calls an order off. It repeats the command while people remain to be told; should it be interrupted,
+// the record's upkeep tells the rest.
+func (s *rollCallRoutes) callOffOrder(r *http.Request, id fusion.ID) (state.RollCall, error) {
+	order, err := getObject(s, findOrder, id)
+	by := actorOf(r).AtSwitchboard()
+	x := state.OrderCallOff{Order: id, From: by.Unit, Position: by.Position, Text: notify.CallOffText(order)}
+	for unfinished := true; unfinished && err == nil; {
+		if err = s.commit.Propose(r.Context(), actorOf(r), s.newID(), command.OrderCallOff, x); err == nil {
+			unfinished, err = getObject(s, (*state.View).CallOffUnfinished, id)
+		}
+	}
+	if err != nil {
+		return state.RollCall{}, err
+	}
+	if err := s.markAreaCalledOff(r, order); err != nil {
+		s.log.Warn("the area of an order that was called off still shows as evacuated", "order", id, "error", err)
+	}
+	return getObject(s, findOrder, id)
+}
+
+// markAreaCalledOff relabels the evacuated area, which is the annotation with the order's ID. It isn't deleted,
+// since the review would lose it. Another site's order still stands there, so its area stays as it is.
+func (s *rollCallRoutes) markAreaCalledOff(r *http.Request, order state.RollCall) error {
+	const calledOff = "已解除："
+	area, _ := state.Find(s.record, (*state.View).Annotation, order.ID) // an order to groups has none
+	if area.ID.IsZero() || order.Site != 0 || strings.HasPrefix(area.Text, calledOff) {
+		return nil
+	}
+	text := []rune(calledOff + area.Text)
+	area.Text, area.Colour = string(text[:min(len(text), state.MaxAnnotationText)]), "blue" // not green: nobody has confirmed it
+	x := state.AnnotationChange{ID: area.ID, Shape: area.AnnotationShape}
+	return s.commit.Propose(r.Context(), actorOf(r), s.newID(), command.AnnotationSet, x)
+}
+
+func (s *rollCallRoutes) listOrderSequels(r *http.Request, order fusion.ID) (wire.OrderSequels, error) {
+	return viewAs(s, actorOf(r), func(v *state.View, vis *visibility) (wire.OrderSequels, error) {
+		return dutyroom.OrderSequels(v, vis, &s.inboxes.Reader, order, msOf(s.now()))
+	})
 }

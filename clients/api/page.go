@@ -21,12 +21,17 @@ func numbered(n fusion.Number, words ...string) entry {
 	return entry{fmt.Sprintf("%010d", n), n.String() + " " + strings.Join(words, " ")}
 }
 
-func groupRow(g state.Group) entry         { return numbered(g.Number, g.Name) }
-func unitRow(u state.Unit) entry           { return numbered(u.Number, u.Name, u.Org) }
+func groupRow(g state.Group) entry { return numbered(g.Number, g.Name) }
+
+func unitRow(u state.Unit) entry { return numbered(u.Number, u.Name, u.Org) }
+
 func extensionRow(e state.Extension) entry { return numbered(e.Unit, e.Username) }
-func fixRow(f state.Fix) entry             { return numbered(f.Unit) }
-func userRow(u state.User) entry           { return entry{u.Name, u.Name + " " + u.Unit.String()} }
-func personRow(p wire.Person) entry        { return entry{p.User, p.User + " " + p.Unit.String()} }
+
+func fixRow(f state.Fix) entry { return numbered(f.Unit) }
+
+func userRow(u state.User) entry { return entry{u.Name, u.Name + " " + u.Unit.String()} }
+
+func personRow(p wire.Person) entry { return entry{p.User, p.User + " " + p.Unit.String()} }
 
 // newestFirst gives a sort key that puts newer objects first.
 func newestFirst(at state.Millis, id fusion.ID) string {
@@ -158,3 +163,24 @@ func pageOf[T any](items []T) page[T] {
 	}
 	return page[T]{Items: items}
 }
+
+// listSpan gives a page of what was made in a span of time. Only callers who may see everything get it.
+func listSpan[T any](s hasBase, r *http.Request, read spanReader[T], id func(T) fusion.ID) (page[T], error) {
+	if err := actorOf(r).NeedSeesAll(); err != nil {
+		return page[T]{}, err
+	}
+	q := query{r: r}
+	from, to, limit, before := q.millis("from"), q.millis("to"), q.limit(), q.cursor()
+	if q.err != nil {
+		return page[T]{}, q.err
+	}
+	found, err := view(s, func(v *state.View) ([]T, error) { return read(v, from, to, before, limit) })
+	out := pageOf(found)
+	if len(found) == limit {
+		out.Next = id(found[limit-1]).String()
+	}
+	return out, err
+}
+
+// spanReader reads a page of what was made in a span of time.
+type spanReader[T any] = func(v *state.View, from, to state.Millis, before fusion.ID, limit int) ([]T, error)

@@ -2,7 +2,6 @@ package api
 
 import (
 	"net/http"
-	"strings"
 
 	"github.com/guantong-net/guantong/clients/dutyroom"
 	"github.com/guantong-net/guantong/clients/partnerlink"
@@ -42,34 +41,6 @@ const (
 type partnerKey struct{}
 
 func partnerOf(r *http.Request) state.Partner { return r.Context().Value(partnerKey{}).(state.Partner) }
-
-func (g *guards) findPartner(r *http.Request) (state.Partner, error) {
-	secret, _ := token(r)
-	return getObject(g, (*state.View).PartnerBySecret, secret)
-}
-
-// admitPartner checks a partner's secret, and counts the request. A node that lags may not know of a withdrawal, so
-// it serves no partner.
-func (g *guards) admitPartner(r *http.Request) (state.Partner, error) {
-	p, err := g.findPartner(r)
-	switch {
-	case err != nil:
-		return p, err
-	case !g.partnerRate.Allow(p.ID.String() + r.Method): // many open pages mustn't keep anybody from writing
-		return p, g.partnerGate.Refuse(p.ID, partner.ErrTooMuch)
-	}
-	return p, g.partners.CheckCurrent()
-}
-
-// notePartnerAstray counts a partner's request to a route that is for users.
-func (g *guards) notePartnerAstray(r *http.Request) {
-	if secret, _ := token(r); !strings.HasPrefix(secret, partnerPrefix) {
-		return
-	}
-	if p, err := g.findPartner(r); err == nil {
-		_ = g.partnerGate.Refuse(p.ID, partner.ErrNotDisclosed) // the route answers as it does to any stranger
-	}
-}
 
 // accountSight refuses a site's secret, which counts only together with the key that its link shows.
 func (s *partnerSideRoutes) accountSight(r *http.Request) (partner.Sight, error) {

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"net/http"
 	"time"
 
@@ -8,7 +9,9 @@ import (
 	"github.com/guantong-net/guantong/clients/enrolment"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/dispatch"
 	"github.com/guantong-net/guantong/fusion/help"
+	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
 )
@@ -187,4 +190,72 @@ func (s *phoneRoutes) phoneSession(
 	}
 	s.audit.Action(&c.Actor, "phone.login", q.ID.String(), "")
 	return s.opener.open(w, r, c, q.ID)
+}
+
+// alertOfEndedPhone tells the phone nothing about the site, not even what has become of its alert.
+func (s *phoneRoutes) alertOfEndedPhone(
+	r *http.Request, id fusion.ID, q wire.PhoneAlert,
+) (wire.PhoneAlertReply, error) {
+	if err := s.nodes.checkPage(r); err != nil {
+		return wire.PhoneAlertReply{}, err
+	}
+	call, err := s.enrolments.CallOf(actorOf(r), id, q)
+	if err != nil {
+		return wire.PhoneAlertReply{}, err
+	}
+	raised, err := s.help.HearAndStore(r.Context(), call)
+	return wire.PhoneAlertReply{Raised: raised}, err
+}
+
+func (s *phoneRoutes) usableCode(r *http.Request, code string) (enrolment.OpenedCode, error) {
+	if err := s.nodes.checkPage(r); err != nil {
+		return enrolment.OpenedCode{}, err
+	}
+	i, err := s.codes.Open(r.Context(), actorOf(r), code)
+	return i, cmp.Or(err, i.UsableAt(msOf(s.now())))
+}
+
+func (s *phoneRoutes) previewEnrolment(r *http.Request, q wire.PhoneRequest) (wire.PhonePreview, error) {
+	const day = 24 * time.Hour
+	days := func(d time.Duration) int { return int((d + day - 1) / day) }
+	out := wire.PhonePreview{MessageDays: days(s.keepMessages), RecordingDays: days(s.keepRecordings)}
+	i, err := s.usableCode(r, q.Code)
+	var found enrolment.BookMatch
+	if err == nil && i.ForTeam() {
+		out.Team, out.Approve = i.Team, i.Approve
+		found, err = s.book.Find(q)
+	}
+	if err != nil {
+		return out, err
+	}
+	out.CanText = found.Person.Number != 0 && s.texts.Reaches(found.Mobile)
+	return view(s, func(v *state.View) (_ wire.PhonePreview, err error) {
+		if i.User != "" {
+			_, found.Person, err = dispatch.AccountOf(v, i.User)
+		} else if i.Person != 0 {
+			found.Person, err = v.Unit(v.CurrentNumber(i.Person))
+		}
+		if found.Person.Revoked || (err != nil && fusion.FaultOf(err) == fusion.NotFound) {
+			return out, fusion.E(fusion.Conflict, "invitation_over", "the invited person was deleted or revoked")
+		}
+		site, siteErr := v.Site()
+		out.Site, out.Person, out.Org = site.Name, found.Person.Name, found.Person.Org
+		return out, cmp.Or(err, siteErr)
+	})
+}
+
+func (s *phoneRoutes) textProof(r *http.Request, request fusion.ID, q wire.PhoneRequest) (empty, error) {
+	if _, err := s.usableCode(r, q.Code); err != nil {
+		return empty{}, err
+	}
+	found, err := s.book.Find(q)
+	if err != nil || found.Person.Number == 0 {
+		return empty{}, cmp.Or(err, error(enrolment.ErrNotInBook))
+	}
+	// "Your code for enrolling the phone is …, valid for 10 minutes. Tell nobody."
+	proof := s.texts.ProofAt(enrolment.PhoneID(request), found.Person.Number, s.now())
+	text := "您的手机对讲登记验证码为 " + proof + "，10 分钟内有效，请勿告诉他人。"
+	return empty{}, s.texts.Send(r.Context(),
+		state.Contact{Unit: found.Person.Number, Mobiles: []string{found.Mobile}},
+		notify.Text{Text: text, Purpose: notify.ForCode, Parts: map[string]string{"code": proof}})
 }

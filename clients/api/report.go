@@ -105,3 +105,19 @@ func (s *reportRoutes) noteOfChain(t command.Type) handler {
 		return changeAndGet(s, r, t, state.ReportNote{Incident: id, Text: q.Text}, (*state.View).ReportChain, id)
 	})
 }
+
+func (s *reportRoutes) listFieldReports(r *http.Request) (page[state.Report], error) {
+	q := query{r: r}
+	limit, before := q.limit(), q.cursor()
+	if q.err != nil {
+		return page[state.Report]{}, q.err
+	}
+	found, err := view(s, func(v *state.View) ([]state.Report, error) {
+		return v.ReportsFrom(actorOf(r).Unit.Number, before, limit)
+	})
+	out := pageOf(found)
+	if len(found) == limit {
+		out.Next = found[limit-1].ID.String()
+	}
+	return out, err
+}

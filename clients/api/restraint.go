@@ -117,19 +117,3 @@ func (s *restraintRoutes) workOvertime(
 	}
 	return wire.RenewReply{Expires: msOf(expires)}, nil
 }
-
-// recheckRestraints applies to open WebSockets the restraints that begin or end without an event.
-func (h *hub) recheckRestraints() {
-	for _, c := range h.all() {
-		c.mu.Lock()
-		vis := c.visibility
-		c.mu.Unlock()
-		if vis == nil || (len(vis.Rights) == 0 && vis.Restraint == nil) {
-			continue
-		}
-		fresh := c.caller.again()
-		if h.callers.refresh(fresh) == nil && fresh.Restraint != vis.Restraint {
-			c.recheckRights()
-		}
-	}
-}

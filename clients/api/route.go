@@ -3,26 +3,13 @@ package api
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"net/http"
 	"strings"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/input"
 	"github.com/guantong-net/guantong/fusion/people/identity"
-	"github.com/guantong-net/guantong/fusion/state"
-)
-
-// guard tells who may use a route.
-type guard uint8
-
-const (
-	passwordOK    guard = iota // logged in, with a password that needn't be changed; the default
-	loggedIn                   // logged in, even if the password must be changed first
-	screenLink                 // a situation screen, by its link's secret
-	mapViewer                  // as passwordOK, or a situation screen with the map; the handler gets no caller
-	partnerSecret              // a partner, by its secret; the handler gets no caller
-	anybody                    // no log-in needed
 )
 
 // route is one address of the API. openapi.yaml and the console's types are generated from the routes.
@@ -125,38 +112,6 @@ func (s *Server) serve(rt route, w http.ResponseWriter, r *http.Request) error {
 	return err
 }
 
-// admit checks that the caller may use the route.
-func (g *guards) admit(rt route, r *http.Request, c *caller) error {
-	var err error
-	if c.cookie && isMutating(r.Method) {
-		err = checkOrigin(r)
-	}
-	if err == nil && rt.guard == passwordOK && c.mustChange() {
-		err = fusion.E(fusion.NotAllowed, "must_change", "change your password first")
-	}
-	if err == nil && rt.right != "" {
-		err = c.Need(rt.right)
-	}
-	if err == nil && c.ByKey {
-		err = c.admitKey(rt)
-	}
-	if err == nil && rt.right != "" && isMutating(r.Method) {
-		g.callers.noteActivity(c)
-	}
-	if err != nil && isMutating(r.Method) {
-		g.audit.Refusal(refusalOf(c, r, err))
-	}
-	if err == nil && rt.canWait {
-		return g.storm.shed(c)
-	}
-	return err
-}
-
-func refusalOf(c *caller, r *http.Request, err error) state.Audit {
-	return state.Audit{By: c.User.Name, Action: "refused", Target: input.Excerpt(r.Method + " " + r.URL.Path),
-		Result: fusion.ReasonOf(err), From: c.Address}
-}
-
 // mux makes the handler of all routes.
 func (s *Server) mux() http.Handler {
 	mux := http.NewServeMux()
@@ -173,4 +128,42 @@ func (s *Server) mux() http.Handler {
 		mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) { s.refuse(w, r, errNotFound) })
 	}
 	return s.tasks.Handler(s.behindProxy(s.rateLimit(s.securityHeaders(s.nodes.cors(s.recoverPanics(mux))))))
+}
+
+// recoverPanics answers a panic with an error, so that it ends one request and not the server.
+func (s *Server) recoverPanics(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		defer func() {
+			p := recover()
+			if p == nil {
+				return
+			}
+			if p == http.ErrAbortHandler {
+				panic(p)
+			}
+			s.counters.panics.Inc()
+			s.refuse(w, r, fmt.Errorf("panic: %v", p))
+		}()
+		next.ServeHTTP(w, r)
+	})
+}
+
+func (s *Server) securityHeaders(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		h := w.Header()
+		h.Set("X-Content-Type-Options", "nosniff")
+		h.Set("X-Frame-Options", "DENY")
+		h.Set("Referrer-Policy", "no-referrer")
+		h.Set("Content-Security-Policy", s.nodes.policy(r))
+		h.Set("Permissions-Policy", "microphone=(self), hid=(self), speaker-selection=(self), geolocation=(self), camera=(self), display-capture=(self)")
+		h.Set("Cross-Origin-Opener-Policy", "same-origin")
+		h.Set("Cross-Origin-Resource-Policy", "same-origin")
+		if r.TLS != nil && s.cfg.HSTS {
+			h.Set("Strict-Transport-Security", "max-age=31536000")
+		}
+		if len(r.URL.Path) >= 5 && r.URL.Path[:5] == "/api/" {
+			h.Set("Cache-Control", "no-store")
+		}
+		next.ServeHTTP(w, r)
+	})
 }

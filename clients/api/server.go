@@ -2,12 +2,8 @@ package api
 
 import (
 	"context"
-	"crypto/tls"
-	"errors"
 	"fmt"
 	"io"
-	"log/slog"
-	"net"
 	"net/http"
 	"sync/atomic"
 	"time"
@@ -181,96 +177,4 @@ func (s *Server) housekeep(ctx context.Context) {
 			sweep(s.now())
 		}
 	}
-}
-
-// headerWait limits the TLS handshake, and then a request's head. It is short, so that handshakes don't pile
-// up when all clients of a dead node arrive at once.
-const headerWait = 5 * time.Second
-
-// idleWait is how long a connection is kept for the next request.
-const idleWait = 2 * time.Minute
-
-// Serve serves a listener until ctx ends, and returns when no request is running. Run must be running too.
-// TLS is 1.3 only. A nil config serves without TLS, which is only for tests.
-func (s *Server) Serve(ctx context.Context, ln net.Listener, tc *tls.Config) error {
-	ln = &listener{Listener: ln, open: s.conns, proxies: s.cfg.Proxies, onRefused: s.counters.refusedConns.Inc}
-	requests, cancelRequests := context.WithCancel(context.WithoutCancel(ctx))
-	defer cancelRequests()
-	srv := &http.Server{
-		Handler: s.handler, ReadHeaderTimeout: headerWait, IdleTimeout: idleWait, MaxHeaderBytes: 16 << 10,
-		ErrorLog:    slog.NewLogLogger(s.deps.Log.Handler(), slog.LevelDebug),
-		BaseContext: func(net.Listener) context.Context { return requests },
-		ConnContext: withConn, ConnState: s.noteIdle,
-	}
-	if tc != nil {
-		tc = tc.Clone()
-		tc.MinVersion = tls.VersionTLS13
-		tc.NextProtos = []string{"http/1.1"} // needed for WebSockets
-		if s.cfg.HTTP2 {
-			tc.NextProtos = []string{"h2", "http/1.1"}
-		}
-		handshakeInTurns(tc, s.handshakes)
-		ln = tls.NewListener(ln, tc)
-	}
-	failed := make(chan error, 1)
-	go func() { failed <- srv.Serve(ln) }()
-	select {
-	case err := <-failed:
-		return fmt.Errorf("serve API: %w", err)
-	case <-ctx.Done():
-	}
-	grace, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
-	defer cancel()
-	if err := srv.Shutdown(grace); err != nil {
-		_ = srv.Close()
-	}
-	cancelRequests()
-	_ = s.tasks.Wait(context.WithoutCancel(ctx)) // also waits for WebSockets, which Shutdown doesn't know
-	if err := <-failed; !errors.Is(err, http.ErrServerClosed) {
-		return fmt.Errorf("serve API: %w", err)
-	}
-	return nil
-}
-
-// contentPolicy lets the page load only what this node serves, and connect only to this node and (%s) the
-// site's other nodes.
-const contentPolicy = "default-src 'self'; connect-src 'self'%s; img-src 'self' data: blob:; media-src 'self' blob:; " +
-	"style-src 'self' 'unsafe-inline'; worker-src 'self' blob:; object-src 'none'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'"
-
-func (s *Server) securityHeaders(next http.Handler) http.Handler {
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		h := w.Header()
-		h.Set("X-Content-Type-Options", "nosniff")
-		h.Set("X-Frame-Options", "DENY")
-		h.Set("Referrer-Policy", "no-referrer")
-		h.Set("Content-Security-Policy", s.nodes.policy(r))
-		h.Set("Permissions-Policy", "microphone=(self), hid=(self), speaker-selection=(self), geolocation=(self), camera=(self), display-capture=(self)")
-		h.Set("Cross-Origin-Opener-Policy", "same-origin")
-		h.Set("Cross-Origin-Resource-Policy", "same-origin")
-		if r.TLS != nil && s.cfg.HSTS {
-			h.Set("Strict-Transport-Security", "max-age=31536000")
-		}
-		if len(r.URL.Path) >= 5 && r.URL.Path[:5] == "/api/" {
-			h.Set("Cache-Control", "no-store")
-		}
-		next.ServeHTTP(w, r)
-	})
-}
-
-// recoverPanics answers a panic with an error, so that it ends one request and not the server.
-func (s *Server) recoverPanics(next http.Handler) http.Handler {
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		defer func() {
-			p := recover()
-			if p == nil {
-				return
-			}
-			if p == http.ErrAbortHandler {
-				panic(p)
-			}
-			s.counters.panics.Inc()
-			s.refuse(w, r, fmt.Errorf("panic: %v", p))
-		}()
-		next.ServeHTTP(w, r)
-	})
 }

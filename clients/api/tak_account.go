@@ -2,6 +2,8 @@ package api
 
 import (
 	"context"
+	"reflect"
+	"slices"
 	"sync/atomic"
 
 	"github.com/guantong-net/guantong/clients/tak"
@@ -11,6 +13,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/partner"
 	"github.com/guantong-net/guantong/fusion/people/presence"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // takAccount implements tak.Account for a person's app and for a feed. The app has a phone's limits and none of
@@ -24,25 +27,6 @@ type takAccount struct {
 }
 
 var errTAKEnded = fusion.E(fusion.NotAllowed, "tak_device_unknown", "this device is unknown, or has ended")
-
-func (s *appAccounts) takLogIn(ctx context.Context, id fusion.ID, remote string) (tak.Account, error) {
-	find := func(v *state.View) (state.TAKDevice, error) { return v.TAKDevice(id) }
-	d, err := dispatch.FindSiteWide(ctx, s.guesses, addressOf(remote), "tak", find)
-	if err != nil {
-		s.audit.Refusal(state.Audit{By: "system", Action: "tak.login", Target: id.String(),
-			Result: fusion.ReasonOf(err), From: addressOf(remote)})
-		return nil, err
-	}
-	a := s.newTAKAccount(d, remote)
-	if !d.Partner.IsZero() {
-		return takGuest{a}, a.check()
-	}
-	return a, a.check()
-}
-
-func (s *appAccounts) newTAKAccount(d state.TAKDevice, remote string) *takAccount {
-	return &takAccount{accounts: s, device: d, remote: remote}
-}
 
 // refresh reads the device and its rights.
 func (a *takAccount) refresh(v *state.View) (state.TAKDevice, error) {
@@ -116,4 +100,63 @@ func (a *takAccount) Inbox(d inbox.Device) *inbox.Inbox {
 		_, err := a.refresh(v)
 		return a.vis.Load(), err
 	}, d)
+}
+
+func (a *takAccount) Tell(ctx context.Context, to []fusion.Number, text string, isReal bool) (held bool, err error) {
+	if err := a.check(); err != nil {
+		return false, err
+	}
+	q := dispatch.Text(to, text)
+	q.AboutReal = isReal
+	posted, err := a.accounts.poster.Post(ctx, a.caller(), a.accounts.newID(), q)
+	return posted.IsHeld(), err
+}
+
+// isCalling reports whether one of the open alerts is this device's.
+func (a *takAccount) isCalling(open []state.Alert) bool {
+	key := dispatch.DeviceOf(a.caller(), dispatch.Alert{})
+	return slices.ContainsFunc(open, func(x state.Alert) bool { return x.Device == key })
+}
+
+func (a *takAccount) Draw(ctx context.Context, x state.TAKDrawing) (tak.Drawn, error) {
+	x.Device = a.device.ID
+	if !dispatch.HasClusterVersion(a.accounts.record, state.AddresseesSince) {
+		x.People = nil
+	}
+	old, _ := getObject(a.accounts, (*state.View).Annotation, x.Annotation()) // there may be none
+	d, err := view(a.accounts, a.refresh)
+	isStale := func(s state.SentDrawing) bool { return s.Annotation == old.ID && !reflect.DeepEqual(s.Shape, x.Shape) }
+	original, known := d.Original(x.Annotation())
+	changed := !known || original.Differs(x.Shape)
+	// Apps repeat their markers. One of an exercise may have become real meanwhile.
+	repeated := !changed && original.Colour == x.Shape.Colour && !old.ID.IsZero() && old.Exercise == "" &&
+		len(x.Groups)+len(x.People) == 0 && (x.Addressed || old.IsForAll()) && !slices.ContainsFunc(d.Sent, isStale)
+	if err == nil && !repeated {
+		err = a.accounts.commit.Propose(ctx, a.caller(), a.accounts.newID(), command.TAKDraw, x)
+	}
+	drawn, gone := getObject(a.accounts, (*state.View).Annotation, x.Annotation())
+	if gone != nil {
+		drawn = old
+	}
+	return tak.Drawn{New: old.ID.IsZero(), Real: !drawn.ID.IsZero() && drawn.Exercise == "", Changed: changed,
+		Corrected: d.IsCorrected(old), Restored: err == nil && known && !original.Marked && old.ID.IsZero(),
+		Zone: old.Danger, ForAll: drawn.IsForAll(), Narrowed: drawn.HidesFromSome(old)}, err
+}
+
+func (a *takAccount) Told() ([]state.ToldDrawing, error) {
+	return getObject(a.accounts, (*state.View).ToldDrawings, a.device.ID)
+}
+
+func (a *takAccount) NoteTold(ctx context.Context, x state.ToldDrawing) error {
+	x.Device = a.device.ID
+	return a.accounts.commit.Propose(ctx, a.caller(), a.accounts.newID(), command.TAKTell, x)
+}
+
+func (a *takAccount) Items() ([]state.TAKItem, error) {
+	return getObject(a.accounts, (*state.View).TAKItems, a.device.ID)
+}
+
+func (a *takAccount) NoteItems(ctx context.Context, x state.TAKItemsChange) error {
+	x.Device = a.device.ID
+	return a.accounts.commit.Propose(ctx, dispatch.System(), a.accounts.newID(), command.TAKShow, x)
 }

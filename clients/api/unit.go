@@ -1,9 +1,14 @@
 package api
 
 import (
+	"bytes"
 	"cmp"
+	"compress/gzip"
+	"encoding/json"
 	"net/http"
+	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/guantong-net/guantong/clients/enrolment"
 	"github.com/guantong-net/guantong/clients/roster"
@@ -155,4 +160,124 @@ func listOfUnit[T any](
 		return read(v, u)
 	})
 	return pageOf(list), err
+}
+
+// unitListCache is the list of all units that consoles get at log-in. It is encoded once for all: after a
+// power cut hundreds log in at the same moment, and each list would cost tens of milliseconds.
+type unitListCache struct {
+	mu            sync.Mutex
+	built         bool
+	seq           uint64 // the last event that it includes
+	body, gzipped []byte
+}
+
+// get gives the present list, plain and compressed.
+func (u *unitListCache) get(s *unitRoutes) (body, gzipped []byte, err error) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	err = s.record.View(func(v *state.View) error {
+		lastEvent, err := v.LastEvent()
+		if err != nil || (u.built && s.sameUnits(u.seq, lastEvent)) { // the cache stays while no unit has changed
+			return err
+		}
+		units, err := v.UnitsWithUnnamed()
+		if err != nil {
+			return err
+		}
+		u.built, u.seq = true, lastEvent
+		return u.encode(units)
+	})
+	return u.body, u.gzipped, err
+}
+
+func (u *unitListCache) encode(units []state.Unit) error {
+	body, err := json.Marshal(pageOf(units))
+	if err != nil {
+		return err
+	}
+	var gzipped bytes.Buffer
+	z, err := gzip.NewWriterLevel(&gzipped, gzip.BestSpeed)
+	if err != nil {
+		return err
+	}
+	_, _ = z.Write(body) // writing to a buffer never fails
+	_ = z.Close()
+	u.body, u.gzipped = body, gzipped.Bytes()
+	return nil
+}
+
+func (u *unitListCache) serve(s *unitRoutes, w http.ResponseWriter, r *http.Request) error {
+	body, gzipped, err := u.get(s)
+	if err != nil {
+		return err
+	}
+	h := w.Header()
+	h.Set("Content-Type", "application/json")
+	h.Add("Vary", "Accept-Encoding")
+	if strings.Contains(r.Header.Get("Accept-Encoding"), "gzip") {
+		h.Set("Content-Encoding", "gzip")
+		body = gzipped
+	}
+	h.Set("Content-Length", strconv.Itoa(len(body)))
+	_, _ = w.Write(body) // it fails only if the client is gone
+	return nil
+}
+
+// listPresence tells for all units, or for the members of a group, who is online and since when the others
+// aren't.
+func (s *unitRoutes) listPresence(r *http.Request) (page[wire.Presence], error) {
+	q := query{r: r}
+	group := q.number(s, "group")
+	after, limit := fusion.Number(q.integer("cursor")), int(min(q.integer("limit"), state.MaxLimit))
+	if q.err != nil {
+		return page[wire.Presence]{}, q.err
+	}
+	return viewAs(s, actorOf(r), func(v *state.View, vis *visibility) (page[wire.Presence], error) {
+		out := pageOf[wire.Presence](nil)
+		if group != 0 && !vis.SeesGroup(group) {
+			return out, fusion.E(fusion.NotFound, "group_unknown", "there is no such group")
+		}
+		units, more, err := v.ReachableUnits(group, after, limit)
+		if more {
+			out.Next = units[limit-1].Number.String()
+		}
+		for _, u := range units {
+			if group == 0 && !seesPresenceOf(vis, v, u.Number) {
+				continue
+			}
+			p, err := s.presenceIn(v, vis, u)
+			if err != nil {
+				return out, err
+			}
+			out.Items = append(out.Items, p)
+		}
+		return out, err
+	})
+}
+
+// presenceIn tells whether a unit is online. The record knows of those who left before this node started.
+func (s *unitRoutes) presenceIn(v *state.View, vis *visibility, u state.Unit) (wire.Presence, error) {
+	p := presenceOf(s.presence.Of(u.Number))
+	if p.Online {
+		return p, nil
+	}
+	seen, err := v.SeenOf(u.Number)
+	if err == nil && seen.At > p.Since {
+		p.Since, p.Via = seen.At, seen.Via
+	}
+	if err == nil && u.Kind == state.TerminalUnit {
+		var heard state.Millis
+		heard, err = v.Heard(u.Number.Terminal()) // when the field terminal was last heard from
+		if heard > p.Since {
+			p.Since, p.Via = heard, "terminal"
+		}
+	}
+	if err != nil {
+		return p, err
+	}
+	last, err := v.Bursts(state.BurstFilter{Talker: u.Number, Limit: 1})
+	if len(last) > 0 && vis.SeesBurst(last[0]) {
+		p.Heard = last[0].Start + state.Millis(last[0].Duration)
+	}
+	return p, err
 }

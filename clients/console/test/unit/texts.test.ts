@@ -63,7 +63,7 @@ describe('the texts', () => {
       ...captures(all, /const codecChanged = "(\w+)"/g),
       ...captures(/func reasonOf\(.*?\n\}/s.exec(read('../../transports/camera/gb28181/session.go'))![0], /return "(\w+)"/g),
       ...captures(read(
-        '../../fusion/video/switch.go', '../../fusion/video/steer.go', ...files('../pictures'), '../api/wall.go', '../api/video.go', '../../fusion/dispatch/calls/camera.go',
+        '../../fusion/video/switch.go', '../../fusion/video/steer.go', ...files('../pictures'), '../api/socket_video.go', '../api/video.go', '../../fusion/dispatch/calls/camera.go',
       ), /fusion\.E\(fusion\.\w+, "(\w+)"/g), ...captures(read('../pictures/wall.go'), /\.reportFreeSlot\(x\.slot, "(\w+)"\)/g),
     ]
     expect(codes).toEqual(expect.arrayContaining([

@@ -66,9 +66,12 @@ func (l *live) talk(st *sharedTalk) {
 }
 
 func (l *live) presence(e presence.Entry) { l.set(func() { l.units[e.Unit] = e }) }
-func (l *live) call(i wire.CallInfo)      { l.set(func() { l.calls[i.ID] = i }) }
-func (l *live) status(st *encodedStatus)  { l.set(func() { l.newStatus = st }) }
-func (l *live) cameras()                  { l.set(func() { l.sourcesChanged = true }) }
+
+func (l *live) call(i wire.CallInfo) { l.set(func() { l.calls[i.ID] = i }) }
+
+func (l *live) status(st *encodedStatus) { l.set(func() { l.newStatus = st }) }
+
+func (l *live) cameras() { l.set(func() { l.sourcesChanged = true }) }
 
 // refusal queues the news that the site has refused a held message.
 func (l *live) refusal(m state.Message, reason string) {

@@ -13,11 +13,13 @@ import (
 	"sync"
 	"time"
 
+	"github.com/guantong-net/guantong/clients/dutyroom"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/dispatch"
+	"github.com/guantong-net/guantong/fusion/journal"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/video"
+	"github.com/guantong-net/guantong/fusion/video/recorder"
 )
 
 // maxRecordingsPerPage is how many recordings a page of a list has at most.
@@ -60,36 +62,6 @@ func (s *recordingPage) page(before state.Millis, limit int) wire.VideoRecording
 		out.Next = strconv.FormatInt(int64(cutoff), 10)
 	}
 	return out
-}
-
-// listRecordings lists the recordings of one source, or of all that the caller may see.
-func (s *recordingRoutes) listRecordings(r *http.Request) (wire.VideoRecordings, error) {
-	q := query{r: r}
-	from, to := time.UnixMilli(q.integer("from")), time.UnixMilli(q.integer("to"))
-	before, limit := q.millis("cursor"), int(min(q.integer("limit"), maxRecordingsPerPage))
-	var onlySource fusion.ID
-	if q.text("source") != "" {
-		onlySource = q.id("source")
-	}
-	if q.err != nil {
-		return wire.VideoRecordings{}, q.err
-	}
-	if to.UnixMilli() == 0 {
-		to = s.now().Add(time.Minute)
-	}
-	seen, err := viewAs(s, actorOf(r), func(_ *state.View, vis *visibility) ([]video.Info, error) {
-		return dispatch.Filter(s.recordings.Sources(), seenWith(vis, seesRecording)), nil
-	})
-	if err != nil {
-		return wire.VideoRecordings{}, err
-	}
-	all := s.archive.recordedElsewhere(r, r.URL.Query())
-	for _, info := range seen {
-		if onlySource.IsZero() || info.ID == onlySource {
-			all.list = append(all.list, s.archive.recordedHere(info, from, to)...)
-		}
-	}
-	return all.page(before, cmp.Or(limit, maxRecordingsPerPage)), nil
 }
 
 // recordingArchive finds and copies recorded pictures, at this node and at the others.
@@ -177,4 +149,77 @@ func (a *recordingArchive) recordedAtNode(
 		page.Items[i].Node = node
 	}
 	return page, nil
+}
+
+// exportPictures adds the pictures of an export's groups from all nodes. Nodes that can't be reached are
+// listed as missing.
+func (a *recordingArchive) exportPictures(r *http.Request, set *journal.ExportSet) {
+	list, unreached := a.allRecordedElsewhere(r)
+	for _, node := range unreached {
+		set.Missing = append(set.Missing, "video@"+node)
+	}
+	for _, info := range a.recordings.Sources() {
+		for _, x := range a.recordedHere(info, timeOf(set.From), timeOf(set.To)) {
+			x.Node = "" // tells exportClips that the recording is at this node
+			list = append(list, x)
+		}
+	}
+	for _, x := range list {
+		if dutyroom.AnyChosen(set.Groups, x.Groups) {
+			a.exportClips(r, set, x)
+		}
+	}
+}
+
+// exportClips adds a recording to an export. Another node's is copied from there.
+func (a *recordingArchive) exportClips(r *http.Request, set *journal.ExportSet, x wire.VideoRecording) {
+	name, maxClip, end := x.Name, state.Millis(recorder.MaxClip.Milliseconds()), min(x.To, set.To)
+	if x.Node != "" {
+		name += "@" + x.Node
+	}
+	for begin := max(x.From, set.From); begin < end; begin += maxClip {
+		to := min(begin+maxClip, end)
+		set.More = append(set.More, journal.ExportFile{
+			Name: fmt.Sprintf("video/%s-%s.mp4", timeOf(begin).UTC().Format("20060102T150405.000Z"), name), At: timeOf(begin),
+			Write: func(w io.Writer) error {
+				if x.Node == "" {
+					return a.copyPictures(w, x.Source, timeOf(begin), timeOf(to))
+				}
+				return a.copyFrom(w, r, x.Node, fmt.Sprintf("/api/v1/video/recordings/%s/file?from=%d&to=%d", x.Source, begin, to))
+			},
+		})
+	}
+}
+
+// copyFrom copies a file from another node. If the recording still grows there, that node redirects once, to
+// an address with an end.
+func (a *recordingArchive) copyFrom(w io.Writer, r *http.Request, node, uri string) error {
+	for range 2 {
+		res, err := a.forwarder.askNode(r.Context(), r, node, http.MethodGet, uri, nil)
+		if err != nil {
+			return err
+		}
+		if res.StatusCode == http.StatusTemporaryRedirect {
+			uri = res.Header.Get("Location")
+			_ = res.Body.Close()
+			continue
+		}
+		defer func() { _ = res.Body.Close() }()
+		if res.StatusCode != http.StatusOK {
+			return fmt.Errorf("node %s: %s", node, res.Status)
+		}
+		_, err = io.Copy(w, res.Body)
+		return err
+	}
+	return fmt.Errorf("node %s sends us in a circle", node)
+}
+
+func (a *recordingArchive) copyPictures(w io.Writer, id fusion.ID, from, to time.Time) error {
+	clip, err := a.recordings.Open(id, from, to)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = clip.Close() }()
+	_, err = io.Copy(w, clip)
+	return err
 }

@@ -1,11 +1,12 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"fmt"
-	"io"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -15,7 +16,6 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/dispatch"
 	"github.com/guantong-net/guantong/fusion/dispatch/calls"
-	"github.com/guantong-net/guantong/fusion/journal"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/video"
@@ -120,6 +120,36 @@ func (s *recordingRoutes) recordable(c *dispatch.Actor, id fusion.ID) error {
 	return err
 }
 
+// listRecordings lists the recordings of one source, or of all that the caller may see.
+func (s *recordingRoutes) listRecordings(r *http.Request) (wire.VideoRecordings, error) {
+	q := query{r: r}
+	from, to := time.UnixMilli(q.integer("from")), time.UnixMilli(q.integer("to"))
+	before, limit := q.millis("cursor"), int(min(q.integer("limit"), maxRecordingsPerPage))
+	var onlySource fusion.ID
+	if q.text("source") != "" {
+		onlySource = q.id("source")
+	}
+	if q.err != nil {
+		return wire.VideoRecordings{}, q.err
+	}
+	if to.UnixMilli() == 0 {
+		to = s.now().Add(time.Minute)
+	}
+	seen, err := viewAs(s, actorOf(r), func(_ *state.View, vis *visibility) ([]video.Info, error) {
+		return dispatch.Filter(s.recordings.Sources(), seenWith(vis, seesRecording)), nil
+	})
+	if err != nil {
+		return wire.VideoRecordings{}, err
+	}
+	all := s.archive.recordedElsewhere(r, r.URL.Query())
+	for _, info := range seen {
+		if onlySource.IsZero() || info.ID == onlySource {
+			all.list = append(all.list, s.archive.recordedHere(info, from, to)...)
+		}
+	}
+	return all.page(before, cmp.Or(limit, maxRecordingsPerPage)), nil
+}
+
 // requestedRecording reads the source and the time in a request for a recording, and checks that the caller
 // may see it.
 func (s *recordingRoutes) requestedRecording(r *http.Request) (info video.Info, from, to time.Time, err error) {
@@ -201,75 +231,45 @@ func (s *recordingRoutes) keepRecording(r *http.Request, read bodyReader[wire.Ke
 	return empty{}, nil
 }
 
-// exportPictures adds the pictures of an export's groups from all nodes. Nodes that can't be reached are
-// listed as missing.
-func (a *recordingArchive) exportPictures(r *http.Request, set *journal.ExportSet) {
-	list, unreached := a.allRecordedElsewhere(r)
-	for _, node := range unreached {
-		set.Missing = append(set.Missing, "video@"+node)
-	}
-	for _, info := range a.recordings.Sources() {
-		for _, x := range a.recordedHere(info, timeOf(set.From), timeOf(set.To)) {
-			x.Node = "" // tells exportClips that the recording is at this node
-			list = append(list, x)
-		}
-	}
-	for _, x := range list {
-		if dutyroom.AnyChosen(set.Groups, x.Groups) {
-			a.exportClips(r, set, x)
-		}
-	}
-}
+// longestTurn is how long before a recording a talk burst may have begun and still be heard in it.
+const longestTurn = time.Hour
 
-// exportClips adds a recording to an export. Another node's is copied from there.
-func (a *recordingArchive) exportClips(r *http.Request, set *journal.ExportSet, x wire.VideoRecording) {
-	name, maxClip, end := x.Name, state.Millis(recorder.MaxClip.Milliseconds()), min(x.To, set.To)
-	if x.Node != "" {
-		name += "@" + x.Node
-	}
-	for begin := max(x.From, set.From); begin < end; begin += maxClip {
-		to := min(begin+maxClip, end)
-		set.More = append(set.More, journal.ExportFile{
-			Name: fmt.Sprintf("video/%s-%s.mp4", timeOf(begin).UTC().Format("20060102T150405.000Z"), name), At: timeOf(begin),
-			Write: func(w io.Writer) error {
-				if x.Node == "" {
-					return a.copyPictures(w, x.Source, timeOf(begin), timeOf(to))
-				}
-				return a.copyFrom(w, r, x.Node, fmt.Sprintf("/api/v1/video/recordings/%s/file?from=%d&to=%d", x.Source, begin, to))
-			},
-		})
-	}
-}
-
-// copyFrom copies a file from another node. If the recording still grows there, that node redirects once, to
-// an address with an end.
-func (a *recordingArchive) copyFrom(w io.Writer, r *http.Request, node, uri string) error {
-	for range 2 {
-		res, err := a.forwarder.askNode(r.Context(), r, node, http.MethodGet, uri, nil)
-		if err != nil {
-			return err
-		}
-		if res.StatusCode == http.StatusTemporaryRedirect {
-			uri = res.Header.Get("Location")
-			_ = res.Body.Close()
-			continue
-		}
-		defer func() { _ = res.Body.Close() }()
-		if res.StatusCode != http.StatusOK {
-			return fmt.Errorf("node %s: %s", node, res.Status)
-		}
-		_, err = io.Copy(w, res.Body)
-		return err
-	}
-	return fmt.Errorf("node %s sends us in a circle", node)
-}
-
-func (a *recordingArchive) copyPictures(w io.Writer, id fusion.ID, from, to time.Time) error {
-	clip, err := a.recordings.Open(id, from, to)
+// recordingTurns lists what was said during a recording, with times in the file that has the same from and
+// to. That file begins with a key frame, and only this node knows which one.
+func (s *recordingRoutes) recordingTurns(r *http.Request) (wire.VideoTurns, error) {
+	info, from, to, err := s.requestedRecording(r)
 	if err != nil {
-		return err
+		return wire.VideoTurns{}, err
 	}
-	defer func() { _ = clip.Close() }()
-	_, err = io.Copy(w, clip)
-	return err
+	groups, err := s.groupsIn(r)
+	if err != nil {
+		return wire.VideoTurns{}, err
+	}
+	if len(groups) == 0 {
+		groups = info.Groups
+	}
+	if to.UnixMilli() == 0 { // the request names no end
+		to = s.now().Add(time.Minute)
+	}
+	clip, err := s.recordings.Open(info.ID, from, to)
+	if err != nil {
+		return wire.VideoTurns{}, err
+	}
+	if err := clip.Close(); err != nil { // only the clip's times are needed
+		return wire.VideoTurns{}, err
+	}
+	out := wire.VideoTurns{From: state.Millis(clip.From.UnixMilli()), To: state.Millis(clip.To.UnixMilli()), Items: []wire.VideoTurn{}}
+	bursts, err := viewAs(s, actorOf(r), func(v *state.View, vis *visibility) ([]state.Burst, error) {
+		f := state.BurstFilter{From: out.From - state.Millis(longestTurn.Milliseconds()), To: out.To}
+		return dutyroom.AllMatching(v.AllBursts(f), func(b state.Burst) bool {
+			return b.Start+state.Millis(b.Duration) > out.From && dutyroom.AnyChosen(groups, b.Groups) && vis.SeesBurst(b)
+		})
+	})
+	if err != nil {
+		return wire.VideoTurns{}, err
+	}
+	for _, b := range slices.Backward(bursts) {
+		out.Items = append(out.Items, wire.VideoTurn{AtMS: int64(b.Start - out.From), Burst: b})
+	}
+	return out, nil
 }
