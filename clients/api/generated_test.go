@@ -20,9 +20,14 @@ var update = flag.Bool("update", false, "write the generated files anew")
 
 const generatedBy = "Written by `go generate ./clients/api` from the routes and their types. Don't edit it."
 
-// declared gives what a server offers. Its handlers can't run.
+// unwired gives a server that can only declare its subjects. Its handlers can't run.
+func unwired() *Server {
+	return &Server{offer: offer{eventRules: eventRules{}}, deps: Deps{Now: time.Now}}
+}
+
+// declared gives what a server offers.
 func declared() offer {
-	s := &Server{offer: offer{eventRules: eventRules{}}, deps: Deps{Now: time.Now}, parts: parts{hub: new(hub)}}
+	s := unwired()
 	s.declareSubjects()
 	return s.offer
 }

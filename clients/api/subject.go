@@ -2,7 +2,6 @@ package api
 
 import (
 	"maps"
-	"slices"
 	"time"
 )
 
@@ -15,7 +14,7 @@ type subject struct {
 	stop  func()              // ends its work when the node stops; it may be nil
 }
 
-// declarer is the type to which a subject's routes belong. It has only the fields that its row in subjects.go gives it.
+// declarer is the type to which a subject's routes belong. Its row in subjects.go gives it what it uses.
 type declarer interface{ subject() subject }
 
 // offer has the declarations of all subjects.
@@ -28,8 +27,7 @@ type offer struct {
 
 // declareSubjects fills the offer. It adds to the map of event rules, which the hub has already.
 func (s *Server) declareSubjects() {
-	for _, d := range slices.Concat(s.peopleSubjects(), s.talkSubjects(), s.dutyRoomSubjects(), s.videoSubjects(),
-		s.siteSubjects()) {
+	for _, d := range s.subjects() {
 		x := d.subject()
 		s.routes = append(s.routes, x.routes...)
 		maps.Copy(s.eventRules, x.events)

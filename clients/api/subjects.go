@@ -1,6 +1,8 @@
 package api
 
 import (
+	"slices"
+
 	"github.com/guantong-net/guantong/clients/account"
 	"github.com/guantong-net/guantong/clients/dutyroom"
 	"github.com/guantong-net/guantong/clients/enrolment"
@@ -8,7 +10,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// This file lists every subject with what it is given.
+// subjects lists every subject with what it is given.
+func (s *Server) subjects() []declarer {
+	return slices.Concat(s.peopleSubjects(), s.talkSubjects(), s.dutyRoomSubjects(), s.videoSubjects(), s.siteSubjects())
+}
 
 func (s *Server) peopleSubjects() []declarer {
 	d, cfg, b, rules := &s.deps, &s.cfg, s.base, &s.rules
