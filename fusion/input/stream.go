@@ -6,8 +6,6 @@ import (
 	"io"
 	"unicode/utf8"
 
-	"golang.org/x/text/encoding"
-	"golang.org/x/text/encoding/simplifiedchinese"
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
 )
@@ -16,45 +14,19 @@ import (
 // encoding. plain reports that the file is valid UTF-8 without a byte-order mark. UTF-8 with a few broken
 // characters is accepted, since some programs cut texts in the middle of one; they become U+FFFD.
 func Reader(f io.ReadSeeker) (r io.Reader, plain bool, err error) {
-	head := make([]byte, 4)
-	n, err := io.ReadFull(f, head)
-	if err != nil && !errors.Is(err, io.ErrUnexpectedEOF) && !errors.Is(err, io.EOF) {
-		return nil, false, err
-	}
-	utf16 := detectUTF16(head[:n])
-	hasBOM := bytes.HasPrefix(head[:n], []byte("\ufeff"))
 	var g Guess
-	if utf16 == nil {
-		if err := g.readAll(f, head[:n]); err != nil {
-			return nil, false, err
-		}
+	hasBOM, err := g.readAll(f)
+	if err != nil {
+		return nil, false, err
 	}
 	if _, err := f.Seek(0, io.SeekStart); err != nil {
 		return nil, false, err
 	}
-	switch {
-	case utf16 != nil:
-		return transform.NewReader(f, utf16.NewDecoder()), false, nil
-	case !g.UTF8():
-		return transform.NewReader(f, simplifiedchinese.GB18030.NewDecoder()), false, nil
-	case hasBOM || g.invalid > 0:
-		return transform.NewReader(f, unicode.UTF8BOM.NewDecoder()), false, nil
+	if g.invalid == 0 && !hasBOM {
+		return f, true, nil
 	}
-	return f, true, nil
-}
-
-// detectUTF16 recognises UTF-16 by its byte-order mark, or by the zeros beside the ASCII characters at the
-// beginning.
-func detectUTF16(head []byte) encoding.Encoding {
-	switch {
-	case len(head) < 2:
-		return nil
-	case head[0] == 0xff && head[1] == 0xfe, head[0] != 0 && head[1] == 0:
-		return unicode.UTF16(unicode.LittleEndian, unicode.UseBOM)
-	case head[0] == 0xfe && head[1] == 0xff, head[0] == 0 && head[1] != 0:
-		return unicode.UTF16(unicode.BigEndian, unicode.UseBOM)
-	}
-	return nil
+	// After a byte-order mark of UTF-8, only the second decoder replaces broken characters.
+	return transform.NewReader(f, transform.Chain(decoder(g.UTF8()), unicode.UTF8.NewDecoder())), false, nil
 }
 
 // Guess distinguishes UTF-8 from GBK by all text that it has seen. A short text may be valid in both.
@@ -84,18 +56,19 @@ func (g *Guess) Add(text []byte) (rest []byte) {
 // UTF8 reports whether the text is UTF-8, allowing for a few broken characters.
 func (g *Guess) UTF8() bool { return g.invalid == 0 || g.valid > 8*g.invalid }
 
-func (g *Guess) readAll(f io.Reader, head []byte) error {
+// readAll adds a whole file, and reports whether it begins with the byte-order mark of UTF-8.
+func (g *Guess) readAll(f io.Reader) (hasBOM bool, err error) {
 	buf := make([]byte, 64<<10)
-	rest := copy(buf, g.Add(head)) // an incomplete character is kept at the start of buf
-	for {
-		n, err := f.Read(buf[rest:])
-		rest = copy(buf, g.Add(buf[:rest+n]))
-		if errors.Is(err, io.EOF) {
+	for rest, first := 0, true; ; first = false {
+		n, err := io.ReadFull(f, buf[rest:])
+		hasBOM = hasBOM || (first && bytes.HasPrefix(buf[:n], []byte("\ufeff")))
+		rest = copy(buf, g.Add(buf[:rest+n])) // an incomplete character is kept at the start of buf
+		if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
 			g.invalid += rest // the file ends within a character
-			return nil
+			return hasBOM, nil
 		}
 		if err != nil {
-			return err
+			return false, err
 		}
 	}
 }

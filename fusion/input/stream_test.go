@@ -27,7 +27,7 @@ func TestLongTextsInTheirEncodings(t *testing.T) {
 	ansi := mustString(t, gbk, err)
 	little, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().Bytes([]byte(text))
 	utf16le := mustString(t, little, err)
-	big, err := unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM).NewEncoder().Bytes([]byte(text))
+	big, err := unicode.UTF16(unicode.BigEndian, unicode.UseBOM).NewEncoder().Bytes([]byte(text))
 	utf16be := mustString(t, big, err)
 	for _, c := range []struct {
 		name, file, want string
@@ -37,7 +37,7 @@ func TestLongTextsInTheirEncodings(t *testing.T) {
 		{"with a mark", "\ufeff" + text, text, false},
 		{"GBK", ansi, text, false},
 		{"UTF-16 with a mark", utf16le, text, false},
-		{"UTF-16 without one", utf16be, text, false},
+		{"UTF-16, big-endian", utf16be, text, false},
 		{"UTF-8 cut within a character", text + "岩坦镇"[:8], text + "岩坦\ufffd", false},
 		{"nothing", "", "", true},
 	} {

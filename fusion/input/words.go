@@ -2,6 +2,8 @@ package input
 
 import (
 	"bytes"
+	"regexp"
+	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -50,6 +52,19 @@ func PlainText(data []byte) (text string, ok bool) {
 	}
 	return strings.ReplaceAll(text, "\r", ""), true
 }
+
+// Phrase is Text for a few words from a telephone, such as a reply or a caller's name. So few octets may be valid in
+// both codings: 缺水 in GBK is "ȱˮ" in UTF-8. Chinese is then the likelier.
+func Phrase(data []byte) (string, error) {
+	beyondGB2312 := func(b byte) bool { return b >= utf8.RuneSelf && b < 0xa1 }
+	if twoNarrow.Match(data) && !bytes.ContainsFunc(data, isWide) && !slices.ContainsFunc(data, beyondGB2312) {
+		return simplifiedchinese.GB18030.NewDecoder().String(string(data))
+	}
+	return Text(data)
+}
+
+// twoNarrow matches two characters of two octets in UTF-8, unless they follow a Latin letter as in "créée".
+var twoNarrow = regexp.MustCompile(`(^|[^A-Za-z])[\x{80}-\x{7ff}]{2}`)
 
 // isWide holds for characters of three or four octets in UTF-8. GB 18030 often forms shorter ones by chance.
 func isWide(r rune) bool { return utf8.RuneLen(r) >= 3 }

@@ -27,7 +27,10 @@ var (
 // Words returns what a service says in an answer of JSON, XML, HTML or plain text. It leaves out the longer words
 // that repeat the request, since they may be secret.
 func (c *Client) Words(q Request, body []byte) string {
-	text, _ := input.Text(body[:min(len(body), maxRefusal)]) // unreadable octets say nothing
+	text, err := input.Text(body[:min(len(body), maxRefusal)])
+	if err != nil {
+		return "" // unreadable octets say nothing
+	}
 	var value any
 	if json.Unmarshal([]byte(text), &value) != nil {
 		text = html.UnescapeString(notWords.ReplaceAllString(text, " "))

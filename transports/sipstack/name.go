@@ -72,7 +72,7 @@ func decodeName(raw string) string {
 	}
 	// A whole name, or GB18030 that was cut after the first octet of a character.
 	for _, octets := range []string{raw, raw[:max(0, len(raw)-1)]} {
-		if text, err := input.Text([]byte(octets)); err == nil {
+		if text, err := input.Phrase([]byte(octets)); err == nil {
 			return text
 		}
 	}

@@ -21,26 +21,24 @@ func decode(data []byte) (text string, notes []string, err error) {
 	if m := declaration.FindSubmatch(data[:min(len(data), 256)]); m != nil {
 		declared = strings.ToUpper(string(m[1]))
 	}
-	declaredGBK := strings.HasPrefix(declared, "GB") || declared == "CP936"
+	read := input.Text
 	isUTF16 := bytes.IndexByte(data[:min(len(data), 8)], 0) >= 0 // only UTF-16 has zero octets
 	switch {
-	case isUTF16, declaredGBK: // decoded below
-	case utf8.Valid(data):
-		return string(data), nil, nil
+	case isUTF16, utf8.Valid(data) && !isGBK(declared): // decoded below
+	case isGBK(declared):
+		read = input.Phrase // the declaration decides for a text that is valid in both encodings
 	case declared == "ISO-8859-1", declared == "WINDOWS-1252":
 		data, err = charmap.Windows1252.NewDecoder().Bytes(data)
 		return string(data), nil, err
-	case bytes.HasPrefix(data, []byte(byteOrderMark)):
-		return "", nil, refuse("xml_encoding", "the file begins as UTF-8, but contains other bytes; save it as UTF-8")
 	case strings.HasPrefix(declared, "UTF"):
 		notes = []string{"the file is not in " + declared + "; it was read as GB18030"}
 	default:
 		return "", nil, refuse("xml_encoding", "the encoding %s is not supported; save the file as UTF-8", declared)
 	}
-	if text, err = input.Text(data); err != nil {
-		return "", nil, refuse("xml_encoding", "the file is not text in UTF-8, UTF-16 or GB18030")
+	if text, err = read(data); err != nil {
+		return "", nil, refuse("xml_encoding", "%v", err)
 	}
 	return text, notes, nil
 }
 
-const byteOrderMark = "\ufeff"
+func isGBK(declared string) bool { return strings.HasPrefix(declared, "GB") || declared == "CP936" }

@@ -31,7 +31,7 @@ func Parse(data []byte) (root *Element, notes []string, err error) {
 		return nil, nil, err
 	}
 	// Old programs end a file with Ctrl-Z, or fill it with zeros.
-	text = strings.TrimRight(strings.TrimLeft(text, byteOrderMark), "\x00\x1a \t\r\n")
+	text = strings.TrimRight(strings.TrimLeft(text, "\ufeff"), "\x00\x1a \t\r\n")
 	if !strings.HasPrefix(strings.TrimSpace(text), "<") {
 		return nil, nil, refuse("not_xml", "the file is empty or is not XML")
 	}

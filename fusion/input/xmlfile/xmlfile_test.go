@@ -23,10 +23,11 @@ func TestTheOctetsDecideTheEncoding(t *testing.T) {
 		{"UTF-8", unicode.UTF8BOM, "暴雨", 0},
 		{"UTF-8", unicode.UTF8, "да", 0}, // also valid GBK
 		{"UTF-8", unicode.UTF16(unicode.LittleEndian, unicode.UseBOM), "暴雨", 0},
-		{"UTF-16", unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM), "暴雨", 0},
+		{"UTF-16", unicode.UTF16(unicode.BigEndian, unicode.UseBOM), "暴雨", 0},
 		{"UTF-16", unicode.UTF8, "暴雨", 0},
 		{"UTF-8", simplifiedchinese.GBK, "暴雨", 1},
 		{"gb2312", simplifiedchinese.GB18030, "暴雨𠮷", 0},
+		{"GBK", simplifiedchinese.GBK, "缺水", 0}, // also valid UTF-8
 		{"GBK", unicode.UTF8, "暴雨", 0},
 		{"ISO-8859-1", charmap.ISO8859_1, "Usulután", 0},
 	} {
@@ -56,6 +57,7 @@ func TestBadFilesAreRefusedWithTheirCause(t *testing.T) {
 		`<a>&town;</a>`:          "bad_xml",
 		`<a/><a/>`:               "xml_several",
 		"\ufeff<a>\xb1\xa9</a>":  "xml_encoding",
+		"<\x00a\x00/\x00>\x00":   "xml_encoding",
 		`<!DOCTYPE a><a/>`:       "xml_dtd",
 		`<a><!ENTITY e "x"></a>`: "xml_dtd",
 

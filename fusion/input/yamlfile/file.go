@@ -27,9 +27,9 @@ func ReadFile(path string, into any) error {
 	return nil
 }
 
-// emptyOrZeroed reports whether a file has no text, or has zero octets, which file systems leave where data
+// emptyOrZeroed reports whether a file has no text, or has a run of zero octets, which file systems leave where data
 // was not written in time.
 func emptyOrZeroed(file []byte) bool {
-	text, err := input.Text(file)
-	return err == nil && (strings.TrimSpace(text) == "" || strings.Contains(text, "\x00"))
+	text, _ := input.Text(file)
+	return strings.TrimSpace(text) == "" || strings.Contains(text, "\x00\x00")
 }

@@ -7,12 +7,11 @@ import (
 	"strconv"
 	"strings"
 	"time"
-	"unicode/utf8"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/input"
 	"github.com/guantong-net/guantong/fusion/warning"
 	"github.com/guantong-net/guantong/fusion/warning/capxml"
-	"golang.org/x/text/encoding/simplifiedchinese"
 )
 
 // The limits of a JSON file.
@@ -106,10 +105,8 @@ func parse(data []byte) (root value, err error) {
 	if len(data) > maxSize {
 		return root, tooLarge()
 	}
-	if !utf8.Valid(data) {
-		data, _ = simplifiedchinese.GB18030.NewDecoder().Bytes(data) // it replaces what it can't read
-	}
-	d := json.NewDecoder(bytes.NewReader(bytes.TrimLeft(data, leading)))
+	text, _ := input.Text(data) // a warning with an unreadable character is still a warning
+	d := json.NewDecoder(strings.NewReader(strings.TrimLeft(text, leading)))
 	d.UseNumber()
 	if err := d.Decode(&root.content); err != nil {
 		return root, wrongForm("the JSON is broken or cut off: %v", err)

@@ -155,9 +155,8 @@ func decode(body []byte) (m message, wrongCharset bool, err error) {
 	}
 	if !utf8.Valid(body) {
 		wrongCharset = strings.Contains(declaration, "UTF-8")
-		if body, err = simplifiedchinese.GB18030.NewDecoder().Bytes(body); err != nil {
-			return m, wrongCharset, fmt.Errorf("%w: %w", errNoMessage, err)
-		}
+		text, _ := input.Text(body) // a broken character mustn't cost the whole document
+		body = []byte(text)
 	} else if strings.Contains(declaration, "GB") {
 		wrongCharset = !isASCII(body)
 	}

@@ -65,7 +65,7 @@ func (g *Gateway) checkAnswer(a httpgate.Answer, httpError error, ourID string) 
 
 // parseAnswer reads JSON, XML or plain text into the values that field looks through.
 func parseAnswer(body []byte) any {
-	text, _ := input.Text(body) // an unreadable answer has no fields
+	text, _ := input.Text(body) // the readable part may have the fields
 	switch text = strings.TrimSpace(text); {
 	case strings.HasPrefix(text, "{"), strings.HasPrefix(text, "["):
 		value, _ := parseJSON(body)

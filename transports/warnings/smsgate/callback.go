@@ -93,7 +93,7 @@ func itemsOf(body []byte, query string, jsonIn ...string) ([]any, error) {
 	}
 	item := make(map[string]any)
 	for name := range form {
-		item[name], _ = input.Text([]byte(form.Get(name))) // older gateways send GBK
+		item[name], _ = input.Phrase([]byte(form.Get(name))) // older gateways send GBK
 	}
 	return []any{item}, nil
 }

@@ -1,6 +1,7 @@
 package pdu
 
 import (
+	"errors"
 	"slices"
 	"strings"
 	"unicode/utf16"
@@ -115,7 +116,7 @@ func Decode(coding byte, data []byte) string {
 	case coding == codingBinary && len(data) > 0:
 		return input.Words(data)
 	default: // ASCII by the standard, but some operators put UTF-8 or GBK here
-		if text, _ := input.Text(data); text != "" {
+		if text, err := input.Phrase(data); !errors.Is(err, input.ErrEncoding) {
 			data = []byte(text)
 		}
 	}
