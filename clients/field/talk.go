@@ -160,17 +160,8 @@ func (t *Talk) Run(ctx context.Context) {
 	if t.camera != nil {
 		running.Go(func() { t.camera.run(ctx) })
 	}
-	wait := time.Second
-	for ctx.Err() == nil {
-		began := time.Now()
-		err := t.runSession(ctx)
-		t.sessionEnded(err)
-		if time.Since(began) > time.Minute {
-			wait = time.Second
-		}
-		jobs.Pause(ctx, wait)
-		wait = min(2*wait, 30*time.Second)
-	}
+	backoff := jobs.Backoff{First: time.Second, Longest: 30 * time.Second}
+	backoff.Reconnect(ctx, time.Minute, func() { t.sessionEnded(t.runSession(ctx)) })
 }
 
 func (t *Talk) sessionEnded(err error) {

@@ -83,16 +83,9 @@ func (a *Adapter) Run(ctx context.Context) error {
 	roleCtx, stopRole := context.WithCancel(context.WithoutCancel(ctx))
 	defer stopRole()
 	running.Go(func() { a.role.run(roleCtx) })
-	for pause := firstPause; ; pause = min(2*pause, maxPause) {
-		began := time.Now()
-		a.runOnce(ctx)
-		if time.Since(began) > steadyAfter {
-			pause = firstPause
-		}
-		if !jobs.Pause(ctx, pause) {
-			return nil
-		}
-	}
+	backoff := jobs.Backoff{First: firstPause, Longest: maxPause}
+	backoff.Reconnect(ctx, steadyAfter, func() { a.runOnce(ctx) })
+	return nil
 }
 
 // runOnce runs the program until it fails or ctx ends.

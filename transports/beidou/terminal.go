@@ -178,19 +178,15 @@ const (
 // work runs sessions with the terminal until ctx ends. Messages that still wait then get ErrStopped.
 func (t *Terminal) work(ctx context.Context) {
 	defer t.finish()
-	for wait := reopenAfter; ctx.Err() == nil; wait = min(2*wait, maxReopenAfter) {
+	backoff := jobs.Backoff{First: reopenAfter, Longest: maxReopenAfter}
+	backoff.Reconnect(ctx, maxReopenAfter, func() {
 		port, err := t.cfg.Open(ctx)
 		if err == nil {
-			began := t.cfg.Now()
 			err = t.serve(ctx, t.tap.Port(port, capture.Stream{}))
 			t.cfg.Cards.release(t)
-			if t.cfg.Now().Sub(began) > maxReopenAfter { // the port has worked for a while
-				wait = reopenAfter
-			}
 		}
 		t.markUnplugged(ctx, err)
-		jobs.Pause(ctx, wait)
-	}
+	})
 }
 
 // markUnplugged resets the status after the port has failed. The message in flight stays in the outbox for

@@ -177,6 +177,7 @@ func (p *Pull) Run(ctx context.Context) error {
 		smallRunning.Go(func() { p.smallStream.Run(ctx) })
 		defer smallRunning.Wait()
 	}
+	backoff := jobs.Backoff{First: minBackoff, Longest: maxBackoff}
 	for failures, denials := 0, 0; ctx.Err() == nil; {
 		err := p.streamOrProbe(ctx)
 		if ctx.Err() != nil {
@@ -186,13 +187,15 @@ func (p *Pull) Run(ctx context.Context) error {
 		if err != nil {
 			if p.isStable() {
 				failures = 0
+				backoff.Reset()
 			}
 			failures++
-			pause = min(minBackoff<<min(failures-1, 10), maxBackoff)
+			pause = backoff.Next()
 			// Jitter, so that a hundred cameras behind one link don't reconnect at the same moment.
 			pause += rand.N(pause / 4)
 		} else {
 			failures, denials = 0, 0
+			backoff.Reset()
 		}
 		markOffline := failures >= failuresUntilOffline || !p.isWatched()
 		if t, ok := errors.AsType[*Trouble](err); ok && t.WrongPassword {

@@ -60,7 +60,7 @@ func (s *Second) needed() bool {
 func (s *Second) Run(ctx context.Context) {
 	var due <-chan time.Time // when to start the stream; nil: not needed, or running
 	hangUp, done := func() {}, make(chan error, 1)
-	running, failures := false, 0
+	running, backoff := false, jobs.Backoff{First: minBackoff, Longest: maxBackoff}
 	for {
 		select {
 		case <-ctx.Done():
@@ -79,14 +79,14 @@ func (s *Second) Run(ctx context.Context) {
 			hangUp()
 			running = false
 			if s.needed() {
-				due = time.After(min(minBackoff<<min(failures, 10), maxBackoff))
-				failures++
+				due = time.After(backoff.Next())
 			}
 		}
 		switch needed := s.needed(); {
 		case !needed:
 			hangUp()
-			due, failures = nil, 0
+			due = nil
+			backoff.Reset()
 		case !running && due == nil:
 			due = time.After(startDelay)
 		}

@@ -138,20 +138,22 @@ func (p *Phone) wake() { jobs.Poke(p.poke) }
 const (
 	reopenAfter      = time.Second
 	maxReopenAfter   = 10 * time.Second
-	hangsBeforeReset = 2 // silent sessions in a row before the modem's power is reset
+	steadyAfter      = time.Minute // after a session of this length, earlier failures are forgotten
+	hangsBeforeReset = 2           // silent sessions in a row before the modem's power is reset
 )
 
 // Run talks to the modem until ctx ends. The texts that still wait then fail with ErrStopped.
 func (p *Phone) Run(ctx context.Context) error {
 	defer p.finish()
 	hung := 0
-	for wait := reopenAfter; ctx.Err() == nil; wait = min(2*wait, maxReopenAfter) {
+	backoff := jobs.Backoff{First: reopenAfter, Longest: maxReopenAfter}
+	backoff.Reconnect(ctx, steadyAfter, func() {
 		port, err := p.cfg.Open(ctx)
 		if err == nil {
 			began := time.Now()
 			err = p.serve(ctx, p.tap.Port(port, capture.Stream{SecretAfter: "+CPIN="}))
-			if time.Since(began) > time.Minute { // the modem worked for a while: forget earlier failures
-				wait, hung = reopenAfter, 0
+			if time.Since(began) > steadyAfter {
+				hung = 0
 			}
 		}
 		p.sessionEnded(ctx, err)
@@ -166,8 +168,7 @@ func (p *Phone) Run(ctx context.Context) error {
 				}
 			}
 		}
-		jobs.Pause(ctx, wait)
-	}
+	})
 	return nil
 }
 

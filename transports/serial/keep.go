@@ -17,7 +17,7 @@ const (
 // misbehaves, Keep closes the port, waits and starts again. The end of ctx closes the port and so ends use.
 // onState gets nil once the port is open, or the reason why it isn't; a repeated reason is reported once.
 func Keep(ctx context.Context, open func(context.Context) (Port, error), use func(context.Context, Port) error, onState func(error)) {
-	wait, lastErr := firstWait, ""
+	lastErr := ""
 	notify := func(err error) {
 		if err == nil {
 			lastErr = ""
@@ -27,8 +27,8 @@ func Keep(ctx context.Context, open func(context.Context) (Port, error), use fun
 			onState(err)
 		}
 	}
-	for ctx.Err() == nil {
-		began := time.Now()
+	backoff := jobs.Backoff{First: firstWait, Longest: maxWait}
+	backoff.Reconnect(ctx, maxWait, func() {
 		p, err := open(ctx)
 		if err == nil {
 			notify(nil)
@@ -37,12 +37,7 @@ func Keep(ctx context.Context, open func(context.Context) (Port, error), use fun
 		if err != nil {
 			notify(err)
 		}
-		if time.Since(began) > maxWait {
-			wait = firstWait
-		}
-		jobs.Pause(ctx, wait)
-		wait = min(2*wait, maxWait)
-	}
+	})
 }
 
 // run calls use, and closes the port when use returns or ctx ends.

@@ -16,6 +16,7 @@ import (
 
 	"github.com/emiago/sipgo/sip"
 
+	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/switchboard"
 	"github.com/guantong-net/guantong/transports"
 	"github.com/guantong-net/guantong/transports/sipstack"
@@ -254,7 +255,7 @@ const maxResolvePause = 10 * time.Second
 // run maintains the trunk's addresses, and its registration if it has one, until ctx ends. After each failed
 // round it waits twice as long, up to a minute.
 func (t *trunk) run(ctx context.Context) {
-	backoff, lastLogged := time.Second, ""
+	backoff, lastLogged := jobs.Backoff{First: time.Second, Longest: time.Minute}, ""
 	d := t.newCheckDialog()
 	for {
 		t.resolve(ctx)
@@ -263,14 +264,14 @@ func (t *trunk) run(ctx context.Context) {
 			t.recordCheck(err)
 		}
 		if err == nil {
-			backoff, lastLogged = time.Second, ""
+			backoff.Reset()
+			lastLogged = ""
 		} else if ctx.Err() == nil {
 			if lastLogged != err.Error() {
 				lastLogged = err.Error()
 				t.server.deps.Log.Warn("telephone: trunk is not up", "trunk", t.cfg.Name, "error", err)
 			}
-			wait = backoff
-			backoff = min(2*backoff, time.Minute)
+			wait = backoff.Next()
 			if !t.hasAddress() {
 				wait = min(wait, maxResolvePause)
 			}
@@ -278,13 +279,9 @@ func (t *trunk) run(ctx context.Context) {
 		// Shorten the wait by up to a fifth at random, so that a thousand sites don't register at the same
 		// moment.
 		wait -= time.Duration(sipstack.Random() % uint64(wait/5+1))
-		timer := time.NewTimer(wait)
-		select {
-		case <-ctx.Done():
-			timer.Stop()
+		if !jobs.Pause(ctx, wait) {
 			t.unregister(d)
 			return
-		case <-timer.C:
 		}
 	}
 }

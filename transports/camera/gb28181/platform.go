@@ -72,15 +72,8 @@ func (u *platformClient) hop() hop {
 // run keeps us registered (GB/T 28181 §9.1) and sends signs of life (§9.6) until ctx ends. A restarting
 // platform is back soon, so the first pauses are short.
 func (u *platformClient) run(ctx context.Context) {
-	for wait := firstRegisterRetry; ctx.Err() == nil; wait = min(2*wait, maxRegisterRetry) {
-		began := u.server.deps.Now()
-		err := u.serve(ctx)
-		u.setReachable(false, err)
-		if u.server.deps.Now().Sub(began) > maxRegisterRetry {
-			wait = firstRegisterRetry
-		}
-		jobs.Pause(ctx, wait)
-	}
+	backoff := jobs.Backoff{First: firstRegisterRetry, Longest: maxRegisterRetry}
+	backoff.Reconnect(ctx, maxRegisterRetry, func() { u.setReachable(false, u.serve(ctx)) })
 }
 
 // setReachable records whether the platform is reachable. If it isn't, it can't hang up any more, so its

@@ -295,24 +295,23 @@ func refuseSession(s *session) {
 // keepDialling dials a peer whenever there is no link to it. The pause doubles after each failure, up to a
 // minute (RFC 9174 §4.1).
 func (b *Bearer) keepDialling(ctx context.Context, p *Peer) {
-	wait := b.cfg.Every
+	backoff := jobs.Backoff{First: 2 * b.cfg.Every, Longest: maxRetry}
 	for {
-		if !b.cfg.Dials() {
-			wait = b.cfg.Every
+		dials, wait := b.cfg.Dials(), b.cfg.Every
+		if !dials {
 			b.handOver(p)
-		} else if b.hasLink(p) {
-			wait = b.cfg.Every
-		} else if b.dial(ctx, p) {
-			wait = b.cfg.Every
+		}
+		if dials && !b.hasLink(p) && !b.dial(ctx, p) {
+			wait = backoff.Next()
 		} else {
-			wait = min(2*wait, maxRetry)
+			backoff.Reset()
 		}
 		retry := time.NewTimer(wait)
 		select {
 		case <-ctx.Done():
 		case <-retry.C:
 		case <-b.redial[p]:
-			wait = b.cfg.Every
+			backoff.Reset()
 		}
 		retry.Stop()
 		if ctx.Err() != nil {

@@ -23,22 +23,17 @@ func (g *Gateway) Run(ctx context.Context) error {
 	var replies sync.WaitGroup
 	defer replies.Wait()
 	replies.Go(func() { g.takeReplies(ctx) })
-	for pause := firstPause; ; pause = min(2*pause, maxPause) {
-		began := time.Now()
+	backoff := jobs.Backoff{First: firstPause, Longest: maxPause}
+	backoff.Reconnect(ctx, maxPause, func() {
 		err := g.connect(ctx)
-		if ctx.Err() != nil {
-			return nil
+		if ctx.Err() == nil {
+			g.health.Result(g.explain(err))
 		}
-		g.health.Result(g.explain(err))
 		if _, refused := errors.AsType[pdu.Refusal](err); refused {
-			pause = maxPause
-		} else if time.Since(began) > maxPause {
-			pause = firstPause
+			backoff.SkipToLongest()
 		}
-		if !jobs.Pause(ctx, pause) {
-			return nil
-		}
-	}
+	})
+	return nil
 }
 
 // connect serves one connection, and returns why it has ended.
