@@ -1,3 +1,4 @@
-// Package quota limits what one user, address or device may take of a node: how often (Rate), and how much at
-// once (Tally). Each node counts for itself, in memory. Packages api, dispatch and enrolment use it.
+// Package quota limits what one user, address or device may take of a node: how often (Rate), how much at once
+// (Tally), and how many wrong passwords (Lockouts). Each node counts for itself, in memory. The API, the rules of
+// dispatch and the gateways use it.
 package quota

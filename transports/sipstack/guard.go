@@ -5,7 +5,22 @@ import (
 	"net/netip"
 	"sync"
 	"time"
+
+	"golang.org/x/time/rate"
 )
+
+// Rate bounds how often something may happen: on average in a second, and at once. A zero Rate is no bound.
+type Rate struct {
+	Second float64
+	Burst  int
+}
+
+func (r Rate) limiter() *rate.Limiter {
+	if r == (Rate{}) {
+		return rate.NewLimiter(rate.Inf, 1) // always holds its one token
+	}
+	return rate.NewLimiter(rate.Limit(r.Second), r.Burst)
+}
 
 // Limits bound what senders may use.
 type Limits struct {
@@ -25,18 +40,22 @@ type Guard struct {
 	now    func() time.Time
 
 	mu        sync.Mutex
-	strangers Bucket
-	sources   map[netip.Addr]*Bucket // strangers
+	strangers *rate.Limiter
+	sources   map[netip.Addr]*rate.Limiter // strangers
 	known     map[netip.AddrPort]*usage
-	overflow  usage              // shared by the known sources that found no room in known
+	overflow  *usage             // shared by the known sources that found no room in known
 	hosts     map[netip.Addr]int // addresses that are known at every port, each with its number of holds
 	peers     []netip.Prefix     // addresses that are known without a login
 }
 
 // usage is what a known source has used. The entry with port 0 stands for all ports of an address.
 type usage struct {
-	messages, octets Bucket
+	messages, octets *rate.Limiter
 	held             int // calls of Hold, which makes a source known, that weren't released yet
+}
+
+func (l Limits) newUsage() *usage {
+	return &usage{messages: l.Known.limiter(), octets: l.Octets.limiter()}
 }
 
 // Verdict is a guard's decision about a message.
@@ -52,8 +71,9 @@ const (
 // NewGuard makes a guard that knows no source.
 func NewGuard(l Limits, now func() time.Time) *Guard {
 	return &Guard{
-		limits: l, now: now, sources: make(map[netip.Addr]*Bucket),
-		known: make(map[netip.AddrPort]*usage), hosts: make(map[netip.Addr]int),
+		limits: l, now: now, strangers: l.Strangers.limiter(), overflow: l.newUsage(),
+		sources: make(map[netip.Addr]*rate.Limiter),
+		known:   make(map[netip.AddrPort]*usage), hosts: make(map[netip.Addr]int),
 	}
 }
 
@@ -64,32 +84,32 @@ func (g *Guard) Admit(src netip.AddrPort, octets int) Verdict {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if key, known := g.key(src); known {
-		used := g.usage(key)
-		// Charge both buckets or neither: holds only checks, and its token is taken once Take has succeeded.
-		if !used.messages.holds(now, 1, l.Known) || !used.octets.Take(now, float64(octets), l.Octets) {
+		if used := g.usage(key); !chargeBoth(now, used.messages, used.octets, octets) {
 			return Drop
 		}
-		used.messages.tokens--
 		return Known
 	}
 	if !within(l.From, src.Addr()) && len(l.From) > 0 {
 		return Drop
 	}
-	own := g.source(src.Addr())
-	if !own.holds(now, 1, l.Stranger) || !g.strangers.Take(now, 1, l.Strangers) {
+	if !chargeBoth(now, g.source(src.Addr()), g.strangers, 1) {
 		return Drop
 	}
-	own.tokens--
 	return Stranger
+}
+
+// chargeBoth takes one token from the first bucket and n from the second, or nothing from either.
+func chargeBoth(now time.Time, first, second *rate.Limiter, n int) bool {
+	return first.TokensAt(now) >= 1 && second.AllowN(now, n) && first.AllowN(now, 1)
 }
 
 func (g *Guard) usage(key netip.AddrPort) *usage {
 	used := g.known[key]
 	if used == nil {
 		if len(g.known) >= g.limits.Sources {
-			return &g.overflow
+			return g.overflow
 		}
-		used = &usage{}
+		used = g.limits.newUsage()
 		g.known[key] = used
 	}
 	return used
@@ -97,7 +117,7 @@ func (g *Guard) usage(key netip.AddrPort) *usage {
 
 // source finds a stranger's bucket. A full table evicts an arbitrary address, which begins with a full bucket
 // again; the limit of all strangers still holds.
-func (g *Guard) source(a netip.Addr) *Bucket {
+func (g *Guard) source(a netip.Addr) *rate.Limiter {
 	b := g.sources[a]
 	if b != nil {
 		return b
@@ -108,7 +128,7 @@ func (g *Guard) source(a netip.Addr) *Bucket {
 			break
 		}
 	}
-	b = &Bucket{}
+	b = g.limits.Stranger.limiter()
 	g.sources[a] = b
 	return b
 }
@@ -117,10 +137,10 @@ func (g *Guard) source(a netip.Addr) *Bucket {
 func (g *Guard) Sweep() {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	now, l := g.now(), &g.limits
-	maps.DeleteFunc(g.sources, func(_ netip.Addr, b *Bucket) bool { return now.Sub(b.last) > l.Stranger.fillTime() })
-	fillTime := max(l.Known.fillTime(), l.Octets.fillTime())
+	now := g.now()
+	isFull := func(b *rate.Limiter) bool { return b.TokensAt(now) >= float64(b.Burst()) }
+	maps.DeleteFunc(g.sources, func(_ netip.Addr, b *rate.Limiter) bool { return isFull(b) })
 	maps.DeleteFunc(g.known, func(_ netip.AddrPort, used *usage) bool {
-		return used.held == 0 && now.Sub(used.messages.last) > fillTime && now.Sub(used.octets.last) > fillTime
+		return used.held == 0 && isFull(used.messages) && isFull(used.octets)
 	})
 }

@@ -21,7 +21,7 @@ func (g *Guard) Hold(src netip.AddrPort) {
 	defer g.mu.Unlock()
 	used := g.known[src]
 	if used == nil { // not limited by Sources: the server has accepted this source
-		used = &usage{}
+		used = g.limits.newUsage()
 		g.known[src] = used
 	}
 	used.held++

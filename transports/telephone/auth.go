@@ -2,71 +2,30 @@ package telephone
 
 import (
 	"net/netip"
-	"sync"
 	"time"
 
 	"github.com/emiago/sipgo/sip"
 
 	"github.com/guantong-net/guantong/fusion/people/identity"
+	"github.com/guantong-net/guantong/fusion/quota"
 	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
-// failures slows down password guessing. It counts per address and user, so that guesses from elsewhere never
-// lock out the duty telephone.
-type failures struct {
-	mu         sync.Mutex
-	maxKeys    int
-	blockAfter int
-	byKey      map[failKey]*failure
-}
+const (
+	longestLockout = 5 * time.Minute
+	lockoutLife    = 24 * time.Hour // wrong passwords are forgotten after this long without another
+)
 
+// failKey is what wrong passwords are counted by: address and user, so that guesses from elsewhere never lock out the
+// duty telephone.
 type failKey struct {
 	addr netip.Addr
 	user string
 }
 
-type failure struct {
-	count int
-	until time.Time
-}
-
-func newFailures(blockAfter, maxKeys int) *failures {
-	return &failures{blockAfter: blockAfter, maxKeys: maxKeys, byKey: make(map[failKey]*failure)}
-}
-
-// blocked reports whether to refuse this user from this address without checking the password.
-func (f *failures) blocked(k failKey, now time.Time) bool {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	e := f.byKey[k]
-	return e != nil && now.Before(e.until)
-}
-
-// failed counts a failure. From the limit on, each one doubles the blocked time, from 1 s to 5 min.
-func (f *failures) failed(k failKey, now time.Time) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	e := f.byKey[k]
-	if e == nil {
-		if len(f.byKey) >= f.maxKeys {
-			for old := range f.byKey { // evict an arbitrary entry
-				delete(f.byKey, old)
-				break
-			}
-		}
-		e = &failure{}
-		f.byKey[k] = e
-	}
-	e.count++
-	if e.count >= f.blockAfter {
-		e.until = now.Add(min(time.Second<<min(e.count-f.blockAfter, 10), 5*time.Minute))
-	}
-}
-
-func (f *failures) passed(k failKey) {
-	f.mu.Lock()
-	delete(f.byKey, k)
-	f.mu.Unlock()
+// lockedOut reports whether to refuse this user from this address without checking the password.
+func (s *Server) lockedOut(k failKey, now time.Time) bool {
+	return s.failures.Wait(k, now, quota.Penalty{Free: s.cfg.Limits.AuthFailures, Longest: longestLockout}) > 0
 }
 
 // failKeyOf returns the key under which a wrong password is counted. All IPv6 addresses of one subscriber
@@ -95,7 +54,7 @@ func (s *Server) authenticate(req *sip.Request, tx sip.ServerTransaction) (Accou
 		return Account{}, false
 	}
 	key := s.failKeyOf(src.Addr(), c.User)
-	if s.failures.blocked(key, now) {
+	if s.lockedOut(key, now) {
 		s.counters.Limited.Add(1)
 		s.refused(req, c.User, RefusedLocked)
 		s.hearLoggedOut(req, c.User)
@@ -116,7 +75,7 @@ func (s *Server) authenticate(req *sip.Request, tx sip.ServerTransaction) (Accou
 	acc, found := s.deps.Accounts.ByUser(c.User)
 	if !found || !c.Prove(secretOf(acc), req.Method) || !sameTarget(c.URI, req) {
 		s.counters.AuthFailed.Add(1)
-		s.failures.failed(key, now)
+		s.failures.Fail(key, now)
 		s.refused(req, c.User, RefusedPassword)
 		s.hearLoggedOut(req, c.User)
 		s.deps.Log.Warn("telephone: log-in failed", "user", c.User, "source", src, "method", req.Method)
@@ -128,7 +87,7 @@ func (s *Server) authenticate(req *sip.Request, tx sip.ServerTransaction) (Accou
 		s.respond(tx, s.challenge(req, src.Addr(), true)) // marked stale: the password was right
 		return Account{}, false
 	}
-	s.failures.passed(key)
+	s.failures.Clear(key)
 	s.loggedIn.Add(failKey{src.Addr().Unmap(), c.User}, acc.Unit)
 	return acc, true
 }

@@ -40,9 +40,9 @@ func (s *Server) connections() *sipstack.Connections {
 // guardLimits returns the limits on what telephones, trunks and strangers send.
 func (l Limits) guardLimits() sipstack.Limits {
 	return sipstack.Limits{
-		Stranger:  sipstack.Rate{Second: l.StrangerRate, Burst: float64(l.StrangerBurst)},
-		Strangers: sipstack.Rate{Second: l.StrangersRate, Burst: float64(l.StrangersBurst)},
-		Known:     sipstack.Rate{Second: l.PhoneRate, Burst: float64(l.PhoneBurst)},
+		Stranger:  sipstack.Rate{Second: l.StrangerRate, Burst: l.StrangerBurst},
+		Strangers: sipstack.Rate{Second: l.StrangersRate, Burst: l.StrangersBurst},
+		Known:     sipstack.Rate{Second: l.PhoneRate, Burst: l.PhoneBurst},
 		Sources:   l.Sources,
 	}
 }

@@ -19,6 +19,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/fusion/quota"
 	"github.com/guantong-net/guantong/fusion/switchboard"
 	"github.com/guantong-net/guantong/transports"
 	"github.com/guantong-net/guantong/transports/sipstack"
@@ -32,7 +33,7 @@ type Server struct {
 	counters  Counters
 	guard     *sipstack.Guard // rate limits by source
 	nonces    *sipstack.Nonces
-	failures  *failures                          // failed log-ins
+	failures  *quota.Lockouts[failKey]           // failed log-ins
 	loggedIn  *lru.Cache[failKey, fusion.Number] // the units that have logged in, by address and user
 	registrar *registrar
 	conns     *sipstack.Connections
@@ -73,7 +74,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 	deps.Log = cmp.Or(deps.Log, slog.New(slog.DiscardHandler))
 	s := &Server{
 		cfg: cfg, deps: deps, now: deps.Now,
-		failures: newFailures(cfg.Limits.AuthFailures, cfg.Limits.Sources),
+		failures: quota.NewLockouts[failKey](cfg.Limits.Sources, lockoutLife),
 		lamps:    lamps{all: make(map[string]*lamp)},
 		calls:    newCalls(), ports: newPorts(cfg.RTPLow, cfg.RTPHigh), outlet: newOutlet(deps.Now), library: newLibrary(),
 		parser: sipstack.Parser(), opened: map[string]*sipstack.Opened{"tcp": sipstack.NewOpened(), "tls": sipstack.NewOpened()},

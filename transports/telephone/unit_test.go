@@ -8,43 +8,50 @@ import (
 
 	"github.com/emiago/sipgo/sip"
 
+	"github.com/guantong-net/guantong/fusion/quota"
 	"github.com/guantong-net/guantong/fusion/switchboard"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
+// guessedAt returns a server with one extension, and with only the parts that count wrong passwords.
+func guessedAt() *Server {
+	var l Limits
+	l.defaults()
+	return &Server{cfg: Config{Limits: l}, deps: Deps{Accounts: accountList{extension(11001, "1001")}},
+		registrar: newRegistrar(sipstack.NewGuard(l.guardLimits(), time.Now), nil),
+		failures:  quota.NewLockouts[failKey](l.Sources, lockoutLife)}
+}
+
 func TestWrongPasswordsSlowDownTheirSourceOnly(t *testing.T) {
-	f, now := newFailures(5, 100), time.Unix(1000, 0)
+	s, now := guessedAt(), time.Unix(1000, 0)
 	bad := failKey{netip.MustParseAddr("203.0.113.9"), "1001"}
 	for range 6 {
-		f.failed(bad, now)
+		s.failures.Fail(bad, now)
 	}
-	if !f.blocked(bad, now) || f.blocked(bad, now.Add(10*time.Minute)) {
+	if !s.lockedOut(bad, now) || s.lockedOut(bad, now.Add(10*time.Minute)) {
 		t.Error("the guesser isn't blocked, or is still blocked after 10 minutes")
 	}
-	if f.blocked(failKey{netip.MustParseAddr("198.51.100.1"), "1001"}, now) {
+	if s.lockedOut(failKey{netip.MustParseAddr("198.51.100.1"), "1001"}, now) {
 		t.Error("the telephone itself is locked out")
 	}
 }
 
 // With IPv6 a guesser has a new address for each try.
 func TestANetworkOfIPv6GuessesAsOne(t *testing.T) {
-	var l Limits
-	l.defaults()
-	now := time.Unix(1000, 0)
-	s := &Server{deps: Deps{Accounts: accountList{extension(11001, "1001")}}, registrar: newRegistrar(sipstack.NewGuard(l.guardLimits(), time.Now), nil)}
-	f, at := newFailures(5, 100), func(i int) netip.Addr { return netip.AddrFrom16([16]byte{0x20, 1, 15: byte(i)}) }
+	s, now := guessedAt(), time.Unix(1000, 0)
+	at := func(i int) netip.Addr { return netip.AddrFrom16([16]byte{0x20, 1, 15: byte(i)}) }
 	for i := range 6 {
-		f.failed(s.failKeyOf(at(i), "1001"), now)
+		s.failures.Fail(s.failKeyOf(at(i), "1001"), now)
 	}
-	if !f.blocked(s.failKeyOf(at(9), "1001"), now) {
+	if !s.lockedOut(s.failKeyOf(at(9), "1001"), now) {
 		t.Error("another address of the same network isn't blocked")
 	}
 	phone := netip.AddrPortFrom(at(9), 5060)
 	if err := s.registrar.add(&binding{unit: 11001, flow: phone, source: phone}, 5, 10); err != nil {
 		t.Fatal(err)
 	}
-	if f.blocked(s.failKeyOf(at(9), "1001"), now) {
+	if s.lockedOut(s.failKeyOf(at(9), "1001"), now) {
 		t.Error("the telephone itself is locked out")
 	}
 }

@@ -1,12 +1,12 @@
 package identity
 
 import (
-	"maps"
 	"net/netip"
 	"sync"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/quota"
 )
 
 const (
@@ -24,16 +24,11 @@ const (
 type Throttle struct {
 	now   func() time.Time
 	mu    sync.Mutex
-	pairs map[pair]*tries
+	pairs *quota.Lockouts[pair]
 	known map[pair]time.Time
 }
 
 type pair struct{ source, user string } // user "": the address as a whole
-
-type tries struct {
-	failed           int
-	last, beforeLast time.Time
-}
 
 // ThrottleConfig has the clock of a Throttle.
 type ThrottleConfig struct {
@@ -42,7 +37,7 @@ type ThrottleConfig struct {
 
 // NewThrottle makes an empty Throttle.
 func NewThrottle(cfg ThrottleConfig) *Throttle {
-	return &Throttle{now: cfg.Now, pairs: make(map[pair]*tries), known: make(map[pair]time.Time)}
+	return &Throttle{now: cfg.Now, pairs: quota.NewLockouts[pair](maxTracked, forgetAfter), known: make(map[pair]time.Time)}
 }
 
 // Allow returns how long the address must wait before it may try this user, or 0. The try counts as failed
@@ -56,76 +51,23 @@ func (t *Throttle) Allow(source, user string) (wait time.Duration) {
 	if known {
 		maxDelay = knownWait
 	}
-	wait = t.pairs[pair{source, user}].wait(now, freeTries, maxDelay)
+	wait = t.pairs.Wait(pair{source, user}, now, quota.Penalty{Free: freeTries, Longest: maxDelay})
 	if !known {
-		wait = max(wait, t.pairs[pair{source, ""}].wait(now, sourceTries, longestWait))
+		wait = max(wait, t.pairs.Wait(pair{source, ""}, now, quota.Penalty{Free: sourceTries, Longest: longestWait}))
 	}
-	if wait > 0 {
-		return wait
+	if wait == 0 {
+		t.pairs.Fail(pair{source, user}, now)
+		t.pairs.Fail(pair{source, ""}, now)
 	}
-	t.count(pair{source, user}, now)
-	t.count(pair{source, ""}, now)
-	return 0
-}
-
-// wait returns what is left of the delay. That is 1 s after the free tries, and doubles with each failure.
-func (x *tries) wait(now time.Time, free int, maxDelay time.Duration) time.Duration {
-	if x == nil || x.failed < free {
-		return 0
-	}
-	delay := maxDelay
-	if shift := x.failed - free; shift < 9 { // 2⁹ s is over longestWait
-		delay = min(maxDelay, time.Second<<shift)
-	}
-	return max(0, delay-now.Sub(x.last))
-}
-
-func (t *Throttle) count(p pair, now time.Time) {
-	x := t.pairs[p]
-	if x == nil {
-		t.makeRoom(now)
-		x = &tries{}
-		t.pairs[p] = x
-	}
-	if now.Sub(x.last) > forgetAfter {
-		x.failed = 0
-	}
-	x.failed, x.last, x.beforeLast = x.failed+1, now, x.last
-}
-
-// makeRoom removes old entries. If there are none, it removes the entry with the fewest failures among a few.
-func (t *Throttle) makeRoom(now time.Time) {
-	if len(t.pairs) < maxTracked {
-		return
-	}
-	var weakest pair
-	least, sampled := 0, 0
-	for p, x := range t.pairs {
-		if now.Sub(x.last) > forgetAfter {
-			delete(t.pairs, p)
-			continue
-		}
-		if sampled == 0 || x.failed < least {
-			weakest, least = p, x.failed
-		}
-		sampled++
-		if sampled == 64 {
-			break
-		}
-	}
-	if len(t.pairs) >= maxTracked {
-		delete(t.pairs, weakest)
-	}
+	return wait
 }
 
 // Success clears the failures of the pair, and remembers that the user logs in from this address.
 func (t *Throttle) Success(source, user string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	delete(t.pairs, pair{source, user})
-	if x := t.pairs[pair{source, ""}]; x != nil && x.failed > 0 {
-		x.failed--
-	}
+	t.pairs.Clear(pair{source, user})
+	t.pairs.Discount(pair{source, ""})
 	if len(t.known) >= maxTracked {
 		var oldest pair
 		var at time.Time
@@ -143,7 +85,7 @@ func (t *Throttle) Success(source, user string) {
 func (t *Throttle) Clear(user string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	maps.DeleteFunc(t.pairs, func(p pair, _ *tries) bool { return p.user == user })
+	t.pairs.ClearFunc(func(p pair) bool { return p.user == user })
 }
 
 // Known reports whether the user has logged in from this address since the node started.
@@ -163,11 +105,8 @@ func ErrWait(wait time.Duration) error {
 func (t *Throttle) Forgive(source, user string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	for _, p := range []pair{{source, user}, {source, ""}} {
-		if x := t.pairs[p]; x != nil && x.failed > 0 {
-			x.failed, x.last = x.failed-1, x.beforeLast // the code may follow at once
-		}
-	}
+	t.pairs.Undo(pair{source, user}) // the code may follow at once
+	t.pairs.Undo(pair{source, ""})
 }
 
 // Subscriber returns the address to which limits apply: an IPv4 address itself, or the /64 of an IPv6

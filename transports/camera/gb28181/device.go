@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/emiago/sipgo/sip"
+	"golang.org/x/time/rate"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/radio"
@@ -36,7 +37,7 @@ type device struct {
 	alarmBoxes       map[ID]bool // other entries of its catalogue: alarm inputs and outputs
 	catalogueAskedAt time.Time   // when its catalogue was last requested
 	lateCatalogue    *catalogue  // a catalogue that didn't complete in time; nil: none
-	messageLimit     sipstack.Bucket
+	messageLimit     *rate.Limiter
 	lastAllowed      map[string]time.Time // for rateAllows, which limits reports about units
 	alarmWords       []string             // of the latest alarms; see isNews
 	trouble          trouble
@@ -129,18 +130,17 @@ func (s *Server) configFor(id ID) (cfg Device, ok bool) {
 	return cfg, id.Valid() && s.passwordOf(cfg) != "" && (listed || s.cfg.Secret != "")
 }
 
-const refusalLogBurst = 20 // refusals that may be logged at once; without a limit strangers could fill the disk
+// These limit the refusals that are logged, or strangers could fill the disk.
+const refusalLogRate, refusalLogBurst = 0.1, 20
 
-func refusalLogRate() sipstack.Rate { return sipstack.Rate{Second: 0.1, Burst: refusalLogBurst} }
-
-// messageRate limits the messages of one device. It is high because catalogues arrive one entry at a time.
-func messageRate() sipstack.Rate { return sipstack.Rate{Second: 500, Burst: 5000} }
+// These limit the messages of one device. They are high because catalogues arrive one entry at a time.
+const messageRate, messageBurst = 500, 5000
 
 func (s *Server) noteRefusal(counter interface{ Add(uint64) uint64 }, id ID, src netip.AddrPort) {
 	counter.Add(1)
 	who := string(id[:min(len(id), 20)]) + " at " + src.String()
 	s.mu.Lock()
-	suppressLog := s.lastRefused == who || !s.refusalLog.Take(s.deps.Now(), 1, refusalLogRate())
+	suppressLog := s.lastRefused == who || !s.refusalLog.AllowN(s.deps.Now(), 1)
 	s.lastRefused = who
 	s.mu.Unlock()
 	if !suppressLog {
@@ -167,7 +167,8 @@ func (s *Server) admit(id ID, cfg Device, req *sip.Request, lifetime time.Durati
 			return nil, false, false
 		}
 		d = &device{server: s, id: id, cfg: cfg, tasks: taskQueue{server: s}, cameras: make(map[ID]*camera),
-			folders: make(map[ID]folder), subscriptions: make(map[string]*subscription),
+			messageLimit: rate.NewLimiter(messageRate, messageBurst),
+			folders:      make(map[ID]folder), subscriptions: make(map[string]*subscription),
 			lastAllowed: make(map[string]time.Time)}
 		s.devices[id] = d
 	}

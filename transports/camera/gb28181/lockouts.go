@@ -7,14 +7,15 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion/people/identity"
+	"github.com/guantong-net/guantong/fusion/quota"
 )
 
 // lockouts slows down password guessing. It counts wrong passwords by address, by device ID, and for the
 // common password as a whole. After some free attempts each wrong one doubles the time in which no password
-// is checked. Server.mu guards it.
+// is checked. Unlike quota.Lockouts it pushes out no counter when it is full. Server.mu guards it.
 type lockouts struct {
-	locks    map[lockoutKey]*lockout
-	overflow lockout               // shared by all further keys once locks is full
+	locks    map[lockoutKey]*quota.Lockout
+	overflow quota.Lockout         // shared by all further keys once locks is full
 	places   map[ID][]netip.Prefix // the address pools from which each device has registered
 	dirty    bool                  // places has changed since it was saved
 }
@@ -26,43 +27,24 @@ type lockoutKey struct {
 	id   ID
 }
 
-// lockout counts wrong passwords. Each one blocks further attempts for longer.
-type lockout struct {
-	failures int
-	last     time.Time
-}
-
-// limit says how many wrong passwords cause no delay, and the longest delay after that.
-type limit struct {
-	freeAttempts int
-	maxDelay     time.Duration
-}
-
 const (
 	maxLockouts = 20_000
 	lockoutLife = 6 * time.Hour // a lockout is forgotten after this long without a wrong password
 	maxPlaces   = 8             // remembered places of one device
 )
 
-// limitOf returns the limit for a key. It is mild for an address, since hundreds of devices may be behind one.
-func limitOf(k lockoutKey, knownPlace bool) limit {
+// penaltyOf returns the penalty for a key. It is mild for an address, since hundreds of devices may be behind one.
+func penaltyOf(k lockoutKey, knownPlace bool) quota.Penalty {
 	switch {
 	case knownPlace:
-		return limit{freeAttempts: 10, maxDelay: time.Minute}
+		return quota.Penalty{Free: 10, Longest: time.Minute}
 	case k.id != "":
-		return limit{freeAttempts: 10, maxDelay: time.Hour}
+		return quota.Penalty{Free: 10, Longest: time.Hour}
 	case k.from.IsValid():
-		return limit{freeAttempts: 20, maxDelay: 2 * time.Minute}
+		return quota.Penalty{Free: 20, Longest: 2 * time.Minute}
 	}
 	// The common password: all guessers together get some 250 attempts a day, whatever their addresses.
-	return limit{freeAttempts: 100, maxDelay: 10 * time.Minute}
-}
-
-func (l *lockout) until(m limit) time.Time {
-	if l.failures < m.freeAttempts {
-		return time.Time{}
-	}
-	return l.last.Add(min(m.maxDelay, time.Second<<min(l.failures-m.freeAttempts, 20)))
+	return quota.Penalty{Free: 100, Longest: 10 * time.Minute}
 }
 
 // check reports whether a log-in attempt is allowed now, and if so counts a wrong password.
@@ -79,27 +61,26 @@ func (g *lockouts) check(now time.Time, from netip.Addr, id ID, usesCommon, corr
 	}
 	const existingOnly, orCreate = false, true
 	for _, k := range keys {
-		if l := g.find(k, existingOnly); l != nil && now.Before(l.until(limitOf(k, knownPlace))) {
+		if l := g.find(k, existingOnly); l != nil && l.Wait(now, penaltyOf(k, knownPlace)) > 0 {
 			return false
 		}
 	}
 	for _, k := range keys {
 		if !correct {
-			l := g.find(k, orCreate)
-			l.failures, l.last = l.failures+1, now
+			g.find(k, orCreate).Fail(now)
 		}
 	}
 	return true
 }
 
 // find returns a key's lockout. If there is none it returns nil, or a new one if create is set.
-func (g *lockouts) find(k lockoutKey, create bool) *lockout {
+func (g *lockouts) find(k lockoutKey, create bool) *quota.Lockout {
 	l := g.locks[k]
 	switch {
 	case l == nil && len(g.locks) >= maxLockouts:
 		return &g.overflow
 	case l == nil && create:
-		l = &lockout{}
+		l = &quota.Lockout{}
 		g.locks[k] = l
 	}
 	return l
@@ -119,8 +100,8 @@ func (g *lockouts) rememberPlace(id ID, from netip.Addr) {
 // they aren't.
 func (g *lockouts) commonLockedUntil(now time.Time) time.Time {
 	if l := g.locks[lockoutKey{}]; l != nil {
-		if at := l.until(limitOf(lockoutKey{}, false)); now.Before(at) {
-			return at
+		if wait := l.Wait(now, penaltyOf(lockoutKey{}, false)); wait > 0 {
+			return now.Add(wait)
 		}
 	}
 	return time.Time{}
@@ -128,9 +109,9 @@ func (g *lockouts) commonLockedUntil(now time.Time) time.Time {
 
 // forget drops lockouts that are long unused.
 func (g *lockouts) forget(now time.Time) {
-	maps.DeleteFunc(g.locks, func(_ lockoutKey, l *lockout) bool { return now.Sub(l.last) > lockoutLife })
-	if now.Sub(g.overflow.last) > lockoutLife {
-		g.overflow = lockout{}
+	maps.DeleteFunc(g.locks, func(_ lockoutKey, l *quota.Lockout) bool { return l.Idle(now) > lockoutLife })
+	if g.overflow.Idle(now) > lockoutLife {
+		g.overflow = quota.Lockout{}
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/guantong-net/guantong/fusion/quota"
 	"github.com/guantong-net/guantong/testbed/fake/gbcamera"
 )
 
@@ -29,7 +30,7 @@ func TestGuessingIsSlow(t *testing.T) {
 	manyAddrs := func(i int) netip.Addr { return netip.AddrFrom4([4]byte{11, byte(i >> 16), byte(i >> 8), byte(i)}) }
 	ids := func(i int) ID { return ID(fmt.Sprintf("3402000000132%07d", i)) }
 	fresh := func() *lockouts {
-		return &lockouts{locks: make(map[lockoutKey]*lockout), places: make(map[ID][]netip.Prefix)}
+		return &lockouts{locks: make(map[lockoutKey]*quota.Lockout), places: make(map[ID][]netip.Prefix)}
 	}
 	for name, c := range map[string]struct {
 		from       func(int) netip.Addr

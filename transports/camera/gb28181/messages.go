@@ -141,7 +141,7 @@ func (s *Server) senderOf(req *sip.Request, tx sip.ServerTransaction) *device {
 		}
 	}
 	registered := d != nil && d.online && d.addr.Addr() == src.Addr()
-	flood := registered && !d.messageLimit.Take(now, 1, messageRate())
+	flood := registered && !d.messageLimit.AllowN(now, 1)
 	if registered && !flood {
 		d.lastHeard = now
 		d.addr, d.transport = src, sip.NetworkToUpper(req.Transport()) // a NAT may have changed its port

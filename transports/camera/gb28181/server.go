@@ -17,8 +17,10 @@ import (
 
 	"github.com/emiago/sipgo"
 	"github.com/emiago/sipgo/sip"
+	"golang.org/x/time/rate"
 
 	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/fusion/quota"
 	"github.com/guantong-net/guantong/transports"
 	"github.com/guantong-net/guantong/transports/sipstack"
 )
@@ -48,10 +50,10 @@ type Server struct {
 	visitsSavedAt time.Time
 	dialogs       map[string]*dialog // by Call-ID
 	questions     map[string]*question
-	sn            uint64          // serial number of the last document
-	lastRefused   string          // the last refused registration, to show
-	lastUnitless  string          // the last alarm without a unit, to show
-	refusalLog    sipstack.Bucket // limits the log entries about refusals
+	sn            uint64        // serial number of the last document
+	lastRefused   string        // the last refused registration, to show
+	lastUnitless  string        // the last alarm without a unit, to show
+	refusalLog    *rate.Limiter // limits the log entries about refusals
 }
 
 var _ transports.Gateway = (*Server)(nil)
@@ -84,8 +86,9 @@ func New(cfg Config, deps Deps) (*Server, error) {
 		cfg: cfg, deps: deps, configured: make(map[ID]Device), devices: make(map[ID]*device),
 		dialogs: make(map[string]*dialog), visits: make(map[ID]Visit), questions: make(map[string]*question),
 		since: deps.Now(), guard: sipstack.NewGuard(cfg.limits(), deps.Now),
-		lockouts: lockouts{locks: make(map[lockoutKey]*lockout), places: make(map[ID][]netip.Prefix)},
-		ports:    ports{host: sipstack.BoundHost(cfg.Advertise, cfg.Listen), low: cfg.Low, high: cfg.High},
+		refusalLog: rate.NewLimiter(refusalLogRate, refusalLogBurst),
+		lockouts:   lockouts{locks: make(map[lockoutKey]*quota.Lockout), places: make(map[ID][]netip.Prefix)},
+		ports:      ports{host: sipstack.BoundHost(cfg.Advertise, cfg.Listen), low: cfg.Low, high: cfg.High},
 	}
 	s.nonces = sipstack.NewNonces(nonceLife, maxNonces)
 	s.sn = sipstack.Random() >> 40 // a random start of 24 bits

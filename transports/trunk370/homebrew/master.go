@@ -18,6 +18,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"golang.org/x/time/rate"
+
 	"github.com/guantong-net/guantong/transports/capture"
 	"github.com/guantong-net/guantong/transports/trunk370/dmr"
 )
@@ -54,8 +56,8 @@ type MasterConfig struct {
 type Master struct {
 	cfg           MasterConfig
 	conn          atomic.Pointer[net.UDPConn]
-	key           [32]byte    // makes the salts, so that a log-in takes no memory
-	strangerLimit tokenBucket // used only by Run's goroutine
+	key           [32]byte // makes the salts, so that a log-in takes no memory
+	strangerLimit *rate.Limiter
 	tap           capture.Tap
 	hosts         map[uint32]*host
 	byAddress     map[netip.AddrPort]*host // by the address where each last logged in; used only by Run's goroutine
@@ -85,7 +87,7 @@ func NewMaster(cfg MasterConfig) *Master {
 	}
 	m := &Master{
 		cfg: cfg, hosts: make(map[uint32]*host), byAddress: make(map[netip.AddrPort]*host),
-		strangerLimit: tokenBucket{rate: strangerRate, capacity: 2 * strangerRate}, strangers: make(map[string]uint64),
+		strangerLimit: rate.NewLimiter(strangerRate, 2*strangerRate), strangers: make(map[string]uint64),
 	}
 	_, _ = rand.Read(m.key[:]) // Read never fails
 	for _, a := range cfg.Accounts {
@@ -231,7 +233,7 @@ func (m *Master) handlePacket(b []byte, from netip.AddrPort) {
 			return
 		}
 	}
-	if !m.strangerLimit.allow(m.cfg.Now()) {
+	if !m.strangerLimit.AllowN(m.cfg.Now(), 1) {
 		m.countStranger("flood")
 		return
 	}

@@ -7,6 +7,8 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/time/rate"
+
 	"github.com/guantong-net/guantong/transports/capture"
 	"github.com/guantong-net/guantong/transports/trunk370/dmr"
 )
@@ -52,7 +54,7 @@ type Station struct {
 	mu         sync.Mutex
 	state      State
 	lastPacket time.Time // when its last packet came
-	limit      tokenBucket
+	limit      *rate.Limiter
 	slots      [2]track
 }
 
@@ -66,7 +68,7 @@ type track struct {
 
 func newStation(id uint32, onBurst func(*dmr.Traffic), send func([]byte, netip.AddrPort) error, now func() time.Time) *Station {
 	s := &Station{onBurst: onBurst, send: send, id: id, now: now, state: State{Fault: Silent, Bad: make(map[string]uint64)}}
-	s.limit = tokenBucket{rate: stationRate, capacity: 2 * stationRate}
+	s.limit = rate.NewLimiter(stationRate, 2*stationRate)
 	return s
 }
 
@@ -130,7 +132,7 @@ func (s *Station) notice(b []byte) {
 		return
 	}
 	s.mu.Lock()
-	allowed := s.limit.allow(s.now())
+	allowed := s.limit.AllowN(s.now(), 1)
 	s.mu.Unlock()
 	if n, ok := parseNotice(b, s.id); ok && allowed && s.onNotice != nil {
 		s.onNotice(n)
@@ -142,7 +144,7 @@ func (s *Station) notice(b []byte) {
 func (s *Station) fresh(t *dmr.Traffic) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if !s.limit.allow(s.now()) {
+	if !s.limit.AllowN(s.now(), 1) {
 		s.state.Bad["flood"]++
 		return false
 	}
@@ -165,23 +167,4 @@ func (s *Station) fresh(t *dmr.Traffic) bool {
 
 func (track) next(t *dmr.Traffic) track {
 	return track{stream: t.Stream, seq: t.Seq, burst: t.Burst, begun: true}
-}
-
-// tokenBucket limits a rate, with a small reserve for packets that come together.
-type tokenBucket struct {
-	rate, capacity, tokens float64
-	last                   time.Time
-}
-
-func (g *tokenBucket) allow(now time.Time) bool {
-	if g.last.IsZero() {
-		g.tokens = g.capacity
-	}
-	g.tokens = min(g.capacity, g.tokens+g.rate*max(0, now.Sub(g.last).Seconds()))
-	g.last = now
-	if g.tokens < 1 {
-		return false
-	}
-	g.tokens--
-	return true
 }
