@@ -116,7 +116,7 @@ func (c *client) exchange(ctx context.Context, to Peer, l *link, r request, read
 	a, err := l.roundTrip(r)
 	reusable := err == nil
 	if reusable {
-		if err = a.err(); err == nil && readBody != nil {
+		if err = a.Err(); err == nil && readBody != nil {
 			err = readBody(l, a)
 			reusable = err == nil
 		}
@@ -241,7 +241,7 @@ func (c *client) push(ctx context.Context, to Peer, store Store, name string) er
 		if err := readFrame(l.in, &end); err != nil {
 			return err
 		}
-		return end.err()
+		return end.Err()
 	})
 }
 
@@ -251,8 +251,8 @@ const syncTimeout = 15 * time.Second
 // refusalOr returns the node's reason for rejecting a file, if it sent one, or else err.
 func (l *link) refusalOr(err error) error {
 	var a answer
-	if l.SetReadDeadline(time.Now().Add(time.Second)) == nil && readFrame(l.in, &a) == nil && a.err() != nil {
-		return a.err()
+	if l.SetReadDeadline(time.Now().Add(time.Second)) == nil && readFrame(l.in, &a) == nil && a.Err() != nil {
+		return a.Err()
 	}
 	return err
 }

@@ -48,9 +48,7 @@ type request struct {
 }
 
 type answer struct {
-	Fault  uint8          `cbor:"1,keyasint,omitempty"`
-	Reason string         `cbor:"2,keyasint,omitempty"` // empty if the request succeeded
-	Detail string         `cbor:"3,keyasint,omitempty"`
+	frame.Refusal
 	Sizes  []int64        `cbor:"4,keyasint,omitempty"`
 	Size   int64          `cbor:"5,keyasint,omitempty"`
 	Offset int64          `cbor:"6,keyasint,omitempty"`
@@ -76,13 +74,4 @@ func writeFrame(w io.Writer, v any) error { return frame.Write(w, v, maxFrame) }
 func readFrame(r io.Reader, v any) error { return frame.Read(r, v, maxFrame) }
 
 // refusal turns an error into an answer.
-func refusal(err error) answer {
-	return answer{Fault: uint8(fusion.FaultOf(err)), Reason: fusion.ReasonOf(err), Detail: fusion.Shorten(fusion.DetailOf(err), 512)}
-}
-
-func (a answer) err() error {
-	if a.Reason == "" {
-		return nil
-	}
-	return &fusion.Error{Fault: fusion.Fault(a.Fault), Reason: a.Reason, Detail: a.Detail}
-}
+func refusal(err error) answer { return answer{Refusal: frame.RefusalOf(err)} }

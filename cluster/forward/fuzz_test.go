@@ -31,7 +31,7 @@ func TestProgressOfALaterVersionIsReadable(t *testing.T) {
 }
 
 func FuzzReadFrame(f *testing.F) {
-	for _, v := range []any{request{Seq: 1, Kind: askPropose, Body: []byte("x")}, answer{Seq: 1, Reason: "busy", Body: []byte{1}}} {
+	for _, v := range []any{request{Seq: 1, Kind: askPropose, Body: []byte("x")}, answer{Seq: 1, refusalFields: refusalFields{Reason: "busy"}, Body: []byte{1}}} {
 		frame, err := encodeFrame(v)
 		if err != nil {
 			f.Fatal(err)

@@ -31,11 +31,16 @@ type request struct {
 }
 
 type answer struct {
-	Seq    uint64 `cbor:"1,keyasint"`
-	Fault  uint8  `cbor:"2,keyasint,omitempty"`
-	Reason string `cbor:"3,keyasint,omitempty"` // empty if the request succeeded
-	Detail string `cbor:"4,keyasint,omitempty"`
-	Body   []byte `cbor:"5,keyasint,omitempty"`
+	Seq uint64 `cbor:"1,keyasint"`
+	refusalFields
+	Body []byte `cbor:"5,keyasint,omitempty"`
+}
+
+// refusalFields is frame.Refusal with this protocol's numbers, in which 1 is taken.
+type refusalFields struct {
+	Fault  fusion.Fault `cbor:"2,keyasint,omitempty"`
+	Reason string       `cbor:"3,keyasint,omitempty"`
+	Detail string       `cbor:"4,keyasint,omitempty"`
 }
 
 // Progress is the progress and the condition of a node. Later versions may add fields.
@@ -72,12 +77,7 @@ func readFrame(r io.Reader, v any) error { return frame.Read(r, v, MaxFrame) }
 
 // refusal turns an error into an answer.
 func refusal(seq uint64, err error) answer {
-	return answer{Seq: seq, Fault: uint8(fusion.FaultOf(err)), Reason: fusion.ReasonOf(err), Detail: fusion.Shorten(fusion.DetailOf(err), 512)}
+	return answer{Seq: seq, refusalFields: refusalFields(frame.RefusalOf(err))}
 }
 
-func (a answer) err() error {
-	if a.Reason == "" {
-		return nil
-	}
-	return &fusion.Error{Fault: fusion.Fault(a.Fault), Reason: a.Reason, Detail: a.Detail}
-}
+func (a answer) err() error { return frame.Refusal(a.refusalFields).Err() }

@@ -37,10 +37,8 @@ type EnrolRequest struct {
 
 // EnrolReply is the answer of the inviting site, which has enrolled the other one by then.
 type EnrolReply struct {
-	Fault  uint8  `cbor:"1,keyasint,omitempty"`
-	Reason string `cbor:"2,keyasint,omitempty"` // empty if the site was enrolled
-	Detail string `cbor:"3,keyasint,omitempty"`
-	Card   string `cbor:"4,keyasint,omitempty"`
+	frame.Refusal
+	Card string `cbor:"4,keyasint,omitempty"`
 	// Rolls prove to a field terminal that the site is a member: see Visit.
 	Rolls []tree.Statement `cbor:"5,keyasint,omitempty"`
 }
@@ -125,9 +123,8 @@ func (e *Enroller) answer(ctx context.Context, conn net.Conn) {
 	}
 	if err != nil {
 		e.Log.WarnContext(ctx, "a site was not enrolled", "site", card.Site, "from", from, "error", err)
-		g := refusal(err)
-		e.note(ctx, card.Site, from, g.Reason, err)
-		r = EnrolReply{Fault: g.Fault, Reason: g.Reason, Detail: g.Detail}
+		r = EnrolReply{Refusal: refusal(err)}
+		e.note(ctx, card.Site, from, r.Reason, err)
 	} else {
 		e.Log.InfoContext(ctx, "a site is enrolled", "site", card.Site, "name", card.Name, "from", from)
 	}

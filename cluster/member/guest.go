@@ -59,10 +59,7 @@ func exchange(ctx context.Context, conn net.Conn, q EnrolRequest) (r EnrolReply,
 	if err := frame.Read(conn, &r, maxRollsFrame); err != nil {
 		return r, fmt.Errorf("enrol: %w", err)
 	}
-	if r.Reason != "" {
-		return r, &fusion.Error{Fault: fusion.Fault(r.Fault), Reason: r.Reason, Detail: r.Detail}
-	}
-	return r, nil
+	return r, r.Err()
 }
 
 // host enrols another member's terminal. Its clock doesn't count: it may be calling for help.

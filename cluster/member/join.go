@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/cluster/mux"
-	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/nodes/pki"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/transports"
@@ -74,8 +73,8 @@ func (t Token) ask(conn net.Conn, r Request) (Grant, error) {
 	if err := readFrame(conn, &g); err != nil {
 		return Grant{}, fmt.Errorf("join: %w", err)
 	}
-	if g.Reason != "" {
-		return Grant{}, &fusion.Error{Fault: fusion.Fault(g.Fault), Reason: g.Reason, Detail: g.Detail}
+	if err := g.Err(); err != nil {
+		return Grant{}, err
 	}
 	if g.Site != t.Site {
 		return Grant{}, ErrOtherSite

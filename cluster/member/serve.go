@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/guantong-net/guantong/cluster/frame"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/nodes/pki"
@@ -82,7 +83,7 @@ func (r *Registrar) answer(ctx context.Context, conn net.Conn) {
 	if err != nil {
 		r.Log.WarnContext(ctx, "a node was not let in", "node", q.Node, "from", from, "error", err)
 		r.note(ctx, q, from, err)
-		g = refusal(err)
+		g = Grant{Refusal: refusal(err)}
 	} else {
 		r.Log.InfoContext(ctx, "a node joins", "node", q.Node, "address", q.Address, "from", from)
 	}
@@ -116,12 +117,12 @@ type auditedError struct{ error }
 
 func (a auditedError) Unwrap() error { return a.error }
 
-func refusal(err error) Grant {
-	e, ok := errors.AsType[*fusion.Error](err)
-	if !ok {
-		e = &fusion.Error{Fault: fusion.BadRequest, Reason: "bad_request", Detail: "the request cannot be read"}
+// refusal tells a stranger nothing of an error that has no reason.
+func refusal(err error) frame.Refusal {
+	if _, ok := errors.AsType[*fusion.Error](err); !ok {
+		err = fusion.E(fusion.BadRequest, "bad_request", "the request cannot be read")
 	}
-	return Grant{Fault: uint8(e.Fault), Reason: e.Reason, Detail: e.Detail}
+	return frame.RefusalOf(err)
 }
 
 // grant checks a request, uses up its token, and issues the certificate.

@@ -24,9 +24,7 @@ type Request struct {
 
 // Grant is the site's answer. It holds everything that the new node needs.
 type Grant struct {
-	Fault  uint8  `cbor:"1,keyasint,omitempty"`
-	Reason string `cbor:"2,keyasint,omitempty"` // empty if the request was granted
-	Detail string `cbor:"3,keyasint,omitempty"`
+	frame.Refusal
 
 	Chain       []byte      `cbor:"4,keyasint,omitempty"` // the node's certificate and the CA's, PEM
 	CA          []byte      `cbor:"5,keyasint,omitempty"` // PEM
