@@ -21,7 +21,6 @@ type Settings struct {
 	RTPLow     uint16               `yaml:"rtp_low"`
 	RTPHigh    uint16               `yaml:"rtp_high"`
 	Announce   string               `yaml:"announce" address:"IP"`
-	Advertise  string               `yaml:"advertise" address:"IP" was:"announce"` // the old name of Announce
 	Entry      fusion.Number        `yaml:"entry"`
 	Trunks     []TrunkSettings      `yaml:"trunks"`
 	Classes    []switchboard.Class  `yaml:"classes"` // which prefixes may be dialled, through which trunk

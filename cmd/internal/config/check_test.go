@@ -18,8 +18,8 @@ func TestAnAddressWithoutAValueIsTheDefault(t *testing.T) {
 
 func TestAnAddressThatIsNoneIsAnsweredWithAnExample(t *testing.T) {
 	for text, want := range map[string]string{
-		"console:\n  listen: \"8443\"\n":       `console.listen: "8443" is not host:port, such as 192.0.2.10:8443`,
-		"telephone:\n  advertise: pbx.local\n": `"pbx.local" is not IP, such as 192.0.2.10`,
+		"console:\n  listen: \"8443\"\n":      `console.listen: "8443" is not host:port, such as 192.0.2.10:8443`,
+		"telephone:\n  announce: pbx.local\n": `"pbx.local" is not IP, such as 192.0.2.10`,
 	} {
 		if _, err := Load(writeConfig(t, text)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v", text, err)

@@ -46,7 +46,6 @@ func (p Program) Load(path string) (Config, error) {
 	}
 	c.Path = path
 	c.completeNumbers()
-	c.applyOldKeys()
 	if err := c.Check(); err != nil {
 		return c, fmt.Errorf("%s: %w", path, err)
 	}
@@ -71,11 +70,4 @@ func (p Program) Defaults() (c Config, err error) {
 		return c, fmt.Errorf("built-in configuration: %w", err)
 	}
 	return c, nil
-}
-
-// applyOldKeys falls back to the names that keys had in earlier versions. Those fields have the tag "was".
-func (c *Config) applyOldKeys() {
-	c.Telephone.Announce = cmp.Or(c.Telephone.Announce, c.Telephone.Advertise)
-	g := &c.Cameras.GB28181
-	g.Announce = cmp.Or(g.Announce, g.OldAnnounce)
 }

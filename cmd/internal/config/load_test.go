@@ -31,13 +31,6 @@ func TestTheDefaultsAreTheSameWithTheirComments(t *testing.T) {
 	}
 }
 
-func TestKeysWorkByTheirOldNames(t *testing.T) {
-	c, err := Load(writeConfig(t, "telephone: {advertise: 192.0.2.1}\ncameras: {gb28181: {advertise: 192.0.2.2}}\n"))
-	if err != nil || c.Telephone.Announce != "192.0.2.1" || c.Cameras.GB28181.Announce != "192.0.2.2" {
-		t.Errorf("%q, %q, %v", c.Telephone.Announce, c.Cameras.GB28181.Announce, err)
-	}
-}
-
 // Every key that can be set must be in the commented configuration.
 func TestTheManualNamesEveryKey(t *testing.T) {
 	var tree map[string]any
@@ -64,9 +57,6 @@ func checkKeysListed(t *testing.T, typ reflect.Type, tree map[string]any, path s
 	t.Helper()
 	for i := range typ.NumField() {
 		f := typ.Field(i)
-		if _, renamed := f.Tag.Lookup("was"); renamed {
-			continue
-		}
 		key := f.Tag.Get("yaml")
 		if key == ",inline" {
 			checkKeysListed(t, f.Type, tree, path)

@@ -11,11 +11,10 @@ import (
 
 // Settings are the section "cameras.gb28181" of the configuration file.
 type Settings struct {
-	Config      `yaml:",inline"`
-	Announce    string   `yaml:"announce" address:"IP"`
-	OldAnnounce string   `yaml:"advertise" address:"IP" was:"announce"`
-	SecretFile  string   `yaml:"secret_file"`
-	Ranges      []string `yaml:"from"`
+	Config     `yaml:",inline"`
+	Announce   string   `yaml:"announce" address:"IP"`
+	SecretFile string   `yaml:"secret_file"`
+	Ranges     []string `yaml:"from"`
 }
 
 // WithPasswords returns the gateway's configuration. Passwords come from read.

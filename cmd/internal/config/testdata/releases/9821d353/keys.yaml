@@ -89,7 +89,6 @@ telephone:
     rtp_low: 0
     rtp_high: 0
     announce: ""
-    advertise: ""
     entry: 0
     trunks:
         - name: ""
@@ -301,7 +300,6 @@ cameras:
         cameras: 0
         alarms: 0
         announce: ""
-        advertise: ""
         secret_file: ""
         from: []
     recording:

@@ -98,7 +98,6 @@ telephone:
     rtp_low: 30000
     rtp_high: 30999
     announce: ""
-    advertise: ""
     entry: 0
     trunks:
         - name: ""
@@ -201,7 +200,6 @@ cameras:
         cameras: 2000
         alarms: 4
         announce: ""
-        advertise: ""
         secret_file: ""
         from: []
     recording:

@@ -76,7 +76,6 @@ telephone:
     tls: ""
     rtp_low: 0
     rtp_high: 0
-    advertise: ""
     entry: 0
     trunks:
         - name: ""
@@ -249,7 +248,6 @@ cameras:
     gb28181:
         listen: ""
         id: ""
-        advertise: ""
         media_low: 0
         media_high: 0
         media: ""

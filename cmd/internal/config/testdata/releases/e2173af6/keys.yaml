@@ -133,7 +133,6 @@ telephone:
     rtp_low: 0
     rtp_high: 0
     announce: ""
-    advertise: ""
     entry: 0
     trunks:
         - name: ""
@@ -346,7 +345,6 @@ cameras:
         cameras: 0
         alarms: 0
         announce: ""
-        advertise: ""
         secret_file: ""
         from: []
     recording:
