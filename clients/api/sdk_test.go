@@ -5,7 +5,6 @@ import (
 
 	"github.com/guantong-net/guantong/clients/internal/apitest"
 	"github.com/guantong-net/guantong/clients/sdk"
-	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 )
@@ -20,11 +19,6 @@ func TestAMessageIsRoutineUnlessAProgramSaysOtherwise(t *testing.T) {
 		if m.Precedence != want {
 			t.Errorf("sent as %s, want %s", m.Precedence, want)
 		}
-	}
-	urgent := wire.MessageRequest{To: to, Text: "决堤", Precedence: fusion.FlashOverride}
-	//lint:ignore SA1019 released programs call Post
-	if m := must[state.Message](t)(dora.Post(t.Context(), sdk.NewID(), urgent)); m.Precedence != fusion.FlashOverride {
-		t.Errorf("a released program's most urgent message is lowered to %s", m.Precedence)
 	}
 }
 

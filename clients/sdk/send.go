@@ -33,11 +33,3 @@ func (c *Client) Send(ctx context.Context, id fusion.ID, m Message) (state.Messa
 	}
 	return post[state.Message](ctx, c, "/messages", id, q)
 }
-
-// Post is like Send, but a request without a precedence goes as the most urgent of all.
-//
-// Deprecated: Use Send. The zero of a precedence is fusion.FlashOverride, so Post can't tell a program that
-// forgot the precedence from one that means the highest.
-func (c *Client) Post(ctx context.Context, id fusion.ID, m wire.MessageRequest) (state.Message, error) {
-	return post[state.Message](ctx, c, "/messages", id, m)
-}

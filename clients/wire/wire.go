@@ -249,9 +249,6 @@ type Placing struct {
 	// Real says that the call is no part of a running exercise, so it isn't marked and may use every trunk.
 	// It needs the right talk_anywhere.
 	Real bool `json:"real,omitempty"`
-
-	// Deprecated: Private has no effect. A call is private unless it names a Group.
-	Private bool `json:"-"`
 }
 
 // CallInfo is a live call.

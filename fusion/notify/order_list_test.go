@@ -80,8 +80,8 @@ func TestACallListAddsTheLaterOrderForThoseWhomItMeans(t *testing.T) {
 		order := give("撤到中学")
 		give("改去广场")
 		s.must(s.View(func(v *state.View) error {
-			later, err := v.OrdersAfter(order)
-			if text := later.LatestFor(v, state.Notice{}, 10011); text != "改去广场" {
+			text, err := v.LatestOrderText(order, 10011)
+			if text != "改去广场" {
 				t.Errorf("a listener of an open group is told %q", text)
 			}
 			return err

@@ -41,7 +41,8 @@ func TestIteratorsVisitEverythingOnceAndFindACorrectionBehindChatter(t *testing.
 	if want := state.MaxLimit + 11; len(all) != want || len(seen) != want || all[want-1] != flash {
 		t.Errorf("%d messages, of which %d differ; want %d", len(all), len(seen), want)
 	}
-	if got := must[[]state.Message](t)(s.view().FlashesAfter(since, 10100)); len(got) != 1 || got[0].ID != flash {
+	flashes := s.view().AllMessages(state.MessageFilter{With: 10100, Since: since, Flash: true})
+	if got := must[[]state.Message](t)(state.Collect(flashes)); len(got) != 1 || got[0].ID != flash {
 		t.Errorf("the flash messages are %+v", got)
 	}
 	s.endAlerts(50, 10002)

@@ -81,12 +81,7 @@ func (v *View) UnreadTextsOf(writer fusion.Number) iter.Seq2[Message, error] {
 	return v.messagesIn(tUnreadOf.Of(writer))
 }
 
-// HasUnreadText reports whether UnreadTextsOf has a message. It reads one key.
-func (v *View) HasUnreadText(writer fusion.Number) (bool, error) {
-	return kv.Ask(v.r, func(r kv.Source) bool { return kv.Any(r, tUnreadOf.Of(writer)) })
-}
-
-// UnreadWriters returns everybody for whom HasUnreadText is true, for marking a long list.
+// UnreadWriters returns everybody who has UnreadTextsOf, for marking a long list.
 func (v *View) UnreadWriters() (map[fusion.Number]bool, error) {
 	return kv.Ask(v.r, func(r kv.Source) map[fusion.Number]bool {
 		writers := map[fusion.Number]bool{}

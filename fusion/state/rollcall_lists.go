@@ -129,16 +129,6 @@ func (v *View) OpenOrderOf(n Notice) (order RollCall, found bool, err error) {
 	return order, err == nil && order.IsOpenOrder(), err
 }
 
-// ConfirmedByCallLists is TicksByCallLists without the details.
-func (v *View) ConfirmedByCallLists(order RollCall) (map[fusion.Number]bool, error) {
-	ticks, err := v.TicksByCallLists(order)
-	confirmed := make(map[fusion.Number]bool, len(ticks))
-	for unit := range ticks {
-		confirmed[unit] = true
-	}
-	return confirmed, err
-}
-
 // TicksByCallLists returns when and how those on an order's list have confirmed one of its call lists.
 func (v *View) TicksByCallLists(order RollCall) (map[fusion.Number]RollEntry, error) {
 	lists, _, err := v.OrderCallLists(order.ID)

@@ -44,10 +44,3 @@ func (c *change) markOrderMessage(message, order fusion.ID) bool {
 	}
 	return there
 }
-
-// FlashesAfter lists the flash messages of a group or a unit since a time. Any of them may have corrected an order, so
-// they go wherever that is shown again.
-func (v *View) FlashesAfter(at Millis, with fusion.Number) ([]Message, error) {
-	list, err := Collect(v.AllMessages(MessageFilter{With: with, Since: at, Flash: true}))
-	return slices.DeleteFunc(list, func(m Message) bool { return m.At <= at }), err
-}

@@ -183,9 +183,9 @@ func TestAWriterStaysMarkedUntilADispatcherHasReadAllTheirTexts(t *testing.T) {
 	s.readsAs("li", 10200, own[0]) // no dispatcher
 	for i, id := range []fusion.ID{own[1], own[0]} {
 		s.readsAs("zhang", 10001, id)
-		marked, writers := must[bool](t)(s.view().HasUnreadText(10002)), must[map[fusion.Number]bool](t)(s.view().UnreadWriters())
-		if marked != (i == 0) || writers[10002] != marked || !writers[10003] {
-			t.Errorf("after %d texts: %t, %v", i+1, marked, writers)
+		writers := must[map[fusion.Number]bool](t)(s.view().UnreadWriters())
+		if writers[10002] != (i == 0) || !writers[10003] {
+			t.Errorf("after %d texts: %v", i+1, writers)
 		}
 	}
 }

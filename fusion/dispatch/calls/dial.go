@@ -30,9 +30,6 @@ type Placing struct {
 	// Real says that the call is no part of a running exercise, so it isn't marked and may use every trunk.
 	// It needs the right talk_anywhere.
 	Real bool
-
-	// Deprecated: Private has no effect. A call is private unless it names a Group.
-	Private bool
 }
 
 // Digits removes the blanks and dashes of a number such as 138 0013 8000. Other text stays, since an

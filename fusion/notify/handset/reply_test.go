@@ -158,8 +158,8 @@ func TestOnlyATextThatNeedsAHumanWaitsForOne(t *testing.T) {
 		c := newCounty(t, state.VerdictSince)
 		c.deps.Counted = func(_, text string) (string, bool) { return "", text == "已转移36人" }
 		got := c.receive("known", text)[0]
-		marked, err := state.Look(c, func(v *state.View) (bool, error) { return v.HasUnreadText(warden) })
-		if got.Verdict != want || marked != (want != state.VerdictUnderstood) || err != nil {
+		writers, err := state.Look(c, (*state.View).UnreadWriters)
+		if marked := writers[warden]; got.Verdict != want || marked != (want != state.VerdictUnderstood) || err != nil {
 			t.Errorf("%s: %+v, marked: %t, %v", text, got, marked, err)
 		}
 	}

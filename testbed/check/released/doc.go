@@ -1,4 +1,4 @@
-// Package released checks that a program still offers everything that its earlier releases offered to users'
+// Package released checks that a program still offers everything that its last release offered to users'
 // programs.
 //
 // Each release has a folder under testdata/releases of the tested package, with files of two kinds:
