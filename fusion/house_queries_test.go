@@ -34,7 +34,7 @@ var pageFiles = strings.Fields(`
 	clients/api/incident.go clients/api/notice.go
 	clients/api/person_data.go clients/api/plan_run.go clients/api/position.go clients/api/report.go
 	clients/field/api.go clients/field/write.go fusion/dispatch/message_list.go fusion/dispatch/message_search.go
-	fusion/state/view_journal.go fusion/state/view_span.go`)
+	fusion/state/view_journal.go fusion/state/view_walk.go`)
 
 // deviceFiles show a device its latest chatter.
 var deviceFiles = strings.Fields(`

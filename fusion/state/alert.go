@@ -2,7 +2,9 @@ package state
 
 import (
 	"cmp"
+	"math"
 	"slices"
+	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/op"
@@ -10,7 +12,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-// alertSubject declares emergency alerts.
+// An alert is a call for help: somebody has pressed SOS. It is raised, then acknowledged by the dispatcher who takes
+// it, and at last cleared. While nobody takes it, it escalates by stages, from parentStage on to the sites above.
+
+// alertSubject declares the commands, events and ops of alerts.
 func alertSubject() subject {
 	return subject{
 		commands: commands{
@@ -106,6 +111,7 @@ func (c *change) raiseAlert(a Alert) error {
 	return nil
 }
 
+// openAlert stores a new alert, and tells the other sites.
 func (c *change) openAlert(a Alert) {
 	c.Set(tAlertTime.At(int64(a.Raised), a.ID), kv.Present)
 	c.Set(tAlertOpen.OfID(a.ID), kv.Present)
@@ -132,6 +138,8 @@ func (c *change) checkAlert(a Alert) error {
 	return checkText(a.Text)
 }
 
+// saveAlert stores an alert, and brings in step all that follows from it: its presses, the copy that the parent site
+// watches, the list of alerts that ended lately, and the caller's "need help" under a warning.
 func (c *change) saveAlert(a Alert) {
 	c.notePress(a)
 	c.updateCopy(a)
@@ -243,4 +251,62 @@ func alertsBefore(r kv.Source, until Millis, limit int) []kv.Key {
 
 func hasOpenAlert(r kv.Source, unit fusion.Number) bool {
 	return slices.ContainsFunc(openAlerts(r), func(a Alert) bool { return a.Unit == unit })
+}
+
+// GatherSince is the cluster version since which the presses of one device are gathered into one alert, and
+// an alert is accepted whatever has become of its group and its unit.
+const GatherSince = 10
+
+// Mended returns the alert without the details that the record would refuse. An alert with fewer details is
+// better than none.
+func (a Alert) Mended() Alert {
+	if !a.placeValid() {
+		a.Lat, a.Lon = nil, nil
+	}
+	a.Text = fusion.Shorten(withoutControls(a.Text, "\n\r\t"), MaxText)
+	a.Exercise = fusion.Shorten(withoutControls(a.Exercise, ""), MaxName)
+	a.Device = fusion.Shorten(withoutControls(a.Device, ""), MaxName)
+	return a
+}
+
+// ForVersion returns the alert in the form that a site of that cluster version accepts.
+func (a Alert) ForVersion(version uint32) Alert {
+	if version < GatherSince {
+		a.Device, a.Came = "", 0
+	}
+	return a
+}
+
+// needsGathering reports whether an alert uses a field that older nodes don't know or would ignore.
+func (a Alert) needsGathering() bool {
+	return a.Device != "" || a.Came != 0 || a.Presses != 0 || a.Pressed != 0 || a.First != 0 ||
+		a.Gathered != nil || !a.Into.IsZero()
+}
+
+func (a Alert) placeValid() bool {
+	if a.Lat == nil || a.Lon == nil {
+		return a.Lat == a.Lon
+	}
+	return math.Abs(*a.Lat) <= 90 && math.Abs(*a.Lon) <= 180
+}
+
+func withoutControls(s, allowed string) string {
+	return strings.Map(func(r rune) rune {
+		if isControl(r) && !strings.ContainsRune(allowed, r) {
+			return -1
+		}
+		return r
+	}, strings.ToValidUTF8(s, ""))
+}
+
+// mendAlert is Mended, and also removes a group that has ended. An alert without a unit gets the site's
+// number 0000, so that it can be escalated to the sites above.
+func (c *change) mendAlert(a Alert) Alert {
+	if !kv.Has(c, tGroup.Of(a.Group)) {
+		a.Group = 0
+	}
+	if !a.Unit.Addressable() {
+		a.Unit = fusion.NewNumber(c.self().Number, 0)
+	}
+	return a.Mended()
 }

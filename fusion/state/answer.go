@@ -3,7 +3,14 @@ package state
 import (
 	"cmp"
 	"fmt"
+	"maps"
+	"slices"
+	"strconv"
 	"strings"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/warning"
 )
 
 // AnswersSince is the cluster version that added answers, and the names of other sites' divisions.
@@ -114,4 +121,298 @@ func (x Answers) Chinese() string {
 	add(x.Moved, moved, moved)
 	add(x.Help, "需要支援", "求助已结束")
 	return strings.Join(parts, "，")
+}
+
+// Answering records a statement of one of this site's recipients.
+type Answering struct {
+	Notice fusion.ID     `json:"notice"` // any message of the warning, or a call list
+	Unit   fusion.Number `json:"unit"`
+	Said   Statement     `json:"said"`
+	Means  Medium        `json:"means"`
+	Age    Millis        `json:"age,omitempty"` // how long it has waited on a page
+}
+
+// TakesAnswers reports whether the recipients of such a notice have answers.
+func (k NoticeKind) TakesAnswers() bool { return k.Warns() || k == CallList }
+
+// messagesOf lists the messages of n's warning that take answers, the newest first.
+func messagesOf(r kv.Source, n Notice) []Notice {
+	list, seen := []Notice{n}, map[fusion.ID]bool{n.ID: true, {}: true}
+	for i := 0; i < len(list) && len(list) < maxFollowed; i++ {
+		for _, id := range append([]fusion.ID{list[i].ReplacedBy}, list[i].Replaces...) {
+			if !seen[id] {
+				seen[id] = true
+				other, _ := kv.Get[Notice](r, noticeKey(id))
+				list = append(list, other)
+			}
+		}
+	}
+	slices.SortStableFunc(list, func(a, b Notice) int { return cmp.Compare(b.At, a.At) })
+	return slices.DeleteFunc(list, func(m Notice) bool { return !m.Kind.TakesAnswers() || m.Exercise != n.Exercise })
+}
+
+// parallelWarnings lists the other open warnings of n's hazard, such as the weather office's beside the county's. A
+// person's answer is about the storm, and not about one of its warnings. Only notices that pass a test are read.
+func (c *change) parallelWarnings(n Notice, test func(fusion.ID) bool) (list []Notice) {
+	hazard := n.Part(0).HazardName()
+	if hazard == "" || !c.clusterReached(AnswersSince) {
+		return nil
+	}
+	uncapped, limit := c.clusterReached(uncappedSince), formerCap(c, maxReplaced)
+	for _, id := range idsUnder(c, tNotice.Named(openNoticeTag), formerCap(c, maxRelated)) {
+		if id == n.ID || len(list) == limit || (uncapped && !test(id)) {
+			continue
+		}
+		m, _ := kv.Get[Notice](c, noticeKey(id))
+		if m.Watched == 0 && m.Exercise == n.Exercise && m.Part(0).HazardName() == hazard {
+			list = append(list, m)
+		}
+	}
+	return list
+}
+
+// answerParallelWarnings writes answers into the person's rows of n's parallel warnings.
+func (c *change) answerParallelWarnings(n Notice, unit fusion.Number, answers Answers) {
+	self, numbers := c.self().Number, samePerson(c, unit)
+	listsPerson := func(id fusion.ID) bool {
+		return slices.ContainsFunc(numbers, func(u fusion.Number) bool { return kv.Has(c, recipientKey(id, self, u)) })
+	}
+	for i, m := range c.parallelWarnings(n, listsPerson) {
+		if i >= maxReplaced && !c.Roomy() {
+			// "Too many warnings of one hazard are in force. An answer to … wasn't counted for all of them."
+			c.noteCut(n.Exercise, "同一灾种同时生效的预警过多，对“%s”的回复未能计入其中每一条。", n.Title)
+			return
+		}
+		c.addAnswers(m, unit, answers)
+	}
+}
+
+// noteAnswers writes a statement into the person's row of the message that they answer, and of the latest ones.
+// An earlier message gets it too if a site above knows only that.
+func (c *change) noteAnswers(x Answering) error {
+	n, err := c.notice(x.Notice)
+	if err := cmp.Or(err, x.Said.Check(), checkName("means", string(x.Means))); err != nil {
+		return err
+	}
+	answers := x.Said.answers(c.originOf(x))
+	var told []fusion.Site
+	untold := func(s fusion.Site) bool { return !slices.Contains(told, s) }
+	written := false
+	for _, m := range messagesOf(c, n) {
+		wanted := !written || m.ID == n.ID || m.Open() || slices.ContainsFunc(m.Above, untold)
+		if wanted && c.addAnswers(m, x.Unit, answers) {
+			written, told = true, append(told, m.Above...)
+		}
+	}
+	if !written {
+		return missing("not_a_recipient", "unit %s isn't among this site's recipients of the notice", x.Unit)
+	}
+	c.answerParallelWarnings(n, x.Unit, answers)
+	return nil
+}
+
+// originOf dates a statement back by its age, so that one from an outbox doesn't undo a later correction.
+func (c *change) originOf(x Answering) Answer {
+	const counterBits = 16 // of a stamp, below its milliseconds
+	age := min(max(x.Age, 0), Millis(c.cmd.HLC>>counterBits))
+	a := Answer{At: c.at() - age, Means: x.Means, Version: max(c.cmd.HLC-uint64(age)<<counterBits, 1)}
+	setIf(&a.Via, fusion.Shorten(c.cmd.By, MaxName), x.Means == ByOperator)
+	return a
+}
+
+// addAnswers reports whether the notice lists the person.
+func (c *change) addAnswers(n Notice, unit fusion.Number, answers Answers) bool {
+	l := c.openList(n)
+	for _, number := range samePerson(c, unit) {
+		if old, listed := l.get(number); listed {
+			l.mergeAnswers(old, answers)
+			l.concerned = append(l.concerned, old.Unit)
+			l.close()
+			return true
+		}
+	}
+	return false
+}
+
+func (l *recipientList) mergeAnswers(old Recipient, answers Answers) {
+	r := old
+	if r.Answers = answers.with(old.Answers); r.Answers != old.Answers && r.Why != MergedAway {
+		l.put(old, r)
+	}
+}
+
+// answeredMessages lists the messages of n's warning and of parallel ones for which this site's people have answers.
+func (c *change) answeredMessages(n Notice) (ids []fusion.ID) {
+	if !n.Kind.Warns() {
+		return nil
+	}
+	hasAnswers := func(id fusion.ID) bool { return kv.Any(c, listKey(id, answerTag).Site(c.self().Number)) }
+	for _, m := range append(messagesOf(c, n), c.parallelWarnings(n, hasAnswers)...) {
+		if m.ID != n.ID && hasAnswers(m.ID) {
+			ids = append(ids, m.ID)
+		}
+	}
+	return ids
+}
+
+// inheritedAnswers returns what a person has answered to the warning's other messages.
+func (l *recipientList) inheritedAnswers(unit fusion.Number) (x Answers) {
+	for _, id := range l.answered {
+		for _, number := range samePerson(l.change, unit) {
+			row, _ := kv.Get[answerRow](l.change, answerKey(id, l.own.Site, number))
+			x = x.with(row.Answers)
+		}
+	}
+	return x
+}
+
+// answerDevice is the prefix of Alert.Device for a recipient who needs help. Their unit follows, since the
+// alert's own can't name somebody who is only in the address book.
+const answerDevice = "answer of "
+
+// HelpAlert returns the alert for a recipient who needs help. how says by which way they have said so. The alert
+// is real if the notice is, also during an exercise.
+func HelpAlert(n Notice, r Recipient, how string) Alert {
+	return Alert{Unit: r.Unit, Device: answerDevice + strconv.Itoa(int(r.Unit)), Exercise: n.Exercise,
+		Text: strings.TrimSpace(r.Duty+" "+r.Name) + " 需要支援（" + n.Title + "）。" + how}.Mended()
+}
+
+// PersonInNeed returns the unit of the person whom an alert is about.
+func (a Alert) PersonInNeed() fusion.Number {
+	if digits, is := strings.CutPrefix(a.Device, answerDevice); is {
+		unit, _ := strconv.ParseUint(digits, 10, 32)
+		return fusion.Number(unit)
+	}
+	return a.Unit
+}
+
+// endNeedForHelp ends a person's "need help" in the open notices, once their last alert is cleared.
+func (c *change) endNeedForHelp(cleared Alert) {
+	unit, site := cleared.PersonInNeed(), c.self().Number
+	for _, k := range kv.Keys(c, tNotice.Named(openNoticeTag), noLimit) {
+		row, _ := kv.Get[answerRow](c, answerKey(k.LastID(), site, unit))
+		if !row.Answers.Help.Yes() || !c.Roomy() {
+			continue
+		}
+		for _, other := range openAlerts(c) {
+			if other.PersonInNeed() == unit {
+				return
+			}
+		}
+		// A refusal must not keep the alert open.
+		_ = c.noteAnswers(Answering{Notice: k.LastID(), Unit: unit, Said: Statement{Help: new(false)}, Means: ByPage})
+	}
+}
+
+// answerRow repeats a recipient's answers, so that a sum needn't read the people who have none.
+type answerRow struct {
+	Division warning.Division `cbor:"1,keyasint,omitempty"`
+	Answers  Answers          `cbor:"2,keyasint"`
+	Merged   bool             `cbor:"3,keyasint,omitempty"` // the person counts under another number
+}
+
+func answerKey(id fusion.ID, s fusion.Site, unit fusion.Number) kv.Key {
+	return listKey(id, answerTag).Site(s).Number(unit)
+}
+
+func (l *recipientList) indexAnswers(old, r Recipient) {
+	newlyMerged := r.Why == MergedAway && old.Why != MergedAway && l.change.clusterReached(AnswersSince)
+	if r.Answers != old.Answers || newlyMerged {
+		l.change.Save(answerKey(l.notice.ID, r.Site, r.Unit), answerRow{r.Division, r.Answers, r.Why == MergedAway})
+	}
+}
+
+// AnswerSum adds up answers.
+type AnswerSum struct {
+	AtPost    int `json:"at_post"`   // have said that they are at their post
+	Away      int `json:"away"`      // have said that they aren't at their post
+	Moved     int `json:"moved"`     // people who were moved to safety
+	Reporters int `json:"reporters"` // recipients who have given such a number
+	Help      int `json:"help"`      // have said that they need help
+}
+
+func (s AnswerSum) plus(t AnswerSum) AnswerSum {
+	return AnswerSum{s.AtPost + t.AtPost, s.Away + t.Away, s.Moved + t.Moved,
+		s.Reporters + t.Reporters, s.Help + t.Help}
+}
+
+// sum counts one person, without a number for a whole division.
+func (x Answers) sum() (s AnswerSum) {
+	setIf(&s.AtPost, 1, x.AtPost.Yes())
+	setIf(&s.Away, 1, x.AtPost.Given() && !x.AtPost.Yes())
+	setIf(&s.Moved, x.Moved.Value, !x.Moved.Whole)
+	setIf(&s.Reporters, 1, x.Moved.Given())
+	setIf(&s.Help, 1, x.Help.Yes())
+	return s
+}
+
+// AnswerSums are the answers to all messages of a warning, at this site and below. Each person counts once.
+type AnswerSums struct {
+	Total  AnswerSum      `json:"total"`            // of all divisions
+	Places []PlaceAnswers `json:"places,omitempty"` // sorted by code, so each division precedes its parts
+}
+
+// PlaceAnswers adds up the answers in one division and its parts.
+type PlaceAnswers struct {
+	Division warning.Division `json:"division"` // the division's code
+	AnswerSum
+}
+
+// AnswerSums adds up the answers to a notice. It reads the warning's other messages too: a site that is cut off
+// has answered only an earlier one.
+func (v *View) AnswerSums(n Notice) (AnswerSums, error) {
+	return kv.Ask(v.r, func(r kv.Source) AnswerSums {
+		people := make(map[string]answerRow)
+		for _, m := range slices.Backward(messagesOf(r, n)) {
+			prefix := listKey(m.ID, answerTag)
+			kv.Each(r, prefix, nil, ascending, func(k kv.Key, row answerRow) bool {
+				person := string(k[len(prefix):])
+				row.Answers, row.Merged = row.Answers.with(people[person].Answers), row.Merged || people[person].Merged
+				people[person] = row
+				return true
+			})
+		}
+		return sumAnswers(people)
+	})
+}
+
+// sumAnswers adds up from the villages. A number for a whole division counts if it exceeds the sum of the parts.
+func sumAnswers(people map[string]answerRow) (out AnswerSums) {
+	sums, whole := make(map[warning.Division]AnswerSum), make(map[warning.Division]int)
+	for _, p := range people {
+		if p.Merged {
+			continue
+		}
+		d := placeAt(p.Division, warning.Village)
+		sums[d] = sums[d].plus(p.Answers.sum())
+		if p.Answers.Moved.Whole {
+			whole[d] = max(whole[d], p.Answers.Moved.Value)
+		}
+	}
+	final := func(d warning.Division) AnswerSum {
+		s := sums[d]
+		s.Moved = max(s.Moved, whole[d])
+		return s
+	}
+	for level := warning.Village; level > warning.Nation; level-- {
+		for _, d := range slices.Collect(maps.Keys(sums)) {
+			if parent := placeAt(d, level-1); d.Level() == level {
+				sums[parent] = sums[parent].plus(final(d))
+			}
+		}
+	}
+	out.Total = final("")
+	delete(sums, "")
+	for _, d := range slices.Sorted(maps.Keys(sums)) {
+		out.Places = append(out.Places, PlaceAnswers{d, final(d)})
+	}
+	return out
+}
+
+// placeAt is d.At, but the whole country is the same as no division.
+func placeAt(d warning.Division, level warning.Level) warning.Division {
+	if d = d.At(level); d.Level() != warning.Nation {
+		return d
+	}
+	return ""
 }

@@ -1,6 +1,8 @@
 package state
 
 import (
+	"slices"
+
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/relay/tree"
@@ -221,4 +223,86 @@ func (v *View) OpInside(o *op.Op) (*op.Op, error) {
 		}
 		return nil
 	})
+}
+
+// The author of a message reads an ack as "delivered". So a message that is refused here gets none, and one that waits
+// for its group or sender gets it when those have come.
+
+type deferredAck struct {
+	To  fusion.Site `cbor:"1,keyasint"`
+	Ack circularAck `cbor:"2,keyasint"`
+}
+
+func deferredAckKey(message *op.Op) kv.Key {
+	return tCircular.Named("w").Site(message.Origin).ID(message.ID)
+}
+
+// mayConfirm reports whether a circular's op can be acknowledged now.
+func (c *change) mayConfirm(o *op.Op, h *heldCircular) bool {
+	if c.clusterReached(ThinSince) {
+		o = o.Inside()
+	}
+	if o.Type != op.MessageSent || kv.Has(c, tMessage.OfID(o.ID)) {
+		return true
+	}
+	x, decided := kv.Get[outcome](c, tDone.OfID(o.ID))
+	if !decided {
+		ack := circularAck{Circular: h.ID, Origin: h.Origin, Sites: tree.SetOf(c.self().Number)}
+		c.Save(deferredAckKey(o), deferredAck{To: h.AckTo, Ack: ack})
+	}
+	return x.Object // retention has deleted it since
+}
+
+func (c *change) sendDeferredAck(message *op.Op) {
+	if x, there := kv.Get[deferredAck](c, deferredAckKey(message)); there {
+		c.Delete(deferredAckKey(message))
+		c.queueAck(x.To, x.Ack)
+	}
+}
+
+// In a wide group, the sites' answers to a burst are added up on their way, like the acks of a circular. Otherwise one
+// press of a key would bring 1,400 letters down the talker's link.
+
+func (c *change) addsUpHeard(b Burst, s CarriageState) bool {
+	wide := slices.ContainsFunc(b.Groups, func(g fusion.Number) bool { return kv.Has(c, tWideShare.Of(g)) })
+	return wide && s.addsUp() && farSites(c).Has(b.Talker.Site())
+}
+
+func (s CarriageState) addsUp() bool { return s == HeardLive || s == HeardLate }
+
+// addHeard notes that some sites have a burst of origin. If this site is lost before it passes them on, those
+// sites stay shown as not having heard the burst.
+func (c *change) addHeard(x heardOp, origin fusion.Site, sites tree.Set) {
+	if !x.State.addsUp() || sites.Empty() {
+		return
+	}
+	if origin == c.self().Number {
+		c.noteHeardBy(x, sites)
+		return
+	}
+	id := x.Burst.Derive(string(x.State) + siteName(origin))
+	h, held := heldOf(c, id)
+	if !held {
+		h = &heldCircular{ID: id, Origin: origin, Heard: &x, Came: c.at(), Due: c.at() + ackDelay}
+	}
+	h.AckTo, h.Reached = c.ackTarget(routesOf(c).Next.Get(origin), origin), h.Reached.Or(sites)
+	c.saveHeld(h, h.Due)
+}
+
+func (c *change) noteHeardBy(x heardOp, sites tree.Set) {
+	w, wide := kv.Get[wideCarriage](c, tWideCarriage.OfID(x.Burst))
+	if !wide || !kv.Has(c, tBurst.OfID(x.Burst)) {
+		for _, k := range kv.Keys(c, tCarriage.OfID(x.Burst), noLimit) {
+			if sites.Has(k.LastSite()) {
+				c.noteHeardAt(x, k.LastSite())
+			}
+		}
+		return
+	}
+	if x.State == HeardLive {
+		w.Live = w.Live.Or(sites)
+	} else {
+		w.Late = w.Late.Or(sites)
+	}
+	c.saveWideCarriage(x.Burst, w, sites)
 }

@@ -1,6 +1,9 @@
 package state
 
-import "strings"
+import (
+	"regexp"
+	"strings"
+)
 
 // FieldsSince is the cluster version that added Alert.Zone, Entry.Partner, Message.Writer and IntakeChanges.
 const FieldsSince = 11
@@ -38,4 +41,31 @@ func frozenWithoutLifted(title string) string { return strings.TrimPrefix(title,
 func frozenBareTitle(title string) string {
 	bare, _, _ := strings.Cut(frozenWithoutLifted(title), ExtendedMark)
 	return bare
+}
+
+// These patterns judge the texts of commands without a verdict. Old logs must replay to the same state, so never
+// change them: new words belong in package reply. frozenHelpWords matches calls for help, and frozenAllClear the
+// phrases that deny them.
+var (
+	frozenHelpWords = regexp.MustCompile(`(?i)救[命救我人]|求[救助援]|请求[支增救]援|快来人|被[困埋淹]|[困埋]在|出不[来去]了?|落水|` +
+		`冲走|[压卡]住了|[受重]伤|骨折|[腿脚手臂膊]断了|流血|[昏晕]倒|昏迷|叫不醒|没有?呼吸|失[踪联]|塌了|决口|溃[堤坝]|着火|` +
+		`压在[下里底]|[房屋]子?倒了|快不行了|没气了|水[已都快]*(淹|漫|涨)?到(脖子|胸口|腰|二楼|屋顶)|` +
+		`救\s+命|\bs[. ]?o[. ]?s\b|\bhelp\b`)
+	frozenAllClear = regexp.MustCompile(
+		`(没有|未发现|未|无)(人员?|群众)?(被困|被埋|被淹|落水|[受重]伤|失[踪联]|决口|溃[堤坝])|被困(人员|群众)已(全部)?(救出|解救|转移)`)
+)
+
+func hasFrozenHelpWords(text string) bool {
+	return (mayHaveHelpWords(text) && frozenHelpWords.MatchString(frozenAllClear.ReplaceAllString(text, ""))) ||
+		deniesExercise(text)
+}
+
+// mayHaveHelpWords spares most messages the slow patterns. Every phrase of frozenHelpWords must pass it.
+func mayHaveHelpWords(text string) bool {
+	for _, mark := range "救求快困埋淹出落冲压卡伤骨断血倒昏叫呼失塌决溃火气脖胸腰楼顶oOpP" {
+		if strings.ContainsRune(text, mark) {
+			return true
+		}
+	}
+	return false
 }

@@ -268,7 +268,7 @@ const (
 	tNotice     kv.Table = 0x90
 	tNoticeTime kv.Table = 0x91 // when it came, ID → nothing
 	tArrival    kv.Table = 0xB3 // "a", ID → WarningArrival; its state, when it came, ID → nothing
-	tAlertEnded kv.Table = 0xFD // when it was cleared, ID → nothing; see alert_ended.go
+	tAlertEnded kv.Table = 0xFD // when it was cleared, ID → nothing; see alert_view.go
 	tNoticeList kv.Table = 0x92 // ID, then see recipient_list.go
 )
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state/command"
@@ -148,3 +149,70 @@ func (c *change) nextSeq() uint64 {
 
 // at returns the wall-clock time that the command carries.
 func (c *change) at() Millis { return Millis(c.cmd.At) }
+
+// runBatch applies several commands as one. If one is refused, all are.
+func (c *change) runBatch(b BatchChange) error {
+	if len(b.Commands) == 0 {
+		return fusion.E(fusion.BadRequest, "empty_batch", "a batch holds at least one command")
+	}
+	for i, inner := range b.Commands {
+		if err := c.runInBatch(inner); err != nil {
+			if refusal := (*fusion.Error)(nil); errors.As(err, &refusal) {
+				return fusion.E(refusal.Fault, refusal.Reason, "command %d of the batch: %s", i+1, refusal.Detail)
+			}
+			return err
+		}
+	}
+	return nil
+}
+
+func (c *change) runInBatch(cmd command.Command) error {
+	if cmd.Type == command.Batch || cmd.ID.IsZero() {
+		return fusion.E(fusion.BadRequest, "bad_batch", "an inner command is a batch itself, or has no request ID")
+	}
+	r, known := c.rules.commands[cmd.Type]
+	if !known || cmd.Version != command.Version {
+		if cmd.Flags&command.Skippable != 0 {
+			return nil
+		}
+		return ErrUnknownCommand
+	}
+	res, done := storedResult(c, c.counters, cmd)
+	if done {
+		return res.Err()
+	}
+	cmd.Verdicts, cmd.Jumps = c.cmd.Verdicts, c.cmd.Jumps
+	inner := &change{Overlay: c.Overlay, rules: c.rules, cmd: cmd, counters: c.counters}
+	if err := r.run(inner); err != nil {
+		return err
+	}
+	if err := inner.finishCommand(nil); err != nil {
+		return err
+	}
+	c.counters = inner.counters
+	c.events = append(c.events, inner.events...)
+	return nil
+}
+
+// commandsIn returns the commands of a batch, without batches: those are refused when it is applied. Any other
+// command has none.
+func commandsIn(cmd command.Command) ([]command.Command, error) {
+	if cmd.Type != command.Batch {
+		return nil, nil
+	}
+	b, err := payload[BatchChange](cmd)
+	return slices.DeleteFunc(b.Commands, func(inner command.Command) bool { return inner.Type == command.Batch }), err
+}
+
+// Try returns the refusal that the commands would get if they were committed now, one after the other. It
+// changes nothing. A preview thus can't differ from the real result.
+func (m *Machine) Try(v *View, commands []command.Command) error {
+	c := &change{Overlay: kv.NewOverlay(v.r), rules: m.rules}
+	c.counters, _ = kv.Get[counters](c, tCounters.Key())
+	for _, cmd := range commands {
+		if err := c.runInBatch(cmd); err != nil {
+			return cmp.Or(c.Failed(), err)
+		}
+	}
+	return cmp.Or(c.Failed(), c.CheckSize())
+}

@@ -3,6 +3,7 @@ package state
 import (
 	"iter"
 	"slices"
+	"sort"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state/kv"
@@ -81,4 +82,54 @@ func loadHeeded(to fusion.Number) func(kv.Source, kv.Key, []byte) (Message, bool
 		m, there := kv.Get[Message](s, tMessage.OfID(fusion.ID(id)))
 		return m, there && m.MustBeHeeded() && slices.Contains(m.To, to)
 	}
+}
+
+// A text may be shown or read out late. It must not send people to a place that a later one has ruled out. Inboxes
+// and call lists collect a person's later texts, and Overtakers decides for both.
+
+// Follower is a text that a person has got, and that may overtake earlier ones.
+type Follower struct {
+	Message
+	IsOwn bool // otherwise the person only listens in its groups, and it counts only for those groups' texts
+
+	orderAt Millis // for a call-off: when its order was given, or 0 if that was before all followers
+}
+
+// DateCallOffs notes for each call-off when its order was given, which Overtakers needs.
+func DateCallOffs(oldestFirst []Follower) {
+	given := make(map[fusion.ID]Millis)
+	for _, f := range oldestFirst {
+		if !f.Order.IsZero() {
+			given[f.Order] = f.At
+		}
+	}
+	for i, f := range oldestFirst {
+		oldestFirst[i].orderAt = given[f.CallsOff]
+	}
+}
+
+// Overtakers visits the indexes of the followers that may have overtaken a text, the newest first. A repetition of
+// the text counts only after a different one, which it takes back.
+func Overtakers(text Message, oldestFirst []Follower) iter.Seq[int] {
+	return func(yield func(int) bool) {
+		first := sort.Search(len(oldestFirst), func(i int) bool { return oldestFirst[i].At >= text.At })
+		for first < len(oldestFirst) && (oldestFirst[first].Text == text.Text || !oldestFirst[first].follows(&text)) {
+			first++
+		}
+		for i := len(oldestFirst) - 1; i >= first; i-- {
+			if oldestFirst[i].follows(&text) && !yield(i) {
+				return
+			}
+		}
+	}
+}
+
+// follows reports whether it is newer than a text, as real, and for the same person. Under an order that stands, the
+// call-off of an earlier one would read as its own.
+func (f *Follower) follows(text *Message) bool {
+	isNewer := f.At > text.At || (f.At == text.At && text.Seq != 0 && f.Seq > text.Seq)
+	isSame := f.ID == text.ID || (!f.Order.IsZero() && f.Order == text.Order)
+	isMeant := f.IsOwn || slices.ContainsFunc(f.To, func(n fusion.Number) bool { return slices.Contains(text.To, n) })
+	endsEarlier := !text.Order.IsZero() && !f.CallsOff.IsZero() && f.CallsOff != text.Order && f.orderAt < text.At
+	return isNewer && !isSame && !endsEarlier && isMeant && (f.Exercise == "") == (text.Exercise == "")
 }

@@ -162,3 +162,88 @@ func (c *change) tellOfCallOff(r RollCall) {
 		c.Delete(untoldKey(r.ID))
 	}
 }
+
+// A call-off's message reaches no mobile and no landline. So each site starts a call list for the people whom the
+// order's call lists have texted or called there.
+
+// callOffRule calls somebody whom the text hasn't provably reached. Nobody has to confirm, so no superior is woken.
+func callOffRule() CallRule {
+	return CallRule{Name: "解除撤离令", Unread: 120, Read: 120, Again: 180, Rounds: 3}
+}
+
+func (c *change) telephoneCallOff(r RollCall, text string) {
+	part := 0
+	for units := range slices.Chunk(telephonedFor(c, r.ID, c.self().Number), MaxNamed) {
+		part++
+		c.beginNotice(Notice{ID: r.ID.Derive("call-off list " + strconv.Itoa(part)), Kind: CallList, CallsOff: r.ID,
+			Title: fusion.Shorten(text, MaxText), Exercise: r.Exercise, Rules: []CallRule{callOffRule()},
+			Audience: Audience{Units: units, NamedOnly: true}}, Notice{})
+	}
+}
+
+// telephonedFor counts every attempt, since a text or a call may have reached somebody without our knowing.
+func telephonedFor(s kv.Source, order fusion.ID, site fusion.Site) (units []fusion.Number) {
+	for round := range maxCallListRounds {
+		kv.Each(s, listKey(callListID(order, round), recipientTag), nil, ascending, func(_ kv.Key, x Recipient) bool {
+			if x.Site == site && x.Texts+x.Calls > 0 {
+				units = append(units, x.Unit)
+			}
+			return true
+		})
+	}
+	return sortedOnce(units)
+}
+
+// A call-off travels as an ordinary message, which an older site shows. Its ID says what it means.
+
+// nameOrder fills a new message's fields Order and CallsOff from the links that await it.
+func (c *change) nameOrder(m *Message) {
+	if order := kv.IDAt(c, orderLinkKey(m.ID)); !order.IsZero() {
+		m.Order = order
+	}
+	if r, there := findLinked(c, callOffLinkKey(m.ID)); there && r.Site == m.From.Site() {
+		m.CallsOff = r.ID
+	}
+}
+
+func findLinked(s kv.Source, link kv.Key) (RollCall, bool) {
+	if id := kv.IDAt(s, link); !id.IsZero() {
+		return findRollCall(s, id)
+	}
+	return RollCall{}, false
+}
+
+// checkNoCallOff keeps a client, which chooses its message's ID, from calling an order off at other sites.
+func (c *change) checkNoCallOff(m Message) error {
+	if kv.Has(c, callOffLinkKey(m.ID)) {
+		return bad("bad_id", "this ID is reserved for the call-off of an order")
+	}
+	return nil
+}
+
+// takeCallOff acts on a message from the site that gave the order.
+func (c *change) takeCallOff(m Message) {
+	if m.CallsOff.IsZero() {
+		return
+	}
+	if r, there := findRollCall(c, m.CallsOff); there && r.CalledOff == 0 {
+		c.obeyCallOff(r, m.By, m.Text)
+	}
+}
+
+// takeEarlyCallOff acts on a call-off that has overtaken its order.
+func (c *change) takeEarlyCallOff(order fusion.ID) {
+	for part := range OrderMessageIDs(order) {
+		m, there := kv.Get[Message](c, tMessage.OfID(callOffID(order, part)))
+		if !there {
+			continue
+		}
+		if c.nameOrder(&m); m.CallsOff == order {
+			c.Save(tMessage.OfID(m.ID), m)
+			if c.clusterReached(DurationsSince) {
+				c.indexHeeded(m)
+			}
+			c.takeCallOff(m)
+		}
+	}
+}

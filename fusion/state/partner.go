@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"crypto/sha256"
+	"fmt"
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -180,4 +181,108 @@ func (u Unit) IsPartners() bool { return u.Kind == GatewayUnit && u.Org == Partn
 func isPartnersUnit(r kv.Source, n fusion.Number) bool {
 	u, _ := kv.Get[Unit](r, tUnit.Of(n))
 	return u.IsPartners()
+}
+
+// PartnerInvitationLife is how long a site has to take an invitation.
+const PartnerInvitationLife = Millis(24 * 3600e3)
+
+// PartnerBinding ties an invitation to the first site that uses it, so that a copy of it is worthless.
+type PartnerBinding struct {
+	Partner fusion.ID `json:"partner"`
+	KeyHash []byte    `json:"key_hash"`
+	Site    string    `json:"site"` // the name that it gives
+}
+
+// PartnerRefusal counts what a partner was refused.
+type PartnerRefusal struct {
+	Partner fusion.ID `json:"partner"` // the partner's ID
+	Reason  string    `json:"reason"`  // in snake_case
+	Count   int       `json:"count"`   // how many refusals
+	At      Millis    `json:"at"`      // when it was refused
+}
+
+// CheckKey refuses a site's key, unless the invitation is bound to it or is still open.
+func (p Partner) CheckKey(keyHash []byte, now Millis) error {
+	switch {
+	case p.KeyHash != nil && !bytes.Equal(p.KeyHash, keyHash):
+		return fusion.E(fusion.NotAllowed, "partner_identity", "another site has taken this invitation")
+	case p.KeyHash == nil && now > p.At+PartnerInvitationLife:
+		return fusion.E(fusion.NotAllowed, "partner_invitation_old", "the invitation is older than a day")
+	}
+	return nil
+}
+
+func (c *change) bindPartner(b PartnerBinding) error {
+	p, err := c.partner(b.Partner)
+	if err != nil {
+		return err
+	}
+	if p.Kind != PartnerSite || p.Dial != nil || len(b.KeyHash) != sha256.Size {
+		return bad("bad_partner", "only a site that we have invited is bound, by the hash of its key")
+	}
+	if err := checkName("site's name", b.Site); err != nil {
+		return err
+	}
+	if err := p.CheckKey(b.KeyHash, c.at()); err != nil {
+		return err
+	}
+	p.KeyHash, p.AcceptedBy, c.detail = b.KeyHash, b.Site, b.Site
+	c.Save(tPartner.OfID(p.ID), p)
+	return nil
+}
+
+func (c *change) notePartnerRefusal(r PartnerRefusal) error {
+	p, err := c.partner(r.Partner)
+	if err != nil {
+		return err
+	}
+	if err := checkName("reason", r.Reason); err != nil {
+		return err
+	}
+	c.detail = fmt.Sprintf("%s × %d", r.Reason, r.Count)
+	if p.Refused != nil {
+		r.Count += p.Refused.Count
+	}
+	r.At, p.Refused = c.at(), &r
+	c.Save(tPartner.OfID(p.ID), p)
+	return nil
+}
+
+// PartnerBySecret returns the partner to which we gave a secret.
+func (v *View) PartnerBySecret(secret string) (Partner, error) {
+	hash := sha256.Sum256([]byte(secret))
+	list, err := v.Partners()
+	if err != nil {
+		return Partner{}, err
+	}
+	for _, p := range list {
+		if bytes.Equal(p.Hash, hash[:]) {
+			return p, nil
+		}
+	}
+	return Partner{}, fusion.E(fusion.NotAllowed, "partner_unknown", "this secret is no partner's")
+}
+
+// GroupSince says since when something belongs to a group. The group's number may have been another's before.
+type GroupSince struct {
+	Group fusion.Number `json:"group"`
+	At    Millis        `json:"at"`
+}
+
+// admitPartnersUnit notes a device's temporary group. The device gets that without a disclosure, since a rescue or an
+// area's order can't wait for an approval. Any other membership of a partner is refused: it would get nothing.
+func (c *change) admitPartnersUnit(m Member) error {
+	if !isPartnersUnit(c, m.Unit) || kv.Has(c, memberKey(m.Group, m.Unit)) {
+		return nil
+	}
+	devices := kv.List[TAKDevice](c, tTAK.Key())
+	i := slices.IndexFunc(devices, func(d TAKDevice) bool { return d.Unit == m.Unit })
+	if g, _ := kv.Get[Group](c, tGroup.Of(m.Group)); i < 0 || g.Kind != TemporaryGroup {
+		return bad("partner_needs_disclosure", "%s is a partner: disclose the group to it instead", m.Unit)
+	}
+	d := devices[i]
+	d.Added = slices.DeleteFunc(d.Added, func(x GroupSince) bool { return !kv.Has(c, memberKey(x.Group, d.Unit)) })
+	d.Added = append(d.Added, GroupSince{Group: m.Group, At: c.at()})
+	c.Save(tTAK.OfID(d.ID), d)
+	return nil
 }

@@ -8,10 +8,16 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
+// Orders pass between us and a partner, another organisation to which some of our groups are disclosed.
+//
+// Our order to such a group lists the partner among those who must confirm it. A partner can't confirm by itself, so it
+// is entered like a radio on a net, which a dispatcher ticks off. A partner's own order to the group stands until the
+// partner calls it off, or can no longer do so.
+
 // PartnerNet begins the name of the radio net that stands for a partner or its device.
 const PartnerNet = "partner/"
 
-// partnersOrdered returns an absent entry for each partner that reads an order to some groups.
+// partnersOrdered returns a line of the order's list for each partner that may read an order to these groups.
 func partnersOrdered(r kv.Source, groups []fusion.Number, exercise string, now Millis) (list []RollEntry) {
 	isOrdered := func(n fusion.Number) bool { return slices.Contains(groups, n) }
 	for _, d := range kv.List[Disclosure](r, tDisclosure.Key()) {

@@ -362,3 +362,104 @@ func (c *change) releaseCall(unit fusion.Number, attempt fusion.ID) {
 		c.Delete(callKey)
 	}
 }
+
+// undoConfirmation undoes what followed from a confirmation that has turned out false.
+func (ls *openLists) undoConfirmation(l *recipientList, unit fusion.Number) {
+	if l.notice.Kind == CallList {
+		for _, n := range samePerson(ls.change, unit) {
+			ls.change.unsignStepMessages(l.notice.ID, n)
+		}
+	}
+	ls.askAgain(l, unit)
+}
+
+// askAgain makes a person confirm a warning's latest message. They were spared that because they seemed to
+// have confirmed an earlier message, whose list is l.
+func (ls *openLists) askAgain(l *recipientList, unit fusion.Number) {
+	was, _ := l.get(unit)
+	latest := l.notice
+	for i := 0; i < maxRelated && !latest.ReplacedBy.IsZero(); i++ {
+		latest, _ = kv.Get[Notice](ls.change, noticeKey(latest.ReplacedBy))
+	}
+	inForce := latest.Kind.Warns() && latest.Open()
+	ruleExists := was.Rule <= len(latest.Rules) // call rules count from 1
+	if !was.MustConfirm || !inForce || !ruleExists {
+		return
+	}
+	l = ls.of(latest.ID)
+	if old, _ := l.get(unit); old.Warned() && !old.MustConfirm {
+		r := old
+		r.Rule, r.MustConfirm = was.Rule, true
+		l.put(old, r)
+		l.concerned = append(l.concerned, unit)
+	}
+}
+
+// dropReply takes back a person's confirmation of a notice, if it was a reply to a text.
+func (ls *openLists) dropReply(n Notice, unit fusion.Number) {
+	l := ls.of(n.ID)
+	old, _ := l.get(unit)
+	if old.Confirmed.Means != ByText || old.Read.Means != ByText || !ls.change.Roomy() {
+		return
+	}
+	r := old
+	r.Read, r.Confirmed = Proof{}, Proof{}
+	l.put(old, r)
+	l.concerned = append(l.concerned, unit)
+	ls.undoConfirmation(l, unit)
+}
+
+// Renumbering is the last change of a recipient's telephone numbers. Their tries count from there.
+type Renumbering struct {
+	Round int `cbor:"1,keyasint"`           // grows with each change
+	Texts int `cbor:"2,keyasint,omitempty"` // the tries before it
+	Calls int `cbor:"3,keyasint,omitempty"`
+}
+
+// renumber makes the open notices try a person again after their telephone numbers have changed. A number
+// that was removed may have been a stranger's, so a reply, or a delivery by text or call, no longer counts.
+func (c *change) renumber(unit fusion.Number, numberRemoved bool) {
+	if !c.clusterReached(ObstaclesSince) {
+		return
+	}
+	ls := openLists{change: c}
+	for _, k := range kv.Keys(c, tNotice.Named(openNoticeTag), noLimit) {
+		if !kv.Has(c, recipientKey(k.LastID(), c.self().Number, unit)) {
+			continue
+		}
+		l := ls.of(k.LastID())
+		// A cancellation or an expiry stays delivered: sending an old all-clear again would only confuse.
+		takeBack := numberRemoved && (l.notice.Kind.Warns() || l.notice.Kind == CallList)
+		if takeBack {
+			// Earlier messages of the warning count too: a reply to one spares the person confirming this
+			// one.
+			neverStop := func(fusion.ID) bool { return false }
+			for _, n := range append(c.predecessors(l.notice, neverStop), l.notice) {
+				ls.dropReply(n, unit)
+			}
+		}
+		l.tryAnew(unit, takeBack)
+	}
+	ls.close()
+}
+
+// tryAnew gives a recipient all tries again, unless they are settled.
+func (l *recipientList) tryAnew(unit fusion.Number, dropDelivery bool) {
+	old, _ := l.get(unit)
+	r := old
+	if by := r.Delivered.Means; dropDelivery && r.Read.At == 0 && (by == ByText || by == ByCall) {
+		r.Sent, r.Delivered = Proof{}, Proof{}
+	}
+	if len(r.Attempts) == 0 || r.Settled() || !l.change.Roomy() {
+		return
+	}
+	r.Renumbered = Renumbering{Round: old.Renumbered.Round + 1, Texts: r.Texts, Calls: r.Calls}
+	r.Attempts = slices.Clone(old.Attempts)
+	for i := range r.Attempts {
+		r.Attempts[i].OldNumbers = true
+	}
+	if r.Unreachable != WarnedAgain {
+		r.Unreachable = "" // the leading node checks for obstacles again
+	}
+	l.put(old, r)
+}

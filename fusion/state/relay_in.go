@@ -4,6 +4,7 @@ import (
 	"errors"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/op"
@@ -167,4 +168,75 @@ func ledgerDue(r kv.Source, x ExpireChange) bool {
 		}
 	}
 	return ledger.Due(r, int64(x.Now), int64(x.Messages), x.jumps, all, cut)
+}
+
+// noteHeard records that something from a site has arrived, in any way. Unlike the nodes' own knowledge, this
+// survives their restart.
+func (c *change) noteHeard(s fusion.Site) {
+	k := tHeard.OfSite(s)
+	at, _ := kv.Get[Millis](c, k)
+	// Before cluster version cleanupSince, nothing changed unless the time advanced. All nodes must apply old
+	// commands alike, so that rule stays for them.
+	if at >= c.at() && !c.cleanupEnabled() {
+		return
+	}
+	c.endLostOnContact(s)
+	if firstToday := at/returnDay != c.at()/returnDay; firstToday {
+		c.countReturnDay(s)
+	}
+	if at < c.at() || c.fromWrongClock(at) {
+		c.Save(k, c.at())
+	}
+}
+
+// Heard returns when something from another site last arrived in our record; 0: never.
+func (v *View) Heard(s fusion.Site) (Millis, error) {
+	at, _, err := kv.Find[Millis](v.r, tHeard.OfSite(s))
+	return at, err
+}
+
+// resender sends the current state of an object to a site that has lost it. name is the rest of the letter's About.
+type resender func(c *change, dest fusion.Site, name string)
+
+// Again implements ledger.Host: it sends an object again to a site that has lost it in a restore. ref is the
+// lost letter's About: the kind of object, a space and its name, such as "alert <ID>".
+func (h host) Again(dest fusion.Site, ref string) {
+	if dest.Terminal() {
+		return // terminals have no backups: one that lost its storage is enrolled again
+	}
+	kind, name, _ := strings.Cut(ref, " ")
+	if resend, known := h.rules.again[kind]; known {
+		resend(h.change, dest, name)
+	}
+}
+
+// resend makes the resender of objects that are named by their IDs.
+func resend[T any](key func(fusion.ID) kv.Key, send func(*change, T, fusion.Site)) resender {
+	return func(c *change, dest fusion.Site, name string) {
+		if id, err := idIn(name); err == nil {
+			ifExists(c, key(id), func(x T) { send(c, x, dest) })
+		}
+	}
+}
+
+// resendNumber makes the resender of objects that are named by their numbers.
+func resendNumber(send func(*change, fusion.Number, fusion.Site)) resender {
+	return func(c *change, dest fusion.Site, name string) {
+		if n, err := fusion.ParseAddress(name, dest); err == nil {
+			send(c, n, dest)
+		}
+	}
+}
+
+// idIn reads the ID at the start of a name. The part after a slash only tells letters apart.
+func idIn(name string) (fusion.ID, error) {
+	id, _, _ := strings.Cut(name, "/")
+	return fusion.ParseID(id)
+}
+
+// ifExists calls do with an object, unless that was deleted.
+func ifExists[T any](c *change, k kv.Key, do func(T)) {
+	if x, there := kv.Get[T](c, k); there {
+		do(x)
+	}
 }

@@ -3,6 +3,7 @@ package state
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -298,4 +299,96 @@ func (c *change) endWaiting(r Report) {
 			return
 		}
 	}
+}
+
+// codedKey leads to a unit's latest report with a message's words, and digestKey leads back from that report.
+func codedKey(unit fusion.Number, digest fusion.ID) kv.Key {
+	return tReport.Named("x").Number(unit).ID(digest)
+}
+func digestKey(report fusion.ID) kv.Key { return tReport.Named("y").ID(report) }
+
+func digestOfCoded(m Message) fusion.ID { return fusion.ID{}.Derive(m.Exercise).Derive(m.Text) }
+
+func (c *change) indexCoded(r Report, m Message) {
+	if digest := digestOfCoded(m); c.clusterReached(uncappedSince) {
+		c.Set(codedKey(r.Unit, digest), r.ID[:])
+		c.Set(digestKey(r.ID), digest[:])
+	}
+}
+
+func (c *change) unindexCoded(r Report) {
+	digest := kv.IDAt(c, digestKey(r.ID))
+	if digest.IsZero() {
+		return
+	}
+	if c.Delete(digestKey(r.ID)); kv.IDAt(c, codedKey(r.Unit, digest)) == r.ID {
+		c.Delete(codedKey(r.Unit, digest))
+	}
+}
+
+// findRepeated finds the report that a message repeats. Once an incident is closed, the same words without a photo
+// are a new report. Reports from before uncappedSince have no index, and are sought among their unit's latest.
+func (c *change) findRepeated(m Message) (r Report, there bool) {
+	takesRepeat := func(r Report) bool { return len(m.Attachments) > 0 || kv.Has(c, tIncidentOpen.OfID(r.Incident)) }
+	r, there = kv.Get[Report](c, reportKey(kv.IDAt(c, codedKey(m.From, digestOfCoded(m)))))
+	if there && takesRepeat(r) {
+		return r, true
+	}
+	left := maxWaitingOfUnit
+	there = false
+	kv.Scan(c, unitReportsKey(m.From), nil, descending, func(k kv.Key, _ []byte) bool {
+		r, _ = kv.Get[Report](c, reportKey(k.LastID()))
+		earlier, _ := kv.Get[Message](c, tMessage.OfID(r.Message))
+		there = earlier.Text == m.Text && earlier.Exercise == m.Exercise && takesRepeat(r)
+		left--
+		return !there && left > 0
+	})
+	return r, there
+}
+
+// PleaID is the ID of the message that announces a report's call for help.
+func (r Report) PleaID() fusion.ID { return r.ID.Derive("plea") }
+
+// casualtyCounts are the counts of a form that tell of people in danger, the most pressing first.
+func casualtyCounts() []casualtyCount {
+	return []casualtyCount{{"trapped", "被困"}, {"missing", "失联"}, {"severe", "重伤"}, {"injured", "受伤"}, {"dead", "死亡"}}
+}
+
+type casualtyCount struct{ key, word string }
+
+// HasCasualties reports whether a form counts people who are trapped, missing, injured or dead.
+func (f ReportForm) HasCasualties() bool {
+	return slices.ContainsFunc(casualtyCounts(), func(x casualtyCount) bool { return f.Counts[x.key] > 0 })
+}
+
+// AsText returns the words of a form as the text of a message.
+func (f ReportForm) AsText() string {
+	text := "【报灾】" + f.Title + "：" // "[disaster report]"
+	for _, count := range casualtyCounts() {
+		if n := f.Counts[count.key]; n > 0 {
+			text += fmt.Sprintf("%s %d 人。", count.word, n)
+		}
+	}
+	return fusion.Shorten(text+strings.TrimSpace(f.Text+"\n"+f.Requests), MaxText)
+}
+
+func (r Report) asPlea(written Millis, v TextVerdict) Message {
+	return Message{ID: r.PleaID(), From: r.Unit, Text: r.Form.AsText(), Precedence: fusion.Immediate, Sign: true,
+		DutyRoom: true, Exercise: r.Exercise, Written: written, Plea: &Plea{}, Verdict: v}
+}
+
+// announcePlea gives the duty room a unit's report as a message too, if it reads like a call for help.
+// Dispatchers see only the title of a waiting report, and somebody in danger may write 救命 ("help") in its
+// text.
+func (c *change) announcePlea(r Report, written Millis) {
+	if !c.clusterReached(HelpSince) {
+		r.Form.Counts = maps.Clone(r.Form.Counts)
+		delete(r.Form.Counts, "injured")
+	}
+	m := r.asPlea(written, c.verdict())
+	if clusterVersion(c) < DutyRoomSince || !m.InDistress() || kv.Has(c, tMessage.OfID(r.PleaID())) {
+		return
+	}
+	m.To = c.dutyRecipients(r.Unit)
+	c.postOwn(&m) // without a dispatcher the report alone waits
 }

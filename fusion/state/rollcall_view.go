@@ -159,3 +159,185 @@ func (v *View) listAt(s kv.Source, k kv.Key) (r RollCall, there bool) {
 	}
 	return r, there
 }
+
+// ListIsFull reports whether an order may have members for whom its list has no room.
+func (r RollCall) ListIsFull() bool { return r.IsOrder() && len(r.Called) >= MaxOrdered }
+
+// WholeOrder returns an order with the members for whom its stored list had no room. They confirm by their
+// signature, or on a call list.
+func (v *View) WholeOrder(order RollCall) (RollCall, error) {
+	if !order.ListIsFull() {
+		return order, nil
+	}
+	rest := order
+	var err error
+	if rest.Called, err = kv.Ask(v.r, order.unlisted); err != nil {
+		return order, err
+	}
+	telephoned, err := v.TicksByCallLists(rest)
+	for i, e := range rest.Called {
+		if tick, found := telephoned[e.Unit]; found && (e.State != RollAnswered || tick.At <= e.At) {
+			rest.Called[i].State, rest.Called[i].At, rest.Called[i].How = RollAnswered, tick.At, tick.How
+		}
+		if closed := order.closedAt(); closed != 0 && rest.Called[i].At > closed { // only its receipt tells of it
+			rest.Called[i] = RollEntry{Unit: e.Unit, State: RollSilent, Absent: true}
+		}
+	}
+	order.Called = slices.Concat(order.Called, rest.Called)
+	return order, err
+}
+
+// closedAt returns from when on confirmations beyond the list don't count, or 0.
+func (r RollCall) closedAt() Millis {
+	if r.UntilCalledOff {
+		return r.CalledOff
+	}
+	return r.End
+}
+
+func (r RollCall) unlisted(s kv.Source) (entries []RollEntry) {
+	units, kept := kv.Get[[]fusion.Number](s, tUnlisted.OfID(r.ID))
+	if !kept {
+		units = r.unlistedNow(s)
+	}
+	for _, unit := range units {
+		entries = append(entries, RollEntry{Unit: unit, State: RollSilent, Absent: true})
+	}
+	tickOffSigned(s, entries, r.Message)
+	return entries
+}
+
+// maxUnlisted is how many numbers fit a command beside the order's list.
+const maxUnlisted = 40_000
+
+// keepUnlisted stores the people beyond an order's list at its end, since its groups go on changing.
+func (c *change) keepUnlisted(r RollCall) {
+	key := tUnlisted.OfID(r.ID)
+	if r.End == 0 || !r.ListIsFull() || !c.clusterReached(UndialledSince) || kv.Has(c, key) || !c.Roomy() {
+		return
+	}
+	if units := r.unlistedNow(c); len(units) <= maxUnlisted {
+		c.Save(key, units)
+	}
+}
+
+func (r RollCall) unlistedNow(s kv.Source) (units []fusion.Number) {
+	m, _ := kv.Get[Message](s, tMessage.OfID(r.Message))
+	self, _ := kv.Get[Site](s, tSite.Key())
+	known := map[fusion.Number]bool{m.From: true}
+	for _, e := range r.Called {
+		known[e.Unit] = true
+	}
+	add := func(unit fusion.Number) {
+		if !known[unit] && (r.givenHere() || unit.Site() == self.Number) {
+			known[unit], units = true, append(units, unit)
+		}
+	}
+	for _, group := range m.To {
+		for _, k := range kv.Keys(s, tMember.Of(group), noLimit) {
+			if u, _ := unitOrUnnamed(s, k.LastNumber()); !u.Revoked {
+				add(u.Number)
+			}
+		}
+		for _, f := range kv.List[FormerMember](s, formerMembersKey(group)) {
+			if m.IsFor(f) {
+				add(f.Unit)
+			}
+		}
+	}
+	for _, x := range kv.List[Receipt](s, tReceipt.OfID(m.ID)) { // an open group's listeners needn't be members
+		if x.State == Signed && !known[x.Recipient] && kindOf(s, x.Recipient) == "unit" {
+			add(currentNumber(s, x.Recipient))
+		}
+	}
+	return units
+}
+
+// signBeyondList stores another site's confirmation as a signature if our list has no room for the person.
+// Confirmations that don't fit this command come again with that site's next news.
+func (c *change) signBeyondList(r RollCall, a confirmationOp, from fusion.Site) {
+	if !r.ListIsFull() || !c.clusterReached(UndialledSince) || !c.Roomy() {
+		return
+	}
+	m, receipt, err := c.receiptFor(r.Message, a.Unit)
+	if err == nil && receipt.State < Signed {
+		receipt.State = Signed
+		receipt.Steps = append(receipt.Steps, ReceiptStep{State: Signed, At: a.At, By: foreignName("system", from)})
+		c.putReceipt(m, receipt)
+	}
+}
+
+// MergedNumbers gives the present number of those on a list whose entry was merged into another.
+func (v *View) MergedNumbers(list []RollEntry) (map[fusion.Number]fusion.Number, error) {
+	return kv.Ask(v.r, func(s kv.Source) map[fusion.Number]fusion.Number { return mergedNumbers(s, list) })
+}
+
+func mergedNumbers(s kv.Source, list []RollEntry) map[fusion.Number]fusion.Number {
+	merged := make(map[fusion.Number]fusion.Number)
+	for _, e := range list {
+		if n := currentNumber(s, e.Unit); n != e.Unit {
+			merged[e.Unit] = n
+		}
+	}
+	return merged
+}
+
+// FollowMerges leaves one row for each merged person, under the present number. Another site's order keeps the former
+// row too, since that site waits for it. So does a full list, whose length says that there are more people.
+func (r *RollCall) FollowMerges(merged map[fusion.Number]fusion.Number) (changed bool) {
+	for i := len(r.Called) - 1; i >= 0; i-- {
+		former, present := r.Called[i], RollEntry{Unit: merged[r.Called[i].Unit], State: r.Called[i].State, Absent: true}
+		if present.Unit == 0 || former.Net != "" {
+			continue
+		}
+		j := slices.IndexFunc(r.Called, present.Same)
+		switch {
+		case j < 0 && r.givenHere():
+			r.Called[i].Unit, changed = present.Unit, true
+		case j < 0:
+			if former.State != RollAnswered && !r.ListIsFull() {
+				r.Called, changed = append(r.Called, present), true
+			}
+		case r.givenHere() && !r.ListIsFull():
+			r.Called[j].takeAnswer(former)
+			r.Called[j].Absent = r.Called[j].Absent && former.Absent
+			r.Called, changed = slices.Delete(r.Called, i, i+1), true
+		default:
+			changed = r.Called[j].takeAnswer(former) || r.Called[i].takeAnswer(r.Called[j]) || changed
+		}
+	}
+	return changed
+}
+
+// WithoutDoubles joins the rows that a stored list keeps for one merged person.
+func (v *View) WithoutDoubles(list []RollEntry) ([]RollEntry, error) {
+	merged, err := v.MergedNumbers(list)
+	rows, rowOf := make([]RollEntry, 0, len(list)), make(map[fusion.Number]int)
+	for _, e := range list {
+		person := cmp.Or(merged[e.Unit], e.Unit)
+		if i, listed := rowOf[person]; listed && person != 0 && e.Net == rows[i].Net {
+			rows[i].Unit = person
+			rows[i].takeAnswer(e)
+			continue
+		}
+		rowOf[person], rows = len(rows), append(rows, e)
+	}
+	return rows, err
+}
+
+func (e *RollEntry) takeAnswer(from RollEntry) (taken bool) {
+	if taken = from.State == RollAnswered && e.State != RollAnswered; taken {
+		e.State, e.At, e.How = from.State, from.At, from.How
+	}
+	return taken
+}
+
+// signatureOf returns when a person signed for a message, under any of their numbers.
+func signatureOf(s kv.Source, message fusion.ID, unit fusion.Number) (at Millis, signed bool) {
+	for _, n := range samePerson(s, unit) {
+		if r, _ := kv.Get[Receipt](s, receiptKey(message, n)); r.State == Signed {
+			return r.Steps[len(r.Steps)-1].At, true
+		}
+	}
+	return 0, false
+}

@@ -19,8 +19,6 @@ func terminalSubject() subject {
 	}
 }
 
-// This file is for the record of a field terminal itself.
-
 // SendRefusal says that the home site refused something that this terminal sent.
 type SendRefusal struct {
 	ID     fusion.ID `json:"id"` // of the message or alert

@@ -217,3 +217,33 @@ func (a *adoption) conclude() {
 	a.catchUpNewServers(joined) // last, since old messages may fill the command and orders matter more
 	a.emit("tree", siteName(t.Root.Site), TreeSummary{Root: t.Root.Site, Sites: t.Listed.Len()})
 }
+
+// findRoutes works out anew by which neighbour each member is reached, and sends what waits by the new ways.
+func (a *adoption) findRoutes(t *tree.Tree) {
+	links := make(map[fusion.Site]*tree.Links)
+	for _, s := range kv.List[tree.Statement](a, statementsKey(tree.LinksKind)) {
+		l, _ := s.Links() // it was read before it was stored
+		links[s.By.Site] = &l
+	}
+	carried, find := carriedSites(a), tree.FindRoutes
+	if own := links[a.site]; own != nil && a.clusterReached(ThinSince) {
+		own.Carried, find = carried, tree.FindAllRoutes // a file is written before our statement is
+	}
+	old, routes := routesOf(a), find(t, a.site, links)
+	// A stick takes a copy of what another way is still trying.
+	routes.Detour = routes.Detour.Or(carried.And(t.Members).Minus(routes.Reachable).Minus(a.treeNeighbours()))
+	a.Save(routesKey(), routes)
+	if left := carried.Minus(routes.Fast); left != carried {
+		a.Save(carriedKey(), left)
+	}
+	if !bytes.Equal(old.Next, routes.Next) {
+		a.rerouteCirculars()
+	}
+	if withinReach(old) != withinReach(routes) || old.Guessed != routes.Guessed ||
+		!bytes.Equal(t.Parents, a.before.Parents) {
+		a.warnNewcomers(0)
+		if a.reportsGoTo().Site != a.peerOf(a.place().Parent).Site {
+			a.Set(redirectingKey(), kv.Present)
+		}
+	}
+}

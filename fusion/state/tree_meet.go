@@ -1,9 +1,13 @@
 package state
 
 import (
+	"slices"
+
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
 // Two members meet when a device or a file connects them. See "Any two members" in fusion/relay/THIN.md.
@@ -97,4 +101,107 @@ func (c *change) meet(s fusion.Site) error {
 	c.savePeer(p)
 	c.appendAudit(Audit{By: "system", Action: "peer.set", Target: siteName(s), Result: "ok"})
 	return nil
+}
+
+// carriedKey holds the neighbours to which files are carried, until a fast way leads there.
+func carriedKey() kv.Key { return tTree.Named("C") }
+
+func carriedSites(r kv.Source) tree.Set {
+	sites, _ := kv.Get[tree.Set](r, carriedKey())
+	return sites
+}
+
+func mayCarry(r kv.Source, s fusion.Site) bool {
+	return clusterVersion(r) >= ThinSince && !s.Terminal() && !routesOf(r).Fast.Or(carriedSites(r)).Has(s)
+}
+
+func (c *change) carryTo(s fusion.Site) {
+	c.Save(carriedKey(), carriedSites(c).Or(tree.SetOf(s)))
+	a := adoption{change: c, site: c.self().Number, before: treeOf(c)}
+	a.built.Tree = *a.before
+	a.news.Links.Add(a.site)
+	a.conclude()
+	c.rerouteCirculars()
+}
+
+// alertsForStick lists the untaken alerts whose next site above only a stick may reach. A command asks one such site.
+func alertsForStick(r kv.Source, x Meeting) []Alert {
+	self, _ := kv.Get[Site](r, tSite.Key())
+	t := treeOf(r)
+	if !x.Stick || clusterVersion(r) < ThinSince || !t.Members.Has(x.Site) || t.Within(x.Site, self.Number) {
+		return nil
+	}
+	reachable := routesOf(r).Reachable
+	// A parent that died behind a thin link seems reachable for an hour, but whoever drives past it knows better.
+	setIf(&reachable, routesOf(r).Fast, x.Site != t.Parents.Get(self.Number))
+	return slices.DeleteFunc(openAlerts(r), func(a Alert) bool {
+		x := climbOf(r, a)
+		// A link that has just broken still seems to be up, so only a confirmation shows that the way works.
+		confirmed := (x.Asked != 0 && !x.Silent) || clusterVersion(r) < EnvelopesSince
+		return a.State != AlertRaised || x.Next == 0 || (reachable.Has(x.Next) && confirmed) || len(a.Calls) >= maxCalls
+	})
+}
+
+// reportsForStick lists the reports that our parent lacks, if a stick is written for a site above it.
+func reportsForStick(r kv.Source, x Meeting) []Report {
+	t := treeOf(r)
+	if !x.Stick || clusterVersion(r) < ThinSince {
+		return nil
+	}
+	return slices.DeleteFunc(unarrivedReports(r), func(report Report) bool {
+		return !slices.Contains(t.Above(report.To), x.Site) || routesOf(r).Fast.Has(report.To)
+	})
+}
+
+// copyForSticks also gives a circular to each site that files are carried to, for the sites that a neighbour has taken
+// it for without being known to reach them. A file for a site below serves only its subtree.
+func (c *change) copyForSticks(h *heldCircular) {
+	c.withdrawCopies(h, h.Copied.Minus(carriedSites(c)))
+	carried := carriedSites(c).Minus(h.Copied)
+	if carried.Empty() {
+		return
+	}
+	t, self, doubtful := treeOf(c), c.self().Number, h.pending().Minus(routesOf(c).Reachable)
+	for to := range carried.All() {
+		sites := doubtful
+		if t.Within(to, self) {
+			sites = t.Subtree(to, sites)
+		}
+		if !sites.Empty() && op.BranchOf(h.Branches, to).Empty() && c.mayPass(h, to) {
+			h.Copied.Add(to)
+			c.sendParcel(h, []op.Branch{{Via: to, For: sites}}, ledger.Letter{FastOnly: true})
+		}
+	}
+}
+
+// withdrawCopies gives up the parcels for sites that have nobody to serve. A stick gave them only an envelope, and a
+// link would now bring them the plain parcel.
+func (c *change) withdrawCopies(h *heldCircular, sites tree.Set) {
+	if sites.Empty() || !c.clusterReached(EnvelopesSince) {
+		return
+	}
+	for to := range sites.All() {
+		if op.BranchOf(h.Branches, to).Empty() {
+			c.ledger().Withdraw(to, parcelRef(h.ID))
+		}
+	}
+}
+
+// openStrayParcel serves those that we reach from a parcel for another site, since that one may be dead.
+func (c *change) openStrayParcel(dest fusion.Site, content op.Content) {
+	o, isOp := content.(*op.Op)
+	if !isOp || o.Type != op.CircularPassed || !c.clusterReached(ThinSince) {
+		return
+	}
+	self, routes := c.self().Number, routesOf(c)
+	p, _ := opPayload[op.Parcel](o) // an unreadable one has no branches
+	served := op.BranchOf(p.Branches, dest).And(routes.Reachable.Or(routes.Detour))
+	if served.Empty() {
+		return
+	}
+	p.Branches = []op.Branch{{Via: self, For: served.Minus(tree.SetOf(dest))}}
+	own := *o
+	own.ID, own.Payload = o.ID.Derive(siteName(dest)), c.Encode(p)
+	own.Audience = []op.Sequence{{Site: self, Seq: o.SequenceAt(dest)}}
+	c.ledger().Deliver(&own)
 }

@@ -1,0 +1,184 @@
+package state
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/tree"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+)
+
+// repeatsOrderEndFor is how long a site that returns to the tree is told that an order's calling has ended.
+const repeatsOrderEndFor = Millis(72 * 3600e3)
+
+// sendOpenOrders sends our open orders in a group, or in any if that is 0, to members that have just come into the tree
+// or the group. If the command has no room left, they stay named as not reached.
+func (c *change) sendOpenOrders(sites tree.Set, group fusion.Number) {
+	if sites.Empty() {
+		return
+	}
+	for _, k := range currentRollCallKeys(c, c.at()-repeatsOrderEndFor) {
+		r, _ := kv.Get[RollCall](c, k)
+		if !r.IsOrder() || !r.givenHere() || !c.Roomy() {
+			continue
+		}
+		if r.End != 0 {
+			c.repeatOrderEnd(r, sites)
+			continue
+		}
+		if r.Start < c.lastRestore().Backup {
+			continue // it may have ended after the backup
+		}
+		m, _ := kv.Get[Message](c, tMessage.OfID(r.Message))
+		to := c.addressees(tree.SetOf(c.sitesOf(m.To)...).And(sites).List())
+		if len(to) > 0 && (group == 0 || slices.Contains(m.To, group)) {
+			c.tellUnit(m.From, uint8(m.Precedence), to)
+			c.sendLateCopies(m, tree.SetOf(to...))
+			c.sendOrderOp(r, orderOp{ID: r.ID, Start: r.Start}, orderRef(r.ID)+"/all", to)
+		}
+	}
+}
+
+// repeatOrderEnd is for the sites that had an order, and may have been cut out when it ended.
+func (c *change) repeatOrderEnd(r RollCall, sites tree.Set) {
+	if c.at()-r.End > repeatsOrderEndFor {
+		return
+	}
+	if to := tree.SetOf(c.carriedTo(r.Message)...).And(sites).List(); len(to) > 0 {
+		c.sendOrderOp(r, orderOp{ID: r.ID, Start: r.Start, Cause: r.Cause}, orderRef(r.ID)+"/all", to)
+	}
+}
+
+// sendLateCopies sends a message with only the recipients that each site knows. It may overtake its group's definition,
+// and mustn't then wait for another group. A site that has the message already ignores its copy.
+func (c *change) sendLateCopies(m Message, sites tree.Set) {
+	for !sites.Empty() && c.Roomy() {
+		first, alike, part := sites.List()[0], sites, m
+		part.To = nil
+		for _, n := range m.To {
+			if knowing := tree.SetOf(c.sitesOf([]fusion.Number{n})...); knowing.Has(first) {
+				alike, part.To = alike.And(knowing), append(part.To, n)
+			} else {
+				alike = alike.Minus(knowing)
+			}
+		}
+		letter, payload := c.messageLetter(part)
+		letter.Op.Payload = c.Encode(payload)
+		c.sendCircular(letter, alike) // the ledger keeps only one plain op under the message's ID
+		sites = sites.Minus(alike)
+	}
+}
+
+// An order has no list at a site that has nobody in its groups. A new server gets its members only after it has the
+// open orders, so these are kept for a while. Each has a record, and the open ones are indexed by their recipients.
+
+const keepListless = Millis(24 * 3600_000)
+
+type listlessOrder struct {
+	Order orderOp         `cbor:"1,keyasint"`
+	Came  Millis          `cbor:"2,keyasint"`
+	To    []fusion.Number `cbor:"3,keyasint,omitempty"` // under which it is indexed
+}
+
+func listlessKey(id fusion.ID) kv.Key        { return tTree.Named("L").ID(id) }
+func listlessForKey(to fusion.Number) kv.Key { return tTree.Named("G").Number(to) } // followed by the order's ID
+
+func (x listlessOrder) expired(now Millis) bool { return now-x.Came > keepListless }
+
+func (c *change) findListless(id fusion.ID) (listlessOrder, bool) {
+	if x, there := kv.Get[listlessOrder](c, listlessKey(id)); there {
+		return x, true
+	}
+	for _, x := range c.formerListless() {
+		if x.Order.ID == id {
+			return x, true
+		}
+	}
+	return listlessOrder{}, false
+}
+
+// noteListless keeps ended orders too, since an end may overtake its start.
+func (c *change) noteListless(x orderOp, m Message) {
+	old, there := c.findListless(x.ID)
+	if x.Confirmed = nil; there && !old.expired(c.at()) {
+		x.Cause = cmp.Or(x.Cause, old.Order.Cause)
+	}
+	next := listlessOrder{Order: x, Came: c.at()}
+	if !c.clusterReached(uncappedSince) {
+		c.noteFormerListless(next)
+		return
+	}
+	c.dropListless(old)
+	if x.Cause == "" {
+		next.To = m.To
+	}
+	for _, to := range next.To {
+		c.Set(listlessForKey(to).ID(x.ID), kv.Present)
+	}
+	c.Save(listlessKey(x.ID), next)
+	c.Set(tOrderDue.At(int64(next.Came+keepListless+1), x.ID), kv.Present) // Expire calls tendListless
+}
+
+func (c *change) dropListless(x listlessOrder) {
+	for _, to := range x.To {
+		c.Delete(listlessForKey(to).ID(x.Order.ID))
+	}
+	if kv.Has(c, listlessKey(x.Order.ID)) {
+		c.Delete(listlessKey(x.Order.ID))
+	}
+}
+
+// openListlessOrders makes the lists that a new member belongs on.
+func (c *change) openListlessOrders(member Member) {
+	if member.Unit.Site() != c.self().Number {
+		return
+	}
+	ids := c.formerListlessFor(member.Group)
+	ids = append(ids, idsUnder(c, listlessForKey(member.Group), noLimit)...)
+	for _, id := range ids {
+		if c.Roomy() || !c.clusterReached(uncappedSince) {
+			c.tendListless(id, c.at())
+		} else {
+			c.tendSoon(id)
+		}
+	}
+}
+
+// tendListless makes an order's list if it has people now. It forgets an order that has a list or is too old.
+func (c *change) tendListless(id fusion.ID, now Millis) {
+	x, there := c.findListless(id)
+	if !there {
+		return
+	}
+	_, listed := findRollCall(c, id)
+	m, hasMessage := kv.Get[Message](c, tMessage.OfID(OrderMessageID(id)))
+	if listed || x.expired(now) || (hasMessage && x.Order.Cause == "" && c.listOrder(x.Order, m)) {
+		c.dropListless(x)
+	}
+}
+
+// Before uncappedSince the latest orders shared one record.
+
+const maxFormerListless = 64
+
+func formerListlessKey() kv.Key { return tTree.Named("O") } // []listlessOrder
+
+func (c *change) formerListless() []listlessOrder {
+	list, _ := kv.Get[[]listlessOrder](c, formerListlessKey())
+	return slices.DeleteFunc(list, func(x listlessOrder) bool { return x.expired(c.at()) })
+}
+
+func (c *change) noteFormerListless(x listlessOrder) {
+	list := slices.DeleteFunc(c.formerListless(), func(old listlessOrder) bool { return old.Order.ID == x.Order.ID })
+	c.Save(formerListlessKey(), append(list[max(0, len(list)+1-maxFormerListless):], x))
+}
+
+func (c *change) formerListlessFor(group fusion.Number) (ids []fusion.ID) {
+	for _, x := range c.formerListless() {
+		if m, _ := kv.Get[Message](c, tMessage.OfID(OrderMessageID(x.Order.ID))); slices.Contains(m.To, group) {
+			ids = append(ids, x.Order.ID)
+		}
+	}
+	return ids
+}

@@ -1,0 +1,77 @@
+package state
+
+import (
+	"bytes"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/relay/tree"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/ledger"
+)
+
+// Peers lists the other sites that were enrolled, by number, including those that were cut out.
+func (v *View) Peers() ([]Peer, error) { return all[Peer](v, tPeer.Key()) }
+
+// Peer returns another site: one that was enrolled here, or a member of the tree.
+func (v *View) Peer(s fusion.Site) (Peer, error) {
+	if p, err := kv.Ask(v.r, func(r kv.Source) Peer { return peerOf(r, s) }); err != nil || p.Site != 0 {
+		return p, err
+	}
+	return one[Peer](v, tPeer.OfSite(s), "peer_unknown", "site")
+}
+
+// Sharers lists the other sites that share a group.
+func (v *View) Sharers(group fusion.Number) ([]fusion.Site, error) {
+	return kv.Ask(v.r, func(r kv.Source) []fusion.Site { return sharersOf(r, group) })
+}
+
+// FarSites returns the members of the tree that are neither this site nor its neighbours. Those that it has only met
+// count as far while the way to them leads through others.
+func (v *View) FarSites() (tree.Set, error) {
+	return kv.Ask(v.r, func(r kv.Source) tree.Set {
+		far := farSites(r)
+		next := routesOf(r).Next
+		for s := range treeOf(r).Members.Minus(far).All() {
+			if next.Get(s) != s && peerOf(r, s).OnlyMet() {
+				far.Add(s)
+			}
+		}
+		return far
+	})
+}
+
+// KnowsFarLinks reports whether this site is told of other sites' links. A leaf with one neighbour isn't, and its
+// Routes take them all for working.
+func (v *View) KnowsFarLinks() (bool, error) {
+	return kv.Ask(v.r, func(r kv.Source) bool {
+		self, _ := kv.Get[Site](r, tSite.Key())
+		return rollOf(r, self.Number).Public
+	})
+}
+
+// MessageBranch is the first hop of a message that travels as a circular, with the sites that still lack it.
+type MessageBranch struct {
+	op.Branch
+	Parcel fusion.ID // the op that waits for the neighbour; zero if none does
+}
+
+// MessageBranches lists the first hops of one of our messages. A message for neighbours alone has none.
+func (v *View) MessageBranches(message fusion.ID) ([]MessageBranch, error) {
+	return kv.Ask(v.r, func(r kv.Source) (list []MessageBranch) {
+		kv.Scan(r, heldCircularsKey(), nil, ascending, func(k kv.Key, data []byte) bool {
+			var h heldCircular
+			mentionsIt := bytes.Contains(data, message[:]) // thousands may be held, and decoding is slow
+			if !mentionsIt || !kv.Decode(r, k, data, &h) || h.Own == nil || h.Own.Message != message {
+				return true
+			}
+			for _, b := range h.Branches {
+				about := parcelRef(h.ID)
+				setIf(&about, vouchedRef(h.ID), h.Vouched.Has(b.Via))
+				list = append(list, MessageBranch{Branch: b, Parcel: ledger.OpAbout(r, b.Via, about)})
+			}
+			return true
+		})
+		return list
+	})
+}
