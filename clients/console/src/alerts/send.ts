@@ -24,7 +24,7 @@ export async function sendAlert(press: Press, id: ID, pressedAt: number): Promis
   const body = { ...place, ...(group ? { group } : {}), ...delay, ...(text ? { text } : {}) }
   const reply = await post<Alert & { held?: boolean }>('/alerts', body, id).catch((err: unknown) => {
     if (!refusedForGood(err)) throw err
-    // Retry with the location only: an older server refuses age_ms, and the unit may have left the group.
+    // Retry with the location only, since a call for help without details is better than none.
     // The refused ID can't be reused, so derive a new one by moving its first character to the end.
     return post<Alert & { held?: boolean }>('/alerts', place, id.slice(1) + id[0])
   })

@@ -1,6 +1,5 @@
 import { ref } from 'vue'
 import { useLink } from '../session/link'
-import { WireError, all } from '../wire/http'
 import type { Num, Unit } from '../wire/types'
 
 /** The server's limit for one question. */
@@ -17,24 +16,18 @@ export function followUnits(units: Map<Num, Unit>, changed: () => void): (n: Num
   /** Makes the views ask again. */
   const round = ref(0)
   let asking = false
-  /** The older node whose whole list we have. Its events keep that up to date. */
-  let hasAllOf: string | undefined
 
   function keep(list: unknown): void {
     for (const u of (list ?? []) as Unit[]) { units.set(u.number, u); asked.add(u.number) }
     changed()
   }
-  async function ask(numbers: Num[]): Promise<void> {
-    try { keep((await link.ask('units', { units: numbers })).units) } catch (err) {
-      if (!(err instanceof WireError) || err.fault !== 'bad_request') throw err
-      if (hasAllOf !== link.node || !units.size) keep(await all<Unit>('/units')) // an older node doesn't know the question
-      hasAllOf = link.node
-    }
-  }
   async function askForDue(): Promise<void> {
     while (due.size && link.up) {
       const some = [...due].slice(0, MAX_ASKED)
-      try { await ask(some) } catch { setTimeout(() => void askForDue(), RETRY_MS); return }
+      try { keep((await link.ask('units', { units: some })).units) } catch {
+        setTimeout(() => void askForDue(), RETRY_MS)
+        return
+      }
       for (const n of some) due.delete(n)
     }
     asking = false

@@ -2,7 +2,6 @@ import { watch } from 'vue'
 import { useFloor } from '../floor/store'
 import { useLink } from '../session/link'
 import { useVoice } from '../voice/store'
-import { WireError } from '../wire/http'
 
 /** So much missing speech may be a word. */
 const WORD_MS = 300
@@ -35,10 +34,8 @@ export function useUplink(): () => () => Promise<boolean> {
     }
     return false
   }
-  /** An older node doesn't count, but its refusal shows that the network works. */
-  const isFromOlderNode = (err: unknown) => err instanceof WireError && err.reason === 'bad_message'
   return () => {
     const [before, connectedAt] = [missing, voice.connectedAt]
-    return () => arrived(before, connectedAt).catch(isFromOlderNode)
+    return () => arrived(before, connectedAt).catch(() => false)
   }
 }

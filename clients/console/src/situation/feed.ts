@@ -56,7 +56,6 @@ export function follow(secret: string, reload: () => void = () => location.reloa
     const polledNode = nodes.at
     try {
       const s = await (await send('GET', '/situation', undefined, {}, TIMEOUT_MS)).json() as Situation
-      if (!s.queue) { nodes.leave(polledNode); return POLL_MS } // an earlier release would seem to have nothing urgent
       if (Math.abs(s.time - now.value) > SKEW_MS) setServerTime(s.time)
       nodes.learn(s.nodes)
       news.value = s

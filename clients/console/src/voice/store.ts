@@ -147,8 +147,6 @@ export const useVoice = defineStore('voice', () => {
       whenBlind(created.pc, () => { if (link.up) void negotiate() })
     } catch (err) {
       if (session !== created) return
-      // An older node accepts only the usual packet time.
-      if (packet.value && err instanceof WireError && err.fault === 'bad_request') packet.value = 0
       absent.value = err instanceof WireError && err.reason === 'no_media_service'
       if (!absent.value) reconnect.after(REFUSED_MS) // a missing service doesn't appear by itself
     }

@@ -82,6 +82,7 @@ export class Live {
       case 'join': s.joined.add(talk); this.send(s, { ...this.state(talk), t: 'joined', re: m.id }); return
       case 'leave': s.joined.delete(talk); return
       case 'mic': return
+      case 'units': this.send(s, { t: 'units', re: m.id, units: data.units }); return
       case 'uplink': this.send(s, { t: 'uplink', re: m.id, packets: 0 }); return
       case 'press': ok(); this.press(s, m); return
       case 'release': this.release(s, m.talks as string[]); return

@@ -45,10 +45,8 @@ beforeEach(() => {
 })
 afterEach(() => { vi.useRealTimers(); vi.unstubAllGlobals() })
 
-it('sends no note of speech that has arrived, was refused, or went to a node that doesn’t count', async () => {
+it('sends no note of speech that has arrived, or was refused', async () => {
   await key(['requesting', 'granted', 'idle', 'requesting', 'denied', 'idle'], 'busy')
-  useLink().ask = () => Promise.reject(new WireError('bad_request', 'bad_message'))
-  await key(['granted', 'idle'])
   expect([notes, useOfflineTalk().missedBy]).toEqual([[], undefined])
 })
 

@@ -182,14 +182,6 @@ it("tells an exercise's rows from real ones", () => {
   expect(arrange(s).urgent.rows.map((m) => m.exercise ?? m.marks?.[0].text)).toEqual(['非演练', '防台'])
 })
 
-it("doesn't take a node that has no queue for one that has nothing urgent", async () => {
-  respond = () => ok(situation([alert('a')], { queue: undefined }))
-  const feed = follow('secret')
-  await vi.advanceTimersByTimeAsync(100)
-  expect([requests.length, feed.news.value]).toEqual([1, undefined])
-  feed.stop()
-})
-
 it('reloads itself soon after a node was added', async () => {
   const [reload, list] = [vi.fn(), [{ node: 'a', url: nodes.home }]]
   respond = () => ok(situation([], { nodes: list }))

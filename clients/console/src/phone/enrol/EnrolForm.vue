@@ -72,8 +72,8 @@ void read()
       <small v-if="form.preview.approve">{{ enrolWords.approve }}</small>
     </template>
     <slot />
-    <small v-if="form.preview.site" data-testid="enrol-kept">
-      {{ enrolWords.kept(form.preview.recording_days ?? 0, form.preview.message_days ?? 0) }}{{ enrolWords.seen }}
+    <small data-testid="enrol-kept">
+      {{ enrolWords.kept(form.preview.recording_days, form.preview.message_days) }}{{ enrolWords.seen }}
     </small>
     <small>{{ enrolWords.place }}</small>
     <!-- Neither is the form's default: the key Enter is no consent. -->

@@ -13,8 +13,7 @@ export function useEnrolment() {
     name: '', mobile: '', proof: '', busy: false, texted: false,
     /** Whether the phone's self-named user is the one who enrols. Only they can say that. */
     same: undefined as boolean | undefined,
-    /** It is empty at an older node. */
-    preview: undefined as Partial<PhonePreview> | undefined,
+    preview: undefined as PhonePreview | undefined,
     /** Whom the name and the mobile have found in the address book. */
     found: undefined as PhonePreview | undefined,
   })
@@ -32,11 +31,8 @@ export function useEnrolment() {
   }
   const read = () => step(async () => {
     try { form.preview = await post<PhonePreview>('/phones/preview', { code }) } catch (err) {
-      if (!(err instanceof WireError)) throw err
-      // This phone may have used the code up itself, and lost the reply.
-      if (err.reason.startsWith('invitation_')) await account.enrol({ name: '' })
-      else if (err.status === 404) form.preview = {}
-      else throw err
+      if (!(err instanceof WireError) || !err.reason.startsWith('invitation_')) throw err
+      await account.enrol({ name: '' }) // this phone may have used the code up itself, and lost the reply
     }
   })
   const begin = (withPlace: boolean) => step(async () => {

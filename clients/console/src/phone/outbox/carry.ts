@@ -69,11 +69,11 @@ function ageOf({ at, atServer }: Item): number {
 
 /** Posts an item with its age, so that it isn't marked as part of an exercise that began while it waited. */
 async function postAged(path: string, body: object, item: Item): Promise<unknown> {
-  const [id, age] = [item.id, ageOf(item)]
-  return age < FRESH_MS ? post(path, body, id) : postWithNewer(path, body, { age_ms: age }, id)
+  const age = ageOf(item)
+  return post(path, age < FRESH_MS ? body : { ...body, age_ms: age }, item.id)
 }
 
-/** Posts a body with further fields, and without them if a node with an older release doesn't know them. */
+/** Posts a body with further fields, and without them if a node of the last release doesn't know them. */
 async function postWithNewer<T>(path: string, body: object, newer: object, id: string): Promise<T> {
   try { return await post<T>(path, { ...body, ...newer }, id) } catch (err) {
     if (!(err instanceof WireError) || err.reason !== 'bad_json') throw err
