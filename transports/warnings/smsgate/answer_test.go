@@ -72,3 +72,10 @@ func TestOneRefusedNumberDoesNotMakeTheGatewayDown(t *testing.T) {
 		}
 	}
 }
+
+func TestAShortReplyInGBKIsChineseThoughItIsValidUTF8(t *testing.T) {
+	items, err := itemsOf([]byte("{\"text\":\"\xc8\xb1\xcb\xae\"}"), "")
+	if err != nil || len(items) != 1 || field(items[0], "text") != "缺水" {
+		t.Errorf("got %q, %v; want 缺水", items, err)
+	}
+}

@@ -12,7 +12,7 @@ import (
 
 // parseJSON keeps the digits of numbers, because IDs have more of them than a float holds.
 func parseJSON(data []byte) (value any, err error) {
-	text, err := input.Text(data)
+	text, err := input.Phrase(data) // a reply of two characters may be all the Chinese there is
 	if err != nil {
 		return nil, err
 	}
