@@ -33,7 +33,7 @@ var pageFiles = strings.Fields(`
 	clients/api/alert.go clients/api/arrival.go clients/api/burst.go clients/api/call.go clients/api/exercise.go
 	clients/api/incident.go clients/api/notice.go
 	clients/api/person_data.go clients/api/plan_run.go clients/api/position.go clients/api/report.go
-	clients/field/api.go clients/field/write.go fusion/dispatch/message_list.go fusion/dispatch/message_search.go
+	clients/field/api.go clients/field/write.go fusion/dispatch/message_list.go fusion/dispatch/message_list.go
 	fusion/state/view_journal.go fusion/state/view_walk.go`)
 
 // deviceFiles show a device its latest chatter.

@@ -5,12 +5,15 @@ import (
 	"io"
 	"time"
 
+	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/dispatch"
 	"github.com/guantong-net/guantong/fusion/journal"
+	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/notify/evidence"
 	"github.com/guantong-net/guantong/fusion/quota"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/warning"
 )
 
 // Ledgers makes the call ledgers (叫应台账) of notices.
@@ -72,4 +75,86 @@ func (ls *Ledgers) AddToExport(by *dispatch.Actor, set *journal.ExportSet) error
 		}
 	}
 	return nil
+}
+
+// ledgerReader gathers call ledgers for one actor.
+type ledgerReader struct {
+	ledgers *Ledgers
+	actor   *dispatch.Actor
+	links   []wire.SiteState
+	common  evidence.Facts // the facts that all notices share
+}
+
+func (ls *Ledgers) readerFor(by *dispatch.Actor, chosen evidence.Selection) (ledgerReader, error) {
+	links, linksErr := ls.Notices.Sites()
+	return state.Look(ls.Notices.Record, func(v *state.View) (ledgerReader, error) {
+		site, siteErr := v.Site()
+		names, namesErr := sheetOf(v)
+		divisions, err := notify.Divisions(v)
+		f := evidence.Facts{Site: site, Selection: chosen, By: by.User.Name, Name: names.Name, UserName: names.Person,
+			Places: map[warning.Division]string{}}
+		for _, d := range divisions {
+			if f.Places[d.Code] = d.Name; d.Own && d.Name == "" {
+				f.Places[d.Code] = "本级"
+			}
+		}
+		return ledgerReader{ls, by, links, f}, cmp.Or(linksErr, siteErr, namesErr, err)
+	})
+}
+
+// read takes everything from one view, so that the totals agree with the rows.
+func (x ledgerReader) read(id fusion.ID) (evidence.CallLedger, error) {
+	f := x.common
+	f.Now = state.MillisOf(x.ledgers.Notices.Now())
+	err := x.ledgers.Notices.Record.View(func(v *state.View) error {
+		n, err := NoticeInfo(v, id)
+		if err != nil {
+			return err
+		}
+		f.Notice, f.Tally, f.Sites, f.Outlets, f.Foreign = n.Notice, n.Tally, n.Sites, n.Outlets, n.Foreign
+		silent, err := x.ledgers.Notices.SilentSites(v, n.Notice, x.links)
+		for _, site := range silent {
+			f.Silent = append(f.Silent, evidence.SilentSite{SentSite: site.SentSite, Reason: site.Reason})
+		}
+		var stalledErr, peopleErr error
+		f.Stalled, stalledErr = v.StalledSites(n.Notice, f.Now)
+		f.People, peopleErr = x.people(v, id)
+		return cmp.Or(err, stalledErr, peopleErr)
+	})
+	if err != nil {
+		return evidence.CallLedger{}, err
+	}
+	ledger := f.Ledger()
+	ledger.Title = x.actor.Readable(ledger.Title)
+	for _, t := range ledger.Tables {
+		for _, row := range t.Rows {
+			for i, cell := range row {
+				row[i] = x.actor.Readable(cell)
+			}
+		}
+	}
+	return ledger, nil
+}
+
+// people lists the chosen recipients, with their numbers as the address book would show them to the actor.
+func (x ledgerReader) people(v *state.View, id fusion.ID) (people []evidence.Person, _ error) {
+	chosen := x.common.Selection
+	err := v.EachRecipient(id, chosen.Site, 0, func(r state.Recipient) bool {
+		if chosen.Has(r) {
+			people = append(people, evidence.Person{Recipient: r})
+		}
+		return len(people) <= maxExport && (chosen.Site == 0 || r.Site == chosen.Site)
+	})
+	if len(people) > maxExport {
+		return nil, fusion.E(fusion.BadRequest, "ledger_too_long",
+			"a ledger lists at most %d people: choose a site, a division or those who must confirm", maxExport)
+	}
+	for i := 0; i < len(people) && err == nil && x.actor.SeesContacts(); i++ {
+		if p := &people[i]; p.Site == x.common.Site.Number {
+			var contact state.Contact
+			contact, err = v.Contact(p.Unit)
+			p.Mobiles = x.ledgers.Masks.Masked(x.actor, contact).Mobiles
+		}
+	}
+	return people, err
 }

@@ -2,11 +2,13 @@ package sdk
 
 import (
 	"context"
+	"io"
 	"net/url"
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/notify"
+	"github.com/guantong-net/guantong/fusion/notify/evidence"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -93,4 +95,14 @@ func (c *Client) Inbox(ctx context.Context) ([]wire.InboxItem, error) {
 // NoticeReceipt says that one of the user's own notices was delivered, read or confirmed.
 func (c *Client) NoticeReceipt(ctx context.Context, id fusion.ID, step state.FindingKind) error {
 	return c.do(ctx, request{method: "POST", path: v1 + noticePath(id) + "/receipts", body: wire.NoticeReceipt{State: step}}, nil)
+}
+
+// CallLedger returns the call ledger (叫应台账) of a warning or a call list, as the console prints it.
+func (c *Client) CallLedger(ctx context.Context, notice fusion.ID) (evidence.CallLedger, error) {
+	return get[evidence.CallLedger](ctx, c, noticePath(notice)+"/ledger", nil)
+}
+
+// CallLedgerWorkbook returns the same as an .xlsx file.
+func (c *Client) CallLedgerWorkbook(ctx context.Context, notice fusion.ID) (io.ReadCloser, error) {
+	return c.open(ctx, noticePath(notice)+"/ledger.xlsx", nil, nil)
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/tree"
+	"github.com/guantong-net/guantong/fusion/state"
 )
 
 // surveyFarSites reads the sites of the tree that are neither this one nor its neighbours.
@@ -47,4 +48,22 @@ func (g *collector) withSitesBelow(items []wire.SituationItem) []wire.SituationI
 	// The largest cuts come first, since a screen shows only some.
 	slices.SortStableFunc(oldestFirst(items), func(a, b wire.SituationItem) int { return b.Behind - a.Behind })
 	return items
+}
+
+// neighbours tells how each neighbouring site is reached. A screen gets no addresses, versions, errors or notes.
+func (g *collector) neighbours() {
+	for _, x := range g.Sites {
+		shown := wire.SiteState{Site: x.Site, Name: x.Name, State: x.State, Via: x.Via, Heard: x.Heard,
+			OurParent: x.OurParent, Stalled: x.Stalled, Silence: x.Silence, Thin: x.Thin,
+			Queue: append([]wire.SiteQueue{}, x.Queue...), Links: []wire.SiteLink{}}
+		if x.Lost != nil {
+			shown.Lost = &state.Lost{Site: x.Site, At: x.Lost.At, Heard: x.Lost.Heard, Tried: []string{}}
+		}
+		for _, l := range x.Links {
+			shown.Links = append(shown.Links, wire.SiteLink{Bearer: l.Bearer, Since: l.Since, Down: l.Down,
+				Ready: l.Ready, Rate: l.Rate, Drain: l.Drain, Others: l.Others, OneWay: l.OneWay, Trouble: l.Trouble,
+				Thin: l.Thin, Frames: l.Frames, Queue: []wire.SiteQueue{}})
+		}
+		g.out.Sites = append(g.out.Sites, shown)
+	}
 }

@@ -2,6 +2,7 @@ package wire
 
 import (
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/notify/delivery"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -55,4 +56,56 @@ type IncidentReports struct {
 	Incident state.Incident     `json:"incident"`        // the incident itself
 	Chain    *state.ReportChain `json:"chain,omitempty"` // what is due, and what waits
 	Reports  []state.Report     `json:"reports"`         // its reports
+}
+
+// SignoffInfo is a request for a sign-off (签发), as signers and dispatchers read it.
+type SignoffInfo struct {
+	ID       fusion.ID     `json:"id"`
+	Object   fusion.ID     `json:"object"`             // the notice or the run, once it is signed
+	Title    string        `json:"title"`              // of the warning or the response
+	Author   string        `json:"author"`             // who asked for it
+	At       state.Millis  `json:"at"`                 // when it was asked for
+	Due      state.Millis  `json:"due"`                // from then on a dispatcher may go ahead
+	Exercise string        `json:"exercise,omitempty"` // the exercise's name; empty: it is real
+	Lines    []SignoffLine `json:"lines"`              // all that will go out, in Chinese
+
+	Recording *state.Attachment `json:"recording,omitempty"` // the speech that will go out
+	Signers   []state.Recipient `json:"signers,omitempty"`   // each with how far the news has got; for dispatchers
+	MaySign   bool              `json:"may_sign,omitempty"`  // the caller is one of them
+	Outdated  bool              `json:"outdated,omitempty"`  // it can only be rejected or withdrawn
+	Rejected  *state.Signature  `json:"rejected,omitempty"`  // who rejected it, and why
+}
+
+// SignoffLine is one fact of a request.
+type SignoffLine struct {
+	Label string `json:"label"` // the fact's name
+	Text  string `json:"text"`  // its value
+}
+
+// SignoffList is the requests that the caller may see, and what needs one at this site.
+type SignoffList struct {
+	Items    []SignoffInfo `json:"items"`              // the requests
+	Warnings bool          `json:"warnings,omitempty"` // public warnings need a sign-off
+	Levels   bool          `json:"levels,omitempty"`   // response levels need one
+}
+
+// BulletinInfo is the warnings and response levels of a site directly below.
+type BulletinInfo struct {
+	state.SiteBulletin
+	LinkDown bool `json:"link_down,omitempty"` // so it may be out of date
+}
+
+// UnarrivedReport is a report that this site has signed, but whose arrival the level above hasn't confirmed.
+type UnarrivedReport struct {
+	Report   fusion.ID         `json:"report"`             // the report's ID
+	Incident fusion.ID         `json:"incident"`           // its incident
+	Title    string            `json:"title"`              // the report's title
+	Stage    state.ReportStage `json:"stage"`              // its place in the incident's reporting
+	Number   int               `json:"number,omitempty"`   // which follow-up it is
+	Signed   state.Millis      `json:"signed"`             // when it was signed
+	Due      state.Millis      `json:"due,omitempty"`      // deadline for its arrival; signing doesn't meet it
+	To       fusion.Site       `json:"to,omitempty"`       // 0: it goes on paper
+	ToName   string            `json:"to_name,omitempty"`  // the receiving office
+	Exercise string            `json:"exercise,omitempty"` // the exercise's name; empty: it is real
+	Delivery delivery.Summary  `json:"delivery"`           // how far it has come
 }

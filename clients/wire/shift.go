@@ -98,3 +98,9 @@ type DeskLogin struct {
 	// From is the network address. Only callers who may read the audit log get it.
 	From string `json:"from,omitempty"`
 }
+
+// ReachTestRequest asks for a test call or a test text to each of some people.
+type ReachTestRequest struct {
+	Units []fusion.Number `json:"units"` // the people to test
+	Means state.Medium    `json:"means"` // call or text
+}

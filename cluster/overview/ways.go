@@ -11,7 +11,9 @@ import (
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay"
+	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/transports/internet"
 )
 
 // routeQuestion asks the other nodes for their routes of a message. routeAnswer is one node's answer.
@@ -205,4 +207,16 @@ func mergeAnswers(x *wire.CarriageInfo, asked fusion.Site, answers []routeAnswer
 	x.NeedsFast = x.NeedsFast && len(x.Hops) == 0 && x.Handed == 0
 	slices.SortFunc(x.Reports, func(a, b wire.CarriageReport) int { return cmp.Compare(a.At, b.At) })
 	slices.SortFunc(x.Hops, func(a, b wire.CarriageHop) int { return cmp.Compare(a.Arrives, b.Arrives) })
+}
+
+// withLostFibre adds the broken IP link of a member that has only thin links left. A node that was restarted since
+// the cut never had that link, and would say that all is well. Without an address there may never have been one.
+func withLostFibre(p state.Peer, routes tree.Routes, links []wire.SiteLink) []wire.SiteLink {
+	notThin := func(l wire.SiteLink) bool { return !l.Thin }
+	if len(links) == 0 || slices.ContainsFunc(links, notThin) || routes.Next.Get(p.Site) != p.Site ||
+		p.Uninvited || len(p.Addresses) == 0 {
+		return links
+	}
+	return append(links,
+		wire.SiteLink{Node: links[0].Node, Bearer: internet.Name, Down: links[0].Since, Queue: []wire.SiteQueue{}})
 }

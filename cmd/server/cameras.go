@@ -2,13 +2,18 @@ package server
 
 import (
 	"crypto/rand"
+	"crypto/tls"
+	"strings"
 	"time"
 
 	"github.com/guantong-net/guantong/cmd/internal/config"
 	"github.com/guantong-net/guantong/cmd/internal/devices"
 	"github.com/guantong-net/guantong/fusion/people/identity"
+	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/video"
 	"github.com/guantong-net/guantong/transports"
+	"github.com/guantong-net/guantong/transports/camera"
+	"github.com/guantong-net/guantong/transports/camera/rtmp"
 	"github.com/guantong-net/guantong/transports/camera/rtsp"
 	"github.com/guantong-net/guantong/transports/camera/srt"
 	"github.com/guantong-net/guantong/transports/kind"
@@ -79,4 +84,53 @@ func (s *equipment) openSRTServer(c srt.Settings, sw *video.Switch) (kind.Parts,
 		d.Gateways = append(d.Gateways, stream)
 	}
 	return d, nil
+}
+
+func (s *equipment) openPulledCamera(cam config.PulledCamera, sw *video.Switch) (kind.Parts, error) {
+	pull, err := s.openCamera(cam, sw)
+	if err != nil {
+		return kind.Parts{}, err
+	}
+	return kind.Parts{Gateways: []transports.Gateway{pull}, Close: pull.Source().Remove}, nil
+}
+
+func (s *equipment) openCamera(cam config.PulledCamera, sw *video.Switch) (*camera.Pull, error) {
+	password, err := transports.PasswordBy(cam.PasswordFile, cam.PasswordFrom)
+	if err != nil {
+		return nil, err
+	}
+	info := cam.Info(s.cfg.Site.Number, video.Fixed)
+	if strings.HasPrefix(cam.Address, config.SRTScheme) {
+		c, err := cam.SRT(password)
+		if err != nil {
+			return nil, err
+		}
+		c.Info, c.Log, c.Ears = info, s.log, s.aacDecoder
+		return srt.New(c, sw)
+	}
+	c := cam.RTSP(password)
+	c.Info, c.Log, c.Ears = info, s.log, s.aacDecoder
+	return rtsp.New(c, sw)
+}
+
+func (s *equipment) openRTMPServer(c rtmp.Settings, sw *video.Switch) (kind.Parts, error) {
+	return kind.Parts{Gateways: []transports.Gateway{rtmp.NewServer(c, rtmp.Deps{
+		Switch: sw, Source: s.sourceOfKey, Ears: s.aacDecoder, Log: s.log,
+		Certificate: func(hello *tls.ClientHelloInfo) (*tls.Certificate, error) { return s.console.trust.certificate(hello) },
+	})}}, nil
+}
+
+// sourceOfKey derives the source's ID from its name, so a drone with a new key keeps its place on the walls.
+func (s *equipment) sourceOfKey(key string) (video.Info, bool) {
+	x, valid := state.Find(s.node, (*state.View).StreamKey, state.StreamKeyHash(key))
+	id := video.CameraID(s.cfg.Site.Number, "rtmp/"+x.Name)
+	return video.Info{ID: id, Name: x.Name, Kind: video.Drone, Groups: x.Groups}, valid
+}
+
+// streamAddresses follows reloads.
+func (s *equipment) streamAddresses(host string) []string {
+	if c := s.reloaded.Load(); c != nil {
+		return c.Cameras.RTMP.Addresses(host)
+	}
+	return s.cfg.Cameras.RTMP.Addresses(host)
 }

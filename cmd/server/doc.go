@@ -7,7 +7,7 @@
 //   - server.go has the parts, and the order in which they are opened
 //   - join.go says which others each part is given
 //   - parts.go has their jobs, and the order in which these stop
-//   - control_answers.go says which part answers an operator's command
+//   - control.go says which part answers an operator's command
 //
 // health.go and metrics.go list the parts' problems and metrics. In cmd/internal, package config has the
 // configuration, datadir the data directory, devices the transports, and health the status, problems and checkups.

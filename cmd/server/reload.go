@@ -3,10 +3,19 @@ package server
 import (
 	"cmp"
 	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"os/signal"
+	"strings"
+	"sync"
+	"syscall"
 	"time"
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/cmd/internal/config"
+	"github.com/guantong-net/guantong/cmd/internal/devices"
 	"github.com/guantong-net/guantong/cmd/internal/support"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -102,4 +111,65 @@ func (r *reloader) reload(ctx context.Context, q reloadRequest) {
 	r.source.mu.Lock()
 	defer r.source.mu.Unlock()
 	r.source.last = result
+}
+
+// answerReload serves "reload", and "reload last", which only reports.
+func (s *equipment) answerReload(ctx context.Context, words []string) (_ string, err error) {
+	result := s.reloader.Last()
+	if len(words) == 1 {
+		if result, err = s.reloader.Reload(ctx, "operator", "control socket of "+s.cfg.Node); err != nil {
+			return "", err
+		}
+	}
+	text, err := json.Marshal(result)
+	return string(text), err
+}
+
+// reloadSource is a process's configuration file. It outlasts a server that starts over within the process.
+type reloadSource struct {
+	hangUps  chan os.Signal
+	atStart  *config.Config // as in the file, without what flags and parts have changed; nil: there is no file
+	reloaded *config.Config // the last one that was put in force; nil: none
+
+	mu   sync.Mutex
+	last wire.Reload
+}
+
+// allowReloads catches SIGHUP, and notes what the file says now.
+func allowReloads(c config.Config) (source *reloadSource, stop func()) {
+	source = &reloadSource{hangUps: make(chan os.Signal, 1)}
+	signal.Notify(source.hangUps, syscall.SIGHUP)
+	if devices.IsRegularFile(c.Path) {
+		if atStart, err := c.Program.Load(c.Path); err == nil {
+			source.atStart = &atStart
+		}
+	}
+	return source, func() { signal.Stop(source.hangUps) }
+}
+
+// apply returns the configuration for a server that starts over.
+func (r *reloadSource) apply(c config.Config) config.Config {
+	if r.reloaded == nil {
+		return c
+	}
+	return c.WithDevicesOf(*r.reloaded)
+}
+
+// read returns the running configuration with the file's devices, and the changed keys that need a restart.
+func (r *reloadSource) read(running config.Config) (next config.Config, restart []string, err error) {
+	if r.atStart == nil {
+		return next, nil, errors.New("the server was started without a configuration file: restart it with -config")
+	}
+	file, err := r.atStart.Program.Load(r.atStart.Path)
+	if err != nil {
+		return next, nil, err
+	}
+	if file.Site.Number != r.atStart.Site.Number { // short numbers in the file would belong to another site
+		return next, nil, errors.New("site.number has changed, which needs a restart")
+	}
+	next, restart = running.WithDevicesOf(file), config.ChangedKeys(r.atStart.WithDevicesOf(file), file)
+	if err := next.Check(); err != nil {
+		return next, nil, fmt.Errorf("this works only after a restart, for %s: %w", strings.Join(restart, ", "), err)
+	}
+	return next, restart, nil
 }

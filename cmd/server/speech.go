@@ -3,6 +3,7 @@ package server
 import (
 	"context"
 	"slices"
+	"time"
 
 	"github.com/guantong-net/guantong/clients/participant"
 	"github.com/guantong-net/guantong/clients/webrtc"
@@ -11,6 +12,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/nodes/follow"
 	"github.com/guantong-net/guantong/fusion/people/directory"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/talk"
 	"github.com/guantong-net/guantong/fusion/talk/conference"
 	"github.com/guantong-net/guantong/fusion/talk/intersite"
@@ -141,4 +143,22 @@ type conversations struct {
 // Join implements api.Talks. It also knows groups that were just created.
 func (c conversations) Join(ctx context.Context, t fusion.Talk, leg talk.Leg, opt talk.JoinOptions) (talk.Seat, error) {
 	return c.directory.Join(ctx, c.Exchange, t, leg, opt)
+}
+
+// newConferenceKeeper creates the keeper that enforces the recorded rules of conferences (会商).
+func (s *siteSpeech) newConferenceKeeper() *conference.Keeper {
+	return conference.New(conference.Config{Site: s.cfg.Site.Number, Node: s.cfg.Node}, conference.Deps{
+		Attend: func(ctx context.Context, x state.Attendance) error {
+			return s.node.Write(ctx, command.ConferenceAttend, newID(), x)
+		},
+		Act: func(ctx context.Context, a state.ConferenceActing) error {
+			return s.node.Write(ctx, command.ConferenceAct, newID(), a)
+		},
+		Sites: s.conferenceSites, Ring: s.callToConference, Leads: s.node.Leads, Alive: s.nodes.alive, Now: time.Now,
+		Log: s.log,
+	})
+}
+
+func (s *siteSpeech) runConferences(ctx context.Context) error {
+	return s.conferences.Run(ctx, s.talks)
 }

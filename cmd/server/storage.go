@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"fmt"
+	"net/http"
 	"path/filepath"
 	"strings"
 	"time"
@@ -11,7 +12,9 @@ import (
 	"github.com/guantong-net/guantong/cluster/filesync"
 	"github.com/guantong-net/guantong/cmd/internal/cmdline"
 	"github.com/guantong-net/guantong/fusion/basemap"
+	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/journal"
+	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/storage/files"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 	"github.com/guantong-net/guantong/fusion/voice/codec2"
@@ -102,4 +105,72 @@ func (s *storage) stateHash() (string, error) {
 	sum, err := r.Hash()
 	index, _ := r.Point()
 	return fmt.Sprintf("%d sha256:%x", index, sum), err
+}
+
+func (s *storage) openBaseMaps(context.Context) (err error) {
+	c := basemap.Config{
+		Node: s.cfg.Node, Dir: filepath.Join(s.cfg.Data, "maps"), Servers: s.cfg.Maps.Servers,
+		CacheSize: int64(s.cfg.Maps.Cache), CopyRate: int64(s.cfg.Nodes.FilesRate), Record: s.node,
+		// Maps stop well before photos and recordings would.
+		Room: func(octets int64) error { return s.uploadRoom(octets + int64(s.cfg.Disk.Warn)/2) },
+		Now:  time.Now, Log: s.log, OnDamage: s.node.NoteDamage,
+	}
+	if s.nodes.port != nil {
+		c.Others = s.nodes.requests()
+	}
+	s.baseMaps, err = basemap.Open(c)
+	return err
+}
+
+// besideBaseMaps answers other nodes' requests about maps, and leaves all others to rest.
+func (s *storage) besideBaseMaps(rest http.Handler) http.Handler {
+	routes := http.NewServeMux()
+	routes.Handle(basemap.NodePath, s.baseMaps.ForNodes())
+	routes.Handle("/", rest)
+	return routes
+}
+
+// pruneEvery is how often files that are no longer needed are removed.
+const pruneEvery = time.Hour
+
+// prune removes files that the record no longer names, abandoned uploads, and old floor logs.
+func (s *storage) prune(ctx context.Context) error {
+	for range jobs.Every(ctx, pruneEvery) {
+		s.pruneOnce(ctx)
+	}
+	return nil
+}
+
+func (s *storage) pruneOnce(ctx context.Context) {
+	// With a wrong clock every file looks old, even one that is about to be recorded.
+	if err := s.node.TrustClock(); err != nil {
+		s.log.Warn("files not pruned", "error", err)
+		return
+	}
+	held, err := s.node.HeldFiles() // named by commands that still wait in this node's outbox
+	if err != nil {
+		s.log.Error("files not pruned", "error", err)
+		return
+	}
+	n, octets, err := s.files.Prune(ctx, func(name string) (needed bool, err error) {
+		if held[name] {
+			return true, nil
+		}
+		return state.Look(s.node, func(v *state.View) (bool, error) { return v.FileReferenced(name) })
+	})
+	switch {
+	case err != nil && ctx.Err() == nil:
+		s.log.Error("files not pruned", "error", err)
+	case n > 0:
+		s.log.Info("files pruned", "files", n, "octets", octets)
+	}
+	if n := s.files.Sweep(); n > 0 {
+		s.log.Info("uploads given up", "uploads", n)
+	}
+	if keep := s.cfg.Retention.Recordings; keep > 0 {
+		before := s.node.Jumps().Ago(time.Now().UnixMilli(), keep.Milliseconds())
+		if err := s.floorLog.Trim(time.UnixMilli(before)); err != nil {
+			s.log.Error("floor log not trimmed", "error", err)
+		}
+	}
 }

@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/netip"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"time"
 
@@ -23,6 +24,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/switchboard/tie"
 	"github.com/guantong-net/guantong/fusion/switchboard/voicemail"
 	"github.com/guantong-net/guantong/fusion/talk/intersite"
+	"github.com/guantong-net/guantong/transports"
 	"github.com/guantong-net/guantong/transports/telephone"
 	"github.com/guantong-net/guantong/transports/telephone/standing"
 )
@@ -136,4 +138,38 @@ func (s *telephony) telephoneAddress() wire.TelephoneAddress {
 	}
 	return wire.TelephoneAddress{Host: cmp.Or(p.Announce, s.nodes.host(cmp.Or(p.UDP, p.TCP, p.TLS))), UDP: port(p.UDP),
 		TCP: port(p.TCP), TLS: port(p.TLS)}
+}
+
+// chooseTrunk returns the first trunk that works and may carry a console's outside call. If there is none, it
+// returns the first one, whose refusal tells the user why.
+func (s *telephony) chooseTrunk(call switchboard.CallRequest) string {
+	trunks := s.equipment.present().TrunksFor(call.Digits)
+	if len(trunks) == 0 {
+		return ""
+	}
+	exercise := "" // stays empty for real calls and emergency numbers, which may use every trunk
+	if !call.Real && s.equipment.present().Emergencies().Emergency(call.Digits) == "" {
+		exercise = cmp.Or(call.Exercise, s.people.directory.Exercise())
+	}
+	usable := func(trunk string) bool { return s.trunkUp(trunk) && s.people.directory.Admits(trunk, exercise) }
+	return trunks[max(0, slices.IndexFunc(trunks, usable))]
+}
+
+func (s *telephony) trunkUp(name string) bool {
+	if p := s.equipment.devices.Phone(name); p != nil {
+		return p.State().Up
+	}
+	return slices.ContainsFunc(s.sip.Trunks(), func(t transports.GatewayState) bool { return t.Name == name && t.Up })
+}
+
+func (s *telephony) openVoicemail() {
+	s.voicemail = voicemail.NewBox(voicemail.Deps{
+		Dir: filepath.Join(s.cfg.Data, "voicemail"), Vault: s.data.Vault,
+		Store: s.storeFile, Write: s.node.WriteOrHold, Log: s.log,
+		LogCall: func(line state.CallRecord) {
+			if _, logged := state.Find(s.node, (*state.View).Call, line.ID); !logged {
+				s.callLog.Add(line)
+			}
+		},
+	})
 }

@@ -98,3 +98,13 @@ func (s *upgrade) problems() []problem.Problem {
 	}
 	return nil
 }
+
+// stop keeps the site at its cluster version while this server runs, and returns that version.
+func (s *upgrade) stop(ctx context.Context) uint32 {
+	if from := s.data.SiteVersion(); datadir.IsOldVersion(from) {
+		s.change(func(p *upgradeProgress) { p.Undone, p.Confirming = true, false })
+		s.agreed.Store(false)
+		s.auditOperator(ctx, "site.upgrade_undo", s.cfg.Program.Version+" → "+repair.ReleaseAt(from).Number, "ok")
+	}
+	return s.data.SiteVersion()
+}

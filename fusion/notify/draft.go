@@ -2,7 +2,9 @@ package notify
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -213,4 +215,60 @@ func (w Writer) write(d WarningDraft, earlier state.Notice) (state.Notice, error
 	n.Warning.Parts, n.Audience, n.Recording = []warning.Part{p}, d.Audience, d.Recording
 	n.Warning.Warning, n.Notes, err = fit(n.Warning.Warning) // shortens it for the record and for slow links
 	return n, err
+}
+
+// districtName finds 松阳县 in a site's name such as 松阳县应急管理局.
+var districtName = regexp.MustCompile(`^(?:\p{Han}县|(?:\p{Han}{2,}?(?:[省市县区旗盟镇乡]|自治州|街道))+)`)
+
+// place names a draft's area. An area without a known name is "parts of" the site's district.
+func (w Writer) place(d WarningDraft, area warning.Area, site string, earlier state.Notice) (string, error) {
+	if own := stripControls(d.Place); own != "" {
+		return own, nil
+	}
+	district := cmp.Or(districtName.FindString(site), site+"辖区")
+	drawn := len(d.Polygons)+len(d.Circles) > 0
+	if !drawn && len(d.Divisions) == 0 {
+		if kept := earlier.Part(0).Text().Place(); kept != "" || earlier.Warning == nil || len(area) == 0 {
+			return cmp.Or(kept, district), nil
+		}
+	}
+	known, err := Divisions(w.View)
+	var names []string
+	for _, code := range area.Divisions() {
+		switch i := slices.IndexFunc(known, func(k KnownDivision) bool { return k.Code == code }); {
+		case i >= 0 && known[i].Own:
+			names = append(names, district)
+		case i >= 0 && known[i].Name != "":
+			names = append(names, known[i].Name)
+		}
+	}
+	switch {
+	case len(names) == 0:
+		return district + "部分地区", err
+	case drawn || len(names) < len(area.Divisions()):
+		return strings.Join(names, "、") + "等地", err
+	}
+	return strings.Join(names, "、"), err
+}
+
+// SpeechDraft is a text that a dispatcher wants to hear before sending it.
+type SpeechDraft struct {
+	Title    string `json:"title,omitempty"` // only a call list has one
+	Text     string `json:"text,omitempty"`  // of the call list, or the spoken text of a warning's preview
+	Exercise string `json:"exercise,omitempty"`
+}
+
+// SpeechPreview is a text as calls and announcements would say it.
+type SpeechPreview struct {
+	Words    string `json:"words"`              // the text that the voice was given
+	Sound    []byte `json:"sound"`              // a WAV file
+	Fallback bool   `json:"fallback,omitempty"` // the better voice has failed, so this is the default one
+}
+
+// Speech returns what a call would be given to say.
+func (d SpeechDraft) Speech() Speech {
+	if d.Title != "" {
+		d.Text = SpokenText(state.Notice{Kind: state.CallList, Title: d.Title, Text: d.Text, Exercise: d.Exercise}, 0)
+	}
+	return Speech{Text: d.Text, Exercise: d.Exercise}
 }

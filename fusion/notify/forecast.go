@@ -2,6 +2,9 @@ package notify
 
 import (
 	"cmp"
+	"math"
+	"time"
+	"unicode/utf8"
 
 	"github.com/guantong-net/guantong/fusion/state"
 )
@@ -51,4 +54,55 @@ func (s *Sender) Forecast(v *state.View, n state.Notice) (f Forecast, err error)
 		f.Calls, err = s.forecastCalls(v, n, called, outside)
 	}
 	return f, err
+}
+
+// The parts of a call that is answered.
+const (
+	usualRinging = 15 * time.Second
+	perCharacter = 250 * time.Millisecond
+	promptAndKey = 10 * time.Second
+)
+
+// CallForecast says how long it takes to ring everybody once who must confirm, or whom only a call reaches.
+type CallForecast struct {
+	People int `json:"people"`           // how many must be rung
+	Lines  int `json:"lines"`            // at once, as other calls leave them now
+	Others int `json:"others,omitempty"` // people whom other lists still call
+	// Minutes counts from the first call, if all answer. It is 0 while no line is free.
+	Minutes int `json:"minutes"`
+}
+
+// forecastCalls assumes that other lists take turns with this one. outside of the people have only mobiles.
+func (s *Sender) forecastCalls(v *state.View, n state.Notice, people, outside int) (CallForecast, error) {
+	if people == 0 || s.cfg.Lines == 0 || s.deps.Means.Caller == nil {
+		return CallForecast{}, nil
+	}
+	others, err := peopleToCall(v)
+	f := CallForecast{People: people, Lines: s.cfg.Lines, Others: others}
+	if outside > 0 && s.deps.Means.OutsideLines != nil {
+		f.Lines = max(0, min(f.Lines, s.deps.Means.OutsideLines()))
+	}
+	if f.Lines > 0 {
+		turns := max(float64(people)/float64(s.cfg.Lines), float64(outside)/float64(f.Lines)) +
+			float64(min(others, people))/float64(f.Lines)
+		call := usualRinging + perCharacter*time.Duration(utf8.RuneCountInString(SpokenText(n, 0))) + promptAndKey
+		f.Minutes = int(math.Ceil(math.Ceil(turns) * call.Minutes()))
+	}
+	return f, err
+}
+
+// peopleToCall counts this site's people on the call lists of all open notices.
+func peopleToCall(v *state.View) (n int, err error) {
+	site, siteErr := v.Site()
+	ids, err := v.OpenNotices()
+	for i := 0; i < len(ids) && err == nil; i++ {
+		var tallies []state.SiteTally
+		tallies, err = v.NoticeSites(ids[i])
+		for _, t := range tallies {
+			if t.Site == site.Number {
+				n += t.ToCall
+			}
+		}
+	}
+	return n, cmp.Or(siteErr, err)
 }

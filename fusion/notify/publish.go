@@ -3,6 +3,7 @@ package notify
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
@@ -268,4 +269,79 @@ func (s *Sender) partHere(n state.Notice) int {
 	_, now := s.standingOf(n)
 	part, _ := resident{Contact: state.Contact{Division: state.DivisionOf(place.Code)}}.part(n.Warning.Warning, now)
 	return part
+}
+
+// Filter says in the configuration file which warnings an outlet gets.
+type Filter struct {
+	Lowest   string `yaml:"lowest"`   // the least severe colour; empty: all, also those without a colour
+	Internal bool   `yaml:"internal"` // also warnings that aren't meant for the public
+}
+
+func (f Filter) lowest() warning.Colour {
+	for c := warning.Red; c <= warning.Blue; c++ {
+		if c.String() == f.Lowest {
+			return c
+		}
+	}
+	return warning.NoColour
+}
+
+// Check reports a colour that doesn't exist.
+func (f Filter) Check() error {
+	if f.Lowest != "" && f.lowest() == warning.NoColour {
+		return fmt.Errorf("lowest: %q is not red, orange, yellow or blue", f.Lowest)
+	}
+	return nil
+}
+
+// Takes implements that method of Outlet. The end of a warning passes whatever its colour, since it
+// often names none.
+func (f Filter) Takes(w warning.Warning, _ string) bool {
+	if w.Scope != warning.Public && !f.Internal {
+		return false
+	}
+	return f.Lowest == "" || w.Lifts() || slices.ContainsFunc(w.Parts, f.Severe)
+}
+
+// Severe reports whether a part of a warning has the lowest colour or a more severe one.
+func (f Filter) Severe(p warning.Part) bool {
+	// A smaller colour is more severe: red is level I.
+	return f.Lowest == "" || (p.Colour != warning.NoColour && p.Colour <= f.lowest())
+}
+
+// OutletFailed notes that an outlet has refused a publication after taking it. reference is one that Publish
+// returned. A refusal of a notice that has ended changes nothing. After an error the outlet should report again.
+func (s *Sender) OutletFailed(ctx context.Context, outlet, reference string, cause error) error {
+	o, err := state.Look(s.deps.Record, func(v *state.View) (state.NoticeOutlet, error) {
+		return findPublication(v, outlet, reference)
+	})
+	if err != nil || o.Outcome != state.AttemptSent {
+		return err
+	}
+	o.Outcome = state.AttemptFailed
+	o.Reason, o.Detail = s.storableReason(Label(fusion.ReasonOf(cause))), Label(fusion.DetailOf(cause))
+	return s.write(ctx, command.NoticeOutlet, state.OutletStep{Notice: o.Notice, Attempt: o.Attempt})
+}
+
+// findPublication finds the publication of an open notice by one of its references.
+func findPublication(v *state.View, outlet, reference string) (state.NoticeOutlet, error) {
+	ids, err := v.OpenNotices()
+	var errPending error
+	for i := 0; i < len(ids) && err == nil; i++ {
+		var outlets []state.NoticeOutlet
+		outlets, err = v.NoticeOutlets(ids[i])
+		for _, o := range outlets {
+			switch {
+			case o.Means != state.ByOutlet || o.Via != outlet:
+			case slices.Contains(o.References, reference):
+				return o, nil
+			case o.UnderWay():
+				errPending = fusion.E(fusion.Busy, "publication_under_way", "the publication isn't recorded yet")
+			}
+		}
+	}
+	if err == nil {
+		err = errPending
+	}
+	return state.NoticeOutlet{}, err
 }
