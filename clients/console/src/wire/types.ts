@@ -564,6 +564,10 @@ export interface CarriageReport {
 
 /** state.CarriageState */
 export type CarriageState =
+    | 'live'
+    | 'late'
+    | 'gone'
+    | 'thin'
     | 'waiting'
     | 'arrived'
     | 'unshown'
@@ -571,10 +575,6 @@ export type CarriageState =
     | 'evicted'
     | 'refused'
     | 'not_enrolled'
-    | 'live'
-    | 'late'
-    | 'gone'
-    | 'thin'
 
 /** state.Carried */
 export type Carried = 'plea' | 'casualties' | 'unread'
