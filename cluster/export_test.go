@@ -165,3 +165,6 @@ func (n *Node) EditState(edit store.Edit) error {
 
 // Retention returns how long the node keeps things.
 func (n *Node) Retention() Retention { return n.cfg.Retention }
+
+// GoAlone makes the node an island at once.
+func (n *Node) GoAlone() error { return n.goAlone() }

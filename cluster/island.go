@@ -37,6 +37,7 @@ type island struct {
 type islandState struct {
 	mu      sync.Mutex // held to begin or end one, and to apply a command to it
 	current atomic.Pointer[island]
+	forming atomic.Bool // one may have its snapshot, and isn't current yet
 }
 
 // Alone reports whether View shows a provisional record.
@@ -109,6 +110,8 @@ func (n *Node) beginIsland() (*island, error) {
 	if err != nil {
 		return nil, err
 	}
+	n.island.forming.Store(true)
+	defer n.island.forming.Store(false)
 	record, err := provisional.Begin(n.machine, n.store.Snapshot(), binary.BigEndian.Uint32(random[:]))
 	if err == nil {
 		err = n.replayOutbox(record)
@@ -209,4 +212,21 @@ func (n *Node) awaitReunion(ctx context.Context) error {
 	case <-wait.Done():
 		return timeoutError(ctx, false, errors.New("this node goes on without a quorum"))
 	}
+}
+
+// awaitShown waits until View shows a command that the site has just committed. An island that began while the command
+// was under way may lack it.
+func (n *Node) awaitShown(ctx context.Context) error {
+	if n.island.forming.Load() {
+		return errBehind
+	}
+	if !n.Alone() {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, localApplyTimeout)
+	defer cancel()
+	if n.awaitReunion(ctx) != nil {
+		return errBehind
+	}
+	return nil
 }

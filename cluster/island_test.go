@@ -247,3 +247,23 @@ func TestAHandedInReceiptCountsThoughTheOtherSideHasRefusedItsCopy(t *testing.T)
 		})
 	})
 }
+
+func TestACommitIsNotConfirmedByANodeThatCannotShowIt(t *testing.T) {
+	dir := t.TempDir()
+	bubble.Test(t, func(t *testing.T) {
+		delay := new(atomic.Int64)
+		_, nodes, stop := servingSiteWith(t, dir, func(c *cluster.Config) {
+			*c = c.UnderLog(func(l raft.LogStore) raft.LogStore { return slowLog{l, delay} })
+		})
+		defer stop()
+		delay.Store(int64(20 * time.Millisecond))
+		time.AfterFunc(10*time.Millisecond, func() { _ = nodes[2].GoAlone() })
+		id := fusion.ID{8}
+		cmd, _ := nodes[2].Command(command.MessagePost, id, "zhang", message("水位上涨"))
+		_, err := nodes[2].Propose(t.Context(), cmd)
+		if _, shown := state.Find(nodes[2], (*state.View).Message, id); !shown && fusion.ReasonOf(err) != "behind" {
+			t.Errorf("the proposal gave %v, and the node lacks the message", err)
+		}
+		delay.Store(0)
+	})
+}

@@ -115,7 +115,7 @@ func (n *Node) routeHoldable(ctx context.Context, cmd command.Command, data []by
 	if n.cfg.Peers == nil {
 		return n.apply(ctx, data)
 	}
-	return n.route(ctx, data, n.leaderWait(state.ClassOf(cmd)))
+	return n.routeShown(ctx, data, n.leaderWait(state.ClassOf(cmd)))
 }
 
 // hasQuorum asks the leader whether it still has a majority.

@@ -83,7 +83,7 @@ func (n *Node) commit(ctx context.Context, cmd command.Command) (state.Result, e
 	if n.cfg.Peers == nil {
 		return n.apply(ctx, data)
 	}
-	return n.route(ctx, data, n.cfg.Hold)
+	return n.routeShown(ctx, data, n.cfg.Hold)
 }
 
 // ProposeHere proposes only if this node leads. Other nodes call it to forward their proposals.

@@ -99,9 +99,21 @@ func (n *Node) route(ctx context.Context, data []byte, timeout time.Duration) (r
 		visible = n.catchUpWithLeader(ctx)
 	}
 	if !visible {
-		err = fusion.E(fusion.Busy, "behind", "it is committed, but this node does not have it yet: ask again under the same request ID")
+		err = errBehind
 	}
 	return res, err
+}
+
+var errBehind = fusion.E(fusion.Busy, "behind",
+	"it is committed, but this node does not have it yet: ask again under the same request ID")
+
+// routeShown is route for a caller that reads the result from View next.
+func (n *Node) routeShown(ctx context.Context, data []byte, timeout time.Duration) (state.Result, error) {
+	res, err := n.route(ctx, data, timeout)
+	if err != nil {
+		return res, err
+	}
+	return res, n.awaitShown(ctx)
 }
 
 // commitSinceVersion is the cluster version from which on every node supports Commit.
