@@ -34,6 +34,7 @@ type ContactsReporter struct {
 	DutyRoom string // the duty room's public number
 
 	people   []state.KeyContact
+	more     int // people who have found no room
 	nextRead time.Time
 }
 
@@ -49,21 +50,35 @@ func (r *ContactsReporter) Due(now time.Time, v *state.View) (x state.KeyContact
 		if err := cmp.Or(bookErr, err); err != nil {
 			return x, false, err
 		}
-		r.people = addPeople(v, people, leaders(v, book), len(people)+maxLeaders)
+		all := addPeople(v, people, leaders(v, book))
+		r.people = slices.Concat(first(people, maxOnDuty), first(all[len(people):], maxLeaders))
+		r.more = len(all) - len(r.people)
 		r.nextRead = now.Add(bookPause + time.Duration(len(book))*bookPausePerName)
 	}
-	x = state.KeyContacts{DutyRoom: r.DutyRoom, People: r.people}
-	if x.Callers, err = callers(v, place.Parent); err != nil {
+	callers, err := callers(v, place.Parent)
+	version, versionErr := v.ClusterVersion()
+	if err := cmp.Or(err, versionErr); err != nil {
 		return x, false, err
+	}
+	x = state.KeyContacts{DutyRoom: r.DutyRoom, People: r.people, Callers: first(callers, state.MaxKeyContacts)}
+	if version >= state.MoreContactsSince {
+		x.MorePeople, x.MoreCallers = r.more, len(callers)-len(x.Callers)
 	}
 	due, err = v.KeyContactsDue(x)
 	return x, due, err
 }
 
-// addPeople adds those with a number that isn't listed yet, until the list has limit entries.
-func addPeople(v *state.View, list []state.KeyContact, entries []state.Contact, limit int) []state.KeyContact {
+func first(list []state.KeyContact, n int) []state.KeyContact { return list[:min(len(list), n)] }
+
+// addPeople adds those with a number that isn't listed yet.
+func addPeople(v *state.View, list []state.KeyContact, entries []state.Contact) []state.KeyContact {
+	keyOf := func(p state.KeyContact) state.KeyContact { return state.KeyContact{Unit: p.Unit, Mobile: p.Mobile} }
+	listed := make(map[state.KeyContact]bool)
+	for _, p := range list {
+		listed[keyOf(p)] = true
+	}
 	for _, c := range entries {
-		if len(c.Mobiles) == 0 || len(list) >= limit {
+		if len(c.Mobiles) == 0 {
 			continue
 		}
 		u, err := v.Unit(c.Unit)
@@ -71,9 +86,8 @@ func addPeople(v *state.View, list []state.KeyContact, entries []state.Contact, 
 		if !c.Unit.InBook() {
 			p.Unit = c.Unit
 		}
-		listed := slices.ContainsFunc(list, func(q state.KeyContact) bool { return q.Mobile == p.Mobile && q.Unit == p.Unit })
-		if err == nil && !u.Revoked && !listed {
-			list = append(list, p)
+		if err == nil && !u.Revoked && !listed[keyOf(p)] {
+			list, listed[keyOf(p)] = append(list, p), true
 		}
 	}
 	return list
@@ -99,7 +113,7 @@ func onDuty(v *state.View, now time.Time) ([]state.KeyContact, error) {
 			}
 		}
 	}
-	return addPeople(v, nil, entries, maxOnDuty), cmp.Or(err1, err2)
+	return addPeople(v, nil, entries), cmp.Or(err1, err2)
 }
 
 // leaders lists the entries with a leader's title, the first to try first. A village's leaders aren't the site's.
@@ -140,14 +154,14 @@ func callers(v *state.View, parent fusion.Site) (list []state.KeyContact, _ erro
 			passed = append(passed, a.Unit)
 		}
 	}
-	list = addPeople(v, nil, own, state.MaxKeyContacts)
+	list = addPeople(v, nil, own)
 	if len(passed) == 0 {
 		return list, cmp.Or(err1, err2)
 	}
 	below, err3 := v.SiteContacts()
 	for _, x := range below {
 		for _, p := range x.Contacts.Callers {
-			if slices.Contains(passed, p.Unit) && len(list) < state.MaxKeyContacts {
+			if slices.Contains(passed, p.Unit) {
 				list = append(list, p)
 			}
 		}

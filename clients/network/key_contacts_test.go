@@ -112,3 +112,16 @@ func FuzzAChildGivesNumbersOnlyOfItsSubtree(f *testing.F) {
 		}
 	})
 }
+
+func TestTheParentLearnsHowManyNumbersHaveFoundNoRoom(t *testing.T) {
+	t.Parallel()
+	p := newProvince(t, 1, 2, 2)
+	p.keepGivingContacts(township, &network.ContactsReporter{})
+	for i := range uint16(11) {
+		p.addPerson(201+i, "甲", "古市镇", "副镇长")
+	}
+	p.run(time.Minute)
+	if x := must(p.Sites[county].State().SiteContacts())[0].Contacts; len(x.People) != 8 || x.MorePeople != 3 {
+		t.Errorf("the county keeps %+v", x)
+	}
+}

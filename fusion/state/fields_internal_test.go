@@ -23,6 +23,8 @@ const releasedFields = "testdata/released-fields.txt"
 // op's type number, followed by the CBOR keys that lead to the field, such as "op 6 14".
 var opFieldsSince = map[string]uint32{
 	"op 155":       EnvelopesSince,
+	"op 145 4":     MoreContactsSince,
+	"op 145 5":     MoreContactsSince,
 	"op 160":       HelpSince,
 	"op 89 1 1 15": AddresseesSince, // never sent: see forOtherSites
 }

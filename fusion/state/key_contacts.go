@@ -16,6 +16,7 @@ func keyContactsSubject() subject {
 		commands: commands{
 			command.KeyContactsSend: onCommand[KeyContacts]{
 				run: (*change).sendKeyContacts, since: keyContactsSince, class: Housekeeping, reserve: wholeReserve,
+				version: func(x KeyContacts) uint32 { return needs(MoreContactsSince, x.MorePeople+x.MoreCallers != 0) },
 			},
 		},
 		events: events{"site_contacts": eventOf[PeerKey]}, // it has no numbers, since events outlive an erasure
@@ -29,6 +30,9 @@ func keyContactsSubject() subject {
 // MaxKeyContacts limits the key people of a site, and its callers.
 const MaxKeyContacts = 100
 
+// MoreContactsSince is the cluster version from which KeyContacts count whom they leave out.
+const MoreContactsSince = 12
+
 const (
 	keyContactsSince = 11 // a cluster version
 	keyContactsRef   = "contacts"
@@ -39,6 +43,9 @@ type KeyContacts struct {
 	DutyRoom string       `json:"duty_room,omitempty" cbor:"1,keyasint,omitempty"` // the duty room's public number
 	People   []KeyContact `json:"people,omitempty" cbor:"2,keyasint,omitempty"`    // those on duty, then the leaders
 	Callers  []KeyContact `json:"callers,omitempty" cbor:"3,keyasint,omitempty"`   // the senders of open alerts
+
+	MorePeople  int `json:"more_people,omitempty" cbor:"4,keyasint,omitempty"`  // how many People have found no room
+	MoreCallers int `json:"more_callers,omitempty" cbor:"5,keyasint,omitempty"` // how many Callers have found no room
 }
 
 // KeyContact is a person with a telephone number.
@@ -68,15 +75,16 @@ func siteContactsKey() kv.Key { return tCondition.Named("k") } // site → SiteC
 func sentContactsKey() kv.Key { return tCondition.Named("t") } // sentContacts
 
 func (x KeyContacts) equal(y KeyContacts) bool {
-	return x.DutyRoom == y.DutyRoom && slices.Equal(x.People, y.People) && slices.Equal(x.Callers, y.Callers)
+	return x.DutyRoom == y.DutyRoom && slices.Equal(x.People, y.People) && slices.Equal(x.Callers, y.Callers) &&
+		x.MorePeople == y.MorePeople && x.MoreCallers == y.MoreCallers
 }
 
 func (x KeyContacts) check() error {
 	unfit := func(p KeyContact) bool {
 		return !printable(p.Name, MaxName) || Contact{Mobiles: []string{p.Mobile}, Duty: p.Duty}.Check() != nil
 	}
-	if max(len(x.People), len(x.Callers)) > MaxKeyContacts || !printable(x.DutyRoom, MaxName) ||
-		slices.ContainsFunc(slices.Concat(x.People, x.Callers), unfit) {
+	if max(len(x.People), len(x.Callers)) > MaxKeyContacts || min(x.MorePeople, x.MoreCallers) < 0 ||
+		!printable(x.DutyRoom, MaxName) || slices.ContainsFunc(slices.Concat(x.People, x.Callers), unfit) {
 		return bad("bad_payload", "a site has at most %d valid key people, and as many callers", MaxKeyContacts)
 	}
 	return nil
@@ -111,6 +119,9 @@ func (c *change) sendKeyContacts(x KeyContacts) error {
 }
 
 func (c *change) tellKeyContacts(x KeyContacts, to fusion.Site) {
+	if releaseOf(c, to).Version < MoreContactsSince {
+		x.MorePeople, x.MoreCallers = 0, 0
+	}
 	if p := c.peerOf(to); p.enrolled() {
 		o := op.Op{ID: c.ownOpID(keyContactsRef, to), Type: op.KeyContactsSent, Precedence: uint8(fusion.Immediate)}
 		c.send(ledger.Letter{Op: o, About: keyContactsRef, Stays: true}, x, []fusion.Site{to})

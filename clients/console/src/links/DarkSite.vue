@@ -21,6 +21,7 @@ const link = computed(() => sites.list.filter((s) => s.site === site).map(linkOf
     {{ x.who }}
     <button class="link" :title="$t('links.dial')" @click="attempt(() => dial(x.number))">{{ x.number }}</button>
   </p>
+  <p v-if="numbers.moreOf(site)">{{ $t('links.more_numbers', { n: numbers.moreOf(site) }) }}</p>
   <p v-if="link?.urgent" class="warn">{{ $t('links.urgent', link.urgent) }}</p>
   <p>{{ link ? leftWords(link) : $t('links.ask_parent') }}</p>
   <LostLine v-if="link" :site="link.site" details />

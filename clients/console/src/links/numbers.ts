@@ -39,5 +39,10 @@ export const useSiteNumbers = defineStore('site-numbers', () => {
     const named = people.map(({ name, duty = '', mobile }) => ({ who: name.includes(duty) ? name : `${duty} ${name}`, number: mobile }))
     return room ? [{ who: i18n.global.t('links.duty_room'), number: room }, ...named] : named
   }
-  return { contacts, of }
+  /** How many more numbers a site has than it could give. */
+  function moreOf(site: number): number {
+    const { more_people: people = 0, more_callers: callers = 0 } = bySite.value.get(site) ?? {}
+    return people + callers
+  }
+  return { contacts, of, moreOf }
 })

@@ -13,6 +13,7 @@ export const zh = {
     left: '还可试：{list}', untried: '{bearer}（未试）', unanswered: '{bearer}（无应答）', stick: '送 U 盘',
     outdated: '读不到链路状态，正在重试', cuts_below: '更下级有 {n} 处通信中断',
     duty_room: '值班室', dial: '拨打', dial_who: '打{who}', write: '发消息', edits: '{n} 项跨站通话组修改待处理', no_number: '未登记该站值班电话',
+    more_numbers: '该站另有 {n} 个号码未上报本站',
     ask_parent: '它的上级站点存有其电话',
   },
 }
@@ -33,6 +34,7 @@ export const en: typeof zh = {
     left: 'Also try: {list}', untried: '{bearer} (untried)', unanswered: '{bearer} (no answer)', stick: 'a USB stick',
     outdated: 'The links can’t be read. Retrying', cuts_below: '1 cut further down | {n} cuts further down',
     duty_room: 'duty room', dial: 'Dial', dial_who: 'Dial {who}', write: 'Write',
+    more_numbers: 'The site has {n} more numbers, which we were not given',
     edits: '1 edit of a shared group waits | {n} edits of shared groups wait',
     no_number: 'No telephone number is known',
     ask_parent: 'The site above it has its numbers',

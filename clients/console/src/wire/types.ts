@@ -1750,6 +1750,8 @@ export interface KeyContacts {
   duty_room?: string
   people?: KeyContact[]
   callers?: KeyContact[]
+  more_people?: number
+  more_callers?: number
 }
 
 /** report.Kind */
