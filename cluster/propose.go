@@ -177,7 +177,7 @@ func (n *Node) encode(cmd *command.Command) ([]byte, error) {
 	}
 	current := n.fsm.version.Load()
 	if len(cmd.Jumps) == 0 { // or another node has dated it
-		cmd.Jumps = n.usableJumps().Recent(cmd.At)
+		cmd.Jumps = state.JumpsFor(*cmd, n.usableJumps())
 	}
 	*cmd = state.WithVerdicts(*cmd, current)
 	if needed := n.machine.Since(*cmd); needed > current {

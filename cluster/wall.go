@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"sync"
 	"time"
 
@@ -44,10 +43,10 @@ type stepLog struct {
 
 // note compares a reading with the last one. The caller holds the lock.
 func (l *stepLog) note(now moment) {
-	if by := l.last.driftUntil(now); !l.last.wall.IsZero() && by.Abs().Milliseconds() >= clock.MinJump {
-		jump := clock.Jump{From: now.wall.Add(-by).UnixMilli(), By: by.Milliseconds()}
-		kept := l.jumps[max(0, len(l.jumps)+1-clock.MaxJumps):]
-		l.jumps, l.unsaved = append(slices.Clip(kept), jump), true
+	by := l.last.driftUntil(now)
+	step := clock.Jump{From: now.wall.Add(-by).UnixMilli(), By: by.Milliseconds()}
+	if jumps, counts := l.jumps.With(step); counts && !l.last.wall.IsZero() {
+		l.jumps, l.unsaved = jumps, true
 	}
 	l.last = now
 }

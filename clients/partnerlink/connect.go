@@ -1,6 +1,7 @@
 package partnerlink
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -31,7 +32,8 @@ const refusedPause = 10 * time.Second
 func (l *Links) Accept(w http.ResponseWriter, r *http.Request, p state.Partner) error {
 	key := r.Header.Get(KeyHeader)
 	hash := sha256.Sum256([]byte(key))
-	switch err := p.CheckKey(hash[:], l.now()); {
+	age, err := state.Look(l.deps.Record, func(v *state.View) (state.Millis, error) { return v.Age(p.At, l.now()), nil })
+	switch err := cmp.Or(err, p.CheckKey(hash[:], age)); {
 	case p.Kind != state.PartnerSite:
 		return partner.ErrNotDisclosed
 	case key == "" || !websocket.IsWebSocketUpgrade(r):

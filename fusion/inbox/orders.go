@@ -25,6 +25,9 @@ func (s *survey) standingOrders() (list []Item, known map[fusion.ID]bool) {
 		if !s.ok(err) || r.Start < s.from {
 			break
 		}
+		if r.IsPartners() { // withOlderOwed has its message
+			continue
+		}
 		known[r.ID] = true
 		if it, found := s.order(r); found {
 			list = append(list, it)
@@ -56,7 +59,7 @@ func (s *survey) order(r state.RollCall) (Item, bool) {
 // stands reports whether an order's message still holds, and adds what its list knows.
 func (s *survey) stands(it *Item) bool {
 	r, there, err := s.v.RollCall(it.Order)
-	if !s.ok(err) || !there { // a partner's order has no list
+	if !s.ok(err) || !there { // a partner's order
 		isIt := func(m state.Message) bool { return m.ID == it.Order }
 		return s.v.Age(it.hereSince(), s.now) < state.OrderLapsesAfter || slices.ContainsFunc(s.lastingOrders(), isIt)
 	}

@@ -109,6 +109,12 @@ func (g *Gate) Post(ctx context.Context, s Sight, t Text) error {
 	if _, known := state.Find(g.record, (*state.View).Message, id); known {
 		return nil
 	}
+	if !t.CallsOff.IsZero() && mayWrite {
+		id = state.PartnersCallOffID(MessageID(s.Partner, t.CallsOff))
+		if _, known := state.Find(g.record, (*state.View).Message, id); known { // our desk may have come first
+			return nil
+		}
+	}
 	writer := cmp.Or(t.Device, s.Partner.ID)
 	if t.Flash { // chatter mustn't use up an order's allowance
 		writer = writer.Derive("flash")

@@ -210,8 +210,8 @@ func TestAPartnersOrderAndItsCallOffAreKnownByTheirFields(t *testing.T) {
 	}
 }
 
-func TestAPartnersOrderStandsAsLongAsItsCallOffCanCome(t *testing.T) {
-	for _, end := range []string{"call-off", "withdrawal"} {
+func TestAPartnersOrderStandsUntilThePartnerOrTheDeskCallsItOff(t *testing.T) {
+	for _, end := range []string{"partner", "desk", "desk after the share"} {
 		t.Run(end, func(t *testing.T) {
 			s := newSite(t)
 			const week = 7 * 24 * time.Hour
@@ -239,10 +239,18 @@ func TestAPartnersOrderStandsAsLongAsItsCallOffCanCome(t *testing.T) {
 			post(partner.Text{ID: order, Text: "上山", Order: true})
 			s.now = s.now.Add(week)
 			wantStanding(true)
-			if end == "call-off" {
+			if end == "desk after the share" {
+				s.do(command.DisclosureWithdraw, state.IDKey{ID: share})
+				wantStanding(true)
+			}
+			if end == "partner" {
 				post(partner.Text{ID: newID(), Text: "可以返回", CallsOff: order})
 			} else {
-				s.do(command.DisclosureWithdraw, state.IDKey{ID: share})
+				lists, _ := state.Look(s, func(v *state.View) ([]state.RollCall, error) {
+					return state.Collect(v.StandingOrders(state.MillisOf(s.now)))
+				})
+				s.do(command.OrderCallOff, state.OrderCallOff{Order: lists[0].ID, From: wang, Text: "可以返回"})
+				s.shows("", "可以返回") // its order still stands for its own people
 			}
 			wantStanding(false)
 		})

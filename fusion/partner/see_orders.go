@@ -103,5 +103,14 @@ func (s *survey) shows(m state.Message, x DisclosedMessage) bool {
 	n := s.Groups[x.Group]
 	covers := func(d scope) bool { return d.Has(state.DisclosedMessages) && d.showsMessage(m, n) }
 	return slices.Contains(m.To, n) && m.At >= s.Since[x.Group] && slices.ContainsFunc(s.scopes, covers) &&
-		(!x.Guest || s.readsGuest(m.From))
+		(!x.Guest || s.readsGuest(m.From)) && (x.Guest || !s.callsItsOrderOff(m))
+}
+
+// callsItsOrderOff finds our desk's call-off of this partner's order, which still stands for the partner's people.
+func (s *survey) callsItsOrderOff(m state.Message) bool {
+	if m.CallsOff.IsZero() {
+		return false
+	}
+	order, err := s.view.Message(m.CallsOff)
+	return err == nil && order.From == s.Partner.Unit
 }

@@ -181,7 +181,7 @@ func (c *change) checkDisclosed(p Partner, d Disclosure) error {
 
 func (c *change) checkJoint(d Disclosure, open []Disclosure) error {
 	joinedAlready := func(o Disclosure) bool {
-		return o.Partner == d.Partner && o.Has(DisclosedSpeech) && !o.Over(c.at()) &&
+		return o.Partner == d.Partner && o.Has(DisclosedSpeech) && !o.Over(c.asOf(o.At)) &&
 			(slices.Equal(o.Groups, d.Groups) || (!d.Joins.IsZero() && o.Joins == d.Joins))
 	}
 	switch {
@@ -223,7 +223,7 @@ func (c *change) approveDisclosure(a DisclosureApproval) error {
 	}
 	what := "批准共享"
 	switch {
-	case d.Over(c.at()):
+	case d.Over(c.asOf(d.At)):
 		return conflict("disclosure_over", "the disclosure has ended")
 	case d.Approved != nil:
 		return conflict("disclosure_approved", "%s has approved it already", d.Approved.Name)
@@ -276,7 +276,7 @@ func (c *change) openDisclosure(id fusion.ID) (Disclosure, error) {
 }
 
 func (c *change) endDisclosure(d Disclosure, by, what string) {
-	if c.at() >= d.Until { // it ended by itself first, though the record hasn't noted that yet
+	if d = d.after(c.cmd.Jumps); c.at() >= d.Until { // it ended by itself first, though the record hasn't noted that yet
 		by, what = "", disclosureExpired
 	}
 	d.Ended, d.EndedBy = min(c.at(), d.Until), by
@@ -286,12 +286,12 @@ func (c *change) endDisclosure(d Disclosure, by, what string) {
 	}
 }
 
-func expiredDisclosures(r kv.Source, now Millis, limit int) []Disclosure {
-	list := slices.DeleteFunc(openDisclosures(r), func(d Disclosure) bool { return now < d.Until })
+func expiredDisclosures(r kv.Source, now moment, limit int) []Disclosure {
+	list := slices.DeleteFunc(openDisclosures(r), func(d Disclosure) bool { return now.asOf(d.At) < d.Until })
 	return list[:min(len(list), limit)]
 }
 
-func (c *change) expireDisclosures(now Millis, limit *int) {
+func (c *change) expireDisclosures(now moment, limit *int) {
 	for _, d := range expiredDisclosures(c, now, *limit) {
 		c.endDisclosure(d, "", disclosureExpired)
 		*limit--

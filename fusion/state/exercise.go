@@ -205,7 +205,7 @@ func (c *change) retainExercises(until Millis, limit *int) {
 func (v *View) PresentExercise() (Exercise, error) {
 	return kv.Ask(v.r, func(r kv.Source) Exercise {
 		x, _ := currentExercise(r)
-		return x
+		return asShown(v, x)
 	})
 }
 

@@ -82,7 +82,7 @@ func (c *change) expire(x ExpireChange) error {
 
 // ExpireDue reports whether an Expire would find anything to do, so that an idle site writes nothing.
 func (v *View) ExpireDue(x ExpireChange) (bool, error) {
-	x.jumps = v.Jumps.Recent(int64(x.Now))
+	x.jumps = v.Jumps
 	return kv.Ask(v.r, func(r kv.Source) bool {
 		return slices.ContainsFunc(declared.expiries, func(e expiry) bool { return e.due != nil && e.due(r, x) })
 	})
@@ -90,7 +90,7 @@ func (v *View) ExpireDue(x ExpireChange) (bool, error) {
 
 // ExpireBacklog counts the objects that are due, up to a limit. A kind that can't be counted counts as one.
 func (v *View) ExpireBacklog(x ExpireChange, limit int) (int, error) {
-	x.jumps = v.Jumps.Recent(int64(x.Now))
+	x.jumps = v.Jumps
 	return kv.Ask(v.r, func(r kv.Source) (n int) {
 		for _, e := range declared.expiries {
 			switch {

@@ -3,6 +3,8 @@ package state
 import (
 	"regexp"
 	"strings"
+
+	"github.com/guantong-net/guantong/fusion"
 )
 
 // FieldsSince is the cluster version that added Alert.Zone, Entry.Partner, Message.Writer and IntakeChanges.
@@ -18,6 +20,11 @@ func frozenZoneByText(a Alert) bool {
 
 // frozenPartnerByText recognises the outage of a partner's link in an entry from before FieldsSince.
 func frozenPartnerByText(e Entry) bool { return strings.HasPrefix(e.Text, "协同单位 ") }
+
+// frozenPartnersOrderByText recognises a partner's order that another site has passed on.
+func frozenPartnersOrderByText(m Message) bool {
+	return m.Precedence == fusion.Flash && m.CallsOff.IsZero() && strings.Contains(m.Text, "【撤离令：立即撤离】")
+}
 
 // frozenPassedOnTag begins the detail of a refusal whose message went to the duty room. A site doesn't know its
 // terminals' versions, and an older one couldn't read an op with a further field.

@@ -57,7 +57,7 @@ func (c *change) noteHandOut(a Audit) {
 			c.keepHandOut(a)
 		}
 	case c.givesAccess(a.Action):
-		if l, _ := kv.Get[Login](c, tLogin.Named(a.By)); c.at() < l.SupervisedUntil {
+		if l, _ := kv.Get[Login](c, tLogin.Named(a.By)); l.SupervisedUntil != 0 && c.moment().until(l.SupervisedUntil) > 0 {
 			c.keepHandOut(a)
 		}
 	}

@@ -45,7 +45,7 @@ func (s *site) command(typ command.Type, payload any) command.Command {
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	cmd.Jumps = s.jumps.Recent(s.now)
+	cmd.Jumps = state.JumpsFor(cmd, s.jumps)
 	return cmd
 }
 

@@ -49,7 +49,7 @@ func (c *change) inviteSite(x SiteInvitation) error {
 	all := kv.List[SiteInvitation](c, tInvitation.Key())
 	kept := 0
 	for _, old := range all {
-		if old.Expires+keepInvitation > c.at() {
+		if old.Expires+keepInvitation > c.asOf(old.At) {
 			kept++
 		} else {
 			c.Delete(tInvitation.Named(string(old.Hash)))
@@ -77,7 +77,7 @@ func (c *change) enrolInvited(x SiteEnrolling) error {
 		return fusion.E(fusion.NotAllowed, "token_unknown", "no such invitation was made at this site")
 	case t.Used != 0:
 		return fusion.E(fusion.NotAllowed, "token_used", "the invitation was used before, for site %d", t.Site)
-	case t.Expires <= c.at():
+	case t.Expires <= c.asOf(t.At):
 		return fusion.E(fusion.NotAllowed, "token_expired", "the invitation's time is over")
 	case t.Site != x.Peer.Site:
 		return fusion.E(fusion.NotAllowed, "token_other_site", "the invitation is for site %d, not for site %d", t.Site, x.Peer.Site)

@@ -23,6 +23,8 @@ type moment struct {
 
 func (c *change) moment() moment { return moment{c.at(), c.cmd.Jumps} }
 
+func (v *View) moment(now Millis) moment { return moment{now, v.Jumps} }
+
 // since returns how long ago a time of this site was.
 func (m moment) since(t Millis) Millis { return m.at - Millis(m.jumps.Start(int64(t))) }
 
@@ -32,10 +34,10 @@ func (m moment) until(t Millis) Millis {
 }
 
 // Age returns how long ago a time of this site was. A jump of the node's clock doesn't count.
-func (v *View) Age(t, now Millis) Millis { return moment{now, v.Jumps}.since(t) }
+func (v *View) Age(t, now Millis) Millis { return v.moment(now).since(t) }
 
 // TimeLeft returns how long it is to a deadline of this site. A jump of the node's clock doesn't count.
-func (v *View) TimeLeft(t, now Millis) Millis { return moment{now, v.Jumps}.until(t) }
+func (v *View) TimeLeft(t, now Millis) Millis { return v.moment(now).until(t) }
 
 // Ago returns the time from which to search for all that is younger than an age.
 func (v *View) Ago(age, now Millis) Millis { return Millis(v.Jumps.Ago(int64(now), int64(age))) }

@@ -188,3 +188,87 @@ func TestATemporaryGroupOfASiteWithASlowClockLastsItsTime(t *testing.T) {
 		t.Error("it outlives its hour")
 	}
 }
+
+func TestAJumpOfTheClockEndsNothingThatWasGivenForATime(t *testing.T) {
+	s := phoneSite(t)
+	in := func(ms int64) state.Millis { return state.Millis(s.now + ms) }
+	s.invite(1, state.PhoneInvitation{User: "zhang", Uses: 2, Lasts: 100 * oneDay})
+	phone := s.do(command.PhoneEnrol, enrolling(1, 1, "手机"))
+	s.do(command.ProgramKeyAdd, state.ProgramKey{Name: "k", User: "zhang", Hash: secretHash(2), Expires: in(oneHour)})
+	s.do(command.SituationLinkAdd, state.SituationLink{Name: "大屏", Hash: secretHash(3), Expires: in(oneHour)})
+	s.do(command.TokenAdd, state.JoinToken{Hash: token(1), Expires: in(oneHour)})
+	invited := s.do(command.PartnerAdd,
+		state.Partner{Name: "部队", Kind: state.PartnerSite, Salt: secretHash(4), Hash: secretHash(5)})
+	share := s.do(command.DisclosureAsk, state.Disclosure{DisclosureScope: state.DisclosureScope{Partner: invited,
+		Kinds: []state.DisclosedKind{state.DisclosedWarnings}, Until: in(oneHour)}})
+	s.do(command.ExerciseBegin, state.ExerciseBeginning{Name: "演练", Lasts: 3600})
+	wantLeft := func(want bool) {
+		t.Helper()
+		v := s.view()
+		for name, end := range map[string]state.Millis{
+			"invitation": must[state.PhoneInvitation](t)(v.PhoneInvitation(secretHash(1))).Ends,
+			"key":        must[state.ProgramKey](t)(v.ProgramKey(secretHash(2))).Expires,
+			"link":       must[[]state.SituationLink](t)(v.SituationLinks())[0].Expires,
+			"share":      must[state.Disclosure](t)(v.Disclosure(share)).Until,
+			"exercise":   must[state.Exercise](t)(v.PresentExercise()).Until,
+		} {
+			if left := end - in(0); (left > 0) != want || max(left, -left) > oneHour {
+				t.Errorf("the %s has %d ms left", name, left)
+			}
+		}
+	}
+
+	s.jump(366 * oneDay)
+	wantLeft(true)
+	s.do(command.PhoneEnrol, enrolling(1, 2, "平板"))
+	s.do(command.TokenUse, state.TokenUse{Hash: token(1), Node: "b", Address: "10.0.0.2:7000"})
+	s.do(command.PartnerBind, state.PartnerBinding{Partner: invited, KeyHash: secretHash(6), Site: "部队"})
+	s.do(command.DisclosureApprove, state.DisclosureApproval{ID: share})
+	s.do(command.TokenAdd, state.JoinToken{Hash: token(2), Expires: in(oneHour)})
+
+	s.after(oneHour)
+	wantLeft(false)
+	s.refused("token_expired", command.TokenUse, state.TokenUse{Hash: token(2), Node: "c", Address: "10.0.0.3:7000"})
+	for _, want := range []bool{true, false} {
+		s.after(60 * oneDay)
+		if p := must[state.EnrolledPhone](t)(s.view().EnrolledPhone(phone)); (p.Ended(in(0)) == 0) != want {
+			t.Errorf("at %d the phone is %+v", s.now, p)
+		}
+	}
+}
+
+func TestAPartnersOrderStandsAtEachSiteUntilSomebodyCallsItOff(t *testing.T) {
+	for _, by := range []string{"partner", "county", "township"} {
+		county, town := countyAndTownship(t)
+		id := county.do(command.PartnerAdd,
+			state.Partner{Name: "部队", Kind: state.PartnerSite, Salt: secretHash(4), Hash: secretHash(5)})
+		m := flashFor(0)
+		m.From = must[state.Partner](t)(county.view().Partner(id)).Unit
+		m.Order, m.Text = fusion.ID{8}, "连长：【撤离令：立即撤离】上山"
+		county.doAs(m.Order, command.MessagePost, m)
+		exchange(county, town)
+		county.after(40 * oneDay)
+		town.after(40 * oneDay)
+		lists := town.listIDs(town.view().StandingOrders(state.Millis(town.now)))
+		if !county.isUnderOrder(10002) || !town.isUnderOrder(20001) || len(lists) != 1 {
+			t.Fatalf("the order has lapsed; the township's desk sees %d", len(lists))
+		}
+		switch by {
+		case "partner":
+			m.Order, m.CallsOff, m.Text = fusion.ID{}, m.Order, "已解除"
+			county.doAs(state.PartnersCallOffID(m.CallsOff), command.MessagePost, m)
+		case "county":
+			county.callOff(lists[0])
+		default:
+			town.callOff(lists[0])
+		}
+		exchange(county, town)
+		if county.isUnderOrder(10002) != (by == "township") || town.isUnderOrder(20001) {
+			t.Errorf("called off by the %s, it stands at the county: %t, at the township: %t", by,
+				county.isUnderOrder(10002), town.isUnderOrder(20001))
+		}
+		if told := town.callOffsTo(10100); len(told) != 1 || told[0].CallsOff != (fusion.ID{8}) {
+			t.Errorf("called off by the %s, the township is told %+v", by, told)
+		}
+	}
+}

@@ -88,7 +88,7 @@ func (c *change) editLogin(user string, edit func(*Login)) error {
 
 func (c *change) refuseLogin(x LoginRefusal) error {
 	return c.editLogin(x.User, func(l *Login) {
-		if c.at()-l.RefusedAt > RefusalMemory {
+		if c.moment().since(l.RefusedAt) > RefusalMemory {
 			l.Refusals = 0
 		}
 		l.Refusals, l.RefusedAt = l.Refusals+1, c.at()
@@ -147,7 +147,7 @@ func (c *change) dropLogin(user string) {
 // Login returns what is kept beside a user. It is empty if there is nothing.
 func (v *View) Login(user string) (Login, error) {
 	l, _, err := kv.Find[Login](v.r, tLogin.Named(user))
-	return l, err
+	return asShown(v, l), err
 }
 
 // RefusedLogins lists the users whose last log-in was refused.

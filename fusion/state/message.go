@@ -208,6 +208,7 @@ func (c *change) acceptMessage(m Message, checkFiles func(Message) error) error 
 	c.saveMessage(m)
 	c.createReceipts(m, kinds)
 	c.logPartnersFlash(m)
+	c.takePartnersMessage(m)
 	c.index().Fill() // writes a block of the search index, if one is due
 	// File it under the incident that its position works on.
 	c.fileFromPosition(m.Position, MessageItem, m.ID)

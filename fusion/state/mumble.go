@@ -73,11 +73,11 @@ func (c *change) addMumbleDevice(d MumbleDevice) error {
 		return bad("bad_token", "a secret is known by a hash of %d octets", sha256.Size)
 	case kv.Has(c, mumbleSecretKey(d.Hash)):
 		return conflict("token_known", "the secret was used before")
-	case d.phoneEnded(c, c.at()):
+	case d.phoneEnded(c, c.moment()):
 		return conflict("phone_revoked", "the phone's enrolment has ended")
 	}
 	for _, old := range mumbleDevicesOf(c, d.User) {
-		if old.phoneEnded(c, c.at()) || (!d.Phone.IsZero() && old.Phone == d.Phone) {
+		if old.phoneEnded(c, c.moment()) || (!d.Phone.IsZero() && old.Phone == d.Phone) {
 			c.dropMumbleDevice(old)
 		}
 	}
@@ -98,12 +98,12 @@ func (c *change) saveMumbleDevice(d MumbleDevice) {
 	c.emit("mumble_device", d.ID.String(), d)
 }
 
-func (d MumbleDevice) phoneEnded(r kv.Source, now Millis) bool {
+func (d MumbleDevice) phoneEnded(r kv.Source, now moment) bool {
 	if d.Phone.IsZero() {
 		return false
 	}
 	p, there := kv.Get[EnrolledPhone](r, phoneKey(d.Phone))
-	return !there || p.User != d.User || p.Ended(now) != 0
+	return !there || p.User != d.User || p.Ended(now.asOf(p.At)) != 0
 }
 
 func (c *change) revokeMumbleDevice(x IDKey) error {
@@ -171,7 +171,8 @@ func mumbleDevicesOf(r kv.Source, user string) (list []MumbleDevice) {
 // MumbleDevicesOf lists a user's devices, without those whose phone has ended.
 func (v *View) MumbleDevicesOf(user string, now Millis) ([]MumbleDevice, error) {
 	return kv.Ask(v.r, func(r kv.Source) []MumbleDevice {
-		return slices.DeleteFunc(mumbleDevicesOf(r, user), func(d MumbleDevice) bool { return d.phoneEnded(r, now) })
+		hasEnded := func(d MumbleDevice) bool { return d.phoneEnded(r, v.moment(now)) }
+		return slices.DeleteFunc(mumbleDevicesOf(r, user), hasEnded)
 	})
 }
 
@@ -186,7 +187,7 @@ func (v *View) MumbleDevice(id fusion.ID, now Millis) (MumbleDevice, error) {
 	if err != nil {
 		return d, err
 	}
-	ended, err := kv.Ask(v.r, func(r kv.Source) bool { return d.phoneEnded(r, now) })
+	ended, err := kv.Ask(v.r, func(r kv.Source) bool { return d.phoneEnded(r, v.moment(now)) })
 	if err == nil && ended {
 		err = missing("mumble_device_unknown", "the device has ended with its phone")
 	}

@@ -21,6 +21,7 @@ func nodeSubject() subject {
 			command.NodeAnnounce: onCommand[NodeAddresses]{run: (*change).announceNode},
 			command.TokenAdd: onCommand[JoinToken]{
 				run: (*change).addToken, audit: "node.token", class: Housekeeping,
+				version: func(t JoinToken) uint32 { return needs(DurationsSince, t.At != 0) },
 			},
 			command.TokenUse: onCommand[TokenUse]{run: (*change).useToken, audit: "node.join", class: Housekeeping},
 		},
@@ -77,6 +78,7 @@ type JoinToken struct {
 	Hash    []byte `json:"hash"` // SHA-256 of the token's secret
 	Expires Millis `json:"expires"`
 	By      string `json:"by,omitempty"`
+	At      Millis `json:"at,omitempty"`   // set by Apply
 	Node    string `json:"node,omitempty"` // the node that used it
 }
 
@@ -110,7 +112,7 @@ func (c *change) addToken(t JoinToken) error {
 	all := kv.List[JoinToken](c, tToken.Key())
 	kept := 0
 	for _, old := range all {
-		if old.Expires+tokenKept >= c.at() {
+		if old.Expires+tokenKept >= c.asOf(old.At) {
 			kept++
 		} else {
 			c.Delete(tToken.Named(string(old.Hash)))
@@ -122,7 +124,9 @@ func (c *change) addToken(t JoinToken) error {
 	if kv.Has(c, tToken.Named(string(t.Hash))) {
 		return conflict("token_known", "the token was made before")
 	}
-	t.By = c.cmd.By
+	if t.By = c.cmd.By; c.clusterReached(DurationsSince) {
+		t.At = c.at()
+	}
 	c.Save(tToken.Named(string(t.Hash)), t)
 	return nil
 }
@@ -139,7 +143,7 @@ func (c *change) useToken(u TokenUse) error {
 		return fusion.E(fusion.NotAllowed, "token_unknown", "no such token was made at this site")
 	case t.Node != "":
 		return fusion.E(fusion.NotAllowed, "token_used", "node %s used the token", t.Node)
-	case t.Expires <= c.at():
+	case t.Expires <= c.asOf(t.At):
 		return fusion.E(fusion.NotAllowed, "token_expired", "the token's time is over")
 	}
 	all := kv.List[Node](c, tNode.Key())

@@ -44,7 +44,7 @@ func (c *change) willBeCalledOff(r RollCall) bool {
 		(r.Exercise == "" && (c.clusterReached(DurationsSince) || releaseOf(c, r.Site).Version >= OrdersStandSince))
 }
 
-// IsPartnersOrder reports whether a message is an order of a joint group's other side. Such an order has no list.
+// IsPartnersOrder reports whether a message is an order of a joint group's other side. Its list names nobody.
 func (m Message) IsPartnersOrder() bool { return !m.Order.IsZero() && m.Order == m.ID }
 
 // UnderOrder reports whether an order stands for a person or a group, so that an all-clear mustn't send them back.
@@ -57,7 +57,7 @@ func (v *View) UnderOrder(n fusion.Number, exercise string, now Millis) (bool, e
 	}
 	return kv.Ask(v.r, func(s kv.Source) bool {
 		groups := append(groupsOfUnit(s, n), n)
-		orders := lastingPartnersOrders(s, groups, now)
+		orders := lastingPartnersOrders(s, groups, v.moment(now))
 		for _, g := range groups {
 			orders = append(orders, partnersOrdersSince(s, g, v.Ago(OrderLapsesAfter, now))...)
 		}

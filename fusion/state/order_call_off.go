@@ -47,7 +47,7 @@ func (c *change) callOffOrder(x OrderCallOff) error {
 		return bad("empty_message", "a call-off has a text")
 	}
 	m := Message{From: x.From, Position: x.Position, Text: x.Text, Precedence: fusion.Flash,
-		Lifetime: int(c.urgentLife()), Exercise: r.Exercise, CallsOff: r.ID}
+		Lifetime: int(c.urgentLife()), Exercise: r.Exercise, CallsOff: r.orderID()}
 	if _, err := c.checkParties(m); err != nil {
 		return err
 	}
@@ -115,7 +115,7 @@ func (c *change) endOrder(old RollCall, by string) RollCall {
 // command has room.
 func (c *change) continueCallOff(r RollCall) {
 	c.tellOfCallOff(r)
-	for _, id := range OrderMessageIDs(r.ID) {
+	for _, id := range append(OrderMessageIDs(r.ID), r.Message) { // a partner's has another ID
 		if m, there := kv.Get[Message](c, tMessage.OfID(id)); there && !m.Expired && c.Roomy() {
 			c.Delete(m.lifetimeKey())
 			m.Expired = true
@@ -202,7 +202,7 @@ func (c *change) nameOrder(m *Message) {
 		m.Order = order
 	}
 	if r, there := findLinked(c, callOffLinkKey(m.ID)); there && r.Site == m.From.Site() {
-		m.CallsOff = r.ID
+		m.CallsOff = r.orderID()
 	}
 }
 
@@ -215,7 +215,8 @@ func findLinked(s kv.Source, link kv.Key) (RollCall, bool) {
 
 // checkNoCallOff keeps a client, which chooses its message's ID, from calling an order off at other sites.
 func (c *change) checkNoCallOff(m Message) error {
-	if kv.Has(c, callOffLinkKey(m.ID)) {
+	isPartners := !m.CallsOff.IsZero() && m.ID == PartnersCallOffID(m.CallsOff) && isPartnersUnit(c, m.From)
+	if !isPartners && kv.Has(c, callOffLinkKey(m.ID)) {
 		return bad("bad_id", "this ID is reserved for the call-off of an order")
 	}
 	return nil
@@ -226,19 +227,19 @@ func (c *change) takeCallOff(m Message) {
 	if m.CallsOff.IsZero() {
 		return
 	}
-	if r, there := findRollCall(c, m.CallsOff); there && r.CalledOff == 0 {
+	if r, there := findOrder(c, m.CallsOff); there && r.CalledOff == 0 {
 		c.obeyCallOff(r, m.By, m.Text)
 	}
 }
 
 // takeEarlyCallOff acts on a call-off that has overtaken its order.
-func (c *change) takeEarlyCallOff(order fusion.ID) {
-	for part := range OrderMessageIDs(order) {
-		m, there := kv.Get[Message](c, tMessage.OfID(callOffID(order, part)))
+func (c *change) takeEarlyCallOff(r RollCall) {
+	for part := range OrderMessageIDs(r.ID) {
+		m, there := kv.Get[Message](c, tMessage.OfID(callOffID(r.ID, part)))
 		if !there {
 			continue
 		}
-		if c.nameOrder(&m); m.CallsOff == order {
+		if c.nameOrder(&m); m.CallsOff == r.orderID() {
 			c.Save(tMessage.OfID(m.ID), m)
 			if c.clusterReached(DurationsSince) {
 				c.indexHeeded(m)

@@ -109,6 +109,9 @@ func (c *change) linkOrder(r RollCall) {
 // forgetRollCall deletes a list that has ended and doesn't stand, with all that leads to it.
 func (c *change) forgetRollCall(r RollCall) {
 	c.Delete(r.under(tRollCall.Key()), rollPlaceKey(r.ID), tUnlisted.OfID(r.ID))
+	if r.IsPartners() {
+		c.Delete(partnersOrderKey(r.ID))
+	}
 	if r.IsOrder() {
 		for i, id := range OrderMessageIDs(r.ID) {
 			c.Delete(orderLinkKey(id), callOffLinkKey(callOffID(r.ID, i)))
@@ -224,7 +227,7 @@ func (c *change) fillOrderIndexes(limit *int) {
 	p.NextList = c.stepThrough(tRollCall, p.NextList, limit, func(k kv.Key) {
 		r, _ := kv.Get[RollCall](c, k)
 		if c.indexRollCall(r); !r.givenHere() && r.Stands(c.at()) {
-			c.takeEarlyCallOff(r.ID)
+			c.takeEarlyCallOff(r)
 		}
 	})
 	p.NextMessage = c.stepThrough(tMessageSeq, p.NextMessage, limit, func(k kv.Key) {

@@ -48,7 +48,9 @@ func OrderMessageIDs(order fusion.ID) []fusion.ID {
 	return ids
 }
 
-func orderRef(id fusion.ID) string { return "order " + id.String() }
+const orderRefPrefix = "order "
+
+func orderRef(id fusion.ID) string { return orderRefPrefix + id.String() }
 
 // givenHere reports whether this site gave the order.
 func (r RollCall) givenHere() bool { return r.Site == 0 }
@@ -158,6 +160,9 @@ func (c *change) sendOrder(r RollCall, dest fusion.Site) {
 }
 
 func (c *change) sendOrderOp(r RollCall, x orderOp, about string, to []fusion.Site) {
+	if r.IsPartners() { // each site makes that list itself
+		return
+	}
 	level := fusion.Immediate
 	if opens := r.givenHere() && x.Cause == "" && len(x.Confirmed) == 0; opens {
 		level = fusion.Flash // until it comes, that site's desks have only a message, and its telephones hear nothing
@@ -227,7 +232,7 @@ func (c *change) openOrder(x orderOp, m Message) error {
 // listOrder makes the list of our people to whom another site's order goes, if there are any. The leader then keeps it.
 func (c *change) listOrder(x orderOp, m Message) bool {
 	groups := slices.DeleteFunc(slices.Clone(m.To), func(n fusion.Number) bool { return kindOf(c, n) != "group" })
-	units, partners := c.ownRecipients(m.To), partnersOrdered(c, groups, m.Exercise, c.at())
+	units, partners := c.ownRecipients(m.To), partnersOrdered(c, groups, m.Exercise, c.moment())
 	if len(units)+len(partners) == 0 {
 		return false
 	}
@@ -250,7 +255,7 @@ func (c *change) listOrder(x orderOp, m Message) bool {
 	if len(partners) > 0 {
 		c.sendOrder(r, r.Site) // the giver doesn't know of them
 	}
-	c.takeEarlyCallOff(r.ID)
+	c.takeEarlyCallOff(r)
 	return true
 }
 

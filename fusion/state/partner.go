@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state/command"
@@ -23,6 +24,9 @@ func partnerSubject() subject {
 			command.PartnerBind: onCommand[PartnerBinding]{
 				run: (*change).bindPartner, since: PartnersSince, audit: "partner.bind",
 			},
+			command.PartnerMove: onCommand[PartnerAddresses]{
+				run: (*change).movePartner, since: PartnerMoveSince, audit: "partner.move", class: Housekeeping,
+			},
 			command.PartnerRefuse: onCommand[PartnerRefusal]{
 				run: (*change).notePartnerRefusal, since: PartnersSince, audit: "partner.refuse", class: Housekeeping,
 			},
@@ -37,13 +41,15 @@ func partnerSubject() subject {
 				run: (*change).withdrawDisclosure, since: PartnersSince, audit: "partner.withdraw", reserve: wholeReserve,
 			},
 		},
-		lifetimes: retainBy(currentTime, (*change).expireDisclosures, expiredDisclosures),
+		lifetimes: retainBy(currentMoment, (*change).expireDisclosures, expiredDisclosures),
 	}
 }
 
 const (
 	// PartnersSince is the cluster version that added partners.
 	PartnersSince = 10
+	// PartnerMoveSince is the cluster version from which a partner's addresses can change.
+	PartnerMoveSince = 12
 	// MaxPartners limits a site's partners.
 	MaxPartners = 32
 	// PartnerOrg is the organisation of the units under which partners write.
@@ -201,12 +207,12 @@ type PartnerRefusal struct {
 	At      Millis    `json:"at"`      // when it was refused
 }
 
-// CheckKey refuses a site's key, unless the invitation is bound to it or is still open.
-func (p Partner) CheckKey(keyHash []byte, now Millis) error {
+// CheckKey refuses a site's key, unless the invitation is bound to it or is still open at its age.
+func (p Partner) CheckKey(keyHash []byte, age Millis) error {
 	switch {
 	case p.KeyHash != nil && !bytes.Equal(p.KeyHash, keyHash):
 		return fusion.E(fusion.NotAllowed, "partner_identity", "another site has taken this invitation")
-	case p.KeyHash == nil && now > p.At+PartnerInvitationLife:
+	case p.KeyHash == nil && age > PartnerInvitationLife:
 		return fusion.E(fusion.NotAllowed, "partner_invitation_old", "the invitation is older than a day")
 	}
 	return nil
@@ -223,10 +229,35 @@ func (c *change) bindPartner(b PartnerBinding) error {
 	if err := checkName("site's name", b.Site); err != nil {
 		return err
 	}
-	if err := p.CheckKey(b.KeyHash, c.at()); err != nil {
+	if err := p.CheckKey(b.KeyHash, c.moment().since(p.At)); err != nil {
 		return err
 	}
 	p.KeyHash, p.AcceptedBy, c.detail = b.KeyHash, b.Site, b.Site
+	c.Save(tPartner.OfID(p.ID), p)
+	return nil
+}
+
+// PartnerAddresses replaces the addresses at which we call a site that has invited us.
+type PartnerAddresses struct {
+	Partner   fusion.ID `json:"partner"`
+	Addresses []string  `json:"addresses"` // host:port
+}
+
+func (c *change) movePartner(x PartnerAddresses) error {
+	p, err := c.partner(x.Partner)
+	if err != nil {
+		return err
+	}
+	if p.Dial == nil || len(x.Addresses) == 0 || len(x.Addresses) > maxPartnerAddresses {
+		return bad("bad_partner", "only a site that has invited us is called, at 1 to %d addresses", maxPartnerAddresses)
+	}
+	detail := strings.Join(x.Addresses, " ")
+	if err := checkText(detail); err != nil {
+		return err
+	}
+	dial := *p.Dial
+	dial.Addresses = x.Addresses
+	p.Dial, c.detail = &dial, detail
 	c.Save(tPartner.OfID(p.ID), p)
 	return nil
 }

@@ -11,17 +11,17 @@ import (
 // Orders pass between us and a partner, another organisation to which some of our groups are disclosed.
 //
 // Our order to such a group lists the partner among those who must confirm it. A partner can't confirm by itself, so it
-// is entered like a radio on a net, which a dispatcher ticks off. A partner's own order to the group stands until the
-// partner calls it off, or can no longer do so.
+// is entered like a radio on a net, which a dispatcher ticks off. A partner's own order to the group is a message. Each
+// site that gets it keeps an empty list beside it, by which it stands until the partner or a desk calls it off.
 
 // PartnerNet begins the name of the radio net that stands for a partner or its device.
 const PartnerNet = "partner/"
 
 // partnersOrdered returns a line of the order's list for each partner that may read an order to these groups.
-func partnersOrdered(r kv.Source, groups []fusion.Number, exercise string, now Millis) (list []RollEntry) {
+func partnersOrdered(r kv.Source, groups []fusion.Number, exercise string, now moment) (list []RollEntry) {
 	isOrdered := func(n fusion.Number) bool { return slices.Contains(groups, n) }
 	for _, d := range kv.List[Disclosure](r, tDisclosure.Key()) {
-		reads := d.InForce(now) && d.Has(DisclosedMessages) && (exercise == "" || d.Exercises)
+		reads := d.InForce(now.asOf(d.At)) && d.Has(DisclosedMessages) && (exercise == "" || d.Exercises)
 		if !reads || !slices.ContainsFunc(d.Groups, isOrdered) {
 			continue
 		}
@@ -36,7 +36,7 @@ func partnersOrdered(r kv.Source, groups []fusion.Number, exercise string, now M
 
 // PartnersOrdered returns the entries of the partners that belong on the list of an order to some groups.
 func (v *View) PartnersOrdered(groups []fusion.Number, exercise string, now Millis) ([]RollEntry, error) {
-	return kv.Ask(v.r, func(r kv.Source) []RollEntry { return partnersOrdered(r, groups, exercise, now) })
+	return kv.Ask(v.r, func(r kv.Source) []RollEntry { return partnersOrdered(r, groups, exercise, v.moment(now)) })
 }
 
 // deviceReads reports whether an order is disclosed to the partner of a device's unit. In doubt it isn't.
@@ -63,16 +63,25 @@ func partnersOrdersSince(r kv.Source, group fusion.Number, since Millis) (orders
 	return orders
 }
 
-// lastingPartnersOrders lists the real orders to some groups whose call-off can still come, since the disclosure by
-// which they came is in force.
-func lastingPartnersOrders(r kv.Source, groups []fusion.Number, now Millis) (orders []Message) {
+// lastingPartnersOrders lists the real orders to some groups that stand by their lists. One from before DurationsSince
+// has none, and stands while the disclosure by which it came is in force.
+func lastingPartnersOrders(r kv.Source, groups []fusion.Number, now moment) (orders []Message) {
+	for _, g := range groups {
+		for _, k := range rollCallKeysUnder(r, tStandingOrder.Of(g)) {
+			if m, there := kv.Get[Message](r, tMessage.OfID(kv.IDAt(r, partnersOrderKey(k.LastID())))); there {
+				orders = append(orders, m)
+			}
+		}
+	}
 	for _, d := range openDisclosures(r) {
 		for _, g := range d.Groups {
-			if !d.Write || !d.InForce(now) || !slices.Contains(groups, g) {
+			if !d.Write || !d.InForce(now.asOf(d.At)) || !slices.Contains(groups, g) {
 				continue
 			}
 			p, _ := kv.Get[Partner](r, tPartner.OfID(d.Partner))
-			isOther := func(m Message) bool { return m.From != p.Unit || m.Exercise != "" }
+			isOther := func(m Message) bool {
+				return m.From != p.Unit || m.Exercise != "" || kv.Has(r, partnersOrderKey(partnersListID(m.ID)))
+			}
 			orders = append(orders, slices.DeleteFunc(partnersOrdersSince(r, g, d.At), isOther)...)
 		}
 	}
@@ -82,5 +91,63 @@ func lastingPartnersOrders(r kv.Source, groups []fusion.Number, now Millis) (ord
 // LastingPartnersOrders lists the partners' orders to some groups that stand however old they are. Any other order of
 // a partner stands for OrderLapsesAfter.
 func (v *View) LastingPartnersOrders(groups []fusion.Number, now Millis) ([]Message, error) {
-	return kv.Ask(v.r, func(r kv.Source) []Message { return lastingPartnersOrders(r, groups, now) })
+	return kv.Ask(v.r, func(r kv.Source) []Message { return lastingPartnersOrders(r, groups, v.moment(now)) })
+}
+
+func partnersListID(message fusion.ID) fusion.ID { return message.Derive("standing") }
+
+// partnersOrderKey leads from a list to its message, so that nobody has to read the long lists of other orders.
+func partnersOrderKey(list fusion.ID) kv.Key { return tRollIndex.Named("P").ID(list) }
+
+// PartnersCallOffID returns the ID of the message that calls a partner's order off. Other sites know it by that.
+func PartnersCallOffID(order fusion.ID) fusion.ID { return callOffID(partnersListID(order), 0) }
+
+// IsPartners reports whether the list stands for a partner's order, and so has nobody on it.
+func (r RollCall) IsPartners() bool { return len(r.Called) == 0 && r.ID == partnersListID(r.Message) }
+
+// orderID returns the ID by which messages name the list's order.
+func (r RollCall) orderID() fusion.ID {
+	if r.IsPartners() {
+		return r.Message
+	}
+	return r.ID
+}
+
+// findOrder returns the list of the order that a message names.
+func findOrder(s kv.Source, order fusion.ID) (RollCall, bool) {
+	if r, there := findRollCall(s, order); there {
+		return r, true
+	}
+	return findRollCall(s, partnersListID(order))
+}
+
+// namePartnersOrder marks a partner's order that another site has passed on.
+func (c *change) namePartnersOrder(m *Message) {
+	if frozenPartnersOrderByText(*m) && c.clusterReached(DurationsSince) && isPartnersUnit(c, m.From) {
+		m.Order = m.ID
+	}
+}
+
+// takePartnersMessage lists a partner's order, or obeys its call-off.
+func (c *change) takePartnersMessage(m Message) {
+	concernsOrder := m.IsPartnersOrder() || !m.CallsOff.IsZero()
+	if !concernsOrder || !c.clusterReached(DurationsSince) || !isPartnersUnit(c, m.From) || c.isTerminal() {
+		return
+	}
+	if !m.IsPartnersOrder() {
+		c.takeCallOff(m)
+		return
+	}
+	if m.Exercise != "" || len(m.To) != 1 || kindOf(c, m.To[0]) != "group" {
+		return
+	}
+	from, _ := kv.Get[Unit](c, tUnit.Of(m.From))
+	r := RollCall{ID: partnersListID(m.ID), Message: m.ID, Group: m.To[0], Lines: 1, By: PartnerLabel + from.Name,
+		Start: c.at(), End: c.at(), Cause: RollDone, Called: []RollEntry{}, Order: m.Text, UntilCalledOff: true}
+	if m.From.Site() != c.self().Number {
+		r.Site = m.From.Site()
+	}
+	c.Set(partnersOrderKey(r.ID), m.ID[:])
+	c.saveRollCall(r)
+	c.takeEarlyCallOff(r)
 }

@@ -101,6 +101,11 @@ func (p EnrolledPhone) Ended(now Millis) Millis {
 	return 0
 }
 
+// enrolmentEnded leaves the end of a phone's time to Expire, since only that command knows all jumps of the clock.
+func (c *change) enrolmentEnded(p EnrolledPhone) bool {
+	return p.Revoked != 0 || (!c.clusterReached(DurationsSince) && p.Ended(c.at()) != 0)
+}
+
 func (c *change) enrolPhone(x PhoneEnrolling) error {
 	i, err := c.usableInvitation(x.Code)
 	if err != nil {
@@ -155,7 +160,7 @@ func (c *change) phoneUser(name string) (User, error) {
 	if !there || u.Disabled {
 		return u, conflict("invitation_over", "user %s was deleted or disabled", name)
 	}
-	phones := slices.DeleteFunc(phonesOf(c, name), func(p EnrolledPhone) bool { return p.Ended(c.at()) != 0 })
+	phones := slices.DeleteFunc(phonesOf(c, name), func(p EnrolledPhone) bool { return p.Ended(c.asOf(p.At)) != 0 })
 	if len(phones) >= MostPhonesOfUser {
 		return u, conflict("too_many_enrolled", "user %s has %d phones: revoke one first", name, len(phones))
 	}
@@ -187,7 +192,7 @@ func (v *View) PhoneSecret(id fusion.ID) ([]byte, error) { return v.r.Get(phoneS
 
 // PhonesOf lists all phones of a user, also those that have ended.
 func (v *View) PhonesOf(user string) ([]EnrolledPhone, error) {
-	return kv.Ask(v.r, func(r kv.Source) []EnrolledPhone { return phonesOf(r, user) })
+	return kv.Ask(v.r, func(r kv.Source) []EnrolledPhone { return allAsShown(v, phonesOf(r, user)) })
 }
 
 // PhoneSubscription is where a phone gets push messages (RFC 8030). It is in no event, since whoever knows it can
@@ -209,7 +214,7 @@ const (
 func phonePushKey(id fusion.ID) kv.Key { return tPhone.Named("w").ID(id) }
 
 func (c *change) subscribePhone(x PhoneSubscription) error {
-	if p, there := kv.Get[EnrolledPhone](c, phoneKey(x.Phone)); !there || p.Ended(c.at()) != 0 {
+	if p, there := kv.Get[EnrolledPhone](c, phoneKey(x.Phone)); !there || c.enrolmentEnded(p) {
 		return missing("phone_unknown", "there is no such phone")
 	}
 	if x.Endpoint == "" {
@@ -238,7 +243,7 @@ func activeUnitOf(r kv.Source, p EnrolledPhone, now Millis) fusion.Number {
 func (v *View) PhoneUnits(now Millis) (map[fusion.Number]bool, error) {
 	return kv.Ask(v.r, func(r kv.Source) map[fusion.Number]bool {
 		out := make(map[fusion.Number]bool)
-		for _, p := range kv.List[EnrolledPhone](r, tPhone.Named(phoneTag)) {
+		for _, p := range allAsShown(v, kv.List[EnrolledPhone](r, tPhone.Named(phoneTag))) {
 			if n := activeUnitOf(r, p, now); n != 0 {
 				out[n] = true
 			}
@@ -250,7 +255,7 @@ func (v *View) PhoneUnits(now Millis) (map[fusion.Number]bool, error) {
 // PhoneSubscriptions lists where the valid phones of a unit get push messages.
 func (v *View) PhoneSubscriptions(unit fusion.Number, now Millis) ([]PhoneSubscription, error) {
 	return kv.Ask(v.r, func(r kv.Source) (out []PhoneSubscription) {
-		for _, p := range kv.List[EnrolledPhone](r, tPhone.Named(phoneTag)) {
+		for _, p := range allAsShown(v, kv.List[EnrolledPhone](r, tPhone.Named(phoneTag))) {
 			if s, there := kv.Get[PhoneSubscription](r, phonePushKey(p.ID)); there && activeUnitOf(r, p, now) == unit {
 				out = append(out, s)
 			}

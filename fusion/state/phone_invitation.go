@@ -125,7 +125,7 @@ func (c *change) savePhoneInvitation(i PhoneInvitation) {
 // trimPhoneInvitations makes room for another invitation.
 func (c *change) trimPhoneInvitations() error {
 	all := kv.List[PhoneInvitation](c, tPhone.Named(phoneInvitationTag))
-	ended := slices.DeleteFunc(slices.Clone(all), func(i PhoneInvitation) bool { return i.Ended(c.at()) == 0 })
+	ended := slices.DeleteFunc(slices.Clone(all), func(i PhoneInvitation) bool { return i.Ended(c.asOf(i.At)) == 0 })
 	if len(all)-len(ended) >= MaxPhoneInvitations {
 		return conflict("too_many_invitations", "%d invitations are valid: revoke one first", MaxPhoneInvitations)
 	}
@@ -155,7 +155,7 @@ func (c *change) endPhoneInvitation(x IDKey) error {
 		return missing("invitation_unknown", "there is no such invitation")
 	}
 	c.target = cmp.Or(i.User, i.Team)
-	if i.Ended(c.at()) != 0 {
+	if i.Ended(c.asOf(i.At)) != 0 {
 		return nil
 	}
 	i.Revoked, i.RevokedBy = c.at(), c.cmd.By
@@ -170,7 +170,7 @@ func (c *change) usableInvitation(code []byte) (PhoneInvitation, error) {
 		return i, err
 	}
 	c.target = cmp.Or(i.User, i.Team)
-	return i, i.Usable(c.at())
+	return i, i.Usable(c.asOf(i.At))
 }
 
 // Usable returns the refusal for another phone that wants to enrol, or nil.
@@ -194,7 +194,7 @@ func (v *View) PhoneInvitations() ([]PhoneInvitation, error) {
 // PhoneInvitation returns the invitation whose code has this hash.
 func (v *View) PhoneInvitation(code []byte) (x PhoneInvitation, err error) {
 	readErr := v.try(func(r kv.Source) { x, err = phoneInvitation(r, code) })
-	return x, cmp.Or(readErr, err)
+	return asShown(v, x), cmp.Or(readErr, err)
 }
 
 func phoneInvitation(r kv.Source, code []byte) (PhoneInvitation, error) {

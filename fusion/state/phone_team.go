@@ -111,7 +111,7 @@ func (c *change) endPhone(p EnrolledPhone, by string) error {
 func (c *change) hasNoOtherLogin(user string) bool {
 	u, _ := kv.Get[User](c, tUser.Named(user))
 	return !slices.Contains(u.Roles, fusion.SecurityAdmin) && !kv.Has(c, tUserSecret.Named(user)) &&
-		!slices.ContainsFunc(phonesOf(c, user), func(p EnrolledPhone) bool { return p.Ended(c.at()) == 0 })
+		!slices.ContainsFunc(phonesOf(c, user), func(p EnrolledPhone) bool { return p.Ended(c.asOf(p.At)) == 0 })
 }
 
 // retire disables the user and the unit of a team's phone and takes the unit out of its groups, so that no
@@ -170,9 +170,9 @@ func (c *change) endPhones(user string, phones []EnrolledPhone) error {
 }
 
 // phonesDue lists the phones whose time is over, and those that ended before until and can be forgotten.
-func phonesDue(r kv.Source, now, until Millis, limit int) (expired, old []EnrolledPhone) {
+func phonesDue(r kv.Source, now moment, until Millis, limit int) (expired, old []EnrolledPhone) {
 	kv.Each(r, tPhone.Named(phoneTag), nil, ascending, func(_ kv.Key, p EnrolledPhone) bool {
-		switch ended := p.Ended(now); {
+		switch ended := p.Ended(now.asOf(p.At)); {
 		case ended != 0 && ended < until:
 			old = append(old, p)
 		case ended != 0 && p.Revoked == 0:
@@ -184,13 +184,12 @@ func phonesDue(r kv.Source, now, until Millis, limit int) (expired, old []Enroll
 }
 
 func phonesExpire(r kv.Source, x ExpireChange) bool {
-	expired, old := phonesDue(r, x.Now, x.Messages, 1)
+	expired, old := phonesDue(r, currentMoment(x), x.Messages, 1)
 	return len(expired)+len(old) > 0
 }
 
 func (c *change) retainPhones(x ExpireChange, limit *int) error {
-	now, until := x.Now, x.Messages
-	expired, old := phonesDue(c, now, until, *limit)
+	expired, old := phonesDue(c, currentMoment(x), x.Messages, *limit)
 	for _, p := range append(expired, old...) {
 		if !c.Roomy() {
 			return nil

@@ -204,6 +204,7 @@ func (c *change) takeMessage(x messageOp, o *op.Op, _ uint64) error {
 	c.noteIfFromBackup(&m, o)
 	m.Vouch = c.vouchFor(o)
 	c.nameOrder(&m)
+	c.namePartnersOrder(&m)
 	c.counters.Message++
 	m.Seq = c.counters.Message
 	c.madeObject = true
@@ -219,6 +220,7 @@ func (c *change) takeMessage(x messageOp, o *op.Op, _ uint64) error {
 	c.index().Fill()
 	c.mailTerminals(m)
 	c.takeCallOff(m)
+	c.takePartnersMessage(m)
 	return c.takeCodedFrom(m, o.Origin)
 }
 

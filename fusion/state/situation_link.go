@@ -85,7 +85,7 @@ func (c *change) addSituationLink(l SituationLink) error {
 // trimSituationLinks makes room for another link.
 func (c *change) trimSituationLinks() error {
 	all := kv.List[SituationLink](c, tSituationLink.Key())
-	ended := slices.DeleteFunc(slices.Clone(all), func(l SituationLink) bool { return l.Ended(c.at()) == 0 })
+	ended := slices.DeleteFunc(slices.Clone(all), func(l SituationLink) bool { return l.Ended(c.asOf(l.At)) == 0 })
 	if len(all)-len(ended) >= MaxSituationLinks {
 		return conflict("too_many_links", "%d links are valid: revoke one first", MaxSituationLinks)
 	}
@@ -107,7 +107,7 @@ func (c *change) revokeSituationLink(x IDKey) error {
 	}
 	l := all[i]
 	c.target = l.Name
-	if l.Ended(c.at()) != 0 {
+	if l.Ended(c.asOf(l.At)) != 0 {
 		return nil
 	}
 	l.Revoked, l.RevokedBy = c.at(), c.cmd.By

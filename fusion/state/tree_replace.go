@@ -159,7 +159,7 @@ func (c *change) notResent() func(Message) bool {
 	}
 	return func(m Message) bool {
 		if !m.CallsOff.IsZero() {
-			r, _ := findRollCall(c, m.CallsOff)
+			r, _ := findOrder(c, m.CallsOff)
 			return !r.givenHere()
 		}
 		return unmarked[m.ID] || m.ID == OrderMessageID(m.Order)

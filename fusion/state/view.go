@@ -45,7 +45,7 @@ func one[T any](v *View, k kv.Key, reason, what string) (T, error) {
 	if err == nil && !there {
 		err = missing(reason, "there is no such %s", what)
 	}
-	return x, err
+	return asShown(v, x), err
 }
 
 func (v *View) has(k kv.Key) (bool, error) {
@@ -54,7 +54,7 @@ func (v *View) has(k kv.Key) (bool, error) {
 
 // all lists the records under a prefix.
 func all[T any](v *View, prefix kv.Key) ([]T, error) {
-	return kv.Ask(v.r, func(r kv.Source) []T { return kv.List[T](r, prefix) })
+	return kv.Ask(v.r, func(r kv.Source) []T { return allAsShown(v, kv.List[T](r, prefix)) })
 }
 
 // Site returns what describes this site. The error is site_unset before the first SiteSet command.

@@ -18,7 +18,7 @@ func (p *reading) orders() error {
 		if r.Site != 0 {
 			at = p.messageKnown(r.Message, start)
 		}
-		if at < p.until && (r.End == 0 || at+r.End-start+day >= p.from) { // people may sign after its end
+		if at < p.until && !r.IsPartners() && (r.End == 0 || at+r.End-start+day >= p.from) { // people may sign after its end
 			p.addOrder(r, at)
 		}
 		return start < p.until+lookAround

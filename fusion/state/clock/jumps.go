@@ -1,6 +1,9 @@
 package clock
 
-import "math"
+import (
+	"math"
+	"slices"
+)
 
 const day = 24 * 3600_000 // ms
 
@@ -22,6 +25,14 @@ type Jump struct {
 // Jumps are the steps of one node's wall clock, the oldest first. No time passes in a jump, so it must use up no
 // lifetime. Where a time may be from before or after a jump, the longer life is chosen.
 type Jumps []Jump
+
+// With returns a new list that ends with a step of the clock, if that is large enough to count.
+func (js Jumps) With(step Jump) (_ Jumps, counts bool) {
+	if max(step.By, -step.By) < MinJump {
+		return js, false
+	}
+	return append(slices.Clip(js[max(0, len(js)+1-MaxJumps):]), step), true
+}
 
 // Start returns a past time as today's clock would have shown it.
 func (js Jumps) Start(t int64) int64 { return js.End(t, MinJump) }

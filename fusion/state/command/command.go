@@ -234,6 +234,7 @@ const (
 	DisclosureAsk      Type = 784 // state.Disclosure
 	DisclosureApprove  Type = 785 // state.DisclosureApproval
 	DisclosureWithdraw Type = 786 // state.IDKey
+	PartnerMove        Type = 787 // state.PartnerAddresses
 
 	LoginRefused     Type = 660 // state.LoginRefusal: a wrong password or code
 	LoginUnlock      Type = 661 // state.NameKey: forgets the refusals

@@ -92,7 +92,7 @@ export const zh = {
   action: {
     partner_add: '添加协同单位', partner_remove: '移除协同单位', partner_bind: '协同站点接受邀请',
     partner_refuse: '拒绝协同单位的请求', partner_ask: '申请共享', partner_approve: '批准共享',
-    partner_withdraw: '撤回共享',
+    partner_withdraw: '撤回共享', partner_move: '更新协同站点的地址',
   },
   reason: {
     partner_reads_groups: '协同站点收不到私信，请在共享给它的通话组里回复',
@@ -228,7 +228,7 @@ export const en: typeof zh = {
   action: {
     partner_add: 'Partner added', partner_remove: 'Partner removed', partner_bind: 'Invitation taken by a site',
     partner_refuse: 'Partner refused', partner_ask: 'Disclosure asked for', partner_approve: 'Disclosure approved',
-    partner_withdraw: 'Disclosure withdrawn',
+    partner_withdraw: 'Disclosure withdrawn', partner_move: 'Partner’s addresses updated',
   },
   reason: {
     partner_reads_groups: 'A partner’s site gets no private messages: answer in a group that is disclosed to it',

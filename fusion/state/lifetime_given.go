@@ -1,0 +1,99 @@
+package state
+
+import (
+	"github.com/guantong-net/guantong/fusion/state/clock"
+	"github.com/guantong-net/guantong/fusion/state/command"
+)
+
+// Keys, invitations and the like are given for a time, and stored with their start and their end. A jump of the clock
+// after the start moves the end. Views return it moved, and Apply compares the stored one with moment.asOf.
+
+// givenForATime is a stored object whose times move with the clock.
+type givenForATime[T any] interface{ after(clock.Jumps) T }
+
+// asShown returns a stored object with its times as this node's clock shows them now.
+func asShown[T any](v *View, x T) T {
+	if len(v.Jumps) > 0 {
+		if given, ok := any(x).(givenForATime[T]); ok {
+			return given.after(v.Jumps)
+		}
+	}
+	return x
+}
+
+func allAsShown[T any](v *View, list []T) []T {
+	for i := 0; i < len(list) && len(v.Jumps) > 0; i++ {
+		list[i] = asShown(v, list[i])
+	}
+	return list
+}
+
+// moved adds the jumps since began to a time. 0 stays "never".
+func moved(js clock.Jumps, began, t Millis) Millis {
+	if t == 0 || began == 0 {
+		return t
+	}
+	return t + Millis(js.Start(int64(began))) - began
+}
+
+// asOf returns the present time without the jumps since began.
+func (m moment) asOf(began Millis) Millis { return m.at - (moved(m.jumps, began, began) - began) }
+
+func (c *change) asOf(began Millis) Millis { return c.moment().asOf(began) }
+
+// JumpsFor picks the jumps that a command carries. Expire has all, since a phone may be enrolled for years.
+func JumpsFor(cmd command.Command, all clock.Jumps) clock.Jumps {
+	if cmd.Type == command.Expire {
+		return all
+	}
+	return all.Recent(cmd.At)
+}
+
+func (k ProgramKey) after(js clock.Jumps) ProgramKey {
+	k.Expires = moved(js, k.At, k.Expires)
+	return k
+}
+
+func (l SituationLink) after(js clock.Jumps) SituationLink {
+	l.Expires = moved(js, l.At, l.Expires)
+	return l
+}
+
+func (i PhoneInvitation) after(js clock.Jumps) PhoneInvitation {
+	i.Ends = moved(js, i.At, i.Ends)
+	return i
+}
+
+func (p EnrolledPhone) after(js clock.Jumps) EnrolledPhone {
+	p.Ends = moved(js, p.At, p.Ends)
+	return p
+}
+
+func (d Disclosure) after(js clock.Jumps) Disclosure {
+	if d.Ended == 0 {
+		d.Until = moved(js, d.At, d.Until)
+	}
+	return d
+}
+
+func (x Exercise) after(js clock.Jumps) Exercise {
+	if x.Ended == 0 {
+		x.Until = moved(js, x.Began, x.Until)
+	}
+	return x
+}
+
+func (i Inject) after(js clock.Jumps) Inject {
+	if i.At == 0 {
+		i.Due = moved(js, i.Due-Millis(i.After)*1000, i.Due)
+	}
+	return i
+}
+
+// after moves the starts of a lock, an approval and a password's life, since their lengths aren't stored.
+func (l Login) after(js clock.Jumps) Login {
+	for _, t := range []*Millis{&l.RefusedAt, &l.LockedAt, &l.PasswordAt, &l.ApprovedAt} {
+		*t = moved(js, *t, *t)
+	}
+	return l
+}
