@@ -3,6 +3,7 @@ package state
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/tree"
@@ -14,9 +15,12 @@ const (
 	// The author repeats a circular at doubling times, since a site on the way may have burnt down.
 	firstRepeat = Millis(60_000)
 	lastRepeat  = Millis(24 * 3600_000)
+	// aloneRepeat is the longest pause while only a node without a quorum has it.
+	aloneRepeat = 15 * firstRepeat
 	// thinRepeat is the least pause before it crosses a thin link again, where its acks may take that long.
 	thinRepeat = 60 * firstRepeat
-	// circularLife is when a circular without a lifetime is given up. Definitions and call-offs never are.
+	// circularLife is when a circular without a lifetime is given up. Definitions, call-offs and orders that
+	// stand never are.
 	circularLife = 30 * lastRepeat
 	// keepPassed is how long a site can still send a circular another way after a neighbour has taken it. For sites
 	// below, whose acks it sees, that is keepPassedDown.
@@ -72,7 +76,7 @@ func (c *change) review(h *heldCircular) {
 	c.tellReached(h)
 	h.Came = min(h.Came, c.at())
 	age := c.moment().since(h.Came)
-	switch stays := h.Own != nil && h.Own.Stays; {
+	switch stays := h.Own != nil && (h.Own.Stays || (age > circularLife && c.isOfStandingOrder(h.Own))); {
 	case (h.Ends != 0 && c.moment().until(h.Ends) <= 0) || (age > circularLife && !stays):
 		c.abandon(h, h.pending(), ledger.Expired)
 		c.saveHeld(h, 0)
@@ -85,16 +89,29 @@ func (c *change) review(h *heldCircular) {
 		h.Own.Tries++
 		c.tellAuthor(h, tree.Set{})
 		const maxDoublings = 20
-		c.saveHeld(h, c.at()+min(firstRepeat<<min(h.Own.Tries, maxDoublings), lastRepeat))
+		pause := min(firstRepeat<<min(h.Own.Tries, maxDoublings), lastRepeat)
+		setIf(&pause, min(pause, aloneRepeat), !h.pending().And(h.Own.Alone).Empty())
+		c.saveHeld(h, c.at()+pause)
 	default:
 		c.forgetPassed(h, age)
 		c.saveHeld(h, c.at()+min(max(age, keepPassed), lastRepeat))
 	}
 }
 
+// isOfStandingOrder reports whether a circular has the message or the op of an order that stands.
+func (c *change) isOfStandingOrder(x *ownCircular) bool {
+	m, _ := kv.Get[Message](c, tMessage.OfID(x.Message))
+	id := m.Order
+	if name, isOp := strings.CutPrefix(x.About, orderRefPrefix); isOp {
+		id, _ = idIn(name) // orderRef has written it
+	}
+	r, _ := findOrder(c, id)
+	return r.Stands(c.at()) && c.clusterReached(DurationsSince)
+}
+
 func (c *change) abandon(h *heldCircular, sites tree.Set, why ledger.Fate) {
 	if h.Own != nil {
-		c.carryAll(h.Own.Message, sites, why)
+		c.carryAll(h.Own.Message, sites.Minus(h.Own.Alone), why)
 	}
 	c.giveUp(h, sites)
 }

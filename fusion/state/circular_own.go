@@ -22,6 +22,8 @@ type ownCircular struct {
 	// Mandate is set if the circular passes on a vouched message of a site below.
 	Mandate  *mandate `cbor:"6,keyasint,omitempty"`
 	FastOnly bool     `cbor:"7,keyasint,omitempty"` // as in ledger.Letter, for its first link
+	// Alone has the sites of which only a node without a quorum has it. That node may die, so they stay pending.
+	Alone tree.Set `cbor:"8,keyasint,omitempty"`
 }
 
 // splitAudience divides an op's sites into those of a circular, and the neighbours that get the op itself. Neighbours
@@ -143,7 +145,9 @@ func (c *change) giveUp(h *heldCircular, sites tree.Set) {
 // awaitingCircular returns the sites that haven't confirmed our circulars about a subject.
 func awaitingCircular(r kv.Source, about string) (sites tree.Set) {
 	for _, h := range ownCircularsAbout(r, about) {
-		sites = sites.Or(h.pending())
+		if h.Own != nil {
+			sites = sites.Or(h.pending().Minus(h.Own.Alone))
+		}
 	}
 	return sites
 }

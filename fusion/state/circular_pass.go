@@ -98,9 +98,9 @@ func (c *change) usedByOtherSite(o *op.Op) outcome {
 }
 
 // ackTarget returns who is told that a circular has come. A site may speak only for those below it, so the
-// neighbour that brought it adds up our ack only if it lies above us.
+// neighbour that brought it adds up our ack only if it lies above us. A sum would hide that we have no quorum.
 func (c *change) ackTarget(from, origin fusion.Site) fusion.Site {
-	if treeOf(c).Within(c.self().Number, from) {
+	if treeOf(c).Within(c.self().Number, from) && !c.isProvisionalSender(c.sendingIncarnation()) {
 		return from
 	}
 	return origin
@@ -172,7 +172,7 @@ func (c *change) takeCircularAcks(x acksOp, o *op.Op, _ uint64) error {
 		case t.Heard != nil && (t.Origin == self || province.Within(o.Origin, self)):
 			c.addHeard(*t.Heard, t.Origin, t.Sites)
 		case h.Own != nil:
-			c.confirmCircular(h, t.Sites)
+			c.confirmCircular(h, t.Sites.Minus(c.noteAlone(h, t.Sites, o)))
 		case !province.Within(o.Origin, self):
 		case held:
 			c.addReached(h, t.Sites)
@@ -190,6 +190,16 @@ func (c *change) hasLostRevocations(o *op.Op) bool {
 	}
 	roll := rollOf(c, o.Origin)
 	return len(roll.Revoked) > 0 && ledger.Newer(o.Incarnation, roll.Incarnation)
+}
+
+// noteAlone returns an ack's sender if that is a node without a quorum. The circular is shown as arrived there.
+func (c *change) noteAlone(h *heldCircular, sites tree.Set, ack *op.Op) (alone tree.Set) {
+	if c.isProvisionalSender(ack.Incarnation) {
+		alone = tree.SetOf(ack.Origin).And(sites).And(h.pending())
+		c.carryAll(h.Own.Message, alone.Minus(h.Own.Alone), ledger.Arrived)
+		h.Own.Alone = h.Own.Alone.Or(alone)
+	}
+	return alone
 }
 
 func (c *change) confirmCircular(h *heldCircular, sites tree.Set) {

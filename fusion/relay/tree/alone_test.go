@@ -1,6 +1,7 @@
 package tree_test
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -237,7 +238,33 @@ func TestAnIncidentThatBothSidesOfAPartedCountyReportIsOneAtTheCity(t *testing.T
 	}
 }
 
-// Only neighbours send again what a dead last server took.
+func TestAFarSiteSendsAgainWhatADeadLastServerTook(t *testing.T) {
+	for _, author := range []fusion.Site{centre, farTownship} {
+		p := newProvince(t, 2, 2, 2)
+		majority := p.Sites[county]
+		node, _ := majority.Part()
+		neighbours := majority.Isolate()
+		for _, s := range neighbours {
+			node.Connect(s)
+		}
+		p.run(15 * time.Second)
+		id := p.flash(author)
+		p.run(time.Minute)
+		carried, _ := p.Sites[author].State().Carriages(id)
+		hasArrived := func(c state.Carriage) bool { return c.Site == county && c.State == state.Arrived }
+		if !has(node, id) || !slices.ContainsFunc(carried, hasArrived) {
+			t.Errorf("site %d sees %+v", author, carried)
+		}
+		node.Isolate()
+		for _, s := range neighbours {
+			majority.Connect(s)
+		}
+		if p.run(3 * time.Minute); !has(majority, id) {
+			t.Errorf("the other nodes lack the text of site %d", author)
+		}
+	}
+}
+
 func TestAFarSitesWordsDontWaitForANameThatADeadLastServerTook(t *testing.T) {
 	p := newProvince(t, 2, 2, 2)
 	majority, writer := p.Sites[city], fusion.NewNumber(township, 2)
@@ -264,5 +291,34 @@ func TestAFarSitesWordsDontWaitForANameThatADeadLastServerTook(t *testing.T) {
 	p.run(15 * time.Second)
 	if !has(majority, write()) {
 		t.Error("the other nodes don't show the second text")
+	}
+}
+
+func TestAnOrderWaitsForAFarSiteAsLongAsItStands(t *testing.T) {
+	p := newProvince(t, 2, 2, 2)
+	p.enrol(everybody, township, 101)
+	p.run(10 * time.Second)
+	neighbours := p.Sites[township].Isolate()
+	giver, id := p.Sites[centre], fusion.ID{7}
+	giver.DoAs(state.OrderMessageID(id), command.MessagePost, state.Message{From: fusion.NewNumber(centre, 1),
+		To: []fusion.Number{everybody}, Text: "撤离", Sign: true, Precedence: fusion.Flash})
+	giver.DoAs(id, command.RollCallSet, state.RollCall{ID: id, Group: everybody, Lines: 1, Order: "撤离",
+		Start: state.MillisOf(p.Now), Message: state.OrderMessageID(id),
+		Called: []state.RollEntry{{Unit: fusion.NewNumber(township, 101), State: state.RollWaiting}}})
+	text := p.flash(centre)
+	p.run(time.Minute)
+	p.Skip(40 * 24 * time.Hour)
+	p.run(time.Minute)
+	for _, s := range neighbours {
+		p.Sites[township].Connect(s)
+	}
+	p.run(time.Minute)
+	p.Skip(24 * time.Hour)
+	p.run(time.Minute)
+	if r, _, _ := p.Sites[township].State().RollCall(id); !r.Stands(state.MillisOf(p.Now)) {
+		t.Error("the order doesn't stand at the township")
+	}
+	if has(p.Sites[township], text) {
+		t.Error("a mere text has waited for 40 days")
 	}
 }

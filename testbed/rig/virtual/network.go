@@ -52,6 +52,14 @@ func (n *Network) Run(d time.Duration) error {
 	return n.err
 }
 
+// Skip lets time pass in which all sites are switched off.
+func (n *Network) Skip(d time.Duration) {
+	n.Now = n.Now.Add(d)
+	for i := range n.agenda {
+		n.agenda[i].at = n.agenda[i].at.Add(d)
+	}
+}
+
 type event struct {
 	at    time.Time
 	order uint64
