@@ -22,6 +22,7 @@ const releasedFields = "testdata/released-fields.txt"
 // older site holds such an op back, so the sender must do without it there, or be able to wait. A name is the
 // op's type number, followed by the CBOR keys that lead to the field, such as "op 6 14".
 var opFieldsSince = map[string]uint32{
+	"op 27 8":      noteReceiptsSince,
 	"op 155":       EnvelopesSince,
 	"op 145 4":     MoreContactsSince,
 	"op 145 5":     MoreContactsSince,

@@ -182,6 +182,10 @@ func (c *change) takeMessage(x messageOp, o *op.Op, _ uint64) error {
 	if err != nil {
 		return err
 	}
+	old, there := kv.Get[Message](c, tMessage.OfID(o.ID))
+	if there && old.From == x.From && c.clusterReached(noteReceiptsSince) {
+		return nil // after a restore, an instruction comes both with its report's receipt and by itself
+	}
 	m := Message{ID: o.ID, From: x.From, By: by, Position: x.Position, To: x.To, Text: x.Text, Attachments: x.Attachments,
 		Precedence: o.Level(), Lifetime: int(o.Lifetime), Sign: x.Sign, Exercise: o.Exercise, HLC: o.HLC, At: Millis(o.At)}
 	m.HLC, m.Verdict, m.Came = c.sortStamp(m.HLC), c.verdict(), c.cameAfter(m.At)

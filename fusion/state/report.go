@@ -156,7 +156,7 @@ type ReportReceipt struct {
 	Name   string `json:"name"`             // the person who took it over
 	Note   string `json:"note,omitempty"`   // the recipient's instruction (批示)
 	Phoned bool   `json:"phoned,omitempty"` // confirmed by telephone, and entered by the sender
-	// Message brings the note to the unit that has reported.
+	// Message brings the note to the unit or the duty room that has reported.
 	Message fusion.ID `json:"message,omitzero"`
 }
 

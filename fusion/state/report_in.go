@@ -268,7 +268,7 @@ func (c *change) receiveReport(x ReportReceiving) error {
 	r.State, r.Receipt = ReportReceived, &ReportReceipt{At: c.at(), By: c.cmd.By, Name: x.Name, Note: x.Note, Phoned: !r.Incoming}
 	if r.Incoming {
 		r.Receipt.Name = c.personName()
-		r.Receipt.Message = c.instructUnit(r) // sends the dispatcher's note to the unit
+		r.Receipt.Message = c.instructSender(r)
 		c.endWaiting(r)
 	}
 	c.target = r.ID.String()

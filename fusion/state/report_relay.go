@@ -47,6 +47,8 @@ type reportReceiptOp struct {
 	Note    string    `cbor:"5,keyasint,omitempty"`
 	Brief   bool      `cbor:"6,keyasint,omitempty"` // it is for the title and figures only
 	Title   string    `cbor:"7,keyasint,omitempty"` // with a note, in case the sender has lost the report
+	// Writer is the note's author, if that site awaits the receipts of the note's message.
+	Writer fusion.Number `cbor:"8,keyasint,omitempty"`
 }
 
 // maxBriefTitle limits the title of a brief, in octets. The whole report brings the rest.
@@ -123,7 +125,12 @@ func (c *change) answerReport(r Report, knowsBriefs bool) {
 	if r.Brief && !knowsBriefs && x.Name != "" && clusterVersion(c) >= DeliverySince {
 		x.Name = fusion.Shorten("（仅要点，正文未到）"+x.Name, MaxName) // "(brief only, text not here yet)"
 	}
-	c.send(ledger.Letter{Op: o, About: about}, x, []fusion.Site{r.Site})
+	letter := ledger.Letter{Op: o, About: about}
+	if m, there := c.instructionToSite(r); there { // this op carries it, so that its words cross a thin link once
+		c.tellUnit(m.From, o.Precedence, []fusion.Site{r.Site})
+		x.Writer, letter.Message = m.From, m.ID
+	}
+	c.send(letter, x, []fusion.Site{r.Site})
 }
 
 func (c *change) takeBrief(x briefOp, o *op.Op, _ uint64) error {
@@ -242,6 +249,9 @@ func (c *change) awaitSecondReceipt(r *Report) {
 
 // takeReportReceipt applies what the site above says of our report. Its receipt replaces one by telephone.
 func (c *change) takeReportReceipt(x reportReceiptOp, o *op.Op, _ uint64) error {
+	if x.Writer != 0 && !c.clusterReached(noteReceiptsSince) {
+		return errNeedsUpgrade
+	}
 	receipt := ReportReceipt{At: x.At, By: c.cmd.By, Name: x.Name, Note: x.Note}
 	r, lookupErr := c.report(x.Report)
 	err := cmp.Or(checkLabel("name", x.Name), checkLabel("title", x.Title), checkText(x.Note))
@@ -254,7 +264,7 @@ func (c *change) takeReportReceipt(x reportReceiptOp, o *op.Op, _ uint64) error 
 	}
 	if slices.Contains(r.Former, o.Origin) { // its note counts, but the report still waits for the new parent
 		r.ToName = c.peerOf(o.Origin).Name
-		c.instructDutyRoom(r, receipt)
+		c.instructDutyRoom(r, receipt, c.noteWriter(x, o))
 		return nil
 	}
 	if r.Incoming || r.To != o.Origin {
@@ -263,7 +273,7 @@ func (c *change) takeReportReceipt(x reportReceiptOp, o *op.Op, _ uint64) error 
 	if slices.ContainsFunc([]Millis{x.Arrived, x.At}, func(t Millis) bool { return t < 0 || t > maxReportTime }) {
 		return bad("bad_time", "a receipt's times are milliseconds since 1970")
 	}
-	c.instructDutyRoom(r, receipt) // passes the receipt's note, an instruction from above, to our dispatchers
+	c.instructDutyRoom(r, receipt, c.noteWriter(x, o))
 	takenOver := x.Name != ""
 	if x.Brief {
 		if takenOver {
@@ -288,35 +298,68 @@ func (c *change) takeReportReceipt(x reportReceiptOp, o *op.Op, _ uint64) error 
 }
 
 // The note of a receipt (批示) may be an order to evacuate. So the report's sender also gets it as a message,
-// which is announced and waits for a signature.
+// which is announced and waits for a signature. Two sites each make that message under the same ID, so its receipts
+// return like any others.
 
-// instructionUnitName names the sender of such messages from the site above, whose people are unknown here.
+// noteReceiptsSince is the cluster version that both sites need for those receipts.
+const noteReceiptsSince = 12
+
+// instructionUnitName names the sender of such a message if the site above hasn't named its writer.
 const instructionUnitName = "上级批示" // "instruction from above"
 
-// instructUnit sends the note to the unit that has reported, and returns the message's ID, or zero.
-func (c *change) instructUnit(r Report) fusion.ID {
-	if r.Unit == 0 || !c.hasNoteToSend(*r.Receipt) {
+// instructSender addresses the note to the unit or the duty room that has reported, and returns the message's ID,
+// or zero.
+func (c *change) instructSender(r Report) fusion.ID {
+	to := r.Unit
+	if to == 0 && c.clusterReached(noteReceiptsSince) && releaseOf(c, r.Site).Version >= noteReceiptsSince {
+		to = fusion.NewNumber(r.Site, 0)
+	}
+	if to == 0 || !c.hasNoteToSend(*r.Receipt) {
 		return fusion.ID{}
 	}
 	writer, _ := kv.Get[User](c, tUser.Named(c.cmd.By))
 	m := r.instruction(*r.Receipt, "")
-	m.From, m.Position, m.To = writer.Unit, c.deskOf(c.cmd.By).Number, []fusion.Number{r.Unit}
+	m.From, m.Position, m.To = writer.Unit, c.deskOf(c.cmd.By).Number, []fusion.Number{to}
 	if !c.postOwn(&m) {
 		return fusion.ID{}
 	}
-	c.relayMessage(m)
+	if r.Unit != 0 { // a site gets it with the report's receipt
+		c.relayMessage(m)
+	}
 	return m.ID
 }
 
-// instructDutyRoom gives our dispatchers the note of the site above, once.
-func (c *change) instructDutyRoom(r Report, receipt ReportReceipt) {
+// instructionToSite returns our message with a report's note, if that is for another site's duty room.
+func (c *change) instructionToSite(r Report) (Message, bool) {
+	if r.Unit != 0 || r.Receipt == nil {
+		return Message{}, false
+	}
+	return kv.Get[Message](c, tMessage.OfID(r.Receipt.Message))
+}
+
+// noteWriter returns the unit of the site above that has written a note, or 0.
+func (c *change) noteWriter(x reportReceiptOp, o *op.Op) fusion.Number {
+	if x.Writer == 0 || x.Writer.Site() != o.Origin {
+		return 0
+	}
+	c.assumeSender(x.Writer, o)
+	if u, there := kv.Get[Unit](c, tUnit.Of(x.Writer)); !there || u.Revoked {
+		return 0
+	}
+	return x.Writer
+}
+
+// instructDutyRoom gives our dispatchers the note of the site above, once. writer may be 0.
+func (c *change) instructDutyRoom(r Report, receipt ReportReceipt, writer fusion.Number) {
 	m := r.instruction(receipt, r.ToName+" ")
 	if !c.hasNoteToSend(receipt) || kv.Has(c, tMessage.OfID(m.ID)) {
 		return
 	}
-	// "Please answer by telephone or with a follow-up, not to this message."
-	m.From, m.Text = c.instructionUnit(), fusion.Shorten(m.Text+"请用电话或续报回复，不要回复本消息。", MaxText)
-	m.To = c.dutyRecipients(m.From)
+	if m.From = writer; writer == 0 {
+		// "Please answer by telephone or with a follow-up, not to this message."
+		m.From, m.Text = c.instructionUnit(), fusion.Shorten(m.Text+"请用电话或续报回复，不要回复本消息。", MaxText)
+	}
+	m.To = c.dutyRecipients(fusion.NewNumber(c.self().Number, 0))
 	// Notes arrive in any order after a restore, and "stay" must not look newer than "leave".
 	m.At = min(max(receipt.At, 0), c.at())
 	m.HLC = uint64(m.At) << 16 // the milliseconds stand above a 16-bit counter
@@ -331,7 +374,7 @@ func (c *change) instructWithoutReport(x reportReceiptOp, receipt ReportReceipt,
 	}
 	lost := Report{ID: x.Report, ToName: c.peerOf(o.Origin).Name, Exercise: o.Exercise}
 	lost.Form.Title = cmp.Or(x.Title, "本站已查不到的一份报告") // "a report that this site no longer has"
-	c.instructDutyRoom(lost, receipt)
+	c.instructDutyRoom(lost, receipt, c.noteWriter(x, o))
 	return true
 }
 

@@ -33,6 +33,8 @@ const form = computed(() => props.report.form)
 const waits = computed(() => r.value.incoming && r.value.state !== 'received')
 const counts = computed(() => Object.keys(zh.count).filter((k) => form.value.counts?.[k] !== undefined))
 const texts = computed(() => (['measures', 'trend', 'requests', 'contact'] as const).filter((k) => form.value[k]))
+/** The latest receipt that has an instruction. */
+const noted = computed(() => [r.value.receipt, r.value.brief_receipt].find((x) => x?.note))
 const dialog = ref<'note' | 'confirmed'>()
 const receive = (body = {}) => post(`/reports/${r.value.id}/receipt`, body)
 async function discard() { if (await ask(t('reports.discard_sure'), t('reports.discard'), true)) await attempt(() => del(`/reports/${r.value.id}`)) }
@@ -105,8 +107,8 @@ const progress = computed(() => {
           <template v-if="r.brief_receipt.note"><b>{{ $t('reports.note') }}：</b>{{ r.brief_receipt.note }}</template>
         </p>
         <p v-if="r.receipt?.note" class="text"><b>{{ $t('reports.note') }}：</b>{{ r.receipt.note }}</p>
-        <LiveDelivery v-if="r.receipt?.message" :id="r.receipt.message" />
-        <p v-else-if="r.incoming && (r.receipt?.note || r.brief_receipt?.note)" class="warn">{{ $t('reports.note_unconfirmed') }}</p>
+        <LiveDelivery v-if="noted?.message" :id="noted.message" />
+        <p v-else-if="r.incoming && noted" class="warn">{{ $t('reports.note_unconfirmed') }}</p>
       </div>
       <div v-if="form.photos?.length" class="row photos"><ReportPhoto v-for="a in form.photos" :key="a.hash" :photo="a" /></div>
     </div>
