@@ -1,12 +1,17 @@
 package server
 
 import (
+	"bytes"
 	"context"
+	"crypto/ed25519"
 	"encoding/json"
+	"errors"
+	"fmt"
 	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -14,11 +19,13 @@ import (
 	"github.com/guantong-net/guantong/clients/field"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/cluster/member"
+	"github.com/guantong-net/guantong/cmd/internal/controlapi"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/nodes/pki"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 	"github.com/guantong-net/guantong/transports"
+	"github.com/guantong-net/guantong/transports/courier"
 	"github.com/guantong-net/guantong/transports/internet"
 )
 
@@ -120,6 +127,44 @@ func TestATerminalThatIsCutOutCallsForHelpUnverified(t *testing.T) {
 	open := callAPI[struct{ Items []state.Alert }](t, o.node, http.MethodGet, "/alerts?open=1", nil).Items
 	if len(open) != 1 || open[0].Unit != terminal.Unit() || open[0].Presses > 1 {
 		t.Errorf("the open alerts are %+v", open)
+	}
+}
+
+func TestARevokedTerminalsStickSoundsItsCallsOnceAndGetsNothingBack(t *testing.T) {
+	t.Parallel()
+	o := &gatewayScene{realSite: newRealSite(t)}
+	o.node = o.StartFirstNode()
+	o.admin = o.node.Session.Load()
+	terminal, _ := o.linkTerminal(t, o.node)
+	o.Command(o.node, "field", "cut", "0811")
+	o.Until(time.Minute, "the terminal to be refused", func() bool {
+		status, _ := terminal.Status() // not refused after an error
+		return status.Refused
+	})
+	_, err := terminal.Raise(t.Context(), "field", fusion.ID{}, state.Alert{Text: "三人被困"})
+	noError(t, err)
+	_, key, err := ed25519.GenerateKey(nil) // the file is refused before its signature matters
+	noError(t, err)
+	var stick bytes.Buffer
+	w, err := courier.NewWriter(&stick, terminal.Unit().Terminal(), key, fusion.ID{1}, time.Now().UnixMilli())
+	noError(t, err)
+	file := filepath.Join(t.TempDir(), "out.gtc")
+	noError(t, errors.Join(w.For(1, terminal.Home().Box), terminal.Export(t.Context(), w.Add), w.Close()))
+	noError(t, os.WriteFile(file, stick.Bytes(), 0o600))
+	control := controlapi.At(o.node.Data())
+	if _, err := control.Request(t.Context(), "courier", "import", file); !strings.Contains(fmt.Sprint(err), "1 CALLS") {
+		t.Errorf("the import says: %v", err)
+	}
+	o.awaitAlarm("【野外终端 山顶哨所 未鉴权】紧急求救 三人被困")
+	if _, err := control.Request(t.Context(), "courier", "import", file); err == nil {
+		t.Error("the file is taken")
+	}
+	open := callAPI[struct{ Items []state.Alert }](t, o.node, http.MethodGet, "/alerts?open=1", nil).Items
+	if len(open) != 1 || open[0].Unit != terminal.Unit() || open[0].Presses > 1 {
+		t.Errorf("the open alerts are %+v", open)
+	}
+	if _, err := control.Request(t.Context(), "courier", "export", file, "10811"); err == nil {
+		t.Error("a stick is written for the terminal")
 	}
 }
 

@@ -40,22 +40,50 @@ func (r *Relay) OwedCalls(to fusion.Site) (bundles [][]byte, _ error) {
 
 // HearRefused takes a bundle of a terminal that has no link, if it may be a call for help that the record lacks.
 func (r *Relay) HearRefused(data []byte) {
+	if o, name := r.terminalsOp(data); name != "" {
+		r.hear(o, callOf(o), name)
+	}
+}
+
+// HearCarried is HearRefused for a terminal's file that was refused, and counts the calls that sound. They need no
+// known key: somebody has brought the file here, and a site above forgets the key of a revoked terminal.
+func (r *Relay) HearCarried(from fusion.Site, bundles [][]byte) (calls int) {
+	for _, data := range bundles {
+		o, name := r.terminalsOp(data)
+		if o == nil || o.Origin != from {
+			continue
+		}
+		c := callOf(o)
+		if name == "" { // it mustn't join the alert of the terminal that has this number now
+			c.Unit, c.Device, name = 0, "file of "+c.Device, c.Unit.String()
+		}
+		if r.hear(o, c, name) {
+			calls++
+		}
+	}
+	return calls
+}
+
+// terminalsOp returns a terminal's op, or nil. name is empty unless a terminal that is known here has signed it.
+func (r *Relay) terminalsOp(data []byte) (_ *op.Op, name string) {
 	o, letter, voucher := opIn(data)
-	if o == nil || !o.Origin.Terminal() || r.cfg.Help == nil {
-		return
+	if o == nil || !o.Origin.Terminal() {
+		return nil, ""
 	}
 	terminal, known := state.Find(r.cfg.Record, (*state.View).Peer, o.Origin)
 	if !known || !r.isGenuine(o, letter, voucher, terminal.Key) {
-		return
+		return o, ""
 	}
-	c := callOf(o)
-	c.Claims = "野外终端 " + terminal.Name // "field terminal"
+	return o, cmp.Or(terminal.Name, o.Origin.Unit().String())
+}
+
+// hear sounds a terminal's call unless the record has it, and reports whether it does.
+func (r *Relay) hear(o *op.Op, c help.Call, name string) bool {
+	c.Claims = "野外终端 " + name // "field terminal"
 	_, came := state.Find(r.cfg.Record, (*state.View).Message, o.ID)
 	_, raised := state.Find(r.cfg.Record, (*state.View).AlertOfRequest, o.ID)
 	_, heard := state.Find(r.cfg.Record, (*state.View).AlertOfRequest, c.ID)
-	if !came && !raised && !heard {
-		r.cfg.Help(c)
-	}
+	return !came && !raised && !heard && r.cfg.Help != nil && r.cfg.Help(c)
 }
 
 // opIn returns a bundle's op unverified, or nil. voucher is 0 if its author has signed the letter.

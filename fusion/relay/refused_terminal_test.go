@@ -131,3 +131,24 @@ func TestOnlyWhatARevokedTerminalHasSignedIsHeard(t *testing.T) {
 		}
 	})
 }
+
+func TestAStickOfATerminalWhoseKeyIsUnknownIsHeardAsNobodys(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		p := startCutTerminal(t, nil)
+		var stick [][]byte
+		if err := p.relays[1].Export(t.Context(), 1, func(b []byte) error { stick = append(stick, b); return nil }); err != nil {
+			t.Fatal(err)
+		}
+		if calls := p.relays[0].HearCarried(team.Terminal()+1, stick); calls != 0 {
+			t.Errorf("another terminal's file brings %d of these calls", calls)
+		}
+		known, _ := state.Find(p.records[0], (*state.View).Peer, team.Terminal())
+		other := peerOf(t, 7)
+		other.Site, other.Revision = known.Site, known.Revision
+		p.records[0].do(t, command.PeerSet, other)
+		calls := p.relays[0].HearCarried(team.Terminal(), stick)
+		if sos := p.calls["三人被困"]; calls != 2 || !sos.Key || sos.Unit != 0 || sos.Claims != "野外终端 10811" {
+			t.Errorf("the site has heard %d calls: %+v", calls, p.calls)
+		}
+	})
+}

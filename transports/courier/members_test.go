@@ -68,3 +68,24 @@ func TestOnlyAFileWithNewsTellsItsDate(t *testing.T) {
 		}
 	}
 }
+
+func TestARefusedFileIsSearchedForCallsOnlyIfATerminalHasWrittenIt(t *testing.T) {
+	writer, above, home := newKeys(t), newKeys(t), newKeys(t)
+	cutOut := errors.New("cut out")
+	for from, want := range map[fusion.Site]string{fusion.Number(20811).Terminal(): "SOS", 3: ""} {
+		var stick bytes.Buffer
+		w, _ := courier.Party{Self: from, Authority: writer}.Begin(&stick)
+		if err := errors.Join(w.For(1, above.box.PublicKey().Bytes()), w.Add([]byte("copy")),
+			w.For(2, home.box.PublicKey().Bytes()), w.Add([]byte("SOS")), w.Close()); err != nil {
+			t.Fatal(err)
+		}
+		heard := ""
+		_, _, err := courier.Party{Self: 2, Authority: home,
+			Key:  func(fusion.Site) (ed25519.PublicKey, error) { return nil, cutOut },
+			Hear: func(_ fusion.Site, all [][]byte) int { heard += string(bytes.Join(all, nil)); return len(all) },
+		}.Read(t.Context(), &stick)
+		if !errors.Is(err, cutOut) || heard != want {
+			t.Errorf("of %d, the site hears %q: %v", from, heard, err)
+		}
+	}
+}

@@ -36,6 +36,9 @@ type Party struct {
 	PassOn Importer
 	// Envelopes takes or passes on the letters that only some members can read. It is nil if PassOn is.
 	Envelopes func(ctx context.Context, from fusion.Site, e relay.Envelopes) (relay.Imported, error)
+	// Hear sounds the calls for help among the bundles of a terminal whose file is refused, and counts them. It may
+	// be nil.
+	Hear func(from fusion.Site, bundles [][]byte) (calls int)
 	// Dated is told the date of a site's file that has brought news. It may be nil.
 	Dated func(from fusion.Site, written time.Time)
 }
@@ -73,10 +76,14 @@ func (p Party) Read(ctx context.Context, file io.Reader) (sum relay.Imported, ot
 			r.tellDate(in.first)
 			return r.sum, r.others, nil
 		}
-		if err == nil {
-			err = r.take(ctx, h, &packet)
-		}
 		if err != nil {
+			return r.sum, r.others, err
+		}
+		key, err := r.Key(h.From)
+		if refusal := cmp.Or(err, packet.Verify(key)); refusal != nil {
+			return r.sum, r.others, r.hearRest(in, h, packet, refusal)
+		}
+		if err := r.take(ctx, h, &packet); err != nil {
 			return r.sum, r.others, err
 		}
 	}
@@ -91,11 +98,25 @@ type reading struct {
 	direct         bool // the file has a part for this party
 }
 
-func (r *reading) take(ctx context.Context, h Header, packet *Packet) error {
-	key, err := r.Key(h.From)
-	if err = cmp.Or(err, packet.Verify(key)); err != nil {
-		return err
+// hearRest sounds the calls for help in a terminal's file from a refused packet on, and adds that to the refusal.
+func (r *reading) hearRest(in *Reader, h Header, packet Packet, refusal error) error {
+	if r.Hear == nil || !h.From.Terminal() {
+		return refusal
 	}
+	calls := 0
+	for end := error(nil); end == nil; h, packet, end = in.Next() {
+		if h.Dest == r.Self {
+			bundles, _ := packet.Open(r.box) // a damaged packet has none
+			calls += r.Hear(h.From, bundles)
+		}
+	}
+	if calls == 0 {
+		return refusal
+	}
+	return fmt.Errorf("%w; BUT IT HAS %d CALLS FOR HELP, which now sound in the duty room", refusal, calls)
+}
+
+func (r *reading) take(ctx context.Context, h Header, packet *Packet) (err error) {
 	var got relay.Imported
 	switch {
 	case h.Dest == r.Self:

@@ -51,7 +51,7 @@ func (s Stick) Receivers(ctx context.Context, named []fusion.Site) ([]state.Peer
 // no better way. key is Party.Key.
 func (s Stick) Party(self fusion.Site, a Authority, key func(fusion.Site) (ed25519.PublicKey, error)) Party {
 	return Party{Self: self, Authority: a, Key: key, Import: answering(s, s.Relay.Import),
-		PassOn: answering(s, s.Relay.PassOn), Envelopes: answering(s, s.Relay.TakeEnvelopes)}
+		PassOn: answering(s, s.Relay.PassOn), Envelopes: answering(s, s.Relay.TakeEnvelopes), Hear: s.Relay.HearCarried}
 }
 
 func answering[T any](s Stick, take func(context.Context, fusion.Site, T) (relay.Imported, error),
