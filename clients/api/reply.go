@@ -3,7 +3,6 @@ package api
 import (
 	"encoding/json"
 	"net/http"
-	"slices"
 	"strconv"
 
 	"github.com/guantong-net/guantong/clients/wire"
@@ -91,7 +90,7 @@ func writeJSON(w http.ResponseWriter, code int, v any) {
 	_, _ = w.Write(data) // it fails only if the client is gone
 }
 
-// maskingWriter hides the mobile numbers in a reply.
+// maskingWriter hides the numbers of mobiles and ID cards in a reply.
 type maskingWriter struct {
 	http.ResponseWriter
 	body mask.Writer
@@ -105,10 +104,14 @@ func (w *maskingWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 func (h handler) serveMasked(w http.ResponseWriter, r *http.Request) error {
 	masking := &maskingWriter{w, mask.Writer{To: w, Mask: mask.JSON}}
 	if file, isRaw := h.replies[0].(raw); isRaw {
-		if !slices.Contains([]string{"text/csv", "application/yaml"}, file.mediaType) {
+		switch file.mediaType {
+		case "text/csv", "application/yaml":
+			masking.body.Mask = mask.Plain
+		case mediaGeoJSON:
+		default:
 			return h.serve(w, r)
 		}
-		masking.body.Mask = mask.Plain
+		r.Header.Del("Range") // a part of a number wouldn't be recognised
 	}
 	err := h.serve(masking, r)
 	_ = masking.body.Flush() // it fails only if the client is gone

@@ -102,10 +102,11 @@ func (s *Server) serve(rt route, w http.ResponseWriter, r *http.Request) error {
 	if limit > 0 && r.ContentLength > limit {
 		return cmp.Or(rt.tooLarge, readError(&http.MaxBytesError{Limit: limit}))
 	}
-	if masked && !isMutating(r.Method) {
-		return rt.handler.serveMasked(w, r)
+	serve := rt.handler.serve
+	if masked {
+		serve = rt.handler.serveMasked
 	}
-	err := rt.handler.serve(w, r)
+	err := serve(w, r)
 	if c := callerOf(r); c != nil && err != nil && isMutating(r.Method) && fusion.FaultOf(err) == fusion.NotAllowed {
 		s.audit.Refusal(refusalOf(c, r, err))
 	}

@@ -33,6 +33,21 @@ func TestOnlyALinkWithPlacesOpensTheMapAndItsLayers(t *testing.T) {
 	}
 }
 
+func TestAScreensLayerHasNoWholePersonalNumber(t *testing.T) {
+	t.Parallel()
+	h, _ := dutyHouse(t)
+	const households = `{"type":"FeatureCollection","features":[{"type":"Feature","geometry":{"type":"Point",
+		"coordinates":[120.135123,28.5]},"properties":{"name":"危房 13912340001 11010519491231002X"}}]}`
+	ctx, dave := t.Context(), login(t, h, "dave")
+	file := must[wire.LayerFile](t)(dave.ReadMap(ctx, strings.NewReader(households), nil))
+	layer := must[state.Layer](t)(dave.AddLayer(ctx, sdk.NewID(), wire.LayerRequest{Name: "危房户", Hash: file.Hash}))
+	link := createLink(t, h, `{"name":"a","places":true}`).Secret
+	_, text := bearerRequest(t, h, "GET", "/situation/layers/"+layer.ID.String(), link, "")
+	if !strings.Contains(text, "危房 139****0001 110***********002X") || !strings.Contains(text, "120.135123") {
+		t.Error(text)
+	}
+}
+
 func TestTheScreensMapHasEverythingWithALocation(t *testing.T) {
 	t.Parallel()
 	h, dora := dutyHouse(t)

@@ -82,6 +82,19 @@ func TestAnAuditorsSearchConfirmsNoHiddenDigits(t *testing.T) {
 	}
 }
 
+func TestAnAuditorGetsNoIDCardAlsoInTheReplyToAChange(t *testing.T) {
+	const card, masked = "11010519491231002x", "110***********002x"
+	s := auditedSite(t)
+	s.Do(command.MessagePost, state.Message{From: aliceUnit, To: []fusion.Number{group1}, Text: "身份证" + card})
+	s.want(s.token("dora"), "GET /messages", "200", card)
+	hourAgo := strconv.FormatInt(time.Now().Add(-time.Hour).UnixMilli(), 10)
+	for _, request := range []string{"GET /messages", `POST /timelines {"title":"` + card + `","from":` + hourAgo + `}`} {
+		if reply := s.want(s.token("bob"), request, "20", masked); strings.Contains(reply, card) {
+			t.Errorf("%s: %s", request, reply)
+		}
+	}
+}
+
 func TestAnAuditorsSocketGetsMaskedNumbers(t *testing.T) {
 	s := auditedSite(t)
 	socket := openRaw(t, s.House, "bob", "")

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/people/mask"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -89,12 +90,12 @@ func OpaqueID(p state.Partner, kind string, key fmt.Stringer) fusion.ID {
 // longNumber has a group for coordinates and dates, which helpers need.
 var longNumber = regexp.MustCompile(`(\d{2,3}\.\d{1,8}\b|20\d\d-\d\d-\d\d\b)|\+?\d(?:[ -]?\d){6,}`)
 
-// MaskNumbers hides telephone numbers. It is for names, which are numbers for callers, and for texts that the server
-// may have written.
+// MaskNumbers hides what mask.Text does, and all other telephone numbers. It is for names, which are numbers for
+// callers, and for texts that the server may have written.
 func MaskNumbers(text string) string {
-	return longNumber.ReplaceAllStringFunc(text, func(found string) string {
+	return mask.Text(longNumber.ReplaceAllStringFunc(text, func(found string) string {
 		return cmp.Or(longNumber.FindStringSubmatch(found)[1], "***")
-	})
+	}))
 }
 
 // survey is one run of See.

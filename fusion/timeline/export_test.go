@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -85,7 +86,7 @@ func TestAMaskedExportHasNoMobileNumberInAnyText(t *testing.T) {
 		for _, name := range []string{"data/0-items.js", "data/index.js"} {
 			all += string(r.exported(mask)[name].Data)
 		}
-		got := fmt.Sprint(strings.Count(all, "****"), strings.Count(all, "固话 8061234"))
+		got := fmt.Sprint(len(regexp.MustCompile(`\*{4,}`).FindAllString(all, -1)), strings.Count(all, "固话 8061234"))
 		wantText(t, "masks, and other numbers", got, fmt.Sprint(want, 5))
 	}
 }

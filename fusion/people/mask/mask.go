@@ -9,14 +9,15 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 )
 
-// Text masks the mobile numbers in a text.
+// Text masks the numbers of mobiles and ID cards in a text.
 func Text(text string) string { return string(Plain([]byte(text))) }
 
 // Plain is Text for octets, such as a line of a table. It returns a copy.
 func Plain(text []byte) []byte {
 	masked := slices.Clone(text)
+	hideCards(masked)
 	for from := 0; ; {
-		m := fusion.MobileInText.FindSubmatchIndex(text[from:])
+		m := fusion.MobileInText.FindSubmatchIndex(masked[from:])
 		if m == nil {
 			return masked
 		}
@@ -24,38 +25,52 @@ func Plain(text []byte) []byte {
 			from += m[0] + 1
 			continue
 		}
-		copy(masked[from+m[4]:], bytes.Repeat([]byte("*"), m[5]-m[4]))
+		hide(masked[from+m[4] : from+m[5]])
 		from += m[1]
 	}
 }
+
+func hide(digits []byte) { copy(digits, bytes.Repeat([]byte("*"), len(digits))) }
 
 var (
 	wordBefore = regexp.MustCompile(`[0-9A-Za-z]*$`)
 	wordFrom   = regexp.MustCompile(`^[0-9A-Za-z]*`)
 	idOrTime   = regexp.MustCompile(`^(?:[0-9a-f]{16,}|1[0-9]{12,})$`)
+	cursor     = regexp.MustCompile(`^[0-9]+\.[0-9]+$`)
 	// The first form is a mobile number with dots. Helpers need the second, a coordinate, whole.
 	withDots = regexp.MustCompile(`(1[3-9][0-9]\.[0-9]{4}\.[0-9]{4})|\b[0-9]{2,3}\.[0-9]{1,8}\b`)
 )
 
 // isOtherNumber reports whether the digits at a place belong to an ID, a time or a coordinate.
 func isOtherNumber(text []byte, at int) bool {
-	const reach = 64 // octets, the length of a hash
-	start := max(0, at-reach)
-	text, at = text[start:min(len(text), at+reach)], at-start
-	if idOrTime.Match(slices.Concat(wordBefore.Find(text[:at]), wordFrom.Find(text[at:]))) {
+	before, after := around(text, at)
+	if idOrTime.Match(wordAt(before, after)) {
 		return true
 	}
-	return slices.ContainsFunc(withDots.FindAllSubmatchIndex(text, -1), func(m []int) bool {
-		return m[0] <= at && at < m[1] && m[2] < 0
+	return slices.ContainsFunc(withDots.FindAllSubmatchIndex(slices.Concat(before, after), -1), func(m []int) bool {
+		return m[0] <= len(before) && len(before) < m[1] && m[2] < 0
 	})
 }
 
-// JSON masks all texts of a document. It leaves a WebRTC session's description, whose figures only look like numbers.
+// around returns a text's octets on both sides of a place.
+func around(text []byte, at int) (before, after []byte) {
+	const reach = 64 // octets, the length of a hash
+	return text[max(0, at-reach):at], text[at:min(len(text), at+reach)]
+}
+
+func wordAt(before, after []byte) []byte {
+	return slices.Concat(wordBefore.Find(before), wordFrom.Find(after))
+}
+
+// JSON masks all texts of a document. It leaves a WebRTC session's description and a list's cursor, whose figures only
+// look like numbers.
 func JSON(document []byte) []byte {
 	const shortestNumber = 11 // octets
 	masked := slices.Clone(document)
+	var key []byte
 	for text, rest := nextText(masked); text != nil; text, rest = nextText(rest) {
-		if len(text) >= shortestNumber && !bytes.HasPrefix(text, []byte(`v=0\r\n`)) {
+		isCursor := string(key) == "next" && cursor.Match(text)
+		if key = text; len(text) >= shortestNumber && !isCursor && !bytes.HasPrefix(text, []byte(`v=0\r\n`)) {
 			copy(text, Plain(text))
 		}
 	}

@@ -8,10 +8,11 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/people/mask"
 	"github.com/guantong-net/guantong/fusion/timeline"
 )
 
-// mask hides the middle of mobile numbers, if the export is to. It goes through all texts that x points to, so that a
+// mask hides personal numbers, if the export is to. It goes through all texts that x points to, so that a
 // new field can't be forgotten.
 func (w *writer) mask(x any) {
 	if w.Mask {
@@ -22,7 +23,7 @@ func (w *writer) mask(x any) {
 func (w *writer) maskTexts(v reflect.Value) {
 	switch v.Kind() {
 	case reflect.String:
-		v.SetString(fusion.MobileInText.ReplaceAllString(v.String(), "$1****$3"))
+		v.SetString(mask.Text(v.String()))
 	case reflect.Pointer:
 		w.maskTexts(v.Elem())
 	case reflect.Slice:

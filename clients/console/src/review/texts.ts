@@ -140,12 +140,12 @@ export const zh = {
       line: '时钟按“{entered}”校正（{who} 于 {at} 手工输入；汇集时比对为“{measured}”）',
       hint: '时钟是在汇集时比对的。如果对方的时钟事后调整过，请填写事发当时的偏差。保存后请再次汇集，以取回校正后的完整时段。',
     },
-    export: '导出', download: '下载压缩包', mask: '隐去手机号中间四位', with_video: '含摄像头录像（{n} 段，文件可能很大）',
+    export: '导出', download: '下载压缩包', mask: '隐去手机号、身份证号的中间部分', with_video: '含摄像头录像（{n} 段，文件可能很大）',
     mask_hint: '只处理文字；录音、照片、附件和地图图层里的号码不会隐去。', export_gaps: '这份复盘有 {n} 处记录不全，导出的内容里会同样注明。',
     export_hint: '导出整个时段的时间线、录音、照片、地图、批注和报告，不受筛选影响。解压后用浏览器打开 index.html，不需要服务器和网络。',
     signer: '本站导出签名的密钥指纹：{key}', counting: '正在统计…',
     viewer: {
-      made: '{site} {by} 于 {at} 导出。', masked: '手机号已隐去。', absent: '缺 {n} 个录音或附件。', imagery: '影像',
+      made: '{site} {by} 于 {at} 导出。', masked: '手机号、身份证号已隐去。', absent: '缺 {n} 个录音或附件。', imagery: '影像',
       only_overview: '这份导出在此处只有概览图',
       verify: '本页不校验内容。是否被改动，请对这个文件夹运行',
     },
@@ -371,7 +371,7 @@ export const en: typeof zh = {
       hint: 'Clocks are compared when you gather. If this one was set since the incident, enter how wrong it was then. '
         + 'Gather again afterwards, to get the whole corrected span.',
     },
-    export: 'Export', download: 'Download the ZIP', mask: 'Mask mobile numbers',
+    export: 'Export', download: 'Download the ZIP', mask: 'Mask mobile and ID numbers',
     with_video: 'With video ({n} clip, may be large) | With video ({n} clips, may be large)',
     mask_hint: 'Only in texts: not in recordings, photos, attachments or map layers.',
     export_gaps: 'This review has {n} gap, listed in the export too. | This review has {n} gaps, listed in the export too.',
@@ -379,7 +379,7 @@ export const en: typeof zh = {
       + 'Unpack it, and open index.html. It needs no server and no network.',
     signer: 'Fingerprint of the key that signs exports: {key}', counting: 'Counting…',
     viewer: {
-      made: 'Exported by {by} of {site} at {at}.', masked: 'Mobile numbers are masked.',
+      made: 'Exported by {by} of {site} at {at}.', masked: 'Mobile and ID numbers are masked.',
       absent: 'Missing recordings or attachments: {n}.', imagery: 'Imagery',
       only_overview: 'This export has only an overview map here',
       verify: 'This page checks nothing. To check the folder, run',
