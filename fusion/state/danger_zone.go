@@ -30,7 +30,7 @@ func dangerZoneSubject() subject {
 	}, ops: ops{op.ZoneSketched: onOp[zoneSketchOp]{thin: op.Words, fromSite: (*change).takeZoneSketch}}}
 }
 
-// ZoneVisits lists this site's people who were reported in a danger zone, and haven't left it.
+// ZoneVisits lists the people whom this site has reported in a danger zone, and who haven't left it.
 type ZoneVisits struct {
 	Zone     fusion.ID   `json:"zone"`
 	Revision uint64      `json:"revision"`

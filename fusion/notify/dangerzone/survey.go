@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -40,6 +41,7 @@ type survey struct {
 	view    *state.View
 	now     state.Millis
 	site    state.Site
+	tree    *tree.Tree
 	fixes   []state.Fix
 	ordered map[addressee]state.Millis // the latest order whose time to leave is over
 }
@@ -80,8 +82,8 @@ func newSurvey(v *state.View, now state.Millis) (survey, error) {
 	site, siteErr := v.Site()
 	fixes, fixErr := v.Fixes()
 	orders, orderErr := state.Collect(v.RollCallsIn(state.RollCallSpan{From: now - orderLife}))
-	fixes = slices.DeleteFunc(fixes, func(f state.Fix) bool { return f.Unit.Site() != site.Number })
-	s := survey{view: v, now: now, site: site, fixes: fixes, ordered: make(map[addressee]state.Millis)}
+	sites, treeErr := v.Tree()
+	s := survey{view: v, now: now, site: site, tree: sites, fixes: fixes, ordered: make(map[addressee]state.Millis)}
 	for _, o := range orders {
 		if age := now - o.Start; !o.IsOrder() || o.CalledOff != 0 || age < timeToLeave || age > orderLife {
 			continue
@@ -91,7 +93,21 @@ func newSurvey(v *state.View, now state.Millis) (survey, error) {
 			s.ordered[to] = max(s.ordered[to], o.Start)
 		}
 	}
-	return s, errors.Join(siteErr, fixErr, orderErr)
+	return s, errors.Join(siteErr, fixErr, orderErr, treeErr)
+}
+
+// watches reports whether this site watches a site's people in a zone. A zone reaches only the sites above and below
+// its own, so the people of any other branch are left to the site where the two branches meet.
+func (s survey) watches(people fusion.Site, zone state.Annotation) bool {
+	if people == s.site.Number {
+		return true
+	}
+	for _, above := range append([]fusion.Site{zone.Site}, s.tree.Above(zone.Site)...) {
+		if s.tree.Within(people, above) {
+			return above == s.site.Number && above != zone.Site
+		}
+	}
+	return false
 }
 
 func (s survey) compare(zone state.Annotation, before state.ZoneVisits) news {
@@ -104,6 +120,9 @@ func (s survey) compare(zone state.Annotation, before state.ZoneVisits) news {
 		visit, known := reported[f.Unit]
 		order := s.ordered[addressee{f.Unit, zone.Exercise}]
 		if tooOld := s.now-f.At > ignoreAfter && order == 0; !known && (tooOld || !edge.inBox(f)) {
+			continue
+		}
+		if !s.watches(f.Unit.Site(), zone) {
 			continue
 		}
 		depth := edge.depth(f)
