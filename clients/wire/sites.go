@@ -99,7 +99,8 @@ type SiteLink struct {
 	// Relays says that the site seems to reach a neighbour that doesn't answer us.
 	Relays bool `json:"relays,omitempty"`
 	// Trouble is why the link carries nothing: not_fetched (nobody empties the one-way directory),
-	// disk_reserve, unwritable, site_unknown, or unanswered (the site takes no letters).
+	// disk_reserve, unwritable, site_unknown, unanswered (the site takes no letters), or no_echo (its daily
+	// probe has failed).
 	Trouble string `json:"trouble,omitempty"`
 	// Thin says that it carries only small packets. Lowest is then the least urgent precedence that goes by it,
 	// apart from calls for help.

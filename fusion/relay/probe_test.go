@@ -59,3 +59,33 @@ func TestOnlyTheSiteBehindAForeignNodeAnswersAProbe(t *testing.T) {
 		})
 	}
 }
+
+func TestAnIdleSpareLinkThatDiesIsNoticedWithinTwoDays(t *testing.T) {
+	const day = 25 * time.Hour // with the time of a probe
+	for _, profile := range []bearer.Profile{beidou, shortwave} {
+		t.Run(profile.Name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				var broken atomic.Bool
+				p := startThin(t, nil)
+				p.connect()
+				time.Sleep(5 * time.Second)
+				p.connectThin(profile, broken.Load)
+				want := func(after time.Duration, trouble string) {
+					t.Helper()
+					time.Sleep(after)
+					for _, r := range p.relays {
+						if spare := r.Contacts()[0].Links[1]; !spare.Thin || spare.Trouble != trouble {
+							t.Fatalf("%+v, want the trouble %q", spare, trouble)
+						}
+					}
+				}
+				want(day, "")
+				broken.Store(true)
+				want(2*day, relay.NoEcho)
+				broken.Store(false)
+				wantProbe(t, p.relays[0], 1, nil) // as a checkup does after the repair
+				want(0, "")
+			})
+		})
+	}
+}

@@ -1,6 +1,8 @@
 package relay
 
 import (
+	"context"
+	"errors"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -23,13 +25,43 @@ const (
 // maxEchoed is how many nonces are kept, so that a repeated probe costs no air time.
 const maxEchoed = 1024
 
+// A card can't tell whether its packets arrive. So a thin link between sites is probed after a day without a frame.
+const (
+	idleProbeEvery = 24 * time.Hour
+	idleProbeWait  = 2 * time.Minute // besides the bearer's own time
+)
+
 // thinProbes connects Probe with the goroutine of a thin link.
 type thinProbes struct {
 	toSend chan uint64 // nonces
 	heard  atomic.Bool // a frame with the neighbour's tag has come
+	lately atomic.Bool // one has come since probeWhileIdle last looked
+	noEcho atomic.Bool // none has come since a probe of probeWhileIdle failed
 
 	clockNotes chan thinClockNote
 	oddDate    atomic.Bool // see takeOddDate
+}
+
+func (p *thinProbes) noteHeard() {
+	p.heard.Store(true)
+	p.lately.Store(true)
+	p.noEcho.Store(false)
+}
+
+// probeWhileIdle finds out that a spare link is dead before it is needed. It returns when the link ends.
+func (r *Relay) probeWhileIdle(ctx context.Context, c *openLink) {
+	for {
+		c.probes.lately.Store(false)
+		select {
+		case <-time.After(idleProbeEvery):
+		case <-c.Done(): // also when ctx ends
+			return
+		}
+		if !c.probes.lately.Load() {
+			err := r.Probe(ctx, Path{Link: c.id, Site: c.Neighbour(), Thin: true}, idleProbeWait)
+			c.probes.noEcho.Store(errors.Is(err, ErrNoEcho) && !c.probes.lately.Load())
+		}
+	}
 }
 
 // thinProbeTime estimates how long a probe and its echo take, if the bearer's other links are probed too.
@@ -69,7 +101,7 @@ func (s *thinSession) takeProbe(frame []byte) bool {
 	if !ok {
 		return false
 	}
-	s.open.probes.heard.Store(true)
+	s.open.probes.noteHeard()
 	if p.Echo {
 		s.relay.mu.Lock()
 		defer s.relay.mu.Unlock()

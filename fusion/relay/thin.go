@@ -90,6 +90,9 @@ func (r *Relay) upThin(l ThinLink) {
 		cfg.Link = c.id
 		s.open, s.end = c, thin.New(cfg)
 		r.running.Go(func() { s.run(ctx) })
+		if !r.cfg.Self.Terminal() && !l.Neighbour().Terminal() { // a terminal is switched off between missions
+			r.running.Go(func() { r.probeWhileIdle(ctx, c) })
+		}
 	})
 }
 

@@ -185,6 +185,6 @@ func (s *thinSession) handlePacket(c *thin.Channel, packet []byte) {
 				"error", err)
 			continue
 		}
-		s.open.probes.heard.Store(true)
+		s.open.probes.noteHeard()
 	}
 }

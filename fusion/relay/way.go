@@ -54,8 +54,11 @@ func (r *Relay) Contacts() []Contact {
 	return out
 }
 
-// Unanswered is the trouble of a link that is up, while the site that it leads to takes no letters.
-const Unanswered = "unanswered"
+// The troubles of a link that is up.
+const (
+	Unanswered = "unanswered" // the site that it leads to takes no letters
+	NoEcho     = "no_echo"    // it is idle, and its daily probe has failed; letters still try it
+)
 
 // linkStatus describes a link that leads to a site. The caller holds mu.
 func (r *Relay) linkStatus(l queue.LinkState, c *openLink, to fusion.Site) LinkStatus {
@@ -70,6 +73,8 @@ func (r *Relay) linkStatus(l queue.LinkState, c *openLink, to fusion.Site) LinkS
 	viaForeignNode := s.Others
 	if l.Unanswered || (viaForeignNode && !r.letters.Machine().Answers(to)) {
 		s.Trouble = Unanswered
+	} else if c.probes.noEcho.Load() {
+		s.Trouble = NoEcho
 	}
 	return s
 }

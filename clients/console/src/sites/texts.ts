@@ -53,6 +53,7 @@ export const zh = {
     trouble: {
       not_fetched: '导出目录积压，网闸没有取走文件', disk_reserve: '导出目录所在磁盘已满',
       unwritable: '导出目录不能写入', site_unknown: '对方站点未登记', unanswered: '对方站点没有回应',
+      no_echo: '每日自动测试没有回应',
     },
     cut_means: '通信中断期间双方各自独立运行。发往对方的消息已存好，恢复后按紧急程度自动补发，不丢不重。',
   },
@@ -145,6 +146,7 @@ export const en: typeof zh = {
       not_fetched: 'files pile up: nobody takes them out of the directory',
       disk_reserve: 'the disk of the directory is full', unwritable: 'the directory cannot be written',
       site_unknown: 'the other site is not enrolled', unanswered: 'the other site does not answer',
+      no_echo: 'the daily test gets no answer',
     },
     cut_means: 'Meanwhile each side goes on alone. Messages to it are stored and follow by precedence when it is back, '
       + 'none lost, none twice.',
