@@ -51,7 +51,7 @@ func (l *Links) Accept(w http.ResponseWriter, r *http.Request, p state.Partner) 
 		}
 	}
 	if conn, err := new(websocket.Upgrader).Upgrade(w, r, nil); err == nil { // else Upgrade has answered
-		l.serve(r.Context(), p, conn)
+		l.serve(r.Context(), p, conn, "")
 	}
 	return nil
 }
@@ -67,7 +67,7 @@ func (l *Links) dial(ctx context.Context, p state.Partner) {
 		conn, reply, err := dialer.DialContext(ctx, "wss://"+address+Path, header)
 		switch {
 		case err == nil:
-			l.serve(ctx, p, conn)
+			l.serve(ctx, p, conn, address)
 			return
 		case reply != nil && reply.StatusCode == http.StatusForbidden:
 			fault = "refused"

@@ -5,8 +5,9 @@
 // Links exist only at the node that leads.
 //
 // Each second a side sends the parts of its partner.Picture that have changed, as one JSON object in a text frame.
-// Binary frames carry the speech of joint groups (see frame.go). Nothing else crosses, so a site learns none of the
-// other's numbers. A received picture stays in memory, and goes with the link: a withdrawal couldn't reach it.
+// Binary frames carry the speech of joint groups, and the inviting site's addresses (see frame.go). Nothing else
+// crosses, so a site learns none of the other's numbers. A received picture stays in memory, and goes with the link: a
+// withdrawal couldn't reach it.
 //
 // A joint group is one group on each side, joined as by a gateway. Each side keeps its own floor, and copies the
 // other's texts from its picture. Nothing that one partner says is passed on to another's group, so there are no loops.

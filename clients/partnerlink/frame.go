@@ -15,6 +15,8 @@ const (
 	packetFrame  byte = 2 // flag: RTP's marker; body: sequence number (2 octets), timestamp (4), Opus
 	endFrame     byte = 3
 	unheardFrame byte = 4 // the receiver's talker hasn't got the floor here, or has lost it
+	// addressesFrame is about no group. Body: the inviting site's host:port, with spaces between them.
+	addressesFrame byte = 5
 
 	frameHead  = 1 + len(fusion.ID{}) + 1
 	packetHead = 6

@@ -27,6 +27,7 @@ const (
 	invitationPrefix = "GTP1."
 	maxInvitation    = 4096 // octets
 	maxSecret        = 128
+	maxAddress       = 260 // octets: a DNS name and a port
 	// MaxAddresses limits the addresses in an invitation.
 	MaxAddresses = 8
 )
@@ -61,15 +62,16 @@ func ParseInvitation(text string) (i Invitation, _ error) {
 
 // Check refuses an invitation with which nobody could connect.
 func (i Invitation) Check() error {
-	unusable := func(address string) bool {
-		u, err := url.Parse("wss://" + address)
-		return err != nil || u.Host != address || u.Hostname() == ""
-	}
 	if len(i.Pin) != ed25519.PublicKeySize || i.Secret == "" || len(i.Secret) > maxSecret ||
-		len(i.Addresses) == 0 || len(i.Addresses) > MaxAddresses || slices.ContainsFunc(i.Addresses, unusable) {
+		len(i.Addresses) == 0 || len(i.Addresses) > MaxAddresses || slices.ContainsFunc(i.Addresses, isUnusable) {
 		return errInvitation
 	}
 	return nil
+}
+
+func isUnusable(address string) bool {
+	u, err := url.Parse("wss://" + address)
+	return err != nil || u.Host != address || u.Hostname() == "" || len(address) > maxAddress
 }
 
 // NewCertificate derives the key of links from a secret that all nodes of a site share. So the pin outlasts the

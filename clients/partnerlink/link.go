@@ -25,6 +25,7 @@ const (
 	pictureRate, pictureBurst = 2, 20
 	speechRate, speechBurst   = 1000, 5000 // frames of all joint groups; a talker sends 50 a second
 	speechQueue               = 256        // frames
+	movesBurst                = 5
 )
 
 // closeRemoved is the WebSocket's last word if we have removed the partner. The other side shows it as faultRemoved.
@@ -42,11 +43,14 @@ var (
 type link struct {
 	*Links
 	partner state.Partner
+	dialled string // the address, if we have called
 	conn    *websocket.Conn
 	stop    context.CancelCauseFunc
 
 	ours   atomic.Pointer[partner.Sight]
 	theirs atomic.Pointer[partner.Picture]
+	told   atomic.Pointer[[]string] // its addresses, until they are stored
+	moves  *rate.Limiter            // of those, since each is a command
 
 	pictures  chan []byte // to send
 	outgoing  chan frame
@@ -58,9 +62,10 @@ type link struct {
 }
 
 // serve runs a link until it fails or ctx ends.
-func (l *Links) serve(ctx context.Context, p state.Partner, conn *websocket.Conn) {
+func (l *Links) serve(ctx context.Context, p state.Partner, conn *websocket.Conn, dialled string) {
 	ctx, stop := context.WithCancelCause(ctx)
-	k := &link{Links: l, partner: p, conn: conn, stop: stop, pictures: make(chan []byte),
+	k := &link{Links: l, partner: p, conn: conn, stop: stop, pictures: make(chan []byte), dialled: dialled,
+		moves:    rate.NewLimiter(rate.Every(time.Minute), movesBurst),
 		outgoing: make(chan frame, speechQueue), incoming: make(chan frame, 16), floorNews: make(chan floorNews, 256),
 		changed: make(chan struct{}, 1), notes: make(chan partner.Text, 16), readEnded: make(chan struct{})}
 	l.add(k)
@@ -103,11 +108,12 @@ func (k *link) refuse(err error) { _ = k.deps.Gate.Refuse(k.partner.ID, err) }
 
 // show computes our picture each interval, and sends what has changed. An empty change is the heartbeat.
 func (k *link) show(ctx context.Context) error {
-	sent := sentParts{}
+	sent, addresses := sentParts{}, ""
 	for range jobs.NowAndEvery(ctx, interval) {
 		if !k.leads() {
 			return errNotLeader
 		}
+		addresses = k.tellAddresses(addresses)
 		sight, err := k.deps.Gate.See(k.partner.ID)
 		if err != nil {
 			return err
@@ -181,6 +187,12 @@ func (k *link) read(ctx context.Context) error {
 		f, err := parseFrame(data)
 		if err != nil {
 			return err
+		}
+		if f.kind() == addressesFrame {
+			if err := k.takeAddresses(&f); err != nil {
+				return err
+			}
+			continue
 		}
 		ours := k.ours.Load()
 		paced.put(&f, ours != nil && ours.Groups[f.group()] != 0)

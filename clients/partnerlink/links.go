@@ -30,6 +30,7 @@ type Deps struct {
 	Talks       Talks
 	Leader      func() (node string, here bool) // "" without a quorum
 	Certificate *tls.Certificate                // from NewCertificate
+	Addresses   func() []string                 // host:port of this site's servers
 	NewID       func() fusion.ID
 	Now         func() time.Time
 	Log         *slog.Logger

@@ -25,6 +25,7 @@ func (k *link) copyTexts(ctx context.Context) error {
 			k.refuse(k.deps.Gate.Post(ctx, *k.ours.Load(), note))
 		case <-tick.C:
 			k.followJoints(ctx)
+			k.storeAddresses(ctx)
 			done = k.copyNewTexts(ctx, done)
 		}
 	}

@@ -32,7 +32,7 @@ func (s *server) join() {
 		telephony: &s.telephony, equipment: &s.equipment, warnings: &s.warnings}
 	s.duty = dutyJobs{core: c, storage: &s.storage, people: &s.people, telephony: &s.telephony, links: &s.links,
 		warnings: &s.warnings, console: &s.console}
-	s.partners = partnerSites{core: c, people: &s.people, help: &s.help, speech: &s.speech}
+	s.partners = partnerSites{core: c, nodes: &s.nodes, people: &s.people, help: &s.help, speech: &s.speech}
 	s.apps = apps{core: c, people: &s.people, help: &s.help, speech: &s.speech, equipment: &s.equipment,
 		warnings: &s.warnings, console: &s.console}
 	s.console = console{core: c, nodes: &s.nodes, people: &s.people,

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/tls"
 	"slices"
+	"strings"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -18,6 +19,7 @@ import (
 // partnerSites links this site with those of partners (协同单位).
 type partnerSites struct {
 	*core
+	nodes  *siteNodes
 	people *people
 	help   *helpCalls
 	speech *siteSpeech
@@ -41,11 +43,25 @@ func (s *partnerSites) open(context.Context) error {
 	s.gate.Raise = s.help.alarms.RaiseOf
 	s.links = partnerlink.New(partnerlink.Deps{
 		Record: s.node, Gate: s.gate, Talks: conversations{s.speech.talks, s.people.directory},
-		Certificate: certificate,
-		Leader:      func() (string, bool) { return s.node.Leader(), s.node.Leads() },
-		NewID:       newID, Now: now, Log: s.log,
+		Certificate: certificate, Addresses: s.addresses,
+		Leader: func() (string, bool) { return s.node.Leader(), s.node.Leads() },
+		NewID:  newID, Now: now, Log: s.log,
 	})
 	return nil
+}
+
+// addresses lists where a partner may find this site. Any node may lead.
+func (s *partnerSites) addresses() (list []string) {
+	urls := slices.Clone(s.cfg.Console.Nodes)
+	for _, n := range s.nodes.overview.All() {
+		if n.Role != string(state.NodeRemoved) {
+			urls = append(urls, n.URL)
+		}
+	}
+	for _, url := range urls {
+		list = append(list, strings.TrimSuffix(strings.TrimPrefix(url, "https://"), "/"))
+	}
+	return list
 }
 
 // run dials partners' sites and records refusals, until ctx ends.

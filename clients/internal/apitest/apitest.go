@@ -12,6 +12,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -177,6 +178,8 @@ func (r *Record) Next(ctx context.Context, after uint64) (events []state.Event, 
 
 // House is the test fixture: one node of a site that has the groups 11001 and 11002, and units with their users.
 type House struct {
+	Addresses atomic.Pointer[[]string] // what partners are told of the servers
+
 	T      testing.TB
 	Record *Record
 	API    *api.Server

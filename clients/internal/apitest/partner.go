@@ -1,6 +1,7 @@
 package apitest
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"sync"
@@ -43,7 +44,7 @@ func (h *House) openPartners(opt Options, log *slog.Logger) {
 	h.partners = partner.NewGate(record, opt.Now, log)
 	h.partnerLinks = partnerlink.New(partnerlink.Deps{Record: record, Gate: h.partners, Talks: h.Talks,
 		Leader: func() (string, bool) { return h.name, true }, Certificate: certificate, NewID: NewID, Now: opt.Now,
-		Log: log})
+		Addresses: func() []string { return *cmp.Or(h.Addresses.Load(), new([]string)) }, Log: log})
 }
 
 // RunPartners dials partners' sites and records refusals, until the test ends.
