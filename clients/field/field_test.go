@@ -23,6 +23,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/nodes/pki"
 	"github.com/guantong-net/guantong/fusion/relay/compact"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/clock"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 	"github.com/guantong-net/guantong/fusion/storage/files"
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
@@ -348,5 +349,29 @@ func TestATerminalWithoutAGroupAcceptsAMessageForTheDutyRoom(t *testing.T) {
 	code, m := newDevice(t).call("POST", "/v1/messages", `{"to":[10000],"text":"救命"}`)
 	if code != http.StatusOK || m["where"] != "accepted_here" {
 		t.Error(code, m)
+	}
+}
+
+type jumpFile struct{ jumps clock.Jumps }
+
+func (f *jumpFile) Load() (clock.Jumps, error) { return f.jumps, nil }
+func (f *jumpFile) Save(js clock.Jumps) error  { f.jumps = js; return nil }
+
+func TestAJumpOfATerminalsClockAgesNothingEvenAfterARestart(t *testing.T) {
+	d, file, now := newDevice(t), new(jumpFile), time.Now()
+	before := state.MillisOf(now)
+	for range 2 {
+		terminal, err := field.New(t.Context(), field.Config{Credential: d.credential, Incarnation: 1<<32 | 9,
+			Store: d.store, Now: func() time.Time { return now }, Jumps: file})
+		if err != nil {
+			t.Fatal(err)
+		}
+		now = time.Now().AddDate(1, 0, 0)
+		age, _ := state.Look(terminal.Record(), func(v *state.View) (state.Millis, error) {
+			return v.Age(before, state.MillisOf(now)), nil
+		})
+		if age < 0 || age > 60_000 {
+			t.Errorf("%d ms have passed", age)
+		}
 	}
 }

@@ -30,7 +30,8 @@ type Record struct {
 	machine   *state.Machine
 	now       func() time.Time
 	random    io.Reader
-	notBefore int64 // ms UTC; the present time can't be earlier
+	notBefore int64       // ms UTC; the present time can't be earlier
+	watch     *clockWatch // nil: no jumps are allowed for
 
 	mu      sync.Mutex    // for writers; guards the fields below
 	hlc     *clock.HLC    // hybrid logical clock: gives each command a later stamp than the one before
@@ -58,7 +59,31 @@ func (r *Record) View(f func(*state.View) error) error {
 	if b := r.broken.Load(); b != nil {
 		return b
 	}
-	return r.store.View(func(s kv.Reader) error { return f(state.NewView(s)) })
+	return r.store.View(func(s kv.Reader) error {
+		v := state.NewView(s)
+		v.Jumps = r.jumps()
+		return f(v)
+	})
+}
+
+// watchClock makes the record allow for the jumps of its clock. It must be called before any other use.
+func (r *Record) watchClock(earlier clock.Jumps, keep func(clock.Jumps)) {
+	began := time.Now()
+	read := func() (int64, time.Duration) {
+		if at := r.now().UnixMilli(); at >= r.notBefore { // without mu, which a write holds until it is synced
+			return at, time.Since(began)
+		}
+		return r.Now().UnixMilli(), time.Since(began)
+	}
+	r.watch = &clockWatch{read: read, keep: keep, jumps: earlier}
+	r.watch.look()
+}
+
+func (r *Record) jumps() clock.Jumps {
+	if r.watch == nil {
+		return nil
+	}
+	return r.watch.look()
 }
 
 // NewID returns a new request ID.
@@ -110,6 +135,7 @@ func (r *Record) Propose(ctx context.Context, cmd command.Command) (res state.Re
 	if err := ctx.Err(); err != nil {
 		return res, err
 	}
+	cmd.Jumps = state.JumpsFor(cmd, r.jumps())
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if b := r.broken.Load(); b != nil {

@@ -34,6 +34,7 @@ type Config struct {
 	DutyNumber  string        // the telephone number that the user is given when no alert gets through
 	Keep        time.Duration // how long messages, recordings and the audit log are kept; 0: DefaultKeep
 	Now         func() time.Time
+	Jumps       JumpFile // of that clock; nil: it never jumps
 	Random      io.Reader
 	Log         *slog.Logger
 }
@@ -77,6 +78,9 @@ func New(ctx context.Context, cfg Config) (*Terminal, error) {
 	}
 	if t.record, err = OpenRecord(cfg.Store, cfg.Now, cfg.Credential.Made, cfg.Random); err != nil {
 		return nil, err
+	}
+	if cfg.Jumps != nil {
+		t.watchClock()
 	}
 	if err := t.initRecord(ctx); err != nil {
 		return nil, fmt.Errorf("set the terminal up: %w", err)
@@ -232,7 +236,7 @@ func (t *Terminal) tidy(ctx context.Context) {
 func (t *Terminal) tidyOnce(ctx context.Context) error {
 	now := t.record.Now()
 	expiry := state.ExpireChange{Now: state.Millis(now.UnixMilli())}
-	expiry.Messages = state.Millis(now.Add(-t.cfg.Keep).UnixMilli())
+	expiry.Messages = state.Millis(t.record.jumps().Ago(now.UnixMilli(), t.cfg.Keep.Milliseconds()))
 	expiry.Recordings, expiry.Audit = expiry.Messages, expiry.Messages
 	var due bool
 	var last, trimmed uint64 // the numbers of the newest event, and of the newest one that was removed

@@ -42,7 +42,7 @@ func (s *server) openConsole(ctx context.Context) error {
 	}
 	cfg := s.apiConfig(metricsToken)
 	sessions := identity.NewSessions(identity.SessionConfig{Total: s.cfg.Console.LogIns(), Now: time.Now,
-		Rand: rand.Reader})
+		Jumps: s.node.Jumps, Rand: rand.Reader})
 	c.sessions = sessions
 	c.savedSessions = sealed.JSON[[]identity.Saved]{Vault: s.data.Vault, Name: s.data.KeyFile("sessions.json")}
 	sessions.Restore(c.savedSessions, s.log)

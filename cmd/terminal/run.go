@@ -25,6 +25,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/nodes/pki"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/clock"
 	"github.com/guantong-net/guantong/fusion/storage/files"
 	"github.com/guantong-net/guantong/fusion/storage/osdir"
 	"github.com/guantong-net/guantong/fusion/storage/sealed"
@@ -110,7 +111,8 @@ func openDevice(ctx context.Context, c config, log *slog.Logger) (d *device, err
 		return d, err
 	}
 	d.terminal, err = field.New(ctx, field.Config{Credential: id.Credential, Incarnation: id.Incarnation, Store: disk{d.store}, Files: fileStore, Largest: c.Largest, Log: log,
-		Room: func() error { return guard.Check(0) }, Keep: time.Duration(c.KeepDays) * 24 * time.Hour, DutyNumber: c.DutyNumber})
+		Room: func() error { return guard.Check(0) }, Keep: time.Duration(c.KeepDays) * 24 * time.Hour, DutyNumber: c.DutyNumber,
+		Jumps: sealed.JSON[clock.Jumps]{Vault: vault, Name: filepath.Join(c.Data, "clock.json")}})
 	if err != nil {
 		return d, err
 	}

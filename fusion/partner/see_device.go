@@ -10,7 +10,7 @@ func (s *survey) addGroupsOf(d state.TAKDevice) {
 	for _, added := range d.Added {
 		m, noMember := s.view.Member(added.Group, d.Unit)
 		g, noGroup := s.view.Group(added.Group)
-		if !s.note(noMember) || !s.note(noGroup) || g.Ends <= s.now {
+		if !s.note(noMember) || !s.note(noGroup) || g.Ends == 0 || s.view.TimeLeft(g.Ends, s.now) <= 0 {
 			continue
 		}
 		s.Added[s.id("group", g.Number)] = true

@@ -23,7 +23,7 @@ func (x *Sessions) Unattended(s *Session) time.Duration {
 	now := x.cfg.Now()
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	return min(now.Sub(s.active), now.Sub(s.Created))
+	return min(now.Sub(x.start(s.active)), now.Sub(x.start(s.Created)))
 }
 
 // Prolong gives a session that is about to expire a little more time, without a password.
@@ -31,11 +31,11 @@ func (x *Sessions) Prolong(s *Session) (prolonged bool) {
 	now := x.cfg.Now()
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	if x.byKey[s.key] != s || x.expired(s, now) || s.Expires.Sub(now) > overtimeStep/2 {
+	if x.byKey[s.key] != s || x.expired(s, now) || x.endOf(s).Sub(now) > overtimeStep/2 {
 		return false
 	}
 	// Other nodes take a new end only together with a later Created.
-	s.Created, s.Expires = s.Created.Add(time.Second), now.Add(overtimeStep)
+	s.Created, s.Expires = x.start(s.Created).Add(time.Second), now.Add(overtimeStep)
 	x.changed(s)
 	return true
 }

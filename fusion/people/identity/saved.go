@@ -101,7 +101,7 @@ func (x *Sessions) Merge(list []Saved) {
 		if latest := now.Add(x.cfg.Absolute + maxClockSkew); v.Expires.After(latest) {
 			v.Expires = latest
 		}
-		if !now.Before(v.Expires) {
+		if !now.Before(x.latestEnd(v.Expires)) {
 			continue
 		}
 		var changed bool
@@ -197,7 +197,7 @@ func (x *Sessions) addTombstone(key [32]byte, e tombstone) {
 	if len(x.tombstones) >= 2*x.cfg.Total {
 		var times []time.Time
 		for _, old := range x.tombstones {
-			times = append(times, old.expires)
+			times = append(times, x.latestEnd(old.expires))
 		}
 		slices.SortFunc(times, time.Time.Compare)
 		x.sweepTombstones(times[len(times)/8])
@@ -207,5 +207,5 @@ func (x *Sessions) addTombstone(key [32]byte, e tombstone) {
 }
 
 func (x *Sessions) sweepTombstones(now time.Time) {
-	maps.DeleteFunc(x.tombstones, func(_ [32]byte, e tombstone) bool { return !now.Before(e.expires) })
+	maps.DeleteFunc(x.tombstones, func(_ [32]byte, e tombstone) bool { return !now.Before(x.latestEnd(e.expires)) })
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion/people/identity"
+	"github.com/guantong-net/guantong/fusion/state/clock"
 )
 
 func TestSessionsOutliveARestartUntilTheyAreOver(t *testing.T) {
@@ -205,6 +206,34 @@ func TestAWrongClockEndsNothingElsewhere(t *testing.T) {
 	a.Merge(b.Save())
 	if s, ok := a.Find(futureToken); !ok || s.Expires.After(now.Add(13*time.Hour)) {
 		t.Error("a session of a node whose clock is ahead lasts as long as that clock says")
+	}
+}
+
+func TestAJumpOfTheClockEndsNoLogInAndUndoesNoLogOut(t *testing.T) {
+	const year = 365 * 24 * time.Hour
+	now := time.Unix(1_800_000_000, 0)
+	var jumps clock.Jumps
+	cfg := identity.SessionConfig{Now: func() time.Time { return now }, Jumps: func() clock.Jumps { return jumps },
+		Rand: rand.Reader}
+	running := identity.NewSessions(cfg)
+	token, _ := open(t, running, "wang", 0)
+	endedToken, ended := open(t, running, "zhao", 0)
+	before := running.Save()
+	running.End(ended, "logged_out")
+
+	jumps, now = clock.Jumps{{From: now.UnixMilli(), By: year.Milliseconds()}}, now.Add(year)
+	running.Sweep()
+	restarted := identity.NewSessions(cfg)
+	restarted.Merge(running.Save())
+	restarted.Merge(before)
+	if _, ok := restarted.Find(endedToken); ok {
+		t.Error("the log-out is undone")
+	}
+	for passed := time.Duration(0); passed <= 12*time.Hour; passed += 20 * time.Minute {
+		if _, ok := restarted.Find(token); ok != (passed < 12*time.Hour) {
+			t.Fatalf("after %v it is valid: %t", passed, ok)
+		}
+		now = now.Add(20 * time.Minute)
 	}
 }
 

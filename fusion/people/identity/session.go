@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state/clock"
 )
 
 // SessionConfig limits the duration and number of sessions. Defaults are in brackets.
@@ -22,6 +23,7 @@ type SessionConfig struct {
 	PerUser  int           // sessions of one user; the one unused for longest is ended [32]
 	Total    int           // sessions in total [20000]
 	Now      func() time.Time
+	Jumps    func() clock.Jumps // of that clock; it may be nil
 	Rand     io.Reader
 }
 
@@ -213,7 +215,7 @@ func (x *Sessions) changed(s *Session) {
 }
 
 func (x *Sessions) expired(s *Session, now time.Time) bool {
-	return !now.Before(s.Expires) || now.Sub(s.lastUsed) >= x.cfg.Idle
+	return !now.Before(x.endOf(s)) || now.Sub(x.start(s.lastUsed)) >= x.cfg.Idle
 }
 
 // End ends a session for good, at every node.
@@ -321,7 +323,7 @@ func (x *Sessions) Extend(s *Session) (expires time.Time, ok bool) {
 func (x *Sessions) ExpiresOf(s *Session) time.Time {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	return s.Expires
+	return x.endOf(s)
 }
 
 func (s *Session) epoch() uint64 { return max(s.Epoch, s.pendingEpoch) }
