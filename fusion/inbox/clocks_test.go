@@ -130,3 +130,18 @@ func TestACallOffWaitsAsLongAsSomebodyMayObeyItsOrder(t *testing.T) {
 		}
 	}
 }
+
+func TestAFlashMessageWaitsForThePersonWhomItNames(t *testing.T) {
+	s := newSite(t)
+	neighbour, app := s.newSlowNeighbour(), s.attach(inbox.Device{Proof: inbox.ByArrival, Backlog: 5})
+	handset := s.newHandset()
+	handset.receive()
+	neighbour.send(op.MessageSent, fusion.Flash, map[int]any{1: slowWriter, 3: []fusion.Number{person}, 4: "不要走东桥"})
+	s.ahead = 20 * 24 * time.Hour
+	if _, open := app.item("不要走东桥"); !open {
+		t.Error("it no longer waits for the app")
+	}
+	if got := slices.Concat(handset.receive(), handset.receive()); len(got) != 1 {
+		t.Errorf("a handset gets %q", got)
+	}
+}

@@ -53,9 +53,9 @@ type Guest interface {
 }
 
 // How long messages stay open after they came to this site, on every device. An order stays open while it stands, its
-// call-off until those who got the order have it, and a message to be confirmed that names the person until they
-// do. A message's own lifetime may end it sooner.
+// call-off until those who got the order have it, and a message that names the person until they have it, if it is
+// flash, or have confirmed it. A message's own lifetime may end it sooner.
 const (
 	Lifetime       = state.Millis(24 * 3600e3) // ordinary messages, and news
-	UrgentLifetime = state.Millis(72 * 3600e3) // flash messages, and a group's messages to be confirmed
+	UrgentLifetime = state.Millis(72 * 3600e3) // a group's flash messages, and its messages to be confirmed
 )

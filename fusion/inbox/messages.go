@@ -128,7 +128,7 @@ func (s *survey) heededItems() []Item {
 			continue
 		}
 		it := s.message(m)
-		isOpen := it.Waits && (it.Confirm || s.v.Age(m.HereSince(), s.now) < UrgentLifetime || s.hadItsOrder(m))
+		isOpen := it.Waits && (it.Confirm || !s.isOld(it) || s.hadItsOrder(m) || s.isOwed(m))
 		if it.Kind == Order {
 			isOpen = !settled[it.Order] && s.stands(&it)
 			settled[it.Order] = true
@@ -138,6 +138,14 @@ func (s *survey) heededItems() []Item {
 		}
 	}
 	return list
+}
+
+func (s *survey) isOld(it Item) bool { return s.v.Age(it.hereSince(), s.now) >= UrgentLifetime }
+
+// isOwed reports whether a message names the person, and has reached no device of theirs.
+func (s *survey) isOwed(m state.Message) bool {
+	_, reached := s.progress(m)
+	return reached < state.Delivered && m.CallsOff.IsZero() && slices.ContainsFunc(m.To, s.vis.IsOwn)
 }
 
 func (s *survey) ofMessageEvent(m state.Message) (Item, bool) {

@@ -116,7 +116,7 @@ func (o *Outbox) due(s *survey, to string) ([]Item, error) {
 
 // isPast reports whether a pressing message is from before an outbox began. Another node or an earlier release has
 // probably sent it, and an order of such a release may have been stopped as a mistake. A message that names the
-// person is never past: twice is better than not at all.
+// person is past only if it is a mere flash message, and old: twice is better than not at all.
 func (s *survey) isPast(it Item, began state.Millis) bool {
 	const takeover = state.Millis(30 * 60e3)
 	if !it.Pressing() || it.hereSince() >= began-takeover {
@@ -126,7 +126,8 @@ func (s *survey) isPast(it Item, began state.Millis) bool {
 	if listed {
 		return r.End != 0 && !r.UntilCalledOff
 	}
-	return s.ok(err) && (it.Message == nil || !slices.ContainsFunc(it.Message.To, s.vis.IsOwn))
+	isOldFlash := it.Kind == Message && it.Message != nil && !it.Confirm && it.Message.CallsOff.IsZero() && s.isOld(it)
+	return s.ok(err) && (it.Message == nil || isOldFlash || !slices.ContainsFunc(it.Message.To, s.vis.IsOwn))
 }
 
 // nextUrgent lets what is new pass a backlog, and old orders pass old messages. Render marks what was overtaken.
