@@ -75,6 +75,11 @@ func summaryOf(
 		return none, err
 	}
 	order, found, err := v.RollCall(id)
+	if found && order.IsPartners() && vis.SeesRollCall(order) { // its list is empty, so its message tells who has it
+		summary, err := summaryOf(v, reader, vis, order.Message)
+		summary.ID = id
+		return summary, err
+	}
 	if found && order.IsOrder() && vis.SeesRollCall(order) {
 		return reader.Order(order)
 	} else if err != nil {

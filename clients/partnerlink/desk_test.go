@@ -71,6 +71,12 @@ func TestAnOrderInAJointGroupIsUrgentAtTheOtherSite(t *testing.T) {
 		t.Error(messages)
 	}
 	b.await("/entries", "协同单位 青川 → 一组")
+
+	b.await("/queue", "上山")
+	list := call[struct{ Items []state.RollCall }](b, "GET /roll-calls", nil).Items[0]
+	b.await("/deliveries/"+list.ID.String(), list.ID.String())
+	a.Do(command.OrderCallOff, state.OrderCallOff{Order: order.ID, From: 12001, Text: "可以返回"})
+	b.await("/roll-calls", `"called_off":`)
 }
 
 func TestAnAccountIsAwayUntilItLooks(t *testing.T) {
