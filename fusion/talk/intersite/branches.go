@@ -67,7 +67,7 @@ func (l *session) handleInterests(msg controlMessage, now time.Time) {
 	for _, st := range msg.Interests {
 		changed, ok := l.interests.take(st, now)
 		if !ok {
-			l.refused.Add(1)
+			l.refuseInterest(st.Group)
 		}
 		if changed && l.inTree.Load() {
 			l.publishInterest(st)

@@ -118,3 +118,11 @@ func (t *interestTable) take(st interestState, now time.Time) (changed, ok bool)
 	}
 	return changed, true
 }
+
+// refuseInterest warns once for each link, since the neighbour repeats what isn't acknowledged.
+func (l *session) refuseInterest(group fusion.Number) {
+	if l.refused.Add(1); !l.tooManyGroups.Swap(true) {
+		l.bridge.cfg.Log.Warn("another site listens to too many groups, and doesn't hear the further ones live",
+			"site", l.site, "limit", maxInterests, "group", group)
+	}
+}

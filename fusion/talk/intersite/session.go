@@ -103,6 +103,8 @@ type session struct {
 	answers atomic.Bool // a copy of up for other goroutines
 	standby atomic.Bool // speech uses another link
 	tooThin atomic.Bool // not one burst fits
+
+	tooManyGroups atomic.Bool // the neighbour has more interests than we keep
 	// The neighbour is late, or doesn't hear us: another link takes over, if there is one.
 	suspect                     atomic.Bool
 	groups                      atomic.Int32

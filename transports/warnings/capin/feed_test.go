@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/url"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -90,6 +91,15 @@ func TestAFeedThatRepeatsItselfCostsLittleAndIsShownAsSilent(t *testing.T) {
 	p.list("b", "a")
 	if s := p.pollAfter(74 * time.Hour); !s.Up || p.identifiers() != "a b" {
 		t.Errorf("with news: %+v", s)
+	}
+}
+
+func TestAFeedWithTooManyEntriesSaysSo(t *testing.T) {
+	p := newFeedFixture(t)
+	p.files.Store("/a", rainstorm("a"))
+	p.list(slices.Repeat([]string{"a"}, maxEntries+1)...)
+	if s := p.pollAfter(time.Minute); s.Bad["too_many_entries"] != 1 || p.identifiers() != "a" {
+		t.Errorf("%+v", s)
 	}
 }
 

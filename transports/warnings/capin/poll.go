@@ -80,7 +80,12 @@ func (r *round) read(ctx context.Context, answer httpgate.Answer) error {
 	}
 	entries := entriesOf(root, answer.URL)
 	r.Show("entries", strconv.Itoa(len(root.All("entry"))+len(root.All("item"))+len(root.Child("channel").All("item"))))
-	return cmp.Or(r.takeOnce(ctx, "the feed", answer.Body, feedList), r.follow(ctx, entries[:min(len(entries), maxEntries)]))
+	if len(entries) > maxEntries {
+		r.refuse("the feed's oldest entries", fusion.E(fusion.BadRequest, "too_many_entries",
+			"it has %d entries, and only the newest %d are read", len(entries), maxEntries))
+		entries = entries[:maxEntries]
+	}
+	return cmp.Or(r.takeOnce(ctx, "the feed", answer.Body, feedList), r.follow(ctx, entries))
 }
 
 // follow fetches the entries that are new. One bad entry among good ones is only counted, but a feed whose

@@ -64,7 +64,8 @@ func (r *reports) awaits(id string) bool {
 	return r.awaited.Contains(id)
 }
 
-// mayReport reports whether a report is marked, or comes from its text's recipient. One that is early can't be told.
+// mayReport reports whether to believe a report. An unmarked one could be forged by any mobile, so it counts only from
+// the number to which its text was sent. If it comes before the text's ID is known, it is ignored.
 func (r *reports) mayReport(x Report) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
