@@ -116,8 +116,10 @@ func (n *Node) stateDamaged() {
 	jobs.Poke(n.upkeep.damaged)
 }
 
-// outboxDamaged is called by the outbox's store, which saves its readable commands when it is opened again.
+// outboxDamaged is called by the outbox's store, which repairs itself when it is opened again.
 func (n *Node) outboxDamaged() { n.mustReopen(errors.New("the outbox is damaged")) }
+
+func (n *Node) outboxRepaired(cause error) { n.NoteDamage(fmt.Errorf("outbox: %w", cause)) }
 
 func (n *Node) outboxLost(cause error) {
 	cause = fmt.Errorf("outbox: %w", cause)

@@ -3,6 +3,8 @@ package cluster_test
 import (
 	"context"
 	"errors"
+	"os"
+	"path/filepath"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -105,6 +107,37 @@ func TestWorkWithoutAQuorumOutlivesARestart(t *testing.T) {
 		other := w.open(t, dir, 1)
 		defer runAll(t, []*cluster.Node{other})()
 		eventually(t, "the site to have it", func() bool { return isTaken(other, id) && !alone.Alone() && !other.Alone() })
+	})
+}
+
+func TestAFlippedBitInTheOutboxCostsNoWork(t *testing.T) {
+	dir, killed := t.TempDir(), t.TempDir()
+	bubble.Test(t, func(t *testing.T) {
+		w, nodes, stop := servingSite(t, dir)
+		w.isolate("node-3", true)
+		texts := []string{"before the damage", "the damaged one", "behind the damage"}
+		for _, text := range texts {
+			propose(t, nodes[2], command.MessagePost, message(text))
+		}
+		id := raiseAndTake(t, nodes[2])
+		outbox := filepath.Join(dir, "node-3", "outbox")
+		err := os.CopyFS(killed, os.DirFS(outbox)) // a stop would move the commands from badger's log to a table
+		stop()
+		spoil(t, killed, "*.mem", texts[1])
+		if err := errors.Join(err, os.RemoveAll(outbox), os.CopyFS(outbox, os.DirFS(killed))); err != nil {
+			t.Fatal(err)
+		}
+
+		alone := w.open(t, dir, 3)
+		defer runAll(t, []*cluster.Node{alone})()
+		for _, text := range texts {
+			if countText(t, alone, localRead, text) != 1 {
+				t.Errorf("%q is lost", text)
+			}
+		}
+		if d := alone.Damage(); !isTaken(alone, id) || d.Found.Cause == "" || d.Lost.Cause != "" {
+			t.Errorf("the SOS is shown: %t; damage %+v", isTaken(alone, id), d)
+		}
 	})
 }
 

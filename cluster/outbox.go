@@ -39,10 +39,16 @@ type outbox struct {
 // heldCommand is an entry of the outbox.
 type heldCommand struct{ key, data []byte }
 
+func outboxOptions(cfg Config, onLoss func(error)) store.Options {
+	return store.Options{Dir: filepath.Join(cfg.Dir, outboxDir), Key: cfg.Key, SyncWrites: true, Logger: cfg.Logger,
+		OnLoss: onLoss}
+}
+
 // openOutbox opens the outbox, which may hold commands of an earlier run.
 func (n *Node) openOutbox() error {
-	s, err := store.Open(store.Options{Dir: filepath.Join(n.cfg.Dir, outboxDir), Key: n.cfg.Key, SyncWrites: true, Guard: n.guard, Logger: n.log,
-		OnLoss: n.outboxLost, OnDamage: n.outboxDamaged})
+	o := outboxOptions(n.cfg, n.outboxLost)
+	o.Guard, o.OnRepair, o.OnDamage = n.guard, n.outboxRepaired, n.outboxDamaged
+	s, err := store.Open(o)
 	if err != nil {
 		return fmt.Errorf("open outbox: %w", err)
 	}

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"path/filepath"
 
 	"github.com/hashicorp/raft"
 
@@ -255,7 +254,7 @@ func SeedOutbox(cfg Config, open func() (io.ReadCloser, error)) error {
 	if err := errors.Join(cfg.defaults(), withReader(open, store.Check)); err != nil {
 		return fmt.Errorf("seed outbox: %w", err)
 	}
-	s, err := store.Open(store.Options{Dir: filepath.Join(cfg.Dir, outboxDir), Key: cfg.Key, SyncWrites: true, Logger: cfg.Logger})
+	s, err := store.Open(outboxOptions(cfg, func(error) {})) // its content is replaced
 	if err != nil {
 		return fmt.Errorf("seed outbox: %w", err)
 	}

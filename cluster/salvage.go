@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 
 	"github.com/hashicorp/raft"
 
@@ -154,13 +153,18 @@ func (s *Salvage) add(cmd command.Command, visit func(command.Command) error) er
 }
 
 func salvageOutbox(cfg Config, s *Salvage, visit func(command.Command) error) error {
-	dir := filepath.Join(cfg.Dir, outboxDir)
-	if _, err := os.Stat(dir); errors.Is(err, os.ErrNotExist) {
+	var loss error
+	options := outboxOptions(cfg, func(cause error) { loss = cause })
+	if _, err := os.Stat(options.Dir); errors.Is(err, os.ErrNotExist) {
 		return nil
 	}
-	outboxStore, err := store.Open(store.Options{Dir: dir, Key: cfg.Key, SyncWrites: true, Logger: cfg.Logger})
+	outboxStore, err := store.Open(options)
 	if err != nil {
 		return err
+	}
+	if loss != nil {
+		loss = fmt.Errorf("some held commands may be lost; repeat the command to go on with the rest: %w", loss)
+		return errors.Join(loss, outboxStore.Close())
 	}
 	err = outboxStore.View(func(tx *store.Tx) error {
 		return tx.Scan(nil, nil, false, func(_, data []byte) (bool, error) {

@@ -333,32 +333,6 @@ func copyOf(t *testing.T, dir string) string {
 	return to
 }
 
-func TestSalvageKeepsWhatCanBeReadAndTellsOfTheLoss(t *testing.T) {
-	check := func(o Options, atLeast int) {
-		t.Helper()
-		var loss error
-		o.OnLoss = func(cause error) { loss = cause }
-		s := mustOpen(t, o)
-		if n, err := countPeople(s, false, 100); err != nil || n < atLeast || n == people || loss == nil {
-			t.Errorf("%d people, loss %v, error %v", n, loss, err)
-		}
-	}
-	o := storeOfPeople(t, Options{SyncWrites: true, OnLoss: func(cause error) { t.Error(cause) }}, 100)
-	zeroMiddleOfLargestTable(t, o.Dir)
-	check(o, people-100)
-
-	o.Dir = filepath.Join(t.TempDir(), "outbox")
-	if err := addPeople(mustOpen(t, o), 0, people, 100); err != nil {
-		t.Fatal(err)
-	}
-	o.Dir = copyOf(t, o.Dir)
-	overwrite(t, filepath.Join(o.Dir, filesOfKind(o.Dir, "*.mem")[0]), func(data []byte) []byte {
-		data[bytes.Index(data, []byte("13900001000"))] ^= 1
-		return data
-	})
-	check(o, 1000)
-}
-
 func TestSizeCountsTheBlocksInUse(t *testing.T) {
 	if size := mustOpen(t, Options{Dir: t.TempDir()}).Size(); size == 0 || size > 2<<20 {
 		t.Errorf("an empty store takes %d octets", size)

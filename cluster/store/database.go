@@ -17,15 +17,14 @@ import (
 
 // database is one badger directory and the cache of its content.
 type database struct {
-	badger    *badger.DB
-	dir       string
-	sync      bool         // every commit is synced before it returns
-	users     atomic.Int64 // running reads, plus one while this is the current database
-	readOnly  bool         // it is damaged, or the disk is full
-	witnessed bool         // see witnessFile
-	verifier  *verifier
-	cache     readCache
-	decoded   kv.DecodeCache
+	badger   *badger.DB
+	dir      string
+	sync     bool         // every commit is synced before it returns
+	users    atomic.Int64 // running reads, plus one while this is the current database
+	readOnly bool         // it is damaged, or the disk is full
+	verifier *verifier
+	cache    readCache
+	decoded  kv.DecodeCache
 
 	readMu sync.Mutex
 	latest *sharedRead // nil if nobody has read since the last commit
@@ -36,6 +35,8 @@ type database struct {
 	compactingUntil time.Time
 	held            bool   // the compactors rest even between writes, since the tables aren't verified
 	onTableSwitch   func() // is called when badger has begun another memory table
+
+	onCommit func([]change) error // may be nil
 
 	memTableUsed int64  // estimated size of the open memory table
 	nextLog      string // the name that the next memory table's log will get
@@ -57,8 +58,7 @@ func openChecked(o Options, dir string, readOnly bool) (*database, error) {
 	if err := awaitUnlocked(dir); err != nil {
 		return nil, err
 	}
-	d := &database{dir: dir, sync: o.SyncWrites, witnessed: o.OnLoss != nil, verifier: newVerifier(dir, o.Key),
-		decoded: decoded.New()}
+	d := &database{dir: dir, sync: o.SyncWrites, verifier: newVerifier(dir, o.Key), decoded: decoded.New()}
 	d.users.Store(1) // the Store itself
 	unlisted, err := d.verifier.preflight()
 	if err == nil {

@@ -50,10 +50,12 @@ func (d *database) commit(tx *Tx) error {
 	if err := d.finish(tx, changes); err != nil {
 		return err
 	}
-	if d.witnessed {
-		d.witness()
-	}
 	d.memTableUsed += tx.size
+	if d.onCommit != nil {
+		if err := d.onCommit(changes); err != nil {
+			return fmt.Errorf("store: journal: %w", err)
+		}
+	}
 	return d.syncOnTableSwitch(tx.size)
 }
 

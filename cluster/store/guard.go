@@ -54,7 +54,9 @@ func FreeAt(dir string) func() (uint64, error) {
 func (g *Guard) Check(n int) error { return g.check(uint64(n) + g.reserve) }
 
 // Critical returns an error if less than a quarter of the reserve is left: badger could crash soon.
-func (g *Guard) Critical() error { return g.check(g.reserve / 4) }
+func (g *Guard) Critical() error { return g.criticalAfter(0) }
+
+func (g *Guard) criticalAfter(n int) error { return g.check(uint64(n) + g.reserve/4) }
 
 func (g *Guard) check(need uint64) error {
 	free, err := g.Free()

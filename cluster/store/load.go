@@ -29,6 +29,9 @@ func (s *Store) load(r io.Reader) error {
 		return errors.Join(fmt.Errorf("load state: %w", err), os.RemoveAll(s.options.Dir+buildingSuffix))
 	}
 	s.replace(next)
+	if s.journal != nil {
+		return s.replaceJournal()
+	}
 	return nil
 }
 
@@ -103,9 +106,9 @@ func (s *Store) fill(dir string, r io.Reader) error {
 	unchecked := loadCheck // octets since the last check; the first record triggers one
 	err = loadRecords(r, func(key, value []byte) error {
 		unchecked += len(key) + len(value)
-		if unchecked >= loadCheck && s.options.Guard != nil {
+		if unchecked >= loadCheck {
 			unchecked = 0
-			if err := s.options.Guard.Check(0); err != nil {
+			if err := s.checkRoomToLoad(); err != nil {
 				return err
 			}
 		}
@@ -116,6 +119,14 @@ func (s *Store) fill(dir string, r io.Reader) error {
 	}
 	s.reportStep("filled")
 	return errors.Join(err, db.Close())
+}
+
+// checkRoomToLoad lets a store with a journal use the disk's reserve: its repair can't wait, and no log replays it.
+func (s *Store) checkRoomToLoad() error {
+	if s.journal != nil || s.options.Guard == nil {
+		return s.checkRoom()
+	}
+	return s.options.Guard.Check(0)
 }
 
 // reportStep reports a step of Load to a test.

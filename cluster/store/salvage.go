@@ -2,35 +2,60 @@ package store
 
 import (
 	"bytes"
-	"encoding/binary"
 	"errors"
 	"fmt"
-	"io"
-	"os"
-	"path/filepath"
 )
 
-// A store with Options.OnLoss holds the only copy of its records. After damage it goes on with those that it can read.
+// No log can replay a store with Options.OnLoss, and badger drops the rest of its own damaged log in silence. So each
+// transaction goes into a journal too, and either copy repairs the other.
 
-// witnessFile has the number of the last transaction, twice. Badger drops the rest of a damaged log in silence.
-const witnessFile = "WITNESS"
-
-// salvage replaces a damaged database by its readable records.
+// salvage repairs the database or the journal. If both are damaged, it keeps the readable records.
 func (s *Store) salvage() error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	d := s.current
+	end, err := s.journal.scan(nil)
+	if err != nil {
+		return err
+	}
 	cause := s.Verify()
+	if cause == nil && end.seq > d.seq {
+		cause = fmt.Errorf("%w: its last %d transactions are gone", ErrDamaged, end.seq-d.seq)
+	}
 	if cause == nil {
-		cause = d.checkWitness()
+		return s.resumeJournal(end)
 	}
 	if !errors.Is(cause, ErrDamaged) {
 		return cause
 	}
-	s.options.OnLoss(cause)
+	each, report := d.eachReadable, s.options.OnLoss
+	if end.usable && !end.lacksAcknowledged(d.seq) {
+		if records, err := s.journal.records(); err == nil {
+			if each = eachOf(records); !end.broken {
+				report = s.reportRepair
+			}
+		}
+	}
+	report(cause)
 	var saved bytes.Buffer
-	if err := writeSaved(&saved, d.eachReadable); err != nil {
+	if err := writeSaved(&saved, each); err != nil {
 		return err
 	}
-	return s.Load(&saved)
+	return s.load(&saved)
+}
+
+// lacksAcknowledged allows for a crash between the two writes of the database's last transaction.
+func (e journalEnd) lacksAcknowledged(last uint64) bool { return e.seq+1 < last }
+
+func eachOf(records map[string][]byte) func(visit func(key, value []byte) error) error {
+	return func(visit func(key, value []byte) error) error {
+		for key, value := range records {
+			if err := visit([]byte(key), value); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
 }
 
 // eachReadable visits the records from both ends up to the damage, so some come twice. Badger checks each block, so
@@ -45,27 +70,75 @@ func (d *database) eachReadable(visit func(key, value []byte) error) error {
 	return errors.Join(read(false), read(true))
 }
 
-// witness notes a transaction that is on the disk. The note needs no sync: an old one only shows less.
-func (d *database) witness() {
-	f, err := os.OpenFile(filepath.Join(d.dir, witnessFile), os.O_CREATE|os.O_WRONLY, 0o600)
-	if err == nil {
-		_, _ = f.Write(bytes.Repeat(binary.BigEndian.AppendUint64(nil, d.seq), 2))
-		_ = f.Close()
+func (s *Store) reportRepair(cause error) {
+	if s.options.OnRepair != nil {
+		s.options.OnRepair(cause)
 	}
 }
 
-func (d *database) checkWitness() error {
-	f, err := os.Open(filepath.Join(d.dir, witnessFile))
-	if err != nil {
+// resumeJournal goes on with the journal of a good database, or replaces one that is behind or damaged. Release 0.4
+// leaves it behind, since it doesn't know the file. The caller holds mu.
+func (s *Store) resumeJournal(end journalEnd) error {
+	last := s.current.seq
+	if end.usable && end.seq == last {
+		return s.journal.resume(end.offset)
+	}
+	if end.broken && (!end.usable || end.lacksAcknowledged(last)) {
+		s.reportRepair(fmt.Errorf("%w: %s", ErrDamaged, s.journal.path))
+	}
+	return s.replaceJournal()
+}
+
+// scrubJournal reads the journal of a store that has one, and repairs it.
+func (s *Store) scrubJournal() error {
+	if s.journal == nil {
 		return nil
 	}
-	defer f.Close()
-	var note [16]byte
-	if _, err := io.ReadFull(f, note[:]); err != nil || !bytes.Equal(note[:8], note[8:]) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.closed {
 		return nil
 	}
-	if last := binary.BigEndian.Uint64(note[:]); last > d.seq {
-		return fmt.Errorf("%w: its last %d transactions are gone", ErrDamaged, last-d.seq)
+	end, err := s.journal.scan(nil)
+	if err != nil || (end.usable && end.seq == s.current.seq) {
+		return err
+	}
+	if s.journal.file != nil {
+		s.reportRepair(fmt.Errorf("%w: %s", ErrDamaged, s.journal.path))
+	}
+	return s.replaceJournal()
+}
+
+// replaceJournal is renewJournal for a journal that doesn't match the database. The caller holds mu.
+func (s *Store) replaceJournal() error {
+	if err := s.journal.remove(); err != nil {
+		return err
+	}
+	s.renewJournal()
+	return nil
+}
+
+// renewJournal only logs a failure, because one copy is better than a refused call for help. The caller holds mu.
+func (s *Store) renewJournal() {
+	reading := s.Snapshot()
+	defer reading.Close()
+	s.warnOfJournal(s.journal.renew(s.current.seq, reading.eachVerified, s.checkRoomFor))
+}
+
+// addToJournal follows a commit. The caller holds mu.
+func (s *Store) addToJournal(changes []change) error {
+	if err := s.journal.add(s.current.seq, changes); err != nil {
+		s.warnOfJournal(err)
+		return s.journal.remove()
+	}
+	if s.journal.size > s.journal.renewAt {
+		s.renewJournal()
 	}
 	return nil
+}
+
+func (s *Store) warnOfJournal(err error) {
+	if err != nil && s.options.Logger != nil {
+		s.options.Logger.Warn("the second copy wasn't written", "file", s.journal.path, "error", err)
+	}
 }

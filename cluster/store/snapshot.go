@@ -47,21 +47,23 @@ func (r *Reading) View(f func(*Tx) error) error {
 // Save writes all records, including the metadata. If the store is damaged, it fails before it has written the final
 // hash.
 func (r *Reading) Save(w io.Writer) error {
-	err := writeSaved(w, func(visit func(key, value []byte) error) (err error) {
-		defer r.verifier.explainPanic(&err)
-		const reverse, maxAge, fullSpeed = false, 0, 0
-		if err := r.verifier.damage(); err != nil {
-			return err
-		}
-		if err := eachRecord(r.txn, reverse, visit); err != nil {
-			return err
-		}
-		return r.verifier.verifyTables(context.Background(), maxAge, fullSpeed)
-	})
-	if err != nil {
+	if err := writeSaved(w, r.eachVerified); err != nil {
 		return fmt.Errorf("save state: %w", err)
 	}
 	return nil
+}
+
+// eachVerified visits the content, and then fails if it may have been incomplete.
+func (r *Reading) eachVerified(visit func(key, value []byte) error) (err error) {
+	defer r.verifier.explainPanic(&err)
+	const reverse, maxAge, fullSpeed = false, 0, 0
+	if err := r.verifier.damage(); err != nil {
+		return err
+	}
+	if err := eachRecord(r.txn, reverse, visit); err != nil {
+		return err
+	}
+	return r.verifier.verifyTables(context.Background(), maxAge, fullSpeed)
 }
 
 // writeSaved writes the records that each visits as a saved state.

@@ -32,8 +32,10 @@ type Options struct {
 	// Heals says that the owner replaces a damaged store. Open then returns one, and Store.Damage says why. Without
 	// Heals and OnLoss it does so only if a part can be read.
 	Heals bool
-	// OnLoss makes Open go on with the readable records of a damaged store, and is told first. It needs SyncWrites.
+	// OnLoss gives the store a journal, from which Open repairs it. If that is damaged too, Open tells OnLoss and goes
+	// on with the readable records. It needs SyncWrites, and transactions without metadata.
 	OnLoss   func(cause error)
+	OnRepair func(cause error) // is told of damage to such a store that has cost nothing; may be nil
 	OnDamage func()            // is called when damage is found after Open; must not block; may be nil
 	Step     func(name string) // tests: called at each step of Load; may be nil
 }
@@ -51,6 +53,7 @@ type Store struct {
 	mu                 sync.Mutex // held by writers
 	seqAtMemoryRelease uint64     // the last transaction's number when Release last tried to free memory
 	restTimer          *time.Timer
+	journal            *journal // nil without Options.OnLoss
 
 	swapMu  sync.RWMutex
 	current *database // changed only with both mu and swapMu held
@@ -108,13 +111,19 @@ func Open(o Options) (*Store, error) {
 		}
 	}
 	o.Dir = filepath.Clean(o.Dir)
-	d, err := openCurrent(o)
+	s := &Store{options: o}
+	var err error
+	if o.OnLoss != nil {
+		s.journal, err = newJournal(o)
+	}
+	if err == nil {
+		s.current, err = openCurrent(o)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("open store: %w", err)
 	}
-	s := &Store{options: o, current: d}
 	s.mu.Lock()
-	s.attend(d)
+	s.attend(s.current)
 	s.mu.Unlock()
 	if o.OnLoss != nil {
 		if err := s.salvage(); err != nil {
@@ -134,6 +143,9 @@ func (s *Store) attend(d *database) {
 	}
 	d.verifier.report.Store(&report)
 	d.onTableSwitch = func() { s.holdIfUnverified(d, 0) }
+	if s.journal != nil {
+		d.onCommit = s.addToJournal
+	}
 	s.holdIfUnverified(d, startTime)
 	s.restLater(compactionTime) // the last run may have left them work
 }
@@ -203,12 +215,15 @@ func (s *Store) update(f func(*Tx) error) error {
 }
 
 // checkRoom reads the free space anew, since another program can fill the disk at any moment.
-func (s *Store) checkRoom() error {
+func (s *Store) checkRoom() error { return s.checkRoomFor(0) }
+
+// checkRoomFor fails if so many more octets would bring the disk below Guard.Critical.
+func (s *Store) checkRoomFor(octets int) error {
 	if s.options.Guard == nil {
 		return nil
 	}
 	s.options.Guard.Forget()
-	return s.options.Guard.Critical()
+	return s.options.Guard.criticalAfter(octets)
 }
 
 // Close closes the store.
@@ -223,6 +238,9 @@ func (s *Store) Close() error {
 	s.closed = true
 	if s.restTimer != nil {
 		s.restTimer.Stop()
+	}
+	if s.journal != nil {
+		s.journal.close()
 	}
 	if d := s.current; d.held && d.needsCompaction() {
 		_ = d.finishHold() // closing wakes the compactors; the next Open learns of any damage

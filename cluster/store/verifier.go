@@ -243,7 +243,10 @@ func (s *Store) Damage() error {
 func (s *Store) Scrub(ctx context.Context, rate int64) error {
 	d := s.acquireDB()
 	defer s.releaseDB(d)
-	return d.verifier.verifyTables(ctx, 0, rate)
+	if err := d.verifier.verifyTables(ctx, 0, rate); err != nil {
+		return err
+	}
+	return s.scrubJournal()
 }
 
 // Verify verifies the files that weren't written or verified in the last minute.

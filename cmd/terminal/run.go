@@ -100,6 +100,7 @@ func openDevice(ctx context.Context, c config, log *slog.Logger) (d *device, err
 	guard := store.NewGuard(c.Reserve, store.FreeAt(c.Data), time.Now)
 	d.store, err = store.Open(store.Options{Dir: filepath.Join(c.Data, "record"), Key: vault.Key("record"), SyncWrites: true, Guard: guard, Logger: log,
 		OnDamage: func() { jobs.Poke(d.damaged) },
+		OnRepair: func(cause error) { log.Error("damaged data was repaired: replace the memory card", "error", cause) },
 		OnLoss: func(cause error) {
 			log.Error("the terminal goes on with the readable part of its data", "error", cause)
 		}})

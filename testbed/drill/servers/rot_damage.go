@@ -40,7 +40,7 @@ var (
 		theTable, // twice, since tables hold most of the data
 		{[]string{"record/snapshots/*/state.bin"}, anyTime},
 		{[]string{"record/snapshots/*/meta.*"}, anyTime},
-		{[]string{"record/outbox*/*"}, atRest},
+		{[]string{"record/outbox*/*", "record/outbox.journal"}, atRest},
 		{[]string{"files/content/*/*"}, anyTime},
 		{[]string{"keys/*"}, atRest},
 		{[]string{"*", "record/*"}, atRest},
