@@ -52,7 +52,7 @@ func (s *backups) answerBackup(ctx context.Context, conn net.Conn, words []strin
 	if err != nil {
 		return replies.Encode(controlapi.BackupReply{Error: err.Error()})
 	}
-	return replies.Encode(controlapi.BackupReply{Done: &res, Unencrypted: s.schedule.Status().Unencrypted})
+	return replies.Encode(controlapi.BackupReply{Done: &res})
 }
 
 // writeBackup writes and audits a backup. words is the request: "backup ESCAPED_DIR [HEX_KEY]".
@@ -171,9 +171,6 @@ func (s *backups) answerBackups(ctx context.Context, words []string) (string, er
 	for _, node := range s.schedule.Site() {
 		for _, t := range node.Targets {
 			lines = append(lines, describeBackupTarget(node.Node, t)...)
-		}
-		if node.Unencrypted {
-			lines = append(lines, repair.UnencryptedNote)
 		}
 	}
 	if s.cfg.Backup.Every == 0 {

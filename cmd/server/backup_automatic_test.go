@@ -38,7 +38,7 @@ func TestARehearsalRestoresTheLastBackupAndFindsDamage(t *testing.T) {
 	}
 }
 
-func TestAnUpgradedSiteKeepsRestorableBackupsAndEncryptsThemOnceItsKeyIsShown(t *testing.T) {
+func TestAnUpgradedSitesBackupsLeaveItsDiskOnlyOnceItsKeyIsShown(t *testing.T) {
 	t.Parallel()
 	s := openBackedUpServer(t, flatConfig{"data": unpack(t, "testdata/releases/a761fb67e/data.tar.gz")})
 	stick := sitetest.OtherDisk(t)
@@ -47,18 +47,27 @@ func TestAnUpgradedSiteKeepsRestorableBackupsAndEncryptsThemOnceItsKeyIsShown(t 
 		err := new(Program).run(t.Context(), args, &out, io.Discard)
 		return out.String(), err
 	}
-	backUp := func() {
-		_, err := s.backups.writeBackup(t.Context(), []string{"backup", stick}, nil)
-		noError(t, err)
+	automatic := schedule.New(schedule.Config{Data: s.cfg.Data, Site: s.cfg.Site.Number, Node: s.cfg.Node,
+		Settings: schedule.Settings{Every: time.Hour, Keep: 1, To: []schedule.Target{{Dir: stick}}},
+		Source:   s.backups.backupSource, Key: s.backups.keys.choose, Now: time.Now, Log: s.log})
+	_, scheduled := automatic.BackUp(t.Context(), false)
+	_, byScript := s.backups.writeBackup(t.Context(), []string{"backup", stick}, nil)
+	for _, err := range []error{scheduled, byScript} {
+		if err == nil || !strings.Contains(err.Error(), "run guantong backup key") {
+			t.Errorf("before anybody has the key: %v", err)
+		}
 	}
-	check := []string{"restore", "-data", t.TempDir(), "-from", stick, "-check"}
-	backUp()
-	if _, err := command(check...); err != nil || !s.backups.schedule.Status().Unencrypted {
-		t.Fatalf("before anybody has the key: %v, %v", err, s.backups.problems())
+	if written, _ := os.ReadDir(stick); len(written) > 0 {
+		t.Fatalf("the stick has %v", written)
 	}
+	_, err := command("restore", "-data", t.TempDir(), "-from", filepath.Join(s.cfg.Data, "interim-backups"), "-check")
+	noError(t, err)
+
 	shown, err := command("backup", "key", "-config", s.cfg.Path)
 	noError(t, err)
-	backUp()
+	_, err = s.backups.writeBackup(t.Context(), []string{"backup", stick}, nil)
+	noError(t, err)
+	check := []string{"restore", "-data", t.TempDir(), "-from", stick, "-check"}
 	if _, err := command(check...); !errors.Is(err, backup.ErrNoKey) {
 		t.Errorf("without the key: %v", err)
 	}

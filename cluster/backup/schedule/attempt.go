@@ -56,6 +56,11 @@ func (k *Keeper) backUp(ctx context.Context, t *target, forUpgrade bool) error {
 		last.Cause = causeOf(err)
 		k.change(func(s *Status) { s.Targets[t.index] = last })
 	}
+	if errors.Is(err, ErrNeedsKey) {
+		if err := k.backUpInInterim(ctx); err != nil {
+			k.cfg.Log.ErrorContext(ctx, "a backup failed", "to", interimDir, "error", err)
+		}
+	}
 	return err
 }
 
@@ -88,7 +93,10 @@ func (k *Keeper) write(ctx context.Context, t *target, forUpgrade bool) error {
 		made.Reaches = g.At
 	}
 	k.change(func(s *Status) { s.Targets[t.index], s.Newest = made, later(s.Newest, g.At) })
-	if err := series.Prune(ctx, k.cfg.Keep, k.cfg.Now()); err != nil {
+	if err = series.Prune(ctx, k.cfg.Keep, k.cfg.Now()); err == nil && opt.Key != nil {
+		err = k.endInterim()
+	}
+	if err != nil {
 		return fmt.Errorf("%w: %w", errNotPruned, err)
 	}
 	return nil
@@ -106,7 +114,7 @@ func (k *Keeper) prepare(t *target, folder string) (opt backup.Options, where pl
 			return opt, where, err
 		}
 	}
-	if opt.Key, err = k.key(!k.isOnDataDisk(where), k.statusOf(t).Generation != ""); err != nil {
+	if opt.Key, err = k.key(where); err != nil {
 		return opt, where, err
 	}
 	if t.Dir == "" {

@@ -50,6 +50,9 @@ type Keeper struct {
 	others  *gossip.Table[Status]
 	saving  sync.Mutex // orders the changes of the status; locked before mu
 
+	interim      sync.Mutex // held while interimDir is changed
+	interimTried time.Time
+
 	mu       sync.Mutex
 	status   Status
 	oldSince time.Time // when the newest backup was first found to be old
@@ -93,7 +96,6 @@ func (k *Keeper) Run(ctx context.Context) {
 	k.change(func(*Status) {}) // saves and shares it
 	for range jobs.Every(ctx, lookEvery) {
 		k.followSite()
-		k.noticeKey()
 	}
 }
 

@@ -8,13 +8,11 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/guantong-net/guantong/cluster/backup"
-	"github.com/guantong-net/guantong/fusion/duty/problem"
 	"github.com/guantong-net/guantong/fusion/input/yamlfile"
 )
 
@@ -144,36 +142,35 @@ func TestWithoutAScheduleAWeekWithoutABackupIsAProblem(t *testing.T) {
 	r.after(0, 0, "")
 }
 
-func TestOnlyTheRoutineBackupsOfAnUpgradedNodeLeaveItWithoutAKey(t *testing.T) {
-	bucket := TargetAt("https://127.0.0.1/b")
-	r := newRig(t, bucket, TargetAt("https://127.0.0.1/new"))
-	check := func(when string, wantOld, wantNew, wantStream error) {
+func TestNoBackupLeavesTheDiskWithoutAKey(t *testing.T) {
+	r := newRig(t, TargetAt("https://127.0.0.1/b"))
+	_, _, bucket := r.prepare(r.targets[0], "")
+	_, stream := r.KeyForManual("")
+	if _, local := r.KeyForManual(t.TempDir()); bucket != ErrNeedsKey || stream != ErrNeedsKey || local != nil {
+		t.Errorf("a bucket: %v; a stream: %v; the data's disk: %v", bucket, stream, local)
+	}
+}
+
+func TestBackupsStayOnTheDataDiskUntilThereIsAKey(t *testing.T) {
+	r := newRig(t, Target{Dir: t.TempDir()})
+	wantInterim := func(generations int) {
 		t.Helper()
-		_, _, old := r.prepare(r.targets[0], "")
-		_, _, added := r.prepare(r.targets[1], "")
-		_, stream := r.KeyForManual("")
-		_, local := r.KeyForManual(t.TempDir())
-		warned := slices.ContainsFunc(r.Problems(), func(p problem.Problem) bool { return p.Kind == "backup_unencrypted" })
-		if old != wantOld || added != wantNew || stream != wantStream || local != nil || warned != (wantOld == nil) {
-			t.Errorf("%s: %v, %v, %v, %v; warned: %v", when, old, added, stream, local, warned)
+		list, err := r.series(backup.Directory(filepath.Join(r.cfg.Data, interimDir))).Generations(t.Context())
+		if len(list) != generations || err != nil {
+			t.Fatalf("%d generations on the data's disk, want %d: %v", len(list), generations, err)
 		}
 	}
-	check("a new node", ErrNeedsKey, ErrNeedsKey, ErrNeedsKey)
+	r.after(0, 1, "")
+	r.cfg.Key = func(bool) ([]byte, error) { return nil, ErrNeedsKey } // as for a target on another disk
+	r.after(day, 1, "backup_failed")
+	r.after(time.Hour, 1, "backup_failed")
+	wantInterim(1)
+	r.after(day, 1, "backup_failed")
+	wantInterim(2)
 
-	earlier := `{"targets": [{"name": "` + bucket.Name() + `", "generation": "000001"}]}`
-	if err := os.WriteFile(filepath.Join(r.cfg.Data, statusFile), []byte(earlier), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	for range 2 {
-		r.Keeper = New(r.cfg)
-		check("an upgraded node", nil, ErrNeedsKey, nil)
-	}
-
-	withoutKey := r.cfg
 	r.cfg.Key = func(bool) ([]byte, error) { return make([]byte, 32), nil }
-	r.noticeKey()
-	r.Keeper = New(withoutKey)
-	check("a node that has lost its key", ErrNeedsKey, ErrNeedsKey, ErrNeedsKey)
+	r.after(time.Minute, 2, "")
+	wantInterim(0)
 }
 
 func TestTargetsAreChecked(t *testing.T) {

@@ -1,55 +1,67 @@
 package schedule
 
 import (
+	"context"
+	"crypto/rand"
 	"errors"
+	"os"
+	"path/filepath"
 
-	"github.com/guantong-net/guantong/fusion/duty/problem"
+	"github.com/guantong-net/guantong/cluster/backup"
 )
 
 // ErrNeedsKey refuses a backup that would leave the data's disk unencrypted.
-var ErrNeedsKey = errors.New("a backup that leaves the data's disk needs a key: run guantong backup key")
+var ErrNeedsKey = errors.New("a backup that leaves the data's disk needs a key: run guantong backup key, " +
+	"and write the key down")
 
-var backupUnencrypted = problem.Kind{Name: "backup_unencrypted",
-	What: problem.Say("节点 {0} 存到别处的备份没有加密", "Backups leave node {0} without encryption"),
-	Why: problem.Say("拿到备份的人能看到全部记录，还能冒充本站。",
-		"Anybody who gets one can read the whole record, and pose as this site."),
-	Do: problem.Say("运行 guantong backup key，抄下密钥并妥善保管，然后运行 guantong backup now。",
-		"Run guantong backup key, and write the key down. Then run guantong backup now."),
-}
+// interimDir has the backups of a node that waits for its key. It is in the data directory, since no other place is
+// sure to be on the data's disk.
+const interimDir = "interim-backups"
 
 // KeyForManual returns the key of a backup that an operator writes into a directory, or with "" into a stream.
 func (k *Keeper) KeyForManual(dir string) ([]byte, error) {
-	const mayBeRoutine = true // a script may have made it each night
 	if dir == "" {
-		return k.key(true, mayBeRoutine)
+		return k.key(place{})
 	}
 	where, err := placeOf(dir)
 	if err != nil {
 		return nil, err
 	}
-	return k.key(!k.isOnDataDisk(where), mayBeRoutine)
+	return k.key(where)
 }
 
-// key returns the key of a backup. An upgraded node that has never had a key goes on with its routine backups,
-// because a key that nobody has written down would be lost with the server, and the backups with it.
-func (k *Keeper) key(leavesDisk, isRoutine bool) ([]byte, error) {
+func (k *Keeper) key(where place) ([]byte, error) {
+	leavesDisk := !k.isOnDataDisk(where)
 	key, err := k.cfg.Key(leavesDisk)
-	switch {
-	case err != nil || key != nil || !leavesDisk:
-		return key, err
-	case k.Status().NeedsKey || !isRoutine:
+	if err == nil && key == nil && leavesDisk {
 		return nil, ErrNeedsKey
 	}
-	k.change(func(s *Status) { s.Unencrypted = true })
-	return nil, nil
+	return key, err
 }
 
-// noticeKey ends the unencrypted backups of an upgraded node for good, as soon as it has a key.
-func (k *Keeper) noticeKey() {
-	if k.Status().NeedsKey {
-		return
+// backUpInInterim keeps the schedule on the data's disk while the targets are refused for want of a key.
+func (k *Keeper) backUpInInterim(ctx context.Context) error {
+	k.interim.Lock()
+	defer k.interim.Unlock()
+	dir, now := filepath.Join(k.cfg.Data, interimDir), k.cfg.Now()
+	if k.cfg.Every == 0 || now.Sub(k.interimTried).Abs() < k.cfg.Every {
+		return nil
 	}
-	if key, _ := k.cfg.Key(true); key != nil { // a backup reports the error
-		k.change(func(s *Status) { s.NeedsKey, s.Unencrypted = true, false })
+	k.interimTried = now
+	source, err := k.cfg.Source(ctx)
+	if err != nil {
+		return err
 	}
+	series := k.series(backup.Directory(dir))
+	opt := backup.Options{Dir: filepath.Join(dir, series.Folder, "unfinished"), Random: rand.Reader,
+		Room: room(k.cfg.Data, k.cfg.Spare)}
+	_, _, err = series.Add(ctx, opt, source, false)
+	return errors.Join(err, series.Prune(ctx, k.cfg.Keep, now))
+}
+
+// endInterim removes those backups, once an encrypted one was read back.
+func (k *Keeper) endInterim() error {
+	k.interim.Lock()
+	defer k.interim.Unlock()
+	return os.RemoveAll(filepath.Join(k.cfg.Data, interimDir))
 }

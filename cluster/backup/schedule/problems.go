@@ -45,9 +45,6 @@ func (k *Keeper) Problems() (list []problem.Problem) {
 			list = append(list, failed.At(k.cfg.Node).From(t.FailedSince))
 		}
 	}
-	if k.status.Unencrypted {
-		list = append(list, backupUnencrypted.Of(k.cfg.Node).At(k.cfg.Node))
-	}
 	now, last, limit := k.cfg.Now(), cmp.Or(k.status.Newest, k.status.Since), cmp.Or(2*k.cfg.Every, oldWithoutSchedule)
 	if now.Sub(last) < limit {
 		k.oldSince = time.Time{}
@@ -88,7 +85,10 @@ func failureBy(cause string) problem.Kind {
 		kind.Do = problem.Say("允许 Guantong 在那里删除文件；对象存储请检查密钥的权限和保留策略。",
 			"Let Guantong delete files there. For a bucket, check the key's rights and the retention policy.")
 	case noKey:
-		kind.Do = backupUnencrypted.Do
+		kind.Why = problem.Say("新的备份暂时只存在数据所在的硬盘上，服务器损毁时会一起丢失。",
+			"New backups stay on the data's disk for now, and would be lost with the server.")
+		kind.Do = problem.Say("在服务器上运行 guantong backup key，抄下密钥并妥善保管。备份随后自动继续。",
+			"Run guantong backup key on a server, and write the key down. The backups then go on by themselves.")
 	case s3.BucketInPath:
 		kind.Do = problem.Say("在 backup.to 的这一项里加上 bucket_in_host: true。",
 			"Add bucket_in_host: true to this entry of backup.to.")

@@ -24,9 +24,6 @@ type Status struct {
 	Since   time.Time      `json:"since"`           // when this node began to watch
 	Newest  time.Time      `json:"newest,omitzero"` // the site's newest backup: by any node, also by hand
 	Targets []TargetStatus `json:"targets"`
-
-	NeedsKey    bool `json:"needs_key,omitempty"`   // false at a node of release 0.4, until it gets a key
-	Unencrypted bool `json:"unencrypted,omitempty"` // such a node's backups leave its disk
 }
 
 // TargetStatus describes a target's last good backup, and its failure since.
@@ -49,12 +46,10 @@ type TargetStatus struct {
 
 func (k *Keeper) load() {
 	saved := Status{Since: k.cfg.Now().Round(0)}
-	text, err := os.ReadFile(filepath.Join(k.cfg.Data, statusFile))
-	if err != nil || json.Unmarshal(text, &saved) != nil { // without it, the next backup comes sooner
-		saved.NeedsKey = true
+	if text, err := os.ReadFile(filepath.Join(k.cfg.Data, statusFile)); err == nil {
+		_ = json.Unmarshal(text, &saved) // without it, the next backup comes sooner
 	}
-	k.status = Status{Node: k.cfg.Node, Since: saved.Since, Newest: saved.Newest,
-		NeedsKey: saved.NeedsKey, Unencrypted: saved.Unencrypted}
+	k.status = Status{Node: k.cfg.Node, Since: saved.Since, Newest: saved.Newest}
 	for _, t := range k.targets {
 		last := TargetStatus{Name: t.Name()}
 		if i := slices.IndexFunc(saved.Targets, func(s TargetStatus) bool { return s.Name == t.Name() }); i >= 0 {

@@ -68,6 +68,4 @@ type BackupReply struct {
 	Progress *backup.Progress `json:"progress,omitempty"`
 	Done     *backup.Result   `json:"done,omitempty"`
 	Error    string           `json:"error,omitempty"`
-
-	Unencrypted bool `json:"unencrypted,omitempty"` // with Done: backups leave the node without encryption
 }

@@ -11,13 +11,8 @@ import (
 	"github.com/guantong-net/guantong/cluster/backup"
 	"github.com/guantong-net/guantong/cmd/internal/controlapi"
 	"github.com/guantong-net/guantong/cmd/internal/language"
-	"github.com/guantong-net/guantong/fusion/duty/problem"
 	"github.com/guantong-net/guantong/fusion/state"
 )
-
-// UnencryptedNote is for an upgraded node that has no backup key yet.
-var UnencryptedNote = problem.Say("注意：该节点存到别处的备份没有加密，请运行 guantong backup key。",
-	"WARNING: backups leave this node without encryption. Run guantong backup key.")
 
 func awaitBackup(conn io.Reader, out io.Writer) error {
 	for dec := json.NewDecoder(conn); ; {
@@ -29,9 +24,6 @@ func awaitBackup(conn io.Reader, out io.Writer) error {
 		case reply.Error != "":
 			return errors.New(reply.Error)
 		case reply.Done != nil:
-			if reply.Unencrypted {
-				fmt.Fprintln(out, language.For(out, UnencryptedNote.Zh, UnencryptedNote.En))
-			}
 			return printBackupResult(out, language.For(out, "已备份", "backed up"), *reply.Done)
 		}
 	}
