@@ -23,6 +23,9 @@ const (
 	Path       = "/api/v1/partner/link"
 	KeyHeader  = "Guantong-Partner-Key"
 	SiteHeader = "Guantong-Partner-Site" // the caller's name, escaped as in a query
+
+	StandInHeader    = "Guantong-Partner-Stand-In"    // set if the caller has no quorum
+	LeaderOnlyHeader = "Guantong-Partner-Leader-Only" // set while the caller looks for a node that has one
 )
 
 const refusedPause = 10 * time.Second
@@ -40,8 +43,10 @@ func (l *Links) Accept(w http.ResponseWriter, r *http.Request, p state.Partner) 
 		return partner.ErrMalformed
 	case err != nil:
 		return err
-	case !l.leads():
+	case !l.leads(), l.deps.StandsIn() && r.Header.Get(LeaderOnlyHeader) != "":
 		return fusion.E(fusion.CutOff, "not_leader", "another node of this site has the links")
+	case r.Header.Get(StandInHeader) != "" && !l.mayStandIn(p.ID):
+		return fusion.E(fusion.CutOff, "not_leader", "another node of your site has the link")
 	}
 	if p.KeyHash == nil {
 		name, _ := url.QueryUnescape(r.Header.Get(SiteHeader)) // an unreadable name is empty
@@ -56,24 +61,27 @@ func (l *Links) Accept(w http.ResponseWriter, r *http.Request, p state.Partner) 
 	return nil
 }
 
-// dial tries each of a site's addresses once, and serves the link until it ends.
+// dial looks for a site's leader, then for a node that stands in, and serves the link until it ends.
 func (l *Links) dial(ctx context.Context, p state.Partner) {
 	site, _ := state.Look(l.deps.Record, (*state.View).Site)
 	header := http.Header{"Authorization": {"Bearer " + p.Dial.Secret}, KeyHeader: {p.Dial.Key},
 		SiteHeader: {url.QueryEscape(site.Name)}}
-	dialer := websocket.Dialer{TLSClientConfig: Pinned(p.Dial.Pin), HandshakeTimeout: patience}
-	fault := "unreachable"
-	for _, address := range p.Dial.Addresses {
-		conn, reply, err := dialer.DialContext(ctx, "wss://"+address+Path, header)
-		switch {
-		case err == nil:
-			l.serve(ctx, p, conn, address)
-			return
-		case reply != nil && reply.StatusCode == http.StatusForbidden:
-			fault = "refused"
-		case errors.Is(err, errWrongKey) && fault != "refused":
-			fault = "wrong_key"
+	standsIn := l.deps.StandsIn()
+	if standsIn {
+		header.Set(StandInHeader, "1")
+	}
+	header.Set(LeaderOnlyHeader, "1")
+	conn, address, fault, answering := connect(ctx, p.Dial.Pin, p.Dial.Addresses, header)
+	if conn == nil && fault != "refused" && l.mayStandIn(p.ID) {
+		header.Del(LeaderOnlyHeader)
+		conn, address, _, _ = connect(ctx, p.Dial.Pin, answering, header)
+	}
+	if conn != nil {
+		l.serve(ctx, p, conn, address)
+		if standsIn && l.deps.StandsIn() { // with release 0.4 at the other end, it may have displaced our leader's link
+			jobs.Pause(ctx, refusedPause)
 		}
+		return
 	}
 	l.mu.Lock()
 	if old := l.states[p.ID]; old.Fault != faultRemoved {
@@ -83,4 +91,26 @@ func (l *Links) dial(ctx context.Context, p state.Partner) {
 	if fault == "refused" {
 		jobs.Pause(ctx, refusedPause)
 	}
+}
+
+// connect tries each address once. Without a connection it returns the fault, and the addresses that have answered.
+func connect(
+	ctx context.Context, pin []byte, addresses []string, header http.Header,
+) (_ *websocket.Conn, dialled, fault string, answering []string) {
+	dialer := websocket.Dialer{TLSClientConfig: Pinned(pin), HandshakeTimeout: patience}
+	fault = "unreachable"
+	for _, address := range addresses {
+		conn, reply, err := dialer.DialContext(ctx, "wss://"+address+Path, header)
+		switch {
+		case err == nil:
+			return conn, address, "", nil
+		case reply != nil && reply.StatusCode == http.StatusForbidden:
+			fault = "refused"
+		case reply != nil:
+			answering = append(answering, address)
+		case errors.Is(err, errWrongKey) && fault != "refused":
+			fault = "wrong_key"
+		}
+	}
+	return nil, "", fault, answering
 }

@@ -2,11 +2,15 @@ package partnerlink_test
 
 import (
 	"fmt"
+	"net/http"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/gorilla/websocket"
+
 	"github.com/guantong-net/guantong/clients/internal/apitest"
+	"github.com/guantong-net/guantong/clients/partnerlink"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -105,4 +109,25 @@ func TestAFlashMessageCrossesAsFlashAndPassesChatter(t *testing.T) {
 		t.Error(got)
 	}
 	a.await("/partners/places", "塌方") // it may correct an order of the other side
+}
+
+func TestANodeWithoutAQuorumGetsOnlyALinkThatNoLeaderWants(t *testing.T) {
+	a, b := newSite(t), newSite(t)
+	a.StandsIn.Store(true)
+	_, invitation := a.invite("文县")
+	b.accept("青川", invitation)
+	b.await("/partners", `"up":true`)
+	partners, err := state.Look(b.Record, (*state.View).Partners)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range []string{partnerlink.StandInHeader, partnerlink.LeaderOnlyHeader} {
+		header := http.Header{"Authorization": {"Bearer " + invitation.Secret}, name: {"1"},
+			partnerlink.KeyHeader: {partners[0].Dial.Key}}
+		dialer := websocket.Dialer{TLSClientConfig: partnerlink.Pinned(invitation.Pin)}
+		_, reply, err := dialer.DialContext(t.Context(), "wss://"+invitation.Addresses[0]+partnerlink.Path, header)
+		if reply == nil || reply.StatusCode != http.StatusServiceUnavailable {
+			t.Errorf("a second caller with %s: %v, %v", name, reply, err)
+		}
+	}
 }

@@ -28,7 +28,8 @@ type Deps struct {
 	Record      partner.Record
 	Gate        *partner.Gate
 	Talks       Talks
-	Leader      func() (node string, here bool) // "" without a quorum
+	Leader      func() (node string, here bool) // or this node while it stands in; "" meanwhile
+	StandsIn    func() bool                     // this node goes on without a quorum
 	Certificate *tls.Certificate                // from NewCertificate
 	Addresses   func() []string                 // host:port of this site's servers
 	NewID       func() fusion.ID
@@ -207,6 +208,14 @@ func (l *Links) Run(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// mayStandIn reports whether a partner's link is free for a node without a quorum. That node may not know that its site
+// has removed us.
+func (l *Links) mayStandIn(partner fusion.ID) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.open[partner] == nil && l.states[partner].Fault != faultRemoved
 }
 
 // add replaces an earlier link, since the partner may notice a cut before we do.

@@ -8,7 +8,9 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/notify"
+	"github.com/guantong-net/guantong/fusion/partner"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/warning"
 	"github.com/guantong-net/guantong/testbed/peer"
@@ -33,6 +35,56 @@ func TestAnUntakenSOSAtTheLastServerReachesTheSiteAboveWithoutAClick(t *testing.
 		return slices.ContainsFunc(open, func(a state.Alert) bool { return a.Text == "房屋倒塌" })
 	})
 	(&gatewayScene{realSite: city, admin: top.Session.Load()}).awaitAPIText("/problems", "site_no_quorum")
+}
+
+func TestTheLastServerGoesOnWithItsPartnersAndCanWithdraw(t *testing.T) {
+	t.Parallel()
+	county := newThreeNodeSite(t)
+	neighbour := newOtherSite(county, "2", "")
+	last, other := county.Nodes[2], neighbour.Nodes[0]
+	placeSite(county, "331124")
+	placeSite(neighbour, "341881")
+	await := func(n *siteNode, path, text string) {
+		t.Helper()
+		(&gatewayScene{realSite: county, admin: n.Session.Load()}).awaitAPIText(path, text)
+	}
+	add := func(n *siteNode, q wire.PartnerRequest) wire.PartnerReply {
+		return callAPI[wire.PartnerReply](t, n, http.MethodPost, "/partners", q)
+	}
+	offer := func(n *siteNode, to fusion.ID, group fusion.Number, joins fusion.ID) string {
+		d := callAPI[state.Disclosure](t, n, http.MethodPost, "/disclosures", state.DisclosureScope{Partner: to,
+			Groups: []fusion.Number{group}, Kinds: []state.DisclosedKind{state.DisclosedMessages, state.DisclosedSpeech},
+			Write: true, Joins: joins, Until: state.MillisOf(time.Now().Add(time.Hour))})
+		path := "/disclosures/" + d.ID.String()
+		noError(t, n.Session.Load().Call(t.Context(), http.MethodPost, path+"/approve", struct{}{}, nil))
+		return path
+	}
+	team := add(last, wire.PartnerRequest{Name: "蓝天", Kind: state.PartnerAccount})
+	invited := add(last, wire.PartnerRequest{Name: "宁国", Kind: state.PartnerSite,
+		Addresses: []string{county.Nodes[0].HTTP, county.Nodes[1].HTTP, last.HTTP}})
+	accepted := add(other, wire.PartnerRequest{Name: "松阳", Kind: state.PartnerSite, Invitation: invited.Invitation})
+	disclosure, received := offer(last, invited.Partner.ID, 10001, fusion.ID{}), "/partners/"+accepted.Partner.ID.String()+"/received"
+	await(other, received, `"talk":true`)
+	offer(other, accepted.Partner.ID, 20001, callAPI[partner.Picture](t, other, http.MethodGet, received, nil).Groups[0].ID)
+	await(last, "/messages?to=10001", "已接通联合通话组")
+	county.Nodes[0].Process.Kill()
+	county.Nodes[1].Process.Kill()
+
+	write := func(n *siteNode, group fusion.Number, text string) {
+		noError(t, n.Session.Load().Call(t.Context(), http.MethodPost, "/messages",
+			wire.MessageRequest{To: []fusion.Number{group}, Text: text, Precedence: fusion.Routine}, nil))
+	}
+	write(last, 10001, "请到渡口")
+	write(other, 20001, "救命 船翻了")
+	await(other, "/messages?to=20001", "请到渡口")
+	desk := &gatewayScene{realSite: county, admin: last.Session.Load()}
+	desk.awaitAlarm("救命 船翻了")
+	noError(t, last.API().With(team.Secret).Call(t.Context(), http.MethodPost, "/partner/messages",
+		partner.Text{ID: newID(), Text: "SOS 队员落水"}, nil))
+	desk.awaitAlarm("队员落水")
+
+	noError(t, last.Session.Load().Call(t.Context(), http.MethodDelete, disclosure, nil, nil))
+	await(other, received, `"groups":[]`)
 }
 
 func TestRejoinRescuesAWarningAndASignedReport(t *testing.T) {

@@ -43,9 +43,8 @@ func (s *partnerSites) open(context.Context) error {
 	s.gate.Raise = s.help.alarms.RaiseOf
 	s.links = partnerlink.New(partnerlink.Deps{
 		Record: s.node, Gate: s.gate, Talks: conversations{s.speech.talks, s.people.directory},
-		Certificate: certificate, Addresses: s.addresses,
-		Leader: func() (string, bool) { return s.node.Leader(), s.node.Leads() },
-		NewID:  newID, Now: now, Log: s.log,
+		Certificate: certificate, Addresses: s.addresses, Leader: s.nodeWithLinks, StandsIn: s.node.StandsIn,
+		NewID: newID, Now: now, Log: s.log,
 	})
 	return nil
 }
@@ -62,6 +61,13 @@ func (s *partnerSites) addresses() (list []string) {
 		list = append(list, strings.TrimSuffix(strings.TrimPrefix(url, "https://"), "/"))
 	}
 	return list
+}
+
+func (s *partnerSites) nodeWithLinks() (node string, here bool) {
+	if s.node.StandsIn() {
+		return s.cfg.Node, true
+	}
+	return s.node.Leader(), s.node.Leads()
 }
 
 // run dials partners' sites and records refusals, until ctx ends.
@@ -129,7 +135,7 @@ var partnerAlerts = problem.Kind{
 		"See where it is on the map, and telephone the partner's dispatcher."),
 }
 
-// problems is reported by the leader, which has the links, or by a node without a quorum, which has none.
+// problems is reported by the node that has the links.
 func (s *partnerSites) problems() []problem.Problem {
 	if !s.node.InCharge() {
 		return nil

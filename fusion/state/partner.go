@@ -39,6 +39,7 @@ func partnerSubject() subject {
 			},
 			command.DisclosureWithdraw: onCommand[IDKey]{
 				run: (*change).withdrawDisclosure, since: PartnersSince, audit: "partner.withdraw", reserve: wholeReserve,
+				class: Holdable, // a node without a quorum serves partners, so it must be able to stop
 			},
 		},
 		lifetimes: retainBy(currentMoment, (*change).expireDisclosures, expiredDisclosures),

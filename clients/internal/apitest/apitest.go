@@ -190,6 +190,7 @@ type House struct {
 	Client *http.Client
 
 	Certificate *x509.Certificate
+	StandsIn    atomic.Bool // its links to partners are those of a node without a quorum
 
 	Video        *video.Switch
 	Sessions     *identity.Sessions

@@ -44,7 +44,8 @@ func (h *House) openPartners(opt Options, log *slog.Logger) {
 	h.partners = partner.NewGate(record, opt.Now, log)
 	h.partnerLinks = partnerlink.New(partnerlink.Deps{Record: record, Gate: h.partners, Talks: h.Talks,
 		Leader: func() (string, bool) { return h.name, true }, Certificate: certificate, NewID: NewID, Now: opt.Now,
-		Addresses: func() []string { return *cmp.Or(h.Addresses.Load(), new([]string)) }, Log: log})
+		Addresses: func() []string { return *cmp.Or(h.Addresses.Load(), new([]string)) },
+		StandsIn:  h.StandsIn.Load, Log: log})
 }
 
 // RunPartners dials partners' sites and records refusals, until the test ends.
