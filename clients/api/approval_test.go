@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 )
@@ -50,6 +51,23 @@ func TestASeparateAdministratorReadsNothingAndHandsOutNothingAlone(t *testing.T)
 	s.want(dave, "DELETE /users/eve", "2")
 	s.want(s.token("carol"), "GET /approvals/handouts", "2", `"eve"`, "phone.invite", "extension.set", "127.0.9.9",
 		"situation.link", "contact.set", "member.set")
+}
+
+func TestAnApprovedAdministratorReadsOnlyTheCodesOfItsOwnInvitations(t *testing.T) {
+	s := newStrictSite(t, identity.Rules{SeparateAdmins: true})
+	s.setRoles("carol", fusion.AuditAdmin)
+	dave, dora := s.token("dave"), s.token("dora")
+	s.want(s.token("carol"), `POST /approvals {"user":"dave","given":true}`, "2")
+	invite := func(token, body string) wire.PhoneInvitation {
+		return replyAs[wire.PhoneInvitation](t, s.want(token, "POST /phones/invitations "+body, "2"))
+	}
+	own, team := invite(dave, `{"user":"alice"}`), invite(dora, `{"groups":[11001]}`)
+	if reply := s.want(dave, "GET /phones/invitations", "2", own.Code); strings.Contains(reply, team.Code) {
+		t.Error("a dispatcher's code is shown")
+	}
+	codes := "GET /phones/invitations/" + invite(dora, `{"people":[12004]}`).ID.String() + "/codes"
+	s.want(dora, codes, "2")
+	s.want(dave, codes, "403", "admin_separate")
 }
 
 func TestTheAuditSaysWhatChangedAndKeepsNoMistypedPassword(t *testing.T) {

@@ -63,7 +63,7 @@ func (s *phoneRoutes) invitePhones(r *http.Request, q wire.PhoneInvitationReques
 // withLinks adds the code and its links to an invitation with which phones can still enrol.
 func (s *phoneRoutes) withLinks(r *http.Request, v *state.View, i state.PhoneInvitation) (wire.PhoneInvitation, error) {
 	out := wire.PhoneInvitation{PhoneInvitation: i}
-	if i.Usable(msOf(s.now())) != nil || actorOf(r).Unapproved {
+	if i.Usable(msOf(s.now())) != nil || !actorOf(r).MayReadCodesOf(i.By) {
 		return out, nil
 	}
 	code, err := s.codes.OfInvitation(i.ID)

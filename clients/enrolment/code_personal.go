@@ -29,7 +29,11 @@ func (c *Codes) PersonalInvitation(v *state.View, by *dispatch.Actor, id fusion.
 	if err != nil {
 		return state.PhoneInvitation{}, err
 	}
-	return v.PhoneInvitation(HashOfCode(code))
+	i, err := v.PhoneInvitation(HashOfCode(code))
+	if err == nil && !by.MayReadCodesOf(i.By) {
+		return state.PhoneInvitation{}, dispatch.ErrSeparate
+	}
+	return i, err
 }
 
 // OfPerson returns a person's row in the list of personal codes, and the refusal if it has no code.

@@ -25,6 +25,12 @@ func OnlyAdministers(u state.User) bool {
 	return rights.Administer() && !rights.Overhear()
 }
 
+// MayReadCodesOf reports whether the actor may read the codes of an invitation that a user has made. A separate
+// administrator reads only its own, since only their making is listed for the audit administrator.
+func (a *Actor) MayReadCodesOf(author string) bool {
+	return !a.Unapproved && (!a.Separated || !OnlyAdministers(a.User) || author == a.User.Name)
+}
+
 // checkSeparation checks each command of an actor, also those of imports. Shutting somebody out needs no
 // approval.
 func (a *Actor) checkSeparation(t command.Type, payload any) error {
