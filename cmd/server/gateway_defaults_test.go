@@ -3,7 +3,11 @@ package server
 import (
 	"bufio"
 	"bytes"
+	"crypto/ecdh"
+	"crypto/rand"
 	"crypto/tls"
+	"encoding/base64"
+	"encoding/pem"
 	"fmt"
 	"io"
 	"net"
@@ -27,8 +31,8 @@ import (
 	"github.com/guantong-net/guantong/transports/warnings/carrier/pdu"
 )
 
-// Each gateway here has only the keys that it can't do without. The others are in help_calls_test.go and
-// warning_defaults_test.go.
+// Each gateway here has only the keys that it can't do without. The others are in help_calls_test.go,
+// warning_defaults_test.go and link_defaults_test.go.
 
 func startWith(t *testing.T, settings string, values ...any) *gatewayScene {
 	o := &gatewayScene{realSite: newRealSite(t)}
@@ -241,6 +245,54 @@ func TestAnRTSPServerWithItsSmallestConfigurationAsksForAPassword(t *testing.T) 
 	if status, err := bufio.NewReader(conn).ReadString('\n'); !strings.HasPrefix(status, "RTSP/1.0 401") {
 		t.Errorf("%q, %v", status, err)
 	}
+}
+
+// This test isn't parallel, since the server learns from the environment whom to trust.
+func TestWebPushWithItsSmallestConfigurationWakesAClosedPageAndShowsTheServiceNothing(t *testing.T) {
+	pushed := make(chan string, 16)
+	service := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		body, _ := io.ReadAll(r.Body) // a cut one fails the test
+		pushed <- r.Header.Get("Authorization") + " " + r.Header.Get("Content-Encoding") + " " + string(body)
+		w.WriteHeader(http.StatusCreated)
+	}))
+	unlisted := httptest.NewTLSServer(http.NotFoundHandler())
+	defer service.Close()
+	defer unlisted.Close()
+	trusted := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: service.Certificate().Raw})
+	t.Setenv("SSL_CERT_FILE", writeConfig(t, string(trusted)))
+	o := startWith(t, `push: {hosts: [%q], contact: "mailto:duty@county.example"}`, service.Listener.Addr())
+
+	code := callAPI[wire.PhoneInvitation](t, o.node, http.MethodPost, "/phones/invitations",
+		wire.PhoneInvitationRequest{Groups: []fusion.Number{10001}}).Code
+	phone := callAPI[wire.PhoneReply](t, o.node, http.MethodPost, "/phones", wire.PhoneRequest{Code: code, Name: "网格员"})
+	login := callAPI[wire.LoginReply](t, o.node, http.MethodPost, "/phones/session",
+		wire.PhoneLogin{ID: phone.ID, Secret: phone.Secret})
+	key, err := ecdh.P256().GenerateKey(rand.Reader)
+	noError(t, err)
+	subscribe := func(at *httptest.Server) error {
+		text := base64.RawURLEncoding.EncodeToString
+		keys := wire.PushKeys{P256dh: text(key.PublicKey().Bytes()), Auth: text(make([]byte, 16))}
+		return o.admin.With(login.Token).Call(t.Context(), http.MethodPut, "/phones/push",
+			wire.PushSubscription{Endpoint: at.URL + "/phone", Keys: keys}, nil)
+	}
+	if err := subscribe(unlisted); err == nil || !strings.Contains(err.Error(), "push_host") {
+		t.Errorf("a service that isn't listed: %v", err)
+	}
+	noError(t, subscribe(service))
+
+	o.Until(time.Minute, "a push message", func() bool { // what is older than the server's first round isn't pushed
+		callAPI[state.Message](t, o.node, http.MethodPost, "/messages",
+			wire.MessageRequest{To: []fusion.Number{10001}, Text: "立即上山", Precedence: fusion.Flash})
+		select {
+		case got := <-pushed:
+			if !strings.HasPrefix(got, "vapid ") || !strings.Contains(got, "aes128gcm") || strings.Contains(got, "立即上山") {
+				t.Errorf("the service got %q", got)
+			}
+			return true
+		case <-time.After(5 * time.Second):
+			return false
+		}
+	})
 }
 
 func TestAnSMSGatewayThatHearsNoRepliesIsAProblem(t *testing.T) {
