@@ -23,8 +23,8 @@ var (
 			"Joining and catching up end by themselves. After a drain, run guantong node serve {0}. Else see its log.")}
 	nodeMissing = problem.Kind{Name: "node_missing",
 		What: say("移除节点后只剩两个节点", "Only two nodes are left after a removal"),
-		Why: say("主节点一坏，全站就不能记录，另一个不会自动接替。",
-			"If the leader fails, the other one doesn't take over, and the site records nothing."),
+		Why: say("主节点一坏，另一个只能独自值守，不能修改人员和设置。",
+			"If the leader fails, the other one goes on without a quorum: people and settings can't be changed."),
 		Do: say("加入第三个节点，见手册 replace-server.md。", "Join a third node: see replace-server.md.")}
 	nodeDegraded = problem.Kind{Name: "node_degraded",
 		What: say("节点 {1} 报告异常：{0}", "Node {1} reports {0}"),
