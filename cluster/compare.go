@@ -35,6 +35,8 @@ type comparison struct {
 	pending  atomic.Pointer[store.Reading]  // the state at the latest mark, until it is hashed
 	digest   atomic.Pointer[forward.Digest] // nil if there was no mark since the start
 	disputed atomic.Bool
+
+	afterMigration bool // the node was opened with the state of an earlier release
 }
 
 // ownDigest returns the latest digest, or an empty one, which asks the leader for a mark.
@@ -111,6 +113,9 @@ func (n *Node) hashPending(ctx context.Context) bool {
 // judge acts on the voters' digests. It reports whether they have settled the question.
 func (n *Node) judge(answers []voterAnswer, voters int) (settled bool) {
 	c := &n.upkeep.comparison
+	if c.afterMigration {
+		return n.followLeadersState(answers, voters)
+	}
 	own, votes, counted := c.digest.Load(), make(map[string]int), 0
 	for _, a := range answers {
 		if a.digest == nil || a.digest.Index != own.Index {
@@ -141,22 +146,27 @@ func (n *Node) noChange() (command.Command, error) {
 
 func (n *Node) markEntry() error {
 	cmd, err := n.noChange()
-	if err != nil {
-		return err
-	}
-	data, err := n.prepare(&cmd)
 	if err == nil {
-		err = n.guard.Check(len(data))
-	}
-	if err == nil { // if the entry is lost, the nodes ask again
-		n.raft.ApplyLog(raft.Log{Data: data, Extensions: []byte(compareMark)}, enqueueTimeout)
+		_, err = n.applyMarked(cmd, compareMark) // if the entry is lost, the nodes ask again
 	}
 	return err
 }
 
+// applyMarked hands a command to this leader's Raft, with a mark on its entry.
+func (n *Node) applyMarked(cmd command.Command, mark string) (raft.ApplyFuture, error) {
+	data, err := n.prepare(&cmd)
+	if err == nil {
+		err = n.guard.Check(len(data))
+	}
+	if err != nil {
+		return nil, err
+	}
+	return n.raft.ApplyLog(raft.Log{Data: data, Extensions: []byte(mark)}, enqueueTimeout), nil
+}
+
 // voterAnswer is what a voter says about its state.
 type voterAnswer struct {
-	self   bool
+	node   string
 	digest *forward.Digest // nil: its program doesn't compare
 }
 
@@ -172,8 +182,8 @@ func (n *Node) askVoters(ctx context.Context) (answers []voterAnswer, voters int
 	var polls sync.WaitGroup
 	for _, peer := range peers {
 		polls.Go(func() {
-			a := voterAnswer{self: peer.Node == n.cfg.NodeID, digest: n.ownDigest()}
-			if !a.self {
+			a := voterAnswer{node: peer.Node, digest: n.ownDigest()}
+			if a.node != n.cfg.NodeID {
 				p, err := n.cfg.Peers.Progress(ctx, peer.Node, peer.Address)
 				if err != nil {
 					return

@@ -59,6 +59,7 @@ type upkeep struct {
 	refilling  atomic.Bool
 	rebuilding sync.Mutex // held while the spare store is open
 	scrubbing  sync.Mutex
+	migrating  chan struct{} // holds a token while a leader migrates
 
 	found, lost atomic.Pointer[Incident]
 	comparison  comparison
@@ -67,6 +68,7 @@ type upkeep struct {
 func (u *upkeep) open(cfg Config) {
 	u.applied = openAppliedNote(cfg)
 	u.damaged, u.reopen, u.comparison.due = make(chan struct{}, 1), make(chan error, 1), make(chan struct{}, 1)
+	u.migrating = make(chan struct{}, 1)
 	u.found.Store(readIncident(filepath.Join(cfg.Dir, foundNote)))
 	u.lost.Store(readIncident(filepath.Join(cfg.Dir, lostNote)))
 }

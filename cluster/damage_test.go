@@ -3,6 +3,7 @@ package cluster_test
 import (
 	"bytes"
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io"
@@ -257,21 +258,31 @@ type servedSite struct {
 	stops map[string]func()
 }
 
-func newServedSite(t *testing.T) *servedSite {
-	s := &servedSite{testNetwork: newTestNetwork(), t: t, dir: t.TempDir(), stops: map[string]func(){}}
-	t.Cleanup(func() {
-		for _, stop := range s.stops {
-			stop()
-		}
-	})
-	first := s.start("node-1")
-	for i, id := range []string{"node-2", "node-3"} {
-		s.start(id)
-		hash := bytes.Repeat([]byte{byte(i)}, 32)
-		_, at := first.Stamp()
-		propose(t, first, command.TokenAdd, state.JoinToken{Hash: hash, Expires: state.Millis(at + 60_000)})
-		propose(t, first, command.TokenUse, state.TokenUse{Hash: hash, Node: id, Address: id})
+// stoppedSite is a servedSite whose nodes haven't been started.
+func stoppedSite(t *testing.T, dir string) *servedSite {
+	return &servedSite{testNetwork: newTestNetwork(), t: t, dir: dir, stops: map[string]func(){}}
+}
+
+func (s *servedSite) stopAll() {
+	for _, stop := range s.stops {
+		stop()
 	}
+}
+
+func (s *servedSite) admit(by *cluster.Node, id string) {
+	s.start(id)
+	hash := sha256.Sum256([]byte(id))
+	_, at := by.Stamp()
+	propose(s.t, by, command.TokenAdd, state.JoinToken{Hash: hash[:], Expires: state.Millis(at + 60_000)})
+	propose(s.t, by, command.TokenUse, state.TokenUse{Hash: hash[:], Node: id, Address: id})
+}
+
+func newServedSite(t *testing.T) *servedSite {
+	s := stoppedSite(t, t.TempDir())
+	t.Cleanup(s.stopAll)
+	first := s.start("node-1")
+	s.admit(first, "node-2")
+	s.admit(first, "node-3")
 	eventually(t, "three voters", func() bool { return voters(first) == 3 })
 	addPeople(t, first)
 	for _, id := range []string{"node-2", "node-3"} {
@@ -313,6 +324,9 @@ func (s *servedSite) serve(ctx context.Context, id string) error {
 	s.isolate(id, cut)
 	cfg := serverAt(filepath.Join(s.dir, id))
 	cfg.NodeID, cfg.Transport, cfg.Peers, cfg.Join = id, transport, peers{s.testNetwork, id}, id != "node-1"
+	if s.configure != nil {
+		s.configure(&cfg)
+	}
 	n, err := cluster.Open(ctx, cfg)
 	if err != nil {
 		return err

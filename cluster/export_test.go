@@ -11,6 +11,7 @@ import (
 
 	"github.com/guantong-net/guantong/cluster/store"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // UnderLog wraps the LogStore between the log and the disk.
@@ -168,3 +169,60 @@ func (n *Node) Retention() Retention { return n.cfg.Retention }
 
 // GoAlone makes the node an island at once.
 func (n *Node) GoAlone() error { return n.goAlone() }
+
+// WriteEarlier leaves a folder as a program without migration would: a log of the commands, and a state that ends
+// after some of them. That program's rules also apply the commands of extra, which no log has.
+func WriteEarlier(dir string, voters []string, log []command.Command, applied int, extra ...command.Command) error {
+	n, closeAll, err := openOffline(Config{Dir: dir, Reserve: 1 << 20, WriteDeadline: time.Minute})
+	if err != nil {
+		return err
+	}
+	var site raft.Configuration
+	for _, id := range voters {
+		site.Servers = append(site.Servers, raft.Server{ID: raft.ServerID(id), Address: serverAddress(id, id)})
+	}
+	entries := []*raft.Log{{Index: 1, Term: 1, Type: raft.LogConfiguration, Data: raft.EncodeConfiguration(site)}}
+	for _, cmd := range log {
+		data, failed := command.Encode(cmd)
+		err = errors.Join(err, failed)
+		entries = append(entries, &raft.Log{Index: uint64(len(entries) + 1), Term: 1, Data: data})
+	}
+	err = errors.Join(err, n.raftlog.SetUint64(currentTermKey, 1), n.raftlog.StoreLogs(entries))
+	for _, answer := range n.fsm.ApplyBatch(entries[:1+applied]) {
+		if res, ok := answer.(state.Result); ok {
+			err = errors.Join(err, res.Err())
+		}
+	}
+	err = errors.Join(err, n.fsm.failed(), n.store.Update(func(tx *store.Tx) error {
+		for _, cmd := range extra {
+			if _, _, err := n.machine.Apply(tx, cmd, 0); err != nil {
+				return err
+			}
+		}
+		return nil
+	}))
+	return errors.Join(err, n.EditState(withoutOrderIndexes), closeAll())
+}
+
+// MigrateOneStep leaves a stopped lone node's folder as if it were killed after the migration's first step.
+func MigrateOneStep(dir string) (migrated bool, err error) {
+	n, closeAll, err := openOffline(Config{Dir: dir, Reserve: 1 << 20, WriteDeadline: time.Minute})
+	if err != nil {
+		return false, err
+	}
+	cmd, err1 := n.migrationStep()
+	data, err2 := command.Encode(cmd)
+	entry := &raft.Log{Index: n.Applied() + 1, Term: 1, Data: data}
+	err = errors.Join(err1, err2, n.raftlog.StoreLog(entry))
+	n.fsm.Apply(entry)
+	return n.fsm.migrated.Load(), errors.Join(err, n.fsm.failed(), closeAll())
+}
+
+// withoutOrderIndexes deletes the tables that came with release 0.4.
+func withoutOrderIndexes(key, value []byte) (_, _ []byte, _ error) {
+	const first, last = 0xF6, 0xF9
+	if first <= key[0] && key[0] <= last {
+		value = nil
+	}
+	return key, value, nil
+}

@@ -32,6 +32,7 @@ type fsm struct {
 	awaitRepair   func(error) bool // waits until a damaged state is replaced; false if it won't be
 	awaitRoom     func(error) bool // waits until a full disk has room again; false if the node is closed first
 	version       atomic.Uint32    // the site's cluster version, which limits what may be proposed
+	migrated      atomic.Bool      // see state.View.Migrated
 	closed        <-chan struct{}  // closed when the node is
 	loading       sync.Mutex       // held while a snapshot is loaded, so that nothing is applied meanwhile
 	note          appliedNote
@@ -172,14 +173,19 @@ func (f *fsm) applyOne(tx *store.Tx, l *raft.Log) (entryResult, []state.Event, e
 // stops applying entries.
 func (f *fsm) readVersion() error {
 	var version uint32
+	var migrated bool
 	err := f.store.View(func(tx *store.Tx) (err error) {
-		version, err = state.NewView(tx).ClusterVersion()
+		v := state.NewView(tx)
+		if migrated, err = v.Migrated(); err == nil {
+			version, err = v.ClusterVersion()
+		}
 		return err
 	})
 	if err != nil {
 		return err
 	}
 	f.version.Store(version)
+	f.migrated.Store(migrated)
 	if version > f.machine.Version() {
 		return f.stop(fmt.Errorf("%w: the site is at cluster version %d, this program knows %d", state.ErrUnknownCommand, version, f.machine.Version()))
 	}

@@ -110,7 +110,7 @@ func writeGolden(t *testing.T, name string) {
 	}
 }
 
-// applyTypicalCommands covers members, messages, refusals, repeats, a recovery and a raised version.
+// applyTypicalCommands covers members, messages, refusals, repeats, a recovery and a refused raise.
 func applyTypicalCommands(t *testing.T, n *cluster.Node) {
 	t.Helper()
 	addFixtures(t, n)

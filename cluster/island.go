@@ -114,6 +114,7 @@ func (n *Node) beginIsland() (*island, error) {
 	defer n.island.forming.Store(false)
 	record, err := provisional.Begin(n.machine, n.store.Snapshot(), binary.BigEndian.Uint32(random[:]))
 	if err == nil {
+		n.migrateProvisional(record)
 		err = n.replayOutbox(record)
 	}
 	if err != nil {

@@ -115,7 +115,9 @@ func (n *Node) open(ctx context.Context) error {
 			return err
 		}
 	}
+	earlier := n.fsm.isFromEarlierRelease()
 	onlyVoter, err := n.openRaft()
+	n.upkeep.comparison.afterMigration = earlier && !onlyVoter
 	defer n.raftlog.Forget() // frees the entries that were cached for Raft's start
 	if err == nil && n.upkeep.hopeless && n.othersHaveMajority(ctx) {
 		return n.store.Damage() // planRepair asks for their state
@@ -128,6 +130,11 @@ func (n *Node) open(ctx context.Context) error {
 	}
 	if err != nil {
 		return err
+	}
+	if onlyVoter {
+		if err := n.migrate(); err != nil { // each proposal tries again
+			n.log.WarnContext(ctx, "the record isn't migrated yet", "error", err)
+		}
 	}
 	return n.awaitCurrentIfBehind(ctx)
 }

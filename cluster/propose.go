@@ -118,6 +118,9 @@ func (n *Node) applyAt(ctx context.Context, data []byte) (state.Result, uint64, 
 	if err := n.checkLeaderSpace(data); err != nil {
 		return state.Result{}, 0, err
 	}
+	if err := n.migrate(); err != nil {
+		return state.Result{}, 0, err
+	}
 	select {
 	case n.proposalTokens <- struct{}{}:
 	default:
@@ -141,16 +144,22 @@ func (n *Node) applyAt(ctx context.Context, data []byte) (state.Result, uint64, 
 			return state.Result{}, 0, fusion.E(fusion.CutOff, "outcome_unknown", "%v", ErrClosed)
 		}
 	}
+	res, err := n.resultOf(future)
+	return res, future.Index(), err
+}
+
+// resultOf waits for the result of an entry.
+func (n *Node) resultOf(future raft.ApplyFuture) (state.Result, error) {
 	if err := future.Error(); err != nil {
-		return state.Result{}, 0, n.typedError(err)
+		return state.Result{}, n.typedError(err)
 	}
 	switch r := future.Response().(type) {
 	case state.Result:
-		return r, future.Index(), nil
+		return r, nil
 	case error:
-		return state.Result{}, 0, fusion.E(fusion.Broken, "state_stopped", "%v", r)
+		return state.Result{}, fusion.E(fusion.Broken, "state_stopped", "%v", r)
 	}
-	return state.Result{}, 0, fusion.E(fusion.Broken, "no_result", "the state gave no result")
+	return state.Result{}, fusion.E(fusion.Broken, "no_result", "the state gave no result")
 }
 
 // prepare checks everything that can be checked before the log is involved, and encodes the command.
@@ -179,7 +188,7 @@ func (n *Node) encode(cmd *command.Command) ([]byte, error) {
 	if len(cmd.Jumps) == 0 { // or another node has dated it
 		cmd.Jumps = state.JumpsFor(*cmd, n.usableJumps())
 	}
-	*cmd = state.WithVerdicts(*cmd, current)
+	*cmd = state.WithVerdicts(*cmd)
 	if needed := n.machine.Since(*cmd); needed > current {
 		return nil, fusion.E(fusion.Busy, "not_all_upgraded", "it needs cluster version %d, the site is at %d: "+
 			"upgrade every node, then run guantong upgrade confirm", needed, current)

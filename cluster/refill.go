@@ -287,5 +287,5 @@ func (n *Node) catchUpFully(ctx context.Context) bool {
 // othersHaveMajority reports whether the voters that answer can elect a leader without this node.
 func (n *Node) othersHaveMajority(ctx context.Context) bool {
 	answers, voters := n.askVoters(ctx)
-	return 2*len(slices.DeleteFunc(answers, func(a voterAnswer) bool { return a.self })) > voters
+	return 2*len(slices.DeleteFunc(answers, func(a voterAnswer) bool { return a.node == n.cfg.NodeID })) > voters
 }

@@ -18,9 +18,7 @@ import (
 // Peers sends requests to other nodes of the site. Errors are CutOff no_leader if the request was certainly
 // not carried out, and CutOff outcome_unknown if it may have been.
 type Peers interface {
-	Propose(ctx context.Context, node, address string, cmd []byte) (state.Result, error)
-	// Commit is like Propose and also returns the command's index and term in the log. Nodes support it from
-	// cluster version 2 on.
+	// Commit proposes a command at the leader, and also returns its index and term in the log.
 	Commit(ctx context.Context, node, address string, cmd []byte) (forward.Committed, error)
 	Index(ctx context.Context, node, address string) (uint64, error)
 	Progress(ctx context.Context, node, address string) (forward.Progress, error)
@@ -116,15 +114,9 @@ func (n *Node) routeShown(ctx context.Context, data []byte, timeout time.Duratio
 	return res, n.awaitShown(ctx)
 }
 
-// commitSinceVersion is the cluster version from which on every node supports Commit.
-const commitSinceVersion = 2
-
 // forwardToLeader sends a command to the leader. If the leader returns the command's index, this node's Raft
 // learns at once that it is committed.
 func (n *Node) forwardToLeader(ctx context.Context, id, address string, data []byte) (state.Result, error) {
-	if n.fsm.version.Load() < commitSinceVersion {
-		return n.cfg.Peers.Propose(ctx, id, address, data)
-	}
 	done, err := n.cfg.Peers.Commit(ctx, id, address, data)
 	if err == nil && done.Index > n.raft.CommitIndex() {
 		n.transport.learnCommit(commitment{leader: raft.ServerID(id), address: serverAddress(id, address), index: done.Index, term: done.Term})

@@ -34,8 +34,15 @@ func (n *Node) keepData(ctx context.Context, start func(job func())) {
 		return
 	}
 	start(func() { n.scrub(ctx) })
+	dropped := make(chan struct{})
+	start(func() { n.dropEarlierLog(ctx); close(dropped) })
 	if n.cfg.Peers != nil {
-		start(func() { n.compareStates(ctx) })
+		start(func() {
+			if n.upkeep.comparison.afterMigration {
+				<-dropped // or a node that starts over would be sent that log
+			}
+			n.compareStates(ctx)
+		})
 	}
 	if n.upkeep.refilling.Load() {
 		start(func() {

@@ -51,11 +51,6 @@ func (p peers) reach(ctx context.Context, id string) (*cluster.Node, error) {
 	return nil, fusion.E(fusion.CutOff, "outcome_unknown", "cut off")
 }
 
-func (p peers) Propose(ctx context.Context, id, address string, data []byte) (state.Result, error) {
-	done, err := p.Commit(ctx, id, address, data)
-	return done.Result, err
-}
-
 func (p peers) Commit(ctx context.Context, id, _ string, data []byte) (forward.Committed, error) {
 	n, err := p.reach(ctx, id)
 	if err != nil {

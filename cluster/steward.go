@@ -88,7 +88,7 @@ func (n *Node) reconcileOnce(ctx context.Context) error {
 		// This node is too old for the site, loads a snapshot or is damaged. It applies nothing, so it can't answer.
 		return n.Handover(ctx, mostAdvancedVoter)
 	}
-	if err := n.updateAddresses(); err != nil {
+	if err := cmp.Or(n.migrate(), n.updateAddresses()); err != nil {
 		return err
 	}
 	const maxSteps = 4

@@ -145,7 +145,6 @@ func TestLoneNodeOlderThanItsDataStillServes(t *testing.T) {
 	}
 	addFixtures(t, n)
 	propose(t, n, command.MessagePost, message("one"))
-	propose(t, n, command.VersionRaise, state.VersionChange{Version: nextVersion})
 	if err := proposeFutureCommand(t, n); err != nil {
 		t.Fatal(err)
 	}

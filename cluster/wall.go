@@ -62,7 +62,7 @@ func (n *Node) Jumps() clock.Jumps {
 
 // usableJumps returns the jumps that the site's cluster version lets a command carry.
 func (n *Node) usableJumps() clock.Jumps {
-	if n.fsm == nil || n.fsm.version.Load() < state.DurationsSince {
+	if n.fsm == nil || n.fsm.version.Load() <= state.PreviousVersion {
 		return nil
 	}
 	return n.Jumps()

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/cluster"
-	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
@@ -111,7 +110,6 @@ func TestAJumpOfTheClockUsesUpNoLifetime(t *testing.T) {
 		c, dir := &fakeClock{wall: time.Date(2026, 5, 12, 8, 0, 0, 0, time.UTC)}, t.TempDir()
 		n := c.open(t, dir)
 		addFixtures(t, n)
-		propose(t, n, command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 		post := func(text string, lifetime time.Duration) {
 			m := message(text)
 			m.Lifetime = int(lifetime.Seconds())

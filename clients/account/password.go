@@ -94,18 +94,10 @@ func (c *Credentials) replacePassword(
 	return err
 }
 
-// secretRevisionSince is the cluster version from which a change of a secret carries the user's revision.
-const secretRevisionSince = 4
-
 // secretChange makes the change of a user's secret. It fails if the user was changed since u was read: a new
 // code or second factor must not restore a password that was just replaced.
-func (c *Credentials) secretChange(u state.User, secret state.UserSecret) (state.UserSecretChange, error) {
-	x := state.UserSecretChange{Secret: secret, MustChange: u.MustChange, TOTP: u.TOTP}
-	version, err := state.Look(c.Record, (*state.View).ClusterVersion)
-	if version >= secretRevisionSince {
-		x.Revision = u.Revision
-	}
-	return x, err
+func secretChange(u state.User, secret state.UserSecret) state.UserSecretChange {
+	return state.UserSecretChange{Secret: secret, MustChange: u.MustChange, TOTP: u.TOTP, Revision: u.Revision}
 }
 
 // setSecret changes the actor's own secret. edit sets what else changes with it.
@@ -113,10 +105,7 @@ func (c *Credentials) setSecret(
 	ctx context.Context, by *dispatch.Actor, request fusion.ID, secret state.UserSecret,
 	edit func(*state.UserSecretChange),
 ) error {
-	x, err := c.secretChange(by.User, secret)
-	if err != nil {
-		return err
-	}
+	x := secretChange(by.User, secret)
 	edit(&x)
 	return c.Commit.Propose(ctx, by, request, command.UserSecretSet, x)
 }

@@ -44,10 +44,7 @@ func (c *Credentials) verifyCode(ctx context.Context, u state.User, secret state
 		return fusion.E(fusion.NotAllowed, "wrong_code", "the one-time code is wrong, or was used already")
 	}
 	secret.LastTOTPStep = step
-	change, err := c.secretChange(u, secret)
-	if err != nil {
-		return err
-	}
+	change := secretChange(u, secret)
 	cmd, err := c.Commit.Command(&dispatch.Actor{User: u}, c.NewID(), command.UserSecretSet, change)
 	if err != nil {
 		return err

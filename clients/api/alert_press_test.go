@@ -9,34 +9,30 @@ import (
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 func TestAnEmergencyPressRaisesOneAlertWithOrWithoutTheClientsOwn(t *testing.T) {
 	t.Parallel()
-	for _, version := range []uint32{state.GatherSince - 1, state.ClusterVersion} {
-		h := apitest.New(t, apitest.Options{})
-		h.Do(command.VersionRaise, state.VersionChange{Version: version})
-		group := fusion.GroupTalk(group1)
-		press := sdk.Press{Talks: []fusion.Talk{group}, Emergency: true}
-		alice, bob, dora := login(t, h, "alice"), login(t, h, "bob"), login(t, h, "dora")
-		// bob raises his own alert before he presses; alice only presses. Each must end up with one alert.
-		own := must[state.Alert](t)(bob.Raise(t.Context(), sdk.NewID(), wire.AlertRequest{Group: group1}))
-		for _, c := range []*sdk.Client{bob, alice} {
-			s := must[*sdk.Session](t)(c.Open(t.Context(), newEventsOnly, sdk.Handler{}))
-			must[wire.TalkState](t)(s.Join(t.Context(), group, false))
-			for range 3 {
-				must[fusion.ID](t)(s.Press(t.Context(), press))
-			}
-			if c == bob {
-				_ = s.Close() // ends the server's wait for bob's own alert, so that a duplicate would appear before alice's
-			}
+	h := apitest.New(t, apitest.Options{})
+	group := fusion.GroupTalk(group1)
+	press := sdk.Press{Talks: []fusion.Talk{group}, Emergency: true}
+	alice, bob, dora := login(t, h, "alice"), login(t, h, "bob"), login(t, h, "dora")
+	// bob raises his own alert before he presses; alice only presses. Each must end up with one alert.
+	own := must[state.Alert](t)(bob.Raise(t.Context(), sdk.NewID(), wire.AlertRequest{Group: group1}))
+	for _, c := range []*sdk.Client{bob, alice} {
+		s := must[*sdk.Session](t)(c.Open(t.Context(), newEventsOnly, sdk.Handler{}))
+		must[wire.TalkState](t)(s.Join(t.Context(), group, false))
+		for range 3 {
+			must[fusion.ID](t)(s.Press(t.Context(), press))
 		}
-		open := awaitAlertOf(t, dora, "alice")
-		for _, a := range open {
-			if len(open) != 2 || a.Presses != 0 || a.Group != group1 || (a.By == "bob") != (a.ID == own.ID) {
-				t.Errorf("version %d, one of %d: %+v", version, len(open), a)
-			}
+		if c == bob {
+			_ = s.Close() // ends the server's wait for bob's own alert, so that a duplicate would appear before alice's
+		}
+	}
+	open := awaitAlertOf(t, dora, "alice")
+	for _, a := range open {
+		if len(open) != 2 || a.Presses != 0 || a.Group != group1 || (a.By == "bob") != (a.ID == own.ID) {
+			t.Errorf("one of %d: %+v", len(open), a)
 		}
 	}
 }

@@ -11,33 +11,29 @@ import (
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 func TestAnAlertIsNeverRefusedForItsDetails(t *testing.T) {
-	for _, version := range []uint32{state.GatherSince - 1, state.ClusterVersion} {
-		h := apitest.New(t, apitest.Options{})
-		h.Do(command.VersionRaise, state.VersionChange{Version: version})
-		alice, dora := login(t, h, "alice"), login(t, h, "dora")
-		used := must[state.Alert](t)(dora.Raise(t.Context(), sdk.NewID(), wire.AlertRequest{})).ID
-		for name, x := range map[string]struct {
-			by *sdk.Client
-			id fusion.ID
-			q  wire.AlertRequest
-		}{
-			"a group that was left":  {alice, sdk.NewID(), wire.AlertRequest{Group: group2}},
-			"a group that has ended": {dora, sdk.NewID(), wire.AlertRequest{Group: 11999, Text: "溃口"}},
-			"half a place":           {alice, sdk.NewID(), wire.AlertRequest{Lat: new(28.0)}},
-			"a control character":    {alice, sdk.NewID(), wire.AlertRequest{Text: "救\x07命", Age: -5}},
-			"somebody else's ID":     {alice, used, wire.AlertRequest{Age: 1 << 62}},
-		} {
-			a, err := x.by.Raise(t.Context(), x.id, x.q)
-			shown := slices.ContainsFunc(must[[]state.Alert](t)(dora.Alerts(t.Context())), func(o state.Alert) bool {
-				return o.ID == a.ID && o.State == state.AlertRaised
-			})
-			if err != nil || !shown || a.Group != 0 || a.ID == used {
-				t.Errorf("version %d, %s: %+v, %v", version, name, a, err)
-			}
+	h := apitest.New(t, apitest.Options{})
+	alice, dora := login(t, h, "alice"), login(t, h, "dora")
+	used := must[state.Alert](t)(dora.Raise(t.Context(), sdk.NewID(), wire.AlertRequest{})).ID
+	for name, x := range map[string]struct {
+		by *sdk.Client
+		id fusion.ID
+		q  wire.AlertRequest
+	}{
+		"a group that was left":  {alice, sdk.NewID(), wire.AlertRequest{Group: group2}},
+		"a group that has ended": {dora, sdk.NewID(), wire.AlertRequest{Group: 11999, Text: "溃口"}},
+		"half a place":           {alice, sdk.NewID(), wire.AlertRequest{Lat: new(28.0)}},
+		"a control character":    {alice, sdk.NewID(), wire.AlertRequest{Text: "救\x07命", Age: -5}},
+		"somebody else's ID":     {alice, used, wire.AlertRequest{Age: 1 << 62}},
+	} {
+		a, err := x.by.Raise(t.Context(), x.id, x.q)
+		shown := slices.ContainsFunc(must[[]state.Alert](t)(dora.Alerts(t.Context())), func(o state.Alert) bool {
+			return o.ID == a.ID && o.State == state.AlertRaised
+		})
+		if err != nil || !shown || a.Group != 0 || a.ID == used {
+			t.Errorf("%s: %+v, %v", name, a, err)
 		}
 	}
 }

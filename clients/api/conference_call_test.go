@@ -22,7 +22,6 @@ import (
 // A number that the chair types may mean people, who are called, or cameras, which are shown.
 func TestAChairCallsByNumber(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
-	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	dora, carol := login(t, h, "dora"), login(t, h, "carol")
 	unit := must[wire.Me](t)(carol.Me(t.Context())).Unit.Number
 	const camera, recorder = "34020000001320000001", "34020000001180000001"
@@ -64,7 +63,6 @@ func TestAChairCallsByNumber(t *testing.T) {
 // by its name.
 func TestATelephoneOutsideIsCalledByTheNameThatItsLineHas(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
-	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	dora := login(t, h, "dora")
 	x := must[state.Conference](t)(dora.OpenConference(t.Context(), sdk.NewID(), wire.ConferenceRequest{Name: "会商"}))
 	// It doesn't matter here whether the call succeeds.
@@ -86,7 +84,6 @@ func (unreachableDesk) Place(context.Context, fusion.ID, api.Actor, wire.Placing
 
 func TestATelephoneOfAnotherSiteIsLeftToThatSiteToRing(t *testing.T) {
 	h := apitest.New(t, apitest.Options{Desk: unreachableDesk{}})
-	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	addTelephoneOfSite9(t, h)
 	dora := login(t, h, "dora")
 	x := must[state.Conference](t)(dora.OpenConference(t.Context(), sdk.NewID(), wire.ConferenceRequest{Name: "会商", Sites: []fusion.Site{9}}))

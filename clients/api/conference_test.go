@@ -19,7 +19,6 @@ import (
 
 func TestAConferenceIsLedByItsChairAndSeenByThoseWhoAreCalled(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
-	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	dora, carol, alice := login(t, h, "dora"), login(t, h, "carol"), login(t, h, "alice")
 	me := must[wire.Me](t)(carol.Me(t.Context()))
 	id := sdk.NewID()
@@ -53,7 +52,6 @@ func TestAConferenceIsLedByItsChairAndSeenByThoseWhoAreCalled(t *testing.T) {
 
 func TestTheMicrophoneGoesIntoAConferenceOnlyWhileItIsOnForIt(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
-	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	dora := login(t, h, "dora")
 	x := must[state.Conference](t)(dora.OpenConference(t.Context(), sdk.NewID(), wire.ConferenceRequest{Name: "会商"}))
 	floor := make(chan talk.Indication, 16)
@@ -73,7 +71,6 @@ func TestTheMicrophoneGoesIntoAConferenceOnlyWhileItIsOnForIt(t *testing.T) {
 // long as it is shown.
 func TestAChairShowsOnlyWhatItMayWatch(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
-	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	dora, carol := login(t, h, "dora"), login(t, h, "carol")
 	unit := must[wire.Me](t)(carol.Me(t.Context())).Unit.Number
 	camera := fusion.ID{7}
@@ -105,10 +102,8 @@ func TestAChairShowsOnlyWhatItMayWatch(t *testing.T) {
 	}
 }
 
-// This holds even while a node of the site may run the previous release, whose record would allow it.
 func TestWhoIsCutOffIsToldToLeaveAConferenceAndDoesNotEndItForAll(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
-	h.Do(command.VersionRaise, state.VersionChange{Version: 3})
 	key := ed25519.NewKeyFromSeed(bytes.Repeat([]byte{9}, ed25519.SeedSize))
 	h.Do(command.PeerSet, state.Peer{Site: 9, Name: "省", CA: []byte{1}, Key: key.Public().(ed25519.PublicKey)})
 	const group = 99001
@@ -137,7 +132,6 @@ func TestWhoIsCutOffIsToldToLeaveAConferenceAndDoesNotEndItForAll(t *testing.T) 
 
 func TestWhoWasRemovedFromAConferenceSeesNothingMoreOfIt(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
-	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	dora, carol := login(t, h, "dora"), login(t, h, "carol")
 	unit := must[wire.Me](t)(carol.Me(t.Context())).Unit.Number
 	x := must[state.Conference](t)(dora.OpenConference(t.Context(), sdk.NewID(), wire.ConferenceRequest{Name: "会商", Units: []fusion.Number{unit}}))

@@ -19,7 +19,6 @@ import (
 // addressBookSite makes a site that has an address book.
 func addressBookSite(t *testing.T) *apitest.House {
 	h := apitest.New(t, apitest.Options{})
-	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	return h
 }
 

@@ -30,7 +30,6 @@ func emergencyHouse(t *testing.T) (*apitest.House, recordingDesk) {
 	t.Helper()
 	desk := recordingDesk{placed: make(chan wire.Placing, 10)}
 	h := apitest.New(t, apitest.Options{Desk: desk, Config: api.Config{Emergency: emergency.NewPlan(1, nil, []string{"9"})}})
-	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	h.Do(command.UnitSet, state.Unit{Number: 10110, Name: "王小明", Kind: state.PersonUnit})
 	return h, desk
 }

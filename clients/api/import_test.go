@@ -10,7 +10,9 @@ import (
 	"github.com/guantong-net/guantong/clients/internal/apitest"
 	"github.com/guantong-net/guantong/clients/sdk"
 	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 func TestHundredsAreImportedFromChineseExcel(t *testing.T) {
@@ -75,10 +77,18 @@ func TestWrongRowsAreNamedByLineAndNothingIsDone(t *testing.T) {
 }
 
 func TestACheckCountsTheMembersOfGroups(t *testing.T) {
-	dave := login(t, apitest.New(t, apitest.Options{}), "dave") // a site with older nodes has smaller groups
+	t.Parallel()
+	const rows = 10
+	h := apitest.New(t, apitest.Options{})
+	for i := range uint32(state.MaxMembers - rows) {
+		unit := fusion.NewUndialled(1, 1+i)
+		h.Do(command.UnitSet, state.Unit{Number: unit, Name: "户主", Kind: state.PersonUnit})
+		h.Do(command.MemberSet, state.Member{Group: group1, Unit: unit})
+	}
+	dave := login(t, h, "dave")
 	var b strings.Builder
 	b.WriteString("姓名,通话组\n")
-	for i := range state.MaxMembersAtOnce {
+	for i := range rows {
 		fmt.Fprintf(&b, "队员%d,1001\n", i)
 	}
 	check := must[wire.ImportReply](t)(dave.Import(t.Context(), strings.NewReader(b.String()), true))

@@ -14,7 +14,6 @@ import (
 
 func TestTheInboxAsksForASignatureBehindAnyChatter(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
-	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	m := state.Message{From: 12004, To: []fusion.Number{11001}, Text: "关闸", Precedence: fusion.Routine, Sign: true}
 	toSign := h.Do(command.MessagePost, m)
 	m.Text, m.Sign = "水位", false
@@ -35,7 +34,6 @@ func TestTheInboxAsksForASignatureBehindAnyChatter(t *testing.T) {
 
 func TestAPressingInboxLeavesOutOrdinaryMessages(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
-	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	m := state.Message{From: 12004, To: []fusion.Number{11001}, Text: "水位", Precedence: fusion.Routine}
 	h.Do(command.MessagePost, m)
 	m.Text, m.Sign = "关闸", true
@@ -49,7 +47,6 @@ func TestAPressingInboxLeavesOutOrdinaryMessages(t *testing.T) {
 
 func TestATypedSOSAtAConsoleRaisesAnAlertUnlessADispatcherWritesIt(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
-	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	q := sdk.Message{To: []fusion.Number{11001}, Text: "SOS 桥头"}
 	for _, user := range []string{"dora", "alice"} {
 		m := must[state.Message](t)(login(t, h, user).Send(t.Context(), sdk.NewID(), q))

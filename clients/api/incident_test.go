@@ -22,7 +22,6 @@ import (
 func dutyHouse(t *testing.T) (*apitest.House, *sdk.Client) {
 	slow := func() time.Time { return time.Now().Add(-time.Minute) }
 	h := apitest.New(t, apitest.Options{Now: slow, Config: api.Config{Emergency: emergency.NewPlan(1, nil, []string{"9"})}})
-	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	dora := login(t, h, "dora")
 	_ = must[state.Position](t)(dora.TakePosition(t.Context(), dutyPosition, ""))
 	return h, dora

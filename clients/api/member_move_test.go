@@ -77,25 +77,20 @@ func TestOnlyAClientThatKnowsTheAssignmentEndsIt(t *testing.T) {
 
 func TestATemporaryGroupNamesThoseItLeavesOut(t *testing.T) {
 	t.Parallel()
-	for _, version := range []uint32{state.MoveSince - 1, state.MoveSince} {
-		h := apitest.New(t, apitest.Options{})
-		h.Do(command.VersionRaise, state.VersionChange{Version: version})
-		h.Do(command.UnitSet, state.Unit{Number: 12100, Name: "停用", Kind: state.PersonUnit, Revoked: true})
-		h.Do(command.UnitSet, state.Unit{Number: fusion.FirstInBook, Name: "户主", Kind: state.PersonUnit})
-		dora, odd := login(t, h, "dora"), []fusion.Number{12100, fusion.FirstInBook, 12777, dutyPosition}
-		first := makeTemporary(t, h, dora, append(odd, aliceUnit))
-		again := makeTemporary(t, h, dora, append(odd, aliceUnit))
-		members := must[[]state.Member](t)(dora.Members(t.Context(), first.Number))
-		if len(members) != 2 || !slices.Equal(first.LeftOut, odd) {
-			t.Errorf("version %d: %+v has %+v", version, first, members)
-		}
-		if again.Number != first.Number || !slices.Equal(again.LeftOut, odd) {
-			t.Errorf("version %d: the repeated request gives %+v", version, again)
-		}
-		if version == state.MoveSince {
-			wantReply(t, h, dora, "GET /groups/"+first.Number.String()+"/left-out", "", 200, odd[1].String())
-		}
+	h := apitest.New(t, apitest.Options{})
+	h.Do(command.UnitSet, state.Unit{Number: 12100, Name: "停用", Kind: state.PersonUnit, Revoked: true})
+	h.Do(command.UnitSet, state.Unit{Number: fusion.FirstInBook, Name: "户主", Kind: state.PersonUnit})
+	dora, odd := login(t, h, "dora"), []fusion.Number{12100, fusion.FirstInBook, 12777, dutyPosition}
+	first := makeTemporary(t, h, dora, append(odd, aliceUnit))
+	again := makeTemporary(t, h, dora, append(odd, aliceUnit))
+	members := must[[]state.Member](t)(dora.Members(t.Context(), first.Number))
+	if len(members) != 2 || !slices.Equal(first.LeftOut, odd) {
+		t.Errorf("%+v has %+v", first, members)
 	}
+	if again.Number != first.Number || !slices.Equal(again.LeftOut, odd) {
+		t.Errorf("the repeated request gives %+v", again)
+	}
+	wantReply(t, h, dora, "GET /groups/"+first.Number.String()+"/left-out", "", 200, odd[1].String())
 }
 
 func TestATemporaryGroupLeavesPeopleOutOnlyIfAskedTo(t *testing.T) {

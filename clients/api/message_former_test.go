@@ -12,7 +12,6 @@ import (
 func TestAFormerMemberGetsOnlyTheUrgentMessagesFromBeforeTheyLeft(t *testing.T) {
 	const group, aliceUnit, bobUnit fusion.Number = 11001, 12001, 12002
 	h := apitest.New(t, apitest.Options{})
-	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	post := func(text string, p fusion.Precedence) {
 		h.Do(command.MessagePost, state.Message{From: bobUnit, To: []fusion.Number{group}, Text: text, Precedence: p})
 	}

@@ -38,7 +38,6 @@ func TestAMessageThatIsTooLongEndsTheConnectionAndIsCounted(t *testing.T) {
 // A long text must also arrive if a client writes each character as \uXXXX, as Python does.
 func TestALongTextAndItsFilesArriveWhole(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
-	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	alice := login(t, h, "alice")
 	name := strings.Repeat("山", 83) + ".jpeg"
 	file := must[state.Attachment](t)(alice.Upload(t.Context(), name, "image/jpeg", strings.NewReader("x")))
@@ -59,7 +58,6 @@ func TestALongTextAndItsFilesArriveWhole(t *testing.T) {
 
 func TestUnreadCallsForHelpComeInPages(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
-	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	alice, dora := login(t, h, "alice"), login(t, h, "dora")
 	want := []string{"救命 1", "救命 2", "救命 3", "救命 4", "救命 5"}
 	for _, text := range want {

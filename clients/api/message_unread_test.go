@@ -14,7 +14,6 @@ import (
 func TestListsMarkAWriterUntilADispatcherHasReadTheirWords(t *testing.T) {
 	const position = fusion.Number(18001)
 	h := apitest.New(t, apitest.Options{})
-	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	alice, dora := login(t, h, "alice"), login(t, h, "dora")
 	notice := h.Do(command.NoticeAdd, state.Notice{Kind: state.CallList, Title: "转移"})
 	h.Do(command.NoticeList, state.NoticeListing{Notice: notice,

@@ -9,7 +9,6 @@ import (
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 func TestAnOldOrderIsListedBehindNewerOnesUntilADispatcherCallsItOff(t *testing.T) {
@@ -63,7 +62,6 @@ func TestACallOffMarksTheEvacuatedAreaOnce(t *testing.T) {
 
 func TestNoneOf2000OrdersIsMissingFromAPagesInbox(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
-	h.Do(command.VersionRaise, state.VersionChange{Version: state.OrdersStandSince})
 	missing := make(map[fusion.ID]bool)
 	for range 2000 {
 		r := state.RollCall{ID: sdk.NewID(), Group: group1, Lines: 1, By: "dora", Start: state.MillisOf(time.Now()),

@@ -15,7 +15,6 @@ import (
 
 func TestTheDeskAndTheScreenLearnFromTheInboxWhatHasFollowedAnOrder(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
-	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	flash := func(from, to fusion.Number, text string) state.Message {
 		return state.Message{From: from, To: []fusion.Number{to}, Text: text, Precedence: fusion.Flash}
 	}

@@ -69,16 +69,8 @@ func TestWordsFromBeforeAnExerciseStayReal(t *testing.T) {
 	}
 }
 
-func TestAnAgeIsLeftOutWhileTheSiteHasOlderNodes(t *testing.T) {
-	h := apitest.New(t, apitest.Options{})
-	if m := must[state.Message](t)(postText(t, login(t, h, "alice"), time.Minute, dutyPosition)); m.Written != 0 {
-		t.Errorf("%+v", m)
-	}
-}
-
 func TestAnAlertIsNotDatedBackByAClockThatWasSetForward(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
-	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	q := wire.AlertRequest{Age: (24 * time.Hour).Milliseconds(), Pressed: state.MillisOf(time.Now().Add(-time.Minute))}
 	if a := must[state.Alert](t)(login(t, h, "alice").Raise(t.Context(), sdk.NewID(), q)); a.Raised != q.Pressed {
 		t.Errorf("raised at %d, want %d", a.Raised, q.Pressed)

@@ -21,7 +21,6 @@ import (
 // phoneSite is a site in which phones may enrol.
 func phoneSite(t *testing.T, opt apitest.Options) *apitest.House {
 	h := apitest.New(t, opt)
-	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	return h
 }
 

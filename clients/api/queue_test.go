@@ -19,7 +19,6 @@ import (
 
 func TestTheQueueComesInPagesWithTotals(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
-	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	alice, dora := login(t, h, "alice"), login(t, h, "dora")
 	for i := range 25 {
 		h.Do(command.MessagePost, state.Message{From: aliceUnit, To: []fusion.Number{18001}, Text: fmt.Sprint("我不走", i)})
@@ -50,7 +49,6 @@ func TestTheQueueComesInPagesWithTotals(t *testing.T) {
 
 func TestAWriterIsNotShownTheCarrierOfTheirPlea(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
-	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	h.Do(command.AlertCarry, state.Carrying{Matter: apitest.NewID(), Kind: state.CarriedPlea,
 		Parts: []fusion.ID{apitest.NewID()}, Text: "alice：救命"})
 	wantReply(t, h, login(t, h, "dora"), "GET /alerts?open=1", "", 200, `"carries":"plea"`)

@@ -52,15 +52,14 @@ func (cs *callers) applyRules(v *state.View, c *caller) (err error) {
 	if rules.LockTries > 0 || rules.PasswordAge > 0 || rules.SeparateAdmins {
 		l, err = v.Login(c.User.Name)
 	}
-	c.Unapproved = rules.SeparateAdmins && dispatch.OnlyAdministers(c.User) &&
-		cs.approvals.Until(l) == 0 && keepsLogins(v)
-	if c.Restraint = cs.restraintOf(v, c, l); c.Restraint != nil {
+	c.Unapproved = rules.SeparateAdmins && dispatch.OnlyAdministers(c.User) && cs.approvals.Until(l) == 0
+	if c.Restraint = cs.restraintOf(c, l); c.Restraint != nil {
 		c.Rights = c.Rights.ForDuty()
 	}
 	return err
 }
 
-func (cs *callers) restraintOf(v *state.View, c *caller, l state.Login) *fusion.Error {
+func (cs *callers) restraintOf(c *caller, l state.Login) *fusion.Error {
 	rules, now := cs.loginRules, cs.now()
 	switch {
 	case c.Rights.Administer() && !rules.AdmitsAdmin(c.Address):
@@ -72,18 +71,12 @@ func (cs *callers) restraintOf(v *state.View, c *caller, l state.Login) *fusion.
 		return account.ErrOvertime
 	case rules.Locked(l, now) && !c.Rights.OfficeOnly(): // the others can't log in, so their sessions are older
 		return account.ErrLocked
-	case rules.Overdue(l, now) && keepsLogins(v):
+	case rules.Overdue(l, now):
 		return account.ErrOverdue
 	case rules.NeedsSecondFactor(c.Rights) && !c.User.TOTP:
 		return account.ErrSecondFactor
 	}
 	return nil
-}
-
-// keepsLogins is false until an upgrade is finished. Nobody could then satisfy a rule that needs a state.Login.
-func keepsLogins(v *state.View) bool {
-	version, err := v.ClusterVersion()
-	return err != nil || version >= state.LoginsSince
 }
 
 func (cs *callers) isIdle(c *caller) bool {

@@ -35,7 +35,6 @@ func newSignoffSite(t *testing.T) signoffSite {
 			n := state.Notice{Warning: &state.StoredWarning{Warning: r.Warning}, Source: r.Source}
 			return notify.Taken{}, r.Hold(n)
 		}})
-	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	s := signoffSite{planSite: &planSite{House: h, t: t, dora: login(t, h, "dora")}}
 	s.phone, _ = enrolPhone(t, h, invite(t, login(t, h, "dave"), wire.PhoneInvitationRequest{User: "alice"}).Code, "")
 	s.plan = must[state.Plan](t)(s.dora.ImportPlan(t.Context(), sdk.NewID(), []byte(

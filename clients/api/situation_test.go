@@ -164,6 +164,9 @@ func TestTheSituationNamesWhatIsUrgentTheWorstFirst(t *testing.T) {
 		"alert raised alice 一组 0 0 []",
 		"alert raised carol  0 0 []",
 		"alert acknowledged bob  0 0 []",
+		"text unclear alice  1 0 []",
+		"deadline phone 大堤溃口  0 0 []",
+		"deadline written 大堤溃口  0 0 []",
 		"incident 2 大堤溃口 江心洲 0 0 []",
 		"incident  未定级  0 0 []",
 		"order late  一组 2 3 [bob DMR 2]",
@@ -211,7 +214,6 @@ func TestTheSituationCountsWhatItLeavesOut(t *testing.T) {
 
 func TestTheScreenListsAlertsAndReportsAsTheQueueDoes(t *testing.T) {
 	h, now := apitest.New(t, apitest.Options{}), state.MillisOf(time.Now())
-	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	h.API.Sound(state.Alert{ID: fusion.ID{7}, Unit: aliceUnit, Raised: now - 1})
 	h.API.Sound(state.Alert{ID: fusion.ID{8}, Unit: bobUnit, Raised: now - 2})
 	form := state.ReportForm{Kind: "FIRE", Title: "仓库起火", Counts: map[string]int{"dead": 1}}
@@ -228,7 +230,6 @@ func TestTheScreenListsAlertsAndReportsAsTheQueueDoes(t *testing.T) {
 func TestTheScreenShowsATypedCallForHelpUntilADispatcherHasReadIt(t *testing.T) {
 	var clockOffset atomic.Int64
 	h := apitest.New(t, apitest.Options{Now: func() time.Time { return time.Now().Add(time.Duration(clockOffset.Load())) }})
-	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	secret := createLink(t, h, `{"name":"大厅"}`).Secret
 	pleas := func() int {
 		clockOffset.Add(int64(2 * time.Second)) // an answer is kept for a second
@@ -261,7 +262,6 @@ func TestTheScreenShowsATypedCallForHelpUntilADispatcherHasReadIt(t *testing.T) 
 
 func TestTheScreenListsATextThatCallsForHelpBeforeOlderOnes(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
-	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	for i, text := range []string{"几点来电", "救命"} {
 		h.Do(command.MessagePost, state.Message{To: []fusion.Number{dutyPosition}, Text: text, Precedence: fusion.Immediate,
 			Outside: &state.Outside{Number: fmt.Sprint("1399999000", i), Name: fmt.Sprint("村民", i)}})
@@ -280,7 +280,6 @@ func TestTheScreenListsATextThatCallsForHelpBeforeOlderOnes(t *testing.T) {
 func TestTheScreenShowsAThreadThatHasWaitedThreeMinutes(t *testing.T) {
 	var clockOffset atomic.Int64
 	h := apitest.New(t, apitest.Options{Now: func() time.Time { return time.Now().Add(time.Duration(clockOffset.Load())) }})
-	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	secret := createLink(t, h, `{"name":"大厅"}`).Secret
 	after := func(d time.Duration) int {
 		clockOffset.Add(int64(d))
@@ -307,7 +306,6 @@ func TestTheScreenShowsAThreadThatHasWaitedThreeMinutes(t *testing.T) {
 func TestTheScreenShowsAReportUntilADispatcherHasTakenItOver(t *testing.T) {
 	var clockOffset atomic.Int64
 	h := apitest.New(t, apitest.Options{Now: func() time.Time { return time.Now().Add(time.Duration(clockOffset.Load())) }})
-	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	secret, id := createLink(t, h, `{"name":"大厅"}`).Secret, sdk.NewID()
 	form := state.ReportForm{Kind: "FIRE", Title: "仓库起火"}
 	_ = must[state.Report](t)(login(t, h, "alice").GiveReport(t.Context(), id, wire.FieldReportRequest{Form: form}))
@@ -323,7 +321,6 @@ func TestTheScreenShowsAReportUntilADispatcherHasTakenItOver(t *testing.T) {
 
 func TestTheSituationShowsAnAlertThatIsNotRecordedYet(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
-	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	link := createLink(t, h, `{"name":"大厅"}`)
 	h.API.Sound(state.Alert{ID: fusion.ID{7}, Unit: 12001, Text: "救命"})
 	recorded := must[state.Alert](t)(login(t, h, "bob").Raise(t.Context(), sdk.NewID(), wire.AlertRequest{}))
@@ -335,7 +332,6 @@ func TestTheSituationShowsAnAlertThatIsNotRecordedYet(t *testing.T) {
 
 func TestTheSituationShowsAPleaThatIsHeld(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
-	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	link, alice := createLink(t, h, `{"name":"大厅"}`), login(t, h, "alice")
 	h.Record.Answers(nil, true)
 	for _, text := range []string{"救命", "已到达"} {

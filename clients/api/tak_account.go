@@ -120,7 +120,7 @@ func (a *takAccount) isCalling(open []state.Alert) bool {
 
 func (a *takAccount) Draw(ctx context.Context, x state.TAKDrawing) (tak.Drawn, error) {
 	x.Device = a.device.ID
-	if !dispatch.HasClusterVersion(a.accounts.record, state.AddresseesSince) {
+	if !state.Upgraded(a.accounts.record) {
 		x.People = nil
 	}
 	old, _ := getObject(a.accounts, (*state.View).Annotation, x.Annotation()) // there may be none

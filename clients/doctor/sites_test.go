@@ -17,3 +17,29 @@ func TestASiteLacksItsQuorumIfEveryServerThatAnswersIsAlone(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyANeighbourOfAnEarlierReleaseIsListedAsOld(t *testing.T) {
+	now := time.Now()
+	fibreFor := func(d time.Duration) []wire.SiteLink {
+		return []wire.SiteLink{{Ready: true, Rate: 1e6, Since: state.MillisOf(now.Add(-d))}}
+	}
+	thin := fibreFor(time.Hour)
+	thin[0].Thin = true
+	for name, x := range map[string]struct {
+		site wire.SiteState
+		old  bool
+	}{
+		"has told 0.4":                    {wire.SiteState{Release: "0.4", ClusterVersion: state.PreviousVersion, Links: thin}, true},
+		"has told 0.3":                    {wire.SiteState{Release: "e2173af6", ClusterVersion: 10}, true},
+		"never tells, as 0.2":             {wire.SiteState{Links: fibreFor(time.Hour)}, true},
+		"has told today's release":        {wire.SiteState{Release: "new", ClusterVersion: state.ClusterVersion, Links: fibreFor(time.Hour)}, false},
+		"has had no link to tell it":      {wire.SiteState{}, false},
+		"has only a thin link to tell it": {wire.SiteState{Links: thin}, false},
+		"has had no time to tell it":      {wire.SiteState{Links: fibreFor(time.Second)}, false},
+	} {
+		got := Sites([]wire.SiteState{x.site}, wire.Kinds{}, now)
+		if listed := len(got) == 1 && got[0].Kind == "old_release"; listed != x.old {
+			t.Errorf("a site that %s: %+v", name, got)
+		}
+	}
+}

@@ -36,9 +36,7 @@ func (i *Incidents) Open(
 // cluster version that can record this.
 func (i *Incidents) isRealCall(key string) bool {
 	id, _ := fusion.ParseID(key)
-	version, _ := state.Look(i.Record, (*state.View).ClusterVersion)
-	return version >= state.RealCallSince &&
-		slices.ContainsFunc(i.LiveCalls(), func(c wire.CallInfo) bool { return c.ID == id && c.Exercise == "" })
+	return slices.ContainsFunc(i.LiveCalls(), func(c wire.CallInfo) bool { return c.ID == id && c.Exercise == "" })
 }
 
 // Change changes an incident's details or its state.

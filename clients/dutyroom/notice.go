@@ -173,12 +173,7 @@ func (ns *Notices) SilentSites(v *state.View, n state.Notice, links []wire.SiteS
 	var list []wire.SilentSite
 	for _, site := range silent {
 		x := wire.SilentSite{SentSite: site.SentSite}
-		// The warning may also have gone to the site as a message of flash precedence, which has a receipt.
-		flash, flashed, readErr := v.NoticeFlash(n.ID, site.Site)
-		err = cmp.Or(err, readErr)
 		switch {
-		case flash.Receipt >= state.Read:
-			x.Reason = "flash_read"
 		case slices.ContainsFunc(links, func(l wire.SiteState) bool { return l.Site == site.Site && l.Expelled != 0 }),
 			!province.Listed.Has(site.Site) && slices.ContainsFunc(revoked,
 				func(r tree.Revocation) bool { return r.Site == site.Site }):
@@ -187,8 +182,6 @@ func (ns *Notices) SilentSites(v *state.View, n state.Notice, links []wire.SiteS
 			x.Reason = "other_parent"
 		case LinkDown(links, site.Site), far.Has(site.Site) && !routes.Reachable.Has(site.Site):
 			x.Reason = "link_down"
-		case flashed && site.Overdue:
-			x.Reason = "flash_sent"
 		case site.Overdue:
 			x.Reason = "no_word"
 		}

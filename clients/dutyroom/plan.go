@@ -133,7 +133,7 @@ func (r *Runs) RepeatStep(ctx context.Context, by *dispatch.Actor, request, run 
 
 // keyOf returns the API key that limits an actor's steps, or zero.
 func (r *Runs) keyOf(by *dispatch.Actor) (key fusion.ID) {
-	if version, err := state.Look(r.Record, (*state.View).ClusterVersion); err != nil || version >= state.StepKeysSince {
+	if upgraded, err := state.Look(r.Record, (*state.View).Upgraded); upgraded || err != nil {
 		key = by.Key
 	}
 	return key

@@ -28,11 +28,7 @@ type SignoffSheets struct {
 // List lists the requests that the actor may read, and what needs a sign-off at this site.
 func (s *SignoffSheets) List(_ context.Context, by *dispatch.Actor) (wire.SignoffList, error) {
 	return state.Look(s.Record, func(v *state.View) (wire.SignoffList, error) {
-		version, versionErr := v.ClusterVersion()
-		out := wire.SignoffList{Items: []wire.SignoffInfo{}}
-		if version >= state.SignoffsSince {
-			out.Warnings, out.Levels = s.Signoff.Warnings, s.Signoff.Levels
-		}
+		out := wire.SignoffList{Items: []wire.SignoffInfo{}, Warnings: s.Signoff.Warnings, Levels: s.Signoff.Levels}
 		all, err := v.Signoffs()
 		for _, x := range dispatch.Filter(all, (&dispatch.Visibility{Actor: by}).SeesSignoff) {
 			info, err := s.describe(v, by, x)
@@ -41,7 +37,7 @@ func (s *SignoffSheets) List(_ context.Context, by *dispatch.Actor) (wire.Signof
 			}
 			out.Items = append(out.Items, info)
 		}
-		return out, cmp.Or(err, versionErr)
+		return out, err
 	})
 }
 

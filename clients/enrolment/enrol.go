@@ -95,26 +95,24 @@ func (e *Enrolments) identifyMember(x *state.PhoneEnrolling, phone fusion.ID, q 
 	if x.Name = input.Visible(q.Name); x.Name == "" {
 		return fusion.E(fusion.BadRequest, "name_missing", "say your name: the others in the group see it")
 	}
-	if dispatch.HasClusterVersion(e.Record, state.IdentitySince) {
-		found, err := e.Book.Find(q)
-		switch {
-		case err != nil:
-			return err
-		case (q.Proof != "" || q.Claim) && found.Person.Number == 0:
-			return ErrNotInBook
-		case q.Proof != "":
-			x.Name, x.Person = defaultPhoneName, found.Person.Number
-			return e.Texts.checkProof(phone, x.Person, q.Proof)
-		case q.Claim: // the mobile stays with the person in the book, or a warning would ring it twice
-			x.Claim = found.Person.Number
-		case found.nameInUse:
-			return fusion.E(fusion.Conflict, "name_in_use",
-				"this name is in use: give the mobile that the address book has, or add your village to the name")
-		default:
-			x.Mobile = found.Mobile
-		}
-		x.SelfNamed = true
+	found, err := e.Book.Find(q)
+	switch {
+	case err != nil:
+		return err
+	case (q.Proof != "" || q.Claim) && found.Person.Number == 0:
+		return ErrNotInBook
+	case q.Proof != "":
+		x.Name, x.Person = defaultPhoneName, found.Person.Number
+		return e.Texts.checkProof(phone, x.Person, q.Proof)
+	case q.Claim: // the mobile stays with the person in the book, or a warning would ring it twice
+		x.Claim = found.Person.Number
+	case found.nameInUse:
+		return fusion.E(fusion.Conflict, "name_in_use",
+			"this name is in use: give the mobile that the address book has, or add your village to the name")
+	default:
+		x.Mobile = found.Mobile
 	}
+	x.SelfNamed = true
 	x.Numbers, err = e.numbers.next(e)
 	return err
 }

@@ -25,14 +25,12 @@ type teamNumbers struct {
 // next returns the numbers of which the record is to take the first free one. Without any, it gives an
 // undialled ID.
 func (t *teamNumbers) next(s *Enrolments) ([]fusion.Number, error) {
+	if s.UndialledTeams {
+		return nil, nil
+	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return state.Look(s.Record, func(v *state.View) ([]fusion.Number, error) {
-		version, err := v.ClusterVersion()
-		optional := version >= state.UndialledSince
-		if err != nil || (optional && s.UndialledTeams) {
-			return nil, err
-		}
 		for len(t.free) > 0 {
 			kind, _ := v.KindOf(t.free[0]) // the record checks again
 			if retired, _ := v.Retired(t.free[0]); kind == "" && !retired {
@@ -48,7 +46,7 @@ func (t *teamNumbers) next(s *Enrolments) ([]fusion.Number, error) {
 			t.free, t.found, t.last = nil, now, false
 			for !t.last && len(t.free) < 10*teamCandidates {
 				n := f.Next()
-				if t.last = n == 0 || (optional && f.Scarce()); !t.last {
+				if t.last = n == 0 || f.Scarce(); !t.last {
 					t.free = append(t.free, n)
 				}
 			}

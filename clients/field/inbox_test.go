@@ -17,6 +17,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/testbed/rig/memstate"
 )
 
 const team, dispatcher = fusion.Number(10001), fusion.Number(10801)
@@ -38,8 +39,7 @@ func newHome(t *testing.T) *home {
 	}
 	h := &home{device: &device{t: t, store: &memoryStore{mem: kv.NewMemory()}, credential: c}}
 	h.start()
-	h.record = must(field.OpenRecord(&memoryStore{mem: kv.NewMemory()}, time.Now, 0, rand.Reader))
-	h.do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
+	h.record = must(field.OpenRecord(&memoryStore{mem: memstate.Memory()}, time.Now, 0, rand.Reader))
 	h.do(command.SiteSet, state.Site{Number: 1, Name: "县", Realm: "guantong", Incarnation: 1})
 	h.do(command.UnitSet, state.Unit{Number: unit, Name: "山口", Kind: state.TerminalUnit})
 	h.do(command.UnitSet, state.Unit{Number: dispatcher, Name: "值班员", Kind: state.PersonUnit})

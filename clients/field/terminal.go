@@ -119,13 +119,15 @@ func (t *Terminal) initRecord(ctx context.Context) error {
 	if fusion.FaultOf(err) != fusion.NotFound {
 		return err
 	}
+	if err := t.upgrade(ctx); err != nil {
+		return err
+	}
 	c := t.cfg.Credential
 	var batch state.BatchChange
 	for _, x := range []struct {
 		typ     command.Type
 		payload any
 	}{
-		{command.VersionRaise, state.VersionChange{Version: state.ClusterVersion}},
 		{command.SiteSet, state.Site{Number: t.unit.Terminal(), Name: c.Name, Realm: "guantong", Incarnation: t.cfg.Incarnation}},
 		{command.UnitSet, state.Unit{Number: t.unit, Name: c.Name, Kind: state.TerminalUnit}},
 		{command.PeerSet, state.Peer{Site: t.home.Site, Name: t.home.Name, CA: t.home.CA, Key: t.home.Key, Box: t.home.Box, Addresses: t.home.Addresses}},
@@ -140,14 +142,19 @@ func (t *Terminal) initRecord(ctx context.Context) error {
 	return err
 }
 
-// upgrade raises the record's version after the program was replaced. The record then processes data that
-// the older program couldn't read.
+// upgrade migrates the record to this program's version. It then applies what an older program couldn't read.
 func (t *Terminal) upgrade(ctx context.Context) error {
-	version, err := state.Look(t.record, (*state.View).ClusterVersion)
-	if err == nil && version < state.ClusterVersion {
-		_, err = t.record.Do(ctx, command.VersionRaise, fusion.ID{}, "system", state.VersionChange{Version: state.ClusterVersion})
+	for {
+		version, err1 := state.Look(t.record, (*state.View).ClusterVersion)
+		migrated, err2 := state.Look(t.record, (*state.View).Migrated)
+		if err := cmp.Or(err1, err2); err != nil || (migrated && version >= state.ClusterVersion) {
+			return err
+		}
+		raise := state.VersionChange{Version: state.ClusterVersion}
+		if _, err := t.record.Do(ctx, command.VersionRaise, fusion.ID{}, "system", raise); err != nil {
+			return err
+		}
 	}
-	return err
 }
 
 // Unit returns the terminal's number.

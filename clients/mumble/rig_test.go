@@ -23,8 +23,6 @@ import (
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/people/directory"
-	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/testbed/check/leaks"
 	"github.com/guantong-net/guantong/testbed/fake/mumbleapp"
 	"github.com/guantong-net/guantong/testbed/peer"
@@ -71,7 +69,6 @@ func newRig(t *testing.T, settings mumble.Settings) *rig {
 	address := &api.MumbleAddress{Fingerprint: func(string) string { return fingerprint }}
 	r := &rig{ctx: ctx, calls: make(chan help.Call, 9),
 		House: apitest.New(t, apitest.Options{Config: api.Config{Mumble: address}})}
-	r.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	settings.Listen, settings.MaxClients = "127.0.0.64:0", cmp.Or(settings.MaxClients, 100)
 	book := must(directory.New(directory.Config{Site: 1}, r.Record, nil))
 	r.Talks = newTalks(t, book)

@@ -56,12 +56,12 @@ func (r *ContactsReporter) Due(now time.Time, v *state.View) (x state.KeyContact
 		r.nextRead = now.Add(bookPause + time.Duration(len(book))*bookPausePerName)
 	}
 	callers, err := callers(v, place.Parent)
-	version, versionErr := v.ClusterVersion()
+	upgraded, versionErr := v.Upgraded()
 	if err := cmp.Or(err, versionErr); err != nil {
 		return x, false, err
 	}
 	x = state.KeyContacts{DutyRoom: r.DutyRoom, People: r.people, Callers: first(callers, state.MaxKeyContacts)}
-	if version >= state.MoreContactsSince {
+	if upgraded {
 		x.MorePeople, x.MoreCallers = r.more, len(callers)-len(x.Callers)
 	}
 	due, err = v.KeyContactsDue(x)

@@ -54,7 +54,7 @@ func BenchmarkSurvey(b *testing.B) {
 	key, ops := p.Sites[city].Key, byte(0)
 	entry := func(s fusion.Site) tree.Entry {
 		id := tree.Identity{Site: s, Key: tree.KeyOf(key[ed25519.SeedSize:])}
-		return tree.Entry{Identity: id, Name: "某某镇", Version: state.TreeSince}
+		return tree.Entry{Identity: id, Name: "某某镇", Version: state.ClusterVersion}
 	}
 	addChildren := func(parent, first, n fusion.Site) {
 		roll, conditions := tree.Roll{Self: entry(parent)}, []state.SiteCondition{{Site: parent}}

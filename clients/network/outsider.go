@@ -14,11 +14,11 @@ func (s *survey) explainOutsider(v *state.View, row *wire.NetworkSite, neighbour
 	if row.Site == 0 || s.tree.Members.Has(row.Site) {
 		return nil
 	}
-	release, err1 := v.Release(row.Site)
+	release, err1 := v.AssumedRelease(row.Site)
 	links, err2 := v.StatedLinks(row.Parent)
 	isSlow := links.Thin.Or(links.Untried).Or(links.Carried).Minus(links.Fast).Has(row.Site) ||
 		slices.ContainsFunc(neighbours, func(x wire.SiteState) bool { return x.Site == row.Site && x.Thin })
-	if isSlow || release.Version >= state.TreeSince {
+	if isSlow || release.Version >= state.PreviousVersion-1 {
 		row.Problems = append(row.Problems, "outside_tree")
 	} else {
 		row.Older = true

@@ -12,7 +12,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-func TestAChildWhoseRollOnlyAThinLinkCanBringIsNotCalledOlder(t *testing.T) {
+func TestAChildWhoseRollHasNotComeIsNotCalledOlder(t *testing.T) {
 	t.Parallel()
 	const child = 9
 	p := newProvince(t, 1)
@@ -22,7 +22,7 @@ func TestAChildWhoseRollOnlyAThinLinkCanBringIsNotCalledOlder(t *testing.T) {
 	for _, thin := range []bool{true, false} {
 		rows := must(network.Survey(p.Sites[city].State(), []wire.SiteState{{Site: child, State: "reachable", Thin: thin}})).Sites
 		x := rows[len(rows)-1]
-		if x.Site != child || x.Older == thin || slices.Contains(x.Problems, "outside_tree") != thin {
+		if x.Site != child || x.Older || !slices.Contains(x.Problems, "outside_tree") {
 			t.Errorf("thin %v: %+v", thin, x)
 		}
 	}

@@ -147,7 +147,7 @@ func Names(v *state.View) (names []wire.NetworkName, _ error) {
 	var listed tree.Set
 	for _, e := range entries {
 		listed.Add(e.Site)
-		names = append(names, wire.NetworkName{Site: e.Site, Name: e.Name, Member: e.Version >= state.TreeSince})
+		names = append(names, wire.NetworkName{Site: e.Site, Name: e.Name, Member: e.Version > 0})
 	}
 	for _, x := range revoked {
 		if !listed.Has(x.Site) {

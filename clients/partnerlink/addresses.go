@@ -58,8 +58,7 @@ func (k *link) storeAddresses(ctx context.Context) {
 	if told == nil {
 		return
 	}
-	version, _ := state.Look(k.deps.Record, (*state.View).ClusterVersion)
-	if version < state.PartnerMoveSince || !k.moves.Allow() {
+	if !state.Upgraded(k.deps.Record) || !k.moves.Allow() {
 		return
 	}
 	p, found := state.Find(k.deps.Record, (*state.View).Partner, k.partner.ID)

@@ -18,7 +18,6 @@ import (
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/partner"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 const group fusion.Number = 11001
@@ -32,7 +31,6 @@ type site struct {
 
 func newSite(t *testing.T) *site {
 	s := &site{House: apitest.New(t, apitest.Options{Config: api.Config{RatePerSource: 1e6, Burst: 1e6}}), t: t}
-	s.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	s.RunPartners()
 	s.token = call[wire.LoginReply](s, "POST /login", map[string]string{"user": "dora", "password": apitest.Password}).Token
 	return s

@@ -92,8 +92,8 @@ func (pl *planner) checkGroupCapacity(v *state.View, group fusion.Number) error 
 		pl.memberCounts[group] = len(all)
 	}
 	pl.memberCounts[group]++
-	if limit, err := v.MemberLimit(); err == nil && pl.memberCounts[group] > limit {
-		return badRow("too_many_members", "a group has at most %d members", limit)
+	if pl.memberCounts[group] > state.MaxMembers {
+		return badRow("too_many_members", "a group has at most %d members", state.MaxMembers)
 	}
 	return nil
 }

@@ -33,9 +33,6 @@ type numbering struct {
 	lastInBook   fusion.Number // the highest number in the address book
 }
 
-// addressBookVersion is the first cluster version in which a person may be in the address book only.
-const addressBookVersion = 7
-
 func newNumbering(v *state.View, site fusion.Site, dialPlan emergency.Plan, list *List) (*numbering, error) {
 	free, err := NewFreeNumbers(v, dialPlan, "unit")
 	if err != nil {
@@ -72,13 +69,8 @@ func newNumbering(v *state.View, site fusion.Site, dialPlan emergency.Plan, list
 	if err != nil {
 		return nil, err
 	}
-	version, err := v.ClusterVersion()
-	// The address book's range is used once the list would fill more than half of the site's numbers.
-	m.useBook = version >= addressBookVersion && len(free.used)+unnumbered > fusion.LocalNumbers/2
-	if version >= state.UndialledSince {
-		m.useBook, m.useIDs = free.scarceWith(unnumbered+reached), free.scarceWith(reached)
-	}
-	return m, err
+	m.useBook, m.useIDs = free.scarceWith(unnumbered+reached), free.scarceWith(reached)
+	return m, nil
 }
 
 // numberFor returns a person's number. If the person was only in the address book and now gets a number that

@@ -66,7 +66,6 @@ func (r *rig) ok(errs ...error) {
 func newRig(t *testing.T) *rig {
 	t.Parallel()
 	r := newNode(t, apitest.Options{})
-	r.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	return r
 }
 

@@ -33,8 +33,8 @@ type NoticeInfo struct {
 // or has ended it early.
 type SilentSite struct {
 	state.SentSite
-	// Reason is link_down, no_word or expelled; flash_sent or flash_read for an older release, which gets a flash message
-	// instead; expired_there if it arrived after its end by that site's clock; or empty if it was sent only just now.
+	// Reason is link_down, no_word or expelled; expired_there if it arrived after its end by that site's clock;
+	// or empty if it was sent only just now.
 	// It is other_parent if the site lies in the area, but not below this one.
 	// It is stopped_there, cancelled_there or replaced_there if the site has ended it early.
 	Reason string `json:"reason,omitempty"`

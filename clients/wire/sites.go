@@ -50,18 +50,16 @@ type SiteState struct {
 
 	// Release is the site's software release. Releases before cluster version 10 don't report it.
 	Release string `json:"release,omitempty"`
-	// ClusterVersion is the version that the site reported, or else the lowest that fits its traffic; 0:
-	// unknown.
+	// ClusterVersion is the version that the site or the tree has reported; 0: unknown.
 	ClusterVersion uint32        `json:"cluster_version,omitempty"`
-	ShowsWarnings  bool          `json:"shows_warnings,omitempty"`   // it is known to show warnings and incident reports
-	ShowsLongTexts bool          `json:"shows_long_texts,omitempty"` // it is known to show texts above 8192 octets
+	ShowsWarnings  bool          `json:"shows_warnings,omitempty"`   // it is taken to show warnings and incident reports
+	ShowsLongTexts bool          `json:"shows_long_texts,omitempty"` // it is taken to show texts above 8192 octets
 	Unshown        state.Unshown `json:"unshown,omitzero"`           // items sent to it that its release may not show
 
 	Incarnation string      `json:"incarnation,omitempty"` // the incarnation that we accept, such as 2-9f86d081
 	Rivals      []SiteRival `json:"rivals,omitempty"`      // its other incarnations that are running too
 	OurRivals   []string    `json:"our_rivals,omitempty"`  // other incarnations of our site that it hears
-	// Missing counts the site's ops that may have gone to a restored copy of our site instead of to us. The
-	// site's release won't send them again.
+	// Missing is always 0, since sites send again what a restored copy of our site has taken.
 	Missing uint64 `json:"missing,omitempty"`
 }
 

@@ -48,15 +48,7 @@ func (c *Client) Close() error {
 	return nil
 }
 
-// Propose asks the leader to propose an encoded command.
-func (c *Client) Propose(ctx context.Context, node, address string, cmd []byte) (state.Result, error) {
-	var res state.Result
-	err := c.ask(ctx, node, address, askPropose, cmd, &res)
-	return res, err
-}
-
-// Commit is like Propose and also returns the command's index and term in the log. The other node must know
-// cluster version 2.
+// Commit asks the leader to propose an encoded command, and also returns its index and term in the log.
 func (c *Client) Commit(ctx context.Context, node, address string, cmd []byte) (Committed, error) {
 	var done Committed
 	err := c.ask(ctx, node, address, askCommit, cmd, &done)

@@ -93,9 +93,9 @@ func TestManyRequestsShareAConnectionAndGetTheirOwnAnswers(t *testing.T) {
 	var requests sync.WaitGroup
 	for i := range uint64(500) {
 		requests.Go(func() {
-			res, err := c.Propose(t.Context(), "node-1", addr, encoded(t, i+1))
-			if err != nil || res.Seq != i+1 {
-				t.Errorf("%d: %+v %v", i, res, err)
+			done, err := c.Commit(t.Context(), "node-1", addr, encoded(t, i+1))
+			if err != nil || done.Result.Seq != i+1 {
+				t.Errorf("%d: %+v %v", i, done, err)
 			}
 		})
 	}
@@ -116,7 +116,7 @@ func TestManyRequestsShareAConnectionAndGetTheirOwnAnswers(t *testing.T) {
 
 func TestARefusalKeepsItsFaultAndReason(t *testing.T) {
 	_, c, addr := serve(t, fakeLeader{err: fusion.E(fusion.Full, "disk_reserve", "12 octets free")})
-	_, err := c.Propose(t.Context(), "node-1", addr, encoded(t, 1))
+	_, err := c.Commit(t.Context(), "node-1", addr, encoded(t, 1))
 	if !errors.Is(err, &fusion.Error{Fault: fusion.Full, Reason: "disk_reserve"}) {
 		t.Error(err)
 	}
@@ -124,7 +124,7 @@ func TestARefusalKeepsItsFaultAndReason(t *testing.T) {
 
 func TestALongRefusalIsShortenedBetweenCharacters(t *testing.T) {
 	_, c, addr := serve(t, fakeLeader{err: fusion.E(fusion.Full, "disk_reserve", "%s", strings.Repeat("满", 200))})
-	_, err := c.Propose(t.Context(), "node-1", addr, encoded(t, 1))
+	_, err := c.Commit(t.Context(), "node-1", addr, encoded(t, 1))
 	if !errors.Is(err, &fusion.Error{Fault: fusion.Full, Reason: "disk_reserve"}) {
 		t.Error(err)
 	}
@@ -138,7 +138,7 @@ func TestUnreachableNodeMeansNotProposed(t *testing.T) {
 	addr := l.Addr().String()
 	_, c, _ := serve(t, fakeLeader{})
 	_ = l.Close() // only now, or that server could get the port
-	if _, err := c.Propose(t.Context(), "node-1", addr, encoded(t, 1)); fusion.ReasonOf(err) != "no_leader" {
+	if _, err := c.Commit(t.Context(), "node-1", addr, encoded(t, 1)); fusion.ReasonOf(err) != "no_leader" {
 		t.Error(err)
 	}
 }
@@ -150,7 +150,7 @@ func TestMissingAnswerMeansOutcomeUnknown(t *testing.T) {
 	defer giveUp()
 	// Cancel only once the server has the command: before that, the outcome would be known.
 	_, c, addr := serve(t, fakeLeader{hang: hang, beforeHang: giveUp})
-	if _, err := c.Propose(ctx, "node-1", addr, encoded(t, 1)); fusion.ReasonOf(err) != "outcome_unknown" {
+	if _, err := c.Commit(ctx, "node-1", addr, encoded(t, 1)); fusion.ReasonOf(err) != "outcome_unknown" {
 		t.Error(err)
 	}
 }

@@ -19,10 +19,6 @@ func (c *Sites) LinkedElsewhere() []fusion.Site {
 // addLineages adds each site's software release and its lineage: its incarnations that were heard here. We
 // follow (accept) one of them; others that are running too are its rivals.
 func (c *Sites) addLineages(v *state.View, sites []wire.SiteState) error {
-	var lost map[fusion.Site]uint64 // ops that went to a restored copy of our site instead of to us
-	if c.deps.Losses != nil {
-		lost = c.deps.Losses.Lost()
-	}
 	reports, err := v.RivalReports()
 	place, placeErr := v.Place()
 	err = errors.Join(err, placeErr)
@@ -31,16 +27,16 @@ func (c *Sites) addLineages(v *state.View, sites []wire.SiteState) error {
 		x.OurParent = x.Site == place.Parent
 		lineage, err1 := v.Lineage(x.Site)
 		release, err2 := v.Release(x.Site)
-		unshown, err3 := v.Unshown(x.Site) // counts items sent to it that its release may not show
-		err = errors.Join(err, err1, err2, err3)
+		assumed, err3 := v.AssumedRelease(x.Site)
+		unshown, err4 := v.Unshown(x.Site)
+		err = errors.Join(err, err1, err2, err3, err4)
 		x.Release, x.ClusterVersion, x.Unshown = release.Name, release.Version, unshown
-		x.ShowsWarnings, x.ShowsLongTexts = release.ShowsWarnings(), release.ShowsLongTexts()
+		x.ShowsWarnings, x.ShowsLongTexts = assumed.ShowsWarnings(), assumed.ShowsLongTexts()
 		if lineage.Followed != 0 {
 			x.Incarnation = state.IncarnationText(lineage.Followed)
 		}
 		if x.Expelled == 0 { // not expelled
 			x.Rivals, x.OurRivals = rivalsOf(lineage), reportedBy(x.Site, reports)
-			x.Missing = lost[x.Site]
 		}
 	}
 	return err

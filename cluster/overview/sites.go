@@ -17,7 +17,6 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/nodes/gossip"
-	"github.com/guantong-net/guantong/fusion/nodes/incarnation"
 	"github.com/guantong-net/guantong/fusion/relay"
 	"github.com/guantong-net/guantong/fusion/relay/queue"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -40,8 +39,7 @@ type SitesDeps struct {
 	Relay  *relay.Relay             // nil: this node has no port for other sites
 	Bridge *intersite.Bridge        // nil if Relay is nil
 	Gap    Gap
-	Losses *incarnation.Losses // nil: none are shown
-	Errors *LinkErrors         // nil: none are shown
+	Errors *LinkErrors // nil: none are shown
 	Log    *slog.Logger
 	// Terminal marks a field terminal's unit as online, until leave is called.
 	Terminal func(fusion.Number) (leave func())

@@ -140,8 +140,8 @@ func TestTheRecordAnswersTheSameWithAndWithoutItsCaches(t *testing.T) {
 	for seed := range uint64(3) {
 		w := &twins{T: t, rand: rand.New(rand.NewPCG(seed, 1)), cached: open(t, store.Options{}), plain: kv.NewMemory(),
 			done: make(map[command.Type]int)}
-		w.apply(false, w.command(command.SiteSet, state.Site{Number: 1, Name: "县", Realm: "r", Incarnation: 1}),
-			w.command(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion}))
+		w.apply(false, w.command(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion}),
+			w.command(command.SiteSet, state.Site{Number: 1, Name: "县", Realm: "r", Incarnation: 1}))
 		var snapshot bytes.Buffer
 		var atSnapshot *kv.Memory
 		for round := range 120 {

@@ -2,7 +2,6 @@ package server
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -18,9 +17,6 @@ func (c *console) limitCA(ctx context.Context, words []string) (string, error) {
 	trust := c.trust
 	if len(words) == 0 {
 		return "", cmdline.ErrUsage
-	}
-	if c.node.Status().Version < state.LimitedCASince {
-		return "", errors.New("a limited CA needs release 0.3 or later at all nodes: upgrade them, and confirm that")
 	}
 	wanted := words[1:]
 	if words[0] != "true" {

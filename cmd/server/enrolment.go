@@ -52,8 +52,6 @@ func (s *siteEnrolment) answerSite(ctx context.Context, words []string) (string,
 		return s.linkWith(ctx, words[1])
 	case len(words) == 3 && words[0] == "follow":
 		return s.followIncarnation(ctx, words[1], words[2])
-	case len(words) == 2 && words[0] == "settle":
-		return s.settleLosses(ctx, words[1])
 	case len(words) >= 2 && words[0] == "invite":
 		return s.inviteSite(ctx, words[1:])
 	case len(words) == 2 && words[0] == "enrol":

@@ -57,29 +57,3 @@ func (s *siteEnrolment) incarnationLines(peer wire.SiteState) string {
 	}
 	return out.String()
 }
-
-// settleLosses ends the alarm about a site's missing ops.
-func (s *siteEnrolment) settleLosses(ctx context.Context, site string) (string, error) {
-	n, err := siteNumber(site)
-	if err != nil {
-		return "", err
-	}
-	err = s.data.WriteAsOperator(ctx, command.GapSettle, state.PeerKey{Site: n})
-	return fmt.Sprintf("the ops that are missing from site %d raise no alarm any more", n), err
-}
-
-// lossLines returns the alarm for "guantong site list" about ops that the peer may have sent to a copy of us.
-func (s *siteEnrolment) lossLines(peer wire.SiteState) string {
-	if peer.Missing > 0 {
-		return fmt.Sprintf("\n  ALARM: %d of its ops (messages, alerts, receipts) are missing here; a restored copy may have "+
-			"taken them, and its release doesn't send them again. Ask it by telephone, then: guantong site settle %d",
-			peer.Missing, peer.Site)
-	}
-	reports, _ := state.Look(s.node, (*state.View).RivalReports)
-	copyWasSeen := len(reports) > 0
-	tooOldToResend := peer.ClusterVersion < state.LineageSince
-	if copyWasSeen && peer.Expelled == 0 && tooOldToResend {
-		return "\n  ALARM: its release doesn't send again what the copy has taken; ask it by telephone what it has sent"
-	}
-	return ""
-}

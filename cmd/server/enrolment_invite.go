@@ -12,7 +12,6 @@ import (
 	"github.com/guantong-net/guantong/cluster/member"
 	"github.com/guantong-net/guantong/cmd/internal/cmdline"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/dispatch"
 	"github.com/guantong-net/guantong/fusion/nodes/pki"
 	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -68,9 +67,6 @@ func (s *siteEnrolment) enrolAt(ctx context.Context, invitation string, place *s
 		return "", errors.New("the invitation is of this very site; it is for another one. " +
 			`If two sites have the same number, stop one and run "guantong setup" there`)
 	}
-	if err := s.mayEnrol(); err != nil {
-		return "", err
-	}
 	ourCard, key, err := s.card()
 	if err != nil {
 		return "", err
@@ -101,7 +97,7 @@ func (s *siteEnrolment) peerOf(card pki.Card) state.Peer {
 	p := member.PeerOf(card)
 	old, _ := state.Find(s.node, (*state.View).Peer, p.Site)
 	p.Revision, p.Store, p.Via = old.Revision, old.Store, old.Via
-	p.AsNeighbour = dispatch.HasClusterVersion(s.node, state.ConsentSince) // before, the upgrade marks it
+	p.AsNeighbour = state.Upgraded(s.node) // before, the upgrade marks it
 	return p
 }
 
@@ -114,17 +110,6 @@ func (s *siteEnrolment) keepReached(ctx context.Context, p state.Peer, address s
 		return fmt.Errorf("site %d has enrolled this one, but is not enrolled here: %w", p.Site, err)
 	}
 	return nil
-}
-
-// mayEnrol checks that our own record will accept the other site, before the token is used up there.
-func (s *siteEnrolment) mayEnrol() error {
-	const enrolmentSince = 2 // the first cluster version that knows other sites
-	version, err := state.Look(s.node, (*state.View).ClusterVersion)
-	if err == nil && version < enrolmentSince {
-		err = fusion.E(fusion.Busy, "not_all_upgraded",
-			"other sites take cluster version 2, this one is at %d: not every node knows it yet", version)
-	}
-	return err
 }
 
 // serveEnrolments enrols other sites that present an invitation, or are members of our tree, and their terminals.

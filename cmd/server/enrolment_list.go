@@ -17,7 +17,7 @@ func (s *siteEnrolment) listSites() (string, error) {
 	for _, peer := range list {
 		fmt.Fprintf(&out, "site %d %s%s: %s, %d links, %d wait (%d octets), %d acknowledged, %d taken", peer.Site,
 			peer.Name, describePlace(peer), describeReach(peer), linksUp(peer), peer.Waiting, peer.Octets, peer.Acked, peer.Taken)
-		out.WriteString(releaseLines(peer) + s.incarnationLines(peer) + s.lossLines(peer) + linkErrorLines(peer))
+		out.WriteString(releaseLines(peer) + s.incarnationLines(peer) + linkErrorLines(peer))
 		out.WriteString(s.applicantLine(peer.Site) + linkLines(peer))
 		if peer.Explained != "" {
 			fmt.Fprintf(&out, "\n  %s", peer.Explained)
@@ -106,19 +106,10 @@ func describePlace(peer wire.SiteState) string {
 
 // releaseLines describes another site's release, for the list of sites.
 func releaseLines(peer wire.SiteState) string {
-	out := fmt.Sprintf("\n  release %s, cluster version %d", peer.Release, peer.ClusterVersion)
-	switch {
-	case peer.ClusterVersion >= state.ReleasesSince: // the site announces its release: keep the line above
-	case peer.ShowsWarnings:
-		out = fmt.Sprintf("\n  an earlier release, cluster version %d or later", peer.ClusterVersion)
-	default:
-		out = "\n  release unknown: it may not show warnings, reports and long texts; it gets warnings as flash messages too"
+	if peer.Release == "" {
+		return "\n  its release isn't known yet"
 	}
-	if n := peer.Unshown; n != (state.Unshown{}) {
-		out += fmt.Sprintf("\n  perhaps not shown there: %d long texts, %d reports, %d warnings", n.Messages, n.Reports,
-			n.Warnings)
-	}
-	return out
+	return fmt.Sprintf("\n  release %s, cluster version %d", peer.Release, peer.ClusterVersion)
 }
 
 // linkErrorLines describes the errors of a site's links, for the list of sites. It leaves out those that a newer

@@ -56,7 +56,7 @@ func (s *server) openHealth(context.Context) error {
 	h.problems = health.NewProblems(health.ProblemsDeps{
 		Node: n, Status: h.status.Own, Nodes: s.nodes.overview, Sites: s.links.sites, Gateways: s.equipment.gateways,
 		Telephones: s.telephony.telephones, Presence: s.people.presence, Checks: s.problemChecks(checks),
-		SitesRead: s.links.watchLosses, CertificateEnds: checks.CertificateEnds,
+		CertificateEnds: checks.CertificateEnds,
 	}, s.nodes.topics())
 	h.history = &health.History{
 		Node: n, Nodes: s.nodes.overview, Sites: s.links.sites, HasRelay: s.links.relay != nil,

@@ -34,7 +34,6 @@ type siteLinks struct {
 
 	relay            *relay.Relay       // nil: no other sites
 	incarnationGuard *incarnation.Guard // admits links to other sites; nil: no other sites
-	losses           incarnation.Losses // ops that sites of older releases sent to a restored copy of this one
 	intersite        *intersite.Bridge  // speech to other sites
 	sites            *overview.Sites
 	linkErrors       *overview.LinkErrors

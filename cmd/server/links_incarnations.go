@@ -2,11 +2,9 @@ package server
 
 import (
 	"context"
-	"maps"
 	"slices"
 	"time"
 
-	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/nodes/incarnation"
@@ -55,8 +53,6 @@ func (s *siteLinks) copyAlarms() []copyAlarm {
 			reporting},
 		{"not_followed", "other sites refuse this server, because they follow another incarnation of the site",
 			refusing},
-		{"ops_missing", "ops of older sites are missing, and a restored copy may have them; see guantong site list",
-			slices.Sorted(maps.Keys(s.losses.Lost()))},
 	}
 }
 
@@ -103,21 +99,4 @@ func (s *siteLinks) copyMetrics(gauge func(name, help string, f func() float64))
 		}
 		return n
 	})
-}
-
-// watchLosses looks for ops that never arrive because they went to a restored copy of this site. Sites that run
-// an older release don't resend them.
-func (s *siteLinks) watchLosses(sites []wire.SiteState) {
-	hasDiskSpace := s.node.Guard().Check(0) == nil
-	for _, peer := range sites {
-		// The gap is the peer's ops that haven't come, although later ones have.
-		gap, err := state.Look(s.node, func(v *state.View) (state.Gap, error) { return v.Gap(peer.Site) })
-		if peer.Expelled != 0 { // nothing more is expected from an expelled site
-			gap = state.Gap{}
-		}
-		if err == nil {
-			opsCanArrive := hasDiskSpace && slices.ContainsFunc(peer.Links, wire.SiteLink.Connected)
-			s.losses.Observe(peer.Site, gap, opsCanArrive, time.Now())
-		}
-	}
 }

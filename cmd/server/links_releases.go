@@ -20,8 +20,7 @@ func (s *siteLinks) announceRelease(ctx context.Context) {
 		current := state.Release{Name: name, Incarnation: site.Incarnation}
 		current.Version, _ = state.Look(s.node, (*state.View).ClusterVersion)
 		announced, err := state.Look(s.node, (*state.View).OwnRelease)
-		isDue := announced != current && current.Version >= state.ReleasesSince
-		if err != nil || !isDue || !s.node.Leads() {
+		if err != nil || announced == current || !s.node.Leads() {
 			continue
 		}
 		if err := s.node.Write(ctx, command.ReleaseSet, fusion.ID{}, state.ReleaseName{Name: name}); err != nil {

@@ -170,7 +170,7 @@ func (s *server) openOverview(context.Context) error {
 	s.links.sites = overview.NewSites(s.cfg.Node, overview.SitesDeps{
 		Node: s.node, Open: s.nodes.topics(), Peers: s.nodes.peers, Relay: s.links.relay, Bridge: s.links.intersite,
 		Gap: s.equipment.devices.FileCarriers(),
-		Log: s.log, Losses: &s.links.losses, Terminal: enter("terminal"), Errors: s.links.linkErrors,
+		Log: s.log, Terminal: enter("terminal"), Errors: s.links.linkErrors,
 	})
 	s.telephony.telephones = overview.NewTelephones(s.cfg.Node, s.nodes.topics(), enter("phone"), s.log)
 	s.equipment.gateways = overview.NewGateways(s.cfg.Node, s.nodes.topics(), enter("radio"), s.log)

@@ -41,10 +41,6 @@ func (s *people) newLastSeen() *presence.LastSeen {
 	return presence.NewLastSeen(presence.LastSeenDeps{
 		Known: s.presence.Known, Leads: s.node.Leads,
 		Before: min(state.Millis(lastHLC>>hlcCounterBits), state.Millis(time.Now().UnixMilli())), Now: time.Now,
-		KnowsApps: func() bool {
-			version, _ := state.Look(s.node, (*state.View).ClusterVersion) // 0 after a failure
-			return version >= state.SeenAppsSince
-		},
 		Log:  s.log,
 		Kept: func() ([]state.Seen, error) { return state.Look(s.node, (*state.View).Seen) },
 		Record: func(ctx context.Context, x state.UnitsSeen) error {

@@ -104,28 +104,11 @@ func (s *server) stopClockAtLastMessage(t *testing.T) {
 	s.now = func() time.Time { return time.UnixMilli(int64(last[0].At)) }
 }
 
-func (s *server) mustHashState(t *testing.T) string {
-	t.Helper()
-	r, err := s.node.Reading()
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer r.Close()
-	sum, err := r.Hash()
-	if err != nil {
-		t.Fatal(err)
-	}
-	return fmt.Sprintf("sha256:%x", sum)
-}
-
 func TestTheDataOfEveryReleaseOpensWhole(t *testing.T) {
 	t.Parallel()
 	for _, name := range released.Files(t, "data.tar.gz") {
-		settings := loopbackConfig(t, unpack(t, name))
-		s := openServer(t, settings)
-		s.stopClockAtLastMessage(t)
 		file := filepath.Join(filepath.Dir(name), "expect.json")
-		current := collectAnswers(t, s, readExpected(t, file))
+		current := answersOfRelease(t, unpack(t, name), file)
 		if released.Making(filepath.Base(filepath.Dir(name))) {
 			text, err := json.MarshalIndent(current, "", " ")
 			if err != nil {
@@ -133,20 +116,30 @@ func TestTheDataOfEveryReleaseOpensWhole(t *testing.T) {
 			}
 			released.Write(t, "expect.json", append(text, '\n'))
 		}
-		want := readExpected(t, file)
-		checkContains(t, name, want, current)
-		// Delete the state: replaying the log must rebuild the same one.
-		if err := errors.Join(s.abandon(), s.close(), os.RemoveAll(filepath.Join(settings["data"], "record", "state"))); err != nil {
-			t.Fatal(err)
-		}
-		s = openServer(t, settings)
-		if got := s.mustHashState(t); got != want["state"] {
-			t.Errorf("%s: replaying the log gives a different state, with hash %s", name, got)
-		}
-		if err := errors.Join(s.abandon(), s.close()); err != nil {
-			t.Error(err)
-		}
+		checkContains(t, name, readExpected(t, file), current)
 	}
+}
+
+// No log is further ahead of its state than that.
+func TestTheLogOfEveryReleaseGivesItsDataWithoutAState(t *testing.T) {
+	t.Parallel()
+	for _, name := range released.Files(t, "data.tar.gz") {
+		data, file := unpack(t, name), filepath.Join(filepath.Dir(name), "expect.json")
+		noError(t, os.RemoveAll(filepath.Join(data, "record", "state")))
+		checkContains(t, name, readExpected(t, file), answersOfRelease(t, data, file))
+	}
+}
+
+// answersOfRelease opens a release's data, and asks what its file of expected answers asks.
+func answersOfRelease(t *testing.T, data, file string) map[string]any {
+	t.Helper()
+	s := openServer(t, loopbackConfig(t, data))
+	defer func() { noError(t, errors.Join(s.abandon(), s.close())) }()
+	if version := s.data.SiteVersion(); version < state.PreviousVersion {
+		t.Errorf("%s: the data is still at cluster version %d", file, version)
+	}
+	s.stopClockAtLastMessage(t)
+	return collectAnswers(t, s, readExpected(t, file))
 }
 
 // decodeExact decodes JSON without rounding large numbers.
@@ -165,11 +158,12 @@ func readExpected(t *testing.T, name string) (want map[string]any) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	delete(want, "state") // its hash, which a migration changes
 	return want
 }
 
-// collectAnswers returns all that a site shows of its data: the hash of its state, the API's answers for the
-// keys of paths, and the hashes of its recordings and files.
+// collectAnswers returns all that a site shows of its data: the API's answers for the keys of paths, and
+// the hashes of its recordings and files.
 func collectAnswers(t *testing.T, s *server, paths map[string]any) map[string]any {
 	t.Helper()
 	user, found := state.Find(s.node, (*state.View).User, "admin")
@@ -189,7 +183,7 @@ func collectAnswers(t *testing.T, s *server, paths map[string]any) map[string]an
 	}
 	get := func(path string) []byte { return getAs(token, path) }
 	sum := func(path string) any { return fmt.Sprintf("%x", sha256.Sum256(get(path))) }
-	out, bursts, contents := map[string]any{"state": s.mustHashState(t)}, map[string]any{}, map[string]any{}
+	out, bursts, contents := map[string]any{}, map[string]any{}, map[string]any{}
 	for path := range paths {
 		if !strings.HasPrefix(path, "/") {
 			continue

@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/guantong-net/guantong/cmd/internal/config"
 	"github.com/guantong-net/guantong/cmd/internal/language"
 	"github.com/guantong-net/guantong/cmd/internal/repair"
 	build "github.com/guantong-net/guantong/cmd/internal/version"
@@ -15,7 +14,7 @@ import (
 	"github.com/guantong-net/guantong/testbed/check/released"
 )
 
-// startOnOldData starts this program on the data of release 9821d353.
+// startOnOldData starts this program on the data of release 9821d353, which it migrates to the previous release's.
 func (r *realSite) startOnOldData(extraConfig string) *siteNode {
 	n := r.Prepare("node-1", extraConfig)
 	if err := os.Rename(unpack(r.T, "testdata/releases/9821d353/data.tar.gz"), n.Data()); err != nil {
@@ -31,11 +30,8 @@ func TestAnUpgradeCanBeUndoneUntilItIsConfirmed(t *testing.T) {
 	r := newRealSite(t)
 	n := r.startOnOldData("upgrade: {trial: true}\n")
 	undo := func() {
-		if out := r.Command(n, "upgrade", "undo"); !strings.Contains(out, n.Config+config.UpgradedSuffix) {
-			t.Errorf("the configuration wasn't fitted: %s", out)
-		}
-		if err := os.Rename(n.Config+config.UpgradedSuffix, n.Config); err != nil {
-			t.Fatal(err)
+		if out := r.Command(n, "upgrade", "undo"); !strings.Contains(out, "ready for release 0.4") {
+			t.Error(out)
 		}
 	}
 	awaitBackup := func(number string) {
@@ -49,7 +45,7 @@ func TestAnUpgradeCanBeUndoneUntilItIsConfirmed(t *testing.T) {
 	undo() // without a server
 	r.Start(n)
 	awaitBackup("000002")
-	if v := r.Status(n).Record.Version; v != 9 {
+	if v := r.Status(n).Record.Version; v != state.PreviousVersion {
 		t.Fatalf("cluster version %d before the confirmation", v)
 	}
 	r.Command(n, "upgrade", "confirm")
@@ -79,7 +75,7 @@ func TestAnUnattendedUpgradeWaitsUntilABackupSucceeds(t *testing.T) {
 	r.Until(time.Minute, "two attempts to confirm", func() bool {
 		return strings.Count(n.Log().Tail(1<<20), "the upgrade stays unconfirmed") >= 2
 	})
-	if v, out := r.Status(n).Record.Version, r.Command(n, "upgrade", "status"); v != 9 || !strings.Contains(out, "FAILED") {
+	if v, out := r.Status(n).Record.Version, r.Command(n, "upgrade", "status"); v != state.PreviousVersion || !strings.Contains(out, "FAILED") {
 		t.Fatalf("cluster version %d without a backup:\n%s", v, out)
 	}
 	noError(t, os.Remove(blocked))
@@ -92,15 +88,15 @@ func TestAnUnattendedUpgradeWaitsUntilABackupSucceeds(t *testing.T) {
 func TestRepairsOfAStoppedNodeLeaveAnUpgradeUnconfirmed(t *testing.T) {
 	t.Parallel()
 	r := newRealSite(t)
-	for release, want := range map[string]uint32{"a761fb67e": 11, "9821d353": 9} {
+	for _, release := range []string{"a761fb67e", "9821d353"} {
 		n := r.Prepare("node-1", "upgrade: {trial: true}\n")
 		n.User = "unused" // or the start would wait for the first passwords
 		noError(t, os.Rename(unpack(t, "testdata/releases/"+release+"/data.tar.gz"), n.Data()))
 		r.Command(n, "recover", "-force")
 		r.Command(n, "ca", "replace", "-force")
 		r.Start(n)
-		if got := r.Status(n).Record.Version; got != want {
-			t.Errorf("%s: cluster version %d, want %d", release, got, want)
+		if got := r.Status(n).Record.Version; got != state.PreviousVersion {
+			t.Errorf("%s: cluster version %d", release, got)
 		}
 		n.Kill()
 	}
@@ -129,7 +125,7 @@ func TestEachReleaseHasUpgradeNotesAndAWayBack(t *testing.T) {
 func TestTheStatusOfAnUpgradeNamesReleasesAndTheirChanges(t *testing.T) {
 	t.Parallel()
 	text := language.Lines(openUpgradedServer(t).upgrade.describeUpgrade(), "en")
-	for _, want := range []string{"from 0.2 to", "CHANGELOG.md", "0.3: ", "is held for a dispatcher", "0.4: "} {
+	for _, want := range []string{"from 0.4 to", "CHANGELOG.md", "0.5: ", "write the key down"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("%q is missing in:\n%s", want, text)
 		}

@@ -50,11 +50,7 @@ type site struct {
 
 func newSite(t *testing.T) *site {
 	t.Parallel()
-	s := &site{Record: must(memstate.New()), t: t, nodes: map[string]*Library{}, dir: t.TempDir(), now: time.Now()}
-	for v := must(state.Look(s, (*state.View).ClusterVersion)) + 1; v <= state.ClusterVersion; v++ {
-		succeed(s.Do(command.VersionRaise, state.VersionChange{Version: v}))
-	}
-	return s
+	return &site{Record: must(memstate.New()), t: t, nodes: map[string]*Library{}, dir: t.TempDir(), now: time.Now()}
 }
 
 func (s *site) WriteAs(ctx context.Context, t command.Type, id fusion.ID, _, _ string, payload any) error {

@@ -7,11 +7,11 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
-	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/testbed/rig/memstate"
 )
 
 func TestADeviceHasNoneOfItsUsersRightsAndARevokedUnitDoesNotAct(t *testing.T) {
-	machine, store, n := state.New(), kv.NewMemory(), byte(0)
+	machine, store, n := state.New(), memstate.Memory(), byte(0)
 	do := func(typ command.Type, payload any) {
 		t.Helper()
 		n++

@@ -83,17 +83,18 @@ func (x *Alerts) Compose(a *Actor, q Alert) state.Alert {
 			alert.Raised = max(alert.Raised, q.Pressed)
 		}
 	}
-	// If the record can't be read, the alert goes without a group and in the form that every version knows.
-	version, _ := Look(x.viewer, a, func(v *state.View, vis *Visibility) (uint32, error) {
-		if _, err := v.Group(q.Group); err == nil && (vis.MayJoin(q.Group) || q.Disclosed) {
-			alert.Group = q.Group
-		}
+	// If the record can't be read, the alert goes without a group.
+	group, _ := Look(x.viewer, a, func(v *state.View, vis *Visibility) (fusion.Number, error) {
 		if alert.Lat == nil {
 			alert.Lat, alert.Lon = placeSinceLastPress(v, alert)
 		}
-		return v.ClusterVersion()
+		if _, err := v.Group(q.Group); err == nil && (vis.MayJoin(q.Group) || q.Disclosed) {
+			return q.Group, nil
+		}
+		return 0, nil
 	})
-	return alert.Mended().ForVersion(version) // Mended drops the details that the record would refuse
+	alert.Group = group
+	return alert.Mended() // Mended drops the details that the record would refuse
 }
 
 // placeSinceLastPress returns a person's newer location, if a press without a place continues an alert that

@@ -45,17 +45,14 @@ func (x *Alerts) Clear(ctx context.Context, a *Actor, id fusion.ID, q state.Aler
 	if err := x.mayClear(a, q.ID); err != nil {
 		return state.Alert{}, err
 	}
-	version, err := state.Look(x.commit.Record, (*state.View).ClusterVersion)
+	upgraded, err := state.Look(x.commit.Record, (*state.View).Upgraded)
 	if err != nil {
 		return state.Alert{}, err
-	}
-	if version < state.DutyLogSince { // older nodes don't know results, but the alert must still end
-		q.Result = ""
 	}
 	if !a.May(identity.TalkAnywhere) {
 		q.Presses = 1 // undoing one press must not end the next
 	}
-	if version < state.HelpSince { // the record can't check it yet
+	if !upgraded { // the record can't check it yet
 		alert, _ := state.Find(x.commit.Record, (*state.View).Alert, q.ID)
 		if err := alert.CheckSeen(q); err != nil {
 			return state.Alert{}, err

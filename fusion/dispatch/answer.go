@@ -72,9 +72,8 @@ func (x *Answers) Enter(
 
 // raiseHelp raises the alert of a request. If that isn't recorded at once, it still sounds at this node.
 func (x *Answers) raiseHelp(ctx context.Context, a *Actor, request fusion.ID, alert state.Alert) error {
-	version, _ := state.Look(x.commit.Record, (*state.View).ClusterVersion)
 	id := request.Derive("help")
-	held, err := x.commit.Submit(ctx, a, id, command.AlertRaise, alert.ForVersion(version))
+	held, err := x.commit.Submit(ctx, a, id, command.AlertRaise, alert)
 	if held || err != nil {
 		x.alerts.soundFor(a, id, alert)
 	}

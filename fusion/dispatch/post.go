@@ -90,12 +90,9 @@ func (p *Poster) compose(a *Actor, q Message) (m state.Message, _ error) {
 	p.FollowMerges(q.To)
 	m = state.Message{From: a.Unit.Number, Position: a.PositionNumber(), To: q.To, Text: q.Text,
 		Attachments: q.Attachments, Precedence: q.Precedence, Lifetime: q.Lifetime, Sign: q.Sign,
-		Written: p.WrittenAt(q.Age), Real: q.Real || q.AboutReal}
-	if q.Verdict != "" && HasClusterVersion(record, state.VerdictSince) {
-		m.Verdict = q.Verdict
-	}
+		Written: p.WrittenAt(q.Age), Real: q.Real || q.AboutReal, Verdict: q.Verdict}
 	checked := q.To
-	if m.DutyRoom = a.OnPhone() && HasClusterVersion(record, state.DutyRoomSince); m.DutyRoom {
+	if m.DutyRoom = a.OnPhone(); m.DutyRoom {
 		if len(m.To) == 0 {
 			m.To = []fusion.Number{state.DutyRoom(m.From)}
 		}
@@ -126,9 +123,9 @@ func (p *Poster) AlertIfPlea(a *Actor, id fusion.ID, m state.Message, refusal er
 const MaxAge = 7 * 24 * time.Hour
 
 // WrittenAt returns when a text was written that has waited at its client for age milliseconds. It is 0
-// without an age, or if the site's cluster version can't store that time.
+// without an age.
 func (p *Poster) WrittenAt(age int64) state.Millis {
-	if age <= 0 || !HasClusterVersion(p.commit.Record, state.WrittenSince) {
+	if age <= 0 {
 		return 0
 	}
 	return state.MillisOf(p.now()) - state.Millis(min(age, MaxAge.Milliseconds()))

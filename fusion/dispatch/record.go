@@ -28,12 +28,6 @@ func Read[K, T any](r state.Record, find func(*state.View, K) (T, error), key K)
 	return state.Look(r, func(v *state.View) (T, error) { return find(v, key) })
 }
 
-// HasClusterVersion reports whether the site is known to have reached a cluster version.
-func HasClusterVersion(r state.Record, version uint32) bool {
-	current, err := state.Look(r, (*state.View).ClusterVersion)
-	return err == nil && current >= version
-}
-
 // Added is the result of a request that a node without a quorum holds on its disk.
 type Added[T any] struct {
 	Recorded T         // zero while it is held

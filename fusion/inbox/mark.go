@@ -3,7 +3,6 @@ package inbox
 import (
 	"cmp"
 	"context"
-	"slices"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -74,23 +73,7 @@ func (b *Inbox) confirmOnList(
 	ctx context.Context, a *dispatch.Actor, order fusion.ID, entries ...state.RollEntry,
 ) error {
 	committer, id := b.service.deps.Dispatch.Committer, b.service.deps.NewID()
-	if dispatch.HasClusterVersion(b.service.record, state.OrdersStandSince) {
-		return committer.Propose(ctx, a, id, command.OrderConfirm, state.OrderConfirmation{Order: order, Entries: entries})
-	}
-	r, _, err := state.Get(b.service.record, (*state.View).RollCall, order)
-	if err != nil {
-		return err
-	}
-	for _, e := range entries {
-		i := slices.IndexFunc(r.Called, e.Same)
-		if i < 0 {
-			return errUnrecorded
-		}
-		if old := &r.Called[i]; old.State != state.RollAnswered {
-			old.State, old.At, old.How = state.RollAnswered, b.now(), e.How
-		}
-	}
-	return committer.Propose(ctx, a, id, command.RollCallSet, r)
+	return committer.Propose(ctx, a, id, command.OrderConfirm, state.OrderConfirmation{Order: order, Entries: entries})
 }
 
 // markNotice reads a confirmation back, since a batch of findings also succeeds when the record skips one.

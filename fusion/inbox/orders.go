@@ -11,11 +11,10 @@ import (
 
 // orderOf returns the order whose text a message is, or zero. A partner's order is named by its message.
 func (s *survey) orderOf(m state.Message) fusion.ID {
-	order, err := s.v.OrderOfMessage(m)
-	if s.ok(err) && order.IsZero() && m.Precedence == fusion.Flash && notify.IsPartnersOrder(s.v, m) {
+	if m.Order.IsZero() && m.Precedence == fusion.Flash && notify.IsPartnersOrder(s.v, m) {
 		return m.ID
 	}
-	return order
+	return m.Order
 }
 
 // standingOrders returns the orders that stand for the person, however old. known also has those that they gave.

@@ -253,15 +253,3 @@ func TestAnOutboxReadsAnInboxOnlyAfterAChangeThatConcernsIt(t *testing.T) {
 		t.Errorf("behind more events than it reads it is sent %q", got)
 	}
 }
-
-func TestDuringARollingUpgradeATypedWordCountsAsATextAlsoWithoutAMessage(t *testing.T) {
-	s := newSiteAt(t, state.OrdersStandSince-1)
-	h := s.newHandset()
-	for _, order := range []fusion.ID{s.order(team, person, "上山"), s.list(team, person, "过桥")} {
-		h.receive()
-		o, _ := h.say("收到 " + inbox.Item{ID: state.OrderMessageID(order)}.Code())
-		if o.Confirmed.IsZero() || s.howConfirmed(order) != state.RollByText {
-			t.Errorf("%+v, and the list says %q", o, s.howConfirmed(order))
-		}
-	}
-}

@@ -54,11 +54,8 @@ func must[T any](v T, err error) T {
 	return v
 }
 
-func newSite(t *testing.T) *site { return newSiteAt(t, state.ClusterVersion) }
-
-func newSiteAt(t *testing.T, version uint32) *site {
+func newSite(t *testing.T) *site {
 	s := &site{Record: must(memstate.New()), t: t, changed: make(chan struct{}, 1)}
-	s.do(command.VersionRaise, state.VersionChange{Version: version})
 	for n, name := range map[fusion.Number]string{person: "甲", mate: "乙", dora: "值班"} {
 		s.do(command.UnitSet, state.Unit{Number: n, Name: name, Kind: state.PersonUnit})
 	}

@@ -151,11 +151,9 @@ func (s *Sender) raiseHelp(p listedPerson, how string) {
 	}
 }
 
-// writeAnswer records nothing while a node is too old for answers.
 func (s *Sender) writeAnswer(ctx context.Context, p listedPerson, said state.Statement, by state.Medium) error {
-	version, err := state.Look(s.deps.Record, (*state.View).ClusterVersion)
-	if version < state.AnswersSince || said.Empty() {
-		return err
+	if said.Empty() {
+		return nil
 	}
 	return s.deps.Record.WriteOrHold(ctx, command.NoticeAnswer, s.deps.NewID(),
 		state.Answering{Notice: p.notice.ID, Unit: p.Unit, Said: said, Means: by})
@@ -171,7 +169,7 @@ func (s *Sender) takeKeys(ctx context.Context, call *Call, a *attempt, r state.R
 				Means: state.ByCall, Via: a.via})
 		}
 	}
-	call.AsksAnswers = a.notice.Kind.TakesAnswers() && (r.MustConfirm || r.Duty != "") && s.knowsObstacles.Load()
+	call.AsksAnswers = a.notice.Kind.TakesAnswers() && (r.MustConfirm || r.Duty != "")
 	var last chan struct{} // closed when the previous answer is written, which a correction must follow
 	call.Said = func(said state.Statement) {
 		if said.NeedsHelp() {

@@ -76,19 +76,11 @@ func (s *Sender) start(ctx context.Context, a *attempt, limit time.Duration, do 
 func (s *Sender) recordOutcome(ctx context.Context, a *attempt, r result) error {
 	if toPerson := a.unit != 0; toPerson {
 		return s.findings.Add(ctx, state.Finding{Notice: a.notice.ID, Unit: a.unit, What: state.FoundEnded,
-			Attempt: a.id, Outcome: r.outcome, Note: r.detail, Reason: s.storableReason(r.reason)})
+			Attempt: a.id, Outcome: r.outcome, Note: r.detail, Reason: r.reason})
 	}
 	return s.write(ctx, command.NoticeOutlet, state.OutletStep{Notice: a.notice.ID, References: r.references,
 		Attempt: state.Attempt{ID: a.id, Means: a.means, Via: a.via, Node: s.deps.Node, Outcome: r.outcome,
-			Detail: r.detail, Reason: s.storableReason(r.reason)}})
-}
-
-// storableReason returns the code of a failure, or "" while the cluster's version is too old to store it.
-func (s *Sender) storableReason(code string) string {
-	if !s.knowsObstacles.Load() {
-		return ""
-	}
-	return code
+			Detail: r.detail, Reason: r.reason}})
 }
 
 // persist tries a write until the record takes or refuses it. When the node stops, it tries once more.

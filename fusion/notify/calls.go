@@ -345,9 +345,6 @@ func (s *Sender) call(ctx context.Context, a *attempt, c plannedCall, recording 
 		if r.outcome == state.AttemptPostponed && countsAsTry {
 			r.outcome = state.AttemptFailed
 		}
-		if r.reason == state.LineTaken && !s.knowsObstacles.Load() { // an older node wouldn't keep the attempt
-			r.reason = string(state.CallFailed)
-		}
 		if unspoken && err == nil {
 			r.reason = state.NoSpeech
 		} else if outcome == Answered && a.answered.Load() && !heard {

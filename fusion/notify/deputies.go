@@ -39,7 +39,7 @@ func (p *person) onlyDeputy() bool { return p.Why == state.AsDeputy || p.Why == 
 func (p *person) hasStoredRequest() bool { return p.StandIn.Round != 0 }
 
 // hasAgreed reports whether a deputy has confirmed after being asked to stand in. Cluster versions before
-// state.ObstaclesSince store no such request. There, only the confirmation of somebody listed as a deputy counts.
+// release 0.3 store no such request. There, only the confirmation of somebody listed as a deputy counts.
 func (p *person) hasAgreed() bool {
 	if !p.hasStoredRequest() {
 		return p.Why == state.AsDeputy && p.Confirmed.At != 0

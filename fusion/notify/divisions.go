@@ -146,9 +146,6 @@ func (s *Sender) storeDivisionNames(ctx context.Context) error {
 }
 
 func changedDivisionNames(v *state.View) (changed []state.DivisionName, _ error) {
-	if version, err := v.ClusterVersion(); version < state.AnswersSince {
-		return nil, err
-	}
 	known, err1 := Divisions(v)
 	stored, err2 := v.DivisionNames()
 	for _, d := range known {

@@ -26,22 +26,6 @@ func (s *Sender) Receive(ctx context.Context, r Received) (Taken, error) {
 	if err := s.deps.Record.View(x.run); err != nil || x.taken.Repeated {
 		return x.taken, err
 	}
-	// During an upgrade nothing can be held yet. The older nodes distribute such a warning, so we do too.
-	version, err := state.Look(s.deps.Record, (*state.View).ClusterVersion)
-	switch {
-	case err != nil:
-		return x.taken, err
-	case version >= state.ArrivalsSince || x.taken.Aside == "":
-	case x.taken.Aside != state.ArrivalHeld:
-		return x.taken, nil
-	case r.Settings.passes() && version == state.ArrivalsSince-1:
-		x.taken.Aside, x.taken.Why = "", ""
-	default:
-		return x.taken, fusion.E(fusion.Busy, "hold_needs_upgrade", "warnings can be held once all nodes are upgraded")
-	}
-	if version < state.FieldsSince {
-		x.changes = state.IntakeChanges{}
-	}
 	return x.taken, s.storeReceived(ctx, x)
 }
 

@@ -110,7 +110,7 @@ func (s *screening) followSameMinute() {
 	}
 }
 
-// frozenChanges reads our changes from the notes of a warning that was stored without them, before state.FieldsSince.
+// frozenChanges reads our changes from the notes of a warning that was stored without them, by release 0.3.
 // These words never change, whatever becomes of the notes that people are shown.
 func frozenChanges(x state.IntakeChanges, notes warning.Notes) state.IntakeChanges {
 	for _, note := range notes {

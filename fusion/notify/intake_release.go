@@ -23,8 +23,7 @@ const maxReleasedDivisions = 200
 func (w Writer) Release(id fusion.ID, d ReleaseDraft) (state.ArrivalRelease, error) {
 	a, err1 := w.View.Arrival(id)
 	place, err2 := w.View.Place()
-	version, err3 := w.View.ClusterVersion()
-	if err := cmp.Or(err1, err2, err3); err != nil {
+	if err := cmp.Or(err1, err2); err != nil {
 		return state.ArrivalRelease{}, err
 	}
 	message, notes := a.Warning.Warning, a.Notes
@@ -38,7 +37,7 @@ func (w Writer) Release(id fusion.ID, d ReleaseDraft) (state.ArrivalRelease, err
 			return state.ArrivalRelease{}, err
 		}
 		notes.Add(chosenNote)
-		a.Intake.Chosen = version >= state.FieldsSince
+		a.Intake.Chosen = true
 	}
 	if !message.Lifts() && !message.Touches(state.DivisionOf(place.Code)) {
 		return state.ArrivalRelease{}, refuse("area_elsewhere", "the area lies outside this site's; choose another")

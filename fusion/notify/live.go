@@ -109,11 +109,6 @@ func (s *Sender) refresh() error {
 				return err
 			}
 		}
-		version, err := v.ClusterVersion()
-		if err != nil {
-			return err
-		}
-		s.knowsObstacles.Store(version >= state.ObstaclesSince)
 		ids, err := v.OpenNotices()
 		if err == nil {
 			s.lives.keepOnly(ids)

@@ -20,9 +20,6 @@ const (
 
 // noteObstacles records whom a notice can't reach, and why.
 func (s *Sender) noteObstacles(ctx context.Context, notice *openNotice) error {
-	if !s.knowsObstacles.Load() {
-		return nil
-	}
 	var found []state.Finding
 	err := s.deps.Record.View(func(v *state.View) error {
 		lookups := 0

@@ -319,7 +319,7 @@ func (s *Sender) OutletFailed(ctx context.Context, outlet, reference string, cau
 		return err
 	}
 	o.Outcome = state.AttemptFailed
-	o.Reason, o.Detail = s.storableReason(Label(fusion.ReasonOf(cause))), Label(fusion.DetailOf(cause))
+	o.Reason, o.Detail = Label(fusion.ReasonOf(cause)), Label(fusion.DetailOf(cause))
 	return s.write(ctx, command.NoticeOutlet, state.OutletStep{Notice: o.Notice, Attempt: o.Attempt})
 }
 

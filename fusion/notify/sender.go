@@ -65,10 +65,9 @@ type Sender struct {
 	wakeLister   chan struct{}
 	stale        atomic.Bool // a notice itself or the set of field terminals has changed
 
-	knowsObstacles atomic.Bool // the cluster's version is state.ObstaclesSince or later
-	lackLines      atomic.Bool
-	dueOutside     atomic.Int32
-	callLimit      int // for this round's claims, so that two nodes don't both take the last free line
+	lackLines  atomic.Bool
+	dueOutside atomic.Int32
+	callLimit  int // for this round's claims, so that two nodes don't both take the last free line
 
 	// Only the goroutine of the rounds uses these.
 	began            time.Time

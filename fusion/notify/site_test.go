@@ -22,6 +22,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 	"github.com/guantong-net/guantong/fusion/warning"
+	"github.com/guantong-net/guantong/testbed/rig/memstate"
 )
 
 // site is a county in virtual time: one record, the nodes that share it, and the world outside.
@@ -60,14 +61,13 @@ type output struct {
 
 func newCounty(t *testing.T) *site {
 	severe := []warning.Colour{warning.Red, warning.Orange}
-	s := &site{t: t, machine: state.New(), memory: kv.NewMemory(), began: time.Now(), cfg: notify.Config{
+	s := &site{t: t, machine: state.New(), memory: memstate.Memory(), began: time.Now(), cfg: notify.Config{
 		PageWait: 30 * time.Second, Lines: 2, Ring: 40 * time.Second, Texts: 16, TextExpiry: true, Lists: notify.Times{Overdue: 15 * time.Minute},
 		Rules: []notify.Rule{
 			{Colours: severe, Duties: []string{"*"}, Confirm: true, Times: notify.Times{Unread: 3 * time.Minute, Read: 8 * time.Minute, Overdue: 15 * time.Minute}},
 			{Colours: severe, Times: notify.Times{Unread: 3 * time.Minute, Rounds: 1}},
 		}}}
 	s.do(command.SiteSet, state.Site{Number: 1, Name: "松阳县", Realm: "test", Incarnation: 1})
-	s.do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	s.do(command.SitePlaceSet, state.SitePlace{Code: "331124"})
 	s.do(command.GroupSet, state.Group{Number: 11001, Name: "防汛", Kind: state.TalkGroup, Precedence: fusion.Routine})
 	return s

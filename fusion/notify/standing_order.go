@@ -51,13 +51,12 @@ func IsPartnersOrder(v *state.View, m state.Message) bool {
 	return m.IsPartnersOrder() || isPartnersOrderWithoutField(v, m)
 }
 
-// isPartnersOrderWithoutField is frozen. It reads the mark of a message that can't have the field: this site is below
-// state.OrdersStandSince, or another site has passed the message on.
+// isPartnersOrderWithoutField is frozen. It reads the mark of a message that can't have the field: another
+// site has passed the message on.
 func isPartnersOrderWithoutField(v *state.View, m state.Message) bool {
-	version, _ := v.ClusterVersion()
 	site, _ := v.Site()
 	from, _ := v.Unit(m.From)
-	lacksField := version < state.OrdersStandSince || m.From.Site() != site.Number
+	lacksField := m.From.Site() != site.Number
 	return lacksField && from.IsPartners() && m.Precedence == fusion.Flash && strings.Contains(m.Text, OrderMark)
 }
 

@@ -71,8 +71,7 @@ func (t *terminals) Send(ctx context.Context, x Text) error {
 	if asksForReply := x.wording.ask != ""; asksForReply {
 		m.Text, m.Sign = x.wording.words, true
 	}
-	version, _ := state.Look(t.record, (*state.View).ClusterVersion)
-	m.Real = x.Exercise == "" && version >= state.RealMessageSince
+	m.Real = x.Exercise == ""
 	// During an exercise people expect everything to belong to it, so the text says "real, not an exercise".
 	if site, err := state.Look(t.record, (*state.View).Site); err == nil && site.Exercise != "" && x.Exercise == "" {
 		m.Text = "【真实情况，不是演练】" + m.Text

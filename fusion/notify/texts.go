@@ -213,7 +213,7 @@ func (s *Sender) sendText(ctx context.Context, a *attempt, t plannedText) {
 	f := state.Finding{Notice: a.notice.ID, Unit: a.unit, What: state.FoundDelivered, Means: state.ByText, Via: a.via}
 	fail := func(note string) {
 		f.What, f.Attempt, f.Outcome, f.Note = state.FoundEnded, a.id, state.AttemptFailed, note
-		f.Reason = s.storableReason(undeliverable)
+		f.Reason = undeliverable
 		s.commitAsync(ctx, f)
 	}
 	t.Undelivered = func(words string) { fail(Label(a.via + " answered: " + words)) }

@@ -152,12 +152,8 @@ func (g *Gate) alertIfSOS(p state.Partner, t Text, message fusion.ID) (raised bo
 	return true
 }
 
-// fillFields says in a message's fields which device wrote it, and that it is a partner's order or calls one off, once
-// every node knows them.
+// fillFields says in a message's fields which device wrote it, and that it is a partner's order or calls one off.
 func (g *Gate) fillFields(m *state.Message, p state.Partner, t Text) {
-	if version, _ := state.Look(g.record, (*state.View).ClusterVersion); version < state.OrdersStandSince {
-		return
-	}
 	m.Writer = t.Device
 	if t.Order {
 		m.Order = MessageID(p, t.ID)

@@ -40,7 +40,6 @@ func newSite(t *testing.T) *site {
 	}
 	s := &site{Record: r, t: t, now: time.Now()}
 	s.gate = partner.NewGate(r, func() time.Time { return s.now }, slog.New(slog.DiscardHandler))
-	s.do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	s.addGroup(rescue, "救援组")
 	s.addGroup(staff, "指挥组")
 	for n, name := range map[fusion.Number]string{wang: "老王", li: "小李", zhao: "老赵"} {

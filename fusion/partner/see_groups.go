@@ -131,7 +131,7 @@ func (s *survey) message(m state.Message, group fusion.ID) DisclosedMessage {
 		x.CallsOff = s.id("message", state.OrderMessageID(m.CallsOff).Derive(group.String()))
 	}
 	// A partner sees no precedence, and an order's own words may not say what it is.
-	if isOrder, err := s.view.IsOrder(m, 0); s.note(err) && isOrder {
+	if m.HasList() {
 		x.Text, x.Order, x.Flash = notify.OrderMark+x.Text, true, true
 	} else if x.Flash = m.Precedence.Above(fusion.Immediate); x.Flash && !x.Guest { // a guest's came with its mark
 		x.Text = notify.FlashMark + x.Text

@@ -60,11 +60,9 @@ func (c SignoffConfig) UnableSigners(v *state.View) []fusion.Number {
 	})
 }
 
-// Needs reports whether a request must wait for a sign-off. Nothing waits while an older node couldn't store it.
-func (c SignoffConfig) Needs(v *state.View, x state.Signoff) (bool, error) {
-	wanted := (c.Levels && x.Level != nil) || (c.Warnings && x.Notice != nil && isPublic(v, *x.Notice))
-	version, err := v.ClusterVersion()
-	return wanted && version >= state.SignoffsSince, err
+// Needs reports whether a request must wait for a sign-off.
+func (c SignoffConfig) Needs(v *state.View, x state.Signoff) bool {
+	return (c.Levels && x.Level != nil) || (c.Warnings && x.Notice != nil && isPublic(v, *x.Notice))
 }
 
 // isPublic reports whether a warning goes to more than named people. A change also goes to everybody who got an

@@ -42,7 +42,7 @@ func (r *Relay) TakeEnvelopes(ctx context.Context, from fusion.Site, e Envelopes
 	if err != nil {
 		return out, err
 	}
-	if version, err := state.Look(r.cfg.Record, (*state.View).ClusterVersion); version < state.EnvelopesSince {
+	if upgraded, err := state.Look(r.cfg.Record, (*state.View).Upgraded); !upgraded {
 		out.Left += len(others)
 		return out, err
 	}

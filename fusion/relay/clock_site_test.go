@@ -46,7 +46,6 @@ func randomID() (id fusion.ID) {
 func startClockSite(t *testing.T, self fusion.Site, ahead time.Duration, tellsTime bool) *clockSite {
 	s, began := &clockSite{record: newRecord(t, self, self+1)}, time.Now()
 	s.ahead.Store(int64(ahead))
-	s.do(t, command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	if child := self - 1; child > 0 {
 		s.do(t, command.PeerSet, state.Peer{Site: child, Name: "站", CA: []byte{2},
 			Key: ed25519.PrivateKey(siteKey(child)).Public().(ed25519.PublicKey),

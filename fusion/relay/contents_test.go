@@ -23,9 +23,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
-	"github.com/guantong-net/guantong/fusion/state/kv"
 	"github.com/guantong-net/guantong/fusion/storage/files"
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
+	"github.com/guantong-net/guantong/testbed/rig/memstate"
 )
 
 // disk is a real file store with the relay's interface.
@@ -92,10 +92,9 @@ func startRow(t *testing.T, n int) *siteRow {
 	row := &siteRow{t: t, records: make([]*record, n), relays: make([]*relay.Relay, n), disks: make([]disk, n), dirs: make([]string, n), stop: make([]func(), n)}
 	for i := range n {
 		self := fusion.Site(i + 1)
-		r := &record{site: self, mem: kv.NewMemory(), machine: state.New(), changed: make(chan struct{})}
+		r := &record{site: self, mem: memstate.Memory(), machine: state.New(), changed: make(chan struct{})}
 		row.records[i], row.dirs[i] = r, t.TempDir()
 		r.do(t, command.SiteSet, state.Site{Number: self, Name: "站", Realm: "guantong", Incarnation: 1<<32 | uint64(self)})
-		r.do(t, command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 		r.do(t, command.UnitSet, state.Unit{Number: fusion.NewNumber(self, 1), Name: "终端", Kind: state.PersonUnit})
 		for j := range n {
 			if other := fusion.Site(j + 1); other != self {

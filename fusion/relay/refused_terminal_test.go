@@ -15,8 +15,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
-	"github.com/guantong-net/guantong/fusion/state/kv"
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
+	"github.com/guantong-net/guantong/testbed/rig/memstate"
 )
 
 const team fusion.Number = 10811
@@ -35,8 +35,7 @@ func startCutTerminal(t *testing.T, texts *relay.Texts) *cutTerminal {
 	t.Cleanup(func() { stop(); running.Wait() })
 	sites := []fusion.Site{1, team.Terminal()}
 	for i, self := range sites {
-		r := &record{site: self, mem: kv.NewMemory(), machine: state.New(), changed: make(chan struct{})}
-		r.do(t, command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
+		r := &record{site: self, mem: memstate.Memory(), machine: state.New(), changed: make(chan struct{})}
 		r.do(t, command.SiteSet, state.Site{Number: self, Name: "站", Realm: "guantong", Incarnation: 1 << 32})
 		r.do(t, command.UnitSet, state.Unit{Number: team, Name: "山口", Kind: state.TerminalUnit})
 		r.do(t, command.PeerSet, peerOf(t, sites[1-i]))

@@ -22,6 +22,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
+	"github.com/guantong-net/guantong/testbed/rig/memstate"
 )
 
 func siteKey(s fusion.Site) op.Key {
@@ -44,7 +45,7 @@ type record struct {
 func (r *record) now() time.Time { return time.Now().Add(time.Duration(r.ahead.Load())) }
 
 func newRecord(t *testing.T, self, other fusion.Site) *record {
-	r := &record{site: self, mem: kv.NewMemory(), machine: state.New(), changed: make(chan struct{})}
+	r := &record{site: self, mem: memstate.Memory(), machine: state.New(), changed: make(chan struct{})}
 	r.do(t, command.SiteSet, state.Site{Number: self, Name: "站", Realm: "guantong", Incarnation: 1<<32 | uint64(self)})
 	r.do(t, command.UnitSet, state.Unit{Number: fusion.NewNumber(self, 1), Name: "终端", Kind: state.PersonUnit})
 	r.do(t, command.PeerSet, state.Peer{Site: other, Name: "站", CA: []byte{1}, Key: ed25519.PrivateKey(siteKey(other)).Public().(ed25519.PublicKey), Box: boxKey(t, other).PublicKey().Bytes()})

@@ -16,9 +16,6 @@ func TestAnIncidentReportCrossesBeidouWithItsFiguresFirst(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		p := startThin(t, texts)
 		county, city := p.records[0], p.records[1]
-		for _, site := range p.records {
-			site.do(t, command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
-		}
 		county.do(t, command.SitePlaceSet, state.SitePlace{Code: "330324", Parent: 2})
 		p.connectThin(beidou, nil)
 		time.Sleep(15 * time.Minute)

@@ -19,9 +19,6 @@ func TestARedWarningCrossesBeidouAndItsTallyComesBack(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		p := startThin(t, texts)
 		county, city := p.records[0], p.records[1]
-		for _, site := range p.records {
-			site.do(t, command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
-		}
 		city.do(t, command.SitePlaceSet, state.SitePlace{Code: "330300"})
 		county.do(t, command.SitePlaceSet, state.SitePlace{Code: "330324", Parent: 2})
 		p.connectThin(beidou, nil)

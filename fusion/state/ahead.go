@@ -10,14 +10,8 @@ import (
 // hlcCounterBits is the width of the counter in a stamp of the hybrid logical clock. The bits above it are ms.
 const hlcCounterBits = 16
 
-// cleanupSince is the cluster version that added two rules: a time from a clock that was ahead doesn't
-// override later changes, and deleted telephones and groups are removed from positions.
-const cleanupSince = 7
-
-func (c *change) cleanupEnabled() bool { return clusterVersion(c) >= cleanupSince }
-
 // fromWrongClock reports whether a stored time is so far in the future that it came from a wrong clock.
-func (c *change) fromWrongClock(t Millis) bool { return t > c.at()+maxClockAhead && c.cleanupEnabled() }
+func (c *change) fromWrongClock(t Millis) bool { return t > c.at()+maxClockAhead }
 
 // opTime returns when an op of another site was made, for comparing it with other actions. It checks the op's
 // stamp first against the sender's wall clock, then against ours.
@@ -32,7 +26,7 @@ func (c *change) commandTime() Millis { return c.plausibleTime(stampTime(c.cmd),
 // plausibleTime returns a stamp's time, or the wall clock's if the stamp is further ahead of it than clocks
 // may differ.
 func (c *change) plausibleTime(stamp, at Millis) Millis {
-	if stamp > at+maxClockAhead && c.cleanupEnabled() {
+	if stamp > at+maxClockAhead {
 		return at
 	}
 	return stamp

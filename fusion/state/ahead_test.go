@@ -41,7 +41,6 @@ func TestAPositionFromAClockThatWasAheadIsReplaced(t *testing.T) {
 // the later one.
 func TestAConferenceIsLedAtASiteWhoseClockWasAhead(t *testing.T) {
 	s, id := newMeeting(t)
-	s.upgradeTo(state.ClusterVersion)
 	stamp := uint64(s.now+yearAhead) << 16
 	do := func(typ command.Type, payload any) {
 		stamp++

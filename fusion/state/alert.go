@@ -21,28 +21,24 @@ func alertSubject() subject {
 		commands: commands{
 			command.AlertRaise: onCommand[Alert]{
 				run: (*change).raiseAlert, class: Holdable, reserve: alertReserveUse,
-				version: func(x Alert) uint32 {
-					return max(needs(GatherSince, x.needsGathering()), needs(FieldsSince, x.Zone != nil),
-						needs(QueueSince, x.Carries != ""))
-				},
 			},
 			command.AlertAck: onCommand[AlertChange]{
 				run: (*change).ackAlert, audit: "alert.acknowledge", class: Holdable, reserve: alertReserveUse,
-				version: AlertChange.since,
+				usesNew: AlertChange.usesNew,
 			},
 			command.AlertClear: onCommand[AlertChange]{
 				run: (*change).clearSeenPresses, audit: "alert.clear", class: Holdable, reserve: alertReserveUse,
-				version: func(x AlertChange) uint32 { return max(needs(DutyLogSince, x.Result != ""), x.since()) },
+				usesNew: AlertChange.usesNew,
 			},
 			command.AlertEscalate: onCommand[AlertChange]{
-				run: (*change).escalateAlert, class: FollowUp, reserve: alertReserveUse, version: AlertChange.since,
+				run: (*change).escalateAlert, class: FollowUp, reserve: alertReserveUse, usesNew: AlertChange.usesNew,
 			},
 			command.AlertReal: onCommand[IDKey]{
-				run: (*change).declareReal, since: 10, audit: "exercise.real", reserve: wholeReserve,
+				run: (*change).declareReal, audit: "exercise.real", reserve: wholeReserve,
 				class: Holdable,
 			},
 			command.AlertPlay: onCommand[AlertChange]{
-				run: (*change).declarePlay, since: HelpSince, audit: "exercise.play", reserve: wholeReserve,
+				run: (*change).declarePlay, isNew: true, audit: "exercise.play", reserve: wholeReserve,
 				class: Holdable,
 			},
 		},
@@ -64,19 +60,14 @@ func alertSubject() subject {
 	}
 }
 
-// HelpSince is the cluster version from which the end of an alert names the last press that it saw, an alert during an
-// exercise is real unless it is scripted or judged to be play, a report's text counts the injured, and danger zones
-// cross thin links.
-const HelpSince = 12
-
 func (x AlertChange) namesPress() bool { return x.Presses != 0 || !x.Press.IsZero() }
-func (x AlertChange) since() uint32    { return needs(HelpSince, x.namesPress()) }
+func (x AlertChange) usesNew() bool    { return x.namesPress() }
 
 // parentStage is the stage at which the parent site is asked. Each further stage asks a site above that.
 const parentStage = 3
 
-// raiseAlert opens an alert. From cluster version GatherSince on, bad details are left out
-// instead of refused, and a further press of a device's key is added to the device's open alert.
+// raiseAlert opens an alert. Bad details are left out instead of refused, and a further press of
+// a device's key is added to the device's open alert.
 func (c *change) raiseAlert(a Alert) error {
 	if a.ID.IsZero() {
 		a.ID = c.cmd.ID
@@ -85,23 +76,16 @@ func (c *change) raiseAlert(a Alert) error {
 	if a.ID != c.cmd.ID {
 		return bad("bad_id", "an alert's ID is its request ID")
 	}
-	if c.clusterReached(GatherSince) {
-		if old, there := kv.Get[Alert](c, tAlert.OfID(a.ID)); there && old.Unit == a.Unit {
-			return nil // a site above has returned it after a restore, and now the phone repeats it
-		}
-		a = c.mendAlert(a)
-	} else if err := c.checkAlert(a); err != nil {
-		return err
+	if old, there := kv.Get[Alert](c, tAlert.OfID(a.ID)); there && old.Unit == a.Unit {
+		return nil // a site above has returned it after a restore, and now the phone repeats it
 	}
+	a = c.mendAlert(a)
 	if a.Raised <= 0 {
 		a.Raised = c.at()
 	}
 	c.markAlert(&a)
 	raised := Alert{ID: a.ID, Unit: a.Unit, By: c.cmd.By, Group: a.Group, Text: a.Text, Lat: a.Lat, Lon: a.Lon,
-		State: AlertRaised, Raised: a.Raised, Exercise: a.Exercise}
-	if c.clusterReached(GatherSince) {
-		raised.Device, raised.Came = a.Device, min(max(a.Came, 0), c.at())
-	}
+		State: AlertRaised, Raised: a.Raised, Exercise: a.Exercise, Device: a.Device, Came: min(max(a.Came, 0), c.at())}
 	if old, there := c.alertOfDevice(raised); there {
 		c.gather(old, raised)
 		return nil
@@ -117,25 +101,6 @@ func (c *change) openAlert(a Alert) {
 	c.Set(tAlertOpen.OfID(a.ID), kv.Present)
 	c.relayAlert(a)
 	c.saveAlert(a)
-}
-
-// checkAlert validates an alert while the cluster version is below GatherSince. Later, mendAlert repairs it.
-func (c *change) checkAlert(a Alert) error {
-	if !kv.Has(c, tUnit.Of(a.Unit)) {
-		return missing("unit_unknown", "no unit %s", a.Unit)
-	}
-	if a.Group != 0 {
-		if !kv.Has(c, tGroup.Of(a.Group)) {
-			return missing("group_unknown", "no group %s", a.Group)
-		}
-	}
-	if !a.placeValid() {
-		return bad("bad_position", "a position is a latitude and a longitude in WGS 84 degrees")
-	}
-	if err := checkLabel("exercise", a.Exercise); err != nil {
-		return err
-	}
-	return checkText(a.Text)
 }
 
 // saveAlert stores an alert, and brings in step all that follows from it: its presses, the copy that the parent site
@@ -253,10 +218,6 @@ func hasOpenAlert(r kv.Source, unit fusion.Number) bool {
 	return slices.ContainsFunc(openAlerts(r), func(a Alert) bool { return a.Unit == unit })
 }
 
-// GatherSince is the cluster version since which the presses of one device are gathered into one alert, and
-// an alert is accepted whatever has become of its group and its unit.
-const GatherSince = 10
-
 // Mended returns the alert without the details that the record would refuse. An alert with fewer details is
 // better than none.
 func (a Alert) Mended() Alert {
@@ -267,20 +228,6 @@ func (a Alert) Mended() Alert {
 	a.Exercise = fusion.Shorten(withoutControls(a.Exercise, ""), MaxName)
 	a.Device = fusion.Shorten(withoutControls(a.Device, ""), MaxName)
 	return a
-}
-
-// ForVersion returns the alert in the form that a site of that cluster version accepts.
-func (a Alert) ForVersion(version uint32) Alert {
-	if version < GatherSince {
-		a.Device, a.Came = "", 0
-	}
-	return a
-}
-
-// needsGathering reports whether an alert uses a field that older nodes don't know or would ignore.
-func (a Alert) needsGathering() bool {
-	return a.Device != "" || a.Came != 0 || a.Presses != 0 || a.Pressed != 0 || a.First != 0 ||
-		a.Gathered != nil || !a.Into.IsZero()
 }
 
 func (a Alert) placeValid() bool {

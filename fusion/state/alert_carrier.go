@@ -13,9 +13,6 @@ import (
 // A carrier is an alert that takes something up the ladder for which no dispatcher has come, such as an unread
 // plea. Package fusion/duty/queue decides when. A carrier has no unit and no group, so only desks see it.
 
-// QueueSince is the cluster version that added carriers, quiet copies and the index of missed calls.
-const QueueSince = 11
-
 // MaxCarriedParts limits the parts that one command names.
 const MaxCarriedParts = 2000
 
@@ -29,10 +26,10 @@ const carrierDevice = "queue " // the matter's ID follows
 func carrierSubject() subject {
 	return subject{commands: commands{
 		command.AlertCarry: onCommand[Carrying]{
-			run: (*change).carry, since: QueueSince, class: FollowUp, reserve: wholeReserve,
+			run: (*change).carry, class: FollowUp, reserve: wholeReserve,
 		},
 		command.CarriedTidy: onCommand[CarriedTidying]{
-			run: (*change).tidyCarried, since: QueueSince, class: FollowUp, reserve: wholeReserve, repeatable: true,
+			run: (*change).tidyCarried, class: FollowUp, reserve: wholeReserve, repeatable: true,
 		},
 	}}
 }
@@ -166,7 +163,7 @@ func (c *change) tidyCarried(x CarriedTidying) error {
 
 // carriedCode returns a carrier's number for an op. Older sites would hold that op back, and get only the text.
 func (c *change) carriedCode(a Alert, to []fusion.Site) uint8 {
-	isOlder := func(s fusion.Site) bool { return releaseOf(c, s).Version < QueueSince }
+	isOlder := func(s fusion.Site) bool { return mayRun03(c, s) }
 	if a.Carries == "" || slices.ContainsFunc(to, isOlder) {
 		return 0
 	}

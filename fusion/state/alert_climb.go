@@ -143,7 +143,7 @@ func gotThroughGroup(r kv.Source, a Alert, self, s fusion.Site) bool {
 		return false // s is no sharer, or we still owe it the alert
 	}
 	p := peerOf(r, s)
-	return clusterVersion(r) < GatherSince || (a.Unit.Site() == self && p.enrolled())
+	return a.Unit.Site() == self && p.enrolled()
 }
 
 // sitesAbove lists the sites above a site, the nearest first, as far as the tree is known here.
@@ -234,7 +234,7 @@ func (c *change) sendToAsked(a Alert, s fusion.Site) {
 	}
 	// An op replaces a waiting op that is about the same subject.
 	about := alertRef(a.ID)
-	if c.clusterReached(GatherSince) && c.sharedWith(a.Group, s) {
+	if c.sharedWith(a.Group, s) {
 		about += "/up" // the op that names the group may still be waiting, and must not be replaced
 	}
 	a.Group = 0
@@ -266,7 +266,7 @@ func (c *change) spreadAlert(a Alert, from fusion.Site, byGroup bool) {
 	}
 	// Leave out the sharers, which were told above. But if the news came through the group, keep them: a
 	// sharer that we asked may not hear from the sender.
-	if !byGroup || !c.clusterReached(GatherSince) {
+	if !byGroup {
 		involved = without(involved, sharers...)
 	}
 	if involved = without(involved, from, self); len(involved) > 0 {

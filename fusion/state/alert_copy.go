@@ -20,7 +20,7 @@ func copySubject() subject {
 	return subject{
 		commands: commands{
 			command.CopyWake: onCommand[IDKey]{
-				run: (*change).wakeCopy, since: QueueSince, class: FollowUp, reserve: wholeReserve,
+				run: (*change).wakeCopy, class: FollowUp, reserve: wholeReserve,
 			},
 		},
 		ops: ops{
@@ -57,7 +57,7 @@ func sentCopyKey(id fusion.ID) kv.Key { return tAlertCopy.Named("s").ID(id) }
 
 // updateCopy keeps the parent's copy in step with one of our alerts, until the parent is asked to take that.
 func (c *change) updateCopy(a Alert) {
-	if a.Carries != "" || a.Unit.Site() != c.self().Number || !c.clusterReached(QueueSince) || c.isTerminal() {
+	if a.Carries != "" || a.Unit.Site() != c.self().Number || c.isTerminal() {
 		return
 	}
 	sent, there := kv.Get[sentCopy](c, sentCopyKey(a.ID))
@@ -77,7 +77,7 @@ func (c *change) updateCopy(a Alert) {
 func (c *change) copyTarget(a Alert) fusion.Site {
 	parent := c.peerOf(c.place().Parent)
 	getsItAnyway := len(a.Calls) > 0 || c.sharedWith(a.Group, parent.Site)
-	if a.State != AlertRaised || !parent.enrolled() || getsItAnyway || releaseOf(c, parent.Site).Version < QueueSince {
+	if a.State != AlertRaised || !parent.enrolled() || getsItAnyway || mayRun03(c, parent.Site) {
 		return 0
 	}
 	return parent.Site
@@ -119,7 +119,7 @@ func (c *change) copyLetter(a Alert, t op.Type, about string) ledger.Letter {
 // askToTake asks a site above to take an alert. Over a thin link it only names the copy that the site has.
 func (c *change) askToTake(a Alert, s fusion.Site) {
 	sent, _ := kv.Get[sentCopy](c, sentCopyKey(a.ID))
-	hasCopy := sent.To == s && releaseOf(c, s).Version >= QueueSince // it may have gone back to an older release
+	hasCopy := sent.To == s && !mayRun03(c, s) // it may have gone back to an older release
 	if hasCopy && thinNeighbours(c, c.self().Number).Has(s) {
 		c.send(c.copyLetter(a, op.CopyCalled, quietRef(a.ID)+"/call"), copyCallOp{a.ID}, []fusion.Site{s})
 		c.sendLastFix(a, c.opID(quietRef(a.ID)), []fusion.Site{s})
@@ -129,21 +129,6 @@ func (c *change) askToTake(a Alert, s fusion.Site) {
 		c.ledger().Withdraw(s, quietRef(a.ID))
 	}
 	c.sendToAsked(a, s)
-}
-
-// askAgainIfGoneBack sends our untaken alerts whole to a site above that has gone back to a release without copies.
-// That site acknowledges a call that names a copy, but keeps it unread.
-func (c *change) askAgainIfGoneBack(s fusion.Site) {
-	knewCopies := func(x Release) bool { return x.Version >= QueueSince }
-	if !c.clusterReached(QueueSince) || knewCopies(releaseOf(c, s)) ||
-		!slices.ContainsFunc(kv.List[Release](c, releasesKey(s)), knewCopies) {
-		return
-	}
-	for _, a := range openAlerts(c) {
-		if a.State == AlertRaised && a.Unit.Site() == c.self().Number && a.callsInvolve(s) && c.Roomy() {
-			c.sendToAsked(a, s)
-		}
-	}
 }
 
 // copyAgain serves a parent that has lost a copy, or the call that names it.
@@ -158,7 +143,7 @@ func (c *change) copyAgain(a Alert, parent fusion.Site) {
 // answerWokenCopies tells a parent that has sounded a copy by itself what has become of the alert meanwhile.
 func (c *change) answerWokenCopies(before, a Alert) {
 	self := c.self().Number
-	if a.Unit.Site() != self || a.State == AlertRaised || !c.clusterReached(QueueSince) {
+	if a.Unit.Site() != self || a.State == AlertRaised {
 		return
 	}
 	inOurName := func(x AlertCall) bool { return x.From == self && !before.callsInvolve(x.To) }
@@ -185,9 +170,6 @@ func keptCopyKey(s fusion.Site, id fusion.ID) kv.Key { return keptCopiesKey().Si
 
 // takeCopy keeps, updates or ends a copy. Once the alert sounds here, the op is ordinary news of it.
 func (c *change) takeCopy(x alertOp, o *op.Op, seq uint64) error {
-	if !c.clusterReached(QueueSince) {
-		return errNeedsUpgrade
-	}
 	if x.Unit.Site() != o.Origin || x.Group != 0 || x.Alert.IsZero() || x.Raised <= 0 {
 		return bad("bad_alert", "a copy has an ID, a time and a unit of its sender, and no group")
 	}
@@ -209,9 +191,6 @@ func (c *change) takeCopy(x alertOp, o *op.Op, seq uint64) error {
 }
 
 func (c *change) takeCopyCall(x copyCallOp, o *op.Op, _ uint64) error {
-	if !c.clusterReached(QueueSince) {
-		return errNeedsUpgrade
-	}
 	if kept, there := kv.Get[keptCopy](c, keptCopyKey(o.Origin, x.Alert)); there {
 		return c.soundCopy(kept)
 	}

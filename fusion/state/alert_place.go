@@ -14,9 +14,6 @@ import (
 
 // sitesAlerted lists the sites that get a unit's open alerts, some of them twice.
 func (c *change) sitesAlerted(unit fusion.Number) (sites []fusion.Site) {
-	if !c.clusterReached(fixFeedSince) {
-		return nil
-	}
 	for _, a := range openAlerts(c) {
 		if a.Unit != unit {
 			continue
@@ -33,7 +30,7 @@ func (c *change) sitesAlerted(unit fusion.Number) (sites []fusion.Site) {
 // so it gets wherever the alert does. follows is the ID of the alert's op.
 func (c *change) sendLastFix(a Alert, follows fusion.ID, to []fusion.Site) {
 	f, known := kv.Get[Fix](c, tFix.Of(a.Unit))
-	if !known || a.State != AlertRaised || !c.clusterReached(fixFeedSince) {
+	if !known || a.State != AlertRaised {
 		return
 	}
 	t, fast, self, home := treeOf(c), routesOf(c).Fast, c.self().Number, a.Unit.Site()

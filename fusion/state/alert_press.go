@@ -192,7 +192,7 @@ func (c *change) clearSeenPresses(x AlertChange) error {
 	if err := c.clearAlert(x); err != nil {
 		return err
 	}
-	if x.namesPress() || before.State != AlertRaised || len(before.Gathered) == 0 || !c.clusterReached(HelpSince) {
+	if x.namesPress() || before.State != AlertRaised || len(before.Gathered) == 0 || !isUpgraded(c) {
 		return nil
 	}
 	if presses := alertPresses(c, before); c.at()-presses[len(presses)-1].Came < unseenBeforeEnd {
@@ -206,7 +206,7 @@ func (c *change) clearSeenPresses(x AlertChange) error {
 // before that was made, or while it was on its way.
 func (c *change) keepLaterPress(before, a Alert, onItsWay bool) {
 	acted := cmp.Or(a.AckedAt, a.ClearedAt)
-	if a.AckedAt == 0 && len(a.Gathered) > 0 && c.clusterReached(HelpSince) {
+	if a.AckedAt == 0 && len(a.Gathered) > 0 && isUpgraded(c) {
 		acted -= unseenBeforeEnd
 	}
 	if before.State != AlertRaised || a.State == AlertRaised || (a.Pressed <= acted && !onItsWay) {
@@ -244,7 +244,7 @@ func (c *change) takePress(before Alert, x alertOp, from fusion.Site) Alert {
 	if treeOf(c).Members.Has(home) { // a restore there may have lost lines that we have
 		a.Text = addLines(before.Text, a.Text)
 	}
-	if !a.sameTextAndPlace(before) && c.clusterReached(HelpSince) { // so that an end here must have seen it
+	if !a.sameTextAndPlace(before) && isUpgraded(c) { // so that an end here must have seen it
 		a.Presses = max(a.Presses, 1) + 1
 	}
 	for _, call := range a.Calls {
@@ -294,7 +294,7 @@ func (c *change) repeatCalls(a, old Alert) {
 // leftOutAbove returns a call for each site above that had our old alert through a group which the new one lacks.
 func (c *change) leftOutAbove(a, old Alert) (calls []AlertCall) {
 	self := c.self().Number
-	if a.Unit.Site() != self || !c.clusterReached(ThinSince) {
+	if a.Unit.Site() != self {
 		return nil
 	}
 	for _, s := range sitesAbove(c, self) {
@@ -322,9 +322,6 @@ func (c *change) predecessorOf(a Alert) (found Alert) {
 
 // reopenTakenAt raises our alerts anew that were taken at a site which is now cut out: nobody there will help.
 func (c *change) reopenTakenAt(s fusion.Site) {
-	if !c.clusterReached(GatherSince) {
-		return
-	}
 	for _, a := range openAlerts(c) {
 		takenThere := a.State == AlertAcknowledged && strings.HasSuffix(a.AckedBy, foreignName("", s))
 		if !takenThere || a.Unit.Site() != c.self().Number || !c.Roomy() {
@@ -368,7 +365,7 @@ func (a Alert) firstPress() AlertPress {
 func (c *change) notePress(a Alert) {
 	old, there := kv.Get[Alert](c, tAlert.OfID(a.ID))
 	pressedHere := a.Presses > old.Presses
-	if !there || (!pressedHere && a.sameTextAndPlace(old)) || !c.clusterReached(TimelinesSince) || c.isTerminal() {
+	if !there || (!pressedHere && a.sameTextAndPlace(old)) || c.isTerminal() {
 		return
 	}
 	press := AlertPress{At: c.at(), Came: c.at(), Text: NewLines(old.Text, a.Text), Lat: a.Lat, Lon: a.Lon}

@@ -27,11 +27,8 @@ func (s *site) onlyAlert() state.Alert {
 }
 
 func TestAnAlertIsAcceptedWhateverBecameOfItsGroupAndUnit(t *testing.T) {
-	s := federatedV1(t, 1)
-	s.upgradeTo(state.GatherSince - 1)
+	s := federated(t, 1)
 	broken := state.Alert{Unit: 10077, Group: 10999, Lat: new(95.0), Text: "救\x00命" + strings.Repeat("啊", state.MaxText)}
-	s.refused("unit_unknown", command.AlertRaise, broken) // old logs replay as they did
-	s.upgradeTo(state.GatherSince)
 	a := alertOf(s, s.do(command.AlertRaise, broken))
 	if a.State != state.AlertRaised || a.Unit != 10077 || a.Group != 0 || a.Lat != nil || !strings.HasPrefix(a.Text, "救命啊") {
 		t.Errorf("%.200v", a)
@@ -254,31 +251,6 @@ func TestATerminalHearsTheOutcomeOfEachGatheredPress(t *testing.T) {
 	exchange(home, terminal)
 	if open := terminal.openAlerts(); len(open) != 0 {
 		t.Errorf("the terminal still has %+v", open)
-	}
-}
-
-func TestATerminalRaisesAgainWhatAnOlderHomeSiteRefusedForItsGroup(t *testing.T) {
-	home := federatedV1(t, 1)
-	home.upgradeTo(state.GatherSince - 1)
-	home.do(command.MemberSet, state.Member{Group: 10100, Unit: fieldUnit})
-	terminal := terminalOf(t, home, 1)
-	terminal.upgradeTo(state.GatherSince)
-	exchange(home, terminal)
-	home.do(command.GroupDelete, state.NumberKey{Number: 10100})
-	terminal.do(command.AlertRaise, state.Alert{Unit: fieldUnit, Group: 10100, Text: "被困"})
-	exchange(home, terminal)
-	if a := home.onlyAlert(); a.Text != "被困" || a.ID != terminal.onlyAlert().ID {
-		t.Errorf("%+v", a)
-	}
-}
-
-func TestAnAlertThatNamesItsDeviceWaitsForEveryNodesUpgrade(t *testing.T) {
-	s := sampleSite(t)
-	if since := s.machine.Since(s.command(command.AlertRaise, pressAt(28))); since != state.GatherSince {
-		t.Errorf("an alert with a device needs version %d", since)
-	}
-	if since := s.machine.Since(s.command(command.AlertRaise, pressAt(28).ForVersion(9))); since != 1 {
-		t.Errorf("the old form needs version %d", since)
 	}
 }
 

@@ -75,9 +75,9 @@ func (c *change) sendAlertAbout(a Alert, id fusion.ID, about string, to []fusion
 	toTerminal := len(to) == 1 && to[0].Terminal()
 	toBystander := toTerminal && to[0].Unit() != a.Unit
 	toRaiser := toTerminal && !toBystander
-	if a.State == AlertCleared && toBystander && c.clusterReached(GatherSince) {
+	if a.State == AlertCleared && toBystander {
 		level = fusion.Immediate // on a thin link it must not delay an order, or the answer to the terminal's own alert
-	} else if toRaiser && c.clusterReached(GatherSince) {
+	} else if toRaiser {
 		level = fusion.FlashOverride // the person who raised the alert waits for this answer
 	}
 	letter := ledger.Letter{About: about, Op: op.Op{ID: id, Type: op.AlertChanged, Precedence: uint8(level),
@@ -98,14 +98,8 @@ func (c *change) sendAlertAbout(a Alert, id fusion.ID, about string, to []fusion
 // group, and sites that were asked to take it, may acknowledge and clear it. The state only advances, in
 // whatever order the ops arrive.
 func (c *change) takeAlert(x alertOp, o *op.Op, _ uint64) error {
-	if x.Carries != 0 && !c.clusterReached(QueueSince) {
-		return errNeedsUpgrade
-	}
-	if c.clusterReached(GatherSince) && x.Group != 0 && c.groupLost(x.Group, o.Origin) {
+	if x.Group != 0 && c.groupLost(x.Group, o.Origin) {
 		x.Group = 0 // the loss of its group must not hold an alert up
-	}
-	if x.Zone != nil && !c.clusterReached(FieldsSince) {
-		return errNeedsUpgrade
 	}
 	if err := c.checkAlertSender(x, o.Origin); err != nil {
 		return err
@@ -172,7 +166,7 @@ func (c *change) newForeignAlert(x alertOp, o *op.Op) (Alert, error) {
 		}
 		by = qualifiedName(x.By, o.Origin)
 	}
-	unitless := c.clusterReached(GatherSince) && x.Unit == DutyRoom(x.Unit)
+	unitless := x.Unit == DutyRoom(x.Unit)
 	if !unitless && !returned {
 		if c.assumeSender(x.Unit, o); !kv.Has(c, tUnit.Of(x.Unit)) {
 			return Alert{}, errWaits{unitRef(x.Unit)}
@@ -180,11 +174,7 @@ func (c *change) newForeignAlert(x alertOp, o *op.Op) (Alert, error) {
 	}
 	a := Alert{ID: x.Alert, Unit: x.Unit, By: by, Group: x.Group, Text: x.Text, Lat: x.Lat, Lon: x.Lon, State: AlertRaised, Raised: x.Raised,
 		Exercise: o.Exercise, Came: c.at(), Carries: x.carried()}
-	if c.clusterReached(GatherSince) {
-		a = a.Mended() // repair bad fields instead of refusing an emergency
-	} else if err := c.checkAlert(a); err != nil {
-		return a, err
-	}
+	a = a.Mended()                  // repair bad fields instead of refusing an emergency
 	if a.Unit == DutyRoom(a.Unit) { // nothing turns a person's call for help into a zone's alert
 		a.Zone = x.Zone
 	}
@@ -212,7 +202,7 @@ func (c *change) checkAlertLimit(from fusion.Site, unit fusion.Number) error {
 	if len(found) < maxAlerts {
 		return nil
 	}
-	openFromSite, firstOfUnit := 0, c.clusterReached(GatherSince)
+	openFromSite, firstOfUnit := 0, true
 	for _, k := range found {
 		a, _ := kv.Get[Alert](c, tAlert.OfID(k.LastID()))
 		if a.Unit.Site() == from || slices.ContainsFunc(a.Calls, func(x AlertCall) bool { return x.From == from }) {
@@ -249,10 +239,10 @@ func (c *change) mergeAlert(a Alert, known bool, x alertOp, from fusion.Site) {
 	if !atTerminal && !cameByGroup && !c.tellsOutcome(a, x, from) {
 		a = c.confirmCall(a, from)
 	}
-	if !atTerminal && c.clusterReached(GatherSince) {
+	if !atTerminal {
 		a = c.takePress(a, x, from)
 	}
-	if c.clusterReached(GatherSince) && a.Group == 0 && a.Unit.Site() == from {
+	if a.Group == 0 && a.Unit.Site() == from {
 		a.Group = x.Group // the alert has climbed here before the op that names its group came
 	}
 	outcomeChanged := !known || a.outcome() != before.outcome()
@@ -269,7 +259,7 @@ func (c *change) mergeAlert(a Alert, known bool, x alertOp, from fusion.Site) {
 	if outcomeChanged || detailsChanged || !slices.Equal(a.Calls, before.Calls) {
 		c.saveAlert(a)
 	}
-	if !known && !atTerminal && c.clusterReached(GatherSince) && a.State == AlertRaised {
+	if !known && !atTerminal && a.State == AlertRaised {
 		previous := c.predecessorOf(a)
 		c.repeatCalls(a, previous) // tell the sites above that had it
 		c.keepHelpers(previous.ID, a.ID)
@@ -318,7 +308,7 @@ func (c *change) alertAgain(a Alert, dest fusion.Site) {
 // sendPlaceholderUnit sends other sites a unit in place of one of ours that doesn't exist. They would
 // otherwise wait for the unit, and never show its alert.
 func (c *change) sendPlaceholderUnit(n fusion.Number, sites []fusion.Site) {
-	if !c.clusterReached(GatherSince) || n.Site() != c.self().Number || n == DutyRoom(n) || kv.Has(c, tUnit.Of(n)) {
+	if n.Site() != c.self().Number || n == DutyRoom(n) || kv.Has(c, tUnit.Of(n)) {
 		return
 	}
 	var need []fusion.Site

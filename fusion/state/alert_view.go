@@ -18,7 +18,7 @@ func endedAlertKey(a Alert) kv.Key { return tAlertEnded.At(int64(a.ClearedAt), a
 
 // indexEnded adds an alert that is cleared, and drops a few that are too old.
 func (c *change) indexEnded(a Alert) {
-	if a.State != AlertCleared || !c.clusterReached(uncappedSince) {
+	if a.State != AlertCleared {
 		return
 	}
 	const droppedAtOnce = 8
@@ -32,28 +32,14 @@ func (c *change) forgetEnded(a Alert) {
 	}
 }
 
-// currentAlerts lists the open alerts, and those of the index that were cleared from a time on. Before uncappedSince
-// there is no index, and it lists the latest alerts instead.
+// currentAlerts lists the open alerts, and those of the index that were cleared from a time on.
 func currentAlerts(r kv.Source, clearedFrom Millis) []Alert {
-	if clusterVersion(r) < uncappedSince {
-		return latestAlerts(r)
-	}
 	list := openAlerts(r)
 	kv.Scan(r, tAlertEnded.Key(), tAlertEnded.Key().Time(int64(clearedFrom)), ascending, func(k kv.Key, _ []byte) bool {
 		if a, there := kv.Get[Alert](r, tAlert.OfID(k.LastID())); there {
 			list = append(list, a)
 		}
 		return true
-	})
-	return list
-}
-
-func latestAlerts(r kv.Source) (list []Alert) {
-	const count = 200 // old logs depend on it
-	kv.Scan(r, tAlertTime.Key(), nil, descending, func(k kv.Key, _ []byte) bool {
-		a, _ := kv.Get[Alert](r, tAlert.OfID(k.LastID()))
-		list = append(list, a)
-		return len(list) < count
 	})
 	return list
 }
@@ -130,7 +116,7 @@ func (v *View) UntakenAlertsIn(ops []*op.Op) ([]Alert, error) {
 func (v *View) ExerciseOfAlert(a Alert) (string, error) {
 	return kv.Ask(v.r, func(r kv.Source) string {
 		site, _ := kv.Get[Site](r, tSite.Key())
-		if a.Unit.Site() == site.Number && clusterVersion(r) >= HelpSince {
+		if a.Unit.Site() == site.Number && isUpgraded(r) {
 			return a.ownMark()
 		}
 		exercise, _ := currentExercise(r)

@@ -13,18 +13,15 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-// annotationsSince is the cluster version that added annotations.
-const annotationsSince = 10
-
 // annotationSubject declares what people draw on the map. See Annotations in DESIGN.md.
 func annotationSubject() subject {
 	return subject{
 		commands: commands{
 			command.AnnotationSet: onCommand[AnnotationChange]{
-				run: (*change).setAnnotation, since: annotationsSince, audit: "annotation.set", class: Holdable,
+				run: (*change).setAnnotation, audit: "annotation.set", class: Holdable,
 			},
 			command.AnnotationDelete: onCommand[IDKey]{
-				run: (*change).deleteAnnotation, since: annotationsSince, audit: "annotation.delete",
+				run: (*change).deleteAnnotation, audit: "annotation.delete",
 				class: Holdable,
 			},
 		},

@@ -76,9 +76,6 @@ func (v annotationVersion) check() error {
 
 // takeAnnotation merges another site's version with ours, and passes on whatever is new.
 func (c *change) takeAnnotation(x annotationOp, o *op.Op, _ uint64) error {
-	if !c.clusterReached(annotationsSince) {
-		return errNeedsUpgrade
-	}
 	if err := x.Version.check(); err != nil {
 		return err
 	}
@@ -135,9 +132,6 @@ func (c *change) refuseAnnotation(v annotationVersion, from fusion.Site) {
 }
 
 func (c *change) takeAnnotationRefusal(x annotationRefusalOp, o *op.Op, _ uint64) error {
-	if !c.clusterReached(annotationsSince) {
-		return errNeedsUpgrade
-	}
 	if stored, known := kv.Get[storedAnnotation](c, annotationKey(x.ID)); known && stored.Latest.Command == x.Command {
 		stored.Full = append(without(stored.Full, o.Origin), o.Origin)
 		c.Save(annotationKey(x.ID), stored)
@@ -173,7 +167,7 @@ func annotationAudience(r kv.Source, stored storedAnnotation) (sites []fusion.Si
 // keep each change unread, until it had no room left for other ops that must wait.
 func showsAnnotations(r kv.Source, s fusion.Site) bool {
 	p, _ := kv.Get[Peer](r, tPeer.OfSite(s))
-	return p.enrolled() && releaseOf(r, s).Version >= annotationsSince
+	return p.enrolled() && !mayRun02(r, s)
 }
 
 // queueAnnotations makes later commands send a site all annotations that are for it.

@@ -98,29 +98,6 @@ func TestAnnotationsGoUpAndDownAndToPartnersButNotSideways(t *testing.T) {
 	partner.wantDrawn("county")
 }
 
-func TestAnOlderSiteGetsAnnotationsOnlyAfterItsUpgrade(t *testing.T) {
-	t.Parallel()
-	s, older := releasedSite(t, 1), federatedV1(t, 2)
-	enrolBoth(s, older)
-	settleSites(s, older)
-	unread := must[int](t)(older.view().Blocked(1))
-	const moreThanABatch = 210
-	for i := range byte(moreThanABatch) {
-		s.draw(i+1, "")
-	}
-	settleSites(s, older)
-	s.wantAnnotationSites(1, "[{2 站2 false release}]")
-	if n := must[int](t)(older.view().Blocked(1)); n != unread {
-		t.Errorf("it keeps %d ops unread", n)
-	}
-	older.do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
-	older.do(command.ReleaseSet, state.ReleaseName{Name: "v2"})
-	settleSites(s, older)
-	if n := len(older.annotations()); n != moreThanABatch {
-		t.Errorf("it has %d annotations", n)
-	}
-}
-
 func TestARestoredSiteGetsAnnotationsBackIncludingItsOwn(t *testing.T) {
 	t.Parallel()
 	sites := nestedSites(t, 2)

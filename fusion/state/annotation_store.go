@@ -98,7 +98,7 @@ func (c *change) adoptVersion(stored *storedAnnotation, v annotationVersion) {
 	}
 	if old.Danger && !a.Danger {
 		c.Delete(tZoneVisits.OfID(a.ID))
-		stored.WasZone = c.clusterReached(HelpSince)
+		stored.WasZone = isUpgraded(c)
 	}
 	stored.Latest, stored.Adopted, stored.Sketched = v, c.at(), nil
 	if a.Site == c.self().Number {

@@ -13,9 +13,6 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-// AnswersSince is the cluster version that added answers, and the names of other sites' divisions.
-const AnswersSince = 10
-
 // MaxMoved limits the number of moved people in one answer.
 const MaxMoved = 99_999
 
@@ -155,12 +152,11 @@ func messagesOf(r kv.Source, n Notice) []Notice {
 // person's answer is about the storm, and not about one of its warnings. Only notices that pass a test are read.
 func (c *change) parallelWarnings(n Notice, test func(fusion.ID) bool) (list []Notice) {
 	hazard := n.Part(0).HazardName()
-	if hazard == "" || !c.clusterReached(AnswersSince) {
+	if hazard == "" {
 		return nil
 	}
-	uncapped, limit := c.clusterReached(uncappedSince), formerCap(c, maxReplaced)
-	for _, id := range idsUnder(c, tNotice.Named(openNoticeTag), formerCap(c, maxRelated)) {
-		if id == n.ID || len(list) == limit || (uncapped && !test(id)) {
+	for _, id := range idsUnder(c, tNotice.Named(openNoticeTag), noLimit) {
+		if id == n.ID || !test(id) {
 			continue
 		}
 		m, _ := kv.Get[Notice](c, noticeKey(id))
@@ -316,7 +312,7 @@ func answerKey(id fusion.ID, s fusion.Site, unit fusion.Number) kv.Key {
 }
 
 func (l *recipientList) indexAnswers(old, r Recipient) {
-	newlyMerged := r.Why == MergedAway && old.Why != MergedAway && l.change.clusterReached(AnswersSince)
+	newlyMerged := r.Why == MergedAway && old.Why != MergedAway
 	if r.Answers != old.Answers || newlyMerged {
 		l.change.Save(answerKey(l.notice.ID, r.Site, r.Unit), answerRow{r.Division, r.Answers, r.Why == MergedAway})
 	}

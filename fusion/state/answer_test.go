@@ -28,22 +28,19 @@ func (s *site) wantSum(id fusion.ID, want state.AnswerSum) []state.PlaceAnswers 
 
 func TestAnswersSurviveUpdatesAndCountOnceAtEverySite(t *testing.T) {
 	w := newWarnedCounty(t, 2)
-	province, olderCity, county := w.all[0], w.all[1], w.all[2]
+	province, city, county := w.all[0], w.all[1], w.all[2]
 	province.do(command.ReleaseSet, state.ReleaseName{Name: "new"})
 	spreadEvidence(w.all...)
 	name := state.DivisionName{Code: "331124101000", Name: "古市镇"}
 	county.do(command.DivisionName, state.DivisionNaming{Names: []state.DivisionName{name}})
 	county.textAnswer(w.id, 0, state.Statement{AtPost: new(true), Moved: new(20)})
 	county.textAnswer(w.id, 0, state.Statement{Moved: new(30)})
-	spreadEvidence(olderCity, county)
-	spreadEvidence(province, olderCity) // the same row comes first without its answers
+	spreadEvidence(city, county)
+	spreadEvidence(province, city)
 	spreadEvidence(w.all...)
-	olderCity.wantSum(w.id, state.AnswerSum{})
+	city.wantSum(w.id, state.AnswerSum{AtPost: 1, Moved: 30, Reporters: 1})
 	if got := must[[]state.DivisionName](t)(province.view().DivisionNames()); len(got) != 1 || got[0] != name {
 		t.Errorf("the province knows %v", got)
-	}
-	if got := must[[]state.DivisionName](t)(olderCity.view().DivisionNames()); len(got) != 0 {
-		t.Errorf("an older site was sent %v", got)
 	}
 
 	update := province.warn(rainstorm(warning.Update, "b", 1, "a"))

@@ -10,26 +10,21 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-// ArrivalsSince is the cluster version that added arrivals.
-const ArrivalsSince = 10
-
 // arrivalSubject declares the received warnings that aren't distributed.
 func arrivalSubject() subject {
 	return subject{
 		commands: commands{
 			command.ArrivalAdd: onCommand[WarningArrival]{
-				run: (*change).addArrival, since: ArrivalsSince, reserve: wholeReserve,
-				files:   func(a WarningArrival) []string { return hashesOf(a.Notice().Files()) },
-				version: func(a WarningArrival) uint32 { return a.Intake.version() },
-				class:   Holdable,
+				run: (*change).addArrival, reserve: wholeReserve,
+				files: func(a WarningArrival) []string { return hashesOf(a.Notice().Files()) },
+				class: Holdable,
 			},
 			command.ArrivalRelease: onCommand[ArrivalRelease]{
-				run: (*change).releaseArrival, since: ArrivalsSince, audit: "notice.pass_on", reserve: wholeReserve,
-				version: func(x ArrivalRelease) uint32 { return x.Intake.version() },
-				class:   Holdable,
+				run: (*change).releaseArrival, audit: "notice.pass_on", reserve: wholeReserve,
+				class: Holdable,
 			},
 			command.ArrivalClose: onCommand[ArrivalClosing]{
-				run: (*change).closeArrival, since: ArrivalsSince, audit: "notice.dismiss", reserve: wholeReserve,
+				run: (*change).closeArrival, audit: "notice.dismiss", reserve: wholeReserve,
 				class: Holdable,
 			},
 		},
@@ -63,8 +58,6 @@ type IntakeChanges struct {
 	Chosen   bool `json:"chosen,omitempty"`   // a dispatcher chose the area
 	Partial  bool `json:"partial,omitempty"`  // it changes a warning only for some townships, so that one stays in force
 }
-
-func (x IntakeChanges) version() uint32 { return needs(FieldsSince, x != IntakeChanges{}) }
 
 // ArrivalState says how much attention an arrival gets.
 type ArrivalState string

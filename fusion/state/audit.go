@@ -143,10 +143,8 @@ func (d *differences) compare(field string, old, fresh any) {
 // described makes a command's audit entry say what it has changed.
 func described[T any](run func(*change, T) error, find func(kv.Source, T) differences) func(*change, T) error {
 	return func(c *change, x T) error {
-		if c.clusterReached(LoginsSince) {
-			d := find(c, x)
-			c.detail, c.access = strings.Join(d.lines, "; "), d.access
-		}
+		d := find(c, x)
+		c.detail, c.access = strings.Join(d.lines, "; "), d.access
 		return run(c, x)
 	}
 }

@@ -9,15 +9,13 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-const baseMapsSince = 10
-
 // baseMapSubject declares the files of base maps. They lie beside the record: see package basemap.
 func baseMapSubject() subject {
 	return subject{
 		commands: commands{
-			command.BaseMapAdd:  onCommand[MapFile]{run: (*change).addMap, since: baseMapsSince, audit: "map.add"},
-			command.BaseMapSet:  onCommand[MapChange]{run: (*change).setMap, since: baseMapsSince, audit: "map.set"},
-			command.BaseMapDrop: onCommand[IDKey]{run: (*change).dropMap, since: baseMapsSince, audit: "map.drop"},
+			command.BaseMapAdd:  onCommand[MapFile]{run: (*change).addMap, audit: "map.add"},
+			command.BaseMapSet:  onCommand[MapChange]{run: (*change).setMap, audit: "map.set"},
+			command.BaseMapDrop: onCommand[IDKey]{run: (*change).dropMap, audit: "map.drop"},
 		},
 		events: events{"base_map": eventOf[MapFile]},
 	}

@@ -9,7 +9,6 @@ import (
 
 func TestBaseMapsAreCheckedAndLimited(t *testing.T) {
 	s := sampleSite(t)
-	s.upgradeTo(state.ClusterVersion)
 	m := state.MapFile{
 		Label:   state.MapLabel{Name: "街道", Role: "street", Datum: "wgs84"},
 		Content: state.MapContent{Size: 1, Format: "vector", Bounds: []float64{120, 28, 121, 29}},

@@ -51,26 +51,8 @@ func indexRecords(t *testing.T, s *site) (count int) {
 	return count
 }
 
-func TestBlocksTakeFewerRecordsThanSingleEntries(t *testing.T) {
-	r := rand.New(rand.NewPCG(1, 1))
-	blocks, single := sampleSite(t), sampleSite(t)
-	blocks.do(command.VersionRaise, state.VersionChange{Version: 2}) // from this version on the index has blocks
-	for range 300 {
-		m := messageTo(10002)
-		// Leave out texts in which all pairs differ.
-		for m.Text = randomText(r); len(m.Text) > 1000; m.Text = randomText(r) {
-		}
-		blocks.do(command.MessagePost, m)
-		single.do(command.MessagePost, m)
-	}
-	if a, b := indexRecords(t, blocks), indexRecords(t, single); a == 0 || a > b/2 {
-		t.Errorf("%d records of the index with blocks, %d without", a, b)
-	}
-}
-
 func TestBlocksWaitForTheEndOfAStormWhileSearchFindsEverything(t *testing.T) {
 	s := sampleSite(t)
-	s.do(command.VersionRaise, state.VersionChange{Version: state.BatchSince})
 	post := func(count int, pause int64) {
 		for range count {
 			m := messageTo(10002)
@@ -98,45 +80,43 @@ func TestBlocksWaitForTheEndOfAStormWhileSearchFindsEverything(t *testing.T) {
 	}
 }
 
-// One site raises its version in the middle of the test, the other never does.
-func TestBlocksFindWhatSingleEntriesFind(t *testing.T) {
+func TestBlocksFindWhatReadingEveryTextFinds(t *testing.T) {
 	r := rand.New(rand.NewPCG(2, 1))
-	blocks, single := sampleSite(t), sampleSite(t)
+	s := sampleSite(t)
 	for i := range 500 {
-		if i == 100 {
-			blocks.do(command.VersionRaise, state.VersionChange{Version: 2})
-		}
 		m := messageTo(10002)
 		m.Text = randomText(r)
-		m.At = state.Millis(startTime + int64(i)*1000)
-		m.HLC = uint64(m.At) << 16
-		blocks.do(command.MessagePost, m)
-		single.do(command.MessagePost, m)
+		s.do(command.MessagePost, m)
 		if i%200 == 199 {
-			drop := state.ExpireChange{Now: m.At, Messages: m.At - 150_000}
-			for range 6 { // one command has a limit
-				blocks.do(command.Expire, drop)
-				single.do(command.Expire, drop)
+			s.tidy(state.Millis(s.now - 150_000))
+		}
+	}
+	if indexRecords(t, s) == 0 {
+		t.Fatal("there are no blocks")
+	}
+	kept := must[[]state.Message](t)(s.view().Messages(state.MessageFilter{Limit: state.MaxLimit}))
+	for query, written := range map[string]string{
+		"水位": "水位", "上涨dam": "上涨Dam", "7号需要担架": "７号需要担架", "no. 道路": "no. 道路", "塌方": "塌方",
+		"镇镇": "镇镇", "永": "永", "ＤＡＭ": "Dam", "nothing of the kind": "nothing",
+	} {
+		var want []uint64
+		for _, m := range kept {
+			if strings.Contains(m.Text, written) {
+				want = append(want, m.Seq)
 			}
 		}
-	}
-	for _, query := range []string{"水位", "上涨dam", "7号需要担架", "no. 道路", "塌方", "镇镇", "永", "ＤＡＭ", "nothing of the kind"} {
-		if a, b := searchSeqs(t, blocks, query), searchSeqs(t, single, query); !slices.Equal(a, b) {
-			t.Errorf("%q: %d found with blocks, %d without", query, len(a), len(b))
+		if got := searchSeqs(t, s, query); !slices.Equal(got, want) {
+			t.Errorf("%q: %d found, want %d", query, len(got), len(want))
 		}
 	}
-	// Delete all messages: the index must then be empty.
-	for blocks.apply(blocks.command(command.Expire, state.ExpireChange{Now: state.Millis(blocks.now), Messages: state.Millis(blocks.now + 10_000_000)})); len(searchSeqs(t, blocks, "水位")) > 0; {
-		blocks.do(command.Expire, state.ExpireChange{Now: state.Millis(blocks.now), Messages: state.Millis(blocks.now + 10_000_000)})
-	}
-	if left := indexRecords(t, blocks); left != 0 {
+	s.tidy(state.Millis(s.now + 10_000_000))
+	if left := indexRecords(t, s); left != 0 {
 		t.Errorf("%d records of the index are left when all messages are gone", left)
 	}
 }
 
 func TestABlockIsNeverTooLargeForTheCommandThatCompletesIt(t *testing.T) {
 	s := sampleSite(t)
-	s.do(command.VersionRaise, state.VersionChange{Version: 2})
 	r := rand.New(rand.NewPCG(1, 2))
 	texts := make([]string, 18)
 	for i := range texts {
@@ -185,7 +165,6 @@ func longestText(first rune) string {
 
 func TestALongTextIsNeverTooLargeForTheCommandThatForgetsIt(t *testing.T) {
 	s := sampleSite(t)
-	s.upgradeTo(state.ClusterVersion)
 	long := longestText('一')
 	for _, text := range []string{string([]rune(long)[:3990]), long, long, long, "水位", "水位"} {
 		m := messageTo(10002)

@@ -20,7 +20,7 @@ func bulletinSubject() subject {
 	return subject{
 		commands: commands{
 			command.BulletinSend: onCommand[Bulletin]{
-				run: (*change).sendBulletin, since: bulletinsSince, class: FollowUp, reserve: wholeReserve,
+				run: (*change).sendBulletin, class: FollowUp, reserve: wholeReserve,
 			},
 		},
 		events: events{"bulletin": eventOf[SiteBulletin]},
@@ -30,7 +30,6 @@ func bulletinSubject() subject {
 }
 
 const (
-	bulletinsSince   = 10 // a cluster version
 	bulletinRef      = "bulletin"
 	maxBulletinItems = 12
 	maxBulletinText  = 48 // octets of a name or a place
@@ -77,9 +76,6 @@ func (b Bulletin) check() error {
 
 // takeBulletin stores a bulletin. It may overtake the news that its site is ours, so only readers check that.
 func (c *change) takeBulletin(b Bulletin, o *op.Op, seq uint64) error {
-	if !c.clusterReached(bulletinsSince) {
-		return errNeedsUpgrade
-	}
 	old, _ := kv.Get[SiteBulletin](c, siteBulletinsKey().Site(o.Origin))
 	sender, place, isLater := c.peerOf(o.Origin), Described{o.Incarnation, seq}, c.isLaterOp(o, seq, old.Op)
 	if c.isProvisionalSender(o.Incarnation) { // it has no place in its site's stream, whose next bulletin replaces it
@@ -132,7 +128,7 @@ func (v *View) DueBulletin() (*Bulletin, error) {
 		self, _ := kv.Get[Site](r, tSite.Key())
 		place, _ := kv.Get[SitePlace](r, placeKey())
 		to := place.Parent
-		if to == 0 || !peerOf(r, to).enrolled() || min(clusterVersion(r), releaseOf(r, to).Version) < bulletinsSince {
+		if to == 0 || !peerOf(r, to).enrolled() || mayRun02(r, to) {
 			return nil
 		}
 		b := v.ownBulletin(r, self.Number)

@@ -17,9 +17,6 @@ func TestACitySeesItsCountysOwnWarningsAndLevelsWithTheirEnds(t *testing.T) {
 	all := warningTree(t)
 	city, county := all[1], all[2]
 	county.warn(rainstorm(warning.Alert, "own", 0))
-	if b := county.dueBulletin(); b != nil {
-		t.Errorf("a city that may run an older release is sent %+v", b)
-	}
 	city.do(command.ReleaseSet, state.ReleaseName{Name: "new"})
 	city.warn(rainstorm(warning.Alert, "from above", 0))
 	exercise, unlisted := rainstorm(warning.Alert, "exercise", 0), rainstorm(warning.Alert, "for nobody", 0)

@@ -15,8 +15,7 @@ func burstSubject() subject {
 		commands: commands{
 			command.BurstIndex: onCommand[Burst]{
 				run: (*change).indexBurst, class: Holdable,
-				files:   func(x Burst) []string { return []string{x.File} },
-				version: func(x Burst) uint32 { return needs(TimelinesSince, x.SketchCame != 0) },
+				files: func(x Burst) []string { return []string{x.File} },
 			},
 			command.BurstSketch: onCommand[Sketch]{run: (*change).sendSketch, class: FollowUp},
 		},

@@ -191,7 +191,7 @@ func (c *change) arriveBurst(announced Burst) {
 	c.Delete(announcedKey(announced.ID))
 	stored, there := kv.Get[Burst](c, tBurst.OfID(announced.ID))
 	announced.Arrived, announced.SketchCame = c.at(), stored.SketchCame
-	if stored.Thin && c.clusterReached(TimelinesSince) {
+	if stored.Thin {
 		announced.SketchCame = stored.Arrived
 	}
 	haveRecording := there && !stored.OnItsWay() && !stored.Thin

@@ -11,7 +11,6 @@ func callSubject() subject {
 		commands: commands{
 			command.CallLog: onCommand[CallRecord]{
 				run: (*change).logCall, class: Holdable, reserve: reserveShare, // a missed call may be a call for help
-				version: func(x CallRecord) uint32 { return needs(PlansSince, x.Exercise != "") },
 			},
 		},
 		events:    events{"call": eventOf[CallRecord]},
@@ -84,25 +83,16 @@ func (r CallRecord) missedKey() kv.Key { return tMissedCall.At(int64(r.Start), r
 // indexMissed keeps a call in the index until it is returned or deleted. Without the index the queue would read
 // the thousands of calls that a warning makes.
 func (c *change) indexMissed(r CallRecord, waits bool) {
-	if waits && c.clusterReached(QueueSince) {
+	if waits {
 		c.Set(r.missedKey(), kv.Present)
 	} else if kv.Has(c, r.missedKey()) {
 		c.Delete(r.missedKey())
 	}
 }
 
-// MissedCalls lists the calls since a time that nobody has returned, the oldest first. From QueueSince on it lacks
-// those that were logged before that version.
+// MissedCalls lists the calls since a time that nobody has returned, the oldest first.
 func (v *View) MissedCalls(since Millis) (list []CallRecord, _ error) {
-	version, err := v.ClusterVersion()
-	if err != nil {
-		return nil, err
-	}
-	index := tMissedCall
-	if version < QueueSince {
-		index = tCallTime
-	}
-	err = oldest(v, index.Key(), since, tCall.OfID, func(_ Millis, r CallRecord) bool {
+	err := oldest(v, tMissedCall.Key(), since, tCall.OfID, func(_ Millis, r CallRecord) bool {
 		if r.isUnreturned() {
 			list = append(list, r)
 		}

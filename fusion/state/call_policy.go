@@ -71,7 +71,7 @@ func (p CallPolicy) String() string {
 // setCallPolicy changes the rules of later notices. Open ones keep theirs, since recipients name a rule by its place.
 func (c *change) setCallPolicy(p CallPolicy) error {
 	old, there := kv.Get[CallPolicy](c, callPolicyKey())
-	if err := checkRevision(there, old.Revision, p.Revision, "set of rules"); err != nil {
+	if err := c.checkRevision(there, old.Revision, p.Revision, "set of rules"); err != nil {
 		return err
 	}
 	if !p.Edited {

@@ -125,7 +125,7 @@ func (c *change) isLostHere(n fusion.Number, from fusion.Site) bool {
 // whose group we have ended or no longer share.
 func (c *change) passOnForeign(m *Message, from fusion.Site) bool {
 	i := slices.IndexFunc(m.To, func(to fusion.Number) bool { return c.isLostHere(to, from) })
-	if i < 0 || !c.clusterReached(DutyRoomSince) {
+	if i < 0 {
 		return false
 	}
 	lost := m.To[i]

@@ -137,16 +137,24 @@ func checkHash(h string) error {
 
 // checkRevision compares the revision that the caller has seen with the current one. The caller passes 0 to
 // make a new object.
-func checkRevision(there bool, current, seen uint64, what string) error {
+func (c *change) checkRevision(there bool, current, seen uint64, what string) error {
 	switch {
 	case seen == 0 && there:
 		return conflict("already_exists", "the %s exists already", what)
 	case seen != 0 && !there:
 		return conflict("gone", "the %s is no more", what)
-	case seen != current:
+	case c.meantRevision(seen, current) != current:
 		return conflict("revision_conflict", "the %s was changed by somebody else: revision %d, you saw %d", what, current, seen)
 	}
 	return nil
+}
+
+// checkDeletion is checkRevision for a deletion, which needn't name a revision.
+func (c *change) checkDeletion(k NumberKey, current uint64, what string) error {
+	if k.Revision == 0 {
+		return nil
+	}
+	return c.checkRevision(true, current, k.Revision, what)
 }
 
 // kindOf returns what a number belongs to: "group", "unit", "position", or "" if it is free.
@@ -168,7 +176,7 @@ func kindOf(r kv.Source, n fusion.Number) string {
 // checkNumberFor checks that a number is well-formed, and that it is free or belongs to the given kind of
 // object.
 func checkNumberFor(r kv.Source, n fusion.Number, kind string) error {
-	needsNone := kind == "unit" && (n.InBook() || (n.Undialled() && clusterVersion(r) >= UndialledSince))
+	needsNone := kind == "unit" && (n.InBook() || n.Undialled())
 	if err := checkNumber(n); err != nil && !needsNone {
 		return err
 	}

@@ -9,19 +9,16 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-// CheckupSince is the cluster version that added checkups, and answers to probes on thin bearers.
-const CheckupSince = 10
-
 // checkupSubject declares the tests before the season.
 func checkupSubject() subject {
 	return subject{commands: commands{
 		command.CheckupBegin: onCommand[CheckupStart]{
-			run: (*change).beginCheckup, since: CheckupSince, audit: "checkup.begin"},
-		command.CheckupReport: onCommand[CheckupReport]{run: (*change).reportCheckup, since: CheckupSince},
+			run: (*change).beginCheckup, audit: "checkup.begin"},
+		command.CheckupReport: onCommand[CheckupReport]{run: (*change).reportCheckup},
 		command.CheckupStop: onCommand[CheckupStop]{
-			run: (*change).stopCheckup, since: CheckupSince, audit: "checkup.stop"},
+			run: (*change).stopCheckup, audit: "checkup.stop"},
 		command.CheckupConfirm: onCommand[CheckupConfirmation]{
-			run: (*change).confirmCheckup, since: CheckupSince, audit: "checkup.confirm"},
+			run: (*change).confirmCheckup, audit: "checkup.confirm"},
 	}}
 }
 

@@ -106,7 +106,7 @@ func (c *change) isOfStandingOrder(x *ownCircular) bool {
 		id, _ = idIn(name) // orderRef has written it
 	}
 	r, _ := findOrder(c, id)
-	return r.Stands(c.at()) && c.clusterReached(DurationsSince)
+	return r.Stands(c.at()) && isUpgraded(c)
 }
 
 func (c *change) abandon(h *heldCircular, sites tree.Set, why ledger.Fate) {

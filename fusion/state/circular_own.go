@@ -46,8 +46,8 @@ func (c *change) splitAudience(t op.Type, to []fusion.Site) (circular tree.Set, 
 	if !far.Empty() && !t.NeighboursOnly() {
 		self := c.self().Number
 		thin := linksOf(c, self).Thin.Or(thinNeighbours(c, self))
-		if parent := tree.SetOf(treeOf(c).Parents.Get(self)).And(thin); isVouchable(t) && !parent.Empty() &&
-			c.clusterReached(ThinSince) && readVouched(c, far.Or(parent)) {
+		parent := tree.SetOf(treeOf(c).Parents.Get(self)).And(thin)
+		if isVouchable(t) && !parent.Empty() && readVouched(c, far.Or(parent)) {
 			thin = thin.Minus(parent)
 		}
 		fast := routesOf(c).Fast.Or(c.treeNeighbours().Minus(thin))

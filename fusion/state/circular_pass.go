@@ -50,9 +50,6 @@ func openParcel(r kv.Source, p op.Parcel, self fusion.Site) (*op.Circular, error
 
 // takeParcel applies a circular if it is for this site, and passes it on to the others of our branch.
 func (c *change) takeParcel(p op.Parcel, o *op.Op, _ uint64) error {
-	if !c.clusterReached(TreeSince) {
-		return errNeedsUpgrade
-	}
 	self := c.self().Number
 	x, err := openParcel(c, p, self)
 	if err != nil {
@@ -155,9 +152,6 @@ func (c *change) sendCircularAcks() {
 }
 
 func (c *change) takeCircularAcks(x acksOp, o *op.Op, _ uint64) error {
-	if !c.clusterReached(TreeSince) {
-		return errNeedsUpgrade
-	}
 	if len(x.Acks) > maxCircularAcks {
 		return bad("bad_payload", "an op has at most %d acknowledgements", maxCircularAcks)
 	}
@@ -249,9 +243,7 @@ func deferredAckKey(message *op.Op) kv.Key {
 
 // mayConfirm reports whether a circular's op can be acknowledged now.
 func (c *change) mayConfirm(o *op.Op, h *heldCircular) bool {
-	if c.clusterReached(ThinSince) {
-		o = o.Inside()
-	}
+	o = o.Inside()
 	if o.Type != op.MessageSent || kv.Has(c, tMessage.OfID(o.ID)) {
 		return true
 	}

@@ -16,7 +16,7 @@ func conditionSubject() subject {
 	return subject{
 		commands: commands{
 			command.ConditionReport: onCommand[ConditionReport]{
-				run: (*change).reportCondition, since: TreeSince, class: Housekeeping, reserve: wholeReserve,
+				run: (*change).reportCondition, class: Housekeeping, reserve: wholeReserve,
 			},
 		},
 		ops:   ops{op.ConditionsTold: onOp[conditionsOp]{thin: op.Later, fromSite: (*change).takeConditions, vital: true}},
@@ -155,9 +155,6 @@ const (
 )
 
 func (c *change) takeConditions(x conditionsOp, o *op.Op, _ uint64) error {
-	if !c.clusterReached(TreeSince) {
-		return errNeedsUpgrade
-	}
 	if len(x.Sites) > conditionsInOp {
 		return bad("bad_payload", "an op has at most %d conditions", conditionsInOp)
 	}

@@ -335,9 +335,6 @@ func (c *change) saveMinute(m Minute) {
 
 // admitConference refuses a conference if too many are being held.
 func (c *change) admitConference() error {
-	if !c.clusterReached(OrdersStandSince) {
-		return c.trimConferences()
-	}
 	held := 0
 	for _, id := range kv.List[fusion.ID](c, tConferenceOf.Key()) {
 		if x, there := kv.Get[Conference](c, tConference.OfID(id)); there && x.End == 0 {
@@ -348,23 +345,6 @@ func (c *change) admitConference() error {
 		return fusion.E(fusion.Full, "too_many_conferences", "%d conferences are held", maxConferences)
 	}
 	return nil
-}
-
-// trimConferences deletes the oldest conference that has ended, as logs from before OrdersStandSince need it.
-func (c *change) trimConferences() error {
-	found := kv.Keys(c, tConferenceTime.Key(), noLimit)
-	if len(found) < maxConferences {
-		return nil
-	}
-	for _, k := range found {
-		x, _ := kv.Get[Conference](c, tConference.OfID(k.LastID()))
-		if x.End == 0 {
-			continue
-		}
-		c.forgetConference(k, x)
-		return nil
-	}
-	return fusion.E(fusion.Full, "too_many_conferences", "%d conferences are held", maxConferences)
 }
 
 // conferencesBefore lists the conferences that ended before until, as keys of the time index.

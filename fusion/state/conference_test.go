@@ -367,7 +367,6 @@ func TestACallThatArrivesLateDoesNotLetInWhoWasRemovedSince(t *testing.T) {
 
 func TestWhoCameByTelephoneDoesNotLead(t *testing.T) {
 	s, id := newMeeting(t)
-	s.do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	joinBy := func(unit fusion.Number, via string) {
 		s.do(command.ConferenceAttend, state.Attendance{Conference: id, Node: "a", People: []state.Presence{{Unit: unit, Name: unit.String(), Via: via}}})
 	}

@@ -43,7 +43,7 @@ func (c *change) setContact(x Contact) error {
 		return err
 	}
 	old, there := kv.Get[Contact](c, tContact.Of(x.Unit))
-	if err := checkRevision(there, old.Revision, x.Revision, "contact"); err != nil {
+	if err := c.checkRevision(there, old.Revision, x.Revision, "contact"); err != nil {
 		return err
 	}
 	for _, other := range []fusion.Number{x.Deputy, x.Superior} {
@@ -111,9 +111,6 @@ func (v *View) Contact(unit fusion.Number) (Contact, error) {
 	}
 	return v.withCurrentNumbers(x), err
 }
-
-// inBookSince is the cluster version that added people who are only in the address book, without a number.
-const inBookSince = 7
 
 // checkHasNumber refuses a unit that doesn't exist, or is only in the address book.
 func (c *change) checkHasNumber(n fusion.Number) error {

@@ -61,20 +61,9 @@ func TestWhenUnitsWereLastThereIsKept(t *testing.T) {
 	s.refused("bad_seen", command.UnitsSeen, state.UnitsSeen{Units: []state.Seen{{Unit: 10003, Via: "phone"}}})
 }
 
-func TestTheAddressBookWaitsForNodesThatKnowIt(t *testing.T) {
-	s := sampleSite(t)
-	if v := state.New().Since(s.command(command.ContactSet, state.Contact{Unit: 10003})); v != 5 {
-		t.Errorf("since version %d", v)
-	}
-}
-
 func TestSomebodyInTheAddressBookOnlyHasNoAccount(t *testing.T) {
 	s := sampleSite(t)
 	const n = fusion.FirstInBook
-	set := s.command(command.UnitSet, state.Unit{Number: n, Name: "孟川", Kind: state.PersonUnit})
-	if v := s.machine.Since(set); v != 7 {
-		t.Errorf("a person without a number needs cluster version %d, want 7", v)
-	}
 	s.do(command.UnitSet, state.Unit{Number: n, Name: "孟川", Kind: state.PersonUnit})
 	s.do(command.ContactSet, state.Contact{Unit: n, Mobiles: []string{"13900001111"}})
 	s.refused("bad_number", command.UnitSet, state.Unit{Number: n + 1, Name: "手台", Kind: state.TerminalUnit})

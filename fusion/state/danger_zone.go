@@ -25,7 +25,7 @@ const (
 func dangerZoneSubject() subject {
 	return subject{commands: commands{
 		command.ZoneVisitsSet: onCommand[ZoneVisits]{
-			run: (*change).setZoneVisits, since: annotationsSince, class: FollowUp, repeatable: true,
+			run: (*change).setZoneVisits, class: FollowUp, repeatable: true,
 		},
 	}, ops: ops{op.ZoneSketched: onOp[zoneSketchOp]{thin: op.Words, fromSite: (*change).takeZoneSketch}}}
 }
@@ -79,9 +79,9 @@ func (a Alert) OfZone() bool {
 // zoneField returns Alert.Zone for other sites, which aren't told the device. It is nil for a person's alert, where
 // the unit says enough, and if one of the sites is too old for the field.
 func (c *change) zoneField(a Alert, to []fusion.Site) *bool {
-	isOlder := func(s fusion.Site) bool { return s.Terminal() || releaseOf(c, s).Version < FieldsSince }
+	isOlder := func(s fusion.Site) bool { return s.Terminal() || mayRun03(c, s) }
 	switch {
-	case a.Unit != DutyRoom(a.Unit), !c.clusterReached(FieldsSince), slices.ContainsFunc(to, isOlder):
+	case a.Unit != DutyRoom(a.Unit), slices.ContainsFunc(to, isOlder):
 		return nil
 	case a.Device != "":
 		return new(a.isFrom(ZoneDevice))

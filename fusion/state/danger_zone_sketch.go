@@ -45,10 +45,10 @@ func zoneLevel(a Annotation) fusion.Precedence {
 
 // sitesToSketchFor returns those of the sites that get a sketch of an annotation.
 func (c *change) sitesToSketchFor(stored storedAnnotation, sites []fusion.Site) []fusion.Site {
-	if isZone := stored.WasZone || stored.Latest.Annotation.Danger; !isZone || !c.clusterReached(HelpSince) {
+	if isZone := stored.WasZone || stored.Latest.Annotation.Danger; !isZone || !isUpgraded(c) {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(sites), func(s fusion.Site) bool { return releaseOf(c, s).Version < HelpSince })
+	return slices.DeleteFunc(slices.Clone(sites), func(s fusion.Site) bool { return mayRun04(c, s) })
 }
 
 // sendZoneSketch sends a sketch also where the link is fast now, since that link may fail before the whole zone has left.
@@ -72,7 +72,7 @@ func (c *change) sendZoneSketch(whole annotationOp, sites []fusion.Site) {
 
 // takeZoneSketch merges a sketch as a version without a command, so the whole zone replaces it whenever that comes.
 func (c *change) takeZoneSketch(x zoneSketchOp, o *op.Op, _ uint64) error {
-	if !c.clusterReached(HelpSince) {
+	if !isUpgraded(c) {
 		return errNeedsUpgrade
 	}
 	if len(x.Moves)%2 != 0 || len(x.Moves) > 2*maxSketchCorners {

@@ -58,7 +58,6 @@ func TestDefinitionsAreChecked(t *testing.T) {
 func TestAGroupHasAtMostItsMembers(t *testing.T) {
 	t.Parallel()
 	s := sampleSite(t)
-	s.upgrade()
 	for i := range state.MaxMembers {
 		s.addUndialled(uint32(1+i), 10101)
 	}
@@ -247,7 +246,6 @@ func TestThePhonesOfAPositionAreExtensionsEachOnceAndFew(t *testing.T) {
 
 func TestADeletedTelephoneLeavesItsPositions(t *testing.T) {
 	s := sampleSite(t)
-	s.upgradeTo(6)
 	secret := &state.ExtensionSecret{MD5: strings.Repeat("a", 32), SHA256: strings.Repeat("b", 64)}
 	phones := []fusion.Number{10001, 10002, 10003}
 	for _, n := range phones {
@@ -255,9 +253,7 @@ func TestADeletedTelephoneLeavesItsPositions(t *testing.T) {
 	}
 	s.do(command.PositionSet, state.Position{Number: 10210, Name: "x", Phones: phones})
 	position := func() state.Position { return must[state.Position](t)(s.view().Position(10210)) }
-	s.do(command.ExtensionDelete, state.NumberKey{Number: 10001}) // older nodes keep it in the position
-	s.refused("extension_unknown", command.PositionSet, position())
-	s.upgradeTo(7)
+	s.do(command.ExtensionDelete, state.NumberKey{Number: 10001})
 	s.do(command.PositionSet, position())
 	s.do(command.ExtensionDelete, state.NumberKey{Number: 10002})
 	s.do(command.PositionSet, position())

@@ -53,9 +53,6 @@ type DisclosureScope struct {
 	EarlierOrders bool `json:"earlier_orders,omitempty"`
 }
 
-// earlierOrdersSince is the cluster version that added DisclosureScope.EarlierOrders.
-const earlierOrdersSince = 12
-
 // Disclosure (共享授权) lets a partner see something for a time, once it is approved. It never changes, but ends.
 type Disclosure struct {
 	ID fusion.ID `json:"id"`

@@ -11,21 +11,17 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-// RosterSince is the cluster version that added duty rosters, absences, edited call rules and tests of people.
-const RosterSince = 10
-
 // rosterSubject declares what decides who is called, and the tests of whether they can be.
 func rosterSubject() subject {
-	const since = RosterSince
 	return subject{commands: commands{
-		command.RosterSet:     onCommand[DutyRoster]{run: (*change).setRoster, since: since, audit: "roster.set"},
-		command.RosterMove:    onCommand[RosterMove]{run: (*change).moveInRosters, since: since},
-		command.AbsenceAdd:    onCommand[Absence]{run: (*change).addAbsence, since: since, audit: "roster.absent"},
-		command.AbsenceDelete: onCommand[IDKey]{run: (*change).deleteAbsence, since: since, audit: "roster.back"},
-		command.CallPolicySet: onCommand[CallPolicy]{run: (*change).setCallPolicy, since: since, audit: "notice.rules"},
-		command.ReachAsk:      onCommand[ReachRequest]{run: (*change).askReach, since: since, audit: "reach.test"},
-		command.ReachReport:   onCommand[ReachTest]{run: (*change).reportReach, since: since, class: Housekeeping},
-		command.ReachStop:     onCommand[ReachStop]{run: (*change).stopReach, since: since, audit: "reach.stop"},
+		command.RosterSet:     onCommand[DutyRoster]{run: (*change).setRoster, audit: "roster.set"},
+		command.RosterMove:    onCommand[RosterMove]{run: (*change).moveInRosters},
+		command.AbsenceAdd:    onCommand[Absence]{run: (*change).addAbsence, audit: "roster.absent"},
+		command.AbsenceDelete: onCommand[IDKey]{run: (*change).deleteAbsence, audit: "roster.back"},
+		command.CallPolicySet: onCommand[CallPolicy]{run: (*change).setCallPolicy, audit: "notice.rules"},
+		command.ReachAsk:      onCommand[ReachRequest]{run: (*change).askReach, audit: "reach.test"},
+		command.ReachReport:   onCommand[ReachTest]{run: (*change).reportReach, class: Housekeeping},
+		command.ReachStop:     onCommand[ReachStop]{run: (*change).stopReach, audit: "reach.stop"},
 	}}
 }
 
@@ -103,7 +99,7 @@ func (c *change) setRoster(x DutyRoster) error {
 	old, there := kv.Get[DutyRoster](c, rosterKey(x.Name))
 	before := old.Units() // they may have been deleted since
 	added := slices.DeleteFunc(x.Units(), func(n fusion.Number) bool { return slices.Contains(before, n) })
-	err := cmp.Or(checkRevision(there, old.Revision, x.Revision, "roster"), c.checkNamed(Audience{Units: added}))
+	err := cmp.Or(c.checkRevision(there, old.Revision, x.Revision, "roster"), c.checkNamed(Audience{Units: added}))
 	if err != nil {
 		return err
 	}

@@ -12,8 +12,7 @@ import (
 func entrySubject() subject {
 	return subject{
 		commands: commands{
-			command.EntryAdd: onCommand[Entry]{run: (*change).addEntry, since: 5, class: Holdable,
-				version: func(e Entry) uint32 { return needs(FieldsSince, e.Partner != nil) }},
+			command.EntryAdd: onCommand[Entry]{run: (*change).addEntry, class: Holdable},
 		},
 		events:    events{"entry": eventOf[Entry]},
 		retention: retainBy(messageAge, (*change).retainEntries, entriesBefore),
@@ -76,9 +75,6 @@ const (
 func (e Entry) Outage() bool {
 	return slices.Contains([]EntryKind{NodeDownEntry, NodeUpEntry, LinkDownEntry, LinkUpEntry}, e.Kind)
 }
-
-// DutyLogSince is the cluster version that added entries, incidents and the results of alerts.
-const DutyLogSince = 5
 
 func (c *change) addEntry(e Entry) error {
 	c.target = c.cmd.ID.String()
@@ -158,7 +154,7 @@ func (c *change) putEntry(e Entry) {
 
 // logPatch logs that groups were patched or parted: nothing else is left of a patch that has ended.
 func (c *change) logPatch(kind EntryKind, p Patch) {
-	if clusterVersion(c) < DutyLogSince {
+	if !c.follows(patchesAreLogged) {
 		return
 	}
 	e := Entry{ID: c.opID(string(kind) + " " + p.ID.String()), Kind: kind, Text: p.Name, Groups: p.Groups}

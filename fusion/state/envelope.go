@@ -9,16 +9,12 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
-// EnvelopesSince is the cluster version since which sites pass a stick's letters on unread. See "Sticks" in
-// fusion/relay/THIN.md.
-const EnvelopesSince = 12
-
 // envelopeSubject declares the encrypted letters from sticks. The record has no key, so the relay opens them.
 func envelopeSubject() subject {
 	return subject{
 		commands: commands{
 			command.EnvelopePass: onCommand[EnvelopePassing]{
-				run: (*change).passEnvelopes, since: EnvelopesSince, class: Holdable, reserve: envelopeReserve,
+				run: (*change).passEnvelopes, isNew: true, class: Holdable, reserve: envelopeReserve,
 			},
 		},
 		ops: ops{
@@ -120,7 +116,7 @@ func (c *change) sendEnvelope(e AddressedEnvelope) {
 }
 
 func (c *change) takeEnvelope(e Envelope, o *op.Op, _ uint64) error {
-	if !c.clusterReached(EnvelopesSince) {
+	if !isUpgraded(c) {
 		return errNeedsUpgrade
 	}
 	if err := e.check(); err != nil {
@@ -173,7 +169,7 @@ func (v *View) WithoutEnvelopes() (tree.Set, error) {
 		for s := range t.Members.All() {
 			// Either of the two may be behind, since a stick may be all that crosses.
 			e := entryOf(r, t, s)
-			if max(e.Version, releaseOf(r, s).Version) < EnvelopesSince || e.Box == (tree.Key{}) {
+			if max(e.Version, releaseOf(r, s).Version) <= PreviousVersion || e.Box == (tree.Key{}) {
 				old.Add(s)
 			}
 		}

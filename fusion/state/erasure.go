@@ -11,9 +11,9 @@ func erasureSubject() subject {
 	return subject{
 		commands: commands{
 			command.PersonErase: onCommand[NumberKey]{
-				run: (*change).erasePerson, since: LoginsSince, audit: "unit.erase",
+				run: (*change).erasePerson, audit: "unit.erase",
 			},
-			command.EventsErase: onCommand[EventErasure]{run: (*change).eraseEvents, since: LoginsSince},
+			command.EventsErase: onCommand[EventErasure]{run: (*change).eraseEvents},
 		},
 	}
 }

@@ -16,13 +16,13 @@ func exerciseSubject() subject {
 	return subject{
 		commands: commands{
 			command.ExerciseBegin: onCommand[ExerciseBeginning]{
-				run: (*change).beginExercise, since: 9, audit: "exercise.begin",
+				run: (*change).beginExercise, audit: "exercise.begin",
 			},
 			command.ExerciseEnd: onCommand[IDKey]{
-				run: (*change).endExercise, since: 9, audit: "exercise.end", reserve: wholeReserve, class: Holdable,
+				run: (*change).endExercise, audit: "exercise.end", reserve: wholeReserve, class: Holdable,
 			},
 			// Not audited: the audit must not reveal the scenario.
-			command.InjectPlay: onCommand[InjectChange]{run: (*change).playInject, since: 9, class: Housekeeping},
+			command.InjectPlay: onCommand[InjectChange]{run: (*change).playInject, class: Housekeeping},
 		},
 		events: events{"exercise": eventOf[Exercise]},
 		ops: ops{
@@ -163,7 +163,7 @@ func (c *change) closeExercise() {
 
 // followMark begins and ends exercises when the site's mark is set directly. No gateway takes part in those.
 func (c *change) followMark(before, after string) error {
-	if before == after || clusterVersion(c) < PlansSince {
+	if before == after || !c.follows(markBeginsExercise) {
 		return nil
 	}
 	if before != "" {

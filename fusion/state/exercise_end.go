@@ -10,22 +10,12 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-// exerciseEndsSince is the cluster version from which orders carry an exercise's mark, an exercise's end
-// also ends them and its scripted alerts, and an alert can be declared real.
-const exerciseEndsSince = 10
-
-// RealCallSince is the cluster version that added IncidentOpening.RealCall.
-const RealCallSince = 10
-
 // EndedWithExercise is the result of a scripted alert that was still open when its exercise ended.
 const EndedWithExercise = "演练结束" // "exercise ended"
 
 // cleanUpExercise ends what an exercise has left open. Alerts that people raised stay: one of them may be
 // real, and be the very reason for the end.
 func (c *change) cleanUpExercise(x Exercise) {
-	if clusterVersion(c) < exerciseEndsSince {
-		return
-	}
 	target := c.target // clearAlert overwrites the audit entry's target
 	for _, id := range scriptedAlerts(c, x.ID) {
 		if c.Roomy() { // the command may still write more
@@ -44,29 +34,20 @@ func (c *change) cleanUpExercise(x Exercise) {
 
 // endOrdersOf calls an exercise's orders off.
 func (c *change) endOrdersOf(x Exercise) {
-	for _, k := range sortedKeysOnce(append(openRollCallKeys(c), standingKeys(c, c.at(), standingOrdersKey())...)) {
+	for _, k := range sortedKeysOnce(append(openRollCallKeys(c), standingKeys(c, standingOrdersKey())...)) {
 		r, _ := kv.Get[RollCall](c, k)
-		switch canStand := c.clusterReached(OrdersStandSince); {
-		case r.Exercise != x.Name || !(r.IsOpenOrder() || (canStand && r.Stands(c.at()))):
+		switch {
+		case r.Exercise != x.Name || !(r.IsOpenOrder() || r.Stands(c.at())):
 		case c.Roomy():
 			c.endWithExercise(r)
-		case canStand:
+		default:
 			c.tendSoon(r.ID)
 		}
 	}
 }
 
 // endWithExercise writes no message, since everybody learns that the exercise is over.
-func (c *change) endWithExercise(old RollCall) {
-	if c.clusterReached(OrdersStandSince) {
-		c.endOrder(old, "")
-		return
-	}
-	r := old
-	r.End, r.Cause = c.at(), RollStopped
-	c.saveRollCall(r)
-	c.shareOrder(old, r)
-}
+func (c *change) endWithExercise(r RollCall) { c.endOrder(r, "") }
 
 // scriptedAlerts lists the alerts that an exercise's scenario has raised.
 func scriptedAlerts(r kv.Source, exercise fusion.ID) (list []fusion.ID) {
@@ -118,9 +99,6 @@ func (c *change) replaceByRealAlert(old Alert, id fusion.ID) {
 
 // markOfOrder returns the mark of a new roll-call or order.
 func (c *change) markOfOrder() string {
-	if clusterVersion(c) < exerciseEndsSince {
-		return ""
-	}
 	return c.self().Exercise
 }
 
@@ -128,7 +106,7 @@ func (c *change) markOfOrder() string {
 // real during an exercise too.
 func (c *change) markOfIncident(o IncidentOpening) string {
 	present := c.self().Exercise
-	if present == "" || clusterVersion(c) < exerciseEndsSince {
+	if present == "" {
 		return present
 	}
 	id, _ := fusion.ParseID(o.Key)
@@ -156,13 +134,11 @@ func (c *change) markOfIncident(o IncidentOpening) string {
 // markOfEntry returns the mark of a new entry of the duty log. Failures are always real, and an incident's
 // entries are as real as the incident, whenever they are written.
 func (c *change) markOfEntry(e Entry) string {
-	if clusterVersion(c) >= exerciseEndsSince {
-		if e.Outage() {
-			return ""
-		}
-		if x, there := kv.Get[Incident](c, tIncident.OfID(e.Incident)); there {
-			return x.Exercise
-		}
+	if e.Outage() {
+		return ""
+	}
+	if x, there := kv.Get[Incident](c, tIncident.OfID(e.Incident)); there {
+		return x.Exercise
 	}
 	return c.self().Exercise
 }
@@ -174,7 +150,7 @@ func (c *change) inRealDanger(unit fusion.Number) bool {
 }
 
 func (c *change) hasRealAlert(unit fusion.Number) bool {
-	return c.clusterReached(GatherSince) && slices.ContainsFunc(openAlerts(c), func(a Alert) bool {
+	return slices.ContainsFunc(openAlerts(c), func(a Alert) bool {
 		return a.Exercise == "" && a.Unit == unit
 	})
 }

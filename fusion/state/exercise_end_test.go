@@ -10,8 +10,7 @@ import (
 
 // siteInExercise begins an exercise at a cluster version, and plays its scripted alert.
 func siteInExercise(t *testing.T, version uint32) (s *site, exercise, scripted fusion.ID) {
-	s = sampleSite(t)
-	s.upgradeTo(version)
+	s = sampleSiteAt(t, version)
 	landslide := state.Inject{Kind: state.AlertInject, Title: "滑坡", From: 10002}
 	exercise = s.do(command.ExerciseBegin, state.ExerciseBeginning{Name: "防汛", Injects: []state.Inject{landslide}})
 	return s, exercise, s.do(command.InjectPlay, state.InjectChange{Exercise: exercise, N: 1})
@@ -35,14 +34,6 @@ func TestEndOfAnExerciseEndsItsScriptedAlertsAndOrdersButNoPersonsAlert(t *testi
 	}
 	if r, _, err := s.view().RollCall(order.ID); r.End == 0 || r.Exercise != "防汛" {
 		t.Errorf("the order: %+v, %v", r, err)
-	}
-}
-
-func TestEndOfAnExerciseInAnOlderLogLeavesItsAlertsOpen(t *testing.T) {
-	s, x, _ := siteInExercise(t, 9)
-	s.do(command.ExerciseEnd, state.IDKey{ID: x})
-	if open := must[[]state.Alert](t)(s.view().OpenAlerts()); len(open) != 1 {
-		t.Errorf("open alerts: %+v", open)
 	}
 }
 
@@ -130,7 +121,7 @@ func TestAnAlertHasTheSameMarkBeforeAndAfterItIsRecorded(t *testing.T) {
 		version      uint32
 		device, want string
 	}{
-		{state.HelpSince - 1, state.OutsideText + "13800000000", ""}, {state.HelpSince - 1, "phone", "防汛"},
+		{state.PreviousVersion, state.OutsideText + "13800000000", ""}, {state.PreviousVersion, "phone", "防汛"},
 		{state.ClusterVersion, "phone", ""},
 	} {
 		s, _, _ := siteInExercise(t, x.version)
@@ -143,7 +134,7 @@ func TestAnAlertHasTheSameMarkBeforeAndAfterItIsRecorded(t *testing.T) {
 }
 
 func TestAnAlertThatWasPressedBeforeAnExerciseBeganIsRealInAnOlderLogToo(t *testing.T) {
-	s, id, _ := siteInExercise(t, state.HelpSince-1)
+	s, id, _ := siteInExercise(t, state.PreviousVersion)
 	began := must[state.Exercise](t)(s.view().Exercise(id)).Began
 	for pressed, mark := range map[state.Millis]string{began - 1: "", began: "防汛"} {
 		raised := s.do(command.AlertRaise, state.Alert{Unit: 10001, Raised: pressed, Came: began})

@@ -115,7 +115,7 @@ func (c *change) deliverInject(i Inject) error {
 		if len(i.To) > 0 {
 			a.Group = i.To[0]
 		}
-		if c.clusterReached(HelpSince) {
+		if isUpgraded(c) {
 			a.Exercise = c.self().Exercise
 		}
 		return c.raiseAlert(a)

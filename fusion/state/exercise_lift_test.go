@@ -61,7 +61,7 @@ func TestAnExercisesCancellationNamesThePeopleWhoGotTheWarningByText(t *testing.
 
 func TestAnExercisesWarningThatComesAfterItsEndIsNotInForce(t *testing.T) {
 	for _, reversed := range []bool{false, true} {
-		county, town := withOlderSite(t, 9)
+		county, town := withUntoldSite(t)
 		exercise, marked := county.warnInExercise()
 		county.do(command.ExerciseEnd, state.IDKey{ID: exercise})
 		letters := county.owed(town.number())

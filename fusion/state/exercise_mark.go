@@ -1,7 +1,6 @@
 package state
 
 import (
-	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -35,10 +34,9 @@ func RadioDevice(radio uint32, gateway string) string {
 // script or an exercise's danger zone has given it. A note says if its sender may be playing.
 func (c *change) markAlert(a *Alert) {
 	exercise, goesOn := currentExercise(c)
-	isOutside := c.clusterReached(GatherSince) && (a.isOutside(exercise) || c.saidNoExercise(a.Unit) ||
-		isPartnersUnit(c, a.Unit))
+	isOutside := a.isOutside(exercise) || c.saidNoExercise(a.Unit) || isPartnersUnit(c, a.Unit)
 	takesPart := !isOutside && !c.beforeExercise(c.pressedAt(*a))
-	if !c.clusterReached(HelpSince) {
+	if !isUpgraded(c) {
 		c.markAsPlay(a, takesPart)
 		return
 	}
@@ -60,20 +58,6 @@ func (a Alert) ownMark() string {
 		return ""
 	}
 	return a.Exercise
-}
-
-// markAsPlay is markAlert before cluster version HelpSince.
-func (c *change) markAsPlay(a *Alert, takesPart bool) {
-	if takesPart {
-		a.Exercise = cmp.Or(a.Exercise, c.self().Exercise)
-	}
-	a.Text = c.withLateNote(a.Text, a.Exercise, c.pressedAt(*a))
-	// The sender may not know of the exercise: radios and cameras show no mark, and over a thin link a
-	// terminal shows it late.
-	if a.Exercise != "" && c.clusterReached(GatherSince) &&
-		a.isFrom(terminalDevice, radioPrefix, CameraAlarm, answerDevice) {
-		a.Text = withMayBeRealNote(a.Text)
-	}
 }
 
 // declarePlay gives an alert the mark of the present exercise, and takes it. Other sites that have it see it taken,
@@ -119,9 +103,6 @@ func (a Alert) isFrom(prefixes ...string) bool {
 	return slices.ContainsFunc(prefixes, func(p string) bool { return strings.HasPrefix(a.Device, p) })
 }
 
-// RealMessageSince is the cluster version that added Message.Real.
-const RealMessageSince = 10
-
 // staysReal reports whether a message that is posted during an exercise gets no mark from it.
 func (c *change) staysReal(m Message) bool {
 	switch {
@@ -138,15 +119,15 @@ func (c *change) staysReal(m Message) bool {
 }
 
 // isFromField reports whether a message comes from a terminal, a phone, or a user who is no dispatcher. These
-// writers can't set Message.Real. The rule applies from cluster version GatherSince on.
+// writers can't set Message.Real.
 func (c *change) isFromField(m Message) bool {
 	writer, isUser := kv.Get[User](c, tUser.Named(c.cmd.By))
 	byFieldUser := isUser && !writer.dispatches()
-	return c.isFromTerminal(m) || c.clusterReached(GatherSince) && (c.byPhone || byFieldUser)
+	return c.isFromTerminal(m) || c.byPhone || byFieldUser
 }
 
 func (c *change) isFromTerminal(m Message) bool {
-	return c.clusterReached(GatherSince) && m.From.Valid() && c.isOurTerminal(m.From)
+	return m.From.Valid() && c.isOurTerminal(m.From)
 }
 
 // promptArrival is the longest delay of a terminal's message that hasn't waited for a link.
@@ -256,17 +237,14 @@ func (c *change) saidNoExercise(unit fusion.Number) bool {
 	return !denied.IsZero() && denied == kv.IDAt(c, currentExerciseKey())
 }
 
-// WrittenSince is the cluster version since which a message or a report may say when it was written.
-const WrittenSince = 10
-
 // lateNote ends a text that was written during an exercise and arrived after its end. It says: "Please
 // verify: sent during the exercise, received only after its end".
 const lateNote = "（请核实：演练期间发出，演练结束后才收到）"
 
 // writtenAt returns when a message was written, or 0 if it didn't wait for a link.
 func (c *change) writtenAt(m Message) Millis {
-	// From cluster version GatherSince on, the time that a field terminal gave its message counts instead.
-	if m.Written == 0 && c.clusterReached(GatherSince) && c.isOurTerminal(m.From) {
+	// A field terminal dates its messages itself.
+	if m.Written == 0 && c.isOurTerminal(m.From) {
 		return m.At
 	}
 	return m.Written
@@ -274,7 +252,7 @@ func (c *change) writtenAt(m Message) Millis {
 
 // pressedAt returns when an alert's key was pressed, or 0 if the alert didn't wait for a link.
 func (c *change) pressedAt(a Alert) Millis {
-	if !c.clusterReached(GatherSince) || a.Came == 0 {
+	if a.Came == 0 {
 		return 0
 	}
 	return a.Raised

@@ -26,7 +26,7 @@ func TestAnSOSDuringAnExerciseIsRealUnlessItIsScripted(t *testing.T) {
 }
 
 func TestAnSOSDuringAnExerciseInAnOlderLogHasTheMark(t *testing.T) {
-	s, _, _ := siteInExercise(t, state.HelpSince-1)
+	s, _, _ := siteInExercise(t, state.PreviousVersion)
 	if a := alertOf(s, s.do(command.AlertRaise, state.Alert{Unit: 10001, Device: "phone"})); a.Exercise != "防汛" {
 		t.Errorf("%+v", a)
 	}

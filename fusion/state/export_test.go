@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"slices"
 
+	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
@@ -51,3 +52,29 @@ func AddPastOrders(tx kv.Tx, r RollCall, count int) error {
 	}
 	return o.Flush(tx)
 }
+
+// NoteRelease stores that another site is at a cluster version, which may be one that this program can't run.
+func NoteRelease(tx kv.Tx, s fusion.Site, incarnation uint64, version uint32) error {
+	o := kv.NewOverlay(tx)
+	o.Save(releaseKey(s, incarnation), Release{Version: version, Incarnation: incarnation})
+	return o.Flush(tx)
+}
+
+// AsEarlierRelease deletes the indexes, notes and fields that the earliest releases didn't write.
+func AsEarlierRelease(tx kv.Tx) error {
+	o := kv.NewOverlay(tx)
+	for _, prefix := range []kv.Key{tRollIndex.Key(), tStandingOrder.Key(), tOrderDue.Key(), tHeeded.Key(),
+		tLineage.Key(), revisionsKey()} {
+		o.Delete(kv.Keys(o, prefix, noLimit)...)
+	}
+	rewrite(o, tRollCall, func(r *RollCall) { r.UntilCalledOff = false })
+	return o.Flush(tx)
+}
+
+// NotesOfRevisions counts what the replay of an old log has noted.
+func NotesOfRevisions(r kv.Reader) int {
+	return len(kv.Keys(kv.NewOverlay(r), revisionsKey(), noLimit))
+}
+
+// DropExtension deletes a telephone and leaves it in its positions, as release 0.1 did.
+func DropExtension(tx kv.Tx, n fusion.Number) error { return tx.Delete(tExtension.Of(n)) }

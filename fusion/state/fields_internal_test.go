@@ -22,12 +22,12 @@ const releasedFields = "testdata/released-fields.txt"
 // older site holds such an op back, so the sender must do without it there, or be able to wait. A name is the
 // op's type number, followed by the CBOR keys that lead to the field, such as "op 6 14".
 var opFieldsSince = map[string]uint32{
-	"op 27 8":      noteReceiptsSince,
-	"op 155":       EnvelopesSince,
-	"op 145 4":     MoreContactsSince,
-	"op 145 5":     MoreContactsSince,
-	"op 160":       HelpSince,
-	"op 89 1 1 15": AddresseesSince, // never sent: see forOtherSites
+	"op 27 8":      ClusterVersion,
+	"op 155":       ClusterVersion,
+	"op 145 4":     ClusterVersion,
+	"op 145 5":     ClusterVersion,
+	"op 160":       ClusterVersion,
+	"op 89 1 1 15": ClusterVersion, // never sent: see forOtherSites
 }
 
 // neverProposed lists the new fields that no proposer fills: the payload's type also serves as a stored object, or for

@@ -18,7 +18,7 @@ func fixSubject() subject {
 		commands: commands{
 			command.FixSet: onCommand[Fix]{run: (*change).setFix, class: Passing, repeatable: true},
 			command.FixesTake: onCommand[FixNews]{
-				run: (*change).takeFixNews, since: fixFeedSince, class: Passing, repeatable: true,
+				run: (*change).takeFixNews, class: Passing, repeatable: true,
 			},
 		},
 		events: events{"fix": eventOf[Fix]},
@@ -99,17 +99,13 @@ func (c *change) setFix(f Fix) error {
 	c.feedOwnFix(f, sites)
 	o := op.Op{ID: c.fixOpID(f), Type: op.UnitFixed, Precedence: uint8(fusion.Routine), Lifetime: fixLife, Exercise: f.Exercise}
 	// First: if the store is full, this op is given up before others of its precedence.
-	letter := ledger.Letter{Op: o, About: "fix " + f.Unit.String(), First: true,
-		Fleeting: c.clusterReached(fixFeedSince)}
+	letter := ledger.Letter{Op: o, About: "fix " + f.Unit.String(), First: true, Fleeting: true}
 	c.send(letter, fixOp{f.Unit, f.Lat, f.Lon, f.Accuracy, f.At}, c.beyondFeed(f.Unit, sites))
 	return nil
 }
 
 // fixOpID differs for each fix, even if a client uses a request ID twice.
 func (c *change) fixOpID(f Fix) fusion.ID {
-	if !c.clusterReached(fixFeedSince) {
-		return c.opID("fix")
-	}
 	return c.opID(fmt.Sprintf("fix %d %d", f.Unit, f.At))
 }
 

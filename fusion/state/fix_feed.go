@@ -9,8 +9,6 @@ import (
 )
 
 const (
-	// fixFeedSince is the cluster version that made locations live state: see fusion/relay/locations/DESIGN.md.
-	fixFeedSince = 10
 	// feedLife is how long a fix is passed on.
 	feedLife = Millis(24 * 3600e3)
 )

@@ -7,9 +7,6 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 )
 
-// FieldsSince is the cluster version that added Alert.Zone, Entry.Partner, Message.Writer and IntakeChanges.
-const FieldsSince = 11
-
 // Meaning travels in fields. The functions here read it from our own words instead, where an old record or an older
 // site has no field for it. They never change, whatever becomes of the words that people are shown.
 
@@ -18,7 +15,7 @@ func frozenZoneByText(a Alert) bool {
 	return a.Unit == DutyRoom(a.Unit) && strings.HasPrefix(a.Text, "【危险区】")
 }
 
-// frozenPartnerByText recognises the outage of a partner's link in an entry from before FieldsSince.
+// frozenPartnerByText recognises the outage of a partner's link in an entry of release 0.3 or earlier.
 func frozenPartnerByText(e Entry) bool { return strings.HasPrefix(e.Text, "协同单位 ") }
 
 // frozenPartnersOrderByText recognises a partner's order that another site has passed on.

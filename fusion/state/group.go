@@ -16,12 +16,10 @@ func groupSubject() subject {
 		commands: commands{
 			command.GroupSet: onCommand[Group]{
 				run: described((*change).setGroup, groupChanges), audit: "group.set",
-				version: func(g Group) uint32 { return needs(MoveSince, g.DispatchersAssign || !g.Alert.IsZero()) },
 			},
 			command.GroupDelete: onCommand[NumberKey]{run: (*change).deleteGroup, audit: "group.delete"},
 			command.GroupShare: onCommand[GroupSharing]{
 				run: (*change).shareGroup, audit: "group.share",
-				version: func(g GroupSharing) uint32 { return needs(TreeSince, len(g.Below) > 0) },
 			},
 			command.MemberSet: onCommand[Member]{
 				run: described((*change).setMember, memberChanges), audit: "member.set",
@@ -30,9 +28,9 @@ func groupSubject() subject {
 				run: (*change).deleteMember, audit: "member.delete", reserve: wholeReserve,
 			},
 			command.MembersMove: onCommand[MembersMove]{
-				run: (*change).moveMembers, since: MoveSince, audit: "member.move",
+				run: (*change).moveMembers, audit: "member.move",
 			},
-			command.NamesAsk:  onCommand[NumberKey]{run: (*change).askNamesCommand, since: BatchSince},
+			command.NamesAsk:  onCommand[NumberKey]{run: (*change).askNamesCommand},
 			command.PatchSet:  onCommand[Patch]{run: (*change).setPatch, audit: "patch.set", class: Holdable},
 			command.PatchPart: onCommand[IDKey]{run: (*change).partPatch, audit: "patch.part", class: Holdable},
 		},
@@ -74,7 +72,7 @@ func (c *change) setGroup(g Group) error {
 		return err
 	}
 	old, there := kv.Get[Group](c, tGroup.Of(g.Number))
-	if err := checkRevision(there, old.Revision, g.Revision, "group"); err != nil {
+	if err := c.checkRevision(there, old.Revision, g.Revision, "group"); err != nil {
 		return err
 	}
 	// editCopy takes over if the group belongs to another site.
@@ -117,8 +115,8 @@ func (c *change) deleteGroup(k NumberKey) error {
 	if !there {
 		return missing("group_unknown", "no group %s", k.Number)
 	}
-	if k.Revision != 0 && k.Revision != old.Revision {
-		return checkRevision(true, old.Revision, k.Revision, "group")
+	if err := c.checkDeletion(k, old.Revision, "group"); err != nil {
+		return err
 	}
 	if err := c.checkOwnNumber(k.Number); err != nil {
 		return err
@@ -178,8 +176,8 @@ func (c *change) setMember(m Member) error {
 	if there && old == m {
 		return nil
 	}
-	if n, _ := kv.Get[int](c, tMemberCount.Of(m.Group)); !there && n >= memberLimit(c) {
-		return bad("too_many_members", "a group has at most %d members", memberLimit(c))
+	if n, _ := kv.Get[int](c, tMemberCount.Of(m.Group)); !there && n >= MaxMembers {
+		return bad("too_many_members", "a group has at most %d members", MaxMembers)
 	}
 	c.saveMember(m, there)
 	c.shareMember(m) // tells the sites that share the group

@@ -51,7 +51,7 @@ func (m Message) IsFor(f FormerMember) bool {
 }
 
 func (c *change) noteUrgentMessage(m Message) {
-	if !m.IsUrgent() || clusterVersion(c) < DeliverySince {
+	if !m.IsUrgent() {
 		return
 	}
 	for _, to := range m.To {

@@ -23,18 +23,8 @@ type memberSweep struct {
 
 func sweepsKey() kv.Key { return tEdit.Named("W") }
 
-func memberLimit(r kv.Source) int {
-	if clusterVersion(r) >= UndialledSince {
-		return MaxMembers
-	}
-	return MaxMembersAtOnce
-}
-
-// MemberLimit returns how many members a group may have at this site's cluster version.
-func (v *View) MemberLimit() (int, error) { return kv.Ask(v.r, memberLimit) }
-
 func (c *change) isLarge(group fusion.Number) bool {
-	return c.clusterReached(UndialledSince) && len(c.unitsOf(group, 0, MaxMembersAtOnce+1)) > MaxMembersAtOnce
+	return len(c.unitsOf(group, 0, MaxMembersAtOnce+1)) > MaxMembersAtOnce
 }
 
 // unitsOf lists a group's members in order, together with the units that only have a memberSet.

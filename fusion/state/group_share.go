@@ -31,9 +31,6 @@ func (c *change) shareGroup(g GroupSharing) error {
 		return fusion.E(fusion.NotAllowed, "foreign_definition", "group %s belongs to site %d, which alone shares it", g.Group, g.Group.Site())
 	}
 	sites := slices.Compact(slices.Sorted(slices.Values(g.Sites)))
-	if isWide(sites) && !c.clusterReached(TreeSince) {
-		return bad("too_many_sites", "a group is shared with fewer than %d sites", op.MaxAudience)
-	}
 	for _, s := range sites {
 		p := c.peerOf(s)
 		if !p.enrolled() {
@@ -64,7 +61,7 @@ func (c *change) setSharers(g Group, sites []fusion.Site) {
 
 func (c *change) saveSharers(group fusion.Number, before, now []fusion.Site) {
 	c.Delete(append(kv.Keys(c, tShare.Of(group), noLimit), kv.Keys(c, tWideShare.Of(group), 1)...)...)
-	if isWide(now) && c.clusterReached(TreeSince) {
+	if isWide(now) {
 		c.Save(tWideShare.Of(group), tree.SetOf(now...))
 	} else {
 		for _, s := range now {

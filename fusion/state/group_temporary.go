@@ -11,7 +11,7 @@ import (
 
 // keepGroupName remembers the name of a group that is about to go, since messages to it may still be on their way.
 func (c *change) keepGroupName(n fusion.Number) {
-	if g, there := kv.Get[Group](c, tGroup.Of(n)); there && clusterVersion(c) >= DutyRoomSince {
+	if g, there := kv.Get[Group](c, tGroup.Of(n)); there {
 		c.Save(tEndedGroup.Of(n), g.Name)
 	}
 }
@@ -55,7 +55,7 @@ const keepGroupAfterOrder = Millis(3600e3)
 
 // prolongGroupsOf makes our temporary groups outlast a new order, since people answer it there.
 func (c *change) prolongGroupsOf(r RollCall) {
-	if !r.IsOrder() || !c.clusterReached(DeliverySince) {
+	if !r.IsOrder() {
 		return
 	}
 	ends := c.at() + keepGroupAfterOrder

@@ -31,8 +31,20 @@ const (
 	md5End   = hexStart + 32
 )
 
-func newSite(t testing.TB) *site {
-	return &site{t: t, machine: state.New(), mem: kv.NewMemory(), now: startTime}
+func newSite(t testing.TB) *site { return newSiteAt(t, state.ClusterVersion) }
+
+// newSiteAt is for tests of an upgrade or a migration.
+func newSiteAt(t testing.TB, version uint32) *site {
+	s := &site{t: t, machine: state.New(), mem: kv.NewMemory(), now: startTime - 1000}
+	s.commandCount = 1 << 31 // tests count their request IDs from 0
+	s.raiseTo(version)
+	s.commandCount = 0
+	return s
+}
+
+func (s *site) raiseTo(version uint32) {
+	s.t.Helper()
+	s.do(command.VersionRaise, state.VersionChange{Version: version})
 }
 
 func (s *site) command(typ command.Type, payload any) command.Command {
@@ -117,8 +129,10 @@ func must[T any](t testing.TB) func(T, error) T {
 
 // sampleSite returns site 1 with units 10001 to 10003, groups 10100 and 10101, position 10200, the dispatcher
 // zhang (10001) and a file. Unit 10002 is a member of 10100.
-func sampleSite(t testing.TB) *site {
-	s := newSite(t)
+func sampleSite(t testing.TB) *site { return sampleSiteAt(t, state.ClusterVersion) }
+
+func sampleSiteAt(t testing.TB, version uint32) *site {
+	s := newSiteAt(t, version)
 	s.do(command.SiteSet, state.Site{Number: 1, Name: "县指挥中心", Realm: "guantong", Incarnation: 1})
 	for i, name := range []string{"值班员", "抢险一队", "抢险二队"} {
 		s.do(command.UnitSet, state.Unit{Number: fusion.Number(10001 + i), Name: name, Kind: state.PersonUnit})

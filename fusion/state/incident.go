@@ -15,19 +15,18 @@ func incidentSubject() subject {
 	return subject{
 		commands: commands{
 			command.IncidentOpen: onCommand[IncidentOpening]{
-				run: (*change).openIncident, since: 5, audit: "incident.open",
-				version: func(x IncidentOpening) uint32 { return needs(RealCallSince, x.RealCall) },
-				class:   Holdable,
+				run: (*change).openIncident, audit: "incident.open",
+				class: Holdable,
 			},
 			command.IncidentSet: onCommand[IncidentChange]{
-				run: (*change).setIncident, since: 5, audit: "incident.set", class: Holdable,
+				run: (*change).setIncident, audit: "incident.set", class: Holdable,
 			},
-			command.IncidentFile: onCommand[IncidentItem]{run: (*change).fileItem, since: 5, class: Holdable},
+			command.IncidentFile: onCommand[IncidentItem]{run: (*change).fileItem, class: Holdable},
 			command.IncidentUnfile: onCommand[IncidentItem]{
-				run: (*change).unfileItem, since: 5, audit: "incident.unfile",
+				run: (*change).unfileItem, audit: "incident.unfile",
 			},
 			command.PositionIncident: onCommand[PositionIncidentChange]{
-				run: (*change).setPositionIncident, since: 5, class: Holdable,
+				run: (*change).setPositionIncident, class: Holdable,
 			},
 		},
 		events: events{

@@ -13,7 +13,6 @@ import (
 // atDesk is a site whose dispatcher zhang sits at position 10200.
 func atDesk(t *testing.T) *site {
 	s := sampleSite(t)
-	s.do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	s.do(command.PositionTake, state.HandoverChange{Position: 10200, To: "zhang"})
 	return s
 }
@@ -204,19 +203,5 @@ func TestIncidentsAndEntriesAreKeptAsLongAsMessages(t *testing.T) {
 	}
 	if due := must[bool](t)(s.view().ExpireDue(x)); due {
 		t.Error("an open incident keeps retention busy")
-	}
-}
-
-func TestOlderNodesGetNoneOfIt(t *testing.T) {
-	s := sampleSite(t)
-	s.do(command.VersionRaise, state.VersionChange{Version: 4})
-	s.do(command.PatchSet, state.Patch{Name: "联合", Groups: []fusion.Number{10100, 10101}})
-	if all := s.entries(); len(all) != 0 {
-		t.Errorf("%+v", all)
-	}
-	for typ, payload := range map[command.Type]any{command.EntryAdd: state.Entry{}, command.AlertClear: state.AlertChange{Result: "误报"}, command.IncidentOpen: state.IncidentOpening{}} {
-		if since := state.New().Since(s.command(typ, payload)); since != 5 {
-			t.Errorf("command %d is proposed from version %d on", typ, since)
-		}
 	}
 }

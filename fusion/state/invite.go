@@ -86,7 +86,7 @@ func (c *change) enrolInvited(x SiteEnrolling) error {
 	x.Peer.Revision, x.Peer.Store, x.Peer.Via = old.Revision, old.Store, old.Via
 	t.Used = c.at()
 	c.Save(k, t)
-	if c.clusterReached(ConsentSince) {
+	if isUpgraded(c) {
 		// The invitation is our consent, but only for now: a site that enrols as a neighbour stays one.
 		if x.Peer.AsNeighbour = t.AsNeighbour || x.Peer.Parent != c.self().Number; !x.Peer.AsNeighbour {
 			c.Delete(mereNeighbourKey(x.Peer.Site))

@@ -59,14 +59,11 @@ func TestMessagesAreChecked(t *testing.T) {
 }
 
 func TestAMessageCanBeReadAfterItsTemporaryGroupHasEnded(t *testing.T) {
-	s := federatedV1(t, 1)
-	s.upgradeTo(state.GatherSince - 1)
+	s := federated(t, 1)
 	s.do(command.GroupSet, state.Group{Number: 19674, Name: "临时抢险", Kind: state.TalkGroup, Precedence: fusion.Routine})
 	s.do(command.MemberSet, state.Member{Group: 19674, Unit: 10001, Talk: true})
 	read := state.ReceiptChange{Message: s.do(command.MessagePost, messageTo(19674)), Recipient: 10002, State: state.Read}
 	s.do(command.GroupDelete, state.NumberKey{Number: 19674})
-	s.refused("no_recipient", command.ReceiptAdd, read) // old logs replay as they did
-	s.upgradeTo(state.GatherSince)
 	s.do(command.ReceiptAdd, read)
 }
 
@@ -149,7 +146,6 @@ func TestAnAlertOnlyGoesForward(t *testing.T) {
 	if rest := must[[]state.Alert](t)(s.view().Alerts(state.AlertFilter{Before: b})); len(rest) != 1 || rest[0].ID != a {
 		t.Fatalf("%+v", rest)
 	}
-	s.refused("bad_position", command.AlertRaise, state.Alert{Unit: 10002, Lat: &lat})
 	s.refused("alert_unknown", command.AlertAck, state.AlertChange{ID: fusion.ID{1}})
 }
 

@@ -15,8 +15,8 @@ func keyContactsSubject() subject {
 	return subject{
 		commands: commands{
 			command.KeyContactsSend: onCommand[KeyContacts]{
-				run: (*change).sendKeyContacts, since: keyContactsSince, class: Housekeeping, reserve: wholeReserve,
-				version: func(x KeyContacts) uint32 { return needs(MoreContactsSince, x.MorePeople+x.MoreCallers != 0) },
+				run: (*change).sendKeyContacts, class: Housekeeping, reserve: wholeReserve,
+				usesNew: func(x KeyContacts) bool { return x.MorePeople+x.MoreCallers != 0 },
 			},
 		},
 		events: events{"site_contacts": eventOf[PeerKey]}, // it has no numbers, since events outlive an erasure
@@ -30,12 +30,8 @@ func keyContactsSubject() subject {
 // MaxKeyContacts limits the key people of a site, and its callers.
 const MaxKeyContacts = 100
 
-// MoreContactsSince is the cluster version from which KeyContacts count whom they leave out.
-const MoreContactsSince = 12
-
 const (
-	keyContactsSince = 11 // a cluster version
-	keyContactsRef   = "contacts"
+	keyContactsRef = "contacts"
 )
 
 // KeyContacts are the telephone numbers that a site gives its parent. Each list replaces the last one.
@@ -96,7 +92,7 @@ func (v *View) KeyContactsDue(x KeyContacts) (bool, error) {
 		self, _ := kv.Get[Site](r, tSite.Key())
 		place, _ := kv.Get[SitePlace](r, placeKey())
 		parent := peerOf(r, place.Parent)
-		if !parent.enrolled() || min(clusterVersion(r), releaseOf(r, parent.Site).Version) < keyContactsSince {
+		if !parent.enrolled() || mayRun03(r, parent.Site) {
 			return false
 		}
 		sent, there := kv.Get[sentContacts](r, sentContactsKey())
@@ -119,7 +115,7 @@ func (c *change) sendKeyContacts(x KeyContacts) error {
 }
 
 func (c *change) tellKeyContacts(x KeyContacts, to fusion.Site) {
-	if releaseOf(c, to).Version < MoreContactsSince {
+	if mayRun04(c, to) {
 		x.MorePeople, x.MoreCallers = 0, 0
 	}
 	if p := c.peerOf(to); p.enrolled() {
@@ -137,9 +133,6 @@ func (c *change) keyContactsAgain(dest fusion.Site, _ string) {
 
 // takeKeyContacts stores a list. It may overtake the news that its site is ours, so only readers check that.
 func (c *change) takeKeyContacts(x KeyContacts, o *op.Op, seq uint64) error {
-	if !c.clusterReached(keyContactsSince) {
-		return errNeedsUpgrade
-	}
 	old, _ := kv.Get[SiteContacts](c, siteContactsKey().Site(o.Origin))
 	if err := x.check(); err != nil || !c.isLaterOp(o, seq, old.Op) {
 		return err

@@ -19,8 +19,7 @@ type host struct{ *change }
 func (c *change) ledger() *ledger.Ledger {
 	self := c.self()
 	return &ledger.Ledger{Overlay: c.Overlay, Host: host{c}, Self: self.Number, Incarnation: c.sendingIncarnation(),
-		HLC: c.cmd.HLC, At: c.cmd.At, Jumps: c.cmd.Jumps, Forwarding: &c.counters.Transit,
-		AsBeforeTree: !c.clusterReached(TreeSince)}
+		HLC: c.cmd.HLC, At: c.cmd.At, Jumps: c.cmd.Jumps, Forwarding: &c.counters.Transit}
 }
 
 // send sends an op to other sites, as far as they are addressees.
@@ -48,13 +47,10 @@ func (c *change) opID(about string) fusion.ID {
 	return fusion.ID(sum[:16])
 }
 
-// answerID is opID for an op with which several sites may answer the same op. Before cluster version 10 their IDs
-// were equal, so the destination took all but the first for repeats.
+// answerID is opID for an op with which several sites may answer the same op. With equal IDs the destination
+// would take all but the first for repeats.
 func (c *change) answerID(about string) fusion.ID {
-	if clusterVersion(c) >= DeliverySince {
-		about += " from " + siteName(c.self().Number)
-	}
-	return c.opID(about)
+	return c.opID(about + " from " + siteName(c.self().Number))
 }
 
 // Store implements ledger.Host: it returns how many octets of ops may wait for a site.
@@ -108,7 +104,7 @@ func (h host) Apply(o *op.Op, seq uint64, note string) ledger.Outcome {
 	}
 	c.Fail(err)
 	inner.inferRelease(o) // the op may prove which version its site runs
-	if o.Type != op.UnitFixed || !c.clusterReached(fixFeedSince) {
+	if o.Type != op.UnitFixed {
 		inner.storeResult(Result{})
 	}
 	inner.Merge(c.Overlay)

@@ -8,13 +8,6 @@ import (
 
 // A lifetime is a duration, and each site counts it on its own clock. See "Lifetimes" in DESIGN.md.
 
-// DurationsSince is the cluster version from which a lifetime counts from the arrival at this site, and nothing
-// ends sooner because it is urgent.
-const DurationsSince = 12
-
-// oldUrgentLife is the longest lifetime of flash and above before DurationsSince, in seconds.
-const oldUrgentLife = 72 * 3600
-
 // moment is a reading of a wall clock, with that clock's recent jumps.
 type moment struct {
 	at    Millis
@@ -42,18 +35,10 @@ func (v *View) TimeLeft(t, now Millis) Millis { return v.moment(now).until(t) }
 // Ago returns the time from which to search for all that is younger than an age.
 func (v *View) Ago(age, now Millis) Millis { return Millis(v.Jumps.Ago(int64(now), int64(age))) }
 
-// urgentLife returns the lifetime of an urgent message or op whose writer has set none.
-func (c *change) urgentLife() uint32 {
-	if c.clusterReached(DurationsSince) {
-		return 0
-	}
-	return oldUrgentLife
-}
-
 // cameAfter returns the present time if it is later than a time by another clock, and else 0. Nothing shows
 // whether that clock is slow or the way was long, so neither may use up a lifetime.
 func (c *change) cameAfter(written Millis) Millis {
-	if c.at() <= written || !c.clusterReached(DurationsSince) {
+	if c.at() <= written || !isUpgraded(c) {
 		return 0
 	}
 	return c.at()
@@ -68,26 +53,18 @@ func (r RollCall) HereSince() Millis { return max(r.Start, r.Came) }
 // HereSince returns the time from which an alert's wait for its caller's group counts.
 func (a Alert) HereSince() Millis { return max(a.Raised, a.Came) }
 
-// checkLifetime validates a message's lifetime. Before DurationsSince it gives a flash message one.
+// checkLifetime validates a message's lifetime. Release 0.4 gives a flash message one.
 func (c *change) checkLifetime(m *Message) error {
 	switch {
 	case m.Lifetime < 0 || m.Lifetime > maxLifetime:
 		return bad("bad_lifetime", "a lifetime is 0 to %d seconds", maxLifetime)
-	case !m.Precedence.Above(fusion.Immediate) || c.clusterReached(DurationsSince):
+	case !m.Precedence.Above(fusion.Immediate) || isUpgraded(c):
 	case m.Lifetime > oldUrgentLife:
 		return bad("bad_lifetime", "flash and above live 72 hours at most")
 	case m.Lifetime == 0:
 		m.Lifetime = oldUrgentLife
 	}
 	return nil
-}
-
-// opLifetime leaves out a lifetime for which a site or terminal of release 0.4 would refuse the message.
-func (m Message) opLifetime() uint32 {
-	if m.Precedence.Above(fusion.Immediate) && m.Lifetime > oldUrgentLife {
-		return 0
-	}
-	return uint32(m.Lifetime)
 }
 
 func (m Message) lifetimeKey() kv.Key {

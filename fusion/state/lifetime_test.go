@@ -80,7 +80,6 @@ func TestASiteOnTheWayKeepsALetterOverAJumpOfItsClock(t *testing.T) {
 
 func TestATerminalAndItsHomeCountALifetimeEachOnItsOwnClock(t *testing.T) {
 	home, terminal := withTerminal(t)
-	terminal.do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	terminal.after(14 * oneDay)
 	m := flashFor(3600)
 	m.From = 10002
@@ -146,8 +145,7 @@ func TestUrgentThingsOutlastALongCut(t *testing.T) {
 
 // Release 0.4 refuses a flash message that is to live longer than 72 hours.
 func TestASiteAtAnEarlierVersionTakesFlashMessagesOfAnyLifetime(t *testing.T) {
-	county, town := federated(t, 1, 2), federatedV1(t, 2, 1)
-	town.do(command.VersionRaise, state.VersionChange{Version: state.DurationsSince - 1})
+	county, town := federated(t, 1, 2), federatedAt(t, state.PreviousVersion, 2, 1)
 	share(county, 2)
 	for _, lifetime := range []int{0, 90 * 24 * 3600} {
 		id := county.do(command.MessagePost, flashFor(lifetime))
@@ -165,7 +163,7 @@ func TestAnOrderOfASiteWithASlowClockCountsFromItsArrival(t *testing.T) {
 	order := county.giveOrder()
 	exchange(county, town)
 	r := town.order(order.ID)
-	town.do(command.RollCallSet, r.At(state.ClusterVersion))
+	town.do(command.RollCallSet, r.AsPayload())
 	if r = town.order(order.ID); r.HereSince() < before {
 		t.Errorf("its calling began %d ms before it came", before-r.HereSince())
 	}
@@ -190,7 +188,7 @@ func TestATemporaryGroupOfASiteWithASlowClockLastsItsTime(t *testing.T) {
 }
 
 func TestAJumpOfTheClockEndsNothingThatWasGivenForATime(t *testing.T) {
-	s := phoneSite(t)
+	s := sampleSite(t)
 	in := func(ms int64) state.Millis { return state.Millis(s.now + ms) }
 	s.invite(1, state.PhoneInvitation{User: "zhang", Uses: 2, Lasts: 100 * oneDay})
 	phone := s.do(command.PhoneEnrol, enrolling(1, 1, "手机"))

@@ -8,22 +8,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-// uncappedSince is the cluster version since which Apply cuts no search or list in silence.
-const uncappedSince = 11
-
 // unbounded is a count that is never reached.
 const unbounded = math.MaxInt
-
-// formerCap returns a cap that older versions had, as long as their logs are applied.
-func formerCap(r kv.Source, count int) int {
-	if clusterVersion(r) < uncappedSince {
-		return count
-	}
-	return unbounded
-}
-
-// raisedCap returns a limit that was lower before uncappedSince.
-func (c *change) raisedCap(former, present int) int { return min(formerCap(c, former), present) }
 
 // noteCut tells the duty log that a limit has left something out, where a refusal would be worse. The same words are
 // written at most once an hour.
@@ -31,7 +17,7 @@ func (c *change) noteCut(exercise, format string, args ...any) {
 	const hour = 3600_000
 	text := fmt.Sprintf(format, args...)
 	id := fusion.ID{}.Derive(fmt.Sprint("cut ", c.self().Number, c.at()/hour, exercise, text))
-	if c.clusterReached(uncappedSince) && !kv.Has(c, tEntry.OfID(id)) {
+	if !kv.Has(c, tEntry.OfID(id)) {
 		c.putEntry(Entry{ID: id, Kind: NoteEntry, At: c.at(), By: "system", Text: text, Exercise: exercise})
 	}
 }

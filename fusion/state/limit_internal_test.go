@@ -32,20 +32,17 @@ func TestTheDutyLogTellsOfWhatALimitLeavesOut(t *testing.T) {
 			c.addCodedPhotos(r, Message{Attachments: []Attachment{{Hash: "further"}}})
 		},
 	} {
-		for version, want := range map[uint32]int{uncappedSince - 1: 0, uncappedSince: 1} {
-			c := changeAt(version)
-			exceed(c)
-			log := kv.List[Entry](c, tEntry.Key())
-			if len(log) != want || (want > 0 && !strings.Contains(log[0].Text, words)) {
-				t.Errorf("at version %d the duty log has %+v, want %d with %q", version, log, want, words)
-			}
+		c := newChange()
+		exceed(c)
+		if log := kv.List[Entry](c, tEntry.Key()); len(log) != 1 || !strings.Contains(log[0].Text, words) {
+			t.Errorf("the duty log has %+v, want one entry with %q", log, words)
 		}
 	}
 }
 
-func changeAt(version uint32) *change {
+func newChange() *change {
 	c := &change{Overlay: kv.NewOverlay(kv.NewMemory()), rules: declared}
-	c.Save(tVersion.Key(), VersionChange{Version: version})
+	c.Save(tVersion.Key(), VersionChange{Version: ClusterVersion})
 	return c
 }
 
@@ -63,15 +60,13 @@ func tellOfDrawing(t *testing.T, c *change, readers int) int {
 }
 
 func TestADrawingRemembersMoreReadersThanAMessageNames(t *testing.T) {
-	for version, want := range map[uint32]int{uncappedSince - 1: MaxRecipients, uncappedSince: 100} {
-		if got := tellOfDrawing(t, changeAt(version), 100); got != want {
-			t.Errorf("at version %d it has %d readers, want %d", version, got, want)
-		}
+	if got := tellOfDrawing(t, newChange(), 100); got != 100 {
+		t.Errorf("it has %d readers", got)
 	}
 }
 
 func TestOnlyOpenOrdersWithoutAListAreIndexedAndNoneIsKept(t *testing.T) {
-	c, m := changeAt(uncappedSince), Message{To: []fusion.Number{10100}}
+	c, m := newChange(), Message{To: []fusion.Number{10100}}
 	open, ended := fusion.ID{1}, fusion.ID{2}
 	c.noteListless(orderOp{ID: open, Start: 1}, m)
 	for _, cause := range []RollEnd{"", RollStopped, ""} { // its start comes again after its end

@@ -13,12 +13,6 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-func uncapped(t *testing.T) *site {
-	s := sampleSite(t)
-	s.upgradeTo(state.ClusterVersion)
-	return s
-}
-
 func (s *site) endAlerts(count int, unit fusion.Number) {
 	for range count {
 		id := s.do(command.AlertRaise, state.Alert{Unit: unit})
@@ -27,7 +21,7 @@ func (s *site) endAlerts(count int, unit fusion.Number) {
 }
 
 func TestIteratorsVisitEverythingOnceAndFindACorrectionBehindChatter(t *testing.T) {
-	s, since := uncapped(t), state.Millis(startTime)
+	s, since := sampleSite(t), state.Millis(startTime)
 	flash := s.do(command.MessagePost,
 		state.Message{From: 10001, To: []fusion.Number{10100}, Text: "改走东桥", Precedence: fusion.Flash})
 	for range state.MaxLimit + 10 {
@@ -52,7 +46,7 @@ func TestIteratorsVisitEverythingOnceAndFindACorrectionBehindChatter(t *testing.
 }
 
 func TestAGatheredPressIsFoundBehindManyAlerts(t *testing.T) {
-	s := uncapped(t)
+	s := sampleSite(t)
 	first, again := s.do(command.AlertRaise, pressAt(20)), s.do(command.AlertRaise, pressAt(21))
 	s.endAlerts(250, 10002)
 	s.do(command.AlertClear, state.AlertChange{ID: first})
@@ -113,7 +107,7 @@ func TestANewRunStopsTellingOfAnEndBehindManyRuns(t *testing.T) {
 }
 
 func TestASelfNamedPersonMayAnswerABusyWriter(t *testing.T) {
-	s := uncapped(t)
+	s := sampleSite(t)
 	s.writes(10002, "你在哪里", 10003)
 	for range 150 {
 		s.writes(10002, "水位", 10100)
@@ -169,7 +163,7 @@ func TestTheDutyLogSaysOnceThatAMessageNamesOnlySomeDispatchers(t *testing.T) {
 }
 
 func TestAListOfFlashMessagesGoesOnBehindChatter(t *testing.T) {
-	s := uncapped(t)
+	s := sampleSite(t)
 	flash := s.do(command.MessagePost,
 		state.Message{From: 10001, To: []fusion.Number{10100}, Text: "改走东桥", Precedence: fusion.Flash})
 	for range state.MaxLimit + 10 {
@@ -187,7 +181,7 @@ func TestAListOfFlashMessagesGoesOnBehindChatter(t *testing.T) {
 }
 
 func TestAPhotoFindsItsReportBehindManyReports(t *testing.T) {
-	s := reportSite(t)
+	s := sampleSite(t)
 	m := state.Message{From: 10002, To: []fusion.Number{10100}, Text: codedText}
 	first := s.do(command.MessagePost, m).Derive("report")
 	for i := range 60 {
@@ -201,7 +195,7 @@ func TestAPhotoFindsItsReportBehindManyReports(t *testing.T) {
 }
 
 func TestASelfNamedPersonsWriterIsNotSoughtInOldMessages(t *testing.T) {
-	s := uncapped(t)
+	s := sampleSite(t)
 	s.writes(10002, "你在哪里", 10003)
 	s.now += 4 * 24 * 3600_000
 	for range 150 {

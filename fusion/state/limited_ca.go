@@ -8,13 +8,11 @@ import (
 // limitedCASubject declares the CAs that phones and browsers install.
 func limitedCASubject() subject {
 	return subject{commands: commands{
-		command.LimitedCAAdd: onCommand[LimitedCA]{run: (*change).addLimitedCA, since: LimitedCASince, audit: "site.ca"},
+		command.LimitedCAAdd: onCommand[LimitedCA]{run: (*change).addLimitedCA, audit: "site.ca"},
 	}}
 }
 
 const (
-	// LimitedCASince is the cluster version that added limited CAs.
-	LimitedCASince = 10
 	// MaxLimitedCAs is how many are kept. Each one makes every TLS handshake longer.
 	MaxLimitedCAs = 8
 

@@ -9,7 +9,6 @@ import (
 
 func TestTheNewestLimitedCAsAreKept(t *testing.T) {
 	s := sampleSite(t)
-	s.do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	s.refused("bad_ca", command.LimitedCAAdd, state.LimitedCA{Name: "no bridge", Root: []byte{1}})
 	s.refused("bad_ca", command.LimitedCAAdd, state.LimitedCA{Name: "huge", Root: []byte{1}, Bridge: make([]byte, 9000)})
 	for i := range byte(state.MaxLimitedCAs + 1) {

@@ -19,10 +19,10 @@ func lineageSubject() subject {
 	return subject{
 		commands: commands{
 			command.PeerHeard: onCommand[IncarnationHearing]{
-				run: (*change).hearIncarnation, since: 10, reserve: wholeReserve,
+				run: (*change).hearIncarnation, reserve: wholeReserve,
 			},
 			command.PeerFollow: onCommand[IncarnationChoice]{
-				run: (*change).chooseIncarnation, since: 10, audit: "peer.follow", reserve: wholeReserve,
+				run: (*change).chooseIncarnation, audit: "peer.follow", reserve: wholeReserve,
 			},
 		},
 		ops: ops{
@@ -34,10 +34,6 @@ func lineageSubject() subject {
 		},
 	}
 }
-
-// LineageSince is the cluster version since which a site chooses among the incarnations of another one. Before,
-// the highest won for good. See "Two incarnations of a site" in fusion/relay/DESIGN.md.
-const LineageSince = 10
 
 // Lineage lists the incarnations of another site that were heard here.
 type Lineage struct {
@@ -113,7 +109,7 @@ func (l Lineage) Judge(incarnation uint64, followedAlive bool, now Millis) Verdi
 }
 
 // lostOnlyByNumber reports whether an incarnation was recently marked as replaced only because another one
-// has a higher number, which was the rule before LineageSince. The followed one may then be a copy.
+// has a higher number, which was the rule until release 0.2. The followed one may then be a copy.
 func (l Lineage) lostOnlyByNumber(incarnation uint64, now Millis) bool {
 	followedByOldRule := l.Since == 0
 	return followedByOldRule && slices.ContainsFunc(l.Others, func(o OtherIncarnation) bool {
@@ -175,26 +171,9 @@ func lineageOf(r kv.Source, s fusion.Site) Lineage {
 	return l
 }
 
-// beginLineages runs at the upgrade to LineageSince. It notes which earlier incarnations have worked with us,
-// so that they may return.
-func (c *change) beginLineages() {
-	for _, p := range kv.List[Peer](c, tPeer.Key()) {
-		l := lineageOf(c, p.Site)
-		for _, heard := range ledger.Authors(c, p.Site) {
-			if ledger.Newer(l.Followed, heard) && !recovers(l.Followed, heard) {
-				l.note(OtherIncarnation{Incarnation: heard, Standing: Replaced, At: c.at()})
-			}
-		}
-		if len(l.Others) > 0 && !p.Site.Terminal() {
-			l.Mark = c.lastOp(p.Site)
-			c.saveLineage(p.Site, l)
-		}
-	}
-}
-
 // tracksLineage reports whether we choose among a site's incarnations. A terminal has no backups, so no copies.
 func tracksLineage(r kv.Source, s fusion.Site) bool {
-	return !s.Terminal() && clusterVersion(r) >= LineageSince
+	return !s.Terminal()
 }
 
 // Lineage returns what is known of another site's incarnations.

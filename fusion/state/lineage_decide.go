@@ -67,9 +67,6 @@ func (c *change) tellRivals(s fusion.Site) {
 }
 
 func (c *change) takeRivals(x rivalsOp, o *op.Op, seq uint64) error {
-	if clusterVersion(c) < LineageSince {
-		return errNeedsUpgrade
-	}
 	if len(x.Rivals) > maxOthers {
 		return bad("bad_payload", "at most %d incarnations", maxOthers)
 	}
@@ -125,9 +122,6 @@ func (c *change) settleLineage(x IncarnationChoice) error {
 // takeChoice applies the decision that a site's own administrator has made. A copy has the site's keys, so only
 // the followed incarnation is believed.
 func (c *change) takeChoice(x choiceOp, o *op.Op, _ uint64) error {
-	if clusterVersion(c) < LineageSince {
-		return errNeedsUpgrade
-	}
 	if lineageOf(c, o.Origin).Followed != o.Incarnation {
 		return fusion.E(fusion.NotAllowed, "not_followed", "incarnation %s doesn't speak for site %d",
 			IncarnationText(o.Incarnation), o.Origin)

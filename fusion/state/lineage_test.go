@@ -3,7 +3,6 @@ package state_test
 import (
 	"slices"
 	"testing"
-	"time"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/op"
@@ -63,66 +62,6 @@ func TestWhatOnlyACopyAcknowledgedReachesTheLivingSiteByLettersAlone(t *testing.
 	exchange(town, county)
 	wantArrived(county)
 	wantAlarms(t, town, county, 1)
-}
-
-func TestAnUpgradedSiteGoesWithTheLivingSiteAndNotWithADeadCopyThatItHeardBefore(t *testing.T) {
-	town, county := federatedV1(t, 1, 2), federated(t, 2, 1)
-	town.upgradeTo(state.LineageSince - 1)
-	share(town, 2)
-	exchange(town, county)
-	clone := county.backup().restored(county.now)
-	town.callsForHelp()
-	exchange(town, clone)
-	town.upgradeTo(state.LineageSince)
-	wantArrived := town.callsForHelp()
-	exchange(town, county)
-	if wantArrived(county); town.lineage(2).Followed != county.incarnation() {
-		t.Errorf("%+v", town.lineage(2))
-	}
-	wantAlarms(t, town, county, 0)
-	if town.hears(clone, true); town.lineage(2).Followed != county.incarnation() {
-		t.Errorf("the copy is started again, and displaces the living site: %+v", town.lineage(2))
-	}
-}
-
-// upgradedAfterACopy returns a township that has heard a copy of its county before its own upgrade.
-func upgradedAfterACopy(t *testing.T) (town, county, clone *site) {
-	town, county = federatedV1(t, 1, 2), federated(t, 2, 1)
-	town.upgradeTo(state.LineageSince - 1)
-	share(town, 2)
-	county.do(command.SitePlaceSet, state.SitePlace{Parent: 1}) // like every site, it describes itself
-	exchange(town, county)
-	clone = county.backup().restored(county.now)
-	town.callsForHelp()
-	exchange(town, clone)
-	town.upgradeTo(state.LineageSince)
-	return town, county, clone
-}
-
-func TestACopyThatWasHeardBeforeAnUpgradeNeverKeepsTheLivingSiteOut(t *testing.T) {
-	for _, copyRuns := range []bool{true, false} {
-		for _, livingSiteIsHeard := range []bool{true, false} {
-			town, county, clone := upgradedAfterACopy(t)
-			town.hears(county, copyRuns) // by its link, before any letter
-			town.hears(clone, livingSiteIsHeard)
-			wantArrived := town.callsForHelp()
-			town.hears(county, true)
-			exchange(town, county)
-			if wantArrived(county); town.lineage(2).Followed != county.incarnation() {
-				t.Errorf("the copy runs at the upgrade: %t; it next calls beside the living site: %t; %+v",
-					copyRuns, livingSiteIsHeard, town.lineage(2))
-			}
-			wantAlarms(t, town, county, 1)
-		}
-	}
-}
-
-func TestADayAfterAnUpgradeAnOldMachineNoLongerDisplacesItsSuccessor(t *testing.T) {
-	town, old, successor := upgradedAfterACopy(t)
-	town.now += (25 * time.Hour).Milliseconds()
-	if town.hears(old, true); town.lineage(2).Followed != successor.incarnation() {
-		t.Errorf("%+v", town.lineage(2))
-	}
 }
 
 func TestTheAcknowledgementOfARivalDoesNotCount(t *testing.T) {
@@ -246,7 +185,6 @@ func TestNodesFromBeforeARecoveryAreRefusedWithoutAnAlarm(t *testing.T) {
 
 func TestATerminalRepeatsItsAlertWhenItIsBackFromACopyOfItsSite(t *testing.T) {
 	home, terminal := withTerminal(t)
-	terminal.do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	clone := home.backup().restored(home.now)
 	terminal.hears(clone, false)
 	alert := terminal.do(command.AlertRaise, state.Alert{Unit: fieldUnit, Group: 10100, Text: "救命"})
@@ -260,31 +198,4 @@ func TestATerminalRepeatsItsAlertWhenItIsBackFromACopyOfItsSite(t *testing.T) {
 	if rivals := terminal.lineage(1).Rivals(); len(rivals) != 0 {
 		t.Errorf("nobody at a terminal can decide on %+v", rivals)
 	}
-}
-
-func TestWhatAnOlderSiteGaveToACopyIsAGapUntilItIsSettled(t *testing.T) {
-	town, county := federatedV1(t, 1, 2), federated(t, 2, 1)
-	share(town, 2)
-	write := func(to *site) {
-		town.do(command.MessagePost, state.Message{From: 10001, To: []fusion.Number{10100}, Text: "决堤"})
-		exchange(town, to)
-	}
-	wantGap := func(count uint64) {
-		t.Helper()
-		if gap := must[state.Gap](t)(county.view().Gap(1)); gap.Count != count {
-			t.Errorf("%+v, want %d missing", gap, count)
-		}
-	}
-	write(county)
-	wantGap(0)
-	clone := county.backup().restored(county.now)
-	write(clone)
-	write(clone)
-	write(county)
-	wantGap(2)
-	county.do(command.GapSettle, state.PeerKey{Site: 1})
-	wantGap(0)
-	write(clone)
-	write(county)
-	wantGap(1)
 }

@@ -8,27 +8,24 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-// LoginsSince is the cluster version that added Login, ProgramKey, erasure, and the details of audit entries.
-const LoginsSince = 10
-
 // loginSubject declares what the rules for log-ins need to know of each user.
 func loginSubject() subject {
 	return subject{
 		commands: commands{
 			command.LoginRefused: onCommand[LoginRefusal]{
-				run: (*change).refuseLogin, since: LoginsSince, class: Passing, reserve: reserveShare,
+				run: (*change).refuseLogin, class: Passing, reserve: reserveShare,
 			},
 			command.LoginUnlock: onCommand[NameKey]{
-				run: (*change).unlockLogin, since: LoginsSince, class: FollowUp, reserve: reserveShare,
+				run: (*change).unlockLogin, class: FollowUp, reserve: reserveShare,
 			},
 			command.AdminApprove: onCommand[Approval]{
-				run: (*change).approveAdmin, since: LoginsSince, audit: "user.approve", reserve: reserveShare,
+				run: (*change).approveAdmin, audit: "user.approve", reserve: reserveShare,
 			},
 			command.HandOutCheck: onCommand[HandOutCheck]{
-				run: (*change).checkHandOuts, since: LoginsSince, audit: "user.check", reserve: reserveShare,
+				run: (*change).checkHandOuts, audit: "user.check", reserve: reserveShare,
 			},
 			command.ConsentSet: onCommand[Consent]{
-				run: (*change).setConsent, since: LoginsSince, audit: "user.consent",
+				run: (*change).setConsent, audit: "user.consent",
 			},
 		},
 	}
@@ -123,7 +120,7 @@ func (c *change) setConsent(x Consent) error {
 // notePassword remembers the password that s replaces, and ends a lock.
 func (c *change) notePassword(s UserSecret) {
 	old, there := kv.Get[UserSecret](c, tUserSecret.Named(s.Name))
-	if !there || old.Password == s.Password || !c.clusterReached(LoginsSince) {
+	if !there || old.Password == s.Password {
 		return
 	}
 	l, _ := kv.Get[Login](c, tLogin.Named(s.Name))

@@ -16,10 +16,10 @@ func lookupSubject() subject {
 	return subject{
 		commands: commands{
 			command.LookupBegin: onCommand[LookupText]{
-				run: (*change).beginLookup, since: TreeSince, audit: "contact.lookup", reserve: reserveShare,
+				run: (*change).beginLookup, audit: "contact.lookup", reserve: reserveShare,
 			},
 			command.LookupAdopt: onCommand[LookupUnit]{
-				run: (*change).adoptFound, since: TreeSince, audit: "unit.adopt", reserve: reserveShare,
+				run: (*change).adoptFound, audit: "unit.adopt", reserve: reserveShare,
 			},
 		},
 		ops: ops{

@@ -40,9 +40,6 @@ func (c *change) sendLookupOp(t op.Type, about string, payload any, to ...fusion
 
 // takeLookupQuestion answers a repeated question anew, since the first answers may have died with a site.
 func (c *change) takeLookupQuestion(q lookupQuestion, o *op.Op, _ uint64) error {
-	if !c.clusterReached(TreeSince) {
-		return errNeedsUpgrade
-	}
 	if err := c.checkLookupQuestion(q, o); err != nil {
 		return err
 	}
@@ -87,9 +84,6 @@ func (c *change) auditGivenOut(q lookupQuestion, to fusion.Site, people []FoundP
 }
 
 func (c *change) takeLookupAnswer(x lookupAnswer, o *op.Op, _ uint64) error {
-	if !c.clusterReached(TreeSince) {
-		return errNeedsUpgrade
-	}
 	if len(x.People) > maxFound {
 		return bad("bad_payload", "an answer names at most %d people", maxFound)
 	}

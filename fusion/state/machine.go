@@ -83,6 +83,7 @@ func (m *Machine) apply(tx kv.Tx, cmd command.Command) (Result, []Event, error) 
 	}
 	c := &change{Overlay: kv.NewOverlay(tx), rules: m.rules, cmd: cmd}
 	c.counters, _ = kv.Get[counters](c, tCounters.Key())
+	c.adoptEarlierRules()
 	firstResult, done := storedResult(c, c.counters, cmd)
 	if (done && !c.retriesRefusal()) || c.Failed() != nil {
 		return firstResult, nil, c.Failed()
@@ -114,7 +115,7 @@ func (c *change) finishCommand(refusal *fusion.Error) error {
 	}
 	c.audit(res)
 	c.result = res
-	if !c.rules.commands[c.cmd.Type].repeatable || !c.clusterReached(fixFeedSince) {
+	if !c.rules.commands[c.cmd.Type].repeatable {
 		c.storeResult(res)
 	}
 	c.counters.HLC = max(c.counters.HLC, c.cmd.HLC)

@@ -8,9 +8,6 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-// MoveSince is the cluster version that added MembersMove, Group.Alert and Group.DispatchersAssign.
-const MoveSince = 10
-
 // MembersMove takes units out of one group and into another, all or none. One of the groups may be 0.
 type MembersMove struct {
 	Units []fusion.Number `json:"units"`

@@ -9,12 +9,6 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-func currentSampleSite(t *testing.T) *site {
-	s := sampleSite(t)
-	s.do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
-	return s
-}
-
 func moveOf(from, to fusion.Number, units ...fusion.Number) state.MembersMove {
 	return state.MembersMove{Units: units, From: from, To: to, AnyGroup: true}
 }
@@ -28,7 +22,7 @@ func (s *site) wantMembers(group fusion.Number, want ...state.Member) {
 
 func TestAMoveKeepsAListenerDropsThePriorityAndIsAllOrNothing(t *testing.T) {
 	t.Parallel()
-	s := currentSampleSite(t)
+	s := sampleSite(t)
 	existing := state.Member{Group: 10101, Unit: 10002, Priority: 5}
 	s.do(command.MemberSet, existing)
 	s.refused("member_unknown", command.MembersMove, moveOf(10100, 10101, 10002, 10003))
@@ -45,7 +39,7 @@ func TestAMoveKeepsAListenerDropsThePriorityAndIsAllOrNothing(t *testing.T) {
 
 func TestAMoveGivesNoRightToBroadcast(t *testing.T) {
 	t.Parallel()
-	s := currentSampleSite(t)
+	s := sampleSite(t)
 	s.do(command.GroupSet,
 		state.Group{Number: 10102, Name: "广播", Kind: state.BroadcastGroup, Precedence: fusion.Routine})
 	s.do(command.MembersMove, moveOf(10100, 10102, 10002))
@@ -90,7 +84,7 @@ func TestEachSiteDecidesWhetherItsDispatchersAssign(t *testing.T) {
 func TestATemporaryGroupOutlastsItsOrder(t *testing.T) {
 	t.Parallel()
 	const minute = 60_000
-	s := currentSampleSite(t)
+	s := sampleSite(t)
 	cmd := s.command(command.RollCallSet, state.RollCall{})
 	now := state.Millis(cmd.At)
 	s.do(command.GroupSet,
@@ -104,9 +98,6 @@ func TestATemporaryGroupOutlastsItsOrder(t *testing.T) {
 	cmd.Payload = must[[]byte](t)(command.Marshal(order))
 	if err := s.apply(cmd).Err(); err != nil {
 		t.Fatal(err)
-	}
-	if n := len(order.At(state.DeliverySince - 1).Called); n != state.MaxRolled {
-		t.Errorf("older nodes get a list of %d", n)
 	}
 	s.do(command.Expire, state.ExpireChange{Now: now + 31*minute})
 	must[state.Group](t)(s.view().Group(19001))

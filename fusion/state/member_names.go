@@ -35,7 +35,7 @@ func namesRef(group fusion.Number) string { return "member_names " + group.Strin
 
 // hasManySites reports whether a group has so many sites that what concerns them all is gathered or left out.
 func hasManySites(r kv.Source, group fusion.Number) bool {
-	return clusterVersion(r) >= BatchSince && kv.Has(r, treeKey()) && len(sharersOf(r, group)) >= manySites
+	return kv.Has(r, treeKey()) && len(sharersOf(r, group)) >= manySites
 }
 
 func hasManyMembers(r kv.Source, group fusion.Number) bool {
@@ -50,7 +50,7 @@ func (c *change) needingNames(group fusion.Number, sites []fusion.Site) []fusion
 	}
 	t, self := treeOf(c), c.self().Number
 	askers, _ := kv.Get[tree.Set](c, nameAskersKey(group))
-	mayLack := sitesAtVersion(c, farSites(c), BatchSince).Minus(askers) // an earlier release waits for each name
+	mayLack := listedPast03(c, farSites(c)).Minus(askers) // release 0.3 waits for each name
 	return slices.DeleteFunc(slices.Clone(sites), func(s fusion.Site) bool {
 		near := t.Within(s, self) || t.Within(self, s) || t.Parents.Get(s) == t.Parents.Get(self)
 		return mayLack.Has(s) && !near && s != group.Site()
@@ -114,7 +114,7 @@ type Names struct {
 // NamesOf returns what this site lacks of the names of a group's members.
 func (v *View) NamesOf(group fusion.Number) (Names, error) {
 	return kv.Ask(v.r, func(r kv.Source) Names {
-		if clusterVersion(r) < BatchSince || !kv.Has(r, tCopy.Of(group)) { // its home gets all names
+		if !kv.Has(r, tCopy.Of(group)) { // its home gets all names
 			return Names{}
 		}
 		asked, wanted := kv.Get[namesAsked](r, namesAskedKey(group))
@@ -151,7 +151,7 @@ func (c *change) askNames(group fusion.Number, sites tree.Set) {
 		return
 	}
 	c.Save(namesAskedKey(group), namesAsked{Sites: asked.Sites.Or(sites)})
-	c.sendNamesAsked(group, sitesAtVersion(c, sites, BatchSince).List())
+	c.sendNamesAsked(group, listedPast03(c, sites).List())
 }
 
 func (c *change) sendNamesAsked(group fusion.Number, sites []fusion.Site) {
@@ -197,8 +197,6 @@ func (c *change) askNameOnMap(unit fusion.Number) {
 
 func (c *change) takeNamesAsked(x namesAskedOp, o *op.Op, _ uint64) error {
 	switch {
-	case !c.clusterReached(BatchSince):
-		return errNeedsUpgrade
 	case !kv.Has(c, tGroup.Of(x.Group)):
 		return errWaits{groupRef(x.Group)}
 	case c.sharedWith(x.Group, o.Origin):

@@ -217,9 +217,6 @@ func (c *change) sendMembersOp(x membersOp, sites []fusion.Site) {
 // takeMembers applies another site's additions and removals in a shared group. An addition may arrive before
 // or after its removal.
 func (c *change) takeMembers(x membersOp, o *op.Op, _ uint64) error {
-	if x.Undialled && !c.clusterReached(UndialledSince) {
-		return errNeedsUpgrade
-	}
 	if !kv.Has(c, tGroup.Of(x.Group)) || isEnding(c, x.Group) {
 		return errWaits{groupRef(x.Group)}
 	}
@@ -347,7 +344,7 @@ func (c *change) settleMember(group, unit fusion.Number) {
 	if wasMember && old == m {
 		return
 	}
-	if n, _ := kv.Get[int](c, tMemberCount.Of(group)); !wasMember && n >= memberLimit(c) {
+	if n, _ := kv.Get[int](c, tMemberCount.Of(group)); !wasMember && n >= MaxMembers {
 		return // the group is full here
 	}
 	c.Delete(memberWaitKey(unit, group))

@@ -16,7 +16,7 @@ func messageSubject() subject {
 	return subject{
 		commands: commands{
 			command.MessagePost: onCommand[Message]{
-				run: (*change).postMessage, class: Holdable, reserve: messageReserveUse, version: Message.version,
+				run: (*change).postMessage, class: Holdable, reserve: messageReserveUse, usesNew: Message.usesNew,
 				files: func(x Message) []string { return hashesOf(x.Attachments) },
 			},
 			command.ReceiptAdd: onCommand[ReceiptChange]{
@@ -62,11 +62,8 @@ func messageSubject() subject {
 	}
 }
 
-func (m Message) version() uint32 {
-	return max(needs(OutsideSince, m.Outside != nil || m.Plea != nil), needs(DutyRoomSince, m.DutyRoom || m.PassedOn),
-		needs(WrittenSince, m.Written != 0), needs(RealMessageSince, m.Real), needs(ThinSince, m.Vouch != nil),
-		needs(VerdictSince, m.Verdict != "" || m.Unclear != nil), needs(FieldsSince, !m.Writer.IsZero()),
-		needs(OrdersStandSince, !m.Order.IsZero() || !m.CallsOff.IsZero()), needs(DurationsSince, m.Came != 0))
+func (m Message) usesNew() bool {
+	return m.Came != 0
 }
 
 // messageReserveUse says how much of a full disk's reserve a message may use. It has a right to the reserve
@@ -180,7 +177,7 @@ func (c *change) acceptMessage(m Message, checkFiles func(Message) error) error 
 	if m.ID != c.cmd.ID {
 		return bad("bad_id", "a message's ID is its request ID")
 	}
-	if c.clusterReached(GatherSince) && kv.Has(c, tMessage.OfID(m.ID)) {
+	if kv.Has(c, tMessage.OfID(m.ID)) {
 		return nil // after a restore, a phone repeats the message that the site has made of its report
 	}
 	if err := cmp.Or(c.checkMessage(&m), c.checkNoCallOff(m)); err != nil {
@@ -281,7 +278,7 @@ func (c *change) unknownRecipient(to fusion.Number) error {
 	if !p.enrolled() {
 		return missing("recipient_unknown", "nobody has the number %s", to)
 	}
-	if copied, _ := kv.Get[copyOf](c, tCopy.Of(to)); copied.Gone && c.clusterReached(TreeSince) {
+	if copied, _ := kv.Get[copyOf](c, tCopy.Of(to)); copied.Gone {
 		return missing("recipient_unknown", "group %s has ended, or is no longer shared with this site", to)
 	}
 	return missing("recipient_not_told", "number %s is of site %d, which has not told this site of it yet", to, p.Site)
@@ -411,7 +408,7 @@ func (c *change) checkRecipient(m Message, n fusion.Number) error {
 		return nil
 	}
 	for _, to := range m.To {
-		if c.clusterReached(GatherSince) && isEndedGroup(c, to) && kindOf(c, n) != "" {
+		if isEndedGroup(c, to) && kindOf(c, n) != "" {
 			return nil // the group is gone, so any known number may: otherwise the message would stay unread
 		}
 		g, isGroup := kv.Get[Group](c, tGroup.Of(to))

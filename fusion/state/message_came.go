@@ -42,7 +42,7 @@ func loadMessage(s kv.Source, _ kv.Key, id []byte) (Message, bool) {
 
 func (c *change) noteMessageCame(m Message) {
 	ours, filedAhead := m.From.Site() == c.self().Number, Millis(m.HLC>>hlcCounterBits)-m.At > maxClockAhead
-	if (ours && !filedAhead) || !c.clusterReached(TimelinesSince) || c.isTerminal() {
+	if (ours && !filedAhead) || c.isTerminal() {
 		return
 	}
 	c.forgetMessageCame(m.ID)
@@ -69,7 +69,7 @@ func (v *View) EachMessageCame(from Millis, visit func(came Millis, m Message) b
 
 // noteFileCame dates an attachment, which a thin link brings long after its message.
 func (c *change) noteFileCame(hash string) {
-	if f, there := kv.Get[storedFile](c, tFile.Named(hash)); there && c.clusterReached(TimelinesSince) {
+	if f, there := kv.Get[storedFile](c, tFile.Named(hash)); there {
 		f.Came = c.at()
 		c.Save(tFile.Named(hash), f)
 	}

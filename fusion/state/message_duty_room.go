@@ -14,14 +14,11 @@ import (
 
 // Every member of the tree can write to another one's duty room, without knowing its positions or people.
 
-// farDutyRoomSince is the cluster version that both sites need for it.
-const farDutyRoomSince = 11
-
 // isFarDutyRoom reports whether a number is the duty room of another member that takes messages for it.
 func (c *change) isFarDutyRoom(n fusion.Number) bool {
 	s := n.Site()
-	return n.Valid() && n == DutyRoom(n) && c.clusterReached(farDutyRoomSince) && s != c.self().Number &&
-		memberOf(c, s).Site != 0 && releaseOf(c, s).Version >= farDutyRoomSince
+	return n.Valid() && n == DutyRoom(n) && s != c.self().Number &&
+		memberOf(c, s).Site != 0 && !mayRun03(c, s)
 }
 
 // mayWriteToFarDutyRoom keeps people whom no dispatcher has vouched for with their own duty room.
@@ -33,7 +30,7 @@ func (c *change) mayWriteToFarDutyRoom(from, to fusion.Number) bool {
 // addressOurDutyRoom gives another member's message for our duty room to those who read it now.
 func (c *change) addressOurDutyRoom(m *Message, from fusion.Site) error {
 	ours := fusion.NewNumber(c.self().Number, 0)
-	if !slices.Contains(m.To, ours) || !c.clusterReached(farDutyRoomSince) || memberOf(c, from).Site == 0 {
+	if !slices.Contains(m.To, ours) || memberOf(c, from).Site == 0 {
 		return nil
 	}
 	readers := c.dutyReaders(ours)
@@ -55,14 +52,11 @@ func (c *change) farReader(m Message, n fusion.Number, s fusion.Site) (fusion.Nu
 		return n, nil
 	}
 	err := c.checkSentTo(m, n, s)
-	if room := fusion.NewNumber(s, 0); err != nil && slices.Contains(m.To, room) && c.clusterReached(farDutyRoomSince) {
+	if room := fusion.NewNumber(s, 0); err != nil && slices.Contains(m.To, room) {
 		return room, nil
 	}
 	return n, err
 }
-
-// OutsideSince is the cluster version that added Message.Outside and Message.Plea.
-const OutsideSince = 10
 
 // Outside marks a message that came as a text by SMS, satellite telephone or Beidou. It may be a call for help,
 // so it is accepted from anybody. The message's From is 0 if the sender has no unit.
@@ -200,7 +194,7 @@ func (v *View) UnreadTexts(after uint64, limit int) ([]Message, error) {
 // AllUnreadTexts visits the messages that wait for a dispatcher, the oldest first. An error ends it.
 func (v *View) AllUnreadTexts() iter.Seq2[Message, error] { return v.messagesIn(tUnreadText.Key()) }
 
-// UnreadTextsOf is AllUnreadTexts for one writer. It lacks those from before VerdictSince.
+// UnreadTextsOf is AllUnreadTexts for one writer. It lacks those that release 0.3 or earlier has stored.
 func (v *View) UnreadTextsOf(writer fusion.Number) iter.Seq2[Message, error] {
 	return v.messagesIn(tUnreadOf.Of(writer))
 }

@@ -16,13 +16,13 @@ func (m Message) MustBeHeeded() bool {
 
 // heededKeys returns a message's keys in tHeeded, and in the index of call-offs.
 func (c *change) heededKeys(m Message) (keys []kv.Key) {
-	if !m.MustBeHeeded() || !c.clusterReached(OrdersStandSince) {
+	if !m.MustBeHeeded() {
 		return nil
 	}
 	stamp := max(m.HLC, uint64(m.Came)<<hlcCounterBits)
 	for _, to := range m.To {
 		keys = append(keys, tHeeded.Of(to).U64(stamp).U64(m.Seq))
-		if !m.CallsOff.IsZero() && c.clusterReached(DurationsSince) {
+		if !m.CallsOff.IsZero() && isUpgraded(c) {
 			keys = append(keys, callOffsKey(to).U64(m.Seq))
 		}
 	}
@@ -44,7 +44,7 @@ func (c *change) indexHeeded(m Message) {
 // since a time, in that order. It includes expired ones, and reads no receipts.
 func (v *View) MessagesToHeed(to fusion.Number, since Millis) iter.Seq2[Message, error] {
 	return func(yield func(Message, error) bool) {
-		prefix, err := kv.Ask(v.r, func(s kv.Source) kv.Key { return heededIndex(s, to) })
+		prefix, err := kv.Ask(v.r, func(s kv.Source) kv.Key { return tHeeded.Of(to) })
 		if err != nil {
 			yield(Message{}, err)
 			return
@@ -55,7 +55,7 @@ func (v *View) MessagesToHeed(to fusion.Number, since Millis) iter.Seq2[Message,
 
 // heededSince is MessagesToHeed within a query.
 func heededSince(s kv.Source, to fusion.Number, since Millis) (list []Message) {
-	prefix, load := heededIndex(s, to), loadHeeded(to)
+	prefix, load := tHeeded.Of(to), loadHeeded(to)
 	kv.Scan(s, prefix, fromStamp(prefix, since), ascending, func(k kv.Key, id []byte) bool {
 		if m, counts := load(s, k, id); counts {
 			list = append(list, m)
@@ -63,14 +63,6 @@ func heededSince(s kv.Source, to fusion.Number, since Millis) (list []Message) {
 		return true
 	})
 	return list
-}
-
-// heededIndex falls back to the whole mailbox, whose keys have the same form.
-func heededIndex(s kv.Source, to fusion.Number) kv.Key {
-	if ordersIndexed(s) {
-		return tHeeded.Of(to)
-	}
-	return tMailbox.Of(to)
 }
 
 func fromStamp(prefix kv.Key, since Millis) kv.Key {

@@ -11,15 +11,11 @@ import (
 // MaxFileName limits the octets of an attachment's name, as file systems do.
 const MaxFileName = 255
 
-// longSince is the cluster version since which a message may have MaxText characters in any script, and a
-// file's name MaxFileName octets. Before, the limits were MaxText and MaxName octets.
-const longSince = 6
-
-// long reports whether a release before longSince would refuse the message's text.
+// long reports whether release 0.1 would refuse the message's text.
 func (m Message) long() bool { return len(m.Text) > MaxText }
 
-// relayedAttachments returns the attachments with names of at most MaxName octets. A site or terminal before
-// longSince would refuse the whole message for a longer one.
+// relayedAttachments returns the attachments with names of at most MaxName octets. A terminal of
+// release 0.1 would refuse the whole message for a longer one.
 func (m Message) relayedAttachments() []Attachment {
 	list := slices.Clone(m.Attachments)
 	for i := range list {
@@ -45,22 +41,8 @@ func shortName(name string) string {
 	return stem + ext
 }
 
-func (c *change) acceptsLong() bool { return clusterVersion(c) >= longSince }
-
-// deferIfLong makes another site's long message wait until every node of this site accepts it. A site of an
-// older release does the same, because it doesn't know the field Long.
-func (c *change) deferIfLong(long bool) error {
-	if long && !c.acceptsLong() {
-		return errNeedsUpgrade
-	}
-	return nil
-}
-
 // checkMessageText checks the text of a message.
 func (c *change) checkMessageText(text string) error {
-	if !c.acceptsLong() {
-		return checkText(text)
-	}
 	if utf8.RuneCountInString(text) > MaxText || !utf8.ValidString(text) {
 		return bad("bad_text", "the text is longer than %d characters or not UTF-8", MaxText)
 	}
@@ -71,11 +53,7 @@ func (c *change) checkAttachment(a Attachment) error {
 	if err := checkHash(a.Hash); err != nil {
 		return err
 	}
-	if !c.acceptsLong() {
-		if err := checkName("file's name", a.Name); err != nil {
-			return err
-		}
-	} else if a.Name == "" || !printable(a.Name, MaxFileName) {
+	if a.Name == "" || !printable(a.Name, MaxFileName) {
 		return bad("bad_name", "a file's name has 1 to %d octets of printable text", MaxFileName)
 	}
 	if err := checkLabel("media type", a.Type); err != nil {

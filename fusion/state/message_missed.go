@@ -76,7 +76,7 @@ func missedKey(message fusion.ID, s fusion.Site) kv.Key { return tMissed.OfID(me
 
 // knowsDeliveries reports whether both this site and another one know the ops about orders and missed people.
 func (c *change) knowsDeliveries(s fusion.Site) bool {
-	return clusterVersion(c) >= DeliverySince && releaseOf(c, s).Version >= DeliverySince
+	return !mayRun02(c, s)
 }
 
 // ownRecipients lists this site's units that some numbers stand for, except revoked ones.
@@ -126,9 +126,6 @@ func (c *change) sendMissed(x missedOp, exercise string, home fusion.Site) {
 }
 
 func (c *change) takeMissed(x missedOp, o *op.Op, _ uint64) error {
-	if clusterVersion(c) < DeliverySince {
-		return errNeedsUpgrade
-	}
 	if len(x.People) > maxMissed {
 		return bad("bad_payload", "%d people were missed", len(x.People))
 	}

@@ -64,7 +64,7 @@ func (c *change) isDistressBetweenPeople(m Message) bool {
 // deskRecipients returns the recipients by which a message comes to this site's desks: groups, positions and
 // dispatchers. Texts from outside have none, since they have their own mark.
 func (c *change) deskRecipients(m Message) []fusion.Number {
-	if clusterVersion(c) < OutsideSince || c.isTerminal() || m.Outside != nil {
+	if c.isTerminal() || m.Outside != nil {
 		return nil
 	}
 	here := c.self().Number

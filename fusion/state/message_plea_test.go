@@ -11,7 +11,6 @@ import (
 // withDesks is a site where zhang (10001) dispatches, and li (10002) doesn't.
 func withDesks(t *testing.T) *site {
 	s := sampleSite(t)
-	s.upgradeTo(state.OutsideSince)
 	s.do(command.UserSet, state.UserChange{User: state.User{Name: "li", Unit: 10002}, Secret: &state.UserSecret{Password: passwordHash}})
 	return s
 }

@@ -13,10 +13,10 @@ import (
 func mumbleSubject() subject {
 	return subject{
 		commands: commands{
-			command.MumbleAdd:   onCommand[MumbleDevice]{run: (*change).addMumbleDevice, since: 10, audit: "mumble.add"},
-			command.MumbleEnter: onCommand[MumbleChannel]{run: (*change).noteMumbleChannel, since: 10},
+			command.MumbleAdd:   onCommand[MumbleDevice]{run: (*change).addMumbleDevice, audit: "mumble.add"},
+			command.MumbleEnter: onCommand[MumbleChannel]{run: (*change).noteMumbleChannel},
 			command.MumbleRevoke: onCommand[IDKey]{
-				run: (*change).revokeMumbleDevice, since: 10, audit: "mumble.revoke", reserve: reserveShare,
+				run: (*change).revokeMumbleDevice, audit: "mumble.revoke", reserve: reserveShare,
 			},
 		},
 		events: events{"mumble_device": eventOf[MumbleDevice]},
@@ -129,7 +129,7 @@ const maxEndedSecrets = 10_000
 // endMumbleSecret keeps a secret known without its device, so that its app can still call for help. The oldest one
 // makes room.
 func (c *change) endMumbleSecret(hash []byte) {
-	if !c.clusterReached(HelpSince) {
+	if !isUpgraded(c) {
 		c.Delete(mumbleSecretKey(hash))
 		return
 	}

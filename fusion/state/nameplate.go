@@ -12,13 +12,11 @@ import (
 func nameplateSubject() subject {
 	return subject{
 		commands: commands{
-			command.EmblemSet: onCommand[Emblem]{run: (*change).setEmblem, since: nameplateSince, audit: "site.emblem"},
+			command.EmblemSet: onCommand[Emblem]{run: (*change).setEmblem, audit: "site.emblem"},
 		},
 		events: events{"nameplate": eventOf[Nameplate]},
 	}
 }
-
-const nameplateSince = 10
 
 // MaxEmblem limits an emblem, in octets. It is small enough to be kept in the record instead of a file.
 const MaxEmblem = 48 << 10
@@ -50,7 +48,7 @@ func (c *change) setEmblem(e Emblem) error {
 }
 
 func (c *change) emitNameplate() {
-	if c.clusterReached(nameplateSince) {
+	if c.follows(nameplateHasEvents) {
 		c.emit("nameplate", "site", nameplateOf(c))
 	}
 }

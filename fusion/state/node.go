@@ -21,7 +21,7 @@ func nodeSubject() subject {
 			command.NodeAnnounce: onCommand[NodeAddresses]{run: (*change).announceNode},
 			command.TokenAdd: onCommand[JoinToken]{
 				run: (*change).addToken, audit: "node.token", class: Housekeeping,
-				version: func(t JoinToken) uint32 { return needs(DurationsSince, t.At != 0) },
+				usesNew: func(t JoinToken) bool { return t.At != 0 },
 			},
 			command.TokenUse: onCommand[TokenUse]{run: (*change).useToken, audit: "node.join", class: Housekeeping},
 		},
@@ -124,7 +124,7 @@ func (c *change) addToken(t JoinToken) error {
 	if kv.Has(c, tToken.Named(string(t.Hash))) {
 		return conflict("token_known", "the token was made before")
 	}
-	if t.By = c.cmd.By; c.clusterReached(DurationsSince) {
+	if t.By = c.cmd.By; isUpgraded(c) {
 		t.At = c.at()
 	}
 	c.Save(tToken.Named(string(t.Hash)), t)
@@ -177,7 +177,7 @@ func (c *change) setNode(n Node) error {
 		return bad("bad_role", "%q is no role that a node gets", n.Role)
 	}
 	old, there := kv.Get[Node](c, tNode.Named(n.ID))
-	if err := checkRevision(there, old.Revision, n.Revision, "node"); err != nil {
+	if err := c.checkRevision(there, old.Revision, n.Revision, "node"); err != nil {
 		return err
 	}
 	n.Since, n.Key, n.Wish = old.Since, old.Key, old.Wish

@@ -19,38 +19,36 @@ func noticeSubject() subject {
 	return subject{
 		commands: commands{
 			command.NoticeAdd: onCommand[Notice]{
-				run: (*change).addNotice, since: 9, audit: "notice.add", reserve: wholeReserve,
-				files:   func(x Notice) []string { return hashesOf(x.Files()) },
-				version: Notice.version, class: Holdable,
+				run: (*change).addNotice, audit: "notice.add", reserve: wholeReserve,
+				files: func(x Notice) []string { return hashesOf(x.Files()) },
+				class: Holdable,
 			},
 			command.NoticeEnd: onCommand[NoticeEnding]{
-				run: (*change).endNotice, since: 9, audit: "notice.end", reserve: wholeReserve, class: Holdable,
+				run: (*change).endNotice, audit: "notice.end", reserve: wholeReserve, class: Holdable,
 			},
 			command.NoticeList: onCommand[NoticeListing]{
-				run: (*change).listRecipients, since: 9, class: FollowUp, reserve: wholeReserve,
+				run: (*change).listRecipients, class: FollowUp, reserve: wholeReserve,
 			},
 			command.NoticeFind: onCommand[Findings]{
-				run: (*change).noteFindings, since: 9, class: Holdable, reserve: wholeReserve,
-				version: func(x Findings) uint32 { return needs(ObstaclesSince, x.haveReasons()) },
+				run: (*change).noteFindings, class: Holdable, reserve: wholeReserve,
 			},
 			command.NoticeAnswer: onCommand[Answering]{
-				run: (*change).noteAnswers, since: 10, class: Holdable, reserve: alertReserveUse,
+				run: (*change).noteAnswers, class: Holdable, reserve: alertReserveUse,
 			},
 			command.DivisionName: onCommand[DivisionNaming]{
-				run: (*change).nameDivisions, since: 10, class: FollowUp,
+				run: (*change).nameDivisions, class: FollowUp,
 			},
 			command.NoticeClaim: onCommand[Claims]{
-				run: (*change).claimAttempts, since: 9, class: FollowUp, reserve: wholeReserve,
+				run: (*change).claimAttempts, class: FollowUp, reserve: wholeReserve,
 			},
 			command.NoticeOutlet: onCommand[OutletStep]{
-				run: (*change).stepOutlet, since: 9, class: FollowUp, reserve: wholeReserve,
-				version: func(x OutletStep) uint32 { return needs(ObstaclesSince, x.Attempt.Reason != "") },
+				run: (*change).stepOutlet, class: FollowUp, reserve: wholeReserve,
 			},
 			command.NoticeReport: onCommand[IDKey]{
-				run: (*change).reportEvidence, since: 9, class: FollowUp, reserve: wholeReserve,
+				run: (*change).reportEvidence, class: FollowUp, reserve: wholeReserve,
 			},
 			command.TemplateSet: onCommand[WarningTemplate]{
-				run: (*change).setTemplate, since: 9, audit: "template.set",
+				run: (*change).setTemplate, audit: "template.set",
 			},
 		},
 		events: events{
@@ -88,14 +86,6 @@ func noticeSubject() subject {
 func (n Notice) files() ([]string, FileWorth) {
 	return hashesOf(n.Files()), FileWorth{Urgent: n.Level().Above(fusion.Immediate), Keep: n.Open(), At: n.At}
 }
-
-// version returns the cluster version that the notice's fields need.
-func (n Notice) version() uint32 {
-	return max(n.Intake.version(), needs(OrdersStandSince, !n.CallsOff.IsZero()))
-}
-
-// noticesSince is the cluster version that added notices, and the fields of a contact that they use.
-const noticesSince = 9
 
 // Notice is something that must reach people, with evidence for each: one message of a warning (预警), or a
 // call list (叫应). See fusion/notify/DESIGN.md.
@@ -316,3 +306,6 @@ func (c *change) dropNotice(n Notice) {
 	c.Delete(noticeKey(n.ID), unreportedKey(n.ID))
 	c.emitDeleted("notice", n.ID.String())
 }
+
+// WarningAuthor names the unit that writes a site's warnings where they go as messages.
+const WarningAuthor = "预警发布" // "warning issuer"

@@ -127,7 +127,7 @@ func (c *change) linkRelated(n *Notice) (earlier []Notice) {
 	if n.Kind == WarningCancelled {
 		// It also ends the updates that our dispatchers have made to the issuer's warning.
 		earlier = append(c.endLocalChanges(n), earlier...)
-		if len(earlier) == 0 && refersToOwn(w) && c.clusterReached(ObstaclesSince) {
+		if len(earlier) == 0 && refersToOwn(w) {
 			// "original warning unknown; those in force here stay". Our IDs mean nothing to people.
 			n.Title = cmp.Or(n.Title, "原预警不详，本站现有预警不变")
 		}
@@ -149,7 +149,7 @@ func refersToOwn(w warning.Warning) bool {
 // its title and colour. If the late warning replaces an earlier message, the cancellation's recipients are
 // listed again, so that it reaches the people who got that message.
 func (c *change) completeCancellation(late Notice) {
-	if late.Cause != NoticeCancelled || !c.clusterReached(ObstaclesSince) {
+	if late.Cause != NoticeCancelled {
 		return
 	}
 	cancellation, _ := kv.Get[Notice](c, noticeKey(late.ReplacedBy))
@@ -304,7 +304,7 @@ func (c *change) endNotice(x NoticeEnding) error {
 // warnedAnybody reports whether a warning had recipients here. An update that only ends it has none of its own.
 func (c *change) warnedAnybody(n Notice) bool {
 	ids := []fusion.ID{n.ID}
-	if n.Warning != nil && n.Warning.OnlyEnds() && c.clusterReached(DurationsSince) {
+	if n.Warning != nil && n.Warning.OnlyEnds() && isUpgraded(c) {
 		ids = append(ids, n.Replaces...)
 	}
 	return slices.ContainsFunc(ids, func(id fusion.ID) bool {
@@ -321,9 +321,6 @@ func (c *change) notice(id fusion.ID) (Notice, error) {
 	return n, nil
 }
 
-// wordsSince is the cluster version that added free hazards, and issuer, time and place in the title of an ending.
-const wordsSince = 10
-
 const (
 	maxTitlePlace = 16 // characters
 	maxOwnTitle   = 48 // octets
@@ -332,7 +329,7 @@ const (
 // endedSubject returns the place and the name of a warning that ends, such as 象溪镇暴雨红色预警. It is empty if
 // the warning names no hazard, or neither a place nor an issuer.
 func (c *change) endedSubject(old Notice) string {
-	if !old.Kind.Warns() || !c.clusterReached(wordsSince) {
+	if !old.Kind.Warns() || !c.follows(liftingsKeepTheirWords) {
 		return ""
 	}
 	var all warning.Text
@@ -360,7 +357,7 @@ func (c *change) endedSubject(old Notice) string {
 
 // wordCancellation keeps what the issuer adds to a lifting, such as "don't go home yet".
 func (c *change) wordCancellation(n *Notice, earlier []Notice) {
-	if !n.Warning.Lifts() || !c.clusterReached(wordsSince) {
+	if !n.Warning.Lifts() || !c.follows(liftingsKeepTheirWords) {
 		return
 	}
 	var ended []warning.Warning

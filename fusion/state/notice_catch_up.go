@@ -17,7 +17,7 @@ import (
 // lists it, since it lacks those that came while it was cut out.
 func (c *change) warnNewcomers(enrolled fusion.Site) {
 	inForce := c.warningsForSitesBelow()
-	if len(inForce) == 0 || !c.clusterReached(ObstaclesSince) {
+	if len(inForce) == 0 {
 		return
 	}
 	below := c.peersBelow()
@@ -107,7 +107,7 @@ func (c *change) forReturningSite(n Notice, s fusion.Site) Notice {
 // sendMissedChanges sends a site that is enrolled again what has become of the warnings that it got before its cut.
 // Only the last message of each goes, so that nobody is warned by an update that is over.
 func (c *change) sendMissedChanges(s fusion.Site, cut Millis) {
-	if cut == 0 || !c.clusterReached(ObstaclesSince) {
+	if cut == 0 {
 		return
 	}
 	peer := c.peerOf(s)
@@ -143,7 +143,7 @@ func (c *change) sendMissedChanges(s fusion.Site, cut Millis) {
 }
 
 func (c *change) hasAnswered(s fusion.Site, notice fusion.ID) bool {
-	flash, _ := kv.Get[NoticeFlash](c, flashKey(notice, s))
+	flash, _ := kv.Get[noticeFlash](c, flashKey(notice, s))
 	return flash.Receipt != 0 || kv.Has(c, siteTallyKey(notice, s))
 }
 
@@ -195,7 +195,7 @@ func (c *change) askAfterWarnings(x unaskedWarnings) {
 		o := op.Op{ID: c.ownOpID(about, x.Parent), Type: op.WarningsHeld, Precedence: uint8(fusion.Immediate)}
 		c.send(ledger.Letter{Op: o, About: about}, heldWarningsOp{batch}, x.Above)
 	}
-	if x.Notices = x.Notices[count:]; len(x.Notices) > 0 && c.clusterReached(DurationsSince) {
+	if x.Notices = x.Notices[count:]; len(x.Notices) > 0 && isUpgraded(c) {
 		c.Save(unaskedWarningsKey(), x)
 	} else if kv.Has(c, unaskedWarningsKey()) {
 		c.Delete(unaskedWarningsKey())
@@ -211,8 +211,6 @@ func (c *change) continueAsking() {
 // sendSuccessors sends a member the last message of each warning that has changed since it got it.
 func (c *change) sendSuccessors(x heldWarningsOp, o *op.Op, _ uint64) error {
 	switch {
-	case !c.clusterReached(TreeSince):
-		return errNeedsUpgrade
 	case len(x.Notices) > maxHeldWarnings:
 		return bad("bad_payload", "an op asks after at most %d warnings", maxHeldWarnings)
 	case !treeOf(c).Listed.Has(o.Origin):

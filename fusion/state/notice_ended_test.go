@@ -47,14 +47,3 @@ func TestTheSitesAboveNameASiteThatEndsTheirWarning(t *testing.T) {
 		}
 	}
 }
-
-func TestATallyHasNoCauseForASiteThatMayBeOlder(t *testing.T) {
-	w := newWarnedCounty(t, 2)
-	province, city, county := w.all[0], w.all[1], w.all[2]
-	county.do(command.NoticeEnd, state.NoticeEnding{ID: w.id, Cause: state.NoticeStopped})
-	spreadEvidence(city, county)
-	spreadEvidence(province, city)
-	province.wantEnded(w.id, "")
-	spreadEvidence(province, county) // the same tally, now from the county itself
-	province.wantEnded(w.id, state.NoticeStopped)
-}

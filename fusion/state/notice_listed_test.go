@@ -32,15 +32,13 @@ func TestAPersonsNoticesAreFoundWithoutReadingTheOthers(t *testing.T) {
 		return id
 	}
 	const person = fusion.FirstInBook + 1
-	s.upgradeTo(10)
-	beforeUpgrade := ended(2)
-	s.upgradeTo(state.ClusterVersion)
+	earlier := ended(2)
 	between := state.Millis(s.now)
-	indexed := ended(2)
+	later := ended(2)
 	for range 300 {
 		ended(1)
 	}
-	for from, want := range map[state.Millis][]fusion.ID{0: {indexed, beforeUpgrade}, between: {indexed}, state.Millis(s.now): nil} {
+	for from, want := range map[state.Millis][]fusion.ID{0: {later, earlier}, between: {later}, state.Millis(s.now): nil} {
 		r := &countedScans{Reader: s.mem}
 		if got := must[[]fusion.ID](t)(state.NewView(r).NoticesOf(person, from)); !slices.Equal(got, want) || r.visited > 3 {
 			t.Errorf("from %d: %v after %d records, want %v", from, got, r.visited, want)

@@ -51,7 +51,7 @@ func (c *change) stepOutlet(x OutletStep) error {
 	}
 	k := outletKey(n.ID, a.Means, a.Via)
 	o, _ := kv.Get[NoticeOutlet](c, k)
-	refusedLater := o.Outcome == AttemptSent && a.Outcome == AttemptFailed && c.clusterReached(ObstaclesSince)
+	refusedLater := o.Outcome == AttemptSent && a.Outcome == AttemptFailed
 	switch {
 	case a.UnderWay() && (!n.Open() || o.UnderWay() || o.ID != x.After):
 		return conflict("claimed", "the notice has ended, or another node sends it there")

@@ -126,7 +126,7 @@ func (c *change) recentlyCutOut(intended, live []fusion.Site) (cut []fusion.Site
 	for _, s := range slices.Compact(slices.Sorted(slices.Values(intended))) {
 		p := c.peerOf(s)
 		replaced := p.Code != "" && slices.ContainsFunc(live, func(other fusion.Site) bool { return c.peerOf(other).Code == p.Code })
-		if c.clusterReached(ObstaclesSince) && p.Cut != 0 && c.at()-p.Cut < cutSiteCountsFor && !replaced {
+		if p.Cut != 0 && c.at()-p.Cut < cutSiteCountsFor && !replaced {
 			cut = append(cut, s)
 		}
 	}
@@ -154,9 +154,6 @@ func (c *change) ownOpID(about string, dest fusion.Site) fusion.ID {
 
 // takeNotice applies a notice of another site. One from above is distributed here, one from below only shown.
 func (c *change) takeNotice(x noticeOp, o *op.Op, _ uint64) error {
-	if clusterVersion(c) < noticesSince || (x.Return != nil && !c.clusterReached(ObstaclesSince)) {
-		return errNeedsUpgrade
-	}
 	self := c.self().Number
 	n := Notice{ID: x.ID, Kind: x.Kind, Title: x.Title, Text: x.Text, Warning: x.Warning, Audience: Audience{Duties: x.Duties},
 		Recording: x.Recording, Exercise: o.Exercise}
@@ -200,7 +197,7 @@ func (l *recipientList) escalate() {
 	parent := l.change.place().Parent
 	if parent != 0 && !slices.Contains(l.notice.Above, parent) && l.change.peerOf(parent).enrolled() {
 		l.change.sendNotice(l.notice, []fusion.Site{parent})
-		l.notice.Escalated = l.change.clusterReached(ObstaclesSince)
+		l.notice.Escalated = true
 		l.reportTo(parent)
 	}
 }
@@ -219,7 +216,7 @@ func (c *change) followEscalated(n Notice, earlier []Notice) {
 
 // replaceWatched makes a message of a site below follow the earlier ones that the site has shown us.
 func (c *change) replaceWatched(n *Notice) {
-	if n.Warning == nil || !c.clusterReached(ObstaclesSince) {
+	if n.Warning == nil {
 		return
 	}
 	var earlier []Notice

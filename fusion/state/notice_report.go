@@ -45,12 +45,6 @@ type evidenceOp struct {
 	Names []DivisionName `cbor:"60,keyasint,omitempty"` // of the Recipients' divisions
 }
 
-// needsAnswers reports whether the op has fields that came with AnswersSince.
-func (x evidenceOp) needsAnswers() bool {
-	return len(x.Names) > 0 ||
-		slices.ContainsFunc(x.Recipients, func(r Recipient) bool { return r.Answers != Answers{} })
-}
-
 // MaxReported limits the recipients in one op.
 const MaxReported = 200
 
@@ -120,7 +114,7 @@ func (c *change) sendRecipients(n Notice, u uplink, last uint64) uint64 {
 	if len(changed) == MaxReported { // more changes may follow
 		last = changed[MaxReported-1].Change
 	}
-	readsAnswers := releaseOf(c, u.Site).Version >= AnswersSince
+	readsAnswers := !mayRun02(c, u.Site)
 	for _, level := range []fusion.Precedence{fusion.Flash, fusion.Immediate, fusion.Routine} {
 		x := evidenceOp{Notice: n.ID}
 		for _, r := range changed {
@@ -143,7 +137,7 @@ func (c *change) sendRecipients(n Notice, u uplink, last uint64) uint64 {
 // levelOfRecipient gives those who need help an op of their own, since no other names cross a thin link.
 func (c *change) levelOfRecipient(r Recipient) fusion.Precedence {
 	switch {
-	case r.Answers.Help.Yes() && c.clusterReached(ThinSince):
+	case r.Answers.Help.Yes():
 		return fusion.Flash
 	case r.Answers.Help.Yes() || r.Late():
 		return fusion.Immediate
@@ -167,9 +161,6 @@ func recipientChanges(r kv.Source, id fusion.ID, after uint64, limit int) []Reci
 
 // takeEvidence applies evidence from a site below. It may speak for itself and for the sites below it.
 func (c *change) takeEvidence(x evidenceOp, o *op.Op, _ uint64) error {
-	if clusterVersion(c) < noticesSince || (x.needsAnswers() && !c.clusterReached(AnswersSince)) {
-		return errNeedsUpgrade
-	}
 	if !slices.Contains(sitesAbove(c, o.Origin), c.self().Number) && !c.wasSentBeforeMove(x.Notice, o.Origin) {
 		return fusion.E(fusion.NotAllowed, "not_below", "site %d isn't below this one", o.Origin)
 	}
@@ -187,7 +178,7 @@ func (c *change) takeEvidence(x evidenceOp, o *op.Op, _ uint64) error {
 		if t.Site == o.Origin {
 			t.Cause = x.Cause
 		}
-		if !t.Cause.valid() || !c.clusterReached(ObstaclesSince) {
+		if !t.Cause.valid() {
 			t.Cause = ""
 		}
 		namesCutOut := t.Version == 0 && c.cutOutSites().Has(t.Site) // its people still need the warning
@@ -197,7 +188,7 @@ func (c *change) takeEvidence(x evidenceOp, o *op.Op, _ uint64) error {
 	}
 	// Covered says that a deputy has confirmed for the person. Earlier releases set it even if the deputy was
 	// never asked to stand in, so their Covered is ignored.
-	ignoreCovered := c.tracksReleases() && releaseOf(c, o.Origin).Version < ObstaclesSince
+	ignoreCovered := c.tracksReleases() && mayRun02(c, o.Origin)
 	for _, r := range x.Recipients {
 		if ignoreCovered {
 			r.Covered = 0
@@ -255,7 +246,7 @@ func (l *recipientList) takeRecipient(r Recipient) error {
 	if r.Version > old.Version {
 		setIf(&r.Answers, r.Answers.with(old.Answers), sameName)
 		r.Unreachable, r.StandIn = "", StandIn{}
-		if l.change.clusterReached(ObstaclesSince) && !r.Reached() {
+		if !r.Reached() {
 			r.Unreachable = r.sentObstacle() // between sites, the obstacle travels among the attempts
 		}
 		r.Attempts = nil

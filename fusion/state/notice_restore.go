@@ -35,7 +35,7 @@ func (c *change) returnNotice(n Notice, dest fusion.Site) {
 		return // it came from the former server, maybe from a thief
 	}
 	// The first message always goes, the later ones only while the command has room.
-	for i := 0; i < maxRelated && c.clusterReached(ObstaclesSince) && c.cameFrom(n, dest) &&
+	for i := 0; i < maxRelated && c.cameFrom(n, dest) &&
 		(i == 0 || c.Roomy()); i++ {
 		x := noticeOp{Warning: n.Warning, Kind: n.Kind, Duties: n.Audience.Duties, Return: &noticeReturn{}}
 		// A message names its successor, so that it warns nobody if it arrives first.
@@ -121,7 +121,7 @@ func olderThanRestore(r kv.Source, n Notice) bool {
 // over.
 func (c *change) noticeAgain(n Notice, dest fusion.Site) {
 	above := slices.Contains(n.Above, dest)
-	down := !above && c.clusterReached(ObstaclesSince)
+	down := !above
 	switch {
 	case down && owes(c, dest, noticeRef(n.ID)): // endedAgain has sent it
 	case n.Open() || n.Kind == WarningCancelled || above:

@@ -147,17 +147,15 @@ func silentSites(r kv.Source, n Notice) []SentSite {
 // release with notices ignores.
 func (c *change) talliesForSitesAbove(n Notice, dest fusion.Site) []SiteTally {
 	list := kv.List[SiteTally](c, listKey(n.ID, siteTallyTag))
-	readsCauses := releaseOf(c, dest).Version >= ObstaclesSince
+	readsCauses := !mayRun02(c, dest)
 	for i := range list {
 		list[i].Tally = list[i].withoutObstacles()
 		if !readsCauses {
 			list[i].Cause = ""
 		}
 	}
-	if c.clusterReached(ObstaclesSince) {
-		for _, s := range silentSites(c, n) {
-			list = append(list, SiteTally{Site: s.Site, Name: s.Name})
-		}
+	for _, s := range silentSites(c, n) {
+		list = append(list, SiteTally{Site: s.Site, Name: s.Name})
 	}
 	return list
 }
@@ -165,7 +163,7 @@ func (c *change) talliesForSitesAbove(n Notice, dest fusion.Site) []SiteTally {
 // takeSilent notes a site that a site below has sent the notice to.
 func (l *recipientList) takeSilent(s SentSite) {
 	k := listKey(l.notice.ID, silentSiteTag).Site(s.Site)
-	if l.change.clusterReached(ObstaclesSince) && !s.Site.Terminal() && !kv.Has(l.change, k) {
+	if !s.Site.Terminal() && !kv.Has(l.change, k) {
 		l.change.Save(k, s)
 		l.progress.Changes++
 	}
@@ -239,7 +237,7 @@ func forgottenSends(r kv.Source, notice fusion.ID, s SiteTally) int {
 
 // noteSiteProgress notes the time if a site's new tally has listed or sent more.
 func (l *recipientList) noteSiteProgress(old, t SiteTally) {
-	if l.change.clusterReached(ObstaclesSince) && (t.Listed > old.Listed || t.Sent > old.Sent) {
+	if t.Listed > old.Listed || t.Sent > old.Sent {
 		l.changeSite(t.Site, func(p *siteProgress) { p.Moved = l.change.at() })
 	}
 }

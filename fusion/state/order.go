@@ -10,9 +10,6 @@ import (
 // An order has two lives. It is open while its people are called: until RollCall.End. It stands, that is, people
 // must obey it, until it is called off. See fusion/notify/order/DESIGN.md.
 
-// OrdersStandSince is the cluster version from which orders can be called off, are indexed, and are kept by age.
-const OrdersStandSince = 11
-
 // OrderLapsesAfter is how long an order stands if no word of its call-off can be expected.
 const OrderLapsesAfter = Millis(24 * 3600e3)
 
@@ -37,11 +34,11 @@ func (r RollCall) Stands(now Millis) bool {
 // willBeCalledOff reports whether a new order stands until its call-off. No site tells of the end of its exercise.
 // An older site can't call its order off, so our desk does.
 func (c *change) willBeCalledOff(r RollCall) bool {
-	if !r.IsOrder() || !c.clusterReached(OrdersStandSince) {
+	if !r.IsOrder() {
 		return false
 	}
 	return r.givenHere() ||
-		(r.Exercise == "" && (c.clusterReached(DurationsSince) || releaseOf(c, r.Site).Version >= OrdersStandSince))
+		(r.Exercise == "" && (isUpgraded(c) || !mayRun03(c, r.Site)))
 }
 
 // IsPartnersOrder reports whether a message is an order of a joint group's other side. Its list names nobody.
@@ -167,31 +164,8 @@ func (c *change) saveLateConfirmations(old RollCall, called []RollEntry) {
 	}
 }
 
-// OrderOfMessage returns the ID of the order whose text a message is, or zero. Unlike Message.Order, it also knows
-// orders that aren't indexed yet.
-func (v *View) OrderOfMessage(m Message) (fusion.ID, error) {
-	return kv.Ask(v.r, func(s kv.Source) fusion.ID {
-		if !m.Order.IsZero() || !m.Sign || m.Precedence != fusion.Flash || ordersIndexed(s) {
-			return m.Order
-		}
-		return unindexedOrderOfMessage(s, m.ID)
-	})
-}
-
-func unindexedOrderOfMessage(s kv.Source, message fusion.ID) fusion.ID {
-	for _, k := range slices.Backward(kv.Keys(s, tRollCall.Key(), noLimit)) {
-		if slices.Contains(OrderMessageIDs(k.LastID()), message) {
-			return k.LastID()
-		}
-	}
-	return fusion.ID{}
-}
-
-// IsOrder reports whether a message is the text of an order that has a list. The number was a limit, and is ignored.
-func (v *View) IsOrder(m Message, _ int) (bool, error) {
-	order, err := v.OrderOfMessage(m)
-	return !order.IsZero() && !m.IsPartnersOrder(), err
-}
+// HasList reports whether a message is the text of an order that has a list.
+func (m Message) HasList() bool { return !m.Order.IsZero() && !m.IsPartnersOrder() }
 
 // markOrderMessage names the order in a message that came before it, and reports whether there is one. It emits no
 // event, since gateways would deliver the message again.

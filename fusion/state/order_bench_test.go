@@ -18,7 +18,7 @@ func (forgetful) Delete([]byte) error   { return nil }
 
 // siteWithOrders returns the commands to be measured too. They concern its oldest order.
 func siteWithOrders(b *testing.B, open, ended int) (*site, map[string]command.Command) {
-	s := orderingSite(b, state.OrdersStandSince)
+	s := sampleSite(b)
 	first := s.orderTo(10100, "撤离", 10002)
 	list := s.callListFor(first.ID, 10002)
 	s.do(command.NoticeList, state.NoticeListing{Notice: list, Rules: []state.CallRule{{Confirm: true, Rounds: 1}},

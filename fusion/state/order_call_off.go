@@ -241,7 +241,7 @@ func (c *change) takeEarlyCallOff(r RollCall) {
 		}
 		if c.nameOrder(&m); m.CallsOff == r.orderID() {
 			c.Save(tMessage.OfID(m.ID), m)
-			if c.clusterReached(DurationsSince) {
+			if isUpgraded(c) {
 				c.indexHeeded(m)
 			}
 			c.takeCallOff(m)

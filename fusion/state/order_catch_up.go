@@ -87,15 +87,7 @@ func listlessForKey(to fusion.Number) kv.Key { return tTree.Named("G").Number(to
 func (x listlessOrder) expired(now Millis) bool { return now-x.Came > keepListless }
 
 func (c *change) findListless(id fusion.ID) (listlessOrder, bool) {
-	if x, there := kv.Get[listlessOrder](c, listlessKey(id)); there {
-		return x, true
-	}
-	for _, x := range c.formerListless() {
-		if x.Order.ID == id {
-			return x, true
-		}
-	}
-	return listlessOrder{}, false
+	return kv.Get[listlessOrder](c, listlessKey(id))
 }
 
 // noteListless keeps ended orders too, since an end may overtake its start.
@@ -105,10 +97,6 @@ func (c *change) noteListless(x orderOp, m Message) {
 		x.Cause = cmp.Or(x.Cause, old.Order.Cause)
 	}
 	next := listlessOrder{Order: x, Came: c.at()}
-	if !c.clusterReached(uncappedSince) {
-		c.noteFormerListless(next)
-		return
-	}
 	c.dropListless(old)
 	if x.Cause == "" {
 		next.To = m.To
@@ -134,10 +122,8 @@ func (c *change) openListlessOrders(member Member) {
 	if member.Unit.Site() != c.self().Number {
 		return
 	}
-	ids := c.formerListlessFor(member.Group)
-	ids = append(ids, idsUnder(c, listlessForKey(member.Group), noLimit)...)
-	for _, id := range ids {
-		if c.Roomy() || !c.clusterReached(uncappedSince) {
+	for _, id := range idsUnder(c, listlessForKey(member.Group), noLimit) {
+		if c.Roomy() {
 			c.tendListless(id, c.at())
 		} else {
 			c.tendSoon(id)
@@ -156,29 +142,4 @@ func (c *change) tendListless(id fusion.ID, now Millis) {
 	if listed || x.expired(now) || (hasMessage && x.Order.Cause == "" && c.listOrder(x.Order, m)) {
 		c.dropListless(x)
 	}
-}
-
-// Before uncappedSince the latest orders shared one record.
-
-const maxFormerListless = 64
-
-func formerListlessKey() kv.Key { return tTree.Named("O") } // []listlessOrder
-
-func (c *change) formerListless() []listlessOrder {
-	list, _ := kv.Get[[]listlessOrder](c, formerListlessKey())
-	return slices.DeleteFunc(list, func(x listlessOrder) bool { return x.expired(c.at()) })
-}
-
-func (c *change) noteFormerListless(x listlessOrder) {
-	list := slices.DeleteFunc(c.formerListless(), func(old listlessOrder) bool { return old.Order.ID == x.Order.ID })
-	c.Save(formerListlessKey(), append(list[max(0, len(list)+1-maxFormerListless):], x))
-}
-
-func (c *change) formerListlessFor(group fusion.Number) (ids []fusion.ID) {
-	for _, x := range c.formerListless() {
-		if m, _ := kv.Get[Message](c, tMessage.OfID(OrderMessageID(x.Order.ID))); slices.Contains(m.To, group) {
-			ids = append(ids, x.Order.ID)
-		}
-	}
-	return ids
 }

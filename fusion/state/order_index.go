@@ -29,9 +29,6 @@ func (r RollCall) under(prefix kv.Key) kv.Key { return prefix.Time(int64(r.Start
 
 // indexRollCall brings the indexes up to a list that has just been stored.
 func (c *change) indexRollCall(r RollCall) {
-	if !c.clusterReached(OrdersStandSince) {
-		return
-	}
 	if !kv.Has(c, rollPlaceKey(r.ID)) {
 		c.Set(rollPlaceKey(r.ID), r.under(tRollCall.Key()))
 		c.linkOrder(r)
@@ -124,21 +121,10 @@ func (c *change) forgetRollCall(r RollCall) {
 	c.emitDeleted("roll_call", r.ID.String())
 }
 
-// The functions below find keys of tRollCall by an index. While that is incomplete they return more than was asked
-// for, so their callers check each list.
-
-// rollCallKey returns nil for an unknown ID.
+// rollCallKey returns a list's key in tRollCall, or nil for an unknown ID.
 func rollCallKey(s kv.Source, id fusion.ID) kv.Key {
 	key, err := s.Get(rollPlaceKey(id))
-	if s.Fail(err); key != nil || ordersIndexed(s) {
-		return key
-	}
-	kv.Scan(s, tRollCall.Key(), nil, descending, func(k kv.Key, _ []byte) bool {
-		if k.LastID() == id {
-			key = slices.Clone(k)
-		}
-		return key == nil
-	})
+	s.Fail(err)
 	return key
 }
 
@@ -150,17 +136,11 @@ func findRollCall(s kv.Source, id fusion.ID) (r RollCall, there bool) {
 }
 
 func openRollCallKeys(s kv.Source) []kv.Key {
-	if !ordersIndexed(s) {
-		return rollCallKeysSince(s, 0)
-	}
 	return rollCallKeysUnder(s, openRollCallsKey())
 }
 
-// standingKeys reads some indexes of standing orders. An order that they still lack stands for a limited time.
-func standingKeys(s kv.Source, now Millis, prefixes ...kv.Key) (keys []kv.Key) {
-	if !ordersIndexed(s) {
-		keys = rollCallKeysSince(s, now-OrderLapsesAfter)
-	}
+// standingKeys reads some indexes of standing orders.
+func standingKeys(s kv.Source, prefixes ...kv.Key) (keys []kv.Key) {
 	for _, prefix := range prefixes {
 		keys = append(keys, rollCallKeysUnder(s, prefix)...)
 	}
@@ -169,9 +149,6 @@ func standingKeys(s kv.Source, now Millis, prefixes ...kv.Key) (keys []kv.Key) {
 
 // currentRollCallKeys has the lists that are open, stand, or may have ended since a time, the oldest first.
 func currentRollCallKeys(s kv.Source, endedSince Millis) []kv.Key {
-	if !ordersIndexed(s) {
-		return rollCallKeysSince(s, 0)
-	}
 	longest, _ := kv.Get[Millis](s, longestRollCallKey())
 	return sortedKeysOnce(slices.Concat(openRollCallKeys(s), rollCallKeysUnder(s, standingOrdersKey()),
 		rollCallKeysSince(s, endedSince-longest)))
@@ -201,64 +178,7 @@ func sortedKeysOnce(keys []kv.Key) []kv.Key {
 // startIn returns the time in a key of tRollCall.
 func startIn(k kv.Key) Millis { return Millis(k[:1+u64Octets].LastU64()) }
 
-// indexProgress says how far the lists and messages from before OrdersStandSince have been indexed.
-type indexProgress struct {
-	NextList    kv.Key `cbor:"1,keyasint,omitempty"` // in tRollCall
-	NextMessage kv.Key `cbor:"2,keyasint,omitempty"` // in tMessageSeq
-	Done        bool   `cbor:"3,keyasint,omitempty"`
-	KeptFrom    Millis `cbor:"4,keyasint,omitempty"` // see View.RollCallsKeptFrom
-}
-
-// ordersIndexed reports whether the indexes are complete. Until then queries scan.
-func ordersIndexed(s kv.Source) bool {
-	p, _ := kv.Get[indexProgress](s, indexProgressKey())
-	return p.Done
-}
-
-// fillOrderIndexes does as much as the command has room for.
-func (c *change) fillOrderIndexes(limit *int) {
-	p, begun := kv.Get[indexProgress](c, indexProgressKey())
-	if p.Done || !c.clusterReached(OrdersStandSince) {
-		return
-	}
-	if !begun {
-		p = indexProgress{NextList: tRollCall.Key(), NextMessage: tMessageSeq.Key(), KeptFrom: trimmedBefore(c)}
-	}
-	p.NextList = c.stepThrough(tRollCall, p.NextList, limit, func(k kv.Key) {
-		r, _ := kv.Get[RollCall](c, k)
-		if c.indexRollCall(r); !r.givenHere() && r.Stands(c.at()) {
-			c.takeEarlyCallOff(r)
-		}
-	})
-	p.NextMessage = c.stepThrough(tMessageSeq, p.NextMessage, limit, func(k kv.Key) {
-		m, _ := kv.Get[Message](c, tMessage.OfID(kv.IDAt(c, k)))
-		c.indexHeeded(m)
-	})
-	p.Done = len(p.NextList) == 0 && len(p.NextMessage) == 0
-	c.Save(indexProgressKey(), p)
-}
-
-// stepThrough visits a table from a key on. It returns the key to go on with, or nil at the end.
-func (c *change) stepThrough(t kv.Table, from kv.Key, limit *int, visit func(kv.Key)) kv.Key {
-	if len(from) == 0 {
-		return nil
-	}
-	var keys []kv.Key
-	kv.Scan(c, t.Key(), from, ascending, func(k kv.Key, _ []byte) bool {
-		keys = append(keys, slices.Clone(k))
-		return len(keys) <= *limit
-	})
-	for _, k := range keys {
-		if *limit <= 0 || !c.Roomy() {
-			return k
-		}
-		visit(k)
-		*limit--
-	}
-	return nil
-}
-
-// orderUpkeep fills the indexes, and does what is due in tOrderDue.
+// orderUpkeep does what is due in tOrderDue.
 func orderUpkeep() expiry {
 	return expiry{
 		run: func(c *change, x ExpireChange, limit *int) error {
@@ -267,12 +187,10 @@ func orderUpkeep() expiry {
 				c.tendListless(k.LastID(), x.Now)
 				c.tendOrder(k.LastID(), x.Now)
 			})
-			c.fillOrderIndexes(limit)
 			return nil
 		},
 		due: func(s kv.Source, x ExpireChange) bool {
-			unfilled := clusterVersion(s) >= OrdersStandSince && !ordersIndexed(s)
-			return unfilled || len(kv.Until(s, tOrderDue, int64(x.Now), 1, nil)) > 0
+			return len(kv.Until(s, tOrderDue, int64(x.Now), 1, nil)) > 0
 		},
 	}
 }
@@ -297,9 +215,6 @@ func (c *change) tendOrder(id fusion.ID, now Millis) {
 
 // rollCallsBefore lists the keys of the lists that had ended, and had ceased to stand, before until.
 func rollCallsBefore(s kv.Source, until Millis, limit int) []kv.Key {
-	if !ordersIndexed(s) {
-		return nil
-	}
 	return kv.Until(s, tRollCall, int64(until-1), limit, func(k kv.Key) bool {
 		if kv.Has(s, append(standingOrdersKey(), k[1:]...)) {
 			return true
@@ -319,4 +234,12 @@ func (c *change) retainRollCalls(until Millis, limit *int) {
 		c.forgetRollCall(r)
 		*limit--
 	}
+}
+
+// indexProgress says how far the lists and messages of release 0.3 or earlier have been indexed.
+type indexProgress struct {
+	NextList    kv.Key `cbor:"1,keyasint,omitempty"` // in tRollCall
+	NextMessage kv.Key `cbor:"2,keyasint,omitempty"` // in tMessageSeq
+	Done        bool   `cbor:"3,keyasint,omitempty"`
+	KeptFrom    Millis `cbor:"4,keyasint,omitempty"` // see View.RollCallsKeptFrom
 }

@@ -23,10 +23,9 @@ func (v *View) LaterOrdersFor(order fusion.ID, unit fusion.Number) (list []Messa
 		since := first.At - clocksDiffer
 		if u.IsPartners() {
 			first.To = nil // it listens in no open group, but reads the disclosed ones
-		} else if ordersIndexed(s) {
-			return ordersTo(s, slices.Concat(groupsOfUnit(s, unit), first.To, []fusion.Number{unit}), since)
+			return allOrdersSince(s, since)
 		}
-		return allOrdersSince(s, since)
+		return ordersTo(s, slices.Concat(groupsOfUnit(s, unit), first.To, []fusion.Number{unit}), since)
 	})
 	includes := func(to fusion.Number) bool {
 		_, isMember, _ := kv.Find[Member](v.r, memberKey(to, unit))

@@ -108,7 +108,7 @@ func (c *change) orderFor(r RollCall, dest fusion.Site) orderOp {
 
 // shareOrder tells each other site of an order what has changed for it.
 func (c *change) shareOrder(old, r RollCall) {
-	if !r.IsOrder() || clusterVersion(c) < DeliverySince || c.isTerminal() {
+	if !r.IsOrder() || c.isTerminal() {
 		return
 	}
 	sites, far := c.orderSites(r), farSites(c)
@@ -174,9 +174,6 @@ func (c *change) sendOrderOp(r RollCall, x orderOp, about string, to []fusion.Si
 
 // takeOrder applies another site's op, which is about its own order or about its people on the list of ours.
 func (c *change) takeOrder(x orderOp, o *op.Op, _ uint64) error {
-	if clusterVersion(c) < DeliverySince {
-		return errNeedsUpgrade
-	}
 	if err := x.check(); err != nil {
 		return err
 	}
@@ -249,7 +246,6 @@ func (c *change) listOrder(x orderOp, m Message) bool {
 	}
 	r.Called = append(r.Called, partners[:min(len(partners), MaxOrdered-len(r.Called))]...)
 	tickOffSigned(c, r.Called, m.ID)
-	c.trimRollCalls()
 	r.UntilCalledOff = c.willBeCalledOff(r)
 	c.changeOrder(r, x, c.self().Number, r.Site)
 	if len(partners) > 0 {

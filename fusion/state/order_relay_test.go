@@ -73,7 +73,7 @@ func TestATownshipListsItsOwnPeopleForTheCountysOrderAndBothShareConfirmations(t
 	wantConfirmations(t, r, map[fusion.Number]string{20001: "", 20002: "", 20003: ""})
 
 	r.Called[0].State, r.Called[0].How, r.Called[2].Offline = state.RollAnswered, "word:li", true
-	town.do(command.RollCallSet, r.At(state.ClusterVersion))
+	town.do(command.RollCallSet, r.AsPayload())
 	exchange(county, town)
 	given.Called[2].State, given.Called[2].How = state.RollAnswered, "key"
 	county.do(command.RollCallSet, given) // its node hasn't read the township's confirmation
@@ -109,7 +109,7 @@ func TestSomebodyWhoTicksThemselvesOffAtTheTownshipIsConfirmedAtTheCounty(t *tes
 	exchange(county, town)
 	r := town.order(id)
 	r.Called[0].State, r.Called[0].At, r.Called[0].How = state.RollAnswered, 5, state.RollBySignature // no receipt
-	town.do(command.RollCallSet, r.At(state.ClusterVersion))
+	town.do(command.RollCallSet, r.AsPayload())
 	exchange(county, town)
 	wantConfirmations(t, county.order(id), map[fusion.Number]string{10002: "", 20001: "message", 20002: "", 20003: ""})
 }
@@ -120,7 +120,7 @@ func TestATownshipsEndOfItsListDoesNotEndTheCountysOrder(t *testing.T) {
 	exchange(county, town)
 	r := town.order(id)
 	r.End, r.Cause, r.Called[0].State, r.Called[0].How = 9, state.RollStopped, state.RollAnswered, "key"
-	town.do(command.RollCallSet, r.At(state.ClusterVersion))
+	town.do(command.RollCallSet, r.AsPayload())
 	exchange(county, town)
 	if r := county.order(id); r.End != 0 || r.Answered() != 1 {
 		t.Errorf("the county has %+v", r)
@@ -154,17 +154,6 @@ func TestASiteSaysAtOnceWhichOfItsPeopleCannotSeeAnUrgentMessage(t *testing.T) {
 	}
 }
 
-func TestAnOlderSiteGetsOnlyTheMessageOfAnOrder(t *testing.T) {
-	county, town := withOlderSite(t, 9)
-	share(county, 2)
-	exchange(county, town)
-	before := len(county.owed(2))
-	county.giveOrder()
-	if n := len(county.owed(2)) - before; n != 2 {
-		t.Errorf("%d letters, want the message and its sender", n)
-	}
-}
-
 func TestALongOrderIsListedAtEverySite(t *testing.T) {
 	county, town := countyAndTownship(t)
 	text := must[string](t)(state.OrderText(strings.Repeat("沿东线撤离", 20) + "\t勿过桥\f"))
@@ -172,9 +161,6 @@ func TestALongOrderIsListedAtEverySite(t *testing.T) {
 	exchange(county, town)
 	if got := town.order(r.ID).Order; got != text || !strings.HasSuffix(got, "勿过桥") {
 		t.Errorf("the township has %q", got)
-	}
-	if got := r.At(state.DeliverySince - 1).Order; len(got) > state.MaxName || !strings.HasSuffix(got, "…") {
-		t.Errorf("older nodes get %q", got)
 	}
 }
 
@@ -194,7 +180,7 @@ func TestATownshipListsItsPersonWhomAnOrderNamesOutsideItsGroups(t *testing.T) {
 		t.Fatalf("the township has %+v", theirs)
 	}
 	theirs.Called[0].State, theirs.Called[0].How = state.RollAnswered, "word:li"
-	town.do(command.RollCallSet, theirs.At(state.ClusterVersion))
+	town.do(command.RollCallSet, theirs.AsPayload())
 	exchange(county, town)
 	wantConfirmations(t, county.order(r.ID), map[fusion.Number]string{20002: "word:li@2"})
 }

@@ -10,12 +10,6 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-func orderingSite(t testing.TB, version uint32) *site {
-	s := sampleSite(t)
-	s.upgradeTo(version)
-	return s
-}
-
 // orderTo gives an open order to a group, with some people on its list.
 func (s *site) orderTo(group fusion.Number, text string, people ...fusion.Number) state.RollCall {
 	s.t.Helper()
@@ -96,7 +90,7 @@ func (s *site) wantFound(order state.RollCall, list fusion.ID) {
 		}
 	}
 	heeded := s.toHeed(10100)
-	if len(heeded) != 1 || must[fusion.ID](s.t)(v.OrderOfMessage(heeded[0])) != order.ID {
+	if len(heeded) != 1 || heeded[0].Order != order.ID {
 		s.t.Errorf("the group is to heed %+v", heeded)
 	}
 	if got := must[fusion.ID](s.t)(v.OrderOfCallList(s.notice(list))); got != order.ID {
@@ -105,7 +99,7 @@ func (s *site) wantFound(order state.RollCall, list fusion.ID) {
 }
 
 func TestNoOrderIsMissingBehindAThousandNewerOnes(t *testing.T) {
-	s := orderingSite(t, state.OrdersStandSince)
+	s := sampleSite(t)
 	first := s.orderTo(10100, "撤离", 10002)
 	list := s.callListFor(first.ID, 10002)
 	for range 1001 {
@@ -121,30 +115,8 @@ func TestNoOrderIsMissingBehindAThousandNewerOnes(t *testing.T) {
 	}
 }
 
-func TestAnOldOrderIsFoundBeforeDuringAndAfterIndexingAndLapsesAfterADay(t *testing.T) {
-	s := orderingSite(t, state.OrdersStandSince-1)
-	for range 2100 { // more than one command indexes
-		s.do(command.MessagePost, messageTo(10100))
-	}
-	order := s.orderTo(10100, "撤离", 10002)
-	list := s.callListFor(order.ID, 10002)
-	s.wantFound(order, list)
-	s.upgradeTo(state.OrdersStandSince)
-	if !must[bool](t)(s.view().ExpireDue(state.ExpireChange{})) {
-		t.Error("one command has indexed everything")
-	}
-	s.wantFound(order, list)
-	s.tidy(0)
-	s.wantFound(order, list)
-	s.endCalling(order)
-	s.now += int64(state.OrderLapsesAfter)
-	if s.tidy(state.Millis(s.now)); s.isUnderOrder(10002) || s.listIDs(s.view().RollCallsIn(state.RollCallSpan{})) != nil {
-		t.Error("the order still stands, or is kept")
-	}
-}
-
 func TestAnOrderStandsAndTakesConfirmationsUntilItIsCalledOff(t *testing.T) {
-	s := orderingSite(t, state.OrdersStandSince)
+	s := sampleSite(t)
 	order := s.orderTo(10100, "撤离", 10002, 10003)
 	list := s.callListFor(order.ID, 10002)
 	s.endCalling(order)
@@ -176,7 +148,7 @@ func TestAnOrderStandsAndTakesConfirmationsUntilItIsCalledOff(t *testing.T) {
 }
 
 func TestRetentionSparesOpenAndStandingOrders(t *testing.T) {
-	s := orderingSite(t, state.OrdersStandSince)
+	s := sampleSite(t)
 	open, standing, over := s.orderTo(10100, "一", 10002), s.orderTo(10100, "二", 10002), s.orderTo(10100, "三", 10002)
 	s.endCalling(standing)
 	s.callOff(over.ID)
@@ -187,7 +159,7 @@ func TestRetentionSparesOpenAndStandingOrders(t *testing.T) {
 }
 
 func TestACallOffTellsEverybodyOnALongListWithoutAGroup(t *testing.T) {
-	s := orderingSite(t, state.OrdersStandSince)
+	s := sampleSite(t)
 	var people []fusion.Number
 	for n := fusion.Number(11000); len(people) < state.MaxOrdered; n++ {
 		s.do(command.UnitSet, state.Unit{Number: n, Name: "村民", Kind: state.PersonUnit})
@@ -206,7 +178,7 @@ func TestACallOffTellsEverybodyOnALongListWithoutAGroup(t *testing.T) {
 }
 
 func TestTheEndOfAnExerciseCallsOnlyItsOrdersOff(t *testing.T) {
-	s := orderingSite(t, state.OrdersStandSince)
+	s := sampleSite(t)
 	actual := s.orderTo(10100, "撤离", 10002)
 	exercise := s.do(command.ExerciseBegin, state.ExerciseBeginning{Name: "防汛"})
 	s.endCalling(s.orderTo(10101, "演练", 10003))
@@ -220,22 +192,20 @@ func TestTheEndOfAnExerciseCallsOnlyItsOrdersOff(t *testing.T) {
 }
 
 func TestOnlyLaterOrdersForThePersonOvertake(t *testing.T) {
-	for _, version := range []uint32{state.OrdersStandSince - 1, state.OrdersStandSince} {
-		s := orderingSite(t, version)
-		s.orderTo(10100, "之前", 10002)
-		order := s.orderTo(10100, "去中学", 10002)
-		s.orderTo(10100, "去广场", 10002)
-		s.orderTo(10101, "别的组", 10003)
-		s.orderTo(10100, "去体育馆", 10002)
-		later := must[[]state.Message](t)(s.view().LaterOrdersFor(order.ID, 10002))
-		if len(later) != 2 || later[0].Text != "去体育馆" || later[1].Text != "去广场" {
-			t.Errorf("version %d: %+v", version, later)
-		}
+	s := sampleSite(t)
+	s.orderTo(10100, "之前", 10002)
+	order := s.orderTo(10100, "去中学", 10002)
+	s.orderTo(10100, "去广场", 10002)
+	s.orderTo(10101, "别的组", 10003)
+	s.orderTo(10100, "去体育馆", 10002)
+	later := must[[]state.Message](t)(s.view().LaterOrdersFor(order.ID, 10002))
+	if len(later) != 2 || later[0].Text != "去体育馆" || later[1].Text != "去广场" {
+		t.Errorf("%+v", later)
 	}
 }
 
 func TestAPartnersOrderStandsByItsFieldUntilItIsCalledOff(t *testing.T) {
-	s := orderingSite(t, state.OrdersStandSince)
+	s := sampleSite(t)
 	m := state.Message{From: 10003, To: []fusion.Number{10100}, Text: "【撤离令：立即撤离】", Precedence: fusion.Flash}
 	if s.do(command.MessagePost, m); s.isUnderOrder(10002) {
 		t.Error("a quotation counts as an order")
@@ -284,7 +254,7 @@ func TestATownshipCallsTheCountysOrderOffOnlyForItself(t *testing.T) {
 }
 
 func TestAMessageCannotTakeTheIDOfACallOff(t *testing.T) {
-	s := orderingSite(t, state.OrdersStandSince)
+	s := sampleSite(t)
 	order := s.orderTo(10100, "撤离", 10002)
 	if s.doAs(order.ID.Derive("call-off 0"), command.MessagePost, messageTo(10100)).Err() == nil {
 		t.Error("the message is accepted")
@@ -292,7 +262,7 @@ func TestAMessageCannotTakeTheIDOfACallOff(t *testing.T) {
 }
 
 func TestConferencesAreNotDeletedByCount(t *testing.T) {
-	s := orderingSite(t, state.OrdersStandSince)
+	s := sampleSite(t)
 	for range 301 {
 		s.do(command.GroupSet, state.Group{Number: 19500, Name: "会商", Kind: state.TemporaryGroup, Ends: state.Millis(s.now + 1e6)})
 		s.do(command.ConferenceOpen, state.ConferenceOpening{Group: 19500, Name: "会商", Opener: 10001, Line: []fusion.Number{10001}})

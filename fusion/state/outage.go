@@ -13,7 +13,7 @@ func outageSubject() subject {
 	return subject{
 		commands: commands{
 			command.OutageNote: onCommand[Condition]{
-				run: (*change).noteOutage, since: TimelinesSince, class: Housekeeping, reserve: wholeReserve,
+				run: (*change).noteOutage, class: Housekeeping, reserve: wholeReserve,
 			},
 		},
 		retention: retainBy(messageAge, (*change).retainOutages, outagesBefore),
@@ -104,7 +104,7 @@ func downtimeSubject() subject {
 	return subject{
 		commands: commands{
 			command.DowntimeAdd: onCommand[Downtime]{
-				run: (*change).addDowntime, since: TimelinesSince, class: Housekeeping, reserve: wholeReserve,
+				run: (*change).addDowntime, class: Housekeeping, reserve: wholeReserve,
 			},
 		},
 		retention: retainBy(messageAge, (*change).retainDowntimes, downtimesBefore),

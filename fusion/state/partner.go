@@ -17,28 +17,28 @@ import (
 func partnerSubject() subject {
 	return subject{
 		commands: commands{
-			command.PartnerAdd: onCommand[Partner]{run: (*change).addPartner, since: PartnersSince, audit: "partner.add"},
+			command.PartnerAdd: onCommand[Partner]{run: (*change).addPartner, audit: "partner.add"},
 			command.PartnerRemove: onCommand[IDKey]{
-				run: (*change).removePartner, since: PartnersSince, audit: "partner.remove", reserve: wholeReserve,
+				run: (*change).removePartner, audit: "partner.remove", reserve: wholeReserve,
 			},
 			command.PartnerBind: onCommand[PartnerBinding]{
-				run: (*change).bindPartner, since: PartnersSince, audit: "partner.bind",
+				run: (*change).bindPartner, audit: "partner.bind",
 			},
 			command.PartnerMove: onCommand[PartnerAddresses]{
-				run: (*change).movePartner, since: PartnerMoveSince, audit: "partner.move", class: Housekeeping,
+				run: (*change).movePartner, isNew: true, audit: "partner.move", class: Housekeeping,
 			},
 			command.PartnerRefuse: onCommand[PartnerRefusal]{
-				run: (*change).notePartnerRefusal, since: PartnersSince, audit: "partner.refuse", class: Housekeeping,
+				run: (*change).notePartnerRefusal, audit: "partner.refuse", class: Housekeeping,
 			},
 			command.DisclosureAsk: onCommand[Disclosure]{
-				run: (*change).askDisclosure, since: PartnersSince, audit: "partner.ask",
-				version: func(d Disclosure) uint32 { return needs(earlierOrdersSince, d.EarlierOrders) },
+				run: (*change).askDisclosure, audit: "partner.ask",
+				usesNew: func(d Disclosure) bool { return d.EarlierOrders },
 			},
 			command.DisclosureApprove: onCommand[DisclosureApproval]{
-				run: (*change).approveDisclosure, since: PartnersSince, audit: "partner.approve",
+				run: (*change).approveDisclosure, audit: "partner.approve",
 			},
 			command.DisclosureWithdraw: onCommand[IDKey]{
-				run: (*change).withdrawDisclosure, since: PartnersSince, audit: "partner.withdraw", reserve: wholeReserve,
+				run: (*change).withdrawDisclosure, audit: "partner.withdraw", reserve: wholeReserve,
 				class: Holdable, // a node without a quorum serves partners, so it must be able to stop
 			},
 		},
@@ -47,10 +47,6 @@ func partnerSubject() subject {
 }
 
 const (
-	// PartnersSince is the cluster version that added partners.
-	PartnersSince = 10
-	// PartnerMoveSince is the cluster version from which a partner's addresses can change.
-	PartnerMoveSince = 12
 	// MaxPartners limits a site's partners.
 	MaxPartners = 32
 	// PartnerOrg is the organisation of the units under which partners write.

@@ -63,7 +63,7 @@ func partnersOrdersSince(r kv.Source, group fusion.Number, since Millis) (orders
 	return orders
 }
 
-// lastingPartnersOrders lists the real orders to some groups that stand by their lists. One from before DurationsSince
+// lastingPartnersOrders lists the real orders to some groups that stand by their lists. One that release 0.4 stored
 // has none, and stands while the disclosure by which it came is in force.
 func lastingPartnersOrders(r kv.Source, groups []fusion.Number, now moment) (orders []Message) {
 	for _, g := range groups {
@@ -123,7 +123,7 @@ func findOrder(s kv.Source, order fusion.ID) (RollCall, bool) {
 
 // namePartnersOrder marks a partner's order that another site has passed on.
 func (c *change) namePartnersOrder(m *Message) {
-	if frozenPartnersOrderByText(*m) && c.clusterReached(DurationsSince) && isPartnersUnit(c, m.From) {
+	if frozenPartnersOrderByText(*m) && isUpgraded(c) && isPartnersUnit(c, m.From) {
 		m.Order = m.ID
 	}
 }
@@ -131,7 +131,7 @@ func (c *change) namePartnersOrder(m *Message) {
 // takePartnersMessage lists a partner's order, or obeys its call-off.
 func (c *change) takePartnersMessage(m Message) {
 	concernsOrder := m.IsPartnersOrder() || !m.CallsOff.IsZero()
-	if !concernsOrder || !c.clusterReached(DurationsSince) || !isPartnersUnit(c, m.From) || c.isTerminal() {
+	if !concernsOrder || !isUpgraded(c) || !isPartnersUnit(c, m.From) || c.isTerminal() {
 		return
 	}
 	if !m.IsPartnersOrder() {

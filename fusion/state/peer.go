@@ -19,20 +19,18 @@ func peerSubject() subject {
 		commands: commands{
 			command.PeerSet: onCommand[Peer]{
 				run: (*change).setPeer, audit: "peer.set",
-				version: func(p Peer) uint32 {
-					return max(needs(TreeSince, p.Uninvited), needs(ConsentSince, p.AsNeighbour))
-				},
+				usesNew: func(p Peer) bool { return p.AsNeighbour },
 			},
 			command.PeerCut: onCommand[PeerKey]{run: (*change).cutPeer, audit: "peer.cut", reserve: wholeReserve},
 			command.SiteInvite: onCommand[SiteInvitation]{
 				run: (*change).inviteSite, audit: "peer.invite",
-				version: func(x SiteInvitation) uint32 { return needs(ConsentSince, x.AsNeighbour) },
+				usesNew: func(x SiteInvitation) bool { return x.AsNeighbour },
 			},
 			command.SiteEnrol: onCommand[SiteEnrolling]{
 				run: (*change).enrolInvited, audit: "peer.enrol",
-				version: func(x SiteEnrolling) uint32 { return needs(ConsentSince, x.Peer.AsNeighbour) },
+				usesNew: func(x SiteEnrolling) bool { return x.Peer.AsNeighbour },
 			},
-			command.SiteAdopt:    onCommand[PeerKey]{run: (*change).adoptSite, since: ConsentSince, audit: "peer.adopt"},
+			command.SiteAdopt:    onCommand[PeerKey]{run: (*change).adoptSite, isNew: true, audit: "peer.adopt"},
 			command.SitePlaceSet: onCommand[SitePlace]{run: (*change).setPlace, audit: "site.place"},
 		},
 		events: events{
@@ -115,7 +113,7 @@ func (c *change) setPeer(p Peer) error {
 		return err
 	}
 	old, there := kv.Get[Peer](c, tPeer.OfSite(p.Site))
-	if err := checkRevision(there, old.Revision, p.Revision, "site"); err != nil {
+	if err := c.checkRevision(there, old.Revision, p.Revision, "site"); err != nil {
 		return err
 	}
 	if err := c.checkTerminal(p, self.Number); err != nil {
@@ -149,12 +147,10 @@ func (c *change) setPeer(p Peer) error {
 	if there && !slices.Equal(old.Key, p.Key) {
 		p.Incarnation = 0
 		c.forgetServer(p.Site)
-		if c.clusterReached(TreeSince) {
-			p.Described = Described{}
-			c.noteReplaced(tree.SetOf(p.Site))
-			if p.Site == c.place().Parent { // the tree can't tell us, since we were out of it
-				c.Save(newServerKey(p.Site), c.at())
-			}
+		p.Described = Described{}
+		c.noteReplaced(tree.SetOf(p.Site))
+		if p.Site == c.place().Parent { // the tree can't tell us, since we were out of it
+			c.Save(newServerKey(p.Site), c.at())
 		}
 	}
 	c.savePeer(p)
@@ -189,14 +185,12 @@ func (c *change) setPeer(p Peer) error {
 	return nil
 }
 
-// checkRoomForPeer limits the enrolled sites, and apart from them the field terminals. Before the tree, one limit
-// counted both, and those that were cut out.
+// checkRoomForPeer limits the enrolled sites, and apart from them the field terminals.
 func (c *change) checkRoomForPeer(next, old Peer) error {
-	all, isNew := kv.List[Peer](c, tPeer.Key()), old.Site == 0
-	if c.clusterReached(TreeSince) {
-		all = slices.DeleteFunc(all, func(p Peer) bool { return !p.enrolled() || p.Site.Terminal() != next.Site.Terminal() })
-		isNew = !old.enrolled()
-	}
+	all := slices.DeleteFunc(kv.List[Peer](c, tPeer.Key()), func(p Peer) bool {
+		return !p.enrolled() || p.Site.Terminal() != next.Site.Terminal()
+	})
+	isNew := !old.enrolled()
 	if isNew && next.Uninvited && len(all) >= maxPeers/2 { // the other half is kept for administrators
 		return conflict("too_many_peers", "a site that knows %d others takes further ones only by invitation", maxPeers/2)
 	}
@@ -290,7 +284,7 @@ func (c *change) forgetPeer(s fusion.Site) {
 func (c *change) forgetServer(s fusion.Site) {
 	c.ledger().ForgetHeard(s)
 	c.forgetLineage(s)
-	if s.Terminal() || !c.clusterReached(TreeSince) {
+	if s.Terminal() {
 		return
 	}
 	c.recallReports(s)

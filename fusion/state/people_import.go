@@ -14,9 +14,9 @@ import (
 func importSubject() subject {
 	return subject{
 		commands: commands{
-			command.PeopleImport: onCommand[ImportStep]{run: (*change).stepImport, since: 6},
+			command.PeopleImport: onCommand[ImportStep]{run: (*change).stepImport},
 			command.SheetsPrinted: onCommand[SheetsPrinted]{
-				run: (*change).clearPrinted, since: 6, audit: "import.printed",
+				run: (*change).clearPrinted, audit: "import.printed",
 			},
 		},
 	}

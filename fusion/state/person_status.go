@@ -8,8 +8,6 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-const personStatusSince = 10
-
 const (
 	statusLasts       Millis = 24 * 3600_000 // people forget to take a status back
 	statusRepeatAfter Millis = 10 * 60_000   // the same status isn't logged again sooner
@@ -20,10 +18,10 @@ func personStatusSubject() subject {
 	return subject{
 		commands: commands{
 			command.PersonStatusSet: onCommand[PersonStatus]{
-				run: (*change).setPersonStatus, since: personStatusSince, class: Holdable,
+				run: (*change).setPersonStatus, class: Holdable,
 			},
 			command.SupportHandle: onCommand[SupportHandling]{
-				run: (*change).handleSupport, since: personStatusSince, class: Holdable,
+				run: (*change).handleSupport, class: Holdable,
 			},
 		},
 		events: events{"person_status": eventOf[PersonStatus]},

@@ -13,26 +13,18 @@ func phoneSubject() subject {
 	return subject{
 		commands: commands{
 			command.PhoneInvite: onCommand[PhoneInviting]{
-				run: (*change).invitePhones, since: 8, audit: "phone.invite",
-				version: func(x PhoneInviting) uint32 {
-					i := x.Invitation
-					return needs(IdentitySince, i.Approve || len(i.People)+len(i.Enrolled) > 0)
-				},
+				run: (*change).invitePhones, audit: "phone.invite",
 			},
 			command.PhoneInviteEnd: onCommand[IDKey]{
-				run: (*change).endPhoneInvitation, since: 8, audit: "phone.uninvite", reserve: wholeReserve,
+				run: (*change).endPhoneInvitation, audit: "phone.uninvite", reserve: wholeReserve,
 			},
 			command.PhoneEnrol: onCommand[PhoneEnrolling]{
-				run: (*change).enrolPhone, since: 8, audit: "phone.enrol",
-				version: func(x PhoneEnrolling) uint32 {
-					return needs(IdentitySince,
-						x.SelfNamed || x.Person != 0 || x.Claim != 0 || x.Mobile != "" || !x.Replaces.IsZero())
-				},
+				run: (*change).enrolPhone, audit: "phone.enrol",
 			},
 			command.PhoneRevoke: onCommand[IDKey]{
-				run: (*change).revokePhone, since: 8, audit: "phone.revoke", reserve: reserveShare,
+				run: (*change).revokePhone, audit: "phone.revoke", reserve: reserveShare,
 			},
-			command.PhonePush: onCommand[PhoneSubscription]{run: (*change).subscribePhone, since: 8},
+			command.PhonePush: onCommand[PhoneSubscription]{run: (*change).subscribePhone},
 		},
 		events: events{
 			"phone":            eventOf[EnrolledPhone],
@@ -103,7 +95,7 @@ func (p EnrolledPhone) Ended(now Millis) Millis {
 
 // enrolmentEnded leaves the end of a phone's time to Expire, since only that command knows all jumps of the clock.
 func (c *change) enrolmentEnded(p EnrolledPhone) bool {
-	return p.Revoked != 0 || (!c.clusterReached(DurationsSince) && p.Ended(c.at()) != 0)
+	return p.Revoked != 0 || (!isUpgraded(c) && p.Ended(c.at()) != 0)
 }
 
 func (c *change) enrolPhone(x PhoneEnrolling) error {

@@ -62,7 +62,7 @@ func (c *change) firstFree(numbers []fusion.Number) (fusion.Number, error) {
 			return n, nil
 		}
 	}
-	if n := nextUndialled(c, 0); n != 0 && c.clusterReached(UndialledSince) {
+	if n := nextUndialled(c, 0); n != 0 {
 		return n, nil
 	}
 	return 0, fusion.E(fusion.Full, "no_number_left", "no number is free for another unit")
@@ -136,15 +136,9 @@ func (c *change) retire(p EnrolledPhone) error {
 	return c.setUnit(unit)
 }
 
-// phonesEndSince is the cluster version since which a new password ends the user's personal phones.
-const phonesEndSince = 10
-
 // endPersonalPhones ends the phones and invitations of a user who has a new password: somebody else may have
 // had the old one. A team's phone stays, since its user was made for it.
 func (c *change) endPersonalPhones(user string) error {
-	if clusterVersion(c) < phonesEndSince {
-		return nil
-	}
 	return c.endPhones(user, slices.DeleteFunc(phonesOf(c, user), func(p EnrolledPhone) bool { return p.Team }))
 }
 

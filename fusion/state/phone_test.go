@@ -12,13 +12,6 @@ import (
 
 const hour = state.Millis(3600e3)
 
-// phoneSite is a sampleSite at which phones may enrol. zhang is its only user.
-func phoneSite(t *testing.T) *site {
-	s := sampleSite(t)
-	s.upgradeTo(state.ClusterVersion)
-	return s
-}
-
 func (s *site) invite(code byte, i state.PhoneInvitation) fusion.ID {
 	s.t.Helper()
 	i.Ends = state.Millis(s.now) + hour
@@ -30,7 +23,7 @@ func enrolling(code, secret byte, name string) state.PhoneEnrolling {
 }
 
 func TestAPersonsInvitationEnrolsAsManyPhonesAsItSays(t *testing.T) {
-	s := phoneSite(t)
+	s := sampleSite(t)
 	id := s.invite(1, state.PhoneInvitation{User: "zhang", Uses: 2, Lasts: hour, Used: 7, By: "somebody else"})
 	s.refused("invitation_unknown", command.PhoneEnrol, enrolling(9, 1, "手机"))
 	s.refused("bad_name", command.PhoneEnrol, enrolling(1, 1, "\n"))
@@ -57,7 +50,7 @@ func TestAPersonsInvitationEnrolsAsManyPhonesAsItSays(t *testing.T) {
 }
 
 func TestEachPhoneOfATeamGetsAUnitThatEndsWithIt(t *testing.T) {
-	s := phoneSite(t)
+	s := sampleSite(t)
 	s.invite(1, state.PhoneInvitation{Groups: []fusion.Number{10100, 10101}, Team: "志愿者", Uses: 5})
 	first := s.do(command.PhoneEnrol, enrolling(1, 1, "王芳"))
 	s.do(command.GroupDelete, state.NumberKey{Number: 10101})
@@ -90,7 +83,7 @@ func TestEachPhoneOfATeamGetsAUnitThatEndsWithIt(t *testing.T) {
 }
 
 func TestASecurityAdministratorStaysWhenThePhoneEnds(t *testing.T) {
-	s := phoneSite(t)
+	s := sampleSite(t)
 	s.invite(1, state.PhoneInvitation{Groups: []fusion.Number{10100}, Team: "志愿者", Uses: 5})
 	id := s.do(command.PhoneEnrol, enrolling(1, 1, "王芳"))
 	u := must[state.User](t)(s.view().User("phone.500"))
@@ -103,7 +96,7 @@ func TestASecurityAdministratorStaysWhenThePhoneEnds(t *testing.T) {
 }
 
 func TestPhonesEndWithTheirTimeAndAreForgottenLater(t *testing.T) {
-	s := phoneSite(t)
+	s := sampleSite(t)
 	s.invite(1, state.PhoneInvitation{Groups: []fusion.Number{10100}, Team: "志愿者", Uses: 5, Lasts: hour})
 	id := s.do(command.PhoneEnrol, enrolling(1, 1, "王芳"))
 	expire := func(now, messages state.Millis) {
@@ -132,7 +125,7 @@ func TestPhonesEndWithTheirTimeAndAreForgottenLater(t *testing.T) {
 }
 
 func TestADeletedUserHasNoPhonesAndNoInvitation(t *testing.T) {
-	s := phoneSite(t)
+	s := sampleSite(t)
 	s.do(command.UserSet, state.UserChange{User: state.User{Name: "li", Unit: 10002}, Secret: &state.UserSecret{Password: passwordHash}})
 	s.invite(1, state.PhoneInvitation{User: "li", Uses: 2})
 	id := s.do(command.PhoneEnrol, enrolling(1, 1, "手机"))
@@ -144,7 +137,7 @@ func TestADeletedUserHasNoPhonesAndNoInvitation(t *testing.T) {
 }
 
 func TestInvitationsAreLimited(t *testing.T) {
-	s := phoneSite(t)
+	s := sampleSite(t)
 	ends := state.Millis(s.now) + hour
 	for reason, i := range map[string]state.PhoneInvitation{
 		"bad_uses":       {User: "zhang", Uses: 0, Ends: ends},

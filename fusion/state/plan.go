@@ -13,28 +13,28 @@ import (
 func planSubject() subject {
 	return subject{
 		commands: commands{
-			command.PlanSet:    onCommand[PlanChange]{run: (*change).setPlan, since: 9, audit: "plan.set"},
-			command.PlanDelete: onCommand[IDKey]{run: (*change).deletePlan, since: 9, audit: "plan.delete"},
+			command.PlanSet:    onCommand[PlanChange]{run: (*change).setPlan, audit: "plan.set"},
+			command.PlanDelete: onCommand[IDKey]{run: (*change).deletePlan, audit: "plan.delete"},
 			command.PlanStart: onCommand[RunChange]{
-				run: (*change).startPlan, since: 9, audit: "plan.start", reserve: wholeReserve,
-				version: RunChange.version, class: Holdable,
+				run: (*change).startPlan, audit: "plan.start", reserve: wholeReserve,
+				usesNew: RunChange.usesNew, class: Holdable,
 			},
 			command.RunLevel: onCommand[RunChange]{
-				run: (*change).setRunLevel, since: 9, audit: "plan.level", reserve: wholeReserve,
-				version: RunChange.version, class: Holdable,
+				run: (*change).setRunLevel, audit: "plan.level", reserve: wholeReserve,
+				usesNew: RunChange.usesNew, class: Holdable,
 			},
 			command.StepAdd: onCommand[StepChange]{
-				run: (*change).addStep, since: 9, audit: "step.add", version: StepChange.version, class: Holdable,
+				run: (*change).addStep, audit: "step.add", usesNew: StepChange.usesNew, class: Holdable,
 			},
 			command.StepSkip: onCommand[StepChange]{
-				run: (*change).skipStep, since: 9, audit: "step.skip", version: StepChange.version, class: Holdable,
+				run: (*change).skipStep, audit: "step.skip", usesNew: StepChange.usesNew, class: Holdable,
 			},
 			command.StepProgress: onCommand[StepChange]{
-				run: (*change).progressStep, since: 9, class: FollowUp, reserve: wholeReserve,
-				version: StepChange.version,
+				run: (*change).progressStep, class: FollowUp, reserve: wholeReserve,
+				usesNew: StepChange.usesNew,
 			},
 			command.StepAnswer: onCommand[StepChange]{
-				run: (*change).answerStep, since: 9, audit: "step.answer", version: StepChange.version, class: Holdable,
+				run: (*change).answerStep, audit: "step.answer", usesNew: StepChange.usesNew, class: Holdable,
 			},
 		},
 		events: events{
@@ -94,9 +94,6 @@ const (
 	maxPlanRoles    = 100
 )
 
-// PlansSince is the cluster version that added plans and exercises.
-const PlansSince = 9
-
 func planKey(id fusion.ID) kv.Key         { return tPlan.Named(planTag).ID(id) }
 func planVersionsKey(id fusion.ID) kv.Key { return tPlan.Named("v").ID(id) }
 
@@ -151,7 +148,7 @@ func (c *change) setPlan(x PlanChange) error {
 	if !there && !c.madeObject {
 		return missing("plan_unknown", "no plan %s", p.ID)
 	}
-	if err := checkRevision(there, uint64(old.Version), uint64(x.Version), "plan"); err != nil {
+	if err := c.checkRevision(there, uint64(old.Version), uint64(x.Version), "plan"); err != nil {
 		return err
 	}
 	if !there && len(kv.Keys(c, tPlan.Named(planTag), MaxPlans)) == MaxPlans {

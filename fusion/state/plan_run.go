@@ -41,10 +41,7 @@ type RunChange struct {
 	Key      fusion.ID `json:"-" cbor:"key,omitzero"` // see RunStep.Key
 }
 
-// StepKeysSince is the cluster version from which a step remembers the API key that has started it.
-const StepKeysSince = 12
-
-func (x RunChange) version() uint32 { return needs(StepKeysSince, !x.Key.IsZero()) }
+func (x RunChange) usesNew() bool { return !x.Key.IsZero() }
 
 // Limits of runs.
 const (
@@ -231,7 +228,7 @@ func (c *change) closeSteps(r PlanRun) {
 		if s.Step.Again && s.Step.Kind == MessageStep && c.Roomy() {
 			c.stopCalling(s) // it tells of the old level, and might arrive after the new one
 		}
-		if s.Step.Again && s.Step.Kind == CallStep && c.clusterReached(ObstaclesSince) && c.Roomy() {
+		if s.Step.Again && s.Step.Kind == CallStep && c.Roomy() {
 			c.stopNotices(s.Result.Objects) // the new level's list calls the same people
 		}
 		due := !s.Closed && s.State != StepRunning && r.levelOver(s)
@@ -300,13 +297,13 @@ func (c *change) stopCalling(s RunStep) {
 	}
 }
 
-// recentRuns is how many earlier runs were searched for calls that still go on, before uncappedSince.
+// recentRuns is how many earlier runs are searched at least for calls that still go on.
 const recentRuns = 32
 
 // earlierRuns lists the runs of the same plan that may still be telling of their end. The latest run has stopped those
 // before it, so the search ends with it once it has passed recentRuns.
 func (c *change) earlierRuns(started PlanRun) (ids []fusion.ID) {
-	searched, limit := 0, formerCap(c, recentRuns)
+	searched, limit := 0, unbounded
 	kv.Scan(c, tRunTime.Key(), nil, descending, func(k kv.Key, _ []byte) bool {
 		if r, _ := kv.Get[PlanRun](c, runKey(k.LastID())); r.Plan == started.Plan && r.Exercise == started.Exercise {
 			ids, limit = append(ids, k.LastID()), recentRuns

@@ -203,9 +203,8 @@ func pendingRunSteps(r kv.Source) (out []RunStep) {
 	return out
 }
 
-// version returns the cluster version that the command needs.
-func (x StepChange) version() uint32 {
-	return max(needs(DeliverySince, x.Outcome != nil && x.Outcome.namesPeople()), needs(StepKeysSince, !x.Key.IsZero()))
+func (x StepChange) usesNew() bool {
+	return !x.Key.IsZero()
 }
 
 // A plan's step sends a message, and a call list brings the same text to people without a connected page.

@@ -218,6 +218,3 @@ func (o StepOutcome) check() error {
 	}
 	return cmp.Or(checkLabel("reason", o.Reason), checkText(o.Detail), checkNames("name", o.Missing))
 }
-
-// namesPeople reports whether the outcome has fields that came with DeliverySince.
-func (o StepOutcome) namesPeople() bool { return !o.Notice.IsZero() || len(o.Meant) > 0 }

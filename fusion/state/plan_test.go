@@ -17,7 +17,6 @@ func messageStep(level uint8, title string) state.Step {
 // siteWithPlan returns a site with a plan of these steps, and the plan's ID.
 func siteWithPlan(t *testing.T, steps ...state.Step) (*site, fusion.ID) {
 	s := sampleSite(t)
-	s.do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	return s, s.do(command.PlanSet, state.PlanChange{Content: state.PlanContent{Name: "防台风", Steps: steps}})
 }
 

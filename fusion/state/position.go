@@ -18,7 +18,7 @@ func positionSubject() subject {
 				run: (*change).takePosition, audit: "position.take", reserve: reserveShare, class: Holdable,
 			},
 			command.PositionGroups: onCommand[PositionGroups]{
-				run: (*change).setPositionGroups, since: 5, audit: "position.groups",
+				run: (*change).setPositionGroups, audit: "position.groups",
 			},
 		},
 		events: events{
@@ -48,7 +48,7 @@ func (c *change) setPosition(p Position) error {
 		return err
 	}
 	old, there := kv.Get[Position](c, tPosition.Of(p.Number))
-	if err := checkRevision(there, old.Revision, p.Revision, "position"); err != nil {
+	if err := c.checkRevision(there, old.Revision, p.Revision, "position"); err != nil {
 		return err
 	}
 	p.Occupant, p.Since, p.Incident = old.Occupant, old.Since, old.Incident
@@ -130,8 +130,8 @@ func (c *change) deletePosition(k NumberKey) error {
 	if err != nil {
 		return err
 	}
-	if k.Revision != 0 && k.Revision != old.Revision {
-		return checkRevision(true, old.Revision, k.Revision, "position")
+	if err := c.checkDeletion(k, old.Revision, "position"); err != nil {
+		return err
 	}
 	if old.Occupant != "" {
 		return conflict("position_taken", "%s sits at position %s", old.Occupant, k.Number)
@@ -179,7 +179,7 @@ func (c *change) handOver(p Position, to, note string) {
 	c.madeObject = true
 	c.Save(tHandover.Of(p.Number).Time(int64(h.At)).ID(h.ID), h)
 	c.emit("handover", h.ID.String(), h)
-	if to != p.Occupant || clusterVersion(c) < DutyLogSince { // the same occupant only adds a note for the next shift
+	if to != p.Occupant { // the same occupant only adds a note for the next shift
 		p.Since = c.at()
 	}
 	p.Occupant = to
@@ -189,26 +189,22 @@ func (c *change) handOver(p Position, to, note string) {
 	c.savePosition(p)
 }
 
-// These limit the objects of each kind in a handover. It must fit one command, or nobody could take the position.
-const (
-	maxOpen       = 3000
-	formerMaxOpen = 1000 // before uncappedSince
-)
+// maxOpen limits the objects of each kind in a handover. It must fit one command, or nobody could take the position.
+const maxOpen = 3000
 
 func (c *change) listOpenThings(h *Handover, p Position) {
-	limit := c.raisedCap(formerMaxOpen, maxOpen)
 	fit := func(ids []fusion.ID) []fusion.ID {
-		if len(ids) <= limit {
+		if len(ids) <= maxOpen {
 			return ids
 		}
 		// "The handover at … lists at most 3000 open items of a kind. The others are still open; see the console."
-		c.noteCut("", "%s 的交接记录每类最多列出 %d 项未结事项，其余仍未办结，请在调度台查看。", p.Name, limit)
-		return ids[:limit]
+		c.noteCut("", "%s 的交接记录每类最多列出 %d 项未结事项，其余仍未办结，请在调度台查看。", p.Name, maxOpen)
+		return ids[:maxOpen]
 	}
-	h.Alerts = fit(idsUnder(c, tAlertOpen.Key(), limit+1))
-	h.Patches = fit(idsUnder(c, tPatch.Key(), limit+1))
-	h.Incidents = fit(idsUnder(c, tIncidentOpen.Key(), limit+1))
-	h.Unsigned = fit(c.unsignedMessages(p.Number, limit+1))
+	h.Alerts = fit(idsUnder(c, tAlertOpen.Key(), maxOpen+1))
+	h.Patches = fit(idsUnder(c, tPatch.Key(), maxOpen+1))
+	h.Incidents = fit(idsUnder(c, tIncidentOpen.Key(), maxOpen+1))
+	h.Unsigned = fit(c.unsignedMessages(p.Number, maxOpen+1))
 }
 
 // idsUnder lists the IDs at the end of at most limit keys.
@@ -261,9 +257,6 @@ func (c *change) setPositionGroups(p PositionGroups) error {
 
 // dropPositionGroup removes a deleted group from all positions, since another group may get its number.
 func (c *change) dropPositionGroup(n fusion.Number) {
-	if !c.cleanupEnabled() {
-		return
-	}
 	for _, p := range kv.List[PositionGroups](c, arrangementKey("", "")) {
 		if i := slices.Index(p.Groups, n); i >= 0 {
 			p.Groups = slices.Delete(p.Groups, i, i+1)

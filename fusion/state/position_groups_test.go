@@ -11,7 +11,6 @@ import (
 
 func TestAPositionKeepsTheGroupsThatStillExist(t *testing.T) {
 	s := sampleSite(t)
-	s.upgradeTo(state.ClusterVersion)
 	s.do(command.GroupSet, state.Group{Number: 10190, Name: "北堤", Kind: state.TalkGroup, Precedence: fusion.Routine})
 	s.do(command.PositionSet, state.Position{Number: 10900, Name: "指挥席"})
 	set := func(groups ...fusion.Number) state.PositionGroups {

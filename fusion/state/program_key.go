@@ -17,11 +17,11 @@ func programKeySubject() subject {
 	return subject{
 		commands: commands{
 			command.ProgramKeyAdd: onCommand[ProgramKey]{
-				run: (*change).addProgramKey, since: LoginsSince, audit: "key.add",
-				version: func(k ProgramKey) uint32 { return needs(rightsOnlySince, k.RightsOnly) },
+				run: (*change).addProgramKey, audit: "key.add",
+				usesNew: func(k ProgramKey) bool { return k.RightsOnly },
 			},
 			command.ProgramKeyRevoke: onCommand[IDKey]{
-				run: (*change).revokeProgramKey, since: LoginsSince, audit: "key.revoke", reserve: wholeReserve,
+				run: (*change).revokeProgramKey, audit: "key.revoke", reserve: wholeReserve,
 			},
 		},
 	}
@@ -42,9 +42,6 @@ type ProgramKey struct {
 	// RightsOnly keeps it from what its user may do without any right, such as reading and talking in their groups.
 	RightsOnly bool `json:"rights_only,omitempty"`
 }
-
-// rightsOnlySince is the cluster version that added ProgramKey.RightsOnly.
-const rightsOnlySince = 12
 
 const maxProgramKeys = 500
 

@@ -88,7 +88,7 @@ func anyCommand(t *rapid.T, n int) command.Command {
 		before := rapid.SampledFrom([]uint64{1, 1<<32 | 5, 2<<32 | 5}).Draw(t, "incarnation")
 		payload = state.Recovery{Incarnation: state.NextIncarnation(before, 5), Before: before, Kind: state.Recovered, Node: node}
 	case command.VersionRaise:
-		payload = state.VersionChange{Version: uint32(rapid.IntRange(0, 4).Draw(t, "version"))}
+		payload = state.VersionChange{Version: uint32(rapid.IntRange(0, state.ClusterVersion).Draw(t, "version"))}
 	}
 	at := startTime + int64(n)*1000
 	cmd, err := command.New(typ, fusion.ID{0xee, byte(n)}, uint64(at)<<16, at, "zhang", payload)
@@ -182,6 +182,7 @@ func TestReplayFromASnapshotIsReplayFromTheStart(t *testing.T) {
 }
 
 func TestTheOrderOfUnrelatedDefinitionsDoesNotMatter(t *testing.T) {
+	empty := newSite(t).mem
 	rapid.Check(t, func(t *rapid.T) {
 		var log []command.Command
 		for i := range rapid.IntRange(2, 20).Draw(t, "count") {
@@ -197,7 +198,7 @@ func TestTheOrderOfUnrelatedDefinitionsDoesNotMatter(t *testing.T) {
 			}
 			log = append(log, cmd)
 		}
-		a, b := kv.NewMemory(), kv.NewMemory()
+		a, b := empty.Clone(), empty.Clone()
 		applyAll(t, a, log)
 		applyAll(t, b, rapid.Permutation(log).Draw(t, "order"))
 		ha, err := state.HashDefinitions(a)
@@ -290,7 +291,6 @@ func TestACommandOfANewerVersionStopsUnlessItMayBePassedOver(t *testing.T) {
 
 func TestAForgottenRequestIsRefusedRatherThanAppliedTwice(t *testing.T) {
 	s := sampleSite(t)
-	s.do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	old := s.command(command.MemberDelete, state.Member{Group: 10100, Unit: 10002})
 	if err := s.apply(old).Err(); err != nil {
 		t.Fatal(err)

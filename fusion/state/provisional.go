@@ -10,9 +10,6 @@ import (
 // A node without a quorum goes on with a provisional record: its last state, and its outbox applied on top. The
 // site may go on elsewhere meanwhile, so the provisional record gives events and ops numbers that the site never gives.
 
-// HandInSince is the cluster version since which Apply knows the commands and ops of a provisional record.
-const HandInSince = 12
-
 // provisionalEvents is where the numbers of provisional events begin. JavaScript counts exactly up to twice as far.
 const provisionalEvents = 1 << 52
 
@@ -77,7 +74,7 @@ func (c *change) sendingIncarnation() uint64 {
 
 // isHandedIn reports whether the command was applied before, in a record that numbered its events differently.
 func (c *change) isHandedIn() bool {
-	return c.cmd.Flags&command.HandedIn != 0 && c.clusterReached(HandInSince)
+	return c.cmd.Flags&command.HandedIn != 0 && isUpgraded(c)
 }
 
 // retriesRefusal reports whether a handed-in command was refused here before. Its writer may have sent it to this side
@@ -95,5 +92,5 @@ func (c *change) isProvisional() bool { return c.counters.Provisional.Incarnatio
 
 // isProvisionalSender reports whether another site's op is from a node without a quorum, and not from an old backup.
 func (c *change) isProvisionalSender(incarnation uint64) bool {
-	return IsProvisionalIncarnation(incarnation) && c.clusterReached(HandInSince)
+	return IsProvisionalIncarnation(incarnation) && isUpgraded(c)
 }

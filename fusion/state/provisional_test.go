@@ -6,7 +6,6 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
-	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
 func TestTheNightsWorkIsKeptAndRightsNeedAQuorum(t *testing.T) {
@@ -53,7 +52,7 @@ func TestOnlyANewTemporaryGroupIsOpenedWithoutAQuorum(t *testing.T) {
 }
 
 func TestTheSidesOfAPartedSiteGiveGroupsDifferentNumbers(t *testing.T) {
-	site, nodes := kv.NewMemory(), []string{"node-1", "node-2", "node-3"}
+	site, nodes := newSite(t).mem, []string{"node-1", "node-2", "node-3"}
 	for i, id := range nodes {
 		node := state.Node{ID: id, Address: id + ":7400", Role: state.NodeVoter}
 		cmd := must[command.Command](t)(command.New(command.NodeSet, fusion.ID{byte(i + 1)}, uint64(i+1), 1, "system", node))

@@ -57,7 +57,7 @@ func receiptBatchesKey() kv.Key { return tTree.Named("K") } // message → batch
 func (c *change) batchReceipt(m Message, r Receipt, home fusion.Site) bool {
 	toMany := slices.ContainsFunc(m.To, func(to fusion.Number) bool { return hasManySites(c, to) })
 	if !toMany || m.Plea != nil || m.Unclear != nil || slices.Contains(m.To, r.Recipient) ||
-		!routesOf(c).Fast.Has(home) || sitesAtVersion(c, tree.SetOf(home), BatchSince).Empty() {
+		!routesOf(c).Fast.Has(home) || listedPast03(c, tree.SetOf(home)).Empty() {
 		return false
 	}
 	gather(c, receiptBatchesKey().ID(m.ID), r.Recipient, c.sendReceiptBatch)
@@ -86,9 +86,6 @@ func (c *change) sendReceipts(m Message, recipients []fusion.Number) {
 }
 
 func (c *change) takeReceipts(x receiptsOp, o *op.Op, seq uint64) error {
-	if !c.clusterReached(BatchSince) {
-		return errNeedsUpgrade
-	}
 	if len(x.Receipts) > maxBatch {
 		return bad("bad_payload", "an op has at most %d receipts", maxBatch)
 	}

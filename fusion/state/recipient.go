@@ -245,10 +245,6 @@ type PlaceTally struct {
 	Tally
 }
 
-// ObstaclesSince is the cluster version that added obstacles, requests to deputies, reasons of attempts, and
-// silent sites.
-const ObstaclesSince = 10
-
 // Obstacle says why a notice can't reach a person.
 type Obstacle string
 
@@ -302,8 +298,4 @@ func (t Tally) obstacles() Tally {
 func (t Tally) withoutObstacles() Tally {
 	t.Unreachable, t.Bounced, t.Withheld = 0, 0, 0
 	return t
-}
-
-func (x Findings) haveReasons() bool {
-	return slices.ContainsFunc(x.Items, func(f Finding) bool { return f.Reason != "" })
 }

@@ -165,10 +165,10 @@ func (l *recipientList) apply(r *Recipient, f Finding) bool {
 			return false
 		}
 		lastCallFailed := f.Outcome == AttemptFailed && r.Last(ByCall).ID == f.Attempt
-		if lastCallFailed && l.change.clusterReached(ObstaclesSince) {
+		if lastCallFailed {
 			r.Unplaced++ // counts the calls that failed
 		}
-		if l.change.clusterReached(ObstaclesSince) && r.repliedToAnotherText() {
+		if r.repliedToAnotherText() {
 			r.Delivered, r.Read, r.Confirmed = Proof{}, Proof{}, Proof{}
 		}
 		return true
@@ -419,9 +419,6 @@ type Renumbering struct {
 // renumber makes the open notices try a person again after their telephone numbers have changed. A number
 // that was removed may have been a stranger's, so a reply, or a delivery by text or call, no longer counts.
 func (c *change) renumber(unit fusion.Number, numberRemoved bool) {
-	if !c.clusterReached(ObstaclesSince) {
-		return
-	}
 	ls := openLists{change: c}
 	for _, k := range kv.Keys(c, tNotice.Named(openNoticeTag), noLimit) {
 		if !kv.Has(c, recipientKey(k.LastID(), c.self().Number, unit)) {

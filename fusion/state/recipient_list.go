@@ -227,7 +227,7 @@ func (l *recipientList) add(x Recipient) error {
 		r.Sent = Proof{At: l.change.at(), Means: ByPage}
 	}
 	// The person was overdue already, for the message that this one replaces.
-	if x.Overdue != 0 && r.MustConfirm && l.change.clusterReached(ObstaclesSince) {
+	if x.Overdue != 0 && r.MustConfirm {
 		r.Overdue = x.Overdue
 		l.escalate()
 	}
@@ -241,7 +241,7 @@ func (l *recipientList) add(x Recipient) error {
 
 // changeDuty notes a listed person's new duty. If that makes them confirm, their deadlines begin now.
 func (l *recipientList) changeDuty(old, chosen Recipient) {
-	if chosen.Duty == old.Duty || !l.change.clusterReached(ObstaclesSince) {
+	if chosen.Duty == old.Duty {
 		return
 	}
 	r := old
@@ -303,9 +303,6 @@ func (v *View) ForeignMembers(n Notice) (foreign []Unit, _ error) {
 	})
 }
 
-// listedSince is the cluster version that added the index from people to their notices.
-const listedSince = 11
-
 func listedPrefix(unit fusion.Number) kv.Key { return tListed.Named("u").Number(unit) }
 func listedBeganKey() kv.Key                 { return tListed.Named("s") }
 
@@ -315,22 +312,17 @@ func listedKey(n Notice, unit fusion.Number) kv.Key {
 
 // beginListedIndex notes when the first notice came whose whole list is in the index.
 func (c *change) beginListedIndex() {
-	if c.clusterReached(listedSince) && !kv.Has(c, listedBeganKey()) {
+	if !kv.Has(c, listedBeganKey()) {
 		c.Save(listedBeganKey(), c.at())
 	}
 }
 
 func (c *change) indexListed(n Notice, unit fusion.Number) {
-	if c.clusterReached(listedSince) {
-		c.Set(listedKey(n, unit), kv.Present)
-	}
+	c.Set(listedKey(n, unit), kv.Present)
 }
 
 // forgetListed deletes the index entries of this site's people among some keys of a notice's list.
 func (c *change) forgetListed(n Notice, keys []kv.Key) {
-	if !c.clusterReached(listedSince) {
-		return
-	}
 	own := listKey(n.ID, recipientTag).Site(c.self().Number)
 	for _, k := range keys {
 		if bytes.HasPrefix(k, own) {

@@ -30,9 +30,6 @@ func (l *recipientList) askToStandIn(r *Recipient, principal Recipient) bool {
 	if changed {
 		r.Rule, r.MustConfirm = principal.Rule, true
 	}
-	if !l.change.clusterReached(ObstaclesSince) {
-		return changed
-	}
 	names := principal.Name
 	if r.StandIn.Open {
 		names = fusion.Shorten(r.StandIn.For+"、"+names, MaxName)

@@ -25,11 +25,6 @@ type Recovery struct {
 	Backup      Millis `json:"backup,omitempty"` // when the backup was made, if that is known
 }
 
-// BackupTimeSince is the cluster version that added Recovery.Backup.
-const BackupTimeSince = 10
-
-func (r Recovery) version() uint32 { return needs(BackupTimeSince, r.Backup != 0) }
-
 // The kinds of Recovery: from the data of a remaining node, or from a backup.
 const (
 	Recovered = "recover"
@@ -107,7 +102,7 @@ func (c *change) recoverSite(r Recovery) error {
 	site.Incarnation = r.Incarnation
 	c.Save(tSite.Key(), site)
 	c.emit("site", fmt.Sprint(uint16(site.Number)), site)
-	if r.Kind == Restored && clusterVersion(c) >= BackupTimeSince {
+	if r.Kind == Restored {
 		c.settleRestored(site)
 	}
 	return nil
@@ -144,7 +139,7 @@ func (c *change) noteIfFromBackup(m *Message, o *op.Op) {
 	present := c.peerOf(o.Origin).Incarnation
 	restoredSince := ledger.Newer(present, o.Incarnation) && !IsRecovery(present) && !c.isProvisionalSender(o.Incarnation)
 	isOrder := m.Sign && m.Precedence.Above(fusion.Immediate)
-	if restoredSince && isOrder && clusterVersion(c) >= BackupTimeSince && len(m.Text)+len(fromBackupNote) <= MaxText {
+	if restoredSince && isOrder && len(m.Text)+len(fromBackupNote) <= MaxText {
 		m.Text += fromBackupNote
 	}
 }

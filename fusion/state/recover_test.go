@@ -57,22 +57,20 @@ func TestARecoveryBeginsAnIncarnationOfOneNodeAndVoidsWhatTheOthersHold(t *testi
 }
 
 func TestTheClusterVersionOnlyRisesAndGatesWhatCameWithIt(t *testing.T) {
-	s := sampleSite(t)
-	if v := must[uint32](t)(s.view().ClusterVersion()); v != 1 {
+	s := sampleSiteAt(t, state.PreviousVersion)
+	s.refused("version_lower", command.VersionRaise, state.VersionChange{Version: state.PreviousVersion})
+	s.raiseTo(state.ClusterVersion)
+	s.refused("version_lower", command.VersionRaise, state.VersionChange{Version: state.PreviousVersion})
+	if v := must[uint32](t)(s.view().ClusterVersion()); v != state.ClusterVersion {
 		t.Fatal(v)
 	}
-	s.do(command.VersionRaise, state.VersionChange{Version: 3})
-	s.refused("version_lower", command.VersionRaise, state.VersionChange{Version: 2})
-	if v := must[uint32](t)(s.view().ClusterVersion()); v != 3 {
-		t.Fatal(v)
-	}
-	// A command type that came with version 4 needs that version, also inside a batch.
-	const newType = 900
-	m := state.Extended(4, newType)
+	// A command type that came with a later version needs that version, also inside a batch.
+	const newType, next = 900, state.ClusterVersion + 1
+	m := state.Extended(next, newType)
 	later := s.command(newType, state.Audit{Action: "later"})
 	batch := s.command(command.Batch, state.BatchChange{Commands: []command.Command{s.command(command.GroupDelete, state.NumberKey{}), later}})
-	if m.Since(later) != 4 || m.Since(batch) != 4 || m.Since(s.command(command.GroupDelete, state.NumberKey{})) != 1 ||
-		!m.Knows(newType) || state.New().Knows(newType) {
+	if m.Since(later) != next || m.Since(batch) != next ||
+		m.Since(s.command(command.GroupDelete, state.NumberKey{})) != 0 || !m.Knows(newType) || state.New().Knows(newType) {
 		t.Error("the new command type isn't gated by its version")
 	}
 }

@@ -45,7 +45,7 @@ func (c *change) acceptDefinition(n fusion.Number, o *op.Op, seq uint64, gone bo
 	// A restored site may still send a definition from its earlier incarnation, which waited in the backup.
 	// Accept it unless another incarnation has defined the number: it won't come again, and messages depend
 	// on it.
-	isLatest := (!there || was.Incarnation == o.Incarnation) && clusterVersion(c) >= BackupTimeSince
+	isLatest := !there || was.Incarnation == o.Incarnation
 	outdated := ledger.Newer(peer.Incarnation, o.Incarnation) && !isLatest
 	if outdated || c.fromCopy(o) { // fromCopy: from a rival or dismissed incarnation
 		return false, fusion.E(fusion.NotAllowed, "old_incarnation", "a definition of incarnation %s, the site is at %s",
@@ -54,11 +54,7 @@ func (c *change) acceptDefinition(n fusion.Number, o *op.Op, seq uint64, gone bo
 	if there && c.isOlder(o, seq, was) {
 		return false, nil
 	}
-	latest := copyOf{Incarnation: o.Incarnation, Seq: seq, Gone: gone}
-	if c.clusterReached(TreeSince) {
-		latest.HLC = c.sortStamp(o.HLC)
-	}
-	c.Save(tCopy.Of(n), latest)
+	c.Save(tCopy.Of(n), copyOf{Incarnation: o.Incarnation, Seq: seq, Gone: gone, HLC: c.sortStamp(o.HLC)})
 	return true, nil
 }
 
@@ -68,9 +64,6 @@ func (x groupOp) group() Group {
 }
 
 func (c *change) defineGroup(x groupOp, o *op.Op, seq uint64) error {
-	if !x.Wide.Or(x.Older).Empty() && !c.clusterReached(TreeSince) {
-		return errNeedsUpgrade
-	}
 	if err := checkNumberFor(c, x.Number, "group"); err != nil {
 		return err
 	}
@@ -119,9 +112,6 @@ func (c *change) endGroup(x groupOp, o *op.Op, seq uint64) error {
 }
 
 func (c *change) defineUnit(x unitOp, o *op.Op, seq uint64) error {
-	if x.Undialled && !c.clusterReached(UndialledSince) {
-		return errNeedsUpgrade
-	}
 	if err := checkNumberFor(c, x.Number, "unit"); err != nil {
 		return err
 	}
@@ -175,15 +165,12 @@ func unitFields(x unitOp) Unit {
 // takeMessage applies a message from another site. It waits until its sender is known here, and a group or
 // number that it is addressed to.
 func (c *change) takeMessage(x messageOp, o *op.Op, _ uint64) error {
-	if err := c.deferIfLong(x.Long); err != nil {
-		return err
-	}
 	by, err := c.messageAuthor(x, o)
 	if err != nil {
 		return err
 	}
 	old, there := kv.Get[Message](c, tMessage.OfID(o.ID))
-	if there && old.From == x.From && c.clusterReached(noteReceiptsSince) {
+	if there && old.From == x.From && isUpgraded(c) {
 		return nil // after a restore, an instruction comes both with its report's receipt and by itself
 	}
 	m := Message{ID: o.ID, From: x.From, By: by, Position: x.Position, To: x.To, Text: x.Text, Attachments: x.Attachments,

@@ -7,10 +7,6 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-// BatchSince is the cluster version since which new members and receipts travel in batches, far members' names are
-// asked for, and the search index yields to a storm.
-const BatchSince = 11
-
 // Every op costs each site on its way a letter, a signature and an acknowledgement. So a group of many sites gathers
 // its new members and its receipts for a moment.
 const (

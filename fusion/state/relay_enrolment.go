@@ -63,7 +63,7 @@ func reportedNameKey(s fusion.Site) kv.Key     { return tEdit.Named("n").Site(s)
 
 // tellEnrolments tells each home site of a shared group what has changed in its enrolmentOp.
 func (c *change) tellEnrolments() {
-	if clusterVersion(c) < DeliverySince || c.isTerminal() {
+	if c.isTerminal() {
 		return
 	}
 	self, others := c.self().Number, make(map[fusion.Site][]fusion.Site)
@@ -95,9 +95,6 @@ func (c *change) sendAboutSites(t op.Type, about string, payload any, to fusion.
 }
 
 func (c *change) takeEnrolment(x enrolmentOp, o *op.Op, seq uint64) error {
-	if clusterVersion(c) < DeliverySince {
-		return errNeedsUpgrade
-	}
 	if len(x.Enrolled)+len(x.Missing) > maxPeers {
 		return bad("bad_payload", "an enrolment names at most %d sites", maxPeers)
 	}
@@ -133,9 +130,6 @@ func (c *change) sendSiteNames(asked heardEnrolment, to fusion.Site) {
 
 // takeSiteNames keeps only the names that we have asked this site for.
 func (c *change) takeSiteNames(x siteNamesOp, o *op.Op, _ uint64) error {
-	if clusterVersion(c) < DeliverySince {
-		return errNeedsUpgrade
-	}
 	asked, _ := kv.Get[enrolmentOp](c, toldEnrolmentKey(o.Origin))
 	for _, s := range x.Sites {
 		if err := checkName("site's name", s.Name); err != nil {

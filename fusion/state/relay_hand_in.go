@@ -63,7 +63,7 @@ func (c *change) retryRefused(o *op.Op) {
 // waiting there for those, and that node may be dead.
 func (c *change) resendMissed(l *ledger.Ledger, a *op.Ack) {
 	const ackSpread = Millis(60_000) // between the acknowledgement of a parcel and that of its circular
-	if !c.clusterReached(HandInSince) {
+	if !isUpgraded(c) {
 		return
 	}
 	if since := l.RecallMissed(a); since != 0 {
@@ -76,6 +76,6 @@ func (c *change) resendMissed(l *ledger.Ledger, a *op.Ack) {
 // needsProbe reports whether only a new op can show if a neighbour has gone back. Behind a thin link the next op does.
 func needsProbe(r kv.Source, a *op.Ack) bool {
 	self, _ := kv.Get[Site](r, tSite.Key())
-	return len(ledger.Missed(r, a)) > 0 && a.Incarnation == self.Incarnation && clusterVersion(r) >= HandInSince &&
+	return len(ledger.Missed(r, a)) > 0 && a.Incarnation == self.Incarnation && isUpgraded(r) &&
 		routesOf(r).Fast.Has(a.By) && !self.Number.Terminal() && !a.By.Terminal() && !ledger.Waits(r, a.By, siteRef)
 }

@@ -20,12 +20,12 @@ func relaySubject() subject {
 			// Holdable: the letters were acknowledged, so they won't come again. Duplicates are ignored.
 			command.RelayTake: onCommand[RelayTaking]{
 				run: (*change).takeLetters, class: Holdable,
-				files: RelayTaking.sketches, version: RelayTaking.version,
+				files: RelayTaking.sketches, usesNew: RelayTaking.usesNew,
 			},
 			command.RelayForwarded: onCommand[RelayForwarding]{
 				run: (*change).dropForwarded, class: FollowUp, reserve: wholeReserve,
 			},
-			command.GapSettle: onCommand[PeerKey]{run: (*change).settleGap, since: 10, audit: "peer.settle"},
+			command.GapSettle: onCommand[PeerKey]{run: (*change).settleGap, audit: "peer.settle"},
 		},
 		events:    events{"carriage": eventOf[Carriage]},
 		lifetimes: expiry{run: (*change).expireLetters, due: ledgerDue},
@@ -48,8 +48,8 @@ type RelayLetter struct {
 	Envelope fusion.ID `json:"envelope,omitzero"`
 }
 
-func (x RelayTaking) version() uint32 {
-	return needs(EnvelopesSince, slices.ContainsFunc(x.Letters, func(l RelayLetter) bool { return !l.Envelope.IsZero() }))
+func (x RelayTaking) usesNew() bool {
+	return slices.ContainsFunc(x.Letters, func(l RelayLetter) bool { return !l.Envelope.IsZero() })
 }
 
 // RelayForwarding lists letters that have arrived in the record of the next site.
@@ -175,11 +175,6 @@ func ledgerDue(r kv.Source, x ExpireChange) bool {
 func (c *change) noteHeard(s fusion.Site) {
 	k := tHeard.OfSite(s)
 	at, _ := kv.Get[Millis](c, k)
-	// Before cluster version cleanupSince, nothing changed unless the time advanced. All nodes must apply old
-	// commands alike, so that rule stays for them.
-	if at >= c.at() && !c.cleanupEnabled() {
-		return
-	}
 	c.endLostOnContact(s)
 	if firstToday := at/returnDay != c.at()/returnDay; firstToday {
 		c.countReturnDay(s)

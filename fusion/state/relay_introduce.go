@@ -7,10 +7,6 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-// DeliverySince is the cluster version that added pending introductions, enrolments, the index of reports that
-// haven't arrived, and the call list of a plan's step.
-const DeliverySince = 10
-
 // introduction is the rest of a group's members, which one command had no room to send to other sites.
 type introduction struct {
 	Sites []fusion.Site `cbor:"1,keyasint"`
@@ -32,7 +28,7 @@ func introductionsKey() kv.Key { return tEdit.Named("i") }
 // has no room for.
 func (c *change) introduceMembers(group fusion.Number, sites []fusion.Site) {
 	next := c.introduceFrom(group, introduction{Sites: sites})
-	if next != 0 && clusterVersion(c) >= DeliverySince {
+	if next != 0 {
 		c.introduceLater(group, introduction{Sites: sites})
 	}
 }
@@ -95,10 +91,8 @@ func (c *change) continueIntroduction() {
 
 // introduce sends our units among the members of another site's group to the sites that have begun to share it.
 func (c *change) introduce(group fusion.Number, before []fusion.Site) {
-	newSharers := without(without(c.sharers(group), before...), group.Site())
-	if clusterVersion(c) >= DeliverySince {
-		newSharers = c.enrolledPeers(newSharers) // the others get the members when they are enrolled
-	}
+	// A site that isn't enrolled gets the members when it is.
+	newSharers := c.enrolledPeers(without(without(c.sharers(group), before...), group.Site()))
 	if len(newSharers) > 0 {
 		c.introduceMembers(group, newSharers)
 	}
@@ -106,27 +100,13 @@ func (c *change) introduce(group fusion.Number, before []fusion.Site) {
 
 // introduceToPeer queues the members of all groups that a newly enrolled site shares with us already.
 func (c *change) introduceToPeer(s fusion.Site) {
-	if clusterVersion(c) < DeliverySince || c.isTerminal() {
+	if c.isTerminal() {
 		return
 	}
 	for _, x := range sharings(c) {
 		if slices.Contains(x.Sites, s) {
 			c.introduceLater(x.Group, introduction{Sites: []fusion.Site{s}, Anew: []fusion.Site{s}})
 		}
-	}
-}
-
-// beginDeliveries catches up on what earlier cluster versions didn't keep.
-func (c *change) beginDeliveries() {
-	if c.isTerminal() {
-		return
-	}
-	for _, x := range sharings(c) {
-		c.introduceLater(x.Group, introduction{Sites: x.Sites})
-	}
-	c.tellEnrolments()
-	for _, r := range unarrivedInChains(c) {
-		c.indexUnarrived(r)
 	}
 }
 

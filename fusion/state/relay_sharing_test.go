@@ -84,28 +84,12 @@ func TestSitesThatShareAGroupAndDoNotKnowEachOtherAreNamed(t *testing.T) {
 	}
 }
 
-func TestAnUpgradedSiteTellsTheHomeSiteWhomItHasEnrolled(t *testing.T) {
-	home, east := federated(t, 1, 2, 3), federatedV1(t, 2, 1)
-	east.do(command.VersionRaise, state.VersionChange{Version: state.DeliverySince - 1})
-	share(home, 2, 3)
-	if exchange(home, east); home.gaps() != "[{10100 2 [] [3]} {10100 3 [] [2]}]" {
-		t.Errorf("an older site is taken to have answered: %s", home.gaps())
-	}
-	east.do(command.VersionRaise, state.VersionChange{Version: state.DeliverySince})
-	if exchange(home, east); home.gaps() != "[{10100 2 [3] []} {10100 3 [] [2]}]" {
-		t.Errorf("after the upgrade: %s", home.gaps())
-	}
-}
-
 func TestASignedReportIsListedUntilItArrivesThoughItsIncidentIsClosed(t *testing.T) {
 	county, city := countyAndCity(t)
 	unarrived := func() int { return len(must[[]state.Report](t)(county.view().UnarrivedReports())) }
 	first := county.draftAndSign(state.ReportDrafting{Form: landslide(3)})
 	if unarrived() != 1 {
 		t.Fatal("the first report isn't listed")
-	}
-	if must[uint32](t)(county.view().ClusterVersion()) < state.DeliverySince {
-		county.do(command.VersionRaise, state.VersionChange{Version: state.DeliverySince})
 	}
 	county.draftAndSign(state.ReportDrafting{Incident: first.Incident, Final: true, Form: landslide(3)})
 	county.do(command.IncidentSet, state.IncidentChange{ID: first.Incident, State: state.IncidentClosed, Result: "处置完毕"})

@@ -53,7 +53,7 @@ func (c *change) sendBySpokesperson(l ledger.Letter, payload any, to []fusion.Si
 }
 
 func (c *change) readsUndialled(s fusion.Site) bool {
-	return !s.Terminal() && (!kv.Has(c, tPeer.OfSite(s)) || releaseOf(c, s).Version >= UndialledSince)
+	return !s.Terminal() && (!kv.Has(c, tPeer.OfSite(s)) || !mayRun02(c, s))
 }
 
 // spokesperson returns 0 if there is none. An administrator may have given its number to somebody else.

@@ -164,9 +164,8 @@ func (c *change) sendUnit(u Unit, level uint8, sites []fusion.Site) {
 func (c *change) noteUnitSent(u Unit, level uint8, sites []fusion.Site) {
 	c.noteFarUnit(u, level, c.farAddressees(sites))
 	c.leaveBatch(u.Number, tree.SetOf(sites...))
-	notesAll := !c.clusterReached(TreeSince)
 	for _, s := range sites {
-		if notesAll || kv.Has(c, tPeer.OfSite(s)) {
+		if kv.Has(c, tPeer.OfSite(s)) {
 			c.Save(toldKey(u.Number).Site(s), sentUnit{Revision: u.Revision, Precedence: level})
 		}
 	}
@@ -193,7 +192,7 @@ func (c *change) retellUnit(u Unit) {
 
 // tellUnitDeleted revokes a unit at other sites. They keep its name, which their messages and orders still show.
 func (c *change) tellUnitDeleted(u Unit) {
-	if !u.Revoked && c.clusterReached(TreeSince) {
+	if !u.Revoked {
 		u.Revoked = true
 		c.retellUnit(u)
 	}
@@ -230,7 +229,7 @@ func (c *change) messageLetter(m Message) (ledger.Letter, messageOp) {
 	asked := c.answersRequest(m)
 	o := op.Op{ID: m.ID, HLC: m.HLC, At: int64(m.At), Type: op.MessageSent, Precedence: uint8(m.Precedence),
 		Lifetime: m.opLifetime(), Exercise: m.Exercise, By: m.By}
-	stays := !m.CallsOff.IsZero() && c.clusterReached(DurationsSince) // its order stands until it comes
+	stays := !m.CallsOff.IsZero() && isUpgraded(c) // its order stands until it comes
 	return ledger.Letter{Op: o, Message: m.ID, Came: int64(m.Came), Stays: stays},
 		messageOp{From: m.From, Position: m.Position, To: m.To, Text: m.Text, Attachments: m.relayedAttachments(),
 			Sign: m.Sign, Asked: asked, Long: m.long()}

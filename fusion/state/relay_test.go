@@ -24,20 +24,18 @@ func peer(s fusion.Site) state.Peer {
 	return state.Peer{Site: s, Name: fmt.Sprint("站", s), CA: []byte{1}, Key: ed25519.PrivateKey(siteKey(s)).Public().(ed25519.PublicKey)}
 }
 
-// federated returns site N with units N0001 to N0003 and group N0100, which has enrolled the other sites. It
-// is at the current cluster version.
+// federated returns site N with units N0001 to N0003 and group N0100, which has enrolled the other sites.
 func federated(t testing.TB, self fusion.Site, others ...fusion.Site) *site {
-	s := federatedV1(t, self, others...)
-	s.do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
+	s := federatedAt(t, state.ClusterVersion, self, others...)
 	for _, o := range others { // each may become its child
 		s.do(command.SiteAdopt, state.PeerKey{Site: o})
 	}
 	return s
 }
 
-// federatedV1 is federated for a site that is still at cluster version 1.
-func federatedV1(t testing.TB, self fusion.Site, others ...fusion.Site) *site {
-	s := newSite(t)
+// federatedAt is federated for a site at a cluster version, which has adopted nobody.
+func federatedAt(t testing.TB, version uint32, self fusion.Site, others ...fusion.Site) *site {
+	s := newSiteAt(t, version)
 	s.commandCount = uint64(self) << 24 // keeps the sites' request IDs apart
 	s.do(command.SiteSet, state.Site{Number: self, Name: fmt.Sprint("站", self), Realm: "guantong", Incarnation: 1<<32 | uint64(self)})
 	for i := range 3 {
@@ -719,7 +717,7 @@ func TestAMessageAndARevocationReachMoreSitesThanOneLetterNames(t *testing.T) {
 	unit.Revoked = true
 	city.do(command.UnitSet, unit)
 	for _, s := range []fusion.Site{2, last} {
-		town := federatedV1(t, s, 1)
+		town := federated(t, s, 1)
 		exchange(city, town)
 		must[state.Message](t)(town.view().Message(id))
 		if u := must[state.Unit](t)(town.view().Unit(10001)); !u.Revoked {

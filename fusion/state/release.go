@@ -1,7 +1,6 @@
 package state
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -15,7 +14,7 @@ import (
 func releaseSubject() subject {
 	return subject{
 		commands: commands{
-			command.ReleaseSet: onCommand[ReleaseName]{run: (*change).setRelease, since: 10},
+			command.ReleaseSet: onCommand[ReleaseName]{run: (*change).setRelease},
 		},
 		ops: ops{
 			op.ReleaseTold: onOp[releaseOp]{thin: op.State, fromSite: (*change).takeRelease},
@@ -26,10 +25,6 @@ func releaseSubject() subject {
 	}
 }
 
-// ReleasesSince is the cluster version since which sites tell one another their release. See "Older sites" in
-// DESIGN.md.
-const ReleasesSince = 10
-
 // ReleaseName names the program that this site runs.
 type ReleaseName struct {
 	Name string `json:"name"`
@@ -38,24 +33,11 @@ type ReleaseName struct {
 // Release is what one incarnation of a site is known to run.
 type Release struct {
 	Name string `cbor:"1,keyasint,omitempty"` // empty: it hasn't said
-	// Version is its cluster version. For a site that hasn't said, it is the least that its ops prove, or 0.
+	// Version is its cluster version. For a site that hasn't said, it is what the tree says, or 0.
 	Version     uint32 `cbor:"2,keyasint,omitempty"`
 	Incarnation uint64 `cbor:"3,keyasint,omitempty"`
 	Seq         uint64 `cbor:"4,keyasint,omitempty"` // of the op that told the name
 }
-
-// Unshown counts what was sent to a site whose release may keep it without showing it.
-type Unshown struct {
-	Messages int `json:"messages,omitempty"` // with a long text
-	Reports  int `json:"reports,omitempty"`  // incident reports
-	Warnings int `json:"warnings,omitempty"` // messages of warnings
-}
-
-// ShowsLongTexts reports whether the site is known to show texts of more than MaxText octets.
-func (r Release) ShowsLongTexts() bool { return r.Version >= longSince }
-
-// ShowsWarnings reports whether the site is known to show warnings and incident reports.
-func (r Release) ShowsWarnings() bool { return r.Version >= noticesSince }
 
 type releaseOp struct {
 	Name    string `cbor:"1,keyasint,omitempty"`
@@ -64,10 +46,8 @@ type releaseOp struct {
 
 const releaseRef = "release"
 
-func ownReleaseKey() kv.Key             { return tRelease.Named("o") }
-func unshownKey(s fusion.Site) kv.Key   { return tRelease.Named("u").Site(s) }
-func longTextsKey(s fusion.Site) kv.Key { return tRelease.Named("m").Site(s) }
-func (c *change) tracksReleases() bool  { return kv.Has(c, ownReleaseKey()) }
+func ownReleaseKey() kv.Key            { return tRelease.Named("o") }
+func (c *change) tracksReleases() bool { return kv.Has(c, ownReleaseKey()) }
 
 func releasesKey(s fusion.Site) kv.Key                    { return tRelease.Named("p").Site(s) }
 func releaseKey(s fusion.Site, incarnation uint64) kv.Key { return releasesKey(s).U64(incarnation) }
@@ -79,8 +59,8 @@ func releaseOf(r kv.Source, s fusion.Site) Release {
 		return Release{Version: entryOf(r, treeOf(r), s).Version}
 	}
 	x, _ := kv.Get[Release](r, releaseKey(s, lineageOf(r, s).Followed))
-	forgotUs := x.Version < ReleasesSince && oneSided(r).Has(s)         // so it won't tell us
-	onlyInferred := x.Version < ReleasesSince && peerOf(r, s).OnlyMet() // such a site sends no greeting
+	forgotUs := x.Version < version03 && oneSided(r).Has(s)         // so it won't tell us
+	onlyInferred := x.Version < version03 && peerOf(r, s).OnlyMet() // such a site sends no greeting
 	if (x.Version != 0 && !forgotUs && !onlyInferred) || !kv.Has(r, treeKey()) {
 		return x
 	}
@@ -120,9 +100,6 @@ func (c *change) tellRelease(to []fusion.Site) {
 }
 
 func (c *change) takeRelease(x releaseOp, o *op.Op, seq uint64) error {
-	if clusterVersion(c) < ReleasesSince {
-		return errNeedsUpgrade
-	}
 	if err := checkLabel("release", x.Name); err != nil {
 		return err
 	}
@@ -131,74 +108,6 @@ func (c *change) takeRelease(x releaseOp, o *op.Op, seq uint64) error {
 		c.queueAnnotations(o.Origin) // the site is new, upgraded or restored
 	}
 	return nil
-}
-
-// inferRelease learns from an op that its site has at least the version that such ops need.
-func (c *change) inferRelease(o *op.Op) {
-	var version uint32
-	switch o.Type {
-	case op.NoticeSent, op.EvidenceSent, op.ReportBriefed, op.ReportSent, op.ReportAnswered:
-		version = noticesSince
-	case op.ReceiptMade:
-		if x, err := opPayload[receiptOp](o); err == nil && kv.Has(c, longTextsKey(o.Origin).ID(x.Message)) {
-			version = longSince
-		}
-	}
-	if version == 0 || clusterVersion(c) < ReleasesSince {
-		return
-	}
-	if old, _ := kv.Get[Release](c, releaseKey(o.Origin, o.Incarnation)); old.Version < version {
-		c.saveRelease(o.Origin, Release{Version: version, Incarnation: o.Incarnation})
-	}
-}
-
-// saveRelease stores a site's release. An upgraded site shows what it has kept, so the long texts have arrived now.
-func (c *change) saveRelease(s fusion.Site, x Release) {
-	c.Save(releaseKey(s, x.Incarnation), x)
-	c.askAgainIfGoneBack(s)
-	if !releaseOf(c, s).ShowsLongTexts() {
-		return
-	}
-	for _, k := range kv.Keys(c, longTextsKey(s), maxExpire) {
-		if !c.Roomy() {
-			return
-		}
-		c.Delete(k)
-		if was, _ := kv.Get[Carriage](c, tCarriage.OfID(k.LastID()).Site(s)); was.State == Unreadable {
-			host{c}.Carry(was.Message, s, ledger.Arrived)
-		}
-	}
-}
-
-// countUnshown notes an op for the sites that may acknowledge it without showing it.
-func (c *change) countUnshown(o op.Op, payload any, to []fusion.Site) {
-	m, _ := payload.(messageOp)
-	everyReleaseShows := !m.Long && o.Type != op.ReportSent && o.Type != op.NoticeSent
-	if everyReleaseShows || !c.tracksReleases() {
-		return
-	}
-	for _, s := range to {
-		release := releaseOf(c, s)
-		if release.ShowsWarnings() || (m.Long && release.ShowsLongTexts()) {
-			continue
-		}
-		n, _ := kv.Get[Unshown](c, unshownKey(s))
-		switch o.Type {
-		case op.ReportSent:
-			n.Reports++
-		case op.NoticeSent:
-			n.Warnings++
-		default:
-			n.Messages++
-			c.Set(longTextsKey(s).ID(o.ID), kv.Present)
-		}
-		c.Save(unshownKey(s), n)
-	}
-}
-
-// mayHide reports whether a site may keep a message without showing it.
-func (c *change) mayHide(s fusion.Site, message fusion.ID) bool {
-	return kv.Has(c, longTextsKey(s).ID(message)) && !releaseOf(c, s).ShowsLongTexts()
 }
 
 // OwnRelease returns what this site has told the others; it is zero before that.
@@ -212,24 +121,8 @@ func (v *View) Release(s fusion.Site) (Release, error) {
 	return kv.Ask(v.r, func(r kv.Source) Release { return releaseOf(r, s) })
 }
 
-// Unshown counts what a site was sent and isn't known to show.
-func (v *View) Unshown(s fusion.Site) (Unshown, error) {
-	n, _, err := kv.Find[Unshown](v.r, unshownKey(s))
-	release, err2 := v.Release(s)
-	if release.ShowsLongTexts() {
-		n.Messages = 0
-	}
-	if release.ShowsWarnings() {
-		n.Reports, n.Warnings = 0, 0
-	}
-	return n, cmp.Or(err, err2)
-}
-
-// ReportUnshown reports whether the site above has acknowledged one of our reports, but isn't known to show reports.
-func (v *View) ReportUnshown(x Report) (bool, error) {
-	return kv.Ask(v.r, func(r kv.Source) bool {
-		n, _ := kv.Get[Unshown](r, unshownKey(x.To))
-		return x.Signed != 0 && n.Reports > 0 && !releaseOf(r, x.To).ShowsWarnings() &&
-			!owes(r, x.To, "report "+x.ID.String())
-	})
+func (c *change) saveRelease(s fusion.Site, x Release) {
+	c.Save(releaseKey(s, x.Incarnation), x)
+	c.askAgainIfGoneBack(s)
+	c.markLongTextsShown(s)
 }

@@ -10,19 +10,34 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-// withOlderSite returns a county of this release, and a township below it that is at an earlier cluster version.
+// withOlderSite returns a county whose upgrade isn't confirmed, and a township below it that it serves as one of an
+// earlier cluster version.
 func withOlderSite(t *testing.T, version uint32) (county, town *site) {
-	county, town = federated(t, 1, 2), federatedV1(t, 2, 1)
-	town.do(command.VersionRaise, state.VersionChange{Version: version})
+	county, town = federatedAt(t, state.PreviousVersion, 1, 2), federatedAt(t, state.PreviousVersion, 2, 1)
 	county.do(command.ReleaseSet, state.ReleaseName{Name: "v2"})
-	county.do(command.SitePlaceSet, state.SitePlace{Code: "331124"})
-	town.do(command.SitePlaceSet, state.SitePlace{Code: "331124100", Parent: 1})
-	exchange(county, town)
+	if err := state.NoteRelease(county.mem, 2, town.incarnation(), version); err != nil {
+		t.Fatal(err)
+	}
+	county.placeAbove(town)
 	return county, town
 }
 
+// withUntoldSite returns a county, and a township below it that hasn't told its release.
+func withUntoldSite(t *testing.T) (county, town *site) {
+	county, town = federated(t, 1, 2), federated(t, 2, 1)
+	county.do(command.ReleaseSet, state.ReleaseName{Name: "v2"})
+	county.placeAbove(town)
+	return county, town
+}
+
+func (s *site) placeAbove(town *site) {
+	s.do(command.SitePlaceSet, state.SitePlace{Code: "331124"})
+	town.do(command.SitePlaceSet, state.SitePlace{Code: "331124100", Parent: s.number()})
+	exchange(s, town)
+}
+
 func (s *site) upgrade() {
-	s.do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
+	s.raiseTo(state.ClusterVersion)
 	s.do(command.ReleaseSet, state.ReleaseName{Name: "v2"})
 }
 
@@ -40,21 +55,15 @@ func TestAnOlderSiteGetsAWarningItsUpdateAndItsLiftingAsFlashMessages(t *testing
 		{rainstorm(warning.Update, "b", 1, "a"), "【红色预警更新】"},
 		{rainstorm(warning.Cancel, "c", 2, "b"), "【预警解除】"},
 	} {
-		id := county.warn(step.notice)
+		county.warn(step.notice)
 		exchange(county, town)
 		got := town.allMessages()
 		if len(got) != i+1 || got[0].Precedence != fusion.Flash || !strings.HasPrefix(got[0].Text, step.begins) {
 			t.Fatalf("want %s: %+v", step.begins, got)
 		}
-		town.do(command.MemberSet, state.Member{Group: got[0].To[0], Unit: fusion.Number(20001 + i)})
-		town.do(command.ReceiptAdd, state.ReceiptChange{Message: got[0].ID, Recipient: fusion.Number(20001 + i), State: state.Read})
-		exchange(county, town)
-		if f, _, err := county.view().NoticeFlash(id, 2); err != nil || f.Receipt != state.Read {
-			t.Errorf("the receipt: %+v, %v", f, err)
-		}
 	}
-	if n := must[state.Unshown](t)(county.view().Unshown(2)); n.Warnings != 3 || len(county.allMessages()) != 0 {
-		t.Errorf("unshown %+v; messages at the county %+v", n, county.allMessages())
+	if all := county.allMessages(); len(all) != 0 {
+		t.Errorf("messages at the county: %+v", all)
 	}
 	// The township can answer in the group of the flash messages.
 	answer := town.do(command.MessagePost, state.Message{From: 20001, To: town.allMessages()[0].To, Text: "已转告",
@@ -64,7 +73,7 @@ func TestAnOlderSiteGetsAWarningItsUpdateAndItsLiftingAsFlashMessages(t *testing
 }
 
 func TestASiteGetsNoMoreFlashMessagesOnceItHasAnsweredAWarning(t *testing.T) {
-	county, town := withOlderSite(t, 9)
+	county, town := withOlderSite(t, 4)
 	county.warn(rainstorm(warning.Alert, "a", 0))
 	spreadEvidence(county, town)
 	town.notice(county.warnAndSpread(town, rainstorm(warning.Update, "b", 1, "a")))
@@ -92,26 +101,8 @@ func TestASiteThatHasToldItsReleaseGetsOnlyTheWarning(t *testing.T) {
 	}
 }
 
-func TestALongTextHasArrivedAtAnOlderSiteOnlyAfterItsUpgrade(t *testing.T) {
-	county, town := withOlderSite(t, 4)
-	share(county, 2)
-	long := county.do(command.MessagePost, state.Message{From: 10001, To: []fusion.Number{10100},
-		Text: strings.Repeat("雨", 4000), Precedence: fusion.Routine})
-	want := func(carriage state.CarriageState, unshown int) {
-		t.Helper()
-		exchange(county, town)
-		got, n := must[[]state.Carriage](t)(county.view().Carriages(long)), must[state.Unshown](t)(county.view().Unshown(2))
-		if got[0].State != carriage || n.Messages != unshown || len(town.allMessages()) != 1-unshown {
-			t.Errorf("want %s: %+v, %+v", carriage, got, n)
-		}
-	}
-	want(state.Unreadable, 1)
-	town.upgrade()
-	want(state.Arrived, 0)
-}
-
 func TestMoreOlderSitesThanShareOneGroupAllGetTheFlashMessage(t *testing.T) {
-	county := federated(t, 1)
+	county := federatedAt(t, state.PreviousVersion, 1)
 	county.do(command.ReleaseSet, state.ReleaseName{Name: "v2"})
 	const last = 80
 	for s := fusion.Site(2); s <= last; s++ {
@@ -119,12 +110,12 @@ func TestMoreOlderSitesThanShareOneGroupAllGetTheFlashMessage(t *testing.T) {
 		p.Parent = 1
 		county.do(command.PeerSet, p)
 	}
-	id := county.warn(rainstorm(warning.Alert, "a", 0))
+	county.warn(rainstorm(warning.Alert, "a", 0))
 	for _, s := range []fusion.Site{2, last} {
-		town := federatedV1(t, s, 1)
+		town := federated(t, s, 1)
 		exchange(county, town)
-		if _, sent, _ := county.view().NoticeFlash(id, s); !sent || len(town.allMessages()) != 1 {
-			t.Errorf("site %d: sent %v, messages %+v", s, sent, town.allMessages())
+		if len(town.allMessages()) != 1 {
+			t.Errorf("site %d: messages %+v", s, town.allMessages())
 		}
 	}
 }
@@ -143,5 +134,18 @@ func TestAnOlderSitesWordThatADeputyCoversSomebodyIsNotBelieved(t *testing.T) {
 		if r := county.evidence(id)[0]; (r.Covered != 0) != believed {
 			t.Errorf("from version %d: %+v", version, r)
 		}
+	}
+}
+
+func TestASiteThatHasNotToldItsReleaseCountsAsCurrent(t *testing.T) {
+	county, town := federated(t, 1), federated(t, 2, 1)
+	county.do(command.ReleaseSet, state.ReleaseName{Name: "v2"})
+	child := peer(2)
+	child.Parent = 1
+	county.do(command.PeerSet, child)
+	town.do(command.SitePlaceSet, state.SitePlace{Parent: 1})
+	town.notice(county.warnAndSpread(town, rainstorm(warning.Alert, "a", 0)))
+	if all := town.allMessages(); len(all) != 0 {
+		t.Errorf("the warning also came as %+v", all)
 	}
 }

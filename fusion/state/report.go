@@ -16,42 +16,41 @@ func reportSubject() subject {
 	return subject{
 		commands: commands{
 			command.ReportDraft: onCommand[ReportDrafting]{
-				run: (*change).draftReport, since: 9, audit: "report.draft",
+				run: (*change).draftReport, audit: "report.draft",
 				files: func(x ReportDrafting) []string { return hashesOf(x.Form.Photos) },
 				class: Holdable,
 			},
 			command.ReportDiscard: onCommand[IDKey]{
-				run: (*change).discardReport, since: 9, audit: "report.discard", class: Holdable,
+				run: (*change).discardReport, audit: "report.discard", class: Holdable,
 			},
 			command.ReportSign: onCommand[ReportSigning]{
-				run: (*change).signReport, since: 9, audit: "report.sign", class: Holdable,
+				run: (*change).signReport, audit: "report.sign", class: Holdable,
 			},
 			command.ReportGive: onCommand[FieldReport]{
-				run: (*change).takeFieldReport, since: 9, class: Holdable,
+				run: (*change).takeFieldReport, class: Holdable,
 				reserve: shareIf(func(x FieldReport) bool { return x.Form.callsForHelp() }),
-				version: func(x FieldReport) uint32 { return needs(WrittenSince, x.Written != 0) },
 				files:   func(x FieldReport) []string { return hashesOf(x.Form.Photos) },
 			},
 			command.ReportAttach: onCommand[ReportPhotos]{
-				run: (*change).addReportPhotos, since: 9, class: Holdable,
+				run: (*change).addReportPhotos, class: Holdable,
 				files: func(x ReportPhotos) []string { return hashesOf(x.Photos) },
 			},
 			command.ReportReceive: onCommand[ReportReceiving]{
-				run: (*change).receiveReport, since: 9, audit: "report.receive", reserve: reserveShare,
+				run: (*change).receiveReport, audit: "report.receive", reserve: reserveShare,
 				class: Holdable,
 			},
 			command.ReportPhone: onCommand[ReportNote]{
-				run: (*change).notePhonedReport, since: 9, audit: "report.phone", class: Holdable,
+				run: (*change).notePhonedReport, audit: "report.phone", class: Holdable,
 			},
 			command.ReportWaive: onCommand[ReportNote]{
-				run: (*change).waiveReport, since: 9, audit: "report.waive", class: Holdable,
+				run: (*change).waiveReport, audit: "report.waive", class: Holdable,
 			},
-			command.ReportMerge: onCommand[ReportMerging]{run: (*change).mergeReports, since: 9, audit: "report.merge"},
+			command.ReportMerge: onCommand[ReportMerging]{run: (*change).mergeReports, audit: "report.merge"},
 			command.ReportTimes: onCommand[ReportTiming]{
-				run: (*change).setReportTimes, since: 9, audit: "report.times", class: Holdable,
+				run: (*change).setReportTimes, audit: "report.times", class: Holdable,
 			},
-			command.ReportRules: onCommand[ReportRules]{run: (*change).setReportRules, since: 9, audit: "report.rules"},
-			command.ReportClock: onCommand[ClockJump]{run: (*change).jumpClock, since: 9, audit: "report.clock"},
+			command.ReportRules: onCommand[ReportRules]{run: (*change).setReportRules, audit: "report.rules"},
+			command.ReportClock: onCommand[ClockJump]{run: (*change).jumpClock, audit: "report.clock"},
 		},
 		events: events{
 			"report":       eventOf[Report],
@@ -90,9 +89,6 @@ func (c *change) reportArrived(id fusion.ID) bool {
 func (c *change) reportAgain(r Report, _ fusion.Site) { c.sendReport(r) }
 
 // See Incident reports in DESIGN.md.
-
-// ReportsSince is the cluster version that added incident reports.
-const ReportsSince = 9
 
 // maxReports limits the reports of one incident, so that one command can merge or delete them.
 const maxReports = 300
@@ -165,7 +161,6 @@ func reportsKey(incident fusion.ID) kv.Key  { return tReport.Named("i").ID(incid
 func unitReportsKey(n fusion.Number) kv.Key { return tReport.Named("u").Number(n) }
 func (r Report) unitKey() kv.Key            { return unitReportsKey(r.Unit).Time(int64(r.At)).ID(r.ID) }
 func (r Report) incidentKey() kv.Key        { return reportsKey(r.Incident).ID(r.ID) }
-func (c *change) reportsEnabled() bool      { return clusterVersion(c) >= ReportsSince }
 func (r Report) heading() string {
 	return "【" + report.Heading(r.Stage.coded(), r.Number) + "】" + r.Form.Title
 }

@@ -108,7 +108,7 @@ func (c *change) saveChain(ch ReportChain) {
 // followIncident updates the chain of an incident that has changed. Rating an incident starts the time for
 // its first report, so that nobody has to remember that.
 func (c *change) followIncident(x Incident, levelBefore uint8) {
-	if !c.reportsEnabled() || (x.Level == levelBefore && !kv.Has(c, chainKey(x.ID))) {
+	if x.Level == levelBefore && !kv.Has(c, chainKey(x.ID)) {
 		return
 	}
 	ch := c.chainOf(x)

@@ -93,7 +93,7 @@ func (x ReportRules) check() error {
 func (c *change) setReportRules(x ReportRules) error {
 	c.target = "reports"
 	old := reportRules(c)
-	if err := cmp.Or(x.check(), checkRevision(old.Revision != 0, old.Revision, x.Revision, "set of rules")); err != nil {
+	if err := cmp.Or(x.check(), c.checkRevision(old.Revision != 0, old.Revision, x.Revision, "set of rules")); err != nil {
 		return err
 	}
 	for _, name := range x.Signers {

@@ -140,11 +140,11 @@ func (c *change) takeFieldReport(x FieldReport) error {
 	if len(earlier) > 0 { // an incident stays real when an exercise begins
 		r.Exercise = earlier[0].Exercise
 	}
-	saysReal := c.clusterReached(GatherSince) && deniesExercise(x.Form.AsText())
+	saysReal := deniesExercise(x.Form.AsText())
 	if r.Exercise != "" && (saysReal || c.hasRealAlert(x.Unit)) {
 		r.Exercise = ""
 	}
-	if r.Exercise != "" && c.self().Exercise == "" && c.clusterReached(GatherSince) { // the thread's exercise is over
+	if r.Exercise != "" && c.self().Exercise == "" { // the thread's exercise is over
 		r.Exercise, r.Form.Text = "", fusion.Shorten(afterExerciseNote+r.Form.Text, MaxText)
 	}
 	r.Form.Text = c.withLateNote(r.Form.Text, r.Exercise, x.Written)
@@ -191,7 +191,7 @@ func (c *change) addReportPhotos(x ReportPhotos) error {
 // the report is refused. The same text again is the same report, and may bring its photos.
 func (c *change) takeCoded(m Message) error {
 	coded, isCoded := report.Parse(strings.TrimSpace(m.Text))
-	if !isCoded || !c.reportsEnabled() || c.isTerminal() {
+	if !isCoded || c.isTerminal() {
 		return nil
 	}
 	if same, there := c.findRepeated(m); there {
@@ -310,10 +310,9 @@ func digestKey(report fusion.ID) kv.Key { return tReport.Named("y").ID(report) }
 func digestOfCoded(m Message) fusion.ID { return fusion.ID{}.Derive(m.Exercise).Derive(m.Text) }
 
 func (c *change) indexCoded(r Report, m Message) {
-	if digest := digestOfCoded(m); c.clusterReached(uncappedSince) {
-		c.Set(codedKey(r.Unit, digest), r.ID[:])
-		c.Set(digestKey(r.ID), digest[:])
-	}
+	digest := digestOfCoded(m)
+	c.Set(codedKey(r.Unit, digest), r.ID[:])
+	c.Set(digestKey(r.ID), digest[:])
 }
 
 func (c *change) unindexCoded(r Report) {
@@ -327,7 +326,7 @@ func (c *change) unindexCoded(r Report) {
 }
 
 // findRepeated finds the report that a message repeats. Once an incident is closed, the same words without a photo
-// are a new report. Reports from before uncappedSince have no index, and are sought among their unit's latest.
+// are a new report. Reports that 0.3 stored have no index, and are sought among their unit's latest.
 func (c *change) findRepeated(m Message) (r Report, there bool) {
 	takesRepeat := func(r Report) bool { return len(m.Attachments) > 0 || kv.Has(c, tIncidentOpen.OfID(r.Incident)) }
 	r, there = kv.Get[Report](c, reportKey(kv.IDAt(c, codedKey(m.From, digestOfCoded(m)))))
@@ -381,12 +380,12 @@ func (r Report) asPlea(written Millis, v TextVerdict) Message {
 // Dispatchers see only the title of a waiting report, and somebody in danger may write 救命 ("help") in its
 // text.
 func (c *change) announcePlea(r Report, written Millis) {
-	if !c.clusterReached(HelpSince) {
+	if !isUpgraded(c) {
 		r.Form.Counts = maps.Clone(r.Form.Counts)
 		delete(r.Form.Counts, "injured")
 	}
 	m := r.asPlea(written, c.verdict())
-	if clusterVersion(c) < DutyRoomSince || !m.InDistress() || kv.Has(c, tMessage.OfID(r.PleaID())) {
+	if !m.InDistress() || kv.Has(c, tMessage.OfID(r.PleaID())) {
 		return
 	}
 	m.To = c.dutyRecipients(r.Unit)

@@ -98,9 +98,9 @@ func (c *change) draft(id fusion.ID, revision uint64) (Report, error) {
 	case err != nil:
 	case r.State != ReportDrafted:
 		err = conflict("report_signed", "the report is no draft any more; correct it with a follow-up")
-	case c.isProvisional() && !c.clusterReached(HandInSince):
+	case c.isProvisional() && !isUpgraded(c):
 		err = fusion.E(fusion.CutOff, "no_quorum", "until the upgrade is confirmed, changing a draft needs a quorum")
-	case r.Revision != revision && !c.isHandedIn():
+	case r.Revision != c.meantRevision(revision, r.Revision) && !c.isHandedIn():
 		err = conflict("revision_conflict", "the draft was changed by somebody else: revision %d, you saw %d", r.Revision, revision)
 	}
 	return r, err
@@ -190,8 +190,8 @@ func (c *change) signReport(x ReportSigning) error {
 	c.sendBrief(r)
 	c.sendReport(r)
 	// The report by telephone stays due until the first written one has arrived above.
-	ch.Untold = ch.Untold || (ch.owesFirst() && clusterVersion(c) >= DeliverySince)
-	ch.KeepsDue = c.clusterReached(QueueSince)
+	ch.Untold = ch.Untold || ch.owesFirst()
+	ch.KeepsDue = true
 	ch.Draft, ch.Waived = fusion.ID{}, ""
 	ch.Sent++
 	ch.Final = r.Stage == FinalReport
@@ -217,7 +217,7 @@ func unarrivedKey() kv.Key { return tReport.Named("p") }
 
 // indexUnarrived keeps a report in the index until the site above has it, even if its incident is closed first.
 func (c *change) indexUnarrived(r Report) {
-	if clusterVersion(c) < DeliverySince || r.Incoming {
+	if r.Incoming {
 		return
 	}
 	if k := unarrivedKey().ID(r.ID); r.State == ReportSigned {
@@ -233,9 +233,6 @@ func redirectingKey() kv.Key { return tTree.Named("d") }
 // untakenReports lists our reports that no dispatcher above has taken over. Those that have arrived there, or went on
 // paper, count only while their incident is open.
 func (c *change) untakenReports() (list []Report) {
-	if !c.clusterReached(TreeSince) {
-		return nil
-	}
 	for _, k := range kv.Keys(c, tIncidentOpen.Key(), noLimit) {
 		for _, r := range reportsOf(c, k.LastID()) {
 			if !r.Incoming && r.State == ReportArrived {
@@ -278,9 +275,6 @@ func (c *change) redirectReport(r Report, parent Peer) {
 // formerRecipients lists the former parents that have an earlier report of the incident. They get the later ones too,
 // or they would pass outdated figures on.
 func (c *change) formerRecipients(r Report) (sites []fusion.Site) {
-	if !c.clusterReached(TreeSince) {
-		return nil
-	}
 	for _, earlier := range reportsOf(c, r.Incident) {
 		if !earlier.Incoming && earlier.To != 0 {
 			sites = append(append(sites, earlier.To), earlier.Former...)
@@ -317,18 +311,6 @@ func (c *change) noteTold(r Report) {
 	}
 }
 
-// unarrivedInChains finds the unarrived reports by searching the active chains, for a site without the index.
-func unarrivedInChains(r kv.Source) (out []Report) {
-	for _, ch := range activeChains(r) {
-		for _, x := range reportsOf(r, ch.Incident) {
-			if x.State == ReportSigned {
-				out = append(out, x)
-			}
-		}
-	}
-	return out
-}
-
 // UnarrivedReports lists our signed reports whose arrival the site above hasn't confirmed. A report that goes
 // on paper is listed only while its incident is open.
 func (v *View) UnarrivedReports() ([]Report, error) {
@@ -336,9 +318,6 @@ func (v *View) UnarrivedReports() ([]Report, error) {
 }
 
 func unarrivedReports(r kv.Source) (out []Report) {
-	if clusterVersion(r) < DeliverySince {
-		return unarrivedInChains(r)
-	}
 	for _, k := range kv.Keys(r, unarrivedKey(), noLimit) {
 		x, _ := kv.Get[Report](r, reportKey(k.LastID()))
 		if x.To != 0 || kv.Has(r, tIncidentOpen.OfID(x.Incident)) {

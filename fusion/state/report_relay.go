@@ -122,7 +122,7 @@ func (c *change) answerReport(r Report, knowsBriefs bool) {
 		x.Title = fusion.Shorten(r.Form.Title, maxBriefTitle)
 	}
 	// An older release would take this for the text's receipt, so the name says what it is for.
-	if r.Brief && !knowsBriefs && x.Name != "" && clusterVersion(c) >= DeliverySince {
+	if r.Brief && !knowsBriefs && x.Name != "" {
 		x.Name = fusion.Shorten("（仅要点，正文未到）"+x.Name, MaxName) // "(brief only, text not here yet)"
 	}
 	letter := ledger.Letter{Op: o, About: about}
@@ -163,16 +163,13 @@ func (c *change) takeReport(x reportOp, o *op.Op, _ uint64) error {
 // takeSiteReport stores a report or its brief, which may come in either order. Any enrolled site may report:
 // it may not have told us yet that we are the site above it.
 func (c *change) takeSiteReport(r Report, o *op.Op) error {
-	if !c.reportsEnabled() {
-		return errNeedsUpgrade
-	}
 	r.Site, r.Office, r.By, r.Exercise = o.Origin, c.peerOf(o.Origin).Name, c.cmd.By, o.Exercise
 	old, there := kv.Get[Report](c, reportKey(r.ID))
 	switch {
 	case there && old.Site != o.Origin:
 		return fusion.E(fusion.NotAllowed, "not_its_own", "report %s is not of site %d", r.ID, o.Origin)
 	case there && (r.Brief || !old.Brief): // we have at least as much already
-		if !r.Brief && c.clusterReached(TreeSince) { // its site has moved back to us, and waits for a receipt again
+		if !r.Brief { // its site has moved back to us, and waits for a receipt again
 			c.sendReportReceipt(old)
 		}
 		c.moveToThread(old, r)
@@ -194,7 +191,7 @@ func (c *change) takeSiteReport(r Report, o *op.Op) error {
 
 // moveToThread makes one incident of two that the sides of a parted site have each reported first.
 func (c *change) moveToThread(old, r Report) {
-	if r.Brief || r.Thread == old.Thread || !c.clusterReached(HandInSince) {
+	if r.Brief || r.Thread == old.Thread || !isUpgraded(c) {
 		return
 	}
 	ifExists(c, reportKey(r.ID), func(x Report) {
@@ -215,7 +212,7 @@ func (c *change) completeBrief(brief, r Report) error {
 	}
 	r.Incoming, r.Incident, r.Thread = true, brief.Incident, brief.Thread
 	r.State, r.At, r.Receipt = brief.State, brief.At, brief.Receipt
-	if r.Receipt != nil && clusterVersion(c) >= DeliverySince {
+	if r.Receipt != nil {
 		c.awaitSecondReceipt(&r)
 	}
 	c.awaitPhotos(r.ID, r.Form.Photos, r.Site)
@@ -249,7 +246,7 @@ func (c *change) awaitSecondReceipt(r *Report) {
 
 // takeReportReceipt applies what the site above says of our report. Its receipt replaces one by telephone.
 func (c *change) takeReportReceipt(x reportReceiptOp, o *op.Op, _ uint64) error {
-	if x.Writer != 0 && !c.clusterReached(noteReceiptsSince) {
+	if x.Writer != 0 && !isUpgraded(c) {
 		return errNeedsUpgrade
 	}
 	receipt := ReportReceipt{At: x.At, By: c.cmd.By, Name: x.Name, Note: x.Note}
@@ -301,9 +298,6 @@ func (c *change) takeReportReceipt(x reportReceiptOp, o *op.Op, _ uint64) error 
 // which is announced and waits for a signature. Two sites each make that message under the same ID, so its receipts
 // return like any others.
 
-// noteReceiptsSince is the cluster version that both sites need for those receipts.
-const noteReceiptsSince = 12
-
 // instructionUnitName names the sender of such a message if the site above hasn't named its writer.
 const instructionUnitName = "上级批示" // "instruction from above"
 
@@ -311,7 +305,7 @@ const instructionUnitName = "上级批示" // "instruction from above"
 // or zero.
 func (c *change) instructSender(r Report) fusion.ID {
 	to := r.Unit
-	if to == 0 && c.clusterReached(noteReceiptsSince) && releaseOf(c, r.Site).Version >= noteReceiptsSince {
+	if to == 0 && isUpgraded(c) && !mayRun04(c, r.Site) {
 		to = fusion.NewNumber(r.Site, 0)
 	}
 	if to == 0 || !c.hasNoteToSend(*r.Receipt) {
@@ -388,7 +382,7 @@ func (c *change) noteForLog(receipt ReportReceipt) string {
 
 // hasNoteToSend reports whether a receipt has a note that is to be sent as a message.
 func (c *change) hasNoteToSend(receipt ReportReceipt) bool {
-	return !blank(receipt.Note) && clusterVersion(c) >= DutyRoomSince
+	return !blank(receipt.Note)
 }
 
 func (r Report) instruction(receipt ReportReceipt, office string) Message {

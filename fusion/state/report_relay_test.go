@@ -98,20 +98,6 @@ func TestTheNumbersOfAReportGoAheadOfItsText(t *testing.T) {
 	}
 }
 
-func TestAReportWaitsForTheUpgradeOfTheSiteAbove(t *testing.T) {
-	county, city := federated(t, 2, 1), federatedV1(t, 1, 2)
-	city.do(command.VersionRaise, state.VersionChange{Version: state.ReportsSince - 1})
-	county.do(command.SitePlaceSet, state.SitePlace{Parent: 1})
-	r := county.draftAndSign(state.ReportDrafting{Form: landslide(3)})
-	if exchange(county, city); county.reportOf(r.ID).State != state.ReportSigned {
-		t.Fatal("a report that nobody can read counts as arrived")
-	}
-	city.do(command.VersionRaise, state.VersionChange{Version: state.ReportsSince})
-	if exchange(county, city); county.reportOf(r.ID).State != state.ReportArrived {
-		t.Errorf("%+v", county.reportOf(r.ID))
-	}
-}
-
 func TestACodedMessageFromBelowIsAReportAbove(t *testing.T) {
 	county, city := countyAndCity(t)
 	share(city, 2)

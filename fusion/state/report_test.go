@@ -16,12 +16,6 @@ const (
 	codedText = "【初报】地点330324 事件11A01 坐标28.3512N 120.6043E 失联9 被困120 道路中断 补充 山早村堰塞湖溃决"
 )
 
-func reportSite(t *testing.T) *site {
-	s := sampleSite(t)
-	s.do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
-	return s
-}
-
 func landslide(level uint8) state.ReportForm {
 	return state.ReportForm{Kind: "11B37", Title: "山早村山体滑坡", Level: level, Place: "岩坦镇山早村", Counts: map[string]int{"dead": 0, "missing": 9}, Text: "凌晨发生滑坡"}
 }
@@ -57,7 +51,7 @@ func (s *site) fieldReport(unit fusion.Number, thread fusion.ID, stage state.Rep
 }
 
 func TestReportsFormOneNumberedChain(t *testing.T) {
-	s := reportSite(t)
+	s := sampleSite(t)
 	first := s.draftAndSign(state.ReportDrafting{Form: landslide(2)})
 	next := state.ReportDrafting{Incident: first.Incident, Form: landslide(2)}
 	all := []state.Report{first, s.draftAndSign(next), s.draftAndSign(next)}
@@ -79,7 +73,7 @@ func TestReportsFormOneNumberedChain(t *testing.T) {
 }
 
 func TestOnlyTheDraftThatWasReadIsSigned(t *testing.T) {
-	s := reportSite(t)
+	s := sampleSite(t)
 	r := s.reportOf(s.do(command.ReportDraft, state.ReportDrafting{Form: landslide(3)}))
 	s.refused("draft_exists", command.ReportDraft, state.ReportDrafting{Incident: r.Incident, Form: landslide(3)})
 	s.refused("report_unsigned", command.ReportReceive, state.ReportReceiving{ID: r.ID, Name: "李"})
@@ -97,7 +91,7 @@ func TestOnlyTheDraftThatWasReadIsSigned(t *testing.T) {
 }
 
 func TestABadFormIsRefusedWithItsCause(t *testing.T) {
-	s, nan := reportSite(t), math.NaN()
+	s, nan := sampleSite(t), math.NaN()
 	for reason, spoil := range map[string]func(*state.ReportForm){
 		"bad_kind":     func(f *state.ReportForm) { f.Kind = "滑坡" },
 		"bad_name":     func(f *state.ReportForm) { f.Title = " " },
@@ -117,7 +111,7 @@ func TestABadFormIsRefusedWithItsCause(t *testing.T) {
 }
 
 func TestALevelStartsTheDeadlines(t *testing.T) {
-	s := reportSite(t)
+	s := sampleSite(t)
 	id := s.do(command.IncidentOpen, state.IncidentOpening{Title: "桥梁垮塌"})
 	began := state.Millis(s.now)
 	if len(s.chains()) != 0 {
@@ -153,7 +147,7 @@ func TestALevelStartsTheDeadlines(t *testing.T) {
 }
 
 func TestRegularReportsAreDueAtTheirTimes(t *testing.T) {
-	s := reportSite(t) // it is 16:00 in Beijing
+	s := sampleSite(t) // it is 16:00 in Beijing
 	s.refused("bad_times", command.ReportTimes, state.ReportTiming{Title: "防台", Times: state.ReportTimes{At: []string{"25:00"}}})
 	id := s.do(command.ReportTimes, state.ReportTiming{Title: "防台", Times: state.ReportTimes{At: []string{"07:00", "18:00"}}})
 	next := state.ReportDrafting{Incident: id, Form: landslide(0)}
@@ -178,7 +172,7 @@ func TestRegularReportsAreDueAtTheirTimes(t *testing.T) {
 }
 
 func TestAUnitsReportsJoinInAnyOrder(t *testing.T) {
-	s, thread := reportSite(t), fusion.ID{7}
+	s, thread := sampleSite(t), fusion.ID{7}
 	second := s.fieldReport(10002, thread, state.FollowUpReport, landslide(0))
 	first := s.fieldReport(10002, thread, state.FirstReport, landslide(2))
 	other := s.fieldReport(10003, thread, state.FollowUpReport, landslide(0))
@@ -197,7 +191,7 @@ func TestAUnitsReportsJoinInAnyOrder(t *testing.T) {
 }
 
 func TestOneUnitCannotFloodTheDutyRoom(t *testing.T) {
-	s := reportSite(t)
+	s := sampleSite(t)
 	for range 50 {
 		s.fieldReport(10002, fusion.ID{1}, state.FollowUpReport, landslide(0))
 	}
@@ -209,7 +203,7 @@ func TestOneUnitCannotFloodTheDutyRoom(t *testing.T) {
 }
 
 func TestACodedMessageIsAReport(t *testing.T) {
-	s := reportSite(t)
+	s := sampleSite(t)
 	m := state.Message{From: 10002, To: []fusion.Number{10100}, Text: codedText, Precedence: fusion.Flash}
 	id := s.do(command.MessagePost, m)
 	// The same text again only adds its photo; a follow-up joins the incident.
@@ -243,18 +237,8 @@ func TestACodedMessageIsAReport(t *testing.T) {
 	}
 }
 
-func TestBeforeTheUpgradeNothingBecomesAReport(t *testing.T) {
-	s := sampleSite(t)
-	s.do(command.VersionRaise, state.VersionChange{Version: state.ReportsSince - 1})
-	s.do(command.MessagePost, state.Message{From: 10002, To: []fusion.Number{10100}, Text: codedText})
-	s.do(command.IncidentOpen, state.IncidentOpening{Title: "桥梁垮塌", Level: 1})
-	if got := s.chains(); len(got) != 0 {
-		t.Errorf("%+v", got)
-	}
-}
-
 func TestAMergeKeepsTheEarlierDeadlineAndBothSenders(t *testing.T) {
-	s := reportSite(t)
+	s := sampleSite(t)
 	a := s.fieldReport(10002, fusion.ID{}, state.FirstReport, landslide(2))
 	s.now += 10 * aMinute
 	b := s.fieldReport(10003, fusion.ID{}, state.FirstReport, landslide(4))
@@ -275,7 +259,7 @@ func TestAMergeKeepsTheEarlierDeadlineAndBothSenders(t *testing.T) {
 }
 
 func TestAnExerciseStaysApartFromRealReports(t *testing.T) {
-	s := reportSite(t)
+	s := sampleSite(t)
 	real := s.draftAndSign(state.ReportDrafting{Form: landslide(3)})
 	s.do(command.SiteSet, state.Site{Number: 1, Name: "县指挥中心", Realm: "guantong", Incarnation: 1, Exercise: "防汛演练"})
 	drill := s.draftAndSign(state.ReportDrafting{Form: landslide(3)})
@@ -287,7 +271,7 @@ func TestAnExerciseStaysApartFromRealReports(t *testing.T) {
 }
 
 func TestRetentionDeletesReportsWithTheirIncident(t *testing.T) {
-	s, f := reportSite(t), landslide(3)
+	s, f := sampleSite(t), landslide(3)
 	f.Photos = []state.Attachment{sampleFile()}
 	r := s.fieldReport(10002, fusion.ID{}, state.FirstReport, f)
 	expire := func() bool {
@@ -312,9 +296,6 @@ func TestRetentionDeletesReportsWithTheirIncident(t *testing.T) {
 func TestTheTelephoneDeadlineRunsUntilAReportArrives(t *testing.T) {
 	for _, how := range []string{"link", "telephone", "receipt"} {
 		county, city := countyAndCity(t)
-		if must[uint32](t)(county.view().ClusterVersion()) < state.DeliverySince {
-			county.do(command.VersionRaise, state.VersionChange{Version: state.DeliverySince})
-		}
 		id := county.do(command.IncidentOpen, state.IncidentOpening{Title: "桥梁垮塌"})
 		due := state.Millis(county.now) + 30*aMinute
 		county.do(command.IncidentSet, state.IncidentChange{ID: id, Level: 3})

@@ -128,8 +128,6 @@ func (c *change) sendReturn(t op.Type, payload any, to fusion.Site) {
 // checkReturn checks an op that returns so many people.
 func (c *change) checkReturn(from fusion.Site, people int) error {
 	switch {
-	case !c.clusterReached(TreeSince):
-		return errNeedsUpgrade
 	case people > maxReturned:
 		return bad("bad_payload", "an op returns at most %d people", maxReturned)
 	case !treeOf(c).Listed.Has(from):
@@ -142,10 +140,8 @@ func (c *change) checkReturn(from fusion.Site, people int) error {
 // owes us what it has, so only the days count on which it can reach us.
 
 const (
-	// returnDaysSince is the cluster version from which those days are counted.
-	returnDaysSince = 12
-	returnDays      = 7
-	returnDay       = Millis(24 * 3600e3)
+	returnDays = 7
+	returnDay  = Millis(24 * 3600e3)
 )
 
 func returnDaysKey() kv.Key { return tTree.Named("y") } // returnDaysLeft
@@ -195,7 +191,7 @@ func (c *change) beginReturnDays() {
 	for _, p := range neighbours(c) {
 		known = known.Or(tree.SetOf(p.Site))
 	}
-	if known = known.Minus(tree.SetOf(c.self().Number)); c.clusterReached(returnDaysSince) && !known.Empty() {
+	if known = known.Minus(tree.SetOf(c.self().Number)); isUpgraded(c) && !known.Empty() {
 		var left returnDaysLeft
 		left.Sites[returnDays-1] = known
 		c.Save(returnDaysKey(), left)

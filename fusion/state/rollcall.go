@@ -17,14 +17,14 @@ func rollCallSubject() subject {
 			command.RollCallSet: onCommand[RollCall]{
 				run:     (*change).setRollCall,
 				reserve: reserveIf(RollCall.IsOrder),
-				version: RollCall.version, class: Holdable,
+				usesNew: RollCall.usesNew, class: Holdable,
 			},
 			command.OrderCallOff: onCommand[OrderCallOff]{
-				run: (*change).callOffOrder, since: OrdersStandSince, audit: "order.call_off", reserve: wholeReserve,
+				run: (*change).callOffOrder, audit: "order.call_off", reserve: wholeReserve,
 				class: Holdable,
 			},
 			command.OrderConfirm: onCommand[OrderConfirmation]{
-				run: (*change).confirmStandingOrder, since: OrdersStandSince, class: Holdable, reserve: wholeReserve,
+				run: (*change).confirmStandingOrder, class: Holdable, reserve: wholeReserve,
 			},
 		},
 		events: events{"roll_call": eventOf[RollCall]},
@@ -119,22 +119,10 @@ func (e RollEntry) Same(x RollEntry) bool {
 	return e.Unit == x.Unit && e.Name == x.Name && e.Net == x.Net
 }
 
-// groupsSince is the cluster version that added RollCall.Groups.
-const groupsSince = 5
-
-// At returns the roll-call in a form that nodes of a cluster version can read.
-func (r RollCall) At(version uint32) RollCall {
+// AsPayload returns the roll-call without the fields that only the record sets.
+func (r RollCall) AsPayload() RollCall {
 	r.Exercise, r.Site = "", 0
 	r.UntilCalledOff, r.CalledOff, r.CalledOffBy, r.Came = false, 0, "", 0
-	if version < groupsSince {
-		r.Groups = nil
-	}
-	if version < DeliverySince { // its message has the whole text
-		r.Order = asLabel(r.Order)
-	}
-	if version < DeliverySince && r.IsOrder() { // the others still get its message
-		r.Called = r.Called[:min(len(r.Called), MaxRolled)]
-	}
 	r.Called = slices.Clone(r.Called)
 	for i, e := range r.Called { // one odd name must not cost the whole list
 		r.Called[i].Name, r.Called[i].How = asLabel(e.Name), asLabel(e.How)
@@ -156,15 +144,8 @@ func OrderText(typed string) (string, error) {
 	return text, checkText(text)
 }
 
-func (r RollCall) version() uint32 {
-	return max(needs(DeliverySince, r.hasSharingFields()), needs(groupsSince, len(r.Groups) > 0),
-		needs(OrdersStandSince, r.UntilCalledOff || r.CalledOff != 0 || r.CalledOffBy != ""),
-		needs(DurationsSince, r.Came != 0))
-}
-
-// hasSharingFields reports whether a list has a field that came with the lists of other sites' orders.
-func (r RollCall) hasSharingFields() bool {
-	return r.Site != 0 || slices.ContainsFunc(r.Called, func(e RollEntry) bool { return e.Offline })
+func (r RollCall) usesNew() bool {
+	return r.Came != 0
 }
 
 // RollByWord begins RollEntry.How if a user has spoken with the unit; the user's name follows.
@@ -202,7 +183,6 @@ const (
 	MaxRolled    = 500              // units in one roll-call
 	MaxOrdered   = MaxMembersAtOnce // entries in the list of an order
 	MaxRollLines = 50
-	maxRollCalls = 500 // kept before OrdersStandSince
 )
 
 // Answered counts the units that have answered.
@@ -220,7 +200,7 @@ func (c *change) setRollCall(r RollCall) error {
 	c.target = r.ID.String()
 	badLines := r.Lines < 1 || r.Lines > MaxRollLines
 	maxUnits := MaxRolled
-	if r.IsOrder() && c.clusterReached(DeliverySince) {
+	if r.IsOrder() {
 		maxUnits = MaxOrdered
 	}
 	badUnits := len(r.Called) == 0 || len(r.Called) > maxUnits
@@ -230,12 +210,10 @@ func (c *change) setRollCall(r RollCall) error {
 	if len(r.Groups) > MaxRecipients {
 		return bad("too_many_groups", "an order goes to at most %d groups", MaxRecipients)
 	}
-	labels := []string{r.By, r.Node, string(r.Cause)}
-	if clusterVersion(c) < DeliverySince {
-		labels = append(labels, r.Order)
-	} else if err := checkText(r.Order); err != nil {
+	if err := checkText(r.Order); err != nil {
 		return err
 	}
+	labels := []string{r.By, r.Node, string(r.Cause)}
 	for _, e := range r.Called {
 		labels = append(labels, e.Name, e.Net, e.How)
 	}
@@ -261,9 +239,8 @@ func (c *change) setRollCall(r RollCall) error {
 				return missing("group_unknown", "no group %s", n)
 			}
 		}
-		c.trimRollCalls()
 	}
-	if r.IsOrder() && clusterVersion(c) >= DeliverySince {
+	if r.IsOrder() {
 		merged := mergedNumbers(c, slices.Concat(r.Called, old.Called))
 		stored := old
 		stored.Called = slices.Clone(old.Called)
@@ -280,7 +257,7 @@ func (c *change) setRollCall(r RollCall) error {
 	c.saveRollCall(r)
 	c.shareOrder(old, r)
 	isNews := r.Message != old.Message || old.Node == "" // another site's order comes without a node
-	if isNews && !r.Message.IsZero() && c.clusterReached(DeliverySince) {
+	if isNews && !r.Message.IsZero() {
 		c.retellCallLists()
 	}
 	return nil
@@ -292,29 +269,6 @@ func (c *change) saveRollCall(r RollCall) {
 	c.emit("roll_call", r.ID.String(), r)
 	c.keepUnlisted(r)
 	c.indexRollCall(r)
-}
-
-// trimRollCalls makes room for another roll-call, as logs from before OrdersStandSince need it.
-func (c *change) trimRollCalls() {
-	if c.clusterReached(OrdersStandSince) {
-		return
-	}
-	found := kv.Keys(c, tRollCall.Key(), noLimit)
-	if len(found) < maxRollCalls {
-		return
-	}
-	for _, k := range found[:len(found)-maxRollCalls+1] {
-		c.Delete(k, tUnlisted.OfID(k.LastID()))
-		c.emitDeleted("roll_call", k.LastID().String())
-	}
-}
-
-// trimmedBefore returns the start of the oldest roll-call if trimRollCalls may have deleted older ones, or else 0.
-func trimmedBefore(s kv.Source) Millis {
-	if keys := kv.Keys(s, tRollCall.Key(), maxRollCalls); len(keys) == maxRollCalls {
-		return startIn(keys[0])
-	}
-	return 0
 }
 
 // RollCall finds a roll-call by its ID.

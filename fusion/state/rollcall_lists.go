@@ -17,16 +17,14 @@ const RollByCallList = "call_list"
 const RollByText = "text"
 
 // tickByCallList returns the RollEntry.How for a call list's confirmation, or "" if that doesn't count for the order.
-func tickByCallList(s kv.Source, p Proof) string {
+func tickByCallList(p Proof) string {
 	switch {
 	case p.At == 0:
 		return ""
 	case p.Means != ByText:
 		return RollByCallList
-	case clusterVersion(s) >= OrdersStandSince:
-		return RollByText
 	}
-	return ""
+	return RollByText
 }
 
 // OrderCallLists returns the call lists that were started for an order, and the ID for the next one. The IDs
@@ -57,22 +55,7 @@ func orderOfCallList(s kv.Source, n Notice) fusion.ID {
 	if n.Kind != CallList || !n.Audience.NamedOnly {
 		return fusion.ID{}
 	}
-	if id := kv.IDAt(s, callListLinkKey(n.ID)); !id.IsZero() || ordersIndexed(s) {
-		return id
-	}
-	return unindexedOrderOfCallList(s, n.ID)
-}
-
-// unindexedOrderOfCallList serves logs from before OrdersStandSince, and the time until the indexes are filled.
-func unindexedOrderOfCallList(s kv.Source, list fusion.ID) fusion.ID {
-	for _, k := range slices.Backward(kv.Keys(s, tRollCall.Key(), noLimit)) {
-		for round := range maxCallListRounds {
-			if callListID(k.LastID(), round) == list {
-				return k.LastID()
-			}
-		}
-	}
-	return fusion.ID{}
+	return kv.IDAt(s, callListLinkKey(n.ID))
 }
 
 // OrderOfCallList returns the ID of the order for which a notice is a call list, or zero. It decodes no list.
@@ -102,7 +85,7 @@ func (c *change) signByCallList(order RollCall, unit fusion.Number) {
 
 // tickOffCallLists gives an ending order the confirmations of its call lists that its node hasn't fetched yet.
 func (c *change) tickOffCallLists(order RollCall) {
-	if order.End == 0 || !order.IsOrder() || !c.clusterReached(UndialledSince) {
+	if order.End == 0 || !order.IsOrder() {
 		return
 	}
 	site := c.self().Number
@@ -116,7 +99,7 @@ func (c *change) tickOffCallLists(order RollCall) {
 				continue
 			}
 			r, _ := findRecipient(c, list, site, e.Unit)
-			if how := tickByCallList(c, r.Confirmed); how != "" && r.Confirmed.At <= order.End {
+			if how := tickByCallList(r.Confirmed); how != "" && r.Confirmed.At <= order.End {
 				order.Called[i].takeAnswer(RollEntry{State: RollAnswered, At: r.Confirmed.At, How: how})
 			}
 		}
@@ -146,7 +129,7 @@ func (v *View) TicksByCallLists(order RollCall) (map[fusion.Number]RollEntry, er
 			if r.Confirmed.At == 0 {
 				continue
 			}
-			how, err := kv.Ask(v.r, func(s kv.Source) string { return tickByCallList(s, r.Confirmed) })
+			how, err := kv.Ask(v.r, func(s kv.Source) string { return tickByCallList(r.Confirmed) })
 			if err != nil {
 				return confirmed, err
 			}
@@ -195,9 +178,6 @@ func (v *View) receiptOf(message fusion.ID, unit fusion.Number) ReceiptState {
 
 // signByCallLists calls signByCallList for the confirmations among some findings, which are noted already.
 func (c *change) signByCallLists(findings []Finding) {
-	if !c.clusterReached(UndialledSince) {
-		return
-	}
 	orders := make(map[fusion.ID]RollCall) // by notice
 	var replies []lateReply
 	for _, f := range findings {
@@ -214,7 +194,7 @@ func (c *change) signByCallLists(findings []Finding) {
 			continue
 		}
 		r, _ := findRecipient(c, f.Notice, c.self().Number, f.Unit)
-		switch how := tickByCallList(c, r.Confirmed); {
+		switch how := tickByCallList(r.Confirmed); {
 		case how == RollByText && order.End != 0 && slices.ContainsFunc(order.Called, RollEntry{Unit: r.Unit}.Same):
 			replies = append(replies, lateReply{order.ID, r.Unit, r.Confirmed.At})
 		case how != "":

@@ -8,18 +8,6 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-func TestAnOrderToSeveralGroupsWaitsForNoUpgrade(t *testing.T) {
-	s := sampleSite(t)
-	r := state.RollCall{ID: fusion.ID{42}, Group: 10100, Groups: []fusion.Number{10100, 10101}, Lines: 1, Order: "撤离", Start: state.Millis(startTime)}
-	m := state.New()
-	if got := m.Since(s.command(command.RollCallSet, r)); got != 5 {
-		t.Errorf("it is proposed from version %d on", got)
-	}
-	if old := r.At(4); m.Since(s.command(command.RollCallSet, old)) > 4 || len(r.At(5).To()) != 2 {
-		t.Errorf("at version 4: %+v", old)
-	}
-}
-
 func TestARollCallIsNotedUntilItEnds(t *testing.T) {
 	s := sampleSite(t)
 	r := state.RollCall{ID: fusion.ID{42}, Group: 10100, Lines: 3, By: "zhang", Start: state.Millis(startTime), Called: []state.RollEntry{{Unit: 10001, State: state.RollWaiting}, {Unit: 10002, State: state.RollWaiting}}}

@@ -20,25 +20,20 @@ func (v *View) OpenRollCalls() iter.Seq2[RollCall, error] {
 
 // OpenPlainRollCalls is OpenRollCalls without the orders, however many of those are open.
 func (v *View) OpenPlainRollCalls() iter.Seq2[RollCall, error] {
-	keys := func(s kv.Source) []kv.Key {
-		if !ordersIndexed(s) {
-			return rollCallKeysSince(s, 0)
-		}
-		return rollCallKeysUnder(s, openPlainKey())
-	}
+	keys := func(s kv.Source) []kv.Key { return rollCallKeysUnder(s, openPlainKey()) }
 	return v.rollCallsAt(keys, func(_ kv.Source, r RollCall) bool { return r.End == 0 && !r.IsOrder() })
 }
 
 // StandingOrders visits the orders that stand.
 func (v *View) StandingOrders(now Millis) iter.Seq2[RollCall, error] {
-	keys := func(s kv.Source) []kv.Key { return standingKeys(s, now, standingOrdersKey()) }
+	keys := func(s kv.Source) []kv.Key { return standingKeys(s, standingOrdersKey()) }
 	return v.rollCallsAt(keys, func(_ kv.Source, r RollCall) bool { return r.Stands(now) })
 }
 
 // CurrentRollCalls visits the lists that are open, or stand, or both.
 func (v *View) CurrentRollCalls(now Millis) iter.Seq2[RollCall, error] {
 	keys := func(s kv.Source) []kv.Key {
-		return append(openRollCallKeys(s), standingKeys(s, now, standingOrdersKey())...)
+		return append(openRollCallKeys(s), standingKeys(s, standingOrdersKey())...)
 	}
 	return v.rollCallsAt(keys, func(_ kv.Source, r RollCall) bool { return r.End == 0 || r.Stands(now) })
 }
@@ -53,7 +48,7 @@ func (v *View) StandingOrdersOf(n fusion.Number, now Millis) iter.Seq2[RollCall,
 		for _, to := range slices.Concat(own, groups) {
 			prefixes = append(prefixes, tStandingOrder.Of(to))
 		}
-		return standingKeys(s, now, prefixes...)
+		return standingKeys(s, prefixes...)
 	}
 	return v.rollCallsAt(keys, func(s kv.Source, r RollCall) bool {
 		listed := slices.ContainsFunc(r.Called, func(e RollEntry) bool { return slices.Contains(own, e.Unit) })
@@ -105,10 +100,9 @@ func (v *View) RollCallsIn(span RollCallSpan) iter.Seq2[RollCall, error] {
 
 // bounds returns the first key above the span, and the lowest that a list which has ended in it can have.
 func (span RollCallSpan) bounds(s kv.Source) (above, lowest kv.Key) {
-	above, lowest = tRollCall.Key().Time(int64(cmp.Or(span.To, math.MaxInt64))), tRollCall.Key()
-	if longest, _ := kv.Get[Millis](s, longestRollCallKey()); ordersIndexed(s) {
-		lowest = lowest.Time(int64(span.From - longest))
-	}
+	longest, _ := kv.Get[Millis](s, longestRollCallKey())
+	above = tRollCall.Key().Time(int64(cmp.Or(span.To, math.MaxInt64)))
+	lowest = tRollCall.Key().Time(int64(span.From - longest))
 	if span.Before.IsZero() {
 		return above, lowest
 	}
@@ -213,7 +207,7 @@ const maxUnlisted = 40_000
 // keepUnlisted stores the people beyond an order's list at its end, since its groups go on changing.
 func (c *change) keepUnlisted(r RollCall) {
 	key := tUnlisted.OfID(r.ID)
-	if r.End == 0 || !r.ListIsFull() || !c.clusterReached(UndialledSince) || kv.Has(c, key) || !c.Roomy() {
+	if r.End == 0 || !r.ListIsFull() || kv.Has(c, key) || !c.Roomy() {
 		return
 	}
 	if units := r.unlistedNow(c); len(units) <= maxUnlisted {
@@ -256,7 +250,7 @@ func (r RollCall) unlistedNow(s kv.Source) (units []fusion.Number) {
 // signBeyondList stores another site's confirmation as a signature if our list has no room for the person.
 // Confirmations that don't fit this command come again with that site's next news.
 func (c *change) signBeyondList(r RollCall, a confirmationOp, from fusion.Site) {
-	if !r.ListIsFull() || !c.clusterReached(UndialledSince) || !c.Roomy() {
+	if !r.ListIsFull() || !c.Roomy() {
 		return
 	}
 	m, receipt, err := c.receiptFor(r.Message, a.Unit)

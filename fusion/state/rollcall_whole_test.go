@@ -25,7 +25,7 @@ func TestAnotherSitesConfirmationCountsBeyondOurList(t *testing.T) {
 	exchange(county, town)
 	r := town.order(given.ID)
 	r.Called[0].State, r.Called[0].How = state.RollAnswered, state.RollByKey
-	town.do(command.RollCallSet, r.At(state.ClusterVersion))
+	town.do(command.RollCallSet, r.AsPayload())
 	exchange(county, town)
 	if whole := must[state.RollCall](t)(county.view().WholeOrder(county.order(given.ID))); whole.Answered() != 1 {
 		t.Errorf("%+v", whole.Called[state.MaxOrdered:])
@@ -46,7 +46,7 @@ func TestACallListSignsForThoseWhomTheOrdersListCannotTake(t *testing.T) {
 		exchange(county, town)
 		order := town.order(id)
 		c.change(&order)
-		town.do(command.RollCallSet, order.At(state.ClusterVersion))
+		town.do(command.RollCallSet, order.AsPayload())
 		list := town.callListOf(id)
 		found := state.Finding{Notice: list, Unit: 20001, What: state.FoundConfirmed, Means: state.ByCall}
 		town.do(command.NoticeFind, state.Findings{Items: []state.Finding{found}})

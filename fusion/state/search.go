@@ -36,7 +36,7 @@ func searchSubject() subject {
 
 func indexLags(r kv.Source, x ExpireChange) bool {
 	n, _ := kv.Get[counters](r, tCounters.Key())
-	return clusterVersion(r) >= BatchSince && n.Pace <= x.Now && search.Lags(n.Tail, n.Message)
+	return n.Pace <= x.Now && search.Lags(n.Tail, n.Message)
 }
 
 func (c *change) catchUpIndex(x ExpireChange, _ *int) error {
@@ -50,9 +50,7 @@ func (c *change) catchUpIndex(x ExpireChange, _ *int) error {
 const stormPace, stormBegins, stormEnds = Millis(5), Millis(1000), Millis(2000)
 
 func (c *change) noteMessagePace() {
-	if c.clusterReached(BatchSince) {
-		c.counters.Pace = min(max(c.counters.Pace, c.at())+stormPace, c.at()+stormEnds)
-	}
+	c.counters.Pace = min(max(c.counters.Pace, c.at())+stormPace, c.at()+stormEnds)
 }
 
 func (c *change) inStorm() bool { return c.counters.Pace > c.at()+stormBegins }

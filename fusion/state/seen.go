@@ -1,8 +1,6 @@
 package state
 
 import (
-	"slices"
-
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
@@ -19,16 +17,9 @@ type Seen struct {
 	AppLeft Millis `json:"-" cbor:"app_left,omitempty"`
 }
 
-// SeenAppsSince is the cluster version from which Seen follows Mumble apps.
-const SeenAppsSince = 11
-
 // UnitsSeen updates several units at once.
 type UnitsSeen struct {
 	Units []Seen `json:"units"`
-}
-
-func (x UnitsSeen) version() uint32 {
-	return needs(SeenAppsSince, slices.ContainsFunc(x.Units, func(s Seen) bool { return s.AppHere || s.AppLeft != 0 }))
 }
 
 // MaxSeen limits the units in one UnitsSeen.

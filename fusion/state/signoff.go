@@ -15,11 +15,9 @@ func signoffSubject() subject {
 	return subject{
 		commands: commands{
 			command.SignoffAsk: onCommand[Signoff]{
-				run: (*change).askSignoff, since: SignoffsSince, audit: "signoff.ask", reserve: wholeReserve,
+				run: (*change).askSignoff, audit: "signoff.ask", reserve: wholeReserve,
 				files: Signoff.hashes, class: Holdable,
-				version: func(x Signoff) uint32 {
-					return max(cmp.Or(x.Notice, &Notice{}).version(), cmp.Or(x.Level, &RunChange{}).version())
-				},
+				usesNew: func(x Signoff) bool { return cmp.Or(x.Level, &RunChange{}).usesNew() },
 			},
 			command.SignoffSign:     onDecision("signoff.sign", (*change).signSignoff),
 			command.SignoffReject:   onDecision("signoff.reject", (*change).rejectSignoff),
@@ -32,9 +30,6 @@ func signoffSubject() subject {
 		}},
 	}
 }
-
-// SignoffsSince is the cluster version that added sign-offs.
-const SignoffsSince = 10
 
 // Limits of sign-offs.
 const (

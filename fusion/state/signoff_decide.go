@@ -28,7 +28,7 @@ func onDecision(audit string, decide func(*change, Signoff, Signature) error) on
 		return decide(c, x, c.signature(d.Note))
 	}
 	return onCommand[SignoffDecision]{
-		run: run, since: SignoffsSince, audit: audit, reserve: wholeReserve, class: Holdable,
+		run: run, audit: audit, reserve: wholeReserve, class: Holdable,
 	}
 }
 

@@ -17,7 +17,7 @@ func siteSubject() subject {
 				reserve: reserveIf(func(s Site) bool { return s.Exercise == "" }), // it may end an exercise
 			},
 			command.SiteRecover: onCommand[Recovery]{
-				run: (*change).recoverSite, audit: "site.recover", class: Housekeeping, version: Recovery.version,
+				run: (*change).recoverSite, audit: "site.recover", class: Housekeeping,
 			},
 		},
 		events: events{"site": eventOf[Site]},
@@ -58,9 +58,6 @@ func (c *change) setSite(s Site) error {
 	return nil
 }
 
-// trialCheckSince is the cluster version from which a change of the realm can't make a site a trial again.
-const trialCheckSince = 10
-
 func (c *change) checkSiteChange(old, s Site) error {
 	switch {
 	case s.Number != old.Number:
@@ -69,7 +66,6 @@ func (c *change) checkSiteChange(old, s Site) error {
 		return conflict("incarnation_fixed", "only recovery makes a new incarnation")
 	case s.Realm != old.Realm && kv.Any(c, tExtension.Key()):
 		return conflict("realm_fixed", "the extensions' passwords are bound to the realm %q", old.Realm)
-	case s.Realm != old.Realm && !c.clusterReached(trialCheckSince): // older nodes skip the next check then
 	case s.Trial && !old.Trial:
 		return fusion.E(fusion.NotAllowed, "trial_over", "a site that is no trial does not become one")
 	}

@@ -15,11 +15,10 @@ func situationLinkSubject() subject {
 	return subject{
 		commands: commands{
 			command.SituationLinkAdd: onCommand[SituationLink]{
-				run: (*change).addSituationLink, since: 5, audit: "situation.link",
-				version: func(l SituationLink) uint32 { return needs(linkOptionsSince, l.Places || l.Pictures) },
+				run: (*change).addSituationLink, audit: "situation.link",
 			},
 			command.SituationLinkRevoke: onCommand[IDKey]{
-				run: (*change).revokeSituationLink, since: 5, audit: "situation.revoke", reserve: wholeReserve,
+				run: (*change).revokeSituationLink, audit: "situation.revoke", reserve: wholeReserve,
 			},
 		},
 	}
@@ -40,9 +39,6 @@ type SituationLink struct {
 	Places   bool `json:"places,omitempty"`   // the screen may show the map, with people's locations
 	Pictures bool `json:"pictures,omitempty"` // the screen may show live pictures
 }
-
-// linkOptionsSince is the cluster version that added a link's Places and Pictures.
-const linkOptionsSince = 10
 
 // MaxSituationLinks limits the valid links. As many ended ones are kept, so that a screen can say why it is
 // dark.

@@ -15,15 +15,13 @@ import (
 func streamKeySubject() subject {
 	return subject{
 		commands: commands{
-			command.StreamKeyAdd: onCommand[StreamKey]{run: (*change).addStreamKey, since: streamKeysSince, audit: "stream_key.add"},
+			command.StreamKeyAdd: onCommand[StreamKey]{run: (*change).addStreamKey, audit: "stream_key.add"},
 			command.StreamKeyRevoke: onCommand[IDKey]{
-				run: (*change).revokeStreamKey, since: streamKeysSince, audit: "stream_key.revoke", reserve: wholeReserve,
+				run: (*change).revokeStreamKey, audit: "stream_key.revoke", reserve: wholeReserve,
 			},
 		},
 	}
 }
-
-const streamKeysSince = 11 // a cluster version
 
 // MaxStreamKeys limits a site's stream keys.
 const MaxStreamKeys = 200

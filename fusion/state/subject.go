@@ -18,6 +18,8 @@ type subject struct {
 
 	lifetimes expiry // ends objects whose time is over; it runs before any subject's retention
 	retention expiry // deletes old objects
+
+	earlierRulesOf func(c *change, version uint32) earlierRules // only the migration has it
 }
 
 type (
@@ -32,8 +34,8 @@ type (
 // onCommand declares a command whose payload is a T.
 type onCommand[T any] struct {
 	run     func(*change, T) error // a *fusion.Error refuses the command
-	since   uint32                 // the cluster version that added it; 0: the first release has it
-	version func(T) uint32         // the cluster version that a payload needs for its later fields
+	isNew   bool                   // the previous release doesn't know it
+	usesNew func(T) bool           // reports whether a payload has a field that the previous release doesn't know
 	audit   string                 // the action of its audit entry; empty: it isn't audited
 	class   Class
 	reserve func(command.Command) ReserveUse // nil: it is refused on a full disk
@@ -67,6 +69,9 @@ type rulebook struct {
 	again    resenders
 	holders  []fileHolder
 	expiries []expiry
+
+	earlierRulesOf func(c *change, version uint32) earlierRules
+	earlier        earlierRules // nil unless the command is from the log of an earlier release
 }
 
 // newRulebook makes the rulebook. It panics if two subjects declare the same thing.
@@ -87,6 +92,9 @@ func newRulebook(subjects ...subject) *rulebook {
 		}
 		for kind, resend := range s.again {
 			declare(b.again, kind, resend)
+		}
+		if s.earlierRulesOf != nil {
+			b.earlierRulesOf = s.earlierRulesOf
 		}
 		if s.holder != nil {
 			b.holders = append(b.holders, s.holder)

@@ -63,10 +63,9 @@ func makesWarningAuthor(cmd command.Command) bool {
 type commandRule struct {
 	payload reflect.Type
 	run     func(*change) error
-	check   func(command.Command) error // fails if this version can't read the payload
-	version func(command.Command) uint32
+	check   func(command.Command) error  // fails if this version can't read the payload
+	since   func(command.Command) uint32 // see Machine.Since
 	files   func(command.Command) ([]string, error)
-	since   uint32
 	audit   string
 	class   Class
 	reserve func(command.Command) ReserveUse
@@ -75,7 +74,7 @@ type commandRule struct {
 }
 
 func (d onCommand[T]) rule() commandRule {
-	r := commandRule{payload: reflect.TypeFor[T](), since: d.since, audit: d.audit, class: d.class, reserve: d.reserve}
+	r := commandRule{payload: reflect.TypeFor[T](), audit: d.audit, class: d.class, reserve: d.reserve}
 	r.repeatable = d.repeatable
 	r.run = func(c *change) error {
 		x, err := payload[T](c.cmd)
@@ -88,12 +87,16 @@ func (d onCommand[T]) rule() commandRule {
 		_, err := payload[T](cmd)
 		return err
 	}
-	r.version = func(cmd command.Command) uint32 {
-		if d.version == nil {
-			return 0
+	r.since = func(cmd command.Command) uint32 {
+		isNew := d.isNew
+		if !isNew && d.usesNew != nil {
+			x, err := payload[T](cmd)
+			isNew = err == nil && d.usesNew(x)
 		}
-		x, err := payload[T](cmd)
-		return needs(d.version(x), err == nil) // 0 if the payload can't be read
+		if isNew {
+			return ClusterVersion
+		}
+		return 0
 	}
 	r.files = func(cmd command.Command) ([]string, error) {
 		if d.files == nil {

@@ -69,4 +69,5 @@ var declared = newRulebook(
 	keyContactsSubject(),
 	streamKeySubject(),
 	envelopeSubject(),
+	migrationSubject(),
 )

@@ -13,16 +13,16 @@ import (
 func takSubject() subject {
 	return subject{
 		commands: commands{
-			command.TAKAdd: onCommand[TAKDevice]{run: (*change).addTAKDevice, since: 10, audit: "tak.add"},
+			command.TAKAdd: onCommand[TAKDevice]{run: (*change).addTAKDevice, audit: "tak.add"},
 			command.TAKDraw: onCommand[TAKDrawing]{
-				run: (*change).drawByTAK, since: 10, audit: "tak.draw", version: TAKDrawing.version, class: Holdable,
+				run: (*change).drawByTAK, audit: "tak.draw", usesNew: TAKDrawing.usesNew, class: Holdable,
 			},
-			command.TAKTell: onCommand[ToldDrawing]{run: (*change).noteToldDrawing, since: 10, class: FollowUp},
+			command.TAKTell: onCommand[ToldDrawing]{run: (*change).noteToldDrawing, class: FollowUp},
 			command.TAKShow: onCommand[TAKItemsChange]{
-				run: (*change).changeTAKItems, since: TAKShownSince, class: FollowUp,
+				run: (*change).changeTAKItems, class: FollowUp,
 			},
 			command.TAKRevoke: onCommand[IDKey]{
-				run: (*change).revokeTAKDevice, since: 10, audit: "tak.revoke", reserve: reserveShare,
+				run: (*change).revokeTAKDevice, audit: "tak.revoke", reserve: reserveShare,
 			},
 		},
 		events: events{"tak_device": eventOf[TAKDevice]},
@@ -192,9 +192,6 @@ func (c *change) keepAsFormer(d TAKDevice) {
 
 // FormerTAKDevices lists the ended devices that have left drawings or an alert. Each has the name of its unit.
 func (v *View) FormerTAKDevices() ([]TAKDevice, error) { return all[TAKDevice](v, formerDevicesKey()) }
-
-// TAKShownSince is the cluster version from which the record knows what TAK devices have on their maps.
-const TAKShownSince = 11
 
 // TAKItem is an alert or a drawing that a device was sent. ATAK keeps it until it is told to delete it, so any node
 // must be able to do that.

@@ -25,15 +25,12 @@ type TAKDrawing struct {
 	People    []fusion.Number `json:"people,omitempty"` // to whom it is sent
 }
 
-// AddresseesSince is the cluster version from which only its addressees see a drawing that was sent to some.
-const AddresseesSince = 12
-
-func (x TAKDrawing) version() uint32 { return needs(AddresseesSince, len(x.People) > 0) }
+func (x TAKDrawing) usesNew() bool { return len(x.People) > 0 }
 
 // audienceOf returns Annotation.Only for a device's drawing. Those who see it already keep it while its shape stays.
 func (c *change) audienceOf(x TAKDrawing, d TAKDevice, old Annotation, next AnnotationShape) []fusion.Number {
 	sameShape := reflect.DeepEqual(next, old.AnnotationShape)
-	if !x.Addressed || !c.clusterReached(AddresseesSince) || (sameShape && old.IsForAll()) {
+	if !x.Addressed || !isUpgraded(c) || (sameShape && old.IsForAll()) {
 		return nil
 	}
 	user, _ := kv.Get[User](c, tUser.Named(d.User))
@@ -135,7 +132,7 @@ func (c *change) drawByTAK(x TAKDrawing) error {
 	stored, _ = kv.Get[storedAnnotation](c, annotationKey(id))
 	c.target = stored.Latest.Annotation.auditTarget()
 	d.noteOriginal(id, x.Shape, stored.Latest.Annotation.Exercise != "")
-	if d.send(x, c.at(), c.raisedCap(MaxRecipients, maxDrawingReaders)) {
+	if d.send(x, c.at(), maxDrawingReaders) {
 		c.noteForgottenReaders(d)
 	}
 	c.Save(tTAK.OfID(d.ID), d)
@@ -263,9 +260,8 @@ func (c *change) noteToldDrawing(x ToldDrawing) error {
 	if err != nil {
 		return err
 	}
-	limit := c.raisedCap(MaxRecipients, maxDrawingReaders)
-	forgets := len(x.Readers) > limit
-	x.Readers = x.Readers[:min(len(x.Readers), limit)]
+	forgets := len(x.Readers) > maxDrawingReaders
+	x.Readers = x.Readers[:min(len(x.Readers), maxDrawingReaders)]
 	for i, r := range x.Readers {
 		if r.At != 0 {
 			continue

@@ -37,7 +37,7 @@ func (c *change) checkTerminal(p Peer, self fusion.Site) error {
 	if !p.Site.Terminal() {
 		return nil
 	}
-	if p.IsGuest() && c.clusterReached(GuestsSince) {
+	if p.IsGuest() {
 		return c.checkGuest(p)
 	}
 	if p.Site.Home() != self || len(p.Addresses) > 0 || len(p.Via) > 0 {
@@ -102,10 +102,8 @@ func (c *change) terminalsReached(to []fusion.Number) []fusion.Number {
 			}
 		}
 	}
-	if c.clusterReached(GuestsSince) { // a guest gets only what is for itself
-		out = append(out, slices.DeleteFunc(slices.Clone(to), func(n fusion.Number) bool { return !c.hostsTerminal(n) })...)
-	}
-	return out
+	// A guest gets only what is for itself.
+	return append(out, slices.DeleteFunc(slices.Clone(to), func(n fusion.Number) bool { return !c.hostsTerminal(n) })...)
 }
 
 // mailTerminals sends a message to each terminal that it concerns, as an op of its own: the link to a
@@ -118,7 +116,7 @@ func (c *change) mailTerminals(m Message) {
 		if unit == m.From {
 			continue
 		}
-		if m.Sign && c.clusterReached(DeliverySince) { // an order may name dozens of other people
+		if m.Sign { // an order may name dozens of other people
 			isOther := func(n fusion.Number) bool { return n != unit && kindOf(c, n) == "unit" }
 			x.To = slices.DeleteFunc(slices.Clone(m.To), isOther)
 		}
@@ -205,9 +203,6 @@ func checkOwnUnit(n fusion.Number, o *op.Op) error {
 
 // postForTerminal accepts a terminal's message as if it had been written here.
 func (c *change) postForTerminal(x messageOp, o *op.Op, _ uint64) error {
-	if err := c.deferIfLong(x.Long); err != nil {
-		return err
-	}
 	if err := checkOwnUnit(x.From, o); err != nil {
 		return err
 	}
@@ -217,15 +212,7 @@ func (c *change) postForTerminal(x messageOp, o *op.Op, _ uint64) error {
 	m := Message{ID: o.ID, From: x.From, To: x.To, Text: x.Text, Attachments: x.Attachments, Precedence: o.Level(), Lifetime: int(o.Lifetime), Sign: x.Sign,
 		Exercise: o.Exercise, HLC: o.HLC, At: Millis(o.At), Came: c.cameAfter(Millis(o.At)), Verdict: c.verdict()}
 	files := func(m Message) error { return c.expectFiles(m, o.Origin) }
-	if clusterVersion(c) >= DutyRoomSince {
-		return c.postOrPassOn(m, o, files)
-	}
-	for _, to := range x.To {
-		if err := c.checkTerminalMember(x.From, to); err != nil {
-			return err
-		}
-	}
-	return c.acceptMessage(m, files)
+	return c.postOrPassOn(m, o, files)
 }
 
 // checkTerminalMember refuses a recipient that is closed to a terminal or a phone.
@@ -379,9 +366,6 @@ const aboutExercise = "exercise"
 func homeExerciseKey() kv.Key { return tPlan.Named("H") }
 
 func (c *change) exerciseToTerminals(name string, units []fusion.Number) {
-	if !c.clusterReached(GatherSince) {
-		return
-	}
 	for _, unit := range units {
 		id := c.opID("exercise " + name + " to " + unit.String())
 		o := op.Op{ID: id, Type: op.ExerciseTold, Precedence: uint8(fusion.Priority)}
@@ -435,7 +419,7 @@ func (c *change) receiptFromHome(x receiptOp, o *op.Op, seq uint64) error {
 
 // homeMark returns the mark of the message or alert that an op of the home site is about.
 func (c *change) homeMark(o *op.Op) string {
-	if !c.clusterReached(GatherSince) || checkLabel("exercise", o.Exercise) != nil {
+	if checkLabel("exercise", o.Exercise) != nil {
 		return ""
 	}
 	return o.Exercise

@@ -12,9 +12,6 @@ import (
 // A message from the field may be a call for help, so it must not just be refused. If a recipient can't get
 // it, the duty room stands in: the message goes to the site's dispatchers instead.
 
-// DutyRoomSince is the cluster version since which the duty room gets stray messages of terminals and phones.
-const DutyRoomSince = 10
-
 // DutyRoom returns the number by which a field terminal or a phone writes to the dispatchers of its home site.
 func DutyRoom(terminal fusion.Number) fusion.Number { return fusion.NewNumber(terminal.Site(), 0) }
 
@@ -89,7 +86,7 @@ func (c *change) mayReadText(to fusion.Number) bool {
 // see that in other receipts, since it doesn't know who is a dispatcher.
 func (c *change) signAsDutyRoom(message fusion.ID) {
 	m, there := kv.Get[Message](c, tMessage.OfID(message))
-	if !there || clusterVersion(c) < DutyRoomSince {
+	if !there {
 		return
 	}
 	steps := []ReceiptStep{{State: Signed, At: c.at()}}
@@ -163,13 +160,13 @@ func (c *change) forDutyRoom(m Message, missed []fusion.Number) Message {
 // hastenAnswer sends a dispatcher's message as flash if it goes to a terminal with an open alert. On a thin link a
 // routine answer can wait for a quarter of an hour.
 func (c *change) hastenAnswer(m *Message) {
-	if len(m.To) != 1 || !c.clusterReached(GatherSince) || !c.isByDispatcher(*m) || !c.isOurTerminal(m.To[0]) {
+	if len(m.To) != 1 || !c.isByDispatcher(*m) || !c.isOurTerminal(m.To[0]) {
 		return
 	}
 	isTheirs := func(a Alert) bool { return a.Unit == m.To[0] }
 	if fusion.Flash.Above(m.Precedence) && slices.ContainsFunc(openAlerts(c), isTheirs) {
 		m.Precedence = fusion.Flash
-		if !c.clusterReached(DurationsSince) {
+		if !isUpgraded(c) {
 			m.Lifetime = min(m.Lifetime, oldUrgentLife) // or the terminal would refuse it
 		}
 	}

@@ -100,7 +100,6 @@ func TestOnlyTakingAReportOverSignsForTheDutyRoom(t *testing.T) {
 
 func TestATerminalKnowsTheNameOfAnEndedGroup(t *testing.T) {
 	home, terminal := withTerminal(t)
-	terminal.do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	home.do(command.GroupDelete, state.NumberKey{Number: 10100})
 	exchange(home, terminal)
 	for n, want := range map[fusion.Number]string{10100: "指挥", fieldUnit: "山口", 10777: ""} {

@@ -14,9 +14,6 @@ import (
 // A guest is another member's field terminal that can't reach its home. Its letters still go there. This site
 // forwards them, and meanwhile shows what a dispatcher must see. See Field terminals in DESIGN.md.
 
-// GuestsSince is the cluster version that added guests.
-const GuestsSince = 11
-
 // GuestStays is how long a site writes to a guest after its last visit or letter. By then it may have gone home.
 const GuestStays = time.Hour
 
@@ -29,7 +26,7 @@ func isHost(s, self fusion.Site) bool { return self.Terminal() && s != self.Home
 // guestOf returns a terminal as its home has listed it. It is zero for one of ours.
 func guestOf(r kv.Source, s fusion.Site) Peer {
 	self, _ := kv.Get[Site](r, tSite.Key())
-	if s.Home() == self.Number || self.Number.Terminal() || clusterVersion(r) < GuestsSince {
+	if s.Home() == self.Number || self.Number.Terminal() {
 		return Peer{}
 	}
 	home := memberOf(r, s.Home())
@@ -51,7 +48,7 @@ func guestOf(r kv.Source, s fusion.Site) Peer {
 func ownTerminals(r kv.Source) tree.Terminals {
 	var list []tree.Terminal
 	kv.Each(r, tPeer.Key(), tPeer.Of(fusion.LocalNumbers), ascending, func(_ kv.Key, p Peer) bool {
-		if p.enrolled() && !p.IsGuest() && clusterVersion(r) >= GuestsSince {
+		if p.enrolled() && !p.IsGuest() {
 			list = append(list, tree.Terminal{Unit: p.Site.Unit(), Name: fusion.Shorten(p.Name, maxListedName),
 				Key: tree.KeyOf(p.Key), Box: tree.KeyOf(p.Box)})
 		}
@@ -121,7 +118,7 @@ func (c *change) hostsTerminal(unit fusion.Number) bool {
 // openGuestLetter shows a guest's alert or message that is on its way to its home.
 func (c *change) openGuestLetter(from, dest fusion.Site, content op.Content) {
 	o, isOp := content.(*op.Op)
-	if !isOp || !o.Origin.Terminal() || dest != o.Origin.Home() || !c.clusterReached(GuestsSince) {
+	if !isOp || !o.Origin.Terminal() || dest != o.Origin.Home() {
 		return
 	}
 	if from == o.Origin {
@@ -157,7 +154,7 @@ func (c *change) receiptOfGuest(o *op.Op) {
 // takeHostsReading reports whether a receipt is from a site that stood in for us. A message that its dispatcher has
 // read needs no reader here.
 func (c *change) takeHostsReading(m Message, x receiptOp, from fusion.Site) bool {
-	if !c.clusterReached(GuestsSince) || c.isTerminal() || !c.isOurTerminal(m.From) || memberOf(c, from).Site == 0 ||
+	if c.isTerminal() || !c.isOurTerminal(m.From) || memberOf(c, from).Site == 0 ||
 		!m.DutyRoom || c.checkSentTo(m, x.Recipient, from) == nil || slices.Contains(m.To, fusion.NewNumber(from, 0)) {
 		return false
 	}
@@ -219,7 +216,7 @@ func (c *change) messageOfGuest(x messageOp, o *op.Op) error {
 
 // mayHaveHosted reports whether a site may have got one of our alerts from the terminal itself.
 func (c *change) mayHaveHosted(a Alert, s fusion.Site) bool {
-	return c.clusterReached(GuestsSince) && a.Device == terminalDevice && a.Unit.Site() == c.self().Number &&
+	return a.Device == terminalDevice && a.Unit.Site() == c.self().Number &&
 		memberOf(c, s).Site != 0
 }
 

@@ -35,9 +35,6 @@ func (c *change) isTerminal() bool {
 
 // takeMail stores a message, and reports it as delivered.
 func (c *change) takeMail(x mailOp, o *op.Op, _ uint64) error {
-	if err := c.deferIfLong(x.Long); err != nil {
-		return err
-	}
 	m := Message{ID: x.Message, From: x.From, By: o.By, Position: x.Position, To: x.To, Text: x.Text, Attachments: x.Attachments, Precedence: o.Level(),
 		Lifetime: int(o.Lifetime), Sign: x.Sign, Exercise: o.Exercise, HLC: o.HLC, At: Millis(o.At)}
 	m.Came = c.cameAfter(m.At)
@@ -105,7 +102,7 @@ func (c *change) takeRefusal(x refusedOp, _ *op.Op, _ uint64) error {
 	r := SendRefusal{ID: x.ID, Reason: x.Reason, Detail: x.Detail, At: c.at()}
 	c.Save(tRefused.OfID(r.ID), r)
 	c.emit("refused", r.ID.String(), r)
-	if c.clusterReached(GatherSince) && r.Reason == "group_unknown" {
+	if r.Reason == "group_unknown" {
 		c.raiseWithoutGroup(r.ID)
 	}
 	return nil
@@ -120,7 +117,7 @@ func (c *change) setOwnFix(self Site, f Fix) error {
 		return nil
 	}
 	c.send(ledger.Letter{Op: op.Op{ID: c.fixOpID(f), Type: op.UnitFixed, Precedence: uint8(fusion.Routine), Lifetime: ownFixLife,
-		Exercise: f.Exercise}, About: "fix", Fleeting: c.clusterReached(fixFeedSince)},
+		Exercise: f.Exercise}, About: "fix", Fleeting: true},
 		fixOp{f.Unit, f.Lat, f.Lon, f.Accuracy, f.At}, []fusion.Site{self.Number.Home()})
 	return nil
 }

@@ -189,7 +189,6 @@ func TestATerminalIsToldWhenAnExerciseBeginsAndEnds(t *testing.T) {
 
 func TestATerminalLearnsWhichOfItsWordsTheSiteHasMarked(t *testing.T) {
 	home, terminal := withTerminal(t)
-	terminal.do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	m := state.Message{From: fieldUnit, To: []fusion.Number{10002}, Text: "五人被困"}
 	early := terminal.do(command.MessagePost, m)
 	home.now = terminal.now + 10_000

@@ -12,9 +12,6 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-// ThinSince is the cluster version from which a site reads dense frames and vouched copies.
-const ThinSince = 11
-
 const shortOp = 256 // octets of payload
 
 // crossing is an op that waits for a thin link.
@@ -83,9 +80,9 @@ func sitesServed(o *op.Op, to fusion.Site) tree.Set {
 	return tree.SetOf(to)
 }
 
-// ReadsDenseFrames reports whether a neighbour has said that it knows ThinSince.
+// ReadsDenseFrames reports whether a neighbour reads the frames that thin links use since release 0.4.
 func (v *View) ReadsDenseFrames(s fusion.Site) (bool, error) {
-	return kv.Ask(v.r, func(r kv.Source) bool { return releaseOf(r, s).Version >= ThinSince })
+	return kv.Ask(v.r, func(r kv.Source) bool { return !mayRun03(r, s) })
 }
 
 func (o crossing) atTerminal() bool { return o.to.Terminal() || o.Origin.Terminal() }

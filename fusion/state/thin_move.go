@@ -12,7 +12,7 @@ import (
 func thinMoveSubject() subject {
 	return subject{commands: commands{
 		command.ThinMove: onCommand[ThinMove]{
-			run: (*change).moveOnThinLink, since: ThinSince, audit: "site.line", class: Passing,
+			run: (*change).moveOnThinLink, audit: "site.line", class: Passing,
 		},
 	}}
 }

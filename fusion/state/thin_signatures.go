@@ -50,9 +50,6 @@ func (c *change) sumSignatures(m Message, latest Receipt, to fusion.Site) bool {
 }
 
 func (c *change) takeSignatures(x signaturesOp, o *op.Op, seq uint64) error {
-	if !c.clusterReached(ThinSince) {
-		return errNeedsUpgrade
-	}
 	for i := range fusion.Number(signatureBlock) {
 		if x.Signed&(1<<i) != 0 && len(x.Ago) > 0 {
 			step := stepOp{State: Signed, At: Millis(o.At) - 1000*Millis(x.Ago[0])}
@@ -67,5 +64,5 @@ func (c *change) takeSignatures(x signaturesOp, o *op.Op, seq uint64) error {
 // completesSum reports whether a signature's own receipt has come after its sum, which named no user.
 func (c *change) completesSum(known Receipt, last stepOp, o *op.Op) bool {
 	return o.Type == op.ReceiptMade && last.State == Signed && len(known.Steps) == 1 &&
-		known.Steps[0].By == foreignName("", o.Origin) && c.clusterReached(ThinSince)
+		known.Steps[0].By == foreignName("", o.Origin)
 }

@@ -11,33 +11,30 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-// TimelinesSince is the cluster version that added reviews.
-const TimelinesSince = 10
-
 // timelineSubject declares the timelines of reviews (复盘), their marks, and what sites below add to them.
 func timelineSubject() subject {
 	return subject{
 		commands: commands{
 			command.TimelineSet: onCommand[Timeline]{
-				run: (*change).setTimeline, since: TimelinesSince, audit: "timeline.set",
+				run: (*change).setTimeline, audit: "timeline.set",
 			},
 			command.TimelineDrop: onCommand[IDKey]{
-				run: (*change).dropTimeline, since: TimelinesSince, audit: "timeline.drop",
+				run: (*change).dropTimeline, audit: "timeline.drop",
 			},
 			command.TimelineMarkAdd: onCommand[TimelineMark]{
-				run: (*change).addTimelineMark, since: TimelinesSince, audit: "timeline.mark",
+				run: (*change).addTimelineMark, audit: "timeline.mark",
 			},
 			command.TimelineMarkDrop: onCommand[TimelineMark]{
-				run: (*change).dropTimelineMark, since: TimelinesSince, audit: "timeline.unmark",
+				run: (*change).dropTimelineMark, audit: "timeline.unmark",
 			},
 			command.TimelineGather: onCommand[GatherRequest]{
-				run: (*change).gatherTimeline, since: TimelinesSince, audit: "timeline.gather",
+				run: (*change).gatherTimeline, audit: "timeline.gather",
 			},
 			command.TimelineClockSet: onCommand[ClockCorrection]{
-				run: (*change).correctClock, since: TimelinesSince, audit: "timeline.clock",
+				run: (*change).correctClock, audit: "timeline.clock",
 			},
 			command.TimelineAnswer: onCommand[TimelineAnswer]{
-				run: (*change).answerTimeline, since: TimelinesSince,
+				run:   (*change).answerTimeline,
 				files: func(x TimelineAnswer) []string { return hashesOf(x.files()) },
 			},
 		},

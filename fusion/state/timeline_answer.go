@@ -94,9 +94,6 @@ func (c *change) checkTimelineAnswer(x TimelineAnswer) error {
 }
 
 func (c *change) checkAskedFromAbove(o *op.Op) error {
-	if !c.clusterReached(TimelinesSince) {
-		return errNeedsUpgrade
-	}
 	if !treeOf(c).Within(c.self().Number, o.Origin) || c.fromCopy(o) {
 		return fusion.E(fusion.NotAllowed, "timeline_not_above", "only the sites above may ask for a timeline")
 	}

@@ -119,9 +119,6 @@ func askersKey() kv.Key { return tTimeline.Named("a") }
 
 // eraseFromTimelines drops all copies that we hold, since each may name the person, and ours at the sites above.
 func (c *change) eraseFromTimelines() {
-	if !c.clusterReached(TimelinesSince) {
-		return
-	}
 	self := c.self().Number
 	c.noteErasure(self)
 	holders := tree.SetOf(treeOf(c).Above(self)...)

@@ -10,14 +10,12 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-const tracksSince = 10 // a cluster version
-
 // trackSubject declares where units were (轨迹).
 func trackSubject() subject {
 	return subject{
 		commands: commands{
 			command.TrackPolicySet: onCommand[TrackPolicy]{
-				run: (*change).setTrackPolicy, since: tracksSince, audit: "site.tracks",
+				run: (*change).setTrackPolicy, audit: "site.tracks",
 			},
 		},
 		retention: expiry{run: (*change).retainTracks, due: tracksAreDue},
@@ -67,7 +65,7 @@ func trackKey(unit fusion.Number) kv.Key { return tTrack.Named("p").Number(unit)
 
 // extendTrack adds a fix, however late it comes. It scans nothing, since one command may bring MaxFixes.
 func (c *change) extendTrack(f Fix) {
-	if !c.clusterReached(tracksSince) || trackErased(c, f.Unit) || f.At <= trackPolicyOf(c).cutOff(c.at()) {
+	if trackErased(c, f.Unit) || f.At <= trackPolicyOf(c).cutOff(c.at()) {
 		return
 	}
 	c.putPoint(fineTier, f.Unit, storedPoint{
@@ -148,7 +146,7 @@ func (p TrackPolicy) tierCutOff(t trackTier, now Millis) Millis {
 
 func (c *change) setTrackPolicy(p TrackPolicy) error {
 	old, there := kv.Get[TrackPolicy](c, trackPolicyKey())
-	if err := checkRevision(there, old.Revision, p.Revision, "policy for tracks"); err != nil {
+	if err := c.checkRevision(there, old.Revision, p.Revision, "policy for tracks"); err != nil {
 		return err
 	}
 	if p.Days < 0 || p.Days > 3650 || p.Points < 3000 || p.Points > 300e6 {

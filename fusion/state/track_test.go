@@ -10,12 +10,6 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-func trackingSite(t *testing.T) *site {
-	s := sampleSite(t)
-	s.do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
-	return s
-}
-
 // walk reports a fix every 10 seconds, from the next full hour on.
 func (s *site) walk(unit fusion.Number, fixes int) {
 	s.now += 3600e3 - s.now%3600e3
@@ -43,7 +37,7 @@ func (s *site) ageTracks(days int64) {
 }
 
 func TestALateFixTakesItsPlaceInTheTrack(t *testing.T) {
-	s := trackingSite(t)
+	s := sampleSite(t)
 	s.walk(10002, 1)
 	late := state.Fix{Unit: 10002, Lat: 28, Lon: 119, At: state.Millis(s.now - 3600e3)}
 	s.do(command.FixSet, late)
@@ -59,7 +53,7 @@ func TestALateFixTakesItsPlaceInTheTrack(t *testing.T) {
 }
 
 func TestThinningKeepsATracksEndAndGaps(t *testing.T) {
-	s := trackingSite(t)
+	s := sampleSite(t)
 	s.walk(10002, 120)
 	s.walk(10002, 3)
 	end := s.wantTrack(10002, 123)[122].Fix
@@ -76,7 +70,7 @@ func TestThinningKeepsATracksEndAndGaps(t *testing.T) {
 }
 
 func TestThePolicyLimitsTracks(t *testing.T) {
-	s := trackingSite(t)
+	s := sampleSite(t)
 	s.do(command.TrackPolicySet, state.TrackPolicy{Days: 9, Points: 3000})
 	s.walk(10002, 1060)
 	s.ageTracks(0)
@@ -88,7 +82,7 @@ func TestThePolicyLimitsTracks(t *testing.T) {
 }
 
 func TestATrackOutlastsDeletionButNotErasure(t *testing.T) {
-	s := trackingSite(t)
+	s := sampleSite(t)
 	s.walk(10002, 120)
 	s.walk(10003, 1)
 	s.do(command.MessagePost, messageTo(10002))
@@ -106,17 +100,15 @@ func TestATrackOutlastsDeletionButNotErasure(t *testing.T) {
 	}
 }
 
-func TestNoTrackIsKeptBeforeItsVersionOrAgainstConsent(t *testing.T) {
-	old, s := sampleSite(t), trackingSite(t)
+func TestNoTrackIsKeptAgainstConsent(t *testing.T) {
+	s := sampleSite(t)
 	s.do(command.ConsentSet, state.Consent{Location: false})
-	for _, x := range []*site{old, s} {
-		x.walk(10001, 1)
-		x.wantTrack(10001, 0)
-	}
+	s.walk(10001, 1)
+	s.wantTrack(10001, 0)
 }
 
 func TestATrackFollowsMergingAndRenumbering(t *testing.T) {
-	s, moved := trackingSite(t), newSite(t)
+	s, moved := sampleSite(t), newSite(t)
 	for _, days := range []int64{31, 3} {
 		s.walk(10003, 1)
 		s.ageTracks(days)

@@ -18,18 +18,15 @@ import (
 // A site is listed once a roll names it. It is a member if its release also takes part in the tree, so that
 // letters can be routed to it.
 
-// TreeSince is the cluster version that added the tree of sites: see fusion/relay/tree/DESIGN.md.
-const TreeSince = 10
-
 // treeSubject declares the statements from which the tree and its routes follow.
 func treeSubject() subject {
 	return subject{
 		commands: commands{
 			command.TreeState: onCommand[TreeStatements]{
-				run: (*change).makeStatements, since: TreeSince, class: Passing, reserve: wholeReserve,
+				run: (*change).makeStatements, class: Passing, reserve: wholeReserve,
 			},
-			command.ReachSet: onCommand[Reach]{run: (*change).setReach, since: ThinSince, class: Housekeeping},
-			command.PeerMeet: onCommand[Meeting]{run: (*change).meetPeer, since: ThinSince, reserve: wholeReserve},
+			command.ReachSet: onCommand[Reach]{run: (*change).setReach, class: Housekeeping},
+			command.PeerMeet: onCommand[Meeting]{run: (*change).meetPeer, reserve: wholeReserve},
 		},
 		events: events{"tree": eventOf[TreeSummary]},
 		ops:    ops{op.TreeTold: onOp[treeOp]{thin: op.Later, fromSite: (*change).takeStatements, vital: true}},

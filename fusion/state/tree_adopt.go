@@ -226,7 +226,7 @@ func (a *adoption) findRoutes(t *tree.Tree) {
 		links[s.By.Site] = &l
 	}
 	carried, find := carriedSites(a), tree.FindRoutes
-	if own := links[a.site]; own != nil && a.clusterReached(ThinSince) {
+	if own := links[a.site]; own != nil {
 		own.Carried, find = carried, tree.FindAllRoutes // a file is written before our statement is
 	}
 	old, routes := routesOf(a), find(t, a.site, links)

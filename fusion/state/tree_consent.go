@@ -9,9 +9,6 @@ import (
 // A child reads all that is shared with the sites below, so a neighbour can't become one by saying so. See Trust in
 // fusion/relay/tree/DESIGN.md.
 
-// ConsentSince is the cluster version from which a site decides who is its child.
-const ConsentSince = 12
-
 // mereNeighbour marks an enrolled site that may not be our child.
 type mereNeighbour struct {
 	Asks bool `cbor:"1,keyasint,omitempty"` // it names us as its parent

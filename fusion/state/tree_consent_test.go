@@ -51,11 +51,10 @@ func TestANeighbourThatGivesUpItsClaimNoLongerAsks(t *testing.T) {
 }
 
 func TestAnUpgradeKeepsTheChildrenAndBarsTheOtherNeighbours(t *testing.T) {
-	county, child := federatedV1(t, 1, 3), peer(2)
-	county.do(command.VersionRaise, state.VersionChange{Version: state.ConsentSince - 1})
+	county, child := federatedAt(t, state.PreviousVersion, 1, 3), peer(2)
 	child.Parent = 1
 	county.do(command.PeerSet, child)
-	county.do(command.VersionRaise, state.VersionChange{Version: state.ConsentSince})
+	county.raiseTo(state.ClusterVersion)
 	for _, n := range []fusion.Site{2, 3} {
 		other := federated(t, n, 1)
 		other.do(command.SitePlaceSet, state.SitePlace{Parent: 1})

@@ -37,7 +37,7 @@ func strangerOf(r kv.Source, s fusion.Site) (Peer, error) {
 	box := entryOf(r, t, s).Box
 	// A parent or child that a restore has lost is enrolled again by an administrator.
 	isKin := p.Parent == self.Number || t.Parents.Get(self.Number) == s
-	if clusterVersion(r) < ThinSince || !p.enrolled() || box == (tree.Key{}) || isKin {
+	if !p.enrolled() || box == (tree.Key{}) || isKin {
 		return p, ErrNoKeys
 	}
 	p.Box, p.Uninvited = box[:], true
@@ -112,7 +112,7 @@ func carriedSites(r kv.Source) tree.Set {
 }
 
 func mayCarry(r kv.Source, s fusion.Site) bool {
-	return clusterVersion(r) >= ThinSince && !s.Terminal() && !routesOf(r).Fast.Or(carriedSites(r)).Has(s)
+	return !s.Terminal() && !routesOf(r).Fast.Or(carriedSites(r)).Has(s)
 }
 
 func (c *change) carryTo(s fusion.Site) {
@@ -128,7 +128,7 @@ func (c *change) carryTo(s fusion.Site) {
 func alertsForStick(r kv.Source, x Meeting) []Alert {
 	self, _ := kv.Get[Site](r, tSite.Key())
 	t := treeOf(r)
-	if !x.Stick || clusterVersion(r) < ThinSince || !t.Members.Has(x.Site) || t.Within(x.Site, self.Number) {
+	if !x.Stick || !t.Members.Has(x.Site) || t.Within(x.Site, self.Number) {
 		return nil
 	}
 	reachable := routesOf(r).Reachable
@@ -137,7 +137,7 @@ func alertsForStick(r kv.Source, x Meeting) []Alert {
 	return slices.DeleteFunc(openAlerts(r), func(a Alert) bool {
 		x := climbOf(r, a)
 		// A link that has just broken still seems to be up, so only a confirmation shows that the way works.
-		confirmed := (x.Asked != 0 && !x.Silent) || clusterVersion(r) < EnvelopesSince
+		confirmed := (x.Asked != 0 && !x.Silent) || !isUpgraded(r)
 		return a.State != AlertRaised || x.Next == 0 || (reachable.Has(x.Next) && confirmed) || len(a.Calls) >= maxCalls
 	})
 }
@@ -145,7 +145,7 @@ func alertsForStick(r kv.Source, x Meeting) []Alert {
 // reportsForStick lists the reports that our parent lacks, if a stick is written for a site above it.
 func reportsForStick(r kv.Source, x Meeting) []Report {
 	t := treeOf(r)
-	if !x.Stick || clusterVersion(r) < ThinSince {
+	if !x.Stick {
 		return nil
 	}
 	return slices.DeleteFunc(unarrivedReports(r), func(report Report) bool {
@@ -177,7 +177,7 @@ func (c *change) copyForSticks(h *heldCircular) {
 // withdrawCopies gives up the parcels for sites that have nobody to serve. A stick gave them only an envelope, and a
 // link would now bring them the plain parcel.
 func (c *change) withdrawCopies(h *heldCircular, sites tree.Set) {
-	if sites.Empty() || !c.clusterReached(EnvelopesSince) {
+	if sites.Empty() || !isUpgraded(c) {
 		return
 	}
 	for to := range sites.All() {
@@ -190,7 +190,7 @@ func (c *change) withdrawCopies(h *heldCircular, sites tree.Set) {
 // openStrayParcel serves those that we reach from a parcel for another site, since that one may be dead.
 func (c *change) openStrayParcel(dest fusion.Site, content op.Content) {
 	o, isOp := content.(*op.Op)
-	if !isOp || o.Type != op.CircularPassed || !c.clusterReached(ThinSince) {
+	if !isOp || o.Type != op.CircularPassed {
 		return
 	}
 	self, routes := c.self().Number, routesOf(c)

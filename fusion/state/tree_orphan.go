@@ -71,7 +71,7 @@ func (a *adoption) noteOrphans() {
 				if !seen.Has(e.Site) {
 					seen.Add(e.Site)
 					parents = append(parents, e.Site)
-					e.Box = tree.Key{} // nodes before ThinSince don't store it
+					e.Box = tree.Key{} // release 0.3 doesn't store it
 					list = append(list, orphan{e, x.Identity, a.before.Parents.Get(x.Site), Millis(x.At)})
 				}
 			}

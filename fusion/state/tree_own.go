@@ -111,7 +111,7 @@ func ownRoll(r kv.Source, key op.Key) (roll, old tree.Roll, inTree bool) {
 	moved := old.Self.Site != 0 && old.Parent != roll.Parent
 	roll.Public = old.Public || len(roll.Children) > 0 || len(near) > 1 || moved || restored
 	hasPlace := old.Self.Site != 0 || roll.Parent.Site != 0 || len(roll.Children) > 0
-	return roll, old, hasPlace && roll.Self.Version >= TreeSince
+	return roll, old, hasPlace
 }
 
 // ownChildren lists the neighbours that name us as their parent with our consent. A child stays until another parent has
@@ -214,7 +214,7 @@ func (v *View) ReachDue(x Reach) (bool, error) {
 	return kv.Ask(v.r, func(r kv.Source) bool {
 		old, _ := kv.Get[Reach](r, reachKey().Text(x.Node))
 		same := slices.Equal(old.Box, x.Box) && slices.Equal(old.Dishes, x.Dishes)
-		return !same && clusterVersion(r) >= ThinSince && kv.Any(r, tPeer.Key())
+		return !same && kv.Any(r, tPeer.Key())
 	})
 }
 

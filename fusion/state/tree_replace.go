@@ -135,10 +135,10 @@ func (c *change) resendMessages(s fusion.Site, since Millis, alsoWritten bool) {
 		ids = append(ids, fusion.ID(id))
 		return len(ids) < maxResent
 	})
-	self, staysHere := c.self().Number, c.notResent()
+	self := c.self().Number
 	for i := 0; i < len(ids) && c.Roomy(); i++ {
 		m, _ := kv.Get[Message](c, tMessage.OfID(ids[i]))
-		ours := m.From.Site() == self && !m.Expired && !staysHere(m)
+		ours := m.From.Site() == self && !m.Expired && !c.isNotResent(m)
 		x := carriageTo(c, m.ID, s)
 		due := (x.State == Arrived && x.At >= since) || (alsoWritten && max(m.At, x.At) >= since)
 		if ours && due && slices.Contains(c.sitesOf(m.To), s) {
@@ -148,22 +148,14 @@ func (c *change) resendMessages(s fusion.Site, since Millis, alsoWritten bool) {
 	}
 }
 
-// notResent returns a test for the messages of orders, of which sendOpenOrders leaves out those that have ended, and
-// for our call-offs of other sites' orders.
-func (c *change) notResent() func(Message) bool {
-	unmarked := make(map[fusion.ID]bool)
-	if !ordersIndexed(c) {
-		for _, k := range kv.Keys(c, tRollCall.Key(), noLimit) {
-			unmarked[OrderMessageID(k.LastID())] = true
-		}
+// isNotResent reports whether a message is an order's, of which sendOpenOrders leaves out those that have ended, or
+// our call-off of another site's order.
+func (c *change) isNotResent(m Message) bool {
+	if !m.CallsOff.IsZero() {
+		r, _ := findOrder(c, m.CallsOff)
+		return !r.givenHere()
 	}
-	return func(m Message) bool {
-		if !m.CallsOff.IsZero() {
-			r, _ := findOrder(c, m.CallsOff)
-			return !r.givenHere()
-		}
-		return unmarked[m.ID] || m.ID == OrderMessageID(m.Order)
-	}
+	return m.ID == OrderMessageID(m.Order)
 }
 
 func carriageTo(r kv.Source, message fusion.ID, s fusion.Site) Carriage {

@@ -33,9 +33,6 @@ const (
 )
 
 func (c *change) takeStatements(x treeOp, o *op.Op, _ uint64) error {
-	if !c.clusterReached(TreeSince) {
-		return errNeedsUpgrade
-	}
 	if c.fromCopy(o) {
 		return nil
 	}
@@ -133,7 +130,7 @@ func neighboursAwaitingStatements(r kv.Source) (sites []fusion.Site) {
 			x, _ := kv.Get[owedStatements](r, k)
 			due = !x.Rolls.Empty()
 		}
-		if due && releaseOf(r, s).Version >= TreeSince {
+		if due && !mayRun02(r, s) {
 			sites = append(sites, s)
 		}
 	}

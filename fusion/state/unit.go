@@ -17,10 +17,6 @@ func unitSubject() subject {
 			command.UnitSet: onCommand[Unit]{
 				run: described((*change).setUnit, unitChanges), audit: "unit.set",
 				reserve: reserveIf(func(u Unit) bool { return u.Revoked }),
-				version: func(x Unit) uint32 {
-					return max(needs(inBookSince, x.Number.InBook()), needs(UndialledSince, x.Number.Undialled()),
-						needs(IdentitySince, x.SelfNamed || x.Into != 0))
-				},
 			},
 			command.UnitDelete: onCommand[NumberKey]{
 				run: (*change).deleteUnit, audit: "unit.delete", reserve: wholeReserve,
@@ -33,14 +29,13 @@ func unitSubject() subject {
 				run: (*change).deleteExtension, audit: "extension.delete", reserve: wholeReserve,
 			},
 			command.ContactSet: onCommand[Contact]{
-				run: described((*change).setContact, contactChanges), since: 5, audit: "contact.set",
-				version: func(x Contact) uint32 { return needs(noticesSince, x.hasWarningFields()) },
+				run: described((*change).setContact, contactChanges), audit: "contact.set",
 			},
-			command.PersonVet: onCommand[Vetting]{run: (*change).vet, since: IdentitySince, audit: "unit.vet"},
+			command.PersonVet: onCommand[Vetting]{run: (*change).vet, audit: "unit.vet"},
 			command.PeopleMerge: onCommand[PeopleMerge]{
-				run: (*change).mergePeople, since: IdentitySince, audit: "unit.merge",
+				run: (*change).mergePeople, audit: "unit.merge",
 			},
-			command.UnitsSeen: onCommand[UnitsSeen]{run: (*change).seeUnits, since: 5, version: UnitsSeen.version},
+			command.UnitsSeen: onCommand[UnitsSeen]{run: (*change).seeUnits},
 		},
 		events: events{
 			"unit":      eventOf[Unit],
@@ -87,7 +82,7 @@ func (c *change) storeUnit(u Unit) error {
 		return err
 	}
 	old, there := kv.Get[Unit](c, tUnit.Of(u.Number))
-	if err := checkRevision(there, old.Revision, u.Revision, "unit"); err != nil {
+	if err := c.checkRevision(there, old.Revision, u.Revision, "unit"); err != nil {
 		return err
 	}
 	if !there {
@@ -135,8 +130,8 @@ func (c *change) deleteUnit(k NumberKey) error {
 	if !there {
 		return missing("unit_unknown", "no unit %s", k.Number)
 	}
-	if k.Revision != 0 && k.Revision != old.Revision {
-		return checkRevision(true, old.Revision, k.Revision, "unit")
+	if err := c.checkDeletion(k, old.Revision, "unit"); err != nil {
+		return err
 	}
 	if err := c.checkOwnNumber(k.Number); err != nil {
 		return err
@@ -169,7 +164,7 @@ func (c *change) checkUnitUnused(n fusion.Number) error {
 	if kv.Any(c, tUserOfUnit.Of(n)) {
 		return conflict("unit_in_use", "a user acts as unit %s", n)
 	}
-	if c.clusterReached(IdentitySince) && hasOpenAlert(c, n) {
+	if hasOpenAlert(c, n) && c.follows(alertKeepsItsUnit) {
 		return conflict("unit_in_alert", "%s has an open alert: clear it first", n)
 	}
 	if c.isOurTerminal(n) {
@@ -199,7 +194,7 @@ func (c *change) setExtension(x ExtensionChange) error {
 		return err
 	}
 	old, there := kv.Get[Extension](c, tExtension.Of(e.Unit))
-	if err := checkRevision(there, old.Revision, e.Revision, "extension"); err != nil {
+	if err := c.checkRevision(there, old.Revision, e.Revision, "extension"); err != nil {
 		return err
 	}
 	if err := c.setExtensionSecret(e.Unit, there, x.Secret); err != nil {
@@ -257,15 +252,13 @@ func (c *change) deleteExtension(k NumberKey) error {
 	if !there {
 		return missing("extension_unknown", "unit %s has no extension", k.Number)
 	}
-	if k.Revision != 0 && k.Revision != old.Revision {
-		return checkRevision(true, old.Revision, k.Revision, "extension")
+	if err := c.checkDeletion(k, old.Revision, "extension"); err != nil {
+		return err
 	}
 	for _, k := range []kv.Key{tExtension.Of(k.Number), tExtensionSecret.Of(k.Number), tExtensionName.Named(old.Username)} {
 		c.Delete(k)
 	}
-	if c.cleanupEnabled() {
-		c.dropDeletedTelephones()
-	}
+	c.dropDeletedTelephones()
 	c.emitDeleted("extension", k.Number.String())
 	return nil
 }
@@ -276,9 +269,6 @@ func formerOwnersKey() kv.Key               { return tEdit.Named("F") }
 
 // retireNumber is called before a unit is deleted.
 func (c *change) retireNumber(u Unit) {
-	if !c.clusterReached(DeliverySince) {
-		return
-	}
 	c.Set(tRetired.Of(u.Number), kv.Present)
 	hasPast := u.Number.Undialled() || kv.Has(c, tSeen.Of(u.Number)) || kv.Any(c, tMailbox.Of(u.Number))
 	mayBeListed := kv.Any(c, tRollCall.Key()) || kv.Any(c, tNoticeTime.Key()) // searching all lists would take long

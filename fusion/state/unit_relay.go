@@ -19,8 +19,8 @@ type unitsOp struct {
 // tellUnits sends our own among some units to the sites that lack them. Those that a circular serves get them in one
 // op, if they can read it.
 func (c *change) tellUnits(units []fusion.Number, sites []fusion.Site) {
-	if len(units) > 1 && len(units) <= maxBatch && c.clusterReached(BatchSince) {
-		readers := sitesAtVersion(c, tree.SetOf(c.addressees(sites)...), BatchSince)
+	if len(units) > 1 && len(units) <= maxBatch {
+		readers := listedPast03(c, tree.SetOf(c.addressees(sites)...))
 		circular, _ := c.splitAudience(op.UnitsDefined, readers.List())
 		c.sendUnits(units, circular)
 		sites = slices.DeleteFunc(slices.Clone(sites), circular.Has)
@@ -58,9 +58,6 @@ func (c *change) sendUnits(numbers []fusion.Number, sites tree.Set) {
 }
 
 func (c *change) defineUnits(x unitsOp, o *op.Op, seq uint64) error {
-	if !c.clusterReached(BatchSince) {
-		return errNeedsUpgrade
-	}
 	if len(x.Units) > maxBatch {
 		return bad("bad_payload", "an op defines at most %d units", maxBatch)
 	}

@@ -11,9 +11,6 @@ import (
 
 // Anybody with a team's code can type any name. Such a person is self-named (自报) until a dispatcher vouches for them.
 
-// IdentitySince is the cluster version that added self-named people, personal codes and merging.
-const IdentitySince = 10
-
 const selfNamedMark = "（自报）" // "(self-named)"
 
 // Label returns the name that others are shown. Other sites know a unit only by this.
@@ -81,8 +78,8 @@ func (c *change) admitPhone(p EnrolledPhone, owner fusion.Number) error {
 	return c.joinTeam(owner, arrival.Groups)
 }
 
-// A message makes its sender known to its recipients while it is among the sender's recentMessages, or, since
-// uncappedSince, at most recentSpan older than the newest of them. So no search reads a whole mailbox.
+// A message makes its sender known to its recipients while it is among the sender's recentMessages, or at most
+// recentSpan older than the newest of them. So no search reads a whole mailbox.
 const (
 	recentMessages = 100
 	recentSpan     = Millis(72 * 3600_000)
@@ -106,12 +103,12 @@ func acquainted(r kv.Source, self, other fusion.Number) bool {
 
 func wroteRecently(r kv.Source, sender fusion.Number, to []fusion.Number) (wrote bool) {
 	var newest Millis
-	read, byAge := 0, clusterVersion(r) >= uncappedSince
+	read := 0
 	kv.Scan(r, tMailbox.Of(sender), nil, descending, func(_ kv.Key, id []byte) bool {
 		m, _ := kv.Get[Message](r, tMessage.OfID(fusion.ID(id)))
 		at := Millis(m.HLC >> hlcCounterBits)
 		newest = max(newest, at)
-		if read++; read > recentMessages && (!byAge || newest-at > recentSpan) {
+		if read++; read > recentMessages && newest-at > recentSpan {
 			return false
 		}
 		wrote = m.From == sender && slices.ContainsFunc(m.To, func(n fusion.Number) bool { return slices.Contains(to, n) })

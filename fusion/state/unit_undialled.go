@@ -5,9 +5,6 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-// UndialledSince is the cluster version that added undialled IDs, and groups of more than MaxMembersAtOnce.
-const UndialledSince = 10
-
 // skippedIDs is how many IDs a restored site leaves out, since it may have given them away after its backup.
 const skippedIDs = MaxMembers
 
@@ -52,10 +49,5 @@ func nextUndialled(r kv.Source, after fusion.Number) fusion.Number {
 
 // NextUndialled returns an ID for a new person, or 0 if there is none. after is 0, or the one returned before.
 func (v *View) NextUndialled(after fusion.Number) (fusion.Number, error) {
-	return kv.Ask(v.r, func(r kv.Source) fusion.Number {
-		if clusterVersion(r) < UndialledSince {
-			return 0
-		}
-		return nextUndialled(r, after)
-	})
+	return kv.Ask(v.r, func(r kv.Source) fusion.Number { return nextUndialled(r, after) })
 }

@@ -17,8 +17,7 @@ func (s *site) addUndialled(serial uint32, group fusion.Number) fusion.Number {
 }
 
 func TestAPersonWithoutANumberIsKnownAtOtherSites(t *testing.T) {
-	county, town := withOlderSite(t, 9)
-	town.upgrade()
+	county, town := withUntoldSite(t)
 	share(county, 2)
 	exchange(county, town)
 	n := town.addUndialled(10000, 10100)
@@ -133,8 +132,7 @@ func finishExchange(a, b *site) {
 
 func TestALargeGroupIsSharedAndEndedInParts(t *testing.T) {
 	t.Parallel()
-	county, town := withOlderSite(t, 9)
-	town.upgrade()
+	county, town := withUntoldSite(t)
 	exchange(county, town)
 	const size = state.MaxMembersAtOnce + 100
 	for i := range uint32(size) {

@@ -38,7 +38,7 @@ func (c *change) setUser(x UserChange) error {
 		return err
 	}
 	old, there := kv.Get[User](c, tUser.Named(u.Name))
-	if err := checkRevision(there, old.Revision, u.Revision, "user"); err != nil {
+	if err := c.checkRevision(there, old.Revision, u.Revision, "user"); err != nil {
 		return err
 	}
 	if !there && x.Secret == nil {
@@ -152,7 +152,7 @@ func (c *change) setUserSecret(x UserSecretChange) error {
 		return err
 	}
 	if x.Revision != 0 {
-		if err := checkRevision(true, u.Revision, x.Revision, "user"); err != nil {
+		if err := c.checkRevision(true, u.Revision, x.Revision, "user"); err != nil {
 			return err
 		}
 	}

@@ -8,10 +8,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// VerdictSince is the cluster version since which commands carry verdicts on their texts.
-const VerdictSince = 11
-
-// TextVerdict is what the accepting node has made of a text. It is empty for texts from before VerdictSince, and for
+// TextVerdict is what the accepting node has made of a text. It is empty for texts that release 0.3 has stored, and for
 // those that the record writes itself.
 type TextVerdict string
 

@@ -12,13 +12,10 @@ import (
 // Only this file asks package reply, and Apply must call nothing in it. The reader's words differ between
 // releases, so nodes would come to different states.
 
-// WithVerdicts returns a command with the verdicts on its texts, for a site at a cluster version. A node calls it
-// for every command that it proposes. Verdicts that are there already stay, unless the site can't store them.
-func WithVerdicts(cmd command.Command, version uint32) command.Command {
-	switch {
-	case version < VerdictSince:
-		cmd.Verdicts = nil
-	case cmd.Verdicts == nil:
+// WithVerdicts returns a command with the verdicts on its texts. A node calls it for every command that it proposes.
+// Verdicts that are there already stay.
+func WithVerdicts(cmd command.Command) command.Command {
+	if cmd.Verdicts == nil {
 		cmd.Verdicts = verdictsIn(cmd)
 	}
 	return cmd

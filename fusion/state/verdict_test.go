@@ -16,7 +16,7 @@ import (
 // propose is do with the verdicts that a node adds.
 func (s *site) propose(typ command.Type, payload any) fusion.ID {
 	s.t.Helper()
-	cmd := state.WithVerdicts(s.command(typ, payload), must[uint32](s.t)(s.view().ClusterVersion()))
+	cmd := state.WithVerdicts(s.command(typ, payload))
 	if err := s.apply(cmd).Err(); err != nil {
 		s.t.Fatal(err)
 	}
@@ -29,12 +29,6 @@ func (s *site) proposeLetters(from fusion.Site, letters ...[]byte) {
 		x.Letters = append(x.Letters, state.RelayLetter{Dest: s.number(), Data: l})
 	}
 	s.propose(command.RelayTake, x)
-}
-
-func withVerdicts(t *testing.T) *site {
-	s := withDesks(t)
-	s.upgradeTo(state.VerdictSince)
-	return s
 }
 
 func typed(from fusion.Number, text string, to ...fusion.Number) state.Message {
@@ -64,7 +58,7 @@ func idsIn(t testing.TB, all iter.Seq2[state.Message, error]) (ids []fusion.ID) 
 }
 
 func TestTheVerdictDecidesWhatWaitsForADispatcher(t *testing.T) {
-	s := withVerdicts(t)
+	s := withDesks(t)
 	// 10100 is a group, 10200 a position, 10001 the dispatcher; 10002 and 10003 are in the field.
 	for _, c := range []struct {
 		m    state.Message
@@ -83,7 +77,7 @@ func TestTheVerdictDecidesWhatWaitsForADispatcher(t *testing.T) {
 }
 
 func TestAnOrdinaryTextToTheDutyRoomIsNoPlea(t *testing.T) {
-	s := withVerdicts(t)
+	s := withDesks(t)
 	for text, want := range map[string]string{"收到": "", "车没油了": "unclear", "🆘": "plea"} {
 		m := typed(10002, text, state.DutyRoom(10002))
 		m.DutyRoom = true
@@ -95,23 +89,20 @@ func TestAnOrdinaryTextToTheDutyRoomIsNoPlea(t *testing.T) {
 }
 
 func TestASitesOwnWarningToAPersonIsNoPlea(t *testing.T) {
-	s := withVerdicts(t)
+	s := withDesks(t)
 	cmd := s.command(command.MessagePost, typed(10002, "山洪来了，已有人被困", 10003))
 	cmd.By = "system"
-	if s.apply(state.WithVerdicts(cmd, state.VerdictSince)); s.markOf(cmd.ID) != "" {
+	if s.apply(state.WithVerdicts(cmd)); s.markOf(cmd.ID) != "" {
 		t.Error("it waits for a dispatcher")
 	}
 }
 
 func TestApplyBelievesTheVerdictAndWithoutOneTheFrozenWords(t *testing.T) {
-	s := withVerdicts(t)
+	s := withDesks(t)
 	cmd := s.command(command.MessagePost, typed(10002, "a word of a later release", 10100))
 	cmd.Verdicts = []command.Verdict{{Text: cmd.ID, Verdict: string(state.VerdictDistress)}}
-	if s.apply(cmd); s.markOf(cmd.ID) != "plea" || s.machine.Since(cmd) != state.VerdictSince {
-		t.Errorf("%q, since version %d", s.markOf(cmd.ID), s.machine.Since(cmd))
-	}
-	if state.WithVerdicts(cmd, state.VerdictSince-1).Verdicts != nil {
-		t.Error("an older node would stop at the verdict")
+	if s.apply(cmd); s.markOf(cmd.ID) != "plea" {
+		t.Errorf("%q", s.markOf(cmd.ID))
 	}
 	for text, want := range map[string]string{"帮帮我": "", "被困0人": "plea"} {
 		if got := s.markOf(s.writes(10002, text, 10100)); got != want {
@@ -121,7 +112,7 @@ func TestApplyBelievesTheVerdictAndWithoutOneTheFrozenWords(t *testing.T) {
 }
 
 func TestBatchesAndReportsGetVerdicts(t *testing.T) {
-	s := withVerdicts(t)
+	s := withDesks(t)
 	inner := s.command(command.MessagePost, typed(10002, "帮帮我", 10100))
 	s.propose(command.Batch, state.BatchChange{Commands: []command.Command{inner}})
 	form := state.ReportForm{Kind: "11B37", Title: "山洪", Text: "有人掉河里了"}
@@ -170,7 +161,7 @@ func TestATerminalsTextGetsItsVerdictAtItsHomeSite(t *testing.T) {
 }
 
 func TestAWriterStaysMarkedUntilADispatcherHasReadAllTheirTexts(t *testing.T) {
-	s := withVerdicts(t)
+	s := withDesks(t)
 	for range state.MaxLimit {
 		s.propose(command.MessagePost, typed(10003, "?", 10200))
 	}

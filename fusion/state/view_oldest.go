@@ -90,13 +90,9 @@ func (v *View) EachRollCall(from Millis, visit func(Millis, RollCall) bool) erro
 		func(_ kv.Key, x RollCall) bool { return visit(x.Start, x) })
 }
 
-// RollCallsKeptFrom returns the start of the oldest roll-call if older ones had to make room before OrdersStandSince,
+// RollCallsKeptFrom returns the start of the oldest roll-call if older ones had to make room in release 0.3,
 // and otherwise 0.
 func (v *View) RollCallsKeptFrom() (Millis, error) {
-	return kv.Ask(v.r, func(r kv.Source) Millis {
-		if p, begun := kv.Get[indexProgress](r, indexProgressKey()); begun {
-			return p.KeptFrom
-		}
-		return trimmedBefore(r)
-	})
+	p, _, err := kv.Find[indexProgress](v.r, indexProgressKey())
+	return p.KeptFrom, err
 }

@@ -48,35 +48,13 @@ func mayVouch(r kv.Source, by, at fusion.Site, o *op.Op) bool {
 
 // thinNeighbours returns the sites to which we have thin links only, whether they have answered there or not.
 func thinNeighbours(r kv.Source, self fusion.Site) tree.Set {
-	if clusterVersion(r) < ThinSince {
-		return tree.Set{}
-	}
 	links := linksOf(r, self)
 	return links.Thin.Or(links.Untried)
 }
 
 // readVouched reports whether all of some members have a release that reads a vouchedOp.
 func readVouched(r kv.Source, sites tree.Set) bool {
-	return sitesAtVersion(r, sites, ThinSince) == sites
-}
-
-// sitesAtVersion returns those of some sites whose parents list them with a cluster version, or a later one.
-func sitesAtVersion(r kv.Source, sites tree.Set, version uint32) tree.Set {
-	t := treeOf(r)
-	var parents, able tree.Set
-	for s := range sites.All() {
-		parents.Add(t.Parents.Get(s))
-	}
-	entries := []tree.Entry{entryOf(r, t, t.Root.Site)}
-	for s := range parents.All() {
-		entries = append(entries, rollOf(r, s).Children...)
-	}
-	for _, e := range entries {
-		if e.Version >= version {
-			able.Add(e.Site)
-		}
-	}
-	return sites.And(able)
+	return listedPast03(r, sites) == sites
 }
 
 // vouchedCopy returns what crosses a thin link in place of a parcel. It is nil if the parcel itself must cross.

@@ -44,9 +44,6 @@ func (x *vouchedOp) open(r kv.Source, by, self fusion.Site) (*op.Op, error) {
 func (x *vouchedOp) isFor(receiver fusion.Site) bool { return x.For.Empty() || x.For.Has(receiver) }
 
 func (c *change) takeVouched(x vouchedOp, o *op.Op, _ uint64) error {
-	if !c.clusterReached(ThinSince) {
-		return errNeedsUpgrade
-	}
 	self := c.self().Number
 	inner, err := x.open(c, o.Origin, self)
 	if err != nil || kv.Has(c, tDone.OfID(inner.ID)) { // the parcel was faster
@@ -68,7 +65,7 @@ func (c *change) takeVouched(x vouchedOp, o *op.Op, _ uint64) error {
 // a node that took it without a quorum, and has died.
 func (c *change) assumeSender(from fusion.Number, o *op.Op) {
 	isUnknown := !kv.Has(c, tUnit.Of(from)) && !kv.Has(c, tCopy.Of(from))
-	if isUnknown && c.clusterReached(HandInSince) && treeOf(c).Members.Has(o.Origin) {
+	if isUnknown && isUpgraded(c) && treeOf(c).Members.Has(o.Origin) {
 		_ = c.assumeUnit(&vouchedOp{Op: *o, Name: from.String()}) // if that fails, the op waits for the definition
 	}
 }
@@ -76,7 +73,7 @@ func (c *change) assumeSender(from fusion.Number, o *op.Op) {
 // assumeParties shows a text from beyond a thin link under bare numbers, since the names may take minutes more.
 func (c *change) assumeParties(m messageOp, o *op.Op) {
 	c.assumeSender(m.From, o)
-	if !c.clusterReached(ThinSince) || !treeOf(c).Members.Minus(routesOf(c).Fast).Has(o.Origin) {
+	if !treeOf(c).Members.Minus(routesOf(c).Fast).Has(o.Origin) {
 		return
 	}
 	x := vouchedOp{Op: *o, Name: m.From.String()}
@@ -141,13 +138,13 @@ func (c *change) deliverVouched(o *op.Op, by fusion.Site) {
 
 // digestOf leaves out the incarnation, since a site says again under its own what a node without a quorum has said.
 func (c *change) digestOf(o op.Op) fusion.ID {
-	if o.Audience = nil; c.clusterReached(HandInSince) {
+	if o.Audience = nil; isUpgraded(c) {
 		o.Incarnation = 0
 	}
 	return circularID(c.Encode(o))
 }
 
-// isVouchedAs reports whether a mark is that of an op. Marks from before HandInSince include the incarnation.
+// isVouchedAs reports whether a mark is that of an op. Those of release 0.4 include the incarnation.
 func (c *change) isVouchedAs(v *Vouch, o op.Op) bool {
 	o.Audience = nil
 	return v.Digest == c.digestOf(o) || v.Digest == circularID(c.Encode(o))
@@ -167,7 +164,7 @@ func (c *change) vouchFor(o *op.Op) *Vouch {
 
 // checkVouched compares a signed op with its vouched copy. If they differ, both are shown.
 func (c *change) checkVouched(signed *op.Op) {
-	if signed.Type != op.MessageSent || !c.clusterReached(ThinSince) {
+	if signed.Type != op.MessageSent {
 		return
 	}
 	m, _ := kv.Get[Message](c, tMessage.OfID(signed.ID))
@@ -237,9 +234,6 @@ func (c *change) tellAuthor(h *heldCircular, reached tree.Set) {
 }
 
 func (c *change) takeReached(x reachedOp, o *op.Op, _ uint64) error {
-	if !c.clusterReached(ThinSince) {
-		return errNeedsUpgrade
-	}
 	if !treeOf(c).Within(c.self().Number, o.Origin) {
 		return errNoVoucher
 	}

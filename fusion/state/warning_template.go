@@ -23,8 +23,7 @@ func templateKey(name string) kv.Key                         { return tNotice.Na
 func (c *change) setTemplate(t WarningTemplate) error {
 	h, ok := warning.ParseHazard(string(t.Hazard))
 	colourValid := t.Colour >= warning.Red && t.Colour <= warning.Blue
-	tooNew := h == warning.OtherHazard && !c.clusterReached(wordsSince)
-	if !ok || tooNew || h != t.Hazard || !colourValid {
+	if !ok || h != t.Hazard || !colourValid {
 		return bad("bad_template", "a template is for a national event code, such as 11B03, and a colour")
 	}
 	c.target = templateName(t.Hazard, t.Colour)
@@ -35,7 +34,7 @@ func (c *change) setTemplate(t WarningTemplate) error {
 		return nil
 	}
 	old, there := kv.Get[WarningTemplate](c, k)
-	if err := cmp.Or(checkRevision(there, old.Revision, t.Revision, "template"), checkText(t.Headline), checkText(t.Description),
+	if err := cmp.Or(c.checkRevision(there, old.Revision, t.Revision, "template"), checkText(t.Headline), checkText(t.Description),
 		checkText(t.Instruction), checkText(t.Short), checkText(t.Spoken)); err != nil {
 		return err
 	}

@@ -41,9 +41,6 @@ func NewLog(r Record, newID func() fusion.ID, log *slog.Logger) *Log { return &L
 func (l *Log) Add(r state.CallRecord) {
 	ctx, cancel := context.WithTimeout(context.Background(), logTimeout)
 	defer cancel()
-	if version, _ := state.Look(l.record, (*state.View).ClusterVersion); version < state.PlansSince {
-		r.Exercise = "" // older nodes in the cluster don't know this field
-	}
 	used, _ := state.Find(l.record, (*state.View).Used, r.ID)
 	old, logged := state.Find(l.record, (*state.View).Call, r.ID)
 	id := r.ID

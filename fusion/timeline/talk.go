@@ -99,8 +99,7 @@ func (p *reading) messageItem(m state.Message, at Millis) Item {
 	if slices.ContainsFunc(x.Files, File.isPicture) {
 		x.Kind = Picture
 	}
-	isOrder, err := p.view.IsOrder(m, 0)
-	if p.note(err); isOrder { // the order's own item counts signatures together with keys and words
+	if m.HasList() { // the order's own item counts signatures together with keys and words
 		x.What = "order"
 	} else if m.Sign {
 		p.addSignatures(&x, m.ID)

@@ -37,6 +37,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/talk"
 	"github.com/guantong-net/guantong/fusion/video"
 	"github.com/guantong-net/guantong/fusion/voice"
+	"github.com/guantong-net/guantong/testbed/rig/memstate"
 )
 
 // Password is the password of every user that House makes.
@@ -58,7 +59,7 @@ type Record struct {
 
 // NewRecord makes an empty record.
 func NewRecord() *Record {
-	return &Record{mem: kv.NewMemory(), machine: state.New(), changed: make(chan struct{})}
+	return &Record{mem: memstate.Memory(), machine: state.New(), changed: make(chan struct{})}
 }
 
 // Answers sets what happens to commands from now on. If refuse isn't nil, Propose fails with it. If holds is
@@ -101,12 +102,6 @@ func (r *Record) ProposeOrHold(_ context.Context, c command.Command) (_ state.Re
 	return res, false, err
 }
 
-// withVerdicts does what a node does before it proposes. The caller holds mu.
-func (r *Record) withVerdicts(c command.Command) command.Command {
-	version, _ := state.NewView(r.mem).ClusterVersion() // memory doesn't fail
-	return state.WithVerdicts(c, version)
-}
-
 // Kept lists the types of the held commands.
 func (r *Record) Kept() (types []command.Type) {
 	r.mu.Lock()
@@ -139,7 +134,7 @@ func (r *Record) Propose(ctx context.Context, c command.Command) (state.Result, 
 
 func (r *Record) apply(c command.Command) (state.Result, error) {
 	r.index++
-	res, events, err := r.machine.Apply(r.mem, r.withVerdicts(c), r.index)
+	res, events, err := r.machine.Apply(r.mem, state.WithVerdicts(c), r.index)
 	if len(events) > 0 {
 		r.wake()
 	}

@@ -53,8 +53,5 @@ func siteCommand() cmdline.Command {
 		Name: "follow", Words: "SITE INCARNATION",
 		Summary: "Choose the real one, if a site and its restored copy are both running.",
 		Example: "guantong site follow 42 INCARNATION",
-	}, {
-		Name: "settle", Words: "SITE", Summary: "End the alarm about that site's missing messages.",
-		Example: "guantong site settle 42",
 	}}...)
 }

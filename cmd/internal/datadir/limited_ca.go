@@ -12,7 +12,6 @@ import (
 
 	"github.com/guantong-net/guantong/clients/trustpage"
 	"github.com/guantong-net/guantong/cmd/internal/config"
-	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/nodes/pki"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
@@ -50,18 +49,10 @@ func Limits(c config.Config, wanted, consoleURLs []string) (pki.Limits, error) {
 	return limits, nil
 }
 
-// AddFirstLimitedCA limits a CA that was just made. A new site gets its cluster version for that. Data of release 0.2
-// or earlier gets no limited CA, since only a confirmed upgrade may change its format.
+// AddFirstLimitedCA limits a CA that was just made.
 func (d *Dir) AddFirstLimitedCA(ctx context.Context) error {
-	version, err := state.Look(d.Record, (*state.View).ClusterVersion)
-	if err == nil && version < state.LimitedCASince {
-		if IsOldVersion(version) {
-			return nil
-		}
-		err = d.Record.Write(ctx, command.VersionRaise, fusion.ID{}, state.VersionChange{Version: state.ClusterVersion})
-	}
-	limits, limitsErr := Limits(d.Config, pki.PrivateNetworks(), nil)
-	if err = errors.Join(err, limitsErr); err == nil {
+	limits, err := Limits(d.Config, pki.PrivateNetworks(), nil)
+	if err == nil {
 		_, err = d.AddLimitedCA(ctx, limits)
 	}
 	if err != nil {

@@ -33,11 +33,9 @@ func (d *Dir) OpenRecord(ctx context.Context) (err error) {
 	return err
 }
 
-// FirstReleasedVersion is the cluster version of the first release. Only a new site has a lower one.
-const FirstReleasedVersion = 4
-
-// IsOldVersion reports whether data of a cluster version is that of an earlier release.
-func IsOldVersion(v uint32) bool { return v >= FirstReleasedVersion && v < state.ClusterVersion }
+// IsOldVersion reports whether data of a cluster version is that of the previous release, to which a site can
+// go back. Earlier data is migrated to that version when it is opened.
+func IsOldVersion(v uint32) bool { return v >= state.PreviousVersion && v < state.ClusterVersion }
 
 // SiteVersion returns the site's cluster version, or 0 while the record can't be read.
 func (d *Dir) SiteVersion() uint32 {

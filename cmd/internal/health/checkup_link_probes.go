@@ -80,14 +80,11 @@ func (s *Links) missingLink(l checkedLink) checkup.Probe {
 func (s *Links) probeLink(ctx context.Context, p relay.Path, wait time.Duration) checkup.Finding {
 	began := time.Now()
 	err := s.Relay.Probe(ctx, p, wait)
-	release, _ := state.Find(s.Record, (*state.View).Release, p.Site)
 	switch {
 	case err == nil:
 		return checkup.Finding{Cause: checkup.Echoed, Detail: fmt.Sprintf("%.3f s", time.Since(began).Seconds())}
 	case !errors.Is(err, relay.ErrNoEcho):
 		return checkup.Finding{Cause: checkup.NoLink, Detail: fusion.DetailOf(err)}
-	case (p.Thin || p.Bundles) && release.Version < state.CheckupSince:
-		return checkup.Finding{Cause: checkup.MayBeOlder}
 	}
 	s.LinkErrors.Note(p.Site, p.Bearer, errors.New(fusion.DetailOf(err)))
 	return checkup.Finding{Cause: checkup.NoEcho}

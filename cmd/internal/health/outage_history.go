@@ -1,7 +1,6 @@
 package health
 
 import (
-	"cmp"
 	"context"
 	"path/filepath"
 	"time"
@@ -26,9 +25,6 @@ func (h *History) recordDowntimes(ctx context.Context) {
 	d := outage.Downtimes{File: filepath.Join(h.Config.Data, lastLedFile), Now: time.Now, Log: h.Log,
 		Leader: func() (known, here bool) { return h.Record.Leader() != "", h.Record.Leads() },
 		Write: func(ctx context.Context, x state.Downtime) error {
-			if version, err := state.Look(h.Record, (*state.View).ClusterVersion); version < state.TimelinesSince {
-				return err // a site that is being upgraded has no reviews yet
-			}
 			return h.Record.Write(ctx, command.DowntimeAdd, fusion.ID{}, x)
 		}}
 	d.Run(ctx)
@@ -49,9 +45,8 @@ func (h *History) recordOutages(ctx context.Context) {
 }
 
 func (h *History) unrecordedOutage() (own state.Condition, due bool, err error) {
-	t, treeErr := state.Look(h.Record, (*state.View).Tree)
-	version, versionErr := state.Look(h.Record, (*state.View).ClusterVersion)
-	if err = cmp.Or(treeErr, versionErr); err != nil || !h.Record.Leads() || version < state.TimelinesSince {
+	t, err := state.Look(h.Record, (*state.View).Tree)
+	if err != nil || !h.Record.Leads() {
 		return own, false, err
 	}
 	if h.HasRelay && t.Members.Has(h.Config.Site.Number) { // ReportConditions keeps the history

@@ -41,7 +41,6 @@ type ProblemsDeps struct {
 	Presence   *presence.Board
 	Checks     []problem.Check // the parts that name their own problems
 
-	SitesRead       func([]wire.SiteState) // gets the state of other sites each time that it was read
 	CertificateEnds func() map[string]time.Time
 }
 
@@ -68,7 +67,6 @@ func (p *Problems) Run(ctx context.Context) error {
 			p.Log.WarnContext(ctx, "the state of other sites can't be read; the last one is shown", "error", err)
 		} else {
 			live.Sites = sites
-			p.SitesRead(sites)
 		}
 		nodes := p.Nodes.All()
 		live.Nodes, live.Gateways = slices.DeleteFunc(slices.Clone(nodes), isOwnFullDisk), p.Gateways.All()

@@ -96,10 +96,8 @@ func restore(ctx context.Context, d *datadir.Dir, opt backup.Options,
 	if res, err = backup.Read(ctx, opt, to); err != nil {
 		return res, err
 	}
-	recovery := state.Recovery{Kind: state.Restored, Index: res.About.Index, Term: res.About.Term}
-	if res.About.Cluster >= state.BackupTimeSince {
-		recovery.Backup = state.Millis(res.About.At)
-	}
+	recovery := state.Recovery{Kind: state.Restored, Index: res.About.Index, Term: res.About.Term,
+		Backup: state.Millis(res.About.At)}
 	site, err := beginIncarnation(ctx, d, repair, recovery)
 	if err == nil && choices.rehearse {
 		err = d.MarkRehearsal(config.Site{Number: site.Number, Name: site.Name, Realm: site.Realm})

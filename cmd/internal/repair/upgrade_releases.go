@@ -1,7 +1,6 @@
 package repair
 
 import (
-	"github.com/guantong-net/guantong/cmd/internal/datadir"
 	"github.com/guantong-net/guantong/fusion/duty/problem"
 )
 
@@ -15,7 +14,7 @@ type PastRelease struct {
 
 // pastReleases lists the releases before this program's, oldest first.
 var pastReleases = []PastRelease{
-	{"0.1", "b87ba9f", datadir.FirstReleasedVersion, problem.Say(
+	{"0.1", "b87ba9f", 4, problem.Say(
 		"  0.2：演练期间网关会关闭。",
 		"  0.2: An exercise closes the gateways.")},
 	{"0.2", "9821d353", 9, problem.Say(

@@ -79,9 +79,7 @@ func (t *Temporaries) create(
 	}
 	if !repeated {
 		b := t.Commit.Batch(by, id)
-		if dispatch.HasClusterVersion(t.Record, state.MoveSince) {
-			g.Alert = q.Alert
-		}
+		g.Alert = q.Alert
 		if isNew := g.Revision == 0; isNew {
 			b.Add("group", command.GroupSet, g)
 		}
@@ -129,12 +127,10 @@ func (t *Temporaries) addPossibleMembers(b *dispatch.Batch, g state.Group, units
 	if err != nil {
 		return err
 	}
-	if len(members)+len(leftOut) > 0 && dispatch.HasClusterVersion(t.Record, state.MoveSince) {
+	if len(members)+len(leftOut) > 0 {
 		// A command for each wouldn't fit a full group.
 		b.Add("members", command.MembersMove,
 			state.MembersMove{Units: members, LeftOut: leftOut, To: g.Number, AnyGroup: true})
-	} else {
-		b.AddMembers(g.Number, members)
 	}
 	return nil
 }

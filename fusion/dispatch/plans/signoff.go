@@ -32,7 +32,7 @@ func (s *Signoffs) Hold(ctx context.Context, by *dispatch.Actor, request fusion.
 			_, content := RunAndPlan(v, x)
 			x.Title = LevelText(content.Name, x.Starts, *x.Level)
 		}
-		return cfg.Needs(v, x)
+		return cfg.Needs(v, x), nil
 	})
 	if err != nil || !needed {
 		return err

@@ -20,15 +20,13 @@ func stepCallRule(confirm bool) state.CallRule {
 }
 
 // noteRecipients stores whom the step is for, since groups change and end before the review is written.
-func (w *stepWork) noteRecipients(called []fusion.Number) error {
-	version, err := state.Look(w.steps.Record, (*state.View).ClusterVersion)
-	if version >= state.DeliverySince && len(w.members) <= state.MaxNamed {
+func (w *stepWork) noteRecipients(called []fusion.Number) {
+	if len(w.members) <= state.MaxNamed {
 		w.out.Meant = dispatch.Filter(w.members, func(n fusion.Number) bool {
 			addressed := !n.InBook() || slices.Contains(called, n) // people only in the address book get no message
 			return n != w.actor.Unit.Number && addressed
 		})
 	}
-	return err
 }
 
 // textAndCall starts a call list for those of the step's people who have no connected page. It returns whom
@@ -64,13 +62,12 @@ func (w *stepWork) textAndCall(title string, confirm bool) ([]fusion.Number, err
 	return n.Audience.Units, err
 }
 
-// draftCallList returns a zero notice if nobody needs one, or if the step's user or the site can't start it.
+// draftCallList returns a zero notice if nobody needs one, or if the step's user can't start it.
 func (w *stepWork) draftCallList(
 	v *state.View, reader *delivery.Reader, id fusion.ID, title string,
 ) (state.Notice, error) {
-	version, err := v.ClusterVersion()
-	if err != nil || version < state.DeliverySince || !w.actor.May(identity.Warn) {
-		return state.Notice{}, err
+	if !w.actor.May(identity.Warn) {
+		return state.Notice{}, nil
 	}
 	units, err := reader.NeedTextOrCall(w.units)
 	if err != nil || len(units) == 0 {

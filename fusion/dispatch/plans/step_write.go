@@ -1,7 +1,6 @@
 package plans
 
 import (
-	"cmp"
 	"slices"
 	"strconv"
 	"time"
@@ -18,7 +17,7 @@ func (w *stepWork) sendMessage() error {
 	sign := w.step.Step.Within > 0
 	// People without a connected page get a text and a telephone call; called lists them.
 	called, err := w.textAndCall(w.step.Step.Title, sign)
-	if err = cmp.Or(err, w.noteRecipients(called)); err != nil {
+	if w.noteRecipients(called); err != nil {
 		return err
 	}
 	to := w.dropBookOnly(withoutCalledBookOnly(w.to, called))
@@ -52,7 +51,7 @@ func (w *stepWork) giveTask() error {
 	deadline := "（请于" + time.UnixMilli(int64(w.step.Deadline())).In(fusion.Beijing()).Format("1月2日15:04") + "前反馈）"
 	const mustConfirm = true
 	called, err := w.textAndCall(title+deadline, mustConfirm) // a long text is cut off, so the deadline comes first
-	if err = cmp.Or(err, w.noteRecipients(called)); err != nil {
+	if w.noteRecipients(called); err != nil {
 		return err
 	}
 	w.noteAsked(w.members)

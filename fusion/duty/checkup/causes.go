@@ -10,7 +10,6 @@ const (
 	Echoed     = "echoed"
 	NoLink     = "no_link"
 	NoEcho     = "no_echo"
-	MayBeOlder = "may_be_older"
 	NotDialled = "not_dialled"
 	OneWay     = "one_way"
 	DeviceDown = "device_down"
@@ -107,10 +106,6 @@ var causes = map[string]cause{
 	backupStale: fails("备份可以恢复，但已超过 7 天", "The backup can be restored, but is over 7 days old",
 		"查明为何没有新备份，立即备份。", "Find out why backups have stopped, and make one now."),
 
-	MayBeOlder: leavesOpen("对方没有应答，但它可能是不会应答探测的旧版本",
-		"No answer, but the other end's release may not know probes",
-		"确认对方已开机并已升级；或约定断开其他链路，发消息核实。",
-		"Have it switched on and upgraded, or unplug the other links and send a message."),
 	NotDialled: leavesOpen("现在没有链路：由对方发起，或只在约定时段开通",
 		"No link now: the other end dials it, or it has planned hours",
 		"请对方开通链路后重新检查。", "Run the checkup again when the other end has the link up."),

@@ -31,7 +31,6 @@ func inSite(t *testing.T, test func(*testSite)) {
 			t.Fatal(err)
 		}
 		s := &testSite{T: t, record: record}
-		s.do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 		test(s)
 	})
 }

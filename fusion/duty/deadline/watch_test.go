@@ -12,6 +12,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/testbed/rig/memstate"
 )
 
 // node is a record in memory with a wall clock that a test sets.
@@ -69,8 +70,7 @@ func (n *node) wantLeft(incident fusion.ID, want time.Duration) {
 }
 
 func newNode(t *testing.T) (*node, *deadline.Watch) {
-	n := &node{t: t, mem: kv.NewMemory(), wall: time.UnixMilli(1_800_000_000_000)}
-	n.do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
+	n := &node{t: t, mem: memstate.Memory(), wall: time.UnixMilli(1_800_000_000_000)}
 	return n, deadline.New(n, slog.New(slog.DiscardHandler))
 }
 

@@ -54,24 +54,15 @@ type Watch struct {
 // if it has failed.
 func New(r Record, things func() (map[Thing]bool, error), log *slog.Logger) *Watch {
 	return newWatch(deps{
-		leads: func() bool { return r.Leads() && keepsLog(r) }, things: things, now: time.Now, log: log,
+		leads: r.Leads, things: things, now: time.Now, log: log,
 		logged: func() ([]state.Entry, error) { return state.Look(r, logged) },
 		write: func(ctx context.Context, e state.Entry) error {
-			if version, _ := state.Look(r, (*state.View).ClusterVersion); version < state.FieldsSince {
-				e.Partner = nil
-			}
 			return r.Write(ctx, command.EntryAdd, fusion.ID{}, e)
 		},
 	})
 }
 
 func newWatch(d deps) *Watch { return &Watch{deps: d, since: make(map[Thing]time.Time)} }
-
-// keepsLog reports whether all nodes run a version that has the duty log.
-func keepsLog(r Record) bool {
-	version, err := state.Look(r, (*state.View).ClusterVersion)
-	return err == nil && version >= state.DutyLogSince
-}
 
 // logged reads the outages from the log, the newest first.
 func logged(v *state.View) (out []state.Entry, _ error) {

@@ -143,7 +143,7 @@ func (x *round) endCarriers() {
 		done := !waiting[matter] && !(takenElsewhere && aboutLives)
 		if takenHere := a.AckedBy != "" && !takenElsewhere; done || (takenHere && !aboutLives) {
 			end := state.AlertChange{ID: a.ID, Result: dealtWith}
-			if x.version >= state.HelpSince {
+			if x.upgraded {
 				end.Press = a.LastPress()
 			}
 			x.write(command.AlertClear, end)

@@ -8,7 +8,6 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/compact/text"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
-	"github.com/guantong-net/guantong/fusion/state/kv"
 	"github.com/guantong-net/guantong/testbed/rig/virtual"
 )
 
@@ -23,11 +22,10 @@ func (c *county) pass(d time.Duration) {
 // newUpgradedCounty has only Beidou to its township. goBack restores its backup from before the upgrade.
 func newUpgradedCounty(t *testing.T) (c *county, goBack func()) {
 	c = &county{Network: virtual.New(), t: t}
-	c.above, c.below = &desk{Site: c.Add(1, "松阳县"), t: t}, c.newDesk(2, "古市镇")
-	site := must(c.above.State().Site())
-	c.above.Record = kv.NewMemory()
-	c.above.Do(command.SiteSet, state.Site{Number: 1, Name: site.Name, Realm: site.Realm, Incarnation: site.Incarnation})
-	c.above.Do(command.VersionRaise, state.VersionChange{Version: state.QueueSince - 1})
+	c.Version = state.PreviousVersion
+	c.above = &desk{Site: c.Add(1, "松阳县"), t: t}
+	c.Version = state.ClusterVersion
+	c.below = c.newDesk(2, "古市镇")
 	c.above.Do(command.SitePlaceSet, state.SitePlace{Code: "331124"})
 	c.below.Join(c.above.Site, "331124101")
 	c.pass(time.Minute)

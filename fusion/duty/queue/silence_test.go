@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion/duty/queue"
+	"github.com/guantong-net/guantong/fusion/notify/escalation"
 	"github.com/guantong-net/guantong/fusion/relay/compact/text"
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -101,10 +102,9 @@ func TestACopyThatSoundedDuringACutLearnsWhatBecameOfTheSOS(t *testing.T) {
 	}
 }
 
-func TestAnOlderSiteAboveGetsNoCopy(t *testing.T) {
+func TestASiteAboveThatHasNotToldItsReleaseGetsACopy(t *testing.T) {
 	c := &county{Network: virtual.New(), t: t, link: queue.Link{Up: true}}
 	c.above, c.below = c.newDesk(1, "松阳县"), c.newDesk(2, "古市镇")
-	// A site counts as older until it has told its release.
 	c.below.Do(command.PeerSet, state.Peer{Site: 1, Name: "松阳县", CA: []byte{1}, Key: c.above.Key[32:]})
 	c.below.Do(command.SitePlaceSet, state.SitePlace{Parent: 1})
 	owed := func() (n int) {
@@ -115,11 +115,12 @@ func TestAnOlderSiteAboveGetsNoCopy(t *testing.T) {
 	}
 	c.run(5 * time.Second)
 	before := owed()
-	c.pressSOS()
-	if c.run(50 * time.Second); owed() != before {
-		t.Errorf("%d ops went up before the site above was asked", owed()-before)
+	sos := c.pressSOS()
+	asked := func() bool { return must(c.below.State().Alert(sos.ID)).Stage >= escalation.Parent }
+	if c.run(50 * time.Second); owed() == before || asked() {
+		t.Error("no copy went up before the site above was asked")
 	}
-	if c.run(15 * time.Second); owed() == before {
+	if c.run(15 * time.Second); !asked() {
 		t.Error("the site above isn't asked")
 	}
 }

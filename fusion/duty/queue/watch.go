@@ -83,9 +83,9 @@ func (w *Watch) Check(ctx context.Context, now time.Time) error {
 type round struct {
 	times            Times
 	now              state.Millis
-	version          uint32 // of the cluster
+	upgraded         bool
 	calls            []state.CallRecord
-	reader           *reader // nil below state.QueueSince
+	reader           *reader
 	copies           []state.QuietCopy
 	seenBefore, seen map[fusion.ID]state.Millis
 	steps            []step
@@ -97,7 +97,7 @@ type step struct {
 }
 
 func (x *round) read(v *state.View) (err error) {
-	if x.version, err = v.ClusterVersion(); err != nil || x.version < state.QueueSince {
+	if x.upgraded, err = v.Upgraded(); err != nil {
 		return err
 	}
 	if x.reader, err = readClimbing(v, Live{Now: x.now, Calls: x.calls}); err == nil {

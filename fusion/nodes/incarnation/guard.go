@@ -182,20 +182,12 @@ func (g *Guard) all() []*connection {
 // recordAlive tells the record of a living incarnation. After a failure the next call or sweep does so again.
 // alsoFollowed says that the followed incarnation is heard too.
 func (g *Guard) recordAlive(c bearer.Connection, alsoFollowed bool) {
-	if !g.recordTracksLineage() {
-		return
-	}
 	ctx, cancel := context.WithTimeout(context.Background(), writeTimeout)
 	defer cancel()
 	h := state.IncarnationHearing{Site: c.Site, Incarnation: c.Incarnation, AlsoFollowed: alsoFollowed, Address: c.Address}
 	if err := g.cfg.Hear(ctx, h); err != nil {
 		g.cfg.Log.Warn("another site's incarnation could not be recorded", "site", c.Site, "error", err)
 	}
-}
-
-func (g *Guard) recordTracksLineage() bool {
-	version, _ := state.Look(g.cfg.Record, (*state.View).ClusterVersion)
-	return version >= state.LineageSince
 }
 
 // Run keeps the links in line with the record until ctx ends. Letters, other nodes and administrators can
@@ -210,9 +202,6 @@ func (g *Guard) Run(ctx context.Context) {
 func (g *Guard) Sweep() {
 	g.forgetEnded()
 	g.forgetRefusals()
-	if !g.recordTracksLineage() {
-		return
-	}
 	for _, x := range g.all() {
 		lineage, found := state.Find(g.cfg.Record, (*state.View).Lineage, x.Site)
 		switch standing := lineage.Standing(x.Incarnation); {

@@ -27,7 +27,6 @@ func newScene(t *testing.T) *scene {
 	r, err := memstate.New()
 	s := &scene{Record: r, t: t, now: state.Millis(time.Now().UnixMilli()) - 24*60*minute}
 	s.must(err)
-	s.must(s.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion}))
 	s.must(s.Do(command.GroupSet, state.Group{Number: team, Name: "组", Kind: state.TalkGroup, Precedence: fusion.Routine}))
 	s.add(author)
 	s.add(wang)

@@ -13,6 +13,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/testbed/rig/memstate"
 )
 
 const (
@@ -35,10 +36,9 @@ type site struct {
 }
 
 func newSite(t *testing.T) *site {
-	s := &site{Memory: kv.NewMemory(), t: t, machine: state.New(), by: "system",
+	s := &site{Memory: memstate.Memory(), t: t, machine: state.New(), by: "system",
 		online: make(map[fusion.Number]bool), cutOff: make(map[fusion.Site]bool)}
 	s.do(command.SiteSet, state.Site{Number: 1, Name: "县", Realm: "test", Incarnation: 1<<32 | 1, Trial: true})
-	s.do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	s.do(command.GroupSet, state.Group{Number: group, Name: "指挥", Kind: state.TalkGroup, Precedence: fusion.Routine})
 	s.addMember(sender, "值班员", state.PersonUnit)
 	return s

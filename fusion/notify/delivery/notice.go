@@ -157,13 +157,6 @@ func (l *list) addUnwarnedSites(n state.Notice, answersDue bool) {
 	silent, err := SilentSites(l.view, n, l.live.Now, answersDue)
 	l.keepError(err)
 	for _, s := range silent {
-		// A site whose release may not show warnings also gets a flash message, whose receipt counts as its
-		// answer.
-		flash, _, err := l.view.NoticeFlash(n.ID, s.Site)
-		l.keepError(err)
-		if flash.Receipt >= state.Delivered {
-			continue
-		}
 		p := l.inTransit(n.ID, s.Site)
 		knowsWay := slices.Contains(n.Below, s.Site) || l.isFar(s.Site) || p.reason == CutOut || p.reason == Orphaned
 		if p.state == Unreachable && knowsWay {

@@ -55,14 +55,6 @@ func overdueBefore(v *state.View, n state.Notice, now state.Millis) (overdue []s
 		for _, t := range tallies {
 			answered[t.Site] = true
 		}
-		for _, s := range silent {
-			// A site whose release may not show warnings also gets a flash message, whose receipt counts too.
-			flash, _, err := v.NoticeFlash(x.ID, s.Site)
-			if err != nil {
-				return nil, err
-			}
-			answered[s.Site] = answered[s.Site] || flash.Receipt >= state.Delivered
-		}
 		if now-x.At >= SiteAnswersWithin {
 			overdue = append(overdue, silent...)
 			continue

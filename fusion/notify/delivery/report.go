@@ -10,8 +10,6 @@ import (
 // somebody notes that the office above has it.
 func (r *Reader) Report(x state.Report) (Summary, error) {
 	l := r.newList()
-	unshown, err := r.view.ReportUnshown(x) // the site above has it, but its release may not show reports
-	r.keepError(err)
 	switch {
 	case x.State == state.ReportReceived:
 		l.noteSite(x.To, progress{state: Confirmed})
@@ -19,8 +17,6 @@ func (r *Reader) Report(x state.Report) (Summary, error) {
 		l.noteSite(x.To, progress{state: Delivered})
 	case x.To == 0: // no site is addressed: a draft, or a report on paper
 		l.noteSite(x.To, progress{state: Waiting})
-	case unshown:
-		l.noteSite(x.To, unreachable(OldRelease))
 	default:
 		l.noteSite(x.To, r.inTransit(x.ID, x.To))
 	}

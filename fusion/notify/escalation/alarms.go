@@ -167,9 +167,7 @@ func (a *Alarms) try(ctx context.Context, alert *state.Alert) bool {
 // write writes an alert into the record, or into the outbox if there is no quorum. After a refusal it changes
 // the alert so that another attempt can succeed.
 func (a *Alarms) write(ctx context.Context, alert *state.Alert) (held bool, err error) {
-	if err := sanitise(a.record, alert); err != nil {
-		return false, err
-	}
+	sanitise(a.record, alert)
 	cmd, err := a.record.Command(command.AlertRaise, alert.ID, "system", *alert)
 	if err != nil {
 		return false, err
@@ -184,21 +182,11 @@ func (a *Alarms) write(ctx context.Context, alert *state.Alert) (held bool, err 
 	return false, err
 }
 
-// sanitise removes what the record would refuse from an alert. It returns an error if the unit is unknown and
-// the site's version still refuses an alert for that.
-func sanitise(r state.Record, a *state.Alert) error {
-	return r.View(func(v *state.View) error {
-		version, err := v.ClusterVersion()
-		if err != nil {
-			return err
-		}
-		*a = a.Mended().ForVersion(version)
-		if _, err := v.Group(a.Group); fusion.FaultOf(err) == fusion.NotFound {
-			a.Group = 0
-		}
-		if version < state.GatherSince {
-			_, err = v.Unit(a.Unit)
-		}
-		return err
-	})
+// sanitise removes what the record would refuse from an alert.
+func sanitise(r state.Record, a *state.Alert) {
+	*a = a.Mended()
+	_, err := state.Look(r, func(v *state.View) (state.Group, error) { return v.Group(a.Group) })
+	if fusion.FaultOf(err) == fusion.NotFound {
+		a.Group = 0
+	}
 }

@@ -198,31 +198,16 @@ func TestEveryDeviceOfAFloodOfAlarmsSoundsAndIsRecorded(t *testing.T) {
 
 func TestAnAlertFitsTheRecord(t *testing.T) {
 	r := newAlertRecord(t, nil)
-	a := state.Alert{Unit: 10870, Group: 10009}
-	if err := sanitise(r, &a); fusion.FaultOf(err) != fusion.NotFound || a.Group != 0 {
-		t.Errorf("%+v, %v", a, err)
+	a := state.Alert{Unit: 10870, Group: 10009, Device: "radio 2001"}
+	if sanitise(r, &a); a.Group != 0 || a.Unit != 10870 || a.Device == "" {
+		t.Errorf("an unknown group must go, and an unknown unit stay: %+v", a)
 	}
 	if err := r.Do(command.GroupSet, state.Group{Number: 10001, Name: "搜救", Kind: state.TalkGroup}); err != nil {
 		t.Fatal(err)
 	}
-	if a.Unit, a.Group = 10821, 10001; sanitise(r, &a) != nil || a.Group != 10001 {
+	a.Unit, a.Group = 10821, 10001
+	if sanitise(r, &a); a.Group != 10001 {
 		t.Errorf("%+v", a)
-	}
-}
-
-// From the cluster version state.GatherSince on, an alert may name a device and an unknown unit.
-func TestAnAlarmOfAnUnknownUnitFitsASiteThatGathers(t *testing.T) {
-	r := newAlertRecord(t, nil)
-	a := state.Alert{Unit: 10821, Device: "radio 2001"}
-	if err := sanitise(r, &a); err != nil || a.Device != "" {
-		t.Errorf("before the upgrade: %+v, %v", a, err)
-	}
-	if err := r.Do(command.VersionRaise, state.VersionChange{Version: state.GatherSince}); err != nil {
-		t.Fatal(err)
-	}
-	a = state.Alert{Unit: 10870, Device: "radio 2001"}
-	if err := sanitise(r, &a); err != nil || a.Device == "" {
-		t.Errorf("%+v, %v", a, err)
 	}
 }
 

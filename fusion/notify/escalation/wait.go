@@ -24,8 +24,6 @@ func RaiseAndWait(ctx context.Context, w Writer, raise func(key string, alert fu
 
 // Store returns nil only if an alert is on a disk.
 func Store(ctx context.Context, w Writer, a state.Alert) error {
-	if err := sanitise(w, &a); err != nil {
-		return err
-	}
+	sanitise(w, &a)
 	return w.WriteOrHold(ctx, command.AlertRaise, a.ID, a)
 }

@@ -45,8 +45,7 @@ var (
 	}
 	silences = map[string]string{
 		"": "等待回音", "link_down": "链路中断", "no_word": "没有回音", "expelled": "已断开关系，没有发给它",
-		"other_parent": "已改挂其他上级", "flash_sent": "已改发特急消息，没有人读",
-		"flash_read": "特急消息已读，但不会自动叫应", "expired_there": "到达时已过期，没有通知任何人",
+		"other_parent": "已改挂其他上级", "expired_there": "到达时已过期，没有通知任何人",
 		"stopped_there": "该站点已停止发送", "cancelled_there": "该站点已解除此预警",
 		"replaced_there": "该站点已更新或延期此预警",
 	}

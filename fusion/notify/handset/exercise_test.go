@@ -9,7 +9,7 @@ import (
 )
 
 func TestACallForHelpIsNeverFiledAsAnExercise(t *testing.T) {
-	c := newCounty(t, state.OutsideSince)
+	c := newCounty(t)
 	c.deps.Admits = func(_, _ string) bool { return true }
 	c.must(command.ExerciseBegin, state.ExerciseBeginning{Name: "汛前演练", Gateways: []string{"sms"}})
 	for _, from := range []string{"stranger", "known"} {

@@ -40,7 +40,7 @@ func TestAKnownPersonsTypedSOSRaisesAnAlertUnlessTheirWarningHas(t *testing.T) {
 		{"known", "SOS 我在桥头", false, 1}, {"known", "SOS 我在桥头", true, 0},
 		{"known", "桥头水深", false, 0}, {"stranger", "SOS", false, 0},
 	} {
-		c := newCounty(t, state.ClusterVersion)
+		c := newCounty(t)
 		c.deps.RaisesHelp = func(_, _ string) bool { return test.warned }
 		if err := c.TakeReply(t.Context(), test.from, test.text, "71"); err != nil || len(c.messages()) != 1 {
 			t.Errorf("%+v: the messages are %+v, %v", test, c.messages(), err)
@@ -52,7 +52,7 @@ func TestAKnownPersonsTypedSOSRaisesAnAlertUnlessTheirWarningHas(t *testing.T) {
 }
 
 func TestAPleaThatCannotBeStoredRaisesOneAlertHoweverOftenItIsTried(t *testing.T) {
-	c := newCounty(t, state.ClusterVersion)
+	c := newCounty(t)
 	c.must(command.PositionDelete, state.NumberKey{Number: position})
 	c.deps.Raise = func(_, _ string, alert func() state.Alert) {
 		a := alert()
@@ -73,7 +73,7 @@ func TestAPleaThatCannotBeStoredRaisesOneAlertHoweverOftenItIsTried(t *testing.T
 }
 
 func TestARepeatedCallForHelpIsOnePressAndSucceedsOnlyOnceStored(t *testing.T) {
-	c := newCounty(t, state.ClusterVersion)
+	c := newCounty(t)
 	c.deps.Raise = func(_, _ string, alert func() state.Alert) { // as escalation.Alarms, under the same ID
 		c.alerts = append(c.alerts, alert())
 		_ = c.WriteOrHold(t.Context(), command.AlertRaise, alert().ID, alert())
@@ -95,7 +95,7 @@ func TestARepeatedCallForHelpIsOnePressAndSucceedsOnlyOnceStored(t *testing.T) {
 }
 
 func TestWithListedOnlyANumberFromTheAddressBookIsAStrangers(t *testing.T) {
-	c := newCounty(t, state.ClusterVersion)
+	c := newCounty(t)
 	c.cfg.ListedOnly = true
 	if got := c.receive("known", "收到"); len(got) != 1 || got[0].From == warden {
 		t.Errorf("the text has confirmed a warning, or was taken for the warden's: %+v", got)
@@ -103,7 +103,7 @@ func TestWithListedOnlyANumberFromTheAddressBookIsAStrangers(t *testing.T) {
 }
 
 func TestAStrangersPleaSoundsAtASiteWithoutADispatcher(t *testing.T) {
-	c := newCounty(t, state.ClusterVersion)
+	c := newCounty(t)
 	c.must(command.PositionDelete, state.NumberKey{Number: position})
 	for _, text := range []string{"一切正常", "3人被困"} {
 		if c.TakeReply(t.Context(), "stranger", text, "71") == nil {

@@ -14,7 +14,6 @@ import (
 // Both errors make the gateway keep the text and offer it again.
 var (
 	errNoDispatcher = fusion.E(fusion.Busy, "no_position", "the site has no position or dispatcher yet to read the text")
-	errNoSender     = fusion.E(fusion.Busy, "not_all_upgraded", "a stranger's text waits until every node is upgraded")
 )
 
 // message writes the message for a text. units are those that have the sender's number.
@@ -22,9 +21,8 @@ func (o *Desk) message(
 	v *state.View, x incoming, units []fusion.Number, verdict state.TextVerdict,
 ) (m state.Message, err error) {
 	site, err1 := v.Site()
-	version, err2 := v.ClusterVersion()
-	to, err3 := o.recipients(v)
-	if err := cmp.Or(err1, err2, err3); err != nil {
+	to, err2 := o.recipients(v)
+	if err := cmp.Or(err1, err2); err != nil {
 		return m, err
 	}
 	from, names := sender(v, units)
@@ -43,19 +41,12 @@ func (o *Desk) message(
 	if verdict == state.VerdictUnderstood {
 		m.Precedence = fusion.Routine
 	}
-	if version >= state.VerdictSince {
-		m.Verdict = verdict
-	}
+	m.Verdict = verdict
 	// A gateway that takes no part in the exercise brings real texts.
 	if site.Exercise != "" && o.deps.Admits(o.cfg.Name, site.Exercise) {
 		m.CameInExercise(site.Exercise)
 	}
-	switch {
-	case version >= state.OutsideSince:
-		m.Outside = &state.Outside{Number: x.from, Name: notify.Label(strings.Join(names, "、"))}
-	case from == 0: // older cluster versions need a sender
-		return m, errNoSender
-	}
+	m.Outside = &state.Outside{Number: x.from, Name: notify.Label(strings.Join(names, "、"))}
 	return m, nil
 }
 

@@ -11,7 +11,7 @@ import (
 
 func TestAHandsetGetsItsGroupsFlashMessagesUntilItIsRevoked(t *testing.T) {
 	const group, ranger, chief fusion.Number = 10100, 10101, 10102
-	c := newCounty(t, state.ClusterVersion)
+	c := newCounty(t)
 	c.must(command.UnitSet, state.Unit{Number: ranger, Name: "护林员", Kind: state.PersonUnit})
 	c.must(command.UnitSet, state.Unit{Number: chief, Name: "场长", Kind: state.PersonUnit})
 	c.must(command.GroupSet, state.Group{Number: group, Name: "护林", Kind: state.TalkGroup, Precedence: fusion.Routine})

@@ -11,7 +11,7 @@ import (
 
 func TestOutcomesTellASentTextFromAFailedOne(t *testing.T) {
 	const ranger, chief fusion.Number = 10101, 10102
-	c := newCounty(t, state.ClusterVersion)
+	c := newCounty(t)
 	c.must(command.UnitSet, state.Unit{Number: ranger, Name: "护林员", Kind: state.PersonUnit})
 	c.must(command.UnitSet, state.Unit{Number: chief, Name: "场长", Kind: state.PersonUnit})
 	c.cfg.People, c.deps.Outcomes = []Person{{Unit: ranger, Number: "242407"}}, NewOutcomes(nil, nil)

@@ -18,6 +18,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 	"github.com/guantong-net/guantong/testbed/rig/inboxtest"
+	"github.com/guantong-net/guantong/testbed/rig/memstate"
 )
 
 const (
@@ -38,10 +39,9 @@ type county struct {
 	alerts   []state.Alert
 }
 
-func newCounty(t *testing.T, version uint32) *county {
-	c := &county{t: t, memory: kv.NewMemory()}
+func newCounty(t *testing.T) *county {
+	c := &county{t: t, memory: memstate.Memory()}
 	c.must(command.SiteSet, state.Site{Number: 1, Name: "松阳县", Realm: "test", Incarnation: 1})
-	c.must(command.VersionRaise, state.VersionChange{Version: version})
 	c.must(command.PositionSet, state.Position{Number: position, Name: "值班席"})
 	c.must(command.UnitSet, state.Unit{Number: warden, Name: "王网格", Kind: state.PersonUnit})
 	c.must(command.UnitSet, state.Unit{Number: wife, Name: "李大姐", Kind: state.PersonUnit})
@@ -131,7 +131,7 @@ func TestACallForHelpIsKeptWhoeverSendsIt(t *testing.T) {
 		"deleted":  {0, "", "deleted"},
 		"stranger": {0, "", "stranger"},
 	} {
-		got := newCounty(t, state.OutsideSince).receive(number, "救命\f")
+		got := newCounty(t).receive(number, "救命\f")
 		if len(got) != 1 || got[0].From != want.from || got[0].Outside.Name != want.name ||
 			got[0].Text != "【短信 "+want.label+" 未鉴权】救命" || got[0].Precedence != fusion.Immediate {
 			t.Errorf("%s: %+v", number, got)
@@ -141,11 +141,11 @@ func TestACallForHelpIsKeptWhoeverSendsIt(t *testing.T) {
 
 func TestAReplyConfirmsAndStillReachesDispatchersIfItSaysMore(t *testing.T) {
 	for text, messages := range map[string]int{"收到": 0, "收到，谢谢。": 0, "收到，救命": 1, "收到，还有三户没有转移": 1, "桥断了": 1} {
-		if got := newCounty(t, state.OutsideSince).receive("known", text); len(got) != messages {
+		if got := newCounty(t).receive("known", text); len(got) != messages {
 			t.Errorf("%s: %+v", text, got)
 		}
 	}
-	if got := newCounty(t, state.OutsideSince).receive("stranger", "好的"); got[0].Precedence != fusion.Routine {
+	if got := newCounty(t).receive("stranger", "好的"); got[0].Precedence != fusion.Routine {
 		t.Errorf("an acknowledgement that confirms nothing must become a routine message: %+v", got)
 	}
 }
@@ -155,7 +155,7 @@ func TestOnlyATextThatNeedsAHumanWaitsForOne(t *testing.T) {
 		"收到，马上转移": state.VerdictUnderstood, "已转移35人": state.VerdictUnderstood, "已转移36人": state.VerdictUnclear,
 		"收到，我不走": state.VerdictUnclear, "未到岗": state.VerdictUnclear, "帮帮我": state.VerdictDistress,
 	} {
-		c := newCounty(t, state.VerdictSince)
+		c := newCounty(t)
 		c.deps.Counted = func(_, text string) (string, bool) { return "", text == "已转移36人" }
 		got := c.receive("known", text)[0]
 		writers, err := state.Look(c, (*state.View).UnreadWriters)
@@ -166,7 +166,7 @@ func TestOnlyATextThatNeedsAHumanWaitsForOne(t *testing.T) {
 }
 
 func TestAPleaInAFloodRaisesTheVerdictOfItsMessage(t *testing.T) {
-	c := newCounty(t, state.VerdictSince)
+	c := newCounty(t)
 	for i := range 20 {
 		c.receive(fmt.Sprint(13900000000+i), "退订")
 	}
@@ -177,7 +177,7 @@ func TestAPleaInAFloodRaisesTheVerdictOfItsMessage(t *testing.T) {
 }
 
 func TestATextIsKeptButOfferedAgainIfItsConfirmationFailed(t *testing.T) {
-	c := newCounty(t, state.OutsideSince)
+	c := newCounty(t)
 	c.deps.Replied = func(context.Context, string, string, time.Time) (bool, error) {
 		return false, errors.New("no quorum")
 	}
@@ -187,7 +187,7 @@ func TestATextIsKeptButOfferedAgainIfItsConfirmationFailed(t *testing.T) {
 }
 
 func TestARepeatedDeliveryDoesNotConfirmALaterWarning(t *testing.T) {
-	c := newCounty(t, state.OutsideSince)
+	c := newCounty(t)
 	confirmations := 0
 	c.deps.Replied = func(context.Context, string, string, time.Time) (bool, error) {
 		confirmations++
@@ -215,7 +215,7 @@ func (c *county) giveRole(role fusion.Role) {
 
 func TestOnlyADispatchersReadingEndsTheAnnouncement(t *testing.T) {
 	for role, unread := range map[fusion.Role]int{fusion.Operator: 1, fusion.Dispatcher: 0, fusion.Commander: 0} {
-		c := newCounty(t, state.OutsideSince)
+		c := newCounty(t)
 		c.giveRole(role)
 		c.must(command.ReceiptAdd, state.ReceiptChange{Message: c.reply("71")[0].ID, Recipient: wife, State: state.Read})
 		if got := c.reply("71"); len(got) != unread {
@@ -225,7 +225,7 @@ func TestOnlyADispatchersReadingEndsTheAnnouncement(t *testing.T) {
 }
 
 func TestAFloodIsGatheredAndLosesNoText(t *testing.T) {
-	c := newCounty(t, state.OutsideSince)
+	c := newCounty(t)
 	c.giveRole(fusion.Dispatcher)
 	var got []state.Message
 	for i := range 100 {
@@ -244,25 +244,15 @@ func TestAFloodIsGatheredAndLosesNoText(t *testing.T) {
 }
 
 func TestATextIsNoExerciseIfItsGatewayTakesNoPart(t *testing.T) {
-	c := newCounty(t, state.OutsideSince)
+	c := newCounty(t)
 	c.must(command.SiteSet, state.Site{Number: 1, Name: "松阳县", Realm: "test", Incarnation: 1, Exercise: "汛前演练"})
 	if got := c.receive("known", "救命"); got[0].Exercise != "" {
 		t.Errorf("%+v", got)
 	}
 }
 
-func TestDuringAnUpgradeKnownPeoplePassAndStrangersWait(t *testing.T) {
-	c := newCounty(t, state.OutsideSince-1)
-	if got := c.receive("known", "救命"); got[0].From != warden || got[0].Outside != nil {
-		t.Errorf("%+v", got)
-	}
-	if err := c.Take(t.Context(), "stranger", "救命", time.Now()); fusion.FaultOf(err) != fusion.Busy {
-		t.Errorf("the gateway wouldn't offer the text again: %v", err)
-	}
-}
-
 func TestWithoutAPositionTextsGoToTheDispatchers(t *testing.T) {
-	c := newCounty(t, state.OutsideSince)
+	c := newCounty(t)
 	c.must(command.PositionDelete, state.NumberKey{Number: position})
 	if err := c.Take(t.Context(), "known", "救命", time.Now()); fusion.FaultOf(err) != fusion.Busy {
 		t.Errorf("a text that nobody can read is taken: %v", err)
@@ -274,7 +264,7 @@ func TestWithoutAPositionTextsGoToTheDispatchers(t *testing.T) {
 }
 
 func TestABeidouTextWaitsUntilTheRecordTakesIt(t *testing.T) {
-	c := newCounty(t, state.OutsideSince)
+	c := newCounty(t)
 	dir := t.TempDir()
 	c.writeErr, c.deps.Spool = errors.New("the disk is full"), inboxtest.Spool(dir)
 	c.Later("stranger", "救命")
@@ -289,7 +279,7 @@ func TestABeidouTextWaitsUntilTheRecordTakesIt(t *testing.T) {
 }
 
 func TestATextThatHasWaitedLongSaysSoAndConfirmsNoWarning(t *testing.T) {
-	c := newCounty(t, state.ClusterVersion)
+	c := newCounty(t)
 	for range 2 { // a crash makes the spool offer it again
 		c.LaterText("known", "收到", "7", time.Unix(60, 0))
 		if err := c.Flush(t.Context()); err != nil {
@@ -302,7 +292,7 @@ func TestATextThatHasWaitedLongSaysSoAndConfirmsNoWarning(t *testing.T) {
 }
 
 func TestManyWaitingTextsAreJoinedBySenderAndNoSenderIsDropped(t *testing.T) {
-	c := newCounty(t, state.OutsideSince)
+	c := newCounty(t)
 	for i := range 3 * inbox.ManySpooled {
 		c.Later("stranger", fmt.Sprintf("水位 %d 厘米", i))
 	}
@@ -331,7 +321,7 @@ func (c *county) reply(id string) []state.Message {
 }
 
 func TestTheSameCallForHelpIsAnnouncedAgainAfterItWasRead(t *testing.T) {
-	c := newCounty(t, state.OutsideSince)
+	c := newCounty(t)
 	c.giveRole(fusion.Dispatcher)
 	for round := 1; round <= 3; round++ {
 		c.reply("")
@@ -344,7 +334,7 @@ func TestTheSameCallForHelpIsAnnouncedAgainAfterItWasRead(t *testing.T) {
 }
 
 func TestTheOperatorsIDTellsARepeatedDeliveryFromASecondText(t *testing.T) {
-	c := newCounty(t, state.OutsideSince)
+	c := newCounty(t)
 	c.giveRole(fusion.Dispatcher)
 	c.must(command.ReceiptAdd, state.ReceiptChange{Message: c.reply("71")[0].ID, Recipient: wife, State: state.Read})
 	for announced, id := range []string{"71", "72", "73"} {
@@ -356,7 +346,7 @@ func TestTheOperatorsIDTellsARepeatedDeliveryFromASecondText(t *testing.T) {
 
 func TestATextThatTheDiskRefusesIsPassedOnUnlessItOnlyAcknowledges(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		c := newCounty(t, state.ClusterVersion)
+		c := newCounty(t)
 		c.writeErr = fusion.E(fusion.Full, "disk_reserve", "the disk is full")
 		passed := map[fusion.ID]string{}
 		c.deps.RefusedPlea = func(id fusion.ID, m state.Message) { passed[id] = m.Text }

@@ -74,9 +74,6 @@ func (g *Giver) confirmLate(order fusion.ID, by string, entries ...state.RollEnt
 
 // ConfirmLate implements Deps.ConfirmLate.
 func (s Store) ConfirmLate(ctx context.Context, by string, x state.OrderConfirmation) error {
-	if version, _ := state.Look(s.Record, (*state.View).ClusterVersion); version < state.OrdersStandSince {
-		return fusion.E(fusion.Conflict, "roll_call_over", "the order has ended")
-	}
 	return s.Record.WriteAs(ctx, command.OrderConfirm, s.NewID(), by, "", x)
 }
 

@@ -45,10 +45,7 @@ func (s Store) Write(
 		u, _ := state.Find(s.Record, (*state.View).User, by.Name)
 		by.Unit = u.Unit
 	}
-	m := state.Message{From: by.Unit, Position: by.Position, Text: r.Order, Sign: true, Precedence: fusion.Flash}
-	if version, _ := state.Look(s.Record, (*state.View).ClusterVersion); version >= state.OrdersStandSince {
-		m.Order = r.ID
-	}
+	m := state.Message{From: by.Unit, Position: by.Position, Text: r.Order, Sign: true, Precedence: fusion.Flash, Order: r.ID}
 	if r.Unwritten { // an earlier try failed. Date the message back, so that orders keep their sequence
 		m.At, m.HLC = r.Start, uint64(clock.At(int64(r.Start)))
 	}
@@ -150,9 +147,7 @@ func (s Store) Save(ctx context.Context, r state.RollCall, first bool) error {
 	if first {
 		id = r.ID
 	}
-	// On an error the version is 0, which gives the form that every node can read.
-	version, _ := state.Look(s.Record, (*state.View).ClusterVersion)
-	return s.Record.WriteAs(ctx, command.RollCallSet, id, r.By, "", r.At(version))
+	return s.Record.WriteAs(ctx, command.RollCallSet, id, r.By, "", r.AsPayload())
 }
 
 // UnitOf returns a user's unit, or 0 if the user is unknown.

@@ -14,6 +14,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 	"github.com/guantong-net/guantong/fusion/switchboard"
 	"github.com/guantong-net/guantong/fusion/talk"
+	"github.com/guantong-net/guantong/testbed/rig/memstate"
 )
 
 // site has li (10002) with an enrolled phone, and wang (10003) without one. Both have a mobile number, and
@@ -57,11 +58,8 @@ func (s *site) do(t command.Type, payload any) fusion.ID {
 }
 
 func newSite(t *testing.T) *site {
-	s := &site{t: t, machine: state.New(), mem: kv.NewMemory(), now: time.UnixMilli(1_800_000_000_000), active: make(map[fusion.ID]bool)}
+	s := &site{t: t, machine: state.New(), mem: memstate.Memory(), now: time.UnixMilli(1_800_000_000_000), active: make(map[fusion.ID]bool)}
 	s.do(command.SiteSet, state.Site{Number: 1, Name: "县", Realm: "x", Incarnation: 1, Trial: true})
-	for v := uint32(2); v <= state.ClusterVersion; v++ {
-		s.do(command.VersionRaise, state.VersionChange{Version: v})
-	}
 	s.do(command.GroupSet, state.Group{Number: 10100, Name: "一组", Kind: state.TalkGroup, Precedence: fusion.Routine})
 	for i, name := range []string{"zhang", "li", "wang"} {
 		n := fusion.Number(10001 + i)

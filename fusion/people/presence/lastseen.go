@@ -20,14 +20,13 @@ const (
 
 // LastSeenDeps are what a LastSeen needs.
 type LastSeenDeps struct {
-	Known     func() []Entry                               // the present state: Board.Known
-	Kept      func() ([]state.Seen, error)                 // reads the record
-	Record    func(context.Context, state.UnitsSeen) error // writes to the record
-	Leads     func() bool
-	KnowsApps func() bool  // all nodes can store when Mumble apps were last there; nil: they can't
-	Before    state.Millis // when the record was last written before this node started
-	Now       func() time.Time
-	Log       *slog.Logger
+	Known  func() []Entry                               // the present state: Board.Known
+	Kept   func() ([]state.Seen, error)                 // reads the record
+	Record func(context.Context, state.UnitsSeen) error // writes to the record
+	Leads  func() bool
+	Before state.Millis // when the record was last written before this node started
+	Now    func() time.Time
+	Log    *slog.Logger
 }
 
 // LastSeen records when each unit was last online (最后在线), so that this survives a restart. Arrivals are recorded
@@ -89,12 +88,12 @@ func (k *LastSeen) load() error {
 
 // changes returns what isn't recorded yet.
 func (k *LastSeen) changes() (out []state.Seen) {
-	known, knowsApps := make(map[fusion.Number]bool), k.deps.KnowsApps != nil && k.deps.KnowsApps()
+	known := make(map[fusion.Number]bool)
 	for _, e := range k.deps.Known() {
 		known[e.Unit] = true
 		s := state.Seen{Unit: e.Unit, Via: e.Via, At: state.Millis(e.Since.UnixMilli()), Here: e.Online}
 		old := k.recorded[e.Unit]
-		s.AppHere = knowsApps && slices.Contains(e.Ways, Mumble)
+		s.AppHere = slices.Contains(e.Ways, Mumble)
 		if s.AppLeft = old.AppLeft; old.AppHere && !s.AppHere {
 			s.AppLeft = state.MillisOf(k.deps.Now())
 		}

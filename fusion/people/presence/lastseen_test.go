@@ -64,8 +64,7 @@ func serve(t *testing.T, r *record, lastWrite time.Time, f func(*presence.Board)
 	b := presence.New(time.Now)
 	k := presence.NewLastSeen(presence.LastSeenDeps{
 		Known: b.Known, Kept: r.list, Record: r.write, Leads: func() bool { return true },
-		KnowsApps: func() bool { return true },
-		Before:    state.Millis(lastWrite.UnixMilli()), Now: time.Now, Log: slog.New(slog.DiscardHandler),
+		Before: state.Millis(lastWrite.UnixMilli()), Now: time.Now, Log: slog.New(slog.DiscardHandler),
 	})
 	done := make(chan error)
 	go func() { done <- k.Run(ctx) }()

@@ -16,7 +16,6 @@ func cutOffFederation(t *testing.T) *federation {
 	f := newFederation(t, 2, nil)
 	a, b := f.sites[0], f.sites[1]
 	for _, s := range f.sites {
-		s.do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 		s.do(command.ReleaseSet, state.ReleaseName{Name: "v2"})
 		s.sync()
 	}

@@ -10,12 +10,12 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/queue"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
-	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/testbed/rig/memstate"
 )
 
 // forgetPeers gives a site a new record that knows only some of the others.
 func (s *site) forgetPeers(known ...fusion.Site) {
-	s.record = kv.NewMemory()
+	s.record = memstate.Memory()
 	s.do(command.SiteSet, state.Site{Number: s.number, Name: "站", Realm: "guantong", Incarnation: 1<<32 | uint64(s.number)})
 	for _, peer := range known {
 		s.enrol(peer)

@@ -15,6 +15,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/testbed/rig/memstate"
 )
 
 // Octets of the frames that tests write by hand: see frame.go. A Hello is helloFrame, frameVersion, the site
@@ -74,7 +75,7 @@ type federation struct {
 func newFederation(t testing.TB, n int, via map[fusion.Site]map[fusion.Site][]fusion.Site) *federation {
 	f := &federation{t: t, now: time.UnixMilli(1_800_000_000_000)}
 	for i := range n {
-		s := &site{fed: f, number: fusion.Site(i + 1), record: kv.NewMemory(), machine: state.New()}
+		s := &site{fed: f, number: fusion.Site(i + 1), record: memstate.Memory(), machine: state.New()}
 		f.sites = append(f.sites, s)
 		s.do(command.SiteSet, state.Site{Number: s.number, Name: "站", Realm: "guantong", Incarnation: 1<<32 | uint64(s.number)})
 		s.do(command.UnitSet, state.Unit{Number: fusion.NewNumber(s.number, 1), Name: "终端", Kind: state.PersonUnit})

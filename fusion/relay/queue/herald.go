@@ -40,9 +40,6 @@ func (h *Herald) Due(now time.Time, v *state.View, links tree.Links) (state.Tree
 	if err != nil {
 		return state.TreeStatements{}, err
 	}
-	if version, _ := v.ClusterVersion(); version < state.ThinSince {
-		links = tree.Links{Fast: links.Fast, Thin: links.Thin}
-	}
 	links = h.settled(now, stated, links)
 	if h.damper.TokensAt(now) < 1 {
 		links = stated

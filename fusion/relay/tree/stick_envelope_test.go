@@ -124,7 +124,7 @@ func newMixedValley(t *testing.T, old fusion.Site) *valley {
 	for n, parent := range []fusion.Site{0, centre, city, valleyCounty, valleyCounty} {
 		number := fusion.Site(n + 1)
 		if v.Version = 0; number == old {
-			v.Version = state.EnvelopesSince - 1
+			v.Version = state.PreviousVersion
 		}
 		if s := v.add(number); parent != 0 {
 			s.Join(v.Sites[parent], "")

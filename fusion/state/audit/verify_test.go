@@ -21,7 +21,8 @@ const startMillis = 1_800_000_000_000
 func chain(t testing.TB, n int) (*kv.Memory, []state.Audit) {
 	t.Helper()
 	mem, m := kv.NewMemory(), state.New()
-	for i := range n {
+	apply(t, m, mem, command.VersionRaise, 0, startMillis, state.VersionChange{Version: state.ClusterVersion})
+	for i := 1; i < n; i++ { // the raise has the first entry
 		apply(t, m, mem, command.AuditAdd, byte(i), startMillis+int64(i), state.Audit{Action: "login", Target: "zhang", Result: "ok"})
 	}
 	return mem, entries(t, mem)

@@ -17,8 +17,6 @@ type Ledger struct {
 	At          int64       // its time, in ms since 1970
 	Jumps       clock.Jumps // of the clock that At is from
 	Forwarding  *int        // number of letters of other sites that this site forwards
-	// AsBeforeTree keeps needless writes of earlier releases. They count towards Roomy, on which all nodes must agree.
-	AsBeforeTree bool
 
 	// inboxes caches, for each origin, the numbers of the ops that have arrived, so that the command reads
 	// and writes them only once. After an outage urgent ops arrive first, so an inbox may have thousands

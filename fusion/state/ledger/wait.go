@@ -76,7 +76,7 @@ func (l *Ledger) Unblock(ref string) {
 	for {
 		found := kv.Keys(l, waitKey(ref), 1)
 		if len(found) == 0 {
-			if l.AsBeforeTree || kv.Has(l, unblockedKey(ref)) { // a write to the table slows each later scan
+			if kv.Has(l, unblockedKey(ref)) { // a write to the table slows each later scan
 				l.Delete(unblockedKey(ref))
 			}
 			return
@@ -90,8 +90,8 @@ func (l *Ledger) Unblock(ref string) {
 		l.Delete(found[0])
 		l.Save(waitCountKey(w.Op.Origin), n-1)
 		l.apply(&w.Op, w.Op.SequenceAt(l.Self), w.Note)
-		// It may wait again: the object has gone meanwhile, or came in an outdated op. Older nodes go on trying.
-		if !l.AsBeforeTree && kv.Has(l, found[0]) {
+		// It may wait again: the object has gone meanwhile, or came in an outdated op.
+		if kv.Has(l, found[0]) {
 			l.Delete(unblockedKey(ref))
 			return
 		}

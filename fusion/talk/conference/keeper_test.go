@@ -17,6 +17,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/talk"
 	"github.com/guantong-net/guantong/fusion/talk/conference"
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
+	"github.com/guantong-net/guantong/testbed/rig/memstate"
 )
 
 const conferenceGroup = fusion.Number(19001)
@@ -130,7 +131,7 @@ func (s *site) chair() fusion.Number {
 // line.
 func withConference(t *testing.T, f func(s *site, a, b *node)) {
 	bubble.Test(t, func(t *testing.T) {
-		s := &site{t: t, machine: state.New(), mem: kv.NewMemory(), nodes: make(map[string]*node)}
+		s := &site{t: t, machine: state.New(), mem: memstate.Memory(), nodes: make(map[string]*node)}
 		ctx, stop := context.WithCancel(t.Context())
 		var running sync.WaitGroup
 		defer running.Wait()
@@ -202,7 +203,6 @@ func TestTheNextLeadsWhenTheChairHasLeftAndNotWhenTheNetworkBlinks(t *testing.T)
 // TestAChairLeadsFromAConsole also covers a chair who is in the conference by telephone as well.
 func TestAChairLeadsFromAConsole(t *testing.T) {
 	withConference(t, func(s *site, a, b *node) {
-		_ = s.do(t.Context(), command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 		desk, phone := talk.Sitting{Unit: 10001, Name: "席位", Via: "console"}, talk.Sitting{Unit: 10001, Name: "席位", Via: "phone"}
 		b.setConsoles(10002)
 		for _, step := range []struct {
@@ -349,7 +349,6 @@ func TestAConferenceThatEverybodyHasLeftEnds(t *testing.T) {
 			x, _ := state.NewView(s.mem).Conference(s.conferenceID)
 			return x.End != 0
 		}
-		_ = s.do(t.Context(), command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 		pause(20 * time.Minute)
 		a.setConsoles(10001)
 		pause(time.Hour)
@@ -379,7 +378,6 @@ func TestAConferenceThatEverybodyHasLeftEnds(t *testing.T) {
 
 func TestWhoSpokeUntilTheEndOrUntilRemovedHasThatInTheAttendance(t *testing.T) {
 	withConference(t, func(s *site, a, b *node) {
-		_ = s.do(t.Context(), command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 		speak := func(d time.Duration, units ...fusion.Number) {
 			var present []talk.Sitting
 			for _, u := range units {

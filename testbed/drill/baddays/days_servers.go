@@ -9,7 +9,8 @@ import (
 	"github.com/guantong-net/guantong/testbed/drill/harness"
 )
 
-const oldRelease = "9821d353"
+// oldRelease is the previous one, 0.4: an upgrade can only be undone to that.
+const oldRelease = "a761fb67e"
 
 func (m *machine) replaceDisk() { m.run("umount %s; %s; chown guantong: %[1]s", dataDir, newDisk) }
 

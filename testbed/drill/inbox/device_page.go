@@ -3,10 +3,8 @@ package inbox
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"net/http"
 	"slices"
-	"time"
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
@@ -48,31 +46,7 @@ func (d *page) disconnect(context.Context) {}
 
 func (d *page) shown(ctx context.Context) ([]line, error) {
 	items, err := harness.FirstPage[item](ctx, d.api, "/me/inbox")
-	if hasStatus(err, http.StatusNotFound) {
-		items, err = d.loadRecent(ctx)
-	}
 	return linesOfItems(items), err
-}
-
-// loadRecent loads what the pages of a release without an inbox do.
-func (d *page) loadRecent(ctx context.Context) (items []item, err error) {
-	limit, messages := 200, []string{"/messages?limit=200"}
-	if d.onPhone {
-		limit, messages = 60, []string{"/messages?limit=60", "/messages?limit=20&flash=1"}
-	}
-	for _, path := range messages {
-		some, err := harness.FirstPage[item](ctx, d.api, path)
-		if err != nil {
-			return nil, err
-		}
-		items = append(items, some...)
-	}
-	path := fmt.Sprintf("/roll-calls?from=%d&limit=%d", time.Now().Add(-24*time.Hour).UnixMilli(), limit)
-	orders, err := harness.FirstPage[state.RollCall](ctx, d.api, path)
-	for _, r := range orders {
-		items = append(items, item{Kind: "order", ID: r.ID, Text: r.Order, At: r.Start, Exercise: r.Exercise})
-	}
-	return items, err
 }
 
 func (d *page) confirm(ctx context.Context, order line) error {

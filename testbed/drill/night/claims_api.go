@@ -16,7 +16,7 @@ import (
 // list is a page of a list. The night's lists fit on one.
 type list[T any] struct{ Items []T }
 
-// summary is the API's answer to "who was reached?". An older server (release 9821d353) has none.
+// summary is the API's answer to "who was reached?".
 type summary struct {
 	Step              int
 	Done              bool

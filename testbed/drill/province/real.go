@@ -89,9 +89,6 @@ func (d *drill) startUnjoined(ctx context.Context, folder string, s shape, sites
 
 func (t *realTree) join(ctx context.Context, n fusion.Site) error {
 	node, parent := t.nodes[n], t.nodes[t.parent[n]]
-	if err := awaitTreeVersion(ctx, node); err != nil {
-		return err
-	}
 	if n == centre {
 		_, err := node.Command(ctx, "site place "+t.code[n])
 		return err
@@ -108,12 +105,6 @@ func (t *realTree) join(ctx context.Context, n fusion.Site) error {
 	token, _, _ := strings.Cut(invitation, "@")
 	_, err = t.countedCommand(ctx, node, fmt.Sprintf("site join %s@%s %s", token, up.Address(), t.code[n]))
 	return err
-}
-
-func awaitTreeVersion(ctx context.Context, node *site.Node) error {
-	return await(ctx, "its cluster version", func() (bool, error) {
-		return node.Status().Record.Version >= state.TreeSince, nil
-	})
 }
 
 // openLink opens a way to a node's port. Sites enrol by TCP, and then use UDP at the same address.

@@ -3,6 +3,7 @@ package memstate
 import (
 	"context"
 	"encoding/binary"
+	"errors"
 	"sync"
 	"time"
 
@@ -20,9 +21,23 @@ type Record struct {
 	index   uint64
 }
 
+// Memory returns the store of a new site, for a test that applies commands itself.
+func Memory() *kv.Memory { return MemoryAt(state.ClusterVersion) }
+
+// MemoryAt is Memory at a cluster version. Only tests of an upgrade need state.PreviousVersion.
+func MemoryAt(version uint32) *kv.Memory {
+	mem := kv.NewMemory()
+	raise, err1 := command.New(command.VersionRaise, fusion.ID{}.Derive("version"), 1, 1, "system", state.VersionChange{Version: version})
+	res, _, err2 := state.New().Apply(mem, raise, 0)
+	if err := errors.Join(err1, err2, res.Err()); err != nil {
+		panic(err)
+	}
+	return mem
+}
+
 // New makes the record of site 1.
 func New() (*Record, error) {
-	r := &Record{machine: state.New(), mem: kv.NewMemory()}
+	r := &Record{machine: state.New(), mem: Memory()}
 	return r, r.Do(command.SiteSet, state.Site{Number: 1, Name: "县", Realm: "guantong", Incarnation: 1})
 }
 
@@ -60,8 +75,7 @@ func (r *Record) ProposeOrHold(_ context.Context, cmd command.Command) (res stat
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.index++
-	version, _ := state.NewView(r.mem).ClusterVersion() // memory doesn't fail
-	res, _, err = r.machine.Apply(r.mem, state.WithVerdicts(cmd, version), r.index)
+	res, _, err = r.machine.Apply(r.mem, state.WithVerdicts(cmd), r.index)
 	return res, false, err
 }
 

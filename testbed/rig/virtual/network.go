@@ -14,7 +14,8 @@ import (
 type Network struct {
 	Now   time.Time
 	Sites map[fusion.Site]*Site
-	// Version is the cluster version of the sites that are added next; 0: the latest.
+	// Version is the cluster version of the sites that are added next; 0: the latest. Only tests of an
+	// upgrade set it, to state.PreviousVersion.
 	Version uint32
 	// Taken is called for each letter that a site proposes to its record. It may be nil.
 	Taken func(from, at fusion.Site, letter state.RelayLetter)

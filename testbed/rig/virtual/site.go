@@ -17,6 +17,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/testbed/rig/memstate"
 )
 
 // A server looks at its record each second. Here a site does that only while it is busy, so that hours pass quickly.
@@ -54,11 +55,10 @@ type Site struct {
 // Add makes a site. It gets a new key, even under a number that was used before.
 func (n *Network) Add(number fusion.Site, name string) *Site {
 	seed := sha256.Sum256(fmt.Append(nil, number, n.planned))
-	s := &Site{Number: number, Key: op.Key(ed25519.NewKeyFromSeed(seed[:])), Record: kv.NewMemory(), net: n,
-		links: make(map[queue.LinkID]*Site)}
+	s := &Site{Number: number, Key: op.Key(ed25519.NewKeyFromSeed(seed[:])), net: n,
+		Record: memstate.MemoryAt(cmp.Or(n.Version, state.ClusterVersion)), links: make(map[queue.LinkID]*Site)}
 	n.Sites[number] = s
 	s.Do(command.SiteSet, state.Site{Number: number, Name: name, Realm: "guantong", Incarnation: 1<<32 | n.planned})
-	s.Do(command.VersionRaise, state.VersionChange{Version: cmp.Or(n.Version, state.ClusterVersion)})
 	s.start()
 	return s
 }
@@ -116,8 +116,7 @@ func (s *Site) apply(id fusion.ID, t command.Type, payload any) error {
 	if s.outbox != nil && state.ClassOf(cmd).NeedsQuorum() {
 		return fusion.E(fusion.CutOff, "no_leader", "there is no quorum")
 	}
-	version, _ := s.State().ClusterVersion() // memory doesn't fail
-	return s.applyCommand(state.WithVerdicts(cmd, version))
+	return s.applyCommand(state.WithVerdicts(cmd))
 }
 
 func (s *Site) applyCommand(cmd command.Command) error {

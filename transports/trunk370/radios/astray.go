@@ -29,10 +29,6 @@ func (r *Texts) redirect(v *state.View, m state.Message, t trunk370.Text) (state
 	for _, p := range positions {
 		m.To = append(m.To, p.Number)
 	}
-	version, err := v.ClusterVersion()
-	if err != nil || version < state.OutsideSince { // older nodes don't know texts from outside
-		return m, err
-	}
 	// Mark it as a text from outside, with the radio's number as its sender.
 	m.Outside = &state.Outside{Number: strconv.FormatUint(uint64(t.Radio), 10)}
 	site, err := v.Site()

@@ -170,7 +170,6 @@ func TestAPositionIsWrittenDown(t *testing.T) {
 func TestARepeatedAlarmRaisesAnAlertOnceTheLastIsCleared(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		r, do := radioSite(t)
-		do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 		r.deps.Raise = func(_ string, alert func() state.Alert) { do(command.AlertRaise, alert()) }
 		ctx, stop := context.WithCancel(t.Context())
 		defer stop()

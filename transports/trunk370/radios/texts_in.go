@@ -92,9 +92,7 @@ func messageOf(t trunk370.Text, rt route, carrier state.Unit) state.Message {
 func (r *Texts) post(
 	ctx context.Context, id fusion.ID, t trunk370.Text, m state.Message, verdict state.TextVerdict,
 ) error {
-	if dispatch.HasClusterVersion(r.deps.Record, state.VerdictSince) {
-		m.Verdict = verdict
-	}
+	m.Verdict = verdict
 	// If the group or the unit is gone, the message goes to the dispatchers instead.
 	m, err := state.Look(r.deps.Record, func(v *state.View) (state.Message, error) { return r.redirect(v, m, t) })
 	if err != nil {

@@ -46,7 +46,6 @@ func newAir(t *testing.T) *air {
 		t.Fatal(err)
 	}
 	a := &air{Record: r, t: t, dir: t.TempDir()}
-	a.do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	for n, name := range map[fusion.Number]string{chief: "场长", ranger: "护林员", 10870: "时隙一", 10880: "时隙二"} {
 		a.do(command.UnitSet, state.Unit{Number: n, Name: name, Kind: state.PersonUnit})
 	}

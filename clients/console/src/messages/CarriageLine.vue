@@ -5,8 +5,7 @@ import WideCarriage from '../delivery/WideCarriage.vue'
 import { showHealth } from '../health/address'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
-import { carriageLevel, carried, mayHide } from '../sites/condition'
-import type { CarriageWord } from '../sites/condition'
+import { carriageLevel, carried } from '../sites/condition'
 import { notEnrolled } from '../sites/gaps'
 import { useSites } from '../sites/store'
 import { bearerName, wayText } from '../thin/words'
@@ -30,21 +29,10 @@ const carriages = computed<CarriageInfo[]>(() => {
     .map((c) => (c.state === 'waiting' ? { ...ways.get(c.site), ...c } : c)).map((c) => ({ ...c, name: sites.nameOf(c.site) }))
 })
 const wide = computed(() => record.carriages.get(props.message)?.find((c) => c.wide))
-const text = computed(() => record.messages.get(props.message)?.text ?? '')
-/**
- * The key of a carriage's status text, mostly as `carried` gives it. It is 'unseen' if the site has the
- * message, but may run an older release that doesn't show a text this long.
- */
-function statusKey(c: CarriageInfo): CarriageWord {
-  if (sites.members.has(c.site) || sites.list.some((s) => s.site === c.site && s.shows_long_texts)) return carried(c)
-  const mayBeHidden = c.state === 'arrived'
-    && mayHide(c.site, text.value, record.receipts.get(props.message)?.keys() ?? [])
-  return mayBeHidden ? 'unseen' : carried(c)
-}
 /** The closed view lists only sites that wait or may not show the text. LiveDelivery summarises the others. */
 const shown = computed(() => (props.open
   ? carriages.value
-  : carriages.value.filter((c) => c.state === 'waiting' || statusKey(c) === 'unseen').slice(0, MAX_SHOWN)))
+  : carriages.value.filter((c) => c.state === 'waiting' || carried(c) === 'unseen').slice(0, MAX_SHOWN)))
 const waits = computed(() => carriages.value.some((c) => c.state === 'waiting'))
 // While the message waits, followMessage keeps its routes in `sites.ways` fresh.
 let stopFollowing: (() => void) | undefined
@@ -61,7 +49,7 @@ const mayMove = ({ thin }: CarriageInfo) =>
 function statusText(c: CarriageInfo): string {
   if (c.thin) return wayText(c.thin)
   const hops = c.hops ?? []
-  return t(`carriage.${statusKey(c)}`, {
+  return t(`carriage.${carried(c)}`, {
     at: stamp(c.at), via: c.handed ? sites.nameOf(c.handed) : '', by: [...new Set(hops.map((h) => bearerName(h.bearer)))].join('、'),
     then: hops[0] ? stamp(hops[0].arrives) : '',
   })
@@ -90,8 +78,8 @@ function path(c: CarriageInfo): { name: string; has: boolean }[] {
 <template>
   <WideCarriage v-if="wide" :key="message" kind="messages" :latest="wide" class="carriage" />
   <div v-else-if="shown.length" class="carriage" data-testid="carriage">
-    <p v-for="c in shown" :key="c.site" :data-site="c.site" :data-carried="statusKey(c)">
-      <b>{{ c.name }}</b> <span :class="carriageLevel[statusKey(c)]">{{ marks[statusKey(c)] }} {{ statusText(c) }}</span>
+    <p v-for="c in shown" :key="c.site" :data-site="c.site" :data-carried="carried(c)">
+      <b>{{ c.name }}</b> <span :class="carriageLevel[carried(c)]">{{ marks[carried(c)] }} {{ statusText(c) }}</span>
       <button v-if="mayMove(c)" class="small move" @click="showHealth('sites')">{{ $t('thin.open') }}</button>
       <span v-if="open" class="path">
         <template v-for="(h, i) in path(c)" :key="i">

@@ -1,13 +1,9 @@
 <script setup lang="ts">
-import { siteOf } from '../record/find'
 import Icon from '../ui/Icon.vue'
 import { computed, onUnmounted, reactive, ref, watchPostEffect } from 'vue'
 import { useI18n } from 'vue-i18n'
 import ReadersLine from '../partners/ReadersLine.vue'
-import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
-import { isLong } from '../sites/condition'
-import OlderSites from '../sites/OlderSites.vue'
 import WayLines from '../thin/WayLines.vue'
 import { takeDropped } from '../ui/drop'
 import { explain } from '../ui/fault'
@@ -44,9 +40,7 @@ const ready = computed(() => props.to.length > 0 && draft.items.every((i) => i.d
   && (draft.text.trim() !== '' || draft.items.length > 0))
 const fullText = computed(() => [draft.text.trim(), props.suffix].filter(Boolean).join(' '))
 const length = computed(() => characters(fullText.value))
-const [record, session] = [useRecord(), useSession()]
-/** Each recipient's home site, and the sites that share a group among the recipients. */
-const recipientSites = computed(() => props.to.flatMap((n) => [siteOf(n), ...(record.shared.get(n) ?? [])]))
+const session = useSession()
 
 const field = ref<HTMLElement>()
 // Another page can ask for the cursor in this thread's field by setting `messages.cursorTo`.
@@ -109,7 +103,6 @@ function paste(e: ClipboardEvent) { if (e.clipboardData && pastesFiles(e.clipboa
     <small v-if="missed.length" class="bad ellipsis" :title="missed.join('、')">
       {{ $t('temporary.not_written', { n: missed.length, names: missed.join('、') }) }}
     </small>
-    <OlderSites v-if="isLong(fullText)" what="message" :to="recipientSites" />
     <RealChoice v-model="draft.real" :to="to" />
     <ReadersLine what="message" :to="to" :marked="!!session.site?.exercise && !draft.real" />
     <WayLines

@@ -1,7 +1,6 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useSession } from '../session/store'
-import OlderSites from '../sites/OlderSites.vue'
 import { cleanName } from '../input/text'
 import { useWindow } from '../ui/element'
 import { attempt } from '../ui/fault'
@@ -25,7 +24,6 @@ const signer = ref(session.me?.unit.name ?? '')
 /** Signing names this revision, so that it fails if somebody else has changed the draft meanwhile. */
 const reviewedRevision = ref(props.report.revision)
 const signing = computed(() => props.report.state === 'draft' && reports.signs)
-const recipientSite = computed(() => props.report.to ?? session.site?.parent)
 const busy = ref(false)
 async function sign() {
   busy.value = true
@@ -67,7 +65,6 @@ const print = () => ownWindow.print()
       <button data-testid="report-print" @click="print"><Icon name="print" /> {{ $t('ui.print') }}</button>
     </div>
     <p v-if="lackingPhotos" class="warn noprint" role="status">{{ $t('docx.lacks', { n: lackingPhotos }) }}</p>
-    <OlderSites v-if="!report.incoming && !report.arrived && recipientSite" class="noprint" what="report" :to="[recipientSite]" />
     <FieldNews v-if="signing && others" :reports="others" :counts="report.form.counts" :filled-at="report.at" />
     <ReportSheet :report="report" :rules="reports.rules" :kinds="reports.kinds" />
   </Modal>

@@ -4,10 +4,7 @@ import { maintains } from '../health/address'
 import { useSession } from '../session/store'
 import type { SiteState } from '../wire/types'
 
-/**
- * Warns of rivals: other incarnations of that site, or of ours, that run at the same time. It also warns of
- * items from that site that we lack, and that a restored copy of our site may have received.
- */
+/** Warns of rivals: other incarnations of that site, or of ours, that run at the same time. */
 const props = defineProps<{ site: SiteState }>()
 const session = useSession()
 const rivals = computed(() => props.site.rivals?.map((r) => (r.address ? `${r.incarnation} (${r.address})` : r.incarnation)).join('、'))
@@ -20,10 +17,6 @@ const rivals = computed(() => props.site.rivals?.map((r) => (r.address ? `${r.in
   </p>
   <p v-if="site.our_rivals?.length && maintains()" class="rivals">
     <b class="bad">✖ {{ $t('lineage.our_rivals', { rivals: site.our_rivals.join('、') }) }}</b> {{ $t('lineage.decide', { site: session.site?.number }) }}
-  </p>
-  <p v-if="site.missing" class="rivals" :data-testid="`site-${site.site}-missing`">
-    <b class="bad">✖ {{ $t('lineage.missing', { n: site.missing }) }}</b> {{ $t('lineage.settle') }}
-    {{ maintains() ? $t('lineage.settle_command', { site: site.site }) : '' }}
   </p>
 </template>
 

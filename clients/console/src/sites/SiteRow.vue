@@ -9,13 +9,9 @@ import type { SiteLink, SiteState, ThinLine } from '../wire/types'
 import { precedences } from '../ui/precedences'
 import LostLine from './LostLine.vue'
 import { backlog, bearing as linkState, isLost, isThin, level, queued, rate, urgent } from './condition'
-import { unshownOf } from './older'
 import { isCutOff } from './reach'
 import RivalLine from './RivalLine.vue'
 import { useSites } from './store'
-
-/** Sites report their release from this cluster version on. */
-const RELEASE_SINCE_VERSION = 10
 
 /** Another site: its links, its state, and what is queued for it. `open` shows the details. */
 const props = defineProps<{ site: SiteState; depth: number; open: boolean; line?: ThinLine }>()
@@ -36,14 +32,10 @@ const via = computed(() => (s.value.via ?? []).map((v) => sites.nameOf(v)).join(
 const nonEmptyQueues = computed(() => backlog(s.value, props.line).map((count, i) => ({ count, i }))
   .filter((q) => q.count))
 const waiting = computed(() => nonEmptyQueues.value.reduce((n, q) => n + q.count, 0))
-/** What the site has received, but its older release may not display. */
-const unshown = computed(() => unshownOf(s.value).map(([kind, n]) => t(`lineage.${kind}`, { n })).join('、'))
 const release = computed(() => {
-  const n = s.value.cluster_version ?? 0
-  if (n >= RELEASE_SINCE_VERSION) {
-    return t(s.value.release ? 'lineage.release' : 'lineage.unnamed', { release: s.value.release, n })
-  }
-  return s.value.shows_warnings ? t('lineage.earlier', { n }) : t('lineage.unknown')
+  const n = s.value.cluster_version
+  if (!n) return t('lineage.unknown')
+  return t(s.value.release ? 'lineage.release' : 'lineage.unnamed', { release: s.value.release, n })
 })
 /** The time until a bearer's queue is empty. Only the site has a count, since several bearers may carry one item. */
 function queueSummary(l: SiteLink): string {
@@ -101,8 +93,7 @@ const URGENT_QUEUES = 2
         </b>
       </span>
       <span class="line2"><span class="dim">{{ s.heard ? $t('sites.heard', { at: stamp(s.heard) }) : $t('sites.never') }}</span>
-        <span v-if="maintains()" :class="s.shows_warnings ? 'dim' : 'warn'" :data-testid="`site-${s.site}-release`">{{ release }}</span>
-        <b v-if="unshown" class="warn" :data-testid="`site-${s.site}-unshown`">▲ {{ $t('lineage.unshown', { list: unshown }) }}</b>
+        <span v-if="maintains()" class="dim" :data-testid="`site-${s.site}-release`">{{ release }}</span>
         <span v-if="s.live" class="good">● {{ $t('sites.live', { n: s.live_groups ?? 0 }) }}</span>
         <span v-if="s.state === 'expelled'" class="dim">{{ $t('sites.expelled', { at: stamp(s.expelled ?? 0) }) }}</span>
         <template v-else-if="waiting">
@@ -113,7 +104,7 @@ const URGENT_QUEUES = 2
         </template>
         <span v-else-if="s.waiting" class="dim">{{ $t('sites.other_data', { size: octets(s.octets) }) }}</span>
         <span v-else-if="!s.acked" class="dim">{{ $t('sites.idle') }}</span>
-        <span v-else-if="!unshown && !s.missing" class="good">✓ {{ $t('sites.settled') }}</span></span>
+        <span v-else class="good">✓ {{ $t('sites.settled') }}</span></span>
     </button>
     <slot></slot>
     <RivalLine :site="s" />

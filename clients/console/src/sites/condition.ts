@@ -1,8 +1,6 @@
-import { siteOf } from '../record/find'
 import type { Level } from '../ui/level'
 import { precedences } from '../ui/precedences'
 import type { CarriageInfo, Group, SiteLink, SiteState, ThinLine } from '../wire/types'
-import { unshownOf } from './older'
 import { isCutOff } from './reach'
 
 /** Whether every server that answers for a site goes on alone. */
@@ -14,9 +12,8 @@ export function lacksQuorum(s: SiteState): boolean {
 /** A lost connection (通信中断) is only a warning, unless something urgent waits for the site. */
 export function level(s: SiteState): Level {
   if (s.state === 'expelled') return 'dim'
-  // Rivals are incarnations that run at the same time. Unshown items are those an older release may not
-  // display.
-  const doubtful = s.rivals?.length || s.our_rivals?.length || unshownOf(s).length || lacksQuorum(s)
+  // Rivals are incarnations that run at the same time.
+  const doubtful = s.rivals?.length || s.our_rivals?.length || lacksQuorum(s)
   if (s.state === 'reachable' || s.state === 'forwarded') return doubtful || s.stalled || isThin(s) ? 'warn' : 'good'
   if (s.state === 'one_way') return urgent(s) || s.links.some((l) => l.trouble) ? 'warn' : 'good'
   return isLost(s) || (isCutOff(s) && urgent(s)) ? 'bad' : 'warn'
@@ -132,19 +129,6 @@ export function carried(c: Pick<CarriageInfo, 'site' | 'state'> & Partial<Carria
   if (c.hops?.some((h) => h.up)) return c.hops.every((h) => !h.arrives) ? 'written' : 'sending'
   if (c.needs_fast) return 'needs_fast'
   return c.hops?.length ? 'planned' : 'held'
-}
-
-/** The text length, in octets, that every release shows. */
-const SHORT_TEXT = 8192
-
-export const isLong = (text: string): boolean => new TextEncoder().encode(text).length > SHORT_TEXT
-
-/**
- * Whether a site may hide a message that it has confirmed: older releases keep a longer text until their
- * upgrade. A receipt by a person there proves that it is shown.
- */
-export function mayHide(site: number, text: string, receipts: Iterable<number>): boolean {
-  return isLong(text) && ![...receipts].some((recipient) => siteOf(recipient) === site)
 }
 
 export const carriageLevel: Record<CarriageWord, Level> = {

@@ -4,30 +4,19 @@ import * as way from '../thin/way_texts'
 const lineageZh = {
   degraded: {
     rehearsal: '恢复验证副本', twin_site: '本站有副本在运行', twin_neighbour: '其他站点有副本在运行',
-    not_followed: '其他站点不认本服务器', ops_missing: '有站点的消息没有收到',
+    not_followed: '其他站点不认本服务器',
   },
   notice: {
     degraded_rehearsal: '没有连接任何站点、终端和网关。值班请回到真实站点。',
-    degraded_twin_site: '请立即通知运维。较早版本的站点发给副本的消息不会补发，请电话核对。',
-    degraded_ops_missing: '其中可能有求救，且不会补发。请查看是哪个站点，电话核对，并通知运维。',
+    degraded_twin_site: '请立即通知运维。',
     degraded_twin_neighbour: '本站只与其中一个通信。请立即通知运维，重要事项请电话核实。',
     degraded_not_followed: '这里收不到它们的消息和求救。请立即通知运维，并改用电话联系。',
   },
-  release: '版本 {release}（集群版本 {n}）', earlier: '较早版本（集群版本不低于 {n}）',
+  release: '版本 {release}（集群版本 {n}）',
   unnamed: '集群版本 {n}',
-  unknown: '版本不明，可能是旧版本', unshown: '对方的版本可能看不到：{list}', messages: '长消息 {n} 条',
-  reports: '信息报告 {n} 份', warnings: '预警 {n} 条',
+  unknown: '尚未告知版本',
   rivals: '该站点有副本：本站只与 {followed} 通信，已拒绝 {rivals}。', our_rivals: '该站点发现本站有副本：{rivals}。',
-  missing: '该站点发出的 {n} 项内容（消息、求救或回执）没有到达，可能被本站从备份恢复的副本收走了。',
-  settle: '对方版本较早，不会补发：请电话问清最近发过什么，请其重发。',
-  settle_command: '之后由管理员在服务器上执行：guantong site settle {site}',
   decide: '请管理员核实后在服务器上执行：guantong site follow {site} 保留的那一个的编号',
-  before: {
-    message: '{names} 可能是旧版本，看不到这么长的消息。请分成几条发送，每条不超过 2700 字。',
-    warning: '{names} 可能是旧版本，不显示预警。若在预警区域内，其值班员会收到一条特急消息，但不会自动叫应，'
-      + '请电话确认。',
-    report: '{names} 可能是旧版本，看不到信息报告。签发后请同时电话报告，或打印传真。',
-  },
 }
 
 export const zh = {
@@ -86,35 +75,19 @@ const lineageEn: typeof lineageZh = {
   degraded: {
     rehearsal: 'Rehearsal of a restore', twin_site: 'A copy of this site is running',
     twin_neighbour: 'A copy of another site is running', not_followed: 'Other sites refuse this server',
-    ops_missing: 'Messages of another site are missing',
   },
   notice: {
     degraded_rehearsal: 'This copy has no sites, terminals or gateways. Go to the real site for duty.',
-    degraded_twin_site: 'Tell operations now. Older sites don’t repeat what the copy has taken: ask them by telephone.',
-    degraded_ops_missing: 'They may include SOS alerts, and won’t be sent again. Telephone that site, and tell operations.',
+    degraded_twin_site: 'Tell operations now.',
     degraded_twin_neighbour: 'We talk to only one of the two. Tell operations now, and confirm what matters by telephone.',
     degraded_not_followed: 'Their messages and SOS alerts don’t come here. Tell operations now, and use the telephone.',
   },
-  release: 'release {release} (cluster version {n})', earlier: 'an earlier release (cluster version {n} or later)',
+  release: 'release {release} (cluster version {n})',
   unnamed: 'cluster version {n}',
-  unknown: 'release unknown, perhaps old', unshown: 'Its release may not show: {list}',
-  messages: '{n} long text | {n} long texts',
-  reports: '{n} report | {n} reports', warnings: '{n} warning | {n} warnings',
+  unknown: 'release not told yet',
   rivals: 'This site has a copy: we talk only to {followed}, and refuse {rivals}.',
   our_rivals: 'This site hears a copy of ours: {rivals}.',
-  missing: 'Messages, SOS alerts or receipts that it sent and that never arrived: {n}. A restored copy of this site '
-    + 'may have taken them.',
-  settle: 'Its release does not send them again: ask by telephone what it has sent lately, and have that repeated.',
-  settle_command: 'Then an administrator runs on the server: guantong site settle {site}',
   decide: 'An administrator checks, then runs on the server: guantong site follow {site} INCARNATION-TO-KEEP',
-  before: {
-    message: '{names} may run an old release, which does not show so long a text. '
-      + 'Send it in parts of at most 2700 characters.',
-    warning: '{names} may run an old release, which shows no warnings. '
-      + 'If it is in the area, its dispatchers get a flash message, but nobody is called: confirm by telephone.',
-    report: '{names} may run an old release, which shows no reports. '
-      + 'After signing, also telephone, or print and fax it.',
-  },
 }
 
 export const en: typeof zh = {

@@ -1,12 +1,11 @@
 <script setup lang="ts">
-import { computed, watch } from 'vue'
+import { computed } from 'vue'
 import { tallyOf, type UnreachedLine } from '../delivery/delivery'
 import type { Notice, NoticeInfo, Recipient } from '../wire/types'
 import DeliverySummary from '../delivery/DeliverySummary.vue'
 import { useGateways } from '../gateways/store'
 import LaterOrders from '../groups/LaterOrders.vue'
 import { useSession } from '../session/store'
-import { useSites } from '../sites/store'
 import { attempt } from '../ui/fault'
 import { now } from '../ui/time'
 import { deliveryOf, endedThere, stateOfOutlet, stateOfSite, withheld } from './delivery'
@@ -78,12 +77,6 @@ const unreachedPeople = computed(() => [
 const unreachedOutlets = computed(() => outlets.value.filter((o) => stateOfOutlet(o) === 'unreachable').map(unreachedOutlet))
 /** If this notice is an all-clear: a later warning that is still in force, and so has overtaken it. */
 const newerWarningID = computed(() => info.value?.newer?.[0])
-/** Sites with an older cluster version send an all-clear even if a newer warning has overtaken it. */
-const WITHHOLDS_SINCE_VERSION = 10
-const olderSites = computed(() => useSites().list
-  .filter((s) => props.notice.below?.includes(s.site) && (s.cluster_version ?? 0) < WITHHOLDS_SINCE_VERSION)
-  .map((s) => s.name).join('、'))
-watch(newerWarningID, (id) => { if (id && !useSites().loaded) void useSites().load() }, { immediate: true })
 /** The usual advice is to pass a notice on, which may be fatal for an all-clear that a danger has followed. */
 function withAdvice(lines: UnreachedLine[]): UnreachedLine[] {
   const caution = ordersAfter(props.notice).length ? 'ordered_since' : newerWarningID.value && 'overtaken'
@@ -111,7 +104,6 @@ function open(who: UnreachedLine): void {
     <LaterOrders v-if="info?.order" :order="info.order" />
     <p v-if="newerWarningID" class="bad" data-testid="notice-overtaken">
       <b>{{ $t('warnings.overtaken') }}</b>
-      <b v-if="olderSites">{{ $t('warnings.older_all_clear', { sites: olderSites }) }}</b>
       <button class="small" @click="attempt(() => warnings.show(newerWarningID!))">{{ $t('warnings.show_newer') }}</button>
     </p>
     <p v-if="listMissing" class="warn" :data-delivery-worst="info?.cause ? 'unreachable' : 'waiting'">

@@ -7,7 +7,6 @@ import { useSession } from '../session/store'
 import CallTime from '../lines/CallTime.vue'
 import { unlessHeld, useHeldForms } from '../signoff/held'
 import { useSignoffs } from '../signoff/store'
-import OlderSites from '../sites/OlderSites.vue'
 import { useSites } from '../sites/store'
 import { datesAreValid } from '../ui/dates'
 import DateField from '../ui/DateField.vue'
@@ -153,7 +152,6 @@ async function discard(): Promise<void> {
         <label class="field"><span>{{ $t('warnings.form.issuer') }}</span><input v-model="form.issuer" :placeholder="session.site?.name" /></label>
       </section>
     </div>
-    <OlderSites what="warning" />
     <footer class="panel row">
       <button data-testid="warning-discard" @click="discard">{{ $t('warnings.form.discard') }}</button>
       <b v-if="exercise" class="drill">{{ $t('warnings.exercise') }}</b>

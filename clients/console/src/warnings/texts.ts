@@ -32,7 +32,6 @@ const warningsZh = {
   unchecked: '短信网关 {names} 的答复无法核对：“已发出”的短信可能已被拒收，请电话核实',
   unreported: '{n} 人还没有送达回执，可能关机或没有信号：{names}。请电话核实或派人上门',
   overtaken: '另有同类预警仍在生效。在该预警范围内，不要再转告解除。若发布单位确认它也已结束，请手动解除它。', show_newer: '查看该预警',
-  older_all_clear: '{sites} 是旧版本，仍会向当地人员发出解除。请核对该预警的灾种和范围；如涉及当地，立即电话更正。',
   withheld: '另有 {n} 人在仍生效的预警范围内，不再告知解除',
   unreached: {
     no_address: '通讯录里没有号码', offline: '不在线或没有回执，也没有手机号', no_gateway: '没有可用的短信和外线电话',
@@ -48,7 +47,6 @@ const warningsZh = {
     replaced_there: '该站点已更新或延期此预警，这里看不到之后的叫应情况',
     other_parent: '该站点已改挂其他上级，收不到本站发布的预警',
     expired_there: '按该站点的时钟，到达时已过期，没有通知任何人（时钟可能不准）',
-    flash_sent: '可能是旧版本：已改发特急消息，还没有人读', flash_read: '旧版本：特急消息已读，但不会自动叫应',
   },
   advice: {
     no_address: '请派人上门，并补登号码', offline: '请用电台呼叫或派人上门', no_gateway: '请用自己的手机联系',
@@ -287,8 +285,6 @@ const warningsEn: typeof warningsZh = {
   unreported: 'No delivery report for {n} (the mobile may be off): {names}. Call them or send somebody',
   overtaken: 'Another warning of this kind is in force. Give no all-clear in its area. Lift it if its issuer says so.',
   show_newer: 'Show it',
-  older_all_clear: '{sites}: an older release still gives the all-clear. '
-    + 'Check that warning’s hazard and area, and telephone at once if it applies there.',
   withheld: 'Still under that warning, and given no all-clear: {n}',
   only_some: 'Only {n} named here. The People tab has everybody.',
   without_silent: 'The people of {n} unreached site is not counted | The people of {n} unreached sites are not counted',
@@ -311,8 +307,6 @@ const warningsEn: typeof warningsZh = {
     replaced_there: 'the site has updated or extended the warning; its later calls are not shown here',
     other_parent: 'it has another parent site, and takes no warnings from this one',
     expired_there: 'expired on arrival by its clock, which may be wrong: nobody there was told',
-    flash_sent: 'perhaps an old release: sent as a flash message, not read yet',
-    flash_read: 'old release: the flash message was read, but nobody is called',
   },
   advice: {
     order_followed: 'Do not announce it: the order stands',

@@ -1,5 +1,5 @@
 import { describe, expect, it, test } from 'vitest'
-import { bearing, carried, isLost, level, mayHide, queued, rate, tree, urgent } from '../../src/sites/condition'
+import { bearing, carried, isLost, level, queued, rate, tree, urgent } from '../../src/sites/condition'
 import type { SiteLink, SiteState } from '../../src/wire/types'
 
 const site = (more: Partial<SiteState>): SiteState => ({
@@ -66,9 +66,4 @@ test('a waiting message shows its furthest known progress', () => {
     progress({ state: 'arrived', handed: 2 }),
     progress({ state: 'evicted' }),
   ]).toEqual(['held', 'planned', 'sending', 'passed', 'taken', 'arrived', 'evicted'])
-})
-
-test('a long text may be hidden at another site until somebody there confirms it', () => {
-  const long = '汛'.repeat(2731) // 8193 octets
-  expect([mayHide(2, long, []), mayHide(2, long, [10001, 30001]), mayHide(2, long, [20001]), mayHide(2, long.slice(1), [])]).toEqual([true, true, false, false])
 })

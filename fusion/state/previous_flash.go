@@ -12,8 +12,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-// NoticeFlash says that a site got a warning as a flash message too, because its release may not show warnings.
-type NoticeFlash struct {
+// noticeFlash says that a site got a warning as a flash message too, because its release may not show warnings.
+type noticeFlash struct {
 	At      Millis       `cbor:"1,keyasint"`
 	Receipt ReceiptState `cbor:"2,keyasint,omitempty"` // the furthest receipt of anybody there; 0: none
 }
@@ -25,9 +25,6 @@ type flashRoute struct {
 	Unit  fusion.Number `cbor:"1,keyasint,omitempty"`
 	Group fusion.Number `cbor:"2,keyasint,omitempty"`
 }
-
-// WarningAuthor names the unit that writes a site's warnings where they go as messages.
-const WarningAuthor = "预警发布" // "warning issuer"
 
 const (
 	flashGroupName = "预警通知" // "warning notices"
@@ -48,7 +45,7 @@ func flashID(id fusion.ID, route int) fusion.ID {
 // sendAsFlash sends a warning as a flash message to those of the sites that aren't known to show warnings.
 func (c *change) sendAsFlash(n Notice, sites []fusion.Site) {
 	sites = slices.DeleteFunc(slices.Clone(sites), func(s fusion.Site) bool {
-		return releaseOf(c, s).ShowsWarnings() && !c.continuesFlash(n, s)
+		return assumedRelease(c, s).ShowsWarnings() && !c.continuesFlash(n, s)
 	})
 	if len(sites) == 0 || n.Warning == nil || !c.tracksReleases() {
 		return
@@ -62,7 +59,7 @@ func (c *change) sendAsFlash(n Notice, sites []fusion.Site) {
 			to, err = c.shareFlashGroup(route.Group, sites)
 		}
 		if err != nil {
-			return // this must not stop the warning; without a NoticeFlash the site is shown as not reached
+			return // this must not stop the warning; without a noticeFlash the site is shown as not reached
 		}
 		c.sendFlash(n, route, flashID(n.ID, i), to)
 		sites = slices.DeleteFunc(sites, func(s fusion.Site) bool { return slices.Contains(to, s) })
@@ -133,7 +130,7 @@ func (c *change) sendFlash(n Notice, route flashRoute, id fusion.ID, to []fusion
 	x := messageOp{From: route.Unit, To: []fusion.Number{route.Group}, Text: flashText(n)}
 	c.send(ledger.Letter{Op: o, About: flashRef(n.ID)}, x, to)
 	for _, s := range to {
-		c.Save(flashKey(n.ID, s), NoticeFlash{At: c.at()})
+		c.Save(flashKey(n.ID, s), noticeFlash{At: c.at()})
 	}
 }
 
@@ -191,7 +188,7 @@ func beijingTime(t time.Time) string { return t.In(warning.Beijing()).Format("1�
 func (c *change) takeFlashReceipt(message fusion.ID, from fusion.Site, state ReceiptState) bool {
 	for i := 0; kv.Has(c, flashRouteKey(i)); i++ {
 		n, _ := kv.Get[Notice](c, noticeKey(flashID(message, i)))
-		if f, there := kv.Get[NoticeFlash](c, flashKey(n.ID, from)); there {
+		if f, there := kv.Get[noticeFlash](c, flashKey(n.ID, from)); there {
 			f.Receipt = max(f.Receipt, state)
 			c.Save(flashKey(n.ID, from), f)
 			c.emit("notice", n.ID.String(), n)
@@ -199,9 +196,4 @@ func (c *change) takeFlashReceipt(message fusion.ID, from fusion.Site, state Rec
 		}
 	}
 	return false
-}
-
-// NoticeFlash returns how far a warning has come at a site as a flash message, and whether it was sent so.
-func (v *View) NoticeFlash(notice fusion.ID, s fusion.Site) (NoticeFlash, bool, error) {
-	return kv.Find[NoticeFlash](v.r, flashKey(notice, s))
 }

@@ -1,0 +1,79 @@
+package state
+
+import (
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion/state/kv"
+)
+
+// A log may be ahead of its state, as after a power cut. Its entries are then applied by today's rules, which this
+// file bends so that what was acknowledged stays so.
+
+// oldLog has the rules of a cluster version before the previous release's.
+type oldLog struct {
+	version   uint32
+	lastExact uint64 // the last event that the earlier program has numbered itself
+}
+
+func replayAt(c *change, version uint32) earlierRules {
+	lastExact, noted := kv.Get[uint64](c, lastExactKey())
+	if !noted {
+		lastExact = c.counters.Event
+		c.Save(lastExactKey(), lastExact)
+	}
+	c.indexNewestRollCalls()
+	return oldLog{version, lastExact}
+}
+
+// indexNewestRollCalls lets today's rules find the old lists. It leaves the command most of its room, or that would be
+// refused as too large, and goes on with the next one.
+func (c *change) indexNewestRollCalls() {
+	isIndexed := func(k kv.Key) bool { return kv.Has(c, rollPlaceKey(k.LastID())) }
+	if oldest := kv.Keys(c, tRollCall.Key(), 1); len(oldest) == 0 || isIndexed(oldest[0]) {
+		return
+	}
+	for _, k := range slices.Backward(kv.Keys(c, tRollCall.Key(), noLimit)) {
+		if c.Written() > kv.MaxWrites/4 {
+			return
+		}
+		if !isIndexed(k) {
+			r, _ := kv.Get[RollCall](c, k)
+			c.indexRollCall(r)
+		}
+	}
+}
+
+// Lacks reports whether a rule came after that version.
+func (r oldLog) Lacks(rule laterRule) bool {
+	switch rule {
+	case patchesAreLogged:
+		return r.version < 5
+	case markBeginsExercise:
+		return r.version < 9
+	}
+	return r.version < 10
+}
+
+func revisionsKey() kv.Key { return tRelease.Named("r") }   // a revision in the log → the one that it stands for
+func lastExactKey() kv.Key { return revisionsKey().U64(0) } // no command means revision 0
+
+// Renumber returns the revision that an old command means. Where the numbers have shifted after all, the first
+// command that names one is believed. So none that was acknowledged is refused, and the loser of a race still is.
+func (r oldLog) Renumber(c *change, seen, current uint64) uint64 {
+	if max(seen, current) <= r.lastExact && seen != current {
+		return seen
+	}
+	meant, known := kv.Get[uint64](c, revisionsKey().U64(seen))
+	if !known {
+		c.Save(revisionsKey().U64(seen), current)
+		return current
+	}
+	return meant
+}
+
+// forgetRevisions deletes what Renumber has noted, and reports whether all is gone.
+func (c *change) forgetRevisions() bool {
+	keys := kv.Keys(c, revisionsKey(), maxExpire)
+	c.Delete(keys...)
+	return len(keys) < maxExpire
+}
