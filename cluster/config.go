@@ -13,7 +13,8 @@ import (
 
 	"github.com/guantong-net/guantong/cluster/raftlog"
 	"github.com/guantong-net/guantong/cluster/store"
-	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/apply"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 )
 
 // Config configures a node. Zero fields get the defaults named here.
@@ -64,15 +65,15 @@ type Config struct {
 
 	wrapLog  func(raft.LogStore) raft.LogStore // tests: a disk that fails on demand
 	loadStep func(string)                      // tests: is told each step of loading a snapshot
-	machine  *state.Machine                    // tests: a state machine of another version
+	machine  *apply.Machine                    // tests: a state machine of another version
 	clocks   func() (time.Time, time.Duration) // tests: a wall clock that jumps, and the uptime
 }
 
-func (c *Config) machineOrNew() *state.Machine {
+func (c *Config) machineOrNew() *apply.Machine {
 	if c.machine != nil {
 		return c.machine
 	}
-	return state.New()
+	return rulebook.Current
 }
 
 // Retention says how long things are kept. Zero fields get the defaults.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/guantong-net/guantong/cluster/store"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/apply"
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
@@ -69,7 +70,7 @@ func (n *Node) SavedState() ([]byte, error) {
 }
 
 // OfVersion configures a node with the program of another cluster version.
-func (c Config) OfVersion(m *state.Machine) Config {
+func (c Config) OfVersion(m *apply.Machine) Config {
 	c.machine = m
 	return c
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/guantong-net/guantong/cluster/filesync"
 	"github.com/guantong-net/guantong/cluster/store"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 )
 
 // Files stores files, which commands name by their hash. Package filesync implements it.
@@ -43,7 +43,7 @@ func (n *Node) filesOf(cmd command.Command) ([]string, error) {
 	if n.cfg.Files == nil {
 		return nil, nil
 	}
-	names, err := state.FilesOf(cmd)
+	names, err := rulebook.Current.FilesOf(cmd)
 	if err != nil {
 		return nil, fusion.E(fusion.BadRequest, "bad_command", "%v", err)
 	}
@@ -112,7 +112,7 @@ func heldFiles(view func(func(*store.Tx) error) error) (map[string]bool, error) 
 			if err != nil {
 				return false, fmt.Errorf("read outbox: %w", err)
 			}
-			names, err := state.FilesOf(cmd)
+			names, err := rulebook.Current.FilesOf(cmd)
 			for _, name := range names {
 				held[name] = true
 			}

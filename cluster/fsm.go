@@ -13,7 +13,9 @@ import (
 	"github.com/guantong-net/guantong/cluster/store"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/apply"
 	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 )
 
 // metaApplied is the key under which the store keeps the last applied index.
@@ -22,7 +24,7 @@ const metaApplied = "applied"
 // fsm applies the committed log to the state. It never skips an entry: if it can't apply one, it stops for
 // good. Raft calls it from one goroutine.
 type fsm struct {
-	machine       *state.Machine
+	machine       *apply.Machine
 	store         *store.Store
 	events        *eventLog
 	observeStamp  func(stamp uint64)
@@ -84,7 +86,7 @@ func (f *fsm) applyRange(logs []*raft.Log, out []any) {
 		err = f.transact(logs, out)
 	}
 	// Halving also isolates an unknown command, so that every entry before it is still applied.
-	if len(logs) > 1 && (errors.Is(err, store.ErrTooBig) || errors.Is(err, state.ErrUnknownCommand)) {
+	if len(logs) > 1 && (errors.Is(err, store.ErrTooBig) || errors.Is(err, apply.ErrUnknownCommand)) {
 		half := len(logs) / 2
 		f.applyRange(logs[:half], out[:half])
 		f.applyRange(logs[half:], out[half:])
@@ -156,7 +158,7 @@ type entryResult struct {
 func (f *fsm) applyOne(tx *store.Tx, l *raft.Log) (entryResult, []state.Event, error) {
 	cmd, err := command.Decode(l.Data)
 	if errors.Is(err, command.ErrVersion) || errors.Is(err, command.ErrUnknownField) {
-		err = fmt.Errorf("%w: %w", state.ErrUnknownCommand, err)
+		err = fmt.Errorf("%w: %w", apply.ErrUnknownCommand, err)
 	}
 	if err != nil {
 		return entryResult{}, nil, fmt.Errorf("log entry %d: %w", l.Index, err)
@@ -175,7 +177,7 @@ func (f *fsm) readVersion() error {
 	var version uint32
 	var migrated bool
 	err := f.store.View(func(tx *store.Tx) (err error) {
-		v := state.NewView(tx)
+		v := rulebook.Current.View(tx)
 		if migrated, err = v.Migrated(); err == nil {
 			version, err = v.ClusterVersion()
 		}
@@ -187,13 +189,13 @@ func (f *fsm) readVersion() error {
 	f.version.Store(version)
 	f.migrated.Store(migrated)
 	if version > f.machine.Version() {
-		return f.stop(fmt.Errorf("%w: the site is at cluster version %d, this program knows %d", state.ErrUnknownCommand, version, f.machine.Version()))
+		return f.stop(fmt.Errorf("%w: the site is at cluster version %d, this program knows %d", apply.ErrUnknownCommand, version, f.machine.Version()))
 	}
 	return nil
 }
 
 // outdated reports whether the fsm stopped because the site's cluster version is newer than this program.
-func (f *fsm) outdated() bool { return errors.Is(f.failed(), state.ErrUnknownCommand) }
+func (f *fsm) outdated() bool { return errors.Is(f.failed(), apply.ErrUnknownCommand) }
 
 // Applied is the index of the last entry that is in the state.
 func (f *fsm) Applied() uint64 {
@@ -255,7 +257,7 @@ func readApplied(s *store.Store) (applied, last uint64, err error) {
 		if applied, err = tx.MetaUint(metaApplied); err != nil {
 			return err
 		}
-		last, err = state.NewView(tx).LastEvent()
+		last, err = rulebook.Current.View(tx).LastEvent()
 		return err
 	})
 	return applied, last, err

@@ -10,7 +10,9 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/apply"
 	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 )
 
 const (
@@ -168,7 +170,7 @@ func (n *Node) proposeHeld(ctx context.Context, data []byte) error {
 	switch {
 	case cmd.Type == command.RelayTake && !n.isCopy():
 		return n.proposeUntaken(ctx, cmd)
-	case err == nil || state.ClassOf(cmd) == state.FollowUp:
+	case err == nil || rulebook.Current.ClassOf(cmd) == apply.FollowUp:
 		return nil
 	}
 	return n.reportRefusal(ctx, cmd, err)

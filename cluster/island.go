@@ -12,7 +12,9 @@ import (
 	"github.com/guantong-net/guantong/cluster/provisional"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/apply"
 	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 )
 
 const (
@@ -175,9 +177,9 @@ func (n *Node) applyAlone(cmd command.Command, begin bool) (res state.Result, ap
 
 // isKept reports whether a command must reach the site. A copy's steps mustn't: its original takes its own.
 func (n *Node) isKept(cmd command.Command) bool {
-	class := state.ClassOf(cmd)
+	class := rulebook.Current.ClassOf(cmd)
 	if n.isCopy() {
-		return class == state.Holdable && cmd.Type != command.NoticeFind
+		return class == apply.Holdable && cmd.Type != command.NoticeFind
 	}
 	return class.IsKept()
 }

@@ -18,6 +18,8 @@ import (
 	"github.com/guantong-net/guantong/cluster/store"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/apply"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 	"github.com/guantong-net/guantong/fusion/storage/osdir"
 )
 
@@ -45,7 +47,7 @@ type Node struct {
 	logErr         error     // why they couldn't be opened
 	raft           *raft.Raft
 	transport      *gatedTransport
-	machine        *state.Machine
+	machine        *apply.Machine
 	fsm            *fsm
 	events         *eventLog
 	proposalTokens chan struct{} // holds one token for each proposal under way
@@ -510,7 +512,7 @@ func (n *Node) View(f func(*state.View) error) error {
 
 // viewCommitted is View without what the site hasn't committed.
 func (n *Node) viewCommitted(f func(*state.View) error) error {
-	return n.store.View(func(tx *store.Tx) error { return n.withJumps(f)(state.NewView(tx)) })
+	return n.store.View(func(tx *store.Tx) error { return n.withJumps(f)(rulebook.Current.View(tx)) })
 }
 
 // withJumps lets a query allow for the jumps of this node's clock.

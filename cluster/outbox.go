@@ -16,7 +16,9 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/apply"
 	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 )
 
 const (
@@ -76,7 +78,7 @@ func (n *Node) ProposeOrHold(ctx context.Context, cmd command.Command) (res stat
 }
 
 func (n *Node) mayHold(cmd command.Command) bool {
-	return n.outbox != nil && !state.ClassOf(cmd).NeedsQuorum()
+	return n.outbox != nil && !rulebook.Current.ClassOf(cmd).NeedsQuorum()
 }
 
 func (n *Node) proposeOrHold(
@@ -110,7 +112,7 @@ func (n *Node) proposeOrHold(
 
 // routeHoldable sends a command to the leader, and waits only briefly for one.
 func (n *Node) routeHoldable(ctx context.Context, cmd command.Command, data []byte) (state.Result, error) {
-	if state.ClassOf(cmd) == state.FollowUp {
+	if rulebook.Current.ClassOf(cmd) == apply.FollowUp {
 		if err := n.fsm.handIn.await(ctx); err != nil {
 			return state.Result{}, err
 		}
@@ -121,21 +123,21 @@ func (n *Node) routeHoldable(ctx context.Context, cmd command.Command, data []by
 	if n.cfg.Peers == nil {
 		return n.apply(ctx, data)
 	}
-	return n.routeShown(ctx, data, n.leaderWait(state.ClassOf(cmd)))
+	return n.routeShown(ctx, data, n.leaderWait(rulebook.Current.ClassOf(cmd)))
 }
 
 // hasQuorum asks the leader whether it still has a majority.
 func (n *Node) hasQuorum(ctx context.Context) bool {
-	ctx, cancel := context.WithTimeout(ctx, n.leaderWait(state.Holdable))
+	ctx, cancel := context.WithTimeout(ctx, n.leaderWait(apply.Holdable))
 	defer cancel()
 	_, err := n.readIndex(ctx)
 	return err == nil
 }
 
 // leaderWait is how long a command still waits for a leader. Only people's work is worth an early island.
-func (n *Node) leaderWait(class state.Class) time.Duration {
+func (n *Node) leaderWait(class apply.Class) time.Duration {
 	wait := takeChargeAfter
-	if class == state.Holdable {
+	if class == apply.Holdable {
 		wait = holdAfter
 	}
 	if n.hasLostLeader(wait) {

@@ -13,6 +13,7 @@ import (
 	"github.com/guantong-net/guantong/cluster/forward"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/apply"
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
@@ -179,7 +180,7 @@ func (n *Node) encode(cmd *command.Command) ([]byte, error) {
 		cmd.At = cmp.Or(cmd.At, at)
 	}
 	if err := n.machine.Check(*cmd); err != nil {
-		if errors.Is(err, state.ErrUnknownCommand) {
+		if errors.Is(err, apply.ErrUnknownCommand) {
 			err = fusion.E(fusion.BadRequest, "unknown_field", "%v", err)
 		}
 		return nil, err
@@ -188,7 +189,7 @@ func (n *Node) encode(cmd *command.Command) ([]byte, error) {
 	if len(cmd.Jumps) == 0 { // or another node has dated it
 		cmd.Jumps = state.JumpsFor(*cmd, n.usableJumps())
 	}
-	*cmd = state.WithVerdicts(*cmd)
+	*cmd = apply.WithVerdicts(*cmd)
 	if needed := n.machine.Since(*cmd); needed > current {
 		return nil, fusion.E(fusion.Busy, "not_all_upgraded", "it needs cluster version %d, the site is at %d: "+
 			"upgrade every node, then run guantong upgrade confirm", needed, current)

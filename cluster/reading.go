@@ -5,6 +5,7 @@ import (
 
 	"github.com/guantong-net/guantong/cluster/store"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 )
 
 // Reading is a consistent snapshot of the node's whole state and outbox. Keeping it open blocks nobody.
@@ -48,7 +49,7 @@ func (r *Reading) Point() (index, term uint64) { return r.at.Index, r.at.Term }
 
 // View answers queries from the snapshot.
 func (r *Reading) View(f func(*state.View) error) error {
-	return r.state.View(func(tx *store.Tx) error { return f(state.NewView(tx)) })
+	return r.state.View(func(tx *store.Tx) error { return f(rulebook.Current.View(tx)) })
 }
 
 // EachFile visits the files that the state names, and those of commands in the outbox.

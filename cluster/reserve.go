@@ -4,8 +4,9 @@ import (
 	"sync"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/apply"
 	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 )
 
 const (
@@ -23,13 +24,13 @@ func (n *Node) mayUseReserve(data []byte) bool {
 	if err != nil {
 		return false
 	}
-	use := state.ReserveUseOf(cmd)
-	if use == state.NoReserve || n.checkCritical() != nil {
+	use := rulebook.Current.ReserveUseOf(cmd)
+	if use == apply.NoReserve || n.checkCritical() != nil {
 		return false
 	}
 	share := max(n.guard.Reserve()/reserveShares, minShare)
 	octets := uint64(2*len(data) + commandOverhead) // it is stored twice: in the log and in the state
-	return use == state.WholeReserve || n.shares.take(cmd, octets, share)
+	return use == apply.WholeReserve || n.shares.take(cmd, octets, share)
 }
 
 // mayProposeWithoutFiles reports whether a command is proposed although its files are on too few disks. Nodes

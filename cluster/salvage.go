@@ -10,7 +10,9 @@ import (
 
 	"github.com/guantong-net/guantong/cluster/store"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/apply"
 	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 )
 
 // Salvage describes the commands on a fenced node's disk that its site may lack. A node is fenced when its site
@@ -18,7 +20,7 @@ import (
 type Salvage struct {
 	First, Last uint64            // first and last entry of its log; 0 if it is empty
 	Commands    int               // passed to the callback; a batch that is taken apart counts by its commands
-	Skipped     []command.Command // not proposed again, as they depend on the current state (state.Defining)
+	Skipped     []command.Command // not proposed again, as they depend on the current state (apply.Defining)
 	Held        int               // of Commands, those from its outbox
 	// LostFrom and LostTo are entries that the state has applied but the log no longer holds, so they can't
 	// be proposed again; 0 if none.
@@ -124,7 +126,7 @@ func (n *Node) logMatchesAt(at Point, s *Salvage) bool {
 }
 
 func (s *Salvage) add(cmd command.Command, visit func(command.Command) error) error {
-	switch class := state.ClassOf(cmd); {
+	switch class := rulebook.Current.ClassOf(cmd); {
 	case class.IsKept():
 		s.Commands++
 		cmd.Flags |= command.HandedIn
@@ -143,7 +145,7 @@ func (s *Salvage) add(cmd command.Command, visit func(command.Command) error) er
 			}
 		}
 		return nil
-	case class == state.Defining && len(s.Skipped) < maxSkipped:
+	case class == apply.Defining && len(s.Skipped) < maxSkipped:
 		if len(cmd.Payload) > maxSkippedPayload {
 			cmd.Payload = nil
 		}

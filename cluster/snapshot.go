@@ -10,7 +10,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/guantong-net/guantong/cluster/store"
-	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 )
 
 // A snapshot begins with a line that says what follows. A mark only says that the state is on the disk up to its
@@ -68,7 +68,7 @@ func (f *fsm) restore(r io.ReadCloser) error {
 		return f.stop(err)
 	}
 	if err := f.store.View(func(tx *store.Tx) error {
-		highWater, err := state.NewView(tx).LastHLC()
+		highWater, err := rulebook.Current.View(tx).LastHLC()
 		f.observeStamp(highWater)
 		return err
 	}); err != nil {

@@ -9,7 +9,9 @@ import (
 	"github.com/guantong-net/guantong/cluster"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/apply"
 	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
@@ -18,7 +20,7 @@ const futureCommand command.Type = 900
 
 const nextVersion = state.ClusterVersion + 1
 
-func nextMachine() *state.Machine { return state.Extended(nextVersion, futureCommand) }
+func nextMachine() *apply.Machine { return rulebook.Current.Extended(nextVersion, futureCommand) }
 
 func proposeFutureCommand(t *testing.T, n *cluster.Node) error {
 	t.Helper()

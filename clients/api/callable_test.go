@@ -7,11 +7,12 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 	"github.com/guantong-net/guantong/testbed/rig/memstate"
 )
 
 func TestARollCallCallsPeopleAndTelephonesButNotItsCaller(t *testing.T) {
-	m, mem, n := state.New(), memstate.Memory(), byte(0)
+	m, mem, n := rulebook.Current, memstate.Memory(), byte(0)
 	do := func(typ command.Type, payload any) {
 		t.Helper()
 		n++
@@ -30,7 +31,7 @@ func TestARollCallCallsPeopleAndTelephonesButNotItsCaller(t *testing.T) {
 		do(command.UnitSet, u)
 		do(command.MemberSet, state.Member{Group: 10001, Unit: u.Number, Talk: true})
 	}
-	got, err := callable(state.NewView(mem), 10001, 10101)
+	got, err := callable(rulebook.Current.View(mem), 10001, 10101)
 	if err != nil || !slices.Equal(got, []fusion.Number{10102, 10103}) {
 		t.Errorf("%v, %v", got, err)
 	}

@@ -12,7 +12,7 @@ import (
 	"unicode"
 
 	"github.com/guantong-net/guantong/clients/wire"
-	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 	"github.com/guantong-net/guantong/fusion/talk"
 )
 
@@ -42,7 +42,7 @@ func socketObjects() []any {
 
 // eventObjects gives the object that clients get with each type of event.
 func eventObjects() map[string]any {
-	objects := state.EventObjects()
+	objects := rulebook.Current.EventObjects()
 	objects["own_notice"] = wire.OwnNotice{} // clients get it in place of the stored object
 	delete(objects, "refused")               // no client sees it
 	return objects

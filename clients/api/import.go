@@ -25,6 +25,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/apply"
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
@@ -32,7 +33,7 @@ import (
 type importRoutes struct {
 	base
 	importRules *enrolment.Imports
-	machine     *state.Machine
+	machine     *apply.Machine
 	lines       func() Lines
 	hasher      *identity.Hasher
 	masks       *dispatch.Masks

@@ -8,12 +8,15 @@ import (
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
 type emptyRecord struct{ Record }
 
-func (emptyRecord) View(f func(*state.View) error) error { return f(state.NewView(kv.NewMemory())) }
+func (emptyRecord) View(f func(*state.View) error) error {
+	return f(rulebook.Current.View(kv.NewMemory()))
+}
 
 func TestAnOverloadedNodeShedsOnlyForPhones(t *testing.T) {
 	s, phone := &stormControl{base: base{record: emptyRecord{}}}, &caller{}

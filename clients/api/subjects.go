@@ -7,7 +7,7 @@ import (
 	"github.com/guantong-net/guantong/clients/dutyroom"
 	"github.com/guantong-net/guantong/clients/enrolment"
 	"github.com/guantong-net/guantong/fusion/quota"
-	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 )
 
 // subjects lists every subject with what it is given.
@@ -37,7 +37,7 @@ func (s *Server) peopleSubjects() []declarer {
 		&contactRoutes{base: b, masks: rules.masks, lines: s.lines},
 		&lookupRoutes{base: b, lookups: &dutyroom.Lookups{Commit: b.commit, Record: b.record}},
 		&importRoutes{base: b, lines: s.lines, hasher: d.Hasher, masks: rules.masks, tasks: &s.tasks,
-			machine: state.New(), imports: newImports(),
+			machine: rulebook.Current, imports: newImports(),
 			importRules: &enrolment.Imports{Record: b.record, Secret: s.secret, Emergency: s.emergencyPlan}},
 		&phoneRoutes{base: b, nodes: s.nodes, help: d.Help, phones: rules.phones, counters: s.counters,
 			sessions: d.Sessions, opener: s.opener, book: rules.book, texts: rules.texts,

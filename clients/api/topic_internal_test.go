@@ -10,6 +10,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/dispatch"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 )
 
 // fillFromFew gives each number and text of an object one of a few values, so that they often match the caller's.
@@ -31,11 +32,11 @@ func fillFromFew(v reflect.Value, r *rand.Rand, depth int) {
 }
 
 func TestAnEventWakesEverybodyWhoMaySeeIt(t *testing.T) {
-	rules, record := declared().eventRules, state.NewView(kv.NewMemory())
+	rules, record := declared().eventRules, rulebook.Current.View(kv.NewMemory())
 	alice := &visibility{Actor: &dispatch.Actor{User: state.User{Name: "alice"}, Unit: state.Unit{Number: 10001}},
 		Groups: map[fusion.Number]bool{10002: true}, Helped: []fusion.Number{10003}, Former: []state.FormerMember{{Group: 10004}}}
 	topics := append(topicsOf(alice), topic{user: "alice"}, topic{class: allClients}, topic{class: fullClients})
-	for name, example := range state.EventObjects() {
+	for name, example := range rulebook.Current.EventObjects() {
 		r := rand.New(rand.NewPCG(1, 0))
 		for i := range 200 {
 			object := reflect.New(reflect.TypeOf(example)).Elem()

@@ -7,11 +7,12 @@ import (
 	"github.com/guantong-net/guantong/fusion/dispatch"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 )
 
 func TestEveryEventHasARuleOfVisibility(t *testing.T) {
-	rules, objects := declared().eventRules, state.EventObjects()
-	stranger, record := &visibility{Actor: &dispatch.Actor{}}, state.NewView(kv.NewMemory())
+	rules, objects := declared().eventRules, rulebook.Current.EventObjects()
+	stranger, record := &visibility{Actor: &dispatch.Actor{}}, rulebook.Current.View(kv.NewMemory())
 	for name, object := range objects {
 		if _, err := rules.seen(stranger, record, state.Event{Type: name, Data: object}); errors.Is(err, errNoRule) {
 			t.Errorf("no subject says who may see the event %q with its %T", name, object)

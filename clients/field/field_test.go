@@ -25,6 +25,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/clock"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 	"github.com/guantong-net/guantong/fusion/storage/files"
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
@@ -330,7 +331,7 @@ func TestATextsIDTakesNoOctetsOfAThinBearer(t *testing.T) {
 		t.Errorf("%d messages of 3", len(list))
 	}
 	const incarnation = 1<<32 | 9
-	list, err := state.NewView(d.store.mem).Outgoing(1, incarnation, 0, 10)
+	list, err := rulebook.Current.View(d.store.mem).Outgoing(1, incarnation, 0, 10)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 	"github.com/guantong-net/guantong/testbed/rig/memstate"
 )
 
@@ -22,7 +23,7 @@ func TestTheRecordOfAnEarlierReleaseIsMigratedAtTheStart(t *testing.T) {
 		do(command.MessagePost, state.Message{From: unit, To: []fusion.Number{unit}, Text: "水位上涨", Precedence: fusion.Flash})
 
 		d.start()
-		record := state.NewView(d.store.mem)
+		record := rulebook.Current.View(d.store.mem)
 		if got := must(record.ClusterVersion()); got != state.ClusterVersion || !must(record.Migrated()) {
 			t.Errorf("from version %d: the record is at version %d, or not migrated", version, got)
 		}

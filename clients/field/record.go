@@ -11,9 +11,11 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/apply"
 	"github.com/guantong-net/guantong/fusion/state/clock"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 )
 
 // Store keeps the record. When an Update returns nil, all of it is on the disk. When it fails, nothing took
@@ -27,7 +29,7 @@ type Store interface {
 // is answered. It is safe for concurrent use.
 type Record struct {
 	store     Store
-	machine   *state.Machine
+	machine   *apply.Machine
 	now       func() time.Time
 	random    io.Reader
 	notBefore int64       // ms UTC; the present time can't be earlier
@@ -44,7 +46,7 @@ type Record struct {
 // OpenRecord opens the record, which continues where it stopped. A clock that is earlier than notBefore
 // (ms UTC) is ignored, because boards without a battery start in 1970.
 func OpenRecord(s Store, now func() time.Time, notBefore int64, random io.Reader) (*Record, error) {
-	r := &Record{store: s, machine: state.New(), now: now, notBefore: notBefore, random: random, changed: make(chan struct{})}
+	r := &Record{store: s, machine: rulebook.Current, now: now, notBefore: notBefore, random: random, changed: make(chan struct{})}
 	lastHLC, err := state.Look(r, (*state.View).LastHLC)
 	if err != nil {
 		return nil, fmt.Errorf("open record: %w", err)
@@ -60,7 +62,7 @@ func (r *Record) View(f func(*state.View) error) error {
 		return b
 	}
 	return r.store.View(func(s kv.Reader) error {
-		v := state.NewView(s)
+		v := rulebook.Current.View(s)
 		v.Jumps = r.jumps()
 		return f(v)
 	})

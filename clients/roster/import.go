@@ -8,6 +8,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/duty/dutyroster"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/apply"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/switchboard/emergency"
 )
@@ -31,7 +32,7 @@ type Import struct {
 // Server is what an import needs of the server.
 type Server struct {
 	Record    Record
-	Machine   *state.Machine // tries commands without committing them
+	Machine   *apply.Machine // tries commands without committing them
 	Emergency emergency.Plan
 	Classes   []string // classes of service for telephones
 

@@ -1,6 +1,9 @@
 package filesync
 
-import "github.com/guantong-net/guantong/fusion/state"
+import (
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
+)
 
 // Recorded implements Catalogue with the record.
 type Recorded struct{ state.Record }
@@ -22,7 +25,7 @@ func (c Recorded) Worth(name string) (w Worth, found bool, err error) {
 
 // Follow fetches the files that an event of the record names, if they aren't here.
 func (k *Keeper) Follow(r state.Record, e state.Event) {
-	names, w := state.FilesIn(e)
+	names, w := rulebook.Current.FilesIn(e)
 	for _, name := range names {
 		// Skip a file that is still on its way from another site: no node has it yet.
 		if _, inTransit, err := state.Get(r, (*state.View).Content, name); !inTransit || err != nil {

@@ -6,11 +6,14 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 )
 
 type emptyRecord struct{}
 
-func (emptyRecord) View(f func(*state.View) error) error { return f(state.NewView(kv.NewMemory())) }
+func (emptyRecord) View(f func(*state.View) error) error {
+	return f(rulebook.Current.View(kv.NewMemory()))
+}
 
 func TestTheFilesOfAnEventsObjectAreFetchedAtOnce(t *testing.T) {
 	name := nameOf([]byte("photo"))

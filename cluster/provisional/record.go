@@ -5,12 +5,14 @@ import (
 
 	"github.com/guantong-net/guantong/cluster/store"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/apply"
 	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 )
 
 // Record is a provisional record. Any number of goroutines may read it while one applies commands.
 type Record struct {
-	machine *state.Machine
+	machine *apply.Machine
 	base    *store.Reading
 
 	mu      sync.Mutex
@@ -22,9 +24,9 @@ type Record struct {
 }
 
 // Begin makes a provisional record from a snapshot of the state, which it then owns.
-func Begin(machine *state.Machine, base *store.Reading, random uint32) (*Record, error) {
+func Begin(machine *apply.Machine, base *store.Reading, random uint32) (*Record, error) {
 	r := &Record{machine: machine, base: base, writes: new(writes), changed: make(chan struct{})}
-	if err := r.update(func(l *layer) error { return state.BeginProvisional(l, random) }); err != nil {
+	if err := r.update(func(l *layer) error { return apply.BeginProvisional(l, random) }); err != nil {
 		base.Close()
 		return nil, err
 	}
@@ -77,7 +79,7 @@ func (r *Record) View(f func(*state.View) error) (open bool, _ error) {
 	}
 	defer r.release()
 	return true, r.base.View(func(tx *store.Tx) error {
-		return f(state.NewView(&layer{base: tx, writes: w}))
+		return f(rulebook.Current.View(&layer{base: tx, writes: w}))
 	})
 }
 

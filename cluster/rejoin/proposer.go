@@ -15,6 +15,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 	"github.com/guantong-net/guantong/fusion/storage/files"
 )
 
@@ -41,7 +42,7 @@ const (
 // pushFiles copies the files that a command names to the site, if they are here and complete. A missing file
 // doesn't hold the command back.
 func (p *Proposer) pushFiles(ctx context.Context, cmd command.Command) error {
-	names, _ := state.FilesOf(cmd) // a command that can't be read is refused when it is proposed
+	names, _ := rulebook.Current.FilesOf(cmd) // a command that can't be read is refused when it is proposed
 	for _, name := range names {
 		if _, here := p.Store.Has(name); !here {
 			continue
@@ -90,7 +91,7 @@ func (p *Proposer) Propose(ctx context.Context, cmd command.Command) error {
 
 // describe names a command so that an operator knows what to do again. It shows no field that may be a secret.
 func describe(cmd command.Command) string {
-	words := []string{cmp.Or(state.New().Action(cmd.Type), fmt.Sprint("command of type ", cmd.Type))}
+	words := []string{cmp.Or(rulebook.Current.Action(cmd.Type), fmt.Sprint("command of type ", cmd.Type))}
 	var fields map[any]any
 	_ = command.UnmarshalLoose(cmd.Payload, &fields) // without them the action must do
 	for _, name := range []string{"number", "name", "user", "unit", "group", "site", "node", "id", "revoked", "disabled"} {

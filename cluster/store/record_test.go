@@ -13,6 +13,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 )
 
 // twins applies the same commands to a store with all its caches, and to a map without any.
@@ -41,7 +42,7 @@ func (w *twins) command(typ command.Type, payload any) command.Command {
 }
 
 func (w *twins) anyCommand() command.Command {
-	v := state.NewView(w.plain)
+	v := rulebook.Current.View(w.plain)
 	unit, group := twinUnits[w.rand.IntN(len(twinUnits))], twinGroups[w.rand.IntN(len(twinGroups))]
 	name, sometimes := fmt.Sprint("名", w.rand.IntN(3)), w.rand.IntN(3) == 0
 	switch w.rand.IntN(7) {
@@ -71,8 +72,8 @@ func (w *twins) apply(fails bool, commands ...command.Command) {
 	plain, failure := w.plain.Clone(), errors.New("the disk is full")
 	err := w.cached.Update(func(tx *store.Tx) error {
 		for _, cmd := range commands {
-			got, gotEvents, err1 := state.New().Apply(tx, cmd, 0)
-			want, wantEvents, err2 := state.New().Apply(plain, cmd, 0)
+			got, gotEvents, err1 := rulebook.Current.Apply(tx, cmd, 0)
+			want, wantEvents, err2 := rulebook.Current.Apply(plain, cmd, 0)
 			if err := errors.Join(err1, err2); err != nil || got != want || !reflect.DeepEqual(gotEvents, wantEvents) {
 				w.Fatalf("command %d: %+v %+v, want %+v %+v (%v)", cmd.Type, got, gotEvents, want, wantEvents, err)
 			}
@@ -95,7 +96,7 @@ func (w *twins) apply(fails bool, commands ...command.Command) {
 
 // answers asks what rights depend on. It then spoils what it was given, as a careless caller would.
 func answers(r kv.Reader) string {
-	v, all := state.NewView(r), ""
+	v, all := rulebook.Current.View(r), ""
 	add := func(x any, err error) { all += fmt.Sprintf("%+v %v\n", x, err) }
 	add(v.Groups())
 	for _, group := range twinGroups {

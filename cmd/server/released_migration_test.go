@@ -15,6 +15,7 @@ import (
 	"github.com/guantong-net/guantong/cluster/store"
 	"github.com/guantong-net/guantong/cmd/internal/repair"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
@@ -93,7 +94,7 @@ func backUp03(t *testing.T) string {
 	var applied uint64
 	noError(t, snapshot.View(func(tx *store.Tx) (err error) {
 		if applied, err = tx.MetaUint("applied"); err == nil {
-			source.About.Cluster, err = state.NewView(tx).ClusterVersion()
+			source.About.Cluster, err = rulebook.Current.View(tx).ClusterVersion()
 		}
 		return err
 	}))

@@ -7,11 +7,12 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 	"github.com/guantong-net/guantong/testbed/rig/memstate"
 )
 
 func TestADeviceHasNoneOfItsUsersRightsAndARevokedUnitDoesNotAct(t *testing.T) {
-	machine, store, n := state.New(), memstate.Memory(), byte(0)
+	machine, store, n := rulebook.Current, memstate.Memory(), byte(0)
 	do := func(typ command.Type, payload any) {
 		t.Helper()
 		n++
@@ -28,7 +29,7 @@ func TestADeviceHasNoneOfItsUsersRightsAndARevokedUnitDoesNotAct(t *testing.T) {
 	do(command.UnitSet, state.Unit{Number: 10102, Name: "乙", Kind: state.PersonUnit, Revoked: true})
 	do(command.UserSet, state.UserChange{User: state.User{Name: "wang", Unit: 10101, Roles: []fusion.Role{fusion.Dispatcher}},
 		Secret: &state.UserSecret{Name: "wang", Password: "$argon2id$1"}})
-	v, device := state.NewView(store), fusion.ID{9}
+	v, device := rulebook.Current.View(store), fusion.ID{9}
 	if a, err := ForUser(v, "wang"); err != nil || !a.SeesAll() || a.OnPhone() {
 		t.Errorf("the user is %+v, %v", a, err)
 	}

@@ -18,9 +18,11 @@ import (
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/apply"
 	"github.com/guantong-net/guantong/fusion/state/clock"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 	"github.com/guantong-net/guantong/fusion/warning"
 	"github.com/guantong-net/guantong/testbed/rig/memstate"
 )
@@ -37,7 +39,7 @@ type site struct {
 	jumps       func() clock.Jumps
 
 	recordMu sync.Mutex
-	machine  *state.Machine
+	machine  *apply.Machine
 	memory   *kv.Memory
 	nodes    []*node
 
@@ -61,7 +63,7 @@ type output struct {
 
 func newCounty(t *testing.T) *site {
 	severe := []warning.Colour{warning.Red, warning.Orange}
-	s := &site{t: t, machine: state.New(), memory: memstate.Memory(), began: time.Now(), cfg: notify.Config{
+	s := &site{t: t, machine: rulebook.Current, memory: memstate.Memory(), began: time.Now(), cfg: notify.Config{
 		PageWait: 30 * time.Second, Lines: 2, Ring: 40 * time.Second, Texts: 16, TextExpiry: true, Lists: notify.Times{Overdue: 15 * time.Minute},
 		Rules: []notify.Rule{
 			{Colours: severe, Duties: []string{"*"}, Confirm: true, Times: notify.Times{Unread: 3 * time.Minute, Read: 8 * time.Minute, Overdue: 15 * time.Minute}},
@@ -83,7 +85,7 @@ func (s *site) now() time.Time { return time.Now().Add(time.Duration(s.skew.Load
 func (s *site) View(f func(*state.View) error) error {
 	s.recordMu.Lock()
 	defer s.recordMu.Unlock()
-	return f(state.NewView(s.memory))
+	return f(rulebook.Current.View(s.memory))
 }
 
 func (s *site) apply(t command.Type, id fusion.ID, payload any) error {

@@ -13,6 +13,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/queue"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 )
 
 // A content is an attachment or a recording: a file beside the record, named by its hash.
@@ -165,7 +166,7 @@ func (r *Relay) referencedBy(owed []queue.Key) (list []missingContent, err error
 			if err != nil {
 				return err
 			}
-			names, err := state.ContentsOf(&x)
+			names, err := rulebook.Current.ContentsOf(&x)
 			if err != nil {
 				return err
 			}

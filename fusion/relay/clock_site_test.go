@@ -18,6 +18,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
@@ -81,7 +82,7 @@ func startClockSite(t *testing.T, self fusion.Site, ahead time.Duration, tellsTi
 func (s *clockSite) View(f func(*state.View) error) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return f(state.NewView(s.mem))
+	return f(rulebook.Current.View(s.mem))
 }
 
 func (s *clockSite) WriteAs(ctx context.Context, t command.Type, id fusion.ID, by, _ string, payload any) error {

@@ -23,6 +23,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 	"github.com/guantong-net/guantong/fusion/storage/files"
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 	"github.com/guantong-net/guantong/testbed/rig/memstate"
@@ -92,7 +93,7 @@ func startRow(t *testing.T, n int) *siteRow {
 	row := &siteRow{t: t, records: make([]*record, n), relays: make([]*relay.Relay, n), disks: make([]disk, n), dirs: make([]string, n), stop: make([]func(), n)}
 	for i := range n {
 		self := fusion.Site(i + 1)
-		r := &record{site: self, mem: memstate.Memory(), machine: state.New(), changed: make(chan struct{})}
+		r := &record{site: self, mem: memstate.Memory(), machine: rulebook.Current, changed: make(chan struct{})}
 		row.records[i], row.dirs[i] = r, t.TempDir()
 		r.do(t, command.SiteSet, state.Site{Number: self, Name: "站", Realm: "guantong", Incarnation: 1<<32 | uint64(self)})
 		r.do(t, command.UnitSet, state.Unit{Number: fusion.NewNumber(self, 1), Name: "终端", Kind: state.PersonUnit})

@@ -15,6 +15,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 	"github.com/guantong-net/guantong/testbed/rig/memstate"
 )
@@ -35,7 +36,7 @@ func startCutTerminal(t *testing.T, texts *relay.Texts) *cutTerminal {
 	t.Cleanup(func() { stop(); running.Wait() })
 	sites := []fusion.Site{1, team.Terminal()}
 	for i, self := range sites {
-		r := &record{site: self, mem: memstate.Memory(), machine: state.New(), changed: make(chan struct{})}
+		r := &record{site: self, mem: memstate.Memory(), machine: rulebook.Current, changed: make(chan struct{})}
 		r.do(t, command.SiteSet, state.Site{Number: self, Name: "站", Realm: "guantong", Incarnation: 1 << 32})
 		r.do(t, command.UnitSet, state.Unit{Number: team, Name: "山口", Kind: state.TerminalUnit})
 		r.do(t, command.PeerSet, peerOf(t, sites[1-i]))

@@ -19,8 +19,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/relay/queue"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/apply"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 	"github.com/guantong-net/guantong/testbed/rig/memstate"
 )
@@ -34,7 +36,7 @@ type record struct {
 	mu       sync.Mutex
 	site     fusion.Site
 	mem      *kv.Memory
-	machine  *state.Machine
+	machine  *apply.Machine
 	seq      uint64
 	changed  chan struct{}
 	noQuorum bool
@@ -45,7 +47,7 @@ type record struct {
 func (r *record) now() time.Time { return time.Now().Add(time.Duration(r.ahead.Load())) }
 
 func newRecord(t *testing.T, self, other fusion.Site) *record {
-	r := &record{site: self, mem: memstate.Memory(), machine: state.New(), changed: make(chan struct{})}
+	r := &record{site: self, mem: memstate.Memory(), machine: rulebook.Current, changed: make(chan struct{})}
 	r.do(t, command.SiteSet, state.Site{Number: self, Name: "站", Realm: "guantong", Incarnation: 1<<32 | uint64(self)})
 	r.do(t, command.UnitSet, state.Unit{Number: fusion.NewNumber(self, 1), Name: "终端", Kind: state.PersonUnit})
 	r.do(t, command.PeerSet, state.Peer{Site: other, Name: "站", CA: []byte{1}, Key: ed25519.PrivateKey(siteKey(other)).Public().(ed25519.PublicKey), Box: boxKey(t, other).PublicKey().Bytes()})
@@ -73,7 +75,7 @@ func (r *record) View(f func(*state.View) error) error {
 	r.mu.Lock()
 	mem := r.mem.Clone()
 	r.mu.Unlock()
-	return f(state.NewView(mem))
+	return f(rulebook.Current.View(mem))
 }
 
 func (r *record) Command(typ command.Type, id fusion.ID, by string, payload any) (command.Command, error) {
@@ -111,7 +113,7 @@ func (r *record) Wait(ctx context.Context, after uint64) error {
 	for {
 		r.mu.Lock()
 		changed := r.changed
-		last, err := state.NewView(r.mem).LastEvent()
+		last, err := rulebook.Current.View(r.mem).LastEvent()
 		r.mu.Unlock()
 		if err != nil || last > after {
 			return err

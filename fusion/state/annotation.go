@@ -1,6 +1,8 @@
 package state
 
 import (
+	"bytes"
+	"cmp"
 	"math"
 	"slices"
 	"strconv"
@@ -8,35 +10,11 @@ import (
 	"unicode/utf8"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/relay/op"
-	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/ledger"
+	"github.com/guantong-net/guantong/fusion/state/refuse"
+	"github.com/guantong-net/guantong/fusion/state/table"
 )
-
-// annotationSubject declares what people draw on the map. See Annotations in DESIGN.md.
-func annotationSubject() subject {
-	return subject{
-		commands: commands{
-			command.AnnotationSet: onCommand[AnnotationChange]{
-				run: (*change).setAnnotation, audit: "annotation.set", class: Holdable,
-			},
-			command.AnnotationDelete: onCommand[IDKey]{
-				run: (*change).deleteAnnotation, audit: "annotation.delete",
-				class: Holdable,
-			},
-		},
-		events: events{"annotation": eventOf[Annotation]},
-		ops: ops{
-			op.AnnotationChanged: onOp[annotationOp]{thin: op.Later, fromSite: (*change).takeAnnotation},
-			op.AnnotationRefused: onOp[annotationRefusalOp]{
-				thin: op.Later, fromSite: (*change).takeAnnotationRefusal,
-			},
-		},
-		again:     resenders{"annotation": resend(annotationKey, (*change).annotationAgain)},
-		lifetimes: retainBy(currentTime, (*change).endAnnotations, obsoleteAnnotations),
-		retention: retainBy(deletedAnnotationAge, (*change).forgetAnnotations, forgettableAnnotations),
-	}
-}
 
 // Annotation (标绘) is a point, a line, an arrow or an area that every console shows on its map.
 type Annotation struct {
@@ -57,7 +35,7 @@ func (a Annotation) IsForAll() bool { return len(a.Only) == 0 }
 
 // HidesFromSome reports whether somebody who saw an earlier version may not see this one.
 func (a Annotation) HidesFromSome(old Annotation) bool {
-	return old.shown() && !a.IsForAll() && (old.IsForAll() || len(without(old.Only, a.Only...)) > 0)
+	return old.Shown() && !a.IsForAll() && (old.IsForAll() || len(Without(old.Only, a.Only...)) > 0)
 }
 
 // AnnotationChange makes an annotation, or replaces its shape.
@@ -67,104 +45,19 @@ type AnnotationChange struct {
 	Real  bool            `json:"real,omitempty"` // a new one is no part of the present exercise
 }
 
-// shown is false for a deleted annotation, which has no shape.
-func (a Annotation) shown() bool { return len(a.Points) > 0 }
+// Shown is false for a deleted annotation, which has no shape.
+func (a Annotation) Shown() bool { return len(a.Points) > 0 }
 
-func (a Annotation) auditTarget() string { return strings.TrimSpace(a.ID.String() + " " + a.Text) }
-
-// setAnnotation keeps a drawing's addressees, unless it becomes a danger zone or a pin: those concern everybody.
-func (c *change) setAnnotation(x AnnotationChange) error {
-	stored, _ := kv.Get[storedAnnotation](c, annotationKey(x.ID))
-	if old := stored.Latest.Annotation; old.shown() && !x.Shape.Danger && x.Shape.About == "" {
-		return c.putAnnotation(x, old.Only, false)
-	}
-	return c.putAnnotation(x, nil, false)
-}
-
-// putAnnotation keeps a known annotation's mark of an exercise, unless markAnew is set.
-func (c *change) putAnnotation(x AnnotationChange, only []fusion.Number, markAnew bool) error {
-	c.target = x.ID.String()
-	if x.ID.IsZero() {
-		return bad("bad_id", "an annotation's ID is not zero")
-	}
-	if err := x.Shape.Check(); err != nil {
-		return err
-	}
-	stored, known := kv.Get[storedAnnotation](c, annotationKey(x.ID))
-	old := stored.Latest.Annotation
-	a := Annotation{ID: x.ID, AnnotationShape: x.Shape, Site: old.Site, Exercise: old.Exercise, Only: only}
-	if !known {
-		a.Site = c.self().Number
-	}
-	if !known || markAnew {
-		if a.Exercise = c.self().Exercise; x.Real {
-			a.Exercise = ""
-		}
-	}
-	if a.About != "" && a.About != old.About {
-		if err := c.markPin(&a); err != nil {
-			return err
-		}
-	}
-	c.target = a.auditTarget()
-	if !c.hasRoomFor(a, old) {
-		return conflict("too_many_annotations", "the map holds %d annotations with %d points in all: delete some first",
-			MaxAnnotations, maxPointsOfAnnotations)
-	}
-	c.reviseAnnotation(stored, a)
-	return nil
-}
-
-// markPin makes a pin as real as the thing that it locates. Sites and cameras are always real.
-func (c *change) markPin(a *Annotation) error {
-	id, ofIncident := a.incident()
-	if !ofIncident {
-		a.Exercise = ""
-		return nil
-	}
-	x, err := c.incident(id)
-	a.Exercise = x.Exercise
-	return err
-}
-
-// deleteAnnotation also succeeds if somebody else has just deleted it.
-func (c *change) deleteAnnotation(k IDKey) error {
-	c.target = k.ID.String()
-	stored, known := kv.Get[storedAnnotation](c, annotationKey(k.ID))
-	if !known {
-		return errNoAnnotation(k.ID)
-	}
-	if a := stored.Latest.Annotation; a.shown() {
-		c.target = a.auditTarget()
-		c.eraseAnnotation(stored)
-	}
-	return nil
-}
-
-func errNoAnnotation(id fusion.ID) error {
-	return missing("annotation_unknown", "no annotation %s", id)
-}
-
-func (c *change) eraseAnnotation(stored storedAnnotation) {
-	a := stored.Latest.Annotation
-	a.AnnotationShape = AnnotationShape{}
-	c.reviseAnnotation(stored, a)
-}
-
-// reviseAnnotation stores a change that was made at this site, and sends it to the others.
-func (c *change) reviseAnnotation(stored storedAnnotation, a Annotation) {
-	a.By, a.At = c.personName(), c.at()
-	next := annotationVersion{Annotation: a, Order: max(c.at(), stored.Latest.Order+1), Command: c.cmd.ID}
-	c.adoptVersion(&stored, next)
-	c.saveAndSendAnnotation(stored, annotationAudience(c, stored))
+func ErrNoAnnotation(id fusion.ID) error {
+	return refuse.Missing("annotation_unknown", "no annotation %s", id)
 }
 
 // Annotations lists the annotations of all sites, by ID.
 func (v *View) Annotations() ([]Annotation, error) {
-	stored, err := all[storedAnnotation](v, annotationsKey())
+	stored, err := all[StoredAnnotation](v, AnnotationsKey())
 	list := []Annotation{}
 	for _, x := range stored {
-		if a := x.Latest.Annotation; a.shown() {
+		if a := x.Latest.Annotation; a.Shown() {
 			list = append(list, a)
 		}
 	}
@@ -173,9 +66,9 @@ func (v *View) Annotations() ([]Annotation, error) {
 
 // Annotation returns an annotation.
 func (v *View) Annotation(id fusion.ID) (Annotation, error) {
-	stored, _, err := kv.Find[storedAnnotation](v.r, annotationKey(id))
-	if err == nil && !stored.Latest.Annotation.shown() {
-		return Annotation{}, errNoAnnotation(id)
+	stored, _, err := kv.Find[StoredAnnotation](v.r, AnnotationKey(id))
+	if err == nil && !stored.Latest.Annotation.Shown() {
+		return Annotation{}, ErrNoAnnotation(id)
 	}
 	return stored.Latest.Annotation, err
 }
@@ -210,7 +103,7 @@ const (
 func AboutIncident(id fusion.ID) string { return "incident:" + id.String() }
 
 // AboutSite returns the About of a site's pin.
-func AboutSite(s fusion.Site) string { return "site:" + siteName(s) }
+func AboutSite(s fusion.Site) string { return "site:" + SiteName(s) }
 
 // Check refuses a shape that can't be drawn, or exceeds a limit.
 func (s AnnotationShape) Check() error {
@@ -218,18 +111,18 @@ func (s AnnotationShape) Check() error {
 	colours := []string{"", "red", "orange", "blue", "green"}
 	switch {
 	case !s.pointsFitKind():
-		return bad("bad_annotation_shape", "a point has 1 location, a line or an arrow 2 to %[1]d, an area 3 to %[1]d",
+		return refuse.Bad("bad_annotation_shape", "a point has 1 location, a line or an arrow 2 to %[1]d, an area 3 to %[1]d",
 			MaxAnnotationPoints)
 	case slices.ContainsFunc(s.Points, func(p AnnotationPoint) bool { return !p.onEarth() }):
-		return bad("bad_position", "a location is a latitude and a longitude in WGS 84 degrees")
-	case !printable(s.Text, MaxAnnotationText*utf8.UTFMax) || utf8.RuneCountInString(s.Text) > MaxAnnotationText:
-		return bad("bad_annotation_text", "the text is one line of at most %d characters", MaxAnnotationText)
+		return refuse.Bad("bad_position", "a location is a latitude and a longitude in WGS 84 degrees")
+	case !Printable(s.Text, MaxAnnotationText*utf8.UTFMax) || utf8.RuneCountInString(s.Text) > MaxAnnotationText:
+		return refuse.Bad("bad_annotation_text", "the text is one line of at most %d characters", MaxAnnotationText)
 	case !slices.Contains(symbols, s.Symbol), !slices.Contains(colours, s.Colour), s.Symbol != "" && s.Kind != "point":
-		return bad("bad_annotation_style", "the symbol or the colour is unknown, or the symbol is not on a point")
+		return refuse.Bad("bad_annotation_style", "the symbol or the colour is unknown, or the symbol is not on a point")
 	case s.Danger && s.Kind != "area":
-		return bad("bad_annotation_shape", "only an area can be a danger zone")
+		return refuse.Bad("bad_annotation_shape", "only an area can be a danger zone")
 	case s.About != "" && (s.Kind != "point" || !validAbout(s.About)):
-		return bad("bad_annotation_about", "a pin is a point about incident:<ID>, site:<number> or camera:<ID>")
+		return refuse.Bad("bad_annotation_about", "a pin is a point about incident:<ID>, site:<number> or camera:<ID>")
 	}
 	return nil
 }
@@ -263,9 +156,137 @@ func validAbout(about string) bool {
 	return false
 }
 
-// incident returns the incident whose pin this is, if any.
-func (s AnnotationShape) incident() (id fusion.ID, pinned bool) {
+// Incident returns the incident whose pin this is, if any.
+func (s AnnotationShape) Incident() (id fusion.ID, pinned bool) {
 	name, pinned := strings.CutPrefix(s.About, "incident:")
 	id, _ = fusion.ParseID(name) // Check has read it
 	return id, pinned
 }
+
+func AnnotationRef(id fusion.ID) string { return "annotation " + id.String() }
+
+func AnnotationCursorsKey() kv.Key { return table.Annotation.Named("c") }
+
+// IsFor reports whether we send an annotation to a peer.
+func (s StoredAnnotation) IsFor(p Peer, self, parent fusion.Site) bool {
+	a := s.Latest.Annotation
+	inReach := a.Site == self || (s.Up && p.Site == parent) || (s.Down && p.Parent == self)
+	return p.Enrolled() && !p.Site.Terminal() && ((inReach && a.IsForAll()) || slices.Contains(s.Sharers, p.Site))
+}
+
+// AnnotationAudience lists the enrolled sites that get an annotation from us.
+func AnnotationAudience(r kv.Source, stored StoredAnnotation) (sites []fusion.Site) {
+	self, _ := kv.Get[Site](r, table.Site.Key())
+	place, _ := kv.Get[SitePlace](r, PlaceKey())
+	for _, p := range kv.List[Peer](r, table.Peer.Key()) {
+		if stored.IsFor(p, self.Number, place.Parent) {
+			sites = append(sites, p.Site)
+		}
+	}
+	return sites
+}
+
+// ShowsAnnotations reports whether a site is enrolled, and known to read annotations. An older site would
+// keep each change unread, until it had no room left for other ops that must wait.
+func ShowsAnnotations(r kv.Source, s fusion.Site) bool {
+	p, _ := kv.Get[Peer](r, table.Peer.OfSite(s))
+	return p.Enrolled() && !MayRun02(r, s)
+}
+
+// SiteAwaitingAnnotations returns a site whose queued annotations can be sent now, or 0.
+func SiteAwaitingAnnotations(r kv.Source) fusion.Site {
+	for _, k := range kv.Keys(r, AnnotationCursorsKey(), kv.NoLimit) {
+		if ShowsAnnotations(r, k.LastSite()) {
+			return k.LastSite()
+		}
+	}
+	return 0
+}
+
+// OwesAnnotation reports whether an annotation is queued for a site, or waits for its acknowledgement.
+func OwesAnnotation(r kv.Source, s fusion.Site, id fusion.ID) bool {
+	cursor := AnnotationCursorsKey().Site(s)
+	next := kv.IDAt(r, cursor)
+	queued := kv.Has(r, cursor) && bytes.Compare(next[:], id[:]) <= 0
+	return queued || ledger.Waits(r, s, AnnotationRef(id))
+}
+
+// AnnotationSite says whether another site has the version of an annotation that this site has.
+type AnnotationSite struct {
+	Site fusion.Site `json:"site"` // the site's number
+	Name string      `json:"name"` // the site's name
+	Has  bool        `json:"has"`  // it has our version
+	// Why it lacks it is one of: waiting (for a fast link or the acknowledgement), release (it isn't known to
+	// show annotations), full (it had no room), sketch (it has only this danger zone's outline).
+	Why string `json:"why,omitempty"`
+}
+
+// AnnotationSites lists the sites that get an annotation, or its deletion, from this site. It knows nothing of
+// the sites that they pass it on to.
+func (v *View) AnnotationSites(id fusion.ID) ([]AnnotationSite, error) {
+	stored, err := one[StoredAnnotation](v, AnnotationKey(id), "annotation_unknown", "annotation")
+	if err != nil {
+		return nil, err
+	}
+	return kv.Ask(v.r, func(r kv.Source) []AnnotationSite {
+		list := []AnnotationSite{}
+		if a := stored.Latest.Annotation; a.Shown() && !a.IsForAll() {
+			return list
+		}
+		for _, s := range AnnotationAudience(r, stored) {
+			p, _ := kv.Get[Peer](r, table.Peer.OfSite(s))
+			why := stored.whyMissingAt(r, s)
+			list = append(list, AnnotationSite{Site: s, Name: p.Name, Has: why == "", Why: why})
+		}
+		return list
+	})
+}
+
+func (s StoredAnnotation) whyMissingAt(r kv.Source, site fusion.Site) string {
+	switch {
+	case !ShowsAnnotations(r, site):
+		return "release"
+	case slices.Contains(s.Full, site):
+		return "full"
+	case slices.Contains(s.Sketched, site) && !ledger.Waits(r, site, ZoneSketchRef(s.ID())) &&
+		OwesAnnotation(r, site, s.ID()):
+		return "sketch"
+	case !slices.Contains(s.Sharers, site) || OwesAnnotation(r, site, s.ID()):
+		return "waiting"
+	}
+	return ""
+}
+
+// Every console loads all annotations. These limits apply to this site's own, and once more to those of all
+// other sites together, so that no neighbour can keep our dispatchers from drawing.
+const MaxAnnotations = 2000
+
+// AnnotationVersion is an annotation after one change. All sites keep the greatest version.
+type AnnotationVersion struct {
+	Annotation Annotation `cbor:"1,keyasint"`
+	// Order is the time of the change, but greater than that of the replaced version, whatever the clocks say.
+	Order   Millis    `cbor:"2,keyasint"`
+	Command fusion.ID `cbor:"3,keyasint"` // decides between equal times
+}
+
+func (v AnnotationVersion) Compare(other AnnotationVersion) int {
+	return cmp.Or(cmp.Compare(v.Order, other.Order), bytes.Compare(v.Command[:], other.Command[:]))
+}
+
+// StoredAnnotation is an annotation, maybe a deleted one, with the sites that must learn of its changes.
+type StoredAnnotation struct {
+	Latest   AnnotationVersion `cbor:"1,keyasint"`
+	Up       bool              `cbor:"2,keyasint,omitempty"` // it goes to the site above
+	Down     bool              `cbor:"3,keyasint,omitempty"` // it goes to the sites below
+	Sharers  []fusion.Site     `cbor:"4,keyasint,omitempty"` // the sites that it was sent to, or came from
+	Full     []fusion.Site     `cbor:"5,keyasint,omitempty"` // those of them that had no room for it
+	Adopted  Millis            `cbor:"6,keyasint"`           // when this site got Latest
+	MadeHere bool              `cbor:"7,keyasint,omitempty"` // Latest or an earlier version names this site
+	WasZone  bool              `cbor:"8,keyasint,omitempty"` // an earlier version was a danger zone
+	Sketched []fusion.Site     `cbor:"9,keyasint,omitempty"` // the sites that were sent a sketch of Latest
+}
+
+func AnnotationsKey() kv.Key            { return table.Annotation.Named("a") }
+func AnnotationKey(id fusion.ID) kv.Key { return AnnotationsKey().ID(id) }
+
+func (s StoredAnnotation) ID() fusion.ID { return s.Latest.Annotation.ID }

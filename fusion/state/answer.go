@@ -10,6 +10,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/refuse"
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
@@ -52,19 +53,19 @@ func (s Statement) NeedsHelp() bool { return s.Help != nil && *s.Help }
 // Check returns the refusal that the record would give.
 func (s Statement) Check() error {
 	if s.Empty() || (s.Moved != nil && (*s.Moved < 0 || *s.Moved > MaxMoved)) {
-		return bad("bad_answer", "an answer has at_post, help, or moved from 0 to %d", MaxMoved)
+		return refuse.Bad("bad_answer", "an answer has at_post, help, or moved from 0 to %d", MaxMoved)
 	}
 	return nil
 }
 
-// answers gives each part of the statement the time and the means of origin.
-func (s Statement) answers(origin Answer) Answers {
+// Answers gives each part of the statement the time and the means of origin.
+func (s Statement) Answers(origin Answer) Answers {
 	yesOrNo := func(said *bool) Answer {
 		if said == nil {
 			return Answer{}
 		}
 		a := origin
-		setIf(&a.Value, 1, *said)
+		SetIf(&a.Value, 1, *said)
 		return a
 	}
 	x := Answers{AtPost: yesOrNo(s.AtPost), Help: yesOrNo(s.Help)}
@@ -81,20 +82,12 @@ func (a Answer) Given() bool { return a.Means != "" }
 // Yes reports whether the answer is yes.
 func (a Answer) Yes() bool { return a.Value > 0 }
 
-// with returns the later answer of each kind.
-func (x Answers) with(other Answers) Answers {
-	setIf(&x.AtPost, other.AtPost, other.AtPost.Version > x.AtPost.Version)
-	setIf(&x.Moved, other.Moved, other.Moved.Version > x.Moved.Version)
-	setIf(&x.Help, other.Help, other.Help.Version > x.Help.Version)
+// With returns the later answer of each kind.
+func (x Answers) With(other Answers) Answers {
+	SetIf(&x.AtPost, other.AtPost, other.AtPost.Version > x.AtPost.Version)
+	SetIf(&x.Moved, other.Moved, other.Moved.Version > x.Moved.Version)
+	SetIf(&x.Help, other.Help, other.Help.Version > x.Help.Version)
 	return x
-}
-
-func (x Answers) check() (err error) {
-	for _, a := range []Answer{x.AtPost, x.Moved, x.Help} {
-		err = cmp.Or(err, Statement{Moved: &a.Value}.Check(), checkLabel("means", string(a.Means)),
-			checkLabel("dispatcher", a.Via))
-	}
-	return err
 }
 
 // Chinese words the answers for a record, such as 已到岗，已转移 35 人，需要支援. It is empty if there are none.
@@ -106,7 +99,7 @@ func (x Answers) Chinese() string {
 	var parts []string
 	add := func(a Answer, yes, no string) {
 		words := no
-		setIf(&words, yes, a.Yes())
+		SetIf(&words, yes, a.Yes())
 		if a.Means == ByOperator {
 			words += "（值班员登记）"
 		}
@@ -132,14 +125,14 @@ type Answering struct {
 // TakesAnswers reports whether the recipients of such a notice have answers.
 func (k NoticeKind) TakesAnswers() bool { return k.Warns() || k == CallList }
 
-// messagesOf lists the messages of n's warning that take answers, the newest first.
-func messagesOf(r kv.Source, n Notice) []Notice {
+// MessagesOf lists the messages of n's warning that take answers, the newest first.
+func MessagesOf(r kv.Source, n Notice) []Notice {
 	list, seen := []Notice{n}, map[fusion.ID]bool{n.ID: true, {}: true}
-	for i := 0; i < len(list) && len(list) < maxFollowed; i++ {
+	for i := 0; i < len(list) && len(list) < MaxFollowed; i++ {
 		for _, id := range append([]fusion.ID{list[i].ReplacedBy}, list[i].Replaces...) {
 			if !seen[id] {
 				seen[id] = true
-				other, _ := kv.Get[Notice](r, noticeKey(id))
+				other, _ := kv.Get[Notice](r, NoticeKey(id))
 				list = append(list, other)
 			}
 		}
@@ -148,174 +141,31 @@ func messagesOf(r kv.Source, n Notice) []Notice {
 	return slices.DeleteFunc(list, func(m Notice) bool { return !m.Kind.TakesAnswers() || m.Exercise != n.Exercise })
 }
 
-// parallelWarnings lists the other open warnings of n's hazard, such as the weather office's beside the county's. A
-// person's answer is about the storm, and not about one of its warnings. Only notices that pass a test are read.
-func (c *change) parallelWarnings(n Notice, test func(fusion.ID) bool) (list []Notice) {
-	hazard := n.Part(0).HazardName()
-	if hazard == "" {
-		return nil
-	}
-	for _, id := range idsUnder(c, tNotice.Named(openNoticeTag), noLimit) {
-		if id == n.ID || !test(id) {
-			continue
-		}
-		m, _ := kv.Get[Notice](c, noticeKey(id))
-		if m.Watched == 0 && m.Exercise == n.Exercise && m.Part(0).HazardName() == hazard {
-			list = append(list, m)
-		}
-	}
-	return list
-}
-
-// answerParallelWarnings writes answers into the person's rows of n's parallel warnings.
-func (c *change) answerParallelWarnings(n Notice, unit fusion.Number, answers Answers) {
-	self, numbers := c.self().Number, samePerson(c, unit)
-	listsPerson := func(id fusion.ID) bool {
-		return slices.ContainsFunc(numbers, func(u fusion.Number) bool { return kv.Has(c, recipientKey(id, self, u)) })
-	}
-	for i, m := range c.parallelWarnings(n, listsPerson) {
-		if i >= maxReplaced && !c.Roomy() {
-			// "Too many warnings of one hazard are in force. An answer to … wasn't counted for all of them."
-			c.noteCut(n.Exercise, "同一灾种同时生效的预警过多，对“%s”的回复未能计入其中每一条。", n.Title)
-			return
-		}
-		c.addAnswers(m, unit, answers)
-	}
-}
-
-// noteAnswers writes a statement into the person's row of the message that they answer, and of the latest ones.
-// An earlier message gets it too if a site above knows only that.
-func (c *change) noteAnswers(x Answering) error {
-	n, err := c.notice(x.Notice)
-	if err := cmp.Or(err, x.Said.Check(), checkName("means", string(x.Means))); err != nil {
-		return err
-	}
-	answers := x.Said.answers(c.originOf(x))
-	var told []fusion.Site
-	untold := func(s fusion.Site) bool { return !slices.Contains(told, s) }
-	written := false
-	for _, m := range messagesOf(c, n) {
-		wanted := !written || m.ID == n.ID || m.Open() || slices.ContainsFunc(m.Above, untold)
-		if wanted && c.addAnswers(m, x.Unit, answers) {
-			written, told = true, append(told, m.Above...)
-		}
-	}
-	if !written {
-		return missing("not_a_recipient", "unit %s isn't among this site's recipients of the notice", x.Unit)
-	}
-	c.answerParallelWarnings(n, x.Unit, answers)
-	return nil
-}
-
-// originOf dates a statement back by its age, so that one from an outbox doesn't undo a later correction.
-func (c *change) originOf(x Answering) Answer {
-	const counterBits = 16 // of a stamp, below its milliseconds
-	age := min(max(x.Age, 0), Millis(c.cmd.HLC>>counterBits))
-	a := Answer{At: c.at() - age, Means: x.Means, Version: max(c.cmd.HLC-uint64(age)<<counterBits, 1)}
-	setIf(&a.Via, fusion.Shorten(c.cmd.By, MaxName), x.Means == ByOperator)
-	return a
-}
-
-// addAnswers reports whether the notice lists the person.
-func (c *change) addAnswers(n Notice, unit fusion.Number, answers Answers) bool {
-	l := c.openList(n)
-	for _, number := range samePerson(c, unit) {
-		if old, listed := l.get(number); listed {
-			l.mergeAnswers(old, answers)
-			l.concerned = append(l.concerned, old.Unit)
-			l.close()
-			return true
-		}
-	}
-	return false
-}
-
-func (l *recipientList) mergeAnswers(old Recipient, answers Answers) {
-	r := old
-	if r.Answers = answers.with(old.Answers); r.Answers != old.Answers && r.Why != MergedAway {
-		l.put(old, r)
-	}
-}
-
-// answeredMessages lists the messages of n's warning and of parallel ones for which this site's people have answers.
-func (c *change) answeredMessages(n Notice) (ids []fusion.ID) {
-	if !n.Kind.Warns() {
-		return nil
-	}
-	hasAnswers := func(id fusion.ID) bool { return kv.Any(c, listKey(id, answerTag).Site(c.self().Number)) }
-	for _, m := range append(messagesOf(c, n), c.parallelWarnings(n, hasAnswers)...) {
-		if m.ID != n.ID && hasAnswers(m.ID) {
-			ids = append(ids, m.ID)
-		}
-	}
-	return ids
-}
-
-// inheritedAnswers returns what a person has answered to the warning's other messages.
-func (l *recipientList) inheritedAnswers(unit fusion.Number) (x Answers) {
-	for _, id := range l.answered {
-		for _, number := range samePerson(l.change, unit) {
-			row, _ := kv.Get[answerRow](l.change, answerKey(id, l.own.Site, number))
-			x = x.with(row.Answers)
-		}
-	}
-	return x
-}
-
-// answerDevice is the prefix of Alert.Device for a recipient who needs help. Their unit follows, since the
+// AnswerDevice is the prefix of Alert.Device for a recipient who needs help. Their unit follows, since the
 // alert's own can't name somebody who is only in the address book.
-const answerDevice = "answer of "
+const AnswerDevice = "answer of "
 
 // HelpAlert returns the alert for a recipient who needs help. how says by which way they have said so. The alert
 // is real if the notice is, also during an exercise.
 func HelpAlert(n Notice, r Recipient, how string) Alert {
-	return Alert{Unit: r.Unit, Device: answerDevice + strconv.Itoa(int(r.Unit)), Exercise: n.Exercise,
+	return Alert{Unit: r.Unit, Device: AnswerDevice + strconv.Itoa(int(r.Unit)), Exercise: n.Exercise,
 		Text: strings.TrimSpace(r.Duty+" "+r.Name) + " 需要支援（" + n.Title + "）。" + how}.Mended()
 }
 
 // PersonInNeed returns the unit of the person whom an alert is about.
 func (a Alert) PersonInNeed() fusion.Number {
-	if digits, is := strings.CutPrefix(a.Device, answerDevice); is {
+	if digits, is := strings.CutPrefix(a.Device, AnswerDevice); is {
 		unit, _ := strconv.ParseUint(digits, 10, 32)
 		return fusion.Number(unit)
 	}
 	return a.Unit
 }
 
-// endNeedForHelp ends a person's "need help" in the open notices, once their last alert is cleared.
-func (c *change) endNeedForHelp(cleared Alert) {
-	unit, site := cleared.PersonInNeed(), c.self().Number
-	for _, k := range kv.Keys(c, tNotice.Named(openNoticeTag), noLimit) {
-		row, _ := kv.Get[answerRow](c, answerKey(k.LastID(), site, unit))
-		if !row.Answers.Help.Yes() || !c.Roomy() {
-			continue
-		}
-		for _, other := range openAlerts(c) {
-			if other.PersonInNeed() == unit {
-				return
-			}
-		}
-		// A refusal must not keep the alert open.
-		_ = c.noteAnswers(Answering{Notice: k.LastID(), Unit: unit, Said: Statement{Help: new(false)}, Means: ByPage})
-	}
-}
-
-// answerRow repeats a recipient's answers, so that a sum needn't read the people who have none.
-type answerRow struct {
+// AnswerRow repeats a recipient's answers, so that a sum needn't read the people who have none.
+type AnswerRow struct {
 	Division warning.Division `cbor:"1,keyasint,omitempty"`
 	Answers  Answers          `cbor:"2,keyasint"`
 	Merged   bool             `cbor:"3,keyasint,omitempty"` // the person counts under another number
-}
-
-func answerKey(id fusion.ID, s fusion.Site, unit fusion.Number) kv.Key {
-	return listKey(id, answerTag).Site(s).Number(unit)
-}
-
-func (l *recipientList) indexAnswers(old, r Recipient) {
-	newlyMerged := r.Why == MergedAway && old.Why != MergedAway
-	if r.Answers != old.Answers || newlyMerged {
-		l.change.Save(answerKey(l.notice.ID, r.Site, r.Unit), answerRow{r.Division, r.Answers, r.Why == MergedAway})
-	}
 }
 
 // AnswerSum adds up answers.
@@ -334,11 +184,11 @@ func (s AnswerSum) plus(t AnswerSum) AnswerSum {
 
 // sum counts one person, without a number for a whole division.
 func (x Answers) sum() (s AnswerSum) {
-	setIf(&s.AtPost, 1, x.AtPost.Yes())
-	setIf(&s.Away, 1, x.AtPost.Given() && !x.AtPost.Yes())
-	setIf(&s.Moved, x.Moved.Value, !x.Moved.Whole)
-	setIf(&s.Reporters, 1, x.Moved.Given())
-	setIf(&s.Help, 1, x.Help.Yes())
+	SetIf(&s.AtPost, 1, x.AtPost.Yes())
+	SetIf(&s.Away, 1, x.AtPost.Given() && !x.AtPost.Yes())
+	SetIf(&s.Moved, x.Moved.Value, !x.Moved.Whole)
+	SetIf(&s.Reporters, 1, x.Moved.Given())
+	SetIf(&s.Help, 1, x.Help.Yes())
 	return s
 }
 
@@ -358,12 +208,12 @@ type PlaceAnswers struct {
 // has answered only an earlier one.
 func (v *View) AnswerSums(n Notice) (AnswerSums, error) {
 	return kv.Ask(v.r, func(r kv.Source) AnswerSums {
-		people := make(map[string]answerRow)
-		for _, m := range slices.Backward(messagesOf(r, n)) {
-			prefix := listKey(m.ID, answerTag)
-			kv.Each(r, prefix, nil, ascending, func(k kv.Key, row answerRow) bool {
+		people := make(map[string]AnswerRow)
+		for _, m := range slices.Backward(MessagesOf(r, n)) {
+			prefix := ListKey(m.ID, AnswerTag)
+			kv.Each(r, prefix, nil, kv.Ascending, func(k kv.Key, row AnswerRow) bool {
 				person := string(k[len(prefix):])
-				row.Answers, row.Merged = row.Answers.with(people[person].Answers), row.Merged || people[person].Merged
+				row.Answers, row.Merged = row.Answers.With(people[person].Answers), row.Merged || people[person].Merged
 				people[person] = row
 				return true
 			})
@@ -373,7 +223,7 @@ func (v *View) AnswerSums(n Notice) (AnswerSums, error) {
 }
 
 // sumAnswers adds up from the villages. A number for a whole division counts if it exceeds the sum of the parts.
-func sumAnswers(people map[string]answerRow) (out AnswerSums) {
+func sumAnswers(people map[string]AnswerRow) (out AnswerSums) {
 	sums, whole := make(map[warning.Division]AnswerSum), make(map[warning.Division]int)
 	for _, p := range people {
 		if p.Merged {

@@ -5,21 +5,9 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/state/command"
-	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/refuse"
+	"github.com/guantong-net/guantong/fusion/state/table"
 )
-
-// baseMapSubject declares the files of base maps. They lie beside the record: see package basemap.
-func baseMapSubject() subject {
-	return subject{
-		commands: commands{
-			command.BaseMapAdd:  onCommand[MapFile]{run: (*change).addMap, audit: "map.add"},
-			command.BaseMapSet:  onCommand[MapChange]{run: (*change).setMap, audit: "map.set"},
-			command.BaseMapDrop: onCommand[IDKey]{run: (*change).dropMap, audit: "map.drop"},
-		},
-		events: events{"base_map": eventOf[MapFile]},
-	}
-}
 
 // MaxMapFiles limits the uploaded base maps, and separately the kept areas.
 const MaxMapFiles = 64
@@ -70,80 +58,21 @@ func (l MapLabel) Shifted() bool { return l.Datum == "gcj02" }
 func (l MapLabel) Check(format string) error {
 	switch {
 	case !slices.Contains([]string{"street", "imagery", "overlay"}, l.Role):
-		return bad("map_role", "a map's role is street, imagery or overlay")
+		return refuse.Bad("map_role", "a map's role is street, imagery or overlay")
 	case !slices.Contains([]string{"wgs84", "cgcs2000", "gcj02"}, l.Datum), l.Shifted() && format == "vector":
-		return bad("map_datum", "a map's datum is wgs84 or cgcs2000; a raster map's may also be gcj02")
+		return refuse.Bad("map_datum", "a map's datum is wgs84 or cgcs2000; a raster map's may also be gcj02")
 	}
-	return cmp.Or(checkName("map's name", l.Name), checkLabel("attribution", l.Attribution))
-}
-
-func (c *change) addMap(m MapFile) error {
-	c.target = m.Label.Name
-	if kv.Has(c, tBaseMap.OfID(m.ID)) {
-		return nil // the node has missed the answer to its first attempt
-	}
-	if err := m.Label.Check(m.Content.Format); err != nil {
-		return err
-	}
-	if m.ID.IsZero() || m.Content.Size <= 0 || len(m.Content.Bounds) != 4 {
-		return bad("map_empty", "a map has an ID, a size and bounds")
-	}
-	sameKind := 0
-	for _, key := range kv.Keys(c, tBaseMap.Key(), noLimit) {
-		if other, _ := kv.Get[MapFile](c, key); (other.Server == "") == (m.Server == "") {
-			sameKind++
-		}
-	}
-	if sameKind >= MaxMapFiles {
-		return conflict("too_many_maps", "there are at most %d base maps, and as many kept areas", MaxMapFiles)
-	}
-	m.By, m.At = c.cmd.By, c.at()
-	c.saveMap(m)
-	return nil
-}
-
-func (c *change) setMap(x MapChange) error {
-	m, err := c.targetMap(x.ID)
-	if err = cmp.Or(err, x.Label.Check(m.Content.Format)); err != nil {
-		return err
-	}
-	m.Label = x.Label
-	c.saveMap(m)
-	return nil
-}
-
-func (c *change) dropMap(k IDKey) error {
-	if _, err := c.targetMap(k.ID); err != nil {
-		return err
-	}
-	c.Delete(tBaseMap.OfID(k.ID))
-	c.emitDeleted("base_map", k.ID.String())
-	return nil
-}
-
-// targetMap reads a map, and names it in the audit.
-func (c *change) targetMap(id fusion.ID) (MapFile, error) {
-	m, there := kv.Get[MapFile](c, tBaseMap.OfID(id))
-	c.target = cmp.Or(m.Label.Name, id.String())
-	if !there {
-		return m, missing("map_unknown", "no base map %s", id)
-	}
-	return m, nil
-}
-
-func (c *change) saveMap(m MapFile) {
-	c.Save(tBaseMap.OfID(m.ID), m)
-	c.emit("base_map", m.ID.String(), m)
+	return cmp.Or(CheckName("map's name", l.Name), CheckLabel("attribution", l.Attribution))
 }
 
 // MapFiles lists the files of base maps, the oldest first.
 func (v *View) MapFiles() ([]MapFile, error) {
-	list, err := all[MapFile](v, tBaseMap.Key())
+	list, err := all[MapFile](v, table.BaseMap.Key())
 	slices.SortStableFunc(list, func(a, b MapFile) int { return cmp.Compare(a.At, b.At) })
 	return list, err
 }
 
 // MapFile returns the file of a base map.
 func (v *View) MapFile(id fusion.ID) (MapFile, error) {
-	return one[MapFile](v, tBaseMap.OfID(id), "map_unknown", "base map")
+	return one[MapFile](v, table.BaseMap.OfID(id), "map_unknown", "base map")
 }

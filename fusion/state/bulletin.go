@@ -7,31 +7,14 @@ import (
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/relay/op"
-	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 	"github.com/guantong-net/guantong/fusion/state/ledger"
+	"github.com/guantong-net/guantong/fusion/state/table"
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-// bulletinSubject declares what a site tells its parent of its own warnings and response levels. A bulletin
-// isn't a notice, because a notice would bring its texts and every recipient's evidence over a thin link.
-func bulletinSubject() subject {
-	return subject{
-		commands: commands{
-			command.BulletinSend: onCommand[Bulletin]{
-				run: (*change).sendBulletin, class: FollowUp, reserve: wholeReserve,
-			},
-		},
-		events: events{"bulletin": eventOf[SiteBulletin]},
-		ops:    ops{op.BulletinSent: onOp[Bulletin]{thin: op.State, fromSite: (*change).takeBulletin, vital: true}},
-		again:  resenders{bulletinRef: (*change).bulletinAgain},
-	}
-}
-
 const (
-	bulletinRef      = "bulletin"
-	maxBulletinItems = 12
+	MaxBulletinItems = 12
 	maxBulletinText  = 48 // octets of a name or a place
 )
 
@@ -61,78 +44,43 @@ type SiteBulletin struct {
 	Op      Described      `json:"-" cbor:"op"`
 }
 
-func siteBulletinsKey() kv.Key { return tBulletin.Named("s") } // site → SiteBulletin
+func SiteBulletinsKey() kv.Key { return table.Bulletin.Named("s") } // site → SiteBulletin
 
-func (b Bulletin) check() error {
-	unfit := func(x BulletinItem) bool {
-		return !printable(x.Name, MaxName) || !printable(x.Place, MaxName) ||
-			x.Colour > warning.Blue || x.Level > lowestLevel || !isDate(x.Since) || !isDate(x.Ends)
-	}
-	if len(b.Items) > maxBulletinItems || slices.ContainsFunc(b.Items, unfit) {
-		return bad("bad_payload", "a bulletin has at most %d valid items", maxBulletinItems)
-	}
-	return nil
-}
-
-// takeBulletin stores a bulletin. It may overtake the news that its site is ours, so only readers check that.
-func (c *change) takeBulletin(b Bulletin, o *op.Op, seq uint64) error {
-	old, _ := kv.Get[SiteBulletin](c, siteBulletinsKey().Site(o.Origin))
-	sender, place, isLater := c.peerOf(o.Origin), Described{o.Incarnation, seq}, c.isLaterOp(o, seq, old.Op)
-	if c.isProvisionalSender(o.Incarnation) { // it has no place in its site's stream, whose next bulletin replaces it
-		place, isLater = Described{Incarnation: sender.Incarnation}, Millis(o.At) >= old.At
-	}
-	if err := b.check(); err != nil || !isLater || !isDate(Millis(o.At)) {
-		return err
-	}
-	x := SiteBulletin{Site: o.Origin, Name: sender.Name, At: Millis(o.At), InForce: b, Op: place}
-	for _, item := range old.InForce.Items {
-		if b.More == 0 && !slices.ContainsFunc(b.Items, item.goesOnAs) {
-			item.Ends = x.At
-			x.Ended = append(x.Ended, item)
-		}
-	}
-	x.Ended = append(x.Ended, old.Ended...)
-	x.Ended = x.Ended[:min(len(x.Ended), maxBulletinItems)]
-	c.Save(siteBulletinsKey().Site(x.Site), x)
-	c.emit("bulletin", siteName(x.Site), x)
-	return nil
-}
-
-func (x BulletinItem) goesOnAs(next BulletinItem) bool {
+func (x BulletinItem) GoesOnAs(next BulletinItem) bool {
 	return x.Name == next.Name && x.Colour == next.Colour && x.Level == next.Level && x.Place == next.Place
 }
 
 // Bulletins lists the last bulletins of this site's children, except those from before a child's restore.
 func (v *View) Bulletins() ([]SiteBulletin, error) {
 	return kv.Ask(v.r, func(r kv.Source) []SiteBulletin {
-		self, _ := kv.Get[Site](r, tSite.Key())
-		return slices.DeleteFunc(kv.List[SiteBulletin](r, siteBulletinsKey()), func(x SiteBulletin) bool {
-			p, isChild := peerOf(r, x.Site), slices.Index(sitesAbove(r, x.Site), self.Number) == 0
-			return !isChild || !p.enrolled() || ledger.Newer(p.Incarnation, x.Op.Incarnation)
+		self, _ := kv.Get[Site](r, table.Site.Key())
+		return slices.DeleteFunc(kv.List[SiteBulletin](r, SiteBulletinsKey()), func(x SiteBulletin) bool {
+			p, isChild := PeerOf(r, x.Site), slices.Index(SitesAbove(r, x.Site), self.Number) == 0
+			return !isChild || !p.Enrolled() || ledger.Newer(p.Incarnation, x.Op.Incarnation)
 		})
 	})
 }
 
-// sentBulletin is the last bulletin that this site has sent.
-type sentBulletin struct {
+// SentBulletin is the last bulletin that this site has sent.
+type SentBulletin struct {
 	Bulletin    Bulletin    `cbor:"1,keyasint"`
 	To          fusion.Site `cbor:"2,keyasint"` // 0: it must be sent again
 	Incarnation uint64      `cbor:"3,keyasint"` // ours
 }
 
-func sentBulletinKey() kv.Key { return tBulletin.Named("o") }
+func SentBulletinKey() kv.Key { return table.Bulletin.Named("o") }
 
 // DueBulletin returns the bulletin that the parent site lacks, or nil.
 func (v *View) DueBulletin() (*Bulletin, error) {
 	return kv.Ask(v.r, func(r kv.Source) *Bulletin {
-		self, _ := kv.Get[Site](r, tSite.Key())
-		place, _ := kv.Get[SitePlace](r, placeKey())
+		self, _ := kv.Get[Site](r, table.Site.Key())
+		place, _ := kv.Get[SitePlace](r, PlaceKey())
 		to := place.Parent
-		if to == 0 || !peerOf(r, to).enrolled() || mayRun02(r, to) {
+		if to == 0 || !PeerOf(r, to).Enrolled() || MayRun02(r, to) {
 			return nil
 		}
 		b := v.ownBulletin(r, self.Number)
-		sent, ever := kv.Get[sentBulletin](r, sentBulletinKey())
+		sent, ever := kv.Get[SentBulletin](r, SentBulletinKey())
 		same := slices.Equal(b.Items, sent.Bulletin.Items) && b.More == sent.Bulletin.More
 		if same && (!ever || (sent.To == to && sent.Incarnation == self.Incarnation)) {
 			return nil
@@ -144,26 +92,26 @@ func (v *View) DueBulletin() (*Bulletin, error) {
 // ownBulletin lists the real responses and warnings that began at this site, the gravest first.
 func (v *View) ownBulletin(r kv.Source, self fusion.Site) Bulletin {
 	var items []BulletinItem
-	for _, run := range openRuns(r) {
+	for _, run := range OpenRuns(r) {
 		if run.Exercise == "" {
 			since := run.Changes[len(run.Changes)-1].At
 			items = append(items, BulletinItem{Name: bulletinText(run.Name), Level: run.Level, Since: since})
 		}
 	}
-	for _, k := range kv.Keys(r, tNotice.Named(openNoticeTag), noLimit) {
-		n, _ := kv.Get[Notice](r, noticeKey(k.LastID()))
+	for _, k := range kv.Keys(r, table.Notice.Named(table.OpenNoticeTag), kv.NoLimit) {
+		n, _ := kv.Get[Notice](r, NoticeKey(k.LastID()))
 		beganHere := n.Watched == 0 && (len(n.Above) == 0 || (n.Escalated && len(n.Above) == 1))
 		forNamed, _ := v.OnlyForNamed(n) // true in doubt
 		if !n.Kind.Warns() || !beganHere || n.Exercise != "" || forNamed {
 			continue
 		}
 		// A feed also brings warnings that go to nobody here.
-		if own, _ := kv.Get[SiteTally](r, siteTallyKey(n.ID, self)); n.Source == "" || own.Listed > 0 {
+		if own, _ := kv.Get[SiteTally](r, SiteTallyKey(n.ID, self)); n.Source == "" || own.Listed > 0 {
 			items = append(items, n.bulletinItem())
 		}
 	}
 	slices.SortStableFunc(items, func(a, b BulletinItem) int { return cmp.Compare(a.rank(), b.rank()) })
-	fit := min(len(items), maxBulletinItems)
+	fit := min(len(items), MaxBulletinItems)
 	return Bulletin{Items: items[:fit], More: uint16(min(len(items)-fit, math.MaxUint16))}
 }
 
@@ -175,36 +123,12 @@ func (n Notice) bulletinItem() BulletinItem {
 	p := n.Part(worst)
 	x := BulletinItem{Name: bulletinText(cmp.Or(p.Text().Event, p.Hazard.Name(), n.Title)), Colour: n.Colour,
 		Place: bulletinText(strings.Join(p.Text().Places, "、")), Since: n.At}
-	if end := MillisOf(n.Warning.End()); isDate(end) {
+	if end := MillisOf(n.Warning.End()); IsDate(end) {
 		x.Ends = end
 	}
 	return x
 }
 
 func bulletinText(s string) string {
-	return fusion.Shorten(strings.Join(strings.FieldsFunc(s, isControl), " "), maxBulletinText)
-}
-
-// sendBulletin uses the lowest precedence, so that nothing urgent waits behind it on a thin link. It replaces a
-// bulletin that hasn't left yet.
-func (c *change) sendBulletin(b Bulletin) error {
-	to := c.place().Parent
-	if err := b.check(); err != nil || to == 0 {
-		return err
-	}
-	if c.isHandedIn() && !c.isProvisional() { // the parent has heard both sides of a parted site, so a new one is due
-		c.Save(sentBulletinKey(), sentBulletin{})
-		return nil
-	}
-	c.Save(sentBulletinKey(), sentBulletin{Bulletin: b, To: to, Incarnation: c.self().Incarnation})
-	o := op.Op{ID: c.ownOpID(bulletinRef, to), Type: op.BulletinSent, Precedence: uint8(fusion.Routine)}
-	c.send(ledger.Letter{Op: o, About: bulletinRef, Stays: true}, b, []fusion.Site{to})
-	return nil
-}
-
-func (c *change) bulletinAgain(dest fusion.Site, _ string) {
-	if sent, _ := kv.Get[sentBulletin](c, sentBulletinKey()); sent.To == dest {
-		sent.To = 0
-		c.Save(sentBulletinKey(), sent)
-	}
+	return fusion.Shorten(strings.Join(strings.FieldsFunc(s, IsControl), " "), maxBulletinText)
 }

@@ -1,73 +1,15 @@
 package state
 
 import (
+	"bytes"
 	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/op"
-	"github.com/guantong-net/guantong/fusion/state/command"
-	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/refuse"
 )
-
-// burstSubject declares recorded bursts of speech.
-func burstSubject() subject {
-	return subject{
-		commands: commands{
-			command.BurstIndex: onCommand[Burst]{
-				run: (*change).indexBurst, class: Holdable,
-				files: func(x Burst) []string { return []string{x.File} },
-			},
-			command.BurstSketch: onCommand[Sketch]{run: (*change).sendSketch, class: FollowUp},
-		},
-		events: events{"burst": eventOf[Burst]},
-		ops: ops{
-			op.BurstKept: onOp[burstOp]{
-				claim:    burstOp.claim,
-				fromSite: (*change).takeBurst,
-				brings:   refBy(func(x burstOp) string { return burstRef(x.Burst) }),
-				files:    func(x burstOp) []Attachment { return []Attachment{{Hash: x.File, Size: x.Size}} },
-			},
-			op.BurstSketched: onOp[sketchOp]{thin: op.Words, fromSite: (*change).takeSketch},
-			op.BurstHeard:    onOp[heardOp]{claim: heardOp.claim, fromSite: (*change).takeHeard},
-		},
-		again: resenders{
-			"burst": resend(tBurst.OfID, (*change).burstAgain),
-			"heard": resend(tBurst.OfID, (*change).heardAgain),
-		},
-		holder:    holds[Burst]{key: tBurst.OfID, files: Burst.files, arrived: (*change).recordingArrived},
-		retention: retainBy(recordingAge, (*change).retainBursts, burstsBefore),
-	}
-}
-
-// indexBurst adds a recording to the index. Its file was synced before the command was proposed. The talker's
-// node proposes its recording under the burst's own ID; other nodes' copies have request IDs of their own.
-// The fullest copy is kept, in whatever order they arrive.
-func (c *change) indexBurst(b Burst) error {
-	if b.ID.IsZero() {
-		b.ID = c.cmd.ID
-	}
-	c.target = b.ID.String()
-	if err := c.checkBurst(b); err != nil {
-		return err
-	}
-	old, there := kv.Get[Burst](c, tBurst.OfID(b.ID))
-	// This is another node's copy. If the talker's own command was applied (tDone), the burst was deleted
-	// since.
-	if !there && b.ID != c.cmd.ID {
-		if kv.Has(c, tDone.OfID(b.ID)) {
-			return conflict("burst_gone", "burst %s was indexed once, and retention has taken it", b.ID)
-		}
-	}
-	c.madeObject = b.ID == c.cmd.ID
-	b.Late, b.Arrived = false, 0 // these describe recordings that come from another site
-	if there && !old.OnItsWay() && !b.Fuller(old) {
-		return nil
-	}
-	c.placeBurst(b, old, there)
-	c.noteOwnRecording(b)
-	c.relayBurst(b)
-	return nil
-}
 
 // Fuller reports whether one recording of a burst is more complete than another. The order is total, so all
 // nodes choose the same.
@@ -76,106 +18,84 @@ func (b Burst) Fuller(than Burst) bool {
 		cmp.Compare(b.Size, than.Size), cmp.Compare(b.File, than.File)) > 0
 }
 
-func (c *change) checkBurst(b Burst) error {
-	if err := checkHash(b.File); err != nil {
-		return err
+// HeardOp tells the site of a burst how this site has got it.
+type HeardOp struct {
+	Burst fusion.ID     `cbor:"1,keyasint"`
+	State CarriageState `cbor:"2,keyasint"`
+}
+
+// These are further states for the carriage of a burst. Until one of them is reported, the other site doesn't
+// have the recording; Arrived only means that it knows of the burst.
+const (
+	HeardLive CarriageState = "live" // the other site has its own complete recording
+	HeardLate CarriageState = "late" // it got our recording later
+	NotToHear CarriageState = "gone" // it asked for ours, which we no longer have
+)
+
+// maxMissingMillis is how much a recording may lack and still count as complete, so that the burst was heard
+// live.
+const maxMissingMillis = 400
+
+// OnItsWay reports whether the recording of a burst hasn't arrived from another site yet.
+func (b Burst) OnItsWay() bool { return b.Late && b.Arrived == 0 }
+
+// Covers reports whether b is our own recording, and as complete as the one that the burst's site announced.
+func (b Burst) Covers(announced Burst) bool {
+	return !b.Late && b.Heard >= announced.Heard-maxMissingMillis
+}
+
+// Final reports whether the state can no longer change through anything that a link brings.
+func (s CarriageState) Final() bool { return s == HeardLive || s == HeardLate || s == NotToHear }
+
+// Sketch sends a burst of ours in a very low-rate codec (低码率话音) to a site that only a thin bearer reaches.
+// The full recording follows when a link has room for it.
+type Sketch struct {
+	Burst fusion.ID   `json:"burst"`
+	Site  fusion.Site `json:"site"`
+	Heard int64       `json:"heard_ms"` // how much of the burst it contains: a long one is cut
+	Data  []byte      `json:"data"`     // a recording in Codec2
+}
+
+// SketchOp carries a sketch to another site.
+type SketchOp struct {
+	Burst fusion.ID `cbor:"1,keyasint"`
+	Heard int64     `cbor:"2,keyasint"`
+	Data  []byte    `cbor:"3,keyasint"`
+}
+
+// HeardThin means that the other site has a sketch of the burst and waits for the full recording.
+const HeardThin CarriageState = "thin"
+
+const (
+	maxSketch   = 12 << 10           // octets
+	sketchMagic = "\xc0\xde\xc2\x01" // the first octets of a Codec2 file
+)
+
+// SketchName is the name of the file that holds a sketch.
+func SketchName(data []byte) string {
+	sum := sha256.Sum256(data)
+	return contentPrefix + hex.EncodeToString(sum[:])
+}
+
+// SketchIn returns the sketch that an op contains, as a file with its name. If there is none, ok is false.
+func SketchIn(content op.Content) (name string, data []byte, ok bool) {
+	o, is := content.(*op.Op)
+	if !is || o.Type != op.BurstSketched {
+		return "", nil, false
 	}
-	if err := checkPrecedence(b.Precedence); err != nil {
-		return err
+	x, err := OpPayload[SketchOp](o)
+	if err != nil || CheckSketch(x.Data) != nil {
+		return "", nil, false
 	}
-	for _, label := range []string{b.Name, b.Codec, b.EndCause, b.Exercise} {
-		if err := checkLabel("burst's label", label); err != nil {
-			return err
-		}
-	}
-	switch {
-	case len(b.Groups) == 0 && b.Call.IsZero():
-		return bad("bad_burst", "a burst is spoken in a group or in a call")
-	case len(b.Groups) > MaxPatched || len(b.Peaks) > MaxPeaks:
-		return bad("bad_burst", "a burst names at most %d groups and %d peaks", MaxPatched, MaxPeaks)
-	case b.Start <= 0 || b.Duration < 0 || b.Size < 0 || b.Heard < 0:
-		return bad("bad_burst", "a burst has a start, and no length below 0")
-	}
-	for i, g := range b.Groups {
-		for _, other := range b.Groups[:i] {
-			if other == g {
-				return bad("bad_burst", "group %s is named twice", g)
-			}
-		}
+	return SketchName(x.Data), x.Data, true
+}
+
+func CheckSketch(data []byte) error {
+	if len(data) <= len(sketchMagic) || len(data) > maxSketch || string(data[:len(sketchMagic)]) != sketchMagic {
+		return refuse.Bad("bad_sketch", "a sketch is a recording in Codec2 of at most %d octets", maxSketch)
 	}
 	return nil
 }
 
-func burstKeys(b Burst) []kv.Key {
-	out := []kv.Key{tBurstTime.At(int64(b.Start), b.ID), tBurstTalker.Of(b.Talker).Time(int64(b.Start)).ID(b.ID)}
-	if !b.OnItsWay() {
-		out = append(out, tFileRef.Named(b.File).ID(b.ID))
-	}
-	for _, g := range b.Groups {
-		out = append(out, tBurstGroup.Of(g).Time(int64(b.Start)).ID(b.ID))
-	}
-	return out
-}
-
-func (c *change) saveBurst(b Burst) {
-	c.Save(tBurst.OfID(b.ID), b)
-	c.emit("burst", b.ID.String(), b)
-}
-
-func (c *change) dropBurst(b Burst) {
-	announced, awaited := kv.Get[Burst](c, announcedKey(b.ID))
-	if awaited {
-		c.stopAwaitingBurst(announced)
-	}
-	carried := c.carriageKeys(b.ID)
-	c.Delete(append(append(burstKeys(b), tBurst.OfID(b.ID)), carried...)...)
-	c.leaveTombstone(b.ID)
-	c.emitDeleted("burst", b.ID.String())
-}
-
-// keepObject flags a message or a burst, so that retention doesn't delete it.
-func (c *change) keepObject(x KeepChange) error {
-	c.target = x.ID.String()
-	m, there := kv.Get[Message](c, tMessage.OfID(x.ID))
-	if there {
-		m.Keep = x.Keep
-		c.Save(tMessage.OfID(m.ID), m)
-		c.emit("message", m.ID.String(), m)
-		return nil
-	}
-	b, there := kv.Get[Burst](c, tBurst.OfID(x.ID))
-	if !there {
-		return missing("object_unknown", "no message and no burst %s", x.ID)
-	}
-	b.Keep = x.Keep
-	c.saveBurst(b)
-	return nil
-}
-
-// files returns the burst's recording, unless that is still on its way from another site.
-func (b Burst) files() ([]string, FileWorth) {
-	w := FileWorth{Urgent: b.Precedence.Above(fusion.Immediate), Keep: b.Keep, At: b.Start}
-	if b.OnItsWay() {
-		return nil, w
-	}
-	return []string{b.File}, w
-}
-
-func burstsBefore(r kv.Source, until Millis, limit int) []kv.Key {
-	return kv.Until(r, tBurstTime, int64(until-1), limit, flaggedBurst(r))
-}
-
-func flaggedBurst(r kv.Source) func(kv.Key) bool {
-	return func(k kv.Key) bool {
-		b, _ := kv.Get[Burst](r, tBurst.OfID(k.LastID()))
-		return b.Keep
-	}
-}
-
-func (c *change) retainBursts(until Millis, limit *int) {
-	c.EachUntil(tBurstTime, int64(until-1), limit, flaggedBurst(c), func(k kv.Key) {
-		if b, there := kv.Get[Burst](c, tBurst.OfID(k.LastID())); there {
-			c.dropBurst(b)
-		}
-	})
-}
+// MayHoldSketch is a quick test for letters without a sketch, since thousands may come at once.
+func MayHoldSketch(letter []byte) bool { return bytes.Contains(letter, []byte(sketchMagic)) }

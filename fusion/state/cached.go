@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
 // Cached keeps the result of a costly query until an event outdates it. One goroutine at a time may use it.
@@ -34,7 +35,7 @@ func (v *View) lacksEvents(after, last uint64, types []string) bool {
 		return false
 	}
 	others, err := kv.Ask(v.r, func(r kv.Source) (n uint64) {
-		kv.Each(r, tEvent.Key(), tEvent.Seq(after+1), ascending, func(_ kv.Key, e storedEvent) bool {
+		kv.Each(r, table.Event.Key(), table.Event.Seq(after+1), kv.Ascending, func(_ kv.Key, e StoredEvent) bool {
 			if slices.Contains(types, e.Type) {
 				return false
 			}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/table"
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
@@ -26,27 +27,10 @@ type WarningRule struct {
 	Duties  []string         `json:"duties,omitempty"` // words in a person's duty; "*": any duty; empty: everybody
 }
 
-func callPolicyKey() kv.Key { return tRoster.Named("c") }
+func CallPolicyKey() kv.Key { return table.Roster.Named("c") }
 
-// keptPolicyKey holds the policy with which a notice began, once the site's has changed.
-func keptPolicyKey(notice fusion.ID) kv.Key { return listKey(notice, "Policy") }
-
-func (p CallPolicy) check() error {
-	rules, callsForRed := []CallRule{p.Lists}, false
-	for _, r := range p.Rules {
-		if len(r.Colours) == 0 || len(r.Colours) > int(warning.Blue)+1 || slices.Max(r.Colours) > warning.Blue {
-			return bad("rule_colours", "each rule names one to five colours")
-		}
-		if err := (Audience{Duties: r.Duties}).check(); err != nil {
-			return err
-		}
-		rules, callsForRed = append(rules, r.CallRule), callsForRed || slices.Contains(r.Colours, warning.Red)
-	}
-	if !callsForRed {
-		return bad("rule_for_red", "at least one rule must be for red warnings")
-	}
-	return CheckCallRules(rules)
-}
+// KeptPolicyKey holds the policy with which a notice began, once the site's has changed.
+func KeptPolicyKey(notice fusion.ID) kv.Key { return ListKey(notice, "Policy") }
 
 // String describes the rules for the audit.
 func (p CallPolicy) String() string {
@@ -68,32 +52,11 @@ func (p CallPolicy) String() string {
 	return fusion.Shorten(strings.Join(lines, "；"), MaxText/4)
 }
 
-// setCallPolicy changes the rules of later notices. Open ones keep theirs, since recipients name a rule by its place.
-func (c *change) setCallPolicy(p CallPolicy) error {
-	old, there := kv.Get[CallPolicy](c, callPolicyKey())
-	if err := c.checkRevision(there, old.Revision, p.Revision, "set of rules"); err != nil {
-		return err
-	}
-	if !p.Edited {
-		p = CallPolicy{}
-	} else if err := p.check(); err != nil {
-		return err
-	}
-	for _, k := range kv.Keys(c, tNotice.Named(openNoticeTag), noLimit) {
-		if !kv.Has(c, keptPolicyKey(k.LastID())) {
-			c.Save(keptPolicyKey(k.LastID()), old)
-		}
-	}
-	p.Revision, c.detail = old.Revision+1, p.String()
-	c.Save(callPolicyKey(), p)
-	return nil
-}
-
 // CallPolicy returns the rules of a notice, or for the zero ID those that a new one would get.
 func (v *View) CallPolicy(notice fusion.ID) (CallPolicy, error) {
-	p, kept, err := kv.Find[CallPolicy](v.r, keptPolicyKey(notice))
+	p, kept, err := kv.Find[CallPolicy](v.r, KeptPolicyKey(notice))
 	if !kept && err == nil {
-		p, _, err = kv.Find[CallPolicy](v.r, callPolicyKey())
+		p, _, err = kv.Find[CallPolicy](v.r, CallPolicyKey())
 	}
 	return p, err
 }

@@ -1,54 +1,30 @@
 package state
 
 import (
-	"crypto/sha256"
-	"maps"
 	"slices"
-	"strconv"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 	"github.com/guantong-net/guantong/fusion/state/ledger"
+	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// circularSubject declares how ops reach the sites of the tree that aren't neighbours. See "Circulars" in
-// fusion/relay/tree/DESIGN.md.
-func circularSubject() subject {
-	return subject{
-		ops: ops{
-			op.CircularPassed: onOp[op.Parcel]{thin: op.Words, fromSite: (*change).takeParcel},
-			op.CircularAcked:  onOp[acksOp]{claim: acksOp.claim, fromSite: (*change).takeCircularAcks, vital: true},
+func HeldCircularsKey() kv.Key { return table.Circular.Named("h") } // ID → HeldCircular
+func ReroutingKey() kv.Key     { return table.Circular.Named("r") } // the next ID to route anew
+func CircularAcksKey() kv.Key  { return table.Circular.Named("t") } // site, ID → circularAck that is to go there
+func RepetitionsKey() kv.Key   { return table.Circular.Named("a") } // ID → repetition
 
-			op.CircularVouched: onOp[vouchedOp]{thin: op.Words, fromSite: (*change).takeVouched},
-			op.VouchedReached:  onOp[reachedOp]{claim: reachedOp.claim, fromSite: (*change).takeReached},
-		},
-		retention: retainBy(messageAge, (*change).forgetSentCirculars, sentCircularsBefore),
-	}
+// CircularsAboutKey is followed by the IDs of our own circulars about a subject.
+func CircularsAboutKey(about string) kv.Key {
+	return table.Circular.Named("s").Text(about).Text("\x00")
 }
 
-func heldCircularsKey() kv.Key      { return tCircular.Named("h") }        // ID → heldCircular
-func parcelKey(id fusion.ID) kv.Key { return tCircular.Named("p").ID(id) } // op.Parcel, without path and branches
-func lastCircularKey() kv.Key       { return tCircular.Named("n") }        // our last number
-func hurryingKey() kv.Key           { return tCircular.Named("H") }        // present after hurryCirculars
-func reroutingKey() kv.Key          { return tCircular.Named("r") }        // the next ID to route anew
-func circularAcksKey() kv.Key       { return tCircular.Named("t") }        // site, ID → circularAck that is to go there
-func repetitionsKey() kv.Key        { return tCircular.Named("a") }        // ID → repetition
+func ParcelRef(id fusion.ID) string { return "parcel " + id.String() }
 
-// circularsAboutKey is followed by the IDs of our own circulars about a subject.
-func circularsAboutKey(about string) kv.Key { return tCircular.Named("s").Text(about).Text("\x00") }
-
-// circularID names a circular by its content, so that no site can take the ID of another one's.
-func circularID(body []byte) fusion.ID {
-	sum := sha256.Sum256(body)
-	return fusion.ID(sum[:len(fusion.ID{})])
-}
-
-func parcelRef(id fusion.ID) string { return "parcel " + id.String() }
-
-// heldCircular is a circular that this site has written or passes on, while sites still lack it.
-type heldCircular struct {
+// HeldCircular is a circular that this site has written or passes on, while sites still lack it.
+type HeldCircular struct {
 	ID         fusion.ID     `cbor:"1,keyasint"`
 	Origin     fusion.Site   `cbor:"2,keyasint"`
 	Precedence uint8         `cbor:"3,keyasint"`
@@ -61,141 +37,134 @@ type heldCircular struct {
 	// AckTo is the site that we tell who has it: see ackTarget. It is 0 for our own, and for acks.
 	AckTo   fusion.Site  `cbor:"10,keyasint,omitempty"`
 	Reached tree.Set     `cbor:"11,keyasint"` // not told yet
-	Own     *ownCircular `cbor:"12,keyasint,omitempty"`
-	Heard   *heardOp     `cbor:"13,keyasint,omitempty"` // it only gathers answers: see addHeard
+	Own     *OwnCircular `cbor:"12,keyasint,omitempty"`
+	Heard   *HeardOp     `cbor:"13,keyasint,omitempty"` // it only gathers answers: see AddHeard
 	Vouched tree.Set     `cbor:"14,keyasint,omitempty"` // the neighbours that were sent a vouched copy
 	ThinAt  Millis       `cbor:"15,keyasint,omitempty"` // when a parcel was last sent to a neighbour behind a thin link
 	Copied  tree.Set     `cbor:"16,keyasint,omitempty"` // the neighbours for which copyForSticks has written it
 }
 
-// pending returns the sites that aren't known to have the circular.
-func (h *heldCircular) pending() (sites tree.Set) {
+// Pending returns the sites that aren't known to have the circular.
+func (h *HeldCircular) Pending() (sites tree.Set) {
 	for _, b := range h.Branches {
 		sites = sites.Or(b.For)
 	}
 	return sites
 }
 
-func (h *heldCircular) drop(sites tree.Set) {
+func (h *HeldCircular) Drop(sites tree.Set) {
 	for i := range h.Branches {
 		h.Branches[i].For = h.Branches[i].For.Minus(sites)
 	}
 	h.Branches = slices.DeleteFunc(h.Branches, func(b op.Branch) bool { return b.For.Empty() })
 }
 
-func heldOf(r kv.Source, id fusion.ID) (*heldCircular, bool) {
-	h, there := kv.Get[heldCircular](r, heldCircularsKey().ID(id))
+func HeldOf(r kv.Source, id fusion.ID) (*HeldCircular, bool) {
+	h, there := kv.Get[HeldCircular](r, HeldCircularsKey().ID(id))
 	return &h, there
 }
 
-// saveHeld stores a circular until a time, or deletes it if nothing is left to do.
-func (c *change) saveHeld(h *heldCircular, due Millis) {
-	c.Delete(tCircularDue.At(int64(h.Due), h.ID))
-	if len(h.Branches) > 0 || !h.Reached.Empty() {
-		if h.Due = due; h.Ends != 0 {
-			h.Due = min(due, c.at()+c.moment().until(h.Ends))
-		}
-		c.Save(heldCircularsKey().ID(h.ID), h)
-		c.Set(tCircularDue.At(int64(h.Due), h.ID), kv.Present)
-		return
-	}
-	c.withdrawCopies(h, h.Copied.Or(carriedSites(c)))
-	c.Delete(heldCircularsKey().ID(h.ID), parcelKey(h.ID))
-	if h.Own != nil {
-		c.Delete(circularsAboutKey(h.Own.About).ID(h.ID))
-	}
+const LastRepeat = Millis(24 * 3600_000)
+
+// DueCirculars lists those that are to be looked at, also if a wrong clock has put that off.
+func DueCirculars(r kv.Source, now Millis, limit int) []kv.Key {
+	due := kv.Until(r, table.CircularDue, int64(now), limit, nil)
+	kv.Scan(r, table.CircularDue.Key(), table.CircularDue.Key().Time(int64(now+2*LastRepeat)), kv.Ascending, func(k kv.Key, _ []byte) bool {
+		due = append(due, slices.Clone(k))
+		return len(due) < limit
+	})
+	return due
 }
 
-// route gives each pending site to the neighbour that leads there now. It sends a parcel for the sites that are new
-// to their neighbour, and for those of again unless one is still waiting.
-func (c *change) route(h *heldCircular, again tree.Set) {
-	before := h.Branches
-	h.Branches = c.branchesFor(h.pending().Or(again), h)
-	c.withdrawParcels(h, before)
-	var due []op.Branch
-	thin, thinRests := thinNeighbours(c, c.self().Number), h.ThinAt <= c.at() && c.at() < h.ThinAt+thinRepeat
-	for _, b := range h.Branches {
-		fresh := b.For.Minus(op.BranchOf(before, b.Via))
-		if ledger.Waits(c, b.Via, parcelRef(h.ID)) {
-			setIf(&fresh, b.For, !fresh.Empty()) // the new parcel replaces the waiting one
-		} else if !thin.Has(b.Via) || !thinRests {
-			fresh = fresh.Or(b.For.And(again))
-		}
-		if !fresh.Empty() && c.mayPass(h, b.Via) {
-			due = append(due, op.Branch{Via: b.Via, For: fresh})
-			setIf(&h.ThinAt, c.at(), thin.Has(b.Via))
-		}
-	}
-	c.sendParcel(h, c.vouchOnThinLinks(h, thin, due), ledger.Letter{FastOnly: h.Own != nil && h.Own.FastOnly})
-	c.copyForSticks(h)
+// CircularsDue reports whether a RelayTaking without letters would find a circular to look at or to send.
+func (v *View) CircularsDue(now Millis) (bool, error) {
+	return kv.Ask(v.r, func(r kv.Source) bool { return len(DueCirculars(r, now, 1))+len(OverdueEchoes(r, now)) > 0 })
 }
 
-// branchesFor sorts sites by their neighbours. If a site's way leads back onto the path, it stays where it was.
-func (c *change) branchesFor(sites tree.Set, h *heldCircular) (branches []op.Branch) {
-	if sites.Empty() {
+// treeWorkLeft reports whether continueTreeWork has anything to do, whatever the time.
+func treeWorkLeft(r kv.Source) bool {
+	return kv.Has(r, TreeKey()) && (kv.Has(r, ReroutingKey()) || kv.Any(r, CircularAcksKey()) || kv.Any(r, RepetitionsKey()) ||
+		kv.Any(r, ResharingKey()) || kv.Any(r, ReturnsKey()) || kv.Has(r, RedirectingKey()) ||
+		kv.Any(r, VoidingKey()) || kv.Any(r, FormerListsKey()) || kv.Has(r, UnaskedWarningsKey()) ||
+		len(NeighboursAwaitingStatements(r)) > 0)
+}
+
+// OwnCircular is what the author keeps beside a circular. The first three fields are those of ledger.Letter.
+type OwnCircular struct {
+	About   string    `cbor:"1,keyasint,omitempty"`
+	Message fusion.ID `cbor:"2,keyasint"`
+	Stays   bool      `cbor:"3,keyasint,omitempty"`
+	Tries   int       `cbor:"4,keyasint,omitempty"`
+	Noted   Millis    `cbor:"5,keyasint"` // the time in the key of its sentCircular
+	// Mandate is set if the circular passes on a vouched message of a site below.
+	Mandate  *Mandate `cbor:"6,keyasint,omitempty"`
+	FastOnly bool     `cbor:"7,keyasint,omitempty"` // as in ledger.Letter, for its first link
+	// Alone has the sites of which only a node without a quorum has it. That node may die, so they stay pending.
+	Alone tree.Set `cbor:"8,keyasint,omitempty"`
+}
+
+func OwnCircularsAbout(r kv.Source, about string) (list []*HeldCircular) {
+	for _, k := range kv.Keys(r, CircularsAboutKey(about), kv.NoLimit) {
+		h, _ := HeldOf(r, k.LastID())
+		list = append(list, h)
+	}
+	return list
+}
+
+// AwaitingCircular returns the sites that haven't confirmed our circulars about a subject.
+func AwaitingCircular(r kv.Source, about string) (sites tree.Set) {
+	for _, h := range OwnCircularsAbout(r, about) {
+		if h.Own != nil {
+			sites = sites.Or(h.Pending().Minus(h.Own.Alone))
+		}
+	}
+	return sites
+}
+
+// Owes reports whether an op about a subject waits for a site's acknowledgement, in a stream or as a circular.
+func Owes(r kv.Source, to fusion.Site, about string) bool {
+	return ledger.Waits(r, to, about) || AwaitingCircular(r, about).Has(to)
+}
+
+// MemberRef is what a parcel waits for if its author isn't in our tree yet.
+const MemberRef = "member "
+
+// OpenParcel returns a parcel's circular, if its author has signed it.
+func OpenParcel(r kv.Source, p op.Parcel, self fusion.Site) (*op.Circular, error) {
+	x, err := p.Read(self)
+	if err != nil {
+		return nil, err
+	}
+	author := EntryOf(r, TreeOf(r), x.Op.Origin)
+	switch {
+	case author.Site == 0 && PeerOf(r, x.Op.Origin).Cut == 0:
+		return nil, ErrWaits{MemberRef + SiteName(x.Op.Origin)}
+	case author.Site == 0 || !p.SignedBy(author.Key[:]):
+		return nil, op.ErrForged
+	}
+	return x, nil
+}
+
+// OpInside returns the op that a letter brings for this site: that of a parcel or a vouched copy, or else the op
+// itself. It is nil if the letter only passes through, or can't be verified.
+func (v *View) OpInside(o *op.Op) (*op.Op, error) {
+	return kv.Ask(v.r, func(r kv.Source) *op.Op {
+		self, _ := kv.Get[Site](r, table.Site.Key())
+		if o.Type == op.CircularPassed {
+			p, _ := OpPayload[op.Parcel](o) // an empty parcel can't be opened
+			x, err := OpenParcel(r, p, self.Number)
+			if err != nil || !x.To.Has(self.Number) {
+				return nil
+			}
+			o = x.OpFor(self.Number)
+		}
+		if o.Type != op.CircularVouched {
+			return o
+		}
+		x, _ := OpPayload[VouchedOp](o)
+		if inner, err := x.Open(r, o.Origin, self.Number); err == nil && x.IsFor(self.Number) {
+			return inner
+		}
 		return nil
-	}
-	next, byVia := routesOf(c).Next, make(map[fusion.Site]tree.Set)
-	thin := thinNeighbours(c, c.self().Number)
-	for s := range sites.All() {
-		via := next.Get(s)
-		if thin.Has(s) && slices.Contains(h.Path, via) { // that site has turned to us, since its own link is silent
-			via = s
-		}
-		set := byVia[via]
-		set.Add(s)
-		byVia[via] = set
-	}
-	var blocked tree.Set
-	for via, set := range byVia {
-		if !c.mayPass(h, via) {
-			blocked = blocked.Or(set)
-			delete(byVia, via)
-		}
-	}
-	for _, b := range append(slices.Clip(h.Branches), op.Branch{For: blocked}) {
-		byVia[b.Via], blocked = byVia[b.Via].Or(b.For.And(blocked)), blocked.Minus(b.For)
-	}
-	for _, via := range slices.Sorted(maps.Keys(byVia)) {
-		if !byVia[via].Empty() {
-			branches = append(branches, op.Branch{Via: via, For: byVia[via]})
-		}
-	}
-	return branches
-}
-
-// mayPass keeps a circular from every site that it has passed, so it can't loop.
-func (c *change) mayPass(h *heldCircular, to fusion.Site) bool {
-	return !slices.Contains(h.Path, to) && c.neighbour(to).enrolled()
-}
-
-// withdrawParcels gives up the parcels that wait for neighbours which have nobody left to serve.
-func (c *change) withdrawParcels(h *heldCircular, before []op.Branch) {
-	for _, b := range before {
-		if op.BranchOf(h.Branches, b.Via).Empty() {
-			c.ledger().Withdraw(b.Via, parcelRef(h.ID))
-			c.ledger().Withdraw(b.Via, vouchedRef(h.ID))
-		}
-	}
-}
-
-// sendParcel sends all neighbours the same op, so that the ledger keeps it once.
-func (c *change) sendParcel(h *heldCircular, branches []op.Branch, letter ledger.Letter) {
-	if len(branches) == 0 {
-		return
-	}
-	p, _ := kv.Get[op.Parcel](c, parcelKey(h.ID))
-	p.Path, p.Branches = h.Path, branches
-	var to []fusion.Site
-	for _, b := range branches {
-		to = append(to, b.Via)
-	}
-	h.Parcels++
-	o := op.Op{ID: c.answerID(parcelRef(h.ID) + "/" + strconv.Itoa(h.Parcels)), Type: op.CircularPassed,
-		Precedence: h.Precedence, Payload: c.Encode(p)}
-	if h.Ends != 0 {
-		o.Lifetime = uint32(max(c.moment().until(h.Ends), 0)/1000 + 1)
-	}
-	letter.Op, letter.About = o, parcelRef(h.ID)
-	c.ledger().Send(letter, to)
+	})
 }

@@ -2,43 +2,14 @@ package state
 
 import (
 	"cmp"
+	"iter"
 	"slices"
-	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/relay/op"
-	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/refuse"
+	"github.com/guantong-net/guantong/fusion/state/table"
 )
-
-// conferenceSubject declares conferences.
-func conferenceSubject() subject {
-	return subject{
-		commands: commands{
-			command.ConferenceOpen: onCommand[ConferenceOpening]{
-				run: (*change).openConference, audit: "conference.open",
-			},
-			command.ConferenceAct: onCommand[ConferenceActing]{
-				run: (*change).actInConference, audit: "conference.act",
-			},
-			command.ConferenceAttend: onCommand[Attendance]{run: (*change).attendConference},
-		},
-		events: events{
-			"conference": eventOf[Conference],
-			"attendee":   eventOf[Attendee],
-			"minute":     eventOf[Minute],
-		},
-		ops: ops{
-			op.ConferenceOpened: onOp[conferenceOp]{
-				thin:     op.Later,
-				fromSite: (*change).takeConference, brings: refByID(conferenceRef),
-			},
-			op.ConferenceActed:    onOp[actOp]{thin: op.Later, fromSite: (*change).takeAct},
-			op.ConferenceAttended: onOp[attendOp]{thin: op.Later, fromSite: (*change).takeAttendance},
-		},
-		retention: retainBy(messageAge, (*change).retainConferences, conferencesBefore),
-	}
-}
 
 // Conference (会商) takes place in a temporary group of its own. While it is held, the group is full-duplex:
 // everybody who speaks is heard.
@@ -67,21 +38,13 @@ type Mark struct {
 	At Millis `json:"at,omitempty"` // when it was set
 }
 
-// set sets the switch, and reports whether this setting counted.
-func (m *Mark) set(on bool, at Millis) bool {
+// Set sets the switch, and reports whether this setting counted.
+func (m *Mark) Set(on bool, at Millis) bool {
 	if at < m.At || (at == m.At && m.On) {
 		return false
 	}
 	*m = Mark{on, at}
 	return true
-}
-
-// setMark is Mark.set, but it overrides a stored setting from a clock that was ahead.
-func (c *change) setMark(m *Mark, on bool, at Millis) bool {
-	if c.fromWrongClock(m.At) {
-		m.At = 0
-	}
-	return m.set(on, at)
 }
 
 // Attendee (参会人) is a person who was called to a conference, or came to it.
@@ -169,215 +132,139 @@ type ConferenceOpening struct {
 
 // Limits of conferences.
 const (
-	MaxAttendees       = 500  // people in one conference
-	MaxMinutes         = 2000 // lines of one conference
-	maxChairCandidates = 16
-	maxSources         = 16
-	maxStays           = 20
-	maxConferences     = 300
+	MaxAttendees = 500  // people in one conference
+	MaxMinutes   = 2000 // lines of one conference
+	maxSources   = 16
 )
 
-// keepGroupAfterEnd is how long a conference's group is kept after the end, so that its members can read and
-// hear what was said.
-const keepGroupAfterEnd Millis = 7 * 24 * 3600 * 1000
-
-func attendeeKey(conference fusion.ID, who string) kv.Key {
-	return tAttendee.OfID(conference).Text(who)
+func AttendeeKey(conference fusion.ID, who string) kv.Key {
+	return table.Attendee.OfID(conference).Text(who)
 }
 
-func (c *change) openConference(o ConferenceOpening) error {
-	c.target = o.Group.String()
-	if err := checkName("conference's name", o.Name); err != nil {
-		return err
-	}
-	if len(o.Line) > maxChairCandidates || len(o.Called) > MaxAttendees {
-		return bad("bad_conference", "at most %d people may lead a conference, and %d be called at once", maxChairCandidates, MaxAttendees)
-	}
-	g, there := kv.Get[Group](c, tGroup.Of(o.Group))
-	if !there || g.Kind != TemporaryGroup {
-		return missing("group_unknown", "a conference is held in a temporary group, and %s is none", o.Group)
-	}
-	if kv.Has(c, tConferenceOf.Of(o.Group)) {
-		return conflict("conference_there", "group %s has its conference already", o.Group)
-	}
-	if err := c.checkOwnNumber(o.Group); err != nil {
-		return err
-	}
-	if err := c.admitConference(); err != nil {
-		return err
-	}
-	at := c.commandTime()
-	x := Conference{ID: c.cmd.ID, Group: o.Group, Name: o.Name, By: c.cmd.By, Opener: o.Opener, Start: c.at(), Line: o.Line, LineAt: at,
-		Sources: []fusion.ID{}}
-	if x.Line == nil {
-		x.Line = []fusion.Number{}
-	}
-	c.beginConference(x)
-	if err := c.callPeople(x, o.Called, actOrigin{at: at}); err != nil {
-		return err
-	}
-	c.fileFromUser(x.By, ConferenceItem, x.ID) // adds it to the incident that the user works on
-	c.tellConference(x, op.ConferenceOpened, conferenceOp{Group: x.Group, Name: x.Name, Opener: x.Opener, Line: x.Line, Called: o.Called})
-	return nil
+// Several sites may act in one conference, even while they are cut off from one another. So each setting (a
+// Mark) has a time, and setMark keeps the later one.
+
+// Act is an action in a conference. Whether the user may do it is checked where the request comes in.
+type Act string
+
+// The acts. Each comment names the fields of ConferenceActing that the act uses.
+const (
+	ActCall   Act = "call"   // Units and Names are called, or let in again
+	ActLock   Act = "lock"   // On: nobody new may enter 锁定
+	ActQuiet  Act = "quiet"  // On: everybody but the chair is muted 全员静音
+	ActMute   Act = "mute"   // Who, On 静音
+	ActRemove Act = "remove" // Who, On 请出
+	ActHand   Act = "hand"   // Who, On 举手
+	ActLead   Act = "lead"   // Units: one, the first choice as chair from now on 移交主席
+	ActShow   Act = "show"   // Source, On: a camera is shown to everybody
+	ActDecide Act = "decide" // Text: a decision 决定
+	ActNote   Act = "note"   // Text
+	ActEnd    Act = "end"
+	ActAway   Act = "away" // Site, On: another site of the conference can't be reached
+)
+
+// ConferenceActing is one action. Act says which fields it uses.
+type ConferenceActing struct {
+	Conference fusion.ID       `json:"conference"`
+	Act        Act             `json:"act"`
+	On         bool            `json:"on,omitempty"`
+	Who        string          `json:"who,omitempty"` // Person
+	Units      []fusion.Number `json:"units,omitempty"`
+	// Names are people without a unit, as Person names them; outside telephones by their digits.
+	Names  []string    `json:"names,omitempty"`
+	Source fusion.ID   `json:"source,omitzero"`
+	Text   string      `json:"text,omitempty"`
+	Site   fusion.Site `json:"site,omitempty"`
 }
 
-// beginConference stores a new conference, ours or another site's.
-func (c *change) beginConference(x Conference) {
-	c.madeObject = true
-	c.Save(tConferenceOf.Of(x.Group), x.ID)
-	c.Set(tConferenceTime.At(int64(x.Start), x.ID), kv.Present)
-	c.saveConference(x)
-}
-
-func (c *change) saveConference(x Conference) {
-	c.Save(tConference.OfID(x.ID), x)
-	c.emit("conference", x.ID.String(), x)
-}
-
-// conference returns a conference that is still held.
-func (c *change) conference(id fusion.ID) (Conference, error) {
-	x, there := kv.Get[Conference](c, tConference.OfID(id))
+func (x *Conference) Show(source fusion.ID, on bool) error {
+	x.Sources = slices.DeleteFunc(slices.Clone(x.Sources), func(s fusion.ID) bool { return s == source })
 	switch {
-	case !there:
-		return x, missing("conference_unknown", "no conference %s", id)
-	case x.End != 0:
-		return x, conflict("conference_over", "the conference is over")
-	}
-	return x, nil
-}
-
-// callPeople records who is called to a conference. A removed person may then return, unless the removal was
-// later. Units of other sites, and units that another site has called, need not be known here yet.
-func (c *change) callPeople(x Conference, units []fusion.Number, by actOrigin) error {
-	self := c.self().Number
-	for _, n := range slices.Compact(slices.Sorted(slices.Values(units))) {
-		u, there := kv.Get[Unit](c, tUnit.Of(n))
-		if !there && !by.remote && n.Site() == self {
-			return missing("unit_unknown", "no unit %s", n)
-		}
-		if err := checkReachable(n); there && err != nil {
-			return err
-		}
-		a, _, err := c.attendee(x, Person(n, ""))
-		if err != nil {
-			return err
-		}
-		a.Unit, a.Name, a.Called = n, cmp.Or(u.Label(), a.Name), c.at()
-		if by.remote && by.ring && n.Site() == self {
-			a.Rings = max(a.Rings, min(by.at, c.at()))
-		}
-		c.setMark(&a.Removed, false, by.at)
-		c.saveAttendee(a)
+	case source.IsZero():
+		return refuse.Bad("bad_source", "which camera is to be shown")
+	case on && len(x.Sources) >= maxSources:
+		return fusion.E(fusion.Full, "too_many_sources", "at most %d cameras are shown in a conference", maxSources)
+	case on:
+		x.Sources = append(x.Sources, source)
 	}
 	return nil
 }
 
-// callNames is callPeople for people without a unit.
-func (c *change) callNames(x Conference, names []string, by actOrigin) error {
-	for _, who := range names {
-		if !strings.HasPrefix(who, "~") {
-			return bad("bad_person", "%q is no name of somebody without a unit", who)
-		}
-		a, _, err := c.attendee(x, who)
-		if err != nil {
-			return err
-		}
-		a.Called = c.at()
-		c.setMark(&a.Removed, false, by.at)
-		c.saveAttendee(a)
-	}
-	return nil
+// SitesAway returns the error with which mayEnd refuses.
+func SitesAway(x Conference) error {
+	return refuse.Conflict("sites_away", "%d of its sites are not heard, and the conference is that of site %d: leave it instead", len(x.Away), x.Group.Site())
 }
 
-// attendee returns a person's entry, or makes a new one.
-func (c *change) attendee(x Conference, who string) (a Attendee, known bool, err error) {
-	k := attendeeKey(x.ID, who)
-	if a, known = kv.Get[Attendee](c, k); known {
-		return a, known, nil
-	}
-	if err := checkLabel("name of somebody in a conference", who); err != nil || who == "" {
-		return a, false, cmp.Or(err, bad("bad_person", "somebody has a number or a name"))
-	}
-	n, _ := kv.Get[int](c, tAttendees.OfID(x.ID))
-	if n >= MaxAttendees {
-		return a, false, fusion.E(fusion.Full, "conference_full", "a conference has at most %d people", MaxAttendees)
-	}
-	a = Attendee{Conference: x.ID, Group: x.Group, Who: who, Name: strings.TrimPrefix(who, "~"), Stays: []Stay{}}
-	c.Save(tAttendees.OfID(x.ID), n+1)
-	return a, false, nil
+// Attendance is one node's report of who came to a conference or left it there. A node collects people who
+// come at the same time.
+type Attendance struct {
+	Conference fusion.ID  `json:"conference"`
+	Node       string     `json:"node"`
+	People     []Presence `json:"people"`
 }
 
-func (c *change) saveAttendee(a Attendee) {
-	c.Save(attendeeKey(a.Conference, a.Who), a)
-	c.emit("attendee", a.Conference.String()+"/"+a.Who, a)
+// Presence says that a person has come, left, or talked.
+type Presence struct {
+	Unit   fusion.Number `json:"unit,omitempty"`
+	Name   string        `json:"name"`
+	Via    string        `json:"via,omitempty"`
+	Gone   bool          `json:"gone,omitempty"`
+	Talked int           `json:"talked,omitempty"` // seconds since the last report
 }
 
-// addMinute adds a line to the minutes. If there are too many, the oldest are deleted.
-func (c *change) addMinute(x Conference, m Minute) {
-	m.Conference, m.Group = x.ID, x.Group
-	m.At = cmp.Or(m.At, c.at())
-	m.By = cmp.Or(m.By, c.cmd.By)
-	if m.ID.IsZero() {
-		m.ID = c.opID("minute " + m.Kind + m.Who)
-	}
-	c.saveMinute(m)
-}
+// MaxPresences limits the people in one report.
+const MaxPresences = 100
 
-func (c *change) saveMinute(m Minute) {
-	found := kv.Keys(c, tMinute.OfID(m.Conference), noLimit)
-	for len(found) >= MaxMinutes {
-		c.Delete(found[0])
-		found = found[1:]
-	}
-	c.Save(tMinute.OfID(m.Conference).Time(int64(m.At)).ID(m.ID), m)
-	c.emit("minute", m.ID.String(), m)
-}
-
-// admitConference refuses a conference if too many are being held.
-func (c *change) admitConference() error {
-	held := 0
-	for _, id := range kv.List[fusion.ID](c, tConferenceOf.Key()) {
-		if x, there := kv.Get[Conference](c, tConference.OfID(id)); there && x.End == 0 {
-			held++
-		}
-	}
-	if held >= maxConferences {
-		return fusion.E(fusion.Full, "too_many_conferences", "%d conferences are held", maxConferences)
-	}
-	return nil
-}
-
-// conferencesBefore lists the conferences that ended before until, as keys of the time index.
-func conferencesBefore(r kv.Source, until Millis, limit int) []kv.Key {
-	return kv.Until(r, tConferenceTime, int64(until-1), limit, func(k kv.Key) bool {
-		x, _ := kv.Get[Conference](r, tConference.OfID(k.LastID()))
-		return x.End == 0 || x.End >= until
+// AllConferences visits the conferences, the newest first.
+func (v *View) AllConferences() iter.Seq2[Conference, error] {
+	return walk(v, table.ConferenceTime.Key(), nil, kv.Descending, func(s kv.Source, k kv.Key, _ []byte) (Conference, bool) {
+		return kv.Get[Conference](s, table.Conference.OfID(k.LastID()))
 	})
 }
 
-// retainConferences deletes conferences, with the names and telephone numbers of their people, as long after
-// their end as messages are kept.
-func (c *change) retainConferences(until Millis, limit *int) {
-	for _, k := range conferencesBefore(c, until, *limit) {
-		if !c.Roomy() {
-			return
-		}
-		x, _ := kv.Get[Conference](c, tConference.OfID(k.LastID()))
-		c.forgetConference(k, x)
-		*limit--
-	}
+// Conferences lists the latest conferences, the newest first, and doesn't say whether there are more. It remains for
+// other programs; ours use AllConferences.
+func (v *View) Conferences(limit int) ([]Conference, error) {
+	return kv.Ask(v.r, func(r kv.Source) (out []Conference) {
+		kv.Scan(r, table.ConferenceTime.Key(), nil, kv.Descending, func(k kv.Key, _ []byte) bool {
+			if x, there := kv.Get[Conference](r, table.Conference.OfID(k.LastID())); there {
+				out = append(out, x)
+			}
+			return len(out) < clampLimit(limit)
+		})
+		return out
+	})
 }
 
-func (c *change) forgetConference(k kv.Key, x Conference) {
-	keys := []kv.Key{k, tConference.OfID(x.ID), tAttendees.OfID(x.ID)}
-	if id, _ := kv.Get[fusion.ID](c, tConferenceOf.Of(x.Group)); id == x.ID {
-		keys = append(keys, tConferenceOf.Of(x.Group))
+// Conference returns a conference.
+func (v *View) Conference(id fusion.ID) (Conference, error) {
+	return one[Conference](v, table.Conference.OfID(id), "conference_unknown", "conference")
+}
+
+// ConferenceOf returns the current or last conference of a group.
+func (v *View) ConferenceOf(group fusion.Number) (Conference, error) {
+	id, there, err := kv.Find[fusion.ID](v.r, table.ConferenceOf.Of(group))
+	if err != nil || !there {
+		return Conference{}, cmp.Or(err, refuse.Missing("conference_unknown", "no conference in group %s", group))
 	}
-	for _, prefix := range []kv.Key{tAttendee.OfID(x.ID), tMinute.OfID(x.ID)} {
-		found := kv.Keys(c, prefix, noLimit)
-		keys = append(keys, found...)
-	}
-	c.Delete(keys...)
-	c.leaveTombstone(x.ID)
-	c.emitDeleted("conference", x.ID.String())
+	return v.Conference(id)
+}
+
+// RemovedFrom reports whether a person was removed from a group's conference and not called again.
+func (v *View) RemovedFrom(group fusion.Number, who string) (bool, error) {
+	return kv.Ask(v.r, func(r kv.Source) bool {
+		id, _ := kv.Get[fusion.ID](r, table.ConferenceOf.Of(group))
+		a, _ := kv.Get[Attendee](r, AttendeeKey(id, who))
+		return a.Removed.On
+	})
+}
+
+// Attendees lists the people who were called to a conference, or came.
+func (v *View) Attendees(conference fusion.ID) ([]Attendee, error) {
+	return all[Attendee](v, table.Attendee.OfID(conference))
+}
+
+// Minutes lists the minutes of a conference, in order.
+func (v *View) Minutes(conference fusion.ID) ([]Minute, error) {
+	return all[Minute](v, table.Minute.OfID(conference))
 }

@@ -2,11 +2,12 @@ package state
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/refuse"
+	"github.com/guantong-net/guantong/fusion/state/table"
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
@@ -33,70 +34,26 @@ func (x Contact) Empty() bool { return len(x.Mobiles) == 0 && x.Duty == "" && !x
 
 func (x Contact) hasWarningFields() bool { return x.Division != "" || x.Deputy != 0 || x.Superior != 0 }
 
-// setContact makes or changes a contact, or deletes it if it is empty.
-func (c *change) setContact(x Contact) error {
-	c.target = x.Unit.String()
-	if !kv.Has(c, tUnit.Of(x.Unit)) {
-		return missing("unit_unknown", "no unit %s", x.Unit)
-	}
-	if err := x.Check(); err != nil {
-		return err
-	}
-	old, there := kv.Get[Contact](c, tContact.Of(x.Unit))
-	if err := c.checkRevision(there, old.Revision, x.Revision, "contact"); err != nil {
-		return err
-	}
-	for _, other := range []fusion.Number{x.Deputy, x.Superior} {
-		newlyNamed := other != 0 && other != old.Deputy && other != old.Superior
-		if newlyNamed && !kv.Has(c, tUnit.Of(other)) {
-			return missing("unit_unknown", "no unit %s", other)
-		}
-	}
-	if x.Empty() {
-		c.dropContact(x.Unit)
-	} else {
-		x.Revision = c.nextSeq()
-		c.Save(tContact.Of(x.Unit), x)
-		c.emit("contact", x.Unit.String(), x)
-	}
-	if !slices.Equal(x.Mobiles, old.Mobiles) {
-		gone := func(number string) bool { return !slices.Contains(x.Mobiles, number) }
-		// Open notices try the person again, with the new numbers.
-		c.renumber(x.Unit, slices.ContainsFunc(old.Mobiles, gone))
-		c.dropReachTests(x.Unit)
-	}
-	return nil
-}
-
 // Check returns the refusal that the record would give for the contact's own fields.
 func (x Contact) Check() error {
 	if len(x.Mobiles) > MaxMobiles {
-		return bad("too_many_mobiles", "a person has at most %d telephone numbers", MaxMobiles)
+		return refuse.Bad("too_many_mobiles", "a person has at most %d telephone numbers", MaxMobiles)
 	}
 	for _, m := range x.Mobiles {
 		digits := strings.TrimPrefix(m, "+")
 		if len(digits) < 3 || len(m) > maxMobile || strings.Trim(digits, "0123456789") != "" {
-			return bad("bad_telephone", "%.40q is no telephone number: 3 to %d digits", m, maxMobile)
+			return refuse.Bad("bad_telephone", "%.40q is no telephone number: 3 to %d digits", m, maxMobile)
 		}
 	}
 	if x.Unit != 0 && (x.Deputy == x.Unit || x.Superior == x.Unit) {
-		return bad("own_deputy", "the deputy and the superior must be other people")
+		return refuse.Bad("own_deputy", "the deputy and the superior must be other people")
 	}
-	return cmp.Or(checkDivision(x.Division), checkLabel("duty", x.Duty))
-}
-
-// dropContact deletes the contact of a unit, if there is one.
-func (c *change) dropContact(unit fusion.Number) {
-	if !kv.Has(c, tContact.Of(unit)) {
-		return
-	}
-	c.Delete(tContact.Of(unit))
-	c.emitDeleted("contact", unit.String())
+	return cmp.Or(CheckDivision(x.Division), CheckLabel("duty", x.Duty))
 }
 
 // Contacts lists the address book by number.
 func (v *View) Contacts() ([]Contact, error) {
-	list, err := all[Contact](v, tContact.Key())
+	list, err := all[Contact](v, table.Contact.Key())
 	for i, x := range list {
 		list[i] = v.withCurrentNumbers(x)
 	}
@@ -105,25 +62,17 @@ func (v *View) Contacts() ([]Contact, error) {
 
 // Contact returns the contact of a unit. If there is none, it is empty and has revision 0.
 func (v *View) Contact(unit fusion.Number) (Contact, error) {
-	x, there, err := kv.Find[Contact](v.r, tContact.Of(unit))
+	x, there, err := kv.Find[Contact](v.r, table.Contact.Of(unit))
 	if !there {
 		x = Contact{Unit: unit, Mobiles: []string{}}
 	}
 	return v.withCurrentNumbers(x), err
 }
 
-// checkHasNumber refuses a unit that doesn't exist, or is only in the address book.
-func (c *change) checkHasNumber(n fusion.Number) error {
-	if !kv.Has(c, tUnit.Of(n)) {
-		return missing("unit_unknown", "no unit %s", n)
-	}
-	return checkReachable(n)
-}
-
-// checkReachable refuses people who are only in the address book: they have no log-in and no terminal.
-func checkReachable(n fusion.Number) error {
+// CheckReachable refuses people who are only in the address book: they have no log-in and no terminal.
+func CheckReachable(n fusion.Number) error {
 	if n.InBook() {
-		return conflict("number_missing", "this person is in the address book only: give them a number first")
+		return refuse.Conflict("number_missing", "this person is in the address book only: give them a number first")
 	}
 	return nil
 }

@@ -5,9 +5,8 @@ import (
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/relay/op"
-	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
 const (
@@ -17,18 +16,7 @@ const (
 	ZoneHeading = "【危险区】"
 	// MaxZoneVisits limits the people who are remembered in one zone.
 	MaxZoneVisits = 10_000
-
-	zoneAlertedAgain = "危险区有新情况，已并入新的告警" // "news from the zone; merged into a new alert"
 )
-
-// dangerZoneSubject declares who has been reported in danger zones. Package dangerzone decides that.
-func dangerZoneSubject() subject {
-	return subject{commands: commands{
-		command.ZoneVisitsSet: onCommand[ZoneVisits]{
-			run: (*change).setZoneVisits, class: FollowUp, repeatable: true,
-		},
-	}, ops: ops{op.ZoneSketched: onOp[zoneSketchOp]{thin: op.Words, fromSite: (*change).takeZoneSketch}}}
-}
 
 // ZoneVisits lists the people whom this site has reported in a danger zone, and who haven't left it.
 type ZoneVisits struct {
@@ -45,22 +33,9 @@ type ZoneVisit struct {
 	Ordered Millis        `json:"ordered,omitempty"` // start of the last order after which they were reported
 }
 
-// setZoneVisits ignores a list that comes after a newer one, or after the zone's end.
-func (c *change) setZoneVisits(x ZoneVisits) error {
-	if len(x.Visits) > MaxZoneVisits {
-		return bad("bad_payload", "a danger zone lists at most %d people", MaxZoneVisits)
-	}
-	zone, _ := kv.Get[storedAnnotation](c, annotationKey(x.Zone))
-	old, _ := kv.Get[ZoneVisits](c, tZoneVisits.OfID(x.Zone))
-	if zone.Latest.Annotation.Danger && x.Revision > old.Revision {
-		c.Save(tZoneVisits.OfID(x.Zone), x)
-	}
-	return nil
-}
-
 // ZoneVisits returns the people who were reported in a danger zone.
 func (v *View) ZoneVisits(zone fusion.ID) (ZoneVisits, error) {
-	x, _, err := kv.Find[ZoneVisits](v.r, tZoneVisits.OfID(zone))
+	x, _, err := kv.Find[ZoneVisits](v.r, table.ZoneVisits.OfID(zone))
 	x.Zone = zone
 	return x, err
 }
@@ -69,24 +44,11 @@ func (v *View) ZoneVisits(zone fusion.ID) (ZoneVisits, error) {
 func (a Alert) OfZone() bool {
 	switch {
 	case a.Device != "":
-		return a.isFrom(ZoneDevice)
+		return a.IsFrom(ZoneDevice)
 	case a.Zone != nil:
 		return *a.Zone
 	}
 	return frozenZoneByText(a)
-}
-
-// zoneField returns Alert.Zone for other sites, which aren't told the device. It is nil for a person's alert, where
-// the unit says enough, and if one of the sites is too old for the field.
-func (c *change) zoneField(a Alert, to []fusion.Site) *bool {
-	isOlder := func(s fusion.Site) bool { return s.Terminal() || mayRun03(c, s) }
-	switch {
-	case a.Unit != DutyRoom(a.Unit), slices.ContainsFunc(to, isOlder):
-		return nil
-	case a.Device != "":
-		return new(a.isFrom(ZoneDevice))
-	}
-	return a.Zone
 }
 
 // InAlertedZone reports whether a person is in a danger zone whose alert is open.
@@ -94,7 +56,7 @@ func (v *View) InAlertedZone(unit fusion.Number) (bool, error) {
 	open, err := v.OpenAlerts()
 	for _, a := range open {
 		zone, noZone := fusion.ParseID(strings.TrimPrefix(a.Device, ZoneDevice))
-		if !a.isFrom(ZoneDevice) || noZone != nil {
+		if !a.IsFrom(ZoneDevice) || noZone != nil {
 			continue
 		}
 		x, err := v.ZoneVisits(zone)
@@ -104,3 +66,5 @@ func (v *View) InAlertedZone(unit fusion.Number) (bool, error) {
 	}
 	return false, err
 }
+
+func ZoneSketchRef(id fusion.ID) string { return "sketch of " + AnnotationRef(id) }

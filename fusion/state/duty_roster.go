@@ -2,28 +2,14 @@ package state
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/refuse"
+	"github.com/guantong-net/guantong/fusion/state/table"
 )
-
-// rosterSubject declares what decides who is called, and the tests of whether they can be.
-func rosterSubject() subject {
-	return subject{commands: commands{
-		command.RosterSet:     onCommand[DutyRoster]{run: (*change).setRoster, audit: "roster.set"},
-		command.RosterMove:    onCommand[RosterMove]{run: (*change).moveInRosters},
-		command.AbsenceAdd:    onCommand[Absence]{run: (*change).addAbsence, audit: "roster.absent"},
-		command.AbsenceDelete: onCommand[IDKey]{run: (*change).deleteAbsence, audit: "roster.back"},
-		command.CallPolicySet: onCommand[CallPolicy]{run: (*change).setCallPolicy, audit: "notice.rules"},
-		command.ReachAsk:      onCommand[ReachRequest]{run: (*change).askReach, audit: "reach.test"},
-		command.ReachReport:   onCommand[ReachTest]{run: (*change).reportReach, class: Housekeeping},
-		command.ReachStop:     onCommand[ReachStop]{run: (*change).stopReach, audit: "reach.stop"},
-	}}
-}
 
 // DutyRoster (值班表) says who holds the posts of one office or township at what time.
 type DutyRoster struct {
@@ -55,12 +41,12 @@ const (
 	maxPostName    = 60 // octets; also of a roster's name
 )
 
-func rosterKey(name string) kv.Key { return tRoster.Named("r").Text(name) }
-func rosterRevisionKey() kv.Key    { return tRoster.Named("v") }
+func RosterKey(name string) kv.Key { return table.Roster.Named("r").Text(name) }
+func RosterRevisionKey() kv.Key    { return table.Roster.Named("v") }
 
-// validPeriod accepts a period of up to a year.
-func validPeriod(from, to Millis) bool {
-	return from > 0 && to > from && to-from <= maxLifetime*1000 && validTimes(time.UnixMilli(int64(to)))
+// ValidPeriod accepts a period of up to a year.
+func ValidPeriod(from, to Millis) bool {
+	return from > 0 && to > from && to-from <= MaxLifetime*1000 && validTimes(time.UnixMilli(int64(to)))
 }
 
 // Check returns the refusal that the record would give for the roster's own fields.
@@ -69,16 +55,16 @@ func (x DutyRoster) Check() error {
 	for _, s := range x.Shifts {
 		posts[s.Post] = true
 		switch {
-		case blank(x.Name) || blank(s.Post) || !printable(x.Name, maxPostName) || !printable(s.Post, maxPostName):
-			return bad("roster_name", "a roster and each post have a name of at most %d octets", maxPostName)
-		case !validPeriod(s.From, s.To):
-			return bad("roster_period", "a shift ends after it begins, and within a year")
+		case Blank(x.Name) || Blank(s.Post) || !Printable(x.Name, maxPostName) || !Printable(s.Post, maxPostName):
+			return refuse.Bad("roster_name", "a roster and each post have a name of at most %d octets", maxPostName)
+		case !ValidPeriod(s.From, s.To):
+			return refuse.Bad("roster_period", "a shift ends after it begins, and within a year")
 		case len(x.Shifts) > MaxShifts || len(posts) > maxPosts || len(s.Units) > MaxShiftPeople:
-			return bad("roster_too_large", "a roster has at most %d posts, and %d shifts of %d people",
+			return refuse.Bad("roster_too_large", "a roster has at most %d posts, and %d shifts of %d people",
 				maxPosts, MaxShifts, MaxShiftPeople)
 		}
 	}
-	return checkName("roster's name", x.Name)
+	return CheckName("roster's name", x.Name)
 }
 
 // Units lists everybody who has a shift, by number.
@@ -90,73 +76,18 @@ func (x DutyRoster) Units() (units []fusion.Number) {
 	return slices.Compact(units)
 }
 
-// setRoster makes or replaces a roster, or deletes it if it has no shifts.
-func (c *change) setRoster(x DutyRoster) error {
-	if err := x.Check(); err != nil {
-		return err
-	}
-	c.target = x.Name
-	old, there := kv.Get[DutyRoster](c, rosterKey(x.Name))
-	before := old.Units() // they may have been deleted since
-	added := slices.DeleteFunc(x.Units(), func(n fusion.Number) bool { return slices.Contains(before, n) })
-	err := cmp.Or(c.checkRevision(there, old.Revision, x.Revision, "roster"), c.checkNamed(Audience{Units: added}))
-	if err != nil {
-		return err
-	}
-	if !there && len(kv.Keys(c, rosterKey(""), MaxRosters)) == MaxRosters {
-		return bad("roster_too_large", "a site has at most %d rosters", MaxRosters)
-	}
-	c.detail = fmt.Sprintf("shifts: %d → %d", len(old.Shifts), len(x.Shifts))
-	x.Revision = c.reviseRosters()
-	slices.SortStableFunc(x.Shifts, func(a, b RosterShift) int { return cmp.Compare(a.From, b.From) })
-	if len(x.Shifts) == 0 {
-		c.Delete(rosterKey(x.Name))
-	} else {
-		c.Save(rosterKey(x.Name), x)
-	}
-	return nil
-}
-
-func (c *change) reviseRosters() uint64 {
-	revision, _ := kv.Get[uint64](c, rosterRevisionKey())
-	revision = max(revision+1, uint64(c.at())) // it also grows after a restore
-	c.Save(rosterRevisionKey(), revision)
-	return revision
-}
-
-func (c *change) moveInRosters(m RosterMove) error {
-	revision := c.reviseRosters()
-	move := func(n *fusion.Number) bool { return setIf(n, m.To, *n == m.From) }
-	for _, x := range kv.List[DutyRoster](c, rosterKey("")) {
-		for _, s := range x.Shifts {
-			for i := range s.Units {
-				setIf(&x.Revision, revision, move(&s.Units[i]))
-			}
-		}
-		if x.Revision == revision {
-			c.Save(rosterKey(x.Name), x)
-		}
-	}
-	for _, a := range kv.List[Absence](c, absencesKey()) {
-		if move(&a.Unit) || move(&a.StandIn) {
-			c.Save(absencesKey().ID(a.ID), a)
-		}
-	}
-	return nil
-}
-
 // RosterRevision changes with each roster and absence. It is 0 at a site that never had any.
 func (v *View) RosterRevision() (uint64, error) {
-	revision, _, err := kv.Find[uint64](v.r, rosterRevisionKey())
+	revision, _, err := kv.Find[uint64](v.r, RosterRevisionKey())
 	return revision, err
 }
 
 // DutyRosters lists the rosters by name.
-func (v *View) DutyRosters() ([]DutyRoster, error) { return all[DutyRoster](v, rosterKey("")) }
+func (v *View) DutyRosters() ([]DutyRoster, error) { return all[DutyRoster](v, RosterKey("")) }
 
 // DutyRoster returns a roster. If there is none of that name, it is empty and has revision 0.
 func (v *View) DutyRoster(name string) (DutyRoster, error) {
-	x, there, err := kv.Find[DutyRoster](v.r, rosterKey(name))
+	x, there, err := kv.Find[DutyRoster](v.r, RosterKey(name))
 	if !there {
 		x = DutyRoster{Name: name, Shifts: []RosterShift{}}
 	}
@@ -172,58 +103,11 @@ type Absence struct {
 	StandIn fusion.Number `json:"stand_in,omitempty"` // 0: the person's deputy
 }
 
-const (
-	maxAbsences = 2000
-	absenceKept = 31 * 24 * 3600 * 1000 // milliseconds after its end
-)
-
-func absencesKey() kv.Key { return tRoster.Named("a") }
-
-func (c *change) addAbsence(x Absence) error {
-	c.target, x.ID = x.Unit.String(), c.cmd.ID
-	if !validPeriod(x.From, x.To) {
-		return bad("roster_period", "an absence ends after it begins, and within a year")
-	}
-	if x.StandIn == x.Unit {
-		return bad("own_deputy", "the stand-in must be another person")
-	}
-	if err := c.checkNamed(Audience{Units: []fusion.Number{x.Unit, cmp.Or(x.StandIn, x.Unit)}}); err != nil {
-		return err
-	}
-	kept := 0
-	for _, old := range kv.List[Absence](c, absencesKey()) {
-		switch {
-		case old.To+absenceKept < c.at():
-			c.Delete(absencesKey().ID(old.ID))
-		case old.Unit == x.Unit && old.From < x.To && x.From < old.To:
-			return conflict("absence_overlaps", "this person has another absence at that time")
-		default:
-			kept++
-		}
-	}
-	if kept >= maxAbsences {
-		return conflict("too_many_absences", "a site has at most %d absences", maxAbsences)
-	}
-	c.detail = fmt.Sprintf("from %d to %d", x.From, x.To)
-	c.Save(absencesKey().ID(x.ID), x)
-	c.reviseRosters()
-	return nil
-}
-
-func (c *change) deleteAbsence(k IDKey) error {
-	x, there := kv.Get[Absence](c, absencesKey().ID(k.ID))
-	if !there {
-		return missing("absence_unknown", "there is no such absence")
-	}
-	c.target = x.Unit.String()
-	c.Delete(absencesKey().ID(k.ID))
-	c.reviseRosters()
-	return nil
-}
+func AbsencesKey() kv.Key { return table.Roster.Named("a") }
 
 // Absences lists the absences by their beginning.
 func (v *View) Absences() ([]Absence, error) {
-	list, err := all[Absence](v, absencesKey())
+	list, err := all[Absence](v, AbsencesKey())
 	slices.SortStableFunc(list, func(a, b Absence) int { return cmp.Compare(a.From, b.From) })
 	return list, err
 }

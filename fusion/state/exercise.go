@@ -2,35 +2,16 @@ package state
 
 import (
 	"cmp"
+	"fmt"
+	"regexp"
 	"slices"
-	"strconv"
+	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/relay/op"
-	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/refuse"
+	"github.com/guantong-net/guantong/fusion/state/table"
 )
-
-// exerciseSubject declares exercises.
-func exerciseSubject() subject {
-	return subject{
-		commands: commands{
-			command.ExerciseBegin: onCommand[ExerciseBeginning]{
-				run: (*change).beginExercise, audit: "exercise.begin",
-			},
-			command.ExerciseEnd: onCommand[IDKey]{
-				run: (*change).endExercise, audit: "exercise.end", reserve: wholeReserve, class: Holdable,
-			},
-			// Not audited: the audit must not reveal the scenario.
-			command.InjectPlay: onCommand[InjectChange]{run: (*change).playInject, class: Housekeeping},
-		},
-		events: events{"exercise": eventOf[Exercise]},
-		ops: ops{
-			op.ExerciseTold: onOp[exerciseOp]{thin: op.Words, fromHome: (*change).takeExercise},
-		},
-		retention: retainBy(messageAge, (*change).retainExercises, exercisesBefore),
-	}
-}
 
 // Exercise (演练) is a time in which everything at the site is marked with the exercise's name (Site.Exercise).
 type Exercise struct {
@@ -57,8 +38,8 @@ type ExerciseBeginning struct {
 const MaxExercise = 7 * 24 * 3600
 
 // Exercises share the table of plans: the tag "e" holds each exercise, and "E" the ID of the present one.
-func exerciseKey(id fusion.ID) kv.Key { return tPlan.Named("e").ID(id) }
-func currentExerciseKey() kv.Key      { return tPlan.Named("E") }
+func ExerciseKey(id fusion.ID) kv.Key { return table.Plan.Named("e").ID(id) }
+func CurrentExerciseKey() kv.Key      { return table.Plan.Named("E") }
 
 // Admits reports whether something with this mark may leave through a gateway while x goes on. Things without
 // a mark always may. Those of an earlier exercise, or of another site's, never may.
@@ -77,134 +58,14 @@ func MarkedText(mark, text string) string {
 	return ExerciseHeading + text
 }
 
-func (c *change) beginExercise(b ExerciseBeginning) error {
-	c.target = b.Name
-	if err := cmp.Or(checkName("exercise's name", b.Name), checkNames("gateway", b.Gateways)); err != nil {
-		c.target = "" // keep a name that may be bad out of the audit entry
-		return err
-	}
-	if b.Lasts < 0 || b.Lasts > MaxExercise {
-		return bad("bad_minutes", "an exercise lasts at most 7 days")
-	}
-	site, _ := kv.Get[Site](c, tSite.Key())
-	if site.Exercise != "" {
-		return conflict("exercise_running", "the exercise %q goes on: end it first", site.Exercise)
-	}
-	if err := c.openExercise(b); err != nil {
-		return err
-	}
-	c.markSite(site, b.Name)
-	return nil
-}
-
-func (c *change) markSite(site Site, exercise string) {
-	site.Exercise = exercise
-	c.Save(tSite.Key(), site)
-	c.emit("site", strconv.Itoa(int(site.Number)), site)
-}
-
-// openExercise stores a new exercise. It is refused during a real response, whose traffic it would mark and hold
-// back.
-func (c *change) openExercise(b ExerciseBeginning) error {
-	if open := openRuns(c); len(open) > 0 {
-		return conflict("response_running", "no exercise begins during a real response: %s", open[0].Name)
-	}
-	for _, s := range pendingRunSteps(c) {
-		if s.Exercise == "" {
-			return conflict("response_running", "no exercise begins while a real response has a step to do: %s", s.Step.Title)
-		}
-	}
-	x := Exercise{ID: c.cmd.ID, Name: b.Name, Director: c.cmd.By, Gateways: b.Gateways, Began: c.at()}
-	if b.Lasts > 0 {
-		x.Until = x.Began + Millis(b.Lasts)*1000
-	}
-	c.madeObject = true
-	c.Set(currentExerciseKey(), x.ID[:])
-	c.Set(tExerciseTime.At(int64(x.Began), x.ID), kv.Present)
-	c.saveExercise(x)
-	c.exerciseToTerminals(x.Name, c.terminals())
-	return c.planInjects(x, b.Injects)
-}
-
-func (c *change) saveExercise(x Exercise) {
-	c.Save(exerciseKey(x.ID), x)
-	c.emit("exercise", x.ID.String(), x)
-}
-
-// endExercise ends an exercise if it is the present one.
-func (c *change) endExercise(k IDKey) error {
-	c.target = k.ID.String()
-	if k.ID.IsZero() || kv.IDAt(c, currentExerciseKey()) != k.ID {
-		return conflict("exercise_over", "the exercise has ended")
-	}
-	c.closeExercise()
-	site, _ := kv.Get[Site](c, tSite.Key())
-	c.markSite(site, "")
-	return nil
-}
-
-func (c *change) closeExercise() {
-	c.abortRuns()
-	c.withdrawExerciseSignoffs()
-	if x, there := currentExercise(c); there {
-		x.Ended, x.EndedBy = c.at(), c.cmd.By
-		c.Delete(currentExerciseKey())
-		c.exerciseToTerminals("", c.terminals())
-		c.saveExercise(x)
-		// Nobody is called for the exercise any more.
-		for _, k := range kv.Keys(c, tNotice.Named(openNoticeTag), noLimit) {
-			if n, _ := kv.Get[Notice](c, noticeKey(k.LastID())); n.Exercise == x.Name && c.Roomy() {
-				c.stopNotices([]fusion.ID{n.ID})
-			}
-		}
-		c.cleanUpExercise(x)
-	}
-}
-
-// followMark begins and ends exercises when the site's mark is set directly. No gateway takes part in those.
-func (c *change) followMark(before, after string) error {
-	if before == after || !c.follows(markBeginsExercise) {
-		return nil
-	}
-	if before != "" {
-		c.closeExercise()
-	}
-	if after == "" {
-		return nil
-	}
-	return c.openExercise(ExerciseBeginning{Name: after})
-}
-
-func currentExercise(r kv.Source) (Exercise, bool) {
-	return kv.Get[Exercise](r, exerciseKey(kv.IDAt(r, currentExerciseKey())))
-}
-
-// exercisesBefore lists the exercises that ended before until, as keys of the time index.
-func exercisesBefore(r kv.Source, until Millis, limit int) []kv.Key {
-	return kv.Until(r, tExerciseTime, int64(until-1), limit, func(k kv.Key) bool {
-		x, _ := kv.Get[Exercise](r, exerciseKey(k.LastID()))
-		return x.Ended == 0 || x.Ended >= until
-	})
-}
-
-// retainExercises deletes exercises as long after their end as messages are kept.
-func (c *change) retainExercises(until Millis, limit *int) {
-	for _, k := range exercisesBefore(c, until, *limit) {
-		if !c.Roomy() {
-			return
-		}
-		id := k.LastID()
-		c.Delete(append(kv.Keys(c, injectsOf(id), noLimit), k, exerciseKey(id))...)
-		c.leaveTombstone(id)
-		c.emitDeleted("exercise", id.String())
-		*limit--
-	}
+func CurrentExercise(r kv.Source) (Exercise, bool) {
+	return kv.Get[Exercise](r, ExerciseKey(kv.IDAt(r, CurrentExerciseKey())))
 }
 
 // PresentExercise returns the exercise that goes on. Its ID is zero if there is none.
 func (v *View) PresentExercise() (Exercise, error) {
 	return kv.Ask(v.r, func(r kv.Source) Exercise {
-		x, _ := currentExercise(r)
+		x, _ := CurrentExercise(r)
 		return asShown(v, x)
 	})
 }
@@ -212,10 +73,182 @@ func (v *View) PresentExercise() (Exercise, error) {
 // Exercises lists the exercises that began in [from, to), the newest first. If before isn't zero, the list
 // continues behind that exercise.
 func (v *View) Exercises(from, to Millis, before fusion.ID, limit int) ([]Exercise, error) {
-	return newest(v, tExerciseTime.Key(), span{from, to, before, limit}, v.Exercise, func(x Exercise) Millis { return x.Began }, nil)
+	return newest(v, table.ExerciseTime.Key(), span{from, to, before, limit}, v.Exercise, func(x Exercise) Millis { return x.Began }, nil)
 }
 
 // Exercise returns an exercise.
 func (v *View) Exercise(id fusion.ID) (Exercise, error) {
-	return one[Exercise](v, exerciseKey(id), "exercise_unknown", "exercise")
+	return one[Exercise](v, ExerciseKey(id), "exercise_unknown", "exercise")
+}
+
+// EndedWithExercise is the result of a scripted alert that was still open when its exercise ended.
+const EndedWithExercise = "演练结束" // "exercise ended"
+
+// MadeReal is the result of an exercise's alert that goes on as a real one: "changed to a real emergency".
+const MadeReal = "改为真实险情"
+
+// Inject (导调事件) is an event of a double-blind exercise's scenario. Only the director may know of it in advance,
+// so its changes make neither events nor audit entries.
+type Inject struct {
+	N      int             `json:"n"`                // from 1
+	Kind   InjectKind      `json:"kind"`             // what it sends
+	Title  string          `json:"title"`            // names it in the review
+	From   fusion.Number   `json:"from"`             // the unit in whose name it comes
+	To     []fusion.Number `json:"to,omitempty"`     // of an alert: at most one group
+	Text   string          `json:"text"`             // of its message or alert
+	Urgent bool            `json:"urgent,omitempty"` // its message is urgent
+	Lat    *float64        `json:"lat,omitempty"`    // WGS 84 degrees
+	Lon    *float64        `json:"lon,omitempty"`    // WGS 84 degrees
+	After  int             `json:"after"`            // seconds after the exercise began, drawn at random
+	Within int             `json:"within,omitempty"` // seconds in which somebody must take it
+
+	Due     Millis    `json:"due,omitempty"`     // when it is to be played
+	At      Millis    `json:"at,omitempty"`      // when it was played or dropped
+	Dropped bool      `json:"dropped,omitempty"` // the director left it out
+	Object  fusion.ID `json:"object,omitzero"`   // its message or alert
+	Reason  string    `json:"reason,omitempty"`  // why it couldn't be played
+}
+
+// InjectKind says how an inject appears.
+type InjectKind string
+
+// The kinds of inject.
+const (
+	MessageInject InjectKind = "message" // a message that must be signed for
+	AlertInject   InjectKind = "alert"
+)
+
+// InjectChange plays an inject now, or drops it.
+type InjectChange struct {
+	Exercise fusion.ID `json:"exercise"`
+	N        int       `json:"n"`
+	Drop     bool      `json:"drop,omitempty"`
+}
+
+// MaxInjects limits the events of a scenario.
+const MaxInjects = 200
+
+// InjectsOf returns the key prefix of an exercise's injects. They share the table of plans, under the tag
+// "i".
+func InjectsOf(exercise fusion.ID) kv.Key { return table.Plan.Named("i").ID(exercise) }
+
+// Check returns the refusal that the record would give for the inject.
+func (i Inject) Check() error {
+	switch {
+	case i.Kind != MessageInject && i.Kind != AlertInject:
+		return refuse.Bad("bad_inject", "an event is a message or an alert, not %.20q", string(i.Kind))
+	case i.Kind == MessageInject && (len(i.To) == 0 || len(i.To) > MaxRecipients || Blank(i.Text)):
+		return refuse.Bad("bad_inject", "a message has a text and 1 to %d recipients", MaxRecipients)
+	case i.Kind == AlertInject && len(i.To) > 1:
+		return refuse.Bad("bad_inject", "an alert belongs to one group at most")
+	case min(i.After, i.Within) < 0 || max(i.After, i.Within) > MaxExercise:
+		return refuse.Bad("bad_inject", "an event's times are 0 to 7 days")
+	}
+	return cmp.Or(CheckName("event's title", i.Title), CheckText(i.Text))
+}
+
+// Injects lists the events of an exercise's scenario. Only its director may see those that weren't played.
+func (v *View) Injects(exercise fusion.ID) ([]Inject, error) {
+	return all[Inject](v, InjectsOf(exercise))
+}
+
+// EmergencyCall is the prefix of Alert.Device for an emergency call that nobody answered. Such an alert is
+// real during an exercise too.
+const EmergencyCall = "emergency call"
+
+// OutsideText is the prefix of Alert.Device for a text from outside. The sender's number follows.
+const OutsideText = "text from "
+
+// CameraAlarm is the prefix of Alert.Device for an alert that a camera has raised.
+const CameraAlarm = "camera "
+
+const (
+	TerminalDevice = "terminal"
+	RadioPrefix    = "radio "
+)
+
+// RadioDevice returns the Device of the alert for a radio's red key.
+func RadioDevice(radio uint32, gateway string) string {
+	return fmt.Sprintf("%s%d %s", RadioPrefix, radio, gateway)
+}
+
+// OwnMark returns the mark that a new alert brings. A person who answers an exercise's warning may really need help,
+// and field terminals of earlier releases mark every alert.
+func (a Alert) OwnMark() string {
+	if a.IsFrom(AnswerDevice, TerminalDevice) {
+		return ""
+	}
+	return a.Exercise
+}
+
+// IsOutside reports whether an alert's sender takes no part in an exercise, or says so.
+func (a Alert) IsOutside(x Exercise) bool {
+	if radio, is := strings.CutPrefix(a.Device, RadioPrefix); is {
+		_, gateway, _ := strings.Cut(radio, " ")
+		return !slices.Contains(x.Gateways, gateway)
+	}
+	return a.IsFrom(EmergencyCall, OutsideText, AnswerDevice, ZoneDevice) || DeniesExercise(a.Text)
+}
+
+func (a Alert) IsFrom(prefixes ...string) bool {
+	return slices.ContainsFunc(prefixes, func(p string) bool { return strings.HasPrefix(a.Device, p) })
+}
+
+// ExerciseOfMessage returns the exercise's mark that a held message will have when it is recorded: see staysReal.
+func (v *View) ExerciseOfMessage(m Message) (string, error) {
+	return kv.Ask(v.r, func(r kv.Source) string {
+		site, _ := kv.Get[Site](r, table.Site.Key())
+		// A text from outside was marked by its gateway, and the sender of a Real message has declined the
+		// mark.
+		if site.Exercise == "" || m.Exercise != "" || m.Outside != nil || m.Real {
+			return m.Exercise
+		}
+		exercise, _ := CurrentExercise(r)
+		writer, _ := kv.Get[User](r, table.User.Named(m.By))
+		writtenBefore := m.Written != 0 && m.Written < exercise.Began
+		saysReal := (m.DutyRoom || !writer.Dispatches()) && DeniesExercise(m.Text) // DutyRoom: written on a phone
+		aboutRealAlert := slices.ContainsFunc(OpenAlerts(r), func(a Alert) bool {
+			return a.Exercise == "" && (a.Unit == m.From || (len(m.To) == 1 && a.Unit == m.To[0]))
+		})
+		if writtenBefore || saysReal || aboutRealAlert {
+			return ""
+		}
+		return site.Exercise
+	})
+}
+
+// MayBeRealNote ends a text whose writer may not know of the exercise. It says: "Received during the
+// exercise; may be a real emergency, please verify".
+const MayBeRealNote = "（演练期间收到，可能是真实险情，请核实）"
+
+// CameInExercise handles a text from outside that came by a gateway of an exercise. Only a routine text (an
+// understood one) gets the mark. Any other may be a call for help, so it stays real, and a note is appended
+// to the text itself, where no page, export or other site can lose it.
+func (m *Message) CameInExercise(name string) {
+	if m.Precedence == fusion.Routine {
+		m.Exercise = name
+	} else {
+		m.Text += MayBeRealNote
+	}
+}
+
+// Real danger can arise during an exercise. Phones and terminals ask their users to write 不是演练 ("this is
+// no exercise") then. Such a text is called a denial.
+
+// exerciseDenial matches a denial: 不是演练, 非演习. exerciseQuestion matches the same words in a
+// question or a supposition, which is no denial: 不是演练吗 ("isn't it an exercise?"), 如果不是演练
+// ("if it is no exercise").
+var (
+	exerciseDenial   = regexp.MustCompile(`(不是在?|非)演[练习]`)
+	exerciseQuestion = regexp.MustCompile(`(是|如果?|若)(不是在?|非)演[练习]|不是在?演[练习]([吗吧么?？]|的话)`)
+)
+
+// DeniesExercise reports whether a message says that this is no exercise.
+func (m Message) DeniesExercise() bool { return DeniesExercise(m.Text) }
+
+func DeniesExercise(text string) bool {
+	if !strings.Contains(text, "演") { // every message is checked, and the patterns are slow
+		return false
+	}
+	return exerciseDenial.MatchString(exerciseQuestion.ReplaceAllString(text, ""))
 }

@@ -1,33 +1,92 @@
 package state
 
 import (
-	"errors"
-	"slices"
-
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// fileSubject declares stored files, and those that are still to come from other sites.
-func fileSubject() subject {
-	return subject{
-		commands: commands{
-			command.FileStored: onCommand[Attachment]{
-				run: (*change).storeFile, class: Holdable,
-				files: func(x Attachment) []string { return []string{x.Hash} },
-			},
-			command.ContentHere: onCommand[ContentKey]{
-				run:   (*change).contentHere,
-				files: func(x ContentKey) []string { return []string{x.Hash} },
-				class: FollowUp,
-			},
-			command.ContentAt:   onCommand[ContentProgress]{run: (*change).noteProgress, class: Passing},
-			command.ContentGone: onCommand[ContentKey]{run: (*change).contentGone, class: FollowUp},
-		},
-		events:    events{"content": eventOf[Content]},
-		retention: retainBy(fileAge, (*change).retainFiles, filesBefore),
-	}
+// Content is a file that an object of another site names and that isn't here yet (附件传送中). Its octets travel
+// beside the record; the record knows which site has it, and how urgent it is.
+type Content struct {
+	Hash       string            `json:"hash"`           // names the file
+	Name       string            `json:"name,omitempty"` // of an attachment; empty for a recording
+	Type       string            `json:"type,omitempty"` // media type
+	Size       int64             `json:"size"`           // bytes
+	From       fusion.Site       `json:"from"`           // the site that has it
+	Precedence fusion.Precedence `json:"precedence"`     // how urgent it is
+	Since      Millis            `json:"since"`          // since when it is awaited
+	// Have is how many octets had arrived at the last ContentProgress.
+	Have int64 `json:"have"`
+	Gone bool  `json:"gone,omitempty"` // From no longer has it
+	// Of lists the messages and bursts that name it, at most maxListedObjects.
+	Of []fusion.ID `json:"of"`
+}
+
+// ContentKey names a file by its hash.
+type ContentKey struct {
+	Hash string `json:"hash"`
+}
+
+// ContentProgress records how much of some files has arrived.
+type ContentProgress struct {
+	Items []ContentOctets `json:"items"`
+}
+
+// ContentOctets is the progress of one file.
+type ContentOctets struct {
+	Hash string `json:"hash"`
+	Have int64  `json:"have"`
+}
+
+const maxListedObjects = 16 // objects that Content.Of lists; more may name the file
+
+// contentPrefix begins the name of every file.
+const contentPrefix = "sha256:"
+
+func AwaitKey(hash string) kv.Key { return table.Await.Named(hash) }
+
+// FileIsHere reports whether a file is on this site's disks. Only then does the record have an entry for it,
+// or a reference.
+func FileIsHere(r kv.Source, hash string) bool {
+	return kv.Has(r, table.File.Named(hash)) || kv.Any(r, table.FileRef.Named(hash))
+}
+
+func AwaitedBy(r kv.Source, hash string) []fusion.ID {
+	return IDsUnder(r, table.AwaitOf.Named(hash), maxListedObjects)
+}
+
+// EachContent visits the files of other sites that haven't arrived, by name, until f returns false. Their Of
+// is empty, since there may be very many.
+func (v *View) EachContent(f func(Content) bool) error {
+	return v.try(func(r kv.Source) {
+		kv.Each(r, AwaitKey(contentPrefix), nil, kv.Ascending, func(_ kv.Key, x Content) bool { return f(x) })
+	})
+}
+
+// Contents lists at most limit files of other sites that haven't arrived (0: all).
+func (v *View) Contents(limit int) ([]Content, error) {
+	return kv.Ask(v.r, func(r kv.Source) (out []Content) {
+		kv.Each(r, AwaitKey(contentPrefix), nil, kv.Ascending, func(_ kv.Key, x Content) bool {
+			out = append(out, x)
+			return limit == 0 || len(out) < limit
+		})
+		for i := range out {
+			out[i].Of = AwaitedBy(r, out[i].Hash)
+		}
+		return out
+	})
+}
+
+// Content returns a file that hasn't arrived, and whether there is such a file.
+func (v *View) Content(hash string) (x Content, there bool, err error) {
+	x, err = kv.Ask(v.r, func(r kv.Source) Content {
+		if x, there = kv.Get[Content](r, AwaitKey(hash)); there {
+			x.Of = AwaitedBy(r, hash)
+		}
+		return x
+	})
+	return x, there, err
 }
 
 // FileWorth says how valuable a file is, according to the objects that name it.
@@ -37,84 +96,15 @@ type FileWorth struct {
 	At     Millis // time of the newest one
 }
 
-// fileHolder is a kind of object that names files.
-type fileHolder interface {
-	filesIn(object any) ([]string, FileWorth)
-	worthOf(r kv.Source, id fusion.ID) (w FileWorth, there bool)
-	arrive(c *change, id fusion.ID) (there bool)
-}
-
-// holds declares that objects of type T name files.
-type holds[T any] struct {
-	key   func(fusion.ID) kv.Key
-	files func(T) ([]string, FileWorth)
-	// arrived completes an object whose file has come from another site, and reports whether there is such an
-	// object. It may be nil.
-	arrived func(*change, fusion.ID) bool
-}
-
-func (h holds[T]) filesIn(object any) ([]string, FileWorth) {
-	if x, is := object.(T); is {
-		return h.files(x)
-	}
-	return nil, FileWorth{}
-}
-
-func (h holds[T]) worthOf(r kv.Source, id fusion.ID) (FileWorth, bool) {
-	x, there := kv.Get[T](r, h.key(id))
-	_, w := h.files(x)
-	return w, there
-}
-
-func (h holds[T]) arrive(c *change, id fusion.ID) bool { return h.arrived != nil && h.arrived(c, id) }
-
-func hashesOf(files []Attachment) (hashes []string) {
-	for _, a := range files {
-		hashes = append(hashes, a.Hash)
-	}
-	return hashes
-}
-
-// FilesOf lists the files that a command names, each once. They must be on the disks of a majority before the
-// command is proposed.
-func FilesOf(cmd command.Command) ([]string, error) {
-	inner, err := commandsIn(cmd)
-	var names []string
-	for _, x := range append(inner, cmd) {
-		r, known := declared.commands[x.Type]
-		if !known {
-			continue
-		}
-		files, decodeErr := r.files(x)
-		for _, name := range files {
-			if !slices.Contains(names, name) {
-				names = append(names, name)
-			}
-		}
-		err = errors.Join(err, decodeErr)
-	}
-	return names, err
-}
-
-// FilesIn lists the files that the object of an event names, and how valuable it makes them.
-func FilesIn(e Event) ([]string, FileWorth) {
-	for _, h := range declared.holders {
-		if names, w := h.filesIn(e.Data); len(names) > 0 {
-			return names, w
-		}
-	}
-	return nil, FileWorth{}
-}
-
 // FileWorth returns how valuable a file is, and whether any object names it.
 func (v *View) FileWorth(hash string) (w FileWorth, found bool, err error) {
-	ids, err := v.FileRefs(hash, noLimit)
+	ids, err := v.FileRefs(hash, kv.NoLimit)
 	if err != nil {
 		return w, false, err
 	}
 	err = v.try(func(r kv.Source) {
 		for _, id := range ids {
-			if x, named := worthOf(r, id); named {
+			if x, named := v.rules.WorthOf(r, id); named {
 				w, found = FileWorth{Urgent: w.Urgent || x.Urgent, Keep: w.Keep || x.Keep, At: max(w.At, x.At)}, true
 			}
 		}
@@ -122,65 +112,9 @@ func (v *View) FileWorth(hash string) (w FileWorth, found bool, err error) {
 	return w, found, err
 }
 
-func worthOf(r kv.Source, id fusion.ID) (FileWorth, bool) {
-	for _, h := range declared.holders {
-		if w, there := h.worthOf(r, id); there {
-			return w, true
-		}
-	}
-	return FileWorth{}, false
-}
-
-// storedFile describes a file whose content is synced.
-type storedFile struct {
+// StoredFile describes a file whose content is synced.
+type StoredFile struct {
 	Attachment
 	At   Millis `json:"at"`
 	Came Millis `json:"came,omitempty"` // from another site
-}
-
-// storeFile records that a file's content is synced. If it is stored again, its grace period starts again.
-// That period counts from the latest stamp: a command that was held in an outbox may come late, with the
-// message that names the file right behind it.
-func (c *change) storeFile(a Attachment) error {
-	c.target = a.Hash
-	if err := c.checkAttachment(a); err != nil {
-		return err
-	}
-	k := tFile.Named(a.Hash)
-	old, there := kv.Get[storedFile](c, k)
-	if there {
-		c.Delete(fileTimeKey(old))
-	}
-	f := storedFile{Attachment: a, At: max(c.at(), Millis(c.counters.HLC>>hlcCounterBits)), Came: old.Came}
-	c.Set(fileTimeKey(f), kv.Present)
-	c.Save(k, f)
-	return nil
-}
-
-func fileTimeKey(f storedFile) kv.Key { return tFileTime.Key().Time(int64(f.At)).Text(f.Hash) }
-
-// watchFile makes retention check a stored file again, because an object that named it is being deleted.
-func (c *change) watchFile(hash string) {
-	f, there := kv.Get[storedFile](c, tFile.Named(hash))
-	if !there {
-		return
-	}
-	c.Set(fileTimeKey(f), kv.Present)
-}
-
-// retainFiles deletes stored files that no object has named in time. A file with references isn't watched any
-// more, until one of them is deleted (watchFile).
-func (c *change) retainFiles(until Millis, limit *int) {
-	const hashOffset = 1 + 8 // in a fileTimeKey, after the table and the time
-	c.EachUntil(tFileTime, int64(until-1), limit, nil, func(k kv.Key) {
-		hash := string(k[hashOffset:])
-		c.Delete(k)
-		if !kv.Any(c, tFileRef.Named(hash)) {
-			c.Delete(tFile.Named(hash))
-		}
-	})
-}
-
-func filesBefore(r kv.Source, until Millis, limit int) []kv.Key {
-	return kv.Until(r, tFileTime, int64(until-1), limit, nil)
 }

@@ -1,35 +1,14 @@
 package state
 
 import (
-	"cmp"
-	"fmt"
 	"math"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/relay/op"
-	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/state/kv"
-	"github.com/guantong-net/guantong/fusion/state/ledger"
+	"github.com/guantong-net/guantong/fusion/state/refuse"
+	"github.com/guantong-net/guantong/fusion/state/table"
 )
-
-// fixSubject declares where units are.
-func fixSubject() subject {
-	return subject{
-		commands: commands{
-			command.FixSet: onCommand[Fix]{run: (*change).setFix, class: Passing, repeatable: true},
-			command.FixesTake: onCommand[FixNews]{
-				run: (*change).takeFixNews, class: Passing, repeatable: true,
-			},
-		},
-		events: events{"fix": eventOf[Fix]},
-		ops: ops{
-			op.UnitFixed: onOp[fixOp]{
-				claim: fixOp.claim, fromSite: (*change).takeFix, fromTerminal: (*change).fixOfTerminal,
-			},
-		},
-		retention: retainBy(currentTime, (*change).trimFeed, staleFeed),
-	}
-}
 
 // Fix is the last known location of a unit (定位). The newest measurement counts, in whatever order they
 // arrive.
@@ -42,129 +21,160 @@ type Fix struct {
 	Exercise string        `json:"exercise,omitempty"`   // the exercise's name; empty: it is real
 }
 
-type fixOp struct {
-	Unit     fusion.Number `cbor:"1,keyasint"`
-	Lat      float64       `cbor:"2,keyasint"`
-	Lon      float64       `cbor:"3,keyasint"`
-	Accuracy float64       `cbor:"4,keyasint,omitempty"`
-	At       Millis        `cbor:"5,keyasint"`
-}
-
-const (
-	maxClockAhead = Millis(5 * 60 * 1000) // a fix from further in the future would hide all later ones
-	fixLife       = 15 * 60               // seconds: an older fix is useless at other sites
-)
+const MaxClockAhead = Millis(5 * 60 * 1000) // a fix from further in the future would hide all later ones
 
 // Check refuses a fix that is not on Earth, or too far in the future.
 func (f Fix) Check(now Millis) error {
 	onEarth := math.Abs(f.Lat) <= 90 && math.Abs(f.Lon) <= 180 // false for NaN too
 	accuracyValid := f.Accuracy >= 0 && f.Accuracy <= 1e7
 	if !onEarth || !accuracyValid {
-		return bad("bad_position", "a position is a latitude and a longitude in WGS 84 degrees, and an accuracy in metres")
+		return refuse.Bad("bad_position", "a position is a latitude and a longitude in WGS 84 degrees, and an accuracy in metres")
 	}
-	if f.At <= 0 || f.At > now+maxClockAhead {
-		return bad("bad_time", "a position was measured at some time, at most 5 minutes ahead of ours")
+	if f.At <= 0 || f.At > now+MaxClockAhead {
+		return refuse.Bad("bad_time", "a position was measured at some time, at most 5 minutes ahead of ours")
 	}
-	return checkLabel("exercise", f.Exercise)
-}
-
-// setFix stores a unit's location, unless a newer one is known, and sends it to the sites that may see it.
-func (c *change) setFix(f Fix) error {
-	c.target = f.Unit.String()
-	self := c.self()
-	if ok := kv.Has(c, tUnit.Of(f.Unit)); !ok && !self.Number.Terminal() {
-		return missing("unit_unknown", "no unit %s", f.Unit)
-	}
-	f.At = cmp.Or(f.At, c.at())
-	f.Exercise = cmp.Or(f.Exercise, self.Exercise)
-	if err := f.Check(c.at()); err != nil {
-		return err
-	}
-	if self.Number.Terminal() {
-		return c.setOwnFix(self, f)
-	}
-	c.extendOwnTrack(f)
-	fresh := c.saveFix(f)
-	if !fresh || f.Unit.Site() != self.Number {
-		return nil
-	}
-	if !treeOf(c).Members.Has(self.Number) {
-		c.renewFixesLater() // for our return, even if that is to the same parent
-	}
-	sites := c.sitesSeeingUnit(f.Unit)
-	if len(sites) == 0 {
-		return nil
-	}
-	c.tellUnit(f.Unit, uint8(fusion.Priority), sites)
-	c.feedOwnFix(f, sites)
-	o := op.Op{ID: c.fixOpID(f), Type: op.UnitFixed, Precedence: uint8(fusion.Routine), Lifetime: fixLife, Exercise: f.Exercise}
-	// First: if the store is full, this op is given up before others of its precedence.
-	letter := ledger.Letter{Op: o, About: "fix " + f.Unit.String(), First: true, Fleeting: true}
-	c.send(letter, fixOp{f.Unit, f.Lat, f.Lon, f.Accuracy, f.At}, c.beyondFeed(f.Unit, sites))
-	return nil
-}
-
-// fixOpID differs for each fix, even if a client uses a request ID twice.
-func (c *change) fixOpID(f Fix) fusion.ID {
-	return c.opID(fmt.Sprintf("fix %d %d", f.Unit, f.At))
-}
-
-func (c *change) saveFix(f Fix) (fresh bool) {
-	old, there := kv.Get[Fix](c, tFix.Of(f.Unit))
-	if wrongClock := c.fromWrongClock(old.At); there && old.At >= f.At && !wrongClock {
-		return false
-	}
-	c.Save(tFix.Of(f.Unit), f)
-	c.emit("fix", f.Unit.String(), f)
-	return true
-}
-
-// sitesSeeingUnit lists the other sites that may see a unit's location: they share one of its groups, or get its
-// open alert.
-func (c *change) sitesSeeingUnit(unit fusion.Number) []fusion.Site {
-	groups := kv.Keys(c, tMembership.Of(unit), noLimit)
-	all := c.sitesAlerted(unit)
-	for _, k := range groups {
-		all = append(all, c.sharers(k.LastNumber())...)
-	}
-	return c.enrolledPeers(all)
-}
-
-// takeFix applies the location of another site's unit. A site above that one may send it up with an alert.
-func (c *change) takeFix(x fixOp, o *op.Op, _ uint64) error {
-	t, home := treeOf(c), x.Unit.Site()
-	fromBelow := t.Within(o.Origin, c.self().Number)
-	if home != o.Origin && (!fromBelow || !t.Within(home, o.Origin)) {
-		return fusion.E(fusion.NotAllowed, "not_its_own", "site %d does not speak for number %s", o.Origin, x.Unit)
-	}
-	f := Fix{Unit: x.Unit, Lat: x.Lat, Lon: x.Lon, Accuracy: x.Accuracy, At: x.At, Exercise: o.Exercise}
-	if err := f.Check(c.at()); err != nil {
-		return err
-	}
-	if !kv.Has(c, tUnit.Of(x.Unit)) {
-		return errWaits{unitRef(x.Unit)}
-	}
-	c.extendTrack(f)
-	if c.saveFix(f) && fromBelow {
-		c.feedOwnFix(f, c.sitesSeeingUnit(f.Unit)) // we speak for a site below that can't send batches
-	}
-	return nil
-}
-
-// dropFix deletes the location of a deleted unit.
-func (c *change) dropFix(unit fusion.Number) {
-	if !kv.Has(c, tFix.Of(unit)) {
-		return
-	}
-	c.Delete(tFix.Of(unit))
-	c.dropFromFeed(unit)
-	c.emitDeleted("fix", unit.String())
+	return CheckLabel("exercise", f.Exercise)
 }
 
 // Fixes lists the last locations of all units, by number.
-func (v *View) Fixes() ([]Fix, error) { return all[Fix](v, tFix.Key()) }
+func (v *View) Fixes() ([]Fix, error) { return all[Fix](v, table.Fix.Key()) }
 
 // Fix returns the last location of a unit.
 func (v *View) Fix(unit fusion.Number) (Fix, error) {
-	return one[Fix](v, tFix.Of(unit), "fix_unknown", "position of the unit")
+	return one[Fix](v, table.Fix.Of(unit), "fix_unknown", "position of the unit")
+}
+
+func FedFixKey(unit fusion.Number) kv.Key { return table.FixRelay.Named("u").Number(unit) } // FedFix
+func FixWatchesKey() kv.Key               { return table.FixRelay.Named("w") }              // site → FixWatch
+func FramedKey() kv.Key                   { return table.FixRelay.Named("f") }              // FixRoutes.Framed
+
+// SharedFix is a fix on its way through the tree.
+type SharedFix struct {
+	Fix       Fix         `cbor:"1,keyasint"`
+	Audience  tree.Set    `cbor:"2,keyasint"`           // the sites that may show it
+	Urgent    bool        `cbor:"3,keyasint,omitempty"` // the unit has an open alert
+	Signer    fusion.Site `cbor:"4,keyasint"`
+	Signature []byte      `cbor:"5,keyasint,omitempty"` // ours are signed when they are sent
+	From      fusion.Site `cbor:"6,keyasint,omitempty"` // the neighbour that brought it
+}
+
+// Replaces reports whether x is newer than old, or is the same fix for more sites.
+func (x SharedFix) Replaces(old SharedFix) bool {
+	return x.Fix.At > old.Fix.At || (x.Fix.At == old.Fix.At && x.Audience.Len() > old.Audience.Len())
+}
+
+type FedFix struct {
+	Shared SharedFix `cbor:"1,keyasint"`
+	Serial uint64    `cbor:"2,keyasint"`
+}
+
+// FeedEntry says that a unit has a new SharedFix. The feed has one entry for each unit.
+type FeedEntry struct {
+	Serial uint64        `cbor:"1,keyasint"`
+	Unit   fusion.Number `cbor:"2,keyasint"`
+	Urgent bool          `cbor:"3,keyasint,omitempty"`
+	Came   Millis        `cbor:"4,keyasint"`
+}
+
+// FixFeed lists the feed's entries after a serial.
+func (v *View) FixFeed(after uint64, limit int) ([]FeedEntry, error) {
+	return kv.Ask(v.r, func(r kv.Source) (list []FeedEntry) {
+		kv.Each(r, table.FixFeed.Key(), table.FixFeed.Seq(after+1), false, func(_ kv.Key, e FeedEntry) bool {
+			list = append(list, e)
+			return len(list) < limit
+		})
+		return list
+	})
+}
+
+// SharedFix returns a unit's fix in the feed.
+func (v *View) SharedFix(unit fusion.Number) (x SharedFix, found bool, err error) {
+	fed, found, err := kv.Find[FedFix](v.r, FedFixKey(unit))
+	return fed.Shared, found, err
+}
+
+const (
+	// MaxFixes limits the fixes of one FixNews.
+	MaxFixes = 256
+	// watchLife is how long a FixWatch lasts.
+	watchLife = Millis(3 * 60e3)
+)
+
+// FixNews is what a node has learned of locations. The node has checked the signatures.
+type FixNews struct {
+	Fixes   []SharedFix `cbor:"1,keyasint,omitempty"`
+	Watches []FixWatch  `cbor:"2,keyasint,omitempty"`
+	// Framed and Unframed are added to FixRoutes.Framed, and taken from it.
+	Framed   tree.Set `cbor:"3,keyasint"`
+	Unframed tree.Set `cbor:"4,keyasint"`
+}
+
+// FixWatch names the sites at which somebody looks at locations.
+type FixWatch struct {
+	By    fusion.Site `cbor:"1,keyasint"` // this site, or the neighbour that asks for them
+	Sites tree.Set    `cbor:"2,keyasint"`
+	At    Millis      `cbor:"3,keyasint,omitempty"` // set by the record
+}
+
+// FixRoutes has all that decides where fixes go.
+type FixRoutes struct {
+	Tree    *tree.Tree
+	Routes  tree.Routes
+	Framed  tree.Set                 // the members whose last fast link to us carried our own frames
+	Watches map[fusion.Site]tree.Set // by FixWatch.By
+	// Renewing asks for a FixNews, even an empty one: see renewFixes.
+	Renewing bool
+}
+
+func FramedSites(r kv.Source) tree.Set {
+	sites, _ := kv.Get[tree.Set](r, FramedKey())
+	return sites
+}
+
+// FixRoutes returns what decides where fixes go now.
+func (v *View) FixRoutes(now Millis) (FixRoutes, error) {
+	return kv.Ask(v.r, func(r kv.Source) FixRoutes {
+		x := FixRoutes{Tree: TreeOf(r), Routes: RoutesOf(r), Framed: FramedSites(r), Watches: map[fusion.Site]tree.Set{}}
+		x.Renewing = !RenewalOf(r, x.Tree).Done
+		for _, w := range kv.List[FixWatch](r, FixWatchesKey()) {
+			if max(now-w.At, w.At-now) < watchLife { // the clock may have been set back
+				x.Watches[w.By] = w.Sites
+			}
+		}
+		return x
+	})
+}
+
+// MemberKey returns the key of another member of the tree. It is nil if the site is no member, is cut out, or is
+// enrolled here with another key.
+func (v *View) MemberKey(t *tree.Tree, s fusion.Site) ([]byte, error) {
+	return kv.Ask(v.r, func(r kv.Source) []byte {
+		if !t.Members.Has(s) {
+			return nil
+		}
+		e := EntryOf(r, t, s)
+		if p, near := kv.Get[Peer](r, table.Peer.OfSite(s)); near && (!p.Enrolled() || p.Identity() != e.Identity) {
+			return nil
+		}
+		return e.Key[:]
+	})
+}
+
+func FixRenewalKey() kv.Key { return table.FixRelay.Named("r") } // fixRenewal
+
+// fixRenewal is the work of going through the fixes of our own units.
+type fixRenewal struct {
+	Above tree.Set      `cbor:"1,keyasint"` // the members for which it was begun
+	Next  fusion.Number `cbor:"2,keyasint"`
+	Done  bool          `cbor:"3,keyasint,omitempty"`
+}
+
+// RenewalOf returns a new renewal if the sites above have changed.
+func RenewalOf(r kv.Source, t *tree.Tree) fixRenewal {
+	self, _ := kv.Get[Site](r, table.Site.Key())
+	above := tree.SetOf(t.Above(self.Number)...).And(t.Members)
+	if x, there := kv.Get[fixRenewal](r, FixRenewalKey()); there && x.Above == above {
+		return x
+	}
+	return fixRenewal{Above: above, Next: fusion.NewNumber(self.Number, 0)}
 }

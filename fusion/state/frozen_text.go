@@ -3,8 +3,6 @@ package state
 import (
 	"regexp"
 	"strings"
-
-	"github.com/guantong-net/guantong/fusion"
 )
 
 // Meaning travels in fields. The functions here read it from our own words instead, where an old record or an older
@@ -18,34 +16,15 @@ func frozenZoneByText(a Alert) bool {
 // frozenPartnerByText recognises the outage of a partner's link in an entry of release 0.3 or earlier.
 func frozenPartnerByText(e Entry) bool { return strings.HasPrefix(e.Text, "协同单位 ") }
 
-// frozenPartnersOrderByText recognises a partner's order that another site has passed on.
-func frozenPartnersOrderByText(m Message) bool {
-	return m.Precedence == fusion.Flash && m.CallsOff.IsZero() && strings.Contains(m.Text, "【撤离令：立即撤离】")
-}
-
-// frozenPassedOnTag begins the detail of a refusal whose message went to the duty room. A site doesn't know its
+// FrozenPassedOnTag begins the detail of a refusal whose message went to the duty room. A site doesn't know its
 // terminals' versions, and an older one couldn't read an op with a further field.
-const frozenPassedOnTag = "passed on to the duty room: "
+const FrozenPassedOnTag = "passed on to the duty room: "
 
 // PassedOn reports whether the duty room got the message in place of the recipient who was refused.
-func (r SendRefusal) PassedOn() bool { return strings.HasPrefix(r.Detail, frozenPassedOnTag) }
+func (r SendRefusal) PassedOn() bool { return strings.HasPrefix(r.Detail, FrozenPassedOnTag) }
 
-// The functions below decide nothing. They keep our wording from showing twice, or where it no longer holds, in a
-// text that may come from a site of any release. So those words must stay as they are.
-
-// frozenWithoutDoubt drops the note that a marked alert may be real.
-func frozenWithoutDoubt(text string) string {
-	return strings.ReplaceAll(text, mayBeRealNote, "")
-}
-
-// frozenWithoutLifted drops "warning lifted" from the start of a title.
-func frozenWithoutLifted(title string) string { return strings.TrimPrefix(title, cancelledPrefix) }
-
-// frozenBareTitle also drops "(extended until …)".
-func frozenBareTitle(title string) string {
-	bare, _, _ := strings.Cut(frozenWithoutLifted(title), ExtendedMark)
-	return bare
-}
+// FrozenWithoutLifted drops "warning lifted" from the start of a title.
+func FrozenWithoutLifted(title string) string { return strings.TrimPrefix(title, CancelledPrefix) }
 
 // These patterns judge the texts of commands without a verdict. Old logs must replay to the same state, so never
 // change them: new words belong in package reply. frozenHelpWords matches calls for help, and frozenAllClear the
@@ -61,7 +40,7 @@ var (
 
 func hasFrozenHelpWords(text string) bool {
 	return (mayHaveHelpWords(text) && frozenHelpWords.MatchString(frozenAllClear.ReplaceAllString(text, ""))) ||
-		deniesExercise(text)
+		DeniesExercise(text)
 }
 
 // mayHaveHelpWords spares most messages the slow patterns. Every phrase of frozenHelpWords must pass it.

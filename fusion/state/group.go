@@ -1,343 +1,303 @@
 package state
 
 import (
-	"fmt"
+	"cmp"
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/op"
-	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// groupSubject declares groups, their members and patches.
-func groupSubject() subject {
-	return subject{
-		commands: commands{
-			command.GroupSet: onCommand[Group]{
-				run: described((*change).setGroup, groupChanges), audit: "group.set",
-			},
-			command.GroupDelete: onCommand[NumberKey]{run: (*change).deleteGroup, audit: "group.delete"},
-			command.GroupShare: onCommand[GroupSharing]{
-				run: (*change).shareGroup, audit: "group.share",
-			},
-			command.MemberSet: onCommand[Member]{
-				run: described((*change).setMember, memberChanges), audit: "member.set",
-			},
-			command.MemberDelete: onCommand[Member]{
-				run: (*change).deleteMember, audit: "member.delete", reserve: wholeReserve,
-			},
-			command.MembersMove: onCommand[MembersMove]{
-				run: (*change).moveMembers, audit: "member.move",
-			},
-			command.NamesAsk:  onCommand[NumberKey]{run: (*change).askNamesCommand},
-			command.PatchSet:  onCommand[Patch]{run: (*change).setPatch, audit: "patch.set", class: Holdable},
-			command.PatchPart: onCommand[IDKey]{run: (*change).partPatch, audit: "patch.part", class: Holdable},
-		},
-		events: events{
-			"group":  eventOf[Group],
-			"member": eventOf[Member],
-			"patch":  eventOf[Patch],
-		},
-		ops: ops{
-			op.GroupDefined: onOp[groupOp]{
-				claim:    groupOp.claim,
-				fromSite: (*change).defineGroup, fromHome: (*change).defineGroup, vital: true, brings: groupRefs,
-			},
-			op.GroupGone: onOp[groupOp]{
-				thin: op.State, fromSite: (*change).endGroup, fromHome: (*change).endGroup, vital: true,
-			},
-			op.MembersChanged: onOp[membersOp]{claim: membersOp.claim, fromSite: (*change).takeMembers, vital: true},
-			op.NamesAsked:     onOp[namesAskedOp]{thin: op.Later, fromSite: (*change).takeNamesAsked},
-			op.GroupReturned: onOp[returnedGroupOp]{
-				thin:     op.State,
-				fromSite: (*change).takeReturnedGroup, vital: true,
-				brings: returnedRefs,
-			},
-		},
-		again: resenders{
-			"group":        resendNumber((*change).groupAgain),
-			"member_names": resendNumber((*change).namesAskedAgain),
-		},
-		lifetimes: retainBy(currentMoment, (*change).dropExpiredGroups, expiredGroups),
+// EditState is the state of an edit of another site's group.
+type EditState string
+
+// The states of an edit.
+const (
+	EditPending   EditState = "pending"   // 待所属站点确认
+	EditAccepted  EditState = "accepted"  // the home site has adopted it
+	EditRefused   EditState = "refused"   // the home site's definition applies again
+	EditWithdrawn EditState = "withdrawn" // the site that made the edit has withdrawn it
+)
+
+// Overlay is an edit that was made here of another site's group (本地修改). It applies here until the home site
+// answers or changes the group itself. After such a change the home site's definition applies, and the edit
+// remains a request.
+type Overlay struct {
+	Group   fusion.Number `json:"group"`   // the group's number
+	Request fusion.ID     `json:"request"` // the ID of the request to the home site
+	Wanted  Group         `json:"wanted"`  // the group as it was edited here
+	Home    Group         `json:"home"`    // the home site's definition
+	State   EditState     `json:"state"`   // what has become of the request
+	// Overtaken: the home site has changed the group since, and its definition applies.
+	Overtaken bool   `json:"overtaken,omitempty"`
+	By        string `json:"by"`                  // the user who edited it
+	At        Millis `json:"at"`                  // when it was edited
+	Note      string `json:"note,omitempty"`      // from the user who answered
+	Answered  string `json:"answered,omitempty"`  // the user who answered
+	AnswerAt  Millis `json:"answer_at,omitempty"` // when it was answered
+}
+
+// GroupRequest is another site's edit of one of our groups, which waits for an answer.
+type GroupRequest struct {
+	ID       fusion.ID     `json:"id"`
+	Site     fusion.Site   `json:"site"`                // the site that asks
+	Group    fusion.Number `json:"group"`               // the group's number
+	Wanted   Group         `json:"wanted"`              // the group as that site wants it
+	Seen     Group         `json:"seen"`                // the definition that was edited
+	State    EditState     `json:"state"`               // what has become of the request
+	By       string        `json:"by"`                  // the user who edited it
+	At       Millis        `json:"at"`                  // when it was edited
+	HLC      uint64        `json:"hlc"`                 // its stamp by the hybrid logical clock
+	Note     string        `json:"note,omitempty"`      // from the user who answered
+	Answered string        `json:"answered,omitempty"`  // the user who answered
+	AnswerAt Millis        `json:"answer_at,omitempty"` // when it was answered
+}
+
+// RequestAnswer is the home site's answer to a request.
+type RequestAnswer struct {
+	Site   fusion.Site   `json:"site"`
+	Group  fusion.Number `json:"group"`
+	ID     fusion.ID     `json:"id"` // the request that the dispatcher saw
+	Accept bool          `json:"accept"`
+	Note   string        `json:"note,omitempty"`
+}
+
+// OverlayEnd withdraws an edit, or removes one that was answered.
+type OverlayEnd struct {
+	Group fusion.Number `json:"group"`
+}
+
+func OverlayKey(group fusion.Number) kv.Key { return table.Edit.Named(table.OverlayTag).Number(group) }
+
+// Sharings lists all shared groups, ours and other sites', with the other sites that share each.
+func (v *View) Sharings() ([]GroupSharing, error) { return kv.Ask(v.r, Sharings) }
+
+// Overlays lists the edits of other sites' groups that were made here.
+func (v *View) Overlays() ([]Overlay, error) {
+	return all[Overlay](v, table.Edit.Named(table.OverlayTag))
+}
+
+// Overlay returns the edit of a group.
+func (v *View) Overlay(group fusion.Number) (Overlay, error) {
+	return one[Overlay](v, OverlayKey(group), "overlay_unknown", "overlay")
+}
+
+// GroupRequests lists other sites' requests, including answered ones: the latest of each site for each group.
+func (v *View) GroupRequests() ([]GroupRequest, error) {
+	return all[GroupRequest](v, table.Edit.Named(table.EditRequestTag))
+}
+
+// FormerMember is somebody who left a group soon after an urgent message to it. They still get that message,
+// and still count as its recipient. Otherwise it would be shown as delivered to all once they have left.
+type FormerMember struct {
+	Group    fusion.Number `cbor:"1,keyasint"`
+	Unit     fusion.Number `cbor:"2,keyasint"`
+	Name     string        `cbor:"3,keyasint"` // the unit may be deleted
+	Left     Millis        `cbor:"4,keyasint"`
+	FirstSeq uint64        `cbor:"5,keyasint"` // of the group's urgent messages until then
+	LastSeq  uint64        `cbor:"6,keyasint"`
+}
+
+// FollowsLeaverFor is the age up to which an urgent message follows a member who leaves.
+const FollowsLeaverFor = Millis(72 * 3600e3)
+
+func FormerMembersKey(group fusion.Number) kv.Key { return table.FormerMember.Named("g").Number(group) }
+func FormerGroupsKey(unit fusion.Number) kv.Key   { return table.FormerMember.Named("u").Number(unit) }
+
+func (f FormerMember) Keys() []kv.Key {
+	return []kv.Key{
+		FormerMembersKey(f.Group).U64(f.FirstSeq).Number(f.Unit),
+		FormerGroupsKey(f.Unit).U64(f.FirstSeq).Number(f.Group),
 	}
 }
 
-func (c *change) setGroup(g Group) error {
-	c.target = g.Number.String()
-	if err := checkNumberFor(c, g.Number, "group"); err != nil {
-		return err
-	}
-	if err := checkGroup(g, c.at()); err != nil {
-		return err
-	}
-	old, there := kv.Get[Group](c, tGroup.Of(g.Number))
-	if err := c.checkRevision(there, old.Revision, g.Revision, "group"); err != nil {
-		return err
-	}
-	// editCopy takes over if the group belongs to another site.
-	if edited, err := c.editCopy(g, old); err != nil || edited {
-		return err
-	}
-	g.Revision = c.nextSeq()
-	c.Save(tGroup.Of(g.Number), g)
-	c.tellGroup(g)
-	c.emit("group", g.Number.String(), g)
-	return nil
+// IsUrgent reports whether a message's sender relies on everybody getting it: it must be signed for, or its
+// precedence is immediate or above.
+func (m Message) IsUrgent() bool { return m.Sign || !fusion.Immediate.Above(m.Precedence) }
+
+// IsFor reports whether a message is still meant for a former member.
+func (m Message) IsFor(f FormerMember) bool {
+	return m.IsUrgent() && slices.Contains(m.To, f.Group) &&
+		f.FirstSeq <= m.Seq && m.Seq <= f.LastSeq && f.Left-m.HereSince() < FollowsLeaverFor
 }
 
-func checkGroup(g Group, now Millis) error {
-	if err := checkName("group's name", g.Name); err != nil {
-		return err
-	}
-	if err := checkPriority(g.Priority); err != nil {
-		return err
-	}
-	if err := checkPrecedence(g.Precedence); err != nil {
-		return err
-	}
-	switch {
-	case g.Kind != TalkGroup && g.Kind != BroadcastGroup && g.Kind != TemporaryGroup:
-		return bad("bad_group_kind", "no kind of group %q", g.Kind)
-	case g.TalkLimit < 0 || g.TalkLimit > maxTalkLimit:
-		return bad("bad_talk_limit", "a talk limit is 0 to %d seconds", maxTalkLimit)
-	case g.Kind == TemporaryGroup && g.Ends <= now:
-		return bad("bad_end", "a temporary group ends in the future")
-	case g.Kind != TemporaryGroup && g.Ends != 0:
-		return bad("bad_end", "only a temporary group ends")
-	}
-	return nil
+// FormerMembers lists the former members of a group, which may have ended.
+func (v *View) FormerMembers(group fusion.Number) ([]FormerMember, error) {
+	return all[FormerMember](v, FormerMembersKey(group))
 }
 
-func (c *change) deleteGroup(k NumberKey) error {
-	c.target = k.Number.String()
-	old, there := kv.Get[Group](c, tGroup.Of(k.Number))
-	if !there {
-		return missing("group_unknown", "no group %s", k.Number)
-	}
-	if err := c.checkDeletion(k, old.Revision, "group"); err != nil {
-		return err
-	}
-	if err := c.checkOwnNumber(k.Number); err != nil {
-		return err
-	}
-	if kv.Has(c, tPatchOf.Of(k.Number)) {
-		return conflict("group_patched", "group %s is in a patch; part it first", k.Number)
-	}
-	c.dropGroup(k.Number)
-	return nil
+// FormerMembershipsOf lists the groups of which a unit is a former member.
+func (v *View) FormerMembershipsOf(unit fusion.Number) ([]FormerMember, error) {
+	return all[FormerMember](v, FormerGroupsKey(unit))
 }
 
-// dropGroup deletes a group and what depends on it. The group must not be in a patch. A large group
-// stays until later commands have removed its members.
-func (c *change) dropGroup(n fusion.Number) {
-	c.undiscloseGroup(n)
-	c.forgetToldGroup(n)
-	c.unshare(n)
-	c.dropOverlay(n)       // our edit of it, if it is another site's group
-	c.dropRequests(n, nil) // all other sites' requests to edit it
-	if (c.isLarge(n) || isEnding(c, n)) && c.endInParts(n) {
-		return
-	}
-	c.cancelSweep(n)
-	c.forgetMemberSets(n) // the additions and removals of members that sites have exchanged
-	c.noteEndOfGroup(n)
-	for _, m := range kv.List[Member](c, tMember.Of(n)) {
-		c.dropMember(m.Group, m.Unit)
-	}
-	c.keepGroupName(n) // messages to it may still be on their way
-	c.Delete(tGroup.Of(n))
-	c.forgetLeftOut(n)
-	c.Delete(kv.Keys(c, emptiedSitesKey(n), noLimit)...)
-	c.dropPositionGroup(n)
-	c.forgetNames(n)
-	c.emitDeleted("group", n.String())
-	c.endConferenceOf(n)
+// MemberSweep is the work that is left on the members of a group.
+type MemberSweep struct {
+	Next     fusion.Number `cbor:"1,keyasint,omitempty"`
+	Ending   bool          `cbor:"2,keyasint,omitempty"` // the group is deleted after its last member
+	Purge    bool          `cbor:"3,keyasint,omitempty"` // a full list has come from the group's home
+	Left     tree.Set      `cbor:"4,keyasint,omitempty"` // sites whose people leave
+	SendTo   tree.Set      `cbor:"5,keyasint,omitempty"` // sites that get the full list
+	Revision uint64        `cbor:"6,keyasint,omitempty"` // at which that list begins
 }
 
-func (c *change) setMember(m Member) error {
-	c.target = memberName(m.Group, m.Unit)
-	if !kv.Has(c, tGroup.Of(m.Group)) || isEnding(c, m.Group) {
-		return missing("group_unknown", "no group %s", m.Group)
-	}
-	if kindOf(c, m.Unit) != "unit" {
-		return missing("unit_unknown", "no unit %s", m.Unit)
-	}
-	if err := checkReachable(m.Unit); err != nil {
-		return err
-	}
-	if err := checkPriority(m.Priority); err != nil {
-		return err
-	}
-	if err := c.admitPartnersUnit(m); err != nil {
-		return err
-	}
-	old, there := kv.Get[Member](c, memberKey(m.Group, m.Unit))
-	if there && old == m {
-		return nil
-	}
-	if n, _ := kv.Get[int](c, tMemberCount.Of(m.Group)); !there && n >= MaxMembers {
-		return bad("too_many_members", "a group has at most %d members", MaxMembers)
-	}
-	c.saveMember(m, there)
-	c.shareMember(m) // tells the sites that share the group
-	return nil
+func SweepsKey() kv.Key { return table.Edit.Named("W") }
+
+func IsEnding(r kv.Source, group fusion.Number) bool {
+	x, _ := kv.Get[MemberSweep](r, SweepsKey().Number(group))
+	return x.Ending
 }
 
-func (c *change) saveMember(m Member, existed bool) {
-	if !existed {
-		c.countMember(m.Group, 1)
-		c.Set(tMembership.Of(m.Unit).Number(m.Group), kv.Present)
-	}
-	c.Save(memberKey(m.Group, m.Unit), m)
-	if !existed && !kv.Has(c, tUnit.Of(m.Unit)) {
-		c.emit("unit", m.Unit.String(), unnamedUnit(m.Unit))
-	}
-	if !existed {
-		c.tellTerminalJoined(m.Group, m.Unit)
-	}
-	c.emit("member", memberName(m.Group, m.Unit), m)
-	if !existed {
-		c.openListlessOrders(m)
-	}
+// GroupEnding reports whether a deleted group still has members to remove. A RelayTaking without letters goes on
+// with them, and so does retention.
+func (v *View) GroupEnding(group fusion.Number) (bool, error) {
+	return kv.Ask(v.r, func(r kv.Source) bool { return IsEnding(r, group) })
 }
 
-func memberName(group, unit fusion.Number) string { return fmt.Sprintf("%s/%s", group, unit) }
-
-func (c *change) countMember(group fusion.Number, delta int) {
-	n, _ := kv.Get[int](c, tMemberCount.Of(group))
-	if n += delta; n > 0 {
-		c.Save(tMemberCount.Of(group), n)
-	} else {
-		c.Delete(tMemberCount.Of(group))
-	}
+// GroupSharing sets the sites that share one of our groups. They get its definition and everything that is
+// written in it. An empty list ends the sharing.
+type GroupSharing struct {
+	Group fusion.Number `json:"group"` // the group's number
+	Sites []fusion.Site `json:"sites"` // the sites that share it
+	// Below are sites that share it together with all sites below them, also those that join later.
+	Below []fusion.Site `json:"below,omitempty"`
 }
 
-func (c *change) deleteMember(m Member) error {
-	c.target = memberName(m.Group, m.Unit)
-	if !kv.Has(c, memberKey(m.Group, m.Unit)) {
-		return missing("member_unknown", "unit %s is no member of group %s", m.Unit, m.Group)
+func SharersOf(r kv.Source, group fusion.Number) []fusion.Site {
+	found := kv.Keys(r, table.Share.Of(group), kv.NoLimit)
+	out := make([]fusion.Site, 0, len(found))
+	for _, k := range found {
+		out = append(out, k.LastSite())
 	}
-	c.unshareMember(m.Group, m.Unit)
-	c.dropMember(m.Group, m.Unit)
-	return nil
+	return slices.AppendSeq(out, WideSharersOf(r, group).All())
 }
 
-func (c *change) dropMember(group, unit fusion.Number) {
-	c.noteFormerMember(group, unit)
-	c.noteEmptied(group, unit)
-	c.countMember(group, -1)
-	c.Delete(memberKey(group, unit))
-	c.Delete(tMembership.Of(unit).Number(group))
-	c.tellTerminalLeft(group, unit)
-	c.emitDeleted("member", memberName(group, unit))
-	if unit.Site() != c.self().Number && kindOf(c, unit) == "" { // it was unnamed, and this was its last group
-		c.emitDeleted("unit", unit.String())
+func SharedBy(r kv.Source, group fusion.Number, s fusion.Site) bool {
+	if group.Site() == s {
+		return kv.Has(r, table.Copy.Of(group))
 	}
+	return kv.Has(r, table.Share.Of(group).Site(s)) || WideSharersOf(r, group).Has(s)
 }
 
-// setPatch makes a patch, or changes its groups. A group is in at most one patch, so there can be no loops.
-func (c *change) setPatch(p Patch) error {
-	if p.ID.IsZero() {
-		p.ID = c.cmd.ID
-	}
-	c.target = p.ID.String()
-	if err := checkName("patch's name", p.Name); err != nil {
-		return err
-	}
-	old, there := kv.Get[Patch](c, tPatch.OfID(p.ID))
-	isNew := p.ID == c.cmd.ID // a new patch has its command's ID
-	if !there && !isNew {
-		return missing("patch_unknown", "no patch %s", p.ID)
-	}
-	p.Groups = slices.Compact(slices.Sorted(slices.Values(p.Groups)))
-	if len(p.Groups) < 2 || len(p.Groups) > MaxPatched {
-		return bad("bad_patch", "a patch joins 2 to %d different groups", MaxPatched)
-	}
-	c.unlinkPatch(old)
-	for _, g := range p.Groups {
-		if err := c.linkPatch(g, p.ID); err != nil {
-			return err
-		}
-	}
-	p.By, p.At = c.cmd.By, c.at()
-	c.madeObject = isNew
-	c.Save(tPatch.OfID(p.ID), p)
-	c.logPatch(PatchedEntry, p)
-	c.emit("patch", p.ID.String(), p)
-	return nil
-}
-
-func (c *change) linkPatch(group fusion.Number, id fusion.ID) error {
-	if !kv.Has(c, tGroup.Of(group)) {
-		return missing("group_unknown", "no group %s", group)
-	}
-	if kv.Has(c, tPatchOf.Of(group)) {
-		return conflict("group_patched", "group %s is in another patch", group)
-	}
-	c.Set(tPatchOf.Of(group), id[:])
-	return nil
-}
-
-func (c *change) unlinkPatch(p Patch) {
-	for _, g := range p.Groups {
-		c.Delete(tPatchOf.Of(g))
-	}
-}
-
-func (c *change) partPatch(k IDKey) error {
-	c.target = k.ID.String()
-	p, there := kv.Get[Patch](c, tPatch.OfID(k.ID))
-	if !there {
-		return missing("patch_unknown", "no patch %s", k.ID)
-	}
-	c.dropPatch(p)
-	return nil
-}
-
-func (c *change) dropPatch(p Patch) {
-	c.unlinkPatch(p)
-	c.Delete(tPatch.OfID(p.ID))
-	c.leaveTombstone(p.ID)
-	c.logPatch(PartedEntry, p)
-	c.emitDeleted("patch", p.ID.String())
-}
-
-// dropExpiredGroups deletes temporary groups that have ended, and counts limit down. A group is left for a
-// later command if this one may not write enough records for all its members.
-func (c *change) dropExpiredGroups(now moment, limit *int) {
-	for _, g := range kv.List[Group](c, tGroup.Key()) {
-		if isOver(c, g, now) && *limit != 0 && c.hasRoomForEndOf(g.Number) {
-			c.leavePatch(g.Number)
-			c.dropGroup(g.Number)
-			*limit--
-		}
-	}
-}
-
-// leavePatch removes a group from its patch. A patch with one group left ends.
-func (c *change) leavePatch(n fusion.Number) {
-	id := kv.IDAt(c, tPatchOf.Of(n))
-	if id.IsZero() {
-		return
-	}
-	p, _ := kv.Get[Patch](c, tPatch.OfID(id))
-	if len(p.Groups) <= 2 {
-		c.dropPatch(p)
-		return
-	}
-	p.Groups = slices.DeleteFunc(p.Groups, func(g fusion.Number) bool { return g == n })
-	c.Delete(tPatchOf.Of(n))
-	c.Save(tPatch.OfID(p.ID), p)
-	c.emit("patch", p.ID.String(), p)
-}
-
-func expiredGroups(r kv.Source, now moment, _ int) []Group {
-	return slices.DeleteFunc(kv.List[Group](r, tGroup.Key()), func(g Group) bool {
-		return !isOver(r, g, now)
+// Without returns a list without some of its items.
+func Without[T cmp.Ordered](all []T, excluded ...T) []T {
+	sorted := slices.Sorted(slices.Values(excluded))
+	return slices.DeleteFunc(slices.Clone(all), func(s T) bool {
+		_, found := slices.BinarySearch(sorted, s)
+		return found
 	})
 }
 
-func isOver(r kv.Source, g Group, now moment) bool {
-	return (g.Kind == TemporaryGroup && endOfGroup(r, g, now) <= now.at) || isEnding(r, g.Number)
+// The people of a site that was cut out still need what is sent to their subtree, so its groups go on naming it.
+
+// cutVehicleCountsFor is CutSiteCountsFor for a site without a division, which no people depend on for long.
+const cutVehicleCountsFor = Millis(24 * 3600e3)
+
+// StillCounts reports whether a revoked site that has no new server is still a recipient.
+func StillCounts(r kv.Source, t *tree.Tree, x tree.Revocation, now Millis) bool {
+	if x.Code == "" {
+		return now-Millis(x.At) < cutVehicleCountsFor
+	}
+	tookItsPlace := func(e tree.Entry) bool { return e.Code == x.Code && t.Listed.Has(e.Site) }
+	return now-Millis(x.At) < CutSiteCountsFor && !slices.ContainsFunc(RollOf(r, x.Parent).Children, tookItsPlace)
+}
+
+// CutOutSites has the sites that were cut out of the tree, and whether each still counts as a recipient.
+func (v *View) CutOutSites(now Millis) (map[fusion.Site]bool, error) {
+	return kv.Ask(v.r, func(r kv.Source) map[fusion.Site]bool {
+		t, sites := TreeOf(r), make(map[fusion.Site]bool)
+		for _, x := range RevocationsAt(r, RevocationsKey()) {
+			if !t.Listed.Has(x.Site) {
+				sites[x.Site] = sites[x.Site] || StillCounts(r, t, x, now)
+			}
+		}
+		return sites
+	})
+}
+
+func EmptiedSitesKey(group fusion.Number) kv.Key { return table.Edit.Named("E").Number(group) } // site → when
+
+// EmptiedSites lists the sites whose people a cut has lately taken out of a group.
+func (v *View) EmptiedSites(group fusion.Number, now Millis) ([]fusion.Site, error) {
+	return kv.Ask(v.r, func(r kv.Source) (sites []fusion.Site) {
+		kv.Each(r, EmptiedSitesKey(group), nil, kv.Ascending, func(k kv.Key, at Millis) bool {
+			if now-at < CutSiteCountsFor {
+				sites = append(sites, k.LastSite())
+			}
+			return true
+		})
+		return sites
+	})
+}
+
+// FormerNameOf returns the name of the last group with a number, unless the number is in use again.
+func FormerNameOf(r kv.Source, n fusion.Number) string {
+	if KindOf(r, n) != "" {
+		return ""
+	}
+	name, _ := kv.Get[string](r, table.EndedGroup.Of(n))
+	return name
+}
+
+// NameOf returns the name of a unit or a group, also of one that has ended. It is "" for other numbers.
+func (v *View) NameOf(n fusion.Number) (string, error) {
+	return kv.Ask(v.r, func(r kv.Source) string {
+		if u, there := kv.Get[Unit](r, table.Unit.Of(n)); there {
+			return u.Label()
+		}
+		if g, there := kv.Get[Group](r, table.Group.Of(n)); there {
+			return g.Name
+		}
+		return cmp.Or(FormerNameOf(r, n), deletedName(r, n))
+	})
+}
+
+// NumberWasOfGroup reports whether a group with this number has ended. Its messages are filed under the number.
+func (v *View) NumberWasOfGroup(n fusion.Number) (bool, error) { return v.has(table.EndedGroup.Of(n)) }
+
+// An order to an area needs a temporary group, also without a quorum. The last numbers are kept for that, and each node
+// has its own among them. So the two sides of a parted site never give one number to two groups.
+
+const (
+	FirstStandIn = 9880
+	// LastTemporary is the highest local number of a temporary group.
+	LastTemporary = 9999
+)
+
+// TemporaryNumbers returns a test for the local numbers that a node may give to a new temporary group now.
+func (v *View) TemporaryNumbers(node string) (may func(local uint16) bool, _ error) {
+	n, err := v.counters()
+	if err != nil || n.Provisional.Incarnation == 0 {
+		return func(local uint16) bool { return local < FirstStandIn }, err
+	}
+	nodes, err := v.Nodes()
+	own := max(slices.IndexFunc(nodes, func(n Node) bool { return n.ID == node }), 0)
+	return func(local uint16) bool { return local >= FirstStandIn && int(local)%max(len(nodes), 1) == own }, err
+}
+
+// IsWide reports whether a group has more other sites than a release before the tree allows.
+func IsWide(sites []fusion.Site) bool { return len(sites) >= op.MaxAudience }
+
+func WideSharersOf(r kv.Source, group fusion.Number) tree.Set {
+	sites, _ := kv.Get[tree.Set](r, table.WideShare.Of(group))
+	return sites
+}
+
+func OlderSharersKey(group fusion.Number) kv.Key { return table.Tree.Named("l").Number(group) }
+
+// OlderSharers lists the sites for which a group is meant, but which need an upgrade or a new server to get it.
+func (v *View) OlderSharers(group fusion.Number) ([]fusion.Site, error) {
+	sites, _, err := kv.Find[tree.Set](v.r, OlderSharersKey(group))
+	return sites.List(), err
+}
+
+// IsForDesks reports whether a dispatcher here has made a group to reach the desks of a subtree.
+func (v *View) IsForDesks(group fusion.Number) (bool, error) {
+	return kv.Ask(v.r, func(r kv.Source) bool {
+		g, _ := kv.Get[Group](r, table.Group.Of(group))
+		return g.Kind == TemporaryGroup && kv.Has(r, SubtreeSharesKey().Number(group))
+	})
 }

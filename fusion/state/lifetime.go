@@ -1,48 +1,42 @@
 package state
 
 import (
-	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state/clock"
-	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
+
+// Somebody may set a wrong year and correct it. Stored times and stamps of the hybrid logical clock (HLC)
+// then stay in the future, and must not win against later changes. See "Clocks that were ahead" in DESIGN.md.
+
+// HLCCounterBits is the width of the counter in a stamp of the hybrid logical clock. The bits above it are ms.
+const HLCCounterBits = 16
 
 // A lifetime is a duration, and each site counts it on its own clock. See "Lifetimes" in DESIGN.md.
 
-// moment is a reading of a wall clock, with that clock's recent jumps.
-type moment struct {
-	at    Millis
-	jumps clock.Jumps
+// Moment is a reading of a wall clock, with that clock's recent jumps.
+type Moment struct {
+	At    Millis
+	Jumps clock.Jumps
 }
 
-func (c *change) moment() moment { return moment{c.at(), c.cmd.Jumps} }
+func (v *View) moment(now Millis) Moment { return Moment{now, v.Jumps} }
 
-func (v *View) moment(now Millis) moment { return moment{now, v.Jumps} }
+// Since returns how long ago a time of this site was.
+func (m Moment) Since(t Millis) Millis { return m.At - Millis(m.Jumps.Start(int64(t))) }
 
-// since returns how long ago a time of this site was.
-func (m moment) since(t Millis) Millis { return m.at - Millis(m.jumps.Start(int64(t))) }
-
-// until returns how long it is to a deadline of this site.
-func (m moment) until(t Millis) Millis {
-	return Millis(m.jumps.End(int64(t), clock.LongestWait)) - m.at
+// Until returns how long it is to a deadline of this site.
+func (m Moment) Until(t Millis) Millis {
+	return Millis(m.Jumps.End(int64(t), clock.LongestWait)) - m.At
 }
 
 // Age returns how long ago a time of this site was. A jump of the node's clock doesn't count.
-func (v *View) Age(t, now Millis) Millis { return v.moment(now).since(t) }
+func (v *View) Age(t, now Millis) Millis { return v.moment(now).Since(t) }
 
 // TimeLeft returns how long it is to a deadline of this site. A jump of the node's clock doesn't count.
-func (v *View) TimeLeft(t, now Millis) Millis { return v.moment(now).until(t) }
+func (v *View) TimeLeft(t, now Millis) Millis { return v.moment(now).Until(t) }
 
 // Ago returns the time from which to search for all that is younger than an age.
 func (v *View) Ago(age, now Millis) Millis { return Millis(v.Jumps.Ago(int64(now), int64(age))) }
-
-// cameAfter returns the present time if it is later than a time by another clock, and else 0. Nothing shows
-// whether that clock is slow or the way was long, so neither may use up a lifetime.
-func (c *change) cameAfter(written Millis) Millis {
-	if c.at() <= written || !isUpgraded(c) {
-		return 0
-	}
-	return c.at()
-}
 
 // HereSince returns the time from which a message's lifetime and its wait for a device count.
 func (m Message) HereSince() Millis { return max(m.At, m.Came) }
@@ -53,66 +47,93 @@ func (r RollCall) HereSince() Millis { return max(r.Start, r.Came) }
 // HereSince returns the time from which an alert's wait for its caller's group counts.
 func (a Alert) HereSince() Millis { return max(a.Raised, a.Came) }
 
-// checkLifetime validates a message's lifetime. Release 0.4 gives a flash message one.
-func (c *change) checkLifetime(m *Message) error {
-	switch {
-	case m.Lifetime < 0 || m.Lifetime > maxLifetime:
-		return bad("bad_lifetime", "a lifetime is 0 to %d seconds", maxLifetime)
-	case !m.Precedence.Above(fusion.Immediate) || isUpgraded(c):
-	case m.Lifetime > oldUrgentLife:
-		return bad("bad_lifetime", "flash and above live 72 hours at most")
-	case m.Lifetime == 0:
-		m.Lifetime = oldUrgentLife
-	}
-	return nil
-}
+// Keys, invitations and the like are given for a time, and stored with their start and their end. A jump of the clock
+// after the start moves the end. Views return it moved, and Apply compares the stored one with moment.asOf.
 
-func (m Message) lifetimeKey() kv.Key {
-	return tLifetime.Key().Time(int64(m.HereSince() + Millis(m.Lifetime)*1000)).U64(m.Seq)
-}
+// givenForATime is a stored object whose times move with the clock.
+type givenForATime[T any] interface{ after(clock.Jumps) T }
 
-func lifetimesOver(r kv.Source, now moment, limit int) []kv.Key {
-	return kv.Until(r, tLifetime, int64(now.at), limit, stillLives(r, now))
-}
-
-// stillLives tells the keys of tLifetime that are due only because the clock has jumped.
-func stillLives(r kv.Source, now moment) func(kv.Key) bool {
-	if len(now.jumps) == 0 {
-		return nil
-	}
-	return func(k kv.Key) bool {
-		m, there := kv.Get[Message](r, tMessage.OfID(kv.IDAt(r, k)))
-		return there && now.since(m.HereSince()) < Millis(m.Lifetime)*1000
-	}
-}
-
-func (c *change) endLifetimes(now moment, limit *int) {
-	c.EachUntil(tLifetime, int64(now.at), limit, stillLives(c, now), func(k kv.Key) {
-		id := kv.IDAt(c, k)
-		c.Delete(k)
-		if m, there := kv.Get[Message](c, tMessage.OfID(id)); there {
-			m.Expired = true
-			c.Save(tMessage.OfID(m.ID), m)
-			c.emit("message", m.ID.String(), m)
+// asShown returns a stored object with its times as this node's clock shows them now.
+func asShown[T any](v *View, x T) T {
+	if len(v.Jumps) > 0 {
+		if given, ok := any(x).(givenForATime[T]); ok {
+			return given.after(v.Jumps)
 		}
-	})
+	}
+	return x
 }
 
-// endOfGroup returns when a temporary group ends by this site's clock. Its home site also tells of its end.
-func endOfGroup(r kv.Source, g Group, now moment) Millis {
-	if g.Ends == 0 {
-		return 0
+func allAsShown[T any](v *View, list []T) []T {
+	for i := 0; i < len(list) && len(v.Jumps) > 0; i++ {
+		list[i] = asShown(v, list[i])
 	}
-	copied, _ := kv.Get[copyOf](r, tCopy.Of(g.Number))
-	const longest = 7 * 24 * 3600e3 // ms
-	return Millis(now.jumps.End(int64(g.Ends+copied.Late), longest))
+	return list
 }
 
-// noteLateGroup lets another site's temporary group last as long here as it had left when it was sent.
-func (c *change) noteLateGroup(g Group, sent Millis) {
-	if late := c.cameAfter(sent) - sent; g.Kind == TemporaryGroup && late > maxClockAhead {
-		copied, _ := kv.Get[copyOf](c, tCopy.Of(g.Number))
-		copied.Late = late
-		c.Save(tCopy.Of(g.Number), copied)
+// moved adds the jumps since began to a time. 0 stays "never".
+func moved(js clock.Jumps, began, t Millis) Millis {
+	if t == 0 || began == 0 {
+		return t
 	}
+	return t + Millis(js.Start(int64(began))) - began
+}
+
+// AsOf returns the present time without the jumps since began.
+func (m Moment) AsOf(began Millis) Millis { return m.At - (moved(m.Jumps, began, began) - began) }
+
+// JumpsFor picks the jumps that a command carries. Expire has all, since a phone may be enrolled for years.
+func JumpsFor(cmd command.Command, all clock.Jumps) clock.Jumps {
+	if cmd.Type == command.Expire {
+		return all
+	}
+	return all.Recent(cmd.At)
+}
+
+func (k ProgramKey) after(js clock.Jumps) ProgramKey {
+	k.Expires = moved(js, k.At, k.Expires)
+	return k
+}
+
+func (l SituationLink) after(js clock.Jumps) SituationLink {
+	l.Expires = moved(js, l.At, l.Expires)
+	return l
+}
+
+func (i PhoneInvitation) after(js clock.Jumps) PhoneInvitation {
+	i.Ends = moved(js, i.At, i.Ends)
+	return i
+}
+
+func (p EnrolledPhone) after(js clock.Jumps) EnrolledPhone {
+	p.Ends = moved(js, p.At, p.Ends)
+	return p
+}
+
+func (d Disclosure) After(js clock.Jumps) Disclosure {
+	if d.Ended == 0 {
+		d.Until = moved(js, d.At, d.Until)
+	}
+	return d
+}
+
+func (x Exercise) after(js clock.Jumps) Exercise {
+	if x.Ended == 0 {
+		x.Until = moved(js, x.Began, x.Until)
+	}
+	return x
+}
+
+func (i Inject) after(js clock.Jumps) Inject {
+	if i.At == 0 {
+		i.Due = moved(js, i.Due-Millis(i.After)*1000, i.Due)
+	}
+	return i
+}
+
+// after moves the starts of a lock, an approval and a password's life, since their lengths aren't stored.
+func (l Login) after(js clock.Jumps) Login {
+	for _, t := range []*Millis{&l.RefusedAt, &l.LockedAt, &l.PasswordAt, &l.ApprovedAt} {
+		*t = moved(js, *t, *t)
+	}
+	return l
 }

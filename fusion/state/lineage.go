@@ -6,34 +6,10 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/op"
-	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 	"github.com/guantong-net/guantong/fusion/state/ledger"
+	"github.com/guantong-net/guantong/fusion/state/table"
 )
-
-// Two incarnations of a site can be alive at once, for example when a backup was restored as a copy beside
-// the running site. We "follow" one of them, that is, treat it as the site. The others get a Standing.
-
-// lineageSubject declares the incarnations of other sites.
-func lineageSubject() subject {
-	return subject{
-		commands: commands{
-			command.PeerHeard: onCommand[IncarnationHearing]{
-				run: (*change).hearIncarnation, reserve: wholeReserve,
-			},
-			command.PeerFollow: onCommand[IncarnationChoice]{
-				run: (*change).chooseIncarnation, audit: "peer.follow", reserve: wholeReserve,
-			},
-		},
-		ops: ops{
-			op.RivalsHeard:       onOp[rivalsOp]{thin: op.State, fromSite: (*change).takeRivals, vital: true},
-			op.IncarnationChosen: onOp[choiceOp]{thin: op.State, fromSite: (*change).takeChoice, vital: true},
-		},
-		again: resenders{
-			rivalsRef: func(c *change, dest fusion.Site, _ string) { c.tellRivals(dest) },
-		},
-	}
-}
 
 // Lineage lists the incarnations of another site that were heard here.
 type Lineage struct {
@@ -81,8 +57,8 @@ const (
 // settledAfter is how long a successor must have served before its predecessor can't displace it.
 const settledAfter = Millis(24 * time.Hour / time.Millisecond)
 
-// maxOthers limits the incarnations that are remembered of one site.
-const maxOthers = 16
+// MaxOthers limits the incarnations that are remembered of one site.
+const MaxOthers = 16
 
 // Judge decides on an incarnation that is alive. followedAlive says that the followed one is alive too.
 func (l Lineage) Judge(incarnation uint64, followedAlive bool, now Millis) Verdict {
@@ -96,21 +72,21 @@ func (l Lineage) Judge(incarnation uint64, followedAlive bool, now Millis) Verdi
 			return ChangeOver
 		}
 		return Contest
-	case l.lostOnlyByNumber(incarnation, now):
+	case l.LostOnlyByNumber(incarnation, now):
 		return ChangeOver
 	// A predecessor returns if its successor is silent, or hasn't served for long.
 	case standing == Replaced && (!followedAlive || now-l.Since < settledAfter):
 		return Return
 	// An unknown incarnation takes over if the followed one is silent, or if it is a recovery of that one.
-	case standing == "" && (!followedAlive || recovers(incarnation, l.Followed)):
+	case standing == "" && (!followedAlive || Recovers(incarnation, l.Followed)):
 		return ChangeOver
 	}
 	return Contest
 }
 
-// lostOnlyByNumber reports whether an incarnation was recently marked as replaced only because another one
+// LostOnlyByNumber reports whether an incarnation was recently marked as replaced only because another one
 // has a higher number, which was the rule until release 0.2. The followed one may then be a copy.
-func (l Lineage) lostOnlyByNumber(incarnation uint64, now Millis) bool {
+func (l Lineage) LostOnlyByNumber(incarnation uint64, now Millis) bool {
 	followedByOldRule := l.Since == 0
 	return followedByOldRule && slices.ContainsFunc(l.Others, func(o OtherIncarnation) bool {
 		return o.Incarnation == incarnation && o.Standing == Replaced && now-o.At < settledAfter
@@ -132,38 +108,29 @@ func (l Lineage) Rivals() []OtherIncarnation {
 	return slices.DeleteFunc(slices.Clone(l.Others), func(o OtherIncarnation) bool { return o.Standing != Rival })
 }
 
-func (l Lineage) knows(incarnation uint64) bool {
+func (l Lineage) Knows(incarnation uint64) bool {
 	return incarnation == l.Followed || l.Standing(incarnation) != ""
 }
 
-func (l *Lineage) forget(incarnation uint64) {
+func (l *Lineage) Forget(incarnation uint64) {
 	l.Others = slices.DeleteFunc(l.Others, func(o OtherIncarnation) bool { return o.Incarnation == incarnation })
 }
 
-// note gives an incarnation a standing. The oldest entry makes room for it.
-func (l *Lineage) note(o OtherIncarnation) {
-	l.forget(o.Incarnation)
-	l.Others = append(l.Others[max(0, len(l.Others)+1-maxOthers):], o)
+// Note gives an incarnation a standing. The oldest entry makes room for it.
+func (l *Lineage) Note(o OtherIncarnation) {
+	l.Forget(o.Incarnation)
+	l.Others = append(l.Others[max(0, len(l.Others)+1-MaxOthers):], o)
 }
 
-// dismissOthers ends the claims of all incarnations but the followed one.
-func (l *Lineage) dismissOthers(at Millis) {
-	for i, o := range l.Others {
-		if o.Standing != Dismissed {
-			l.Others[i].Standing, l.Others[i].At = Dismissed, at
-		}
-	}
-}
+func LineageKey(s fusion.Site) kv.Key { return table.Lineage.Named(table.LineageTag).Site(s) }
 
-func lineageKey(s fusion.Site) kv.Key { return tLineage.Named(lineageTag).Site(s) }
-
-// lineageOf returns a site's lineage. Until one is stored, the highest incarnation that was heard is followed.
-func lineageOf(r kv.Source, s fusion.Site) Lineage {
-	l, there := kv.Get[Lineage](r, lineageKey(s))
+// LineageOf returns a site's lineage. Until one is stored, the highest incarnation that was heard is followed.
+func LineageOf(r kv.Source, s fusion.Site) Lineage {
+	l, there := kv.Get[Lineage](r, LineageKey(s))
 	if there {
 		return l
 	}
-	p, _ := kv.Get[Peer](r, tPeer.OfSite(s))
+	p, _ := kv.Get[Peer](r, table.Peer.OfSite(s))
 	l.Followed = ledger.LatestHeard(r, s)
 	if ledger.Newer(p.Incarnation, l.Followed) {
 		l.Followed = p.Incarnation
@@ -171,12 +138,120 @@ func lineageOf(r kv.Source, s fusion.Site) Lineage {
 	return l
 }
 
-// tracksLineage reports whether we choose among a site's incarnations. A terminal has no backups, so no copies.
-func tracksLineage(r kv.Source, s fusion.Site) bool {
+// TracksLineage reports whether we choose among a site's incarnations. A terminal has no backups, so no copies.
+func TracksLineage(r kv.Source, s fusion.Site) bool {
 	return !s.Terminal()
 }
 
 // Lineage returns what is known of another site's incarnations.
 func (v *View) Lineage(s fusion.Site) (Lineage, error) {
-	return kv.Ask(v.r, func(r kv.Source) Lineage { return lineageOf(r, s) })
+	return kv.Ask(v.r, func(r kv.Source) Lineage { return LineageOf(r, s) })
+}
+
+// A site's Lineage lists its incarnations that we have heard. We follow one of them: we treat it as the site.
+// A rival is another incarnation that is alive at the same time, until an administrator chooses.
+
+// IncarnationChoice is an administrator's decision on which incarnation of a site is the real one. If the site is
+// our own, the decision goes to the sites that have reported a rival.
+type IncarnationChoice struct {
+	Site        fusion.Site `json:"site"`
+	Incarnation uint64      `json:"incarnation"`
+}
+
+// RivalReport says that another site hears other incarnations of ours.
+type RivalReport struct {
+	Site   fusion.Site `cbor:"1,keyasint"`
+	Rivals []uint64    `cbor:"2,keyasint,omitempty"` // empty: the matter is settled
+	Op     Described   `cbor:"3,keyasint"`
+}
+
+func RivalReports(r kv.Source) []RivalReport {
+	return slices.DeleteFunc(kv.List[RivalReport](r, table.Lineage.Named(table.RivalReportTag)), func(x RivalReport) bool {
+		p, _ := kv.Get[Peer](r, table.Peer.OfSite(x.Site))
+		return len(x.Rivals) == 0 || !p.Enrolled()
+	})
+}
+
+// RivalReports lists the sites that hear another incarnation of ours. It leaves out those for which we are the rival.
+func (v *View) RivalReports() ([]RivalReport, error) {
+	return kv.Ask(v.r, func(r kv.Source) []RivalReport {
+		self, _ := kv.Get[Site](r, table.Site.Key())
+		refusesUs := func(x RivalReport) bool { return slices.Contains(x.Rivals, self.Incarnation) }
+		return slices.DeleteFunc(RivalReports(r), refusesUs)
+	})
+}
+
+// Contested lists the enrolled sites of which we hear more than one incarnation.
+func (v *View) Contested() ([]fusion.Site, error) {
+	return kv.Ask(v.r, func(r kv.Source) (out []fusion.Site) {
+		kv.Each(r, table.Lineage.Named(table.LineageTag), nil, kv.Ascending, func(k kv.Key, l Lineage) bool {
+			if len(l.Rivals()) > 0 {
+				out = append(out, k.LastSite())
+			}
+			return true
+		})
+		return slices.DeleteFunc(out, func(s fusion.Site) bool {
+			p, _ := kv.Get[Peer](r, table.Peer.OfSite(s))
+			return !p.Enrolled()
+		})
+	})
+}
+
+// Of a site's incarnations we follow one: we treat it as the site. When another is heard, Lineage.Judge
+// decides whether to change over to it, return to it, or contest it as a rival that lives beside the followed
+// one. The standing of any other incarnation is Replaced (it may return), Rival, Dismissed, or "" if unknown.
+
+// IncarnationHearing says that an incarnation of another site is alive.
+type IncarnationHearing struct {
+	Site         fusion.Site `json:"site"`
+	Incarnation  uint64      `json:"incarnation"`
+	AlsoFollowed bool        `json:"also_followed,omitempty"` // the followed one is alive too
+	Address      string      `json:"address,omitempty"`
+}
+
+// ackMeaning is what an acknowledgement says about its author's incarnation.
+type ackMeaning uint8
+
+const (
+	ackFollowed ackMeaning = iota // from the followed incarnation
+	AckAlive                      // from another one, which is alive
+	AckDoubtful                   // from an earlier one; it may have been on its way for long
+	ackIgnored                    // it changes nothing
+)
+
+// MeaningOf judges an acknowledgement. Its author is incarnation a.ByIncarnation of site a.By; a.Incarnation
+// is the incarnation of our site whose ops it acknowledges.
+func MeaningOf(r kv.Source, a *op.Ack) ackMeaning {
+	l := LineageOf(r, a.By)
+	self, _ := kv.Get[Site](r, table.Site.Key())
+	// l.Mark is our last op before an incarnation was replaced. An acknowledgement of a later op is fresh:
+	// only a living incarnation can have seen that op.
+	acksOurPresentOps := a.Incarnation == self.Incarnation && len(a.Numbers) > 0
+	fresh := acksOurPresentOps && (a.Incarnation != l.Mark.Incarnation || a.Numbers.Highest() > l.Mark.Seq)
+	switch standing := l.Standing(a.ByIncarnation); {
+	case a.ByIncarnation == l.Followed:
+		return ackFollowed
+	case standing == "" && ledger.Newer(l.Followed, a.ByIncarnation): // unknown, and older than the followed one
+		return AckDoubtful
+	case standing == "" || (standing == Replaced && fresh):
+		return AckAlive
+	// A doubtful acknowledgement leads to a probe, which is an op about SiteRef. So ignore the acknowledgement
+	// if we are a terminal, which sends no probes, or if a probe is waiting already.
+	case standing == Replaced && !self.Number.Terminal() && !ledger.Waits(r, a.By, SiteRef):
+		return AckDoubtful
+	}
+	return ackIgnored
+}
+
+// AckIsNews reports whether an acknowledgement would change the record.
+func (v *View) AckIsNews(a *op.Ack) (bool, error) {
+	return kv.Ask(v.r, func(r kv.Source) bool {
+		tracked := TracksLineage(r, a.By)
+		if tracked {
+			if meaning := MeaningOf(r, a); meaning != ackFollowed {
+				return meaning != ackIgnored
+			}
+		}
+		return ledger.AckIsNews(r, a, tracked) || NeedsProbe(r, a)
+	})
 }

@@ -3,42 +3,20 @@ package state
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/relay/tree"
-	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/refuse"
+	"github.com/guantong-net/guantong/fusion/state/search"
+	"github.com/guantong-net/guantong/fusion/state/table"
 )
-
-// lookupSubject declares the search for people at the sites below: see "Lookups" in DESIGN.md.
-func lookupSubject() subject {
-	return subject{
-		commands: commands{
-			command.LookupBegin: onCommand[LookupText]{
-				run: (*change).beginLookup, audit: "contact.lookup", reserve: reserveShare,
-			},
-			command.LookupAdopt: onCommand[LookupUnit]{
-				run: (*change).adoptFound, audit: "unit.adopt", reserve: reserveShare,
-			},
-		},
-		ops: ops{
-			op.LookupAsked:    onOp[lookupQuestion]{thin: op.Words, fromSite: (*change).takeLookupQuestion},
-			op.LookupAnswered: onOp[lookupAnswer]{thin: op.Words, fromSite: (*change).takeLookupAnswer},
-		},
-		lifetimes: retainBy(currentTime, (*change).forgetLookups, endedLookups),
-	}
-}
 
 // Limits of lookups. Their numbers count those that are still kept.
 const (
-	lookupLife         = Millis(10 * 60_000)
-	maxLookupsOfUser   = 40
-	maxLookupsOfSite   = 200
-	maxLookupsOfAsker  = 2 * maxLookupsOfSite // at a site below, which may get them late and so keep them longer
-	maxLookupQuestions = 8                    // how often a site answers one lookup
-	maxFoundAtSite     = 5
-	maxFound           = 30
+	MaxFoundAtSite = 5
+	MaxFound       = 30
 )
 
 // LookupText is what a dispatcher has typed, such as "古市镇 镇长".
@@ -52,8 +30,8 @@ type LookupUnit struct {
 	Unit   fusion.Number `json:"unit"`
 }
 
-// heldLookup is a lookup that this site has begun, or answers.
-type heldLookup struct {
+// HeldLookup is a lookup that this site has begun, or answers.
+type HeldLookup struct {
 	ID        fusion.ID     `cbor:"1,keyasint"`
 	AnswerTo  fusion.Site   `cbor:"2,keyasint,omitempty"` // 0 for our own
 	Asked     tree.Set      `cbor:"3,keyasint"`
@@ -65,124 +43,19 @@ type heldLookup struct {
 	Questions int           `cbor:"9,keyasint,omitempty"` // how often we were asked
 }
 
-// lookupOwner is the part of a lookup that limits and retention read.
-type lookupOwner struct {
+// LookupOwner is the part of a lookup that limits and retention read.
+type LookupOwner struct {
 	By   string `cbor:"1,keyasint"`
 	Came Millis `cbor:"2,keyasint"`
 }
 
-func lookupKey(id fusion.ID) kv.Key { return tLookup.Named("l").ID(id) } // heldLookup
-func lookupOwnersKey() kv.Key       { return tLookup.Named("o") }        // asking site, ID → lookupOwner
-func untoldLookupsKey() kv.Key      { return tLookup.Named("u") }        // ID → since when answers wait here
-func openLookupsKey() kv.Key        { return tLookup.Named("q") }        // ID → openLookup
-func reaskingKey() kv.Key           { return tLookup.Named("r") }        // present after a change of the tree
+func LookupKey(id fusion.ID) kv.Key { return table.Lookup.Named("l").ID(id) } // HeldLookup
+func LookupOwnersKey() kv.Key       { return table.Lookup.Named("o") }        // asking site, ID → LookupOwner
+func UntoldLookupsKey() kv.Key      { return table.Lookup.Named("u") }        // ID → since when answers wait here
+func ReaskingKey() kv.Key           { return table.Lookup.Named("r") }        // present after a change of the tree
 
-func (c *change) beginLookup(x LookupText) error {
-	words, err := lookupWords(x.Text)
-	if err != nil {
-		return err
-	}
-	c.detail = x.Text
-	self, province := c.self().Number, treeOf(c)
-	below := province.Subtree(self, province.Listed).Minus(tree.SetOf(self))
-	below = below.Or(displacedFrom(c, tree.SetOf(self)).And(province.Listed)) // they are named as not asked
-	var orphans tree.Set                                                      // they can't be asked, but the person may be there
-	for _, o := range orphansWithin(c, cutSiteCountsFor) {
-		if province.Within(o.Under, self) {
-			orphans.Add(o.Entry.Site)
-		}
-	}
-	for _, x := range revocationsAt(c, revocationsKey()) {
-		if !province.Listed.Has(x.Site) && province.Within(x.Parent, self) && stillCounts(c, province, x, c.at()) {
-			orphans.Add(x.Site)
-		}
-	}
-	if below.Or(orphans).Empty() {
-		return conflict("no_sites_below", "no site lies below this one")
-	}
-	if err := c.checkLookupRate(); err != nil {
-		return err
-	}
-	sites, err := NewView(c).TreeSites()
-	c.Fail(err)
-	words = splitPlaces(words, sites)
-	meant, named := sitesMeant(words, province, sites)
-	meant = meant.And(below)
-	q := lookupQuestion{ID: c.cmd.ID, Asker: self, By: c.cmd.By, Words: words,
-		For: meant.Minus(behindThinLinks(c).Minus(named))}
-	if named.Empty() {
-		meant = meant.Or(orphans)
-	}
-	c.Save(lookupKey(q.ID), heldLookup{ID: q.ID, Asked: meant, Pending: meant})
-	c.passLookup(q)
-	return nil
-}
-
-func behindThinLinks(r kv.Source) tree.Set {
-	routes := routesOf(r)
-	return routes.Reachable.Minus(routes.Fast)
-}
-
-func (c *change) checkLookupRate() error {
-	kept := kv.List[lookupOwner](c, lookupOwnersKey().Site(c.self().Number))
-	byOthers := func(x lookupOwner) bool { return x.By != c.cmd.By }
-	if len(kept) >= maxLookupsOfSite || len(slices.DeleteFunc(kept, byOthers)) >= maxLookupsOfUser {
-		return conflict("too_many_lookups", "in ten minutes a user may ask %d times, and a site %d times",
-			maxLookupsOfUser, maxLookupsOfSite)
-	}
-	return nil
-}
-
-// adoptFound makes a found person's unit known here, without duty and telephones, so that messages and groups
-// can name it. Any definition from the unit's own site prevails.
-func (c *change) adoptFound(x LookupUnit) error {
-	c.target = x.Unit.String()
-	h, err := ownLookup(c, x.Lookup, c.cmd.By)
-	if err != nil {
-		return err
-	}
-	i := slices.IndexFunc(h.People, func(p FoundPerson) bool { return p.Unit == x.Unit })
-	if i < 0 || x.Unit == 0 {
-		return missing("unit_unknown", "the lookup has found no unit %s", x.Unit)
-	}
-	if err := checkNumberFor(c, x.Unit, "unit"); err != nil {
-		return err
-	}
-	told, isCopy := kv.Get[copyOf](c, tCopy.Of(x.Unit))
-	switch known := kv.Has(c, tUnit.Of(x.Unit)); {
-	case known && !isCopy:
-		return conflict("number_taken", "number %s is somebody else's at this site", x.Unit)
-	case known && told != copyOf{}:
-		return nil
-	}
-	u := h.People[i].unit()
-	u.Revision = c.nextSeq()
-	c.Save(tCopy.Of(u.Number), told)
-	c.Save(tUnit.Of(u.Number), u)
-	c.emit("unit", u.Number.String(), u)
-	c.settleUnit(u.Number)
-	return nil
-}
-
-// lieApart compares both ways, so that nothing stays for ever after a clock was set back.
-func lieApart(a, b, atLeast Millis) bool { return max(a-b, b-a) >= atLeast }
-
-func endedLookups(r kv.Source, now Millis, limit int) (ended []kv.Key) {
-	kv.Each(r, lookupOwnersKey(), nil, ascending, func(k kv.Key, x lookupOwner) bool {
-		if lieApart(x.Came, now, lookupLife) {
-			ended = append(ended, slices.Clone(k))
-		}
-		return len(ended) < limit
-	})
-	return ended
-}
-
-func (c *change) forgetLookups(now Millis, limit *int) {
-	for _, k := range endedLookups(c, now, min(*limit, maxLookupsOfAsker)) {
-		c.Delete(k, lookupKey(k.LastID()), untoldLookupsKey().ID(k.LastID()), openLookupsKey().ID(k.LastID()))
-		*limit--
-	}
-}
+// LieApart compares both ways, so that nothing stays for ever after a clock was set back.
+func LieApart(a, b, atLeast Millis) bool { return max(a-b, b-a) >= atLeast }
 
 // Lookup is how far a search in the address books of the sites below has come.
 type Lookup struct {
@@ -207,12 +80,12 @@ type UnansweredSite struct {
 	Reason string      `json:"reason"` // one of: waiting, cut_off, thin_link, old_release, moved, out_of_tree
 }
 
-func ownLookup(r kv.Source, id fusion.ID, user string) (heldLookup, error) {
-	self, _ := kv.Get[Site](r, tSite.Key())
-	if owner, there := kv.Get[lookupOwner](r, lookupOwnersKey().Site(self.Number).ID(id)); !there || owner.By != user {
-		return heldLookup{}, missing("lookup_unknown", "this user has no such lookup, or it has ended: ask again")
+func OwnLookup(r kv.Source, id fusion.ID, user string) (HeldLookup, error) {
+	self, _ := kv.Get[Site](r, table.Site.Key())
+	if owner, there := kv.Get[LookupOwner](r, LookupOwnersKey().Site(self.Number).ID(id)); !there || owner.By != user {
+		return HeldLookup{}, refuse.Missing("lookup_unknown", "this user has no such lookup, or it has ended: ask again")
 	}
-	h, _ := kv.Get[heldLookup](r, lookupKey(id))
+	h, _ := kv.Get[HeldLookup](r, LookupKey(id))
 	return h, nil
 }
 
@@ -228,10 +101,10 @@ func (v *View) Lookup(id fusion.ID, user string) (Lookup, error) {
 		names[e.Site] = e.Name
 	}
 	return kv.Ask(v.r, func(r kv.Source) Lookup {
-		for _, x := range revocationsAt(r, revocationsKey()) {
+		for _, x := range RevocationsAt(r, RevocationsKey()) {
 			names[x.Site] = cmp.Or(names[x.Site], x.Name)
 		}
-		h, err := ownLookup(r, id, user)
+		h, err := OwnLookup(r, id, user)
 		r.Fail(err)
 		return Lookup{ID: id, People: placeFound(r, h.People, names), More: h.More, Sites: h.Asked.Len(),
 			Unanswered: unansweredSites(r, h.Pending, names)}
@@ -240,8 +113,8 @@ func (v *View) Lookup(id fusion.ID, user string) (Lookup, error) {
 
 // placeFound leaves out the people of sites that were cut out since they answered.
 func placeFound(r kv.Source, people []FoundPerson, names map[fusion.Site]string) (matches []LookupMatch) {
-	self, _ := kv.Get[Site](r, tSite.Key())
-	province := treeOf(r)
+	self, _ := kv.Get[Site](r, table.Site.Key())
+	province := TreeOf(r)
 	for _, p := range people {
 		if !province.Within(p.Site, self.Number) {
 			continue
@@ -256,10 +129,10 @@ func placeFound(r kv.Source, people []FoundPerson, names map[fusion.Site]string)
 }
 
 func unansweredSites(r kv.Source, pending tree.Set, names map[fusion.Site]string) (list []UnansweredSite) {
-	self, _ := kv.Get[Site](r, tSite.Key())
-	province, routes := treeOf(r), routesOf(r)
+	self, _ := kv.Get[Site](r, table.Site.Key())
+	province, routes := TreeOf(r), RoutesOf(r)
 	for s := range pending.All() {
-		x := UnansweredSite{Site: s, Name: cmp.Or(names[s], siteName(s)), Reason: "waiting"}
+		x := UnansweredSite{Site: s, Name: cmp.Or(names[s], SiteName(s)), Reason: "waiting"}
 		switch {
 		case !province.Listed.Has(s):
 			x.Reason = "out_of_tree"
@@ -278,4 +151,81 @@ func unansweredSites(r kv.Source, pending tree.Set, names map[fusion.Site]string
 		return len(province.Above(a.Site)) - len(province.Above(b.Site))
 	})
 	return list
+}
+
+// FoundPerson is an entry of another site's address book.
+type FoundPerson struct {
+	Site fusion.Site `json:"site" cbor:"1,keyasint"` // the site that has the entry
+	// Unit is absent for somebody who is only in the address book.
+	Unit    fusion.Number `json:"unit,omitempty" cbor:"2,keyasint,omitempty"`
+	Name    string        `json:"name" cbor:"3,keyasint"`                        // the person's name
+	Kind    UnitKind      `json:"kind" cbor:"4,keyasint"`                        // the kind of unit
+	Org     string        `json:"org,omitempty" cbor:"5,keyasint,omitempty"`     // the organisation
+	Duty    string        `json:"duty,omitempty" cbor:"6,keyasint,omitempty"`    // the duty (职务)
+	Mobiles []string      `json:"mobiles,omitempty" cbor:"7,keyasint,omitempty"` // the telephone numbers
+}
+
+func (p FoundPerson) AsUnit() Unit {
+	return Unit{Number: p.Unit, Name: p.Name, Kind: p.Kind, Org: p.Org}
+}
+
+// Closeness is 0 unless the person has all words. A whole name or duty counts most: 镇长 comes before 副镇长.
+func (p FoundPerson) Closeness(words []string) int {
+	own, score := search.Fold(p.Name+" "+p.Duty), 1
+	whole := strings.FieldsFunc(own, func(r rune) bool { return strings.ContainsRune(" ,;/()、兼", r) })
+	for _, word := range words {
+		switch {
+		case slices.Contains(whole, word):
+			score += 3
+		case strings.Contains(own, "副"+word):
+			score++
+		case strings.Contains(own, word):
+			score += 2
+		case !strings.Contains(search.Fold(p.Org), word):
+			return 0
+		}
+	}
+	return score
+}
+
+// lookupDelay is how long a site gathers empty answers, unless all have come.
+const lookupDelay = Millis(2000)
+
+// LookupAnswer has the whole answers of some sites.
+type LookupAnswer struct {
+	ID     fusion.ID     `cbor:"1,keyasint"`
+	Sites  tree.Set      `cbor:"2,keyasint"`
+	People []FoundPerson `cbor:"3,keyasint,omitempty"`
+	More   bool          `cbor:"4,keyasint,omitempty"`
+}
+
+func (h *HeldLookup) Add(x LookupAnswer) {
+	h.Pending, h.Untold, h.More = h.Pending.Minus(x.Sites), h.Untold.Or(x.Sites), h.More || x.More
+	taken := make(map[fusion.Site]int)
+	for _, p := range x.People {
+		switch {
+		case !x.Sites.Has(p.Site):
+		case taken[p.Site] == MaxFoundAtSite || h.Passed+len(h.People) == MaxFound:
+			h.More = true
+		default:
+			taken[p.Site]++
+			h.People = append(h.People, p)
+		}
+	}
+}
+
+func DueLookups(r kv.Source, now Millis) (due []fusion.ID) {
+	kv.Each(r, UntoldLookupsKey(), nil, kv.Ascending, func(k kv.Key, since Millis) bool {
+		if LieApart(since, now, lookupDelay) {
+			due = append(due, k.LastID())
+		}
+		return true
+	})
+	return due
+}
+
+// LookupsDue reports whether a RelayTaking without letters would pass on answers that have waited long enough, or
+// look for questions to repeat.
+func (v *View) LookupsDue(now Millis) (bool, error) {
+	return kv.Ask(v.r, func(r kv.Source) bool { return len(DueLookups(r, now)) > 0 || kv.Has(r, ReaskingKey()) })
 }

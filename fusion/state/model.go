@@ -4,7 +4,12 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/table"
 )
+
+func MemberKey(group, unit fusion.Number) kv.Key      { return table.Member.Of(group).Number(unit) }
+func ReceiptKey(m fusion.ID, to fusion.Number) kv.Key { return table.Receipt.OfID(m).Number(to) }
 
 // Millis is a time in milliseconds since 1970-01-01 UTC. It comes from the command that sets it, never from
 // the clock of the node that applies the command.
@@ -31,7 +36,7 @@ type Group struct {
 	// Open lets every unit of the site join, not only members.
 	Open     bool   `json:"open"`
 	Ends     Millis `json:"ends,omitempty"` // temporary groups only
-	Revision uint64 `json:"revision"`       // Seq of its last event; see checkRevision
+	Revision uint64 `json:"revision"`       // Seq of its last event; see CheckRevision
 	// DispatchersAssign lets this site's dispatchers add and remove members. Other sites aren't told of it.
 	DispatchersAssign bool `json:"dispatchers_assign,omitempty"`
 	// Alert is the call for help whose sender and helpers the group was made for. Other sites aren't told of it.

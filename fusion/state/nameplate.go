@@ -1,22 +1,11 @@
 package state
 
 import (
-	"bytes"
 	"encoding/base64"
 
-	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/table"
 )
-
-// nameplateSubject declares the site's emblem.
-func nameplateSubject() subject {
-	return subject{
-		commands: commands{
-			command.EmblemSet: onCommand[Emblem]{run: (*change).setEmblem, audit: "site.emblem"},
-		},
-		events: events{"nameplate": eventOf[Nameplate]},
-	}
-}
 
 // MaxEmblem limits an emblem, in octets. It is small enough to be kept in the record instead of a file.
 const MaxEmblem = 48 << 10
@@ -32,35 +21,14 @@ type Nameplate struct {
 	Emblem string `json:"emblem,omitempty"` // a data: URL
 }
 
-func (c *change) setEmblem(e Emblem) error {
-	const signature = "\x89PNG\r\n\x1a\n"
-	c.target = "site"
-	switch {
-	case len(e.PNG) == 0:
-		c.Delete(tEmblem.Key())
-	case len(e.PNG) > MaxEmblem || !bytes.HasPrefix(e.PNG, []byte(signature)):
-		return bad("bad_emblem", "an emblem is a PNG of at most %d octets", MaxEmblem)
-	default:
-		c.Save(tEmblem.Key(), e)
-	}
-	c.emitNameplate()
-	return nil
-}
-
-func (c *change) emitNameplate() {
-	if c.follows(nameplateHasEvents) {
-		c.emit("nameplate", "site", nameplateOf(c))
-	}
-}
-
-func nameplateOf(r kv.Source) Nameplate {
-	site, _ := kv.Get[Site](r, tSite.Key())
+func NameplateOf(r kv.Source) Nameplate {
+	site, _ := kv.Get[Site](r, table.Site.Key())
 	plate := Nameplate{Name: site.Name}
-	if e, there := kv.Get[Emblem](r, tEmblem.Key()); there {
+	if e, there := kv.Get[Emblem](r, table.Emblem.Key()); there {
 		plate.Emblem = "data:image/png;base64," + base64.StdEncoding.EncodeToString(e.PNG)
 	}
 	return plate
 }
 
 // Nameplate returns the site's name and emblem.
-func (v *View) Nameplate() (Nameplate, error) { return kv.Ask(v.r, nameplateOf) }
+func (v *View) Nameplate() (Nameplate, error) { return kv.Ask(v.r, NameplateOf) }

@@ -1,91 +1,17 @@
 package state
 
 import (
-	"cmp"
 	"crypto/sha256"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/table"
 	"github.com/guantong-net/guantong/fusion/warning"
 )
-
-// noticeSubject declares warnings and call lists.
-func noticeSubject() subject {
-	return subject{
-		commands: commands{
-			command.NoticeAdd: onCommand[Notice]{
-				run: (*change).addNotice, audit: "notice.add", reserve: wholeReserve,
-				files: func(x Notice) []string { return hashesOf(x.Files()) },
-				class: Holdable,
-			},
-			command.NoticeEnd: onCommand[NoticeEnding]{
-				run: (*change).endNotice, audit: "notice.end", reserve: wholeReserve, class: Holdable,
-			},
-			command.NoticeList: onCommand[NoticeListing]{
-				run: (*change).listRecipients, class: FollowUp, reserve: wholeReserve,
-			},
-			command.NoticeFind: onCommand[Findings]{
-				run: (*change).noteFindings, class: Holdable, reserve: wholeReserve,
-			},
-			command.NoticeAnswer: onCommand[Answering]{
-				run: (*change).noteAnswers, class: Holdable, reserve: alertReserveUse,
-			},
-			command.DivisionName: onCommand[DivisionNaming]{
-				run: (*change).nameDivisions, class: FollowUp,
-			},
-			command.NoticeClaim: onCommand[Claims]{
-				run: (*change).claimAttempts, class: FollowUp, reserve: wholeReserve,
-			},
-			command.NoticeOutlet: onCommand[OutletStep]{
-				run: (*change).stepOutlet, class: FollowUp, reserve: wholeReserve,
-			},
-			command.NoticeReport: onCommand[IDKey]{
-				run: (*change).reportEvidence, class: FollowUp, reserve: wholeReserve,
-			},
-			command.TemplateSet: onCommand[WarningTemplate]{
-				run: (*change).setTemplate, audit: "template.set",
-			},
-		},
-		events: events{
-			"notice":           eventOf[Notice],
-			"notice_progress":  eventOf[NoticeProgress],
-			"notice_outlet":    eventOf[NoticeOutlet],
-			"own_notice":       eventOf[Concerned],
-			"warning_template": eventOf[WarningTemplate],
-		},
-		ops: ops{
-			op.WarningsHeld: onOp[heldWarningsOp]{thin: op.State, fromSite: (*change).sendSuccessors, vital: true},
-			op.NoticeSent: onOp[noticeOp]{
-				thin:     op.Words,
-				fromSite: (*change).takeNotice, vital: true,
-				brings: refBy(func(x noticeOp) string { return noticeRef(x.noticeID()) }),
-				files:  func(x noticeOp) []Attachment { return Notice{Recording: x.Recording}.Files() },
-			},
-			op.EvidenceReturned: onOp[returnedEvidenceOp]{
-				thin: op.Later, fromSite: (*change).takeReturnedEvidence, vital: true,
-			},
-			op.EvidenceSent: onOp[evidenceOp]{
-				claim: evidenceOp.claim, fromSite: (*change).takeEvidence, vital: true,
-			},
-		},
-		again: resenders{
-			"notice":   resend(noticeKey, (*change).noticeAgain),
-			"flash":    resend(noticeKey, (*change).flashAgain),
-			"evidence": resend(noticeKey, (*change).evidenceAgain),
-		},
-		holder:    holds[Notice]{key: noticeKey, files: Notice.files},
-		retention: retainBy(messageAge, (*change).retainNotices, noticesBefore),
-	}
-}
-
-func (n Notice) files() ([]string, FileWorth) {
-	return hashesOf(n.Files()), FileWorth{Urgent: n.Level().Above(fusion.Immediate), Keep: n.Open(), At: n.At}
-}
 
 // Notice is something that must reach people, with evidence for each: one message of a warning (预警), or a
 // call list (叫应). See fusion/notify/DESIGN.md.
@@ -163,7 +89,7 @@ const (
 	NoticeTest      NoticeEnd = "test"    // a test message is stored, but goes to nobody
 )
 
-func (e NoticeEnd) valid() bool {
+func (e NoticeEnd) Valid() bool {
 	return slices.Contains([]NoticeEnd{NoticeReplaced, NoticeCancelled, NoticeExpired, NoticeStopped, NoticeDone, NoticeTest}, e)
 }
 
@@ -199,18 +125,18 @@ func (s *StoredWarning) UnmarshalBinary(data []byte) error {
 	return command.Unmarshal(data, &s.Warning)
 }
 
-// ownSender begins the sender's name in the warnings that our sites write.
-const ownSender = "guantong."
+// OwnSender begins the sender's name in the warnings that our sites write.
+const OwnSender = "guantong."
 
 // OwnWarningID returns the identity of a warning that a site writes under a request ID, without its time.
 func OwnWarningID(s fusion.Site, id fusion.ID) warning.ID {
-	return warning.ID{Sender: ownSender + siteName(s), Identifier: id.String()}
+	return warning.ID{Sender: OwnSender + SiteName(s), Identifier: id.String()}
 }
 
 // NoticeID returns the ID of a warning's notice. It follows from the warning, so that a message is one notice
 // by whatever ways it arrives.
 func NoticeID(w warning.Warning) fusion.ID {
-	if id, err := fusion.ParseID(w.ID.Identifier); err == nil && !id.IsZero() && strings.HasPrefix(w.ID.Sender, ownSender) {
+	if id, err := fusion.ParseID(w.ID.Identifier); err == nil && !id.IsZero() && strings.HasPrefix(w.ID.Sender, OwnSender) {
 		return id
 	}
 	sum := sha256.Sum256(fmt.Appendf(nil, "warning\x00%s\x00%s\x00%d\x00%s\x00%s", w.ID.Sender, w.ID.Identifier, w.ID.Sent.Unix(), w.Kind, w.Status))
@@ -243,69 +169,61 @@ func (n Notice) Part(i int) warning.Part {
 	return warning.Part{Colour: n.Colour, AllClear: n.Kind == WarningCancelled, Texts: []warning.Text{text}}
 }
 
-// fillFromWarning sets the fields that follow from a notice's warning.
-func (n *Notice) fillFromWarning() {
-	w := n.Warning.Warning
-	n.ID, n.Colour, n.Title, n.Text = NoticeID(w), w.Colour(), "", ""
-	if len(w.Parts) > 0 {
-		worst := max(0, slices.IndexFunc(w.Parts, func(p warning.Part) bool { return p.Colour == n.Colour && !p.AllClear }))
-		n.Title = w.Parts[worst].Text().Title()
-	}
-	switch {
-	case w.Lifts(): // a cancellation or an all-clear
-		n.Kind, n.Text = WarningCancelled, w.Note
-		if w.Kind != warning.Cancel { // the texts of a cancellation often just repeat the warning
-			n.Text = w.Parts[0].Text().For()
-		}
-	case w.Kind == warning.Alert:
-		n.Kind = WarningIssued
-	case n.Kind != WarningExtended:
-		n.Kind = WarningUpdated
-	}
-	if w.Status != warning.Actual {
-		n.Exercise = cmp.Or(n.Exercise, "演练") // "exercise"
-	}
-}
-
-// noticesBefore lists the time keys of notices that came before a time and have ended.
-func noticesBefore(r kv.Source, until Millis, limit int) []kv.Key {
-	return kv.Until(r, tNoticeTime, int64(until-1), limit, func(k kv.Key) bool { return kv.Has(r, openNoticeKey(k.LastID())) })
-}
-
-// retainNotices deletes old notices with their evidence. A long list takes several commands.
-func (c *change) retainNotices(until Millis, limit *int) {
-	const batchSize = 2000 // records of a list
-	for _, k := range noticesBefore(c, until, *limit) {
-		n, _ := kv.Get[Notice](c, noticeKey(k.LastID()))
-		for more := true; more; {
-			if !c.Roomy() {
-				return
-			}
-			keys := kv.Keys(c, tNoticeList.OfID(k.LastID()), batchSize)
-			c.Delete(keys...)
-			c.forgetListed(n, keys)
-			more = len(keys) == batchSize
-		}
-		c.dropNotice(n)
-		c.Delete(k)
-		*limit--
-	}
-}
-
-func (c *change) dropNotice(n Notice) {
-	for _, a := range n.Files() {
-		c.watchFile(a.Hash)
-		c.stopAwaiting(a.Hash, n.ID)
-		c.Delete(tFileRef.Named(a.Hash).ID(n.ID))
-	}
-	if n.Warning != nil {
-		for _, name := range identifiers(n.Warning.Warning) {
-			c.Delete(n.identifierKey(name))
-		}
-	}
-	c.Delete(noticeKey(n.ID), unreportedKey(n.ID))
-	c.emitDeleted("notice", n.ID.String())
-}
-
 // WarningAuthor names the unit that writes a site's warnings where they go as messages.
 const WarningAuthor = "预警发布" // "warning issuer"
+
+// In this file a message is one message of a warning: its first issue, an update or a cancellation. A notice
+// is "watched" (Watched != 0) if a site below distributes it, and only shows it to us.
+
+func NoticeKey(id fusion.ID) kv.Key { return table.Notice.Named("n").ID(id) }
+
+// NoticeEnding ends a notice.
+type NoticeEnding struct {
+	ID    fusion.ID `json:"id"`
+	Cause NoticeEnd `json:"cause"`
+}
+
+// Files lists the stored files that a notice names.
+func (n Notice) Files() (list []Attachment) {
+	for _, a := range []*Attachment{n.Recording, n.Original} {
+		if a != nil {
+			list = append(list, *a)
+		}
+	}
+	return list
+}
+
+const CancelledPrefix = "预警解除：" // "Warning lifted: "
+
+// LiftedTitle returns a cancellation's title so that it begins with "warning lifted", whoever has worded it.
+func (n Notice) LiftedTitle() string {
+	return CancelledPrefix + FrozenWithoutLifted(n.Title)
+}
+
+// ExtendedMark begins the new end in the title of an extension.
+const ExtendedMark = "（延长至" // "(extended until"
+
+// NoticeOutlet says how a notice left by an outlet, or as an announcement in a group. Its attempt is the latest
+// one, and Via names the outlet or the group.
+type NoticeOutlet struct {
+	Notice fusion.ID `json:"notice"` // the notice's ID
+	Attempt
+	Tries int `json:"tries"` // how often it was tried
+	// References are what the outlet needs to withdraw the warning, such as the IDs of broadcast messages.
+	References []string `json:"references,omitempty"`
+}
+
+// OrderFollowed is why an all-clear isn't announced in a group that got an order meanwhile. That is no failure.
+const OrderFollowed = "order_followed"
+
+// OutletStep claims an attempt or, with an outcome, ends it. A claim fails if there was another attempt since
+// After.
+type OutletStep struct {
+	Notice     fusion.ID `json:"notice"`
+	Attempt    Attempt   `json:"attempt"`
+	After      fusion.ID `json:"after,omitzero"`
+	References []string  `json:"references,omitempty"`
+}
+
+// MaxOutletReferences limits the references of one outlet for one notice.
+const MaxOutletReferences = 256

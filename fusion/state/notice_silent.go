@@ -9,6 +9,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 	"github.com/guantong-net/guantong/fusion/state/ledger"
+	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
 // SentSite is a site to which a notice was sent, from here or from a site below.
@@ -23,15 +24,15 @@ type SentSite struct {
 // those that were cut out meanwhile.
 func (v *View) SilentSites(n Notice) ([]SentSite, error) {
 	return kv.Ask(v.r, func(r kv.Source) []SentSite {
-		return append(withSitesBehind(r, n, silentSites(r, n)), cutWhileWarning(r, n)...)
+		return append(withSitesBehind(r, n, SilentSites(r, n)), cutWhileWarning(r, n)...)
 	})
 }
 
 // cutWhileWarning lists the sites that were cut out before all their people had confirmed. Nobody calls the rest.
 func cutWhileWarning(r kv.Source, n Notice) (list []SentSite) {
-	seen := treeOf(r).Listed
-	for _, x := range revocationsAt(r, revocationsKey()) {
-		t, _ := kv.Get[SiteTally](r, siteTallyKey(n.ID, x.Site))
+	seen := TreeOf(r).Listed
+	for _, x := range RevocationsAt(r, RevocationsKey()) {
+		t, _ := kv.Get[SiteTally](r, SiteTallyKey(n.ID, x.Site))
 		if n.Open() && !seen.Has(x.Site) && t.Confirmed < t.Listed {
 			seen.Add(x.Site)
 			list = append(list, SentSite{Site: x.Site, Name: t.Name})
@@ -47,25 +48,25 @@ func withSitesBehind(r kv.Source, n Notice, list []SentSite) []SentSite {
 	}
 	messages := []Notice{n} // a lifting has no area, and goes wherever its warning went
 	for _, id := range n.Replaces {
-		old, _ := kv.Get[Notice](r, noticeKey(id))
+		old, _ := kv.Get[Notice](r, NoticeKey(id))
 		messages = append(messages, old)
 	}
 	isFor := func(e tree.Entry) bool {
 		return slices.ContainsFunc(messages, func(x Notice) bool {
 			inArea := x.Kind.Warns() && !x.Audience.NamedOnly && x.Warning.Touches(DivisionOf(e.Code))
-			return inArea || kv.Has(r, siteTallyKey(x.ID, e.Site))
+			return inArea || kv.Has(r, SiteTallyKey(x.ID, e.Site))
 		})
 	}
 	var named tree.Set
 	for _, s := range list {
 		named.Add(s.Site)
 	}
-	t := treeOf(r)
+	t := TreeOf(r)
 	for i := 0; i < len(list); i++ {
 		above := list[i]
-		for _, e := range rollOf(r, above.Site).Children {
+		for _, e := range RollOf(r, above.Site).Children {
 			gone := t.Parents.Get(e.Site) != above.Site && (t.Listed.Has(e.Site) || t.Listed.Has(above.Site))
-			if gone || named.Has(e.Site) || !isFor(e) || kv.Has(r, siteTallyKey(n.ID, e.Site)) {
+			if gone || named.Has(e.Site) || !isFor(e) || kv.Has(r, SiteTallyKey(n.ID, e.Site)) {
 				continue
 			}
 			named.Add(e.Site)
@@ -120,53 +121,27 @@ func (v *View) UnlistedSites(id fusion.ID) (unlisted []SiteTally, err error) {
 	return unlisted, err
 }
 
-func silentSites(r kv.Source, n Notice) []SentSite {
+func SilentSites(r kv.Source, n Notice) []SentSite {
 	var list []SentSite
 	for _, s := range n.Below {
-		name := peerOf(r, s).Name
+		name := PeerOf(r, s).Name
 		if name == "" {
 			name = formerSiteName(r, s)
 		}
 		list = append(list, SentSite{Site: s, Name: name})
 	}
-	list = append(list, kv.List[SentSite](r, listKey(n.ID, silentSiteTag))...)
+	list = append(list, kv.List[SentSite](r, ListKey(n.ID, SilentSiteTag))...)
 	slices.SortStableFunc(list, func(a, b SentSite) int { return cmp.Compare(a.Site, b.Site) })
 	list = slices.CompactFunc(list, func(a, b SentSite) bool { return a.Site == b.Site })
-	self, _ := kv.Get[Site](r, tSite.Key())
-	t := treeOf(r)
+	self, _ := kv.Get[Site](r, table.Site.Key())
+	t := TreeOf(r)
 	// Above also lists a parent to which we have escalated our own warning, and that one warns nobody.
-	fromAbove := len(n.Above) > 0 && strings.HasSuffix(n.By, foreignName("", n.Above[0]))
+	fromAbove := len(n.Above) > 0 && strings.HasSuffix(n.By, ForeignName("", n.Above[0]))
 	return slices.DeleteFunc(list, func(s SentSite) bool {
 		// A site that has moved answers its new parent, if that lies below the site that warned us.
 		moved := fromAbove && t.Members.Has(s.Site) && !t.Within(s.Site, self.Number) && t.Within(s.Site, n.Above[0])
-		return moved || kv.Has(r, siteTallyKey(n.ID, s.Site))
+		return moved || kv.Has(r, SiteTallyKey(n.ID, s.Site))
 	})
-}
-
-// talliesForSitesAbove returns the tallies of all sites. A silent site gets one of version 0, which the first
-// release with notices ignores.
-func (c *change) talliesForSitesAbove(n Notice, dest fusion.Site) []SiteTally {
-	list := kv.List[SiteTally](c, listKey(n.ID, siteTallyTag))
-	readsCauses := !mayRun02(c, dest)
-	for i := range list {
-		list[i].Tally = list[i].withoutObstacles()
-		if !readsCauses {
-			list[i].Cause = ""
-		}
-	}
-	for _, s := range silentSites(c, n) {
-		list = append(list, SiteTally{Site: s.Site, Name: s.Name})
-	}
-	return list
-}
-
-// takeSilent notes a site that a site below has sent the notice to.
-func (l *recipientList) takeSilent(s SentSite) {
-	k := listKey(l.notice.ID, silentSiteTag).Site(s.Site)
-	if !s.Site.Terminal() && !kv.Has(l.change, k) {
-		l.change.Save(k, s)
-		l.progress.Changes++
-	}
 }
 
 const (
@@ -184,13 +159,13 @@ type StalledSite struct {
 	People int         `json:"people"` // nothing was sent to them; a Tally counts them as waiting
 }
 
-// siteProgress holds the facts about a site below that its tally lacks.
-type siteProgress struct {
+// SiteProgress holds the facts about a site below that its tally lacks.
+type SiteProgress struct {
 	Moved     Millis `cbor:"1,keyasint,omitempty"` // by our clock, when it last listed or sent more
 	Obstacles Tally  `cbor:"2,keyasint"`           // of the recipients that it has sent us
 }
 
-func siteProgressKey(id fusion.ID, s fusion.Site) kv.Key { return listKey(id, "b").Site(s) }
+func SiteProgressKey(id fusion.ID, s fusion.Site) kv.Key { return ListKey(id, "b").Site(s) }
 
 // Waiting counts the people to whom nothing was sent, and for whom no obstacle is known. Bounced people count
 // both as Sent and as Unreachable, so they are added back once.
@@ -201,12 +176,12 @@ func (t Tally) Waiting() int { return t.Listed - t.Sent - t.Unreachable + t.Boun
 // tallies back looks the same, until the next tally arrives.
 func (v *View) StalledSites(n Notice, now Millis) ([]StalledSite, error) {
 	return kv.Ask(v.r, func(r kv.Source) (stalled []StalledSite) {
-		self, _ := kv.Get[Site](r, tSite.Key())
-		for _, s := range kv.List[SiteTally](r, listKey(n.ID, siteTallyTag)) {
+		self, _ := kv.Get[Site](r, table.Site.Key())
+		for _, s := range kv.List[SiteTally](r, ListKey(n.ID, SiteTallyTag)) {
 			if s.Site == self.Number || s.Sent == s.Listed {
 				continue
 			}
-			p, _ := kv.Get[siteProgress](r, siteProgressKey(n.ID, s.Site))
+			p, _ := kv.Get[SiteProgress](r, SiteProgressKey(n.ID, s.Site))
 			s.Add(p.Obstacles, 1)
 			since := n.At
 			if s.Listed > shortList {
@@ -225,38 +200,12 @@ func (v *View) StalledSites(n Notice, now Millis) ([]StalledSite, error) {
 
 // forgottenSends counts the people whom a restored site had reached, by our evidence, but whom its tally now lacks.
 func forgottenSends(r kv.Source, notice fusion.ID, s SiteTally) int {
-	if !ledger.Newer(rollOf(r, s.Site).Incarnation, firstIncarnation) {
+	if !ledger.Newer(RollOf(r, s.Site).Incarnation, FirstIncarnation) {
 		return 0
 	}
 	sent := 0
-	for _, x := range kv.List[Recipient](r, listKey(notice, recipientTag).Site(s.Site)) {
+	for _, x := range kv.List[Recipient](r, ListKey(notice, RecipientTag).Site(s.Site)) {
 		sent += x.Tally().Sent
 	}
 	return max(0, sent-s.Sent)
-}
-
-// noteSiteProgress notes the time if a site's new tally has listed or sent more.
-func (l *recipientList) noteSiteProgress(old, t SiteTally) {
-	if t.Listed > old.Listed || t.Sent > old.Sent {
-		l.changeSite(t.Site, func(p *siteProgress) { p.Moved = l.change.at() })
-	}
-}
-
-// recountObstacles counts the obstacles of a recipient of a site below, in the total and for that site.
-func (l *recipientList) recountObstacles(s fusion.Site, old, current Tally) {
-	if old == current {
-		return
-	}
-	l.retally(old, current)
-	l.changeSite(s, func(p *siteProgress) {
-		p.Obstacles.Add(old, -1)
-		p.Obstacles.Add(current, 1)
-	})
-}
-
-func (l *recipientList) changeSite(s fusion.Site, change func(*siteProgress)) {
-	k := siteProgressKey(l.notice.ID, s)
-	p, _ := kv.Get[siteProgress](l.change, k)
-	change(&p)
-	l.change.Save(k, p)
 }

@@ -5,25 +5,28 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/table"
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
 // Notice returns a notice.
 func (v *View) Notice(id fusion.ID) (Notice, error) {
-	return one[Notice](v, noticeKey(id), "notice_unknown", "warning or call list")
+	return one[Notice](v, NoticeKey(id), "notice_unknown", "warning or call list")
 }
 
 // Notices lists the notices that came in a span of time, the newest first.
 func (v *View) Notices(from, to Millis, before fusion.ID, limit int) ([]Notice, error) {
-	return newest(v, tNoticeTime.Key(), span{from, to, before, limit}, v.Notice, func(n Notice) Millis { return n.At }, nil)
+	return newest(v, table.NoticeTime.Key(), span{from, to, before, limit}, v.Notice, func(n Notice) Millis { return n.At }, nil)
 }
 
 // OpenNotices lists the IDs of the notices that haven't ended.
-func (v *View) OpenNotices() ([]fusion.ID, error) { return v.noticeIDs(tNotice.Named(openNoticeTag)) }
+func (v *View) OpenNotices() ([]fusion.ID, error) {
+	return v.noticeIDs(table.Notice.Named(table.OpenNoticeTag))
+}
 
 func (v *View) noticeIDs(prefix kv.Key) ([]fusion.ID, error) {
 	return kv.Ask(v.r, func(r kv.Source) (ids []fusion.ID) {
-		for _, k := range kv.Keys(r, prefix, noLimit) {
+		for _, k := range kv.Keys(r, prefix, kv.NoLimit) {
 			ids = append(ids, k.LastID())
 		}
 		return ids
@@ -32,26 +35,26 @@ func (v *View) noticeIDs(prefix kv.Key) ([]fusion.ID, error) {
 
 // NoticeTally counts a notice's recipients at this site and all below.
 func (v *View) NoticeTally(id fusion.ID) (Tally, error) {
-	p, _, err := kv.Find[listProgress](v.r, progressKey(id))
+	p, _, err := kv.Find[ListProgress](v.r, ProgressKey(id))
 	return p.Total, err
 }
 
 // NoticeSites lists the tallies of the sites that have a notice. Sites that haven't reported yet are missing.
 func (v *View) NoticeSites(id fusion.ID) ([]SiteTally, error) {
-	return all[SiteTally](v, listKey(id, siteTallyTag))
+	return all[SiteTally](v, ListKey(id, SiteTallyTag))
 }
 
 // NoticeOutlets lists a notice's announcements and publications.
 func (v *View) NoticeOutlets(id fusion.ID) ([]NoticeOutlet, error) {
-	return all[NoticeOutlet](v, listKey(id, outletTag))
+	return all[NoticeOutlet](v, ListKey(id, OutletTag))
 }
 
 // NoticePlaces counts a notice's recipients by the divisions of a level, within a larger division (empty:
 // anywhere). People whose own division is above that level are counted under it.
 func (v *View) NoticePlaces(id fusion.ID, level warning.Level, within warning.Division) ([]PlaceTally, error) {
 	return kv.Ask(v.r, func(r kv.Source) (out []PlaceTally) {
-		prefix := listKey(id, placeTallyTag)
-		kv.Each(r, prefix, nil, ascending, func(k kv.Key, t Tally) bool {
+		prefix := ListKey(id, PlaceTallyTag)
+		kv.Each(r, prefix, nil, kv.Ascending, func(k kv.Key, t Tally) bool {
 			d := warning.Division(k[len(prefix):])
 			if t.Listed == 0 || (within != "" && !within.Contains(d)) {
 				return true
@@ -72,7 +75,7 @@ type NoticeMemo struct{ memo kv.Memo[Notice] }
 // Get is like View.Notice, but callers share the result.
 func (m *NoticeMemo) Get(v *View, id fusion.ID) (Notice, error) {
 	n, err := kv.Ask(v.r, func(r kv.Source) Notice {
-		n, _ := m.memo.Get(r, noticeKey(id))
+		n, _ := m.memo.Get(r, NoticeKey(id))
 		return n
 	})
 	if err == nil && n.ID.IsZero() {
@@ -83,14 +86,14 @@ func (m *NoticeMemo) Get(v *View, id fusion.ID) (Notice, error) {
 
 // Recipient returns a person on a notice's list, and whether they are on it.
 func (v *View) Recipient(id fusion.ID, s fusion.Site, unit fusion.Number) (x Recipient, there bool, err error) {
-	err = v.try(func(r kv.Source) { x, there = findRecipient(r, id, s, unit) })
+	err = v.try(func(r kv.Source) { x, there = FindRecipient(r, id, s, unit) })
 	return x, there, err
 }
 
 // EachRecipient visits a notice's recipients by site and unit, from the given ones on, until visit returns false.
 func (v *View) EachRecipient(id fusion.ID, s fusion.Site, unit fusion.Number, visit func(Recipient) bool) error {
 	return v.try(func(r kv.Source) {
-		kv.Each(r, listKey(id, recipientTag), recipientKey(id, s, unit), ascending, func(_ kv.Key, x Recipient) bool {
+		kv.Each(r, ListKey(id, RecipientTag), RecipientKey(id, s, unit), kv.Ascending, func(_ kv.Key, x Recipient) bool {
 			return x.Why == MergedAway || visit(x)
 		})
 	})
@@ -98,24 +101,24 @@ func (v *View) EachRecipient(id fusion.ID, s fusion.Site, unit fusion.Number, vi
 
 // RecipientChanges lists the recipients whose Change is after a number, in that order.
 func (v *View) RecipientChanges(id fusion.ID, after uint64, limit int) ([]Recipient, error) {
-	return kv.Ask(v.r, func(r kv.Source) []Recipient { return recipientChanges(r, id, after, limit) })
+	return kv.Ask(v.r, func(r kv.Source) []Recipient { return RecipientChanges(r, id, after, limit) })
 }
 
 // NoticeCalls lists the calls that nodes have claimed and not ended.
-func (v *View) NoticeCalls() ([]NoticeCall, error) { return all[NoticeCall](v, noticeCallsKey()) }
+func (v *View) NoticeCalls() ([]NoticeCall, error) { return all[NoticeCall](v, NoticeCallsKey()) }
 
 // Unreported returns the notices with evidence that a site above lacks, and at most how many changes it lacks.
 func (v *View) Unreported() (map[fusion.ID]uint64, error) {
-	ids, err := v.noticeIDs(tNotice.Named(unreportedTag))
+	ids, err := v.noticeIDs(table.Notice.Named(table.UnreportedTag))
 	if err != nil {
 		return nil, err
 	}
 	return kv.Ask(v.r, func(r kv.Source) map[fusion.ID]uint64 {
 		out := make(map[fusion.ID]uint64, len(ids))
 		for _, id := range ids {
-			p, _ := kv.Get[listProgress](r, progressKey(id))
+			p, _ := kv.Get[ListProgress](r, ProgressKey(id))
 			for _, u := range p.Uplinks {
-				out[id] = max(out[id], u.lacks(p.Changes))
+				out[id] = max(out[id], u.Lacks(p.Changes))
 			}
 		}
 		return out

@@ -1,10 +1,13 @@
 package state
 
 import (
+	"bytes"
 	"slices"
+	"strconv"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
 // An order has two lives. It is open while its people are called: until RollCall.End. It stands, that is, people
@@ -31,16 +34,6 @@ func (r RollCall) Stands(now Millis) bool {
 	return !exerciseMayBeOver && now-r.HereSince() < OrderLapsesAfter
 }
 
-// willBeCalledOff reports whether a new order stands until its call-off. No site tells of the end of its exercise.
-// An older site can't call its order off, so our desk does.
-func (c *change) willBeCalledOff(r RollCall) bool {
-	if !r.IsOrder() {
-		return false
-	}
-	return r.givenHere() ||
-		(r.Exercise == "" && (isUpgraded(c) || !mayRun03(c, r.Site)))
-}
-
 // IsPartnersOrder reports whether a message is an order of a joint group's other side. Its list names nobody.
 func (m Message) IsPartnersOrder() bool { return !m.Order.IsZero() && m.Order == m.ID }
 
@@ -63,7 +56,7 @@ func (v *View) UnderOrder(n fusion.Number, exercise string, now Millis) (bool, e
 }
 
 func groupsOfUnit(s kv.Source, unit fusion.Number) (groups []fusion.Number) {
-	for _, k := range kv.Keys(s, tMembership.Of(unit), noLimit) {
+	for _, k := range kv.Keys(s, table.Membership.Of(unit), kv.NoLimit) {
 		groups = append(groups, k.LastNumber())
 	}
 	return groups
@@ -77,104 +70,143 @@ type OrderConfirmation struct {
 	Entries []RollEntry `json:"entries"` // who has confirmed, and How
 }
 
-func (c *change) confirmStandingOrder(x OrderConfirmation) error {
-	c.target = x.Order.String()
-	old, _ := findRollCall(c, x.Order)
-	if !old.Stands(c.at()) {
-		return conflict("roll_call_over", "the order no longer stands")
-	}
-	if len(x.Entries) > MaxOrdered {
-		return bad("bad_payload", "an order's list has at most %d entries", MaxOrdered)
-	}
-	called := slices.Clone(old.Called)
-	for _, e := range x.Entries {
-		if err := checkLabel("confirmation", e.How); err != nil {
-			return err
-		}
-		i := slices.IndexFunc(called, e.Same)
-		if i < 0 {
-			return missing("not_on_the_list", "they are not on the order's list")
-		}
-		called[i].takeAnswer(RollEntry{State: RollAnswered, At: c.at(), How: e.How})
-	}
-	c.saveLateConfirmations(old, called)
-	return nil
-}
-
-// noteLateSignature is called for each stored receipt. A long list waits for the next Expire, since one command may
-// bring hundreds of signatures, and each store sends the whole list to every desk.
-func (c *change) noteLateSignature(m Message, state ReceiptState) {
-	if state != Signed || m.Order.IsZero() {
-		return
-	}
-	k := rollCallKey(c, m.Order)
-	if k == nil || kv.Has(c, append(openRollCallsKey(), k[1:]...)) || kv.Has(c, tOrderDue.At(0, m.Order)) {
-		return
-	}
-	switch r, _ := kv.Get[RollCall](c, k); {
-	case !r.Stands(c.at()):
-	case len(r.Called) > MaxRolled || !c.Roomy():
-		c.tendSoon(r.ID)
-	default:
-		c.tickOffLateSignatures(r)
-	}
-}
-
-func (c *change) tickOffLateSignatures(old RollCall) {
-	called := slices.Clone(old.Called)
-	for _, id := range OrderMessageIDs(old.ID) {
-		if kv.Has(c, tMessage.OfID(id)) {
-			tickOffSigned(c, called, id)
-		}
-	}
-	c.saveLateConfirmations(old, called)
-}
-
-// lateReply is an SMS that confirms a call list after its order's calling has ended.
-type lateReply struct {
-	order fusion.ID
-	unit  fusion.Number
-	at    Millis
-}
-
-// tickOffLateReplies stores each list once. A signature would hide that the proof is only a text.
-func (c *change) tickOffLateReplies(replies []lateReply) {
-	for len(replies) > 0 && c.Roomy() {
-		id := replies[0].order
-		old, _ := findRollCall(c, id)
-		called := slices.Clone(old.Called)
-		for _, x := range replies {
-			if i := slices.IndexFunc(called, RollEntry{Unit: x.unit}.Same); x.order == id && i >= 0 && !called[i].Voids(x.at) {
-				called[i].takeAnswer(RollEntry{State: RollAnswered, At: x.at, How: RollByText})
-			}
-		}
-		if old.Stands(c.at()) {
-			c.saveLateConfirmations(old, called)
-		}
-		replies = slices.DeleteFunc(replies, func(x lateReply) bool { return x.order == id })
-	}
-}
-
-func (c *change) saveLateConfirmations(old RollCall, called []RollEntry) {
-	if !slices.Equal(old.Called, called) {
-		r := old
-		r.Called = called
-		c.saveRollCall(r)
-		c.shareOrder(old, r)
-	}
-}
-
 // HasList reports whether a message is the text of an order that has a list.
 func (m Message) HasList() bool { return !m.Order.IsZero() && !m.IsPartnersOrder() }
 
-// markOrderMessage names the order in a message that came before it, and reports whether there is one. It emits no
-// event, since gateways would deliver the message again.
-func (c *change) markOrderMessage(message, order fusion.ID) bool {
-	m, there := kv.Get[Message](c, tMessage.OfID(message))
-	if there && m.Order.IsZero() {
-		m.Order = order
-		c.Save(tMessage.OfID(m.ID), m)
-		c.indexHeeded(m)
+// OrderCallOff calls an order off (解除), and tells its people. A repetition only goes on telling them.
+type OrderCallOff struct {
+	Order    fusion.ID     `json:"order"`              // the order's ID
+	From     fusion.Number `json:"from"`               // the dispatcher's unit
+	Position fusion.Number `json:"position,omitempty"` // the dispatcher's position
+	Text     string        `json:"text"`               // what its people are told
+}
+
+func UntoldKey(order fusion.ID) kv.Key { return table.RollIndex.Named("t").ID(order) }
+
+// CallOffID returns the ID of a message that calls an order off. Other sites know it by this ID alone.
+func CallOffID(order fusion.ID, part int) fusion.ID {
+	return order.Derive("call-off " + strconv.Itoa(part))
+}
+
+// CallOffUnfinished reports whether some of an order's people are still to be told of its call-off.
+func (v *View) CallOffUnfinished(order fusion.ID) (bool, error) { return v.has(UntoldKey(order)) }
+
+func SortedOnce(numbers []fusion.Number) []fusion.Number {
+	return slices.Compact(slices.Sorted(slices.Values(numbers)))
+}
+
+// The keys of table.RollIndex. A link is written before its message or call list exists, since their IDs follow from
+// the order's. So they name their order without a byte on any link, and may arrive in any sequence.
+
+func RollPlaceKey(id fusion.ID) kv.Key      { return table.RollIndex.Named("i").ID(id) }   // → its key in table.RollCall
+func CallListLinkKey(list fusion.ID) kv.Key { return table.RollIndex.Named("l").ID(list) } // → the order's ID
+func OpenRollCallsKey() kv.Key              { return table.RollIndex.Named("o") }          // start, ID → nothing
+func OpenPlainKey() kv.Key                  { return table.RollIndex.Named("p") }          // the same, without orders
+func StandingOrdersKey() kv.Key             { return table.RollIndex.Named("s") }          // start, ID → nothing
+func LongestRollCallKey() kv.Key            { return table.RollIndex.Named("d") }          // → the longest End - Start
+func IndexProgressKey() kv.Key              { return table.RollIndex.Named("f") }          // → IndexProgress
+
+// CallOffsKey is followed by the Seq of a call-off's message, and leads to its ID.
+func CallOffsKey(to fusion.Number) kv.Key { return table.RollIndex.Named("c").Number(to) }
+
+// Under returns a list's key in an index that is sorted like table.RollCall.
+func (r RollCall) Under(prefix kv.Key) kv.Key { return prefix.Time(int64(r.Start)).ID(r.ID) }
+
+// Addressees lists an order's groups, with those that were patched to them, and the people on its list.
+func (r RollCall) Addressees(s kv.Source) []fusion.Number {
+	m, _ := kv.Get[Message](s, table.Message.OfID(r.Message))
+	numbers := slices.Concat(r.To(), m.To)
+	for _, e := range r.Called {
+		if e.Unit != 0 {
+			numbers = append(numbers, SamePerson(s, e.Unit)...)
+		}
 	}
-	return there
+	return numbers
+}
+
+// RollCallKey returns a list's key in table.RollCall, or nil for an unknown ID.
+func RollCallKey(s kv.Source, id fusion.ID) kv.Key {
+	key, err := s.Get(RollPlaceKey(id))
+	s.Fail(err)
+	return key
+}
+
+func FindRollCall(s kv.Source, id fusion.ID) (r RollCall, there bool) {
+	if k := RollCallKey(s, id); k != nil {
+		return kv.Get[RollCall](s, k)
+	}
+	return r, false
+}
+
+func OpenRollCallKeys(s kv.Source) []kv.Key {
+	return RollCallKeysUnder(s, OpenRollCallsKey())
+}
+
+// StandingKeys reads some indexes of standing orders.
+func StandingKeys(s kv.Source, prefixes ...kv.Key) (keys []kv.Key) {
+	for _, prefix := range prefixes {
+		keys = append(keys, RollCallKeysUnder(s, prefix)...)
+	}
+	return keys
+}
+
+func RollCallKeysUnder(s kv.Source, prefix kv.Key) []kv.Key {
+	keys := kv.Keys(s, prefix, kv.NoLimit)
+	for i, k := range keys {
+		keys[i] = append(table.RollCall.Key(), k[len(prefix):]...)
+	}
+	return keys
+}
+
+func RollCallKeysSince(s kv.Source, start Millis) (keys []kv.Key) {
+	kv.Scan(s, table.RollCall.Key(), table.RollCall.Key().Time(int64(start)), kv.Ascending, func(k kv.Key, _ []byte) bool {
+		keys = append(keys, slices.Clone(k))
+		return true
+	})
+	return keys
+}
+
+func SortedKeysOnce(keys []kv.Key) []kv.Key {
+	slices.SortFunc(keys, func(a, b kv.Key) int { return bytes.Compare(a, b) })
+	return slices.CompactFunc(keys, func(a, b kv.Key) bool { return bytes.Equal(a, b) })
+}
+
+// StartIn returns the time in a key of table.RollCall.
+func StartIn(k kv.Key) Millis { return Millis(k[:1+u64Octets].LastU64()) }
+
+// IndexProgress says how far the lists and messages of release 0.3 or earlier have been indexed.
+type IndexProgress struct {
+	NextList    kv.Key `cbor:"1,keyasint,omitempty"` // in table.RollCall
+	NextMessage kv.Key `cbor:"2,keyasint,omitempty"` // in table.MessageSeq
+	Done        bool   `cbor:"3,keyasint,omitempty"`
+	KeptFrom    Millis `cbor:"4,keyasint,omitempty"` // see View.RollCallsKeptFrom
+}
+
+// OrderMessageID returns the ID of an order's message.
+func OrderMessageID(order fusion.ID) fusion.ID { return order.Derive("message") }
+
+// OrderMessageIDs returns the IDs of an order's message and of its possible copies. A copy goes to people outside
+// the groups for whom the message has no room.
+func OrderMessageIDs(order fusion.ID) []fusion.ID {
+	ids := []fusion.ID{OrderMessageID(order)}
+	for i := range MaxOrdered/MaxRecipients + 1 {
+		ids = append(ids, order.Derive("copy "+strconv.Itoa(i)))
+	}
+	return ids
+}
+
+// GivenHere reports whether this site gave the order.
+func (r RollCall) GivenHere() bool { return r.Site == 0 }
+
+// TickOffSigned confirms the entries whose people have signed for the order's message, maybe while no node kept the list.
+func TickOffSigned(r kv.Source, entries []RollEntry, message fusion.ID) {
+	for i := range entries {
+		e := &entries[i]
+		if e.State == RollAnswered {
+			continue
+		}
+		if at, signed := SignatureOf(r, message, e.Unit); signed && !e.Voids(at) {
+			e.State, e.At, e.How = RollAnswered, at, RollBySignature
+		}
+	}
 }

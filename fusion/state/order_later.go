@@ -6,6 +6,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
 // LaterOrdersFor returns the messages of the orders that may have overtaken one for a person, the newest first, each
@@ -28,7 +29,7 @@ func (v *View) LaterOrdersFor(order fusion.ID, unit fusion.Number) (list []Messa
 		return ordersTo(s, slices.Concat(groupsOfUnit(s, unit), first.To, []fusion.Number{unit}), since)
 	})
 	includes := func(to fusion.Number) bool {
-		_, isMember, _ := kv.Find[Member](v.r, memberKey(to, unit))
+		_, isMember, _ := kv.Find[Member](v.r, MemberKey(to, unit))
 		return isMember || to == unit
 	}
 	for i, f := range followers {
@@ -55,25 +56,25 @@ func (v *View) LatestOrderText(order fusion.ID, unit fusion.Number) (string, err
 // firstMessageOf returns an order's message, or what stands for one that isn't there.
 func firstMessageOf(s kv.Source, order fusion.ID) Message {
 	for _, id := range []fusion.ID{OrderMessageID(order), order} { // the second is a partner's
-		if m, there := kv.Get[Message](s, tMessage.OfID(id)); there {
+		if m, there := kv.Get[Message](s, table.Message.OfID(id)); there {
 			m.Order = order
 			return m
 		}
 	}
-	r, _ := findRollCall(s, order)
+	r, _ := FindRollCall(s, order)
 	return Message{Order: order, To: r.To(), Exercise: r.Exercise, At: r.Start}
 }
 
 // startOfOrder prefers the list's time to the message's, since another site's clock may be ahead.
 func startOfOrder(s kv.Source, m Message) Millis {
-	if k := rollCallKey(s, m.Order); k != nil {
-		return startIn(k)
+	if k := RollCallKey(s, m.Order); k != nil {
+		return StartIn(k)
 	}
 	return m.At
 }
 
 func ordersTo(s kv.Source, numbers []fusion.Number, since Millis) (list []Follower) {
-	for _, to := range sortedOnce(numbers) {
+	for _, to := range SortedOnce(numbers) {
 		for _, m := range heededSince(s, to, since) {
 			if !m.Order.IsZero() {
 				m.At = startOfOrder(s, m)
@@ -86,20 +87,20 @@ func ordersTo(s kv.Source, numbers []fusion.Number, since Millis) (list []Follow
 
 func openGroupsAmong(s kv.Source, numbers []fusion.Number) []fusion.Number {
 	return slices.DeleteFunc(slices.Clone(numbers), func(n fusion.Number) bool {
-		g, _ := kv.Get[Group](s, tGroup.Of(n))
+		g, _ := kv.Get[Group](s, table.Group.Of(n))
 		return !g.Open
 	})
 }
 
 // allOrdersSince reads the orders' messages, but none of their long lists.
 func allOrdersSince(s kv.Source, since Millis) (list []Follower) {
-	for _, k := range rollCallKeysSince(s, since) {
+	for _, k := range RollCallKeysSince(s, since) {
 		for _, id := range OrderMessageIDs(k.LastID()) {
-			m, there := kv.Get[Message](s, tMessage.OfID(id))
+			m, there := kv.Get[Message](s, table.Message.OfID(id))
 			if !there {
 				break
 			}
-			m.Order, m.At = k.LastID(), startIn(k)
+			m.Order, m.At = k.LastID(), StartIn(k)
 			list = append(list, Follower{Message: m})
 		}
 	}
@@ -112,13 +113,4 @@ func WithLatestOrder(text, latest string) string {
 		return text
 	}
 	return "原命令：" + text + "。注意，最新命令：" + latest // "the original order: … Note the latest order: …"
-}
-
-// retellCallLists makes pages read the call lists of earlier orders again, since their texts have changed.
-func (c *change) retellCallLists() {
-	for _, k := range kv.Keys(c, tNotice.Named(openNoticeTag), noLimit) {
-		if n, _ := kv.Get[Notice](c, noticeKey(k.LastID())); orderOf(c, n).IsOrder() {
-			c.emit("own_notice", n.ID.String(), Concerned{Notice: n.ID})
-		}
-	}
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
 // Orders pass between us and a partner, another organisation to which some of our groups are disclosed.
@@ -17,15 +18,15 @@ import (
 // PartnerNet begins the name of the radio net that stands for a partner or its device.
 const PartnerNet = "partner/"
 
-// partnersOrdered returns a line of the order's list for each partner that may read an order to these groups.
-func partnersOrdered(r kv.Source, groups []fusion.Number, exercise string, now moment) (list []RollEntry) {
+// PartnersOrdered returns a line of the order's list for each partner that may read an order to these groups.
+func PartnersOrdered(r kv.Source, groups []fusion.Number, exercise string, now Moment) (list []RollEntry) {
 	isOrdered := func(n fusion.Number) bool { return slices.Contains(groups, n) }
-	for _, d := range kv.List[Disclosure](r, tDisclosure.Key()) {
-		reads := d.InForce(now.asOf(d.At)) && d.Has(DisclosedMessages) && (exercise == "" || d.Exercises)
+	for _, d := range kv.List[Disclosure](r, table.Disclosure.Key()) {
+		reads := d.InForce(now.AsOf(d.At)) && d.Has(DisclosedMessages) && (exercise == "" || d.Exercises)
 		if !reads || !slices.ContainsFunc(d.Groups, isOrdered) {
 			continue
 		}
-		p, _ := kv.Get[Partner](r, tPartner.OfID(d.Partner))
+		p, _ := kv.Get[Partner](r, table.Partner.OfID(d.Partner))
 		e := RollEntry{Unit: p.Unit, Name: p.Name, Net: PartnerNet + p.ID.String(), State: RollWaiting, Absent: true}
 		if !slices.Contains(list, e) {
 			list = append(list, e)
@@ -36,7 +37,7 @@ func partnersOrdered(r kv.Source, groups []fusion.Number, exercise string, now m
 
 // PartnersOrdered returns the entries of the partners that belong on the list of an order to some groups.
 func (v *View) PartnersOrdered(groups []fusion.Number, exercise string, now Millis) ([]RollEntry, error) {
-	return kv.Ask(v.r, func(r kv.Source) []RollEntry { return partnersOrdered(r, groups, exercise, v.moment(now)) })
+	return kv.Ask(v.r, func(r kv.Source) []RollEntry { return PartnersOrdered(r, groups, exercise, v.moment(now)) })
 }
 
 // deviceReads reports whether an order is disclosed to the partner of a device's unit. In doubt it isn't.
@@ -65,22 +66,22 @@ func partnersOrdersSince(r kv.Source, group fusion.Number, since Millis) (orders
 
 // lastingPartnersOrders lists the real orders to some groups that stand by their lists. One that release 0.4 stored
 // has none, and stands while the disclosure by which it came is in force.
-func lastingPartnersOrders(r kv.Source, groups []fusion.Number, now moment) (orders []Message) {
+func lastingPartnersOrders(r kv.Source, groups []fusion.Number, now Moment) (orders []Message) {
 	for _, g := range groups {
-		for _, k := range rollCallKeysUnder(r, tStandingOrder.Of(g)) {
-			if m, there := kv.Get[Message](r, tMessage.OfID(kv.IDAt(r, partnersOrderKey(k.LastID())))); there {
+		for _, k := range RollCallKeysUnder(r, table.StandingOrder.Of(g)) {
+			if m, there := kv.Get[Message](r, table.Message.OfID(kv.IDAt(r, PartnersOrderKey(k.LastID())))); there {
 				orders = append(orders, m)
 			}
 		}
 	}
-	for _, d := range openDisclosures(r) {
+	for _, d := range OpenDisclosures(r) {
 		for _, g := range d.Groups {
-			if !d.Write || !d.InForce(now.asOf(d.At)) || !slices.Contains(groups, g) {
+			if !d.Write || !d.InForce(now.AsOf(d.At)) || !slices.Contains(groups, g) {
 				continue
 			}
-			p, _ := kv.Get[Partner](r, tPartner.OfID(d.Partner))
+			p, _ := kv.Get[Partner](r, table.Partner.OfID(d.Partner))
 			isOther := func(m Message) bool {
-				return m.From != p.Unit || m.Exercise != "" || kv.Has(r, partnersOrderKey(partnersListID(m.ID)))
+				return m.From != p.Unit || m.Exercise != "" || kv.Has(r, PartnersOrderKey(PartnersListID(m.ID)))
 			}
 			orders = append(orders, slices.DeleteFunc(partnersOrdersSince(r, g, d.At), isOther)...)
 		}
@@ -94,60 +95,13 @@ func (v *View) LastingPartnersOrders(groups []fusion.Number, now Millis) ([]Mess
 	return kv.Ask(v.r, func(r kv.Source) []Message { return lastingPartnersOrders(r, groups, v.moment(now)) })
 }
 
-func partnersListID(message fusion.ID) fusion.ID { return message.Derive("standing") }
+func PartnersListID(message fusion.ID) fusion.ID { return message.Derive("standing") }
 
-// partnersOrderKey leads from a list to its message, so that nobody has to read the long lists of other orders.
-func partnersOrderKey(list fusion.ID) kv.Key { return tRollIndex.Named("P").ID(list) }
+// PartnersOrderKey leads from a list to its message, so that nobody has to read the long lists of other orders.
+func PartnersOrderKey(list fusion.ID) kv.Key { return table.RollIndex.Named("P").ID(list) }
 
 // PartnersCallOffID returns the ID of the message that calls a partner's order off. Other sites know it by that.
-func PartnersCallOffID(order fusion.ID) fusion.ID { return callOffID(partnersListID(order), 0) }
+func PartnersCallOffID(order fusion.ID) fusion.ID { return CallOffID(PartnersListID(order), 0) }
 
 // IsPartners reports whether the list stands for a partner's order, and so has nobody on it.
-func (r RollCall) IsPartners() bool { return len(r.Called) == 0 && r.ID == partnersListID(r.Message) }
-
-// orderID returns the ID by which messages name the list's order.
-func (r RollCall) orderID() fusion.ID {
-	if r.IsPartners() {
-		return r.Message
-	}
-	return r.ID
-}
-
-// findOrder returns the list of the order that a message names.
-func findOrder(s kv.Source, order fusion.ID) (RollCall, bool) {
-	if r, there := findRollCall(s, order); there {
-		return r, true
-	}
-	return findRollCall(s, partnersListID(order))
-}
-
-// namePartnersOrder marks a partner's order that another site has passed on.
-func (c *change) namePartnersOrder(m *Message) {
-	if frozenPartnersOrderByText(*m) && isUpgraded(c) && isPartnersUnit(c, m.From) {
-		m.Order = m.ID
-	}
-}
-
-// takePartnersMessage lists a partner's order, or obeys its call-off.
-func (c *change) takePartnersMessage(m Message) {
-	concernsOrder := m.IsPartnersOrder() || !m.CallsOff.IsZero()
-	if !concernsOrder || !isUpgraded(c) || !isPartnersUnit(c, m.From) || c.isTerminal() {
-		return
-	}
-	if !m.IsPartnersOrder() {
-		c.takeCallOff(m)
-		return
-	}
-	if m.Exercise != "" || len(m.To) != 1 || kindOf(c, m.To[0]) != "group" {
-		return
-	}
-	from, _ := kv.Get[Unit](c, tUnit.Of(m.From))
-	r := RollCall{ID: partnersListID(m.ID), Message: m.ID, Group: m.To[0], Lines: 1, By: PartnerLabel + from.Name,
-		Start: c.at(), End: c.at(), Cause: RollDone, Called: []RollEntry{}, Order: m.Text, UntilCalledOff: true}
-	if m.From.Site() != c.self().Number {
-		r.Site = m.From.Site()
-	}
-	c.Set(partnersOrderKey(r.ID), m.ID[:])
-	c.saveRollCall(r)
-	c.takeEarlyCallOff(r)
-}
+func (r RollCall) IsPartners() bool { return len(r.Called) == 0 && r.ID == PartnersListID(r.Message) }

@@ -99,9 +99,9 @@ type ExpireChange struct {
 	Messages   Millis `json:"messages"`
 	Recordings Millis `json:"recordings"`
 	Audit      Millis `json:"audit"`
-	Limit      int    `json:"limit"` // at most so many objects; 0: maxExpire
+	Limit      int    `json:"limit"` // at most so many objects; 0: MaxExpire
 
-	jumps clock.Jumps // of the command or the view
+	Jumps clock.Jumps // of the command or the view
 }
 
 // BatchChange applies several commands as one. Inner commands keep their own IDs.

@@ -1,38 +1,14 @@
 package state
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/refuse"
+	"github.com/guantong-net/guantong/fusion/state/table"
 )
-
-// phoneSubject declares smartphones and their invitations.
-func phoneSubject() subject {
-	return subject{
-		commands: commands{
-			command.PhoneInvite: onCommand[PhoneInviting]{
-				run: (*change).invitePhones, audit: "phone.invite",
-			},
-			command.PhoneInviteEnd: onCommand[IDKey]{
-				run: (*change).endPhoneInvitation, audit: "phone.uninvite", reserve: wholeReserve,
-			},
-			command.PhoneEnrol: onCommand[PhoneEnrolling]{
-				run: (*change).enrolPhone, audit: "phone.enrol",
-			},
-			command.PhoneRevoke: onCommand[IDKey]{
-				run: (*change).revokePhone, audit: "phone.revoke", reserve: reserveShare,
-			},
-			command.PhonePush: onCommand[PhoneSubscription]{run: (*change).subscribePhone},
-		},
-		events: events{
-			"phone":            eventOf[EnrolledPhone],
-			"phone_invitation": eventOf[PhoneInvitation],
-		},
-		retention: expiry{run: (*change).retainPhones, due: phonesExpire},
-	}
-}
 
 // EnrolledPhone is a smartphone (手机) that logs in with a secret of its own instead of a password. Apply sets
 // everything but Name.
@@ -76,11 +52,11 @@ type PhoneEnrolling struct {
 // MostPhonesOfUser limits the valid phones of one user.
 const MostPhonesOfUser = 16
 
-func phoneKey(id fusion.ID) kv.Key       { return tPhone.Named(phoneTag).ID(id) }
-func phoneSecretKey(id fusion.ID) kv.Key { return tPhone.Named("s").ID(id) }
+func PhoneKey(id fusion.ID) kv.Key       { return table.Phone.Named(table.PhoneTag).ID(id) }
+func PhoneSecretKey(id fusion.ID) kv.Key { return table.Phone.Named("s").ID(id) }
 
-// phonesOfKey returns the prefix of a user's phones. A user name can't contain a slash.
-func phonesOfKey(user string) kv.Key { return tPhone.Named("u").Text(user + "/") }
+// PhonesOfKey returns the prefix of a user's phones. A user name can't contain a slash.
+func PhonesOfKey(user string) kv.Key { return table.Phone.Named("u").Text(user + "/") }
 
 // Ended returns when the phone stopped being enrolled, or 0 if it still is.
 func (p EnrolledPhone) Ended(now Millis) Millis {
@@ -93,77 +69,11 @@ func (p EnrolledPhone) Ended(now Millis) Millis {
 	return 0
 }
 
-// enrolmentEnded leaves the end of a phone's time to Expire, since only that command knows all jumps of the clock.
-func (c *change) enrolmentEnded(p EnrolledPhone) bool {
-	return p.Revoked != 0 || (!isUpgraded(c) && p.Ended(c.at()) != 0)
-}
-
-func (c *change) enrolPhone(x PhoneEnrolling) error {
-	i, err := c.usableInvitation(x.Code)
-	if err != nil {
-		return err
-	}
-	if len(x.Secret) != 32 {
-		return bad("bad_token", "a phone's secret is known by a hash of 32 octets")
-	}
-	if err := checkName("phone's name", x.Name); err != nil {
-		return err
-	}
-	p := EnrolledPhone{ID: c.cmd.ID, Invitation: i.ID, Name: x.Name, At: c.at()}
-	var u User
-	switch {
-	case i.User != "":
-		u, err = c.phoneUser(i.User)
-	case x.Person != 0 || len(i.People) > 0:
-		p.Personal = true
-		u, err = c.provedUser(&i, x.Person)
-	default:
-		p.Team, p.Claim, p.Waits = true, x.Claim, i.Approve
-		u, err = c.newTeamMember(i, x)
-	}
-	if err != nil {
-		return err
-	}
-	p.User, p.Unit = u.Name, u.Unit
-	if i.Lasts != 0 {
-		p.Ends = c.at() + i.Lasts
-	}
-	c.Set(phoneSecretKey(p.ID), slices.Clone(x.Secret))
-	c.Set(phonesOfKey(p.User).ID(p.ID), kv.Present)
-	i.Used++
-	c.savePhoneInvitation(i)
-	c.madeObject = true
-	c.target, c.cmd.By = u.Name, u.Name // the audit entry names the phone's user as its author too
-	c.savePhone(p)
-	if x.Replaces.IsZero() {
-		return nil
-	}
-	return c.replacePhone(x.Replaces, p)
-}
-
-func (c *change) savePhone(p EnrolledPhone) {
-	c.Save(phoneKey(p.ID), p)
-	c.emit("phone", p.ID.String(), p)
-}
-
-// phoneUser returns the user who enrols another phone.
-func (c *change) phoneUser(name string) (User, error) {
-	u, there := kv.Get[User](c, tUser.Named(name))
-	if !there || u.Disabled {
-		return u, conflict("invitation_over", "user %s was deleted or disabled", name)
-	}
-	phones := slices.DeleteFunc(phonesOf(c, name), func(p EnrolledPhone) bool { return p.Ended(c.asOf(p.At)) != 0 })
-	if len(phones) >= MostPhonesOfUser {
-		return u, conflict("too_many_enrolled", "user %s has %d phones: revoke one first", name, len(phones))
-	}
-	return u, nil
-}
-
-// phonesOf lists all phones of a user, also those that have ended.
-func phonesOf(r kv.Source, user string) []EnrolledPhone {
+// PhonesOf lists all phones of a user, also those that have ended.
+func PhonesOf(r kv.Source, user string) []EnrolledPhone {
 	out := []EnrolledPhone{}
-	for _, k := range kv.Keys(r, phonesOfKey(user), noLimit) {
-		p, _ := kv.Get[EnrolledPhone](r, phoneKey(k.LastID()))
+	for _, k := range kv.Keys(r, PhonesOfKey(user), kv.NoLimit) {
+		p, _ := kv.Get[EnrolledPhone](r, PhoneKey(k.LastID()))
 		out = append(out, p)
 	}
 	return out
@@ -171,20 +81,20 @@ func phonesOf(r kv.Source, user string) []EnrolledPhone {
 
 // EnrolledPhones lists the phones, also some that have ended, by ID.
 func (v *View) EnrolledPhones() ([]EnrolledPhone, error) {
-	return all[EnrolledPhone](v, tPhone.Named(phoneTag))
+	return all[EnrolledPhone](v, table.Phone.Named(table.PhoneTag))
 }
 
 // EnrolledPhone returns a phone.
 func (v *View) EnrolledPhone(id fusion.ID) (EnrolledPhone, error) {
-	return one[EnrolledPhone](v, phoneKey(id), "phone_unknown", "phone")
+	return one[EnrolledPhone](v, PhoneKey(id), "phone_unknown", "phone")
 }
 
 // PhoneSecret returns the SHA-256 of a phone's secret, or nil if there is no such phone.
-func (v *View) PhoneSecret(id fusion.ID) ([]byte, error) { return v.r.Get(phoneSecretKey(id)) }
+func (v *View) PhoneSecret(id fusion.ID) ([]byte, error) { return v.r.Get(PhoneSecretKey(id)) }
 
 // PhonesOf lists all phones of a user, also those that have ended.
 func (v *View) PhonesOf(user string) ([]EnrolledPhone, error) {
-	return kv.Ask(v.r, func(r kv.Source) []EnrolledPhone { return allAsShown(v, phonesOf(r, user)) })
+	return kv.Ask(v.r, func(r kv.Source) []EnrolledPhone { return allAsShown(v, PhonesOf(r, user)) })
 }
 
 // PhoneSubscription is where a phone gets push messages (RFC 8030). It is in no event, since whoever knows it can
@@ -196,35 +106,12 @@ type PhoneSubscription struct {
 	Auth     []byte    `json:"auth"`
 }
 
-// Sizes of a subscription's fields, in octets.
-const (
-	maxPushEndpoint = 1024
-	pushKeySize     = 65 // an uncompressed P-256 point
-	pushAuthSize    = 16
-)
-
-func phonePushKey(id fusion.ID) kv.Key { return tPhone.Named("w").ID(id) }
-
-func (c *change) subscribePhone(x PhoneSubscription) error {
-	if p, there := kv.Get[EnrolledPhone](c, phoneKey(x.Phone)); !there || c.enrolmentEnded(p) {
-		return missing("phone_unknown", "there is no such phone")
-	}
-	if x.Endpoint == "" {
-		c.Delete(phonePushKey(x.Phone))
-		return nil
-	}
-	if len(x.Endpoint) > maxPushEndpoint || !printable(x.Endpoint, maxPushEndpoint) ||
-		len(x.Key) != pushKeySize || len(x.Auth) != pushAuthSize {
-		return bad("bad_push_address", "a subscription has an address of at most 1024 octets and two keys")
-	}
-	c.Save(phonePushKey(x.Phone), x)
-	return nil
-}
+func PhonePushKey(id fusion.ID) kv.Key { return table.Phone.Named("w").ID(id) }
 
 // activeUnitOf returns the unit of a phone's user, or 0 if the phone, the user or the unit is no longer valid.
 func activeUnitOf(r kv.Source, p EnrolledPhone, now Millis) fusion.Number {
-	u, _ := kv.Get[User](r, tUser.Named(p.User))
-	unit, there := kv.Get[Unit](r, tUnit.Of(u.Unit))
+	u, _ := kv.Get[User](r, table.User.Named(p.User))
+	unit, there := kv.Get[Unit](r, table.Unit.Of(u.Unit))
 	if p.Ended(now) != 0 || u.Disabled || !there || unit.Revoked {
 		return 0
 	}
@@ -235,7 +122,7 @@ func activeUnitOf(r kv.Source, p EnrolledPhone, now Millis) fusion.Number {
 func (v *View) PhoneUnits(now Millis) (map[fusion.Number]bool, error) {
 	return kv.Ask(v.r, func(r kv.Source) map[fusion.Number]bool {
 		out := make(map[fusion.Number]bool)
-		for _, p := range allAsShown(v, kv.List[EnrolledPhone](r, tPhone.Named(phoneTag))) {
+		for _, p := range allAsShown(v, kv.List[EnrolledPhone](r, table.Phone.Named(table.PhoneTag))) {
 			if n := activeUnitOf(r, p, now); n != 0 {
 				out[n] = true
 			}
@@ -247,11 +134,109 @@ func (v *View) PhoneUnits(now Millis) (map[fusion.Number]bool, error) {
 // PhoneSubscriptions lists where the valid phones of a unit get push messages.
 func (v *View) PhoneSubscriptions(unit fusion.Number, now Millis) ([]PhoneSubscription, error) {
 	return kv.Ask(v.r, func(r kv.Source) (out []PhoneSubscription) {
-		for _, p := range allAsShown(v, kv.List[EnrolledPhone](r, tPhone.Named(phoneTag))) {
-			if s, there := kv.Get[PhoneSubscription](r, phonePushKey(p.ID)); there && activeUnitOf(r, p, now) == unit {
+		for _, p := range allAsShown(v, kv.List[EnrolledPhone](r, table.Phone.Named(table.PhoneTag))) {
+			if s, there := kv.Get[PhoneSubscription](r, PhonePushKey(p.ID)); there && activeUnitOf(r, p, now) == unit {
 				out = append(out, s)
 			}
 		}
 		return out
 	})
+}
+
+// PhoneInvitation (手机邀请) is a code with which phones enrol: those of one user, or those of a team. Each phone
+// of a team gets a unit and a user of its own. Apply sets ID, Used, By, At and the revocation.
+type PhoneInvitation struct {
+	ID     fusion.ID       `json:"id"`
+	User   string          `json:"user,omitempty"`   // the user whose phones enrol; empty: a team's
+	Groups []fusion.Number `json:"groups,omitempty"` // of the team
+	Team   string          `json:"team,omitempty"`   // becomes the organisation of the team's units
+	Uses   int             `json:"uses"`             // how many phones may enrol
+	Used   int             `json:"used"`             // how many have enrolled
+	Ends   Millis          `json:"ends"`             // when the code expires
+	Lasts  Millis          `json:"lasts,omitempty"`  // how long a phone stays enrolled; 0: until it is revoked
+	By     string          `json:"by"`               // the user who made it
+	At     Millis          `json:"at"`               // when it was made
+
+	Revoked   Millis `json:"revoked,omitempty"`    // when it was revoked
+	RevokedBy string `json:"revoked_by,omitempty"` // the user who revoked it
+
+	Approve bool `json:"approve,omitempty"` // self-named people wait for a dispatcher to let them in
+	// People each have a personal code, and the invitation's own enrols nobody. Team is only a title then.
+	People   []fusion.Number `json:"people,omitempty"`
+	Enrolled []fusion.Number `json:"enrolled,omitempty"` // those who have used theirs
+}
+
+// PhoneInviting makes an invitation. The record keeps only the hash of its code.
+type PhoneInviting struct {
+	Invitation PhoneInvitation `json:"invitation"`
+	Code       []byte          `json:"code"` // SHA-256
+}
+
+// Limits of invitations.
+const (
+	// MaxPhoneInvitations limits those that are valid. As many ended ones are kept.
+	MaxPhoneInvitations = 200
+	MaxPhoneUses        = 500
+	MaxPhoneInviteTime  = Millis(31 * 24 * 3600e3)
+)
+
+func PhoneInvitationKey(id fusion.ID) kv.Key {
+	return table.Phone.Named(table.PhoneInvitationTag).ID(id)
+}
+func PhoneCodeKey(hash []byte) kv.Key {
+	return table.Phone.Named(table.PhoneCodeTag).Text(string(hash))
+}
+
+// Ended returns when the invitation stopped being valid, or 0 if it is valid.
+func (i PhoneInvitation) Ended(now Millis) Millis {
+	switch {
+	case i.Revoked != 0:
+		return i.Revoked
+	case i.Ends <= now:
+		return i.Ends
+	}
+	return 0
+}
+
+// Usable returns the refusal for another phone that wants to enrol, or nil.
+func (i PhoneInvitation) Usable(now Millis) error {
+	switch {
+	case i.Ended(now) != 0:
+		return refuse.Conflict("invitation_over", "the invitation has ended; ask for a new one")
+	case i.Used >= i.Uses:
+		return refuse.Conflict("invitation_used_up", "%d phones have enrolled with this invitation, and it is for no more", i.Used)
+	}
+	return nil
+}
+
+// PhoneInvitations lists the invitations, the newest first, including some that have ended.
+func (v *View) PhoneInvitations() ([]PhoneInvitation, error) {
+	all, err := all[PhoneInvitation](v, table.Phone.Named(table.PhoneInvitationTag))
+	slices.SortStableFunc(all, func(a, b PhoneInvitation) int { return cmp.Compare(b.At, a.At) })
+	return all, err
+}
+
+// PhoneInvitation returns the invitation whose code has this hash.
+func (v *View) PhoneInvitation(code []byte) (x PhoneInvitation, err error) {
+	readErr := v.try(func(r kv.Source) { x, err = PhoneInvitationOf(r, code) })
+	return asShown(v, x), cmp.Or(readErr, err)
+}
+
+func PhoneInvitationOf(r kv.Source, code []byte) (PhoneInvitation, error) {
+	i, there := kv.Get[PhoneInvitation](r, PhoneInvitationKey(kv.IDAt(r, PhoneCodeKey(code))))
+	if !there {
+		return i, refuse.Missing("invitation_unknown", "no invitation has this code")
+	}
+	return i, nil
+}
+
+// UsableBy returns the refusal for one person's code, or nil.
+func (i PhoneInvitation) UsableBy(person fusion.Number, now Millis) error {
+	switch {
+	case !slices.Contains(i.People, person):
+		return refuse.Missing("invitation_unknown", "no invitation has this code")
+	case slices.Contains(i.Enrolled, person):
+		return refuse.Conflict("invitation_taken", "a phone has enrolled with this personal code; ask for a new one")
+	}
+	return i.Usable(now)
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state/refuse"
 )
 
 // Step is one action of a plan. Kind says which fields it uses.
@@ -54,15 +55,15 @@ const (
 
 // Check returns the refusal that the record would give for the step.
 func (s Step) Check() error {
-	err := cmp.Or(checkName("step's title", s.Title), checkText(s.Text), checkNames("recipient", s.To),
-		checkNames("division", s.Divisions), checkNames("time", s.At), checkLabel("hazard", s.Hazard), checkLabel("colour", s.Colour))
+	err := cmp.Or(CheckName("step's title", s.Title), CheckText(s.Text), CheckNames("recipient", s.To),
+		CheckNames("division", s.Divisions), CheckNames("time", s.At), CheckLabel("hazard", s.Hazard), CheckLabel("colour", s.Colour))
 	switch {
 	case err != nil:
 		return err
-	case s.Level > lowestLevel:
-		return bad("bad_level", "a step's level is 1 to %d, or %d for the end", lowestLevel, AtEnd)
+	case s.Level > LowestLevel:
+		return refuse.Bad("bad_level", "a step's level is 1 to %d, or %d for the end", LowestLevel, AtEnd)
 	case min(s.After, s.Within, s.Lasts, s.Every) < 0 || max(s.After, s.Within, s.Lasts, s.Every) > maxStepTime:
-		return bad("bad_step_time", "a step's times are 0 to 30 days")
+		return refuse.Bad("bad_step_time", "a step's times are 0 to 30 days")
 	}
 	return s.checkKind()
 }
@@ -81,49 +82,49 @@ func (s Step) checkKind() error {
 	case WarningStep:
 		needsText = true
 	default:
-		return bad("bad_step_kind", "no kind of step %.20q", string(s.Kind))
+		return refuse.Bad("bad_step_kind", "no kind of step %.20q", string(s.Kind))
 	}
 	atIntervals, atTimesOfDay := s.Every >= 60, len(s.At) > 0
 	switch {
 	case needsTo && len(s.To) == 0:
-		return bad("step_to_missing", "a %s step says whom or what it is for", s.Kind)
-	case needsText && blank(s.Text):
-		return bad("step_text_missing", "a %s step has a text", s.Kind)
+		return refuse.Bad("step_to_missing", "a %s step says whom or what it is for", s.Kind)
+	case needsText && Blank(s.Text):
+		return refuse.Bad("step_text_missing", "a %s step has a text", s.Kind)
 	case s.Kind == TaskStep && s.Within == 0:
-		return bad("step_deadline_missing", "a task has a deadline")
+		return refuse.Bad("step_deadline_missing", "a task has a deadline")
 	case s.Kind == ReportsStep && atIntervals == atTimesOfDay:
-		return bad("step_interval_missing", "reports are due either at intervals of a minute or more, or at times of day")
-	case s.Every > maxReportMinutes*60 || len(s.At) > maxTimesOfDay:
-		return bad("bad_times", "reports are due at least once a week, and at most at %d times of day", maxTimesOfDay)
+		return refuse.Bad("step_interval_missing", "reports are due either at intervals of a minute or more, or at times of day")
+	case s.Every > MaxReportMinutes*60 || len(s.At) > maxTimesOfDay:
+		return refuse.Bad("bad_times", "reports are due at least once a week, and at most at %d times of day", maxTimesOfDay)
 	case s.Kind == WarningStep && (s.Hazard == "" || s.Colour == ""):
-		return bad("step_hazard_missing", "a warning has a hazard and a colour")
+		return refuse.Bad("step_hazard_missing", "a warning has a hazard and a colour")
 	case lastsForRun && s.Level == AtEnd:
-		return bad("bad_level", "a %s step lasts as long as the response, so it can't run at its end", s.Kind)
+		return refuse.Bad("bad_level", "a %s step lasts as long as the response, so it can't run at its end", s.Kind)
 	}
 	return nil
 }
 
-func checkNames(what string, names []string) error {
+func CheckNames(what string, names []string) error {
 	if len(names) > maxStepNames {
-		return bad("too_many_names", "a list has at most %d entries", maxStepNames)
+		return refuse.Bad("too_many_names", "a list has at most %d entries", maxStepNames)
 	}
 	for _, n := range names {
-		if err := checkName(what, n); err != nil {
+		if err := CheckName(what, n); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// inForce reports whether a step belongs to a response level. Higher levels have lower numbers.
-func (s Step) inForce(level uint8) bool { return s.Level != AtEnd && s.Level >= level }
+// InForce reports whether a step belongs to a response level. Higher levels have lower numbers.
+func (s Step) InForce(level uint8) bool { return s.Level != AtEnd && s.Level >= level }
 
 // RunsOnChange reports whether a change of level starts a step. A new run changes from 0.
 func (s Step) RunsOnChange(from, to uint8) bool {
 	if to == AtEnd {
 		return s.Level == AtEnd
 	}
-	return s.inForce(to) && (s.Again || from == 0 || !s.inForce(from))
+	return s.InForce(to) && (s.Again || from == 0 || !s.InForce(from))
 }
 
 // RunStep is a step in one run of a plan, with what became of it.
@@ -151,7 +152,7 @@ type RunStep struct {
 }
 
 // ID is the same at every node. The request IDs of what the step does follow from it.
-func (s RunStep) ID() fusion.ID { return s.Run.Derive("step " + s.name()) }
+func (s RunStep) ID() fusion.ID { return s.Run.Derive("step " + s.Name()) }
 
 // Deadline is when people must have answered, or 0.
 func (s RunStep) Deadline() Millis {
@@ -202,19 +203,4 @@ type Asked struct {
 }
 
 // Limits of what a step waits for.
-const (
-	MaxAsked  = 200
-	maxAnswer = 600 // octets
-)
-
-func (o StepOutcome) check() error {
-	if len(o.Asked) > MaxAsked || len(o.Objects) > MaxAsked || len(o.Groups) > MaxPatched || len(o.Meant) > MaxNamed {
-		return bad("bad_outcome", "a step's outcome is too large")
-	}
-	for _, a := range o.Asked {
-		if err := checkLabel("name", a.Name); err != nil {
-			return err
-		}
-	}
-	return cmp.Or(checkLabel("reason", o.Reason), checkText(o.Detail), checkNames("name", o.Missing))
-}
+const MaxAsked = 200

@@ -2,30 +2,12 @@ package state
 
 import (
 	"cmp"
-	"crypto/sha256"
-	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/state/command"
-	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/refuse"
+	"github.com/guantong-net/guantong/fusion/state/table"
 )
-
-// programKeySubject declares the lasting keys of programs and encoders.
-func programKeySubject() subject {
-	return subject{
-		commands: commands{
-			command.ProgramKeyAdd: onCommand[ProgramKey]{
-				run: (*change).addProgramKey, audit: "key.add",
-				usesNew: func(k ProgramKey) bool { return k.RightsOnly },
-			},
-			command.ProgramKeyRevoke: onCommand[IDKey]{
-				run: (*change).revokeProgramKey, audit: "key.revoke", reserve: wholeReserve,
-			},
-		},
-	}
-}
 
 // ProgramKey lets a program act as a user without a log-in. ID, By and At are set by Apply.
 type ProgramKey struct {
@@ -43,72 +25,24 @@ type ProgramKey struct {
 	RightsOnly bool `json:"rights_only,omitempty"`
 }
 
-const maxProgramKeys = 500
-
-func (c *change) addProgramKey(k ProgramKey) error {
-	rights := strings.Join(k.Rights, " ")
-	_, err := c.user(k.User)
-	if err := cmp.Or(checkName("key's name", k.Name), checkText(rights+k.Address), err); err != nil {
-		return err
-	}
-	c.target = k.Name
-	switch {
-	case len(k.Hash) != sha256.Size:
-		return bad("bad_token", "a secret is known by a hash of %d octets", sha256.Size)
-	case k.Expires != 0 && k.Expires <= c.at():
-		return bad("bad_end", "the key would have ended already")
-	case kv.Has(c, tProgramKey.Named(string(k.Hash))):
-		return conflict("token_known", "the secret was used before")
-	case len(kv.Keys(c, tProgramKey.Key(), noLimit)) >= maxProgramKeys:
-		return conflict("too_many_keys", "the site has %d keys: revoke one first", maxProgramKeys)
-	}
-	c.detail = fmt.Sprintf("account: %s; rights: %s; encoder: %t", k.User, cmp.Or(rights, "-"), k.Encoder)
-	if k.RightsOnly {
-		c.detail += "; not in the account's groups"
-	}
-	if k.Address != "" {
-		c.detail += "; address: " + k.Address
-	}
-	k.ID, k.By, k.At = c.cmd.ID, c.cmd.By, c.at()
-	c.Save(tProgramKey.Named(string(k.Hash)), k)
-	return nil
-}
-
-func (c *change) revokeProgramKey(x IDKey) error {
-	for _, k := range kv.List[ProgramKey](c, tProgramKey.Key()) {
-		if k.ID != x.ID {
-			continue
-		}
-		c.target, c.detail = k.Name, "account: "+k.User
-		c.Delete(tProgramKey.Named(string(k.Hash)))
-		c.leaveTombstone(k.ID)
-		u, err := c.user(k.User)
-		if err == nil {
-			c.saveUser(u, u) // its event makes every node check the user's connections
-		}
-		return err
-	}
-	return missing("key_unknown", "there is no such key")
-}
-
 // ProgramKeys lists the keys, the newest first.
 func (v *View) ProgramKeys() ([]ProgramKey, error) {
-	list, err := all[ProgramKey](v, tProgramKey.Key())
+	list, err := all[ProgramKey](v, table.ProgramKey.Key())
 	slices.SortFunc(list, func(a, b ProgramKey) int { return cmp.Compare(b.At, a.At) })
 	return list, err
 }
 
 // ProgramKeyByID returns a key that hasn't been revoked.
 func (v *View) ProgramKeyByID(id fusion.ID) (ProgramKey, error) {
-	list, err := all[ProgramKey](v, tProgramKey.Key())
+	list, err := all[ProgramKey](v, table.ProgramKey.Key())
 	i := slices.IndexFunc(list, func(k ProgramKey) bool { return k.ID == id })
 	if err != nil || i < 0 {
-		return ProgramKey{}, cmp.Or(err, missing("key_unknown", "there is no such key"))
+		return ProgramKey{}, cmp.Or(err, refuse.Missing("key_unknown", "there is no such key"))
 	}
 	return list[i], nil
 }
 
 // ProgramKey returns the key whose secret has this hash.
 func (v *View) ProgramKey(hash []byte) (ProgramKey, error) {
-	return one[ProgramKey](v, tProgramKey.Named(string(hash)), "key_unknown", "key")
+	return one[ProgramKey](v, table.ProgramKey.Named(string(hash)), "key_unknown", "key")
 }

@@ -2,8 +2,10 @@ package state
 
 import (
 	"slices"
+	"strconv"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
@@ -136,7 +138,7 @@ const (
 // postponed attempts it stays in the record, since the person may have heard it ring.
 const LineTaken = "line_taken"
 
-func (e AttemptEnd) valid() bool {
+func (e AttemptEnd) Valid() bool {
 	return slices.Contains([]AttemptEnd{AttemptSent, AttemptFailed, AttemptPostponed, AttemptInterrupted, AttemptConfirmed,
 		AttemptAnswered, AttemptNoAnswer, AttemptBusy, AttemptTakenOver, AttemptDropped}, e)
 }
@@ -187,15 +189,15 @@ type Tally struct {
 	Withheld    int `json:"withheld,omitempty" cbor:"12,keyasint,omitempty"`    // not told: a newer warning applies
 }
 
-func (t *Tally) counts() []*int {
+func (t *Tally) Counts() []*int {
 	return []*int{&t.Listed, &t.Sent, &t.Delivered, &t.Read, &t.Confirmed, &t.MustConfirm, &t.ToCall, &t.Calling, &t.Overdue,
 		&t.Unreachable, &t.Bounced, &t.Withheld}
 }
 
 // Add adds another tally, multiplied by times; -1 subtracts it.
 func (t *Tally) Add(other Tally, times int) {
-	theirs := other.counts()
-	for i, n := range t.counts() {
+	theirs := other.Counts()
+	for i, n := range t.Counts() {
 		*n += *theirs[i] * times
 	}
 }
@@ -205,7 +207,7 @@ func (r Recipient) Tally() (t Tally) {
 	if r.Why == MergedAway {
 		return t
 	}
-	counts := t.counts()
+	counts := t.Counts()
 	// The conditions are in the order of counts.
 	for i, is := range []bool{
 		r.Unit != 0,                           // Listed
@@ -269,33 +271,62 @@ const (
 	TerminalSilent Obstacle = "terminal_silent" // the message waits for a field terminal that hasn't answered
 )
 
-// forSitesAbove returns the recipient in the fields that the first release with notices knew, since that release
-// can't read others. The obstacle travels as a failed attempt, which that release discards.
-func (r Recipient) forSitesAbove() Recipient {
-	r.Attempts, r.Change = nil, 0
-	if r.Unreachable != "" {
-		r.Attempts = []Attempt{{Outcome: AttemptFailed, Detail: string(r.Unreachable)}}
-	}
-	r.Calls -= r.Unplaced // calls that couldn't be placed don't count
-	r.Unreachable, r.Unplaced, r.StandIn, r.Renumbered = "", 0, StandIn{}, Renumbering{}
-	return r
-}
-
-// sentObstacle returns the obstacle that forSitesAbove has put among the attempts.
-func (r Recipient) sentObstacle() Obstacle {
-	if len(r.Attempts) != 1 || checkLabel("obstacle", r.Attempts[0].Detail) != nil {
-		return ""
-	}
-	return Obstacle(r.Attempts[0].Detail)
-}
-
-// obstacles returns only the counts of unreachable people. Tallies between sites lack them, so the sites above
+// Obstacles returns only the counts of unreachable people. Tallies between sites lack them, so the sites above
 // count the recipients that they are sent.
-func (t Tally) obstacles() Tally {
+func (t Tally) Obstacles() Tally {
 	return Tally{Unreachable: t.Unreachable, Bounced: t.Bounced, Withheld: t.Withheld}
 }
 
-func (t Tally) withoutObstacles() Tally {
-	t.Unreachable, t.Bounced, t.Withheld = 0, 0, 0
-	return t
+// FindRecipient returns a person's row, or the one into which it was merged.
+func FindRecipient(s kv.Source, notice fusion.ID, site fusion.Site, unit fusion.Number) (Recipient, bool) {
+	r, there := kv.Get[Recipient](s, RecipientKey(notice, site, unit))
+	if r.Why != MergedAway {
+		return r, there
+	}
+	for _, n := range SamePerson(s, unit) {
+		if r, there = kv.Get[Recipient](s, RecipientKey(notice, site, n)); there && r.Why != MergedAway {
+			return r, true
+		}
+	}
+	return Recipient{}, false
+}
+
+// ListedAs returns the number under which a notice lists one of this site's people. It is a former one if the notice
+// ended before a merge.
+func (v *View) ListedAs(notice fusion.ID, unit fusion.Number) fusion.Number {
+	all := v.SamePerson(unit)
+	if len(all) == 1 {
+		return unit
+	}
+	site, _ := v.Site()
+	for _, n := range all {
+		if r, listed, _ := v.Recipient(notice, site.Number, n); listed {
+			return r.Unit
+		}
+	}
+	return unit
+}
+
+// StandIn is the request that a deputy act for people who don't answer. The deputy's own confirmation doesn't
+// answer it: only one that follows a text, call or page with the request does.
+type StandIn struct {
+	For    string `json:"for" cbor:"1,keyasint"`                        // their names
+	Round  int    `json:"round" cbor:"2,keyasint"`                      // grows with each person who is added
+	Open   bool   `json:"open,omitempty" cbor:"3,keyasint,omitempty"`   // the deputy still has to agree
+	Agreed Millis `json:"agreed,omitempty" cbor:"4,keyasint,omitempty"` // when the deputy did
+	Calls  int    `json:"-" cbor:"5,keyasint,omitempty"`                // the deputy's calls before the request
+}
+
+// StandInID returns the ID under which pages show one round of a request, as if it were a notice.
+func StandInID(notice fusion.ID, round int) fusion.ID {
+	return notice.Derive("stand in " + strconv.Itoa(round))
+}
+
+// agree notes the deputy's agreement, if the deputy was told of the request.
+func (r *Recipient) agree(told bool, at Millis) bool {
+	if !told || !r.StandIn.Open {
+		return false
+	}
+	r.StandIn.Open, r.StandIn.Agreed = false, at
+	return true
 }

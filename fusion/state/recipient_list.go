@@ -1,39 +1,154 @@
 package state
 
 import (
-	"bytes"
 	"cmp"
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state/kv"
-	"github.com/guantong-net/guantong/fusion/warning"
+	"github.com/guantong-net/guantong/fusion/state/refuse"
+	"github.com/guantong-net/guantong/fusion/state/table"
 )
+
+// MaxFindings limits the findings or claims in one command.
+const MaxFindings = 100
+
+// Findings are news about recipients of this site. They come in batches, since there may be 50,000 recipients.
+type Findings struct {
+	Items []Finding `json:"items"`
+}
+
+// Finding is one piece of news about a recipient. It is ignored if it no longer applies.
+type Finding struct {
+	Notice  fusion.ID     `json:"notice"`
+	Unit    fusion.Number `json:"unit"`
+	What    FindingKind   `json:"what"`
+	Means   Medium        `json:"means,omitempty"`
+	Via     string        `json:"via,omitempty"`  // as in Proof; for FoundTaken, the dispatcher
+	Note    string        `json:"note,omitempty"` // as in Proof, or the Detail of an attempt
+	Attempt fusion.ID     `json:"attempt,omitzero"`
+	Outcome AttemptEnd    `json:"outcome,omitempty"`
+	Other   fusion.Number `json:"other,omitempty"`  // the deputy, or the dispatcher's unit
+	Reason  string        `json:"reason,omitempty"` // an Obstacle, or as in Attempt
+}
+
+// FindingKind says what was found.
+type FindingKind string
+
+// The kinds of finding.
+const (
+	FoundDelivered FindingKind = "delivered"
+	FoundRead      FindingKind = "read"
+	FoundConfirmed FindingKind = "confirmed"
+	FoundEnded     FindingKind = "ended"    // an attempt has its outcome
+	FoundDeputy    FindingKind = "deputy"   // the person's deputy is called
+	FoundStandIn   FindingKind = "stand_in" // the person is a deputy, and must confirm under the rule of Other
+	FoundCovered   FindingKind = "covered"  // the deputy has confirmed for the person
+	FoundOverdue   FindingKind = "overdue"
+	FoundTaken     FindingKind = "taken"    // a dispatcher calls the person instead of the system
+	FoundReleased  FindingKind = "released" // the system may call again
+	FoundObstacle  FindingKind = "obstacle" // the person can't be reached; without a Reason: they can again
+	FoundAgreed    FindingKind = "agreed"   // a deputy's page confirms the request whose StandInID is in Attempt
+	FoundRelieved  FindingKind = "relieved" // the deputy isn't needed any more
+)
+
+// Check returns the refusal that the record would give for a batch with this finding.
+func (f Finding) Check() error {
+	if f.What == FoundEnded && !f.Outcome.Valid() {
+		return refuse.Bad("bad_outcome", "no outcome %.20q", string(f.Outcome))
+	}
+	return cmp.Or(CheckLabel("means", string(f.Means)), CheckLabel("gateway", f.Via), CheckLabel("note", f.Note),
+		CheckLabel("reason", f.Reason))
+}
+
+// Confirm notes a confirmation, which may answer a request to stand in, and reports whether it was new.
+func (r *Recipient) Confirm(p Proof, answersRequest bool) bool {
+	agreed := r.agree(answersRequest, p.At)
+	return RecordProof(p, &r.Confirmed, &r.Read, &r.Delivered, &r.Sent) || agreed
+}
+
+// SetIf sets a field if a condition holds, and returns the condition.
+func SetIf[T any](field *T, value T, when bool) bool {
+	if when {
+		*field = value
+	}
+	return when
+}
+
+// RecordProof sets a step of the evidence unless it is proved already, and the earlier steps that it implies.
+func RecordProof(p Proof, step *Proof, implied ...*Proof) bool {
+	if step.At != 0 {
+		return false
+	}
+	*step = p
+	p.Note = "" // the implied steps get no note
+	for _, earlier := range implied {
+		SetIf(earlier, p, earlier.At == 0)
+	}
+	return true
+}
+
+// Tries returns the recipient's counter of attempts by a medium.
+func (r *Recipient) Tries(m Medium) *int {
+	if m == ByCall {
+		return &r.Calls
+	}
+	return &r.Texts
+}
+
+// Claims reserve texts or calls of one notice for a node. The node then reads which of them it has got.
+type Claims struct {
+	Notice fusion.ID `json:"notice"`
+	Node   string    `json:"node"`
+	Means  Medium    `json:"means"`
+	Lines  int       `json:"lines,omitempty"` // calls that the site may make at once
+	Items  []Claim   `json:"items"`
+}
+
+// Claim asks for one attempt. It fails if there was another one since the attempt After.
+type Claim struct {
+	Unit    fusion.Number `json:"unit"`
+	Attempt fusion.ID     `json:"attempt"`
+	After   fusion.ID     `json:"after,omitzero"`
+	Via     string        `json:"via,omitempty"`
+}
+
+// NoticeCall is a call that is under way. There is at most one for a person, whatever the notice.
+type NoticeCall struct {
+	Notice  fusion.ID     `json:"notice"`
+	Unit    fusion.Number `json:"unit"`
+	Node    string        `json:"node"`
+	Attempt fusion.ID     `json:"attempt"`
+}
+
+func NoticeCallsKey() kv.Key { return table.Notice.Named("c") }
+
+// Renumbering is the last change of a recipient's telephone numbers. Their tries count from there.
+type Renumbering struct {
+	Round int `cbor:"1,keyasint"`           // grows with each change
+	Texts int `cbor:"2,keyasint,omitempty"` // the tries before it
+	Calls int `cbor:"3,keyasint,omitempty"`
+}
 
 // All keys of a notice's list begin with the notice's ID and a tag. These tags are used in several places.
 const (
-	recipientTag  = "r" // site, unit → Recipient
+	RecipientTag  = "r" // site, unit → Recipient
 	changeTag     = "x" // number of a change → site and unit of its recipient
-	siteTallyTag  = "s" // site → SiteTally
-	placeTallyTag = "p" // division → Tally
-	silentSiteTag = "q" // site → SentSite
-	outletTag     = "l" // medium, name → NoticeOutlet
-	answerTag     = "a" // site, unit → answerRow
-	toldNameTag   = "n" // site above, division → nothing
+	SiteTallyTag  = "s" // site → SiteTally
+	PlaceTallyTag = "p" // division → Tally
+	SilentSiteTag = "q" // site → SentSite
+	OutletTag     = "l" // medium, name → NoticeOutlet
+	AnswerTag     = "a" // site, unit → AnswerRow
 )
 
-func listKey(id fusion.ID, kind string) kv.Key { return tNoticeList.OfID(id).Text(kind) }
-func progressKey(id fusion.ID) kv.Key          { return listKey(id, "m") }
-func changeKey(id fusion.ID, n uint64) kv.Key  { return listKey(id, changeTag).U64(n) }
+func ListKey(id fusion.ID, kind string) kv.Key { return table.NoticeList.OfID(id).Text(kind) }
+func ProgressKey(id fusion.ID) kv.Key          { return ListKey(id, "m") }
+func ChangeKey(id fusion.ID, n uint64) kv.Key  { return ListKey(id, changeTag).U64(n) }
 
-func siteTallyKey(id fusion.ID, s fusion.Site) kv.Key { return listKey(id, siteTallyTag).Site(s) }
+func SiteTallyKey(id fusion.ID, s fusion.Site) kv.Key { return ListKey(id, SiteTallyTag).Site(s) }
 
-func recipientKey(id fusion.ID, s fusion.Site, unit fusion.Number) kv.Key {
-	return listKey(id, recipientTag).Site(s).Number(unit)
-}
-
-func placeTallyKey(id fusion.ID, d warning.Division) kv.Key {
-	return listKey(id, placeTallyTag).Text(string(d))
+func RecipientKey(id fusion.ID, s fusion.Site, unit fusion.Number) kv.Key {
+	return ListKey(id, RecipientTag).Site(s).Number(unit)
 }
 
 // MaxListed limits the recipients in one command.
@@ -62,218 +177,19 @@ type Concerned struct {
 	StandIn bool `json:"stand_in,omitempty"`
 }
 
-// listProgress is the head of a notice's list.
-type listProgress struct {
+// ListProgress is the head of a notice's list.
+type ListProgress struct {
 	Changes  uint64   `cbor:"1,keyasint"` // the number of the last change
 	Total    Tally    `cbor:"2,keyasint"`
-	Uplinks  []uplink `cbor:"3,keyasint,omitempty"`
+	Uplinks  []Uplink `cbor:"3,keyasint,omitempty"`
 	StandIns bool     `cbor:"4,keyasint,omitempty"` // a deputy was asked
 }
 
-// recipientList changes a notice's list during one command, and keeps its tallies and its index of changes.
-type recipientList struct {
-	change        *change
-	notice        Notice
-	progress      listProgress
-	changesBefore uint64 // the last change before this command
-	own           SiteTally
-	changed       []Recipient
-	concerned     []fusion.Number
-	deputies      []fusion.Number // whose request to stand in has changed
-	answered      []fusion.ID     // the messages from which new recipients inherit answers
-}
-
-func (c *change) openList(n Notice) *recipientList {
-	self := c.self()
-	l := &recipientList{change: c, notice: n}
-	l.progress, _ = kv.Get[listProgress](c, progressKey(n.ID))
-	l.own, _ = kv.Get[SiteTally](c, siteTallyKey(n.ID, self.Number))
-	l.changesBefore = l.progress.Changes
-	l.own.Site, l.own.Name, l.own.Came = self.Number, self.Name, n.At
-	return l
-}
-
-// get returns one of this site's recipients.
-func (l *recipientList) get(unit fusion.Number) (Recipient, bool) {
-	return findRecipient(l.change, l.notice.ID, l.own.Site, unit)
-}
-
-// nextVersion returns a version that is later than an old one.
-func (c *change) nextVersion(old uint64) uint64 { return max(old+1, c.cmd.HLC) }
-
-// put stores a recipient of this site or of one below. old is zero for a new one.
-func (l *recipientList) put(old, r Recipient) {
-	id := l.notice.ID
-	if r.Site == l.own.Site {
-		r.Version = l.change.nextVersion(old.Version)
-		own := l.own.Tally
-		l.own.Add(old.Tally(), -1)
-		l.own.Add(r.Tally(), 1)
-		l.retally(own, l.own.Tally)
-		if old.Unit == 0 {
-			l.change.indexListed(l.notice, r.Unit)
-		}
-	} else {
-		l.recountObstacles(r.Site, old.Tally().obstacles(), r.Tally().obstacles())
-	}
-	if old.Unit != 0 { // not a new recipient
-		l.change.Delete(changeKey(id, old.Change))
-		l.countInPlace(old, -1)
-	}
-	l.countInPlace(r, 1)
-	l.indexAnswers(old, r)
-	l.progress.Changes++
-	r.Change = l.progress.Changes
-	key := recipientKey(id, r.Site, r.Unit)
-	l.change.Save(key, r)
-	l.change.Set(changeKey(id, r.Change), key[len(listKey(id, recipientTag)):])
-	l.changed = append(l.changed, r)
-}
-
-func (l *recipientList) retally(old, now Tally) {
-	l.progress.Total.Add(old, -1)
-	l.progress.Total.Add(now, 1)
-}
-
-func (l *recipientList) countInPlace(r Recipient, times int) {
-	k := placeTallyKey(l.notice.ID, r.Division)
-	t, _ := kv.Get[Tally](l.change, k)
-	t.Add(r.Tally(), times)
-	l.change.Save(k, t)
-}
-
-// close stores the tallies and emits the events, if anything has changed.
-func (l *recipientList) close() {
-	c, id := l.change, l.notice.ID
-	if l.progress.Changes == l.changesBefore {
-		return
-	}
-	distributedHere := l.notice.Watched == 0
-	if distributedHere {
-		l.own.Version = c.nextVersion(l.own.Version)
-		c.Save(siteTallyKey(id, l.own.Site), l.own)
-	}
-	c.Save(progressKey(id), l.progress)
-	if len(l.progress.Uplinks) > 0 {
-		c.Set(unreportedKey(id), kv.Present)
-	}
-	c.emit("notice_progress", id.String(), NoticeProgress{Notice: id, Tally: l.progress.Total, Recipients: l.changed})
-	if len(l.concerned) > 0 {
-		slices.Sort(l.concerned)
-		c.emit("own_notice", id.String(), Concerned{Notice: id, Units: slices.Compact(l.concerned)})
-	}
-	if len(l.deputies) > 0 {
-		slices.Sort(l.deputies)
-		c.emit("own_notice", id.String(), Concerned{Notice: id, Units: slices.Compact(l.deputies), StandIn: true})
-	}
-}
-
-// listRecipients adds recipients. The proposing node has chosen them, because different CPUs may disagree
-// about whether a point on the edge of an area lies inside.
-func (c *change) listRecipients(x NoticeListing) error {
-	n, err := c.notice(x.Notice)
-	distributedBelow := n.Watched != 0
-	if err != nil || !n.Open() || distributedBelow {
-		return err
-	}
-	if len(x.Recipients) > MaxListed {
-		return bad("too_many_recipients", "at most %d recipients at once", MaxListed)
-	}
-	if err := CheckCallRules(x.Rules); err != nil {
-		return err
-	}
-	noticeChanged := len(n.Rules) == 0 && len(x.Rules) > 0
-	if noticeChanged {
-		n.Rules = x.Rules
-	}
-	l := c.openList(n)
-	l.answered = c.answeredMessages(n)
-	for _, r := range x.Recipients {
-		if err := l.add(r); err != nil {
-			return err
-		}
-	}
-	n = l.notice // add may have escalated it
-	// The list is complete for the first time, or a notice that concerned nobody here now has a recipient.
-	if (x.Complete && n.Listed == 0) || (n.Elsewhere && l.own.Listed > 0) {
-		noticeChanged, n.Listed = true, cmp.Or(n.Listed, c.at())
-		n.Elsewhere = l.own.Listed == 0 && n.Warning != nil && len(n.Audience.Announce) == 0 &&
-			!n.Warning.Touches(DivisionOf(c.place().Code))
-		l.progress.Changes++ // the sites above learn that we have it, even without recipients
-	}
-	if noticeChanged {
-		c.saveNotice(n)
-	}
-	l.close()
-	return nil
-}
-
-func (l *recipientList) add(x Recipient) error {
-	r := Recipient{Site: l.own.Site, Unit: x.Unit, Name: x.Name, Duty: x.Duty, Division: x.Division, Why: x.Why, Part: x.Part, Listed: l.change.at()}
-	if err := r.check(); err != nil {
-		return err
-	}
-	if x.Rule > 0 && x.Rule <= len(l.notice.Rules) {
-		r.Rule, r.MustConfirm = x.Rule, l.notice.Rules[x.Rule-1].Confirm
-	}
-	r.Unit = currentNumber(l.change, x.Unit) // the person may have been merged since they were chosen
-	if old, there := l.get(r.Unit); there {
-		if r.Unit == x.Unit || (r.MustConfirm && !old.MustConfirm) {
-			l.changeDuty(old, r)
-		}
-		return nil
-	}
-	if x.Sent.Means == ByPage { // the person's page is connected, so the event of this command sends it
-		r.Sent = Proof{At: l.change.at(), Means: ByPage}
-	}
-	// The person was overdue already, for the message that this one replaces.
-	if x.Overdue != 0 && r.MustConfirm {
-		r.Overdue = x.Overdue
-		l.escalate()
-	}
-	r.Answers = l.inheritedAnswers(r.Unit)
-	l.put(Recipient{}, r)
-	if !r.Unit.InBook() { // people who are only in the address book have no page
-		l.concerned = append(l.concerned, r.Unit)
-	}
-	return nil
-}
-
-// changeDuty notes a listed person's new duty. If that makes them confirm, their deadlines begin now.
-func (l *recipientList) changeDuty(old, chosen Recipient) {
-	if chosen.Duty == old.Duty {
-		return
-	}
-	r := old
-	r.Duty = chosen.Duty
-	if chosen.MustConfirm && !old.MustConfirm {
-		r.Why, r.Rule, r.MustConfirm, r.Listed = chosen.Why, chosen.Rule, true, chosen.Listed
-		l.concerned = append(l.concerned, r.Unit)
-	}
-	l.put(old, r)
-}
-
-func (r Recipient) check() error {
-	if r.Unit == 0 || !r.Site.Valid() {
-		return bad("bad_recipient", "a recipient has a site and a unit")
-	}
-	labels := []string{r.Name, r.Duty, string(r.Why), r.Taken.By}
-	for _, p := range []Proof{r.Sent, r.Delivered, r.Read, r.Confirmed} {
-		labels = append(labels, string(p.Means), p.Via, p.Note)
-	}
-	for _, s := range labels {
-		if err := checkLabel("recipient's text", s); err != nil {
-			return err
-		}
-	}
-	return cmp.Or(checkDivision(r.Division), r.Answers.check())
-}
-
-// OwnUnits leaves out the units of other sites, which tCopy lists. Only their own site can text and call
+// OwnUnits leaves out the units of other sites, which table.Copy lists. Only their own site can text and call
 // them.
 func (v *View) OwnUnits(units []fusion.Number) ([]fusion.Number, error) {
 	return kv.Ask(v.r, func(r kv.Source) []fusion.Number {
-		return slices.DeleteFunc(slices.Clone(units), func(n fusion.Number) bool { return kv.Has(r, tCopy.Of(n)) })
+		return slices.DeleteFunc(slices.Clone(units), func(n fusion.Number) bool { return kv.Has(r, table.Copy.Of(n)) })
 	})
 }
 
@@ -295,7 +211,7 @@ func (v *View) ForeignMembers(n Notice) (foreign []Unit, _ error) {
 	slices.Sort(members)
 	return kv.Ask(v.r, func(r kv.Source) []Unit {
 		for _, number := range slices.Compact(members) {
-			if u, _ := unitOrUnnamed(r, number); isForeignUnit(r, number) && !u.Revoked {
+			if u, _ := UnitOrUnnamed(r, number); isForeignUnit(r, number) && !u.Revoked {
 				foreign = append(foreign, u)
 			}
 		}
@@ -303,51 +219,26 @@ func (v *View) ForeignMembers(n Notice) (foreign []Unit, _ error) {
 	})
 }
 
-func listedPrefix(unit fusion.Number) kv.Key { return tListed.Named("u").Number(unit) }
-func listedBeganKey() kv.Key                 { return tListed.Named("s") }
-
-func listedKey(n Notice, unit fusion.Number) kv.Key {
-	return listedPrefix(unit).Time(int64(n.At)).ID(n.ID)
-}
-
-// beginListedIndex notes when the first notice came whose whole list is in the index.
-func (c *change) beginListedIndex() {
-	if !kv.Has(c, listedBeganKey()) {
-		c.Save(listedBeganKey(), c.at())
-	}
-}
-
-func (c *change) indexListed(n Notice, unit fusion.Number) {
-	c.Set(listedKey(n, unit), kv.Present)
-}
-
-// forgetListed deletes the index entries of this site's people among some keys of a notice's list.
-func (c *change) forgetListed(n Notice, keys []kv.Key) {
-	own := listKey(n.ID, recipientTag).Site(c.self().Number)
-	for _, k := range keys {
-		if bytes.HasPrefix(k, own) {
-			c.Delete(listedKey(n, k.LastNumber()))
-		}
-	}
-}
+func ListedPrefix(unit fusion.Number) kv.Key { return table.Listed.Named("u").Number(unit) }
+func ListedBeganKey() kv.Key                 { return table.Listed.Named("s") }
 
 // NoticesOf returns the notices that list one of this site's people and came from a time on, the newest first.
 // Other people's notices cost nothing, except those from before the index began.
 func (v *View) NoticesOf(unit fusion.Number, from Millis) ([]fusion.ID, error) {
 	return kv.Ask(v.r, func(r kv.Source) (ids []fusion.ID) {
-		began, indexed := kv.Get[Millis](r, listedBeganKey())
-		site, _ := kv.Get[Site](r, tSite.Key())
+		began, indexed := kv.Get[Millis](r, ListedBeganKey())
+		site, _ := kv.Get[Site](r, table.Site.Key())
 		if !indexed || from < began {
-			kv.Scan(r, tNoticeTime.Key(), tNoticeTime.Key().Time(int64(from)), ascending, func(k kv.Key, _ []byte) bool {
+			kv.Scan(r, table.NoticeTime.Key(), table.NoticeTime.Key().Time(int64(from)), kv.Ascending, func(k kv.Key, _ []byte) bool {
 				older := !indexed || Millis(k[:1+u64Octets].LastU64()) < began
-				if older && kv.Has(r, recipientKey(k.LastID(), site.Number, unit)) {
+				if older && kv.Has(r, RecipientKey(k.LastID(), site.Number, unit)) {
 					ids = append(ids, k.LastID())
 				}
 				return older
 			})
 		}
 		unindexed := len(ids)
-		kv.Scan(r, listedPrefix(unit), listedPrefix(unit).Time(int64(from)), ascending, func(k kv.Key, _ []byte) bool {
+		kv.Scan(r, ListedPrefix(unit), ListedPrefix(unit).Time(int64(from)), kv.Ascending, func(k kv.Key, _ []byte) bool {
 			if !slices.Contains(ids[:unindexed], k.LastID()) {
 				ids = append(ids, k.LastID())
 			}

@@ -6,92 +6,9 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/compact/report"
-	"github.com/guantong-net/guantong/fusion/relay/op"
-	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/table"
 )
-
-// reportSubject declares incident reports. Retention deletes them with their incidents.
-func reportSubject() subject {
-	return subject{
-		commands: commands{
-			command.ReportDraft: onCommand[ReportDrafting]{
-				run: (*change).draftReport, audit: "report.draft",
-				files: func(x ReportDrafting) []string { return hashesOf(x.Form.Photos) },
-				class: Holdable,
-			},
-			command.ReportDiscard: onCommand[IDKey]{
-				run: (*change).discardReport, audit: "report.discard", class: Holdable,
-			},
-			command.ReportSign: onCommand[ReportSigning]{
-				run: (*change).signReport, audit: "report.sign", class: Holdable,
-			},
-			command.ReportGive: onCommand[FieldReport]{
-				run: (*change).takeFieldReport, class: Holdable,
-				reserve: shareIf(func(x FieldReport) bool { return x.Form.callsForHelp() }),
-				files:   func(x FieldReport) []string { return hashesOf(x.Form.Photos) },
-			},
-			command.ReportAttach: onCommand[ReportPhotos]{
-				run: (*change).addReportPhotos, class: Holdable,
-				files: func(x ReportPhotos) []string { return hashesOf(x.Photos) },
-			},
-			command.ReportReceive: onCommand[ReportReceiving]{
-				run: (*change).receiveReport, audit: "report.receive", reserve: reserveShare,
-				class: Holdable,
-			},
-			command.ReportPhone: onCommand[ReportNote]{
-				run: (*change).notePhonedReport, audit: "report.phone", class: Holdable,
-			},
-			command.ReportWaive: onCommand[ReportNote]{
-				run: (*change).waiveReport, audit: "report.waive", class: Holdable,
-			},
-			command.ReportMerge: onCommand[ReportMerging]{run: (*change).mergeReports, audit: "report.merge"},
-			command.ReportTimes: onCommand[ReportTiming]{
-				run: (*change).setReportTimes, audit: "report.times", class: Holdable,
-			},
-			command.ReportRules: onCommand[ReportRules]{run: (*change).setReportRules, audit: "report.rules"},
-			command.ReportClock: onCommand[ClockJump]{run: (*change).jumpClock, audit: "report.clock"},
-		},
-		events: events{
-			"report":       eventOf[Report],
-			"report_chain": eventOf[ReportChain],
-			"report_rules": eventOf[ReportRules],
-		},
-		ops: ops{
-			op.ReportBriefed: onOp[briefOp]{thin: op.Words, fromSite: (*change).takeBrief},
-			op.ReportSent: onOp[reportOp]{
-				thin:     op.Words,
-				fromSite: (*change).takeReport,
-				files:    func(x reportOp) []Attachment { return x.Form.Photos },
-			},
-			op.ReportAnswered: onOp[reportReceiptOp]{thin: op.Words, fromSite: (*change).takeReportReceipt},
-		},
-		again: resenders{
-			"report":   resend(reportKey, (*change).reportAgain),
-			"reported": (*change).reportReceiptAgain,
-		},
-		holder: holds[Report]{key: reportKey, files: Report.files, arrived: (*change).reportArrived},
-	}
-}
-
-func (r Report) files() ([]string, FileWorth) {
-	return hashesOf(r.Form.Photos), FileWorth{Keep: true, At: r.At}
-}
-
-func (c *change) reportArrived(id fusion.ID) bool {
-	r, there := kv.Get[Report](c, reportKey(id))
-	if there {
-		c.saveReport(r)
-	}
-	return there
-}
-
-func (c *change) reportAgain(r Report, _ fusion.Site) { c.sendReport(r) }
-
-// See Incident reports in DESIGN.md.
-
-// maxReports limits the reports of one incident, so that one command can merge or delete them.
-const maxReports = 300
 
 // Report is one incident report (突发事件信息报告): this site's own, or one that came from a unit or a site below.
 // Only a draft's form changes; a later report corrects an earlier one.
@@ -156,100 +73,17 @@ type ReportReceipt struct {
 	Message fusion.ID `json:"message,omitzero"`
 }
 
-func reportKey(id fusion.ID) kv.Key         { return tReport.Named("r").ID(id) }
-func reportsKey(incident fusion.ID) kv.Key  { return tReport.Named("i").ID(incident) }
-func unitReportsKey(n fusion.Number) kv.Key { return tReport.Named("u").Number(n) }
-func (r Report) unitKey() kv.Key            { return unitReportsKey(r.Unit).Time(int64(r.At)).ID(r.ID) }
-func (r Report) incidentKey() kv.Key        { return reportsKey(r.Incident).ID(r.ID) }
-func (r Report) heading() string {
+func ReportKey(id fusion.ID) kv.Key         { return table.Report.Named("r").ID(id) }
+func ReportsKey(incident fusion.ID) kv.Key  { return table.Report.Named("i").ID(incident) }
+func UnitReportsKey(n fusion.Number) kv.Key { return table.Report.Named("u").Number(n) }
+func (r Report) Heading() string {
 	return "【" + report.Heading(r.Stage.coded(), r.Number) + "】" + r.Form.Title
 }
-func (f ReportForm) hasPhoto(hash string) bool {
-	return slices.ContainsFunc(f.Photos, func(a Attachment) bool { return a.Hash == hash })
-}
 
-func (c *change) report(id fusion.ID) (Report, error) {
-	c.target = id.String()
-	r, there := kv.Get[Report](c, reportKey(id))
-	if !there {
-		return r, missing("report_unknown", "no report %s", id)
-	}
-	return r, nil
-}
-
-func (c *change) saveReport(r Report) {
-	r.Revision = c.nextSeq()
-	c.Save(reportKey(r.ID), r)
-	c.Set(r.incidentKey(), kv.Present)
-	c.indexUnarrived(r)
-	c.emit("report", r.ID.String(), r)
-	c.noteTold(r) // once it has arrived above, no report by telephone is due
-}
-
-// logReport writes a step of an incident's reporting into the duty log.
-func (c *change) logReport(kind EntryKind, incident fusion.ID, text string) {
-	e := Entry{ID: c.opID(string(kind) + " " + incident.String()), Kind: kind, Text: text, Incident: incident, Position: c.deskOf(c.cmd.By).Number}
-	c.saveEntry(e)
-	c.addToIncident(IncidentItem{Incident: incident, Kind: EntryItem, Key: e.ID.String(), Position: e.Position, By: c.cmd.By})
-}
-
-// personName returns the name of the user who gives the command, as an office prints it.
-func (c *change) personName() string {
-	user, _ := kv.Get[User](c, tUser.Named(c.cmd.By))
-	unit, _ := kv.Get[Unit](c, tUnit.Of(user.Unit))
-	return cmp.Or(unit.Label(), c.cmd.By)
-}
-
-// holdPhotos keeps stored files for a report.
-func (c *change) holdPhotos(id fusion.ID, photos []Attachment) error {
-	return c.checkFiles(Message{ID: id, Attachments: photos})
-}
-
-// awaitPhotos keeps files for a report, and asks a site for those that aren't here. Photos must not delay
-// urgent texts, so their precedence is low.
-func (c *change) awaitPhotos(id fusion.ID, photos []Attachment, from fusion.Site) {
-	c.awaitFiles(Message{ID: id, Attachments: photos, Precedence: fusion.Priority}, from)
-}
-
-func (c *change) releasePhotos(r Report) {
-	for _, a := range r.Form.Photos {
-		c.Delete(tFileRef.Named(a.Hash).ID(r.ID))
-		c.watchFile(a.Hash)
-		c.stopAwaiting(a.Hash, r.ID)
-	}
-}
-
-func (c *change) dropReport(r Report) {
-	c.releasePhotos(r)
-	c.unindexCoded(r)
-	c.Delete(reportKey(r.ID), r.incidentKey(), r.unitKey(), r.waitingKey(), unarrivedKey().ID(r.ID))
-	if r.Incoming && kv.IDAt(c, r.threadKey()) == r.Incident {
-		c.Delete(r.threadKey())
-	}
-	c.leaveTombstone(r.ID)
-	c.emitDeleted("report", r.ID.String())
-}
-
-// forgetReports deletes an incident's reports, and returns false if this command had no room for all.
-func (c *change) forgetReports(incident fusion.ID) bool {
-	if !kv.Has(c, chainKey(incident)) {
-		return true
-	}
-	for _, r := range reportsOf(c, incident) {
-		if !c.Roomy() {
-			return false
-		}
-		c.dropReport(r)
-	}
-	c.Delete(chainKey(incident), activeKey().ID(incident))
-	c.emitDeleted("report_chain", incident.String())
-	return true
-}
-
-func reportsOf(r kv.Source, incident fusion.ID) []Report {
+func ReportsOf(r kv.Source, incident fusion.ID) []Report {
 	out := []Report{}
-	for _, k := range kv.Keys(r, reportsKey(incident), noLimit) {
-		x, _ := kv.Get[Report](r, reportKey(k.LastID()))
+	for _, k := range kv.Keys(r, ReportsKey(incident), kv.NoLimit) {
+		x, _ := kv.Get[Report](r, ReportKey(k.LastID()))
 		out = append(out, x)
 	}
 	slices.SortStableFunc(out, func(a, b Report) int { return cmp.Compare(b.At, a.At) })
@@ -258,16 +92,133 @@ func reportsOf(r kv.Source, incident fusion.ID) []Report {
 
 // Report returns an incident report.
 func (v *View) Report(id fusion.ID) (Report, error) {
-	return one[Report](v, reportKey(id), "report_unknown", "report")
+	return one[Report](v, ReportKey(id), "report_unknown", "report")
 }
 
 // Reports lists the reports of an incident, the newest first.
 func (v *View) Reports(incident fusion.ID) ([]Report, error) {
-	return kv.Ask(v.r, func(r kv.Source) []Report { return reportsOf(r, incident) })
+	return kv.Ask(v.r, func(r kv.Source) []Report { return ReportsOf(r, incident) })
 }
 
 // ReportsFrom lists the reports that a unit has sent, the newest first. If before isn't zero, the list
 // continues behind that report.
 func (v *View) ReportsFrom(unit fusion.Number, before fusion.ID, limit int) ([]Report, error) {
-	return newest(v, unitReportsKey(unit), span{before: before, limit: limit}, v.Report, func(r Report) Millis { return r.At }, nil)
+	return newest(v, UnitReportsKey(unit), span{before: before, limit: limit}, v.Report, func(r Report) Millis { return r.At }, nil)
+}
+
+// ReportChain is the state of an incident's reporting: what was sent, what waits, and what is due next.
+type ReportChain struct {
+	Incident fusion.ID `json:"incident"`         // the incident's ID
+	Title    string    `json:"title"`            // Title to Closed are the incident's
+	Place    string    `json:"place,omitempty"`  // where, in words
+	Level    uint8     `json:"level,omitempty"`  // 1 (gravest) to 4; 0: unrated
+	Began    Millis    `json:"began"`            // when the incident began
+	Closed   bool      `json:"closed,omitempty"` // the incident is closed
+	Kind     string    `json:"kind,omitempty"`   // Kind, Lat and Lon come from the latest report
+	Lat      *float64  `json:"lat,omitempty"`    // WGS 84 degrees
+	Lon      *float64  `json:"lon,omitempty"`    // WGS 84 degrees
+
+	Thread  fusion.ID `json:"thread,omitzero"` // the first report that this site signed
+	Sent    int       `json:"sent"`            // reports that this site signed
+	Final   bool      `json:"final,omitempty"` // the last of them was a final report
+	Draft   fusion.ID `json:"draft,omitzero"`  // the ID of the present draft
+	Waiting int       `json:"waiting"`         // incoming reports that nobody has taken over
+
+	// Learned is when the site learned of the incident. The first report's deadlines count from then; 0: no
+	// first report is asked for.
+	Learned Millis       `json:"learned,omitempty"`
+	Phoned  *ReportCall  `json:"phoned,omitempty"`  // the report by telephone
+	Waived  string       `json:"waived,omitempty"`  // why no first report is needed
+	Times   *ReportTimes `json:"times,omitempty"`   // the schedule of regular reports
+	Regular Millis       `json:"regular,omitempty"` // when the next of Times is due
+	Raised  Millis       `json:"raised,omitempty"`  // when a rise in the incident's level must be reported
+	// Shift is how far the clock has jumped while the time for the first report ran.
+	Shift    Millis `json:"shift,omitempty"`
+	PhoneDue Millis `json:"phone_due,omitempty"` // the deadline of the report by telephone
+	Due      Millis `json:"due,omitempty"`       // the earliest deadline of a written report
+	// Untold says that the first report was signed, and no report has arrived above yet.
+	Untold bool `json:"-" cbor:"untold,omitempty"`
+	// ReceiptDue is the first report's deadline, from its signing until the office above has it.
+	ReceiptDue Millis `json:"receipt_due,omitempty"`
+	// KeepsDue says that the first report was signed at a cluster version that has ReceiptDue.
+	KeepsDue bool `json:"-" cbor:"keeps_due,omitempty"`
+
+	MergedInto fusion.ID `json:"merged_into,omitzero"` // the incident that it was merged into
+	Exercise   string    `json:"exercise,omitempty"`   // the exercise's name; empty: it is real
+	// Started is the number of the last event before the chain was made. It shows whether the chain was made
+	// before or after a jump of the clock.
+	Started uint64 `json:"-" cbor:"started"`
+}
+
+// ReportCall records the report by telephone (电话报告) that comes before the written one.
+type ReportCall struct {
+	At   Millis `json:"at"`             // when it was made
+	By   string `json:"by"`             // the user who entered it
+	Whom string `json:"whom"`           // who was told
+	Late bool   `json:"late,omitempty"` // it missed its deadline
+}
+
+// ReportNote says who was told of an incident by telephone, or why it needs no report.
+type ReportNote struct {
+	Incident fusion.ID `json:"incident"`
+	Text     string    `json:"text"`
+}
+
+func ChainKey(incident fusion.ID) kv.Key { return table.Report.Named("c").ID(incident) }
+func ActiveKey() kv.Key                  { return table.Report.Named("a") }
+
+// ReportChain returns the state of an incident's reporting.
+func (v *View) ReportChain(incident fusion.ID) (ReportChain, error) {
+	return one[ReportChain](v, ChainKey(incident), "chain_unknown", "chain of reports")
+}
+
+// ReportChains lists the chains of open incidents, and of closed ones with reports that nobody has taken over.
+func (v *View) ReportChains() ([]ReportChain, error) { return kv.Ask(v.r, ActiveChains) }
+
+func ActiveChains(r kv.Source) []ReportChain {
+	out := []ReportChain{}
+	for _, k := range kv.Keys(r, ActiveKey(), kv.NoLimit) {
+		ch, _ := kv.Get[ReportChain](r, ChainKey(k.LastID()))
+		out = append(out, ch)
+	}
+	return out
+}
+
+// ReportDrafting begins this site's next report about an incident, or changes the draft with ID. If Incident
+// and ID are zero, it opens an incident.
+type ReportDrafting struct {
+	ID       fusion.ID  `json:"id,omitzero"`
+	Revision uint64     `json:"revision,omitempty"` // of the draft that the writer saw
+	Incident fusion.ID  `json:"incident,omitzero"`
+	Final    bool       `json:"final,omitempty"` // otherwise the chain decides between first report and follow-up
+	Form     ReportForm `json:"form"`
+}
+
+// ReportSigning signs a draft and sends it to the site above.
+type ReportSigning struct {
+	ID       fusion.ID `json:"id"`
+	Revision uint64    `json:"revision"`         // so that nobody signs a text that they haven't seen
+	Signer   string    `json:"signer,omitempty"` // the leader who agreed; empty: the user
+}
+
+// UnarrivedKey is the prefix of the index of our signed reports that the site above hasn't confirmed.
+func UnarrivedKey() kv.Key { return table.Report.Named("p") }
+
+// RedirectingKey is set while redirectReports has more to do.
+func RedirectingKey() kv.Key { return table.Tree.Named("d") }
+
+// UnarrivedReports lists our signed reports whose arrival the site above hasn't confirmed. A report that goes
+// on paper is listed only while its incident is open.
+func (v *View) UnarrivedReports() ([]Report, error) {
+	return kv.Ask(v.r, UnarrivedReports)
+}
+
+func UnarrivedReports(r kv.Source) (out []Report) {
+	for _, k := range kv.Keys(r, UnarrivedKey(), kv.NoLimit) {
+		x, _ := kv.Get[Report](r, ReportKey(k.LastID()))
+		if x.To != 0 || kv.Has(r, table.IncidentOpen.OfID(x.Incident)) {
+			out = append(out, x)
+		}
+	}
+	return out
 }

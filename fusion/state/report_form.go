@@ -10,6 +10,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/compact/report"
+	"github.com/guantong-net/guantong/fusion/state/refuse"
 )
 
 // ReportForm is what a report says. It travels between sites as it is, so its keys are numbers.
@@ -39,30 +40,30 @@ type ReportForm struct {
 
 const (
 	maxDetails     = 16
-	maxReportTime  = Millis(1) << 43 // the year 2248; later times can't be shown by every client
+	MaxReportTime  = Millis(1) << 43 // the year 2248; later times can't be shown by every client
 	countyDigits   = 6               // of a division's code
-	codedPerDegree = 1e4             // a coded report's coordinates are ten-thousandths of a degree
+	CodedPerDegree = 1e4             // a coded report's coordinates are ten-thousandths of a degree
 )
 
 // Check refuses a form with values outside its limits.
 func (f ReportForm) Check() error {
 	switch {
 	case !report.ValidEvent(f.Kind):
-		return bad("bad_kind", "a report's kind is an event code of 1 to 5 digits and capital letters")
-	case f.Level > lowestLevel:
-		return bad("bad_level", "an incident's level is 1 to %d", lowestLevel)
+		return refuse.Bad("bad_kind", "a report's kind is an event code of 1 to 5 digits and capital letters")
+	case f.Level > LowestLevel:
+		return refuse.Bad("bad_level", "an incident's level is 1 to %d", LowestLevel)
 	case (f.Lat == nil) != (f.Lon == nil),
 		f.Lat != nil && !(math.Abs(*f.Lat) <= 90 && math.Abs(*f.Lon) <= 180):
-		return bad("bad_position", "a position is a latitude and a longitude in WGS 84 degrees")
-	case min(f.Occurred, f.Learned) < 0 || max(f.Occurred, f.Learned) > maxReportTime:
-		return bad("bad_time", "a report's times are milliseconds since 1970")
+		return refuse.Bad("bad_position", "a position is a latitude and a longitude in WGS 84 degrees")
+	case min(f.Occurred, f.Learned) < 0 || max(f.Occurred, f.Learned) > MaxReportTime:
+		return refuse.Bad("bad_time", "a report's times are milliseconds since 1970")
 	case !slices.Contains([]int{0, 6, 9, 12}, len(f.Division)) || strings.Trim(f.Division, "0123456789") != "":
-		return bad("bad_code", "a division's code has 6, 9 or 12 digits")
+		return refuse.Bad("bad_code", "a division's code has 6, 9 or 12 digits")
 	case len(f.Photos) > MaxFiles:
-		return bad("too_many_files", "a report carries at most %d files", MaxFiles)
+		return refuse.Bad("too_many_files", "a report carries at most %d files", MaxFiles)
 	}
-	return cmp.Or(checkName("report's title", f.Title), checkLabel("place", f.Place), checkLabel("source", f.Source),
-		checkLabel("contact", f.Contact), checkText(f.Text), checkText(f.Measures), checkText(f.Trend), checkText(f.Requests),
+	return cmp.Or(CheckName("report's title", f.Title), CheckLabel("place", f.Place), CheckLabel("source", f.Source),
+		CheckLabel("contact", f.Contact), CheckText(f.Text), CheckText(f.Measures), CheckText(f.Trend), CheckText(f.Requests),
 		f.checkLists())
 }
 
@@ -70,20 +71,20 @@ func (f ReportForm) Check() error {
 func (f ReportForm) checkLists() error {
 	for _, key := range slices.Sorted(maps.Keys(f.Counts)) {
 		if n := f.Counts[key]; !slices.Contains(report.CountKeys(), key) || n < 0 || n > report.MaxCount {
-			return bad("bad_count", "the count %.20q is unknown, or not 0 to %d", key, report.MaxCount)
+			return refuse.Bad("bad_count", "the count %.20q is unknown, or not 0 to %d", key, report.MaxCount)
 		}
 	}
 	for _, key := range slices.Sorted(maps.Keys(f.Supplies)) {
 		// State 0 is "unknown", which a form says by leaving the supply out.
 		if !slices.Contains(report.SupplyKeys(), key) || slices.Index(report.StateKeys(), f.Supplies[key]) < 1 {
-			return bad("bad_supply", "the supply %.20q is unknown, or its state is not works, partly or cut", key)
+			return refuse.Bad("bad_supply", "the supply %.20q is unknown, or its state is not works, partly or cut", key)
 		}
 	}
 	if len(f.Details) > maxDetails {
-		return bad("bad_details", "a report has at most %d details", maxDetails)
+		return refuse.Bad("bad_details", "a report has at most %d details", maxDetails)
 	}
 	for _, key := range slices.Sorted(maps.Keys(f.Details)) {
-		if err := cmp.Or(checkName("detail's name", key), checkLabel("detail", f.Details[key])); err != nil {
+		if err := cmp.Or(CheckName("detail's name", key), CheckLabel("detail", f.Details[key])); err != nil {
 			return err
 		}
 	}
@@ -97,7 +98,7 @@ func (f ReportForm) Coded(stage ReportStage, number int) (report.Form, error) {
 	x.Number = number
 	x.Located = f.Lat != nil && f.Lon != nil
 	if x.Located {
-		x.Lat, x.Lon = int32(math.Round(*f.Lat*codedPerDegree)), int32(math.Round(*f.Lon*codedPerDegree))
+		x.Lat, x.Lon = int32(math.Round(*f.Lat*CodedPerDegree)), int32(math.Round(*f.Lon*CodedPerDegree))
 	}
 	for i, key := range report.CountKeys() {
 		if n, known := f.Counts[key]; known {
@@ -110,30 +111,6 @@ func (f ReportForm) Coded(stage ReportStage, number int) (report.Form, error) {
 	return x, x.Check()
 }
 
-// maxCodedTitle limits the part of a coded report's remark that goes into its title, in octets.
-const maxCodedTitle = 60
-
-// formOf returns what a coded report says.
-func formOf(x report.Form) ReportForm {
-	f := ReportForm{Kind: x.Event, Division: x.Division(), Text: x.Remark, Counts: map[string]int{}, Supplies: map[string]string{}}
-	f.Title = strings.TrimSpace(report.KindName(x.Event) + " " + fusion.Label(x.Remark, maxCodedTitle))
-	if x.Located {
-		lat, lon := float64(x.Lat)/codedPerDegree, float64(x.Lon)/codedPerDegree
-		f.Lat, f.Lon = &lat, &lon
-	}
-	for i, key := range report.CountKeys() {
-		if x.Counts[i] != report.None {
-			f.Counts[key] = x.Counts[i]
-		}
-	}
-	for i, key := range report.SupplyKeys() {
-		if x.Supplies[i] != report.Unknown {
-			f.Supplies[key] = report.StateKeys()[x.Supplies[i]]
-		}
-	}
-	return f
-}
-
 // ReportStage is a report's position in its chain.
 type ReportStage string
 
@@ -144,15 +121,15 @@ const (
 	FinalReport    ReportStage = "final"     // 终报
 )
 
-func reportStages() []ReportStage { return []ReportStage{FirstReport, FollowUpReport, FinalReport} }
+func ReportStages() []ReportStage { return []ReportStage{FirstReport, FollowUpReport, FinalReport} }
 
 // coded converts a stage for a coded report. An unknown stage becomes an invalid one.
-func (s ReportStage) coded() report.Stage { return report.Stage(slices.Index(reportStages(), s)) }
+func (s ReportStage) coded() report.Stage { return report.Stage(slices.Index(ReportStages(), s)) }
 
 // Check refuses an unknown stage.
 func (s ReportStage) Check() error {
-	if !slices.Contains(reportStages(), s) {
-		return bad("bad_stage", "a report's stage is first, follow_up or final")
+	if !slices.Contains(ReportStages(), s) {
+		return refuse.Bad("bad_stage", "a report's stage is first, follow_up or final")
 	}
 	return nil
 }

@@ -1,45 +1,12 @@
 package state
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/relay/op"
-	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/table"
 )
-
-// rollCallSubject declares roll-calls and the lists of orders.
-func rollCallSubject() subject {
-	return subject{
-		commands: commands{
-			command.RollCallSet: onCommand[RollCall]{
-				run:     (*change).setRollCall,
-				reserve: reserveIf(RollCall.IsOrder),
-				usesNew: RollCall.usesNew, class: Holdable,
-			},
-			command.OrderCallOff: onCommand[OrderCallOff]{
-				run: (*change).callOffOrder, audit: "order.call_off", reserve: wholeReserve,
-				class: Holdable,
-			},
-			command.OrderConfirm: onCommand[OrderConfirmation]{
-				run: (*change).confirmStandingOrder, class: Holdable, reserve: wholeReserve,
-			},
-		},
-		events: events{"roll_call": eventOf[RollCall]},
-		ops: ops{
-			op.OrderChanged: onOp[orderOp]{
-				claim: orderOp.claim, fromSite: (*change).takeOrder, fromHome: (*change).orderFromHome, vital: true,
-			},
-		},
-		again: resenders{
-			"order": (*change).orderAgain,
-		},
-		lifetimes: orderUpkeep(),
-		retention: retainBy(messageAge, (*change).retainRollCalls, rollCallsBefore),
-	}
-}
 
 // The talkers' names of an order's sounds on every display. Nodes also use them to tell a reminder from the signal.
 const (
@@ -85,7 +52,7 @@ type RollCall struct {
 // To returns the groups that the roll-call is for, without groups that are patched to them. Another site's
 // order has none if it only names some of our people.
 func (r RollCall) To() []fusion.Number {
-	if len(r.Groups) > 0 || (r.Group == 0 && !r.givenHere()) {
+	if len(r.Groups) > 0 || (r.Group == 0 && !r.GivenHere()) {
 		return r.Groups
 	}
 	return []fusion.Number{r.Group}
@@ -125,12 +92,12 @@ func (r RollCall) AsPayload() RollCall {
 	r.UntilCalledOff, r.CalledOff, r.CalledOffBy, r.Came = false, 0, "", 0
 	r.Called = slices.Clone(r.Called)
 	for i, e := range r.Called { // one odd name must not cost the whole list
-		r.Called[i].Name, r.Called[i].How = asLabel(e.Name), asLabel(e.How)
+		r.Called[i].Name, r.Called[i].How = AsLabel(e.Name), AsLabel(e.How)
 	}
 	return r
 }
 
-func asLabel(s string) string {
+func AsLabel(s string) string {
 	s = withoutControls(s, "")
 	if len(s) > MaxName {
 		return fusion.Shorten(s, MaxName-len("…")) + "…"
@@ -141,11 +108,7 @@ func asLabel(s string) string {
 // OrderText returns the text of an order as the record takes it, or the reason why it takes none.
 func OrderText(typed string) (string, error) {
 	text := withoutControls(typed, "\n\t")
-	return text, checkText(text)
-}
-
-func (r RollCall) usesNew() bool {
-	return r.Came != 0
+	return text, CheckText(text)
 }
 
 // RollByWord begins RollEntry.How if a user has spoken with the unit; the user's name follows.
@@ -195,86 +158,10 @@ func (r RollCall) Answered() (n int) {
 	return n
 }
 
-// setRollCall stores the progress of a roll-call. After its end it can't change.
-func (c *change) setRollCall(r RollCall) error {
-	c.target = r.ID.String()
-	badLines := r.Lines < 1 || r.Lines > MaxRollLines
-	maxUnits := MaxRolled
-	if r.IsOrder() {
-		maxUnits = MaxOrdered
-	}
-	badUnits := len(r.Called) == 0 || len(r.Called) > maxUnits
-	if r.ID.IsZero() || r.Start <= 0 || badLines || badUnits {
-		return bad("bad_roll_call", "a roll-call has a start, 1 to %d lines, and 1 to %d units", MaxRollLines, maxUnits)
-	}
-	if len(r.Groups) > MaxRecipients {
-		return bad("too_many_groups", "an order goes to at most %d groups", MaxRecipients)
-	}
-	if err := checkText(r.Order); err != nil {
-		return err
-	}
-	labels := []string{r.By, r.Node, string(r.Cause)}
-	for _, e := range r.Called {
-		labels = append(labels, e.Name, e.Net, e.How)
-	}
-	for _, label := range labels {
-		if err := checkLabel("label of a roll-call", label); err != nil {
-			return err
-		}
-	}
-	k := tRollCall.At(int64(r.Start), r.ID)
-	old, there := kv.Get[RollCall](c, k)
-	if there && old.End != 0 {
-		return conflict("roll_call_over", "the roll-call has ended")
-	}
-	r.Exercise, r.Site, r.Came = old.Exercise, old.Site, old.Came
-	r.UntilCalledOff, r.CalledOff, r.CalledOffBy = old.UntilCalledOff, 0, ""
-	if !there {
-		r.Exercise, r.UntilCalledOff = c.markOfOrder(), c.willBeCalledOff(r)
-		if r.ID != c.cmd.ID {
-			return bad("bad_id", "a new roll-call's ID is its request ID")
-		}
-		for _, n := range r.To() {
-			if !kv.Has(c, tGroup.Of(n)) {
-				return missing("group_unknown", "no group %s", n)
-			}
-		}
-	}
-	if r.IsOrder() {
-		merged := mergedNumbers(c, slices.Concat(r.Called, old.Called))
-		stored := old
-		stored.Called = slices.Clone(old.Called)
-		stored.FollowMerges(merged)
-		r.FollowMerges(merged)
-		r.keepConfirmations(stored)
-		r.Message = cmp.Or(r.Message, old.Message)
-		tickOffSigned(c, r.Called, r.Message)
-	}
-	if !there {
-		c.fileFromUser(r.By, OrderItem, r.ID)
-		c.prolongGroupsOf(r)
-	}
-	c.saveRollCall(r)
-	c.shareOrder(old, r)
-	isNews := r.Message != old.Message || old.Node == "" // another site's order comes without a node
-	if isNews && !r.Message.IsZero() {
-		c.retellCallLists()
-	}
-	return nil
-}
-
-func (c *change) saveRollCall(r RollCall) {
-	c.tickOffCallLists(r)
-	c.Save(tRollCall.At(int64(r.Start), r.ID), r)
-	c.emit("roll_call", r.ID.String(), r)
-	c.keepUnlisted(r)
-	c.indexRollCall(r)
-}
-
 // RollCall finds a roll-call by its ID.
 func (v *View) RollCall(id fusion.ID) (r RollCall, there bool, err error) {
 	r, err = kv.Ask(v.r, func(s kv.Source) (r RollCall) {
-		r, there = v.listAt(s, rollCallKey(s, id))
+		r, there = v.listAt(s, RollCallKey(s, id))
 		return r
 	})
 	return r, there, err
@@ -284,7 +171,7 @@ func (v *View) RollCall(id fusion.ID) (r RollCall, there bool, err error) {
 // other programs; ours use RollCallsIn or OpenRollCalls.
 func (v *View) RollCalls(limit int) ([]RollCall, error) {
 	return kv.Ask(v.r, func(r kv.Source) (out []RollCall) {
-		kv.Each(r, tRollCall.Key(), nil, descending, func(_ kv.Key, x RollCall) bool {
+		kv.Each(r, table.RollCall.Key(), nil, kv.Descending, func(_ kv.Key, x RollCall) bool {
 			out = append(out, x)
 			return len(out) < clampLimit(limit)
 		})

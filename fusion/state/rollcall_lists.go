@@ -1,7 +1,6 @@
 package state
 
 import (
-	"slices"
 	"strconv"
 	"strings"
 
@@ -16,8 +15,8 @@ const RollByCallList = "call_list"
 // signature, since nobody has verified the number.
 const RollByText = "text"
 
-// tickByCallList returns the RollEntry.How for a call list's confirmation, or "" if that doesn't count for the order.
-func tickByCallList(p Proof) string {
+// TickByCallList returns the RollEntry.How for a call list's confirmation, or "" if that doesn't count for the order.
+func TickByCallList(p Proof) string {
 	switch {
 	case p.At == 0:
 		return ""
@@ -31,7 +30,7 @@ func tickByCallList(p Proof) string {
 // follow from the order's, so two desks start the same list.
 func (v *View) OrderCallLists(order fusion.ID) (lists []Notice, next fusion.ID, err error) {
 	for round := 0; ; round++ {
-		next = callListID(order, round)
+		next = CallListID(order, round)
 		if list, err := v.Notice(next); err == nil {
 			lists = append(lists, list)
 			continue
@@ -43,72 +42,34 @@ func (v *View) OrderCallLists(order fusion.ID) (lists []Notice, next fusion.ID, 
 	}
 }
 
-func callListID(order fusion.ID, round int) fusion.ID {
+func CallListID(order fusion.ID, round int) fusion.ID {
 	return order.Derive("call list " + strconv.Itoa(round))
 }
 
-// maxCallListRounds is how many call lists lead to their order. Dispatchers start one or two.
-const maxCallListRounds = 16
-
-// orderOfCallList returns the ID of the order for which a notice is a call list, or zero.
-func orderOfCallList(s kv.Source, n Notice) fusion.ID {
+// OrderOfCallList returns the ID of the order for which a notice is a call list, or zero.
+func OrderOfCallList(s kv.Source, n Notice) fusion.ID {
 	if n.Kind != CallList || !n.Audience.NamedOnly {
 		return fusion.ID{}
 	}
-	return kv.IDAt(s, callListLinkKey(n.ID))
+	return kv.IDAt(s, CallListLinkKey(n.ID))
 }
 
 // OrderOfCallList returns the ID of the order for which a notice is a call list, or zero. It decodes no list.
 func (v *View) OrderOfCallList(n Notice) (fusion.ID, error) {
-	return kv.Ask(v.r, func(s kv.Source) fusion.ID { return orderOfCallList(s, n) })
+	return kv.Ask(v.r, func(s kv.Source) fusion.ID { return OrderOfCallList(s, n) })
 }
 
-// orderOf returns the order for which a notice is a call list, or zero.
-func orderOf(s kv.Source, n Notice) (order RollCall) {
-	if id := orderOfCallList(s, n); !id.IsZero() {
-		order, _ = findRollCall(s, id)
+// OrderOf returns the order for which a notice is a call list, or zero.
+func OrderOf(s kv.Source, n Notice) (order RollCall) {
+	if id := OrderOfCallList(s, n); !id.IsZero() {
+		order, _ = FindRollCall(s, id)
 	}
 	return order
 }
 
-// signByCallList turns a call list's confirmation into a signature if the order's list can't take it: that list has
-// ended, or has no room for the person. A signature also reaches the site that gave the order.
-func (c *change) signByCallList(order RollCall, unit fusion.Number) {
-	i := slices.IndexFunc(order.Called, RollEntry{Unit: unit}.Same)
-	if order.Message.IsZero() || (i >= 0 && (order.End == 0 || order.Called[i].State == RollAnswered)) || !c.Roomy() {
-		return
-	}
-	target := c.target
-	_ = c.addReceipt(ReceiptChange{Message: order.Message, Recipient: unit, State: Signed}) // refused for a deputy
-	c.target = target
-}
-
-// tickOffCallLists gives an ending order the confirmations of its call lists that its node hasn't fetched yet.
-func (c *change) tickOffCallLists(order RollCall) {
-	if order.End == 0 || !order.IsOrder() {
-		return
-	}
-	site := c.self().Number
-	for round := range maxCallListRounds {
-		list := callListID(order.ID, round)
-		if !kv.Has(c, noticeKey(list)) {
-			continue
-		}
-		for i, e := range order.Called {
-			if e.State == RollAnswered || e.Net != "" {
-				continue
-			}
-			r, _ := findRecipient(c, list, site, e.Unit)
-			if how := tickByCallList(r.Confirmed); how != "" && r.Confirmed.At <= order.End {
-				order.Called[i].takeAnswer(RollEntry{State: RollAnswered, At: r.Confirmed.At, How: how})
-			}
-		}
-	}
-}
-
 // OpenOrderOf returns the order for which a notice is a call list, or zero. found says that it is open.
 func (v *View) OpenOrderOf(n Notice) (order RollCall, found bool, err error) {
-	order, err = kv.Ask(v.r, func(s kv.Source) RollCall { return orderOf(s, n) })
+	order, err = kv.Ask(v.r, func(s kv.Source) RollCall { return OrderOf(s, n) })
 	return order, err == nil && order.IsOpenOrder(), err
 }
 
@@ -129,7 +90,7 @@ func (v *View) TicksByCallLists(order RollCall) (map[fusion.Number]RollEntry, er
 			if r.Confirmed.At == 0 {
 				continue
 			}
-			how, err := kv.Ask(v.r, func(s kv.Source) string { return tickByCallList(r.Confirmed) })
+			how, err := kv.Ask(v.r, func(s kv.Source) string { return TickByCallList(r.Confirmed) })
 			if err != nil {
 				return confirmed, err
 			}
@@ -172,34 +133,6 @@ func (v *View) NewsForCallList(order RollCall) ([]Finding, error) {
 }
 
 func (v *View) receiptOf(message fusion.ID, unit fusion.Number) ReceiptState {
-	r, _, _ := kv.Find[Receipt](v.r, receiptKey(message, unit)) // after an error the person is still called
+	r, _, _ := kv.Find[Receipt](v.r, ReceiptKey(message, unit)) // after an error the person is still called
 	return r.State
-}
-
-// signByCallLists calls signByCallList for the confirmations among some findings, which are noted already.
-func (c *change) signByCallLists(findings []Finding) {
-	orders := make(map[fusion.ID]RollCall) // by notice
-	var replies []lateReply
-	for _, f := range findings {
-		if f.What != FoundConfirmed && f.Outcome != AttemptConfirmed {
-			continue
-		}
-		order, known := orders[f.Notice]
-		if !known {
-			n, _ := kv.Get[Notice](c, noticeKey(f.Notice))
-			order = orderOf(c, n)
-			orders[f.Notice] = order
-		}
-		if !order.IsOrder() {
-			continue
-		}
-		r, _ := findRecipient(c, f.Notice, c.self().Number, f.Unit)
-		switch how := tickByCallList(r.Confirmed); {
-		case how == RollByText && order.End != 0 && slices.ContainsFunc(order.Called, RollEntry{Unit: r.Unit}.Same):
-			replies = append(replies, lateReply{order.ID, r.Unit, r.Confirmed.At})
-		case how != "":
-			c.signByCallList(order, r.Unit)
-		}
-	}
-	c.tickOffLateReplies(replies)
 }

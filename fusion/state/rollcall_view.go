@@ -9,31 +9,32 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
 // The iterators here give the newest list first, and have no limit. An error is their last item.
 
 // OpenRollCalls visits the roll-calls and orders whose people are still being called.
 func (v *View) OpenRollCalls() iter.Seq2[RollCall, error] {
-	return v.rollCallsAt(openRollCallKeys, func(_ kv.Source, r RollCall) bool { return r.End == 0 })
+	return v.rollCallsAt(OpenRollCallKeys, func(_ kv.Source, r RollCall) bool { return r.End == 0 })
 }
 
 // OpenPlainRollCalls is OpenRollCalls without the orders, however many of those are open.
 func (v *View) OpenPlainRollCalls() iter.Seq2[RollCall, error] {
-	keys := func(s kv.Source) []kv.Key { return rollCallKeysUnder(s, openPlainKey()) }
+	keys := func(s kv.Source) []kv.Key { return RollCallKeysUnder(s, OpenPlainKey()) }
 	return v.rollCallsAt(keys, func(_ kv.Source, r RollCall) bool { return r.End == 0 && !r.IsOrder() })
 }
 
 // StandingOrders visits the orders that stand.
 func (v *View) StandingOrders(now Millis) iter.Seq2[RollCall, error] {
-	keys := func(s kv.Source) []kv.Key { return standingKeys(s, standingOrdersKey()) }
+	keys := func(s kv.Source) []kv.Key { return StandingKeys(s, StandingOrdersKey()) }
 	return v.rollCallsAt(keys, func(_ kv.Source, r RollCall) bool { return r.Stands(now) })
 }
 
 // CurrentRollCalls visits the lists that are open, or stand, or both.
 func (v *View) CurrentRollCalls(now Millis) iter.Seq2[RollCall, error] {
 	keys := func(s kv.Source) []kv.Key {
-		return append(openRollCallKeys(s), standingKeys(s, standingOrdersKey())...)
+		return append(OpenRollCallKeys(s), StandingKeys(s, StandingOrdersKey())...)
 	}
 	return v.rollCallsAt(keys, func(_ kv.Source, r RollCall) bool { return r.End == 0 || r.Stands(now) })
 }
@@ -43,19 +44,19 @@ func (v *View) CurrentRollCalls(now Millis) iter.Seq2[RollCall, error] {
 func (v *View) StandingOrdersOf(n fusion.Number, now Millis) iter.Seq2[RollCall, error] {
 	var own, groups []fusion.Number
 	keys := func(s kv.Source) []kv.Key {
-		own, groups = samePerson(s, n), groupsOfUnit(s, n)
+		own, groups = SamePerson(s, n), groupsOfUnit(s, n)
 		var prefixes []kv.Key
 		for _, to := range slices.Concat(own, groups) {
-			prefixes = append(prefixes, tStandingOrder.Of(to))
+			prefixes = append(prefixes, table.StandingOrder.Of(to))
 		}
-		return standingKeys(s, prefixes...)
+		return StandingKeys(s, prefixes...)
 	}
 	return v.rollCallsAt(keys, func(s kv.Source, r RollCall) bool {
 		listed := slices.ContainsFunc(r.Called, func(e RollEntry) bool { return slices.Contains(own, e.Unit) })
 		if listed || !r.Stands(now) {
 			return r.Stands(now)
 		}
-		m, _ := kv.Get[Message](s, tMessage.OfID(r.Message))
+		m, _ := kv.Get[Message](s, table.Message.OfID(r.Message))
 		return slices.ContainsFunc(slices.Concat(r.To(), m.To), func(to fusion.Number) bool {
 			return to == n || (r.ListIsFull() && slices.Contains(groups, to))
 		})
@@ -77,7 +78,7 @@ func (v *View) RollCallsIn(span RollCallSpan) iter.Seq2[RollCall, error] {
 			return
 		}
 		key := func(_ kv.Source, k kv.Key, _ []byte) (kv.Key, bool) { return slices.Clone(k), !bytes.Equal(k, above) }
-		for k, err := range walk(v, tRollCall.Key(), above, descending, key) {
+		for k, err := range walk(v, table.RollCall.Key(), above, kv.Descending, key) {
 			if err == nil && bytes.Compare(k, lowest) < 0 {
 				break
 			}
@@ -90,7 +91,7 @@ func (v *View) RollCallsIn(span RollCallSpan) iter.Seq2[RollCall, error] {
 			}
 		}
 		older := func(s kv.Source) []kv.Key {
-			return slices.DeleteFunc(openRollCallKeys(s), func(k kv.Key) bool {
+			return slices.DeleteFunc(OpenRollCallKeys(s), func(k kv.Key) bool {
 				return bytes.Compare(k, lowest) >= 0 || bytes.Compare(k, above) >= 0
 			})
 		}
@@ -100,27 +101,27 @@ func (v *View) RollCallsIn(span RollCallSpan) iter.Seq2[RollCall, error] {
 
 // bounds returns the first key above the span, and the lowest that a list which has ended in it can have.
 func (span RollCallSpan) bounds(s kv.Source) (above, lowest kv.Key) {
-	longest, _ := kv.Get[Millis](s, longestRollCallKey())
-	above = tRollCall.Key().Time(int64(cmp.Or(span.To, math.MaxInt64)))
-	lowest = tRollCall.Key().Time(int64(span.From - longest))
+	longest, _ := kv.Get[Millis](s, LongestRollCallKey())
+	above = table.RollCall.Key().Time(int64(cmp.Or(span.To, math.MaxInt64)))
+	lowest = table.RollCall.Key().Time(int64(span.From - longest))
 	if span.Before.IsZero() {
 		return above, lowest
 	}
-	if k := rollCallKey(s, span.Before); k == nil {
-		above = tRollCall.Key()
+	if k := RollCallKey(s, span.Before); k == nil {
+		above = table.RollCall.Key()
 	} else if bytes.Compare(k, above) < 0 {
 		above = k
 	}
 	return above, lowest
 }
 
-// rollCallsAt visits the matching lists among some keys of tRollCall, each once.
+// rollCallsAt visits the matching lists among some keys of table.RollCall, each once.
 func (v *View) rollCallsAt(
 	find func(kv.Source) []kv.Key, match func(kv.Source, RollCall) bool,
 ) iter.Seq2[RollCall, error] {
 	return func(yield func(RollCall, error) bool) {
 		keys, err := kv.Ask(v.r, find)
-		keys = sortedKeysOnce(keys)
+		keys = SortedKeysOnce(keys)
 		for i := len(keys) - 1; i >= 0 && err == nil; i-- {
 			var r RollCall
 			var counts bool
@@ -165,7 +166,7 @@ func (v *View) WholeOrder(order RollCall) (RollCall, error) {
 	}
 	rest := order
 	var err error
-	if rest.Called, err = kv.Ask(v.r, order.unlisted); err != nil {
+	if rest.Called, err = kv.Ask(v.r, order.Unlisted); err != nil {
 		return order, err
 	}
 	telephoned, err := v.TicksByCallLists(rest)
@@ -189,87 +190,59 @@ func (r RollCall) closedAt() Millis {
 	return r.End
 }
 
-func (r RollCall) unlisted(s kv.Source) (entries []RollEntry) {
-	units, kept := kv.Get[[]fusion.Number](s, tUnlisted.OfID(r.ID))
+func (r RollCall) Unlisted(s kv.Source) (entries []RollEntry) {
+	units, kept := kv.Get[[]fusion.Number](s, table.Unlisted.OfID(r.ID))
 	if !kept {
-		units = r.unlistedNow(s)
+		units = r.UnlistedNow(s)
 	}
 	for _, unit := range units {
 		entries = append(entries, RollEntry{Unit: unit, State: RollSilent, Absent: true})
 	}
-	tickOffSigned(s, entries, r.Message)
+	TickOffSigned(s, entries, r.Message)
 	return entries
 }
 
-// maxUnlisted is how many numbers fit a command beside the order's list.
-const maxUnlisted = 40_000
-
-// keepUnlisted stores the people beyond an order's list at its end, since its groups go on changing.
-func (c *change) keepUnlisted(r RollCall) {
-	key := tUnlisted.OfID(r.ID)
-	if r.End == 0 || !r.ListIsFull() || kv.Has(c, key) || !c.Roomy() {
-		return
-	}
-	if units := r.unlistedNow(c); len(units) <= maxUnlisted {
-		c.Save(key, units)
-	}
-}
-
-func (r RollCall) unlistedNow(s kv.Source) (units []fusion.Number) {
-	m, _ := kv.Get[Message](s, tMessage.OfID(r.Message))
-	self, _ := kv.Get[Site](s, tSite.Key())
+func (r RollCall) UnlistedNow(s kv.Source) (units []fusion.Number) {
+	m, _ := kv.Get[Message](s, table.Message.OfID(r.Message))
+	self, _ := kv.Get[Site](s, table.Site.Key())
 	known := map[fusion.Number]bool{m.From: true}
 	for _, e := range r.Called {
 		known[e.Unit] = true
 	}
 	add := func(unit fusion.Number) {
-		if !known[unit] && (r.givenHere() || unit.Site() == self.Number) {
+		if !known[unit] && (r.GivenHere() || unit.Site() == self.Number) {
 			known[unit], units = true, append(units, unit)
 		}
 	}
 	for _, group := range m.To {
-		for _, k := range kv.Keys(s, tMember.Of(group), noLimit) {
-			if u, _ := unitOrUnnamed(s, k.LastNumber()); !u.Revoked {
+		for _, k := range kv.Keys(s, table.Member.Of(group), kv.NoLimit) {
+			if u, _ := UnitOrUnnamed(s, k.LastNumber()); !u.Revoked {
 				add(u.Number)
 			}
 		}
-		for _, f := range kv.List[FormerMember](s, formerMembersKey(group)) {
+		for _, f := range kv.List[FormerMember](s, FormerMembersKey(group)) {
 			if m.IsFor(f) {
 				add(f.Unit)
 			}
 		}
 	}
-	for _, x := range kv.List[Receipt](s, tReceipt.OfID(m.ID)) { // an open group's listeners needn't be members
-		if x.State == Signed && !known[x.Recipient] && kindOf(s, x.Recipient) == "unit" {
-			add(currentNumber(s, x.Recipient))
+	for _, x := range kv.List[Receipt](s, table.Receipt.OfID(m.ID)) { // an open group's listeners needn't be members
+		if x.State == Signed && !known[x.Recipient] && KindOf(s, x.Recipient) == "unit" {
+			add(CurrentNumber(s, x.Recipient))
 		}
 	}
 	return units
 }
 
-// signBeyondList stores another site's confirmation as a signature if our list has no room for the person.
-// Confirmations that don't fit this command come again with that site's next news.
-func (c *change) signBeyondList(r RollCall, a confirmationOp, from fusion.Site) {
-	if !r.ListIsFull() || !c.Roomy() {
-		return
-	}
-	m, receipt, err := c.receiptFor(r.Message, a.Unit)
-	if err == nil && receipt.State < Signed {
-		receipt.State = Signed
-		receipt.Steps = append(receipt.Steps, ReceiptStep{State: Signed, At: a.At, By: foreignName("system", from)})
-		c.putReceipt(m, receipt)
-	}
-}
-
 // MergedNumbers gives the present number of those on a list whose entry was merged into another.
 func (v *View) MergedNumbers(list []RollEntry) (map[fusion.Number]fusion.Number, error) {
-	return kv.Ask(v.r, func(s kv.Source) map[fusion.Number]fusion.Number { return mergedNumbers(s, list) })
+	return kv.Ask(v.r, func(s kv.Source) map[fusion.Number]fusion.Number { return MergedNumbers(s, list) })
 }
 
-func mergedNumbers(s kv.Source, list []RollEntry) map[fusion.Number]fusion.Number {
+func MergedNumbers(s kv.Source, list []RollEntry) map[fusion.Number]fusion.Number {
 	merged := make(map[fusion.Number]fusion.Number)
 	for _, e := range list {
-		if n := currentNumber(s, e.Unit); n != e.Unit {
+		if n := CurrentNumber(s, e.Unit); n != e.Unit {
 			merged[e.Unit] = n
 		}
 	}
@@ -286,18 +259,18 @@ func (r *RollCall) FollowMerges(merged map[fusion.Number]fusion.Number) (changed
 		}
 		j := slices.IndexFunc(r.Called, present.Same)
 		switch {
-		case j < 0 && r.givenHere():
+		case j < 0 && r.GivenHere():
 			r.Called[i].Unit, changed = present.Unit, true
 		case j < 0:
 			if former.State != RollAnswered && !r.ListIsFull() {
 				r.Called, changed = append(r.Called, present), true
 			}
-		case r.givenHere() && !r.ListIsFull():
-			r.Called[j].takeAnswer(former)
+		case r.GivenHere() && !r.ListIsFull():
+			r.Called[j].TakeAnswer(former)
 			r.Called[j].Absent = r.Called[j].Absent && former.Absent
 			r.Called, changed = slices.Delete(r.Called, i, i+1), true
 		default:
-			changed = r.Called[j].takeAnswer(former) || r.Called[i].takeAnswer(r.Called[j]) || changed
+			changed = r.Called[j].TakeAnswer(former) || r.Called[i].TakeAnswer(r.Called[j]) || changed
 		}
 	}
 	return changed
@@ -311,7 +284,7 @@ func (v *View) WithoutDoubles(list []RollEntry) ([]RollEntry, error) {
 		person := cmp.Or(merged[e.Unit], e.Unit)
 		if i, listed := rowOf[person]; listed && person != 0 && e.Net == rows[i].Net {
 			rows[i].Unit = person
-			rows[i].takeAnswer(e)
+			rows[i].TakeAnswer(e)
 			continue
 		}
 		rowOf[person], rows = len(rows), append(rows, e)
@@ -319,17 +292,17 @@ func (v *View) WithoutDoubles(list []RollEntry) ([]RollEntry, error) {
 	return rows, err
 }
 
-func (e *RollEntry) takeAnswer(from RollEntry) (taken bool) {
+func (e *RollEntry) TakeAnswer(from RollEntry) (taken bool) {
 	if taken = from.State == RollAnswered && e.State != RollAnswered; taken {
 		e.State, e.At, e.How = from.State, from.At, from.How
 	}
 	return taken
 }
 
-// signatureOf returns when a person signed for a message, under any of their numbers.
-func signatureOf(s kv.Source, message fusion.ID, unit fusion.Number) (at Millis, signed bool) {
-	for _, n := range samePerson(s, unit) {
-		if r, _ := kv.Get[Receipt](s, receiptKey(message, n)); r.State == Signed {
+// SignatureOf returns when a person signed for a message, under any of their numbers.
+func SignatureOf(s kv.Source, message fusion.ID, unit fusion.Number) (at Millis, signed bool) {
+	for _, n := range SamePerson(s, unit) {
+		if r, _ := kv.Get[Receipt](s, ReceiptKey(message, n)); r.State == Signed {
 			return r.Steps[len(r.Steps)-1].At, true
 		}
 	}

@@ -2,27 +2,11 @@ package state
 
 import (
 	"cmp"
-	"crypto/sha256"
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/state/command"
-	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/table"
 )
-
-// situationLinkSubject declares the links of large screens.
-func situationLinkSubject() subject {
-	return subject{
-		commands: commands{
-			command.SituationLinkAdd: onCommand[SituationLink]{
-				run: (*change).addSituationLink, audit: "situation.link",
-			},
-			command.SituationLinkRevoke: onCommand[IDKey]{
-				run: (*change).revokeSituationLink, audit: "situation.revoke", reserve: wholeReserve,
-			},
-		},
-	}
-}
 
 // SituationLink lets a large screen (态势大屏) show the situation without a log-in. By, At, Revoked and RevokedBy
 // are set by Apply.
@@ -55,70 +39,14 @@ func (l SituationLink) Ended(now Millis) Millis {
 	return 0
 }
 
-func (c *change) addSituationLink(l SituationLink) error {
-	c.target = l.Name
-	if err := checkName("link's name", l.Name); err != nil {
-		return err
-	}
-	switch {
-	case len(l.Hash) != sha256.Size:
-		return bad("bad_token", "a secret is known by a hash of %d octets", sha256.Size)
-	case l.Expires != 0 && l.Expires <= c.at():
-		return bad("bad_end", "the link would have ended already")
-	}
-	k := tSituationLink.Named(string(l.Hash))
-	if kv.Has(c, k) {
-		return conflict("token_known", "the secret was used before")
-	}
-	if err := c.trimSituationLinks(); err != nil {
-		return err
-	}
-	l.ID, l.By, l.At, l.Revoked, l.RevokedBy = c.cmd.ID, c.cmd.By, c.at(), 0, ""
-	c.Save(k, l)
-	return nil
-}
-
-// trimSituationLinks makes room for another link.
-func (c *change) trimSituationLinks() error {
-	all := kv.List[SituationLink](c, tSituationLink.Key())
-	ended := slices.DeleteFunc(slices.Clone(all), func(l SituationLink) bool { return l.Ended(c.asOf(l.At)) == 0 })
-	if len(all)-len(ended) >= MaxSituationLinks {
-		return conflict("too_many_links", "%d links are valid: revoke one first", MaxSituationLinks)
-	}
-	// Stable, so that all nodes delete the same ones.
-	slices.SortStableFunc(ended, func(a, b SituationLink) int { return cmp.Compare(b.Ended(c.at()), a.Ended(c.at())) })
-	for _, l := range ended[min(len(ended), MaxSituationLinks):] {
-		c.Delete(tSituationLink.Named(string(l.Hash)))
-	}
-	return nil
-}
-
-// revokeSituationLink ends a link for good. If it has already ended, it doesn't change.
-func (c *change) revokeSituationLink(x IDKey) error {
-	c.target = x.ID.String()
-	all := kv.List[SituationLink](c, tSituationLink.Key())
-	i := slices.IndexFunc(all, func(l SituationLink) bool { return l.ID == x.ID })
-	if i < 0 {
-		return missing("link_unknown", "there is no such link")
-	}
-	l := all[i]
-	c.target = l.Name
-	if l.Ended(c.asOf(l.At)) != 0 {
-		return nil
-	}
-	l.Revoked, l.RevokedBy = c.at(), c.cmd.By
-	c.Save(tSituationLink.Named(string(l.Hash)), l)
-	return nil
-}
-
 // SituationLinks lists the links, the newest first, including some that have ended.
 func (v *View) SituationLinks() ([]SituationLink, error) {
-	all, err := all[SituationLink](v, tSituationLink.Key())
+	all, err := all[SituationLink](v, table.SituationLink.Key())
 	slices.SortFunc(all, func(a, b SituationLink) int { return cmp.Compare(b.At, a.At) })
 	return all, err
 }
 
 // SituationLink returns the link whose secret has this hash.
 func (v *View) SituationLink(hash []byte) (SituationLink, error) {
-	return one[SituationLink](v, tSituationLink.Named(string(hash)), "link_unknown", "link")
+	return one[SituationLink](v, table.SituationLink.Named(string(hash)), "link_unknown", "link")
 }

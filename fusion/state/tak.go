@@ -1,33 +1,14 @@
 package state
 
 import (
-	"crypto/sha256"
+	"fmt"
+	"reflect"
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/table"
 )
-
-// takSubject declares the devices that speak Cursor on Target.
-func takSubject() subject {
-	return subject{
-		commands: commands{
-			command.TAKAdd: onCommand[TAKDevice]{run: (*change).addTAKDevice, audit: "tak.add"},
-			command.TAKDraw: onCommand[TAKDrawing]{
-				run: (*change).drawByTAK, audit: "tak.draw", usesNew: TAKDrawing.usesNew, class: Holdable,
-			},
-			command.TAKTell: onCommand[ToldDrawing]{run: (*change).noteToldDrawing, class: FollowUp},
-			command.TAKShow: onCommand[TAKItemsChange]{
-				run: (*change).changeTAKItems, class: FollowUp,
-			},
-			command.TAKRevoke: onCommand[IDKey]{
-				run: (*change).revokeTAKDevice, audit: "tak.revoke", reserve: reserveShare,
-			},
-		},
-		events: events{"tak_device": eventOf[TAKDevice]},
-	}
-}
 
 // TAKDevice is an app or a program whose certificate names this ID. It belongs to a user or a partner, or is a feed.
 // Apply sets ID, Unit, By and At.
@@ -56,142 +37,18 @@ const (
 	MaxTAKFeeds   = 8
 )
 
-func (c *change) addTAKDevice(x TAKDevice) error {
-	d := TAKDevice{ID: c.cmd.ID, Name: x.Name, User: x.User, Partner: x.Partner, Feed: x.Feed, By: c.cmd.By, At: c.at()}
-	c.target = d.Name
-	if err := c.checkTAKDevice(d); err != nil {
-		return err
-	}
-	c.detail = d.User
-	if !d.Partner.IsZero() {
-		p, err := c.partner(d.Partner)
-		if err != nil {
-			return err
-		}
-		if p.Kind != PartnerAccount {
-			return bad("bad_tak_device", "a partner's site has its own devices")
-		}
-		d.Unit = c.highestFreeNumber()
-		name := fusion.Shorten(p.Name, MaxName/2) + " " + fusion.Shorten(d.Name, MaxName/2-1)
-		if err := c.storeUnit(Unit{Number: d.Unit, Name: name, Kind: GatewayUnit, Org: PartnerOrg}); err != nil {
-			return err
-		}
-		if len(x.Hash) == sha256.Size && !kv.Has(c, mumbleSecretKey(x.Hash)) {
-			d.Hash = x.Hash
-			c.Save(mumbleSecretKey(d.Hash), d.ID)
-		}
-		c.detail = p.Name
-	}
-	c.target, c.madeObject = d.Name, true
-	c.Save(tTAK.OfID(d.ID), d)
-	d.Hash = nil
-	c.emit("tak_device", d.ID.String(), d)
-	return nil
-}
-
-func (c *change) checkTAKDevice(d TAKDevice) error {
-	hasUser, hasPartner := d.User != "", !d.Partner.IsZero()
-	if (hasUser && hasPartner) || d.Feed == (hasUser || hasPartner) {
-		return bad("bad_tak_device", "a device belongs to a user or to a partner, or is a feed")
-	}
-	if hasUser {
-		if u, err := c.user(d.User); err != nil {
-			return err
-		} else if u.Disabled {
-			return conflict("user_disabled", "user %s is disabled", d.User)
-		}
-	}
-	all := kv.List[TAKDevice](c, tTAK.Key())
-	total := len(all)
-	siblings := slices.DeleteFunc(all, func(o TAKDevice) bool { return o.User != d.User || o.Partner != d.Partner })
-	switch {
-	case total >= MaxTAKDevices, d.Feed && len(siblings) >= MaxTAKFeeds:
-		return conflict("too_many_tak_devices", "a site has at most %d devices and %d feeds", MaxTAKDevices, MaxTAKFeeds)
-	case slices.ContainsFunc(siblings, func(o TAKDevice) bool { return o.Name == d.Name }):
-		return conflict("tak_name_taken", "its owner has another device of this name")
-	}
-	return checkName("device's name", d.Name)
-}
-
-func (c *change) takDevice(id fusion.ID) (TAKDevice, error) {
-	d, there := kv.Get[TAKDevice](c, tTAK.OfID(id))
-	if !there {
-		return d, missing("tak_device_unknown", "there is no such device")
-	}
-	return d, nil
-}
-
-func (c *change) revokeTAKDevice(k IDKey) error {
-	d, err := c.takDevice(k.ID)
-	if err == nil {
-		c.dropTAKDevice(d)
-		c.target = d.Name
-	}
-	return err
-}
-
-// dropTAKDevice keeps a device's unit, revoked, so that its messages and its track keep their name.
-func (c *change) dropTAKDevice(d TAKDevice) {
-	if u, there := kv.Get[Unit](c, tUnit.Of(d.Unit)); there && u.Org == PartnerOrg {
-		target := c.target
-		u.Revoked = true
-		_ = c.storeUnit(u) // a revocation must not fail, and without its device nothing speaks for the unit
-		c.placeOpenAlerts(u.Number)
-		c.dropFix(u.Number)
-		c.target = target
-	}
-	if d.Hash != nil {
-		c.endMumbleSecret(d.Hash)
-	}
-	c.keepAsFormer(d)
-	c.Delete(tTAK.OfID(d.ID), toldDrawingsKey(d.ID), takItemsKey(d.ID))
-	c.emitDeleted("tak_device", d.ID.String())
-	c.leaveTombstone(d.ID)
-}
-
-func (c *change) dropTAKDevices(ends func(TAKDevice) bool) {
-	for _, d := range kv.List[TAKDevice](c, tTAK.Key()) {
-		if ends(d) {
-			c.dropTAKDevice(d)
-		}
-	}
-}
-
 // TAKDevices lists all devices.
-func (v *View) TAKDevices() ([]TAKDevice, error) { return all[TAKDevice](v, tTAK.Key()) }
+func (v *View) TAKDevices() ([]TAKDevice, error) { return all[TAKDevice](v, table.TAK.Key()) }
 
 // TAKDevice returns a device.
 func (v *View) TAKDevice(id fusion.ID) (TAKDevice, error) {
-	return one[TAKDevice](v, tTAK.OfID(id), "tak_device_unknown", "device")
+	return one[TAKDevice](v, table.TAK.OfID(id), "tak_device_unknown", "device")
 }
 
-func formerDevicesKey() kv.Key { return tAnnotation.Named("d") }
-
-// keepAsFormer lets an ending device's drawings stay with their groups, and its alert with its own team. It forgets
-// the former devices of which nothing is left.
-func (c *change) keepAsFormer(d TAKDevice) {
-	alerts := openAlerts(c)
-	isShown := func(sent SentDrawing) bool {
-		stored, _ := kv.Get[storedAnnotation](c, annotationKey(sent.Annotation))
-		return stored.Latest.Annotation.shown()
-	}
-	leavesSomething := func(d TAKDevice) bool {
-		return slices.ContainsFunc(d.Sent, isShown) ||
-			slices.ContainsFunc(alerts, func(a Alert) bool { return a.Unit == d.Unit })
-	}
-	for _, former := range kv.List[TAKDevice](c, formerDevicesKey()) {
-		if !leavesSomething(former) {
-			c.Delete(formerDevicesKey().ID(former.ID))
-		}
-	}
-	if u, _ := kv.Get[Unit](c, tUnit.Of(d.Unit)); leavesSomething(d) {
-		c.Save(formerDevicesKey().ID(d.ID),
-			TAKDevice{ID: d.ID, Name: u.Name, Partner: d.Partner, Unit: d.Unit, Sent: d.Sent, Originals: d.Originals})
-	}
-}
+func FormerDevicesKey() kv.Key { return table.Annotation.Named("d") }
 
 // FormerTAKDevices lists the ended devices that have left drawings or an alert. Each has the name of its unit.
-func (v *View) FormerTAKDevices() ([]TAKDevice, error) { return all[TAKDevice](v, formerDevicesKey()) }
+func (v *View) FormerTAKDevices() ([]TAKDevice, error) { return all[TAKDevice](v, FormerDevicesKey()) }
 
 // TAKItem is an alert or a drawing that a device was sent. ATAK keeps it until it is told to delete it, so any node
 // must be able to do that.
@@ -209,38 +66,145 @@ type TAKItemsChange struct {
 }
 
 // Limits of a device's items. The oldest are forgotten.
-const (
-	MaxTAKItemsChanged = 500
-	maxTAKItems        = 2 * MaxAnnotations
-)
+const MaxTAKItemsChanged = 500
 
-func takItemsKey(device fusion.ID) kv.Key { return tAnnotation.Named("s").ID(device) }
-
-func (c *change) changeTAKItems(x TAKItemsChange) error {
-	if _, err := c.takDevice(x.Device); err != nil {
-		return err
-	}
-	if len(x.Sent) > MaxTAKItemsChanged || len(x.Deleted) > MaxTAKItemsChanged {
-		return bad("bad_tak_items", "at most %d items are changed at once", MaxTAKItemsChanged)
-	}
-	changed := make(map[string]bool)
-	for _, uid := range x.Deleted {
-		changed[uid] = true
-	}
-	for _, item := range x.Sent {
-		if len(item.UID)+len(item.Type) > 2*MaxName {
-			return bad("bad_tak_items", "an item's uid is too long")
-		}
-		changed[item.UID] = true
-	}
-	items, _ := kv.Get[[]TAKItem](c, takItemsKey(x.Device))
-	items = append(slices.DeleteFunc(slices.Clone(items), func(old TAKItem) bool { return changed[old.UID] }), x.Sent...)
-	c.Save(takItemsKey(x.Device), items[max(0, len(items)-maxTAKItems):])
-	return nil
-}
+func TAKItemsKey(device fusion.ID) kv.Key { return table.Annotation.Named("s").ID(device) }
 
 // TAKItems lists the items that a device may have.
 func (v *View) TAKItems(device fusion.ID) ([]TAKItem, error) {
-	items, _, err := kv.Find[[]TAKItem](v.r, takItemsKey(device))
+	items, _, err := kv.Find[[]TAKItem](v.r, TAKItemsKey(device))
 	return items, err
+}
+
+// MaxTAKDrawings limits the annotations of one TAK device.
+const MaxTAKDrawings = 100
+
+// TAKDrawing sets a device's own annotation. A shape without points deletes it.
+type TAKDrawing struct {
+	Device fusion.ID       `json:"device"`
+	UID    string          `json:"uid"` // the device's name for it
+	Shape  AnnotationShape `json:"shape"`
+	Groups []fusion.Number `json:"groups,omitempty"` // to which it is sent
+	Real   bool            `json:"real,omitempty"`   // its words say that this is no exercise
+	// Addressed keeps this change from the groups of earlier changes, since the user has chosen whom it is for.
+	Addressed bool            `json:"addressed,omitempty"`
+	People    []fusion.Number `json:"people,omitempty"` // to whom it is sent
+}
+
+// SentDrawing is an annotation that a device has sent to groups, or to its own team of a partner. Partners see it as the
+// device has drawn it, since a dispatcher who changes it doesn't mean them. Groups may have different versions.
+type SentDrawing struct {
+	Annotation fusion.ID       `json:"annotation"`
+	Shape      AnnotationShape `json:"shape"`
+	To         []GroupSince    `json:"to"`
+}
+
+// maxSentVersions limits the versions of one drawing. The groups of an older one lose the drawing.
+const maxSentVersions = 4
+
+// Send notes a drawing's shape and further groups, and forgets the drawings that are gone. It reports whether a group
+// has lost the drawing to a limit.
+func (d *TAKDevice) Send(x TAKDrawing, at Millis, maxGroups int) (cut bool) {
+	sent := SentDrawing{Annotation: x.Annotation(), Shape: x.Shape}
+	var others, versions []SentDrawing
+	for _, old := range d.Sent {
+		if old.Annotation != sent.Annotation {
+			if slices.Contains(d.Drawings, old.Annotation) {
+				others = append(others, old)
+			}
+			continue
+		}
+		old.To = slices.DeleteFunc(old.To, func(g GroupSince) bool { return slices.Contains(x.Groups, g.Group) })
+		if !x.Addressed || reflect.DeepEqual(old.Shape, x.Shape) {
+			sent.To = append(sent.To, old.To...)
+		} else if len(old.To) > 0 {
+			versions = append(versions, old)
+		}
+	}
+	d.Sent = append(others, versions[max(0, len(versions)+1-maxSentVersions):]...)
+	for _, n := range x.Groups {
+		sent.To = append(sent.To, GroupSince{Group: n, At: at})
+	}
+	cut = len(versions) >= maxSentVersions || len(sent.To) > maxGroups
+	if sent.To = sent.To[max(0, len(sent.To)-maxGroups):]; len(sent.To) > 0 || !d.Partner.IsZero() {
+		d.Sent = append(d.Sent, sent)
+	}
+	return cut
+}
+
+// Annotation returns the annotation's ID. It depends on the device, so no device can change another's.
+func (x TAKDrawing) Annotation() fusion.ID { return x.Device.Derive("drawing " + x.UID) }
+
+// OriginalDrawing is a drawing as its device last sent it. Where the map differs, a dispatcher has corrected it.
+type OriginalDrawing struct {
+	Annotation fusion.ID `json:"annotation"`
+	Text       string    `json:"text,omitempty"`
+	Colour     string    `json:"colour,omitempty"`
+	Place      fusion.ID `json:"place"`            // a digest of its points
+	Marked     bool      `json:"marked,omitempty"` // the end of its exercise deletes it
+}
+
+func DigestOfPlace(s AnnotationShape) fusion.ID {
+	return fusion.ID{}.Derive(fmt.Sprintf("%.5f", s.Points))
+}
+
+// Differs reports whether a shape has another name or place.
+func (o OriginalDrawing) Differs(s AnnotationShape) bool {
+	return o.Text != s.Text || o.Place != DigestOfPlace(s)
+}
+
+// Original returns the device's own version of an annotation, also after somebody else has deleted that.
+func (d TAKDevice) Original(annotation fusion.ID) (OriginalDrawing, bool) {
+	i := slices.IndexFunc(d.Originals, func(o OriginalDrawing) bool { return o.Annotation == annotation })
+	if i < 0 {
+		return OriginalDrawing{}, false
+	}
+	return d.Originals[i], true
+}
+
+// IsCorrected reports whether an annotation is the device's, and has a name or a place from somebody else.
+func (d TAKDevice) IsCorrected(a Annotation) bool {
+	o, isOwn := d.Original(a.ID)
+	return isOwn && a.Shown() && o.Differs(a.AnnotationShape)
+}
+
+// ToldDrawing says who has got a message about a device's drawing, so that they get another when it no longer holds.
+// It outlives the device's connections, and a dispatcher's deletion of the drawing.
+type ToldDrawing struct {
+	Device     fusion.ID       `json:"device"`
+	Annotation fusion.ID       `json:"annotation"`
+	Casevac    bool            `json:"casevac,omitempty"` // it asks to evacuate casualties
+	Readers    []DrawingReader `json:"readers"`           // none: the drawing is forgotten
+}
+
+// DrawingReader is the duty room, a group or a person, with the version of a drawing that they were last told of.
+type DrawingReader struct {
+	Group  fusion.Number `json:"group,omitempty"`
+	Person fusion.Number `json:"person,omitempty"`
+	Name   string        `json:"name"`             // of the drawing
+	Words  fusion.ID     `json:"words"`            // a digest of its name and remarks
+	Place  fusion.ID     `json:"place"`            // a digest of its points
+	Marked bool          `json:"marked,omitempty"` // the message had an exercise's mark
+	Moves  int           `json:"moves,omitempty"`  // the messages in a row that told only of a new place
+	At     Millis        `json:"at,omitempty"`     // Apply sets it if it is 0
+}
+
+func ToldDrawingsKey(device fusion.ID) kv.Key { return table.Annotation.Named("w").ID(device) }
+func ToldGroupKey(group fusion.Number) kv.Key { return table.Annotation.Named("g").Number(group) }
+
+func ToldDrawings(r kv.Source, device fusion.ID) []ToldDrawing {
+	hasEnded := func(x DrawingReader) bool {
+		first, there := kv.Get[Millis](r, ToldGroupKey(x.Group))
+		return x.Group != 0 && (!there || x.At < first)
+	}
+	list, _ := kv.Get[[]ToldDrawing](r, ToldDrawingsKey(device))
+	for i := range list {
+		list[i].Readers = slices.DeleteFunc(list[i].Readers, hasEnded)
+	}
+	return list
+}
+
+// ToldDrawings lists what a device has told of its drawings, the latest first.
+func (v *View) ToldDrawings(device fusion.ID) ([]ToldDrawing, error) {
+	return kv.Ask(v.r, func(r kv.Source) []ToldDrawing { return ToldDrawings(r, device) })
 }

@@ -2,53 +2,14 @@ package state
 
 import (
 	"cmp"
-	"fmt"
+	"math"
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/relay/op"
-	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/refuse"
+	"github.com/guantong-net/guantong/fusion/state/table"
 )
-
-// timelineSubject declares the timelines of reviews (复盘), their marks, and what sites below add to them.
-func timelineSubject() subject {
-	return subject{
-		commands: commands{
-			command.TimelineSet: onCommand[Timeline]{
-				run: (*change).setTimeline, audit: "timeline.set",
-			},
-			command.TimelineDrop: onCommand[IDKey]{
-				run: (*change).dropTimeline, audit: "timeline.drop",
-			},
-			command.TimelineMarkAdd: onCommand[TimelineMark]{
-				run: (*change).addTimelineMark, audit: "timeline.mark",
-			},
-			command.TimelineMarkDrop: onCommand[TimelineMark]{
-				run: (*change).dropTimelineMark, audit: "timeline.unmark",
-			},
-			command.TimelineGather: onCommand[GatherRequest]{
-				run: (*change).gatherTimeline, audit: "timeline.gather",
-			},
-			command.TimelineClockSet: onCommand[ClockCorrection]{
-				run: (*change).correctClock, audit: "timeline.clock",
-			},
-			command.TimelineAnswer: onCommand[TimelineAnswer]{
-				run:   (*change).answerTimeline,
-				files: func(x TimelineAnswer) []string { return hashesOf(x.files()) },
-			},
-		},
-		ops: ops{
-			op.ClockAsked:    onOp[clockProbe]{thin: op.Later, fromSite: (*change).takeClockQuestion},
-			op.ClockTold:     onOp[clockProbe]{thin: op.Later, fromSite: (*change).takeClockAnswer},
-			op.TimelineAsked: onOp[TimelineQuestion]{thin: op.Later, fromSite: (*change).takeTimelineQuestion},
-			op.TimelineSent: onOp[TimelineAnswer]{
-				thin: op.Later, fromSite: (*change).takeTimeline, files: TimelineAnswer.files,
-			},
-		},
-		retention: expiry{run: (*change).retainTimelines, due: timelinesAreDue},
-	}
-}
 
 // Timeline names the span of time that a review looks at. Its items are read from the record when they are needed.
 type Timeline struct {
@@ -90,111 +51,24 @@ const (
 	MaxTimelineSpan  = Millis(92 * 24 * 3600e3)
 )
 
-func timelinesKey() kv.Key                 { return tTimeline.Named("t") }
-func timelineMarksKey(id fusion.ID) kv.Key { return tTimeline.Named("m").ID(id) }
-
-func (c *change) timeline(id fusion.ID) (Timeline, error) {
-	t, there := kv.Get[Timeline](c, timelinesKey().ID(id))
-	if c.target = t.Title; !there {
-		return t, missing("timeline_unknown", "there is no such timeline")
-	}
-	return t, nil
-}
-
-func checkTimelineSpan(from, to Millis) error {
-	if from <= 0 || !isDate(from) || (to != 0 && (to <= from || to-from > MaxTimelineSpan)) {
-		return bad("bad_timeline_span", "a timeline ends after it begins, and lasts at most 92 days")
-	}
-	return nil
-}
-
-// setTimeline makes a timeline, or changes the title and span of the one that x names.
-func (c *change) setTimeline(x Timeline) error {
-	c.target = x.Title
-	if err := cmp.Or(checkName("timeline's title", x.Title), checkTimelineSpan(x.From, x.To)); err != nil {
-		return err
-	}
-	if !x.ID.IsZero() {
-		old, err := c.timeline(x.ID)
-		if err == nil {
-			old.Title, old.From, old.To = x.Title, x.From, x.To
-			c.Save(timelinesKey().ID(old.ID), old)
-		}
-		return err
-	}
-	kinds := []TimelineSubject{IncidentTimeline, ResponseTimeline, ExerciseTimeline, PeriodTimeline}
-	if !slices.Contains(kinds, x.Kind) || x.About.IsZero() != (x.Kind == PeriodTimeline) {
-		return bad("bad_timeline", "a timeline is about an incident, a response or an exercise, or is a period")
-	}
-	if len(kv.Keys(c, timelinesKey(), MaxTimelines)) >= MaxTimelines {
-		return conflict("too_many_timelines", "there are at most %d timelines; delete an old one", MaxTimelines)
-	}
-	x.ID, x.By, x.At = c.cmd.ID, c.cmd.By, c.at()
-	c.madeObject = true
-	c.Save(timelinesKey().ID(x.ID), x)
-	return nil
-}
-
-// dropTimeline deletes a timeline with its marks. Gathered copies may be too many for one command, so the first
-// commands only delete some of those.
-func (c *change) dropTimeline(k IDKey) error {
-	if _, err := c.timeline(k.ID); err != nil {
-		return err
-	}
-	for _, g := range kv.List[Gathering](c, gatheringsKey(k.ID)) {
-		if !c.Roomy() {
-			return nil
-		}
-		c.releaseParts(g.Copy.TimelineAnswer, k.ID)
-		c.Delete(gatheringsKey(k.ID).Site(g.Site))
-	}
-	c.Delete(append(kv.Keys(c, timelineMarksKey(k.ID), noLimit), timelinesKey().ID(k.ID), oldestCopyKey(k.ID))...)
-	c.leaveTombstone(k.ID)
-	return nil
-}
-
-func (c *change) addTimelineMark(m TimelineMark) error {
-	t, err := c.timeline(m.Timeline)
-	switch err = cmp.Or(err, checkText(m.Text)); {
-	case err != nil:
-		return err
-	case blank(m.Text) || m.At < t.From || !isDate(m.At):
-		return bad("bad_timeline_mark", "a mark has a text, and a time within its timeline")
-	case len(kv.Keys(c, timelineMarksKey(t.ID), MaxTimelineMarks)) >= MaxTimelineMarks:
-		return conflict("too_many_marks", "a timeline has at most %d marks", MaxTimelineMarks)
-	}
-	m.ID, m.By, m.Written = c.cmd.ID, c.cmd.By, c.at()
-	c.Save(timelineMarksKey(t.ID).ID(m.ID), m)
-	return nil
-}
-
-func (c *change) dropTimelineMark(k TimelineMark) error {
-	if _, err := c.timeline(k.Timeline); err != nil {
-		return err
-	}
-	key := timelineMarksKey(k.Timeline).ID(k.ID)
-	if m, there := kv.Get[TimelineMark](c, key); there && m.By != c.cmd.By {
-		return fusion.E(fusion.NotAllowed, "mark_not_yours", "only its writer deletes a mark")
-	}
-	c.Delete(key)
-	return nil
-}
+func TimelinesKey() kv.Key                 { return table.Timeline.Named("t") }
+func TimelineMarksKey(id fusion.ID) kv.Key { return table.Timeline.Named("m").ID(id) }
 
 // Timelines lists the timelines, the one that begins last first.
 func (v *View) Timelines() ([]Timeline, error) {
-	list, err := all[Timeline](v, timelinesKey())
+	list, err := all[Timeline](v, TimelinesKey())
 	slices.SortStableFunc(list, func(a, b Timeline) int { return cmp.Compare(b.From, a.From) })
 	return list, err
 }
 
 // Timeline returns a timeline.
 func (v *View) Timeline(id fusion.ID) (Timeline, error) {
-	return one[Timeline](v, timelinesKey().ID(id), "timeline_unknown", "timeline")
+	return one[Timeline](v, TimelinesKey().ID(id), "timeline_unknown", "timeline")
 }
 
 // TimelineMarks lists a timeline's marks by their moments.
 func (v *View) TimelineMarks(timeline fusion.ID) ([]TimelineMark, error) {
-	list, err := all[TimelineMark](v, timelineMarksKey(timeline))
+	list, err := all[TimelineMark](v, TimelineMarksKey(timeline))
 	slices.SortStableFunc(list, func(a, b TimelineMark) int { return cmp.Compare(a.At, b.At) })
 	return list, err
 }
@@ -215,8 +89,8 @@ type EnteredClock struct {
 	At    Millis `cbor:"3,keyasint"`
 }
 
-// aheadBy returns the correction that counts: the entered one, and else the measured one.
-func (g Gathering) aheadBy(measured ClockBounds) Millis {
+// AheadBy returns the correction that counts: the entered one, and else the measured one.
+func (g Gathering) AheadBy(measured ClockBounds) Millis {
 	if g.Entered != nil {
 		return g.Entered.Ahead
 	}
@@ -224,25 +98,199 @@ func (g Gathering) aheadBy(measured ClockBounds) Millis {
 }
 
 // CopyAhead returns by how much the times of the copy are ahead of ours.
-func (g Gathering) CopyAhead() Millis { return g.aheadBy(g.Copy.Clock) }
+func (g Gathering) CopyAhead() Millis { return g.AheadBy(g.Copy.Clock) }
 
-func (c *change) correctClock(x ClockCorrection) error {
-	t, err := c.timeline(x.Timeline)
-	if err != nil {
-		return err
+// This is the side of the site that is asked for its timeline. A job packs the answer, since Apply writes no files.
+
+// TimelineQuestion asks a site below for what happened there.
+type TimelineQuestion struct {
+	Timeline fusion.ID `cbor:"1,keyasint"`
+	Request  fusion.ID `cbor:"2,keyasint"`
+	From     Millis    `cbor:"3,keyasint"`
+	To       Millis    `cbor:"4,keyasint"`
+	Media    bool      `cbor:"5,keyasint,omitempty"`
+	By       string    `cbor:"6,keyasint"`
+}
+
+// TimelineAnswer names the files that hold a site's timeline. They travel like attachments.
+type TimelineAnswer struct {
+	Timeline fusion.ID      `cbor:"1,keyasint"`
+	Request  fusion.ID      `cbor:"2,keyasint"`
+	Asker    fusion.Site    `cbor:"3,keyasint"`
+	Parts    []TimelinePart `cbor:"4,keyasint,omitempty"` // in order of time
+	Gaps     []TimelineGap  `cbor:"5,keyasint,omitempty"`
+	Failure  string         `cbor:"6,keyasint,omitempty"` // a reason; then there are no parts
+}
+
+// TimelinePart is a file with all items of [From, To).
+type TimelinePart struct {
+	From Millis `cbor:"1,keyasint"`
+	To   Millis `cbor:"2,keyasint"`
+	Hash string `cbor:"3,keyasint"`
+	Size int64  `cbor:"4,keyasint"`
+}
+
+// TimelineGap is a span in which a timeline lacks something of a site.
+type TimelineGap struct {
+	Reason string `json:"reason" cbor:"1,keyasint"` // why something is missing
+	From   Millis `json:"from" cbor:"2,keyasint"`   // its beginning
+	To     Millis `json:"to" cbor:"3,keyasint"`     // its end
+}
+
+// OwedTimeline is the latest question of a site above about one of its timelines.
+type OwedTimeline struct {
+	Asker    fusion.Site      `cbor:"1,keyasint"`
+	Question TimelineQuestion `cbor:"2,keyasint"`
+	Came     Millis           `cbor:"3,keyasint"`
+	Answer   *TimelineAnswer  `cbor:"4,keyasint,omitempty"` // its files are kept for the asker to fetch
+}
+
+// Limits of answers.
+const MaxTimelineParts = 400
+
+func OwedTimelinesKey() kv.Key { return table.Timeline.Named("o") }
+
+// Attachment describes the part as a stored file.
+func (p TimelinePart) Attachment() Attachment {
+	return Attachment{Hash: p.Hash, Name: "timeline.zip", Type: "application/zip", Size: p.Size}
+}
+
+// OwedTimelines lists the questions of the sites above, answered or not.
+func (v *View) OwedTimelines() ([]OwedTimeline, error) {
+	return all[OwedTimeline](v, OwedTimelinesKey())
+}
+
+// This is the side of the site that gathers. It first compares clocks, so that it can ask for the right span.
+
+// GatherRequest asks sites below for their part of a timeline.
+type GatherRequest struct {
+	Timeline fusion.ID     `json:"timeline"`
+	Sites    []fusion.Site `json:"sites"`
+	From     Millis        `json:"from"`
+	To       Millis        `json:"to"`
+	Media    bool          `json:"media,omitempty"` // with recordings of speech, and attachments
+}
+
+// Gathering is what one site below was asked for a timeline, and what it has sent.
+type Gathering struct {
+	Site     fusion.Site      `cbor:"1,keyasint"`
+	Asked    Millis           `cbor:"2,keyasint"`
+	Question TimelineQuestion `cbor:"3,keyasint"` // the latest one, by our clock
+	Clock    ClockBounds      `cbor:"4,keyasint"`
+	Probes   int              `cbor:"5,keyasint,omitempty"` // that were answered
+	Answered bool             `cbor:"6,keyasint,omitempty"`
+	Failure  string           `cbor:"7,keyasint,omitempty"` // why the site couldn't answer the latest question
+	// Copy stays while a later question is open or has failed.
+	Copy TimelineCopy `cbor:"8,keyasint"`
+	// Dropped says why the copy is gone: CopyExpired or CopyErased.
+	Dropped string        `cbor:"9,keyasint,omitempty"`
+	Entered *EnteredClock `cbor:"10,keyasint,omitempty"`
+}
+
+// TimelineCopy is another site's answer. Its times are those of that site's clock.
+type TimelineCopy struct {
+	TimelineAnswer `cbor:"1,keyasint"`
+	Clock          ClockBounds `cbor:"2,keyasint"`
+	Came           Millis      `cbor:"3,keyasint"`
+	Media          bool        `cbor:"4,keyasint,omitempty"`
+	From           Millis      `cbor:"5,keyasint,omitempty"` // as it was asked for, by our clock
+}
+
+// ClockBounds says by how much another site's clock is ahead of ours, at least and at most.
+type ClockBounds struct {
+	Least Millis `cbor:"1,keyasint"`
+	Most  Millis `cbor:"2,keyasint"`
+}
+
+// Ahead returns the best estimate. Clocks that may agree are taken to, since most follow a time server.
+func (b ClockBounds) Ahead() Millis {
+	if b.Least <= 0 && b.Most >= 0 {
+		return 0
 	}
-	g, there := c.gathering(t.ID, x.Site)
-	if !there {
-		return missing("site_not_gathered", "site %d wasn't gathered for this timeline; gather it first", x.Site)
+	return (b.Least + b.Most) / 2
+}
+
+// Doubt returns how wrong Ahead can be.
+func (b ClockBounds) Doubt() Millis { return max(b.Most-b.Ahead(), b.Ahead()-b.Least) }
+
+const (
+	// MaxGathered limits the sites of one timeline, since each page of it reads from all.
+	MaxGathered = 256
+	// MaxGatheredAtOnce limits the sites of one command.
+	MaxGatheredAtOnce = 64
+)
+
+func GatheringsKey(timeline fusion.ID) kv.Key { return table.Timeline.Named("g").ID(timeline) }
+
+// ErrTooManyGathered is the refusal of more than MaxGathered sites.
+func ErrTooManyGathered() error {
+	return refuse.Conflict("too_many_gathered", "a timeline gathers at most %d sites", MaxGathered)
+}
+
+// Gatherings lists the sites that were asked for a timeline, by number.
+func (v *View) Gatherings(timeline fusion.ID) ([]Gathering, error) {
+	return kv.Ask(v.r, func(r kv.Source) []Gathering {
+		list := kv.List[Gathering](r, GatheringsKey(timeline))
+		if kv.Any(r, ErasuresKey()) {
+			for i, g := range list {
+				list[i], _ = g.AfterErasure(ErasedAt(r, g.Site))
+			}
+		}
+		return list
+	})
+}
+
+// A gathered copy is a set of files that can't be edited, so retention and erasure drop it whole.
+
+// The reasons why a copy was dropped.
+const (
+	CopyExpired = "copy_expired"
+	CopyErased  = "copy_erased"
+)
+
+// copyGrace lets a review read and export what a site below keeps for longer than we do.
+const copyGrace = Millis(7 * 24 * 3600e3)
+
+// CopyCutOff returns the time before which a copy has something that this site no longer keeps.
+func CopyCutOff(r kv.Source, x ExpireChange, media bool) Millis {
+	cutOff := max(x.Messages, TrackPolicyOf(r).CutOff(x.Now))
+	if media {
+		return max(cutOff, x.Recordings)
 	}
-	if theirs := t.From + x.Ahead; theirs <= 0 || !isDate(theirs) {
-		return bad("bad_clock_correction", "no clock can be wrong by %d ms", x.Ahead)
+	return cutOff
+}
+
+// Begins returns the copy's start by our clock, or the latest time if there is no copy.
+func (x TimelineCopy) Begins() Millis {
+	if len(x.Parts) == 0 {
+		return math.MaxInt64
 	}
-	g.Entered = &EnteredClock{Ahead: x.Ahead, By: c.cmd.By, At: c.at()}
-	c.detail = fmt.Sprintf("site %d: %+.3f s", x.Site, float64(x.Ahead)/1000)
-	if x.Measured {
-		g.Entered, c.detail = nil, fmt.Sprintf("site %d: as measured", x.Site)
+	return cmp.Or(x.From, x.Parts[0].From-x.Clock.Ahead())
+}
+
+func (x TimelineCopy) Expired(r kv.Source, e ExpireChange) bool {
+	return x.Came < e.Now-copyGrace && x.Begins() < CopyCutOff(r, e, x.Media)
+}
+
+// An erasure hides gathered copies at once. Retention deletes them, since they may be too many for one command.
+
+// ErasuresKey has by site when a person was last erased there, until retention has deleted the copies.
+func ErasuresKey() kv.Key { return table.Timeline.Named("e") }
+
+// ErasedAt returns the time of an erasure at a site or here that retention hasn't carried out yet, or 0.
+func ErasedAt(r kv.Source, site fusion.Site) Millis {
+	self, _ := kv.Get[Site](r, table.Site.Key())
+	here, _ := kv.Get[Millis](r, ErasuresKey().Site(self.Number))
+	there, _ := kv.Get[Millis](r, ErasuresKey().Site(site))
+	return max(here, there)
+}
+
+// AfterErasure returns a gathering without what was asked for up to an erasure, and whether that differs.
+func (g Gathering) AfterErasure(at Millis) (Gathering, bool) {
+	hasCopy, askedBefore := len(g.Copy.Parts) > 0, g.Asked <= at
+	if (hasCopy && g.Copy.Came <= at) || (askedBefore && (hasCopy || !g.Answered)) {
+		g.Copy, g.Dropped, g.Answered = TimelineCopy{}, CopyErased, g.Answered || askedBefore
+		return g, true
 	}
-	c.Save(gatheringsKey(t.ID).Site(g.Site), g)
-	return nil
+	return g, false
 }

@@ -1,29 +1,17 @@
 package state
 
 import (
-	"fmt"
+	"cmp"
 	"math"
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// trackSubject declares where units were (轨迹).
-func trackSubject() subject {
-	return subject{
-		commands: commands{
-			command.TrackPolicySet: onCommand[TrackPolicy]{
-				run: (*change).setTrackPolicy, audit: "site.tracks",
-			},
-		},
-		retention: expiry{run: (*change).retainTracks, due: tracksAreDue},
-	}
-}
-
-// storedPoint is a unit's newest fix in one step of time. Its keys are numbers, since there are millions.
-type storedPoint struct {
+// StoredPoint is a unit's newest fix in one step of time. Its keys are numbers, since there are millions.
+type StoredPoint struct {
 	Lat      float64 `cbor:"1,keyasint"`
 	Lon      float64 `cbor:"2,keyasint"`
 	Accuracy float64 `cbor:"3,keyasint,omitempty"`
@@ -33,84 +21,35 @@ type storedPoint struct {
 	Exercise string  `cbor:"7,keyasint,omitempty"`
 }
 
-// trackTier is a degree of thinning. Points move to the next one as they age.
-type trackTier byte
+// TrackTier is a degree of thinning. Points move to the next one as they age.
+type TrackTier byte
 
 const (
-	fineTier trackTier = iota
+	FineTier TrackTier = iota
 	minuteTier
-	coarseTier
-	trackTiers
+	CoarseTier
+	TrackTiers
 )
 
-func (t trackTier) step() Millis     { return [trackTiers]Millis{10e3, 60e3, trackGap}[t] }
-func (t trackTier) index() kv.Key    { return append(tTrackTime.Key(), '0'+byte(t)) }
-func (t trackTier) countKey() kv.Key { return append(tTrack.Named("n"), byte(t)) }
+func (t TrackTier) step() Millis     { return [TrackTiers]Millis{10e3, 60e3, trackGap}[t] }
+func (t TrackTier) Index() kv.Key    { return append(table.TrackTime.Key(), '0'+byte(t)) }
+func (t TrackTier) CountKey() kv.Key { return append(table.Track.Named("n"), byte(t)) }
 
-func (t trackTier) points(unit fusion.Number) kv.Key { return append(trackKey(unit), byte(t)) }
+func (t TrackTier) Points(unit fusion.Number) kv.Key { return append(TrackKey(unit), byte(t)) }
 
-func (t trackTier) pointKey(unit fusion.Number, at Millis) kv.Key {
-	return t.points(unit).Time(int64(at - at%t.step()))
+func (t TrackTier) PointKey(unit fusion.Number, at Millis) kv.Key {
+	return t.Points(unit).Time(int64(at - at%t.step()))
 }
 
-func (t trackTier) indexKey(unit fusion.Number, at Millis) kv.Key {
-	return t.index().Time(int64(at)).Number(unit)
+func (t TrackTier) IndexKey(unit fusion.Number, at Millis) kv.Key {
+	return t.Index().Time(int64(at)).Number(unit)
 }
 
-func splitTrackIndex(k kv.Key) (unit fusion.Number, at Millis) {
+func SplitTrackIndex(k kv.Key) (unit fusion.Number, at Millis) {
 	return k.LastNumber(), Millis(k[:len(k)-4].LastU64())
 }
 
-func trackKey(unit fusion.Number) kv.Key { return tTrack.Named("p").Number(unit) }
-
-// extendTrack adds a fix, however late it comes. It scans nothing, since one command may bring MaxFixes.
-func (c *change) extendTrack(f Fix) {
-	if trackErased(c, f.Unit) || f.At <= trackPolicyOf(c).cutOff(c.at()) {
-		return
-	}
-	c.putPoint(fineTier, f.Unit, storedPoint{
-		Lat: f.Lat, Lon: f.Lon, Accuracy: f.Accuracy, At: f.At, Delay: c.at() - f.At, Exercise: f.Exercise,
-	})
-}
-
-// extendOwnTrack leaves out people who have declined to send their location, unless they call for help.
-func (c *change) extendOwnTrack(f Fix) {
-	declined := slices.ContainsFunc(usersOfUnit(c, f.Unit), func(u User) bool {
-		l, _ := kv.Get[Login](c, tLogin.Named(u.Name))
-		return l.Consent != nil && !l.Consent.Location
-	})
-	if !declined || hasOpenAlert(c, f.Unit) {
-		c.extendTrack(f)
-	}
-}
-
-func (c *change) putPoint(t trackTier, unit fusion.Number, p storedPoint) {
-	key := t.pointKey(unit, p.At)
-	if old, there := kv.Get[storedPoint](c, key); there {
-		first := min(old.At-old.Covers, p.At-p.Covers)
-		if old.At >= p.At {
-			p = old
-		}
-		if p.Covers = p.At - first; p == old {
-			return
-		}
-		c.Delete(t.indexKey(unit, old.At))
-	} else {
-		c.countPoints(t, 1)
-	}
-	c.Save(key, p)
-	c.Set(t.indexKey(unit, p.At), kv.Present)
-}
-
-func (c *change) dropPoint(t trackTier, unit fusion.Number, at Millis) {
-	c.Delete(t.pointKey(unit, at), t.indexKey(unit, at))
-	c.countPoints(t, -1)
-}
-
-func (c *change) countPoints(t trackTier, more int) {
-	n, _ := kv.Get[int](c, t.countKey())
-	c.Save(t.countKey(), n+more)
-}
+func TrackKey(unit fusion.Number) kv.Key { return table.Track.Named("p").Number(unit) }
 
 // TrackPolicy says how long a site keeps tracks.
 type TrackPolicy struct {
@@ -119,128 +58,194 @@ type TrackPolicy struct {
 	Revision uint64 `json:"revision"` // rises with each change
 }
 
-const trackDay = Millis(24 * 3600e3)
+const TrackDay = Millis(24 * 3600e3)
 
-func trackPolicyKey() kv.Key { return tTrack.Named("r") }
+func TrackPolicyKey() kv.Key { return table.Track.Named("r") }
 
-func trackPolicyOf(r kv.Source) TrackPolicy {
-	if p, there := kv.Get[TrackPolicy](r, trackPolicyKey()); there {
+func TrackPolicyOf(r kv.Source) TrackPolicy {
+	if p, there := kv.Get[TrackPolicy](r, TrackPolicyKey()); there {
 		return p
 	}
 	return TrackPolicy{Days: 90, Points: 3e6}
 }
 
-// cutOff returns the time up to which no point is kept.
-func (p TrackPolicy) cutOff(now Millis) Millis {
+// CutOff returns the time up to which no point is kept.
+func (p TrackPolicy) CutOff(now Millis) Millis {
 	if p.Days == 0 {
 		return math.MaxInt64
 	}
-	return now - Millis(p.Days)*trackDay
-}
-
-// tierCutOff returns the time up to which points leave a tier.
-func (p TrackPolicy) tierCutOff(t trackTier, now Millis) Millis {
-	days := [trackTiers]int{2, 30, p.Days}[t]
-	return max(p.cutOff(now), now-Millis(days)*trackDay)
-}
-
-func (c *change) setTrackPolicy(p TrackPolicy) error {
-	old, there := kv.Get[TrackPolicy](c, trackPolicyKey())
-	if err := c.checkRevision(there, old.Revision, p.Revision, "policy for tracks"); err != nil {
-		return err
-	}
-	if p.Days < 0 || p.Days > 3650 || p.Points < 3000 || p.Points > 300e6 {
-		return bad("bad_track_policy", "tracks are kept for 0 to 3,650 days, with 3,000 to 300 million points")
-	}
-	p.Revision, c.detail = old.Revision+1, fmt.Sprintf("%d 天，%d 点", p.Days, p.Points)
-	c.Save(trackPolicyKey(), p)
-	return nil
+	return now - Millis(p.Days)*TrackDay
 }
 
 // TrackPolicy returns the policy in force.
-func (v *View) TrackPolicy() (TrackPolicy, error) { return kv.Ask(v.r, trackPolicyOf) }
+func (v *View) TrackPolicy() (TrackPolicy, error) { return kv.Ask(v.r, TrackPolicyOf) }
 
-func erasedTracksKey() kv.Key { return tTrack.Named("e") }
+func ErasedTracksKey() kv.Key { return table.Track.Named("e") }
 
-func trackErased(r kv.Source, unit fusion.Number) bool {
-	return kv.Has(r, erasedTracksKey().Number(unit))
+func TrackErased(r kv.Source, unit fusion.Number) bool {
+	return kv.Has(r, ErasedTracksKey().Number(unit))
 }
 
-// eraseTrack hides a track at once. Retention deletes it, since it may be too long for one command.
-func (c *change) eraseTrack(unit fusion.Number) {
-	if kv.Any(c, trackKey(unit)) {
-		c.Set(erasedTracksKey().Number(unit), kv.Present)
+// trackGap is the longest silence that isn't a gap in a track.
+const trackGap = Millis(10 * 60e3)
+
+// TrackPoint says where a unit was.
+type TrackPoint struct {
+	Fix
+	Learned Millis `json:"learned"` // when this site learned of it
+	// Gap marks a point that follows more than 10 minutes without a fix. Only one unit's track has it.
+	Gap bool `json:"gap,omitempty"`
+}
+
+// TrackSpan selects points in the order of their times, then of their units.
+type TrackSpan struct {
+	From, To Millis        // To is excluded; 0: no end
+	FromUnit fusion.Number // at the time From, lower numbers are left out
+	Limit    int
+}
+
+func (s TrackSpan) endsBy(at Millis) bool { return s.To != 0 && at >= s.To }
+
+type unitPoint struct {
+	StoredPoint
+	unit fusion.Number
+}
+
+func (p unitPoint) shown() TrackPoint {
+	f := Fix{Unit: p.unit, Lat: p.Lat, Lon: p.Lon, Accuracy: p.Accuracy, At: p.At, Exercise: p.Exercise}
+	return TrackPoint{Fix: f, Learned: p.At + p.Delay}
+}
+
+// firstPoints joins the points of all tiers. A fix that came again after thinning is in two of them.
+func firstPoints(list []unitPoint, limit int) []unitPoint {
+	slices.SortFunc(list, func(a, b unitPoint) int {
+		return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.unit, b.unit), cmp.Compare(a.Delay, b.Delay))
+	})
+	list = slices.CompactFunc(list, func(a, b unitPoint) bool { return a.At == b.At && a.unit == b.unit })
+	return list[:min(len(list), limit)]
+}
+
+// Track lists where a unit was, under all numbers that were merged with its own.
+func (v *View) Track(unit fusion.Number, s TrackSpan) ([]TrackPoint, error) {
+	return kv.Ask(v.r, func(r kv.Source) (track []TrackPoint) {
+		var list []unitPoint
+		for _, n := range SamePerson(r, unit) {
+			for t := range TrackTiers {
+				list = firstPoints(append(list, pointsOfUnit(r, t, n, s)...), s.Limit)
+			}
+		}
+		for i, p := range list {
+			track = append(track, p.shown())
+			track[i].Gap = i > 0 && p.At-p.Covers-list[i-1].At > trackGap
+		}
+		return track
+	})
+}
+
+func pointsOfUnit(r kv.Source, t TrackTier, unit fusion.Number, s TrackSpan) (list []unitPoint) {
+	if TrackErased(r, unit) {
+		return nil
 	}
-}
-
-// retireTrack keeps a deleted unit's track for reviews, unless somebody else may get its number.
-func (c *change) retireTrack(unit fusion.Number) {
-	if !kv.Has(c, formerOwnerKey(unit)) {
-		c.eraseTrack(unit)
-	}
-}
-
-// duePoints returns the index keys of the points that are too old for a tier, or too many.
-func duePoints(r kv.Source, t trackTier, now Millis, limit int) (due []kv.Key) {
-	policy := trackPolicyOf(r)
-	count, _ := kv.Get[int](r, t.countKey())
-	excess, until := count-policy.Points/int(trackTiers), policy.tierCutOff(t, now)
-	kv.Scan(r, t.index(), nil, ascending, func(k kv.Key, _ []byte) bool {
-		if _, at := splitTrackIndex(k); len(due) >= limit || (at > until && len(due) >= excess) {
+	kv.Each(r, t.Points(unit), t.PointKey(unit, s.From), kv.Ascending, func(_ kv.Key, p StoredPoint) bool {
+		if s.endsBy(p.At) {
 			return false
 		}
-		due = append(due, slices.Clone(k))
-		return true
+		if p.At > s.From || (p.At == s.From && unit >= s.FromUnit) {
+			list = append(list, unitPoint{p, unit})
+		}
+		return len(list) < s.Limit
 	})
-	return due
+	return list
 }
 
-func tracksAreDue(r kv.Source, x ExpireChange) bool {
-	for t := range trackTiers {
-		if len(duePoints(r, t, x.Now, 1)) > 0 {
-			return true
+// TrackPoints lists where all units were.
+func (v *View) TrackPoints(s TrackSpan) ([]TrackPoint, error) {
+	return kv.Ask(v.r, func(r kv.Source) (points []TrackPoint) {
+		var list []unitPoint
+		for t := range TrackTiers {
+			list = append(list, pointsOfTier(r, t, s)...)
 		}
-	}
-	return kv.Any(r, erasedTracksKey())
+		for _, p := range firstPoints(list, s.Limit) {
+			points = append(points, p.shown())
+		}
+		return points
+	})
 }
 
-func (c *change) retainTracks(x ExpireChange, limit *int) error {
-	const erasedAtOnce = 32 // tracks
-	for _, k := range kv.Keys(c, erasedTracksKey(), erasedAtOnce) {
-		if !c.sweepTrack(k.LastNumber(), limit) {
-			return nil
+func pointsOfTier(r kv.Source, t TrackTier, s TrackSpan) (list []unitPoint) {
+	kv.Scan(r, t.Index(), t.IndexKey(s.FromUnit, s.From), kv.Ascending, func(k kv.Key, _ []byte) bool {
+		unit, at := SplitTrackIndex(k)
+		if s.endsBy(at) {
+			return false
 		}
-		c.Delete(k)
-	}
-	cutOff := trackPolicyOf(c).cutOff(x.Now)
-	for t := range trackTiers {
-		for _, k := range duePoints(c, t, x.Now, *limit) {
-			if !c.Roomy() {
-				return nil
-			}
-			unit, at := splitTrackIndex(k)
-			if t < coarseTier && at > cutOff {
-				p, _ := kv.Get[storedPoint](c, t.pointKey(unit, at))
-				c.putPoint(t+1, unit, p)
-			}
-			c.dropPoint(t, unit, at)
-			*limit--
+		if p, there := kv.Get[StoredPoint](r, t.PointKey(unit, at)); there && !TrackErased(r, unit) {
+			list = append(list, unitPoint{p, unit})
 		}
-	}
-	return nil
+		return len(list) < s.Limit
+	})
+	return list
 }
 
-// sweepTrack deletes as much of a track as the command has room for.
-func (c *change) sweepTrack(unit fusion.Number, limit *int) (done bool) {
-	for t := range trackTiers {
-		for _, k := range kv.Keys(c, t.points(unit), *limit+1) {
-			if *limit <= 0 || !c.Roomy() {
-				return false
+// PointBefore returns a unit's last point of [from, to).
+func (v *View) PointBefore(unit fusion.Number, from, to Millis) (p TrackPoint, there bool, err error) {
+	err = v.try(func(r kv.Source) { p, there = lastPoint(r, unit, from, to, math.MaxInt64) })
+	return p, there, err
+}
+
+// PointsBefore returns each unit's last point of [from, to). If this site learned of that only afterwards, the last
+// one that it knew in time comes first.
+func (v *View) PointsBefore(from, to Millis) ([]TrackPoint, error) {
+	return kv.Ask(v.r, func(r kv.Source) (points []TrackPoint) {
+		for unit := nextTracked(r, 0); unit != 0; unit = nextTracked(r, unit) {
+			last, there := lastPoint(r, unit, from, to, math.MaxInt64)
+			if !there {
+				continue
 			}
-			p, _ := kv.Get[storedPoint](c, k)
-			c.dropPoint(t, unit, p.At)
-			*limit--
+			if last.Learned > to {
+				if known, there := lastPoint(r, unit, from, to, to); there {
+					points = append(points, known)
+				}
+			}
+			points = append(points, last)
 		}
+		return points
+	})
+}
+
+// nextTracked returns the next higher number that has a track, or 0.
+func nextTracked(r kv.Source, after fusion.Number) (unit fusion.Number) {
+	all := table.Track.Named("p")
+	kv.Scan(r, all, TrackTiers.Points(after), kv.Ascending, func(k kv.Key, _ []byte) bool {
+		unit = k[:len(TrackKey(0))].LastNumber()
+		return false
+	})
+	return unit
+}
+
+// lastPoint asks the finest tier first, since it has the newest points.
+func lastPoint(r kv.Source, unit fusion.Number, from, to, learnedBy Millis) (last TrackPoint, there bool) {
+	for t := FineTier; t < TrackTiers && !there && !TrackErased(r, unit); t++ {
+		kv.Each(r, t.Points(unit), t.PointKey(unit, to), kv.Descending, func(_ kv.Key, p StoredPoint) bool {
+			if there = p.At >= from && p.At < to && p.At+p.Delay <= learnedBy; there {
+				last = unitPoint{p, unit}.shown()
+			}
+			return !there && p.At >= from
+		})
 	}
-	return true
+	return last, there
+}
+
+// TracksKeptFrom returns the time before which points are deleted, by their age or for room.
+func (v *View) TracksKeptFrom(now Millis) (Millis, error) {
+	return kv.Ask(v.r, func(r kv.Source) Millis {
+		policy := TrackPolicyOf(r)
+		from := policy.CutOff(now)
+		if n, _ := kv.Get[int](r, CoarseTier.CountKey()); n >= policy.Points/int(TrackTiers) {
+			for _, k := range kv.Keys(r, CoarseTier.Index(), 1) {
+				_, oldest := SplitTrackIndex(k)
+				from = max(from, oldest)
+			}
+		}
+		return from
+	})
 }

@@ -2,300 +2,254 @@ package state
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/relay/op"
-	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/refuse"
+	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// unitSubject declares units, their telephones and their lines in the address book.
-func unitSubject() subject {
-	return subject{
-		commands: commands{
-			command.UnitSet: onCommand[Unit]{
-				run: described((*change).setUnit, unitChanges), audit: "unit.set",
-				reserve: reserveIf(func(u Unit) bool { return u.Revoked }),
-			},
-			command.UnitDelete: onCommand[NumberKey]{
-				run: (*change).deleteUnit, audit: "unit.delete", reserve: wholeReserve,
-			},
-			command.ExtensionSet: onCommand[ExtensionChange]{
-				run: described((*change).setExtension, extensionChanges), audit: "extension.set",
-				reserve: reserveShare, // a new password shuts a telephone out
-			},
-			command.ExtensionDelete: onCommand[NumberKey]{
-				run: (*change).deleteExtension, audit: "extension.delete", reserve: wholeReserve,
-			},
-			command.ContactSet: onCommand[Contact]{
-				run: described((*change).setContact, contactChanges), audit: "contact.set",
-			},
-			command.PersonVet: onCommand[Vetting]{run: (*change).vet, audit: "unit.vet"},
-			command.PeopleMerge: onCommand[PeopleMerge]{
-				run: (*change).mergePeople, audit: "unit.merge",
-			},
-			command.UnitsSeen: onCommand[UnitsSeen]{run: (*change).seeUnits},
-		},
-		events: events{
-			"unit":      eventOf[Unit],
-			"extension": eventOf[Extension],
-			"contact":   eventOf[Contact],
-		},
-		ops: ops{
-			op.UnitDefined: onOp[unitOp]{
-				claim:    unitOp.claim,
-				fromSite: (*change).defineUnit, fromHome: (*change).defineUnit, vital: true,
-				brings: refBy(func(x unitOp) string { return unitRef(x.Number) }),
-			},
-			op.UnitsDefined: onOp[unitsOp]{thin: op.Later, fromSite: (*change).defineUnits, brings: unitsBrought},
-		},
-		again: resenders{
-			"unit":  resendNumber((*change).unitAgain),
-			"units": (*change).unitsAgain,
-		},
-	}
+// FormerName is the last name of a group or a person that is gone. Records still refer to the number.
+type FormerName struct {
+	Number fusion.Number `json:"number"` // of the group or the person
+	Name   string        `json:"name"`   // its last name
 }
 
-// setUnit keeps the fields that only Apply sets.
-func (c *change) setUnit(u Unit) error {
-	old, _ := kv.Get[Unit](c, tUnit.Of(u.Number))
-	if u.SelfNamed, u.Into = old.SelfNamed, old.Into; u.Into != 0 && !u.Revoked {
-		c.target = u.Number.String()
-		return conflict("person_merged", "%s was merged into %s", u.Number, u.Into)
+// DeletedMark follows the name of a deleted person: "(deleted)".
+const DeletedMark = "（已删除）"
+
+// deletedName returns the marked name of a deleted person who has left a past, or "".
+func deletedName(r kv.Source, n fusion.Number) string {
+	if name, there := kv.Get[string](r, FormerOwnerKey(n)); there && KindOf(r, n) == "" {
+		return name + DeletedMark
 	}
-	return c.storeUnit(u)
+	return ""
 }
 
-func (c *change) storeUnit(u Unit) error {
-	c.target = u.Number.String()
-	if err := checkNumberFor(c, u.Number, "unit"); err != nil {
-		return err
-	}
-	if err := u.Check(); err != nil {
-		return err
-	}
-	if !u.Number.Valid() && u.Kind != PersonUnit {
-		return bad("bad_number", "only people are in the address book without a number")
-	}
-	if err := c.checkOwnNumber(u.Number); err != nil {
-		return err
-	}
-	old, there := kv.Get[Unit](c, tUnit.Of(u.Number))
-	if err := c.checkRevision(there, old.Revision, u.Revision, "unit"); err != nil {
-		return err
-	}
-	if !there {
-		if err := c.checkSuccessor(u); err != nil {
-			return err
+// DeletedName returns the marked name of a deleted person, or "".
+func (v *View) DeletedName(n fusion.Number) (string, error) {
+	return kv.Ask(v.r, func(r kv.Source) string { return deletedName(r, n) })
+}
+
+// FormerNames lists them all. A number may be in use again.
+func (v *View) FormerNames() ([]FormerName, error) {
+	return kv.Ask(v.r, func(r kv.Source) (list []FormerName) {
+		add := func(prefix kv.Key, mark string) {
+			kv.Each(r, prefix, nil, kv.Ascending, func(k kv.Key, name string) bool {
+				list = append(list, FormerName{k.LastNumber(), name + mark})
+				return true
+			})
 		}
-	}
-	if old.Revoked && u.Number.Undialled() && u.Name != old.Name {
-		return conflict("number_retired", "%s was the ID of %s, whose messages go with it: take another", u.Number, old.Name)
-	}
-	if u.Revoked {
-		c.noteRevocation(u.Number)
-	}
-	u.Revision = c.nextSeq()
-	c.Save(tUnit.Of(u.Number), u)
-	c.retellUnit(u)
-	if c.isOurTerminal(u.Number) && u.Revoked {
-		if err := c.cutPeer(PeerKey{Site: u.Number.Terminal()}); err != nil {
-			return err
-		}
-		c.target = u.Number.String()
-	}
-	c.emit("unit", u.Number.String(), u)
-	return nil
+		add(table.EndedGroup.Key(), "")
+		add(formerOwnersKey(), DeletedMark)
+		return list
+	})
 }
 
 // Check returns the refusal that the record would give for the unit's own fields.
 func (u Unit) Check() error {
-	if err := checkName("unit's name", u.Name); err != nil {
+	if err := CheckName("unit's name", u.Name); err != nil {
 		return err
 	}
-	if err := checkLabel("organisation", u.Org); err != nil {
+	if err := CheckLabel("organisation", u.Org); err != nil {
 		return err
 	}
 	switch u.Kind {
 	case PersonUnit, PhoneUnit, TerminalUnit, GatewayUnit:
 		return nil
 	}
-	return bad("bad_unit_kind", "no kind of unit %q", u.Kind)
+	return refuse.Bad("bad_unit_kind", "no kind of unit %q", u.Kind)
 }
 
-func (c *change) deleteUnit(k NumberKey) error {
-	c.target = k.Number.String()
-	old, there := kv.Get[Unit](c, tUnit.Of(k.Number))
-	if !there {
-		return missing("unit_unknown", "no unit %s", k.Number)
-	}
-	if err := c.checkDeletion(k, old.Revision, "unit"); err != nil {
-		return err
-	}
-	if err := c.checkOwnNumber(k.Number); err != nil {
-		return err
-	}
-	if err := c.checkUnitUnused(k.Number); err != nil {
-		return err
-	}
-	for _, m := range kv.Keys(c, tMembership.Of(k.Number), noLimit) {
-		c.unshareMember(m.LastNumber(), k.Number)
-		c.dropMember(m.LastNumber(), k.Number)
-	}
-	c.Delete(kv.Keys(c, formerGroupsKey(k.Number), noLimit)...) // the number may go to somebody else
-	c.retireNumber(old)
-	c.retireTrack(k.Number)
-	c.forgetIdentity(old)
-	c.tellUnitDeleted(old)
-	c.dropFix(k.Number)
-	c.dropPersonStatus(k.Number)
-	c.dropContact(k.Number)
-	c.dropReachTests(k.Number)
-	c.Delete(tSeen.Of(k.Number))
-	c.Delete(tUnit.Of(k.Number))
-	c.emitDeleted("unit", k.Number.String())
-	return nil
-}
-
-// checkUnitUnused refuses to delete a unit that a user, a telephone account, a field terminal, a position
-// or an open alert depends on.
-func (c *change) checkUnitUnused(n fusion.Number) error {
-	if kv.Any(c, tUserOfUnit.Of(n)) {
-		return conflict("unit_in_use", "a user acts as unit %s", n)
-	}
-	if hasOpenAlert(c, n) && c.follows(alertKeepsItsUnit) {
-		return conflict("unit_in_alert", "%s has an open alert: clear it first", n)
-	}
-	if c.isOurTerminal(n) {
-		return conflict("unit_in_use", "unit %s is a field terminal; cut it out first", n)
-	}
-	if kv.Has(c, tExtension.Of(n)) {
-		return conflict("unit_in_use", "unit %s has an extension", n)
-	}
-	for _, p := range kv.List[Position](c, tPosition.Key()) {
-		if p.DutyPhone == n {
-			return conflict("unit_in_use", "unit %s is the duty phone of position %s", n, p.Number)
-		}
-	}
-	return nil
-}
-
-func (c *change) setExtension(x ExtensionChange) error {
-	e := x.Extension
-	c.target = e.Unit.String()
-	if err := cmp.Or(c.checkHasNumber(e.Unit), checkDialled(e.Unit)); err != nil {
-		return err
-	}
-	if err := CheckLogin(e.Username); err != nil {
-		return err
-	}
-	if err := checkLabel("class of service", e.Class); err != nil {
-		return err
-	}
-	old, there := kv.Get[Extension](c, tExtension.Of(e.Unit))
-	if err := c.checkRevision(there, old.Revision, e.Revision, "extension"); err != nil {
-		return err
-	}
-	if err := c.setExtensionSecret(e.Unit, there, x.Secret); err != nil {
-		return err
-	}
-	if err := c.nameExtension(old, e); err != nil {
-		return err
-	}
-	e.Revision = c.nextSeq()
-	c.Save(tExtension.Of(e.Unit), e)
-	c.emit("extension", e.Unit.String(), e)
-	return nil
-}
-
-func (c *change) setExtensionSecret(unit fusion.Number, exists bool, s *ExtensionSecret) error {
-	if s == nil && !exists {
-		return bad("secret_missing", "a new extension needs a password")
-	}
-	if s == nil {
-		return nil
-	}
-	if !hexDigits(s.MD5, 32) || !hexDigits(s.SHA256, 64) {
-		return bad("bad_secret", "an extension's secret is an MD5 and a SHA-256 digest in hexadecimal")
-	}
-	s.Unit = unit
-	c.Save(tExtensionSecret.Of(unit), *s)
-	return nil
-}
-
-func hexDigits(s string, n int) bool {
-	if len(s) != n {
-		return false
-	}
-	return strings.Trim(s, "0123456789abcdef") == ""
-}
-
-// nameExtension keeps SIP user names unique.
-func (c *change) nameExtension(old, e Extension) error {
-	if old.Username == e.Username {
-		return nil
-	}
-	if kv.Has(c, tExtensionName.Named(e.Username)) {
-		return conflict("username_taken", "another extension has the user name %s", e.Username)
-	}
-	if old.Username != "" {
-		c.Delete(tExtensionName.Named(old.Username))
-	}
-	c.Save(tExtensionName.Named(e.Username), e.Unit)
-	return nil
-}
-
-func (c *change) deleteExtension(k NumberKey) error {
-	c.target = k.Number.String()
-	old, there := kv.Get[Extension](c, tExtension.Of(k.Number))
-	if !there {
-		return missing("extension_unknown", "unit %s has no extension", k.Number)
-	}
-	if err := c.checkDeletion(k, old.Revision, "extension"); err != nil {
-		return err
-	}
-	for _, k := range []kv.Key{tExtension.Of(k.Number), tExtensionSecret.Of(k.Number), tExtensionName.Named(old.Username)} {
-		c.Delete(k)
-	}
-	c.dropDeletedTelephones()
-	c.emitDeleted("extension", k.Number.String())
-	return nil
-}
-
-// formerOwnerKey holds the name of a deleted person who has left a past under a number.
-func formerOwnerKey(n fusion.Number) kv.Key { return formerOwnersKey().Number(n) }
-func formerOwnersKey() kv.Key               { return tEdit.Named("F") }
-
-// retireNumber is called before a unit is deleted.
-func (c *change) retireNumber(u Unit) {
-	c.Set(tRetired.Of(u.Number), kv.Present)
-	hasPast := u.Number.Undialled() || kv.Has(c, tSeen.Of(u.Number)) || kv.Any(c, tMailbox.Of(u.Number))
-	mayBeListed := kv.Any(c, tRollCall.Key()) || kv.Any(c, tNoticeTime.Key()) // searching all lists would take long
-	if u.Kind == PersonUnit && (hasPast || mayBeListed) {
-		c.Save(formerOwnerKey(u.Number), u.Name)
-	}
-}
-
-// checkSuccessor refuses a new unit that would inherit somebody else's past. A mistaken deletion can be undone.
-func (c *change) checkSuccessor(u Unit) error {
-	if name, there := kv.Get[string](c, formerOwnerKey(u.Number)); there && name != u.Name {
-		return conflict("number_retired", "%s was the number of %s, whose messages go with it: take another", u.Number, name)
-	}
-	return nil
-}
+// FormerOwnerKey holds the name of a deleted person who has left a past under a number.
+func FormerOwnerKey(n fusion.Number) kv.Key { return formerOwnersKey().Number(n) }
+func formerOwnersKey() kv.Key               { return table.Edit.Named("F") }
 
 // Retired reports whether a deleted unit has had a number. Its next owner would inherit messages and confirmations.
 func (v *View) Retired(n fusion.Number) (bool, error) {
-	return kv.Ask(v.r, func(r kv.Source) bool { return kv.Has(r, tRetired.Of(n)) })
+	return kv.Ask(v.r, func(r kv.Source) bool { return kv.Has(r, table.Retired.Of(n)) })
 }
 
 // RetiredNumbers lists all such numbers, in order.
 func (v *View) RetiredNumbers() ([]fusion.Number, error) {
 	return kv.Ask(v.r, func(r kv.Source) (list []fusion.Number) {
-		for _, k := range kv.Keys(r, tRetired.Key(), noLimit) {
+		for _, k := range kv.Keys(r, table.Retired.Key(), kv.NoLimit) {
 			list = append(list, k.LastNumber())
 		}
 		return list
 	})
+}
+
+// PeopleMerge makes one person of two entries. From stays, revoked, so that what it said keeps its name.
+type PeopleMerge struct {
+	From fusion.Number `json:"from"` // the entry that is given up
+	Into fusion.Number `json:"into"` // the entry that remains
+}
+
+// SamePersonKey holds, under each of a person's numbers, all of them. The present one comes first.
+func SamePersonKey(n fusion.Number) kv.Key { return table.Phone.Named("m").Number(n) }
+
+func SamePerson(r kv.Source, n fusion.Number) []fusion.Number {
+	if all, merged := kv.Get[[]fusion.Number](r, SamePersonKey(n)); merged {
+		return all
+	}
+	return []fusion.Number{n}
+}
+
+func CurrentNumber(r kv.Source, n fusion.Number) fusion.Number { return SamePerson(r, n)[0] }
+
+// SamePerson returns all numbers that a person has had, the present one first. If the record can't be read, it
+// returns only n.
+func (v *View) SamePerson(n fusion.Number) []fusion.Number {
+	all := []fusion.Number{n}
+	if n != 0 {
+		_ = v.try(func(r kv.Source) { all = SamePerson(r, n) })
+	}
+	return all
+}
+
+// CurrentNumber returns the number of the entry into which n was merged, or n.
+func (v *View) CurrentNumber(n fusion.Number) fusion.Number { return v.SamePerson(n)[0] }
+
+func UsersOfUnit(r kv.Source, n fusion.Number) (users []User) {
+	prefix := table.UserOfUnit.Of(n)
+	for _, k := range kv.Keys(r, prefix, kv.NoLimit) {
+		u, _ := kv.Get[User](r, table.User.Named(string(k[len(prefix):])))
+		users = append(users, u)
+	}
+	return users
+}
+
+// withCurrentNumbers follows a merged deputy or superior. Changing them at the merge would read the whole book.
+func (v *View) withCurrentNumbers(x Contact) Contact {
+	x.Deputy, x.Superior = v.CurrentNumber(x.Deputy), v.CurrentNumber(x.Superior)
+	return x
+}
+
+// Anybody with a team's code can type any name. Such a person is self-named (自报) until a dispatcher vouches for them.
+
+const selfNamedMark = "（自报）" // "(self-named)"
+
+// Label returns the name that others are shown. Other sites know a unit only by this.
+func (u Unit) Label() string {
+	if !u.SelfNamed {
+		return u.Name
+	}
+	return strings.ToValidUTF8(u.Name[:min(len(u.Name), MaxName-len(selfNamedMark))], "") + selfNamedMark
+}
+
+// OpenTo reports whether a unit may join the group without being a member.
+func (g Group) OpenTo(u Unit) bool { return g.Open && !u.SelfNamed }
+
+// Arrival is when a self-named person enrolled. It is also counted, so that no other site's clock matters.
+type Arrival struct {
+	At          Millis          `cbor:"1,keyasint"`
+	NextEvent   uint64          `cbor:"2,keyasint"`
+	NextMessage uint64          `cbor:"3,keyasint"`
+	Groups      []fusion.Number `cbor:"4,keyasint"` // of the invitation
+}
+
+func SelfNamedKey(n fusion.Number) kv.Key { return table.Phone.Named("n").Number(n) }
+
+// ArrivalOf returns zero unless the unit is self-named.
+func (v *View) ArrivalOf(n fusion.Number) (Arrival, error) {
+	a, _, err := kv.Find[Arrival](v.r, SelfNamedKey(n))
+	return a, err
+}
+
+// Vetting admits a self-named person to the groups that they wait for, and rejects their claim to be somebody else.
+type Vetting struct {
+	Unit  fusion.Number `json:"unit"`            // the self-named person
+	Vouch bool          `json:"vouch,omitempty"` // the name is true: the mark and the limits end
+}
+
+// A message makes its sender known to its recipients while it is among the sender's recentMessages, or at most
+// recentSpan older than the newest of them. So no search reads a whole mailbox.
+const (
+	recentMessages = 100
+	recentSpan     = Millis(72 * 3600_000)
+)
+
+// acquainted reports whether a self-named person may know of another unit: a teammate, a dispatcher, or somebody
+// who has recently written to them.
+func acquainted(r kv.Source, self, other fusion.Number) bool {
+	other = CurrentNumber(r, other)
+	own, known := []fusion.Number{self}, false
+	for _, k := range kv.Keys(r, table.Membership.Of(self), kv.NoLimit) {
+		own = append(own, k.LastNumber())
+		known = known || kv.Has(r, MemberKey(k.LastNumber(), other))
+	}
+	dispatches := func(u User) bool { return slices.Contains(u.Roles, fusion.Dispatcher) }
+	if known || self == other || slices.ContainsFunc(UsersOfUnit(r, other), dispatches) {
+		return true
+	}
+	return wroteRecently(r, other, own)
+}
+
+func wroteRecently(r kv.Source, sender fusion.Number, to []fusion.Number) (wrote bool) {
+	var newest Millis
+	read := 0
+	kv.Scan(r, table.Mailbox.Of(sender), nil, kv.Descending, func(_ kv.Key, id []byte) bool {
+		m, _ := kv.Get[Message](r, table.Message.OfID(fusion.ID(id)))
+		at := Millis(m.HLC >> HLCCounterBits)
+		newest = max(newest, at)
+		if read++; read > recentMessages && newest-at > recentSpan {
+			return false
+		}
+		wrote = m.From == sender && slices.ContainsFunc(m.To, func(n fusion.Number) bool { return slices.Contains(to, n) })
+		return !wrote
+	})
+	return wrote
+}
+
+// MayContact returns why a unit may not write to, call or ask after a number, or nil.
+func (v *View) MayContact(from Unit, to fusion.Number) (refusal error) {
+	err := v.try(func(r kv.Source) { refusal = MayContact(r, from, to) })
+	return cmp.Or(err, refusal)
+}
+
+func MayContact(r kv.Source, from Unit, to fusion.Number) error {
+	if from.SelfNamed && (kv.Has(r, table.Unit.Of(to)) || kv.Has(r, FormerOwnerKey(to))) && !acquainted(r, from.Number, to) {
+		return fusion.E(fusion.NotAllowed, "self_named",
+			"until a dispatcher vouches for you, you reach only your groups, their members and the duty room")
+	}
+	return nil
+}
+
+// HighestUndialled returns the last ID that this site has given, or the value before its first.
+func HighestUndialled(r kv.Source) fusion.Number {
+	self, _ := kv.Get[Site](r, table.Site.Key())
+	highest, end := fusion.NewUndialled(self.Number, 0), fusion.NewUndialled(self.Number+1, 0)
+	for _, t := range []kv.Table{table.Unit, table.Retired} {
+		kv.Scan(r, t.Key(), t.Of(end), kv.Descending, func(k kv.Key, _ []byte) bool {
+			highest = max(highest, k.LastNumber())
+			return false
+		})
+	}
+	skippedTo, _ := kv.Get[fusion.Number](r, SkippedIDsKey())
+	return min(max(highest, skippedTo), end-1)
+}
+
+func SkippedIDsKey() kv.Key { return table.Edit.Named("S") }
+
+// NextUndialled returns the first ID behind another that nobody has ever had, or 0 if none is left.
+func NextUndialled(r kv.Source, after fusion.Number) fusion.Number {
+	if after == 0 {
+		after = HighestUndialled(r)
+	}
+	first := after - after%fusion.UndialledIDs
+	for i := range fusion.Number(fusion.UndialledIDs) {
+		n := first + (after+1+i)%fusion.UndialledIDs // it wraps around, since somebody may have typed in the highest
+		if n != first && !kv.Has(r, table.Unit.Of(n)) && !kv.Has(r, table.Retired.Of(n)) {
+			return n
+		}
+	}
+	return 0
+}
+
+// NextUndialled returns an ID for a new person, or 0 if there is none. after is 0, or the one returned before.
+func (v *View) NextUndialled(after fusion.Number) (fusion.Number, error) {
+	return kv.Ask(v.r, func(r kv.Source) fusion.Number { return NextUndialled(r, after) })
 }

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/reply"
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
@@ -19,8 +19,8 @@ const (
 	VerdictDistress   TextVerdict = "distress"   // it needs a human at once
 )
 
-// graver returns the verdict that asks for more attention.
-func (v TextVerdict) graver(other TextVerdict) TextVerdict {
+// Graver returns the verdict that asks for more attention.
+func (v TextVerdict) Graver(other TextVerdict) TextVerdict {
 	order := []TextVerdict{VerdictUnderstood, VerdictUnclear, VerdictDistress}
 	if slices.Index(order, other) > slices.Index(order, v) {
 		return other
@@ -28,33 +28,14 @@ func (v TextVerdict) graver(other TextVerdict) TextVerdict {
 	return v
 }
 
-// verdictOn returns a command's verdict on the text with an ID. Other sites choose their IDs, so two may be equal.
-func verdictOn(cmd command.Command, id fusion.ID) (v TextVerdict) {
+// VerdictOn returns a command's verdict on the text with an ID. Other sites choose their IDs, so two may be equal.
+func VerdictOn(cmd command.Command, id fusion.ID) (v TextVerdict) {
 	for _, x := range cmd.Verdicts {
 		if x.Text == id {
-			v = v.graver(TextVerdict(x.Verdict))
+			v = v.Graver(TextVerdict(x.Verdict))
 		}
 	}
 	return v
-}
-
-// verdict returns the verdict on the text of the command, or of the op, that is being applied.
-func (c *change) verdict() TextVerdict { return verdictOn(c.cmd, c.cmd.ID) }
-
-// verdictOnOp returns the verdict on an op's text. kept is that of an op that has waited since an earlier command.
-func (c *change) verdictOnOp(o *op.Op, kept string) TextVerdict {
-	if kept != "" || len(c.cmd.Verdicts) == 0 {
-		return TextVerdict(kept)
-	}
-	return verdictOn(c.cmd, o.Inside().ID)
-}
-
-// forOp returns the verdicts of the command that applies an op. A parcel passes its own on to the op inside it.
-func (v TextVerdict) forOp(request fusion.ID, o *op.Op) []command.Verdict {
-	if v == "" {
-		return nil
-	}
-	return []command.Verdict{{Text: request, Verdict: string(v)}, {Text: o.Inside().ID, Verdict: string(v)}}
 }
 
 // InDistress reports whether a message had words of distress when it was accepted.
@@ -63,4 +44,24 @@ func (m Message) InDistress() bool {
 		return hasFrozenHelpWords(m.Text)
 	}
 	return m.Verdict == VerdictDistress
+}
+
+// VerdictOf returns the verdict on a text. leftOver says that a part of it wasn't dealt with, such as a figure that
+// no warning has counted. A gateway that adds words of its own to a text puts this verdict into Message.Verdict.
+func VerdictOf(said reply.Meaning, leftOver bool) TextVerdict {
+	switch {
+	case said.Distress:
+		return VerdictDistress
+	case said.NeedsHuman() || leftOver:
+		return VerdictUnclear
+	}
+	return VerdictUnderstood
+}
+
+// HasHelpWords reports whether a message's text has words of distress.
+func (m Message) HasHelpWords() bool { return reply.Distress(m.Text) }
+
+// CallsForHelp reports whether a message that isn't accepted yet has such words, or is meant for the duty room.
+func (m Message) CallsForHelp() bool {
+	return m.HasHelpWords() || slices.Contains(m.To, DutyRoom(m.From))
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
 // u64Octets is the size of a time, a stamp or a sequence number in a key.
@@ -34,15 +35,15 @@ func (v *View) Messages(f MessageFilter) ([]Message, error) {
 // that was read, also if the filter passed it over. So a page may be short or empty, and still have a next one.
 func (v *View) MessagePage(f MessageFilter) (list []Message, last *Message, _ error) {
 	if f.Since > 0 {
-		return v.messagePage(f, unbounded)
+		return v.messagePage(f, Unbounded)
 	}
 	return v.messagePage(f, MaxLimit)
 }
 
 func (v *View) messagePage(f MessageFilter, maxSearched int) (out []Message, last *Message, _ error) {
-	prefix := tMessageTime.Key()
+	prefix := table.MessageTime.Key()
 	if f.With != 0 {
-		prefix = tMailbox.Of(f.With)
+		prefix = table.Mailbox.Of(f.With)
 	}
 	// The scan runs backwards, from the highest possible key below the filter's upper bound.
 	var from kv.Key
@@ -52,18 +53,18 @@ func (v *View) messagePage(f MessageFilter, maxSearched int) (out []Message, las
 	case f.BeforeHLC != 0:
 		from = slices.Clone(prefix).U64(f.BeforeHLC - 1).U64(math.MaxUint64)
 	case f.Before > 0:
-		from = slices.Clone(prefix).U64(uint64(f.Before)<<hlcCounterBits - 1).U64(math.MaxUint64)
+		from = slices.Clone(prefix).U64(uint64(f.Before)<<HLCCounterBits - 1).U64(math.MaxUint64)
 	}
 	err := v.try(func(r kv.Source) {
 		searched := 0
-		kv.Scan(r, prefix, from, descending, func(k kv.Key, id []byte) bool {
+		kv.Scan(r, prefix, from, kv.Descending, func(k kv.Key, id []byte) bool {
 			// The key ends with the message's HLC and its Seq.
 			hlc := k[:len(k)-u64Octets].LastU64()
-			tooOld := hlc>>hlcCounterBits < uint64(max(f.Since, 0))
+			tooOld := hlc>>HLCCounterBits < uint64(max(f.Since, 0))
 			if tooOld {
 				return false
 			}
-			key := tMessage.OfID(fusion.ID(id))
+			key := table.Message.OfID(fusion.ID(id))
 			if !f.Flash || isFlash(r, key) {
 				m, _ := kv.Get[Message](r, key)
 				out = append(out, m)
@@ -96,25 +97,25 @@ func isFlash(r kv.Source, message kv.Key) bool {
 
 // Message returns a message.
 func (v *View) Message(id fusion.ID) (Message, error) {
-	return one[Message](v, tMessage.OfID(id), "message_unknown", "message")
+	return one[Message](v, table.Message.OfID(id), "message_unknown", "message")
 }
 
 // Receipts lists the receipts of a message by recipient. Members of a group have one only after they have
 // received the message.
 func (v *View) Receipts(message fusion.ID) ([]Receipt, error) {
-	return all[Receipt](v, tReceipt.OfID(message))
+	return all[Receipt](v, table.Receipt.OfID(message))
 }
 
 // Receipt returns the receipt of one recipient.
 func (v *View) Receipt(message fusion.ID, recipient fusion.Number) (Receipt, error) {
-	return one[Receipt](v, receiptKey(message, recipient), "receipt_unknown", "receipt")
+	return one[Receipt](v, ReceiptKey(message, recipient), "receipt_unknown", "receipt")
 }
 
 // Unsigned lists the messages that a unit or position still has to sign for, the oldest first.
 func (v *View) Unsigned(n fusion.Number) ([]Message, error) {
 	return kv.Ask(v.r, func(r kv.Source) (out []Message) {
-		kv.Scan(r, tUnsigned.Of(n), nil, ascending, func(_ kv.Key, id []byte) bool {
-			m, _ := kv.Get[Message](r, tMessage.OfID(fusion.ID(id)))
+		kv.Scan(r, table.Unsigned.Of(n), nil, kv.Ascending, func(_ kv.Key, id []byte) bool {
+			m, _ := kv.Get[Message](r, table.Message.OfID(fusion.ID(id)))
 			out = append(out, m)
 			return true
 		})
@@ -123,12 +124,12 @@ func (v *View) Unsigned(n fusion.Number) ([]Message, error) {
 }
 
 // OpenAlerts lists the alerts that aren't cleared.
-func (v *View) OpenAlerts() ([]Alert, error) { return kv.Ask(v.r, openAlerts) }
+func (v *View) OpenAlerts() ([]Alert, error) { return kv.Ask(v.r, OpenAlerts) }
 
-func openAlerts(r kv.Source) []Alert {
+func OpenAlerts(r kv.Source) []Alert {
 	out := []Alert{}
-	for _, k := range kv.Keys(r, tAlertOpen.Key(), noLimit) {
-		a, _ := kv.Get[Alert](r, tAlert.OfID(k.LastID()))
+	for _, k := range kv.Keys(r, table.AlertOpen.Key(), kv.NoLimit) {
+		a, _ := kv.Get[Alert](r, table.Alert.OfID(k.LastID()))
 		out = append(out, a)
 	}
 	return out
@@ -143,12 +144,12 @@ type AlertFilter struct {
 
 // Alerts lists alerts, the newest first.
 func (v *View) Alerts(f AlertFilter) ([]Alert, error) {
-	return newest(v, tAlertTime.Key(), span{f.From, f.To, f.Before, f.Limit}, v.Alert, func(a Alert) Millis { return a.Raised }, nil)
+	return newest(v, table.AlertTime.Key(), span{f.From, f.To, f.Before, f.Limit}, v.Alert, func(a Alert) Millis { return a.Raised }, nil)
 }
 
 // Alert returns an alert.
 func (v *View) Alert(id fusion.ID) (Alert, error) {
-	return one[Alert](v, tAlert.OfID(id), "alert_unknown", "alert")
+	return one[Alert](v, table.Alert.OfID(id), "alert_unknown", "alert")
 }
 
 // BurstFilter selects bursts. Zero fields match all.
@@ -162,12 +163,12 @@ type BurstFilter struct {
 
 // Bursts lists recorded bursts by their start, the newest first.
 func (v *View) Bursts(f BurstFilter) ([]Burst, error) {
-	index := tBurstTime.Key()
+	index := table.BurstTime.Key()
 	switch {
 	case f.Group != 0:
-		index = tBurstGroup.Of(f.Group)
+		index = table.BurstGroup.Of(f.Group)
 	case f.Talker != 0:
-		index = tBurstTalker.Of(f.Talker)
+		index = table.BurstTalker.Of(f.Talker)
 	}
 	return newest(v, index, span{f.From, f.To, f.Before, f.Limit}, v.Burst, func(b Burst) Millis { return b.Start },
 		func(b Burst) bool { return f.Talker == 0 || b.Talker == f.Talker })
@@ -175,7 +176,7 @@ func (v *View) Bursts(f BurstFilter) ([]Burst, error) {
 
 // Burst returns a recorded burst.
 func (v *View) Burst(id fusion.ID) (Burst, error) {
-	return one[Burst](v, tBurst.OfID(id), "burst_unknown", "burst")
+	return one[Burst](v, table.Burst.OfID(id), "burst_unknown", "burst")
 }
 
 // CallFilter selects calls. Zero fields match all.
@@ -190,15 +191,15 @@ type CallFilter struct {
 
 // Calls lists calls by their start, the newest first.
 func (v *View) Calls(f CallFilter) ([]CallRecord, error) {
-	return newest(v, tCallTime.Key(), span{f.From, f.To, f.Before, f.Limit}, v.Call, func(c CallRecord) Millis { return c.Start }, func(c CallRecord) bool {
+	return newest(v, table.CallTime.Key(), span{f.From, f.To, f.Before, f.Limit}, v.Call, func(c CallRecord) Millis { return c.Start }, func(c CallRecord) bool {
 		named := f.Number == 0 || c.From == f.Number || c.To == f.Number || c.Position == f.Number
-		return named && (f.Result == "" || c.Result == f.Result) && (!f.Unreturned || c.isUnreturned())
+		return named && (f.Result == "" || c.Result == f.Result) && (!f.Unreturned || c.IsUnreturned())
 	})
 }
 
 // Call returns a call.
 func (v *View) Call(id fusion.ID) (CallRecord, error) {
-	return one[CallRecord](v, tCall.OfID(id), "call_unknown", "call")
+	return one[CallRecord](v, table.Call.OfID(id), "call_unknown", "call")
 }
 
 // Handovers lists the shift changes of a position, the newest first. If before isn't zero, the list continues
@@ -206,7 +207,7 @@ func (v *View) Call(id fusion.ID) (CallRecord, error) {
 func (v *View) Handovers(position fusion.Number, before fusion.ID, limit int) ([]Handover, error) {
 	return kv.Ask(v.r, func(r kv.Source) (out []Handover) {
 		pastCursor := before.IsZero()
-		kv.Each(r, tHandover.Of(position), nil, descending, func(_ kv.Key, h Handover) bool {
+		kv.Each(r, table.Handover.Of(position), nil, kv.Descending, func(_ kv.Key, h Handover) bool {
 			if pastCursor {
 				out = append(out, h)
 			}
@@ -249,7 +250,7 @@ func newest[T any](v *View, index kv.Key, s span, load func(fusion.ID) (T, error
 	}
 	out := []T{}
 	err := v.try(func(r kv.Source) {
-		kv.Scan(r, index, start, descending, func(k kv.Key, _ []byte) bool {
+		kv.Scan(r, index, start, kv.Descending, func(k kv.Key, _ []byte) bool {
 			if string(k) == string(start) && !s.before.IsZero() {
 				return true // skip the object that the caller has already
 			}

@@ -5,9 +5,20 @@ import (
 	"encoding/binary"
 	"hash"
 
+	"github.com/fxamacker/cbor/v2"
+
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/table"
 )
+
+// StoredEvent is an Event in the form in which it is stored.
+type StoredEvent struct {
+	At   Millis          `cbor:"1,keyasint"`
+	Type string          `cbor:"2,keyasint"`
+	Key  string          `cbor:"3,keyasint"`
+	Data cbor.RawMessage `cbor:"4,keyasint,omitempty"` // absent if the object was deleted
+}
 
 // CheckEventsAfter returns the Conflict that Events would, without reading an event.
 func (v *View) CheckEventsAfter(after uint64) error {
@@ -29,16 +40,20 @@ func (v *View) Events(after uint64, limit int) ([]Event, error) {
 		return nil, err
 	}
 	return kv.Ask(v.r, func(r kv.Source) (out []Event) {
-		kv.Each(r, tEvent.Key(), tEvent.Seq(after+1), ascending, func(k kv.Key, s storedEvent) bool {
-			out = append(out, s.event(r, k))
+		kv.Each(r, table.Event.Key(), table.Event.Seq(after+1), kv.Ascending, func(k kv.Key, s StoredEvent) bool {
+			e := Event{Seq: k.LastU64(), At: s.At, Type: s.Type, Key: s.Key, Gone: s.Data == nil}
+			if !e.Gone {
+				e.Data = v.rules.DecodeEvent(r, k, s.Type, s.Data)
+			}
+			out = append(out, e)
 			return len(out) < clampLimit(limit)
 		})
 		return out
 	})
 }
 
-func (v *View) counters() (counters, error) {
-	n, _, err := kv.Find[counters](v.r, tCounters.Key())
+func (v *View) counters() (Counters, error) {
+	n, _, err := kv.Find[Counters](v.r, table.Counters.Key())
 	return n, err
 }
 
@@ -62,14 +77,14 @@ func (v *View) Trimmed() (uint64, error) {
 
 // EventTime returns the time of an event, or 0 if it is deleted.
 func (v *View) EventTime(seq uint64) (Millis, error) {
-	s, _, err := kv.Find[storedEvent](v.r, tEvent.Seq(seq))
+	s, _, err := kv.Find[StoredEvent](v.r, table.Event.Seq(seq))
 	return s.At, err
 }
 
 // Audit lists audit entries from a sequence number on, at most limit (0: DefaultLimit).
 func (v *View) Audit(from uint64, limit int) ([]Audit, error) {
 	return kv.Ask(v.r, func(r kv.Source) (out []Audit) {
-		kv.Each(r, tAudit.Key(), tAudit.Seq(from), ascending, func(_ kv.Key, a Audit) bool {
+		kv.Each(r, table.Audit.Key(), table.Audit.Seq(from), kv.Ascending, func(_ kv.Key, a Audit) bool {
 			out = append(out, a)
 			return len(out) < clampLimit(limit)
 		})
@@ -96,7 +111,7 @@ func hashOf(r kv.Reader, prefix kv.Key) ([]byte, error) {
 }
 
 func hashInto(h hash.Hash, r kv.Reader, prefix kv.Key) error {
-	return r.Scan(prefix, nil, ascending, func(k, v []byte) (bool, error) {
+	return r.Scan(prefix, nil, kv.Ascending, func(k, v []byte) (bool, error) {
 		for _, part := range [][]byte{k, v} {
 			h.Write(binary.BigEndian.AppendUint32(nil, uint32(len(part))))
 			h.Write(part)

@@ -5,6 +5,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
 // The queries here visit objects from a time on, the oldest first, until visit returns false. visit gets each
@@ -22,7 +23,7 @@ func eachInBatches[T any](
 		x, there := load(s, k, data)
 		return record{slices.Clone(k), x}, there
 	}
-	for x, err := range walk(v, prefix, from, ascending, withKey) {
+	for x, err := range walk(v, prefix, from, kv.Ascending, withKey) {
 		if err != nil || !visit(x.key, x.object) {
 			return err
 		}
@@ -46,53 +47,53 @@ func oldest[T any](v *View, index kv.Key, from Millis, keyOf func(fusion.ID) kv.
 // EachMessage goes by the messages' hybrid logical clocks.
 func (v *View) EachMessage(from Millis, visit func(Millis, Message) bool) error {
 	load := func(r kv.Source, _ kv.Key, id []byte) (Message, bool) {
-		return kv.Get[Message](r, tMessage.OfID(fusion.ID(id)))
+		return kv.Get[Message](r, table.Message.OfID(fusion.ID(id)))
 	}
-	start := tMessageTime.Seq(uint64(max(from, 0)) << hlcCounterBits)
-	return eachInBatches(v, tMessageTime.Key(), start, load, func(_ kv.Key, m Message) bool {
-		return visit(Millis(m.HLC>>hlcCounterBits), m)
+	start := table.MessageTime.Seq(uint64(max(from, 0)) << HLCCounterBits)
+	return eachInBatches(v, table.MessageTime.Key(), start, load, func(_ kv.Key, m Message) bool {
+		return visit(Millis(m.HLC>>HLCCounterBits), m)
 	})
 }
 
 // EachBurst goes by the bursts' starts.
 func (v *View) EachBurst(from Millis, visit func(Millis, Burst) bool) error {
-	return oldest(v, tBurstTime.Key(), from, tBurst.OfID, visit)
+	return oldest(v, table.BurstTime.Key(), from, table.Burst.OfID, visit)
 }
 
 // EachCall goes by the calls' starts.
 func (v *View) EachCall(from Millis, visit func(Millis, CallRecord) bool) error {
-	return oldest(v, tCallTime.Key(), from, tCall.OfID, visit)
+	return oldest(v, table.CallTime.Key(), from, table.Call.OfID, visit)
 }
 
 // EachAlert goes by when the alerts were raised.
 func (v *View) EachAlert(from Millis, visit func(Millis, Alert) bool) error {
-	return oldest(v, tAlertTime.Key(), from, tAlert.OfID, visit)
+	return oldest(v, table.AlertTime.Key(), from, table.Alert.OfID, visit)
 }
 
 // EachEntry visits the duty log.
 func (v *View) EachEntry(from Millis, visit func(Millis, Entry) bool) error {
-	return oldest(v, tEntryTime.Key(), from, tEntry.OfID, visit)
+	return oldest(v, table.EntryTime.Key(), from, table.Entry.OfID, visit)
 }
 
 // EachNotice goes by when this site got the notices.
 func (v *View) EachNotice(from Millis, visit func(Millis, Notice) bool) error {
-	return oldest(v, tNoticeTime.Key(), from, noticeKey, visit)
+	return oldest(v, table.NoticeTime.Key(), from, NoticeKey, visit)
 }
 
 // EachIncident goes by when the incidents were opened.
 func (v *View) EachIncident(from Millis, visit func(Millis, Incident) bool) error {
-	return oldest(v, tIncidentTime.Key(), from, tIncident.OfID, visit)
+	return oldest(v, table.IncidentTime.Key(), from, table.Incident.OfID, visit)
 }
 
 // EachRollCall visits roll-calls and orders by their starts.
 func (v *View) EachRollCall(from Millis, visit func(Millis, RollCall) bool) error {
-	return eachInBatches(v, tRollCall.Key(), tRollCall.Key().Time(int64(from)), decoded[RollCall],
+	return eachInBatches(v, table.RollCall.Key(), table.RollCall.Key().Time(int64(from)), decoded[RollCall],
 		func(_ kv.Key, x RollCall) bool { return visit(x.Start, x) })
 }
 
 // RollCallsKeptFrom returns the start of the oldest roll-call if older ones had to make room in release 0.3,
 // and otherwise 0.
 func (v *View) RollCallsKeptFrom() (Millis, error) {
-	p, _, err := kv.Find[indexProgress](v.r, indexProgressKey())
+	p, _, err := kv.Find[IndexProgress](v.r, IndexProgressKey())
 	return p.KeptFrom, err
 }

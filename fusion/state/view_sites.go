@@ -8,32 +8,33 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 	"github.com/guantong-net/guantong/fusion/state/ledger"
+	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
 // Peers lists the other sites that were enrolled, by number, including those that were cut out.
-func (v *View) Peers() ([]Peer, error) { return all[Peer](v, tPeer.Key()) }
+func (v *View) Peers() ([]Peer, error) { return all[Peer](v, table.Peer.Key()) }
 
 // Peer returns another site: one that was enrolled here, or a member of the tree.
 func (v *View) Peer(s fusion.Site) (Peer, error) {
-	if p, err := kv.Ask(v.r, func(r kv.Source) Peer { return peerOf(r, s) }); err != nil || p.Site != 0 {
+	if p, err := kv.Ask(v.r, func(r kv.Source) Peer { return PeerOf(r, s) }); err != nil || p.Site != 0 {
 		return p, err
 	}
-	return one[Peer](v, tPeer.OfSite(s), "peer_unknown", "site")
+	return one[Peer](v, table.Peer.OfSite(s), "peer_unknown", "site")
 }
 
 // Sharers lists the other sites that share a group.
 func (v *View) Sharers(group fusion.Number) ([]fusion.Site, error) {
-	return kv.Ask(v.r, func(r kv.Source) []fusion.Site { return sharersOf(r, group) })
+	return kv.Ask(v.r, func(r kv.Source) []fusion.Site { return SharersOf(r, group) })
 }
 
 // FarSites returns the members of the tree that are neither this site nor its neighbours. Those that it has only met
 // count as far while the way to them leads through others.
 func (v *View) FarSites() (tree.Set, error) {
 	return kv.Ask(v.r, func(r kv.Source) tree.Set {
-		far := farSites(r)
-		next := routesOf(r).Next
-		for s := range treeOf(r).Members.Minus(far).All() {
-			if next.Get(s) != s && peerOf(r, s).OnlyMet() {
+		far := FarSites(r)
+		next := RoutesOf(r).Next
+		for s := range TreeOf(r).Members.Minus(far).All() {
+			if next.Get(s) != s && PeerOf(r, s).OnlyMet() {
 				far.Add(s)
 			}
 		}
@@ -45,8 +46,8 @@ func (v *View) FarSites() (tree.Set, error) {
 // Routes take them all for working.
 func (v *View) KnowsFarLinks() (bool, error) {
 	return kv.Ask(v.r, func(r kv.Source) bool {
-		self, _ := kv.Get[Site](r, tSite.Key())
-		return rollOf(r, self.Number).Public
+		self, _ := kv.Get[Site](r, table.Site.Key())
+		return RollOf(r, self.Number).Public
 	})
 }
 
@@ -59,15 +60,15 @@ type MessageBranch struct {
 // MessageBranches lists the first hops of one of our messages. A message for neighbours alone has none.
 func (v *View) MessageBranches(message fusion.ID) ([]MessageBranch, error) {
 	return kv.Ask(v.r, func(r kv.Source) (list []MessageBranch) {
-		kv.Scan(r, heldCircularsKey(), nil, ascending, func(k kv.Key, data []byte) bool {
-			var h heldCircular
+		kv.Scan(r, HeldCircularsKey(), nil, kv.Ascending, func(k kv.Key, data []byte) bool {
+			var h HeldCircular
 			mentionsIt := bytes.Contains(data, message[:]) // thousands may be held, and decoding is slow
 			if !mentionsIt || !kv.Decode(r, k, data, &h) || h.Own == nil || h.Own.Message != message {
 				return true
 			}
 			for _, b := range h.Branches {
-				about := parcelRef(h.ID)
-				setIf(&about, vouchedRef(h.ID), h.Vouched.Has(b.Via))
+				about := ParcelRef(h.ID)
+				SetIf(&about, VouchedRef(h.ID), h.Vouched.Has(b.Via))
 				list = append(list, MessageBranch{Branch: b, Parcel: ledger.OpAbout(r, b.Via, about)})
 			}
 			return true

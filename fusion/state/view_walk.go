@@ -44,7 +44,7 @@ func (v *View) AllMessages(f MessageFilter) iter.Seq2[Message, error] {
 		if page.Limit = limit; !last.ID.IsZero() {
 			page.BeforeHLC, page.BeforeSeq = last.HLC, last.Seq
 		}
-		list, _, err := v.messagePage(page, unbounded)
+		list, _, err := v.messagePage(page, Unbounded)
 		return list, err
 	})
 }

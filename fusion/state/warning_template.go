@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/table"
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
@@ -14,42 +15,12 @@ type WarningTemplate struct {
 	Revision uint64 `json:"revision"` // 0: built in
 }
 
-const maxTemplateHours = 30 * 24
-
-func templateName(h warning.Hazard, c warning.Colour) string { return string(h) + "/" + c.String() }
-func templateKey(name string) kv.Key                         { return tNotice.Named("t").Text(name) }
-
-// setTemplate changes a template. One without a headline returns to the built-in texts.
-func (c *change) setTemplate(t WarningTemplate) error {
-	h, ok := warning.ParseHazard(string(t.Hazard))
-	colourValid := t.Colour >= warning.Red && t.Colour <= warning.Blue
-	if !ok || h != t.Hazard || !colourValid {
-		return bad("bad_template", "a template is for a national event code, such as 11B03, and a colour")
-	}
-	c.target = templateName(t.Hazard, t.Colour)
-	k := templateKey(c.target)
-	if t.Headline == "" {
-		c.Delete(k)
-		c.emit("warning_template", c.target, WarningTemplate{Template: warning.BuiltIn(t.Hazard, t.Colour)})
-		return nil
-	}
-	old, there := kv.Get[WarningTemplate](c, k)
-	if err := cmp.Or(c.checkRevision(there, old.Revision, t.Revision, "template"), checkText(t.Headline), checkText(t.Description),
-		checkText(t.Instruction), checkText(t.Short), checkText(t.Spoken)); err != nil {
-		return err
-	}
-	if t.Hours < 1 || t.Hours > maxTemplateHours {
-		return bad("bad_period", "a template's warning is valid for 1 to %d hours", maxTemplateHours)
-	}
-	t.Revision = c.nextSeq()
-	c.Save(k, t)
-	c.emit("warning_template", c.target, t)
-	return nil
-}
+func TemplateName(h warning.Hazard, c warning.Colour) string { return string(h) + "/" + c.String() }
+func TemplateKey(name string) kv.Key                         { return table.Notice.Named("t").Text(name) }
 
 // WarningTemplate returns the site's template for a hazard and a colour, or the built-in one.
 func (v *View) WarningTemplate(h warning.Hazard, c warning.Colour) (WarningTemplate, error) {
-	t, there, err := kv.Find[WarningTemplate](v.r, templateKey(templateName(h, c)))
+	t, there, err := kv.Find[WarningTemplate](v.r, TemplateKey(TemplateName(h, c)))
 	if !there {
 		t.Template = warning.BuiltIn(h, c)
 	}
@@ -64,7 +35,7 @@ var listedTemplates = []warning.Hazard{
 
 // WarningTemplates lists the edited templates and those of listedTemplates, by hazard and colour.
 func (v *View) WarningTemplates() ([]WarningTemplate, error) {
-	list, err := all[WarningTemplate](v, templateKey(""))
+	list, err := all[WarningTemplate](v, TemplateKey(""))
 	for _, h := range listedTemplates {
 		for c := warning.Red; c <= warning.Blue; c++ {
 			list = append(list, WarningTemplate{Template: warning.BuiltIn(h, c)})

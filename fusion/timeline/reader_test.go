@@ -10,6 +10,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/clock"
 	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 	"github.com/guantong-net/guantong/fusion/timeline"
 )
 
@@ -177,7 +178,7 @@ func TestOnlyItsWriterDeletesAMarkAndATimelineTakesItsMarksAlong(t *testing.T) {
 	mark := p.city.Do(command.TimelineMarkAdd, state.TimelineMark{Timeline: r.id, At: p.began, Text: "应早下令"})
 	drop := must(command.New(command.TimelineMarkDrop, fusion.ID{9}, 1<<63, int64(p.now()), "other",
 		state.TimelineMark{Timeline: r.id, ID: mark}))
-	if res, _, _ := state.New().Apply(p.city.Record.Clone(), drop, 1<<40); res.Reason != "mark_not_yours" {
+	if res, _, _ := rulebook.Current.Apply(p.city.Record.Clone(), drop, 1<<40); res.Reason != "mark_not_yours" {
 		t.Errorf("%+v", res)
 	}
 	if marks := r.overview().Marks; len(marks) != 1 || marks[0].Who != "zhiban" {

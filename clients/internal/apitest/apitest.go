@@ -31,8 +31,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/people/presence"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/apply"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 	"github.com/guantong-net/guantong/fusion/storage/files"
 	"github.com/guantong-net/guantong/fusion/talk"
 	"github.com/guantong-net/guantong/fusion/video"
@@ -47,7 +49,7 @@ const Password = "correct-horse-42"
 type Record struct {
 	mu      sync.Mutex // exclusive: kv.Memory sorts its keys when it is read
 	mem     *kv.Memory // provisional without a quorum
-	machine *state.Machine
+	machine *apply.Machine
 	index   uint64
 	changed chan struct{}
 	refuse  error // the error that Propose gives instead of applying commands
@@ -59,7 +61,7 @@ type Record struct {
 
 // NewRecord makes an empty record.
 func NewRecord() *Record {
-	return &Record{mem: memstate.Memory(), machine: state.New(), changed: make(chan struct{})}
+	return &Record{mem: memstate.Memory(), machine: rulebook.Current, changed: make(chan struct{})}
 }
 
 // Answers sets what happens to commands from now on. If refuse isn't nil, Propose fails with it. If holds is
@@ -71,7 +73,7 @@ func (r *Record) Answers(refuse error, holds bool) {
 	switch {
 	case holds && r.committed == nil:
 		r.committed, r.mem = r.mem, r.mem.Clone()
-		_ = state.BeginProvisional(r.mem, uint32(r.index)) // memory doesn't fail
+		_ = apply.BeginProvisional(r.mem, uint32(r.index)) // memory doesn't fail
 	case !holds && r.committed != nil:
 		r.committed, r.mem = nil, r.committed
 		for _, c := range r.held {
@@ -87,7 +89,7 @@ func (r *Record) ProposeOrHold(_ context.Context, c command.Command) (_ state.Re
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	switch {
-	case r.committed != nil && !state.ClassOf(c).NeedsQuorum():
+	case r.committed != nil && !rulebook.Current.ClassOf(c).NeedsQuorum():
 		res, err := r.apply(c)
 		if held = err == nil && res.Err() == nil; held {
 			r.held = append(r.held, c)
@@ -134,7 +136,7 @@ func (r *Record) Propose(ctx context.Context, c command.Command) (state.Result, 
 
 func (r *Record) apply(c command.Command) (state.Result, error) {
 	r.index++
-	res, events, err := r.machine.Apply(r.mem, state.WithVerdicts(c), r.index)
+	res, events, err := r.machine.Apply(r.mem, apply.WithVerdicts(c), r.index)
 	if len(events) > 0 {
 		r.wake()
 	}
@@ -150,14 +152,14 @@ func (r *Record) wake() {
 func (r *Record) View(f func(*state.View) error) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return f(state.NewView(r.mem))
+	return f(rulebook.Current.View(r.mem))
 }
 
 // Next waits for an event after the given one.
 func (r *Record) Next(ctx context.Context, after uint64) (events []state.Event, err error) {
 	for {
 		r.mu.Lock()
-		events, err = state.NewView(r.mem).Events(after, state.MaxLimit)
+		events, err = rulebook.Current.View(r.mem).Events(after, state.MaxLimit)
 		changed := r.changed
 		r.mu.Unlock()
 		if err != nil || len(events) > 0 {

@@ -14,6 +14,7 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/renumber"
 )
 
 // renumber gives the stopped site the number in c.
@@ -58,7 +59,7 @@ func (u *session) renumberRecord(ctx context.Context, d *datadir.Dir) error {
 		return err
 	}
 	from, to := u.site.Number, d.Config.Site.Number
-	if err := cluster.Rewrite(ctx, d.RecordConfig(), state.NewSiteRenumbering(from, to).Record); err != nil {
+	if err := cluster.Rewrite(ctx, d.RecordConfig(), renumber.New(from, to).Record); err != nil {
 		return err
 	}
 	if d.Record, err = cluster.Open(ctx, d.RecordConfig()); err != nil {

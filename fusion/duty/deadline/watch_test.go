@@ -12,6 +12,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 	"github.com/guantong-net/guantong/testbed/rig/memstate"
 )
 
@@ -25,7 +26,7 @@ type node struct {
 	nextWriteErr error // returned by the next write, which is applied all the same
 }
 
-func (n *node) View(f func(*state.View) error) error { return f(state.NewView(n.mem)) }
+func (n *node) View(f func(*state.View) error) error { return f(rulebook.Current.View(n.mem)) }
 func (n *node) Leads() bool                          { return true }
 
 func (n *node) Write(_ context.Context, t command.Type, id fusion.ID, payload any) error {
@@ -36,7 +37,7 @@ func (n *node) Write(_ context.Context, t command.Type, id fusion.ID, payload an
 	if err != nil {
 		return err
 	}
-	res, _, err := state.New().Apply(n.mem, cmd, 0)
+	res, _, err := rulebook.Current.Apply(n.mem, cmd, 0)
 	err, n.nextWriteErr = errors.Join(err, res.Err(), n.nextWriteErr), nil
 	return err
 }
@@ -63,7 +64,7 @@ func (n *node) check(w *deadline.Watch) {
 
 func (n *node) wantLeft(incident fusion.ID, want time.Duration) {
 	n.t.Helper()
-	ch, err := state.NewView(n.mem).ReportChain(incident)
+	ch, err := rulebook.Current.View(n.mem).ReportChain(incident)
 	if left := time.UnixMilli(int64(ch.Due)).Sub(n.wall); err != nil || left != want {
 		n.t.Errorf("%s are left, want %s; %v", left, want, err)
 	}

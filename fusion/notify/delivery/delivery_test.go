@@ -11,8 +11,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/notify/delivery"
 	"github.com/guantong-net/guantong/fusion/people/presence"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/apply"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 	"github.com/guantong-net/guantong/testbed/rig/memstate"
 )
 
@@ -26,7 +28,7 @@ const (
 type site struct {
 	*kv.Memory
 	t       *testing.T
-	machine *state.Machine
+	machine *apply.Machine
 	seq     uint64 // counts the commands, and is the clock in milliseconds
 	by      string
 	online  map[fusion.Number]bool
@@ -36,7 +38,7 @@ type site struct {
 }
 
 func newSite(t *testing.T) *site {
-	s := &site{Memory: memstate.Memory(), t: t, machine: state.New(), by: "system",
+	s := &site{Memory: memstate.Memory(), t: t, machine: rulebook.Current, by: "system",
 		online: make(map[fusion.Number]bool), cutOff: make(map[fusion.Site]bool)}
 	s.do(command.SiteSet, state.Site{Number: 1, Name: "县", Realm: "test", Incarnation: 1<<32 | 1, Trial: true})
 	s.do(command.GroupSet, state.Group{Number: group, Name: "指挥", Kind: state.TalkGroup, Precedence: fusion.Routine})
@@ -103,7 +105,7 @@ func (s *site) receipt(id fusion.ID, n fusion.Number, st state.ReceiptState) {
 }
 
 func (s *site) reader() *delivery.Reader {
-	return delivery.NewReader(state.NewView(s), delivery.Live{CutOff: s.cutOff, Presence: func(n fusion.Number) (e presence.Entry) {
+	return delivery.NewReader(rulebook.Current.View(s), delivery.Live{CutOff: s.cutOff, Presence: func(n fusion.Number) (e presence.Entry) {
 		if s.online[n] {
 			e.Ways = []string{"console"}
 		}
@@ -113,7 +115,7 @@ func (s *site) reader() *delivery.Reader {
 
 func (s *site) summary(r *delivery.Reader, id fusion.ID) delivery.Summary {
 	s.t.Helper()
-	m, err := state.NewView(s).Message(id)
+	m, err := rulebook.Current.View(s).Message(id)
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -223,14 +225,14 @@ func TestAPersonAtAnotherSiteIsNamedIfNoReceiptComes(t *testing.T) {
 	s := newSite(t)
 	s.enrol(2, "乙镇")
 	s.do(command.GroupShare, state.GroupSharing{Group: group, Sites: []fusion.Site{2}})
-	m, err := state.NewView(s).Message(s.post(false, group))
+	m, err := rulebook.Current.View(s).Message(s.post(false, group))
 	if err != nil {
 		t.Fatal(err)
 	}
 	m.To = append(m.To, 20001) // as if the other site had introduced this person
 	after := func(ms state.Millis) delivery.Summary {
 		nobody := func(fusion.Number) (e presence.Entry) { return e }
-		x, err := delivery.NewReader(state.NewView(s), delivery.Live{Now: m.At + ms, Presence: nobody}).Message(m)
+		x, err := delivery.NewReader(rulebook.Current.View(s), delivery.Live{Now: m.At + ms, Presence: nobody}).Message(m)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -244,9 +246,9 @@ func TestAPersonWhosePageDoesNotReportAnUrgentMessageIsNamed(t *testing.T) {
 	s := newSite(t)
 	s.addUser(10002, "li")
 	id := s.post(false, group)
-	m, _ := state.NewView(s).Message(id)
+	m, _ := rulebook.Current.View(s).Message(id)
 	online := func(fusion.Number) presence.Entry { return presence.Entry{Ways: []string{"console"}} }
-	later := delivery.NewReader(state.NewView(s), delivery.Live{Now: m.At + 50_000, Presence: online})
+	later := delivery.NewReader(rulebook.Current.View(s), delivery.Live{Now: m.At + 50_000, Presence: online})
 	wantSummary(t, s.summary(later, id), "unreachable false {1 0 0 0 0} li:not_opened")
 }
 
@@ -255,8 +257,8 @@ func TestASiteIsNamedUntilSomebodyThereSignsForAGroupWithoutMembers(t *testing.T
 	s.enrol(2, "乙镇")
 	s.do(command.GroupShare, state.GroupSharing{Group: group, Sites: []fusion.Site{2}})
 	id := s.post(true, group)
-	m, _ := state.NewView(s).Message(id)
-	later := delivery.NewReader(state.NewView(s), delivery.Live{Now: m.At + 50_000})
+	m, _ := rulebook.Current.View(s).Message(id)
+	later := delivery.NewReader(rulebook.Current.View(s), delivery.Live{Now: m.At + 50_000})
 	wantSummary(t, s.summary(later, id), "unreachable false {0 0 0 0 0} 乙镇:not_signed")
 }
 
@@ -307,7 +309,7 @@ func TestAStepsCallListNamesSomebodyAtAnotherSite(t *testing.T) {
 	step := state.RunStep{State: state.StepAsked, Step: state.Step{Kind: state.CallStep}}
 	step.Result.Asked = []state.Asked{{Number: 20001, Name: "镇长"}}
 	nobody := func(fusion.Number) (e presence.Entry) { return e }
-	got, err := delivery.NewReader(state.NewView(newSite(t)), delivery.Live{Presence: nobody}).Steps([]state.RunStep{step})
+	got, err := delivery.NewReader(rulebook.Current.View(newSite(t)), delivery.Live{Presence: nobody}).Steps([]state.RunStep{step})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -324,14 +326,14 @@ func (s *site) callSender() fusion.ID {
 
 // stepAfter summarises a step some time after its call list began.
 func (s *site) stepAfter(id fusion.ID, after state.Millis) delivery.Summary {
-	list, err := state.NewView(s).Notice(id)
+	list, err := rulebook.Current.View(s).Notice(id)
 	if err != nil {
 		s.t.Fatal(err)
 	}
 	step := state.RunStep{State: state.StepDone, Step: state.Step{Kind: state.MessageStep}}
 	step.Result.Notice = id
 	nobody := func(fusion.Number) (e presence.Entry) { return e }
-	reader := delivery.NewReader(state.NewView(s), delivery.Live{Now: list.At + after, Presence: nobody})
+	reader := delivery.NewReader(rulebook.Current.View(s), delivery.Live{Now: list.At + after, Presence: nobody})
 	got, err := reader.Steps([]state.RunStep{step})
 	if err != nil {
 		s.t.Fatal(err)
@@ -382,7 +384,7 @@ func TestAMessageOnAThinLinkIsOnItsWayOnlyIfTheLinkTakesIt(t *testing.T) {
 	s.enrol(2, "乙镇")
 	s.do(command.GroupShare, state.GroupSharing{Group: group, Sites: []fusion.Site{2}})
 	order := s.post(true, group)
-	m, _ := state.NewView(s).Message(order)
+	m, _ := rulebook.Current.View(s).Message(order)
 	for stage, want := range map[delivery.Stage]string{
 		delivery.Held:      "unreachable false {0 0 0 0 0} 乙镇:needs_fast",
 		delivery.Postponed: "waiting false {0 0 0 0 0}",
@@ -391,7 +393,7 @@ func TestAMessageOnAThinLinkIsOnItsWayOnlyIfTheLinkTakesIt(t *testing.T) {
 	} {
 		live := delivery.Live{Now: m.At + 50_000, Thin: map[fusion.Site]bool{2: true},
 			Stages: map[delivery.Letter]delivery.Stage{{Item: order, Neighbour: 2}: stage}}
-		got := s.summary(delivery.NewReader(state.NewView(s), live), order)
+		got := s.summary(delivery.NewReader(rulebook.Current.View(s), live), order)
 		if wantSummary(t, got, want); len(got.Awaited)+len(got.Unreached) != 1 {
 			t.Errorf("the site isn't named once: %+v", got)
 		} else if stage != delivery.Held && got.Awaited[0].Postponed != (stage == delivery.Postponed) {

@@ -6,6 +6,7 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 )
 
 func TestAnUrgentMessageStillNamesTheUnreachedMemberWhoHasGone(t *testing.T) {
@@ -18,7 +19,7 @@ func TestAnUrgentMessageStillNamesTheUnreachedMemberWhoHasGone(t *testing.T) {
 		"the group ends": {func(s *site) { s.do(command.GroupDelete, state.NumberKey{Number: group}) }, "no_device"},
 		"deleted":        {func(s *site) { s.do(command.UnitDelete, state.NumberKey{Number: gone}) }, "deleted"},
 		"revoked": {func(s *site) {
-			u, _ := state.NewView(s).Unit(gone)
+			u, _ := rulebook.Current.View(s).Unit(gone)
 			u.Revoked = true
 			s.do(command.UnitSet, u)
 		}, "revoked"},
@@ -70,7 +71,7 @@ func TestAllMembersStillCountWhenTwoLargeGroupsExpireTogether(t *testing.T) {
 			t.Errorf("the count is %+v", got)
 		}
 	}
-	if _, err := state.NewView(s).Group(19002); err == nil {
+	if _, err := rulebook.Current.View(s).Group(19002); err == nil {
 		t.Error("the last group hasn't ended")
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/notify/delivery"
 	"github.com/guantong-net/guantong/fusion/people/presence"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 )
 
 func TestAHandsetsSentTextIsToldFromAFailedOne(t *testing.T) {
@@ -17,8 +18,8 @@ func TestAHandsetsSentTextIsToldFromAFailedOne(t *testing.T) {
 	s.addMember(queued, "queued", state.PersonUnit)
 	id := s.post(false, group)
 	after := func(wait state.Millis) delivery.Summary {
-		m, _ := state.NewView(s).Message(id)
-		return s.summary(delivery.NewReader(state.NewView(s), delivery.Live{
+		m, _ := rulebook.Current.View(s).Message(id)
+		return s.summary(delivery.NewReader(rulebook.Current.View(s), delivery.Live{
 			Now: m.At + wait, Handsets: []fusion.Number{sent, failed, queued},
 			Presence: func(fusion.Number) (e presence.Entry) { return e },
 			Texted:   func(_ fusion.ID, n fusion.Number) (left, ended bool) { return n == sent, n != queued },

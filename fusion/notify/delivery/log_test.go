@@ -11,6 +11,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/people/presence"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
@@ -19,7 +20,7 @@ func (s *site) warn() state.Notice {
 		Kind: warning.Alert, Status: warning.Actual, Scope: warning.Public,
 		Parts: []warning.Part{{Hazard: "11B03", Colour: warning.Red, Texts: []warning.Text{{Headline: "暴雨红色预警"}}}}}
 	s.do(command.NoticeAdd, state.Notice{Warning: &state.StoredWarning{Warning: w}})
-	n, err := state.NewView(s).Notice(state.NoticeID(w))
+	n, err := rulebook.Current.View(s).Notice(state.NoticeID(w))
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -37,7 +38,7 @@ func TestTheDutyLogNamesASiteThatHasNotAnsweredAWarning(t *testing.T) {
 	}{{1000, false, ""}, {1000, true, "warning 乙镇 link_down"}, {50_000, false, "warning 乙镇 not_warned"}} {
 		live := delivery.Live{Now: n.At + c.after, CutOff: map[fusion.Site]bool{2: c.cutOff},
 			Presence: func(fusion.Number) (e presence.Entry) { return e }}
-		lines, err := delivery.NewReader(state.NewView(s), live).Shortfalls(nil, []state.Notice{n})
+		lines, err := delivery.NewReader(rulebook.Current.View(s), live).Shortfalls(nil, []state.Notice{n})
 		got := ""
 		for _, l := range lines {
 			got += fmt.Sprint(l.Kind, " ", l.Unreached[0].Name, " ", l.Unreached[0].Reason)

@@ -9,6 +9,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/notify/delivery"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
@@ -23,7 +24,7 @@ func (s *site) replace(old state.Notice, kind warning.Kind) state.Notice {
 	w.Kind, w.Refers = kind, []warning.ID{w.ID}
 	w.ID.Identifier, w.ID.Sent = w.ID.Identifier+"+", w.ID.Sent.Add(1e9)
 	s.do(command.NoticeAdd, state.Notice{Warning: &state.StoredWarning{Warning: w}})
-	n, err := state.NewView(s).Notice(state.NoticeID(w))
+	n, err := rulebook.Current.View(s).Notice(state.NoticeID(w))
 	if err != nil || len(n.Replaces) == 0 {
 		s.t.Fatalf("the update replaces %v: %v", n.Replaces, err)
 	}
@@ -41,7 +42,7 @@ func TestASiteThatLacksAWarningStaysNamedWhenTheWarningIsUpdated(t *testing.T) {
 	}{{5000, "[]"}, {40_000, "[乙镇]"}, {2000, "[乙镇]"}} {
 		n = s.update(n, step.after)
 		live := delivery.Live{Now: n.At + 1000, CutOff: map[fusion.Site]bool{}}
-		summary, err := delivery.NewReader(state.NewView(s), live).Notice(n)
+		summary, err := delivery.NewReader(rulebook.Current.View(s), live).Notice(n)
 		var names []string
 		for _, u := range summary.Unreached {
 			names = append(names, u.Name)

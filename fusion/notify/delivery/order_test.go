@@ -10,6 +10,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/people/presence"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 )
 
 func TestAnOrderNamesItsSilentListenersAndCallsARevokedOne(t *testing.T) {
@@ -23,7 +24,7 @@ func TestAnOrderNamesItsSilentListenersAndCallsARevokedOne(t *testing.T) {
 	s.doAs(order.ID, command.RollCallSet, order)
 	s.doAs(order.Message, command.MessagePost,
 		state.Message{From: sender, To: order.To(), Text: order.Order, Precedence: fusion.Flash, Sign: true})
-	v := state.NewView(s)
+	v := rulebook.Current.View(s)
 	u, _ := v.Unit(10004)
 	u.Revoked = true
 	s.do(command.UnitSet, u)

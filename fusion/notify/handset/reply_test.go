@@ -16,6 +16,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 	"github.com/guantong-net/guantong/testbed/rig/inboxtest"
 	"github.com/guantong-net/guantong/testbed/rig/memstate"
@@ -67,7 +68,7 @@ func newCounty(t *testing.T) *county {
 func (c *county) View(f func(*state.View) error) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return f(state.NewView(c.memory))
+	return f(rulebook.Current.View(c.memory))
 }
 
 func (c *county) WriteOrHold(ctx context.Context, t command.Type, id fusion.ID, payload any) error {
@@ -90,7 +91,7 @@ func (c *county) ProposeOrHold(_ context.Context, cmd command.Command) (res stat
 	if c.writeErr != nil {
 		return res, false, c.writeErr
 	}
-	res, _, err = state.New().Apply(c.memory, cmd, 0)
+	res, _, err = rulebook.Current.Apply(c.memory, cmd, 0)
 	return res, false, err
 }
 

@@ -10,8 +10,10 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/apply"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 	"github.com/guantong-net/guantong/fusion/switchboard"
 	"github.com/guantong-net/guantong/fusion/talk"
 	"github.com/guantong-net/guantong/testbed/rig/memstate"
@@ -21,7 +23,7 @@ import (
 // are in group 10100.
 type site struct {
 	t         *testing.T
-	machine   *state.Machine
+	machine   *apply.Machine
 	mem       *kv.Memory
 	seq       byte
 	now       time.Time
@@ -32,7 +34,7 @@ type site struct {
 	pushed    []Kind
 }
 
-func (s *site) View(f func(*state.View) error) error { return f(state.NewView(s.mem)) }
+func (s *site) View(f func(*state.View) error) error { return f(rulebook.Current.View(s.mem)) }
 
 func (s *site) doAs(id fusion.ID, t command.Type, payload any) fusion.ID {
 	s.t.Helper()
@@ -58,7 +60,7 @@ func (s *site) do(t command.Type, payload any) fusion.ID {
 }
 
 func newSite(t *testing.T) *site {
-	s := &site{t: t, machine: state.New(), mem: memstate.Memory(), now: time.UnixMilli(1_800_000_000_000), active: make(map[fusion.ID]bool)}
+	s := &site{t: t, machine: rulebook.Current, mem: memstate.Memory(), now: time.UnixMilli(1_800_000_000_000), active: make(map[fusion.ID]bool)}
 	s.do(command.SiteSet, state.Site{Number: 1, Name: "县", Realm: "x", Incarnation: 1, Trial: true})
 	s.do(command.GroupSet, state.Group{Number: 10100, Name: "一组", Kind: state.TalkGroup, Precedence: fusion.Routine})
 	for i, name := range []string{"zhang", "li", "wang"} {
@@ -276,7 +278,7 @@ func TestAMobileRingsAfterItsTrunkWasDownForTenMinutes(t *testing.T) {
 }
 
 func TestAnOrderWithoutAGroupCallsAPersonIntoTheirOwn(t *testing.T) {
-	if group, err := (Thing{Kind: Order}).groupFor(state.NewView(newSite(t).mem), 10002); group != 10100 {
+	if group, err := (Thing{Kind: Order}).groupFor(rulebook.Current.View(newSite(t).mem), 10002); group != 10100 {
 		t.Errorf("group %v, %v", group, err)
 	}
 }

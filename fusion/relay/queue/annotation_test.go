@@ -9,6 +9,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/bearer"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 )
 
 // cutOffFederation has two sites that have met, and have only a thin link left.
@@ -49,7 +50,7 @@ func TestRedrawingNeitherUsesAThinLinkNorHoldsUpAMessage(t *testing.T) {
 	}
 	f.connect(a, b, wiredProfile())
 	f.runUntilSettled()
-	if _, err := state.NewView(b.record).Annotation(fusion.ID{1}); err != nil {
+	if _, err := rulebook.Current.View(b.record).Annotation(fusion.ID{1}); err != nil {
 		t.Error(err)
 	}
 }
@@ -62,7 +63,7 @@ func TestADangerZoneCrossesAThinLink(t *testing.T) {
 	f.sites[0].do(command.AnnotationSet, state.AnnotationChange{ID: fusion.ID{1}, Shape: zone})
 	f.sites[0].sync()
 	f.runFor(time.Minute)
-	got, err := state.NewView(f.sites[1].record).Annotation(fusion.ID{1})
+	got, err := rulebook.Current.View(f.sites[1].record).Annotation(fusion.ID{1})
 	if err != nil || !reflect.DeepEqual(got.AnnotationShape, zone) {
 		t.Errorf("%+v, %v", got, err)
 	}

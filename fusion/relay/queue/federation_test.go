@@ -13,8 +13,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/relay/queue"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/apply"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 	"github.com/guantong-net/guantong/testbed/rig/memstate"
 )
 
@@ -41,7 +43,7 @@ type site struct {
 	fed     *federation
 	number  fusion.Site
 	record  *kv.Memory
-	machine *state.Machine
+	machine *apply.Machine
 	letters *queue.Letters
 	ends    map[queue.LinkID]*linkEnd
 	pending []*queue.Proposal // proposals without a result so far
@@ -49,7 +51,7 @@ type site struct {
 }
 
 // View implements queue.Record.
-func (s *site) View(f func(*state.View) error) error { return f(state.NewView(s.record)) }
+func (s *site) View(f func(*state.View) error) error { return f(rulebook.Current.View(s.record)) }
 
 // linkEnd is one end of a link, with the frames that it was given to send, by level.
 type linkEnd struct {
@@ -75,7 +77,7 @@ type federation struct {
 func newFederation(t testing.TB, n int, via map[fusion.Site]map[fusion.Site][]fusion.Site) *federation {
 	f := &federation{t: t, now: time.UnixMilli(1_800_000_000_000)}
 	for i := range n {
-		s := &site{fed: f, number: fusion.Site(i + 1), record: memstate.Memory(), machine: state.New()}
+		s := &site{fed: f, number: fusion.Site(i + 1), record: memstate.Memory(), machine: rulebook.Current}
 		f.sites = append(f.sites, s)
 		s.do(command.SiteSet, state.Site{Number: s.number, Name: "站", Realm: "guantong", Incarnation: 1<<32 | uint64(s.number)})
 		s.do(command.UnitSet, state.Unit{Number: fusion.NewNumber(s.number, 1), Name: "终端", Kind: state.PersonUnit})
@@ -286,7 +288,7 @@ func (f *federation) describeUnacknowledged() string {
 	out := ""
 	for _, s := range f.sites {
 		for _, d := range f.sites {
-			streams, err := state.NewView(s.record).Streams(d.number)
+			streams, err := rulebook.Current.View(s.record).Streams(d.number)
 			if err != nil {
 				f.t.Fatal(err)
 			}
@@ -298,8 +300,8 @@ func (f *federation) describeUnacknowledged() string {
 							x, here := s.letters.Machine().Explain(k)
 							out += fmt.Sprintf("%d: queued %v, %s; ", seq, here, x)
 							for _, w := range f.sites {
-								tr, _ := state.NewView(w.record).Transits(d.number, 100)
-								in, _ := state.NewView(d.record).Inbox(s.number, st.Incarnation)
+								tr, _ := rulebook.Current.View(w.record).Transits(d.number, 100)
+								in, _ := rulebook.Current.View(d.record).Inbox(s.number, st.Incarnation)
 								out += fmt.Sprintf("transits at %d %+v, inbox %+v;", w.number, tr, in)
 							}
 						}
@@ -313,7 +315,7 @@ func (f *federation) describeUnacknowledged() string {
 }
 
 func (s *site) messages() map[fusion.ID]string {
-	list, err := state.NewView(s.record).Messages(state.MessageFilter{Limit: state.MaxLimit})
+	list, err := rulebook.Current.View(s.record).Messages(state.MessageFilter{Limit: state.MaxLimit})
 	if err != nil {
 		s.fed.t.Fatal(err)
 	}

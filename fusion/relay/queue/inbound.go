@@ -13,8 +13,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/bundle"
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/apply"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/ledger"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 )
 
 // An arrived letter is verified and waits in its neighbour's batch. Next proposes a batch to the record, and
@@ -583,15 +585,15 @@ func (q *Letters) Settled(now time.Time, p *Proposal, proposeErr error) []Output
 // least right to the reserve (disk space kept for vital data), since they would hold up alerts and warnings.
 // If all may use the whole reserve, it does nothing and returns false.
 func (q *Letters) keepVital(b *batch, refused []arrival) bool {
-	least := state.WholeReserve
+	least := apply.WholeReserve
 	for _, x := range refused {
-		least = min(least, state.ReserveUseOfLetter(x.content))
+		least = min(least, rulebook.Current.ReserveUseOfLetter(x.content))
 	}
-	if least == state.WholeReserve {
+	if least == apply.WholeReserve {
 		return false
 	}
 	for _, x := range refused {
-		if state.ReserveUseOfLetter(x.content) > least {
+		if rulebook.Current.ReserveUseOfLetter(x.content) > least {
 			b.add(x)
 			continue
 		}

@@ -17,6 +17,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/queue"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 )
 
 func groupMessage(text string, p fusion.Precedence) state.Message {
@@ -34,7 +35,7 @@ func TestAMessageGoesAcrossAndIsAcknowledged(t *testing.T) {
 	if got := b.messages(); got[id] != "水位上涨" || len(got) != 1 {
 		t.Fatalf("%v", got)
 	}
-	c, err := state.NewView(a.record).Carriages(id)
+	c, err := rulebook.Current.View(a.record).Carriages(id)
 	if err != nil || len(c) != 1 || c[0].State != state.Arrived {
 		t.Fatalf("%+v, %v", c, err)
 	}
@@ -61,7 +62,7 @@ func runRandomFaults(t *testing.T, rt *rapid.T, f *federation, pairs [][2]int) {
 		switch rapid.IntRange(0, 15).Draw(rt, "what") {
 		case 0, 1:
 			s := pick("writer")
-			if g, err := state.NewView(s.record).Group(10100); err == nil && g.Number != 0 {
+			if g, err := rulebook.Current.View(s.record).Group(10100); err == nil && g.Number != 0 {
 				text := strings.Repeat("字", rapid.IntRange(1, 200).Draw(rt, "length"))
 				id := s.do(command.MessagePost, state.Message{From: fusion.NewNumber(s.number, 1), To: []fusion.Number{10100}, Text: text,
 					Precedence: fusion.Precedence(rapid.IntRange(0, 4).Draw(rt, "precedence"))})
@@ -176,7 +177,7 @@ func TestTheImportantGoesFirst(t *testing.T) {
 	a.sync()
 	f.connect(a, b, wiredProfile())
 	f.runUntilSettled()
-	events, err := state.NewView(b.record).Events(0, state.MaxLimit)
+	events, err := rulebook.Current.View(b.record).Events(0, state.MaxLimit)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -285,7 +286,7 @@ func TestFlashGoesOnTwoBearersAndRoutineOnTheBest(t *testing.T) {
 	a.do(command.MessagePost, groupMessage("快", fusion.Flash))
 	a.do(command.MessagePost, groupMessage("慢", fusion.Routine))
 	a.sync()
-	st, err := state.NewView(a.record).Streams(2)
+	st, err := rulebook.Current.View(a.record).Streams(2)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -337,7 +338,7 @@ func TestAThirdSiteForwardsAndTheAcknowledgementComesBack(t *testing.T) {
 			}
 		}
 	}
-	if left, err := state.NewView(b.record).Transits(3, 10); err != nil || len(left) != 0 {
+	if left, err := rulebook.Current.View(b.record).Transits(3, 10); err != nil || len(left) != 0 {
 		t.Errorf("the site on the way still has %+v, %v", left, err)
 	}
 }
@@ -368,7 +369,7 @@ func TestWhatOutlivesItsLifetimeOnTheWayIsForgottenThere(t *testing.T) {
 	}
 	run()
 	expiringOps := func() (n int) {
-		list, err := state.NewView(b.record).Transits(3, 100)
+		list, err := rulebook.Current.View(b.record).Transits(3, 100)
 		if err != nil {
 			t.Fatal(err)
 		}

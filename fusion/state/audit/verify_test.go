@@ -10,9 +10,11 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/apply"
 	"github.com/guantong-net/guantong/fusion/state/audit"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 )
 
 const startMillis = 1_800_000_000_000
@@ -20,15 +22,15 @@ const startMillis = 1_800_000_000_000
 // chain applies n audit entries. It returns the store and the entries.
 func chain(t testing.TB, n int) (*kv.Memory, []state.Audit) {
 	t.Helper()
-	mem, m := kv.NewMemory(), state.New()
-	apply(t, m, mem, command.VersionRaise, 0, startMillis, state.VersionChange{Version: state.ClusterVersion})
+	mem, m := kv.NewMemory(), rulebook.Current
+	commit(t, m, mem, command.VersionRaise, 0, startMillis, state.VersionChange{Version: state.ClusterVersion})
 	for i := 1; i < n; i++ { // the raise has the first entry
-		apply(t, m, mem, command.AuditAdd, byte(i), startMillis+int64(i), state.Audit{Action: "login", Target: "zhang", Result: "ok"})
+		commit(t, m, mem, command.AuditAdd, byte(i), startMillis+int64(i), state.Audit{Action: "login", Target: "zhang", Result: "ok"})
 	}
 	return mem, entries(t, mem)
 }
 
-func apply(t testing.TB, m *state.Machine, tx kv.Tx, typ command.Type, id byte, at int64, payload any) {
+func commit(t testing.TB, m *apply.Machine, tx kv.Tx, typ command.Type, id byte, at int64, payload any) {
 	t.Helper()
 	const hlcCounterBits = 16
 	cmd, err := command.New(typ, fusion.ID{byte(typ), id}, uint64(at)<<hlcCounterBits, at, "zhang", payload)
@@ -46,7 +48,7 @@ func apply(t testing.TB, m *state.Machine, tx kv.Tx, typ command.Type, id byte, 
 
 func entries(t testing.TB, r kv.Reader) []state.Audit {
 	t.Helper()
-	all, err := state.NewView(r).Audit(0, state.MaxLimit)
+	all, err := rulebook.Current.View(r).Audit(0, state.MaxLimit)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -142,7 +144,7 @@ func TestARewrittenChainIsShownByACheckpoint(t *testing.T) {
 
 func TestWhatRetentionTookIsVouchedFor(t *testing.T) {
 	mem, _ := chain(t, 20)
-	apply(t, state.New(), mem, command.Expire, 1, startMillis+100, state.ExpireChange{Now: startMillis + 100, Audit: startMillis + 10})
+	commit(t, rulebook.Current, mem, command.Expire, 1, startMillis+100, state.ExpireChange{Now: startMillis + 100, Audit: startMillis + 10})
 	rest := entries(t, mem)
 	if rest[0].Seq != 11 {
 		t.Fatalf("the first one kept is %d", rest[0].Seq)

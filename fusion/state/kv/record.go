@@ -40,6 +40,13 @@ func Has(r Source, k Key) bool {
 	return data != nil
 }
 
+// Arguments of Scan, Each and Keys.
+const (
+	Ascending  = false // in the order of the keys
+	Descending = true  // from the last key; in a time index, the newest first
+	NoLimit    = 0
+)
+
 // Scan visits the records under a prefix, as Reader.Scan does.
 func Scan(r Source, prefix, from Key, reverse bool, visit func(k Key, data []byte) bool) {
 	r.Fail(r.Scan(prefix, from, reverse, func(k, data []byte) (bool, error) { return visit(k, data), nil }))

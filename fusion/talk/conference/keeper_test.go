@@ -12,8 +12,10 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/apply"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 	"github.com/guantong-net/guantong/fusion/talk"
 	"github.com/guantong-net/guantong/fusion/talk/conference"
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
@@ -26,7 +28,7 @@ const conferenceGroup = fusion.Number(19001)
 type site struct {
 	t            *testing.T
 	mu           sync.Mutex
-	machine      *state.Machine
+	machine      *apply.Machine
 	mem          *kv.Memory
 	lastIndex    byte
 	commands     int
@@ -108,7 +110,7 @@ func (s *site) present() map[fusion.Number]string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	out := make(map[fusion.Number]string)
-	all, err := state.NewView(s.mem).Attendees(s.conferenceID)
+	all, err := rulebook.Current.View(s.mem).Attendees(s.conferenceID)
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -123,7 +125,7 @@ func (s *site) present() map[fusion.Number]string {
 func (s *site) chair() fusion.Number {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	x, _ := state.NewView(s.mem).Conference(s.conferenceID)
+	x, _ := rulebook.Current.View(s.mem).Conference(s.conferenceID)
 	return x.Chair
 }
 
@@ -131,7 +133,7 @@ func (s *site) chair() fusion.Number {
 // line.
 func withConference(t *testing.T, f func(s *site, a, b *node)) {
 	bubble.Test(t, func(t *testing.T) {
-		s := &site{t: t, machine: state.New(), mem: memstate.Memory(), nodes: make(map[string]*node)}
+		s := &site{t: t, machine: rulebook.Current, mem: memstate.Memory(), nodes: make(map[string]*node)}
 		ctx, stop := context.WithCancel(t.Context())
 		var running sync.WaitGroup
 		defer running.Wait()
@@ -301,7 +303,7 @@ func TestASiteThatIsNotHeardIsAwayAndBack(t *testing.T) {
 		away := func() int {
 			s.mu.Lock()
 			defer s.mu.Unlock()
-			x, _ := state.NewView(s.mem).Conference(s.conferenceID)
+			x, _ := rulebook.Current.View(s.mem).Conference(s.conferenceID)
 			return len(x.Away)
 		}
 		s.cut.Store(true)
@@ -346,7 +348,7 @@ func TestAConferenceThatEverybodyHasLeftEnds(t *testing.T) {
 		over := func() bool {
 			s.mu.Lock()
 			defer s.mu.Unlock()
-			x, _ := state.NewView(s.mem).Conference(s.conferenceID)
+			x, _ := rulebook.Current.View(s.mem).Conference(s.conferenceID)
 			return x.End != 0
 		}
 		pause(20 * time.Minute)
@@ -403,7 +405,7 @@ func TestWhoSpokeUntilTheEndOrUntilRemovedHasThatInTheAttendance(t *testing.T) {
 		pause(5 * time.Second)
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		all, _ := state.NewView(s.mem).Attendees(s.conferenceID)
+		all, _ := rulebook.Current.View(s.mem).Attendees(s.conferenceID)
 		for _, p := range all {
 			if want := map[fusion.Number]int{10001: 25, 10002: 10}[p.Unit]; p.Talked != want || p.There() {
 				t.Errorf("%s has spoken for %d s, not %d", p.Unit, p.Talked, want)

@@ -12,6 +12,7 @@ import (
 	"github.com/guantong-net/guantong/cluster/store"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 	"github.com/guantong-net/guantong/fusion/storage/sealed"
 	"github.com/guantong-net/guantong/testbed/check/delivery"
 	"github.com/guantong-net/guantong/testbed/rig/site"
@@ -76,7 +77,7 @@ func (r *backupReader) State(_ backup.About, open func() (io.ReadCloser, error))
 	if err := errors.Join(s.Load(saved), saved.Close()); err != nil {
 		return err
 	}
-	return s.View(func(tx *store.Tx) error { return r.compare(state.NewView(tx)) })
+	return s.View(func(tx *store.Tx) error { return r.compare(rulebook.Current.View(tx)) })
 }
 
 func (r *backupReader) compare(v *state.View) error {

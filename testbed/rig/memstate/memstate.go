@@ -9,14 +9,16 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/apply"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 )
 
 // Record has the methods of cluster.Node with which a server reads and writes.
 type Record struct {
 	mu      sync.Mutex
-	machine *state.Machine
+	machine *apply.Machine
 	mem     *kv.Memory
 	index   uint64
 }
@@ -28,7 +30,7 @@ func Memory() *kv.Memory { return MemoryAt(state.ClusterVersion) }
 func MemoryAt(version uint32) *kv.Memory {
 	mem := kv.NewMemory()
 	raise, err1 := command.New(command.VersionRaise, fusion.ID{}.Derive("version"), 1, 1, "system", state.VersionChange{Version: version})
-	res, _, err2 := state.New().Apply(mem, raise, 0)
+	res, _, err2 := rulebook.Current.Apply(mem, raise, 0)
 	if err := errors.Join(err1, err2, res.Err()); err != nil {
 		panic(err)
 	}
@@ -37,7 +39,7 @@ func MemoryAt(version uint32) *kv.Memory {
 
 // New makes the record of site 1.
 func New() (*Record, error) {
-	r := &Record{machine: state.New(), mem: Memory()}
+	r := &Record{machine: rulebook.Current, mem: Memory()}
 	return r, r.Do(command.SiteSet, state.Site{Number: 1, Name: "县", Realm: "guantong", Incarnation: 1})
 }
 
@@ -55,7 +57,7 @@ func (r *Record) Do(t command.Type, payloads ...any) error {
 func (r *Record) View(f func(*state.View) error) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return f(state.NewView(r.mem))
+	return f(rulebook.Current.View(r.mem))
 }
 
 // Command builds a command with the current time. If id is zero, it makes a new one.
@@ -75,7 +77,7 @@ func (r *Record) ProposeOrHold(_ context.Context, cmd command.Command) (res stat
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.index++
-	res, _, err = r.machine.Apply(r.mem, state.WithVerdicts(cmd), r.index)
+	res, _, err = r.machine.Apply(r.mem, apply.WithVerdicts(cmd), r.index)
 	return res, false, err
 }
 

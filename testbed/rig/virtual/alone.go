@@ -2,8 +2,9 @@ package virtual
 
 import (
 	"github.com/guantong-net/guantong/fusion/relay/queue"
-	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/apply"
 	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 )
 
 // outbox holds what a site has done with a provisional record.
@@ -11,7 +12,7 @@ type outbox struct{ held []command.Command }
 
 // hold keeps an accepted command, as a node does. A nil outbox keeps none.
 func (o *outbox) hold(cmd command.Command) {
-	if o != nil && state.ClassOf(cmd).IsKept() {
+	if o != nil && rulebook.Current.ClassOf(cmd).IsKept() {
 		cmd.Flags |= command.HandedIn
 		o.held = append(o.held, cmd)
 	}
@@ -43,7 +44,7 @@ func (s *Site) Part() (node *Site, reunite func()) {
 
 func (s *Site) beginProvisional() {
 	s.Record, s.outbox, s.changed = s.Record.Clone(), new(outbox), true
-	s.net.fail(state.BeginProvisional(s.Record, uint32(s.net.planned)))
+	s.net.fail(apply.BeginProvisional(s.Record, uint32(s.net.planned)))
 	s.wake(0)
 }
 

@@ -15,8 +15,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/relay/queue"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/apply"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
 	"github.com/guantong-net/guantong/testbed/rig/memstate"
 )
 
@@ -82,7 +84,7 @@ func (s *Site) Box() *ecdh.PrivateKey {
 }
 
 // State returns a view of the record.
-func (s *Site) State() *state.View { return state.NewView(s.Record) }
+func (s *Site) State() *state.View { return rulebook.Current.View(s.Record) }
 
 // View implements state.Record.
 func (s *Site) View(f func(*state.View) error) error { return f(s.State()) }
@@ -113,14 +115,14 @@ func (s *Site) apply(id fusion.ID, t command.Type, payload any) error {
 	if err != nil {
 		return err
 	}
-	if s.outbox != nil && state.ClassOf(cmd).NeedsQuorum() {
+	if s.outbox != nil && rulebook.Current.ClassOf(cmd).NeedsQuorum() {
 		return fusion.E(fusion.CutOff, "no_leader", "there is no quorum")
 	}
-	return s.applyCommand(state.WithVerdicts(cmd))
+	return s.applyCommand(apply.WithVerdicts(cmd))
 }
 
 func (s *Site) applyCommand(cmd command.Command) error {
-	res, _, err := state.New().Apply(s.Record, cmd, s.commands)
+	res, _, err := rulebook.Current.Apply(s.Record, cmd, s.commands)
 	if res.Err() == nil {
 		s.outbox.hold(cmd)
 	}

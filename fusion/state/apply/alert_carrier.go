@@ -1,0 +1,122 @@
+package apply
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/refuse"
+)
+
+// maxTakenUnread limits the carriers of unread texts that stay with their takers, since a site above accepts only 200
+// open alerts from us. Beyond it, a new one replaces the oldest.
+const maxTakenUnread = 30
+
+// CarrierSubject declares carriers. The queue's watch has the marks deleted when their parts no longer wait.
+func CarrierSubject() Subject {
+	return Subject{Commands: Commands{
+		command.AlertCarry: OnCommand[state.Carrying]{
+			Run: (*Change).carry, Class: FollowUp, Reserve: UseWholeReserve,
+		},
+		command.CarriedTidy: OnCommand[state.CarriedTidying]{
+			Run: (*Change).tidyCarried, Class: FollowUp, Reserve: UseWholeReserve, Repeatable: true,
+		},
+	}}
+}
+
+// briefOctets is what a thin link carries of unread texts: some four short messages.
+const briefOctets = 330
+
+// briefText returns the text for thin links. Of unread texts it has the count, and the first ones.
+func briefText(a state.Alert) string {
+	if a.Carries != state.CarriedUnread {
+		return a.Text
+	}
+	end, lines := 0, 0
+	for line := range strings.Lines(a.Text) {
+		if lines++; lines > 2 && end+len(line) > briefOctets {
+			break
+		}
+		end += len(line)
+	}
+	return strings.TrimSuffix(a.Text[:end], "\n")
+}
+
+func (c *Change) carry(x state.Carrying) error {
+	if len(x.Parts) > state.MaxCarriedParts || slices.Index(state.CarriedCodes(), x.Kind) < 1 {
+		return refuse.Bad("bad_payload", "a carrier has a known kind, and takes at most %d parts at once",
+			state.MaxCarriedParts)
+	}
+	isNew := func(part fusion.ID) bool { return !kv.Has(c, state.CarriedPartsKey().ID(part)) }
+	if !slices.ContainsFunc(x.Parts, isNew) {
+		return nil // an earlier leader has carried them
+	}
+	a := state.Alert{ID: c.Cmd.ID, Unit: fusion.NewNumber(c.Self().Number, 0), By: c.Cmd.By, Text: x.Text, Lat: x.Lat,
+		Lon: x.Lon, State: state.AlertRaised, Raised: c.At(), First: min(max(x.Since, 0), c.At()), Stage: soundStage,
+		Exercise: x.Exercise, Device: state.CarrierDevice + x.Matter.String(), Carries: x.Kind}.Mended()
+	c.Target = a.ID.String()
+	if carrier := c.raiseCarrier(a); !carrier.IsZero() {
+		for _, part := range x.Parts {
+			c.Set(state.CarriedPartsKey().ID(part), carrier[:])
+		}
+	}
+	return nil
+}
+
+// raiseCarrier returns the alert that has the new words now, or zero if they must wait for the next one.
+func (c *Change) raiseCarrier(a state.Alert) fusion.ID {
+	open := slices.DeleteFunc(state.OpenAlerts(c), func(x state.Alert) bool {
+		return x.Device != a.Device || x.Carries == ""
+	})
+	slices.SortStableFunc(open, func(x, y state.Alert) int { return cmp.Compare(x.Raised, y.Raised) })
+	i := slices.IndexFunc(open, func(x state.Alert) bool { return x.State == state.AlertRaised })
+	// A taken carrier of unread texts stays: the next one has other texts, and its taker may be calling these writers.
+	if len(open) == 0 || (i < 0 && a.Carries == state.CarriedUnread && len(open) < maxTakenUnread) {
+		c.MadeObject = true
+		c.openAlert(a)
+		return a.ID
+	}
+	i = max(i, 0)
+	switch old := open[i]; {
+	case old.State != state.AlertRaised:
+		if a.Pressed, c.MadeObject = c.At(), true; a.Carries != state.CarriedUnread {
+			a = withPress(old, a)
+		}
+		c.replaceAlert(old, a, c.Cmd.ID)
+		return c.Cmd.ID
+	case !old.TakesMore():
+		return fusion.ID{}
+	case a.Carries == state.CarriedUnread:
+		old.Text = a.Text
+		c.saveAlert(old)
+	default:
+		c.gather(old, a)
+	}
+	return open[i].ID
+}
+
+func (c *Change) tidyCarried(x state.CarriedTidying) error {
+	if len(x.Parts) > state.MaxCarriedParts {
+		return refuse.Bad("bad_payload", "at most %d marks are deleted at once", state.MaxCarriedParts)
+	}
+	if !kv.Has(c, state.CarryingBeganKey()) {
+		c.Save(state.CarryingBeganKey(), c.At())
+	}
+	for _, part := range x.Parts {
+		c.Delete(state.CarriedPartsKey().ID(part))
+	}
+	return nil
+}
+
+// carriedCode returns a carrier's number for an op. Older sites would hold that op back, and get only the text.
+func (c *Change) carriedCode(a state.Alert, to []fusion.Site) uint8 {
+	isOlder := func(s fusion.Site) bool { return state.MayRun03(c, s) }
+	if a.Carries == "" || slices.ContainsFunc(to, isOlder) {
+		return 0
+	}
+	return uint8(slices.Index(state.CarriedCodes(), a.Carries))
+}

@@ -1,0 +1,50 @@
+package apply
+
+import (
+	"unicode/utf8"
+
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/refuse"
+)
+
+// ArrangementSubject declares what users set up on the console.
+func ArrangementSubject() Subject {
+	return Subject{
+		Commands: Commands{
+			command.ArrangementSet: OnCommand[state.Arrangement]{Run: (*Change).setArrangement},
+		},
+	}
+}
+
+func (c *Change) setArrangement(a state.Arrangement) error {
+	a.User = c.Cmd.By
+	if _, err := c.User(a.User); err != nil {
+		return err
+	}
+	if err := state.CheckName("arrangement's name", a.Name); err != nil {
+		return err
+	}
+	if len(a.Text) > state.MaxArrangementSize || !utf8.ValidString(a.Text) {
+		return refuse.Bad("arrangement_too_large", "an arrangement is text of at most %d octets", state.MaxArrangementSize)
+	}
+	key := state.ArrangementKey(a.User, a.Name)
+	if a.Text == "" {
+		c.Delete(key)
+		return nil
+	}
+	known := kv.Has(c, key)
+	if found := kv.Keys(c, state.ArrangementKey(a.User, ""), state.MaxArrangements); !known &&
+		len(found) >= state.MaxArrangements {
+		return refuse.Conflict("too_many_arrangements", "a user has at most %d arrangements", state.MaxArrangements)
+	}
+	c.Save(key, a)
+	return nil
+}
+
+// dropArrangements deletes the arrangements of a deleted user.
+func (c *Change) dropArrangements(user string) {
+	all := kv.Keys(c, state.ArrangementKey(user, ""), kv.NoLimit)
+	c.Delete(all...)
+}

@@ -1,0 +1,177 @@
+package apply
+
+import (
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/relay/tree"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/ledger"
+	"github.com/guantong-net/guantong/fusion/state/table"
+)
+
+// Carry implements ledger.Host: it records how far a message or a burst has come on its way to a site.
+func (h host) Carry(message fusion.ID, to fusion.Site, how ledger.Fate) {
+	x, _ := kv.Get[state.Carriage](h, table.Carriage.OfID(message).Site(to))
+	if x.State == state.RefusedThere && how != ledger.Waiting { // the refusal may overtake the acknowledgement
+		return
+	}
+	// The site has already said whether it can hear the burst, or that it has its sketch (HeardThin).
+	if x.State.Final() || x.State == state.HeardThin {
+		return
+	}
+	next := state.StateOfFate(how)
+	if next == state.Arrived && h.mayHide(to, message) {
+		next = state.Unreadable
+	}
+	h.saveCarriage(state.Carriage{Message: message, Site: to, State: next, At: h.At(), Sketched: x.Sketched,
+		Patched: x.Patched})
+}
+
+func (c *Change) saveCarriage(x state.Carriage) {
+	c.Save(table.Carriage.OfID(x.Message).Site(x.Site), x)
+	c.Emit("carriage", x.Message.String()+"/"+state.SiteName(x.Site), x)
+}
+
+// A stream acknowledges an op whatever becomes of it. So a site says when it won't show a message.
+
+// tellMessageRefused does nothing for other ops, and for authors that wouldn't understand it.
+func (c *Change) tellMessageRefused(o *op.Op) (told bool) {
+	told = o.Type == op.MessageSent && !o.Origin.Terminal() && !c.IsTerminal() && c.KnowsDeliveries(o.Origin)
+	if told {
+		c.sendMissed(missedOp{Message: o.ID, Carriage: state.RefusedThere}, o.Exercise, o.Origin)
+	}
+	return told
+}
+
+// awaitsLostRecipient reports whether a message that waits here has most likely lost its recipient.
+func (c *Change) awaitsLostRecipient(o *op.Op, awaited string) bool {
+	if o.Type != op.MessageSent {
+		return false
+	}
+	x, _ := state.OpPayload[state.MessageOp](o) // it was read before it began to wait
+	isAwaited := func(to fusion.Number) bool { return GroupRef(to) == awaited || shareRef(to, o.Origin) == awaited }
+	return slices.ContainsFunc(x.To, isAwaited) && slices.ContainsFunc(x.To, func(to fusion.Number) bool {
+		copied, _ := kv.Get[CopyOf](c, table.Copy.Of(to))
+		sharedAgain := to.Site() == o.Origin && o.HLC >= copied.HLC
+		return (copied.Gone && !sharedAgain) || c.isLostHere(to, o.Origin) || kv.Has(c, unsharedKey(to, o.Origin))
+	})
+}
+
+// isLostHere reports whether a number of ours can no longer get a site's messages.
+func (c *Change) isLostHere(n fusion.Number, from fusion.Site) bool {
+	if n.Site() != c.Self().Number {
+		return false
+	}
+	kind := state.KindOf(c, n)
+	return kind == "" || (kind == "group" && !c.SharedWith(n, from) && !c.isInSharedSubtree(n, from))
+}
+
+// passOnForeign gives the duty room another site's call for help whose recipient here is gone, or an urgent message
+// whose group we have ended or no longer share.
+func (c *Change) passOnForeign(m *state.Message, from fusion.Site) bool {
+	i := slices.IndexFunc(m.To, func(to fusion.Number) bool { return c.isLostHere(to, from) })
+	if i < 0 {
+		return false
+	}
+	lost := m.To[i]
+	readers := c.DutyReaders(lost)
+	wasGroup := state.FormerNameOf(c, lost) != "" || state.KindOf(c, lost) == "group"
+	if matters := m.InDistress() || (m.IsUrgent() && wasGroup); !matters || len(readers) == 0 {
+		return false
+	}
+	m.To, m.DutyRoom, m.PassedOn = c.FitReaders(readers, state.MaxRecipients), true, true
+	*m = c.forDutyRoom(*m, []fusion.Number{lost})
+	return true
+}
+
+// withdrawRefusal tells the author that a message has found its recipient after all.
+func (c *Change) withdrawRefusal(o *op.Op) {
+	if k := toldRefusedKey(o); kv.Has(c, k) {
+		c.Delete(k)
+		c.sendMissed(missedOp{Message: o.ID, Carriage: state.Arrived}, o.Exercise, o.Origin)
+	}
+}
+
+// toldRefusedKey marks a message that still waits here.
+func toldRefusedKey(o *op.Op) kv.Key { return table.Circular.Named("x").Site(o.Origin).ID(o.ID) }
+
+// noteRefusal records a site's refusal, or its withdrawal.
+func (c *Change) noteRefusal(x missedOp, by fusion.Site) {
+	if x.Carriage != state.RefusedThere && x.Carriage != state.Arrived {
+		return
+	}
+	if _, sent := CarriageOf(c, x.Message, by); sent {
+		c.saveCarriage(state.Carriage{Message: x.Message, Site: by, State: x.Carriage, At: c.At()})
+	}
+}
+
+// carryAll records how far a message or a burst has come on its way to some sites.
+func (c *Change) carryAll(message fusion.ID, sites tree.Set, how ledger.Fate) {
+	if message.IsZero() || sites.Empty() {
+		return
+	}
+	w, wide := kv.Get[state.WideCarriage](c, table.WideCarriage.OfID(message))
+	if !wide && (how != ledger.Waiting || sites.Len() < op.MaxAudience) {
+		for s := range sites.All() {
+			if how == ledger.Waiting || kv.Has(c, table.Carriage.OfID(message).Site(s)) { // else the message is deleted
+				host{c}.Carry(message, s, how)
+			}
+		}
+		return
+	}
+	for _, k := range kv.Keys(c, table.Carriage.OfID(message), kv.NoLimit) { // it went to only a few sites at first
+		if sites.Has(k.LastSite()) {
+			host{c}.Carry(message, k.LastSite(), how)
+		}
+	}
+	for fate := range w.Sites {
+		w.Sites[fate] = w.Sites[fate].Minus(sites)
+	}
+	w.Sites[how], w.At[how] = w.Sites[how].Or(sites), c.At()
+	if how == ledger.Waiting { // it is sent to them again
+		w.Live, w.Late = w.Live.Minus(sites), w.Late.Minus(sites)
+	}
+	c.SaveWideCarriage(message, w, sites)
+}
+
+func (c *Change) SaveWideCarriage(message fusion.ID, w state.WideCarriage, changed tree.Set) {
+	c.Save(table.WideCarriage.OfID(message), w)
+	// An event for each site would flood the consoles. They take this one as the sign to ask.
+	if first, there := CarriageOf(c, message, changed.List()[0]); there {
+		first.Wide = true
+		c.Emit("carriage", message.String()+"/"+state.SiteName(first.Site), first)
+	}
+}
+
+func CarriageOf(r kv.Source, message fusion.ID, site fusion.Site) (state.Carriage, bool) {
+	if x, there := kv.Get[state.Carriage](r, table.Carriage.OfID(message).Site(site)); there {
+		return x, true
+	}
+	if list := state.WideCarriages(r, message, func(s fusion.Site) bool { return s == site }); len(list) > 0 {
+		return list[0], true
+	}
+	return state.Carriage{}, false
+}
+
+// CarriageKeys lists the records of a message's carriage.
+func (c *Change) CarriageKeys(message fusion.ID) []kv.Key {
+	return append(kv.Keys(c, table.Carriage.OfID(message), kv.NoLimit), kv.Keys(c, table.WideCarriage.OfID(message), 1)...)
+}
+
+// carriedTo lists the sites to which a message was sent.
+func (c *Change) carriedTo(message fusion.ID) []fusion.Site {
+	var sites tree.Set
+	w, _ := kv.Get[state.WideCarriage](c, table.WideCarriage.OfID(message))
+	for _, some := range w.Sites {
+		sites = sites.Or(some)
+	}
+	for _, k := range kv.Keys(c, table.Carriage.OfID(message), kv.NoLimit) {
+		if s := k.LastSite(); !s.Terminal() {
+			sites.Add(s)
+		}
+	}
+	return sites.List()
+}

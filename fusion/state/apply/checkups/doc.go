@@ -1,0 +1,2 @@
+// Package checkups applies the commands of the checkup before the flood season.
+package checkups

@@ -1,0 +1,166 @@
+package apply
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/tree"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/ledger"
+	"github.com/guantong-net/guantong/fusion/state/table"
+)
+
+const (
+	// The author repeats a circular at doubling times, since a site on the way may have burnt down.
+	firstRepeat = state.Millis(60_000)
+	// aloneRepeat is the longest pause while only a node without a quorum has it.
+	aloneRepeat = 15 * firstRepeat
+	// thinRepeat is the least pause before it crosses a thin link again, where its acks may take that long.
+	thinRepeat = 60 * firstRepeat
+	// circularLife is when a circular without a lifetime is given up. Definitions, call-offs and orders that
+	// stand never are.
+	circularLife = 30 * state.LastRepeat
+	// keepPassed is how long a site can still send a circular another way after a neighbour has taken it. For sites
+	// below, whose acks it sees, that is keepPassedDown.
+	keepPassed     = state.Millis(45_000)
+	keepPassedDown = 2 * state.LastRepeat
+
+	circularsAtOnce = 256 // looked at by one command
+)
+
+// continueTreeWork does as much as one command has room for.
+func (c *Change) continueTreeWork() {
+	c.continueResharing()
+	c.sendOwedStatements()
+	c.continueRerouting()
+	c.Rules.On.Rerouting.run(c)
+	for _, k := range state.DueCirculars(c, c.At(), circularsAtOnce) {
+		if h, there := state.HeldOf(c, k.LastID()); there && c.Roomy() {
+			c.review(h)
+		}
+	}
+	c.continueRepetition()
+	c.continueReturns()
+	c.continueVoiding()
+	c.Rules.On.Asking.run(c)
+	c.sendDueBatches()
+	c.sendEarlyMembers()
+}
+
+func (c *Change) review(h *state.HeldCircular) {
+	c.tellReached(h)
+	h.Came = min(h.Came, c.At())
+	age := c.Moment().Since(h.Came)
+	switch stays := h.Own != nil && (h.Own.Stays || (age > circularLife && c.isOfStandingOrder(h.Own))); {
+	case (h.Ends != 0 && c.Moment().Until(h.Ends) <= 0) || (age > circularLife && !stays):
+		c.abandon(h, h.Pending(), ledger.Expired)
+		c.saveHeld(h, 0)
+	case h.Own != nil:
+		c.abandon(h, h.Pending().And(c.CutOutSites()), ledger.Evicted)
+		if age > circularLife { // definitions wait for every member, but not for a site that has left for good
+			c.abandon(h, h.Pending().Minus(state.TreeOf(c).Listed).Minus(c.FarOrphans()), ledger.Expired)
+		}
+		c.route(h, h.Pending())
+		h.Own.Tries++
+		c.tellAuthor(h, tree.Set{})
+		const maxDoublings = 20
+		pause := min(firstRepeat<<min(h.Own.Tries, maxDoublings), state.LastRepeat)
+		state.SetIf(&pause, min(pause, aloneRepeat), !h.Pending().And(h.Own.Alone).Empty())
+		c.saveHeld(h, c.At()+pause)
+	default:
+		c.forgetPassed(h, age)
+		c.saveHeld(h, c.At()+min(max(age, keepPassed), state.LastRepeat))
+	}
+}
+
+// isOfStandingOrder reports whether a circular has the message or the op of an order that stands.
+func (c *Change) isOfStandingOrder(x *state.OwnCircular) bool {
+	m, _ := kv.Get[state.Message](c, table.Message.OfID(x.Message))
+	id := m.Order
+	if name, isOp := strings.CutPrefix(x.About, orderRefPrefix); isOp {
+		id, _ = IDIn(name) // orderRef has written it
+	}
+	r, _ := findOrder(c, id)
+	return r.Stands(c.At()) && state.IsUpgraded(c)
+}
+
+func (c *Change) abandon(h *state.HeldCircular, sites tree.Set, why ledger.Fate) {
+	if h.Own != nil {
+		c.carryAll(h.Own.Message, sites.Minus(h.Own.Alone), why)
+	}
+	c.giveUp(h, sites)
+}
+
+func (c *Change) CutOutSites() (sites tree.Set) {
+	for _, x := range state.RevocationsAt(c, state.RevocationsKey()) {
+		sites.Add(x.Site)
+	}
+	return sites.Minus(state.TreeOf(c).Members)
+}
+
+// forgetPassed leaves sites to the neighbours that have taken a circular for them.
+func (c *Change) forgetPassed(h *state.HeldCircular, age state.Millis) {
+	if h.ThinAt <= c.At() && c.At() < h.ThinAt+thinRepeat { // or each of the author's repetitions would cross again
+		return
+	}
+	var passed tree.Set
+	for _, b := range h.Branches {
+		if age >= keepPassedDown && b.Via == 0 || age >= keepPassed && b.Via != 0 &&
+			!ledger.Waits(c, b.Via, state.ParcelRef(h.ID)) {
+			passed = passed.Or(b.For)
+		}
+	}
+	if age < keepPassedDown && h.AckTo != 0 {
+		passed = passed.Minus(state.TreeOf(c).Subtree(c.Self().Number, passed))
+	}
+	h.Drop(passed)
+}
+
+// rerouteCirculars makes later commands route all circulars anew.
+func (c *Change) rerouteCirculars() {
+	if kv.Any(c, state.HeldCircularsKey()) {
+		c.Save(state.ReroutingKey(), fusion.ID{})
+	}
+}
+
+// hurryCirculars repeats our unconfirmed circulars now if we have a new way up, or a site that passes them on has lost
+// its record. After a long wait, their next repetition may be hours away.
+func (a *adoption) hurryCirculars(rekeyed tree.Set) {
+	forgetful := rekeyed.Or(tree.SetOf(slices.Collect(maps.Keys(a.restored))...))
+	newWay := !slices.Equal(a.built.Above(a.site), a.before.Above(a.site))
+	if (newWay || !a.built.Subtrees(forgetful).Minus(forgetful).Empty()) && kv.Any(a, state.HeldCircularsKey()) {
+		a.Set(hurryingKey(), kv.Present)
+		a.rerouteCirculars()
+	}
+}
+
+func (c *Change) continueRerouting() {
+	first, due := kv.Get[fusion.ID](c, state.ReroutingKey())
+	if !due {
+		return
+	}
+	var list []state.HeldCircular
+	kv.Each(c, state.HeldCircularsKey(), state.HeldCircularsKey().ID(first), kv.Ascending,
+		func(_ kv.Key, h state.HeldCircular) bool {
+			list = append(list, h)
+			return len(list) <= circularsAtOnce
+		})
+	for i, h := range list {
+		if i == circularsAtOnce || !c.Roomy() {
+			c.Save(state.ReroutingKey(), h.ID)
+			return
+		}
+		before, parcels := h.Branches, h.Parcels
+		if h.Own != nil && kv.Has(c, hurryingKey()) {
+			h.Own.Tries = 0
+			c.route(&h, h.Pending())
+			c.saveHeld(&h, min(h.Due, c.At()+firstRepeat))
+		} else if c.route(&h, tree.Set{}); !slices.Equal(before, h.Branches) || h.Parcels != parcels {
+			c.saveHeld(&h, h.Due)
+		}
+	}
+	c.Delete(state.ReroutingKey(), hurryingKey())
+}

@@ -1,0 +1,61 @@
+package apply
+
+import (
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/refuse"
+	"github.com/guantong-net/guantong/fusion/state/table"
+)
+
+// setContact makes or changes a contact, or deletes it if it is empty.
+func (c *Change) setContact(x state.Contact) error {
+	c.Target = x.Unit.String()
+	if !kv.Has(c, table.Unit.Of(x.Unit)) {
+		return refuse.Missing("unit_unknown", "no unit %s", x.Unit)
+	}
+	if err := x.Check(); err != nil {
+		return err
+	}
+	old, there := kv.Get[state.Contact](c, table.Contact.Of(x.Unit))
+	if err := c.CheckRevision(there, old.Revision, x.Revision, "contact"); err != nil {
+		return err
+	}
+	for _, other := range []fusion.Number{x.Deputy, x.Superior} {
+		newlyNamed := other != 0 && other != old.Deputy && other != old.Superior
+		if newlyNamed && !kv.Has(c, table.Unit.Of(other)) {
+			return refuse.Missing("unit_unknown", "no unit %s", other)
+		}
+	}
+	if x.Empty() {
+		c.dropContact(x.Unit)
+	} else {
+		x.Revision = c.NextSeq()
+		c.Save(table.Contact.Of(x.Unit), x)
+		c.Emit("contact", x.Unit.String(), x)
+	}
+	if !slices.Equal(x.Mobiles, old.Mobiles) {
+		gone := func(number string) bool { return !slices.Contains(x.Mobiles, number) }
+		c.Rules.On.MobilesChanged.run(c, x.Unit, slices.ContainsFunc(old.Mobiles, gone))
+	}
+	return nil
+}
+
+// dropContact deletes the contact of a unit, if there is one.
+func (c *Change) dropContact(unit fusion.Number) {
+	if !kv.Has(c, table.Contact.Of(unit)) {
+		return
+	}
+	c.Delete(table.Contact.Of(unit))
+	c.EmitDeleted("contact", unit.String())
+}
+
+// checkHasNumber refuses a unit that doesn't exist, or is only in the address book.
+func (c *Change) checkHasNumber(n fusion.Number) error {
+	if !kv.Has(c, table.Unit.Of(n)) {
+		return refuse.Missing("unit_unknown", "no unit %s", n)
+	}
+	return state.CheckReachable(n)
+}

@@ -1,0 +1,3 @@
+// Package drawings applies the commands of all that is on the map: base maps, layers, annotations, danger zones, tracks,
+// TAK apps and requests for pictures.
+package drawings

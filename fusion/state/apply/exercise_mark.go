@@ -1,0 +1,200 @@
+package apply
+
+import (
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/refuse"
+	"github.com/guantong-net/guantong/fusion/state/table"
+)
+
+// markAlert leaves a new alert real, since a villager's SOS looks like a player's. It keeps only the mark that a
+// script or an exercise's danger zone has given it. A note says if its sender may be playing.
+func (c *Change) markAlert(a *state.Alert) {
+	exercise, goesOn := state.CurrentExercise(c)
+	isOutside := a.IsOutside(exercise) || c.SaidNoExercise(a.Unit) || IsPartnersUnit(c, a.Unit)
+	takesPart := !isOutside && !c.BeforeExercise(c.pressedAt(*a))
+	if !state.IsUpgraded(c) {
+		c.markAsPlay(a, takesPart)
+		return
+	}
+	cameMarked := a.Exercise != a.OwnMark()
+	a.Exercise = a.OwnMark()
+	a.Text = c.WithLateNote(a.Text, a.Exercise, c.pressedAt(*a))
+	if cameMarked || (goesOn && takesPart && a.Exercise == "") {
+		a.Text = WithMayBeRealNote(a.Text)
+	}
+	if goesOn && a.Exercise == "" && c.hasMarkedDrawings(a.Unit) {
+		a.Text = state.AddLine(a.Text, markedDrawingsNote)
+	}
+}
+
+// declarePlay gives an alert the mark of the present exercise, and takes it. Other sites that have it see it taken,
+// and a further press raises a real alert.
+func (c *Change) declarePlay(x state.AlertChange) error {
+	a, err := c.alert(x.ID)
+	switch site := c.Self(); {
+	case err != nil:
+		return err
+	case a.State == state.AlertCleared:
+		return refuse.Conflict("alert_over", "the alert has ended")
+	case a.Exercise != "":
+		return nil
+	case site.Exercise == "":
+		return refuse.Conflict("exercise_over", "the exercise has ended")
+	case a.Unit.Site() != site.Number:
+		return refuse.Conflict("alert_elsewhere", "only site %d knows whether its alert is real", a.Unit.Site())
+	case a.Carries != "":
+		return refuse.Conflict("alert_carries", "the alert stands for texts or reports that nobody has read; read those")
+	}
+	if err := a.CheckSeen(x); err != nil {
+		return err
+	}
+	a.Exercise = c.Self().Exercise
+	if a.State == state.AlertRaised {
+		a.State, a.AckedAt, a.AckedBy = state.AlertAcknowledged, c.At(), c.Cmd.By
+	}
+	c.relayAlert(a)
+	c.saveAlert(a)
+	return nil
+}
+
+// staysReal reports whether a message that is posted during an exercise gets no mark from it.
+func (c *Change) staysReal(m state.Message) bool {
+	switch {
+	case m.Outside != nil: // its gateway has marked it, if it belongs to the exercise
+		return true
+	case m.Real, c.BeforeExercise(c.WrittenAt(m)), c.InRealDanger(m.From),
+		m.Exercise == "" && IsPartnersUnit(c, m.From):
+		return true
+	case c.isFromField(m) && state.DeniesExercise(m.Text):
+		return true
+	}
+	// An answer that also goes to others may well belong to the exercise.
+	return len(m.To) == 1 && c.InRealDanger(m.To[0])
+}
+
+// isFromField reports whether a message comes from a terminal, a phone, or a user who is no dispatcher. These
+// writers can't set Message.Real.
+func (c *Change) isFromField(m state.Message) bool {
+	writer, isUser := kv.Get[state.User](c, table.User.Named(c.Cmd.By))
+	byFieldUser := isUser && !writer.Dispatches()
+	return c.isFromTerminal(m) || c.byPhone || byFieldUser
+}
+
+func (c *Change) isFromTerminal(m state.Message) bool {
+	return m.From.Valid() && c.isOurTerminal(m.From)
+}
+
+// promptArrival is the longest delay of a terminal's message that hasn't waited for a link.
+const promptArrival state.Millis = 5000
+
+// mayBeReal reports whether dispatchers should check a marked message. A terminal may not have heard of the exercise.
+func (c *Change) mayBeReal(m state.Message) bool {
+	if c.SaidNoExercise(m.From) && c.isFromField(m) { // the sender has written earlier that this is no exercise
+		return true
+	}
+	if !c.isFromTerminal(m) {
+		return false
+	}
+	untold := c.Ledger().Owes(m.From.Terminal(), aboutExercise) // it hasn't acknowledged the news of the exercise
+	waited := c.At()-m.At > promptArrival                       // the news may have come only after it was written
+	return untold || waited || (m.Outside == nil && (m.InDistress() || (m.DutyRoom && m.Sign)))
+}
+
+func WithMayBeRealNote(text string) string {
+	if len(text)+len(state.MayBeRealNote) > state.MaxText {
+		return text
+	}
+	return text + state.MayBeRealNote
+}
+
+// denialKey holds the ID of the last exercise in which a unit wrote a denial. Denials share the table of
+// plans, under the tag "D".
+func denialKey(unit fusion.Number) kv.Key { return table.Plan.Named("D").Number(unit) }
+
+// BelieveDenial remembers a unit's denial, and makes its marked alerts real, except those that the exercise's
+// scenario has raised.
+func (c *Change) BelieveDenial(unit fusion.Number) {
+	exercise, goesOn := state.CurrentExercise(c)
+	if goesOn {
+		c.Set(denialKey(unit), exercise.ID[:])
+	}
+	for _, a := range state.OpenAlerts(c) {
+		if a.Unit == unit && a.Exercise != "" && !slices.Contains(scriptedAlerts(c, exercise.ID), a.ID) {
+			c.replaceByRealAlert(a, a.ID.Derive("real"))
+		}
+	}
+}
+
+// SaidNoExercise reports whether a unit has written a denial in the present exercise. It holds for the rest of the
+// exercise, since a person in danger won't repeat it in every message.
+func (c *Change) SaidNoExercise(unit fusion.Number) bool {
+	denied := kv.IDAt(c, denialKey(unit))
+	return !denied.IsZero() && denied == kv.IDAt(c, state.CurrentExerciseKey())
+}
+
+// lateNote ends a text that was written during an exercise and arrived after its end. It says: "Please
+// verify: sent during the exercise, received only after its end".
+const lateNote = "（请核实：演练期间发出，演练结束后才收到）"
+
+// WrittenAt returns when a message was written, or 0 if it didn't wait for a link.
+func (c *Change) WrittenAt(m state.Message) state.Millis {
+	// A field terminal dates its messages itself.
+	if m.Written == 0 && c.isOurTerminal(m.From) {
+		return m.At
+	}
+	return m.Written
+}
+
+// pressedAt returns when an alert's key was pressed, or 0 if the alert didn't wait for a link.
+func (c *Change) pressedAt(a state.Alert) state.Millis {
+	if a.Came == 0 {
+		return 0
+	}
+	return a.Raised
+}
+
+// BeforeExercise reports whether a time is known, and lies before the beginning of the present exercise. A
+// text that was written then is real.
+func (c *Change) BeforeExercise(at state.Millis) bool {
+	if at == 0 {
+		return false
+	}
+	x, _ := state.CurrentExercise(c)
+	return at < x.Began
+}
+
+// WithLateNote adds lateNote to a text that needs it. The text gets no mark: its writer may be in real danger,
+// and nobody looks at an exercise that has ended.
+func (c *Change) WithLateNote(text, mark string, written state.Millis) string {
+	if mark != "" || written == 0 || len(text)+len(lateNote) > state.MaxText || !c.inEndedExercise(written) {
+		return text
+	}
+	return text + lateNote
+}
+
+func (c *Change) inEndedExercise(at state.Millis) (within bool) {
+	kv.Scan(c, table.ExerciseTime.Key(), nil, kv.Descending, func(k kv.Key, _ []byte) bool {
+		x, _ := kv.Get[state.Exercise](c, state.ExerciseKey(k.LastID()))
+		within = x.Began <= at && at < x.Ended
+		return at < x.Began
+	})
+	return within
+}
+
+// markedDrawingsNote stands in an alert that has turned out to be real. Only people can tell which drawings are too.
+const markedDrawingsNote = "（此人此前的标绘或后送请求标为演练，随演练结束删除，请核实是否真实）"
+
+func (c *Change) hasMarkedDrawings(unit fusion.Number) bool {
+	isMarked := func(id fusion.ID) bool {
+		stored, _ := kv.Get[state.StoredAnnotation](c, state.AnnotationKey(id))
+		return stored.Latest.Annotation.Shown() && stored.Latest.Annotation.Exercise != ""
+	}
+	return slices.ContainsFunc(kv.List[state.TAKDevice](c, table.TAK.Key()), func(d state.TAKDevice) bool {
+		user, _ := kv.Get[state.User](c, table.User.Named(d.User))
+		return user.Unit == unit && slices.ContainsFunc(d.Drawings, isMarked)
+	})
+}

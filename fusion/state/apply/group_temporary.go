@@ -1,0 +1,77 @@
+package apply
+
+import (
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/table"
+)
+
+// keepGroupName remembers the name of a group that is about to go, since messages to it may still be on their way.
+func (c *Change) keepGroupName(n fusion.Number) {
+	if g, there := kv.Get[state.Group](c, table.Group.Of(n)); there {
+		c.Save(table.EndedGroup.Of(n), g.Name)
+	}
+}
+
+// endedGroupName returns the name of a group that has ended, and "" for any other number.
+func (c *Change) endedGroupName(n fusion.Number) string {
+	if g, there := kv.Get[state.Group](c, table.Group.Of(n)); there && c.hasEnded(g) {
+		return g.Name
+	}
+	return state.FormerNameOf(c, n)
+}
+
+func (c *Change) hasEnded(g state.Group) bool {
+	return g.Kind == state.TemporaryGroup && g.Ends != 0 && endOfGroup(c, g, c.Moment()) <= c.At()
+}
+
+// keepGroupAfterOrder is twice the time for which an order is open.
+const keepGroupAfterOrder = state.Millis(3600e3)
+
+// prolongGroupsOf makes our temporary groups outlast a new order, since people answer it there.
+func (c *Change) prolongGroupsOf(r state.RollCall) {
+	if !r.IsOrder() {
+		return
+	}
+	ends := c.At() + keepGroupAfterOrder
+	for _, n := range r.To() {
+		g, _ := kv.Get[state.Group](c, table.Group.Of(n))
+		if g.Kind != state.TemporaryGroup || g.Ends >= ends || kv.Has(c, table.Copy.Of(n)) {
+			continue
+		}
+		g.Ends, g.Revision = ends, c.NextSeq()
+		c.Save(table.Group.Of(n), g)
+		c.TellGroup(g)
+		c.Emit("group", n.String(), g)
+	}
+}
+
+// opensStandInGroup reports whether a batch does nothing but open a temporary group under such a number.
+func opensStandInGroup(batch []command.Command) bool {
+	g, err := Payload[state.Group](batch[0])
+	isNew := batch[0].Type == command.GroupSet && err == nil && g.Revision == 0
+	isAboutOther := func(cmd command.Command) bool { return groupJoinedBy(cmd) != g.Number }
+	return isNew && g.Kind == state.TemporaryGroup && g.Number.Local() >= state.FirstStandIn &&
+		!slices.ContainsFunc(batch[1:], isAboutOther)
+}
+
+// groupJoinedBy returns the group to which a command only adds people or sites, or 0.
+func groupJoinedBy(cmd command.Command) fusion.Number {
+	switch cmd.Type { // a payload that can't be read names no group
+	case command.MemberSet:
+		x, _ := Payload[state.Member](cmd)
+		return x.Group
+	case command.GroupShare:
+		x, _ := Payload[state.GroupSharing](cmd)
+		return x.Group
+	case command.MembersMove:
+		if x, _ := Payload[state.MembersMove](cmd); x.From == 0 {
+			return x.To
+		}
+	}
+	return 0
+}

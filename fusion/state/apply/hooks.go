@@ -1,0 +1,124 @@
+package apply
+
+import (
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/relay/tree"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// Hooks are the moments of a command at which other subjects have work of their own. They run in the order of the
+// rulebook's subjects.
+type Hooks struct {
+	messagePosting hook[*state.Message] // one of ours is checked, and may still be changed
+	MessageComing  hook[*state.Message] // the same for another site's
+	MessagePosted  hook[state.Message]  // ours is stored, but not yet sent
+	MessageSent    check[state.Message]
+	MessageCame    pairCheck[state.Message, fusion.Site] // another site's is stored
+	// authorOfAnswer names the user for whom another site writes a message in the name of one of our units.
+	AuthorOfAnswer func(*Change, state.MessageOp, *op.Op) (string, error)
+
+	AlertEnded      hook[state.Alert]
+	OrderCalledOff  pair[state.RollCall, string] // with the call-off's text
+	CallOffGoesOn   hook[state.RollCall]         // again and again, until a command has room for all
+	IncidentChanged pair[state.Incident, uint8]  // with its level before
+	// forgetIncident deletes what belongs to an old incident, and reports whether all is gone.
+	ForgetIncident func(*Change, fusion.ID) bool
+
+	ExerciseEnding step
+	ExerciseEnded  hook[state.Exercise]
+	// exerciseCleanUp may return work that has to wait until the exercise's orders are called off.
+	ExerciseCleanUp []func(*Change, state.Exercise) (last func())
+
+	MemberJoining check[state.Member]
+	GroupUnshared pair[fusion.Number, fusion.Site]
+	GroupEnding   hook[fusion.Number]
+	GroupEnded    hook[fusion.Number]
+
+	OwnFix         hook[state.Fix]
+	ForeignFix     hook[state.Fix]
+	MobilesChanged pair[fusion.Number, bool]       // and whether one was removed
+	UnitsMerged    pair[fusion.Number, state.Unit] // from, into
+	UnitDeleted    hook[fusion.Number]
+	PersonErased   hook[fusion.Number]
+
+	SecretChanging hook[state.UserSecret]
+	LoginsEnded    hook[string]                                   // the user is disabled or deleted, or has a new password
+	PhoneReplaced  pair[state.EnrolledPhone, state.EnrolledPhone] // old, new
+	UserDeleted    hook[string]
+	Audited        hook[state.Audit]
+
+	BurstHeard    pair[state.HeardOp, tree.Set] // by the sites that have acknowledged its circular
+	RecordingLost hook[fusion.ID]
+
+	SiteEnrolled      pair[fusion.Site, state.Millis] // with the time at which it was cut out before, or 0
+	SiteMet           hook[state.Meeting]
+	SiteCutOut        hook[fusion.Site]
+	ServerReplaced    hook[fusion.Site]
+	NeighbourChanged  hook[fusion.Site] // it is new, moved, upgraded or restored
+	SitesBelowChanged hook[fusion.Site] // with the one that has a new server, or 0
+	ParentSet         step
+	RoutesChanged     step
+	TreeAdopted       step
+	WayUpChanged      pair[fusion.Site, []fusion.Site] // the parent, and all sites above
+	ConditionReported check[state.Condition]
+	SiteRestored      step
+	VersionRaised     pair[uint32, uint32] // from, to
+	// EarlierRules returns the rules for a command from the log of a release before the previous one.
+	EarlierRules func(c *Change, version uint32) EarlierRules
+	// returnEvidence sends a restored site a part of a notice's list, and returns the first unit that is left.
+	ReturnEvidence func(*Change, PendingReturn) fusion.Number
+
+	// These go on with work for which earlier commands had no room.
+	Rerouting, Voiding, Asking, Idle step
+}
+
+type (
+	step                []func(*Change)
+	hook[A any]         []func(*Change, A)
+	pair[A, B any]      []func(*Change, A, B)
+	check[A any]        []func(*Change, A) error // an error refuses the command
+	pairCheck[A, B any] []func(*Change, A, B) error
+)
+
+func (h *step) Do(f func(*Change))                        { *h = append(*h, f) }
+func (h *hook[A]) Do(f func(*Change, A))                  { *h = append(*h, f) }
+func (h *pair[A, B]) Do(f func(*Change, A, B))            { *h = append(*h, f) }
+func (h *check[A]) Do(f func(*Change, A) error)           { *h = append(*h, f) }
+func (h *pairCheck[A, B]) Do(f func(*Change, A, B) error) { *h = append(*h, f) }
+
+func (h step) run(c *Change) {
+	for _, f := range h {
+		f(c)
+	}
+}
+
+func (h hook[A]) Run(c *Change, a A) {
+	for _, f := range h {
+		f(c, a)
+	}
+}
+
+func (h pair[A, B]) run(c *Change, a A, b B) {
+	for _, f := range h {
+		f(c, a, b)
+	}
+}
+
+func (h check[A]) Run(c *Change, a A) error {
+	for _, f := range h {
+		if err := f(c, a); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (h pairCheck[A, B]) run(c *Change, a A, b B) error {
+	for _, f := range h {
+		if err := f(c, a, b); err != nil {
+			return err
+		}
+	}
+	return nil
+}

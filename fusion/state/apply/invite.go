@@ -1,0 +1,82 @@
+package apply
+
+import (
+	"crypto/sha256"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/refuse"
+	"github.com/guantong-net/guantong/fusion/state/table"
+)
+
+const (
+	maxInvitations = 1000
+	// keepInvitation counts from an invitation's end. Later its token is "unknown" instead of "used" or
+	// "expired".
+	keepInvitation    = state.Millis(30 * 24 * 3600 * 1000)
+	maxInvitationLife = state.Millis(31 * 24 * 3600 * 1000)
+)
+
+// inviteSite stores the token that was made for another site.
+func (c *Change) inviteSite(x state.SiteInvitation) error {
+	c.Target = state.SiteName(x.Site)
+	self := c.Self()
+	switch {
+	case x.Site < 1 || x.Site > fusion.MaxSite || x.Site == self.Number || self.Number == 0:
+		return refuse.Bad("bad_peer", "another site has a number of 1 to %d that is not ours", fusion.MaxSite)
+	case len(x.Hash) != sha256.Size:
+		return refuse.Bad("bad_token", "a token is known by a hash of %d octets", sha256.Size)
+	case x.Expires <= c.At() || x.Expires > c.At()+maxInvitationLife:
+		return refuse.Bad("bad_end", "an invitation ends within a month")
+	}
+	all := kv.List[state.SiteInvitation](c, table.Invitation.Key())
+	kept := 0
+	for _, old := range all {
+		if old.Expires+keepInvitation > c.AsOf(old.At) {
+			kept++
+		} else {
+			c.Delete(table.Invitation.Named(string(old.Hash)))
+		}
+	}
+	if kept >= maxInvitations {
+		return fusion.E(fusion.Busy, "too_many_tokens", "%d invitations were made within two months", kept)
+	}
+	k := table.Invitation.Named(string(x.Hash))
+	if kv.Has(c, k) {
+		return refuse.Conflict("token_known", "the token was made before")
+	}
+	x.By, x.At, x.Used = c.Cmd.By, c.At(), 0
+	c.Save(k, x)
+	return nil
+}
+
+// enrolInvited accepts a token once, and enrols its site. If the site is refused, the token stays valid.
+func (c *Change) enrolInvited(x state.SiteEnrolling) error {
+	c.Target = state.SiteName(x.Peer.Site)
+	k := table.Invitation.Named(string(x.Hash))
+	t, there := kv.Get[state.SiteInvitation](c, k)
+	switch {
+	case !there:
+		return fusion.E(fusion.NotAllowed, "token_unknown", "no such invitation was made at this site")
+	case t.Used != 0:
+		return fusion.E(fusion.NotAllowed, "token_used", "the invitation was used before, for site %d", t.Site)
+	case t.Expires <= c.AsOf(t.At):
+		return fusion.E(fusion.NotAllowed, "token_expired", "the invitation's time is over")
+	case t.Site != x.Peer.Site:
+		return fusion.E(fusion.NotAllowed, "token_other_site", "the invitation is for site %d, not for site %d", t.Site,
+			x.Peer.Site)
+	}
+	old := c.neighbour(x.Peer.Site)
+	x.Peer.Revision, x.Peer.Store, x.Peer.Via = old.Revision, old.Store, old.Via
+	t.Used = c.At()
+	c.Save(k, t)
+	if state.IsUpgraded(c) {
+		// The invitation is our consent, but only for now: a site that enrols as a neighbour stays one.
+		if x.Peer.AsNeighbour = t.AsNeighbour || x.Peer.Parent != c.Self().Number; !x.Peer.AsNeighbour {
+			c.Delete(state.MereNeighbourKey(x.Peer.Site))
+			c.Detail = "as a site below"
+		}
+	}
+	return c.setPeer(x.Peer)
+}

@@ -1,0 +1,97 @@
+package logins
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/apply"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/refuse"
+	"github.com/guantong-net/guantong/fusion/state/table"
+)
+
+// supervisedFor is a day: an import may go on long after its approval has ended.
+const supervisedFor state.Millis = 24 * 3600 * 1000
+
+func handOutKey(seq uint64) kv.Key { return table.HandOut.Seq(seq) }
+
+// passwordUse is the action of the only hand-out that gives no access: the owner has replaced a handed-out password.
+const passwordUse = "user.secret"
+
+func givesAccess(c *apply.Change, action string) bool {
+	switch action {
+	case "user.set", "group.set":
+		return c.Access.Widened
+	case "member.set", "member.move", "unit.merge", "extension.set", "contact.set", "position.set", "phone.invite",
+		"mumble.add", "tak.add", "situation.link", "key.add", "import", "import.sheets":
+		return true
+	}
+	return false
+}
+
+// noteHandOut keeps a new audit entry if it is a hand-out, or the one use of a password that was handed out.
+func noteHandOut(c *apply.Change, a state.Audit) {
+	switch {
+	case a.Result != "ok":
+	case a.Action == "user.reset": // root has replaced whatever an administrator knew
+		if l, there := kv.Get[state.Login](c, table.Login.Named(a.Target)); there {
+			l.Unchecked, l.HandedPassword = 0, false
+			c.Save(table.Login.Named(a.Target), l)
+		}
+	case a.Action == passwordUse && c.Access.NewPassword:
+		if l, _ := kv.Get[state.Login](c, table.Login.Named(a.Target)); l.HandedPassword {
+			keepHandOut(c, a)
+		}
+	case givesAccess(c, a.Action):
+		if l, _ := kv.Get[state.Login](c, table.Login.Named(a.By)); l.SupervisedUntil != 0 &&
+			c.Moment().Until(l.SupervisedUntil) > 0 {
+			keepHandOut(c, a)
+		}
+	}
+}
+
+func keepHandOut(c *apply.Change, a state.Audit) {
+	c.Save(handOutKey(a.Seq), a)
+	if !strings.HasPrefix(a.Action, "user.") {
+		return
+	}
+	l, _ := kv.Get[state.Login](c, table.Login.Named(a.Target))
+	l.User, l.Unchecked = a.Target, a.Seq
+	l.HandedPassword = a.Action == "user.set" && (l.HandedPassword || c.Access.NewPassword)
+	c.Save(table.Login.Named(a.Target), l)
+}
+
+// checkSecondPerson refuses an audit administrator whose account may be in another administrator's hands.
+func checkSecondPerson(c *apply.Change) error {
+	if l, _ := kv.Get[state.Login](c, table.Login.Named(c.Cmd.By)); l.Unchecked != 0 {
+		return refuse.Conflict("approver_unchecked",
+			"another audit administrator must check your account first, or root must run: guantong user reset")
+	}
+	return nil
+}
+
+func checkHandOuts(c *apply.Change, x state.HandOutCheck) error {
+	if len(x.Entries) == 0 || len(x.Entries) > state.MaxHandOuts {
+		return refuse.Bad("bad_audit", "name 1 to %d entries", state.MaxHandOuts)
+	}
+	if err := checkSecondPerson(c); err != nil {
+		return err
+	}
+	c.Detail = strings.Trim(fmt.Sprint(x.Entries), "[]")
+	for _, seq := range x.Entries {
+		a, there := kv.Get[state.Audit](c, handOutKey(seq))
+		if !there {
+			continue
+		}
+		if a.By == c.Cmd.By && a.Action != passwordUse {
+			return refuse.Conflict("approver_unchecked", "another audit administrator must check your own hand-outs")
+		}
+		c.Delete(handOutKey(seq))
+		if l, _ := kv.Get[state.Login](c, table.Login.Named(a.Target)); l.Unchecked == seq {
+			l.Unchecked = 0
+			c.Save(table.Login.Named(a.Target), l)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,210 @@
+package lookups
+
+import (
+	"cmp"
+	"strings"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/relay/tree"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/apply"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/ledger"
+	"github.com/guantong-net/guantong/fusion/state/refuse"
+)
+
+type lookupQuestion struct {
+	ID    fusion.ID   `cbor:"1,keyasint"`
+	Asker fusion.Site `cbor:"2,keyasint"`
+	By    string      `cbor:"3,keyasint"`
+	Words []string    `cbor:"4,keyasint"`
+	For   tree.Set    `cbor:"5,keyasint"` // a receiver serves those at or below itself
+}
+
+func (q lookupQuestion) ownerKey() kv.Key { return state.LookupOwnersKey().Site(q.Asker).ID(q.ID) }
+
+// sendLookupOp sends at immediate precedence: a dispatcher waits, and less urgent ops are batched at each hop.
+func sendLookupOp(c *apply.Change, t op.Type, about string, payload any, to ...fusion.Site) {
+	o := op.Op{ID: c.AnswerID(about), Type: t, Precedence: uint8(fusion.Immediate), Lifetime: uint32(lookupLife / 1000)}
+	c.Send(ledger.Letter{Op: o}, payload, to)
+}
+
+// takeLookupQuestion answers a repeated question anew, since the first answers may have died with a site.
+func takeLookupQuestion(c *apply.Change, q lookupQuestion, o *op.Op, _ uint64) error {
+	if err := checkLookupQuestion(c, q, o); err != nil {
+		return err
+	}
+	h, known := kv.Get[state.HeldLookup](c, state.LookupKey(q.ID))
+	if known && (h.Questions >= maxLookupQuestions || !kv.Has(c, q.ownerKey())) {
+		return nil
+	}
+	self := c.Self().Number
+	q.For = state.TreeOf(c).Subtree(self, q.For)
+	h = state.HeldLookup{ID: q.ID, AnswerTo: o.Origin, Pending: h.Pending.Or(q.For), Untold: h.Untold.Minus(q.For),
+		More: h.More, Questions: h.Questions + 1}
+	passLookup(c, q)
+	own := state.LookupAnswer{Sites: q.For.And(tree.SetOf(self))}
+	if q.For.Has(self) {
+		own.People, own.More = searchBook(c, wordsForPeople(c, q.Words))
+		auditGivenOut(c, q, o.Origin, own.People)
+	}
+	addLookupAnswer(c, h, own)
+	return nil
+}
+
+func checkLookupQuestion(c *apply.Change, q lookupQuestion, o *op.Op) error {
+	province := state.TreeOf(c)
+	if !province.Within(c.Self().Number, o.Origin) || !province.Within(o.Origin, q.Asker) || c.FromCopy(o) {
+		return fusion.E(fusion.NotAllowed, "lookup_not_above", "only the sites above may search this address book")
+	}
+	if len(kv.Keys(c, state.LookupOwnersKey().Site(q.Asker), maxLookupsOfAsker)) >= maxLookupsOfAsker {
+		return refuse.Conflict("too_many_lookups", "site %d has asked %d times in ten minutes", q.Asker, maxLookupsOfAsker)
+	}
+	return cmp.Or(checkLookupWords(q.Words), state.CheckLabel("user", q.By))
+}
+
+func auditGivenOut(c *apply.Change, q lookupQuestion, to fusion.Site, people []state.FoundPerson) {
+	var names []string
+	for _, p := range people {
+		names = append(names, p.Name)
+	}
+	if len(names) > 0 {
+		c.AppendAudit(state.Audit{By: state.ForeignName(q.By, q.Asker), Action: "contact.give",
+			Target: strings.Join(names, ","),
+			Result: "ok", From: "site " + state.SiteName(to), Detail: strings.Join(q.Words, " ")})
+	}
+}
+
+func takeLookupAnswer(c *apply.Change, x state.LookupAnswer, o *op.Op, _ uint64) error {
+	if len(x.People) > state.MaxFound {
+		return refuse.Bad("bad_payload", "an answer names at most %d people", state.MaxFound)
+	}
+	for _, p := range x.People {
+		if err := checkFoundPerson(p); err != nil {
+			return err
+		}
+	}
+	h, _ := kv.Get[state.HeldLookup](c, state.LookupKey(x.ID)) // nobody is pending in one that has ended
+	if x.Sites = state.TreeOf(c).Subtree(o.Origin, x.Sites.And(h.Pending)); !x.Sites.Empty() && !c.FromCopy(o) {
+		addLookupAnswer(c, h, x)
+	}
+	return nil
+}
+
+// addLookupAnswer saves a lookup with another answer. People are passed on at once; empty answers wait for those
+// of the other sites that can be reached.
+func addLookupAnswer(c *apply.Change, h state.HeldLookup, x state.LookupAnswer) {
+	if h.Add(x); h.Pending.Empty() {
+		c.Delete(openLookupsKey().ID(h.ID))
+	}
+	switch since := state.UntoldLookupsKey().ID(h.ID); {
+	case h.AnswerTo == 0 || h.Untold.Empty():
+	case len(h.People) > 0 || h.Pending.And(state.RoutesOf(c).Reachable).Empty():
+		tellLookupAnswers(c, &h)
+	case !kv.Has(c, since):
+		c.Save(since, c.At())
+	}
+	c.Save(state.LookupKey(h.ID), h)
+}
+
+func tellLookupAnswers(c *apply.Change, h *state.HeldLookup) {
+	x := state.LookupAnswer{ID: h.ID, Sites: h.Untold, People: h.People, More: h.More}
+	sendLookupOp(c, op.LookupAnswered, "answer "+h.ID.String(), x, h.AnswerTo)
+	h.Passed, h.People, h.Untold = h.Passed+len(h.People), nil, tree.Set{}
+	c.Delete(state.UntoldLookupsKey().ID(h.ID))
+}
+
+func tellDueLookups(c *apply.Change) {
+	continueReasking(c)
+	for _, id := range state.DueLookups(c, c.At()) {
+		if h, _ := kv.Get[state.HeldLookup](c, state.LookupKey(id)); c.Roomy() {
+			tellLookupAnswers(c, &h)
+			c.Save(state.LookupKey(id), h)
+		}
+	}
+}
+
+// openLookup is a question that sites below haven't answered yet.
+type openLookup struct {
+	Question lookupQuestion           `cbor:"1,keyasint"`
+	Given    map[fusion.Site]tree.Set `cbor:"2,keyasint,omitempty"` // the sites that each receiver is to ask
+}
+
+// passLookup notes whose a question is, and sends it on. The question isn't a circular, because a circular's
+// ack could overtake the answer.
+func passLookup(c *apply.Change, q lookupQuestion) {
+	if !kv.Has(c, q.ownerKey()) {
+		c.Save(q.ownerKey(), state.LookupOwner{By: q.By, Came: c.At()})
+	}
+	x, _ := kv.Get[openLookup](c, openLookupsKey().ID(q.ID))
+	x.Question = q
+	askSites(c, x, q.For)
+}
+
+// lookupReceivers divides some sites among those that get the question: one level down, or past the sites that
+// are cut off.
+func lookupReceivers(c *apply.Change, sites tree.Set) map[fusion.Site]tree.Set {
+	self, province, reachable := c.Self().Number, state.TreeOf(c), state.RoutesOf(c).Reachable
+	receivers := make(map[fusion.Site]tree.Set)
+	for site := range province.Subtree(self, sites.And(province.Members)).Minus(tree.SetOf(self)).All() {
+		highest := site
+		for s := site; s != self; s = province.Parents.Get(s) {
+			if province.Members.Has(s) && (reachable.Has(s) || !reachable.Has(highest)) {
+				highest = s
+			}
+		}
+		receivers[highest] = receivers[highest].Or(tree.SetOf(site))
+	}
+	return receivers
+}
+
+func askSites(c *apply.Change, x openLookup, sites tree.Set) {
+	var to tree.Set
+	given := lookupReceivers(c, sites)
+	for receiver := range given {
+		to.Add(receiver)
+	}
+	for receiver, before := range x.Given {
+		given[receiver] = given[receiver].Or(before.Minus(sites))
+	}
+	x.Question.For, x.Given = sites, given
+	c.Save(openLookupsKey().ID(x.Question.ID), x)
+	sendLookupOp(c, op.LookupAsked, "question "+x.Question.ID.String(), x.Question, to.List()...)
+}
+
+// rerouteLookups makes a later command repeat the questions whose way has changed.
+func rerouteLookups(c *apply.Change) {
+	if kv.Any(c, openLookupsKey()) {
+		c.Set(state.ReaskingKey(), kv.Present)
+	}
+}
+
+func continueReasking(c *apply.Change) {
+	if !kv.Has(c, state.ReaskingKey()) {
+		return
+	}
+	for _, x := range kv.List[openLookup](c, openLookupsKey()) {
+		if !c.Roomy() {
+			return
+		}
+		if sites := sitesToReask(c, x); !sites.Empty() {
+			askSites(c, x, sites)
+		}
+	}
+	c.Delete(state.ReaskingKey())
+}
+
+// sitesToReask returns those that haven't answered, and can now be reached through another receiver. A site
+// that was restored from a backup isn't asked again, and stays unanswered.
+func sitesToReask(c *apply.Change, x openLookup) (sites tree.Set) {
+	var asked tree.Set
+	for _, given := range x.Given {
+		asked = asked.Or(given)
+	}
+	h, _ := kv.Get[state.HeldLookup](c, state.LookupKey(x.Question.ID))
+	for receiver, now := range lookupReceivers(c, h.Pending.And(asked).And(state.RoutesOf(c).Reachable)) {
+		sites = sites.Or(now.Minus(x.Given[receiver]))
+	}
+	return sites
+}

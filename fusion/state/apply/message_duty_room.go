@@ -1,0 +1,197 @@
+package apply
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/compact/report"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/refuse"
+	"github.com/guantong-net/guantong/fusion/state/table"
+)
+
+// Every member of the tree can write to another one's duty room, without knowing its positions or people.
+
+// isFarDutyRoom reports whether a number is the duty room of another member that takes messages for it.
+func (c *Change) isFarDutyRoom(n fusion.Number) bool {
+	s := n.Site()
+	return n.Valid() && n == state.DutyRoom(n) && s != c.Self().Number &&
+		state.MemberOf(c, s).Site != 0 && !state.MayRun03(c, s)
+}
+
+// mayWriteToFarDutyRoom keeps people whom no dispatcher has vouched for with their own duty room.
+func (c *Change) mayWriteToFarDutyRoom(from, to fusion.Number) bool {
+	u, _ := kv.Get[state.Unit](c, table.Unit.Of(from))
+	return c.isFarDutyRoom(to) && !u.SelfNamed
+}
+
+// addressOurDutyRoom gives another member's message for our duty room to those who read it now.
+func (c *Change) addressOurDutyRoom(m *state.Message, from fusion.Site) error {
+	ours := fusion.NewNumber(c.Self().Number, 0)
+	if !slices.Contains(m.To, ours) || state.MemberOf(c, from).Site == 0 {
+		return nil
+	}
+	readers := c.DutyReaders(ours)
+	others := slices.DeleteFunc(slices.Clone(m.To), func(n fusion.Number) bool { return n == ours })
+	if len(readers) == 0 {
+		return refuse.Missing("no_position", "the site has no position or dispatcher to read the message")
+	}
+	m.To, m.DutyRoom = state.SortedOnce(append(others,
+		c.FitReaders(readers, max(state.MaxRecipients-len(others), 1))...)), true
+	chosen := m.Precedence
+	if *m = c.forDutyRoom(*m, nil); m.Position != 0 { // a desk has chosen its precedence, unlike people in the field
+		m.Precedence = chosen
+	}
+	return nil
+}
+
+// farReader returns the recipient for whom another site's number gives a receipt.
+func (c *Change) farReader(m state.Message, n fusion.Number, s fusion.Site) (fusion.Number, error) {
+	if c.IsTerminal() { // there the duty room's receipt means that a report was taken over
+		return n, nil
+	}
+	err := c.checkSentTo(m, n, s)
+	if room := fusion.NewNumber(s, 0); err != nil && slices.Contains(m.To, room) {
+		return room, nil
+	}
+	return n, err
+}
+
+const (
+	// A flood is floodMessages unread messages in a row from one unit, or from strangers, within floodSpan.
+	floodMessages = 10
+	floodSpan     = state.Millis(10 * time.Minute / time.Millisecond)
+	maxGathered   = 6000 // octets of a message that gathers texts
+)
+
+// acceptOutside checks a text from outside, and reports whether it was added to an earlier message. The sender
+// may have been deleted or revoked while a node held the text.
+func (c *Change) acceptOutside(m *state.Message) (gathered bool, err error) {
+	x := state.Outside{Number: m.Outside.Number, Name: m.Outside.Name, Texts: 1}
+	if err := cmp.Or(state.CheckLabel("sender's number", x.Number), state.CheckLabel("sender's name", x.Name)); err != nil {
+		return false, err
+	}
+	m.Outside = &x
+	if from, there := kv.Get[state.Unit](c, table.Unit.Of(m.From)); !there || from.Revoked {
+		m.From = 0
+	}
+	// In a flood, the text is appended to the last message if it fits and is addressed and marked alike.
+	last, flood := c.floodFrom(m.From)
+	fits := len(last.Text)+len(m.Text) < maxGathered
+	alike := slices.Equal(last.To, m.To) && last.Precedence == m.Precedence && last.Exercise == m.Exercise
+	if !flood || !fits || !alike {
+		return false, nil
+	}
+	c.index().Remove(last.Seq, last.Text)
+	last.Text += "\n" + m.Text
+	last.Outside.Texts++
+	if last.Verdict != "" {
+		last.Verdict = last.Verdict.Graver(m.Verdict)
+	}
+	c.index().Add(last.Seq, last.Text)
+	c.saveMessage(last)
+	return true, nil
+}
+
+// floodFrom returns the latest message of a unit, or of strangers (0), and whether it is part of a flood.
+func (c *Change) floodFrom(unit fusion.Number) (last state.Message, flood bool) {
+	var ids []fusion.ID
+	kv.Scan(c, table.Mailbox.Of(unit), nil, kv.Descending, func(_ kv.Key, id []byte) bool {
+		ids = append(ids, fusion.ID(id))
+		return len(ids) < floodMessages
+	})
+	for _, id := range slices.Backward(ids) {
+		last, _ = kv.Get[state.Message](c, table.Message.OfID(id))
+		if last.Outside == nil || last.Outside.ReadBy != "" || c.At()-last.At > floodSpan {
+			return last, false
+		}
+	}
+	return last, len(ids) == floodMessages
+}
+
+func (c *Change) saveMessage(m state.Message) {
+	c.Save(table.Message.OfID(m.ID), m)
+	c.Emit("message", m.ID.String(), m)
+}
+
+// unreadKeys returns a message's keys in the indexes of unread texts. The one by writer came with the verdicts.
+func unreadKeys(m state.Message) []kv.Key {
+	keys := []kv.Key{table.UnreadText.Seq(m.Seq)}
+	if m.Verdict != "" && m.From != 0 {
+		keys = append(keys, table.UnreadOf.Of(m.From).U64(m.Seq))
+	}
+	return keys
+}
+
+// readAtDesk notes that a dispatcher has read a message, so that the other desks stop announcing it. Other
+// readers don't count: a group's phones confirm whatever they display.
+func (c *Change) readAtDesk(m state.Message, r state.ReceiptState) {
+	if reader, _ := kv.Get[state.User](c, table.User.Named(c.Cmd.By)); r < state.Read || !reader.Dispatches() {
+		return
+	}
+	c.markRead(m, c.Cmd.By)
+}
+
+func (c *Change) markRead(m state.Message, by string) {
+	if m.Plea == nil { // a plea is read by its own button, and not in its thread
+		c.forgetUnopened(m)
+	}
+	if reader := m.DeskReader(); reader != nil && *reader == "" {
+		*reader = by
+		c.Delete(unreadKeys(m)...)
+		c.saveMessage(m)
+	}
+}
+
+func unopenedThreadKey(t state.UnopenedThread) kv.Key { return table.Unopened.Of(t.To).Number(t.From) }
+
+// noteUnopened counts a new message in its threads. A coded report isn't counted, since it is filed and shown anyway.
+func (c *Change) noteUnopened(m state.Message, recipients []fusion.Number) {
+	if isCodedReport(m.Text) {
+		return
+	}
+	for _, to := range recipients {
+		t := state.UnopenedThread{To: to, Since: c.At()}
+		if !kv.Has(c, table.Group.Of(to)) {
+			t.From = m.From
+		}
+		if old, there := kv.Get[state.UnopenedThread](c, unopenedThreadKey(t)); there {
+			t = old
+		}
+		t.Count, t.Latest, t.Seq = t.Count+1, c.At(), m.Seq
+		c.Save(unopenedThreadKey(t), t)
+	}
+}
+
+func isCodedReport(text string) bool {
+	_, coded := report.Parse(strings.TrimSpace(text))
+	return coded
+}
+
+// forgetUnopened ends the count of the threads in which nothing has come after a message.
+func (c *Change) forgetUnopened(m state.Message) {
+	for _, to := range m.To {
+		for _, t := range []state.UnopenedThread{{To: to}, {To: to, From: m.From}} {
+			if old, there := kv.Get[state.UnopenedThread](c, unopenedThreadKey(t)); there && old.Seq <= m.Seq {
+				c.Delete(unopenedThreadKey(t))
+			}
+		}
+	}
+}
+
+// PostOwn stores a message that the site has made of a report. It is false without a sender or a recipient.
+func (c *Change) PostOwn(m *state.Message) bool {
+	kinds, err := c.CheckParties(*m)
+	if err != nil || len(m.To) == 0 {
+		return false
+	}
+	c.numberMessage(m)
+	c.indexMessage(*m)
+	c.saveMessage(*m)
+	c.createReceipts(*m, kinds)
+	return true
+}

@@ -1,0 +1,75 @@
+package apply
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// awaitReader notes that a new message waits for a dispatcher. Call it before the message is indexed.
+func (c *Change) awaitReader(m *state.Message) {
+	m.Plea, m.Unclear = nil, nil
+	to := c.deskRecipients(*m)
+	if len(to) == 0 && !c.isDistressBetweenPeople(*m) {
+		return
+	}
+	byDispatcher := c.isByDispatcher(*m)
+	if byDispatcher && !c.byPhone { // a commander in the field may need help like anybody else
+		return
+	}
+	toDutyRoom := slices.ContainsFunc(to, func(n fusion.Number) bool { return state.KindOf(c, n) != "group" })
+	fromDesk := m.Position != 0 && !c.byPhone
+	// Another site's order may well name the danger, and sounds anyhow.
+	if isOrder := m.Verdict != "" && fromDesk && !toDutyRoom && m.Precedence.Above(fusion.Immediate); !isOrder {
+		m.Plea = state.PleaOf(*m)
+	}
+	switch {
+	case m.Plea != nil, m.Verdict == state.VerdictUnderstood && !fromDesk:
+	case m.Verdict == state.VerdictUnclear && toDutyRoom && !fromDesk && !isCodedReport(m.Text):
+		m.Unclear = &state.Unclear{}
+	case !byDispatcher:
+		c.noteUnopened(*m, to)
+	}
+}
+
+// isDistressBetweenPeople reports whether a message that comes to no desk is a plea all the same. It isn't if a desk
+// wrote it, or a site itself, whose warnings to a person name the danger.
+func (c *Change) isDistressBetweenPeople(m state.Message) bool {
+	user, _, _ := strings.Cut(c.Cmd.By, "@")
+	return m.Verdict == state.VerdictDistress && m.Outside == nil && (m.Position == 0 || c.byPhone) && user != "system" &&
+		!c.IsTerminal()
+}
+
+// deskRecipients returns the recipients by which a message comes to this site's desks: groups, positions and
+// dispatchers. Texts from outside have none, since they have their own mark.
+func (c *Change) deskRecipients(m state.Message) []fusion.Number {
+	if c.IsTerminal() || m.Outside != nil {
+		return nil
+	}
+	here := c.Self().Number
+	return slices.DeleteFunc(slices.Clone(m.To), func(to fusion.Number) bool {
+		kind := state.KindOf(c, to)
+		ownPosition := kind == "position" && to.Site() == here
+		return kind != "group" && !ownPosition && !c.isDispatchersUnit(to)
+	})
+}
+
+// mayReadAtDesk reports whether a number may give a receipt for a message that waits for any dispatcher, although
+// the message didn't go to it.
+func (c *Change) mayReadAtDesk(m state.Message, n fusion.Number) bool {
+	if m.DeskReader() != nil {
+		return state.KindOf(c, n) != ""
+	}
+	return c.isDispatchersUnit(n) && !c.isByDispatcher(m) && len(c.deskRecipients(m)) > 0
+}
+
+// isByDispatcher reports whether a dispatcher of this site wrote a message.
+func (c *Change) isByDispatcher(m state.Message) bool {
+	return (m.Position != 0 && m.Position.Site() == c.Self().Number) || c.isDispatchersUnit(m.From)
+}
+
+func (c *Change) isDispatchersUnit(n fusion.Number) bool {
+	return slices.ContainsFunc(state.UsersOf(c, n), state.User.Dispatches)
+}

@@ -1,0 +1,76 @@
+package notices
+
+import (
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/apply"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/ledger"
+	"github.com/guantong-net/guantong/fusion/state/refuse"
+	"github.com/guantong-net/guantong/fusion/warning"
+)
+
+const bulletinRef = "bulletin"
+
+func checkBulletin(b state.Bulletin) error {
+	unfit := func(x state.BulletinItem) bool {
+		return !state.Printable(x.Name, state.MaxName) || !state.Printable(x.Place, state.MaxName) ||
+			x.Colour > warning.Blue || x.Level > state.LowestLevel || !state.IsDate(x.Since) || !state.IsDate(x.Ends)
+	}
+	if len(b.Items) > state.MaxBulletinItems || slices.ContainsFunc(b.Items, unfit) {
+		return refuse.Bad("bad_payload", "a bulletin has at most %d valid items", state.MaxBulletinItems)
+	}
+	return nil
+}
+
+// takeBulletin stores a bulletin. It may overtake the news that its site is ours, so only readers check that.
+func takeBulletin(c *apply.Change, b state.Bulletin, o *op.Op, seq uint64) error {
+	old, _ := kv.Get[state.SiteBulletin](c, state.SiteBulletinsKey().Site(o.Origin))
+	sender, place, isLater := c.PeerOf(o.Origin), state.Described{Incarnation: o.Incarnation, Seq: seq}, c.IsLaterOp(o,
+		seq, old.Op)
+	if c.IsProvisionalSender(o.Incarnation) { // it has no place in its site's stream, whose next bulletin replaces it
+		place, isLater = state.Described{Incarnation: sender.Incarnation}, state.Millis(o.At) >= old.At
+	}
+	if err := checkBulletin(b); err != nil || !isLater || !state.IsDate(state.Millis(o.At)) {
+		return err
+	}
+	x := state.SiteBulletin{Site: o.Origin, Name: sender.Name, At: state.Millis(o.At), InForce: b, Op: place}
+	for _, item := range old.InForce.Items {
+		if b.More == 0 && !slices.ContainsFunc(b.Items, item.GoesOnAs) {
+			item.Ends = x.At
+			x.Ended = append(x.Ended, item)
+		}
+	}
+	x.Ended = append(x.Ended, old.Ended...)
+	x.Ended = x.Ended[:min(len(x.Ended), state.MaxBulletinItems)]
+	c.Save(state.SiteBulletinsKey().Site(x.Site), x)
+	c.Emit("bulletin", state.SiteName(x.Site), x)
+	return nil
+}
+
+// sendBulletin uses the lowest precedence, so that nothing urgent waits behind it on a thin link. It replaces a
+// bulletin that hasn't left yet.
+func sendBulletin(c *apply.Change, b state.Bulletin) error {
+	to := c.Place().Parent
+	if err := checkBulletin(b); err != nil || to == 0 {
+		return err
+	}
+	if c.IsHandedIn() && !c.IsProvisional() { // the parent has heard both sides of a parted site, so a new one is due
+		c.Save(state.SentBulletinKey(), state.SentBulletin{})
+		return nil
+	}
+	c.Save(state.SentBulletinKey(), state.SentBulletin{Bulletin: b, To: to, Incarnation: c.Self().Incarnation})
+	o := op.Op{ID: c.OwnOpID(bulletinRef, to), Type: op.BulletinSent, Precedence: uint8(fusion.Routine)}
+	c.Send(ledger.Letter{Op: o, About: bulletinRef, Stays: true}, b, []fusion.Site{to})
+	return nil
+}
+
+func bulletinAgain(c *apply.Change, dest fusion.Site, _ string) {
+	if sent, _ := kv.Get[state.SentBulletin](c, state.SentBulletinKey()); sent.To == dest {
+		sent.To = 0
+		c.Save(state.SentBulletinKey(), sent)
+	}
+}

@@ -1,0 +1,83 @@
+package notices
+
+import (
+	"slices"
+	"strconv"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/apply"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/table"
+)
+
+// stopCallLists ends the calls for an order that is called off.
+func stopCallLists(c *apply.Change, r state.RollCall) {
+	for _, k := range kv.Keys(c, table.Notice.Named(table.OpenNoticeTag), kv.NoLimit) {
+		switch n, _ := kv.Get[state.Notice](c, state.NoticeKey(k.LastID())); {
+		case !c.Roomy():
+		case state.OrderOfCallList(c, n) == r.ID:
+			StopNotices(c, []fusion.ID{n.ID})
+		case n.Kind == state.WarningCancelled || n.Kind == state.WarningExpired: // its readers were told that the order stands
+			c.Emit("own_notice", n.ID.String(), state.Concerned{Notice: n.ID})
+		}
+	}
+}
+
+func telephoneCallOff(c *apply.Change, r state.RollCall, text string) {
+	part := 0
+	for units := range slices.Chunk(apply.TelephonedFor(c, r.ID, c.Self().Number), state.MaxNamed) {
+		part++
+		BeginNotice(c, state.Notice{ID: r.ID.Derive("call-off list " + strconv.Itoa(part)), Kind: state.CallList,
+			CallsOff: r.ID,
+			Title:    fusion.Shorten(text, state.MaxText), Exercise: r.Exercise, Rules: []state.CallRule{apply.CallOffRule()},
+			Audience: state.Audience{Units: units, NamedOnly: true}}, state.Notice{})
+	}
+}
+
+func StopNotices(c *apply.Change, ids []fusion.ID) {
+	for _, id := range ids {
+		c.TryKeepingAuditTarget(func() error { return endNotice(c, state.NoticeEnding{ID: id, Cause: state.NoticeStopped}) })
+	}
+}
+
+// SignStepMessages signs for a person who has confirmed a step's call list. The system signs: pages would
+// count a dispatcher who entered the confirmation as having signed too.
+func SignStepMessages(c *apply.Change, notice fusion.ID, unit fusion.Number) {
+	defer func(by string) { c.Cmd.By = by }(c.Cmd.By)
+	c.Cmd.By = "system"
+	messages, _ := kv.Get[[]fusion.ID](c, StepMessagesKey(notice))
+	for _, id := range messages {
+		if m, _, err := c.ReceiptFor(id, unit); err == nil && m.Sign {
+			x := state.ReceiptChange{Message: id, Recipient: unit, State: state.Signed}
+			c.TryKeepingAuditTarget(func() error { return c.AddReceipt(x) })
+		}
+	}
+}
+
+// unsignStepMessages takes back the signatures that SignStepMessages gave. The person's own signature stays.
+func unsignStepMessages(c *apply.Change, notice fusion.ID, unit fusion.Number) {
+	messages, _ := kv.Get[[]fusion.ID](c, StepMessagesKey(notice))
+	for _, id := range messages {
+		m, r, err := c.ReceiptFor(id, unit)
+		if err != nil || r.State != state.Signed || r.Steps[len(r.Steps)-1].By != "system" {
+			continue
+		}
+		r.Steps = r.Steps[:len(r.Steps)-1]
+		if len(r.Steps) == 0 { // a group's member had no receipt before
+			r.Steps = []state.ReceiptStep{{State: state.Accepted, At: m.At}}
+		}
+		r.State = r.Steps[len(r.Steps)-1].State
+		if slices.Contains(m.To, unit) {
+			c.Set(table.Unsigned.Of(unit).U64(m.Seq), m.ID[:])
+		}
+		c.PutReceipt(m, r)
+	}
+}
+
+// A plan's step sends a message, and a call list brings the same text to people without a connected page.
+// When such a person confirms the call list, that counts as signing for the message.
+
+// StepMessagesKey holds the IDs of the messages whose text a step's call list brings to people without a
+// page.
+func StepMessagesKey(notice fusion.ID) kv.Key { return state.ListKey(notice, "M") }

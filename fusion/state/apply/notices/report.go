@@ -1,0 +1,251 @@
+package notices
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/apply"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/ledger"
+	"github.com/guantong-net/guantong/fusion/state/refuse"
+	"github.com/guantong-net/guantong/fusion/state/table"
+)
+
+// tallyAckTimeout is how long tallies may be on their way before newer ones replace them.
+const tallyAckTimeout = state.Millis(10 * time.Minute / time.Millisecond)
+
+// evidenceOp carries tallies or recipients up the tree. Each has its version, so their order doesn't matter.
+type evidenceOp struct {
+	Notice     fusion.ID         `cbor:"1,keyasint"`
+	Sites      []state.SiteTally `cbor:"2,keyasint,omitempty"`
+	Recipients []state.Recipient `cbor:"3,keyasint,omitempty"`
+	Cause      state.NoticeEnd   `cbor:"4,keyasint,omitempty"` // with Sites: why the notice has ended at the sender
+
+	Names []state.DivisionName `cbor:"60,keyasint,omitempty"` // of the Recipients' divisions
+}
+
+func unreportedKey(id fusion.ID) kv.Key { return table.Notice.Named(table.UnreportedTag).ID(id) }
+
+// reportTo makes a site above get the whole list, and all later changes.
+func (l *recipientList) reportTo(s fusion.Site) {
+	l.progress.Uplinks = append(slices.DeleteFunc(l.progress.Uplinks, func(u state.Uplink) bool { return u.Site == s }),
+		state.Uplink{Site: s})
+	l.progress.Changes++
+	if !slices.Contains(l.notice.Above, s) {
+		l.notice.Above = append(l.notice.Above, s)
+		SaveNotice(l.change, l.notice)
+	}
+}
+
+// reportEvidence sends the next changes of a notice's list to the sites above. If this command may
+// write no more (Roomy), the notice stays marked as unreported.
+func reportEvidence(c *apply.Change, k state.IDKey) error {
+	c.Delete(unreportedKey(k.ID))
+	n, there := kv.Get[state.Notice](c, state.NoticeKey(k.ID))
+	if !there {
+		return nil
+	}
+	p, _ := kv.Get[state.ListProgress](c, state.ProgressKey(k.ID))
+	for i := range p.Uplinks {
+		u := &p.Uplinks[i]
+		if u.Tallied < p.Changes && c.Roomy() && !delaysTallies(c, n, *u, p.Total) {
+			sendTallies(c, n, u.Site, p.Total)
+			u.Tallied, u.TalliedAt, u.Overdue = p.Changes, c.At(), p.Total.Overdue > 0
+		}
+		if u.Told < p.Changes && c.Roomy() {
+			u.Told = sendRecipients(c, n, *u, p.Changes)
+		}
+		if u.Lacks(p.Changes) > 0 {
+			c.Set(unreportedKey(k.ID), kv.Present)
+		}
+	}
+	c.Save(state.ProgressKey(k.ID), p)
+	return nil
+}
+
+func evidenceRef(id fusion.ID) string { return "evidence " + id.String() }
+
+// delaysTallies reports whether new tallies wait for the last ones to be acknowledged. On a thin link each
+// would displace the one before it, and none arrive. The first overdue person is reported at once.
+func delaysTallies(c *apply.Change, n state.Notice, u state.Uplink, total state.Tally) bool {
+	age := c.At() - u.TalliedAt
+	recent := age >= 0 && age < tallyAckTimeout
+	firstOverdue := !u.Overdue && total.Overdue != 0
+	return recent && !firstOverdue && state.Owes(c, u.Site, evidenceRef(n.ID))
+}
+
+// sendTallies sends the tallies of all sites. They replace those that still wait for a link.
+func sendTallies(c *apply.Change, n state.Notice, dest fusion.Site, total state.Tally) {
+	level, about := fusion.Priority, evidenceRef(n.ID)
+	if total.Overdue > 0 {
+		level = fusion.Immediate
+	}
+	o := op.Op{ID: c.OwnOpID(about, dest), Type: op.EvidenceSent, Precedence: uint8(level), Exercise: n.Exercise}
+	x := evidenceOp{Notice: n.ID, Sites: talliesForSitesAbove(c, n, dest), Cause: n.Cause}
+	c.Send(ledger.Letter{Op: o, About: about}, x, []fusion.Site{dest})
+}
+
+// sendRecipients sends changed recipients, and returns the number of the last change that it has covered.
+func sendRecipients(c *apply.Change, n state.Notice, u state.Uplink, last uint64) uint64 {
+	changed := state.RecipientChanges(c, n.ID, u.Told, state.MaxReported)
+	if len(changed) == state.MaxReported { // more changes may follow
+		last = changed[state.MaxReported-1].Change
+	}
+	readsAnswers := !state.MayRun02(c, u.Site)
+	for _, level := range []fusion.Precedence{fusion.Flash, fusion.Immediate, fusion.Routine} {
+		x := evidenceOp{Notice: n.ID}
+		for _, r := range changed {
+			state.SetIf(&r.Answers, state.Answers{}, !readsAnswers)
+			if levelOfRecipient(c, r) == level {
+				x.Recipients = append(x.Recipients, forSitesAbove(r))
+			}
+		}
+		if readsAnswers {
+			x.Names = untoldNames(c, x, u.Site)
+		}
+		if len(x.Recipients) > 0 {
+			o := op.Op{ID: c.OwnOpID("recipients "+strconv.Itoa(int(level)), u.Site), Type: op.EvidenceSent,
+				Precedence: uint8(level), Exercise: n.Exercise}
+			c.Send(ledger.Letter{Op: o}, x, []fusion.Site{u.Site})
+		}
+	}
+	return last
+}
+
+// levelOfRecipient gives those who need help an op of their own, since no other names cross a thin link.
+func levelOfRecipient(c *apply.Change, r state.Recipient) fusion.Precedence {
+	switch {
+	case r.Answers.Help.Yes():
+		return fusion.Flash
+	case r.Answers.Help.Yes() || r.Late():
+		return fusion.Immediate
+	}
+	return fusion.Routine
+}
+
+// takeEvidence applies evidence from a site below. It may speak for itself and for the sites below it.
+func takeEvidence(c *apply.Change, x evidenceOp, o *op.Op, _ uint64) error {
+	if !slices.Contains(state.SitesAbove(c, o.Origin), c.Self().Number) && !wasSentBeforeMove(c, x.Notice, o.Origin) {
+		return fusion.E(fusion.NotAllowed, "not_below", "site %d isn't below this one", o.Origin)
+	}
+	if len(x.Recipients) > state.MaxReported || len(x.Sites) > int(fusion.MaxSite) {
+		return refuse.Bad("bad_evidence", "at most %d recipients at once", state.MaxReported)
+	}
+	n, err := FindNotice(c, x.Notice)
+	if err != nil {
+		return state.ErrWaits{Ref: noticeRef(x.Notice)}
+	}
+	l := openList(c, n)
+	err = takeNames(c, x)
+	speaksFor := func(s fusion.Site) bool { return s == o.Origin || (s.Valid() && c.MayIntroduce(o.Origin, s)) }
+	for _, t := range x.Sites {
+		if t.Site == o.Origin {
+			t.Cause = x.Cause
+		}
+		if !t.Cause.Valid() {
+			t.Cause = ""
+		}
+		namesCutOut := t.Version == 0 && c.CutOutSites().Has(t.Site) // its people still need the warning
+		if (namesCutOut || speaksFor(t.Site)) && err == nil {
+			err = l.takeTally(t)
+		}
+	}
+	// Covered says that a deputy has confirmed for the person. Earlier releases set it even if the deputy was
+	// never asked to stand in, so their Covered is ignored.
+	ignoreCovered := c.TracksReleases() && state.MayRun02(c, o.Origin)
+	for _, r := range x.Recipients {
+		if ignoreCovered {
+			r.Covered = 0
+		}
+		if speaksFor(r.Site) && err == nil {
+			err = l.takeRecipient(r)
+		}
+	}
+	if err != nil {
+		return err
+	}
+	l.close()
+	// A notice that the sender distributes, and only shows to us, ends here when it ends there.
+	if n.Watched == o.Origin && n.Open() && x.Cause.Valid() {
+		n.Ended, n.Cause = c.At(), x.Cause
+		SaveNotice(c, n)
+	}
+	return nil
+}
+
+// takeTally stores the tally of a site below, unless we have a newer one.
+func (l *recipientList) takeTally(t state.SiteTally) error {
+	const maxCount = 10_000_000 // people in an address book
+	if slices.ContainsFunc(t.Counts(), func(n *int) bool { return *n < 0 || *n > maxCount }) {
+		return refuse.Bad("bad_evidence", "site %d has an impossible number of recipients", t.Site)
+	}
+	t.Tally = withoutObstacles(t.Tally) // unreachable people are counted here, from the recipients that arrive
+	if t.Version == 0 {                 // no real tally: the site was sent the notice, and hasn't said that it has it
+		l.takeSilent(state.SentSite{Site: t.Site, Name: t.Name})
+	}
+	k := state.SiteTallyKey(l.notice.ID, t.Site)
+	old, there := kv.Get[state.SiteTally](l.change, k)
+	// An older site in between passes the same tally on without its cause.
+	addsCause := there && t.Version == old.Version && old.Cause == "" && t.Cause != ""
+	if (t.Version > old.Version && !l.erasesEvidence(old, t)) || addsCause {
+		if there && t.Came != old.Came && l.mayHaveNewServer(t.Site) {
+			l.dropFormerList(t)
+		}
+		l.change.Save(k, t)
+		l.retally(old.Tally, t.Tally)
+		l.noteSiteProgress(old, t)
+		l.progress.Changes++
+	}
+	return state.CheckLabel("site's name", t.Name)
+}
+
+// takeRecipient stores a recipient of a site below, unless we have a newer version.
+func (l *recipientList) takeRecipient(r state.Recipient) error {
+	if err := checkRecipient(r); err != nil {
+		return err
+	}
+	old, there := kv.Get[state.Recipient](l.change, state.RecipientKey(l.notice.ID, r.Site, r.Unit))
+	// A row lacks answers if an older site has passed it on, or if its own site was restored.
+	sameName := there && old.Name == r.Name
+	if r.Version > old.Version {
+		state.SetIf(&r.Answers, r.Answers.With(old.Answers), sameName)
+		r.Unreachable, r.StandIn = "", state.StandIn{}
+		if !r.Reached() {
+			r.Unreachable = sentObstacle(r) // between sites, the obstacle travels among the attempts
+		}
+		r.Attempts = nil
+		l.keepConfirmation(&r, old)
+		l.put(old, r)
+	} else if sameName {
+		l.mergeAnswers(old, old.Answers.With(r.Answers))
+	}
+	return nil
+}
+
+// evidenceAgain sends the whole list again to a site that was restored from a backup.
+func evidenceAgain(c *apply.Change, n state.Notice, dest fusion.Site) {
+	returnNotice(c, n, dest) // it may have lost the notice too
+	l := openList(c, n)
+	l.reportTo(dest)
+	l.close()
+}
+
+func (x evidenceOp) claim(o apply.Crossing) op.Claim {
+	switch {
+	case slices.ContainsFunc(x.Recipients, func(r state.Recipient) bool { return r.Answers.Help.Yes() }):
+		subject := evidenceRef(x.Notice)
+		for _, r := range x.Recipients {
+			subject += fmt.Sprint(" ", r.Site, "/", r.Unit)
+		}
+		return op.Claim{Class: op.Help, Subject: subject}
+	case len(x.Recipients) > 0:
+		return op.Claim{Class: op.Later}
+	}
+	// The precedence rises with the first overdue person, who thus doesn't wait for the sum's pause.
+	return op.Claim{Class: op.Sum, Subject: fmt.Sprint(evidenceRef(x.Notice), o.Origin, o.Precedence)}
+}

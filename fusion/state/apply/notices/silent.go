@@ -1,0 +1,60 @@
+package notices
+
+import (
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/apply"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+)
+
+// talliesForSitesAbove returns the tallies of all sites. A silent site gets one of version 0, which the first
+// release with notices ignores.
+func talliesForSitesAbove(c *apply.Change, n state.Notice, dest fusion.Site) []state.SiteTally {
+	list := kv.List[state.SiteTally](c, state.ListKey(n.ID, state.SiteTallyTag))
+	readsCauses := !state.MayRun02(c, dest)
+	for i := range list {
+		list[i].Tally = withoutObstacles(list[i].Tally)
+		if !readsCauses {
+			list[i].Cause = ""
+		}
+	}
+	for _, s := range state.SilentSites(c, n) {
+		list = append(list, state.SiteTally{Site: s.Site, Name: s.Name})
+	}
+	return list
+}
+
+// takeSilent notes a site that a site below has sent the notice to.
+func (l *recipientList) takeSilent(s state.SentSite) {
+	k := state.ListKey(l.notice.ID, state.SilentSiteTag).Site(s.Site)
+	if !s.Site.Terminal() && !kv.Has(l.change, k) {
+		l.change.Save(k, s)
+		l.progress.Changes++
+	}
+}
+
+// noteSiteProgress notes the time if a site's new tally has listed or sent more.
+func (l *recipientList) noteSiteProgress(old, t state.SiteTally) {
+	if t.Listed > old.Listed || t.Sent > old.Sent {
+		l.changeSite(t.Site, func(p *state.SiteProgress) { p.Moved = l.change.At() })
+	}
+}
+
+// recountObstacles counts the obstacles of a recipient of a site below, in the total and for that site.
+func (l *recipientList) recountObstacles(s fusion.Site, old, current state.Tally) {
+	if old == current {
+		return
+	}
+	l.retally(old, current)
+	l.changeSite(s, func(p *state.SiteProgress) {
+		p.Obstacles.Add(old, -1)
+		p.Obstacles.Add(current, 1)
+	})
+}
+
+func (l *recipientList) changeSite(s fusion.Site, change func(*state.SiteProgress)) {
+	k := state.SiteProgressKey(l.notice.ID, s)
+	p, _ := kv.Get[state.SiteProgress](l.change, k)
+	change(&p)
+	l.change.Save(k, p)
+}

@@ -1,0 +1,181 @@
+package apply
+
+import (
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/table"
+)
+
+// heededKeys returns a message's keys in table.Heeded, and in the index of call-offs.
+func (c *Change) heededKeys(m state.Message) (keys []kv.Key) {
+	if !m.MustBeHeeded() {
+		return nil
+	}
+	stamp := max(m.HLC, uint64(m.Came)<<state.HLCCounterBits)
+	for _, to := range m.To {
+		keys = append(keys, table.Heeded.Of(to).U64(stamp).U64(m.Seq))
+		if !m.CallsOff.IsZero() && state.IsUpgraded(c) {
+			keys = append(keys, state.CallOffsKey(to).U64(m.Seq))
+		}
+	}
+	return keys
+}
+
+func (c *Change) IndexHeeded(m state.Message) {
+	for _, k := range c.heededKeys(m) {
+		c.Set(k, m.ID[:])
+	}
+}
+func orderLinkKey(message fusion.ID) kv.Key   { return table.RollIndex.Named("m").ID(message) } // → the order's ID
+func callOffLinkKey(message fusion.ID) kv.Key { return table.RollIndex.Named("x").ID(message) } // → the order's ID
+
+// IndexRollCall brings the indexes up to a list that has just been stored.
+func (c *Change) IndexRollCall(r state.RollCall) {
+	if !kv.Has(c, state.RollPlaceKey(r.ID)) {
+		c.Set(state.RollPlaceKey(r.ID), r.Under(table.RollCall.Key()))
+		c.linkOrder(r)
+	}
+	c.setPresent(r.Under(state.OpenRollCallsKey()), r.End == 0)
+	c.setPresent(r.Under(state.OpenPlainKey()), r.End == 0 && !r.IsOrder())
+	if longest, _ := kv.Get[state.Millis](c, state.LongestRollCallKey()); r.End-r.Start > longest {
+		c.Save(state.LongestRollCallKey(), r.End-r.Start)
+	}
+	c.indexStanding(r, r.Stands(c.At()))
+}
+
+func (c *Change) setPresent(k kv.Key, present bool) (changed bool) {
+	switch {
+	case kv.Has(c, k) == present:
+		return false
+	case present:
+		c.Set(k, kv.Present)
+	default:
+		c.Delete(k)
+	}
+	return true
+}
+
+// indexStanding files an order under its people too, since their temporary group may end before the order does.
+func (c *Change) indexStanding(r state.RollCall, stands bool) {
+	wasStanding := kv.Has(c, r.Under(state.StandingOrdersKey()))
+	if !stands && !wasStanding {
+		return
+	}
+	if !wasStanding && !r.UntilCalledOff {
+		c.Set(table.OrderDue.At(int64(r.HereSince()+state.OrderLapsesAfter), r.ID), kv.Present)
+	}
+	c.setPresent(r.Under(state.StandingOrdersKey()), stands)
+	for _, n := range r.Addressees(c) {
+		if c.setPresent(r.Under(table.StandingOrder.Of(n)), stands) && c.isOurTerminal(n) {
+			c.orderToTerminal(r, stands, n)
+		}
+	}
+}
+
+// linkOrder lets a new order's messages and call lists lead to it. Our own further messages name it themselves.
+func (c *Change) linkOrder(r state.RollCall) {
+	if !r.IsOrder() {
+		return
+	}
+	inForce := r.End == 0 || r.Stands(c.At())
+	for i, id := range state.OrderMessageIDs(r.ID) {
+		if !c.markOrderMessage(id, r.ID) && (i == 0 || !r.GivenHere()) {
+			c.Set(orderLinkKey(id), r.ID[:])
+		}
+		if inForce && (i == 0 || !r.GivenHere()) {
+			c.Set(callOffLinkKey(state.CallOffID(r.ID, i)), r.ID[:])
+		}
+	}
+	for round := range maxCallListRounds {
+		if list := state.CallListID(r.ID, round); inForce || kv.Has(c, state.NoticeKey(list)) {
+			c.Set(state.CallListLinkKey(list), r.ID[:])
+		}
+	}
+}
+
+// forgetRollCall deletes a list that has ended and doesn't stand, with all that leads to it.
+func (c *Change) forgetRollCall(r state.RollCall) {
+	c.Delete(r.Under(table.RollCall.Key()), state.RollPlaceKey(r.ID), table.Unlisted.OfID(r.ID))
+	if r.IsPartners() {
+		c.Delete(state.PartnersOrderKey(r.ID))
+	}
+	if r.IsOrder() {
+		for i, id := range state.OrderMessageIDs(r.ID) {
+			c.Delete(orderLinkKey(id), callOffLinkKey(state.CallOffID(r.ID, i)))
+		}
+		for round := range maxCallListRounds {
+			c.Delete(state.CallListLinkKey(state.CallListID(r.ID, round)))
+		}
+	}
+	c.LeaveTombstone(r.ID)
+	c.EmitDeleted("roll_call", r.ID.String())
+}
+
+// currentRollCallKeys has the lists that are open, stand, or may have ended since a time, the oldest first.
+func currentRollCallKeys(s kv.Source, endedSince state.Millis) []kv.Key {
+	longest, _ := kv.Get[state.Millis](s, state.LongestRollCallKey())
+	return state.SortedKeysOnce(slices.Concat(state.OpenRollCallKeys(s),
+		state.RollCallKeysUnder(s, state.StandingOrdersKey()),
+		state.RollCallKeysSince(s, endedSince-longest)))
+}
+
+// orderUpkeep does what is due in table.OrderDue.
+func orderUpkeep() Expiry {
+	return Expiry{
+		Run: func(c *Change, x state.ExpireChange, limit *int) error {
+			c.EachUntil(table.OrderDue, int64(x.Now), limit, nil, func(k kv.Key) {
+				c.Delete(k)
+				c.tendListless(k.LastID(), x.Now)
+				c.tendOrder(k.LastID(), x.Now)
+			})
+			return nil
+		},
+		Due: func(s kv.Source, x state.ExpireChange) bool {
+			return len(kv.Until(s, table.OrderDue, int64(x.Now), 1, nil)) > 0
+		},
+	}
+}
+
+// tendSoon leaves the rest of some work on an order to the next Expire.
+func (c *Change) tendSoon(order fusion.ID) { c.Set(table.OrderDue.At(0, order), kv.Present) }
+
+func (c *Change) tendOrder(id fusion.ID, now state.Millis) {
+	r, there := state.FindRollCall(c, id)
+	switch {
+	case !there:
+	case r.CalledOff != 0:
+		c.continueCallOff(r)
+	case !r.Stands(now):
+		c.indexStanding(r, false)
+	case r.GivenHere() && r.Exercise != "" && r.Exercise != c.Self().Exercise:
+		c.endWithExercise(r)
+	default:
+		c.tickOffLateSignatures(r)
+	}
+}
+
+// rollCallsBefore lists the keys of the lists that had ended, and had ceased to stand, before until.
+func rollCallsBefore(s kv.Source, until state.Millis, limit int) []kv.Key {
+	return kv.Until(s, table.RollCall, int64(until-1), limit, func(k kv.Key) bool {
+		if kv.Has(s, append(state.StandingOrdersKey(), k[1:]...)) {
+			return true
+		}
+		r, _ := kv.Get[state.RollCall](s, k)
+		return r.End == 0 || max(r.End, r.CalledOff) >= until || kv.Has(s, state.UntoldKey(r.ID))
+	})
+}
+
+// retainRollCalls keeps roll-calls and orders as long as messages.
+func (c *Change) retainRollCalls(until state.Millis, limit *int) {
+	for _, k := range rollCallsBefore(c, until, *limit) {
+		if !c.Roomy() {
+			return
+		}
+		r, _ := kv.Get[state.RollCall](c, k)
+		c.forgetRollCall(r)
+		*limit--
+	}
+}

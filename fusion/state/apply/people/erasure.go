@@ -1,0 +1,67 @@
+package people
+
+import (
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/apply"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/refuse"
+	"github.com/guantong-net/guantong/fusion/state/table"
+)
+
+// erasePerson deletes a person with name, log-ins and devices. It also takes the name of somebody who was deleted
+// before. Messages and recordings are evidence, so they stay until retention deletes them.
+func erasePerson(c *apply.Change, k state.NumberKey) error {
+	n := k.Number
+	defer func() { c.Target = n.String() }()
+	c.Rules.On.PersonErased.Run(c, n)
+	u, there := kv.Get[state.Unit](c, table.Unit.Of(n))
+	if !there && kv.Has(c, table.Retired.Of(n)) {
+		if kv.Has(c, state.FormerOwnerKey(n)) {
+			c.Save(state.FormerOwnerKey(n), state.ErasedName)
+		}
+		return nil
+	}
+	if u.Kind != state.PersonUnit {
+		return refuse.Missing("unit_unknown", "no person %s", n)
+	}
+	u.Name, u.Org = state.ErasedName, ""
+	c.Save(table.Unit.Of(n), u) // the deletion passes this name on
+	if kv.Has(c, table.Extension.Of(n)) {
+		if err := c.DeleteExtension(state.NumberKey{Number: n}); err != nil {
+			return err
+		}
+	}
+	if err := eraseLogins(c, n); err != nil || !kv.Has(c, table.Unit.Of(n)) { // a team's unit goes with its last phone
+		return err
+	}
+	return c.DeleteUnit(state.NumberKey{Number: n})
+}
+
+func eraseLogins(c *apply.Change, n fusion.Number) error {
+	for _, u := range state.UsersOfUnit(c, n) {
+		if err := c.DeleteUser(state.NameKey{Name: u.Name}); err != nil {
+			return err
+		}
+		for _, p := range state.PhonesOf(c, u.Name) {
+			if err := c.DropPhone(p); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// eraseEvents turns the events into deletions, so that their numbers keep no gaps.
+func eraseEvents(c *apply.Change, x state.EventErasure) error {
+	if kv.Has(c, table.Unit.Of(x.Unit)) || len(x.Events) > state.MaxLimit {
+		return refuse.Conflict("unit_in_use", "unit %s exists, or more than %d events are named", x.Unit, state.MaxLimit)
+	}
+	for _, seq := range x.Events {
+		if s, _ := kv.Get[state.StoredEvent](c, table.Event.Seq(seq)); s.Describes(c, table.Event.Seq(seq), x.Unit) {
+			s.Data = nil
+			c.Save(table.Event.Seq(seq), s)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,93 @@
+package people
+
+import (
+	"fmt"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/apply"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/refuse"
+	"github.com/guantong-net/guantong/fusion/state/table"
+)
+
+const statusRepeatAfter state.Millis = 10 * 60_000 // the same status isn't logged again sooner
+
+// inChinese returns the duty log's word for an activity, or "" if there is no such activity.
+func inChinese(a state.Activity) string {
+	return map[state.Activity]string{state.OnStandby: "待命", state.EnRoute: "出动", state.OnScene: "到场",
+		state.NeedsSupport: "需要支援"}[a]
+}
+
+func setPersonStatus(c *apply.Change, x state.PersonStatus) error {
+	c.Target = x.Unit.String()
+	if inChinese(x.Activity) == "" {
+		return refuse.Bad("bad_activity", "an activity is standby, en_route, on_scene or needs_support")
+	}
+	if !kv.Has(c, table.Unit.Of(x.Unit)) {
+		return refuse.Missing("unit_unknown", "no unit %s", x.Unit)
+	}
+	if x.At <= 0 || x.At > c.At() {
+		x.At = c.At()
+	}
+	x.Exercise, x.HandledBy = "", ""
+	if x.Activity != state.NeedsSupport { // that may be real, and its message carries the mark if it isn't
+		x.Exercise = c.Self().Exercise
+	}
+	old, _ := kv.Get[state.PersonStatus](c, table.PersonStatus.Of(x.Unit))
+	savePersonStatus(c, x)
+	if old.Activity == x.Activity && old.Exercise == x.Exercise && old.HandledBy == "" &&
+		x.At-old.At < statusRepeatAfter {
+		return nil
+	}
+	remark := ""
+	if minutes := (c.At() - x.At) / 60_000; minutes > 0 {
+		remark = fmt.Sprintf("（%d 分钟前，延迟送达）", minutes) // "(so many minutes ago, delivered late)"
+	}
+	logStatus(c, x, remark)
+	return nil
+}
+
+func handleSupport(c *apply.Change, h state.SupportHandling) error {
+	c.Target = h.Unit.String()
+	x, _ := kv.Get[state.PersonStatus](c, table.PersonStatus.Of(h.Unit))
+	if x.Activity != state.NeedsSupport || x.At != h.At {
+		return fusion.E(fusion.Conflict, "status_changed", "the person has chosen a status since; look at that first")
+	}
+	if x.HandledBy == "" {
+		x.HandledBy = c.Cmd.By
+		savePersonStatus(c, x)
+		logStatus(c, x, "（已处置）") // "(dealt with)"
+	}
+	return nil
+}
+
+func savePersonStatus(c *apply.Change, x state.PersonStatus) {
+	c.Save(table.PersonStatus.Of(x.Unit), x)
+	c.Emit("person_status", x.Unit.String(), x)
+}
+
+// logStatus writes a status into the duty log. The entry has the name, since it outlasts the unit.
+func logStatus(c *apply.Change, x state.PersonStatus, remark string) {
+	u, _ := kv.Get[state.Unit](c, table.Unit.Of(x.Unit))
+	c.SaveEntry(state.Entry{ID: c.OpID("status"), Kind: state.StatusEntry,
+		Text: u.Label() + "：" + inChinese(x.Activity) + remark})
+}
+
+// dropPersonStatus deletes the status of a deleted unit.
+func dropPersonStatus(c *apply.Change, unit fusion.Number) {
+	if kv.Has(c, table.PersonStatus.Of(unit)) {
+		c.Delete(table.PersonStatus.Of(unit))
+		c.EmitDeleted("person_status", unit.String())
+	}
+}
+
+// movePersonStatus keeps the later status of two merged entries.
+func movePersonStatus(c *apply.Change, from, into fusion.Number) {
+	x, _ := kv.Get[state.PersonStatus](c, table.PersonStatus.Of(from))
+	if kept, _ := kv.Get[state.PersonStatus](c, table.PersonStatus.Of(into)); x.At > kept.At {
+		x.Unit = into
+		savePersonStatus(c, x)
+	}
+	dropPersonStatus(c, from)
+}

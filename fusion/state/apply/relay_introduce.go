@@ -1,0 +1,112 @@
+package apply
+
+import (
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/table"
+)
+
+// Introduction is the rest of a group's members, which one command had no room to send to other sites.
+type Introduction struct {
+	Sites []fusion.Site `cbor:"1,keyasint"`
+	Next  fusion.Number `cbor:"2,keyasint,omitempty"` // the first member that is still to be sent
+	// Anew are newly enrolled sites. Units may be marked as sent to them, though nothing was sent before
+	// enrolment.
+	Anew []fusion.Site `cbor:"3,keyasint,omitempty"`
+}
+
+// introducedAtOnce keeps the commands for a large group short, since a call for help waits behind each.
+const introducedAtOnce = 100
+
+// introducedInOneOp is smaller than a batch, since sites that can't read one get an op for each unit.
+const introducedInOneOp = 20
+
+// introduceMembers sends our units among a group's members to other sites. Later commands send those that this one
+// has no room for.
+func (c *Change) introduceMembers(group fusion.Number, sites []fusion.Site) {
+	next := c.introduceFrom(group, Introduction{Sites: sites})
+	if next != 0 {
+		c.IntroduceLater(group, Introduction{Sites: sites})
+	}
+}
+
+// introduceFrom sends the members that are left, and returns the first one that it had no room for, or 0.
+func (c *Change) introduceFrom(group fusion.Number, x Introduction) fusion.Number {
+	self, left := c.Self().Number, state.MaxMembers
+	if c.isLarge(group) {
+		left = introducedAtOnce
+	}
+	var units []fusion.Number
+	kv.Scan(c, table.Member.Of(group), state.MemberKey(group, x.Next), kv.Ascending, func(k kv.Key, _ []byte) bool {
+		if k.LastNumber().Site() == self {
+			units = append(units, k.LastNumber())
+		}
+		return len(units) <= left
+	})
+	atOnce := 1
+	if state.HasManySites(c, group) {
+		atOnce = introducedInOneOp
+	}
+	for some := range slices.Chunk(units, atOnce) {
+		if left -= len(some); left < 0 || !c.Roomy() {
+			return some[0]
+		}
+		for _, unit := range some {
+			for _, s := range x.Anew {
+				c.Delete(toldKey(unit).Site(s))
+			}
+		}
+		c.tellMemberUnits(group, some, x.Sites)
+	}
+	return 0
+}
+
+// IntroduceLater queues a group's members for some sites. An introduction that is under way starts again.
+func (c *Change) IntroduceLater(group fusion.Number, x Introduction) {
+	k := state.IntroductionsKey().Number(group)
+	old, _ := kv.Get[Introduction](c, k)
+	c.Save(k, Introduction{Sites: c.EnrolledPeers(append(old.Sites, x.Sites...)),
+		Anew: c.EnrolledPeers(append(old.Anew, x.Anew...))})
+}
+
+// continueIntroduction goes on with the first group in the queue.
+func (c *Change) continueIntroduction() {
+	for _, k := range kv.Keys(c, state.IntroductionsKey(), 1) {
+		x, _ := kv.Get[Introduction](c, k)
+		group := k.LastNumber()
+		wide := state.WideSharersOf(c, group)
+		x.Sites = slices.DeleteFunc(c.EnrolledPeers(x.Sites), func(s fusion.Site) bool {
+			return !wide.Has(s) && !c.SharedWith(group, s)
+		})
+		x.Next = c.introduceFrom(group, x)
+		if x.Next == 0 {
+			c.Delete(k)
+		} else {
+			c.Save(k, x)
+		}
+	}
+}
+
+// introduce sends our units among the members of another site's group to the sites that have begun to share it.
+func (c *Change) introduce(group fusion.Number, before []fusion.Site) {
+	// A site that isn't enrolled gets the members when it is.
+	newSharers := c.EnrolledPeers(state.Without(state.Without(c.Sharers(group), before...), group.Site()))
+	if len(newSharers) > 0 {
+		c.introduceMembers(group, newSharers)
+	}
+}
+
+// introduceToPeer queues the members of all groups that a newly enrolled site shares with us already.
+func (c *Change) introduceToPeer(s fusion.Site) {
+	if c.IsTerminal() {
+		return
+	}
+	for _, x := range state.Sharings(c) {
+		if slices.Contains(x.Sites, s) {
+			c.IntroduceLater(x.Group, Introduction{Sites: []fusion.Site{s}, Anew: []fusion.Site{s}})
+		}
+	}
+}

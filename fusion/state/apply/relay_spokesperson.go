@@ -1,0 +1,152 @@
+package apply
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/ledger"
+	"github.com/guantong-net/guantong/fusion/state/table"
+)
+
+// A site announces each burst of its units to the sites that share the group. A site that didn't hear all of
+// it live fetches the recording, and marks the burst as Late. A Thin burst has only its sketch so far.
+
+// BurstOp describes a burst of one of the site's own units in shared groups. Its recording follows as a file.
+type BurstOp struct {
+	Burst     fusion.ID       `cbor:"1,keyasint"`
+	Groups    []fusion.Number `cbor:"2,keyasint"`
+	Talker    fusion.Number   `cbor:"3,keyasint"`
+	Name      string          `cbor:"4,keyasint,omitempty"`
+	Start     state.Millis    `cbor:"5,keyasint"`
+	Duration  int64           `cbor:"6,keyasint"`
+	Heard     int64           `cbor:"7,keyasint,omitempty"`
+	Codec     string          `cbor:"8,keyasint"`
+	File      string          `cbor:"9,keyasint"`
+	Size      int64           `cbor:"10,keyasint"`
+	Peaks     []byte          `cbor:"11,keyasint,omitempty"`
+	Emergency bool            `cbor:"12,keyasint,omitempty"`
+	EndCause  string          `cbor:"13,keyasint,omitempty"`
+}
+
+// Older sites and field terminals know only dialled numbers. For them one unit, the spokesperson, speaks for all people
+// with an undialled ID, whose names go into the text.
+const spokespersonName = "手机用户（请在组内回复）"
+
+func spokespersonKey() kv.Key { return table.Edit.Named("I") }
+
+// personalOp is the payload of an op about one person.
+type personalOp interface{ Person() fusion.Number }
+
+func (x unitOp) Person() fusion.Number    { return x.Number }
+func (x receiptOp) Person() fusion.Number { return x.Recipient }
+func (x BurstOp) Person() fusion.Number   { return x.Talker }
+func (x fixOp) Person() fusion.Number     { return x.Unit }
+
+// sendBySpokesperson serves the neighbours that couldn't read an op, and returns the other sites.
+func (c *Change) sendBySpokesperson(l ledger.Letter, payload any, to []fusion.Site) []fusion.Site {
+	x, personal := payload.(personalOp)
+	if !personal || !x.Person().Undialled() {
+		return to
+	}
+	older := slices.DeleteFunc(slices.Clone(to), c.readsUndialled)
+	switch x.(type) {
+	case unitOp: // an older site keeps it for its upgrade
+		return slices.DeleteFunc(to, fusion.Site.Terminal)
+	case fixOp:
+		return state.Without(to, older...)
+	}
+	if len(older) == 0 {
+		return to
+	}
+	spokesperson := c.ensureSpokesperson()
+	if spokesperson == 0 {
+		return to
+	}
+	c.TellUnit(spokesperson, min(l.Op.Precedence, uint8(fusion.Flash)), older)
+	l.Op.ID = twinID(l.Op.ID)
+	c.Send(l, c.spokenBy(spokesperson, x), older)
+	return state.Without(to, older...)
+}
+
+func (c *Change) readsUndialled(s fusion.Site) bool {
+	return !s.Terminal() && (!kv.Has(c, table.Peer.OfSite(s)) || !state.MayRun02(c, s))
+}
+
+// spokesperson returns 0 if there is none. An administrator may have given its number to somebody else.
+func (c *Change) spokesperson() fusion.Number {
+	n, _ := kv.Get[fusion.Number](c, spokespersonKey())
+	if u, _ := kv.Get[state.Unit](c, table.Unit.Of(n)); u.Name == spokespersonName && !u.Revoked {
+		return n
+	}
+	return 0
+}
+
+// ensureSpokesperson makes the unit if it is missing. It returns 0 if no number is free.
+func (c *Change) ensureSpokesperson() fusion.Number {
+	if n := c.spokesperson(); n != 0 {
+		return n
+	}
+	defer func(target string) { c.Target = target }(c.Target)
+	n := c.HighestFreeNumber()
+	if c.SetUnit(state.Unit{Number: n, Name: spokespersonName, Kind: state.GatewayUnit, Org: c.Self().Name}) != nil {
+		return 0
+	}
+	c.Save(spokespersonKey(), n)
+	return n
+}
+
+func (c *Change) spokenBy(spokesperson fusion.Number, payload personalOp) any {
+	u, _ := kv.Get[state.Unit](c, table.Unit.Of(payload.Person()))
+	signed := func(text string) string {
+		if named := "【" + cmp.Or(u.Label(), payload.Person().String()) + "】" + text; len(named) <= state.MaxText {
+			return named
+		}
+		return text
+	}
+	switch x := payload.(type) {
+	case state.MessageOp:
+		x.From, x.Text = spokesperson, signed(x.Text)
+		return x
+	case state.MailOp:
+		x.From, x.Text = spokesperson, signed(x.Text)
+		return x
+	case state.AlertOp:
+		x.Unit, x.Text = spokesperson, signed(x.Text)
+		return x
+	case BurstOp:
+		x.Talker = spokesperson
+		return x
+	case receiptOp:
+		x.Recipient = spokesperson
+		return x
+	}
+	return nil
+}
+
+// twinID turns an op's ID into that of the spokesperson's op, and back.
+func twinID(id fusion.ID) fusion.ID {
+	id[len(id)/2] ^= 0xFF
+	return id
+}
+
+// originalOf returns the ID that a message has here, for the ID that it has at another site.
+func (c *Change) originalOf(id fusion.ID) fusion.ID {
+	if m, _ := kv.Get[state.Message](c, table.Message.OfID(twinID(id))); m.From.Undialled() {
+		return m.ID
+	}
+	return id
+}
+
+// passOnFromSpokesperson gives the duty room an answer to the spokesperson, which nobody else would read.
+func (c *Change) passOnFromSpokesperson(m *state.Message) {
+	spokesperson := c.spokesperson()
+	if spokesperson == 0 || !slices.Contains(m.To, spokesperson) {
+		return
+	}
+	to := c.FitReaders(slices.Concat(m.To, c.DutyReaders(spokesperson)), state.MaxRecipients)
+	m.To, m.DutyRoom = slices.Compact(slices.Sorted(slices.Values(to))), true
+	*m = c.forDutyRoom(*m, []fusion.Number{spokesperson})
+}

@@ -1,0 +1,395 @@
+package reports
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/compact/report"
+	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/apply"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/ledger"
+	"github.com/guantong-net/guantong/fusion/state/refuse"
+	"github.com/guantong-net/guantong/fusion/state/table"
+)
+
+// reportReceiptOp says that a report has arrived and, if it has a name, who took it over.
+type reportReceiptOp struct {
+	Report  fusion.ID    `cbor:"1,keyasint"`
+	Arrived state.Millis `cbor:"2,keyasint"`
+	At      state.Millis `cbor:"3,keyasint,omitempty"`
+	Name    string       `cbor:"4,keyasint,omitempty"`
+	Note    string       `cbor:"5,keyasint,omitempty"`
+	Brief   bool         `cbor:"6,keyasint,omitempty"` // it is for the title and figures only
+	Title   string       `cbor:"7,keyasint,omitempty"` // with a note, in case the sender has lost the report
+	// Writer is the note's author, if that site awaits the receipts of the note's message.
+	Writer fusion.Number `cbor:"8,keyasint,omitempty"`
+}
+
+// maxBriefTitle limits the title of a brief, in octets. The whole report brings the rest.
+const maxBriefTitle = 48
+
+// sendBrief sends a report's numbers ahead of it: its text may take a quarter of an hour on a thin bearer.
+func sendBrief(c *apply.Change, r state.Report) {
+	coded, err := r.Form.Coded(r.Stage, r.Number)
+	if err != nil {
+		return // the coded form has no room for its number
+	}
+	x := state.BriefOp{Title: fusion.Shorten(r.Form.Title, maxBriefTitle), Level: r.Form.Level}
+	x.Coded, err = coded.Append(nil, nil)
+	c.Fail(err)
+	if r.Thread != r.ID {
+		x.Thread = &r.Thread
+	}
+	level := fusion.Immediate
+	if moreSevere(r.Form.Level, 3) { // the two gravest levels, 1 and 2
+		level = fusion.Flash
+	}
+	c.Send(ledger.Letter{Op: op.Op{ID: r.ID, Type: op.ReportBriefed, Precedence: uint8(level), Exercise: r.Exercise}},
+		x, []fusion.Site{r.To})
+}
+
+func sendReport(c *apply.Change, r state.Report) {
+	about := "report " + r.ID.String()
+	o := op.Op{ID: c.OpID(about), Type: op.ReportSent, Precedence: uint8(fusion.Immediate), Exercise: r.Exercise,
+		By: r.SignedBy}
+	if c.IsHandedIn() && !c.IsProvisional() { // it may follow a report that the other nodes have sent meanwhile
+		o.ID = o.ID.Derive("handed in")
+	}
+	c.Send(ledger.Letter{Op: o, About: about, Stays: true},
+		state.ReportOp{Report: r.ID, Thread: r.Thread, Stage: r.Stage, Number: r.Number,
+			Form: r.Form, Editor: r.Editor, Signer: r.Signer, Signed: r.Signed, Issue: r.Issue, Late: r.Late, ToName: r.ToName},
+		append([]fusion.Site{r.To}, r.Former...))
+}
+
+func sendReportReceipt(c *apply.Change, r state.Report) {
+	knowsBriefs := c.KnowsDeliveries(r.Site)
+	answerReport(c, r, knowsBriefs)
+}
+
+// briefSuffix gives a brief's receipt a subject of its own. Otherwise the text's receipt would replace it
+// while it waits for a link.
+const briefSuffix = "/brief"
+
+// reportReceiptAgain repeats a receipt for a site that was restored.
+func reportReceiptAgain(c *apply.Change, _ fusion.Site, name string) {
+	id, _ := apply.IDIn(name)
+	apply.IfExists(c, state.ReportKey(id), func(r state.Report) {
+		if !strings.HasSuffix(name, briefSuffix) {
+			sendReportReceipt(c, r)
+			return
+		}
+		r.Brief, r.Receipt = true, cmp.Or(r.BriefReceipt, r.Receipt)
+		const knowsBriefs = true // it was sent a brief's receipt before
+		answerReport(c, r, knowsBriefs)
+	})
+}
+
+// answerReport sends a receipt. knowsBriefs says that the sender's release tells a brief's receipt from the text's.
+func answerReport(c *apply.Change, r state.Report, knowsBriefs bool) {
+	x, about := reportReceiptOp{Report: r.ID, Arrived: r.At}, "reported "+r.ID.String()
+	x.Brief = r.Brief && knowsBriefs
+	if x.Brief {
+		about += briefSuffix
+	}
+	o := op.Op{ID: c.AnswerID(about), Type: op.ReportAnswered, Precedence: uint8(fusion.Immediate), Exercise: r.Exercise}
+	if r.Receipt != nil {
+		x.At, x.Name, x.Note, o.By = r.Receipt.At, r.Receipt.Name, r.Receipt.Note, r.Receipt.By
+	}
+	if x.Note != "" && knowsBriefs {
+		x.Title = fusion.Shorten(r.Form.Title, maxBriefTitle)
+	}
+	// An older release would take this for the text's receipt, so the name says what it is for.
+	if r.Brief && !knowsBriefs && x.Name != "" {
+		x.Name = fusion.Shorten("（仅要点，正文未到）"+x.Name, state.MaxName) // "(brief only, text not here yet)"
+	}
+	letter := ledger.Letter{Op: o, About: about}
+	if m, there := instructionToSite(c, r); there { // this op carries it, so that its words cross a thin link once
+		c.TellUnit(m.From, o.Precedence, []fusion.Site{r.Site})
+		x.Writer, letter.Message = m.From, m.ID
+	}
+	c.Send(letter, x, []fusion.Site{r.Site})
+}
+
+func takeBrief(c *apply.Change, x state.BriefOp, o *op.Op, _ uint64) error {
+	coded, err := report.Read(x.Coded, noRemark{})
+	if err != nil {
+		return refuse.Bad("bad_payload", "the brief of a report cannot be read")
+	}
+	r := state.Report{ID: o.ID, Thread: *cmp.Or(x.Thread, &o.ID), Stage: state.ReportStages()[coded.Stage],
+		Number: coded.Number, Form: formOf(coded), Brief: true}
+	r.Form.Title, r.Form.Level = x.Title, x.Level
+	return takeSiteReport(c, r, o)
+}
+
+// noRemark is the coder of briefs, which have no remark.
+type noRemark struct{}
+
+func (noRemark) Encode(string) ([]byte, error) { return nil, report.ErrForm }
+func (noRemark) Decode([]byte) (string, error) { return "", report.ErrForm }
+
+func takeReport(c *apply.Change, x state.ReportOp, o *op.Op, _ uint64) error {
+	if err := cmp.Or(state.CheckLabel("editor", x.Editor), state.CheckLabel("signer", x.Signer),
+		state.CheckLabel("recipient", x.ToName)); err != nil {
+		return err
+	}
+	if x.Report.IsZero() || min(x.Number, x.Issue) < 0 || x.Signed < 0 || x.Signed > state.MaxReportTime {
+		return refuse.Bad("bad_payload", "a report has an ID, a time and no negative number")
+	}
+	return takeSiteReport(c, state.Report{ID: x.Report, Thread: x.Thread, Stage: x.Stage, Number: x.Number,
+		Form: x.Form, Editor: x.Editor,
+		Signer: x.Signer, Signed: x.Signed, Issue: x.Issue, Late: x.Late, ToName: x.ToName}, o)
+}
+
+// takeSiteReport stores a report or its brief, which may come in either order. Any enrolled site may report:
+// it may not have told us yet that we are the site above it.
+func takeSiteReport(c *apply.Change, r state.Report, o *op.Op) error {
+	r.Site, r.Office, r.By, r.Exercise = o.Origin, c.PeerOf(o.Origin).Name, c.Cmd.By, o.Exercise
+	old, there := kv.Get[state.Report](c, state.ReportKey(r.ID))
+	switch {
+	case there && old.Site != o.Origin:
+		return fusion.E(fusion.NotAllowed, "not_its_own", "report %s is not of site %d", r.ID, o.Origin)
+	case there && (r.Brief || !old.Brief): // we have at least as much already
+		if !r.Brief { // its site has moved back to us, and waits for a receipt again
+			sendReportReceipt(c, old)
+		}
+		moveToThread(c, old, r)
+		return nil
+	case there:
+		defer moveToThread(c, old, r)
+		return completeBrief(c, old, r)
+	}
+	if err := checkIncoming(c, r); err != nil {
+		return err
+	}
+	awaitPhotos(c, r.ID, r.Form.Photos, r.Site)
+	r.At = c.At()
+	if !r.Brief {
+		sendReportReceipt(c, r)
+	}
+	return fileReport(c, r, kv.IDAt(c, reportThreadKey(r)))
+}
+
+// moveToThread makes one incident of two that the sides of a parted site have each reported first.
+func moveToThread(c *apply.Change, old, r state.Report) {
+	if r.Brief || r.Thread == old.Thread || !state.IsUpgraded(c) {
+		return
+	}
+	apply.IfExists(c, state.ReportKey(r.ID), func(x state.Report) {
+		x.Thread, x.Stage, x.Number = r.Thread, r.Stage, r.Number
+		saveReport(c, x)
+	})
+	if into := kv.IDAt(c, reportThreadKey(r)); into.IsZero() {
+		c.Set(reportThreadKey(r), old.Incident[:])
+	} else {
+		_ = mergeReports(c, state.ReportMerging{Incident: old.Incident, Into: into}) // refused if a dispatcher has dealt with it
+	}
+}
+
+// completeBrief replaces a stored brief by the full report r.
+func completeBrief(c *apply.Change, brief, r state.Report) error {
+	if err := cmp.Or(r.Stage.Check(), r.Form.Check(), c.CheckAttachments(r.Form.Photos)); err != nil {
+		return err
+	}
+	r.Incoming, r.Incident, r.Thread = true, brief.Incident, brief.Thread
+	r.State, r.At, r.Receipt = brief.State, brief.At, brief.Receipt
+	if r.Receipt != nil {
+		awaitSecondReceipt(c, &r)
+	}
+	awaitPhotos(c, r.ID, r.Form.Photos, r.Site)
+	saveReport(c, r)
+	if r.Receipt == nil {
+		sendReportReceipt(c, r)
+	}
+	// The brief may have opened the incident, with a short title and no place.
+	x, _ := kv.Get[state.Incident](c, table.Incident.OfID(r.Incident))
+	if x.Title != brief.Form.Title || x.Place != "" {
+		return nil
+	}
+	x.Title, x.Place = r.Form.Title, r.Form.Place
+	c.Save(table.Incident.OfID(x.ID), x)
+	c.Emit("incident", x.ID.String(), x)
+	saveChain(c, chainOf(c, x))
+	return nil
+}
+
+// awaitSecondReceipt makes a full report wait for a dispatcher, although its brief was taken over already.
+// Somebody must read it, since only the full text says what the sender needs.
+func awaitSecondReceipt(c *apply.Change, r *state.Report) {
+	r.State, r.Receipt, r.BriefReceipt = state.ReportArrived, nil, r.Receipt
+	c.Set(reportWaitingKey(*r), kv.Present)
+	x, _ := kv.Get[state.Incident](c, table.Incident.OfID(r.Incident))
+	ch := chainOf(c, x)
+	ch.Waiting++
+	saveChain(c, ch)
+	logReport(c, state.ReportInEntry, r.Incident, r.Office+" "+r.Heading()+"（正文）") // "(full text)"
+}
+
+// takeReportReceipt applies what the site above says of our report. Its receipt replaces one by telephone.
+func takeReportReceipt(c *apply.Change, x reportReceiptOp, o *op.Op, _ uint64) error {
+	if x.Writer != 0 && !state.IsUpgraded(c) {
+		return state.ErrNeedsUpgrade
+	}
+	receipt := state.ReportReceipt{At: x.At, By: c.Cmd.By, Name: x.Name, Note: x.Note}
+	r, lookupErr := findReport(c, x.Report)
+	err := cmp.Or(state.CheckLabel("name", x.Name), state.CheckLabel("title", x.Title), state.CheckText(x.Note))
+	// We may have lost the report in a restore. The receipt's note must still reach our dispatchers.
+	if lookupErr != nil && err == nil && instructWithoutReport(c, x, receipt, o) {
+		return nil
+	}
+	if err = cmp.Or(lookupErr, err); err != nil {
+		return err
+	}
+	if slices.Contains(r.Former, o.Origin) { // its note counts, but the report still waits for the new parent
+		r.ToName = c.PeerOf(o.Origin).Name
+		instructDutyRoom(c, r, receipt, noteWriter(c, x, o))
+		return nil
+	}
+	if r.Incoming || r.To != o.Origin {
+		return fusion.E(fusion.NotAllowed, "no_recipient", "report %s did not go to site %d", r.ID, o.Origin)
+	}
+	if slices.ContainsFunc([]state.Millis{x.Arrived, x.At}, func(t state.Millis) bool {
+		return t < 0 ||
+			t > state.MaxReportTime
+	}) {
+		return refuse.Bad("bad_time", "a receipt's times are milliseconds since 1970")
+	}
+	instructDutyRoom(c, r, receipt, noteWriter(c, x, o))
+	takenOver := x.Name != ""
+	if x.Brief {
+		if takenOver {
+			r.BriefReceipt = &receipt
+			logReport(c, state.ReportReceivedEntry, r.Incident, x.Name+" "+r.Heading()+"（仅要点）") // "(brief only)"
+			saveReport(c, r)
+		}
+		return nil
+	}
+	r.Arrived = cmp.Or(r.Arrived, x.Arrived)
+	if r.State == state.ReportSigned {
+		r.State = state.ReportArrived
+	}
+	noWrittenReceipt := r.Receipt == nil || r.Receipt.Phoned
+	// A restored site takes the report over a second time, perhaps with another note.
+	if takenOver && (noWrittenReceipt || (hasNoteToSend(c, receipt) && x.At > r.Receipt.At)) {
+		r.State, r.Receipt = state.ReportReceived, &receipt
+		logReport(c, state.ReportReceivedEntry, r.Incident, x.Name+" "+r.Heading())
+	}
+	saveReport(c, r)
+	return nil
+}
+
+// The note of a receipt (批示) may be an order to evacuate. So the report's sender also gets it as a message,
+// which is announced and waits for a signature. Two sites each make that message under the same ID, so its receipts
+// return like any others.
+
+// instructionUnitName names the sender of such a message if the site above hasn't named its writer.
+const instructionUnitName = "上级批示" // "instruction from above"
+
+// instructSender addresses the note to the unit or the duty room that has reported, and returns the message's ID,
+// or zero.
+func instructSender(c *apply.Change, r state.Report) fusion.ID {
+	to := r.Unit
+	if to == 0 && state.IsUpgraded(c) && !apply.MayRun04(c, r.Site) {
+		to = fusion.NewNumber(r.Site, 0)
+	}
+	if to == 0 || !hasNoteToSend(c, *r.Receipt) {
+		return fusion.ID{}
+	}
+	writer, _ := kv.Get[state.User](c, table.User.Named(c.Cmd.By))
+	m := r.Instruction(*r.Receipt, "")
+	m.From, m.Position, m.To = writer.Unit, c.DeskOf(c.Cmd.By).Number, []fusion.Number{to}
+	if !c.PostOwn(&m) {
+		return fusion.ID{}
+	}
+	if r.Unit != 0 { // a site gets it with the report's receipt
+		c.RelayMessage(m)
+	}
+	return m.ID
+}
+
+// instructionToSite returns our message with a report's note, if that is for another site's duty room.
+func instructionToSite(c *apply.Change, r state.Report) (state.Message, bool) {
+	if r.Unit != 0 || r.Receipt == nil {
+		return state.Message{}, false
+	}
+	return kv.Get[state.Message](c, table.Message.OfID(r.Receipt.Message))
+}
+
+// noteWriter returns the unit of the site above that has written a note, or 0.
+func noteWriter(c *apply.Change, x reportReceiptOp, o *op.Op) fusion.Number {
+	if x.Writer == 0 || x.Writer.Site() != o.Origin {
+		return 0
+	}
+	c.AssumeSender(x.Writer, o)
+	if u, there := kv.Get[state.Unit](c, table.Unit.Of(x.Writer)); !there || u.Revoked {
+		return 0
+	}
+	return x.Writer
+}
+
+// instructDutyRoom gives our dispatchers the note of the site above, once. writer may be 0.
+func instructDutyRoom(c *apply.Change, r state.Report, receipt state.ReportReceipt, writer fusion.Number) {
+	m := r.Instruction(receipt, r.ToName+" ")
+	if !hasNoteToSend(c, receipt) || kv.Has(c, table.Message.OfID(m.ID)) {
+		return
+	}
+	if m.From = writer; writer == 0 {
+		// "Please answer by telephone or with a follow-up, not to this message."
+		m.From, m.Text = instructionUnit(c), fusion.Shorten(m.Text+"请用电话或续报回复，不要回复本消息。", state.MaxText)
+	}
+	m.To = dutyRecipients(c, fusion.NewNumber(c.Self().Number, 0))
+	// Notes arrive in any order after a restore, and "stay" must not look newer than "leave".
+	m.At = min(max(receipt.At, 0), c.At())
+	m.HLC = uint64(m.At) << 16 // the milliseconds stand above a 16-bit counter
+	c.PostOwn(&m)
+}
+
+// instructWithoutReport passes on the note to a report that we have lost in a restore. It reports whether the
+// receipt has a note, and comes from the site above.
+func instructWithoutReport(c *apply.Change, x reportReceiptOp, receipt state.ReportReceipt, o *op.Op) bool {
+	if !hasNoteToSend(c, receipt) || !slices.Contains(state.SitesAbove(c, c.Self().Number), o.Origin) {
+		return false
+	}
+	lost := state.Report{ID: x.Report, ToName: c.PeerOf(o.Origin).Name, Exercise: o.Exercise}
+	lost.Form.Title = cmp.Or(x.Title, "本站已查不到的一份报告") // "a report that this site no longer has"
+	instructDutyRoom(c, lost, receipt, noteWriter(c, x, o))
+	return true
+}
+
+// noteForLog returns the note as the end of a line of the duty log.
+func noteForLog(c *apply.Change, receipt state.ReportReceipt) string {
+	if !hasNoteToSend(c, receipt) {
+		return ""
+	}
+	return fusion.Shorten("。批示："+receipt.Note, state.MaxText/2) // ". Instruction: "
+}
+
+// hasNoteToSend reports whether a receipt has a note that is to be sent as a message.
+func hasNoteToSend(c *apply.Change, receipt state.ReportReceipt) bool {
+	return !state.Blank(receipt.Note)
+}
+
+// instructionUnit finds or makes the sender. It returns 0 if no number is free.
+func instructionUnit(c *apply.Change) fusion.Number {
+	key := table.Report.Named("instruction")
+	n, _ := kv.Get[fusion.Number](c, key)
+	if u, _ := kv.Get[state.Unit](c, table.Unit.Of(n)); !u.Revoked && u.Name == instructionUnitName {
+		return n
+	}
+	defer func(target string) { c.Target = target }(c.Target)
+	n = c.HighestFreeNumber()
+	if c.SetUnit(state.Unit{Number: n, Name: instructionUnitName, Kind: state.GatewayUnit}) != nil {
+		return 0
+	}
+	c.Save(key, n)
+	return n
+}
+
+// dutyRecipients returns the recipients of a message to the duty room: a position, and the dispatchers if
+// nobody sits at any.
+func dutyRecipients(c *apply.Change, from fusion.Number) []fusion.Number {
+	return slices.Compact(slices.Sorted(slices.Values(c.FitReaders(c.DutyReaders(from), state.MaxRecipients))))
+}

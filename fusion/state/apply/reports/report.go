@@ -1,0 +1,140 @@
+package reports
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/compact/report"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/apply"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/refuse"
+	"github.com/guantong-net/guantong/fusion/state/table"
+)
+
+func reportFiles(r state.Report) ([]string, state.FileWorth) {
+	return apply.HashesOf(r.Form.Photos), state.FileWorth{Keep: true, At: r.At}
+}
+
+func reportArrived(c *apply.Change, id fusion.ID) bool {
+	r, there := kv.Get[state.Report](c, state.ReportKey(id))
+	if there {
+		saveReport(c, r)
+	}
+	return there
+}
+
+func reportAgain(c *apply.Change, r state.Report, _ fusion.Site) { sendReport(c, r) }
+
+// See Incident reports in DESIGN.md.
+
+// maxReports limits the reports of one incident, so that one command can merge or delete them.
+const maxReports = 300
+
+func reportUnitKey(r state.Report) kv.Key {
+	return state.UnitReportsKey(r.Unit).Time(int64(r.At)).ID(r.ID)
+}
+func reportIncidentKey(r state.Report) kv.Key { return state.ReportsKey(r.Incident).ID(r.ID) }
+func hasPhoto(f state.ReportForm, hash string) bool {
+	return slices.ContainsFunc(f.Photos, func(a state.Attachment) bool { return a.Hash == hash })
+}
+
+func findReport(c *apply.Change, id fusion.ID) (state.Report, error) {
+	c.Target = id.String()
+	r, there := kv.Get[state.Report](c, state.ReportKey(id))
+	if !there {
+		return r, refuse.Missing("report_unknown", "no report %s", id)
+	}
+	return r, nil
+}
+
+func saveReport(c *apply.Change, r state.Report) {
+	r.Revision = c.NextSeq()
+	c.Save(state.ReportKey(r.ID), r)
+	c.Set(reportIncidentKey(r), kv.Present)
+	IndexUnarrived(c, r)
+	c.Emit("report", r.ID.String(), r)
+	noteTold(c, r) // once it has arrived above, no report by telephone is due
+}
+
+// logReport writes a step of an incident's reporting into the duty log.
+func logReport(c *apply.Change, kind state.EntryKind, incident fusion.ID, text string) {
+	e := state.Entry{ID: c.OpID(string(kind) + " " + incident.String()), Kind: kind, Text: text, Incident: incident,
+		Position: c.DeskOf(c.Cmd.By).Number}
+	c.SaveEntry(e)
+	c.AddToIncident(state.IncidentItem{Incident: incident, Kind: state.EntryItem, Key: e.ID.String(),
+		Position: e.Position, By: c.Cmd.By})
+}
+
+// holdPhotos keeps stored files for a report.
+func holdPhotos(c *apply.Change, id fusion.ID, photos []state.Attachment) error {
+	return c.CheckFiles(state.Message{ID: id, Attachments: photos})
+}
+
+// awaitPhotos keeps files for a report, and asks a site for those that aren't here. Photos must not delay
+// urgent texts, so their precedence is low.
+func awaitPhotos(c *apply.Change, id fusion.ID, photos []state.Attachment, from fusion.Site) {
+	c.AwaitFiles(state.Message{ID: id, Attachments: photos, Precedence: fusion.Priority}, from)
+}
+
+func releasePhotos(c *apply.Change, r state.Report) {
+	for _, a := range r.Form.Photos {
+		c.Delete(table.FileRef.Named(a.Hash).ID(r.ID))
+		c.WatchFile(a.Hash)
+		c.StopAwaiting(a.Hash, r.ID)
+	}
+}
+
+func dropReport(c *apply.Change, r state.Report) {
+	releasePhotos(c, r)
+	unindexCoded(c, r)
+	c.Delete(state.ReportKey(r.ID), reportIncidentKey(r), reportUnitKey(r), reportWaitingKey(r),
+		state.UnarrivedKey().ID(r.ID))
+	if r.Incoming && kv.IDAt(c, reportThreadKey(r)) == r.Incident {
+		c.Delete(reportThreadKey(r))
+	}
+	c.LeaveTombstone(r.ID)
+	c.EmitDeleted("report", r.ID.String())
+}
+
+// forgetReports deletes an incident's reports, and returns false if this command had no room for all.
+func forgetReports(c *apply.Change, incident fusion.ID) bool {
+	if !kv.Has(c, state.ChainKey(incident)) {
+		return true
+	}
+	for _, r := range state.ReportsOf(c, incident) {
+		if !c.Roomy() {
+			return false
+		}
+		dropReport(c, r)
+	}
+	c.Delete(state.ChainKey(incident), state.ActiveKey().ID(incident))
+	c.EmitDeleted("report_chain", incident.String())
+	return true
+}
+
+// maxCodedTitle limits the part of a coded report's remark that goes into its title, in octets.
+const maxCodedTitle = 60
+
+// formOf returns what a coded report says.
+func formOf(x report.Form) state.ReportForm {
+	f := state.ReportForm{Kind: x.Event, Division: x.Division(), Text: x.Remark, Counts: map[string]int{},
+		Supplies: map[string]string{}}
+	f.Title = strings.TrimSpace(report.KindName(x.Event) + " " + fusion.Label(x.Remark, maxCodedTitle))
+	if x.Located {
+		lat, lon := float64(x.Lat)/state.CodedPerDegree, float64(x.Lon)/state.CodedPerDegree
+		f.Lat, f.Lon = &lat, &lon
+	}
+	for i, key := range report.CountKeys() {
+		if x.Counts[i] != report.None {
+			f.Counts[key] = x.Counts[i]
+		}
+	}
+	for i, key := range report.SupplyKeys() {
+		if x.Supplies[i] != report.Unknown {
+			f.Supplies[key] = report.StateKeys()[x.Supplies[i]]
+		}
+	}
+	return f
+}

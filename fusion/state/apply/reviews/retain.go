@@ -1,0 +1,144 @@
+package reviews
+
+import (
+	"math"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/relay/tree"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/apply"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/table"
+)
+
+// oldestCopyKey has a time before which no copy of a timeline begins. It spares retention from reading them all.
+func oldestCopyKey(timeline fusion.ID) kv.Key { return table.Timeline.Named("c").ID(timeline) }
+
+// noteOldestCopy leaves a timeline that has copies but no note to retention, which then reads them.
+func noteOldestCopy(c *apply.Change, timeline fusion.ID, from state.Millis) {
+	oldest, noted := kv.Get[state.Millis](c, oldestCopyKey(timeline))
+	if (noted && from < oldest) || !kv.Any(c, state.GatheringsKey(timeline)) {
+		c.Save(oldestCopyKey(timeline), from)
+	}
+}
+
+// timelinesWithOldCopies lists those that may have an expired copy.
+func timelinesWithOldCopies(r kv.Source, x state.ExpireChange) (ids []fusion.ID) {
+	cutOff := state.CopyCutOff(r, x, true)
+	for _, k := range kv.Keys(r, state.TimelinesKey(), kv.NoLimit) {
+		if oldest, _ := kv.Get[state.Millis](r, oldestCopyKey(k.LastID())); oldest < cutOff {
+			ids = append(ids, k.LastID())
+		}
+	}
+	return ids
+}
+
+func timelinesAreDue(r kv.Source, x state.ExpireChange) (due bool) {
+	due = kv.Any(r, state.ErasuresKey()) || len(outdatedOwedTimelines(r, x.Now, 1)) > 0
+	for _, id := range timelinesWithOldCopies(r, x) {
+		kv.Each(r, state.GatheringsKey(id), nil, kv.Ascending, func(_ kv.Key, g state.Gathering) bool {
+			due = due || g.Copy.Expired(r, x)
+			return !due
+		})
+	}
+	return due
+}
+
+func retainTimelines(c *apply.Change, x state.ExpireChange, limit *int) error {
+	retainOwedTimelines(c, x.Now, limit)
+	sweepErasedCopies(c, x.Now, limit)
+	for _, id := range timelinesWithOldCopies(c, x) {
+		if !retainCopies(c, id, x, limit) {
+			break
+		}
+	}
+	return nil
+}
+
+// retainCopies reports whether the command had room for all expired copies of a timeline.
+func retainCopies(c *apply.Change, timeline fusion.ID, x state.ExpireChange, limit *int) (done bool) {
+	oldest, list := state.Millis(math.MaxInt64), kv.List[state.Gathering](c, state.GatheringsKey(timeline))
+	for _, g := range list {
+		if g.Copy.Expired(c, x) {
+			if *limit <= 0 || !c.Roomy() {
+				return false
+			}
+			releaseParts(c, g.Copy.TimelineAnswer, timeline)
+			g.Copy, g.Dropped = state.TimelineCopy{}, state.CopyExpired
+			c.Save(state.GatheringsKey(timeline).Site(g.Site), g)
+			*limit--
+		}
+		if oldest = min(oldest, g.Copy.Begins()); !g.Answered {
+			oldest = min(oldest, g.Question.From)
+		}
+	}
+	if noted, _ := kv.Get[state.Millis](c, oldestCopyKey(timeline)); len(list) > 0 && noted != oldest && c.Roomy() {
+		c.Save(oldestCopyKey(timeline), oldest)
+	}
+	return true
+}
+
+// askersKey lists the sites that have ever asked for our timeline. They keep their copies if we move in the tree.
+func askersKey() kv.Key { return table.Timeline.Named("a") }
+
+// eraseFromTimelines drops all copies that we hold, since each may name the person, and ours at the sites above.
+func eraseFromTimelines(c *apply.Change) {
+	self := c.Self().Number
+	noteErasure(c, self)
+	holders := tree.SetOf(state.TreeOf(c).Above(self)...)
+	for _, k := range kv.Keys(c, askersKey(), kv.NoLimit) {
+		holders.Add(k.LastSite())
+	}
+	// It looks like an answer to no question, which a site that doesn't know of erasures ignores.
+	for site := range holders.And(state.TreeOf(c).Members).All() {
+		sendTimelineOp(c, op.TimelineSent, fusion.Routine, state.TimelineAnswer{Asker: site, Failure: state.CopyErased}, site)
+	}
+}
+
+func noteErasure(c *apply.Change, site fusion.Site) {
+	if kv.Any(c, state.TimelinesKey()) || kv.Any(c, state.OwedTimelinesKey()) {
+		c.Save(state.ErasuresKey().Site(site), c.At())
+	}
+}
+
+func tellsOfErasure(x state.TimelineAnswer) bool {
+	return x.Timeline.IsZero() && x.Failure == state.CopyErased
+}
+
+// gathering reads a gathering, and first carries out an erasure that concerns it.
+func gathering(c *apply.Change, timeline fusion.ID, site fusion.Site) (g state.Gathering, there bool) {
+	key := state.GatheringsKey(timeline).Site(site)
+	stored, there := kv.Get[state.Gathering](c, key)
+	if !there {
+		return stored, false
+	}
+	g, changed := stored.AfterErasure(state.ErasedAt(c, site))
+	if changed {
+		releaseParts(c, stored.Copy.TimelineAnswer, timeline)
+		c.Save(key, g)
+	}
+	return g, true
+}
+
+// sweepErasedCopies forgets the erasures once no copy and no answer of ours is left from before them.
+func sweepErasedCopies(c *apply.Change, now state.Millis, limit *int) {
+	erasures := kv.Keys(c, state.ErasuresKey(), kv.NoLimit)
+	if len(erasures) == 0 {
+		return
+	}
+	for _, t := range kv.Keys(c, state.TimelinesKey(), kv.NoLimit) {
+		for _, k := range kv.Keys(c, state.GatheringsKey(t.LastID()), kv.NoLimit) {
+			if *limit <= 0 || !c.Roomy() {
+				return
+			}
+			if before := c.Len(); state.ErasedAt(c, k.LastSite()) != 0 {
+				gathering(c, t.LastID(), k.LastSite())
+				*limit -= min(c.Len()-before, 1)
+			}
+		}
+	}
+	if len(outdatedOwedTimelines(c, now, 1)) == 0 {
+		c.Delete(erasures...)
+	}
+}

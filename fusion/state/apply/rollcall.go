@@ -1,0 +1,125 @@
+package apply
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/refuse"
+	"github.com/guantong-net/guantong/fusion/state/table"
+)
+
+// RollCallSubject declares roll-calls and the lists of orders.
+func RollCallSubject() Subject {
+	return Subject{
+		Commands: Commands{
+			command.RollCallSet: OnCommand[state.RollCall]{
+				Run:     (*Change).setRollCall,
+				Reserve: reserveIf(state.RollCall.IsOrder),
+				UsesNew: rollCallUsesNew, Class: Holdable,
+			},
+			command.OrderCallOff: OnCommand[state.OrderCallOff]{
+				Run: (*Change).callOffOrder, Audit: "order.call_off", Reserve: UseWholeReserve,
+				Class: Holdable,
+			},
+			command.OrderConfirm: OnCommand[state.OrderConfirmation]{
+				Run: (*Change).confirmStandingOrder, Class: Holdable, Reserve: UseWholeReserve,
+			},
+		},
+		Events: Events{"roll_call": EventOf[state.RollCall]},
+		Ops: Ops{
+			op.OrderChanged: OnOp[orderOp]{
+				Claim: orderOp.claim, FromSite: (*Change).takeOrder, fromHome: (*Change).orderFromHome, Vital: true,
+			},
+		},
+		Again: Resenders{
+			"order": (*Change).orderAgain,
+		},
+		Lifetimes: orderUpkeep(),
+		Retention: RetainBy(MessageAge, (*Change).retainRollCalls, rollCallsBefore),
+	}
+}
+
+func rollCallUsesNew(r state.RollCall) bool {
+	return r.Came != 0
+}
+
+// setRollCall stores the progress of a roll-call. After its end it can't change.
+func (c *Change) setRollCall(r state.RollCall) error {
+	c.Target = r.ID.String()
+	badLines := r.Lines < 1 || r.Lines > state.MaxRollLines
+	maxUnits := state.MaxRolled
+	if r.IsOrder() {
+		maxUnits = state.MaxOrdered
+	}
+	badUnits := len(r.Called) == 0 || len(r.Called) > maxUnits
+	if r.ID.IsZero() || r.Start <= 0 || badLines || badUnits {
+		return refuse.Bad("bad_roll_call", "a roll-call has a start, 1 to %d lines, and 1 to %d units",
+			state.MaxRollLines, maxUnits)
+	}
+	if len(r.Groups) > state.MaxRecipients {
+		return refuse.Bad("too_many_groups", "an order goes to at most %d groups", state.MaxRecipients)
+	}
+	if err := state.CheckText(r.Order); err != nil {
+		return err
+	}
+	labels := []string{r.By, r.Node, string(r.Cause)}
+	for _, e := range r.Called {
+		labels = append(labels, e.Name, e.Net, e.How)
+	}
+	for _, label := range labels {
+		if err := state.CheckLabel("label of a roll-call", label); err != nil {
+			return err
+		}
+	}
+	k := table.RollCall.At(int64(r.Start), r.ID)
+	old, there := kv.Get[state.RollCall](c, k)
+	if there && old.End != 0 {
+		return refuse.Conflict("roll_call_over", "the roll-call has ended")
+	}
+	r.Exercise, r.Site, r.Came = old.Exercise, old.Site, old.Came
+	r.UntilCalledOff, r.CalledOff, r.CalledOffBy = old.UntilCalledOff, 0, ""
+	if !there {
+		r.Exercise, r.UntilCalledOff = c.markOfOrder(), c.willBeCalledOff(r)
+		if r.ID != c.Cmd.ID {
+			return refuse.Bad("bad_id", "a new roll-call's ID is its request ID")
+		}
+		for _, n := range r.To() {
+			if !kv.Has(c, table.Group.Of(n)) {
+				return refuse.Missing("group_unknown", "no group %s", n)
+			}
+		}
+	}
+	if r.IsOrder() {
+		merged := state.MergedNumbers(c, slices.Concat(r.Called, old.Called))
+		stored := old
+		stored.Called = slices.Clone(old.Called)
+		stored.FollowMerges(merged)
+		r.FollowMerges(merged)
+		keepConfirmations(&r, stored)
+		r.Message = cmp.Or(r.Message, old.Message)
+		state.TickOffSigned(c, r.Called, r.Message)
+	}
+	if !there {
+		c.FileFromUser(r.By, state.OrderItem, r.ID)
+		c.prolongGroupsOf(r)
+	}
+	c.SaveRollCall(r)
+	c.shareOrder(old, r)
+	isNews := r.Message != old.Message || old.Node == "" // another site's order comes without a node
+	if isNews && !r.Message.IsZero() {
+		c.retellCallLists()
+	}
+	return nil
+}
+
+func (c *Change) SaveRollCall(r state.RollCall) {
+	c.tickOffCallLists(r)
+	c.Save(table.RollCall.At(int64(r.Start), r.ID), r)
+	c.Emit("roll_call", r.ID.String(), r)
+	c.keepUnlisted(r)
+	c.IndexRollCall(r)
+}

@@ -1,0 +1,48 @@
+package apply
+
+import (
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/search"
+	"github.com/guantong-net/guantong/fusion/state/table"
+)
+
+// index returns the search index, for the command that is being applied.
+func (c *Change) index() *search.Index {
+	return &search.Index{Overlay: c.Overlay, Tail: &c.Counters.Tail, Weight: &c.Counters.Weight,
+		Last: c.Counters.Message, Storm: c.inStorm(), Text: func(seq uint64) (string, bool) {
+			m, there := state.MessageBySeq(c, seq)
+			return m.Text, there
+		}}
+}
+
+// SearchSubject lets retention write the blocks of the index that a storm has left.
+func SearchSubject() Subject {
+	return Subject{
+		Retention: Expiry{Run: (*Change).catchUpIndex, Due: indexLags},
+		Hooks: func(on *Hooks) {
+			on.MessagePosted.Do(func(c *Change, _ state.Message) { c.index().Fill() })
+		},
+	}
+}
+
+func indexLags(r kv.Source, x state.ExpireChange) bool {
+	n, _ := kv.Get[state.Counters](r, table.Counters.Key())
+	return n.Pace <= x.Now && search.Lags(n.Tail, n.Message)
+}
+
+func (c *Change) catchUpIndex(x state.ExpireChange, _ *int) error {
+	if indexLags(c, x) {
+		c.index().Fill()
+	}
+	return nil
+}
+
+// A storm is more than 200 messages a second, for a second or more. Each message counts for stormPace of time.
+const stormPace, stormBegins, stormEnds = state.Millis(5), state.Millis(1000), state.Millis(2000)
+
+func (c *Change) noteMessagePace() {
+	c.Counters.Pace = min(max(c.Counters.Pace, c.At())+stormPace, c.At()+stormEnds)
+}
+
+func (c *Change) inStorm() bool { return c.Counters.Pace > c.At()+stormBegins }

@@ -1,0 +1,62 @@
+package sites
+
+import (
+	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/apply"
+	"github.com/guantong-net/guantong/fusion/state/command"
+)
+
+// ConditionSubject declares what sites tell those above them about their health. See clients/network/DESIGN.md.
+func ConditionSubject() apply.Subject {
+	return apply.Subject{
+		Commands: apply.Commands{
+			command.ConditionReport: apply.OnCommand[state.ConditionReport]{
+				Run: reportCondition, Class: apply.Housekeeping, Reserve: apply.UseWholeReserve,
+			},
+		},
+		Ops:   apply.Ops{op.ConditionsTold: apply.OnOp[conditionsOp]{Thin: op.Later, FromSite: takeConditions, Vital: true}},
+		Again: apply.Resenders{state.ConditionsRef: conditionsAgain},
+	}
+}
+
+// EnvelopeSubject declares the encrypted letters from sticks. The record has no key, so the relay opens them.
+func EnvelopeSubject() apply.Subject {
+	return apply.Subject{
+		Commands: apply.Commands{
+			command.EnvelopePass: apply.OnCommand[state.EnvelopePassing]{
+				Run: passEnvelopes, IsNew: true, Class: apply.Holdable, Reserve: envelopeReserve,
+			},
+		},
+		Ops: apply.Ops{
+			op.EnvelopePassed: apply.OnOp[state.Envelope]{Claim: envelopeClaim, FromSite: takeEnvelope},
+		},
+		Retention: apply.RetainBy(apply.MessageAge, forgetEnvelopes, envelopesBefore),
+	}
+}
+
+// KeyContactsSubject declares the telephone numbers that a parent keeps for the time when a site is cut off.
+func KeyContactsSubject() apply.Subject {
+	return apply.Subject{
+		Commands: apply.Commands{
+			command.KeyContactsSend: apply.OnCommand[state.KeyContacts]{
+				Run: sendKeyContacts, Class: apply.Housekeeping, Reserve: apply.UseWholeReserve,
+				UsesNew: func(x state.KeyContacts) bool { return x.MorePeople+x.MoreCallers != 0 },
+			},
+		},
+		Events: apply.Events{"site_contacts": apply.EventOf[state.PeerKey]}, // it has no numbers, since events outlive an erasure
+		Ops: apply.Ops{
+			op.KeyContactsSent: apply.OnOp[state.KeyContacts]{Thin: op.Later, FromSite: takeKeyContacts, Vital: true},
+		},
+		Again: apply.Resenders{keyContactsRef: keyContactsAgain},
+	}
+}
+
+// ThinMoveSubject declares a dispatcher's changes to the line of a thin link.
+func ThinMoveSubject() apply.Subject {
+	return apply.Subject{Commands: apply.Commands{
+		command.ThinMove: apply.OnCommand[state.ThinMove]{
+			Run: moveOnThinLink, Audit: "site.line", Class: apply.Passing,
+		},
+	}}
+}

@@ -1,0 +1,2 @@
+// Package speech applies the commands of recorded bursts and of the log of telephone calls.
+package speech

@@ -1,0 +1,129 @@
+package apply
+
+import (
+	"cmp"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/ledger"
+	"github.com/guantong-net/guantong/fusion/state/refuse"
+	"github.com/guantong-net/guantong/fusion/state/table"
+)
+
+// TerminalSubject declares what only a field terminal's record has.
+func TerminalSubject() Subject {
+	return Subject{
+		Events: Events{"refused": EventOf[state.SendRefusal]},
+		Ops: Ops{
+			op.SendRefused: OnOp[refusedOp]{Thin: op.Words, fromHome: (*Change).takeRefusal},
+		},
+		Hooks: func(on *Hooks) {
+			on.messagePosting.Do((*Change).hastenAnswer)
+		},
+	}
+}
+
+// IsTerminal reports whether this record belongs to a field terminal.
+func (c *Change) IsTerminal() bool {
+	self := c.Self()
+	return self.Number.Terminal()
+}
+
+// takeMail stores a message, and reports it as delivered.
+func (c *Change) takeMail(x state.MailOp, o *op.Op, _ uint64) error {
+	m := state.Message{ID: x.Message, From: x.From, By: o.By, Position: x.Position, To: x.To, Text: x.Text,
+		Attachments: x.Attachments, Precedence: o.Level(),
+		Lifetime: int(o.Lifetime), Sign: x.Sign, Exercise: o.Exercise, HLC: o.HLC, At: state.Millis(o.At)}
+	m.Came = c.cameAfter(m.At)
+	if err := c.checkMessage(&m); err != nil || m.ID.IsZero() {
+		return cmp.Or(err, refuse.Bad("bad_message", "a message has an ID"))
+	}
+	if kv.Has(c, table.Message.OfID(m.ID)) {
+		return nil
+	}
+	if err := c.expectFiles(m, o.Origin); err != nil {
+		return err
+	}
+	c.nameOrder(&m)
+	c.Counters.Message++
+	m.Seq = c.Counters.Message
+	c.indexMessage(m)
+	c.Save(table.Message.OfID(m.ID), m)
+	c.Emit("message", m.ID.String(), m)
+	self := c.Self()
+	r := state.Receipt{Message: m.ID, Recipient: self.Number.Unit(), State: state.Delivered,
+		Steps: []state.ReceiptStep{{State: state.Delivered, At: c.At()}}}
+	c.PutReceipt(m, r)
+	c.relayReceipt(m, r)
+	c.index().Fill()
+	return nil
+}
+
+func (c *Change) PutReceipt(m state.Message, r state.Receipt) {
+	c.Save(state.ReceiptKey(r.Message, r.Recipient), r)
+	c.noteLateSignature(m, r.State)
+	if r.State == state.Signed {
+		c.Delete(table.Unsigned.Of(r.Recipient).U64(m.Seq))
+	}
+	c.Emit("receipt", r.Message.String()+"/"+r.Recipient.String(), r)
+}
+
+// alertFromHome applies the state of an alert. It only advances, in whatever order the ops arrive.
+func (c *Change) alertFromHome(x state.AlertOp, o *op.Op, _ uint64) error {
+	for _, name := range []string{x.By, x.AckedBy, x.ClearedBy} {
+		if err := state.CheckLabel("name", name); err != nil {
+			return err
+		}
+	}
+	a, there := kv.Get[state.Alert](c, table.Alert.OfID(x.Alert))
+	if !there {
+		a = state.Alert{ID: x.Alert, Unit: x.Unit, By: x.By, Group: x.Group, Text: x.Text, Lat: x.Lat, Lon: x.Lon,
+			State: state.AlertRaised, Raised: x.Raised,
+			Exercise: o.Exercise}
+		if err := state.CheckText(a.Text); err != nil || a.ID.IsZero() || a.Raised <= 0 {
+			return cmp.Or(err, refuse.Bad("bad_alert", "an alert has an ID and a time"))
+		}
+		c.Set(table.AlertTime.At(int64(a.Raised), a.ID), kv.Present)
+		c.Set(table.AlertOpen.OfID(a.ID), kv.Present)
+	}
+	a.Exercise = cmp.Or(a.Exercise, c.homeMark(o))
+	c.mergeAlert(a, there, x, o.Origin)
+	return nil
+}
+
+func (c *Change) takeRefusal(x refusedOp, _ *op.Op, _ uint64) error {
+	if err := state.CheckText(x.Detail); err != nil || x.ID.IsZero() {
+		return cmp.Or(err, refuse.Bad("bad_refusal", "a refusal names what is refused"))
+	}
+	if err := state.CheckLabel("reason", x.Reason); err != nil {
+		return err
+	}
+	r := state.SendRefusal{ID: x.ID, Reason: x.Reason, Detail: x.Detail, At: c.At()}
+	c.Save(table.Refused.OfID(r.ID), r)
+	c.Emit("refused", r.ID.String(), r)
+	if r.Reason == "group_unknown" {
+		c.raiseWithoutGroup(r.ID)
+	}
+	return nil
+}
+
+// setOwnFix stores the terminal's own location, and sends the latest one to the home site.
+func (c *Change) setOwnFix(self state.Site, f state.Fix) error {
+	if f.Unit != self.Number.Unit() {
+		return fusion.E(fusion.NotAllowed, "not_its_own", "a terminal says where it is itself")
+	}
+	if !c.saveFix(f) {
+		return nil
+	}
+	c.Send(ledger.Letter{Op: op.Op{ID: c.fixOpID(f), Type: op.UnitFixed, Precedence: uint8(fusion.Routine),
+		Lifetime: ownFixLife,
+		Exercise: f.Exercise}, About: "fix", Fleeting: true},
+		fixOp{f.Unit, f.Lat, f.Lon, f.Accuracy, f.At}, []fusion.Site{self.Number.Home()})
+	return nil
+}
+
+// ownFixLife is the lifetime of a terminal's last fix on its way to the home site, in seconds. It is long,
+// because a search for the person begins at that location.
+const ownFixLife = 24 * 3600

@@ -1,0 +1,225 @@
+package apply
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/relay/tree"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/table"
+)
+
+const shortOp = 256 // octets of payload
+
+// Crossing is an op that waits for a thin link.
+type Crossing struct {
+	kv.Source
+	*op.Op
+	to       fusion.Site
+	circular bool
+}
+
+// isNeededAlready reports whether a definition that we pass on has come by a thin link or on a detour. It then follows
+// an op that needs it, which may have left here already.
+func isNeededAlready(r kv.Source, o *op.Op) bool {
+	self, _ := kv.Get[state.Site](r, table.Site.Key())
+	if o.Type != op.CircularPassed {
+		return o.Origin != self.Number && state.TreeOf(r).Members.Has(o.Origin)
+	}
+	p, _ := state.OpPayload[op.Parcel](o)
+	return len(p.Path) > 0 && state.ThinNeighbours(r, self.Number).Has(p.Path[len(p.Path)-1])
+}
+
+// worthAGuess reports whether a parcel may use a thin link to a neighbour that perhaps can't pass it on. Only flash
+// and calls for help are guessed at twice, and so try every station.
+func worthAGuess(o *op.Op, c op.Claim) bool {
+	p, _ := state.OpPayload[op.Parcel](o)
+	least := fusion.Immediate
+	state.SetIf(&least, fusion.Flash, len(p.Path) > 0)
+	return c.Class == op.Help || c.Vital || o.Level() <= least
+}
+
+func sitesServed(o *op.Op, to fusion.Site) tree.Set {
+	switch o.Type {
+	case op.CircularPassed:
+		p, _ := state.OpPayload[op.Parcel](o)
+		return op.BranchOf(p.Branches, to)
+	case op.CircularVouched:
+		x, _ := state.OpPayload[state.VouchedOp](o)
+		return cmp.Or(x.For, tree.SetOf(to))
+	}
+	return tree.SetOf(to)
+}
+
+func (o Crossing) atTerminal() bool { return o.to.Terminal() || o.Origin.Terminal() }
+
+// DefinitionsOf names a unit, and then the groups.
+func DefinitionsOf(unit fusion.Number, groups ...fusion.Number) []string {
+	refs := []string{UnitRef(unit)}
+	for _, g := range groups {
+		refs = append(refs, GroupRef(g))
+	}
+	return refs
+}
+
+func messageOpClaim(x state.MessageOp, o Crossing) op.Claim {
+	c := op.Claim{Class: op.Words, Sender: x.From, Needs: DefinitionsOf(x.From, x.To...)}
+	m := state.Message{From: x.From, To: x.To, Position: x.Position, Text: x.Text}
+	if c.Vital = isWithCaller(o, m, o.to); m.HasHelpWords() || (!c.Vital && m.CallsForHelp()) {
+		c.Class, c.Subject, c.Chat = op.Help, messageRef(o.ID), !m.HasHelpWords()
+	} else if ours, _ := kv.Get[state.Message](o, table.Message.OfID(o.ID)); ours.Exercise == "" {
+		c.Leads = !ours.Order.IsZero() || !ours.CallsOff.IsZero()
+	}
+	return c
+}
+
+// isWithCaller reports whether a message for a site is from or for somebody with an open alert.
+// Desks answer another site's people in the alert's group.
+func isWithCaller(r kv.Source, m state.Message, to fusion.Site) bool {
+	return slices.ContainsFunc(state.OpenAlerts(r), func(a state.Alert) bool {
+		callerIsThere := a.Unit.Site() == to || a.Unit.Terminal() == to
+		answer := callerIsThere && m.Position != 0 && slices.Contains(m.To, a.Group)
+		return a.Unit == m.From || slices.Contains(m.To, a.Unit) || answer
+	})
+}
+
+func mailOpClaim(x state.MailOp, o Crossing) op.Claim {
+	return messageOpClaim(state.MessageOp{From: x.From, Position: x.Position, To: x.To, Text: x.Text}, o)
+}
+
+// An alert names no sender, since nothing that its caller has written may hold it back.
+func alertOpClaim(x state.AlertOp, _ Crossing) op.Claim {
+	c := op.Claim{Class: op.Words, Needs: DefinitionsOf(x.Unit, x.Group), Leads: x.AckedAt != 0 && x.ClearedAt == 0}
+	if x.AckedAt == 0 && x.ClearedAt == 0 {
+		c.Class, c.Subject = op.Help, state.AlertRef(x.Alert)
+	}
+	return c
+}
+
+// definition waits until an op needs it.
+func (o Crossing) definition(ref string) op.Claim {
+	c := op.Claim{Class: op.Later, Defines: ref}
+	state.SetIf(&c.Written, o.At, !o.circular)
+	return c
+}
+
+func groupOpClaim(x state.GroupOp, o Crossing) op.Claim { return o.definition(GroupRef(x.Number)) }
+
+func (x unitOp) claim(o Crossing) op.Claim {
+	c := o.definition(UnitRef(x.Number))
+	state.SetIf(&c.Class, op.Words, x.Revoked)
+	return c
+}
+
+// Only changes of the far end's own people cross, since they decide who gets a message there.
+func (x membersOp) claim(o Crossing) op.Claim {
+	t := state.TreeOf(o)
+	isThere := func(n fusion.Number) bool {
+		return n.Site() == o.to || (t.Within(n.Site(), o.to) && !t.Within(o.Origin, o.to))
+	}
+	added := slices.ContainsFunc(x.Adds, func(a state.AddOp) bool { return isThere(a.Unit) })
+	removed := slices.ContainsFunc(x.Gone, func(g goneOp) bool { return isThere(g.Unit) })
+	if x.Whole || !(added || removed) {
+		return op.Claim{Class: op.Later}
+	}
+	return op.Claim{Class: op.State, Needs: []string{GroupRef(x.Group)}}
+}
+
+// A receipt crosses if the sender waits for this very person.
+func (x receiptOp) claim(o Crossing) op.Claim {
+	m, _ := kv.Get[state.Message](o, table.Message.OfID(x.Message))
+	signed := slices.ContainsFunc(x.Steps, func(s stepOp) bool { return s.State == state.Signed })
+	readAtDesk := (m.Plea != nil || (m.Unclear != nil && m.DutyRoom)) && m.ReadAtDesk() &&
+		slices.ContainsFunc(x.Steps, func(s stepOp) bool { return s.By == *m.DeskReader() })
+	switch {
+	case readAtDesk || (signed && o.atTerminal()):
+		return op.Claim{Class: op.Words}
+	case signed || o.atTerminal() || slices.Contains(m.To, x.Recipient) || HasOpenAlert(o, x.Recipient):
+		return op.Claim{Class: op.State}
+	}
+	return op.Claim{Class: op.Later}
+}
+
+// An order's start and end are words. The lists of those who have confirmed it are not.
+func (x orderOp) claim(o Crossing) op.Claim {
+	if x.Cause != "" || o.Level() == fusion.Flash {
+		return op.Claim{Class: op.Words, Leads: x.Cause == ""}
+	}
+	return op.Claim{Class: op.State}
+}
+
+// A fix is urgent only if it is the place of an alert.
+func (x fixOp) claim(o Crossing) op.Claim {
+	c := op.Claim{Class: op.State, Sender: x.Unit, Needs: DefinitionsOf(x.Unit)}
+	state.SetIf(&c.Class, op.Words, o.Level() != fusion.Routine)
+	return c
+}
+
+// ifFromNeighbour lets a state cross only as a plain op.
+func (o Crossing) ifFromNeighbour() op.Claim {
+	if o.circular {
+		return op.Claim{Class: op.Later}
+	}
+	return op.Claim{Class: op.State}
+}
+
+// News of a burst brings no speech, and only a neighbour of the talker's site gets a sketch of it.
+func (x BurstOp) Claim(o Crossing) op.Claim {
+	c := o.ifFromNeighbour()
+	c.Sender, c.Needs = x.Talker, DefinitionsOf(x.Talker, x.Groups...)[1:]
+	return c
+}
+
+func HeardOpClaim(_ state.HeardOp, o Crossing) op.Claim { return o.ifFromNeighbour() }
+
+// Each site above tells whom it has asked to take an alert, and the parent passes all of that on.
+func (callsOp) claim(o Crossing) op.Claim { return o.ifFromNeighbour() }
+
+// Without its acknowledgement a circular would cross again.
+func (x acksOp) claim(o Crossing) op.Claim {
+	if slices.ContainsFunc(x.Acks, func(a circularAck) bool { return a.Heard == nil }) {
+		return op.Claim{Class: op.Sum, Subject: o.ID.String()}
+	}
+	return op.Claim{Class: op.Later}
+}
+
+func reachedOpClaim(x state.ReachedOp, _ Crossing) op.Claim {
+	return op.Claim{Class: op.Sum, Subject: reachedRef(x.Message)}
+}
+
+// Claim implements state.Rules.
+func (m *Machine) Claim(r kv.Source, o *op.Op, to fusion.Site) op.Claim {
+	inner := o.Inside()
+	rule, known := m.ops[inner.Type]
+	if !known { // a later release wrote it
+		return op.Claim{Class: op.Words}
+	}
+	claim := rule.claim(Crossing{r, inner, to, inner != o})
+	claim.For, claim.Routed = sitesServed(o, to), inner != o
+	if o.Type == op.CircularVouched && len(claim.Needs) > 0 {
+		claim.Needs = claim.Needs[1:] // it brings its sender's name
+	}
+	state.SetIf(&claim.Class, op.Words, claim.Defines != "" && isNeededAlready(r, o))
+	if o.Type == op.CircularPassed && !worthAGuess(o, claim) && claim.For.Minus(state.RoutesOf(r).Guessed).Empty() {
+		claim.Class = op.Later
+	}
+	state.SetIf(&claim.Class, op.Later, inner.Origin == to) // it has sent us this, so it knows no way on
+	// Outside a tree there is little housekeeping, and a fast link may never come.
+	if claim.Class == op.Later && !o.Type.FastOnly() && len(o.Payload) <= shortOp && !state.TreeOf(r).Members.Has(to) {
+		claim.Class = op.State
+	}
+	return claim
+}
+
+// WithRelayed implements state.Rules.
+func (m *Machine) WithRelayed(r kv.Reader, x state.Message) (*state.View, error) {
+	cmd := command.Command{ID: x.ID, At: int64(x.At), By: x.By}
+	c := &Change{Overlay: kv.NewOverlay(r), Rules: m, Cmd: cmd}
+	c.Counters, _ = kv.Get[state.Counters](c, table.Counters.Key())
+	c.RelayMessage(x)
+	return c.View(), c.Failed()
+}

@@ -1,0 +1,141 @@
+package apply
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/tree"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/table"
+)
+
+func NewServerKey(s fusion.Site) kv.Key { return state.NewServersKey().Site(s) } // when we learned of it
+
+// voidConfirmations asks the people of sites with new servers to confirm our open orders again.
+func (a *adoption) voidConfirmations(rekeyed tree.Set) {
+	var replaced tree.Set
+	for s := range rekeyed.And(a.built.Listed).All() {
+		if cutUndone := state.Revokes(a.earlier.Revoked, state.EntryOf(a, &a.built.Tree, s).Identity); !cutUndone &&
+			s != a.site {
+			replaced.Add(s)
+			a.Save(NewServerKey(s), a.At())
+		}
+	}
+	if replaced.Empty() {
+		return
+	}
+	atReplaced := func(e state.RollEntry) bool { return replaced.Has(e.Unit.Site()) }
+	for _, k := range state.OpenRollCallKeys(a) {
+		r, _ := kv.Get[state.RollCall](a, k)
+		if r.IsOpenOrder() && r.GivenHere() && slices.ContainsFunc(r.Called, atReplaced) {
+			earlier, _ := kv.Get[tree.Set](a, state.VoidingKey().ID(r.ID))
+			a.Save(state.VoidingKey().ID(r.ID), earlier.Or(replaced))
+		}
+	}
+	a.continueVoiding()
+}
+
+// continueVoiding does as much as the command has room for.
+func (c *Change) continueVoiding() {
+	for _, k := range kv.Keys(c, state.VoidingKey(), kv.NoLimit) {
+		if !c.Roomy() {
+			return
+		}
+		sites, _ := kv.Get[tree.Set](c, k)
+		c.Delete(k)
+		if r, there := state.FindRollCall(c, k.LastID()); there {
+			c.voidEntries(r, sites)
+		}
+	}
+	c.Rules.On.Voiding.run(c)
+}
+
+func (c *Change) voidEntries(r state.RollCall, sites tree.Set) {
+	for _, id := range state.OrderMessageIDs(r.ID) {
+		for _, k := range kv.Keys(c, table.Receipt.OfID(id), kv.NoLimit) {
+			if sites.Has(k.LastNumber().Site()) {
+				c.Delete(k)
+			}
+		}
+	}
+	for i, e := range r.Called {
+		byOurDesk := strings.HasPrefix(e.How, state.RollByWord) && !strings.Contains(e.How, "@")
+		if e.State == state.RollAnswered && sites.Has(e.Unit.Site()) && e.Net == "" && !byOurDesk {
+			r.Called[i] = state.RollEntry{Unit: e.Unit, State: state.RollSilent, At: max(c.At(), e.At+1),
+				How: state.RollVoided, Absent: true}
+		}
+	}
+	c.SaveRollCall(r)
+}
+
+// maxResent limits the messages that one command looks through for resendMessages.
+const maxResent = 2000
+
+// resendMessages sends a member our latest messages that were acknowledged since a time, or also those written since.
+func (c *Change) resendMessages(s fusion.Site, since state.Millis, alsoWritten bool) {
+	var ids []fusion.ID
+	kv.Scan(c, table.MessageTime.Key(), nil, kv.Descending, func(_ kv.Key, id []byte) bool {
+		ids = append(ids, fusion.ID(id))
+		return len(ids) < maxResent
+	})
+	self := c.Self().Number
+	for i := 0; i < len(ids) && c.Roomy(); i++ {
+		m, _ := kv.Get[state.Message](c, table.Message.OfID(ids[i]))
+		ours := m.From.Site() == self && !m.Expired && !c.isNotResent(m)
+		x := carriageTo(c, m.ID, s)
+		due := (x.State == state.Arrived && x.At >= since) || (alsoWritten && max(m.At, x.At) >= since)
+		if ours && due && slices.Contains(c.sitesOf(m.To), s) {
+			c.TellUnit(m.From, uint8(m.Precedence), []fusion.Site{s})
+			c.sendLateCopies(m, tree.SetOf(s))
+		}
+	}
+}
+
+// isNotResent reports whether a message is an order's, of which sendOpenOrders leaves out those that have ended, or
+// our call-off of another site's order.
+func (c *Change) isNotResent(m state.Message) bool {
+	if !m.CallsOff.IsZero() {
+		r, _ := findOrder(c, m.CallsOff)
+		return !r.GivenHere()
+	}
+	return m.ID == state.OrderMessageID(m.Order)
+}
+
+func carriageTo(r kv.Source, message fusion.ID, s fusion.Site) state.Carriage {
+	if x, there := kv.Get[state.Carriage](r, table.Carriage.OfID(message).Site(s)); there {
+		return x
+	}
+	return cmp.Or(state.WideCarriages(r, message, func(other fusion.Site) bool { return other == s })...)
+}
+
+// catchUpNewServers gives new servers what stolen ones have taken in their place:
+// our messages since the cut and, if they are above us, our open alerts that have climbed.
+func (a *adoption) catchUpNewServers(joined tree.Set) {
+	if joined.Empty() {
+		return
+	}
+	above := a.built.Above(a.site)
+	var revoked []tree.Revocation
+	var replaced tree.Set
+	for _, revoker := range above {
+		for _, x := range state.RollOf(a, revoker).Revoked {
+			if x.Site != a.site && (joined.Has(x.Site) || joined.Has(revoker) || joined.Has(a.site)) {
+				revoked = append(revoked, x)
+				replaced.Add(x.Site)
+			}
+		}
+	}
+	for s := range replaced.And(a.built.Members).All() {
+		for _, alert := range state.OpenAlerts(a) {
+			if slices.Contains(above, s) && alert.Unit.Site() == a.site && len(alert.Calls) > 0 && a.Roomy() {
+				a.sendToAsked(alert, s)
+				a.sendCalls(alert, []fusion.Site{s})
+			}
+		}
+		since := max(state.LastCut(revoked, s), a.At()-state.CutSiteCountsFor)
+		a.resendMessages(s, since, slices.Contains(above, s))
+	}
+}

@@ -1,0 +1,86 @@
+package apply
+
+import (
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/reply"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+)
+
+// Verdict returns the verdict on the text of the command, or of the op, that is being applied.
+func (c *Change) Verdict() state.TextVerdict { return state.VerdictOn(c.Cmd, c.Cmd.ID) }
+
+// verdictOnOp returns the verdict on an op's text. kept is that of an op that has waited since an earlier command.
+func (c *Change) verdictOnOp(o *op.Op, kept string) state.TextVerdict {
+	if kept != "" || len(c.Cmd.Verdicts) == 0 {
+		return state.TextVerdict(kept)
+	}
+	return state.VerdictOn(c.Cmd, o.Inside().ID)
+}
+
+// forOp returns the verdicts of the command that applies an op. A parcel passes its own on to the op inside it.
+func forOp(v state.TextVerdict, request fusion.ID, o *op.Op) []command.Verdict {
+	if v == "" {
+		return nil
+	}
+	return []command.Verdict{{Text: request, Verdict: string(v)}, {Text: o.Inside().ID, Verdict: string(v)}}
+}
+
+// Only this file asks package reply, and Apply must call nothing in it. The reader's words differ between
+// releases, so nodes would come to different states.
+
+// WithVerdicts returns a command with the verdicts on its texts. A node calls it for every command that it proposes.
+// Verdicts that are there already stay.
+func WithVerdicts(cmd command.Command) command.Command {
+	if cmd.Verdicts == nil {
+		cmd.Verdicts = verdictsIn(cmd)
+	}
+	return cmd
+}
+
+// verdictsIn skips what it can't decode, since Apply refuses that.
+func verdictsIn(cmd command.Command) (all []command.Verdict) {
+	switch cmd.Type {
+	case command.MessagePost:
+		if m, err := Payload[state.Message](cmd); err == nil && m.Verdict == "" {
+			all = append(all, judge(cmd.ID, m.Text, m.Attachments))
+		}
+	case command.ReportGive:
+		if x, err := Payload[state.FieldReport](cmd); err == nil {
+			all = append(all, judge(cmd.ID, x.Form.AsText(), nil))
+		}
+	case command.RelayTake:
+		x, _ := Payload[state.RelayTaking](cmd)
+		for _, letter := range x.Letters {
+			all = append(all, verdictsInLetter(letter)...)
+		}
+	case command.Batch:
+		inner, _ := commandsIn(cmd)
+		for _, x := range inner {
+			all = append(all, verdictsIn(x)...)
+		}
+	}
+	return all
+}
+
+func verdictsInLetter(letter state.RelayLetter) []command.Verdict {
+	_, content, _ := op.Read(letter.Data)
+	o, isOp := content.(*op.Op)
+	if !isOp {
+		return nil
+	}
+	var x state.MessageOp
+	if o = o.Inside(); o.Type != op.MessageSent || command.UnmarshalLoose(o.Payload, &x) != nil {
+		return nil
+	}
+	return []command.Verdict{judge(o.ID, x.Text, x.Attachments)}
+}
+
+// judge leaves a message with a file or a figure to a human. Nothing reads the file, and nothing here counts.
+func judge(id fusion.ID, text string, files []state.Attachment) command.Verdict {
+	said := reply.Triage(text)
+	return command.Verdict{Text: id, Verdict: string(state.VerdictOf(said, len(files) > 0 || said.HasFigure))}
+}
+
+func CallsForHelp(f state.ReportForm) bool { return reply.Distress(f.AsText()) }

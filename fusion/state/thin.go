@@ -1,0 +1,101 @@
+package state
+
+import (
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/relay/tree"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/table"
+)
+
+// ReadsDenseFrames reports whether a neighbour reads the frames that thin links use since release 0.4.
+func (v *View) ReadsDenseFrames(s fusion.Site) (bool, error) {
+	return kv.Ask(v.r, func(r kv.Source) bool { return !MayRun03(r, s) })
+}
+
+// Cargo is what an op brings, as a dispatcher knows it.
+type Cargo struct {
+	Kind string // message, alert, warning, report or other
+	ID   fusion.ID
+	From fusion.Number // 0: nobody
+	Text string        // its text or title
+	At   Millis
+}
+
+// CargoOf describes an op, or the one inside a parcel or a vouched copy. An unreadable one has only its kind.
+func (v *View) CargoOf(o *op.Op) (Cargo, error) {
+	o = o.Inside()
+	return kv.Ask(v.r, func(r kv.Source) Cargo {
+		c := Cargo{Kind: "other", ID: o.ID, At: Millis(o.At)}
+		switch o.Type {
+		case op.MessageSent:
+			x, _ := OpPayload[MessageOp](o)
+			c.Kind, c.From, c.Text = "message", x.From, x.Text
+		case op.MailSent:
+			x, _ := OpPayload[MailOp](o)
+			c.Kind, c.ID, c.From, c.Text = "message", x.Message, x.From, x.Text
+		case op.AlertChanged, op.AlertCopied:
+			x, _ := OpPayload[AlertOp](o)
+			c.Kind, c.ID, c.From, c.Text = "alert", x.Alert, x.Unit, x.Text
+		case op.NoticeSent:
+			x, _ := OpPayload[NoticeOp](o)
+			n, _ := kv.Get[Notice](r, NoticeKey(x.NoticeID()))
+			c.Kind, c.ID, c.Text = "warning", x.NoticeID(), n.Title
+		case op.ReportBriefed:
+			x, _ := OpPayload[BriefOp](o)
+			c.Kind, c.Text = "report", x.Title
+		case op.ReportSent:
+			x, _ := OpPayload[ReportOp](o)
+			c.Kind, c.ID, c.Text = "report", x.Report, x.Form.Title
+		}
+		return c
+	})
+}
+
+// ThinFurtherOn returns those of some sites whose way begins with a fast link, and has a thin one further on.
+func (v *View) ThinFurtherOn(sites tree.Set) (tree.Set, error) {
+	return kv.Ask(v.r, func(r kv.Source) (thin tree.Set) {
+		routes, t := RoutesOf(r), TreeOf(r)
+		for s := range sites.Minus(routes.Fast).All() {
+			parent := t.Parents.Get(s)
+			untried := routes.Reachable.Has(parent) && LinksOf(r, parent).Untried.Has(s)
+			if routes.Fast.Has(routes.Next.Get(s)) && (untried || routes.Reachable.Has(s)) {
+				thin.Add(s)
+			}
+		}
+		return thin
+	})
+}
+
+// The values of ThinMove.To.
+const (
+	MoveForward = "forward" // before everything but calls for help
+	MoveLater   = "later"   // it waits for a fast link
+	MoveBack    = "normal"  // undoes either
+)
+
+// ThinMove moves one of our ops that waits for a site. The queue protects calls for help, because releases may
+// differ on what is one.
+type ThinMove struct {
+	Site fusion.Site `cbor:"1,keyasint"`
+	Op   fusion.ID   `cbor:"2,keyasint"`
+	To   string      `cbor:"3,keyasint"`
+}
+
+// MovedOp is a ThinMove with the op's number in its stream.
+type MovedOp struct {
+	Move        ThinMove `cbor:"1,keyasint"`
+	Incarnation uint64   `cbor:"2,keyasint"`
+	Seq         uint64   `cbor:"3,keyasint"`
+}
+
+// MaxThinMoves limits the moved ops that still wait.
+const MaxThinMoves = 100
+
+func ThinMovesKey() kv.Key { return table.Circular.Named("M") } // []MovedOp
+
+// ThinMoves lists the moves, the oldest first. Some of their ops may have arrived since.
+func (v *View) ThinMoves() ([]MovedOp, error) {
+	list, _, err := kv.Find[[]MovedOp](v.r, ThinMovesKey())
+	return list, err
+}

@@ -1,0 +1,44 @@
+package state
+
+import (
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+)
+
+// Rules answers the few queries that depend on how commands and ops are m. The rulebook's machine implements
+// it, so a program that only uses this package's types links no rules.
+type Rules interface {
+	DecodeEvent(r kv.Source, k kv.Key, kind string, data []byte) any
+	WorthOf(r kv.Source, object fusion.ID) (w FileWorth, there bool)
+	ExpireDue(r kv.Source, x ExpireChange) bool
+	ExpireBacklog(r kv.Source, x ExpireChange, limit int) int
+	Claim(r kv.Source, o *op.Op, to fusion.Site) op.Claim
+	PleasIn(v *View, refused RelayTaking) ([]Message, error)
+	WithRelayed(r kv.Reader, m Message) (*View, error)
+}
+
+// PleasIn returns the calls for help to this site among letters that a full disk has refused. A batch of
+// letters may use the disk's reserve only as far as its least entitled letter may. Letters with a greater
+// right are left out here, since they are tried again without that letter.
+func (v *View) PleasIn(refused RelayTaking) ([]Message, error) { return v.rules.PleasIn(v, refused) }
+
+// Claim returns what an op for a site asks of a thin link. Claims aren't stored, so a release may change them.
+func (v *View) Claim(o *op.Op, to fusion.Site) (op.Claim, error) {
+	return kv.Ask(v.r, func(r kv.Source) op.Claim { return v.rules.Claim(r, o, to) })
+}
+
+// WithRelayed returns a view in which a message waits for its sites, as if it had been sent. It changes nothing.
+func (v *View) WithRelayed(m Message) (*View, error) { return v.rules.WithRelayed(v.r, m) }
+
+// ExpireDue reports whether an Expire would find anything to do, so that an idle site writes nothing.
+func (v *View) ExpireDue(x ExpireChange) (bool, error) {
+	x.Jumps = v.Jumps.Recent(int64(x.Now))
+	return kv.Ask(v.r, func(r kv.Source) bool { return v.rules.ExpireDue(r, x) })
+}
+
+// ExpireBacklog counts the objects that are due, up to a limit. A kind that can't be counted counts as one.
+func (v *View) ExpireBacklog(x ExpireChange, limit int) (int, error) {
+	x.Jumps = v.Jumps.Recent(int64(x.Now))
+	return kv.Ask(v.r, func(r kv.Source) int { return v.rules.ExpireBacklog(r, x, limit) })
+}
