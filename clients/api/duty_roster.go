@@ -12,6 +12,7 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/dispatch"
 	"github.com/guantong-net/guantong/fusion/duty/dutyroster"
+	"github.com/guantong-net/guantong/fusion/duty/dutyroster/rosterfile"
 	"github.com/guantong-net/guantong/fusion/input"
 	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/people/identity"
@@ -82,19 +83,19 @@ func (s *rosterRoutes) listAbsences(*http.Request) (page[state.Absence], error) 
 	return pageOf(dispatch.Filter(all, func(a state.Absence) bool { return a.To > msOf(s.now()) })), err
 }
 
-func (s *rosterRoutes) importRosters(r *http.Request) (out dutyroster.RosterImport, _ error) {
+func (s *rosterRoutes) importRosters(r *http.Request) (out rosterfile.RosterImport, _ error) {
 	file, err := io.ReadAll(r.Body)
 	if err != nil {
 		return out, readError(err)
 	}
 	q := &query{r: r}
 	options := s.rosterOptions(q)
-	people, err1 := view(s, dutyroster.PeopleOf)
+	people, err1 := view(s, rosterfile.PeopleOf)
 	site, err2 := view(s, (*state.View).Site)
 	if err := cmp.Or(q.err, err1, err2); err != nil {
 		return out, err
 	}
-	out, err = dutyroster.Read(file, people, site.Name, options)
+	out, err = rosterfile.Read(file, people, site.Name, options)
 	if err != nil || q.flag("check") || (out.Incomplete && !q.flag("partial")) || len(out.Rosters) == 0 {
 		return out, err
 	}
@@ -102,9 +103,9 @@ func (s *rosterRoutes) importRosters(r *http.Request) (out dutyroster.RosterImpo
 	return out, s.mergeRosters(r, out.Rosters)
 }
 
-func (s *rosterRoutes) rosterOptions(q *query) dutyroster.Options {
-	o := dutyroster.Options{Name: input.Name(q.text("name")), Now: s.now(), Chosen: map[string]fusion.Number{}}
-	times := dutyroster.TimesIn(cmp.Or(q.text("day"), "08:00") + " " + cmp.Or(q.text("night"), "20:00"))
+func (s *rosterRoutes) rosterOptions(q *query) rosterfile.Options {
+	o := rosterfile.Options{Name: input.Name(q.text("name")), Now: s.now(), Chosen: map[string]fusion.Number{}}
+	times := rosterfile.TimesIn(cmp.Or(q.text("day"), "08:00") + " " + cmp.Or(q.text("night"), "20:00"))
 	if len(times) == 2 && times[0] < times[1] {
 		o.Day, o.Night = times[0], times[1]
 	} else {
@@ -133,7 +134,7 @@ func (s *rosterRoutes) mergeRosters(r *http.Request, imported []state.DutyRoster
 	merged := make([]state.DutyRoster, len(imported))
 	for i, x := range imported {
 		old, readErr := getObject(s, (*state.View).DutyRoster, x.Name)
-		merged[i] = dutyroster.Merge(old, x.Shifts, s.now())
+		merged[i] = rosterfile.Merge(old, x.Shifts, s.now())
 		err = cmp.Or(err, readErr, merged[i].Check())
 	}
 	for i := 0; i < len(merged) && err == nil; i++ {

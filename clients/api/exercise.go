@@ -10,6 +10,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/dispatch"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/plan"
+	"github.com/guantong-net/guantong/fusion/plan/planfile"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
@@ -29,11 +30,11 @@ func (s *exerciseRoutes) subject() subject {
 				right: identity.ReplayAll, query: "from to limit cursor",
 				summary: "Exercises, the newest first."},
 			{pattern: "POST /exercises", handler: withKey(s, asActor2(s.exercises.Begin)),
-				right: identity.Exercise, limit: 2 * plan.MaxFile,
+				right: identity.Exercise, limit: 2 * planfile.MaxFile,
 				summary: "Begin an exercise. With a scenario it is double-blind, and the caller is its director."},
 			{pattern: "GET /exercises/gateways", handler: answer(s.listExerciseGateways), right: identity.Exercise,
 				summary: "The gateways that may take part in an exercise."},
-			{pattern: "GET /exercises/example", handler: example("双盲演练脚本.yaml", plan.ExampleScenario),
+			{pattern: "GET /exercises/example", handler: example("双盲演练脚本.yaml", planfile.ExampleScenario),
 				right:   identity.Exercise,
 				summary: "The file of a scenario to start from."},
 			{pattern: "POST /exercises/{id}/end", handler: s.byID(command.ExerciseEnd),

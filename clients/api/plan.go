@@ -15,6 +15,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/input"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/plan"
+	"github.com/guantong-net/guantong/fusion/plan/planfile"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
@@ -35,21 +36,21 @@ func (s *planRoutes) subject() subject {
 				summary: "The newest version of each plan."},
 			{pattern: "POST /plans",
 				handler: withKey(s, asActor2(s.plans.Add)),
-				right:   identity.Plans, limit: plan.MaxFile,
+				right:   identity.Plans, limit: planfile.MaxFile,
 				summary: "Save a new plan."},
 			{pattern: "POST /plans/read", handler: upload("application/yaml", answer(readPlan)),
-				right: identity.Plans, limit: plan.MaxFile,
+				right: identity.Plans, limit: planfile.MaxFile,
 				summary: "Read the file of a plan. Nothing is saved."},
-			{pattern: "POST /plans/check", handler: withBody(s.checkPlan), right: identity.Plans, limit: plan.MaxFile,
+			{pattern: "POST /plans/check", handler: withBody(s.checkPlan), right: identity.Plans, limit: planfile.MaxFile,
 				summary: "The names in a plan that match nobody at this site now."},
-			{pattern: "GET /plans/example", handler: example("防台风应急预案.yaml", plan.Typhoon),
+			{pattern: "GET /plans/example", handler: example("防台风应急预案.yaml", planfile.Typhoon),
 				right:   identity.Plans,
 				summary: "The file of a typhoon plan to start from."},
 			{pattern: "GET /plans/{id}", handler: answer(s.chosenPlan), right: identity.ReplayAll, query: "version",
 				summary: "A plan: its newest version, or an earlier one."},
 			{pattern: "PUT /plans/{id}",
 				handler: withIDBody(asRequest2(s, s.plans.Change)),
-				right:   identity.Plans, limit: plan.MaxFile,
+				right:   identity.Plans, limit: planfile.MaxFile,
 				summary: "Save a plan as a new version. Its runs keep the one that they began with."},
 			{pattern: "DELETE /plans/{id}", handler: s.byID(command.PlanDelete), right: identity.Plans,
 				summary: "Delete a plan with its versions. Its runs go on."},
@@ -108,7 +109,7 @@ func readPlan(r *http.Request) (state.PlanContent, error) {
 	if err != nil {
 		return state.PlanContent{}, readError(err)
 	}
-	return plan.Read(file)
+	return planfile.Read(file)
 }
 
 // checkPlan lists the names in a plan that match nobody at this site now.
@@ -176,7 +177,7 @@ func (s *planRoutes) planFile(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	file, err := plan.Write(p.Content)
+	file, err := planfile.Write(p.Content)
 	if err != nil {
 		return err
 	}

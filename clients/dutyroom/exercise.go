@@ -13,6 +13,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/dispatch"
 	"github.com/guantong-net/guantong/fusion/input"
 	"github.com/guantong-net/guantong/fusion/plan"
+	"github.com/guantong-net/guantong/fusion/plan/planfile"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
@@ -93,7 +94,7 @@ func (e *Exercises) drawScenario(file []byte, lasts time.Duration) ([]state.Inje
 		if err != nil {
 			return nil, err
 		}
-		return plan.ReadScenario(file, names, lasts, rand.New(rand.NewChaCha8(seed)))
+		return planfile.ReadScenario(file, names, lasts, rand.New(rand.NewChaCha8(seed)))
 	})
 }
 

@@ -5,7 +5,7 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/duty/dutyroster"
+	"github.com/guantong-net/guantong/fusion/duty/dutyroster/rosterfile"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/apply"
@@ -26,7 +26,7 @@ type Import struct {
 	// whether to try again. It may be nil.
 	Again func(error) bool
 
-	people *dutyroster.People // nil unless the list names deputies or superiors
+	people *rosterfile.People // nil unless the list names deputies or superiors
 }
 
 // Server is what an import needs of the server.

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/duty/dutyroster"
+	"github.com/guantong-net/guantong/fusion/duty/dutyroster/rosterfile"
 	"github.com/guantong-net/guantong/fusion/input"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -27,7 +27,7 @@ func (im Import) withPeople(ctx context.Context) (Import, error) {
 	if !needed {
 		return im, nil
 	}
-	people, err := state.Look(im.Record, dutyroster.PeopleOf)
+	people, err := state.Look(im.Record, rosterfile.PeopleOf)
 	err = cmp.Or(err, im.run(ctx, nil, func(plans []*rowPlan) error {
 		for _, p := range plans {
 			x := people.Person(p.reply.Number)
@@ -48,7 +48,7 @@ func (im Import) withPeople(ctx context.Context) (Import, error) {
 }
 
 // withOthers returns a contact with a row's deputy and superior. It reports the cells that don't name exactly one.
-func withOthers(people dutyroster.People, c state.Contact, x *Person, unclear func(why, cell string)) state.Contact {
+func withOthers(people rosterfile.People, c state.Contact, x *Person, unclear func(why, cell string)) state.Contact {
 	find := func(cell string, old fusion.Number) fusion.Number {
 		var units []fusion.Number
 		mentions := people.Mentions(cell)
@@ -98,7 +98,7 @@ type importedRow struct {
 }
 
 func (im Import) setOthers(ctx context.Context, rows []importedRow) error {
-	people, err := state.Look(im.Record, dutyroster.PeopleOf)
+	people, err := state.Look(im.Record, rosterfile.PeopleOf)
 	for chunk := range slices.Chunk(rows, batchSize) {
 		for again := err == nil; again; again = err != nil && im.Again != nil && im.Again(err) {
 			err = im.commitOthers(ctx, people, chunk)
@@ -107,7 +107,7 @@ func (im Import) setOthers(ctx context.Context, rows []importedRow) error {
 	return err
 }
 
-func (im Import) commitOthers(ctx context.Context, people dutyroster.People, rows []importedRow) error {
+func (im Import) commitOthers(ctx context.Context, people rosterfile.People, rows []importedRow) error {
 	id := im.ID.Derive("deputies " + rows[0].unit.String())
 	cmd, err := state.Look(im.Record, func(v *state.View) (none command.Command, _ error) {
 		admin, err := im.Administrator(v)

@@ -11,7 +11,7 @@ import (
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/jobs"
-	"github.com/guantong-net/guantong/fusion/talk"
+	"github.com/guantong-net/guantong/fusion/talk/indication"
 )
 
 // A press (of the talk key) outlives the loss of a node. It is repeated at the next node under a new request
@@ -255,7 +255,7 @@ func (r *Roamer) rejoin(ctx context.Context, s *Session, t fusion.Talk, monitor 
 		r.mu.Lock()
 		delete(r.joined, t)
 		r.mu.Unlock()
-		r.onFloor(talk.Indication{Talk: t, Kind: talk.Ended, Cause: fusion.ReasonOf(err)})
+		r.onFloor(indication.Indication{Talk: t, Kind: indication.Ended, Cause: fusion.ReasonOf(err)})
 	}()
 }
 
@@ -275,7 +275,7 @@ func (r *Roamer) reportIfRefused(ctx context.Context, s *Session, answer chan in
 		return
 	}
 	for _, t := range p.Talks {
-		r.onFloor(talk.Indication{Talk: t, Kind: talk.Denied, Request: p.Request, Cause: fusion.ReasonOf(err)})
+		r.onFloor(indication.Indication{Talk: t, Kind: indication.Denied, Request: p.Request, Cause: fusion.ReasonOf(err)})
 	}
 }
 
@@ -335,20 +335,20 @@ func (r *Roamer) handler() Handler {
 
 // onFloor notes where the client has the floor, and passes the message on with the request ID that the caller
 // knows.
-func (r *Roamer) onFloor(i talk.Indication) {
+func (r *Roamer) onFloor(i indication.Indication) {
 	r.mu.Lock()
 	answersOurPress := r.press != nil && i.Request == r.requestAtNode && !i.Request.IsZero()
 	switch {
-	case answersOurPress && i.Kind == talk.Granted:
+	case answersOurPress && i.Kind == indication.Granted:
 		if r.granted == nil {
 			r.granted = make(map[fusion.Talk]bool)
 		}
 		r.granted[i.Talk] = true
 		r.interruptedRequest = fusion.ID{}
-	case i.Kind == talk.Revoked || i.Kind == talk.Ended || (answersOurPress && i.Kind == talk.Denied):
+	case i.Kind == indication.Revoked || i.Kind == indication.Ended || (answersOurPress && i.Kind == indication.Denied):
 		delete(r.granted, i.Talk)
 	}
-	if i.Kind == talk.Ended {
+	if i.Kind == indication.Ended {
 		delete(r.joined, i.Talk)
 	}
 	if answersOurPress {

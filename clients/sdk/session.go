@@ -15,7 +15,7 @@ import (
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/talk"
+	"github.com/guantong-net/guantong/fusion/talk/indication"
 )
 
 // silenceTimeout is how long a server may be silent before a session without a Roamer takes it for dead: two
@@ -47,7 +47,7 @@ type (
 // block nor send requests by the Session.
 type Handler struct {
 	Event    func(Event)
-	Floor    func(talk.Indication)
+	Floor    func(indication.Indication)
 	Talk     func(wire.TalkState)
 	Slot     func(slot int, s *Stream)
 	Call     func(wire.CallInfo)

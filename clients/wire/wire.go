@@ -2,7 +2,7 @@ package wire
 
 import (
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/drawing"
+	"github.com/guantong-net/guantong/fusion/drawing/summary"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -156,7 +156,7 @@ type BurstPage struct {
 type LayerFile struct {
 	Hash string `json:"hash"` // names the GeoJSON in POST /layers
 	Size int64  `json:"size"` // bytes
-	drawing.Summary
+	summary.Summary
 }
 
 // LayerRequest is the body of POST /layers. It names a map that was uploaded or read by POST /layers/file.

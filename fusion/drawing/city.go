@@ -16,14 +16,6 @@ import (
 //go:embed city.txt
 var cities string
 
-// City is the city nearest to the middle of a map. Bearing is the direction from the city to the map, in
-// degrees from north.
-type City struct {
-	Name    string  `json:"name"`    // the city's name
-	Metres  float64 `json:"metres"`  // its distance from the map
-	Bearing float64 `json:"bearing"` // degrees from north
-}
-
 const maxCityDistance = 1_000_000 // metres; a more distant city is useless as a landmark
 
 // nearest returns the nearest city, which tells a person where the map is. It returns nil if there is none.

@@ -60,16 +60,10 @@ func (s *survey) readsGuest(n fusion.Number) bool {
 }
 
 // Partners talk as radio nets, since a burst keeps its net at all nodes and sites.
-const (
-	netPrefix       = state.PartnerNet
-	deviceNetPrefix = netPrefix + "device/"
-)
+const netPrefix = state.PartnerNet
 
 // IsNet reports whether a net stands for a partner's site or device.
 func IsNet(net string) bool { return strings.HasPrefix(net, netPrefix) }
-
-// IsDeviceNet reports whether a net stands for a partner's device.
-func IsDeviceNet(net string) bool { return strings.HasPrefix(net, deviceNetPrefix) }
 
 // SiteNet returns the net of a partner's site. In an order's list it also stands for an account.
 func SiteNet(partner fusion.ID) string { return netPrefix + partner.String() }
@@ -78,7 +72,7 @@ func SiteNet(partner fusion.ID) string { return netPrefix + partner.String() }
 func VoiceID(d state.TAKDevice) fusion.ID { return d.ID.Derive("mumble") }
 
 // DeviceNet returns the net of a partner's device, by its VoiceID.
-func DeviceNet(device fusion.ID) string { return deviceNetPrefix + device.String() }
+func DeviceNet(device fusion.ID) string { return state.PartnerDeviceNet + device.String() }
 
 // Listener is a partner's site or device in one of our groups.
 type Listener struct {
@@ -90,7 +84,7 @@ type Listener struct {
 // Hears reports whether a burst is disclosed. Of groups that are patched to the disclosed one, only an order's signal
 // is: the order's text goes to all of them.
 func (l Listener) Hears(info voice.Info) bool {
-	isOtherPartner := IsNet(info.Net) && (!l.Device || !IsDeviceNet(info.Net))
+	isOtherPartner := IsNet(info.Net) && (!l.Device || !strings.HasPrefix(info.Net, state.PartnerDeviceNet))
 	isSignal := info.Talker == 0 && info.Net == "" &&
 		(info.Name == state.OrderSignalName || info.Name == state.OrderReminderName)
 	return (info.Talk.Group == l.Group || isSignal) && !isOtherPartner && (info.Exercise == "" || l.Exercises)

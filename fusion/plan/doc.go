@@ -1,6 +1,6 @@
 // Package plan runs response plans (预案) and exercises (演练). The plans, their runs and the exercises are objects in
-// the record (state.Plan, state.PlanRun, state.Exercise). This package reads and writes their files, resolves
-// the names in them, runs the steps that are due, and reviews what happened.
+// the record (state.Plan, state.PlanRun, state.Exercise). This package resolves the names in them,
+// runs the steps that are due, and reviews what happened.
 //
 // Invariants:
 //

@@ -1,11 +1,8 @@
 package plan
 
 import (
-	"fmt"
 	"slices"
 	"strings"
-
-	"go.yaml.in/yaml/v3"
 
 	"github.com/guantong-net/guantong/fusion/state"
 )
@@ -35,21 +32,17 @@ func Fill(text string, r state.PlanRun) string {
 	return strings.NewReplacer("{级别}", level, "｛级别｝", level, "{level}", level, "{预案}", r.Name, "｛预案｝", r.Name, "{plan}", r.Name).Replace(text)
 }
 
-// fileLevel is a level in a file.
-type fileLevel uint8
-
-// UnmarshalYAML implements yaml.Unmarshaler.
-func (l *fileLevel) UnmarshalYAML(n *yaml.Node) error {
+// ParseLevel reads a level as people write it.
+func ParseLevel(text string) (level uint8, ok bool) {
 	// Ⅳ级响应 (level IV response) and Ⅳ级 both become Ⅳ.
-	word := strings.TrimSuffix(strings.TrimSuffix(strings.Trim(normalise(n.Value), `"'`), "响应"), "级")
+	word := strings.TrimSuffix(strings.TrimSuffix(strings.Trim(normalise(text), `"'`), "响应"), "级")
 	for i, words := range levelWords {
 		if slices.ContainsFunc(words, func(w string) bool { return strings.EqualFold(w, word) }) {
-			*l = fileLevel(i)
-			return nil
+			return uint8(i), true
 		}
 	}
-	return fmt.Errorf("line %d: %.20q is no level (IV, III, II, I, end)", n.Line, n.Value)
+	return 0, false
 }
 
-// MarshalYAML implements yaml.Marshaler.
-func (l fileLevel) MarshalYAML() (any, error) { return levelWords[l][0], nil }
+// LevelWord returns a level as files have it: IV.
+func LevelWord(level uint8) string { return levelWords[level][0] }

@@ -4,12 +4,13 @@ import (
 	"testing"
 
 	"github.com/guantong-net/guantong/fusion/plan"
+	"github.com/guantong-net/guantong/fusion/plan/planfile"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
 func TestAWarningProposesTheLevelWhoseTriggerNamesIt(t *testing.T) {
-	typhoon, err := plan.Read([]byte(plan.Typhoon))
+	typhoon, err := planfile.Read([]byte(planfile.Typhoon))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -18,6 +18,9 @@ import (
 // PartnerNet begins the name of the radio net that stands for a partner or its device.
 const PartnerNet = "partner/"
 
+// PartnerDeviceNet begins the net of one of a partner's devices.
+const PartnerDeviceNet = PartnerNet + "device/"
+
 // PartnersOrdered returns a line of the order's list for each partner that may read an order to these groups.
 func PartnersOrdered(r kv.Source, groups []fusion.Number, exercise string, now Moment) (list []RollEntry) {
 	isOrdered := func(n fusion.Number) bool { return slices.Contains(groups, n) }

@@ -12,6 +12,7 @@ import (
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/cluster/overview"
 	"github.com/guantong-net/guantong/fusion/duty/problem"
+	"github.com/guantong-net/guantong/fusion/duty/problem/board"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/nodes/gossip"
 	"github.com/guantong-net/guantong/fusion/people/presence"
@@ -25,7 +26,7 @@ const faultsEvery = 2 * time.Second
 // Problems is the site's list of problems at this node.
 type Problems struct {
 	ProblemsDeps
-	keeper *problem.List
+	keeper *board.List
 	latest atomic.Pointer[[]problem.Problem]
 	faults atomic.Pointer[[]wire.SituationItem]
 }
@@ -47,7 +48,7 @@ type ProblemsDeps struct {
 // NewProblems creates the list, and shares it with the other nodes.
 func NewProblems(d ProblemsDeps, topics gossip.Open) *Problems {
 	dates := sealed.JSON[map[string]int64]{Vault: d.Data.Vault, Name: d.Data.KeyFile("problems.json")}
-	return &Problems{ProblemsDeps: d, keeper: problem.NewList(topics, dates)}
+	return &Problems{ProblemsDeps: d, keeper: board.NewList(topics, dates)}
 }
 
 // List returns nil until the first list is made.

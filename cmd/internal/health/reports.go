@@ -9,6 +9,7 @@ import (
 	"github.com/guantong-net/guantong/cmd/internal/config"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/duty/problem"
+	"github.com/guantong-net/guantong/fusion/duty/problem/board"
 	"github.com/guantong-net/guantong/fusion/input"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/nodes/gossip"
@@ -24,16 +25,16 @@ const webhookTextLength = 2000 // characters
 type Reports struct {
 	Node
 	Texters  func() []notify.Texter
-	reporter *problem.Reporter
+	reporter *board.Reporter
 }
 
 // NewReports creates the reports to the configured recipients.
 func NewReports(n Node, texters func() []notify.Texter, topics gossip.Open) *Reports {
 	x := &Reports{Node: n, Texters: texters}
-	x.reporter = problem.NewReporter(problem.ReporterConfig{
+	x.reporter = board.NewReporter(board.ReporterConfig{
 		Node: n.Config.Node, SiteName: n.Config.Site.Name, After: n.Config.Problems.After,
 		Recipients: x.recipients(), Open: topics,
-		Store: sealed.JSON[map[string]problem.Sent]{Vault: n.Data.Vault, Name: n.Data.KeyFile("problem-reports.json")},
+		Store: sealed.JSON[map[string]board.Sent]{Vault: n.Data.Vault, Name: n.Data.KeyFile("problem-reports.json")},
 	})
 	return x
 }
@@ -54,9 +55,9 @@ func (x *Reports) Run(ctx context.Context, problems func() []problem.Problem) er
 	return nil
 }
 
-func (x *Reports) recipients() (list []problem.Recipient) {
+func (x *Reports) recipients() (list []board.Recipient) {
 	for _, w := range x.Config.Problems.Webhooks {
-		send := func(ctx context.Context, r problem.Report) error {
+		send := func(ctx context.Context, r board.Report) error {
 			hook, err := webhook.New(w.Settings(), x.Log) // here, since a missing secret mustn't stop the server
 			if err != nil {
 				return err
@@ -70,23 +71,23 @@ func (x *Reports) recipients() (list []problem.Recipient) {
 				},
 			})
 		}
-		list = append(list, problem.Recipient{Address: "webhook " + w.Name, Name: w.Name, Send: send})
+		list = append(list, board.Recipient{Address: "webhook " + w.Name, Name: w.Name, Send: send})
 	}
 	for _, typed := range x.Config.Problems.Mobiles {
 		mobile := input.Telephone(typed)
-		list = append(list, problem.Recipient{Address: lastDigits(mobile), Name: "…" + mobile[len(mobile)-4:],
-			Send: func(ctx context.Context, r problem.Report) error { return x.textProblems(ctx, mobile, r) }})
+		list = append(list, board.Recipient{Address: lastDigits(mobile), Name: "…" + mobile[len(mobile)-4:],
+			Send: func(ctx context.Context, r board.Report) error { return x.textProblems(ctx, mobile, r) }})
 	}
 	return append(list, x.robots()...)
 }
 
 // reportID is the same when a report is tried again, so that a receiver can skip it.
-func (x *Reports) reportID(r problem.Report, to, text string) fusion.ID {
+func (x *Reports) reportID(r board.Report, to, text string) fusion.ID {
 	return fusion.ID{}.Derive(fmt.Sprintln(x.Config.Site.Number, x.Started.UnixNano(), r.Number, to, text))
 }
 
 // textProblems tries each text gateway in turn, since the problem may be one of them.
-func (x *Reports) textProblems(ctx context.Context, mobile string, r problem.Report) error {
+func (x *Reports) textProblems(ctx context.Context, mobile string, r board.Report) error {
 	err := errors.New("no text gateway reaches mobiles")
 	delivered := func(ok bool) {
 		if !ok {
@@ -119,9 +120,9 @@ func lastDigits(mobile string) string { return mobile[max(0, len(mobile)-config.
 
 const robotTextLength = 600 // characters: one message for any robot
 
-func (x *Reports) robots() (list []problem.Recipient) {
+func (x *Reports) robots() (list []board.Recipient) {
 	for _, settings := range x.Config.Problems.Robots {
-		send := func(ctx context.Context, r problem.Report) error {
+		send := func(ctx context.Context, r board.Report) error {
 			robot, err := grouprobot.New(settings, x.Log) // here, since a missing secret mustn't stop the server
 			if err != nil {
 				return err
@@ -129,7 +130,7 @@ func (x *Reports) robots() (list []problem.Recipient) {
 			defer robot.Client.Close()
 			return robot.Say(ctx, r.Text(x.Config.Problems.Language, robotTextLength))
 		}
-		list = append(list, problem.Recipient{Address: "robot " + settings.Name, Name: settings.Name, Send: send})
+		list = append(list, board.Recipient{Address: "robot " + settings.Name, Name: settings.Name, Send: send})
 	}
 	return list
 }

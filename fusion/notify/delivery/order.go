@@ -3,9 +3,9 @@ package delivery
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/partner"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -31,7 +31,7 @@ func (r *Reader) Order(o state.RollCall) (Summary, error) {
 		switch _, listed := l.people[e.Unit]; {
 		case e.State == state.RollAnswered:
 			p.state = Confirmed
-		case e.Absent && partner.IsDeviceNet(e.Net) && l.person(e.Unit).obstacle == Offline:
+		case e.Absent && strings.HasPrefix(e.Net, state.PartnerDeviceNet) && l.person(e.Unit).obstacle == Offline:
 			p = unreachable(PartnerAway)
 		case e.Absent && e.IsPartners():
 			p = unreachable(AtPartner)

@@ -11,7 +11,7 @@ import (
 	"github.com/guantong-net/guantong/clients/sdk"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/plan"
+	"github.com/guantong-net/guantong/fusion/plan/planfile"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/testbed/drill/harness"
 	"github.com/guantong-net/guantong/testbed/fake/telephones"
@@ -49,7 +49,7 @@ func (v *planDrill) setUp(ctx context.Context, d *harness.Drill) (err error) {
 		return err
 	}
 	const exampleCameras = "渔港, 水库大坝" // fishing harbour, reservoir dam
-	planText := strings.Replace(plan.Typhoon, exampleCameras, fmt.Sprintf("%q", camera), 1)
+	planText := strings.Replace(planfile.Typhoon, exampleCameras, fmt.Sprintf("%q", camera), 1)
 	p, err := v.client.ImportPlan(ctx, sdk.NewID(), []byte(planText))
 	if err != nil {
 		return err

@@ -1,4 +1,4 @@
-package problem
+package board
 
 import (
 	"context"
@@ -12,6 +12,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/duty/problem"
 	"github.com/guantong-net/guantong/fusion/nodes/gossip"
 )
 
@@ -24,15 +25,15 @@ const (
 	reportBurst, reportEvery = 10, 30 * time.Minute
 )
 
-var unsent = Kind{Name: "report_unsent",
-	What: Say("问题清单发不到 {0}（{1}）", "The list of problems can't be sent to {0} ({1})"),
-	Why:  Say("不看页面的管理员不会知道出了问题。", "An administrator who doesn't look won't learn of a problem."),
-	Do: Say("检查短信网关，或配置中的 problems。每分钟自动重试。",
+var unsent = problem.Kind{Name: "report_unsent",
+	What: problem.Say("问题清单发不到 {0}（{1}）", "The list of problems can't be sent to {0} ({1})"),
+	Why:  problem.Say("不看页面的管理员不会知道出了问题。", "An administrator who doesn't look won't learn of a problem."),
+	Do: problem.Say("检查短信网关，或配置中的 problems。每分钟自动重试。",
 		"Check the text gateway, or problems in the configuration. It is tried again every minute.")}
 
-var undelivered = Kind{Name: unsent.Name, Why: unsent.Why,
-	What: Say("问题清单的短信没有送达 {0}", "The text with the list of problems didn't reach {0}"),
-	Do: Say("核对号码，确认手机已开机。6 小时后自动重发。",
+var undelivered = problem.Kind{Name: unsent.Name, Why: unsent.Why,
+	What: problem.Say("问题清单的短信没有送达 {0}", "The text with the list of problems didn't reach {0}"),
+	Do: problem.Say("核对号码，确认手机已开机。6 小时后自动重发。",
 		"Check the number, and that the mobile is on. It is sent again after 6 hours.")}
 
 // Recipient is a mobile or a webhook that gets reports.
@@ -68,7 +69,7 @@ type Reporter struct {
 	sent     map[string]Sent
 	routes   []*route
 	settler  settler
-	failures atomic.Pointer[[]Problem]
+	failures atomic.Pointer[[]problem.Problem]
 }
 
 type route struct {
@@ -91,18 +92,18 @@ func NewReporter(c ReporterConfig) *Reporter {
 		r.routes = append(r.routes, &route{Recipient: to, limit: rate.NewLimiter(rate.Every(reportEvery), reportBurst)})
 		r.others.Set(to.Address, r.sent[to.Address])
 	}
-	r.failures.Store(new([]Problem))
+	r.failures.Store(new([]problem.Problem))
 	return r
 }
 
 // Problems is a Check for the recipients that can't be reached.
-func (r *Reporter) Problems() []Problem { return *r.failures.Load() }
+func (r *Reporter) Problems() []problem.Problem { return *r.failures.Load() }
 
 // Step sends the reports that are due. Only one goroutine may call it.
-func (r *Reporter) Step(ctx context.Context, now time.Time, list []Problem) {
-	list = slices.DeleteFunc(slices.Clone(list), func(p Problem) bool { return p.Kind == unsent.Name })
+func (r *Reporter) Step(ctx context.Context, now time.Time, list []problem.Problem) {
+	list = slices.DeleteFunc(slices.Clone(list), func(p problem.Problem) bool { return p.Kind == unsent.Name })
 	list, known := r.settler.settle(now, list)
-	var failures []Problem
+	var failures []problem.Problem
 	for _, to := range r.routes {
 		if !r.isSenderFor(to) || !known {
 			continue
@@ -133,7 +134,7 @@ func (r *Reporter) isSenderFor(to *route) bool {
 	return first
 }
 
-func (r *Reporter) report(ctx context.Context, now time.Time, to *route, list []Problem) {
+func (r *Reporter) report(ctx context.Context, now time.Time, to *route, list []problem.Problem) {
 	last := r.sent[to.Address]
 	report, next := Report{Number: last.Number + 1, SiteName: r.cfg.SiteName}, Sent{Number: last.Number + 1, At: now}
 	for _, p := range list {

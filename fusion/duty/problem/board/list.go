@@ -1,4 +1,4 @@
-package problem
+package board
 
 import (
 	"cmp"
@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/guantong-net/guantong/fusion/duty/problem"
 	"github.com/guantong-net/guantong/fusion/nodes/gossip"
 )
 
@@ -25,8 +26,8 @@ type Store[T any] interface {
 
 // List makes one list of the problems that all nodes find. Only one goroutine may update it.
 type List struct {
-	others  *gossip.Table[Problem]
-	shared  map[string]Problem
+	others  *gossip.Table[problem.Problem]
+	shared  map[string]problem.Problem
 	store   Store[map[string]int64]
 	dates   map[string]int64 // when each problem was first found
 	toSave  atomic.Pointer[map[string]int64]
@@ -38,7 +39,7 @@ type List struct {
 // NewList starts sharing problems with the other nodes.
 func NewList(open gossip.Open, store Store[map[string]int64]) *List {
 	l := &List{store: store, dates: make(map[string]int64),
-		others: gossip.NewTable[Problem](gossip.TableConfig{Open: open, Name: "problems", Limit: MaxListed})}
+		others: gossip.NewTable[problem.Problem](gossip.TableConfig{Open: open, Name: "problems", Limit: MaxListed})}
 	l.saved, _ = store.Load() // without the file, problems are dated anew
 	maps.Copy(l.dates, l.saved)
 	l.unseen = maps.Clone(l.saved)
@@ -47,17 +48,17 @@ func NewList(open gossip.Open, store Store[map[string]int64]) *List {
 
 // Update returns the site's list. own are the problems that only this node can find, and common those that every
 // node finds by itself.
-func (l *List) Update(now time.Time, own, common []Problem) []Problem {
+func (l *List) Update(now time.Time, own, common []problem.Problem) []problem.Problem {
 	all := slices.Concat(own, common)
 	l.date(now, all)
 	l.share(all[:min(len(own), MaxListed)])
-	l.others.All(func(_, _ string, p Problem, up bool) {
+	l.others.All(func(_, _ string, p problem.Problem, up bool) {
 		if up {
 			all = append(all, p)
 		}
 	})
 	slices.SortStableFunc(all, byUrgency)
-	listed, list := make(map[string]bool), []Problem{}
+	listed, list := make(map[string]bool), []problem.Problem{}
 	for _, p := range all {
 		if !listed[p.Key()] && len(list) < MaxListed {
 			listed[p.Key()], list = true, append(list, p)
@@ -66,7 +67,7 @@ func (l *List) Update(now time.Time, own, common []Problem) []Problem {
 	return list
 }
 
-func byUrgency(a, b Problem) int {
+func byUrgency(a, b problem.Problem) int {
 	switch {
 	case a.Urgent == b.Urgent:
 		return cmp.Or(cmp.Compare(a.Since, b.Since), cmp.Compare(a.Key(), b.Key()))
@@ -77,7 +78,7 @@ func byUrgency(a, b Problem) int {
 }
 
 // date gives each problem the earliest date known: a device's own date begins anew with each restart.
-func (l *List) date(now time.Time, all []Problem) {
+func (l *List) date(now time.Time, all []problem.Problem) {
 	found := make(map[string]bool)
 	for i, p := range all {
 		key, ms := p.Key(), now.UnixMilli()
@@ -102,9 +103,9 @@ func (l *List) Save() {
 	}
 }
 
-func (l *List) share(own []Problem) {
+func (l *List) share(own []problem.Problem) {
 	before := l.shared
-	l.shared = make(map[string]Problem)
+	l.shared = make(map[string]problem.Problem)
 	for _, p := range own {
 		if l.shared[p.Key()] = p; before[p.Key()] != p {
 			l.others.Set(p.Key(), p)

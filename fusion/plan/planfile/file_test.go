@@ -1,4 +1,4 @@
-package plan_test
+package planfile_test
 
 import (
 	"math/rand/v2"
@@ -11,23 +11,24 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/plan"
+	"github.com/guantong-net/guantong/fusion/plan/planfile"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/testbed/rig/memstate"
 )
 
 func TestAPlanSurvivesItsFile(t *testing.T) {
-	p, err := plan.Read([]byte(plan.Typhoon))
+	p, err := planfile.Read([]byte(planfile.Typhoon))
 	if err != nil {
 		t.Fatal(err)
 	}
 	p.Roles[0].To = []string{"0801", "张三，李四", "true", "a: b"}
 	p.Steps[1].Text = "第一行：# 不是注释\n  第二行"
-	file, err := plan.Write(p)
+	file, err := planfile.Write(p)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if again, err := plan.Read(file); err != nil || !reflect.DeepEqual(again, p) {
+	if again, err := planfile.Read(file); err != nil || !reflect.DeepEqual(again, p) {
 		t.Errorf("%v\n%s\n%+v", err, file, again)
 	}
 }
@@ -37,7 +38,7 @@ func TestAPlanIsReadAsPeopleTypeAndSaveIt(t *testing.T) {
 		"  - {level: 二级, do: warning, title: 提示, text: 转移, hazard: 暴雨, colour: 红}\r\n"
 	gb, _ := simplifiedchinese.GB18030.NewEncoder().String(text)
 	for _, file := range []string{text, "\uFEFF" + text, gb} {
-		p, err := plan.Read([]byte(file))
+		p, err := planfile.Read([]byte(file))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -53,27 +54,27 @@ func TestABadPlanIsRefusedWithTheCause(t *testing.T) {
 		"":                   "name",
 		"PK\x03\x04\x14":     "office document",
 		"name: 防汛\nstep: []": `line 2: there is no key "step"`,
-		head + "{do: message, title: 甲, to: a, text: b}":                                                  "has no level",
-		head + "{level: V, do: message, title: 甲, to: a, text: b}":                                        "line 3",
-		head + "{level: I, do: dance, title: 甲}":                                                          "step 1 (甲): no kind of step",
-		head + "{level: I, do: task, title: 甲, to: a, text: b}":                                           "has a deadline",
-		head + "{level: I, do: task, title: 甲, to: a, text: b, within: 30}":                               "no duration",
-		head + "{level: end, do: group, title: 甲, to: a}":                                                 "can't run at its end",
-		head + "{level: I, do: warning, title: 甲, text: b, hazard: 台风, colour: green}":                    "no colour",
-		head + "{level: I, do: reports, title: 甲, at: ['25:00']}":                                         "no time of day",
-		head + "{level: I, do: message, title: 甲, to: a, text: b}\n#" + strings.Repeat("x", plan.MaxFile): "more than",
+		head + "{do: message, title: 甲, to: a, text: b}":                                                      "has no level",
+		head + "{level: V, do: message, title: 甲, to: a, text: b}":                                            "line 3",
+		head + "{level: I, do: dance, title: 甲}":                                                              "step 1 (甲): no kind of step",
+		head + "{level: I, do: task, title: 甲, to: a, text: b}":                                               "has a deadline",
+		head + "{level: I, do: task, title: 甲, to: a, text: b, within: 30}":                                   "no duration",
+		head + "{level: end, do: group, title: 甲, to: a}":                                                     "can't run at its end",
+		head + "{level: I, do: warning, title: 甲, text: b, hazard: 台风, colour: green}":                        "no colour",
+		head + "{level: I, do: reports, title: 甲, at: ['25:00']}":                                             "no time of day",
+		head + "{level: I, do: message, title: 甲, to: a, text: b}\n#" + strings.Repeat("x", planfile.MaxFile): "more than",
 	} {
-		if _, err := plan.Read([]byte(file)); fusion.FaultOf(err) != fusion.BadRequest || !strings.Contains(err.Error(), want) {
+		if _, err := planfile.Read([]byte(file)); fusion.FaultOf(err) != fusion.BadRequest || !strings.Contains(err.Error(), want) {
 			t.Errorf("%.80q: %v, want %q", file, err, want)
 		}
 	}
 }
 
 func FuzzRead(f *testing.F) {
-	f.Add([]byte(plan.Typhoon))
+	f.Add([]byte(planfile.Typhoon))
 	f.Fuzz(func(t *testing.T, file []byte) {
-		if p, err := plan.Read(file); err == nil {
-			if _, err := plan.Write(p); err != nil {
+		if p, err := planfile.Read(file); err == nil {
+			if _, err := planfile.Write(p); err != nil {
 				t.Error(err)
 			}
 		}
@@ -96,14 +97,14 @@ func scenario(t *testing.T, file string, seed uint64) ([]state.Inject, error) {
 		if err != nil {
 			return nil, err
 		}
-		return plan.ReadScenario([]byte(file), names, time.Hour, rand.New(rand.NewPCG(seed, 0)))
+		return planfile.ReadScenario([]byte(file), names, time.Hour, rand.New(rand.NewPCG(seed, 0)))
 	})
 }
 
 func TestTheTimesOfAScenarioAreDrawnWithinTheirLimits(t *testing.T) {
 	times := make(map[int]bool)
 	for seed := range uint64(20) {
-		list, err := scenario(t, plan.ExampleScenario, seed)
+		list, err := scenario(t, planfile.ExampleScenario, seed)
 		if err != nil || len(list) != 3 {
 			t.Fatal(list, err)
 		}

@@ -1,4 +1,4 @@
-package plan
+package planfile
 
 import (
 	"bytes"
@@ -11,6 +11,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/input/yamlfile"
+	"github.com/guantong-net/guantong/fusion/plan"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -98,6 +99,22 @@ func (l nameList) MarshalYAML() (any, error) {
 	return list, nil
 }
 
+// fileLevel is a level in a file.
+type fileLevel uint8
+
+// UnmarshalYAML implements yaml.Unmarshaler.
+func (l *fileLevel) UnmarshalYAML(n *yaml.Node) error {
+	level, ok := plan.ParseLevel(n.Value)
+	if !ok {
+		return fmt.Errorf("line %d: %.20q is no level (IV, III, II, I, end)", n.Line, n.Value)
+	}
+	*l = fileLevel(level)
+	return nil
+}
+
+// MarshalYAML implements yaml.Marshaler.
+func (l fileLevel) MarshalYAML() (any, error) { return plan.LevelWord(uint8(l)), nil }
+
 func badFile(format string, args ...any) error {
 	return fusion.E(fusion.BadRequest, "bad_file", format, args...)
 }
@@ -147,7 +164,7 @@ func Read(file []byte) (state.PlanContent, error) {
 			Text: s.Text, After: seconds(s.After), Within: seconds(s.Within), Again: s.Again, Urgent: s.Urgent,
 			Hazard: s.Hazard, Colour: s.Colour, Divisions: s.Divisions, Lasts: seconds(s.Lasts), Every: seconds(s.Every), At: s.At})
 	}
-	return p, Check(p)
+	return p, plan.Check(p)
 }
 
 // Write writes the file of a plan that has passed Check.

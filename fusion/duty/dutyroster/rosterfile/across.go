@@ -1,4 +1,4 @@
-package dutyroster
+package rosterfile
 
 import (
 	"cmp"

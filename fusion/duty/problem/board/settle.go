@@ -1,8 +1,10 @@
-package problem
+package board
 
 import (
 	"slices"
 	"time"
+
+	"github.com/guantong-net/guantong/fusion/duty/problem"
 )
 
 // settler hides what comes or goes only for a moment, such as a node during its restart.
@@ -13,12 +15,12 @@ type settler struct {
 }
 
 type sighting struct {
-	Problem
+	problem.Problem
 	first, last time.Time
 }
 
 // settle returns the problems that have lasted. known is false while it is too early to tell.
-func (s *settler) settle(now time.Time, list []Problem) (lasting []Problem, known bool) {
+func (s *settler) settle(now time.Time, list []problem.Problem) (lasting []problem.Problem, known bool) {
 	if s.seen == nil {
 		s.began, s.seen = now, make(map[string]*sighting)
 	}

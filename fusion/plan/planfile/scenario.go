@@ -1,4 +1,4 @@
-package plan
+package planfile
 
 import (
 	"cmp"
@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/plan"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -38,7 +39,7 @@ type eventFile struct {
 
 // ReadScenario reads the file of a scenario, and draws the time of each event. Every name must be known and every
 // event must come before the exercise ends: otherwise nobody would notice that one is missing.
-func ReadScenario(file []byte, names *Names, exerciseLength time.Duration, rng *rand.Rand) ([]state.Inject, error) {
+func ReadScenario(file []byte, names *plan.Names, exerciseLength time.Duration, rng *rand.Rand) ([]state.Inject, error) {
 	var f scenarioFile
 	if err := decode(file, &f); err != nil {
 		return nil, err
@@ -66,7 +67,7 @@ func (e eventFile) locationValid() bool {
 	return math.Abs(*e.Lat) <= 90 && math.Abs(*e.Lon) <= 180
 }
 
-func (e eventFile) inject(names *Names, exerciseLength time.Duration, rng *rand.Rand) (state.Inject, error) {
+func (e eventFile) inject(names *plan.Names, exerciseLength time.Duration, rng *rand.Rand) (state.Inject, error) {
 	i := state.Inject{Kind: state.InjectKind(strings.ToLower(e.Do)), Title: e.Title, Text: e.Text, Urgent: e.Urgent, Lat: e.Lat, Lon: e.Lon,
 		Within: seconds(e.Within)}
 	from, _ := names.Find(state.Step{To: []string{e.From}})

@@ -1,4 +1,4 @@
-package problem
+package board
 
 import (
 	"context"
@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/guantong-net/guantong/fusion/duty/problem"
 	"github.com/guantong-net/guantong/fusion/nodes/gossip"
 )
 
@@ -18,11 +19,11 @@ func (m *memory[V]) Save(v map[string]V) error   { m.saved = maps.Clone(v); retu
 
 var (
 	spring = time.Date(2027, 3, 1, 0, 0, 0, 0, time.UTC)
-	down   = Kind{Name: "down", What: Say("{0}中断", "{0} is down")}
+	down   = problem.Kind{Name: "down", What: problem.Say("{0}中断", "{0} is down")}
 )
 
 func TestADetailStaysText(t *testing.T) {
-	if got := Say("{0} {1}", "{1}").With("{1}", -49*time.Hour); got != Say("{1} 2 天", "2 days") {
+	if got := problem.Say("{0} {1}", "{1}").With("{1}", -49*time.Hour); got != problem.Say("{1} 2 天", "2 days") {
 		t.Error(got)
 	}
 }
@@ -30,20 +31,20 @@ func TestADetailStaysText(t *testing.T) {
 func TestAProblemKeepsItsDateOverARestartUntilItIsGone(t *testing.T) {
 	store, summer := &memory[int64]{}, spring.AddDate(0, 4, 0)
 	l := NewList(nil, store)
-	if l.Update(spring, []Problem{down.Of("北斗")}, nil); store.saved != nil {
+	if l.Update(spring, []problem.Problem{down.Of("北斗")}, nil); store.saved != nil {
 		t.Error("the list waits for the disk")
 	}
 	l.Save()
 	l = NewList(nil, store)
 	l.Update(summer, nil, nil)
-	urgent := Problem{Kind: "full", Urgent: true}
-	got := l.Update(summer, []Problem{down.Of("北斗").From(summer)}, []Problem{down.Of("北斗"), urgent})
+	urgent := problem.Problem{Kind: "full", Urgent: true}
+	got := l.Update(summer, []problem.Problem{down.Of("北斗").From(summer)}, []problem.Problem{down.Of("北斗"), urgent})
 	if len(got) != 2 || !got[0].Urgent || got[1].Since != spring.UnixMilli() {
 		t.Fatal(got)
 	}
 	again := summer.Add(4 * time.Second)
 	l.Update(summer, nil, nil)
-	if got := l.Update(again, []Problem{down.Of("北斗")}, nil); got[0].Since != again.UnixMilli() {
+	if got := l.Update(again, []problem.Problem{down.Of("北斗")}, nil); got[0].Since != again.UnixMilli() {
 		t.Error(got)
 	}
 }
@@ -59,7 +60,7 @@ func TestReportsFollowLastingChanges(t *testing.T) {
 	}
 	c := ReporterConfig{SiteName: "县", After: time.Minute, Store: &memory[Sent]{}, Recipients: []Recipient{{Send: send}}}
 	r, now := NewReporter(c), spring
-	pass := func(d time.Duration, list ...Problem) {
+	pass := func(d time.Duration, list ...problem.Problem) {
 		for end := now.Add(d); now.Before(end); now = now.Add(10 * time.Second) {
 			r.Step(t.Context(), now, list)
 		}
@@ -126,7 +127,7 @@ func TestOneNodeReportsAndTheNextIfThatFails(t *testing.T) {
 		wires[i].Up(names[1-i])
 	}
 	now := spring
-	pass := func(list ...Problem) {
+	pass := func(list ...problem.Problem) {
 		for step := range 100 {
 			i, other := step%2, 1-step%2
 			for _, m := range wires[other].queue {
@@ -149,7 +150,7 @@ func TestAnUndeliveredReportIsAProblemAndIsRepeated(t *testing.T) {
 	var sent []Report
 	send := func(_ context.Context, r Report) error { sent = append(sent, r); return nil }
 	r := NewReporter(ReporterConfig{Store: &memory[Sent]{}, Recipients: []Recipient{{Send: send}}})
-	step := func(d time.Duration) { r.Step(t.Context(), spring.Add(d), []Problem{down.Of("甲")}) }
+	step := func(d time.Duration) { r.Step(t.Context(), spring.Add(d), []problem.Problem{down.Of("甲")}) }
 	step(0)
 	step(time.Hour)
 	sent[0].Undelivered()
