@@ -167,6 +167,10 @@ func network(pkgPath string) string {
 // siteRig is test code that needs internal packages of cmd, so it can't be in testbed.
 const siteRig = "cmd/internal/sitetest"
 
+// appliers keep a record, or must know how commands and ops are declared. All others only read, through package state.
+var appliers = []string{"fusion/state", "fusion/relay", "cluster", "clients/field", "clients/api", "clients/roster",
+	"clients/internal/apitest", "cmd", "testbed"}
+
 // forbidden returns why the package at pkgPath must not import imp, or "" if it may.
 func forbidden(pkgPath, imp string) string {
 	target, inModule := strings.CutPrefix(imp, module)
@@ -179,6 +183,8 @@ func forbidden(pkgPath, imp string) string {
 		return "a pure package has no I/O, no locks and no chance"
 	case isPure(pkgPath) && inModule && target != "fusion" && !isPure(target):
 		return "a pure package imports pure ones only"
+	case within(target, "fusion/state/apply", "fusion/state/rulebook") && !within(pkgPath, appliers...):
+		return "only who keeps a record links its rules"
 	case within(pkgPath, "clients") && inModule && within(target, "cluster"):
 		return "clients import no cluster"
 	case inModule && within(target, "testbed") && !within(pkgPath, "testbed", "cmd/guantong-drill", "cmd/guantong-demo", siteRig),

@@ -119,7 +119,7 @@ var otherNames = map[string]string{
 	"basemap.Map": "BaseMap", "basemap.Status": "MapStatus", "basemap.NodeStatus": "MapNode", "basemap.Copy": "MapCopy",
 	"basemap.ServerStatus": "TileServerStatus", "basemap.Job": "MapJob", "basemap.JobState": "MapJobState",
 	"basemap.Upload": "MapUpload", "basemap.Area": "KeptArea", "basemap.Estimate": "AreaEstimate",
-	"fusion.Number": "Num", "talk.Kind": "IndicationKind", "state.PhoneInvitation": "StoredPhoneInvitation",
+	"fusion.Number": "Num", "indication.Kind": "IndicationKind", "state.PhoneInvitation": "StoredPhoneInvitation",
 	"delivery.State": "DeliveryState", "delivery.Reason": "DeliveryReason", "delivery.Advice": "DeliveryAdvice",
 	"queue.Kind": "QueueKind",
 }

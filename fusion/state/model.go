@@ -36,7 +36,7 @@ type Group struct {
 	// Open lets every unit of the site join, not only members.
 	Open     bool   `json:"open"`
 	Ends     Millis `json:"ends,omitempty"` // temporary groups only
-	Revision uint64 `json:"revision"`       // Seq of its last event; see CheckRevision
+	Revision uint64 `json:"revision"`       // Seq of its last event
 	// DispatchersAssign lets this site's dispatchers add and remove members. Other sites aren't told of it.
 	DispatchersAssign bool `json:"dispatchers_assign,omitempty"`
 	// Alert is the call for help whose sender and helpers the group was made for. Other sites aren't told of it.

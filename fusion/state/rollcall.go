@@ -139,6 +139,7 @@ const (
 	RollDone    RollEnd = "done"        // everybody was called
 	RollStopped RollEnd = "stopped"     // by a dispatcher
 	RollBroken  RollEnd = "interrupted" // its node stopped
+	RollOver    RollEnd = "over"        // only towards a field terminal: it was called off, has lapsed, or its exercise is over
 )
 
 // Limits of roll-calls.

@@ -310,14 +310,11 @@ func checkSteps(steps []stepOp) error {
 // A terminal gets an order's words as mail. An op of its own says that the order stands, and another that it no longer
 // does. An older terminal keeps these ops unread, whereas a new field in the mail would keep the order from it.
 
-// noLongerStands is the Cause in a terminal's orderOp after a call-off, a lapse or the end of an exercise.
-const noLongerStands state.RollEnd = "over"
-
 // orderToTerminal gives the op no lifetime, since a terminal may be off for longer than a call-off's message lives.
 func (c *Change) orderToTerminal(r state.RollCall, stands bool, unit fusion.Number) {
 	x, level := orderOp{ID: r.ID, Start: r.Start}, fusion.Immediate // the order's words go first
 	if !stands {
-		x.Cause, level = noLongerStands, fusion.Flash
+		x.Cause, level = state.RollOver, fusion.Flash
 	}
 	about := "standing " + r.ID.String() + " to " + unit.String()
 	o := op.Op{ID: c.OpID(about), Type: op.OrderChanged, Precedence: uint8(level), Exercise: r.Exercise}
@@ -336,7 +333,7 @@ func (c *Change) orderFromHome(x orderOp, o *op.Op, _ uint64) error {
 			Exercise: o.Exercise, UntilCalledOff: true,
 			Called: []state.RollEntry{{Unit: c.Self().Number.Unit(), State: state.RollWaiting}}}
 	}
-	if x.Cause == noLongerStands {
+	if x.Cause == state.RollOver {
 		r.CalledOff = c.At()
 	}
 	c.SaveRollCall(r)

@@ -38,7 +38,7 @@ type Command struct {
 	Jumps clock.Jumps `cbor:"11,keyasint,omitempty"`
 }
 
-// Verdict is what the proposing node has made of a text: see state.WithVerdicts.
+// Verdict is what the proposing node has made of a text: see apply.WithVerdicts.
 type Verdict struct {
 	Text    fusion.ID `cbor:"1,keyasint"` // the ID of the command or op that brings the text
 	Verdict string    `cbor:"2,keyasint"`

@@ -4,13 +4,15 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"path/filepath"
 	"testing"
 )
 
 // Two tables with the same octet would read each other's records.
 func TestEachTableHasALetterOfItsOwn(t *testing.T) {
 	tableByLetter := make(map[string]string)
-	for _, name := range []string{"table.go", "../ledger/ledger.go", "../search/gram.go"} {
+	own, _ := filepath.Glob("*.go") // the pattern is sound
+	for _, name := range append(own, "../ledger/ledger.go", "../search/gram.go") {
 		file, err := parser.ParseFile(token.NewFileSet(), name, nil, 0)
 		if err != nil {
 			t.Fatal(err)

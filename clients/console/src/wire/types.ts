@@ -40,7 +40,6 @@ export type Act =
     | 'note'
     | 'end'
     | 'away'
-    | 'go_on'
 
 /** state.Activity */
 export type Activity = 'standby' | 'en_route' | 'on_scene' | 'needs_support'
@@ -623,7 +622,7 @@ export interface CheckupWitness {
   note: string
 }
 
-/** drawing.City */
+/** summary.City */
 export interface City {
   name: string
   metres: number
@@ -1652,7 +1651,7 @@ export interface IncidentThing {
   key: string
 }
 
-/** talk.Indication */
+/** indication.Indication */
 export interface Indication {
   talk: Talk
   kind: IndicationKind
@@ -1669,7 +1668,7 @@ export interface Indication {
   hearing: number
 }
 
-/** talk.Kind */
+/** indication.Kind */
 export type IndicationKind =
     | 'granted'
     | 'taken'
@@ -3682,7 +3681,7 @@ export interface RollEntry {
 /** state.RollState */
 export type RollState = 'waiting' | 'calling' | 'answered' | 'silent'
 
-/** dutyroster.RosterDoubt */
+/** rosterfile.RosterDoubt */
 export interface RosterDoubt {
   kind: string
   text: string
@@ -3692,7 +3691,7 @@ export interface RosterDoubt {
   candidates?: Num[]
 }
 
-/** dutyroster.RosterImport */
+/** rosterfile.RosterImport */
 export interface RosterImport {
   rosters?: DutyRoster[]
   doubts?: RosterDoubt[]
