@@ -47,8 +47,8 @@ func AlertSubject() Subject {
 		Ops: Ops{
 			op.AlertChanged: OnOp[state.AlertOp]{
 				Claim:    alertOpClaim,
-				FromSite: (*Change).takeAlert, fromTerminal: (*Change).alertOfTerminal,
-				fromHome: (*Change).alertFromHome, Vital: true,
+				FromSite: (*Change).takeAlert, FromTerminal: (*Change).alertOfTerminal,
+				FromHome: (*Change).alertFromHome, Vital: true,
 				Brings: RefBy(func(x state.AlertOp) string { return state.AlertRef(x.Alert) }),
 			},
 			op.AlertClimbed: OnOp[callsOp]{Claim: callsOp.claim, FromSite: (*Change).takeCalls, Vital: true},

@@ -345,7 +345,7 @@ func TestASiteSpeaksForThoseBelowItThatAreNotKnownAbove(t *testing.T) {
 		t.Error("the province accepted an alert of a site that it has cut out")
 	}
 	// The city may raise alerts for a unit of an unknown site (9) and for its own, but not for the
-	// province's. The payloads have the CBOR keys of unitOp and alertOp.
+	// province's. The payloads have the CBOR keys of unitOp and AlertOp.
 	for _, x := range []struct {
 		unit     fusion.Number
 		accepted bool

@@ -20,9 +20,9 @@ type LaterRule int
 const (
 	PatchesAreLogged LaterRule = iota
 	MarkBeginsExercise
-	nameplateHasEvents
+	NameplateHasEvents
 	LiftingsKeepTheirWords
-	alertKeepsItsUnit
+	AlertKeepsItsUnit
 )
 
 func (c *Change) adoptEarlierRules() {

@@ -27,7 +27,7 @@ func ExerciseSubject() Subject {
 		},
 		Events: Events{"exercise": EventOf[state.Exercise]},
 		Ops: Ops{
-			op.ExerciseTold: OnOp[exerciseOp]{Thin: op.Words, fromHome: (*Change).takeExercise},
+			op.ExerciseTold: OnOp[exerciseOp]{Thin: op.Words, FromHome: (*Change).takeExercise},
 		},
 		Retention: RetainBy(MessageAge, (*Change).retainExercises, exercisesBefore),
 	}

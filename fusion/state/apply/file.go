@@ -43,7 +43,7 @@ type fileHolder interface {
 type Holds[T any] struct {
 	Key   func(fusion.ID) kv.Key
 	Files func(T) ([]string, state.FileWorth)
-	// arrived completes an object whose file has come from another site, and reports whether there is such an
+	// Arrived completes an object whose file has come from another site, and reports whether there is such an
 	// object. It may be nil.
 	Arrived func(*Change, fusion.ID) bool
 }

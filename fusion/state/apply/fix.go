@@ -26,7 +26,7 @@ func FixSubject() Subject {
 		Events: Events{"fix": EventOf[state.Fix]},
 		Ops: Ops{
 			op.UnitFixed: OnOp[fixOp]{
-				Claim: fixOp.claim, FromSite: (*Change).takeFix, fromTerminal: (*Change).fixOfTerminal,
+				Claim: fixOp.claim, FromSite: (*Change).takeFix, FromTerminal: (*Change).fixOfTerminal,
 			},
 		},
 		Retention: RetainBy(CurrentTime, (*Change).trimFeed, staleFeed),

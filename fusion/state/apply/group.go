@@ -45,10 +45,10 @@ func GroupSubject() Subject {
 		Ops: Ops{
 			op.GroupDefined: OnOp[state.GroupOp]{
 				Claim:    groupOpClaim,
-				FromSite: (*Change).defineGroup, fromHome: (*Change).defineGroup, Vital: true, Brings: groupRefs,
+				FromSite: (*Change).defineGroup, FromHome: (*Change).defineGroup, Vital: true, Brings: groupRefs,
 			},
 			op.GroupGone: OnOp[state.GroupOp]{
-				Thin: op.State, FromSite: (*Change).endGroup, fromHome: (*Change).endGroup, Vital: true,
+				Thin: op.State, FromSite: (*Change).endGroup, FromHome: (*Change).endGroup, Vital: true,
 			},
 			op.MembersChanged: OnOp[membersOp]{Claim: membersOp.claim, FromSite: (*Change).takeMembers, Vital: true},
 			op.NamesAsked:     OnOp[namesAskedOp]{Thin: op.Later, FromSite: (*Change).takeNamesAsked},

@@ -10,24 +10,24 @@ import (
 // Hooks are the moments of a command at which other subjects have work of their own. They run in the order of the
 // rulebook's subjects.
 type Hooks struct {
-	messagePosting hook[*state.Message] // one of ours is checked, and may still be changed
+	MessagePosting hook[*state.Message] // one of ours is checked, and may still be changed
 	MessageComing  hook[*state.Message] // the same for another site's
 	MessagePosted  hook[state.Message]  // ours is stored, but not yet sent
 	MessageSent    check[state.Message]
 	MessageCame    pairCheck[state.Message, fusion.Site] // another site's is stored
-	// authorOfAnswer names the user for whom another site writes a message in the name of one of our units.
+	// AuthorOfAnswer names the user for whom another site writes a message in the name of one of our units.
 	AuthorOfAnswer func(*Change, state.MessageOp, *op.Op) (string, error)
 
 	AlertEnded      hook[state.Alert]
 	OrderCalledOff  pair[state.RollCall, string] // with the call-off's text
 	CallOffGoesOn   hook[state.RollCall]         // again and again, until a command has room for all
 	IncidentChanged pair[state.Incident, uint8]  // with its level before
-	// forgetIncident deletes what belongs to an old incident, and reports whether all is gone.
+	// ForgetIncident deletes what belongs to an old incident, and reports whether all is gone.
 	ForgetIncident func(*Change, fusion.ID) bool
 
 	ExerciseEnding step
 	ExerciseEnded  hook[state.Exercise]
-	// exerciseCleanUp may return work that has to wait until the exercise's orders are called off.
+	// ExerciseCleanUp may return work that has to wait until the exercise's orders are called off.
 	ExerciseCleanUp []func(*Change, state.Exercise) (last func())
 
 	MemberJoining check[state.Member]
@@ -66,7 +66,7 @@ type Hooks struct {
 	VersionRaised     pair[uint32, uint32] // from, to
 	// EarlierRules returns the rules for a command from the log of a release before the previous one.
 	EarlierRules func(c *Change, version uint32) EarlierRules
-	// returnEvidence sends a restored site a part of a notice's list, and returns the first unit that is left.
+	// ReturnEvidence sends a restored site a part of a notice's list, and returns the first unit that is left.
 	ReturnEvidence func(*Change, PendingReturn) fusion.Number
 
 	// These go on with work for which earlier commands had no room.

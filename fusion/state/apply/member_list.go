@@ -123,7 +123,7 @@ func (c *Change) dropMembersOfSites(group fusion.Number, sites []fusion.Site) {
 	}
 }
 
-// forgetMemberSets deletes the memberSets of one of our groups, which is being deleted. For another site's
+// forgetMemberSets deletes the sets of members of one of our groups, which is being deleted. For another site's
 // group they stay: some may be later than the deletion, and belong to a new sharing of the group.
 func (c *Change) forgetMemberSets(group fusion.Number) {
 	if kv.Has(c, table.Copy.Of(group)) {

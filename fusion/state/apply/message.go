@@ -33,18 +33,18 @@ func MessageSubject() Subject {
 		Ops: Ops{
 			op.MessageSent: OnOp[state.MessageOp]{
 				Claim:    messageOpClaim,
-				FromSite: (*Change).takeMessage, fromTerminal: (*Change).postForTerminal, Brings: RefByID(messageRef),
+				FromSite: (*Change).takeMessage, FromTerminal: (*Change).postForTerminal, Brings: RefByID(messageRef),
 				Files: func(x state.MessageOp) []state.Attachment { return x.Attachments },
 			},
 			op.MailSent: OnOp[state.MailOp]{
 				Claim:    mailOpClaim,
-				fromHome: (*Change).takeMail,
+				FromHome: (*Change).takeMail,
 				Files:    func(x state.MailOp) []state.Attachment { return x.Attachments },
 			},
 			op.ReceiptMade: OnOp[receiptOp]{
 				Claim:    receiptOp.claim,
-				FromSite: (*Change).takeReceipt, fromTerminal: (*Change).receiptOfTerminal,
-				fromHome: (*Change).receiptFromHome, Vital: true,
+				FromSite: (*Change).takeReceipt, FromTerminal: (*Change).receiptOfTerminal,
+				FromHome: (*Change).receiptFromHome, Vital: true,
 			},
 			op.ReceiptsMade: OnOp[receiptsOp]{Claim: receiptsOp.claim, FromSite: (*Change).takeReceipts, Vital: true},
 			op.SignaturesSummed: OnOp[signaturesOp]{
@@ -178,7 +178,7 @@ func (c *Change) acceptMessage(m state.Message, checkFiles func(state.Message) e
 	if err := checkFiles(m); err != nil {
 		return err
 	}
-	c.Rules.On.messagePosting.Run(c, &m)
+	c.Rules.On.MessagePosting.Run(c, &m)
 	c.markAndNumber(&m)
 	c.nameOrder(&m)
 	c.MadeObject = true

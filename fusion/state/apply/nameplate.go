@@ -35,7 +35,7 @@ func (c *Change) setEmblem(e state.Emblem) error {
 }
 
 func (c *Change) emitNameplate() {
-	if c.Follows(nameplateHasEvents) {
+	if c.Follows(NameplateHasEvents) {
 		c.Emit("nameplate", "site", state.NameplateOf(c))
 	}
 }

@@ -272,7 +272,7 @@ func TestRetentionDeletesAnEndedNoticeWithAllItsEvidence(t *testing.T) {
 	if left := must[[]fusion.ID](t)(s.view().NoticesOf(fusion.FirstInBook, 0)); len(left) > 0 {
 		t.Errorf("the index by person still has %v", left)
 	}
-	const firstTable, lastTable = 0x90, 0x92 // the tables of notices: see key.go
+	const firstTable, lastTable = 0x90, 0x92 // the tables of notices: see table/table.go
 	for table := byte(firstTable); table <= lastTable; table++ {
 		_ = s.mem.Scan([]byte{table}, nil, false, func(k, _ []byte) (bool, error) {
 			t.Errorf("%q is left", k)

@@ -657,7 +657,7 @@ func TestABurstGoesOnlyToThoseWhoShareItsGroup(t *testing.T) {
 	if list := must[[]state.Carriage](t)(a.view().Carriages(recorded.ID)); len(list) != 0 {
 		t.Errorf("%+v", list)
 	}
-	// A burst in a group that isn't shared is refused. The payload has the CBOR keys of burstOp.
+	// A burst in a group that isn't shared is refused. The payload has the CBOR keys of BurstOp.
 	x := map[int]any{1: recorded.ID, 2: []fusion.Number{20100}, 3: fusion.Number(10001), 5: 1000, 6: 10, 8: "opus", 9: recorded.File, 10: 100}
 	o := op.Op{ID: fusion.ID{9}, Origin: 1, Incarnation: 1<<32 | 1, At: 1, Type: op.BurstKept, Version: 1, Audience: []op.Sequence{{Site: 2, Seq: 1}}, Payload: must[[]byte](t)(op.MarshalPayload(x))}
 	b.take(1, must[[]byte](t)(op.Seal(&o, siteKey(1))))

@@ -286,7 +286,7 @@ func TestRetentionDeletesReportsWithTheirIncident(t *testing.T) {
 	if expire() {
 		t.Error("the photo is kept")
 	}
-	const reportTable = 0xA0 // tReport in key.go
+	const reportTable = 0xA0 // tReport in table/table.go
 	_ = s.mem.Scan([]byte{reportTable}, nil, false, func(k, _ []byte) (bool, error) {
 		t.Errorf("key %q is left", k)
 		return true, nil

@@ -32,7 +32,7 @@ func RollCallSubject() Subject {
 		Events: Events{"roll_call": EventOf[state.RollCall]},
 		Ops: Ops{
 			op.OrderChanged: OnOp[orderOp]{
-				Claim: orderOp.claim, FromSite: (*Change).takeOrder, fromHome: (*Change).orderFromHome, Vital: true,
+				Claim: orderOp.claim, FromSite: (*Change).takeOrder, FromHome: (*Change).orderFromHome, Vital: true,
 			},
 		},
 		Again: Resenders{

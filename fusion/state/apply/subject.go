@@ -24,9 +24,9 @@ type Subject struct {
 type (
 	Commands map[command.Type]interface{ rule() commandRule }
 	Ops      map[op.Type]interface{ rule() opRule }
-	// events has for each type of event the function that decodes its object.
+	// Events has for each type of event the function that decodes its object.
 	Events map[string]func(kv.Source, kv.Key, []byte) any
-	// resenders is keyed by the first word of a letter's About.
+	// Resenders is keyed by the first word of a letter's About.
 	Resenders map[string]resender
 )
 
@@ -46,8 +46,8 @@ type OnCommand[T any] struct {
 // OnOp declares an op whose payload is a T. It waits for an upgrade if it has no handler for its origin.
 type OnOp[T any] struct {
 	FromSite     opHandler[T]
-	fromTerminal opHandler[T]               // at the home site; a terminal may speak only for its own unit
-	fromHome     opHandler[T]               // at a terminal; the home site has checked who may say it
+	FromTerminal opHandler[T]               // at the home site; a terminal may speak only for its own unit
+	FromHome     opHandler[T]               // at a terminal; the home site has checked who may say it
 	Vital        bool                       // it may use the disk's reserve, whatever its precedence
 	Brings       func(*op.Op) []string      // the references for which other ops may wait
 	Files        func(T) []state.Attachment // travel beside it

@@ -30,9 +30,9 @@ func (d OnOp[T]) rule() opRule {
 			return fusion.E(fusion.NotAllowed, "not_its_home", "terminal %s belongs to another site", o.Origin.Unit())
 		}
 		if o.Origin.Terminal() {
-			handle = d.fromTerminal
+			handle = d.FromTerminal
 		} else if c.IsTerminal() {
-			handle = d.fromHome
+			handle = d.FromHome
 		}
 		if handle == nil {
 			return state.ErrNeedsUpgrade

@@ -17,10 +17,10 @@ func TerminalSubject() Subject {
 	return Subject{
 		Events: Events{"refused": EventOf[state.SendRefusal]},
 		Ops: Ops{
-			op.SendRefused: OnOp[refusedOp]{Thin: op.Words, fromHome: (*Change).takeRefusal},
+			op.SendRefused: OnOp[refusedOp]{Thin: op.Words, FromHome: (*Change).takeRefusal},
 		},
 		Hooks: func(on *Hooks) {
-			on.messagePosting.Do((*Change).hastenAnswer)
+			on.MessagePosting.Do((*Change).hastenAnswer)
 		},
 	}
 }

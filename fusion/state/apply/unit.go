@@ -77,7 +77,7 @@ func UnitSubject() Subject {
 		Ops: Ops{
 			op.UnitDefined: OnOp[unitOp]{
 				Claim:    unitOp.claim,
-				FromSite: (*Change).defineUnit, fromHome: (*Change).defineUnit, Vital: true,
+				FromSite: (*Change).defineUnit, FromHome: (*Change).defineUnit, Vital: true,
 				Brings: RefBy(func(x unitOp) string { return UnitRef(x.Number) }),
 			},
 			op.UnitsDefined: OnOp[unitsOp]{Thin: op.Later, FromSite: (*Change).defineUnits, Brings: unitsBrought},
@@ -180,7 +180,7 @@ func (c *Change) checkUnitUnused(n fusion.Number) error {
 	if kv.Any(c, table.UserOfUnit.Of(n)) {
 		return refuse.Conflict("unit_in_use", "a user acts as unit %s", n)
 	}
-	if HasOpenAlert(c, n) && c.Follows(alertKeepsItsUnit) {
+	if HasOpenAlert(c, n) && c.Follows(AlertKeepsItsUnit) {
 		return refuse.Conflict("unit_in_alert", "%s has an open alert: clear it first", n)
 	}
 	if c.isOurTerminal(n) {

@@ -119,7 +119,7 @@ func (c *Change) unitsAgain(dest fusion.Site, numbers string) {
 	}
 }
 
-// farUnit stands for a unit's sentUnits at all sites that aren't neighbours.
+// farUnit stands for a unit's sentUnit records at all sites that aren't neighbours.
 type farUnit struct {
 	Revision uint64 `cbor:"1,keyasint"`
 	// Sent has, for each precedence, the sites that were sent this revision at least so urgently.

@@ -23,7 +23,7 @@ type Site struct {
 	layouts  map[kv.Table][]recordLayout
 }
 
-// New makes a SiteRenumbering between two different site numbers.
+// New makes the renumbering between two different site numbers.
 func New(from, to fusion.Site) *Site {
 	r := &Site{from: from, to: to, layouts: make(map[kv.Table][]recordLayout)}
 	for _, l := range slices.Concat(peopleLayouts(), trafficLayouts(), dutyLayouts()) {

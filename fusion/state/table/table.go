@@ -2,8 +2,8 @@ package table
 
 import "github.com/guantong-net/guantong/fusion/state/kv"
 
-// These are the tables of a site's state, except for those of the packages ledger and search. An octet is
-// never reused for another kind of record. Each comment reads "parts of the key → value".
+// These are the tables of a site's state, except for those of the packages ledger and search. Each comment reads
+// "parts of the key → value", and the files that it names are those of package state.
 const (
 	Counters        kv.Table = 'C' // counters, a single record
 	Site            kv.Table = 's' // Site, a single record
@@ -127,7 +127,7 @@ const Lookup kv.Table = 0xDE
 // The locations that this site passes on.
 const (
 	FixFeed  kv.Table = 0xDA // serial → FeedEntry
-	FixRelay kv.Table = 0xDB // see the keys in fix_feed.go
+	FixRelay kv.Table = 0xDB // see the keys in fix.go
 )
 
 // The tables that reviews read.
@@ -208,7 +208,7 @@ const Missed kv.Table = 0xCD
 
 // The indexes of orders, and of the messages that no chatter may bury.
 const (
-	RollIndex     kv.Table = 0xF6 // see the keys in order_index.go, and UntoldKey
+	RollIndex     kv.Table = 0xF6 // see the keys in order.go and apply/order_index.go, and UntoldKey
 	StandingOrder kv.Table = 0xF7 // group or unit, start, ID → nothing
 	Heeded        kv.Table = 0xF8 // number of a recipient, HLC or later arrival, seq → ID
 	OrderDue      kv.Table = 0xF9 // when an order needs upkeep, ID → nothing
@@ -265,7 +265,7 @@ const (
 	Notice     kv.Table = 0x90
 	NoticeTime kv.Table = 0x91 // when it came, ID → nothing
 	Arrival    kv.Table = 0xB3 // "a", ID → WarningArrival; its state, when it came, ID → nothing
-	AlertEnded kv.Table = 0xFD // when it was cleared, ID → nothing; see alert_view.go
+	AlertEnded kv.Table = 0xFD // when it was cleared, ID → nothing; see apply/alert.go
 	NoticeList kv.Table = 0x92 // ID, then see recipient_list.go
 )
 

@@ -18,7 +18,7 @@ import (
 
 func openNoticeKey(id fusion.ID) kv.Key { return table.Notice.Named(table.OpenNoticeTag).ID(id) }
 
-// noticeIdentifierKey returns the prefix under which the messages that have an identifier, or refer to it,
+// identifierKey returns the prefix under which the messages that have an identifier, or refer to it,
 // are indexed. An identifier is the issuer's name for a message.
 func identifierKey(identifier string) kv.Key {
 	sum := sha256.Sum256([]byte(identifier))
