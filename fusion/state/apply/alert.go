@@ -13,8 +13,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// An alert is a call for help: somebody has pressed SOS. It is raised, then acknowledged by the dispatcher who takes
-// it, and at last cleared. While nobody takes it, it escalates by stages, from parentStage on to the sites above.
+// An alert is a call for help: somebody has pressed SOS. It is raised, then acknowledged ("taken") by a dispatcher, and
+// at last cleared. While nobody takes it, it escalates by stages: first within the site, then to the sites above.
 
 // AlertSubject declares the commands, events and ops of alerts.
 func AlertSubject() Subject {
@@ -61,9 +61,6 @@ func AlertSubject() Subject {
 	}
 }
 
-func namesPress(x state.AlertChange) bool         { return x.Presses != 0 || !x.Press.IsZero() }
-func alertChangeUsesNew(x state.AlertChange) bool { return namesPress(x) }
-
 // parentStage is the stage at which the parent site is asked. Each further stage asks a site above that.
 const parentStage = 3
 
@@ -96,6 +93,18 @@ func (c *Change) raiseAlert(a state.Alert) error {
 	return nil
 }
 
+// mendAlert repairs bad fields, and removes a group that has ended. An alert without a unit gets the number of the
+// site's duty room, so that it can be escalated to the sites above.
+func (c *Change) mendAlert(a state.Alert) state.Alert {
+	if !kv.Has(c, table.Group.Of(a.Group)) {
+		a.Group = 0
+	}
+	if !a.Unit.Addressable() {
+		a.Unit = fusion.NewNumber(c.Self().Number, 0)
+	}
+	return a.Mended()
+}
+
 // openAlert stores a new alert, and tells the other sites.
 func (c *Change) openAlert(a state.Alert) {
 	c.Set(table.AlertTime.At(int64(a.Raised), a.ID), kv.Present)
@@ -104,8 +113,8 @@ func (c *Change) openAlert(a state.Alert) {
 	c.saveAlert(a)
 }
 
-// saveAlert stores an alert, and brings in step all that follows from it: its presses, the copy that the parent site
-// watches, the list of alerts that ended lately, and the caller's "need help" under a warning.
+// saveAlert stores an alert, and updates all that depends on it: its list of presses, its quiet copy, and the index of
+// ended alerts. Other subjects learn of its end by a hook.
 func (c *Change) saveAlert(a state.Alert) {
 	c.notePress(a)
 	c.updateCopy(a)
@@ -182,13 +191,8 @@ func (c *Change) escalateAlert(x state.AlertChange) error {
 	return nil
 }
 
-func (c *Change) dropAlert(a state.Alert) {
-	c.forgetEnded(a)
-	c.Delete(table.Alert.OfID(a.ID), table.AlertTime.At(int64(a.Raised), a.ID), table.AlertOpen.OfID(a.ID),
-		state.AlertPressesKey(a.ID))
-	c.LeaveTombstone(a.ID)
-	c.EmitDeleted("alert", a.ID.String())
-}
+func namesPress(x state.AlertChange) bool         { return x.Presses != 0 || !x.Press.IsZero() }
+func alertChangeUsesNew(x state.AlertChange) bool { return namesPress(x) }
 
 // AlertReserveUse says how much of a full disk's reserve an alert's command may use. The system's own
 // commands may use all of it: a gateway's air time already limits how many alarms it can raise.
@@ -212,6 +216,14 @@ func (c *Change) retainAlerts(until state.Millis, limit *int) {
 	})
 }
 
+func (c *Change) dropAlert(a state.Alert) {
+	c.forgetEnded(a)
+	c.Delete(table.Alert.OfID(a.ID), table.AlertTime.At(int64(a.Raised), a.ID), table.AlertOpen.OfID(a.ID),
+		state.AlertPressesKey(a.ID))
+	c.LeaveTombstone(a.ID)
+	c.EmitDeleted("alert", a.ID.String())
+}
+
 func alertsBefore(r kv.Source, until state.Millis, limit int) []kv.Key {
 	return kv.Until(r, table.AlertTime, int64(until-1), limit, isOpenAlert(r))
 }
@@ -220,20 +232,7 @@ func HasOpenAlert(r kv.Source, unit fusion.Number) bool {
 	return slices.ContainsFunc(state.OpenAlerts(r), func(a state.Alert) bool { return a.Unit == unit })
 }
 
-// mendAlert is Mended, and also removes a group that has ended. An alert without a unit gets the site's
-// number 0000, so that it can be escalated to the sites above.
-func (c *Change) mendAlert(a state.Alert) state.Alert {
-	if !kv.Has(c, table.Group.Of(a.Group)) {
-		a.Group = 0
-	}
-	if !a.Unit.Addressable() {
-		a.Unit = fusion.NewNumber(c.Self().Number, 0)
-	}
-	return a.Mended()
-}
-
-// An alert that has just ended may have been raised long ago, behind any number of others. So ended alerts have an
-// index by the time of their end.
+// An alert that has just ended may have been raised long ago. So ended alerts have an index by the time of their end.
 
 // endedIndexedFor is how long an alert stays in that index at least.
 const endedIndexedFor = state.Millis(24 * 3600_000)
@@ -253,14 +252,5 @@ func (c *Change) indexEnded(a state.Alert) {
 func (c *Change) forgetEnded(a state.Alert) {
 	if k := endedAlertKey(a); kv.Has(c, k) {
 		c.Delete(k)
-	}
-}
-
-// keepHelpers hands the groups that were made for an alert to the one that replaces it.
-func (c *Change) keepHelpers(old, next fusion.ID) {
-	for _, g := range state.HelperGroups(c, old) {
-		g.Alert, g.Revision = next, c.NextSeq()
-		c.Save(table.Group.Of(g.Number), g)
-		c.Emit("group", g.Number.String(), g)
 	}
 }

@@ -12,11 +12,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/refuse"
 )
 
-// maxTakenUnread limits the carriers of unread texts that stay with their takers, since a site above accepts only 200
-// open alerts from us. Beyond it, a new one replaces the oldest.
-const maxTakenUnread = 30
+// A carrier is an alert that the system raises for parts of the duty queue (texts, calls, reports) that no dispatcher
+// has attended to. Each carried part gets a mark in the store, so that it is carried only once.
 
-// CarrierSubject declares carriers. The queue's watch has the marks deleted when their parts no longer wait.
+// CarrierSubject declares the commands that raise a carrier, and that delete the marks of parts which no longer wait.
 func CarrierSubject() Subject {
 	return Subject{Commands: Commands{
 		command.AlertCarry: OnCommand[state.Carrying]{
@@ -26,24 +25,6 @@ func CarrierSubject() Subject {
 			Run: (*Change).tidyCarried, Class: FollowUp, Reserve: UseWholeReserve, Repeatable: true,
 		},
 	}}
-}
-
-// briefOctets is what a thin link carries of unread texts: some four short messages.
-const briefOctets = 330
-
-// briefText returns the text for thin links. Of unread texts it has the count, and the first ones.
-func briefText(a state.Alert) string {
-	if a.Carries != state.CarriedUnread {
-		return a.Text
-	}
-	end, lines := 0, 0
-	for line := range strings.Lines(a.Text) {
-		if lines++; lines > 2 && end+len(line) > briefOctets {
-			break
-		}
-		end += len(line)
-	}
-	return strings.TrimSuffix(a.Text[:end], "\n")
 }
 
 func (c *Change) carry(x state.Carrying) error {
@@ -67,7 +48,12 @@ func (c *Change) carry(x state.Carrying) error {
 	return nil
 }
 
-// raiseCarrier returns the alert that has the new words now, or zero if they must wait for the next one.
+// maxTakenUnread limits the open carriers of unread texts that dispatchers have taken, since a site above accepts only
+// 200 open alerts from us. Beyond it, a new carrier replaces the oldest.
+const maxTakenUnread = 30
+
+// raiseCarrier opens a carrier, or adds its text to the open one about the same matter. It returns the ID of the alert
+// that has the text now, or zero if the text must wait for the next carrier.
 func (c *Change) raiseCarrier(a state.Alert) fusion.ID {
 	open := slices.DeleteFunc(state.OpenAlerts(c), func(x state.Alert) bool {
 		return x.Device != a.Device || x.Carries == ""
@@ -112,7 +98,26 @@ func (c *Change) tidyCarried(x state.CarriedTidying) error {
 	return nil
 }
 
-// carriedCode returns a carrier's number for an op. Older sites would hold that op back, and get only the text.
+// briefOctets is how much of a carrier's text crosses a thin link: about four short messages.
+const briefOctets = 330
+
+// briefText returns an alert's text for thin links. A list of unread texts is cut to its count and its first texts.
+func briefText(a state.Alert) string {
+	if a.Carries != state.CarriedUnread {
+		return a.Text
+	}
+	end, lines := 0, 0
+	for line := range strings.Lines(a.Text) {
+		if lines++; lines > 2 && end+len(line) > briefOctets {
+			break
+		}
+		end += len(line)
+	}
+	return strings.TrimSuffix(a.Text[:end], "\n")
+}
+
+// carriedCode encodes a carrier's kind for an op. It is 0 if a site is too old for the field, and would hold the op
+// back.
 func (c *Change) carriedCode(a state.Alert, to []fusion.Site) uint8 {
 	isOlder := func(s fusion.Site) bool { return state.MayRun03(c, s) }
 	if a.Carries == "" || slices.ContainsFunc(to, isOlder) {

@@ -15,37 +15,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// callsOp carries the calls of an alert. They travel beside the alert, not in it: a site of an older version
-// must learn of an emergency without waiting for its upgrade.
-type callsOp struct {
-	Alert fusion.ID `cbor:"1,keyasint"`
-	Calls []callOp  `cbor:"2,keyasint"`
-}
-
-type callOp struct {
-	_    struct{} `cbor:",toarray"`
-	From fusion.Site
-	To   fusion.Site
-	At   state.Millis
-	Had  bool
-}
-
-// aboveOrBelow reports whether this site is above or below another one.
-func (c *Change) aboveOrBelow(s fusion.Site) bool {
-	self := c.Self().Number
-	return slices.Contains(state.SitesAbove(c, self), s) || slices.Contains(state.SitesAbove(c, s), self)
-}
-
-// MayIntroduce reports whether the sender may introduce unknown units of their home site. That site must lie
-// below the sender in the tree, or be unknown. Nobody may speak for a site that was cut out.
-func (c *Change) MayIntroduce(sender, home fusion.Site) bool {
-	if sender.Terminal() || home == c.Self().Number {
-		return false
-	}
-	p := c.PeerOf(home)
-	unknown := p.Site == 0
-	return unknown || (p.Enrolled() && slices.Contains(state.SitesAbove(c, home), sender))
-}
+// An alert that nobody takes climbs the tree: each site asks the next one above to take it. Such a request is a "call"
+// (state.AlertCall), and the site that is asked confirms it. "Sharers" are the other sites that share the alert's
+// group, and "members" the sites of the tree. See Alerts in ../DESIGN.md.
 
 // climb asks the next site above to take an alert. If a site above already has it through the alert's group,
 // the first step upwards (parentStage) asks nobody, so that that site has time to take the alert.
@@ -156,6 +128,21 @@ func (c *Change) tellCalls(a state.Alert, from fusion.Site) {
 	}
 }
 
+// callsOp carries the calls of an alert. They are an op of their own, since an older site would hold back an alert with
+// an unknown field until its upgrade.
+type callsOp struct {
+	Alert fusion.ID `cbor:"1,keyasint"`
+	Calls []callOp  `cbor:"2,keyasint"`
+}
+
+type callOp struct {
+	_    struct{} `cbor:",toarray"`
+	From fusion.Site
+	To   fusion.Site
+	At   state.Millis
+	Had  bool
+}
+
 func (c *Change) sendCalls(a state.Alert, to []fusion.Site) {
 	x := callsOp{Alert: a.ID}
 	for _, y := range a.Calls {
@@ -224,7 +211,7 @@ func (c *Change) callsAgain(a state.Alert, _ fusion.Site) { c.tellCalls(a, 0) }
 // News of an alert follows its calls from site to site, and would stop at one that has died. So in a tree, the unit's
 // own site also tells each site that was asked, and so does the site that takes or ends it.
 
-// askedByOthers lists the members of the tree that other sites have asked to take one of our alerts.
+// askedByOthers is askedMembers for one of our own alerts, and empty for any other.
 func (c *Change) askedByOthers(a state.Alert) []fusion.Site {
 	if a.Unit.Site() != c.Self().Number {
 		return nil
@@ -232,7 +219,7 @@ func (c *Change) askedByOthers(a state.Alert) []fusion.Site {
 	return c.askedMembers(a)
 }
 
-// askedMembers is askedByOthers for the alert of any site.
+// askedMembers lists the members that other sites have asked to take an alert.
 func (c *Change) askedMembers(a state.Alert) []fusion.Site {
 	self := c.Self().Number
 	if len(a.Calls) == 0 {
@@ -257,8 +244,8 @@ func (c *Change) isDirectNews(a state.Alert, from fusion.Site) bool {
 	return from == a.Unit.Site() && hadBy(a, c.Self().Number) && state.TreeOf(c).Members.Has(from)
 }
 
-// followCalls is for one of our alerts whose calls have changed. A site that was asked may lack its latest news, and
-// takes a call of ours for such news.
+// followCalls sends the latest state of one of our alerts to the sites that others have newly asked to take it. Once
+// such a site has confirmed one call, all calls to it count as confirmed.
 func (c *Change) followCalls(before, a state.Alert) state.Alert {
 	for _, s := range c.askedByOthers(a) {
 		if hasNews := len(a.Gathered) > 0 || a.State != state.AlertRaised; hasNews && !before.CallsInvolve(s) {
@@ -278,12 +265,12 @@ func (c *Change) lacksLatestPress(a state.Alert, x state.AlertOp, from fusion.Si
 		!sameTextAndPlace(a, state.Alert{Text: x.Text, Lat: x.Lat, Lon: x.Lon})
 }
 
-// tellsOutcome reports whether a member only says that an alert, for which another site has asked us, is dealt with.
+// tellsOutcome reports whether a member's op only says that an alert for which we were asked is taken or cleared.
 func (c *Change) tellsOutcome(a state.Alert, x state.AlertOp, from fusion.Site) bool {
 	return (x.AckedAt != 0 || x.ClearedAt != 0) && hadBy(a, c.Self().Number) && state.TreeOf(c).Members.Has(from)
 }
 
-// returnAlerts gives a restored site below us its open alerts back. Its desk may have taken them, and forgotten it.
+// returnAlerts sends a site below us its open alerts after it was restored from a backup, which may lack them.
 func (c *Change) returnAlerts(s fusion.Site) {
 	if !slices.Contains(state.SitesAbove(c, s), c.Self().Number) {
 		return
@@ -304,7 +291,7 @@ func (c *Change) isReturnedAlert(x state.AlertOp, from fusion.Site) bool {
 		slices.Contains(state.SitesAbove(c, self), from)
 }
 
-// takeLostPresses gives one of our open alerts the words and the place that came after our backup.
+// takeLostPresses adds to one of our open alerts the text and location that we lost by restoring a backup.
 func (c *Change) takeLostPresses(a state.Alert, x state.AlertOp, from fusion.Site) state.Alert {
 	restore := c.LastRestore()
 	above := state.Alert{Text: x.Text, Lat: x.Lat, Lon: x.Lon}.Mended()
@@ -327,4 +314,20 @@ func (c *Change) takeLostPresses(a state.Alert, x state.AlertOp, from fusion.Sit
 	}
 	a.Text = addLines(a.Text, above.Text)
 	return a
+}
+
+func (c *Change) aboveOrBelow(s fusion.Site) bool {
+	self := c.Self().Number
+	return slices.Contains(state.SitesAbove(c, self), s) || slices.Contains(state.SitesAbove(c, s), self)
+}
+
+// MayIntroduce reports whether the sender may introduce unknown units of their home site. That site must lie
+// below the sender in the tree, or be unknown. Nobody may speak for a site that was cut out.
+func (c *Change) MayIntroduce(sender, home fusion.Site) bool {
+	if sender.Terminal() || home == c.Self().Number {
+		return false
+	}
+	p := c.PeerOf(home)
+	unknown := p.Site == 0
+	return unknown || (p.Enrolled() && slices.Contains(state.SitesAbove(c, home), sender))
 }

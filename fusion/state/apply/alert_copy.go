@@ -16,7 +16,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-// The parent keeps a quiet copy of each untaken SOS, in case its site dies: see Alerts in DESIGN.md.
+// The parent site keeps a quiet copy of each alert that nobody has taken, and shows it to nobody. The copy "sounds",
+// that is, becomes an alert there, if its site falls silent or asks the parent to take it. The sender's side comes
+// first here.
 
 // CopySubject declares quiet copies. A copy needs no retention, since it soon ends or becomes an alert.
 func CopySubject() Subject {
@@ -40,7 +42,7 @@ func CopySubject() Subject {
 	}
 }
 
-// copyCallOp asks the parent to take the alert of which it has a copy. It spares a thin link the words.
+// copyCallOp asks the parent to take the alert of which it has a copy, so a thin link needn't carry the text again.
 type copyCallOp struct {
 	Alert fusion.ID `cbor:"1,keyasint"`
 }
@@ -58,7 +60,7 @@ type sentCopy struct {
 func quietRef(id fusion.ID) string    { return "quiet " + id.String() }
 func sentCopyKey(id fusion.ID) kv.Key { return table.AlertCopy.Named("s").ID(id) }
 
-// updateCopy keeps the parent's copy in step with one of our alerts, until the parent is asked to take that.
+// updateCopy keeps the parent's copy in step with one of our alerts, until the parent is asked to take the alert.
 func (c *Change) updateCopy(a state.Alert) {
 	if a.Carries != "" || a.Unit.Site() != c.Self().Number || c.IsTerminal() {
 		return
@@ -103,8 +105,8 @@ func (c *Change) sendCopy(a state.Alert, parent fusion.Site) {
 	c.Send(c.copyLetter(a, op.AlertCopied, about), x, to)
 }
 
-// withLastFix gives a copy without a place its caller's last fix. The fix itself would show at the parent at once.
-// On a thin link it follows the request to take the alert instead.
+// withLastFix adds the caller's last fix to a copy without a location. Sent as a fix, it would show at the parent at
+// once. Over a thin link it is left out, and askToTake sends it later.
 func (c *Change) withLastFix(x state.AlertOp, parent fusion.Site) state.AlertOp {
 	f, known := kv.Get[state.Fix](c, table.Fix.Of(x.Unit))
 	if known && x.Lat == nil && !state.ThinNeighbours(c, c.Self().Number).Has(parent) {
@@ -119,7 +121,7 @@ func (c *Change) copyLetter(a state.Alert, t op.Type, about string) ledger.Lette
 		Lifetime: c.UrgentLife(), Exercise: a.Exercise}}
 }
 
-// askToTake asks a site above to take an alert. Over a thin link it only names the copy that the site has.
+// askToTake asks a site above to take an alert. Over a thin link it sends only the ID, if the site has a copy.
 func (c *Change) askToTake(a state.Alert, s fusion.Site) {
 	sent, _ := kv.Get[sentCopy](c, sentCopyKey(a.ID))
 	hasCopy := sent.To == s && !state.MayRun03(c, s) // it may have gone back to an older release
@@ -134,7 +136,7 @@ func (c *Change) askToTake(a state.Alert, s fusion.Site) {
 	c.sendToAsked(a, s)
 }
 
-// copyAgain serves a parent that has lost a copy, or the call that names it.
+// copyAgain repeats a copy, or the request to take its alert, for a parent that has lost it.
 func (c *Change) copyAgain(a state.Alert, parent fusion.Site) {
 	if a.CallsInvolve(parent) {
 		c.sendToAsked(a, parent)
@@ -154,7 +156,6 @@ func (c *Change) answerWokenCopies(before, a state.Alert) {
 		c.sendToAsked(a, a.Calls[i].To)
 	}
 }
-func keptCopyKey(s fusion.Site, id fusion.ID) kv.Key { return state.KeptCopiesKey().Site(s).ID(id) }
 
 // takeCopy keeps, updates or ends a copy. Once the alert sounds here, the op is ordinary news of it.
 func (c *Change) takeCopy(x state.AlertOp, o *op.Op, seq uint64) error {
@@ -215,3 +216,5 @@ func (c *Change) dropCopy(a state.Alert) {
 		c.Delete(k)
 	}
 }
+
+func keptCopyKey(s fusion.Site, id fusion.ID) kv.Key { return state.KeptCopiesKey().Site(s).ID(id) }

@@ -13,22 +13,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-// sitesAlerted lists the sites that get a unit's open alerts, some of them twice.
-func (c *Change) sitesAlerted(unit fusion.Number) (sites []fusion.Site) {
-	for _, a := range state.OpenAlerts(c) {
-		if a.Unit != unit {
-			continue
-		}
-		sites = append(sites, c.Sharers(a.Group)...)
-		for _, call := range a.Calls {
-			sites = append(sites, call.To)
-		}
-	}
-	return sites
-}
+// An alert may lack a location, or have an old one. The caller's last fix then tells helpers where to look.
 
-// sendLastFix follows an alert with its caller's last fix, since the caller may never report another. It is an op,
-// so it gets wherever the alert does. follows is the ID of the alert's op.
+// sendLastFix sends the caller's last fix after an alert, since the caller may never report another. It goes as an op,
+// which reaches every site that the alert does. follows is the ID of the alert's op.
 func (c *Change) sendLastFix(a state.Alert, follows fusion.ID, to []fusion.Site) {
 	f, known := kv.Get[state.Fix](c, table.Fix.Of(a.Unit))
 	if !known || a.State != state.AlertRaised {
@@ -60,4 +48,18 @@ func (c *Change) PlaceOpenAlerts(unit fusion.Number) {
 			c.saveAlert(a)
 		}
 	}
+}
+
+// sitesAlerted lists the sites that get a unit's open alerts, some of them twice.
+func (c *Change) sitesAlerted(unit fusion.Number) (sites []fusion.Site) {
+	for _, a := range state.OpenAlerts(c) {
+		if a.Unit != unit {
+			continue
+		}
+		sites = append(sites, c.Sharers(a.Group)...)
+		for _, call := range a.Calls {
+			sites = append(sites, call.To)
+		}
+	}
+	return sites
 }

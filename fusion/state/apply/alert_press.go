@@ -11,7 +11,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// A device has at most one open alert, however often its key is pressed: see Alerts in DESIGN.md.
+// A device has at most one open alert, however often its SOS key is pressed. A further press is "gathered" into that
+// alert while nobody has taken it. After that, a press opens a new alert in its place. See Alerts in ../DESIGN.md.
 
 const (
 	keptPresses = 16 // request IDs of further presses that an alert keeps
@@ -31,7 +32,7 @@ func (c *Change) alertOfDevice(press state.Alert) (state.Alert, bool) {
 	}
 	restore := c.LastRestore()
 	for _, a := range state.OpenAlerts(c) {
-		// An alert that a site above has returned names no device.
+		// After a restore, a site above returns our alerts without their device.
 		returned := a.Device == "" && a.Raised < restore.At && a.Came >= restore.At && c.AwaitsReturns(c.Place().Parent)
 		if (a.Device == press.Device || returned) && a.Unit == press.Unit && a.Exercise == press.Exercise {
 			a.Device = press.Device
@@ -72,7 +73,7 @@ func withPress(a state.Alert, press state.Alert) state.Alert {
 	return a
 }
 
-// addLines returns a later text as it is, unless it lacks lines of the earlier one and has room for them.
+// addLines merges two versions of an alert's text: the later one, plus the earlier one's lines if there is room.
 func addLines(earlier, later string) string {
 	if strings.HasPrefix(later, earlier) || len(earlier)+len(later) >= state.MaxText {
 		return later
@@ -118,6 +119,15 @@ func (c *Change) replaceAlert(old, a state.Alert, id fusion.ID) {
 	}
 }
 
+// keepHelpers moves the helpers' groups that were made for an alert to the alert that replaces it.
+func (c *Change) keepHelpers(old, next fusion.ID) {
+	for _, g := range state.HelperGroups(c, old) {
+		g.Alert, g.Revision = next, c.NextSeq()
+		c.Save(table.Group.Of(g.Number), g)
+		c.Emit("group", g.Number.String(), g)
+	}
+}
+
 // closeAsReplaced closes an alert, and notes which one replaces it.
 func (c *Change) closeAsReplaced(a state.Alert, next fusion.ID) state.Alert {
 	a.State, a.ClearedAt, a.ClearedBy, a.Result, a.Into = state.AlertCleared, c.At(), "system", pressedAgain, next
@@ -130,12 +140,14 @@ func (c *Change) closeAsReplaced(a state.Alert, next fusion.ID) state.Alert {
 	return a
 }
 
-// unseenBeforeEnd is how long before the end of an untaken alert a press counts as unseen, if the end names none.
-// Another site isn't told of a press without news, and a console holds the end back for a while.
+const zoneAlertedAgain = "危险区有新情况，已并入新的告警" // "news from the zone; merged into a new alert"
+
+// unseenBeforeEnd applies when an untaken alert is cleared without saying which press was seen last. A press this
+// shortly before counts as unseen: other sites aren't told of a press without news, and a console delays the command.
 const unseenBeforeEnd = state.Millis(60_000)
 
-// clearSeenPresses ends an alert. An end that names no press isn't refused, since older programs can't name one.
-// Instead, a further press that has only just come sounds anew.
+// clearSeenPresses clears an alert. Older programs can't say which press they saw last, so that isn't required.
+// Instead, a press that has only just come raises the alert anew.
 func (c *Change) clearSeenPresses(x state.AlertChange) error {
 	before, _ := kv.Get[state.Alert](c, table.Alert.OfID(x.ID))
 	if err := c.clearAlert(x); err != nil {
@@ -173,8 +185,8 @@ func (c *Change) raiseAnew(a state.Alert) {
 	c.replaceAlert(a, next, c.OpID("pressed again "+a.ID.String()))
 }
 
-// takePress applies a further press, and passes it on to the sites that we have asked to take the alert. A site on the
-// way up is believed unless the unit's own site tells us, whose word may be newer.
+// takePress applies a further press that another site reports, and passes it on to the sites that we have asked. A site
+// that has asked us is believed only if the unit's own site hasn't asked us too, since that one may know more.
 func (c *Change) takePress(before state.Alert, x state.AlertOp, from fusion.Site) state.Alert {
 	self, home := c.Self().Number, before.Unit.Site()
 	askedUs := func(s fusion.Site) bool {
@@ -218,10 +230,9 @@ func updatedBy(a state.Alert, x state.AlertOp) state.Alert {
 	return a
 }
 
-// A further press of the key may close an alert and open a new one, its successor. A call below is an AlertCall,
-// which asks a site above to take an alert.
+// When a press replaces an alert, the sites above must also get the new one. A "call" is a request to take an alert.
 
-// succeedsWithin is how far apart the ops about an alert and its successor may arrive, clocks' errors included.
+// succeedsWithin is how far apart the ops about an alert and its replacement may arrive, including clock errors.
 const succeedsWithin = state.Millis(5 * 60_000)
 
 // repeatCalls sends a new alert at once to the sites above that we had asked to take the one before it. They
@@ -288,7 +299,7 @@ func (c *Change) reopenTakenAt(s fusion.Site) {
 	}
 }
 
-// Beyond these limits a press takes the one before it in, so nothing is dated too early.
+// These limit an alert's list of presses. Beyond them, a new press is merged with the last one, under the new time.
 const (
 	maxAlertPresses     = 32
 	maxAlertPressOctets = 2 * state.MaxText

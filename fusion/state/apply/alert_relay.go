@@ -13,7 +13,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// relayAlert sends an alert's state to the sites that share its group. A later op replaces an earlier one.
+// This file sends alerts to other sites and terminals, and applies theirs. Each op holds the alert's whole state, so
+// ops may replace one another or arrive in any order. The requests to the sites above are in alert_climb.go.
+
+// relayAlert sends a change that was made here to all sites and terminals concerned. A terminal tells only its home.
 func (c *Change) relayAlert(a state.Alert) {
 	if self := c.Self().Number; self.Terminal() {
 		c.sendAlert(a, a.ID, []fusion.Site{self.Home()})
@@ -43,8 +46,8 @@ func (c *Change) sendAlert(a state.Alert, id fusion.ID, to []fusion.Site) {
 // sendAlertAbout sends an alert in an op that replaces a waiting one about the same subject.
 func (c *Change) sendAlertAbout(a state.Alert, id fusion.ID, about string, to []fusion.Site) {
 	x := state.AlertOp{Alert: a.ID, Unit: a.Unit, By: a.By, Group: a.Group, Text: a.Text, Lat: a.Lat, Lon: a.Lon,
-		Raised:  a.Raised,
-		AckedAt: a.AckedAt, AckedBy: a.AckedBy, AckedPos: a.AckedPos, ClearedAt: a.ClearedAt, ClearedBy: a.ClearedBy}
+		Raised: a.Raised, AckedAt: a.AckedAt, AckedBy: a.AckedBy, AckedPos: a.AckedPos,
+		ClearedAt: a.ClearedAt, ClearedBy: a.ClearedBy}
 	x.Zone = c.zoneField(a, to)
 	if a.First != 0 && len(state.Without(to, state.TreeOf(c).Members.List()...)) == 0 {
 		x.First = a.First
@@ -61,11 +64,11 @@ func (c *Change) sendAlertAbout(a state.Alert, id fusion.ID, about string, to []
 	}
 	letter := ledger.Letter{About: about, Op: op.Op{ID: id, Type: op.AlertChanged, Precedence: uint8(level),
 		Lifetime: c.UrgentLife(), Exercise: a.Exercise}}
-	// Outside the tree a shorter text would replace the whole one.
+	// Only members of the tree get a short text for thin links: at other sites it would replace the whole one.
 	if brief := briefText(a); brief != a.Text && len(state.Without(to, state.TreeOf(c).Members.List()...)) == 0 {
 		if whole := letter; a.State == state.AlertRaised {
 			whole.Op.ID, whole.About, whole.FastOnly = id.Derive("whole"), about+"/whole", true
-			c.Send(whole, x, to) // first, since an alert that is taken gets no more words
+			c.Send(whole, x, to) // first, since the text of a taken alert no longer changes
 		}
 		x.Text = brief
 	}
@@ -152,8 +155,7 @@ func (c *Change) newForeignAlert(x state.AlertOp, o *op.Op) (state.Alert, error)
 		}
 	}
 	a := state.Alert{ID: x.Alert, Unit: x.Unit, By: by, Group: x.Group, Text: x.Text, Lat: x.Lat, Lon: x.Lon,
-		State: state.AlertRaised, Raised: x.Raised,
-		Exercise: o.Exercise, Came: c.At(), Carries: x.Carried()}
+		State: state.AlertRaised, Raised: x.Raised, Exercise: o.Exercise, Came: c.At(), Carries: x.Carried()}
 	a = a.Mended()                        // repair bad fields instead of refusing an emergency
 	if a.Unit == state.DutyRoom(a.Unit) { // nothing turns a person's call for help into a zone's alert
 		a.Zone = x.Zone
@@ -303,10 +305,8 @@ func (c *Change) raiseWithoutGroup(refused fusion.ID) {
 	c.saveAlert(c.closeAsReplaced(old, a.ID))
 }
 
-const zoneAlertedAgain = "危险区有新情况，已并入新的告警" // "news from the zone; merged into a new alert"
-
-// zoneField returns Alert.Zone for other sites, which aren't told the device. It is nil for a person's alert, where
-// the unit says enough, and if one of the sites is too old for the field.
+// zoneField tells other sites whether a danger zone raised an alert, since they don't learn its device. It is nil for a
+// person's alert, and if one of the sites is too old for the field.
 func (c *Change) zoneField(a state.Alert, to []fusion.Site) *bool {
 	isOlder := func(s fusion.Site) bool { return s.Terminal() || state.MayRun03(c, s) }
 	switch {

@@ -9,7 +9,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/refuse"
 )
 
-// ArrangementSubject declares what users set up on the console.
+// ArrangementSubject declares arrangements: what a user has set up on the console, such as a video wall. Each is a
+// named text that only the console interprets. Setting an empty text deletes it.
 func ArrangementSubject() Subject {
 	return Subject{
 		Commands: Commands{
@@ -43,7 +44,6 @@ func (c *Change) setArrangement(a state.Arrangement) error {
 	return nil
 }
 
-// dropArrangements deletes the arrangements of a deleted user.
 func (c *Change) dropArrangements(user string) {
 	all := kv.Keys(c, state.ArrangementKey(user, ""), kv.NoLimit)
 	c.Delete(all...)

@@ -16,7 +16,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// AuditSubject declares the audit chain.
+// AuditSubject declares the audit log, which says who did what. It is a chain: each entry holds the hash of the one
+// before it, so that a change or a gap can be detected.
 func AuditSubject() Subject {
 	return Subject{
 		Commands: Commands{
@@ -26,8 +27,8 @@ func AuditSubject() Subject {
 	}
 }
 
-// audit writes the entry of the current command, even if it was refused. Commands that change a right, a
-// definition or the record are audited; messages, receipts, bursts and calls are in the journal instead.
+// audit writes the entry of the current command, even if it was refused. Only commands that declare an Audit action get
+// one; messages, receipts, bursts and calls are records of their own.
 func (c *Change) audit(res state.Result) {
 	action := c.Rules.commands[c.Cmd.Type].audit
 	if action == "" {
@@ -60,7 +61,7 @@ func (c *Change) addAudit(a state.Audit) error {
 	return nil
 }
 
-// AppendAudit appends an entry to the audit chain.
+// AppendAudit numbers an entry, links it to the one before by its hash, and stores it.
 func (c *Change) AppendAudit(a state.Audit) {
 	c.Counters.Audit++
 	a.Seq, a.Alg, a.Prev = c.Counters.Audit, state.AuditAlg, c.Counters.Head
@@ -72,6 +73,14 @@ func (c *Change) AppendAudit(a state.Audit) {
 	c.Counters.Oldest = cmp.Or(c.Counters.Oldest, 1)
 	c.Save(table.Audit.Seq(a.Seq), a)
 	c.Rules.On.Audited.Run(c, a)
+}
+
+// TryKeepingAuditTarget runs a change of another object within a command, without altering the target of the command's
+// audit entry. It ignores a refusal, which means that the object has ended already.
+func (c *Change) TryKeepingAuditTarget(change func() error) {
+	target := c.Target
+	_ = change()
+	c.Target = target
 }
 
 // trimAction marks the entry that says up to which entry retention has deleted the chain, with the hash of
@@ -117,6 +126,12 @@ type differences struct {
 	access
 }
 
+// access says what a command changes about an account or a group.
+type access struct {
+	Widened     bool // somebody may get in who couldn't before
+	NewPassword bool
+}
+
 func (d *differences) note(happens bool, what string) {
 	if happens {
 		d.lines = append(d.lines, what)
@@ -128,7 +143,7 @@ func (d *differences) compare(field string, old, fresh any) {
 	d.note(was != is, field+": "+was+" → "+is)
 }
 
-// described makes a command's audit entry say what it has changed.
+// described wraps a command's handler, so that its audit entry lists the differences that find returns.
 func described[T any](run func(*Change, T) error, find func(kv.Source, T) differences) func(*Change, T) error {
 	return func(c *Change, x T) error {
 		d := find(c, x)
@@ -214,18 +229,4 @@ func memberChanges(r kv.Source, x state.Member) (d differences) {
 	d.compare("talk", old.Talk, x.Talk)
 	d.compare("priority", old.Priority, x.Priority)
 	return d
-}
-
-// access says what a command changes about an account or a group.
-type access struct {
-	Widened     bool // somebody may get in who couldn't before
-	NewPassword bool
-}
-
-// TryKeepingAuditTarget changes another object, and keeps the target of the command's audit entry. It ignores
-// a refusal, which means that there is nothing left to close.
-func (c *Change) TryKeepingAuditTarget(change func() error) {
-	target := c.Target
-	_ = change()
-	c.Target = target
 }

@@ -25,6 +25,7 @@ func (c *Change) runBatch(b state.BatchChange) error {
 	return nil
 }
 
+// RunInBatch applies a command as part of the current one, with its own request ID, outcome and audit entry.
 func (c *Change) RunInBatch(cmd command.Command) error {
 	if cmd.Type == command.Batch || cmd.ID.IsZero() {
 		return fusion.E(fusion.BadRequest, "bad_batch", "an inner command is a batch itself, or has no request ID")
@@ -53,8 +54,8 @@ func (c *Change) RunInBatch(cmd command.Command) error {
 	return nil
 }
 
-// commandsIn returns the commands of a batch, without batches: those are refused when it is applied. Any other
-// command has none.
+// commandsIn returns the commands of a batch, or nil for any other command. It leaves out nested batches, which
+// RunInBatch refuses.
 func commandsIn(cmd command.Command) ([]command.Command, error) {
 	if cmd.Type != command.Batch {
 		return nil, nil

@@ -12,7 +12,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// Carry implements ledger.Host: it records how far a message or a burst has come on its way to a site.
+// A carriage says how far a message or a burst has come on its way to one other site: waiting, arrived, refused and so
+// on. A message to very many sites has one WideCarriage instead, with a set of sites for each state.
+
+// Carry implements ledger.Host: it records the new state of a carriage.
 func (h host) Carry(message fusion.ID, to fusion.Site, how ledger.Fate) {
 	x, _ := kv.Get[state.Carriage](h, table.Carriage.OfID(message).Site(to))
 	if x.State == state.RefusedThere && how != ledger.Waiting { // the refusal may overtake the acknowledgement
@@ -35,9 +38,79 @@ func (c *Change) saveCarriage(x state.Carriage) {
 	c.Emit("carriage", x.Message.String()+"/"+state.SiteName(x.Site), x)
 }
 
-// A stream acknowledges an op whatever becomes of it. So a site says when it won't show a message.
+// carryAll is Carry for a set of sites. It starts a WideCarriage if a message is sent to very many.
+func (c *Change) carryAll(message fusion.ID, sites tree.Set, how ledger.Fate) {
+	if message.IsZero() || sites.Empty() {
+		return
+	}
+	w, wide := kv.Get[state.WideCarriage](c, table.WideCarriage.OfID(message))
+	if !wide && (how != ledger.Waiting || sites.Len() < op.MaxAudience) {
+		for s := range sites.All() {
+			if how == ledger.Waiting || kv.Has(c, table.Carriage.OfID(message).Site(s)) { // else the message is deleted
+				host{c}.Carry(message, s, how)
+			}
+		}
+		return
+	}
+	for _, k := range kv.Keys(c, table.Carriage.OfID(message), kv.NoLimit) { // it went to only a few sites at first
+		if sites.Has(k.LastSite()) {
+			host{c}.Carry(message, k.LastSite(), how)
+		}
+	}
+	for fate := range w.Sites {
+		w.Sites[fate] = w.Sites[fate].Minus(sites)
+	}
+	w.Sites[how], w.At[how] = w.Sites[how].Or(sites), c.At()
+	if how == ledger.Waiting { // it is sent to them again
+		w.Live, w.Late = w.Live.Minus(sites), w.Late.Minus(sites)
+	}
+	c.SaveWideCarriage(message, w, sites)
+}
 
-// tellMessageRefused does nothing for other ops, and for authors that wouldn't understand it.
+// SaveWideCarriage stores a WideCarriage, and emits one event for the changed sites, of which there must be some.
+func (c *Change) SaveWideCarriage(message fusion.ID, w state.WideCarriage, changed tree.Set) {
+	c.Save(table.WideCarriage.OfID(message), w)
+	// An event for each site would flood the consoles. This one makes them fetch the counts.
+	if first, there := CarriageOf(c, message, changed.List()[0]); there {
+		first.Wide = true
+		c.Emit("carriage", message.String()+"/"+state.SiteName(first.Site), first)
+	}
+}
+
+// CarriageOf returns a message's carriage to one site, from its own record or else from the WideCarriage.
+func CarriageOf(r kv.Source, message fusion.ID, site fusion.Site) (state.Carriage, bool) {
+	if x, there := kv.Get[state.Carriage](r, table.Carriage.OfID(message).Site(site)); there {
+		return x, true
+	}
+	if list := state.WideCarriages(r, message, func(s fusion.Site) bool { return s == site }); len(list) > 0 {
+		return list[0], true
+	}
+	return state.Carriage{}, false
+}
+
+// CarriageKeys lists the records of a message's carriage.
+func (c *Change) CarriageKeys(message fusion.ID) []kv.Key {
+	return append(kv.Keys(c, table.Carriage.OfID(message), kv.NoLimit), kv.Keys(c, table.WideCarriage.OfID(message), 1)...)
+}
+
+// carriedTo lists the sites to which a message was sent.
+func (c *Change) carriedTo(message fusion.ID) []fusion.Site {
+	var sites tree.Set
+	w, _ := kv.Get[state.WideCarriage](c, table.WideCarriage.OfID(message))
+	for _, some := range w.Sites {
+		sites = sites.Or(some)
+	}
+	for _, k := range kv.Keys(c, table.Carriage.OfID(message), kv.NoLimit) {
+		if s := k.LastSite(); !s.Terminal() {
+			sites.Add(s)
+		}
+	}
+	return sites.List()
+}
+
+// The relay acknowledges an op even if it is refused. So a site sends an op of its own when it won't show a message.
+
+// tellMessageRefused tells a message's origin that we won't show it, unless that site is too old to understand.
 func (c *Change) tellMessageRefused(o *op.Op) (told bool) {
 	told = o.Type == op.MessageSent && !o.Origin.Terminal() && !c.IsTerminal() && c.KnowsDeliveries(o.Origin)
 	if told {
@@ -95,7 +168,7 @@ func (c *Change) withdrawRefusal(o *op.Op) {
 	}
 }
 
-// toldRefusedKey marks a message that still waits here.
+// toldRefusedKey marks a message that we have reported as refused, but that still waits here for its recipient.
 func toldRefusedKey(o *op.Op) kv.Key { return table.Circular.Named("x").Site(o.Origin).ID(o.ID) }
 
 // noteRefusal records a site's refusal, or its withdrawal.
@@ -106,72 +179,4 @@ func (c *Change) noteRefusal(x missedOp, by fusion.Site) {
 	if _, sent := CarriageOf(c, x.Message, by); sent {
 		c.saveCarriage(state.Carriage{Message: x.Message, Site: by, State: x.Carriage, At: c.At()})
 	}
-}
-
-// carryAll records how far a message or a burst has come on its way to some sites.
-func (c *Change) carryAll(message fusion.ID, sites tree.Set, how ledger.Fate) {
-	if message.IsZero() || sites.Empty() {
-		return
-	}
-	w, wide := kv.Get[state.WideCarriage](c, table.WideCarriage.OfID(message))
-	if !wide && (how != ledger.Waiting || sites.Len() < op.MaxAudience) {
-		for s := range sites.All() {
-			if how == ledger.Waiting || kv.Has(c, table.Carriage.OfID(message).Site(s)) { // else the message is deleted
-				host{c}.Carry(message, s, how)
-			}
-		}
-		return
-	}
-	for _, k := range kv.Keys(c, table.Carriage.OfID(message), kv.NoLimit) { // it went to only a few sites at first
-		if sites.Has(k.LastSite()) {
-			host{c}.Carry(message, k.LastSite(), how)
-		}
-	}
-	for fate := range w.Sites {
-		w.Sites[fate] = w.Sites[fate].Minus(sites)
-	}
-	w.Sites[how], w.At[how] = w.Sites[how].Or(sites), c.At()
-	if how == ledger.Waiting { // it is sent to them again
-		w.Live, w.Late = w.Live.Minus(sites), w.Late.Minus(sites)
-	}
-	c.SaveWideCarriage(message, w, sites)
-}
-
-func (c *Change) SaveWideCarriage(message fusion.ID, w state.WideCarriage, changed tree.Set) {
-	c.Save(table.WideCarriage.OfID(message), w)
-	// An event for each site would flood the consoles. They take this one as the sign to ask.
-	if first, there := CarriageOf(c, message, changed.List()[0]); there {
-		first.Wide = true
-		c.Emit("carriage", message.String()+"/"+state.SiteName(first.Site), first)
-	}
-}
-
-func CarriageOf(r kv.Source, message fusion.ID, site fusion.Site) (state.Carriage, bool) {
-	if x, there := kv.Get[state.Carriage](r, table.Carriage.OfID(message).Site(site)); there {
-		return x, true
-	}
-	if list := state.WideCarriages(r, message, func(s fusion.Site) bool { return s == site }); len(list) > 0 {
-		return list[0], true
-	}
-	return state.Carriage{}, false
-}
-
-// CarriageKeys lists the records of a message's carriage.
-func (c *Change) CarriageKeys(message fusion.ID) []kv.Key {
-	return append(kv.Keys(c, table.Carriage.OfID(message), kv.NoLimit), kv.Keys(c, table.WideCarriage.OfID(message), 1)...)
-}
-
-// carriedTo lists the sites to which a message was sent.
-func (c *Change) carriedTo(message fusion.ID) []fusion.Site {
-	var sites tree.Set
-	w, _ := kv.Get[state.WideCarriage](c, table.WideCarriage.OfID(message))
-	for _, some := range w.Sites {
-		sites = sites.Or(some)
-	}
-	for _, k := range kv.Keys(c, table.Carriage.OfID(message), kv.NoLimit) {
-		if s := k.LastSite(); !s.Terminal() {
-			sites.Add(s)
-		}
-	}
-	return sites.List()
 }

@@ -8,13 +8,14 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// Change is the application of one command.
+// Change is one command while it is being applied; every handler is a method of it, or takes it. Its writes collect in
+// the Overlay, and reach the store only if the command isn't refused.
 type Change struct {
 	*kv.Overlay
 	Rules      *Machine
 	Cmd        command.Command
 	Counters   state.Counters
-	ownSite    kv.Memo[state.Site] // a message reads it many times
+	ownSite    kv.Memo[state.Site] // cached: posting a message reads it many times
 	events     []state.Event
 	result     state.Result // set by finishCommand
 	Target     string       // the object that the audit entry names
@@ -52,7 +53,7 @@ func (c *Change) Emit(kind, objectKey string, data any) {
 	c.appendEvent(state.Event{Type: kind, Key: objectKey, Data: data})
 }
 
-// EmitDeleted appends an event that says that an object was deleted.
+// EmitDeleted appends an event for a deleted object.
 func (c *Change) EmitDeleted(kind, objectKey string) {
 	c.appendEvent(state.Event{Type: kind, Key: objectKey, Gone: true})
 }

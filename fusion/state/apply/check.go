@@ -7,11 +7,13 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 	"github.com/guantong-net/guantong/fusion/state/refuse"
+	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// Limits of what a command may carry, in octets unless noted otherwise.
+// These checks of a command's fields are shared by several subjects. Each returns the refusal, or nil.
+
 const (
-	maxSecret    = 512
+	maxSecret    = 512 // octets
 	maxPriority  = 7
 	maxTalkLimit = 3600 // seconds
 )
@@ -29,6 +31,14 @@ func checkAddress(n fusion.Number) error {
 		return nil
 	}
 	return checkNumber(n)
+}
+
+// checkHasNumber refuses a unit that doesn't exist, or is only in the address book.
+func (c *Change) checkHasNumber(n fusion.Number) error {
+	if !kv.Has(c, table.Unit.Of(n)) {
+		return refuse.Missing("unit_unknown", "no unit %s", n)
+	}
+	return state.CheckReachable(n)
 }
 
 func checkPriority(p uint8) error {

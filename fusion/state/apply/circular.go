@@ -15,8 +15,11 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// CircularSubject declares how ops reach the sites of the tree that aren't neighbours. See "Circulars" in
-// fusion/relay/tree/DESIGN.md.
+// A circular is an op for any set of sites in the tree. Each site on its way holds it (state.HeldCircular), and sends
+// each neighbour a parcel: the circular with a "branch", the sites which that neighbour must serve. This file does that
+// routing. See "Circulars" in fusion/relay/tree/DESIGN.md.
+
+// CircularSubject declares the ops that carry circulars and their acknowledgements.
 func CircularSubject() Subject {
 	return Subject{
 		Ops: Ops{
@@ -29,36 +32,9 @@ func CircularSubject() Subject {
 		Retention: RetainBy(MessageAge, (*Change).forgetSentCirculars, sentCircularsBefore),
 	}
 }
-func parcelKey(id fusion.ID) kv.Key { return table.Circular.Named("p").ID(id) } // op.Parcel, without path and branches
-func lastCircularKey() kv.Key       { return table.Circular.Named("n") }        // our last number
-func hurryingKey() kv.Key           { return table.Circular.Named("H") }        // present after hurryCirculars
 
-// circularID names a circular by its content, so that no site can take the ID of another one's.
-func circularID(body []byte) fusion.ID {
-	sum := sha256.Sum256(body)
-	return fusion.ID(sum[:len(fusion.ID{})])
-}
-
-// saveHeld stores a circular until a time, or deletes it if nothing is left to do.
-func (c *Change) saveHeld(h *state.HeldCircular, due state.Millis) {
-	c.Delete(table.CircularDue.At(int64(h.Due), h.ID))
-	if len(h.Branches) > 0 || !h.Reached.Empty() {
-		if h.Due = due; h.Ends != 0 {
-			h.Due = min(due, c.At()+c.Moment().Until(h.Ends))
-		}
-		c.Save(state.HeldCircularsKey().ID(h.ID), h)
-		c.Set(table.CircularDue.At(int64(h.Due), h.ID), kv.Present)
-		return
-	}
-	c.withdrawCopies(h, h.Copied.Or(state.CarriedSites(c)))
-	c.Delete(state.HeldCircularsKey().ID(h.ID), parcelKey(h.ID))
-	if h.Own != nil {
-		c.Delete(state.CircularsAboutKey(h.Own.About).ID(h.ID))
-	}
-}
-
-// route gives each pending site to the neighbour that leads there now. It sends a parcel for the sites that are new
-// to their neighbour, and for those of again unless one is still waiting.
+// route assigns each site that still lacks a circular to the neighbour that leads there now, and sends parcels for the
+// sites whose neighbour has changed. The sites in again get it once more, unless a parcel for them is still waiting.
 func (c *Change) route(h *state.HeldCircular, again tree.Set) {
 	before := h.Branches
 	h.Branches = c.branchesFor(h.Pending().Or(again), h)
@@ -81,7 +57,8 @@ func (c *Change) route(h *state.HeldCircular, again tree.Set) {
 	c.copyForSticks(h)
 }
 
-// branchesFor sorts sites by their neighbours. If a site's way leads back onto the path, it stays where it was.
+// branchesFor groups sites by the neighbour that leads to them. If the circular may not go to that neighbour, a site
+// keeps its former branch.
 func (c *Change) branchesFor(sites tree.Set, h *state.HeldCircular) (branches []op.Branch) {
 	if sites.Empty() {
 		return nil
@@ -150,3 +127,31 @@ func (c *Change) sendParcel(h *state.HeldCircular, branches []op.Branch, letter 
 	letter.Op, letter.About = o, state.ParcelRef(h.ID)
 	c.Ledger().Send(letter, to)
 }
+
+// saveHeld stores a circular with the time of its next review, or deletes it if nothing is left to do.
+func (c *Change) saveHeld(h *state.HeldCircular, due state.Millis) {
+	c.Delete(table.CircularDue.At(int64(h.Due), h.ID))
+	if len(h.Branches) > 0 || !h.Reached.Empty() {
+		if h.Due = due; h.Ends != 0 {
+			h.Due = min(due, c.At()+c.Moment().Until(h.Ends))
+		}
+		c.Save(state.HeldCircularsKey().ID(h.ID), h)
+		c.Set(table.CircularDue.At(int64(h.Due), h.ID), kv.Present)
+		return
+	}
+	c.withdrawCopies(h, h.Copied.Or(state.CarriedSites(c)))
+	c.Delete(state.HeldCircularsKey().ID(h.ID), parcelKey(h.ID))
+	if h.Own != nil {
+		c.Delete(state.CircularsAboutKey(h.Own.About).ID(h.ID))
+	}
+}
+
+// circularID is a hash of the circular's content, so that no site can take the ID of another site's circular.
+func circularID(body []byte) fusion.ID {
+	sum := sha256.Sum256(body)
+	return fusion.ID(sum[:len(fusion.ID{})])
+}
+
+func parcelKey(id fusion.ID) kv.Key { return table.Circular.Named("p").ID(id) } // op.Parcel, without path and branches
+func lastCircularKey() kv.Key       { return table.Circular.Named("n") }        // our last number
+func hurryingKey() kv.Key           { return table.Circular.Named("H") }        // present after hurryCirculars

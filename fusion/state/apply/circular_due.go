@@ -13,25 +13,28 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// Each held circular is reviewed when its time is due. Its author repeats it until all sites have acknowledged it. A
+// site on the way forgets it once the next neighbour has it. After a change of routes, all circulars are routed anew.
+
 const (
-	// The author repeats a circular at doubling times, since a site on the way may have burnt down.
+	// firstRepeat is the first pause, which then doubles. Repeats are needed, since a site on the way may be destroyed.
 	firstRepeat = state.Millis(60_000)
-	// aloneRepeat is the longest pause while only a node without a quorum has it.
+	// aloneRepeat is the longest pause while some site has the circular only on a node without a quorum.
 	aloneRepeat = 15 * firstRepeat
 	// thinRepeat is the least pause before it crosses a thin link again, where its acks may take that long.
 	thinRepeat = 60 * firstRepeat
 	// circularLife is when a circular without a lifetime is given up. Definitions, call-offs and orders that
-	// stand never are.
+	// are still in force are never given up.
 	circularLife = 30 * state.LastRepeat
-	// keepPassed is how long a site can still send a circular another way after a neighbour has taken it. For sites
-	// below, whose acks it sees, that is keepPassedDown.
+	// keepPassed is how long a site keeps a circular that it has passed on, in case it must take another route.
+	// keepPassedDown applies instead for the sites below, whose acks pass through this site.
 	keepPassed     = state.Millis(45_000)
 	keepPassedDown = 2 * state.LastRepeat
 
 	circularsAtOnce = 256 // looked at by one command
 )
 
-// continueTreeWork does as much as one command has room for.
+// continueTreeWork goes on with all work for other sites that is due or was put off, as far as one command may write.
 func (c *Change) continueTreeWork() {
 	c.continueResharing()
 	c.sendOwedStatements()
@@ -50,6 +53,7 @@ func (c *Change) continueTreeWork() {
 	c.sendEarlyMembers()
 }
 
+// review expires a due circular, repeats it if it is ours, or else drops the sites that neighbours now serve.
 func (c *Change) review(h *state.HeldCircular) {
 	c.tellReached(h)
 	h.Came = min(h.Came, c.At())
@@ -76,7 +80,7 @@ func (c *Change) review(h *state.HeldCircular) {
 	}
 }
 
-// isOfStandingOrder reports whether a circular has the message or the op of an order that stands.
+// isOfStandingOrder reports whether a circular carries an order that is still in force, or its message.
 func (c *Change) isOfStandingOrder(x *state.OwnCircular) bool {
 	m, _ := kv.Get[state.Message](c, table.Message.OfID(x.Message))
 	id := m.Order
@@ -94,6 +98,7 @@ func (c *Change) abandon(h *state.HeldCircular, sites tree.Set, why ledger.Fate)
 	c.giveUp(h, sites)
 }
 
+// CutOutSites returns the sites that were revoked, and haven't become members of the tree again.
 func (c *Change) CutOutSites() (sites tree.Set) {
 	for _, x := range state.RevocationsAt(c, state.RevocationsKey()) {
 		sites.Add(x.Site)
@@ -101,7 +106,7 @@ func (c *Change) CutOutSites() (sites tree.Set) {
 	return sites.Minus(state.TreeOf(c).Members)
 }
 
-// forgetPassed leaves sites to the neighbours that have taken a circular for them.
+// forgetPassed stops holding a circular for the sites whose neighbour has taken its parcel.
 func (c *Change) forgetPassed(h *state.HeldCircular, age state.Millis) {
 	if h.ThinAt <= c.At() && c.At() < h.ThinAt+thinRepeat { // or each of the author's repetitions would cross again
 		return

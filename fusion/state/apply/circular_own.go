@@ -14,9 +14,12 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// splitAudience divides an op's sites into those of a circular, and the neighbours that get the op itself. Neighbours
-// share a circular that goes out anyway, except behind a thin link, which carries a plain op in far fewer octets.
-// But one vouched copy serves our parent and all beyond it.
+// This is the author's side of circulars: which sites get an op as a circular, how one is sent, and what is repeated
+// for a restored site. An "uninvited" neighbour is a site that we have only met, and didn't enrol by an invitation.
+
+// splitAudience divides an op's destinations into those that get a circular, and the neighbours that get the plain op.
+// If a circular goes out anyway, neighbours get it too, except over a thin link, where a plain op is far smaller. A
+// parent over a thin link still gets the circular if it can go as a vouched copy, which also serves the sites beyond.
 func (c *Change) splitAudience(t op.Type, to []fusion.Site) (circular tree.Set, direct []fusion.Site) {
 	var far tree.Set
 	if !t.NeighboursOnly() {
@@ -44,8 +47,8 @@ func (c *Change) splitAudience(t op.Type, to []fusion.Site) (circular tree.Set, 
 	return circular, slices.DeleteFunc(to, far.Or(circular).Has)
 }
 
-// takesPlainOps reports whether an uninvited neighbour is best served over its own thin link, without a signature.
-// Sites beside us are served by our parent.
+// takesPlainOps reports whether an uninvited neighbour is best reached by plain ops over its own thin link, which saves
+// the signature. A site in another branch of the tree is usually reached through our parent instead.
 func (c *Change) takesPlainOps(s fusion.Site) bool {
 	if p := c.neighbour(s); !p.Uninvited || !p.Enrolled() || !state.ThinNeighbours(c, c.Self().Number).Has(s) {
 		return false
@@ -65,7 +68,7 @@ func (c *Change) treeNeighbours() (sites tree.Set) {
 	return sites
 }
 
-// sendCircular writes a few records, however many sites there are. It returns the circular's ID.
+// sendCircular sends an op as a circular, and returns its ID. It writes only a few records, however many sites get it.
 func (c *Change) sendCircular(l ledger.Letter, to tree.Set) fusion.ID {
 	self := c.Self()
 	last, _ := kv.Get[uint64](c, lastCircularKey())
@@ -100,7 +103,7 @@ func (c *Change) sendCircular(l ledger.Letter, to tree.Set) fusion.ID {
 func (c *Change) newHeld(id fusion.ID, o *op.Op, came state.Millis) *state.HeldCircular {
 	ends := state.Millis(o.EndsHere(int64(came)))
 	h := &state.HeldCircular{ID: id, Origin: o.Origin, Precedence: o.Precedence, Ends: ends, Came: c.At()}
-	if o.Type == op.BurstKept { // it brings no speech, and mustn't hold up an alert
+	if o.Type == op.BurstKept { // it only announces a recording, and mustn't delay an alert
 		h.Precedence = max(h.Precedence, uint8(fusion.Priority))
 	}
 	return h
@@ -128,14 +131,14 @@ func (c *Change) giveUp(h *state.HeldCircular, sites tree.Set) {
 // backupMargin allows for the difference between two sites' clocks.
 const backupMargin = state.Millis(3600_000)
 
-// sentCircular is kept under the time of a circular's latest ack.
+// sentCircular remembers what one of our circulars was about, and who got it. Its key has the time of its latest ack.
 type sentCircular struct {
 	Ref        string   `cbor:"1,keyasint"` // for host.Again
 	To         tree.Set `cbor:"2,keyasint"`
 	Definition bool     `cbor:"3,keyasint,omitempty"`
 }
 
-// repetition is the work of going through the sentCirculars for some sites.
+// repetition is the progress of sending the subjects of all sentCirculars again to some sites.
 type repetition struct {
 	Sites           tree.Set     `cbor:"1,keyasint"`
 	Next            []byte       `cbor:"2,keyasint"` // key

@@ -13,24 +13,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// ackDelay is how long a site gathers the acks from below, unless all have come.
-const ackDelay = state.Millis(2000)
-
-// circularAck says which sites have a circular in their records.
-type circularAck struct {
-	_        struct{} `cbor:",toarray"`
-	Circular fusion.ID
-	Origin   fusion.Site
-	Sites    tree.Set
-	Heard    *state.HeardOp // they have a burst instead: see AddHeard
-}
-
-type acksOp struct {
-	Acks []circularAck `cbor:"1,keyasint"`
-}
-
-// maxCircularAcks limits those of one op.
-const maxCircularAcks = 32
+// This is the receiver's side of circulars: a site applies a parcel, passes it on, and acknowledges it. On the way
+// back, each site merges the acks of the sites below it, so that the author gets few of them.
 
 // takeParcel applies a circular if it is for this site, and passes it on to the others of our branch.
 func (c *Change) takeParcel(p op.Parcel, o *op.Op, _ uint64) error {
@@ -69,8 +53,8 @@ func (c *Change) deliver(o *op.Op) bool {
 	return c.Ledger().Deliver(o)
 }
 
-// usedByOtherSite returns the outcome of another author's circular that had an op's ID. The op is no repeat of that,
-// or a stolen site could suppress whatever it has seen.
+// usedByOtherSite returns the outcome of an op with the same ID that came in another site's circular. Our op must not
+// count as a repeat of that one, or a stolen site could suppress any op whose ID it has seen.
 func (c *Change) usedByOtherSite(o *op.Op) state.Outcome {
 	if x, _ := kv.Get[state.Outcome](c, table.Done.OfID(o.ID)); x.Origin != 0 && x.Origin != o.Origin {
 		return x
@@ -78,8 +62,9 @@ func (c *Change) usedByOtherSite(o *op.Op) state.Outcome {
 	return state.Outcome{}
 }
 
-// ackTarget returns who is told that a circular has come. A site may speak only for those below it, so the
-// neighbour that brought it adds up our ack only if it lies above us. A sum would hide that we have no quorum.
+// ackTarget returns the site that gets our ack: the neighbour that brought the circular if it lies above us, since a
+// site may speak only for those below it; otherwise the author. A node without a quorum always tells the author, since
+// a merged ack would hide that the quorum is missing.
 func (c *Change) ackTarget(from, origin fusion.Site) fusion.Site {
 	if state.TreeOf(c).Within(c.Self().Number, from) && !c.IsProvisionalSender(c.sendingIncarnation()) {
 		return from
@@ -87,8 +72,27 @@ func (c *Change) ackTarget(from, origin fusion.Site) fusion.Site {
 	return origin
 }
 
-// addReached notes sites that have another site's circular, and saves it. The ack goes as soon as nobody below is
-// missing who could answer.
+// ackDelay is how long a site gathers the acks from below, unless all have come.
+const ackDelay = state.Millis(2000)
+
+// circularAck says which sites have a circular in their records.
+type circularAck struct {
+	_        struct{} `cbor:",toarray"`
+	Circular fusion.ID
+	Origin   fusion.Site
+	Sites    tree.Set
+	Heard    *state.HeardOp // they have a burst instead: see AddHeard
+}
+
+type acksOp struct {
+	Acks []circularAck `cbor:"1,keyasint"`
+}
+
+// maxCircularAcks limits the acks in one op.
+const maxCircularAcks = 32
+
+// addReached notes sites that have received another site's circular, and saves it. The merged ack is queued as soon as
+// all reachable sites below have answered.
 func (c *Change) addReached(h *state.HeldCircular, sites tree.Set) {
 	due := c.At() + ackDelay
 	if !h.Reached.Empty() {
@@ -225,6 +229,7 @@ func (c *Change) sendDeferredAck(message *op.Op) {
 // In a wide group, the sites' answers to a burst are added up on their way, like the acks of a circular. Otherwise one
 // press of a key would bring 1,400 letters down the talker's link.
 
+// AddsUpHeard reports whether our answer to a burst is merged with others on its way, instead of sent directly.
 func (c *Change) AddsUpHeard(b state.Burst, s state.CarriageState) bool {
 	wide := slices.ContainsFunc(b.Groups, func(g fusion.Number) bool { return kv.Has(c, table.WideShare.Of(g)) })
 	return wide && addsUp(s) && state.FarSites(c).Has(b.Talker.Site())

@@ -10,6 +10,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// A contact is a person's entry in the address book: their telephone numbers, duty, deputy and superior.
+
 // setContact makes or changes a contact, or deletes it if it is empty.
 func (c *Change) setContact(x state.Contact) error {
 	c.Target = x.Unit.String()
@@ -43,19 +45,10 @@ func (c *Change) setContact(x state.Contact) error {
 	return nil
 }
 
-// dropContact deletes the contact of a unit, if there is one.
 func (c *Change) dropContact(unit fusion.Number) {
 	if !kv.Has(c, table.Contact.Of(unit)) {
 		return
 	}
 	c.Delete(table.Contact.Of(unit))
 	c.EmitDeleted("contact", unit.String())
-}
-
-// checkHasNumber refuses a unit that doesn't exist, or is only in the address book.
-func (c *Change) checkHasNumber(n fusion.Number) error {
-	if !kv.Has(c, table.Unit.Of(n)) {
-		return refuse.Missing("unit_unknown", "no unit %s", n)
-	}
-	return state.CheckReachable(n)
 }

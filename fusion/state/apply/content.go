@@ -9,28 +9,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-const maxProgress = 64
+// A message or burst of another site arrives before its files. A state.Content stands for such a file while we wait for
+// it, and says which site has it. The octets travel outside the record; the commands here only note the progress.
 
-func awaitOfKey(hash string, id fusion.ID) kv.Key { return table.AwaitOf.Named(hash).ID(id) }
-
-// ContentsOf returns the files that an op names, with their sizes.
-func (m *Machine) ContentsOf(o *op.Op) (map[string]int64, error) {
-	names := make(map[string]int64)
-	r, known := m.ops[o.Type]
-	if !known {
-		return names, nil
-	}
-	files, err := r.files(o)
-	if err != nil {
-		return nil, err
-	}
-	for _, a := range files {
-		names[a.Hash] = a.Size
-	}
-	return names, nil
-}
-
-// AwaitFile records that an object of another site names a file, and asks for the file if it isn't here.
+// AwaitFile records that an object of another site refers to a file, and asks for the file if it isn't here.
 func (c *Change) AwaitFile(x state.Content, id fusion.ID) (here bool) {
 	here = state.FileIsHere(c, x.Hash)
 	if here {
@@ -40,7 +22,7 @@ func (c *Change) AwaitFile(x state.Content, id fusion.ID) (here bool) {
 	c.Set(awaitOfKey(x.Hash, id), kv.Present)
 	old, there := kv.Get[state.Content](c, state.AwaitKey(x.Hash))
 	x.Since = c.At()
-	// Keep asking the same site, unless it has lost the file and another site now names it.
+	// Keep asking the same site, unless it has lost the file and another site now offers it.
 	if there && (!old.Gone || old.From == x.From) {
 		old.Precedence = min(old.Precedence, x.Precedence) // the smaller is the more urgent
 		if old.Name == "" {
@@ -52,14 +34,6 @@ func (c *Change) AwaitFile(x state.Content, id fusion.ID) (here bool) {
 	return false
 }
 
-func (c *Change) saveContent(x state.Content) {
-	of := state.AwaitedBy(c, x.Hash)
-	x.Of = nil // only the event lists the objects; the store has them in table.AwaitOf
-	c.Save(state.AwaitKey(x.Hash), x)
-	x.Of = of
-	c.Emit("content", x.Hash, x)
-}
-
 // AwaitFiles calls AwaitFile for each attachment of another site's message.
 func (c *Change) AwaitFiles(m state.Message, origin fusion.Site) {
 	for _, a := range m.Attachments {
@@ -68,12 +42,20 @@ func (c *Change) AwaitFiles(m state.Message, origin fusion.Site) {
 	}
 }
 
+func (c *Change) saveContent(x state.Content) {
+	of := state.AwaitedBy(c, x.Hash)
+	x.Of = nil // only the event lists the objects; the store has them in table.AwaitOf
+	c.Save(state.AwaitKey(x.Hash), x)
+	x.Of = of
+	c.Emit("content", x.Hash, x)
+}
+
 // contentHere records that a file has arrived, matches its hash, and is on the disks of a majority.
 func (c *Change) contentHere(k state.ContentKey) error {
 	c.Target = k.Hash
 	x, there := kv.Get[state.Content](c, state.AwaitKey(k.Hash))
 	if !there {
-		return nil // nothing names it any more
+		return nil // nothing refers to it any more
 	}
 	if x.Name != "" { // an attachment, not a recording
 		if err := c.StoreFile(state.Attachment{Hash: x.Hash, Name: x.Name, Type: x.Type, Size: x.Size}); err != nil {
@@ -90,6 +72,14 @@ func (c *Change) contentHere(k state.ContentKey) error {
 	return nil
 }
 
+// noteFileCame dates an attachment, which a thin link brings long after its message.
+func (c *Change) noteFileCame(hash string) {
+	if f, there := kv.Get[state.StoredFile](c, table.File.Named(hash)); there {
+		f.Came = c.At()
+		c.Save(table.File.Named(hash), f)
+	}
+}
+
 // arrive completes an object that waited for a file.
 func (c *Change) arrive(hash string, id fusion.ID) {
 	c.Set(table.FileRef.Named(hash).ID(id), kv.Present)
@@ -99,6 +89,8 @@ func (c *Change) arrive(hash string, id fusion.ID) {
 		}
 	}
 }
+
+const maxProgress = 64 // files in one command
 
 // noteProgress records how much of some files has arrived, so that consoles can show it.
 func (c *Change) noteProgress(x state.ContentProgress) error {
@@ -116,8 +108,7 @@ func (c *Change) noteProgress(x state.ContentProgress) error {
 	return nil
 }
 
-// contentGone records that the file's site no longer has it. We don't ask again, unless another site names
-// the file.
+// contentGone records that the file's site no longer has it. We don't ask again, unless another site offers it.
 func (c *Change) contentGone(k state.ContentKey) error {
 	c.Target = k.Hash
 	x, there := kv.Get[state.Content](c, state.AwaitKey(k.Hash))
@@ -145,3 +136,22 @@ func (c *Change) StopAwaiting(hash string, id fusion.ID) {
 	c.Delete(state.AwaitKey(hash))
 	c.EmitDeleted("content", hash)
 }
+
+// ContentsOf returns the hashes of the files that an op refers to, with their sizes.
+func (m *Machine) ContentsOf(o *op.Op) (map[string]int64, error) {
+	names := make(map[string]int64)
+	r, known := m.ops[o.Type]
+	if !known {
+		return names, nil
+	}
+	files, err := r.files(o)
+	if err != nil {
+		return nil, err
+	}
+	for _, a := range files {
+		names[a.Hash] = a.Size
+	}
+	return names, nil
+}
+
+func awaitOfKey(hash string, id fusion.ID) kv.Key { return table.AwaitOf.Named(hash).ID(id) }

@@ -1,28 +1,31 @@
 package apply
 
 import (
+	"strings"
+
+	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// EarlierRules bend today's rules for a command from the log of a release before the previous one.
+// EarlierRules adapt today's rules to a command from the log of a release before the previous one. After an upgrade,
+// such a log may still have commands to apply, which must keep their outcome. Package migrate implements it.
 type EarlierRules interface {
 	Lacks(LaterRule) bool
-	// Renumber returns the revision that the command means by the one that it names.
+	// Renumber translates the revision in the command into today's numbering.
 	Renumber(c *Change, seen, current uint64) uint64
 }
 
-// LaterRule is a rule that would change what an earlier release has acknowledged. A further event does so too, since
-// a revision is the number of an event.
+// LaterRule is a rule that earlier releases lacked, and that would change the outcome of their commands. A rule that
+// only adds an event counts too, since revisions are event numbers.
 type LaterRule int
 
-// The later rules.
 const (
-	PatchesAreLogged LaterRule = iota
-	MarkBeginsExercise
-	NameplateHasEvents
-	LiftingsKeepTheirWords
-	AlertKeepsItsUnit
+	PatchesAreLogged       LaterRule = iota // a patch writes entries into the duty log
+	MarkBeginsExercise                      // setting the site's mark begins or ends an exercise
+	NameplateHasEvents                      // a change of the nameplate emits an event
+	LiftingsKeepTheirWords                  // a warning's lifting says what has ended, and keeps the issuer's text
+	AlertKeepsItsUnit                       // a unit with an open alert can't be deleted
 )
 
 func (c *Change) adoptEarlierRules() {
@@ -44,4 +47,23 @@ func (c *Change) MeantRevision(seen, current uint64) uint64 {
 		return seen
 	}
 	return c.Rules.earlier.Renumber(c, seen, current)
+}
+
+// The "frozen" functions look for our own wording in a text that a site of any release may have written. So that
+// wording must never change.
+
+// FrozenPartnersOrderByText recognises a partner's order that another site has passed on, by "evacuate at once".
+func FrozenPartnersOrderByText(m state.Message) bool {
+	return m.Precedence == fusion.Flash && m.CallsOff.IsZero() && strings.Contains(m.Text, "【撤离令：立即撤离】")
+}
+
+// frozenWithoutDoubt drops the note that a marked alert may be real.
+func frozenWithoutDoubt(text string) string {
+	return strings.ReplaceAll(text, state.MayBeRealNote, "")
+}
+
+// FrozenBareTitle returns a warning's title without the notes that it was lifted or extended.
+func FrozenBareTitle(title string) string {
+	bare, _, _ := strings.Cut(state.FrozenWithoutLifted(title), state.ExtendedMark)
+	return bare
 }

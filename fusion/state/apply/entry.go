@@ -11,7 +11,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// EntrySubject declares the entries of the duty log.
+// EntrySubject declares the entries of the duty log: dispatchers' notes, outages, and changes of patches and incidents.
+// An entry's text never changes; a later entry corrects it.
 func EntrySubject() Subject {
 	return Subject{
 		Commands: Commands{
@@ -34,8 +35,7 @@ func (c *Change) addEntry(e state.Entry) error {
 		return err
 	}
 	e = state.Entry{ID: c.Cmd.ID, Kind: e.Kind, Position: e.Position, Text: e.Text, Incident: e.Incident,
-		Corrects: e.Corrects,
-		Partner:  e.Partner}
+		Corrects: e.Corrects, Partner: e.Partner}
 	c.dropDanglingRefs(&e)
 	if err := c.markCorrected(&e); err != nil {
 		return err
@@ -94,13 +94,14 @@ func (c *Change) SaveEntry(e state.Entry) {
 	c.PutEntry(e)
 }
 
+// PutEntry stores an entry whose time and author the caller has set.
 func (c *Change) PutEntry(e state.Entry) {
 	c.Set(table.EntryTime.At(int64(e.At), e.ID), kv.Present)
 	c.Save(table.Entry.OfID(e.ID), e)
 	c.Emit("entry", e.ID.String(), e)
 }
 
-// logPatch logs that groups were patched or parted: nothing else is left of a patch that has ended.
+// logPatch logs that a patch has joined groups or has ended. The entry is the only trace of an ended patch.
 func (c *Change) logPatch(kind state.EntryKind, p state.Patch) {
 	if !c.Follows(PatchesAreLogged) {
 		return
@@ -143,14 +144,4 @@ func (c *Change) NoteCut(exercise, format string, args ...any) {
 	if !kv.Has(c, table.Entry.OfID(id)) {
 		c.PutEntry(state.Entry{ID: id, Kind: state.NoteEntry, At: c.At(), By: "system", Text: text, Exercise: exercise})
 	}
-}
-
-// FitReaders returns as many of the duty room's readers as a message has room for.
-func (c *Change) FitReaders(readers []fusion.Number, room int) []fusion.Number {
-	if len(readers) <= room {
-		return readers
-	}
-	// "No position is taken. A message for the duty room named only some dispatchers; the others see it at the console."
-	c.NoteCut("", "席位无人值守。发给值班室的消息最多列出 %d 个接收方，其余调度员请在调度台查看。", state.MaxRecipients)
-	return readers[:room]
 }

@@ -9,6 +9,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// Events are stored by number, so that a client can catch up on those that it missed. Change.Emit makes them.
+
 func (c *Change) saveEvent(e state.Event) {
 	s := state.StoredEvent{At: e.At, Type: e.Type, Key: e.Key}
 	if !e.Gone {
@@ -27,7 +29,7 @@ func (m *Machine) DecodeEvent(r kv.Source, k kv.Key, kind string, data []byte) a
 	return decode(r, k, data)
 }
 
-// EventOf declares that an event's object is a T.
+// EventOf decodes an event's object as a T. A Subject lists it for each of its types of event.
 func EventOf[T any](r kv.Source, k kv.Key, data []byte) any {
 	var v T
 	kv.Decode(r, k, data, &v)

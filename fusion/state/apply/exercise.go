@@ -12,7 +12,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// ExerciseSubject declares exercises.
+// ExerciseSubject declares exercises. A site holds at most one at a time. Its name is the "mark" that the site, and
+// whatever belongs to the exercise, carry in their Exercise field. An empty mark means real.
 func ExerciseSubject() Subject {
 	return Subject{
 		Commands: Commands{
@@ -59,8 +60,8 @@ func (c *Change) markSite(site state.Site, exercise string) {
 	c.Emit("site", strconv.Itoa(int(site.Number)), site)
 }
 
-// openExercise stores a new exercise. It is refused during a real response, whose traffic it would mark and hold
-// back.
+// openExercise stores a new exercise. It is refused while a real plan is running, since the exercise would mark that
+// plan's traffic and hold it back.
 func (c *Change) openExercise(b state.ExerciseBeginning) error {
 	if open := state.OpenRuns(c); len(open) > 0 {
 		return refuse.Conflict("response_running", "no exercise begins during a real response: %s", open[0].Name)
@@ -112,7 +113,7 @@ func (c *Change) closeExercise() {
 	}
 }
 
-// followMark begins and ends exercises when the site's mark is set directly. No gateway takes part in those.
+// followMark begins or ends an exercise when a change of the site sets its mark directly. No gateway takes part in it.
 func (c *Change) followMark(before, after string) error {
 	if before == after || !c.Follows(MarkBeginsExercise) {
 		return nil

@@ -7,6 +7,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/refuse"
 )
 
+// An inject is a scripted event of an exercise: a message or an alert that comes at a planned time in a unit's name.
+
 func (c *Change) planInjects(x state.Exercise, list []state.Inject) error {
 	if len(list) > state.MaxInjects {
 		return refuse.Bad("too_many_injects", "a scenario has at most %d events", state.MaxInjects)
@@ -22,8 +24,8 @@ func (c *Change) planInjects(x state.Exercise, list []state.Inject) error {
 	return nil
 }
 
-// playInject makes an inject's message or alert, and notes that in the same command. So it comes once, and never
-// after the exercise.
+// playInject sends an inject's message or alert, or drops it. The same command marks it as played, so it comes only
+// once, and never after the exercise.
 func (c *Change) playInject(ch state.InjectChange) error {
 	x, there := state.CurrentExercise(c)
 	if !there || x.ID != ch.Exercise {

@@ -1,6 +1,7 @@
 package apply
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -10,8 +11,11 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// markAlert leaves a new alert real, since a villager's SOS looks like a player's. It keeps only the mark that a
-// script or an exercise's danger zone has given it. A note says if its sender may be playing.
+// This file decides what belongs to an exercise, and so gets its name as a "mark", and what is real. In doubt, a note
+// in the text asks dispatchers to check. A "denial" is a text from the field that says "this is no exercise".
+
+// markAlert leaves a new alert real, since a villager's SOS looks just like a participant's. Only an alert from the
+// scenario or from an exercise's danger zone keeps its mark. If the sender may be taking part, the text gets a note.
 func (c *Change) markAlert(a *state.Alert) {
 	exercise, goesOn := state.CurrentExercise(c)
 	isOutside := a.IsOutside(exercise) || c.SaidNoExercise(a.Unit) || IsPartnersUnit(c, a.Unit)
@@ -31,8 +35,8 @@ func (c *Change) markAlert(a *state.Alert) {
 	}
 }
 
-// declarePlay gives an alert the mark of the present exercise, and takes it. Other sites that have it see it taken,
-// and a further press raises a real alert.
+// declarePlay is a dispatcher's decision that an alert belongs to the present exercise. It marks the alert and
+// acknowledges it. Other sites see it as taken, and a further press raises a real alert.
 func (c *Change) declarePlay(x state.AlertChange) error {
 	a, err := c.alert(x.ID)
 	switch site := c.Self(); {
@@ -59,6 +63,40 @@ func (c *Change) declarePlay(x state.AlertChange) error {
 	c.relayAlert(a)
 	c.saveAlert(a)
 	return nil
+}
+
+// declareReal replaces an alert that got an exercise's mark by one without it. As a new alert it sounds again,
+// and every site that had the old one learns of it, whatever its release.
+func (c *Change) declareReal(k state.IDKey) error {
+	old, err := c.alert(k.ID)
+	switch {
+	case err != nil:
+		return err
+	case old.State == state.AlertCleared:
+		return refuse.Conflict("alert_over", "the alert has ended")
+	case old.Exercise == "":
+		return nil
+	case old.Unit.Site() != c.Self().Number:
+		return refuse.Conflict("alert_elsewhere", "only site %d knows whether its alert is real", old.Unit.Site())
+	case slices.Contains(scriptedAlerts(c, kv.IDAt(c, state.CurrentExerciseKey())), old.ID):
+		return refuse.Conflict("alert_scripted", "the alert is an event of the exercise's scenario")
+	}
+	c.MadeObject = true
+	c.replaceByRealAlert(old, c.Cmd.ID)
+	return nil
+}
+
+func (c *Change) replaceByRealAlert(old state.Alert, id fusion.ID) {
+	actual := old
+	actual.Exercise, actual.Pressed = "", cmp.Or(old.Pressed, old.Raised)
+	actual.Text = frozenWithoutDoubt(old.Text)
+	if c.hasMarkedDrawings(old.Unit) {
+		actual.Text = state.AddLine(actual.Text, markedDrawingsNote)
+	}
+	c.replaceAlert(old, actual, id)
+	old, _ = kv.Get[state.Alert](c, table.Alert.OfID(old.ID))
+	old.ClearedBy, old.Result = c.Cmd.By, state.MadeReal
+	c.saveAlert(old)
 }
 
 // staysReal reports whether a message that is posted during an exercise gets no mark from it.
@@ -104,11 +142,71 @@ func (c *Change) mayBeReal(m state.Message) bool {
 	return untold || waited || (m.Outside == nil && (m.InDistress() || (m.DutyRoom && m.Sign)))
 }
 
+// WithMayBeRealNote appends the note that asks dispatchers whether a text is real, if it fits.
 func WithMayBeRealNote(text string) string {
 	if len(text)+len(state.MayBeRealNote) > state.MaxText {
 		return text
 	}
 	return text + state.MayBeRealNote
+}
+
+// markOfOrder returns the mark of a new roll-call or order.
+func (c *Change) markOfOrder() string {
+	return c.Self().Exercise
+}
+
+// markOfIncident returns the mark of a new incident. One that is opened from a real message, alert, call or order is
+// real during an exercise too.
+func (c *Change) markOfIncident(o state.IncidentOpening) string {
+	present := c.Self().Exercise
+	if present == "" {
+		return present
+	}
+	id, _ := fusion.ParseID(o.Key)
+	var actual bool
+	switch o.Kind {
+	case state.MessageItem:
+		m, there := kv.Get[state.Message](c, table.Message.OfID(id))
+		actual = there && m.Exercise == ""
+	case state.AlertItem:
+		a, there := kv.Get[state.Alert](c, table.Alert.OfID(id))
+		actual = there && a.Exercise == ""
+	case state.CallItem:
+		r, there := kv.Get[state.CallRecord](c, table.Call.OfID(id))
+		actual = o.RealCall || (there && r.Exercise == "")
+	case state.OrderItem:
+		r, there := state.FindRollCall(c, id)
+		actual = there && r.Exercise == ""
+	}
+	if actual {
+		return ""
+	}
+	return present
+}
+
+// markOfEntry returns the mark of a new entry of the duty log. Failures are always real, and an incident's
+// entries are as real as the incident, whenever they are written.
+func (c *Change) markOfEntry(e state.Entry) string {
+	if e.Outage() {
+		return ""
+	}
+	if x, there := kv.Get[state.Incident](c, table.Incident.OfID(e.Incident)); there {
+		return x.Exercise
+	}
+	return c.Self().Exercise
+}
+
+// InRealDanger reports whether a unit has an open alert without a mark during an exercise. Its messages and reports
+// are real then, and so are the answers to it.
+func (c *Change) InRealDanger(unit fusion.Number) bool {
+	return c.Self().Exercise != "" && c.HasRealAlert(unit)
+}
+
+// HasRealAlert reports whether a unit has an open alert without an exercise's mark.
+func (c *Change) HasRealAlert(unit fusion.Number) bool {
+	return slices.ContainsFunc(state.OpenAlerts(c), func(a state.Alert) bool {
+		return a.Exercise == "" && a.Unit == unit
+	})
 }
 
 // denialKey holds the ID of the last exercise in which a unit wrote a denial. Denials share the table of
@@ -185,7 +283,8 @@ func (c *Change) inEndedExercise(at state.Millis) (within bool) {
 	return within
 }
 
-// markedDrawingsNote stands in an alert that has turned out to be real. Only people can tell which drawings are too.
+// markedDrawingsNote is added to a real alert whose sender has marked drawings. It says that those will be deleted with
+// the exercise, and asks whether they are real.
 const markedDrawingsNote = "（此人此前的标绘或后送请求标为演练，随演练结束删除，请核实是否真实）"
 
 func (c *Change) hasMarkedDrawings(unit fusion.Number) bool {

@@ -10,7 +10,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// RecordSubject declares the record's own upkeep.
+// RecordSubject declares the commands that concern the record as a whole. The main one is Expire: it goes through the
+// Expiry of each subject, which ends lifetimes and deletes what is older than the site keeps.
 func RecordSubject() Subject {
 	return Subject{
 		Commands: Commands{
@@ -28,10 +29,28 @@ func RecordSubject() Subject {
 	}
 }
 
-// Limits of one Expire command.
+// expire ends lifetimes and deletes what retention no longer keeps, up to its limits. The next Expire does
+// the rest.
+func (c *Change) expire(x state.ExpireChange) error {
+	x.Jumps = c.Cmd.Jumps
+	limit := MaxExpire
+	if x.Limit > 0 {
+		limit = min(limit, x.Limit)
+	}
+	for _, step := range c.Rules.expiries {
+		if limit <= 0 || !c.Roomy() {
+			break
+		}
+		if err := step.Run(c, x, &limit); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 const (
-	MaxExpire = 2000                      // objects
-	fileGrace = state.Millis(24 * 3600e3) // how long a stored file is kept that no object names
+	MaxExpire = 2000                      // objects that one Expire command may delete or end
+	fileGrace = state.Millis(24 * 3600e3) // how long a stored file is kept if no object refers to it
 )
 
 // Expiry is one subject's part of an Expire command.
@@ -64,26 +83,7 @@ func RecordingAge(x state.ExpireChange) state.Millis  { return x.Recordings }
 func auditAge(x state.ExpireChange) state.Millis      { return x.Audit }
 func fileAge(x state.ExpireChange) state.Millis       { return x.Now - fileGrace }
 
-// expire ends lifetimes and deletes what retention no longer keeps, up to its limits. The next Expire does
-// the rest.
-func (c *Change) expire(x state.ExpireChange) error {
-	x.Jumps = c.Cmd.Jumps
-	limit := MaxExpire
-	if x.Limit > 0 {
-		limit = min(limit, x.Limit)
-	}
-	for _, step := range c.Rules.expiries {
-		if limit <= 0 || !c.Roomy() {
-			break
-		}
-		if err := step.Run(c, x, &limit); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// countOldSent counts the ledger's lines that are due.
+// countOldSent counts the ledger's entries of sent ops that are due for deletion.
 func countOldSent(r kv.Source, x state.ExpireChange, limit int) (n int) {
 	for _, k := range kv.Keys(r, table.Peer.Key(), kv.NoLimit) {
 		n += ledger.CountOldSent(r, k.LastSite(), int64(x.Messages), limit-n)

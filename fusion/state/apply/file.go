@@ -11,7 +11,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// FileSubject declares stored files, and those that are still to come from other sites.
+// FileSubject declares stored files, and those still to come from other sites (content.go). The record has only a
+// file's hash and description. Retention deletes a file that no object refers to, after a grace period (fileGrace).
 func FileSubject() Subject {
 	return Subject{
 		Commands: Commands{
@@ -32,14 +33,62 @@ func FileSubject() Subject {
 	}
 }
 
-// fileHolder is a kind of object that names files.
+// StoreFile records that a file is on disk, and starts its grace period anew. That counts from the site's latest stamp,
+// not from the command's time: a command from an outbox may come late, just before the message that needs the file.
+func (c *Change) StoreFile(a state.Attachment) error {
+	c.Target = a.Hash
+	if err := c.CheckAttachment(a); err != nil {
+		return err
+	}
+	k := table.File.Named(a.Hash)
+	old, there := kv.Get[state.StoredFile](c, k)
+	if there {
+		c.Delete(fileTimeKey(old))
+	}
+	f := state.StoredFile{Attachment: a, At: max(c.At(), state.Millis(c.Counters.HLC>>state.HLCCounterBits)), Came: old.Came}
+	c.Set(fileTimeKey(f), kv.Present)
+	c.Save(k, f)
+	return nil
+}
+
+func fileTimeKey(f state.StoredFile) kv.Key {
+	return table.FileTime.Key().Time(int64(f.At)).Text(f.Hash)
+}
+
+// WatchFile makes retention check a stored file again, because an object that referred to it is being deleted.
+func (c *Change) WatchFile(hash string) {
+	f, there := kv.Get[state.StoredFile](c, table.File.Named(hash))
+	if !there {
+		return
+	}
+	c.Set(fileTimeKey(f), kv.Present)
+}
+
+// retainFiles deletes the files without references whose grace period is over. The others aren't checked again until
+// WatchFile is called.
+func (c *Change) retainFiles(until state.Millis, limit *int) {
+	const hashOffset = 1 + 8 // in a fileTimeKey, after the table and the time
+	c.EachUntil(table.FileTime, int64(until-1), limit, nil, func(k kv.Key) {
+		hash := string(k[hashOffset:])
+		c.Delete(k)
+		if !kv.Any(c, table.FileRef.Named(hash)) {
+			c.Delete(table.File.Named(hash))
+		}
+	})
+}
+
+func filesBefore(r kv.Source, until state.Millis, limit int) []kv.Key {
+	return kv.Until(r, table.FileTime, int64(until-1), limit, nil)
+}
+
+// fileHolder is a kind of object that refers to files. Holds implements it.
 type fileHolder interface {
 	filesIn(object any) ([]string, state.FileWorth)
 	worthOf(r kv.Source, id fusion.ID) (w state.FileWorth, there bool)
 	arrive(c *Change, id fusion.ID) (there bool)
 }
 
-// Holds declares that objects of type T name files.
+// Holds declares that objects of type T refer to files.
 type Holds[T any] struct {
 	Key   func(fusion.ID) kv.Key
 	Files func(T) ([]string, state.FileWorth)
@@ -70,7 +119,7 @@ func HashesOf(files []state.Attachment) (hashes []string) {
 	return hashes
 }
 
-// FilesOf lists the files that a command names, each once. They must be on the disks of a majority before the
+// FilesOf lists the files that a command refers to, each once. They must be on the disks of a majority before the
 // command is proposed.
 func (m *Machine) FilesOf(cmd command.Command) ([]string, error) {
 	inner, err := commandsIn(cmd)
@@ -91,7 +140,7 @@ func (m *Machine) FilesOf(cmd command.Command) ([]string, error) {
 	return names, err
 }
 
-// FilesIn lists the files that the object of an event names, and how valuable it makes them.
+// FilesIn lists the files that an event's object refers to, and how important it is to keep them.
 func (m *Machine) FilesIn(e state.Event) ([]string, state.FileWorth) {
 	for _, h := range m.holders {
 		if names, w := h.filesIn(e.Data); len(names) > 0 {
@@ -109,53 +158,4 @@ func (m *Machine) WorthOf(r kv.Source, id fusion.ID) (state.FileWorth, bool) {
 		}
 	}
 	return state.FileWorth{}, false
-}
-
-// StoreFile records that a file's content is synced. If it is stored again, its grace period starts again.
-// That period counts from the latest stamp: a command that was held in an outbox may come late, with the
-// message that names the file right behind it.
-func (c *Change) StoreFile(a state.Attachment) error {
-	c.Target = a.Hash
-	if err := c.CheckAttachment(a); err != nil {
-		return err
-	}
-	k := table.File.Named(a.Hash)
-	old, there := kv.Get[state.StoredFile](c, k)
-	if there {
-		c.Delete(fileTimeKey(old))
-	}
-	f := state.StoredFile{Attachment: a, At: max(c.At(), state.Millis(c.Counters.HLC>>state.HLCCounterBits)), Came: old.Came}
-	c.Set(fileTimeKey(f), kv.Present)
-	c.Save(k, f)
-	return nil
-}
-
-func fileTimeKey(f state.StoredFile) kv.Key {
-	return table.FileTime.Key().Time(int64(f.At)).Text(f.Hash)
-}
-
-// WatchFile makes retention check a stored file again, because an object that named it is being deleted.
-func (c *Change) WatchFile(hash string) {
-	f, there := kv.Get[state.StoredFile](c, table.File.Named(hash))
-	if !there {
-		return
-	}
-	c.Set(fileTimeKey(f), kv.Present)
-}
-
-// retainFiles deletes stored files that no object has named in time. A file with references isn't watched any
-// more, until one of them is deleted (WatchFile).
-func (c *Change) retainFiles(until state.Millis, limit *int) {
-	const hashOffset = 1 + 8 // in a fileTimeKey, after the table and the time
-	c.EachUntil(table.FileTime, int64(until-1), limit, nil, func(k kv.Key) {
-		hash := string(k[hashOffset:])
-		c.Delete(k)
-		if !kv.Any(c, table.FileRef.Named(hash)) {
-			c.Delete(table.File.Named(hash))
-		}
-	})
-}
-
-func filesBefore(r kv.Source, until state.Millis, limit int) []kv.Key {
-	return kv.Until(r, table.FileTime, int64(until-1), limit, nil)
 }

@@ -14,7 +14,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// FixSubject declares where units are.
+// FixSubject declares fixes: each unit's last known location. Other sites get a fix in batches from the feed
+// (fix_feed.go), or as an op if no batch reaches them.
 func FixSubject() Subject {
 	return Subject{
 		Commands: Commands{
@@ -127,7 +128,7 @@ func (c *Change) takeFix(x fixOp, o *op.Op, _ uint64) error {
 	return nil
 }
 
-// DropFix deletes the location of a deleted unit.
+// DropFix deletes a unit's location.
 func (c *Change) DropFix(unit fusion.Number) {
 	if !kv.Has(c, table.Fix.Of(unit)) {
 		return

@@ -11,14 +11,12 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-const (
-	// feedLife is how long a fix is passed on.
-	feedLife = state.Millis(24 * 3600e3)
-)
+// The feed holds each unit's latest fix that other sites may need, numbered in order of arrival. Nodes send it to their
+// neighbours in batches, outside the ledger. A fix's "audience" is the set of sites that may show it.
 
-func feedSerialKey() kv.Key { return table.FixRelay.Named("n") } // the last serial
+const feedLife = state.Millis(24 * 3600e3) // how long a fix stays in the feed
 
-// feedOwnFix passes on a fix for which this site speaks.
+// feedOwnFix feeds a fix that this site will sign: that of our own unit, or one that came as an op from below.
 func (c *Change) feedOwnFix(f state.Fix, sites []fusion.Site) {
 	if x, shared := c.ownSharedFix(f, sites); shared {
 		c.feedFix(x)
@@ -51,13 +49,16 @@ func (c *Change) feedFix(x state.SharedFix) {
 	c.Save(table.FixFeed.Seq(serial), state.FeedEntry{Serial: serial, Unit: unit, Urgent: x.Urgent, Came: c.At()})
 }
 
+func feedSerialKey() kv.Key { return table.FixRelay.Named("n") } // the last serial
+
 func (c *Change) dropFromFeed(unit fusion.Number) {
 	if old, there := kv.Get[state.FedFix](c, state.FedFixKey(unit)); there {
 		c.Delete(state.FedFixKey(unit), table.FixFeed.Seq(old.Serial))
 	}
 }
 
-// trimFeed gives the fixes another day while we are cut off from the root, since the sites above may lack them.
+// trimFeed drops old fixes. While no fast route leads to the root they get another day, since sites above may lack
+// them.
 func (c *Change) trimFeed(now state.Millis, limit *int) {
 	cutOff := !state.RoutesOf(c).Fast.Has(state.TreeOf(c).Root.Site)
 	for _, unit := range staleFeed(c, now, *limit) {
@@ -84,7 +85,7 @@ func staleFeed(r kv.Source, now state.Millis, limit int) (units []fusion.Number)
 	return units
 }
 
-// takeFixNews skips a bad fix, so that it doesn't hold up the others.
+// takeFixNews stores the fixes that a node has received in batches. It skips a bad one, and keeps the others.
 func (c *Change) takeFixNews(x state.FixNews) error {
 	if len(x.Fixes) > state.MaxFixes {
 		return refuse.Bad("bad_payload", "more than %d locations at once", state.MaxFixes)
@@ -113,8 +114,8 @@ func (c *Change) takeFixNews(x state.FixNews) error {
 	return nil
 }
 
-// beyondFeed returns those of some sites that get fixes as ops: the neighbours that no batch reaches. While a
-// unit calls for help, so do such sites further above.
+// beyondFeed picks from sites those that need a fix as an op: the neighbours that no batch reaches, and, while the unit
+// has an open alert, such sites further above too.
 func (c *Change) beyondFeed(unit fusion.Number, sites []fusion.Site) []fusion.Site {
 	routes, framed, far := state.RoutesOf(c), state.FramedSites(c), state.FarSites(c)
 	linked := state.LinksOf(c, c.Self().Number).Fast
@@ -151,7 +152,7 @@ func (c *Change) renewFixesFor(group fusion.Number, before, now []fusion.Site) {
 	}
 }
 
-// renewFixes does one command's share of the renewal.
+// renewFixes feeds our next few fixes again, until all are done.
 func (c *Change) renewFixes() {
 	x, self := state.RenewalOf(c, state.TreeOf(c)), c.Self().Number
 	if x.Done {

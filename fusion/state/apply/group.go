@@ -13,7 +13,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// GroupSubject declares groups, their members and patches.
+// GroupSubject declares groups, their members, and patches, which join several groups so that they share one floor.
+// This file changes them at one site; the files group_*.go and member_*.go keep other sites in step.
 func GroupSubject() Subject {
 	return Subject{
 		Commands: Commands{
@@ -66,6 +67,7 @@ func GroupSubject() Subject {
 	}
 }
 
+// SetGroup makes or changes a group.
 func (c *Change) SetGroup(g state.Group) error {
 	c.Target = g.Number.String()
 	if err := CheckNumberFor(c, g.Number, "group"); err != nil {
@@ -142,7 +144,7 @@ func (c *Change) dropGroup(n fusion.Number) {
 		return
 	}
 	c.cancelSweep(n)
-	c.forgetMemberSets(n) // the additions and removals of members that sites have exchanged
+	c.forgetMemberSets(n) // what sites have told one another of its members
 	c.noteEndOfGroup(n)
 	for _, m := range kv.List[state.Member](c, table.Member.Of(n)) {
 		c.dropMember(m.Group, m.Unit)
@@ -305,18 +307,6 @@ func (c *Change) dropPatch(p state.Patch) {
 	c.EmitDeleted("patch", p.ID.String())
 }
 
-// dropExpiredGroups deletes temporary groups that have ended, and counts limit down. A group is left for a
-// later command if this one may not write enough records for all its members.
-func (c *Change) dropExpiredGroups(now state.Moment, limit *int) {
-	for _, g := range kv.List[state.Group](c, table.Group.Key()) {
-		if isOver(c, g, now) && *limit != 0 && c.hasRoomForEndOf(g.Number) {
-			c.LeavePatch(g.Number)
-			c.dropGroup(g.Number)
-			*limit--
-		}
-	}
-}
-
 // LeavePatch removes a group from its patch. A patch with one group left ends.
 func (c *Change) LeavePatch(n fusion.Number) {
 	id := kv.IDAt(c, table.PatchOf.Of(n))
@@ -332,14 +322,4 @@ func (c *Change) LeavePatch(n fusion.Number) {
 	c.Delete(table.PatchOf.Of(n))
 	c.Save(table.Patch.OfID(p.ID), p)
 	c.Emit("patch", p.ID.String(), p)
-}
-
-func expiredGroups(r kv.Source, now state.Moment, _ int) []state.Group {
-	return slices.DeleteFunc(kv.List[state.Group](r, table.Group.Key()), func(g state.Group) bool {
-		return !isOver(r, g, now)
-	})
-}
-
-func isOver(r kv.Source, g state.Group, now state.Moment) bool {
-	return (g.Kind == state.TemporaryGroup && endOfGroup(r, g, now) <= now.At) || state.IsEnding(r, g.Number)
 }

@@ -13,7 +13,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// GroupEditSubject declares edits of another site's groups.
+// Only a group's home site changes it; other sites keep a copy. An edit of such a copy is an "overlay" (state.Overlay):
+// it applies at that site at once, and goes to the home site as a request, which is accepted or refused there.
+
+// GroupEditSubject declares overlays, requests and their answers.
 func GroupEditSubject() Subject {
 	return Subject{
 		Commands: Commands{
@@ -42,29 +45,6 @@ type answerOp struct {
 	Group    fusion.Number `cbor:"2,keyasint"`
 	Accepted bool          `cbor:"3,keyasint,omitempty"`
 	Note     string        `cbor:"4,keyasint,omitempty"`
-}
-
-func requestKey(group fusion.Number, s fusion.Site) kv.Key {
-	return table.Edit.Named(table.EditRequestTag).Number(group).Site(s)
-}
-
-func groupPayload(g state.Group) state.GroupOp {
-	return state.GroupOp{Number: g.Number, Name: g.Name, Kind: g.Kind, Priority: g.Priority, Precedence: g.Precedence,
-		TalkLimit: g.TalkLimit,
-		Ends:      g.Ends, Open: g.Open}
-}
-
-func groupFields(x state.GroupOp) state.Group {
-	return state.Group{Number: x.Number, Name: x.Name, Kind: x.Kind, Priority: x.Priority, Precedence: x.Precedence,
-		TalkLimit: x.TalkLimit,
-		Ends:      x.Ends, Open: x.Open}
-}
-
-// sameGroup reports whether two definitions are equal, except for what each site sets itself.
-func sameGroup(a, b state.Group) bool {
-	a.Revision, b.Revision = 0, 0
-	a.DispatchersAssign, a.Alert = b.DispatchersAssign, b.Alert
-	return a == b
 }
 
 // editCopy turns a change of another site's group into an overlay, and asks the home site for it. If the
@@ -105,6 +85,13 @@ func (c *Change) sendEdit(o state.Overlay, withdrawn bool) {
 
 // saveCopy stores the definition of another site's group that applies here.
 func (c *Change) saveCopy(g state.Group) { c.storeCopy(c.keepAssignment(g)) }
+
+// keepAssignment completes a definition from another site with the fields that each site sets itself.
+func (c *Change) keepAssignment(g state.Group) state.Group {
+	old, _ := kv.Get[state.Group](c, table.Group.Of(g.Number))
+	g.DispatchersAssign, g.Alert = old.DispatchersAssign, old.Alert
+	return g
+}
 
 func (c *Change) storeCopy(g state.Group) {
 	g.Revision = c.NextSeq()
@@ -201,7 +188,6 @@ func (c *Change) answerRequest(a state.RequestAnswer) error {
 	return nil
 }
 
-// adoptEdit adopts a requested definition for one of our groups.
 func (c *Change) adoptEdit(g state.Group) error {
 	if !kv.Has(c, table.Group.Of(g.Number)) {
 		return refuse.Missing("group_unknown", "no group %s", g.Number)
@@ -216,7 +202,7 @@ func (c *Change) adoptEdit(g state.Group) error {
 	return nil
 }
 
-// TakeAnswer ends an overlay. From now on the home site's definition applies; until that arrives, an accepted
+// takeAnswer ends an overlay. From now on the home site's definition applies; until that arrives, an accepted
 // edit stays in place.
 func (c *Change) takeAnswer(x answerOp, o *op.Op, _ uint64) error {
 	if x.Group.Site() != o.Origin {
@@ -278,4 +264,25 @@ func (c *Change) dropRequests(group fusion.Number, sites []fusion.Site) {
 			c.EmitDeleted("request", group.String()+"/"+state.SiteName(r.Site))
 		}
 	}
+}
+
+func requestKey(group fusion.Number, s fusion.Site) kv.Key {
+	return table.Edit.Named(table.EditRequestTag).Number(group).Site(s)
+}
+
+func groupPayload(g state.Group) state.GroupOp {
+	return state.GroupOp{Number: g.Number, Name: g.Name, Kind: g.Kind, Priority: g.Priority, Precedence: g.Precedence,
+		TalkLimit: g.TalkLimit, Ends: g.Ends, Open: g.Open}
+}
+
+func groupFields(x state.GroupOp) state.Group {
+	return state.Group{Number: x.Number, Name: x.Name, Kind: x.Kind, Priority: x.Priority, Precedence: x.Precedence,
+		TalkLimit: x.TalkLimit, Ends: x.Ends, Open: x.Open}
+}
+
+// sameGroup reports whether two definitions are equal, except for what each site sets itself.
+func sameGroup(a, b state.Group) bool {
+	a.Revision, b.Revision = 0, 0
+	a.DispatchersAssign, a.Alert = b.DispatchersAssign, b.Alert
+	return a == b
 }

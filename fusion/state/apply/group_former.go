@@ -10,7 +10,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// urgentMessages is the range of a group's urgent messages. A later group with the same number has its own.
+// A member who leaves a group soon after an urgent message still counts as its recipient. Otherwise the message would
+// show as delivered to all. This file keeps those former members (state.FormerMember) as long as the message.
+
+// urgentMessages spans a group's urgent messages, from the first to the last. It is deleted with the group.
 type urgentMessages struct {
 	FirstSeq uint64       `cbor:"1,keyasint"`
 	LastSeq  uint64       `cbor:"2,keyasint"`

@@ -10,14 +10,16 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// One command can't write a record for every member of a large group. Later commands sweep through them in parts.
-const sweptAtOnce = 500
+// One command can't write a record for every member of a large group. So such work is stored as a "sweep"
+// (state.MemberSweep), and later commands go through the members in parts.
+
+const sweptAtOnce = 500 // members in one part
 
 func (c *Change) isLarge(group fusion.Number) bool {
 	return len(c.unitsOf(group, 0, state.MaxMembersAtOnce+1)) > state.MaxMembersAtOnce
 }
 
-// unitsOf lists a group's members in order, together with the units that only have a MemberSet.
+// unitsOf lists a group's members in order, and the units whose membership is only pending or removed (MemberSet).
 func (c *Change) unitsOf(group, from fusion.Number, limit int) (units []fusion.Number) {
 	for _, prefix := range []kv.Key{table.Member.Of(group), state.MemberSetsKey(group)} {
 		before := len(units)
@@ -57,6 +59,7 @@ func (c *Change) continueSweep() {
 	}
 }
 
+// sweep does the next part of a group's sweep, or finishes it.
 func (c *Change) sweep(group fusion.Number, x state.MemberSweep) {
 	units := c.unitsOf(group, x.Next, sweptAtOnce)
 	sharers := tree.SetOf(c.Sharers(group)...)
@@ -98,7 +101,7 @@ func (c *Change) endInParts(group fusion.Number) bool {
 		x = state.MemberSweep{Ending: true}
 	}
 	units := c.unitsOf(group, x.Next, sweptAtOnce)
-	// A former member is noted only while the command is roomy.
+	// Stop while there is room, or dropMember would skip noting former members.
 	for i := 0; i < len(units) && c.Roomy(); i++ {
 		if kv.Has(c, state.MemberKey(group, units[i])) {
 			c.dropMember(group, units[i])

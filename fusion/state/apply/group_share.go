@@ -12,6 +12,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// A group's home site may share it with other sites, its "sharers". They get its definition, members and messages.
+
 // ShareGroup sets the sites that share one of our groups.
 func (c *Change) ShareGroup(g state.GroupSharing) error {
 	c.Target = g.Group.String()
@@ -144,7 +146,7 @@ func (c *Change) SharedWith(group fusion.Number, s fusion.Site) bool {
 	return state.SharedBy(c, group, s)
 }
 
-// groupRefs returns what a group's definition brings: the group, and that each of its sites shares it.
+// groupRefs lists what waiting ops may go on after a group's definition: the group, and each site's share in it.
 func groupRefs(o *op.Op) []string {
 	x, _ := state.OpPayload[state.GroupOp](o) // it was read when the op was applied
 	refs := []string{GroupRef(x.Number)}
@@ -172,8 +174,8 @@ func (c *Change) noteCutSharers(group fusion.Number) bool {
 	return sites != before
 }
 
-// noteEmptied is called when a member leaves. A cut takes a site's people out of its groups, and somebody has to put
-// them back. Until then an order mustn't count as confirmed without them.
+// noteEmptied is called when a member leaves, and notes it if the member's site was once cut out of the tree. That
+// removes a site's people from groups, and an order mustn't count as confirmed until somebody has put them back.
 func (c *Change) noteEmptied(group, unit fusion.Number) {
 	s := unit.Site()
 	if s == c.Self().Number {

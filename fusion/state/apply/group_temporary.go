@@ -10,23 +10,51 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// keepGroupName remembers the name of a group that is about to go, since messages to it may still be on their way.
-func (c *Change) keepGroupName(n fusion.Number) {
-	if g, there := kv.Get[state.Group](c, table.Group.Of(n)); there {
-		c.Save(table.EndedGroup.Of(n), g.Name)
+// A temporary group ends by itself at a set time, unless an order keeps it longer.
+
+// dropExpiredGroups deletes the temporary groups whose time is over, and goes on deleting large ones. A group is left
+// for a later command if this one may not write enough records for all its members.
+func (c *Change) dropExpiredGroups(now state.Moment, limit *int) {
+	for _, g := range kv.List[state.Group](c, table.Group.Key()) {
+		if isOver(c, g, now) && *limit != 0 && c.hasRoomForEndOf(g.Number) {
+			c.LeavePatch(g.Number)
+			c.dropGroup(g.Number)
+			*limit--
+		}
 	}
 }
 
-// endedGroupName returns the name of a group that has ended, and "" for any other number.
-func (c *Change) endedGroupName(n fusion.Number) string {
-	if g, there := kv.Get[state.Group](c, table.Group.Of(n)); there && c.hasEnded(g) {
-		return g.Name
-	}
-	return state.FormerNameOf(c, n)
+func expiredGroups(r kv.Source, now state.Moment, _ int) []state.Group {
+	return slices.DeleteFunc(kv.List[state.Group](r, table.Group.Key()), func(g state.Group) bool {
+		return !isOver(r, g, now)
+	})
+}
+
+func isOver(r kv.Source, g state.Group, now state.Moment) bool {
+	return (g.Kind == state.TemporaryGroup && endOfGroup(r, g, now) <= now.At) || state.IsEnding(r, g.Number)
 }
 
 func (c *Change) hasEnded(g state.Group) bool {
 	return g.Kind == state.TemporaryGroup && g.Ends != 0 && endOfGroup(c, g, c.Moment()) <= c.At()
+}
+
+// endOfGroup returns when a temporary group ends by this site's clock. Its home site also tells of its end.
+func endOfGroup(r kv.Source, g state.Group, now state.Moment) state.Millis {
+	if g.Ends == 0 {
+		return 0
+	}
+	copied, _ := kv.Get[CopyOf](r, table.Copy.Of(g.Number))
+	const longest = 7 * 24 * 3600e3 // ms
+	return state.Millis(now.Jumps.End(int64(g.Ends+copied.Late), longest))
+}
+
+// noteLateGroup lets another site's temporary group last as long here as it had left when it was sent.
+func (c *Change) noteLateGroup(g state.Group, sent state.Millis) {
+	if late := c.cameAfter(sent) - sent; g.Kind == state.TemporaryGroup && late > state.MaxClockAhead {
+		copied, _ := kv.Get[CopyOf](c, table.Copy.Of(g.Number))
+		copied.Late = late
+		c.Save(table.Copy.Of(g.Number), copied)
+	}
 }
 
 // keepGroupAfterOrder is twice the time for which an order is open.
@@ -50,7 +78,23 @@ func (c *Change) prolongGroupsOf(r state.RollCall) {
 	}
 }
 
-// opensStandInGroup reports whether a batch does nothing but open a temporary group under such a number.
+// keepGroupName remembers the name of a group that is about to go, since messages to it may still be on their way.
+func (c *Change) keepGroupName(n fusion.Number) {
+	if g, there := kv.Get[state.Group](c, table.Group.Of(n)); there {
+		c.Save(table.EndedGroup.Of(n), g.Name)
+	}
+}
+
+// endedGroupName returns the name of a group that has ended, and "" for any other number.
+func (c *Change) endedGroupName(n fusion.Number) string {
+	if g, there := kv.Get[state.Group](c, table.Group.Of(n)); there && c.hasEnded(g) {
+		return g.Name
+	}
+	return state.FormerNameOf(c, n)
+}
+
+// opensStandInGroup reports whether a batch only opens and fills a temporary group under one of the numbers that are
+// reserved for nodes without a quorum (state.FirstStandIn).
 func opensStandInGroup(batch []command.Command) bool {
 	g, err := Payload[state.Group](batch[0])
 	isNew := batch[0].Type == command.GroupSet && err == nil && g.Revision == 0

@@ -14,8 +14,11 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// sendWideGroup sends a definition. A neighbour outside the tree can't read so long a list, and gets the sites that
-// it has most likely enrolled.
+// A group may be shared with whole subtrees, and its sharers then follow each change of the tree. It is "wide" if it
+// has too many sites to list in an op. An "orphan" is a site that has lost its place in the tree, and is expected back.
+
+// sendWideGroup sends a wide group's definition. Members of the tree get its sites as a set. A neighbour outside the
+// tree can read only a short list, and gets the sites that it most likely knows.
 func (c *Change) sendWideGroup(x state.GroupOp, to []fusion.Site) {
 	all, members := tree.SetOf(x.Sites...), state.TreeOf(c).Members.Or(c.FarOrphans())
 	for s := range tree.SetOf(to...).Minus(members).All() {
@@ -28,8 +31,8 @@ func (c *Change) sendWideGroup(x state.GroupOp, to []fusion.Site) {
 	c.sendGroupOp(c.OpID(GroupRef(x.Number)), x, tree.SetOf(to...).And(members).List())
 }
 
-// olderFarSites lists the sites of the tree that nothing of ours reaches before their upgrade. Others mustn't take them
-// for sharers of our groups, or a neighbour would send them messages that they acknowledge and can't show.
+// olderFarSites lists the sites of the tree that our ops can't reach until they are upgraded. They must not appear as
+// sharers of our groups, or their neighbours would send them messages that they acknowledge but can't show.
 func (c *Change) olderFarSites() []fusion.Site {
 	t := state.TreeOf(c)
 	older := t.Listed.Minus(t.Members).Minus(c.FarOrphans()) // a new parent lists a site before it has its roll
@@ -73,7 +76,7 @@ func (c *Change) keepSubtrees(g state.GroupSharing) error {
 	return nil
 }
 
-// welcome follows a change of the tree. The sites that have joined may have missed anything.
+// welcome is called after a change of the tree. It sends the sites that have joined all that they may have missed.
 func (c *Change) welcome(joined tree.Set) {
 	rekeyed := tree.SetOf(slices.Collect(maps.Keys(c.replacedSites()))...)
 	c.unblockSites(state.MemberRef, state.TreeOf(c).Listed)

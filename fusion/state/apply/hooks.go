@@ -7,8 +7,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// Hooks are the moments of a command at which other subjects have work of their own. They run in the order of the
-// rulebook's subjects.
+// Hooks let a subject add its work to another subject's commands, which needn't know it. Each field is one moment, such
+// as "a group has ended". A subject registers a function with Do, and those run in the order of the rulebook.
 type Hooks struct {
 	MessagePosting hook[*state.Message] // one of ours is checked, and may still be changed
 	MessageComing  hook[*state.Message] // the same for another site's
@@ -20,7 +20,7 @@ type Hooks struct {
 
 	AlertEnded      hook[state.Alert]
 	OrderCalledOff  pair[state.RollCall, string] // with the call-off's text
-	CallOffGoesOn   hook[state.RollCall]         // again and again, until a command has room for all
+	CallOffGoesOn   hook[state.RollCall]         // repeated in later commands until all is done
 	IncidentChanged pair[state.Incident, uint8]  // with its level before
 	// ForgetIncident deletes what belongs to an old incident, and reports whether all is gone.
 	ForgetIncident func(*Change, fusion.ID) bool
@@ -73,6 +73,7 @@ type Hooks struct {
 	Rerouting, Voiding, Asking, Idle step
 }
 
+// A hook is a list of functions. These types differ in the number of arguments, and in whether they may refuse.
 type (
 	step                []func(*Change)
 	hook[A any]         []func(*Change, A)

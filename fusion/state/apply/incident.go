@@ -11,7 +11,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// IncidentSubject declares incidents, and what is filed under them.
+// IncidentSubject declares incidents. An incident is a case that the duty room works on. It only refers to its
+// messages, alerts, calls and other items (incident_item.go), and each change of it is written to the duty log.
 func IncidentSubject() Subject {
 	return Subject{
 		Commands: Commands{
@@ -41,6 +42,7 @@ func IncidentSubject() Subject {
 	}
 }
 
+// OpenIncident makes an incident. If it is opened from an item, it begins at that item's time, and the item is filed.
 func (c *Change) OpenIncident(o state.IncidentOpening) error {
 	c.Target = c.Cmd.ID.String()
 	x := state.Incident{ID: c.Cmd.ID, By: c.Cmd.By, Position: o.Position, Opened: c.At(), Began: c.At(),
@@ -56,8 +58,7 @@ func (c *Change) OpenIncident(o state.IncidentOpening) error {
 		c.Set(k, kv.Present)
 	}
 	first := state.IncidentChange{ID: x.ID, Title: strings.TrimSpace(o.Title), Place: strings.TrimSpace(o.Place),
-		Level: o.Level,
-		State: state.IncidentOpen, Position: o.Position}
+		Level: o.Level, State: state.IncidentOpen, Position: o.Position}
 	if err := state.CheckName("incident's title", first.Title); err != nil {
 		return err
 	}
@@ -67,6 +68,7 @@ func (c *Change) OpenIncident(o state.IncidentOpening) error {
 	return c.fileItem(state.IncidentItem{Incident: x.ID, Kind: o.Kind, Key: o.Key, Position: o.Position})
 }
 
+// SetIncident edits, closes or reopens an incident.
 func (c *Change) SetIncident(ch state.IncidentChange) error {
 	x, err := c.Incident(ch.ID)
 	if err != nil {
@@ -150,6 +152,7 @@ func checkIncidentChange(ch state.IncidentChange) error {
 	return state.CheckText(ch.Result)
 }
 
+// Incident returns an incident or a refusal, and makes it the target of the audit entry.
 func (c *Change) Incident(id fusion.ID) (state.Incident, error) {
 	c.Target = id.String()
 	x, there := kv.Get[state.Incident](c, table.Incident.OfID(id))
@@ -199,39 +202,4 @@ func (c *Change) setPositionIncident(x state.PositionIncidentChange) error {
 	p.Incident = x.Incident
 	c.savePosition(p)
 	return nil
-}
-
-// DeskOf returns the position where a user sits, or a zero Position.
-func (c *Change) DeskOf(user string) state.Position {
-	for _, p := range kv.List[state.Position](c, table.Position.Key()) {
-		if p.Occupant == user && user != "" {
-			return p
-		}
-	}
-	return state.Position{}
-}
-
-// fileFrom adds an object that a position has made to the incident it works on.
-func (c *Change) fileFrom(desk state.Position, kind state.ItemKind, id fusion.ID) {
-	if !desk.Incident.IsZero() {
-		c.AddToIncident(state.IncidentItem{Incident: desk.Incident, Kind: kind, Key: id.String(), By: desk.Occupant,
-			Position: desk.Number})
-	}
-}
-
-func (c *Change) fileFromPosition(n fusion.Number, kind state.ItemKind, id fusion.ID) {
-	desk, _ := kv.Get[state.Position](c, table.Position.Of(n))
-	c.fileFrom(desk, kind, id)
-}
-
-func (c *Change) FileFromUser(user string, kind state.ItemKind, id fusion.ID) {
-	c.fileFrom(c.DeskOf(user), kind, id)
-}
-
-// FilePlacedCall adds a call that a dispatcher has placed to the incident they work on. An answered call may
-// be about anything, so the dispatcher adds it by hand.
-func (c *Change) FilePlacedCall(r state.CallRecord) {
-	if u, there := kv.Get[state.User](c, table.User.Named(r.By)); there && r.Position == 0 && u.Unit == r.From {
-		c.FileFromUser(r.By, state.CallItem, r.ID)
-	}
 }

@@ -10,26 +10,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-func incidentItemKey(i state.IncidentItem) kv.Key {
-	return table.IncidentItem.OfID(i.Incident).Text(i.Name())
-}
-
-func checkIncidentItem(i state.IncidentItem) error {
-	switch i.Kind {
-	case state.MessageItem, state.AlertItem, state.CallItem, state.OrderItem, state.EntryItem, state.BurstItem, state.ConferenceItem:
-		if id, err := fusion.ParseID(i.Key); err != nil || id.IsZero() || id.String() != i.Key {
-			return refuse.Bad("bad_item", "a %s is named by its ID", i.Kind)
-		}
-		return nil
-	case state.UnitItem:
-		n, err := strconv.ParseUint(i.Key, 10, 32)
-		if err != nil || !fusion.Number(n).Valid() || strconv.FormatUint(n, 10) != i.Key {
-			return refuse.Bad("bad_item", "a unit is named by its number")
-		}
-		return nil
-	}
-	return refuse.Bad("bad_item", "nothing of kind %.20q belongs to an incident", string(i.Kind))
-}
+// An item is a reference from an incident to a message, alert, call or other object; "filing" adds one. What a
+// dispatcher does at a position is filed automatically under the incident that the position works on.
 
 // fileItem adds an object to an incident. A closed incident accepts late ones too.
 func (c *Change) fileItem(i state.IncidentItem) error {
@@ -105,4 +87,61 @@ func (c *Change) itemTime(kind state.ItemKind, key string) (state.Millis, error)
 		at = c.At()
 	}
 	return at, nil
+}
+
+// DeskOf returns the position where a user sits, or a zero Position.
+func (c *Change) DeskOf(user string) state.Position {
+	for _, p := range kv.List[state.Position](c, table.Position.Key()) {
+		if p.Occupant == user && user != "" {
+			return p
+		}
+	}
+	return state.Position{}
+}
+
+// fileFrom adds an object that a position has made to the incident it works on.
+func (c *Change) fileFrom(desk state.Position, kind state.ItemKind, id fusion.ID) {
+	if !desk.Incident.IsZero() {
+		c.AddToIncident(state.IncidentItem{Incident: desk.Incident, Kind: kind, Key: id.String(), By: desk.Occupant,
+			Position: desk.Number})
+	}
+}
+
+func (c *Change) fileFromPosition(n fusion.Number, kind state.ItemKind, id fusion.ID) {
+	desk, _ := kv.Get[state.Position](c, table.Position.Of(n))
+	c.fileFrom(desk, kind, id)
+}
+
+// FileFromUser files an object under the incident that a user's position works on, if any.
+func (c *Change) FileFromUser(user string, kind state.ItemKind, id fusion.ID) {
+	c.fileFrom(c.DeskOf(user), kind, id)
+}
+
+// FilePlacedCall adds a call that a dispatcher has placed to the incident they work on. An answered call may
+// be about anything, so the dispatcher adds it by hand.
+func (c *Change) FilePlacedCall(r state.CallRecord) {
+	if u, there := kv.Get[state.User](c, table.User.Named(r.By)); there && r.Position == 0 && u.Unit == r.From {
+		c.FileFromUser(r.By, state.CallItem, r.ID)
+	}
+}
+
+func checkIncidentItem(i state.IncidentItem) error {
+	switch i.Kind {
+	case state.MessageItem, state.AlertItem, state.CallItem, state.OrderItem, state.EntryItem, state.BurstItem, state.ConferenceItem:
+		if id, err := fusion.ParseID(i.Key); err != nil || id.IsZero() || id.String() != i.Key {
+			return refuse.Bad("bad_item", "a %s is named by its ID", i.Kind)
+		}
+		return nil
+	case state.UnitItem:
+		n, err := strconv.ParseUint(i.Key, 10, 32)
+		if err != nil || !fusion.Number(n).Valid() || strconv.FormatUint(n, 10) != i.Key {
+			return refuse.Bad("bad_item", "a unit is named by its number")
+		}
+		return nil
+	}
+	return refuse.Bad("bad_item", "nothing of kind %.20q belongs to an incident", string(i.Kind))
+}
+
+func incidentItemKey(i state.IncidentItem) kv.Key {
+	return table.IncidentItem.OfID(i.Incident).Text(i.Name())
 }

@@ -10,10 +10,11 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// An invitation lets another site enrol here once, with a secret token. The record has only the token's hash.
+
 const (
 	maxInvitations = 1000
-	// keepInvitation counts from an invitation's end. Later its token is "unknown" instead of "used" or
-	// "expired".
+	// keepInvitation counts from an invitation's end. After that, its token is refused as "unknown".
 	keepInvitation    = state.Millis(30 * 24 * 3600 * 1000)
 	maxInvitationLife = state.Millis(31 * 24 * 3600 * 1000)
 )
@@ -72,7 +73,7 @@ func (c *Change) enrolInvited(x state.SiteEnrolling) error {
 	t.Used = c.At()
 	c.Save(k, t)
 	if state.IsUpgraded(c) {
-		// The invitation is our consent, but only for now: a site that enrols as a neighbour stays one.
+		// The invitation lets the site become our child only now. If it enrols as a mere neighbour, it stays one.
 		if x.Peer.AsNeighbour = t.AsNeighbour || x.Peer.Parent != c.Self().Number; !x.Peer.AsNeighbour {
 			c.Delete(state.MereNeighbourKey(x.Peer.Site))
 			c.Detail = "as a site below"

@@ -13,8 +13,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
-// host is the state machine as the ledger sees it.
-type host struct{ *Change }
+// This file joins the machine to the ledger, the account of the ops that each site is owed and has sent. Handlers send
+// an op with Send. The ledger calls back through host, above all to apply an op that has arrived.
 
 // Ledger returns the account with the other sites, for the command that is being applied.
 func (c *Change) Ledger() *ledger.Ledger {
@@ -23,7 +23,7 @@ func (c *Change) Ledger() *ledger.Ledger {
 		HLC: c.Cmd.HLC, At: c.Cmd.At, Jumps: c.Cmd.Jumps, Forwarding: &c.Counters.Transit}
 }
 
-// Send sends an op to other sites, as far as they are addressees.
+// Send sends an op to other sites, directly or as a circular. It skips sites that are unknown or cut out.
 func (c *Change) Send(l ledger.Letter, payload any, to []fusion.Site) {
 	if to = c.sendBySpokesperson(l, payload, c.addressees(to)); len(to) == 0 {
 		return
@@ -32,7 +32,7 @@ func (c *Change) Send(l ledger.Letter, payload any, to []fusion.Site) {
 	circular, direct := c.splitAudience(l.Op.Type, to)
 	if len(direct) > 0 {
 		if len(to) == 1 && l.Op.ID == c.OpID(l.About) && state.ThinNeighbours(c, c.Self().Number).Has(to[0]) {
-			l.Op.ID = c.thinID(to[0]) // nothing refers to this ID, and it would fill a fifth of a short message
+			l.Op.ID = c.thinID(to[0]) // the neighbour can compute this ID, so the thin link needn't carry it
 		}
 		c.countUnshown(l.Op, payload, direct)
 		c.Ledger().Send(l, direct)
@@ -54,20 +54,13 @@ func (c *Change) AnswerID(about string) fusion.ID {
 	return c.OpID(about + " from " + state.SiteName(c.Self().Number))
 }
 
-// Store implements ledger.Host: it returns how many octets of ops may wait for a site.
-func (h host) Store(s fusion.Site) int64 { return cmp.Or(h.PeerOf(s).Store, state.DefaultStore) }
-
-// Met implements ledger.Host: it notes the incarnation of a site whose op has come.
-func (h host) Met(s fusion.Site, incarnation uint64) {
-	if h.IsProvisionalSender(incarnation) {
-		return
-	}
-	if state.TracksLineage(h, s) {
-		h.noteOpIncarnation(s, incarnation)
-	} else if ledger.Newer(incarnation, h.PeerOf(s).Incarnation) {
-		h.notePeerIncarnation(s, incarnation)
-	}
+// OwnOpID is AnswerID for an op that also differs by its destination.
+func (c *Change) OwnOpID(about string, dest fusion.Site) fusion.ID {
+	return c.OpID(about + " from " + state.SiteName(c.Self().Number) + " to " + state.SiteName(dest))
 }
+
+// host is the state machine as the ledger sees it.
+type host struct{ *Change }
 
 // Apply implements ledger.Host. It applies an op under its ID, on an overlay of its own, so that a refused op
 // leaves only its outcome and an audit entry.
@@ -128,7 +121,17 @@ func (c *Change) auditRefusedOp(o *op.Op, refusal *fusion.Error) {
 		Result: refusal.Reason, From: "site " + state.SiteName(o.Origin), Detail: refusal.Detail})
 }
 
-// OwnOpID is OpID for an op that several sites may make from the same op that they received.
-func (c *Change) OwnOpID(about string, dest fusion.Site) fusion.ID {
-	return c.OpID(about + " from " + state.SiteName(c.Self().Number) + " to " + state.SiteName(dest))
+// Store implements ledger.Host: it returns how many octets of ops may wait for a site.
+func (h host) Store(s fusion.Site) int64 { return cmp.Or(h.PeerOf(s).Store, state.DefaultStore) }
+
+// Met implements ledger.Host: it notes the incarnation of a site whose op has come.
+func (h host) Met(s fusion.Site, incarnation uint64) {
+	if h.IsProvisionalSender(incarnation) {
+		return
+	}
+	if state.TracksLineage(h, s) {
+		h.noteOpIncarnation(s, incarnation)
+	} else if ledger.Newer(incarnation, h.PeerOf(s).Incarnation) {
+		h.notePeerIncarnation(s, incarnation)
+	}
 }

@@ -9,6 +9,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// Clocks differ between sites, and may jump. This file says which times a command believes, and ends the lifetimes of
+// messages. A lifetime may last longer than its writer meant, but never shorter: see Lifetimes in ../DESIGN.md.
+
 // FromWrongClock reports whether a stored time is so far in the future that it came from a wrong clock.
 func (c *Change) FromWrongClock(t state.Millis) bool { return t > c.At()+state.MaxClockAhead }
 
@@ -31,10 +34,14 @@ func (c *Change) plausibleTime(stamp, at state.Millis) state.Millis {
 	return stamp
 }
 
+// Moment returns the command's time with the known jumps of the site's clock, for measuring durations.
 func (c *Change) Moment() state.Moment { return state.Moment{At: c.At(), Jumps: c.Cmd.Jumps} }
 
-// cameAfter returns the present time if it is later than a time by another clock, and else 0. Nothing shows
-// whether that clock is slow or the way was long, so neither may use up a lifetime.
+// AsOf returns the command's time as if the clock hadn't jumped since began.
+func (c *Change) AsOf(began state.Millis) state.Millis { return c.Moment().AsOf(began) }
+
+// cameAfter returns the present time if it is later than written, a time by another site's clock, and else 0. Lifetimes
+// count from then, since a slow clock can't be told from a long journey.
 func (c *Change) cameAfter(written state.Millis) state.Millis {
 	if c.At() <= written || !state.IsUpgraded(c) {
 		return 0
@@ -42,7 +49,8 @@ func (c *Change) cameAfter(written state.Millis) state.Millis {
 	return c.At()
 }
 
-// checkLifetime validates a message's lifetime. Release 0.4 gives a flash message one.
+// checkLifetime validates a message's lifetime. Until the upgrade is confirmed, the rule of release 0.4 holds: a flash
+// message lives 72 hours at most.
 func (c *Change) checkLifetime(m *state.Message) error {
 	switch {
 	case m.Lifetime < 0 || m.Lifetime > state.MaxLifetime:
@@ -64,7 +72,7 @@ func lifetimesOver(r kv.Source, now state.Moment, limit int) []kv.Key {
 	return kv.Until(r, table.Lifetime, int64(now.At), limit, stillLives(r, now))
 }
 
-// stillLives tells the keys of table.Lifetime that are due only because the clock has jumped.
+// stillLives returns a filter for the keys of table.Lifetime that are due only because the clock has jumped.
 func stillLives(r kv.Source, now state.Moment) func(kv.Key) bool {
 	if len(now.Jumps) == 0 {
 		return nil
@@ -86,24 +94,3 @@ func (c *Change) endLifetimes(now state.Moment, limit *int) {
 		}
 	})
 }
-
-// endOfGroup returns when a temporary group ends by this site's clock. Its home site also tells of its end.
-func endOfGroup(r kv.Source, g state.Group, now state.Moment) state.Millis {
-	if g.Ends == 0 {
-		return 0
-	}
-	copied, _ := kv.Get[CopyOf](r, table.Copy.Of(g.Number))
-	const longest = 7 * 24 * 3600e3 // ms
-	return state.Millis(now.Jumps.End(int64(g.Ends+copied.Late), longest))
-}
-
-// noteLateGroup lets another site's temporary group last as long here as it had left when it was sent.
-func (c *Change) noteLateGroup(g state.Group, sent state.Millis) {
-	if late := c.cameAfter(sent) - sent; g.Kind == state.TemporaryGroup && late > state.MaxClockAhead {
-		copied, _ := kv.Get[CopyOf](c, table.Copy.Of(g.Number))
-		copied.Late = late
-		c.Save(table.Copy.Of(g.Number), copied)
-	}
-}
-
-func (c *Change) AsOf(began state.Millis) state.Millis { return c.Moment().AsOf(began) }

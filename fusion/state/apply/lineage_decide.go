@@ -13,17 +13,20 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// Two incarnations of a site may be alive at once (lineage_hear.go). We follow one, and report the others to that site
+// as "rivals". An administrator, here or there, then chooses which one counts.
+
+// rivalsOp tells a site which rivals of it we have heard.
 type rivalsOp struct {
 	Rivals []uint64 `cbor:"1,keyasint,omitempty"`
 }
 
+// choiceOp tells other sites which of our incarnations to follow.
 type choiceOp struct {
 	Incarnation uint64 `cbor:"1,keyasint"`
 }
 
 const rivalsRef = "rivals"
-
-func rivalReportKey(s fusion.Site) kv.Key { return table.Lineage.Named(table.RivalReportTag).Site(s) }
 
 // SaveLineage stores a lineage, and tells the site if it has or had rivals.
 func (c *Change) SaveLineage(s fusion.Site, l state.Lineage) {
@@ -63,7 +66,8 @@ func (c *Change) takeRivals(x rivalsOp, o *op.Op, seq uint64) error {
 	return nil
 }
 
-// chooseIncarnation carries out an administrator's decision.
+// chooseIncarnation carries out an administrator's choice. If it is about our own site, it goes to the sites that have
+// reported rivals.
 func (c *Change) chooseIncarnation(x state.IncarnationChoice) error {
 	c.Target = state.SiteName(x.Site) + ": " + state.IncarnationText(x.Incarnation)
 	self := c.Self()
@@ -120,3 +124,5 @@ func (c *Change) takeChoice(x choiceOp, o *op.Op, _ uint64) error {
 		Target: state.SiteName(o.Origin) + ": " + state.IncarnationText(x.Incarnation), From: "site " + state.SiteName(o.Origin)})
 	return nil
 }
+
+func rivalReportKey(s fusion.Site) kv.Key { return table.Lineage.Named(table.RivalReportTag).Site(s) }

@@ -12,8 +12,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/refuse"
 )
 
-// Two incarnations of a site can be alive at once, for example when a backup was restored as a copy beside
-// the running site. We "follow" one of them, that is, treat it as the site. The others get a Standing.
+// Two incarnations of a site can be alive at once, for example when a backup was restored as a copy beside the running
+// site. We "follow" one of them, that is, treat it as the site. Each other one has a standing: replaced, rival or
+// dismissed. The list of them all is the site's lineage.
 
 // LineageSubject declares the incarnations of other sites.
 func LineageSubject() Subject {
@@ -36,15 +37,6 @@ func LineageSubject() Subject {
 	}
 }
 
-// dismissOthers ends the claims of all incarnations but the followed one.
-func dismissOthers(l *state.Lineage, at state.Millis) {
-	for i, o := range l.Others {
-		if o.Standing != state.Dismissed {
-			l.Others[i].Standing, l.Others[i].At = state.Dismissed, at
-		}
-	}
-}
-
 func (c *Change) hearIncarnation(h state.IncarnationHearing) error {
 	if !c.neighbour(h.Site).Enrolled() || h.Site.Terminal() {
 		return refuse.Missing("peer_unknown", "site %d is not enrolled", h.Site)
@@ -56,7 +48,7 @@ func (c *Change) hearIncarnation(h state.IncarnationHearing) error {
 	return nil
 }
 
-// applyHearing carries out the verdict on an incarnation.
+// applyHearing updates a site's lineage after one of its incarnations was heard, as state.Lineage.Judge decides.
 func (c *Change) applyHearing(h state.IncarnationHearing) {
 	l := state.LineageOf(c, h.Site)
 	previous, action := l.Followed, "peer.rival"
@@ -101,6 +93,15 @@ func (c *Change) follow(s fusion.Site, l *state.Lineage, incarnation uint64, pre
 	}
 	l.Followed, l.Since = incarnation, c.At()
 	l.Mark, l.Original = c.LastOp(s), false
+}
+
+// dismissOthers ends the claims of all incarnations but the followed one.
+func dismissOthers(l *state.Lineage, at state.Millis) {
+	for i, o := range l.Others {
+		if o.Standing != state.Dismissed {
+			l.Others[i].Standing, l.Others[i].At = state.Dismissed, at
+		}
+	}
 }
 
 func (c *Change) notePeerIncarnation(s fusion.Site, incarnation uint64) {

@@ -11,7 +11,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// LostSubject declares sites that were reported lost.
+// LostSubject declares the status "lost" (失联) of another site: a person has tried every means, and nobody there
+// answered. The status ends as soon as the site is heard again.
 func LostSubject() Subject {
 	return Subject{
 		Commands: Commands{

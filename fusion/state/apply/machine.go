@@ -14,10 +14,6 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// ErrUnknownCommand stops the application of the log: the command, or a field of it, comes from a newer
-// version and must not be skipped. The node continues as an island until it is upgraded.
-var ErrUnknownCommand = errors.New("state: command of a newer version")
-
 // Machine applies commands by the declarations of all subjects. It has no state of its own: everything is in the
 // transaction.
 type Machine struct {
@@ -32,6 +28,10 @@ type Machine struct {
 	version uint32       // the highest cluster version whose commands it knows
 	earlier EarlierRules // nil unless the command is from the log of an earlier release
 }
+
+// ErrUnknownCommand stops the application of the log: the command, or a field of it, comes from a newer
+// version and must not be skipped. The node continues as an island until it is upgraded.
+var ErrUnknownCommand = errors.New("state: command of a newer version")
 
 // NewMachine makes the machine for some subjects. It panics if two subjects declare the same thing.
 func NewMachine(subjects ...Subject) *Machine {
@@ -77,27 +77,6 @@ func declare[K comparable, V any](all map[K]V, key K, v V) {
 	all[key] = v
 }
 
-// Knows reports whether this version can apply a type of command.
-func (m *Machine) Knows(t command.Type) bool { _, ok := m.commands[t]; return ok }
-
-// Action names a type of command as the audit does, such as "group.set". It is empty if the type isn't audited.
-func (m *Machine) Action(t command.Type) string { return m.commands[t].audit }
-
-// Check refuses a command that this version can't read. It runs before a command goes into the log: an
-// unknown field there would stop every node.
-func (m *Machine) Check(cmd command.Command) error {
-	r, ok := m.commands[cmd.Type]
-	if !ok || cmd.Version != command.Version {
-		return refuse.Bad("unknown_command", "no command of type %d in version %d", cmd.Type, cmd.Version)
-	}
-	err := r.check(cmd)
-	inner, _ := commandsIn(cmd)
-	for i := 0; i < len(inner) && err == nil; i++ {
-		err = m.Check(inner[i])
-	}
-	return err
-}
-
 // Apply applies a command, once per request ID, and returns its result and events. A refusal is a Result.
 // After an error (ErrUnknownCommand, or a store that fails) the caller must not commit. The index is the
 // command's position in the log; it appears in errors only.
@@ -139,6 +118,27 @@ func (m *Machine) apply(tx kv.Tx, cmd command.Command) (state.Result, []state.Ev
 		return state.Result{}, nil, err
 	}
 	return c.result, c.events, c.Flush(tx)
+}
+
+// Knows reports whether this version can apply a type of command.
+func (m *Machine) Knows(t command.Type) bool { _, ok := m.commands[t]; return ok }
+
+// Action names a type of command as the audit does, such as "group.set". It is empty if the type isn't audited.
+func (m *Machine) Action(t command.Type) string { return m.commands[t].audit }
+
+// Check refuses a command that this version can't read. It runs before a command goes into the log: an
+// unknown field there would stop every node.
+func (m *Machine) Check(cmd command.Command) error {
+	r, ok := m.commands[cmd.Type]
+	if !ok || cmd.Version != command.Version {
+		return refuse.Bad("unknown_command", "no command of type %d in version %d", cmd.Type, cmd.Version)
+	}
+	err := r.check(cmd)
+	inner, _ := commandsIn(cmd)
+	for i := 0; i < len(inner) && err == nil; i++ {
+		err = m.Check(inner[i])
+	}
+	return err
 }
 
 // Try returns the refusal that the commands would get if they were committed now, one after the other. It

@@ -11,6 +11,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// Sites exchange a shared group's members as additions and removals (member_relay.go). The home site may also send the
+// full list, which replaces all that it sent before. In a group of many sites, new members are sent in batches.
+
 // sendFullMemberList sends all members to sites that begin to share one of our groups.
 func (c *Change) sendFullMemberList(group fusion.Number, sites []fusion.Site) {
 	if len(sites) == 0 {
@@ -29,8 +32,8 @@ func (c *Change) sendFullMemberList(group fusion.Number, sites []fusion.Site) {
 	c.sendMembers(x, sites)
 }
 
-// listMember puts a unit's additions and removals into an op. A member from before the group was shared gets its
-// MemberAdd now.
+// listMember puts a unit's additions and removals into an op. A member from before the group was shared has no addition
+// yet, and gets one now.
 func (c *Change) listMember(x *membersOp, unit fusion.Number) {
 	k := memberSetKey(x.Group, unit)
 	set, tagged := kv.Get[state.MemberSet](c, k)
@@ -68,8 +71,8 @@ func (c *Change) applyFullList(x membersOp, from state.Stamp) (stale bool) {
 	return false
 }
 
-// ofFormerServer reports whether a stored stamp is from before a group's home got a new server. That one counts from
-// the start, and may have made another group under the same number.
+// ofFormerServer reports whether a stored stamp is from before the group's home site got a new server. The new one
+// counts revisions from the start, and may have made another group under the same number.
 func (c *Change) ofFormerServer(group fusion.Number, stored, now state.Stamp) bool {
 	if stored.Incarnation == now.Incarnation || !kv.Has(c, state.TreeKey()) {
 		return false

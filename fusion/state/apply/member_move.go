@@ -11,6 +11,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// moveMembers takes units out of one group and puts them into another, all or none. If From or To is 0, it only adds or
+// only removes them.
 func (c *Change) moveMembers(x state.MembersMove) error {
 	c.Target = membersMoveAuditTarget(x)
 	if n := len(x.Units) + len(x.LeftOut); x.From == x.To || n == 0 || n > state.MaxMembersAtOnce {
@@ -32,24 +34,6 @@ func (c *Change) moveMembers(x state.MembersMove) error {
 	}
 	c.Target = membersMoveAuditTarget(x) // each member's change has replaced it
 	return err
-}
-
-func membersMoveAuditTarget(x state.MembersMove) string {
-	switch {
-	case x.From == 0:
-		return "→ " + x.To.String()
-	case x.To == 0:
-		return x.From.String() + " →"
-	}
-	return x.From.String() + " → " + x.To.String()
-}
-
-func joinNumbers(numbers []fusion.Number) string {
-	words := make([]string, len(numbers))
-	for i, n := range numbers {
-		words[i] = n.String()
-	}
-	return strings.Join(words, " ")
 }
 
 // assignableGroup returns a group whose members may be changed, and the zero Group for the number 0.
@@ -99,6 +83,7 @@ func (c *Change) assignMember(unit fusion.Number, from, to state.Group) error {
 	return c.setMember(m)
 }
 
+// addLeftOut remembers people who are meant for a group but can't be members, so that its orders reach them too.
 func (c *Change) addLeftOut(group fusion.Number, units []fusion.Number) error {
 	all, _ := kv.Get[[]fusion.Number](c, table.LeftOut.Of(group))
 	all = append(all, units...)
@@ -116,9 +101,20 @@ func (c *Change) forgetLeftOut(group fusion.Number) {
 	}
 }
 
-// keepAssignment completes a definition from another site with the fields that each site sets itself.
-func (c *Change) keepAssignment(g state.Group) state.Group {
-	old, _ := kv.Get[state.Group](c, table.Group.Of(g.Number))
-	g.DispatchersAssign, g.Alert = old.DispatchersAssign, old.Alert
-	return g
+func membersMoveAuditTarget(x state.MembersMove) string {
+	switch {
+	case x.From == 0:
+		return "→ " + x.To.String()
+	case x.To == 0:
+		return x.From.String() + " →"
+	}
+	return x.From.String() + " → " + x.To.String()
+}
+
+func joinNumbers(numbers []fusion.Number) string {
+	words := make([]string, len(numbers))
+	for i, n := range numbers {
+		words[i] = n.String()
+	}
+	return strings.Join(words, " ")
 }

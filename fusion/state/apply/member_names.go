@@ -16,7 +16,7 @@ import (
 // Every site knows a group's members by number, so its counts are right even while it is cut off. In a large group of
 // many sites, their names go only to the sites nearby and to those that ask. See "Members" in relay/tree/DESIGN.md.
 
-// namedEverywhere is how many members a group may have before their names stay near.
+// namedEverywhere is the largest group, in members, whose names go to all its sites.
 const namedEverywhere = 200
 
 // namesAskedOp asks sites for the names of their people in a group, now and from now on.
@@ -24,17 +24,7 @@ type namesAskedOp struct {
 	Group fusion.Number `cbor:"1,keyasint"`
 }
 
-// nameAskersKey holds the sites that have asked us for names, and NamesAskedKey those that we have asked.
-func nameAskersKey(group fusion.Number) kv.Key { return table.Tree.Named("A").Number(group) } // tree.Set
-
-func namesRef(group fusion.Number) string { return "member_names " + group.String() }
-
-func hasManyMembers(r kv.Source, group fusion.Number) bool {
-	count, _ := kv.Get[int](r, table.MemberCount.Of(group))
-	return count > namedEverywhere
-}
-
-// needingNames returns those of some sites that are sent the names of our members of a group.
+// needingNames picks from sites those that are sent the names of our members of a group.
 func (c *Change) needingNames(group fusion.Number, sites []fusion.Site) []fusion.Site {
 	if !hasManyMembers(c, group) || !state.HasManySites(c, group) {
 		return sites
@@ -48,8 +38,8 @@ func (c *Change) needingNames(group fusion.Number, sites []fusion.Site) []fusion
 	})
 }
 
-// tellMemberUnits sends our units among a group's members to those of some sites that need them. All need to know who
-// is revoked, or their orders would wait for that person.
+// tellMemberUnits sends the definitions of our members to the sites that need their names. Revoked units go to all
+// sites, or their orders would wait for that person.
 func (c *Change) tellMemberUnits(group fusion.Number, units []fusion.Number, sites []fusion.Site) {
 	needing := c.needingNames(group, sites)
 	c.tellUnits(units, needing)
@@ -94,7 +84,7 @@ func (c *Change) askNamesCommand(k state.NumberKey) error {
 	return nil
 }
 
-// askNames asks each site once.
+// askNames asks sites for the names of their members of a group. No site is asked twice.
 func (c *Change) askNames(group fusion.Number, sites tree.Set) {
 	asked, wanted := kv.Get[state.NamesAsked](c, state.NamesAskedKey(group))
 	if sites = sites.Minus(asked.Sites); wanted && sites.Empty() {
@@ -117,7 +107,7 @@ func (c *Change) namesAskedAgain(group fusion.Number, dest fusion.Site) {
 	}
 }
 
-// askNamesFor is called for a message that people must sign, since its sender's list names those who haven't.
+// askNamesFor asks for the recipients' names of a message that must be signed, since its sender sees who hasn't.
 func (c *Change) askNamesFor(m state.Message) {
 	for _, to := range m.To {
 		if m.Sign && state.HasManySites(c, to) {
@@ -126,7 +116,7 @@ func (c *Change) askNamesFor(m state.Message) {
 	}
 }
 
-// askNameOfNewMember keeps the names whole once somebody here has needed them.
+// askNameOfNewMember asks for a new member's name, if somebody here has needed the group's names before.
 func (c *Change) askNameOfNewMember(group, unit fusion.Number) {
 	if kv.Has(c, state.NamesAskedKey(group)) && hasManyMembers(c, group) && c.SharedWith(group, unit.Site()) {
 		c.askNames(group, tree.SetOf(unit.Site()))
@@ -168,4 +158,13 @@ func (c *Change) forgetNames(group fusion.Number) {
 			c.Delete(k)
 		}
 	}
+}
+
+// nameAskersKey holds the sites that have asked us for names, and NamesAskedKey those that we have asked.
+func nameAskersKey(group fusion.Number) kv.Key { return table.Tree.Named("A").Number(group) } // tree.Set
+func namesRef(group fusion.Number) string      { return "member_names " + group.String() }
+
+func hasManyMembers(r kv.Source, group fusion.Number) bool {
+	count, _ := kv.Get[int](r, table.MemberCount.Of(group))
+	return count > namedEverywhere
 }

@@ -17,8 +17,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// fromHomeSite reports whether a change came in an op of the group's home site. At the home site none does.
-func fromHomeSite(s state.Stamp) bool { return s != state.Stamp{} }
+// Several sites may change a shared group's members at once, so the members are an observed-remove set. Each "addition"
+// of a unit has a unique tag, and a removal lists the tags that its site has seen. A unit is a member while it has an
+// addition left (state.MemberSet), so a concurrent addition wins over a removal.
 
 // membersOp carries additions and removals to the group's home site, and from there to all sites that share
 // the group, including the one that sent them. All sites thus have the home site's list, and none keeps a
@@ -34,26 +35,11 @@ type membersOp struct {
 	Undialled bool `cbor:"6,keyasint,omitempty"`
 }
 
-func opFor(a state.MemberAdd, unit fusion.Number) state.AddOp {
-	return state.AddOp{Unit: unit, Tag: a.Tag, HLC: a.HLC, Talk: a.Talk, Priority: a.Priority}
-}
-
 type goneOp struct {
 	_    struct{} `cbor:",toarray"`
 	Unit fusion.Number
 	Tag  fusion.ID
 }
-
-// A site other than the home may get an addition twice, so it remembers removals until the next full list.
-const maxTags = 64 // additions of one unit in one group, and removals without their addition
-
-func memberSetKey(group, unit fusion.Number) kv.Key {
-	return state.MemberSetsKey(group).Number(unit)
-}
-func memberWaitKey(unit, group fusion.Number) kv.Key {
-	return table.Edit.Named(table.MemberWaitTag).Number(unit).Number(group)
-}
-func fullListStampKey(group fusion.Number) kv.Key { return table.Edit.Named("f").Number(group) }
 
 // sharedGroup reports whether other sites know the members of a group.
 func (c *Change) sharedGroup(group fusion.Number) bool {
@@ -129,7 +115,7 @@ func (c *Change) tellMembers(x membersOp, home fusion.Site) {
 	c.sendMembers(x, sites)
 }
 
-// sendMembers sends people with undialled IDs apart, so that an older site still takes the others.
+// sendMembers sends people with undialled IDs in an op of their own, so that an older site still accepts the others.
 func (c *Change) sendMembers(x membersOp, sites []fusion.Site) {
 	undialled := x.only(true)
 	some := len(undialled.Adds)+len(undialled.Gone) > 0
@@ -229,6 +215,9 @@ func (c *Change) mergeMembers(x membersOp, from state.Stamp) error {
 	return nil
 }
 
+// maxTags limits the additions, and likewise the remembered removals, of one unit in one group.
+const maxTags = 64
+
 // addTag stores an addition, unless its removal has come first.
 func (c *Change) addTag(group fusion.Number, a state.AddOp, from state.Stamp) {
 	k := memberSetKey(group, a.Unit)
@@ -320,12 +309,15 @@ func (c *Change) SettleUnit(unit fusion.Number) {
 	}
 }
 
+// awaitEcho notes when we sent the home site an addition, which it should send back to all sharers.
 func (c *Change) awaitEcho(group fusion.Number) {
 	if k := state.UnechoedKey().Number(group); kv.Has(c, state.TreeKey()) && !kv.Has(c, k) {
 		c.Save(k, c.At())
 	}
 }
 
+// sendEarlyMembers sends our additions straight to the other sharers if the home site hasn't passed them on in time.
+// Otherwise their orders would count as confirmed without those people.
 func (c *Change) sendEarlyMembers() {
 	for _, group := range state.OverdueEchoes(c, c.At()) {
 		if !c.Roomy() {
@@ -351,8 +343,8 @@ func (c *Change) sendEarlyMembers() {
 	}
 }
 
-// takeEarlyMembers keeps the additions that the home site hasn't spoken of. Its next full list replaces them.
-// If the home refuses the site that added them, they stay until that list, or until somebody removes them.
+// takeEarlyMembers keeps additions that come straight from another sharer, until the home site's next full list
+// replaces them or somebody removes them. That holds even if the home site refuses them.
 func (c *Change) takeEarlyMembers(x membersOp) error {
 	for _, a := range x.Adds {
 		if err := cmp.Or(checkAddress(a.Unit), checkPriority(a.Priority)); err != nil {
@@ -368,3 +360,21 @@ func (c *Change) takeEarlyMembers(x membersOp) error {
 	}
 	return nil
 }
+
+// fromHomeSite reports whether a change came in an op of the group's home site. At the home site none does.
+func fromHomeSite(s state.Stamp) bool { return s != state.Stamp{} }
+
+func opFor(a state.MemberAdd, unit fusion.Number) state.AddOp {
+	return state.AddOp{Unit: unit, Tag: a.Tag, HLC: a.HLC, Talk: a.Talk, Priority: a.Priority}
+}
+
+func memberSetKey(group, unit fusion.Number) kv.Key {
+	return state.MemberSetsKey(group).Number(unit)
+}
+
+// memberWaitKey marks a member whose unit isn't known here yet.
+func memberWaitKey(unit, group fusion.Number) kv.Key {
+	return table.Edit.Named(table.MemberWaitTag).Number(unit).Number(group)
+}
+
+func fullListStampKey(group fusion.Number) kv.Key { return table.Edit.Named("f").Number(group) }

@@ -14,7 +14,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// MessageSubject declares messages and their receipts.
+// MessageSubject declares messages and their receipts. A receipt says how far a message has come for one recipient, up
+// to "signed", and only advances. This file posts, indexes and deletes messages.
 func MessageSubject() Subject {
 	return Subject{
 		Commands: Commands{
@@ -61,82 +62,6 @@ func MessageSubject() Subject {
 		Holder:    Holds[state.Message]{Key: table.Message.OfID, Files: messageFiles, Arrived: (*Change).messageArrived},
 		Lifetimes: RetainBy(CurrentMoment, (*Change).endLifetimes, lifetimesOver),
 		Retention: RetainBy(MessageAge, (*Change).retainMessages, messagesBefore),
-	}
-}
-
-func messageUsesNew(m state.Message) bool {
-	return m.Came != 0
-}
-
-// messageReserveUse says how much of a full disk's reserve a message may use. It has a right to the reserve
-// if it is flash or above, comes through a gateway, or calls for help.
-func messageReserveUse(cmd command.Command) ReserveUse {
-	use := reserveIf(func(m state.Message) bool { return m.Precedence.Above(fusion.Immediate) })(cmd)
-	if use == NoReserve && cmd.By == "system" {
-		return ReserveShare // a text through a gateway may be a warning, a reply to one, or a call for help
-	}
-	return max(use, ShareIf(state.Message.CallsForHelp)(cmd))
-}
-
-func messageFiles(m state.Message) ([]string, state.FileWorth) {
-	worth := state.FileWorth{Urgent: m.Precedence.Above(fusion.Immediate), Keep: m.Keep, At: m.HereSince()}
-	return HashesOf(m.Attachments), worth
-}
-
-func (c *Change) messageArrived(id fusion.ID) bool {
-	m, there := kv.Get[state.Message](c, table.Message.OfID(id))
-	if there {
-		c.Emit("message", id.String(), m)
-	}
-	return there
-}
-
-func (c *Change) messageAgain(m state.Message, dest fusion.Site) {
-	c.Delete(table.Carriage.OfID(m.ID).Site(dest))
-	c.sendMessage(m, []fusion.Site{dest})
-}
-
-func (c *Change) missedAgain(m state.Message, _ fusion.Site) { c.tellMissed(m) }
-
-// receiptAgain takes a name of the form "message/recipient".
-func (c *Change) receiptAgain(dest fusion.Site, name string) {
-	message, recipient, _ := strings.Cut(name, "/")
-	id, idErr := fusion.ParseID(message)
-	n, numberErr := fusion.ParseAddress(recipient, dest)
-	if idErr != nil || numberErr != nil {
-		return
-	}
-	IfExists(c, table.Message.OfID(id), func(m state.Message) {
-		IfExists(c, state.ReceiptKey(id, n), func(r state.Receipt) { c.relayReceipt(m, r) })
-	})
-}
-
-// messagesBefore lists the messages that were written and came before until, and aren't flagged.
-func messagesBefore(r kv.Source, until state.Millis, limit int) (due []fusion.ID) {
-	kv.Scan(r, table.MessageTime.Key(), nil, kv.Ascending, func(_ kv.Key, id []byte) bool {
-		m, there := kv.Get[state.Message](r, table.Message.OfID(fusion.ID(id)))
-		if !there || m.Keep {
-			return true
-		}
-		if state.Millis(m.HLC>>state.HLCCounterBits) >= until || len(due) >= limit {
-			return false
-		}
-		if m.Came < until {
-			due = append(due, m.ID)
-		}
-		return true
-	})
-	return due
-}
-
-func (c *Change) retainMessages(until state.Millis, limit *int) {
-	for _, id := range messagesBefore(c, until, *limit) {
-		m, _ := kv.Get[state.Message](c, table.Message.OfID(id))
-		if !c.Roomy() || !c.index().Fits(m.Text) {
-			return
-		}
-		c.dropMessage(m)
-		*limit--
 	}
 }
 
@@ -191,6 +116,20 @@ func (c *Change) acceptMessage(m state.Message, checkFiles func(state.Message) e
 		c.RelayMessage(m)
 	}
 	return c.Rules.On.MessageSent.Run(c, m)
+}
+
+// PostOwn stores a message that the site has made from a report, without sending it to other sites. It returns false if
+// the sender or a recipient is missing.
+func (c *Change) PostOwn(m *state.Message) bool {
+	kinds, err := c.CheckParties(*m)
+	if err != nil || len(m.To) == 0 {
+		return false
+	}
+	c.numberMessage(m)
+	c.indexMessage(*m)
+	c.saveMessage(*m)
+	c.createReceipts(*m, kinds)
+	return true
 }
 
 // checkMessage validates a message. It also sorts the recipients.
@@ -262,23 +201,6 @@ func (c *Change) unknownRecipient(to fusion.Number) error {
 	return refuse.Missing("recipient_not_told", "number %s is of site %d, which has not told this site of it yet", to, p.Site)
 }
 
-// CheckFiles checks that a message's attachments are stored, and adds the references that keep them.
-func (c *Change) CheckFiles(m state.Message) error {
-	if len(m.Attachments) > state.MaxFiles {
-		return refuse.Bad("too_many_files", "a message carries at most %d files", state.MaxFiles)
-	}
-	for _, a := range m.Attachments {
-		if err := c.CheckAttachment(a); err != nil {
-			return err
-		}
-		if !kv.Has(c, table.File.Named(a.Hash)) {
-			return refuse.Missing("file_unknown", "file %s is not stored", a.Hash)
-		}
-		c.Set(table.FileRef.Named(a.Hash).ID(m.ID), kv.Present)
-	}
-	return nil
-}
-
 // markAndNumber sets a message's exercise mark and its Seq. If it is doubtful whether the text belongs to an
 // exercise, a note says so. A text from the field that says "this is no exercise" makes its sender's alerts
 // real.
@@ -331,6 +253,11 @@ func (c *Change) indexMessage(m state.Message) {
 	c.noteMessageCame(m)
 }
 
+func (c *Change) saveMessage(m state.Message) {
+	c.Save(table.Message.OfID(m.ID), m)
+	c.Emit("message", m.ID.String(), m)
+}
+
 // createReceipts makes the receipts of the units and positions in To. A terminal makes none: its home site
 // does.
 func (c *Change) createReceipts(m state.Message, kinds []string) {
@@ -380,6 +307,18 @@ func (c *Change) AddReceipt(x state.ReceiptChange) error {
 	return nil
 }
 
+// ReceiptFor returns a message and a recipient's receipt for it, which is new if there was none.
+func (c *Change) ReceiptFor(id fusion.ID, recipient fusion.Number) (state.Message, state.Receipt, error) {
+	m, there := kv.Get[state.Message](c, table.Message.OfID(id))
+	if !there {
+		return m, state.Receipt{}, refuse.Missing("message_unknown", "no message %s", id)
+	}
+	if r, there := kv.Get[state.Receipt](c, state.ReceiptKey(id, recipient)); there {
+		return m, r, nil
+	}
+	return m, state.Receipt{Message: id, Recipient: recipient}, c.checkRecipient(m, recipient)
+}
+
 // checkRecipient checks that a number without a receipt may give one for a message.
 func (c *Change) checkRecipient(m state.Message, n fusion.Number) error {
 	if c.mayReadAtDesk(m, n) || c.isForFormerMember(m, n) {
@@ -409,6 +348,110 @@ func isEndedGroup(r kv.Source, n fusion.Number) bool {
 	return !n.InBook() && n.Local() >= state.FirstTemporary && state.KindOf(r, n) == ""
 }
 
+// lateKeys indexes an ordinary message by its arrival if it came late, since mailboxes sort by the time of writing.
+func lateKeys(m state.Message) (keys []kv.Key) {
+	if !m.MustBeHeeded() && m.Came-state.Millis(m.HLC>>state.HLCCounterBits) > state.MaxClockAhead {
+		for _, to := range m.To {
+			keys = append(keys, state.LateMessagesKey(to).U64(m.Seq))
+		}
+	}
+	return keys
+}
+
+// noteMessageCame records when this site learned of a message, if the message's own stamp doesn't show that.
+func (c *Change) noteMessageCame(m state.Message) {
+	ours, filedAhead := m.From.Site() == c.Self().Number, state.Millis(m.HLC>>state.HLCCounterBits)-m.At > state.MaxClockAhead
+	if (ours && !filedAhead) || c.IsTerminal() {
+		return
+	}
+	c.forgetMessageCame(m.ID)
+	c.Save(state.MessageCameKey(m.ID), c.At())
+	c.Set(state.MessagesCameKey().Time(int64(c.At())).ID(m.ID), kv.Present)
+}
+
+func (c *Change) forgetMessageCame(id fusion.ID) {
+	if at, there := kv.Get[state.Millis](c, state.MessageCameKey(id)); there {
+		c.Delete(state.MessageCameKey(id), state.MessagesCameKey().Time(int64(at)).ID(id))
+	}
+}
+
+func messageUsesNew(m state.Message) bool {
+	return m.Came != 0
+}
+
+// messageReserveUse says how much of a full disk's reserve a message may use. It has a right to the reserve
+// if it is flash or above, comes through a gateway, or calls for help.
+func messageReserveUse(cmd command.Command) ReserveUse {
+	use := reserveIf(func(m state.Message) bool { return m.Precedence.Above(fusion.Immediate) })(cmd)
+	if use == NoReserve && cmd.By == "system" {
+		return ReserveShare // a text through a gateway may be a warning, a reply to one, or a call for help
+	}
+	return max(use, ShareIf(state.Message.CallsForHelp)(cmd))
+}
+
+func messageFiles(m state.Message) ([]string, state.FileWorth) {
+	worth := state.FileWorth{Urgent: m.Precedence.Above(fusion.Immediate), Keep: m.Keep, At: m.HereSince()}
+	return HashesOf(m.Attachments), worth
+}
+
+// messageArrived tells clients that an attachment of a message has come from another site.
+func (c *Change) messageArrived(id fusion.ID) bool {
+	m, there := kv.Get[state.Message](c, table.Message.OfID(id))
+	if there {
+		c.Emit("message", id.String(), m)
+	}
+	return there
+}
+
+func (c *Change) messageAgain(m state.Message, dest fusion.Site) {
+	c.Delete(table.Carriage.OfID(m.ID).Site(dest))
+	c.sendMessage(m, []fusion.Site{dest})
+}
+
+func (c *Change) missedAgain(m state.Message, _ fusion.Site) { c.tellMissed(m) }
+
+// receiptAgain sends a receipt again that a site has lost. name has the form "message/recipient".
+func (c *Change) receiptAgain(dest fusion.Site, name string) {
+	message, recipient, _ := strings.Cut(name, "/")
+	id, idErr := fusion.ParseID(message)
+	n, numberErr := fusion.ParseAddress(recipient, dest)
+	if idErr != nil || numberErr != nil {
+		return
+	}
+	IfExists(c, table.Message.OfID(id), func(m state.Message) {
+		IfExists(c, state.ReceiptKey(id, n), func(r state.Receipt) { c.relayReceipt(m, r) })
+	})
+}
+
+// messagesBefore lists the messages that were written and arrived before until, except those that are to be kept.
+func messagesBefore(r kv.Source, until state.Millis, limit int) (due []fusion.ID) {
+	kv.Scan(r, table.MessageTime.Key(), nil, kv.Ascending, func(_ kv.Key, id []byte) bool {
+		m, there := kv.Get[state.Message](r, table.Message.OfID(fusion.ID(id)))
+		if !there || m.Keep {
+			return true
+		}
+		if state.Millis(m.HLC>>state.HLCCounterBits) >= until || len(due) >= limit {
+			return false
+		}
+		if m.Came < until {
+			due = append(due, m.ID)
+		}
+		return true
+	})
+	return due
+}
+
+func (c *Change) retainMessages(until state.Millis, limit *int) {
+	for _, id := range messagesBefore(c, until, *limit) {
+		m, _ := kv.Get[state.Message](c, table.Message.OfID(id))
+		if !c.Roomy() || !c.index().Fits(m.Text) {
+			return
+		}
+		c.dropMessage(m)
+		*limit--
+	}
+}
+
 // dropMessage deletes a message with its index entries, receipts and references, and leaves a tombstone.
 func (c *Change) dropMessage(m state.Message) {
 	keys := append(messageIndexKeys(m), table.Message.OfID(m.ID))
@@ -432,62 +475,4 @@ func (c *Change) dropMessage(m state.Message) {
 	c.forgetMessageCame(m.ID)
 	c.LeaveTombstone(m.ID)
 	c.EmitDeleted("message", m.ID.String())
-}
-
-// ReceiptFor returns a message and a recipient's receipt for it, which is new if there was none.
-func (c *Change) ReceiptFor(id fusion.ID, recipient fusion.Number) (state.Message, state.Receipt, error) {
-	m, there := kv.Get[state.Message](c, table.Message.OfID(id))
-	if !there {
-		return m, state.Receipt{}, refuse.Missing("message_unknown", "no message %s", id)
-	}
-	if r, there := kv.Get[state.Receipt](c, state.ReceiptKey(id, recipient)); there {
-		return m, r, nil
-	}
-	return m, state.Receipt{Message: id, Recipient: recipient}, c.checkRecipient(m, recipient)
-}
-
-func (c *Change) CheckAttachments(list []state.Attachment) error {
-	if len(list) > state.MaxFiles {
-		return refuse.Bad("too_many_files", "a message carries at most %d files", state.MaxFiles)
-	}
-	for _, a := range list {
-		if err := c.CheckAttachment(a); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// lateKeys files an ordinary message by its arrival, if that is far from its place in a mailbox.
-func lateKeys(m state.Message) (keys []kv.Key) {
-	if !m.MustBeHeeded() && m.Came-state.Millis(m.HLC>>state.HLCCounterBits) > state.MaxClockAhead {
-		for _, to := range m.To {
-			keys = append(keys, state.LateMessagesKey(to).U64(m.Seq))
-		}
-	}
-	return keys
-}
-
-func (c *Change) noteMessageCame(m state.Message) {
-	ours, filedAhead := m.From.Site() == c.Self().Number, state.Millis(m.HLC>>state.HLCCounterBits)-m.At > state.MaxClockAhead
-	if (ours && !filedAhead) || c.IsTerminal() {
-		return
-	}
-	c.forgetMessageCame(m.ID)
-	c.Save(state.MessageCameKey(m.ID), c.At())
-	c.Set(state.MessagesCameKey().Time(int64(c.At())).ID(m.ID), kv.Present)
-}
-
-func (c *Change) forgetMessageCame(id fusion.ID) {
-	if at, there := kv.Get[state.Millis](c, state.MessageCameKey(id)); there {
-		c.Delete(state.MessageCameKey(id), state.MessagesCameKey().Time(int64(at)).ID(id))
-	}
-}
-
-// noteFileCame dates an attachment, which a thin link brings long after its message.
-func (c *Change) noteFileCame(hash string) {
-	if f, there := kv.Get[state.StoredFile](c, table.File.Named(hash)); there {
-		f.Came = c.At()
-		c.Save(table.File.Named(hash), f)
-	}
 }

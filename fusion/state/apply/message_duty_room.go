@@ -14,22 +14,24 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// Every member of the tree can write to another one's duty room, without knowing its positions or people.
+// This file handles messages for a duty room: those from other sites of the tree, which needn't know its positions;
+// texts from "outside" (SMS, satellite telephone, Beidou); and the note of what no dispatcher has read yet.
 
-// isFarDutyRoom reports whether a number is the duty room of another member that takes messages for it.
+// isFarDutyRoom reports whether a number is the duty room of another site of the tree, whose release accepts such
+// messages.
 func (c *Change) isFarDutyRoom(n fusion.Number) bool {
 	s := n.Site()
 	return n.Valid() && n == state.DutyRoom(n) && s != c.Self().Number &&
 		state.MemberOf(c, s).Site != 0 && !state.MayRun03(c, s)
 }
 
-// mayWriteToFarDutyRoom keeps people whom no dispatcher has vouched for with their own duty room.
+// mayWriteToFarDutyRoom is false for a self-named person, who may write only to their own site's duty room.
 func (c *Change) mayWriteToFarDutyRoom(from, to fusion.Number) bool {
 	u, _ := kv.Get[state.Unit](c, table.Unit.Of(from))
 	return c.isFarDutyRoom(to) && !u.SelfNamed
 }
 
-// addressOurDutyRoom gives another member's message for our duty room to those who read it now.
+// addressOurDutyRoom replaces our duty room, as a recipient of another site's message, by those who are on duty now.
 func (c *Change) addressOurDutyRoom(m *state.Message, from fusion.Site) error {
 	ours := fusion.NewNumber(c.Self().Number, 0)
 	if !slices.Contains(m.To, ours) || state.MemberOf(c, from).Site == 0 {
@@ -49,7 +51,17 @@ func (c *Change) addressOurDutyRoom(m *state.Message, from fusion.Site) error {
 	return nil
 }
 
-// farReader returns the recipient for whom another site's number gives a receipt.
+// FitReaders returns as many of the duty room's readers as a message has room for.
+func (c *Change) FitReaders(readers []fusion.Number, room int) []fusion.Number {
+	if len(readers) <= room {
+		return readers
+	}
+	// "No position is taken. A message for the duty room listed only some dispatchers; others see it at the console."
+	c.NoteCut("", "席位无人值守。发给值班室的消息最多列出 %d 个接收方，其余调度员请在调度台查看。", state.MaxRecipients)
+	return readers[:room]
+}
+
+// farReader returns the recipient for whom another site's number gives a receipt: itself, or that site's duty room.
 func (c *Change) farReader(m state.Message, n fusion.Number, s fusion.Site) (fusion.Number, error) {
 	if c.IsTerminal() { // there the duty room's receipt means that a report was taken over
 		return n, nil
@@ -113,12 +125,8 @@ func (c *Change) floodFrom(unit fusion.Number) (last state.Message, flood bool) 
 	return last, len(ids) == floodMessages
 }
 
-func (c *Change) saveMessage(m state.Message) {
-	c.Save(table.Message.OfID(m.ID), m)
-	c.Emit("message", m.ID.String(), m)
-}
-
-// unreadKeys returns a message's keys in the indexes of unread texts. The one by writer came with the verdicts.
+// unreadKeys returns a message's keys in the indexes of unread texts. Only messages with a verdict are indexed by
+// writer.
 func unreadKeys(m state.Message) []kv.Key {
 	keys := []kv.Key{table.UnreadText.Seq(m.Seq)}
 	if m.Verdict != "" && m.From != 0 {
@@ -137,7 +145,7 @@ func (c *Change) readAtDesk(m state.Message, r state.ReceiptState) {
 }
 
 func (c *Change) markRead(m state.Message, by string) {
-	if m.Plea == nil { // a plea is read by its own button, and not in its thread
+	if m.Plea == nil { // reading a plea doesn't open its thread, since it has its own button
 		c.forgetUnopened(m)
 	}
 	if reader := m.DeskReader(); reader != nil && *reader == "" {
@@ -149,7 +157,8 @@ func (c *Change) markRead(m state.Message, by string) {
 
 func unopenedThreadKey(t state.UnopenedThread) kv.Key { return table.Unopened.Of(t.To).Number(t.From) }
 
-// noteUnopened counts a new message in its threads. A coded report isn't counted, since it is filed and shown anyway.
+// noteUnopened counts a new message in the threads that no dispatcher has opened since. A report in short form isn't
+// counted, since it is filed and shown anyway.
 func (c *Change) noteUnopened(m state.Message, recipients []fusion.Number) {
 	if isCodedReport(m.Text) {
 		return
@@ -172,7 +181,7 @@ func isCodedReport(text string) bool {
 	return coded
 }
 
-// forgetUnopened ends the count of the threads in which nothing has come after a message.
+// forgetUnopened resets the count of a message's threads, unless a later message has come.
 func (c *Change) forgetUnopened(m state.Message) {
 	for _, to := range m.To {
 		for _, t := range []state.UnopenedThread{{To: to}, {To: to, From: m.From}} {
@@ -181,17 +190,4 @@ func (c *Change) forgetUnopened(m state.Message) {
 			}
 		}
 	}
-}
-
-// PostOwn stores a message that the site has made of a report. It is false without a sender or a recipient.
-func (c *Change) PostOwn(m *state.Message) bool {
-	kinds, err := c.CheckParties(*m)
-	if err != nil || len(m.To) == 0 {
-		return false
-	}
-	c.numberMessage(m)
-	c.indexMessage(*m)
-	c.saveMessage(*m)
-	c.createReceipts(*m, kinds)
-	return true
 }

@@ -7,8 +7,64 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 	"github.com/guantong-net/guantong/fusion/state/refuse"
+	"github.com/guantong-net/guantong/fusion/state/table"
 )
+
+// This file checks a message's text and attachments against their limits, and shortens file names for other sites.
+
+func (c *Change) checkMessageText(text string) error {
+	if utf8.RuneCountInString(text) > state.MaxText || !utf8.ValidString(text) {
+		return refuse.Bad("bad_text", "the text is longer than %d characters or not UTF-8", state.MaxText)
+	}
+	return state.CheckCharacters(text)
+}
+
+// CheckFiles checks that a message's attachments are stored, and adds the references that keep them.
+func (c *Change) CheckFiles(m state.Message) error {
+	if len(m.Attachments) > state.MaxFiles {
+		return refuse.Bad("too_many_files", "a message carries at most %d files", state.MaxFiles)
+	}
+	for _, a := range m.Attachments {
+		if err := c.CheckAttachment(a); err != nil {
+			return err
+		}
+		if !kv.Has(c, table.File.Named(a.Hash)) {
+			return refuse.Missing("file_unknown", "file %s is not stored", a.Hash)
+		}
+		c.Set(table.FileRef.Named(a.Hash).ID(m.ID), kv.Present)
+	}
+	return nil
+}
+
+func (c *Change) CheckAttachments(list []state.Attachment) error {
+	if len(list) > state.MaxFiles {
+		return refuse.Bad("too_many_files", "a message carries at most %d files", state.MaxFiles)
+	}
+	for _, a := range list {
+		if err := c.CheckAttachment(a); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (c *Change) CheckAttachment(a state.Attachment) error {
+	if err := CheckHash(a.Hash); err != nil {
+		return err
+	}
+	if a.Name == "" || !state.Printable(a.Name, state.MaxFileName) {
+		return refuse.Bad("bad_name", "a file's name has 1 to %d octets of printable text", state.MaxFileName)
+	}
+	if err := state.CheckLabel("media type", a.Type); err != nil {
+		return err
+	}
+	if a.Size < 0 || a.Size > state.MaxFileSize {
+		return fusion.E(fusion.BadRequest, "bad_size", "a file has at most %d octets", state.MaxFileSize)
+	}
+	return nil
+}
 
 // relayedAttachments returns the attachments with names of at most MaxName octets. A terminal of
 // release 0.1 would refuse the whole message for a longer one.
@@ -35,28 +91,4 @@ func shortName(name string) string {
 		stem = stem[:len(stem)-1]
 	}
 	return stem + ext
-}
-
-// checkMessageText checks the text of a message.
-func (c *Change) checkMessageText(text string) error {
-	if utf8.RuneCountInString(text) > state.MaxText || !utf8.ValidString(text) {
-		return refuse.Bad("bad_text", "the text is longer than %d characters or not UTF-8", state.MaxText)
-	}
-	return state.CheckCharacters(text)
-}
-
-func (c *Change) CheckAttachment(a state.Attachment) error {
-	if err := CheckHash(a.Hash); err != nil {
-		return err
-	}
-	if a.Name == "" || !state.Printable(a.Name, state.MaxFileName) {
-		return refuse.Bad("bad_name", "a file's name has 1 to %d octets of printable text", state.MaxFileName)
-	}
-	if err := state.CheckLabel("media type", a.Type); err != nil {
-		return err
-	}
-	if a.Size < 0 || a.Size > state.MaxFileSize {
-		return fusion.E(fusion.BadRequest, "bad_size", "a file has at most %d octets", state.MaxFileSize)
-	}
-	return nil
 }

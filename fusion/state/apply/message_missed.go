@@ -13,6 +13,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// A recipient is "missed" if their site can't show them an urgent message, since they have neither an account nor a
+// terminal. That site tells the sender's, with the devices that they do have, so that they can be reached otherwise.
+
 type missedOp struct {
 	Message fusion.ID    `cbor:"1,keyasint"`
 	People  state.Missed `cbor:"2,keyasint"`
@@ -20,32 +23,8 @@ type missedOp struct {
 	Carriage state.CarriageState `cbor:"3,keyasint,omitempty"`
 }
 
-// maxMissed limits the people in one op. The message's site names further ones when their receipts are overdue.
+// maxMissed limits the people in one op. The sender's site notices further ones when their receipts are overdue.
 const maxMissed = state.MaxRolled
-
-func missedKey(message fusion.ID, s fusion.Site) kv.Key { return table.Missed.OfID(message).Site(s) }
-
-// KnowsDeliveries reports whether both this site and another one know the ops about orders and missed people.
-func (c *Change) KnowsDeliveries(s fusion.Site) bool {
-	return !state.MayRun02(c, s)
-}
-
-// ownRecipients lists this site's units that some numbers stand for, except revoked ones.
-func (c *Change) ownRecipients(to []fusion.Number) (units []state.Unit) {
-	numbers, self := slices.Clone(to), c.Self().Number
-	for _, n := range to {
-		for _, k := range kv.Keys(c, table.Member.Of(n), kv.NoLimit) {
-			numbers = append(numbers, k.LastNumber())
-		}
-	}
-	slices.Sort(numbers)
-	for _, n := range slices.Compact(numbers) {
-		if u, there := kv.Get[state.Unit](c, table.Unit.Of(n)); there && n.Site() == self && !u.Revoked {
-			units = append(units, u)
-		}
-	}
-	return units
-}
 
 // tellMissed tells the site of an urgent message which of our people won't see it. Field terminals aren't
 // listed: they get the message in a MailOp.
@@ -101,4 +80,28 @@ func (c *Change) noteMissed(message fusion.ID, s fusion.Site, people state.Misse
 	if !maps.Equal(all, known) {
 		c.Save(missedKey(message, s), all)
 	}
+}
+
+func missedKey(message fusion.ID, s fusion.Site) kv.Key { return table.Missed.OfID(message).Site(s) }
+
+// KnowsDeliveries reports whether another site's release knows the ops about orders and missed people.
+func (c *Change) KnowsDeliveries(s fusion.Site) bool {
+	return !state.MayRun02(c, s)
+}
+
+// ownRecipients lists this site's units that some numbers stand for, except revoked ones.
+func (c *Change) ownRecipients(to []fusion.Number) (units []state.Unit) {
+	numbers, self := slices.Clone(to), c.Self().Number
+	for _, n := range to {
+		for _, k := range kv.Keys(c, table.Member.Of(n), kv.NoLimit) {
+			numbers = append(numbers, k.LastNumber())
+		}
+	}
+	slices.Sort(numbers)
+	for _, n := range slices.Compact(numbers) {
+		if u, there := kv.Get[state.Unit](c, table.Unit.Of(n)); there && n.Site() == self && !u.Revoked {
+			units = append(units, u)
+		}
+	}
+	return units
 }

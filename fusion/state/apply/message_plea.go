@@ -8,6 +8,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
+// No call for help may go unread. So a new message that reaches a dispatcher's desk is sorted by its verdict: a plea
+// reads like distress, an unclear text needs a human, and most others only count as unopened in their thread.
+
 // awaitReader notes that a new message waits for a dispatcher. Call it before the message is indexed.
 func (c *Change) awaitReader(m *state.Message) {
 	m.Plea, m.Unclear = nil, nil
@@ -34,16 +37,16 @@ func (c *Change) awaitReader(m *state.Message) {
 	}
 }
 
-// isDistressBetweenPeople reports whether a message that comes to no desk is a plea all the same. It isn't if a desk
-// wrote it, or a site itself, whose warnings to a person name the danger.
+// isDistressBetweenPeople reports whether a message that reaches no desk is still a plea. It isn't if a dispatcher or
+// the system wrote it, since their warnings describe dangers too.
 func (c *Change) isDistressBetweenPeople(m state.Message) bool {
 	user, _, _ := strings.Cut(c.Cmd.By, "@")
 	return m.Verdict == state.VerdictDistress && m.Outside == nil && (m.Position == 0 || c.byPhone) && user != "system" &&
 		!c.IsTerminal()
 }
 
-// deskRecipients returns the recipients by which a message comes to this site's desks: groups, positions and
-// dispatchers. Texts from outside have none, since they have their own mark.
+// deskRecipients returns the recipients through which a message reaches this site's desks: groups, positions and
+// dispatchers. A text from outside has none, since Message.Outside tracks whether it was read.
 func (c *Change) deskRecipients(m state.Message) []fusion.Number {
 	if c.IsTerminal() || m.Outside != nil {
 		return nil
