@@ -13,7 +13,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// NodeSubject declares the site's nodes.
+// NodeSubject declares the site's nodes. A new node joins with a one-time token. Its role mirrors Raft's configuration,
+// and its wish is what an administrator has asked for: that it serves, is drained or is removed.
 func NodeSubject() Subject {
 	return Subject{
 		Commands: Commands{
@@ -179,8 +180,8 @@ func (c *Change) announceNode(a state.NodeAddresses) error {
 	return nil
 }
 
-// checkConsole accepts an origin only in the form in which browsers write it: pages may connect to it, so
-// nothing else may get into their security policy.
+// checkConsole accepts an origin only in the form in which browsers write it. It goes into the console's Content
+// Security Policy, so it must not smuggle anything else in.
 func checkConsole(origin string) error {
 	host, ok := strings.CutPrefix(origin, "https://")
 	if !ok || host == "" || len(host) > 128 || strings.Trim(host, "abcdefghijklmnopqrstuvwxyz0123456789.-_:[]") != "" {

@@ -8,8 +8,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// forgetAfter is how long the request ID of a command is remembered: from the command on, or from the
-// deletion of the object that it made. See forgetUntil.
+// A command is applied once: its outcome is stored under its request ID, and a retry gets that outcome. Old IDs are
+// forgotten. The horizon is the stamp of the newest forgotten one, and unknown commands up to it are refused.
+
+// forgetAfter is how long a request ID is kept after its command, or after the deletion of the object that it made.
 const forgetAfter state.Millis = 30 * 24 * 3600 * 1000
 
 // storedResult returns the result if the command was applied before. It refuses a command so old that its ID
@@ -26,7 +28,8 @@ func storedResult(r kv.Source, n state.Counters, cmd command.Command) (state.Res
 	return state.Result{}, false
 }
 
-// storeResult stores the outcome under the request ID.
+// storeResult stores the outcome, and starts its time to be forgotten. If the command made an object, LeaveTombstone
+// starts that time instead.
 func (c *Change) storeResult(res state.Result) {
 	object := c.MadeObject && res.Reason == ""
 	c.Save(table.Done.OfID(c.Cmd.ID), state.Outcome{Result: res, Type: c.Cmd.Type, Object: object, Origin: c.circularOf})
@@ -44,8 +47,7 @@ func (c *Change) LeaveTombstone(id fusion.ID) {
 	c.Set(table.DoneTime.At(int64(stampTime(c.Cmd)), id), kv.Present)
 }
 
-// forgetRequests deletes request IDs whose time is over, and moves the horizon: older commands are refused
-// from now on.
+// forgetRequests deletes request IDs whose time is over, and moves the horizon.
 func (c *Change) forgetRequests(now state.Millis, limit *int) {
 	const timeEnd = 1 + 8 // a key of table.DoneTime begins with the table and the time
 	until := forgetUntil(stampTime(c.Cmd), now)

@@ -10,16 +10,11 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// willBeCalledOff reports whether a new order stands until its call-off. No site tells of the end of its exercise.
-// An older site can't call its order off, so our desk does.
-func (c *Change) willBeCalledOff(r state.RollCall) bool {
-	if !r.IsOrder() {
-		return false
-	}
-	return r.GivenHere() ||
-		(r.Exercise == "" && (state.IsUpgraded(c) || !state.MayRun03(c, r.Site)))
-}
+// An order (撤离令, to evacuate) has a list, a RollCall, of the people who must confirm it. The calling of these people
+// ends after a while, but the order stands, which means that it must be obeyed, until it is called off or lapses. This
+// file ticks off late confirmations: those that come after the calling has ended.
 
+// confirmStandingOrder ticks people off on the list of an order that still stands.
 func (c *Change) confirmStandingOrder(x state.OrderConfirmation) error {
 	c.Target = x.Order.String()
 	old, _ := state.FindRollCall(c, x.Order)
@@ -44,8 +39,8 @@ func (c *Change) confirmStandingOrder(x state.OrderConfirmation) error {
 	return nil
 }
 
-// noteLateSignature is called for each stored receipt. A long list waits for the next Expire, since one command may
-// bring hundreds of signatures, and each store sends the whole list to every desk.
+// noteLateSignature ticks off somebody who signs for an order's message late. A long list waits for the next Expire:
+// one command may bring hundreds of signatures, and each save sends the whole list to every console.
 func (c *Change) noteLateSignature(m state.Message, reached state.ReceiptState) {
 	if reached != state.Signed || m.Order.IsZero() {
 		return
@@ -80,7 +75,7 @@ type lateReply struct {
 	at    state.Millis
 }
 
-// tickOffLateReplies stores each list once. A signature would hide that the proof is only a text.
+// tickOffLateReplies saves each list once. A reply isn't turned into a signature, since an SMS is weaker proof.
 func (c *Change) tickOffLateReplies(replies []lateReply) {
 	for len(replies) > 0 && c.Roomy() {
 		id := replies[0].order
@@ -105,26 +100,5 @@ func (c *Change) saveLateConfirmations(old state.RollCall, called []state.RollEn
 		r.Called = called
 		c.SaveRollCall(r)
 		c.shareOrder(old, r)
-	}
-}
-
-// markOrderMessage names the order in a message that came before it, and reports whether there is one. It emits no
-// event, since gateways would deliver the message again.
-func (c *Change) markOrderMessage(message, order fusion.ID) bool {
-	m, there := kv.Get[state.Message](c, table.Message.OfID(message))
-	if there && m.Order.IsZero() {
-		m.Order = order
-		c.Save(table.Message.OfID(m.ID), m)
-		c.IndexHeeded(m)
-	}
-	return there
-}
-
-// retellCallLists makes pages read the call lists of earlier orders again, since their texts have changed.
-func (c *Change) retellCallLists() {
-	for _, k := range kv.Keys(c, table.Notice.Named(table.OpenNoticeTag), kv.NoLimit) {
-		if n, _ := kv.Get[state.Notice](c, state.NoticeKey(k.LastID())); state.OrderOf(c, n).IsOrder() {
-			c.Emit("own_notice", n.ID.String(), state.Concerned{Notice: n.ID})
-		}
 	}
 }

@@ -11,11 +11,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// Untold is the part of a call-off's message that is still to be written.
-type Untold struct {
-	Message state.Message `cbor:"1,keyasint"` // To has all who remain
-	Written int           `cbor:"2,keyasint,omitempty"`
-}
+// A call-off ends an order: its message expires, its calls stop, and all who got it are told by flash messages. These
+// travel as ordinary messages, which an older site shows too. Their IDs, derived from the order's, mark them.
 
 func (c *Change) callOffOrder(x state.OrderCallOff) error {
 	c.Target = x.Order.String()
@@ -42,6 +39,12 @@ func (c *Change) callOffOrder(x state.OrderCallOff) error {
 	c.Save(state.UntoldKey(r.ID), Untold{Message: m})
 	c.obeyCallOff(r, c.Cmd.By, x.Text)
 	return nil
+}
+
+// Untold is a call-off's message with the recipients who haven't got it yet. One message holds only some of them.
+type Untold struct {
+	Message state.Message `cbor:"1,keyasint"` // To has all who remain
+	Written int           `cbor:"2,keyasint,omitempty"`
 }
 
 // toBeTold lists an order's groups, and then its people who are in none of them any more, other sites' first.
@@ -72,7 +75,7 @@ func (c *Change) toBeTold(r state.RollCall) []fusion.Number {
 	return slices.Concat(groups, state.SortedOnce(others), state.SortedOnce(ours))
 }
 
-// obeyCallOff carries out a dispatcher's call-off, ours or the giver's.
+// obeyCallOff carries out a call-off, by our own dispatcher or by the site that gave the order.
 func (c *Change) obeyCallOff(r state.RollCall, by, text string) {
 	r = c.endOrder(r, by)
 	c.PutEntry(state.Entry{ID: r.ID.Derive("call-off entry"), At: c.At(), Kind: state.NoteEntry, By: by, Exercise: r.Exercise,
@@ -81,7 +84,7 @@ func (c *Change) obeyCallOff(r state.RollCall, by, text string) {
 	c.continueCallOff(r)
 }
 
-// endOrder ends an order's calling, if it still goes on, and its standing.
+// endOrder marks an order as called off, and ends its calling if that still goes on.
 func (c *Change) endOrder(old state.RollCall, by string) state.RollCall {
 	r := old
 	r.End, r.Cause = cmp.Or(r.End, c.At()), cmp.Or(r.Cause, state.RollStopped)
@@ -108,7 +111,8 @@ func (c *Change) continueCallOff(r state.RollCall) {
 	}
 }
 
-// tellOfCallOff writes at least one message. The call-off of another site's order stays at this site.
+// tellOfCallOff writes the call-off's next messages: at least one, and more while the command has room. Our call-off of
+// another site's order goes to no other site.
 func (c *Change) tellOfCallOff(r state.RollCall) {
 	rest, there := kv.Get[Untold](c, state.UntoldKey(r.ID))
 	for more := there; more && len(rest.Message.To) > 0; more = c.Roomy() {
@@ -143,7 +147,8 @@ func CallOffRule() state.CallRule {
 	return state.CallRule{Name: "解除撤离令", Unread: 120, Read: 120, Again: 180, Rounds: 3}
 }
 
-// TelephonedFor counts every attempt, since a text or a call may have reached somebody without our knowing.
+// TelephonedFor lists a site's people whom an order's call lists have tried to text or call. Failed attempts count too,
+// since they may have reached somebody without our knowing.
 func TelephonedFor(s kv.Source, order fusion.ID, site fusion.Site) (units []fusion.Number) {
 	for round := range maxCallListRounds {
 		kv.Each(s, state.ListKey(state.CallListID(order, round), state.RecipientTag), nil, kv.Ascending,
@@ -157,9 +162,7 @@ func TelephonedFor(s kv.Source, order fusion.ID, site fusion.Site) (units []fusi
 	return state.SortedOnce(units)
 }
 
-// A call-off travels as an ordinary message, which an older site shows. Its ID says what it means.
-
-// nameOrder fills a new message's fields Order and CallsOff from the links that await it.
+// nameOrder sets a new message's Order and CallsOff, if linkOrder has reserved its ID for an order.
 func (c *Change) nameOrder(m *state.Message) {
 	if order := kv.IDAt(c, orderLinkKey(m.ID)); !order.IsZero() {
 		m.Order = order
@@ -185,7 +188,7 @@ func (c *Change) checkNoCallOff(m state.Message) error {
 	return nil
 }
 
-// TakeCallOff acts on a message from the site that gave the order.
+// TakeCallOff obeys a message if it is the call-off of an order that we know.
 func (c *Change) TakeCallOff(m state.Message) {
 	if m.CallsOff.IsZero() {
 		return

@@ -11,11 +11,13 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// A site or a person may join a group while an order to it is open. This file brings them that order afterwards.
+
 // repeatsOrderEndFor is how long a site that returns to the tree is told that an order's calling has ended.
 const repeatsOrderEndFor = state.Millis(72 * 3600e3)
 
-// sendOpenOrders sends our open orders in a group, or in any if that is 0, to members that have just come into the tree
-// or the group. If the command has no room left, they stay named as not reached.
+// sendOpenOrders sends our open orders to sites that have just joined the tree or a group. A group of 0 means any. If
+// the command runs out of room, the lists go on showing those sites' people as not reached.
 func (c *Change) sendOpenOrders(sites tree.Set, group fusion.Number) {
 	if sites.Empty() {
 		return
@@ -42,7 +44,7 @@ func (c *Change) sendOpenOrders(sites tree.Set, group fusion.Number) {
 	}
 }
 
-// repeatOrderEnd is for the sites that had an order, and may have been cut out when it ended.
+// repeatOrderEnd tells sites that got an order that its calling has ended. They may have been cut out at the time.
 func (c *Change) repeatOrderEnd(r state.RollCall, sites tree.Set) {
 	if c.At()-r.End > repeatsOrderEndFor {
 		return
@@ -72,16 +74,15 @@ func (c *Change) sendLateCopies(m state.Message, sites tree.Set) {
 	}
 }
 
-// An order has no list at a site that has nobody in its groups. A new server gets its members only after it has the
-// open orders, so these are kept for a while. Each has a record, and the open ones are indexed by their recipients.
-
-const keepListless = state.Millis(24 * 3600_000)
-
+// ListlessOrder is another site's order for which we have no list, since none of our people is in its groups. It is
+// kept for keepListless, since a new server gets its groups' members only after the open orders.
 type ListlessOrder struct {
 	Order orderOp         `cbor:"1,keyasint"`
 	Came  state.Millis    `cbor:"2,keyasint"`
 	To    []fusion.Number `cbor:"3,keyasint,omitempty"` // under which it is indexed
 }
+
+const keepListless = state.Millis(24 * 3600_000)
 
 func listlessKey(id fusion.ID) kv.Key        { return table.Tree.Named("L").ID(id) }
 func listlessForKey(to fusion.Number) kv.Key { return table.Tree.Named("G").Number(to) } // followed by the order's ID
@@ -92,7 +93,7 @@ func (c *Change) findListless(id fusion.ID) (ListlessOrder, bool) {
 	return kv.Get[ListlessOrder](c, listlessKey(id))
 }
 
-// NoteListless keeps ended orders too, since an end may overtake its start.
+// NoteListless stores an order without a list. Ended ones are kept too, since an end may overtake its start.
 func (c *Change) NoteListless(x orderOp, m state.Message) {
 	old, there := c.findListless(x.ID)
 	if x.Confirmed = nil; there && !old.Expired(c.At()) {

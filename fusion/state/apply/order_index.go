@@ -9,30 +9,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// heededKeys returns a message's keys in table.Heeded, and in the index of call-offs.
-func (c *Change) heededKeys(m state.Message) (keys []kv.Key) {
-	if !m.MustBeHeeded() {
-		return nil
-	}
-	stamp := max(m.HLC, uint64(m.Came)<<state.HLCCounterBits)
-	for _, to := range m.To {
-		keys = append(keys, table.Heeded.Of(to).U64(stamp).U64(m.Seq))
-		if !m.CallsOff.IsZero() && state.IsUpgraded(c) {
-			keys = append(keys, state.CallOffsKey(to).U64(m.Seq))
-		}
-	}
-	return keys
-}
+// This file keeps the indexes of roll-calls and orders: which are open, which still stand, and which messages belong to
+// them. It also does their timed work, and deletes old ones. A "list" is a state.RollCall.
 
-func (c *Change) IndexHeeded(m state.Message) {
-	for _, k := range c.heededKeys(m) {
-		c.Set(k, m.ID[:])
-	}
-}
-func orderLinkKey(message fusion.ID) kv.Key   { return table.RollIndex.Named("m").ID(message) } // → the order's ID
-func callOffLinkKey(message fusion.ID) kv.Key { return table.RollIndex.Named("x").ID(message) } // → the order's ID
-
-// IndexRollCall brings the indexes up to a list that has just been stored.
+// IndexRollCall updates the indexes for a list that has just been stored.
 func (c *Change) IndexRollCall(r state.RollCall) {
 	if !kv.Has(c, state.RollPlaceKey(r.ID)) {
 		c.Set(state.RollPlaceKey(r.ID), r.Under(table.RollCall.Key()))
@@ -75,7 +55,8 @@ func (c *Change) indexStanding(r state.RollCall, stands bool) {
 	}
 }
 
-// linkOrder lets a new order's messages and call lists lead to it. Our own further messages name it themselves.
+// linkOrder maps the IDs that a new order's messages, call-offs and call lists will have to that order. Of our own
+// order only the first message needs that, since the further ones carry the order's ID.
 func (c *Change) linkOrder(r state.RollCall) {
 	if !r.IsOrder() {
 		return
@@ -96,6 +77,58 @@ func (c *Change) linkOrder(r state.RollCall) {
 	}
 }
 
+// markOrderMessage sets Order in a message that arrived before its order, and reports whether the message exists. It
+// emits no event, since gateways would deliver the message again.
+func (c *Change) markOrderMessage(message, order fusion.ID) bool {
+	m, there := kv.Get[state.Message](c, table.Message.OfID(message))
+	if there && m.Order.IsZero() {
+		m.Order = order
+		c.Save(table.Message.OfID(m.ID), m)
+		c.IndexHeeded(m)
+	}
+	return there
+}
+
+// heededKeys returns a message's keys in the indexes of messages that chatter must not bury, and of call-offs.
+func (c *Change) heededKeys(m state.Message) (keys []kv.Key) {
+	if !m.MustBeHeeded() {
+		return nil
+	}
+	stamp := max(m.HLC, uint64(m.Came)<<state.HLCCounterBits)
+	for _, to := range m.To {
+		keys = append(keys, table.Heeded.Of(to).U64(stamp).U64(m.Seq))
+		if !m.CallsOff.IsZero() && state.IsUpgraded(c) {
+			keys = append(keys, state.CallOffsKey(to).U64(m.Seq))
+		}
+	}
+	return keys
+}
+
+func (c *Change) IndexHeeded(m state.Message) {
+	for _, k := range c.heededKeys(m) {
+		c.Set(k, m.ID[:])
+	}
+}
+
+func orderLinkKey(message fusion.ID) kv.Key   { return table.RollIndex.Named("m").ID(message) } // → the order's ID
+func callOffLinkKey(message fusion.ID) kv.Key { return table.RollIndex.Named("x").ID(message) } // → the order's ID
+
+// orderID returns the ID by which messages name the list's order.
+func orderID(r state.RollCall) fusion.ID {
+	if r.IsPartners() {
+		return r.Message
+	}
+	return r.ID
+}
+
+// findOrder returns the list of the order that a message names.
+func findOrder(s kv.Source, order fusion.ID) (state.RollCall, bool) {
+	if r, there := state.FindRollCall(s, order); there {
+		return r, true
+	}
+	return state.FindRollCall(s, state.PartnersListID(order))
+}
+
 // forgetRollCall deletes a list that has ended and doesn't stand, with all that leads to it.
 func (c *Change) forgetRollCall(r state.RollCall) {
 	c.Delete(r.Under(table.RollCall.Key()), state.RollPlaceKey(r.ID), table.Unlisted.OfID(r.ID))
@@ -114,7 +147,7 @@ func (c *Change) forgetRollCall(r state.RollCall) {
 	c.EmitDeleted("roll_call", r.ID.String())
 }
 
-// currentRollCallKeys has the lists that are open, stand, or may have ended since a time, the oldest first.
+// currentRollCallKeys returns the lists that are open, stand, or may have ended since a time, the oldest first.
 func currentRollCallKeys(s kv.Source, endedSince state.Millis) []kv.Key {
 	longest, _ := kv.Get[state.Millis](s, state.LongestRollCallKey())
 	return state.SortedKeysOnce(slices.Concat(state.OpenRollCallKeys(s),

@@ -14,8 +14,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// Each site keeps its own list (RollCall) of an order. RollCall.Site is 0 at the site that gave the order,
-// and names that site elsewhere. An entry with a Net stands for a radio system, and isn't shared.
+// Each site keeps its own list (RollCall) of an order, and this file keeps these lists in step. The giver, the site
+// that gave the order, tells the others of its start and end; both sides tell each other who has confirmed.
+// RollCall.Site is the giver, or 0 at the giver itself. An entry with a Net, such as a radio system, isn't shared.
 
 // orderOp is what the site that gave an order and one other site tell each other. It names only the other site's
 // people. The text and the groups are those of the order's message. See "Other sites" in fusion/notify/order/DESIGN.md.
@@ -293,7 +294,8 @@ func (c *Change) orderAgain(dest fusion.Site, name string) {
 // An order also goes to the groups that another site has patched to ours. We don't know their members, so that site
 // counts those who haven't confirmed. Its partners count with them.
 
-// unconfirmedByPatch counts the people on our list of another site's order whom its message doesn't mean.
+// unconfirmedByPatch counts the unconfirmed people who are on our list of another site's order only through a patch, or
+// as partners.
 func (c *Change) unconfirmedByPatch(r state.RollCall) (count int) {
 	if r.GivenHere() {
 		return 0

@@ -10,6 +10,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// A partner is another organisation, which sees only what is disclosed to it. Package partners has its commands.
+
+// Partner returns a partner or a refusal, and makes it the target of the audit entry.
 func (c *Change) Partner(id fusion.ID) (state.Partner, error) {
 	p, there := kv.Get[state.Partner](c, table.Partner.OfID(id))
 	c.Target = cmp.Or(p.Name, id.String())
@@ -19,24 +22,8 @@ func (c *Change) Partner(id fusion.ID) (state.Partner, error) {
 	return p, nil
 }
 
-// IsPartnersUnit picks out those who may not know of an exercise.
+// IsPartnersUnit reports whether a unit stands for a partner or its device.
 func IsPartnersUnit(r kv.Source, n fusion.Number) bool {
 	u, _ := kv.Get[state.Unit](r, table.Unit.Of(n))
 	return u.IsPartners()
-}
-
-// orderID returns the ID by which messages name the list's order.
-func orderID(r state.RollCall) fusion.ID {
-	if r.IsPartners() {
-		return r.Message
-	}
-	return r.ID
-}
-
-// findOrder returns the list of the order that a message names.
-func findOrder(s kv.Source, order fusion.ID) (state.RollCall, bool) {
-	if r, there := state.FindRollCall(s, order); there {
-		return r, true
-	}
-	return state.FindRollCall(s, state.PartnersListID(order))
 }

@@ -15,7 +15,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// PeerSubject declares the other sites.
+// PeerSubject declares the peers: the other sites and field terminals whose keys we know. Enrolling a peer makes it a
+// neighbour, with which we exchange letters. Cutting it out ends that.
 func PeerSubject() Subject {
 	return Subject{
 		Commands: Commands{
@@ -48,16 +49,11 @@ func PeerSubject() Subject {
 
 // Limits for other sites.
 const (
-	boxSize        = 32
+	boxSize        = 32 // octets of an X25519 public key
 	MaxPeers       = 512
 	maxCertificate = 4096 // octets
 )
 
-func (c *Change) Self() state.Site                { s, _ := c.ownSite.Get(c, table.Site.Key()); return s }
-func toldKey(n fusion.Number) kv.Key              { return table.Told.Of(n) }
-func UnitRef(n fusion.Number) string              { return "unit " + n.String() }
-func GroupRef(n fusion.Number) string             { return "group " + n.String() }
-func messageRef(id fusion.ID) string              { return "message " + id.String() }
 func (c *Change) PeerOf(s fusion.Site) state.Peer { return state.PeerOf(c, s) }
 
 // neighbour returns a site or a terminal that was enrolled here.
@@ -243,7 +239,7 @@ func (c *Change) forgetPeer(s fusion.Site) {
 	c.EmitDeleted("peer", state.SiteName(s))
 }
 
-// forgetServer is for a site with a new key. Its new server has nothing that the old one was sent.
+// forgetServer forgets what a site was sent and has sent. It has a new key, so its server is new and empty.
 func (c *Change) forgetServer(s fusion.Site) {
 	c.Ledger().ForgetHeard(s)
 	c.forgetLineage(s)

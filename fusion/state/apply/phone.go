@@ -10,7 +10,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// PhoneSubject declares smartphones and their invitations.
+// PhoneSubject declares smartphones. A phone enrols with the code of an invitation, and then logs in with a secret of
+// its own. The invitation is for one user, for listed people of the address book, or for a team whose members are new.
 func PhoneSubject() Subject {
 	return Subject{
 		Commands: Commands{
@@ -34,11 +35,6 @@ func PhoneSubject() Subject {
 		},
 		Retention: Expiry{Run: (*Change).retainPhones, Due: phonesExpire},
 	}
-}
-
-// enrolmentEnded leaves the end of a phone's time to Expire, since only that command knows all jumps of the clock.
-func (c *Change) enrolmentEnded(p state.EnrolledPhone) bool {
-	return p.Revoked != 0 || (!state.IsUpgraded(c) && p.Ended(c.At()) != 0)
 }
 
 func (c *Change) enrolPhone(x state.PhoneEnrolling) error {
@@ -102,6 +98,12 @@ func (c *Change) phoneUser(name string) (state.User, error) {
 		return u, refuse.Conflict("too_many_enrolled", "user %s has %d phones: revoke one first", name, len(phones))
 	}
 	return u, nil
+}
+
+// enrolmentEnded reports whether a phone is revoked. Expire revokes one whose time is over, since only that command
+// knows all jumps of the clock.
+func (c *Change) enrolmentEnded(p state.EnrolledPhone) bool {
+	return p.Revoked != 0 || (!state.IsUpgraded(c) && p.Ended(c.At()) != 0)
 }
 
 // Sizes of a subscription's fields, in octets.

@@ -12,9 +12,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// Limits of invitations.
-const maxPhoneGroups = 16
-
+// invitePhones stores an invitation, with which smartphones enrol. Only the hash of its code is kept.
 func (c *Change) invitePhones(x state.PhoneInviting) error {
 	i := x.Invitation
 	c.Target = cmp.Or(i.User, i.Team)
@@ -33,6 +31,8 @@ func (c *Change) invitePhones(x state.PhoneInviting) error {
 	c.savePhoneInvitation(i)
 	return nil
 }
+
+const maxPhoneGroups = 16 // in one invitation
 
 func (c *Change) checkPhoneInvitation(x state.PhoneInviting) error {
 	i := x.Invitation
@@ -77,7 +77,7 @@ func (c *Change) savePhoneInvitation(i state.PhoneInvitation) {
 	c.Emit("phone_invitation", i.ID.String(), i)
 }
 
-// trimPhoneInvitations makes room for another invitation.
+// trimPhoneInvitations refuses another invitation if too many are valid, and deletes the oldest ended ones.
 func (c *Change) trimPhoneInvitations() error {
 	all := kv.List[state.PhoneInvitation](c, table.Phone.Named(table.PhoneInvitationTag))
 	ended := slices.DeleteFunc(slices.Clone(all), func(i state.PhoneInvitation) bool { return i.Ended(c.AsOf(i.At)) == 0 })

@@ -12,6 +12,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// This file makes the user for an enrolling phone, and removes it when the phone ends. A team's phone also gets a new
+// unit. A personal code instead proves that its holder is a person who is in the address book already.
+
 // newTeamMember makes the unit and the user of a team's phone.
 func (c *Change) newTeamMember(i state.PhoneInvitation, x state.PhoneEnrolling) (state.User, error) {
 	n, err := c.firstFree(x.Numbers)
@@ -83,6 +86,74 @@ func (c *Change) freeUserName(wanted string) string {
 			return name
 		}
 	}
+}
+
+// provedUser returns the user for the phone of a person in the address book, and uses up their personal code.
+func (c *Change) provedUser(i *state.PhoneInvitation, person fusion.Number) (state.User, error) {
+	if len(i.People) > 0 {
+		if err := i.UsableBy(person, c.At()); err != nil {
+			return state.User{}, err
+		}
+		i.Enrolled = append(i.Enrolled, person)
+	}
+	unit, err := c.ownPerson(state.CurrentNumber(c, person))
+	if err != nil {
+		return state.User{}, refuse.Conflict("invitation_over", "the invited person was deleted or revoked")
+	}
+	if unit, err = c.withID(unit); err != nil {
+		return state.User{}, err
+	}
+	if err := c.joinTeam(unit.Number, i.Groups); err != nil {
+		return state.User{}, err
+	}
+	users := state.UsersOfUnit(c, unit.Number)
+	if len(users) == 0 {
+		return c.newPhoneUser(unit.Number), nil
+	}
+	if err := checkNotShutOut(users); err != nil {
+		return state.User{}, err
+	}
+	return c.phoneUser(users[0].Name)
+}
+
+// replacePhone ends the enrolment of a self-named person whose phone has enrolled anew, and merges the two people.
+func (c *Change) replacePhone(id fusion.ID, fresh state.EnrolledPhone) error {
+	old, _ := kv.Get[state.EnrolledPhone](c, state.PhoneKey(id))
+	if u, _ := kv.Get[state.Unit](c, table.Unit.Of(old.Unit)); !u.SelfNamed {
+		return refuse.Bad("bad_merge", "only a self-named person's enrolment can be replaced")
+	}
+	// Its log-in must not act as the other person, nor get into the groups for which it awaits approval.
+	old.Revoked, old.RevokedBy, old.Waits = c.At(), fresh.User, false
+	c.Delete(state.PhonePushKey(id))
+	c.savePhone(old)
+	c.Rules.On.PhoneReplaced.run(c, old, fresh)
+	if c.hasNoOtherLogin(old.User) { // or an administrator might disable this one, and think the person shut out
+		if err := c.DeleteUser(state.NameKey{Name: old.User}); err != nil {
+			return err
+		}
+	}
+	return c.mergePeople(state.PeopleMerge{From: old.Unit, Into: fresh.Unit})
+}
+
+// checkNotShutOut keeps a person with a disabled log-in from getting in by another way.
+func checkNotShutOut(users []state.User) error {
+	if slices.ContainsFunc(users, func(u state.User) bool { return u.Disabled }) {
+		return fusion.E(fusion.NotAllowed, "user_disabled", "this person's log-in is disabled")
+	}
+	return nil
+}
+
+func (c *Change) checkInvitedPeople(i state.PhoneInvitation) error {
+	distinct := slices.Compact(slices.Sorted(slices.Values(i.People)))
+	if len(distinct) != len(i.People) || i.Uses != len(i.People) {
+		return refuse.Bad("bad_invitation", "each person is named once, and gets one code")
+	}
+	for _, n := range i.People {
+		if _, err := c.ownPerson(n); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (c *Change) revokePhone(x state.IDKey) error {
@@ -238,72 +309,4 @@ func (c *Change) dropUnusedUnit(n fusion.Number) error {
 		return nil
 	}
 	return err
-}
-
-// provedUser returns the user for the phone of a person in the address book, and uses up their personal code.
-func (c *Change) provedUser(i *state.PhoneInvitation, person fusion.Number) (state.User, error) {
-	if len(i.People) > 0 {
-		if err := i.UsableBy(person, c.At()); err != nil {
-			return state.User{}, err
-		}
-		i.Enrolled = append(i.Enrolled, person)
-	}
-	unit, err := c.ownPerson(state.CurrentNumber(c, person))
-	if err != nil {
-		return state.User{}, refuse.Conflict("invitation_over", "the invited person was deleted or revoked")
-	}
-	if unit, err = c.withID(unit); err != nil {
-		return state.User{}, err
-	}
-	if err := c.joinTeam(unit.Number, i.Groups); err != nil {
-		return state.User{}, err
-	}
-	users := state.UsersOfUnit(c, unit.Number)
-	if len(users) == 0 {
-		return c.newPhoneUser(unit.Number), nil
-	}
-	if err := checkNotShutOut(users); err != nil {
-		return state.User{}, err
-	}
-	return c.phoneUser(users[0].Name)
-}
-
-// replacePhone merges a self-named person into the one as whom their phone has enrolled anew.
-func (c *Change) replacePhone(id fusion.ID, fresh state.EnrolledPhone) error {
-	old, _ := kv.Get[state.EnrolledPhone](c, state.PhoneKey(id))
-	if u, _ := kv.Get[state.Unit](c, table.Unit.Of(old.Unit)); !u.SelfNamed {
-		return refuse.Bad("bad_merge", "only a self-named person's enrolment can be replaced")
-	}
-	// Its log-in must not act as the other person, nor get into the groups for which it awaits approval.
-	old.Revoked, old.RevokedBy, old.Waits = c.At(), fresh.User, false
-	c.Delete(state.PhonePushKey(id))
-	c.savePhone(old)
-	c.Rules.On.PhoneReplaced.run(c, old, fresh)
-	if c.hasNoOtherLogin(old.User) { // or an administrator might disable this one, and think the person shut out
-		if err := c.DeleteUser(state.NameKey{Name: old.User}); err != nil {
-			return err
-		}
-	}
-	return c.mergePeople(state.PeopleMerge{From: old.Unit, Into: fresh.Unit})
-}
-
-// checkNotShutOut keeps a person with a disabled log-in from getting in by another way.
-func checkNotShutOut(users []state.User) error {
-	if slices.ContainsFunc(users, func(u state.User) bool { return u.Disabled }) {
-		return fusion.E(fusion.NotAllowed, "user_disabled", "this person's log-in is disabled")
-	}
-	return nil
-}
-
-func (c *Change) checkInvitedPeople(i state.PhoneInvitation) error {
-	distinct := slices.Compact(slices.Sorted(slices.Values(i.People)))
-	if len(distinct) != len(i.People) || i.Uses != len(i.People) {
-		return refuse.Bad("bad_invitation", "each person is named once, and gets one code")
-	}
-	for _, n := range i.People {
-		if _, err := c.ownPerson(n); err != nil {
-			return err
-		}
-	}
-	return nil
 }

@@ -12,6 +12,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// A site's place is its parent and the code of its administrative division. Each site tells its neighbours its own.
+
 func (c *Change) Place() state.SitePlace {
 	p, _ := kv.Get[state.SitePlace](c, state.PlaceKey())
 	return p

@@ -11,7 +11,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// PositionSubject declares the dispatchers' positions.
+// PositionSubject declares the dispatch positions (席位). A position is a desk with a number of its own, at which one
+// user sits at a time. Calls that it doesn't answer go to its overflow position. Each change of shift is a handover.
 func PositionSubject() Subject {
 	return Subject{
 		Commands: Commands{

@@ -14,10 +14,13 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// This file has what only the upgrade from release 0.4, and working with sites of older releases, need. It is deleted
+// after the next release: see "Cluster versions" in ../DESIGN.md.
+
+// MayRun04 reports whether a site is served as one of release 0.4 or earlier.
 func MayRun04(r kv.Source, s fusion.Site) bool {
 	return state.AssumedRelease(r, s).Version <= state.PreviousVersion
 }
-func longTextsKey(s fusion.Site) kv.Key { return table.Release.Named("m").Site(s) }
 
 // listedPast03 returns those of some sites that their parents list with release 0.4 or later.
 func listedPast03(r kv.Source, sites tree.Set) tree.Set {
@@ -97,6 +100,9 @@ func (c *Change) countUnshown(o op.Op, payload any, to []fusion.Site) {
 	}
 }
 
+// longTextsKey leads to the long messages that a site has got, but whose release may not show them.
+func longTextsKey(s fusion.Site) kv.Key { return table.Release.Named("m").Site(s) }
+
 // mayHide reports whether a site may keep a message without showing it.
 func (c *Change) mayHide(s fusion.Site, message fusion.ID) bool {
 	return kv.Has(c, longTextsKey(s).ID(message)) && !state.AssumedRelease(c, s).ShowsLongTexts()
@@ -163,4 +169,36 @@ func opLifetime(m state.Message) uint32 {
 		return 0
 	}
 	return uint32(m.Lifetime)
+}
+
+// NoticeFlash says that a site got a warning as a flash message too, because its release may not show warnings.
+type NoticeFlash struct {
+	At      state.Millis       `cbor:"1,keyasint"`
+	Receipt state.ReceiptState `cbor:"2,keyasint,omitempty"` // the furthest receipt of anybody there; 0: none
+}
+
+// FlashRouteKey is the key of a route: the unit and the group by which such flash messages are sent.
+func FlashRouteKey(i int) kv.Key { return table.Release.Named("f").U64(uint64(i)) }
+
+func FlashKey(notice fusion.ID, s fusion.Site) kv.Key { return state.ListKey(notice, "F").Site(s) }
+
+// FlashID turns a notice's ID into that of its flash message on one of the routes, and back. Sites that
+// pass the same warning on get the same ID, so the older site shows it once.
+func FlashID(id fusion.ID, route int) fusion.ID {
+	id[len(id)-1] ^= 0xFF - byte(route)
+	return id
+}
+
+// takeFlashReceipt notes a receipt for a warning's flash message. It returns false if it is for another message.
+func (c *Change) takeFlashReceipt(message fusion.ID, from fusion.Site, reached state.ReceiptState) bool {
+	for i := 0; kv.Has(c, FlashRouteKey(i)); i++ {
+		n, _ := kv.Get[state.Notice](c, state.NoticeKey(FlashID(message, i)))
+		if f, there := kv.Get[NoticeFlash](c, FlashKey(n.ID, from)); there {
+			f.Receipt = max(f.Receipt, reached)
+			c.Save(FlashKey(n.ID, from), f)
+			c.Emit("notice", n.ID.String(), n)
+			return true
+		}
+	}
+	return false
 }

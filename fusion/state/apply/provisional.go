@@ -9,11 +9,15 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// A node without a quorum works on a provisional copy of the record. When the quorum is back it hands its commands in,
+// and they are applied a second time, to the site's real record.
+
 // BeginProvisional makes a copy of the state provisional.
 func BeginProvisional(tx kv.Tx, random uint32) error {
 	o := kv.NewOverlay(tx)
 	n, _ := kv.Get[state.Counters](o, table.Counters.Key())
-	// With a counter of 0 it is older than any real incarnation, so no neighbour changes over to it.
+	// An incarnation's upper 32 bits count the restores and recoveries. Here they are 0, so neighbours take it for older
+	// than any real one, and don't change over to it. Bit 31 marks it as provisional.
 	n.Provisional = state.Provisional{After: n.Event, Incarnation: uint64(random | 1<<31)}
 	o.Save(table.Counters.Key(), n)
 	return o.Flush(tx)

@@ -15,13 +15,25 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// The receipts for a message to a group of many sites go to the writer's site in batches, to save ops.
+
+// PutReceipt stores a receipt and emits its event. It tells no other site.
+func (c *Change) PutReceipt(m state.Message, r state.Receipt) {
+	c.Save(state.ReceiptKey(r.Message, r.Recipient), r)
+	c.noteLateSignature(m, r.State)
+	if r.State == state.Signed {
+		c.Delete(table.Unsigned.Of(r.Recipient).U64(m.Seq))
+	}
+	c.Emit("receipt", r.Message.String()+"/"+r.Recipient.String(), r)
+}
+
 // receiptsOp has the receipts of several of its sender's people for one message.
 type receiptsOp struct {
 	Receipts []receiptOp `cbor:"1,keyasint"`
 }
 
-// batchReceipt keeps a group member's receipt for the next batch, and reports whether it has done so. Thin links have
-// their own sums, and the writer of a plea waits for each reader.
+// batchReceipt keeps a group member's receipt for the next batch, and reports whether it has done so. It doesn't for a
+// thin link, where sumSignatures is shorter, nor for a plea, whose writer waits for each reader.
 func (c *Change) batchReceipt(m state.Message, r state.Receipt, home fusion.Site) bool {
 	toMany := slices.ContainsFunc(m.To, func(to fusion.Number) bool { return state.HasManySites(c, to) })
 	if !toMany || m.Plea != nil || m.Unclear != nil || slices.Contains(m.To, r.Recipient) ||
@@ -75,7 +87,7 @@ func (c *Change) auditRefusedPart(o *op.Op, err error) error {
 	return err
 }
 
-// A batch meets a thin link only if a fast one has failed since it was made.
+// claim is that of the first receipt that may cross. A batch meets a thin link only if a fast one has failed.
 func (x receiptsOp) claim(o Crossing) op.Claim {
 	for _, r := range x.Receipts {
 		if claim := r.claim(o); claim.Class != op.Later {

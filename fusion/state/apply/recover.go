@@ -12,8 +12,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// recoverSite begins a new incarnation. All other nodes are removed and all tokens deleted; the nodes rejoin
-// with new tokens.
+// recoverSite begins a new incarnation of the site, after a lost quorum (a recovery) or from a backup (a restore). All
+// other nodes are removed and all tokens deleted; the nodes rejoin with new tokens.
 func (c *Change) recoverSite(r state.Recovery) error {
 	c.Target = fmt.Sprintf("%s: %s, incarnation %s after %s, index %d", r.Node, r.Kind,
 		state.IncarnationText(r.Incarnation), state.IncarnationText(r.Before), r.Index)
@@ -21,6 +21,7 @@ func (c *Change) recoverSite(r state.Recovery) error {
 		return err
 	}
 	site, there := kv.Get[state.Site](c, table.Site.Key())
+	// The upper 32 bits of an incarnation count up by one.
 	switch {
 	case r.Kind != state.Recovered && r.Kind != state.Restored:
 		return refuse.Bad("bad_recovery", "no kind of recovery %q", r.Kind)

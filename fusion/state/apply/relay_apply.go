@@ -13,6 +13,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// This file applies the basic ops of other sites: groups, units, messages and receipts. A definition is an op with the
+// whole of a group or unit. Only the home site sends it, and we keep a copy. Ops may arrive in any order, so an older
+// definition is ignored, and an op that refers to something unknown returns ErrWaits and is tried again later.
+
 // CopyOf marks a number as another site's, and identifies the op that last defined it here.
 type CopyOf struct {
 	Incarnation uint64       `cbor:"1,keyasint"`
@@ -22,7 +26,8 @@ type CopyOf struct {
 	Late        state.Millis `cbor:"5,keyasint,omitempty"` // see noteLateGroup
 }
 
-// isOlder reports whether an op is older than the known definition. Numbers can be compared only within one sequence.
+// isOlder reports whether an op is older than the known definition. Plain ops and circulars are numbered apart, so
+// their stamps decide unless both are of one sequence.
 func (c *Change) isOlder(o *op.Op, seq uint64, known CopyOf) bool {
 	anyCircular := (seq|known.Seq)&op.CircularBit != 0
 	if oneSequence := seq&known.Seq&op.CircularBit != 0 && o.Incarnation == known.Incarnation; anyCircular && !oneSequence {

@@ -13,7 +13,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// EnrolmentSubject declares which sites of a shared group know each other.
+// EnrolmentSubject declares which sites of a shared group know each other. Each site tells the group's home site which
+// of the others it has enrolled. The home site answers with the names of the rest, so that they can be shown.
 func EnrolmentSubject() Subject {
 	return Subject{
 		Ops: Ops{

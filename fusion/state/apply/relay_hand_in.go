@@ -12,8 +12,11 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// unblockHandedIn applies other sites' ops that have waited here for what a handed-in command has made. Those sites
-// knew of it first. An op waits under the type and the key of the object's event, as in AlertRef.
+// A node without a quorum still exchanges ops with other sites, so the site's two sides may each have seen only some.
+// This file repairs that when the node hands its commands in.
+
+// unblockHandedIn applies other sites' ops that have waited for an object that a handed-in command has now made. An op
+// waits under the type and the key of the object's event, as in AlertRef.
 func (c *Change) unblockHandedIn() {
 	if !c.IsHandedIn() || c.IsProvisional() {
 		return
@@ -42,8 +45,8 @@ func (c *Change) retryRefused(o *op.Op) {
 	}
 }
 
-// resendMissed gives a neighbour again what only one of its nodes has taken, without a quorum. Later ops may be
-// waiting there for those, and that node may be dead.
+// resendMissed repeats ops that a neighbour has acknowledged only from a node without a quorum. That node may be dead,
+// and later ops may be waiting for these.
 func (c *Change) resendMissed(l *ledger.Ledger, a *op.Ack) {
 	const ackSpread = state.Millis(60_000) // between the acknowledgement of a parcel and that of its circular
 	if !state.IsUpgraded(c) {

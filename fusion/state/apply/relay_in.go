@@ -15,22 +15,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// relayTakingSketches lists the files of the sketches in the letters.
-func relayTakingSketches(x state.RelayTaking) (names []string) {
-	for _, l := range x.Letters {
-		if !state.MayHoldSketch(l.Data) {
-			continue
-		}
-		if _, content, err := op.Read(l.Data); err == nil {
-			if name, _, ok := state.SketchIn(content); ok {
-				names = append(names, name)
-			}
-		}
-	}
-	return names
-}
-
-// RelaySubject declares how letters of other sites are taken in, and how long ours wait.
+// RelaySubject declares how letters of other sites are taken in, and how long ours wait. The ledger applies those for
+// this site, and keeps the others until they are forwarded.
 func RelaySubject() Subject {
 	return Subject{
 		Commands: Commands{
@@ -49,13 +35,28 @@ func RelaySubject() Subject {
 	}
 }
 
+// relayTakingSketches lists the files of the sketches in the letters.
+func relayTakingSketches(x state.RelayTaking) (names []string) {
+	for _, l := range x.Letters {
+		if !state.MayHoldSketch(l.Data) {
+			continue
+		}
+		if _, content, err := op.Read(l.Data); err == nil {
+			if name, _, ok := state.SketchIn(content); ok {
+				names = append(names, name)
+			}
+		}
+	}
+	return names
+}
+
 func relayTakingUsesNew(x state.RelayTaking) bool {
 	return slices.ContainsFunc(x.Letters, func(l state.RelayLetter) bool { return !l.Envelope.IsZero() })
 }
 
 func versionRef(v uint32) string { return "version " + strconv.Itoa(int(v)) }
 
-// takeLetters takes in letters from other sites, as long as there is room.
+// takeLetters takes in letters while the command has room. Without letters, it continues queued work instead.
 func (c *Change) takeLetters(x state.RelayTaking) error {
 	if len(x.Letters) > state.MaxLetters {
 		return refuse.Bad("bad_letters", "at most %d letters at once", state.MaxLetters)
@@ -64,7 +65,7 @@ func (c *Change) takeLetters(x state.RelayTaking) error {
 	defer l.Close()
 	defer c.sendCircularAcks()
 	l.GoOn()                 // continues with ops that have waited
-	if len(x.Letters) == 0 { // queued group members must not delay letters, which may be urgent
+	if len(x.Letters) == 0 { // queued work must not delay letters, which may be urgent
 		c.continueTreeWork()
 		c.continueSweep()
 		c.continueIntroduction()
@@ -166,6 +167,11 @@ func (c *Change) noteHeard(s fusion.Site) {
 		c.Save(k, c.At())
 	}
 }
+
+// A reference is the text by which the ledger knows an object. An op that lacks the object waits under its reference.
+func UnitRef(n fusion.Number) string  { return "unit " + n.String() }
+func GroupRef(n fusion.Number) string { return "group " + n.String() }
+func messageRef(id fusion.ID) string  { return "message " + id.String() }
 
 // resender sends the current state of an object to a site that has lost it. name is the rest of the letter's About.
 type resender func(c *Change, dest fusion.Site, name string)

@@ -9,6 +9,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// A site that begins to share a group needs the names of its members. Introducing them means sending it our units among
+// them. For a large group that takes several commands.
+
 // Introduction is the rest of a group's members, which one command had no room to send to other sites.
 type Introduction struct {
 	Sites []fusion.Site `cbor:"1,keyasint"`
@@ -18,10 +21,10 @@ type Introduction struct {
 	Anew []fusion.Site `cbor:"3,keyasint,omitempty"`
 }
 
-// introducedAtOnce keeps the commands for a large group short, since a call for help waits behind each.
+// introducedAtOnce limits the members of a large group per command, since a call for help may have to wait for it.
 const introducedAtOnce = 100
 
-// introducedInOneOp is smaller than a batch, since sites that can't read one get an op for each unit.
+// introducedInOneOp is below maxBatch, since older sites can't read a batch, and get an op for each unit.
 const introducedInOneOp = 20
 
 // introduceMembers sends our units among a group's members to other sites. Later commands send those that this one

@@ -11,28 +11,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// A site announces each burst of its units to the sites that share the group. A site that didn't hear all of
-// it live fetches the recording, and marks the burst as Late. A Thin burst has only its sketch so far.
+// Older sites and field terminals know only dialled numbers. So one unit, the spokesperson, speaks to them for all
+// people with an undialled ID, whose names go into the text.
 
-// BurstOp describes a burst of one of the site's own units in shared groups. Its recording follows as a file.
-type BurstOp struct {
-	Burst     fusion.ID       `cbor:"1,keyasint"`
-	Groups    []fusion.Number `cbor:"2,keyasint"`
-	Talker    fusion.Number   `cbor:"3,keyasint"`
-	Name      string          `cbor:"4,keyasint,omitempty"`
-	Start     state.Millis    `cbor:"5,keyasint"`
-	Duration  int64           `cbor:"6,keyasint"`
-	Heard     int64           `cbor:"7,keyasint,omitempty"`
-	Codec     string          `cbor:"8,keyasint"`
-	File      string          `cbor:"9,keyasint"`
-	Size      int64           `cbor:"10,keyasint"`
-	Peaks     []byte          `cbor:"11,keyasint,omitempty"`
-	Emergency bool            `cbor:"12,keyasint,omitempty"`
-	EndCause  string          `cbor:"13,keyasint,omitempty"`
-}
-
-// Older sites and field terminals know only dialled numbers. For them one unit, the spokesperson, speaks for all people
-// with an undialled ID, whose names go into the text.
+// spokespersonName says: "Smartphone user (please reply in the group)".
 const spokespersonName = "手机用户（请在组内回复）"
 
 func spokespersonKey() kv.Key { return table.Edit.Named("I") }
@@ -45,7 +27,7 @@ func (x receiptOp) Person() fusion.Number { return x.Recipient }
 func (x BurstOp) Person() fusion.Number   { return x.Talker }
 func (x fixOp) Person() fusion.Number     { return x.Unit }
 
-// sendBySpokesperson serves the neighbours that couldn't read an op, and returns the other sites.
+// sendBySpokesperson sends an op in the spokesperson's name to the sites that need that, and returns the other sites.
 func (c *Change) sendBySpokesperson(l ledger.Letter, payload any, to []fusion.Site) []fusion.Site {
 	x, personal := payload.(personalOp)
 	if !personal || !x.Person().Undialled() {

@@ -7,19 +7,15 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 	"github.com/guantong-net/guantong/fusion/state/ledger"
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// answersRequest reports whether one of our messages is in the name of another site's unit.
-func (c *Change) answersRequest(m state.Message) bool {
-	self := c.Self()
-	if m.From.Site() == self.Number || self.Number.Terminal() {
-		return false
-	}
-	return kv.Has(c, table.Picture.OfID(m.ID))
-}
+// This file sends our groups, units, messages and receipts to other sites; relay_apply.go receives them. A site needs a
+// unit before any op that refers to it, so we note which revision each site was sent, and send it ahead if need be. A
+// "level" is a precedence, so a smaller one is more urgent.
 
 type unitOp struct {
 	Number    fusion.Number  `cbor:"1,keyasint"`
@@ -42,11 +38,31 @@ type stepOp struct {
 	By    string             `cbor:"3,keyasint,omitempty"`
 }
 
+// BurstOp announces a burst of one of our units to the sites that share its groups. A site that didn't hear all of it
+// live fetches the recording.
+type BurstOp struct {
+	Burst     fusion.ID       `cbor:"1,keyasint"`
+	Groups    []fusion.Number `cbor:"2,keyasint"`
+	Talker    fusion.Number   `cbor:"3,keyasint"`
+	Name      string          `cbor:"4,keyasint,omitempty"`
+	Start     state.Millis    `cbor:"5,keyasint"`
+	Duration  int64           `cbor:"6,keyasint"`
+	Heard     int64           `cbor:"7,keyasint,omitempty"`
+	Codec     string          `cbor:"8,keyasint"`
+	File      string          `cbor:"9,keyasint"`
+	Size      int64           `cbor:"10,keyasint"`
+	Peaks     []byte          `cbor:"11,keyasint,omitempty"`
+	Emergency bool            `cbor:"12,keyasint,omitempty"`
+	EndCause  string          `cbor:"13,keyasint,omitempty"`
+}
+
 // sentUnit is the state of one of our units that was last sent to a site.
 type sentUnit struct {
 	Revision   uint64 `cbor:"1,keyasint"`
 	Precedence uint8  `cbor:"2,keyasint"`
 }
+
+func toldKey(n fusion.Number) kv.Key { return table.Told.Of(n) }
 
 // TellGroup sends one of our groups to the sites that share it.
 func (c *Change) TellGroup(g state.Group) {
@@ -201,6 +217,15 @@ func (c *Change) RelayMessage(m state.Message) {
 	c.askNamesFor(m)
 }
 
+// WithRelayed implements state.Rules.
+func (m *Machine) WithRelayed(r kv.Reader, x state.Message) (*state.View, error) {
+	cmd := command.Command{ID: x.ID, At: int64(x.At), By: x.By}
+	c := &Change{Overlay: kv.NewOverlay(r), Rules: m, Cmd: cmd}
+	c.Counters, _ = kv.Get[state.Counters](c, table.Counters.Key())
+	c.RelayMessage(x)
+	return c.View(), c.Failed()
+}
+
 func (c *Change) sendMessage(m state.Message, sites []fusion.Site) {
 	letter, payload := c.messageLetter(m)
 	c.Send(letter, payload, sites)
@@ -214,6 +239,15 @@ func (c *Change) messageLetter(m state.Message) (ledger.Letter, state.MessageOp)
 	return ledger.Letter{Op: o, Message: m.ID, Came: int64(m.Came), Stays: stays},
 		state.MessageOp{From: m.From, Position: m.Position, To: m.To, Text: m.Text, Attachments: relayedAttachments(m),
 			Sign: m.Sign, Asked: asked, Long: m.Long()}
+}
+
+// answersRequest reports whether our message answers a request for pictures, in the name of the unit that asked.
+func (c *Change) answersRequest(m state.Message) bool {
+	self := c.Self()
+	if m.From.Site() == self.Number || self.Number.Terminal() {
+		return false
+	}
+	return kv.Has(c, table.Picture.OfID(m.ID))
 }
 
 // EnrolledPeers returns the neighbours and the members of the tree in a list, each once.
@@ -255,7 +289,7 @@ func (c *Change) sendReceipt(m state.Message, r state.Receipt, to fusion.Site) {
 	c.Send(letter, receiptPayload(r), []fusion.Site{to})
 }
 
-// receiptLevel is at most immediate: a larger level is less urgent.
+// receiptLevel is the message's precedence, but no more urgent than immediate.
 func receiptLevel(m state.Message) uint8 { return uint8(max(m.Precedence, fusion.Immediate)) }
 
 func receiptPayload(r state.Receipt) receiptOp {

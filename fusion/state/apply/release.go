@@ -12,7 +12,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// ReleaseSubject declares the releases that sites run.
+// ReleaseSubject declares the releases that sites run. Each tells its neighbours, so that they send only what it reads.
 func ReleaseSubject() Subject {
 	return Subject{
 		Commands: Commands{
@@ -34,6 +34,7 @@ type releaseOp struct {
 
 const releaseRef = "release"
 
+// TracksReleases reports whether this site has noted its own release, and so tells it to others.
 func (c *Change) TracksReleases() bool { return kv.Has(c, state.OwnReleaseKey()) }
 
 // setRelease notes what this site runs, and tells all other sites.

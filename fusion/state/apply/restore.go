@@ -13,12 +13,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// The other sites of a tree still have much of what a restored site has lost, and return it. See "After a restore" in
-// fusion/relay/tree/DESIGN.md.
-
-func restoreEventKey() kv.Key { return table.Tree.Named("b") } // the last event in our backup
-func revivedKey() kv.Key      { return table.Tree.Named("n") } // number → the incarnation in which it came back
-func returnedTagsKey() kv.Key { return table.Tree.Named("m") } // the same for a member's addition or removal
+// A site that is restored from a backup has lost all that came later. The other sites of the tree still have much of
+// it, and send it back in ops that we call returns. This file has both sides: the queue of returns that we owe, and how
+// long a restored site accepts them. See "After a restore" in fusion/relay/tree/DESIGN.md.
 
 // MaxReturned limits the members or recipients in one op.
 const MaxReturned = 200
@@ -42,7 +39,7 @@ func (c *Change) AwaitsReturns(from fusion.Site) bool {
 	return c.MayReturn(from) && kv.Has(c, restoreEventKey())
 }
 
-// noteBackup remembers where the backup ends, since later edits hide that.
+// noteBackup notes which people, groups and events the backup had, before later commands add to them.
 func (c *Change) noteBackup() {
 	var numbers state.BackupNumbers
 	self := c.Self().Number
@@ -110,12 +107,13 @@ func (c *Change) continueReturns() {
 	}
 }
 
+// SendReturn sends a restored site one op with what it has lost.
 func (c *Change) SendReturn(t op.Type, payload any, to fusion.Site) {
 	o := op.Op{ID: c.OwnOpID("returned", to), Type: t, Precedence: uint8(fusion.Priority)}
 	c.Send(ledger.Letter{Op: o}, payload, []fusion.Site{to})
 }
 
-// CheckReturn checks an op that returns so many people.
+// CheckReturn refuses a return with too many people, and makes it wait until the tree lists its sender.
 func (c *Change) CheckReturn(from fusion.Site, people int) error {
 	switch {
 	case people > MaxReturned:
@@ -126,8 +124,12 @@ func (c *Change) CheckReturn(from fusion.Site, people int) error {
 	return nil
 }
 
-// Returning must end, or a site that is stolen years later could return what it likes. But a site that is cut off still
-// owes us what it has, so only the days count on which it can reach us.
+func restoreEventKey() kv.Key { return table.Tree.Named("b") } // the last event in our backup
+func revivedKey() kv.Key      { return table.Tree.Named("n") } // number → the incarnation in which it came back
+func returnedTagsKey() kv.Key { return table.Tree.Named("m") } // the same, by the ID of a member's addition or removal
+
+// Returns are accepted for seven days only, or a site that is stolen years later could return what it likes. But a site
+// that is cut off still owes us what it has, so for each site only the days count on which it can reach us.
 
 const (
 	returnDays = 7
@@ -202,6 +204,7 @@ func (c *Change) countReturnDay(heard fusion.Site) {
 	}
 }
 
+// noteOneSided notes whether a neighbour that we have enrolled doesn't have us enrolled, as after its restore.
 func (a *adoption) noteOneSided(roll tree.Roll) {
 	s, before := roll.Self.Site, state.OneSided(a)
 	sites := before.Minus(tree.SetOf(s))

@@ -12,6 +12,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// This file returns shared groups, their members and their units to a restored site, and takes them in there.
+
 // returnedGroupOp gives a restored site its part of a shared group back.
 type returnedGroupOp struct {
 	Group   state.GroupOp    `cbor:"1,keyasint"`           // Wide has all its sites
@@ -25,7 +27,8 @@ type returnedMember struct {
 	Set  state.MemberSet `cbor:"2,keyasint"`
 }
 
-// returnedRefs names the people like groups, since a waiting message can't tell what its unknown recipient is.
+// returnedRefs lists what a return brings. Units get a GroupRef too, since a message waits under that for any unknown
+// recipient.
 func returnedRefs(o *op.Op) []string {
 	x, _ := state.OpPayload[returnedGroupOp](o) // it was read when the op was applied
 	refs := []string{GroupRef(x.Group.Number)}
@@ -35,8 +38,8 @@ func returnedRefs(o *op.Op) []string {
 	return refs
 }
 
-// returnGroup sends some of a group's members, and returns the next one, or 0. Of a wide group each site returns only
-// its own, and the home site's neighbours also those of the home site.
+// returnGroup sends some of a group's members, and returns the next one, or 0. If the group has very many sites (is
+// wide), each returns only its own members, and the home site's neighbours also those of the home site.
 func (c *Change) returnGroup(p PendingReturn) (next fusion.Number) {
 	g, there := kv.Get[state.Group](c, table.Group.Of(p.Group))
 	if !there || !c.SharedWith(p.Group, p.To) {

@@ -12,7 +12,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// RollCallSubject declares roll-calls and the lists of orders.
+// RollCallSubject declares roll-calls (点名) and orders. Both are a RollCall: a list of people, with who has answered. A
+// node does the calling, and stores its progress here. The files order*.go have what only orders need.
 func RollCallSubject() Subject {
 	return Subject{
 		Commands: Commands{
@@ -116,6 +117,26 @@ func (c *Change) setRollCall(r state.RollCall) error {
 	return nil
 }
 
+// willBeCalledOff reports whether a new order stands until its call-off, instead of lapsing. Another site's order
+// lapses if it is part of an exercise, since we never hear of that exercise's end.
+func (c *Change) willBeCalledOff(r state.RollCall) bool {
+	if !r.IsOrder() {
+		return false
+	}
+	return r.GivenHere() ||
+		(r.Exercise == "" && (state.IsUpgraded(c) || !state.MayRun03(c, r.Site)))
+}
+
+// retellCallLists makes clients read the open call lists of orders again, since their texts have changed.
+func (c *Change) retellCallLists() {
+	for _, k := range kv.Keys(c, table.Notice.Named(table.OpenNoticeTag), kv.NoLimit) {
+		if n, _ := kv.Get[state.Notice](c, state.NoticeKey(k.LastID())); state.OrderOf(c, n).IsOrder() {
+			c.Emit("own_notice", n.ID.String(), state.Concerned{Notice: n.ID})
+		}
+	}
+}
+
+// SaveRollCall stores a list, with its event and its indexes.
 func (c *Change) SaveRollCall(r state.RollCall) {
 	c.tickOffCallLists(r)
 	c.Save(table.RollCall.At(int64(r.Start), r.ID), r)

@@ -9,8 +9,40 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// maxCallListRounds is how many call lists lead to their order. Dispatchers start one or two.
+// A call list is a notice that texts and rings the people who haven't confirmed an order. This file carries their
+// confirmations over to the order's own list. It also deals with people for whom that list has no room.
+
+// maxCallListRounds limits the call lists that are linked to one order. Dispatchers start one or two.
 const maxCallListRounds = 16
+
+// SignByCallLists passes the confirmations among some stored findings on to the orders of their call lists.
+func (c *Change) SignByCallLists(findings []state.Finding) {
+	orders := make(map[fusion.ID]state.RollCall) // by notice
+	var replies []lateReply
+	for _, f := range findings {
+		if f.What != state.FoundConfirmed && f.Outcome != state.AttemptConfirmed {
+			continue
+		}
+		order, known := orders[f.Notice]
+		if !known {
+			n, _ := kv.Get[state.Notice](c, state.NoticeKey(f.Notice))
+			order = state.OrderOf(c, n)
+			orders[f.Notice] = order
+		}
+		if !order.IsOrder() {
+			continue
+		}
+		r, _ := state.FindRecipient(c, f.Notice, c.Self().Number, f.Unit)
+		switch how := state.TickByCallList(r.Confirmed); {
+		case how == state.RollByText && order.End != 0 &&
+			slices.ContainsFunc(order.Called, state.RollEntry{Unit: r.Unit}.Same):
+			replies = append(replies, lateReply{order.ID, r.Unit, r.Confirmed.At})
+		case how != "":
+			c.signByCallList(order, r.Unit)
+		}
+	}
+	c.tickOffLateReplies(replies)
+}
 
 // signByCallList turns a call list's confirmation into a signature if the order's list can't take it: that list has
 // ended, or has no room for the person. A signature also reaches the site that gave the order.
@@ -45,35 +77,6 @@ func (c *Change) tickOffCallLists(order state.RollCall) {
 			}
 		}
 	}
-}
-
-// SignByCallLists calls signByCallList for the confirmations among some findings, which are noted already.
-func (c *Change) SignByCallLists(findings []state.Finding) {
-	orders := make(map[fusion.ID]state.RollCall) // by notice
-	var replies []lateReply
-	for _, f := range findings {
-		if f.What != state.FoundConfirmed && f.Outcome != state.AttemptConfirmed {
-			continue
-		}
-		order, known := orders[f.Notice]
-		if !known {
-			n, _ := kv.Get[state.Notice](c, state.NoticeKey(f.Notice))
-			order = state.OrderOf(c, n)
-			orders[f.Notice] = order
-		}
-		if !order.IsOrder() {
-			continue
-		}
-		r, _ := state.FindRecipient(c, f.Notice, c.Self().Number, f.Unit)
-		switch how := state.TickByCallList(r.Confirmed); {
-		case how == state.RollByText && order.End != 0 &&
-			slices.ContainsFunc(order.Called, state.RollEntry{Unit: r.Unit}.Same):
-			replies = append(replies, lateReply{order.ID, r.Unit, r.Confirmed.At})
-		case how != "":
-			c.signByCallList(order, r.Unit)
-		}
-	}
-	c.tickOffLateReplies(replies)
 }
 
 // maxUnlisted is how many numbers fit a command beside the order's list.

@@ -7,16 +7,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// index returns the search index, for the command that is being applied.
-func (c *Change) index() *search.Index {
-	return &search.Index{Overlay: c.Overlay, Tail: &c.Counters.Tail, Weight: &c.Counters.Weight,
-		Last: c.Counters.Message, Storm: c.inStorm(), Text: func(seq uint64) (string, bool) {
-			m, there := state.MessageBySeq(c, seq)
-			return m.Text, there
-		}}
-}
-
-// SearchSubject lets retention write the blocks of the index that a storm has left.
+// SearchSubject keeps the full-text index of messages, which is written in blocks. During a storm of messages that work
+// is put off, and retention catches up afterwards.
 func SearchSubject() Subject {
 	return Subject{
 		Retention: Expiry{Run: (*Change).catchUpIndex, Due: indexLags},
@@ -24,6 +16,15 @@ func SearchSubject() Subject {
 			on.MessagePosted.Do(func(c *Change, _ state.Message) { c.index().Fill() })
 		},
 	}
+}
+
+// index returns the search index, for the command that is being applied.
+func (c *Change) index() *search.Index {
+	return &search.Index{Overlay: c.Overlay, Tail: &c.Counters.Tail, Weight: &c.Counters.Weight,
+		Last: c.Counters.Message, Storm: c.inStorm(), Text: func(seq uint64) (string, bool) {
+			m, there := state.MessageBySeq(c, seq)
+			return m.Text, there
+		}}
 }
 
 func indexLags(r kv.Source, x state.ExpireChange) bool {
@@ -38,7 +39,9 @@ func (c *Change) catchUpIndex(x state.ExpireChange, _ *int) error {
 	return nil
 }
 
-// A storm is more than 200 messages a second, for a second or more. Each message counts for stormPace of time.
+// A storm is more than 200 messages a second. It is measured by a leaky bucket: each message moves Counters.Pace on by
+// stormPace. It is a storm while Pace is more than stormBegins ahead of the clock; stormEnds is the most that it can
+// be.
 const stormPace, stormBegins, stormEnds = state.Millis(5), state.Millis(1000), state.Millis(2000)
 
 func (c *Change) noteMessagePace() {

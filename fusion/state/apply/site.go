@@ -1,6 +1,7 @@
 package apply
 
 import (
+	"bytes"
 	"strconv"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -11,7 +12,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// SiteSubject declares this site.
+// SiteSubject declares this site's own settings, such as its number, name and running exercise.
 func SiteSubject() Subject {
 	return Subject{
 		Commands: Commands{
@@ -26,6 +27,9 @@ func SiteSubject() Subject {
 		Events: Events{"site": EventOf[state.Site]},
 	}
 }
+
+// Self returns this site's settings.
+func (c *Change) Self() state.Site { s, _ := c.ownSite.Get(c, table.Site.Key()); return s }
 
 // setSite sets up or changes the site. The number and the incarnation can't change here; only recovery makes
 // a new incarnation. Trial can be allowed at the first set-up only, and can be withdrawn later.
@@ -82,4 +86,35 @@ func (c *Change) checkSiteChange(old, s state.Site) error {
 		}
 	}
 	return nil
+}
+
+// NameplateSubject declares the site's emblem. Clients get it together with the site's name, as the nameplate.
+func NameplateSubject() Subject {
+	return Subject{
+		Commands: Commands{
+			command.EmblemSet: OnCommand[state.Emblem]{Run: (*Change).setEmblem, Audit: "site.emblem"},
+		},
+		Events: Events{"nameplate": EventOf[state.Nameplate]},
+	}
+}
+
+func (c *Change) setEmblem(e state.Emblem) error {
+	const signature = "\x89PNG\r\n\x1a\n"
+	c.Target = "site"
+	switch {
+	case len(e.PNG) == 0:
+		c.Delete(table.Emblem.Key())
+	case len(e.PNG) > state.MaxEmblem || !bytes.HasPrefix(e.PNG, []byte(signature)):
+		return refuse.Bad("bad_emblem", "an emblem is a PNG of at most %d octets", state.MaxEmblem)
+	default:
+		c.Save(table.Emblem.Key(), e)
+	}
+	c.emitNameplate()
+	return nil
+}
+
+func (c *Change) emitNameplate() {
+	if c.Follows(NameplateHasEvents) {
+		c.Emit("nameplate", "site", state.NameplateOf(c))
+	}
 }

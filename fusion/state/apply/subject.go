@@ -12,13 +12,13 @@ type Subject struct {
 	Commands Commands
 	Events   Events
 	Ops      Ops
-	Again    Resenders
+	Again    Resenders  // send its objects again to a site that has lost them in a restore
 	Holder   fileHolder // set if its objects name files
 
 	Lifetimes Expiry // ends objects whose time is over; it runs before any subject's retention
 	Retention Expiry // deletes old objects
 
-	Hooks func(on *Hooks) // adds its work to the moments of other subjects
+	Hooks func(on *Hooks) // adds its work to the commands of other subjects
 }
 
 type (
@@ -26,7 +26,7 @@ type (
 	Ops      map[op.Type]interface{ rule() opRule }
 	// Events has for each type of event the function that decodes its object.
 	Events map[string]func(kv.Source, kv.Key, []byte) any
-	// Resenders is keyed by the first word of a letter's About.
+	// Resenders is keyed by the kind of object, such as "alert": the first word of a lost letter's About.
 	Resenders map[string]resender
 )
 
@@ -49,10 +49,10 @@ type OnOp[T any] struct {
 	FromTerminal opHandler[T]               // at the home site; a terminal may speak only for its own unit
 	FromHome     opHandler[T]               // at a terminal; the home site has checked who may say it
 	Vital        bool                       // it may use the disk's reserve, whatever its precedence
-	Brings       func(*op.Op) []string      // the references for which other ops may wait
+	Brings       func(*op.Op) []string      // the objects that it makes known, such as a UnitRef; other ops may wait for them
 	Files        func(T) []state.Attachment // travel beside it
 
-	// One of these says what it is on a thin link: the first if all its ops are alike.
+	// Set one of these. They say how urgently it crosses a thin link: Thin for all ops of the type, Claim for each op.
 	Thin  op.Class
 	Claim func(T, Crossing) op.Claim
 }

@@ -110,6 +110,7 @@ func (d OnCommand[T]) rule() commandRule {
 	return r
 }
 
+// Payload decodes a command's payload. An unknown field gives ErrUnknownCommand, which stops the node.
 func Payload[T any](cmd command.Command) (T, error) {
 	var v T
 	err := command.Unmarshal(cmd.Payload, &v)

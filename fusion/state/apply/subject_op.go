@@ -9,6 +9,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
+// This file turns a subject's OnOp declarations into rules without a type parameter, and applies ops by them.
+
 // opVersion is the payload version of all types that this program knows.
 const opVersion = 1
 
@@ -72,7 +74,7 @@ func (c *Change) runOp(o *op.Op, seq uint64) error {
 	return r.run(c, o, seq)
 }
 
-// refsOf returns everything that an applied op has brought for which other ops may wait.
+// refsOf returns the references of the objects that an applied op has made known. Other ops may wait for them.
 func (c *Change) refsOf(o *op.Op) []string {
 	if brings := c.Rules.ops[o.Type].brings; brings != nil {
 		return brings(o)
@@ -80,7 +82,7 @@ func (c *Change) refsOf(o *op.Op) []string {
 	return nil
 }
 
-// RefBy is OnOp.brings for an op whose payload names its object.
+// RefBy makes an OnOp.Brings for an op whose payload identifies its object.
 func RefBy[T any](ref func(T) string) func(*op.Op) []string {
 	return func(o *op.Op) []string {
 		x, _ := state.OpPayload[T](o) // it was read when the op was applied
@@ -88,7 +90,7 @@ func RefBy[T any](ref func(T) string) func(*op.Op) []string {
 	}
 }
 
-// RefByID is OnOp.brings for an op whose object has the op's ID.
+// RefByID makes an OnOp.Brings for an op whose object has the op's ID.
 func RefByID(ref func(fusion.ID) string) func(*op.Op) []string {
 	return func(o *op.Op) []string { return []string{ref(o.ID)} }
 }

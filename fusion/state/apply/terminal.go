@@ -13,11 +13,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-type refusedOp struct {
-	ID     fusion.ID `cbor:"1,keyasint"`
-	Reason string    `cbor:"2,keyasint"`
-	Detail string    `cbor:"3,keyasint,omitempty"`
-}
+// A field terminal keeps a small record of its own, and is a peer of its home site. This file is mostly the home site's
+// side: it sends a terminal only what concerns its unit, and accepts its ops only for that unit. A message to a
+// terminal is called mail. The terminal's own side is in terminal_self.go.
 
 // checkTerminal checks that a terminal belongs to a unit of this site that isn't revoked. The terminal always
 // makes the connection.
@@ -283,6 +281,13 @@ func (c *Change) fixOfTerminal(x fixOp, o *op.Op, _ uint64) error {
 		Exercise: o.Exercise})
 }
 
+// refusedOp tells a terminal why its home site has refused one of its ops.
+type refusedOp struct {
+	ID     fusion.ID `cbor:"1,keyasint"`
+	Reason string    `cbor:"2,keyasint"`
+	Detail string    `cbor:"3,keyasint,omitempty"`
+}
+
 // tellRefused tells a terminal that its op was refused, and why: the person who wrote it must know.
 func (c *Change) tellRefused(o *op.Op, refusal *fusion.Error) {
 	if !o.Origin.Terminal() || c.isFromGuest(o) { // its home may still accept the op
@@ -310,7 +315,7 @@ func checkSteps(steps []stepOp) error {
 // A terminal gets an order's words as mail. An op of its own says that the order stands, and another that it no longer
 // does. An older terminal keeps these ops unread, whereas a new field in the mail would keep the order from it.
 
-// orderToTerminal gives the op no lifetime, since a terminal may be off for longer than a call-off's message lives.
+// orderToTerminal tells a terminal whether an order stands. The op never expires: a terminal may be off for days.
 func (c *Change) orderToTerminal(r state.RollCall, stands bool, unit fusion.Number) {
 	x, level := orderOp{ID: r.ID, Start: r.Start}, fusion.Immediate // the order's words go first
 	if !stands {
@@ -319,25 +324,6 @@ func (c *Change) orderToTerminal(r state.RollCall, stands bool, unit fusion.Numb
 	about := "standing " + r.ID.String() + " to " + unit.String()
 	o := op.Op{ID: c.OpID(about), Type: op.OrderChanged, Precedence: uint8(level), Exercise: r.Exercise}
 	c.Send(ledger.Letter{Op: o, About: about, Fleeting: true}, x, []fusion.Site{unit.Terminal()})
-}
-
-// orderFromHome keeps a list with the terminal as its only entry. The ops and the mail may come in any sequence.
-func (c *Change) orderFromHome(x orderOp, o *op.Op, _ uint64) error {
-	if x.ID.IsZero() || x.Start <= 0 {
-		return refuse.Bad("bad_payload", "an order has an ID and a start")
-	}
-	r, known := state.FindRollCall(c, x.ID)
-	if !known {
-		r = state.RollCall{ID: x.ID, Lines: 1, Start: x.Start, End: x.Start, Cause: state.RollDone, Site: o.Origin,
-			Order:    "撤离令", // "order to evacuate": its message has the words
-			Exercise: o.Exercise, UntilCalledOff: true,
-			Called: []state.RollEntry{{Unit: c.Self().Number.Unit(), State: state.RollWaiting}}}
-	}
-	if x.Cause == state.RollOver {
-		r.CalledOff = c.At()
-	}
-	c.SaveRollCall(r)
-	return nil
 }
 
 // exerciseOp tells a terminal of its home site's exercise. The terminal only shows it, and marks nothing
@@ -355,38 +341,4 @@ func (c *Change) exerciseToTerminals(name string, units []fusion.Number) {
 		o := op.Op{ID: id, Type: op.ExerciseTold, Precedence: uint8(fusion.Priority)}
 		c.Send(ledger.Letter{Op: o, About: aboutExercise, Stays: true}, exerciseOp{name}, []fusion.Site{unit.Terminal()})
 	}
-}
-
-func (c *Change) takeExercise(x exerciseOp, o *op.Op, _ uint64) error {
-	if err := state.CheckLabel("exercise", x.Name); err != nil {
-		return err
-	}
-	if known, _ := kv.Get[state.HomeExercise](c, state.HomeExerciseKey()); o.HLC >= known.HLC {
-		known.Name, known.HLC = x.Name, o.HLC
-		if x.Name == "" {
-			known.Ended = o.HLC
-		}
-		c.Save(state.HomeExerciseKey(), known)
-	}
-	return nil
-}
-
-// receiptFromHome also copies the mark that the home site has given to the terminal's message.
-func (c *Change) receiptFromHome(x receiptOp, o *op.Op, seq uint64) error {
-	if err := c.takeReceipt(x, o, seq); err != nil {
-		return err
-	}
-	if m, there := kv.Get[state.Message](c, table.Message.OfID(x.Message)); there && m.Exercise == "" && c.homeMark(o) != "" {
-		m.Exercise = o.Exercise
-		c.saveMessage(m)
-	}
-	return nil
-}
-
-// homeMark returns the mark of the message or alert that an op of the home site is about.
-func (c *Change) homeMark(o *op.Op) string {
-	if state.CheckLabel("exercise", o.Exercise) != nil {
-		return ""
-	}
-	return o.Exercise
 }

@@ -12,6 +12,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// A message from a field terminal or a smartphone may be a call for help, so it must not be lost. If a recipient can't
+// get it, the duty room stands in: the message goes to the dispatchers instead, with a note that says so.
+
 // postOrPassOn accepts a terminal's message, and tells the terminal if the duty room has stood in.
 func (c *Change) postOrPassOn(m state.Message, o *op.Op, checkFiles func(state.Message) error) error {
 	m, refusal, err := c.readdress(m)

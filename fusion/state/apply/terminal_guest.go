@@ -11,7 +11,11 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// isHost reports whether this is a terminal's record, and a site isn't its home.
+// A field terminal that can't reach its home site may link to another site of the tree. It is then a guest, and that
+// site its host. The host forwards its letters home, but also shows its alerts and messages, since the home may be cut
+// off. See "Field terminals" in ../DESIGN.md.
+
+// isHost reports whether self is a terminal, and s a site other than its home.
 func isHost(s, self fusion.Site) bool { return self.Terminal() && s != self.Home() }
 
 // checkGuest refuses a terminal that its home doesn't list, or that an administrator has cut out here.
@@ -33,7 +37,7 @@ func (c *Change) greetGuest(unit fusion.Number) {
 	}
 }
 
-// knowGuest makes a guest's unit known. Any definition from its home prevails.
+// knowGuest stores a placeholder unit for a guest. Any definition from its home replaces it.
 func (c *Change) knowGuest(unit fusion.Number) {
 	if !kv.Has(c, table.Unit.Of(unit)) && CheckNumberFor(c, unit, "unit") == nil {
 		c.Save(table.Copy.Of(unit), CopyOf{})
@@ -60,7 +64,7 @@ func (c *Change) openGuestLetter(from, dest fusion.Site, content op.Content) {
 	if from == o.Origin {
 		_ = c.meet(from) // without room for it, its letters are still shown
 	}
-	if p := c.neighbour(o.Origin); p.IsGuest() && p.Enrolled() { // thin links and sticks know no visits
+	if p := c.neighbour(o.Origin); p.IsGuest() && p.Enrolled() { // each letter prolongs its stay
 		p.Since = c.At()
 		c.savePeer(p)
 	}
@@ -88,8 +92,8 @@ func (c *Change) receiptOfGuest(o *op.Op) {
 	}
 }
 
-// takeHostsReading reports whether a receipt is from a site that stood in for us. A message that its dispatcher has
-// read needs no reader here.
+// takeHostsReading reports whether a receipt is from a host of our terminal. If the host's dispatcher has read the
+// message, it counts as read here too.
 func (c *Change) takeHostsReading(m state.Message, x receiptOp, from fusion.Site) bool {
 	if c.IsTerminal() || !c.isOurTerminal(m.From) || state.MemberOf(c, from).Site == 0 ||
 		!m.DutyRoom || c.checkSentTo(m, x.Recipient, from) == nil || slices.Contains(m.To, fusion.NewNumber(from, 0)) {

@@ -12,7 +12,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// TerminalSubject declares what only a field terminal's record has.
+// TerminalSubject declares what only a field terminal's record has. This file runs on the terminal: it applies the ops
+// of the home site, whose side is in terminal.go.
 func TerminalSubject() Subject {
 	return Subject{
 		Events: Events{"refused": EventOf[state.SendRefusal]},
@@ -61,15 +62,6 @@ func (c *Change) takeMail(x state.MailOp, o *op.Op, _ uint64) error {
 	return nil
 }
 
-func (c *Change) PutReceipt(m state.Message, r state.Receipt) {
-	c.Save(state.ReceiptKey(r.Message, r.Recipient), r)
-	c.noteLateSignature(m, r.State)
-	if r.State == state.Signed {
-		c.Delete(table.Unsigned.Of(r.Recipient).U64(m.Seq))
-	}
-	c.Emit("receipt", r.Message.String()+"/"+r.Recipient.String(), r)
-}
-
 // alertFromHome applies the state of an alert. It only advances, in whatever order the ops arrive.
 func (c *Change) alertFromHome(x state.AlertOp, o *op.Op, _ uint64) error {
 	for _, name := range []string{x.By, x.AckedBy, x.ClearedBy} {
@@ -91,6 +83,59 @@ func (c *Change) alertFromHome(x state.AlertOp, o *op.Op, _ uint64) error {
 	a.Exercise = cmp.Or(a.Exercise, c.homeMark(o))
 	c.mergeAlert(a, there, x, o.Origin)
 	return nil
+}
+
+// orderFromHome keeps a list with the terminal as its only entry. The ops and the mail may come in any sequence.
+func (c *Change) orderFromHome(x orderOp, o *op.Op, _ uint64) error {
+	if x.ID.IsZero() || x.Start <= 0 {
+		return refuse.Bad("bad_payload", "an order has an ID and a start")
+	}
+	r, known := state.FindRollCall(c, x.ID)
+	if !known {
+		r = state.RollCall{ID: x.ID, Lines: 1, Start: x.Start, End: x.Start, Cause: state.RollDone, Site: o.Origin,
+			Order:    "撤离令", // "order to evacuate": its message has the words
+			Exercise: o.Exercise, UntilCalledOff: true,
+			Called: []state.RollEntry{{Unit: c.Self().Number.Unit(), State: state.RollWaiting}}}
+	}
+	if x.Cause == state.RollOver {
+		r.CalledOff = c.At()
+	}
+	c.SaveRollCall(r)
+	return nil
+}
+
+func (c *Change) takeExercise(x exerciseOp, o *op.Op, _ uint64) error {
+	if err := state.CheckLabel("exercise", x.Name); err != nil {
+		return err
+	}
+	if known, _ := kv.Get[state.HomeExercise](c, state.HomeExerciseKey()); o.HLC >= known.HLC {
+		known.Name, known.HLC = x.Name, o.HLC
+		if x.Name == "" {
+			known.Ended = o.HLC
+		}
+		c.Save(state.HomeExerciseKey(), known)
+	}
+	return nil
+}
+
+// receiptFromHome applies a receipt, and copies the exercise's name if the home site has marked the message with one.
+func (c *Change) receiptFromHome(x receiptOp, o *op.Op, seq uint64) error {
+	if err := c.takeReceipt(x, o, seq); err != nil {
+		return err
+	}
+	if m, there := kv.Get[state.Message](c, table.Message.OfID(x.Message)); there && m.Exercise == "" && c.homeMark(o) != "" {
+		m.Exercise = o.Exercise
+		c.saveMessage(m)
+	}
+	return nil
+}
+
+// homeMark returns the exercise with which the home site has marked an op, or "" if the name is invalid.
+func (c *Change) homeMark(o *op.Op) string {
+	if state.CheckLabel("exercise", o.Exercise) != nil {
+		return ""
+	}
+	return o.Exercise
 }
 
 func (c *Change) takeRefusal(x refusedOp, _ *op.Op, _ uint64) error {

@@ -8,12 +8,39 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-const shortOp = 256 // octets of payload
+// A thin link, such as Beidou or shortwave, carries so little that ops compete for it. An op's claim tells the relay's
+// queue its class (op.Help first; op.Later waits for a fast link), and which definitions of units and groups must cross
+// with it. This file computes the claim for each type of op. See fusion/relay/THIN.md.
+
+// Claim implements state.Rules. It asks the op's own rule, and corrects the class for the way that the op takes.
+func (m *Machine) Claim(r kv.Source, o *op.Op, to fusion.Site) op.Claim {
+	inner := o.Inside()
+	rule, known := m.ops[inner.Type]
+	if !known { // a later release wrote it
+		return op.Claim{Class: op.Words}
+	}
+	claim := rule.claim(Crossing{r, inner, to, inner != o})
+	claim.For, claim.Routed = sitesServed(o, to), inner != o
+	if o.Type == op.CircularVouched && len(claim.Needs) > 0 {
+		claim.Needs = claim.Needs[1:] // it brings its sender's name
+	}
+	state.SetIf(&claim.Class, op.Words, claim.Defines != "" && isNeededAlready(r, o))
+	if o.Type == op.CircularPassed && !worthAGuess(o, claim) && claim.For.Minus(state.RoutesOf(r).Guessed).Empty() {
+		claim.Class = op.Later
+	}
+	state.SetIf(&claim.Class, op.Later, inner.Origin == to) // its author sent it to us, and so has no better way
+	// Outside a tree there is little housekeeping, and a fast link may never come.
+	if claim.Class == op.Later && !o.Type.FastOnly() && len(o.Payload) <= shortOp && !state.TreeOf(r).Members.Has(to) {
+		claim.Class = op.State
+	}
+	return claim
+}
+
+const shortOp = 256 // the octets of payload up to which any op crosses to a site outside the tree
 
 // Crossing is an op that waits for a thin link.
 type Crossing struct {
@@ -34,8 +61,8 @@ func isNeededAlready(r kv.Source, o *op.Op) bool {
 	return len(p.Path) > 0 && state.ThinNeighbours(r, self.Number).Has(p.Path[len(p.Path)-1])
 }
 
-// worthAGuess reports whether a parcel may use a thin link to a neighbour that perhaps can't pass it on. Only flash
-// and calls for help are guessed at twice, and so try every station.
+// worthAGuess reports whether a parcel may use a thin link to a neighbour that perhaps can't pass it on. Its author
+// guesses for immediate and above. A site on the way guesses again only for flash. Calls for help always go.
 func worthAGuess(o *op.Op, c op.Claim) bool {
 	p, _ := state.OpPayload[op.Parcel](o)
 	least := fusion.Immediate
@@ -57,7 +84,7 @@ func sitesServed(o *op.Op, to fusion.Site) tree.Set {
 
 func (o Crossing) atTerminal() bool { return o.to.Terminal() || o.Origin.Terminal() }
 
-// DefinitionsOf names a unit, and then the groups.
+// DefinitionsOf returns the references of a unit and of some groups, the unit first.
 func DefinitionsOf(unit fusion.Number, groups ...fusion.Number) []string {
 	refs := []string{UnitRef(unit)}
 	for _, g := range groups {
@@ -91,7 +118,7 @@ func mailOpClaim(x state.MailOp, o Crossing) op.Claim {
 	return messageOpClaim(state.MessageOp{From: x.From, Position: x.Position, To: x.To, Text: x.Text}, o)
 }
 
-// An alert names no sender, since nothing that its caller has written may hold it back.
+// alertOpClaim sets no Sender, so that the caller's earlier messages can't use up the alert's share of the link.
 func alertOpClaim(x state.AlertOp, _ Crossing) op.Claim {
 	c := op.Claim{Class: op.Words, Needs: DefinitionsOf(x.Unit, x.Group), Leads: x.AckedAt != 0 && x.ClearedAt == 0}
 	if x.AckedAt == 0 && x.ClearedAt == 0 {
@@ -100,7 +127,7 @@ func alertOpClaim(x state.AlertOp, _ Crossing) op.Claim {
 	return c
 }
 
-// definition waits until an op needs it.
+// definition is the claim of a unit or group: it waits until another op needs it.
 func (o Crossing) definition(ref string) op.Claim {
 	c := op.Claim{Class: op.Later, Defines: ref}
 	state.SetIf(&c.Written, o.At, !o.circular)
@@ -144,7 +171,7 @@ func (x receiptOp) claim(o Crossing) op.Claim {
 	return op.Claim{Class: op.Later}
 }
 
-// An order's start and end are words. The lists of those who have confirmed it are not.
+// An order's start and end cross like a message. Of the lists of those who have confirmed, only the newest crosses.
 func (x orderOp) claim(o Crossing) op.Claim {
 	if x.Cause != "" || o.Level() == fusion.Flash {
 		return op.Claim{Class: op.Words, Leads: x.Cause == ""}
@@ -159,7 +186,7 @@ func (x fixOp) claim(o Crossing) op.Claim {
 	return c
 }
 
-// ifFromNeighbour lets a state cross only as a plain op.
+// ifFromNeighbour lets an op cross as op.State, unless it is a circular: that waits for a fast link.
 func (o Crossing) ifFromNeighbour() op.Claim {
 	if o.circular {
 		return op.Claim{Class: op.Later}
@@ -189,37 +216,4 @@ func (x acksOp) claim(o Crossing) op.Claim {
 
 func reachedOpClaim(x state.ReachedOp, _ Crossing) op.Claim {
 	return op.Claim{Class: op.Sum, Subject: reachedRef(x.Message)}
-}
-
-// Claim implements state.Rules.
-func (m *Machine) Claim(r kv.Source, o *op.Op, to fusion.Site) op.Claim {
-	inner := o.Inside()
-	rule, known := m.ops[inner.Type]
-	if !known { // a later release wrote it
-		return op.Claim{Class: op.Words}
-	}
-	claim := rule.claim(Crossing{r, inner, to, inner != o})
-	claim.For, claim.Routed = sitesServed(o, to), inner != o
-	if o.Type == op.CircularVouched && len(claim.Needs) > 0 {
-		claim.Needs = claim.Needs[1:] // it brings its sender's name
-	}
-	state.SetIf(&claim.Class, op.Words, claim.Defines != "" && isNeededAlready(r, o))
-	if o.Type == op.CircularPassed && !worthAGuess(o, claim) && claim.For.Minus(state.RoutesOf(r).Guessed).Empty() {
-		claim.Class = op.Later
-	}
-	state.SetIf(&claim.Class, op.Later, inner.Origin == to) // it has sent us this, so it knows no way on
-	// Outside a tree there is little housekeeping, and a fast link may never come.
-	if claim.Class == op.Later && !o.Type.FastOnly() && len(o.Payload) <= shortOp && !state.TreeOf(r).Members.Has(to) {
-		claim.Class = op.State
-	}
-	return claim
-}
-
-// WithRelayed implements state.Rules.
-func (m *Machine) WithRelayed(r kv.Reader, x state.Message) (*state.View, error) {
-	cmd := command.Command{ID: x.ID, At: int64(x.At), By: x.By}
-	c := &Change{Overlay: kv.NewOverlay(r), Rules: m, Cmd: cmd}
-	c.Counters, _ = kv.Get[state.Counters](c, table.Counters.Key())
-	c.RelayMessage(x)
-	return c.View(), c.Failed()
 }

@@ -12,10 +12,13 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
-// signatureBlock is how many neighbouring numbers share a signaturesOp, which then fits two short messages.
+// People sign for a message (签收) to confirm it. Over Beidou, a receipt for each would take hours. So signatures cross a
+// thin link as a sum: a bitmap for a block of consecutive numbers. The full receipts follow by a fast link.
+
+// signatureBlock is how many numbers share a signaturesOp, which then fits two short messages.
 const signatureBlock = 32
 
-// signaturesOp says who of a block has signed a message. A receipt for each would take a card for hours.
+// signaturesOp says who of a block has signed for a message.
 type signaturesOp struct {
 	Message fusion.ID     `cbor:"1,keyasint"`
 	First   fusion.Number `cbor:"2,keyasint"`

@@ -6,8 +6,6 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
-	"github.com/guantong-net/guantong/fusion/state/kv"
-	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
 // The sites of a province form a tree, and each site keeps the whole of it. It is built from statements, two of which
@@ -32,9 +30,8 @@ func TreeSubject() Subject {
 		Again:  Resenders{state.TreeRef: func(c *Change, dest fusion.Site, _ string) { c.oweAllStatements(dest) }},
 	}
 }
-func replacedSitesKey() kv.Key { return table.Tree.Named("k") } // see replacedSites
 
-// WithinReach adds to the reachable sites those whose only way is an untried or carried detour.
+// WithinReach returns the sites that are reachable, or to which an untried link or a carried file may lead.
 func WithinReach(r tree.Routes) tree.Set { return r.Reachable.Or(r.Detour) }
 
 // ReportsGoTo returns our parent, or the nearest site above it that we reach while the parent is cut off.

@@ -13,31 +13,20 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
-// followWayUp tells the subjects if our parent is new, restored or now bypassed.
-func (a *adoption) followWayUp(rekeyed, wasReachable tree.Set) {
-	parent, above := a.built.Parents.Get(a.site), tree.SetOf(a.built.Above(a.site)...).And(a.built.Members)
-	bypassing := func(reachable tree.Set) bool { return !reachable.Has(parent) && !reachable.And(above).Empty() }
-	sameWay := slices.Equal(a.built.Above(a.site), a.before.Above(a.site)) && !rekeyed.Has(parent)
-	for s := range a.restored {
-		sameWay = sameWay && !a.built.Within(a.site, s)
-	}
-	if sameWay && (bypassing(wasReachable) || !bypassing(WithinReach(state.RoutesOf(a)))) {
-		return
-	}
-	a.Rules.On.WayUpChanged.run(a.Change, parent, above.List())
-}
+// This file takes in signed statements about the tree (see tree.go). It keeps those that are new and whose keys the
+// tree vouches for, rebuilds the tree and the routes, and starts all that follows from the change.
 
-// adoption takes in some statements, and works out what follows from them.
+// adoption is the working state while one set of statements is taken in.
 type adoption struct {
 	*Change
-	site     fusion.Site
-	from     fusion.Site
-	before   *tree.Tree
+	site     fusion.Site // this site
+	from     fusion.Site // the neighbour that sent the statements, or this site
+	before   *tree.Tree  // the stored tree
 	rolls    tree.Rolls
-	earlier  tree.Built // from the rolls before these statements
-	built    tree.Built
-	awaited  tree.Identity // the parent that the root names, if that doesn't list it yet
-	news     state.OwedStatements
+	earlier  tree.Built                   // from the rolls before these statements
+	built    tree.Built                   // from the rolls with them
+	awaited  tree.Identity                // the parent that the root names, if that doesn't list it yet
+	news     state.OwedStatements         // the sites whose statements were new
 	restored map[fusion.Site]state.Millis // with the time of their backups
 }
 
@@ -64,8 +53,8 @@ func (c *Change) adopt(list []tree.Statement, from fusion.Site) {
 	a.noteDropped(list)
 }
 
-// showsRestoredSender reports whether a statement is the sender's roll from a new incarnation. The sender has lost its
-// own later statements, and no stream repeats those, since we never sent them.
+// showsRestoredSender reports whether a statement is the sender's roll from a new incarnation. The sender has then lost
+// its own later statements. The ledger won't resend those, since they came from it and not from us.
 func (a *adoption) showsRestoredSender(s tree.Statement) bool {
 	if s.Kind != tree.RollKind || s.By.Site != a.from {
 		return false
@@ -192,6 +181,7 @@ func checkRoll(roll tree.Roll) (err error) {
 	return err
 }
 
+// conclude stores the new tree, and acts on its changes. A site is rekeyed if it had another key, or was revoked.
 func (a *adoption) conclude() {
 	t := &a.built.Tree
 	if t.Root.Site == 0 || a.news == (state.OwedStatements{}) {
@@ -231,6 +221,20 @@ func (a *adoption) conclude() {
 	}
 	a.catchUpNewServers(joined) // last, since old messages may fill the command and orders matter more
 	a.Emit("tree", state.SiteName(t.Root.Site), state.TreeSummary{Root: t.Root.Site, Sites: t.Listed.Len()})
+}
+
+// followWayUp tells the subjects if our parent is new, restored or now bypassed.
+func (a *adoption) followWayUp(rekeyed, wasReachable tree.Set) {
+	parent, above := a.built.Parents.Get(a.site), tree.SetOf(a.built.Above(a.site)...).And(a.built.Members)
+	bypassing := func(reachable tree.Set) bool { return !reachable.Has(parent) && !reachable.And(above).Empty() }
+	sameWay := slices.Equal(a.built.Above(a.site), a.before.Above(a.site)) && !rekeyed.Has(parent)
+	for s := range a.restored {
+		sameWay = sameWay && !a.built.Within(a.site, s)
+	}
+	if sameWay && (bypassing(wasReachable) || !bypassing(WithinReach(state.RoutesOf(a)))) {
+		return
+	}
+	a.Rules.On.WayUpChanged.run(a.Change, parent, above.List())
 }
 
 // findRoutes works out anew by which neighbour each member is reached, and sends what waits by the new ways.

@@ -9,12 +9,15 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// A site becomes our child only with our administrator's consent. A mere neighbour is enrolled without that consent: if
+// it names us as its parent, we only note that it asks, until the administrator adopts it.
+
 func asksToBeChild(r kv.Source, s fusion.Site) bool {
 	x, _ := kv.Get[state.MereNeighbour](r, state.MereNeighbourKey(s))
 	return x.Asks
 }
 
-// markMereNeighbour leaves out a site that our roll lists as a child: a restore may only have lost its enrolment.
+// markMereNeighbour marks a site, unless our roll lists it as a child: a restore may only have lost its enrolment.
 func (c *Change) markMereNeighbour(p state.Peer, own *tree.Roll) {
 	isChild := own.Lists(p.Identity()) && !state.Revokes(state.RevocationsAt(c, state.OwnRevocationsKey()), p.Identity())
 	if !isChild && !p.Site.Terminal() {
@@ -22,7 +25,7 @@ func (c *Change) markMereNeighbour(p state.Peer, own *tree.Roll) {
 	}
 }
 
-// beginConsent keeps today's children, and bars all other neighbours from becoming one unasked.
+// beginConsent runs at the upgrade. It keeps the present children, and makes all others mere neighbours.
 func (c *Change) beginConsent() {
 	self := c.Self().Number
 	own := state.RollOf(c, self)

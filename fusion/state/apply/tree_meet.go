@@ -8,6 +8,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
+// Two members of the tree meet when a device or a file on a USB stick connects them. They become neighbours without an
+// invitation, since the tree vouches for their keys. See "Any two members" in fusion/relay/THIN.md.
+
+// meetPeer makes a member a neighbour. If a stick goes there, the alerts that it should take climb a stage.
 func (c *Change) meetPeer(x state.Meeting) error {
 	if err := c.meet(x.Site); err != nil {
 		return err
@@ -25,7 +29,7 @@ func (c *Change) meetPeer(x state.Meeting) error {
 	return nil
 }
 
-// meet sends no greeting, since the tree says all that the other site needs.
+// meet enrols a member. Unlike setPeer it sends nothing, since the tree says all that the other site needs.
 func (c *Change) meet(s fusion.Site) error {
 	if c.neighbour(s).Enrolled() {
 		return nil
@@ -47,6 +51,7 @@ func (c *Change) meet(s fusion.Site) error {
 	return nil
 }
 
+// carryTo notes that files are carried to a site, and finds the routes anew.
 func (c *Change) carryTo(s fusion.Site) {
 	c.Save(state.CarriedKey(), state.CarriedSites(c).Or(tree.SetOf(s)))
 	a := adoption{Change: c, site: c.Self().Number, before: state.TreeOf(c)}
@@ -56,8 +61,8 @@ func (c *Change) carryTo(s fusion.Site) {
 	c.rerouteCirculars()
 }
 
-// copyForSticks also gives a circular to each site that files are carried to, for the sites that a neighbour has taken
-// it for without being known to reach them. A file for a site below serves only its subtree.
+// copyForSticks puts a copy of a circular on each stick, for the addressees that no link is known to reach. A stick to
+// a site below serves only that site's subtree.
 func (c *Change) copyForSticks(h *state.HeldCircular) {
 	c.withdrawCopies(h, h.Copied.Minus(state.CarriedSites(c)))
 	carried := state.CarriedSites(c).Minus(h.Copied)
@@ -77,8 +82,8 @@ func (c *Change) copyForSticks(h *state.HeldCircular) {
 	}
 }
 
-// withdrawCopies gives up the parcels for sites that have nobody to serve. A stick gave them only an envelope, and a
-// link would now bring them the plain parcel.
+// withdrawCopies takes back such copies for sites that are on no route of the circular. On a stick they were encrypted
+// for the addressees, but a link would deliver them readable.
 func (c *Change) withdrawCopies(h *state.HeldCircular, sites tree.Set) {
 	if sites.Empty() || !state.IsUpgraded(c) {
 		return
@@ -90,7 +95,7 @@ func (c *Change) withdrawCopies(h *state.HeldCircular, sites tree.Set) {
 	}
 }
 
-// openStrayParcel serves those that we reach from a parcel for another site, since that one may be dead.
+// openStrayParcel passes on another site's parcel to those of its addressees that we reach: that site may be dead.
 func (c *Change) openStrayParcel(dest fusion.Site, content op.Content) {
 	o, isOp := content.(*op.Op)
 	if !isOp || o.Type != op.CircularPassed {

@@ -12,6 +12,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// This file remembers sites that have lost their place in the tree, so that their ops are kept until they return. An
+// orphan was below a site that is revoked. A site is out of sight if it has vanished without being revoked, and
+// displaced if it has moved to another parent while it still lies in the former one's division.
+
 // noteOrphans adds the sites below revoked ones, and drops those that have a parent again.
 func (a *adoption) noteOrphans() {
 	seen := a.built.Listed
@@ -62,6 +66,7 @@ func (a *adoption) noteOutOfSight() {
 	a.Save(outOfSightKey(), since)
 }
 
+// OutOfSight returns the members that have vanished within CutSiteCountsFor.
 func (c *Change) OutOfSight() (sites tree.Set) {
 	since, _ := kv.Get[map[fusion.Site]state.Millis](c, outOfSightKey())
 	for s, at := range since {

@@ -9,6 +9,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/refuse"
 )
 
+// This file has our own part of the tree: the statements that this site signs, and the revocations in its roll. A
+// revocation tells all sites to refuse the key of a site below us, for example because its server was stolen.
+
+// makeStatements takes in the roll and the links that one of our nodes has signed.
 func (c *Change) makeStatements(x state.TreeStatements) error {
 	if c.IsProvisional() { // the node routes by the links that it has, but can't move its site in the tree
 		x.Statements = slices.DeleteFunc(x.Statements, func(s tree.Statement) bool { return s.Kind != tree.LinksKind })
@@ -34,13 +38,13 @@ func (c *Change) makeStatements(x state.TreeStatements) error {
 	return nil
 }
 
-// avoidedNeighbours returns the silent ones whose circulars now take another slow way.
+// avoidedNeighbours returns the neighbours that don't answer, and whose circulars now take another slow way.
 func (c *Change) avoidedNeighbours() tree.Set {
 	routes := state.RoutesOf(c)
 	return state.LinksOf(c, c.Self().Number).Silent.And(routes.Open).Minus(routes.Fast)
 }
 
-// maxRevocations limits those of one site, so that its roll stays small. The oldest makes room.
+// maxRevocations limits the revocations in one roll, so that it stays small. The oldest makes room.
 const maxRevocations = 256
 
 // revoke cuts a site out of the whole tree, if it lies below this one.
@@ -80,6 +84,7 @@ func (c *Change) greetInTree(p state.Peer) {
 	}
 }
 
+// setReach stores the key and the addresses that a node adds to our roll.
 func (c *Change) setReach(x state.Reach) error {
 	if len(x.Box) != boxSize || !state.ValidDishes(x.Dishes) || !state.Printable(x.Node, state.MaxName) {
 		return refuse.Bad("bad_peer", "a node has a key of %d octets, and at most %d addresses", boxSize, state.MaxAddresses)

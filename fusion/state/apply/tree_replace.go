@@ -12,7 +12,11 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-func NewServerKey(s fusion.Site) kv.Key { return state.NewServersKey().Site(s) } // when we learned of it
+// A site with a new key has a new, empty server, perhaps because the old one was stolen. So what the old server has
+// confirmed no longer counts (is voided), and what it has acknowledged is sent again.
+
+// NewServerKey holds the time when we learned that a site has a new server.
+func NewServerKey(s fusion.Site) kv.Key { return state.NewServersKey().Site(s) }
 
 // voidConfirmations asks the people of sites with new servers to confirm our open orders again.
 func (a *adoption) voidConfirmations(rekeyed tree.Set) {
@@ -38,7 +42,7 @@ func (a *adoption) voidConfirmations(rekeyed tree.Set) {
 	a.continueVoiding()
 }
 
-// continueVoiding does as much as the command has room for.
+// continueVoiding voids the confirmations of the queued orders, as far as the command has room.
 func (c *Change) continueVoiding() {
 	for _, k := range kv.Keys(c, state.VoidingKey(), kv.NoLimit) {
 		if !c.Roomy() {
@@ -94,8 +98,8 @@ func (c *Change) resendMessages(s fusion.Site, since state.Millis, alsoWritten b
 	}
 }
 
-// isNotResent reports whether a message is an order's, of which sendOpenOrders leaves out those that have ended, or
-// our call-off of another site's order.
+// isNotResent reports whether resendMessages skips a message: an order's, which is left to sendOpenOrders, or our
+// call-off of another site's order.
 func (c *Change) isNotResent(m state.Message) bool {
 	if !m.CallsOff.IsZero() {
 		r, _ := findOrder(c, m.CallsOff)

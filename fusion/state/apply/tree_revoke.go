@@ -11,6 +11,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// This file makes our neighbours follow the tree: one whose key another site revokes is cut out here too, and is
+// enrolled again if that is undone. An uninvited neighbour is one that we have only met (tree_meet.go).
+
 // applyRevocations cuts out the neighbours whose keys were newly revoked or replaced. A partner that has no parent in
 // the tree isn't the tree's to cut out.
 func (a *adoption) applyRevocations(rekeyed tree.Set) {
@@ -65,7 +68,7 @@ func (a *adoption) readmit() {
 	}
 }
 
-// revokerOf also reads the rolls of sites that our tree has lost sight of.
+// revokerOf returns the site whose roll revokes a key. It also reads the rolls of sites that are out of sight.
 func (a *adoption) revokerOf(id tree.Identity) tree.Identity {
 	for _, s := range slices.Sorted(maps.Keys(a.rolls)) {
 		if state.Revokes(a.rolls[s].Revoked, id) {
@@ -100,7 +103,7 @@ func (a *adoption) certifies(p state.Peer) bool {
 	return a.built.Certifies(p.Identity())
 }
 
-// warnNewServers sends the warnings in force, which count as sent to the servers that had these numbers before.
+// warnNewServers sends the warnings in force to new servers. The record still counts them as sent, to the old ones.
 func (a *adoption) warnNewServers(rekeyed tree.Set) {
 	for s := range rekeyed.All() {
 		if p := a.neighbour(s); p.Enrolled() && !state.Revokes(a.earlier.Revoked, p.Identity()) {

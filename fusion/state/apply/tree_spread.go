@@ -12,8 +12,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// Statements spread from neighbour to neighbour. Only one op at a time waits for each, so a neighbour that was away
-// gets the latest statements, and not their history.
+// Statements about the tree (see tree.go) spread from neighbour to neighbour. We note only whose statements a neighbour
+// is owed, and one op at a time waits for it. So a neighbour that was away gets the latest ones, and not their history.
 
 // treeOp carries statements to a neighbour.
 type treeOp struct {

@@ -13,36 +13,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// HighestFreeNumber returns 0 if all numbers are taken. Administrators assign numbers upwards, so they are
-// least likely to want the highest.
-func (c *Change) HighestFreeNumber() fusion.Number {
-	self := c.Self().Number
-	for local := uint16(fusion.LocalNumbers - 1); local > 0; local-- {
-		if n := fusion.NewNumber(self, local); state.KindOf(c, n) == "" && !kv.Has(c, state.FormerOwnerKey(n)) {
-			return n
-		}
-	}
-	return 0
-}
-
-// seeUnits stores when units were last online. It makes no events: consoles get presence live, and read this
-// when they show it. Deleted units are skipped, so that they don't hold up the others.
-func (c *Change) seeUnits(x state.UnitsSeen) error {
-	if len(x.Units) == 0 || len(x.Units) > state.MaxSeen {
-		return refuse.Bad("bad_seen", "1 to %d units at once", state.MaxSeen)
-	}
-	for _, s := range x.Units {
-		if s.At <= 0 || !state.Printable(s.Via, 32) {
-			return refuse.Bad("bad_seen", "unit %s was seen at no time, or by no way", s.Unit)
-		}
-		if kv.Has(c, table.Unit.Of(s.Unit)) {
-			c.Save(table.Seen.Of(s.Unit), s)
-		}
-	}
-	return nil
-}
-
-// UnitSubject declares units, their telephones and their lines in the address book.
+// UnitSubject declares units, their extensions (SIP accounts) and their lines in the address book.
 func UnitSubject() Subject {
 	return Subject{
 		Commands: Commands{
@@ -89,7 +60,7 @@ func UnitSubject() Subject {
 	}
 }
 
-// SetUnit keeps the fields that only Apply sets.
+// SetUnit creates or changes one of our units. SelfNamed and Into keep their stored values.
 func (c *Change) SetUnit(u state.Unit) error {
 	old, _ := kv.Get[state.Unit](c, table.Unit.Of(u.Number))
 	if u.SelfNamed, u.Into = old.SelfNamed, old.Into; u.Into != 0 && !u.Revoked {
@@ -99,6 +70,7 @@ func (c *Change) SetUnit(u state.Unit) error {
 	return c.StoreUnit(u)
 }
 
+// StoreUnit is SetUnit, but also stores SelfNamed and Into as they are given.
 func (c *Change) StoreUnit(u state.Unit) error {
 	c.Target = u.Number.String()
 	if err := CheckNumberFor(c, u.Number, "unit"); err != nil {
@@ -280,7 +252,36 @@ func (c *Change) DeleteExtension(k state.NumberKey) error {
 	return nil
 }
 
-// retireNumber is called before a unit is deleted.
+// HighestFreeNumber returns 0 if all numbers are taken. Administrators assign numbers upwards, so they are
+// least likely to want the highest.
+func (c *Change) HighestFreeNumber() fusion.Number {
+	self := c.Self().Number
+	for local := uint16(fusion.LocalNumbers - 1); local > 0; local-- {
+		if n := fusion.NewNumber(self, local); state.KindOf(c, n) == "" && !kv.Has(c, state.FormerOwnerKey(n)) {
+			return n
+		}
+	}
+	return 0
+}
+
+// seeUnits stores when units were last online. It makes no events: consoles get presence live, and read this
+// when they show it. Deleted units are skipped, so that they don't hold up the others.
+func (c *Change) seeUnits(x state.UnitsSeen) error {
+	if len(x.Units) == 0 || len(x.Units) > state.MaxSeen {
+		return refuse.Bad("bad_seen", "1 to %d units at once", state.MaxSeen)
+	}
+	for _, s := range x.Units {
+		if s.At <= 0 || !state.Printable(s.Via, 32) {
+			return refuse.Bad("bad_seen", "unit %s was seen at no time, or by no way", s.Unit)
+		}
+		if kv.Has(c, table.Unit.Of(s.Unit)) {
+			c.Save(table.Seen.Of(s.Unit), s)
+		}
+	}
+	return nil
+}
+
+// retireNumber notes that a deleted unit's number was in use, and whose it was if messages or lists may refer to it.
 func (c *Change) retireNumber(u state.Unit) {
 	c.Set(table.Retired.Of(u.Number), kv.Present)
 	hasPast := u.Number.Undialled() || kv.Has(c, table.Seen.Of(u.Number)) || kv.Any(c, table.Mailbox.Of(u.Number))
@@ -299,7 +300,7 @@ func (c *Change) checkSuccessor(u state.Unit) error {
 	return nil
 }
 
-// skippedIDs is how many IDs a restored site leaves out, since it may have given them away after its backup.
+// skippedIDs is how many undialled IDs a restored site leaves out, since it may have given them away after its backup.
 const skippedIDs = state.MaxMembers
 
 // checkDialled refuses a person without a number, for a device that needs one.

@@ -12,37 +12,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// maxEntries limits the entries that one person has had.
-const maxEntries = 16
-
-func (c *Change) saveSamePerson(all []fusion.Number) {
-	for _, n := range all {
-		c.Save(state.SamePersonKey(n), all)
-	}
-}
-
-// forgetIdentity is called before a unit is deleted.
-func (c *Change) forgetIdentity(u state.Unit) {
-	if u.SelfNamed {
-		c.Delete(state.SelfNamedKey(u.Number))
-	}
-	if all, merged := kv.Get[[]fusion.Number](c, state.SamePersonKey(u.Number)); merged {
-		c.Delete(state.SamePersonKey(u.Number))
-		c.saveSamePerson(slices.DeleteFunc(all, func(n fusion.Number) bool { return n == u.Number }))
-	}
-}
-
-// ownPerson returns a person of this site who isn't revoked.
-func (c *Change) ownPerson(n fusion.Number) (state.Unit, error) {
-	u, there := kv.Get[state.Unit](c, table.Unit.Of(n))
-	switch {
-	case !there || u.Kind != state.PersonUnit || kv.Has(c, table.Copy.Of(n)):
-		return u, refuse.Missing("not_our_person", "%s is no person of this site", n)
-	case u.Revoked:
-		return u, refuse.Conflict("member_revoked", "unit %s is revoked", n)
-	}
-	return u, nil
-}
+// One person may have several units, here called entries: one from the address book, say, and one from enrolling a
+// phone. A merge moves the groups, log-ins, contact and location to one entry, and revokes the other.
 
 func (c *Change) mergePeople(x state.PeopleMerge) error {
 	defer func() { c.Target = x.From.String() + " → " + x.Into.String() }()
@@ -72,7 +43,7 @@ func (c *Change) checkMerge(from, into state.Unit) error {
 	return checkNotShutOut(state.UsersOfUnit(c, into.Number))
 }
 
-// withID gives an ID to a person who is only in the address book, since a phone and a member need one.
+// withID gives an undialled ID to a person who is only in the address book: phones and group members need one.
 func (c *Change) withID(old state.Unit) (state.Unit, error) {
 	if !old.Number.InBook() {
 		return old, nil
@@ -179,6 +150,39 @@ func (c *Change) mergeFixes(from, into fusion.Number) {
 	}
 }
 
+// maxEntries limits the entries that are merged into one person.
+const maxEntries = 16
+
+func (c *Change) saveSamePerson(all []fusion.Number) {
+	for _, n := range all {
+		c.Save(state.SamePersonKey(n), all)
+	}
+}
+
+// forgetIdentity is called before a unit is deleted.
+func (c *Change) forgetIdentity(u state.Unit) {
+	if u.SelfNamed {
+		c.Delete(state.SelfNamedKey(u.Number))
+	}
+	if all, merged := kv.Get[[]fusion.Number](c, state.SamePersonKey(u.Number)); merged {
+		c.Delete(state.SamePersonKey(u.Number))
+		c.saveSamePerson(slices.DeleteFunc(all, func(n fusion.Number) bool { return n == u.Number }))
+	}
+}
+
+// ownPerson returns a person of this site who isn't revoked.
+func (c *Change) ownPerson(n fusion.Number) (state.Unit, error) {
+	u, there := kv.Get[state.Unit](c, table.Unit.Of(n))
+	switch {
+	case !there || u.Kind != state.PersonUnit || kv.Has(c, table.Copy.Of(n)):
+		return u, refuse.Missing("not_our_person", "%s is no person of this site", n)
+	case u.Revoked:
+		return u, refuse.Conflict("member_revoked", "unit %s is revoked", n)
+	}
+	return u, nil
+}
+
+// vet admits a self-named person to the groups that they wait for. With Vouch, their name also counts as checked.
 func (c *Change) vet(x state.Vetting) error {
 	defer func() { c.Target = x.Unit.String() }()
 	u, err := c.ownPerson(x.Unit)

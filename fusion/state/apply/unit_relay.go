@@ -14,8 +14,11 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// Every op costs each site on its way a letter, a signature and an acknowledgement. So a group of many sites gathers
-// its new members and its receipts for a moment.
+// This file sends units to many sites cheaply. Every op costs each site on its way a letter, a signature and an
+// acknowledgement, so a group of many sites gathers its new members and its receipts into batches. For far sites, those
+// that aren't neighbours, one farUnit record notes who was sent a unit.
+
+// maxBatch limits the items of a batch.
 const maxBatch = 64
 
 // gather adds an item to a batch, and sends the batch if it is full.
@@ -142,6 +145,8 @@ func (c *Change) farUnit(n fusion.Number) farUnit {
 	}
 	return x
 }
+
+func replacedSitesKey() kv.Key { return table.Tree.Named("k") } // see replacedSites
 
 // replacedSites returns the event at which each site's server was last replaced by one that knows none of our units.
 func (c *Change) replacedSites() map[fusion.Site]uint64 {

@@ -13,25 +13,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// PersonName returns the name of the user who gives the command, as an office prints it.
-func (c *Change) PersonName() string {
-	user, _ := kv.Get[state.User](c, table.User.Named(c.Cmd.By))
-	unit, _ := kv.Get[state.Unit](c, table.Unit.Of(user.Unit))
-	return cmp.Or(unit.Label(), c.Cmd.By)
-}
-
-// AuthorUnit returns the unit of the command's user.
-func (c *Change) AuthorUnit() state.Unit {
-	user, _ := kv.Get[state.User](c, table.User.Named(c.Cmd.By))
-	unit, _ := kv.Get[state.Unit](c, table.Unit.Of(user.Unit))
-	return unit
-}
-
-func (c *Change) Signature(note string) state.Signature {
-	return state.Signature{By: c.Cmd.By, Name: cmp.Or(c.AuthorUnit().Name, c.Cmd.By), At: c.At(), Note: note}
-}
-
-// UserSubject declares users.
+// UserSubject declares users: the accounts that log in, each acting as one unit. Raising Epoch ends a user's sessions.
 func UserSubject() Subject {
 	return Subject{
 		Commands: Commands{
@@ -264,4 +246,23 @@ func (c *Change) vacate(name string) {
 func shutsOut(x state.UserChange) bool {
 	exists := x.User.Revision != 0
 	return x.User.Disabled || (x.Secret != nil && exists)
+}
+
+// PersonName returns the name of the user who gives the command, as an office prints it.
+func (c *Change) PersonName() string {
+	user, _ := kv.Get[state.User](c, table.User.Named(c.Cmd.By))
+	unit, _ := kv.Get[state.Unit](c, table.Unit.Of(user.Unit))
+	return cmp.Or(unit.Label(), c.Cmd.By)
+}
+
+// AuthorUnit returns the unit of the command's user.
+func (c *Change) AuthorUnit() state.Unit {
+	user, _ := kv.Get[state.User](c, table.User.Named(c.Cmd.By))
+	unit, _ := kv.Get[state.Unit](c, table.Unit.Of(user.Unit))
+	return unit
+}
+
+// Signature returns the sign-off of the command's user, with a note.
+func (c *Change) Signature(note string) state.Signature {
+	return state.Signature{By: c.Cmd.By, Name: cmp.Or(c.AuthorUnit().Name, c.Cmd.By), At: c.At(), Note: note}
 }

@@ -8,27 +8,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// Verdict returns the verdict on the text of the command, or of the op, that is being applied.
-func (c *Change) Verdict() state.TextVerdict { return state.VerdictOn(c.Cmd, c.Cmd.ID) }
-
-// verdictOnOp returns the verdict on an op's text. kept is that of an op that has waited since an earlier command.
-func (c *Change) verdictOnOp(o *op.Op, kept string) state.TextVerdict {
-	if kept != "" || len(c.Cmd.Verdicts) == 0 {
-		return state.TextVerdict(kept)
-	}
-	return state.VerdictOn(c.Cmd, o.Inside().ID)
-}
-
-// forOp returns the verdicts of the command that applies an op. A parcel passes its own on to the op inside it.
-func forOp(v state.TextVerdict, request fusion.ID, o *op.Op) []command.Verdict {
-	if v == "" {
-		return nil
-	}
-	return []command.Verdict{{Text: request, Verdict: string(v)}, {Text: o.Inside().ID, Verdict: string(v)}}
-}
-
-// Only this file asks package reply, and Apply must call nothing in it. The reader's words differ between
-// releases, so nodes would come to different states.
+// A verdict says whether a text is understood, unclear or a call for help. Package reply decides that, but its words
+// differ between releases, so nodes that asked it during Apply would come to different states. The proposing node
+// therefore asks it, in WithVerdicts, and Apply only reads the verdicts in the command.
 
 // WithVerdicts returns a command with the verdicts on its texts. A node calls it for every command that it proposes.
 // Verdicts that are there already stay.
@@ -77,10 +59,30 @@ func verdictsInLetter(letter state.RelayLetter) []command.Verdict {
 	return []command.Verdict{judge(o.ID, x.Text, x.Attachments)}
 }
 
-// judge leaves a message with a file or a figure to a human. Nothing reads the file, and nothing here counts.
+// judge returns the verdict on a text. One with a file or a figure needs a human, since no program evaluates those.
 func judge(id fusion.ID, text string, files []state.Attachment) command.Verdict {
 	said := reply.Triage(text)
 	return command.Verdict{Text: id, Verdict: string(state.VerdictOf(said, len(files) > 0 || said.HasFigure))}
 }
 
+// CallsForHelp reports whether a report has words of distress. It asks package reply, so Apply must not call it.
 func CallsForHelp(f state.ReportForm) bool { return reply.Distress(f.AsText()) }
+
+// Verdict returns the verdict on the text of the command, or of the op, that is being applied.
+func (c *Change) Verdict() state.TextVerdict { return state.VerdictOn(c.Cmd, c.Cmd.ID) }
+
+// verdictOnOp returns the verdict on an op's text. kept is the stored verdict of an op that has had to wait.
+func (c *Change) verdictOnOp(o *op.Op, kept string) state.TextVerdict {
+	if kept != "" || len(c.Cmd.Verdicts) == 0 {
+		return state.TextVerdict(kept)
+	}
+	return state.VerdictOn(c.Cmd, o.Inside().ID)
+}
+
+// forOp returns the verdicts of the command that applies an op. A parcel passes its own on to the op inside it.
+func forOp(v state.TextVerdict, request fusion.ID, o *op.Op) []command.Verdict {
+	if v == "" {
+		return nil
+	}
+	return []command.Verdict{{Text: request, Verdict: string(v)}, {Text: o.Inside().ID, Verdict: string(v)}}
+}

@@ -9,6 +9,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// A site's cluster version says by which rules all its nodes apply the log. See "Cluster versions" in ../DESIGN.md.
+
 // Version returns the newest cluster version whose commands the machine knows.
 func (m *Machine) Version() uint32 { return m.version }
 

@@ -35,6 +35,7 @@ func (m *Machine) ReserveUseOf(cmd command.Command) ReserveUse {
 	return NoReserve
 }
 
+// UseWholeReserve and UseReserveShare are values for OnCommand.Reserve.
 func UseWholeReserve(command.Command) ReserveUse { return WholeReserve }
 func UseReserveShare(command.Command) ReserveUse { return ReserveShare }
 

@@ -14,7 +14,11 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// readVouched reports whether all of some members have a release that reads a VouchedOp.
+// A signed circular is too long for a thin link. So a neighbour gets a vouched copy first: the bare message or alert,
+// which it believes on our word. The signed parcel follows by a fast link. This file sends such copies, and
+// vouch_take.go receives them. A branch is a neighbour (Via) with the sites that it passes a circular on to (For).
+
+// readVouched reports whether all these sites have a release that reads a VouchedOp.
 func readVouched(r kv.Source, sites tree.Set) bool {
 	return listedPast03(r, sites) == sites
 }

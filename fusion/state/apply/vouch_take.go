@@ -13,10 +13,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-func reachedRef(message fusion.ID) string { return "reached " + message.String() }
-
-// vouchKey keeps a Vouch until its message is stored.
-func vouchKey(message fusion.ID) kv.Key { return table.Circular.Named("v").ID(message) }
+// This file receives vouched copies (see vouch_send.go). A copy is shown at once with a mark, a state.Vouch, and is
+// compared with the signed op when that arrives. An unknown sender or group is assumed: stored as a placeholder, until
+// its home site's definition replaces it.
 
 func (c *Change) takeVouched(x state.VouchedOp, o *op.Op, _ uint64) error {
 	self := c.Self().Number
@@ -36,8 +35,8 @@ func (c *Change) takeVouched(x state.VouchedOp, o *op.Op, _ uint64) error {
 	return nil
 }
 
-// AssumeSender shows a member's text or call for help under its sender's number until the name comes. That may be on
-// a node that took it without a quorum, and has died.
+// AssumeSender shows a member's text or call for help under its sender's number until the name comes. The name may have
+// reached only a node without a quorum, which has died since.
 func (c *Change) AssumeSender(from fusion.Number, o *op.Op) {
 	isUnknown := !kv.Has(c, table.Unit.Of(from)) && !kv.Has(c, table.Copy.Of(from))
 	if isUnknown && state.IsUpgraded(c) && state.TreeOf(c).Members.Has(o.Origin) {
@@ -77,7 +76,8 @@ func (c *Change) assumeUnit(x *state.VouchedOp) error {
 	return nil
 }
 
-// assumeGroup believes a group's home or a site above that we share it with the author, unless we know better.
+// assumeGroup stores an unknown group, and notes that the author shares it. It believes only the group's home site, or
+// a site above us.
 func (c *Change) assumeGroup(x *state.VouchedOp, by fusion.Site) error {
 	self := c.Self().Number
 	if x.Group == nil || x.Group.Number.Site() == self || (x.Group.Number.Site() != by && !state.TreeOf(c).Within(self, by)) {
@@ -102,6 +102,9 @@ func (c *Change) assumeGroup(x *state.VouchedOp, by fusion.Site) error {
 	return nil
 }
 
+// vouchKey keeps a Vouch until its message is stored.
+func vouchKey(message fusion.ID) kv.Key { return table.Circular.Named("v").ID(message) }
+
 func (c *Change) deliverVouched(o *op.Op, by fusion.Site) {
 	if o.Type == op.MessageSent && o.Origin != by {
 		c.Save(vouchKey(o.ID), state.Vouch{By: by, Name: c.PeerOf(by).Name, Digest: c.digestOf(*o)})
@@ -111,7 +114,7 @@ func (c *Change) deliverVouched(o *op.Op, by fusion.Site) {
 	}
 }
 
-// digestOf leaves out the incarnation, since a site says again under its own what a node without a quorum has said.
+// digestOf hashes an op without its incarnation: a site repeats a provisional record's ops under its real one.
 func (c *Change) digestOf(o op.Op) fusion.ID {
 	if o.Audience = nil; state.IsUpgraded(c) {
 		o.Incarnation = 0
@@ -178,6 +181,7 @@ func (c *Change) passOnVouched(x state.VouchedOp) {
 	c.sendCircular(ledger.Letter{Op: o}, to)
 }
 
+// mandateIn returns the mandate of a vouched message that we pass on for a site below, or nil.
 func mandateIn(o *op.Op) *state.Mandate {
 	if inner := o.Inside(); inner != o && inner.Type == op.MessageSent {
 		return &state.Mandate{Author: inner.Origin, Reached: state.ReachedOp{Message: inner.ID}}
@@ -185,7 +189,8 @@ func mandateIn(o *op.Op) *state.Mandate {
 	return nil
 }
 
-// tellAuthor adds up the acks for a mandate. While more may come, it tells them only at a review, which brings none.
+// tellAuthor tells a mandate's author which sites its message has reached. While more acknowledgements may come soon,
+// it waits for the circular's next review, at which reached is empty.
 func (c *Change) tellAuthor(h *state.HeldCircular, reached tree.Set) {
 	m := h.Own.Mandate
 	if m == nil {
@@ -200,6 +205,8 @@ func (c *Change) tellAuthor(h *state.HeldCircular, reached tree.Set) {
 	o := op.Op{Type: op.VouchedReached, Precedence: uint8(fusion.Priority), Payload: c.Encode(m.Reached)}
 	c.sendByThinLink(ledger.Letter{Op: o, About: reachedRef(m.Reached.Message)}, m.Author)
 }
+
+func reachedRef(message fusion.ID) string { return "reached " + message.String() }
 
 func (c *Change) takeReached(x state.ReachedOp, o *op.Op, _ uint64) error {
 	if !state.TreeOf(c).Within(c.Self().Number, o.Origin) {

@@ -9,8 +9,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// A log may be ahead of its state, as after a power cut. Its entries are then applied by today's rules, which this
-// file bends so that what was acknowledged stays so.
+// A log may be ahead of its state, as after a power cut. After an upgrade, today's rules then apply entries that an
+// earlier release wrote. They may emit other events, and a revision is the number of an event. So this file turns later
+// rules off, and translates the revisions in old commands. Nothing that was acknowledged is then refused.
 
 // oldLog has the rules of a cluster version before the previous release's.
 type oldLog struct {
@@ -18,6 +19,7 @@ type oldLog struct {
 	lastExact uint64 // the last event that the earlier program has numbered itself
 }
 
+// replayAt returns the rules for a command of an earlier cluster version.
 func replayAt(c *apply.Change, version uint32) apply.EarlierRules {
 	lastExact, noted := kv.Get[uint64](c, lastExactKey())
 	if !noted {
@@ -28,8 +30,8 @@ func replayAt(c *apply.Change, version uint32) apply.EarlierRules {
 	return oldLog{version, lastExact}
 }
 
-// indexNewestRollCalls lets today's rules find the old lists. It leaves the command most of its room, or that would be
-// refused as too large, and goes on with the next one.
+// indexNewestRollCalls indexes old roll-calls, so that today's rules find them. It uses only a quarter of the command's
+// limit of writes, or the command would be refused as too large. The next command continues.
 func indexNewestRollCalls(c *apply.Change) {
 	isIndexed := func(k kv.Key) bool { return kv.Has(c, state.RollPlaceKey(k.LastID())) }
 	if oldest := kv.Keys(c, table.RollCall.Key(), 1); len(oldest) == 0 || isIndexed(oldest[0]) {
@@ -60,8 +62,8 @@ func (r oldLog) Lacks(rule apply.LaterRule) bool {
 func revisionsKey() kv.Key { return table.Release.Named("r") } // a revision in the log → the one that it stands for
 func lastExactKey() kv.Key { return revisionsKey().U64(0) }    // no command means revision 0
 
-// Renumber returns the revision that an old command means. Where the numbers have shifted after all, the first
-// command that names one is believed. So none that was acknowledged is refused, and the loser of a race still is.
+// Renumber returns today's revision for the one that an old command has seen. If the numbers have shifted, the first
+// command with that revision is taken to mean the current one. A later one with the same revision has lost a race.
 func (r oldLog) Renumber(c *apply.Change, seen, current uint64) uint64 {
 	if max(seen, current) <= r.lastExact && seen != current {
 		return seen

@@ -11,8 +11,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// backfill adds what the cluster versions after old, up to reached, keep and earlier ones didn't. If that is too
-// much for one command, the same raise is proposed again.
+// backfill runs when the cluster version is raised from old to reached. It adds the indexes and records that each
+// version between them has introduced. If that is too much for one command, the same raise is proposed again.
 func backfill(c *apply.Change, old, reached uint32) {
 	passes := func(version uint32) bool { return old < version && version <= reached }
 	if passes(7) {
@@ -44,7 +44,7 @@ func splitListless(c *apply.Change) {
 	}
 }
 
-// beginDeliveries catches up on what earlier cluster versions didn't keep.
+// beginDeliveries sends the sites of shared groups our members and enrolments, and indexes the unarrived reports.
 func beginDeliveries(c *apply.Change) {
 	if c.IsTerminal() {
 		return
@@ -88,14 +88,14 @@ func beginLineages(c *apply.Change) {
 
 // trimmedBefore returns the start of the oldest roll-call if release 0.3 may have deleted older ones, or else 0.
 func trimmedBefore(s kv.Source) state.Millis {
-	const kept = 500
+	const kept = 500 // release 0.3 kept no more roll-calls than this
 	if keys := kv.Keys(s, table.RollCall.Key(), kept); len(keys) == kept {
 		return state.StartIn(keys[0])
 	}
 	return 0
 }
 
-// fillOrderIndexes does as much as the command has room for.
+// fillOrderIndexes indexes the old roll-calls and messages, as far as the command has room, and notes where to go on.
 func fillOrderIndexes(c *apply.Change) {
 	limit := new(apply.MaxExpire)
 	p, begun := kv.Get[state.IndexProgress](c, state.IndexProgressKey())

@@ -9,11 +9,15 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// The number of a unit, group or position contains its site's number. This file lists where each table has such
+// numbers, in its keys and its values. Every table must be listed here, or renumbering fails.
+
 // recordLayout says where a kind of record has numbers. The first layout of its table that matches counts;
 // a record that matches none stays as it is.
 type recordLayout struct {
 	table kv.Table
-	// key lists the first parts of the key: NUMBER, SITE, SEQ, ID, DIGITS for a number as text, or a literal tag.
+	// key is a pattern for the start of the key. Its parts are NUMBER, SITE, SEQ (8 octets), ID, DIGITS (a number as
+	// text) and literal tags, such as "r", which tell the kinds of record in one table apart.
 	key   string
 	value func(*Site, []byte) ([]byte, error) // nil: the value has no numbers
 }

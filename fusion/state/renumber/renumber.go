@@ -61,7 +61,7 @@ func (r *Site) Record(key, value []byte) (newKey, newValue []byte, err error) {
 
 // key renumbers a key, or returns nil if it doesn't match the pattern of a recordLayout.
 func (r *Site) key(old []byte, pattern string) (kv.Key, error) {
-	widths := map[string]int{"NUMBER": 4, "SITE": 4, "SEQ": 8, "ID": 16}
+	widths := map[string]int{"NUMBER": 4, "SITE": 4, "SEQ": 8, "ID": 16} // in octets
 	out, rest := kv.Table(old[0]).Key(), old[1:]
 	for part := range strings.FieldsSeq(pattern) {
 		width, variable := widths[part]
