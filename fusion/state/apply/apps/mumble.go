@@ -10,13 +10,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-func noteMumbleChannel(c *apply.Change, x state.MumbleChannel) error {
-	if d, there := kv.Get[state.MumbleDevice](c, state.MumbleKey(x.Device)); there {
-		d.Channel = x.Group
-		c.Save(state.MumbleKey(d.ID), d)
-	}
-	return nil
-}
+// A Mumble device is one app's log-in for a user. The record keeps only the hash of its secret.
 
 // addMumbleDevice adds a device. A phone has only one, so its new device replaces the last.
 func addMumbleDevice(c *apply.Change, d state.MumbleDevice) error {
@@ -51,6 +45,15 @@ func addMumbleDevice(c *apply.Change, d state.MumbleDevice) error {
 	return nil
 }
 
+// noteMumbleChannel remembers the group whose channel a device has entered.
+func noteMumbleChannel(c *apply.Change, x state.MumbleChannel) error {
+	if d, there := kv.Get[state.MumbleDevice](c, state.MumbleKey(x.Device)); there {
+		d.Channel = x.Group
+		c.Save(state.MumbleKey(d.ID), d)
+	}
+	return nil
+}
+
 func saveMumbleDevice(c *apply.Change, d state.MumbleDevice) {
 	c.Save(state.MumbleKey(d.ID), d)
 	c.Save(state.MumbleSecretKey(d.Hash), d.ID)
@@ -79,8 +82,8 @@ func dropMumbleDevice(c *apply.Change, d state.MumbleDevice) {
 // maxEndedSecrets limits the secrets that are still known after their device has ended.
 const maxEndedSecrets = 10_000
 
-// EndMumbleSecret keeps a secret known without its device, so that its app can still call for help. The oldest one
-// makes room.
+// EndMumbleSecret keeps the hash of a deleted device's secret, so that its app can still call for help. The hashes
+// form a ring, in which the newest replaces the oldest.
 func EndMumbleSecret(c *apply.Change, hash []byte) {
 	if !state.IsUpgraded(c) {
 		c.Delete(state.MumbleSecretKey(hash))
@@ -101,7 +104,7 @@ func dropMumbleDevices(c *apply.Change, user string) {
 	}
 }
 
-// moveMumbleDevices keeps a link working when its phone enrols anew.
+// moveMumbleDevices moves a smartphone's devices to its new enrolment, so that its app can still log in.
 func moveMumbleDevices(c *apply.Change, old, fresh state.EnrolledPhone) {
 	for _, d := range state.MumbleDevicesOf(c, old.User) {
 		if d.Phone != old.ID {

@@ -11,6 +11,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// addStreamKey stores the key with which a drone or an encoder sends video, under the hash of its secret.
 func addStreamKey(c *apply.Change, x state.StreamKey) error {
 	c.Target = x.Name
 	if err := state.CheckName("source's name", x.Name); err != nil {

@@ -11,6 +11,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/refuse"
 )
 
+// A checkup tests a site's equipment before the flood season. Its sheet has a line for each thing that is probed.
+// Nodes add pending lines and then report their results; the checkup ends when no line is pending. A line is
+// "unproved" if the probe neither passed nor failed. Failures are also kept in a list that outlasts the sheet.
+
 func beginCheckup(c *apply.Change, s state.CheckupStart) error {
 	c.Target = c.Cmd.ID.String()
 	last := state.LastCheckup(c)
@@ -42,6 +46,7 @@ func runningCheckup(c *apply.Change, id fusion.ID) (state.Checkup, error) {
 	return x, nil
 }
 
+// reportCheckup adds a node's pending lines to the sheet, and records the results of others.
 func reportCheckup(c *apply.Change, r state.CheckupReport) error {
 	x, err := runningCheckup(c, r.ID)
 	if err != nil {
@@ -85,6 +90,7 @@ func stopCheckup(c *apply.Change, s state.CheckupStop) error {
 	return nil
 }
 
+// confirmCheckup lets an unproved line pass, because a person has witnessed that it works.
 func confirmCheckup(c *apply.Change, q state.CheckupConfirmation) error {
 	c.Target = q.ID.String()
 	x := state.LastCheckup(c)

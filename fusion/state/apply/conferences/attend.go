@@ -7,8 +7,13 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/apply"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 	"github.com/guantong-net/guantong/fusion/state/refuse"
+	"github.com/guantong-net/guantong/fusion/state/table"
 )
+
+// This file keeps track of who attends a conference. Each node reports the people whom it serves. A stay is the
+// time from a person's joining to their leaving.
 
 func attendConference(c *apply.Change, x state.Attendance) error {
 	c.Target = x.Conference.String()
@@ -45,6 +50,7 @@ type sighting struct {
 	at   state.Millis
 }
 
+// attend updates a person's talking time, and begins or ends their stay.
 func attend(c *apply.Change, x state.Conference, where sighting, p state.Presence) error {
 	if err := state.CheckLabel("name of somebody in a conference", p.Name+p.Via); err != nil {
 		return err
@@ -72,4 +78,29 @@ func attend(c *apply.Change, x state.Conference, where sighting, p state.Presenc
 	}
 	saveAttendee(c, a)
 	return nil
+}
+
+// dropSiteFromConferences removes a site's people from all conferences, when the site was cut out.
+func dropSiteFromConferences(c *apply.Change, from fusion.Site) {
+	for _, k := range kv.Keys(c, table.ConferenceTime.Key(), kv.NoLimit) {
+		if x, _ := kv.Get[state.Conference](c, table.Conference.OfID(k.LastID())); x.End == 0 {
+			dropSiteFromConference(c, x.Group, from)
+		}
+	}
+}
+
+// dropSiteFromConference removes a site's people from a group's conference when the site no longer takes
+// part: we would learn nothing more of them, and none of them can chair.
+func dropSiteFromConference(c *apply.Change, group fusion.Number, from fusion.Site) {
+	x, held := conferenceIn(c, group)
+	if !held {
+		return
+	}
+	for _, a := range kv.List[state.Attendee](c, table.Attendee.OfID(x.ID)) {
+		if a.Site == from && a.There() {
+			a.Stays[len(a.Stays)-1].Left, a.Hand.On = c.At(), false
+			saveAttendee(c, a)
+		}
+	}
+	updateChair(c, x, setAway(&x, from, false)) // the site no longer counts as cut off
 }

@@ -14,19 +14,14 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// setMark is Mark.set, but it overrides a stored setting from a clock that was ahead.
-func setMark(c *apply.Change, m *state.Mark, on bool, at state.Millis) bool {
-	if c.FromWrongClock(m.At) {
-		m.At = 0
-	}
-	return m.Set(on, at)
-}
+// This file opens, stores and deletes conferences, with their attendees and minutes. A conference is held in a
+// temporary group. Its Line lists the people who may chair it, in order of preference.
 
 // Limits of conferences.
 const (
 	maxChairCandidates = 16
-	maxStays           = 20
-	maxConferences     = 300
+	maxStays           = 20  // kept for each attendee
+	maxConferences     = 300 // held at once
 )
 
 // keepGroupAfterEnd is how long a conference's group is kept after the end, so that its members can read and
@@ -123,7 +118,7 @@ func callPeople(c *apply.Change, x state.Conference, units []fusion.Number, by a
 	return nil
 }
 
-// callNames is callPeople for people without a unit.
+// callNames is callPeople for people without a unit. Their names begin with "~".
 func callNames(c *apply.Change, x state.Conference, names []string, by actOrigin) error {
 	for _, who := range names {
 		if !strings.HasPrefix(who, "~") {
@@ -161,6 +156,15 @@ func attendee(c *apply.Change, x state.Conference, who string) (a state.Attendee
 func saveAttendee(c *apply.Change, a state.Attendee) {
 	c.Save(state.AttendeeKey(a.Conference, a.Who), a)
 	c.Emit("attendee", a.Conference.String()+"/"+a.Who, a)
+}
+
+// setMark sets a switch such as "muted", unless a later setting is stored, and reports whether it has changed. A
+// stored time from a clock that was ahead doesn't count as later.
+func setMark(c *apply.Change, m *state.Mark, on bool, at state.Millis) bool {
+	if c.FromWrongClock(m.At) {
+		m.At = 0
+	}
+	return m.Set(on, at)
 }
 
 // addMinute adds a line to the minutes. If there are too many, the oldest are deleted.

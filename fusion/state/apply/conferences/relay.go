@@ -11,8 +11,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// Each site of a shared conference has all of it, so it can continue alone when a link fails: see Conferences
-// in DESIGN.md.
+// This file sends and applies the ops of a shared conference: its opening, each action, and who attends. Each site
+// thus has all of it, and can continue alone when a link fails. See "Conferences" in fusion/state/DESIGN.md.
 
 type conferenceOp struct {
 	Group  fusion.Number   `cbor:"1,keyasint"`
@@ -104,6 +104,7 @@ func sharedConference(c *apply.Change, id fusion.ID, o *op.Op) (state.Conference
 	return x, nil
 }
 
+// takeAct applies another site's action. After the end, only lines for the minutes are still accepted.
 func takeAct(c *apply.Change, a actOp, o *op.Op, _ uint64) error {
 	x, err := sharedConference(c, a.Conference, o)
 	switch {

@@ -10,11 +10,13 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/refuse"
 )
 
-func annotationAuditTarget(a state.Annotation) string {
-	return strings.TrimSpace(a.ID.String() + " " + a.Text)
-}
+// This file applies this site's changes to annotations, the drawings on the map. Each change is a new version of
+// the whole annotation, and a deletion is a version without a shape. A pin is an annotation that locates an
+// incident, a site or a camera, which its About names. Annotation.Only, if set, lists the only people and groups
+// who see it.
 
-// setAnnotation keeps a drawing's addressees, unless it becomes a danger zone or a pin: those concern everybody.
+// setAnnotation makes or changes an annotation. One that only some people see stays so, unless it becomes a danger
+// zone or a pin: those concern everybody.
 func setAnnotation(c *apply.Change, x state.AnnotationChange) error {
 	stored, _ := kv.Get[state.StoredAnnotation](c, state.AnnotationKey(x.ID))
 	if old := stored.Latest.Annotation; old.Shown() && !x.Shape.Danger && x.Shape.About == "" {
@@ -23,7 +25,8 @@ func setAnnotation(c *apply.Change, x state.AnnotationChange) error {
 	return putAnnotation(c, x, nil, false)
 }
 
-// putAnnotation keeps a known annotation's mark of an exercise, unless markAnew is set.
+// putAnnotation checks and stores a shape. A new annotation gets the current exercise's mark, unless x.Real is set.
+// A known one keeps its mark, unless markAnew is set.
 func putAnnotation(c *apply.Change, x state.AnnotationChange, only []fusion.Number, markAnew bool) error {
 	c.Target = x.ID.String()
 	if x.ID.IsZero() {
@@ -58,7 +61,7 @@ func putAnnotation(c *apply.Change, x state.AnnotationChange, only []fusion.Numb
 	return nil
 }
 
-// markPin makes a pin as real as the thing that it locates. Sites and cameras are always real.
+// markPin gives an incident's pin the exercise mark of that incident. Pins of sites and cameras have none.
 func markPin(c *apply.Change, a *state.Annotation) error {
 	id, ofIncident := a.Incident()
 	if !ofIncident {
@@ -98,7 +101,12 @@ func reviseAnnotation(c *apply.Change, stored state.StoredAnnotation, a state.An
 	saveAndSendAnnotation(c, stored, state.AnnotationAudience(c, stored))
 }
 
-// endExerciseAnnotations leaves all its work for last: orders matter more.
+// endExerciseAnnotations returns a function that deletes an ended exercise's annotations. It runs after the
+// exercise's orders are called off, since those matter more if the command reaches its write limit.
 func endExerciseAnnotations(c *apply.Change, _ state.Exercise) (last func()) {
 	return func() { endAnnotations(c, c.At(), new(apply.MaxExpire)) }
+}
+
+func annotationAuditTarget(a state.Annotation) string {
+	return strings.TrimSpace(a.ID.String() + " " + a.Text)
 }

@@ -13,6 +13,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/refuse"
 )
 
+// This file sends annotations to other sites and merges theirs: the greatest version wins. An annotation travels up
+// or down the tree, but never up and then down. See "Annotations" in fusion/state/DESIGN.md.
+
 // annotationOp carries the sender's latest version of an annotation, and says who passes it on.
 type annotationOp struct {
 	Version state.AnnotationVersion `cbor:"1,keyasint"`
@@ -50,7 +53,8 @@ func saveAndSendAnnotation(c *apply.Change, stored state.StoredAnnotation, sites
 	sendZoneSketch(c, x, sketched)
 }
 
-// forOtherSites turns a version that is only for its addressees into a deletion. Other sites may show an earlier one.
+// forOtherSites turns a version that only some people may see into a deletion, since other sites may still show an
+// earlier version to everybody.
 func forOtherSites(v state.AnnotationVersion) state.AnnotationVersion {
 	if !v.Annotation.IsForAll() {
 		v.Annotation.AnnotationShape, v.Annotation.Only = state.AnnotationShape{}, nil
@@ -58,6 +62,7 @@ func forOtherSites(v state.AnnotationVersion) state.AnnotationVersion {
 	return v
 }
 
+// annotationAgain sends an annotation to a site that lacks it.
 func annotationAgain(c *apply.Change, stored state.StoredAnnotation, dest fusion.Site) {
 	saveAndSendAnnotation(c, stored, []fusion.Site{dest})
 }
@@ -133,6 +138,7 @@ func refuseAnnotation(c *apply.Change, v state.AnnotationVersion, from fusion.Si
 	c.Send(ledger.Letter{Op: o, About: about}, x, []fusion.Site{from})
 }
 
+// takeAnnotationRefusal notes that a site had no room for our latest version.
 func takeAnnotationRefusal(c *apply.Change, x annotationRefusalOp, o *op.Op, _ uint64) error {
 	if stored, known := kv.Get[state.StoredAnnotation](c, state.AnnotationKey(x.ID)); known &&
 		stored.Latest.Command == x.Command {
@@ -178,8 +184,4 @@ func sendQueuedAnnotations(c *apply.Change) {
 		}
 	}
 	c.Delete(cursor)
-}
-
-func (x pictureOp) claim(apply.Crossing) op.Claim {
-	return op.Claim{Class: op.Words, Sender: x.Unit, Needs: apply.DefinitionsOf(x.Unit, x.Group)}
 }

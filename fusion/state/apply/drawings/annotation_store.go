@@ -12,6 +12,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// This file stores the versions of annotations, limits their number and size, and deletes old ones.
+
 // Every console loads all annotations. These limits apply to this site's own, and once more to those of all
 // other sites together, so that no neighbour can keep our dispatchers from drawing.
 const (
@@ -30,6 +32,8 @@ func storedAnnotationDeletedKey(s state.StoredAnnotation) kv.Key {
 	return table.AnnotationDeleted.At(int64(s.Adopted), s.ID())
 }
 
+// annotationUsageKey chooses the quota that an annotation counts against: one for our own, one for other sites'
+// pins of sites, and one for all else from other sites.
 func annotationUsageKey(c *apply.Change, a state.Annotation) kv.Key {
 	if a.Site == c.Self().Number {
 		return table.Annotation.Named("o")
@@ -106,6 +110,7 @@ type annotationOwner struct {
 	Exercise string    `cbor:"2,keyasint,omitempty"`
 }
 
+// indexIfTemporary notes the incident or the exercise with which an annotation is to be deleted, if there is one.
 func indexIfTemporary(c *apply.Change, a state.Annotation) {
 	k := temporaryAnnotationsKey().ID(a.ID)
 	if id, pinned := a.Incident(); pinned {

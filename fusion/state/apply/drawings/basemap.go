@@ -11,6 +11,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// This file keeps the list of map files, whose tiles are stored outside the record. A file is a base map or, if it
+// has a Server, an area that was copied from a tile server. Each of the two kinds has its own limit.
+
 func addMap(c *apply.Change, m state.MapFile) error {
 	c.Target = m.Label.Name
 	if kv.Has(c, table.BaseMap.OfID(m.ID)) {

@@ -15,20 +15,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// setZoneVisits ignores a list that comes after a newer one, or after the zone's end.
-func setZoneVisits(c *apply.Change, x state.ZoneVisits) error {
-	if len(x.Visits) > state.MaxZoneVisits {
-		return refuse.Bad("bad_payload", "a danger zone lists at most %d people", state.MaxZoneVisits)
-	}
-	zone, _ := kv.Get[state.StoredAnnotation](c, state.AnnotationKey(x.Zone))
-	old, _ := kv.Get[state.ZoneVisits](c, table.ZoneVisits.OfID(x.Zone))
-	if zone.Latest.Annotation.Danger && x.Revision > old.Revision {
-		c.Save(table.ZoneVisits.OfID(x.Zone), x)
-	}
-	return nil
-}
-
-// Thin links carry no annotations, but a danger zone crosses them as a sketch: see Annotations in DESIGN.md.
+// A danger zone is an annotation of an area that people must stay out of. Thin links carry no annotations, so a
+// zone also travels as a sketch: its outline with few corners, in whole steps of latitude and longitude. This file
+// sends and applies sketches (see "Annotations" in fusion/state/DESIGN.md), and stores who is reported in a zone.
 
 const (
 	maxSketchCorners = 24
@@ -50,7 +39,7 @@ type zoneSketchOp struct {
 	Down   bool        `cbor:"9,keyasint,omitempty"`
 }
 
-// An exercise's zone waits its turn behind real words.
+// zoneLevel returns the precedence of a zone's ops. An exercise's zone must not delay real messages.
 func zoneLevel(a state.Annotation) fusion.Precedence {
 	if a.Exercise != "" {
 		return fusion.Routine
@@ -85,7 +74,8 @@ func sendZoneSketch(c *apply.Change, whole annotationOp, sites []fusion.Site) {
 	c.Send(ledger.Letter{Op: o, About: about, Stays: true}, x, sites)
 }
 
-// takeZoneSketch merges a sketch as a version without a command, so the whole zone replaces it whenever that comes.
+// takeZoneSketch applies a sketch as a version of its zone. That version has no command ID, so it ranks just below
+// the whole zone, which replaces it on arrival.
 func takeZoneSketch(c *apply.Change, x zoneSketchOp, o *op.Op, _ uint64) error {
 	if !state.IsUpgraded(c) {
 		return state.ErrNeedsUpgrade
@@ -143,4 +133,18 @@ func pointsOf(moves []int32) (points []state.AnnotationPoint) {
 			Lon: float64(at.east) / stepsInDegree})
 	}
 	return points
+}
+
+// setZoneVisits stores who is reported in a zone. It ignores a list that comes after a newer one, or after the
+// zone's end.
+func setZoneVisits(c *apply.Change, x state.ZoneVisits) error {
+	if len(x.Visits) > state.MaxZoneVisits {
+		return refuse.Bad("bad_payload", "a danger zone lists at most %d people", state.MaxZoneVisits)
+	}
+	zone, _ := kv.Get[state.StoredAnnotation](c, state.AnnotationKey(x.Zone))
+	old, _ := kv.Get[state.ZoneVisits](c, table.ZoneVisits.OfID(x.Zone))
+	if zone.Latest.Annotation.Danger && x.Revision > old.Revision {
+		c.Save(table.ZoneVisits.OfID(x.Zone), x)
+	}
+	return nil
 }

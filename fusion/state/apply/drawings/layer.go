@@ -8,6 +8,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// addLayer adds an uploaded GeoJSON file to the map, such as boundaries or roads.
 func addLayer(c *apply.Change, l state.Layer) error {
 	c.Target = l.Name
 	if err := state.CheckName("layer's name", l.Name); err != nil {
@@ -44,6 +45,7 @@ func dropLayer(c *apply.Change, k state.IDKey) error {
 	return nil
 }
 
+// layerFiles returns a layer's file, which is kept as long as the layer.
 func layerFiles(l state.Layer) ([]string, state.FileWorth) {
 	return []string{l.Hash}, state.FileWorth{Keep: true, At: l.At}
 }

@@ -14,6 +14,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// A unit can ask for a still or a clip from a video source, also from one at another site. The source's site
+// answers with a message to a group, which has the pictures as attachments. That message has the request's ID, and
+// is sent in the name of the unit that asked.
+
 const maxPictures = 500 // requests that are kept; the oldest are deleted first
 
 type pictureOp struct {
@@ -205,4 +209,8 @@ func acceptPictureAnswer(c *apply.Change, x state.MessageOp, o *op.Op) (by strin
 	r.State = state.PicturesSent
 	savePictures(c, r)
 	return r.By, nil
+}
+
+func (x pictureOp) claim(apply.Crossing) op.Claim {
+	return op.Claim{Class: op.Words, Sender: x.Unit, Needs: apply.DefinitionsOf(x.Unit, x.Group)}
 }

@@ -13,6 +13,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// This file adds and revokes TAK devices: map apps such as ATAK, and programs that speak their protocol. A device
+// belongs to a user or to a partner, or is a feed, which only reports what others track, such as aircraft.
+
+// addTAKDevice adds a device. A partner's device has no user, so it gets a unit of its own.
 func addTAKDevice(c *apply.Change, x state.TAKDevice) error {
 	d := state.TAKDevice{ID: c.Cmd.ID, Name: x.Name, User: x.User, Partner: x.Partner, Feed: x.Feed, By: c.Cmd.By, At: c.At()}
 	c.Target = d.Name
@@ -89,7 +93,7 @@ func revokeTAKDevice(c *apply.Change, k state.IDKey) error {
 	return err
 }
 
-// dropTAKDevice keeps a device's unit, revoked, so that its messages and its track keep their name.
+// dropTAKDevice deletes a device. Its unit stays, revoked, so that its messages and its track keep their name.
 func dropTAKDevice(c *apply.Change, d state.TAKDevice) {
 	if u, there := kv.Get[state.Unit](c, table.Unit.Of(d.Unit)); there && u.Org == state.PartnerOrg {
 		target := c.Target
@@ -108,6 +112,7 @@ func dropTAKDevice(c *apply.Change, d state.TAKDevice) {
 	c.LeaveTombstone(d.ID)
 }
 
+// DropTAKDevices deletes the devices for which ends returns true.
 func DropTAKDevices(c *apply.Change, ends func(state.TAKDevice) bool) {
 	for _, d := range kv.List[state.TAKDevice](c, table.TAK.Key()) {
 		if ends(d) {
@@ -116,8 +121,8 @@ func DropTAKDevices(c *apply.Change, ends func(state.TAKDevice) bool) {
 	}
 }
 
-// keepAsFormer lets an ending device's drawings stay with their groups, and its alert with its own team. It forgets
-// the former devices of which nothing is left.
+// keepAsFormer remembers a deleted device while it has a drawing on the map or an open alert, so that the same
+// people go on seeing those. It forgets the former devices that have neither.
 func keepAsFormer(c *apply.Change, d state.TAKDevice) {
 	alerts := state.OpenAlerts(c)
 	isShown := func(sent state.SentDrawing) bool {
@@ -139,9 +144,11 @@ func keepAsFormer(c *apply.Change, d state.TAKDevice) {
 	}
 }
 
-// Limits of a device's items. The oldest are forgotten.
+// maxTAKItems limits the items that are remembered for a device. The oldest are forgotten.
 const maxTAKItems = 2 * state.MaxAnnotations
 
+// changeTAKItems notes which items (alerts and drawings) a device was sent, so that any node can later tell the
+// device to delete them.
 func changeTAKItems(c *apply.Change, x state.TAKItemsChange) error {
 	if _, err := takDevice(c, x.Device); err != nil {
 		return err

@@ -13,25 +13,11 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-func takDrawingUsesNew(x state.TAKDrawing) bool { return len(x.People) > 0 }
+// This file turns the drawings of TAK devices into annotations. A device may repeat a drawing that a dispatcher has
+// corrected meanwhile. So its last version, the original, is kept: where the map differs from that, the correction
+// stays. A drawing's readers are those who got a message about it; they get another when it changes.
 
-// audienceOf returns Annotation.Only for a device's drawing. Those who see it already keep it while its shape stays.
-func audienceOf(
-	c *apply.Change, x state.TAKDrawing, d state.TAKDevice, old state.Annotation, next state.AnnotationShape,
-) []fusion.Number {
-	sameShape := reflect.DeepEqual(next, old.AnnotationShape)
-	if !x.Addressed || !state.IsUpgraded(c) || (sameShape && old.IsForAll()) {
-		return nil
-	}
-	user, _ := kv.Get[state.User](c, table.User.Named(d.User))
-	only := slices.Concat([]fusion.Number{cmp.Or(d.Unit, user.Unit)}, x.Groups, x.People)
-	if sameShape {
-		only = append(only, state.Without(old.Only, only...)...)
-	}
-	only = only[:min(len(only), maxDrawingReaders)]
-	return slices.Compact(slices.Sorted(slices.Values(only)))
-}
-
+// drawByTAK makes or changes the annotation of a device's drawing, or deletes it if the drawing has no points.
 func drawByTAK(c *apply.Change, x state.TAKDrawing) error {
 	d, err := takDevice(c, x.Device)
 	if err != nil {
@@ -85,13 +71,32 @@ func drawByTAK(c *apply.Change, x state.TAKDrawing) error {
 	return nil
 }
 
+// audienceOf returns who may see a device's drawing; nil means everybody. While the shape stays the same, nobody
+// who sees it already is removed.
+func audienceOf(
+	c *apply.Change, x state.TAKDrawing, d state.TAKDevice, old state.Annotation, next state.AnnotationShape,
+) []fusion.Number {
+	sameShape := reflect.DeepEqual(next, old.AnnotationShape)
+	if !x.Addressed || !state.IsUpgraded(c) || (sameShape && old.IsForAll()) {
+		return nil
+	}
+	user, _ := kv.Get[state.User](c, table.User.Named(d.User))
+	only := slices.Concat([]fusion.Number{cmp.Or(d.Unit, user.Unit)}, x.Groups, x.People)
+	if sameShape {
+		only = append(only, state.Without(old.Only, only...)...)
+	}
+	only = only[:min(len(only), maxDrawingReaders)]
+	return slices.Compact(slices.Sorted(slices.Values(only)))
+}
+
 // drawsForReal reports whether a device's drawings are no part of the present exercise, whose end would delete them.
 func drawsForReal(c *apply.Change, d state.TAKDevice) bool {
 	user, _ := kv.Get[state.User](c, table.User.Named(d.User))
 	return !d.Partner.IsZero() || c.SaidNoExercise(user.Unit) || c.InRealDanger(user.Unit)
 }
 
-// keepCorrections lets a dispatcher's name and colour stay, and their place until the device moves the drawing.
+// keepCorrections returns the device's new shape with a dispatcher's corrections. A corrected text or colour always
+// stays, and a corrected location stays until the device moves the drawing.
 func keepCorrections(d state.TAKDevice, old state.Annotation, next state.AnnotationShape) state.AnnotationShape {
 	o, isOwn := d.Original(old.ID)
 	if !isOwn || !old.Shown() {
@@ -112,7 +117,8 @@ func keepCorrections(d state.TAKDevice, old state.Annotation, next state.Annotat
 	return next
 }
 
-// noteOriginal makes room by forgetting the oldest drawing that is no longer on the map.
+// noteOriginal remembers a drawing as its device has sent it. If the list is full, it forgets the oldest drawing
+// that is no longer on the map.
 func noteOriginal(d *state.TAKDevice, id fusion.ID, s state.AnnotationShape, marked bool) {
 	forgetOriginal(d, id)
 	isGone := func(o state.OriginalDrawing) bool { return !slices.Contains(d.Drawings, o.Annotation) }
@@ -130,6 +136,7 @@ func forgetOriginal(d *state.TAKDevice, id fusion.ID) {
 // maxDrawingReaders limits the readers of all drawings of one device. The oldest drawings are forgotten.
 const maxDrawingReaders = 4 * state.MaxTAKDrawings
 
+// noteToldDrawing stores the readers of one of a device's drawings.
 func noteToldDrawing(c *apply.Change, x state.ToldDrawing) error {
 	d, err := takDevice(c, x.Device)
 	if err != nil {
@@ -189,3 +196,5 @@ func toldGroups(r kv.Source, x state.TAKDrawing) (groups []state.GroupSince) {
 	}
 	return groups
 }
+
+func takDrawingUsesNew(x state.TAKDrawing) bool { return len(x.People) > 0 }

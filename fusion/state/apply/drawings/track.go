@@ -12,7 +12,12 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// extendTrack adds a fix, however late it comes. It scans nothing, since one command may bring MaxFixes.
+// A track is the history of a unit's locations. Its points lie in three tiers, from fine to coarse, and a tier
+// keeps one point for each of its time steps (10 s in the finest). Retention moves old points to the next tier,
+// which thins them out.
+
+// extendTrack adds a fix to its unit's track, however late it comes. It scans no keys, since one command may bring
+// many fixes.
 func extendTrack(c *apply.Change, f state.Fix) {
 	if state.TrackErased(c, f.Unit) || f.At <= state.TrackPolicyOf(c).CutOff(c.At()) {
 		return
@@ -33,6 +38,8 @@ func extendOwnTrack(c *apply.Change, f state.Fix) {
 	}
 }
 
+// putPoint stores a point in a tier. Of two points in one time step the newer stays, and its Covers says how long
+// before it the first one was.
 func putPoint(c *apply.Change, t state.TrackTier, unit fusion.Number, p state.StoredPoint) {
 	key := t.PointKey(unit, p.At)
 	if old, there := kv.Get[state.StoredPoint](c, key); there {
@@ -63,7 +70,7 @@ func countPoints(c *apply.Change, t state.TrackTier, more int) {
 
 // tierCutOff returns the time up to which points leave a tier.
 func tierCutOff(p state.TrackPolicy, t state.TrackTier, now state.Millis) state.Millis {
-	days := [state.TrackTiers]int{2, 30, p.Days}[t]
+	days := [state.TrackTiers]int{2, 30, p.Days}[t] // from the finest tier to the coarsest
 	return max(p.CutOff(now), now-state.Millis(days)*state.TrackDay)
 }
 

@@ -11,26 +11,19 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// supervisedFor is a day: an import may go on long after its approval has ended.
+// supervisedFor is how long after an approval hand-outs are kept. It is a day, since an import may go on long after
+// its approval has ended.
 const supervisedFor state.Millis = 24 * 3600 * 1000
-
-func handOutKey(seq uint64) kv.Key { return table.HandOut.Seq(seq) }
 
 // passwordUse is the action of the only hand-out that gives no access: the owner has replaced a handed-out password.
 const passwordUse = "user.secret"
 
-func givesAccess(c *apply.Change, action string) bool {
-	switch action {
-	case "user.set", "group.set":
-		return c.Access.Widened
-	case "member.set", "member.move", "unit.merge", "extension.set", "contact.set", "position.set", "phone.invite",
-		"mumble.add", "tak.add", "situation.link", "key.add", "import", "import.sheets":
-		return true
-	}
-	return false
-}
+// A hand-out is an administrator's action that gives somebody access, such as a new password or key. For a day
+// after an administrator was approved (approveAdmin), the audit entries of their hand-outs are kept, until an audit
+// administrator has checked them. An account with an unchecked hand-out can neither approve nor check, so that one
+// person can't play both roles.
 
-// noteHandOut keeps a new audit entry if it is a hand-out, or the one use of a password that was handed out.
+// noteHandOut sees each new audit entry. It keeps those of hand-outs, and those that replace a handed-out password.
 func noteHandOut(c *apply.Change, a state.Audit) {
 	switch {
 	case a.Result != "ok":
@@ -51,6 +44,7 @@ func noteHandOut(c *apply.Change, a state.Audit) {
 	}
 }
 
+// keepHandOut stores an entry for checking. If it concerns a user's account, that account becomes unchecked.
 func keepHandOut(c *apply.Change, a state.Audit) {
 	c.Save(handOutKey(a.Seq), a)
 	if !strings.HasPrefix(a.Action, "user.") {
@@ -62,15 +56,7 @@ func keepHandOut(c *apply.Change, a state.Audit) {
 	c.Save(table.Login.Named(a.Target), l)
 }
 
-// checkSecondPerson refuses an audit administrator whose account may be in another administrator's hands.
-func checkSecondPerson(c *apply.Change) error {
-	if l, _ := kv.Get[state.Login](c, table.Login.Named(c.Cmd.By)); l.Unchecked != 0 {
-		return refuse.Conflict("approver_unchecked",
-			"another audit administrator must check your account first, or root must run: guantong user reset")
-	}
-	return nil
-}
-
+// checkHandOuts marks hand-outs as checked by the command's author, which deletes them.
 func checkHandOuts(c *apply.Change, x state.HandOutCheck) error {
 	if len(x.Entries) == 0 || len(x.Entries) > state.MaxHandOuts {
 		return refuse.Bad("bad_audit", "name 1 to %d entries", state.MaxHandOuts)
@@ -95,3 +81,26 @@ func checkHandOuts(c *apply.Change, x state.HandOutCheck) error {
 	}
 	return nil
 }
+
+// checkSecondPerson refuses an audit administrator whose account may be in another administrator's hands.
+func checkSecondPerson(c *apply.Change) error {
+	if l, _ := kv.Get[state.Login](c, table.Login.Named(c.Cmd.By)); l.Unchecked != 0 {
+		return refuse.Conflict("approver_unchecked",
+			"another audit administrator must check your account first, or root must run: guantong user reset")
+	}
+	return nil
+}
+
+// givesAccess reports whether an audited action is a hand-out.
+func givesAccess(c *apply.Change, action string) bool {
+	switch action {
+	case "user.set", "group.set":
+		return c.Access.Widened
+	case "member.set", "member.move", "unit.merge", "extension.set", "contact.set", "position.set", "phone.invite",
+		"mumble.add", "tak.add", "situation.link", "key.add", "import", "import.sheets":
+		return true
+	}
+	return false
+}
+
+func handOutKey(seq uint64) kv.Key { return table.HandOut.Seq(seq) }

@@ -9,6 +9,8 @@ import (
 
 const maxLimitedCASize = 8 << 10 // octets
 
+// addLimitedCA stores the certificates of a CA that is valid only for the site's own names and addresses, so that
+// people can safely install it. Only the newest few CAs are kept.
 func addLimitedCA(c *apply.Change, x state.LimitedCA) error {
 	if err := state.CheckName("CA's name", x.Name); err != nil {
 		return err

@@ -9,18 +9,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-func editLogin(c *apply.Change, user string, edit func(*state.Login)) error {
-	c.Target = user
-	if _, err := c.User(user); err != nil {
-		return err
-	}
-	l, _ := kv.Get[state.Login](c, table.Login.Named(user))
-	l.User = user
-	edit(&l)
-	c.Save(table.Login.Named(user), l)
-	return nil
-}
+// This file keeps each user's state.Login: failed log-ins and locks, former passwords, an administrator's approval,
+// and the consent to send locations.
 
+// refuseLogin counts a failed log-in, and locks the account after each x.Tries failures in a row.
 func refuseLogin(c *apply.Change, x state.LoginRefusal) error {
 	return editLogin(c, x.User, func(l *state.Login) {
 		if c.Moment().Since(l.RefusedAt) > state.RefusalMemory {
@@ -38,6 +30,8 @@ func unlockLogin(c *apply.Change, k state.NameKey) error {
 	return editLogin(c, k.Name, func(l *state.Login) { l.Refusals, l.LockedAt = 0, 0 })
 }
 
+// approveAdmin lets an administrator hand out access for a while, or ends that. See handout.go for the checks that
+// follow.
 func approveAdmin(c *apply.Change, x state.Approval) error {
 	if err := checkSecondPerson(c); err != nil {
 		return err
@@ -67,7 +61,7 @@ func notePassword(c *apply.Change, s state.UserSecret) {
 	c.Save(table.Login.Named(s.Name), l)
 }
 
-// dropLogin leaves nothing to a later user of the same name.
+// dropLogin deletes a user's log-in state and API keys, so that a later user of the same name inherits nothing.
 func dropLogin(c *apply.Change, user string) {
 	if kv.Has(c, table.Login.Named(user)) {
 		c.Delete(table.Login.Named(user))
@@ -77,4 +71,16 @@ func dropLogin(c *apply.Change, user string) {
 			c.Delete(table.ProgramKey.Named(string(k.Hash)))
 		}
 	}
+}
+
+func editLogin(c *apply.Change, user string, edit func(*state.Login)) error {
+	c.Target = user
+	if _, err := c.User(user); err != nil {
+		return err
+	}
+	l, _ := kv.Get[state.Login](c, table.Login.Named(user))
+	l.User = user
+	edit(&l)
+	c.Save(table.Login.Named(user), l)
+	return nil
 }

@@ -15,6 +15,7 @@ import (
 
 const maxProgramKeys = 500
 
+// addProgramKey stores an API key, with which a program acts for a user, under the hash of its secret.
 func addProgramKey(c *apply.Change, k state.ProgramKey) error {
 	rights := strings.Join(k.Rights, " ")
 	_, err := c.User(k.User)

@@ -12,6 +12,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// A situation link is a secret URL with which a large screen shows the situation. Only the hash of its secret is
+// stored. Links that have expired or were revoked stay listed, up to a limit.
+
 func addSituationLink(c *apply.Change, l state.SituationLink) error {
 	c.Target = l.Name
 	if err := state.CheckName("link's name", l.Name); err != nil {

@@ -11,7 +11,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// Limits of lookups. Their numbers count those that are still kept.
+// A lookup searches the address books of the sites below for a person. This file begins one, lets the user adopt a
+// person who was found, and forgets lookups after ten minutes. See "Lookups" in fusion/state/DESIGN.md.
+
+// Limits of lookups. The counts apply to the lookups of the last lookupLife.
 const (
 	lookupLife         = state.Millis(10 * 60_000)
 	maxLookupsOfUser   = 40
@@ -20,8 +23,8 @@ const (
 	maxLookupQuestions = 8                    // how often a site answers one lookup
 )
 
-func openLookupsKey() kv.Key { return table.Lookup.Named("q") } // ID → openLookup
-
+// beginLookup chooses the sites to ask, and sends the question. A site behind a thin link is asked only if the
+// words name it. Sites that should be asked but can't be stay pending, so the user sees the gap.
 func beginLookup(c *apply.Change, x state.LookupText) error {
 	words, err := lookupWords(x.Text)
 	if err != nil {
@@ -30,7 +33,7 @@ func beginLookup(c *apply.Change, x state.LookupText) error {
 	c.Detail = x.Text
 	self, province := c.Self().Number, state.TreeOf(c)
 	below := province.Subtree(self, province.Listed).Minus(tree.SetOf(self))
-	below = below.Or(apply.DisplacedFrom(c, tree.SetOf(self)).And(province.Listed)) // they are named as not asked
+	below = below.Or(apply.DisplacedFrom(c, tree.SetOf(self)).And(province.Listed)) // shown as not asked
 	var orphans tree.Set                                                            // they can't be asked, but the person may be there
 	for _, o := range state.OrphansWithin(c, state.CutSiteCountsFor) {
 		if province.Within(o.Under, self) {
@@ -78,8 +81,8 @@ func checkLookupRate(c *apply.Change) error {
 	return nil
 }
 
-// adoptFound makes a found person's unit known here, without duty and telephones, so that messages and groups
-// can name it. Any definition from the unit's own site prevails.
+// adoptFound stores a copy of a found person's unit, without duty and telephones, so that messages and groups can
+// refer to it. A definition from the unit's own site takes precedence.
 func adoptFound(c *apply.Change, x state.LookupUnit) error {
 	c.Target = x.Unit.String()
 	h, err := state.OwnLookup(c, x.Lookup, c.Cmd.By)
@@ -125,3 +128,5 @@ func forgetLookups(c *apply.Change, now state.Millis, limit *int) {
 		*limit--
 	}
 }
+
+func openLookupsKey() kv.Key { return table.Lookup.Named("q") } // ID → openLookup

@@ -14,6 +14,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/refuse"
 )
 
+// A lookup's question goes down the tree level by level. Each site searches its own address book, passes the
+// question on, and collects the answers from below for the site that asked it. In a HeldLookup, Pending has the
+// sites that haven't answered, and Untold those whose answers haven't been passed up yet.
+
 type lookupQuestion struct {
 	ID    fusion.ID   `cbor:"1,keyasint"`
 	Asker fusion.Site `cbor:"2,keyasint"`
@@ -30,7 +34,8 @@ func sendLookupOp(c *apply.Change, t op.Type, about string, payload any, to ...f
 	c.Send(ledger.Letter{Op: o}, payload, to)
 }
 
-// takeLookupQuestion answers a repeated question anew, since the first answers may have died with a site.
+// takeLookupQuestion passes a question on and answers it. A repeated question is answered again, since the first
+// answer may have been lost with a site on the way.
 func takeLookupQuestion(c *apply.Change, q lookupQuestion, o *op.Op, _ uint64) error {
 	if err := checkLookupQuestion(c, q, o); err != nil {
 		return err
@@ -64,6 +69,7 @@ func checkLookupQuestion(c *apply.Change, q lookupQuestion, o *op.Op) error {
 	return cmp.Or(checkLookupWords(q.Words), state.CheckLabel("user", q.By))
 }
 
+// auditGivenOut audits whose contact data a lookup has given to another site.
 func auditGivenOut(c *apply.Change, q lookupQuestion, to fusion.Site, people []state.FoundPerson) {
 	var names []string
 	for _, p := range people {
@@ -131,8 +137,8 @@ type openLookup struct {
 	Given    map[fusion.Site]tree.Set `cbor:"2,keyasint,omitempty"` // the sites that each receiver is to ask
 }
 
-// passLookup notes whose a question is, and sends it on. The question isn't a circular, because a circular's
-// ack could overtake the answer.
+// passLookup notes who has asked a question, and sends it on. It doesn't use a circular, because a circular's
+// acknowledgement could overtake the answer.
 func passLookup(c *apply.Change, q lookupQuestion) {
 	if !kv.Has(c, q.ownerKey()) {
 		c.Save(q.ownerKey(), state.LookupOwner{By: q.By, Came: c.At()})
@@ -207,4 +213,11 @@ func sitesToReask(c *apply.Change, x openLookup) (sites tree.Set) {
 		sites = sites.Or(now.Minus(x.Given[receiver]))
 	}
 	return sites
+}
+
+func checkFoundPerson(p state.FoundPerson) error {
+	if p.Unit != 0 && p.Unit.Site() != p.Site {
+		return fusion.E(fusion.NotAllowed, "not_its_own", "site %d does not define number %s", p.Site, p.Unit)
+	}
+	return cmp.Or(p.AsUnit().Check(), state.Contact{Mobiles: p.Mobiles, Duty: p.Duty}.Check())
 }

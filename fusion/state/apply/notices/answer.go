@@ -12,51 +12,12 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-func checkAnswers(x state.Answers) (err error) {
-	for _, a := range []state.Answer{x.AtPost, x.Moved, x.Help} {
-		err = cmp.Or(err, state.Statement{Moved: &a.Value}.Check(), state.CheckLabel("means", string(a.Means)),
-			state.CheckLabel("dispatcher", a.Via))
-	}
-	return err
-}
+// Besides confirming a warning, a recipient may answer three things: whether they are at their post, how many
+// people were moved, and whether they need help. Answers concern the hazard and not one message. So they are also
+// written into the person's rows in the warning's other messages, and in parallel warnings of the same hazard.
 
-// parallelWarnings lists the other open warnings of n's hazard, such as the weather office's beside the county's. A
-// person's answer is about the storm, and not about one of its warnings. Only notices that pass a test are read.
-func parallelWarnings(c *apply.Change, n state.Notice, test func(fusion.ID) bool) (list []state.Notice) {
-	hazard := n.Part(0).HazardName()
-	if hazard == "" {
-		return nil
-	}
-	for _, id := range state.IDsUnder(c, table.Notice.Named(table.OpenNoticeTag), kv.NoLimit) {
-		if id == n.ID || !test(id) {
-			continue
-		}
-		m, _ := kv.Get[state.Notice](c, state.NoticeKey(id))
-		if m.Watched == 0 && m.Exercise == n.Exercise && m.Part(0).HazardName() == hazard {
-			list = append(list, m)
-		}
-	}
-	return list
-}
-
-// answerParallelWarnings writes answers into the person's rows of n's parallel warnings.
-func answerParallelWarnings(c *apply.Change, n state.Notice, unit fusion.Number, answers state.Answers) {
-	self, numbers := c.Self().Number, state.SamePerson(c, unit)
-	listsPerson := func(id fusion.ID) bool {
-		return slices.ContainsFunc(numbers, func(u fusion.Number) bool { return kv.Has(c, state.RecipientKey(id, self, u)) })
-	}
-	for i, m := range parallelWarnings(c, n, listsPerson) {
-		if i >= maxReplaced && !c.Roomy() {
-			// "Too many warnings of one hazard are in force. An answer to … wasn't counted for all of them."
-			c.NoteCut(n.Exercise, "同一灾种同时生效的预警过多，对“%s”的回复未能计入其中每一条。", n.Title)
-			return
-		}
-		addAnswers(c, m, unit, answers)
-	}
-}
-
-// noteAnswers writes a statement into the person's row of the message that they answer, and of the latest ones.
-// An earlier message gets it too if a site above knows only that.
+// noteAnswers writes a person's answers into the message that they answer, and into the warning's latest ones. An
+// earlier message gets them too if a site above knows only that one.
 func noteAnswers(c *apply.Change, x state.Answering) error {
 	n, err := FindNotice(c, x.Notice)
 	if err := cmp.Or(err, x.Said.Check(), state.CheckName("means", string(x.Means))); err != nil {
@@ -79,7 +40,8 @@ func noteAnswers(c *apply.Change, x state.Answering) error {
 	return nil
 }
 
-// originOf dates a statement back by its age, so that one from an outbox doesn't undo a later correction.
+// originOf returns when, how and through whom an answer was given. It subtracts the time that the answer has waited
+// in an outbox, so that it can't undo a later correction.
 func originOf(c *apply.Change, x state.Answering) state.Answer {
 	const counterBits = 16 // of a stamp, below its milliseconds
 	age := min(max(x.Age, 0), state.Millis(c.Cmd.HLC>>counterBits))
@@ -88,7 +50,7 @@ func originOf(c *apply.Change, x state.Answering) state.Answer {
 	return a
 }
 
-// addAnswers reports whether the notice lists the person.
+// addAnswers merges answers into a person's row, and reports whether the notice lists the person.
 func addAnswers(c *apply.Change, n state.Notice, unit fusion.Number, answers state.Answers) bool {
 	l := openList(c, n)
 	for _, number := range state.SamePerson(c, unit) {
@@ -107,6 +69,41 @@ func (l *recipientList) mergeAnswers(old state.Recipient, answers state.Answers)
 	if r.Answers = answers.With(old.Answers); r.Answers != old.Answers && r.Why != state.MergedAway {
 		l.put(old, r)
 	}
+}
+
+// answerParallelWarnings writes answers into the person's rows of n's parallel warnings.
+func answerParallelWarnings(c *apply.Change, n state.Notice, unit fusion.Number, answers state.Answers) {
+	self, numbers := c.Self().Number, state.SamePerson(c, unit)
+	listsPerson := func(id fusion.ID) bool {
+		return slices.ContainsFunc(numbers, func(u fusion.Number) bool { return kv.Has(c, state.RecipientKey(id, self, u)) })
+	}
+	for i, m := range parallelWarnings(c, n, listsPerson) {
+		if i >= maxReplaced && !c.Roomy() {
+			// "Too many warnings of one hazard are in force. An answer to … wasn't counted for all of them."
+			c.NoteCut(n.Exercise, "同一灾种同时生效的预警过多，对“%s”的回复未能计入其中每一条。", n.Title)
+			return
+		}
+		addAnswers(c, m, unit, answers)
+	}
+}
+
+// parallelWarnings lists the other open warnings of n's hazard, such as the weather office's beside the county's.
+// It reads only the notices whose ID passes test.
+func parallelWarnings(c *apply.Change, n state.Notice, test func(fusion.ID) bool) (list []state.Notice) {
+	hazard := n.Part(0).HazardName()
+	if hazard == "" {
+		return nil
+	}
+	for _, id := range state.IDsUnder(c, table.Notice.Named(table.OpenNoticeTag), kv.NoLimit) {
+		if id == n.ID || !test(id) {
+			continue
+		}
+		m, _ := kv.Get[state.Notice](c, state.NoticeKey(id))
+		if m.Watched == 0 && m.Exercise == n.Exercise && m.Part(0).HazardName() == hazard {
+			list = append(list, m)
+		}
+	}
+	return list
 }
 
 // answeredMessages lists the messages of n's warning and of parallel ones for which this site's people have answers.
@@ -163,4 +160,12 @@ func (l *recipientList) indexAnswers(old, r state.Recipient) {
 		l.change.Save(answerKey(l.notice.ID, r.Site, r.Unit),
 			state.AnswerRow{Division: r.Division, Answers: r.Answers, Merged: r.Why == state.MergedAway})
 	}
+}
+
+func checkAnswers(x state.Answers) (err error) {
+	for _, a := range []state.Answer{x.AtPost, x.Moved, x.Help} {
+		err = cmp.Or(err, state.Statement{Moved: &a.Value}.Check(), state.CheckLabel("means", string(a.Means)),
+			state.CheckLabel("dispatcher", a.Via))
+	}
+	return err
 }

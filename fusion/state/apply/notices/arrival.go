@@ -12,12 +12,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-func warningArrivalFiles(a state.WarningArrival) ([]string, state.FileWorth) {
-	return apply.HashesOf(a.Notice().Files()), state.FileWorth{Keep: a.State == state.ArrivalHeld, At: a.At}
-}
-func warningArrivalIndexKey(a state.WarningArrival) kv.Key {
-	return state.ArrivalIndex(a.State).Time(int64(a.At)).ID(a.ID)
-}
+// An arrival is a warning from an outside source that is set aside instead of distributed. It is folded (old, or
+// for another area), shown (its source is for information only), held (a dispatcher must decide), or closed.
 
 // addArrival sets a warning aside. The same one again can only move on to a later state.
 func addArrival(c *apply.Change, a state.WarningArrival) error {
@@ -55,8 +51,10 @@ func saveArrival(c *apply.Change, a state.WarningArrival) {
 	}
 }
 
+// ReleasedWords is the duty log's text for a released arrival: "received warning checked and passed on".
 const ReleasedWords = "收到的预警经核实后转发"
 
+// releaseArrival distributes an arrival after all, as a notice.
 func releaseArrival(c *apply.Change, x state.ArrivalRelease) error {
 	if x.Warning == nil {
 		return refuse.Bad("bad_notice", "a release needs the warning")
@@ -77,6 +75,7 @@ func releaseArrival(c *apply.Change, x state.ArrivalRelease) error {
 	return nil
 }
 
+// closeArrival closes an arrival that was dismissed, replaced by its issuer, or distributed when it came again.
 func closeArrival(c *apply.Change, x state.ArrivalClosing) error {
 	a, err := arrival(c, x.ID)
 	words := map[state.ArrivalReason]string{
@@ -106,6 +105,7 @@ func arrival(c *apply.Change, id fusion.ID) (state.WarningArrival, error) {
 	return a, nil
 }
 
+// SettleArrival closes an arrival. If it was held or is now released, words go into the duty log.
 func SettleArrival(c *apply.Change, a state.WarningArrival, why state.ArrivalReason, words string) {
 	if a.State == state.ArrivalHeld || why == state.ArrivalReleased {
 		logArrival(c, a, words)
@@ -163,4 +163,11 @@ func dropArrival(c *apply.Change, a state.WarningArrival) {
 		c.Delete(table.FileRef.Named(a.Original.Hash).ID(a.ID))
 	}
 	c.Delete(state.ArrivalKey(a.ID), warningArrivalIndexKey(a))
+}
+
+func warningArrivalFiles(a state.WarningArrival) ([]string, state.FileWorth) {
+	return apply.HashesOf(a.Notice().Files()), state.FileWorth{Keep: a.State == state.ArrivalHeld, At: a.At}
+}
+func warningArrivalIndexKey(a state.WarningArrival) kv.Key {
+	return state.ArrivalIndex(a.State).Time(int64(a.At)).ID(a.ID)
 }

@@ -13,20 +13,30 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
+// A bulletin is a short list of a site's own warnings and response levels in force. The site sends it to its
+// parent, which keeps the latest one, and the items that have ended.
+
 const bulletinRef = "bulletin"
 
-func checkBulletin(b state.Bulletin) error {
-	unfit := func(x state.BulletinItem) bool {
-		return !state.Printable(x.Name, state.MaxName) || !state.Printable(x.Place, state.MaxName) ||
-			x.Colour > warning.Blue || x.Level > state.LowestLevel || !state.IsDate(x.Since) || !state.IsDate(x.Ends)
+// sendBulletin uses the lowest precedence, so that nothing urgent waits behind it on a thin link. It replaces a
+// bulletin that hasn't left yet.
+func sendBulletin(c *apply.Change, b state.Bulletin) error {
+	to := c.Place().Parent
+	if err := checkBulletin(b); err != nil || to == 0 {
+		return err
 	}
-	if len(b.Items) > state.MaxBulletinItems || slices.ContainsFunc(b.Items, unfit) {
-		return refuse.Bad("bad_payload", "a bulletin has at most %d valid items", state.MaxBulletinItems)
+	if c.IsHandedIn() && !c.IsProvisional() { // the parent has heard both sides of a parted site, so a new one is due
+		c.Save(state.SentBulletinKey(), state.SentBulletin{})
+		return nil
 	}
+	c.Save(state.SentBulletinKey(), state.SentBulletin{Bulletin: b, To: to, Incarnation: c.Self().Incarnation})
+	o := op.Op{ID: c.OwnOpID(bulletinRef, to), Type: op.BulletinSent, Precedence: uint8(fusion.Routine)}
+	c.Send(ledger.Letter{Op: o, About: bulletinRef, Stays: true}, b, []fusion.Site{to})
 	return nil
 }
 
-// takeBulletin stores a bulletin. It may overtake the news that its site is ours, so only readers check that.
+// takeBulletin stores a site's bulletin. It doesn't check that the site is our child, since a bulletin may arrive
+// before that news; queries check it.
 func takeBulletin(c *apply.Change, b state.Bulletin, o *op.Op, seq uint64) error {
 	old, _ := kv.Get[state.SiteBulletin](c, state.SiteBulletinsKey().Site(o.Origin))
 	sender, place, isLater := c.PeerOf(o.Origin), state.Described{Incarnation: o.Incarnation, Seq: seq}, c.IsLaterOp(o,
@@ -51,23 +61,18 @@ func takeBulletin(c *apply.Change, b state.Bulletin, o *op.Op, seq uint64) error
 	return nil
 }
 
-// sendBulletin uses the lowest precedence, so that nothing urgent waits behind it on a thin link. It replaces a
-// bulletin that hasn't left yet.
-func sendBulletin(c *apply.Change, b state.Bulletin) error {
-	to := c.Place().Parent
-	if err := checkBulletin(b); err != nil || to == 0 {
-		return err
+func checkBulletin(b state.Bulletin) error {
+	unfit := func(x state.BulletinItem) bool {
+		return !state.Printable(x.Name, state.MaxName) || !state.Printable(x.Place, state.MaxName) ||
+			x.Colour > warning.Blue || x.Level > state.LowestLevel || !state.IsDate(x.Since) || !state.IsDate(x.Ends)
 	}
-	if c.IsHandedIn() && !c.IsProvisional() { // the parent has heard both sides of a parted site, so a new one is due
-		c.Save(state.SentBulletinKey(), state.SentBulletin{})
-		return nil
+	if len(b.Items) > state.MaxBulletinItems || slices.ContainsFunc(b.Items, unfit) {
+		return refuse.Bad("bad_payload", "a bulletin has at most %d valid items", state.MaxBulletinItems)
 	}
-	c.Save(state.SentBulletinKey(), state.SentBulletin{Bulletin: b, To: to, Incarnation: c.Self().Incarnation})
-	o := op.Op{ID: c.OwnOpID(bulletinRef, to), Type: op.BulletinSent, Precedence: uint8(fusion.Routine)}
-	c.Send(ledger.Letter{Op: o, About: bulletinRef, Stays: true}, b, []fusion.Site{to})
 	return nil
 }
 
+// bulletinAgain makes a new bulletin due for a parent that has lost the last one.
 func bulletinAgain(c *apply.Change, dest fusion.Site, _ string) {
 	if sent, _ := kv.Get[state.SentBulletin](c, state.SentBulletinKey()); sent.To == dest {
 		sent.To = 0

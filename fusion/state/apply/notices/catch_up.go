@@ -15,6 +15,16 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
+// This file brings sites up to date that have missed warnings, because they are new, have moved in the tree, or
+// were cut out. Such a site gets the warnings in force, and the updates and cancellations of those that it still
+// holds. Notice.Below lists the sites that a notice was sent down to, and Notice.Above those that get its evidence.
+
+// warnEnrolled brings a site up to date that was just enrolled. cut is when it was cut out before, or 0.
+func warnEnrolled(c *apply.Change, s fusion.Site, cut state.Millis) {
+	sendMissedChanges(c, s, cut)
+	warnNewcomers(c, s)
+}
+
 // warnNewcomers sends the warnings in force to the sites that have since come below this one, or into their
 // area. The argument is a site that has just been enrolled, or 0. That site gets them even if Notice.Below
 // lists it, since it lacks those that came while it was cut out.
@@ -52,6 +62,7 @@ func warningsForSitesBelow(c *apply.Change) (list []state.Notice) {
 	return list
 }
 
+// sendLate sends a notice to sites that didn't get it when it was new.
 func sendLate(c *apply.Change, n state.Notice, to []fusion.Site) {
 	sent := n
 	if i := slices.IndexFunc(to, func(s fusion.Site) bool { return slices.Contains(n.Below, s) }); i >= 0 {
@@ -102,7 +113,8 @@ func inForceAt(n state.Notice, p state.Peer) bool {
 	return n.Open() && n.Kind.Warns() && !n.Audience.NamedOnly && n.Warning.Touches(state.DivisionOf(p.Code))
 }
 
-// forReturningSite makes a message refer back to the last one that a site has answered.
+// forReturningSite returns n with references back to the last message that a site has answered, so that n replaces
+// that message there.
 func forReturningSite(c *apply.Change, n state.Notice, s fusion.Site) state.Notice {
 	return referringBack(c, n, func(id fusion.ID) bool { return hasAnswered(c, s, id) })
 }
@@ -150,7 +162,7 @@ func hasAnswered(c *apply.Change, s fusion.Site, notice fusion.ID) bool {
 	return flash.Receipt != 0 || kv.Has(c, state.SiteTallyKey(notice, s))
 }
 
-// heldWarningsOp asks the sites above what has become of some warnings.
+// heldWarningsOp lists warnings that are in force at the sender, and asks the sites above for their later messages.
 type heldWarningsOp struct {
 	Notices []fusion.ID `cbor:"1,keyasint"`
 }
@@ -160,14 +172,14 @@ const (
 	maxHeldAsked    = 64 // by one command; the most severe come first
 )
 
-// unaskedWarnings are the held warnings that later commands ask after.
+// unaskedWarnings are the warnings for which a heldWarningsOp is still to be sent.
 type unaskedWarnings struct {
 	Notices []fusion.ID   `cbor:"1,keyasint"`
 	Above   []fusion.Site `cbor:"2,keyasint"`
 	Parent  fusion.Site   `cbor:"3,keyasint"`
 }
 
-// askAfterWarnings asks after the first warnings, and leaves the others to continueAsking.
+// askAfterWarnings asks the sites above about the first warnings of x, and leaves the others to continueAsking.
 func askAfterWarnings(c *apply.Change, x unaskedWarnings) {
 	count := min(len(x.Notices), maxHeldAsked)
 	for batch := range slices.Chunk(x.Notices[:count], maxHeldWarnings) {
@@ -188,7 +200,7 @@ func continueAsking(c *apply.Change) {
 	}
 }
 
-// sendSuccessors sends a member the last message of each warning that has changed since it got it.
+// sendSuccessors answers a heldWarningsOp with the last message of each warning that has changed.
 func sendSuccessors(c *apply.Change, x heldWarningsOp, o *op.Op, _ uint64) error {
 	switch {
 	case len(x.Notices) > maxHeldWarnings:
@@ -209,8 +221,8 @@ func sendSuccessors(c *apply.Change, x heldWarningsOp, o *op.Op, _ uint64) error
 	return nil
 }
 
-// reportReplacedTo gives a new way up the evidence of the warnings that a message replaces, since the old parent may
-// have died with it.
+// reportReplacedTo also sends a site above the evidence of the messages that n replaces. A former parent may have
+// failed before it passed that evidence on.
 func reportReplacedTo(c *apply.Change, n state.Notice, above fusion.Site) {
 	if !state.TreeOf(c).Members.Has(above) {
 		return
@@ -267,8 +279,8 @@ func nameSitesOutside(c *apply.Change, n state.Notice) {
 	l.close()
 }
 
-// askAfterAllWarnings tells the sites above which warnings are in force here. The old parent may have died with their
-// liftings, and a new or restored one knows nothing of them.
+// askAfterAllWarnings asks the sites above about all warnings in force that came from above. The old parent may
+// have failed before it passed their cancellations on, and a new or restored parent doesn't know that we hold them.
 func askAfterAllWarnings(c *apply.Change, parent fusion.Site, above []fusion.Site) {
 	held := unaskedWarnings{Above: above, Parent: parent}
 	for _, n := range warningsForSitesBelow(c) {
@@ -277,10 +289,4 @@ func askAfterAllWarnings(c *apply.Change, parent fusion.Site, above []fusion.Sit
 		}
 	}
 	askAfterWarnings(c, held)
-}
-
-// warnEnrolled brings a site up to date that is new, or was cut out at some time.
-func warnEnrolled(c *apply.Change, s fusion.Site, cut state.Millis) {
-	sendMissedChanges(c, s, cut)
-	warnNewcomers(c, s)
 }

@@ -53,7 +53,7 @@ func checkAudience(a state.Audience) error {
 	return nil
 }
 
-// checkNamed refuses an audience with a mistyped number, which would silently warn nobody.
+// checkNamed refuses an audience with an unknown unit or group: a mistyped number would silently warn nobody.
 func checkNamed(c *apply.Change, a state.Audience) error {
 	for _, n := range a.Units {
 		if !kv.Has(c, table.Unit.Of(n)) || !warnsHere(c, n) {

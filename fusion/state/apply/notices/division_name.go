@@ -13,6 +13,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
+// This file stores the names of administrative divisions. A site sends those of its townships and villages up with
+// a notice's evidence, so that the sites above can show where the recipients are.
+
 func nameDivisions(c *apply.Change, x state.DivisionNaming) error {
 	if len(x.Names) > state.MaxDivisionNames {
 		return refuse.Bad("too_many_names", "at most %d divisions at once", state.MaxDivisionNames)
@@ -26,7 +29,8 @@ func nameDivisions(c *apply.Change, x state.DivisionNaming) error {
 	return nil
 }
 
-// untoldNames returns the names of the recipients' divisions. A site gets each once with every notice.
+// untoldNames returns the names of the recipients' divisions that dest hasn't got with this notice yet, and marks
+// them as sent.
 func untoldNames(c *apply.Change, x evidenceOp, dest fusion.Site) (names []state.DivisionName) {
 	for _, r := range x.Recipients {
 		for _, code := range []warning.Division{r.Division.At(warning.Township), r.Division} {

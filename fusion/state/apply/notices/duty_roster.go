@@ -12,6 +12,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/refuse"
 )
 
+// A duty roster says who is on duty in each shift, and an absence who is away and who stands in. Both decide who is
+// called for a notice.
+
 // setRoster makes or replaces a roster, or deletes it if it has no shifts.
 func setRoster(c *apply.Change, x state.DutyRoster) error {
 	if err := x.Check(); err != nil {
@@ -39,6 +42,7 @@ func setRoster(c *apply.Change, x state.DutyRoster) error {
 	return nil
 }
 
+// reviseRosters raises and returns the one revision that all rosters and absences share.
 func reviseRosters(c *apply.Change) uint64 {
 	revision, _ := kv.Get[uint64](c, state.RosterRevisionKey())
 	revision = max(revision+1, uint64(c.At())) // it also grows after a restore
@@ -46,6 +50,7 @@ func reviseRosters(c *apply.Change) uint64 {
 	return revision
 }
 
+// moveInRosters replaces one unit by another in all rosters and absences.
 func moveInRosters(c *apply.Change, m state.RosterMove) error {
 	revision := reviseRosters(c)
 	move := func(n *fusion.Number) bool { return state.SetIf(n, m.To, *n == m.From) }

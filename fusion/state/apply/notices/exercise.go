@@ -11,7 +11,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-// stopNoticesOf sees to it that nobody is called for an exercise that has ended.
+// When an exercise ends, this file stops its notices here, and cancels its warnings at the other sites.
+
+// stopNoticesOf stops an exercise's open notices, so that nobody is called for them any more.
 func stopNoticesOf(c *apply.Change, x state.Exercise) {
 	for _, k := range kv.Keys(c, table.Notice.Named(table.OpenNoticeTag), kv.NoLimit) {
 		if n, _ := kv.Get[state.Notice](c, state.NoticeKey(k.LastID())); n.Exercise == x.Name && c.Roomy() {
@@ -20,7 +22,8 @@ func stopNoticesOf(c *apply.Change, x state.Exercise) {
 	}
 }
 
-// cancelWarningsOf leaves the lists for last, since long ones may reach the command's write limit.
+// cancelWarningsOf cancels an exercise's warnings. The function that it returns lists the people who don't get the
+// cancellation; that comes last, since a long list may reach the command's write limit.
 func cancelWarningsOf(c *apply.Change, x state.Exercise) (last func()) {
 	cancelled := cancelExerciseWarnings(c, x)
 	return func() {

@@ -8,12 +8,30 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/apply"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/refuse"
 	"github.com/guantong-net/guantong/fusion/state/table"
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-func noticeFiles(n state.Notice) ([]string, state.FileWorth) {
-	return apply.HashesOf(n.Files()), state.FileWorth{Urgent: n.Level().Above(fusion.Immediate), Keep: n.Open(), At: n.At}
+// This file reads, stores and deletes notices. A notice is "open" until it is replaced, expires or is stopped.
+
+func FindNotice(c *apply.Change, id fusion.ID) (state.Notice, error) {
+	n, there := kv.Get[state.Notice](c, state.NoticeKey(id))
+	if !there {
+		return n, refuse.Missing("notice_unknown", "there is no such warning or call list")
+	}
+	return n, nil
+}
+
+// SaveNotice stores a notice, updates the index of open ones, and emits its event.
+func SaveNotice(c *apply.Change, n state.Notice) {
+	c.Save(state.NoticeKey(n.ID), n)
+	if n.Open() {
+		c.Set(openNoticeKey(n.ID), kv.Present)
+	} else {
+		c.Delete(openNoticeKey(n.ID))
+	}
+	c.Emit("notice", n.ID.String(), n)
 }
 
 // fillFromWarning sets the fields that follow from a notice's warning.
@@ -81,3 +99,9 @@ func dropNotice(c *apply.Change, n state.Notice) {
 	c.Delete(state.NoticeKey(n.ID), unreportedKey(n.ID))
 	c.EmitDeleted("notice", n.ID.String())
 }
+
+func noticeFiles(n state.Notice) ([]string, state.FileWorth) {
+	return apply.HashesOf(n.Files()), state.FileWorth{Urgent: n.Level().Above(fusion.Immediate), Keep: n.Open(), At: n.At}
+}
+
+func openNoticeKey(id fusion.ID) kv.Key { return table.Notice.Named(table.OpenNoticeTag).ID(id) }

@@ -11,6 +11,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// This file joins call lists to orders and to the messages of plans. A call list brings such a text by telephone to
+// people who have no client connected. If they confirm the call, that counts as signing for the message.
+
 // stopCallLists ends the calls for an order that is called off.
 func stopCallLists(c *apply.Change, r state.RollCall) {
 	for _, k := range kv.Keys(c, table.Notice.Named(table.OpenNoticeTag), kv.NoLimit) {
@@ -24,6 +27,7 @@ func stopCallLists(c *apply.Change, r state.RollCall) {
 	}
 }
 
+// telephoneCallOff begins call lists that tell an order's call-off to the people who were telephoned for the order.
 func telephoneCallOff(c *apply.Change, r state.RollCall, text string) {
 	part := 0
 	for units := range slices.Chunk(apply.TelephonedFor(c, r.ID, c.Self().Number), state.MaxNamed) {
@@ -35,14 +39,15 @@ func telephoneCallOff(c *apply.Change, r state.RollCall, text string) {
 	}
 }
 
+// StopNotices stops the texts and calls of notices. A failure doesn't refuse the command.
 func StopNotices(c *apply.Change, ids []fusion.ID) {
 	for _, id := range ids {
 		c.TryKeepingAuditTarget(func() error { return endNotice(c, state.NoticeEnding{ID: id, Cause: state.NoticeStopped}) })
 	}
 }
 
-// SignStepMessages signs for a person who has confirmed a step's call list. The system signs: pages would
-// count a dispatcher who entered the confirmation as having signed too.
+// SignStepMessages signs the messages of a plan's step for a person who has confirmed its call list. The signer is
+// "system", or clients would count a dispatcher who entered the confirmation as having signed too.
 func SignStepMessages(c *apply.Change, notice fusion.ID, unit fusion.Number) {
 	defer func(by string) { c.Cmd.By = by }(c.Cmd.By)
 	c.Cmd.By = "system"
@@ -75,9 +80,5 @@ func unsignStepMessages(c *apply.Change, notice fusion.ID, unit fusion.Number) {
 	}
 }
 
-// A plan's step sends a message, and a call list brings the same text to people without a connected page.
-// When such a person confirms the call list, that counts as signing for the message.
-
-// StepMessagesKey holds the IDs of the messages whose text a step's call list brings to people without a
-// page.
+// StepMessagesKey holds the IDs of the messages whose text a step's call list brings.
 func StepMessagesKey(notice fusion.ID) kv.Key { return state.ListKey(notice, "M") }

@@ -11,10 +11,11 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/refuse"
 )
 
-func outletKey(id fusion.ID, m state.Medium, via string) kv.Key {
-	return state.ListKey(id, state.OutletTag).Text(string(m)).Text("/").Text(via)
-}
+// Besides going to people, a notice can be published through an outlet, such as a broadcast system, or be announced
+// in a radio group. A node first claims the attempt here, so that no two nodes make it, and then reports its
+// outcome.
 
+// stepOutlet records a claim, which is an attempt that is under way, or an attempt's outcome.
 func stepOutlet(c *apply.Change, x state.OutletStep) error {
 	n, err := FindNotice(c, x.Notice)
 	a := x.Attempt
@@ -52,4 +53,8 @@ func stepOutlet(c *apply.Change, x state.OutletStep) error {
 	c.Save(k, o)
 	c.Emit("notice_outlet", n.ID.String()+"/"+string(a.Means)+"/"+a.Via, o)
 	return nil
+}
+
+func outletKey(id fusion.ID, m state.Medium, via string) kv.Key {
+	return state.ListKey(id, state.OutletTag).Text(string(m)).Text("/").Text(via)
 }

@@ -15,7 +15,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-// flashRoute is the sender and the group of such messages, for at most flashSharers sites. Those accept a
+// A site with an old release can't show warnings. This file sends it each warning as an ordinary message of flash
+// precedence, in a group that is made for the purpose.
+
+// flashRoute is the sender and the group of these messages, for at most flashSharers sites. Those accept a
 // message only from a known unit, and show it to all dispatchers only in a shared group. The group exists
 // here too, so that answers are seen.
 type flashRoute struct {
@@ -52,8 +55,8 @@ func sendAsFlash(c *apply.Change, n state.Notice, sites []fusion.Site) {
 	}
 }
 
-// continuesFlash reports whether a site of the tree got an earlier message as a flash, before it had told its release.
-// That text would stay in its thread without a lifting.
+// continuesFlash reports whether a site of the tree got an earlier message of this warning as a flash message,
+// before we knew its release. It needs the later ones that way too, or that text would never be cancelled.
 func continuesFlash(c *apply.Change, n state.Notice, s fusion.Site) bool {
 	flashed := slices.ContainsFunc(n.Replaces, func(id fusion.ID) bool { return kv.Has(c, apply.FlashKey(id, s)) })
 	return flashed && state.TreeOf(c).Members.Has(s)

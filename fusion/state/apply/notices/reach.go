@@ -12,8 +12,12 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/refuse"
 )
 
+// A reach test is a test call or a test text that shows whether a person's telephone numbers work. People wait for
+// their tests in one queue for calls and one for texts.
+
 const reachTestsKept = 10 // for each person, besides an open one
 
+// askReach queues a test for each of the people, unless they wait for one already.
 func askReach(c *apply.Change, x state.ReachRequest) error {
 	if (x.Means != state.ByCall && x.Means != state.ByText) || len(x.Units) == 0 ||
 		len(x.Units)+len(kv.Keys(c, state.ReachQueueKey(x.Means), state.MaxNamed)) > state.MaxNamed {
@@ -65,6 +69,7 @@ func reportReach(c *apply.Change, x state.ReachTest) error {
 	return nil
 }
 
+// stopReach drops all tests that are still in a queue.
 func stopReach(c *apply.Change, x state.ReachStop) (err error) {
 	for _, k := range kv.Keys(c, state.ReachQueueKey(""), kv.NoLimit) {
 		id, _ := kv.Get[fusion.ID](c, k)

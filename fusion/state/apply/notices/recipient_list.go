@@ -13,11 +13,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-const toldNameTag = "n" // site above, division → nothing
-
-func placeTallyKey(id fusion.ID, d warning.Division) kv.Key {
-	return state.ListKey(id, state.PlaceTallyTag).Text(string(d))
-}
+// A notice's list has a row for each recipient, of this site and of the sites below. Tallies count the rows by
+// their state: for each site, for each division, and in total. Every change of a row gets the next number, so that
+// report.go can send the sites above only what is new to them.
 
 // recipientList changes a notice's list during one command, and keeps its tallies and its index of changes.
 type recipientList struct {
@@ -27,11 +25,12 @@ type recipientList struct {
 	changesBefore uint64 // the last change before this command
 	own           state.SiteTally
 	changed       []state.Recipient
-	concerned     []fusion.Number
+	concerned     []fusion.Number // whose clients are told that their notice has changed
 	deputies      []fusion.Number // whose request to stand in has changed
 	answered      []fusion.ID     // the messages from which new recipients inherit answers
 }
 
+// openList begins changes to a notice's list. The caller ends them with close.
 func openList(c *apply.Change, n state.Notice) *recipientList {
 	self := c.Self()
 	l := &recipientList{change: c, notice: n}
@@ -157,6 +156,7 @@ func listRecipients(c *apply.Change, x state.NoticeListing) error {
 	return nil
 }
 
+// add lists one of this site's people, or updates their duty if they are listed already.
 func (l *recipientList) add(x state.Recipient) error {
 	r := state.Recipient{Site: l.own.Site, Unit: x.Unit, Name: x.Name, Duty: x.Duty, Division: x.Division, Why: x.Why,
 		Part: x.Part, Listed: l.change.At()}
@@ -223,7 +223,7 @@ func listedKey(n state.Notice, unit fusion.Number) kv.Key {
 	return state.ListedPrefix(unit).Time(int64(n.At)).ID(n.ID)
 }
 
-// beginListedIndex notes when the first notice came whose whole list is in the index.
+// beginListedIndex notes when the index of notices by person began. Earlier notices may be missing from it.
 func beginListedIndex(c *apply.Change) {
 	if !kv.Has(c, state.ListedBeganKey()) {
 		c.Save(state.ListedBeganKey(), c.At())
@@ -242,4 +242,36 @@ func forgetListed(c *apply.Change, n state.Notice, keys []kv.Key) {
 			c.Delete(listedKey(n, k.LastNumber()))
 		}
 	}
+}
+
+// openLists opens the lists that one command changes, each once.
+type openLists struct {
+	change *apply.Change
+	open   []*recipientList
+}
+
+// of returns a notice's list, or nil if the notice was deleted.
+func (ls *openLists) of(id fusion.ID) *recipientList {
+	if i := slices.IndexFunc(ls.open, func(l *recipientList) bool { return l.notice.ID == id }); i >= 0 {
+		return ls.open[i]
+	}
+	n, err := FindNotice(ls.change, id)
+	if err != nil {
+		return nil
+	}
+	ls.open = append(ls.open, openList(ls.change, n))
+	return ls.open[len(ls.open)-1]
+}
+
+func (ls *openLists) close() {
+	for _, l := range ls.open {
+		l.close()
+	}
+}
+
+// toldNameTag begins the keys that note which divisions' names a site above was sent.
+const toldNameTag = "n" // site above, division → nothing
+
+func placeTallyKey(id fusion.ID, d warning.Division) kv.Key {
+	return state.ListKey(id, state.PlaceTallyTag).Text(string(d))
 }

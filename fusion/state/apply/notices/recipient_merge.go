@@ -11,8 +11,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// mergeRecipients leaves one row for a person in each open notice. The other stays as MergedAway, because senders
-// and the sites above learn only of rows that change.
+// mergeRecipients joins a person's two rows in each open notice, when their two units are merged. The old row
+// stays, marked MergedAway, because senders and the sites above would never learn of a deleted row.
 func mergeRecipients(c *apply.Change, from fusion.Number, into state.Unit) {
 	ls := openLists{change: c}
 	for _, k := range kv.Keys(c, table.Notice.Named(table.OpenNoticeTag), kv.NoLimit) {
@@ -67,7 +67,7 @@ func joinRecipients(r, other state.Recipient) state.Recipient {
 	return r
 }
 
-// SignStepMessages lets a confirmation sign for the messages of the plan's step that made the call list.
+// signStepMessages lets a confirmation sign for the messages of the plan's step that made the call list.
 func (l *recipientList) signStepMessages(unit fusion.Number) {
 	if l.notice.Kind != state.CallList {
 		return

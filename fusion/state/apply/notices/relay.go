@@ -14,7 +14,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-func noticeRef(id fusion.ID) string { return "notice " + id.String() }
+// This file sends notices to other sites, and applies theirs. A warning goes down the tree, and each site
+// distributes it to its own people. A notice goes up only when a recipient is overdue: it is "escalated" to the
+// parent, which only shows it. There Notice.Watched names the site that distributes it.
 
 // sendDown sends a warning to all enrolled sites below that it may concern, not only to the children: a county
 // must get it while its city is cut off. Sites that got an earlier message get this one too.
@@ -74,8 +76,8 @@ func peersBelow(c *apply.Change) []state.Peer {
 	})
 }
 
-// bypassedSites lists the sites below that can be reached, although no site between can. Nobody else would warn them.
-// It adds the children that we have lost in a restore, reachable or not.
+// bypassedSites lists the sites below that can be reached, although no site between us and them can. Nobody else
+// would warn them. It adds the children that we have lost in a restore, reachable or not.
 func bypassedSites(c *apply.Change, far tree.Set) (sites []state.Peer) {
 	t, reachable, self := state.TreeOf(c), apply.WithinReach(state.RoutesOf(c)), c.Self().Number
 	worthATry := reachable.Or(state.RoutesOf(c).Guessed)
@@ -172,9 +174,6 @@ func (l *recipientList) escalate() {
 	}
 }
 
-// When somebody is overdue, a site escalates the notice: it shows it to its parent. There the notice is only
-// watched, not distributed, and Notice.Watched names the site below.
-
 // followEscalated sends an update or a cancellation to the parent site, if that was shown the earlier message.
 func followEscalated(c *apply.Change, n state.Notice, earlier []state.Notice) {
 	if n.Open() && len(n.Above) == 0 && slices.ContainsFunc(earlier, func(old state.Notice) bool { return old.Escalated }) {
@@ -205,3 +204,5 @@ func replaceWatched(c *apply.Change, n *state.Notice) {
 		titleCancellation(c, n, earlier)
 	}
 }
+
+func noticeRef(id fusion.ID) string { return "notice " + id.String() }

@@ -14,6 +14,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
+// A site that is restored from a backup has lost its latest notices and evidence. This file has both sides of the
+// repair. Sites below "return" the warnings that it had sent them, sites above send theirs again, and the parent
+// returns the evidence that it had reported. The file also drops the evidence of a server that was replaced.
+
 const returnClockSkew = state.Millis(3600e3) // how far an issuer's clock may be ahead
 
 // cameFrom reports whether a site above has sent us a message. Notice.Above alone doesn't tell: it also lists
@@ -23,7 +27,7 @@ func cameFrom(c *apply.Change, n state.Notice, s fusion.Site) bool {
 		strings.HasSuffix(n.By, state.ForeignName("", n.Above[0])) && (!n.Escalated || s != c.Place().Parent)
 }
 
-// returnNotice gives a restored site a message back, and its later messages of the same warning.
+// returnNotice sends a restored site above a message that came from it, and the later messages of the same warning.
 func returnNotice(c *apply.Change, n state.Notice, dest fusion.Site) {
 	if replaced, _ := kv.Get[state.Millis](c, apply.NewServerKey(dest)); n.At < replaced {
 		return // it came from the former server, maybe from a thief
@@ -46,7 +50,7 @@ func returnNotice(c *apply.Change, n state.Notice, dest fusion.Site) {
 	}
 }
 
-// mayHaveLost reports whether a restore can have cost this site a message that another one returns.
+// mayHaveLost reports whether this site can have lost, in a recent restore, a message that another site returns.
 func mayHaveLost(c *apply.Change, w warning.Warning, from fusion.Site) bool {
 	return c.MayReturn(from) && state.Millis(w.ID.Sent.UnixMilli()) < c.LastRestore().At+returnClockSkew
 }

@@ -7,6 +7,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
+// A silent site was sent a notice, and hasn't answered with a tally. This file reports such sites upwards, and
+// keeps what this site counts about each site below: when it last made progress, and how many of its people are
+// unreachable.
+
 // talliesForSitesAbove returns the tallies of all sites. A silent site gets one of version 0, which the first
 // release with notices ignores.
 func talliesForSitesAbove(c *apply.Change, n state.Notice, dest fusion.Site) []state.SiteTally {

@@ -8,65 +8,6 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// ArrivalSubject declares the received warnings that aren't distributed.
-func ArrivalSubject() apply.Subject {
-	return apply.Subject{
-		Commands: apply.Commands{
-			command.ArrivalAdd: apply.OnCommand[state.WarningArrival]{
-				Run: addArrival, Reserve: apply.UseWholeReserve,
-				Files: func(a state.WarningArrival) []string { return apply.HashesOf(a.Notice().Files()) },
-				Class: apply.Holdable,
-			},
-			command.ArrivalRelease: apply.OnCommand[state.ArrivalRelease]{
-				Run: releaseArrival, Audit: "notice.pass_on", Reserve: apply.UseWholeReserve,
-				Class: apply.Holdable,
-			},
-			command.ArrivalClose: apply.OnCommand[state.ArrivalClosing]{
-				Run: closeArrival, Audit: "notice.dismiss", Reserve: apply.UseWholeReserve,
-				Class: apply.Holdable,
-			},
-		},
-		Events:    apply.Events{"arrival": apply.EventOf[state.WarningArrival]},
-		Holder:    apply.Holds[state.WarningArrival]{Key: state.ArrivalKey, Files: warningArrivalFiles},
-		Retention: apply.Expiry{Run: retainArrivals, Due: arrivalsAreDue},
-	}
-}
-
-// BulletinSubject declares what a site tells its parent of its own warnings and response levels. A bulletin
-// isn't a notice, because a notice would bring its texts and every recipient's evidence over a thin link.
-func BulletinSubject() apply.Subject {
-	return apply.Subject{
-		Commands: apply.Commands{
-			command.BulletinSend: apply.OnCommand[state.Bulletin]{
-				Run: sendBulletin, Class: apply.FollowUp, Reserve: apply.UseWholeReserve,
-			},
-		},
-		Events: apply.Events{"bulletin": apply.EventOf[state.SiteBulletin]},
-		Ops:    apply.Ops{op.BulletinSent: apply.OnOp[state.Bulletin]{Thin: op.State, FromSite: takeBulletin, Vital: true}},
-		Again:  apply.Resenders{bulletinRef: bulletinAgain},
-	}
-}
-
-// RosterSubject declares what decides who is called, and the tests of whether they can be.
-func RosterSubject() apply.Subject {
-	return apply.Subject{
-		Commands: apply.Commands{
-			command.RosterSet:     apply.OnCommand[state.DutyRoster]{Run: setRoster, Audit: "roster.set"},
-			command.RosterMove:    apply.OnCommand[state.RosterMove]{Run: moveInRosters},
-			command.AbsenceAdd:    apply.OnCommand[state.Absence]{Run: addAbsence, Audit: "roster.absent"},
-			command.AbsenceDelete: apply.OnCommand[state.IDKey]{Run: deleteAbsence, Audit: "roster.back"},
-			command.CallPolicySet: apply.OnCommand[state.CallPolicy]{Run: setCallPolicy, Audit: "notice.rules"},
-			command.ReachAsk:      apply.OnCommand[state.ReachRequest]{Run: askReach, Audit: "reach.test"},
-			command.ReachReport:   apply.OnCommand[state.ReachTest]{Run: reportReach, Class: apply.Housekeeping},
-			command.ReachStop:     apply.OnCommand[state.ReachStop]{Run: stopReach, Audit: "reach.stop"},
-		},
-		Hooks: func(on *apply.Hooks) {
-			on.MobilesChanged.Do(func(c *apply.Change, unit fusion.Number, _ bool) { dropReachTests(c, unit) })
-			on.UnitDeleted.Do(dropReachTests)
-		},
-	}
-}
-
 // Subject declares warnings and call lists.
 func Subject() apply.Subject {
 	return apply.Subject{
@@ -147,6 +88,65 @@ func Subject() apply.Subject {
 			on.ReturnEvidence = returnEvidence
 			on.Voiding.Do(dropFormerLists)
 			on.Asking.Do(continueAsking)
+		},
+	}
+}
+
+// ArrivalSubject declares the received warnings that aren't distributed.
+func ArrivalSubject() apply.Subject {
+	return apply.Subject{
+		Commands: apply.Commands{
+			command.ArrivalAdd: apply.OnCommand[state.WarningArrival]{
+				Run: addArrival, Reserve: apply.UseWholeReserve,
+				Files: func(a state.WarningArrival) []string { return apply.HashesOf(a.Notice().Files()) },
+				Class: apply.Holdable,
+			},
+			command.ArrivalRelease: apply.OnCommand[state.ArrivalRelease]{
+				Run: releaseArrival, Audit: "notice.pass_on", Reserve: apply.UseWholeReserve,
+				Class: apply.Holdable,
+			},
+			command.ArrivalClose: apply.OnCommand[state.ArrivalClosing]{
+				Run: closeArrival, Audit: "notice.dismiss", Reserve: apply.UseWholeReserve,
+				Class: apply.Holdable,
+			},
+		},
+		Events:    apply.Events{"arrival": apply.EventOf[state.WarningArrival]},
+		Holder:    apply.Holds[state.WarningArrival]{Key: state.ArrivalKey, Files: warningArrivalFiles},
+		Retention: apply.Expiry{Run: retainArrivals, Due: arrivalsAreDue},
+	}
+}
+
+// BulletinSubject declares what a site tells its parent of its own warnings and response levels. A bulletin
+// isn't a notice, because a notice would bring its texts and every recipient's evidence over a thin link.
+func BulletinSubject() apply.Subject {
+	return apply.Subject{
+		Commands: apply.Commands{
+			command.BulletinSend: apply.OnCommand[state.Bulletin]{
+				Run: sendBulletin, Class: apply.FollowUp, Reserve: apply.UseWholeReserve,
+			},
+		},
+		Events: apply.Events{"bulletin": apply.EventOf[state.SiteBulletin]},
+		Ops:    apply.Ops{op.BulletinSent: apply.OnOp[state.Bulletin]{Thin: op.State, FromSite: takeBulletin, Vital: true}},
+		Again:  apply.Resenders{bulletinRef: bulletinAgain},
+	}
+}
+
+// RosterSubject declares what decides who is called, and the tests of whether they can be.
+func RosterSubject() apply.Subject {
+	return apply.Subject{
+		Commands: apply.Commands{
+			command.RosterSet:     apply.OnCommand[state.DutyRoster]{Run: setRoster, Audit: "roster.set"},
+			command.RosterMove:    apply.OnCommand[state.RosterMove]{Run: moveInRosters},
+			command.AbsenceAdd:    apply.OnCommand[state.Absence]{Run: addAbsence, Audit: "roster.absent"},
+			command.AbsenceDelete: apply.OnCommand[state.IDKey]{Run: deleteAbsence, Audit: "roster.back"},
+			command.CallPolicySet: apply.OnCommand[state.CallPolicy]{Run: setCallPolicy, Audit: "notice.rules"},
+			command.ReachAsk:      apply.OnCommand[state.ReachRequest]{Run: askReach, Audit: "reach.test"},
+			command.ReachReport:   apply.OnCommand[state.ReachTest]{Run: reportReach, Class: apply.Housekeeping},
+			command.ReachStop:     apply.OnCommand[state.ReachStop]{Run: stopReach, Audit: "reach.stop"},
+		},
+		Hooks: func(on *apply.Hooks) {
+			on.MobilesChanged.Do(func(c *apply.Change, unit fusion.Number, _ bool) { dropReachTests(c, unit) })
+			on.UnitDeleted.Do(dropReachTests)
 		},
 	}
 }

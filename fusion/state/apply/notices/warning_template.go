@@ -12,7 +12,8 @@ import (
 
 const maxTemplateHours = 30 * 24
 
-// setTemplate changes a template. One without a headline returns to the built-in texts.
+// setTemplate changes the texts that a new warning of one hazard and colour starts with. A template without a
+// headline restores the built-in texts.
 func setTemplate(c *apply.Change, t state.WarningTemplate) error {
 	h, ok := warning.ParseHazard(string(t.Hazard))
 	colourValid := t.Colour >= warning.Red && t.Colour <= warning.Blue

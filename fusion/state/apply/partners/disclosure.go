@@ -16,6 +16,30 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
+// A disclosure lets a partner see chosen kinds of data, within an incident, some groups or an area, for at most 30
+// days. One dispatcher asks for it and another approves it. It ends when it expires or is withdrawn.
+
+// disclosureExpired is the duty log's text: "the disclosure has expired".
+const disclosureExpired = "共享到期"
+
+func askDisclosure(c *apply.Change, x state.Disclosure) error {
+	p, err := c.Partner(x.Partner)
+	if err != nil {
+		return err
+	}
+	d := state.Disclosure{ID: c.Cmd.ID, DisclosureScope: x.DisclosureScope, By: c.Cmd.By, At: c.At()}
+	d.Since = cmp.Or(d.Since, d.At)
+	d.Kinds = slices.Compact(slices.Sorted(slices.Values(d.Kinds)))
+	d.Groups = slices.Compact(slices.Sorted(slices.Values(d.Groups)))
+	if err := cmp.Or(checkDisclosureScope(d.DisclosureScope, d.At), checkDisclosed(c, p, d)); err != nil {
+		return err
+	}
+	trimDisclosures(c)
+	c.MadeObject, c.Detail = true, describeDisclosure(c, d)
+	c.Save(table.Disclosure.OfID(d.ID), d)
+	return nil
+}
+
 func checkDisclosureScope(s state.DisclosureScope, now state.Millis) error {
 	switch {
 	case s.Until <= now || s.Until > now+state.MaxDisclosureTime || s.Since < 0 || s.Since >= s.Until:
@@ -36,26 +60,6 @@ func checkDisclosureScope(s state.DisclosureScope, now state.Millis) error {
 		return nil
 	}
 	return state.AnnotationShape{Kind: "area", Points: s.Area}.Check()
-}
-
-const disclosureExpired = "共享到期"
-
-func askDisclosure(c *apply.Change, x state.Disclosure) error {
-	p, err := c.Partner(x.Partner)
-	if err != nil {
-		return err
-	}
-	d := state.Disclosure{ID: c.Cmd.ID, DisclosureScope: x.DisclosureScope, By: c.Cmd.By, At: c.At()}
-	d.Since = cmp.Or(d.Since, d.At)
-	d.Kinds = slices.Compact(slices.Sorted(slices.Values(d.Kinds)))
-	d.Groups = slices.Compact(slices.Sorted(slices.Values(d.Groups)))
-	if err := cmp.Or(checkDisclosureScope(d.DisclosureScope, d.At), checkDisclosed(c, p, d)); err != nil {
-		return err
-	}
-	trimDisclosures(c)
-	c.MadeObject, c.Detail = true, describeDisclosure(c, d)
-	c.Save(table.Disclosure.OfID(d.ID), d)
-	return nil
 }
 
 // checkDisclosed compares a request with the record.
@@ -79,6 +83,7 @@ func checkDisclosed(c *apply.Change, p state.Partner, d state.Disclosure) error 
 	return checkDeviceSpeech(c, d)
 }
 
+// checkJoint checks a joint group: one of our groups, whose speech is joined to a group at a partner's site.
 func checkJoint(c *apply.Change, d state.Disclosure, open []state.Disclosure) error {
 	joinedAlready := func(o state.Disclosure) bool {
 		return o.Partner == d.Partner && o.Has(state.DisclosedSpeech) && !o.Over(c.AsOf(o.At)) &&
@@ -118,6 +123,8 @@ func trimDisclosures(c *apply.Change) {
 	}
 }
 
+// approveDisclosure puts a disclosure into force. Its author may approve it only as the site's sole dispatcher, or
+// with a reason after nobody else has done so for a while.
 func approveDisclosure(c *apply.Change, a state.DisclosureApproval) error {
 	d, err := openDisclosure(c, a.ID)
 	if err := cmp.Or(err, state.CheckLabel("note", a.Note)); err != nil {
@@ -242,17 +249,4 @@ func describeDisclosure(c *apply.Change, d state.Disclosure) string {
 	}
 	inWords := func(t state.Millis) string { return warning.TimeInWords(time.UnixMilli(int64(t))) }
 	return strings.Join(append(parts, inWords(d.Since)+"至"+inWords(d.Until)), "；")
-}
-
-// logPartnersFlash writes the orders and corrections of a joint group's other side into the duty log.
-func logPartnersFlash(c *apply.Change, m state.Message) {
-	if !m.Precedence.Above(fusion.Immediate) || len(m.To) != 1 {
-		return
-	}
-	from, _ := kv.Get[state.Unit](c, table.Unit.Of(m.From))
-	if to, isGroup := kv.Get[state.Group](c, table.Group.Of(m.To[0])); isGroup && from.IsPartners() {
-		c.PutEntry(state.Entry{ID: m.ID.Derive("entry"), Kind: state.NoteEntry, At: c.At(), By: c.Cmd.By,
-			Exercise: m.Exercise,
-			Text:     state.PartnerLabel + from.Name + " → " + to.Name + "：" + m.Text})
-	}
 }

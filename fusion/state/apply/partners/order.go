@@ -1,13 +1,18 @@
 package partners
 
 import (
+	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/apply"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// namePartnersOrder marks a partner's order that another site has passed on.
+// A partner may give an order, such as an evacuation, in a group that we share with it. This file lists such an
+// order like our own, as a RollCall, so that it stays in force until the partner calls it off.
+
+// namePartnersOrder recognises a partner's order by its text when another site passes it on, and sets
+// Message.Order.
 func namePartnersOrder(c *apply.Change, m *state.Message) {
 	if apply.FrozenPartnersOrderByText(*m) && state.IsUpgraded(c) && apply.IsPartnersUnit(c, m.From) {
 		m.Order = m.ID
@@ -37,4 +42,17 @@ func takePartnersMessage(c *apply.Change, m state.Message) {
 	c.Set(state.PartnersOrderKey(r.ID), m.ID[:])
 	c.SaveRollCall(r)
 	c.TakeEarlyCallOff(r)
+}
+
+// logPartnersFlash writes the orders and corrections of a joint group's other side into the duty log.
+func logPartnersFlash(c *apply.Change, m state.Message) {
+	if !m.Precedence.Above(fusion.Immediate) || len(m.To) != 1 {
+		return
+	}
+	from, _ := kv.Get[state.Unit](c, table.Unit.Of(m.From))
+	if to, isGroup := kv.Get[state.Group](c, table.Group.Of(m.To[0])); isGroup && from.IsPartners() {
+		c.PutEntry(state.Entry{ID: m.ID.Derive("entry"), Kind: state.NoteEntry, At: c.At(), By: c.Cmd.By,
+			Exercise: m.Exercise,
+			Text:     state.PartnerLabel + from.Name + " → " + to.Name + "：" + m.Text})
+	}
 }

@@ -14,6 +14,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// This file adds and removes partners. Each gets a unit, in whose name it writes. Of two partner sites, one invites
+// and the other connects: Partner.Dial is set at the site that was invited.
+
 const maxPartnerAddresses = 8
 
 func addPartner(c *apply.Change, p state.Partner) error {
@@ -75,6 +78,7 @@ func removePartner(c *apply.Change, k state.IDKey) error {
 	return nil
 }
 
+// bindPartner records the key of the site that has accepted our invitation.
 func bindPartner(c *apply.Change, b state.PartnerBinding) error {
 	p, err := c.Partner(b.Partner)
 	if err != nil {
@@ -94,6 +98,7 @@ func bindPartner(c *apply.Change, b state.PartnerBinding) error {
 	return nil
 }
 
+// movePartner changes the addresses at which we connect to a partner's site.
 func movePartner(c *apply.Change, x state.PartnerAddresses) error {
 	p, err := c.Partner(x.Partner)
 	if err != nil {
@@ -131,8 +136,9 @@ func notePartnerRefusal(c *apply.Change, r state.PartnerRefusal) error {
 	return nil
 }
 
-// admitPartnersUnit notes a device's temporary group. The device gets that without a disclosure, since a rescue or an
-// area's order can't wait for an approval. Any other membership of a partner is refused: it would get nothing.
+// admitPartnersUnit checks a partner's unit that joins a group. Only its TAK device may join, and only a temporary
+// group. That needs no disclosure, since a rescue or an order can't wait for an approval. Any other membership is
+// refused, since the partner would get nothing from it.
 func admitPartnersUnit(c *apply.Change, m state.Member) error {
 	if !apply.IsPartnersUnit(c, m.Unit) || kv.Has(c, state.MemberKey(m.Group, m.Unit)) {
 		return nil

@@ -40,7 +40,8 @@ func Subject() apply.Subject {
 	}
 }
 
-// Hooks stands early in the rulebook, since a partner's order must be listed before others read it.
+// Hooks declares the partners' hooks apart from Subject, so that they can stand early in the rulebook: a partner's
+// order must be listed before other hooks read it.
 func Hooks() apply.Subject {
 	return apply.Subject{
 		Hooks: func(on *apply.Hooks) {

@@ -9,8 +9,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// erasePerson deletes a person with name, log-ins and devices. It also takes the name of somebody who was deleted
-// before. Messages and recordings are evidence, so they stay until retention deletes them.
+// erasePerson deletes a person with name, log-ins and devices. For a person who was deleted before, it erases the
+// name that was kept. Messages and recordings are evidence, so they stay until retention deletes them.
 func erasePerson(c *apply.Change, k state.NumberKey) error {
 	n := k.Number
 	defer func() { c.Target = n.String() }()
@@ -52,7 +52,8 @@ func eraseLogins(c *apply.Change, n fusion.Number) error {
 	return nil
 }
 
-// eraseEvents turns the events into deletions, so that their numbers keep no gaps.
+// eraseEvents removes the data from stored events about an erased person. The events stay, as deletions, so that
+// their numbers have no gaps.
 func eraseEvents(c *apply.Change, x state.EventErasure) error {
 	if kv.Has(c, table.Unit.Of(x.Unit)) || len(x.Events) > state.MaxLimit {
 		return refuse.Conflict("unit_in_use", "unit %s exists, or more than %d events are named", x.Unit, state.MaxLimit)

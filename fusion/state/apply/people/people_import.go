@@ -12,11 +12,13 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// This file keeps the progress of imports of people from a file, and their account sheets. A sheet lists the
+// accounts that an import has made for one person, and is kept until it is printed.
+
 // sheetsAtOnce limits the sheets that one command changes.
 const sheetsAtOnce = 2000
 
-func importKey(id fusion.ID) kv.Key { return table.Import.Named(table.ImportTag).ID(id) }
-
+// stepImport stores an import's progress, and the sheets of its latest batch.
 func stepImport(c *apply.Change, x state.ImportStep) error {
 	c.Target = x.Import.Name
 	if err := state.CheckLabel("file's name", x.Import.Name); err != nil {
@@ -85,3 +87,5 @@ func clearPrinted(c *apply.Change, x state.SheetsPrinted) error {
 	}
 	return nil
 }
+
+func importKey(id fusion.ID) kv.Key { return table.Import.Named(table.ImportTag).ID(id) }

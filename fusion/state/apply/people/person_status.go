@@ -11,13 +11,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-const statusRepeatAfter state.Millis = 10 * 60_000 // the same status isn't logged again sooner
+// A person in the field reports a status: on standby, en route, on scene, or in need of support. The record keeps
+// the latest one, and the duty log the changes.
 
-// inChinese returns the duty log's word for an activity, or "" if there is no such activity.
-func inChinese(a state.Activity) string {
-	return map[state.Activity]string{state.OnStandby: "待命", state.EnRoute: "出动", state.OnScene: "到场",
-		state.NeedsSupport: "需要支援"}[a]
-}
+const statusRepeatAfter state.Millis = 10 * 60_000 // the same status isn't logged again sooner
 
 func setPersonStatus(c *apply.Change, x state.PersonStatus) error {
 	c.Target = x.Unit.String()
@@ -31,7 +28,7 @@ func setPersonStatus(c *apply.Change, x state.PersonStatus) error {
 		x.At = c.At()
 	}
 	x.Exercise, x.HandledBy = "", ""
-	if x.Activity != state.NeedsSupport { // that may be real, and its message carries the mark if it isn't
+	if x.Activity != state.NeedsSupport { // a request for support may be real even during an exercise
 		x.Exercise = c.Self().Exercise
 	}
 	old, _ := kv.Get[state.PersonStatus](c, table.PersonStatus.Of(x.Unit))
@@ -48,6 +45,13 @@ func setPersonStatus(c *apply.Change, x state.PersonStatus) error {
 	return nil
 }
 
+// inChinese returns the duty log's word for an activity, or "" if there is no such activity.
+func inChinese(a state.Activity) string {
+	return map[state.Activity]string{state.OnStandby: "待命", state.EnRoute: "出动", state.OnScene: "到场",
+		state.NeedsSupport: "需要支援"}[a]
+}
+
+// handleSupport notes that a dispatcher has dealt with a request for support.
 func handleSupport(c *apply.Change, h state.SupportHandling) error {
 	c.Target = h.Unit.String()
 	x, _ := kv.Get[state.PersonStatus](c, table.PersonStatus.Of(h.Unit))
@@ -82,7 +86,7 @@ func dropPersonStatus(c *apply.Change, unit fusion.Number) {
 	}
 }
 
-// movePersonStatus keeps the later status of two merged entries.
+// movePersonStatus keeps the later status when two units are merged.
 func movePersonStatus(c *apply.Change, from, into fusion.Number) {
 	x, _ := kv.Get[state.PersonStatus](c, table.PersonStatus.Of(from))
 	if kept, _ := kv.Get[state.PersonStatus](c, table.PersonStatus.Of(into)); x.At > kept.At {

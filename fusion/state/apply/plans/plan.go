@@ -1,14 +1,14 @@
 package plans
 
 import (
-	"cmp"
-
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/apply"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 	"github.com/guantong-net/guantong/fusion/state/refuse"
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
+
+// A plan (预案) lists the steps to take at each response level. This file stores plans, with their recent versions.
 
 func setPlan(c *apply.Change, x state.PlanChange) error {
 	p := state.Plan{ID: x.ID, Version: x.Version + 1, By: c.Cmd.By, At: c.At(), Content: x.Content}
@@ -52,19 +52,4 @@ func deletePlan(c *apply.Change, k state.IDKey) error {
 	c.LeaveTombstone(k.ID)
 	c.EmitDeleted("plan", k.ID.String())
 	return nil
-}
-
-const maxAnswer = 600 // octets
-
-func checkStepOutcome(o state.StepOutcome) error {
-	if len(o.Asked) > state.MaxAsked || len(o.Objects) > state.MaxAsked || len(o.Groups) > state.MaxPatched ||
-		len(o.Meant) > state.MaxNamed {
-		return refuse.Bad("bad_outcome", "a step's outcome is too large")
-	}
-	for _, a := range o.Asked {
-		if err := state.CheckLabel("name", a.Name); err != nil {
-			return err
-		}
-	}
-	return cmp.Or(state.CheckLabel("reason", o.Reason), state.CheckText(o.Detail), state.CheckNames("name", o.Missing))
 }

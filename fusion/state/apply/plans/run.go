@@ -13,7 +13,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-func runChangeUsesNew(x state.RunChange) bool { return !x.Key.IsZero() }
+// A run is a plan that was started. It has a response level, from 1, the gravest, to 4; the level AtEnd ends it. A
+// change of level adds the new level's steps, and closes those that no longer apply, which undoes what they have
+// set up. The record only keeps the steps: fusion/plan carries them out.
 
 // Limits of runs.
 const (
@@ -22,15 +24,6 @@ const (
 	maxRunNote        = 1000                        // octets
 	keepGroupAfterRun = state.Millis(24 * 3600_000) // how long a run's groups stay after its end
 )
-
-func openRunKey(id fusion.ID) kv.Key { return table.Plan.Named(table.OpenRunTag).ID(id) }
-
-func checkNote(note string, limit int) error {
-	if len(note) > limit {
-		return refuse.Bad("bad_text", "the text is longer than %d octets", limit)
-	}
-	return state.CheckText(note)
-}
 
 func startPlan(c *apply.Change, x state.RunChange) error {
 	c.Target = x.ID.String()
@@ -126,28 +119,11 @@ func openRun(c *apply.Change, id fusion.ID) (state.PlanRun, error) {
 	return r, err
 }
 
-// runsBefore lists the runs that ended before until, as keys of the time index.
-func runsBefore(r kv.Source, until state.Millis, limit int) []kv.Key {
-	return kv.Until(r, table.RunTime, int64(until-1), limit, func(k kv.Key) bool {
-		x, _ := kv.Get[state.PlanRun](r, state.RunKey(k.LastID()))
-		return x.Ended == 0 || x.Ended >= until
-	})
-}
-
-// retainRuns deletes runs as long after their end as messages are kept.
-func retainRuns(c *apply.Change, until state.Millis, limit *int) {
-	for _, k := range runsBefore(c, until, *limit) {
-		if !c.Roomy() {
-			return
-		}
-		id := k.LastID()
-		c.Delete(slices.Concat(kv.Keys(c, state.RunStepsKey(id), kv.NoLimit),
-			kv.Keys(c, state.PendingStepsKey().ID(id), kv.NoLimit),
-			[]kv.Key{k, state.RunKey(id), state.RunContentKey(id)})...)
-		c.LeaveTombstone(id)
-		c.EmitDeleted("plan_run", id.String())
-		*limit--
+func checkNote(note string, limit int) error {
+	if len(note) > limit {
+		return refuse.Bad("bad_text", "the text is longer than %d octets", limit)
 	}
+	return state.CheckText(note)
 }
 
 // levelOver reports whether a step's level is over.
@@ -229,8 +205,8 @@ func stopCalling(c *apply.Change, s state.RunStep) {
 // recentRuns is how many earlier runs are searched at least for calls that still go on.
 const recentRuns = 32
 
-// earlierRuns lists the runs of the same plan that may still be telling of their end. The latest run has stopped those
-// before it, so the search ends with it once it has passed recentRuns.
+// earlierRuns lists the earlier runs of the same plan, whose closing steps may still be calling people. It searches
+// the latest recentRuns runs, and further back only until it finds one: that run has stopped those before it.
 func earlierRuns(c *apply.Change, started state.PlanRun) (ids []fusion.ID) {
 	searched, limit := 0, state.Unbounded
 	kv.Scan(c, table.RunTime.Key(), nil, kv.Descending, func(k kv.Key, _ []byte) bool {
@@ -286,7 +262,7 @@ func endGroups(c *apply.Change, groups []fusion.Number, opened state.Millis) {
 	}
 }
 
-// abortRuns ends the runs of an exercise, and cancels all their steps: none may run once the mark is gone.
+// abortRuns ends the runs of an exercise, and cancels all their steps: none may run after the exercise.
 func abortRuns(c *apply.Change) {
 	for _, r := range state.OpenRuns(c) {
 		if r.Exercise != "" {
@@ -298,5 +274,33 @@ func abortRuns(c *apply.Change) {
 			s.State, s.Ended = state.StepCancelled, c.At()
 			saveStep(c, s)
 		}
+	}
+}
+
+func openRunKey(id fusion.ID) kv.Key { return table.Plan.Named(table.OpenRunTag).ID(id) }
+
+func runChangeUsesNew(x state.RunChange) bool { return !x.Key.IsZero() }
+
+// runsBefore lists the runs that ended before until, as keys of the time index.
+func runsBefore(r kv.Source, until state.Millis, limit int) []kv.Key {
+	return kv.Until(r, table.RunTime, int64(until-1), limit, func(k kv.Key) bool {
+		x, _ := kv.Get[state.PlanRun](r, state.RunKey(k.LastID()))
+		return x.Ended == 0 || x.Ended >= until
+	})
+}
+
+// retainRuns deletes runs as long after their end as messages are kept.
+func retainRuns(c *apply.Change, until state.Millis, limit *int) {
+	for _, k := range runsBefore(c, until, *limit) {
+		if !c.Roomy() {
+			return
+		}
+		id := k.LastID()
+		c.Delete(slices.Concat(kv.Keys(c, state.RunStepsKey(id), kv.NoLimit),
+			kv.Keys(c, state.PendingStepsKey().ID(id), kv.NoLimit),
+			[]kv.Key{k, state.RunKey(id), state.RunContentKey(id)})...)
+		c.LeaveTombstone(id)
+		c.EmitDeleted("plan_run", id.String())
+		*limit--
 	}
 }

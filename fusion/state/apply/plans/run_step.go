@@ -12,35 +12,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/refuse"
 )
 
-// saveStep stores a step, and keeps the index of those that the runner has to do.
-func saveStep(c *apply.Change, s state.RunStep) {
-	pending := state.PendingStepsKey().ID(s.Run).U64(uint64(s.N))
-	if s.State == state.StepWaiting || s.State == state.StepRunning {
-		c.Set(pending, s.Run[:])
-	} else {
-		c.Delete(pending)
-	}
-	c.Save(state.RunStepsKey(s.Run).U64(uint64(s.N)), s)
-	c.Emit("plan_step", s.Run.String()+"/"+s.Name(), s)
-}
-
-// appendStep adds a step that is due after some seconds. The caller saves the run.
-func appendStep(c *apply.Change, r *state.PlanRun, s state.RunStep, after int) {
-	r.Steps++
-	s.Run, s.N, s.Exercise = r.ID, r.Steps, r.Exercise
-	s.State, s.By = state.StepWaiting, c.Cmd.By
-	s.Due = c.At() + state.Millis(after)*1000
-	saveStep(c, s)
-}
-
-func runStep(c *apply.Change, x state.StepChange) (state.RunStep, error) {
-	c.Target = x.Run.String() + "/" + strconv.Itoa(x.N)
-	s, there := kv.Get[state.RunStep](c, state.RunStepsKey(x.Run).U64(uint64(x.N)))
-	if !there {
-		return s, refuse.Missing("step_unknown", "no step %d in run %s", x.N, x.Run)
-	}
-	return s, nil
-}
+// This file moves the steps of a run through their states. A step waits until it is due. The runner, in
+// fusion/plan, then begins it, and reports it as done or failed. A task is "asked" until everybody has answered.
+// Dispatchers may add, repeat and skip steps.
 
 // addStep adds a new step to a run, or one that repeats an earlier step.
 func addStep(c *apply.Change, x state.StepChange) error {
@@ -168,10 +142,6 @@ func answerStep(c *apply.Change, x state.StepChange) error {
 	return nil
 }
 
-func stepChangeUsesNew(x state.StepChange) bool {
-	return !x.Key.IsZero()
-}
-
 // linkCallList links a step's call list (o.Notice) to its messages (o.Objects), and signs for the people who
 // have confirmed already.
 func linkCallList(c *apply.Change, o state.StepOutcome) {
@@ -184,4 +154,54 @@ func linkCallList(c *apply.Change, o state.StepOutcome) {
 			notices.SignStepMessages(c, o.Notice, r.Unit)
 		}
 	}
+}
+
+const maxAnswer = 600 // octets
+
+func checkStepOutcome(o state.StepOutcome) error {
+	if len(o.Asked) > state.MaxAsked || len(o.Objects) > state.MaxAsked || len(o.Groups) > state.MaxPatched ||
+		len(o.Meant) > state.MaxNamed {
+		return refuse.Bad("bad_outcome", "a step's outcome is too large")
+	}
+	for _, a := range o.Asked {
+		if err := state.CheckLabel("name", a.Name); err != nil {
+			return err
+		}
+	}
+	return cmp.Or(state.CheckLabel("reason", o.Reason), state.CheckText(o.Detail), state.CheckNames("name", o.Missing))
+}
+
+// appendStep adds a step that is due after some seconds. The caller saves the run.
+func appendStep(c *apply.Change, r *state.PlanRun, s state.RunStep, after int) {
+	r.Steps++
+	s.Run, s.N, s.Exercise = r.ID, r.Steps, r.Exercise
+	s.State, s.By = state.StepWaiting, c.Cmd.By
+	s.Due = c.At() + state.Millis(after)*1000
+	saveStep(c, s)
+}
+
+// saveStep stores a step, and keeps the index of those that the runner has to do.
+func saveStep(c *apply.Change, s state.RunStep) {
+	pending := state.PendingStepsKey().ID(s.Run).U64(uint64(s.N))
+	if s.State == state.StepWaiting || s.State == state.StepRunning {
+		c.Set(pending, s.Run[:])
+	} else {
+		c.Delete(pending)
+	}
+	c.Save(state.RunStepsKey(s.Run).U64(uint64(s.N)), s)
+	c.Emit("plan_step", s.Run.String()+"/"+s.Name(), s)
+}
+
+// runStep returns the step that a command refers to.
+func runStep(c *apply.Change, x state.StepChange) (state.RunStep, error) {
+	c.Target = x.Run.String() + "/" + strconv.Itoa(x.N)
+	s, there := kv.Get[state.RunStep](c, state.RunStepsKey(x.Run).U64(uint64(x.N)))
+	if !there {
+		return s, refuse.Missing("step_unknown", "no step %d in run %s", x.N, x.Run)
+	}
+	return s, nil
+}
+
+func stepChangeUsesNew(x state.StepChange) bool {
+	return !x.Key.IsZero()
 }

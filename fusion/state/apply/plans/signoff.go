@@ -14,15 +14,12 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// A sign-off (签发) holds a warning or a change of response level back until a second person approves it. This file
+// stores the request and calls its signers; signoff_decide.go applies their decision.
+
 const maxSignoffNote = 600 // octets
 
-func signoffHashes(x state.Signoff) []string {
-	if x.Notice == nil {
-		return nil
-	}
-	return apply.HashesOf(x.Notice.Files())
-}
-
+// askSignoff stores a request, unless the command that it holds back would be refused.
 func askSignoff(c *apply.Change, x state.Signoff) error {
 	x.ID, x.By, x.At, x.Rejected = c.Cmd.ID, c.Cmd.By, c.At(), nil
 	c.Target, c.MadeObject = x.ID.String(), true
@@ -97,7 +94,7 @@ func rehearseSignoff(c *apply.Change, x *state.Signoff) error {
 	return cmp.Or(scratch.Failed(), err)
 }
 
-// callSigners tells the signers by page, text and call.
+// callSigners begins a call list that tells the signers, on their clients and by text and call.
 func callSigners(c *apply.Change, x state.Signoff) {
 	if len(x.Signers) == 0 {
 		return
@@ -119,4 +116,11 @@ func saveSignoff(c *apply.Change, x state.Signoff) {
 func logSignoff(c *apply.Change, x state.Signoff, what string) {
 	c.PutEntry(state.Entry{ID: c.OpID("signoff " + x.ID.String()), Kind: state.NoteEntry, Text: x.Title + "：" + what,
 		At: c.At(), By: c.Cmd.By, Exercise: x.Exercise})
+}
+
+func signoffHashes(x state.Signoff) []string {
+	if x.Notice == nil {
+		return nil
+	}
+	return apply.HashesOf(x.Notice.Files())
 }

@@ -13,6 +13,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// This file decides requests for a sign-off. A signer signs or rejects one. A request may also be withdrawn, or be
+// overridden, which carries it out without a signer once their time to answer is over.
+
 // onDecision declares a command that decides on a request.
 func onDecision(audit string, decide func(*apply.Change, state.Signoff,
 	state.Signature) error) apply.OnCommand[state.SignoffDecision] {
@@ -123,7 +126,8 @@ func stepOfSignoff(c *apply.Change, x state.Signoff) state.RunStep {
 	return s
 }
 
-// holdStep takes a request's step from the runner, whose outcome is then refused.
+// holdStep makes the plan's step that has asked for a sign-off wait for it. The runner can then no longer end the
+// step.
 func holdStep(c *apply.Change, x state.Signoff) error {
 	if x.Run.IsZero() {
 		return nil

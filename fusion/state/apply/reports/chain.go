@@ -11,6 +11,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/refuse"
 )
 
+// An incident's chain is the state of its reporting: what was sent, what waits, and what is due next. A site
+// reports first by telephone, and then in writing: a first report, follow-ups and a final one.
+
 // chainOf returns an incident's chain, which is new if there was none.
 func chainOf(c *apply.Change, x state.Incident) state.ReportChain {
 	ch, there := kv.Get[state.ReportChain](c, state.ChainKey(x.ID))
@@ -91,6 +94,7 @@ func noteKindAndPlace(ch *state.ReportChain, f state.ReportForm) {
 	}
 }
 
+// notePhonedReport notes that a dispatcher has reported an incident by telephone.
 func notePhonedReport(c *apply.Change, x state.ReportNote) error {
 	ch, err := reportChain(c, x.Incident)
 	if err = cmp.Or(err, state.CheckName("name of the person who was told", x.Text)); err != nil {
@@ -105,6 +109,7 @@ func notePhonedReport(c *apply.Change, x state.ReportNote) error {
 	return nil
 }
 
+// waiveReport notes why an incident needs no first report.
 func waiveReport(c *apply.Change, x state.ReportNote) error {
 	ch, err := reportChain(c, x.Incident)
 	if err = cmp.Or(err, state.CheckName("reason", x.Text)); err != nil {

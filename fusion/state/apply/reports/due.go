@@ -12,22 +12,69 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-const maxSigners = 64
+// This file computes when an incident's reports are due. The site's rules give each level of incident a time limit
+// for the report by telephone and one for the first written report. An incident may also have regular reports, at
+// set times or intervals.
 
-func checkReportRules(x state.ReportRules) error {
-	outOfRange := func(l state.ReportLimit) bool {
-		return min(l.Phone, l.Written) < 0 || max(l.Phone, l.Written) > state.MaxReportMinutes
+// updateDeadlines sets a chain's deadlines: PhoneDue for the report by telephone, Due for the next written report,
+// and ReceiptDue for the first one's arrival at the site above.
+func updateDeadlines(ch *state.ReportChain, rules state.ReportRules) {
+	ch.PhoneDue, ch.Due, ch.ReceiptDue = 0, 0, 0
+	if ch.CountsDown() {
+		limit, start := rules.Limits[ch.Level], ch.Learned+ch.Shift
+		if limit.Phone > 0 && ch.Phoned == nil {
+			ch.PhoneDue = start + state.Minutes(limit.Phone)
+		}
+		if limit.Written > 0 && ch.OwesFirst() {
+			ch.Due = start + state.Minutes(limit.Written)
+		} else if limit.Written > 0 && ch.KeepsDue {
+			ch.ReceiptDue = start + state.Minutes(limit.Written)
+		}
 	}
-	if len(x.Limits) != state.LowestLevel+1 || slices.ContainsFunc(x.Limits, outOfRange) {
-		return refuse.Bad("bad_limits", "there are %d limits, each of 0 to %d minutes", state.LowestLevel+1,
-			state.MaxReportMinutes)
+	if !ch.Closed {
+		ch.Due = state.Earliest(ch.Due, ch.Regular, ch.Raised)
 	}
-	if len(x.Signers) > maxSigners {
-		return refuse.Bad("bad_signers", "at most %d users sign reports", maxSigners)
+}
+
+// advanceAfterReport sets the next regular deadline after a report was signed. A report that comes long before its
+// set time is an extra one, and leaves the deadline as it is.
+func advanceAfterReport(ch *state.ReportChain, now state.Millis) {
+	switch {
+	case ch.Final:
+		ch.Times, ch.Regular = nil, 0
+	case ch.Times == nil:
+	case ch.Times.Every > 0:
+		ch.Regular = ch.Times.After(now)
+	case now >= ch.Regular-state.EarlyReportWindow:
+		ch.Regular = ch.Times.After(max(now, ch.Regular))
 	}
-	return cmp.Or(state.CheckLabel("masthead", x.Masthead), state.CheckLabel("recipient", x.To),
-		state.CheckLabel("list of copies", x.Copies),
-		state.CheckLabel("telephone", x.Phone))
+	ch.Raised = 0 // this report also covers a raised level
+}
+
+// SetReportTimes sets the schedule of an incident's regular reports. Without an incident's ID, it opens one.
+func SetReportTimes(c *apply.Change, x state.ReportTiming) error {
+	if err := x.Times.Check(); err != nil {
+		return err
+	}
+	if x.Incident.IsZero() {
+		if err := c.OpenIncident(state.IncidentOpening{Title: x.Title}); err != nil {
+			return err
+		}
+		x.Incident = c.Cmd.ID
+	}
+	ch, err := reportChain(c, x.Incident)
+	if err != nil {
+		return err
+	}
+	ch.Times, ch.Regular = nil, x.Times.After(c.At())
+	if ch.Regular != 0 {
+		if ch.Closed {
+			return refuse.Conflict("incident_closed", "the incident is closed")
+		}
+		ch.Times = &x.Times
+	}
+	saveChain(c, ch)
+	return nil
 }
 
 func setReportRules(c *apply.Change, x state.ReportRules) error {
@@ -55,64 +102,25 @@ func setReportRules(c *apply.Change, x state.ReportRules) error {
 	return nil
 }
 
-func updateDeadlines(ch *state.ReportChain, rules state.ReportRules) {
-	ch.PhoneDue, ch.Due, ch.ReceiptDue = 0, 0, 0
-	if ch.CountsDown() {
-		limit, start := rules.Limits[ch.Level], ch.Learned+ch.Shift
-		if limit.Phone > 0 && ch.Phoned == nil {
-			ch.PhoneDue = start + state.Minutes(limit.Phone)
-		}
-		if limit.Written > 0 && ch.OwesFirst() {
-			ch.Due = start + state.Minutes(limit.Written)
-		} else if limit.Written > 0 && ch.KeepsDue {
-			ch.ReceiptDue = start + state.Minutes(limit.Written)
-		}
+const maxSigners = 64
+
+func checkReportRules(x state.ReportRules) error {
+	outOfRange := func(l state.ReportLimit) bool {
+		return min(l.Phone, l.Written) < 0 || max(l.Phone, l.Written) > state.MaxReportMinutes
 	}
-	if !ch.Closed {
-		ch.Due = state.Earliest(ch.Due, ch.Regular, ch.Raised)
+	if len(x.Limits) != state.LowestLevel+1 || slices.ContainsFunc(x.Limits, outOfRange) {
+		return refuse.Bad("bad_limits", "there are %d limits, each of 0 to %d minutes", state.LowestLevel+1,
+			state.MaxReportMinutes)
 	}
+	if len(x.Signers) > maxSigners {
+		return refuse.Bad("bad_signers", "at most %d users sign reports", maxSigners)
+	}
+	return cmp.Or(state.CheckLabel("masthead", x.Masthead), state.CheckLabel("recipient", x.To),
+		state.CheckLabel("list of copies", x.Copies),
+		state.CheckLabel("telephone", x.Phone))
 }
 
-// advanceAfterReport moves the regular deadline on. A report long before a time of the day is an extra one,
-// and doesn't move it.
-func advanceAfterReport(ch *state.ReportChain, now state.Millis) {
-	switch {
-	case ch.Final:
-		ch.Times, ch.Regular = nil, 0
-	case ch.Times == nil:
-	case ch.Times.Every > 0:
-		ch.Regular = ch.Times.After(now)
-	case now >= ch.Regular-state.EarlyReportWindow:
-		ch.Regular = ch.Times.After(max(now, ch.Regular))
-	}
-	ch.Raised = 0 // this report also covers a raised level
-}
-
-func SetReportTimes(c *apply.Change, x state.ReportTiming) error {
-	if err := x.Times.Check(); err != nil {
-		return err
-	}
-	if x.Incident.IsZero() {
-		if err := c.OpenIncident(state.IncidentOpening{Title: x.Title}); err != nil {
-			return err
-		}
-		x.Incident = c.Cmd.ID
-	}
-	ch, err := reportChain(c, x.Incident)
-	if err != nil {
-		return err
-	}
-	ch.Times, ch.Regular = nil, x.Times.After(c.At())
-	if ch.Regular != 0 {
-		if ch.Closed {
-			return refuse.Conflict("incident_closed", "the incident is closed")
-		}
-		ch.Times = &x.Times
-	}
-	saveChain(c, ch)
-	return nil
-}
-
+// jumpClock moves the running deadlines by as much as the site's clock has jumped.
 func jumpClock(c *apply.Change, x state.ClockJump) error {
 	c.Target = (time.Duration(x.By) * time.Millisecond).String()
 	for _, ch := range state.ActiveChains(c) {

@@ -2,10 +2,8 @@ package reports
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/relay/compact/report"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/apply"
 	"github.com/guantong-net/guantong/fusion/state/kv"
@@ -13,32 +11,11 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-func reportFiles(r state.Report) ([]string, state.FileWorth) {
-	return apply.HashesOf(r.Form.Photos), state.FileWorth{Keep: true, At: r.At}
-}
-
-func reportArrived(c *apply.Change, id fusion.ID) bool {
-	r, there := kv.Get[state.Report](c, state.ReportKey(id))
-	if there {
-		saveReport(c, r)
-	}
-	return there
-}
-
-func reportAgain(c *apply.Change, r state.Report, _ fusion.Site) { sendReport(c, r) }
-
-// See Incident reports in DESIGN.md.
+// This file stores and deletes reports with their photos, ours and incoming ones alike. See "Incident reports" in
+// fusion/state/DESIGN.md.
 
 // maxReports limits the reports of one incident, so that one command can merge or delete them.
 const maxReports = 300
-
-func reportUnitKey(r state.Report) kv.Key {
-	return state.UnitReportsKey(r.Unit).Time(int64(r.At)).ID(r.ID)
-}
-func reportIncidentKey(r state.Report) kv.Key { return state.ReportsKey(r.Incident).ID(r.ID) }
-func hasPhoto(f state.ReportForm, hash string) bool {
-	return slices.ContainsFunc(f.Photos, func(a state.Attachment) bool { return a.Hash == hash })
-}
 
 func findReport(c *apply.Change, id fusion.ID) (state.Report, error) {
 	c.Target = id.String()
@@ -114,27 +91,23 @@ func forgetReports(c *apply.Change, incident fusion.ID) bool {
 	return true
 }
 
-// maxCodedTitle limits the part of a coded report's remark that goes into its title, in octets.
-const maxCodedTitle = 60
+func reportFiles(r state.Report) ([]string, state.FileWorth) {
+	return apply.HashesOf(r.Form.Photos), state.FileWorth{Keep: true, At: r.At}
+}
 
-// formOf returns what a coded report says.
-func formOf(x report.Form) state.ReportForm {
-	f := state.ReportForm{Kind: x.Event, Division: x.Division(), Text: x.Remark, Counts: map[string]int{},
-		Supplies: map[string]string{}}
-	f.Title = strings.TrimSpace(report.KindName(x.Event) + " " + fusion.Label(x.Remark, maxCodedTitle))
-	if x.Located {
-		lat, lon := float64(x.Lat)/state.CodedPerDegree, float64(x.Lon)/state.CodedPerDegree
-		f.Lat, f.Lon = &lat, &lon
+// reportArrived emits a report again when one of its photos has arrived, and reports whether the report exists.
+func reportArrived(c *apply.Change, id fusion.ID) bool {
+	r, there := kv.Get[state.Report](c, state.ReportKey(id))
+	if there {
+		saveReport(c, r)
 	}
-	for i, key := range report.CountKeys() {
-		if x.Counts[i] != report.None {
-			f.Counts[key] = x.Counts[i]
-		}
-	}
-	for i, key := range report.SupplyKeys() {
-		if x.Supplies[i] != report.Unknown {
-			f.Supplies[key] = report.StateKeys()[x.Supplies[i]]
-		}
-	}
-	return f
+	return there
+}
+
+func reportUnitKey(r state.Report) kv.Key {
+	return state.UnitReportsKey(r.Unit).Time(int64(r.At)).ID(r.ID)
+}
+func reportIncidentKey(r state.Report) kv.Key { return state.ReportsKey(r.Incident).ID(r.ID) }
+func hasPhoto(f state.ReportForm, hash string) bool {
+	return slices.ContainsFunc(f.Photos, func(a state.Attachment) bool { return a.Hash == hash })
 }

@@ -13,46 +13,16 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// This file is the lower site's side of gathering a timeline (see gather.go). It answers clock probes, and keeps
+// each question as an "owed timeline". A later command brings the answer, whose parts are files that each cover a
+// span of time.
+
 // Limits of answers.
 const (
 	maxTimelineGaps  = 16
 	maxOwedTimelines = 32 // of one asker
 	keepAnswersFor   = state.Millis(7 * 24 * 3600e3)
 )
-
-func owedTimelineKey(x state.OwedTimeline) kv.Key {
-	return state.OwedTimelinesKey().Site(x.Asker).ID(x.Question.Timeline)
-}
-
-func timelineAnswerFiles(x state.TimelineAnswer) (list []state.Attachment) {
-	for _, p := range x.Parts {
-		list = append(list, p.Attachment())
-	}
-	return list
-}
-
-func checkTimelineAnswer(c *apply.Change, x state.TimelineAnswer) error {
-	ok := len(x.Parts) <= state.MaxTimelineParts && len(x.Gaps) <= maxTimelineGaps &&
-		state.Printable(x.Failure, state.MaxName)
-	for i, p := range x.Parts {
-		ok = ok && c.CheckAttachment(p.Attachment()) == nil && state.IsDate(p.From) && state.IsDate(p.To) && p.From < p.To &&
-			(i == 0 || p.From == x.Parts[i-1].To)
-	}
-	for _, g := range x.Gaps {
-		ok = ok && state.Printable(g.Reason, state.MaxName) && state.IsDate(g.From) && state.IsDate(g.To)
-	}
-	if !ok {
-		return refuse.Bad("bad_payload", "a timeline has at most %d parts, which follow each other", state.MaxTimelineParts)
-	}
-	return nil
-}
-
-func checkAskedFromAbove(c *apply.Change, o *op.Op) error {
-	if !state.TreeOf(c).Within(c.Self().Number, o.Origin) || c.FromCopy(o) {
-		return fusion.E(fusion.NotAllowed, "timeline_not_above", "only the sites above may ask for a timeline")
-	}
-	return nil
-}
 
 func takeClockQuestion(c *apply.Change, p clockProbe, o *op.Op, _ uint64) error {
 	if err := checkAskedFromAbove(c, o); err != nil {
@@ -63,6 +33,7 @@ func takeClockQuestion(c *apply.Change, p clockProbe, o *op.Op, _ uint64) error 
 	return nil
 }
 
+// takeTimelineQuestion stores a question, or refuses it at once. It replaces an earlier one for the same timeline.
 func takeTimelineQuestion(c *apply.Change, q state.TimelineQuestion, o *op.Op, _ uint64) error {
 	if err := cmp.Or(checkAskedFromAbove(c, o), state.CheckLabel("user", q.By)); err != nil {
 		return err
@@ -88,6 +59,7 @@ func takeTimelineQuestion(c *apply.Change, q state.TimelineQuestion, o *op.Op, _
 	return nil
 }
 
+// answerTimeline stores and sends the answer to an owed timeline, unless that was answered or asked anew meanwhile.
 func answerTimeline(c *apply.Change, a state.TimelineAnswer) error {
 	x, there := kv.Get[state.OwedTimeline](c, state.OwedTimelinesKey().Site(a.Asker).ID(a.Timeline))
 	if err := checkTimelineAnswer(c, a); err != nil || !there || x.Question.Request != a.Request || x.Answer != nil {
@@ -102,6 +74,29 @@ func answerTimeline(c *apply.Change, a state.TimelineAnswer) error {
 	x.Answer = &a
 	c.Save(owedTimelineKey(x), x)
 	sendTimelineOp(c, op.TimelineSent, fusion.Routine, a, a.Asker)
+	return nil
+}
+
+func checkTimelineAnswer(c *apply.Change, x state.TimelineAnswer) error {
+	ok := len(x.Parts) <= state.MaxTimelineParts && len(x.Gaps) <= maxTimelineGaps &&
+		state.Printable(x.Failure, state.MaxName)
+	for i, p := range x.Parts {
+		ok = ok && c.CheckAttachment(p.Attachment()) == nil && state.IsDate(p.From) && state.IsDate(p.To) && p.From < p.To &&
+			(i == 0 || p.From == x.Parts[i-1].To)
+	}
+	for _, g := range x.Gaps {
+		ok = ok && state.Printable(g.Reason, state.MaxName) && state.IsDate(g.From) && state.IsDate(g.To)
+	}
+	if !ok {
+		return refuse.Bad("bad_payload", "a timeline has at most %d parts, which follow each other", state.MaxTimelineParts)
+	}
+	return nil
+}
+
+func checkAskedFromAbove(c *apply.Change, o *op.Op) error {
+	if !state.TreeOf(c).Within(c.Self().Number, o.Origin) || c.FromCopy(o) {
+		return fusion.E(fusion.NotAllowed, "timeline_not_above", "only the sites above may ask for a timeline")
+	}
 	return nil
 }
 
@@ -131,4 +126,15 @@ func retainOwedTimelines(c *apply.Change, now state.Millis, limit *int) {
 			*limit--
 		}
 	}
+}
+
+func timelineAnswerFiles(x state.TimelineAnswer) (list []state.Attachment) {
+	for _, p := range x.Parts {
+		list = append(list, p.Attachment())
+	}
+	return list
+}
+
+func owedTimelineKey(x state.OwedTimeline) kv.Key {
+	return state.OwedTimelinesKey().Site(x.Asker).ID(x.Question.Timeline)
 }

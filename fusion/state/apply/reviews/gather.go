@@ -13,6 +13,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// For a review, a site gathers the timelines of sites below. Their clocks may differ from ours, so it first
+// measures the difference with a few probes. It then asks for the span in the other site's time, and keeps the
+// answer as a copy. A Gathering is the state of this exchange with one site.
+
 // clockProbe goes to a site below and comes back with the time there.
 type clockProbe struct {
 	Timeline fusion.ID    `cbor:"1,keyasint"`
@@ -24,6 +28,7 @@ type clockProbe struct {
 // clockProbes is how often a clock is read. The first probe may have waited for a link.
 const clockProbes = 4
 
+// gatherTimeline begins a gathering for each of the sites.
 func gatherTimeline(c *apply.Change, x state.GatherRequest) error {
 	t, err := timeline(c, x.Timeline)
 	if err != nil {
@@ -60,7 +65,8 @@ func sendTimelineOp(c *apply.Change, t op.Type, level fusion.Precedence, payload
 	c.Send(ledger.Letter{Op: op.Op{ID: id, Type: t, Precedence: uint8(level)}}, payload, []fusion.Site{to})
 }
 
-// probeClock sends at immediate precedence, because less urgent ops are batched at each hop.
+// probeClock saves a gathering and sends a probe. Its precedence is immediate, because less urgent ops are batched
+// at each hop.
 func probeClock(c *apply.Change, g state.Gathering) {
 	c.Save(state.GatheringsKey(g.Question.Timeline).Site(g.Site), g)
 	probe := clockProbe{Timeline: g.Question.Timeline, Request: g.Question.Request, Sent: c.At()}
@@ -73,7 +79,8 @@ func openGathering(c *apply.Change, timeline, request fusion.ID, o *op.Op) (g st
 	return g, there && g.Question.Request == request && !g.Answered && !c.FromCopy(o)
 }
 
-// takeClockAnswer narrows the bounds: the other clock was read after the probe left, and before it returned.
+// takeClockAnswer narrows the bounds of how far the other clock is ahead: it was read after the probe left, and
+// before the probe returned. After the last probe it asks for the timeline.
 func takeClockAnswer(c *apply.Change, p clockProbe, o *op.Op, _ uint64) error {
 	g, open := openGathering(c, p.Timeline, p.Request, o)
 	if !open || g.Probes >= clockProbes || !state.IsDate(p.Theirs) || !state.IsDate(p.Sent) {
@@ -95,6 +102,7 @@ func takeClockAnswer(c *apply.Change, p clockProbe, o *op.Op, _ uint64) error {
 	return nil
 }
 
+// takeTimeline stores a site's answer as our copy of its timeline.
 func takeTimeline(c *apply.Change, x state.TimelineAnswer, o *op.Op, _ uint64) error {
 	if tellsOfErasure(x) && o.Origin != c.Self().Number && !c.FromCopy(o) {
 		noteErasure(c, o.Origin)

@@ -9,7 +9,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// noteOutage adds to the history if our own condition has changed in what an Outage holds.
+// This file keeps two histories that reviews read. An outage says what the site lacked, such as links or power,
+// from its time until the next outage. A downtime is a span in which the server didn't run.
+
+// noteOutage adds an outage if the site's links or power have changed.
 func noteOutage(c *apply.Change, own state.Condition) error {
 	if err := sites.CheckCondition(own); err != nil {
 		return err
@@ -20,7 +23,7 @@ func noteOutage(c *apply.Change, own state.Condition) error {
 	return nil
 }
 
-// outagesBefore spares the one that was in force at the cut-off.
+// outagesBefore lists the outages before until, except the last one, which still applied at that time.
 func outagesBefore(r kv.Source, until state.Millis, limit int) []kv.Key {
 	keys := kv.Until(r, table.Outage, int64(until), limit+1, nil)
 	return keys[:max(len(keys)-1, 0)]
@@ -32,7 +35,7 @@ func retainOutages(c *apply.Change, until state.Millis, limit *int) {
 	*limit -= len(keys)
 }
 
-// addDowntime keeps the spans apart, so that a repeated command adds nothing.
+// addDowntime stores a downtime without the part that overlaps the one before, so a repeated command adds nothing.
 func addDowntime(c *apply.Change, x state.Downtime) error {
 	if x.From <= 0 || x.From >= x.Until || !state.IsDate(x.Until) {
 		return refuse.Bad("bad_payload", "a downtime ends after it begins")

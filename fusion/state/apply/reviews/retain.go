@@ -12,38 +12,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// oldestCopyKey has a time before which no copy of a timeline begins. It spares retention from reading them all.
-func oldestCopyKey(timeline fusion.ID) kv.Key { return table.Timeline.Named("c").ID(timeline) }
-
-// noteOldestCopy leaves a timeline that has copies but no note to retention, which then reads them.
-func noteOldestCopy(c *apply.Change, timeline fusion.ID, from state.Millis) {
-	oldest, noted := kv.Get[state.Millis](c, oldestCopyKey(timeline))
-	if (noted && from < oldest) || !kv.Any(c, state.GatheringsKey(timeline)) {
-		c.Save(oldestCopyKey(timeline), from)
-	}
-}
-
-// timelinesWithOldCopies lists those that may have an expired copy.
-func timelinesWithOldCopies(r kv.Source, x state.ExpireChange) (ids []fusion.ID) {
-	cutOff := state.CopyCutOff(r, x, true)
-	for _, k := range kv.Keys(r, state.TimelinesKey(), kv.NoLimit) {
-		if oldest, _ := kv.Get[state.Millis](r, oldestCopyKey(k.LastID())); oldest < cutOff {
-			ids = append(ids, k.LastID())
-		}
-	}
-	return ids
-}
-
-func timelinesAreDue(r kv.Source, x state.ExpireChange) (due bool) {
-	due = kv.Any(r, state.ErasuresKey()) || len(outdatedOwedTimelines(r, x.Now, 1)) > 0
-	for _, id := range timelinesWithOldCopies(r, x) {
-		kv.Each(r, state.GatheringsKey(id), nil, kv.Ascending, func(_ kv.Key, g state.Gathering) bool {
-			due = due || g.Copy.Expired(r, x)
-			return !due
-		})
-	}
-	return due
-}
+// This file deletes the copies of other sites' timelines that we have gathered, and our own answers. They go when
+// they expire, and when a person is erased at the site that they describe, since they may contain the name.
 
 func retainTimelines(c *apply.Change, x state.ExpireChange, limit *int) error {
 	retainOwedTimelines(c, x.Now, limit)
@@ -56,7 +26,7 @@ func retainTimelines(c *apply.Change, x state.ExpireChange, limit *int) error {
 	return nil
 }
 
-// retainCopies reports whether the command had room for all expired copies of a timeline.
+// retainCopies deletes a timeline's expired copies, and reports whether the command had room for all.
 func retainCopies(c *apply.Change, timeline fusion.ID, x state.ExpireChange, limit *int) (done bool) {
 	oldest, list := state.Millis(math.MaxInt64), kv.List[state.Gathering](c, state.GatheringsKey(timeline))
 	for _, g := range list {
@@ -79,10 +49,45 @@ func retainCopies(c *apply.Change, timeline fusion.ID, x state.ExpireChange, lim
 	return true
 }
 
+func timelinesAreDue(r kv.Source, x state.ExpireChange) (due bool) {
+	due = kv.Any(r, state.ErasuresKey()) || len(outdatedOwedTimelines(r, x.Now, 1)) > 0
+	for _, id := range timelinesWithOldCopies(r, x) {
+		kv.Each(r, state.GatheringsKey(id), nil, kv.Ascending, func(_ kv.Key, g state.Gathering) bool {
+			due = due || g.Copy.Expired(r, x)
+			return !due
+		})
+	}
+	return due
+}
+
+// timelinesWithOldCopies lists those that may have an expired copy.
+func timelinesWithOldCopies(r kv.Source, x state.ExpireChange) (ids []fusion.ID) {
+	cutOff := state.CopyCutOff(r, x, true)
+	for _, k := range kv.Keys(r, state.TimelinesKey(), kv.NoLimit) {
+		if oldest, _ := kv.Get[state.Millis](r, oldestCopyKey(k.LastID())); oldest < cutOff {
+			ids = append(ids, k.LastID())
+		}
+	}
+	return ids
+}
+
+// noteOldestCopy lowers the time at oldestCopyKey. If a timeline has copies but no such time, it is left to
+// retainCopies to compute it.
+func noteOldestCopy(c *apply.Change, timeline fusion.ID, from state.Millis) {
+	oldest, noted := kv.Get[state.Millis](c, oldestCopyKey(timeline))
+	if (noted && from < oldest) || !kv.Any(c, state.GatheringsKey(timeline)) {
+		c.Save(oldestCopyKey(timeline), from)
+	}
+}
+
+// oldestCopyKey has a time before which no copy of a timeline begins. It spares retention from reading them all.
+func oldestCopyKey(timeline fusion.ID) kv.Key { return table.Timeline.Named("c").ID(timeline) }
+
 // askersKey lists the sites that have ever asked for our timeline. They keep their copies if we move in the tree.
 func askersKey() kv.Key { return table.Timeline.Named("a") }
 
-// eraseFromTimelines drops all copies that we hold, since each may name the person, and ours at the sites above.
+// eraseFromTimelines has our own timeline's copies deleted after a person's erasure: our answers here, and the
+// copies at the sites above and at all that have ever asked.
 func eraseFromTimelines(c *apply.Change) {
 	self := c.Self().Number
 	noteErasure(c, self)

@@ -8,33 +8,6 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// OutageSubject declares the history of a site's links and power, which a review reads.
-func OutageSubject() apply.Subject {
-	return apply.Subject{
-		Commands: apply.Commands{
-			command.OutageNote: apply.OnCommand[state.Condition]{
-				Run: noteOutage, Class: apply.Housekeeping, Reserve: apply.UseWholeReserve,
-			},
-		},
-		Retention: apply.RetainBy(apply.MessageAge, retainOutages, outagesBefore),
-		Hooks: func(on *apply.Hooks) {
-			on.ConditionReported.Do(noteOutage)
-		},
-	}
-}
-
-// DowntimeSubject declares the times in which a site's server was down, which a review reads.
-func DowntimeSubject() apply.Subject {
-	return apply.Subject{
-		Commands: apply.Commands{
-			command.DowntimeAdd: apply.OnCommand[state.Downtime]{
-				Run: addDowntime, Class: apply.Housekeeping, Reserve: apply.UseWholeReserve,
-			},
-		},
-		Retention: apply.RetainBy(apply.MessageAge, retainDowntimes, downtimesBefore),
-	}
-}
-
 // Subject declares the timelines of reviews (复盘), their marks, and what sites below add to them.
 func Subject() apply.Subject {
 	return apply.Subject{
@@ -74,5 +47,32 @@ func Subject() apply.Subject {
 		Hooks: func(on *apply.Hooks) {
 			on.PersonErased.Do(func(c *apply.Change, _ fusion.Number) { eraseFromTimelines(c) })
 		},
+	}
+}
+
+// OutageSubject declares the history of a site's links and power, which a review reads.
+func OutageSubject() apply.Subject {
+	return apply.Subject{
+		Commands: apply.Commands{
+			command.OutageNote: apply.OnCommand[state.Condition]{
+				Run: noteOutage, Class: apply.Housekeeping, Reserve: apply.UseWholeReserve,
+			},
+		},
+		Retention: apply.RetainBy(apply.MessageAge, retainOutages, outagesBefore),
+		Hooks: func(on *apply.Hooks) {
+			on.ConditionReported.Do(noteOutage)
+		},
+	}
+}
+
+// DowntimeSubject declares the times in which a site's server was down, which a review reads.
+func DowntimeSubject() apply.Subject {
+	return apply.Subject{
+		Commands: apply.Commands{
+			command.DowntimeAdd: apply.OnCommand[state.Downtime]{
+				Run: addDowntime, Class: apply.Housekeeping, Reserve: apply.UseWholeReserve,
+			},
+		},
+		Retention: apply.RetainBy(apply.MessageAge, retainDowntimes, downtimesBefore),
 	}
 }

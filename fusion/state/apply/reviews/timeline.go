@@ -12,20 +12,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/refuse"
 )
 
-func timeline(c *apply.Change, id fusion.ID) (state.Timeline, error) {
-	t, there := kv.Get[state.Timeline](c, state.TimelinesKey().ID(id))
-	if c.Target = t.Title; !there {
-		return t, refuse.Missing("timeline_unknown", "there is no such timeline")
-	}
-	return t, nil
-}
-
-func checkTimelineSpan(from, to state.Millis) error {
-	if from <= 0 || !state.IsDate(from) || (to != 0 && (to <= from || to-from > state.MaxTimelineSpan)) {
-		return refuse.Bad("bad_timeline_span", "a timeline ends after it begins, and lasts at most 92 days")
-	}
-	return nil
-}
+// A timeline is the span of time that a review (复盘) looks at: an incident, a response, an exercise or any period.
+// This file stores timelines and their marks, which are people's notes on a moment.
 
 // setTimeline makes a timeline, or changes the title and span of the one that x names.
 func setTimeline(c *apply.Change, x state.Timeline) error {
@@ -101,6 +89,7 @@ func dropTimelineMark(c *apply.Change, k state.TimelineMark) error {
 	return nil
 }
 
+// correctClock enters by hand how far a gathered site's clock was ahead, or returns to the measured value.
 func correctClock(c *apply.Change, x state.ClockCorrection) error {
 	t, err := timeline(c, x.Timeline)
 	if err != nil {
@@ -119,5 +108,20 @@ func correctClock(c *apply.Change, x state.ClockCorrection) error {
 		g.Entered, c.Detail = nil, fmt.Sprintf("site %d: as measured", x.Site)
 	}
 	c.Save(state.GatheringsKey(t.ID).Site(g.Site), g)
+	return nil
+}
+
+func timeline(c *apply.Change, id fusion.ID) (state.Timeline, error) {
+	t, there := kv.Get[state.Timeline](c, state.TimelinesKey().ID(id))
+	if c.Target = t.Title; !there {
+		return t, refuse.Missing("timeline_unknown", "there is no such timeline")
+	}
+	return t, nil
+}
+
+func checkTimelineSpan(from, to state.Millis) error {
+	if from <= 0 || !state.IsDate(from) || (to != 0 && (to <= from || to-from > state.MaxTimelineSpan)) {
+		return refuse.Bad("bad_timeline_span", "a timeline ends after it begins, and lasts at most 92 days")
+	}
 	return nil
 }

@@ -13,29 +13,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/refuse"
 )
 
-func CheckCondition(x state.Condition) error {
-	fit := func(limit int, words ...string) bool {
-		unfit := func(word string) bool { return !state.Printable(word, state.MaxConditionWord) }
-		return len(words) <= limit && !slices.ContainsFunc(words, unfit)
-	}
-	ok := fit(state.MaxProblems, x.Problems...) && len(x.Links) <= apply.MaxPeers && len(x.Lines) <= state.MaxProblemLines
-	for _, l := range x.Lines {
-		ok = ok && state.Printable(l.Zh, state.MaxProblemLine) && state.Printable(l.En, state.MaxProblemLine) &&
-			state.IsDate(l.Since)
-	}
-	var seen tree.Set
-	for _, l := range x.Links {
-		seen.Add(l.Site)
-		ok = ok && fit(1, l.State) && fit(state.MaxLinkBearers, l.Bearers...) && fit(state.MaxLinkBearers, l.Broken...) &&
-			min(l.Waiting, l.Urgent) >= 0 && state.IsDate(l.Heard) && state.IsDate(l.Stalled)
-	}
-	if !ok || seen.Len() != len(x.Links) {
-		return refuse.Bad("bad_payload", "a condition has at most %d problems, and valid links to %d different sites",
-			state.MaxProblems, apply.MaxPeers)
-	}
-	return state.CheckLabel("release", x.Release)
-}
+// A condition says how a site and its links are. Each site sends its own up the tree, and passes on those of the
+// sites below. OwedConditions lists the sites whose latest condition is still to be sent.
 
+// reportCondition stores our own condition if it has changed, and sends those that are owed.
 func reportCondition(c *apply.Change, x state.ConditionReport) error {
 	if x.Own != nil {
 		if err := c.Rules.On.ConditionReported.Run(c, *x.Own); err != nil {
@@ -58,6 +39,7 @@ const (
 	maxExtraLinks   = 16       // that are kept of another site, besides its links of the tree
 )
 
+// takeConditions stores conditions from below. A site is believed only about its own subtree.
 func takeConditions(c *apply.Change, x conditionsOp, o *op.Op, _ uint64) error {
 	if len(x.Sites) > conditionsInOp {
 		return refuse.Bad("bad_payload", "an op has at most %d conditions", conditionsInOp)
@@ -81,7 +63,8 @@ func takeConditions(c *apply.Change, x conditionsOp, o *op.Op, _ uint64) error {
 	return nil
 }
 
-// limitExtraLinks keeps the sum of all conditions linear in the number of sites.
+// limitExtraLinks returns a site's links to its parent and children, and a few of its others. So the size of all
+// conditions stays linear in the number of sites.
 func limitExtraLinks(t *tree.Tree, s state.SiteCondition) []state.LinkCondition {
 	extra := 0
 	return slices.DeleteFunc(s.Condition.Links, func(l state.LinkCondition) bool {
@@ -102,6 +85,7 @@ func keepConditions(c *apply.Change, list ...state.SiteCondition) {
 	c.Save(state.OwedConditionsKey(), owed)
 }
 
+// conditionsAgain makes all conditions owed again, for a site above that has lost them.
 func conditionsAgain(c *apply.Change, dest fusion.Site, _ string) {
 	if owed, _ := kv.Get[state.OwedConditions](c, state.OwedConditionsKey()); owed.To == dest {
 		owed.Sites = state.OwnSubtree(c)
@@ -130,4 +114,28 @@ func sendConditions(c *apply.Change) {
 		o := op.Op{ID: c.OwnOpID(state.ConditionsRef, owed.To), Type: op.ConditionsTold, Precedence: uint8(fusion.Priority)}
 		c.Send(ledger.Letter{Op: o, About: state.ConditionsRef, Stays: true}, x, []fusion.Site{owed.To})
 	}
+}
+
+// CheckCondition refuses a condition that is too large, or has invalid texts or times.
+func CheckCondition(x state.Condition) error {
+	fit := func(limit int, words ...string) bool {
+		unfit := func(word string) bool { return !state.Printable(word, state.MaxConditionWord) }
+		return len(words) <= limit && !slices.ContainsFunc(words, unfit)
+	}
+	ok := fit(state.MaxProblems, x.Problems...) && len(x.Links) <= apply.MaxPeers && len(x.Lines) <= state.MaxProblemLines
+	for _, l := range x.Lines {
+		ok = ok && state.Printable(l.Zh, state.MaxProblemLine) && state.Printable(l.En, state.MaxProblemLine) &&
+			state.IsDate(l.Since)
+	}
+	var seen tree.Set
+	for _, l := range x.Links {
+		seen.Add(l.Site)
+		ok = ok && fit(1, l.State) && fit(state.MaxLinkBearers, l.Bearers...) && fit(state.MaxLinkBearers, l.Broken...) &&
+			min(l.Waiting, l.Urgent) >= 0 && state.IsDate(l.Heard) && state.IsDate(l.Stalled)
+	}
+	if !ok || seen.Len() != len(x.Links) {
+		return refuse.Bad("bad_payload", "a condition has at most %d problems, and valid links to %d different sites",
+			state.MaxProblems, apply.MaxPeers)
+	}
+	return state.CheckLabel("release", x.Release)
 }

@@ -11,32 +11,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/refuse"
 )
 
+// An envelope is an encrypted letter from a USB stick. This file sends it on to the site that it is for, which
+// keeps it in the record for the relay to open.
+
 const maxWrapped = 256 // octets of an Envelope's key
-
-func envelopeClaim(e state.Envelope, o apply.Crossing) op.Claim {
-	if e.Class != op.Help && e.Class != op.Words {
-		return op.Claim{Class: op.Later}
-	}
-	return op.Claim{Class: e.Class, Subject: state.EnvelopeRef(o.ID)}
-}
-
-func checkEnvelope(e state.Envelope) error {
-	if len(e.Key) > maxWrapped || len(e.Sealed) > state.MaxSealed {
-		return refuse.Bad("bad_payload", "an envelope has at most %d octets", state.MaxSealed)
-	}
-	return nil
-}
-
-// envelopeReserve lets a command use the disk's reserve if it has only flash letters.
-func envelopeReserve(cmd command.Command) apply.ReserveUse {
-	x, _ := apply.Payload[state.EnvelopePassing](cmd) // an unreadable one is refused, and takes no room
-	for _, e := range x.Envelopes {
-		if !e.Precedence.Above(fusion.Immediate) {
-			return apply.NoReserve
-		}
-	}
-	return apply.WholeReserve
-}
 
 func passEnvelopes(c *apply.Change, x state.EnvelopePassing) error {
 	if len(x.Envelopes) > state.MaxEnvelopes {
@@ -75,6 +53,32 @@ func takeEnvelope(c *apply.Change, e state.Envelope, o *op.Op, _ uint64) error {
 	}
 	c.Save(state.EnvelopesKey().ID(o.ID), state.KeptEnvelope{Envelope: e, From: o.Origin, Came: c.At()})
 	return nil
+}
+
+func checkEnvelope(e state.Envelope) error {
+	if len(e.Key) > maxWrapped || len(e.Sealed) > state.MaxSealed {
+		return refuse.Bad("bad_payload", "an envelope has at most %d octets", state.MaxSealed)
+	}
+	return nil
+}
+
+// envelopeClaim says how an envelope crosses a thin link: only a call for help or people's words do.
+func envelopeClaim(e state.Envelope, o apply.Crossing) op.Claim {
+	if e.Class != op.Help && e.Class != op.Words {
+		return op.Claim{Class: op.Later}
+	}
+	return op.Claim{Class: e.Class, Subject: state.EnvelopeRef(o.ID)}
+}
+
+// envelopeReserve lets a command use the disk's reserve if it has only flash letters.
+func envelopeReserve(cmd command.Command) apply.ReserveUse {
+	x, _ := apply.Payload[state.EnvelopePassing](cmd) // an unreadable one is refused, and takes no room
+	for _, e := range x.Envelopes {
+		if !e.Precedence.Above(fusion.Immediate) {
+			return apply.NoReserve
+		}
+	}
+	return apply.WholeReserve
 }
 
 // envelopesBefore lists old envelopes. Few are kept at any time, since only those stay that can't be opened.

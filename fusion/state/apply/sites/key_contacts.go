@@ -12,21 +12,12 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/refuse"
 )
 
+// Key contacts are the telephone numbers of a site's key people. The site sends them to its parent, whose
+// dispatchers need them when the site is cut off.
+
 const (
 	keyContactsRef = "contacts"
 )
-
-func checkKeyContacts(x state.KeyContacts) error {
-	unfit := func(p state.KeyContact) bool {
-		return !state.Printable(p.Name, state.MaxName) ||
-			state.Contact{Mobiles: []string{p.Mobile}, Duty: p.Duty}.Check() != nil
-	}
-	if max(len(x.People), len(x.Callers)) > state.MaxKeyContacts || min(x.MorePeople, x.MoreCallers) < 0 ||
-		!state.Printable(x.DutyRoom, state.MaxName) || slices.ContainsFunc(slices.Concat(x.People, x.Callers), unfit) {
-		return refuse.Bad("bad_payload", "a site has at most %d valid key people, and as many callers", state.MaxKeyContacts)
-	}
-	return nil
-}
 
 func sendKeyContacts(c *apply.Change, x state.KeyContacts) error {
 	if err := checkKeyContacts(x); err != nil {
@@ -58,7 +49,8 @@ func keyContactsAgain(c *apply.Change, dest fusion.Site, _ string) {
 	}
 }
 
-// takeKeyContacts stores a list. It may overtake the news that its site is ours, so only readers check that.
+// takeKeyContacts stores a site's list. It doesn't check that the site is our child, since a list may arrive before
+// that news; queries check it.
 func takeKeyContacts(c *apply.Change, x state.KeyContacts, o *op.Op, seq uint64) error {
 	old, _ := kv.Get[state.SiteContacts](c, state.SiteContactsKey().Site(o.Origin))
 	if err := checkKeyContacts(x); err != nil || !c.IsLaterOp(o, seq, old.Op) {
@@ -67,5 +59,17 @@ func takeKeyContacts(c *apply.Change, x state.KeyContacts, o *op.Op, seq uint64)
 	c.Save(state.SiteContactsKey().Site(o.Origin), state.SiteContacts{Site: o.Origin, Contacts: x,
 		Op: state.Described{Incarnation: o.Incarnation, Seq: seq}})
 	c.Emit("site_contacts", state.SiteName(o.Origin), state.PeerKey{Site: o.Origin})
+	return nil
+}
+
+func checkKeyContacts(x state.KeyContacts) error {
+	unfit := func(p state.KeyContact) bool {
+		return !state.Printable(p.Name, state.MaxName) ||
+			state.Contact{Mobiles: []string{p.Mobile}, Duty: p.Duty}.Check() != nil
+	}
+	if max(len(x.People), len(x.Callers)) > state.MaxKeyContacts || min(x.MorePeople, x.MoreCallers) < 0 ||
+		!state.Printable(x.DutyRoom, state.MaxName) || slices.ContainsFunc(slices.Concat(x.People, x.Callers), unfit) {
+		return refuse.Bad("bad_payload", "a site has at most %d valid key people, and as many callers", state.MaxKeyContacts)
+	}
 	return nil
 }

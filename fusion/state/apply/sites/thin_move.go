@@ -10,6 +10,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/refuse"
 )
 
+// moveOnThinLink records that a dispatcher has moved an op in the queue for a thin link: forward, to later, or back
+// to its normal place. It also forgets the moves of ops that no longer wait.
 func moveOnThinLink(c *apply.Change, x state.ThinMove) error {
 	if !slices.Contains([]string{state.MoveForward, state.MoveLater, state.MoveBack}, x.To) {
 		return refuse.Bad("bad_move", "a move is forward, later or normal")

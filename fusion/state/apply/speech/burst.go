@@ -9,6 +9,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// This file keeps the index of recorded bursts. The audio is in files, to which the entries refer by hash.
+
 // indexBurst adds a recording to the index. Its file was synced before the command was proposed. The talker's
 // node proposes its recording under the burst's own ID; other nodes' copies have request IDs of their own.
 // The fullest copy is kept, in whatever order they arrive.
@@ -69,6 +71,7 @@ func checkBurst(c *apply.Change, b state.Burst) error {
 	return nil
 }
 
+// burstKeys returns a burst's index entries: by time, talker and group, and the reference to its file.
 func burstKeys(b state.Burst) []kv.Key {
 	out := []kv.Key{table.BurstTime.At(int64(b.Start), b.ID), table.BurstTalker.Of(b.Talker).Time(int64(b.Start)).ID(b.ID)}
 	if !b.OnItsWay() {
@@ -128,6 +131,7 @@ func burstsBefore(r kv.Source, until state.Millis, limit int) []kv.Key {
 	return kv.Until(r, table.BurstTime, int64(until-1), limit, flaggedBurst(r))
 }
 
+// flaggedBurst returns a test for the bursts that retention must keep.
 func flaggedBurst(r kv.Source) func(kv.Key) bool {
 	return func(k kv.Key) bool {
 		b, _ := kv.Get[state.Burst](r, table.Burst.OfID(k.LastID()))

@@ -11,6 +11,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// A sketch is a burst at a very low bit rate. It crosses a thin link, and is played until the recording arrives.
+
 const sketchLife = 24 * 3600 // seconds: by then the recording should have arrived
 
 func sketchRef(id fusion.ID) string { return "sketch " + id.String() }

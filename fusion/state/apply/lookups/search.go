@@ -1,7 +1,6 @@
 package lookups
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -16,15 +15,11 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// This file matches the words of a lookup. A word that names a place chooses the sites to ask, and the other words
+// are sought in each site's address book. A division is an administrative area, such as a county or a township.
+
 // maxLookupCandidates limits the people whom one lookup decodes, because other commands wait meanwhile.
 const maxLookupCandidates = 1000
-
-func checkFoundPerson(p state.FoundPerson) error {
-	if p.Unit != 0 && p.Unit.Site() != p.Site {
-		return fusion.E(fusion.NotAllowed, "not_its_own", "site %d does not define number %s", p.Site, p.Unit)
-	}
-	return cmp.Or(p.AsUnit().Check(), state.Contact{Mobiles: p.Mobiles, Duty: p.Duty}.Check())
-}
 
 // searchBook returns this site's closest matches, and whether there may be more.
 func searchBook(c *apply.Change, words []string) (people []state.FoundPerson, more bool) {

@@ -13,7 +13,11 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// draftReport keeps one draft for each incident, so that a site speaks with one voice.
+// This file has the reports that this site writes. A report is drafted, signed, and sent to the site above. It then
+// counts as arrived, and at last as received, when a dispatcher there has taken it over.
+
+// draftReport makes or changes a draft. An incident has only one, so that a site doesn't send contradictory
+// reports.
 func draftReport(c *apply.Change, x state.ReportDrafting) error {
 	if err := x.Form.Check(); err != nil {
 		return err
@@ -50,8 +54,9 @@ func draftReport(c *apply.Change, x state.ReportDrafting) error {
 	return nil
 }
 
-// noteLearned lets a draft say that the site knew earlier; it can't put the deadline off. An incident that
-// has only regular reports gets no deadline for a first one.
+// noteLearned sets when the site learned of the incident, from which the first report's deadlines count. A draft
+// can make that time earlier than the incident's beginning, but not later. An incident that has only regular
+// reports gets no such deadlines.
 func noteLearned(ch *state.ReportChain, learned state.Millis) {
 	if ch.Learned == 0 && ch.Times != nil {
 		return
@@ -79,6 +84,7 @@ func draftFor(c *apply.Change, x state.ReportDrafting) (state.Report, error) {
 	return r, nil
 }
 
+// draft returns a report that is still a draft, and that nobody has changed since the given revision.
 func draft(c *apply.Change, id fusion.ID, revision uint64) (state.Report, error) {
 	r, err := findReport(c, id)
 	switch {
@@ -150,6 +156,7 @@ func discardReport(c *apply.Change, k state.IDKey) error {
 	return nil
 }
 
+// signReport makes a draft final, numbers it, and sends it to the site above.
 func signReport(c *apply.Change, x state.ReportSigning) error {
 	r, err := draft(c, x.ID, x.Revision)
 	if err = cmp.Or(err, state.CheckLabel("signer's name", x.Signer)); err != nil {
@@ -201,7 +208,8 @@ func nextIssue(c *apply.Change, exercise bool) int {
 	return n + 1
 }
 
-// IndexUnarrived keeps a report in the index until the site above has it, even if its incident is closed first.
+// IndexUnarrived keeps one of our signed reports in the index of those that the site above doesn't have yet. It
+// stays there even if its incident is closed first.
 func IndexUnarrived(c *apply.Change, r state.Report) {
 	if r.Incoming {
 		return
@@ -213,76 +221,6 @@ func IndexUnarrived(c *apply.Change, r state.Report) {
 	}
 }
 
-// untakenReports lists our reports that no dispatcher above has taken over. Those that have arrived there, or went on
-// paper, count only while their incident is open.
-func untakenReports(c *apply.Change) (list []state.Report) {
-	for _, k := range kv.Keys(c, table.IncidentOpen.Key(), kv.NoLimit) {
-		for _, r := range state.ReportsOf(c, k.LastID()) {
-			if !r.Incoming && r.State == state.ReportArrived {
-				list = append(list, r)
-			}
-		}
-	}
-	return append(list, state.UnarrivedReports(c)...)
-}
-
-// redirectReports sends a new parent the untaken reports, since the old one may be dead or stolen. A site
-// that stands in for our parent gets them too, and keeps them when the parent returns.
-func redirectReports(c *apply.Change) {
-	parent := c.ReportsGoTo()
-	for _, r := range untakenReports(c) {
-		if r.To == parent.Site || !parent.Enrolled() {
-			continue
-		}
-		if !c.Roomy() {
-			c.Set(state.RedirectingKey(), kv.Present)
-			return
-		}
-		redirectReport(c, r, parent)
-	}
-}
-
-func redirectReport(c *apply.Change, r state.Report, parent state.Peer) {
-	r.Former = state.Without(r.Former, parent.Site)
-	if r.To != 0 {
-		r.Former = append(r.Former, r.To)
-	}
-	r.To, r.ToName, r.BriefReceipt = parent.Site, parent.Name, nil
-	r.State, r.Arrived = state.ReportSigned, 0
-	saveReport(c, r)
-	sendBrief(c, r)
-	sendReport(c, r)
-	logReport(c, state.ReportSentEntry, r.Incident, r.Heading()+"（改报"+parent.Name+"）") // "(now sent to ...)"
-}
-
-// formerRecipients lists the former parents that have an earlier report of the incident. They get the later ones too,
-// or they would pass outdated figures on.
-func formerRecipients(c *apply.Change, r state.Report) (sites []fusion.Site) {
-	for _, earlier := range state.ReportsOf(c, r.Incident) {
-		if !earlier.Incoming && earlier.To != 0 {
-			sites = append(append(sites, earlier.To), earlier.Former...)
-		}
-	}
-	return c.EnrolledPeers(state.Without(sites, r.To))
-}
-
-// recallReports is for a site whose number a new server has taken. That lacks the reports which the old one had.
-func recallReports(c *apply.Change, s fusion.Site) {
-	for _, r := range untakenReports(c) {
-		if r.To == s && kv.Has(c, table.IncidentOpen.OfID(r.Incident)) && c.Roomy() {
-			r.To, r.State, r.Arrived = 0, state.ReportSigned, 0
-			saveReport(c, r)
-		}
-	}
-}
-
-func continueRedirecting(c *apply.Change) {
-	if kv.Has(c, state.RedirectingKey()) {
-		c.Delete(state.RedirectingKey())
-		redirectReports(c)
-	}
-}
-
 // noteTold ends the deadline for reporting by telephone, once the site above has one of our written reports.
 func noteTold(c *apply.Change, r state.Report) {
 	if r.Incoming || (r.State != state.ReportArrived && r.State != state.ReportReceived) {
@@ -291,21 +229,5 @@ func noteTold(c *apply.Change, r state.Report) {
 	if ch, _ := kv.Get[state.ReportChain](c, state.ChainKey(r.Incident)); ch.Untold {
 		ch.Untold = false
 		saveChain(c, ch)
-	}
-}
-
-// redirectByStick sends the reports that wait for the parent to a site whose stick is here.
-func redirectByStick(c *apply.Change, x state.Meeting) {
-	for _, r := range state.ReportsForStick(c, x) {
-		if c.Roomy() {
-			redirectReport(c, r, c.PeerOf(x.Site))
-		}
-	}
-}
-
-// noteBypass lets later commands redirect the reports if the parent is cut off.
-func noteBypass(c *apply.Change) {
-	if c.ReportsGoTo().Site != c.PeerOf(c.Place().Parent).Site {
-		c.Set(state.RedirectingKey(), kv.Present)
 	}
 }

@@ -11,13 +11,17 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
+// A local change is an update that a dispatcher makes to an outside issuer's warning. The issuer doesn't know of
+// it, so the issuer's cancellation doesn't refer to it. This file makes that cancellation end the local changes
+// too.
+
 // isLocalChange reports whether a message is an update that a dispatcher wrote at one of our sites.
 func isLocalChange(w warning.Warning) bool {
 	return w.Kind == warning.Update && strings.HasPrefix(w.ID.Sender, state.OwnSender)
 }
 
-// localChanges lists the updates and extensions that dispatchers made to the messages which an issuer now
-// cancels. The issuer doesn't know of them, so its cancellation can't name them. The search is breadth-first.
+// localChanges lists the local changes of the warning that cancel ends. It searches the related messages
+// breadth-first.
 func localChanges(c *apply.Change, cancel warning.Warning) (ids []fusion.ID) {
 	queue, seen := []warning.Warning{cancel}, map[fusion.ID]bool{state.NoticeID(cancel): true}
 	for i := 0; i < min(len(queue), state.MaxFollowed); i++ {

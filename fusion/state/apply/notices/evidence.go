@@ -16,6 +16,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// This file sends a notice's evidence up the tree, and applies what comes from below. Evidence has two forms:
+// tallies, which count each site's recipients, and the recipients' own rows. For each site above, an Uplink has the
+// number of the list's last change that was sent as tallies (Tallied) and as rows (Told).
+
 // tallyAckTimeout is how long tallies may be on their way before newer ones replace them.
 const tallyAckTimeout = state.Millis(10 * time.Minute / time.Millisecond)
 
@@ -27,19 +31,6 @@ type evidenceOp struct {
 	Cause      state.NoticeEnd   `cbor:"4,keyasint,omitempty"` // with Sites: why the notice has ended at the sender
 
 	Names []state.DivisionName `cbor:"60,keyasint,omitempty"` // of the Recipients' divisions
-}
-
-func unreportedKey(id fusion.ID) kv.Key { return table.Notice.Named(table.UnreportedTag).ID(id) }
-
-// reportTo makes a site above get the whole list, and all later changes.
-func (l *recipientList) reportTo(s fusion.Site) {
-	l.progress.Uplinks = append(slices.DeleteFunc(l.progress.Uplinks, func(u state.Uplink) bool { return u.Site == s }),
-		state.Uplink{Site: s})
-	l.progress.Changes++
-	if !slices.Contains(l.notice.Above, s) {
-		l.notice.Above = append(l.notice.Above, s)
-		SaveNotice(l.change, l.notice)
-	}
 }
 
 // reportEvidence sends the next changes of a notice's list to the sites above. If this command may
@@ -68,7 +59,16 @@ func reportEvidence(c *apply.Change, k state.IDKey) error {
 	return nil
 }
 
-func evidenceRef(id fusion.ID) string { return "evidence " + id.String() }
+// reportTo makes a site above get the whole list, and all later changes.
+func (l *recipientList) reportTo(s fusion.Site) {
+	l.progress.Uplinks = append(slices.DeleteFunc(l.progress.Uplinks, func(u state.Uplink) bool { return u.Site == s }),
+		state.Uplink{Site: s})
+	l.progress.Changes++
+	if !slices.Contains(l.notice.Above, s) {
+		l.notice.Above = append(l.notice.Above, s)
+		SaveNotice(l.change, l.notice)
+	}
+}
 
 // delaysTallies reports whether new tallies wait for the last ones to be acknowledged. On a thin link each
 // would displace the one before it, and none arrive. The first overdue person is reported at once.
@@ -117,7 +117,8 @@ func sendRecipients(c *apply.Change, n state.Notice, u state.Uplink, last uint64
 	return last
 }
 
-// levelOfRecipient gives those who need help an op of their own, since no other names cross a thin link.
+// levelOfRecipient returns the precedence of a recipient's row. People who need help get an op of their own, since
+// only their rows cross a thin link.
 func levelOfRecipient(c *apply.Change, r state.Recipient) fusion.Precedence {
 	switch {
 	case r.Answers.Help.Yes():
@@ -235,6 +236,8 @@ func evidenceAgain(c *apply.Change, n state.Notice, dest fusion.Site) {
 	l.close()
 }
 
+// claim says how evidence crosses a thin link: rows with a call for help as such, tallies as a sum, and other rows
+// not at all.
 func (x evidenceOp) claim(o apply.Crossing) op.Claim {
 	switch {
 	case slices.ContainsFunc(x.Recipients, func(r state.Recipient) bool { return r.Answers.Help.Yes() }):
@@ -249,3 +252,32 @@ func (x evidenceOp) claim(o apply.Crossing) op.Claim {
 	// The precedence rises with the first overdue person, who thus doesn't wait for the sum's pause.
 	return op.Claim{Class: op.Sum, Subject: fmt.Sprint(evidenceRef(x.Notice), o.Origin, o.Precedence)}
 }
+
+// forSitesAbove returns the recipient in the fields that the first release with notices knew, since that release
+// can't read others. The obstacle travels as a failed attempt, which that release discards.
+func forSitesAbove(r state.Recipient) state.Recipient {
+	r.Attempts, r.Change = nil, 0
+	if r.Unreachable != "" {
+		r.Attempts = []state.Attempt{{Outcome: state.AttemptFailed, Detail: string(r.Unreachable)}}
+	}
+	r.Calls -= r.Unplaced // calls that couldn't be placed don't count
+	r.Unreachable, r.Unplaced, r.StandIn, r.Renumbered = "", 0, state.StandIn{}, state.Renumbering{}
+	return r
+}
+
+// sentObstacle returns the obstacle that forSitesAbove has put among the attempts.
+func sentObstacle(r state.Recipient) state.Obstacle {
+	if len(r.Attempts) != 1 || state.CheckLabel("obstacle", r.Attempts[0].Detail) != nil {
+		return ""
+	}
+	return state.Obstacle(r.Attempts[0].Detail)
+}
+
+func withoutObstacles(t state.Tally) state.Tally {
+	t.Unreachable, t.Bounced, t.Withheld = 0, 0, 0
+	return t
+}
+
+func unreportedKey(id fusion.ID) kv.Key { return table.Notice.Named(table.UnreportedTag).ID(id) }
+
+func evidenceRef(id fusion.ID) string { return "evidence " + id.String() }

@@ -12,14 +12,12 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// This file gets a burst to the sites that didn't hear it live. The talker's site announces each burst to all that
+// share its groups. A site whose own recording is incomplete fetches the talker's; the burst is then "late" there.
+// Each site reports how it has got the burst, and the talker's site keeps that as its carriage.
+
 // maxRecording limits the octets of a recording that is fetched: two days of uncompressed speech.
 const maxRecording = 8 << 30
-
-func burstRef(id fusion.ID) string { return "burst " + id.String() }
-
-// announcedKey is the key under which the burst is stored as its site described it, until its recording
-// arrives.
-func announcedKey(id fusion.ID) kv.Key { return table.Await.Named("burst:").ID(id) }
 
 // relayBurst announces a burst of one of our units to the sites that share its groups.
 func relayBurst(c *apply.Change, b state.Burst) {
@@ -201,6 +199,7 @@ func takeHeard(c *apply.Change, x state.HeardOp, o *op.Op, _ uint64) error {
 	return nil
 }
 
+// noteHeardAt updates a burst's carriage to one site.
 func noteHeardAt(c *apply.Change, x state.HeardOp, site fusion.Site) {
 	k := table.Carriage.OfID(x.Burst).Site(site)
 	old, there := apply.CarriageOf(c, x.Burst, site)
@@ -240,6 +239,7 @@ func heardAgain(c *apply.Change, b state.Burst, _ fusion.Site) {
 	}
 }
 
+// noteHeardBy is noteHeardAt for a report that speaks for many sites.
 func noteHeardBy(c *apply.Change, x state.HeardOp, sites tree.Set) {
 	w, wide := kv.Get[state.WideCarriage](c, table.WideCarriage.OfID(x.Burst))
 	if !wide || !kv.Has(c, table.Burst.OfID(x.Burst)) {
@@ -266,3 +266,9 @@ func reportRecordingGone(c *apply.Change, id fusion.ID) {
 	}
 	reportHeard(c, announced, state.NotToHear)
 }
+
+func burstRef(id fusion.ID) string { return "burst " + id.String() }
+
+// announcedKey is the key under which the burst is stored as its site described it, until its recording
+// arrives.
+func announcedKey(id fusion.ID) kv.Key { return table.Await.Named("burst:").ID(id) }
