@@ -118,7 +118,7 @@ func (g *leg) handleOnAir(info voice.Info, cause string) {
 		return
 	}
 	if !g.current.Burst.IsZero() {
-		g.session.out.leave(g.current.Burst)
+		g.session.out.withdraw(g.current.Burst)
 	}
 	g.current = info
 	g.updateState(cause)

@@ -11,12 +11,12 @@ import (
 	"github.com/guantong-net/guantong/fusion/voice"
 )
 
-// Bursts share the link by being coded at lower rates. A rung is an index into the list of codings (ladder):
-// passThrough, 0, is the best, and a larger index is a step down. The rider is the protocol for pictures,
-// which uses the bandwidth that speech leaves.
+// This file sends bursts to one neighbour, within the link's bit rate. If they don't all fit, some are coded at a
+// lower rate. The codings form a ladder (ladder.go), and a rung is an index into it. Rung 0, passThrough, is the
+// top and sounds best; a step down adds 1 to the index. Below the bottom comes notLive: the burst isn't sent.
 
 const (
-	maxUndecided = 50               // packets of a burst that may wait for the decision of admit
+	maxUndecided = 50               // packets of a burst that may wait until it is given a rung
 	riseAfter    = 3 * time.Second  // how long there must have been more room before a burst uses it
 	maxRiseAfter = 60 * time.Second // the upper limit, as that wait doubles after each failed step up
 	flapWindow   = 10 * time.Second // a step up has failed if it is undone within this time
@@ -24,7 +24,7 @@ const (
 	settleEvery = 100 * time.Millisecond // how often the bursts' rungs are checked
 )
 
-// outbound is what goes to the neighbour. It is a voice.Outlet. Its lock is held only briefly.
+// outbound sends the bursts of all groups over one link. It is a voice.Outlet. Its lock is held only briefly.
 type outbound struct {
 	session  *session
 	dropped  atomic.Uint64
@@ -32,36 +32,38 @@ type outbound struct {
 
 	mu           sync.Mutex
 	budget       budget
-	lastRung     int    // the lowest rung that both sites can decode
+	lastRung     int    // the worst coding that both sites can decode
 	lastStreamID uint16 // number of the latest stream
 	burstCount   int    // how many bursts there were so far
 	byID         map[uint16]*stream
 	bursts       map[fusion.ID]*stream
-	calls        map[callKey]*passingCall
-	now          time.Time // time of the packet being sent
+	calls        map[callKey]*passingCall // calls that are routed over this link, and share its rate
+	now          time.Time                // time of the packet being sent
 	settledAt    time.Time
 	speechSentAt time.Time     // when speech was last sent
 	riseDelay    time.Duration // the current riseAfter, up to maxRiseAfter
 	roseAt       time.Time     // when a burst last stepped up
-	lastRate     int64         // bit/s of the last burst on rung passThrough
+	expectedRate int64         // bit/s assumed for a new burst: as measured for the last on passThrough
 	recoded      []*leg        // legs whose coding has changed
 
 	usage          usageWindow // everything that was sent lately
-	riderMaySendAt time.Time   // when the rider may send again
+	riderMaySendAt time.Time   // when video, which rides on the rate that speech leaves, may send again
 }
 
-// stream is one burst on its way out.
+// stream is one burst on its way out. Two parties report on it, in either order. The voice switch calls begin and end
+// around its packets. The leg, which stands for the neighbour in the burst's group, calls admit when the burst has the
+// floor, and withdraw when it no longer has. Early packets wait for admit. The stream is removed when both are done.
 type stream struct {
 	demand          // demand.rung is the rung that fits the link; currentRung follows it
 	id              uint16
 	burst           fusion.ID
-	begun           bool      // the conversation sends its packets
-	onAir           bool      // the group's state names the burst
-	decided         bool      // admit or leave was called, so packets no longer wait
-	wasSent         bool      // it has been sent before
+	receiving       bool      // between begin and end: the voice switch delivers its packets
+	admitted        bool      // between admit and withdraw: it competes for the link
+	decided         bool      // admit or withdraw was called, so packets no longer wait
+	wasSent         bool      // it has had a rung other than notLive
 	currentRung     int       // notLive while it isn't sent
 	betterRungSince time.Time // since when a better rung has fitted
-	leg             *leg      // the leg whose state names it
+	leg             *leg      // the leg that called admit
 	numbers         numbering
 	pack            packer
 	waiting         []voice.Packet
@@ -73,7 +75,7 @@ func (st *stream) carried() bool { return st.currentRung < notLive }
 
 func (s *outbound) init(l *session) {
 	s.session, s.budget = l, budget{live: l.live}
-	s.lastRung, s.lastRate, s.riseDelay = lowestOpusRung, usualOpusRate, riseAfter
+	s.lastRung, s.expectedRate, s.riseDelay = lowestOpusRung, usualOpusRate, riseAfter
 	s.byID, s.bursts = make(map[uint16]*stream), make(map[fusion.ID]*stream)
 	s.calls = make(map[callKey]*passingCall)
 	s.settle(l.bridge.cfg.Now())
@@ -90,7 +92,7 @@ func (s *outbound) streamOf(info voice.Info) *stream {
 		s.burstCount++
 		st = &stream{id: s.lastStreamID, burst: info.Burst, currentRung: notLive,
 			pack: packer{stream: s.lastStreamID, size: s.budget.live.Size, maxHeld: s.budget.live.Pack}}
-		st.arrival, st.rate = s.burstCount, s.lastRate
+		st.arrival, st.rate = s.burstCount, s.expectedRate
 		s.byID[st.id], s.bursts[info.Burst] = st, st
 	}
 	st.rank = rank{info.Emergency, info.Precedence}
@@ -99,7 +101,7 @@ func (s *outbound) streamOf(info voice.Info) *stream {
 
 // removeIfUnused removes a stream that nobody needs. s.mu is held.
 func (s *outbound) removeIfUnused(st *stream) {
-	if st != nil && !st.begun && !st.onAir {
+	if st != nil && !st.receiving && !st.admitted {
 		delete(s.byID, st.id)
 		delete(s.bursts, st.burst)
 	}
@@ -110,7 +112,7 @@ func (s *outbound) begin(info voice.Info, rung int) uint16 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	st := s.streamOf(info)
-	st.begun = true
+	st.receiving = true
 	if rung != passThrough {
 		st.best = passThrough + 1 // a burst that begins transcoded never rises to passThrough
 	}
@@ -126,20 +128,20 @@ func (s *outbound) end(id uint16) {
 		if st.carried() {
 			st.pack.flush(s.sendSpeech)
 		}
-		st.begun = false
+		st.receiving = false
 		if st.meter.peak > 0 {
-			s.lastRate = max(st.meter.peak, usualOpusRate)
+			s.expectedRate = max(st.meter.peak, usualOpusRate)
 		}
 		s.removeIfUnused(st)
 	}
 }
 
-// leave notes that a group's state no longer names a burst.
-func (s *outbound) leave(burst fusion.ID) {
+// withdraw notes that a burst no longer has the floor, so it no longer competes for the link.
+func (s *outbound) withdraw(burst fusion.ID) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if st := s.bursts[burst]; st != nil {
-		st.onAir = false
+		st.admitted = false
 		if !st.decided {
 			st.decided, st.waiting = true, nil
 		}
@@ -147,13 +149,14 @@ func (s *outbound) leave(burst fusion.ID) {
 	}
 }
 
-// admit decides whether a burst is sent to the neighbour. Others may have to make room for it.
+// admit gives a rung to a burst that has got the floor, and reports whether it is sent. Less urgent bursts may have
+// to step down for it.
 func (s *outbound) admit(info voice.Info, g *leg) (id uint16, ok bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.now = s.session.bridge.cfg.Now()
 	st := s.streamOf(info)
-	st.onAir, st.leg = true, g
+	st.admitted, st.leg = true, g
 	s.reassign(s.now)
 	if !st.decided && !st.carried() {
 		s.dropped.Add(1)
@@ -179,7 +182,7 @@ func (s *outbound) limit(l bearer.Live, now time.Time) {
 	}
 }
 
-// setLastRung sets the lowest rung that both sites can decode.
+// setLastRung sets the worst coding that both sites can decode.
 func (s *outbound) setLastRung(last int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -203,21 +206,21 @@ func (s *outbound) settle(now time.Time) {
 	}
 }
 
-// reassign gives every burst on the air a rung. A lower one applies at once, a higher one only after a while.
-// s.mu is held.
+// reassign gives every admitted burst a rung. A worse one applies at once, a better one only after a while. s.mu is
+// held.
 func (s *outbound) reassign(now time.Time) {
 	s.settledAt = now
 	// extra stands for a burst that might begin next. The real bursts are assigned without it.
-	extra := &demand{rank: rank{precedence: fusion.Routine}, arrival: s.burstCount + 1, rate: s.lastRate}
+	extra := &demand{rank: rank{precedence: fusion.Routine}, arrival: s.burstCount + 1, rate: s.expectedRate}
 	all := append([]*demand{extra}, s.callDemands(now)...)
 	for _, st := range s.byID {
-		if st.onAir {
+		if st.admitted {
 			all = append(all, &st.demand)
 		}
 	}
 	assignRungs(s.budget.live, s.lastRung, all[1:])
 	for _, st := range s.byID {
-		if st.onAir {
+		if st.admitted {
 			s.step(st, now)
 		}
 	}
@@ -316,7 +319,7 @@ func (s *outbound) takeRecoded() (legs map[*leg]int) {
 	legs = make(map[*leg]int)
 	for _, g := range s.recoded {
 		for _, st := range s.byID {
-			if st.leg == g && st.onAir && st.carried() {
+			if st.leg == g && st.admitted && st.carried() {
 				legs[g] = st.currentRung
 			}
 		}

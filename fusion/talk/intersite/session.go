@@ -394,7 +394,7 @@ func (l *session) drop(g *leg, why floor.EndCause) {
 	l.lastRev = max(l.lastRev, g.ours.state.Rev+1)
 	l.in.forget(g)
 	if !g.current.Burst.IsZero() {
-		l.out.leave(g.current.Burst)
+		l.out.withdraw(g.current.Burst)
 	}
 	if g.seat != nil {
 		g.seat.LeaveFor(why)

@@ -102,7 +102,7 @@ func (b *bench) ignoresUnknown() error {
 	return nil
 }
 
-func (b *bench) endByInput() {
+func (b *bench) endByClosingStdin() {
 	b.isEnding.Store(true)
 	b.process.CloseInput()
 	b.check("ends when its input ends", b.awaitEnd())

@@ -119,7 +119,7 @@ func (b *bench) take(m protocol.Message) {
 	if len(b.heard) < maxHeard {
 		b.heard = append(b.heard, heard{m, time.Now()})
 	}
-	if isKept(m) && b.first.ID == "" {
+	if isTextOrSOS(m) && b.first.ID == "" {
 		b.first = m
 	}
 	if m.ID != "" && m.ID != b.first.ID && !isAnswer(m) {
@@ -127,8 +127,8 @@ func (b *bench) take(m protocol.Message) {
 	}
 }
 
-func isKept(m protocol.Message) bool   { return m.Type == protocol.Text || m.Type == protocol.SOS }
-func isAnswer(m protocol.Message) bool { return m.Type == protocol.OK || m.Type == protocol.Error }
+func isTextOrSOS(m protocol.Message) bool { return m.Type == protocol.Text || m.Type == protocol.SOS }
+func isAnswer(m protocol.Message) bool    { return m.Type == protocol.OK || m.Type == protocol.Error }
 
 func (b *bench) addFlaw(err error) {
 	b.mu.Lock()

@@ -9,14 +9,19 @@ import (
 	"github.com/guantong-net/guantong/transports/adapter/protocol"
 )
 
+// This file tests an adapter, the user's program, in the role of a gateway to handsets. The bench plays the server.
+// An input is a text or an SOS from a handset, which the adapter must repeat until the server answers ok. The
+// adapter is started three times: firstRun tests those repetitions, secondRun kills it with an input unanswered,
+// and afterCrash tests what it has remembered.
+
 const (
-	repeatWithin = 12 * time.Second // the protocol asks for 1 to 10 s
-	minRepeat    = 200 * time.Millisecond
+	repeatWithin = 12 * time.Second       // the longest wait for a repetition; the protocol asks for 1 to 10 s
+	minRepeat    = 200 * time.Millisecond // a repetition that comes sooner counts as having no pause
 )
 
-// handsets remembers the program's earlier runs.
+// handsets carries messages from one run of the adapter to the next.
 type handsets struct {
-	acknowledged, unanswered protocol.Message // inputs
+	acknowledged, unanswered protocol.Message // the first inputs of the first and of the second run
 	sent                     protocol.Message // the second run's text
 }
 
@@ -24,15 +29,16 @@ func testText(n int) protocol.Message {
 	return protocol.Message{Type: protocol.Text, ID: newID(), Text: fmt.Sprintf("【测试%d】\"贯通\"\n请勿回复 \\ <1>", n)}
 }
 
+// firstRun exchanges a text, and checks the repetitions of an input. It stops the adapter by closing its stdin.
 func (h *handsets) firstRun(b *bench) {
 	var ok bool
 	if h.acknowledged, ok = b.exchangesText(testText(1)); ok {
 		b.keepsUntilStored(h.acknowledged)
 	}
-	b.endByInput()
+	b.endByClosingStdin()
 }
 
-// secondRun ends with a crash, while an input is unanswered.
+// secondRun checks that the adapter doesn't reuse an ID, and kills it while an input is unanswered.
 func (h *handsets) secondRun(b *bench) {
 	defer b.crash()
 	var ok bool
@@ -48,6 +54,7 @@ func (h *handsets) secondRun(b *bench) {
 	b.check("uses new IDs after a restart", err)
 }
 
+// afterCrash checks that the adapter still repeats that input, and doesn't send the second run's text twice.
 func (h *handsets) afterCrash(b *bench) {
 	defer b.endBySignal()
 	defer b.acknowledgeFirst()
@@ -68,8 +75,9 @@ func (h *handsets) afterCrash(b *bench) {
 	b.advise("sends that text only once", err)
 }
 
+// repeats returns a filter for the repetitions of an input.
 func repeats(input protocol.Message) filter {
-	return func(m protocol.Message) bool { return isKept(m) && m.ID == input.ID }
+	return func(m protocol.Message) bool { return isTextOrSOS(m) && m.ID == input.ID }
 }
 
 // exchangesText sends a text, and returns the run's first input.
@@ -79,14 +87,15 @@ func (b *bench) exchangesText(text protocol.Message) (first protocol.Message, ok
 		return first, false
 	}
 	b.prompt("send a text or an SOS from a handset")
-	isInput := func(m protocol.Message) bool { return isKept(m) && m.ID != "" }
+	isInput := func(m protocol.Message) bool { return isTextOrSOS(m) && m.ID != "" }
 	input, err := b.await("a text or an SOS with an id", time.Time{}, b.Wait, isInput)
 	return input.Message, b.check("brings a text or an SOS", err)
 }
 
+// echoesText checks that a text comes back unchanged, from a far side that echoes everything.
 func (b *bench) echoesText(text string) error {
 	back, err := b.await("the text", time.Time{}, b.Wait, func(m protocol.Message) bool {
-		return isKept(m) && m.Text == text
+		return isTextOrSOS(m) && m.Text == text
 	})
 	if others := b.lines(time.Time{}, ofType(protocol.Text)); err != nil && len(others) > 0 {
 		return fmt.Errorf("%q came back as %q", text, others[len(others)-1].Text)
@@ -110,16 +119,19 @@ func (b *bench) keepsUntilStored(input protocol.Message) {
 	refused := time.Now()
 	b.tell(protocol.Message{Type: protocol.Error, ID: input.ID, Why: "a test: repeat it later"})
 	third, err := b.await("a repetition", refused, repeatWithin, repeats(input))
-	if err == nil && third.at.Sub(again.at)+b.Slack < minRepeat {
+	period := third.at.Sub(again.at) // between two repetitions
+	if err == nil && period+b.Slack < minRepeat {
 		err = errors.New("it repeats at once: wait 1 to 10 s")
 	}
 	if !b.check("repeats an input after an error", err) {
 		return
 	}
 	b.acknowledgeFirst()
-	err = b.ping() // a repetition may have crossed the answer
+	err = b.ping()
+	// A repetition that was already on its way may still come until crossed. After that, listen for one whole period
+	// and a spare second: an adapter that still repeats would do so in that time.
 	crossed := time.Now().Add(minRepeat + b.Slack/10)
-	jobs.Pause(b.ctx, time.Until(crossed)+third.at.Sub(again.at)+time.Second)
+	jobs.Pause(b.ctx, time.Until(crossed)+period+time.Second)
 	if len(b.lines(crossed, repeats(input))) > 0 {
 		err = errors.New("it goes on repeating")
 	}

@@ -15,7 +15,7 @@ func (b *bench) packets() {
 		_, err := b.await("a packet", time.Time{}, b.Wait, ofType(protocol.Packet))
 		b.check("brings a packet", err)
 	}
-	b.endByInput()
+	b.endByClosingStdin()
 }
 
 // awkwardOctets begin with those that devices take for control characters.

@@ -29,7 +29,7 @@ func (b *bench) unkey() error {
 }
 
 func (b *bench) radio() {
-	defer b.endByInput()
+	defer b.endByClosingStdin()
 	if !b.check("answers unkey while the transmitter is off", b.unkey()) || !b.check("keys", b.key()) ||
 		!b.check("answers key while the transmitter is on", b.key()) {
 		return

@@ -9,20 +9,27 @@ import (
 	"time"
 )
 
+// A group robot is a webhook that posts into a chat group. This file has what differs between the makers of the
+// chat services: their limits, their error codes, and how a request is built and signed.
+
 type object = map[string]any
 
-// maker is what differs between the kinds of robots.
+// maker describes the robots of one chat service.
 type maker struct {
-	name  string
-	hosts []string // the public ones; an office's own installation has another
+	name string
+	// hosts are the service's public servers. They only serve to catch a URL that is configured with the wrong
+	// kind. Other hosts are allowed, since an office may run its own installation.
+	hosts []string
 	// octets limits a message's text. Where the maker limits the request to 20 KB, it leaves room for escapes.
 	octets int
-	// perMinute is a little below the maker's limit, since the list of problems may use the same robot.
+	// perMinute limits our messages. It is a little below the maker's limit, since the site may also post its own
+	// faults to the same robot, and those are counted separately.
 	perMinute int
-	busyCodes []int
+	busyCodes []int // the error codes that mean "busy, try again later"; others are refusals
 	request   func(text, secret string, now time.Time) (query url.Values, body object)
 }
 
+// makers is keyed by the kind in a robot's settings.
 var makers = map[string]maker{
 	"dingtalk": {name: "钉钉", hosts: []string{"oapi.dingtalk.com", "openplatform-pro.ding.zj.gov.cn"},
 		octets: 4000, perMinute: 18, busyCodes: []int{-1, 130101, 410100, 660026}, request: dingTalkRequest},
